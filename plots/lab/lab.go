@@ -5,7 +5,9 @@
 // and follows stories that explain the protocols step by step.
 //
 //	run.js      a run: its events, and the state of all servers at any instant
+//	votes.js    the votes of a run, with their reasons
 //	setup.js    the set-up and the user's actions, also as an address and as a scenario
+//	places.js   where servers and their labels are
 //	stage.js    draws one system
 //	page.js     the clock, the buttons and the stories
 //	stories.js  what the stories do and say
@@ -32,6 +34,12 @@ var texts string
 
 //go:embed run.js
 var run string
+
+//go:embed votes.js
+var votes string
+
+//go:embed places.js
+var places string
 
 //go:embed stories.js
 var stories string
@@ -92,6 +100,6 @@ func Page(w io.Writer, p Parts) error {
 	if err != nil {
 		return err
 	}
-	script := "(() => {\n\"use strict\";\n" + spacetime.Looks + texts + run + stories + setup + stage + page + "})();"
+	script := "(() => {\n\"use strict\";\n" + spacetime.Looks + texts + run + votes + stories + setup + places + stage + page + "})();"
 	return skeleton.Execute(w, map[string]any{"Style": template.CSS(style), "Exec": template.JS(p.Exec), "Script": template.JS(script), "Data": template.JS(data)})
 }

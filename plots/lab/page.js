@@ -4,6 +4,7 @@ const longest = 120_000; // ms of simulated time that a page records
 const soon = (t) => (Math.floor(t * 10 + 1e-6) + 1) / 10; // when an action takes place: the next tenth of a millisecond
 const instant = (t) => Math.ceil(t * 1000 - 1e-6) / 1000; // where a page pauses: an address can name it
 const speeds = [0, 1 / 1000, 1 / 300, 1 / 100, 1 / 30, 1 / 10, 1 / 3, 1];
+const reading = 2500; // ms of real time for which the automatic speed waits at a vote
 const narrow = matchMedia("(max-width: 600px)"); // there is room for one system
 
 class Page {
@@ -74,7 +75,7 @@ class Page {
     const speed = make("select", { name: "speed", "aria-label": t("speed") }, footer);
     for (const s of speeds) make("option", { value: s }, speed, s === 0 ? t("auto") : s === 1 ? t("real") : `1/${Math.round(1 / s)}`);
     speed.value = this.speed;
-    speed.onchange = () => { this.speed = +speed.value; };
+    speed.onchange = () => { this.speed = +speed.value; this.resume = 0; };
     button(footer, "crashleader", () => this.toLeaders("crash"));
     button(footer, "writeleader", () => this.toLeaders("write"));
     make("p", { class: "hint" }, footer, t("keys"));
@@ -101,6 +102,7 @@ class Page {
 
   play(on) {
     this.playing = on;
+    this.resume = 0;
     if (!on) this.t = instant(this.t);
     document.body.dataset.runs = !!on;
     this.button.textContent = t(on ? "pauserun" : "run");
@@ -139,12 +141,14 @@ class Page {
     const passed = Math.min(100, now - (this.last || now));
     this.last = this.playing ? now : 0;
     const runs = Object.values(this.runs);
-    if (this.playing) {
+    if (this.playing && now < this.resume) this.draw();
+    else if (this.playing) {
       const news = runs.some((r) => { const s = r.steps[after(r.steps, this.t)]; return (s && s.at - this.t < 4) || [...r.state.flying.values()].some((m) => !chats(m) && m.end - this.t < 50); });
-      const aim = this.speed || speeds[news ? 3 : 5];
+      const vote = this.nextVote(), aim = this.speed || speeds[vote - this.t < 6 ? 2 : news ? 3 : 5];
       this.pace = this.speed || this.pace * (aim / this.pace) ** 0.15; // no sudden changes
       const end = Math.min(this.goal > this.t ? this.goal : longest, longest);
-      this.t = Math.min(this.t + passed * this.pace, end);
+      this.t = Math.min(this.t + passed * this.pace, end, vote);
+      if (this.t === vote) [this.resume, this.pace] = [now + reading, speeds[2]];
       if (this.t === end) {
         if (end === longest) this.notice.textContent = t("limit");
         this.play(false);
@@ -160,6 +164,14 @@ class Page {
     this.slider.max = Math.max(this.seen, 1);
     this.slider.value = this.t;
     this.clock.textContent = `${this.t.toFixed(1)} ms`;
+  }
+
+  // nextVote is the next instant at which the automatic speed waits. In Zab, all servers first vote for themselves: that is no news.
+  nextVote() {
+    const { story, closed } = this.setup;
+    if (this.speed || (story && !closed && !story.votes)) return Infinity;
+    const next = ({ votes }) => votes.slice(after(votes, this.t)).find((v) => v.reason[0] !== "ownvote")?.at ?? Infinity;
+    return Math.min(...this.stages.filter((s) => !s.root.hidden).map((s) => next(s.run)));
   }
 
   // act adds actions of the user just after what is shown, by system. What was to come later is forgotten.

@@ -19,6 +19,7 @@ class Run {
     this.known = 0; // up to this instant the events are known
     this.events = [];
     this.steps = []; // what one server does at one instant, without heartbeats
+    this.votes = []; // cast or refused
     this.lives = []; // changes of role, for the timeline
     this.flying = new Map(); // messages whose fate is not known yet, by number
     this.deadlines = [];
@@ -57,6 +58,7 @@ class Run {
     const before = (list, at) => { const i = list.findIndex((x) => at(x) > t); if (i >= 0) list.length = i; };
     before(this.events, (e) => e.at_ms);
     before(this.steps, (s) => s.at);
+    before(this.votes, (v) => v.at);
     before(this.lives, (l) => l.at);
     this.flying.clear();
     for (const e of this.events) {
@@ -125,6 +127,10 @@ class Run {
       const part = { what, e: e.m || e }, last = steps[steps.length - 1];
       if (last && last.at === e.at_ms && last.node === node && what !== "receive" && what !== "request") last.parts.push(part);
       else steps.push({ panel: this, at: e.at_ms, node, parts: [part] });
+    }
+    for (const s of steps) {
+      s.vote = voteIn(s, this);
+      if (s.vote) this.votes.push(s.vote);
     }
     this.steps.push(...steps.filter((s) => s.parts.some((p) => !chats(p.e))));
   }

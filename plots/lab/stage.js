@@ -24,7 +24,6 @@ function set(e, name, value) {
   else e.setAttribute(name, value);
 }
 
-const wide = 440, high = 372;
 const many = 90; // messages that are drawn at a time
 
 class Stage {
@@ -37,6 +36,7 @@ class Stage {
     this.root = make("section", { class: "stage", "aria-label": this.title }, host);
     const head = make("div", { class: "head" }, this.root);
     make("h2", {}, head, this.title);
+    this.ballots = make("div", { class: "ballots", role: "group", "aria-label": t("ballots") }, head);
     this.told = make("ol", { class: "told" }, this.root);
     const world = make("div", { class: "world" }, this.root);
     this.svg = el("svg", { class: "ring", viewBox: `0 0 ${wide} ${high}`, role: "group", "aria-label": `${this.title}: ${t("servers")}` }, world);
@@ -53,12 +53,11 @@ class Stage {
     this.listen();
   }
 
-  place(id) {
-    const a = (2 * Math.PI * (id - 1)) / this.count - Math.PI / 2;
-    return { x: wide / 2 + Math.cos(a) * (wide / 2 - 52), y: high / 2 - 22 + Math.sin(a) * (high / 2 - 56) };
-  }
+  place(id) { return this.places[id - 1]; }
 
   ring() {
+    this.places = placeServers(this.count, this.r);
+    this.labels = this.count > 7 ? placeLabels(this.places, 38, 14) : placeLabels(this.places, 57, 20);
     this.links = [];
     const under = el("g", { class: "links" }, this.svg);
     for (let a = 1; a <= this.count; a++) {
@@ -78,8 +77,9 @@ class Stage {
       const body = square ? el("rect", { class: "body", x: -r, y: -r, width: 2 * r, height: 2 * r, rx: 5 }, g) : el("circle", { class: "body", r }, g);
       el("text", { class: "number", y: 7 }, g, id);
       const icon = el("path", { class: "icon", transform: `translate(${r} ${-r + 3})` }, g);
-      const state = el("text", { y: r + 18 }, all), vote = el("text", { class: "vote", y: r + 30 }, all), count = el("text", { y: r + 42 }, all);
-      this.servers.push({ all, g, timer, body, icon, state, vote, count });
+      const words = el("g", { class: "label" }, all);
+      const state = el("text", { y: 11 }, words), vote = el("text", { class: "vote", y: 24 }, words), count = el("text", { y: 37 }, words);
+      this.servers.push({ all, g, timer, body, icon, words, state, vote, count });
     }
     this.line = el("line", { class: "scissors", visibility: "hidden" }, this.svg);
   }
@@ -140,6 +140,8 @@ class Stage {
 
   draw() {
     const s = this.run.at(this.page.t);
+    this.voting = this.page.t ? votesAt(this.run, this.page.t) : [];
+    this.drawBallots();
     this.drawServers(s);
     this.drawMessages(s);
     this.drawTold(s);
@@ -160,12 +162,13 @@ class Stage {
   drawServers(s) {
     for (const { a, b, line } of this.links) {
       const has = (set) => set.has(`${a}-${b}`) || set.has(`${b}-${a}`), x = s.nodes[a], y = s.nodes[b];
-      set(line, "class", has(s.cut) ? "cut" : has(s.slow) ? "slow" : x.up && y.up && (x.leader === b || y.leader === a) ? "led" : "");
+      const cause = this.voting.some((v) => (v.node === a && v.from === b) || (v.node === b && v.from === a));
+      set(line, "class", cause ? "cause" : has(s.cut) ? "cut" : has(s.slow) ? "slow" : x.up && y.up && (x.leader === b || y.leader === a) ? "led" : "");
     }
     for (let id = 1; id <= this.count; id++) {
       const n = s.nodes[id], v = this.servers[id], r = roles[n.role], word = t(this.run.epoch);
       const marked = this.side ? this.side.has(id) : this.selected === id;
-      set(v.all, "class", `server ${n.role}${n.active ? "" : " idle"}${n.paused ? " paused" : ""}${marked ? " marked" : ""}`);
+      set(v.all, "class", `server ${n.role}${n.active ? "" : " idle"}${n.paused ? " paused" : ""}${marked ? " marked" : ""}${this.voting.some((x) => x.node === id) ? " voting" : ""}`);
       set(v.g, "aria-pressed", String(marked));
       set(v.g, "aria-label", `${t("server", id)}, ${this.role(n)}${n.up ? `, ${word} ${n.epoch}` : ""}`);
       set(v.body, "fill", n.up ? r.fill : "none");
@@ -175,13 +178,16 @@ class Stage {
       set(v.state, "text", !n.up ? t("down") : crowd ? `${word} ${n.epoch}` : `${this.role(n)}, ${word} ${n.epoch}`);
       set(v.vote, "text", n.up && n.vote && !n.leader ? t("votes", n.vote) : "");
       set(v.count, "text", n.up && n.role === "candidate" && id <= voters && !crowd ? t(votes > voters / 2 ? "waits" : "count", votes, voters) : "");
+      const box = this.labels[id - 1], at = this.place(id), spare = 2 * box.h - 13 * (v.count.textContent ? 3 : v.vote.textContent ? 2 : 1) - 1;
+      const down = Math.max(0, Math.min(spare, at.y - box.y + spare / 2)); // a short label stays near its server
+      set(v.words, "transform", `translate(${box.x - at.x} ${box.y - box.h - at.y + down})`);
       const left = n.up && n.until > this.page.t ? (n.until - this.page.t) / (n.until - n.since) : 0;
       set(v.timer, "stroke-dasharray", `${left.toFixed(3)} 2`);
     }
   }
 
   drawMessages(s) {
-    const now = this.page.t, seen = new Set(), labels = new Set();
+    const now = this.page.t, seen = new Set(), drawn = [];
     const show = (m, progress, lost) => {
       if (seen.size >= many) return;
       seen.add(m.message);
@@ -195,9 +201,7 @@ class Stage {
       sprite.g.setAttribute("transform", `translate(${x.toFixed(1)} ${y.toFixed(1)})`);
       set(sprite.arrow, "transform", `rotate(${angle})`);
       set(sprite.g, "class", lost ? "message lost" : "message");
-      const label = chats(m) ? "" : `${m.type} ${m.node}`, vote = m.text.match(/^NOTIFICATION .*votes for (\d+)/);
-      set(sprite.label, "text", !label || Math.abs(progress - 0.5) > 0.25 || labels.has(label) || labels.size > 6 ? "" : vote ? t("votes", vote[1]) : m.type.replace("Data", ""));
-      if (sprite.label.textContent) labels.add(label);
+      drawn.push({ m, sprite, x, y, w: 8, h: 8 });
     };
     for (const m of s.flying.values()) {
       const all = (m.end ?? Infinity) - m.at_ms, gone = now - m.at_ms;
@@ -211,37 +215,73 @@ class Stage {
       this.spare.push(sprite);
       this.sprites.delete(message);
     }
+    this.nameMessages(drawn);
+  }
+
+  // nameMessages writes each type beside one of its messages, where it covers nothing. A name stays with its message as long as it can.
+  nameMessages(drawn) {
+    const taken = [...this.places, ...this.labels, ...drawn], named = new Set();
+    for (const { m, sprite, x, y } of drawn.sort((a, b) => !a.sprite.label.textContent - !b.sprite.label.textContent)) {
+      const name = m.type.replace("Data", ""), dy = sprite.way.angle > 0 ? 16 : -16, box = { x, y: y + dy, w: name.length * 4, h: 7 }; // not on its tail
+      const fits = !chats(m) && !sprite.vote.textContent && !named.has(name) && taken.every((other) => gap(box, other) > 0);
+      set(sprite.label, "text", fits ? name : "");
+      if (!fits) continue;
+      set(sprite.label, "y", dy + 4);
+      named.add(name);
+      taken.push(box);
+    }
   }
 
   sprite() {
     const g = el("g", { class: "message" }, this.air), arrow = el("g", {}, g);
-    return { g, arrow, tail: el("path", { d: "M-24 0H-5" }, arrow), head: el("path", {}, arrow), cross: el("path", { class: "cross", d: "M-6-6 6 6M6-6-6 6" }, g), label: el("text", { y: -8 }, g) };
+    return { g, arrow, tail: el("path", { d: "M-24 0H-5" }, arrow), head: el("path", {}, arrow), cross: el("path", { class: "cross", d: "M-6-6 6 6M6-6-6 6" }, g), vote: el("text", { class: "ballot", y: 4 }, g), label: el("text", {}, g) };
   }
 
   // dress gives a sprite the looks and the way of a message.
   dress(sprite, m) {
-    const [, colour, dash] = look(m.as), ink = tone(colour), quiet = chats(m);
+    const [, colour, dash] = look(m.as), ink = tone(colour), quiet = chats(m), vote = ballotIn(m)?.leader;
     const a = this.place(m.node), b = this.place(m.peer), long = Math.hypot(b.x - a.x, b.y - a.y), ux = (b.x - a.x) / long, uy = (b.y - a.y) / long;
     const off = this.r + 6, px = -uy * 4, py = ux * 4; // the two directions side by side
     sprite.way = { x1: a.x + ux * off + px, y1: a.y + uy * off + py, x2: b.x - ux * off + px, y2: b.y - uy * off + py, angle: (Math.atan2(uy, ux) * 180) / Math.PI };
     set(sprite.tail, "stroke", ink);
     set(sprite.tail, "stroke-dasharray", dash || "none");
     set(sprite.tail, "stroke-width", quiet ? 1 : 2);
-    set(sprite.head, "d", quiet ? "M4 0-3-3V3Z" : "M7 0-5-5.5V5.5Z");
+    set(sprite.head, "d", vote ? "M11 0 4-6A7.2 7.2 0 1 0 4 6Z" : quiet ? "M4 0-3-3V3Z" : "M7 0-5-5.5V5.5Z");
     set(sprite.head, "stroke", ink);
     set(sprite.head, "fill", dash === "6 3" ? "var(--paper)" : ink);
     set(sprite.label, "fill", ink);
+    set(sprite.vote, "text", vote || "");
+  }
+
+  // drawBallots has a button for each vote of the last term or round. It goes back to this vote.
+  drawBallots() {
+    const { votes } = this.run, host = this.ballots, seen = this.page.seen ? votes.slice(0, after(votes, this.page.seen)) : [];
+    const last = seen[after(seen, this.page.t) - 1], list = seen.filter((v) => v.election === last?.election && v.reason[0] !== "ownvote");
+    if (!this.listed || !this.listed.length !== !list.length || this.listed.some((v, i) => v !== list[i])) {
+      host.replaceChildren();
+      make("small", {}, host, t(list.length ? "ballots" : "noballots"));
+    }
+    this.listed = list;
+    list.forEach((v, i) => {
+      const onclick = () => { this.chosen = v; this.page.seek(v.at); };
+      const b = host.children[i + 1] || make("button", { type: "button", title: explain(v), class: v.refused && "refused", onclick }, host, `${v.node}\u2192${v.peer}`);
+      const now = this.voting.includes(v);
+      if (now && !b.drawn?.["aria-pressed"]) host.scrollLeft = Math.min(b.offsetLeft, Math.max(host.scrollLeft, b.offsetLeft + b.offsetWidth - host.clientWidth));
+      set(b, "aria-pressed", now);
+    });
   }
 
   // drawTold says what to watch at the beginning, and later what has happened last.
   drawTold(s) {
     const steps = this.run.steps, lines = [], late = this.run.late(s), now = this.page.t;
     if (!now) lines.push(["", t(this.run.protocol)]);
+    const vote = this.voting.includes(this.chosen) ? this.chosen : this.voting.at(-1);
+    if (vote) lines.push([`${vote.at.toFixed(1)} ms `, explain(vote)]);
     for (let i = after(steps, now) - 1; i >= 0 && now && lines.length < 2; i--) {
-      const line = this.words(steps[i]);
+      const line = vote && steps[i].vote === vote ? "" : this.words(steps[i]);
       if (line) lines.push([`${steps[i].at.toFixed(1)} ms `, line]);
     }
-    if (late.length) {
+    if (late.length && !vote) {
       const next = Math.min(...late.map((m) => m.end ?? Infinity));
       lines.unshift(["", next < Infinity ? t("resent", next.toFixed(1)) : t("backoff")]);
       lines.length = 2;
@@ -258,6 +298,7 @@ class Stage {
   }
 
   words(step) {
+    if (step.vote) return explain(step.vote);
     if (step.line === undefined) {
       const said = tell(step).map((l) => say(l, this.run.protocol)).filter(Boolean).join("; ");
       step.line = said && (step.node ? t("does", step.node) : "") + said.replace(/put #\d+ key \d+ = (\d+)/g, (_, v) => `${t("write")} "${nameOf(v)}"`).replace(/get #\d+ key \d+/g, t("read"));
@@ -342,8 +383,8 @@ class Stage {
       b.className = "fault";
       b.disabled = ended(a);
     }
-    if (this.side || !id) make("p", { class: "hint" }, this.tools, t(this.side ? "drawing" : "pick"));
-    else this.drawServerTools(id, act, button);
+    this.drawServerTools(id || 1, act, button); // hidden tools keep their room: the timeline must not move
+    if (this.tools.classList.toggle("unused", !!this.side || !id)) make("p", { class: "hint over" }, this.tools, t(this.side ? "drawing" : "pick"));
     if (host) (old.name !== "end" && host.querySelector(`[name=${old.name}]`) || host).focus(); // not on the end of another fault
   }
 

@@ -1,5 +1,6 @@
 // The stories. A step has its text, the actions with which it begins (act), and what it waits for (until).
 // Both get the state of a run, and the run. A step without one of them for a system does nothing there.
+// A story that is about votes (votes) waits at each of them.
 
 const ids = (s) => s.nodes.slice(1).map((n) => n.id);
 const voters = (s, run) => s.nodes.slice(1, run.voters + 1);
@@ -17,7 +18,7 @@ const BOB = 1, TOM = 2;
 
 const stories = [
   {
-    name: "finalize-wait", system: "both",
+    name: "finalize-wait", system: "both", votes: true,
     title: ["How a leader is elected", "如何选出领导者"],
     settings() {},
     steps: [
@@ -66,7 +67,7 @@ const stories = [
     ],
   },
   {
-    name: "split-vote", system: "both",
+    name: "split-vote", system: "both", votes: true,
     title: ["Split vote", "选票瓜分"],
     settings(s, system) {
       s.Cluster.Voters = 4;
@@ -195,7 +196,7 @@ const stories = [
     ],
   },
   {
-    name: "better-vote", system: "zab",
+    name: "better-vote", system: "zab", votes: true,
     title: ["A better vote arrives", "更好的选票到达"],
     settings(s) { s.Links = [{ From: [5], To: [1, 2, 3, 4], Both: true, Delay: "constant(80ms)" }]; },
     steps: [

@@ -1,0 +1,76 @@
+package lab_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	"raftzab/plots/browser"
+)
+
+func TestEachVoteHasItsReason(t *testing.T) {
+	b := browser.Open(t, page(t), 1440, 900, "svg.ring")
+	// An observer notes the first wait, which a busy test could miss.
+	browser.Evaluate[bool](b, `new MutationObserver(() => {
+		if (document.querySelector(".voting")) document.body.dataset.waited ??= document.querySelector(".stage:last-child .told li").textContent;
+	}).observe(document.querySelector("output"), { childList: true }); return true`)
+	click(b, "footer [name=run]")
+	b.Do(chromedp.WaitReady(zab + ".ballots button:nth-of-type(2)"))
+	click(b, zab+".ballots button")
+	waited := browser.Evaluate[string](b, `return document.body.dataset.waited ?? ""`)
+	if first := shown(b, zab+".told li:first-child"); waited != first || !strings.Contains(first, "the greater number wins") {
+		t.Errorf("the first vote is %q, and the page first waited at %q", first, waited)
+	}
+	for _, c := range []struct{ address, reason string }{
+		{"system=raft&at=400", "it has not voted in term 1 yet"},
+		{"system=raft&story=split-vote&closed=1&at=200", "Server 3: refuses to vote for 2: it has already voted for 1"},
+		{"system=raft&story=figure-8&closed=1&raft=200_isolate_3,200_cut_1-5,201_write_1_1,230_crash_1&at=540", "Server 2: refuses to vote for 5: its own log is more up to date"},
+		{"system=zab&zab=400_cut_4-5,401_write_5_1,430_off_5&at=900", "the newer log wins"},
+		{"system=zab&zab=400-440_crash_4,430_crash_5&at=500", "Server 4: hears of round 2 from 3"},
+		{"system=zab&servers=3&zab=0.1-450_crash_1,400-450_crash_2,400_crash_3&at=500", "The later epoch wins: 1 > 0"},
+	} {
+		open(b, c.address)
+		if got := browser.Evaluate[string](b, `return [...document.querySelectorAll(".ballots button")].map(e => e.title).join("\n")`); !strings.Contains(got, c.reason) {
+			t.Errorf("%s lacks %q:\n%s", c.address, c.reason, got)
+		}
+	}
+	b.Sound()
+}
+
+func TestTheTimelineStaysInItsPlace(t *testing.T) {
+	b := browser.Open(t, page(t), 1440, 900, "svg.ring")
+	const place = `return document.querySelector(".lanes").offsetTop`
+	for _, width := range []int64{1440, 1000, 390} {
+		b.Do(chromedp.EmulateViewport(width, 900))
+		for _, system := range []string{"both", "zab"} {
+			open(b, "system="+system)
+			before := browser.Evaluate[int](b, place)
+			open(b, "at=400&system="+system)
+			click(b, raft+"[data-server='1'] [role=button]")
+			click(b, raft+"[name=write]")
+			if after := browser.Evaluate[int](b, place); after != before {
+				t.Errorf("%s at %d px: the timeline moves from %d to %d", system, width, before, after)
+			}
+		}
+	}
+	b.Sound()
+}
+
+func TestNoLinkCrossesALabel(t *testing.T) {
+	b := browser.Open(t, page(t), 1440, 900, "svg.ring")
+	for servers := 2; servers <= 9; servers++ {
+		open(b, fmt.Sprintf("system=zab&servers=%d&at=30", servers)) // the labels are longest during finalizeWait
+		crossed := browser.Evaluate[[]string](b, `const points = [...document.querySelectorAll(".links line")].flatMap(l =>
+				Array.from({ length: 50 }, (_, i) => l.getPointAtLength(l.getTotalLength() * i / 50).matrixTransform(l.getScreenCTM())));
+			return [...document.querySelectorAll(".server text:not(.number, :empty)")].filter(e => {
+				const r = e.getBoundingClientRect(), room = 8; // for a message on the link
+				return points.some(p => p.x > r.left - room && p.x < r.right + room && p.y > r.top - room && p.y < r.bottom + room);
+			}).map(e => e.closest(".server").dataset.server + ": " + e.textContent)`)
+		if len(crossed) > 0 {
+			t.Errorf("with %d servers, messages travel over %q", servers, crossed)
+		}
+	}
+	b.Sound()
+}
