@@ -198,6 +198,17 @@ func TestAFaultEndsAfterAnActionInTheOtherSystem(t *testing.T) {
 	b.Sound()
 }
 
+func TestAPausedPageShowsTheSameOnASlowMachine(t *testing.T) {
+	b := browser.Open(t, page(t), 1440, 900, "svg.ring")
+	// With this clock, no frame has time left to simulate ahead.
+	browser.Evaluate[bool](b, `let now = performance.now(); performance.now = () => (now += 10); return true`)
+	open(b, "system=zab&zab=400-420_cut_1-5,401_write_5_1&at=430")
+	if text := shown(b, ".told li"); !strings.Contains(text, "the next one arrives at") {
+		t.Errorf("the page does not know when TCP sends the lost messages again:\n%s", text)
+	}
+	b.Sound()
+}
+
 // leaders waits until both systems have an active leader.
 func leaders(b *browser.Page) {
 	b.Helper()

@@ -155,7 +155,7 @@ class Page {
       } else this.draw();
     }
     for (const r of runs) {
-      r.learn(this.t);
+      r.learn(this.playing || !this.t ? this.t : this.t + ahead); // a paused picture must not depend on the speed of the machine
       r.learn(this.t + ahead, performance.now() + 6); // the rest in the next frames
       if (r.known < this.t + ahead) this.draw();
     }

@@ -47,7 +47,7 @@ class Run {
   // late are messages that were lost on their way to a server that can be reached again.
   late(s) {
     const hears = (id) => s.nodes[id].up && !s.nodes[id].paused;
-    return [...s.flying.values()].filter((m) => (m.end ?? this.known) - m.at_ms >= this.held && hears(m.node) && hears(m.peer) && !s.cut.has(`${m.node}-${m.peer}`));
+    return [...s.flying.values()].filter((m) => Math.min(m.end ?? this.known, s.at + ahead) - m.at_ms >= this.held && hears(m.node) && hears(m.peer) && !s.cut.has(`${m.node}-${m.peer}`));
   }
 
   // change continues from t with another request. It must have the same past.
