@@ -38,6 +38,7 @@ class Page {
     for (const system of setup.systems) runs[system] = new Run(setup.request(system));
     for (const system in this.runs) raftzab.close(this.runs[system].world);
     Object.assign(this, { setup, runs, t: Math.min(setup.at, longest), seen: 0, goal: 0 });
+    if (setup.story && setup.steps.length) this.aim();
     this.build();
     if (setup.story && !setup.closed && !setup.steps.length) this.next();
     else this.play(false);
@@ -222,6 +223,10 @@ class Page {
     }
     this.t = this.seen = at;
     for (const r of Object.values(this.runs)) r.learn(at);
+    if (this.goal > at) { // the action can prevent the step of a story, or make it possible again
+      this.aim();
+      this.tellStory();
+    }
     this.remember();
     this.draw();
   }
@@ -246,7 +251,8 @@ class Page {
     const back = button("back", () => this.back()), next = button("next", () => this.next());
     back.disabled = steps.length < 2;
     next.disabled = steps.length === story.steps.length || this.goal === Infinity;
-    if (next.disabled) make("small", {}, text, ` ${t(this.goal === Infinity ? "missed" : "last")}`);
+    if (this.goal === Infinity) make("strong", { class: "missed" }, text, t("missed", t(back.disabled ? "close" : "back")));
+    else if (next.disabled) make("small", {}, text, ` ${t("last")}`);
     button("close", () => this.close());
   }
 
@@ -261,12 +267,22 @@ class Page {
       if (step.act?.[s]) lists[s] = step.act[s](r.at(this.t), r);
     }
     if (step.act) this.act(lists);
-    this.goal = Math.max(...runs.map(([s, r]) => (step.until[s] ? r.find(step.until[s], this.t, 5000) : 0)));
+    this.aim();
     const about = Object.keys({ ...step.until, ...step.act });
     if (narrow.matches && about.length === 1 && runs.length === 2) this.choose(about[0]); // the picture follows the text
     this.tellStory();
     this.play(true);
     this.story.querySelector("[name=next]").focus();
+  }
+
+  // aim finds the instant at which the present step has happened. It is Infinity if that is not within 5 s from now.
+  aim() {
+    const { story, steps } = this.setup, step = story.steps[steps.length - 1], begin = Math.min(steps.at(-1), longest), from = step.act ? soon(begin) : begin;
+    this.goal = Math.max(...Object.entries(this.runs).map(([s, r]) => {
+      r.learn(from);
+      if (step.act?.[s]?.(r.at(begin), r).some(([, server]) => !server)) return Infinity; // there is no leader, or no follower
+      return step.until[s] ? r.find(step.until[s], from, Math.max(0, this.t - from) + 5000) : 0;
+    }));
   }
 
   // back undoes the last step.

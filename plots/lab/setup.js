@@ -69,6 +69,7 @@ class Setup {
     this.knobs = {};
     for (const k in knobs) if (q.has(k)) this.set(k, q.get(k));
     this.steps = q.has("steps") ? q.get("steps").split("_").map(Number) : []; // when each step of the story began
+    if (!this.steps.every((at) => at >= 0) || this.steps.length > this.story?.steps.length) throw new Error(`#steps=${q.get("steps")}`);
     this.actions = {};
     for (const system in worlds) this.actions[system] = (q.get(system) || "").split(",").filter(Boolean).map(read);
     const first = worlds[this.systems[0]].settings; // a scenario has nothing to see before its faults
