@@ -16,15 +16,15 @@ class Page {
     document.addEventListener("keydown", (e) => this.key(e));
     for (const m of [dark, narrow]) m.addEventListener("change", () => this.build());
     addEventListener("resize", () => this.draw());
-    addEventListener("hashchange", () => this.load());
-    this.load();
+    addEventListener("hashchange", (e) => this.load(e.newURL)); // remember may have replaced it since
+    this.load(location.href);
   }
 
-  // load shows what the address says.
-  load() {
+  // load shows what an address says.
+  load(address) {
     let problem = "";
     try {
-      this.start(new Setup(this.worlds, location.hash.slice(1)));
+      this.start(new Setup(this.worlds, address.split("#")[1]));
     } catch (e) {
       problem = e.message;
       this.start(new Setup(this.worlds));

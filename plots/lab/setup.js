@@ -105,6 +105,8 @@ class Setup {
     const r = structuredClone(this.worlds[system]), s = r.settings;
     if (this.story) this.story.settings(s, system);
     for (const k in this.knobs) knobs[k].set(s, this.knobs[k]);
+    const least = Math.max(0, ...[...(s.Nodes || []), ...(s.Links || [])].flatMap((x) => [x.ID, x.From, x.To].flatMap((list) => list || [])));
+    if (least > s.Cluster.Voters + (s.Cluster.Observers || 0)) throw new Error(t("fewer", least));
     if (this.seed !== null) r.seed = this.seed;
     s.Faults = s.Faults || [];
     s.Requests = s.Requests || [];

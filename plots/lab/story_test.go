@@ -44,5 +44,10 @@ func TestAStorySaysWhenAStepCannotHappen(t *testing.T) {
 	if text := shown(b, ".story p"); strings.Contains(text, "Back") {
 		t.Errorf("step 1 has no way back, but says %q", text)
 	}
+
+	open(b, "story=better-vote&servers=3")
+	if text := shown(b, ".notice"); !strings.Contains(text, "needs at least 5 servers") {
+		t.Errorf("the story is about server 5, and with three servers the page says %q", text)
+	}
 	b.Sound()
 }
