@@ -312,7 +312,7 @@ func join(a, b any, sign string, both func(a, b bool) bool) (any, error) {
 		if err := a.beside(b.rows); err != nil {
 			return nil, err
 		}
-		a.text = a.text + " " + sign + " " + b.text
+		a.text = operand(a.text, sign) + " " + sign + " " + operand(b.text, sign)
 		a.of = func(t row) float64 {
 			x, y := of(t), b.of(t)
 			return truth(x+y, func(float64) bool { return both(x == 1, y == 1) })
@@ -320,6 +320,14 @@ func join(a, b any, sign string, both func(a, b bool) bool) (any, error) {
 		return a, nil
 	}
 	panic(fmt.Sprintf("verdict: %T %s", a, sign))
+}
+
+// operand keeps the parentheses that || needs inside &&.
+func operand(text, sign string) string {
+	if sign == "&&" && strings.Contains(text, " || ") {
+		return "(" + text + ")"
+	}
+	return text
 }
 
 // beside refuses to join what is not of the same trials.

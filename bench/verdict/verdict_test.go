@@ -480,3 +480,10 @@ func TestIntervalsOfLiveTrialsDrawBoots(t *testing.T) {
 		}
 	}
 }
+
+func TestANumberIsNamedWithItsParentheses(t *testing.T) {
+	const number = `share(raft.rounds > 1 && (raft.elect_ms < 50 || raft.elect_ms > 90))`
+	if got := judged(t, number+" == 0", rowsOf(40, nil)).Numbers[0]; got.Of != number || got.Value != 0 {
+		t.Errorf("got %s = %v", got.Of, got.Value)
+	}
+}
