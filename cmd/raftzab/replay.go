@@ -19,6 +19,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/swarm"
 	"raftzab/bench/trace"
+	"raftzab/experiments"
 	"raftzab/plots/spacetime"
 	"raftzab/protocols"
 	"raftzab/results"
@@ -152,8 +153,14 @@ func printer(out io.Writer) func(e *trace.Event) {
 
 // scenario replays a trial of a scenario.
 func (r *replaying) scenario(cmd *cobra.Command, out io.Writer, files []string) error {
+	r.c.options.Mode = string(run.Sim)
+	if !cmd.Flags().Changed("system") { // a scenario without the default system shows its first one
+		if all, err := experiments.Load(files, r.c.options); err == nil && len(all[0].Cells) > 0 && matching(all[0].Cells, r.system) == 0 {
+			r.system = all[0].Cells[0].System
+		}
+	}
 	systems := strings.Split(r.system, ",")
-	r.c.options.Systems, r.c.options.Mode = systems, string(run.Sim)
+	r.c.options.Systems = systems
 	scenarios, err := r.c.load(cmd, files)
 	if err != nil {
 		return err

@@ -77,3 +77,11 @@ func TestAFailedReplayLeavesTheFileAsItIs(t *testing.T) {
 		t.Error("there is another file")
 	}
 }
+
+// The lab saves such scenarios.
+func TestAScenarioWithoutRaftIsReplayedWithItsOwnSystem(t *testing.T) {
+	smallFile(t, strings.Replace(small, `["raft", "zab", "etcd"]`, `["zab"]`, 1))
+	if got := held(t, "replay", "small.toml", "--case", "crash"); !strings.Contains(got, "small sim zab crash, trial 0") {
+		t.Errorf("got %.200s", got)
+	}
+}
