@@ -125,7 +125,7 @@ var consulServerNotes = []string{
 	"any server takes writes, and forwards them to the leader",
 	"reads of mode local are its stale mode, of mode leader its default mode, and of mode readindex its consistent mode",
 	"Consul does not count the writes of a key; the index of the last one in the log stands for the version, so the number of versions behind counts writes of all keys",
-	"its version of hashicorp/raft has no pre-vote; its phases are the instants of its log lines; a leader is active when it answers a consistent read",
+	"its version of hashicorp/raft has no pre-vote; its phases are the instants of its log lines; a leader is active when it has committed a write",
 }
 
 var consulServerLacks = func() map[string]string {

@@ -179,6 +179,7 @@ func (m *member) Write(line []byte) (int, error) {
 			m.leader = m.id
 			m.voice.Emit(protocols.Event{Kind: protocols.Elected, Epoch: m.term})
 		})
+	} else if bytes.Contains(line, []byte("entering leader state")) {
 		go m.serves()
 	} else if bytes.Contains(line, []byte("entering follower state")) {
 		m.tell(func() { become(protocols.Follower) })
@@ -228,10 +229,10 @@ func (m *member) watch() {
 	}
 }
 
-// serves waits until a new leader answers a consistent read, which is when it has committed an
-// entry of its term.
+// serves waits until a new leader has committed a write. A consistent read would report this too
+// late: Consul repeats an early one only after a random wait.
 func (m *member) serves() {
-	for m.ask(http.MethodGet, "kv/active?consistent", nil, new([]entry)) != nil {
+	for m.ask(http.MethodPut, "kv/active", nil, new(bool)) != nil {
 		if m.leads() != protocols.Leader {
 			return
 		}
