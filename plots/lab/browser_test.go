@@ -118,7 +118,7 @@ func TestEachStoryShowsWhatItTells(t *testing.T) {
 		"partition":     {".logs, .client", `Write "bob" → 5: unknown`, "5no-op1bob"},
 		"figure-8":      {".logs", "1no-op1bob1no-op32no-op1no-op2", "2no-op1bob"},
 		"finalize-wait": {".server text", "leader, epoch 2", "candidate"},
-		"better-vote":   {".server text", "5\nleader, epoch 1", "LOOKING"},
+		"better-vote":   {".server text", "3\nleader, epoch 2", "LOOKING"},
 		"stale-read":    {".client", `Read → 1: "bob" (stale)Read → 1: "tom"`, "unknown"},
 		"observer":      {".server text", "4\nobserver", "4\nleader"},
 	}

@@ -300,7 +300,7 @@ class Stage {
   words(step) {
     if (step.vote) return explain(step.vote);
     if (step.line === undefined) {
-      const said = tell(step).map((l) => say(l.replace(/ \(lost: .*?\)/g, ""), this.run.protocol)).filter(Boolean).join("; "); // a later action can change a message's fate
+      const said = [...new Set(tell(step).map((l) => say(l.replace(/ \(lost: .*?\)/g, ""), this.run.protocol)))].filter(Boolean).join("; "); // a later action can change a message's fate
       step.line = said && (step.node ? t("does", step.node) : "") + said.replace(/put #\d+ key \d+ = (\d+)/g, (_, v) => `${t("write")} "${nameOf(v)}"`).replace(/get #\d+ key \d+/g, t("read"));
     }
     return step.line;

@@ -33,8 +33,8 @@ const stories = [
         until: { zab: (s, run) => voters(s, run).every((n) => n.vote === run.voters) && votesFor(last(s, run)) > run.voters / 2 },
       },
       {
-        text: ["In Zab, a majority is not enough. Every server waits for 200 ms more (finalizeWait), in case a better vote is on its way. Meanwhile, the first timeout ends in Raft, and this server becomes a candidate.",
-          "Zab 中，多数选票还不够：每台服务器再等 200 毫秒（finalizeWait），以防更好的选票还在路上。同时，Raft 中第一个超时结束，该服务器成为候选人。"],
+        text: ["In Zab, a server that sees a majority waits for 200 ms more (finalizeWait), in case a better vote is on its way. Meanwhile, the first timeout ends in Raft, and this server becomes a candidate.",
+          "Zab 中，看到多数选票的服务器再等 200 毫秒（finalizeWait），以防更好的选票还在路上。同时，Raft 中第一个超时结束，该服务器成为候选人。"],
         until: { raft: some("candidate") },
       },
       {
@@ -43,8 +43,8 @@ const stories = [
         until: { raft: serves },
       },
       {
-        text: ["Zab: the wait ends, and server 5 is elected. In Raft, votes already had the new term. In Zab, the servers now agree on an epoch (discovery): the others report their last one (FOLLOWERINFO), server 5 proposes a later one (LEADERINFO), and they accept it (ACKEPOCH). They show it from the next step on.",
-          "Zab：等待结束，服务器 5 当选。Raft 的选票已包含新任期；Zab 的服务器现在才商定纪元（发现阶段）：其他服务器报告最新纪元（FOLLOWERINFO），服务器 5 提出更新的纪元（LEADERINFO），它们接受（ACKEPOCH），从下一步起显示它。"],
+        text: ["Zab: the wait ends, and server 5 is elected. Rounds only count attempts to vote, so it still needs a new epoch. It proposes one, and a majority accepts it (discovery). A follower shows this epoch once it has the leader's log.",
+          "Zab：等待结束，服务器 5 当选。轮次只记录投票的尝试次数，所以它还需要一个新纪元。它提出新纪元，多数服务器接受（发现阶段）。跟随者得到领导者的日志之后才显示这个纪元。"],
         until: { zab: (s, run) => serves(s) || last(s, run).phase === "Synchronization" },
       },
       {
@@ -115,7 +115,7 @@ const stories = [
         until: either(answered),
       },
       {
-        text: ["The old leader starts again. The others have a later term or epoch, so it becomes a follower, and gets the entries that it missed.", "旧领导者重新启动。其他服务器的任期或纪元更新，所以它成为跟随者，并得到它错过的日志条目。"],
+        text: ["The old leader starts again. In Raft, a heartbeat with a later term makes it a follower. In Zab, it votes for itself, because it knows only old votes. But a majority answers that it already has a leader, so it follows this one without an election.", "旧领导者重新启动。Raft 中，带有更新任期的心跳使它成为跟随者。Zab 中，它只知道旧的选票，所以投给自己；但多数服务器回答说已经有领导者，于是它不经选举就跟随这个领导者。"],
         act: either(() => [["end", "crash"]]),
         until: either((s) => s.nodes.every((n) => !n || applied(n, TOM))),
       },
@@ -211,6 +211,21 @@ const stories = [
       },
       {
         text: ["The wait ends, and the server with a majority leads. After a wait of 200 ms, it is server 5. After 20 ms, it is server 4. Try it in \"Set-up\".", "等待结束，得到多数选票的服务器成为领导者。等待 200 毫秒，它是服务器 5；等待 20 毫秒，它是服务器 4。请在“设置”中试试。"],
+        until: { zab: settled },
+      },
+      {
+        text: ["Both 4 and 5 had a majority of votes. This is safe with any wait: a winner commits nothing until a majority has accepted its new epoch. These servers then reject earlier epochs. The wait only helps the best server to win.",
+          "4 和 5 都曾得到多数选票。无论等待多久，这都是安全的：多数服务器接受新纪元之前，当选者不能提交任何写入；之后这些服务器会拒绝更早的纪元。等待只是帮助最好的服务器当选。"],
+        until: { zab: settled },
+      },
+      {
+        text: ["So far, all logs were equal. Now the link from the leader to server 4 is cut, and a client writes \"bob\". It is committed without server 4.", "到目前为止，所有日志都相同。现在领导者与服务器 4 之间的链路被切断，客户端写入 “bob”。它在没有服务器 4 的情况下被提交。"],
+        act: { zab: (s) => [["cut", "5-4"], ["write", leaderOf(s), BOB]] },
+        until: { zab: answered },
+      },
+      {
+        text: ["The leader crashes. Server 4 has the greatest number, but the newer log counts first, so server 3 wins. Every majority has a server with \"bob\". So a committed write is never lost.", "领导者崩溃。服务器 4 的编号最大，但先比较的是日志，所以服务器 3 当选。任何多数中都有一台服务器保存了 “bob”，所以已提交的写入不会丢失。"],
+        act: { zab: (s) => [["crash", leaderOf(s)]] },
         until: { zab: settled },
       },
     ],
