@@ -15,7 +15,7 @@ func Effective(c *Cell) string {
 		text += fmt.Sprintf("%+v\n", s.population(protocolOf(c)))
 		text += fmt.Sprintln(w.Window, w.Batches)
 		if c.Mode == Live {
-			text += fmt.Sprintln(w.Warmup)
+			text += fmt.Sprintln(w.Warmup, s.Zab.JVMWarmup)
 		}
 	}
 	text += fmt.Sprintln(s.Requests)

@@ -73,6 +73,7 @@ var samples = map[string]sample{
 	"zab.max_notification_interval": {value: `"30s"`},
 	"zab.sync":                      {value: `"quorum"`},
 	"zab.jvm":                       {value: `["-Xmx64m"]`},
+	"zab.jvm_warmup":                {`"1s"`, clients},
 	"probe.timeline":                {`"50ms"`, []string{`probe.interval = "20ms"`, `fault.at = "2s"`, `fault.kind = "crash"`, `fault.target = "leader"`}},
 	"workload.read_mode":            {`"leader"`, clients},
 	"workload.attach":               {`"leader"`, clients},

@@ -234,7 +234,7 @@ func (w *processed) renew() (err error) {
 // Half of what they do is reads, so that code for either is compiled.
 func (w *processed) warm() error {
 	cell := w.cell
-	d := cell.Settings.Workload.Warmup
+	d := cell.Settings.Workload.Warmup + cell.Settings.Zab.JVMWarmup
 	if d == 0 {
 		return nil
 	}

@@ -163,6 +163,7 @@ func (x *Settings) asks(mode Mode) (list []asked) {
 		{"raft.trailing", r.Trailing != nil},
 		{"zab.committed_log", x.Zab.CommittedLog != nil},
 		{"zab.jvm", x.Zab.JVM != nil},
+		{"zab.jvm_warmup", x.Zab.JVMWarmup > 0},
 		{"zab.ours", x.Zab.Ours > 0},
 		{"zab.sync", x.Zab.Sync == zab.SyncQuorum.String()},
 		{"zab.last_counter", x.Zab.LastCounter > 0},
@@ -251,6 +252,7 @@ var hashicorpIgnores = map[string]string{
 
 var zabLacks = map[string]string{
 	"zab.jvm":               "it does not run in a JVM",
+	"zab.jvm_warmup":        "it does not run in a JVM",
 	"zab.ours":              "all its servers are this project's",
 	"network.channel":       noDatagrams,
 	"node.election_timeout": "it has ticks instead of an election timeout",

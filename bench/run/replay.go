@@ -87,7 +87,7 @@ func Estimate(cell *Cell) time.Duration {
 		}
 		all := time.Duration(cell.Trials+uncounted) * each
 		if !cell.Turns { // cells that take turns have servers in common
-			all += time.Duration(boots)*Boot + time.Duration(uncounted)*time.Duration(s.Workload.Warmup)
+			all += time.Duration(boots)*Boot + time.Duration(uncounted)*time.Duration(s.Workload.Warmup+s.Zab.JVMWarmup)
 		}
 		return all
 	}

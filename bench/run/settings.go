@@ -128,6 +128,7 @@ type Zab struct {
 	Sync            string   `toml:"sync" json:",omitzero" oneof:"zookeeper,quorum" doc:"what a client's sync waits for. \"zookeeper\": the commit of everything that the leader has proposed. \"quorum\": the commit of a transaction of its own. For zab. Default: zookeeper."`
 	Ours            int      `toml:"ours" json:",omitzero" least:"1" example:"2" doc:"number of servers that run this project's Zab in an ensemble of real ZooKeeper servers: the voters with the greatest numbers; for mixed; default: 1"`
 	JVM             []string `toml:"jvm" json:",omitzero" example:"[\"-Xmx512m\"]" doc:"flags for the servers' JVMs; for zookeeper; default: small heaps and only the fast compiler, for a quick start"`
+	JVMWarmup       Duration `toml:"jvm_warmup" json:",omitzero" least:"1ms" example:"\"60s\"" doc:"time that is added to workload.warmup, so that the JVMs can compile; for zookeeper; default: none"`
 	LastCounter     int      `toml:"last_counter" json:",omitzero" least:"1" most:"4294967295" doc:"counter of an epoch's last transaction; the leader then resigns; for zab; default: all counters, as in ZooKeeper, where 2^32-2 is the last"`
 }
 
@@ -151,7 +152,7 @@ type Workload struct {
 	ValueSize  int      `toml:"value_size" least:"8" most:"1048576" doc:"size of a value in bytes; default: 128"`
 	Timeout    Duration `toml:"timeout" least:"1ms" doc:"time after which a client gives up an operation and moves to another server; default: 1s"`
 	Monotonic  *bool    `toml:"monotonic" doc:"a session never reads older state than before: a server that has applied less rejects its request. Default: true for zab and always for zookeeper, otherwise false."`
-	Warmup     Duration `toml:"warmup" least:"1ms" example:"\"10s\"" doc:"live: before the first trial, clients work for this time without faults and measurements, so that a JVM can compile. Default: only one trial that does not count."`
+	Warmup     Duration `toml:"warmup" least:"1ms" example:"\"10s\"" doc:"live: before the first trial, clients work for this time without faults and measurements. Default: only one trial that does not count."`
 	Window     Duration `toml:"window" least:"1ms" example:"\"10ms\"" doc:"write a time series of finished operations with this resolution to windows-MODE-SYSTEM.csv; default: no such file"`
 	Batches    int      `toml:"visibility_batches" json:",omitzero" least:"10" most:"1000" example:"20" doc:"write histograms of the time until writes are visible to histograms-MODE-SYSTEM.csv. The trials of a cell are divided into this number of batches, from which intervals are calculated. Default: no such file."`
 }

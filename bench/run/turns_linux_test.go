@@ -115,6 +115,27 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 	}
 }
 
+func TestJVMsGetWritesThatAreNotMeasured(t *testing.T) {
+	cells := servedCells(t, 1, "zookeeper")[:1]
+	s := &cells[0].Settings
+	s.Workload.Reads, s.Workload.Keys, s.Workload.Warmup, s.Zab.JVMWarmup = 1, 1, 0, 3000*ms
+	sums, err := Turns(t.Context(), cells, []Options{{Ended: func(_ int, told *Told) {
+		if n := told.Rows[0].Writes; n > 0 {
+			t.Errorf("%v writes in a trial of reads", n)
+		}
+	}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	logged := 0
+	for _, line := range sums[0].Observed {
+		fmt.Sscanf(line, cells[0].String()+": %d transactions", &logged)
+	}
+	if logged < 50 { // sessions and keys take fewer
+		t.Errorf("%d transactions in the logs", logged)
+	}
+}
+
 func TestTurnsThatAreInterruptedKeepWhatHadEndedAndLeaveNobody(t *testing.T) {
 	cells := servedCells(t, 1000, "zab")
 	ctx, cancel := context.WithCancel(t.Context())

@@ -165,6 +165,9 @@ func constants(_ Mode, s *Settings) (found []Unsupported) {
 	if t := time.Duration(s.Zab.Tick); t%time.Millisecond != 0 {
 		found = append(found, Unsupported{"zab.tick", fmt.Sprintf("%v: ZooKeeper counts it in whole milliseconds; write \"%v\"", t, t.Round(time.Millisecond))})
 	}
+	if s.Zab.JVMWarmup > 0 && s.Workload.Clients == 0 {
+		found = append(found, Unsupported{"zab.jvm_warmup", "a JVM compiles only while clients work; set workload.clients"})
+	}
 	if s.Cluster.Voters < 2 {
 		found = append(found, Unsupported{"cluster.voters", "a single ZooKeeper server cannot elect a leader; write 2 or more"})
 	}
