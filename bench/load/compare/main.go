@@ -57,7 +57,7 @@ func compare(ctx context.Context, to io.Writer, args []string) error {
 	flags.IntVar(&p.rounds, "rounds", 6, "rounds, each of which measures every system once")
 	flags.DurationVar(&p.per, "for", time.Second, "how long a round measures a system")
 	flags.DurationVar(&p.warm, "warm", 200*time.Millisecond, "how long clients write before that")
-	flags.DurationVar(&p.compile, "compile", 15*time.Second, "how long clients write to ZooKeeper before the first round: its compiler works meanwhile")
+	flags.DurationVar(&p.compile, "compile", 90*time.Second, "how long clients write to ZooKeeper before the first round: its compiler works meanwhile")
 	only := flags.String("only", "", "the systems to measure; default: all that are here")
 	clients := flags.String("clients", "1,64,1024", "numbers of clients")
 	servers := flags.String("servers", "3,5", "numbers of servers")
