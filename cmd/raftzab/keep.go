@@ -80,18 +80,19 @@ func (m *measuring) takeLive() error {
 		}
 		return earlier(number, w)
 	}
-	keeps, runs := 0, 0
+	var keeps []string
+	runs := 0
 	for i := range m.s.Cells {
 		if cell := &m.s.Cells[i]; has(cell) != nil {
-			keeps++
+			keeps = append(keeps, cell.String())
 		} else if cell.Mode == run.Live {
 			runs++
 		}
 	}
 	if runs > 0 {
-		fmt.Fprintf(m.stderr, "%s: %d live cells are new or have changed, so they run; %d are kept\n", m.s.Name, runs, keeps)
+		fmt.Fprintf(m.stderr, "%s: %d live cells are new or have changed, so they run; %d are kept\n", m.s.Name, runs, len(keeps))
 	}
-	if keeps == 0 {
+	if len(keeps) == 0 {
 		return nil
 	}
 	another := d.Run.Program != m.world.Program || d.Run.Machine != m.world.Machine
@@ -100,7 +101,12 @@ func (m *measuring) takeLive() error {
 		m.world.Machine, m.world.Load, m.world.Go = d.Run.Machine, d.Run.Load, d.Run.Go
 	}
 	m.world.Java, m.world.ZooKeeper, m.world.Servers = d.Run.Java, d.Run.ZooKeeper, d.Run.Servers
-	m.world.Observed = append(m.world.Observed, d.Run.Observed...)
+	for _, note := range d.Run.Observed {
+		subject, _, _ := strings.Cut(strings.TrimPrefix(note, "warning: "), ": ")
+		if ofCell := strings.HasPrefix(subject, m.s.Name+" live "); !ofCell || slices.Contains(keeps, subject) {
+			m.world.Observed = append(m.world.Observed, note)
+		}
+	}
 	if another && !slices.ContainsFunc(d.Run.Observed, ofKeptLive) {
 		m.world.Observed = append(m.world.Observed, fmt.Sprintf("%scommit %s, %s, %s", keptLive, d.Manifest.Commit, d.Run.Started.Format("2006-01-02"), d.Run.Machine.CPU))
 	}

@@ -56,6 +56,21 @@ func TestKeepLiveRunsOnlySimulatedTrialsAgain(t *testing.T) {
 	}
 }
 
+func TestKeepLiveDropsNotesWithTheirCell(t *testing.T) {
+	results := copied(t)
+	dir := filepath.Join(results, "live")
+	text := strings.Replace(load(t, dir).Manifest.Text, `systems  = ["raft", "zab"]`, `systems  = ["raft"]`, 1)
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("live.toml", []byte(text), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	held(t, "run", "live.toml", "--keep-live", "--out", results)
+	notes := strings.Join(load(t, dir).Run.Observed, "\n")
+	if !strings.Contains(notes, "live live raft") || strings.Contains(notes, "live live zab") {
+		t.Errorf("want notes on raft and none on zab:\n%s", notes)
+	}
+}
+
 // A scenario gets another live system. Those that it had need not run again.
 func TestKeepLiveKeepsCellsBesideNewOnes(t *testing.T) {
 	results := copied(t)
