@@ -94,7 +94,10 @@ func drawRates(d *results.Data, cells []figure.Placed, trials trialCount) (drawi
 			c.StrokeLine2(courseLine(darkGrey, live), left, y, right, y)
 		}
 	}
-	legend := []entry{{"real processes", 16, sample(true)}, {"simulated", 16, sample(false)}}
+	var legend []entry
+	if len(trials) > 1 { // both modes
+		legend = []entry{{"real processes", 16, sample(true)}, {"simulated", 16, sample(false)}}
+	}
 	g := gridOf(p.titles(), legend, "time (s)", "operations per second", 1.35*vg.Inch)
 	xs, ys := scale{high: end}, scale{high: top}.padded(0, 0.15)
 	return g.drawing(func(i int) *plot.Plot {
