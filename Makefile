@@ -37,7 +37,7 @@ servers: ## build the etcd, Consul and Dragonboat servers into bin, for live run
 
 FIRST := experiments/election-latency.toml # has a result within a minute
 
-experiments: setup $(BIN) ## run all scenarios into results/: TIER=quick, ten minutes, or TIER=full, hours
+experiments: setup $(BIN) ## run all scenarios into results/: TIER=quick, 10 to 20 minutes, or TIER=full, hours
 	@$(BIN) run --tier $(TIER) --out $(OUT) $(FIRST) $(filter-out $(FIRST),$(wildcard experiments/*.toml))
 	@$(BIN) report $(OUT)
 
