@@ -133,10 +133,13 @@ func (t trialCount) String() string {
 	if len(t) == 2 && t["sim"] != t["live"] {
 		return text("sim") + " simulated, " + text("live") + " real"
 	}
-	if _, live := t["live"]; !live {
+	if _, live := t["live"]; live {
+		return text("live")
+	}
+	if _, sim := t["sim"]; sim {
 		return text("sim") + " simulated"
 	}
-	return text("live")
+	return text("conversation")
 }
 
 // numbers says what stands on the axis, and how much is behind it.

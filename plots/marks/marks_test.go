@@ -22,7 +22,7 @@ import (
 const longest = 60
 
 func TestCaptionsAreShortAndSayHowManyTrialsThereAre(t *testing.T) {
-	n := regexp.MustCompile(`n = \d|Means of \d|reads of followers|One trial each`)
+	n := regexp.MustCompile(`n = [1-9]|Means of [1-9]|reads of followers|One trial each`)
 	for _, f := range everyFigure(t) {
 		if words := len(strings.Fields(f.caption)); words > longest {
 			t.Errorf("the caption of %s has %d words: %s", f.name, words, f.caption)
