@@ -109,7 +109,8 @@ var usual = []string{
 }
 
 // ofOne matches a column, and a number of one column other than n(), which all tables have.
-var ofOne = regexp.MustCompile(`^(\w+)$|^\w{3,}\([^()]+\)$`)
+// The number may have a factor.
+var ofOne = regexp.MustCompile(`^(\w+)$|^(?:[\d.]+ ?\* ?)?\w{3,}\([^()]+\)$`)
 
 // numbersOf returns the expressions that are evaluated for each cell: first those of the scenario's figures.
 func numbersOf(s *experiments.Scenario) (all []string) {

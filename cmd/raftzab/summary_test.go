@@ -94,9 +94,9 @@ func TestSummaryMarksDisturbedTrials(t *testing.T) {
 
 // What a figure of the scenario shows is in the table, before all other numbers.
 func TestTheNumbersOfTheFiguresComeFirst(t *testing.T) {
-	text := "[[figure]]\nname = \"a\"\nmark = \"cdf\"\ny = \"votes\"\n[[figure]]\nname = \"b\"\nmark = \"line\"\nmeasures = [\"share(leader == 5)\", \"median(votes) / median(messages)\"]\n"
+	text := "[[figure]]\nname = \"a\"\nmark = \"cdf\"\ny = \"votes\"\n[[figure]]\nname = \"b\"\nmark = \"line\"\nmeasures = [\"share(leader == 5)\", \"24 * mean(terms)\", \"median(votes) / median(messages)\"]\n"
 	got := numbersOf(&experiments.Scenario{Text: []byte(text)})
-	if want := []string{"median(votes)", "share(leader == 5)", "median(elect_ms)"}; !slices.Equal(got[:3], want) || len(got) != len(usual)+1 {
+	if want := []string{"median(votes)", "share(leader == 5)", "24 * mean(terms)", "median(elect_ms)"}; !slices.Equal(got[:4], want) || len(got) != len(usual)+2 {
 		t.Errorf("%q", got)
 	}
 }
