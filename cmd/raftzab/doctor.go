@@ -73,14 +73,14 @@ func prescribe(out io.Writer, facts []lan.Fact) error {
 	return w.Flush()
 }
 
-// systemFact says where a system runs. What it lacks has facts of its own.
+// systemFact says where a system runs, and what is missing elsewhere.
 func systemFact(name string, worlds []run.World, missing func(run.World) string) lan.Fact {
 	f := lan.Fact{Name: name, Meaning: "system under test"}
 	var here, not []string
 	for _, x := range worlds {
 		if why := missing(x); why != "" {
 			not = append(not, fmt.Sprint(x))
-			f.Remedy = "see the lines below for what is missing"
+			f.Remedy = why
 		} else {
 			here = append(here, fmt.Sprint(x))
 		}

@@ -60,6 +60,9 @@ func TestWhatIsWrongHasARemedyAndWhatIsNotHasNone(t *testing.T) {
 			return ""
 		})
 	}
+	if got := missing(worlds[1]).Remedy; got != "no network" {
+		t.Errorf("the remedy %q does not say what is missing", got)
+	}
 	for _, c := range []struct {
 		fact  lan.Fact
 		state string
