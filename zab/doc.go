@@ -189,4 +189,9 @@
 //     the zxid.
 //   - Every packet of a learner connection has the number of the connection, which maps to
 //     one ZooKeeper socket. Close and Refused are the end of that socket.
+//
+// # Claims under test
+//
+// The conversations in testdata name claims, such as E2. results/reference/CLAIMS.md has
+// their texts and verdicts. R1 to R11 are about Raft; here they name the same situation in Zab.
 package zab

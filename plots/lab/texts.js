@@ -15,7 +15,7 @@ const texts = {
   back: ["Back", "上一步"],
   close: ["Close", "关闭"],
   of: ["Step $1 of $2", "第 $1 步，共 $2 步"],
-  last: ["End of the story. Press \"Run\" to go on, or try something yourself.", "故事到此结束。按“运行”继续，或者自己动手试试。"],
+  last: ["This is the last step. After it, press \"Run\" to go on, or try something yourself.", "这是最后一步。结束后可以按“运行”继续，或者自己动手试试。"],
   missed: ["This step does not happen here: your set-up or your actions prevent it. Watch what happens instead, or press \"$1\".", "这一步在这里不会发生：你的设置或操作使它无法发生。看看实际会发生什么，或按“$1”。"],
   changed: ["You changed the set-up, so things can happen that the text does not say.", "你改变了设置，所以实际过程可能与文字不同。"],
   setup: ["Set-up", "设置"],
