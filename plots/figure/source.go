@@ -446,11 +446,7 @@ func (s *Source) label(f *Figure, l layout, p place, among []place) string {
 		differs := func(o place) bool { return o.of.System == p.of.System && o.by[i] != p.by[i] }
 		lone := key != "system" && (key != "mode" || l.x != "system") && !slices.ContainsFunc(among, differs)
 		if p.by[i] != "" && !lone && (key != "mode" || p.by[i] != "sim" || l.x == "system") {
-			name := s.name(f, key, p.by[i])
-			if key == "raft.election_timeout" && !Governs(key, p.of.System) {
-				name = "matched to " + name
-			}
-			parts = append(parts, name)
+			parts = append(parts, s.name(f, key, p.by[i]))
 		}
 	}
 	if len(parts) == 0 {
