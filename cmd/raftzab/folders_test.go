@@ -57,6 +57,31 @@ func TestWithOwnResultsCommandsDoNotReadTheReference(t *testing.T) {
 	sameFiles(t, filesIn(t, referenceResults), want)
 }
 
+// A clone lacks the large simulated files of the reference results, and the figures for print.
+func TestTheReferenceOfAFreshCloneIsNotOutdated(t *testing.T) {
+	smallFile(t, judging)
+	args := []string{"run", "small.toml", "--out", referenceResults}
+	held(t, args...)
+	dir := filepath.Join(referenceResults, "small")
+	for name := range filesIn(t, dir) {
+		if name == "trials-sim-zab.csv" || strings.HasSuffix(name, ".pdf") || strings.HasSuffix(name, ".pgf") {
+			if err := os.Remove(filepath.Join(dir, name)); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	want := filesIn(t, dir)
+	if code, _, errs := raftzab(args...); code != exitHeld || !strings.Contains(errs, "already has the results") || strings.Count(errs, "\n") != 1 {
+		t.Errorf("exit %d\n%s", code, errs)
+	}
+	sameFiles(t, filesIn(t, dir), want)
+
+	file(t, filepath.Join(dir, "trials-sim-raft.csv"), "x")
+	if code, _, errs := raftzab(args...); code != exitHeld || !strings.Contains(errs, "data files are missing or changed") {
+		t.Errorf("with a changed file: exit %d\n%s", code, errs)
+	}
+}
+
 func TestAFolderOfResultsFoldersStandsForAll(t *testing.T) {
 	smallFile(t, small)
 	file(t, "other.toml", small)

@@ -5,7 +5,9 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
+	"errors"
 	"io"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -57,7 +59,7 @@ type identity struct {
 }
 
 func (j *job) identity(s *experiments.Scenario) identity {
-	id := identity{Program: program(), Scenario: s.Name, Text: figure.Without(string(s.Text)), Seed: s.Seed, Flags: j.flags, Shard: j.share, Tables: s.Tables}
+	id := identity{Program: program(), Scenario: s.Name, Text: decisive(string(s.Text)), Seed: s.Seed, Flags: j.flags, Shard: j.share, Tables: s.Tables}
 	for _, c := range s.Cells {
 		if c.Mode != run.Live {
 			continue
@@ -75,10 +77,22 @@ func (j *job) identity(s *experiments.Scenario) identity {
 	return id
 }
 
+// decisive returns the part of a scenario that decides its results: no figures, texts or minutes.
+func decisive(text string) string {
+	text = figure.Without(text)
+	var tree map[string]json.RawMessage
+	if json.Unmarshal([]byte(text), &tree) != nil {
+		return text // it was no TOML
+	}
+	delete(tree, "minutes")
+	rest, _ := json.Marshal(tree) // it was JSON before
+	return string(rest)
+}
+
 // ran reports whether results are of the same program, scenario, seed, flags and shard.
 func (id identity) ran(d *results.Data) bool {
 	m := &d.Manifest
-	return id.Program == d.Run.Program && id.Scenario == m.Scenario && id.Text == figure.Without(m.Text) && id.Seed == m.Seed && maps.Equal(id.Tables, m.Tables) && slices.Equal(id.Flags, m.Flags) && id.Shard == m.Shard
+	return id.Program == d.Run.Program && id.Scenario == m.Scenario && id.Text == decisive(m.Text) && id.Seed == m.Seed && maps.Equal(id.Tables, m.Tables) && slices.Equal(id.Flags, m.Flags) && id.Shard == m.Shard
 }
 
 // full reports whether this is a run of the quick tier and the folder holds one of the full
@@ -132,13 +146,28 @@ func (j *job) outdated(s *experiments.Scenario, dir string) (why string) {
 		return "live trials of other server versions"
 	case slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return !j.ended(&c, d) }):
 		return "trials are missing"
-	case !d.Intact(dir):
+	case !intact(d, dir):
 		return "data files are missing or changed"
 	}
 	return ""
 }
 
 const noResults = "no results yet"
+
+// intact reports whether a folder has its data files as the run wrote them. The reference results may
+// lack simulated files: Git does not keep the large ones, and raftzab data creates them again.
+func intact(d *results.Data, dir string) bool {
+	if filepath.Dir(dir) != referenceResults {
+		return d.Intact(dir)
+	}
+	return !slices.ContainsFunc(d.Files(), func(f results.File) bool {
+		sum, err := results.SumOf(filepath.Join(dir, f.Name))
+		if errors.Is(err, fs.ErrNotExist) {
+			return f.Repeat == results.Nothing
+		}
+		return err != nil || sum != f.SHA256
+	})
+}
 
 // ended reports whether all trials of a cell are in the data, or its system is still not
 // to be had.

@@ -12,7 +12,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftzab/bench/run"
-	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
@@ -78,7 +77,7 @@ func loadShards(dirs []string) (shards []shard, err error) {
 	for _, s := range shards {
 		m := &s.Manifest
 		for _, of := range []struct{ what, a, b string }{
-			{"scenario", first.Scenario, m.Scenario}, {"text of the scenario", figure.Without(first.Text), figure.Without(m.Text)}, {"files with delays", fmt.Sprint(first.Tables), fmt.Sprint(m.Tables)}, {"seed", fmt.Sprint(first.Seed), fmt.Sprint(m.Seed)},
+			{"scenario", first.Scenario, m.Scenario}, {"text of the scenario", decisive(first.Text), decisive(m.Text)}, {"files with delays", fmt.Sprint(first.Tables), fmt.Sprint(m.Tables)}, {"seed", fmt.Sprint(first.Seed), fmt.Sprint(m.Seed)},
 			{"flags", fmt.Sprint(first.Flags), fmt.Sprint(m.Flags)}, {"commit", first.Commit, m.Commit},
 		} {
 			if of.a != of.b {

@@ -248,6 +248,18 @@ func TestWhatHasNotChangedIsNotRunAgain(t *testing.T) {
 	}
 }
 
+func TestANewEstimateOfTheDurationDoesNotRunAScenarioAgain(t *testing.T) {
+	smallFile(t, "minutes = 1\n"+small)
+	held(t, "run", "small.toml")
+	file(t, "small.toml", "minutes = 2\n"+small)
+	if code, _, errs := raftzab("run", "small.toml"); code != exitHeld || !strings.Contains(errs, "already has the results") {
+		t.Errorf("exit %d\n%s", code, errs)
+	}
+	if manifest := read(t, filepath.Join(ownResults, "small", "manifest.json")); !bytes.Contains(manifest, []byte("minutes = 2")) {
+		t.Errorf("the manifest has the old text:\n%s", manifest)
+	}
+}
+
 func edit(t *testing.T, dir, name, from, to string) {
 	t.Helper()
 	path := filepath.Join(dir, name)
