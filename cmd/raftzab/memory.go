@@ -4,6 +4,7 @@ import (
 	"os"
 	"regexp"
 	"runtime/debug"
+	"runtime/metrics"
 	"strconv"
 	"time"
 
@@ -58,6 +59,41 @@ func reserve(scenarios []*experiments.Scenario, jobs int) error {
 	}
 	debug.SetMemoryLimit(int64(heap + most))
 	return nil
+}
+
+// keepRoom holds the limit of the heap above what is in use, until stop is called. Live trials need
+// this: ZooKeeper's client library takes 3 MB for each session, and hardly touches them. At the limit
+// the collector would run all the time, and the clients would be too slow to measure a server.
+func keepRoom() (stop func()) {
+	before := debug.SetMemoryLimit(-1)
+	limit, live := before, []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	end := every(100*time.Millisecond, func() {
+		metrics.Read(live)
+		if inUse := int64(live[0].Value.Uint64()); limit-inUse < heap/2 {
+			limit = inUse + heap
+			debug.SetMemoryLimit(limit)
+		}
+	})
+	return func() {
+		end()
+		debug.SetMemoryLimit(before)
+	}
+}
+
+// every calls f at an interval. When stop returns, the last call has ended.
+func every(interval time.Duration, f func()) (stop func()) {
+	done := make(chan struct{})
+	go func() {
+		for tick := time.Tick(interval); ; {
+			select {
+			case <-tick:
+				f()
+			case <-done:
+				return
+			}
+		}
+	}()
+	return func() { done <- struct{}{} }
 }
 
 var (

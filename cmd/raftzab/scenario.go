@@ -203,6 +203,9 @@ func (m *measuring) batch(numbers []int) error {
 	if len(turns) == 0 {
 		return nil
 	}
+	if cells[0].Mode == run.Live {
+		defer keepRoom()()
+	}
 	m.progress.begin(turns)
 	sums, err := measure(ctx, cells, options)
 	if writing != nil {

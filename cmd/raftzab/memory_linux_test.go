@@ -1,0 +1,57 @@
+package main
+
+import (
+	"runtime/debug"
+	"runtime/metrics"
+	"testing"
+	"time"
+
+	"raftzab/bench/baseline/zookeeper"
+)
+
+// The buffers of these clients are larger than the usual limit of the heap.
+const manyClients = `title    = "Many clients"
+question = "How many reads does ZooKeeper serve?"
+seed     = 1
+warmup   = "1s"
+observe  = "2s"
+limit    = "60s"
+
+[[run]]
+mode     = "live"
+systems  = ["zookeeper"]
+trials   = 1
+loopback = true
+
+[cluster]
+voters = 3
+
+[workload]
+clients = 400
+reads   = 1.0
+rate    = 1000.0
+`
+
+func TestTheHeapHasRoomBesideTheBuffersOfZooKeepersClients(t *testing.T) {
+	if _, err := zookeeper.Find(); err != nil {
+		t.Skip(err)
+	}
+	smallFile(t, manyClients)
+	debug.SetMemoryLimit(heap) // as in main
+	var inUse, limit int64 // the greatest of each
+	stop := every(10*time.Millisecond, func() {
+		live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+		metrics.Read(live)
+		inUse, limit = max(inUse, int64(live[0].Value.Uint64())), max(limit, debug.SetMemoryLimit(-1))
+	})
+	func() {
+		defer stop()
+		held(t, "run", "small.toml")
+	}()
+	if inUse < heap || limit < inUse+heap/4 {
+		t.Errorf("%d MiB were in use, with a limit of %d MiB", inUse>>20, limit>>20)
+	}
+	if after := debug.SetMemoryLimit(-1); after != heap {
+		t.Errorf("the limit stays at %d MiB", after>>20)
+	}
+}
