@@ -7,10 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"runtime"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -42,6 +46,9 @@ file and works offline. It runs the same code as the experiments.
 raftzab replay FILE --trace lab shows a trial of a scenario on this page.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if story != "" && !slices.Contains(page.Stories(), story) {
+				return fail(exitUsage, "--story: there is no story %q; write one of %s", story, strings.Join(page.Stories(), ", "))
+			}
 			var text bytes.Buffer
 			if err := writeLab(&text, nil); err != nil {
 				return err
@@ -57,9 +64,9 @@ raftzab replay FILE --trace lab shows a trial of a scenario on this page.`,
 			if err := os.WriteFile(file, text.Bytes(), 0o666); err != nil {
 				return err
 			}
-			address := file
-			if story != "" {
-				address = "file://" + filepath.ToSlash(file) + "#story=" + story
+			address, err := labAddress(file, story)
+			if err != nil {
+				return err
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), address)
 			if out == "" {
@@ -74,6 +81,16 @@ raftzab replay FILE --trace lab shows a trial of a scenario on this page.`,
 	cmd.Flags().StringVar(&story, "story", "", "begin with this `story`: "+fmt.Sprint(page.Stories()))
 	complete(cmd, "story", cobra.FixedCompletions(page.Stories(), cobra.ShellCompDirectiveNoFileComp))
 	return cmd
+}
+
+// labAddress returns what a browser must open to begin with a story, which may be empty.
+func labAddress(file, story string) (string, error) {
+	if story == "" {
+		return file, nil
+	}
+	file, err := filepath.Abs(file)
+	address := url.URL{Scheme: "file", Path: path.Join("/", filepath.ToSlash(file)), Fragment: "story=" + story}
+	return address.String(), err
 }
 
 // writeLab writes the page of the lab. It begins with these trials by system, or with what
