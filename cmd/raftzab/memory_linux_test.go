@@ -38,6 +38,7 @@ func TestTheHeapHasRoomBesideTheBuffersOfZooKeepersClients(t *testing.T) {
 	}
 	smallFile(t, manyClients)
 	debug.SetMemoryLimit(heap) // as in main
+
 	var inUse, limit int64 // the greatest of each
 	stop := every(10*time.Millisecond, func() {
 		live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
