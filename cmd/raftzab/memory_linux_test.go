@@ -1,6 +1,8 @@
 package main
 
 import (
+	"os"
+	"os/exec"
 	"runtime/debug"
 	"runtime/metrics"
 	"testing"
@@ -35,6 +37,16 @@ rate    = 1000.0
 func TestTheHeapHasRoomBesideTheBuffersOfZooKeepersClients(t *testing.T) {
 	if _, err := zookeeper.Find(); err != nil {
 		t.Skip(err)
+	}
+	// A process looks for ZooKeeper only once, and other tests hide it. So this test gets its own.
+	const alone = "RAFTZAB_TEST_ALONE"
+	if os.Getenv(alone) == "" {
+		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd.Env = append(os.Environ(), alone+"=1")
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Errorf("%v\n%s", err, out)
+		}
+		return
 	}
 	smallFile(t, manyClients)
 	debug.SetMemoryLimit(heap) // as in main
