@@ -20,7 +20,7 @@ func (c *Cluster[M]) await(h *host[M], e event) {
 		switch {
 		case h.life != e.life:
 		case c.now < k.done: // a pause came between
-			c.queue.push(event{at: k.done, kind: handled, node: h.id, life: h.life})
+			c.queue.push(h.event(handled, k.done))
 		default:
 			c.next(h)
 			c.work(h)
@@ -40,7 +40,7 @@ func (c *Cluster[M]) work(h *host[M]) {
 			k.done += c.cfg.Message
 		}
 		if k.done > c.now {
-			c.queue.push(event{at: k.done, kind: handled, node: h.id, life: h.life})
+			c.queue.push(h.event(handled, k.done))
 			return
 		}
 		c.next(h)
@@ -56,7 +56,7 @@ func (c *Cluster[M]) next(h *host[M]) {
 	} else if 2*k.head > cap(k.waiting) {
 		k.waiting, k.head = k.waiting[:copy(k.waiting, k.waiting[k.head:])], 0
 	}
-	c.handle(h, e)
+	c.handle(h, &e)
 }
 
 // departure is when a message leaves that a node sends now.

@@ -82,10 +82,9 @@ func TestResumeKeepsTheOrderWithinAnInstant(t *testing.T) {
 	w.run(5 * ms)
 	w.strike(fault.Pause, 1)
 	w.run(15 * ms)
-	for at, _ := w.c.queue.next(); at < 20*ms; at, _ = w.c.queue.next() { // step by hand, since a handler is not asked between two events of an instant
-		w.c.step()
+	for w.c.now < 20*ms { // step by hand, since a handler is not asked between two events of an instant
+		w.c.step(w.c.queue.pop(20 * ms))
 	}
-	w.c.step()
 	w.strike(fault.Resume, 1)
 	w.run(100 * ms)
 	w.hears(1, 1, "20 receive 1.0 from 2", "20 receive 1.1 from 2", "20 receive 1.2 from 2")

@@ -73,6 +73,11 @@ func (h *host[M]) reset(fsync random.Distribution, seed uint64, trial int) {
 	h.timers.Seed(random.Key(seed, trial, random.Timer, uint64(h.id)))
 }
 
+// event returns an event for the present life of the host.
+func (h *host[M]) event(k kind, at Time) event {
+	return event{at: at, header: header{kind: k, node: h.id, life: h.life}}
+}
+
 // rise begins a life. Its streams are new, under numbers above all others, so
 // whoever still uses an older one finds out. A peer that has sent and got
 // nothing on the older one has nothing to find out: the new one is its as well.
@@ -146,7 +151,7 @@ func (c *Cluster[M]) down(h *host[M]) {
 	h.writes, h.inSync, h.asking = h.writes[:0], 0, cause{}
 	c.resume(h) // what came meanwhile finds nobody,
 	for _, e := range h.core.waiting[h.core.head:] {
-		c.queue.insert(e) // and so does what waited for the core
+		c.queue.push(e) // and so does what waited for the core
 	}
 	h.core.reset()
 	h.up = false
@@ -206,7 +211,7 @@ func (c *Cluster[M]) carryOut(h *host[M]) {
 		r.Hops = c.cause.next().hops
 		slot, x := c.replies.room()
 		x.connection, x.body = *c.connection(r.ID.Session, h.id), *r
-		c.queue.push(event{at: c.net.Reply(c.now, r.ID.Session, h.id, network.ReplySize), kind: answer, node: h.id, slot: slot})
+		c.queue.push(event{at: c.net.Reply(c.now, r.ID.Session, h.id, network.ReplySize), slot: slot, header: header{kind: answer, node: h.id}})
 	}
 	h.node.Replies = h.node.Replies[:0]
 	c.arm(h)
@@ -222,7 +227,7 @@ func (c *Cluster[M]) arm(h *host[M]) {
 		return
 	}
 	h.queued = due
-	c.queue.push(event{at: h.queued, kind: alarm, node: h.id, life: h.life})
+	c.queue.push(h.event(alarm, h.queued))
 }
 
 // delay puts an alarm that is due off, once, by as much as timers are late.
@@ -236,7 +241,7 @@ func (c *Cluster[M]) delay(h *host[M]) bool {
 		return false
 	}
 	h.late, h.queued = h.alarm, c.now+d
-	c.queue.push(event{at: h.queued, kind: alarm, node: h.id, life: h.life})
+	c.queue.push(h.event(alarm, h.queued))
 	return true
 }
 
@@ -277,13 +282,13 @@ func (c *Cluster[M]) sync(h *host[M]) {
 // complete has the fsync under way end at an instant, whatever was said before.
 func (c *Cluster[M]) complete(h *host[M], at Time) {
 	h.synced = at
-	c.queue.push(event{at: at, kind: fsynced, node: h.id, life: h.life})
+	c.queue.push(h.event(fsynced, at))
 }
 
 // save does the same for the image that is being saved.
 func (c *Cluster[M]) save(h *host[M], at Time) {
 	h.saved = at
-	c.queue.push(event{at: at, kind: saved, node: h.id, life: h.life})
+	c.queue.push(h.event(saved, at))
 }
 
 // replace gives the disk another speed. What is under way takes no longer than if it

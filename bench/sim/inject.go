@@ -153,7 +153,7 @@ func (c *Cluster[M]) resume(h *host[M]) {
 	}
 	h.paused = false
 	for _, e := range h.deferred {
-		c.queue.insert(e)
+		c.queue.push(e)
 	}
 	h.deferred = h.deferred[:0]
 }

@@ -43,7 +43,7 @@ func (c *Cluster[M]) launch(at Time, e event, size int) {
 // expect queues the instant at which the first message of a line has left.
 func (c *Cluster[M]) expect(from, to NodeID) {
 	if due, ok := c.line(from, to).Due(); ok {
-		c.queue.push(event{at: due, kind: left, node: to, peer: from})
+		c.queue.push(event{at: due, header: header{kind: left, node: to, peer: from}})
 	}
 }
 

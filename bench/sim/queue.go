@@ -1,9 +1,8 @@
 package sim
 
 import (
-	"cmp"
+	"math"
 	"math/bits"
-	"slices"
 
 	"raftzab/protocols"
 )
@@ -24,153 +23,101 @@ const (
 )
 
 // An event waits in the queue. It holds no pointer: messages, requests and replies
-// lie in slabs.
+// lie in slabs. It has only four fields, so the compiler keeps it in registers.
 type event struct {
 	at   protocols.Time
 	ord  uint64 // first pushed, first popped, among those of one instant
 	slot uint32
-	life uint32 // of node: an event of another life is void
+	header
+}
+
+// A header says what happens, and to which node.
+type header struct {
+	kind kind
 	node protocols.NodeID
 	peer protocols.NodeID
-	kind kind
+	life uint32 // of node: an event of another life is void
 }
 
-// A queue returns events in the order of time. The next ones are sorted: a new event
-// finds its place among them in a few steps. The others are in a heap. Only the keys of
-// events move.
-type queue struct {
-	near   []key // from head on; all come before those in far
-	head   int
-	far    heap
-	events slab[event]
-	ord    uint64
-}
-
-// mostNear is how many events are sorted. More of them cost more steps.
-const mostNear = 64
-
-// A key says when an event is due, and where it lies.
-type key struct {
-	at   protocols.Time
-	rank uint64 // ord, and in the last bits the event's cell
-}
-
-const cellBits = 24 // so many events can wait
-
-func (k key) cell() uint32 { return uint32(k.rank & (1<<cellBits - 1)) }
-
-// before subtracts the keys as numbers of 128 bits. So the processor has no branch to guess.
-func (k key) before(o key) bool {
-	_, borrow := bits.Sub64(k.rank, o.rank, 0)
-	_, borrow = bits.Sub64(uint64(k.at), uint64(o.at), borrow)
+// before subtracts time and order as numbers of 128 bits. So the processor has no branch to guess.
+func (e *event) before(o *event) bool {
+	_, borrow := bits.Sub64(e.ord, o.ord, 0)
+	_, borrow = bits.Sub64(uint64(e.at), uint64(o.at), borrow)
 	return borrow != 0
 }
 
+// A queue returns events in the order of time. Most of them are in a wheel. A heap has
+// those that the wheel does not accept.
+type queue struct {
+	ord   uint64
+	heap  heap
+	wheel wheel
+}
+
 func (q *queue) reset() {
-	q.near, q.head, q.far, q.ord = q.near[:0], 0, q.far[:0], 0
-	q.events.reset()
+	for q.wheel.first != nil {
+		q.wheel.pop()
+	}
+	q.ord, q.heap, q.wheel.now = 0, q.heap[:0], 0
 }
 
+// push adds an event. One that was in the queue before keeps its rank.
 func (q *queue) push(e event) {
-	q.ord++
-	e.ord = q.ord
-	q.insert(e)
+	if e.ord == 0 {
+		q.ord++
+		e.ord = q.ord
+	}
+	if !q.wheel.push(e) {
+		q.heap.push(e)
+	}
 }
 
-// insert takes in an event that has its rank.
-func (q *queue) insert(e event) {
-	slot, cell := q.events.room()
-	*cell = e
-	x := key{e.at, e.ord<<cellBits | uint64(slot)}
-	if len(q.near) == 2*mostNear {
-		q.settle()
-	}
-	if len(q.far) > 0 && q.far[0].before(x) {
-		q.far.push(x)
-		return
-	}
-	h := q.near[q.head:]
-	if q.head > 0 && len(h) > 0 && x.before(h[len(h)/2]) { // the way from the front is shorter
-		q.head--
-		h, i := q.near[q.head:], 0
-		for ; h[i+1].before(x); i++ {
-			h[i] = h[i+1]
+// pop returns the first event, or nil if none is due by an instant. The event is lent
+// until the next call of push.
+func (q *queue) pop(by protocols.Time) *event {
+	first := q.wheel.first
+	if len(q.heap) > 0 && (first == nil || q.heap[0].before(&first.event)) {
+		if q.heap[0].at > by {
+			return nil
 		}
-		h[i] = x
-		return
+		q.wheel.turn(q.heap[0].at)
+		return q.heap.pop()
 	}
-	q.near = append(q.near, x)
-	h = q.near[q.head:]
-	i := len(h) - 1
-	for ; i > 0 && x.before(h[i-1]); i-- {
-		h[i] = h[i-1]
+	if first == nil || first.at > by {
+		return nil
 	}
-	h[i] = x
-}
-
-// settle makes room behind the sorted events. It moves those above mostNear to the heap.
-func (q *queue) settle() {
-	n := copy(q.near, q.near[q.head:])
-	for ; n > mostNear; n-- {
-		q.far.push(q.near[n-1])
-	}
-	q.near, q.head = q.near[:n], 0
-}
-
-// next returns when the first event is due, if there is one.
-func (q *queue) next() (at protocols.Time, ok bool) {
-	if q.head == len(q.near) {
-		if len(q.far) == 0 {
-			return 0, false
-		}
-		q.near, q.head = q.near[:0], 0
-		for len(q.near) < mostNear && len(q.far) > 0 {
-			q.near = append(q.near, q.far.pop())
-		}
-	}
-	return q.near[q.head].at, true
-}
-
-// pop returns the first event. There must be one, and next must have been called.
-func (q *queue) pop() event {
-	slot := q.near[q.head].cell()
-	q.head++
-	q.events.release(slot)
-	return *q.events.at(slot)
+	return q.wheel.pop()
 }
 
 // remove returns the events for which is true, in their order.
 func (q *queue) remove(which func(e *event) bool) (removed []event) {
-	gone := func(k key) bool {
-		e := q.events.at(k.cell())
-		if !which(e) {
-			return false
+	var kept []event
+	now := q.wheel.now
+	for e := q.pop(math.MaxInt64); e != nil; e = q.pop(math.MaxInt64) {
+		if which(e) {
+			removed = append(removed, *e)
+		} else {
+			kept = append(kept, *e)
 		}
-		removed = append(removed, *e)
-		q.events.release(k.cell())
-		return true
 	}
-	q.near = q.near[:q.head+len(slices.DeleteFunc(q.near[q.head:], gone))]
-	rest := slices.DeleteFunc(q.far, gone)
-	q.far = rest[:0]
-	for _, k := range rest { // they may be no heap
-		q.far.push(k)
+	q.wheel.now = now
+	for _, e := range kept {
+		q.push(e)
 	}
-	slices.SortFunc(removed, func(a, b event) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.ord, b.ord)) })
 	return removed
 }
 
 // A heap is 4-ary: half as deep as a binary one, with the four children side by side in
 // memory.
-type heap []key
+type heap []event
 
-func (h *heap) push(x key) {
+func (h *heap) push(x event) {
 	*h = append(*h, x)
 	s := *h
 	i := len(s) - 1
 	for i > 0 {
 		p := (i - 1) / 4
-		if !x.before(s[p]) {
+		if !x.before(&s[p]) {
 			break
 		}
 		s[i] = s[p]
@@ -179,28 +126,28 @@ func (h *heap) push(x key) {
 	s[i] = x
 }
 
-func (h *heap) pop() key {
+// pop moves the first event behind the end of the heap, and returns it there.
+func (h *heap) pop() *event {
 	n := len(*h) - 1
-	top, last, s := (*h)[0], (*h)[n], (*h)[:n]
+	all, s := *h, (*h)[:n]
+	top, last := all[0], &all[n]
 	*h = s
-	if n == 0 {
-		return top
-	}
 	i := 0
 	for first := 1; first < n; first = 4*i + 1 {
-		best, x := first, s[first]
-		for k, y := range s[first+1 : min(first+4, n)] {
-			if y.before(x) {
-				best, x = first+1+k, y
+		best := first
+		for k := first + 1; k < min(first+4, n); k++ {
+			if s[k].before(&s[best]) {
+				best = k
 			}
 		}
-		if !x.before(last) {
+		if !s[best].before(last) {
 			break
 		}
-		s[i], i = x, best
+		s[i], i = s[best], best
 	}
-	s[i] = last
-	return top
+	all[i] = *last
+	*last = top
+	return last
 }
 
 // A slab keeps values in numbered cells and uses freed cells again.

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"testing"
@@ -11,48 +12,48 @@ import (
 
 // Events come in the order of time, and at one instant in the order in which they were
 // pushed, however many wait, and whichever were removed or came back with their old rank.
+// They are due at the same instants, in the same ticks, beyond the wheel, and in the past.
 func TestEventsComeInOrder(t *testing.T) {
-	var q queue
-	var model []event
-	rng := random.Stream(1, 0, random.Swarm, 0)
-	for step := range 200_000 {
-		grows := step/10_000%2 == 0 // up to some thousand events, and down to none
-		switch now := Time(step); {
-		case rng.IntN(1000) == 0:
-			which := func(e *event) bool { return e.node == 3 }
-			removed := q.remove(which)
-			if want := slices.Collect(func(yield func(event) bool) {
-				for _, e := range model {
-					if which(&e) && !yield(e) {
-						return
-					}
+	for _, unit := range []Time{1, 1 << (tickBits - 2), 1 << tickBits, 16 << tickBits} {
+		var q queue
+		var model []event
+		var now Time
+		rng := random.Stream(1, 0, random.Swarm, 0)
+		for step := range 100_000 {
+			grows := step/5_000%2 == 0 // up to some thousand events, and down to none
+			switch {
+			case step%33_000 == 0:
+				q.reset()
+				model, now = nil, 0
+			case rng.IntN(1000) == 0:
+				which := func(e *event) bool { return e.node == 3 }
+				removed := q.remove(which)
+				if want := slices.DeleteFunc(slices.Clone(model), func(e event) bool { return !which(&e) }); !slices.Equal(removed, want) {
+					t.Fatalf("unit %d, step %d: removes %v, want %v", unit, step, removed, want)
 				}
-			}); !slices.Equal(removed, want) {
-				t.Fatalf("step %d: removes %v, want %v", step, removed, want)
+				for _, e := range removed {
+					q.push(e)
+				}
+			case len(model) == 0 || grows && rng.IntN(4) > 0 || rng.IntN(4) == 0:
+				e := event{at: max(1, now+unit*Time(rng.IntN(500)-10)), slot: uint32(step), header: header{node: NodeID(rng.IntN(5))}}
+				q.push(e)
+				e.ord = q.ord
+				i, _ := slices.BinarySearchFunc(model, e.at+1, func(e event, at Time) int { return int(e.at - at) })
+				model = slices.Insert(model, i, e)
+			default:
+				want := model[0]
+				if early := q.pop(want.at - 1); early != nil {
+					t.Fatalf("unit %d, step %d: %+v comes before %v", unit, step, early, want.at)
+				}
+				if got := q.pop(want.at); got == nil || *got != want {
+					t.Fatalf("unit %d, step %d, %d wait: %+v; want %+v", unit, step, len(model), got, want)
+				}
+				model, now = model[1:], max(now, want.at)
 			}
-			for _, e := range removed {
-				q.insert(e)
-			}
-		case len(model) == 0 || grows && rng.IntN(4) > 0 || rng.IntN(4) == 0:
-			e := event{at: now + Time(rng.IntN(500)), slot: uint32(step), node: NodeID(rng.IntN(5))}
-			q.push(e)
-			e.ord = q.ord
-			i, _ := slices.BinarySearchFunc(model, e.at+1, func(e event, at Time) int { return int(e.at - at) })
-			model = slices.Insert(model, i, e)
-		default:
-			at, ok := q.next()
-			if got := q.pop(); !ok || at != model[0].at || got != model[0] {
-				t.Fatalf("step %d, %d wait: %+v, due at %v; want %+v", step, len(model), got, at, model[0])
-			}
-			model = model[1:]
 		}
-	}
-	for range model {
-		q.next()
-		q.pop()
-	}
-	if at, ok := q.next(); ok {
-		t.Errorf("behind the last event there is one at %v", at)
+		if rest := q.remove(func(*event) bool { return true }); !slices.Equal(rest, model) {
+			t.Errorf("unit %d: in the end %v wait, want %v", unit, rest, model)
+		}
 	}
 }
 
@@ -75,9 +76,8 @@ func BenchmarkQueue(b *testing.B) {
 			}
 			i := 0
 			for b.Loop() {
-				q.next()
-				e := q.pop()
-				q.push(event{at: e.at + delays[i%len(delays)], kind: alarm, node: e.node, life: e.life})
+				e := q.pop(math.MaxInt64)
+				q.push(event{at: e.at + delays[i%len(delays)], header: e.header})
 				i++
 			}
 		})

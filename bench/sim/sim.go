@@ -164,27 +164,28 @@ func (c *Cluster[M]) Run(h bench.Handler, until Time) error {
 	}
 	c.wake = h.Wake(c.now)
 	for {
-		c.observe()
-		next := until + 1
-		if at, ok := c.queue.next(); ok {
-			next = at
+		if len(c.observed) > 0 {
+			c.observe()
 		}
-		if c.wake != 0 && c.wake <= next && c.wake <= until {
+		by, wakes := until, c.wake != 0 && c.wake <= until
+		if wakes {
+			by = c.wake - 1 // the handler comes before the events of its instant
+		}
+		switch e := c.queue.pop(by); {
+		case e != nil:
+			c.step(e)
+		case wakes:
 			c.now = max(c.now, c.wake)
 			c.wake = h.Wake(c.now)
-			continue
-		}
-		if next > until {
+		default:
 			c.now = until
 			return nil
 		}
-		c.step()
 	}
 }
 
-// step takes the next event to its node.
-func (c *Cluster[M]) step() {
-	e := c.queue.pop()
+// step takes an event to its node.
+func (c *Cluster[M]) step(e *event) {
 	c.now = max(c.now, e.at) // a deferred event keeps the time at which it was due
 	c.events++
 	c.fold(uint64(e.at) ^ uint64(e.kind)<<60 ^ uint64(e.node)<<48 ^ uint64(e.peer)<<32)
@@ -193,28 +194,29 @@ func (c *Cluster[M]) step() {
 		return
 	}
 	if e.kind == left {
-		c.leave(e)
+		c.leave(*e)
 		return
 	}
 	h := c.hosts[e.node]
 	if h.paused && h.life == e.life {
-		h.deferred = append(h.deferred, e)
+		h.deferred = append(h.deferred, *e)
 		return
 	}
 	if c.cfg.Message > 0 && h.up {
-		c.await(h, e)
+		c.await(h, *e)
 		return
 	}
 	c.handle(h, e)
 }
 
-// handle hands an event to its node.
-func (c *Cluster[M]) handle(h *host[M], e event) {
+// handle hands an event to its node. The event is lent until the node acts.
+func (c *Cluster[M]) handle(h *host[M], e *event) {
 	c.cause = cause{}
 	switch e.kind {
 	case deliver:
-		c.arrive(h, c.packets.at(e.slot), e.life)
-		c.packets.release(e.slot)
+		slot := e.slot
+		c.arrive(h, c.packets.at(slot), e.life)
+		c.packets.release(slot)
 		return
 	case submit:
 		r := c.requests.at(e.slot)
@@ -291,7 +293,9 @@ func (c *Cluster[M]) fold(x uint64) { c.checksum = (c.checksum ^ x) * 0x9e3779b9
 func (c *Cluster[M]) Submit(to NodeID, r bench.Request) {
 	slot, x := c.requests.room()
 	x.connection, x.body = *c.connection(r.ID.Session, to), r
-	c.queue.push(event{at: c.net.Request(c.now, r.ID.Session, to, network.RequestSize+int(r.Size)), kind: submit, node: to, slot: slot, life: c.hosts[to].life})
+	e := c.hosts[to].event(submit, c.net.Request(c.now, r.ID.Session, to, network.RequestSize+int(r.Size)))
+	e.slot = slot
+	c.queue.push(e)
 }
 
 // Disconnect voids what is on its way between the session and the node, and
@@ -312,7 +316,7 @@ func (c *Cluster[M]) connection(session uint32, node NodeID) *uint32 {
 }
 
 // answered hands a reply to the client.
-func (c *Cluster[M]) answered(e event) {
+func (c *Cluster[M]) answered(e *event) {
 	r := c.replies.at(e.slot)
 	c.replies.release(e.slot)
 	if *c.connection(r.body.ID.Session, r.body.Node) == r.connection {

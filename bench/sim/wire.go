@@ -55,14 +55,14 @@ func (c *Cluster[M]) send(h *host[M], m *protocols.Envelope[M]) {
 	if !c.datagrams {
 		h.spoken[m.To], to.spoken[h.id] = max(p.stream, h.spoken[m.To]), max(p.stream, to.spoken[h.id])
 	}
-	c.launch(c.departure(h), event{kind: deliver, node: m.To, peer: h.id, slot: slot, life: to.life}, size)
+	c.launch(c.departure(h), event{slot: slot, header: header{deliver, m.To, h.id, to.life}}, size)
 }
 
 // hangUp tells a peer that the streams before the given one are dead.
 func (c *Cluster[M]) hangUp(h *host[M], to NodeID, stream uint32) {
 	slot, p := c.packets.room()
 	*p = packet[M]{from: h.id, fin: true, stream: stream}
-	c.launch(c.now, event{kind: deliver, node: to, peer: h.id, slot: slot, life: c.hosts[to].life}, 0)
+	c.launch(c.now, event{slot: slot, header: header{deliver, to, h.id, c.hosts[to].life}}, 0)
 }
 
 // cast sends a datagram. The network decides whether it is lost, and whether it arrives twice.
@@ -115,7 +115,7 @@ func (c *Cluster[M]) hurry(from, to NodeID) {
 	c.net.Again(c.now, from, to, due)
 	for i, e := range under {
 		e.at = due[i]
-		c.queue.insert(e)
+		c.queue.push(e)
 	}
 }
 
