@@ -138,7 +138,9 @@ var OfClients = []string{"reads", "reads_failed", "writes", "writes_failed", "re
 var Lasting = []string{"outage_ms", "paper_ms", "overlap_ms", "join_ms", "minority_write_ms", "majority_write_ms", "level_ms", "follow_ms", "recover_ms", "resume_p50_ms", "resume_max_ms"}
 
 // NewTrial returns a row with nothing measured.
-func NewTrial() Trial { return blank[Trial]() }
+func NewTrial() Trial { return blankTrial }
+
+var blankTrial = blank[Trial]()
 
 // blank returns a row in which no number is there.
 func blank[T any]() (row T) {

@@ -13,6 +13,7 @@ import (
 type agenda struct {
 	sources   []source
 	waiting   []phased
+	next      Time // changes only in Due
 	heartbeat Time
 	begin     func(p ...fault.Plan) *fault.Schedule
 	others    func() []int // puts the numbers from 0 up to those of the voters in a drawn order
@@ -64,6 +65,7 @@ func newAgenda(c *Cell, trial int) agenda {
 	}
 	a.sources = append(a.sources, a.begin(plans...))
 	a.others = func() []int { return random.Stream(seed, trial, random.Schedule, 1<<32).Perm(s.Cluster.Voters) }
+	a.lookAhead()
 	return a
 }
 
@@ -102,23 +104,22 @@ func set[T any](property, key *T, keeps fault.Keeps) fault.Keeps {
 }
 
 // Next returns when the agenda wants to be called; zero: it is done.
-func (a *agenda) Next() (next Time) {
+func (a *agenda) Next() Time { return a.next }
+
+func (a *agenda) lookAhead() {
+	a.next = 0
 	for _, s := range a.sources {
-		if at := s.Next(); at != 0 && (next == 0 || at < next) {
-			next = at
-		}
+		a.next = sooner(a.next, s.Next())
 	}
 	for i := range a.waiting {
-		if at := max(a.waiting[i].look, 1); next == 0 || at < next {
-			next = at
-		}
+		a.next = sooner(a.next, max(a.waiting[i].look, 1))
 	}
-	return next
 }
 
 // Due returns the next fault that is due, if there is one; call it until there
 // is none. sent is when the leader last sent its heartbeats.
 func (a *agenda) Due(now, sent Time, v fault.View) (fault.Fault, bool) {
+	defer a.lookAhead()
 	for i := 0; i < len(a.waiting); i++ {
 		p := &a.waiting[i]
 		switch {

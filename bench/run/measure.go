@@ -335,7 +335,7 @@ type witness struct {
 	conductor *conductor
 }
 
-func (w witness) Booted(now Time, node NodeID, r protocols.Recovered) {
+func (w *witness) Booted(now Time, node NodeID, r protocols.Recovered) {
 	w.Invariants.Booted(now, node, r)
 	w.conductor.timers.start(now, node)
 	if f := w.conductor.logged; f != nil {
@@ -343,14 +343,14 @@ func (w witness) Booted(now Time, node NodeID, r protocols.Recovered) {
 	}
 }
 
-func (w witness) Wrote(now Time, node NodeID, x protocols.Write) {
+func (w *witness) Wrote(now Time, node NodeID, x protocols.Write) {
 	w.Invariants.Wrote(now, node, x)
 	if f := w.conductor.logged; f != nil {
 		f(node, x.After, x.Entries)
 	}
 }
 
-func (w witness) Sent(now Time, from, to NodeID, kind uint8, size int) {
+func (w *witness) Sent(now Time, from, to NodeID, kind uint8, size int) {
 	w.conductor.sent(from, to, kind, size)
 	w.conductor.election.hinders(from, to, kind, w.conductor.sys)
 	if g := w.conductor.stage; g != nil {

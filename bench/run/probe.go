@@ -13,6 +13,7 @@ type prober struct {
 	servers  int
 	interval Time
 	start    Time
+	next     Time     // when the next write is due
 	sent     int      // so many writes in this trial
 	seq      []uint32 // by server, which is also its client's session; never starts over within a run
 	first    []uint32 // by server: the first write submitted after t0
@@ -25,7 +26,7 @@ func (p *prober) reset(servers int, interval, start Time) {
 	if p.servers != servers {
 		p.servers, p.seq, p.first = servers, make([]uint32, servers+1), make([]uint32, servers+1)
 	}
-	p.interval, p.start, p.sent, p.begun, p.outage = interval, start, 0, false, -1
+	p.interval, p.start, p.next, p.sent, p.begun, p.outage = interval, start, start, 0, false, -1
 }
 
 // restart begins numbering anew, where a trial has servers of its own.
@@ -38,19 +39,18 @@ func (p *prober) begin(now Time) {
 	}
 }
 
-// next is when the next write is due.
-func (p *prober) next() Time { return p.start + p.interval*Time(p.sent)/Time(p.servers) }
-
 // wake submits what is due and returns when to be called again.
 func (p *prober) wake(now Time, c *conductor) Time {
-	for ; p.next() <= now; p.sent++ {
+	for p.next <= now {
 		session := uint32(p.sent%p.servers) + 1
+		p.sent++
+		p.next = p.start + p.interval*Time(p.sent)/Time(p.servers)
 		p.seq[session]++
 		seq := p.seq[session]
 		c.submit(now, NodeID(session), bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: session, Seq: seq},
 			Key: session, Op: kv.Put, Size: 8, Value: uint64(session)<<32 | uint64(seq)}})
 	}
-	return p.next()
+	return p.next
 }
 
 func (p *prober) reply(now Time, r bench.Reply) {

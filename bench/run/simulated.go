@@ -65,7 +65,7 @@ func simulated[M protocols.Message](protocol string, make maker[M], countable fu
 			grow = w.staged(grow, s, countable)
 		}
 		cfg := virtual[M](s, cell.System)
-		cfg.New, cfg.Witness, cfg.Trace, cfg.KindName = grow, witness{w.checks, &w.conductor}, tell, kindName
+		cfg.New, cfg.Witness, cfg.Trace, cfg.KindName = grow, &witness{w.checks, &w.conductor}, tell, kindName
 		w.cluster = sim.New(cfg, cell.Seed, 0)
 		return w, nil
 	}
