@@ -40,6 +40,8 @@ type Staleness struct {
 	now      protocols.Time
 	acked    []rises // by key
 	sessions map[sessionKey]*view
+	views    arena[view]
+	steps    arena[reached] // of the views
 	cells    [protocols.Observer + 1][protocols.ReadSync + 1]Reads
 	first    *Violation
 }
@@ -94,7 +96,7 @@ func (s *Staleness) Record(o *workload.Operation) {
 		s.read(o)
 	case o.Outcome == bench.OK && o.Version > 0:
 		s.acked[o.Key].rise(o.End, o.Version, ackedSteps)
-		s.view(o).wrote.rise(o.End, o.Version, viewSteps)
+		s.learn(&s.view(o).wrote, o)
 	}
 }
 
@@ -137,16 +139,37 @@ func (s *Staleness) read(o *workload.Operation) {
 	if own, _ := v.wrote.before(o.Start + 1); own > o.Version {
 		r.NotOwn++
 	}
-	v.read.rise(o.End, o.Version, viewSteps)
+	s.learn(&v.read, o)
 }
 
 func (s *Staleness) view(o *workload.Operation) *view {
 	v := s.sessions[sessionKey{o.Client, o.Key}]
 	if v == nil {
-		v = &view{}
+		v = &s.views.take(1)[0]
 		s.sessions[sessionKey{o.Client, o.Key}] = v
 	}
 	return v
+}
+
+// learn adds the version of an answer to one half of a view.
+func (s *Staleness) learn(x *rises, o *workload.Operation) {
+	if n := len(x.steps); n == cap(x.steps) && n < viewSteps {
+		x.steps = append(s.steps.take(max(1, 2*n))[:0], x.steps...)
+	}
+	x.rise(o.End, o.Version, viewSteps)
+}
+
+// An arena cuts small slices from large blocks. There is a view for each client and key, so
+// without it most operations would allocate.
+type arena[T any] []T
+
+// take returns n zero values.
+func (a *arena[T]) take(n int) (values []T) {
+	if len(*a) < n {
+		*a = make([]T, max(n, 1024))
+	}
+	values, *a = (*a)[:n:n], (*a)[n:]
+	return values
 }
 
 // How many steps are remembered. With fewer acknowledgements than the first of a

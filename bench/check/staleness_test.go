@@ -329,6 +329,20 @@ func TestWhatIsForgottenIsCounted(t *testing.T) {
 	}
 }
 
+// Each operation here is the first of its client on its key, or shows a new version.
+func TestViewsDoNotAllocateOneByOne(t *testing.T) {
+	const clients, keys, versions = 100, 100, 5
+	allocs := testing.AllocsPerRun(1, func() {
+		s := NewStaleness()
+		for i := range uint32(clients * keys * versions) {
+			s.Record(&workload.Operation{Client: i % clients, Key: i / clients % keys, Op: kv.Get, Version: uint64(1 + i/clients/keys)})
+		}
+	})
+	if per := allocs / (clients * keys * versions); per > 0.01 {
+		t.Errorf("%.3f allocations per operation", per)
+	}
+}
+
 func TestReadsOfTrialsAddUp(t *testing.T) {
 	var sum Reads
 	for _, words := range []string{"c1w1 0-1, c2r0 2-3, c2r1 4-5, c2r0! 6-7", "c1w1 0-1, c1w2 0-2, c2r0 12-13, c2r1 14-15"} {
