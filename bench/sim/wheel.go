@@ -75,7 +75,7 @@ func (w *wheel) pop() *event {
 
 // seek returns the next bucket with events, from b on and around the wheel. There must be one.
 func (w *wheel) seek(b uint) uint {
-	word, rest := b/64, w.used[b/64%64]>>(b%64)<<(b%64)
+	word, rest := b/64, w.used[b/64]>>(b%64)<<(b%64)
 	for rest == 0 {
 		word = (word + 1) % uint(len(w.used))
 		rest = w.used[word]
