@@ -193,8 +193,15 @@ type Output[M Message] struct {
 
 // Send adds the message m. A message from a node to itself is passed to Receive right
 // after the current call. It does not use the network, so no fault affects it.
-func (o *Output[M]) Send(to NodeID, m M) {
-	o.Messages = append(o.Messages, Envelope[M]{to, m})
+func (o *Output[M]) Send(to NodeID, m M) { *o.Compose(to) = m }
+
+// Compose is Send for a zero message, which the caller fills in before it adds the next
+// one. This is faster, because a message is large and Send copies it.
+func (o *Output[M]) Compose(to NodeID) *M {
+	o.Messages = append(o.Messages, Envelope[M]{})
+	e := &o.Messages[len(o.Messages)-1]
+	e.To = to
+	return &e.Msg
 }
 
 // Reset empties the output. It keeps the buffers and Listen.
@@ -207,7 +214,9 @@ func (o *Output[M]) Reset() {
 // ResetDeliveries empties only the input for the state machine.
 func (e *Effects) ResetDeliveries() {
 	e.Restore, e.Abandoned = EntryID{}, false
-	e.Committed, e.Reads, e.Refused = e.Committed[:0], e.Reads[:0], e.Refused[:0]
+	e.Committed = e.Committed[:0]
+	e.Reads = e.Reads[:0]
+	e.Refused = e.Refused[:0]
 }
 
 // A Replica is one member of a replicated log, as a pure state machine. It never

@@ -54,27 +54,33 @@ func (r *Replica) write(after protocols.EntryID, es []protocols.Entry, out *Outp
 	if r.unsaved {
 		r.unsaved, r.saving = false, r.seq
 	}
-	out.Writes = append(out.Writes, protocols.Write{Seq: r.seq, Registers: protocols.Registers{r.currentTerm, uint64(r.votedFor)},
-		Snapshot: r.snapshot.At, Base: r.log.Base(), After: after, Entries: es})
+	out.Writes = append(out.Writes, protocols.Write{})
+	w := &out.Writes[len(out.Writes)-1]
+	w.Seq, w.Registers[0], w.Registers[1] = r.seq, r.currentTerm, uint64(r.votedFor)
+	w.Snapshot, w.Base, w.After, w.Entries = r.snapshot.At, r.log.Base(), after, es
 }
 
 // save writes the registers, unless a write since they changed has them.
 func (r *Replica) save(out *Output) {
 	if r.unsaved {
-		r.write(r.log.Last(), nil, out)
+		r.writeRegisters(out)
 	}
 }
+
+func (r *Replica) writeRegisters(out *Output) { r.write(r.log.Last(), nil, out) }
 
 // promise sends m once everything it may rest on is durable: all that has been
 // written. Figure 2: persistent state is updated on stable storage before
 // responding to RPCs; and before asking for votes, for that tells one's own.
-func (r *Replica) promise(to protocols.NodeID, m Message, out *Output) {
+func (r *Replica) promise(to protocols.NodeID, m Message, out *Output) { *r.promised(to, out) = m }
+
+// promised is promise for a zero message, which the caller fills in.
+func (r *Replica) promised(to protocols.NodeID, out *Output) *Message {
 	r.save(out)
 	if r.persisted == r.seq {
-		out.Send(to, m)
-	} else {
-		r.held.Hold(r.seq, to, m)
+		return out.Compose(to)
 	}
+	return r.held.Compose(r.seq, to)
 }
 
 // truncate drops the entries after id, which conflict with the leader's.

@@ -98,27 +98,35 @@ var sizes = [messageTypes]int{
 
 // Kind returns the message's kind. It is the type, or a separate kind if Data is set.
 func (m Message) Kind() uint8 {
-	if m.Data {
-		return uint8(m.Type) + 2
-	}
-	return uint8(m.Type)
+	kind, _, _ := m.Summary()
+	return kind
 }
 
 // Size returns the number of bytes on the wire, without the chunk.
 func (m Message) Size() int {
-	n := sizes[m.Type] + entrySize*len(m.Entries)
-	for i := range m.Entries {
-		n += int(m.Entries[i].Command.Size)
-	}
-	return n
+	_, size, _ := m.Summary()
+	return size
 }
 
 // Chunk returns the part of a snapshot that is sent with an InstallSnapshot.
 func (m Message) Chunk() protocols.Chunk {
-	if m.Type == InstallSnapshot {
-		return m.Snapshot
+	_, _, chunk := m.Summary()
+	return chunk
+}
+
+// Summary returns the results of Kind, Size and Chunk, and does not copy the message.
+func (m *Message) Summary() (kind uint8, size int, chunk protocols.Chunk) {
+	if kind = uint8(m.Type); m.Data {
+		kind += 2
 	}
-	return protocols.Chunk{}
+	size = sizes[m.Type]
+	for i := range m.Entries {
+		size += entrySize + int(m.Entries[i].Command.Size)
+	}
+	if m.Type == InstallSnapshot {
+		chunk = m.Snapshot
+	}
+	return kind, size, chunk
 }
 
 // String returns the fields that this type of message has.

@@ -81,7 +81,9 @@ func (p *progress) succeeded(index uint64) {
 		p.underway -= p.window[n].bytes
 		n++
 	}
-	p.window = p.window[:copy(p.window, p.window[n:])]
+	if n > 0 {
+		p.window = p.window[:copy(p.window, p.window[n:])]
+	}
 	if p.isInstalling() {
 		if p.matchIndex < p.installing.At.Index {
 			return
@@ -132,6 +134,9 @@ func (p *progress) isInstalling() bool { return p.installing.At != protocols.Ent
 
 // member returns what is known of id, nil if it is no member.
 func (r *Replica) member(id protocols.NodeID) *progress {
+	if i := uint(id) - 1; i < uint(len(r.members)) && r.members[i].id == id { // the usual numbering
+		return &r.members[i]
+	}
 	for i := range r.members {
 		if r.members[i].id == id {
 			return &r.members[i]

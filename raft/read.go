@@ -49,14 +49,19 @@ func (r *Replica) confirm(now protocols.Time, out *Output) {
 		return
 	}
 	r.self.answered = r.round
-	if r.confirmed < r.round {
+	if r.confirmed+1 < r.round {
 		r.confirmed = max(r.confirmed, r.reached(func(p *progress) uint64 { return p.answered }))
+	} else if r.confirmed < r.round && r.answered(r.round) { // one open round needs no sorting
+		r.confirmed = r.round
 	}
 	if r.asked != 0 && r.asked <= r.confirmed {
 		r.confirmedAt, r.leased, r.asked = r.askedAt, true, 0
 	}
 	if r.cfg.CheckQuorum {
 		r.heardAt = protocols.Time(r.reached(func(p *progress) uint64 { return uint64(p.heard) }))
+	}
+	if len(r.reads) == 0 {
+		return
 	}
 	if !r.active() {
 		return // it does not know yet what is committed (dissertation 6.4, step 1)
@@ -71,6 +76,17 @@ func (r *Replica) confirm(now protocols.Time, out *Output) {
 	if len(r.reads) > 0 && r.confirmed == r.round {
 		r.heartbeat(now, out)
 	}
+}
+
+// answered reports whether a majority has answered a round.
+func (r *Replica) answered(round uint64) bool {
+	n, voters := 0, r.voters()
+	for i := range voters {
+		if voters[i].answered >= round {
+			n++
+		}
+	}
+	return n >= r.majority()
 }
 
 // forever is later than any time.

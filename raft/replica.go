@@ -87,28 +87,35 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	if err := cfg.Validate(); err != nil {
 		panic(err)
 	}
-	at := recovered.Snapshot.At.Index
 	r := &Replica{
-		cfg:         cfg,
-		rng:         rng,
-		currentTerm: recovered.Registers[0],
-		votedFor:    protocols.NodeID(recovered.Registers[1]),
-		log:         protocols.NewLog(recovered),
-		snapshot:    recovered.Snapshot,
-		commitIndex: at,
-		delivered:   at,
-		members:     make([]progress, len(cfg.Voters)+len(cfg.Learners)),
-		scratch:     make([]uint64, len(cfg.Voters)),
+		cfg:     cfg,
+		members: make([]progress, len(cfg.Voters)+len(cfg.Learners)),
+		scratch: make([]uint64, len(cfg.Voters)),
 	}
-	room := make([]flight, 4*len(r.members)) // enough for most windows; those that need more grow
+	r.Reset(recovered, rng)
+	return r
+}
+
+// Reset is New with the same settings, in the memory of r. The entries in earlier outputs
+// of r must not be used any more.
+func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
+	*r = Replica{cfg: r.cfg, rng: rng, log: r.log, held: r.held,
+		members: r.members, scratch: r.scratch, reads: r.reads[:0], underway: r.underway[:0]}
+	r.held.Clear()
+	r.log.Reset(recovered)
+	r.currentTerm = recovered.Registers[0]
+	r.votedFor = protocols.NodeID(recovered.Registers[1])
+	r.snapshot = recovered.Snapshot
+	r.commitIndex, r.delivered = r.snapshot.At.Index, r.snapshot.At.Index
 	for i := range r.members {
 		p := &r.members[i]
-		p.id, p.window = cfg.member(i), room[4*i:4*i:4*i+4]
+		window := p.window[:0]
+		*p = progress{}
+		p.id, p.window = r.cfg.member(i), window
 	}
-	r.self = r.member(cfg.ID)
-	r.votes = r.isVoter(cfg.ID)
+	r.self = r.member(r.cfg.ID)
+	r.votes = r.isVoter(r.cfg.ID)
 	r.role = r.resting()
-	return r
 }
 
 // Wake checks the deadlines. The first call starts the election timer.

@@ -88,20 +88,13 @@ func (r *Replica) heartbeat(now protocols.Time, out *Output) {
 // disk need not have them: it promises nothing with them. Where only a snapshot
 // helps, it asks nothing of the follower's log: every log agrees up to index 0.
 func (r *Replica) sendAppendEntries(p *progress, es []protocols.Entry, out *Output) {
-	var prev protocols.EntryID
+	m := out.Compose(p.id)
+	m.Type, m.Term, m.Round = AppendEntries, r.currentTerm, r.round
+	m.Entries, m.Data = es, holdsCommands(es)
+	m.LeaderCommit, p.told = r.commitIndex, r.commitIndex
 	if !p.isInstalling() && p.nextIndex > r.log.Base().Index {
-		prev = r.entryID(p.nextIndex - 1)
+		m.PrevLog = r.entryID(p.nextIndex - 1)
 	}
-	p.told = r.commitIndex
-	out.Send(p.id, Message{
-		Type:         AppendEntries,
-		Data:         holdsCommands(es),
-		Term:         r.currentTerm,
-		Round:        r.round,
-		PrevLog:      prev,
-		Entries:      es,
-		LeaderCommit: r.commitIndex,
-	})
 }
 
 // appendEntriesResponse takes in what a follower has, and sends what it has not.
@@ -170,9 +163,8 @@ func (r *Replica) notify(out *Output) {
 
 // appendEntries takes in the entries of the current leader (§5.3, figure 2).
 func (r *Replica) appendEntries(now protocols.Time, from protocols.NodeID, m *Message, out *Output) {
-	reply := Message{Type: AppendEntriesResponse, Term: r.currentTerm, Round: m.Round, Data: m.Data}
 	if m.Term < r.currentTerm {
-		r.promise(from, reply, out)
+		r.respond(m, r.promised(from, out))
 		return
 	}
 	r.follow(now, from, out)
@@ -180,11 +172,11 @@ func (r *Replica) appendEntries(now protocols.Time, from protocols.NodeID, m *Me
 	// The consistency check: "If the follower does not find an entry in its log
 	// with the same index and term, then it refuses the new entries."
 	if !r.holds(m.PrevLog) {
+		reply := r.respond(m, r.promised(from, out))
 		reply.PrevLog = m.PrevLog
 		if reply.Conflict = r.mayShare(m.PrevLog); r.cfg.Backtrack == BacktrackOne {
 			reply.Conflict = protocols.EntryID{Index: m.PrevLog.Index - 1}
 		}
-		r.promise(from, reply, out)
 		return
 	}
 	es := m.Entries
@@ -201,22 +193,28 @@ func (r *Replica) appendEntries(now protocols.Time, from protocols.NodeID, m *Me
 		r.write(before, r.log.Append(es...), out)
 	}
 	if len(m.Entries) == 0 {
-		r.showLife(from, reply, out)
+		r.showLife(from, m, out)
 	}
+	reply := r.respond(m, r.promised(from, out))
 	reply.Success, reply.MatchIndex = true, m.PrevLog.Index+uint64(len(m.Entries))
-	r.promise(from, reply, out)
 	// What lies behind the last new entry is not known to agree (figure 2).
 	r.commit(min(m.LeaderCommit, reply.MatchIndex), out)
+}
+
+// respond makes reply a response to the AppendEntries m: so far, a rejection.
+func (r *Replica) respond(m, reply *Message) *Message {
+	reply.Type, reply.Term, reply.Round, reply.Data = AppendEntriesResponse, r.currentTerm, m.Round, m.Data
+	return reply
 }
 
 // showLife answers a heartbeat at once if the response to an earlier one still waits
 // for the disk: a slow disk is no reason to take its server for dead. The answer
 // rejects position 0, where all logs agree. So it says nothing of the log, and the
 // leader learns only that this server follows it.
-func (r *Replica) showLife(leader protocols.NodeID, reply Message, out *Output) {
+func (r *Replica) showLife(leader protocols.NodeID, m *Message, out *Output) {
 	r.save(out)
 	if r.persisted < r.owed && r.saving <= r.persisted {
-		out.Send(leader, reply)
+		r.respond(m, out.Compose(leader))
 	}
 	r.owed = r.seq
 }

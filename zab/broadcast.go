@@ -53,7 +53,7 @@ func (r *Replica) request(now Time, m *Message, out *Output) {
 }
 
 func (r *Replica) sendProposal(to NodeID, e *Entry, out *Output) {
-	r.toLearner(to, Message{Type: Proposal, Zxid: e.ID, Command: e.Command}, out)
+	r.toLearner(to, Proposal, e.ID, out).Command = e.Command
 }
 
 // ack counts a learner's copy. It has all before z too: acknowledgements come in
@@ -96,9 +96,9 @@ func (r *Replica) tryToCommit(out *Output) {
 			switch {
 			case o.learners[id].stage < syncing:
 			case r.isVoter(id):
-				r.toLearner(id, Message{Type: Commit, Zxid: e.ID}, out)
+				r.toLearner(id, Commit, e.ID, out)
 			default:
-				r.toLearner(id, Message{Type: Inform, Zxid: e.ID, Command: e.Command}, out)
+				r.toLearner(id, Inform, e.ID, out).Command = e.Command
 			}
 		}
 		r.answerSyncs(e.ID, out)
@@ -131,7 +131,7 @@ func (r *Replica) following(m *Message, out *Output) {
 	switch m.Type {
 	case Proposal:
 		r.logOne(Entry{ID: m.Zxid, Command: m.Command}, out)
-		r.promiseLeader(Message{Type: Ack, Zxid: m.Zxid}, out)
+		r.promiseLeader(Ack, m.Zxid, out)
 	case Commit:
 		// The head of what is pending, or nothing: ZooKeeper's follower ends its
 		// process here.
@@ -145,7 +145,7 @@ func (r *Replica) following(m *Message, out *Output) {
 	case Sync:
 		r.synced(m, out)
 	case Ping:
-		r.toLeader(Message{Type: Ping}, out)
+		r.toLeader(Ping, Zxid{}, out)
 	default:
 		r.illegal(r.leader, m)
 	}

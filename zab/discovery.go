@@ -60,22 +60,30 @@ func (r *Replica) connect(now Time, out *Output) {
 	l.tries++
 	l.up, l.tried, l.rejected = true, now, false
 	l.connectAt, l.deadline = 0, now+l.timeout
-	info := Message{Type: FollowerInfo, Zxid: Zxid{Epoch: r.acceptedEpoch}}
+	info := FollowerInfo
 	if r.isObserver() {
-		info.Type = ObserverInfo
+		info = ObserverInfo
 	}
-	r.promiseLeader(info, out)
+	r.promiseLeader(info, Zxid{Epoch: r.acceptedEpoch}, out)
 }
 
-func (r *Replica) toLeader(m Message, out *Output) {
-	m.Learner, m.Conn = r.cfg.ID, r.link.conn
-	out.Send(r.leader, m)
+// toLeader sends a packet on the learner connection. The caller may fill in more.
+func (r *Replica) toLeader(t MessageType, z Zxid, out *Output) *Message {
+	return packet(out.Compose(r.leader), t, z, r.cfg.ID, r.link.conn)
 }
 
-// promiseLeader is toLeader for what waits for the disk.
-func (r *Replica) promiseLeader(m Message, out *Output) {
-	m.Learner, m.Conn = r.cfg.ID, r.link.conn
-	r.promise(r.leader, m, out)
+// promiseLeader is toLeader for a packet that waits until everything written so far is durable.
+func (r *Replica) promiseLeader(t MessageType, z Zxid, out *Output) *Message {
+	if r.persisted == r.seq {
+		return r.toLeader(t, z, out)
+	}
+	return packet(r.held.Compose(r.seq, r.leader), t, z, r.cfg.ID, r.link.conn)
+}
+
+// packet fills in what all packets of a learner connection have.
+func packet(m *Message, t MessageType, z Zxid, learner NodeID, conn uint32) *Message {
+	m.Type, m.Zxid, m.Learner, m.Conn = t, z, learner, conn
+	return m
 }
 
 // connectAgain is what a refused connection leads to: the leader-elect may be
@@ -106,7 +114,7 @@ func (r *Replica) lostLeader(now Time, out *Output) {
 func (r *Replica) closeLeader(out *Output) {
 	l := &r.link
 	if l.up {
-		r.toLeader(Message{Type: Close}, out)
+		r.toLeader(Close, Zxid{}, out)
 	}
 	l.up, l.connectAt, l.deadline = false, 0, 0
 }
@@ -155,15 +163,15 @@ func (r *Replica) leaderInfo(now Time, epoch uint64, out *Output) {
 		r.leave(now, out)
 		return
 	}
-	ack := Message{Type: AckEpoch, CurrentEpoch: r.currentEpoch, Zxid: r.history.Last()}
+	current := r.currentEpoch
 	if epoch == r.acceptedEpoch {
-		ack.CurrentEpoch = NoEpoch
+		current = NoEpoch
 	} else {
 		r.acceptedEpoch = epoch
 		r.writeEpochs(out)
 	}
 	r.enter(protocols.Synchronization, epoch, out)
-	r.promiseLeader(ack, out)
+	r.promiseLeader(AckEpoch, r.history.Last(), out).CurrentEpoch = current
 }
 
 // --- leader: Leader.lead, getEpochToPropose, waitForEpochAck
@@ -183,6 +191,12 @@ type office struct {
 	syncs    []pendingSync
 	acks     []Zxid  // scratch
 	entries  []Entry // scratch
+}
+
+// vacate forgets everything, and keeps the memory.
+func (o *office) vacate() {
+	clear(o.learners)
+	*o = office{learners: o.learners, syncs: o.syncs[:0], acks: o.acks[:0], entries: o.entries[:0]}
 }
 
 // A handler is the leader's end of a learner connection: LearnerHandler.
@@ -215,8 +229,7 @@ const (
 // earlier FOLLOWERINFO was refused.
 func (r *Replica) lead(now Time, out *Output) {
 	o := &r.office
-	clear(o.learners)
-	*o = office{learners: o.learners, syncs: o.syncs[:0], acks: o.acks[:0], entries: o.entries[:0]}
+	o.vacate()
 	o.waitTill = now + r.ticks(r.cfg.InitLimit)
 	o.learners[r.cfg.ID] = handler{stage: connected}
 	r.raiseEpoch(r.acceptedEpoch)
@@ -269,7 +282,7 @@ func (r *Replica) closeLearners(out *Output) {
 
 func (r *Replica) closeLearner(id NodeID, out *Output) {
 	if l := &r.office.learners[id]; l.stage != absent {
-		r.toLearner(id, Message{Type: Close}, out)
+		r.toLearner(id, Close, Zxid{}, out)
 		r.forget(id)
 	}
 }
@@ -280,9 +293,9 @@ func (r *Replica) forget(id NodeID) {
 	r.office.syncs = slices.DeleteFunc(r.office.syncs, func(s pendingSync) bool { return s.of == id })
 }
 
-func (r *Replica) toLearner(id NodeID, m Message, out *Output) {
-	m.Learner, m.Conn = id, r.office.learners[id].conn
-	out.Send(id, m)
+// toLearner sends a packet on a learner's connection. The caller may fill in more.
+func (r *Replica) toLearner(id NodeID, t MessageType, z Zxid, out *Output) *Message {
+	return packet(out.Compose(id), t, z, id, r.office.learners[id].conn)
 }
 
 // fromLearner takes a packet in, of the connection that is up or for a new one.
@@ -378,7 +391,7 @@ func (r *Replica) epochDurable(now Time, out *Output) {
 func (r *Replica) inform(now Time, to NodeID, out *Output) {
 	l := &r.office.learners[to]
 	l.stage, l.deadline = informed, now+r.ticks(r.cfg.InitLimit)
-	r.toLearner(to, Message{Type: LeaderInfo, Zxid: Zxid{Epoch: r.office.epoch}}, out)
+	r.toLearner(to, LeaderInfo, Zxid{Epoch: r.office.epoch}, out)
 }
 
 // ackEpoch compares what the learner has with what we have: the leader refuses

@@ -20,14 +20,10 @@ type mark struct {
 // and then entries.
 func (r *Replica) write(after Zxid, entries []Entry, out *Output) {
 	r.seq++
-	out.Writes = append(out.Writes, protocols.Write{
-		Seq:       r.seq,
-		Registers: protocols.Registers{r.acceptedEpoch, r.currentEpoch},
-		Snapshot:  r.snapshot.At,
-		Base:      r.history.Base(),
-		After:     after,
-		Entries:   entries,
-	})
+	out.Writes = append(out.Writes, protocols.Write{})
+	w := &out.Writes[len(out.Writes)-1]
+	w.Seq, w.Registers[0], w.Registers[1] = r.seq, r.acceptedEpoch, r.currentEpoch
+	w.Snapshot, w.Base, w.After, w.Entries = r.snapshot.At, r.history.Base(), after, entries
 	r.marks = append(r.marks, mark{r.seq, r.history.Last()})
 }
 
@@ -55,15 +51,6 @@ func (r *Replica) cut(z Zxid, out *Output) {
 	if z != r.history.Last() {
 		r.history.Truncate(z)
 		out.Emit(Event{Kind: protocols.LogTruncated, At: z})
-	}
-}
-
-// promise sends m once everything written so far is durable.
-func (r *Replica) promise(to NodeID, m Message, out *Output) {
-	if r.persisted == r.seq {
-		out.Send(to, m)
-	} else {
-		r.held.Hold(r.seq, to, m)
 	}
 }
 

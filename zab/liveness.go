@@ -61,7 +61,7 @@ func (r *Replica) ping(now Time, out *Output) {
 			r.closeLearner(id, out)
 			continue
 		}
-		r.toLearner(id, Message{Type: Ping, Zxid: o.proposed}, out)
+		r.toLearner(id, Ping, o.proposed, out)
 	}
 }
 

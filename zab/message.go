@@ -107,7 +107,9 @@ type Message struct {
 func (m Message) Kind() uint8 { return uint8(m.Type) }
 
 // Chunk returns the snapshot of a Snap. It is always the whole snapshot.
-func (m Message) Chunk() protocols.Chunk {
+func (m Message) Chunk() protocols.Chunk { return m.chunk() }
+
+func (m *Message) chunk() protocols.Chunk {
 	if m.SnapshotSize == 0 { // no SNAP, or one of the empty state
 		return protocols.Chunk{}
 	}
@@ -117,23 +119,30 @@ func (m Message) Chunk() protocols.Chunk {
 // Size returns the number of bytes of the same packet in ZooKeeper. A notification has a
 // length and 40 bytes. Other packets are a QuorumPacket (type, zxid, two lengths) and its
 // data. The configuration in notifications and NEWLEADER is not counted.
-func (m Message) Size() int {
-	const packet = 4 + 8 + 4 + 4
+func (m Message) Size() int { return m.size() }
+
+func (m *Message) size() int {
+	const header = 4 + 8 + 4 + 4
 	switch m.Type {
 	case Notification:
 		return 4 + 40
 	case FollowerInfo, ObserverInfo: // LearnerInfo: sid, protocol version, configuration version
-		return packet + 8 + 4 + 8
+		return header + 8 + 4 + 8
 	case LeaderInfo, AckEpoch:
-		return packet + 4
+		return header + 4
 	case Request, SyncRequest: // session, cxid, opcode
-		return packet + 8 + 4 + 4 + int(m.Command.Size)
+		return header + 8 + 4 + 4 + int(m.Command.Size)
 	case Proposal, Inform: // TxnHeader: session, cxid, zxid, time, type
-		return packet + 8 + 4 + 8 + 8 + 4 + int(m.Command.Size)
+		return header + 8 + 4 + 8 + 8 + 4 + int(m.Command.Size)
 	case Close, Refused:
 		return 0
 	}
-	return packet
+	return header
+}
+
+// Summary returns the results of Kind, Size and Chunk, and does not copy the message.
+func (m *Message) Summary() (kind uint8, size int, chunk protocols.Chunk) {
+	return uint8(m.Type), m.size(), m.chunk()
 }
 
 func (m Message) String() string {

@@ -18,7 +18,7 @@ func (r *Replica) Read(now Time, id protocols.RequestID, mode protocols.ReadMode
 		r.sync(now, pendingSync{of: r.cfg.ID, id: id}, out)
 	case r.serving && mode == protocols.ReadSync:
 		r.syncs = append(r.syncs, id)
-		r.toLeader(Message{Type: SyncRequest}, out)
+		r.toLeader(SyncRequest, Zxid{}, out)
 	default:
 		out.Refused = append(out.Refused, protocols.Refusal{ID: id, Leader: r.leader})
 	}
@@ -70,7 +70,7 @@ func (r *Replica) answerSync(s pendingSync, out *Output) {
 	if s.of == r.cfg.ID {
 		out.Reads = append(out.Reads, protocols.ReadState{ID: s.id, At: s.at})
 	} else {
-		r.toLearner(s.of, Message{Type: Sync, Zxid: s.at}, out)
+		r.toLearner(s.of, Sync, s.at, out)
 	}
 }
 

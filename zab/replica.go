@@ -89,32 +89,35 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	}
 	members := slices.Concat(cfg.Voters, cfg.Observers)
 	n := slices.Max(members) + 1
-	r := &Replica{
-		cfg:           cfg,
-		rng:           rng,
-		voter:         make([]bool, n),
-		acceptedEpoch: recovered.Registers[0],
-		currentEpoch:  recovered.Registers[1],
-		history:       protocols.NewLog(recovered),
-		snapshot:      recovered.Snapshot,
-		marks:         make([]mark, 0, 16), // enough for most lives
-		committed:     recovered.Snapshot.At,
-		role:          protocols.Candidate,
-		recvset:       make([]ballot, n),
-		outofelection: make([]ballot, n),
-		channels:      make([]channel, n),
-	}
-	r.durable = r.history.Last()
+	r := &Replica{cfg: cfg, voter: make([]bool, n), recvset: make([]ballot, n), outofelection: make([]ballot, n), channels: make([]channel, n)}
 	r.office.learners = make([]handler, n)
 	for _, id := range cfg.Voters {
 		r.voter[id] = true
 	}
 	r.others = slices.DeleteFunc(members, func(id NodeID) bool { return id == cfg.ID })
+	r.Reset(recovered, rng)
+	return r
+}
+
+// Reset is New with the same settings, in the memory of r. The entries in earlier outputs
+// of r must not be used any more.
+func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
+	r.office.vacate()
+	*r = Replica{cfg: r.cfg, rng: rng, others: r.others, voter: r.voter, history: r.history, marks: r.marks[:0], held: r.held,
+		recvset: r.recvset, outofelection: r.outofelection, channels: r.channels,
+		link: link{notLogged: r.link.notLogged[:0]}, syncs: r.syncs[:0], office: r.office}
+	clear(r.recvset)
+	clear(r.outofelection)
+	clear(r.channels)
+	r.held.Clear()
+	r.history.Reset(recovered)
+	r.acceptedEpoch, r.currentEpoch = recovered.Registers[0], recovered.Registers[1]
+	r.snapshot, r.committed, r.durable = recovered.Snapshot, recovered.Snapshot.At, r.history.Last()
+	r.role = protocols.Candidate
 	r.currentVote = r.ownVote()
 	if problem := r.validDisk(); problem != "" {
-		panic(fmt.Sprintf("server %d: refuses to start from its disk: %s: %v", cfg.ID, problem, r))
+		panic(fmt.Sprintf("server %d: refuses to start from its disk: %s: %v", r.cfg.ID, problem, r))
 	}
-	return r
 }
 
 func (r *Replica) isVoter(id NodeID) bool { return int(id) < len(r.voter) && r.voter[id] }
@@ -212,7 +215,7 @@ func (r *Replica) Propose(now Time, commands []Command, out *Output) {
 		}
 	default:
 		for i := range commands {
-			r.toLeader(Message{Type: Request, Command: commands[i]}, out)
+			r.toLeader(Request, Zxid{}, out).Command = commands[i]
 		}
 	}
 	r.done(out)

@@ -23,17 +23,17 @@ func (r *Replica) synchronize(now Time, to NodeID, out *Output) {
 	}
 	how, header, from := r.chooseSync(l.last, end)
 	out.Emit(Event{Kind: protocols.SyncChosen, Peer: to, Phase: how, At: l.last})
-	r.toLearner(to, header, out)
+	r.toLearner(to, header.Type, header.Zxid, out).SnapshotSize = header.SnapshotSize
 	for i := from; i < end; i++ {
 		r.sendProposal(to, r.history.At(i), out)
-		r.toLearner(to, Message{Type: Commit, Zxid: r.history.At(i).ID}, out)
+		r.toLearner(to, Commit, r.history.At(i).ID, out)
 	}
 	for i := end; i < r.history.Len() && r.isVoter(to); i++ { // outstanding
 		r.sendProposal(to, r.history.At(i), out)
 	}
 	// Behind what has been queued (ZOOKEEPER-3104), and before what comes: from
 	// here on the learner is sent every proposal and every COMMIT.
-	r.toLearner(to, Message{Type: NewLeader, Zxid: Zxid{Epoch: r.office.epoch}}, out)
+	r.toLearner(to, NewLeader, Zxid{Epoch: r.office.epoch}, out)
 	l.stage, l.deadline = syncing, now+r.ticks(r.cfg.InitLimit)
 }
 
@@ -122,7 +122,7 @@ func (r *Replica) activate(now Time, out *Output) {
 func (r *Replica) sendUpToDate(now Time, to NodeID, out *Output) {
 	l := &r.office.learners[to]
 	l.stage, l.deadline = upToDate, now+r.ticks(r.cfg.SyncLimit)
-	r.toLearner(to, Message{Type: UpToDate}, out)
+	r.toLearner(to, UpToDate, Zxid{}, out)
 }
 
 // --- learner: Learner.syncWithLeader
@@ -185,7 +185,7 @@ func (r *Replica) newLeader(epoch uint64, out *Output) {
 	r.currentEpoch = epoch
 	r.writeEpochs(out)
 	l.epochSeq = r.seq
-	r.promiseLeader(Message{Type: AckNewLeader, Zxid: Zxid{Epoch: epoch}}, out)
+	r.promiseLeader(AckNewLeader, Zxid{Epoch: epoch}, out)
 }
 
 // keepProposals drops the first n of those that are not logged.
@@ -213,7 +213,7 @@ func (r *Replica) serve(out *Output) {
 	r.serving = true
 	r.enter(protocols.Broadcast, r.currentEpoch, out)
 	r.currentVote.PeerEpoch = r.currentEpoch // or who joins later never sees a quorum of equal votes
-	r.toLeader(Message{Type: AckNewLeader, Zxid: Zxid{Epoch: r.currentEpoch}}, out)
+	r.toLeader(AckNewLeader, Zxid{Epoch: r.currentEpoch}, out)
 	r.commit(r.history.Last(), out)
 	if len(l.notLogged) > 0 {
 		r.log(l.notLogged, out)
@@ -222,7 +222,7 @@ func (r *Replica) serve(out *Output) {
 		if r.isObserver() {
 			break // it is not asked
 		}
-		r.promiseLeader(Message{Type: Ack, Zxid: l.notLogged[i].ID}, out)
+		r.promiseLeader(Ack, l.notLogged[i].ID, out)
 	}
 	if l.commits > 0 {
 		r.commit(l.notLogged[l.commits-1].ID, out)
