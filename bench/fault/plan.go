@@ -121,6 +121,9 @@ func (t Target) Resolve(n int, v View, rng *rand.Rand) []protocols.NodeID {
 // Random may be an observer; what is said of leaders, followers and majorities
 // concerns voters.
 func (t Target) Among(n, observers int, v View, rng *rand.Rand) []protocols.NodeID {
+	if t.Who == Leader {
+		return some(Leading(n, v))
+	}
 	up := make([]protocols.NodeID, 0, n+observers)
 	var watching []protocols.NodeID
 	var leader, best protocols.NodeID
@@ -131,7 +134,7 @@ func (t Target) Among(n, observers int, v View, rng *rand.Rand) []protocols.Node
 			continue
 		}
 		up = append(up, id)
-		if s.Role == protocols.Leader && s.Active && (leader == 0 || leading.Epoch < s.Epoch) {
+		if outranks(&s, leader, leading.Epoch) {
 			leader, leading = id, s
 		}
 		if best == 0 || !s.Last.Less(great.Last) {
@@ -150,8 +153,6 @@ func (t Target) Among(n, observers int, v View, rng *rand.Rand) []protocols.Node
 	switch t.Who {
 	case Fixed, Listed:
 		return t.Named()
-	case Leader:
-		return some(leader)
 	case Best:
 		return some(best)
 	case Random:
@@ -177,6 +178,22 @@ func (t Target) Among(n, observers int, v View, rng *rand.Rand) []protocols.Node
 		return ids
 	}
 	return nil
+}
+
+// Leading returns the active leader of the greatest epoch among the voters 1 to n, or None.
+func Leading(n int, v View) (leader protocols.NodeID) {
+	var epoch uint64
+	for id := protocols.NodeID(1); int(id) <= n; id++ {
+		if s, ok := v.Status(id); ok && outranks(&s, leader, epoch) {
+			leader, epoch = id, s.Epoch
+		}
+	}
+	return leader
+}
+
+// outranks reports whether s is an active leader, and of a greater epoch than the one found so far.
+func outranks(s *protocols.Status, found protocols.NodeID, epoch uint64) bool {
+	return s.Role == protocols.Leader && s.Active && (found == protocols.None || epoch < s.Epoch)
 }
 
 func one(of []protocols.NodeID, rng *rand.Rand) []protocols.NodeID {
@@ -211,6 +228,7 @@ type Schedule struct {
 	voters    int
 	observers int
 	rng       *rand.Rand
+	generator random.Generator // of rng
 	undo      []timed
 	ends      []Fault // due now
 	standing  []standing
@@ -230,9 +248,16 @@ const patience = protocols.Time(1_000_000)
 
 // NewSchedule returns the schedule of plans for voters 1 to n.
 func NewSchedule(plans []Plan, n int, seed uint64, trial int) *Schedule {
-	s := &Schedule{plans: slices.Clone(plans), voters: n, rng: random.Stream(seed, trial, random.Schedule, 1)}
-	slices.SortStableFunc(s.plans, func(a, b Plan) int { return int(a.At - b.At) })
+	s := new(Schedule)
+	s.Reset(plans, n, seed, trial)
 	return s
+}
+
+// Reset is NewSchedule in the memory of s.
+func (s *Schedule) Reset(plans []Plan, n int, seed uint64, trial int) {
+	*s = Schedule{plans: append(s.plans[:0], plans...), voters: n, generator: s.generator, undo: s.undo[:0], standing: s.standing[:0]}
+	s.rng = s.generator.Start(seed, trial, random.Schedule, 1)
+	slices.SortStableFunc(s.plans, func(a, b Plan) int { return int(a.At - b.At) })
 }
 
 // Observers says that there are m observers behind the voters, and returns s.

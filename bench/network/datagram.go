@@ -52,10 +52,10 @@ func (n *Network) Cast(now Time, from, to NodeID) (a Arrivals) {
 
 // flight draws how long one datagram is on its way.
 func (l *link) flight() Time {
-	t := l.q.Delay.Draw(l.rng)
+	t := l.rng.Draw(&l.q.Delay)
 	if l.q.Reorder > 0 && l.rng.Float64() < l.q.Reorder {
 		for range 1 + l.rng.IntN(5) {
-			t += l.q.Delay.Draw(l.rng)
+			t += l.rng.Draw(&l.q.Delay)
 		}
 	}
 	return t

@@ -25,7 +25,6 @@ package network
 
 import (
 	"cmp"
-	"math/rand/v2"
 	"slices"
 
 	"raftzab/bench/random"
@@ -119,9 +118,8 @@ type Network struct {
 	free    []Time // by node and direction: when the clients' link has sent what waits for it
 	seed    uint64
 	trial   int
-	crng    *rand.Rand
-	cpcg    *rand.PCG
-	ends    []Quality // of the clients' links, by node and direction
+	rng     random.Generator // of the clients' links
+	ends    []Quality        // of the clients' links, by node and direction
 }
 
 type path struct{ last Time }
@@ -134,24 +132,20 @@ const (
 
 type link struct {
 	path
-	q, base   Quality
 	cut       bool
 	stalled   Time // when the first message was sent into the cut; 0: none
 	notBefore Time // the retransmission that gets through after a cut
 	first     Time // when the first message was sent that may still be under way; 0: none
-	pcg       rand.PCG
-	rng       *rand.Rand
+	rng       random.Generator
+	q, base   Quality
 }
 
 // New returns the network of one trial.
 func New(cfg Config, seed uint64, trial int) *Network {
 	cfg.RTOMax = max(cfg.RTOMax, cfg.RTOMin)
-	n := &Network{cfg: cfg, links: make([]link, (cfg.Nodes+1)*(cfg.Nodes+1)), free: make([]Time, 2*(cfg.Nodes+1)), cpcg: new(rand.PCG)}
-	n.crng = rand.New(n.cpcg)
+	n := &Network{cfg: cfg, links: make([]link, (cfg.Nodes+1)*(cfg.Nodes+1)), free: make([]Time, 2*(cfg.Nodes+1))}
 	for i := range n.links {
-		l := &n.links[i]
-		l.rng = rand.New(&l.pcg)
-		l.base = cfg.Default
+		n.links[i].base = cfg.Default
 	}
 	for _, o := range cfg.Override {
 		n.link(o.From, o.To).base = o.Quality
@@ -167,12 +161,13 @@ func New(cfg Config, seed uint64, trial int) *Network {
 // Reset begins another trial on the same network, everything mended.
 func (n *Network) Reset(seed uint64, trial int) {
 	n.seed, n.trial = seed, trial
-	for i := range n.links {
+	for i := n.cfg.Nodes + 2; i < len(n.links); i++ { // there is no node 0
 		l := &n.links[i]
-		l.path, l.q, l.cut, l.stalled, l.notBefore, l.first = path{}, l.base, false, 0, 0, 0
-		l.pcg.Seed(random.Key(seed, trial, random.Link, uint64(i)))
+		l.q = l.base
+		l.path, l.cut, l.stalled, l.notBefore, l.first = path{}, false, 0, 0, 0
+		l.rng.Start(seed, trial, random.Link, uint64(i))
 	}
-	n.cpcg.Seed(random.Key(seed, trial, random.Link, 1<<32))
+	n.rng.Start(seed, trial, random.Link, 1<<32)
 	clear(n.clients)
 	clear(n.free)
 }
@@ -194,7 +189,7 @@ func (n *Network) Send(now Time, from, to NodeID) (Time, bool) {
 	if l.first == 0 || l.last <= now {
 		l.first = max(now, 1)
 	}
-	return l.arrival(max(now, l.notBefore), &l.q, &n.cfg, l.rng), true
+	return l.arrival(max(now, l.notBefore), &l.q, &n.cfg, &l.rng), true
 }
 
 // never is how late a packet comes that is lost each time: past the end of any
@@ -202,26 +197,33 @@ func (n *Network) Send(now Time, from, to NodeID) (Time, bool) {
 const never = Time(3_600_000_000_000)
 
 // arrival is when a packet sent at t is there, behind those before it.
-func (p *path) arrival(t Time, q *Quality, cfg *Config, rng *rand.Rand) Time {
-	if q.Loss >= 1 {
-		t += never
-	} else if q.Loss > 0 {
-		for rto := cfg.RTOMin; rng.Float64() < q.Loss; rto = min(2*rto, cfg.RTOMax) {
-			t += rto
-		}
+func (p *path) arrival(t Time, q *Quality, cfg *Config, rng *random.Generator) Time {
+	if q.Loss > 0 {
+		t += cfg.lost(q.Loss, rng)
 	}
-	p.last = max(p.last, t+q.Delay.Draw(rng))
+	p.last = max(p.last, t+rng.Draw(&q.Delay))
 	return p.last
+}
+
+// lost draws for how long a packet and its retransmissions are lost.
+func (cfg *Config) lost(chance float64, rng *random.Generator) (t Time) {
+	if chance >= 1 {
+		return never
+	}
+	for rto := cfg.RTOMin; rng.Float64() < chance; rto = min(2*rto, cfg.RTOMax) {
+		t += rto
+	}
+	return t
 }
 
 // Request returns when a client's message of some bytes to a node arrives there.
 func (n *Network) Request(now Time, session uint32, node NodeID, size int) Time {
-	return n.client(session, node, 0).arrival(n.leaves(now, node, 0, size), &n.ends[2*node], &n.cfg, n.crng)
+	return n.client(session, node, 0).arrival(n.leaves(now, node, 0, size), &n.ends[2*node], &n.cfg, &n.rng)
 }
 
 // Reply returns when a node's answer of some bytes arrives at the client.
 func (n *Network) Reply(now Time, session uint32, node NodeID, size int) Time {
-	return n.client(session, node, 1).arrival(n.leaves(now, node, 1, size), &n.ends[2*node+1], &n.cfg, n.crng)
+	return n.client(session, node, 1).arrival(n.leaves(now, node, 1, size), &n.ends[2*node+1], &n.cfg, &n.rng)
 }
 
 // leaves returns when the clients' link to a node, or from it, has sent a message. All
@@ -288,7 +290,7 @@ func (n *Network) Again(now Time, from, to NodeID, due []Time) {
 	}
 	l.last = 0
 	for i, at := range late {
-		late[i] = min(at, l.arrival(t, &l.q, &n.cfg, l.rng))
+		late[i] = min(at, l.arrival(t, &l.q, &n.cfg, &l.rng))
 		l.last = late[i]
 	}
 }

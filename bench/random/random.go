@@ -31,9 +31,7 @@ func Source(seed uint64, trial int, p Purpose, id uint64) *rand.PCG {
 // Key returns the two words that a generator is seeded with, for those who
 // reuse one.
 func Key(seed uint64, trial int, p Purpose, id uint64) (hi, lo uint64) {
-	a := mix(seed)
-	b := mix(a ^ uint64(trial)*0x9e3779b97f4a7c15)
-	c := mix(b ^ uint64(p)<<56 ^ id)
+	c := mix(TrialSeed(seed, trial) ^ uint64(p)<<56 ^ id)
 	return c, mix(c)
 }
 
