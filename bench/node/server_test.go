@@ -13,7 +13,7 @@ import (
 func TestNodePassesItsInputsOn(t *testing.T) {
 	s := begin(t, nil, 0, nil)
 	s.Node.Wake(0, &s.out)
-	s.Node.Receive(0, 2, nothing{}, &s.out)
+	s.Node.Receive(0, 2, &nothing{}, &s.out)
 	s.Node.Disconnected(0, 4, &s.out)
 	s.Node.Persisted(0, 9, &s.out)
 	s.Node.Compact(0, protocols.Snapshot{At: at(5)}, &s.out)

@@ -99,7 +99,7 @@ func (w *world[M]) hand(from, to nodeID, p packet[M]) {
 	default:
 		w.saw.arrived(from, to, p.msg)
 		h.putAside(p.msg.Chunk(), p.content, h.disk.Snapshot.At)
-		h.node.Receive(w.clock(h), from, p.msg, &w.out)
+		h.node.Receive(w.clock(h), from, &p.msg, &w.out)
 	}
 	w.carryOut(h)
 }

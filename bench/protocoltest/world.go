@@ -295,7 +295,7 @@ func (w *world[M]) carryOut(h *host[M]) {
 		}
 		m := local[0]
 		local = local[1:]
-		h.node.Receive(w.clock(h), h.id, m, &w.out)
+		h.node.Receive(w.clock(h), h.id, &m, &w.out)
 	}
 	if h.syncing == 0 && len(h.pending) > 0 { // what has gathered shares one fsync
 		h.syncing, h.synced = len(h.pending), w.now+w.fsync()

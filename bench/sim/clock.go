@@ -4,6 +4,7 @@ package sim
 // since, and has run 1+drift times as fast from then on. The zero clock is the
 // run's. It is the machine's: no death sets it right.
 type clock struct {
+	changed    bool
 	own, since Time
 	drift      float64
 	shown      Time // when it was last set: it shows nothing earlier
@@ -12,6 +13,9 @@ type clock struct {
 // read returns what the clock says at an instant of the run. It never goes back:
 // each step of the arithmetic grows with now.
 func (k *clock) read(now Time) Time {
+	if !k.changed {
+		return now
+	}
 	if k.drift == 0 {
 		return max(k.shown, k.own+now-k.since)
 	}
@@ -46,5 +50,5 @@ func (k *clock) drifted(t, now Time) Time {
 // until it has again reached what it shows now.
 func (k *clock) set(now, skew Time, drift float64) {
 	shown := k.read(now)
-	*k = clock{shown + skew, now, drift, shown}
+	*k = clock{true, shown + skew, now, drift, shown}
 }

@@ -79,8 +79,8 @@ func TestWhatWaitsForTheCoreDiesWithItsNode(t *testing.T) {
 	w.run(200 * ms)
 	w.hears(1, 1, "17 receive 1.0 from 2")
 	w.hears(1, 2, "36 receive 1.0 from 3")
-	if used, free := len(w.c.packets.cells), len(w.c.packets.free); used != free {
-		t.Errorf("%d of %d packets are never used again", used-free, used)
+	if n := w.c.leaked(); n != 0 {
+		t.Errorf("%d events are never used again", n)
 	}
 }
 

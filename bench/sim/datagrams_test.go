@@ -30,8 +30,8 @@ func TestNobodyIsToldOfWhoDiesAmongDatagrams(t *testing.T) {
 		w.run(100 * ms)
 		w.hears(1, 2, "50 receive 1.2 from 2")
 		w.hears(2, 1, "10 receive 1.0 from 1", "25 receive 1.1 from 1", "50 receive 2.0 from 1")
-		if used, free := len(w.c.packets.cells), len(w.c.packets.free); used != free {
-			t.Errorf("%d of %d packets are never used again", used-free, used)
+		if n := w.c.leaked(); n != 0 {
+			t.Errorf("%d events are never used again", n)
 		}
 	}
 }

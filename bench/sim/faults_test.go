@@ -82,9 +82,9 @@ func TestResumeKeepsTheOrderWithinAnInstant(t *testing.T) {
 	w.run(5 * ms)
 	w.strike(fault.Pause, 1)
 	w.run(15 * ms)
-	for w.c.now < 20*ms { // step by hand, since a handler is not asked between two events of an instant
-		w.c.step(w.c.queue.pop(20 * ms))
-	}
+	w.c.advance(20*ms - 1)
+	// The first message comes by hand, since a handler is not asked between two events of an instant.
+	w.c.now, w.c.hosts[1].deferred = 20*ms, append(w.c.hosts[1].deferred, w.c.queue.pop(20*ms))
 	w.strike(fault.Resume, 1)
 	w.run(100 * ms)
 	w.hears(1, 1, "20 receive 1.0 from 2", "20 receive 1.1 from 2", "20 receive 1.2 from 2")
@@ -103,8 +103,8 @@ func TestWhatAPausedNodeHadNotSeenDiesWithIt(t *testing.T) {
 	w.hears(1, 1)
 	w.hears(1, 2)
 	w.hears(2, 1, "30 disconnected 1")
-	if used, free := len(w.c.packets.cells), len(w.c.packets.free); used != free {
-		t.Errorf("%d of %d packets are never used again", used-free, used)
+	if n := w.c.leaked(); n != 0 {
+		t.Errorf("%d events are never used again", n)
 	}
 }
 

@@ -2,7 +2,6 @@ package sim
 
 import (
 	"fmt"
-	"math/rand/v2"
 
 	"raftzab/bench/kv"
 	"raftzab/bench/network"
@@ -17,24 +16,22 @@ type host[M protocols.Message] struct {
 	id       NodeID
 	up       bool
 	paused   bool
-	refuses  bool          // the process crashed, the machine runs: connections are refused
-	life     uint32        // odd while up
-	node     *node.Node[M] // nil before the first life
-	choices  rand.PCG      // of the replica
-	choice   *rand.Rand
-	streams  []uint32 // by peer: the number of the stream to it, as far as this host knows
-	spoken   []uint32 // by peer: the greatest number under which either has sent
-	deferred []event  // what came while paused,
-	since    Time     // from when on
-	core     core
+	refuses  bool             // the process crashed, the machine runs: connections are refused
+	life     uint32           // odd while up
+	node     *node.Node[M]    // nil before the first life
+	choices  random.Generator // of the replica
+	streams  []uint32         // by peer: the number of the stream to it, as far as this host knows
+	spoken   []uint32         // by peer: the greatest number under which either has sent
+	deferred []*event[M]      // what came while paused,
+	since    Time             // from when on
+	core     core[M]
 	told     protocols.Status // the state that Trace has been told of
 
 	clock  clock
 	alarm  Time // when the node wants to be woken, on its own clock
 	queued Time // when the earliest alarm event is due
 	late   Time // the alarm that is due and rings late; 0: none
-	timers rand.PCG
-	timer  *rand.Rand
+	timers random.Generator
 
 	disk    protocols.Recovered
 	images  []*kv.Image         // durable: the newest that a durable write names, and newer ones
@@ -49,14 +46,11 @@ type host[M protocols.Message] struct {
 	saved   Time                // until then
 	fsync   random.Distribution // at present
 	fails   bool                // the next fsync does
-	pcg     rand.PCG
-	rng     *rand.Rand
+	rng     random.Generator
 }
 
 func newHost[M protocols.Message](id NodeID, n int) *host[M] {
-	h := &host[M]{id: id, streams: make([]uint32, n+1), spoken: make([]uint32, n+1)}
-	h.rng, h.timer, h.choice = rand.New(&h.pcg), rand.New(&h.timers), rand.New(&h.choices)
-	return h
+	return &host[M]{id: id, streams: make([]uint32, n+1), spoken: make([]uint32, n+1)}
 }
 
 func (h *host[M]) reset(fsync random.Distribution, seed uint64, trial int) {
@@ -69,13 +63,13 @@ func (h *host[M]) reset(fsync random.Distribution, seed uint64, trial int) {
 	h.images, h.saving, h.aside = h.images[:0], nil, h.aside[:0]
 	h.writes, h.inSync, h.fsync, h.fails = h.writes[:0], 0, fsync, false
 	h.asking = cause{}
-	h.pcg.Seed(random.Key(seed, trial, random.Disk, uint64(h.id)))
-	h.timers.Seed(random.Key(seed, trial, random.Timer, uint64(h.id)))
+	h.rng.Start(seed, trial, random.Disk, uint64(h.id))
+	h.timers.Start(seed, trial, random.Timer, uint64(h.id))
 }
 
-// event returns an event for the present life of the host.
-func (h *host[M]) event(k kind, at Time) event {
-	return event{at: at, header: header{kind: k, node: h.id, life: h.life}}
+// schedule queues an event for the present life of the host.
+func (c *Cluster[M]) schedule(h *host[M], k kind, at Time) {
+	c.queue.push(c.pool.get(k, h.id, protocols.None, h.life), at)
 }
 
 // rise begins a life. Its streams are new, under numbers above all others, so
@@ -114,8 +108,7 @@ func (c *Cluster[M]) boot(h *host[M]) {
 	if c.cfg.Witness != nil {
 		c.cfg.Witness.Booted(c.now, h.id, rec)
 	}
-	h.choices.Seed(random.Key(c.seed, c.trial, random.Replica, uint64(h.id)<<32|uint64(h.life)))
-	replica := c.cfg.New(h.id, rec, h.choice)
+	replica := c.cfg.New(h.id, rec, h.choices.Start(c.seed, c.trial, random.Replica, uint64(h.id)<<32|uint64(h.life)))
 	if h.node != nil {
 		h.node.Restart(replica, image)
 	} else {
@@ -151,7 +144,7 @@ func (c *Cluster[M]) down(h *host[M]) {
 	h.writes, h.inSync, h.asking = h.writes[:0], 0, cause{}
 	c.resume(h) // what came meanwhile finds nobody,
 	for _, e := range h.core.waiting[h.core.head:] {
-		c.queue.push(e) // and so does what waited for the core
+		c.queue.restore(e) // and so does what waited for the core
 	}
 	h.core.reset()
 	h.up = false
@@ -165,56 +158,89 @@ func (c *Cluster[M]) down(h *host[M]) {
 // carryOut does what the node asked for, until it asks for nothing more.
 func (c *Cluster[M]) carryOut(h *host[M]) {
 	for i := 0; ; i++ {
-		for k := range c.out.Messages {
+		for k := 0; k < len(c.out.Messages); k++ {
 			if m := &c.out.Messages[k]; m.To == h.id {
 				c.local = append(c.local, m.Msg)
 			} else {
 				c.send(h, m)
 			}
 		}
+		c.out.Messages = c.out.Messages[:0]
 		if len(c.out.Writes) > 0 {
-			if c.cfg.Witness != nil {
-				for k := range c.out.Writes {
-					c.cfg.Witness.Wrote(c.now, h.id, c.out.Writes[k])
-				}
-			}
-			for k := range c.out.Writes {
-				h.claims(&c.out.Writes[k])
-			}
-			h.writes = append(h.writes, c.out.Writes...)
-			h.asking = h.asking.or(c.cause)
+			c.write(h)
 		}
-		for k := range c.out.Events {
-			if c.tracing && !c.traceEvent(h, &c.out.Events[k]) {
-				continue // the handler did not ask
-			}
-			c.observed = append(c.observed, observation{h.id, c.out.Events[k]})
+		if len(c.out.Events) > 0 {
+			c.note(h)
 		}
-		h.alarm = c.out.Wake
-		c.out.Reset()
+		h.alarm, c.out.Wake = c.out.Wake, 0
 		if i == len(c.local) {
 			break
 		}
-		h.node.Receive(h.clock.read(c.now), h.id, c.local[i], &c.out)
+		h.node.Receive(h.clock.read(c.now), h.id, &c.local[i], &c.out)
 	}
 	c.local = c.local[:0]
 	if c.tracing {
 		c.traceState(h)
 	}
-	c.sync(h)
+	if h.inSync == 0 && len(h.writes) > 0 {
+		c.sync(h)
+	}
 	if h.node.Save != nil && h.saving == nil {
 		h.saving, h.node.Save = h.node.Save, nil
-		c.save(h, c.now+3*h.fsync.Draw(h.rng))
+		c.save(h, c.now+3*h.rng.Draw(&h.fsync))
 	}
+	if len(h.node.Replies) > 0 {
+		c.reply(h)
+	}
+	if h.alarm != 0 && !h.armed() {
+		c.arm(h)
+	}
+}
+
+// write takes the writes that the node asked for.
+func (c *Cluster[M]) write(h *host[M]) {
+	for k := range c.out.Writes {
+		w := &c.out.Writes[k]
+		if c.cfg.Witness != nil {
+			c.cfg.Witness.Wrote(c.now, h.id, *w)
+		}
+		if w.Snapshot != h.named {
+			h.claims(w)
+		}
+		h.writes = append(h.writes, *w)
+	}
+	h.asking = h.asking.or(c.cause)
+	c.out.Writes = c.out.Writes[:0]
+}
+
+// note keeps what the node has reported, for the handler.
+func (c *Cluster[M]) note(h *host[M]) {
+	for k := range c.out.Events {
+		if e := &c.out.Events[k]; !c.tracing || c.traceEvent(h, e) {
+			c.observed = append(c.observed, observation{})
+			o := &c.observed[len(c.observed)-1]
+			o.node = h.id
+			o.event = *e
+		}
+	}
+	c.out.Events = c.out.Events[:0]
+}
+
+// reply sends the node's replies to their clients.
+func (c *Cluster[M]) reply(h *host[M]) {
 	for i := range h.node.Replies {
-		r := &h.node.Replies[i]
-		r.Hops = c.cause.next().hops
-		slot, x := c.replies.room()
-		x.connection, x.body = *c.connection(r.ID.Session, h.id), *r
-		c.queue.push(event{at: c.net.Reply(c.now, r.ID.Session, h.id, network.ReplySize), slot: slot, header: header{kind: answer, node: h.id}})
+		r, e := &h.node.Replies[i], c.pool.get(answer, h.id, protocols.None, 0)
+		c.queue.push(e, c.net.Reply(c.now, r.ID.Session, h.id, network.ReplySize))
+		e.connection = *c.connection(r.ID.Session, h.id)
+		e.reply = *r
+		e.reply.Hops = c.cause.next().hops
 	}
 	h.node.Replies = h.node.Replies[:0]
-	c.arm(h)
+}
+
+// armed reports whether an alarm event is surely due in time.
+func (h *host[M]) armed() bool {
+	return h.queued != 0 && !h.clock.changed && h.queued <= h.alarm
 }
 
 // arm makes sure that an alarm event is due no later than the node wants.
@@ -227,7 +253,7 @@ func (c *Cluster[M]) arm(h *host[M]) {
 		return
 	}
 	h.queued = due
-	c.queue.push(h.event(alarm, h.queued))
+	c.schedule(h, alarm, h.queued)
 }
 
 // delay puts an alarm that is due off, once, by as much as timers are late.
@@ -236,12 +262,12 @@ func (c *Cluster[M]) delay(h *host[M]) bool {
 		h.late = 0
 		return false
 	}
-	d := c.cfg.Timer.Draw(h.timer)
+	d := h.timers.Draw(&c.cfg.Timer)
 	if d == 0 {
 		return false
 	}
 	h.late, h.queued = h.alarm, c.now+d
-	c.queue.push(h.event(alarm, h.queued))
+	c.schedule(h, alarm, h.queued)
 	return true
 }
 
@@ -269,26 +295,23 @@ func (c *Cluster[M]) failed(h *host[M]) {
 	c.crash(h)
 }
 
-// sync starts an fsync if none is under way: group commit, since whatever has
-// gathered shares one.
+// sync starts an fsync. This is group commit: all writes that have gathered share it.
 func (c *Cluster[M]) sync(h *host[M]) {
-	if h.inSync == 0 && len(h.writes) > 0 {
-		h.inSync = len(h.writes)
-		h.syncing, h.asking = h.asking, cause{}
-		c.complete(h, c.now+h.fsync.Draw(h.rng))
-	}
+	h.inSync = len(h.writes)
+	h.syncing, h.asking = h.asking, cause{}
+	c.complete(h, c.now+h.rng.Draw(&h.fsync))
 }
 
 // complete has the fsync under way end at an instant, whatever was said before.
 func (c *Cluster[M]) complete(h *host[M], at Time) {
 	h.synced = at
-	c.queue.push(h.event(fsynced, at))
+	c.schedule(h, fsynced, at)
 }
 
 // save does the same for the image that is being saved.
 func (c *Cluster[M]) save(h *host[M], at Time) {
 	h.saved = at
-	c.queue.push(h.event(saved, at))
+	c.schedule(h, saved, at)
 }
 
 // replace gives the disk another speed. What is under way takes no longer than if it
@@ -296,12 +319,12 @@ func (c *Cluster[M]) save(h *host[M], at Time) {
 func (c *Cluster[M]) replace(h *host[M], fsync random.Distribution) {
 	h.fsync = fsync
 	if h.inSync > 0 && h.synced > c.now {
-		if at := c.now + fsync.Draw(h.rng); at < h.synced {
+		if at := c.now + h.rng.Draw(&fsync); at < h.synced {
 			c.complete(h, at)
 		}
 	}
 	if h.saving != nil && h.saved > c.now {
-		if at := c.now + 3*fsync.Draw(h.rng); at < h.saved {
+		if at := c.now + 3*h.rng.Draw(&fsync); at < h.saved {
 			c.save(h, at)
 		}
 	}

@@ -13,16 +13,16 @@ import (
 // cut. What a node that is in the wrong state cannot do (restart while it runs)
 // is left undone: schedules that rest on chance need not know.
 func (c *Cluster[M]) Inject(f fault.Fault) error {
-	for _, id := range slices.Concat(f.Nodes, f.From, f.To, slices.Concat(f.Groups...)) {
-		if id < 1 || int(id) >= len(c.hosts) {
-			return fmt.Errorf("sim: fault %v: there is no node %d", f, id)
+	for _, ids := range append([][]NodeID{f.Nodes, f.From, f.To}, f.Groups...) {
+		if i := slices.IndexFunc(ids, func(id NodeID) bool { return id < 1 || int(id) >= len(c.hosts) }); i >= 0 {
+			return fmt.Errorf("sim: fault %v: there is no node %d", f, ids[i])
 		}
 	}
 	if f.Kind == fault.Clock && f.Drift <= -1 {
 		return fmt.Errorf("sim: fault %v: a clock does not run backwards", f)
 	}
 	if c.tracing {
-		c.trace(trace.Event{Kind: trace.Fault, Type: f.Kind.String(), Fault: &f, Text: c.explain(f)})
+		c.trace(trace.Event{Kind: trace.Fault, Type: f.Kind.String(), Fault: new(f), Text: c.explain(f)})
 	}
 	c.fold(uint64(c.now) ^ uint64(f.Kind)<<56)
 	c.cause = cause{}
@@ -153,7 +153,7 @@ func (c *Cluster[M]) resume(h *host[M]) {
 	}
 	h.paused = false
 	for _, e := range h.deferred {
-		c.queue.push(e)
+		c.queue.restore(e)
 	}
 	h.deferred = h.deferred[:0]
 }

@@ -117,8 +117,8 @@ func TestWhatWaitsForItsLinkSurvivesTheProcessOnly(t *testing.T) {
 		w.strike(kind, 1)
 		w.run(200 * ms)
 		w.hears(2, 1, want...)
-		if used, free := len(w.c.packets.cells), len(w.c.packets.free); used != free {
-			t.Errorf("%v: %d of %d packets are never used again", kind, used-free, used)
+		if n := w.c.leaked(); n != 0 {
+			t.Errorf("%v: %d events are never used again", kind, n)
 		}
 	}
 }

@@ -7,172 +7,152 @@ import (
 	"raftzab/protocols"
 )
 
-// A kind says what an event does to its node.
-type kind uint8
-
-const (
-	deliver  kind = iota // a message arrives; slot: its packet
-	fsynced              // the fsync under way is done
-	alarm                // the node's timer
-	submit               // a client's request arrives; slot: the request
-	answer               // a reply arrives at its client; slot: the reply
-	saved                // the image being saved is durable
-	handled              // its core is done with the first of what waits for it
-	left                 // a message from peer has left its line
-	numKinds = iota
-)
-
-// An event waits in the queue. It holds no pointer: messages, requests and replies
-// lie in slabs. It has only four fields, so the compiler keeps it in registers.
-type event struct {
-	at   protocols.Time
-	ord  uint64 // first pushed, first popped, among those of one instant
-	slot uint32
-	header
-}
-
-// A header says what happens, and to which node.
-type header struct {
-	kind kind
-	node protocols.NodeID
-	peer protocols.NodeID
-	life uint32 // of node: an event of another life is void
+// A rank is the place of an event among all others.
+type rank struct {
+	at  Time
+	ord uint64 // first pushed, first popped, among those of one instant
 }
 
 // before subtracts time and order as numbers of 128 bits. So the processor has no branch to guess.
-func (e *event) before(o *event) bool {
-	_, borrow := bits.Sub64(e.ord, o.ord, 0)
-	_, borrow = bits.Sub64(uint64(e.at), uint64(o.at), borrow)
+func (r rank) before(o rank) bool {
+	_, borrow := bits.Sub64(r.ord, o.ord, 0)
+	_, borrow = bits.Sub64(uint64(r.at), uint64(o.at), borrow)
 	return borrow != 0
 }
 
-// A queue returns events in the order of time. Most of them are in a wheel. A heap has
-// those that the wheel does not accept.
-type queue struct {
-	ord   uint64
-	heap  heap
-	wheel wheel
+// A queue returns events in the order of their ranks.
+//
+// Most of them are in one sorted list. A timing wheel (Varghese and Lauck, 1987) has one
+// bucket for each tick of the near future, with the last event of that tick. So a new event
+// finds its place without a search, unless its tick has a later event. A heap has those
+// events, and the ones beyond the wheel.
+type queue[M protocols.Message] struct {
+	ord  uint64
+	heap heap[M]
+
+	first *event[M]            // of the list
+	now   Time                 // the first tick that may have events in the list
+	used  [buckets / 64]uint64 // one bit for each bucket that has events
+	last  [buckets]*event[M]   // of each bucket that is used
 }
 
-func (q *queue) reset() {
-	for q.wheel.first != nil {
-		q.wheel.pop()
-	}
-	q.ord, q.heap, q.wheel.now = 0, q.heap[:0], 0
+// A tick lasts 33 µs, and all buckets together last 34 ms. This covers most messages and fsyncs.
+const (
+	tickBits = 15
+	buckets  = 1 << 10
+)
+
+func (q *queue[M]) reset() {
+	q.ord, q.heap, q.first, q.now = 0, q.heap[:0], nil, 0
+	clear(q.used[:])
 }
 
-// push adds an event. One that was in the queue before keeps its rank.
-func (q *queue) push(e event) {
-	if e.ord == 0 {
-		q.ord++
-		e.ord = q.ord
-	}
-	if !q.wheel.push(e) {
+// push adds an event, behind all others of its instant.
+func (q *queue[M]) push(e *event[M], at Time) {
+	q.ord++
+	e.rank = rank{at, q.ord}
+	tick := at >> tickBits
+	b := uint(tick) % buckets
+	link := &q.first
+	switch used := q.used[b/64]&(1<<(b%64)) != 0; {
+	case uint64(tick-q.now) >= buckets, used && at < q.last[b].at:
 		q.heap.push(e)
+		return
+	case q.first != nil && q.first.at <= at:
+		link = &q.last[seek(&q.used, b)].next
 	}
+	q.used[b/64] |= 1 << (b % 64)
+	e.next, *link, q.last[b] = *link, e, e
 }
 
-// pop returns the first event, or nil if none is due by an instant. The event is lent
-// until the next call of push.
-func (q *queue) pop(by protocols.Time) *event {
-	first := q.wheel.first
-	if len(q.heap) > 0 && (first == nil || q.heap[0].before(&first.event)) {
-		if q.heap[0].at > by {
-			return nil
-		}
-		q.wheel.turn(q.heap[0].at)
+// seek returns the nearest bucket that is used, from b backwards around the wheel. There must be one.
+func seek(used *[buckets / 64]uint64, b uint) uint {
+	word, rest := b/64, used[b/64]&(2<<(b%64)-1)
+	for rest == 0 {
+		word = (word - 1) % uint(len(used))
+		rest = used[word]
+	}
+	return (64*word + uint(bits.Len64(rest)) - 1) % buckets
+}
+
+// restore adds an event that was in the queue before. It keeps its rank.
+func (q *queue[M]) restore(e *event[M]) { q.heap.push(e) }
+
+// pop returns the first event, or nil if none is due by an instant.
+func (q *queue[M]) pop(by Time) *event[M] {
+	e := q.first
+	if len(q.heap) > 0 && q.heap[0].at <= by && (e == nil || q.heap[0].before(e.rank)) {
+		q.now = max(q.now, q.heap[0].at>>tickBits)
 		return q.heap.pop()
 	}
-	if first == nil || first.at > by {
+	if e == nil || e.at > by {
 		return nil
 	}
-	return q.wheel.pop()
+	q.first, q.now = e.next, e.at>>tickBits
+	b := uint(q.now) % buckets
+	var ends uint64
+	if q.last[b] == e {
+		ends = 1
+	}
+	q.used[b/64] &^= ends << (b % 64)
+	return e
 }
 
 // remove returns the events for which is true, in their order.
-func (q *queue) remove(which func(e *event) bool) (removed []event) {
-	var kept []event
-	now := q.wheel.now
+func (q *queue[M]) remove(which func(e *event[M]) bool) (removed []*event[M]) {
+	var kept []*event[M]
+	now := q.now
 	for e := q.pop(math.MaxInt64); e != nil; e = q.pop(math.MaxInt64) {
 		if which(e) {
-			removed = append(removed, *e)
+			removed = append(removed, e)
 		} else {
-			kept = append(kept, *e)
+			kept = append(kept, e)
 		}
 	}
-	q.wheel.now = now
+	q.now = now
 	for _, e := range kept {
-		q.push(e)
+		q.restore(e)
 	}
 	return removed
 }
 
 // A heap is 4-ary: half as deep as a binary one, with the four children side by side in
 // memory.
-type heap []event
+type heap[M protocols.Message] []ranked[M]
 
-func (h *heap) push(x event) {
+type ranked[M protocols.Message] struct {
+	rank
+	event *event[M]
+}
+
+func (h *heap[M]) push(e *event[M]) {
+	x := ranked[M]{e.rank, e}
 	*h = append(*h, x)
 	s := *h
-	i := len(s) - 1
-	for i > 0 {
-		p := (i - 1) / 4
-		if !x.before(&s[p]) {
-			break
-		}
-		s[i] = s[p]
-		i = p
+	i := uint(len(s) - 1)
+	for ; i > 0 && x.before(s[(i-1)/4].rank); i = (i - 1) / 4 {
+		s[i] = s[(i-1)/4]
 	}
 	s[i] = x
 }
 
-// pop moves the first event behind the end of the heap, and returns it there.
-func (h *heap) pop() *event {
-	n := len(*h) - 1
-	all, s := *h, (*h)[:n]
-	top, last := all[0], &all[n]
-	*h = s
+func (h *heap[M]) pop() *event[M] {
+	s, n := *h, len(*h)-1
+	top, last := s[0].event, s[n]
+	*h = (*h)[:n]
 	i := 0
 	for first := 1; first < n; first = 4*i + 1 {
 		best := first
 		for k := first + 1; k < min(first+4, n); k++ {
-			if s[k].before(&s[best]) {
+			if s[k].before(s[best].rank) {
 				best = k
 			}
 		}
-		if !s[best].before(last) {
+		if !s[best].before(last.rank) {
 			break
 		}
 		s[i], i = s[best], best
 	}
-	all[i] = *last
-	*last = top
-	return last
+	s[i] = last
+	return top
 }
-
-// A slab keeps values in numbered cells and uses freed cells again.
-type slab[T any] struct {
-	cells []T
-	free  []uint32
-}
-
-// room returns a free cell and its number. What the cell still refers to is kept
-// alive until it is used again, which is soon.
-func (s *slab[T]) room() (slot uint32, cell *T) {
-	if k := len(s.free); k > 0 {
-		slot = s.free[k-1]
-		s.free = s.free[:k-1]
-	} else {
-		slot = uint32(len(s.cells))
-		s.cells = append(s.cells, *new(T))
-	}
-	return slot, &s.cells[slot]
-}
-
-// at returns a cell. It keeps its content until room is called after release.
-func (s *slab[T]) at(slot uint32) *T { return &s.cells[slot] }
-
-// release frees a cell.
-func (s *slab[T]) release(slot uint32) { s.free = append(s.free, slot) }
-
-func (s *slab[T]) reset() { s.cells, s.free = s.cells[:0], s.free[:0] }

@@ -15,8 +15,8 @@ import (
 // They are due at the same instants, in the same ticks, beyond the wheel, and in the past.
 func TestEventsComeInOrder(t *testing.T) {
 	for _, unit := range []Time{1, 1 << (tickBits - 2), 1 << tickBits, 16 << tickBits} {
-		var q queue
-		var model []event
+		var q queue[note]
+		var model []*event[note]
 		var now Time
 		rng := random.Stream(1, 0, random.Swarm, 0)
 		for step := range 100_000 {
@@ -26,35 +26,47 @@ func TestEventsComeInOrder(t *testing.T) {
 				q.reset()
 				model, now = nil, 0
 			case rng.IntN(1000) == 0:
-				which := func(e *event) bool { return e.node == 3 }
+				which := func(e *event[note]) bool { return e.node == 3 }
 				removed := q.remove(which)
-				if want := slices.DeleteFunc(slices.Clone(model), func(e event) bool { return !which(&e) }); !slices.Equal(removed, want) {
+				if want := slices.DeleteFunc(slices.Clone(model), func(e *event[note]) bool { return !which(e) }); !slices.Equal(removed, want) {
 					t.Fatalf("unit %d, step %d: removes %v, want %v", unit, step, removed, want)
 				}
 				for _, e := range removed {
-					q.push(e)
+					q.restore(e)
 				}
 			case len(model) == 0 || grows && rng.IntN(4) > 0 || rng.IntN(4) == 0:
-				e := event{at: max(1, now+unit*Time(rng.IntN(500)-10)), slot: uint32(step), header: header{node: NodeID(rng.IntN(5))}}
-				q.push(e)
-				e.ord = q.ord
-				i, _ := slices.BinarySearchFunc(model, e.at+1, func(e event, at Time) int { return int(e.at - at) })
+				e := &event[note]{node: NodeID(rng.IntN(5))}
+				q.push(e, max(1, now+unit*Time(rng.IntN(500)-10)))
+				i, _ := slices.BinarySearchFunc(model, e.at+1, func(e *event[note], at Time) int { return int(e.at - at) })
 				model = slices.Insert(model, i, e)
 			default:
 				want := model[0]
 				if early := q.pop(want.at - 1); early != nil {
 					t.Fatalf("unit %d, step %d: %+v comes before %v", unit, step, early, want.at)
 				}
-				if got := q.pop(want.at); got == nil || *got != want {
+				if got := q.pop(want.at); got != want {
 					t.Fatalf("unit %d, step %d, %d wait: %+v; want %+v", unit, step, len(model), got, want)
 				}
 				model, now = model[1:], max(now, want.at)
 			}
 		}
-		if rest := q.remove(func(*event) bool { return true }); !slices.Equal(rest, model) {
+		if rest := q.remove(func(*event[note]) bool { return true }); !slices.Equal(rest, model) {
 			t.Errorf("unit %d: in the end %v wait, want %v", unit, rest, model)
 		}
 	}
+}
+
+// leaked counts the events that are neither free nor queued for something else than a message.
+func (c *Cluster[M]) leaked() int {
+	n := len(c.pool.all)
+	for e := c.pool.free; e != nil; e = e.next {
+		n--
+	}
+	for _, e := range c.queue.remove(func(e *event[M]) bool { return e.kind != deliver }) {
+		c.queue.restore(e)
+		n--
+	}
+	return n
 }
 
 // BenchmarkQueue takes the first of n events and pushes another, most of them soon and
@@ -70,14 +82,14 @@ func BenchmarkQueue(b *testing.B) {
 					delays[i] += 150 * ms
 				}
 			}
-			var q queue
+			var q queue[note]
 			for i := range n {
-				q.push(event{at: delays[i]})
+				q.push(new(event[note]), delays[i])
 			}
 			i := 0
 			for b.Loop() {
 				e := q.pop(math.MaxInt64)
-				q.push(event{at: e.at + delays[i%len(delays)], header: e.header})
+				q.push(e, e.at+delays[i%len(delays)])
 				i++
 			}
 		})

@@ -50,6 +50,10 @@ type Config[M protocols.Message] struct {
 	Images  int                  // entries between two images of the store; zero: never
 	Reads   []protocols.ReadMode // that the replicas know; nil: ReadLocal and ReadLeader, which need no more than one node
 
+	// Summary, unless nil, gives the results of a message's Kind, Size and Chunk. It saves
+	// time, because each of those copies the message.
+	Summary func(*M) (kind uint8, size int, chunk protocols.Chunk)
+
 	Witness  bench.Witness           // nil: nobody
 	Trace    func(e *trace.Event)    // nil: nobody
 	KindName func(kind uint8) string // of messages, for Trace
@@ -61,29 +65,25 @@ type Cluster[M protocols.Message] struct {
 	now   Time
 	hosts []*host[M] // by NodeID
 	net   *network.Network
-	queue queue
+	queue queue[M]
+	pool  pool[M]
 	seed  uint64
 	trial int
 
-	packets  slab[packet[M]]
-	requests slab[sent[bench.Request]]
-	replies  slab[sent[bench.Reply]]
-	held     []heldPacket // sent into a cut, in order
-	limited  bool         // a link has had a bandwidth in this trial
-	lines    []line       // by from and to; nil: no link ever had one
-	streams  uint32       // the last stream number given out
-	sessions []uint32     // connections by session and node
+	held     []heldPacket[M] // sent into a cut, in order
+	limited  bool            // a link has had a bandwidth in this trial
+	lines    []line[M]       // by from and to; nil: no link ever had one
+	streams  uint32          // the last stream number given out
+	sessions []uint32        // connections by session and node
 
 	out      protocols.Output[M]
 	local    []M // messages of a node to itself
 	observed []observation
-	batch    [1]bench.Request
 	cause    cause // of what happens now
 	caused   [kv.Get + 1]uint64
 
 	begun     bool // nodes have booted
 	handler   bench.Handler
-	wake      Time // the handler's
 	listen    protocols.EventSet
 	tracing   bool
 	told      uint32 // messages that Trace has been told of
@@ -99,14 +99,11 @@ type observation struct {
 	event protocols.Event
 }
 
-// sent is a request or reply on its way, by the connection that carries it.
-type sent[T any] struct {
-	connection uint32
-	body       T
-}
-
 // New returns a cluster whose nodes boot when Run begins.
 func New[M protocols.Message](cfg Config[M], seed uint64, trial int) *Cluster[M] {
+	if cfg.Summary == nil {
+		cfg.Summary = func(m *M) (uint8, int, protocols.Chunk) { return (*m).Kind(), (*m).Size(), (*m).Chunk() }
+	}
 	n := cfg.Network.Nodes
 	c := &Cluster[M]{cfg: cfg, tracing: cfg.Trace != nil, datagrams: cfg.Network.Channel == network.Datagram, net: network.New(cfg.Network, seed, trial), hosts: make([]*host[M], n+1)}
 	for id := 1; id <= n; id++ {
@@ -119,12 +116,10 @@ func New[M protocols.Message](cfg Config[M], seed uint64, trial int) *Cluster[M]
 // Reset begins another trial with the same configuration and the same buffers.
 func (c *Cluster[M]) Reset(seed uint64, trial int) {
 	c.seed, c.trial = seed, trial
-	c.now, c.streams, c.events, c.checksum, c.wake, c.begun = 0, 0, 0, 0, 0, false
+	c.now, c.streams, c.events, c.checksum, c.begun = 0, 0, 0, 0, false
 	c.cause, c.caused, c.told = cause{}, [kv.Get + 1]uint64{}, 0
 	c.queue.reset()
-	c.packets.reset()
-	c.requests.reset()
-	c.replies.reset()
+	c.pool.reset()
 	c.held, c.observed, c.local = c.held[:0], c.observed[:0], c.local[:0]
 	clear(c.sessions)
 	c.net.Reset(seed, trial)
@@ -162,73 +157,75 @@ func (c *Cluster[M]) Run(h bench.Handler, until Time) error {
 			}
 		}
 	}
-	c.wake = h.Wake(c.now)
+	for {
+		wake := h.Wake(c.now)
+		if wake == 0 || wake > until {
+			c.advance(until)
+			c.now = until
+			return nil
+		}
+		c.advance(wake - 1) // the handler comes before the events of its instant
+		c.now = max(c.now, wake)
+	}
+}
+
+// advance takes all events up to an instant to their nodes.
+func (c *Cluster[M]) advance(by Time) {
 	for {
 		if len(c.observed) > 0 {
 			c.observe()
 		}
-		by, wakes := until, c.wake != 0 && c.wake <= until
-		if wakes {
-			by = c.wake - 1 // the handler comes before the events of its instant
+		e := c.queue.pop(by)
+		if e == nil {
+			return
 		}
-		switch e := c.queue.pop(by); {
-		case e != nil:
-			c.step(e)
-		case wakes:
-			c.now = max(c.now, c.wake)
-			c.wake = h.Wake(c.now)
+		c.now = max(c.now, e.at) // a deferred event keeps the time at which it was due
+		c.events++
+		c.fold(uint64(e.at) ^ uint64(e.kind)<<60 ^ uint64(e.node)<<48 ^ uint64(e.peer)<<32)
+		switch h := c.hosts[e.node]; {
+		case e.kind == answer:
+			c.answered(e)
+		case e.kind == left:
+			c.leave(e)
+		case h.paused && h.life == e.life:
+			h.deferred = append(h.deferred, e)
+			continue
+		case c.cfg.Message > 0 && h.up:
+			c.await(h, e)
+			continue
 		default:
-			c.now = until
-			return nil
+			c.handle(h, e)
 		}
+		c.pool.put(e)
 	}
 }
 
-// step takes an event to its node.
-func (c *Cluster[M]) step(e *event) {
-	c.now = max(c.now, e.at) // a deferred event keeps the time at which it was due
-	c.events++
-	c.fold(uint64(e.at) ^ uint64(e.kind)<<60 ^ uint64(e.node)<<48 ^ uint64(e.peer)<<32)
-	if e.kind == answer {
-		c.answered(e)
-		return
-	}
-	if e.kind == left {
-		c.leave(*e)
-		return
-	}
-	h := c.hosts[e.node]
-	if h.paused && h.life == e.life {
-		h.deferred = append(h.deferred, *e)
-		return
-	}
-	if c.cfg.Message > 0 && h.up {
-		c.await(h, *e)
-		return
-	}
-	c.handle(h, e)
-}
-
-// handle hands an event to its node. The event is lent until the node acts.
-func (c *Cluster[M]) handle(h *host[M], e *event) {
+// handle hands an event to its node.
+func (c *Cluster[M]) handle(h *host[M], e *event[M]) {
 	c.cause = cause{}
 	switch e.kind {
 	case deliver:
-		slot := e.slot
-		c.arrive(h, c.packets.at(slot), e.life)
-		c.packets.release(slot)
-		return
-	case submit:
-		r := c.requests.at(e.slot)
-		c.requests.release(e.slot)
-		if !h.up || h.life != e.life || *c.connection(r.body.ID.Session, e.node) != r.connection {
+		if usual := !c.datagrams && h.up && !e.fin && e.stream == h.streams[e.peer]; !usual && !c.arrive(h, e) {
 			return
 		}
 		if c.tracing {
-			c.trace(trace.Event{Kind: trace.Request, Node: e.node, Client: r.body.ID.Session, ID: requestID(r.body.ID), Text: describe(&r.body)})
+			c.traceReceived(e)
 		}
-		c.batch[0], c.cause = r.body, causeOf(&r.body)
-		h.node.Submit(h.clock.read(c.now), c.batch[:], &c.out)
+		if e.image != nil {
+			h.putAside(e.msg.Chunk(), e.image)
+		}
+		c.cause = e.cause
+		h.node.Receive(h.clock.read(c.now), e.peer, &e.msg, &c.out)
+	case submit:
+		r := &e.request[0]
+		if !h.up || h.life != e.life || *c.connection(r.ID.Session, e.node) != e.connection {
+			return
+		}
+		if c.tracing {
+			c.trace(trace.Event{Kind: trace.Request, Node: e.node, Client: r.ID.Session, ID: requestID(r.ID), Text: describe(r)})
+		}
+		c.cause = causeOf(r)
+		h.node.Submit(h.clock.read(c.now), e.request[:], &c.out)
 	case fsynced:
 		if h.life != e.life || h.inSync == 0 || e.at != h.synced { // another life's, or it ended earlier
 			return
@@ -290,12 +287,14 @@ func (c *Cluster[M]) observe() {
 func (c *Cluster[M]) fold(x uint64) { c.checksum = (c.checksum ^ x) * 0x9e3779b97f4a7c15 }
 
 // Submit sends a client's request on its way.
-func (c *Cluster[M]) Submit(to NodeID, r bench.Request) {
-	slot, x := c.requests.room()
-	x.connection, x.body = *c.connection(r.ID.Session, to), r
-	e := c.hosts[to].event(submit, c.net.Request(c.now, r.ID.Session, to, network.RequestSize+int(r.Size)))
-	e.slot = slot
-	c.queue.push(e)
+func (c *Cluster[M]) Submit(to NodeID, r bench.Request) { c.Post(to, &r) }
+
+// Post is Submit without copies of the argument. It does not keep r.
+func (c *Cluster[M]) Post(to NodeID, r *bench.Request) {
+	e := c.pool.get(submit, to, protocols.None, c.hosts[to].life)
+	c.queue.push(e, c.net.Request(c.now, r.ID.Session, to, network.RequestSize+int(r.Size)))
+	e.connection = *c.connection(r.ID.Session, to)
+	e.request[0] = *r
 }
 
 // Disconnect voids what is on its way between the session and the node, and
@@ -316,14 +315,12 @@ func (c *Cluster[M]) connection(session uint32, node NodeID) *uint32 {
 }
 
 // answered hands a reply to the client.
-func (c *Cluster[M]) answered(e *event) {
-	r := c.replies.at(e.slot)
-	c.replies.release(e.slot)
-	if *c.connection(r.body.ID.Session, r.body.Node) == r.connection {
+func (c *Cluster[M]) answered(e *event[M]) {
+	if r := &e.reply; *c.connection(r.ID.Session, r.Node) == e.connection {
 		if c.tracing {
-			c.trace(trace.Event{Kind: trace.Reply, Node: r.body.Node, Client: r.body.ID.Session, ID: requestID(r.body.ID), Text: describeReply(&r.body)})
+			c.trace(trace.Event{Kind: trace.Reply, Node: r.Node, Client: r.ID.Session, ID: requestID(r.ID), Text: describeReply(r)})
 		}
-		c.handler.Reply(c.now, r.body)
+		c.handler.Reply(c.now, *r)
 	}
 }
 

@@ -76,9 +76,6 @@ func (p *part) missing(size uint64) span {
 // claims checks that the snapshot which a write names anew is on the disk, or
 // whole among what has been put aside: then it becomes durable before the write.
 func (h *host[M]) claims(w *protocols.Write) {
-	if w.Snapshot == h.named {
-		return
-	}
 	if w.Snapshot.Less(h.named) {
 		panic(fmt.Sprintf("sim: node %d goes back from snapshot %v to %v. The write: %+v", h.id, h.named, w.Snapshot, w))
 	}

@@ -16,16 +16,21 @@ func (c *Cluster[M]) trace(e trace.Event) {
 }
 
 // traceSent tells of a message, or of a copy of it, and gives it its number.
-func (c *Cluster[M]) traceSent(p *packet[M], to NodeID) {
+func (c *Cluster[M]) traceSent(p *event[M]) {
 	c.told++
 	p.traced = c.told
-	c.trace(trace.Event{Kind: trace.Message, Node: p.from, Peer: to, Message: p.traced, Type: c.cfg.KindName(p.msg.Kind()), Text: p.msg.String(), Quiet: true})
+	c.trace(trace.Event{Kind: trace.Message, Node: p.peer, Peer: p.node, Message: p.traced, Type: c.cfg.KindName(p.msg.Kind()), Text: p.msg.String(), Quiet: true})
 }
 
-// traceLost tells that a message will not be received.
-func (c *Cluster[M]) traceLost(p *packet[M], to NodeID, why string) {
+// traceReceived tells that a message is handed to its node.
+func (c *Cluster[M]) traceReceived(p *event[M]) {
+	c.trace(trace.Event{Kind: trace.Received, Node: p.peer, Peer: p.node, Message: p.traced, Text: p.msg.String()})
+}
+
+// traceLost tells that a message will not be received, if its sending was told.
+func (c *Cluster[M]) traceLost(p *event[M], why string) {
 	if p.traced != 0 {
-		c.trace(trace.Event{Kind: trace.Lost, Node: p.from, Peer: to, Message: p.traced, Text: why, Quiet: true})
+		c.trace(trace.Event{Kind: trace.Lost, Node: p.peer, Peer: p.node, Message: p.traced, Text: why, Quiet: true})
 	}
 }
 

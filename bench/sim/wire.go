@@ -13,7 +13,6 @@ import (
 // that it uses; an end that dies, and one that comes back, takes a new one, and
 // whoever meets a number greater than its own learns that the old stream broke.
 type packet[M protocols.Message] struct {
-	from   NodeID
 	stream uint32
 	fin    bool   // the kernel says that the streams before this one are dead
 	traced uint32 // the number of the message in a trace; 0: nobody traces, or it is none
@@ -24,63 +23,65 @@ type packet[M protocols.Message] struct {
 
 // A heldPacket waits for a cut to end. It is the event of its arrival, and the bytes that
 // it still needs of its line.
-type heldPacket struct {
-	event
+type heldPacket[M protocols.Message] struct {
+	*event[M]
 	size int
 }
 
 // send puts a message on its way to its receiver.
 func (c *Cluster[M]) send(h *host[M], m *protocols.Envelope[M]) {
-	msg := any(&m.Msg).(protocols.Message) // a pointer, or each call would copy the message
-	kind, size := msg.Kind(), msg.Size()
-	var image *kv.Image
-	if chunk := msg.Chunk(); chunk.Length > 0 {
-		image = h.content(m, chunk)
+	to := c.hosts[m.To]
+	e := c.pool.get(deliver, m.To, h.id, to.life)
+	e.stream, e.fin, e.traced, e.cause = h.streams[m.To], false, 0, c.cause.next()
+	if e.cause.hops > 0 {
+		c.caused[e.cause.op]++
+	}
+	if !c.datagrams {
+		h.spoken[m.To] = max(h.spoken[m.To], e.stream)
+		to.spoken[h.id] = max(to.spoken[h.id], e.stream)
+	}
+	kind, size, chunk := c.cfg.Summary(&m.Msg)
+	if e.image = nil; chunk.Length > 0 {
+		e.image = h.content(m, chunk)
 		size += int(chunk.Length)
 	}
 	c.fold(uint64(kind)<<40 ^ uint64(size)) // what is said, not only when
 	if c.cfg.Witness != nil {
-		c.cfg.Witness.Sent(c.now, h.id, m.To, kind, size)
+		c.cfg.Witness.Sent(c.now, e.peer, e.node, kind, size)
 	}
-	slot, p := c.packets.room() // written in place: a message is large
-	p.from, p.stream, p.fin, p.traced, p.image, p.cause = h.id, h.streams[m.To], false, 0, image, c.cause.next()
-	p.msg = m.Msg
-	if p.cause.hops > 0 {
-		c.caused[p.cause.op]++
+	if e.msg = m.Msg; c.tracing {
+		c.traceSent(e)
 	}
-	if c.tracing {
-		c.traceSent(p, m.To)
+	at := c.departure(h)
+	if !c.limited && !c.datagrams { // the usual case, with fewer calls
+		if arrival, ok := c.net.Send(at, e.peer, e.node); ok {
+			c.queue.push(e, arrival)
+			return
+		}
 	}
-	to := c.hosts[m.To]
-	if !c.datagrams {
-		h.spoken[m.To], to.spoken[h.id] = max(p.stream, h.spoken[m.To]), max(p.stream, to.spoken[h.id])
-	}
-	c.launch(c.departure(h), event{slot: slot, header: header{deliver, m.To, h.id, to.life}}, size)
+	c.launch(at, e, size)
 }
 
 // hangUp tells a peer that the streams before the given one are dead.
 func (c *Cluster[M]) hangUp(h *host[M], to NodeID, stream uint32) {
-	slot, p := c.packets.room()
-	*p = packet[M]{from: h.id, fin: true, stream: stream}
-	c.launch(c.now, event{slot: slot, header: header{deliver, to, h.id, c.hosts[to].life}}, 0)
+	e := c.pool.get(deliver, to, h.id, c.hosts[to].life)
+	e.packet = packet[M]{fin: true, stream: stream}
+	c.launch(c.now, e, 0)
 }
 
 // cast sends a datagram. The network decides whether it is lost, and whether it arrives twice.
-func (c *Cluster[M]) cast(now Time, e event) {
+func (c *Cluster[M]) cast(now Time, e *event[M]) {
 	a := c.net.Cast(now, e.peer, e.node)
 	if a.Count == 0 {
 		c.discard(e, c.gap(e.peer, e.node))
+		return
 	}
-	for i, at := range a.At[:a.Count] {
-		if i > 0 {
-			slot, p := c.packets.room()
-			*p = *c.packets.at(e.slot)
-			if e.slot = slot; c.tracing {
-				c.traceSent(p, e.node) // the copy
-			}
+	if c.queue.push(e, a.At[0]); a.Count > 1 {
+		twin := c.pool.get(deliver, e.node, e.peer, e.life)
+		if twin.packet = e.packet; c.tracing {
+			c.traceSent(twin)
 		}
-		e.at = at
-		c.queue.push(e)
+		c.queue.push(twin, a.At[1])
 	}
 }
 
@@ -107,7 +108,7 @@ func (c *Cluster[M]) hurry(from, to NodeID) {
 	if h := c.hosts[from]; c.datagrams || !h.up && !h.refuses {
 		return
 	}
-	under := c.queue.remove(func(e *event) bool { return e.kind == deliver && e.peer == from && e.node == to })
+	under := c.queue.remove(func(e *event[M]) bool { return e.kind == deliver && e.peer == from && e.node == to })
 	var due []Time
 	for _, e := range under {
 		due = append(due, e.at)
@@ -115,7 +116,7 @@ func (c *Cluster[M]) hurry(from, to NodeID) {
 	c.net.Again(c.now, from, to, due)
 	for i, e := range under {
 		e.at = due[i]
-		c.queue.push(e)
+		c.queue.restore(e)
 	}
 }
 
@@ -132,67 +133,41 @@ func (c *Cluster[M]) silence(from NodeID) {
 	c.held = kept
 	if c.limited {
 		for to := range c.hosts {
-			c.line(from, NodeID(to)).Clear(c.now, func(e event, _ int) { c.discard(e, "its sender is down") })
+			c.line(from, NodeID(to)).Clear(c.now, func(e *event[M], _ int) { c.discard(e, "its sender is down") })
 		}
 	}
 }
 
-// arrive takes a packet to its node, if it belongs to a stream that this life
-// of the node knows or can learn of. A datagram was sent to one life.
-func (c *Cluster[M]) arrive(h *host[M], p *packet[M], life uint32) {
-	if c.datagrams {
-		if h.life == life && h.up { // else it was for a life that is over, or for nobody
-			c.receive(h, p)
-		} else if c.tracing {
-			c.traceLost(p, h.id, "its receiver is down")
-		}
-		return
-	}
-	if !h.up {
-		if c.tracing {
-			c.traceLost(p, h.id, "its receiver is down")
-		}
-		if h.refuses && !p.fin { // the process is dead; its kernel answers with a reset
+// arrive reports whether a node receives the message in a packet. The packet must belong to
+// a stream that this life of the node knows or can learn of. A datagram was sent to one life.
+func (c *Cluster[M]) arrive(h *host[M], p *event[M]) bool {
+	if !h.up || c.datagrams && h.life != p.life {
+		c.traceLost(p, "its receiver is down")
+		if !c.datagrams && h.refuses && !p.fin { // the process is dead; its kernel answers with a reset
 			c.streams++
-			h.streams[p.from] = c.streams
-			c.hangUp(h, p.from, c.streams)
+			h.streams[p.peer] = c.streams
+			c.hangUp(h, p.peer, c.streams)
 		}
-		return // where the machine is off nobody answers; the sender learns when it is back
+		return false // where the machine is off nobody answers; the sender learns when it is back
 	}
-	switch mine := h.streams[p.from]; {
+	switch mine := h.streams[p.peer]; {
+	case c.datagrams:
 	case p.fin:
 		if mine < p.stream {
-			c.disconnect(h, p.from, p.stream)
+			c.disconnect(h, p.peer, p.stream)
 		}
-		return
+		return false
 	case p.stream < mine: // into a dead stream: the kernel answers with a reset
-		if c.tracing {
-			c.traceLost(p, h.id, "its stream is dead")
-		}
-		c.hangUp(h, p.from, mine)
-		return
+		c.traceLost(p, "its stream is dead")
+		c.hangUp(h, p.peer, mine)
+		return false
 	case p.stream > mine: // from a new stream: the old one broke
-		if c.disconnect(h, p.from, p.stream); p.stream < h.streams[p.from] {
-			if c.tracing {
-				c.traceLost(p, h.id, "its stream is dead")
-			}
-			return
+		if c.disconnect(h, p.peer, p.stream); p.stream < h.streams[p.peer] {
+			c.traceLost(p, "its stream is dead")
+			return false
 		}
 	}
-	c.receive(h, p)
-}
-
-// receive hands a message to its node, and before it the content that came along.
-func (c *Cluster[M]) receive(h *host[M], p *packet[M]) {
-	if c.tracing {
-		c.trace(trace.Event{Kind: trace.Received, Node: p.from, Peer: h.id, Message: p.traced, Text: p.msg.String()})
-	}
-	if p.image != nil {
-		h.putAside(p.msg.Chunk(), p.image)
-	}
-	c.cause = p.cause
-	h.node.Receive(h.clock.read(c.now), p.from, p.msg, &c.out)
-	c.carryOut(h)
+	return true
 }
 
 // disconnect tells a node that the streams with peer before the given one are

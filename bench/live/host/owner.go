@@ -106,7 +106,7 @@ func (h *host[M]) turn() {
 			h.links[a.from].mourned()
 			h.node.Disconnected(now, a.from, &h.out)
 		} else {
-			h.node.Receive(now, a.from, a.msg, &h.out)
+			h.node.Receive(now, a.from, &a.msg, &h.out)
 		}
 		h.carryOut()
 	}
@@ -164,7 +164,7 @@ func (h *host[M]) carryOut() {
 		if i == len(h.local) {
 			break
 		}
-		h.node.Receive(h.bent.read(h.at), h.cfg.ID, h.local[i], &h.out)
+		h.node.Receive(h.bent.read(h.at), h.cfg.ID, &h.local[i], &h.out)
 	}
 	clear(h.local)
 	h.local = h.local[:0]
