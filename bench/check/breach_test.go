@@ -234,10 +234,10 @@ func TestEachInvariantCatchesItsBreach(t *testing.T) {
 			s.delivers(1, Entry{ID: at(1, 3), Command: protocols.Command{Op: 1}})
 		}},
 		{"an answer to what nobody delivered", AcknowledgedKept, "nobody delivered", inTerm1, func(s *story) {
-			s.Acknowledged(s.tick(), bench.Reply{ID: put(0, 0, 2).Command.ID, Node: 1, At: at(1, 2)})
+			s.Acknowledged(s.tick(), &bench.Reply{ID: put(0, 0, 2).Command.ID, Node: 1, At: at(1, 2)})
 		}},
 		{"an answer from before the write", AcknowledgedKept, "that is entry 1.2", inTerm1, func(s *story) {
-			s.Acknowledged(s.tick(), bench.Reply{ID: put(0, 0, 1).Command.ID, Node: 1, At: at(1, 1)})
+			s.Acknowledged(s.tick(), &bench.Reply{ID: put(0, 0, 1).Command.ID, Node: 1, At: at(1, 1)})
 		}},
 		{"a read in the log", Integrity, "what was submitted is", inTerm1, func(s *story) {
 			get := protocols.Command{ID: protocols.RequestID{Session: 2, Seq: 1}, Op: kv.Get}
@@ -303,7 +303,7 @@ func TestEachInvariantCatchesItsBreach(t *testing.T) {
 		}},
 		{"a write acknowledged from what the session has left behind", SessionForward, "request 1/1 from its state at 1.2; the session had seen 1.3", inTerm1, func(s *story) {
 			s.commits(put(1, 3, 2))
-			s.Asked(s.tick(), 2, bench.Request{Command: put(0, 0, 1).Command, Seen: at(1, 3)})
+			s.Asked(s.tick(), 2, &bench.Request{Command: put(0, 0, 1).Command, Seen: at(1, 3)})
 			s.acknowledges(2, 1, at(1, 2), 1)
 		}},
 		{"a stale read after an acknowledged write", RealTime, "in mode ReadIndex, from its state at 1.1", inTerm1, func(s *story) {

@@ -55,22 +55,27 @@ type attempt struct {
 // Asked takes in a request on its way to node to; the same request may come
 // again. Once it has been called, everything that is delivered must have been
 // asked for.
-func (c *Invariants) Asked(now protocols.Time, to protocols.NodeID, r bench.Request) {
-	c.Submitted(r.Command)
+func (c *Invariants) Asked(now protocols.Time, to protocols.NodeID, r *bench.Request) {
 	// Two attempts at one node have one name: the earlier one promises less.
-	if q := c.request(r.ID); c.attempt(q, to) == nil {
-		c.attempts = append(c.attempts, attempt{to, r.Mode, now, c.known, len(c.order), r.Seen, q.attempts})
-		q.attempts = len(c.attempts)
+	if q := c.submitted(&r.Command); c.attempt(q, to) == nil {
+		c.attempts = append(c.attempts, attempt{})
+		a := &c.attempts[len(c.attempts)-1]
+		a.node, a.mode, a.at, a.seen = to, r.Mode, now, r.Seen
+		a.floor, a.fresh = c.known, len(c.order)
+		a.next, q.attempts = q.attempts, len(c.attempts)
 	}
 }
 
 // Submitted is Asked for a write, where it does not matter who is asked, nor what
 // the session has seen.
-func (c *Invariants) Submitted(command protocols.Command) {
+func (c *Invariants) Submitted(command protocols.Command) { c.submitted(&command) }
+
+func (c *Invariants) submitted(command *protocols.Command) *request {
 	q := c.request(command.ID)
-	q.command = command
+	q.command = *command
 	q.open++
 	c.clients = true
+	return q
 }
 
 func (c *Invariants) attempt(q *request, node protocols.NodeID) *attempt {
@@ -83,7 +88,7 @@ func (c *Invariants) attempt(q *request, node protocols.NodeID) *attempt {
 }
 
 // Acknowledged checks the answer to a request.
-func (c *Invariants) Acknowledged(now protocols.Time, r bench.Reply) {
+func (c *Invariants) Acknowledged(now protocols.Time, r *bench.Reply) {
 	if c.first != nil {
 		return
 	}
@@ -99,9 +104,9 @@ func (c *Invariants) Acknowledged(now protocols.Time, r bench.Reply) {
 		}
 	case r.Outcome != bench.OK:
 	case q.command.Op == kv.Get:
-		c.answered(now, q, &r)
+		c.answered(now, q, r)
 	default:
-		c.acknowledged(now, q, &r)
+		c.acknowledged(now, q, r)
 	}
 }
 

@@ -117,7 +117,7 @@ func TestCorrectRunsPass(t *testing.T) {
 			s.delivers(1, put(1, 3, 2), put(1, 4, 2))
 			s.acknowledges(1, 2, at(1, 3), 2)
 			s.acknowledges(1, 2, at(1, 4), 2)
-			s.Acknowledged(s.tick(), bench.Reply{ID: put(0, 0, 9).Command.ID, Node: 1, Outcome: bench.Unknown})
+			s.Acknowledged(s.tick(), &bench.Reply{ID: put(0, 0, 9).Command.ID, Node: 1, Outcome: bench.Unknown})
 		}},
 		{"refused everywhere, then tried again with success", inTerm1, func(s *story) {
 			s.puts(2, 2)
@@ -131,7 +131,7 @@ func TestCorrectRunsPass(t *testing.T) {
 			s.everywhere(Registers{1, 1}, at(1, 2), put(1, 3, 3), put(1, 4, 2))
 			s.delivers(1, put(1, 3, 3), put(1, 4, 2))
 			s.acknowledges(1, 3, at(1, 3), 2)
-			s.Acknowledged(s.tick(), bench.Reply{ID: put(0, 0, 2).Command.ID, Node: 1, Outcome: bench.Unknown, At: at(1, 4)})
+			s.Acknowledged(s.tick(), &bench.Reply{ID: put(0, 0, 2).Command.ID, Node: 1, Outcome: bench.Unknown, At: at(1, 4)})
 		}},
 		{"a leader commits what two followers have, and its own disk not yet", inTerm1, func(s *story) {
 			s.asks(1, protocols.Write{Registers: Registers{1, 1}, After: at(1, 2), Entries: []Entry{put(1, 3, 2)}})

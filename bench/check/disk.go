@@ -102,7 +102,10 @@ type promise struct {
 
 // ask puts a write behind those under way.
 func (n *node) ask(w *protocols.Write) {
-	n.pending = append(n.pending, pending{w.Seq, w.Registers, w.Snapshot, w.Base, w.After, len(w.Entries)})
+	n.pending = append(n.pending, pending{})
+	p := &n.pending[len(n.pending)-1]
+	p.seq, p.registers, p.entries = w.Seq, w.Registers, len(w.Entries)
+	p.snapshot, p.base, p.after = w.Snapshot, w.Base, w.After
 	for i := range w.Entries {
 		n.queued = append(n.queued, w.Entries[i].ID)
 	}

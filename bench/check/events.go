@@ -2,16 +2,21 @@ package check
 
 import "raftzab/protocols"
 
+var (
+	raftEvents = protocols.Events(protocols.RoleChanged, protocols.VoteCast, protocols.Elected, protocols.CommitAdvanced)
+	zabEvents  = protocols.Events(protocols.PhaseEntered, protocols.Activated, protocols.Proposed)
+)
+
 // Listen returns the events that Observe needs.
 func (c *Invariants) Listen() protocols.EventSet {
 	if c.protocol == Zab {
-		return protocols.Events(protocols.PhaseEntered, protocols.Activated, protocols.Proposed)
+		return zabEvents
 	}
-	return protocols.Events(protocols.RoleChanged, protocols.VoteCast, protocols.Elected, protocols.CommitAdvanced)
+	return raftEvents
 }
 
 // Observe takes in what a replica says of itself.
-func (c *Invariants) Observe(now protocols.Time, id protocols.NodeID, e protocols.Event) {
+func (c *Invariants) Observe(now protocols.Time, id protocols.NodeID, e *protocols.Event) {
 	if c.first != nil {
 		return
 	}

@@ -45,12 +45,12 @@ func (t *trial) run() {
 		case c.protocol == Raft:
 			registers = Registers{term, 1}
 			for id := 1; id <= t.voters; id++ { // first an entry that goes again
-				c.Observe(now, ID(id), protocols.Event{Kind: protocols.VoteCast, Peer: 1, Epoch: term})
+				c.Observe(now, ID(id), &protocols.Event{Kind: protocols.VoteCast, Peer: 1, Epoch: term})
 				c.Wrote(now, ID(id), protocols.Write{Seq: seq, Registers: registers, After: after})
 				c.Persisted(now, ID(id), seq)
 			}
-			c.Observe(now, 1, protocols.Event{Kind: protocols.RoleChanged, Role: protocols.Leader, Epoch: term})
-			c.Observe(now, 1, protocols.Event{Kind: protocols.Elected, Epoch: term})
+			c.Observe(now, 1, &protocols.Event{Kind: protocols.RoleChanged, Role: protocols.Leader, Epoch: term})
+			c.Observe(now, 1, &protocols.Event{Kind: protocols.Elected, Epoch: term})
 		default:
 			registers = Registers{term, term}
 			for id := 1; id <= t.voters; id++ {
@@ -58,26 +58,26 @@ func (t *trial) run() {
 				c.Persisted(now, ID(id), seq)
 			}
 			for _, p := range []protocols.Phase{protocols.Synchronization, protocols.Broadcast} {
-				c.Observe(now, 1, protocols.Event{Kind: protocols.PhaseEntered, Role: protocols.Leader, Phase: p, Epoch: term})
+				c.Observe(now, 1, &protocols.Event{Kind: protocols.PhaseEntered, Role: protocols.Leader, Phase: p, Epoch: term})
 			}
-			c.Observe(now, 1, protocols.Event{Kind: protocols.Activated, Epoch: term})
+			c.Observe(now, 1, &protocols.Event{Kind: protocols.Activated, Epoch: term})
 		}
-		c.Asked(now, 1, bench.Request{Command: e[0].Command})
+		c.Asked(now, 1, &bench.Request{Command: e[0].Command})
 		read := bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 2, Seq: uint32(i + 1)}, Op: kv.Get}, Mode: protocols.ReadIndex}
-		c.Asked(now, 1, read)
+		c.Asked(now, 1, &read)
 		seq++
 		for id := 1; id <= t.voters; id++ {
 			c.Wrote(now, ID(id), protocols.Write{Seq: seq, Registers: registers, After: after, Entries: e})
 		}
-		c.Observe(now, 1, protocols.Event{Kind: protocols.Proposed, At: e[0].ID, ID: e[0].Command.ID})
+		c.Observe(now, 1, &protocols.Event{Kind: protocols.Proposed, At: e[0].ID, ID: e[0].Command.ID})
 		for id := 1; id <= t.voters; id++ {
 			c.Persisted(now, ID(id), seq)
 		}
 		for id := 1; id <= t.voters; id++ {
 			c.Delivered(now, ID(id), EntryID{}, e)
 		}
-		c.Acknowledged(now, bench.Reply{ID: e[0].Command.ID, Node: 1, At: e[0].ID, Version: uint64(i + 1)})
-		c.Acknowledged(now, bench.Reply{ID: read.ID, Node: 1, At: e[0].ID, Value: e[0].Command.Value, Version: uint64(i + 1)})
+		c.Acknowledged(now, &bench.Reply{ID: e[0].Command.ID, Node: 1, At: e[0].ID, Version: uint64(i + 1)})
+		c.Acknowledged(now, &bench.Reply{ID: read.ID, Node: 1, At: e[0].ID, Value: e[0].Command.Value, Version: uint64(i + 1)})
 		after = e[0].ID
 	}
 	c.Booted(protocols.Time(len(t.entries)), 2, protocols.Recovered{Registers: registers, Entries: t.entries})

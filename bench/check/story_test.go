@@ -58,7 +58,7 @@ func (s *story) snapshots(id ID, r Registers, snapshot, base, after EntryID, es 
 
 func (s *story) delivers(id ID, es ...Entry) { s.Delivered(s.tick(), id, EntryID{}, es) }
 
-func (s *story) says(id ID, e protocols.Event) { s.Observe(s.tick(), id, e) }
+func (s *story) says(id ID, e protocols.Event) { s.Observe(s.tick(), id, &e) }
 
 func (s *story) elected(id ID, term uint64) {
 	s.says(id, protocols.Event{Kind: protocols.RoleChanged, Role: protocols.Leader, Epoch: term})
@@ -125,24 +125,24 @@ func noop(epoch, index uint64) Entry { return Entry{ID: at(epoch, index)} }
 
 // puts submits the write of request 1/seq to a node, and reads asks for its key.
 func (s *story) puts(to ID, seq uint32) {
-	s.Asked(s.tick(), to, bench.Request{Command: put(0, 0, seq).Command})
+	s.Asked(s.tick(), to, &bench.Request{Command: put(0, 0, seq).Command})
 }
 
 func (s *story) reads(to ID, seq uint32, mode protocols.ReadMode, seen EntryID) {
-	s.Asked(s.tick(), to, bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 2, Seq: seq}, Op: kv.Get}, Mode: mode, Seen: seen})
+	s.Asked(s.tick(), to, &bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 2, Seq: seq}, Op: kv.Get}, Mode: mode, Seen: seen})
 }
 
 // acknowledges is the OK to request 1/seq, and sees that to read 2/seq.
 func (s *story) acknowledges(id ID, seq uint32, from EntryID, version uint64) {
-	s.Acknowledged(s.tick(), bench.Reply{ID: put(0, 0, seq).Command.ID, Node: id, At: from, Version: version})
+	s.Acknowledged(s.tick(), &bench.Reply{ID: put(0, 0, seq).Command.ID, Node: id, At: from, Version: version})
 }
 
 func (s *story) sees(id ID, seq uint32, from EntryID, value, version uint64) {
-	s.Acknowledged(s.tick(), bench.Reply{ID: protocols.RequestID{Session: 2, Seq: seq}, Node: id, At: from, Value: value, Version: version})
+	s.Acknowledged(s.tick(), &bench.Reply{ID: protocols.RequestID{Session: 2, Seq: seq}, Node: id, At: from, Value: value, Version: version})
 }
 
 func (s *story) refuses(id ID, seq uint32) {
-	s.Acknowledged(s.tick(), bench.Reply{ID: put(0, 0, seq).Command.ID, Node: id, Outcome: bench.Refused})
+	s.Acknowledged(s.tick(), &bench.Reply{ID: put(0, 0, seq).Command.ID, Node: id, Outcome: bench.Refused})
 }
 
 // commits has all voters append an entry that was asked for to term 1, and server

@@ -16,7 +16,7 @@ type office struct {
 	delivered int               // and delivered order[:delivered]
 }
 
-func (c *Invariants) observeZab(now protocols.Time, id protocols.NodeID, e protocols.Event) {
+func (c *Invariants) observeZab(now protocols.Time, id protocols.NodeID, e *protocols.Event) {
 	if n := c.node(id); n.unsettled {
 		if c.settle(now, id, n); c.first != nil {
 			return
@@ -73,7 +73,7 @@ func (c *Invariants) takesOffice(now protocols.Time, id protocols.NodeID, e uint
 
 // broadcasts checks an entry that a primary sends out: the next of its epoch,
 // and the one that it has in its log.
-func (c *Invariants) broadcasts(now protocols.Time, id protocols.NodeID, e protocols.Event) {
+func (c *Invariants) broadcasts(now protocols.Time, id protocols.NodeID, e *protocols.Event) {
 	x := c.takesOffice(now, id, e.At.Epoch, "broadcasts in epoch", false)
 	if x == nil {
 		return

@@ -232,8 +232,8 @@ func TestCorrectRunsOfZabPass(t *testing.T) {
 			s.leads(2, 2)
 			s.joins(2, 3)
 			now := s.tick()
-			s.Observe(now, 2, protocols.Event{Kind: protocols.Activated, Epoch: 2})
-			s.Observe(now, 2, protocols.Event{Kind: protocols.Proposed, At: at(2, 1)}) // of the leader itself
+			s.Observe(now, 2, &protocols.Event{Kind: protocols.Activated, Epoch: 2})
+			s.Observe(now, 2, &protocols.Event{Kind: protocols.Proposed, At: at(2, 1)}) // of the leader itself
 			s.Wrote(now, 2, protocols.Write{Registers: Registers{2, 2}, After: at(1, 2), Entries: []Entry{noop(2, 1)}})
 			s.Delivered(now, 2, EntryID{}, []Entry{put(1, 1, 1), put(1, 2, 2)})
 			s.writes(3, Registers{2, 2}, at(1, 2), noop(2, 1))

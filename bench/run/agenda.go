@@ -11,13 +11,15 @@ import (
 // An agenda has the faults of a trial: a schedule of those whose times are known, and those that
 // wait for the leader's heartbeats.
 type agenda struct {
-	sources   []source
-	waiting   []phased
-	next      Time // changes only in Due
-	heartbeat Time
-	begin     func(p ...fault.Plan) *fault.Schedule
-	others    func() []int // puts the numbers from 0 up to those of the voters in a drawn order
-	roles     []NodeID     // by number in a partition with a target; nil: not drawn yet
+	sources []source
+	waiting []phased
+	next    Time // changes only in Due
+	cell    *Cell
+	trial   int
+	plans   []fault.Plan
+	planned fault.Schedule // of plans
+	rng     random.Generator
+	roles   []NodeID // by number in a partition with a target; nil: not drawn yet
 }
 
 // A source of faults is called at Next, when it is not zero, and then tells one
@@ -39,14 +41,11 @@ type phased struct {
 // fault is late by one part in so many at most.
 const looks = 1000
 
-func newAgenda(c *Cell, trial int) agenda {
-	s, seed := &c.Settings, c.Seed
-	a := agenda{heartbeat: s.Raft.Heartbeat.Time()}
-	a.begin = func(p ...fault.Plan) *fault.Schedule {
-		return fault.NewSchedule(p, s.Cluster.Voters, seed, trial).Observers(s.Cluster.Observers)
-	}
-	rng := random.Stream(seed, trial, random.Schedule, 2)
-	var plans []fault.Plan
+// reset makes the agenda of a trial.
+func (a *agenda) reset(c *Cell, trial int) {
+	s, rng := &c.Settings, a.rng.Start(c.Seed, trial, random.Schedule, 2)
+	a.cell, a.trial, a.roles = c, trial, nil
+	a.sources, a.waiting, a.plans = a.sources[:0], a.waiting[:0], a.plans[:0]
 	for i := range s.Faults {
 		p := plan(&s.Faults[i], s)
 		p.At = s.Faults[i].At.Draw(rng)
@@ -58,15 +57,20 @@ func newAgenda(c *Cell, trial int) agenda {
 		case s.Faults[i].Kind == fault.Stalling:
 			a.sources = append(a.sources, c.stalls(i, trial, p.At)...)
 		case s.Faults[i].Phase == "":
-			plans = append(plans, p)
+			a.plans = append(a.plans, p)
 		default:
 			a.waiting = append(a.waiting, phased{p, rng.Float64(), p.At})
 		}
 	}
-	a.sources = append(a.sources, a.begin(plans...))
-	a.others = func() []int { return random.Stream(seed, trial, random.Schedule, 1<<32).Perm(s.Cluster.Voters) }
+	a.planned.Reset(a.plans, s.Cluster.Voters, c.Seed, trial)
+	a.sources = append(a.sources, a.planned.Observers(s.Cluster.Observers))
 	a.lookAhead()
-	return a
+}
+
+// begin returns the schedule of one plan.
+func (a *agenda) begin(p fault.Plan) *fault.Schedule {
+	c := &a.cell.Settings.Cluster
+	return fault.NewSchedule([]fault.Plan{p}, c.Voters, a.cell.Seed, a.trial).Observers(c.Observers)
 }
 
 // plan is a fault of the scenario without its time.
@@ -120,14 +124,15 @@ func (a *agenda) lookAhead() {
 // is none. sent is when the leader last sent its heartbeats.
 func (a *agenda) Due(now, sent Time, v fault.View) (fault.Fault, bool) {
 	defer a.lookAhead()
+	heartbeat := a.cell.Settings.Raft.Heartbeat.Time()
 	for i := 0; i < len(a.waiting); i++ {
 		p := &a.waiting[i]
 		switch {
 		case p.look > now:
 		case sent < p.plan.At:
-			p.look = now + max(1, a.heartbeat/looks)
+			p.look = now + max(1, heartbeat/looks)
 		default:
-			p.plan.At = sent + Time(p.share*float64(a.heartbeat))
+			p.plan.At = sent + Time(p.share*float64(heartbeat))
 			a.sources = append(a.sources, a.begin(p.plan))
 			a.waiting = append(a.waiting[:i], a.waiting[i+1:]...)
 			i--
@@ -150,7 +155,7 @@ func (a *agenda) Due(now, sent Time, v fault.View) (fault.Fault, bool) {
 func (a *agenda) cast(groups [][]NodeID, first NodeID) (out [][]NodeID) {
 	if a.roles == nil {
 		a.roles = []NodeID{protocols.None, first}
-		for _, i := range a.others() {
+		for _, i := range random.Stream(a.cell.Seed, a.trial, random.Schedule, 1<<32).Perm(a.cell.Settings.Cluster.Voters) {
 			if id := NodeID(i + 1); id != first {
 				a.roles = append(a.roles, id)
 			}

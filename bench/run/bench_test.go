@@ -1,7 +1,6 @@
 package run
 
 import (
-	"context"
 	"testing"
 
 	"raftzab/bench/fault"
@@ -22,15 +21,7 @@ func (w *simulation[M]) events() uint64 {
 // replacement, with every invariant checked. An event is a queue pop that
 // reaches a handler.
 func benchmark(b *testing.B, system string, probed bool) {
-	cell := failover(system, fault.PowerOff, 1)
-	s, err := Lookup(system)
-	if err != nil {
-		b.Fatal(err)
-	}
-	w, err := s.open(context.Background(), cell, nil)
-	if err != nil {
-		b.Fatal(err)
-	}
+	w := open(b, failover(system, fault.PowerOff, 1))
 	var events uint64
 	trial := 0
 	b.ReportAllocs()

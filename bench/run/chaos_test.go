@@ -70,7 +70,8 @@ func TestASpellOfChaosHasABeginningAndAnEnd(t *testing.T) {
 	cell.chaos = fault.Options{Voters: 5, Datagram: true}
 	cell.Settings.Network.Bandwidth = 1e6
 	told := func(trial int, late Time) (at []Time, fs []fault.Fault) {
-		a := newAgenda(cell, trial)
+		var a agenda
+		a.reset(cell, trial)
 		for {
 			now := a.Next()
 			if now == 0 {

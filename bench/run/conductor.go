@@ -26,6 +26,8 @@ const connecting = Time(300_000_000)
 type conductor struct {
 	cell     *Cell
 	sys      bench.System
+	poster   poster            // sys, if it is one
+	request  bench.Request     // the last one that was sent
 	checks   *check.Invariants // nil where the inside cannot be seen
 	election election
 	probes   prober
@@ -51,12 +53,18 @@ type conductor struct {
 	logged func(node NodeID, after protocols.EntryID, entries []protocols.Entry) // nil: nobody asks
 }
 
+// A poster is a system that takes requests without copying them: see sim.Cluster.Post.
+type poster interface {
+	Post(to NodeID, r *bench.Request)
+}
+
 // prepare makes ready for a trial that begins at base.
 func (c *conductor) prepare(sys bench.System, trial int, probed bool, base Time) {
 	c.sys, c.base, c.trial, c.probed, c.struck, c.err = sys, base, trial, probed, false, nil
-	c.wreck = wreck{}
+	c.poster, _ = sys.(poster)
+	c.wreck = wreck{down: c.wreck.down[:0]}
 	s := &c.cell.Settings
-	c.schedule = newAgenda(c.cell, trial)
+	c.schedule.reset(c.cell, trial)
 	c.deposed = slices.Contains(s.Columns, "overlap_ms")
 	c.election.reset()
 	c.window.reset(s)
@@ -149,21 +157,22 @@ func (c *conductor) done() bool {
 	return c.election.active != 0 && (c.stage == nil || c.election.followed()) && (!c.probed || c.probes.outage >= 0) && (!c.deposed || c.election.left != 0)
 }
 
-// Wake does what is due.
-func (c *conductor) Wake(now Time) Time {
+// Wake does what is due. It runs for each probe, so it calls only the parts that the trial has.
+func (c *conductor) Wake(now Time) (next Time) {
 	if c.stage != nil && !c.stage.set {
 		return c.stage.wake(now, c)
 	}
-	ends := c.timeline.wake(now, &c.probes, c.sys) // before anything happens that belongs to the next window
-	due := c.schedule.Next()
-	if due != 0 && due <= max(now-c.base, 1) {
-		c.strike(now)
-		due = c.schedule.Next()
+	if c.timeline.width != 0 {
+		next = c.timeline.wake(now, &c.probes, c.sys) // before anything happens that belongs to the next window
 	}
-	calm := c.calm(now)
-	var next Time
-	if due != 0 {
-		next = c.base + due
+	if due := c.schedule.Next(); due != 0 && due <= max(now-c.base, 1) {
+		c.strike(now)
+	}
+	if due := c.schedule.Next(); due != 0 {
+		next = sooner(next, c.base+due)
+	}
+	if c.window.length != 0 {
+		next = sooner(next, c.calm(now))
 	}
 	if c.probed {
 		next = sooner(next, c.probes.wake(now, c))
@@ -171,10 +180,16 @@ func (c *conductor) Wake(now Time) Time {
 	if c.load != nil {
 		next = sooner(next, c.load.clients.Wake(now))
 	}
-	next = sooner(next, c.requests.wake(now, c))
-	next = sooner(next, c.rivals.wake(now, c))
-	next = sooner(next, c.healing.wake(now, c.sys))
-	return sooner(sooner(next, ends), calm)
+	if len(c.requests.planned) > 0 {
+		next = sooner(next, c.requests.wake(now, c))
+	}
+	if c.rivals.asked {
+		next = sooner(next, c.rivals.wake(now, c))
+	}
+	if c.healing.under() {
+		next = sooner(next, c.healing.wake(now, c.sys))
+	}
+	return next
 }
 
 // strike has all faults strike that are due.
@@ -187,12 +202,14 @@ func (c *conductor) strike(now Time) {
 		c.watch(now)
 		c.joins.begin(now, f)
 		c.election.repaired(f)
-		if f.Kind == fault.Heal || c.deposes(f) {
-			c.rivals.struck(now, f, c.leader(), &c.probes)
+		leader := c.leader()
+		deposes := c.deposes(f, leader)
+		if f.Kind == fault.Heal || deposes {
+			c.rivals.struck(now, f, leader, &c.probes)
 		}
-		c.healing.struck(now, f, c.leader(), &c.probes)
+		c.healing.struck(now, f, leader, &c.probes)
 		c.timeline.struck(f)
-		if !c.struck && c.deposes(f) {
+		if !c.struck && deposes {
 			c.struck = true
 			c.election.begin(now, f, c.sys)
 			if c.stage != nil {
@@ -234,7 +251,7 @@ func (c *conductor) watch(now Time) {
 // says when to be called for it.
 func (c *conductor) calm(now Time) Time {
 	s := &c.cell.Settings
-	if s.Observe == 0 || len(s.Faults) > 0 || c.window.begun {
+	if len(s.Faults) > 0 || c.window.begun {
 		return 0
 	}
 	at := c.base + s.Warmup.Time()
@@ -255,8 +272,7 @@ func (c *conductor) broadcast() Time {
 
 // deposes reports whether a fault is one that may cost the present leader its
 // place: t0 is the first such.
-func (c *conductor) deposes(f fault.Fault) bool {
-	leader := c.leader()
+func (c *conductor) deposes(f fault.Fault, leader NodeID) bool {
 	if leader == protocols.None {
 		return false
 	}
@@ -299,12 +315,7 @@ func away(f fault.Fault, leader NodeID) []NodeID {
 }
 
 // leader is who leads now.
-func (c *conductor) leader() NodeID {
-	for _, id := range (fault.Target{Who: fault.Leader}).Resolve(c.cell.Settings.Cluster.Voters, c.sys, nil) {
-		return id
-	}
-	return protocols.None
-}
+func (c *conductor) leader() NodeID { return fault.Leading(c.cell.Settings.Cluster.Voters, c.sys) }
 
 // inject gives effect to a fault. A clock whose drift ends keeps the one that the
 // settings give its server.
@@ -323,16 +334,26 @@ func (c *conductor) inject(f fault.Fault) error {
 
 // submit sends a client's request, and lets the checks know.
 func (c *conductor) submit(now Time, to NodeID, r bench.Request) {
-	if c.checks != nil {
-		c.checks.Asked(now, to, r)
+	c.request = r
+	c.post(now, to)
+}
+
+// post is submit for c.request.
+func (c *conductor) post(now Time, to NodeID) {
+	if c.poster != nil {
+		c.poster.Post(to, &c.request)
+	} else {
+		c.sys.Submit(to, c.request)
 	}
-	c.sys.Submit(to, r)
+	if c.checks != nil {
+		c.checks.Asked(now, to, &c.request)
+	}
 }
 
 // Reply takes in what clients are told.
 func (c *conductor) Reply(now Time, r bench.Reply) {
 	if c.checks != nil {
-		c.checks.Acknowledged(now, r)
+		c.checks.Acknowledged(now, &r)
 	}
 	if c.requests.own(r.ID) {
 		return
@@ -341,12 +362,14 @@ func (c *conductor) Reply(now Time, r bench.Reply) {
 		c.stage.reply(r, c.cell.Settings.Cluster.Voters)
 	}
 	if int(r.ID.Session) <= c.cell.Settings.Cluster.Voters {
-		c.probes.reply(now, r)
-		c.window.reply(now, r)
-		c.healing.reply(now, r)
-		c.timeline.reply(r)
+		c.probes.reply(now, &r)
+		c.window.reply(now, &r)
+		c.healing.reply(now, &r)
+		c.timeline.reply(&r)
 	}
-	c.rivals.reply(now, r)
+	if c.rivals.asked {
+		c.rivals.reply(now, &r)
+	}
 	if c.load != nil {
 		c.load.clients.Reply(now, r)
 	}
@@ -376,15 +399,17 @@ func (c *conductor) Listen() protocols.EventSet {
 // Observe takes in what a node has done.
 func (c *conductor) Observe(now Time, node NodeID, e protocols.Event) {
 	if c.checks != nil {
-		c.checks.Observe(now, node, e)
+		c.checks.Observe(now, node, &e)
 	}
-	c.election.observe(now, node, e, c.sys)
+	c.election.observe(now, node, &e, c.sys)
 	if int(node) <= c.election.nodes {
-		c.window.observe(now, e)
+		c.window.observe(now, &e)
 	}
-	c.timers.observe(now, node, e)
-	c.healing.observe(node, e)
-	c.joins.observe(now, node, e, c.cell.Settings.Cluster.Voters, c.sys)
+	c.timers.observe(now, node, &e)
+	c.healing.observe(node, &e)
+	if c.joins.begun {
+		c.joins.observe(now, node, &e, c.cell.Settings.Cluster.Voters, c.sys)
+	}
 	if c.load != nil && c.load.visible != nil {
 		c.load.visible.Observe(now, node, e)
 	}
@@ -393,7 +418,7 @@ func (c *conductor) Observe(now Time, node NodeID, e protocols.Event) {
 // sent takes in a message between servers.
 func (c *conductor) sent(from, to NodeID, kind uint8, size int) {
 	c.election.sent(from, to, kind, size, c.wreck.down)
-	if c.election.countable(kind) {
+	if c.healing.under() && c.election.countable(kind) {
 		c.healing.sent(from, to)
 	}
 }

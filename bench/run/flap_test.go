@@ -53,7 +53,8 @@ func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
 		if cell == server {
 			want = 8
 		}
-		a := newAgenda(cell, trial)
+		var a agenda
+		a.reset(cell, trial)
 		for last := Time(0); ; {
 			now := max(a.Next()+late, last)
 			if last = now; a.Next() == 0 {
@@ -151,7 +152,8 @@ func TestAFlappingFollowerCostsRaftItsLeaderUnlessItAsksBefore(t *testing.T) {
 // A flap waits for whom it is aimed at, and comes to nothing if there is nobody.
 func TestAFlapOfNobodyEnds(t *testing.T) {
 	cell := flapping("raft", fault.Target{Who: fault.Observer}, 1)
-	a := newAgenda(cell, 0)
+	var a agenda
+	a.reset(cell, 0)
 	looks := 0
 	for now := a.Next(); now != 0 && looks < 10_000; now = a.Next() {
 		if f, ok := a.Due(now, 0, whole{}); ok {

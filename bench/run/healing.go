@@ -53,9 +53,6 @@ func (h *healing) struck(now Time, f fault.Fault, leader NodeID, p *prober) {
 
 // wake looks whether all servers serve under one leader, and says when to look again.
 func (h *healing) wake(now Time, v fault.View) Time {
-	if !h.asked || h.t0 == 0 || h.followed != 0 {
-		return 0
-	}
 	var leader NodeID
 	for id := NodeID(1); int(id) <= h.servers; id++ {
 		s, ok := v.Status(id)
@@ -70,7 +67,7 @@ func (h *healing) wake(now Time, v fault.View) Time {
 	return 0
 }
 
-func (h *healing) reply(now Time, r bench.Reply) {
+func (h *healing) reply(now Time, r *bench.Reply) {
 	if h.asked && h.t0 != 0 && h.served == 0 && r.Outcome == bench.OK && r.ID.Seq >= h.first[r.ID.Session] {
 		h.served = now
 	}
@@ -79,14 +76,14 @@ func (h *healing) reply(now Time, r bench.Reply) {
 // under reports whether messages and votes count.
 func (h *healing) under() bool { return h.asked && h.t0 != 0 && h.followed == 0 }
 
-func (h *healing) observe(node NodeID, e protocols.Event) {
+func (h *healing) observe(node NodeID, e *protocols.Event) {
 	if h.under() && e.Kind == protocols.VoteCast && slices.Contains(h.away, node) {
 		h.votes++
 	}
 }
 
 func (h *healing) sent(from, to NodeID) {
-	if h.under() && (slices.Contains(h.away, from) || slices.Contains(h.away, to)) {
+	if slices.Contains(h.away, from) || slices.Contains(h.away, to) {
 		h.messages++
 	}
 }

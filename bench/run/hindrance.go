@@ -48,7 +48,7 @@ func (h *hindrances) end(v bench.System) {
 // hinders takes in a message of our own Zab: an answer to who looks for a leader
 // from who has not given the old one up, or to who dials a port that is not open.
 func (e *election) hinders(from, to NodeID, kind uint8, v fault.View) {
-	if e.protocol != "zab" || !e.begun || e.active != 0 || from == e.old || int(from) > e.nodes || int(to) > e.nodes {
+	if e.protocol != "zab" || !e.under() || from == e.old || int(from) > e.nodes || int(to) > e.nodes {
 		return
 	}
 	switch zab.MessageType(kind) {

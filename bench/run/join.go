@@ -35,7 +35,7 @@ func (j *join) begin(now Time, f fault.Fault) {
 	}
 }
 
-func (j *join) observe(now Time, node NodeID, e protocols.Event, voters int, v fault.View) {
+func (j *join) observe(now Time, node NodeID, e *protocols.Event, voters int, v fault.View) {
 	if len(j.left) == 0 || e.Kind != protocols.Applied && e.Kind != protocols.Restored || !slices.Contains(j.left, node) {
 		return
 	}

@@ -87,7 +87,7 @@ func TestOnlyAnEntryOfThePresentLeaderCounts(t *testing.T) {
 	j.reset(s, true)
 	begin := fault.Fault{Kind: fault.Restart, Nodes: []NodeID{1, 3}}
 	took := func(at Time, node NodeID, kind protocols.EventKind, epoch uint64) bool {
-		j.observe(at, node, protocols.Event{Kind: kind, At: protocols.EntryID{Epoch: epoch, Index: 1}, Epoch: 4}, 3, office)
+		j.observe(at, node, &protocols.Event{Kind: kind, At: protocols.EntryID{Epoch: epoch, Index: 1}, Epoch: 4}, 3, office)
 		return j.over(true)
 	}
 	if took(1, 3, protocols.Applied, 4); !j.over(true) || j.over(false) {

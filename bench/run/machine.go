@@ -45,7 +45,7 @@ var Systems = []*System{
 				cfg.ID, cfg.Voters, cfg.Learners = id, voters, observers
 				return etcdraft.New(cfg, r, rng)
 			}
-		}, etcdraft.ElectionKind, etcdraft.KindName, nil),
+		}, etcdraft.ElectionKind, etcdraft.KindName, nil, nil),
 	},
 	{
 		Name: "hashicorp", Protocol: "raft", Product: "hashicorp", Modes: []Mode{Sim, Live}, notes: hashicorpNotes,

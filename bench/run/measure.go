@@ -104,6 +104,9 @@ func (e *election) begin(now Time, f fault.Fault, v bench.System) {
 	e.hindered.begin(v)
 }
 
+// under reports whether the election is under way.
+func (e *election) under() bool { return e.begun && e.active == 0 }
+
 // repaired takes in that a fault strikes. It may bring servers back in time to elect.
 func (e *election) repaired(f fault.Fault) {
 	for id := range e.seats {
@@ -114,14 +117,14 @@ func (e *election) repaired(f fault.Fault) {
 	}
 }
 
-func (e *election) observe(now Time, node NodeID, ev protocols.Event, v bench.System) {
+func (e *election) observe(now Time, node NodeID, ev *protocols.Event, v bench.System) {
 	s := &e.seats[node]
 	now = max(now, e.t0) // what a process did just before the fault may be told just behind it
 	if ev.Kind == protocols.RoleChanged && node == e.old && ev.Role != protocols.Leader {
 		e.leaves(now)
 	}
 	e.grants(node, ev)
-	if !e.begun || e.active != 0 {
+	if !e.under() {
 		return
 	}
 	switch ev.Kind {
@@ -155,7 +158,7 @@ func (e *election) observe(now Time, node NodeID, ev protocols.Event, v bench.Sy
 
 // grants counts the votes of Raft by candidate, those before the fault too: who is
 // elected after it may have stood before.
-func (e *election) grants(node NodeID, ev protocols.Event) {
+func (e *election) grants(node NodeID, ev *protocols.Event) {
 	switch ev.Kind {
 	case protocols.VoteCast:
 		s := &e.seats[ev.Peer]
@@ -201,7 +204,7 @@ func (e *election) followed() bool { return e.paper != 0 || e.others() < 1 }
 // is none, and what is sent to it while it is down reaches no wire in life: there
 // is no connection.
 func (e *election) sent(from, to NodeID, kind uint8, size int, down []NodeID) {
-	if e.begun && e.active == 0 && e.countable(kind) && from != e.old && !(to == e.old && slices.Contains(down, to)) {
+	if e.under() && e.countable(kind) && from != e.old && !(to == e.old && slices.Contains(down, to)) {
 		e.messages++
 		e.bytes += size
 	}
@@ -351,9 +354,12 @@ func (w *witness) Wrote(now Time, node NodeID, x protocols.Write) {
 }
 
 func (w *witness) Sent(now Time, from, to NodeID, kind uint8, size int) {
-	w.conductor.sent(from, to, kind, size)
-	w.conductor.election.hinders(from, to, kind, w.conductor.sys)
-	if g := w.conductor.stage; g != nil {
-		g.sent(now, from)
+	c := w.conductor
+	if c.election.under() || c.healing.under() {
+		c.sent(from, to, kind, size)
+		c.election.hinders(from, to, kind, c.sys)
+	}
+	if c.stage != nil {
+		c.stage.sent(now, from)
 	}
 }

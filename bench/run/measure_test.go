@@ -37,9 +37,9 @@ func TestRoundsAreThoseOfAllVoters(t *testing.T) {
 		e.begun, e.t0, e.old, e.oldEpoch = true, 1, 5, 1
 		view := &still{epochs: make([]uint64, 5)}
 		for i, s := range c.steps {
-			e.observe(Time(i+2), s.node, protocols.Event{Kind: s.kind, Epoch: s.round}, view)
+			e.observe(Time(i+2), s.node, &protocols.Event{Kind: s.kind, Epoch: s.round}, view)
 		}
-		e.observe(100, 4, protocols.Event{Kind: protocols.Activated, Epoch: 2}, view)
+		e.observe(100, 4, &protocols.Event{Kind: protocols.Activated, Epoch: 2}, view)
 		row := results.NewTrial()
 		if e.report(&row, true); row.Rounds != c.rounds || row.SplitRounds != c.split || row.Leader != 4 {
 			t.Errorf("%s: %v rounds, %v of them split, leader %v", c.name, row.Rounds, row.SplitRounds, row.Leader)

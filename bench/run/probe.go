@@ -46,14 +46,16 @@ func (p *prober) wake(now Time, c *conductor) Time {
 		p.sent++
 		p.next = p.start + p.interval*Time(p.sent)/Time(p.servers)
 		p.seq[session]++
-		seq := p.seq[session]
-		c.submit(now, NodeID(session), bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: session, Seq: seq},
-			Key: session, Op: kv.Put, Size: 8, Value: uint64(session)<<32 | uint64(seq)}})
+		c.request = bench.Request{}
+		r := &c.request
+		r.ID = protocols.RequestID{Session: session, Seq: p.seq[session]}
+		r.Key, r.Op, r.Size, r.Value = session, kv.Put, 8, valueOf(r.ID)
+		c.post(now, NodeID(session))
 	}
 	return p.next
 }
 
-func (p *prober) reply(now Time, r bench.Reply) {
+func (p *prober) reply(now Time, r *bench.Reply) {
 	if p.begun && p.outage < 0 && r.Outcome == bench.OK && r.ID.Seq >= p.first[r.ID.Session] {
 		p.outage = now - p.t0
 	}

@@ -20,18 +20,18 @@ func TestTimersStartWhenAServerIsToldToWait(t *testing.T) {
 	}{
 		{"nothing", func(*timers) {}, 300},
 		{"a granted vote", func(x *timers) {
-			x.observe(100*Time(ms), 1, protocols.Event{Kind: protocols.VoteCast, Peer: 2})
+			x.observe(100*Time(ms), 1, &protocols.Event{Kind: protocols.VoteCast, Peer: 2})
 		}, 200},
 		{"the vote of another", func(x *timers) {
-			x.observe(100*Time(ms), 2, protocols.Event{Kind: protocols.VoteCast, Peer: 3})
+			x.observe(100*Time(ms), 2, &protocols.Event{Kind: protocols.VoteCast, Peer: 3})
 		}, 300},
 		{"a refusal", func(x *timers) {
-			x.observe(100*Time(ms), 1, protocols.Event{Kind: protocols.VoteRefused, Peer: 2})
+			x.observe(100*Time(ms), 1, &protocols.Event{Kind: protocols.VoteRefused, Peer: 2})
 		}, 300},
-		{"a newer term", func(x *timers) { x.observe(100*Time(ms), 1, role(protocols.Follower)) }, 300},
+		{"a newer term", func(x *timers) { x.observe(100*Time(ms), 1, new(role(protocols.Follower))) }, 300},
 		{"the end of an office", func(x *timers) {
-			x.observe(0, 1, role(protocols.Leader))
-			x.observe(100*Time(ms), 1, role(protocols.Follower))
+			x.observe(0, 1, new(role(protocols.Leader)))
+			x.observe(100*Time(ms), 1, new(role(protocols.Follower)))
 		}, 200},
 		{"the leader's word", func(x *timers) { x.start(100*Time(ms), 1) }, 200},
 	} {
@@ -39,8 +39,8 @@ func TestTimersStartWhenAServerIsToldToWait(t *testing.T) {
 		x.reset(&Settings{Cluster: Cluster{Voters: 3}, Columns: []string{"timer_max_ms"}})
 		x.start(0, 1)
 		c.at100(&x)
-		x.observe(300*Time(ms), 1, stands)
-		x.observe(450*Time(ms), 1, stands) // its own candidacy starts it, too
+		x.observe(300*Time(ms), 1, &stands)
+		x.observe(450*Time(ms), 1, &stands) // its own candidacy starts it, too
 		row := results.NewTrial()
 		x.report(&row)
 		if row.TimerMost != c.waits || row.TimerLeast != 150 {

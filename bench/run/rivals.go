@@ -53,8 +53,10 @@ func (r *rivals) reset(s *Settings, probed bool) {
 	if len(r.seq) != n+1 {
 		r.seq = make([]uint32, n+1)
 	}
-	*r = rivals{asked: probed && s.wants(ofRivals...), voters: n, interval: s.Probe.Interval.Time(), seq: r.seq,
-		waiting: make([]uint32, n+1), level: make([]bool, n+1), first: make([]uint32, n+1), last: make([]uint32, n+1)}
+	*r = rivals{asked: probed && s.wants(ofRivals...), voters: n, interval: s.Probe.Interval.Time(), seq: r.seq}
+	if r.asked {
+		r.waiting, r.level, r.first, r.last = make([]uint32, n+1), make([]bool, n+1), make([]uint32, n+1), make([]uint32, n+1)
+	}
 }
 
 // restart begins numbering anew, where a trial has servers of its own.
@@ -87,7 +89,7 @@ func side(f fault.Fault, leader NodeID) []NodeID {
 
 // wake reads and writes what is due and returns when to be called again.
 func (r *rivals) wake(now Time, c *conductor) Time {
-	if !r.asked || r.leveled != 0 {
+	if r.leveled != 0 {
 		return 0
 	}
 	if now < r.next {
@@ -123,10 +125,7 @@ func (r *rivals) submit(now Time, id NodeID, op uint8, c *conductor) protocols.R
 func valueOf(q protocols.RequestID) uint64 { return uint64(q.Session)<<32 | uint64(q.Seq) }
 
 // reply takes in what a client is told, a probe's too.
-func (r *rivals) reply(now Time, a bench.Reply) {
-	if !r.asked {
-		return
-	}
+func (r *rivals) reply(now Time, a *bench.Reply) {
 	if s, seq := a.ID.Session, a.ID.Seq; int(s) <= r.voters {
 		if r.first[s] != 0 && seq >= r.first[s] && (r.healed == 0 || seq <= r.last[s]) {
 			r.told[a.Outcome]++
@@ -148,7 +147,7 @@ func (r *rivals) reply(now Time, a bench.Reply) {
 }
 
 // read takes in what a server has returned.
-func (r *rivals) read(now Time, id NodeID, a bench.Reply) {
+func (r *rivals) read(now Time, id NodeID, a *bench.Reply) {
 	if r.begun == 0 {
 		r.before = max(r.before, a.Version)
 	}

@@ -83,21 +83,21 @@ func TestAWriteThatComesThroughIsSeen(t *testing.T) {
 		read := func(now Time, seq uint32, value, version uint64) {
 			for server := uint32(1); server <= 3; server++ {
 				r.waiting[server] = seq
-				r.reply(now, bench.Reply{ID: id(server, seq), Value: value, Version: version})
+				r.reply(now, &bench.Reply{ID: id(server, seq), Value: value, Version: version})
 			}
 		}
 		read(50, 1, 0, 4) // of earlier trials
 		p := &prober{seq: []uint32{0, 7, 8, 9}}
 		r.struck(100, fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{1}}, 1, p)
-		r.reply(110, bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 7}}) // submitted before
-		r.reply(110, bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 8}, Outcome: bench.Refused})
-		r.reply(110, bench.Reply{ID: protocols.RequestID{Session: 2, Seq: 9}}) // on the other side
+		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 7}}) // submitted before
+		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 8}, Outcome: bench.Refused})
+		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 2, Seq: 9}}) // on the other side
 		r.minority.id, r.minority.sent = id(1, 2), 120
 		r.majority.id, r.majority.sent = id(2, 2), 130
-		r.reply(140, bench.Reply{ID: r.majority.id, Version: 5 + through})
+		r.reply(140, &bench.Reply{ID: r.majority.id, Version: 5 + through})
 		p.seq[1] = 9
 		r.struck(200, fault.Fault{Kind: fault.Heal}, 2, p)
-		r.reply(210, bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 10}}) // submitted after
+		r.reply(210, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 10}}) // submitted after
 		read(300, 3, valueOf(r.majority.id), 5+through)
 		row := results.NewTrial()
 		if r.report(&row); row.MinorityKept != results.Number(through) || row.LevelMS != milliseconds(100) || row.MinorityWrite != results.Unanswered {

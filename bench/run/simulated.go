@@ -42,12 +42,17 @@ func (b *Breach) String() string {
 	return text
 }
 
-// A maker returns the function that makes a node's replica under settings.
-type maker[M protocols.Message] func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]
+// A factory makes a node's replica at each start.
+type factory[M protocols.Message] = func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]
+
+// A maker returns the factory for some settings.
+type maker[M protocols.Message] func(s *Settings, voters, observers []NodeID) factory[M]
 
 // simulated returns a factory of workers for replicas in virtual time. spoken says
 // of which term a message is that only a leader sends; nil: no such timers are measured.
-func simulated[M protocols.Message](protocol string, make maker[M], countable func(kind uint8) bool, kindName func(kind uint8) string, spoken func(M) (term uint64, leads bool)) func(context.Context, *Cell, func(*trace.Event)) (worker, error) {
+// summary is that of sim.Config.
+func simulated[M protocols.Message](protocol string, make maker[M], countable func(kind uint8) bool, kindName func(kind uint8) string, spoken func(M) (term uint64, leads bool),
+	summary func(*M) (uint8, int, protocols.Chunk)) func(context.Context, *Cell, func(*trace.Event)) (worker, error) {
 	return func(ctx context.Context, cell *Cell, tell func(*trace.Event)) (worker, error) {
 		s := &cell.Settings
 		var members []NodeID
@@ -57,7 +62,7 @@ func simulated[M protocols.Message](protocol string, make maker[M], countable fu
 		w := &simulation[M]{ctx: ctx, checks: check.New(s.Cluster.Voters, invariants[protocol])}
 		w.checks.Strict = check.ModesOf(s.strict()...)
 		w.conductor = conductor{cell: cell, checks: w.checks, election: election{protocol: protocol, nodes: s.Cluster.Voters, observers: s.Cluster.Observers, countable: countable}, timers: timers{seen: spoken != nil}}
-		grow := make(s, members[:s.Cluster.Voters], members[s.Cluster.Voters:])
+		grow := w.replicas.recycle(make(s, members[:s.Cluster.Voters], members[s.Cluster.Voters:]), len(members))
 		if w.conductor.timers.reset(s); w.conductor.timers.asked {
 			grow = w.audible(grow, spoken)
 		}
@@ -66,6 +71,7 @@ func simulated[M protocols.Message](protocol string, make maker[M], countable fu
 		}
 		cfg := virtual[M](s, cell.System)
 		cfg.New, cfg.Witness, cfg.Trace, cfg.KindName = grow, &witness{w.checks, &w.conductor}, tell, kindName
+		cfg.Summary = summary
 		w.cluster = sim.New(cfg, cell.Seed, 0)
 		return w, nil
 	}
@@ -127,10 +133,11 @@ type simulation[M protocols.Message] struct {
 	conductor conductor
 	cluster   *sim.Cluster[M]
 	checks    *check.Invariants
+	replicas  recycler[M]
 }
 
 // staged puts replicas on a stage.
-func (w *simulation[M]) staged(grow func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M], s *Settings, countable func(uint8) bool) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M] {
+func (w *simulation[M]) staged(grow factory[M], s *Settings, countable func(uint8) bool) factory[M] {
 	g := &stage{behind: s.Cluster.Behind, election: &w.conductor.election, clock: func() Time { return w.cluster.Now() }}
 	w.conductor.stage = g
 	return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {
@@ -139,7 +146,7 @@ func (w *simulation[M]) staged(grow func(NodeID, protocols.Recovered, *rand.Rand
 }
 
 // audible lets the timers know what replicas hear.
-func (w *simulation[M]) audible(grow func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M], spoken func(M) (uint64, bool)) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M] {
+func (w *simulation[M]) audible(grow factory[M], spoken func(M) (uint64, bool)) factory[M] {
 	return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {
 		return &audible[M]{Replica: grow(id, r, rng), spoken: spoken, heard: func() { w.conductor.timers.start(w.cluster.Now(), id) }}
 	}
@@ -176,6 +183,7 @@ func (w *simulation[M]) trial(trial int, probed bool) (row results.Trial, checks
 func (w *simulation[M]) begin(trial int, probed bool) error {
 	c := &w.conductor
 	w.cluster.Reset(c.cell.Seed, trial)
+	w.replicas.release()
 	c.prepare(w.cluster, trial, probed, 0)
 	c.restart()
 	for _, f := range c.cell.Settings.clocks() {

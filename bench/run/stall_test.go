@@ -14,7 +14,8 @@ import (
 func TestServersStallByThemselves(t *testing.T) {
 	c := flapping("raft", fault.Target{}, 1)
 	c.Settings.Faults[0].Kind, c.Settings.Faults[0].Down, c.Settings.Faults[0].Up = fault.Stalling, between(20, 40), between(100, 200)
-	a := newAgenda(c, 0)
+	var a agenda
+	a.reset(c, 0)
 	pauses, paused := map[NodeID]int{}, map[NodeID]bool{}
 	var begun Time
 	for now := a.Next(); now != 0; now = a.Next() {

@@ -68,7 +68,7 @@ var (
 			}
 		}, raft.ElectionKind, raft.KindName, func(m raft.Message) (term uint64, leads bool) {
 			return m.Term, m.Type == raft.AppendEntries || m.Type == raft.InstallSnapshot
-		}),
+		}, (*raft.Message).Summary),
 	}
 	ownZab = &System{
 		Name: "zab", Protocol: "zab", Modes: []Mode{Sim, Live, Conversation}, Reproducible: true, live: ours, kinds: allButTransfer, lacks: zabLacks, complete: completeZab, Notes: []string{
@@ -82,7 +82,7 @@ var (
 				cfg.ID = id
 				return zab.New(cfg, r, rng)
 			}
-		}, zab.ElectionKind, zab.KindName, nil),
+		}, zab.ElectionKind, zab.KindName, nil, (*zab.Message).Summary),
 	}
 )
 

@@ -45,7 +45,7 @@ func (l *timeline) reset(s *Settings, trial int, probed bool, from Time) {
 
 // wake ends a window and begins the next one, and says when that ends.
 func (l *timeline) wake(now Time, p *prober, v fault.View) Time {
-	if l.width == 0 || l.over {
+	if l.over {
 		return 0
 	}
 	for ; now >= l.at; l.at += l.width {
@@ -89,7 +89,7 @@ func (l *timeline) struck(f fault.Fault) {
 	}
 }
 
-func (l *timeline) reply(r bench.Reply) {
+func (l *timeline) reply(r *bench.Reply) {
 	for i := len(l.views) - 1; i >= 0; i-- {
 		if w := &l.views[i][r.ID.Session]; r.ID.Seq >= w.first {
 			w.told[r.Outcome]++

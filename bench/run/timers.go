@@ -42,7 +42,7 @@ func (t *timers) start(now Time, node NodeID) {
 	}
 }
 
-func (t *timers) observe(now Time, node NodeID, e protocols.Event) {
+func (t *timers) observe(now Time, node NodeID, e *protocols.Event) {
 	switch {
 	case !t.asked:
 	case e.Kind == protocols.RoleChanged && e.Role == protocols.Leader:

@@ -105,7 +105,7 @@ func (w *window) look(now Time, servers int, v bench.System) {
 // late reports whether now is in the last third.
 func (w *window) late(now Time) bool { return now > w.end-w.length/3 }
 
-func (w *window) observe(now Time, e protocols.Event) {
+func (w *window) observe(now Time, e *protocols.Event) {
 	watched := w.begun && !w.over
 	switch {
 	case e.Kind == protocols.RoundBegan && e.Epoch > w.round: // several servers may stand in one
@@ -122,7 +122,7 @@ func (w *window) observe(now Time, e protocols.Event) {
 	}
 }
 
-func (w *window) reply(now Time, r bench.Reply) {
+func (w *window) reply(now Time, r *bench.Reply) {
 	if w.begun && !w.over && r.Outcome == bench.OK {
 		w.pass(now)
 		if w.late(now) {

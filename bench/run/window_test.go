@@ -29,7 +29,7 @@ const second = Time(1_000_000_000)
 func watch(sys *still) *window {
 	w := new(window)
 	w.reset(&Settings{Observe: Duration(30 * second), Probe: Probe{Interval: Duration(second / 10)}})
-	w.observe(90*second, protocols.Event{Kind: protocols.Activated, Epoch: 3})
+	w.observe(90*second, &protocols.Event{Kind: protocols.Activated, Epoch: 3})
 	w.begin(100*second, 3, sys)
 	return w
 }
@@ -37,7 +37,7 @@ func watch(sys *still) *window {
 // acks has writes acknowledged every 100 ms, from one time to another.
 func (w *window) acks(from, to Time) {
 	for t := from; t <= to; t += second / 10 {
-		w.reply(t, bench.Reply{Outcome: bench.OK})
+		w.reply(t, &bench.Reply{Outcome: bench.OK})
 	}
 }
 
@@ -52,8 +52,8 @@ func TestTimesWithoutServiceAreTheGapsOfMoreThanTwoIntervals(t *testing.T) {
 	w := watch(sys)
 	w.acks(100*second+second/10, 105*second)
 	w.acks(107*second, 120*second) // 2 s
-	w.reply(120*second+second/5, bench.Reply{Outcome: bench.OK})
-	w.reply(121*second, bench.Reply{Outcome: bench.Refused})
+	w.reply(120*second+second/5, &bench.Reply{Outcome: bench.OK})
+	w.reply(121*second, &bench.Reply{Outcome: bench.Refused})
 	w.acks(122*second, 129*second) // 1.8 s, and 1 s at the end
 	w.look(130*second, 3, sys)
 	if r := w.row(); r.DownMS != 4800 || r.Up != 1-results.Number(4.8)/30 || r.Settled != results.Stable || r.Terms != 0 || r.LeaderChanges != 0 {
@@ -65,11 +65,11 @@ func TestTermsAndLeadersAreThoseOfTheWindow(t *testing.T) {
 	sys := &still{epochs: []uint64{3, 7, 3}}
 	w := watch(sys)
 	for i, e := range []uint64{8, 9, 9, 5, 11} { // an epoch has one leader, and an older one is none
-		w.observe(101*second+Time(i)*second, protocols.Event{Kind: protocols.Activated, Epoch: e})
+		w.observe(101*second+Time(i)*second, &protocols.Event{Kind: protocols.Activated, Epoch: e})
 	}
 	sys.epochs = []uint64{11, 7, 20}
 	w.look(130*second, 3, sys)
-	w.observe(131*second, protocols.Event{Kind: protocols.Activated, Epoch: 30})
+	w.observe(131*second, &protocols.Event{Kind: protocols.Activated, Epoch: 30})
 	if r := w.row(); r.Terms != 13 || r.LeaderChanges != 3 {
 		t.Errorf("%v terms, %v leaders", r.Terms, r.LeaderChanges)
 	}
@@ -80,12 +80,12 @@ func TestHowThingsSettledIsSeenInTheLastThird(t *testing.T) {
 	early, late := 105*second, 125*second
 	leader := func(w *window, at Time, n int) {
 		for range n {
-			w.observe(at, protocols.Event{Kind: protocols.Activated, Epoch: w.reign + 1})
+			w.observe(at, &protocols.Event{Kind: protocols.Activated, Epoch: w.reign + 1})
 		}
 	}
 	rounds := func(w *window, at Time, n int) {
 		for range n {
-			w.observe(at, protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round + 1})
+			w.observe(at, &protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round + 1})
 		}
 	}
 	for _, c := range []struct {
@@ -101,7 +101,7 @@ func TestHowThingsSettledIsSeenInTheLastThird(t *testing.T) {
 		{"votes in vain before", results.Deadlock, func(w *window) { w.acks(101*second, early); rounds(w, early, 9); rounds(w, late, 1) }},
 		{"one round of several servers", results.Deadlock, func(w *window) {
 			rounds(w, late, 1)
-			w.observe(late, protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round})
+			w.observe(late, &protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round})
 		}},
 		{"nothing", results.Deadlock, func(*window) {}},
 	} {
@@ -148,7 +148,8 @@ func TestAPartitionIsCastAroundItsTarget(t *testing.T) {
 	}
 	drawn := map[NodeID]bool{}
 	for trial := range 20 {
-		a := newAgenda(&Cell{Seed: 1, Settings: *s}, trial)
+		var a agenda
+		a.reset(&Cell{Seed: 1, Settings: *s}, trial)
 		f, ok := a.Due(second, 0, &still{})
 		again, ok2 := a.Due(2*second, 0, &still{})
 		if !ok || !ok2 || len(f.Nodes) > 0 || f.Groups[0][0] != 4 || f.Groups[0][2] != 6 || again.String() != f.String() {

@@ -247,7 +247,7 @@ func (w *world[M]) submit(to NodeID, r bench.Request) {
 
 func (w *world[M]) send(to NodeID, r bench.Request) {
 	now := w.cluster.Now()
-	w.checks.Asked(now, to, r)
+	w.checks.Asked(now, to, &r)
 	w.history.Asked(now, to, r)
 	if r.Op == kv.Get {
 		asked := &w.asked[r.ID.Session]
@@ -264,7 +264,7 @@ func (w *world[M]) send(to NodeID, r bench.Request) {
 
 // Reply takes in what clients are told.
 func (w *world[M]) Reply(now Time, r bench.Reply) {
-	w.checks.Acknowledged(now, r)
+	w.checks.Acknowledged(now, &r)
 	w.history.Acknowledged(now, r)
 	asked := w.asked[min(int(r.ID.Session), clientSessions)]
 	isRead := int(r.ID.Session) <= clientSessions && int(r.ID.Seq) < len(asked) && asked[r.ID.Seq] > 0
@@ -292,7 +292,7 @@ const handOver = second
 
 // Observe counts.
 func (w *world[M]) Observe(now Time, node NodeID, e protocols.Event) {
-	w.checks.Observe(now, node, e)
+	w.checks.Observe(now, node, &e)
 	switch e.Kind {
 	case protocols.Activated:
 		if w.leader != 0 {
