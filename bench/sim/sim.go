@@ -253,6 +253,8 @@ func (c *Cluster[M]) handle(h *host[M], e *event[M]) {
 				c.trace(trace.Event{Kind: trace.Disk, Node: h.id, Text: fmt.Sprintf("the image of %v is durable", s.At)})
 			}
 			h.node.Compact(h.clock.read(c.now), s, &c.out)
+		} else {
+			c.out.Wake = h.alarm // the node is not called, so its alarm stays
 		}
 	case alarm:
 		if h.life != e.life || e.at != h.queued { // another life's, or superseded by an earlier one

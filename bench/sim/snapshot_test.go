@@ -335,3 +335,20 @@ func TestSpansCoverWhatTheyCover(t *testing.T) {
 		}
 	}
 }
+
+// A snapshot of the leader may be installed while the node's own image is still being
+// saved. The image is then dropped, and the node's timer must go on.
+func TestAnImageThatComesTooLateLeavesTheAlarmAlone(t *testing.T) {
+	w := shots(t, 3)
+	w.sendsPart(1, 26*ms, 2, 3, 0, 64)
+	for i := range uint64(3) {
+		w.commits(2, Time(33+i)*ms, i+1) // the image would be durable at 47 ms
+	}
+	w.names(2, 37*ms, 3)
+	rang := false
+	w.at(2, 60*ms, func(*recorder, *protocols.Output[note]) { rang = true })
+	if w.run(100 * ms); !rang {
+		t.Error("the alarm of node 2 does not ring")
+	}
+	w.holds(2, 3)
+}
