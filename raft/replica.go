@@ -102,6 +102,7 @@ func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	*r = Replica{cfg: r.cfg, rng: rng, log: r.log, held: r.held,
 		members: r.members, scratch: r.scratch, reads: r.reads[:0], underway: r.underway[:0]}
 	r.held.Clear()
+	clear(r.scratch)
 	r.log.Reset(recovered)
 	r.currentTerm = recovered.Registers[0]
 	r.votedFor = protocols.NodeID(recovered.Registers[1])

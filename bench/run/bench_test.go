@@ -2,6 +2,7 @@ package run
 
 import (
 	"testing"
+	"time"
 
 	"raftzab/bench/fault"
 )
@@ -41,6 +42,28 @@ func BenchmarkElection(b *testing.B) {
 	for _, system := range []string{"raft", "zab", "etcd"} {
 		b.Run(system, func(b *testing.B) { benchmark(b, system, false) })
 	}
+}
+
+// BenchmarkAgainstEtcd lets our Raft and etcd/raft take turns of a third of a second. So both have
+// the same machine, even if its speed varies. In shorter turns, ours would pay for some of
+// the garbage of etcd.
+func BenchmarkAgainstEtcd(b *testing.B) {
+	ours, theirs := open(b, failover("raft", fault.PowerOff, 1)), open(b, failover("etcd", fault.PowerOff, 1))
+	turn := func(w worker, round, trials int) (each time.Duration) {
+		start := time.Now()
+		for i := range trials {
+			if _, _, broken, err := w.trial(round*trials+i, false); err != nil || broken != nil {
+				b.Fatal(err, broken)
+			}
+		}
+		return time.Since(start) / time.Duration(trials)
+	}
+	var our, their time.Duration
+	for round := 0; b.Loop(); round++ {
+		our += turn(ours, round, 10000)
+		their += turn(theirs, round, 1000)
+	}
+	b.ReportMetric(float64(their)/float64(our), "times-etcd")
 }
 
 func BenchmarkProbedElection(b *testing.B) {

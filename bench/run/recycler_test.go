@@ -1,9 +1,16 @@
 package run
 
 import (
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"regexp"
 	"testing"
 
 	"raftzab/bench/fault"
+	"raftzab/protocols"
+	"raftzab/raft"
+	"raftzab/zab"
 )
 
 func open(t testing.TB, cell *Cell) worker {
@@ -33,6 +40,44 @@ func TestATrialInheritsOnlyMemory(t *testing.T) {
 				t.Fatalf("%s, trial %d: checksum %x, alone %x (%v, %v)", system, trial, got, want, broken, err)
 			}
 		}
+	}
+}
+
+func TestARecycledReplicaForgetsItsTrial(t *testing.T) {
+	t.Run("raft", func(t *testing.T) { forgets[raft.Message](t, "raft") })
+	t.Run("zab", func(t *testing.T) { forgets[zab.Message](t, "zab") })
+}
+
+func forgets[M protocols.Message](t *testing.T, system string) {
+	address := regexp.MustCompile(`0x[0-9a-f]+`)
+	afterReset := func(r resettable[M]) string {
+		r.Reset(protocols.Recovered{}, nil)
+		return address.ReplaceAllString(fmt.Sprintf("%+v", reflect.ValueOf(r).Elem()), "pointer")
+	}
+	cell := failover(system, fault.Crash, 1)
+	fresh := open(t, cell).(*simulation[M])
+	used := open(t, cell).(*simulation[M])
+	used.trial(0, true)
+	fresh.begin(1, false)
+	fresh.cluster.Run(&fresh.conductor, 0) // the replicas boot, and nothing else happens
+	for id := 1; id <= cell.Settings.members(); id++ {
+		if got, want := afterReset(used.replicas.used[id]), afterReset(fresh.replicas.used[id]); got != want {
+			t.Errorf("server %d is\n%s\nwant\n%s", id, got, want)
+		}
+	}
+}
+
+func TestARestartWithinATrialGetsNewMemory(t *testing.T) {
+	cfg := raft.Default()
+	cfg.ID, cfg.Voters = 1, []NodeID{1}
+	var c recycler[raft.Message]
+	boot := c.recycle(func(_ NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
+		return raft.New(cfg, r, rng)
+	}, 1)
+	first := boot(1, protocols.Recovered{}, nil)
+	c.release()
+	if next, restarted := boot(1, protocols.Recovered{}, nil), boot(1, protocols.Recovered{}, nil); next != first || restarted == first {
+		t.Errorf("the first trial has replica %p, the next one %p, and after a restart %p", first, next, restarted)
 	}
 }
 
