@@ -27,7 +27,7 @@ func (r *Replica) entryID(index uint64) protocols.EntryID {
 // holds reports whether the log has an entry at id's index with id's term. What
 // it has given up for a snapshot it had, and so has every later leader.
 func (r *Replica) holds(id protocols.EntryID) bool {
-	return id.Index < r.log.Base().Index || id.Index <= r.log.Last().Index && r.entryID(id.Index) == id
+	return id == r.log.Last() || id.Index < r.log.Base().Index || id.Index <= r.log.Last().Index && r.entryID(id.Index) == id
 }
 
 // after returns the entries after index.

@@ -130,7 +130,7 @@ func (p *progress) lost() {
 	p.land()
 }
 
-func (p *progress) isInstalling() bool { return p.installing.At != protocols.EntryID{} }
+func (p *progress) isInstalling() bool { return p.installing.At.Index != 0 }
 
 // member returns what is known of id, nil if it is no member.
 func (r *Replica) member(id protocols.NodeID) *progress {

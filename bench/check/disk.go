@@ -124,8 +124,10 @@ func (c *Invariants) Persisted(now protocols.Time, id protocols.NodeID, seq uint
 		w := &n.pending[k]
 		d.registers = w.registers
 		d.cut(w.after, w.base)
-		d.log = append(d.log, n.queued[q:q+w.entries]...)
-		q += w.entries
+		for range w.entries {
+			d.log = append(d.log, n.queued[q])
+			q++
+		}
 		d.compact(w.snapshot, w.base)
 		n.vouch(c.protocol)
 	}

@@ -189,7 +189,12 @@ func (n *Network) Send(now Time, from, to NodeID) (Time, bool) {
 	if l.first == 0 || l.last <= now {
 		l.first = max(now, 1)
 	}
-	return l.arrival(max(now, l.notBefore), &l.q, &n.cfg, &l.rng), true
+	t := max(now, l.notBefore)
+	if l.q.Loss > 0 {
+		return l.arrival(t, &l.q, &n.cfg, &l.rng), true
+	}
+	l.last = max(l.last, t+l.rng.Draw(&l.q.Delay))
+	return l.last, true
 }
 
 // never is how late a packet comes that is lost each time: past the end of any

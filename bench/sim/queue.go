@@ -22,13 +22,15 @@ func (r rank) before(o rank) bool {
 
 // A queue returns events in the order of their ranks.
 //
-// Most of them are in one sorted list. A timing wheel (Varghese and Lauck, 1987) has one
-// bucket for each tick of the near future, with the last event of that tick. So a new event
-// finds its place without a search, unless its tick has a later event. A heap has those
-// events, and the ones beyond the wheel.
+// At first they are all in one sorted list, and a new event walks to its place. That is the
+// fastest way for a few events. After a long walk the queue is crowded. Then a timing wheel
+// (Varghese and Lauck, 1987) has the last event of each tick of the near future, so a new
+// event finds its place at once. A heap has the events that are later than the wheel, or
+// earlier than the last one of their tick.
 type queue[M protocols.Message] struct {
-	ord  uint64
-	heap heap[M]
+	ord     uint64
+	heap    heap[M]
+	crowded bool
 
 	first *event[M]            // of the list
 	now   Time                 // the first tick that may have events in the list
@@ -42,8 +44,11 @@ const (
 	buckets  = 1 << 10
 )
 
+// longWalk is how many events a new one may pass before the queue is crowded.
+const longWalk = 12
+
 func (q *queue[M]) reset() {
-	q.ord, q.heap, q.first, q.now = 0, q.heap[:0], nil, 0
+	q.ord, q.heap, q.first, q.now, q.crowded = 0, q.heap[:0], nil, 0, false
 	clear(q.used[:])
 }
 
@@ -51,6 +56,16 @@ func (q *queue[M]) reset() {
 func (q *queue[M]) push(e *event[M], at Time) {
 	q.ord++
 	e.rank = rank{at, q.ord}
+	if !q.crowded {
+		link, passed := &q.first, 0
+		for ; *link != nil && (*link).at <= at; passed++ {
+			link = &(*link).next
+		}
+		if e.next, *link = *link, e; passed > longWalk {
+			q.crowd()
+		}
+		return
+	}
 	tick := at >> tickBits
 	b := uint(tick) % buckets
 	link := &q.first
@@ -63,6 +78,13 @@ func (q *queue[M]) push(e *event[M], at Time) {
 	}
 	q.used[b/64] |= 1 << (b % 64)
 	e.next, *link, q.last[b] = *link, e, e
+}
+
+// crowd empties the list, because the wheel does not know its events.
+func (q *queue[M]) crowd() {
+	for q.crowded = true; q.first != nil; q.first = q.first.next {
+		q.heap.push(q.first)
+	}
 }
 
 // seek returns the nearest bucket that is used, from b backwards around the wheel. There must be one.
@@ -88,7 +110,10 @@ func (q *queue[M]) pop(by Time) *event[M] {
 	if e == nil || e.at > by {
 		return nil
 	}
-	q.first, q.now = e.next, e.at>>tickBits
+	if q.first = e.next; !q.crowded {
+		return e
+	}
+	q.now = e.at >> tickBits
 	b := uint(q.now) % buckets
 	var ends uint64
 	if q.last[b] == e {

@@ -22,7 +22,7 @@ func TestEventsComeInOrder(t *testing.T) {
 		for step := range 100_000 {
 			grows := step/5_000%2 == 0 // up to some thousand events, and down to none
 			switch {
-			case step%33_000 == 0:
+			case step%33_000 == 0, step > 90_000 && step%50 == 0: // in the end it is seldom crowded
 				q.reset()
 				model, now = nil, 0
 			case rng.IntN(1000) == 0:
