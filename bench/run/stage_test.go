@@ -34,15 +34,7 @@ type staging struct {
 // staged begins a trial of a cell.
 func staged[M protocols.Message](t *testing.T, cell *Cell, trial int) staging {
 	t.Helper()
-	system, err := Lookup(cell.System)
-	if err != nil {
-		t.Fatal(err)
-	}
-	w, err := system.open(context.Background(), cell, nil)
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := w.(*simulation[M])
+	s := open(t, cell).(*simulation[M])
 	s.cluster.Reset(cell.Seed, trial)
 	s.conductor.prepare(s.cluster, trial, false, 0)
 	return staging{&s.conductor, s.cluster.Status, func(until Time) error { return s.cluster.Run(&s.conductor, until) }}
