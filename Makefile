@@ -66,9 +66,15 @@ golden: ## rewrite golden files and show what changed
 	$(GO) test ./results ./experiments ./bench/trace . -update
 	git diff --stat
 
+PROFILE := packaging/simulator.pgo
+BENCH   := CGO_ENABLED=0 GOGC=400 $(GO) test -trimpath -run '^$$' -cpu 1
+
 bench: ## the simulator's events per second and core; writes per second of the live systems, side by side
-	GOGC=400 $(GO) test ./bench/run ./bench/sim -run '^$$' -bench . -benchmem -cpu 1
+	$(BENCH) -pgo $(PROFILE) ./bench/run ./bench/sim -bench . -benchmem
 	@$(GO) run ./bench/load/compare
+
+profile: ## for maintainers: record the CPU profile that guides the compiler, after changes to the simulator
+	$(BENCH) ./bench/run -bench 'Election$$' -benchtime 3s -cpuprofile $(PROFILE) -o bin/run.test
 
 swarm: $(BIN) ## random runs until an invariant breaks (SEEDS=20000)
 	@$(BIN) swarm -n $(SEEDS)
@@ -129,4 +135,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: install uninstall dist servers data help experiments reference test compat figures report paper golden bench swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE
+.PHONY: install uninstall dist servers data help experiments reference test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE

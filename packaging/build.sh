@@ -10,6 +10,7 @@ set -e
 cd "$(dirname "$0")/.."
 export CGO_ENABLED=0
 go=${GO:-go}
+flags='-trimpath -buildvcs=false -pgo=packaging/simulator.pgo' # make profile writes this file
 
 # The page of raftzab lab contains the simulation as WebAssembly. Without inlining it is smaller.
 lab=cmd/raftzab/lab
@@ -21,9 +22,9 @@ rm $lab/.lab.wasm
 if commit=$(git rev-parse --verify --quiet HEAD && git cat-file -e HEAD:./cmd/raftzab/main.go) 2>/dev/null; then
 	changed=$(git status --porcelain --untracked-files=no -- :/ ':(top,exclude)results/reference') # runs write there
 	code=$({
-		$go list -deps -export -trimpath -buildvcs=false -f '{{if ne .ImportPath "raftzab"}}{{.BuildID}}{{end}}' ./bench/run ./experiments ./results | sed 's|.*/||'
+		$go list -deps -export $flags -f '{{if ne .ImportPath "raftzab"}}{{.BuildID}}{{end}}' ./bench/run ./experiments ./results | sed 's|.*/||'
 		cat raft/testdata/*.txt zab/testdata/*.txt
 	} | git hash-object --stdin)
 	stamp="-X main.stampedCommit=$commit -X main.stampedChanges=${changed:+yes} -X main.stampedCode=$code"
 fi
-$go build -trimpath -buildvcs=false -ldflags "$LDFLAGS $stamp" -o "$1" ./cmd/raftzab
+$go build $flags -ldflags "$LDFLAGS $stamp" -o "$1" ./cmd/raftzab
