@@ -101,8 +101,9 @@ fuzz: ## every fuzz target for FUZZTIME=20s
 	while IFS=: read -r file name; do echo "$${name#func } of $$(dirname "$$file")"; \
 		$(GO) test "$$(dirname "$$file")" -run '^$$' -fuzz "^$${name#func }$$" -fuzztime $(FUZZTIME) || exit 1; done
 
-compat: ## whatever worked with the release works: commands, scenarios, results, exported names
+compat: ## whatever worked with a release works: commands, scenarios, results, exported names, addresses of the lab
 	@$(GO) test ./cmd/raftzab -run Released -api -count 1
+	@$(GO) test ./plots/lab -run Released -count 1
 
 lint: ## gofmt, vet for Linux, macOS and Windows, staticcheck
 	@test -z "$$(gofmt -l .)" || { gofmt -l .; echo 'run: gofmt -w .'; exit 1; }
