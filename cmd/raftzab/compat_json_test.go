@@ -11,7 +11,7 @@ import (
 )
 
 // A jsonCommand is a command whose output with --json is stored in json/NAME.json. It runs in a
-// copy of the release's folder.
+// copy of the release's folder, after the commands above it.
 type jsonCommand struct {
 	name string
 	exit int
@@ -22,9 +22,10 @@ var jsonCommands = []jsonCommand{
 	{"list", 0, "list"},
 	{"doctor", 0, "doctor --out ."},
 	{"check", 0, "check scenarios/confirmed.toml scenarios/skipped.toml"},
-	{"check-error", 2, "check scenarios/confirmed.toml --set cluster.voters=0"},
+	{"check-error", 2, "check wrong.toml"},
 	{"compare", 0, "compare results/confirmed results/confirmed --measures elect_ms"},
-	{"compare-ks", 0, "compare shards/1 shards/1 --measures elect_ms"},
+	{"run-tails", 0, "run scenarios/shards.toml"},
+	{"compare-ks", 0, "compare results/shards results/shards --measures elect_ms"},
 	{"verdicts", 0, "verdicts results/confirmed"},
 	{"confirm", 0, "confirm results/confirmed"},
 	{"run", 0, "run scenarios/confirmed.toml --force"},
