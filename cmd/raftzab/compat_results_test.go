@@ -148,7 +148,8 @@ func sameValues(t *testing.T, text []byte, trials []results.Trial) {
 		for j, name := range lines[0] {
 			got := fmt.Sprint(trials[i+n].Value(name))
 			var x results.Number
-			if number, ok := trials[i+n].Value(name).(results.Number); ok && json.Unmarshal([]byte(line[j]), &x) == nil && x == number || got == line[j] || got == "NaN" && line[j] == "" {
+			number, ok := trials[i+n].Value(name).(results.Number)
+			if ok && json.Unmarshal([]byte(line[j]), &x) == nil && x == number || got == line[j] || got == "NaN" && line[j] == "" {
 				continue
 			}
 			t.Errorf("line %d: %s was %q and is %s", n+2, name, line[j], got)

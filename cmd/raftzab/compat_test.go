@@ -152,7 +152,8 @@ func commandsOf(c *cobra.Command) (lines []string) {
 		if f.Shorthand != "" {
 			line += " -" + f.Shorthand
 		}
-		if _, list := f.Value.(pflag.SliceValue); !list && f.DefValue != os.TempDir() {
+		_, list := f.Value.(pflag.SliceValue)
+		if !list && f.DefValue != os.TempDir() {
 			line += fmt.Sprintf(" %q", f.DefValue)
 		}
 		lines = append(lines, line)
@@ -183,7 +184,8 @@ func TestReleasedExitCodesAreTheSame(t *testing.T) {
 		{interrupted, 130, []string{"run", scenario, "--out", "interrupted"}},
 	} {
 		var out, errs bytes.Buffer
-		if code := execute(c.ctx, c.args, &out, &errs); code != c.code {
+		code := execute(c.ctx, c.args, &out, &errs)
+		if code != c.code {
 			oldest.broken(t, "raftzab %s: exit %d, was %d\n%s", strings.Join(c.args, " "), code, c.code, strings.TrimSpace(errs.String()))
 		}
 	}
@@ -250,7 +252,8 @@ func documentedColumns(t *testing.T) (today []string) {
 	}
 	for i, kind := range kinds {
 		for row := range strings.Lines(tables[i]) {
-			if cells := strings.Split(row, "|"); len(cells) > 3 && strings.HasPrefix(cells[1], " `") {
+			cells := strings.Split(row, "|")
+			if len(cells) > 3 && strings.HasPrefix(cells[1], " `") {
 				today = append(today, strings.TrimSpace(kind+" "+strings.Trim(cells[1], " `")+" "+strings.TrimSpace(cells[2])))
 			}
 		}
