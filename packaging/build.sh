@@ -3,9 +3,8 @@
 #
 # The program contains its commit and a sum of its code. Results stay valid as long as this sum is
 # the same. So it covers the packages that run and judge trials, and the conversations, which are run
-# too. This includes plots/figure, which checks scenarios. It does not change with texts, the version,
-# commands, drawing or the lab. Built without cgo, the program is the same with and without a C
-# compiler, and runs on every distribution of Linux.
+# too. It does not change with texts, the version, commands, figures or the lab. Built without cgo,
+# the program is the same with and without a C compiler, and runs on every distribution of Linux.
 set -e
 cd "$(dirname "$0")/.."
 export CGO_ENABLED=0

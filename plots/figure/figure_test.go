@@ -246,3 +246,15 @@ func TestFiguresAndTextsHaveNoPartInWhatRuns(t *testing.T) {
 		}
 	}
 }
+
+// Zab's matched timeout follows from Raft's, but it is not the same.
+func TestALegendDoesNotGiveZabTheTimeoutOfRaft(t *testing.T) {
+	var cells []sketch
+	for _, system := range []string{"raft", "zab"} {
+		cells = append(cells, sketch{"sim", "crash", system, "1s-2s", []float64{1}}, sketch{"sim", "crash", system, "2s-4s", []float64{2}})
+	}
+	series := panels(t, made(cells...), Figure{Name: "x", Mark: CDF, Y: "elect_ms"})[0].Series
+	if raft, zab := series[0].Label, series[2].Label; raft != "Raft, timeout 1-2 s" || zab != "Zab, matched to timeout 1-2 s" {
+		t.Errorf("%q, %q", raft, zab)
+	}
+}

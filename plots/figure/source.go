@@ -446,7 +446,11 @@ func (s *Source) label(f *Figure, l layout, p place, among []place) string {
 		differs := func(o place) bool { return o.of.System == p.of.System && o.by[i] != p.by[i] }
 		lone := key != "system" && (key != "mode" || l.x != "system") && !slices.ContainsFunc(among, differs)
 		if p.by[i] != "" && !lone && (key != "mode" || p.by[i] != "sim" || l.x == "system") {
-			parts = append(parts, s.name(f, key, p.by[i]))
+			name := s.name(f, key, p.by[i])
+			if key == "raft.election_timeout" && !Governs(key, p.of.System) {
+				name = "matched to " + name
+			}
+			parts = append(parts, name)
 		}
 	}
 	if len(parts) == 0 {

@@ -34,6 +34,7 @@ var keyNames = map[string]keyName{
 	"workload.clients":      {"clients", "%s clients"},
 	"workload.rate":         {"operations per second", "%s operations/s"},
 	"workload.reads":        {"share of reads", "%s reads"},
+	"fault[0].kind":         {"fault", "%s"},
 	"fault[0].for":          {"length of the fault (ms)", "%s long"},
 }
 
@@ -48,6 +49,13 @@ func SystemName(system string) string {
 		return name
 	}
 	return system
+}
+
+// Governs reports whether a section is about a system.
+func Governs(key, system string) bool {
+	ofZab := system == "zab" || system == "zookeeper" || system == "mixed"
+	return !strings.HasPrefix(key, "raft.") && !strings.HasPrefix(key, "zab.") ||
+		strings.HasPrefix(key, "zab.") == ofZab
 }
 
 // columnNames are what axes call columns.

@@ -92,7 +92,7 @@ func delayOf(cells []results.Cell) (delay string) {
 // cells.
 func zabTimeout(cells []results.Cell) (timeout string) {
 	for i := range cells {
-		if governs("zab.", cells[i].System) {
+		if figure.Governs("zab.", cells[i].System) {
 			s := settingsOf(&cells[i])
 			tick, err1 := time.ParseDuration(s["zab.tick"])
 			limit, err2 := strconv.Atoi(s["zab.sync_limit"])

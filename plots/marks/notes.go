@@ -102,7 +102,7 @@ func decided(
 	of func(*results.Cell) string,
 ) (all []note, ok bool) {
 	for i := range cells {
-		if !governs(key, cells[i].System) {
+		if !figure.Governs(key, cells[i].System) {
 			continue
 		}
 		n := note{"setting", of(&cells[i]), key + " = " + flat[i][key]}
@@ -114,13 +114,6 @@ func decided(
 		}
 	}
 	return slices.DeleteFunc(all, func(n note) bool { return strings.HasSuffix(n.text, "= ") }), true
-}
-
-// governs reports whether a section is about a system.
-func governs(key, system string) bool {
-	ofZab := system == "zab" || system == "zookeeper" || system == "mixed"
-	return !strings.HasPrefix(key, "raft.") && !strings.HasPrefix(key, "zab.") ||
-		strings.HasPrefix(key, "zab.") == ofZab
 }
 
 // settingsOf are the settings of a cell by their keys, as a scenario has them, without
@@ -196,7 +189,7 @@ func shared(cells []results.Cell, key string) (value string) {
 	for i := range cells {
 		v := settingsOf(&cells[i])[key]
 		switch {
-		case !governs(key, cells[i].System):
+		case !figure.Governs(key, cells[i].System):
 			continue
 		case value != "" && v != value || v == "":
 			return ""
