@@ -26,7 +26,7 @@ import (
 
 // floors lists the packages from the ground up. A package imports lower floors only.
 var floors = [][]string{
-	{"protocols", "."},
+	{"protocols", ".", "internal/sourcesum"},
 	{"bench/random", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "results"},
 	{"bench", "bench/verdict", "bench/trace"},

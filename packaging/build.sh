@@ -1,10 +1,9 @@
 #!/bin/sh
 # build.sh FILE builds raftzab into FILE, for GOOS and GOARCH if they are set.
 #
-# The program contains its commit and a sum of its code. Results stay valid as long as this sum is
-# the same. So it covers the packages that run and judge trials, and the conversations, which are run
-# too. It does not change with texts, the version, commands, figures or the lab. Built without cgo,
-# the program is the same with and without a C compiler, and runs on every distribution of Linux.
+# The program contains its commit and a sum of its source text; internal/sourcesum says what the sum
+# covers. Users' results stay valid as long as this sum is the same. Built without cgo, the program is
+# the same with and without a C compiler, and runs on every distribution of Linux.
 set -e
 cd "$(dirname "$0")/.."
 export CGO_ENABLED=0
@@ -18,12 +17,10 @@ gzip -9 -n -c $lab/.lab.wasm >$lab/lab.wasm.gz
 cp "$($go env GOROOT)/lib/wasm/wasm_exec.js" $lab
 rm $lab/.lab.wasm
 
+code=$(GOOS= GOARCH= $go run ./internal/sourcesum)
+stamp="-X main.stampedCode=$code"
 if commit=$(git rev-parse --verify --quiet HEAD && git cat-file -e HEAD:./cmd/raftzab/main.go) 2>/dev/null; then
 	changed=$(git status --porcelain --untracked-files=no -- :/ ':(top,exclude)results/reference') # runs write there
-	code=$({
-		$go list -deps -export $flags -f '{{if ne .ImportPath "raftzab"}}{{.BuildID}}{{end}}' ./bench/run ./experiments ./results | sed 's|.*/||'
-		cat raft/testdata/*.txt zab/testdata/*.txt
-	} | git hash-object --stdin)
-	stamp="-X main.stampedCommit=$commit -X main.stampedChanges=${changed:+yes} -X main.stampedCode=$code"
+	stamp="$stamp -X main.stampedCommit=$commit -X main.stampedChanges=${changed:+yes}"
 fi
 $go build $flags -ldflags "$LDFLAGS $stamp" -o "$1" ./cmd/raftzab
