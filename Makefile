@@ -38,12 +38,17 @@ servers: ## build the etcd, Consul and Dragonboat servers into bin, for live run
 FIRST := experiments/election-latency.toml # has a result within a minute
 
 experiments: setup $(BIN) ## run all scenarios into results/: TIER=quick, 10 to 20 minutes, or TIER=full, hours
-	@$(BIN) run --tier $(TIER) --out $(OUT) $(FIRST) $(filter-out $(FIRST),$(wildcard experiments/*.toml))
-	@$(BIN) report $(OUT)
+	@$(BIN) run --tier $(TIER) --out '$(OUT)' $(FIRST) $(filter-out $(FIRST),$(wildcard experiments/*.toml))
+	@$(BIN) report '$(OUT)'
 
-reference: setup $(BIN) ## for maintainers: run the outdated scenarios of results/reference, on an idle machine, hours
+# report.html is committed only for a release, so this restores the committed one.
+reference: setup $(BIN) ## for maintainers: bring results/reference up to date; live trials run only where they are outdated
 	@$(BIN) run --out results/reference experiments/*.toml
-	@$(BIN) report results/reference
+	@$(BIN) report results/reference >/dev/null
+	@git restore results/reference/report.html 2>/dev/null || true
+
+quick: ## the tests for each change, without live systems, browsers and long simulations: one minute
+	@$(GO) test -vet=off -short ./cmd/raftzab ./experiments ./bench/run ./...
 
 # The slowest packages come first: otherwise one of them runs alone at the end. make lint runs go vet.
 test: setup ## run all tests
@@ -136,4 +141,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: install uninstall dist servers data help experiments reference test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE
+.PHONY: install uninstall dist servers data help experiments reference quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE

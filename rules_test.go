@@ -26,16 +26,16 @@ import (
 
 // floors lists the packages from the ground up. A package imports lower floors only.
 var floors = [][]string{
-	{"protocols", ".", "internal/sourcesum"},
+	{"protocols", ".", "internal/glob", "internal/owned", "internal/revision", "internal/sourcesum"},
 	{"bench/random", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "results"},
 	{"bench", "bench/verdict", "bench/trace"},
 	{"plots/figure", "plots/summary", "bench/node", "bench/workload", "bench/live/lan", "bench/live/wal", "bench/live/wire"},
-	{"bench/sim", "bench/check", "bench/protocoltest", "bench/live", "bench/live/host", "bench/live/guest", "bench/load", "bench/baseline/hashicorp"},
+	{"internal/store", "bench/sim", "bench/check", "bench/protocoltest", "bench/live", "bench/live/host", "bench/live/guest", "bench/load", "bench/baseline/hashicorp"},
 	{"plots/marks", "bench/conversation", "bench/baseline/etcdraft", "bench/baseline/hashicorpnode", "bench/baseline/zookeeper", "bench/baseline/zookeepermember"},
 	{"bench/run", "bench/swarm"},
 	{"experiments", "plots", "plots/spacetime", "bench/swarm/bugs", "bench/load/compare", "bench/lab"},
-	{"plots/report", "plots/paper", "plots/lab", "bench/lab/wasm"},
+	{"internal/fingerprint", "plots/report", "plots/paper", "plots/lab", "bench/lab/wasm"},
 	{"cmd/raftzab"},
 }
 
@@ -45,13 +45,13 @@ var only = map[string][]string{
 	"raft":            {"protocols"},
 	"zab":             {"protocols"},
 	"plots":           {".", "results", "bench/metric", "plots/marks"},
-	"plots/marks":     {"results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary"},
+	"plots/marks":     {"results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary", "internal/store"},
 	"plots/summary":   {"results", "bench/metric"},
 	"plots/figure":    {"results", "bench/metric", "bench/verdict"},
 	"plots/browser":   {},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},
-	"plots/paper":     {"plots", "results", "bench/metric"},
+	"plots/paper":     {"plots", "results", "bench/metric", "internal/glob", "internal/owned", "internal/store"},
 }
 
 // never says what a package imports nothing of: whoever drives a replica knows
@@ -206,6 +206,15 @@ func TestWordsThatMustNotStandAreSeen(t *testing.T) {
 	}
 }
 
+// filepath.Glob takes the whole path as a pattern, so it finds nothing in a folder such as "a [1]".
+func TestPathsAreNeverUsedAsPatterns(t *testing.T) {
+	for _, name := range goFiles(t) {
+		if !strings.HasSuffix(name, "_test.go") && bytes.Contains(read(t, name), []byte("filepath.Glob(")) {
+			t.Errorf("%s calls filepath.Glob; use internal/glob", name)
+		}
+	}
+}
+
 func TestEveryScenarioLoads(t *testing.T) {
 	files, err := filepath.Glob("experiments/*.toml")
 	if err != nil || len(files) == 0 {
@@ -310,6 +319,7 @@ func TestGitIgnoresOwnResultsAndKeepsTheReference(t *testing.T) {
 	read(t, ".gitignore") // so that go test runs this again when it changes
 	for name, want := range map[string]bool{
 		"results/hops/manifest.json": true, "results/hops/figures/hops.svg": true, "results/report.html": true, "results/CLAIMS.md": true, "results/paper/raftzab.tex": true,
+		"results/reference/hops/earlier/hops-1/run.json": true, "results/reference/hops/histograms-sim-hashicorp.csv": false,
 		"results/README.md": false, "results/folder.go": false,
 		"results/reference/report.html": false, "results/reference/CLAIMS.md": false, "results/reference/hops/manifest.json": false,
 		"results/reference/hops/figures/hops.svg": false, "results/reference/hops/trials-live-zab.csv": false, "results/reference/hops/trials-sim-zab.csv": true,

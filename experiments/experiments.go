@@ -27,6 +27,7 @@ import (
 	"raftzab"
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
+	"raftzab/internal/glob"
 	"raftzab/results"
 )
 
@@ -300,7 +301,7 @@ func readLimited(path string) ([]byte, error) {
 
 // neighbour names the scenario that is probably meant: of the same folder, or a built-in one.
 func neighbour(path string) string {
-	files, _ := filepath.Glob(filepath.Join(filepath.Dir(path), "*.toml"))
+	files := glob.In(filepath.Dir(path), "*.toml")
 	switch name := raftzab.BuiltIn(nameOf(path)); {
 	case name != "":
 		return "; the built-in scenario is called " + name

@@ -10,15 +10,19 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
+
+	"raftzab/internal/glob"
+	"raftzab/internal/owned"
 )
 
 const (
 	manifestName = "manifest.json"
 	runName      = "run.json"
-	besides      = ".partial" // ends the name of a file that is being written
+	besides      = owned.Partial
 )
 
 // An UnwritableError says that results cannot be written where they should go.
@@ -60,9 +64,8 @@ func Open(dir string) (*Folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	left, err := filepath.Glob(filepath.Join(dir, "*"+besides)) // what a killed run left
-	for _, path := range left {
-		if filepath.Base(path) != holderName {
+	for _, path := range glob.In(dir, "*"+besides) {
+		if leftover.MatchString(filepath.Base(path)) {
 			err = errors.Join(err, os.Remove(path))
 		}
 	}
@@ -72,6 +75,9 @@ func Open(dir string) (*Folder, error) {
 	}
 	return &Folder{dir: dir, lock: lock}, nil
 }
+
+// leftover matches the temporary files of a run that was killed.
+var leftover = regexp.MustCompile(`^((trials|reads|windows|timeline|histograms)-(sim|live|conversation)-.+\.csv|manifest\.json|run\.json)\.partial$`)
 
 // TrialsName is the name of the file with the trials of a system in a mode.
 func TrialsName(mode, system string) string { return ofTrials + mode + "-" + system + ".csv" }
@@ -124,8 +130,8 @@ func (f *Folder) Close() error {
 }
 
 // Place completes all files, fills in what the manifest and the run say of
-// them, and puts everything in place, the manifest last. Data files of an
-// earlier run that this one did not write are removed: a folder holds one run.
+// them, and puts everything in place, the manifest last. Data files that the
+// earlier manifest lists and this run did not write are removed: a folder holds one run.
 // An interrupted run has its place too, with Interrupted set; its files then hold
 // the trials that had ended, and its journal stays.
 func (f *Folder) Place(m Manifest, r Run) error {
@@ -136,6 +142,7 @@ func (f *Folder) Place(m Manifest, r Run) error {
 		r.Ended = time.Now().UTC().Round(time.Millisecond)
 	}
 	var names []string
+	earlier, _ := Describe(f.dir) // nil: there is no earlier run
 	for i, w := range f.writers {
 		file, err := w.close()
 		if err != nil {
@@ -171,7 +178,7 @@ func (f *Folder) Place(m Manifest, r Run) error {
 		return err
 	}
 	f.ended = !m.Interrupted
-	return f.removeOthers(names)
+	return f.removeOthers(earlier, names)
 }
 
 // Rewrite writes the manifest and the run of a folder again, for instance after a change of
@@ -188,16 +195,17 @@ func (d *Data) Rewrite(dir string) error {
 	return errors.Join(f.writeJSON(runName, d.Run), f.writeJSON(manifestName, d.Manifest))
 }
 
-func (f *Folder) removeOthers(names []string) error {
-	entries, err := os.ReadDir(f.dir)
-	if err != nil {
-		return fmt.Errorf("cannot list the files of an earlier run: %w", err)
+// removeOthers removes the data files of an earlier run, except those with these names.
+func (f *Folder) removeOthers(earlier *Data, names []string) error {
+	if earlier == nil {
+		return nil
 	}
-	for _, e := range entries {
-		if isData(e.Name()) && !slices.Contains(names, e.Name()) {
-			if err := os.Remove(f.path(e.Name())); err != nil {
-				return fmt.Errorf("cannot remove a file of an earlier run: %w", err)
-			}
+	for _, file := range earlier.Files() {
+		if slices.Contains(names, file.Name) || !filepath.IsLocal(file.Name) {
+			continue
+		}
+		if err := os.Remove(f.path(file.Name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("cannot remove a file of an earlier run: %w", err)
 		}
 	}
 	return nil
@@ -211,11 +219,6 @@ const (
 	ofTimeline   = "timeline-"
 	ofHistograms = "histograms-"
 )
-
-func isData(name string) bool {
-	return strings.HasSuffix(name, ".csv") &&
-		slices.ContainsFunc([]string{ofTrials, ofReads, ofWindows, ofTimeline, ofHistograms}, func(kind string) bool { return strings.HasPrefix(name, kind) })
-}
 
 // Abandon removes what was written but for the journal, leaves what an earlier run
 // had left, and lets go of the folder.
@@ -236,11 +239,8 @@ func (f *Folder) writeJSON(name string, v any) error {
 	if err := e.Encode(v); err != nil {
 		return fmt.Errorf("writing %s: %w", name, err)
 	}
-	if err := os.WriteFile(f.path(name+besides), indented(text.Bytes()), 0o666); err != nil {
+	if err := owned.WriteAtomic(f.path(name), indented(text.Bytes())); err != nil {
 		return fmt.Errorf("cannot write results: %w", err)
-	}
-	if err := os.Rename(f.path(name+besides), f.path(name)); err != nil {
-		return fmt.Errorf("cannot move the results into place: %w", err)
 	}
 	return nil
 }

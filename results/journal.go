@@ -25,6 +25,7 @@ type Journal struct {
 	file    *os.File
 	buffer  *bufio.Writer
 	flushed time.Time
+	written time.Time // of the last line
 }
 
 // A Kept is a trial that has ended.
@@ -48,6 +49,7 @@ type Session struct {
 	Live     *LiveRun    `json:"live,omitempty"`
 	Versions [][2]string `json:"versions,omitempty"` // of what, and which
 	Observed []string    `json:"observed,omitempty"`
+	Origin   *Origin     `json:"origin,omitempty"`
 }
 
 // Earlier is what a journal has of a cell.
@@ -159,7 +161,9 @@ func (j *Journal) write(l line) error {
 	if err != nil {
 		return fmt.Errorf("cannot write the journal: %w", err)
 	}
-	if time.Since(j.flushed) > often {
+	slow := time.Since(j.written) > often/20 // the next line may be as late, so this one does not wait for it
+	j.written = time.Now()
+	if slow || time.Since(j.flushed) > often {
 		return j.sync()
 	}
 	return nil

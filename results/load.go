@@ -92,8 +92,17 @@ func Load(dir string) (*Data, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err = d.Read(dir, d.Files()); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	return d, err
+}
+
+// Read adds the rows of some data files of a folder to what Describe has returned. If files are not there,
+// the error is fs.ErrNotExist and the others are read.
+func (d *Data) Read(dir string, files []File) error {
 	var missing error // the first
-	for _, file := range d.Files() {
+	for _, file := range files {
 		path := filepath.Join(dir, file.Name)
 		text, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) {
@@ -102,7 +111,7 @@ func Load(dir string) (*Data, error) {
 			continue
 		}
 		if err != nil {
-			return nil, fmt.Errorf("reading results: %w", err)
+			return fmt.Errorf("reading results: %w", err)
 		}
 		switch {
 		case strings.HasPrefix(file.Name, ofReads):
@@ -117,13 +126,13 @@ func Load(dir string) (*Data, error) {
 			err = extend(&d.Trials, path, text)
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
 		sum := sha256.Sum256(text)
 		d.Warnings = append(d.Warnings, changed(file, hex.EncodeToString(sum[:]))...)
 	}
 	d.strangers()
-	return d, missing
+	return missing
 }
 
 // strangers warns of trials that belong to no cell of the run, such as those whose mode was

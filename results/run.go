@@ -53,6 +53,7 @@ type CellRun struct {
 	Rows    int       `json:"rows"`
 	Seconds float64   `json:"seconds"` // wall time
 	Live    *LiveRun  `json:"live,omitempty"`
+	Origin  *Origin   `json:"origin,omitempty"` // of trials that cannot be reproduced; see Data.OriginOf
 }
 
 // A LiveRun says of a live cell what the machine did to it.

@@ -8,6 +8,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"raftzab/internal/owned"
 )
 
 // summaryName is the file of summaries. It is compressed, so that it can be kept where
@@ -57,10 +59,7 @@ func WriteSummaries(dir string, rows []Summary) (path string, err error) {
 	}
 	path = filepath.Join(dir, summaryName)
 	if err == nil {
-		err = os.WriteFile(path+besides, text.Bytes(), 0o666)
-	}
-	if err == nil {
-		err = os.Rename(path+besides, path)
+		err = owned.WriteAtomic(path, text.Bytes())
 	}
 	if err != nil {
 		return "", fmt.Errorf("cannot write a summary: %w", err)

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"raftzab/internal/glob"
 	"raftzab/protocols"
 )
 
@@ -80,9 +81,9 @@ func Converse[M protocols.Message, T interface {
 	Fatal(...any)
 	Run(string, func(T)) bool
 }](t T, folder string, rewrite bool, p Protocol[M]) {
-	files, err := filepath.Glob(filepath.Join(folder, "*.txt"))
-	if err != nil || len(files) == 0 {
-		t.Fatal("no conversation in ", folder, err)
+	files := glob.In(folder, "*.txt")
+	if len(files) == 0 {
+		t.Fatal("no conversation in ", folder)
 	}
 	for _, file := range files {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t T) {

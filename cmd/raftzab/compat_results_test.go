@@ -21,7 +21,7 @@ import (
 func TestReleasedResultsOpenWhole(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		dir := r.copy(t, "results")
-		stored := r.glob(t, "results/*")
+		stored := r.matches(t, "results/*")
 		if len(stored) != r.folders {
 			t.Fatalf("%d folders of results, want %d", len(stored), r.folders)
 		}
@@ -33,7 +33,7 @@ func TestReleasedResultsOpenWhole(t *testing.T) {
 					return
 				}
 				r.sameConfirmation(t, folder)
-				r.drawsAgain(t, folder, r.glob(t, "results/"+name+"/figures/*"))
+				r.drawsAgain(t, folder, r.matches(t, "results/"+name+"/figures/*"))
 				r.sameRatios(t, r.keeps(t, "compare", folder, folder, "--format", "csv"))
 				r.keeps(t, "verdicts", folder)
 			})

@@ -83,8 +83,8 @@ func (r release) path(t *testing.T, name string) string {
 	return filepath.Join(root(t), "cmd", "raftzab", "testdata", r.commit, name)
 }
 
-// glob returns the stored files that match a pattern.
-func (r release) glob(t *testing.T, pattern string) []string {
+// matches returns the stored files that match a pattern.
+func (r release) matches(t *testing.T, pattern string) []string {
 	t.Helper()
 	paths, err := filepath.Glob(r.path(t, pattern))
 	if err != nil {
@@ -220,7 +220,7 @@ func TestReleasedScenariosLoad(t *testing.T) {
 	index := regexp.MustCompile(`\[\d+\]`)
 	eachRelease(t, func(t *testing.T, r release) {
 		var used []string
-		for _, path := range r.glob(t, "scenarios/*.toml") {
+		for _, path := range r.matches(t, "scenarios/*.toml") {
 			r.keeps(t, "check", path)
 			var tree map[string]any
 			meta, err := toml.DecodeFile(path, &tree)
@@ -265,7 +265,7 @@ func documentedColumns(t *testing.T) (today []string) {
 // Whether its replay violates an invariant depends on the simulator.
 func TestReleasedStoriesAreReplayed(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
-		paths := r.glob(t, "story*.toml")
+		paths := r.matches(t, "story*.toml")
 		if len(paths) != r.stories {
 			t.Errorf("%d stories, want %d", len(paths), r.stories)
 		}

@@ -10,6 +10,7 @@ import (
 	texts "raftzab"
 	"raftzab/bench/run"
 	"raftzab/experiments"
+	"raftzab/internal/glob"
 )
 
 // complete tells the shell the values of a flag, if the command has it.
@@ -22,12 +23,15 @@ func complete(cmd *cobra.Command, flag string, values cobra.CompletionFunc) {
 // completeScenarios knows the built-in scenarios, and the files and the folders with files that begin
 // like the argument.
 func completeScenarios(_ *cobra.Command, _ []string, begun string) ([]string, cobra.ShellCompDirective) {
-	names, _ := filepath.Glob(begun + "*.toml") // an argument that is no pattern matches nothing
-	inside, _ := filepath.Glob(begun + "*/*.toml")
-	for _, file := range inside {
-		names = append(names, filepath.Dir(file)+string(filepath.Separator))
+	dir, _ := filepath.Split(begun)
+	var names []string
+	for _, file := range glob.In(dir, "*.toml") {
+		names = append(names, dir+filepath.Base(file))
 	}
-	names = slices.Compact(append(names, beginning(texts.ScenarioNames(), begun)...))
+	for _, file := range glob.In(dir, "*/*.toml") {
+		names = append(names, dir+filepath.Base(filepath.Dir(file))+string(filepath.Separator))
+	}
+	names = slices.Compact(beginning(append(names, texts.ScenarioNames()...), begun))
 	switch {
 	case len(names) == 0:
 		return []string{"toml"}, cobra.ShellCompDirectiveFilterFileExt

@@ -18,6 +18,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/experiments"
+	"raftzab/internal/store"
 	"raftzab/results"
 )
 
@@ -107,6 +108,9 @@ func (j *job) confirm(dirs []string) (done []*confirmed, err error) {
 			return nil, err
 		}
 		defer lock.Release()
+		if err := store.Files(dir, nil).Check(store.Confirmation); err != nil {
+			return nil, err
+		}
 		all, scenarios = append(all, c), append(scenarios, c.s)
 	}
 	if len(all) == 0 {
@@ -186,6 +190,28 @@ func (j *job) again(c *confirmed) error {
 		c.Verdicts = append(c.Verdicts, is)
 	}
 	return c.Write(c.Folder)
+}
+
+// keepConfirmation copies the confirmation of the old results to the new ones, if the reproducible data,
+// the rules and the verdicts are the same.
+func (m *measuring) keepConfirmation(home *store.Run) error {
+	c, _ := results.ReadConfirmation(home.Dir) // one that cannot be read is not copied
+	if c == nil || c.Rules != verdict.Canonical(m.s.Rules) {
+		return nil
+	}
+	was, errWas := results.Describe(home.Dir)
+	is, errIs := results.Describe(home.Staged())
+	if errWas != nil || errIs != nil {
+		return nil
+	}
+	sameVerdict := func(a, b results.Verdict) bool {
+		return a.Claim == b.Claim && a.Rule == b.Rule && a.Verdict == b.Verdict
+	}
+	if !slices.Equal(was.Manifest.Files, is.Manifest.Files) || !slices.Equal(was.Manifest.Flags, is.Manifest.Flags) ||
+		!slices.EqualFunc(slices.Concat(was.Manifest.Verdicts, was.Run.Verdicts), slices.Concat(is.Manifest.Verdicts, is.Run.Verdicts), sameVerdict) {
+		return nil
+	}
+	return c.Write(home.Staged())
 }
 
 // printConfirmed writes both verdicts on each rule.

@@ -1,18 +1,20 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
-	"raftzab/bench/run"
+	"raftzab/internal/owned"
 	"raftzab/results"
 )
 
@@ -25,6 +27,9 @@ func dataCommand() *cobra.Command {
 Git, because scenario and seed reproduce them byte for byte. A new file is accepted only if its SHA-256 is that of the
 original file. Files of hashicorp/raft are an exception: they are a new sample of the same distribution. Files that exist
 are not created again.
+
+Old and new data are never mixed. If the simulation model was corrected after the run, no file is added to the folder,
+and the exit code is 1.
 
   raftzab data
   raftzab data results/reference/split-votes`,
@@ -53,64 +58,86 @@ func (v *verifying) restore(dirs []string) error {
 	}
 	defer os.RemoveAll(tmp)
 	v.out = tmp
-	var others []string
+	var unrestored error
 	for _, dir := range dirs {
 		r, err := v.look(dir)
 		if err != nil {
 			return err
 		}
 		if r == nil {
+			if d, err := results.Describe(dir); err == nil && !d.Manifest.Interrupted && len(absent(d, dir)) > 0 {
+				unrestored = errors.Join(unrestored, fail(exitViolated, "%s: no file was created, because this program rejects the scenario of commit %.12s; run the scenario again", dir, d.Manifest.Commit))
+			}
 			continue
 		}
-		missing := r.missing()
+		missing := absent(r.was, dir)
 		if len(missing) == 0 {
 			continue
 		}
+		r.chooseCellsOf(missing)
 		if err := v.folder(r); err != nil {
 			return err
 		}
+		if r.differs || r.revised() {
+			unrestored = errors.Join(unrestored, r.notRestored(missing))
+			continue
+		}
 		for _, f := range missing {
-			made := filepath.Join(tmp, r.s.Name, f.Name)
-			if sum, err := results.SumOf(made); err != nil || f.Repeat == results.Bytes && sum != f.SHA256 {
-				others = append(others, filepath.Join(dir, f.Name))
-				continue
+			text, err := os.ReadFile(filepath.Join(tmp, r.s.Name, f.Name))
+			if err == nil {
+				err = owned.WriteAtomic(filepath.Join(dir, f.Name), text)
 			}
-			if err := place(made, filepath.Join(dir, f.Name)); err != nil {
+			if err != nil {
 				return &results.UnwritableError{Dir: dir, Err: err}
 			}
 			fmt.Fprintln(v.stdout, filepath.Join(dir, f.Name))
 		}
 	}
-	if others != nil {
-		return fail(exitViolated, "this program produces different data than the program of the run, so these files are still missing:\n  %s\nrun their scenarios again", strings.Join(others, "\n  "))
-	}
-	return nil
+	return unrestored
 }
 
-// missing are the simulated files that are not in the folder; their cells are chosen.
-func (r *repeatable) missing() (files []results.File) {
-	for _, f := range r.was.Files() {
-		if _, err := os.Stat(filepath.Join(r.dir, f.Name)); f.Repeat == results.Nothing || !errors.Is(err, fs.ErrNotExist) {
-			continue
+// absent returns the simulated files that are not in the folder.
+func absent(d *results.Data, dir string) []results.File {
+	return slices.DeleteFunc(d.Files(), func(f results.File) bool {
+		_, err := os.Stat(filepath.Join(dir, f.Name))
+		return f.Repeat == results.Nothing || !errors.Is(err, fs.ErrNotExist)
+	})
+}
+
+// chooseCellsOf chooses the cells of some files. If none of them is reproducible, it adds the cheapest
+// cell that is, which shows whether the model is still the same.
+func (r *repeatable) chooseCellsOf(files []results.File) {
+	for i := range r.s.Cells {
+		if slices.ContainsFunc(files, func(f results.File) bool { return strings.HasSuffix(f.Name, fileSuffix(&r.s.Cells[i])) }) {
+			r.chosen[i] = true
 		}
-		files = append(files, f)
-		for i := range r.s.Cells {
-			if c := &r.s.Cells[i]; c.Mode != run.Live && strings.HasSuffix(f.Name, "-"+string(c.Mode)+"-"+c.System+".csv") {
-				r.chosen[i] = true
+	}
+	if len(r.cells) > 0 && !slices.ContainsFunc(r.cells, func(i int) bool { return r.chosen[i] }) {
+		r.chosen[slices.MinFunc(r.cells, func(a, b int) int { return cmp.Compare(r.cost[a], r.cost[b]) })] = true
+	}
+}
+
+// revised reports whether a chosen cell that is not reproducible is of another revision or version.
+func (r *repeatable) revised() bool {
+	return slices.ContainsFunc(r.was.Run.Cells, func(c results.CellRun) bool {
+		for i := range r.chosen {
+			if cell := &r.s.Cells[i]; !reproducible(cell) && keyOf(cell) == cellKey(c.Mode, c.Case, c.System, c.Swept) {
+				return superseded(cell, r.was.OriginOf(&c)) != ""
 			}
 		}
-	}
-	return files
+		return false
+	})
 }
 
-// place moves a file, to another file system if need be.
-func place(from, to string) error {
-	text, err := os.ReadFile(from)
-	if err == nil {
-		err = os.WriteFile(to+".partial", text, 0o666)
+// notRestored explains why files are still missing.
+func (r *repeatable) notRestored(missing []results.File) error {
+	var names []string
+	for _, f := range missing {
+		names = append(names, f.Name)
 	}
-	if err == nil {
-		err = os.Rename(to+".partial", to)
+	why := r.modelCorrected()
+	if r.damaged || r.differs && !r.ofAnotherProgram() {
+		why = fmt.Sprintf("%s: this program produces different data than the manifest describes; raftzab verify shows the differences", r.dir)
 	}
-	return err
+	return fail(exitViolated, "%s\nold and new data are never mixed, so these files are still missing: %s", why, strings.Join(names, ", "))
 }

@@ -66,6 +66,9 @@ func resultsFolders(command string, args []string, errs io.Writer) (dirs []strin
 // haveManifests refuses folders that do not hold the results of a scenario.
 func haveManifests(command string, dirs []string) error {
 	for _, dir := range dirs {
+		if !hasManifest(dir) && results.Begun(dir) {
+			return fail(exitUsage, "%s: %s has no manifest.json, because its run was stopped; to continue it, run the same raftzab run command again", command, dir)
+		}
 		if !hasManifest(dir) {
 			return fail(exitUsage, "%s: %s has no manifest.json; name the folder of one scenario's results", command, dir)
 		}

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"raftzab/internal/owned"
 )
 
 // Each of these is called without a folder.
@@ -33,7 +35,7 @@ func TestWithoutOwnResultsCommandsReadTheReferenceAndLeaveItAlone(t *testing.T) 
 		t.Error("plot has drawn nothing")
 	}
 	for name, text := range drawn {
-		if text != want[filepath.Join("small", name)] {
+		if text != want[filepath.Join("small", name)] && name != owned.ListName {
 			t.Errorf("%s is another one than in the reference", name)
 		}
 	}

@@ -1,13 +1,9 @@
 package main
 
 import (
-	"bytes"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"maps"
-	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -16,99 +12,130 @@ import (
 	"raftzab/results"
 )
 
-// sameCell reports whether a live cell has the settings of one in the folder, however the
-// scenario was written then.
-func sameCell(d *results.Data, cell *run.Cell) bool {
-	is, err := json.Marshal(cell.Settings)
-	return err == nil && slices.ContainsFunc(d.Manifest.Cells, func(c results.Cell) bool {
-		var was bytes.Buffer
-		return c.Mode == string(run.Live) && c.System == cell.System && c.Case == cell.Case && slices.Equal(c.Swept, cell.Swept) &&
-			json.Compact(&was, c.Settings) == nil && bytes.Equal(was.Bytes(), is)
-	})
-}
-
-// reusable returns which live cells of a scenario the folder has with the same settings and all
-// trials.
-func reusable(d *results.Data, s *experiments.Scenario) func(*run.Cell) bool {
-	alike := experiments.Alike([]byte(d.Manifest.Text), s.Text) && maps.Equal(d.Manifest.Tables, s.Tables)
-	return func(cell *run.Cell) bool {
-		return cell.Mode == run.Live && (alike || sameCell(d, cell)) && slices.ContainsFunc(d.Run.Cells, func(c results.CellRun) bool {
-			return cellKey(c.Mode, c.Case, c.System, c.Swept) == keyOf(cell) && c.Rows >= cell.Trials*len(cell.Passes())
-		})
-	}
-}
-
-// keptLive begins the note that a run has live trials of another program or machine.
-const keptLive = "live trials were kept: "
-
-func ofKeptLive(note string) bool { return strings.HasPrefix(note, keptLive) }
-
-// takeLive takes over the live trials that the folder has of cells with the same settings, so
-// that only the others and simulated ones run. The run says which commit they are of.
-func (m *measuring) takeLive() error {
-	dir := filepath.Join(m.out, m.s.Name)
-	d, err := results.Load(dir)
+// keeps reports whether a run takes the trials of a cell from the stored results.
+func (j *job) keeps(old *stored, s *experiments.Scenario, cell *run.Cell) bool {
 	switch {
-	case d == nil && errors.Is(err, fs.ErrNotExist):
-		return nil
-	case err != nil && !errors.Is(err, fs.ErrNotExist):
-		return err
+	case j.share != "" || !old.has(s, cell):
+		return false
+	case cell.Mode == run.Live && (j.keepLive || unavailable(cell) != ""):
+		return true
 	}
-	there, err := gather([]shard{{d, dir}})
-	if err != nil {
-		return err
+	return j.isReference() && !j.force && superseded(cell, old.OriginOf(old.ran[keyOf(cell)])) == ""
+}
+
+// addKeptCells adds the stored live cells to a scenario that are to be kept, although flags leave them out.
+func (j *job) addKeptCells(s *experiments.Scenario) {
+	if !j.keepLive && !j.isReference() {
+		return
 	}
-	reuse := reusable(d, m.s)
-	has := func(cell *run.Cell) *kept {
-		k := there[keyOf(cell)]
-		if k == nil || !reuse(cell) {
-			return nil
+	old := readStored(j.dirOf(s))
+	if old == nil || len(s.Cells) == 0 {
+		return
+	}
+	if j.added == nil {
+		j.added = map[string][]string{}
+	}
+	load := func(o experiments.Options) (*experiments.Scenario, error) {
+		all, err := experiments.Load([]string{s.Path}, o)
+		if err != nil {
+			return nil, err
 		}
-		maps.DeleteFunc(k.trials, func(i int, _ *run.Told) bool { return i >= cell.Trials }) // fewer may be asked for now
-		return k
+		return all[0], nil
+	}
+	j.added[s.Name] = addCells(s, j.options, load, func(cell *run.Cell) bool { return j.keeps(old, s, cell) })
+}
+
+// keptTrials reads the trials that a run keeps, by cellKey.
+func (j *job) keptTrials(old *stored, s *experiments.Scenario) (map[string]*kept, error) {
+	var cells []*run.Cell
+	for i := range s.Cells {
+		if j.keeps(old, s, &s.Cells[i]) {
+			cells = append(cells, &s.Cells[i])
+		}
+	}
+	if cells == nil {
+		return nil, nil
+	}
+	d := *old.Data
+	files := slices.DeleteFunc(d.Files(), func(f results.File) bool {
+		return !slices.ContainsFunc(cells, func(c *run.Cell) bool { return strings.HasSuffix(f.Name, fileSuffix(c)) })
+	})
+	if err := d.Read(old.dir, files); err != nil {
+		return nil, err
+	}
+	all, err := gather([]shard{{&d, old.dir}})
+	if err != nil {
+		return nil, err
+	}
+	trials := map[string]*kept{}
+	for _, cell := range cells {
+		if k := all[keyOf(cell)]; k != nil {
+			maps.DeleteFunc(k.trials, func(i int, t *run.Told) bool { return i >= cell.Trials || failed(t) }) // fewer may be asked for now
+			if len(k.trials) == cell.Trials {
+				trials[keyOf(cell)] = k
+			}
+		}
+	}
+	return trials, nil
+}
+
+// reuse makes a run take some cells from stored results. Trials in its own journal come first.
+func (m *measuring) reuse(old *stored, trials map[string]*kept, journaled map[int]*results.Earlier) {
+	var live []string // names of kept cells
+	runs := 0
+	for i := range m.s.Cells {
+		cell := &m.s.Cells[i]
+		if e := journaled[i]; e != nil && len(e.Kept) > 0 && unavailable(cell) == "" {
+			delete(trials, keyOf(cell))
+		}
+		switch k := trials[keyOf(cell)]; {
+		case cell.Mode != run.Live:
+		case k != nil:
+			live = append(live, cell.String())
+			if why := superseded(cell, *k.sessions[0].Origin); why != "" {
+				m.warn(fmt.Sprintf("%s: its trials are kept, but they are outdated: %s", cell, why))
+			}
+		case unavailable(cell) == "":
+			runs++
+		}
 	}
 	lacking, earlier := m.lacking, m.earlier
-	m.lacking = func(cell *run.Cell, system *run.System) string {
-		if has(cell) != nil {
+	m.lacking = func(cell *run.Cell) string {
+		if trials[keyOf(cell)] != nil {
 			return ""
 		}
-		return lacking(cell, system)
+		return lacking(cell)
 	}
 	m.earlier = func(number int, w *outputs) (*kept, error) {
-		if k := has(&m.s.Cells[number]); k != nil {
+		if k := trials[keyOf(&m.s.Cells[number])]; k != nil {
 			return k, nil
 		}
 		return earlier(number, w)
 	}
-	var keeps []string
-	runs := 0
-	for i := range m.s.Cells {
-		if cell := &m.s.Cells[i]; has(cell) != nil {
-			keeps = append(keeps, cell.String())
-		} else if cell.Mode == run.Live {
-			runs++
-		}
+	if len(live) > 0 || runs > 0 && old != nil && (m.keepLive || m.isReference()) {
+		fmt.Fprintf(m.stderr, "%s: live cells: %d are kept from the stored results, %d run\n", m.s.Name, len(live), runs)
 	}
-	if runs > 0 {
-		fmt.Fprintf(m.stderr, "%s: %d live cells are new or have changed, so they run; %d are kept\n", m.s.Name, runs, len(keeps))
+	if len(live) == 0 {
+		return
 	}
-	if len(keeps) == 0 {
-		return nil
+	if runs == 0 { // the machine matters only for live trials, so the run names theirs
+		m.world.Machine, m.world.Load, m.world.Go = old.Run.Machine, old.Run.Load, old.Run.Go
 	}
-	another := d.Run.Program != m.world.Program || d.Run.Machine != m.world.Machine
-	if runs == 0 {
-		// The machine matters only for live trials, so the run names theirs.
-		m.world.Machine, m.world.Load, m.world.Go = d.Run.Machine, d.Run.Load, d.Run.Go
-	}
-	m.world.Java, m.world.ZooKeeper, m.world.Servers = d.Run.Java, d.Run.ZooKeeper, d.Run.Servers
-	for _, note := range d.Run.Observed {
+	for _, note := range old.Run.Observed {
 		subject, _, _ := strings.Cut(strings.TrimPrefix(note, "warning: "), ": ")
-		if ofCell := strings.HasPrefix(subject, m.s.Name+" live "); !ofCell || slices.Contains(keeps, subject) {
+		ofOtherCell := strings.HasPrefix(subject, m.s.Name+" live ") && !slices.Contains(live, subject)
+		if !ofOtherCell && !notOfTrials.MatchString(note) && !slices.Contains(m.world.Observed, note) {
 			m.world.Observed = append(m.world.Observed, note)
 		}
 	}
-	if another && !slices.ContainsFunc(d.Run.Observed, ofKeptLive) {
-		m.world.Observed = append(m.world.Observed, fmt.Sprintf("%scommit %s, %s, %s", keptLive, d.Manifest.Commit, d.Run.Started.Format("2006-01-02"), d.Run.Machine.CPU))
-	}
-	return nil
+}
+
+// notOfTrials matches the notes of a run that its trials do not take along: warnings about a line of the
+// scenario, and the note of version 1.0 that the origin of a cell replaces.
+var notOfTrials = regexp.MustCompile(`^(warning: .*:\d+|live trials were kept): `)
+
+// warn prints a warning, and keeps it with the results.
+func (m *measuring) warn(text string) {
+	fmt.Fprintln(m.stderr, "warning: "+text)
+	m.world.Observed = append(m.world.Observed, "warning: "+text)
 }

@@ -35,9 +35,10 @@ func TestKeepLiveRunsOnlySimulatedTrialsAgain(t *testing.T) {
 	if len(after.Trials) != len(before.Trials) {
 		t.Errorf("there are %d trials, and there were %d", len(after.Trials), len(before.Trials))
 	}
-	said := strings.Join(after.Run.Observed, "\n")
-	if !strings.Contains(said, before.Manifest.Commit) {
-		t.Errorf("the run does not say of which commit its live trials are:\n%s", said)
+	for _, c := range after.Run.Cells {
+		if o := after.OriginOf(&c); c.Mode == "live" && (o.Commit != before.Manifest.Commit || !o.Date.Equal(before.Run.Started) || o.Machine != before.Run.Machine) {
+			t.Errorf("the live trials of %s are said to be of %v", c.System, o)
+		}
 	}
 	if after.Run.Machine != before.Run.Machine {
 		t.Errorf("live trials of %+v are said to be of %+v", before.Run.Machine, after.Run.Machine)
@@ -50,7 +51,7 @@ func TestKeepLiveRunsOnlySimulatedTrialsAgain(t *testing.T) {
 		t.Fatal(err)
 	}
 	for keep, want := range map[bool]string{true: "", false: "live trials made by another program"} {
-		if why := (&job{keepLive: keep}).outdated(scenarios[0], dir); why != want {
+		if why := (&job{keepLive: keep, out: results}).outdated(scenarios[0], dir); why != want {
 			t.Errorf("with --keep-live=%t, the results are outdated because of %q; want %q", keep, why, want)
 		}
 	}
@@ -68,6 +69,40 @@ func TestKeepLiveDropsNotesWithTheirCell(t *testing.T) {
 	notes := strings.Join(load(t, dir).Run.Observed, "\n")
 	if !strings.Contains(notes, "live live raft") || strings.Contains(notes, "live live zab") {
 		t.Errorf("want notes on raft and none on zab:\n%s", notes)
+	}
+}
+
+// Stored trials answer only the question for which they were measured.
+func TestKeepLiveKeepsNoTrialsOfOtherSettings(t *testing.T) {
+	dir := filepath.Join(copied(t), "live")
+	old, seed := readStored(dir), uint64(99)
+	for what, c := range map[string]struct {
+		options experiments.Options
+		keeps   bool
+	}{
+		"the same":        {experiments.Options{}, true},
+		"a default":       {experiments.Options{Set: []string{"raft.heartbeat=150ms"}}, true},
+		"fewer trials":    {experiments.Options{Trials: 1}, true},
+		"more trials":     {experiments.Options{Trials: 50}, false},
+		"another timeout": {experiments.Options{Set: []string{"raft.election_timeout=1s-2s"}}, false},
+		"another seed":    {experiments.Options{Seed: &seed}, false},
+	} {
+		c.options.Mode, c.options.Systems = "live", []string{"raft"}
+		s, err := experiments.LoadText("live.toml", []byte(old.Manifest.Text), c.options)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := (&job{keepLive: true}).keeps(old, s, &s.Cells[0]); got != c.keeps {
+			t.Errorf("%s: kept is %t", what, got)
+		}
+		if what != "the same" {
+			continue
+		}
+		edited := filepath.Join(copied(t), "live")
+		edit(t, edited, "trials-live-raft.csv", ",ok,", ",censored,")
+		if (&job{keepLive: true}).keeps(readStored(edited), s, &s.Cells[0]) {
+			t.Error("trials are kept from a file that was changed after the run")
+		}
 	}
 }
 

@@ -21,6 +21,7 @@ import (
 	"raftzab/bench/lab"
 	"raftzab/bench/run"
 	"raftzab/experiments"
+	"raftzab/internal/owned"
 	page "raftzab/plots/lab"
 )
 
@@ -61,7 +62,7 @@ raftzab replay FILE --trace lab shows a trial of a scenario on this page.`,
 				}
 				file = filepath.Join(dir, "lab.html")
 			}
-			if err := os.WriteFile(file, text.Bytes(), 0o666); err != nil {
+			if err := owned.WriteFile(file, text.Bytes(), isTrace); err != nil {
 				return err
 			}
 			address, err := labAddress(file, story)

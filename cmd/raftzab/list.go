@@ -13,6 +13,7 @@ import (
 	texts "raftzab"
 	"raftzab/bench/run"
 	"raftzab/experiments"
+	"raftzab/internal/glob"
 )
 
 func listCommand() *cobra.Command {
@@ -80,11 +81,7 @@ func listing() (*catalogue, error) {
 		all.Systems = append(all.Systems, x)
 	}
 	names := texts.ScenarioNames()
-	files, err := filepath.Glob("experiments/*.toml")
-	if err != nil {
-		return nil, err
-	}
-	for _, file := range files {
+	for _, file := range glob.In("experiments", "*.toml") {
 		if i := slices.Index(names, strings.TrimSuffix(filepath.Base(file), ".toml")); i >= 0 {
 			names[i] = file // a checkout's own comes first
 		} else {

@@ -163,12 +163,12 @@ func (r *liveRun) look() sight {
 		if args := strings.Split(string(command), "\x00"); slices.Contains(args, "node") || strings.Contains(string(command), ".QuorumPeerMain") {
 			s.servers = append(s.servers, pid)
 		}
-		for _, name := range glob(proc + "task/*/ns/net") {
+		for _, name := range matches(proc + "task/*/ns/net") {
 			if link, err := os.Readlink(name); err == nil && link != ours {
 				s.networks[link] = true
 			}
 		}
-		for _, name := range glob(proc + "fd/*") {
+		for _, name := range matches(proc + "fd/*") {
 			var f unix.Stat_t
 			if err := unix.Stat(name, &f); err == nil && f.Mode&unix.S_IFMT == unix.S_IFCHR && f.Rdev == tun {
 				s.cables++
@@ -179,7 +179,7 @@ func (r *liveRun) look() sight {
 }
 
 func pids() (all []int) {
-	for _, name := range glob("/proc/[0-9]*") {
+	for _, name := range matches("/proc/[0-9]*") {
 		if pid, err := strconv.Atoi(filepath.Base(name)); err == nil {
 			all = append(all, pid)
 		}
@@ -187,7 +187,7 @@ func pids() (all []int) {
 	return all
 }
 
-func glob(pattern string) []string {
+func matches(pattern string) []string {
 	names, _ := filepath.Glob(pattern)
 	return names
 }
@@ -210,7 +210,7 @@ func (r *liveRun) strangers(s sight) (holders []string) {
 		if slices.Contains(own, pid) {
 			continue
 		}
-		for _, name := range append(glob(fmt.Sprintf("/proc/%d/task/*/ns/net", pid)), glob(fmt.Sprintf("/proc/%d/fd/*", pid))...) {
+		for _, name := range append(matches(fmt.Sprintf("/proc/%d/task/*/ns/net", pid)), matches(fmt.Sprintf("/proc/%d/fd/*", pid))...) {
 			if link, err := os.Readlink(name); err == nil && s.networks[link] {
 				holders = append(holders, name)
 			}
@@ -360,7 +360,7 @@ func (r *liveRun) kept() {
 			r.Errorf("the row of a trial that had not ended: %+v", row)
 		}
 	}
-	if left := glob(filepath.Join(dir, "*.partial")); len(left) > 0 {
+	if left := matches(filepath.Join(dir, "*.partial")); len(left) > 0 {
 		r.Errorf("%v is left", left)
 	}
 }

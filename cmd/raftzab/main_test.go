@@ -18,7 +18,7 @@ import (
 const asCommand = "RAFTZAB_TEST_AS_COMMAND"
 
 func TestMain(m *testing.M) {
-	if os.Getenv(asCommand) != "" {
+	if os.Getenv(asCommand) != "" || len(os.Args) > 1 && os.Args[1] == "node" { // a live run starts its own program as node
 		main()
 	}
 	os.Exit(m.Run())

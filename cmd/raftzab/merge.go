@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -22,7 +23,7 @@ func mergeCommand() *cobra.Command {
 		Short: "Merge the shards of a run",
 		Long: `Merge the results of all shards of a run (raftzab run --shard i/n) into OUT/<scenario>/. The result has the same rows
 in the same order, checksums, verdicts and figures as a run without shards. For reproducible systems, data files and
-manifest are the same byte for byte.
+manifest are the same byte for byte. Earlier results in that folder move to its subfolder earlier, as with run.
 
   raftzab run experiments/split-votes.toml --shard 1/2 --out /tmp/one
   raftzab run experiments/split-votes.toml --shard 2/2 --out /tmp/two
@@ -110,7 +111,7 @@ func loadShards(dirs []string) (shards []shard, err error) {
 }
 
 // merge writes what the shards hold as a whole run would have written it.
-func (j *job) merge(shards []shard) error {
+func (j *job) merge(shards []shard) (err error) {
 	first := &shards[0].Manifest
 	s, _, err := again(shards[0].dir, first)
 	if err != nil {
@@ -120,15 +121,24 @@ func (j *job) merge(shards []shard) error {
 	if err != nil {
 		return err
 	}
-	folder, err := results.Open(filepath.Join(j.out, s.Name))
+	home, err := j.lock(s)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, home.Close()) }()
+	if err := home.SetAside(); err != nil {
+		return err
+	}
+	folder, err := home.Stage()
 	if err != nil {
 		return err
 	}
 	j.flags = first.Flags
 	m := j.measure(s, folder)
 	m.manifest.Commit, m.manifest.Versions = first.Commit, first.Versions
+	m.beside = os.DirFS(shards[0].dir)
 	mergeRuns(&m.world, shards)
-	m.lacking = func(cell *run.Cell, _ *run.System) string {
+	m.lacking = func(cell *run.Cell) string {
 		for _, l := range m.world.LeftOut {
 			if l.Mode == string(cell.Mode) && l.System == cell.System && there[keyOf(cell)] == nil {
 				return l.Reason
@@ -144,7 +154,7 @@ func (j *job) merge(shards []shard) error {
 		}
 		return k, nil
 	}
-	return m.whole()
+	return m.whole(home)
 }
 
 func keyOf(c *run.Cell) string { return cellKey(string(c.Mode), c.Case, c.System, c.Swept) }
@@ -196,7 +206,12 @@ func gather(shards []shard) (cells map[string]*kept, err error) {
 		}
 		for _, c := range s.Run.Cells {
 			if k := cells[cellKey(c.Mode, c.Case, c.System, c.Swept)]; k != nil {
-				k.sessions = append(k.sessions, results.Session{Seconds: c.Seconds, Live: c.Live})
+				origin := s.OriginOf(&c)
+				session := results.Session{Seconds: c.Seconds, Live: c.Live, Origin: &origin}
+				for product, version := range origin.Versions {
+					session.Versions = append(session.Versions, [2]string{product, version})
+				}
+				k.sessions = append(k.sessions, session)
 			}
 		}
 	}

@@ -31,8 +31,8 @@ type outcome struct {
 func (j *job) outcomes(scenarios []*experiments.Scenario) (all []outcome, err error) {
 	all = []outcome{}
 	for _, s := range scenarios {
-		if slices.Contains(j.written, s.Name) {
-			o, unread := outcomeOf(s, filepath.Join(j.out, s.Name))
+		if dir, ok := j.written[s.Name]; ok {
+			o, unread := outcomeOf(s, dir)
 			if err = errors.Join(err, unread); unread == nil {
 				all = append(all, o)
 			}

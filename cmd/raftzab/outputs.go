@@ -1,6 +1,8 @@
 package main
 
 import (
+	"slices"
+
 	"raftzab/bench/run"
 	"raftzab/experiments"
 	"raftzab/results"
@@ -39,6 +41,23 @@ func (o rowsOf[T]) parse(text string, told *run.Told) (err error) {
 	*o.rows(told), err = o.to.Parse(text)
 	return err
 }
+
+// dataFiles returns the names of the data files that a run of a scenario writes.
+func dataFiles(s *experiments.Scenario) (names []string) {
+	kinds := map[string]bool{"trials": true, "reads": s.Reads(), "windows": s.Windows(), "timeline": s.Timeline(), "histograms": s.Histograms()}
+	for _, c := range s.Cells {
+		for kind, has := range kinds {
+			if name := kind + fileSuffix(&c); has && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// fileSuffix ends the names of the data files of a cell.
+func fileSuffix(c *run.Cell) string { return "-" + string(c.Mode) + "-" + c.System + ".csv" }
 
 // open begins the files that the system of a cell has in this scenario.
 func open(folder *results.Folder, s *experiments.Scenario, cell *run.Cell) (*outputs, error) {

@@ -21,7 +21,8 @@ func paperCommand() *cobra.Command {
 		Short: "Write a LaTeX document with all figures, verdicts and numbers (default: of all results)",
 		Long: `Write a LaTeX document with the figures and captions of results folders, the verdict on each claim, and medians with
 their confidence intervals. It also writes numbers.tex, with the numbers as macros for your own text. If pdflatex is
-installed, a PDF is made. Figures are not drawn again: use raftzab plot for that.
+installed, a PDF is made. Figures are not drawn again: use raftzab plot for that. If a file in the way is yours, or
+you have edited it, nothing is written.
 
 Without DIR it uses your own results, results/*, or the reference results if there are none.
 

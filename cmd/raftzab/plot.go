@@ -13,6 +13,7 @@ import (
 	texts "raftzab"
 	"raftzab/experiments"
 	"raftzab/plots/marks"
+	"raftzab/results"
 )
 
 func plotCommand() *cobra.Command {
@@ -22,7 +23,7 @@ func plotCommand() *cobra.Command {
 		Short: "Draw figures again from data, and write the summaries (default: of every folder in results)",
 		Long: `Draw the figures of a results folder again from its data, write summary.csv.gz, and print the names of the files.
 DIR is the folder of a scenario or a folder of such folders. If data files are missing, figures and summary
-stay as they are.
+stay as they are. A figure that you have edited is not replaced: rename or delete it first.
 
 With --scenario it draws the figures that a scenario file has now. So you can change [[figure]] sections and labels
 without running anything again. Later calls of plot draw the same figures.
@@ -83,7 +84,13 @@ func declare(r *marks.Request, path string, several bool) error {
 		return nil
 	}
 	if info, err := os.Stat(path); err == nil && info.IsDir() && texts.BuiltIn(path) == "" {
-		path = filepath.Join(path, filepath.Base(r.Dir)+".toml")
+		folder := path
+		path = filepath.Join(folder, filepath.Base(r.Dir)+".toml")
+		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) { // the folder of an earlier run has another name
+			if d, err := results.Describe(r.Dir); err == nil {
+				path = filepath.Join(folder, d.Manifest.Scenario+".toml")
+			}
+		}
 		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
 			return nil
 		}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -19,6 +20,22 @@ type repeatable struct {
 	cells  []int                 // their numbers in the scenario
 	cost   map[int]time.Duration // what each took
 	chosen map[int]bool
+
+	damaged bool // files or manifest were changed after the run
+	differs bool // the chosen cells gave other data when they ran again
+}
+
+func reproducible(c *run.Cell) bool {
+	return results.RepeatOf(string(c.Mode), c.System) == results.Bytes
+}
+
+// ofAnotherProgram reports whether the results may be of other code than this program's.
+func (r *repeatable) ofAnotherProgram() bool { return r.was.Run.Program != program() }
+
+// modelCorrected explains why intact results are not reproduced.
+func (r *repeatable) modelCorrected() string {
+	return fmt.Sprintf("%s: these results of commit %.12s are intact, but they no longer reproduce, because the simulation model was corrected or extended since then; for results of today's model, run the scenario again",
+		r.dir, r.was.Manifest.Commit)
 }
 
 // choose draws what is run again, as long as the budget lasts; without one it is all.

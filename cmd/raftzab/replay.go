@@ -20,6 +20,7 @@ import (
 	"raftzab/bench/swarm"
 	"raftzab/bench/trace"
 	"raftzab/experiments"
+	"raftzab/internal/owned"
 	"raftzab/plots/spacetime"
 	"raftzab/protocols"
 	"raftzab/results"
@@ -88,7 +89,7 @@ the end of the trial:
 	f.StringVar(&r.format, "trace", "text", "format: `text`, json, html, perfetto, shiviz or lab")
 	f.DurationVar(&r.from, "from", 0, "start at this `time` of the run, for instance 3.1s; not for text")
 	f.DurationVar(&r.to, "to", 0, "end at this `time` of the run; not for text")
-	f.StringVar(&r.file, "out", "", "write to this `file` instead of standard output")
+	f.StringVar(&r.file, "out", "", "write to this `file` instead of standard output; it replaces only an earlier trace")
 	complete(cmd, "system", completeSystems([]string{"raft", "zab", "etcd"}))
 	return cmd
 }
@@ -137,7 +138,7 @@ func (r *replaying) into(screen io.Writer, write func(io.Writer) error) error {
 	if text.Len() == 0 {
 		return err
 	}
-	if failed := os.WriteFile(r.file, text.Bytes(), 0o666); failed != nil {
+	if failed := owned.WriteFile(r.file, text.Bytes(), isTrace); failed != nil {
 		return errors.Join(err, fail(exitEnvironment, "%w", failed))
 	}
 	return err

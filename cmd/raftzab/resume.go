@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"raftzab/bench/run"
+	"raftzab/internal/revision"
+	"raftzab/internal/store"
 	"raftzab/results"
 )
 
@@ -17,24 +19,17 @@ type kept struct {
 }
 
 // resume takes over what an interrupted run of the same kind has left.
-func (m *measuring) resume() error {
-	earlier, other, err := m.folder.Journal(m.identity(m.s), m.force)
-	if err != nil {
-		return err
-	}
-	if other {
-		fmt.Fprintln(m.stderr, "the folder has an interrupted run with another program, scenario, seed or other flags; this run starts from the beginning")
-	}
+func (m *measuring) resume(home *store.Run, earlier map[int]*results.Earlier) {
 	n := 0
-	for _, e := range earlier {
+	for number, e := range earlier {
 		n += len(e.Kept)
+		m.stranded = m.stranded || len(e.Kept) > 0 && number < len(m.s.Cells) && unavailable(&m.s.Cells[number]) != ""
 	}
 	if n > 0 {
 		fmt.Fprintf(m.stderr, "continuing an interrupted run: %s already finished\n", trials(n))
 		m.world.Resumed = append(m.world.Resumed, m.world.Started)
 	}
-	m.journal, m.earlier = true, func(number int, w *outputs) (*kept, error) { return w.recall(&m.s.Cells[number], earlier[number]) }
-	return nil
+	m.journal, m.earlier = home, func(number int, w *outputs) (*kept, error) { return w.recall(&m.s.Cells[number], earlier[number]) }
 }
 
 // keep writes a trial as a journal has it.
@@ -86,9 +81,28 @@ func (k *kept) absorb(sum *run.Summary) {
 	}
 }
 
+// originOf returns when and where the trials of a cell were measured, or nil if they are reproducible.
+// If they are of several sessions, the first one counts.
+func (m *measuring) originOf(t *turn, sum *run.Summary) *results.Origin {
+	if reproducible(t.cell) {
+		return nil
+	}
+	for _, s := range t.kept.sessions {
+		if s.Origin != nil {
+			return s.Origin
+		}
+	}
+	origin := m.origin
+	origin.Revision, origin.Versions = revision.Of(string(t.cell.Mode), t.cell.System), installed(t.cell)
+	for _, v := range sum.Versions {
+		origin.Versions[v.Of] = v.Is
+	}
+	return &origin
+}
+
 // session is what a journal has of a cell's end.
-func session(sum *run.Summary) results.Session {
-	s := results.Session{Seconds: sum.Wall.Seconds(), Live: sum.Live, Observed: sum.Observed}
+func session(sum *run.Summary, origin *results.Origin) results.Session {
+	s := results.Session{Seconds: sum.Wall.Seconds(), Live: sum.Live, Observed: sum.Observed, Origin: origin}
 	for _, v := range sum.Versions {
 		s.Versions = append(s.Versions, [2]string{v.Of, v.Is})
 	}

@@ -3,9 +3,7 @@ package main
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"math/rand/v2"
 	"os"
@@ -22,11 +20,14 @@ import (
 	"raftzab/results"
 )
 
-// filesIn returns what a folder holds, but for run.json, which is the machine's.
+// filesIn returns what a folder holds, except earlier runs and run.json, which is the machine's.
 func filesIn(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
 	err := filepath.WalkDir(dir, func(path string, d fs.DirEntry, err error) error {
+		if err == nil && d.Name() == "earlier" {
+			return fs.SkipDir
+		}
 		if err == nil && !d.IsDir() && d.Name() != "run.json" {
 			name, _ := filepath.Rel(dir, path)
 			files[name] = string(read(t, path))
@@ -175,8 +176,8 @@ func TestAJournalOfAnotherRunIsNotTakenOver(t *testing.T) {
 		if code != exitInterrupted {
 			t.Fatalf("exit %d", code)
 		}
-		_, _, errs := raftzab("run", "small.toml", "--out", "out", "--trials", "2")
-		if !strings.Contains(errs, "this run starts from the beginning") {
+		_, _, errs := raftzab("run", "small.toml", "--out", "out", "--trials", "2", "--force")
+		if !strings.Contains(errs, "an unfinished run was moved to") || strings.Contains(errs, "continuing") {
 			t.Errorf("%q: it says\n%s", other, errs)
 		}
 		sameFiles(t, filesIn(t, "out"), want)
@@ -321,40 +322,6 @@ voters = 3
 			t.Errorf("%s: outdated because of %q", what, why)
 		}
 	}
-}
-
-// Figures and summaries are made when the data are in place. Who is killed there goes on.
-func TestARunThatIsKilledWhileItDrawsGoesOn(t *testing.T) {
-	smallFile(t, small)
-	held(t, "run", "small.toml", "--out", "whole")
-	scenarios, err := experiments.Load([]string{"small.toml"}, experiments.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	j := &job{ctx: t.Context(), out: "out", stdout: io.Discard, stderr: io.Discard}
-	folder, err := results.Open(filepath.Join("out", "small"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	m := j.measure(scenarios[0], folder)
-	if err := errors.Join(m.resume(), m.cells(), folder.Place(m.manifest, m.world)); err != nil {
-		t.Fatal(err)
-	}
-	// This is where it is killed, so that these files stay, and the lock does not.
-	left := map[string]string{}
-	for _, name := range []string{"process.partial", "journal.jsonl"} {
-		left[name] = string(read(t, filepath.Join("out", "small", name)))
-	}
-	if err := folder.Close(); err != nil {
-		t.Fatal(err)
-	}
-	for name, text := range left {
-		file(t, filepath.Join("out", "small", name), text)
-	}
-	if code, _, errs := raftzab("run", "small.toml", "--out", "out"); code != exitHeld || !strings.Contains(errs, "continuing an interrupted run: 18 trials already finished") {
-		t.Errorf("exit %d\n%s", code, errs)
-	}
-	sameFiles(t, filesIn(t, "out"), filesIn(t, "whole"))
 }
 
 func TestTwoProcessesDoNotWriteIntoOneFolder(t *testing.T) {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"raftzab/bench/live/lan"
 	"raftzab/bench/run"
 	"raftzab/experiments"
+	"raftzab/internal/store"
 	"raftzab/results"
 )
 
@@ -32,8 +34,11 @@ func runCommand() *cobra.Command {
 		Use:   "run FILE...",
 		Short: "Run scenarios; write data, a summary and figures",
 		Long: `Run scenarios. Data are written to OUT/<scenario>/, figures to OUT/<scenario>/figures/. All scenario files and
-folders are checked before the first trial runs. A folder holds one run, and a new run replaces an earlier one. To keep
-both, use --out. Only one process at a time can write into a folder.
+folders are checked before the first trial runs. Only one process at a time can write into a folder.
+
+A new run replaces finished results only when it is complete. The earlier results then move to
+OUT/<scenario>/earlier/<scenario>-N, where every command can open them. raftzab never deletes them, and never replaces a
+file that it did not write.
 
 To stop a run, press Ctrl-C. Finished trials are kept. After kill -9 or a power failure, at most the trials of the last
 second are lost. To continue, run the same command again: the result files are the same as without the interruption.
@@ -41,7 +46,7 @@ second are lost. To continue, run the same command again: the result files are t
 A scenario does not run again if the folder already has its results from the same flags, seed and program. For live
 trials the machine must also be the same, and so must Java and ZooKeeper if they are used. Live trials that --keep-live
 has kept from another program run again without this flag. --tier quick does not replace results of the full tier. In all
-these cases --force runs the scenario anyway.
+these cases --force runs the scenario anyway. Stored live trials of a system that cannot run here stay in the results.
 
 If only texts or figures of a scenario have changed, they are updated in the results without a new run.
 
@@ -64,7 +69,7 @@ The output has the most important numbers of each cell, or one line for each of 
 			if out == "" {
 				return fail(exitUsage, "--out is empty; name a folder, for instance --out results")
 			}
-			j := job{ctx: cmd.Context(), out: out, jobs: jobs, shard: part, share: shard, asked: c.options.Systems, flags: chosen(cmd), force: force, keepLive: keepLive, verbose: verbose,
+			j := job{ctx: cmd.Context(), out: out, jobs: jobs, shard: part, share: shard, options: c.options, flags: chosen(cmd), force: force, keepLive: keepLive, verbose: verbose,
 				stdout: cmd.OutOrStdout(), stderr: cmd.ErrOrStderr()}
 			if !*asJSON {
 				return j.all(scenarios)
@@ -82,7 +87,7 @@ The output has the most important numbers of each cell, or one line for each of 
 	f.StringVar(&out, "out", ownResults, "`folder` for the results")
 	f.IntVar(&jobs, "jobs", 0, "number of simulated trials that run in parallel (default: the number of cores); does not change the results")
 	f.BoolVar(&force, "force", false, "run scenarios again that have not changed, and restart interrupted runs from the beginning")
-	f.BoolVar(&keepLive, "keep-live", false, "keep the live trials that the folder has of cells with the same settings, and run only the others and the simulated ones")
+	f.BoolVar(&keepLive, "keep-live", false, "keep the live trials that the folder has of cells with the same settings, also if --mode, --systems or --case leave them out")
 	f.BoolVar(&verbose, "verbose", false, "print all numbers and what they mean, the rules of verdicts, and a line when a cell ends")
 	f.StringVar(&shard, "shard", "", "`i/n`: run only part i of n parts, to use several machines; see raftzab merge --help")
 	return cmd
@@ -129,7 +134,7 @@ type job struct {
 	jobs           int
 	shard          [2]int
 	share          string              // the same as the flag has it
-	asked          []string            // systems asked for by flag
+	options        experiments.Options // from the flags
 	flags          []string            // for the manifest
 	force          bool                // run what has not changed, too
 	keepLive       bool                // of the trials that the folder has
@@ -138,18 +143,36 @@ type job struct {
 	reasons        map[string][]string // why scenarios run, with their names
 	skipped        []results.LeftOut   // reported systems
 	progress       *progress
-	written        []string // names of the scenarios whose folders have the results that were asked for
+	written        map[string]string   // by scenario: the folder that has the results that were asked for
+	added          map[string][]string // by scenario: live cells that the flags leave out, and that are kept
+	fingerprints   map[string]string   // by scenario, once computed
 	stdout, stderr io.Writer
 }
 
-// all runs the scenarios, one after the other.
-func (j *job) all(scenarios []*experiments.Scenario) (err error) {
+// all runs the scenarios whose results are outdated, one after the other.
+func (j *job) all(scenarios []*experiments.Scenario) error {
 	if err := j.missing(scenarios); err != nil {
 		return err
 	}
-	if scenarios = slices.DeleteFunc(slices.Clone(scenarios), j.spared); len(scenarios) == 0 {
-		return nil
+	var broken error
+	var outdated []*experiments.Scenario
+	for _, s := range scenarios {
+		j.addKeptCells(s)
+		switch {
+		case !j.upToDate(s):
+			outdated = append(outdated, s)
+		case len(s.Cells) > 0:
+			broken = errors.Join(broken, j.refreshOutputs(s))
+		}
 	}
+	if len(outdated) == 0 {
+		return broken
+	}
+	return errors.Join(broken, j.runAll(outdated))
+}
+
+// runAll locks the folders of all scenarios, and then runs these.
+func (j *job) runAll(scenarios []*experiments.Scenario) (err error) {
 	if err := reserve(scenarios, j.jobs); err != nil {
 		return err
 	}
@@ -158,14 +181,14 @@ func (j *job) all(scenarios []*experiments.Scenario) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, done()) }()
-	var folders []*results.Folder
+	var folders []*store.Run
 	defer func() { // those whose turn has not come
 		for _, folder := range folders {
 			folder.Close()
 		}
 	}()
 	for _, s := range scenarios {
-		folder, err := results.Open(filepath.Join(j.out, s.Name))
+		folder, err := j.lock(s)
 		if err != nil {
 			return err
 		}
@@ -179,9 +202,14 @@ func (j *job) all(scenarios []*experiments.Scenario) (err error) {
 	for _, s := range scenarios {
 		j.progress.scenario(s)
 		err := j.scenario(s, folders[0])
+		err = cmp.Or(err, folders[0].Close()) // on a full disk, both are the same error
 		folders = folders[1:]
 		if broken = errors.Join(broken, err); errors.Is(err, run.ErrInterrupted) {
-			fmt.Fprintln(j.stderr, "to continue, run the same command again")
+			how := "to continue, run the same command again"
+			if j.force {
+				how += " without --force"
+			}
+			fmt.Fprintln(j.stderr, how)
 			break
 		}
 	}
@@ -191,18 +219,22 @@ func (j *job) all(scenarios []*experiments.Scenario) (err error) {
 	return broken
 }
 
+// dirOf returns the folder for the results of a scenario.
+func (j *job) dirOf(s *experiments.Scenario) string { return filepath.Join(j.out, s.Name) }
+
+// lock takes the folder of a scenario, if no file of the user is in the way.
+func (j *job) lock(s *experiments.Scenario) (*store.Run, error) {
+	return store.Begin(j.dirOf(s), dataFiles(s), declared(s), func(line string) { fmt.Fprintf(j.stderr, "%s: %s\n", s.Name, line) })
+}
+
 // announce says why scenarios run, and how long it takes. It warns if other programs would disturb live
 // trials.
 func (j *job) announce(scenarios []*experiments.Scenario) {
 	expected := j.progress.pace.expected
 	for _, s := range scenarios {
-		d, err := results.Describe(filepath.Join(j.out, s.Name))
-		if !j.keepLive || err != nil {
-			continue
-		}
-		reuse := reusable(d, s)
+		old := readStored(j.dirOf(s))
 		for i := range s.Cells {
-			if cell := &s.Cells[i]; reuse(cell) {
+			if cell := &s.Cells[i]; j.keeps(old, s, cell) {
 				delete(expected, cell)
 			}
 		}
@@ -223,10 +255,9 @@ func (j *job) announce(scenarios []*experiments.Scenario) {
 	}
 }
 
-// spared says why a scenario need not run, if it need not. Its figures and texts may have changed
-// all the same.
-func (j *job) spared(s *experiments.Scenario) bool {
-	dir, why := filepath.Join(j.out, s.Name), "--force"
+// upToDate reports whether a scenario need not run, and says so. Otherwise it notes the reason to run it.
+func (j *job) upToDate(s *experiments.Scenario) bool {
+	dir, why := j.dirOf(s), "--force"
 	if !j.force {
 		why = j.outdated(s, dir)
 	}
@@ -244,21 +275,34 @@ func (j *job) spared(s *experiments.Scenario) bool {
 		j.reasons[why] = append(j.reasons[why], s.Name)
 		return false
 	}
-	if len(s.Cells) == 0 {
-		return true
-	}
-	j.written = append(j.written, s.Name)
+	return true
+}
+
+// refreshOutputs brings the figures and texts of finished results up to date with their scenario.
+func (j *job) refreshOutputs(s *experiments.Scenario) error {
+	dir := j.dirOf(s)
+	j.wrote(s, dir)
 	if r := figuresFor(s, dir); !r.Drawn() {
-		if _, err := draw(r); err != nil {
-			fmt.Fprintf(j.stderr, "%s: the figures have changed, but cannot be drawn: %v\n", s.Name, err)
-			return true
+		switch _, err := draw(r); {
+		case errors.Is(err, fs.ErrNotExist) && !hasManifest(dir): // only a journal is there
+			return nil
+		case err != nil:
+			return fail(exitEnvironment, "%s: the figures have changed, but cannot be drawn: %w", s.Name, err)
 		}
 		fmt.Fprintf(j.stderr, "%s: the figures have changed and were drawn again\n", s.Name)
 	}
 	if err := reword(dir, s.Text); err != nil {
-		fmt.Fprintf(j.stderr, "%s: the texts have changed, but cannot be written: %v\n", s.Name, err)
+		return fail(exitEnvironment, "%s: the texts have changed, but cannot be written: %w", s.Name, err)
 	}
-	return true
+	return nil
+}
+
+// wrote notes where the results of a scenario are.
+func (j *job) wrote(s *experiments.Scenario, dir string) {
+	if j.written == nil {
+		j.written = map[string]string{}
+	}
+	j.written[s.Name] = dir
 }
 
 // reword writes the present text of a scenario into its results. After kill -9 there may be only a
@@ -318,7 +362,7 @@ func (j *job) missing(scenarios []*experiments.Scenario) error {
 	for _, s := range scenarios {
 		for i := range s.Cells {
 			c := &s.Cells[i]
-			if !slices.Contains(j.asked, c.System) {
+			if !slices.Contains(j.options.Systems, c.System) {
 				continue
 			}
 			system, err := run.Lookup(c.System)

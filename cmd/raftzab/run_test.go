@@ -297,7 +297,7 @@ func TestCtrlCKeepsTheTrialsThatHadEnded(t *testing.T) {
 		t.Fatal(err)
 	}
 	for start := time.Now(); ; time.Sleep(5 * time.Millisecond) {
-		if info, err := os.Stat(filepath.Join(dir, "trials-sim-raft.csv.partial")); err == nil && info.Size() > 0 {
+		if info, err := os.Stat(filepath.Join(dir, "unfinished", "trials-sim-raft.csv.partial")); err == nil && info.Size() > 0 {
 			break
 		}
 		if time.Since(start) > patience {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"path/filepath"
 	"slices"
 
@@ -12,6 +13,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/experiments"
+	"raftzab/internal/store"
 	"raftzab/plots/marks"
 	"raftzab/results"
 )
@@ -22,11 +24,13 @@ type measuring struct {
 	s      *experiments.Scenario
 	folder *results.Folder
 
-	lacking func(cell *run.Cell, system *run.System) string // why a system cannot run here; empty: it can
-	earlier func(cell int, w *outputs) (*kept, error)       // what of a cell need not run; nil: nothing
-	journal bool                                            // what ends is kept in the folder's journal
-	only    func(cell *run.Cell) bool                       // nil: all cells
+	lacking func(cell *run.Cell) string               // why a system cannot run here; empty: it can
+	earlier func(cell int, w *outputs) (*kept, error) // what of a cell need not run; nil: nothing
+	journal *store.Run                                // gets the finished trials; nil: there is no journal
+	only    func(cell *run.Cell) bool                 // nil: all cells
 
+	origin   results.Origin // of the trials that this process measures
+	beside   fs.FS          // has the published values of figures
 	manifest results.Manifest
 	world    results.Run
 	writers  map[string]*outputs
@@ -35,14 +39,17 @@ type measuring struct {
 	data     verdict.Data
 	broken   []*run.Breach
 	failed   error // what the world has failed
+	stranded bool  // the journal has trials of a system that cannot run here now
 }
 
 // measure begins to measure a scenario.
 func (j *job) measure(s *experiments.Scenario, folder *results.Folder) *measuring {
 	from := built()
-	m := &measuring{job: j, s: s, lacking: func(cell *run.Cell, system *run.System) string { return system.Missing(cell.World()) }, folder: folder, world: results.NewRun(), writers: map[string]*outputs{}, used: map[string]int{},
+	m := &measuring{job: j, s: s, lacking: unavailable, folder: folder, world: results.NewRun(), writers: map[string]*outputs{}, used: map[string]int{},
 		manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Tables: s.Tables, Commit: from.commit, Versions: results.Versions(), Seed: s.Seed, Skipped: s.Skipped(), Flags: j.flags, Shard: j.share}}
 	m.world.Dirty, m.world.Program = from.changed, program()
+	m.origin = results.Origin{Commit: from.commit, Dirty: from.changed, Program: program(), Date: m.world.Started, Machine: m.world.Machine}
+	m.beside = texts.Beside(s.Path)
 	for _, w := range s.Warnings() {
 		m.world.Observed = append(m.world.Observed, "warning: "+w.String())
 	}
@@ -51,30 +58,33 @@ func (j *job) measure(s *experiments.Scenario, folder *results.Folder) *measurin
 
 // scenario runs the cells of one scenario, but for what an interrupted run has left,
 // and leaves its results.
-func (j *job) scenario(s *experiments.Scenario, folder *results.Folder) (err error) {
-	m := j.measure(s, folder)
-	err = m.resume()
-	if err == nil && m.keepLive {
-		err = m.takeLive()
-	}
+func (j *job) scenario(s *experiments.Scenario, home *store.Run) error {
+	old := readStored(home.Dir)
+	kept, err := j.keptTrials(old, s) // before the journal, whose opening can move these results
 	if err != nil {
-		folder.Abandon()
 		return err
 	}
-	return m.whole()
+	journaled, err := home.Resume(j.identity(s), j.force)
+	if err != nil {
+		return err
+	}
+	folder, err := home.Stage()
+	if err != nil {
+		return err
+	}
+	m := j.measure(s, folder)
+	m.resume(home, journaled)
+	m.reuse(old, kept, journaled)
+	return m.whole(home)
 }
 
 // whole measures all cells, and puts files, verdicts and figures in place.
-func (m *measuring) whole() (err error) {
-	placed := false
-	defer func() {
-		if placed {
-			err = errors.Join(err, m.folder.Close())
-		} else {
-			m.folder.Abandon()
-		}
-	}()
-	if err := m.cells(); err != nil {
+func (m *measuring) whole(home *store.Run) (err error) {
+	if err = m.cells(); err == nil && m.isReference() && !m.manifest.Interrupted {
+		m.manifest.Fingerprint, err = m.fingerprint(m.s)
+	}
+	if err != nil {
+		m.folder.Abandon()
 		return err
 	}
 	m.world.Compared = m.table.compare(m.s.Seed)
@@ -89,15 +99,9 @@ func (m *measuring) whole() (err error) {
 			m.world.Verdicts = append(m.world.Verdicts, v)
 		}
 	}
-	placed = true
-	if err := m.folder.Place(m.manifest, m.world); err != nil {
-		return err
-	}
-	m.job.written = append(m.job.written, m.s.Name)
-	dir := filepath.Join(m.out, m.s.Name)
-	written, err := marks.Draw(figuresFor(m.s, dir))
+	dir, hasFigures, err := m.commit(home)
 	if err != nil {
-		return fmt.Errorf("%s: cannot draw the figures: %w", m.s.Name, err)
+		return err
 	}
 	if m.several && !m.verbose {
 		fmt.Fprintln(m.stdout, m.table.inOneLine(m.s, columns, verdicts))
@@ -110,12 +114,52 @@ func (m *measuring) whole() (err error) {
 	} else {
 		printBriefly(m.stdout, verdicts)
 	}
-	if len(written) == 1 { // the summary
+	if !hasFigures {
 		fmt.Fprintf(m.stdout, "data: %s (there are no figures for these data)\n", dir)
 	} else {
 		fmt.Fprintf(m.stdout, "figures: %s\n", filepath.Join(dir, "figures"))
 	}
 	return m.ended()
+}
+
+// commit writes manifest, summary and figures, and then replaces the results of the folder. It returns
+// where the new results are.
+func (m *measuring) commit(home *store.Run) (dir string, hasFigures bool, err error) {
+	if err := m.folder.Place(m.manifest, m.world); err != nil {
+		m.folder.Abandon()
+		return "", false, writeFailure(err)
+	}
+	written, undrawn := marks.Draw(marks.Request{Dir: home.Staged(), Scenario: m.s.Text, Beside: m.beside})
+	if undrawn != nil {
+		undrawn = fail(exitEnvironment, "%s: cannot draw the figures: %w\nthe trials are kept: correct this, then run the same command again", m.s.Name, undrawn)
+	}
+	if err := errors.Join(m.keepConfirmation(home), m.folder.Close()); err != nil {
+		return "", false, errors.Join(undrawn, writeFailure(err))
+	}
+	nothingRan := len(m.world.Cells) == 0 && store.Finished(home.Dir)
+	complete := undrawn == nil && m.failed == nil && !m.stranded && !nothingRan
+	if dir, err = home.Commit(complete); err != nil {
+		return "", false, errors.Join(undrawn, writeFailure(err))
+	}
+	m.wrote(m.s, dir)
+	if dir != home.Dir {
+		fmt.Fprintf(m.stderr, "%s: this run is not complete, so the results in %s stay; its finished trials are in %s\n", m.s.Name, home.Dir, dir)
+	}
+	return dir, len(written) > 1, undrawn // the first file is the summary
+}
+
+// writeFailure adds the remedy to an error in writing results.
+func writeFailure(err error) error {
+	return fail(exitEnvironment, "%w\nthe run has stopped, and finished trials are kept: make room on the disk or correct the error, then run the same command again", err)
+}
+
+// unavailable says why a cell cannot run on this machine; empty if it can.
+func unavailable(cell *run.Cell) string {
+	system, err := run.Lookup(cell.System)
+	if err != nil {
+		return err.Error()
+	}
+	return system.Missing(cell.World())
 }
 
 // ended tells of violated invariants, and returns an error if not all went well.
@@ -190,8 +234,8 @@ func (m *measuring) batch(numbers []int) error {
 		options = append(options, run.Options{Jobs: m.jobs, Shard: m.shard, Kept: t.kept.trials,
 			Ended: func(i int, told *run.Told) {
 				wrote(m.take(t, i, told))
-				if m.journal && !failed(told) {
-					wrote(m.folder.Keep(t.number, t.to.keep(i, told)))
+				if m.journal != nil && !failed(told) {
+					wrote(m.journal.Keep(t.number, t.to.keep(i, told)))
 				}
 				m.progress.done()
 			}, Visible: func(rows []results.Visibility) {
@@ -209,7 +253,7 @@ func (m *measuring) batch(numbers []int) error {
 	m.progress.begin(turns)
 	sums, err := measure(ctx, cells, options)
 	if writing != nil {
-		return fmt.Errorf("%w\nthe run has stopped, and finished trials are kept: make room on the disk, then run the same command again", writing)
+		return writeFailure(writing)
 	}
 	if m.failed = errors.Join(m.failed, err); err != nil {
 		m.manifest.Interrupted = errors.Is(err, run.ErrInterrupted)
@@ -219,8 +263,9 @@ func (m *measuring) batch(numbers []int) error {
 		}
 	}
 	for i, t := range turns {
-		if m.journal && len(t.kept.trials) < t.total {
-			wrote(m.folder.Note(t.number, session(sums[i])))
+		origin := m.originOf(t, sums[i])
+		if m.journal != nil && len(t.kept.trials) < t.total {
+			wrote(m.journal.Note(t.number, session(sums[i], origin)))
 		}
 		t.kept.absorb(sums[i])
 		if live := sums[i].Live; live != nil {
@@ -229,10 +274,13 @@ func (m *measuring) batch(numbers []int) error {
 		m.world.Violated += sums[i].Counts[results.Violated]
 		m.table.add(t.sample)
 		m.broken = append(m.broken, sums[i].Breaches...)
-		wrote(note(&m.manifest, &m.world, t.system, t.cell, sums[i]))
+		wrote(note(&m.manifest, &m.world, t.system, t.cell, sums[i], origin))
 	}
 	m.progress.end(turns, sums)
-	return writing
+	if writing != nil {
+		return writeFailure(writing)
+	}
+	return nil
 }
 
 // begin makes ready to measure a cell, and takes over what has ended before; nil where
@@ -250,7 +298,7 @@ func (m *measuring) begin(number int) (*turn, error) {
 	share := run.Options{Shard: m.shard}
 	t.total = share.Trials(cell)
 	file := results.TrialsName(string(cell.Mode), cell.System)
-	if why := m.lacking(cell, system); why != "" {
+	if why := m.lacking(cell); why != "" {
 		return nil, m.leaveOut(cell, system, why)
 	}
 	t.base, m.used[file] = m.used[file], m.used[file]+max(1, t.total)
@@ -293,7 +341,7 @@ func (m *measuring) leaveOut(cell *run.Cell, system *run.System, why string) err
 			fmt.Fprintf(m.stderr, "%s is skipped: %s\n", cell.System, why)
 		}
 	}
-	return note(&m.manifest, &m.world, system, cell, nil)
+	return note(&m.manifest, &m.world, system, cell, nil, nil)
 }
 
 // batches puts the numbers of live cells together that follow each other and take turns in the
@@ -319,7 +367,7 @@ func measure(ctx context.Context, cells []*run.Cell, options []run.Options) ([]*
 }
 
 // note tells the manifest and the run of a cell.
-func note(m *results.Manifest, w *results.Run, system *run.System, cell *run.Cell, sum *run.Summary) error {
+func note(m *results.Manifest, w *results.Run, system *run.System, cell *run.Cell, sum *run.Summary, origin *results.Origin) error {
 	settings, err := json.Marshal(cell.Settings)
 	if err != nil {
 		return fmt.Errorf("describing %s: %w", cell, err)
@@ -332,9 +380,10 @@ func note(m *results.Manifest, w *results.Run, system *run.System, cell *run.Cel
 		if system.Reproducible && cell.Mode == run.Sim {
 			c.Checksum = fmt.Sprintf("%016x", sum.Checksum)
 		}
-		w.Cells = append(w.Cells, results.CellRun{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept, Rows: sum.Rows, Seconds: sum.Wall.Seconds(), Live: sum.Live})
+		w.Cells = append(w.Cells, results.CellRun{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept, Rows: sum.Rows, Seconds: sum.Wall.Seconds(), Live: sum.Live, Origin: origin})
 		for _, v := range sum.Versions {
 			switch v.Of {
+			case "hashicorp": // a library, so it is in the manifest
 			case "java":
 				w.Java = v.Is
 			case "zookeeper":

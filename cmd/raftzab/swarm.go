@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/swarm"
+	"raftzab/internal/owned"
 )
 
 func swarmCommand() *cobra.Command {
@@ -121,15 +123,29 @@ func shrinkFirst(cmd *cobra.Command, total *swarm.Tally, dir string) {
 	x := swarm.Shrink(story, swarm.DefaultWork, func(done string, size swarm.Size, runs int) {
 		fmt.Fprintf(cmd.ErrOrStderr(), "shrinking, %s: %v, after %d runs\n", done, size, runs)
 	})
-	file := filepath.Join(dir, fmt.Sprintf("swarm-%s-%d.toml", first.System, first.Seed))
-	replay := "raftzab replay " + file
-	err := os.MkdirAll(dir, 0o755)
-	if err == nil {
-		err = os.WriteFile(file, x.Story.Encode(x.Comment(first.Seed, replay)), 0o644)
-	}
+	replay, err := writeStory(dir, fmt.Sprintf("swarm-%s-%d", first.System, first.Seed), func(replay string) []byte {
+		return x.Story.Encode(x.Comment(first.Seed, replay))
+	})
 	if err != nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "cannot write the small run: %v\n", err)
 		return
 	}
 	fmt.Fprintf(cmd.OutOrStdout(), "shrunk %v\nto replay the small run: %s\n", x, replay)
+}
+
+// writeStory writes a story as NAME.toml, or as NAME-2.toml and so on if another file has this name. It
+// returns the command that replays the story.
+func writeStory(dir, name string, encode func(replay string) []byte) (replay string, err error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return "", err
+	}
+	file := filepath.Join(dir, name+".toml")
+	for n := 2; ; n++ {
+		replay = "raftzab replay " + file
+		err = owned.WriteFile(file, encode(replay), func([]byte) bool { return false })
+		if _, taken := errors.AsType[*owned.ConflictError](err); !taken {
+			return replay, err
+		}
+		file = filepath.Join(dir, fmt.Sprintf("%s-%d.toml", name, n))
+	}
 }

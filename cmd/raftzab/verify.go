@@ -38,7 +38,7 @@ compare the results with the originals:
   a scenario with all cells in sample verdicts, with their numbers and intervals
 
 All data files in the folders are also compared with the SHA-256 in the manifest. No file is changed. The exit code is 1 if
-anything differs.
+anything differs. If the files are intact and the simulation model was corrected after the run, the output says so.
 
 The sample has one cell of each scenario, and then whole scenarios and systems up to the time in --budget. It is different
 each time; the first line of output shows how to repeat it. --all checks everything.
@@ -84,6 +84,8 @@ type verifying struct {
 	again     string // the command that does the same
 	table     *tabwriter.Writer
 	different int
+	corrected []string // a line for each folder that is intact, but of an earlier model
+	explained int      // differences in these folders
 }
 
 // all verifies a sample of folders.
@@ -130,6 +132,12 @@ func (v *verifying) all(dirs []string, budget time.Duration, seed uint64) error 
 	if err := v.table.Flush(); err != nil {
 		return err
 	}
+	for _, line := range v.corrected {
+		fmt.Fprintln(v.stderr, line)
+	}
+	if v.different > 0 && v.different == v.explained {
+		return fail(exitViolated, "differences, as listed above: %d. No file was damaged. To verify these results, check out their commit and run there: %s", v.different, v.again)
+	}
 	if v.different > 0 {
 		return fail(exitViolated, "differences, as listed above: %d. Either this program behaves differently from that commit, or the files were changed. To find out which, check out the commit and run there: %s", v.different, v.again)
 	}
@@ -154,6 +162,7 @@ func (v *verifying) look(dir string) (*repeatable, error) {
 		fmt.Fprintf(v.table, "different\t%s\tthis program rejects the scenario: %s\n", dir, oneLine(err.Error()))
 		return nil, nil
 	}
+	before := v.different
 	manifest := filepath.Join(dir, "manifest.json")
 	sum := sha256.Sum256([]byte(m.Text))
 	v.differs(manifest+", the scenario's text", m, "SHA-256 "+short(m.SHA256), "SHA-256 "+short(hex.EncodeToString(sum[:])))
@@ -170,7 +179,7 @@ func (v *verifying) look(dir string) (*repeatable, error) {
 	for i := range r.s.Cells {
 		c := &r.s.Cells[i]
 		there[keyOf(c)] = true
-		if results.RepeatOf(string(c.Mode), c.System) == results.Bytes {
+		if reproducible(c) {
 			r.cells, r.cost[i] = append(r.cells, i), cost(c, share.Trials(c), d.Run.Cells)
 		}
 	}
@@ -179,6 +188,7 @@ func (v *verifying) look(dir string) (*repeatable, error) {
 			v.differs(manifest+", "+nameOf(m, &c), m, "a cell", "not in the scenario")
 		}
 	}
+	r.damaged = v.different > before
 	return r, nil
 }
 
@@ -212,9 +222,14 @@ func (v *verifying) folder(r *repeatable) error {
 	if err != nil {
 		return err
 	}
+	before := v.different
 	v.compare(r, &is.Manifest)
+	r.differs = v.different > before
 	if len(r.chosen) == len(r.cells) {
 		v.verdicts(r, judge(r.s.Rules, &m.data, r.s.Seed))
+	}
+	if r.differs && !r.damaged && r.ofAnotherProgram() {
+		v.corrected, v.explained = append(v.corrected, r.modelCorrected()), v.explained+v.different-before
 	}
 	return nil
 }
@@ -235,7 +250,7 @@ func (v *verifying) compare(r *repeatable, is *results.Manifest) {
 	for i := range r.chosen {
 		c := &r.s.Cells[i]
 		for _, f := range slices.Concat(was.Files, is.Files) {
-			if strings.HasSuffix(f.Name, "-"+string(c.Mode)+"-"+c.System+".csv") && r.whole(i) && !slices.Contains(names, f.Name) {
+			if strings.HasSuffix(f.Name, fileSuffix(c)) && r.whole(i) && !slices.Contains(names, f.Name) {
 				names = append(names, f.Name)
 			}
 		}

@@ -34,17 +34,7 @@ var built = sync.OnceValue(func() source {
 	if stampedCommit != "" {
 		return source{stampedCommit, stampedChanges != ""}
 	}
-	var s source
-	if info, ok := debug.ReadBuildInfo(); ok {
-		for _, setting := range info.Settings {
-			switch setting.Key {
-			case "vcs.revision":
-				s.commit = setting.Value
-			case "vcs.modified":
-				s.changed = setting.Value == "true"
-			}
-		}
-	}
+	s := recordedSource()
 	if s.commit != "" {
 		return s
 	}
@@ -62,6 +52,21 @@ var built = sync.OnceValue(func() source {
 	s.commit = "unknown"
 	return s
 })
+
+// recordedSource returns what the go command has recorded in this program. It is empty after go run.
+func recordedSource() (s source) {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, setting := range info.Settings {
+			switch setting.Key {
+			case "vcs.revision":
+				s.commit = setting.Value
+			case "vcs.modified":
+				s.changed = setting.Value == "true"
+			}
+		}
+	}
+	return s
+}
 
 func (s source) String() string {
 	if s.changed {

@@ -105,6 +105,7 @@ func TestEveryBuildNamesItsCommitAndOnlyCodeMakesResultsOld(t *testing.T) {
 	change(t, filepath.Join(dir, "README.md"), "# ", "# Another ")
 	change(t, filepath.Join(dir, "CITATION.cff"), "\nversion: "+texts.Version, "\nversion: 4.5.6")
 	change(t, filepath.Join(dir, "experiments", "timeouts.toml"), "title", "# a comment\ntitle")
+	change(t, filepath.Join(dir, "raft", "election.go"), "\nfunc ", "\n// Another comment.\n\nfunc ")
 	second := commitAll(t, dir)
 	install()
 	if says := does(t, elsewhere, installed, "version"); !strings.HasPrefix(says, "raftzab v4.5.6\ncommit "+second+"\n") {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
+	"raftzab/internal/store"
 	"raftzab/plots/figure"
 	"raftzab/plots/summary"
 	"raftzab/results"
@@ -30,13 +31,10 @@ type Request struct {
 	Warn     func(of []string) // gets what does not fit together in the data; nil: only the notes say so
 }
 
-// declaredName keeps the figures of a scenario that was given after the run.
-const declaredName = "figures.toml"
-
 // Draw draws the figures of a scenario into the folder figures, each in all formats with its
 // caption as text and its numbers as CSV, and returns the paths of what it wrote, the summary
 // of all cells first. The same data give the same bytes. If data files are missing, the error
-// is fs.ErrNotExist and everything stays as it is.
+// is fs.ErrNotExist and everything stays as it is. Files of the user are never replaced or removed.
 func Draw(r Request) (written []string, err error) {
 	r.Into = cmp.Or(r.Into, r.Dir)
 	data, err := results.Load(r.Dir)
@@ -46,62 +44,72 @@ func Draw(r Request) (written []string, err error) {
 	if r.Warn != nil {
 		r.Warn(data.Warnings)
 	}
-	file, keep, err := r.figures(data)
+	declared, keep, err := r.figures(data)
 	if err != nil {
 		return nil, err
 	}
-	if err := os.MkdirAll(r.Into, 0o777); err != nil {
-		return nil, &results.UnwritableError{Dir: r.Into, Err: err}
+	source := figure.NewSource(data, declared)
+	if declared.Figures == nil {
+		declared.Figures = figure.Default(figure.ScopeOf(data), figure.FactsOf(data))
 	}
-	table, err := results.WriteSummaries(r.Into, summary.Of(data))
-	if err != nil {
-		return nil, err
-	}
-	written = append(written, table)
-	source := figure.NewSource(data, file)
-	if file.Figures == nil {
-		file.Figures = figure.Default(figure.ScopeOf(data), figure.FactsOf(data))
-	}
-	var drawn []string
-	into := filepath.Join(r.Into, "figures")
-	for i := range file.Figures {
-		f := &file.Figures[i]
-		files, err := r.render(source, f)
+	var files []file
+	for i := range declared.Figures {
+		f := &declared.Figures[i]
+		rendered, err := r.render(source, f)
 		if err != nil {
-			return written, fmt.Errorf("drawing %s: %w", f.Name, err)
+			return nil, fmt.Errorf("drawing %s: %w", f.Name, err)
 		}
-		if files == nil {
-			continue
-		}
-		drawn = append(drawn, f.Name)
-		if f.Mark == figure.Table { // it may have been a picture before
-			if err := remove(filepath.Join(into, f.Name), formats); err != nil {
-				return written, err
-			}
-		}
-		for _, x := range files {
-			if written, err = write(written, into, x.name, x.text); err != nil {
-				return written, err
-			}
-		}
+		files = append(files, rendered...)
 	}
-	if drawn != nil {
-		if written, err = write(written, into, notesName, notesTable(notesOf(data))); err != nil {
-			return written, err
-		}
+	if files != nil {
+		files = append(files, file{store.Notes, notesTable(notesOf(data))})
 	}
 	if keep != nil {
-		if written, err = write(written, into, declaredName, keep); err != nil {
-			return written, err
-		}
+		files = append(files, file{store.Declared, keep})
 	}
-	return written, removeOthers(into, drawn)
+	return r.write(declared.Figures, files, summary.Of(data))
 }
 
-// Drawn reports whether the folder has the figures that the scenario asks for.
+// write puts the summary and the files of figures in place, and removes the files of other figures.
+func (r *Request) write(figures []figure.Figure, files []file, summaries []results.Summary) (written []string, err error) {
+	list, texts := store.Files(r.Into, figures), map[string][]byte{}
+	if err := list.Check(store.Summary); err != nil {
+		return nil, err
+	}
+	list.Adopt(store.Summary)
+	written = []string{list.Path(store.Summary)}
+	for _, f := range files {
+		texts[f.name], written = f.text, append(written, list.Path(f.name))
+	}
+	for _, f := range figures { // with a copy of its published values, the folder can be drawn without the scenario
+		if text, err := r.published(&f); err == nil && r.Scenario != nil {
+			texts[filepath.Base(f.Published)] = text
+		}
+	}
+	if err := list.Write(texts); err != nil {
+		return nil, fmt.Errorf("cannot write figures: %w", err)
+	}
+	if _, err := results.WriteSummaries(r.Into, summaries); err != nil {
+		return nil, err
+	}
+	others := slices.DeleteFunc(list.Names(), func(name string) bool {
+		return !strings.HasPrefix(name, store.Figures) || texts[name] != nil || name == store.Declared && r.Scenario == nil
+	})
+	if err := list.Remove(others...); err != nil {
+		return nil, fmt.Errorf("cannot remove a figure: %w", err)
+	}
+	return written, nil
+}
+
+// Drawn reports whether the folder has the summary and the figures that the scenario asks for.
 func (r *Request) Drawn() bool {
 	d, err := results.Describe(r.Dir)
 	if err != nil {
+		return false
+	}
+	list := store.Files(r.Dir, nil)
+	missing := func(name string) bool { return strings.HasPrefix(name, store.Figures) && !list.Exists(name) }
+	if !list.Exists(store.Summary) || slices.ContainsFunc(list.Names(), missing) {
 		return false
 	}
 	is, err1 := figure.Read(string(r.Scenario))
@@ -111,7 +119,7 @@ func (r *Request) Drawn() bool {
 
 // declared are the figures that the folder had last.
 func (r *Request) declared(d *results.Data) (figure.File, error) {
-	text, err := os.ReadFile(filepath.Join(r.Dir, "figures", declaredName))
+	text, err := os.ReadFile(filepath.Join(r.Dir, store.Declared))
 	if errors.Is(err, fs.ErrNotExist) {
 		text, err = []byte(d.Manifest.Text), nil
 	}
@@ -132,42 +140,28 @@ func (r *Request) figures(d *results.Data) (f figure.File, keep []byte, err erro
 		return f, nil, err
 	}
 	if string(r.Scenario) == d.Manifest.Text {
-		if err := os.Remove(filepath.Join(r.Into, "figures", declaredName)); err != nil &&
-			!errors.Is(err, fs.ErrNotExist) {
-			return f, nil, err
-		}
-	} else {
-		var text bytes.Buffer
-		if err := toml.NewEncoder(&text).Encode(f); err != nil {
-			return f, nil, err
-		}
-		keep = text.Bytes()
+		return f, nil, nil
 	}
-	return f, keep, r.takePublished(f)
+	var text bytes.Buffer
+	err = toml.NewEncoder(&text).Encode(f)
+	return f, text.Bytes(), err
 }
 
-// takePublished copies the published values of the figures beside the data, so that these can
-// be drawn without the scenario. Shards that are merged have brought them along.
-func (r *Request) takePublished(f figure.File) error {
-	for _, one := range f.Figures {
-		if one.Published == "" {
-			continue
-		}
-		text, err := fs.ReadFile(r.Beside, one.Published)
-		if errors.Is(err, fs.ErrNotExist) {
-			continue
-		}
-		if err == nil {
-			err = os.WriteFile(filepath.Join(r.Into, filepath.Base(one.Published)), text, 0o666)
-		}
-		if err != nil {
-			return fmt.Errorf("figure %s: published values: %w", one.Name, err)
+// published reads the published values of a figure: beside the scenario, or else the copy beside the
+// data. If there are none, the error is fs.ErrNotExist.
+func (r *Request) published(f *figure.Figure) ([]byte, error) {
+	if f.Published == "" {
+		return nil, fs.ErrNotExist
+	}
+	if r.Scenario != nil && r.Beside != nil {
+		if text, err := fs.ReadFile(r.Beside, f.Published); !errors.Is(err, fs.ErrNotExist) {
+			return text, err
 		}
 	}
-	return nil
+	return os.ReadFile(filepath.Join(r.Dir, filepath.Base(f.Published)))
 }
 
-// A file is one of a figure's.
+// A file is one of a figure's. Its name is relative to the results folder.
 type file struct {
 	name string
 	text []byte
@@ -185,13 +179,13 @@ func (r *Request) render(s *figure.Source, f *figure.Figure) (files []file, err 
 			if err != nil {
 				return nil, err
 			}
-			files = append(files, file{f.Name + "." + format, picture})
+			files = append(files, file{store.Figures + f.Name + "." + format, picture})
 		}
 	}
 	if table != nil {
-		files = append(files, file{f.Name + ".csv", table})
+		files = append(files, file{store.Figures + f.Name + ".csv", table})
 	}
-	return append(files, file{f.Name + ".txt", []byte(text)}), nil
+	return append(files, file{store.Figures + f.Name + ".txt", []byte(text)}), nil
 }
 
 // draws returns the drawing of a figure, unless it is a table, with its caption and its
@@ -222,11 +216,9 @@ func (r *Request) draws(s *figure.Source, f *figure.Figure) (d drawing, text str
 			return d, "", nil, err
 		}
 		p := pictureOf(f, panels)
-		var published []cross
-		if f.Published != "" {
-			if published, err = p.crosses(r.beside(filepath.Base(f.Published))); err != nil {
-				return d, "", nil, err
-			}
+		published, err := r.crosses(p, f)
+		if err != nil {
+			return d, "", nil, err
 		}
 		c.numbers(p)
 		drawn, table = true, p.table()
@@ -247,57 +239,4 @@ func (r *Request) draws(s *figure.Source, f *figure.Figure) (d drawing, text str
 		return d, "", nil, nil
 	}
 	return d, c.String(), table, nil
-}
-
-// beside is where a file lies that came with the scenario.
-func (r *Request) beside(name string) string {
-	if path := filepath.Join(r.Into, name); r.Scenario != nil {
-		return path
-	}
-	return filepath.Join(r.Dir, name)
-}
-
-// removeOthers takes away figures that were drawn before and are not among these: files
-// with a caption beside them. Whatever else people keep there stays.
-func removeOthers(dir string, drawn []string) error {
-	captions, err := filepath.Glob(filepath.Join(dir, "*.txt"))
-	if err != nil {
-		return err
-	}
-	for _, path := range captions {
-		stem := strings.TrimSuffix(path, ".txt")
-		if slices.Contains(drawn, filepath.Base(stem)) {
-			continue
-		}
-		if err := remove(stem, append([]string{"txt", "csv"}, formats...)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// remove takes away the files of a figure that have these endings.
-func remove(stem string, endings []string) error {
-	for _, ending := range endings {
-		if err := os.Remove(stem + "." + ending); err != nil && !errors.Is(err, fs.ErrNotExist) {
-			return fmt.Errorf("cannot remove a figure of earlier data: %w", err)
-		}
-	}
-	return nil
-}
-
-// write puts a file in place whole.
-func write(written []string, dir, name string, text []byte) ([]string, error) {
-	path := filepath.Join(dir, name)
-	err := os.MkdirAll(dir, 0o777)
-	if err == nil {
-		err = os.WriteFile(path+".partial", text, 0o666)
-	}
-	if err == nil {
-		err = os.Rename(path+".partial", path)
-	}
-	if err != nil {
-		return written, fmt.Errorf("cannot write figures: %w", err)
-	}
-	return append(written, path), nil
 }

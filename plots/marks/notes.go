@@ -14,11 +14,8 @@ import (
 	"raftzab/results"
 )
 
-// notesName is the table of what figures need not say: settings, where systems were
-// treated differently, and what the machine did.
-const notesName = "notes.csv"
-
-// A note says something of some cells.
+// A note is a row of figures/notes.csv: a setting, a difference in how a system was treated, or a fact
+// about the run that figures need not show.
 type note struct{ topic, of, text string }
 
 // notesOf are the notes of a run.
@@ -33,6 +30,11 @@ func notesOf(d *results.Data) (all []note) {
 	say("run", "all", fmt.Sprintf("seed %d, commit %s", m.Seed, short(m.Commit)))
 	if on := r.Machine; on.CPU != "" {
 		say("run", "all", fmt.Sprintf("%d cores, %s, %s %s", on.Cores, on.CPU, on.OS, on.Kernel))
+	}
+	for _, c := range r.Cells {
+		if o := d.OriginOf(&c); c.Mode == "live" && !o.Date.Equal(r.Started) {
+			say("run", c.System, "live trials of an earlier run: "+o.String())
+		}
 	}
 	if r.ZooKeeper != "" {
 		say("run", "zookeeper", fmt.Sprintf("ZooKeeper %s, Java %s", r.ZooKeeper, r.Java))

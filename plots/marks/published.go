@@ -1,12 +1,12 @@
 package marks
 
 import (
+	"bytes"
 	"encoding/csv"
 	"errors"
 	"fmt"
 	"image/color"
 	"io/fs"
-	"os"
 	"strconv"
 
 	"gonum.org/v1/plot/vg"
@@ -33,20 +33,19 @@ const ofMean = "mean"
 
 // crosses reads the published values of a figure from a CSV file: what tells the series
 // apart, then x and y. They have the colours of their series. Without the file there are none.
-func (p *picture) crosses(path string) (all []cross, err error) {
-	file, err := os.Open(path)
+func (r *Request) crosses(p *picture, f *figure.Figure) (all []cross, err error) {
+	text, err := r.published(f)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("published values: %w", err)
 	}
-	defer file.Close()
-	r := csv.NewReader(file)
-	r.Comment, r.FieldsPerRecord = '#', 3
-	rows, err := r.ReadAll()
+	table := csv.NewReader(bytes.NewReader(text))
+	table.Comment, table.FieldsPerRecord = '#', 3
+	rows, err := table.ReadAll()
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w; write three columns: the series, x and y", path, err)
+		return nil, fmt.Errorf("%s: %w; write three columns: the series, x and y", f.Published, err)
 	}
 	for i, row := range rows[min(1, len(rows)):] {
 		if row[2] == ofMean {
@@ -55,7 +54,7 @@ func (p *picture) crosses(path string) (all []cross, err error) {
 		x, err1 := strconv.ParseFloat(row[1], 64)
 		y, err2 := strconv.ParseFloat(row[2], 64)
 		if err1 != nil || err2 != nil {
-			return nil, fmt.Errorf("%s: row %d: %q and %q are not two numbers", path, i+2, row[1], row[2])
+			return nil, fmt.Errorf("%s: row %d: %q and %q are not two numbers", f.Published, i+2, row[1], row[2])
 		}
 		p.each(func(s *figure.Series) {
 			if s.Key == row[0] || s.System == row[0] && s.Key == "" {

@@ -2,11 +2,15 @@ package marks
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"image"
 	"image/png"
+	"io"
+	"log"
 	"regexp"
 	"strings"
+	"sync"
 
 	"codeberg.org/go-pdf/fpdf"
 	"gonum.org/v1/plot/vg"
@@ -53,10 +57,7 @@ func (d drawing) render(format string) ([]byte, error) {
 		err = (&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&text, paletted(c.Image().(*image.RGBA)))
 		return text.Bytes(), err
 	case "pdf":
-		c := vgpdf.New(d.width, d.height)
-		d.draw(draw.New(thinned{c, mostPoints}))
-		_, err = c.WriteTo(&text)
-		return withoutDates(text.Bytes()), err
+		return d.pdf()
 	case "pgf":
 		c := &latex{Canvas: vgtex.New(d.width, d.height)}
 		d.draw(draw.New(thinned{c, mostPointsPGF}))
@@ -64,6 +65,31 @@ func (d drawing) render(format string) ([]byte, error) {
 		return text.Bytes(), err
 	}
 	return nil, fmt.Errorf("unknown format %q; write one of %s", format, strings.Join(formats, ", "))
+}
+
+// quiet guards the output of package log while a PDF is drawn.
+var quiet sync.Mutex
+
+// pdf returns the picture as PDF. The library converts fonts in the folder for temporary files. If it
+// cannot write there, it logs the error and panics.
+func (d drawing) pdf() (_ []byte, err error) {
+	quiet.Lock()
+	defer quiet.Unlock()
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(io.Discard)
+	defer func() {
+		p := recover()
+		if message, ok := p.(string); ok && strings.HasPrefix(message, "vgpdf: ") {
+			err = errors.New(strings.TrimPrefix(message, "vgpdf: "))
+		} else if p != nil {
+			panic(p)
+		}
+	}()
+	c := vgpdf.New(d.width, d.height)
+	d.draw(draw.New(thinned{c, mostPoints}))
+	var text bytes.Buffer
+	_, err = c.WriteTo(&text)
+	return withoutDates(text.Bytes()), err
 }
 
 func init() {

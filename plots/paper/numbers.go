@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"math"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strconv"
@@ -91,7 +90,8 @@ func (w *writer) measures(scenario string, d *results.Data) error {
 	if begun {
 		w.medians.WriteString("\\end{longtable}}\n\n")
 	}
-	return w.file(filepath.Join("numbers", scenario+".tex"), macros.Bytes())
+	w.files["numbers/"+scenario+".tex"] = macros.Bytes()
+	return nil
 }
 
 // name is the case of a cell and what it gives the swept keys that govern it.

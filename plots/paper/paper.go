@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"image/png"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,6 +19,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
+	"raftzab/internal/store"
 	"raftzab/plots"
 	"raftzab/results"
 )
@@ -32,14 +34,10 @@ var document []byte
 var references []byte
 
 // Write writes the document of some folders of results into out, and says what
-// it had to go without. The same folders give the same bytes.
+// it had to go without. The same folders give the same bytes. If a file of the user is in the
+// way, nothing is written.
 func Write(dirs []string, out string) (without []string, err error) {
-	w := writer{out: out}
-	for _, folder := range []string{"figures", "numbers"} {
-		if err := os.MkdirAll(filepath.Join(out, folder), 0o777); err != nil {
-			return nil, fmt.Errorf("cannot write the paper: %w", err)
-		}
-	}
+	w := writer{files: map[string][]byte{}}
 	w.medians.WriteString(explained)
 	w.claims.WriteString("\\begin{longtable}{@{}ll>{\\raggedright\\arraybackslash}p{5.1in}@{}}\nclaim & scenario & what the data say \\\\ \\hline\n\\endhead\n")
 	for _, dir := range dirs {
@@ -48,27 +46,19 @@ func Write(dirs []string, out string) (without []string, err error) {
 		}
 	}
 	w.claims.WriteString("\\end{longtable}\n")
-	for name, text := range map[string][]byte{Document: document, "references.bib": references, "numbers.tex": []byte(access), "figures.tex": w.figures.Bytes(),
-		"claims.tex": w.claims.Bytes(), "medians.tex": w.medians.Bytes(), "notes.tex": w.notes.Bytes()} {
-		if err := w.file(name, text); err != nil {
-			return nil, err
-		}
+	maps.Copy(w.files, map[string][]byte{Document: document, bibliography: references, "numbers.tex": []byte(access), "figures.tex": w.figures.Bytes(),
+		"claims.tex": w.claims.Bytes(), "medians.tex": w.medians.Bytes(), "notes.tex": w.notes.Bytes()})
+	if err := save(out, w.files); err != nil {
+		return nil, fmt.Errorf("cannot write the paper: %w", err)
 	}
 	return w.without, nil
 }
 
 // A writer gathers the parts of the document.
 type writer struct {
-	out                             string
+	files                           map[string][]byte // by name
 	figures, claims, medians, notes bytes.Buffer
 	without                         []string
-}
-
-func (w *writer) file(name string, text []byte) error {
-	if err := os.WriteFile(filepath.Join(w.out, name), text, 0o666); err != nil {
-		return fmt.Errorf("cannot write the paper: %w", err)
-	}
-	return nil
 }
 
 // scenario adds what a folder has: its figures as they lie there, drawn before,
@@ -101,10 +91,7 @@ func (w *writer) scenario(dir string) error {
 // pictures takes in the figures of a folder, each with its caption: as PGF, or as PNG where
 // that is all there is, and those that are tables as such. Notes go to the appendix.
 func (w *writer) pictures(scenario, dir string) error {
-	captions, err := filepath.Glob(filepath.Join(dir, "figures", "*.txt"))
-	if err != nil {
-		return err
-	}
+	captions := store.Captions(dir, "png")
 	if len(captions) > 0 {
 		w.figures.WriteString("\\nopagebreak\n\n") // what was asked stands above the first answer
 	}
@@ -143,7 +130,8 @@ func (w *writer) picture(name, base string) (show string, err error) {
 	if pgf, err := os.ReadFile(base + ".pgf"); err == nil {
 		picture, ending, show = pgf, ".pgf", fmt.Sprintf(`{\figurefont\input{figures/%s.pgf}}`, name)
 	}
-	return show, w.file(filepath.Join("figures", name+ending), picture)
+	w.files["figures/"+name+ending] = picture
+	return show, nil
 }
 
 // table sets a CSV file, whose first column are names.

@@ -23,12 +23,13 @@ var (
 )
 
 var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
-	"style":   func() template.CSS { return template.CSS(style) },
-	"script":  func() template.JS { return template.JS(script) },
-	"slug":    func(verdict string) string { return strings.ReplaceAll(verdict, " ", "-") },
-	"mark":    func(verdict string) string { return marks[verdict] },
-	"trim":    strings.TrimSpace,
-	"picture": picture,
+	"style":       func() template.CSS { return template.CSS(style) },
+	"script":      func() template.JS { return template.JS(script) },
+	"slug":        func(verdict string) string { return strings.ReplaceAll(verdict, " ", "-") },
+	"mark":        func(verdict string) string { return marks[verdict] },
+	"trim":        strings.TrimSpace,
+	"picture":     picture,
+	"liveOrigins": liveOrigins,
 }).Parse(page))
 
 // marks tell verdicts apart where there are no colours.
@@ -103,6 +104,38 @@ func (s *Scenario) Machine() string {
 
 // Day is when the run began.
 func (s *Scenario) Day() string { return s.Data.Run.Started.UTC().Format("2006-01-02 15:04 UTC") }
+
+// liveOrigins returns a line for each group of live cells with the same commit, date and machine.
+func liveOrigins(s *Scenario) (lines []string) {
+	var origins []string
+	cells, total := map[string]map[string][]string{}, map[string]int{} // by origin and system; by system
+	for _, c := range s.Data.Run.Cells {
+		if c.Mode != "live" {
+			continue
+		}
+		origin := s.Data.OriginOf(&c).String()
+		if cells[origin] == nil {
+			origins, cells[origin] = append(origins, origin), map[string][]string{}
+		}
+		name := c.Case
+		for _, x := range c.Swept {
+			name += " " + x.Key + "=" + x.Value
+		}
+		cells[origin][c.System] = append(cells[origin][c.System], strings.TrimSpace(name))
+		total[c.System]++
+	}
+	for _, origin := range origins {
+		var systems []string
+		for _, system := range slices.Sorted(maps.Keys(cells[origin])) {
+			if some := cells[origin][system]; len(some) < total[system] {
+				system += " (" + strings.Join(some, "; ") + ")"
+			}
+			systems = append(systems, system)
+		}
+		lines = append(lines, "Live trials of "+strings.Join(systems, ", ")+": "+origin)
+	}
+	return lines
+}
 
 // Versions are those of the libraries, and of what live systems ran on.
 func (s *Scenario) Versions() (all []string) {

@@ -16,7 +16,7 @@ func (r *Report) Markdown() []byte { return r.markdown(r.dir) }
 
 // markdown returns CLAIMS.md with links that are right in the folder out.
 func (r *Report) markdown(out string) []byte {
-	figuresIn, scenarios := link(out, r.dir), link(out, r.files)
+	scenarios := link(out, r.files)
 	var b strings.Builder
 	b.WriteString(`# Claims
 
@@ -50,7 +50,7 @@ Below are all rules of each claim, and the scenarios. The *tolerance* says how m
 		for _, s := range c.By {
 			var figures []string
 			for _, f := range s.Figures {
-				figures = append(figures, fmt.Sprintf("[%s](%s%s/figures/%s)", f.Name, figuresIn, s.Name, f.File()))
+				figures = append(figures, fmt.Sprintf("[%s](%sfigures/%s)", f.Name, link(out, s.dir), f.File()))
 			}
 			fmt.Fprintf(&b, "| [%s](%s%[1]s.toml) | %[3]s | `%[4]s` | %[5]s | %[6]s |\n", s.Name, scenarios, cell(figures), s.Command(), s.Took(), s.Tolerance())
 		}

@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -16,6 +17,9 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"raftzab/experiments"
+	"raftzab/internal/glob"
+	"raftzab/internal/owned"
+	"raftzab/internal/store"
 	"raftzab/results"
 )
 
@@ -39,6 +43,8 @@ type Scenario struct {
 	Summaries             []results.Summary
 	Figures               []Figure
 	Confirmation          *results.Confirmation // nil: not confirmed yet
+
+	dir string // of its results
 }
 
 // A Figure is a picture, or a table, with its caption.
@@ -56,12 +62,12 @@ func (f *Figure) File() string {
 	return f.Name + ".svg"
 }
 
-// Read reads the results in the folders of dir, and the scenario files that there
-// are in files.
+// Read reads the results in the folders of dir, or those in dir itself, and the scenario files that
+// there are in files.
 func Read(dir, files string) (*Report, error) {
-	manifests, err := filepath.Glob(filepath.Join(dir, "*", "manifest.json"))
-	if err != nil {
-		return nil, err
+	manifests := glob.In(dir, "*/"+store.Manifest)
+	if _, err := results.Describe(dir); err == nil {
+		manifests = []string{filepath.Join(dir, store.Manifest)}
 	}
 	if len(manifests) == 0 {
 		return nil, fmt.Errorf("there are no results in %s (*/manifest.json); run a scenario first", dir)
@@ -74,11 +80,7 @@ func Read(dir, files string) (*Report, error) {
 		}
 		r.Scenarios = append(r.Scenarios, s)
 	}
-	paths, err := filepath.Glob(filepath.Join(files, "*.toml"))
-	if err != nil {
-		return nil, err
-	}
-	for _, path := range paths {
+	for _, path := range glob.In(files, "*.toml") {
 		text, err := os.ReadFile(path)
 		if err != nil {
 			return nil, fmt.Errorf("reading scenarios: %w", err)
@@ -114,7 +116,7 @@ func withResults(dir string) (*Scenario, error) {
 		return nil, err
 	}
 	d.Warnings = d.Changed(dir)
-	s := &Scenario{Name: d.Manifest.Scenario, Text: d.Manifest.Text, Data: d}
+	s := &Scenario{Name: d.Manifest.Scenario, Text: d.Manifest.Text, Data: d, dir: dir}
 	if s.Summaries, err = results.ReadSummaries(dir); errors.Is(err, fs.ErrNotExist) {
 		d.Warnings = append(d.Warnings, "the table of what was measured is not here; where the data are, raftzab plot "+filepath.ToSlash(dir)+" makes it")
 	} else if err != nil {
@@ -126,11 +128,7 @@ func withResults(dir string) (*Scenario, error) {
 	if err := s.head(filepath.Join(dir, "manifest.json")); err != nil {
 		return nil, err
 	}
-	captions, err := filepath.Glob(filepath.Join(dir, "figures", "*.txt"))
-	if err != nil {
-		return nil, err
-	}
-	for _, path := range captions {
+	for _, path := range store.Captions(dir, "svg") {
 		stem := strings.TrimSuffix(path, ".txt")
 		f := Figure{Name: filepath.Base(stem)}
 		caption, err := os.ReadFile(path)
@@ -226,7 +224,8 @@ func minutes(m float64) string {
 	return fmt.Sprintf("%.0f min", m)
 }
 
-// Write leaves report.html and CLAIMS.md in dir.
+// Write leaves report.html and CLAIMS.md in dir. If a file of the user has one of these names, nothing
+// is written.
 func (r *Report) Write(dir string) error {
 	page, err := r.HTML()
 	if err == nil {
@@ -235,20 +234,20 @@ func (r *Report) Write(dir string) error {
 	if err != nil {
 		return err
 	}
-	if err := os.MkdirAll(dir, 0o777); err != nil {
+	list := owned.Read(dir)
+	for name, signature := range signatures {
+		if text, err := os.ReadFile(list.Path(name)); err == nil && signature.Match(text) {
+			list.Adopt(name)
+		}
+	}
+	if err := list.Write(map[string][]byte{"report.html": page, "CLAIMS.md": r.markdown(dir)}); err != nil {
 		return &results.UnwritableError{Dir: dir, Err: err}
 	}
-	for _, f := range []struct {
-		name string
-		text []byte
-	}{{"report.html", page}, {"CLAIMS.md", r.markdown(dir)}} {
-		path := filepath.Join(dir, f.name)
-		if err := os.WriteFile(path+".partial", f.text, 0o666); err != nil {
-			return &results.UnwritableError{Dir: dir, Err: err}
-		}
-		if err := os.Rename(path+".partial", path); err != nil {
-			return &results.UnwritableError{Dir: dir, Err: err}
-		}
-	}
 	return nil
+}
+
+// signatures recognize a report in a folder that has no list of raftzab's files.
+var signatures = map[string]*regexp.Regexp{
+	"report.html": regexp.MustCompile(`(?s)^<!doctype html>.{0,200}<title>Raft and Zab, measured</title>.{0,200}id="packed">`),
+	"CLAIMS.md":   regexp.MustCompile("(?s)^# Claims\\s.*`raftzab report` (writes|has written) this page"),
 }

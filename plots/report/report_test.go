@@ -323,21 +323,15 @@ func TestThePageOfTheCommittedResultsNeedsNothingElse(t *testing.T) {
 	}
 }
 
-func TestTheCommittedReportIsThatOfTheResults(t *testing.T) {
-	r, page := committed(t)
-	for name, now := range map[string][]byte{"CLAIMS.md": r.Markdown(), "report.html": []byte(page)} {
-		there, err := os.ReadFile(filepath.Join("../../results/reference", name))
-		if err != nil {
-			t.Fatal(err)
-		}
-		if name == "report.html" {
-			if there, err = Unpacked(there); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if !bytes.Equal(there, now) {
-			t.Errorf("results/reference/%s is not what the results say; run raftzab report results/reference", name)
-		}
+// report.html is committed only for a release, so it may be older than the results.
+func TestTheCommittedClaimsAreThoseOfTheResults(t *testing.T) {
+	r := read(t, "../../results/reference", "../../experiments")
+	there, err := os.ReadFile("../../results/reference/CLAIMS.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if !bytes.Equal(there, r.Markdown()) {
+		t.Error("results/reference/CLAIMS.md is not what the results say; run make reference")
 	}
 }
 

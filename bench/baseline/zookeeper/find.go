@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"raftzab/bench/live/lan"
+	"raftzab/internal/glob"
 )
 
 // How to get what Find looks for. Debian 11 and Ubuntu 22.04 have packages of 3.4.13.
@@ -104,10 +105,7 @@ func findJava(home string) (string, error) {
 // findJars returns the jars of the release in home, or those of Debian.
 func findJars(home, debian string) ([]string, error) {
 	if home != "" {
-		jars, err := filepath.Glob(filepath.Join(home, "lib", "*.jar")) // sorted
-		if err != nil {
-			return nil, fmt.Errorf("ZOOKEEPER_HOME: %w", err)
-		}
+		jars := glob.In(home, "lib/*.jar")
 		for _, jar := range jars {
 			if strings.HasPrefix(filepath.Base(jar), "zookeeper-") {
 				return jars, nil

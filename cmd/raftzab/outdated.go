@@ -1,0 +1,92 @@
+package main
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"raftzab/bench/run"
+	"raftzab/experiments"
+	"raftzab/internal/owned"
+	"raftzab/internal/store"
+	"raftzab/results"
+)
+
+const noResults = "no results yet"
+
+// outdated says why a folder does not hold what running the scenario would write; "" if it does.
+func (j *job) outdated(s *experiments.Scenario, dir string) (why string) {
+	old, is := readStored(dir), j.identity(s)
+	switch {
+	case store.HasJournal(dir, is), old != nil && old.Manifest.Interrupted:
+		return "interrupted"
+	case old == nil:
+		return noResults
+	case j.isReference():
+		why = j.outdatedReference(s, old)
+	case old.Run.Program == "", old.Run.Program != is.Program:
+		why = "made by another program"
+	case !is.ran(old.Data):
+		why = "another scenario text, seed or flags"
+	case !j.keepLive:
+		why = foreignLiveTrials(s, old, is)
+	}
+	switch {
+	case why != "":
+		return why
+	case old.Run.Violated > 0:
+		return "invariants were violated"
+	case slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return !j.ended(&c, old) }):
+		return "trials are missing"
+	case !intact(old.Data, dir):
+		return "data files are missing or changed"
+	}
+	return ""
+}
+
+// foreignLiveTrials says how stored live trials differ from those that would be measured here.
+func foreignLiveTrials(s *experiments.Scenario, old *stored, is identity) (why string) {
+	for i := range s.Cells {
+		cell := &s.Cells[i]
+		ran := old.ran[keyOf(cell)]
+		if cell.Mode != run.Live || ran == nil || unavailable(cell) != "" {
+			continue
+		}
+		switch origin := old.OriginOf(ran); {
+		case origin.Program != is.Program:
+			return "live trials made by another program"
+		case origin.Machine != *is.Machine:
+			return "live trials made on another machine"
+		case !maps.Equal(origin.Versions, installed(cell)):
+			return "live trials of other server versions"
+		}
+	}
+	return ""
+}
+
+// intact reports whether a folder has its data files as the run wrote them. The reference results may
+// lack reproducible files: Git does not keep the large ones, and raftzab data creates them again.
+func intact(d *results.Data, dir string) bool {
+	if !owned.IsReference(filepath.Dir(dir)) {
+		return d.Intact(dir)
+	}
+	return !slices.ContainsFunc(d.Files(), func(f results.File) bool {
+		sum, err := results.SumOf(filepath.Join(dir, f.Name))
+		if errors.Is(err, fs.ErrNotExist) {
+			return f.Repeat != results.Bytes
+		}
+		return err != nil || sum != f.SHA256
+	})
+}
+
+// ended reports whether all trials of a cell are in the data, or its system still cannot run here.
+func (j *job) ended(cell *run.Cell, old *stored) bool {
+	if ran := old.ran[keyOf(cell)]; ran != nil {
+		share := run.Options{Shard: j.shard}
+		return ran.Rows == share.Trials(cell)*len(cell.Passes())
+	}
+	return unavailable(cell) != "" &&
+		slices.ContainsFunc(old.Run.LeftOut, func(l results.LeftOut) bool { return l.Mode == string(cell.Mode) && l.System == cell.System })
+}

@@ -1,0 +1,99 @@
+package main
+
+import (
+	"cmp"
+	"slices"
+
+	"raftzab/bench/run"
+	"raftzab/bench/verdict"
+	"raftzab/experiments"
+	"raftzab/internal/fingerprint"
+	"raftzab/internal/owned"
+	"raftzab/internal/revision"
+	"raftzab/results"
+)
+
+// The reference results do not depend on the sum of the program. A simulated result is current while
+// the code reproduces it. A live result is a dated measurement.
+
+func (j *job) isReference() bool { return owned.IsReference(j.out) }
+
+// outdatedReference says why the reference results of a scenario must be made again; "" if they are current.
+func (j *job) outdatedReference(s *experiments.Scenario, old *stored) (why string) {
+	if why := j.changedSinceRun(s, old); why != "" {
+		return why
+	}
+	for i := range s.Cells {
+		cell := &s.Cells[i]
+		if ran := old.ran[keyOf(cell)]; ran != nil && !reproducible(cell) && !j.keeps(old, s, cell) && unavailable(cell) == "" {
+			return cmp.Or(superseded(cell, old.OriginOf(ran)), "trials are missing or changed")
+		}
+	}
+	if r := figuresFor(s, old.dir); !r.Drawn() && !old.Intact(old.dir) {
+		return "figures have changed, and git does not keep their data"
+	}
+	return ""
+}
+
+// changedSinceRun says whether scenario or simulation have changed in a way that affects stored results.
+func (j *job) changedSinceRun(s *experiments.Scenario, old *stored) (why string) {
+	was := old.scenario()
+	sameCell := func(a, b run.Cell) bool {
+		return keyOf(&a) == keyOf(&b) && a.Trials == b.Trials && old.sameSettings(s, &b)
+	}
+	sameRule := func(a, b *verdict.Rule) bool {
+		return verdict.Canonical([]*verdict.Rule{a}) == verdict.Canonical([]*verdict.Rule{b})
+	}
+	if was == nil || !slices.Equal(old.Manifest.Flags, j.flags) || old.Manifest.Shard != j.share ||
+		!slices.EqualFunc(was.Cells, s.Cells, sameCell) || !slices.EqualFunc(was.Rules, s.Rules, sameRule) {
+		return "other settings, rules or flags"
+	}
+	switch now, err := j.fingerprint(s); {
+	case err != nil:
+		return "the fingerprint cannot be computed"
+	case now != old.Manifest.Fingerprint:
+		return "the simulation gives other results"
+	}
+	return ""
+}
+
+// fingerprint returns that of a scenario, and computes it only once.
+func (j *job) fingerprint(s *experiments.Scenario) (sum string, err error) {
+	if sum, ok := j.fingerprints[s.Name]; ok {
+		return sum, nil
+	}
+	if sum, err = fingerprint.Of(j.ctx, s); err != nil {
+		return "", err
+	}
+	if j.fingerprints == nil {
+		j.fingerprints = map[string]string{}
+	}
+	j.fingerprints[s.Name] = sum
+	return sum, nil
+}
+
+// superseded says why a dated measurement of a cell is no longer valid; "" if it is. The version of Java
+// is recorded, but it is not that of the product.
+func superseded(cell *run.Cell, origin results.Origin) (why string) {
+	if origin.Revision != revision.Of(string(cell.Mode), cell.System) {
+		return "the measurement of " + cell.System + " was corrected"
+	}
+	for product, version := range installed(cell) {
+		if was := origin.Versions[product]; product != "java" && was != "" && was != version {
+			return "another version of " + product
+		}
+	}
+	return ""
+}
+
+// installed returns the versions that a cell would run here, of its product and of Java.
+func installed(cell *run.Cell) map[string]string {
+	versions := map[string]string{}
+	if v := results.Versions()["github.com/hashicorp/raft"]; v != "" && cell.System == "hashicorp" {
+		versions[cell.System] = v
+	}
+	for _, v := range run.Installed(cell.System) {
+		versions[v.Of] = v.Is
+	}
+	return versions
+}

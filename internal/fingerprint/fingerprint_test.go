@@ -1,0 +1,34 @@
+package fingerprint
+
+import (
+	"testing"
+
+	"raftzab/experiments"
+)
+
+func TestAFingerprintFollowsEventsAndRows(t *testing.T) {
+	of := func(system string, set ...string) string {
+		s, err := experiments.Load([]string{"election-latency"}, experiments.Options{Mode: "sim", Systems: []string{system}, Set: set})
+		if err != nil {
+			t.Fatal(err)
+		}
+		sum, err := Of(t.Context(), s[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		return sum
+	}
+	plain := of("raft", "raft.heartbeat=75ms")
+	if plain == "" || of("raft", "raft.heartbeat=75ms", "raft.prevote=false") != plain {
+		t.Error("the same trials have another fingerprint")
+	}
+	if of("raft", "raft.heartbeat=75000001ns") == plain {
+		t.Error("a heartbeat that is 1 ns later has the same fingerprint")
+	}
+	if of("raft", "raft.heartbeat=75ms", `columns=["winner_votes"]`) == plain {
+		t.Error("rows with another column have the same fingerprint")
+	}
+	if sum := of("hashicorp"); sum != "" {
+		t.Errorf("hashicorp, which is not reproducible, has the fingerprint %s", sum)
+	}
+}

@@ -1,0 +1,158 @@
+package store
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"raftzab/internal/glob"
+	"raftzab/internal/owned"
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+// Names of files in a results folder.
+const (
+	Manifest     = "manifest.json"
+	RunInfo      = "run.json"
+	Summary      = "summary.csv.gz"
+	Confirmation = "confirmation.json"
+	Journal      = "journal.jsonl"
+	Figures      = "figures/"
+	Notes        = Figures + "notes.csv"
+	Declared     = Figures + "figures.toml" // the figures of a scenario that was given after the run
+)
+
+// Files returns the list of raftzab's files in a results folder.
+//
+// Folders of version 1.0 have no stored list. There, the files of the manifest are raftzab's, and so are
+// the figures that its scenario names. If plot wrote into such a folder from other results, it has no
+// manifest. Then expected stands for the figures of the scenario.
+func Files(dir string, expected []figure.Figure) *owned.List {
+	l := owned.Read(dir)
+	d := describe(l)
+	if d != nil {
+		l.Adopt(Manifest, RunInfo)
+		for _, f := range d.Files() {
+			l.Adopt(f.Name)
+		}
+	}
+	if c, _ := results.ReadConfirmation(dir); c != nil && c.SHA256 != "" {
+		l.Adopt(Confirmation)
+	}
+	if l.Has(Summary) {
+		return l
+	}
+	if d != nil {
+		adoptFigures(l, namedFigures(l, d))
+	} else if _, err := results.ReadSummaries(dir); err == nil {
+		adoptFigures(l, expected)
+	}
+	return l
+}
+
+// describe reads the manifest of any schema, and run.json if possible. It returns nil if raftzab
+// wrote no manifest into the folder.
+func describe(l *owned.List) *results.Data {
+	d := &results.Data{}
+	text, err := os.ReadFile(l.Path(Manifest))
+	if err != nil || json.Unmarshal(text, &d.Manifest) != nil || d.Manifest.Scenario == "" {
+		return nil
+	}
+	if text, err := os.ReadFile(l.Path(RunInfo)); err != nil || json.Unmarshal(text, &d.Run) != nil {
+		d.Run = results.Run{}
+	}
+	return d
+}
+
+// namedFigures returns the figures that were drawn last in a folder without a list.
+func namedFigures(l *owned.List, d *results.Data) []figure.Figure {
+	text := d.Manifest.Text
+	if declared, err := os.ReadFile(l.Path(Declared)); err == nil {
+		if _, err := figure.Read(string(declared)); err == nil {
+			text = string(declared)
+			l.Adopt(Declared)
+		}
+	}
+	if file, _ := figure.Read(text); file.Figures != nil {
+		return file.Figures
+	}
+	scope := figure.ScopeOf(d)
+	scope.Reads = slices.ContainsFunc(d.Files(), func(f results.File) bool { return strings.HasPrefix(f.Name, "reads-") })
+	all := figure.Default(scope, figure.FactsOf(d))
+	if !l.Exists(Notes) {
+		for name := range strings.FieldsSeq(figuresOf506c419) {
+			if l.Exists(Figures + name + ".svg") {
+				all = append(all, figure.Figure{Name: name})
+			}
+		}
+	}
+	return all
+}
+
+// figuresOf506c419 are the figures of release 506c419, whose scenarios named none and whose folders have
+// no notes.
+const figuresOf506c419 = `election-cases winners join raft-figure16 settled message-complexity finalize-wait
+	stale-leader zab-phases failover failover-outage read-staleness live-read-staleness visibility commit-notice
+	sync-limits pause-stale-reads read-share throughput-over-time observers observers-election hops find-leader
+	timeline recovery returning-leader wan-commits commit-messages split-votes election-size-delay
+	election-latency election-phases outage`
+
+// adoptFigures lists the summary, and the files of those figures that were drawn.
+func adoptFigures(l *owned.List, figures []figure.Figure) {
+	names := []string{Summary}
+	for _, f := range figures {
+		if !l.Exists(Figures + f.Name + ".txt") {
+			continue
+		}
+		names = append(append(names, Notes), FigureFiles(f)...)
+		if f.Published != "" {
+			names = append(names, path.Base(f.Published))
+		}
+	}
+	l.Adopt(slices.DeleteFunc(names, func(name string) bool { return !l.Exists(name) })...)
+}
+
+// FigureFiles returns the files that a figure can have.
+func FigureFiles(f figure.Figure) []string {
+	stem := Figures + f.Name
+	names := []string{stem + ".txt", stem + ".csv"}
+	if f.Mark != figure.Table {
+		names = append(names, stem+".svg", stem+".png", stem+".pdf", stem+".pgf")
+	}
+	return names
+}
+
+// Captions returns the paths of the captions in a results folder, in sorted order. A text of the user is a
+// caption only if a picture has the same name, in this format: svg or png.
+func Captions(dir, format string) []string {
+	l, signature := Files(dir, nil), map[string]string{"svg": "<svg", "png": "\x89PNG"}[format]
+	return slices.DeleteFunc(glob.In(dir, Figures+"*.txt"), func(caption string) bool {
+		if l.Has(Figures + filepath.Base(caption)) {
+			return false
+		}
+		picture, _ := os.ReadFile(strings.TrimSuffix(caption, "txt") + format)
+		return !bytes.Contains(picture, []byte(signature))
+	})
+}
+
+// existing returns the listed files that exist. The manifest is first, then the figures, then the rest.
+// If files leave a folder in this order and enter it in reverse, a figure is never beside other data.
+func existing(l *owned.List) []string {
+	names := slices.DeleteFunc(l.Names(), func(name string) bool { return !l.Exists(name) })
+	rank := func(name string) int {
+		switch {
+		case name == Manifest:
+			return 0
+		case strings.HasPrefix(name, Figures), name == Summary:
+			return 1
+		}
+		return 2
+	}
+	slices.SortStableFunc(names, func(a, b string) int { return rank(a) - rank(b) })
+	return names
+}

@@ -1,0 +1,134 @@
+package store
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+
+	"raftzab/internal/glob"
+	"raftzab/internal/owned"
+	"raftzab/results"
+)
+
+// A journal begins with a line that identifies its run. The first field is the program.
+const journalStart = `{"program":`
+
+// HasJournal reports whether a folder has the journal of the run with this identity.
+func HasJournal(dir string, identity any) bool {
+	want, err := json.Marshal(identity)
+	head, _, unread := readHead(filepath.Join(dir, Journal))
+	return err == nil && unread == nil && bytes.Equal(head, want)
+}
+
+// readHead returns the first line of a journal, and whether more follows.
+func readHead(path string) (head []byte, more bool, err error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, false, err
+	}
+	defer file.Close()
+	r := bufio.NewReader(file)
+	head, err = r.ReadBytes('\n')
+	if err != nil && err != io.EOF {
+		return nil, false, err
+	}
+	_, end := r.ReadByte()
+	return bytes.TrimRight(head, "\n\x00"), end == nil, nil // a power failure can leave zeros
+}
+
+// Resume opens the journal of a run and returns its finished trials by cell. It finds the journal also
+// among the earlier runs. With anew the run starts from the beginning.
+func (r *Run) Resume(identity any, anew bool) (map[int]*results.Earlier, error) {
+	if anew || !HasJournal(r.Dir, identity) {
+		if err := r.SetAside(); err != nil {
+			return nil, err
+		}
+		if !anew {
+			if err := r.takeBack(identity); err != nil {
+				return nil, r.unwritable(err)
+			}
+		}
+	}
+	earlier, _, err := r.home.Journal(identity, false)
+	return earlier, err
+}
+
+// takeBack moves the longest journal of a run from the earlier runs into the folder.
+func (r *Run) takeBack(identity any) error {
+	longest, size := "", int64(0)
+	for _, journal := range glob.In(r.path(Earlier), "*/"+Journal) {
+		if info, err := os.Stat(journal); err == nil && info.Size() > size && HasJournal(filepath.Dir(journal), identity) {
+			longest, size = journal, info.Size()
+		}
+	}
+	if longest == "" {
+		return nil
+	}
+	if err := rename(longest, r.path(Journal)); err != nil {
+		return err
+	}
+	r.removeEmpty(path.Join(Earlier, filepath.Base(filepath.Dir(longest))))
+	r.removeEmpty(Earlier)
+	return nil
+}
+
+// SetAside moves an unfinished run to the earlier runs: its journal, and the results that it has written.
+func (r *Run) SetAside() error {
+	head, hasTrials, err := readHead(r.path(Journal))
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+	case err != nil:
+		return r.unwritable(err)
+	case !bytes.HasPrefix(head, []byte(journalStart)) && (hasTrials || !bytes.HasPrefix([]byte(journalStart), head)):
+		return &owned.ConflictError{Path: r.path(Journal)}
+	}
+	from, files := Unfinished, Files(r.path(Unfinished), nil)
+	if hasTrials && !files.Exists(Manifest) && isInterrupted(r.Dir) {
+		from, files = ".", Files(r.Dir, nil)
+	}
+	hasResults := files.Has(Manifest) && files.Exists(Manifest)
+	to := trash
+	if (hasTrials || hasResults) && (!r.reference() || hasLiveTrials(r.path(Journal))) {
+		to = r.nextEarlier()
+	}
+	var moves []move
+	if hasResults {
+		moves = movesOf(files, from, to)
+	}
+	if err == nil {
+		moves = append(moves, move{Journal, path.Join(to, Journal)})
+	}
+	if moves == nil {
+		return nil
+	}
+	if err := r.apply(moves); err != nil {
+		return r.unwritable(err)
+	}
+	if to != trash {
+		r.say("an unfinished run was moved to %s; its own command continues it", r.path(to))
+	}
+	return nil
+}
+
+// hasLiveTrials reports whether a journal has a row of a live trial.
+func hasLiveTrials(journal string) bool {
+	text, _ := os.ReadFile(journal)
+	return bytes.Contains(text, []byte(",live,"))
+}
+
+func isInterrupted(dir string) bool {
+	d, err := results.Describe(dir)
+	return err == nil && d.Manifest.Interrupted
+}
+
+// Keep adds a finished trial to the journal.
+func (r *Run) Keep(cell int, k results.Kept) error { return r.home.Keep(cell, k) }
+
+// Note adds the end of a cell to the journal.
+func (r *Run) Note(cell int, s results.Session) error { return r.home.Note(cell, s) }

@@ -1,0 +1,115 @@
+package store
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+
+	"raftzab/internal/owned"
+)
+
+const (
+	movesName = "moves" + owned.Partial // the moves that are in progress
+	trash     = "trash" + owned.Partial // a folder for files that the moves delete
+)
+
+// A move renames a file. Both names are relative to the results folder.
+type move struct{ From, To string }
+
+// movesOf returns the moves of the listed files of one folder into another, with their list.
+func movesOf(l *owned.List, from, to string) (moves []move) {
+	for _, name := range append(existing(l), owned.ListName) {
+		if l.Exists(name) {
+			moves = append(moves, move{path.Join(from, name), path.Join(to, name)})
+		}
+	}
+	return moves
+}
+
+// apply stores moves and then makes them. If the process is killed in between, the next one finishes
+// them.
+func (r *Run) apply(moves []move) error {
+	text, err := json.Marshal(moves)
+	if err != nil {
+		return err
+	}
+	for _, m := range moves {
+		if err := os.MkdirAll(filepath.Dir(r.path(m.To)), 0o777); err != nil {
+			return err
+		}
+	}
+	if err := owned.WriteAtomic(r.path(movesName), text); err != nil {
+		return err
+	}
+	return r.finishMoves()
+}
+
+// finishMoves makes the stored moves. A move whose target exists has been made.
+func (r *Run) finishMoves() error {
+	text, err := os.ReadFile(r.path(movesName))
+	if errors.Is(err, fs.ErrNotExist) {
+		return os.RemoveAll(r.path(trash))
+	}
+	var moves []move
+	if err == nil {
+		err = json.Unmarshal(text, &moves)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", movesName, err)
+	}
+	for _, m := range moves {
+		if _, err := os.Lstat(r.path(m.To)); err == nil || !filepath.IsLocal(m.From) || !filepath.IsLocal(m.To) {
+			continue
+		}
+		if err := rename(r.path(m.From), r.path(m.To)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return err
+		}
+	}
+	if err := os.Remove(r.path(movesName)); err != nil {
+		return err
+	}
+	return os.RemoveAll(r.path(trash))
+}
+
+// osRename is replaced by tests, to stop between two moves.
+var osRename = os.Rename
+
+// rename moves a file, also to another file system: the folder of figures may be a link.
+func rename(from, to string) error {
+	if err := osRename(from, to); !errors.Is(err, syscall.EXDEV) {
+		return err
+	}
+	text, err := os.ReadFile(from)
+	if err == nil {
+		err = owned.WriteAtomic(to, text)
+	}
+	if err != nil {
+		return err
+	}
+	return os.Remove(from)
+}
+
+// nextEarlier returns the name of a new folder for an earlier run. Later runs have greater numbers.
+func (r *Run) nextEarlier() string {
+	prefix, last := filepath.Base(r.Dir)+"-", 0
+	entries, _ := os.ReadDir(r.path(Earlier)) // at first there is no such folder
+	for _, e := range entries {
+		if n, err := strconv.Atoi(strings.TrimPrefix(e.Name(), prefix)); err == nil {
+			last = max(last, n)
+		}
+	}
+	return path.Join(Earlier, prefix+strconv.Itoa(last+1))
+}
+
+// removeEmpty removes a folder of results, and its folder of figures, if they are empty.
+func (r *Run) removeEmpty(name string) {
+	syscall.Rmdir(r.path(path.Join(name, Figures)))
+	syscall.Rmdir(r.path(name))
+}

@@ -1,0 +1,61 @@
+package store
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+
+	"raftzab/internal/owned"
+	"raftzab/results"
+)
+
+// worthKeeping reports whether old results have anything that the staged results lack. In the reference
+// results only live trials count, and only if git does not have them.
+func (r *Run) worthKeeping(old, staged *owned.List) bool {
+	names := existing(old)
+	hasOtherTrials := func(name string) bool { return strings.HasPrefix(name, "trials-") && !hasAllLines(staged, old, name) }
+	switch {
+	case r.reference():
+		live := liveFiles(old)
+		return slices.ContainsFunc(live, hasOtherTrials) && !inGit(r.Dir, live)
+	case slices.ContainsFunc(names, old.Edited):
+		return true
+	case !Finished(r.Dir):
+		return slices.ContainsFunc(names, hasOtherTrials)
+	}
+	return slices.ContainsFunc(names, func(name string) bool { return name != RunInfo && !sameFile(old, staged, name) })
+}
+
+// liveFiles returns the listed files with live trials.
+func liveFiles(l *owned.List) []string {
+	return slices.DeleteFunc(existing(l), func(name string) bool { return !strings.HasPrefix(name, "trials-live-") })
+}
+
+// inGit reports whether these files of a folder are committed as they are.
+func inGit(dir string, names []string) bool {
+	changes, err := exec.Command("git", append([]string{"-C", dir, "status", "--porcelain", "--ignored", "--untracked-files=all", "--"}, names...)...).Output()
+	return err == nil && len(changes) == 0
+}
+
+// sameFile reports whether a file has the same content in two folders.
+func sameFile(a, b *owned.List, name string) bool {
+	x, errX := results.SumOf(a.Path(name))
+	y, errY := results.SumOf(b.Path(name))
+	return errX == nil && errY == nil && x == y
+}
+
+// hasAllLines reports whether a file has all rows in one folder that it has in another, in the same order.
+func hasAllLines(whole, part *owned.List, name string) bool {
+	text, err := os.ReadFile(part.Path(name))
+	if err != nil {
+		return false
+	}
+	_, rest, _ := bytes.Cut(text, []byte("\n")) // the header
+	all, _ := os.ReadFile(whole.Path(name))     // a missing file has no rows
+	for line := range bytes.Lines(all) {
+		rest = bytes.TrimPrefix(rest, line)
+	}
+	return len(rest) == 0
+}

@@ -1,0 +1,63 @@
+package results
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// An Origin says how the trials of a cell were measured, if they cannot be reproduced. A later run can
+// keep such trials, so the cells of one folder can have different origins.
+type Origin struct {
+	Commit   string            `json:"commit"`
+	Dirty    bool              `json:"dirty,omitempty"` // the checkout had uncommitted changes
+	Program  string            `json:"program,omitempty"`
+	Date     time.Time         `json:"date"` // start of the run
+	Machine  Machine           `json:"machine"`
+	Versions map[string]string `json:"versions,omitempty"` // of the measured product, and of Java
+	Revision int               `json:"revision"`           // number of corrections to how raftzab measures the system
+}
+
+// String returns commit, date and machine.
+func (o Origin) String() string {
+	commit, m := fmt.Sprintf("commit %.12s", o.Commit), o.Machine
+	if o.Dirty {
+		commit += " with uncommitted changes"
+	}
+	return fmt.Sprintf("%s, %s, %s, %d cores, %s/%s, kernel %s", commit, o.Date.UTC().Format(time.DateOnly), m.CPU, m.Cores, m.OS, m.Arch, m.Kernel)
+}
+
+// keptNote is how version 1.0 recorded that the live trials are of an earlier run.
+var keptNote = regexp.MustCompile(`^live trials were kept: commit (\S+), (\d{4}-\d\d-\d\d),`)
+
+// OriginOf returns the origin of one of d.Run.Cells. If the cell has none, as in results of version 1.0,
+// it is that of the whole run.
+func (d *Data) OriginOf(c *CellRun) Origin {
+	if c.Origin != nil {
+		return *c.Origin
+	}
+	r := &d.Run
+	o := Origin{Commit: d.Manifest.Commit, Dirty: r.Dirty, Program: r.Program, Date: r.Started, Machine: r.Machine, Versions: map[string]string{}}
+	for _, note := range r.Observed {
+		if m := keptNote.FindStringSubmatch(note); m != nil && c.Mode == "live" {
+			o.Commit, o.Program = m[1], ""
+			o.Date, _ = time.Parse(time.DateOnly, m[2]) // an impossible date stays unknown
+		}
+	}
+	add := func(product, version string) {
+		if version != "" {
+			o.Versions[product] = version
+		}
+	}
+	switch product := strings.TrimSuffix(c.System, "-server"); c.System {
+	case "zookeeper", "mixed":
+		add("java", r.Java)
+		add("zookeeper", r.ZooKeeper)
+	case "hashicorp":
+		add(product, d.Manifest.Versions["github.com/hashicorp/raft"])
+	default:
+		add(product, r.Servers[product])
+	}
+	return o
+}
