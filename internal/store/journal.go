@@ -10,6 +10,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"slices"
 
 	"raftzab/internal/glob"
 	"raftzab/internal/owned"
@@ -94,7 +95,7 @@ func (r *Run) SetAside() error {
 	}
 	hasResults := files.Has(Manifest) && files.Exists(Manifest)
 	to := trash
-	if (hasTrials || hasResults) && (!r.reference() || hasLiveTrials(r.path(Journal))) {
+	if (hasTrials || hasResults && slices.ContainsFunc(existing(files), isTrials)) && (!r.reference() || hasLiveTrials(r.path(Journal))) {
 		to = r.nextEarlier()
 	}
 	var moves []move

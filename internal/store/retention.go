@@ -15,7 +15,7 @@ import (
 // results only live trials count, and only if git does not have them.
 func (r *Run) worthKeeping(old, staged *owned.List) bool {
 	names := existing(old)
-	hasOtherTrials := func(name string) bool { return strings.HasPrefix(name, "trials-") && !hasAllLines(staged, old, name) }
+	hasOtherTrials := func(name string) bool { return isTrials(name) && !hasAllLines(staged, old, name) }
 	switch {
 	case r.reference():
 		live := liveFiles(old)
@@ -27,6 +27,8 @@ func (r *Run) worthKeeping(old, staged *owned.List) bool {
 	}
 	return slices.ContainsFunc(names, func(name string) bool { return name != RunInfo && !sameFile(old, staged, name) })
 }
+
+func isTrials(name string) bool { return strings.HasPrefix(name, "trials-") }
 
 // liveFiles returns the listed files with live trials.
 func liveFiles(l *owned.List) []string {

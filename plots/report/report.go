@@ -66,7 +66,7 @@ func (f *Figure) File() string {
 // there are in files.
 func Read(dir, files string) (*Report, error) {
 	manifests := glob.In(dir, "*/"+store.Manifest)
-	if _, err := results.Describe(dir); err == nil {
+	if _, err := results.Describe(dir); err == nil && !slices.ContainsFunc(manifests, isOfScenario) {
 		manifests = []string{filepath.Join(dir, store.Manifest)}
 	}
 	if len(manifests) == 0 {
@@ -106,6 +106,10 @@ func Read(dir, files string) (*Report, error) {
 	slices.SortFunc(r.Scenarios, func(a, b *Scenario) int { return strings.Compare(a.Name, b.Name) })
 	r.Claims = claims(r.Scenarios)
 	return r, nil
+}
+
+func isOfScenario(manifest string) bool {
+	return filepath.Base(filepath.Dir(manifest)) != store.Unfinished
 }
 
 // withResults reads the results of one scenario, without its trials, which are many and
