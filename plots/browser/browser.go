@@ -51,7 +51,9 @@ func Open(t *testing.T, html []byte, width, height int, ready string) *Page {
 	t.Cleanup(stop)
 	allocated, stop := chromedp.NewExecAllocator(limited, chromedp.ExecPath(program), chromedp.Headless, chromedp.NoSandbox, chromedp.DisableGPU,
 		chromedp.NoFirstRun, chromedp.UserDataDir(t.TempDir()), chromedp.WindowSize(width, height), chromedp.Flag("disable-quic", true),
-		chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true))
+		chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true),
+		// Otherwise Chromium ignores changes of the address beyond 200 in 10 s, which only a fast machine reaches.
+		chromedp.Flag("disable-ipc-flooding-protection", true))
 	t.Cleanup(stop)
 	p := &Page{T: t}
 	ctx, stop := chromedp.NewContext(allocated, chromedp.WithListener(p.hear))
@@ -111,8 +113,13 @@ func (p *Page) Do(steps ...chromedp.Action[chromedp.Void]) {
 // it is drawn.
 func Evaluate[T any](p *Page, body string) T {
 	p.Helper()
-	v, err := chromedp.Run(p.ctx, chromedp.Evaluate[T](`new Promise((done, fail) => requestAnimationFrame(() => requestAnimationFrame(() => {
-		try { done((() => { `+body+` })()) } catch (e) { fail(e) } })))`, chromedp.EvalAwaitPromise))
+	return Await[T](p, `await new Promise(requestAnimationFrame); await new Promise(requestAnimationFrame); `+body)
+}
+
+// Await returns what the body of an async function in JavaScript returns. It does not wait for a frame.
+func Await[T any](p *Page, body string) T {
+	p.Helper()
+	v, err := chromedp.Run(p.ctx, chromedp.Evaluate[T](`(async () => { `+body+` })()`, chromedp.EvalAwaitPromise))
 	if err != nil {
 		p.Fatal(err)
 	}

@@ -1,20 +1,12 @@
 package lab_test
 
 import (
-	"bytes"
-	"compress/gzip"
-	"encoding/json"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	simulation "raftzab/bench/lab"
-	"raftzab/experiments"
 	"raftzab/plots/browser"
 	"raftzab/plots/lab"
 )
@@ -22,94 +14,8 @@ import (
 // The stages, as selectors.
 const raft, zab = ".stage:first-child ", ".stage:last-child "
 
-var written []byte
-
-// page is the page that raftzab lab writes.
-func page(t *testing.T) []byte {
-	t.Helper()
-	if written != nil {
-		return written
-	}
-	file := filepath.Join(t.TempDir(), "lab.wasm")
-	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", file, "raftzab/bench/lab/wasm")
-	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
-	if out, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, out)
-	}
-	root, err := exec.Command("go", "env", "GOROOT").Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	script, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "wasm_exec.js"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	program, err := os.ReadFile(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var packed, out bytes.Buffer
-	z := gzip.NewWriter(&packed)
-	if _, err := z.Write(program); err != nil {
-		t.Fatal(err)
-	}
-	if err := z.Close(); err != nil {
-		t.Fatal(err)
-	}
-	scenarios, err := experiments.Load([]string{filepath.FromSlash("../../cmd/raftzab/lab/lab.toml")}, experiments.Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	worlds := map[string]simulation.Setup{}
-	for i := range scenarios[0].Cells {
-		c := &scenarios[0].Cells[i]
-		worlds[c.System] = simulation.Of(c, 0, false)
-	}
-	text, err := json.Marshal(worlds)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := lab.Page(&out, lab.Parts{Wasm: packed.Bytes(), Exec: string(script), Worlds: text}); err != nil {
-		t.Fatal(err)
-	}
-	written = out.Bytes()
-	return written
-}
-
-// click clicks what a selector finds first, once the last change is drawn: that can replace buttons.
-func click(b *browser.Page, selector string) {
-	b.Helper()
-	browser.Evaluate[bool](b, `return true`)
-	b.Do(chromedp.Click(selector))
-}
-
-// rest waits until the page has paused by itself.
-func rest(b *browser.Page) {
-	b.Helper()
-	b.Do(chromedp.WaitVisible(`body[data-runs="false"]`))
-}
-
-// open shows what an address says, in real time.
-func open(b *browser.Page, address string) {
-	b.Helper()
-	browser.Evaluate[bool](b, `location.hash = "`+address+`"; return true`)
-	hurry(b)
-}
-
-// hurry sets the speed to real time.
-func hurry(b *browser.Page) {
-	b.Helper()
-	browser.Evaluate[bool](b, `const s = document.querySelector("[name=speed]"); s.value = 1; s.dispatchEvent(new Event("change")); return true`)
-}
-
-// shown is the text of all parts of the page that a selector finds, one a line.
-func shown(b *browser.Page, selector string) string {
-	b.Helper()
-	return browser.Evaluate[string](b, `return [...document.querySelectorAll("`+selector+`")].map(e => e.textContent).join("\n")`)
-}
-
 func TestEachStoryShowsWhatItTells(t *testing.T) {
-	b := browser.Open(t, page(t), 1440, 900, "svg.ring")
+	b := start(t, 1440, 900)
 	ends := map[string]struct {
 		selector, has, lacks string
 	}{
@@ -129,7 +35,7 @@ func TestEachStoryShowsWhatItTells(t *testing.T) {
 			if step == 8 {
 				t.Fatalf("%s has more than eight steps", story)
 			}
-			click(b, ".story [name=next]")
+			press(b, ".story [name=next]")
 			rest(b)
 		}
 		b.Screenshot(story)
@@ -141,26 +47,26 @@ func TestEachStoryShowsWhatItTells(t *testing.T) {
 }
 
 func TestAnAddressShowsTheSameRun(t *testing.T) {
-	b := browser.Open(t, page(t), 390, 844, "svg.ring")
+	b := start(t, 390, 844)
 	open(b, "at=400")
-	rest(b)
 	for range 2 {
 		click(b, ".stage:first-child [data-server='5'] [role=button]") // selects it, and then no server
 	}
-	b.Do(chromedp.Focus(".stage:first-child [data-server='5'] [role=button]"), chromedp.KeyEvent(kb.Enter))
-	b.Do(chromedp.Focus(".stage:first-child [name=crash]"), chromedp.KeyEvent(kb.Enter))
+	for _, selector := range []string{raft + "[data-server='5'] [role=button]", raft + "[name=crash]"} {
+		b.Do(chromedp.Focus(selector), chromedp.KeyEvent(kb.Enter))
+		draw(b)
+	}
 	for range 25 {
-		click(b, "footer [name=step]")
+		press(b, "footer [name=step]")
 	}
 	b.Screenshot("phone")
 	all := ".told li, .server text, .logs, output"
-	before, address := shown(b, all), browser.Evaluate[string](b, `return location.hash.slice(1)`)
+	before, address := shown(b, all), address(b)
 	if !strings.Contains(before, "term 2") || !strings.Contains(address, "raft=400.1_crash_5") {
 		t.Errorf("%s shows\n%s", address, before)
 	}
 	open(b, "system=zab")
 	open(b, address)
-	rest(b)
 	if after := shown(b, all); after != before {
 		t.Errorf("%s shows\n%s\nand not\n%s", address, after, before)
 	}
@@ -176,7 +82,7 @@ func TestAnAddressShowsTheSameRun(t *testing.T) {
 }
 
 func TestAFaultEndsAfterAnActionInTheOtherSystem(t *testing.T) {
-	b := browser.Open(t, page(t), 1440, 900, "svg.ring")
+	b := start(t, 1440, 900)
 	open(b, "at=400")
 	for _, do := range []string{raft + "[data-server='5'] [role=button]", raft + "[name=crash]", raft + "[name=isolate]", zab + "[data-server='4'] [role=button]", zab + "[name=pause]"} {
 		click(b, do)
@@ -185,9 +91,9 @@ func TestAFaultEndsAfterAnActionInTheOtherSystem(t *testing.T) {
 		t.Errorf("down: %q, paused: %q", down, paused)
 	}
 	place := `return document.querySelector("` + raft + `[name=end]:last-child").offsetLeft`
-	before := browser.Evaluate[float64](b, place)
+	before := evaluate[float64](b, place)
 	click(b, raft+"[name=end]")
-	if after := browser.Evaluate[float64](b, place); after != before {
+	if after := evaluate[float64](b, place); after != before {
 		t.Errorf("the second fault's button was at %v and is at %v: a second click would end this fault, too", before, after)
 	}
 	click(b, raft+"[name=end]:last-child")
@@ -199,9 +105,9 @@ func TestAFaultEndsAfterAnActionInTheOtherSystem(t *testing.T) {
 }
 
 func TestAPausedPageShowsTheSameOnASlowMachine(t *testing.T) {
-	b := browser.Open(t, page(t), 1440, 900, "svg.ring")
+	b := start(t, 1440, 900)
 	// With this clock, no frame has time left to simulate ahead.
-	browser.Evaluate[bool](b, `let now = performance.now(); performance.now = () => (now += 10); return true`)
+	evaluate[bool](b, `let now = 0; driver.performance.now = () => (now += 10); return true`)
 	open(b, "system=zab&zab=400-420_cut_1-5,401_write_5_1&at=430")
 	if text := shown(b, ".told li"); !strings.Contains(text, "the next one arrives at") {
 		t.Errorf("the page does not know when TCP sends the lost messages again:\n%s", text)
@@ -209,14 +115,14 @@ func TestAPausedPageShowsTheSameOnASlowMachine(t *testing.T) {
 	b.Sound()
 }
 
-// leaders waits until both systems have an active leader.
+// leaders plays until both systems have an active leader.
 func leaders(b *browser.Page) {
 	b.Helper()
-	b.Do(chromedp.WaitReady(raft+".leader:not(.idle)"), chromedp.WaitReady(zab+".leader:not(.idle)"))
+	playUntil(b, raft+".leader:not(.idle)", zab+".leader:not(.idle)")
 }
 
 func TestACopyOfThePageShowsTheSameRun(t *testing.T) {
-	b := browser.Open(t, page(t), 1440, 900, "svg.ring")
+	b := start(t, 1440, 900)
 	hurry(b)
 	if now := shown(b, "output"); now != "0.0 ms" {
 		t.Errorf("the page begins at %s", now)
@@ -224,14 +130,15 @@ func TestACopyOfThePageShowsTheSameRun(t *testing.T) {
 	click(b, "footer [name=run]")
 	leaders(b)
 	click(b, "footer [name=crashleader]")
-	b.Do(chromedp.WaitReady(raft+".down"), chromedp.WaitReady(zab+".down"))
+	playUntil(b, raft+".down", zab+".down")
 	leaders(b)
 	click(b, "footer [name=run]") // pauses
 	for _, system := range []string{raft, zab} {
 		click(b, system+"[name=draw]")
-		at := browser.Evaluate[[]float64](b, `const r = document.querySelector("`+system+`.ring").getBoundingClientRect(); return [r.x + r.width * 0.58, r.y + 5, r.bottom - 5]`)
+		at := evaluate[[]float64](b, `const r = document.querySelector("`+system+`.ring").getBoundingClientRect(); return [r.x + r.width * 0.58, r.y + 5, r.bottom - 5]`)
 		b.Do(chromedp.MouseEvent(chromedp.MousePressed, at[0], at[1], chromedp.ButtonLeft), chromedp.MouseEvent(chromedp.MouseMoved, at[0], at[2], chromedp.ButtonLeft),
 			chromedp.MouseEvent(chromedp.MouseReleased, at[0], at[2], chromedp.ButtonLeft))
+		draw(b)
 		for _, server := range []string{"1", "2"} { // one on each side
 			click(b, system+"[data-server='"+server+"'] [role=button]")
 			click(b, system+"[name=write]")
@@ -249,15 +156,31 @@ func TestACopyOfThePageShowsTheSameRun(t *testing.T) {
 	click(b, "footer [name=step]")
 	click(b, "header [name=share]")
 	all := ".told li, .server text, .logs, .client, .faults, output, dialog code"
-	before, address := shown(b, all), browser.Evaluate[string](b, `return document.querySelector("dialog textarea").value`)
+	before, address := shown(b, all), evaluate[string](b, `return document.querySelector("dialog textarea").value`)
 	if sums := strings.Fields(shown(b, "dialog code")); len(sums) != 4 || len(sums[1]) != 16 || sums[1] == sums[3] {
 		t.Errorf("the checksums are %q", sums)
 	}
 	b.Screenshot("shared")
 	b.Do(chromedp.Navigate("about:blank"), chromedp.Navigate(address), chromedp.WaitVisible("svg.ring"))
+	draw(b)
 	click(b, "header [name=share]")
 	if after := shown(b, all); after != before {
 		t.Errorf("%s shows\n%s\nand not\n%s", address, after, before)
+	}
+	b.Sound()
+}
+
+// This is the only test with the browser's own frames. A story pauses at the same instant with frames of any length.
+func TestAStoryPlaysInRealTime(t *testing.T) {
+	b := browser.Open(t, page(t, nil), 1440, 900, "svg.ring")
+	serving := browser.Evaluate[int](b, `const speed = document.querySelector("[name=speed]");
+		speed.value = 1;
+		speed.dispatchEvent(new Event("change"));
+		document.querySelector(".story [name=stale-read]").click();
+		while (document.body.dataset.runs === "true") await new Promise(requestAnimationFrame);
+		return document.querySelectorAll(".server:is(.leader, .follower):not(.idle)").length`)
+	if serving != 5 {
+		t.Errorf("after the first step, %d of 5 servers can serve clients", serving)
 	}
 	b.Sound()
 }

@@ -4,22 +4,15 @@ import (
 	"fmt"
 	"strings"
 	"testing"
-
-	"github.com/chromedp/chromedp"
-
-	"raftzab/plots/browser"
 )
 
 func TestEachVoteHasItsReason(t *testing.T) {
-	b := browser.Open(t, page(t), 1440, 900, "svg.ring")
-	// An observer notes the first wait, which a busy test could miss.
-	browser.Evaluate[bool](b, `new MutationObserver(() => {
-		if (document.querySelector(".voting")) document.body.dataset.waited ??= document.querySelector(".stage:last-child .told li").textContent;
-	}).observe(document.querySelector("output"), { childList: true }); return true`)
+	b := start(t, 1440, 900)
 	click(b, "footer [name=run]")
-	b.Do(chromedp.WaitReady(zab + ".ballots button:nth-of-type(2)"))
+	playUntil(b, ".voting")
+	waited := shown(b, zab+".told li:first-child")
+	playUntil(b, zab+".ballots button:nth-of-type(2)")
 	click(b, zab+".ballots button")
-	waited := browser.Evaluate[string](b, `return document.body.dataset.waited ?? ""`)
 	if first := shown(b, zab+".told li:first-child"); waited != first || !strings.Contains(first, "the greater number wins") {
 		t.Errorf("the first vote is %q, and the page first waited at %q", first, waited)
 	}
@@ -32,7 +25,7 @@ func TestEachVoteHasItsReason(t *testing.T) {
 		{"system=zab&servers=3&zab=0.1-450_crash_1,400-450_crash_2,400_crash_3&at=500", "The later epoch wins: 1 > 0"},
 	} {
 		open(b, c.address)
-		if got := browser.Evaluate[string](b, `return [...document.querySelectorAll(".ballots button")].map(e => e.title).join("\n")`); !strings.Contains(got, c.reason) {
+		if got := evaluate[string](b, `return [...document.querySelectorAll(".ballots button")].map(e => e.title).join("\n")`); !strings.Contains(got, c.reason) {
 			t.Errorf("%s lacks %q:\n%s", c.address, c.reason, got)
 		}
 	}
@@ -40,17 +33,17 @@ func TestEachVoteHasItsReason(t *testing.T) {
 }
 
 func TestTheTimelineStaysInItsPlace(t *testing.T) {
-	b := browser.Open(t, page(t), 1440, 900, "svg.ring")
+	b := start(t, 1440, 900)
 	const place = `return document.querySelector(".lanes").offsetTop`
 	for _, width := range []int64{1440, 1000, 390} {
-		b.Do(chromedp.EmulateViewport(width, 900))
+		resize(b, width, 900)
 		for _, system := range []string{"both", "zab"} {
 			open(b, "system="+system)
-			before := browser.Evaluate[int](b, place)
+			before := evaluate[int](b, place)
 			open(b, "at=400&system="+system)
 			click(b, raft+"[data-server='1'] [role=button]")
 			click(b, raft+"[name=write]")
-			if after := browser.Evaluate[int](b, place); after != before {
+			if after := evaluate[int](b, place); after != before {
 				t.Errorf("%s at %d px: the timeline moves from %d to %d", system, width, before, after)
 			}
 		}
@@ -59,10 +52,10 @@ func TestTheTimelineStaysInItsPlace(t *testing.T) {
 }
 
 func TestNoLinkCrossesALabel(t *testing.T) {
-	b := browser.Open(t, page(t), 1440, 900, "svg.ring")
+	b := start(t, 1440, 900)
 	for servers := 2; servers <= 9; servers++ {
 		open(b, fmt.Sprintf("system=zab&servers=%d&at=30", servers)) // the labels are longest during finalizeWait
-		crossed := browser.Evaluate[[]string](b, `const points = [...document.querySelectorAll(".links line")].flatMap(l =>
+		crossed := evaluate[[]string](b, `const points = [...document.querySelectorAll(".links line")].flatMap(l =>
 				Array.from({ length: 50 }, (_, i) => l.getPointAtLength(l.getTotalLength() * i / 50).matrixTransform(l.getScreenCTM())));
 			return [...document.querySelectorAll(".server text:not(.number, :empty)")].filter(e => {
 				const r = e.getBoundingClientRect(), room = 8; // for a message on the link

@@ -3,12 +3,10 @@ package lab_test
 import (
 	"strings"
 	"testing"
-
-	"raftzab/plots/browser"
 )
 
 func TestAStorySaysWhenAStepCannotHappen(t *testing.T) {
-	b := browser.Open(t, page(t), 1440, 900, "svg.ring")
+	b := start(t, 1440, 900)
 	expect := func(when string, missed bool) {
 		t.Helper()
 		text, next := shown(b, ".story p"), shown(b, ".story [name=next]:enabled")
@@ -24,9 +22,10 @@ func TestAStorySaysWhenAStepCannotHappen(t *testing.T) {
 	expect("after step 1", false)
 	click(b, ".story [name=next]")
 	expect("with a server down", true)
+	play(b, 3)
 	click(b, "footer [name=run]") // pauses
 	b.Screenshot("missed")
-	address := browser.Evaluate[string](b, `return location.hash.slice(1)`)
+	address := address(b)
 	click(b, ".story [name=back]")
 	expect("after Back", false)
 	open(b, address)

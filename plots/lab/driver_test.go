@@ -1,0 +1,235 @@
+package lab_test
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+
+	simulation "raftzab/bench/lab"
+	"raftzab/bench/run"
+	"raftzab/experiments"
+	"raftzab/plots/browser"
+	"raftzab/plots/lab"
+)
+
+var compiled lab.Parts // without worlds
+
+// compile returns the simulation as WebAssembly. It builds it once for all tests.
+func compile(t *testing.T) lab.Parts {
+	t.Helper()
+	if compiled.Wasm != nil {
+		return compiled
+	}
+	file := filepath.Join(t.TempDir(), "lab.wasm")
+	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", file, "raftzab/bench/lab/wasm")
+	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
+	out, err := build.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %s", err, out)
+	}
+	root, err := exec.Command("go", "env", "GOROOT").Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	script, err := os.ReadFile(filepath.Join(strings.TrimSpace(string(root)), "lib", "wasm", "wasm_exec.js"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	program, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var packed bytes.Buffer
+	z := gzip.NewWriter(&packed)
+	_, err = z.Write(program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = z.Close()
+	if err != nil {
+		t.Fatal(err)
+	}
+	compiled = lab.Parts{Wasm: packed.Bytes(), Exec: string(script)}
+	return compiled
+}
+
+// page is the page that raftzab lab writes. If change is not nil, it changes the settings of both systems.
+func page(t *testing.T, change func(*run.Settings)) []byte {
+	t.Helper()
+	scenarios, err := experiments.Load([]string{filepath.FromSlash("../../cmd/raftzab/lab/lab.toml")}, experiments.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	worlds := map[string]simulation.Setup{}
+	for i := range scenarios[0].Cells {
+		c := &scenarios[0].Cells[i]
+		if change != nil {
+			change(&c.Settings)
+		}
+		worlds[c.System] = simulation.Of(c, 0, false)
+	}
+	parts := compile(t)
+	parts.Worlds, err = json.Marshal(worlds)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	err = lab.Page(&out, parts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out.Bytes()
+}
+
+// driver replaces the frames and the clock of the page's script. The page draws and plays only when
+// a test calls driver.frame. So every run of a test acts and pauses at the same simulated times.
+const driver = `
+const { requestAnimationFrame, setTimeout, performance } = window.driver = {
+	now: 1,
+	due: [],
+	requestAnimationFrame: (f) => driver.due.push(f),
+	setTimeout: (f) => driver.due.push(f),
+	performance: { now: () => driver.now },
+	frame(ms) {
+		driver.now += ms;
+		for (const f of driver.due.splice(0)) f(driver.now);
+	},
+	press(selector) {
+		const e = document.querySelector(selector);
+		if (!e || e.disabled) throw new Error("cannot press " + selector);
+		e.dispatchEvent(new MouseEvent("click", { bubbles: true }));
+		driver.frame(0);
+	},
+	async open(address) {
+		history.replaceState(null, "", "#other"); // the same address would cause no event
+		await new Promise((done) => {
+			addEventListener("hashchange", done, { once: true });
+			location.hash = address;
+		});
+		driver.frame(0);
+	},
+};
+`
+
+// frameMS is the length of a frame that passes time.
+const frameMS = 50
+
+// start shows the page of raftzab lab with the driver.
+func start(t *testing.T, width, height int) *browser.Page {
+	t.Helper()
+	return drive(t, page(t, nil), width, height)
+}
+
+// drive shows a page with the driver.
+func drive(t *testing.T, html []byte, width, height int) *browser.Page {
+	t.Helper()
+	const begin = "(() => {\n\"use strict\";\n"
+	if bytes.Count(html, []byte(begin)) != 1 {
+		t.Fatalf("exactly one script of the page must begin with %q", begin)
+	}
+	b := browser.Open(t, bytes.Replace(html, []byte(begin), []byte(begin+driver), 1), width, height, "svg.ring")
+	draw(b)
+	return b
+}
+
+// evaluate returns what the body of an async function in JavaScript returns.
+func evaluate[T any](b *browser.Page, body string) T {
+	b.Helper()
+	return browser.Await[T](b, body)
+}
+
+// draw draws the last change. No time passes.
+func draw(b *browser.Page) {
+	b.Helper()
+	evaluate[bool](b, `driver.frame(0); return true`)
+}
+
+// click clicks with the mouse on what a selector finds first.
+func click(b *browser.Page, selector string) {
+	b.Helper()
+	b.Do(chromedp.Click(chromedp.CSS(selector)))
+	draw(b)
+}
+
+// press is a faster click without the mouse. It does not check that a user can reach the element.
+func press(b *browser.Page, selector string) {
+	b.Helper()
+	evaluate[bool](b, fmt.Sprintf(`driver.press(%q); return true`, selector))
+}
+
+// resize changes the size of the window. The browser tells the page about it in its next frame.
+func resize(b *browser.Page, width, height int64) {
+	b.Helper()
+	b.Do(chromedp.EmulateViewport(width, height))
+	browser.Evaluate[bool](b, fmt.Sprintf(`while (innerWidth !== %d) await new Promise(requestAnimationFrame); return true`, width))
+	browser.Evaluate[bool](b, `driver.frame(0); return true`)
+}
+
+// play passes the time of some frames.
+func play(b *browser.Page, frames int) {
+	b.Helper()
+	evaluate[bool](b, fmt.Sprintf(`for (let i = 0; i < %d; i++) driver.frame(%d); return true`, frames, frameMS))
+}
+
+// playUntil passes time until each selector finds something.
+func playUntil(b *browser.Page, selectors ...string) {
+	b.Helper()
+	const most = 2000
+	found := evaluate[bool](b, fmt.Sprintf(`for (let i = 0; i < %d; i++) {
+		if (%q.split("\n").every((s) => document.querySelector(s))) return true;
+		driver.frame(%d);
+	}
+	return false`, most, strings.Join(selectors, "\n"), frameMS))
+	if !found {
+		b.Fatalf("after %d frames, at %s, the page lacks one of %q", most, shown(b, "output"), selectors)
+	}
+}
+
+// rest plays until the page pauses by itself.
+func rest(b *browser.Page) {
+	b.Helper()
+	playUntil(b, `body[data-runs="false"]`)
+}
+
+// open shows what an address says, at the speed "real time".
+func open(b *browser.Page, address string) {
+	b.Helper()
+	evaluate[bool](b, fmt.Sprintf(`await driver.open(%q); return true`, address))
+	hurry(b)
+}
+
+// hurry sets the speed to "real time": a frame passes as much simulated time as it is long.
+func hurry(b *browser.Page) {
+	b.Helper()
+	choose(b, "[name=speed]", "1")
+}
+
+// choose sets the value of a field or a list, as a user does.
+func choose(b *browser.Page, selector, value string) {
+	b.Helper()
+	evaluate[bool](b, fmt.Sprintf(`const e = document.querySelector(%q);
+		e.value = %q;
+		for (const name of ["input", "change"]) e.dispatchEvent(new Event(name));
+		driver.frame(0);
+		return true`, selector, value))
+}
+
+// shown is the text of all parts of the page that a selector finds, one a line.
+func shown(b *browser.Page, selector string) string {
+	b.Helper()
+	return evaluate[string](b, fmt.Sprintf(`return [...document.querySelectorAll(%q)].map(e => e.textContent).join("\n")`, selector))
+}
+
+// address is the part of the page's address after the #.
+func address(b *browser.Page) string {
+	b.Helper()
+	return evaluate[string](b, `return location.hash.slice(1)`)
+}
