@@ -214,7 +214,7 @@ class Page {
     this.setup.actions = actions;
     try {
       for (const s in this.runs) {
-        if (JSON.stringify(actions[s]) !== JSON.stringify(old[s])) this.runs[s].change(this.setup.request(s), Math.max(0, at - 0.05));
+        if (JSON.stringify(actions[s]) !== JSON.stringify(old[s])) this.runs[s].change(this.setup.request(s), at);
       }
     } catch (e) { // the simulation does not accept it
       this.setup.actions = old;

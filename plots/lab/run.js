@@ -24,6 +24,8 @@ class Run {
     this.flying = new Map(); // messages whose fate is not known yet, by number
     this.deadlines = [];
     this.matched = {}; // the last matchIndex that a server has reported
+    this.sum = ""; // the checksum of the known events
+    this.marks = []; // by slice: what was known before it
     const nodes = [null];
     for (let id = 1; id <= this.voters + this.observers; id++) nodes.push({ id, up: false, paused: false, role: "down", log: [], committed: "0.0", epoch: 0, leader: 0, vote: 0, round: 0, heard: {}, since: 0, until: 0 });
     this.frames = [{ at: -1, next: 0, nodes, flying: new Map(), lost: [], cut: new Set(), slow: new Set(), requests: [], newest: 0 }];
@@ -50,24 +52,25 @@ class Run {
     return [...s.flying.values()].filter((m) => Math.min(m.end ?? this.known, s.at + ahead) - m.at_ms >= this.held && hears(m.node) && hears(m.peer) && !s.cut.has(`${m.node}-${m.peer}`));
   }
 
-  // change continues from t with another request. It must have the same past.
+  // change continues with another request, which differs from t on. It goes back to the beginning of a slice,
+  // and forgets all that came later. The run is then the same as one that has begun with this request.
   change(request, t) {
     this.open(request);
-    this.deadlines = ask("run", this.world, t, true).timers;
-    this.known = t;
-    const before = (list, at) => { const i = list.findIndex((x) => at(x) > t); if (i >= 0) list.length = i; };
-    before(this.events, (e) => e.at_ms);
-    before(this.steps, (s) => s.at);
-    before(this.votes, (v) => v.at);
-    before(this.lives, (l) => l.at);
-    this.flying.clear();
-    for (const e of this.events) {
-      if (e.kind !== "message" || e.end <= t) continue;
-      delete e.end;
-      delete e.lost;
-      this.flying.set(e.message, e);
+    let i = Math.max(0, Math.min(Math.ceil(t / slice), this.marks.length) - 1);
+    if (i && ask("run", this.world, i * slice, true).checksum !== this.marks[i].sum) { // a fault can move the end of a scenario's workload
+      this.open(request);
+      i = 0;
     }
-    this.frames = this.frames.filter((f) => f.next <= this.events.length && f.at <= t);
+    const [mark] = this.marks.splice(i);
+    if (!mark) return;
+    Object.assign(this, { known: i * slice, deadlines: mark.deadlines, matched: mark.matched, sum: mark.sum });
+    for (const { m } of this.events.slice(mark.events)) {
+      delete m?.end;
+      delete m?.lost;
+    }
+    for (const list of ["events", "steps", "votes", "lives"]) this[list].length = mark[list];
+    this.flying = new Map(this.events.filter((e) => e.kind === "message" && e.end === undefined).map((e) => [e.message, e]));
+    this.frames = this.frames.filter((f) => f.next <= this.events.length && f.at <= this.known);
     this.state = copy(this.frames[this.frames.length - 1]);
   }
 
@@ -75,6 +78,9 @@ class Run {
   learn(to, end = Infinity) {
     while (this.known < to && performance.now() < end) {
       const a = ask("run", this.world, this.known + slice, false);
+      const { events, steps, votes, lives, deadlines, matched, sum } = this;
+      this.marks.push({ events: events.length, steps: steps.length, votes: votes.length, lives: lives.length, deadlines, matched, sum });
+      this.sum = a.checksum;
       this.known += slice;
       this.take(a);
     }
@@ -114,7 +120,7 @@ class Run {
     if (e.type === "AppendEntries" && e.text.includes(" entries=")) return "AppendEntriesData";
     if (e.type !== "AppendEntriesResponse") return e.type;
     const match = +(e.text.match(/matchIndex=(\d+)/) || [0, 0])[1], before = this.matched[e.node];
-    this.matched[e.node] = match;
+    if (match !== before) this.matched = { ...this.matched, [e.node]: match }; // a mark keeps the old one
     return match !== before ? "AppendEntriesDataResponse" : e.type;
   }
 
