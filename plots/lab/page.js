@@ -223,7 +223,7 @@ class Page {
     }
     this.t = this.seen = at;
     for (const r of Object.values(this.runs)) r.learn(at);
-    if (this.goal > at) { // the action can prevent the step of a story, or make it possible again
+    if (this.setup.story && this.setup.steps.length) { // the action can prevent the step of a story, or make it possible again
       this.aim();
       this.tellStory();
     }
@@ -271,26 +271,26 @@ class Page {
     const about = Object.keys({ ...step.until, ...step.act });
     if (narrow.matches && about.length === 1 && runs.length === 2) this.choose(about[0]); // the picture follows the text
     this.tellStory();
+    this.remember();
     this.play(true);
     this.story.querySelector("[name=next]").focus();
   }
 
-  // aim finds the instant at which the present step has happened. It is Infinity if that is not within 5 s from now.
+  // aim finds the instant at which the present step has happened. It is Infinity if that is not within 5 s after its beginning or the last action.
   aim() {
     const { story, steps } = this.setup, step = story.steps[steps.length - 1], begin = Math.min(steps.at(-1), longest), from = step.act ? soon(begin) : begin;
+    const acted = Math.min(longest, Math.max(from, ...this.setup.systems.flatMap((s) => this.setup.actions[s].map((a) => a.end || a.at))));
     this.goal = Math.max(...Object.entries(this.runs).map(([s, r]) => {
       r.learn(from);
       if (step.act?.[s]?.(r.at(begin), r).some(([, server]) => !server)) return Infinity; // there is no leader, or no follower
-      return step.until[s] ? r.find(step.until[s], from, Math.max(0, this.t - from) + 5000) : 0;
+      return step.until[s] ? r.find(step.until[s], from, Math.max(0, acted - from) + 5000) : 0;
     }));
   }
 
   // back undoes the last step.
   back() {
     const begin = this.setup.steps.pop();
-    this.goal = 0;
     this.change(this.before(begin), begin);
-    this.tellStory();
     this.play(false);
     this.story.querySelector("[name=next]").focus();
   }

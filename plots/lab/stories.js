@@ -6,7 +6,7 @@ const ids = (s) => s.nodes.slice(1).map((n) => n.id);
 const voters = (s, run) => s.nodes.slice(1, run.voters + 1);
 const others = (s, run, ...not) => voters(s, run).map((n) => n.id).filter((id) => !not.includes(id));
 const serves = (s) => leaderOf(s) > 0;
-const answered = (s, run) => s.requests.length === run.request.settings.Requests.length && s.requests.every((r) => r.answer !== undefined);
+const answered = (s, run) => s.requests.length === run.request.settings.Requests.filter((r) => parseFloat(r.At) <= s.at).length && s.requests.every((r) => r.answer !== undefined);
 const holds = (n, value) => n.log.some((e) => e.value === value);
 const applied = (n, value) => n.log.slice(0, committedIn(n)).some((e) => e.value === value);
 const settled = (s) => serves(s) && s.nodes.slice(1).every((n) => !n.up || (n.active && (n.id === leaderOf(s) || n.leader === leaderOf(s)) && n.committed === s.nodes[leaderOf(s)].committed));
