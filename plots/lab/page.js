@@ -113,7 +113,13 @@ class Page {
     this.draw();
   }
 
-  remember() { history.replaceState(null, "", "#" + this.setup.address(this.t)); }
+  // remember returns the address of what is shown, and gives it to the browser. A browser ignores frequent changes: then it tries again.
+  remember() {
+    const address = `${location.href.split("#")[0]}#${this.setup.address(this.t)}`;
+    history.replaceState(null, "", address);
+    if (location.href !== address) this.retry ||= setTimeout(() => { this.retry = 0; this.remember(); }, 1000);
+    return address;
+  }
 
   seek(to) {
     this.t = Math.max(0, Math.min(to, this.seen));
@@ -156,9 +162,10 @@ class Page {
       } else this.draw();
     }
     for (const r of runs) {
-      r.learn(this.playing || !this.t ? this.t : this.t + ahead); // a paused picture must not depend on the speed of the machine
-      r.learn(this.t + ahead, performance.now() + 6); // the rest in the next frames
-      if (r.known < this.t + ahead) this.draw();
+      const far = this.t + Math.max(ahead, r.held); // on a slow network, a message needs longer to reach its fate
+      r.learn(this.playing || !this.t ? this.t : far); // a paused picture must not depend on the speed of the machine
+      r.learn(far, performance.now() + 6); // the rest in the next frames
+      if (r.known < far) this.draw();
     }
     this.seen = Math.max(this.seen, this.t);
     for (const s of this.stages) s.draw();
@@ -210,6 +217,10 @@ class Page {
 
   // change continues from an instant with other actions.
   change(actions, at) {
+    if (at > longest) {
+      this.notice.textContent = t("limit");
+      return;
+    }
     const old = this.setup.actions;
     this.setup.actions = actions;
     try {
@@ -259,7 +270,7 @@ class Page {
   // next begins the next step of the story, and lets the servers run until it has happened.
   next() {
     const { story, steps } = this.setup, step = story.steps[steps.length];
-    this.t = Math.ceil(Math.max(this.t, this.goal) * 10 - 1e-6) / 10;
+    this.t = Math.min(longest, Math.ceil(Math.max(this.t, this.goal) * 10 - 1e-6) / 10);
     steps.push(this.t);
     const runs = Object.entries(this.runs), lists = {};
     for (const [s, r] of runs) {
@@ -289,7 +300,7 @@ class Page {
 
   // back undoes the last step.
   back() {
-    const begin = this.setup.steps.pop();
+    const begin = Math.min(this.setup.steps.pop(), longest);
     this.change(this.before(begin), begin);
     this.play(false);
     this.story.querySelector("[name=next]").focus();
@@ -341,7 +352,7 @@ class Page {
     const d = this.dialog("share");
     make("p", {}, d, t("address"));
     const area = make("textarea", { readonly: "", rows: 3, "aria-label": t("address") }, d);
-    area.value = location.href;
+    area.value = this.remember();
     const copied = make("button", { type: "button", name: "copy", onclick: () => { area.select(); navigator.clipboard?.writeText(area.value); copied.textContent = t("copied"); } }, d, t("copy"));
     make("p", {}, d, t("checksum", this.t.toFixed(1)));
     for (const s of this.setup.systems) make("code", {}, d, `${s} ${this.runs[s].checksum(this.t)}`);

@@ -74,6 +74,8 @@ class Setup {
     for (const system in worlds) this.actions[system] = (q.get(system) || "").split(",").filter(Boolean).map(read);
     const first = worlds[this.systems[0]].settings; // a scenario has nothing to see before its faults
     this.at = Math.max(0, +(q.get("at") ?? (first.Faults?.length ? mean(first.Warmup) : 0)) || 0);
+    const [system, index] = (q.get("vote") || "").split("_");
+    this.vote = systems.includes(system) && /^\d+$/.test(index) ? { at: instant(this.at), system, index: +index } : null; // the selected one of several at an instant
   }
 
   get systems() { return this.system === "both" ? Object.keys(this.worlds) : [this.system]; }
@@ -97,6 +99,7 @@ class Setup {
     if (this.seed !== null) parts.push(`seed=${this.seed}`);
     for (const k in this.knobs) parts.push(`${k}=${this.knobs[k]}`);
     for (const s of this.systems) if (this.actions[s].length) parts.push(`${s}=${this.actions[s].map(write).join(",")}`);
+    if (this.vote?.at === at) parts.push(`vote=${this.vote.system}_${this.vote.index}`);
     return [...parts, `at=${at}`].join("&");
   }
 

@@ -263,7 +263,11 @@ class Stage {
     }
     this.listed = list;
     list.forEach((v, i) => {
-      const onclick = () => { this.chosen = v; this.page.seek(v.at); };
+      const onclick = () => {
+        const at = instant(v.at), all = votesAt(this.run, at);
+        this.page.setup.vote = all.length > 1 ? { at, system: this.system, index: all.indexOf(v) } : null;
+        this.page.seek(v.at);
+      };
       const b = host.children[i + 1] || make("button", { type: "button", title: explain(v), class: v.refused && "refused", onclick }, host, `${v.node}\u2192${v.peer}`);
       const now = this.voting.includes(v);
       if (now && !b.drawn?.["aria-pressed"]) host.scrollLeft = Math.min(b.offsetLeft, Math.max(host.scrollLeft, b.offsetLeft + b.offsetWidth - host.clientWidth));
@@ -275,7 +279,8 @@ class Stage {
   drawTold(s) {
     const steps = this.run.steps, lines = [], late = this.run.late(s), now = this.page.t;
     if (!now) lines.push(["", t(this.run.protocol)]);
-    const vote = this.voting.includes(this.chosen) ? this.chosen : this.voting.at(-1);
+    const chosen = this.page.setup.vote;
+    const vote = (chosen?.at === now && chosen.system === this.system && this.voting[chosen.index]) || this.voting.at(-1);
     if (vote) lines.push([`${vote.at.toFixed(1)} ms `, explain(vote)]);
     for (let i = after(steps, now) - 1; i >= 0 && now && lines.length < 2; i--) {
       const line = vote && steps[i].vote === vote ? "" : this.words(steps[i]);
