@@ -235,8 +235,9 @@ class Page {
     this.t = this.seen = at;
     for (const r of Object.values(this.runs)) r.learn(at);
     if (this.setup.story && this.setup.steps.length) { // the action can prevent the step of a story, or make it possible again
+      const missed = this.goal === Infinity;
       this.aim();
-      this.tellStory();
+      if (missed !== (this.goal === Infinity)) this.tellStory();
     }
     this.remember();
     this.draw();
@@ -302,6 +303,7 @@ class Page {
   back() {
     const begin = Math.min(this.setup.steps.pop(), longest);
     this.change(this.before(begin), begin);
+    this.tellStory();
     this.play(false);
     this.story.querySelector("[name=next]").focus();
   }
