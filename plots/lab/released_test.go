@@ -1,0 +1,70 @@
+package lab_test
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"raftzab/plots/browser"
+)
+
+// A released is an address that the page of a release wrote, and what a copy of that page showed for it.
+type released struct {
+	Name    string   `json:"name"`
+	Address string   `json:"address"`
+	Shows   []string `json:"shows"`
+}
+
+// understood opens an address. It returns what the page shows of it, and which actions the simulation gets.
+// Nothing of this depends on the times of simulated events or on the winner of an election.
+func understood(b *browser.Page, address string) []string {
+	b.Helper()
+	evaluate[bool](b, `window.realOpen ??= raftzab.open;
+		window.opened = [];
+		raftzab.open = (text) => { opened.push(JSON.parse(text)); return realOpen(text); };
+		return true`)
+	open(b, address)
+	return evaluate[[]string](b, `const texts = (root, selector) => [...root.querySelectorAll(selector)].map((e) => e.textContent);
+		const lines = [], add = (name, list) => lines.push(...list.filter(Boolean).map((text) => name + ": " + text));
+		add("notice", texts(document, ".notice"));
+		add("time", texts(document, "output"));
+		add("story", [...document.querySelector(".story h2")?.childNodes ?? []].map((e) => e.textContent));
+		driver.press("[name=setup]");
+		add("set-up", [[...document.querySelectorAll("dialog input")].map((e) => e.name + "=" + e.value).join(" ")]);
+		document.querySelector("dialog").remove();
+		for (const stage of document.querySelectorAll(".stage")) {
+			const name = stage.querySelector("h2").textContent;
+			add(name + " servers", [texts(stage, ".server .number").join(" ")]);
+			add(name + " observers", [texts(stage, ".server:has(rect) .number").join(" ")]);
+			add(name + " down", [texts(stage, ".down .number").join(" ")]);
+			add(name + " paused", [texts(stage, ".paused .number").join(" ")]);
+			for (const kind of ["cut", "slow"]) add(name + " " + kind + " links", [stage.querySelectorAll(".links ." + kind).length]);
+			add(name + " button", texts(stage, ".faults [name=end]:enabled"));
+			add(name + " client", texts(stage, ".client b").map((text) => text.replace(": ", "")).sort()); // the network decides the order
+		}
+		const plain = (x) => Object.entries(x).map(([k, v]) => k + "=" + (Array.isArray(v) ? v.join("|") : v)).join(" ");
+		for (const { system, settings } of opened) add(system + " gets", [...settings.Faults, ...settings.Requests].map(plain));
+		return lines`)
+}
+
+func TestReleasedAddressesShowTheSameRun(t *testing.T) {
+	text, err := os.ReadFile(filepath.FromSlash("testdata/34056ce/addresses.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var all []released
+	err = json.Unmarshal(text, &all)
+	if err != nil || len(all) == 0 {
+		t.Fatalf("%d addresses: %v", len(all), err)
+	}
+	b := start(t, 1440, 900)
+	for _, r := range all {
+		got := understood(b, r.Address)
+		if !slices.Equal(got, r.Shows) {
+			t.Errorf("%s: %s\nshows: %q\nand not: %q", r.Name, r.Address, differing(got, r.Shows), differing(r.Shows, got))
+		}
+	}
+	b.Sound()
+}
