@@ -93,7 +93,8 @@ func TestAFaultEndsAfterAnActionInTheOtherSystem(t *testing.T) {
 	place := `return document.querySelector("` + raft + `[name=end]:last-child").offsetLeft`
 	before := evaluate[float64](b, place)
 	click(b, raft+"[name=end]")
-	if after := evaluate[float64](b, place); after != before {
+	after := evaluate[float64](b, place)
+	if after != before {
 		t.Errorf("the second fault's button was at %v and is at %v: a second click would end this fault, too", before, after)
 	}
 	click(b, raft+"[name=end]:last-child")

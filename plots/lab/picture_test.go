@@ -25,7 +25,8 @@ func TestEachVoteHasItsReason(t *testing.T) {
 		{"system=zab&servers=3&zab=0.1-450_crash_1,400-450_crash_2,400_crash_3&at=500", "The later epoch wins: 1 > 0"},
 	} {
 		open(b, c.address)
-		if got := evaluate[string](b, `return [...document.querySelectorAll(".ballots button")].map(e => e.title).join("\n")`); !strings.Contains(got, c.reason) {
+		got := evaluate[string](b, `return [...document.querySelectorAll(".ballots button")].map(e => e.title).join("\n")`)
+		if !strings.Contains(got, c.reason) {
 			t.Errorf("%s lacks %q:\n%s", c.address, c.reason, got)
 		}
 	}
@@ -43,7 +44,8 @@ func TestTheTimelineStaysInItsPlace(t *testing.T) {
 			open(b, "at=400&system="+system)
 			click(b, raft+"[data-server='1'] [role=button]")
 			click(b, raft+"[name=write]")
-			if after := evaluate[int](b, place); after != before {
+			after := evaluate[int](b, place)
+			if after != before {
 				t.Errorf("%s at %d px: the timeline moves from %d to %d", system, width, before, after)
 			}
 		}
