@@ -9,6 +9,13 @@ import (
 	"raftzab/plots/browser"
 )
 
+// toggled waits until the page has handled the toggle events so far, in which it loads pictures and builds tables.
+// The browser delivers these events in order.
+func toggled(b *browser.Page) {
+	b.Helper()
+	browser.Await[bool](b, `const d = document.createElement("details"); await new Promise(done => { d.ontoggle = done; d.open = true }); return true`)
+}
+
 // to goes where a link of the page leads.
 func to(b *browser.Page, id string) {
 	b.Helper()
@@ -16,6 +23,7 @@ func to(b *browser.Page, id string) {
 		document.querySelector('a[href="#`+id+`"]').click(); return document.getElementById("`+id+`").getBoundingClientRect().top`); top < -1 || top > 1000 {
 		b.Errorf("after a click on a link to #%s it is %v pixels from the top", id, top)
 	}
+	toggled(b)
 	b.Screenshot(id)
 }
 
@@ -37,7 +45,10 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 	with := r.Scenarios[slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return len(s.Figures) > 0 && s.tests(judged.ID) })]
 	to(b, with.Name)
 	to(b, "election-latency") // which has pictures
-	if broken := browser.Evaluate[int](b, `const shown = [...document.images].filter(i => i.src); return shown.length < 2 ? -1 : shown.filter(i => i.complete && !i.naturalWidth).length`); broken != 0 {
+	broken := browser.Evaluate[int](b, `const shown = [...document.images].filter(i => i.src);
+		await Promise.allSettled(shown.map(i => { i.loading = "eager"; return i.decode() }));
+		return shown.length < 2 ? -1 : shown.filter(i => !i.naturalWidth).length`)
+	if broken != 0 {
 		t.Errorf("%d pictures are broken; -1: that of the scenario is not loaded", broken)
 	}
 
@@ -46,6 +57,7 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 	if built := browser.Evaluate[bool](b, inCells+`details.open = true; return !!details.querySelector("table")`); built {
 		t.Error("a table is there before it is opened")
 	}
+	toggled(b)
 	for _, c := range []struct{ name, order string }{{"sorted", "ascending"}, {"sorted-again", "descending"}} {
 		wrong := browser.Evaluate[string](b, inCells+`const table = details.querySelector("table"), heads = [...table.tHead.rows[0].cells];
 			const column = heads.findIndex(c => c.textContent === "seconds"), head = heads[column];
