@@ -28,8 +28,8 @@ Git, because scenario and seed reproduce them byte for byte. A new file is accep
 original file. Files of hashicorp/raft are an exception: they are a new sample of the same distribution. Files that exist
 are not created again.
 
-Old and new data are never mixed. If the simulation model was corrected after the run, no file is added to the folder,
-and the exit code is 1.
+Old and new data are never mixed. If results no longer reproduce, because the simulation model was corrected after the
+run, no file is added to their folder, and the exit code is 1.
 
   raftzab data
   raftzab data results/reference/split-votes`,

@@ -2,6 +2,7 @@ package main
 
 import (
 	"errors"
+	"fmt"
 	"io/fs"
 	"maps"
 	"path/filepath"
@@ -15,6 +16,29 @@ import (
 )
 
 const noResults = "no results yet"
+
+// upToDate reports whether a scenario need not run, and says so. Otherwise it notes the reason to run it.
+func (j *job) upToDate(s *experiments.Scenario) bool {
+	dir, why := j.dirOf(s), "--force"
+	if !j.force {
+		why = j.outdated(s, dir)
+	}
+	switch {
+	case len(s.Cells)+len(s.Skipped()) == 0:
+		fmt.Fprintf(j.stderr, "%s has nothing to run with these flags; use --tier full\n", s.Name)
+	case why == "":
+		fmt.Fprintf(j.stderr, "%s: %s already has the results of this scenario, flags and program; use --force to run it again\n", s.Name, dir)
+	case !j.force && j.full(s, dir):
+		fmt.Fprintf(j.stderr, "%s: %s has results of the full tier, and --tier quick does not replace them; use --force to replace them\n", s.Name, dir)
+	default:
+		if j.reasons == nil {
+			j.reasons = map[string][]string{}
+		}
+		j.reasons[why] = append(j.reasons[why], s.Name)
+		return false
+	}
+	return true
+}
 
 // outdated says why a folder does not hold what running the scenario would write; "" if it does.
 func (j *job) outdated(s *experiments.Scenario, dir string) (why string) {

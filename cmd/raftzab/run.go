@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"maps"
 	"path/filepath"
 	"slices"
@@ -253,72 +252,6 @@ func (j *job) announce(scenarios []*experiments.Scenario) {
 			break
 		}
 	}
-}
-
-// upToDate reports whether a scenario need not run, and says so. Otherwise it notes the reason to run it.
-func (j *job) upToDate(s *experiments.Scenario) bool {
-	dir, why := j.dirOf(s), "--force"
-	if !j.force {
-		why = j.outdated(s, dir)
-	}
-	switch {
-	case len(s.Cells)+len(s.Skipped()) == 0:
-		fmt.Fprintf(j.stderr, "%s has nothing to run with these flags; use --tier full\n", s.Name)
-	case why == "":
-		fmt.Fprintf(j.stderr, "%s: %s already has the results of this scenario, flags and program; use --force to run it again\n", s.Name, dir)
-	case !j.force && j.full(s, dir):
-		fmt.Fprintf(j.stderr, "%s: %s has results of the full tier, and --tier quick does not replace them; use --force to replace them\n", s.Name, dir)
-	default:
-		if j.reasons == nil {
-			j.reasons = map[string][]string{}
-		}
-		j.reasons[why] = append(j.reasons[why], s.Name)
-		return false
-	}
-	return true
-}
-
-// refreshOutputs brings the figures and texts of finished results up to date with their scenario.
-func (j *job) refreshOutputs(s *experiments.Scenario) error {
-	dir := j.dirOf(s)
-	j.wrote(s, dir)
-	if r := figuresFor(s, dir); !r.Drawn() {
-		switch _, err := draw(r); {
-		case errors.Is(err, fs.ErrNotExist) && !hasManifest(dir): // only a journal is there
-			return nil
-		case err != nil:
-			return fail(exitEnvironment, "%s: the figures have changed, but cannot be drawn: %w", s.Name, err)
-		}
-		fmt.Fprintf(j.stderr, "%s: the figures have changed and were drawn again\n", s.Name)
-	}
-	if err := reword(dir, s.Text); err != nil {
-		return fail(exitEnvironment, "%s: the texts have changed, but cannot be written: %w", s.Name, err)
-	}
-	return nil
-}
-
-// wrote notes where the results of a scenario are.
-func (j *job) wrote(s *experiments.Scenario, dir string) {
-	if j.written == nil {
-		j.written = map[string]string{}
-	}
-	j.written[s.Name] = dir
-}
-
-// reword writes the present text of a scenario into its results. After kill -9 there may be only a
-// journal, which has no texts.
-func reword(dir string, text []byte) error {
-	d, err := results.Describe(dir)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && d.Manifest.Text == string(text) {
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-	if err := experiments.Reword(d, text); err != nil {
-		return err
-	}
-	return d.Rewrite(dir)
 }
 
 // settle makes a place for live cells, if there are any that can run here: a folder

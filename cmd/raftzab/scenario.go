@@ -122,37 +122,6 @@ func (m *measuring) whole(home *store.Run) (err error) {
 	return m.ended()
 }
 
-// commit writes manifest, summary and figures, and then replaces the results of the folder. It returns
-// where the new results are.
-func (m *measuring) commit(home *store.Run) (dir string, hasFigures bool, err error) {
-	if err := m.folder.Place(m.manifest, m.world); err != nil {
-		m.folder.Abandon()
-		return "", false, writeFailure(err)
-	}
-	written, undrawn := marks.Draw(marks.Request{Dir: home.Staged(), Scenario: m.s.Text, Beside: m.beside})
-	if undrawn != nil {
-		undrawn = fail(exitEnvironment, "%s: cannot draw the figures: %w\nthe trials are kept: correct this, then run the same command again", m.s.Name, undrawn)
-	}
-	if err := errors.Join(m.keepConfirmation(home), m.folder.Close()); err != nil {
-		return "", false, errors.Join(undrawn, writeFailure(err))
-	}
-	nothingRan := len(m.world.Cells) == 0 && store.Finished(home.Dir)
-	complete := undrawn == nil && m.failed == nil && !m.stranded && !nothingRan
-	if dir, err = home.Commit(complete); err != nil {
-		return "", false, errors.Join(undrawn, writeFailure(err))
-	}
-	m.wrote(m.s, dir)
-	if dir != home.Dir {
-		fmt.Fprintf(m.stderr, "%s: this run is not complete, so the results in %s stay; its finished trials are in %s\n", m.s.Name, home.Dir, dir)
-	}
-	return dir, len(written) > 1, undrawn // the first file is the summary
-}
-
-// writeFailure adds the remedy to an error in writing results.
-func writeFailure(err error) error {
-	return fail(exitEnvironment, "%w\nthe run has stopped, and finished trials are kept: make room on the disk or correct the error, then run the same command again", err)
-}
-
 // unavailable says why a cell cannot run on this machine; empty if it can.
 func unavailable(cell *run.Cell) string {
 	system, err := run.Lookup(cell.System)

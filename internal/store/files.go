@@ -120,7 +120,10 @@ func adoptFigures(l *owned.List, figures []figure.Figure) {
 // FigureFiles returns the files that a figure can have.
 func FigureFiles(f figure.Figure) []string {
 	stem := Figures + f.Name
-	names := []string{stem + ".txt", stem + ".csv"}
+	names := []string{stem + ".txt"}
+	if !slices.Contains([]string{figure.Timeline, figure.Rate, figure.Visibility}, f.Mark) {
+		names = append(names, stem+".csv")
+	}
 	if f.Mark != figure.Table {
 		names = append(names, stem+".svg", stem+".png", stem+".pdf", stem+".pgf")
 	}

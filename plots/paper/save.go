@@ -2,7 +2,6 @@ package paper
 
 import (
 	"bytes"
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,6 +12,9 @@ import (
 )
 
 const bibliography = "references.bib"
+
+// included are the files that every document includes.
+var included = []string{"numbers.tex", "figures.tex", "claims.tex", "medians.tex", "notes.tex"}
 
 // typeset are the files that pdflatex and bibtex make of the document.
 var typeset = []string{"raftzab.pdf", "raftzab.aux", "raftzab.log", "raftzab.bbl", "raftzab.blg"}
@@ -27,14 +29,17 @@ var (
 )
 
 // save writes the files of the document into a folder, and lists the files of LaTeX as raftzab's too.
+// In a folder without a list, it recognizes a whole document by its main file.
 func save(dir string, files map[string][]byte) error {
 	list := owned.Read(dir)
 	sum := func(name string) string {
 		text, _ := os.ReadFile(list.Path(name)) // a missing file matches no sum
 		return owned.Sum(text)
 	}
-	if s := sum(Document); !list.Has(Document) && (slices.Contains(releasedDocuments, s) || s == owned.Sum(document)) {
-		list.Adopt(slices.AppendSeq(slices.Clone(typeset), maps.Keys(files))...)
+	s := sum(Document)
+	lacks := func(name string) bool { return !list.Exists(name) }
+	if !list.Has(Document) && (slices.Contains(releasedDocuments, s) || s == owned.Sum(document)) && !slices.ContainsFunc(included, lacks) {
+		list.Adopt(slices.Concat([]string{Document, bibliography}, included, typeset)...)
 		list.Adopt(releasedParts(dir)...)
 		if sum(bibliography) != releasedBibliography {
 			list.Forget(bibliography)
@@ -51,7 +56,7 @@ func save(dir string, files map[string][]byte) error {
 func releasedParts(dir string) (names []string) {
 	for _, tex := range glob.In(dir, "figures.tex") {
 		text, _ := os.ReadFile(tex) // what cannot be read includes nothing
-		for _, m := range included.FindAllSubmatch(text, -1) {
+		for _, m := range picturePath.FindAllSubmatch(text, -1) {
 			names = append(names, string(m[1]))
 		}
 	}
@@ -63,4 +68,4 @@ func releasedParts(dir string) (names []string) {
 	return names
 }
 
-var included = regexp.MustCompile(`\{(figures/[^{}]+)\}`)
+var picturePath = regexp.MustCompile(`\{(figures/[^{}]+)\}`)
