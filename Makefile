@@ -47,8 +47,11 @@ reference: setup $(BIN) ## for maintainers: bring results/reference up to date; 
 	@$(BIN) report results/reference >/dev/null
 	@git restore results/reference/report.html 2>/dev/null || true
 
-quick: ## the tests for each change, without live systems, browsers and long simulations: one minute
-	@$(GO) test -vet=off -short ./cmd/raftzab ./experiments ./bench/run ./...
+# Most tests of these packages need real processes or a browser.
+SLOW := bench/live(/host|/lan)?|bench/baseline/(zookeeper.*|hashicorpnode)|bench/load/compare|plots/(lab|spacetime)
+
+quick: ## the tests for each change: no live systems, browsers or long simulations; one minute
+	@$(GO) test -vet=off -short ./cmd/raftzab $$($(GO) list ./... | grep -vE '^raftzab/($(SLOW))$$')
 
 # The slowest packages come first: otherwise one of them runs alone at the end. make lint runs go vet.
 test: setup ## run all tests

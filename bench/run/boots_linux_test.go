@@ -40,6 +40,9 @@ func onBoots(t *testing.T, trials []booted, want map[int]int) {
 }
 
 func TestALiveCellSpreadsItsTrialsOverItsBoots(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	cell := servedCells(t, 5, "raft")[0]
 	cell.Turns, cell.Boots = false, 2
 	var all, rest []booted
@@ -58,6 +61,9 @@ func TestALiveCellSpreadsItsTrialsOverItsBoots(t *testing.T) {
 }
 
 func TestCellsInTurnsBootTogether(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	cells := servedCells(t, 2, "raft") // with common servers
 	all, options := make([][]booted, len(cells)), make([]Options, len(cells))
 	for i, c := range cells {
@@ -94,6 +100,9 @@ func TestTurnsGoBootByBoot(t *testing.T) {
 }
 
 func TestCellsHaveTheMachineToThemselvesFromBootToBoot(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	cells := servedCells(t, 2, "raft", "zab")
 	cells = []*Cell{cells[0], cells[2]}
 	all, options := make([][]booted, len(cells)), make([]Options, len(cells))
@@ -128,6 +137,9 @@ func TestCellsHaveTheMachineToThemselvesFromBootToBoot(t *testing.T) {
 }
 
 func TestServersThatAreNewForEachTrialAreBootsOfTheirOwn(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	cell := servedCells(t, 2, "raft")[0]
 	cell.Turns, cell.Boots, cell.Settings.Cluster.Absent = false, 1, []NodeID{3}
 	var all []booted

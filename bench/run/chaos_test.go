@@ -23,6 +23,9 @@ func unruly(system string, trials int) *Cell {
 // Every simulated system is struck, and serves again when all is mended; the same
 // seed gives the same, whatever the number of jobs.
 func TestChaosStrikesAndIsMended(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	for _, system := range []string{"raft", "zab", "etcd", "hashicorp"} {
 		s, err := Lookup(system)
 		if err != nil {

@@ -26,6 +26,9 @@ func anywhere(t *testing.T, cell *Cell) *Cell {
 // Every live system elects a leader without a server that is absent, which comes when
 // it is started, and follows.
 func TestAnAbsentProcessComesWhenItIsStarted(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	t.Parallel()
 	for _, system := range []string{"raft", "zab", "hashicorp", "zookeeper"} {
 		t.Run(system, func(t *testing.T) {
@@ -53,6 +56,9 @@ func TestAnAbsentProcessComesWhenItIsStarted(t *testing.T) {
 // A trial begins with the servers that the settings say, on empty disks, though the
 // trial before has started the others.
 func TestLiveJoinsAreMeasured(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	t.Parallel()
 	for _, system := range []string{"raft", "zab", "hashicorp"} {
 		t.Run(system, func(t *testing.T) {
@@ -77,6 +83,9 @@ func TestLiveJoinsAreMeasured(t *testing.T) {
 // A leader whose links flap is replaced, over a network of real packets too, and
 // follows when they are up to stay.
 func TestLiveLinksFlap(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	t.Parallel()
 	cell := anywhere(t, liveCell("raft", 200*ms))
 	if cell.Loopback {

@@ -115,6 +115,9 @@ func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
 // greater term, each time; one that is away for less does not, nor does one that asks
 // before (PreVote). Zab's leader stays: nobody believes a server that is alone.
 func TestAFlappingFollowerCostsRaftItsLeaderUnlessItAsksBefore(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	follower := fault.Target{Who: fault.Follower}
 	for _, c := range []struct {
 		system      string

@@ -29,6 +29,9 @@ var (
 // not given to the disk survives it: an fsync that does nothing is not found here,
 // but in bench/live/wal, whose tests have a disk that forgets.
 func TestNothingIsLostToKills(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	t.Parallel()
 	for _, c := range []struct {
 		system string

@@ -185,6 +185,9 @@ func TestLoadIsTheSameAgain(t *testing.T) {
 // what reads did not see is what was stale, and what was applied or not is what the
 // rows of the trials say.
 func TestHistogramsAreOfAllTrials(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	for _, system := range []string{"raft", "zab", "hashicorp"} {
 		cell := busy(system, 12, func(s *Settings) { s.Workload.Attach, s.Workload.Batches = "followers", 10 })
 		var first []results.Visibility

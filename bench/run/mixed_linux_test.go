@@ -14,6 +14,9 @@ import (
 
 // One of our servers succeeds the other, and leads a real one. In the end all logs are equal.
 func TestAMixedEnsembleFailsOver(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	c := liveCell("mixed", 800*ms)
 	c.Settings.Zab.Ours, c.Loopback = 2, true
 	c.Settings.Faults = []Planned{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}, For: 500 * ms}}

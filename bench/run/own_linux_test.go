@@ -7,6 +7,9 @@ import (
 
 // A process gets the timeout of its server, which may be its own.
 func TestEachProcessIsToldItsTimeout(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	cell := liveCell("raft", 500*ms)
 	cell.Loopback = true
 	cell.Settings.Nodes = []Node{{ID: []NodeID{2}, Timeout: Range{300 * ms, 400 * ms}}}

@@ -10,6 +10,9 @@ import (
 
 // The servers of products elect a new leader, and serve, after each fault.
 func TestServersOfProductsFailOver(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	for name, timeout := range map[string]Duration{"etcd-server": 300 * ms, "consul-server": 1000 * ms} {
 		system, err := Lookup(name)
 		if err != nil {

@@ -59,6 +59,9 @@ func children(t *testing.T) (pids []string) {
 }
 
 func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	cells := servedCells(t, 2, "raft", "hashicorp", "zab", "zookeeper")
 	var order []string
 	options := make([]Options, len(cells))
@@ -116,6 +119,9 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 }
 
 func TestJVMsGetWritesThatAreNotMeasured(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	cells := servedCells(t, 1, "zookeeper")[:1]
 	s := &cells[0].Settings
 	s.Workload.Reads, s.Workload.Keys, s.Workload.Warmup, s.Zab.JVMWarmup = 1, 1, 0, 3000*ms
@@ -137,6 +143,9 @@ func TestJVMsGetWritesThatAreNotMeasured(t *testing.T) {
 }
 
 func TestTurnsThatAreInterruptedKeepWhatHadEndedAndLeaveNobody(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	cells := servedCells(t, 1000, "zab")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
@@ -160,6 +169,9 @@ func TestTurnsThatAreInterruptedKeepWhatHadEndedAndLeaveNobody(t *testing.T) {
 
 // What ends the servers of one system ends its cells, and the others go on.
 func TestServersThatFailEndTheirCellsAlone(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	cells := servedCells(t, 2, "raft", "zab")
 	cells[0].Settings.Raft.Heartbeat, cells[1].Settings.Raft.Heartbeat = -1, -1 // no node takes it
 	sums, err := Turns(t.Context(), cells, make([]Options, len(cells)))

@@ -32,6 +32,9 @@ func runInRoot(t *testing.T, program string, args ...string) (string, error) {
 
 // testdata/506c419/program is what somebody else may have written with that release.
 func TestReleasedProgramCompilesAndPrintsTheSame(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a program")
+	}
 	want := string(read(t, oldest.path(t, "program.txt")))
 	source := "./" + path.Join("cmd/raftzab/testdata", oldest.commit, "program")
 	got, err := runInRoot(t, "go", "run", source, filepath.Join(copied(t), "elections"), oldest.path(t, "scenarios/elections.toml"))

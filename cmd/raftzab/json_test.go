@@ -234,6 +234,9 @@ func TestCompareSaysTheSameAsJSON(t *testing.T) {
 }
 
 func TestListAndDoctorSayTheSameAsJSON(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	t.Chdir(t.TempDir())
 	text := held(t, "list")
 	var all catalogue

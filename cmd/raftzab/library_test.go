@@ -9,6 +9,9 @@ import (
 var programAndOutput = regexp.MustCompile("(?ms)^```go\n(.*?)^```\n\n```\n(.*?)^```")
 
 func TestTheProgramOfTheLibraryPagePrintsWhatThePageSays(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a program")
+	}
 	page := read(t, filepath.Join(root(t), "docs", "library.md"))
 	parts := programAndOutput.FindSubmatch(page)
 	if parts == nil {

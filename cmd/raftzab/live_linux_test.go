@@ -282,6 +282,9 @@ func interfaces(t *testing.T) (names []string) {
 // namespaces go with their last process, the devices with the switch, and the reaper
 // removes the files.
 func TestNothingIsLeftOfALiveRun(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	quota := "0.5"
 	if lan.Limitable() != nil {
 		quota = "0.0"
@@ -390,6 +393,9 @@ func over(pid int) bool {
 // A user's run makes its machines in namespaces of the user's own, and what it
 // leaves is the user's.
 func TestAUserRunsLiveCellsOverTheSwitch(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	t.Parallel()
 	r := start(t, true, "SYSTEMS", `"raft"`, "TRIALS", "1")
 	r.skipIfNobody(true)

@@ -50,6 +50,9 @@ func liveIn(t *testing.T, dir string, filling ...string) []string {
 // Every system that is run as processes loses its leader twice and gets another, the
 // first time in the trial that is not counted, over a switch where one can be made.
 func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	t.Parallel()
 	where, kind := "false", "power-off"
 	if err := lan.Possible(); err != nil {

@@ -77,7 +77,7 @@ election_timeout = "50ms-100ms"
 // cannot write.
 func TestNoSequenceOfCommandsLosesWork(t *testing.T) {
 	if testing.Short() {
-		t.Skip("slow")
+		t.Skip("runs real processes")
 	}
 	for seed := range uint64(*sequences) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {

@@ -155,6 +155,9 @@ func TestTheHelpListsAllExitCodes(t *testing.T) {
 }
 
 func TestListAndDoctorNameEverySystem(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	t.Chdir(root(t))
 	for _, text := range []string{held(t, "list"), held(t, "doctor", "--out", t.TempDir())} {
 		for _, name := range []string{"raft", "zab", "etcd", "hashicorp", "zookeeper"} {

@@ -35,6 +35,9 @@ rate    = 1000.0
 `
 
 func TestTheHeapHasRoomBesideTheBuffersOfZooKeepersClients(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
 	if _, err := zookeeper.Find(); err != nil {
 		t.Skip(err)
 	}

@@ -69,6 +69,9 @@ func change(t *testing.T, name, before, after string) {
 }
 
 func TestEveryBuildNamesItsCommitAndOnlyCodeMakesResultsOld(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a program")
+	}
 	dir, elsewhere := checkout(t), t.TempDir()
 	installed := filepath.Join(dir, "prefix", "bin", "raftzab")
 	ran := func() (again bool, d *results.Data) {

@@ -28,6 +28,9 @@ func to(b *browser.Page, id string) {
 }
 
 func TestAReaderWalksThroughThePage(t *testing.T) {
+	if testing.Short() {
+		t.Skip("needs a browser")
+	}
 	r, text := committed(t)
 	page, err := packed([]byte(text))
 	if err != nil {
