@@ -44,7 +44,7 @@ experiments: setup $(BIN) ## run all scenarios into results/: TIER=quick, 10 to 
 # report.html is committed only for a release, so this restores the committed one.
 reference: setup $(BIN) ## for maintainers: bring results/reference up to date; live trials run only where they are outdated
 	@$(BIN) run --out results/reference experiments/*.toml
-	@$(BIN) report results/reference >/dev/null
+	@$(BIN) report results/reference
 	@git restore results/reference/report.html 2>/dev/null || true
 
 # Most tests of these packages need real processes or a browser.
