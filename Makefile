@@ -51,7 +51,7 @@ reference: setup $(BIN) ## for maintainers: bring results/reference up to date; 
 SLOW := bench/live(/host|/lan)?|bench/baseline/(zookeeper.*|hashicorpnode)|bench/load/compare|plots/(lab|spacetime)
 
 quick: ## the tests for each change: no live systems, browsers or long simulations; one minute
-	@$(GO) test -vet=off -short ./cmd/raftzab $$($(GO) list ./... | grep -vE '^raftzab/($(SLOW))$$')
+	@GOGC=400 $(GO) test -vet=off -short ./cmd/raftzab $$($(GO) list ./... | grep -vE '^raftzab/($(SLOW))$$')
 
 # The slowest packages come first: otherwise one of them runs alone at the end. make lint runs go vet.
 test: setup ## run all tests

@@ -22,6 +22,9 @@ var elections = flag.Int("elections", 1000, "elections in each cell of the tests
 // rows measures all cells of a scenario, or those with these swept values, and hands each row over.
 func rows(t *testing.T, file string, o Options, row func(*run.Cell, results.Trial), swept ...string) {
 	t.Helper()
+	if testing.Short() {
+		t.Skip("simulates many trials")
+	}
 	scenarios, err := Load([]string{file}, o)
 	if err != nil {
 		t.Fatal(err)

@@ -138,6 +138,9 @@ func brew(t testing.TB, seed uint64, deaths, more bool, edit func(*Config[note])
 
 // Every promise of the driver, with everything going wrong at once.
 func TestDriverKeepsItsPromisesInAnyStorm(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	for name, c := range map[string]struct {
 		seeds uint64
 		more  bool

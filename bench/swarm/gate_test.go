@@ -220,6 +220,9 @@ func (x *gateTrial) Observe(now Time, node NodeID, e protocols.Event) {}
 
 // Under the faults that find broken promises out, none is broken.
 func TestReadsThatPromiseLinearizabilityAreNeverStale(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	for i := range gates {
 		g := &gates[i]
 		t.Run(g.name, func(t *testing.T) {

@@ -42,6 +42,9 @@ func TestEveryValueOfEverySettingIsDrawnOften(t *testing.T) {
 
 // Leases rest on no clock that drifts further than they allow.
 func TestClocksStayWithinTheBoundOfLeases(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	for seed := uint64(1); seed <= 300; seed++ {
 		s, _ := Record("raft", seed)
 		drifting, bound := 0, s.Raft.ClockDrift

@@ -13,6 +13,9 @@ import (
 // What a seed's run did, told again, gives the same events to the last one; and
 // so does what is read back from a file.
 func TestARecordedStoryGivesTheSameEvents(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	for _, system := range Systems {
 		for seed := uint64(1); seed <= 60; seed++ {
 			drawn := Run(system, seed, nil)

@@ -34,6 +34,9 @@ var jsonCommands = []jsonCommand{
 
 // Scripts find every field with its type. Values may change.
 func TestReleasedJSONHasTheSameFields(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	eachRelease(t, func(t *testing.T, r release) {
 		if len(r.commands) == 0 {
 			return

@@ -19,6 +19,9 @@ import (
 )
 
 func TestReleasedResultsOpenWhole(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	eachRelease(t, func(t *testing.T, r release) {
 		dir := r.copy(t, "results")
 		stored := r.matches(t, "results/*")

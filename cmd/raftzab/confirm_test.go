@@ -22,6 +22,9 @@ func confirmationOf(t *testing.T, dir string) *results.Confirmation {
 }
 
 func TestConfirmJudgesNewDataAndWritesOneFile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	smallFile(t, judging)
 	held(t, "run", "small.toml", "--trials", "40", "--seed", "9")
 	dir := filepath.Join(ownResults, "small")

@@ -12,6 +12,9 @@ import (
 )
 
 func TestEachLineOfTheDoctorSaysWhatItMeans(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	facts := examine(t.TempDir())
 	names := map[string]bool{}
 	for _, f := range facts {

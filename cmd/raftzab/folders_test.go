@@ -100,6 +100,9 @@ func TestAFolderOfResultsFoldersStandsForAll(t *testing.T) {
 }
 
 func TestTheQuickTierDoesNotReplaceTheFullOne(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	smallFile(t, strings.Replace(small, "trials = 3", "trials = 40\nquick = 2", 1))
 	full, quick := []string{"run", "small.toml"}, []string{"run", "small.toml", "--tier", "quick"}
 	dir := filepath.Join(ownResults, "small")

@@ -51,6 +51,9 @@ func fieldsAt(document any, path string) (names []string) {
 var skipping = strings.NewReplacer(`"etcd"`, `"hashicorp"`, "trials = 3\n", "trials = 3\nunsupported = \"skip\"\n").Replace(swept) + "[raft]\ncheck_quorum = false\n"
 
 func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	page := string(read(t, filepath.Join(root(t), "docs", "data.md")))
 	rows := regexp.MustCompile("(?m)^\\| `([a-z]+)` \\| `([a-z.]+)` \\| (.*) \\|$").FindAllStringSubmatch(page, -1)
 	if len(rows) < 6 {

@@ -24,6 +24,9 @@ func TestMergedShardsAreTheUnshardedRun(t *testing.T) {
 }
 
 func TestShardsThatDoNotBelongTogetherAreNotMerged(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	smallFile(t, small)
 	for out, args := range map[string]string{"one": "--shard 1/2", "two": "--shard 2/2", "third": "--shard 1/3", "whole": "", "seed": "--shard 2/2 --seed 8", "fewer": "--shard 2/2 --trials 2", "gone": "--shard 2/2", "edited": "--shard 2/2", "less": "--shard 2/2", "stopped": "--shard 2/2"} {
 		held(t, append([]string{"run", "small.toml", "--out", out}, strings.Fields(args)...)...)
@@ -58,6 +61,9 @@ func TestShardsThatDoNotBelongTogetherAreNotMerged(t *testing.T) {
 }
 
 func TestCompareSetsCellsSideBySide(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	smallFile(t, small)
 	held(t, "run", "small.toml", "--out", "a", "--trials", "120")
 	held(t, "run", "small.toml", "--out", "b", "--trials", "120", "--set", "raft.election_timeout=300ms-600ms", "--systems", "raft,zab")

@@ -33,6 +33,9 @@ var (
 )
 
 func TestEveryCommandThatAPageShowsIsOne(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	t.Chdir(root(t))
 	pages, _ := filepath.Glob("docs/*.md")
 	if len(pages) == 0 {

@@ -81,6 +81,9 @@ holds = "median(raft.reads) > 10 && median(raft.by_role.read_p50_ms) > 0"
 `
 
 func TestAnInterruptedRunGoesOnAndLeavesWhatAnUninterruptedOneDoes(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	smallFile(t, busy)
 	args := []string{"run", "small.toml", "--jobs", "2", "--out"}
 	held(t, append(args, "whole")...)
@@ -133,6 +136,9 @@ func grown(ctx context.Context, journal string, by int64, what func()) {
 
 // Real processes: Ctrl-C, Ctrl-C and kill -9 at random moments.
 func TestAKilledProcessLosesNoMoreThanItsLastSecond(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	dir := t.TempDir()
 	args := []string{"run", "experiments/election-latency.toml", "--systems", "raft,zab,etcd", "--mode", "sim", "--trials", "150", "--out"}
 	run := func(out string, by int64, how syscall.Signal) (said string) {
@@ -165,6 +171,9 @@ func TestAKilledProcessLosesNoMoreThanItsLastSecond(t *testing.T) {
 }
 
 func TestAJournalOfAnotherRunIsNotTakenOver(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	smallFile(t, small)
 	held(t, "run", "small.toml", "--out", "out", "--trials", "2")
 	want := filesIn(t, "out")
@@ -185,6 +194,9 @@ func TestAJournalOfAnotherRunIsNotTakenOver(t *testing.T) {
 }
 
 func TestATornJournalIsReadAsFarAsItIsWhole(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	smallFile(t, small)
 	held(t, "run", "small.toml", "--out", "whole", "--trials", "40")
 	want := filesIn(t, "whole")
@@ -203,6 +215,9 @@ func TestATornJournalIsReadAsFarAsItIsWhole(t *testing.T) {
 }
 
 func TestWhatHasNotChangedIsNotRunAgain(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	smallFile(t, small)
 	args := []string{"run", "small.toml", "--out", "out"}
 	held(t, args...)

@@ -10,6 +10,9 @@ import (
 )
 
 func TestAFullDiskStopsTheRunWithOneMessageAndKeepsFinishedTrials(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	out, run := t.TempDir(), process(t, "run", filepath.Join(root(t), "experiments", "election-latency.toml"), "--mode", "sim", "--case", "crash", "--systems", "raft", "--trials", "5000")
 	run.Args = append(run.Args, "--out", out)
 	full := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -f 400; exec "$@"`, "sh"}, run.Args...)...) // no file may grow over 200 kB

@@ -244,6 +244,9 @@ func TestSwarmRunsEachSeedOfEachSystem(t *testing.T) {
 }
 
 func TestTwoShardsHoldTheRowsAndTheEventsOfTheWhole(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	smallFile(t, swept)
 	held(t, "run", "small.toml", "--out", "whole")
 	held(t, "run", "small.toml", "--out", "one", "--shard", "1/2")

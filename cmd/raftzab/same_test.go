@@ -14,6 +14,9 @@ import (
 // checksums over all events) and figures in every process, however many
 // processors and jobs there are. Loss makes packets draw more often.
 func TestTheSameSeedGivesTheSameBytesInEveryProcess(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	const trials = 30
 	var first map[string][32]byte
 	for _, c := range []struct{ processors, jobs int }{{1, 1}, {1, 2}, {2, 1}, {2, 2}} {

@@ -130,6 +130,9 @@ func TestTheSummaryWarnsIfTimeoutsDiffer(t *testing.T) {
 
 // The answer of a run fits into a terminal, and has no column without a value.
 func TestTheOutputOfARunFits(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	smallFile(t, strings.Replace(judging, "trials = 3", "trials = 8", 1)+"[sweep]\n\"network.loss\" = [0, 0.1]\n")
 	file(t, "other.toml", small)
 	one, both := held(t, "run", "small.toml"), held(t, "run", "small.toml", "other.toml", "--force")

@@ -22,6 +22,9 @@ import (
 const longest = 60
 
 func TestCaptionsAreShortAndSayHowManyTrialsThereAre(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	n := regexp.MustCompile(`n = [1-9]|Means of [1-9]|reads of followers|One trial each`)
 	for _, f := range everyFigure(t) {
 		if words := len(strings.Fields(f.caption)); words > longest {

@@ -375,6 +375,9 @@ func TestDisconnectDropsTheAnswer(t *testing.T) {
 }
 
 func TestTrialsLeaveNothingBehind(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
 	before := runtime.NumGoroutine()
 	for trial := range 200 {
 		cfg := testing150(trial)
