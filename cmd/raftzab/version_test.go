@@ -92,6 +92,9 @@ func TestEveryBuildNamesItsCommitAndOnlyCodeMakesResultsOld(t *testing.T) {
 	if again, d := ran(); !again || d.Manifest.Commit != first || d.Run.Dirty {
 		t.Errorf("the manifest names commit %s, changed: %t; want %s", d.Manifest.Commit, d.Run.Dirty, first)
 	}
+	if _, d := ran(); d.Run.Program+"\n" != does(t, dir, "go", "run", "./internal/sourcesum") {
+		t.Errorf("the program is %s, which is not the sum of its source text", d.Run.Program)
+	}
 	does(t, dir, "go", "install", "./cmd/raftzab")
 	for how, says := range map[string]string{
 		"make install": does(t, elsewhere, installed, "version"),

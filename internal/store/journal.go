@@ -112,7 +112,7 @@ func (r *Run) SetAside() error {
 		return r.unwritable(err)
 	}
 	if to != trash {
-		r.say("an unfinished run was moved to %s; its own command continues it", r.path(to))
+		r.say("an unfinished run was moved to %s; the same command and program can continue it", r.path(to))
 	}
 	return nil
 }
