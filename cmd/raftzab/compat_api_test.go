@@ -30,7 +30,7 @@ func runInRoot(t *testing.T, program string, args ...string) (string, error) {
 	return string(out), err
 }
 
-// testdata/506c419/program is what somebody else may have written with that release.
+// testdata/506c419/program is what a user may have written with that release.
 func TestReleasedProgramCompilesAndPrintsTheSame(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a program")
