@@ -24,7 +24,7 @@ type Manifest struct {
 	Flags       []string          `json:"flags,omitempty"`       // the command line's: what it set or chose otherwise than the scenario
 	Shard       string            `json:"shard,omitempty"`       // i/n: only each n-th trial, from the i-th
 	Interrupted bool              `json:"interrupted,omitempty"` // some cells have fewer rows than they should
-	Fingerprint string            `json:"fingerprint,omitempty"` // of reference results: a hash of trial 0 of each reproducible cell
+	Fingerprint string            `json:"fingerprint,omitempty"` // of reference results: a hash of the first trials of each reproducible cell
 	Cells       []Cell            `json:"cells"`
 	Skipped     []Skipped         `json:"skipped,omitempty"`
 	Files       []File            `json:"files"`

@@ -16,28 +16,34 @@ import (
 	"raftzab/results"
 )
 
-// Of returns a hash of the events and rows of trial 0 of every reproducible cell of a scenario. It is
-// empty if there are no such cells.
+// sample is the least number of trials in the fingerprint of a scenario with short trials. A few single
+// trials can all lack an event, such as a heartbeat between writes.
+const sample = 32
+
+// Of returns a hash of the events and rows of the first trials of every reproducible cell of a scenario.
+// It is empty if there are no such cells.
 func Of(ctx context.Context, s *experiments.Scenario) (string, error) {
-	h, asked, cells := sha256.New(), s.Asked(), 0
-	for _, cell := range s.Cells {
-		if results.RepeatOf(string(cell.Mode), cell.System) != results.Bytes {
-			continue
-		}
-		cells++
-		onlyFirst := [2]int{0, cell.Trials}
-		_, err := run.Run(ctx, &cell, run.Options{Jobs: 1, Shard: onlyFirst, Ended: func(_ int, t *run.Told) {
-			fmt.Fprintln(h, t.Checksum)
-			for _, rows := range []any{t.Rows, t.Reads, t.Windows, t.Moments, t.Visible} {
-				writeRows(h, reflect.ValueOf(rows), asked)
-			}
-		}})
-		if err != nil {
-			return "", err
+	cells := slices.DeleteFunc(slices.Clone(s.Cells), func(c run.Cell) bool { return results.RepeatOf(string(c.Mode), c.System) != results.Bytes })
+	if len(cells) == 0 {
+		return "", nil
+	}
+	h, asked := sha256.New(), s.Asked()
+	write := func(_ int, t *run.Told) {
+		fmt.Fprintln(h, t.Checksum)
+		for _, rows := range []any{t.Rows, t.Reads, t.Windows, t.Moments, t.Visible} {
+			writeRows(h, reflect.ValueOf(rows), asked)
 		}
 	}
-	if cells == 0 {
-		return "", nil
+	for _, cell := range cells {
+		trials := min(cell.Trials, (sample+len(cells)-1)/len(cells))
+		if cell.Settings.Observe > 0 { // such a trial is long
+			trials = 1
+		}
+		for trial := range trials {
+			if _, err := run.Run(ctx, &cell, run.Options{Jobs: 1, Shard: [2]int{trial, cell.Trials}, Ended: write}); err != nil {
+				return "", err
+			}
+		}
 	}
 	return hex.EncodeToString(h.Sum(nil)[:16]), nil
 }

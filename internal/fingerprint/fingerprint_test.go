@@ -6,6 +6,24 @@ import (
 	"raftzab/experiments"
 )
 
+// A later heartbeat changes trials of this scenario, but not trial 0.
+func TestAScenarioWithFewCellsHasMoreThanTrialZero(t *testing.T) {
+	of := func(trials int) string {
+		s, err := experiments.Load([]string{"live-power-off"}, experiments.Options{Trials: trials})
+		if err != nil {
+			t.Fatal(err)
+		}
+		sum, err := Of(t.Context(), s[0])
+		if err != nil {
+			t.Fatal(err)
+		}
+		return sum
+	}
+	if of(1) == of(100) || of(100) != of(200) {
+		t.Error("the fingerprint does not cover a fixed number of trials above one")
+	}
+}
+
 func TestAFingerprintFollowsEventsAndRows(t *testing.T) {
 	of := func(system string, set ...string) string {
 		s, err := experiments.Load([]string{"election-latency"}, experiments.Options{Mode: "sim", Systems: []string{system}, Set: set})
