@@ -43,6 +43,7 @@ type Scenario struct {
 	Text      []byte            // as read
 	Tables    map[string]string // by name: files with measured delays in its folder that it uses
 	SweptKeys []string          // in the order of the file
+	Added     []string          // those of results.Added that it writes: all, unless it repeats the run of an earlier version
 	Cells     []run.Cell
 	Rules     []*verdict.Rule // by which its claims are judged: those of the file, whatever flags say
 
@@ -78,7 +79,7 @@ func (s *Scenario) Asked() (columns []string) {
 	if slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Workload.Clients > 0 }) {
 		columns = append(columns, results.OfClients...)
 	}
-	return columns
+	return append(columns, s.Added...)
 }
 
 // Reads reports whether some cell has clients that read: there is a reads file then.

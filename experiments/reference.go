@@ -25,7 +25,7 @@ func reference(b *strings.Builder, t reflect.Type, title, doc string) {
 	var inner []field
 	head := "| key | value | default | meaning |\n|---|---|---|---|\n"
 	for _, f := range fields(t) {
-		if isSection(f.typ) || isList(f.typ) || f.typ == nodeType {
+		if isSection(f.typ) || isList(f.typ) || f.typ == nodeType && t == documentType {
 			inner = append(inner, f)
 			continue
 		}
@@ -64,6 +64,8 @@ func shape(f field) string {
 		t = t.Elem()
 	}
 	switch t {
+	case nodeType.Elem():
+		return "table"
 	case reflect.TypeFor[run.Duration]():
 		return "duration"
 	case reflect.TypeFor[run.Range]():

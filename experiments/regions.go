@@ -83,11 +83,10 @@ func (v *validation) regions(f *source) {
 	case names == nil && s.Network.RTT != "":
 		v.fail("network.rtt", `needs the regions of the servers; write for instance regions = ["us", "us", "eu"] in [cluster]`)
 		return
-	case s.Clients.Region != "" && s.Clients.Delay != nil:
-		v.fail("clients.region", "cannot be combined with delay, because both say how far the clients are; remove one of them")
-	case s.Clients.Region != "" && !slices.Contains(names, s.Clients.Region):
-		v.fail("clients.region", "no server is in %q; the nearest is %s", s.Clients.Region, nearest(s.Clients.Region, names))
 	}
+	v.distance("clients", s.Clients.Region, s.Clients.Delay)
+	v.distance("writers", s.Writers.Region, s.Writers.Delay)
+	v.distance("readers", s.Readers.Region, s.Readers.Delay)
 	if s.Network.RTT == "" {
 		return
 	}
@@ -116,4 +115,17 @@ func (v *validation) regions(f *source) {
 		}
 	}
 	s.Links = append(links, s.Links...) // what a [[link]] says counts
+}
+
+// distance checks the region of a section that describes clients.
+func (v *validation) distance(section, region string, delay *random.Distribution) {
+	switch names := v.s.Cluster.Regions; {
+	case region == "" || !v.d.good(section):
+	case delay != nil:
+		v.fail(section+".region", "cannot be combined with delay, because both say how far the clients are; remove one of them")
+	case names == nil:
+		v.fail(section+".region", `needs the regions of the servers; write for instance regions = ["us", "us", "eu"] in [cluster]`)
+	case !slices.Contains(names, region):
+		v.fail(section+".region", "no server is in %q; the nearest is %s", region, nearest(region, names))
+	}
 }

@@ -52,6 +52,12 @@ type entry struct {
 	Turns       bool     `toml:"turns" doc:"live: run the first trial of each cell, then the second of each, and so on, so that disturbances of the machine affect all cells alike. All servers run during this time. Cells that differ only in the operations of [workload], but not in clients and keys, share their servers. Default: one cell at a time, with its trials of one start; then the next cell."`
 	Boots       *int     `toml:"boots" least:"1" doc:"live: number of times that the servers of a cell start, each time for an equal part of the trials. Trials after the same start resemble each other, so intervals are based on the starts. At most the number of trials. Default: 6, or 1 with fewer than 6 trials. With cluster.absent, servers start for each trial."`
 	Loopback    bool     `toml:"loopback" doc:"live. true: all processes use the loopback interface; [network], [[link]] and [clients] have no effect, and links have no faults. false: each server, and the clients together, have a network namespace, and a switch between them applies these sections"`
+	Sweep       *node    `toml:"sweep" doc:"values of [sweep] that this run keeps, such as { \"cluster.voters\" = [3] }. So live marks can stand on a simulated line with more points. Default: all"`
+	QuickSweep  *node    `toml:"quick_sweep" doc:"of these, the values that this run keeps in the quick tier; default: all"`
+	Set         *node    `toml:"set" doc:"settings of this run alone, such as { warmup = \"5s\" }. They are not in the data files, only in the manifest. So use a case for what figures should compare. Default: none"`
+
+	sweep, quickSweep selection // Sweep, QuickSweep and Set, once they are read
+	sets              []assignment
 }
 
 // A stated is one [[verdict]]: verdict.Rule as a file has it.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/forwarding"
 	"raftzab/results"
 )
 
@@ -48,6 +49,8 @@ func governs(path string, s *run.System, e *entry) bool {
 		return s.Product == section
 	case "network", "link", "clients":
 		return !(live && (e.Loopback || slices.Contains(simulated, path)))
+	case "writers", "readers":
+		return !(live && e.Loopback) || strings.HasSuffix(path, ".attach")
 	case "disk":
 		return !live
 	case "cpu":
@@ -85,6 +88,13 @@ func (v *validation) ignored(s *run.System, swept []results.Setting, kept bool) 
 	return lost
 }
 
+// unforwarded notes writers that cannot be where the scenario wants them.
+func (v *validation) unforwarded(system string) {
+	if place := v.s.Writers.Attach; place != "" && place != "leader" && !forwarding.By(system) {
+		v.note("writers.attach", "has no effect on "+system+": it does not forward writes, so its writers connect to the leader")
+	}
+}
+
 // note warns that a key has no effect on the cell.
 func (v *validation) note(key, why string) {
 	v.notes = append(v.notes, key+" "+why)
@@ -96,6 +106,9 @@ func (x *expansion) written() []assignment {
 	all := slices.Concat(flatten(x.base.value.(*table), ""), x.sets)
 	for _, c := range x.cases {
 		all = append(all, c.sets...)
+	}
+	for _, e := range x.doc.Runs {
+		all = append(all, e.sets...)
 	}
 	for _, w := range x.sweep {
 		all = append(all, assignment{w.path, w.values[0]})

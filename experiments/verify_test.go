@@ -98,7 +98,7 @@ func TestSplitVotesAreAsFrequentAsPredicted(t *testing.T) {
 			t.Errorf("%v trial %d: %v", c, r.Trial, r.Outcome)
 		}
 		counts[c].n++
-		if r.SplitRounds >= 1 {
+		if r.SplitVotes >= 1 {
 			counts[c].split++
 		}
 	})

@@ -2,7 +2,6 @@ package experiments
 
 import (
 	"math"
-	"slices"
 
 	"raftzab/bench/run"
 )
@@ -16,7 +15,7 @@ func (v *validation) workload() {
 		return
 	}
 	if w.Clients == 0 {
-		if *w != (run.Workload{}) {
+		if *w != (run.Workload{}) || s.Writers != (run.Side{}) || s.Readers != (run.Side{}) {
 			v.fail("workload.clients", "is missing; write for instance clients = 10")
 		}
 		return
@@ -36,11 +35,16 @@ func (v *validation) workload() {
 	if w.Skew < 0 || w.Skew > steepest {
 		v.fail("workload.skew", "%g is not a valid Zipf exponent; write a number from 0 to %g", w.Skew, steepest)
 	}
-	if w.OfLeader() && slices.Contains([]string{"any", "followers", "observers"}, w.Attach) {
-		v.fail("workload.attach", "reads of mode %q are served only by the leader; write \"leader\", or remove it", w.ReadMode)
+	for _, key := range [][2]string{{"workload.attach", w.Attach}, {"readers.attach", s.Readers.Attach}, {"writers.attach", s.Writers.Attach}} {
+		switch path, place := key[0], key[1]; {
+		case w.OfLeader() && path != "writers.attach" && place != "" && place != "leader":
+			v.fail(path, "reads of mode %q are served only by the leader; write \"leader\", or remove it", w.ReadMode)
+		case place == "observers" && s.Cluster.Observers == 0 && v.d.good("cluster"):
+			v.fail(path, "there are no observers; set cluster.observers, or write \"any\"")
+		}
 	}
-	if w.Attach == "observers" && s.Cluster.Observers == 0 && v.d.good("cluster") {
-		v.fail("workload.attach", "there are no observers; set cluster.observers, or write \"any\"")
+	if s.Readers != (run.Side{}) && w.Reads == 0 {
+		v.r.warn(v.at("readers"), "has no effect without reads; write for instance reads = 0.5 in [workload]")
 	}
 	if s.Staged() {
 		v.fail("workload.clients", "cannot be combined with cluster.behind or phase, because clients would make the logs equal; remove one of them")

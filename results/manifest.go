@@ -21,10 +21,11 @@ type Manifest struct {
 	Commit      string            `json:"commit"`
 	Versions    map[string]string `json:"versions"` // of the libraries, by module
 	Seed        uint64            `json:"seed"`
-	Flags       []string          `json:"flags,omitempty"`       // the command line's: what it set or chose otherwise than the scenario
-	Shard       string            `json:"shard,omitempty"`       // i/n: only each n-th trial, from the i-th
-	Interrupted bool              `json:"interrupted,omitempty"` // some cells have fewer rows than they should
-	Fingerprint string            `json:"fingerprint,omitempty"` // of reference results: a hash of the first trials of each reproducible cell
+	Flags       []string          `json:"flags,omitempty"`         // the command line's: what it set or chose otherwise than the scenario
+	Shard       string            `json:"shard,omitempty"`         // i/n: only each n-th trial, from the i-th
+	Interrupted bool              `json:"interrupted,omitempty"`   // some cells have fewer rows than they should
+	Fingerprint string            `json:"fingerprint,omitempty"`   // of reference results: a hash of the first trials of each reproducible cell
+	Added       []string          `json:"added_columns,omitempty"` // those of Added that the trials files have
 	Cells       []Cell            `json:"cells"`
 	Skipped     []Skipped         `json:"skipped,omitempty"`
 	Files       []File            `json:"files"`

@@ -73,6 +73,7 @@ func Dictionary() string {
 // optional says when a file has the columns of a group. The groups are in this order in the
 // dictionary, after the columns that all files have.
 var optional = []struct{ group, when string }{
+	{"added", "In all files, as the last columns, unless they are from version 1.0"},
 	{"phase", "Only with `cluster.behind`, or with `phase` in a fault"},
 	{"columns", "Only if the scenario names them in `columns`"},
 	{"observe", "Only with `observe`"},

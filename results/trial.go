@@ -64,8 +64,8 @@ type Trial struct {
 	ActivateMS     Number    `csv:"activate_ms" unit:"ms" doc:"time from then until the winner can commit new writes"`
 	ElectMS        Number    `csv:"elect_ms" unit:"ms" doc:"time from the fault until a new leader is active; the sum of the three columns above"`
 	OutageMS       Number    `csv:"outage_ms" unit:"ms" doc:"time from the fault until a write is acknowledged that a probing client sent after the fault"`
-	Rounds         Number    `csv:"rounds" doc:"Raft: number of terms from the old leader's to the new leader's; if servers start in different terms, only those with a candidate. Zab: number of rounds (logicalclock) in which a majority voted, up to the one that the new leader won. A round can also fail after another server has won it. Conversations: rounds with a candidate in the whole conversation; so are the next two columns."`
-	SplitRounds    Number    `csv:"split_rounds" doc:"rounds with a candidate and votes, but without a winner"`
+	Rounds         Number    `csv:"rounds" doc:"Raft: number of terms from the old leader's to the new leader's; if servers start in different terms, only those with a candidate. Zab: number of rounds (logicalclock) in which a majority voted, up to the one that the new leader won. A round can also fail after another server has won it. Conversations: rounds with a candidate in the whole conversation; so are split_rounds, split_votes, refused_rounds and votes."`
+	SplitRounds    Number    `csv:"split_rounds" doc:"rounds with a candidate and votes, but without a winner, for any reason: split_votes plus refused_rounds"`
 	Votes          Number    `csv:"votes" doc:"votes cast from the fault until the new leader is active, including changed votes"`
 	Messages       Number    `csv:"messages" doc:"election messages in the same time, without messages from a server to itself, from the old leader, or to the old leader while it is down"`
 	Bytes          Number    `csv:"bytes" unit:"bytes" doc:"size of these messages, calculated. Raft: all fields in full width. Zab: ZooKeeper's packets. So do not compare Raft with Zab."`
@@ -127,7 +127,12 @@ type Trial struct {
 	WritesLost     Number    `csv:"writes_lost" asked:"columns" doc:"zookeeper and mixed: acknowledged writes that a server has lost in this trial: another server has them in its log, and this one neither in its log nor in a snapshot"`
 	Settled        string    `csv:"settled" asked:"observe" doc:"behaviour in the last third of that time. stable: writes were acknowledged under one or two leaders. livelock: there were two or more new leaders; or no write was acknowledged and there were two or more election rounds. deadlock: no write was acknowledged, without such activity."`
 	Boot           Number    `csv:"boot" asked:"live" doc:"number of the first trial that ran on the same start of the servers. Only in files of live trials"`
+	SplitVotes     Number    `csv:"split_votes" asked:"added" doc:"split votes: rounds in which at least two candidates got votes and none won. A candidate's own vote counts. In Zab the last vote of each server counts. A failed pre-vote is not a round."`
+	RefusedRounds  Number    `csv:"refused_rounds" asked:"added" doc:"rounds without a winner that had one candidate, for instance one that was refused because its log was shorter"`
 }
+
+// Added are the columns that every run writes, but that results of earlier versions can lack.
+var Added = []string{"split_votes", "refused_rounds"}
 
 // OfClients are the columns that a scenario with [workload] asks for.
 var OfClients = []string{"reads", "reads_failed", "writes", "writes_failed", "read_p50_ms", "read_p99_ms", "commit_p50_ms", "commit_p99_ms", "throughput_ops_s",

@@ -9,7 +9,7 @@ import (
 // knock is the time between two tries to connect; as far apart as probes.
 const knock = 2 * time.Millisecond
 
-// A door is where the sessions of one node wait for a connection to it. While
+// A door is where the sessions of one site wait for a connection to a node. While
 // nobody opens, one session knocks for all, so that a dead node costs its clients'
 // machine the same whether they are three or three hundred; when it opens, the
 // others follow at once.

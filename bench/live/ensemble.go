@@ -15,6 +15,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/fault"
 	"raftzab/bench/live/clock"
+	"raftzab/bench/live/lan"
 	"raftzab/bench/live/wire"
 	"raftzab/protocols"
 )
@@ -27,7 +28,7 @@ type Ensemble struct {
 	order order
 	alarm *clock.Alarm
 	nodes []*node // node k+1 is the k-th
-	doors []*door // likewise
+	doors map[route]*door
 
 	sessions map[place]*session
 	listen   protocols.EventSet
@@ -45,13 +46,27 @@ type place struct {
 	node    protocols.NodeID
 }
 
+// A route leads from a site of clients to a node.
+type route struct {
+	from lan.Dialer
+	to   protocols.NodeID
+}
+
+// door returns that of a route.
+func (e *Ensemble) door(r route) *door {
+	if e.doors[r] == nil {
+		e.doors[r] = &door{dial: func() (net.Conn, error) { return r.from.Dial(r.to, e.cfg.Port, e.cfg.Dial) }}
+	}
+	return e.doors[r]
+}
+
 // Start starts the nodes of an ensemble. They boot meanwhile: see Ready.
 func Start(cfg Config) (_ *Ensemble, err error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
 	hold := protocols.Time(cfg.Hold)
-	e := &Ensemble{cfg: cfg, dir: cfg.Dir, in: newInbox(cfg.Clock, hold), order: order{hold: hold}, sessions: make(map[place]*session)}
+	e := &Ensemble{cfg: cfg, dir: cfg.Dir, in: newInbox(cfg.Clock, hold), order: order{hold: hold}, doors: map[route]*door{}, sessions: make(map[place]*session)}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, e.Close())
@@ -72,7 +87,6 @@ func Start(cfg Config) (_ *Ensemble, err error) {
 			return nil, fmt.Errorf("live: node %d: %w", id, err)
 		}
 		e.nodes = append(e.nodes, n)
-		e.doors = append(e.doors, &door{dial: func() (net.Conn, error) { return cfg.Network.Dial(id, cfg.Port, cfg.Dial) }})
 		if slices.Contains(cfg.Absent, id) {
 			n.life = unborn(n)
 		} else if err := e.boot(n); err != nil {
@@ -333,7 +347,7 @@ func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
 	at := place{r.ID.Session, to}
 	s := e.sessions[at]
 	if s == nil {
-		s = &session{node: to, door: e.doors[to-1], in: e.in}
+		s = &session{node: to, door: e.door(route{lan.DialerOf(e.cfg.Network, at.session), to}), in: e.in}
 		e.sessions[at] = s
 		s.door.wait(s)
 	}

@@ -57,6 +57,31 @@ type Config struct {
 	Clients  *random.Distribution // between a client and a node; nil: as between nodes, see ClientLinks
 	Beside   NodeID               // unless zero: the clients are beside this node, and their links are as its own
 	Override []Override
+	Sites    []Site  // further places of clients; their numbers begin with 1
+	SiteOf   []uint8 // the site of each session; 0, or beyond the end: Clients and Beside apply
+}
+
+// A Site is a place of clients. Its fields replace Clients and Beside of the Config.
+type Site struct {
+	Delay  *random.Distribution
+	Beside NodeID
+}
+
+// Site returns the number of a session's site.
+func (c *Config) Site(session uint32) int {
+	if int(session) < len(c.SiteOf) {
+		return int(c.SiteOf[session])
+	}
+	return 0
+}
+
+// SiteLinks is ClientLinks for the clients of a site.
+func (c *Config) SiteLinks(site int, id NodeID) (to, from Quality) {
+	there := *c
+	if site > 0 {
+		there.Clients, there.Beside = c.Sites[site-1].Delay, c.Sites[site-1].Beside
+	}
+	return there.ClientLinks(id)
 }
 
 // An Override gives one direction a quality of its own.
@@ -115,11 +140,11 @@ type Network struct {
 	cfg     Config
 	links   []link // by from and to
 	clients []path // by session, node and direction
-	free    []Time // by node and direction: when the clients' link has sent what waits for it
+	free    []Time // as ends: when the clients' link has sent what waits for it
 	seed    uint64
 	trial   int
 	rng     random.Generator // of the clients' links
-	ends    []Quality        // of the clients' links, by node and direction
+	ends    []Quality        // of the clients' links, by site, node and direction
 }
 
 type path struct{ last Time }
@@ -143,16 +168,20 @@ type link struct {
 // New returns the network of one trial.
 func New(cfg Config, seed uint64, trial int) *Network {
 	cfg.RTOMax = max(cfg.RTOMax, cfg.RTOMin)
-	n := &Network{cfg: cfg, links: make([]link, (cfg.Nodes+1)*(cfg.Nodes+1)), free: make([]Time, 2*(cfg.Nodes+1))}
+	n := &Network{cfg: cfg, links: make([]link, (cfg.Nodes+1)*(cfg.Nodes+1))}
 	for i := range n.links {
 		n.links[i].base = cfg.Default
 	}
 	for _, o := range cfg.Override {
 		n.link(o.From, o.To).base = o.Quality
 	}
-	n.ends = make([]Quality, 2*(cfg.Nodes+1))
-	for id := NodeID(1); int(id) <= cfg.Nodes; id++ {
-		n.ends[2*id], n.ends[2*id+1] = cfg.ClientLinks(id)
+	n.ends = make([]Quality, n.end(len(cfg.Sites)+1, 0))
+	n.free = make([]Time, len(n.ends))
+	for site := range len(cfg.Sites) + 1 {
+		for id := NodeID(1); int(id) <= cfg.Nodes; id++ {
+			i := n.end(site, id)
+			n.ends[i], n.ends[i+1] = cfg.SiteLinks(site, id)
+		}
 	}
 	n.Reset(seed, trial)
 	return n
@@ -223,19 +252,22 @@ func (cfg *Config) lost(chance float64, rng *random.Generator) (t Time) {
 
 // Request returns when a client's message of some bytes to a node arrives there.
 func (n *Network) Request(now Time, session uint32, node NodeID, size int) Time {
-	return n.client(session, node, 0).arrival(n.leaves(now, node, 0, size), &n.ends[2*node], &n.cfg, &n.rng)
+	i := n.end(n.cfg.Site(session), node)
+	return n.client(session, node, 0).arrival(n.leaves(now, i, size), &n.ends[i], &n.cfg, &n.rng)
 }
 
 // Reply returns when a node's answer of some bytes arrives at the client.
 func (n *Network) Reply(now Time, session uint32, node NodeID, size int) Time {
-	return n.client(session, node, 1).arrival(n.leaves(now, node, 1, size), &n.ends[2*node+1], &n.cfg, &n.rng)
+	i := n.end(n.cfg.Site(session), node) + 1
+	return n.client(session, node, 1).arrival(n.leaves(now, i, size), &n.ends[i], &n.cfg, &n.rng)
 }
 
-// leaves returns when the clients' link to a node, or from it, has sent a message. All
-// clients share it, as they share a machine in live runs. No fault strikes these links, so
-// they need no Line.
-func (n *Network) leaves(now Time, node NodeID, direction, size int) Time {
-	i := 2*int(node) + direction
+// end returns the index in ends of the link from a site to a node. The link back has the next index.
+func (n *Network) end(site int, node NodeID) int { return 2 * (site*(n.cfg.Nodes+1) + int(node)) }
+
+// leaves returns when link i of ends has sent a message. All clients of a site share it, as they
+// share a machine in live runs. No fault strikes these links, so they need no Line.
+func (n *Network) leaves(now Time, i, size int) Time {
 	if n.ends[i].Bandwidth == 0 {
 		return now
 	}

@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/kv"
+	"raftzab/internal/ballot"
 	"raftzab/protocols"
 )
 
@@ -24,7 +25,20 @@ type conversation[M protocols.Message] struct {
 	sessions     uint32            // the last one in use: a request without a name is a client of its own
 	past         map[protocols.EntryID]protocols.Entry
 	tally        Played
-	stood, won   map[uint64]bool // rounds of the present ensemble
+	rounds       map[uint64]*round // of the present ensemble
+}
+
+// A round is a term of Raft, or a round of Zab's election.
+type round struct {
+	begun, won bool
+	votes      ballot.Box
+}
+
+func (c *conversation[M]) round(number uint64) *round {
+	if c.rounds[number] == nil {
+		c.rounds[number] = &round{}
+	}
+	return c.rounds[number]
 }
 
 type request struct {
@@ -49,9 +63,16 @@ func (c *conversation[M]) end() {
 			h.laws.unchanged()
 		}
 	}
-	for round := range c.stood {
-		if c.tally.Rounds++; !c.won[round] {
+	for _, r := range c.rounds {
+		if !r.begun {
+			continue
+		}
+		c.tally.Rounds++
+		if !r.won {
 			c.tally.SplitRounds++
+		}
+		if !r.won && r.votes.Split() {
+			c.tally.SplitVotes++
 		}
 	}
 }

@@ -17,6 +17,7 @@ type Played struct {
 	// What the servers did, in all its ensembles.
 	Rounds      int // rounds of voting that somebody began
 	SplitRounds int // those that nobody won
+	SplitVotes  int // of these, rounds in which at least two candidates had votes
 	Votes       int // that were cast, changed ones included
 }
 

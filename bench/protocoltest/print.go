@@ -119,11 +119,12 @@ func list(ids []nodeID) string {
 func (c *conversation[M]) event(node nodeID, e protocols.Event) {
 	switch e.Kind {
 	case protocols.RoundBegan:
-		c.stood[e.Epoch] = true
+		c.round(e.Epoch).begun = true
 	case protocols.VoteCast:
 		c.tally.Votes++
+		c.round(e.Epoch).votes.Cast(node, e.Peer)
 	case protocols.Elected:
-		c.won[e.Epoch] = true
+		c.round(e.Epoch).won = true
 	}
 	if c.print.detail < story {
 		return

@@ -113,7 +113,7 @@ func (c *conversation[M]) ensemble(args []string) error {
 		return err
 	}
 	c.end()
-	c.stood, c.won = map[uint64]bool{}, map[uint64]bool{}
+	c.rounds = map[uint64]*round{}
 	c.world, c.asked, c.clients, c.sessions = w, map[protocols.RequestID]request{}, map[string]uint32{}, 0
 	c.past = map[protocols.EntryID]protocols.Entry{}
 	if !s.stopped {

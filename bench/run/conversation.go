@@ -25,6 +25,7 @@ func (p player) trial(trial int, probed bool) (row results.Trial, checksum uint6
 	played, wrong := conversation.Play(p.cell.System, p.cell.Case)
 	row = p.cell.row(trial, probed)
 	row.Rounds, row.SplitRounds, row.Votes = results.Number(played.Rounds), results.Number(played.SplitRounds), results.Number(played.Votes)
+	row.SplitVotes, row.RefusedRounds = results.Number(played.SplitVotes), results.Number(played.SplitRounds-played.SplitVotes)
 	if wrong != "" {
 		row.Outcome = results.Violated
 		broken = &Breach{p.cell, trial, probed, wrong}

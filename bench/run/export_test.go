@@ -3,6 +3,7 @@ package run
 import (
 	"fmt"
 
+	"raftzab/internal/forwarding"
 	"raftzab/raft"
 )
 
@@ -12,7 +13,12 @@ func Effective(c *Cell) string {
 	s := &c.Settings
 	text := fmt.Sprintln(c.System, c.Mode, s.Warmup, s.Limit, s.Observe, s.Columns, s.Probe, s.Cluster.Behind, s.Cluster.Regions, s.clocks())
 	if w := s.Workload; w.Clients > 0 {
-		text += fmt.Sprintf("%+v\n", s.population(protocolOf(c)))
+		p := s.population(protocolOf(c))
+		if forwarding.By(c.System) {
+			text += fmt.Sprintln(*p.Writers)
+		}
+		p.Writers = nil
+		text += fmt.Sprintf("%+v\n", p)
 		text += fmt.Sprintln(w.Window, w.Batches)
 		if c.Mode == Live {
 			text += fmt.Sprintln(w.Warmup, s.Zab.JVMWarmup)
@@ -34,7 +40,9 @@ func Effective(c *Cell) string {
 		for to := NodeID(1); int(to) <= s.members(); to++ {
 			text += fmt.Sprintln(net.Quality(id, to))
 		}
-		text += fmt.Sprintln(net.ClientLinks(id))
+		for session := range uint32(s.Cluster.Voters + 4) { // up to the first client's
+			text += fmt.Sprintln(net.SiteLinks(net.Site(session), id))
+		}
 	}
 	if c.Mode == Live {
 		return text + fmt.Sprintln(s.CPU.Quota, s.Cluster.Absent, s.Cluster.SnapshotEntries)

@@ -22,6 +22,7 @@ type sample struct {
 
 var (
 	clients  = []string{`observe = "5s"`, "workload.clients = 5"}
+	readers  = append([]string{"workload.reads = 0.5"}, clients...)
 	fault    = []string{`fault.at = "2s"`, `fault.kind = "crash"`, `fault.target = "leader"`}
 	link     = []string{"link.from = [1]", "link.to = [2]"}
 	linkBad  = []string{`fault.at = "2s"`, `fault.kind = "link"`, `fault.from = "node:1"`, `fault.delay = "9ms"`}
@@ -62,6 +63,12 @@ var samples = map[string]sample{
 	"node.term":                     {"7", []string{"node.id = [1]"}},
 	"clients.delay":                 {`"1ms"`, clients},
 	"clients.region":                {`"b"`, append([]string{regions, `network.rtt = "rtt.csv"`}, clients...)},
+	"writers.attach":                {`"followers"`, clients},
+	"writers.delay":                 {`"1ms"`, clients},
+	"writers.region":                {`"b"`, append([]string{regions, `network.rtt = "rtt.csv"`}, clients...)},
+	"readers.attach":                {`"followers"`, readers},
+	"readers.delay":                 {`"1ms"`, readers},
+	"readers.region":                {`"b"`, append([]string{regions, `network.rtt = "rtt.csv"`}, readers...)},
 	"link.both":                     {"true", append([]string{`link.delay = "9ms"`}, link...)},
 	"cpu.quota":                     {value: "0.5"},
 	"raft.election_timeout":         {value: `"200ms-400ms"`},

@@ -12,6 +12,7 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/metric"
 	"raftzab/bench/workload"
+	"raftzab/internal/forwarding"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -79,7 +80,7 @@ func newLoad(c *conductor) *load {
 	l.resumed = make([]Time, s.Workload.Clients)
 	l.system = c.sys
 	population := s.population(c.election.protocol)
-	population.Forwards = population.Forwards || c.cell.System == "etcd-server" || c.cell.System == "consul-server"
+	population.Forwards = forwarding.By(c.cell.System)
 	l.clients = workload.New(population, service{c}, l)
 	return l
 }

@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/check"
 	"raftzab/bench/fault"
 	"raftzab/bench/trace"
+	"raftzab/internal/ballot"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -44,16 +45,17 @@ type election struct {
 	bytes     int
 	restarts  int
 	hindered  hindrances
-	rounds    []ballot // since t0
-	seats     []seat   // by node
+	rounds    []round // since t0
+	seats     []seat  // by node
 	countable func(kind uint8) bool
 }
 
-// A ballot is a term of Raft, or a round of Zab's election (logicalclock).
-type ballot struct {
+// A round is a term of Raft, or a round of Zab's election (logicalclock).
+type round struct {
 	number uint64
 	stood  bool
 	voters uint32 // a bit for each
+	votes  ballot.Box
 	won    bool
 }
 
@@ -138,7 +140,11 @@ func (e *election) observe(now Time, node NodeID, ev *protocols.Event, v bench.S
 		s.stand, s.known = v.Status(node)
 	case protocols.VoteCast:
 		e.votes++
-		e.round(ev.Epoch).voters |= 1 << node
+		r := e.round(ev.Epoch)
+		r.voters |= 1 << node
+		if int(node) <= e.nodes {
+			r.votes.Cast(node, ev.Peer)
+		}
 		s.stand, s.known = v.Status(node)
 	case protocols.VoteRefused:
 		e.refused++
@@ -211,27 +217,33 @@ func (e *election) sent(from, to NodeID, kind uint8, size int, down []NodeID) {
 }
 
 // round returns the round of a number.
-func (e *election) round(number uint64) *ballot {
-	i := slices.IndexFunc(e.rounds, func(r ballot) bool { return r.number == number })
+func (e *election) round(number uint64) *round {
+	i := slices.IndexFunc(e.rounds, func(r round) bool { return r.number == number })
 	if i < 0 {
-		i, e.rounds = len(e.rounds), append(e.rounds, ballot{number: number})
+		i, e.rounds = len(e.rounds), append(e.rounds, round{number: number})
 	}
 	return &e.rounds[i]
 }
 
-// before returns how many rounds there were before the winner's, and how many of them
-// nobody won. In Zab nobody goes on to the next round without a majority's votes; with
-// fewer it is that of servers that have just started, and adopt the others' round.
-func (e *election) before(last uint64) (rounds, lost int) {
-	for _, r := range e.rounds {
+// countRounds fills in the rounds up to the one that the new leader won. In Zab a round counts only
+// if a majority voted in it. A round with fewer votes is that of servers that have just started.
+func (e *election) countRounds(row *results.Trial, last uint64) {
+	row.Rounds, row.SplitVotes, row.RefusedRounds = 1, 0, 0
+	for i := range e.rounds {
+		r := &e.rounds[i]
 		if r.number >= last || !r.stood || e.protocol == "zab" && bits.OnesCount32(r.voters) <= e.nodes/2 {
 			continue
 		}
-		if rounds++; !r.won {
-			lost++
+		row.Rounds++
+		switch {
+		case r.won:
+		case r.votes.Split():
+			row.SplitVotes++
+		default:
+			row.RefusedRounds++
 		}
 	}
-	return rounds, lost
+	row.SplitRounds = row.SplitVotes + row.RefusedRounds
 }
 
 // report fills the row. What has not come about is left out, and so is what
@@ -266,15 +278,13 @@ func (e *election) report(row *results.Trial, inside bool) {
 	switch e.protocol {
 	case "raft":
 		row.WinnerVotes, row.Refused = results.Number(w.had), results.Number(e.refused)
-		before, lost := e.before(e.newEpoch)
-		row.Rounds, row.SplitRounds = results.Number(e.newEpoch-e.oldEpoch), results.Number(lost)
-		if e.apart {
-			row.Rounds = results.Number(before + 1)
+		e.countRounds(row, e.newEpoch)
+		if !e.apart {
+			row.Rounds = results.Number(e.newEpoch - e.oldEpoch)
 		}
 	case "zab":
 		if w.elected != 0 {
-			before, lost := e.before(w.won)
-			row.Rounds, row.SplitRounds = results.Number(before+1), results.Number(lost)
+			e.countRounds(row, w.won)
 		}
 		if inside {
 			row.WaitRestarts = results.Number(e.restarts)

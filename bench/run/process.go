@@ -117,6 +117,7 @@ func newProcess(system string, cell *Cell, network lan.Network) Process {
 	p := Process{System: system, Scenario: cell.Settings}
 	s := &p.Scenario
 	s.Faults, s.Nodes, s.Links, s.Columns, s.Workload, s.Network, s.Clients = nil, nil, nil, nil, Workload{}, Network{}, Clients{} // not the node's concern
+	s.Writers, s.Readers = Side{}, Side{}
 	p.Peers = map[NodeID]netip.AddrPort{}
 	for id := NodeID(1); int(id) <= s.members(); id++ {
 		p.Peers[id] = netip.AddrPortFrom(network.Address(id), peerPort)

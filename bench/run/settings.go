@@ -31,6 +31,8 @@ type Settings struct {
 	Zab      Zab       `toml:"zab" doc:"settings of zab and zookeeper"`
 	Probe    Probe     `toml:"probe"`
 	Workload Workload  `toml:"workload" json:",omitzero" doc:"clients that read and write, in addition to [probe] or instead of it. They work from the end of the warm-up, until the end of observe, which is required"`
+	Writers  Side      `toml:"writers" json:",omitzero" doc:"place and distance of the writes of [workload]"`
+	Readers  Side      `toml:"readers" json:",omitzero" doc:"place and distance of the reads of [workload]"`
 	Faults   []Planned `toml:"fault" doc:"faults that occur during a trial, in any order"`
 	Requests []Request `toml:"request" json:",omitzero" doc:"single reads and writes, in any order. They need observe, which is how long a trial lasts. raftzab replay shows their answers. For simulated trials."`
 }
@@ -145,7 +147,7 @@ type Workload struct {
 	Arrivals   string   `toml:"arrivals" oneof:"poisson,constant" doc:"start times in an open loop: \"poisson\" at random times, \"constant\" at regular intervals; default: poisson"`
 	Reads      float64  `toml:"reads" unit:"probability" example:"0.9" doc:"share of reads; the other operations are writes"`
 	ReadMode   string   `toml:"read_mode" oneof:"local,leader,lease,readindex,sync" doc:"consistency of reads. \"local\": none, any server answers from its own state; etcd calls this serializable. \"leader\": a server answers if it believes that it is the leader. \"readindex\": the leader first asks a majority whether it still leads (raft, and live hashicorp with VerifyLeader; etcd calls this linearizable). \"lease\": the same, but for a short time after a majority has answered the leader does not ask again (raft; requires raft.clock_drift). \"sync\": ZooKeeper's sync, then a local read (zab, depending on its key sync; zookeeper). Default: local."`
-	Attach     string   `toml:"attach" oneof:"any,leader,followers,observers" doc:"servers to which clients connect, and stay connected if the role changes, for reads and, if every server accepts them (zab, zookeeper), for writes; otherwise writes go to the leader. Default: any, but leader if read_mode is leader, lease or readindex."`
+	Attach     string   `toml:"attach" oneof:"any,leader,followers,observers" doc:"servers to which clients connect, and stay connected if the role changes, for reads and, if the system forwards them (zab, zookeeper, mixed, etcd-server, consul-server), for writes; otherwise writes go to the leader. [writers] and [readers] can override it. Default: any, but leader if read_mode is leader, lease or readindex."`
 	FindLeader string   `toml:"find_leader" json:",omitzero" oneof:"known,asked,each" doc:"how a client finds the leader for operations that need it. \"known\": it gets the leader whenever it connects, as from a discovery service. \"asked\": it asks one server after the other, follows their answer, and stays with the leader. \"each\": the same, but each operation starts at a server chosen by attach. Default: known."`
 	Keys       int      `toml:"keys" least:"1" most:"1000000" doc:"number of keys; default: 100"`
 	Skew       float64  `toml:"skew" example:"0.99" doc:"key i is chosen with a probability proportional to i^-skew (Zipf); default: all keys are equally likely"`
@@ -155,6 +157,13 @@ type Workload struct {
 	Warmup     Duration `toml:"warmup" least:"1ms" example:"\"10s\"" doc:"live: before the first trial, clients work for this time without faults and measurements. Default: only one trial that does not count."`
 	Window     Duration `toml:"window" least:"1ms" example:"\"10ms\"" doc:"write a time series of finished operations with this resolution to windows-MODE-SYSTEM.csv; default: no such file"`
 	Batches    int      `toml:"visibility_batches" json:",omitzero" least:"10" most:"1000" example:"20" doc:"write histograms of the time until writes are visible to histograms-MODE-SYSTEM.csv. The trials of a cell are divided into this number of batches, from which intervals are calculated. Default: no such file."`
+}
+
+// A Side is the writing or the reading sessions of a Workload.
+type Side struct {
+	Attach string               `toml:"attach" json:",omitzero" oneof:"any,leader,followers,observers" doc:"servers to which these sessions connect. Writers of raft, etcd and hashicorp always connect to the leader, because these systems do not forward writes. Default: workload.attach."`
+	Delay  *random.Distribution `toml:"delay" json:",omitzero" doc:"one-way delay between these sessions and their server; default: as in [clients]"`
+	Region string               `toml:"region" json:",omitzero" example:"\"us\"" doc:"region of these sessions, as in [clients]. Instead of delay."`
 }
 
 // Planned is a fault of the schedule.

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"runtime/debug"
-	"slices"
 
 	"raftzab/bench/check"
 	"raftzab/bench/network"
@@ -93,9 +92,8 @@ func wires(s *Settings) network.Config {
 	if s.Network.Channel == datagram {
 		cfg.Channel = network.Datagram
 	}
-	if region := s.Clients.Region; region != "" {
-		cfg.Beside = NodeID(1 + slices.Index(s.Cluster.Regions, region))
-	}
+	cfg.Beside = s.firstIn(s.Clients.Region)
+	cfg.Sites, cfg.SiteOf = s.sites()
 	for _, l := range s.Links {
 		o := q
 		if l.Delay != nil {

@@ -174,5 +174,6 @@ func (t *turner) host(others []*turner) *turner {
 func (s *Settings) served() Settings {
 	x := *s
 	x.Workload = Workload{Clients: s.Workload.Clients, Keys: s.Workload.Keys, Warmup: s.Workload.Warmup}
+	x.Writers.Attach, x.Readers.Attach = "", ""
 	return x
 }

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/network"
 	"raftzab/bench/workload"
 	"raftzab/protocols"
 	"raftzab/zab"
@@ -84,13 +85,48 @@ func (s *Settings) population(protocol string) workload.Config {
 	w := s.Workload
 	w.complete(protocol)
 	return workload.Config{
-		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers, Forwards: protocol == "zab",
+		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers,
 		Others:  uint32(s.Cluster.Voters) + 1, // the probes and the stage
 		Clients: w.Clients, Rate: w.Rate, Poisson: w.Arrivals == "poisson", Reads: w.Reads, Mode: w.mode(),
-		Attach:  workload.Attach(slices.Index([]string{workload.Any: "any", workload.Leader: "leader", workload.Followers: "followers", workload.Observers: "observers"}, w.Attach)),
+		Attach: attachment(cmp.Or(s.Readers.Attach, w.Attach)), Writers: new(attachment(cmp.Or(s.Writers.Attach, w.Attach))),
 		Finding: workload.Finding(slices.Index(findings, w.FindLeader)),
 		Keys:    w.Keys, Skew: w.Skew, ValueSize: uint32(w.ValueSize), Timeout: w.Timeout.Time(), Monotonic: *w.Monotonic,
 	}
+}
+
+// attachment returns the place of sessions that a scenario names.
+func attachment(name string) workload.Attach {
+	names := []string{workload.Any: "any", workload.Leader: "leader", workload.Followers: "followers", workload.Observers: "observers"}
+	return workload.Attach(slices.Index(names, name))
+}
+
+// sites returns the sites of writers and readers that have a distance of their own, and the site of
+// each session.
+func (s *Settings) sites() (sites []network.Site, of []uint8) {
+	for _, side := range []*Side{&s.Writers, &s.Readers} {
+		if s.Workload.Clients == 0 || side.Delay == nil && side.Region == "" {
+			continue
+		}
+		sites = append(sites, network.Site{Delay: side.Delay, Beside: s.firstIn(side.Region)})
+		clients := s.population("")
+		if of == nil {
+			of = make([]uint8, clients.Sessions()+1)
+		}
+		for session := clients.Others + 1; session <= clients.Sessions(); session++ {
+			if clients.Writes(session) == (side == &s.Writers) {
+				of[session] = uint8(len(sites))
+			}
+		}
+	}
+	return sites, of
+}
+
+// firstIn returns the first server of a region; none for the region "".
+func (s *Settings) firstIn(region string) NodeID {
+	if region == "" {
+		return protocols.None
+	}
+	return NodeID(1 + slices.Index(s.Cluster.Regions, region))
 }
 
 // cannotRead says why the system has no reads of a mode; empty: it has, or none was named.

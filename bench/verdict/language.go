@@ -214,7 +214,7 @@ func options(env map[string]any) []expr.Option {
 	}
 	define("", "where", where, new(func(Words, ...any) Words), new(func(Truth, ...any) Truth), new(func(Column, ...any) Column))
 	o = append(o, statistics()...)
-	return append(o, expr.Patch(forget{}))
+	return append(o, expr.Patch(theoryCalls{}), expr.Patch(forget{}))
 }
 
 // forget takes the types of calls away, so that the library checks each call again

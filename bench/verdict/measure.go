@@ -180,7 +180,7 @@ func (s *Series) own(env map[string]any, scope Scope, e *evaluation) {
 			s.put(env, name, of[name], scope, system)
 		}
 	}
-	env["split_votes"] = func() (Statistic, error) { return splitVotes(s.Cell, e) }
+	env[theoryName] = func() (Statistic, error) { return splitVotes(s, e) }
 }
 
 func (s *Series) put(env map[string]any, name string, x any, scope Scope, system string) {

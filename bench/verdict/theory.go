@@ -5,12 +5,30 @@ import (
 	"math"
 	"strings"
 	"time"
+
+	"github.com/expr-lang/expr/ast"
 )
+
+// theoryName is the name of split_votes() in an environment, where split_votes is a column.
+const theoryName = "split_votes()"
+
+// theoryCalls tells calls of the function split_votes from uses of the column.
+type theoryCalls struct{}
+
+func (theoryCalls) Visit(node *ast.Node) {
+	call, ok := (*node).(*ast.CallNode)
+	if !ok {
+		return
+	}
+	if name, ok := call.Callee.(*ast.IdentifierNode); ok && name.Value == "split_votes" {
+		ast.Patch(&call.Callee, &ast.IdentifierNode{Value: theoryName})
+	}
+}
 
 // splitVotes is how often theory expects votes to be split when a leader has gone: no
 // candidate gets a majority, since too many timers end before the first RequestVote
-// arrives. It holds for constant delays and without loss.
-func splitVotes(cell json.RawMessage, e *evaluation) (Statistic, error) {
+// arrives. It holds for Raft without pre-vote, with constant delays and without loss.
+func splitVotes(of *Series, e *evaluation) (Statistic, error) {
 	if e.dry {
 		return Statistic{e: e, value: 1, pointed: true}, nil
 	}
@@ -18,10 +36,16 @@ func splitVotes(cell json.RawMessage, e *evaluation) (Statistic, error) {
 		Cluster struct{ Voters int }
 		Network struct{ Delay string }
 		Links   []any
-		Raft    struct{ ElectionTimeout string }
+		Raft    struct {
+			ElectionTimeout string
+			PreVote         bool
+		}
 	}
-	if err := json.Unmarshal(cell, &s); err != nil {
+	if err := json.Unmarshal(of.Cell, &s); err != nil {
 		return Statistic{}, &missing{"the settings of the cell are unknown"}
+	}
+	if of.System != "raft" && of.System != "etcd" || s.Raft.PreVote {
+		return Statistic{}, &missing{"theory is about raft and etcd without prevote"}
 	}
 	delay, err1 := time.ParseDuration(strings.TrimSuffix(strings.TrimPrefix(s.Network.Delay, "constant("), ")"))
 	low, high, _ := strings.Cut(s.Raft.ElectionTimeout, "-")

@@ -4,8 +4,8 @@ import "raftzab/protocols"
 
 // bound reports whether a session is the leader's.
 func (p *Population) bound(session uint32) bool {
-	writes := session%perClient == 1
-	return p.cfg.Attach == Leader || writes && !p.cfg.Forwards
+	writes := isWriter(session)
+	return p.cfg.attachOf(writes) == Leader || writes && !p.cfg.Forwards
 }
 
 // move takes a session away from a server that has failed it, unless it has moved
@@ -24,7 +24,7 @@ func (p *Population) move(session uint32, from NodeID) {
 func (p *Population) attach(session uint32, id NodeID) {
 	leader := p.leader()
 	all := NodeID(p.cfg.Voters + p.cfg.Observers)
-	s := &p.sessions[session]
+	s, place := &p.sessions[session], p.cfg.attachOf(isWriter(session))
 	if p.bound(session) && leader != protocols.None && p.cfg.Finding == Known {
 		s.node = leader
 		return
@@ -37,7 +37,7 @@ func (p *Population) attach(session uint32, id NodeID) {
 				s.node = id
 				return
 			}
-		case p.cfg.Attach == Any, p.cfg.Attach == Observers && !voter, p.cfg.Attach == Followers && voter && (id != leader || p.cfg.Voters == 1):
+		case place == Any, place == Observers && !voter, place == Followers && voter && (id != leader || p.cfg.Voters == 1):
 			s.node = id
 			return
 		}

@@ -38,7 +38,8 @@ type Config struct {
 	Poisson   bool               // they begin at random instants, and not at even intervals
 	Reads     float64            // share of reads
 	Mode      protocols.ReadMode // of reads
-	Attach    Attach             // of read sessions, and of write sessions where any server takes writes
+	Attach    Attach             // of read sessions, and the default of Writers
+	Writers   *Attach            // of write sessions, where any server takes writes
 	Finding   Finding
 	Keys      int
 	Skew      float64 // key i is chosen in proportion to i^-Skew (zipf); 0: uniformly
@@ -67,13 +68,27 @@ func (c *Config) Validate() error {
 	check(c.Keys >= 1, "%d keys; there is at least one", c.Keys)
 	check(c.Skew >= 0 && !math.IsInf(c.Skew, 0), "a skew of %g", c.Skew)
 	check(c.Timeout > 0, "a time-out of %d ns", c.Timeout)
-	check(c.Attach != Observers || c.Observers > 0, "sessions attach to observers, and there is none")
+	check(c.Attach != Observers && c.attachOf(true) != Observers || c.Observers > 0, "sessions attach to observers, and there is none")
 	return errors.Join(errs...)
 }
 
 // sessions of a client: one for reads and one for writes. In one session a server
 // answers in order, so that a read would wait for the writes before it.
 const perClient = 2
+
+// isWriter reports whether the i-th session of a population writes.
+func isWriter(i uint32) bool { return i%perClient == 1 }
+
+// Writes reports whether a session of the population writes. The others read.
+func (c *Config) Writes(session uint32) bool { return isWriter(session - c.Others - 1) }
+
+// attachOf says to which servers the sessions of writers or of readers attach.
+func (c *Config) attachOf(writers bool) Attach {
+	if writers && c.Writers != nil {
+		return *c.Writers
+	}
+	return c.Attach
+}
 
 // Sessions returns the greatest session number that is in use.
 func (c *Config) Sessions() uint32 { return c.Others + perClient*uint32(c.Clients) }

@@ -41,6 +41,7 @@ func again(dir string, m *results.Manifest) (s *experiments.Scenario, shard [2]i
 	if s, err = load(c.options); err != nil {
 		return nil, shard, fmt.Errorf("the scenario in %s: %w", filepath.Join(dir, "manifest.json"), err)
 	}
+	s.Added = m.Added
 	addCells(s, c.options, load, func(cell *run.Cell) bool { // those that --keep-live has kept
 		return slices.ContainsFunc(m.Cells, func(c results.Cell) bool { return cellKey(c.Mode, c.Case, c.System, c.Swept) == keyOf(cell) })
 	})

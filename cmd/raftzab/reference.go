@@ -48,28 +48,13 @@ func (j *job) changedSinceRun(s *experiments.Scenario, old *stored) (why string)
 		!slices.EqualFunc(was.Cells, s.Cells, sameCell) || !slices.EqualFunc(was.Rules, s.Rules, sameRule) {
 		return "other settings, rules or flags"
 	}
-	switch now, err := j.fingerprint(s); {
+	switch now, err := fingerprint.Of(j.ctx, was); { // was has the columns of the stored files
 	case err != nil:
 		return "the fingerprint cannot be computed"
 	case now != old.Manifest.Fingerprint:
 		return "the simulation gives other results"
 	}
 	return ""
-}
-
-// fingerprint returns that of a scenario, and computes it only once.
-func (j *job) fingerprint(s *experiments.Scenario) (sum string, err error) {
-	if sum, ok := j.fingerprints[s.Name]; ok {
-		return sum, nil
-	}
-	if sum, err = fingerprint.Of(j.ctx, s); err != nil {
-		return "", err
-	}
-	if j.fingerprints == nil {
-		j.fingerprints = map[string]string{}
-	}
-	j.fingerprints[s.Name] = sum
-	return sum, nil
 }
 
 // superseded says why a dated measurement of a cell is no longer valid; "" if it is. The version of Java

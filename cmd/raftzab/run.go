@@ -144,7 +144,6 @@ type job struct {
 	progress       *progress
 	written        map[string]string   // by scenario: the folder that has the results that were asked for
 	added          map[string][]string // by scenario: live cells that the flags leave out, and that are kept
-	fingerprints   map[string]string   // by scenario, once computed
 	stdout, stderr io.Writer
 }
 

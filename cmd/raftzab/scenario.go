@@ -13,6 +13,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/experiments"
+	"raftzab/internal/fingerprint"
 	"raftzab/internal/store"
 	"raftzab/plots/marks"
 	"raftzab/results"
@@ -46,7 +47,7 @@ type measuring struct {
 func (j *job) measure(s *experiments.Scenario, folder *results.Folder) *measuring {
 	from := built()
 	m := &measuring{job: j, s: s, lacking: unavailable, folder: folder, world: results.NewRun(), writers: map[string]*outputs{}, used: map[string]int{},
-		manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Tables: s.Tables, Commit: from.commit, Versions: results.Versions(), Seed: s.Seed, Skipped: s.Skipped(), Flags: j.flags, Shard: j.share}}
+		manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Tables: s.Tables, Added: s.Added, Commit: from.commit, Versions: results.Versions(), Seed: s.Seed, Skipped: s.Skipped(), Flags: j.flags, Shard: j.share}}
 	m.world.Dirty, m.world.Program = from.changed, program()
 	m.origin = results.Origin{Commit: from.commit, Dirty: from.changed, Program: program(), Date: m.world.Started, Machine: m.world.Machine}
 	m.beside = texts.Beside(s.Path)
@@ -81,7 +82,7 @@ func (j *job) scenario(s *experiments.Scenario, home *store.Run) error {
 // whole measures all cells, and puts files, verdicts and figures in place.
 func (m *measuring) whole(home *store.Run) (err error) {
 	if err = m.cells(); err == nil && m.isReference() && !m.manifest.Interrupted {
-		m.manifest.Fingerprint, err = m.fingerprint(m.s)
+		m.manifest.Fingerprint, err = fingerprint.Of(m.ctx, m.s)
 	}
 	if err != nil {
 		m.folder.Abandon()

@@ -62,7 +62,8 @@ func Governs(key, system string) bool {
 var columnNames = map[string]string{
 	"elect_ms": "time to a new leader (ms)", "outage_ms": "time until a write succeeds (ms)",
 	"detect_ms": "detect", "vote_ms": "vote", "activate_ms": "activate", "rounds": "rounds of voting",
-	"split_rounds": "rounds with a split vote", "votes": "votes", "messages": "election messages",
+	"split_rounds": "rounds without a winner", "split_votes": "split votes", "refused_rounds": "rounds that a lone candidate lost",
+	"votes": "votes", "messages": "election messages",
 	"paper_ms": "time until all servers follow (ms)", "overlap_ms": "time with two leaders (ms)",
 	"join_ms": "time to join (ms)", "follow_ms": "time until all servers follow (ms)",
 	"recover_ms": "time until a write succeeds (ms)", "terms": "new terms", "leader_changes": "changes of leader",

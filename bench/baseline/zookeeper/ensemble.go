@@ -98,16 +98,16 @@ func (e *Ensemble) boot(s *server) (err error) {
 	return err
 }
 
-// dial returns how clients reach a server.
-func (e *Ensemble) dial(to protocols.NodeID) dialer {
-	return func(timeout time.Duration) (net.Conn, error) { return e.network.Dial(to, clientPort, timeout) }
+// dial returns how a machine of clients reaches a server.
+func dial(from lan.Dialer, to protocols.NodeID) dialer {
+	return func(timeout time.Duration) (net.Conn, error) { return from.Dial(to, clientPort, timeout) }
 }
 
 // makeKeys creates the znodes, some hundred a transaction. The library would wait forever for
 // a server that accepts no clients.
 func (e *Ensemble) makeKeys(ctx context.Context) error {
 	at := slices.IndexFunc(e.servers, func(s *server) bool { return s.life.serves() })
-	server := &pinned{open: e.dial(e.servers[at].id), gate: new(gate)}
+	server := &pinned{open: dial(e.network, e.servers[at].id), gate: new(gate)}
 	client, err := server.connect(nil)
 	if err != nil {
 		return fmt.Errorf("zookeeper: %w", err)
@@ -319,7 +319,7 @@ func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
 	s := e.sessions[at]
 	if s == nil {
 		var err error
-		if s, err = newSession(to, e.dial(to), &e.gates[to-1], e.in); err != nil {
+		if s, err = newSession(to, dial(lan.DialerOf(e.network, at.session), to), &e.gates[to-1], e.in); err != nil {
 			e.in.put(happening{err: err})
 			return
 		}

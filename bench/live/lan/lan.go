@@ -1,5 +1,5 @@
 // Package lan provides the machines and the network of a live cell. A Network is a set of
-// machines, one for each node and one for all clients, with network faults between them.
+// machines, one for each node and one for each site of clients, with network faults between them.
 //
 // There are two kinds. A LAN (New) gives each machine its own network namespace, with its
 // own TCP/IP stack, addresses and settings, and one TUN device. A switch in this process
@@ -34,7 +34,7 @@ type (
 	NodeID = protocols.NodeID
 )
 
-// Clients stands for the machine that all clients share.
+// Clients stands for the machine of all clients that have no site of their own.
 const Clients = protocols.None
 
 // Most is how many nodes a network has room for.
@@ -91,6 +91,19 @@ type Network interface {
 	// Close takes the network down with everything that runs on it. Nothing of
 	// it remains: no process, namespace or device.
 	Close() error
+}
+
+// A Dialer connects from a machine of clients, over the faulty network.
+type Dialer interface {
+	Dial(to NodeID, port int, timeout time.Duration) (net.Conn, error)
+}
+
+// DialerOf returns the Dialer of a session's site. Sessions of one site have equal Dialers.
+func DialerOf(n Network, session uint32) Dialer {
+	if sites, ok := n.(interface{ dialerOf(uint32) Dialer }); ok {
+		return sites.dialerOf(session)
+	}
+	return n
 }
 
 // A Config describes a LAN.

@@ -10,10 +10,11 @@ import (
 	"time"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/network"
 )
 
-// Node i is at 10.77.0.i, the clients at 10.77.1.1. Addresses are the same in
-// all runs: no other run, and nothing else on this computer, can see them.
+// Node i is at 10.77.0.i, the clients at 10.77.1.1. Further sites of clients follow the nodes.
+// Addresses are the same in all runs: no other run, and nothing else on this computer, can see them.
 var (
 	clientsAddress = [4]byte{10, 77, 1, 1}
 	nobody         = [4]byte{10, 77, 255, 254}
@@ -38,9 +39,10 @@ func machineAt(a [4]byte) (NodeID, bool) {
 
 // A lan is a Network of machines around one switch.
 type lan struct {
-	mu     sync.Mutex // one change at a time: of power, of faults, the end
-	sw     *packetSwitch
-	closed bool
+	mu      sync.Mutex // one change at a time: of power, of faults, the end
+	sw      *packetSwitch
+	network network.Config
+	closed  bool
 }
 
 // New builds the machines and the network between them.
@@ -52,7 +54,7 @@ func New(cfg Config) (Network, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &lan{sw: sw}
+	l := &lan{sw: sw, network: cfg.Network}
 	for id := range sw.ports {
 		m, err := boot(l.Address(NodeID(id)))
 		if err != nil {
@@ -67,7 +69,7 @@ func (l *lan) Address(id NodeID) netip.Addr { return netip.AddrFrom4(addressOf(i
 
 // machine returns what is in a port now.
 func (l *lan) machine(id NodeID) (*machine, error) {
-	if int(id) > l.sw.links.nodes {
+	if int(id) >= l.sw.links.machines {
 		return nil, fmt.Errorf("lan: there is no node %d", id)
 	}
 	p := &l.sw.ports[id]
@@ -92,6 +94,23 @@ func (l *lan) Start(id NodeID, cmd *exec.Cmd) error {
 
 func (l *lan) Dial(to NodeID, port int, timeout time.Duration) (net.Conn, error) {
 	return l.dial(Clients, to, port, timeout)
+}
+
+func (l *lan) dialerOf(session uint32) Dialer {
+	if site := l.network.Site(session); site > 0 {
+		return siteMachine{l, NodeID(l.network.Nodes + site)}
+	}
+	return l
+}
+
+// A siteMachine is the machine of a further site of clients.
+type siteMachine struct {
+	lan *lan
+	id  NodeID
+}
+
+func (s siteMachine) Dial(to NodeID, port int, timeout time.Duration) (net.Conn, error) {
+	return s.lan.dial(s.id, to, port, timeout)
 }
 
 func (l *lan) Inside(id NodeID, port int, timeout time.Duration) (net.Conn, error) {

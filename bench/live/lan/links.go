@@ -7,11 +7,11 @@ import (
 	"raftzab/bench/fault"
 )
 
-// links are all directions between machines, and what faults do to them. Index 0
-// is the clients'.
+// links are all directions between machines, and what faults do to them. Machine 0 is the
+// clients'. The nodes follow, and then one machine for each further site of clients.
 type links struct {
-	nodes int
-	all   []*link // by from and to
+	nodes, machines int
+	all             []*link // by from and to
 }
 
 func newLinks(cfg Config) *links {
@@ -20,22 +20,25 @@ func newLinks(cfg Config) *links {
 	if queue == 0 {
 		queue = 256 << 10
 	}
-	ls := &links{nodes: n, all: make([]*link, (n+1)*(n+1))}
+	machines := 1 + n + len(cfg.Network.Sites)
+	ls := &links{nodes: n, machines: machines, all: make([]*link, machines*machines)}
+	isNode := func(id NodeID) bool { return id != Clients && int(id) <= n }
+	site := func(id NodeID) int { return max(0, int(id)-n) }
 	for i := range ls.all {
-		from, to := NodeID(i/(n+1)), NodeID(i%(n+1))
+		from, to := NodeID(i/machines), NodeID(i%machines)
 		q := cfg.Network.Quality(from, to)
 		switch {
-		case from == Clients && to != Clients:
-			q, _ = cfg.Network.ClientLinks(to)
-		case to == Clients && from != Clients:
-			_, q = cfg.Network.ClientLinks(from)
+		case !isNode(from) && isNode(to):
+			q, _ = cfg.Network.SiteLinks(site(from), to)
+		case isNode(from) && !isNode(to):
+			_, q = cfg.Network.SiteLinks(site(to), from)
 		}
 		ls.all[i] = newLink(q, queue, cfg.Seed, uint64(i))
 	}
 	return ls
 }
 
-func (ls *links) link(from, to NodeID) *link { return ls.all[int(from)*(ls.nodes+1)+int(to)] }
+func (ls *links) link(from, to NodeID) *link { return ls.all[int(from)*ls.machines+int(to)] }
 
 // check says what a fault names that is not there.
 func (ls *links) check(f fault.Fault) error {

@@ -155,6 +155,8 @@ func (l *limited) Observed() []string {
 	return lines
 }
 
+func (l *limited) dialerOf(session uint32) Dialer { return DialerOf(l.Network, session) }
+
 func (l *limited) Close() error { return errors.Join(l.Network.Close(), l.remove()) }
 
 // remove takes the groups away. Their last processes may be dying still.

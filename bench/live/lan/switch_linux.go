@@ -50,7 +50,7 @@ const (
 )
 
 func newSwitch(ls *links) (*packetSwitch, error) {
-	s := &packetSwitch{links: ls, ports: make([]port, ls.nodes+1), armed: awake, ended: make(chan struct{})}
+	s := &packetSwitch{links: ls, ports: make([]port, ls.machines), armed: awake, ended: make(chan struct{})}
 	s.first.Store(never)
 	var err error
 	if s.timer, err = unix.TimerfdCreate(unix.CLOCK_MONOTONIC, unix.TFD_CLOEXEC); err != nil {
@@ -116,7 +116,7 @@ func (s *packetSwitch) read(from NodeID, m *machine) {
 // take decides what becomes of a packet, and returns a buffer for the next one.
 func (s *packetSwitch) take(from NodeID, m *machine, p *packet) *packet {
 	to, ok := machineAt([4]byte(p.data[16:20]))
-	if !ok || int(to) > s.links.nodes {
+	if !ok || int(to) >= s.links.machines {
 		if [4]byte(p.data[16:20]) != nobody {
 			s.stray.Add(1)
 		}

@@ -1,0 +1,30 @@
+package run
+
+import (
+	"testing"
+
+	"raftzab/bench/random"
+)
+
+// No operation can be faster than its round trip. If writers and readers shared a link, the reads of one
+// of the two runs, or its writes, would be too fast.
+func TestLiveWritersAndReadersHaveTheirOwnDistance(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts real processes")
+	}
+	for system, far := range map[string][2]Duration{"zab": {30 * ms, 1 * ms}, "zookeeper": {1 * ms, 30 * ms}} {
+		t.Run(system, func(t *testing.T) {
+			cell := withSides(system, "leader", far[0], far[1])
+			s := &cell.Settings
+			cell.Mode, s.Warmup, s.Observe, s.Zab.Tick = Live, 400*ms, 500*ms, 1000*ms
+			s.Network.Delay, s.Workload.Rate = random.Always(Time(ms)), 100
+			if of, _ := Lookup(system); of.Missing(cell.World()) != "" {
+				t.Skip(of.Missing(cell.World()))
+			}
+			rows, _ := measure(t, cell, 1)
+			if r := rows[0]; !(float64(r.CommitP50) >= float64(2*far[0]/ms) && float64(r.ReadP50) >= float64(2*far[1]/ms)) {
+				t.Errorf("a write takes %v ms, and a read %v ms", r.CommitP50, r.ReadP50)
+			}
+		})
+	}
+}

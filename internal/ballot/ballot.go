@@ -1,0 +1,30 @@
+// Package ballot counts the votes of one round of an election.
+package ballot
+
+import "raftzab/protocols"
+
+// A Box has the last vote of each voter in one round. The zero value is empty.
+type Box struct {
+	votes [32]protocols.NodeID // by voter; a cluster has at most 31 voters
+}
+
+// Cast records a vote. It replaces an earlier vote of the same voter, as in Zab.
+func (b *Box) Cast(voter, candidate protocols.NodeID) {
+	if int(voter) < len(b.votes) {
+		b.votes[voter] = candidate
+	}
+}
+
+// Split reports whether at least two candidates have votes.
+func (b *Box) Split() bool {
+	first := protocols.None
+	for _, candidate := range b.votes {
+		switch {
+		case first == protocols.None:
+			first = candidate
+		case candidate != protocols.None && candidate != first:
+			return true
+		}
+	}
+	return false
+}
