@@ -141,6 +141,16 @@ func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
 	return v, nil
 }
 
+// Trials returns the values of the single trials from which Value computes a median, a mean, a share or
+// a quantile. It is nil for other numbers, such as sums and ratios.
+func (m *Measure) Trials(d *Data, s *Series) metric.Sample {
+	got, _ := m.run(d, s, 0) // Value reports the error
+	if x, ok := got.(Statistic); ok && x.typical {
+		return x.samples[0].Sample
+	}
+	return nil
+}
+
 // Sample returns the values that the expression, which names columns alone, has in the
 // trials of a series.
 func (m *Measure) Sample(d *Data, s *Series) (metric.Sample, error) {

@@ -46,6 +46,7 @@ type Statistic struct {
 	wilson   *metric.Interval // of a share by itself
 	pointed  bool             // it has no interval
 	median   bool             // of one sample
+	typical  bool             // it lies among the values of its one sample
 	compound bool             // in a larger expression it stands in parentheses
 	endOf    string           // the number whose interval ends here
 }
@@ -236,7 +237,7 @@ func (c Column) statistic(name, more string, of func(metric.Sample) float64, poi
 		return Statistic{}, err
 	}
 	s := Statistic{e: c.e, text: name + "(" + c.String() + more + ")", samples: []metric.Paired{p}, of: func(s []metric.Sample) float64 { return of(s[0]) },
-		value: of(p.Sample), n: len(p.Sample), pointed: pointed}
+		value: of(p.Sample), n: len(p.Sample), pointed: pointed, typical: name != "n" && name != "sum"}
 	c.e.note(s, nil)
 	return s, nil
 }

@@ -54,7 +54,7 @@ type Figure struct {
 var Docs = map[string]string{
 	"name":    "name of its files; letters, digits and hyphens",
 	"title":   "short description of the figure; its caption begins with it",
-	"caption": "one or two sentences after the title, at most 35 words; n and the main conditions are added automatically",
+	"caption": "a few sentences after the title, at most 50 words with it; n and the main conditions are added automatically",
 	"mark":    "type of the figure; see Figures, above",
 	"x": "line: the swept key on the horizontal axis. dots, phases, table: what the rows show, for " +
 		`instance "case", a swept key or "leader". Default: the first swept key, or else the case.`,
@@ -70,7 +70,7 @@ var Docs = map[string]string{
 	"where":    "condition on system, mode, case and swept keys; only cells that meet it are drawn; default: all cells",
 	"x_scale":  "scale of the horizontal axis of a line; default: logarithmic if the values span more than a factor of 30",
 	"y_scale":  "scale of the axis with the numbers; default: as for x_scale",
-	"expected": "line: expression for the theoretical value; it is drawn as a line, and the data as points",
+	"expected": "line: expression for the theoretical value; it is drawn as a line. split_votes() is the share of elections with a split vote, for raft and etcd without prevote",
 	"published": "line, cdf: a CSV file in the scenario's folder with published values, drawn as crosses. Its " +
 		"columns: the value that tells the series apart, x, and y",
 	"names": "names of the servers, in the order of their numbers, if x or by is leader",
@@ -129,9 +129,8 @@ func Without(text string) string {
 	return string(canonical)
 }
 
-// longestCaption is how many words a scenario may add to a caption, so that the whole has
-// 60 at most.
-const longestCaption = 35
+// longestCaption is how many words a scenario may add to a caption, so that the whole stays short.
+const longestCaption = 50
 
 // A Problem is one thing wrong with a figure: its key, and what to write instead.
 type Problem struct{ Key, Text string }

@@ -78,6 +78,18 @@ func (m *measurer) values(of *verdict.Series) (all []verdict.Value, expected *fl
 	return all, expected, nil
 }
 
+// FewTrials is the number of trials below which a figure shows them singly.
+const FewTrials = 10
+
+// trials are the values of the n trials of a point, if these are few.
+func (m *measurer) trials(of *verdict.Series, n int) []float64 {
+	if n < 2 || n >= FewTrials {
+		return nil
+	}
+	sample := m.measures[0].Trials(&m.s.rows, of)
+	return sample[:len(sample)-sample.Censored()]
+}
+
 func (m *measurer) sample(of *verdict.Series) (metric.Sample, error) {
 	return m.measures[0].Sample(&m.s.rows, of)
 }

@@ -82,6 +82,7 @@ type Series struct {
 	Label        string
 	Variant      int           `json:",omitempty"` // among the series of its system and mode
 	Constant     bool          `json:",omitempty"` // what the horizontal axis varies does not govern it
+	Unforwarded  bool          `json:",omitempty"` // its writers are at the leader, although [writers] puts them elsewhere
 	Points       []Point       `json:",omitempty"`
 	Sample       metric.Sample `json:"-"`          // of a cdf
 	Key          string        `json:",omitempty"` // values of what tells the series apart, as the scenario has them
@@ -91,7 +92,8 @@ type Series struct {
 type Point struct {
 	X        float64
 	Values   []verdict.Value
-	Expected *float64 `json:",omitempty"` // what theory says
+	Expected *float64  `json:",omitempty"` // what theory says
+	Trials   []float64 `json:",omitempty"` // of lines and dots with few trials: their values, without the censored
 }
 
 // systems are all systems in the order of legends.
@@ -338,7 +340,7 @@ func (s *Source) measured(f *Figure, l layout, places []place, texts, labels []s
 	along := axisOfKey(l.x, names)
 	titles := map[string]int{}
 	for _, p := range places {
-		x := Series{System: p.of.System, Mode: p.mode, Key: p.key(l), Constant: f.Mark == Line && p.x == ""}
+		x := Series{System: p.of.System, Mode: p.mode, Key: p.key(l), Constant: f.Mark == Line && p.x == "", Unforwarded: f.Mark == Line && unforwarded(p.of.System, p.of.Cell)}
 		point := Point{X: along.place(p.x)}
 		if f.Mark == CDF {
 			x.Sample, err = m.sample(p.of)
@@ -350,6 +352,9 @@ func (s *Source) measured(f *Figure, l layout, places []place, texts, labels []s
 		}
 		if err != nil {
 			return nil, err
+		}
+		if f.Mark == Line || f.Mark == Dots {
+			point.Trials = m.trials(p.of, point.Values[0].N)
 		}
 		at, ok := titles[p.panel]
 		if !ok {

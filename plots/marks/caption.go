@@ -41,6 +41,7 @@ func (c *caption) begin(f *figure.Figure, placed []figure.Placed) {
 	}
 	c.say("%s", f.Title)
 	c.say("%s", f.Caption)
+	c.say("%s", f.WritersNote(placed))
 	var where []string
 	add := func(format, key string) {
 		if value := shared(cells, key); value != "" {
@@ -64,6 +65,15 @@ func (c *caption) begin(f *figure.Figure, placed []figure.Placed) {
 	}
 	if len(where) > 0 {
 		c.say("%s", strings.Join(where, ", "))
+	}
+}
+
+// leftOut names the systems of the figure that could not run on the machine.
+func (c *caption) leftOut(d *results.Data, cells []figure.Placed) {
+	for _, l := range d.Run.LeftOut {
+		if slices.ContainsFunc(cells, func(p figure.Placed) bool { return p.Cell.System == l.System && p.Cell.Mode == l.Mode }) {
+			c.say("Not run here: real processes of %s", figure.SystemName(l.System))
+		}
 	}
 }
 
@@ -155,7 +165,7 @@ func (c *caption) numbers(p *picture) {
 		}
 		censored = max(censored, float64(beyond)/float64(max(n, 1)))
 	}
-	series := 0
+	series, singles := 0, false
 	p.each(func(s *figure.Series) {
 		series++
 		if s.Sample != nil {
@@ -167,8 +177,9 @@ func (c *caption) numbers(p *picture) {
 					arrows, v.Censored = true, 0
 				}
 				add(s, v.N, v.Censored)
-				intervals = intervals || v.Interval != nil
-				missing = missing || v.N < results.LeastForInterval
+				singles = singles || x.Trials != nil
+				intervals = intervals || v.Interval != nil && x.Trials == nil
+				missing = missing || v.N < results.LeastForInterval && x.Trials == nil
 			}
 		}
 	})
@@ -198,7 +209,12 @@ func (c *caption) numbers(p *picture) {
 		c.say("%s, %s", words, n)
 	}
 	pictured := p.f.Mark != figure.Table && p.f.Mark != figure.Phases
-	if live && sim && pictured {
+	if singles {
+		c.say("Small dots: single trials")
+	}
+	if live && sim && p.f.Mark == figure.Line {
+		c.say("Lines: simulated; filled marks: real processes")
+	} else if live && sim && pictured {
 		c.say("Filled marks: real processes; hollow: simulated")
 	} else if live && !sim && !strings.Contains(strings.ToLower(p.f.Title), "real") {
 		c.say("Real processes")

@@ -40,7 +40,7 @@ func drawCDFs(p *picture, published []cross) drawing {
 		xs.low = 0
 	}
 	ys := scale{high: 1}.padded(0, 0.02)
-	g := gridOf(p.titles(), p.legend(true, true), p.panels[0].Axis, "share of trials", p.height())
+	g := gridOf(p.titles(), p.legend(lineAndMark), p.panels[0].Axis, "share of trials", p.height())
 	return g.drawing(func(i int) *plot.Plot {
 		pl := newPanel()
 		xs.apply(&pl.X, g.tileWidth()-30)

@@ -49,22 +49,30 @@ func (p *picture) titles() []string {
 	return titles
 }
 
-// upon reports whether a series is live and stands upon the same one simulated. It is then
-// points alone, and needs no entry in the legend: captions say which marks are real.
-func (p *picture) upon(s *figure.Series) (is bool) {
+// twin reports whether the picture has a series in another mode too.
+func (p *picture) twin(s *figure.Series, mode string) (is bool) {
 	p.each(func(o *figure.Series) {
-		is = is || s.Mode == "live" && o.Mode == "sim" && o.System == s.System && o.Key == s.Key
+		is = is || s.Mode != mode && o.Mode == mode && o.System == s.System && o.Key == s.Key
 	})
-	return is && s.Label != "real"
+	return is
 }
 
-// legend has an entry for each series, if there is more than one.
-func (p *picture) legend(line, dot bool) (entries []entry) {
+// A sampler says how the legend shows a series: with a line, with a mark, and with the mark of which mode.
+type sampler func(s *figure.Series) (line, mark bool, mode string)
+
+func lineAndMark(s *figure.Series) (line, mark bool, mode string) { return true, true, s.Mode }
+func onlyMark(s *figure.Series) (line, mark bool, mode string)    { return false, true, s.Mode }
+
+// legend has an entry for each series, if there is more than one. A live series shares the entry of the
+// same one simulated: captions say which marks are real.
+func (p *picture) legend(sample sampler) (entries []entry) {
 	p.each(func(s *figure.Series) {
-		if p.upon(s) || slices.ContainsFunc(entries, func(e entry) bool { return e.text == s.Label }) {
+		if p.twin(s, "sim") && s.Label != "real" || slices.ContainsFunc(entries, func(e entry) bool { return e.text == s.Label }) {
 			return
 		}
 		style := lookOf(s, p.systems)
+		line, mark, mode := sample(s)
+		style.marker.filled = mode == "live"
 		if s.Label == "real" || s.Label == "simulated" { // of any system
 			style.line.Color = darkGrey
 			style.marker = marker{darkGrey, circle, s.Mode == "live"}
@@ -77,7 +85,7 @@ func (p *picture) legend(line, dot bool) (entries []entry) {
 			if line {
 				c.StrokeLine2(style.line, left, y, right, y)
 			}
-			if dot && !s.Constant {
+			if mark {
 				style.marker.draw(c, vg.Point{X: (left + right) / 2, Y: y})
 			}
 		}})
@@ -117,8 +125,8 @@ func (p *picture) numbers(i int) (all []float64) {
 		for _, s := range o.Series {
 			for _, x := range s.Points {
 				v := x.Values[len(x.Values)-1] // of phases the sum
-				all = append(all, v.X)
-				if v.Interval != nil {
+				all = append(append(all, v.X), x.Trials...)
+				if v.Interval != nil && x.Trials == nil {
 					all = append(all, v.Interval.Low, v.Interval.High)
 				}
 				if x.Expected != nil {
@@ -141,6 +149,13 @@ func whisker(c draw.Canvas, style draw.LineStyle, from, to vg.Point) {
 			c.StrokeLine2(style, at.X-tip, at.Y, at.X+tip, at.Y)
 		}
 	}
+}
+
+// spread returns how far the i-th of n single trials stands from the middle of a lane. Trials come in
+// ascending order, so neighbours go to different sides.
+func spread(i, n int, lane vg.Length) vg.Length {
+	side := vg.Length(1 - 2*(i%2))
+	return side * lane / 2 * vg.Length(i/2+1) / vg.Length((n+1)/2)
 }
 
 // known reports whether a number has a place: one among the censored has none.

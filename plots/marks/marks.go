@@ -238,5 +238,6 @@ func (r *Request) draws(s *figure.Source, f *figure.Figure) (d drawing, text str
 	if !drawn {
 		return d, "", nil, nil
 	}
+	c.leftOut(s.Data, cells)
 	return d, c.String(), table, nil
 }

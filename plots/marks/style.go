@@ -109,6 +109,10 @@ func lookOf(s *figure.Series, systems []string) look {
 		l.line.Color, l.line.Dashes = shade(l.line.Color.(color.RGBA), s.Variant), dashes[at%len(dashes)]
 		l.marker = marker{l.line.Color, shapes[at%len(shapes)], false}
 	}
+	if s.Unforwarded {
+		l.line.Color = tint(l.line.Color, 0.6)
+		l.marker.color = l.line.Color
+	}
 	l.marker.filled = s.Mode == "live"
 	return l
 }
@@ -119,8 +123,15 @@ func shade(c color.RGBA, variant int) color.RGBA {
 	if variant%2 == 0 {
 		to = black
 	}
+	return mixed(c, to, share)
+}
+
+// tint mixes a colour with a share of white.
+func tint(c color.Color, share float64) color.RGBA { return mixed(c.(color.RGBA), white, share) }
+
+func mixed(c, with color.RGBA, share float64) color.RGBA {
 	mix := func(a, b uint8) uint8 { return uint8(float64(a)*(1-share) + float64(b)*share) }
-	return color.RGBA{mix(c.R, to.R), mix(c.G, to.G), mix(c.B, to.B), 0xFF}
+	return color.RGBA{mix(c.R, with.R), mix(c.G, with.G), mix(c.B, with.B), 0xFF}
 }
 
 // A shape is a polygon around a point, within a circle of radius 1.
@@ -174,6 +185,17 @@ func (m marker) draw(c draw.Canvas, at vg.Point) {
 	c.Fill(path)
 	c.SetLineStyle(draw.LineStyle{Color: m.color, Width: 0.9})
 	c.Stroke(path)
+}
+
+// trial puts the small dot of a single trial on the canvas.
+func (m marker) trial(c draw.Canvas, at vg.Point) {
+	const radius = 0.8
+	var path vg.Path
+	path.Move(vg.Point{X: at.X + radius, Y: at.Y})
+	path.Arc(at, radius, 0, 2*math.Pi)
+	path.Close()
+	c.SetColor(mixed(m.color.(color.RGBA), black, 0.3))
+	c.Fill(path)
 }
 
 // textStyle is the type of everything that is written in a figure.

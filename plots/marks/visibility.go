@@ -132,7 +132,7 @@ func drawVisible(d *results.Data, f *figure.Figure, cells []figure.Placed) (pict
 	p := pictureOf(f, []figure.Panel{one})
 	xs, ys := scale{log: true, low: soonest, high: 1.3 * last, zero: true}, scale{high: 1.02}
 	const axis = "time from the acknowledgement to the read (ms)"
-	g := gridOf(p.titles(), p.legend(true, true), axis, "reads that see the write", 1.85*vg.Inch)
+	g := gridOf(p.titles(), p.legend(lineAndMark), axis, "reads that see the write", 1.85*vg.Inch)
 	return g.drawing(func(int) *plot.Plot {
 		pl := newPanel()
 		xs.apply(&pl.X, g.tileWidth()-30)

@@ -18,7 +18,7 @@ var summarized = []struct {
 	probed bool
 }{
 	{"elect_ms", false}, {"detect_ms", false}, {"vote_ms", false}, {"activate_ms", false}, {"outage_ms", true},
-	{"rounds", false}, {"votes", false}, {"messages", false}, {"paper_ms", false}, {"overlap_ms", true},
+	{"rounds", false}, {"split_votes", false}, {"refused_rounds", false}, {"votes", false}, {"messages", false}, {"paper_ms", false}, {"overlap_ms", true},
 	{"join_ms", true}, {"terms", true}, {"leader_changes", true}, {"down_ms", true}, {"throughput_ops_s", true},
 	{"read_p50_ms", true}, {"commit_p50_ms", true}, {"stale", true}, {"t_p99_ms", true},
 	{"apply_lag_p50_ms", true}, {"apply_lag_p95_ms", true}, {"read_hops", true}, {"write_hops", true},

@@ -1,0 +1,61 @@
+package figure
+
+import (
+	"cmp"
+	"encoding/json"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftzab/internal/forwarding"
+)
+
+// A write is acknowledged later if a follower forwards it, and fewer reads are then stale. So figures
+// say which systems have their writers at the leader although the scenario puts them elsewhere.
+
+// writersOf reports whether the settings of a cell put writers at other servers than the leader, and
+// whether [writers] says so.
+func writersOf(settings json.RawMessage) (elsewhere, explicit bool) {
+	var s struct{ Workload, Writers struct{ Attach string } }
+	if json.Unmarshal(settings, &s) != nil {
+		return false, false
+	}
+	elsewhere = cmp.Or(s.Writers.Attach, s.Workload.Attach, "leader") != "leader"
+	return elsewhere, elsewhere && s.Writers.Attach != ""
+}
+
+// unforwarded reports whether [writers] has no effect on a system.
+func unforwarded(system string, settings json.RawMessage) bool {
+	_, explicit := writersOf(settings)
+	return explicit && !forwarding.By(system)
+}
+
+var ofStaleness = regexp.MustCompile(`\b(stale|k_max|k_p99|t_max_ms|t_p99_ms|apply_lag_\w+|visible_\w+)\b`)
+
+// WritersNote is the sentence for the caption of a figure with these cells; "" if it needs none.
+func (f *Figure) WritersNote(cells []Placed) string {
+	var names []string
+	asked, compared := false, false
+	for _, p := range cells {
+		elsewhere, explicit := writersOf(p.Cell.Settings)
+		switch name := SystemName(p.Cell.System); {
+		case !elsewhere:
+		case forwarding.By(p.Cell.System):
+			compared = true
+		default:
+			asked = asked || explicit
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	staleness := f.Mark == Visibility || slices.ContainsFunc(f.measures(), ofStaleness.MatchString)
+	if names == nil || !asked && !(compared && staleness) {
+		return ""
+	}
+	last := len(names) - 1
+	if last == 0 {
+		return names[0] + " does not forward writes, so its writers are at the leader"
+	}
+	return strings.Join(names[:last], ", ") + " and " + names[last] + " do not forward writes, so their writers are at the leader"
+}

@@ -1,0 +1,125 @@
+package marks
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"gonum.org/v1/plot/vg/draw"
+
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+// ofBuiltIn draws the figure of a built-in scenario, from invented trials.
+func ofBuiltIn(t *testing.T, name string, trials int, change func(*results.Data, *figure.Figure)) (panels []figure.Panel, d drawing, caption string) {
+	t.Helper()
+	all := scenarios(t)
+	s := all[slices.IndexFunc(all, func(s *scenario) bool { return s.Name == name })]
+	data := invented(t, s, trials)
+	file, err := figure.Read(string(s.Text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if file.Figures == nil {
+		file.Figures = figure.Default(figure.ScopeOf(data), figure.FactsOf(data))
+	}
+	f := &file.Figures[len(file.Figures)-1]
+	if change != nil {
+		change(data, f)
+	}
+	source := figure.NewSource(data, file)
+	if panels, err = source.Panels(f); err != nil {
+		t.Fatal(err)
+	}
+	if d, caption, _, err = new(Request).draws(source, f); err != nil {
+		t.Fatal(err)
+	}
+	return panels, d, caption
+}
+
+// dotsOf counts the small dots of single trials.
+func dotsOf(d drawing) (n int) {
+	s := &seen{width: d.width, height: d.height}
+	d.draw(draw.New(s))
+	for _, path := range s.strokes {
+		if strings.HasPrefix(path, "area") && strings.Contains(path, "-0.8,0.0 0.8") {
+			n++
+		}
+	}
+	return n
+}
+
+func TestFewerThanTenTrialsAreDrawnSingly(t *testing.T) {
+	const points = 2 * (3*7 + 4*3) // two panels of three lines and four systems with marks
+	for _, c := range []struct {
+		mark, y      string
+		trials, want int
+	}{
+		{figure.Line, "median(outage_ms)", 3, 3 * points},
+		{figure.Dots, "mean(outage_ms)", 3, 3 * points},
+		{figure.Line, "median(outage_ms)", 9, 8 * points}, // one is censored
+		{figure.Line, "median(outage_ms)", 10, 0},
+		{figure.Line, "sum(outage_ms)", 3, 0},
+		{figure.Line, "median(outage_ms) / 1000", 3, 0},
+	} {
+		_, d, caption := ofBuiltIn(t, "failover", c.trials, func(_ *results.Data, f *figure.Figure) { f.Mark, f.Y = c.mark, c.y })
+		if got := dotsOf(d); got != c.want || strings.Contains(caption, "single trials") != (c.want > 0) {
+			t.Errorf("%+v: %d dots; %s", c, got, caption)
+		}
+	}
+}
+
+func TestTheoryIsOnlyForTheRaftThatItDescribes(t *testing.T) {
+	panels, d, _ := ofBuiltIn(t, "election-rounds", 10, nil)
+	for _, s := range panels[0].Series {
+		if hasTheory(&s) != (s.System == "raft") {
+			t.Errorf("%s, %s: theory: %t", s.System, s.Mode, hasTheory(&s))
+		}
+		for _, x := range s.Points {
+			if l := x.X / 300; x.Expected != nil && !(max(*x.Expected-l*(2-l), l*(2-l)-*x.Expected) < 1e-9) {
+				t.Errorf("theory says %v at %v ms", *x.Expected, x.X)
+			}
+		}
+	}
+	if last := d.legend[len(d.legend)-1].text; last != "theory for Raft" {
+		t.Errorf("the legend ends with %q", last)
+	}
+}
+
+func TestTheColumnAndTheFunctionSplitVotesGoTogether(t *testing.T) {
+	panels, _, _ := ofBuiltIn(t, "election-rounds", 10, func(_ *results.Data, f *figure.Figure) { f.Y = "share(split_votes > 0) - split_votes()" })
+	if len(panels) != 1 || slices.ContainsFunc(panels[0].Series, func(s figure.Series) bool { return s.System != "raft" }) {
+		t.Errorf("%+v", panels)
+	}
+}
+
+func TestWritersThatAreNotForwardedAreMarked(t *testing.T) {
+	panels, _, caption := ofBuiltIn(t, "stale-reads", 10, nil)
+	for _, p := range panels {
+		for _, s := range p.Series {
+			if want := strings.Contains(p.Title, "follower") && (s.System == "raft" || s.System == "hashicorp"); s.Unforwarded != want {
+				t.Errorf("%s: %s: marked: %t", p.Title, s.System, s.Unforwarded)
+			}
+		}
+	}
+	if !strings.Contains(caption, "Raft and hashicorp/raft do not forward writes") {
+		t.Error(caption)
+	}
+	for y, want := range map[string]bool{"mean(stale)": true, "median(read_p50_ms)": false} { // a scenario without [writers]
+		_, _, caption := ofBuiltIn(t, "follower-reads", 10, func(_ *results.Data, f *figure.Figure) { f.Mark, f.Y = figure.Dots, y })
+		if strings.Contains(caption, "Raft does not forward writes") != want {
+			t.Errorf("%s: %s", y, caption)
+		}
+	}
+}
+
+func TestACaptionNamesASystemThatCouldNotRun(t *testing.T) {
+	_, _, caption := ofBuiltIn(t, "failover", 10, func(d *results.Data, _ *figure.Figure) {
+		d.Trials = slices.DeleteFunc(d.Trials, func(r results.Trial) bool { return r.System == "zookeeper" })
+		d.Run.LeftOut = []results.LeftOut{{Mode: "live", System: "zookeeper", Reason: "no Java"}}
+	})
+	if !strings.Contains(caption, "Not run here: real processes of ZooKeeper.") {
+		t.Error(caption)
+	}
+}
