@@ -35,9 +35,9 @@ SERVERS := etcd consul dragonboat # products with a module of their own each
 servers: ## build the etcd, Consul and Dragonboat servers into bin, for live runs and make bench: ten minutes
 	@mkdir -p bin && for s in $(SERVERS); do echo "building the $$s server" && (cd bench/baseline/$${s}server && $(GO) build -o ../../../bin/raftzab-$$s-server .) || exit 1; done
 
-FIRST := experiments/election-latency.toml # has a result within a minute
+FIRST := $(patsubst %,experiments/%.toml,failover election-rounds stale-reads) # the three main questions
 
-experiments: setup $(BIN) ## run all scenarios into results/: TIER=quick, 10 to 20 minutes, or TIER=full, hours
+experiments: setup $(BIN) ## run all scenarios into results/: TIER=quick, 15 to 25 minutes, or TIER=full, hours
 	@$(BIN) run --tier $(TIER) --out '$(OUT)' $(FIRST) $(filter-out $(FIRST),$(wildcard experiments/*.toml))
 	@$(BIN) report '$(OUT)'
 

@@ -26,7 +26,7 @@ import (
 
 // floors lists the packages from the ground up. A package imports lower floors only.
 var floors = [][]string{
-	{"protocols", ".", "internal/forwarding", "internal/glob", "internal/owned", "internal/revision", "internal/sourcesum"},
+	{"protocols", ".", "internal/forwarding", "internal/glob", "internal/headline", "internal/owned", "internal/revision", "internal/sourcesum"},
 	{"bench/random", "internal/ballot", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "results"},
 	{"bench", "bench/verdict", "bench/trace"},

@@ -5,14 +5,18 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"raftzab/internal/headline"
 )
 
-// Index returns what scenarios there are as a table in Markdown, in the order of the
-// claims that they test, and below it these claims. figures lists those of a
+// Index returns what scenarios there are as a table in Markdown: the three main ones, then the others in the
+// order of the claims that they test. Below it are these claims. figures lists those of a
 // scenario, as links.
 func Index(scenarios []*Scenario, figures func(name string) []string) string {
 	scenarios = slices.Clone(scenarios)
-	slices.SortStableFunc(scenarios, func(a, b *Scenario) int { return cmp.Compare(firstClaim(a), firstClaim(b)) })
+	slices.SortStableFunc(scenarios, func(a, b *Scenario) int {
+		return cmp.Or(headline.Compare(a.Name, b.Name), cmp.Compare(firstClaim(a), firstClaim(b)))
+	})
 	var b strings.Builder
 	b.WriteString("| question | scenario | claims | figures | command | minutes |\n|---|---|---|---|---|---|\n")
 	for _, s := range scenarios {

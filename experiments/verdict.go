@@ -103,6 +103,7 @@ func Alike(a, b []byte) bool {
 		if runs, ok := tree["run"].([]map[string]any); ok {
 			for _, r := range runs {
 				delete(r, "quick")
+				delete(r, "quick_sweep")
 			}
 		}
 		of[i] = tree

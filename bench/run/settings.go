@@ -85,7 +85,7 @@ type Node struct {
 // Clients are endpoints of the same network.
 type Clients struct {
 	Delay  *random.Distribution `toml:"delay" doc:"one-way delay between a client and its server; default: as between servers; if [[link]] makes them differ, as on the median link of the client's server"`
-	Region string               `toml:"region" json:",omitzero" example:"\"us\"" doc:"region of all clients: their links are as those of the region's first server. Instead of delay."`
+	Region string               `toml:"region" json:",omitzero" example:"\"us\"" doc:"region of the clients: their links are as those of the region's first server. Instead of delay."`
 }
 
 // Disk describes the simulated disks.

@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/experiments"
 	"raftzab/internal/glob"
+	"raftzab/internal/headline"
 )
 
 func listCommand() *cobra.Command {
@@ -22,7 +23,8 @@ func listCommand() *cobra.Command {
 		Use:   "list",
 		Short: "List the systems and scenarios",
 		Long: `List the systems: the sections of a scenario with their settings, their modes, and whether they run on this
-machine. Then list the built-in scenarios, and your own in the folder experiments, if there is one.`,
+machine. Then list the built-in scenarios, and your own in the folder experiments, if there is one. The first
+three answer the main questions.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			all, err := listing()
@@ -92,6 +94,7 @@ func listing() (*catalogue, error) {
 	if err != nil {
 		return nil, err
 	}
+	slices.SortStableFunc(scenarios, func(a, b *experiments.Scenario) int { return headline.Compare(a.Name, b.Name) })
 	for _, s := range scenarios {
 		all.Scenarios = append(all.Scenarios, listedScenario{s.Name, s.Path, s.Title, s.Question})
 	}

@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/verdict"
 	"raftzab/experiments"
 	"raftzab/internal/fingerprint"
+	"raftzab/internal/headline"
 	"raftzab/internal/store"
 	"raftzab/plots/marks"
 	"raftzab/results"
@@ -106,6 +107,9 @@ func (m *measuring) whole(home *store.Run) (err error) {
 	}
 	if m.several && !m.verbose {
 		fmt.Fprintln(m.stdout, m.table.inOneLine(m.s, columns, verdicts))
+		if hasFigures && slices.Contains(headline.Scenarios, m.s.Name) { // somebody may wait for them
+			fmt.Fprintf(m.stdout, "figures: %s\n", filepath.Join(dir, "figures"))
+		}
 		return m.ended()
 	}
 	m.table.print(m.stdout, m.s, columns, m.verbose)

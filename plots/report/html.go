@@ -30,6 +30,7 @@ var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 	"trim":        strings.TrimSpace,
 	"picture":     picture,
 	"liveOrigins": liveOrigins,
+	"questions":   questionsOf,
 }).Parse(page))
 
 // marks tell verdicts apart where there are no colours.

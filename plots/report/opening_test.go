@@ -26,11 +26,11 @@ func TestThePageOpensWithTheUsersAnswers(t *testing.T) {
 
 func TestTheCommittedReportOpensWithHowTheProtocolsDiffer(t *testing.T) {
 	r, page := committed(t)
-	if len(r.Answers()) > 0 || r.Headline() == nil || len(r.Differences()) != 4 {
-		t.Errorf("%d answers, headline %v, differences %v; want none, the figure, and four", len(r.Answers()), r.Headline() != nil, r.Differences())
+	if len(r.Answers()) > 0 || r.Headline() == nil || len(r.Differences()) != 3 {
+		t.Errorf("%d answers, headline %v, differences %v; want none, the figure, and three", len(r.Answers()), r.Headline() != nil, r.Differences())
 	}
 	from := 0
-	for _, next := range []string{`class="lead"`, "<img ", `id="elections"`, `class="spacetime"`, `class="differences"`, `id="claims"`, `id="scenarios"`} {
+	for _, next := range []string{`class="failover"`, "<img ", `class="election-rounds"`, "<img ", `class="stale-reads"`, "<img ", `id="elections"`, `class="spacetime"`, `class="differences"`, `id="claims"`, `id="scenarios"`} {
 		i := strings.Index(page[from:], next)
 		if i < 0 {
 			t.Fatalf("%q is not where it should be", next)
@@ -50,13 +50,12 @@ func TestDifferencesAreThoseOfTheResults(t *testing.T) {
 			row("crash", "sim", "raft", "vote_ms", 12), row("crash", "sim", "zab", "vote_ms", results.None),
 			row("crash", "sim", "zab", "messages", 44),
 		}},
-		{Name: "live-read-staleness", Summaries: []results.Summary{row("simulated", "sim", "raft", "stale", 0.25), row("simulated", "sim", "zab", "stale", 0)}},
 	}}
 	var got [][2]string
 	for _, d := range r.Differences() {
 		got = append(got, [2]string{d.Raft, d.Zab})
 	}
-	if want := [][2]string{{"1460 ms", "4.33 ms"}, {"25 %", "0 %"}}; !reflect.DeepEqual(got, want) {
+	if want := [][2]string{{"1460 ms", "4.33 ms"}}; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -16,7 +16,9 @@ import (
 )
 
 // How to get what Find looks for. Debian 11 and Ubuntu 22.04 have packages of 3.4.13.
-const remedy = "on Debian 12, Ubuntu 24.04 or later: apt-get install -y zookeeper default-jre-headless\n" +
+const aptCommand = "apt-get install -y zookeeper default-jre-headless"
+
+const remedy = "on Debian 12, Ubuntu 24.04 or later: " + aptCommand + "\n" +
 	"elsewhere: install Java, unpack https://archive.apache.org/dist/zookeeper/zookeeper-3.9.3/apache-zookeeper-3.9.3-bin.tar.gz, and set ZOOKEEPER_HOME to its folder"
 
 // oldest is the first version whose log and settings this package understands.
@@ -47,7 +49,7 @@ func Find() (Installation, error) {
 	i, noJava, noZooKeeper := look()
 	for _, err := range []error{noJava, noZooKeeper} {
 		if err != nil {
-			return Installation{}, fmt.Errorf("zookeeper: %w\n%s", err, remedy)
+			return Installation{}, fmt.Errorf("%w; to get it on Debian or Ubuntu: %s (elsewhere see raftzab doctor)", err, aptCommand)
 		}
 	}
 	return i, nil

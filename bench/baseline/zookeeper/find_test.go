@@ -71,8 +71,7 @@ func TestFindSaysInTwoLinesHowToGetWhatIsMissing(t *testing.T) {
 	if err == nil {
 		t.Fatal("found Java in an empty JAVA_HOME")
 	}
-	lines := strings.Split(err.Error(), "\n")
-	if len(lines) != 3 || !strings.Contains(lines[1], "apt-get install -y zookeeper") || !strings.Contains(lines[2], "ZOOKEEPER_HOME") {
+	if text := err.Error(); strings.Contains(text, "\n") || !strings.Contains(text, "apt-get install -y zookeeper") || !strings.Contains(text, "raftzab doctor") {
 		t.Errorf("%v", err)
 	}
 }

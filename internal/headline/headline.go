@@ -1,0 +1,18 @@
+// Package headline names the scenarios of the project's three main questions. Commands, lists and the
+// report show them first.
+package headline
+
+import "slices"
+
+// Scenarios are these scenarios, in order. Each has one figure, with the same name.
+var Scenarios = []string{"failover", "election-rounds", "stale-reads"}
+
+// Compare orders scenarios by name so that these come first. All others are equal.
+func Compare(a, b string) int { return rank(a) - rank(b) }
+
+func rank(name string) int {
+	if i := slices.Index(Scenarios, name); i >= 0 {
+		return i
+	}
+	return len(Scenarios)
+}

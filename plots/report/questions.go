@@ -1,0 +1,136 @@
+package report
+
+import (
+	"fmt"
+	"io/fs"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftzab"
+	"raftzab/experiments"
+	"raftzab/internal/headline"
+)
+
+// A question is one of the three that the page opens with.
+type question struct {
+	Scenario *Scenario
+	Figure   *Figure
+	Answer   string // in general; empty if the results are of other settings than the project's
+	Range    string // in which the answer holds, with numbers of these results
+}
+
+// answers has the answer to each question, as README.md has it, and how to state its range.
+var answers = map[string]struct {
+	text  string
+	where func(numbers) string
+}{
+	"failover": {"After a crash, Zab and ZooKeeper need the same time at any timeout, because they notice closed connections. " +
+		"Raft waits for its timeout: it is faster if that is short, and after a silent failure.", failoverRange},
+	"election-rounds": {"Zab and ZooKeeper need one round, because their servers change their votes. " +
+		"Raft and hashicorp/raft split their votes if two timers end within one delay, so more often as the delay grows.", roundsRange},
+	"stale-reads": {"With the writer at the leader all systems have stale reads, but fewer if the leader announces commits at once, as in Zab. " +
+		"A writer at a follower is acknowledged later, which leaves almost none.", stalenessRange},
+}
+
+// questionsOf returns the questions whose figures are in the results.
+func questionsOf(r *Report) (all []question) {
+	for _, name := range headline.Scenarios {
+		s, f := r.figureOf(name)
+		if f == nil || f.SVG == nil || f.Table == nil {
+			continue
+		}
+		q := question{Scenario: s, Figure: f}
+		if s.isBuiltIn() {
+			q.Answer, q.Range = answers[name].text, answers[name].where(numbers(f.Table.Rows))
+		}
+		all = append(all, q)
+	}
+	return all
+}
+
+// figureOf returns a scenario and its figure of the same name; nil if there is none.
+func (r *Report) figureOf(name string) (*Scenario, *Figure) {
+	for _, s := range r.Scenarios {
+		for i := range s.Figures {
+			if s.Name == name && s.Figures[i].Name == name {
+				return s, &s.Figures[i]
+			}
+		}
+	}
+	return nil, nil
+}
+
+// isBuiltIn reports whether the results have the settings of the built-in scenario with their name.
+func (s *Scenario) isBuiltIn() bool {
+	text, err := fs.ReadFile(raftzab.Scenarios, s.Name+".toml")
+	changed := slices.ContainsFunc(s.Data.Manifest.Flags, func(flag string) bool { return strings.HasPrefix(flag, "--set") })
+	return err == nil && !changed && experiments.Alike([]byte(s.Text), text)
+}
+
+// numbers are the rows of a figure's CSV file: panel, series, mode, x, measure, value and more.
+type numbers [][]string
+
+// line returns the points of a series in the panel whose title has all of some words.
+func (n numbers) line(series, mode string, words ...string) (xs, ys []float64) {
+	for _, row := range n {
+		if len(row) < 6 || strings.TrimSuffix(row[1], ", real") != series || row[2] != mode ||
+			slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(row[0], w) }) {
+			continue
+		}
+		x, errX := strconv.ParseFloat(row[3], 64)
+		y, errY := strconv.ParseFloat(row[5], 64)
+		if errX == nil && errY == nil {
+			xs, ys = append(xs, x), append(ys, y)
+		}
+	}
+	return xs, ys
+}
+
+// crossover returns the timeout from which a system of Zab is faster than one of Raft in a panel. It
+// interpolates between the measured timeouts, to 10 ms.
+func (n numbers) crossover(zab, raft, mode, panel string) (timeout float64, ok bool) {
+	xs, ofZab := n.line(zab, mode, panel)
+	others, ofRaft := n.line(raft, mode, panel)
+	if !slices.Equal(xs, others) {
+		return 0, false
+	}
+	for i := 1; i < len(xs); i++ {
+		if before, after := ofZab[i-1]-ofRaft[i-1], ofZab[i]-ofRaft[i]; before > 0 && after <= 0 {
+			return 10 * math.Round((xs[i-1]+(xs[i]-xs[i-1])*before/(before-after))/10), true
+		}
+	}
+	return 0, false
+}
+
+func failoverRange(n numbers) string {
+	text := "Three servers, 5 ms apart."
+	if timeout, ok := n.crossover("Zab", "Raft", "sim", "crashes"); ok {
+		text += fmt.Sprintf(" After a crash, Zab overtakes Raft at a minimum timeout of about %g ms.", timeout)
+	}
+	if timeout, ok := n.crossover("ZooKeeper", "hashicorp/raft", "live", "crashes"); ok {
+		text += fmt.Sprintf(" ZooKeeper overtakes hashicorp/raft at about %g ms.", timeout)
+	}
+	return text
+}
+
+func roundsRange(n numbers) string {
+	text := "Three servers with equal logs, no packet loss, timeouts of 300-600 ms."
+	if xs, ys := n.line("Raft", "sim"); len(xs) > 1 {
+		last := len(xs) - 1
+		text += fmt.Sprintf(" Raft's share is %.1f %% at %g ms. It is %.0f %% at %g ms.", 100*ys[0], xs[0], 100*ys[last], xs[last])
+	}
+	return text
+}
+
+func stalenessRange(n numbers) string {
+	text := "Three servers, clients 0.2 ms from their server, 50 writes per key and second."
+	xs, atLeader := n.line("Zab", "sim", "leader", "share")
+	others, atFollower := n.line("Zab", "sim", "follower", "share")
+	if len(xs) > 1 && slices.Equal(xs, others) {
+		last := len(xs) - 1
+		text += fmt.Sprintf(" With servers %g ms apart, %.0f %% of Zab's reads are stale. With the writer at a follower, %.0f %% are.", xs[last], 100*atLeader[last], 100*atFollower[last])
+	}
+	return text
+}
