@@ -54,7 +54,7 @@ type Figure struct {
 var Docs = map[string]string{
 	"name":    "name of its files; letters, digits and hyphens",
 	"title":   "short description of the figure; its caption begins with it",
-	"caption": "a few sentences after the title, at most 50 words with it; n and the main conditions are added automatically",
+	"caption": "a few sentences after the title, at most 60 words with it; n and the main conditions are added automatically",
 	"mark":    "type of the figure; see Figures, above",
 	"x": "line: the swept key on the horizontal axis. dots, phases, table: what the rows show, for " +
 		`instance "case", a swept key or "leader". Default: the first swept key, or else the case.`,
@@ -130,7 +130,7 @@ func Without(text string) string {
 }
 
 // longestCaption is how many words a scenario may add to a caption, so that the whole stays short.
-const longestCaption = 50
+const longestCaption = 60
 
 // A Problem is one thing wrong with a figure: its key, and what to write instead.
 type Problem struct{ Key, Text string }

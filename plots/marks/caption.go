@@ -213,7 +213,7 @@ func (c *caption) numbers(p *picture) {
 		c.say("Small dots: single trials")
 	}
 	if live && sim && p.f.Mark == figure.Line {
-		c.say("Lines: simulated; filled marks: real processes")
+		c.say("Lines: simulated; marks: real processes, moved sideways")
 	} else if live && sim && pictured {
 		c.say("Filled marks: real processes; hollow: simulated")
 	} else if live && !sim && !strings.Contains(strings.ToLower(p.f.Title), "real") {

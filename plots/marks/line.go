@@ -97,7 +97,7 @@ func (l lines) legend() []entry {
 	pale := false
 	l.each(func(s *figure.Series) { pale = pale || s.Unforwarded })
 	if pale {
-		entries = append(entries, entry{"pale: no forwarding, writer at the leader", 22, stroke(draw.LineStyle{Color: tint(black, 0.75), Width: 1.4})})
+		entries = append(entries, entry{"pale: cannot forward, so writer still at leader", 22, stroke(draw.LineStyle{Color: tint(blue, 0.6), Width: 1.4})})
 	}
 	return entries
 }

@@ -19,7 +19,7 @@ import (
 )
 
 // longest is how many words a caption may have.
-const longest = 100
+const longest = 120
 
 func TestCaptionsAreShortAndSayHowManyTrialsThereAre(t *testing.T) {
 	if testing.Short() {
