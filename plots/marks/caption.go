@@ -178,8 +178,8 @@ func (c *caption) numbers(p *picture) {
 				}
 				add(s, v.N, v.Censored)
 				singles = singles || x.Trials != nil
-				intervals = intervals || v.Interval != nil && x.Trials == nil
-				missing = missing || v.N < results.LeastForInterval && x.Trials == nil
+				intervals = intervals || v.Interval != nil
+				missing = missing || v.N < results.LeastForInterval
 			}
 		}
 	})

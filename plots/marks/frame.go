@@ -126,7 +126,7 @@ func (p *picture) numbers(i int) (all []float64) {
 			for _, x := range s.Points {
 				v := x.Values[len(x.Values)-1] // of phases the sum
 				all = append(append(all, v.X), x.Trials...)
-				if v.Interval != nil && x.Trials == nil {
+				if v.Interval != nil {
 					all = append(all, v.Interval.Low, v.Interval.High)
 				}
 				if x.Expected != nil {

@@ -140,7 +140,7 @@ func (l lines) panel(c draw.Canvas, all []figure.Series, at placer) {
 		l.line(c, &all[i], at)
 	}
 	l.theory(c, all, at)
-	live, width := lanesOfLive(all, at)
+	live, width := lanesOfLive(c, all, at)
 	for i := range all {
 		shift := vg.Length(0)
 		if k := slices.Index(live, i); k >= 0 {
@@ -166,8 +166,8 @@ const (
 )
 
 // lanesOfLive returns the indexes of the live series, and how far apart their marks stand at one value.
-// The marks of two values stay apart.
-func lanesOfLive(all []figure.Series, at placer) (live []int, width vg.Length) {
+// The marks of two values stay apart, and inside the panel.
+func lanesOfLive(c draw.Canvas, all []figure.Series, at placer) (live []int, width vg.Length) {
 	var places []vg.Length
 	width = markLane
 	for i := range all {
@@ -183,8 +183,12 @@ func lanesOfLive(all []figure.Series, at placer) (live []int, width vg.Length) {
 	}
 	slices.Sort(places)
 	places = slices.Compact(places)
-	for i := 1; i < len(places); i++ {
-		width = min(width, 0.7*(places[i]-places[i-1])/vg.Length(len(live)))
+	for i, x := range places {
+		room := 2 * min(x-c.Min.X, c.Max.X-x)
+		if i > 0 {
+			room = min(room, 0.7*(x-places[i-1]))
+		}
+		width = min(width, room/vg.Length(len(live)))
 	}
 	return live, width
 }
@@ -245,15 +249,15 @@ func (l lines) marks(c draw.Canvas, s *figure.Series, at placer, shift, lane vg.
 		if s.Constant || l.isBare(s) || !known(v) {
 			continue
 		}
-		if v.Interval != nil && !math.IsInf(v.Interval.High, 0) && x.Trials == nil {
+		if v.Interval != nil && !math.IsInf(v.Interval.High, 0) {
 			low, high := moved(x.X, v.Interval.Low), moved(x.X, v.Interval.High)
 			if high.Y-low.Y > 4 { // else the marker hides it
 				whisker(c, draw.LineStyle{Color: style.line.Color, Width: 0.6}, low, high)
 			}
 		}
-		style.marker.draw(c, moved(x.X, v.X))
 		for i, y := range x.Trials {
-			style.marker.trial(c, moved(x.X, y).Add(vg.Point{X: spread(i, len(x.Trials), 0.75*lane)}))
+			style.marker.trial(c, moved(x.X, y).Add(vg.Point{X: spread(i, len(x.Trials), 0.9*lane)}))
 		}
+		style.marker.draw(c, moved(x.X, v.X))
 	}
 }

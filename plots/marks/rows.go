@@ -19,15 +19,15 @@ func drawDots(p *picture) drawing {
 		p.legend(onlyMark),
 		func(c draw.Canvas, s *figure.Series, x figure.Point, at func(float64) vg.Length, y vg.Length) {
 			style, v := lookOf(s, p.systems), x.Values[0]
-			if v.Interval != nil && x.Trials == nil && at(v.Interval.High)-at(v.Interval.Low) > 4 { // else the dot hides it
+			if v.Interval != nil && at(v.Interval.High)-at(v.Interval.Low) > 4 { // else the dot hides it
 				low, high := vg.Point{X: at(v.Interval.Low), Y: y}, vg.Point{X: at(v.Interval.High), Y: y}
 				whisker(c, draw.LineStyle{Color: style.line.Color, Width: 0.8}, low, high)
 			}
 			if known(v) {
-				style.marker.draw(c, vg.Point{X: at(v.X), Y: y})
 				for i, value := range x.Trials {
 					style.marker.trial(c, vg.Point{X: at(value), Y: y + spread(i, len(x.Trials), 5)})
 				}
+				style.marker.draw(c, vg.Point{X: at(v.X), Y: y})
 			} else if math.IsInf(v.X, 1) {
 				c.FillText(rowStyle, vg.Point{X: c.Max.X - rowStyle.Width("> limit"), Y: y + 1}, "> limit")
 			}

@@ -126,11 +126,12 @@ func roundsRange(n numbers) string {
 
 func stalenessRange(n numbers) string {
 	text := "Three servers, clients 0.2 ms from their server, 50 writes per key and second."
-	xs, atLeader := n.line("Zab", "sim", "leader", "share")
-	others, atFollower := n.line("Zab", "sim", "follower", "share")
+	xs, ofRaft := n.line("Raft", "sim", "leader", "share")
+	others, ofZab := n.line("Zab", "sim", "leader", "share")
 	if len(xs) > 1 && slices.Equal(xs, others) {
 		last := len(xs) - 1
-		text += fmt.Sprintf(" With servers %g ms apart, %.0f %% of Zab's reads are stale. With the writer at a follower, %.0f %% are.", xs[last], 100*atLeader[last], 100*atFollower[last])
+		text += fmt.Sprintf(" With the writer at the leader and servers %g ms apart, Zab's share is %.0f points below Raft's. At %g ms only %.0f points remain.",
+			xs[0], 100*(ofRaft[0]-ofZab[0]), xs[last], 100*(ofRaft[last]-ofZab[last]))
 	}
 	return text
 }
