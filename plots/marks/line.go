@@ -162,7 +162,7 @@ func (l lines) theory(c draw.Canvas, all []figure.Series, at placer) {
 // Widths of the lane in which a series has its mark at one value: alone, and with its single trials.
 const (
 	markLane   = 3.6
-	widestLane = 9
+	widestLane = 6.5
 )
 
 // lanesOfLive returns the indexes of the live series, and how far apart their marks stand at one value.
