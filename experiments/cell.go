@@ -58,7 +58,8 @@ func (x *expansion) cell(i int, c oneCase, point int, s *run.System) bool {
 	if len(settingsOf) == 0 {
 		cell.Swept = nil
 	}
-	if cell.Trials = x.trials(e, &cell); cell.Trials == 0 {
+	cell.Trials = x.trials(e, &cell)
+	if cell.Trials == 0 {
 		return true
 	}
 	if cell.Mode == run.Live {

@@ -107,7 +107,7 @@ func (m *measuring) whole(home *store.Run) (err error) {
 	}
 	if m.several && !m.verbose {
 		fmt.Fprintln(m.stdout, m.table.inOneLine(m.s, columns, verdicts))
-		if hasFigures && slices.Contains(headline.Scenarios, m.s.Name) { // somebody may wait for them
+		if hasFigures && slices.Contains(headline.Scenarios, m.s.Name) { // the other scenarios take much longer
 			fmt.Fprintf(m.stdout, "figures: %s\n", filepath.Join(dir, "figures"))
 		}
 		return m.ended()

@@ -51,14 +51,15 @@ func drawLines(p *picture, published []cross) drawing {
 	if !xs.log {
 		xs.low = slices.Min(places)
 	}
-	if xs = xs.padded(0.04, 0.04); !xs.zero {
+	xs = xs.padded(0.04, 0.04)
+	if !xs.zero {
 		slices.Sort(places)
 		xs.marks = slices.Compact(places)
 	}
 	return g.drawing(func(i int) *plot.Plot {
 		pl := newPanel()
-		ys := scaleOf(p.numbers(i), p.f.YScale)
-		if ys = ys.padded(0, 0.06); ys.log || l.mixed { // so that the axis hides no mark
+		ys := scaleOf(p.numbers(i), p.f.YScale).padded(0, 0.06)
+		if ys.log || l.mixed { // so that the axis hides no mark
 			ys = ys.padded(0.04, 0)
 		}
 		xs.apply(&pl.X, g.tileWidth()-30)
