@@ -27,7 +27,7 @@ import (
 // floors lists the packages from the ground up. A package imports lower floors only.
 var floors = [][]string{
 	{"protocols", ".", "internal/forwarding", "internal/glob", "internal/headline", "internal/owned", "internal/revision", "internal/sourcesum"},
-	{"bench/random", "internal/ballot", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
+	{"bench/random", "internal/ballot", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "results"},
 	{"bench", "bench/verdict", "bench/trace"},
 	{"plots/figure", "plots/summary", "bench/node", "bench/workload", "bench/live/lan", "bench/live/wal", "bench/live/wire"},
@@ -47,7 +47,7 @@ var only = map[string][]string{
 	"plots":           {".", "results", "bench/metric", "plots/marks"},
 	"plots/marks":     {"results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary", "internal/store"},
 	"plots/summary":   {"results", "bench/metric"},
-	"plots/figure":    {"internal/forwarding", "results", "bench/metric", "bench/verdict"},
+	"plots/figure":    {"internal/effective", "internal/forwarding", "results", "bench/metric", "bench/verdict"},
 	"plots/browser":   {},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},

@@ -70,8 +70,11 @@ func (s *Scenario) Asked() (columns []string) {
 			columns = append(columns, name)
 		}
 	}
+	added := s.Added
 	if slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Observe > 0 }) {
 		columns = append(columns, "terms", "leader_changes", "down_ms", "up", "settled")
+	} else {
+		added = slices.DeleteFunc(slices.Clone(added), func(name string) bool { return name == "outside" })
 	}
 	if slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Mode == run.Live }) {
 		columns = append(columns, "cpu_pressure", "late_ms")
@@ -79,7 +82,7 @@ func (s *Scenario) Asked() (columns []string) {
 	if slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Workload.Clients > 0 }) {
 		columns = append(columns, results.OfClients...)
 	}
-	return append(columns, s.Added...)
+	return append(columns, added...)
 }
 
 // Reads reports whether some cell has clients that read: there is a reads file then.

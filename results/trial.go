@@ -129,10 +129,11 @@ type Trial struct {
 	Boot           Number    `csv:"boot" asked:"live" doc:"number of the first trial that ran on the same start of the servers. Only in files of live trials"`
 	SplitVotes     Number    `csv:"split_votes" asked:"added" doc:"split votes: rounds in which at least two candidates got votes and none won. A candidate's own vote counts. In Zab the last vote of each server counts. A failed pre-vote is not a round."`
 	RefusedRounds  Number    `csv:"refused_rounds" asked:"added" doc:"rounds without a winner that had one candidate, for instance one that was refused because its log was shorter"`
+	Outside        Number    `csv:"outside" asked:"observe" doc:"servers that ran during the whole last third of that time but never served, for instance after a restart or in a minority. Results of version 1.0 lack it"`
 }
 
-// Added are the columns that every run writes, but that results of earlier versions can lack.
-var Added = []string{"split_votes", "refused_rounds"}
+// Added are the columns that results of earlier versions can lack.
+var Added = []string{"split_votes", "refused_rounds", "outside"}
 
 // OfClients are the columns that a scenario with [workload] asks for.
 var OfClients = []string{"reads", "reads_failed", "writes", "writes_failed", "read_p50_ms", "read_p99_ms", "commit_p50_ms", "commit_p99_ms", "throughput_ops_s",

@@ -303,6 +303,8 @@ func (e *Ensemble) deliver(x *happening, to hearer) {
 		}
 	case ready:
 		l.ready = true
+	case described:
+		l.config = x.config
 	case failed:
 		l.words = x.text
 	case ended:

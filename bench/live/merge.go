@@ -6,6 +6,7 @@ import (
 
 	"raftzab/bench"
 	"raftzab/bench/live/clock"
+	"raftzab/internal/effective"
 	"raftzab/protocols"
 )
 
@@ -13,13 +14,14 @@ import (
 type kind uint8
 
 const (
-	happened kind = iota // a node has taken a step: status after it, events
-	sent                 // a node has sent a message
-	ready                // a node has booted
-	failed               // a node says why it will end
-	ended                // a process is reaped
-	replied              // to a session's request
-	broke                // something of the world's: err
+	happened  kind = iota // a node has taken a step: status after it, events
+	sent                  // a node has sent a message
+	ready                 // a node has booted
+	failed                // a node says why it will end
+	described             // a node reports its configuration
+	ended                 // a process is reaped
+	replied               // to a session's request
+	broke                 // something of the world's: err
 )
 
 // A happening is what reached us from outside.
@@ -38,8 +40,9 @@ type happening struct {
 	period  uint32 // session.period when the request was submitted
 	reply   bench.Reply
 
-	text string
-	err  error
+	config *effective.Config
+	text   string
+	err    error
 }
 
 // never is an instant after all others.

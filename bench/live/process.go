@@ -1,6 +1,7 @@
 package live
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"raftzab/bench/live/wire"
+	"raftzab/internal/effective"
 	"raftzab/protocols"
 )
 
@@ -42,8 +44,9 @@ type life struct {
 	mortal bool // its disk was told to fail: it may end on its own
 	known  bool // it has told its status:
 	status protocols.Status
-	words  string        // why it will end, in its own words
-	over   chan struct{} // closed when it is reaped
+	config *effective.Config // its answer to Describe; nil: none yet
+	words  string            // why it will end, in its own words
+	over   chan struct{}     // closed when it is reaped
 }
 
 // unborn is the life of a node that is not started yet: it is over.
@@ -189,6 +192,9 @@ func (x *happening) parse(t wire.Type, body []byte) error {
 		text, err := wire.ParseText(body)
 		x.kind, x.text = failed, text
 		return err
+	case wire.TypeDescription:
+		x.kind, x.config = described, new(effective.Config)
+		return json.Unmarshal(body, x.config)
 	case wire.TypeReady:
 		x.kind = ready
 		return nil

@@ -15,6 +15,7 @@ import (
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/network"
+	"raftzab/internal/effective"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -45,6 +46,8 @@ type processed struct {
 	found     []string        // of the machine and the servers; said once
 	breaches  []*Breach       // of promises that only a whole boot can show
 
+	settings func(*Settings) map[string]string // that the servers must report; nil: they are ours
+
 	tallies map[*Cell]*tally
 }
 
@@ -52,6 +55,7 @@ type processed struct {
 type tally struct {
 	spoilt, kept int // trials that were repeated, and that had to be taken as they were
 	late         lan.Lateness
+	reported     effective.Config // by the servers of a product
 }
 
 // tally is that of the present cell.
@@ -113,8 +117,8 @@ func place(cell *Cell) (n lan.Network, err error) {
 }
 
 // boot boots the servers of a cell for the first time.
-func (w *processed) boot(ctx context.Context, cell *Cell, protocol string, start starter) error {
-	w.ctx, w.cell, w.protocol, w.start = ctx, cell, protocol, start
+func (w *processed) boot(ctx context.Context, cell *Cell, system *System, start starter) error {
+	w.ctx, w.cell, w.protocol, w.settings, w.start = ctx, cell, system.Protocol, system.reports, start
 	return w.reboot()
 }
 
@@ -303,7 +307,7 @@ func (w *processed) once(trial int, probed bool) (row results.Trial, pressure fl
 		}
 	}
 	w.used = true
-	if err := w.servers.Ready(w.ctx, settling); err != nil {
+	if err := w.verified(); err != nil {
 		return row, 0, err
 	}
 	c := &w.conductor
@@ -315,6 +319,9 @@ func (w *processed) once(trial int, probed bool) (row results.Trial, pressure fl
 	}
 	after, _ := live.ReadPressure()
 	late := w.network.Lateness()
+	if _, err := w.readBack("after the trial"); err != nil {
+		return row, 0, err
+	}
 	if err := w.inject(c.wreck.undo(&w.cell.Settings)); err != nil {
 		return row, 0, err
 	}
@@ -350,6 +357,9 @@ func (w *processed) observed() []string {
 	w.listen()
 	t, found := w.tally(), w.found
 	w.found = nil
+	if t.reported.Voters != nil {
+		found = append(found, fmt.Sprintf("%s: the servers reported %v", w.cell, t.reported))
+	}
 	if !w.cell.Loopback {
 		found = append(found, fmt.Sprintf("%s: the switch: %v", w.cell, t.late))
 		if delay := shortest(wires(&w.cell.Settings)); t.late.Count > 0 && float64(t.late.P99) > 0.1*float64(delay) {

@@ -5,6 +5,7 @@ package run
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 
@@ -24,6 +25,8 @@ type machine struct {
 	boot    func(ctx context.Context, s *System, cell *Cell) (worker, error)
 	serve   func(p *Process) error // one of its nodes, in a process of its own; nil: not ours
 	product *product               // whose program its nodes run; nil: this one
+
+	reports func(*Settings) map[string]string // the settings that its servers must report; nil: they are ours
 }
 
 func (s *System) with(m machine) *System {
@@ -49,27 +52,27 @@ var Systems = []*System{
 	},
 	{
 		Name: "hashicorp", Protocol: "raft", Product: "hashicorp", Modes: []Mode{Sim, Live}, notes: hashicorpNotes,
-		live: append([]fault.Kind{fault.Transfer}, processes...), machine: machine{boot: bootNodes, serve: serveHashicorp},
+		live: append([]fault.Kind{fault.Transfer}, processes...), machine: machine{boot: bootNodes, serve: serveHashicorp, reports: hashicorpReports},
 		kinds: []fault.Kind{fault.Crash, fault.PowerOff, fault.Restart, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Disk, fault.Transfer},
 		lacks: hashicorpLacks, ignores: hashicorpIgnores, check: hashicorpRanges, complete: completeHashicorp, open: inBubble,
 	},
 	{
 		Name: "etcd-server", Protocol: "raft", Product: "etcd-server", Modes: []Mode{Live}, Notes: etcdServerNotes,
 		live: append([]fault.Kind{fault.Transfer}, processes...), lacks: etcdServerLacks, ignores: etcdIgnores, check: etcdTimeouts, complete: completeEtcdServer,
-		machine: machine{product: etcdServer, missing: etcdServer.missing, boot: bootNodes},
+		machine: machine{product: etcdServer, missing: etcdServer.missing, boot: bootNodes, reports: etcdReports},
 	},
 	{
 		Name: "consul-server", Protocol: "raft", Product: "consul-server", Modes: []Mode{Live}, Notes: consulServerNotes,
 		live: processes, lacks: consulServerLacks, ignores: hashicorpIgnores, check: consulSettings, complete: completeConsulServer,
-		machine: machine{product: consulServer, missing: consulServer.missing, boot: bootNodes},
+		machine: machine{product: consulServer, missing: consulServer.missing, boot: bootNodes, reports: consulReports},
 	},
 	{
 		Name: "zookeeper", Protocol: "zab", Product: "zookeeper", Modes: []Mode{Live}, notes: zookeeperNotes,
-		live: processes, lacks: zookeeperLacks, check: constants, machine: machine{missing: noZooKeeper, boot: bootZooKeeper},
+		live: processes, lacks: zookeeperLacks, check: constants, machine: machine{missing: noZooKeeper, boot: bootZooKeeper, reports: zookeeperReports},
 	},
 	{
 		Name: "mixed", Protocol: "zab", Product: "mixed", Modes: []Mode{Live}, notes: mixedNotes,
-		live: processes, lacks: mixedLacks, check: mixes, complete: completeMixed, machine: machine{missing: noZooKeeper, boot: bootZooKeeper, serve: serveMember},
+		live: processes, lacks: mixedLacks, check: mixes, complete: completeMixed, machine: machine{missing: noZooKeeper, boot: bootZooKeeper, reports: zookeeperReports, serve: serveMember},
 	},
 }
 
@@ -102,11 +105,20 @@ func (s *System) worker(ctx context.Context, cell *Cell) (worker, error) {
 	return s.open(ctx, cell, nil)
 }
 
+// lighter is how the nodes of this program differ from the servers of products.
+const lighter = "it keeps no values in memory, and collects garbage less often (GOGC=400) than etcd and Consul (100)"
+
 // NotesOf are the notes on a cell, with the settings that have no effect on it.
 func (s *System) NotesOf(c *Cell) []string {
 	notes := s.NotesOn(&c.Settings)
 	if c.Mode == Live && s.Name == "hashicorp" {
 		notes = ifPreVote(&c.Settings, hashicorpnode.Notes)
+	}
+	if c.Mode == Live && s.serve != nil && s.Name != "mixed" && c.Settings.Workload.Clients > 0 {
+		notes = append(slices.Clip(notes), lighter)
+	}
+	if s.Name == "etcd-server" {
+		notes = append(slices.Clip(notes), fmt.Sprintf("it counts in heartbeat intervals, so its election timeout of %v is %v", c.Settings.Raft.ElectionTimeout, etcdRange(&c.Settings)))
 	}
 	return slices.Concat(notes, c.Ignored)
 }

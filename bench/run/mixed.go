@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"raftzab/bench/baseline/zookeeper"
 	"raftzab/bench/baseline/zookeepermember"
@@ -26,13 +27,18 @@ func (s *Settings) isOurs(id NodeID) bool {
 }
 
 // ownMembers are the servers of a cell that are processes of this program.
-func ownMembers(cell *Cell, network lan.Network) (map[NodeID]zookeeper.Program, error) {
+func ownMembers(cell *Cell, network lan.Network, version string) (map[NodeID]zookeeper.Program, error) {
 	program, err := os.Executable()
 	if err != nil {
 		return nil, err
 	}
 	p := newProcess("mixed", cell, network)
 	p.Dir = "data"
+	for id := range p.Peers {
+		if cell.Settings.isOurs(id) || writesFirst(version) {
+			p.Durable = append(p.Durable, id)
+		}
+	}
 	programs := map[NodeID]zookeeper.Program{}
 	for p.ID = range p.Peers {
 		if !cell.Settings.isOurs(p.ID) {
@@ -47,6 +53,14 @@ func ownMembers(cell *Cell, network lan.Network) (map[NodeID]zookeeper.Program, 
 	return programs, nil
 }
 
+// writesFirst reports whether a version of ZooKeeper writes its history before it acknowledges
+// NEWLEADER (ZOOKEEPER-4785).
+func writesFirst(version string) bool {
+	v := make([]int, 3)
+	fmt.Sscanf(version, "%d.%d.%d", &v[0], &v[1], &v[2])
+	return slices.Compare(v, []int{3, 9, 2}) >= 0 || v[1] == 8 && v[2] >= 5
+}
+
 func ownHistory(data string) (h zookeeper.History, err error) {
 	transactions, snapshot, err := zookeepermember.History(data)
 	for _, t := range transactions {
@@ -57,7 +71,7 @@ func ownHistory(data string) (h zookeeper.History, err error) {
 }
 
 func serveMember(p *Process) error {
-	cfg := zookeepermember.Config{Config: zabConfig(&p.Scenario), Addresses: map[NodeID]netip.Addr{}, Dir: filepath.Clean(p.Dir), Log: os.Stdout}
+	cfg := zookeepermember.Config{Config: zabConfig(&p.Scenario), Addresses: map[NodeID]netip.Addr{}, Dir: filepath.Clean(p.Dir), Log: os.Stdout, Durable: p.Durable}
 	cfg.ID = p.ID
 	cfg.Voters, cfg.Observers = p.members()
 	for id, at := range p.Peers {

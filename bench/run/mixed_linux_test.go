@@ -39,6 +39,32 @@ func TestAMixedEnsembleFailsOver(t *testing.T) {
 	}
 }
 
+// Our leader sends a restarted follower what it has missed. Set ZOOKEEPER_HOME to test another version.
+func TestFollowersRejoinOurLeaderWhileClientsWrite(t *testing.T) {
+	c := liveCell("mixed", 4000*ms)
+	c.Settings.Zab.Ours, c.Loopback = 2, true
+	c.Settings.Probe.Interval, c.Settings.Observe, c.Settings.Limit = 50*ms, 9000*ms, 60_000*ms
+	_, w := running(t, c)
+	leader := fault.Leading(3, w.servers)
+	if leader == 1 {
+		t.Skip("the JVM leads")
+	}
+	for _, id := range []NodeID{1, 5 - leader} { // the JVM, and ours
+		c.Settings.Faults = []Planned{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Fixed, Node: id}, For: 500 * ms}}
+		if row, _, err := w.once(0, true); err != nil || row.Outside != 0 || row.LeaderChanges != 0 {
+			t.Errorf("server %d: %v outside, %v new leaders (%v)", id, row.Outside, row.LeaderChanges, err)
+		}
+	}
+}
+
+func TestWhichVersionsOfZooKeeperWriteTheirHistoryFirst(t *testing.T) {
+	for version, want := range map[string]bool{"3.6.4": false, "3.7.2": false, "3.8.0": false, "3.8.4": false, "3.8.5": true, "3.9.1": false, "3.9.2": true, "3.10.0": true, "4.0": true} {
+		if writesFirst(version) != want {
+			t.Errorf("%s: %t", version, !want)
+		}
+	}
+}
+
 // Servers 2 and 3 are ours. What real servers do to their logs without them is not.
 func TestDifferencesBetweenLogsCountAsOurs(t *testing.T) {
 	s := Settings{Cluster: Cluster{Voters: 3, Observers: 1}, Zab: Zab{Ours: 2}}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
@@ -336,6 +337,9 @@ func hashicorpRanges(_ Mode, s *Settings) (lost []Unsupported) {
 	if r.Max != 2*r.Min {
 		lost = append(lost, Unsupported{"raft.election_timeout", "hashicorp/raft always draws from T to 2T; write for instance \"" + Range{r.Min, 2 * r.Min}.String() +
 			"\", or set another range only for hashicorp in [hashicorp]"})
+	}
+	if least := Duration(10 * time.Millisecond); r.Min < least { // ValidateConfig, for the lease
+		lost = append(lost, Unsupported{"raft.election_timeout", "hashicorp/raft accepts no T below 10ms; write for instance \"" + Range{least, 2 * least}.String() + "\""})
 	}
 	if least := max(r.Min, c.Min); c != (Range{}) && (c.Max != 2*c.Min || c.Min < r.Min) {
 		lost = append(lost, Unsupported{"raft.candidate_timeout", "hashicorp/raft always draws from T to 2T, and no T below that of election_timeout; write for instance \"" +

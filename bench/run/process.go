@@ -28,6 +28,7 @@ type Process struct {
 	System   string
 	Scenario Settings
 	host.Settings
+	Durable []NodeID `json:",omitempty"` // of mixed; see zookeepermember.Config
 }
 
 // Ports of a node, the same on every machine.
@@ -45,7 +46,7 @@ const (
 // bootNodes boots a cell whose nodes are processes of this program.
 func bootNodes(ctx context.Context, system *System, cell *Cell) (worker, error) {
 	w := &nodesOf{system: system}
-	err := w.boot(ctx, cell, system.Protocol, func() (servers, string, error) {
+	err := w.boot(ctx, cell, system, func() (servers, string, error) {
 		if countable := electionKinds[system.Name]; countable != nil {
 			w.inside, w.conductor.election.countable = true, countable
 		}

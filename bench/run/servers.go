@@ -10,6 +10,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"time"
+
+	"raftzab/internal/effective"
 )
 
 // Servers of other projects whose programs are built by make servers, each from a module of its
@@ -70,14 +72,20 @@ func (p *product) versions() []Version {
 	return nil
 }
 
-// etcdTimeouts are what the server accepts: whole milliseconds, timeouts from T to 2T, and five
-// heartbeats in T.
+// etcdRange is the range from which etcd really draws its election timeout.
+func etcdRange(s *Settings) Range {
+	least, most := effective.EtcdTimeout(time.Duration(s.Raft.ElectionTimeout.Min), time.Duration(s.Raft.Heartbeat))
+	return Range{Duration(least), Duration(most)}
+}
+
+// etcdTimeouts are what the server accepts: whole milliseconds, timeouts from T to 2T, five
+// heartbeats in T, and a T of at most 50 s.
 func etcdTimeouts(_ Mode, s *Settings) (lost []Unsupported) {
-	const whole = Duration(time.Millisecond)
+	const whole, most = Duration(time.Millisecond), Duration(50 * time.Second)
 	t, beat := s.Raft.ElectionTimeout, s.Raft.Heartbeat
-	if t.Max != 2*t.Min || t.Min%whole != 0 {
-		least := max(5*whole, (t.Min+whole/2)/whole*whole)
-		lost = append(lost, Unsupported{"raft.election_timeout", "etcd draws from T to 2T, in whole milliseconds; write for instance \"" + Range{least, 2 * least}.String() + "\""})
+	if t.Max != 2*t.Min || t.Min%whole != 0 || t.Min > most {
+		least := min(most, max(5*whole, (t.Min+whole/2)/whole*whole))
+		lost = append(lost, Unsupported{"raft.election_timeout", "etcd draws from T to 2T, and T is a whole number of milliseconds up to 50s; write for instance \"" + Range{least, 2 * least}.String() + "\""})
 	}
 	if beat%whole != 0 || beat < whole || 5*beat > t.Min {
 		lost = append(lost, Unsupported{"raft.heartbeat", fmt.Sprintf("%v: etcd needs whole milliseconds, and at least five heartbeats in the minimum election timeout; set another value for it in [etcd-server]", beat)})
@@ -123,9 +131,11 @@ var etcdServerNotes = []string{
 var consulServerNotes = []string{
 	"its clients reach it through a port of this project's nodes, and from there through its HTTP API on the same machine; it may take the requests of a session in any order",
 	"any server takes writes, and forwards them to the leader",
+	"autopilot's cleanup of dead servers is off, so that its membership is fixed like that of all systems",
 	"reads of mode local are its stale mode, of mode leader its default mode, and of mode readindex its consistent mode",
 	"Consul does not count the writes of a key; the index of the last one in the log stands for the version, so the number of versions behind counts writes of all keys",
-	"its version of hashicorp/raft has no pre-vote; its phases are the instants of its log lines; a leader is active when it has committed a write",
+	"Consul 1.15 is of 2023 and has no pre-vote, which Consul has since September 2024",
+	"its phases are the instants of its log lines; a leader is active when it has committed a write",
 }
 
 var consulServerLacks = func() map[string]string {

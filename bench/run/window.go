@@ -32,6 +32,8 @@ type window struct {
 
 	// Of the last third.
 	lateChanges, lateAcks, lateRounds int
+	lateSeen                          bool     // it has begun
+	outside                           []NodeID // servers that have run since then, and have not served
 }
 
 // A gap is a time without acknowledgements that is longer than two intervals: a
@@ -48,7 +50,7 @@ const spread = Time(1_000_000_000)
 const restless = 2
 
 func (w *window) reset(s *Settings) {
-	*w = window{length: s.Observe.Time(), interval: s.Probe.Interval.Time(), asked: slices.Contains(s.Columns, "level")}
+	*w = window{length: s.Observe.Time(), interval: s.Probe.Interval.Time(), asked: slices.Contains(s.Columns, "level"), outside: w.outside[:0]}
 }
 
 // begin marks the first fault, which is about to strike.
@@ -70,12 +72,15 @@ func greatest(servers int, v bench.System) (epoch uint64) {
 	return epoch
 }
 
-// until is when the window ends, if it does before t.
+// until is when the last third begins or the window ends, if that is before t.
 func (w *window) until(t Time) Time {
-	if w.begun && !w.over && w.end < t {
-		return w.end
+	switch {
+	case !w.begun || w.over:
+		return t
+	case !w.lateSeen:
+		return min(t, w.lastThird())
 	}
-	return t
+	return min(t, w.end)
 }
 
 // look ends the window if it is time.
@@ -90,6 +95,9 @@ func (w *window) look(now Time, servers int, v bench.System) {
 			}
 		}
 	}
+	if w.begun && !w.over && now >= w.lastThird() {
+		w.lookOutside(servers, v)
+	}
 	if w.begun && !w.over && now >= w.end {
 		w.over = true
 		w.pass(w.end)
@@ -102,8 +110,25 @@ func (w *window) look(now Time, servers int, v bench.System) {
 	}
 }
 
+// lookOutside keeps those servers in outside that still run and do not serve.
+func (w *window) lookOutside(servers int, v bench.System) {
+	if !w.lateSeen {
+		w.lateSeen = true
+		for id := range servers {
+			w.outside = append(w.outside, NodeID(id+1))
+		}
+	}
+	w.outside = slices.DeleteFunc(w.outside, func(id NodeID) bool {
+		s, ok := v.Status(id)
+		return !ok || s.Active
+	})
+}
+
+// lastThird is when that begins.
+func (w *window) lastThird() Time { return w.end - w.length/3 }
+
 // late reports whether now is in the last third.
-func (w *window) late(now Time) bool { return now > w.end-w.length/3 }
+func (w *window) late(now Time) bool { return now > w.lastThird() }
 
 func (w *window) observe(now Time, e *protocols.Event) {
 	watched := w.begun && !w.over
@@ -144,7 +169,7 @@ func (w *window) report(row *results.Trial) {
 	if !w.over {
 		return
 	}
-	row.Terms, row.LeaderChanges = results.Number(w.terms), results.Number(w.changes)
+	row.Terms, row.LeaderChanges, row.Outside = results.Number(w.terms), results.Number(w.changes), results.Number(len(w.outside))
 	if w.asked {
 		row.Level = results.Number(w.level)
 	}

@@ -5,6 +5,7 @@ package run
 import (
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -63,11 +64,11 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, err
 		return nil, err
 	}
 	w, cfg := &ensemble{inst: inst}, zookeeperConfig(&cell.Settings)
-	err = w.boot(ctx, cell, "zab", func() (servers, string, error) {
+	err = w.boot(ctx, cell, system, func() (servers, string, error) {
 		cfg.Network, w.conductor.joins.silent = w.network, true
 		var err error
 		if system.serve != nil {
-			if cfg.Programs, err = ownMembers(cell, w.network); err != nil {
+			if cfg.Programs, err = ownMembers(cell, w.network, inst.ZooKeeperVersion); err != nil {
 				return nil, "", err
 			}
 		}
@@ -164,6 +165,9 @@ func constants(_ Mode, s *Settings) (found []Unsupported) {
 	}
 	if t := time.Duration(s.Zab.Tick); t%time.Millisecond != 0 {
 		found = append(found, Unsupported{"zab.tick", fmt.Sprintf("%v: ZooKeeper counts it in whole milliseconds; write \"%v\"", t, t.Round(time.Millisecond))})
+	}
+	if ms := time.Duration(s.Zab.Tick).Milliseconds(); ms*int64(max(s.Zab.InitLimit, s.Zab.SyncLimit)) > math.MaxInt32 {
+		found = append(found, Unsupported{"zab.tick", "ZooKeeper's timeouts, tick times init_limit or sync_limit, are at most 24 days; write smaller values"})
 	}
 	if s.Zab.JVMWarmup > 0 && s.Workload.Clients == 0 {
 		found = append(found, Unsupported{"zab.jvm_warmup", "a JVM compiles only while clients work; set workload.clients"})

@@ -82,7 +82,7 @@ var owners = map[string][]string{
 
 // Columns that say something of trials that are watched for a stated time: there a
 // trial without a new leader is ok, and has no other.
-var watched = append([]string{"outcome", "terms", "leader_changes", "down_ms", "up", "settled", "timer_min_ms", "timer_max_ms", "level",
+var watched = append([]string{"outcome", "terms", "leader_changes", "down_ms", "up", "settled", "outside", "timer_min_ms", "timer_max_ms", "level",
 	"read_hops", "read_messages", "write_hops", "write_messages", "resume_p50_ms", "resume_max_ms", "writes_lost"}, results.OfClients...)
 
 // Columns that only trials with probing clients have.

@@ -60,7 +60,7 @@ func (j *job) changedSinceRun(s *experiments.Scenario, old *stored) (why string)
 // superseded says why a dated measurement of a cell is no longer valid; "" if it is. The version of Java
 // is recorded, but it is not that of the product.
 func superseded(cell *run.Cell, origin results.Origin) (why string) {
-	if origin.Revision != revision.Of(string(cell.Mode), cell.System) {
+	if origin.Revision != revisionOf(cell) {
 		return "the measurement of " + cell.System + " was corrected"
 	}
 	for product, version := range installed(cell) {
@@ -69,6 +69,10 @@ func superseded(cell *run.Cell, origin results.Origin) (why string) {
 		}
 	}
 	return ""
+}
+
+func revisionOf(cell *run.Cell) int {
+	return revision.Of(string(cell.Mode), cell.System, len(cell.Settings.Faults) > 0)
 }
 
 // installed returns the versions that a cell would run here, of its product and of Java.

@@ -38,8 +38,8 @@ func TestTheReferenceResultsAreCurrent(t *testing.T) {
 			if why := j.changedSinceRun(s, old); why != "" {
 				t.Errorf("outdated: %s; if this is intended, run make reference", why)
 			}
-			for _, c := range old.Run.Cells {
-				if old.OriginOf(&c).Revision != revision.Of(c.Mode, c.System) {
+			for _, c := range s.Cells {
+				if ran := old.ran[keyOf(&c)]; ran != nil && old.OriginOf(ran).Revision != revisionOf(&c) {
 					t.Fatalf("outdated: %s %s is of another revision; run make reference", c.Mode, c.System)
 				}
 			}
@@ -61,7 +61,7 @@ func reference(t *testing.T) (dir string, makeReference func() (said string)) {
 	for i := range d.Run.Cells { // of today's revision, so that no live trial runs
 		c := &d.Run.Cells[i]
 		origin := d.OriginOf(c)
-		origin.Revision = revision.Of(c.Mode, c.System)
+		origin.Revision = revision.Of(c.Mode, c.System, true)
 		c.Origin = &origin
 	}
 	if err := d.Rewrite(dir); err != nil {
@@ -146,7 +146,7 @@ func TestAnotherRevisionOrVersionOutdatesALiveCell(t *testing.T) {
 	}
 	zookeeper := &run.Cell{Mode: run.Live, System: "zookeeper"}
 	if now := installed(zookeeper); len(now) > 0 {
-		origin := results.Origin{Revision: revision.Of("live", "zookeeper"), Versions: map[string]string{"java": "1", "zookeeper": now["zookeeper"]}}
+		origin := results.Origin{Revision: revisionOf(zookeeper), Versions: map[string]string{"java": "1", "zookeeper": now["zookeeper"]}}
 		ofOtherJava := superseded(zookeeper, origin)
 		origin.Versions["zookeeper"] = "0"
 		if why := superseded(zookeeper, origin); ofOtherJava != "" || why != "another version of zookeeper" {

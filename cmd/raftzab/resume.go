@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"raftzab/bench/run"
-	"raftzab/internal/revision"
 	"raftzab/internal/store"
 	"raftzab/results"
 )
@@ -93,7 +92,7 @@ func (m *measuring) originOf(t *turn, sum *run.Summary) *results.Origin {
 		}
 	}
 	origin := m.origin
-	origin.Revision, origin.Versions = revision.Of(string(t.cell.Mode), t.cell.System), installed(t.cell)
+	origin.Revision, origin.Versions = revisionOf(t.cell), installed(t.cell)
 	for _, v := range sum.Versions {
 		origin.Versions[v.Of] = v.Is
 	}

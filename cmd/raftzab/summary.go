@@ -27,6 +27,7 @@ type sample struct {
 	join             series // of trials with clients, where the scenario asks for it
 	violated, failed int    // trials: the first are measured like any other, the last hold nothing
 	leaderless       int    // trials without a leader for the fault
+	outside          int    // trials in which a server stayed outside the cluster
 	disturbed        int    // live trials that were kept although something else kept the cores busy
 }
 
@@ -44,6 +45,9 @@ func (s *sample) add(rows []results.Trial) {
 			continue
 		case results.Violated:
 			violated = 1
+		}
+		if r.Outside > 0 { // such trials have one row
+			s.outside++
 		}
 		if r.Leader == 0 {
 			leaderless = 1
@@ -166,9 +170,9 @@ func (t *summary) columns(s *experiments.Scenario, data *verdict.Data, verbose b
 			break
 		}
 	}
-	counts := []column{{head: "n"}, {head: "censored"}, {head: "no leader"}, {head: "violated"}, {head: "failed"}}
+	counts := []column{{head: "n"}, {head: "censored"}, {head: "no leader"}, {head: "outside"}, {head: "violated"}, {head: "failed"}}
 	for i, r := range t.rows {
-		for j, count := range []int{n[i], censored[i], r.leaderless, r.violated, r.failed} {
+		for j, count := range []int{n[i], censored[i], r.leaderless, r.outside, r.violated, r.failed} {
 			text := ""
 			if count > 0 && j == 0 {
 				text = marked(count, r.disturbed)
@@ -198,8 +202,9 @@ var word = regexp.MustCompile(`\w+`)
 var warnings = map[string]string{
 	"censored":  "trials that reached the time limit; they count as longer than all others",
 	"no leader": "trials without a leader before the fault, so no election was measured",
+	"outside":   "trials in which a running server did not serve during the last third of observe",
 	"violated":  "trials in which an invariant was violated; they are included in n if they were measured",
-	"failed":    "trials that failed because of this machine; they are not included in n",
+	"failed":    "trials that failed because of this machine or its servers; they are not included in n",
 }
 
 // print writes the table, and below it what a reader of the table must know; with verbose, all that

@@ -15,15 +15,22 @@ var (
 		"zookeeper":     0,
 		"mixed":         0,
 	}
+	// Further corrections, of live cells with faults only.
+	liveWithFaults = map[string]int{
+		"consul-server": 1,
+	}
 	simulated = map[string]int{
 		"hashicorp": 0,
 	}
 )
 
-// Of returns the revision of a system in a mode.
-func Of(mode, system string) int {
-	if mode == "live" {
-		return live[system]
+// Of returns the revision of a system in a mode, for a cell with or without faults.
+func Of(mode, system string, faults bool) int {
+	switch {
+	case mode != "live":
+		return simulated[system]
+	case faults:
+		return live[system] + liveWithFaults[system]
 	}
-	return simulated[system]
+	return live[system]
 }

@@ -61,11 +61,12 @@ func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 		}
 	}
 	go m.watch()
-	return m.begin, &guest.Life{Look: func() { m.tell(func() {}) }, Transfer: func(protocols.NodeID) {}, Ended: ended}, nil
+	return m.begin, &guest.Life{Look: func() { m.tell(func() {}) }, Transfer: func(protocols.NodeID) {}, Ended: ended, Describe: m.describe}, nil
 }
 
 // config writes the configuration, which is the product's but for what a test cluster needs,
-// and returns its file. Consul's timeouts are multiples of one second.
+// and returns its file. Consul's timeouts are multiples of one second. By default it removes a voter that has
+// failed, and gives it the vote again some time after its return. Here membership is fixed, as in all systems.
 func (p *process) config() (string, error) {
 	least, _, _ := strings.Cut(p.Scenario.Raft.ElectionTimeout, "-")
 	timeout, err := time.ParseDuration(least)
@@ -84,6 +85,7 @@ func (p *process) config() (string, error) {
 		"ports":                map[string]int{"server": int(p.Peers[p.ID].Port()), "http": httpPort, "serf_lan": serfPort, "serf_wan": -1, "dns": -1, "grpc": -1, "grpc_tls": -1},
 		"performance":          map[string]int{"raft_multiplier": int(timeout / time.Second)},
 		"limits":               map[string]int{"http_max_conns_per_client": 10_000},
+		"autopilot":            map[string]bool{"cleanup_dead_servers": false},
 		"connect":              map[string]bool{"enabled": false},
 		"disable_update_check": true, "leave_on_terminate": false, "log_level": "INFO",
 	})

@@ -17,6 +17,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/kv"
 	"raftzab/bench/live/guest"
+	"raftzab/internal/effective"
 	"raftzab/protocols"
 )
 
@@ -137,6 +138,39 @@ func (m *member) answers() bool {
 	return true
 }
 
+// server matches a server in the library's statistics.
+var server = regexp.MustCompile(`\{Suffrage:(\w+) ID:\S+ Address:(\S+)\}`)
+
+// describe returns the latest configuration of this server and its timeouts. It needs no leader.
+func (m *member) describe() (effective.Config, error) {
+	var self struct {
+		DebugConfig struct{ ConsulRaftHeartbeatTimeout, ConsulRaftElectionTimeout, ConsulRaftLeaderLeaseTimeout string }
+		Stats       struct {
+			Raft struct {
+				Servers string `json:"latest_configuration"`
+			}
+		}
+	}
+	err := m.ask(http.MethodGet, "agent/self", nil, &self)
+	t := &self.DebugConfig
+	c := effective.Config{Settings: map[string]string{"HeartbeatTimeout": t.ConsulRaftHeartbeatTimeout,
+		"ElectionTimeout": t.ConsulRaftElectionTimeout, "LeaderLeaseTimeout": t.ConsulRaftLeaderLeaseTimeout}}
+	for _, x := range server.FindAllStringSubmatch(self.Stats.Raft.Servers, -1) {
+		c.Add(m.at(x[2]), x[1] == "Voter")
+	}
+	return c, err
+}
+
+// at returns the server with an address, or None.
+func (m *member) at(address string) protocols.NodeID {
+	for id, peer := range m.peers {
+		if peer.String() == address {
+			return id
+		}
+	}
+	return protocols.None
+}
+
 // tell tells what something leaves.
 func (m *member) tell(something func()) {
 	m.voice.Tell(func() (protocols.Status, bool) {
@@ -221,10 +255,8 @@ func (m *member) watch() {
 		if !asks || m.ask(http.MethodGet, "status/leader", nil, &at) != nil {
 			continue
 		}
-		for id, peer := range m.peers {
-			if peer.String() == at && id != m.id {
-				m.follow(id)
-			}
+		if id := m.at(at); id != protocols.None && id != m.id {
+			m.follow(id)
 		}
 	}
 }

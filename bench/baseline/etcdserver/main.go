@@ -51,7 +51,7 @@ func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 	}
 	m.server.Store(e.Server)
 	go m.follow()
-	return m.begin, &guest.Life{Look: func() { m.tell(func() {}) }, Transfer: m.transfer}, nil
+	return m.begin, &guest.Life{Look: func() { m.tell(func() {}) }, Transfer: m.transfer, Describe: m.describe}, nil
 }
 
 // cluster is the token from which servers compute their numbers.

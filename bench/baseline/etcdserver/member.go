@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strconv"
 	"sync/atomic"
+	"time"
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/server/v3/etcdserver"
@@ -19,6 +20,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/kv"
 	"raftzab/bench/live/guest"
+	"raftzab/internal/effective"
 	"raftzab/protocols"
 )
 
@@ -100,6 +102,21 @@ func (m *member) transfer(to protocols.NodeID) {
 			go s.MoveLeader(context.Background(), s.Lead(), target) // how it ends shows in who leads
 		}
 	}
+}
+
+// describe returns the members that the server has applied, and the timeouts of its Raft library.
+func (m *member) describe() (effective.Config, error) {
+	s := m.server.Load()
+	tick := time.Duration(s.Cfg.TickMs) * time.Millisecond
+	c := effective.Config{Settings: map[string]string{"heartbeat-interval": tick.String(),
+		"election-timeout": (time.Duration(s.Cfg.ElectionTicks) * tick).String(), "pre-vote": fmt.Sprint(s.Cfg.PreVote)}}
+	if s.AppliedIndex() < uint64(len(m.ids)) { // a new server applies one entry for each member first
+		return c, nil
+	}
+	for _, x := range s.Cluster().Members() {
+		c.Add(m.ids[x.ID.String()], !x.IsLearner)
+	}
+	return c, nil
 }
 
 // follow tells when a leader has committed the first entry of its term.

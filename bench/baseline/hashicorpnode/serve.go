@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench/live/guest"
 	"raftzab/bench/live/wire"
+	"raftzab/internal/effective"
 )
 
 // A node is one life of a server.
@@ -37,7 +38,7 @@ func Serve(ctx context.Context, cfg Config) error {
 	n := &node{cfg: &cfg, tell: newTeller(cfg.Start)}
 	err := n.start()
 	if err == nil {
-		err = n.tell.Live(ctx, &guest.Life{Commands: cfg.Commands, Happenings: cfg.Happenings, Clients: n.clients, Look: func() { n.tell.tell(func() {}) }, Transfer: n.transfer})
+		err = n.tell.Live(ctx, &guest.Life{Commands: cfg.Commands, Happenings: cfg.Happenings, Clients: n.clients, Look: func() { n.tell.tell(func() {}) }, Transfer: n.transfer, Describe: n.describe})
 	}
 	if err != nil && err != guest.ErrParent {
 		n.tell.Say(wire.TypeFailed, err.Error())
@@ -77,6 +78,19 @@ func (n *node) start() (err error) {
 	d := &desk{id: cfg.ID, raft: n.raft, machine: m, leader: n.tell.watch.Leader}
 	n.clients, err = guest.Listen(cfg.Clients, d.begin)
 	return err
+}
+
+// describe returns the library's latest configuration and its timeouts.
+func (n *node) describe() (effective.Config, error) {
+	t, latest := n.raft.ReloadableConfig(), n.raft.GetConfiguration()
+	c := effective.Config{Settings: map[string]string{"HeartbeatTimeout": t.HeartbeatTimeout.String(), "ElectionTimeout": t.ElectionTimeout.String()}}
+	if err := latest.Error(); err != nil {
+		return c, err
+	}
+	for _, s := range latest.Configuration().Servers {
+		c.Add(n.cfg.member(s.Address), s.Suffrage == raft.Voter)
+	}
+	return c, nil
 }
 
 // stop ends what start began, as far as it came.

@@ -9,7 +9,7 @@
 //     arrives (log.go). "Peer state changed" names Zab's phases. "LEADER ELECTION TOOK" is
 //     not used: it covers only fast leader election, and is sometimes wrong
 //     (ZOOKEEPER-3479).
-//   - Ask gets further information from a server, from inside its machine.
+//   - Ask and Describe get further information from a server, from inside its machine (ask.go).
 //   - A crash is SIGKILL, a pause SIGSTOP (process_linux.go). The network causes link
 //     faults and silent machines; the loopback interface has neither.
 //

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/netip"
 	"os"
@@ -286,6 +285,8 @@ func (e *Ensemble) deliver(x happening, observe func(protocols.NodeID, protocols
 	case x.ended:
 		l.killed = true
 		e.fail(fmt.Errorf("zookeeper: server %d ended on its own: %v; its log ends\n%s", l.server.id, l.cmd.ProcessState, l.server.tail()))
+	case x.fact.kind == configured:
+		l.settings[x.fact.name] = x.fact.state
 	default:
 		e.hinder(x)
 		l.view.take(x.fact, e.established, e.leaderAt, func(ev protocols.Event) { observe(l.server.id, ev) })
@@ -406,34 +407,6 @@ func (e *Ensemble) SupportsRead(m protocols.ReadMode) bool {
 func (e *Ensemble) Status(id protocols.NodeID) (protocols.Status, bool) {
 	l := e.servers[id-1].life
 	return l.view.status(), l.serves()
-}
-
-// asking is how long a server may take to answer Ask.
-const asking = 5 * time.Second
-
-// Ask sends a server one of ZooKeeper's four letter words, "srvr" or "mntr", and
-// returns what it says. It asks from inside the server's machine, so that no
-// fault of the network is in the way. It waits for the answer: for between
-// runs, not for Handlers.
-func (e *Ensemble) Ask(id protocols.NodeID, word string) (answer string, err error) {
-	defer func() {
-		if err != nil {
-			err = fmt.Errorf("zookeeper: ask server %d for %s: %w", id, word, err)
-		}
-	}()
-	c, err := e.network.Inside(id, clientPort, asking)
-	if err != nil {
-		return "", err
-	}
-	defer c.Close()
-	if err := c.SetDeadline(time.Now().Add(asking)); err != nil {
-		return "", err
-	}
-	if _, err := io.WriteString(c, word); err != nil {
-		return "", err
-	}
-	said, err := io.ReadAll(c)
-	return string(said), err
 }
 
 // Close implements bench.System: it ends the sessions, kills the servers and

@@ -104,14 +104,15 @@ func findJava(home string) (string, error) {
 	return exec.LookPath("java")
 }
 
+var serverJar = regexp.MustCompile(`^zookeeper(-\d.*)?\.jar$`)
+
 // findJars returns the jars of the release in home, or those of Debian.
 func findJars(home, debian string) ([]string, error) {
 	if home != "" {
 		jars := glob.In(home, "lib/*.jar")
-		for _, jar := range jars {
-			if strings.HasPrefix(filepath.Base(jar), "zookeeper-") {
-				return jars, nil
-			}
+		if main := slices.IndexFunc(jars, func(jar string) bool { return serverJar.MatchString(filepath.Base(jar)) }); main >= 0 {
+			// It comes last. If Debian has built it, it names jars in /usr/share/java, which can be of another version.
+			return slices.Concat(jars[:main], jars[main+1:], jars[main:main+1]), nil
 		}
 		return nil, fmt.Errorf("ZOOKEEPER_HOME is %s, but there is no lib/zookeeper-*.jar in it", home)
 	}

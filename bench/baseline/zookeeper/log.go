@@ -13,7 +13,8 @@ import (
 // A fact is what one line of a server's log tells.
 type fact struct {
 	kind  factKind
-	state string            // of stateChanged: "leading - broadcast"
+	name  string            // of configured: the setting
+	state string            // of stateChanged: "leading - broadcast"; of configured: the value
 	from  protocols.NodeID  // of notified: the server that votes,
 	peer  protocols.NodeID  // for whom,
 	heard bool              // whether it counts here: this server is looking too,
@@ -33,6 +34,7 @@ const (
 	quorum                       // Leader: a quorum has acknowledged NEWLEADER
 	lost                         // Follower: the connection to the leader has ended
 	refused                      // Learner: the elected leader's port is not open yet; it waits and dials again
+	configured                   // FastLeaderElection: an interval between notifications, in ms
 )
 
 const (
@@ -42,11 +44,13 @@ const (
 	quorumText    = "Have quorum of supporters, "
 	lostText      = "Exception when following the leader"
 	refusedText   = "Unexpected exception, tries="
+	intervalText  = "NotificationInterval"
 	notifiedText  = " Notification: my state:" // the spaced form spares the regular expression
 )
 
 var (
 	notification = regexp.MustCompile(`my state:([A-Z]+); n\.sid:(\d+), n\.state:LOOKING, n\.leader:(\d+), n\.round:0x([0-9a-f]+), n\.peerEpoch:0x([0-9a-f]+)`)
+	interval     = regexp.MustCompile(`- zookeeper\.fastleader\.(\w+) ?= ?(\d+)`)
 	proposedZxid = regexp.MustCompile(`proposed zxid=0x([0-9a-f]+)`)
 	lastZxid     = regexp.MustCompile(`setting last processed zxid: 0x([0-9a-f]+)`)
 )
@@ -86,6 +90,11 @@ func parse(line string) (fact, bool) {
 	if strings.Contains(line, quorumText) {
 		if m := lastZxid.FindStringSubmatch(line); m != nil {
 			return fact{kind: quorum, epoch: zxid(int64(hex(m[1]))).Epoch}, true
+		}
+	}
+	if strings.Contains(line, intervalText) {
+		if m := interval.FindStringSubmatch(line); m != nil {
+			return fact{kind: configured, name: m[1], state: m[2]}, true
 		}
 	}
 	return fact{}, false

@@ -39,6 +39,8 @@ type life struct {
 	killed bool // by us: nothing that it logs counts from here on
 	paused bool
 	over   chan struct{} // closed when it is reaped
+
+	settings map[string]string // that its log names
 }
 
 // unborn is the life of a server that is not started yet: it is over.
@@ -57,7 +59,7 @@ func (s *server) boot(inst Installation, flags []string, network lan.Network, in
 	if command == nil {
 		command = slices.Concat([]string{inst.Java}, flags, []string{"-cp", inst.classPath(s.dir), "org.apache.zookeeper.server.quorum.QuorumPeerMain", s.cfg})
 	}
-	l := &life{server: s, cmd: exec.Command(command[0], command[1:]...), view: newView(s.id), over: make(chan struct{})}
+	l := &life{server: s, cmd: exec.Command(command[0], command[1:]...), view: newView(s.id), over: make(chan struct{}), settings: map[string]string{}}
 	l.cmd.Dir = s.dir
 	out, err := l.cmd.StdoutPipe()
 	if err != nil {

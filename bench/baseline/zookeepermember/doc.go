@@ -14,7 +14,8 @@
 //	say.go               the lines of ZooKeeper's log that package zookeeper reads
 //	member.go            one goroutine that connects all this with the core
 //
-// The formats are those of ZooKeeper 3.8.0, whose packets are in testdata/packets.txt.
+// The formats are those of ZooKeeper 3.8.0, whose packets are in testdata/packets.txt. They are the
+// same in 3.9.3.
 //
 // # Packets that need a filter
 //
@@ -28,7 +29,7 @@
 //	ACK of a transaction before the ACK      takes the first ACK for the second      held until UPTODATE is sent
 //	of NEWLEADER                             (LearnerHandler.run)
 //	ACK of NEWLEADER before its history is   loses the history if servers crash      held until the history is
-//	on disk (ZOOKEEPER-4646)                 (LearnerHandler.run)                    acknowledged
+//	on disk (ZOOKEEPER-4646)                 (LearnerHandler.run)                    acknowledged; see Config.Durable
 //	behind SNAP, transactions that are in    executes them twice                     dropped
 //	the snapshot                             (Learner.syncWithLeader)
 //	INFORM before NEWLEADER                  accepts it                              PROPOSAL and COMMIT

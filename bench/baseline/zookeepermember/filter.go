@@ -55,25 +55,25 @@ func (f *leaderFilter) pass(m zab.Message, status *protocols.Status) ([]zab.Mess
 	return []zab.Message{m}, nil
 }
 
-// A learnerFilter is for the acknowledgements that come from a learner. ZooKeeper's learner
-// also acknowledges the history that it got from its leader, before or after it acknowledges
-// NEWLEADER. For package zab that one says that the history is on disk, so it waits for the
-// others. ZooKeeper's leader does not wait, and can lose the history (ZOOKEEPER-4646).
+// A learnerFilter is for the acknowledgements that come from a learner. For package zab, that of
+// NEWLEADER says that the history is on disk. A follower of ZooKeeper 3.8.0 sends it earlier, and can
+// lose the history (ZOOKEEPER-4646). It also acknowledges each transaction, so the filter waits for these.
+// Later versions write first, and send no such acknowledgements before UPTODATE.
 type learnerFilter struct {
-	follower bool          // observers do not acknowledge transactions
-	diff     bool          // the history is being sent, to be written to the log
-	history  Zxid          // its last transaction, until this is acknowledged
-	stored   []zab.Message // acknowledgements of NEWLEADER that wait for it
-	acked    Zxid
-	early    []zab.Message // acknowledgements that wait for UPTODATE
-	synced   bool          // UPTODATE is sent
+	late    bool          // it may write its history after it has acknowledged NEWLEADER
+	diff    bool          // the history is being sent, to be written to the log
+	history Zxid          // its last transaction, until this is acknowledged
+	stored  []zab.Message // acknowledgements of NEWLEADER that wait for it
+	acked   Zxid
+	early   []zab.Message // acknowledgements that wait for UPTODATE
+	synced  bool          // UPTODATE is sent
 }
 
 // sent takes note of a message to the learner.
 func (f *learnerFilter) sent(m *zab.Message) {
 	switch m.Type {
 	case zab.Diff:
-		f.diff = f.follower
+		f.diff = f.late
 	case zab.Proposal:
 		if f.diff {
 			f.history = m.Zxid

@@ -91,7 +91,7 @@ func TestAcknowledgementsOfALearnerAreOfThisEpochAndBehindUpToDate(t *testing.T)
 // ZooKeeper's follower acknowledges NEWLEADER before it has written what DIFF brought.
 func TestAcknowledgementOfNewLeaderWaitsForTheHistory(t *testing.T) {
 	for _, c := range []struct {
-		follower     bool
+		late         bool
 		sent, passed string
 	}{
 		{true, "DIFF 4.8, PROPOSAL 4.7, COMMIT 4.7, PROPOSAL 4.8, COMMIT 4.8, NEWLEADER 5.0, PROPOSAL 5.1", "ACK 4.8: ACK-NEWLEADER 5.0"},
@@ -99,7 +99,7 @@ func TestAcknowledgementOfNewLeaderWaitsForTheHistory(t *testing.T) {
 		{true, "TRUNC 4.6, PROPOSAL 4.7, COMMIT 4.7, NEWLEADER 5.0", "ACK-NEWLEADER 5.0: ACK-NEWLEADER 5.0"}, // it makes a snapshot first
 		{false, "DIFF 4.8, PROPOSAL 4.8, COMMIT 4.8, NEWLEADER 5.0", "ACK-NEWLEADER 5.0: ACK-NEWLEADER 5.0"},
 	} {
-		f := learnerFilter{follower: c.follower}
+		f := learnerFilter{late: c.late}
 		for _, m := range messages(t, c.sent) {
 			f.sent(&m)
 		}
@@ -110,7 +110,7 @@ func TestAcknowledgementOfNewLeaderWaitsForTheHistory(t *testing.T) {
 			}
 		}
 		if got := strings.Join(passed, ", "); got != c.passed {
-			t.Errorf("follower %t, %s\npasses %s\nwant   %s", c.follower, c.sent, got, c.passed)
+			t.Errorf("late %t, %s\npasses %s\nwant   %s", c.late, c.sent, got, c.passed)
 		}
 	}
 }

@@ -19,6 +19,11 @@ type Config struct {
 	Addresses  map[NodeID]netip.Addr // of all servers, this one included
 	Dir        string                // of its disk; made if it is not there
 	Log        io.Writer             // gets the lines that ZooKeeper would log
+
+	// Durable are the servers that write their history before they acknowledge NEWLEADER: those of this
+	// package, and ZooKeeper from 3.8.5 and 3.9.2 on. For all others a leader waits until they have also
+	// acknowledged the history.
+	Durable []NodeID
 }
 
 // Ports, the same at all servers.

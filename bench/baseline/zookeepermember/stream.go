@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"slices"
 	"time"
 
 	"raftzab/protocols"
@@ -152,7 +153,7 @@ func (m *member) fromLearner(s *stream, x zab.Message, p *packet) error {
 		}
 		m.accepted++
 		s.peer, s.learner, s.number = x.Learner, x.Learner, m.accepted
-		s.follower = x.Type == zab.FollowerInfo
+		s.late = x.Type == zab.FollowerInfo && !slices.Contains(m.cfg.Durable, s.peer)
 		m.learners[s.peer] = s
 	case s.peer == protocols.None:
 		return fmt.Errorf("%v from an unknown server", x)

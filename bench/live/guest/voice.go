@@ -5,6 +5,7 @@ package guest
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +16,7 @@ import (
 
 	"raftzab/bench/live/clock"
 	"raftzab/bench/live/wire"
+	"raftzab/internal/effective"
 	"raftzab/protocols"
 )
 
@@ -115,9 +117,10 @@ type Life struct {
 	Commands   io.Reader // when they end, the server ends
 	Happenings io.Writer
 	Clients    *Port
-	Look       func()                    // tells the status, if it has changed
-	Transfer   func(to protocols.NodeID) // has a leader hand over; nobody waits for how it ends
-	Ended      <-chan error              // gets the error of a server that ends by itself; may be nil
+	Look       func()                           // tells the status, if it has changed
+	Transfer   func(to protocols.NodeID)        // has a leader hand over; nobody waits for how it ends
+	Ended      <-chan error                     // gets the error of a server that ends by itself; may be nil
+	Describe   func() (effective.Config, error) // returns the voters and timeouts that the server itself reports; may be nil
 }
 
 // Live tells that the server is ready, and waits for the end. Whatever ends first ends all.
@@ -167,6 +170,8 @@ func (v *Voice) obey(l *Life) error {
 				if to, err = wire.ParseTransfer(body); err == nil {
 					l.Transfer(to)
 				}
+			case wire.TypeDescribe:
+				err = v.describe(l)
 			default: // nobody says that this server can do it
 			}
 		}
@@ -174,4 +179,17 @@ func (v *Voice) obey(l *Life) error {
 			return fmt.Errorf("guest: commands: %w", err)
 		}
 	}
+}
+
+// describe answers the question for the server's configuration.
+func (v *Voice) describe(l *Life) (err error) {
+	var c effective.Config
+	if l.Describe != nil {
+		if c, err = l.Describe(); err != nil {
+			return err
+		}
+	}
+	text, err := json.Marshal(c)
+	v.Say(wire.TypeDescription, string(text))
+	return err
 }

@@ -43,11 +43,15 @@ const (
 	TypeDisk
 	TypeClock
 
+	// A question to the server of a product, without a body, and its answer, as JSON.
+	TypeDescribe
+	TypeDescription
+
 	types
 )
 
 var typeNames = [types]string{"frame of no type", "request", "reply", "hello", "welcome", "busy", "message", "message with a chunk",
-	"ready", "happened", "sent", "failed", "listen", "transfer", "disk", "clock"}
+	"ready", "happened", "sent", "failed", "listen", "transfer", "disk", "clock", "describe", "description"}
 
 func (t Type) String() string {
 	if t < types {

@@ -1,0 +1,44 @@
+package live
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"raftzab/bench/live/wire"
+	"raftzab/internal/effective"
+	"raftzab/protocols"
+)
+
+// describing is how long nodes may take to answer Describe.
+const describing = 30 * time.Second
+
+// Describe asks each running node for its voters and timeouts. Nodes that do not know them yet are left
+// out. It is for nodes of package guest, and not for Handlers.
+func (e *Ensemble) Describe(ctx context.Context) (map[protocols.NodeID]effective.Config, error) {
+	var asked []*life
+	for _, n := range e.nodes {
+		if l := n.life; l.runs() && l.ready {
+			l.config, asked = nil, append(asked, l)
+			if err := l.order(wire.TypeDescribe, nil); err != nil {
+				return nil, fmt.Errorf("live: node %d: %w", n.id, err)
+			}
+		}
+	}
+	all := map[protocols.NodeID]effective.Config{}
+	err := e.drive(e.Now()+protocols.Time(describing), hearer{}, func(protocols.Time) (protocols.Time, bool) {
+		for ; len(asked) > 0 && asked[0].config != nil; asked = asked[1:] {
+			if l := asked[0]; len(l.config.Voters) > 0 {
+				all[l.node.id] = *l.config
+			}
+		}
+		return e.Now() + glance, len(asked) == 0 || ctx.Err() != nil
+	})
+	switch {
+	case err != nil && len(asked) > 0:
+		return nil, fmt.Errorf("a node ended when it was asked for its voters; if its program is older than raftzab, run make servers: %w", err)
+	case err == nil && len(asked) > 0:
+		err = fmt.Errorf("live: node %d does not report its voters within %v", asked[0].node.id, describing)
+	}
+	return all, err
+}

@@ -1,0 +1,110 @@
+package run
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"raftzab/bench/fault"
+	"raftzab/bench/random"
+)
+
+// running returns the running servers of a cell. They end with the test.
+func running(t *testing.T, c *Cell) (worker, *processed) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
+	system, err := Lookup(c.System)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if why := system.Missing(c.World()); why != "" {
+		t.Skip(why)
+	}
+	system.Complete(&c.Settings)
+	w, err := system.worker(t.Context(), c)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { w.close() })
+	if e, ok := w.(*ensemble); ok {
+		return w, &e.processed
+	}
+	return w, &w.(*nodesOf).processed
+}
+
+// The servers run with one scenario, and are compared with another.
+func TestProductsReportTheirVotersAndTimeouts(t *testing.T) {
+	for system, want := range map[string]string{
+		"hashicorp":     "ElectionTimeout 1s instead of 2s",
+		"etcd-server":   "election-timeout 900ms instead of 1.95s",
+		"consul-server": "ElectionTimeout 1s instead of 2s",
+		"zookeeper":     "tickTime 250 instead of 500",
+	} {
+		t.Run(system, func(t *testing.T) {
+			c := liveCell(system, 1000*ms)
+			c.Loopback, c.Settings.Raft.Heartbeat = true, 150*ms
+			_, w := running(t, c)
+			if err := w.verified(); err != nil {
+				t.Fatal(err)
+			}
+			s := &c.Settings
+			s.Cluster, s.Raft.ElectionTimeout, s.Zab.Tick = Cluster{Voters: 2, Observers: 1}, Range{2000 * ms, 4000 * ms}, 500*ms
+			err := w.verified()
+			for _, want := range []string{want, "voters [1 2 3] instead of [1 2]", "observers [] instead of [3]"} {
+				if !errors.Is(err, errOtherCluster) || !strings.Contains(err.Error(), want) {
+					t.Errorf("the error lacks %q: %v", want, err)
+				}
+			}
+		})
+	}
+}
+
+// A setting from the environment is not the scenario's, unless zab.jvm has it too.
+func TestATrialWithAnotherTimeoutOfZooKeeperFails(t *testing.T) {
+	const flag = "-Dzookeeper.fastleader.minNotificationInterval=100"
+	t.Setenv("JAVA_TOOL_OPTIONS", flag)
+	c := liveCell("zookeeper", 1000*ms)
+	c.Loopback, c.Settings.Cluster.Observers = true, 1
+	w, p := running(t, c)
+	if _, _, _, err := w.trial(0, false); !errors.Is(err, errOtherCluster) || !strings.Contains(err.Error(), "minNotificationInterval 100 instead of 200") {
+		t.Errorf("the trial ends with %v", err)
+	}
+	c.Settings.Zab.JVM = []string{flag}
+	if err := p.verified(); err != nil || !slices.Equal(p.tally().reported.Observers, []NodeID{4}) {
+		t.Errorf("the servers report %v: %v", p.tally().reported, err)
+	}
+}
+
+// With its default, Consul removes the voter during the trial.
+func TestATrialFailsIfConsulRemovesAVoter(t *testing.T) {
+	c := liveCell("consul-server", 1000*ms)
+	c.Settings.Faults = []Planned{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Follower}}}
+	c.Loopback, c.Settings.Observe, c.Settings.Limit = true, 25_000*ms, 60_000*ms
+	_, w := running(t, c)
+	if _, _, err := w.once(0, false); err != nil {
+		t.Fatalf("without cleanup: %v", err)
+	}
+	if err := w.verified(); err != nil {
+		t.Fatal(err)
+	}
+	conn, err := w.network.Inside(1, 8500, 5*time.Second)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	const body = `{"CleanupDeadServers":true,"LastContactThreshold":"200ms","MaxTrailingLogs":250,"ServerStabilizationTime":"10s"}`
+	fmt.Fprintf(conn, "PUT /v1/operator/autopilot/configuration HTTP/1.0\r\nContent-Length: %d\r\n\r\n%s", len(body), body)
+	if answer, err := io.ReadAll(conn); err != nil || !strings.Contains(string(answer), "200 OK") {
+		t.Fatalf("Consul answers %s (%v)", answer, err)
+	}
+	_, _, err = w.once(1, false)
+	if t.Log(err); !errors.Is(err, errOtherCluster) {
+		t.Errorf("with cleanup the trial ends with %v", err)
+	}
+}
