@@ -60,6 +60,9 @@ func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 		case <-time.After(10 * time.Millisecond):
 		}
 	}
+	if err := m.readTimeouts(); err != nil {
+		return nil, nil, err
+	}
 	go m.watch()
 	return m.begin, &guest.Life{Look: func() { m.tell(func() {}) }, Transfer: func(protocols.NodeID) {}, Ended: ended, Describe: m.describe}, nil
 }

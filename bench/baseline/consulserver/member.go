@@ -29,6 +29,8 @@ type member struct {
 	peers map[protocols.NodeID]netip.AddrPort
 	http  *http.Client
 
+	timeouts map[string]string // as the agent has reported them at its start
+
 	// Within tell.
 	role   protocols.Role
 	active bool
@@ -138,27 +140,34 @@ func (m *member) answers() bool {
 	return true
 }
 
-// server matches a server in the library's statistics.
-var server = regexp.MustCompile(`\{Suffrage:(\w+) ID:\S+ Address:(\S+)\}`)
-
-// describe returns the latest configuration of this server and its timeouts. It needs no leader.
-func (m *member) describe() (effective.Config, error) {
+// readTimeouts asks the agent for its timeouts, which change only with a reload.
+func (m *member) readTimeouts() error {
 	var self struct {
 		DebugConfig struct{ ConsulRaftHeartbeatTimeout, ConsulRaftElectionTimeout, ConsulRaftLeaderLeaseTimeout string }
-		Stats       struct {
-			Raft struct {
-				Servers string `json:"latest_configuration"`
-			}
-		}
 	}
 	err := m.ask(http.MethodGet, "agent/self", nil, &self)
 	t := &self.DebugConfig
-	c := effective.Config{Settings: map[string]string{"HeartbeatTimeout": t.ConsulRaftHeartbeatTimeout,
-		"ElectionTimeout": t.ConsulRaftElectionTimeout, "LeaderLeaseTimeout": t.ConsulRaftLeaderLeaseTimeout}}
-	for _, x := range server.FindAllStringSubmatch(self.Stats.Raft.Servers, -1) {
-		c.Add(m.at(x[2]), x[1] == "Voter")
+	m.timeouts = map[string]string{"HeartbeatTimeout": t.ConsulRaftHeartbeatTimeout, "ElectionTimeout": t.ConsulRaftElectionTimeout, "LeaderLeaseTimeout": t.ConsulRaftLeaderLeaseTimeout}
+	return err
+}
+
+// describe returns this server's latest configuration and its timeouts. A server that has not heard from a
+// leader since its start refuses to report the first.
+func (m *member) describe() (effective.Config, error) {
+	var latest struct {
+		Servers []struct {
+			Address string
+			Voter   bool
+		}
 	}
-	return c, err
+	c := effective.Config{Settings: m.timeouts}
+	if err := m.ask(http.MethodGet, "operator/raft/configuration?stale", nil, &latest); err != nil && err != errRefused {
+		return c, err
+	}
+	for _, s := range latest.Servers {
+		c.Add(m.at(s.Address), s.Voter)
+	}
+	return c, nil
 }
 
 // at returns the server with an address, or None.
@@ -223,8 +232,14 @@ func (m *member) Write(line []byte) (int, error) {
 	return os.Stderr.Write(line)
 }
 
-// follow takes in who leads, and in which term: the log of a follower does not say that.
+// follow takes in who leads, and in which term: the log of a follower does not say that. The term can
+// come much later, because agent/self waits while the agent has a request under way to a silent leader.
 func (m *member) follow(leader protocols.NodeID) {
+	m.tell(func() {
+		if m.role != protocols.Leader {
+			m.leader = leader
+		}
+	})
 	var self struct {
 		Stats struct {
 			Raft struct {
@@ -237,7 +252,7 @@ func (m *member) follow(leader protocols.NodeID) {
 	_ = m.ask(http.MethodGet, "agent/self", nil, &self) // then the term is the one before
 	m.tell(func() {
 		if r := self.Stats.Raft; m.role != protocols.Leader {
-			m.leader, m.term = leader, max(m.term, r.Term)
+			m.term = max(m.term, r.Term)
 			m.last, m.committed = r.Last, r.Committed
 		}
 	})
