@@ -47,6 +47,16 @@ reference: setup $(BIN) ## for maintainers: bring results/reference up to date; 
 	@$(BIN) report results/reference
 	@git restore results/reference/report.html 2>/dev/null || true
 
+# The reference has one version of each product. Another ZooKeeper gets a folder of its own, with
+# one live value per panel of the main scenarios.
+ZOOKEEPER = $(BIN) run --mode live --systems zookeeper --out "results/reference/zookeeper-$$($(BIN) doctor | sed -n 's/^ZooKeeper  *\([0-9.]*\);.*/\1/p')"
+
+zookeeper: $(BIN) ## for maintainers: measure the ZooKeeper in ZOOKEEPER_HOME, into results/reference/zookeeper-VERSION; 20 minutes
+	@$(ZOOKEEPER) experiments/zookeeper-lost-writes.toml
+	@$(ZOOKEEPER) --tier quick --trials 30 experiments/failover.toml experiments/election-rounds.toml
+	@$(ZOOKEEPER) --tier quick --trials 10 experiments/stale-reads.toml
+	@$(ZOOKEEPER) --case two-sites experiments/two-restarts.toml
+
 # Most tests of these packages need real processes or a browser.
 SLOW := bench/live(/host|/lan)?|bench/baseline/(zookeeper.*|hashicorpnode)|bench/load/compare|plots/(lab|spacetime)
 
@@ -144,4 +154,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: install uninstall dist servers data help experiments reference quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE
+.PHONY: install uninstall dist servers data help experiments reference zookeeper quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE

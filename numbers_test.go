@@ -16,6 +16,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
@@ -31,10 +32,11 @@ import (
 //	timeouts/figures/timeouts.csv   any CSV file
 //	timeouts/verdicts               the numbers that decided about claims: of, value, low, high, n
 //	timeouts/compared               live cells beside simulated ones
+//	zookeeper-3.9.3/failover/summary.csv.gz   results of another version
 //
 // Shares are written with " %", and milliseconds may be written as " s".
 var (
-	marked  = regexp.MustCompile(`<!-- ([a-z0-9-]+(?:/[\w./-]+)?): ([^;>]+); ([^\n]+?) -->([^\n]*?)(<!--|\n)`)
+	marked  = regexp.MustCompile(`<!-- ([a-z0-9.-]+(?:/[\w./-]+)?): ([^;>]+); ([^\n]+?) -->([^\n]*?)(<!--|\n)`)
 	numeral = regexp.MustCompile(`\b\d+(?:,\d{3})*(?:\.\d+)?\b`)
 	inUnit  = regexp.MustCompile(`^(?:(?:-| to )[\d.,]+)? ?(%|s\b)`)
 )
@@ -228,6 +230,35 @@ func compared(all []results.Comparison) [][]string {
 		}
 	}
 	return table
+}
+
+var markdownTable = regexp.MustCompile(`(?m)(^\|.*\n)+`)
+
+// A table that names a product and has numbers of a scenario with its live trials has its version too.
+func TestTablesHaveTheVersionsOfLiveProducts(t *testing.T) {
+	pages, _ := filepath.Glob("docs/*.md")
+	for _, page := range pages {
+		for _, table := range markdownTable.FindAllString(string(read(t, page)), -1) {
+			head, _, _ := strings.Cut(table, "\n")
+			visible, seen := regexp.MustCompile(`<!--.*?-->|etcd/raft`).ReplaceAllString(table, ""), map[string]bool{}
+			for _, m := range marked.FindAllStringSubmatch(table, -1) {
+				name, _, _ := strings.Cut(m[1], "/")
+				if seen[name] || strings.Contains(m[3], "sim") {
+					continue
+				}
+				seen[name] = true
+				d, err := results.Describe(filepath.Join("results", "reference", name))
+				if err != nil {
+					continue // a folder of another version
+				}
+				for _, live := range figure.MeasuredIn(d, nil) {
+					if want := live.Product + " " + live.Version; live.Product != "" && strings.Contains(visible, live.Product) && !strings.Contains(visible, want) {
+						t.Errorf("%s: this table lacks %q: %s", page, want, head)
+					}
+				}
+			}
+		}
+	}
 }
 
 func TestAWrongNumberIsSeen(t *testing.T) {

@@ -167,6 +167,15 @@
 //     the live stream an observer receives only INFORM, and followers never receive it.
 //     ZooKeeper accepts most such packets.
 //
+// # A weakness that it shares with ZooKeeper
+//
+// An old notification can complete a false quorum. Suppose that servers 2 and 3 of five restart
+// together, and later servers 1 and 3, without a write in between. Server 2 repeats its last
+// notification, "LOOKING for 3", on the new connections. With the votes of 1 and 3 this is a
+// quorum, although server 5 leads. Nothing is lost, because server 2 does not follow. But 1 and 3
+// stay outside for InitLimit ticks, and the others cannot afford another failure. A real
+// ZooKeeper does the same: see experiments/two-restarts.toml.
+//
 // # Left out
 //
 //   - Of the ensemble: dynamic configuration, hierarchical quorums, ObserverMaster,

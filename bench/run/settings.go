@@ -161,7 +161,7 @@ type Workload struct {
 
 // A Side is the writing or the reading sessions of a Workload.
 type Side struct {
-	Attach string               `toml:"attach" json:",omitzero" oneof:"any,leader,followers,observers" doc:"servers to which these sessions connect. Writers of raft, etcd and hashicorp always connect to the leader, because these systems do not forward writes. Default: workload.attach."`
+	Attach string               `toml:"attach" json:",omitzero" oneof:"any,leader,followers,observers" doc:"servers to which these sessions connect. Writers of raft, etcd and hashicorp always connect to the leader, because they do not forward writes here. Default: workload.attach."`
 	Delay  *random.Distribution `toml:"delay" json:",omitzero" doc:"one-way delay between these sessions and their server; default: as in [clients]"`
 	Region string               `toml:"region" json:",omitzero" example:"\"us\"" doc:"region of these sessions, as in [clients]. Instead of delay."`
 }

@@ -115,6 +115,31 @@ func TestHowThingsSettledIsSeenInTheLastThird(t *testing.T) {
 	}
 }
 
+// A serving is a system whose running servers serve or do not.
+type serving struct {
+	bench.System
+	active map[NodeID]bool
+}
+
+func (s serving) Status(id NodeID) (protocols.Status, bool) {
+	active, runs := s.active[id]
+	return protocols.Status{Active: active}, runs
+}
+
+// Server 2 never returns. Server 3 returns, 4 loses its leader late, and 5 starts late.
+func TestServersThatRunAndNeverServeInTheLastThirdAreOutside(t *testing.T) {
+	w := watch(&still{})
+	if at := w.until(125 * second); at != 120*second {
+		t.Errorf("the last third begins at %v", at)
+	}
+	w.look(110*second, 5, serving{active: map[NodeID]bool{1: true, 2: true, 3: true, 4: true}})
+	w.look(120*second, 5, serving{active: map[NodeID]bool{1: true, 2: false, 3: false, 4: true}})
+	w.look(130*second, 5, serving{active: map[NodeID]bool{1: true, 2: false, 3: true, 4: false, 5: false}})
+	if r := w.row(); r.Outside != 1 {
+		t.Errorf("outside: %v", w.outside)
+	}
+}
+
 func TestAWindowThatIsNotOverSaysNothing(t *testing.T) {
 	w := watch(&still{})
 	w.look(129*second, 3, &still{})

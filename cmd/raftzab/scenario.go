@@ -113,6 +113,7 @@ func (m *measuring) whole(home *store.Run) (err error) {
 		return m.ended()
 	}
 	m.table.print(m.stdout, m.s, columns, m.verbose)
+	printProducts(m.stdout, dir, columns)
 	if m.verbose {
 		printCompared(m.stdout, m.world.Compared)
 		printVerdicts(m.stdout, verdicts)

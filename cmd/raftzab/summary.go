@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/experiments"
+	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
@@ -153,7 +154,7 @@ func (t *summary) columns(s *experiments.Scenario, data *verdict.Data, verbose b
 		c := column{head: text, texts: make([]string, len(t.rows)), numbers: map[string][]float64{}}
 		for i := range t.rows {
 			cell := &scope.Cells[i]
-			if no != nil && t.rows[i].cell.Settings.Observe > 0 {
+			if x := &t.rows[i].cell.Settings; no != nil && x.Observe > 0 || x.Probe.Interval == 0 && strings.Contains(text, "settled") {
 				continue
 			}
 			v, err := m.Value(data, &verdict.Series{System: cell.System, Where: func(o *verdict.Cell) bool { return o == cell }}, s.Seed)
@@ -245,6 +246,25 @@ func (t *summary) print(out io.Writer, s *experiments.Scenario, data []column, v
 		if name := f.Tag.Get("csv"); verbose && slices.Contains(names, name) {
 			printWrapped(out, name+": "+f.Tag.Get("doc"))
 		}
+	}
+}
+
+// printProducts writes the versions of the live products in a folder, and how they differ in their work.
+func printProducts(out io.Writer, dir string, data []column) {
+	d, err := results.Describe(dir)
+	if err != nil {
+		return // the run has just written it
+	}
+	live := figure.MeasuredIn(d, nil)
+	if text := figure.Versions(live); text != "" {
+		printWrapped(out, "measured: "+text)
+	}
+	var heads []string
+	for _, c := range data {
+		heads = append(heads, c.head)
+	}
+	if text := figure.SpeedNote(heads, live); text != "" {
+		printWrapped(out, text)
 	}
 }
 

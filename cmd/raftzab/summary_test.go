@@ -75,7 +75,7 @@ func TestSummaryDropsNoTrialSilently(t *testing.T) {
 	spared := []results.Trial{pass(results.OK, false, none, none, none)} // no fault struck the leader
 	wants(t, table(bad, bad, failed, spared), "system  n  violated  failed  median(elect_ms)  share(rounds > 1)", "raft  2  2  1  100  0",
 		"violated: trials in which an invariant was violated; they are included in n if they were measured",
-		"failed: trials that failed because of this machine; they are not included in n")
+		"failed: trials that failed because of this machine or its servers; they are not included in n")
 	wants(t, table(failed), "system  failed", "raft  1")
 }
 

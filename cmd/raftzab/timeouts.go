@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"raftzab/bench/run"
+	"raftzab/internal/effective"
 )
 
 // multiple is by what factor timeouts must differ before a comparison is about them and not
@@ -28,6 +29,10 @@ func timeoutsOf(rows []*sample, verbose bool) string {
 		} else if system.Protocol == "zab" {
 			low = s.Zab.Tick * run.Duration(s.Zab.SyncLimit)
 			high = low
+		}
+		if r.cell.System == "etcd-server" {
+			least, most := effective.EtcdTimeout(time.Duration(low), time.Duration(s.Raft.Heartbeat))
+			low, high = run.Duration(least), run.Duration(most)
 		}
 		text := r.cell.System + " " + low.String()
 		if high != low {

@@ -342,6 +342,9 @@ func (s *Source) measured(f *Figure, l layout, places []place, texts, labels []s
 	for _, p := range places {
 		x := Series{System: p.of.System, Mode: p.mode, Key: p.key(l), Constant: f.Mark == Line && p.x == "", Unforwarded: f.Mark == Line && unforwarded(p.of.System, p.of.Cell)}
 		point := Point{X: along.place(p.x)}
+		if real := etcdTimeout(p.of.System, p.of.Cell); real != "" && p.x != "" && lastPart(l.x) == "election_timeout" {
+			point.X = along.place(real)
+		}
 		if f.Mark == CDF {
 			x.Sample, err = m.sample(p.of)
 		} else {

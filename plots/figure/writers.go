@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"regexp"
 	"slices"
-	"strings"
 
 	"raftzab/internal/forwarding"
 )
@@ -49,13 +48,13 @@ func (f *Figure) WritersNote(cells []Placed) string {
 			}
 		}
 	}
-	staleness := f.Mark == Visibility || slices.ContainsFunc(f.measures(), ofStaleness.MatchString)
-	if names == nil || !asked && !(compared && staleness) {
+	live := slices.ContainsFunc(cells, func(p Placed) bool { return p.Cell.Mode == "live" })
+	matters := f.Mark == Visibility || slices.ContainsFunc(f.measures(), func(m string) bool { return ofStaleness.MatchString(m) || live && ofSpeed.MatchString(m) })
+	if names == nil || !asked && !(compared && matters) {
 		return ""
 	}
-	last := len(names) - 1
-	if last == 0 {
+	if len(names) == 1 {
 		return names[0] + " does not forward writes, so its writers are at the leader"
 	}
-	return strings.Join(names[:last], ", ") + " and " + names[last] + " do not forward writes, so their writers are at the leader"
+	return listed(names) + " do not forward writes, so their writers are at the leader"
 }

@@ -66,6 +66,7 @@ func (c *caption) begin(f *figure.Figure, placed []figure.Placed) {
 	if len(where) > 0 {
 		c.say("%s", strings.Join(where, ", "))
 	}
+	c.say("%s", figure.EtcdNote(placed))
 }
 
 // leftOut names the systems of the figure that could not run on the machine.

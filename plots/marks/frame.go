@@ -18,6 +18,7 @@ type picture struct {
 	f       *figure.Figure
 	panels  []figure.Panel
 	systems []string
+	live    []figure.Measured
 }
 
 func pictureOf(f *figure.Figure, panels []figure.Panel) *picture {

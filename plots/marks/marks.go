@@ -197,6 +197,8 @@ func (r *Request) draws(s *figure.Source, f *figure.Figure) (d drawing, text str
 	}
 	var c caption
 	c.begin(f, cells)
+	live := figure.MeasuredIn(s.Data, cells)
+	c.say("%s", figure.SpeedNote(append([]string{f.Y}, f.Measures...), live))
 	drawn := false
 	switch n := 0; f.Mark {
 	case figure.Timeline:
@@ -216,6 +218,7 @@ func (r *Request) draws(s *figure.Source, f *figure.Figure) (d drawing, text str
 			return d, "", nil, err
 		}
 		p := pictureOf(f, panels)
+		p.live = live
 		published, err := r.crosses(p, f)
 		if err != nil {
 			return d, "", nil, err
@@ -239,5 +242,9 @@ func (r *Request) draws(s *figure.Source, f *figure.Figure) (d drawing, text str
 		return d, "", nil, nil
 	}
 	c.leftOut(s.Data, cells)
-	return d, c.String(), table, nil
+	versions := figure.Versions(live)
+	if versions != "" {
+		c.say("Measured: %s", versions)
+	}
+	return d.withFooter(versions), c.String(), table, nil
 }

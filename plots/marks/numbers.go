@@ -6,6 +6,9 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
+
+	"raftzab/plots/figure"
 )
 
 // quantiles are what a table has of a distribution.
@@ -15,16 +18,16 @@ var quantiles = []float64{0.05, 0.25, 0.5, 0.75, 0.95}
 func (p *picture) table() []byte {
 	var b bytes.Buffer
 	w := csv.NewWriter(&b)
-	w.Write([]string{"panel", "series", "mode", "x", "measure", "value", "low", "high", "n", "censored"})
+	w.Write(p.withVersion(nil, "panel", "series", "mode", "x", "measure", "value", "low", "high", "n", "censored"))
 	for _, panel := range p.panels {
 		for i := range panel.Series {
 			s := &panel.Series[i]
 			if s.Sample != nil {
 				for _, q := range quantiles {
-					w.Write([]string{
-						panel.Title, s.Label, s.Mode, panel.Axis, "p" + digits(100*q), digits(s.Sample.Quantile(q)), "", "",
+					w.Write(p.withVersion(s,
+						panel.Title, s.Label, s.Mode, panel.Axis, "p"+digits(100*q), digits(s.Sample.Quantile(q)), "", "",
 						strconv.Itoa(len(s.Sample)), strconv.Itoa(s.Sample.Censored()),
-					})
+					))
 				}
 			}
 			for _, x := range s.Points {
@@ -43,15 +46,28 @@ func (p *picture) table() []byte {
 					if v.Interval != nil {
 						low, high = digits(v.Interval.Low), digits(v.Interval.High)
 					}
-					w.Write([]string{
+					w.Write(p.withVersion(s,
 						panel.Title, s.Label, s.Mode, at, name, digits(v.X), low, high, strconv.Itoa(v.N), strconv.Itoa(v.Censored),
-					})
+					))
 				}
 			}
 		}
 	}
 	w.Flush()
 	return b.Bytes()
+}
+
+// withVersion ends the row of a series with the version of its product, if the picture has live products.
+// The header has no series.
+func (p *picture) withVersion(s *figure.Series, row ...string) []string {
+	switch {
+	case figure.Products(p.live) == nil:
+		return row
+	case s == nil:
+		return append(row, "version")
+	}
+	own := slices.DeleteFunc(slices.Clone(p.live), func(m figure.Measured) bool { return s.Mode != "live" || m.System != s.System })
+	return append(row, strings.Join(figure.Products(own), ", "))
 }
 
 // digits writes a number with four significant digits; nothing for what was not measured
@@ -82,12 +98,12 @@ func (p *picture) wide() []byte {
 					row = append(row, text)
 				}
 			}
-			rows = append(rows, row)
+			rows = append(rows, p.withVersion(l.s, row...))
 		}
 	}
 	var b bytes.Buffer
 	w := csv.NewWriter(&b)
-	for _, row := range append([][]string{append([]string{"", "", ""}, p.panels[0].Parts...)}, rows...) {
+	for _, row := range append([][]string{p.withVersion(nil, append([]string{"", "", ""}, p.panels[0].Parts...)...)}, rows...) {
 		if row[1] == row[2] {
 			row[2] = ""
 		}

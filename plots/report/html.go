@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
@@ -141,11 +142,10 @@ func liveOrigins(s *Scenario) (lines []string) {
 // Versions are those of the libraries, and of what live systems ran on.
 func (s *Scenario) Versions() (all []string) {
 	all = append(all, s.Data.Run.Go)
-	for _, v := range []struct{ of, is string }{{"Java ", s.Data.Run.Java}, {"ZooKeeper ", s.Data.Run.ZooKeeper}} {
-		if v.is != "" {
-			all = append(all, v.of+v.is)
-		}
+	if java := s.Data.Run.Java; java != "" {
+		all = append(all, "Java "+java)
 	}
+	all = append(all, figure.Products(figure.MeasuredIn(s.Data, nil))...)
 	for _, module := range slices.Sorted(maps.Keys(s.Data.Manifest.Versions)) {
 		all = append(all, module+" "+s.Data.Manifest.Versions[module])
 	}

@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
@@ -23,7 +24,7 @@ func (r *Report) markdown(out string) []byte {
 Textbooks, blogs and introductions to Raft make these statements about Raft and Zab. One rule decides about each ([how](` + scenarios + `README.md#verdicts)).
 *Undecided* means that chance could explain the data. Numbers have their 95 % interval.
 The *confirmation* is the verdict of the same rules on data of another seed ([how](` + link(out, filepath.Dir(r.files)) + `docs/verdicts.md#confirmation)).
-
+` + r.products() + `
 | claim | verdict | deciding number | scenario | limit |
 |---|---|---|---|---|
 `)
@@ -154,4 +155,21 @@ func decided(x results.Number, none string) string {
 		return none
 	}
 	return fmt.Sprintf("%.5g", float64(x))
+}
+
+// products returns a line with the versions of all live products; "" if there are none.
+func (r *Report) products() string {
+	var all []figure.Measured
+	for _, c := range r.Claims {
+		for _, s := range c.By {
+			if s.Data != nil {
+				all = append(all, figure.MeasuredIn(s.Data, nil)...)
+			}
+		}
+	}
+	names := figure.Products(all)
+	if names == nil {
+		return ""
+	}
+	return "Live results are of these versions: " + strings.Join(names, ", ") + ".\n"
 }

@@ -43,6 +43,16 @@ func TestClassPathIsTheLibFolderOfZookeeperHome(t *testing.T) {
 	}
 }
 
+// Debian's jar names /usr/share/java/zookeeper-jute.jar, which must not hide that of the same version.
+func TestTheJarOfTheServerComesLast(t *testing.T) {
+	home := t.TempDir()
+	want := []string{filepath.Join(home, "lib", "zookeeper-jute-3.9.3.jar"), filepath.Join(home, "lib", "zookeeper-3.9.3.jar")}
+	touch(t, want...)
+	if got, err := findJars(home, ""); err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v, %v", got, err)
+	}
+}
+
 func TestClassPathOfDebianHasTheLogBinding(t *testing.T) {
 	debian := t.TempDir()
 	touch(t, filepath.Join(debian, "zookeeper.jar"), filepath.Join(debian, "slf4j-log4j12.jar"), filepath.Join(debian, "log4j-1.2.jar"))

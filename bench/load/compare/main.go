@@ -82,7 +82,8 @@ func compare(ctx context.Context, to io.Writer, args []string) error {
 	}
 	p.floor = floor.total()
 	fmt.Fprintf(to, "%d cores. One way over loopback takes %v, and an fsync %v.\n", runtime.NumCPU(), floor.way, floor.fsync)
-	fmt.Fprintf(to, "The floor is two round trips, from the client to the leader and from there to a follower, and an fsync.\n\n")
+	fmt.Fprintf(to, "The floor is two round trips, from the client to the leader and from there to a follower, and an fsync.\n")
+	fmt.Fprintf(to, "This is no ranking of products: see docs/speed.md for the differences in their work and settings.\n\n")
 	fmt.Fprintf(to, format, "servers", "clients", "system", "writes/s", "p50 ms", "p99 ms", "CPU µs", "clients'", "ours: writes/s", "ours: CPU")
 	for _, text := range strings.Split(*servers, ",") {
 		count, err := strconv.Atoi(text)

@@ -1,0 +1,156 @@
+package figure
+
+import (
+	"encoding/json"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"raftzab/internal/effective"
+	"raftzab/results"
+)
+
+// What a reader must know about the products in a figure: their versions, and where they did not get
+// the same treatment.
+
+// productNames are what readers call the products of results.Origin.
+var productNames = map[string]string{"hashicorp": "hashicorp/raft", "etcd": "etcd", "consul": "Consul", "zookeeper": "ZooKeeper"}
+
+// A Measured is a live system with the version of its product, and the day of its trials.
+type Measured struct {
+	System, Day      string
+	Product, Version string // empty for this project's systems
+}
+
+// MeasuredIn returns the live systems of cells, in the order of legends; for nil, those of all cells.
+func MeasuredIn(d *results.Data, cells []Placed) (all []Measured) {
+	for i := range d.Run.Cells {
+		c := &d.Run.Cells[i]
+		same := func(p Placed) bool {
+			return p.Cell.Mode == c.Mode && p.Cell.System == c.System && p.Cell.Case == c.Case && slices.Equal(p.Cell.Swept, c.Swept)
+		}
+		if c.Mode != "live" || c.Rows == 0 || cells != nil && !slices.ContainsFunc(cells, same) {
+			continue
+		}
+		origin := d.OriginOf(c)
+		m := Measured{System: c.System, Day: origin.Date.UTC().Format(time.DateOnly)}
+		for product, version := range origin.Versions {
+			if name := productNames[product]; name != "" {
+				m.Product, m.Version = name, strings.TrimPrefix(version, "v")
+			}
+		}
+		if !slices.Contains(all, m) {
+			all = append(all, m)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Measured) int { return rank(a.System) - rank(b.System) })
+	return all
+}
+
+// Products returns each product with its version, as in "ZooKeeper 3.8.0".
+func Products(all []Measured) (names []string) {
+	for _, m := range all {
+		if name := m.Product + " " + m.Version; m.Product != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Versions is Products as a text. If trials are of several days, it has all systems, day by day.
+func Versions(all []Measured) string {
+	days := map[string][]Measured{}
+	for _, m := range all {
+		days[m.Day] = append(days[m.Day], m)
+	}
+	if len(days) < 2 {
+		return strings.Join(Products(all), ", ")
+	}
+	var parts []string
+	for _, day := range slices.Sorted(maps.Keys(days)) {
+		var names []string
+		for _, m := range days[day] {
+			if m.Product == "" {
+				names = append(names, SystemName(m.System))
+			}
+		}
+		parts = append(parts, day+": "+strings.Join(append(names, Products(days[day])...), ", "))
+	}
+	return strings.Join(parts, "; ")
+}
+
+var ofSpeed = regexp.MustCompile(`\b(throughput_ops_s|(commit|read)_p\d+_ms)\b`)
+
+// SpeedNote is the sentence for numbers of speed that compare processes of this project with the
+// servers of products; "" for other numbers.
+func SpeedNote(measures []string, all []Measured) string {
+	var own []string
+	others, inGo := false, false
+	for _, m := range all {
+		switch name := SystemName(m.System); m.System {
+		case "raft", "zab", "hashicorp":
+			if !slices.Contains(own, name) {
+				own = append(own, name)
+			}
+		case "etcd-server", "consul-server":
+			others, inGo = true, true
+		default:
+			others = true
+		}
+	}
+	if own == nil || !others || !slices.ContainsFunc(measures, ofSpeed.MatchString) {
+		return ""
+	}
+	text := "The servers of " + listed(own) + " do less work: they keep no values in memory"
+	if inGo {
+		text += ", and run with GOGC=400 instead of 100"
+	}
+	return text
+}
+
+// listed joins names as a sentence does.
+func listed(names []string) string {
+	last := len(names) - 1
+	if last == 0 {
+		return names[0]
+	}
+	return strings.Join(names[:last], ", ") + " and " + names[last]
+}
+
+// etcdTimeout returns the range that the etcd server makes of the election timeout of a cell; "" for
+// other systems.
+func etcdTimeout(system string, settings json.RawMessage) string {
+	var s struct {
+		Raft struct{ ElectionTimeout, Heartbeat string }
+	}
+	if system != "etcd-server" || json.Unmarshal(settings, &s) != nil {
+		return ""
+	}
+	low, _, _ := strings.Cut(s.Raft.ElectionTimeout, "-")
+	setting, err1 := time.ParseDuration(low)
+	heartbeat, err2 := time.ParseDuration(s.Raft.Heartbeat)
+	if err1 != nil || err2 != nil {
+		return ""
+	}
+	least, most := effective.EtcdTimeout(setting, heartbeat)
+	return least.String() + "-" + most.String()
+}
+
+// EtcdNote is the sentence about the real timeouts of the etcd server in these cells; "" if it is in none.
+func EtcdNote(cells []Placed) string {
+	var all []string
+	for _, p := range cells {
+		if t := Plain(etcdTimeout(p.Cell.System, p.Cell.Settings)); t != "" && !slices.Contains(all, t) {
+			all = append(all, t)
+		}
+	}
+	switch {
+	case all == nil:
+		return ""
+	case len(all) > 3:
+		return "The timeouts of etcd are rounded down to whole heartbeats"
+	}
+	return "The real timeout of etcd is " + strings.Join(all, " or ")
+}

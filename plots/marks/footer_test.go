@@ -1,0 +1,72 @@
+package marks
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"gonum.org/v1/plot/vg/draw"
+
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+// measuredOn gives the live cells versions and a date. Consul's are one day later.
+func measuredOn(d *results.Data) {
+	versions := map[string]map[string]string{"zookeeper": {"zookeeper": "3.9.3", "java": "17"}, "etcd-server": {"etcd": "v3.7.4"}, "consul-server": {"consul": "v1.15.4"}}
+	d.Run.Cells = nil
+	for _, c := range d.Manifest.Cells {
+		origin := &results.Origin{Date: time.Date(2026, 1, 2, 3, 0, 0, 0, time.UTC), Versions: versions[c.System]}
+		if c.System == "consul-server" {
+			origin.Date = origin.Date.AddDate(0, 0, 1)
+		}
+		d.Run.Cells = append(d.Run.Cells, results.CellRun{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept, Rows: 1, Origin: origin})
+	}
+}
+
+func TestFiguresShowTheVersionsAndDaysOfTheirLiveCells(t *testing.T) {
+	for where, want := range map[string][]string{
+		`system == "zookeeper" || system == "raft"`:          {"ZooKeeper 3.9.3"},
+		`system == "consul-server" || system == "hashicorp"`: {"2026-01-02: hashicorp/raft", "2026-01-03: Consul 1.15.4"},
+		`mode == "sim"`: nil,
+	} {
+		_, d, caption := ofBuiltIn(t, "timeouts", 6, func(data *results.Data, f *figure.Figure) {
+			measuredOn(data)
+			f.Where = "(" + f.Where + ") && (" + where + ")"
+		})
+		if _, said, _ := strings.Cut(caption, "Measured: "); strings.TrimSuffix(said, ".\n") != strings.Join(want, "; ") {
+			t.Errorf("%s: %s", where, caption)
+		}
+		s := &seen{width: d.width, height: d.height}
+		d.draw(draw.New(s))
+		for _, line := range want {
+			if !slices.ContainsFunc(s.texts, func(x seenText) bool { return x.text == line }) {
+				t.Errorf("%s: the picture lacks %q", where, line)
+			}
+		}
+	}
+}
+
+// With heartbeats every 20 ms, etcd makes 140-260 ms of 150-300 ms.
+func TestEtcdStandsAtItsRealTimeout(t *testing.T) {
+	panels, _, caption := ofBuiltIn(t, "timeouts", 6, func(_ *results.Data, f *figure.Figure) {
+		f.Mark, f.X, f.Where = figure.Line, "raft.election_timeout", `case == "silent" && mode == "live" && (raft.election_timeout == "150ms-300ms" || raft.election_timeout == "1s-2s")`
+	})
+	at := map[string]float64{}
+	for _, s := range panels[0].Series {
+		at[s.System] = s.Points[0].X
+	}
+	if at["etcd-server"] != 140 || at["raft"] != 150 || !strings.Contains(caption, "The real timeout of etcd is 140-260 ms or 1-1.98 s.") {
+		t.Errorf("%v: %s", at, caption)
+	}
+}
+
+func TestThroughputComesWithTheDifferencesInWork(t *testing.T) {
+	_, _, caption := ofBuiltIn(t, "read-share", 6, func(data *results.Data, f *figure.Figure) { measuredOn(data) })
+	for _, want := range []string{"keep no values in memory", "GOGC=400", "writers are at the leader"} {
+		if !strings.Contains(caption, want) {
+			t.Errorf("the caption lacks %q: %s", want, caption)
+		}
+	}
+}
