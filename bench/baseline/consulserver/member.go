@@ -232,7 +232,7 @@ func (m *member) Write(line []byte) (int, error) {
 	return os.Stderr.Write(line)
 }
 
-// follow takes in who leads, and in which term: the log of a follower does not say that. The term can
+// follow records the leader and its term, which the log of a follower does not have. The term can
 // come much later, because agent/self waits while the agent has a request under way to a silent leader.
 func (m *member) follow(leader protocols.NodeID) {
 	m.tell(func() {
