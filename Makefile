@@ -81,7 +81,7 @@ paper: figures ## write results/paper, a LaTeX document of your results (or of t
 
 golden: ## rewrite golden files and show what changed
 	$(GO) test ./raft ./zab ./bench/protocoltest -run Conversation -rewrite
-	$(GO) test ./results ./experiments ./bench/trace . -update
+	$(GO) test ./results ./experiments ./bench/trace ./internal/tests -update
 	git diff --stat
 
 PROFILE := packaging/simulator.pgo

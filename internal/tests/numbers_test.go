@@ -1,4 +1,4 @@
-package raftzab_test
+package tests
 
 import (
 	"bytes"
@@ -44,6 +44,7 @@ var (
 var update = flag.Bool("update", false, "write the numbers of the reference results into the pages")
 
 func TestNumbersInPagesAreThoseOfTheResults(t *testing.T) {
+	t.Chdir(root)
 	pages, _ := filepath.Glob("docs/*.md")
 	total := 0
 	for _, page := range append(pages, "README.md") {
@@ -66,7 +67,7 @@ func TestNumbersInPagesAreThoseOfTheResults(t *testing.T) {
 					t.Errorf("%s:%d says\n%s\nand the results say\n%s", page, i+1, was[i], is[i])
 				}
 			}
-			t.Error("to write the numbers of the results: go test . -run Numbers -update")
+			t.Error("to write the numbers of the results: go test ./internal/tests -run Numbers -update")
 		}
 	}
 	if total < 20 {
@@ -236,6 +237,7 @@ var markdownTable = regexp.MustCompile(`(?m)(^\|.*\n)+`)
 
 // A table that names a product and has numbers of a scenario with its live trials has its version too.
 func TestTablesHaveTheVersionsOfLiveProducts(t *testing.T) {
+	t.Chdir(root)
 	pages, _ := filepath.Glob("docs/*.md")
 	for _, page := range pages {
 		for _, table := range markdownTable.FindAllString(string(read(t, page)), -1) {
@@ -262,6 +264,7 @@ func TestTablesHaveTheVersionsOfLiveProducts(t *testing.T) {
 }
 
 func TestAWrongNumberIsSeen(t *testing.T) {
+	t.Chdir(root)
 	const mark = "Raft: <!-- election-latency: median n; elect_ms; sim; raft; crash -->"
 	right, n, wrong := renewed(mark + "1.0 ms (n = 1) and 7\n")
 	if n != 2 || wrong != nil || strings.Contains(right, "1.0 ms") || !strings.HasSuffix(right, " and 7\n") {

@@ -1,4 +1,4 @@
-package raftzab_test
+package tests
 
 import (
 	"fmt"
@@ -23,6 +23,7 @@ var cores = []string{"protocols", "raft", "zab"}
 var pure = []string{"cmp", "container/heap", "encoding/binary", "errors", "fmt", "math", "math/bits", "math/rand/v2", "slices", "sort", "strconv", "strings"}
 
 func TestCoresHaveNoClockNoGoroutineAndNoOrderByChance(t *testing.T) {
+	t.Chdir(root)
 	l := newLoader()
 	for _, core := range cores {
 		files := map[string]string{}

@@ -1,3 +1,6 @@
+// Package raftzab embeds the files that the program needs in any folder: the conversations of raft
+// and zab, the scenarios of experiments, and the version. The package is in the root of the repository
+// because Go embeds only files below the folder of a package.
 package raftzab
 
 import (
@@ -6,8 +9,20 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"strings"
 )
+
+//go:embed CITATION.cff
+var citation string
+
+// Version is the version of raftzab. It is written only in CITATION.cff.
+var Version = regexp.MustCompile(`(?m)^version: (\S+)`).FindStringSubmatch(citation)[1]
+
+// Conversations holds the files of raft/testdata and zab/testdata.
+//
+//go:embed raft/testdata/*.txt zab/testdata/*.txt
+var Conversations embed.FS
 
 //go:embed experiments/*.toml experiments/*.csv
 var experiments embed.FS
@@ -35,9 +50,9 @@ func ScenarioNames() []string {
 	return names
 }
 
-// BuiltIn returns the name of the scenario in Scenarios that an argument of a command means. That is
-// a name, or the path that the scenario has in the project, where there is no such file.
-// It returns "" for all other arguments.
+// BuiltIn returns the name of the scenario in Scenarios that a command-line argument refers to. The
+// argument is the scenario's name or its path in the repository. BuiltIn returns "" for all other
+// arguments, and for an argument that names an existing file.
 func BuiltIn(argument string) string {
 	if info, err := os.Stat(argument); err == nil && !info.IsDir() {
 		return ""

@@ -1,4 +1,4 @@
-package raftzab_test
+package tests
 
 import (
 	"os"
@@ -28,6 +28,7 @@ func pagesOf(t *testing.T) (pages []string) {
 }
 
 func TestLinksInPagesLeadSomewhere(t *testing.T) {
+	t.Chdir(root)
 	for _, page := range pagesOf(t) {
 		for _, m := range linked.FindAllStringSubmatch(noCode.ReplaceAllString(string(read(t, page)), ""), -1) {
 			file, part := m[1], strings.TrimPrefix(m[2], "#")

@@ -1,8 +1,4 @@
-// Package raftzab_test holds the rules that the whole repository keeps, as tests:
-// who imports whom, what the cores may do, how long files get, what the pages
-// promise. Files are read through package os, so that go test runs a rule again
-// when a file that it has read changes.
-package raftzab_test
+package tests
 
 import (
 	"bytes"
@@ -72,6 +68,7 @@ var never = map[string][]string{
 }
 
 func TestPackagesImportLowerFloorsOnly(t *testing.T) {
+	t.Chdir(root)
 	imports := map[string][]string{}
 	for _, name := range goFiles(t) {
 		if strings.HasSuffix(name, "_test.go") || strings.Contains(name, "/testdata/") {
@@ -164,6 +161,7 @@ func misplaced(imports map[string][]string) (wrong []string) {
 const longest = 500
 
 func TestFilesAreShort(t *testing.T) {
+	t.Chdir(root)
 	for _, name := range goFiles(t) {
 		if n := bytes.Count(read(t, name), []byte("\n")); n > longest {
 			t.Errorf("%s has %d lines; %d is the most: split it", name, n, longest)
@@ -178,6 +176,7 @@ var (
 )
 
 func TestNothingIsLeftUnfinished(t *testing.T) {
+	t.Chdir(root)
 	lines(t, func(where, line string) {
 		if m := unfinished.FindString(line); m != "" {
 			t.Errorf("%s: %q", where, m)
@@ -186,6 +185,7 @@ func TestNothingIsLeftUnfinished(t *testing.T) {
 }
 
 func TestTheProjectSpeaksOfNoMachineButTheReaders(t *testing.T) {
+	t.Chdir(root)
 	lines(t, func(where, line string) {
 		if m := elsewhere.FindString(line); m != "" {
 			t.Errorf("%s: %q", where, m)
@@ -208,6 +208,7 @@ func TestWordsThatMustNotStandAreSeen(t *testing.T) {
 
 // filepath.Glob takes the whole path as a pattern, so it finds nothing in a folder such as "a [1]".
 func TestPathsAreNeverUsedAsPatterns(t *testing.T) {
+	t.Chdir(root)
 	for _, name := range goFiles(t) {
 		if !strings.HasSuffix(name, "_test.go") && bytes.Contains(read(t, name), []byte("filepath.Glob(")) {
 			t.Errorf("%s calls filepath.Glob; use internal/glob", name)
@@ -216,6 +217,7 @@ func TestPathsAreNeverUsedAsPatterns(t *testing.T) {
 }
 
 func TestEveryScenarioLoads(t *testing.T) {
+	t.Chdir(root)
 	files, err := filepath.Glob("experiments/*.toml")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("experiments holds no scenario (%v)", err)
@@ -232,6 +234,7 @@ var (
 
 // Pages show `make x` in fences and between backquotes.
 func TestEveryTargetThatAPageShowsIsInTheMakefile(t *testing.T) {
+	t.Chdir(root)
 	made := map[string]bool{}
 	for _, m := range madeTarget.FindAllStringSubmatch(string(read(t, "Makefile")), -1) {
 		made[m[1]] = true
@@ -313,6 +316,7 @@ func read(t *testing.T, name string) []byte {
 }
 
 func TestGitIgnoresOwnResultsAndKeepsTheReference(t *testing.T) {
+	t.Chdir(root)
 	if err := exec.Command("git", "rev-parse").Run(); err != nil {
 		t.Skip("only git says what it ignores, and this is no checkout: ", err)
 	}
