@@ -1,9 +1,9 @@
-// Package run measures one cell: a system with one combination of settings. It runs the
-// trials with their faults, clients and checks. It also maps the names of systems in a
-// scenario to their implementations.
 package run
 
 import (
+	"fmt"
+	"strings"
+
 	"raftzab/bench/fault"
 	"raftzab/results"
 )
@@ -72,4 +72,59 @@ func (c *Cell) boot(trial int) int {
 		return 0
 	}
 	return trial * c.Boots / c.Trials
+}
+
+// String names a cell for people.
+func (c *Cell) String() string {
+	parts := []string{c.Scenario, string(c.Mode), c.System}
+	if c.Case != "" {
+		parts = append(parts, c.Case)
+	}
+	for _, s := range c.Swept {
+		if s.Value != "" {
+			parts = append(parts, s.Key+"="+s.Value)
+		}
+	}
+	return strings.Join(parts, " ")
+}
+
+// replay is the command that shows a trial again.
+func (c *Cell) replay(trial int, probed bool) string {
+	s := fmt.Sprintf("raftzab replay %s --system %s", quoted(c.File), c.System)
+	if c.Case != "" {
+		s += " --case " + c.Case
+	}
+	for _, x := range c.Flags {
+		s += " --set " + quoted(x)
+	}
+	for _, x := range c.Swept {
+		if x.Value != "" {
+			s += " --set " + quoted(x.Key+"="+x.Value)
+		}
+	}
+	s += fmt.Sprintf(" --seed %d --trial %d", c.Seed, trial)
+	if probed {
+		s += " --probed"
+	}
+	return s
+}
+
+func quoted(s string) string {
+	if strings.ContainsAny(s, " ()") {
+		return "'" + s + "'"
+	}
+	return s
+}
+
+// Passes says how often each trial runs: with probes, a simulated trial runs
+// twice on one seed, since probes load a system and move its elections. Where a
+// service is watched for a stated time, clients are what it is about.
+func (c *Cell) Passes() []bool {
+	switch {
+	case c.Settings.Probe.Interval == 0:
+		return []bool{false} // clients of a workload are no probes
+	case c.Mode == Live, c.Settings.Observe > 0:
+		return []bool{true}
+	}
+	return []bool{false, true}
 }

@@ -5,68 +5,13 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"time"
 
+	"raftzab/bench/random"
 	"raftzab/results"
 )
-
-// String names a cell for people.
-func (c *Cell) String() string {
-	parts := []string{c.Scenario, string(c.Mode), c.System}
-	if c.Case != "" {
-		parts = append(parts, c.Case)
-	}
-	for _, s := range c.Swept {
-		if s.Value != "" {
-			parts = append(parts, s.Key+"="+s.Value)
-		}
-	}
-	return strings.Join(parts, " ")
-}
-
-// replay is the command that shows a trial again.
-func (c *Cell) replay(trial int, probed bool) string {
-	s := fmt.Sprintf("raftzab replay %s --system %s", quoted(c.File), c.System)
-	if c.Case != "" {
-		s += " --case " + c.Case
-	}
-	for _, x := range c.Flags {
-		s += " --set " + quoted(x)
-	}
-	for _, x := range c.Swept {
-		if x.Value != "" {
-			s += " --set " + quoted(x.Key+"="+x.Value)
-		}
-	}
-	s += fmt.Sprintf(" --seed %d --trial %d", c.Seed, trial)
-	if probed {
-		s += " --probed"
-	}
-	return s
-}
-
-func quoted(s string) string {
-	if strings.ContainsAny(s, " ()") {
-		return "'" + s + "'"
-	}
-	return s
-}
-
-// Passes says how often each trial runs: with probes, a simulated trial runs
-// twice on one seed, since probes load a system and move its elections. Where a
-// service is watched for a stated time, clients are what it is about.
-func (c *Cell) Passes() []bool {
-	switch {
-	case c.Settings.Probe.Interval == 0:
-		return []bool{false} // clients of a workload are no probes
-	case c.Mode == Live, c.Settings.Observe > 0:
-		return []bool{true}
-	}
-	return []bool{false, true}
-}
 
 // Options say how a cell is run.
 type Options struct {
@@ -250,41 +195,8 @@ func (s *Summary) report(d reporter) {
 	s.Breaches = append(s.Breaches, d.broken()...)
 }
 
-// failed is the row of a trial that the world has failed.
-func (c *Cell) failed(trial int, probed bool) results.Trial {
-	row := c.row(trial, probed)
-	row.Outcome = results.Failed
-	return row
-}
-
-// row begins the row of a trial.
-func (c *Cell) row(trial int, probed bool) results.Trial {
-	row := results.NewTrial()
-	row.Scenario, row.Case, row.Mode, row.System, row.Swept = c.Scenario, c.Case, string(c.Mode), c.System, c.Swept
-	row.Trial, row.Seed, row.Probed, row.Outcome = trial, c.Seed, probed, results.OK
-	return row
-}
-
 // keptBreaches is how many a summary tells of.
 const keptBreaches = 5
-
-// Told is what a trial has to say; Reads, Windows, Moments and Visible where its cell has a workload
-// that does.
-type Told struct {
-	Rows     []results.Trial
-	Reads    []results.Reads
-	Windows  []results.Window
-	Moments  []results.Moment
-	Visible  []results.Visibility // not in files of its own: the rows of all trials of a cell add up
-	Checksum uint64               // over its events; those of trials add up
-	Breaches []*Breach
-}
-
-// add takes in what another has to say, but for checksum and breaches.
-func (t *Told) add(o *Told) {
-	t.Rows, t.Reads = append(t.Rows, o.Rows...), append(t.Reads, o.Reads...)
-	t.Windows, t.Moments, t.Visible = append(t.Windows, o.Windows...), append(t.Moments, o.Moments...), append(t.Visible, o.Visible...)
-}
 
 // count adds a trial to the summary.
 func (r *runner) count(t *Told) {
@@ -313,4 +225,23 @@ func (r *runner) end() {
 	if r.options.Visible != nil {
 		r.options.Visible(r.visible.rows())
 	}
+}
+
+// A worker runs trials of one cell, one after the other.
+type worker interface {
+	// trial returns the row, and a checksum over the trial's events where a
+	// system has one. An error is the world's, and ends the cell.
+	trial(trial int, probed bool) (row results.Trial, checksum uint64, broken *Breach, err error)
+	// clients are what the clients of the trial's workload have to say; row is what trial returned.
+	clients(row *results.Trial) Told
+	close() error
+}
+
+// combine folds a trial's checksum into the cell's, in whatever order trials end.
+func combine(sum uint64, trial int, probed bool, checksum uint64) uint64 {
+	n := 2 * trial
+	if probed {
+		n++
+	}
+	return sum + random.TrialSeed(checksum, n)
 }

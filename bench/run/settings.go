@@ -2,6 +2,7 @@ package run
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -262,4 +263,11 @@ func (r *Range) UnmarshalText(text []byte) error {
 	}
 	*r = x
 	return nil
+}
+
+func is(key *bool) bool { return key != nil && *key }
+
+// wants reports whether the scenario asks for one of these columns.
+func (x *Settings) wants(columns ...string) bool {
+	return slices.ContainsFunc(columns, func(name string) bool { return slices.Contains(x.Columns, name) })
 }

@@ -3,15 +3,12 @@ package run
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"strings"
 
 	"raftzab/bench/fault"
 	"raftzab/bench/trace"
 	"raftzab/protocols"
-	"raftzab/raft"
-	"raftzab/zab"
 )
 
 // A System is something that can be measured, by the name that scenarios use.
@@ -36,9 +33,6 @@ type System struct {
 	machine  // how it runs as processes
 }
 
-// Unsupported is a setting that a system cannot have.
-type Unsupported struct{ Key, Reason string }
-
 // noSockets says why a crash and a power-off look alike.
 const noSockets = "it does not look at connections: with the same seeds a crash and a power-off of the leader are the same trials"
 
@@ -51,40 +45,6 @@ func everyKind() (kinds []fault.Kind) {
 	}
 	return kinds
 }
-
-// This project's own protocols.
-var (
-	ownRaft = &System{
-		Name: "raft", Protocol: "raft", Modes: []Mode{Sim, Live, Conversation}, Reproducible: true, Notes: []string{noSockets},
-		live: append([]fault.Kind{fault.Transfer}, ours...),
-		check: func(mode Mode, s *Settings) []Unsupported {
-			return append(heartbeatBelowTimeout(mode, s), leases(s)...)
-		}, complete: completeRaft,
-		open: simulated("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[raft.Message] {
-			return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
-				cfg := raftConfig(s.own(id))
-				cfg.ID, cfg.Voters, cfg.Learners = id, voters, observers
-				return raft.New(cfg, r, rng)
-			}
-		}, raft.ElectionKind, raft.KindName, func(m raft.Message) (term uint64, leads bool) {
-			return m.Term, m.Type == raft.AppendEntries || m.Type == raft.InstallSnapshot
-		}, (*raft.Message).Summary),
-	}
-	ownZab = &System{
-		Name: "zab", Protocol: "zab", Modes: []Mode{Sim, Live, Conversation}, Reproducible: true, live: ours, kinds: allButTransfer, lacks: zabLacks, complete: completeZab, Notes: []string{
-			"a learner's connection opens without TCP's handshake, so activation is one round trip shorter than over new connections",
-			"history and currentEpoch share one fsync at NEWLEADER, where ZooKeeper has two in a row"},
-		open: simulated("zab", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[zab.Message] {
-			cfg := zabConfig(s)
-			cfg.Voters, cfg.Observers = voters, observers
-			return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
-				cfg := cfg
-				cfg.ID = id
-				return zab.New(cfg, r, rng)
-			}
-		}, zab.ElectionKind, zab.KindName, nil, (*zab.Message).Summary),
-	}
-)
 
 // Supports reports whether the system can have a kind of fault in a world.
 func (s *System) Supports(w World, k fault.Kind) bool {
@@ -125,17 +85,6 @@ func (s *System) NotesOn(x *Settings) []string {
 	return s.Notes
 }
 
-// Check returns the settings that the system cannot have.
-func (s *System) Check(mode Mode, x *Settings) []Unsupported {
-	lost := append(s.unstaged(mode, x), s.optionless(mode, x)...)
-	lost = append(lost, s.unread(mode, x)...)
-	lost = append(lost, s.unasked(mode, x)...)
-	if s.check != nil {
-		lost = append(lost, s.check(mode, x)...)
-	}
-	return lost
-}
-
 // Worlds are where the system can run.
 func (s *System) Worlds() (worlds []World) {
 	for _, m := range s.Modes {
@@ -157,4 +106,38 @@ func Lookup(name string) (*System, error) {
 		names = append(names, s.Name)
 	}
 	return nil, fmt.Errorf("unknown system %q; write one of %s", name, strings.Join(names, ", "))
+}
+
+// Complete fills in what settings leave to the system, so that the manifest says
+// what it got.
+func (s *System) Complete(x *Settings) {
+	for i := range x.Faults {
+		if f := &x.Faults[i]; f.Kind == fault.Chaotic && f.Every == nil {
+			f.Every = new(usualGap)
+		}
+	}
+	x.Workload.complete(s.Protocol)
+	if s.complete != nil {
+		s.complete(x)
+	}
+}
+
+// reads returns the modes that a system has in a world.
+func reads(system string, mode Mode) []protocols.ReadMode {
+	modes := []protocols.ReadMode{protocols.ReadLocal, protocols.ReadLeader}
+	switch {
+	case system == "raft":
+		return append(modes, protocols.ReadIndex, protocols.ReadLease)
+	case system == "zab":
+		return append(modes, protocols.ReadSync)
+	case system == "zookeeper", system == "mixed":
+		return []protocols.ReadMode{protocols.ReadLocal, protocols.ReadSync}
+	case system == "consul-server":
+		return append(modes, protocols.ReadIndex)
+	case system == "etcd-server":
+		return []protocols.ReadMode{protocols.ReadLocal, protocols.ReadIndex}
+	case system == "hashicorp" && mode == Live:
+		return append(modes, protocols.ReadIndex)
+	}
+	return modes
 }

@@ -1,0 +1,30 @@
+package run
+
+import (
+	"testing"
+
+	"raftzab/results"
+)
+
+// A conversation is a row, the same each time.
+func TestConversationsAreRows(t *testing.T) {
+	for _, name := range []string{"raft", "zab"} {
+		system, err := Lookup(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, conversation := range system.Conversations() {
+			rows, _ := measure(t, &Cell{Scenario: "test", Mode: Conversation, System: name, Case: conversation, Trials: 1, Seed: 1}, 1)
+			if len(rows) != 1 || rows[0].Outcome != results.OK || rows[0].ElectMS == rows[0].ElectMS || rows[0].Rounds < 1 {
+				t.Errorf("%s %s: %+v", name, conversation, rows)
+			}
+		}
+	}
+	if etcd, _ := Lookup("etcd"); etcd.Conversations() != nil {
+		t.Error("etcd has conversations")
+	}
+	w := player{&Cell{Mode: Conversation, System: "raft", Case: "nothing"}}
+	if row, _, broken, _ := w.trial(0, false); row.Outcome != results.Violated || broken == nil {
+		t.Errorf("what is not there goes as written: %+v, %v", row, broken)
+	}
+}

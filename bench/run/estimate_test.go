@@ -1,0 +1,17 @@
+package run
+
+import (
+	"testing"
+
+	"raftzab/bench/fault"
+)
+
+func TestEstimatesOfLiveCellsCountTheBoots(t *testing.T) {
+	cell := failover("zab", fault.Crash, 5)
+	cell.Mode, cell.Trials = Live, 24
+	once := Estimate(cell)
+	cell.Boots = 6
+	if more := Estimate(cell) - once; more < 5*(Boot+liveTrial) {
+		t.Errorf("five more boots take %v", more)
+	}
+}

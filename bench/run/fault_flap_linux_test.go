@@ -1,0 +1,35 @@
+package run
+
+import (
+	"testing"
+
+	"raftzab/bench/fault"
+	"raftzab/bench/random"
+	"raftzab/results"
+)
+
+// A leader whose links flap is replaced, over a network of real packets too, and
+// follows when they are up to stay.
+func TestLiveLinksFlap(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
+	t.Parallel()
+	cell := anywhere(t, liveCell("raft", 200*ms))
+	if cell.Loopback {
+		t.Skip("there is no network here whose links could flap")
+	}
+	cell.Settings.Faults = flapping("raft", fault.Target{Who: fault.Leader}, 1).Settings.Faults
+	f := &cell.Settings.Faults[0]
+	f.At, f.For, f.Down, f.Up = random.Always(second/4), 2000*ms, between(1000, 1100), between(100, 200)
+	cell.Settings.Observe, cell.Settings.Probe.Interval = 4500*ms, 20*ms
+	rows, _ := measure(t, cell, 1)
+	for _, r := range rows {
+		if r.Outcome != results.OK || !(r.LeaderChanges >= 1) || r.DownMS < 200 || r.Settled != results.Stable {
+			t.Errorf("%v, %v new leaders, down %v ms, %s", r.Outcome, r.LeaderChanges, r.DownMS, r.Settled)
+		}
+	}
+	if len(rows) != 1 {
+		t.Errorf("%d rows", len(rows))
+	}
+}

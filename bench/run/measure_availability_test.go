@@ -1,0 +1,202 @@
+package run
+
+import (
+	"testing"
+
+	"raftzab/bench"
+	"raftzab/bench/fault"
+	"raftzab/bench/random"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// A still is a system of which only epochs are asked.
+type still struct {
+	bench.System
+	epochs []uint64 // by node, from 1; the others are down
+}
+
+func (s *still) Status(id NodeID) (protocols.Status, bool) {
+	if int(id) > len(s.epochs) {
+		return protocols.Status{}, false
+	}
+	return protocols.Status{Epoch: s.epochs[id-1]}, true
+}
+
+const second = Time(1_000_000_000)
+
+// watch begins a window of 30 s at 100 s, in which a client writes every 100 ms.
+func watch(sys *still) *window {
+	w := new(window)
+	w.reset(&Settings{Observe: Duration(30 * second), Probe: Probe{Interval: Duration(second / 10)}})
+	w.observe(90*second, &protocols.Event{Kind: protocols.Activated, Epoch: 3})
+	w.begin(100*second, 3, sys)
+	return w
+}
+
+// acks has writes acknowledged every 100 ms, from one time to another.
+func (w *window) acks(from, to Time) {
+	for t := from; t <= to; t += second / 10 {
+		w.reply(t, &bench.Reply{Outcome: bench.OK})
+	}
+}
+
+func (w *window) row() (r results.Trial) {
+	r = results.NewTrial()
+	w.report(&r)
+	return r
+}
+
+func TestTimesWithoutServiceAreTheGapsOfMoreThanTwoIntervals(t *testing.T) {
+	sys := &still{epochs: []uint64{3, 3, 3}}
+	w := watch(sys)
+	w.acks(100*second+second/10, 105*second)
+	w.acks(107*second, 120*second) // 2 s
+	w.reply(120*second+second/5, &bench.Reply{Outcome: bench.OK})
+	w.reply(121*second, &bench.Reply{Outcome: bench.Refused})
+	w.acks(122*second, 129*second) // 1.8 s, and 1 s at the end
+	w.look(130*second, 3, sys)
+	if r := w.row(); r.DownMS != 4800 || r.Up != 1-results.Number(4.8)/30 || r.Settled != results.Stable || r.Terms != 0 || r.LeaderChanges != 0 {
+		t.Errorf("%v ms, up %v, %s, %v terms, %v leaders", r.DownMS, r.Up, r.Settled, r.Terms, r.LeaderChanges)
+	}
+}
+
+func TestTermsAndLeadersAreThoseOfTheWindow(t *testing.T) {
+	sys := &still{epochs: []uint64{3, 7, 3}}
+	w := watch(sys)
+	for i, e := range []uint64{8, 9, 9, 5, 11} { // an epoch has one leader, and an older one is none
+		w.observe(101*second+Time(i)*second, &protocols.Event{Kind: protocols.Activated, Epoch: e})
+	}
+	sys.epochs = []uint64{11, 7, 20}
+	w.look(130*second, 3, sys)
+	w.observe(131*second, &protocols.Event{Kind: protocols.Activated, Epoch: 30})
+	if r := w.row(); r.Terms != 13 || r.LeaderChanges != 3 {
+		t.Errorf("%v terms, %v leaders", r.Terms, r.LeaderChanges)
+	}
+}
+
+// The rule that partial-partitions.toml states.
+func TestHowThingsSettledIsSeenInTheLastThird(t *testing.T) {
+	early, late := 105*second, 125*second
+	leader := func(w *window, at Time, n int) {
+		for range n {
+			w.observe(at, &protocols.Event{Kind: protocols.Activated, Epoch: w.reign + 1})
+		}
+	}
+	rounds := func(w *window, at Time, n int) {
+		for range n {
+			w.observe(at, &protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round + 1})
+		}
+	}
+	for _, c := range []struct {
+		name, want string
+		happens    func(w *window)
+	}{
+		{"served all the while", results.Stable, func(w *window) { w.acks(101*second, 129*second) }},
+		{"served in the end", results.Stable, func(w *window) { leader(w, early, 9); w.acks(late, 129*second) }},
+		{"one more leader", results.Stable, func(w *window) { leader(w, late, 1); w.acks(late, 129*second) }},
+		{"two more leaders", results.Livelock, func(w *window) { leader(w, late, 2); w.acks(late, 129*second) }},
+		{"votes beside a leader who serves", results.Stable, func(w *window) { rounds(w, late, 9); w.acks(late, 129*second) }},
+		{"votes in vain", results.Livelock, func(w *window) { w.acks(101*second, early); rounds(w, late, 2) }},
+		{"votes in vain before", results.Deadlock, func(w *window) { w.acks(101*second, early); rounds(w, early, 9); rounds(w, late, 1) }},
+		{"one round of several servers", results.Deadlock, func(w *window) {
+			rounds(w, late, 1)
+			w.observe(late, &protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round})
+		}},
+		{"nothing", results.Deadlock, func(*window) {}},
+	} {
+		sys := &still{}
+		w := watch(sys)
+		c.happens(w)
+		w.look(130*second, 3, sys)
+		if r := w.row(); r.Settled != c.want {
+			t.Errorf("%s: %s, want %s", c.name, r.Settled, c.want)
+		}
+	}
+}
+
+// A serving is a system whose running servers serve or do not.
+type serving struct {
+	bench.System
+	active map[NodeID]bool
+}
+
+func (s serving) Status(id NodeID) (protocols.Status, bool) {
+	active, runs := s.active[id]
+	return protocols.Status{Active: active}, runs
+}
+
+// Server 2 never returns. Server 3 returns, 4 loses its leader late, and 5 starts late.
+func TestServersThatRunAndNeverServeInTheLastThirdAreOutside(t *testing.T) {
+	w := watch(&still{})
+	if at := w.until(125 * second); at != 120*second {
+		t.Errorf("the last third begins at %v", at)
+	}
+	w.look(110*second, 5, serving{active: map[NodeID]bool{1: true, 2: true, 3: true, 4: true}})
+	w.look(120*second, 5, serving{active: map[NodeID]bool{1: true, 2: false, 3: false, 4: true}})
+	w.look(130*second, 5, serving{active: map[NodeID]bool{1: true, 2: false, 3: true, 4: false, 5: false}})
+	if r := w.row(); r.Outside != 1 {
+		t.Errorf("outside: %v", w.outside)
+	}
+}
+
+func TestAWindowThatIsNotOverSaysNothing(t *testing.T) {
+	w := watch(&still{})
+	w.look(129*second, 3, &still{})
+	if r := w.row(); r.Terms == r.Terms || r.Settled != "" {
+		t.Errorf("%+v", r)
+	}
+}
+
+// A trial lasts as long as it is to be watched, though the leader is replaced
+// long before, and runs once.
+func TestAnObservedTrialLastsToTheEndOfItsWindow(t *testing.T) {
+	cell := failover("raft", fault.Crash, 3)
+	cell.Settings.Observe = Duration(10 * second)
+	rows, _ := measure(t, cell, 1)
+	if len(rows) != 3 {
+		t.Fatalf("%d rows", len(rows))
+	}
+	for _, r := range rows {
+		if r.Outcome != results.OK || !r.Probed || r.LeaderChanges != 1 || r.Terms < 1 || r.Settled != results.Stable || !(r.DownMS > r.ElectMS) || r.DownMS > 2000 {
+			t.Errorf("trial %d: %v, %v leaders in %v terms, %s; down %v ms, elected after %v", r.Trial, r.Outcome, r.LeaderChanges, r.Terms, r.Settled, r.DownMS, r.ElectMS)
+		}
+	}
+}
+
+// Who is cut off to the end is not level; who came back is.
+func TestLogsComeLevelWhenAllIsMended(t *testing.T) {
+	for _, c := range []struct {
+		mended Duration
+		want   results.Number
+	}{{0, 4}, {2000 * ms, 5}} {
+		for _, system := range []string{"raft", "zab"} {
+			cell := failover(system, fault.Isolate, 5)
+			s := &cell.Settings
+			s.Columns, s.Observe, s.Probe.Interval, s.Faults[0].For = []string{"level"}, 8000*ms, 50*ms, c.mended
+			s.Network.Delay = random.Always(5 * Time(ms))
+			rows, _ := measure(t, cell, 1)
+			for _, r := range rows {
+				if r.Level != c.want {
+					t.Errorf("%s, mended after %v, trial %d: %v servers are level, want %v", system, c.mended, r.Trial, r.Level, c.want)
+				}
+			}
+		}
+	}
+}
+
+// Where nothing was ever written, every server that runs knows all commits.
+func TestServersOfAQuietClusterAreLevel(t *testing.T) {
+	for _, system := range []string{"raft", "etcd", "zab"} {
+		cell := failover(system, fault.Start, 2)
+		s := &cell.Settings
+		s.Columns, s.Observe, s.Probe.Interval, s.Cluster = []string{"level"}, 5000*ms, 0, Cluster{Voters: 3, Absent: []NodeID{3}}
+		s.Faults[0].Target = fault.Target{Who: fault.Fixed, Node: 3}
+		rows, _ := measure(t, cell, 1)
+		for _, r := range rows {
+			if r.Level != 3 {
+				t.Errorf("%s, trial %d: %v servers are level", system, r.Trial, r.Level)
+			}
+		}
+	}
+}

@@ -1,0 +1,162 @@
+package run
+
+import (
+	"slices"
+	"testing"
+
+	"raftzab/bench/fault"
+	"raftzab/bench/random"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// An election of Zab as the simulator has it at delays of up to 10 ms: 3 wins round 2, but
+// 2 changes its mind, so 3 finds no majority of followers. 4 wins round 3, to which it was
+// called by others. Server 1 of another trial starts meanwhile, in round 1 of its own.
+func TestRoundsAreThoseOfAllVoters(t *testing.T) {
+	began, voted, won := protocols.RoundBegan, protocols.VoteCast, protocols.Elected
+	type step struct {
+		node  NodeID
+		kind  protocols.EventKind
+		round uint64
+	}
+	second := []step{{4, began, 2}, {4, voted, 2}, {3, began, 2}, {3, voted, 2}, {1, began, 2}, {1, voted, 2}, {2, began, 2}, {2, voted, 2}}
+	for _, c := range []struct {
+		name          string
+		steps         []step
+		rounds, split results.Number
+	}{
+		{"one", append(slices.Clone(second), step{4, won, 2}), 1, 0},
+		{"another server won before", append(slices.Clone(second), step{3, won, 2}, step{2, voted, 2}, step{3, began, 3}, step{3, voted, 3}, step{1, began, 3}, step{1, voted, 3}, step{4, voted, 3}, step{4, won, 3}), 2, 0},
+		{"nobody won before", append(slices.Clone(second), step{1, began, 3}, step{1, voted, 3}, step{4, voted, 3}, step{4, won, 3}), 2, 1},
+		{"a server starts", append(slices.Clone(second), step{5, began, 1}, step{5, voted, 1}, step{5, voted, 2}, step{4, won, 2}), 1, 0},
+	} {
+		e := election{protocol: "zab", nodes: 5}
+		e.reset()
+		e.begun, e.t0, e.old, e.oldEpoch = true, 1, 5, 1
+		view := &still{epochs: make([]uint64, 5)}
+		for i, s := range c.steps {
+			e.observe(Time(i+2), s.node, &protocols.Event{Kind: s.kind, Epoch: s.round}, view)
+		}
+		e.observe(100, 4, &protocols.Event{Kind: protocols.Activated, Epoch: 2}, view)
+		row := results.NewTrial()
+		if e.report(&row, true); row.Rounds != c.rounds || row.SplitRounds != c.split || row.Leader != 4 {
+			t.Errorf("%s: %v rounds, %v of them split, leader %v", c.name, row.Rounds, row.SplitRounds, row.Leader)
+		}
+	}
+}
+
+// Of five servers the leader and a follower are gone. The greatest number among the other
+// three wins in Zab, whoever the follower was.
+func TestTheBestServerIsOneThatIsLeft(t *testing.T) {
+	cell := failover("zab", fault.Crash, 20)
+	cell.Settings.Probe.Interval = 0
+	cell.Settings.Network.Delay = random.Always(5 * Time(ms))
+	cell.Settings.Faults[0].Target.Who = fault.Minority
+	rows, _ := measure(t, cell, 1)
+	for _, r := range rows {
+		if r.BestLeader != 1 {
+			t.Errorf("trial %d: %v won, and is not the best", r.Trial, r.Leader)
+		}
+	}
+	e := election{protocol: "zab", nodes: 5}
+	e.reset()
+	e.begin(1, fault.Fault{Kind: fault.Crash, Nodes: []NodeID{4, 5}}, &still{epochs: make([]uint64, 5)})
+	e.winner, e.active = 3, 2
+	e.repaired(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{4}})
+	if left := e.bestWon(); left != 1 {
+		t.Errorf("3 won before 4 was back: %v", left)
+	}
+	e.active = 0
+	e.repaired(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{4}})
+	if back := e.bestWon(); back != 0 {
+		t.Errorf("3 won although 4 was back: %v", back)
+	}
+}
+
+// Of messages to the old leader those count that it can get.
+func TestMessagesToTheOldLeaderCountWhileItRuns(t *testing.T) {
+	e := election{protocol: "raft", nodes: 3, countable: func(uint8) bool { return true }}
+	e.reset()
+	e.begun, e.old, e.dead = true, 3, true
+	e.sent(1, 3, 0, 10, []NodeID{3})
+	e.sent(1, 2, 0, 10, []NodeID{3})
+	e.sent(1, 3, 0, 10, nil) // it has started again
+	e.sent(3, 1, 0, 10, nil)
+	if e.messages != 2 || e.bytes != 20 {
+		t.Errorf("%d messages, %d bytes", e.messages, e.bytes)
+	}
+}
+
+// A partition strikes a leader that loses its majority, or whom others can still depose.
+func TestAPartitionThatLeavesTheLeaderItsMajorityElectsNobody(t *testing.T) {
+	for _, c := range []struct {
+		groups [][]NodeID
+		want   bool
+	}{
+		{[][]NodeID{{1, 2}, {3, 4, 5}}, true},
+		{[][]NodeID{{1, 4, 5}, {2, 3}}, false},
+		{[][]NodeID{{1, 2, 6, 7}, {3, 4, 5}}, true}, // observers have no vote
+		{[][]NodeID{{2, 3, 4, 5}}, true},
+		{[][]NodeID{{1, 2, 4, 5}, {2, 3, 4, 5}}, true},
+	} {
+		if got := !keepsMajority(fault.Fault{Kind: fault.Partition, Groups: c.groups}, 1, 5); got != c.want {
+			t.Errorf("%v strikes leader 1: %t", c.groups, got)
+		}
+	}
+	cell := failover("raft", fault.Partition, 10)
+	cell.Settings.Faults[0].Groups = [][]NodeID{{1, 4, 5}, {2, 3}} // 1 is the leader
+	rows, _ := measure(t, cell, 1)
+	for _, r := range rows {
+		if r.Outcome != results.OK || there(r.ElectMS) {
+			t.Errorf("trial %d: %v, elected after %v ms", r.Trial, r.Outcome, r.ElectMS)
+		}
+	}
+}
+
+// Candidates whose timeouts are shorter than a round trip never win, so that there is no
+// leader for the fault.
+func TestAFaultThatFindsNoLeaderSaysSo(t *testing.T) {
+	for _, system := range []string{"raft", "etcd", "hashicorp", "zab"} {
+		cell := failover(system, fault.Crash, 2)
+		s := &cell.Settings
+		s.Limit, s.Network.Delay = 3000*ms, random.Always(100*Time(ms))
+		s.Raft.ElectionTimeout, s.Raft.Heartbeat, s.Zab.Tick = Range{50 * ms, 100 * ms}, 25*ms, 20*ms
+		rows, _ := measure(t, cell, 1)
+		for _, r := range rows {
+			if r.Outcome != results.Censored || r.Leader != 0 {
+				t.Errorf("%s, trial %d: %v, leader %v", system, r.Trial, r.Outcome, r.Leader)
+			}
+		}
+	}
+	cell := failover("raft", fault.Crash, 2) // struck, but the trial ends before anybody notices
+	cell.Settings.Limit = 1080 * ms
+	rows, _ := measure(t, cell, 1)
+	for _, r := range rows {
+		if r.Outcome != results.Censored || there(r.Leader) {
+			t.Errorf("trial %d: %v, leader %v", r.Trial, r.Outcome, r.Leader)
+		}
+	}
+}
+
+// A winner has the votes of a majority, whenever they were cast, and who is behind is refused.
+func TestVotesOfWinnersAndRefusalsAreCounted(t *testing.T) {
+	for _, system := range []string{"raft", "etcd"} {
+		cell := failover(system, fault.PowerOff, 100)
+		cell.Settings.Columns = []string{"votes_refused", "winner_votes"}
+		cell.Settings.Cluster.Behind, cell.Settings.Network.Loss, cell.Settings.Probe.Interval = 2, 0.1, 0
+		rows, _ := measure(t, cell, 1)
+		refused, least := 0, results.Number(5)
+		for _, r := range rows {
+			if r.WinnerVotes > 5 {
+				t.Errorf("%s, trial %d: %v votes", system, r.Trial, r.WinnerVotes)
+			}
+			if least = min(least, r.WinnerVotes); r.Refused > 0 {
+				refused++
+			}
+		}
+		if least != 3 || refused < 20 {
+			t.Errorf("%s: the least votes of a winner are %v; votes were refused in %d trials", system, least, refused)
+		}
+	}
+}

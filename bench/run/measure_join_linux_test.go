@@ -1,0 +1,81 @@
+package run
+
+import (
+	"testing"
+
+	"raftzab/bench/fault"
+	"raftzab/bench/random"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// anywhere puts a cell on loopback where there are no machines for it.
+func anywhere(t *testing.T, cell *Cell) *Cell {
+	t.Helper()
+	system, err := Lookup(cell.System)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cell.Loopback = system.Missing(cell.World()) != ""
+	if why := system.Missing(cell.World()); why != "" {
+		t.Skip(why)
+	}
+	return cell
+}
+
+// Every live system elects a leader without a server that is absent, which comes when
+// it is started, and follows.
+func TestAnAbsentProcessComesWhenItIsStarted(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
+	t.Parallel()
+	for _, system := range []string{"raft", "zab", "hashicorp", "zookeeper"} {
+		t.Run(system, func(t *testing.T) {
+			t.Parallel()
+			cell := anywhere(t, liveCell(system, 200*ms))
+			cell.Settings.Cluster.Absent = []NodeID{1}
+			s := raise(t, cell)
+			if _, ok := s.Status(1); ok || leads(s, 3) != protocols.None {
+				t.Error("server 1 is there, and should be absent")
+			}
+			m := mender{faults: []fault.Fault{{Kind: fault.Restart, Nodes: []NodeID{1}}}, sys: s}
+			if err := s.Run(&m, s.Now()); err != nil || m.err != nil {
+				t.Fatal(err, m.err)
+			}
+			if err := s.Ready(t.Context(), settling); err != nil {
+				t.Fatal(err)
+			}
+			if leads(s, 3) == protocols.None { // server 1 itself may lead, after another election on a busy machine
+				t.Error("the three servers do not follow one leader")
+			}
+		})
+	}
+}
+
+// A trial begins with the servers that the settings say, on empty disks, though the
+// trial before has started the others.
+func TestLiveJoinsAreMeasured(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
+	t.Parallel()
+	for _, system := range []string{"raft", "zab", "hashicorp"} {
+		t.Run(system, func(t *testing.T) {
+			t.Parallel()
+			cell := anywhere(t, liveCell(system, 200*ms))
+			x := &cell.Settings
+			x.Cluster.Absent, x.Columns, x.Probe.Interval = []NodeID{3}, []string{"join_ms"}, 50*ms
+			x.Faults = []Planned{{At: random.Always(second / 4), Kind: fault.Start, Target: fault.Target{Who: fault.Fixed, Node: 3}}}
+			rows, _ := measure(t, cell, 1)
+			for _, r := range rows {
+				if r.Outcome != results.OK || !(r.JoinMS > 1 && r.JoinMS < 10_000) {
+					t.Errorf("%v, joined after %v ms", r.Outcome, r.JoinMS)
+				}
+			}
+			if len(rows) != 1 {
+				t.Errorf("%d rows", len(rows))
+			}
+		})
+	}
+}

@@ -1,0 +1,250 @@
+package run
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"testing"
+
+	"raftzab/bench"
+	"raftzab/bench/fault"
+	"raftzab/bench/kv"
+	"raftzab/bench/random"
+	"raftzab/bench/workload"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// busy is a cell in which clients work for two seconds beside a fault, if any.
+func busy(system string, trials int, change func(*Settings)) *Cell {
+	cell := failover(system, fault.Crash, trials)
+	s := &cell.Settings
+	s.Faults, s.Probe, s.Observe = nil, Probe{}, 2000*ms
+	s.Workload = Workload{Clients: 10, Rate: 500, Reads: 0.5, Keys: 5, Window: 10 * ms}
+	if change != nil {
+		change(s)
+	}
+	found, err := Lookup(system)
+	if err != nil {
+		panic(err)
+	}
+	found.Complete(s)
+	return cell
+}
+
+// told runs a cell and gathers what its clients have to say.
+func told(t *testing.T, cell *Cell) (p Told, sum *Summary) {
+	t.Helper()
+	sum, err := Run(context.Background(), cell, Options{Jobs: 1, Ended: func(_ int, t *Told) { p.add(t) }})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p, sum
+}
+
+// What a trial, its reads and its windows say of one number agrees, nothing fails in
+// calm, and a trial without a fault ends.
+func TestCountsOfClientsAgree(t *testing.T) {
+	for _, system := range []string{"raft", "zab", "etcd", "hashicorp"} {
+		p, sum := told(t, busy(system, 2, nil))
+		if len(p.Rows) != 2 || sum.Counts[results.OK] != 2 || len(p.Windows) != 400 {
+			t.Fatalf("%s: %d rows, %v, %d windows", system, len(p.Rows), sum.Counts, len(p.Windows))
+		}
+		for _, row := range p.Rows {
+			var reads, inRoles, inWindows int
+			for _, r := range p.Reads {
+				if r.Trial == row.Trial {
+					reads += r.Reads
+					inRoles += r.Reads + r.Refused + r.Unanswered
+				}
+			}
+			for _, w := range p.Windows {
+				if w.Trial == row.Trial {
+					inWindows += w.Reads + w.Writes + w.Failed
+				}
+			}
+			if row.ReadsFailed+row.WritesFailed != 0 || row.Reads < 400 || row.Writes < 400 || float64(row.Reads) != float64(reads) || reads != inRoles {
+				t.Errorf("%s: %v reads and %v failed, %v writes and %v failed; by role %d of %d reads", system, row.Reads, row.ReadsFailed, row.Writes, row.WritesFailed, reads, inRoles)
+			}
+			if float64(row.Throughput) != float64(inWindows)/2 {
+				t.Errorf("%s: %v operations/s, and %d in windows of 2 s", system, row.Throughput, inWindows)
+			}
+			// One round trip of 8 to 12 ms, and for a write at least one more.
+			if !(row.ReadP50 > 8 && row.ReadP50 < 12 && row.CommitP50 > 16 && row.CommitP50 < 40) {
+				t.Errorf("%s: medians of %v ms for reads and %v ms for writes", system, row.ReadP50, row.CommitP50)
+			}
+		}
+	}
+}
+
+// A write is visible at a follower of Zab by one delay after the leader knows, which
+// is when the client hears of it; in Raft, when the next AppendEntries comes.
+func TestRaftsFollowersHearOfCommitsLaterThanZabs(t *testing.T) {
+	of := func(system, notice string) results.Reads {
+		p, _ := told(t, busy(system, 1, func(s *Settings) { s.Observe, s.Workload.Rate, s.Raft.CommitNotice = 10_000*ms, 100, notice }))
+		for _, r := range p.Reads {
+			if r.Role == "follower" {
+				return r
+			}
+		}
+		t.Fatalf("%s: no reads of followers", system)
+		return results.Reads{}
+	}
+	raft, prompt, zab := of("raft", ""), of("raft", "eager"), of("zab", "")
+	if !(zab.VisibleP99 < 5 && prompt.VisibleP99 < 5 && raft.VisibleP99 > 10 && raft.VisibleP99 < 80) {
+		t.Errorf("99 %% of writes are visible within %v ms in raft, %v if told at once, %v in zab", raft.VisibleP99, prompt.VisibleP99, zab.VisibleP99)
+	}
+	if raft.Stale <= prompt.Stale || raft.Reads != prompt.Reads {
+		t.Errorf("%d of %d reads are stale in raft, %d of %d if told at once", raft.Stale, raft.Reads, prompt.Stale, prompt.Reads)
+	}
+}
+
+// A leader that is cut off goes on answering, unless it must ask others before.
+func TestOnlyModesThatAskNobodyAreStale(t *testing.T) {
+	for _, c := range []struct {
+		system, mode string
+		change       func(*Settings)
+		stale        bool
+	}{
+		{"raft", "local", nil, true}, {"raft", "leader", nil, true}, {"raft", "readindex", nil, false},
+		{"raft", "lease", func(s *Settings) { s.Raft.CheckQuorum, s.Raft.ClockDrift = new(true), 0.01 }, false},
+		{"zab", "sync", func(s *Settings) { s.Zab.Sync = "quorum" }, false},
+		{"etcd", "leader", nil, true},
+	} {
+		p, sum := told(t, busy(c.system, 5, func(s *Settings) {
+			s.Faults = []Planned{{At: random.Always(1_500_000_000), Kind: fault.Isolate, Target: fault.Target{Who: fault.Leader}}}
+			s.Workload.ReadMode, s.Workload.Timeout = c.mode, 100*ms
+			if c.change != nil {
+				c.change(s)
+			}
+		}))
+		stale, reads := 0, 0
+		for _, r := range p.Reads {
+			stale, reads = stale+r.Stale, reads+r.Reads
+		}
+		if stale > 0 != c.stale || reads == 0 || sum.Counts[results.OK] != 5 {
+			t.Errorf("%s, %s: %d of %d reads are stale; %v %v", c.system, c.mode, stale, reads, sum.Counts, sum.Breaches)
+		}
+	}
+}
+
+// Within its bound a lease is a promise; a clock that breaks it takes the promise away.
+func TestALeaseIsAPromiseWithinItsBound(t *testing.T) {
+	s := busy("raft", 1, nil).Settings
+	s.Raft.ClockDrift = 0.01
+	for _, c := range []struct {
+		drift Settings
+		want  bool
+	}{{Settings{}, true}, {Settings{Nodes: []Node{{ClockDrift: -0.01}}}, true}, {Settings{Nodes: []Node{{ClockDrift: -0.02}}}, false},
+		{Settings{Faults: []Planned{{Kind: fault.Clock, Drift: 0.5}}}, false}} {
+		s.Nodes, s.Faults = c.drift.Nodes, c.drift.Faults
+		if got := slices.Contains(s.strict(), protocols.ReadLease); got != c.want {
+			t.Errorf("%+v: strict %t", c.drift, got)
+		}
+	}
+}
+
+// A stale read in a mode that promises none makes its trial violated. hashicorp/raft promises
+// nothing: its VerifyLeader can confirm an old leader.
+func TestAStaleReadBreaksAPromise(t *testing.T) {
+	for system, violated := range map[string]bool{"raft": true, "hashicorp": false} {
+		cell := busy(system, 1, func(s *Settings) { s.Workload.ReadMode = "readindex" })
+		c := &conductor{cell: cell, election: election{protocol: "raft", nodes: 5}}
+		c.load = newLoad(c)
+		c.load.reset(1, 0, 0, 0)
+		key := uint32(10)
+		c.load.Record(&workload.Operation{Op: kv.Put, Key: key, Version: 1, Start: 1, End: 2, Client: 1})
+		c.load.Record(&workload.Operation{Op: kv.Get, Mode: protocols.ReadIndex, Key: key, Version: 0, Start: 3, End: 4, Client: 2, Outcome: bench.OK})
+		if row := c.row(0, true); (row.Outcome == results.Violated) != violated || (c.broken(0, false) != nil) != violated {
+			t.Errorf("%s: %v, %v", system, row.Outcome, c.broken(0, false))
+		}
+	}
+}
+
+// One seed gives the same bytes, and probes can stand beside a workload.
+func TestLoadIsTheSameAgain(t *testing.T) {
+	for _, system := range []string{"raft", "zab"} {
+		change := func(s *Settings) {
+			s.Probe.Interval = 5 * ms
+			s.Faults = []Planned{{At: random.Always(1_500_000_000), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}, For: 500 * ms}}
+		}
+		p, a := told(t, busy(system, 2, change))
+		_, b := told(t, busy(system, 2, change))
+		if a.Checksum != b.Checksum || a.Checksum == 0 {
+			t.Errorf("%s: checksums %x and %x", system, a.Checksum, b.Checksum)
+		}
+		for _, r := range p.Rows {
+			if !r.Probed || r.OutageMS != r.OutageMS || r.DownMS <= 0 {
+				t.Errorf("%s: probed %t, outage %v ms, down %v ms", system, r.Probed, r.OutageMS, r.DownMS)
+			}
+		}
+	}
+}
+
+// The histograms of a cell are of all its trials, in their batches, whoever ends first:
+// what reads did not see is what was stale, and what was applied or not is what the
+// rows of the trials say.
+func TestHistogramsAreOfAllTrials(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
+	for _, system := range []string{"raft", "zab", "hashicorp"} {
+		cell := busy(system, 12, func(s *Settings) { s.Workload.Attach, s.Workload.Batches = "followers", 10 })
+		var first []results.Visibility
+		for _, jobs := range []int{1, 3} {
+			var p Told
+			if _, err := Run(context.Background(), cell, Options{Jobs: jobs, Ended: func(_ int, t *Told) { p.Reads = append(p.Reads, t.Reads...) },
+				Visible: func(rows []results.Visibility) { p.Visible = append(p.Visible, rows...) }}); err != nil {
+				t.Fatal(err)
+			}
+			var read, applied [2]int // visible, invisible
+			batches := map[int]bool{}
+			for _, r := range p.Visible {
+				to := &read
+				if r.Source == "applied" {
+					to = &applied
+				}
+				to[0], to[1], batches[r.Batch] = to[0]+r.Visible, to[1]+r.Invisible, true
+			}
+			var stale, reads int
+			var lags [2]results.Number
+			for _, r := range p.Reads {
+				if stale, reads = stale+r.Stale, reads+r.Reads; r.Reads > 0 && system != "hashicorp" {
+					lags[0], lags[1] = lags[0]+r.Visible, lags[1]+r.Invisible
+				}
+			}
+			if n := read[0] + read[1]; read[1] != stale || stale == 0 && system != "zab" || n > reads || n < reads*9/10 { // before the first write of a key there is nothing to see
+				t.Errorf("%s: %v reads saw the version or not; %d of %d were stale", system, read, stale, reads)
+			}
+			if lags != [2]results.Number{results.Number(applied[0]), results.Number(applied[1])} || (lags[0] > 0) != (system != "hashicorp") {
+				t.Errorf("%s: applied or not: %v, in the rows %v", system, applied, lags)
+			}
+			if len(batches) != 10 {
+				t.Errorf("%s: %d batches", system, len(batches))
+			}
+			if system == "hashicorp" {
+				continue // not the same again
+			}
+			if first == nil {
+				first = p.Visible
+			} else if !slices.EqualFunc(first, p.Visible, func(a, b results.Visibility) bool {
+				a.Swept, b.Swept = nil, nil
+				return fmt.Sprint(a) == fmt.Sprint(b)
+			}) {
+				t.Errorf("%s: other rows with %d jobs", system, jobs)
+			}
+		}
+	}
+}
+
+// Two clients go on after 10 and 30 ms, a third one never.
+func TestTheMedianOfTwoClientsLiesBetweenThem(t *testing.T) {
+	l := load{since: second, resumed: []Time{second + 10*Time(ms), second + 30*Time(ms)}}
+	if median, last := l.resumption(); median != 20 || last != 30 {
+		t.Errorf("median %v ms, last %v ms", median, last)
+	}
+	l.resumed = append(l.resumed, 0)
+	if median, last := l.resumption(); median != 30 || there(last) {
+		t.Errorf("with a client that never goes on: median %v ms, last %v ms", median, last)
+	}
+}

@@ -1,0 +1,64 @@
+package run
+
+import (
+	"testing"
+
+	"raftzab/bench/fault"
+	"raftzab/bench/random"
+	"raftzab/results"
+)
+
+// TCP sends again 200, 600, 1400 ms after the first packet that was lost, so an old leader of
+// Raft that a cut of a second has isolated is spoken to some 400 ms after the heal, and may
+// cost the others an election then; one that was down, with the next heartbeat.
+func TestFollowingTakesARetransmissionAfterACutAndAHeartbeatAfterACrash(t *testing.T) {
+	for _, c := range []struct {
+		kind        fault.Kind
+		system      string
+		least, most results.Number
+	}{{fault.Isolate, "raft", 390, 900}, {fault.Isolate, "etcd", 390, 900}, {fault.Crash, "raft", 1, 100}, {fault.Crash, "zab", 30, 60}, {fault.Pause, "raft", 0, 30}} {
+		cell := split(c.system, 20, ofHealing...)
+		f := &cell.Settings.Faults[0]
+		f.Kind, f.Groups = c.kind, nil
+		rows, _ := measure(t, cell, 1)
+		for _, r := range rows {
+			if r.Outcome != results.OK || !(r.FollowMS >= c.least && r.FollowMS <= c.most) || !(r.FollowMessages > 0) || r.Probed != (r.RecoverMS > 0) {
+				t.Errorf("%s %v, trial %d, probed %t: %v, followed after %v ms and %v messages, recovered after %v ms", c.system, c.kind, r.Trial, r.Probed, r.Outcome, r.FollowMS, r.FollowMessages, r.RecoverMS)
+			}
+			if c.kind == fault.Crash && c.system == "raft" && r.FollowVotes != 0 || c.system == "zab" && r.FollowVotes == 0 {
+				t.Errorf("%s %v, trial %d: %v votes", c.system, c.kind, r.Trial, r.FollowVotes)
+			}
+		}
+		if len(rows) != 40 {
+			t.Errorf("%s %v: %d rows", c.system, c.kind, len(rows))
+		}
+	}
+}
+
+// Without a majority anywhere nobody is served until the heal.
+func TestRecoveryIsOfWritesAfterTheHeal(t *testing.T) {
+	cell := split("zab", 10, ofHealing...)
+	cell.Settings.Faults[0].Groups = [][]NodeID{{1, 2}, {3, 4}, {5}}
+	rows, _ := measure(t, cell, 1)
+	for _, r := range rows {
+		if r.Probed && (r.Outcome != results.OK || !(r.RecoverMS > 200) || r.OutageMS < r.RecoverMS+1000-20) {
+			t.Errorf("trial %d: %v, recovered after %v ms, outage of %v ms", r.Trial, r.Outcome, r.RecoverMS, r.OutageMS)
+		}
+	}
+}
+
+// An observer of Zab that starts again serves after eight messages of 5 ms: two to learn who
+// leads, three to agree on the epoch, DIFF with NEWLEADER, its acknowledgement, and UPTODATE.
+func TestFollowingLastsUntilObserversFollow(t *testing.T) {
+	cell := failover("zab", fault.Crash, 3)
+	s := &cell.Settings
+	s.Columns, s.Cluster.Observers, s.Network.Delay = []string{"follow_ms"}, 1, random.Always(5*Time(ms))
+	s.Probe.Interval, s.Disk.Fsync = 0, random.Always(0)
+	s.Faults[0].Target.Who, s.Faults[0].For = fault.Observer, 1000*ms
+	rows, _ := measure(t, cell, 1)
+	for _, r := range rows {
+		if r.Outcome != results.OK || r.FollowMS != 40 {
+			t.Errorf("trial %d: %v, followed after %v ms", r.Trial, r.Outcome, r.FollowMS)
+		}
+	}
+}

@@ -1,0 +1,120 @@
+package run
+
+import (
+	"testing"
+
+	"raftzab/bench"
+	"raftzab/bench/fault"
+	"raftzab/bench/random"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// split is the cell of a leader that a partition leaves with one follower for a second,
+// on messages of 5 ms.
+func split(system string, trials int, columns ...string) *Cell {
+	c := failover(system, fault.Partition, trials)
+	x := &c.Settings
+	x.Columns, x.Limit = columns, 8000*ms
+	x.Network.Delay, x.Disk.Fsync = random.Always(5*Time(ms)), random.Always(Time(ms))
+	x.Network.RTOMax, x.Probe.Interval = 120_000*ms, 20*ms
+	x.Faults[0].Groups, x.Faults[0].For = [][]NodeID{{1, 2}, {3, 4, 5}}, 1000*ms
+	return c
+}
+
+// A leader in the minority cannot say what becomes of a write. It says so when it leaves
+// its office: after the heal, or, with CheckQuorum and in Zab, in the minority already. The
+// majority's write goes through meanwhile, and to everybody after the heal.
+func TestAWriteInTheMinorityIsUnknownAndNeverKept(t *testing.T) {
+	for _, c := range []struct {
+		system string
+		quorum bool // raft.check_quorum
+		early  bool // the client is told before the heal
+	}{{"raft", false, false}, {"raft", true, true}, {"etcd", false, false}, {"etcd", true, true}, {"zab", false, true}, {"hashicorp", true, true}} {
+		cell := split(c.system, 10, ofRivals...)
+		cell.Settings.Raft.CheckQuorum = &c.quorum
+		rows, sum := measure(t, cell, 1)
+		for _, r := range rows {
+			if !r.Probed {
+				if r.MinorityWrite != "" || there(r.LevelMS) {
+					t.Errorf("%s, trial %d: without clients a client was told %q", c.system, r.Trial, r.MinorityWrite)
+				}
+				continue
+			}
+			if r.Outcome != results.OK || r.MinorityWrite != results.Unknown || r.MinorityKept != 0 || r.MinorityAcks != 0 || !(r.MinorityOpen > 0) || !(r.LevelMS > 0) {
+				t.Errorf("%s %t, trial %d: %v, %q, kept %v, %v acknowledged, %v unknown, level after %v ms", c.system, c.quorum, r.Trial, r.Outcome, r.MinorityWrite, r.MinorityKept, r.MinorityAcks, r.MinorityOpen, r.LevelMS)
+			}
+			if early := r.MinorityTook < 950; early != c.early {
+				t.Errorf("%s %t, trial %d: the client was told after %v ms", c.system, c.quorum, r.Trial, r.MinorityTook)
+			}
+			if r.MajorityTook < r.ElectMS || r.MajorityTook > r.ElectMS+60 { // a probe interval, a round trip to the client, one to the others
+				t.Errorf("%s, trial %d: active after %v ms, the majority's write acknowledged after %v ms", c.system, r.Trial, r.ElectMS, r.MajorityTook)
+			}
+			if all := r.MinorityAcks + r.MinorityRefuse + r.MinorityOpen + r.MinorityMute; all < 99 || all > 101 { // two servers for a second
+				t.Errorf("%s, trial %d: %v writes to the minority", c.system, r.Trial, all)
+			}
+		}
+		if len(rows) != 20 {
+			t.Errorf("%s: %d rows", c.system, len(rows))
+		}
+		if system, _ := Lookup(c.system); system.Reproducible {
+			if _, again := measure(t, cell, 2); again.Checksum != sum.Checksum {
+				t.Errorf("%s: the same seed, another run", c.system)
+			}
+		}
+	}
+}
+
+func there(x results.Number) bool { return x == x }
+
+// The versions of the key tell whether a write came through that nobody acknowledged.
+func TestAWriteThatComesThroughIsSeen(t *testing.T) {
+	for _, through := range []uint64{0, 1} {
+		s := &Settings{Columns: ofRivals}
+		s.Cluster.Voters, s.Probe.Interval = 3, 20*ms
+		var r rivals
+		r.reset(s, true)
+		id := func(server, seq uint32) protocols.RequestID {
+			return protocols.RequestID{Session: 3 + server, Seq: seq}
+		}
+		read := func(now Time, seq uint32, value, version uint64) {
+			for server := uint32(1); server <= 3; server++ {
+				r.waiting[server] = seq
+				r.reply(now, &bench.Reply{ID: id(server, seq), Value: value, Version: version})
+			}
+		}
+		read(50, 1, 0, 4) // of earlier trials
+		p := &prober{seq: []uint32{0, 7, 8, 9}}
+		r.struck(100, fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{1}}, 1, p)
+		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 7}}) // submitted before
+		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 8}, Outcome: bench.Refused})
+		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 2, Seq: 9}}) // on the other side
+		r.minority.id, r.minority.sent = id(1, 2), 120
+		r.majority.id, r.majority.sent = id(2, 2), 130
+		r.reply(140, &bench.Reply{ID: r.majority.id, Version: 5 + through})
+		p.seq[1] = 9
+		r.struck(200, fault.Fault{Kind: fault.Heal}, 2, p)
+		r.reply(210, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 10}}) // submitted after
+		read(300, 3, valueOf(r.majority.id), 5+through)
+		row := results.NewTrial()
+		if r.report(&row); row.MinorityKept != results.Number(through) || row.LevelMS != milliseconds(100) || row.MinorityWrite != results.Unanswered {
+			t.Errorf("kept %v of %d, level after %v ms, %q", row.MinorityKept, through, row.LevelMS, row.MinorityWrite)
+		}
+		if row.MinorityAcks != 0 || row.MinorityRefuse != 1 || row.MinorityOpen != 0 || row.MinorityMute != 1 {
+			t.Errorf("%v acknowledged, %v refused, %v unknown, %v unanswered", row.MinorityAcks, row.MinorityRefuse, row.MinorityOpen, row.MinorityMute)
+		}
+	}
+}
+
+// A leader that keeps its majority is no minority's.
+func TestAnIsolatedFollowerLeavesNoWriteInTheMinority(t *testing.T) {
+	cell := split("raft", 2, "minority_write")
+	f := &cell.Settings.Faults[0]
+	f.Kind, f.Groups, f.Target.Who = fault.Isolate, nil, fault.Follower
+	rows, _ := measure(t, cell, 1)
+	for _, r := range rows {
+		if r.Outcome != results.OK || r.MinorityWrite != "" {
+			t.Errorf("trial %d, probed %t: %v, %q", r.Trial, r.Probed, r.Outcome, r.MinorityWrite)
+		}
+	}
+}

@@ -1,0 +1,105 @@
+package run
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftzab/bench/fault"
+	"raftzab/bench/random"
+	"raftzab/results"
+)
+
+// The first trial leaves its timeline: every window of every server, with all writes.
+func TestATimelineHasEveryWindowOfTheFirstTrial(t *testing.T) {
+	cell := split("raft", 3, ofRivals...)
+	cell.Settings.Probe.Timeline, cell.Settings.Faults[0].At = 50*ms, random.Always(Time(1200*ms))
+	var all []results.Moment
+	_, err := Run(context.Background(), cell, Options{Jobs: 2, Ended: func(i int, said *Told) {
+		if i > 0 && len(said.Moments) > 0 {
+			t.Errorf("trial %d has a timeline", i)
+		}
+		all = append(all, said.Moments...)
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(all)%5 != 0 || len(all) < 5*20 {
+		t.Fatalf("%d moments", len(all))
+	}
+	before, after := -1, -1
+	for i, m := range all {
+		if m.Trial != 0 || m.Server != i%5+1 || m.At != results.Number(50*(i/5)) {
+			t.Fatalf("%d: trial %d, server %d at %v ms", i, m.Trial, m.Server, m.At)
+		}
+		if n := m.Acknowledged + m.Refused + m.Unknown + m.Unanswered; n < 2 || n > 3 { // 50 ms by 20 ms
+			t.Errorf("%v ms, server %d: %d writes", m.At, m.Server, n)
+		}
+		if m.Server == 1 && strings.HasPrefix(m.Faults, "partition [[") {
+			before = i - 5
+		}
+		if m.Server == 1 && m.Faults == "heal" {
+			after = i - 5
+		}
+	}
+	if before < 0 || after < 0 {
+		t.Fatal("no partition, or no heal")
+	}
+	leaders := func(at int) (ids []results.Number) {
+		for _, m := range all[at : at+5] {
+			ids = append(ids, m.Leader)
+		}
+		slices.Sort(ids)
+		return slices.Compact(ids)
+	}
+	if a, b := leaders(before), leaders(after); len(a) != 1 || len(b) != 2 || !slices.Contains(b, a[0]) {
+		t.Errorf("before the partition servers are under %v, before the heal under %v", a, b)
+	}
+}
+
+// What happens at the edge of two windows belongs to the later one, in both files: a fault,
+// and the write that a client sends then. The first window begins with the warm-up's end.
+func TestWhatHappensOnAnEdgeBelongsToTheWindowThatBegins(t *testing.T) {
+	for _, at := range []Duration{1000 * ms, 1100 * ms} {
+		cell := failover("raft", fault.Crash, 1)
+		s := &cell.Settings
+		s.Observe, s.Probe = 1000*ms, Probe{Interval: 50 * ms, Timeline: 100 * ms}
+		s.Workload = Workload{Clients: 1, Rate: 50, Window: 100 * ms}
+		s.Faults[0].At = random.Always(at.Time())
+		var told *Told
+		if _, err := Run(t.Context(), cell, Options{Ended: func(_ int, x *Told) { told = x }}); err != nil {
+			t.Fatal(err)
+		}
+		edge := results.Number(at/ms) - 1000
+		if last := told.Moments[len(told.Moments)-1].At; last != edge+900 { // what is watched ends after 1 s
+			t.Errorf("the last window begins at %v ms", last)
+		}
+		for _, m := range told.Moments {
+			if n := m.Acknowledged + m.Refused + m.Unknown + m.Unanswered; n != 2 {
+				t.Errorf("server %d has %d writes from %v ms on", m.Server, n, m.At)
+			}
+			if strings.HasPrefix(m.Faults, "crash") != (m.At == edge) {
+				t.Errorf("timeline, fault at %v ms: from %v ms on there is %q", edge, m.At, m.Faults)
+			}
+		}
+		for _, w := range told.Windows {
+			if (w.Faults == "crash") != (w.At == edge) {
+				t.Errorf("windows, fault at %v ms: from %v ms on there is %q", edge, w.At, w.Faults)
+			}
+		}
+	}
+}
+
+// A trial that ends in the window of its fault leaves this window too.
+func TestTheLastWindowEndsWithTheTrial(t *testing.T) {
+	cell := failover("raft", fault.Crash, 1)
+	cell.Settings.Probe.Timeline, cell.Settings.Faults[0].At = 5000*ms, random.Always(Time(2000*ms))
+	var moments []results.Moment
+	if _, err := Run(t.Context(), cell, Options{Ended: func(_ int, x *Told) { moments = x.Moments }}); err != nil {
+		t.Fatal(err)
+	}
+	if len(moments) != 5 || !strings.HasPrefix(moments[0].Faults, "crash") || moments[0].Leader == 0 {
+		t.Errorf("%+v", moments)
+	}
+}

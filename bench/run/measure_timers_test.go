@@ -1,0 +1,72 @@
+package run
+
+import (
+	"testing"
+
+	"raftzab/bench/fault"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// What starts a server's timer, by the paper, and what does not.
+func TestTimersStartWhenAServerIsToldToWait(t *testing.T) {
+	role := func(r protocols.Role) protocols.Event { return protocols.Event{Kind: protocols.RoleChanged, Role: r} }
+	stands := protocols.Event{Kind: protocols.RoundBegan}
+	for _, c := range []struct {
+		name  string
+		at100 func(*timers) // what happens to server 1 at 100 ms; it has started at 0, and stands at 300 ms
+		waits results.Number
+	}{
+		{"nothing", func(*timers) {}, 300},
+		{"a granted vote", func(x *timers) {
+			x.observe(100*Time(ms), 1, &protocols.Event{Kind: protocols.VoteCast, Peer: 2})
+		}, 200},
+		{"the vote of another", func(x *timers) {
+			x.observe(100*Time(ms), 2, &protocols.Event{Kind: protocols.VoteCast, Peer: 3})
+		}, 300},
+		{"a refusal", func(x *timers) {
+			x.observe(100*Time(ms), 1, &protocols.Event{Kind: protocols.VoteRefused, Peer: 2})
+		}, 300},
+		{"a newer term", func(x *timers) { x.observe(100*Time(ms), 1, new(role(protocols.Follower))) }, 300},
+		{"the end of an office", func(x *timers) {
+			x.observe(0, 1, new(role(protocols.Leader)))
+			x.observe(100*Time(ms), 1, new(role(protocols.Follower)))
+		}, 200},
+		{"the leader's word", func(x *timers) { x.start(100*Time(ms), 1) }, 200},
+	} {
+		x := timers{seen: true}
+		x.reset(&Settings{Cluster: Cluster{Voters: 3}, Columns: []string{"timer_max_ms"}})
+		x.start(0, 1)
+		c.at100(&x)
+		x.observe(300*Time(ms), 1, &stands)
+		x.observe(450*Time(ms), 1, &stands) // its own candidacy starts it, too
+		row := results.NewTrial()
+		x.report(&row)
+		if row.TimerMost != c.waits || row.TimerLeast != 150 {
+			t.Errorf("%s: waits from %v to %v ms, want 150 and %v", c.name, row.TimerLeast, row.TimerMost, c.waits)
+		}
+	}
+}
+
+// A trial that is measured so is the same trial; and who does not hear what starts the
+// timers finds waits that are too long.
+func TestTimeoutsOfRaftAreThoseOfItsRange(t *testing.T) {
+	cell := failover("raft", fault.Crash, 100)
+	_, without := measure(t, cell, 1)
+	cell.Settings.Columns = []string{"timer_min_ms"}
+	cell.Settings.Network.Loss, cell.Settings.Probe.Interval = 0, 2*ms
+	rows, with := measure(t, cell, 1)
+	if with.Checksum != without.Checksum {
+		t.Error("measuring the timers changes the events")
+	}
+	for _, r := range rows {
+		if !(r.TimerLeast >= 150 && r.TimerMost < 300 && r.TimerLeast <= r.TimerMost) {
+			t.Errorf("trial %d, probed %t: waits from %v to %v ms", r.Trial, r.Probed, r.TimerLeast, r.TimerMost)
+		}
+	}
+	prevote := true
+	cell.Settings.Raft.PreVote = &prevote
+	if rows, _ := measure(t, cell, 1); rows[0].TimerMost == rows[0].TimerMost {
+		t.Error("with PreVote who stands has asked before: nothing is to be measured")
+	}
+}

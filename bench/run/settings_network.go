@@ -1,0 +1,77 @@
+package run
+
+import (
+	"slices"
+
+	"raftzab/bench/network"
+	"raftzab/protocols"
+)
+
+const datagram = "datagram" // of [network]
+
+// wires describes the virtual network of a cell.
+func wires(s *Settings) network.Config {
+	q := network.Quality{Delay: s.Network.Delay, Loss: s.Network.Loss, Duplicate: s.Network.Duplicate, Reorder: s.Network.Reorder, Bandwidth: s.Network.Bandwidth}
+	cfg := network.Config{Nodes: s.members(), Default: q, RTOMin: s.Network.RTOMin.Time(), RTOMax: s.Network.RTOMax.Time(), Clients: s.Clients.Delay}
+	if s.Network.Channel == datagram {
+		cfg.Channel = network.Datagram
+	}
+	cfg.Beside = s.firstIn(s.Clients.Region)
+	cfg.Sites, cfg.SiteOf = s.sites()
+	for _, l := range s.Links {
+		o := q
+		if l.Delay != nil {
+			o.Delay = *l.Delay
+		}
+		if l.Loss != nil {
+			o.Loss = *l.Loss
+		}
+		if l.Duplicate != nil {
+			o.Duplicate = *l.Duplicate
+		}
+		if l.Reorder != nil {
+			o.Reorder = *l.Reorder
+		}
+		if l.Bandwidth != nil {
+			o.Bandwidth = *l.Bandwidth
+		}
+		for _, a := range l.From {
+			for _, b := range l.To {
+				cfg.Override = append(cfg.Override, network.Override{From: a, To: b, Quality: o})
+				if l.Both {
+					cfg.Override = append(cfg.Override, network.Override{From: b, To: a, Quality: o})
+				}
+			}
+		}
+	}
+	return cfg
+}
+
+// sites returns the sites of writers and readers that have a distance of their own, and the site of
+// each session.
+func (s *Settings) sites() (sites []network.Site, of []uint8) {
+	for _, side := range []*Side{&s.Writers, &s.Readers} {
+		if s.Workload.Clients == 0 || side.Delay == nil && side.Region == "" {
+			continue
+		}
+		sites = append(sites, network.Site{Delay: side.Delay, Beside: s.firstIn(side.Region)})
+		clients := s.population("")
+		if of == nil {
+			of = make([]uint8, clients.Sessions()+1)
+		}
+		for session := clients.Others + 1; session <= clients.Sessions(); session++ {
+			if clients.Writes(session) == (side == &s.Writers) {
+				of[session] = uint8(len(sites))
+			}
+		}
+	}
+	return sites, of
+}
+
+// firstIn returns the first server of a region; none for the region "".
+func (s *Settings) firstIn(region string) NodeID {
+	if region == "" {
+		return protocols.None
+	}
+	return NodeID(1 + slices.Index(s.Cluster.Regions, region))
+}

@@ -1,0 +1,58 @@
+//go:build !js
+
+package run
+
+import (
+	"maps"
+	"time"
+)
+
+var consulServerSystem = &System{
+	Name: "consul-server", Protocol: "raft", Product: "consul-server", Modes: []Mode{Live}, Notes: consulServerNotes,
+	live: processes, lacks: consulServerLacks, ignores: hashicorpIgnores, check: consulSettings, complete: completeConsulServer,
+	machine: machine{product: consulServer, missing: consulServer.missing, boot: bootNodes, reports: consulReports},
+}
+
+var consulServer = &product{"raftzab-consul-server", "github.com/hashicorp/consul", "consul"}
+
+var consulServerLacks = func() map[string]string {
+	all := maps.Clone(etcdServerLacks)
+	all["raft.max_entries"] = "it uses the product's own setting"
+	return all
+}()
+
+var consulServerNotes = []string{
+	"its clients reach it through a port of this project's nodes, and from there through its HTTP API on the same machine; it may take the requests of a session in any order",
+	"any server takes writes, and forwards them to the leader",
+	"autopilot's cleanup of dead servers is off, so that its membership is fixed like that of all systems",
+	"reads of mode local are its stale mode, of mode leader its default mode, and of mode readindex its consistent mode",
+	"Consul does not count the writes of a key; the index of the last one in the log stands for the version, so the number of versions behind counts writes of all keys",
+	"Consul 1.15 is of 2023 and has no pre-vote, which Consul has since September 2024",
+	"its phases are the instants of its log lines; a leader is active when it has committed a write",
+}
+
+// consulSettings are what the server accepts: its timeouts are a multiple of one second, from 1 to 10
+// (raft_multiplier), and all servers must be there for the first election.
+func consulSettings(_ Mode, s *Settings) (lost []Unsupported) {
+	const second = Duration(time.Second)
+	if t := s.Raft.ElectionTimeout; t.Max != 2*t.Min || t.Min%second != 0 || t.Min < second || t.Min > 10*second {
+		least := min(10*second, max(second, (t.Min+second/2)/second*second))
+		lost = append(lost, Unsupported{"raft.election_timeout", "Consul draws from T to 2T, and T is a whole number of seconds from 1 to 10; write for instance \"" + Range{least, 2 * least}.String() + "\", or set another range only for it in [consul-server]"})
+	}
+	if is(s.Raft.PreVote) {
+		lost = append(lost, Unsupported{"raft.prevote", "its version of hashicorp/raft has no pre-vote; remove it, or set false only for it in [consul-server]"})
+	}
+	if len(s.Cluster.Absent) > 0 {
+		lost = append(lost, Unsupported{"cluster.absent", "Consul needs all servers for its first election; remove it, or remove consul-server from systems"})
+	}
+	return lost
+}
+
+func completeConsulServer(x *Settings) {
+	x.Raft.PreVote, x.Raft.CheckQuorum = new(false), new(true)
+}
+
+func consulReports(s *Settings) map[string]string {
+	t := s.Raft.ElectionTimeout.Min
+	return map[string]string{"HeartbeatTimeout": t.String(), "ElectionTimeout": t.String(), "LeaderLeaseTimeout": (t / 2).String()}
+}

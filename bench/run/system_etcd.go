@@ -1,0 +1,67 @@
+//go:build !js
+
+package run
+
+import (
+	"cmp"
+	"math/rand/v2"
+
+	"raftzab/bench/baseline/etcdraft"
+	"raftzab/protocols"
+)
+
+var etcdSystem = &System{
+	Name: "etcd", Protocol: "raft", Product: "etcd", Modes: []Mode{Sim}, Reproducible: true, lacks: etcdLacks, ignores: etcdIgnores,
+	notes: etcdNotes,
+	check: heartbeatBelowTimeout, complete: completeEtcd,
+	open: simulated("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[etcdraft.Message] {
+		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[etcdraft.Message] {
+			cfg := etcdConfig(s.own(id))
+			cfg.ID, cfg.Voters, cfg.Learners = id, voters, observers
+			return etcdraft.New(cfg, r, rng)
+		}
+	}, etcdraft.ElectionKind, etcdraft.KindName, nil, nil),
+}
+
+var etcdLacks = map[string]string{
+	"cluster.snapshot_entries": noSnapshots,
+	"raft.candidate_timeout":   "it has one timeout for followers and candidates",
+	"raft.clock_drift":         "it has no lease reads here",
+	"raft.backtrack":           "it has its own method to find the end of a follower's log",
+	"raft.max_entries":         "it limits messages by their size in bytes",
+	"raft.chunk_size":          noSnapshots,
+	"raft.trailing":            noSnapshots,
+	"fault.empty_disk":         "its library panics when a server has lost its log",
+}
+
+var etcdIgnores = map[string]string{
+	"raft.commit_notice": "it always tells followers of a commit at once",
+}
+
+func etcdNotes(s *Settings) []string {
+	notes := []string{noSockets,
+		"it stands on timers of ours (RawNode.Campaign), so that its timeouts are exact and reproducible, and draws a timeout anew only when its term or role changes, as etcd does",
+		"unless the scenario says otherwise, PreVote and CheckQuorum are off, as in our Raft; the product etcd has both on"}
+	switch pre, quorum := is(s.Raft.PreVote), is(s.Raft.CheckQuorum); {
+	case quorum:
+		notes = append(notes, "with CheckQuorum a leader looks once in a least election timeout, rounded up to heartbeats, whether a majority has spoken since the last look, where ours steps down when a majority has been silent for a greatest election timeout")
+	case pre:
+		notes = append(notes, "with PreVote alone a server grants it though it hears from a leader, which our Raft, as the dissertation (9.6), refuses")
+	}
+	return append(notes, "a new leader probes each follower, so that entries behind its no-op wait one round trip more before they are acknowledged")
+}
+
+func etcdConfig(s *Settings) etcdraft.Config {
+	x := &s.Raft
+	return etcdraft.Config{
+		ElectionTimeout: etcdraft.Timeout{Min: x.ElectionTimeout.Min.Time(), Max: x.ElectionTimeout.Max.Time()},
+		Heartbeat:       x.Heartbeat.Time(),
+		PreVote:         is(x.PreVote), CheckQuorum: is(x.CheckQuorum),
+		Window: cmp.Or(x.Window, etcdraft.DefaultWindow),
+	}
+}
+
+func completeEtcd(x *Settings) {
+	cfg := etcdConfig(x)
+	x.Raft.PreVote, x.Raft.CheckQuorum, x.Raft.Window = new(cfg.PreVote), new(cfg.CheckQuorum), cfg.Window
+}

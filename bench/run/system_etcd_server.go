@@ -1,0 +1,75 @@
+//go:build !js
+
+package run
+
+import (
+	"fmt"
+	"time"
+
+	"raftzab/bench/fault"
+	"raftzab/internal/effective"
+)
+
+var etcdServerSystem = &System{
+	Name: "etcd-server", Protocol: "raft", Product: "etcd-server", Modes: []Mode{Live}, Notes: etcdServerNotes,
+	live: append([]fault.Kind{fault.Transfer}, processes...), lacks: etcdServerLacks, ignores: etcdIgnores, check: etcdTimeouts, complete: completeEtcdServer,
+	machine: machine{product: etcdServer, missing: etcdServer.missing, boot: bootNodes, reports: etcdReports},
+}
+
+var etcdServer = &product{"raftzab-etcd-server", "go.etcd.io/etcd/server/v3", "etcd"}
+
+var etcdServerLacks = map[string]string{
+	"cluster.observers":        noObservers,
+	"cluster.snapshot_entries": "it uses the product's own settings for snapshots",
+	"network.channel":          noDatagrams,
+	"node":                     noNodes,
+	"raft.candidate_timeout":   "it has one timeout for followers and candidates",
+	"raft.check_quorum":        "its leaders always step down without a majority",
+	"raft.clock_drift":         "it has no lease reads here",
+	"raft.backtrack":           "it has its own method to find the end of a follower's log",
+	"raft.window":              "it uses the product's own setting",
+	"raft.max_entries":         "it limits messages by their size in bytes",
+	"raft.chunk_size":          "it uses the product's own setting",
+	"raft.trailing":            "it uses the product's own setting",
+	"fault.fail":               "its disks do not fail here",
+	"fault.empty_disk":         "its servers keep their disks here",
+}
+
+var etcdServerNotes = []string{
+	"its clients reach it through a port of this project's nodes, without gRPC; it may take the requests of a session in any order",
+	"any server takes writes, and forwards them to the leader",
+	"PreVote and CheckQuorum are on, as in the product",
+	"its phases are the instants at which its Raft library writes \"became candidate\" and \"became leader\" into the log; its messages are not counted",
+}
+
+// etcdRange is the range from which etcd really draws its election timeout.
+func etcdRange(s *Settings) Range {
+	least, most := effective.EtcdTimeout(time.Duration(s.Raft.ElectionTimeout.Min), time.Duration(s.Raft.Heartbeat))
+	return Range{Duration(least), Duration(most)}
+}
+
+// etcdTimeouts are what the server accepts: whole milliseconds, timeouts from T to 2T, five
+// heartbeats in T, and a T of at most 50 s.
+func etcdTimeouts(_ Mode, s *Settings) (lost []Unsupported) {
+	const whole, most = Duration(time.Millisecond), Duration(50 * time.Second)
+	t, beat := s.Raft.ElectionTimeout, s.Raft.Heartbeat
+	if t.Max != 2*t.Min || t.Min%whole != 0 || t.Min > most {
+		least := min(most, max(5*whole, (t.Min+whole/2)/whole*whole))
+		lost = append(lost, Unsupported{"raft.election_timeout", "etcd draws from T to 2T, and T is a whole number of milliseconds up to 50s; write for instance \"" + Range{least, 2 * least}.String() + "\""})
+	}
+	if beat%whole != 0 || beat < whole || 5*beat > t.Min {
+		lost = append(lost, Unsupported{"raft.heartbeat", fmt.Sprintf("%v: etcd needs whole milliseconds, and at least five heartbeats in the minimum election timeout; set another value for it in [etcd-server]", beat)})
+	}
+	return lost
+}
+
+func completeEtcdServer(x *Settings) {
+	if x.Raft.PreVote == nil {
+		x.Raft.PreVote = new(true)
+	}
+	x.Raft.CheckQuorum = new(true)
+}
+
+func etcdReports(s *Settings) map[string]string {
+	return map[string]string{"election-timeout": etcdRange(s).Min.String(), "heartbeat-interval": s.Raft.Heartbeat.String(), "pre-vote": fmt.Sprint(is(s.Raft.PreVote))}
+}

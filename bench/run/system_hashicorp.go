@@ -1,0 +1,148 @@
+//go:build !js
+
+package run
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"raftzab/bench"
+	"raftzab/bench/baseline/hashicorp"
+	"raftzab/bench/baseline/hashicorpnode"
+	"raftzab/bench/fault"
+	"raftzab/bench/trace"
+	"raftzab/results"
+)
+
+var hashicorpSystem = &System{
+	Name: "hashicorp", Protocol: "raft", Product: "hashicorp", Modes: []Mode{Sim, Live}, notes: hashicorpNotes,
+	live: append([]fault.Kind{fault.Transfer}, processes...), machine: machine{boot: bootNodes, serve: serveHashicorp, reports: hashicorpReports},
+	kinds: []fault.Kind{fault.Crash, fault.PowerOff, fault.Restart, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Disk, fault.Transfer},
+	lacks: hashicorpLacks, ignores: hashicorpIgnores, check: hashicorpRanges, complete: completeHashicorp, open: inBubble,
+}
+
+var hashicorpLacks = map[string]string{
+	"cluster.observers":        noObservers,
+	"cluster.snapshot_entries": noSnapshots,
+	"network.channel":          noDatagrams,
+	"node":                     noNodes,
+	"raft.check_quorum":        "its leaders always step down without a majority, and its servers always refuse votes while they have a leader",
+	"raft.clock_drift":         "it has no lease reads here",
+	"raft.backtrack":           "it has its own method to find the end of a follower's log",
+	"raft.window":              "it sends a server one AppendEntries at a time here",
+	"raft.chunk_size":          noSnapshots,
+	"raft.trailing":            noSnapshots,
+	"fault.fail":               "its disks do not fail here",
+	"fault.empty_disk":         "its servers keep their disks here",
+}
+
+var hashicorpIgnores = map[string]string{
+	"raft.heartbeat":     "the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout",
+	"raft.commit_notice": "it tells followers of a commit with the next AppendEntries, and after 50 to 100 ms at the latest",
+}
+
+func hashicorpNotes(s *Settings) []string { return ifPreVote(s, hashicorp.Notes) }
+
+// ifPreVote corrects the first of the notes on hashicorp/raft where pre-vote is off.
+func ifPreVote(s *Settings, notes []string) []string {
+	if s.Raft.PreVote == nil || *s.Raft.PreVote {
+		return notes
+	}
+	notes = slices.Clone(notes)
+	notes[0] = strings.Replace(notes[0], "pre-vote is on", "pre-vote is off, which it is not in the product", 1)
+	return notes
+}
+
+// hashicorpRanges is what hashicorp/raft cannot have otherwise: its timeouts are
+// drawn from T to 2T, a candidate's T is not below a follower's, and batches are
+// bounded.
+func hashicorpRanges(_ Mode, s *Settings) (lost []Unsupported) {
+	r, c := s.Raft.ElectionTimeout, s.Raft.CandidateTimeout
+	if r.Max != 2*r.Min {
+		lost = append(lost, Unsupported{"raft.election_timeout", "hashicorp/raft always draws from T to 2T; write for instance \"" + Range{r.Min, 2 * r.Min}.String() +
+			"\", or set another range only for hashicorp in [hashicorp]"})
+	}
+	if least := Duration(10 * time.Millisecond); r.Min < least { // ValidateConfig, for the lease
+		lost = append(lost, Unsupported{"raft.election_timeout", "hashicorp/raft accepts no T below 10ms; write for instance \"" + Range{least, 2 * least}.String() + "\""})
+	}
+	if least := max(r.Min, c.Min); c != (Range{}) && (c.Max != 2*c.Min || c.Min < r.Min) {
+		lost = append(lost, Unsupported{"raft.candidate_timeout", "hashicorp/raft always draws from T to 2T, and no T below that of election_timeout; write for instance \"" +
+			Range{least, 2 * least}.String() + "\", or set another range only for hashicorp in [hashicorp]"})
+	}
+	const most = 1024 // ValidateConfig
+	if n := s.Raft.MaxEntries; n > most {
+		lost = append(lost, Unsupported{"raft.max_entries", fmt.Sprintf("%d are too many for hashicorp/raft; write at most %d, or set another value only for hashicorp in [hashicorp]", n, most)})
+	}
+	return lost
+}
+
+// hashicorpConfig has the scenario's timeouts for followers and candidates. The
+// lease keeps the product's proportion, half the timeout; what a scenario does
+// not speak of stays as the product has it.
+func hashicorpConfig(s *Settings, seed uint64) hashicorp.Config {
+	x, cfg := &s.Raft, hashicorp.Default()
+	t := x.ElectionTimeout.Min.Time()
+	cfg.Voters, cfg.Absent, cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = s.Cluster.Voters, s.Cluster.Absent, t, t, t/2
+	cfg.ElectionTimeout = cmp.Or(x.CandidateTimeout.Min.Time(), t)
+	if x.PreVote != nil {
+		cfg.PreVote = *x.PreVote
+	}
+	cfg.MaxEntries = cmp.Or(x.MaxEntries, cfg.MaxEntries)
+	cfg.Network, cfg.Fsync, cfg.Seed = wires(s), s.Disk.Fsync, seed
+	return cfg
+}
+
+func completeHashicorp(x *Settings) {
+	cfg := hashicorpConfig(x, 0)
+	x.Raft.PreVote, x.Raft.CheckQuorum, x.Raft.MaxEntries = new(cfg.PreVote), new(true), cfg.MaxEntries
+}
+
+func hashicorpReports(s *Settings) map[string]string {
+	cfg := hashicorpConfig(s, 0)
+	return map[string]string{"HeartbeatTimeout": Duration(cfg.HeartbeatTimeout).String(), "ElectionTimeout": Duration(cfg.ElectionTimeout).String()}
+}
+
+func serveHashicorp(p *Process) error {
+	x := hashicorpnode.Default()
+	x.Library = hashicorpConfig(&p.Scenario, 0).Settings
+	x.ID, x.Peers, x.Clients, x.Dir, x.Start, x.Images = p.ID, p.Peers, p.Clients, p.Dir, p.Start, p.Images
+	return hashicorpnode.Serve(context.Background(), hashicorpnode.Config{Settings: x, Log: os.Stderr,
+		Commands: os.NewFile(commands, "commands"), Happenings: os.NewFile(happenings, "happenings")})
+}
+
+// inBubble makes workers for hashicorp/raft, each of whose trials is a bubble
+// of virtual time of its own.
+func inBubble(ctx context.Context, cell *Cell, _ func(*trace.Event)) (worker, error) {
+	w := &bubbles{ctx: ctx, cfg: hashicorpConfig(&cell.Settings, cell.Seed)}
+	w.conductor = conductor{cell: cell, election: election{protocol: "raft", nodes: cell.Settings.Cluster.Voters, countable: hashicorp.ElectionKind}}
+	w.cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) { w.conductor.sent(from, to, kind, size) }
+	return w, w.cfg.Validate()
+}
+
+type bubbles struct {
+	ctx       context.Context
+	conductor conductor
+	cfg       hashicorp.Config
+}
+
+func (w *bubbles) close() error { return nil }
+
+func (w *bubbles) trial(trial int, probed bool) (row results.Trial, checksum uint64, broken *Breach, err error) {
+	c := &w.conductor
+	w.cfg.Trial = trial
+	err = hashicorp.Trial(w.cfg, func(sys bench.System) error {
+		c.prepare(sys, trial, probed, 0)
+		c.restart()
+		return c.conduct(w.ctx)
+	})
+	return c.row(trial, true), 0, c.broken(trial, probed), err
+}
+
+func (w *bubbles) clients(row *results.Trial) Told {
+	return w.conductor.clients(row)
+}

@@ -1,0 +1,117 @@
+//go:build !js
+
+package run
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"raftzab/bench/baseline/zookeeper"
+	"raftzab/bench/baseline/zookeepermember"
+	"raftzab/bench/live/lan"
+	"raftzab/protocols"
+)
+
+// A mixed ensemble is a real ZooKeeper in which some servers are this project's Zab: those with
+// the greatest numbers among the voters. If all logs are equal, one of them leads.
+
+var mixedSystem = &System{
+	Name: "mixed", Protocol: "zab", Product: "mixed", Modes: []Mode{Live}, notes: mixedNotes,
+	live: processes, lacks: mixedLacks, check: mixes, complete: completeMixed, machine: machine{missing: noZooKeeper, boot: bootZooKeeper, reports: zookeeperReports, serve: serveMember},
+}
+
+var mixedLacks = func() map[string]string {
+	all := maps.Clone(zookeeperLacks)
+	delete(all, "zab.ours")
+	return all
+}()
+
+func mixedNotes(s *Settings) []string {
+	return append(zookeeperNotes(s), fmt.Sprintf("%d of its servers run this project's Zab, without a JVM", s.Zab.Ours))
+}
+
+// mixes says whether there are real servers too.
+func mixes(mode Mode, s *Settings) []Unsupported {
+	lost := constants(mode, s)
+	if s.Zab.Ours >= s.Cluster.Voters {
+		lost = append(lost, Unsupported{"zab.ours", fmt.Sprintf("%d of %d voters; at least one is a real server", s.Zab.Ours, s.Cluster.Voters)})
+	}
+	return lost
+}
+
+func completeMixed(x *Settings) { x.Zab.Ours = max(1, x.Zab.Ours) }
+
+// isOurs reports whether a server of a mixed ensemble is this project's.
+func (s *Settings) isOurs(id NodeID) bool {
+	return int(id) <= s.Cluster.Voters && int(id) > s.Cluster.Voters-s.Zab.Ours
+}
+
+// ownMembers are the servers of a cell that are processes of this program.
+func ownMembers(cell *Cell, network lan.Network, version string) (map[NodeID]zookeeper.Program, error) {
+	program, err := os.Executable()
+	if err != nil {
+		return nil, err
+	}
+	p := newProcess("mixed", cell, network)
+	p.Dir = "data"
+	for id := range p.Peers {
+		if cell.Settings.isOurs(id) || writesFirst(version) {
+			p.Durable = append(p.Durable, id)
+		}
+	}
+	programs := map[NodeID]zookeeper.Program{}
+	for p.ID = range p.Peers {
+		if !cell.Settings.isOurs(p.ID) {
+			continue
+		}
+		text, err := json.Marshal(&p)
+		if err != nil {
+			panic(fmt.Sprintf("run: a server's settings: %v", err)) // they were read from text
+		}
+		programs[p.ID] = zookeeper.Program{Command: []string{program, "node", string(text)}, History: ownHistory}
+	}
+	return programs, nil
+}
+
+// writesFirst reports whether a version of ZooKeeper writes its history before it acknowledges
+// NEWLEADER (ZOOKEEPER-4785).
+func writesFirst(version string) bool {
+	v := make([]int, 3)
+	fmt.Sscanf(version, "%d.%d.%d", &v[0], &v[1], &v[2])
+	return slices.Compare(v, []int{3, 9, 2}) >= 0 || v[1] == 8 && v[2] >= 5
+}
+
+func ownHistory(data string) (h zookeeper.History, err error) {
+	transactions, snapshot, err := zookeepermember.History(data)
+	for _, t := range transactions {
+		h.Add(t)
+	}
+	h.Snapshots = []protocols.EntryID{snapshot}
+	return h, err
+}
+
+func serveMember(p *Process) error {
+	cfg := zookeepermember.Config{Config: zabConfig(&p.Scenario), Addresses: map[NodeID]netip.Addr{}, Dir: filepath.Clean(p.Dir), Log: os.Stdout, Durable: p.Durable}
+	cfg.ID = p.ID
+	cfg.Voters, cfg.Observers = p.members()
+	for id, at := range p.Peers {
+		cfg.Addresses[id] = at.Addr()
+	}
+	return zookeepermember.Serve(cfg)
+}
+
+// blames reports whether a difference counts as ours. Unmodified servers have holes and
+// repetitions in their logs too (experiments/zookeeper-lost-writes.toml). All else is ours.
+func (s *Settings) blames(c zookeeper.Comparison) bool {
+	for id, flaws := range c.Servers {
+		if s.isOurs(id) && flaws != (zookeeper.Flaws{}) {
+			return true
+		}
+	}
+	return len(c.Different)+len(c.Gone) > 0
+}

@@ -1,0 +1,95 @@
+package run
+
+import (
+	"cmp"
+	"fmt"
+	"math/rand/v2"
+
+	"raftzab/bench/fault"
+	"raftzab/protocols"
+	"raftzab/raft"
+)
+
+var ownRaft = &System{
+	Name: "raft", Protocol: "raft", Modes: []Mode{Sim, Live, Conversation}, Reproducible: true, Notes: []string{noSockets},
+	live: append([]fault.Kind{fault.Transfer}, ours...),
+	check: func(mode Mode, s *Settings) []Unsupported {
+		return append(heartbeatBelowTimeout(mode, s), leases(s)...)
+	}, complete: completeRaft,
+	open: simulated("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[raft.Message] {
+		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
+			cfg := raftConfig(s.own(id))
+			cfg.ID, cfg.Voters, cfg.Learners = id, voters, observers
+			return raft.New(cfg, r, rng)
+		}
+	}, raft.ElectionKind, raft.KindName, func(m raft.Message) (term uint64, leads bool) {
+		return m.Term, m.Type == raft.AppendEntries || m.Type == raft.InstallSnapshot
+	}, (*raft.Message).Summary),
+}
+
+// raftConfig is what our Raft gets, without the members.
+func raftConfig(s *Settings) raft.Config {
+	x, cfg := &s.Raft, raft.Default()
+	cfg.ElectionTimeout = raft.Timeout{Min: x.ElectionTimeout.Min.Time(), Max: x.ElectionTimeout.Max.Time()}
+	cfg.CandidateTimeout = raft.Timeout{Min: x.CandidateTimeout.Min.Time(), Max: x.CandidateTimeout.Max.Time()}
+	cfg.Heartbeat = x.Heartbeat.Time()
+	cfg.PreVote, cfg.CheckQuorum, cfg.ClockDrift = is(x.PreVote), is(x.CheckQuorum), x.ClockDrift
+	if x.CommitNotice == eager {
+		cfg.CommitNotice = raft.NoticeEager
+	}
+	if x.Backtrack == byOne {
+		cfg.Backtrack = raft.BacktrackOne
+	}
+	cfg.Window = cmp.Or(x.Window, cfg.Window)
+	cfg.MaxEntries = cmp.Or(x.MaxEntries, cfg.MaxEntries)
+	cfg.ChunkSize = cmp.Or(uint64(x.ChunkSize), cfg.ChunkSize)
+	if x.Trailing != nil {
+		cfg.Trailing = uint64(*x.Trailing)
+	}
+	return cfg
+}
+
+// Values that are words.
+const (
+	byHeartbeat, eager = "heartbeat", "eager"
+	byTerm, byOne      = "term", "one"
+)
+
+func completeRaft(x *Settings) {
+	cfg := raftConfig(x)
+	r := &x.Raft
+	r.PreVote, r.CheckQuorum, r.Trailing = new(cfg.PreVote), new(cfg.CheckQuorum), new(int(cfg.Trailing))
+	r.CommitNotice, r.Backtrack = cmp.Or(r.CommitNotice, byHeartbeat), cmp.Or(r.Backtrack, byTerm)
+	r.Window, r.MaxEntries, r.ChunkSize = cfg.Window, cfg.MaxEntries, int(cfg.ChunkSize)
+}
+
+// leases need CheckQuorum, and one least election timeout for all: for so long the others
+// stay loyal.
+func leases(x *Settings) (lost []Unsupported) {
+	if x.Raft.ClockDrift == 0 {
+		return nil
+	}
+	if !is(x.Raft.CheckQuorum) {
+		lost = append(lost, Unsupported{"raft.clock_drift", "leases need servers that ignore requests for votes; also write check_quorum = true, or remove it"})
+	}
+	for i := range x.Nodes {
+		if x.Nodes[i].Timeout != (Range{}) {
+			lost = append(lost, Unsupported{fmt.Sprintf("node[%d].election_timeout", i), "leases need the same election timeout on all servers; remove this or clock_drift"})
+		}
+	}
+	return lost
+}
+
+// heartbeatBelowTimeout keeps a healthy Raft leader from being deposed.
+func heartbeatBelowTimeout(_ Mode, s *Settings) []Unsupported {
+	h, t := s.Raft.Heartbeat, s.Raft.ElectionTimeout.Min
+	for i := range s.Nodes {
+		if own := s.Nodes[i].Timeout; own != (Range{}) {
+			t = min(t, own.Min)
+		}
+	}
+	if h >= t {
+		return []Unsupported{{"raft.heartbeat", fmt.Sprintf("%v is not less than the minimum election timeout of %v; write for instance \"%v\"", h, t, t/2)}}
+	}
+	return nil
+}

@@ -1,0 +1,19 @@
+//go:build !js
+
+package run
+
+import (
+	"math/rand/v2"
+
+	"raftzab/protocols"
+	"raftzab/raft"
+)
+
+func serveRaft(p *Process) error {
+	cfg := raftConfig(&p.Scenario)
+	cfg.ID = p.ID
+	cfg.Voters, cfg.Learners = p.members()
+	return serve(p, func(r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
+		return raft.New(cfg, r, rng)
+	}, raft.ParseMessage)
+}

@@ -1,0 +1,61 @@
+package run
+
+import (
+	"cmp"
+	"math/rand/v2"
+
+	"raftzab/protocols"
+	"raftzab/zab"
+)
+
+var ownZab = &System{
+	Name: "zab", Protocol: "zab", Modes: []Mode{Sim, Live, Conversation}, Reproducible: true, live: ours, kinds: allButTransfer, lacks: zabLacks, complete: completeZab, Notes: []string{
+		"a learner's connection opens without TCP's handshake, so activation is one round trip shorter than over new connections",
+		"history and currentEpoch share one fsync at NEWLEADER, where ZooKeeper has two in a row"},
+	open: simulated("zab", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[zab.Message] {
+		cfg := zabConfig(s)
+		cfg.Voters, cfg.Observers = voters, observers
+		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
+			cfg := cfg
+			cfg.ID = id
+			return zab.New(cfg, r, rng)
+		}
+	}, zab.ElectionKind, zab.KindName, nil, (*zab.Message).Summary),
+}
+
+var zabLacks = map[string]string{
+	"zab.jvm":               "it does not run in a JVM",
+	"zab.jvm_warmup":        "it does not run in a JVM",
+	"zab.ours":              "all its servers are this project's",
+	"network.channel":       noDatagrams,
+	"node.election_timeout": "it has ticks instead of an election timeout",
+}
+
+// zabConfig is what our Zab gets, without the members.
+func zabConfig(s *Settings) zab.Config {
+	x, cfg := &s.Zab, zab.Default()
+	cfg.Tick, cfg.InitLimit, cfg.SyncLimit = x.Tick.Time(), x.InitLimit, x.SyncLimit
+	cfg.FinalizeWait = x.FinalizeWait.Time()
+	cfg.MinNotificationInterval, cfg.MaxNotificationInterval = x.MinNotification.Time(), x.MaxNotification.Time()
+	cfg.ConnectRetry, cfg.ObserverElectionDelay = x.ConnectRetry.Time(), x.ObserverDelay.Time()
+	if x.CommittedLog != nil {
+		cfg.CommittedLog = *x.CommittedLog
+	}
+	if x.Sync == zab.SyncQuorum.String() {
+		cfg.Sync = zab.SyncQuorum
+	}
+	if x.LastCounter > 0 && x.LastCounter < allCounters {
+		cfg.LastCounter = uint64(x.LastCounter)
+	}
+	return cfg
+}
+
+// allCounters is the default of last_counter. It stands for the last counter that a
+// transaction can have, which is one less: results of earlier versions have this value.
+const allCounters = 1<<32 - 1
+
+func completeZab(x *Settings) {
+	cfg := zabConfig(x)
+	z := &x.Zab
+	z.CommittedLog, z.Sync, z.LastCounter = new(cfg.CommittedLog), cfg.Sync.String(), cmp.Or(z.LastCounter, allCounters)
+}

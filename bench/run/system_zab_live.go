@@ -1,0 +1,19 @@
+//go:build !js
+
+package run
+
+import (
+	"math/rand/v2"
+
+	"raftzab/protocols"
+	"raftzab/zab"
+)
+
+func serveZab(p *Process) error {
+	cfg := zabConfig(&p.Scenario)
+	cfg.ID = p.ID
+	cfg.Voters, cfg.Observers = p.members()
+	return serve(p, func(r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
+		return zab.New(cfg, r, rng)
+	}, zab.ParseMessage)
+}

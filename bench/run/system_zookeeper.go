@@ -1,0 +1,230 @@
+//go:build !js
+
+package run
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"raftzab/bench/baseline/zookeeper"
+	"raftzab/bench/metric"
+	"raftzab/results"
+)
+
+var zookeeperSystem = &System{
+	Name: "zookeeper", Protocol: "zab", Product: "zookeeper", Modes: []Mode{Live}, notes: zookeeperNotes,
+	live: processes, lacks: zookeeperLacks, check: constants, machine: machine{missing: noZooKeeper, boot: bootZooKeeper, reports: zookeeperReports},
+}
+
+var zookeeperLacks = map[string]string{
+	"cluster.snapshot_entries": "it uses the product's own settings for snapshots",
+	"zab.committed_log":        "it uses the product's own setting for the committed log",
+	"zab.sync":                 "it has one kind of sync",
+	"zab.last_counter":         "it always counts to 2^32-2",
+	"node":                     noNodes,
+	"fault.fail":               "its disks do not fail here",
+	"fault.empty_disk":         "its servers keep their disks here",
+	"zab.ours":                 "it has only real servers; use the system mixed",
+}
+
+func zookeeperNotes(s *Settings) []string {
+	servers := "JVMs with small heaps and the quick compiler only"
+	if s.Zab.JVM != nil {
+		servers = "JVMs with the flags " + strings.Join(s.Zab.JVM, " ")
+	}
+	notes := []string{"it runs in real time with the disk of the machine (forceSync=yes); its ensemble is booted once a cell, one trial is not counted, and what a trial took down is brought back for the next",
+		"its servers are " + servers + ", which share the machine's cores with each other and with the clients"}
+	if len(s.Faults) > 0 {
+		notes = append(notes, "its phases are the instants at which its log lines \"Peer state changed\" arrive; a server that loses its leader closes its clients' connections, which must come back before a write counts")
+	}
+	if s.Workload.Clients > 0 {
+		notes = append(notes, "its clients are go-zookeeper/zk, in which each request has a goroutine that waits for it; the other systems have a client of this project")
+	}
+	return notes
+}
+
+// constants are what ZooKeeper cannot have otherwise.
+func constants(_ Mode, s *Settings) (found []Unsupported) {
+	if s.Zab.FinalizeWait != Duration(200*time.Millisecond) {
+		found = append(found, Unsupported{"zab.finalize_wait", fmt.Sprintf("%v: in ZooKeeper it is a constant; write \"200ms\"", s.Zab.FinalizeWait)})
+	}
+	if s.Zab.MinNotification != Duration(200*time.Millisecond) {
+		found = append(found, Unsupported{"zab.min_notification_interval", "ZooKeeper runs with its own here, 200ms"})
+	}
+	if s.Zab.ConnectRetry != Duration(100*time.Millisecond) {
+		found = append(found, Unsupported{"zab.connect_retry", fmt.Sprintf("%v: ZooKeeper runs with its own delay here; write \"100ms\"", s.Zab.ConnectRetry)})
+	}
+	if t := time.Duration(s.Zab.Tick); t%time.Millisecond != 0 {
+		found = append(found, Unsupported{"zab.tick", fmt.Sprintf("%v: ZooKeeper counts it in whole milliseconds; write \"%v\"", t, t.Round(time.Millisecond))})
+	}
+	if ms := time.Duration(s.Zab.Tick).Milliseconds(); ms*int64(max(s.Zab.InitLimit, s.Zab.SyncLimit)) > math.MaxInt32 {
+		found = append(found, Unsupported{"zab.tick", "ZooKeeper's timeouts, tick times init_limit or sync_limit, are at most 24 days; write smaller values"})
+	}
+	if s.Zab.JVMWarmup > 0 && s.Workload.Clients == 0 {
+		found = append(found, Unsupported{"zab.jvm_warmup", "a JVM compiles only while clients work; set workload.clients"})
+	}
+	if s.Cluster.Voters < 2 {
+		found = append(found, Unsupported{"cluster.voters", "a single ZooKeeper server cannot elect a leader; write 2 or more"})
+	}
+	return found
+}
+
+// zookeeperConfig is what an ensemble gets, without its network.
+func zookeeperConfig(s *Settings) zookeeper.Config {
+	cfg := zookeeper.Default()
+	cfg.Voters, cfg.Observers, cfg.Absent = s.Cluster.Voters, s.Cluster.Observers, s.Cluster.Absent
+	cfg.Tick, cfg.InitLimit, cfg.SyncLimit = time.Duration(s.Zab.Tick), s.Zab.InitLimit, s.Zab.SyncLimit
+	cfg.JVM = s.Zab.JVM
+	if s.Workload.Clients > 0 {
+		cfg.Keys = max(cfg.Keys, int(new(s.population("zab")).Limit()))
+	}
+	cfg.Properties = map[string]string{}
+	if x := time.Duration(s.Zab.MaxNotification); x != 60*time.Second {
+		cfg.Properties["zookeeper.fastleader.maxNotificationInterval"] = fmt.Sprint(x.Milliseconds())
+	}
+	if x := time.Duration(s.Zab.ObserverDelay); x != 200*time.Millisecond {
+		cfg.Properties["zookeeper.observer.election.DelayMs"] = fmt.Sprint(x.Milliseconds())
+	}
+	return cfg
+}
+
+// zookeeperReports includes what the scenario sets through the flags of the JVM.
+func zookeeperReports(s *Settings) map[string]string {
+	cfg := zookeeperConfig(s)
+	want := map[string]string{"tickTime": fmt.Sprint(cfg.Tick.Milliseconds()), "initLimit": fmt.Sprint(cfg.InitLimit), "syncLimit": fmt.Sprint(cfg.SyncLimit),
+		"minNotificationInterval": "200", "maxNotificationInterval": "60000"}
+	for _, flag := range cfg.JVMFlags() {
+		if setting, ok := strings.CutPrefix(flag, "-Dzookeeper.fastleader."); ok {
+			name, value, _ := strings.Cut(setting, "=")
+			want[name] = value
+		}
+	}
+	return want
+}
+
+// installed looks for Java and ZooKeeper once.
+var installed = sync.OnceValues(zookeeper.Find)
+
+// noZooKeeper says why there is no ensemble on this machine.
+func noZooKeeper() string {
+	if _, err := installed(); err != nil {
+		return err.Error()
+	}
+	return ""
+}
+
+// An ensemble is a worker for a real ZooKeeper.
+type ensemble struct {
+	processed
+	servers *zookeeper.Ensemble
+	inst    zookeeper.Installation
+
+	steps [len(stepNames)][]float64 // ms, of each trial that counts
+	logs  zookeeper.Comparison
+	lost  int // writes that were lost after the last trial on these servers
+}
+
+func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, error) {
+	inst, err := installed()
+	if err != nil {
+		return nil, err
+	}
+	w, cfg := &ensemble{inst: inst}, zookeeperConfig(&cell.Settings)
+	err = w.boot(ctx, cell, system, func() (servers, string, error) {
+		cfg.Network, w.conductor.joins.silent = w.network, true
+		var err error
+		if system.serve != nil {
+			if cfg.Programs, err = ownMembers(cell, w.network, inst.ZooKeeperVersion); err != nil {
+				return nil, "", err
+			}
+		}
+		if w.servers, err = zookeeper.Start(ctx, inst, cfg); err != nil {
+			return nil, "", err
+		}
+		w.told, w.lost = w.compare, 0
+		return w.servers, w.servers.Dir(), nil
+	})
+	w.found = append(w.found, "flags of the servers' JVMs: "+strings.Join(cfg.JVMFlags(), " "))
+	return w, err
+}
+
+func (w *ensemble) trial(trial int, probed bool) (row results.Trial, checksum uint64, broken *Breach, err error) {
+	if row, checksum, broken, err = w.processed.trial(trial, probed); err == nil && trial >= 0 {
+		w.step()
+		if slices.Contains(w.cell.Settings.Columns, "writes_lost") {
+			err = w.lose(&row)
+		}
+	}
+	return row, checksum, broken, err
+}
+
+// stepNames are what an election of ZooKeeper consists of besides the vote.
+var stepNames = [...]string{"from the kill to a server reading the end of its connection to the leader", "from there to a server looking",
+	"from victory to the new leader listening", "from victory to a learner being connected", "from there to a quorum of acknowledgements of NEWLEADER",
+	"from there to the leader serving"}
+
+// step takes in how long the steps of an election took, as far as the logs have
+// them.
+func (w *ensemble) step() {
+	e, h := &w.conductor.election, w.servers.Hindered()
+	if e.active == 0 {
+		return
+	}
+	won := e.seats[e.winner].elected
+	for i, x := range [...][2]Time{{e.t0, h.Noticed}, {h.Noticed, e.detected}, {won, h.Listening}, {won, h.Connected}, {h.Connected, h.Quorum}, {h.Quorum, e.active}} {
+		if x[0] != 0 && x[1] >= x[0] {
+			w.steps[i] = append(w.steps[i], float64(milliseconds(x[1]-x[0])))
+		}
+	}
+}
+
+// compare compares the logs of the ensemble's servers.
+func (w *ensemble) compare() []string {
+	c, err := w.servers.Compare()
+	if err != nil {
+		return []string{"warning: the logs were not compared: " + err.Error()}
+	}
+	w.logs.Add(c)
+	if w.cell.System == "mixed" && w.cell.Settings.blames(c) {
+		w.breaches = append(w.breaches, &Breach{w.cell, w.conductor.trial, w.conductor.probed, "the logs differ: " + c.String()})
+	}
+	return nil
+}
+
+// lose reports how many writes servers have lost in a trial.
+func (w *ensemble) lose(row *results.Trial) error {
+	c, err := w.servers.Compare()
+	row.WritesLost = results.Number(len(c.Lost) - w.lost)
+	w.lost = len(c.Lost)
+	return err
+}
+
+func (w *ensemble) versions() []Version { return versionsOf(w.inst) }
+
+func versionsOf(i zookeeper.Installation) []Version {
+	return []Version{{"java", i.JavaVersion}, {"zookeeper", i.ZooKeeperVersion}}
+}
+
+func (w *ensemble) observed() []string {
+	var parts []string
+	for i, took := range w.steps {
+		if len(took) > 0 {
+			parts = append(parts, fmt.Sprintf("%s %.1f ms (n = %d)", stepNames[i], metric.NewSample(took).Median(), len(took)))
+		}
+	}
+	clear(w.steps[:])
+	found := w.processed.observed()
+	if w.logs.Transactions > 0 {
+		found = append(found, fmt.Sprintf("%s: %v", w.conductor.cell, w.logs))
+		w.logs = zookeeper.Comparison{}
+	}
+	if len(parts) == 0 {
+		return found
+	}
+	return append(found, fmt.Sprintf("%s: medians of steps, by the logs: %s", w.conductor.cell, strings.Join(parts, ", ")))
+}

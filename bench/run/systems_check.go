@@ -1,0 +1,179 @@
+package run
+
+import (
+	"fmt"
+	"strings"
+
+	"raftzab/bench/random"
+	"raftzab/zab"
+)
+
+// What [raft] may leave open, each system fills in with what it has by itself.
+// What a system cannot have is an error, or a warning where an earlier version accepted
+// it: a test compares what each key changes for each system.
+
+// Unsupported is a setting that a system cannot have.
+type Unsupported struct{ Key, Reason string }
+
+// Check returns the settings that the system cannot have.
+func (s *System) Check(mode Mode, x *Settings) []Unsupported {
+	lost := append(s.unstaged(mode, x), s.optionless(mode, x)...)
+	lost = append(lost, s.unread(mode, x)...)
+	lost = append(lost, s.unasked(mode, x)...)
+	if s.check != nil {
+		lost = append(lost, s.check(mode, x)...)
+	}
+	return lost
+}
+
+// An asked is a key whose value asks for what not every system has: its name,
+// and the feature under which a system says that it lacks it.
+type asked struct{ key, feature string }
+
+// asks lists what the settings ask for, in the order of the sections.
+func (x *Settings) asks(mode Mode) (list []asked) {
+	r := &x.Raft
+	for _, o := range []struct {
+		key string
+		is  bool
+	}{
+		{"cluster.observers", x.Cluster.Observers > 0},
+		{"cluster.snapshot_entries", x.Cluster.SnapshotEntries > 0},
+		{"network.channel", mode == Sim && x.Network.Channel == datagram},
+		{"node", len(x.Nodes) > 0},
+		{"raft.candidate_timeout", r.CandidateTimeout != Range{}},
+		{"raft.check_quorum", r.CheckQuorum != nil && !*r.CheckQuorum},
+		{"raft.clock_drift", r.ClockDrift > 0},
+		{"raft.backtrack", r.Backtrack != ""},
+		{"raft.window", r.Window > 0},
+		{"raft.max_entries", r.MaxEntries > 0},
+		{"raft.chunk_size", r.ChunkSize > 0},
+		{"raft.trailing", r.Trailing != nil},
+		{"zab.committed_log", x.Zab.CommittedLog != nil},
+		{"zab.jvm", x.Zab.JVM != nil},
+		{"zab.jvm_warmup", x.Zab.JVMWarmup > 0},
+		{"zab.ours", x.Zab.Ours > 0},
+		{"zab.sync", x.Zab.Sync == zab.SyncQuorum.String()},
+		{"zab.last_counter", x.Zab.LastCounter > 0},
+	} {
+		if o.is {
+			list = append(list, asked{o.key, o.key})
+		}
+	}
+	for i := range x.Faults {
+		if x.Faults[i].Fail {
+			list = append(list, asked{fmt.Sprintf("fault[%d].fail", i), "fault.fail"})
+		}
+		if x.Faults[i].EmptyDisk {
+			list = append(list, asked{fmt.Sprintf("fault[%d].empty_disk", i), "fault.empty_disk"})
+		}
+	}
+	for i := range x.Nodes {
+		if x.Nodes[i].Timeout != (Range{}) {
+			list = append(list, asked{fmt.Sprintf("node[%d].election_timeout", i), "node.election_timeout"})
+		}
+	}
+	return list
+}
+
+// optionless lists what the settings ask for and the system lacks.
+func (s *System) optionless(mode Mode, x *Settings) (lost []Unsupported) {
+	for i := range x.Faults {
+		if f := x.Faults[i].Fsync; mode == Live && f != nil && f.Shape == random.Samples {
+			lost = append(lost, Unsupported{fmt.Sprintf("fault[%d].fsync", i), "live servers cannot draw from a file; write a distribution such as \"lognormal(100ms, 0.5)\""})
+		}
+	}
+	for _, a := range x.asks(mode) {
+		why, ok := s.lacks[a.feature]
+		if mode == Live && a.feature == "fault.empty_disk" {
+			why, ok = "live servers keep their disks", true
+		}
+		if ok {
+			lost = append(lost, Unsupported{a.key, why + "; remove it, or remove " + s.Name + " from systems"})
+		}
+	}
+	return lost
+}
+
+// Why systems lack what they lack.
+const (
+	noObservers = "it has no observers here"
+	noSnapshots = "it keeps its whole log here"
+	noDatagrams = "it needs channels that keep the order, and lose nothing while both ends live"
+	noNodes     = "its servers are all alike here"
+)
+
+// unstaged lists what a system cannot have of a stage, of the timers, and of terms to
+// start in: only replicas of ours and etcd's stand on one.
+func (s *System) unstaged(mode Mode, x *Settings) (lost []Unsupported) {
+	ours := mode == Sim && s.Product != "hashicorp"
+	if mode == Sim && !ours && x.CPU.Timer != (random.Distribution{}) {
+		lost = append(lost, Unsupported{"cpu.timer", "it uses the timers of the Go runtime; remove it, or remove " + s.Name + " from systems"})
+	}
+	if mode == Sim && !ours && x.CPU.Message > 0 {
+		lost = append(lost, Unsupported{"cpu.message", "its work takes no simulated time; remove it, or remove " + s.Name + " from systems"})
+	}
+	if ours && s.Protocol == "raft" {
+		return lost
+	}
+	if x.Cluster.Behind > 0 {
+		lost = append(lost, Unsupported{"cluster.behind", "only raft and etcd in mode \"sim\" can have servers that are behind; remove " + s.Name + " from systems"})
+	}
+	for i := range x.Faults {
+		if x.Faults[i].Phase != "" {
+			lost = append(lost, Unsupported{fmt.Sprintf("fault[%d].phase", i), "only the heartbeats of raft and etcd in mode \"sim\" can be observed; remove " + s.Name + " from systems"})
+		}
+	}
+	for i := range x.Nodes {
+		if x.Nodes[i].Term > 0 {
+			lost = append(lost, Unsupported{fmt.Sprintf("node[%d].term", i), "only raft and etcd in mode \"sim\" can have a term on disk at the first start; remove " + s.Name + " from systems"})
+		}
+	}
+	return lost
+}
+
+// unread lists what a system cannot have of a workload.
+func (s *System) unread(mode Mode, x *Settings) (lost []Unsupported) {
+	w := &x.Workload
+	if w.Clients == 0 {
+		return nil
+	}
+	if why := s.cannotRead(mode, w.ReadMode); why != "" {
+		lost = append(lost, Unsupported{"workload.read_mode", why})
+	}
+	if w.ReadMode == "lease" && x.Raft.ClockDrift == 0 {
+		lost = append(lost, Unsupported{"workload.read_mode", "a lease needs a bound on the clocks' drift; write clock_drift = 0.01 and check_quorum = true in [raft]"})
+	}
+	if (s.Name == "zookeeper" || s.Name == "mixed") && is(w.Monotonic) {
+		lost = append(lost, Unsupported{"workload.monotonic", "its clients have a separate connection to each server here; remove it, or remove " + s.Name + " from systems"})
+	}
+	return lost
+}
+
+// unasked lists what a system cannot have of the requests.
+func (s *System) unasked(mode Mode, x *Settings) (lost []Unsupported) {
+	if len(x.Requests) > 0 && mode != Sim {
+		return []Unsupported{{"request", "single requests are for simulated trials; use [workload], or remove mode \"live\""}}
+	}
+	for i := range x.Requests {
+		if why := s.cannotRead(mode, x.Requests[i].Read); why != "" {
+			lost = append(lost, Unsupported{fmt.Sprintf("request[%d].read", i), why})
+		}
+	}
+	return lost
+}
+
+// cannotRead says why the system has no reads of a mode; empty: it has, or none was named.
+func (s *System) cannotRead(mode Mode, name string) string {
+	var names []string
+	for _, m := range reads(s.Name, mode) {
+		if readModes[m] == name {
+			return ""
+		}
+		names = append(names, `"`+readModes[m]+`"`)
+	}
+	if name == "" {
+		return ""
+	}
+	return fmt.Sprintf("no reads of mode %q when %s; write %s, or remove %s from systems", name, World{Mode: mode}, strings.Join(names, " or "), s.Name)
+}

@@ -1,0 +1,21 @@
+package run
+
+import (
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+type (
+	Time   = protocols.Time
+	NodeID = protocols.NodeID
+)
+
+func milliseconds(t Time) results.Number { return results.Number(t) / 1e6 }
+
+// sooner is the earlier of two instants, of which zero is none.
+func sooner(a, b Time) Time {
+	if a == 0 || b != 0 && b < a {
+		return b
+	}
+	return a
+}
