@@ -65,7 +65,7 @@ quick: ## the tests for each change: no live systems, browsers or long simulatio
 
 # The slowest packages come first: otherwise one of them runs alone at the end. make lint runs go vet.
 test: setup ## run all tests
-	@$(GO) test -vet=off ./cmd/raftzab ./bench/run ./experiments ./...
+	@$(GO) test -vet=off ./cmd/raftzab ./bench/run ./internal/tests/claims ./...
 
 data: $(BIN) ## make the large simulated files again that git does not keep of the reference results, half an hour
 	@$(BIN) data
@@ -81,7 +81,7 @@ paper: figures ## write results/paper, a LaTeX document of your results (or of t
 
 golden: ## rewrite golden files and show what changed
 	$(GO) test ./raft ./zab ./bench/protocoltest -run Conversation -rewrite
-	$(GO) test ./results ./experiments ./bench/trace ./internal/tests -update
+	$(GO) test ./results ./internal/scenario ./bench/trace ./internal/tests -update
 	git diff --stat
 
 PROFILE := packaging/simulator.pgo
@@ -104,8 +104,8 @@ verify: $(BIN) ## run a sample of the reference results again and compare byte b
 	@$(BIN) verify results/reference
 
 theory: ## split votes against theory, Zab's rounds, Raft against etcd: 20000 and 10000 elections a cell
-	$(GO) test ./experiments -run 'SplitVotes' -elections 20000 -v -timeout 30m
-	$(GO) test ./experiments -run 'ZabElects|RaftAgrees' -elections 10000 -v -timeout 30m
+	$(GO) test ./internal/tests/claims -run 'SplitVotes' -elections 20000 -v -timeout 30m
+	$(GO) test ./internal/tests/claims -run 'ZabElects|RaftAgrees' -elections 10000 -v -timeout 30m
 
 live: setup ## the live systems in full: kills, measurements of the switch
 	$(GO) test ./bench/live/lan -run Measure -measure -v -timeout 10m

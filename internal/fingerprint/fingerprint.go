@@ -12,7 +12,7 @@ import (
 	"slices"
 
 	"raftzab/bench/run"
-	"raftzab/experiments"
+	"raftzab/internal/scenario"
 	"raftzab/results"
 )
 
@@ -22,7 +22,7 @@ const sample = 32
 
 // Of returns a hash of the events and rows of the first trials of every reproducible cell of a scenario.
 // It is empty if there are no such cells.
-func Of(ctx context.Context, s *experiments.Scenario) (string, error) {
+func Of(ctx context.Context, s *scenario.Scenario) (string, error) {
 	cells := slices.DeleteFunc(slices.Clone(s.Cells), func(c run.Cell) bool { return results.RepeatOf(string(c.Mode), c.System) != results.Bytes })
 	if len(cells) == 0 {
 		return "", nil

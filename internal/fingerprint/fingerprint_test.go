@@ -3,13 +3,13 @@ package fingerprint
 import (
 	"testing"
 
-	"raftzab/experiments"
+	"raftzab/internal/scenario"
 )
 
 // A later heartbeat changes trials of this scenario, but not trial 0.
 func TestAScenarioWithFewCellsHasMoreThanTrialZero(t *testing.T) {
 	of := func(trials int) string {
-		s, err := experiments.Load([]string{"live-power-off"}, experiments.Options{Trials: trials})
+		s, err := scenario.Load([]string{"live-power-off"}, scenario.Options{Trials: trials})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -26,7 +26,7 @@ func TestAScenarioWithFewCellsHasMoreThanTrialZero(t *testing.T) {
 
 func TestAFingerprintFollowsEventsAndRows(t *testing.T) {
 	of := func(system string, set ...string) string {
-		s, err := experiments.Load([]string{"election-latency"}, experiments.Options{Mode: "sim", Systems: []string{system}, Set: set})
+		s, err := scenario.Load([]string{"election-latency"}, scenario.Options{Mode: "sim", Systems: []string{system}, Set: set})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -32,7 +32,7 @@ func main() {
 
 func sumOf(root fs.FS) ([]byte, error) {
 	h := sha256.New()
-	packages := []string{"bench/run", "experiments", "results"}
+	packages := []string{"bench/run", "internal/scenario", "results"}
 	for i := 0; i < len(packages); i++ {
 		names, _ := fs.Glob(root, packages[i]+"/*.go")
 		if len(names) == 0 {

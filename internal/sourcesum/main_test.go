@@ -11,14 +11,14 @@ func TestOnlyCodeThatDecidesResultsChangesTheSum(t *testing.T) {
 	sum := func(name, from, to string) []byte {
 		tree := fstest.MapFS{}
 		for file, text := range map[string]string{
-			"go.mod":               "module raftzab\nrequire x v1\n",
-			"bench/run/a.go":       "package run\nimport \"raftzab/raft\"\nvar x = raft.N\n",
-			"experiments/a.go":     "package experiments\nimport \"raftzab/plots/figure\"\n",
-			"results/a.go":         "package results\ntype T struct{ A int `csv:\"a\" doc:\"an \\\"A\\\"\"` }\n",
-			"raft/a.go":            "//go:build linux\n\n// Package raft elects.\npackage raft\nconst N = 1 // one\n",
-			"raft/a_test.go":       "package raft\nconst M = 1\n",
-			"raft/testdata/a.txt":  "elect 1\n",
-			"plots/figure/word.go": "package figure\nconst W = 1\n",
+			"go.mod":                 "module raftzab\nrequire x v1\n",
+			"bench/run/a.go":         "package run\nimport \"raftzab/raft\"\nvar x = raft.N\n",
+			"internal/scenario/a.go": "package scenario\nimport \"raftzab/plots/figure\"\n",
+			"results/a.go":           "package results\ntype T struct{ A int `csv:\"a\" doc:\"an \\\"A\\\"\"` }\n",
+			"raft/a.go":              "//go:build linux\n\n// Package raft elects.\npackage raft\nconst N = 1 // one\n",
+			"raft/a_test.go":         "package raft\nconst M = 1\n",
+			"raft/testdata/a.txt":    "elect 1\n",
+			"plots/figure/word.go":   "package figure\nconst W = 1\n",
 		} {
 			if name != "" && file == name {
 				if !strings.Contains(text, from) {

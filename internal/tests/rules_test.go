@@ -30,8 +30,8 @@ var floors = [][]string{
 	{"internal/store", "bench/sim", "bench/check", "bench/protocoltest", "bench/live", "bench/live/host", "bench/live/guest", "bench/load", "bench/baseline/hashicorp"},
 	{"plots/marks", "bench/conversation", "bench/baseline/etcdraft", "bench/baseline/hashicorpnode", "bench/baseline/zookeeper", "bench/baseline/zookeepermember"},
 	{"bench/run", "bench/swarm"},
-	{"experiments", "plots", "plots/spacetime", "bench/swarm/bugs", "bench/load/compare", "bench/lab"},
-	{"internal/fingerprint", "plots/report", "plots/paper", "plots/lab", "bench/lab/wasm"},
+	{"internal/scenario", "plots", "plots/spacetime", "bench/swarm/bugs", "bench/load/compare", "bench/lab"},
+	{"experiments", "internal/fingerprint", "plots/report", "plots/paper", "plots/lab", "bench/lab/wasm"},
 	{"cmd/raftzab"},
 }
 
@@ -64,7 +64,7 @@ var never = map[string][]string{
 	"bench/live/lan":     {"raft", "zab"},
 	"bench/live/wire":    {"raft", "zab"},
 	"bench/live/wal":     {"raft", "zab"},
-	"experiments":        {"raft", "zab"},
+	"internal/scenario":  {"raft", "zab"},
 }
 
 func TestPackagesImportLowerFloorsOnly(t *testing.T) {

@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"raftzab/experiments"
+	"raftzab/internal/scenario"
 	"raftzab/results"
 )
 
 // A Claim is what all results together say of one.
 type Claim struct {
-	experiments.Claim
+	scenario.Claim
 	Verdict string      // holds, holds with a limit, refuted, undecided or not measured
 	But     []string    // what limits it, and what is missing
 	Parts   []Part      // in the order of scenarios
@@ -92,7 +92,7 @@ func (c *Claim) Main() *Part {
 
 // claims gathers the parts of each claim from the scenarios.
 func claims(scenarios []*Scenario) (all []*Claim) {
-	for _, c := range experiments.Claims {
+	for _, c := range scenario.Claims {
 		claim := &Claim{Claim: c}
 		for _, s := range scenarios {
 			if !s.tests(c.ID) {

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"raftzab/experiments"
+	"raftzab/internal/scenario"
 	"raftzab/results"
 )
 
@@ -90,7 +90,7 @@ func TestEveryClaimHasAVerdictOfTheScenariosAsTheyAre(t *testing.T) {
 
 func TestAMissingVerdictAndALateOneAreSeen(t *testing.T) {
 	var scenarios []*Scenario
-	for _, c := range experiments.Claims {
+	for _, c := range scenario.Claims {
 		if c.ID != "R1" {
 			scenarios = append(scenarios, &Scenario{Name: "of-" + c.ID, Claims: []string{c.ID}, Data: &results.Data{Manifest: results.Manifest{
 				Verdicts: []results.Verdict{{Claim: c.ID, Verdict: results.Refuted}}}}})

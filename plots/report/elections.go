@@ -11,7 +11,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/trace"
-	"raftzab/experiments"
+	"raftzab/internal/scenario"
 	"raftzab/plots/spacetime"
 )
 
@@ -41,7 +41,7 @@ func (r *Report) Replay(files string) error {
 		{"power-off", "An election after a silent failure", "The leader's machine stops, and its connections stay open. Both protocols wait for a timeout."},
 	} {
 		e := Election{Title: shows.title, Says: shows.says}
-		scenarios, err := experiments.Load([]string{path}, experiments.Options{Systems: []string{"raft", "zab"}, Mode: string(run.Sim), Case: shows.of})
+		scenarios, err := scenario.Load([]string{path}, scenario.Options{Systems: []string{"raft", "zab"}, Mode: string(run.Sim), Case: shows.of})
 		if err != nil {
 			return err
 		}

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"raftzab"
-	"raftzab/experiments"
 	"raftzab/internal/headline"
+	"raftzab/internal/scenario"
 )
 
 // A question is one of the three that the page opens with.
@@ -66,7 +66,7 @@ func (r *Report) figureOf(name string) (*Scenario, *Figure) {
 func (s *Scenario) isBuiltIn() bool {
 	text, err := fs.ReadFile(raftzab.Scenarios, s.Name+".toml")
 	changed := slices.ContainsFunc(s.Data.Manifest.Flags, func(flag string) bool { return strings.HasPrefix(flag, "--set") })
-	return err == nil && !changed && experiments.Alike([]byte(s.Text), text)
+	return err == nil && !changed && scenario.Alike([]byte(s.Text), text)
 }
 
 // numbers are the rows of a figure's CSV file: panel, series, mode, x, measure, value and more.

@@ -16,9 +16,9 @@ import (
 
 	"github.com/BurntSushi/toml"
 
-	"raftzab/experiments"
 	"raftzab/internal/glob"
 	"raftzab/internal/owned"
+	"raftzab/internal/scenario"
 	"raftzab/internal/store"
 	"raftzab/results"
 )
@@ -96,8 +96,8 @@ func Read(dir, files string) (*Report, error) {
 		}
 		s := r.Scenarios[i]
 		s.Minutes, s.Claims = now.Minutes, now.Claims
-		if s.Stale = !experiments.Alike([]byte(s.Text), text); !s.Stale {
-			if err := experiments.Reword(s.Data, text); err != nil {
+		if s.Stale = !scenario.Alike([]byte(s.Text), text); !s.Stale {
+			if err := scenario.Reword(s.Data, text); err != nil {
 				return nil, fmt.Errorf("%s: %w", path, err)
 			}
 			s.Title, s.Question, s.Text = now.Title, now.Question, now.Text

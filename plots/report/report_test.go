@@ -15,7 +15,7 @@ import (
 	"raftzab/results"
 )
 
-const scenario = `# Who leads?
+const testScenario = `# Who leads?
 #
 # Theory says:
 #
@@ -33,8 +33,8 @@ seed     = 1
 func made(t *testing.T) (dir, files string) {
 	t.Helper()
 	dir, files = t.TempDir(), t.TempDir()
-	write(t, filepath.Join(files, "small.toml"), scenario)
-	write(t, filepath.Join(files, "other.toml"), strings.Replace(scenario, "R3", "R5", 1))
+	write(t, filepath.Join(files, "small.toml"), testScenario)
+	write(t, filepath.Join(files, "other.toml"), strings.Replace(testScenario, "R3", "R5", 1))
 	folder, err := results.Open(filepath.Join(dir, "small"))
 	if err != nil {
 		t.Fatal(err)
@@ -64,7 +64,7 @@ func made(t *testing.T) (dir, files string) {
 		return results.Cell{Mode: "sim", System: system, Swept: []results.Setting{{Key: "cluster.voters", Value: "3"}}, Trials: 5,
 			Settings: []byte(`{"Cluster": {"Voters": 3}, "Network": {"Delay": "constant(1ms)", "Loss": 0}, "Zab": {"Tick": "45ms"}, "Faults": [{"Kind": "crash", "Target": "leader", "At": "constant(1s)"}]}`)}
 	}
-	err = folder.Finish(results.Manifest{Scenario: "small", Text: scenario, Seed: 1, Commit: "0123456789abcdef", Flags: []string{"--trials 5"}, Cells: []results.Cell{cell("raft"), cell("zab")},
+	err = folder.Finish(results.Manifest{Scenario: "small", Text: testScenario, Seed: 1, Commit: "0123456789abcdef", Flags: []string{"--trials 5"}, Cells: []results.Cell{cell("raft"), cell("zab")},
 		Verdicts: []results.Verdict{
 			{Claim: "E4", Verdict: results.Limited, Says: "Zab is slow.", Rule: "zab > raft && 1 < 2", Limited: "x", Limit: "at night", N: 5, Repeat: results.Bytes,
 				Numbers: []results.Deciding{{Of: "median(zab.elect_ms)", Value: 20, N: 4, Interval: &[2]results.Number{10, results.None}}}},
@@ -246,7 +246,7 @@ func TestAScenarioThatHasChangedIsStale(t *testing.T) {
 		{"seed     = 1", "seed = 2", true},
 		{"claims   = [\"R3\", ", "claims   = [\"R1\", ", true},
 	} {
-		write(t, filepath.Join(files, "small.toml"), strings.Replace(scenario, c.old, c.new, 1))
+		write(t, filepath.Join(files, "small.toml"), strings.Replace(testScenario, c.old, c.new, 1))
 		r := read(t, dir, files)
 		if got := byName(r, "small").Stale; got != c.stale {
 			t.Errorf("%s: stale is %v", c.new, got)
@@ -270,7 +270,7 @@ func TestTheReportHasTheWordsOfTheScenarioFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	words := strings.NewReplacer("A <small> one", "Another title", "Zab is slow.", "Zab takes longer.", "at night", "after dark", "Theory says", "Expected")
-	write(t, filepath.Join(files, "small.toml"), words.Replace(scenario+rule))
+	write(t, filepath.Join(files, "small.toml"), words.Replace(testScenario+rule))
 	r := read(t, dir, files)
 	text := html(t, r) + string(r.Markdown())
 	for _, want := range []string{"Another title", "<p>Expected:</p>", "With a limit: Zab takes longer. (small: after dark)"} {
@@ -283,7 +283,7 @@ func TestTheReportHasTheWordsOfTheScenarioFile(t *testing.T) {
 			t.Errorf("the report has %q", old)
 		}
 	}
-	write(t, filepath.Join(files, "small.toml"), strings.Replace(words.Replace(scenario+rule), "1 < 2", "1 < 3", 1))
+	write(t, filepath.Join(files, "small.toml"), strings.Replace(words.Replace(testScenario+rule), "1 < 2", "1 < 3", 1))
 	if text := html(t, read(t, dir, files)); !strings.Contains(text, "Zab is slow") || !strings.Contains(text, "has changed since this run") {
 		t.Error("results of another rule have the words of this one")
 	}

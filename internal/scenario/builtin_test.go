@@ -1,0 +1,82 @@
+package scenario
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"raftzab"
+)
+
+// A scenario that is run by name must give the same results as its file: name and text decide
+// whether something has changed.
+func TestBuiltInScenariosAreThoseOfTheProject(t *testing.T) {
+	files, err := filepath.Glob("*.toml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	fromFiles, err := Load(files, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(t.TempDir())
+	builtIn, err := Load(raftzab.ScenarioNames(), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(builtIn) != len(files) || len(files) < 40 {
+		t.Fatalf("%d built-in scenarios, %d files", len(builtIn), len(files))
+	}
+	for i, s := range builtIn {
+		if file := fromFiles[i]; s.Name != file.Name || string(s.Text) != string(file.Text) || len(s.Cells) != len(file.Cells) {
+			t.Errorf("%s is not the same as %s", s.Path, file.Path)
+		}
+	}
+}
+
+func TestAFileWinsOverABuiltInScenario(t *testing.T) {
+	write(t, least)
+	text := func(path string) string {
+		t.Helper()
+		s, err := Load([]string{path}, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(s[0].Text)
+	}
+	if err := os.Mkdir("hops", 0o755); err != nil { // as results have it
+		t.Fatal(err)
+	}
+	for _, name := range []string{"hops", "experiments/hops.toml"} {
+		if text(name) == least {
+			t.Errorf("%s is read from a file that is not there", name)
+		}
+	}
+	for _, name := range []string{"timeouts", "experiments/hops.toml"} {
+		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.WriteFile(name, []byte(least), 0o644); err != nil {
+			t.Fatal(err)
+		}
+		if text(name) != least {
+			t.Errorf("%s is there, and not read", name)
+		}
+	}
+}
+
+func TestAWrongNameGetsTheNearest(t *testing.T) {
+	write(t, least) // x.toml
+	for name, want := range map[string]string{
+		"election-latncy": "there is no such file or built-in scenario; the nearest is election-latency",
+		"x.tom":           "there is no such file; the nearest there is x.toml",
+		"xtoml":           "there is no such file or built-in scenario; the nearest is x.toml",
+		"hops.toml":       "there is no such file; the built-in scenario is called hops",
+		"../hops":         "there is no such file; the built-in scenario is called hops",
+	} {
+		if _, err := Load([]string{name}, Options{}); err == nil || !strings.HasSuffix(err.Error(), want) {
+			t.Errorf("%s: got %v, want %s", name, err, want)
+		}
+	}
+}

@@ -1,0 +1,158 @@
+package scenario
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"raftzab/bench/run"
+	"raftzab/protocols"
+)
+
+const farApart = `title = "t"
+question = "q?"
+seed = 1
+[[run]]
+mode = "sim"
+systems = ["raft"]
+trials = 1
+[cluster]
+voters = 4
+regions = ["East US", "West Europe", "Japan East", "East US"]
+[network]
+delay = "1ms"
+rtt = "table"
+`
+
+// delays are those of the links in a cell, in ms; a missing one is as in [network].
+func delays(s *run.Settings) (ms [5][5]float64) {
+	for _, l := range s.Links {
+		for _, a := range l.From {
+			for _, b := range l.To {
+				ms[a][b] = float64(l.Delay.Mean()) / 1e6
+			}
+		}
+	}
+	return ms
+}
+
+func TestTablesOfRoundTripsAreReadAsTheyArePublished(t *testing.T) {
+	const csv = "Source,East US,West Europe,Japan East\nEast US,,85,166\nWest Europe,87.5,,232\nJapan East,171,,\n"
+	cells := strings.Split(strings.TrimSpace(csv), "\n")
+	markdown := "# Latency\n\n| Source | East US | West Europe |\n|---|---|---|\n| **East US** |  | 85 |\n| **West Europe** | 87.5 |  |\n| **Japan East** | 171 |  |\n" +
+		"\nAsia\n\n| Source | Japan East |\n|---|:---:|\n| **East US** | 166 |\n| **West Europe** | 232 |\n| **Japan East** |  |\n"
+	for name, text := range map[string]string{
+		"csv":                    csv,
+		"byte-order mark, CRLF":  "\ufeff" + strings.ReplaceAll(csv, "\n", "\r\n"),
+		"semicolons and commas":  strings.NewReplacer(",", ";", ".", ",").Replace(csv),
+		"tabs":                   strings.ReplaceAll(csv, ",", "\t"),
+		"a title, an empty line": "Latency (ms)\n\n" + csv,
+		"rows in another order":  strings.Join([]string{cells[0], cells[3], cells[1], cells[2]}, "\n"),
+		"units":                  strings.ReplaceAll(csv, "85", "85 ms"),
+		"dashes":                 strings.ReplaceAll(csv, ",,", ",-,"),
+		"markdown":               markdown,
+	} {
+		path := write(t, farApart)
+		if err := os.WriteFile("table", []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		all, err := Load([]string{path}, Options{})
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+			continue
+		}
+		got := delays(&all[0].Cells[0].Settings)
+		for _, x := range []struct {
+			from, to int
+			ms       float64
+		}{{1, 2, 42.5}, {2, 1, 43.75}, {4, 2, 42.5}, {1, 3, 83}, {3, 1, 85.5}, {2, 3, 116}, {3, 2, 116}, {1, 4, 0}} {
+			if got[x.from][x.to] != x.ms {
+				t.Errorf("%s: %d to %d takes %v ms, want %v", name, x.from, x.to, got[x.from][x.to], x.ms)
+			}
+		}
+		if all[0].Tables["table"] != text {
+			t.Errorf("%s: the scenario keeps %q", name, all[0].Tables)
+		}
+		again, err := LoadText("x.toml", all[0].Text, Options{Tables: all[0].Tables})
+		if err != nil || delays(&again.Cells[0].Settings) != got {
+			t.Errorf("%s: from the results: %v", name, err)
+		}
+	}
+}
+
+func TestMeasurementsAreDrawnAsOftenAsTheyOccurred(t *testing.T) {
+	for _, c := range []struct{ name, text, samples string }{
+		{"one column", "2ms\n4 ms\n4ms\n6000us\n", "samples(x.csv)"},
+		{"a unit in the header", "delay_ms\n2\n4\n4\n6\n", "samples(x.csv)"},
+		{"a histogram", "delay (ms);count\n2,0;1\n4,0;2\n6,0;1\n9,0;0\n", "samples(x.csv)"},
+		{"a column", "host,rtt_ms\na,4\na,8\nb,8\nb,12\n", "samples(x.csv, rtt_ms)/2"},
+		{"two columns", "n,us\n1,2000\n2,4000\n1,6000\n", "samples(x.csv, us, n)"},
+	} {
+		path := write(t, least+"[network]\ndelay = \""+c.samples+"\"\n")
+		if err := os.WriteFile("x.csv", []byte(c.text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		all, err := Load([]string{path}, Options{})
+		if err != nil {
+			t.Errorf("%s: %v", c.name, err)
+			continue
+		}
+		d := all[0].Cells[0].Settings.Network.Delay
+		most, _ := d.Most()
+		if ms := protocols.Time(time.Millisecond); d.Mean() != 4*ms || d.Least() != 2*ms || most != 6*ms || d.String() != c.samples {
+			t.Errorf("%s: %v with mean %v from %v to %v", c.name, d, d.Mean(), d.Least(), most)
+		}
+	}
+}
+
+func TestWhatIsWrongWithATableIsSaid(t *testing.T) {
+	for _, c := range []struct{ name, text, value, want string }{
+		{"no such file", "", "samples(none.csv)", "x.toml:11: network.delay: the file none.csv does not exist; put it into the scenario's folder"},
+		{"no unit", "4\n5\n", "samples(x.csv)", `x.toml:11: network.delay: x.csv, line 1: "4" has no unit; write one into the header, for instance delay_ms`},
+		{"words", "ms\nfast\n", "samples(x.csv)", `x.toml:11: network.delay: x.csv, line 2: "fast" is not a time; write for instance 12.5`},
+		{"several columns", "at,rtt_ms\n1,2\n", "samples(x.csv)", `x.toml:11: network.delay: x.csv has several columns; name one, for instance "samples(x.csv, rtt_ms)"`},
+		{"a column that is not there", "at,rtt_ms\n1,2\n", "samples(x.csv, rtt)", `x.toml:11: network.delay: x.csv has no column "rtt"; the nearest is at`},
+		{"an empty file", "\n", "samples(x.csv)", "x.toml:11: network.delay: x.csv is empty; write one time in each line"},
+		{"a large file", strings.Repeat("1ms\n", 1<<18+1), "samples(x.csv)", "x.toml:11: network.delay: the file x.csv is larger than 1 MiB; remove rows, or replace equal values by their number in a second column"},
+	} {
+		path := write(t, least+"[network]\ndelay = \""+c.value+"\"\n")
+		if err := os.WriteFile("x.csv", []byte(c.text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Load([]string{path}, Options{}); err == nil || err.Error() != c.want {
+			t.Errorf("%s\ngot  %v\nwant %s", c.name, err, c.want)
+		}
+	}
+	for _, c := range []struct{ name, text, want string }{
+		{"a region that is not there", "x,East US,West Europe\nWest Europe,87,\n", `x.toml:13: network.rtt: table has no region "Japan East"; the nearest is `},
+		{"a missing time", "x,East US,West Europe,Japan East\nWest Europe,87,,\n", "x.toml:13: network.rtt: table has no time between Japan East and East US; add it, or choose other regions"},
+	} {
+		path := write(t, farApart)
+		if err := os.WriteFile("table", []byte(c.text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if _, err := Load([]string{path}, Options{}); err == nil || !strings.HasPrefix(err.Error(), c.want) {
+			t.Errorf("%s\ngot  %v\nwant %s", c.name, err, c.want)
+		}
+	}
+}
+
+func FuzzTables(f *testing.F) {
+	f.Add("Source,us,eu\nus,,85\neu,87.5,\n", "us,eu")
+	f.Add("\n| x | us |\n|---|---|\n| **eu** | 3 ms |\n", "us,eu")
+	f.Add("delay_ms;count\n2,0;1\n", "delay_ms, count")
+	f.Fuzz(func(t *testing.T, text, names string) {
+		if trips, err := roundTrips("x", text, strings.Split(names, ",")); err == nil {
+			for pair, at := range trips {
+				if at < 0 || at > protocols.Time(longest) {
+					t.Errorf("%v take %v", pair, at)
+				}
+			}
+		}
+		d, is, err := (&source{tables: map[string]string{"x": text}}).samples("samples(x, " + names + ")")
+		if most, _ := d.Most(); is && err == nil && (d.Least() < 0 || most > protocols.Time(longest) || d.Mean() < d.Least() || d.Mean() > most) {
+			t.Errorf("%v to %v, mean %v", d.Least(), most, d.Mean())
+		}
+	})
+}

@@ -1,0 +1,113 @@
+package scenario
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"raftzab/plots/figure"
+)
+
+func TestReadmeHasTheIndexOfAllScenarios(t *testing.T) {
+	inReadme(t, "index", "the scenario files", Index(all(t), committedFigures(t)))
+}
+
+func TestEveryScenarioSaysHowLongItTakes(t *testing.T) {
+	for _, s := range all(t) {
+		if s.Minutes == 0 {
+			t.Errorf("%s has no minutes; write how long it took, by run.json of a run on two cores, or about how long it will, by raftzab check", s.Path)
+		}
+	}
+}
+
+func TestTheIndexHasWhatAScenarioSays(t *testing.T) {
+	got := Index([]*Scenario{
+		{Name: "late", Question: "Later?", Claims: []string{"E6"}},
+		{Name: "early", Question: "How early?", Claims: []string{"E4", "R2"}, Minutes: 2.5},
+	}, func(name string) []string { return []string{name + ".png", "b.png"} })
+	want := "| How early? | [early](early.toml) | E4, R2 | early.png, b.png | `raftzab run experiments/early.toml` | 2.5 |\n" +
+		"| Later? | [late](late.toml) | E6 | late.png, b.png | `raftzab run experiments/late.toml` |  |\n"
+	if !strings.Contains(got, want) {
+		t.Errorf("got\n%s\nwant in it\n%s", got, want)
+	}
+	for _, c := range Claims {
+		if !strings.Contains(got, "\n| "+c.ID+" | ") {
+			t.Errorf("%s is not there", c.ID)
+		}
+	}
+}
+
+func all(t *testing.T) []*Scenario {
+	t.Helper()
+	paths, _ := filepath.Glob("*.toml")
+	scenarios, err := Load(paths, Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return scenarios
+}
+
+// committedFigures links the figures that the repository holds: a run of one's own
+// leaves some too, of which the page says nothing.
+func committedFigures(t *testing.T) func(name string) []string {
+	t.Helper()
+	listed, err := exec.Command("git", "ls-files", "../results/reference").Output()
+	if err != nil {
+		t.Skip("which results are committed is git's to say, and it is not here: ", err)
+	}
+	return func(name string) (links []string) {
+		for path := range strings.Lines(string(listed)) {
+			path = strings.TrimSpace(path)
+			stem, captioned := strings.CutSuffix(path, ".txt")
+			if ok, _ := filepath.Match("../results/reference/"+name+"/figures/*.txt", path); !ok || !captioned {
+				continue
+			}
+			ending := ".png"
+			if !strings.Contains(string(listed), stem+ending) { // it is a table
+				ending = ".csv"
+			}
+			links = append(links, fmt.Sprintf("[%s](%s)", filepath.Base(stem), stem+ending))
+		}
+		return links
+	}
+}
+
+// The page has an example of each mark; a reader copies them.
+func TestTheExamplesOfFiguresAreRight(t *testing.T) {
+	page, err := os.ReadFile("../docs/figures.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, rest, _ := strings.Cut(string(page), "One example of each:\n\n```toml\n")
+	examples, _, found := strings.Cut(rest, "```")
+	if !found {
+		t.Fatal("docs/figures.md has no examples")
+	}
+	text := `title = "T"
+question = "Q?"
+seed = 1
+[[run]]
+mode = "sim"
+systems = ["raft", "zab"]
+trials = 1
+[cluster]
+voters = 5
+[[case]]
+name = "a"
+"network.loss" = 0.0
+[sweep]
+"raft.election_timeout" = ["150ms-300ms", "1s-2s"]
+"cluster.voters" = [3, 5]
+` + examples
+	if _, err := LoadText("examples.toml", []byte(text), Options{}); err != nil {
+		t.Error(err)
+	}
+	for _, mark := range []string{figure.Line, figure.Dots, figure.CDF, figure.Phases, figure.Table, figure.Timeline, figure.Rate, figure.Visibility} {
+		if !strings.Contains(examples, `"`+mark+`"`) {
+			t.Errorf("there is no example of %s", mark)
+		}
+	}
+}

@@ -1,0 +1,140 @@
+package scenario
+
+// Who comes late, and what comes and goes.
+var badComing = []wrong{
+	// Absent servers.
+	{`servers that are nobody, twice`, `absent = [6, 4, 4]
+`,
+		`x.toml:10: cluster.absent[0]: there is no server 6, because cluster.voters is 5; name one from 1 to 5
+x.toml:10: cluster.absent[2]: 4 is listed twice; remove one`},
+	{`no majority to begin with`, `absent = [3, 4, 5]
+`,
+		`x.toml:10: cluster.absent: leaves 2 of 5 voters, which is not a majority, so there would be no leader; write at most 2 servers`},
+	{`a stage without all`, `absent = [5]
+behind = 1
+`,
+		`x.toml:10: cluster.absent: cannot be combined with cluster.behind or phase in a fault, which need all servers; remove one of them`},
+	{`a wait for a server that never starts`, `absent = [5]
+[[fault]]
+at = "2s"
+ready = true
+kind = "crash"
+target = "leader"
+`,
+		`x.toml:11: fault[0]: cannot be used while server 5 is absent; add an earlier fault of kind start`},
+	{`a start of a server that runs`, `[[fault]]
+at = "2s"
+kind = "start"
+target = "node:1"
+`,
+		`x.toml:10: fault[0]: starts node:1, which runs; start is only for servers in cluster.absent, once for each: add it there, or remove this`},
+	{`a start of whoever is there`, `[[fault]]
+at = "2s"
+kind = "start"
+target = "random"
+`,
+		`x.toml:13: fault[0].target: random is a running server, but kind = "start" needs one of cluster.absent; write for instance "node:5"`},
+	{`starts that come twice, or of who has crashed`, `absent = [5]
+[[fault]]
+at = "2s"
+kind = "start"
+target = "node:5"
+[[fault]]
+at = "3s"
+kind = "start"
+target = "node:5"
+[[fault]]
+at = "4s"
+kind = "crash"
+target = "node:5"
+[[fault]]
+at = "5s"
+kind = "start"
+target = "node:5"
+`,
+		`x.toml:15: fault[1]: starts node:5, which runs; start is only for servers in cluster.absent, once for each: add it there, or remove this
+x.toml:23: fault[3]: starts node:5, which is down since fault[2]; write kind = "restart"`},
+	{`what only those suffer who are there`, `absent = [4, 5]
+[[fault]]
+at = "2s"
+kind = "crash"
+target = "node:5"
+for = "500ms"
+[[fault]]
+at = "2s"
+kind = "restart"
+target = "node:4"
+[[fault]]
+at = "3s"
+kind = "chaos"
+for = "5s"
+`,
+		`x.toml:11: fault[0]: crashes node:5, which is absent; add an earlier fault of kind start
+x.toml:16: fault[1]: restarts node:4, which is absent; add an earlier fault of kind start
+x.toml:20: fault[2]: cannot be used while server 4 is absent; add an earlier fault of kind start
+x.toml:20: fault[2]: cannot be used while server 5 is absent; add an earlier fault of kind start`},
+	// Flaps.
+	{`a flap of nothing, for no time`, `[[fault]]
+at = "2s"
+kind = "flap"
+down = "10us"
+up = "constant(0s)"
+to = "leader"
+`,
+		`x.toml:10: fault[0].for: is missing, but kind = "flap" needs it; write for = "5s"
+x.toml:10: fault[0]: has no effect: kind = "flap" needs target or from; write one of them
+x.toml:13: fault[0].down: constant(10µs) must leave at least 1ms without the link; write for instance "uniform(200ms, 900ms)"
+x.toml:14: fault[0].up: constant(0s) must leave at least 1ms with the link; write for instance "uniform(200ms, 900ms)"
+x.toml:15: fault[0].to: needs "from"; write it, or remove this`},
+	{`a flap of a server and of some of its links`, `[[fault]]
+at = "2s"
+kind = "flap"
+for = "5s"
+down = "10ms"
+up = "10ms"
+target = "leader"
+from = "leader"
+`,
+		`x.toml:16: fault[0].target: cannot be combined with "from": write all links of a server, or links from some servers to others; remove one of them`},
+	{`cuts of links that flap`, `[[fault]]
+at = "2s"
+kind = "flap"
+for = "5s"
+down = "10ms"
+up = "10ms"
+target = "leader"
+[[fault]]
+at = "6s"
+kind = "isolate"
+target = "random"
+[[fault]]
+at = "7.5s"
+kind = "crash"
+target = "node:1"
+[[fault]]
+at = "6.5s"
+kind = "flap"
+for = "5s"
+down = "10ms"
+up = "10ms"
+from = "node:1"
+to = "node:2"
+`,
+		`x.toml:17: fault[1]: may occur while the links of fault[0] flap, and the two faults would repair each other; the first fault must end before the second begins
+x.toml:17: fault[1]: may occur while the links of fault[3] flap, and the two faults would repair each other; the first fault must end before the second begins
+x.toml:25: fault[3]: may occur while the links of fault[0] flap, and the two faults would repair each other; the first fault must end before the second begins`},
+	{`a flap where links have no faults`, `[[run]]
+mode = "live"
+systems = ["zab"]
+trials = 1
+loopback = true
+[[fault]]
+at = "2s"
+kind = "flap"
+for = "5s"
+down = "10ms"
+up = "10ms"
+target = "leader"
+`,
+		`x.toml:17: fault[0].kind: not supported by zab: no fault of kind flap when live on loopback; write another kind, or remove zab from systems`},
+}

@@ -1,0 +1,217 @@
+package scenario
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/BurntSushi/toml"
+
+	"raftzab"
+	"raftzab/internal/glob"
+)
+
+// largest is the size in bytes from which on a file is no scenario.
+const largest = 1 << 20
+
+// Load reads and expands scenarios: files, or built-in ones by name. An error is of type
+// Problems: all that is wrong with all files and flags.
+func Load(paths []string, o Options) ([]*Scenario, error) {
+	var files []*source
+	for _, path := range paths {
+		files = append(files, open(path))
+	}
+	return loadAll(files, o)
+}
+
+// LoadText is Load of a text, as a manifest keeps it; path is what errors call it and
+// what its cells are from, and names the scenario. A claim in it may lack a verdict, as in
+// the files of earlier versions.
+func LoadText(path string, text []byte, o Options) (*Scenario, error) {
+	f := &source{path: path, name: nameOf(path), kept: true, tables: o.Tables, r: &report{}}
+	f.plant(text)
+	all, err := loadAll([]*source{f}, o)
+	if err != nil {
+		return nil, err
+	}
+	return all[0], nil
+}
+
+func loadAll(files []*source, o Options) ([]*Scenario, error) {
+	var all Problems
+	flags := &report{}
+	sets := parseSets(o.Set, flags)
+	if o.Tier != "" && o.Tier != Quick && o.Tier != Full {
+		flags.add(origin{file: "--tier"}, "%q is not a tier; write quick or full", o.Tier)
+	}
+	if o.Trials < 0 {
+		flags.add(origin{file: "--trials"}, "%d is too small; write 1 or more", o.Trials)
+	}
+	for i, f := range files {
+		for _, other := range files[:i] {
+			if other.name == f.name && other.root != nil && f.root != nil {
+				f.r.add(origin{file: f.path}, "has the same name as %s, and so the same results folder; rename one of them", other.path)
+			}
+		}
+		if f.root != nil {
+			f.read(sets, o)
+			f.judge(o)
+		}
+	}
+	choose(files, o, flags)
+	all = append(all, flags.found...)
+	var out []*Scenario
+	for _, f := range files {
+		for _, p := range f.r.sorted() {
+			if !slices.Contains(all, p) {
+				all = append(all, p)
+			}
+		}
+		if f.scenario != nil {
+			f.scenario.warnings, f.scenario.Tables = f.r.warned.sorted(), f.tables
+			f.scenario.advice = f.r.advised.sorted()
+		}
+		out = append(out, f.scenario)
+	}
+	if len(all) > 0 {
+		return nil, all
+	}
+	return out, nil
+}
+
+// A source is a file on its way to a scenario.
+type source struct {
+	path, name string
+	kept       bool // in a manifest: a file of an earlier version
+	rulesOnly  bool // cells do not matter
+	tables     map[string]string
+	text       []byte
+	root       *node // nil: not read, or no TOML
+	r          *report
+	scenario   *Scenario
+	expansion  *expansion
+
+	systems, modes, cases []string // what it names, for flags to choose from
+}
+
+func nameOf(path string) string { return strings.TrimSuffix(filepath.Base(path), ".toml") }
+
+// open reads a file as far as its tree.
+func open(path string) *source {
+	f := &source{path: path, name: nameOf(path), r: &report{}}
+	whole := origin{file: path}
+	if name := raftzab.BuiltIn(path); name != "" {
+		text, err := fs.ReadFile(raftzab.Scenarios, name+".toml")
+		if err != nil {
+			panic(err) // it is part of this program
+		}
+		f.path = name
+		f.plant(text)
+		return f
+	}
+	text, err := readLimited(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		f.r.add(whole, "there is no such file%s", neighbour(path))
+		return f
+	case errors.Is(err, errFolder):
+		f.r.add(whole, "is a folder; name a scenario file, for instance %s", filepath.Join(path, "election-latency.toml"))
+		return f
+	case errors.Is(err, errLarge):
+		f.r.add(whole, "is larger than 1 MiB, so it is not a scenario; name a scenario file")
+		return f
+	case err != nil:
+		f.r.add(whole, "cannot be read (%v); check the name and its permissions", err)
+		return f
+	}
+	f.plant(text)
+	return f
+}
+
+// plant makes the tree of a text.
+func (f *source) plant(text []byte) {
+	path, whole := f.path, origin{file: f.path}
+	f.text = text
+	s := scan(string(text))
+	if s.tooDeep > 0 {
+		f.r.add(origin{path, s.tooDeep, ""}, "has more than %d nested brackets; remove some", deepest)
+		return
+	}
+	tree, keys, err := parse(string(text))
+	if err != nil {
+		var syntax toml.ParseError
+		if !errors.As(err, &syntax) {
+			f.r.add(whole, "is not valid TOML: %v; see the other scenarios for the format", err)
+			return
+		}
+		remedy := `text and durations need quotes (warmup = "1s"), and each key may occur only once in its section`
+		if slices.ContainsFunc([]string{"UTF", "0x0d", `\u00a0`}, func(sign string) bool { return strings.Contains(syntax.Message, sign) }) {
+			remedy = "the file has characters that look like others or another encoding; save it as UTF-8 text"
+		}
+		f.r.add(s.on(path, max(1, syntax.Position.Line)), "is not valid TOML: %s; %s", strings.TrimSuffix(syntax.Message, "."), remedy)
+		return
+	}
+	f.root = locate(path, tree, keys, s)
+	f.root.at.line = 1
+}
+
+// parse lets the library read text. It panics where it meets a bug of its own.
+func parse(text string) (tree map[string]any, keys []toml.Key, err error) {
+	defer func() {
+		if p := recover(); p != nil {
+			err = fmt.Errorf("parser error: %v", p)
+		}
+	}()
+	meta, err := toml.Decode(text, &tree)
+	return tree, meta.Keys(), err
+}
+
+var (
+	errFolder = errors.New("a folder")
+	errLarge  = errors.New("too large")
+)
+
+// readLimited reads a file that is not too large; of one that is, nothing.
+func readLimited(path string) ([]byte, error) {
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	switch {
+	case err != nil:
+		return nil, err
+	case info.IsDir():
+		return nil, errFolder
+	case info.Size() > largest:
+		return nil, errLarge
+	}
+	text, err := io.ReadAll(io.LimitReader(file, largest+1)) // a device says that it is empty
+	if len(text) > largest {
+		return nil, errLarge
+	}
+	return text, err
+}
+
+// neighbour names the scenario that is probably meant: of the same folder, or a built-in one.
+func neighbour(path string) string {
+	files := glob.In(filepath.Dir(path), "*.toml")
+	switch name := raftzab.BuiltIn(nameOf(path)); {
+	case name != "":
+		return "; the built-in scenario is called " + name
+	case filepath.Base(path) == path && filepath.Ext(path) == "":
+		return " or built-in scenario; the nearest is " + nearest(path, append(files, raftzab.ScenarioNames()...))
+	case len(files) == 0:
+		return "; name a scenario file, for instance experiments/election-latency.toml"
+	}
+	for i := range files {
+		files[i] = filepath.Base(files[i])
+	}
+	return "; the nearest there is " + filepath.Join(filepath.Dir(path), nearest(filepath.Base(path), files))
+}

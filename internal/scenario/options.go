@@ -1,0 +1,116 @@
+package scenario
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/BurntSushi/toml"
+
+	"raftzab/bench/run"
+)
+
+// Options are the flags of the command that change what runs. Zero values leave
+// all as the files have it.
+type Options struct {
+	Set     []string // key=value, for any key of a scenario
+	Trials  int      // of every cell
+	Seed    *uint64
+	Systems []string // only these
+	Mode    string   // only this
+	Case    string   // only this
+	Tier    string   // Quick or Full; empty: Full
+
+	Tables map[string]string // for LoadText: what the Scenario had
+}
+
+// parseSets reads the flags --set key=value. A value is TOML; what is no TOML is text.
+func parseSets(flags []string, r *report) (out []assignment) {
+	for _, s := range flags {
+		path, text, ok := strings.Cut(s, "=")
+		path = strings.TrimSpace(path)
+		where := origin{file: "--set", key: path}
+		if !ok || path == "" {
+			r.add(origin{file: "--set"}, "%q is not of the form key=value; write for instance --set network.loss=0.1", s)
+			continue
+		}
+		st, err := steps(path)
+		if err != nil {
+			r.add(where, "%v", err)
+			continue
+		}
+		f, err := at(documentType, st)
+		if err != nil {
+			r.add(where, "%v", err)
+			continue
+		}
+		var tree struct{ Value any }
+		if _, err := toml.Decode("Value = "+text, &tree); err != nil || strings.Contains(text, "\n") {
+			tree.Value = strings.TrimSpace(text)
+		}
+		n := convert("--set", "", tree.Value, &scanner{}).from(where)
+		if scratch := (&decoder{r: r, part: true}); !scratch.fits(n, f) {
+			continue
+		}
+		if i := slices.IndexFunc(out, func(a assignment) bool { return a.path == path }); i >= 0 {
+			r.add(where, "is set twice; remove one")
+			continue
+		}
+		out = append(out, assignment{path, n})
+	}
+	return out
+}
+
+// choose keeps the cells that the flags ask for. A name that no file has is a
+// problem; that a file has none of the cells is one if no file has any.
+func choose(files []*source, o Options, r *report) {
+	check := func(flag, name string, names func(*source) []string, all []string) bool {
+		for _, f := range files {
+			if f.root == nil || slices.Contains(names(f), name) {
+				return true
+			}
+			all = append(all, names(f)...)
+		}
+		if len(all) == 0 {
+			if slices.ContainsFunc(files, func(f *source) bool { return len(f.r.found) > 0 }) {
+				return false // the file has worse problems
+			}
+			r.add(origin{file: flag}, "%q: these files have none; remove the flag", name)
+			return false
+		}
+		slices.Sort(all)
+		r.add(origin{file: flag}, "%q is not in these files; the nearest is %s", name, nearest(name, all))
+		return false
+	}
+	ok := true
+	for _, s := range o.Systems {
+		ok = check("--systems", s, func(f *source) []string { return f.systems }, nil) && ok
+	}
+	if o.Mode != "" {
+		ok = check("--mode", o.Mode, func(f *source) []string { return f.modes }, nil) && ok
+	}
+	if o.Case != "" {
+		ok = check("--case", o.Case, func(f *source) []string { return f.cases }, nil) && ok
+	}
+	if !ok || o.Mode == "" && o.Case == "" && len(o.Systems) == 0 {
+		return
+	}
+	for _, f := range files {
+		if f.scenario == nil || len(f.scenario.Cells)+len(f.scenario.skipped) > 0 || len(f.r.found) > 0 {
+			return
+		}
+	}
+	r.add(origin{file: cmp.Or(flagOf(o.Case, "--case"), flagOf(o.Mode, "--mode"), "--systems")}, "these flags leave nothing to run; raftzab check without them shows all cells")
+}
+
+func flagOf(value, flag string) string {
+	if value == "" {
+		return ""
+	}
+	return flag
+}
+
+// wanted reports whether the flags let a cell through.
+func (o *Options) wanted(mode run.Mode, cases, system string) bool {
+	return (o.Mode == "" || o.Mode == string(mode)) && (o.Case == "" || o.Case == cases) && (len(o.Systems) == 0 || slices.Contains(o.Systems, system))
+}

@@ -1,0 +1,113 @@
+package scenario
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftzab/protocols"
+)
+
+const flaky = `title = "t"
+question = "q?"
+seed = 1
+[[run]]
+mode = "sim"
+systems = ["raft", "zab"]
+trials = 3
+[cluster]
+voters = 5
+regions = ["us", "us", "eu", "eu", "asia"]
+[network]
+delay = "1ms"
+[clients]
+region = "asia"
+[raft]
+election_timeout = "1s-2s"
+[probe]
+interval = "20ms"
+[[link]]
+from = "us"
+to = ["eu", 5]
+both = true
+delay = "40ms"
+[[fault]]
+at = "3s"
+kind = "flap"
+from = "us"
+to = "eu"
+both = true
+for = "20s"
+down = "1s"
+up = "4s"
+[[fault]]
+at = "3s"
+kind = "flap"
+from = [1, 2]
+to = "asia"
+for = "20s"
+down = "1s"
+up = "4s"
+`
+
+func TestKeysNameServersByTheirRegions(t *testing.T) {
+	s := load(t, flaky, Options{}).Cells[0].Settings
+	if l := s.Links[0]; !slices.Equal(l.From, []protocols.NodeID{1, 2}) || !slices.Equal(l.To, []protocols.NodeID{3, 4, 5}) {
+		t.Errorf("link from %v to %v", l.From, l.To)
+	}
+	for i, want := range []string{"nodes:1,2 nodes:3,4", "nodes:1,2 node:5"} {
+		if f := s.Faults[i]; f.From.String()+" "+f.To.String() != want {
+			t.Errorf("fault[%d] from %v to %v", i, f.From, f.To)
+		}
+	}
+}
+
+func TestWhatIsWrongWithRegionsIsSaid(t *testing.T) {
+	for _, c := range []struct{ name, old, put, want string }{
+		{"too few", `"us", "us", "eu"`, `"us", "eu"`, "cluster.regions: names the regions of 4 servers, but there are 5; write one for each server"},
+		{"no region of clients", `region = "asia"`, `region = "asi"`, `clients.region: no server is in "asi"; the nearest is asia`},
+		{"clients in two places", `region = "asia"`, "region = \"asia\"\ndelay = \"1ms\"", "clients.region: cannot be combined with delay, because both say how far the clients are; remove one of them"},
+		{"links that flap twice", `to = "asia"`, `to = "eu"`, "fault[1]: may occur while the links of fault[0] flap, and the two faults would repair each other; the first fault must end before the second begins"},
+		{"an unknown region", `to = "asia"`, `to = "asio"`, `fault[1].to: "asio" is not a target`},
+	} {
+		_, err := Load([]string{write(t, strings.Replace(flaky, c.old, c.put, 1))}, Options{})
+		if err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s\ngot  %v\nwant %s", c.name, err, c.want)
+		}
+	}
+}
+
+func TestTimeoutsThatAreTooShortAreNamed(t *testing.T) {
+	for _, c := range []struct{ name, add, want string }{
+		{"a fast network", "", ""},
+		{"far apart", "[network]\ndelay = \"100ms\"\n", "raft can time out after 150ms, but a round trip to a majority takes 200ms"},
+		{"two of five far away", "[[link]]\nfrom = [4, 5]\nto = [1, 2, 3]\nboth = true\ndelay = \"1ms\"\n", ""},
+		{"late heartbeats", "[network]\ndelay = \"uniform(1ms, 90ms)\"\n", "raft can time out after 150ms, but heartbeats come every 75ms and can be late by 8"},
+		{"loss", "[network]\nloss = 0.01\n", "raft can time out after 150ms, but a lost packet delays heartbeats by network.rto_min (200ms)"},
+		{"loss of datagrams", "[network]\nloss = 0.01\nchannel = \"datagram\"\n", ""},
+		{"a long timeout", "[network]\ndelay = \"100ms\"\nloss = 0.01\n[raft]\nelection_timeout = \"1s-2s\"\n", ""},
+	} {
+		if got := load(t, least+c.add, Options{}).Advice().Error(); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("%s\ngot  %s\nwant %s", c.name, got, c.want)
+		}
+	}
+}
+
+// A case that takes its measurements from a file is right whatever flags choose.
+func TestFlagsDoNotHideATable(t *testing.T) {
+	path := write(t, least+"[[case]]\nname = \"a\"\n\"disk.fsync\" = \"samples(x.csv)\"\n[[case]]\nname = \"b\"\n[[figure]]\nname = \"f\"\nmark = \"cdf\"\ny = \"elect_ms\"\n")
+	if err := os.WriteFile("x.csv", []byte("5ms\n6ms\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := Load([]string{path}, Options{Mode: "sim"}); err != nil {
+		t.Error(err)
+	}
+	if err := os.WriteFile("x.csv", []byte("5\n6\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	want := `x.toml:12: case[0]."disk.fsync": x.csv, line 1: "5" has no unit; write one into the header, for instance delay_ms`
+	if _, err := Load([]string{path}, Options{Mode: "sim"}); err == nil || err.Error() != want {
+		t.Errorf("got  %v\nwant %s", err, want)
+	}
+}

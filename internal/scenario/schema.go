@@ -1,0 +1,277 @@
+package scenario
+
+import (
+	"encoding"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"sync"
+
+	"raftzab/bench/run"
+	"raftzab/plots/figure"
+)
+
+// A document is a scenario file. What it says about cells is run.Settings, and
+// the tags there and here are the whole schema: the decoder reads by them,
+// and Reference is made of them.
+type document struct {
+	Title    string   `toml:"title" required:"true" example:"\"Split votes\"" doc:"title of the experiment; figures without a title of their own use it"`
+	Question string   `toml:"question" required:"true" example:"\"How often are votes shared out?\"" doc:"question that the experiment answers"`
+	Claims   []string `toml:"claims" example:"[\"R3\"]" doc:"claims that the experiment tests: R1-R11, D1-D5, E1-E6"`
+	Minutes  float64  `toml:"minutes" doc:"approximate duration in minutes on two cores; for information only"`
+	Seed     uint64   `toml:"seed" required:"true" doc:"seed of all random numbers of all trials"`
+	Runs     []entry  `toml:"run" doc:"systems to run; at least one section"`
+	settings
+	Cases    *node           `toml:"case" doc:"settings that belong together: a name, an optional label for figures, and any keys, written as \"network.loss\" or \"fault[0].kind\". Each case runs with all systems that use at least one of its keys; one without keys runs with all"`
+	Figures  []figure.Figure `toml:"figure" doc:"a figure of the results; changing it does not change the run. Default: figures that fit the scenario. See Figures, above"`
+	Verdicts []stated        `toml:"verdict" doc:"a rule that evaluates a part of a claim with the data; each claim in claims needs at least one. See Verdicts, above"`
+	Quick    *node           `toml:"quick" doc:"cases and swept values of the quick tier: cases = [names], and lists of values for swept keys, such as \"cluster.voters\" = [3]. Default: all"`
+	Sweep    *node           `toml:"sweep" doc:"lists of values for any keys, such as \"cluster.voters\" = [3, 5]. All combinations run. A system runs with the swept keys that it uses, and once if it uses none"`
+}
+
+// settings are what cases, sweeps and flags may vary.
+type settings struct {
+	run.Settings
+	Etcd         run.Raft `toml:"etcd" doc:"keys of [raft], for etcd only"`
+	Hashicorp    run.Raft `toml:"hashicorp" doc:"keys of [raft], for hashicorp only"`
+	EtcdServer   run.Raft `toml:"etcd-server" doc:"keys of [raft], for etcd-server only"`
+	ConsulServer run.Raft `toml:"consul-server" doc:"keys of [raft], for consul-server only"`
+	Zookeeper    run.Zab  `toml:"zookeeper" doc:"keys of [zab], for zookeeper only"`
+	Mixed        run.Zab  `toml:"mixed" doc:"keys of [zab], for mixed only"`
+}
+
+// An entry is one [[run]].
+type entry struct {
+	Mode        string   `toml:"mode" required:"true" oneof:"sim,live,conversation" doc:"\"sim\": simulated time. \"live\": real processes. \"conversation\": the scripts in raft/testdata or zab/testdata; other sections do not affect them."`
+	Systems     []string `toml:"systems" required:"true" example:"[\"raft\", \"zab\"]" doc:"raft, zab and hashicorp (sim or live), etcd (sim), etcd-server, consul-server, zookeeper and mixed (live); mixed is ZooKeeper with some servers of this project"`
+	Trials      int      `toml:"trials" required:"true" example:"1000" least:"1" doc:"number of trials per cell (a combination of mode, system, case and swept values); 1 for conversations"`
+	Quick       *int     `toml:"quick" least:"0" doc:"number of trials per cell in the quick tier (raftzab run --tier quick); 0: only the full tier has this run; default: as trials"`
+	Cases       []string `toml:"cases" example:"[\"crash\"]" doc:"names of the cases to run; for conversations, names of the files without .txt; default: all"`
+	Unsupported string   `toml:"unsupported" oneof:"skip" doc:"\"skip\": skip cells with a setting that the system does not support, and list them in the manifest; default: this is an error"`
+	Turns       bool     `toml:"turns" doc:"live: run the first trial of each cell, then the second of each, and so on, so that disturbances of the machine affect all cells alike. All servers run during this time. Cells that differ only in the operations of [workload], but not in clients and keys, share their servers. Default: one cell at a time, with its trials of one start; then the next cell."`
+	Boots       *int     `toml:"boots" least:"1" doc:"live: number of times that the servers of a cell start, each time for an equal part of the trials. Trials after the same start resemble each other, so intervals are based on the starts. At most the number of trials. Default: 6, or 1 with fewer than 6 trials. With cluster.absent, servers start for each trial."`
+	Loopback    bool     `toml:"loopback" doc:"live. true: all processes use the loopback interface; [network], [[link]], [clients] and the distances of [writers] and [readers] have no effect, and links have no faults. false: each server, and the clients together, have a network namespace, and a switch between them applies these sections"`
+	Sweep       *node    `toml:"sweep" doc:"values of [sweep] that this run keeps, such as { \"cluster.voters\" = [3] }. So live marks can stand on a simulated line with more points. Default: all"`
+	QuickSweep  *node    `toml:"quick_sweep" doc:"of these, the values that this run keeps in the quick tier; default: all"`
+	Set         *node    `toml:"set" doc:"settings of this run alone, such as { warmup = \"5s\" }. They are not in the data files, only in the manifest. So use a case for what figures should compare. Default: none"`
+
+	sweep, quickSweep selection // Sweep, QuickSweep and Set, once they are read
+	sets              []assignment
+}
+
+// A stated is one [[verdict]]: verdict.Rule as a file has it.
+type stated struct {
+	Claim   string   `toml:"claim" required:"true" example:"\"E4\"" doc:"one of claims"`
+	Main    bool     `toml:"main" doc:"this rule alone decides the claim; the claim's other rules are listed below it. One rule of a claim can have it, in one scenario. Default: the claim is made of all its rules"`
+	Says    string   `toml:"says" required:"true" example:"\"One round of Zab always elects a leader.\"" doc:"the part of the claim that is tested, as a sentence"`
+	Number  string   `toml:"number" example:"\"share of elections with one round\"" doc:"the number in the first comparison of holds, in words, for the report"`
+	N       int      `toml:"n" required:"true" example:"1000" least:"1" doc:"minimum number of trials in each cell that the rule uses; with fewer, the result is \"not measured\""`
+	Each    []string `toml:"each" example:"[\"cluster.voters\"]" doc:"mode, case or swept keys: the rule must be true for each combination of their values; default: it is evaluated once"`
+	Holds   string   `toml:"holds" required:"true" example:"\"share(zab.rounds == 1) == 1\"" doc:"expression; if it is true, the claim holds"`
+	Limited string   `toml:"limited" example:"\"share(zab.rounds == 1) > 0.99\"" doc:"expression; if holds is false and this is true, the claim holds with a limit. If both are false, the claim is refuted."`
+	Limit   string   `toml:"limit" example:"\"in all but 1 % of elections\"" doc:"the limit, in words"`
+	Refuted string   `toml:"refuted" example:"\"high(share(zab.rounds == 1)) < 0.9\"" doc:"expression; if the two others are false, the claim is refuted only if this is true, otherwise it is \"undecided\". Default: refuted if both are false at either end of each interval."`
+}
+
+// A field is one key of the schema.
+type field struct {
+	name     string
+	index    []int
+	typ      reflect.Type
+	doc      string
+	standard string // the default, as text
+	unit     string
+	example  string
+	least    string
+	most     string
+	oneof    []string
+	required bool
+}
+
+// fieldsOf has the fields of each type that was asked for: to read all tags anew for each key
+// takes most of the time in which scenarios are loaded.
+var fieldsOf sync.Map
+
+// fields lists the keys of a section in the order of its type, those of embedded
+// types where they stand.
+func fields(t reflect.Type) []field {
+	if all, ok := fieldsOf.Load(t); ok {
+		return all.([]field)
+	}
+	var out []field
+	for _, f := range reflect.VisibleFields(t) {
+		name, ok := f.Tag.Lookup("toml")
+		if !ok {
+			continue
+		}
+		name, _, _ = strings.Cut(name, ",")
+		x := field{name: name, index: f.Index, typ: f.Type, doc: f.Tag.Get("doc"), standard: f.Tag.Get("default"), unit: f.Tag.Get("unit"),
+			example: f.Tag.Get("example"), least: f.Tag.Get("least"), most: f.Tag.Get("most"), required: f.Tag.Get("required") != ""}
+		if t == figureType {
+			x.doc = figure.Docs[name]
+		}
+		if s := f.Tag.Get("oneof"); s != "" {
+			x.oneof = strings.Split(s, ",")
+		}
+		out = append(out, x)
+	}
+	fieldsOf.Store(t, out)
+	return out
+}
+
+func lookup(t reflect.Type, name string) (field, bool) {
+	for _, f := range fields(t) {
+		if f.name == name {
+			return f, true
+		}
+	}
+	return field{}, false
+}
+
+var (
+	textUnmarshaler = reflect.TypeFor[encoding.TextUnmarshaler]()
+	documentType    = reflect.TypeFor[document]()
+	settingsType    = reflect.TypeFor[settings]()
+	entryType       = reflect.TypeFor[entry]()
+	statedType      = reflect.TypeFor[stated]()
+	figureType      = reflect.TypeFor[figure.Figure]()
+	nodeType        = reflect.TypeFor[*node]()
+	plannedType     = reflect.TypeFor[run.Planned]()
+)
+
+func isText(t reflect.Type) bool { return reflect.PointerTo(t).Implements(textUnmarshaler) }
+
+// isSection reports whether t is a [section]; isList, whether it is an array of them.
+func isSection(t reflect.Type) bool { return t.Kind() == reflect.Struct && !isText(t) }
+func isList(t reflect.Type) bool    { return t.Kind() == reflect.Slice && isSection(t.Elem()) }
+
+// at returns the field that a path names under t, which is a single setting and
+// no section.
+func at(t reflect.Type, path []step) (field, error) {
+	section, said := "", ""
+	for i, st := range path {
+		f, ok := lookup(t, st.name)
+		if !ok {
+			return f, fmt.Errorf("unknown key; %s", suggest(section, said, st.name))
+		}
+		last := i == len(path)-1
+		section, said = join(section, st.name), join(said, st.name)
+		switch {
+		case isList(f.typ) && len(st.places) != 1:
+			return f, fmt.Errorf("%s is a list of sections; write for instance %s[0]%s", st.name, st.name, firstKey(f.typ.Elem()))
+		case !isList(f.typ) && st.places != nil:
+			return f, fmt.Errorf("%s can only be set as a whole; write it without [%d]", st.name, st.places[0])
+		case isList(f.typ) && !last:
+			t, said = f.typ.Elem(), element(said, st.places[0])
+		case isSection(f.typ) && !last:
+			t = f.typ
+		case isList(f.typ) || isSection(f.typ):
+			t := f.typ
+			if isList(t) {
+				t = t.Elem()
+			}
+			return f, fmt.Errorf("is a section; name a key in it, for instance %s%s", st, firstKey(t))
+		case f.typ == nodeType:
+			return f, fmt.Errorf("cannot be set here; change the scenario file")
+		case !last:
+			return f, fmt.Errorf("%s is not a section; end the key there", st.name)
+		default:
+			return f, nil
+		}
+	}
+	return field{}, fmt.Errorf("is empty; name a key")
+}
+
+func firstKey(t reflect.Type) string { return "." + fields(t)[0].name }
+
+// A known is a key that exists.
+type known struct{ section, name string }
+
+// every key of the schema, sections included, in its order.
+var every = func() (out []known) {
+	var walk func(t reflect.Type, section string)
+	walk = func(t reflect.Type, section string) {
+		for _, f := range fields(t) {
+			out = append(out, known{section, f.name})
+			if isSection(f.typ) {
+				walk(f.typ, join(section, f.name))
+			} else if isList(f.typ) {
+				walk(f.typ.Elem(), join(section, f.name))
+			}
+		}
+	}
+	walk(documentType, "")
+	return out
+}()
+
+// Keys lists all keys that a flag can set, in the order of the schema. Of a list of sections it has the
+// keys of the first: fault[0].kind.
+func Keys() (keys []string) {
+	var walk func(t reflect.Type, section string)
+	walk = func(t reflect.Type, section string) {
+		for _, f := range fields(t) {
+			switch name := join(section, f.name); {
+			case isSection(f.typ):
+				walk(f.typ, name)
+			case isList(f.typ):
+				walk(f.typ.Elem(), name+"[0]")
+			case f.typ != nodeType:
+				keys = append(keys, name)
+			}
+		}
+	}
+	walk(documentType, "")
+	return keys
+}
+
+// instead has what to write for keys that other programs have.
+var instead = map[string]string{
+	"jitter": `write the jitter into %s.delay, for instance delay = "uniform(4ms, 6ms)"`,
+}
+
+// suggest names the known key that is probably meant by name in section: one that differs
+// in few letters, or has the right name and is in another section. If there is none, it
+// lists the keys of the section. said is the section with places in lists.
+func suggest(section, said, name string) string {
+	own := keysOf(section)
+	if text, ok := instead[name]; ok && slices.Contains(own, "delay") {
+		return fmt.Sprintf(text, said)
+	}
+	best, least := known{}, -1
+	for _, k := range every {
+		d := distance(name, k.name)
+		switch {
+		case k.section == section && d <= (len(name)+2)/3:
+			d *= 2
+		case k.section != section && d <= len(name)/4:
+			d = 2*d + 1
+		default:
+			continue
+		}
+		if least < 0 || d < least {
+			best, least = k, d
+		}
+	}
+	switch {
+	case least < 0 && section != "" && len(own) <= 12:
+		return fmt.Sprintf("[%s] has the keys %s", section, strings.Join(own, ", "))
+	case least < 0:
+		return "experiments/README.md describes all keys"
+	case best.section == section:
+		return "the nearest is " + join(said, best.name)
+	case best.section == "":
+		return "the nearest is " + best.name + ", which stands above the first [section]"
+	}
+	return "the nearest is " + join(best.section, best.name)
+}
+
+// keysOf lists the keys of a section.
+func keysOf(section string) (names []string) {
+	for _, k := range every {
+		if k.section == section {
+			names = append(names, k.name)
+		}
+	}
+	return names
+}

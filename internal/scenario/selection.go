@@ -1,0 +1,127 @@
+package scenario
+
+import (
+	"slices"
+
+	"raftzab/bench/run"
+	"raftzab/results"
+)
+
+// A selection keeps some values of swept keys, as text. It keeps all values of the keys that it lacks.
+type selection map[string][]string
+
+// keeps reports whether the selection has the swept values of a cell.
+func (s selection) keeps(swept []results.Setting) bool {
+	return !slices.ContainsFunc(swept, func(w results.Setting) bool {
+		kept, ok := s[w.Key]
+		return ok && w.Value != "" && !slices.Contains(kept, w.Value)
+	})
+}
+
+// readSelection reads a table with lists of swept values, and of cases if withCases is true.
+func (x *expansion) readSelection(n *node, withCases bool) selection {
+	if n == nil {
+		return nil
+	}
+	keys, unknown, example := x.f.scenario.SweptKeys, "is not a swept key", `"cluster.voters" = [3]`
+	if withCases {
+		keys, unknown, example = append([]string{"cases"}, keys...), "is neither cases nor a swept key", `cases = ["crash"] or `+example
+	}
+	t, ok := n.value.(*table)
+	switch {
+	case len(keys) == 0:
+		x.f.r.add(n.at, "chooses values of [sweep], and there are none; write a [sweep], or remove it")
+		return nil
+	case !ok || len(t.names) == 0:
+		x.f.r.add(n.at, "is empty; write for instance %s, or remove it", example)
+		return nil
+	}
+	s := selection{}
+	for _, a := range flatten(t, "") {
+		list, ok := a.value.value.([]*node)
+		switch {
+		case !slices.Contains(keys, a.path):
+			x.f.r.add(a.value.at, "%s; the nearest is %s", unknown, nearest(a.path, keys))
+		case x.isSet(a.path): // a flag has replaced all values
+		case !ok || len(list) == 0:
+			x.f.r.add(a.value.at, "has no values; write a list")
+		default:
+			s[a.path] = x.among(list, x.choices(a.path))
+		}
+	}
+	return s
+}
+
+// among returns the values of a list as the file has them elsewhere.
+func (x *expansion) among(list []*node, choices []string) (kept []string) {
+	for _, v := range list {
+		switch text := v.text(); {
+		case slices.Contains(choices, text):
+			kept = append(kept, text)
+		case slices.Contains(choices, plain(text)):
+			kept = append(kept, plain(text))
+		default:
+			x.f.r.add(v.at, "%s is not a value in this file; the nearest is %s", text, nearest(text, choices))
+		}
+	}
+	return kept
+}
+
+// choices are the names of the cases, or the values of a swept key.
+func (x *expansion) choices(path string) (texts []string) {
+	if path == "cases" {
+		for _, c := range x.cases {
+			texts = append(texts, c.name)
+		}
+	}
+	for _, s := range x.sweep {
+		if s.path == path {
+			for _, v := range s.values {
+				texts = append(texts, v.text())
+			}
+		}
+	}
+	return texts
+}
+
+// isSet reports whether a flag gives a key its value.
+func (x *expansion) isSet(path string) bool {
+	return slices.ContainsFunc(x.sets, func(a assignment) bool { return a.path == path })
+}
+
+// readTables reads the tables sweep, quick_sweep and set of a [[run]].
+func (x *expansion) readTables(e *entry) {
+	for _, n := range []*node{e.Sweep, e.QuickSweep, e.Set} {
+		if n != nil && run.Mode(e.Mode) == run.Conversation {
+			x.f.r.add(n.at, "has no effect on conversations; remove it")
+			return
+		}
+	}
+	e.sweep, e.quickSweep = x.readSelection(e.Sweep, false), x.readSelection(e.QuickSweep, false)
+	for key, values := range e.quickSweep {
+		for _, v := range values {
+			if !e.sweep.keeps([]results.Setting{{Key: key, Value: v}}) {
+				x.f.r.add(e.QuickSweep.at, "%s is not in the sweep of this run; write one of its values", v)
+			}
+		}
+	}
+	if e.Set == nil {
+		return
+	}
+	t, ok := e.Set.value.(*table)
+	if !ok || len(t.names) == 0 {
+		x.f.r.add(e.Set.at, `is empty; write for instance set = { warmup = "5s" }, or remove it`)
+		return
+	}
+	for _, a := range flatten(t, "") {
+		inCase := func(c oneCase) bool {
+			return slices.ContainsFunc(c.sets, func(b assignment) bool { return b.path == a.path })
+		}
+		switch {
+		case slices.Contains(x.f.scenario.SweptKeys, a.path) || slices.ContainsFunc(x.cases, inCase):
+			x.f.r.add(a.value.at, "is also set by a case or by [sweep]; remove it from one of them")
+		case x.fits(a):
+			e.sets = append(e.sets, assignment{a.path, a.value.from(a.value.at)})
+		}
+	}
+}

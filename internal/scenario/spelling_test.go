@@ -1,0 +1,123 @@
+package scenario
+
+import (
+	"testing"
+
+	"raftzab/bench/random"
+)
+
+// People type blanks before units, and word processors turn hyphens into dashes.
+func TestDurationsAsPeopleWriteThem(t *testing.T) {
+	for _, c := range []struct{ value, want string }{
+		{"150ms-300ms", "150ms-300ms"},
+		{"150ms–300ms", "150ms-300ms"},
+		{"150ms — 300ms", "150ms-300ms"},
+		{"150 ms – 300 ms", "150ms-300ms"},
+		{"150\u00a0ms\u2009\u2013\u2009300\u202fms", "150ms-300ms"},
+		{"150-300 ms", "150ms-300ms"},
+		{"0.15–0.3s", "150ms-300ms"},
+	} {
+		s := load(t, least+"[raft]\nelection_timeout = \""+c.value+"\"\n", Options{})
+		if got := s.Cells[0].Settings.Raft.ElectionTimeout.String(); got != c.want {
+			t.Errorf("%q is read as %s", c.value, got)
+		}
+	}
+	for _, value := range []string{"1500ms", "1500 ms", " 1.5 s ", "1500\u00a0ms"} {
+		if got := load(t, least+"[probe]\ninterval = \""+value+"\"\n", Options{}).Cells[0].Settings.Probe.Interval.String(); got != "1.5s" {
+			t.Errorf("%q is read as %s", value, got)
+		}
+	}
+	want := random.Distribution{}
+	if err := want.UnmarshalText([]byte("uniform(4ms, 6ms)")); err != nil {
+		t.Fatal(err)
+	}
+	for _, value := range []string{"uniform(4 ms, 6 ms)", "uniform( 4 ms , 6 ms )"} {
+		if got := load(t, least+"[network]\ndelay = \""+value+"\"\n", Options{}).Cells[0].Settings.Network.Delay; got != want {
+			t.Errorf("%q is read as %s", value, got)
+		}
+	}
+}
+
+// Figures and comparisons read swept values, so that each has one spelling. What earlier
+// versions accepted stays as it was written: it is a column of their results.
+func TestSweptDurationsHaveOneSpelling(t *testing.T) {
+	s := load(t, least+`[quick]
+"raft.election_timeout" = ["150 ms–300 ms"]
+[sweep]
+"raft.election_timeout" = ["150 ms–300 ms", "200ms - 400ms"]
+`, Options{Tier: Quick})
+	if got := s.Cells[0].Swept[0].Value; got != "150ms-300ms" || len(s.Cells) != 1 {
+		t.Errorf("the quick tier has %d cells, the first with %q", len(s.Cells), got)
+	}
+	s = load(t, least+"[sweep]\n\"raft.election_timeout\" = [\"200ms - 400ms\"]\n", Options{})
+	if got := s.Cells[0].Swept[0].Value; got != "200ms - 400ms" {
+		t.Errorf("the value has become %q", got)
+	}
+	s = load(t, least, Options{Set: []string{"network.delay=5 ms"}})
+	if got := s.Cells[0].Settings.Network.Delay.String(); got != "constant(5ms)" {
+		t.Errorf("--set reads %q", got)
+	}
+}
+
+var badSpellings = []wrong{
+	{`a range with a dash, upside down`, `[raft]
+election_timeout = "300 ms–150 ms"
+`,
+		`x.toml:11: raft.election_timeout: "300 ms–150 ms" has its limits in the wrong order; write "150ms-300ms"`},
+	{`a number in two parts`, `[probe]
+interval = "1 0ms"
+`,
+		`x.toml:11: probe.interval: "1 0ms" is not a duration; write "10ms"`},
+	{`a probability in quotes`, `[network]
+loss = "0.01"
+`,
+		`x.toml:11: network.loss: "0.01" is text, not a number; write loss = 0.01`},
+	{`another probability in percent`, `[network]
+loss = "0.7 %"
+`,
+		`x.toml:11: network.loss: "0.7 %" is text, not a number; write loss = 0.007`},
+	{`a probability with a decimal comma`, `[network]
+loss = "0,02"
+`,
+		`x.toml:11: network.loss: "0,02" is text, not a number; write loss = 0.02`},
+	{`a word for a probability`, `[network]
+loss = "little"
+`,
+		`x.toml:11: network.loss: "little" is text, not a number; write for instance loss = 0.05`},
+	{`whole numbers that are none`, `[zab]
+sync_limit = "7"
+init_limit = 8.0
+`,
+		`x.toml:11: zab.sync_limit: "7" is text, not a whole number; write sync_limit = 7
+x.toml:12: zab.init_limit: 8 has a decimal point, but must be a whole number; write init_limit = 8`},
+	{`a truth in quotes`, `[raft]
+prevote = "True"
+`,
+		`x.toml:11: raft.prevote: "True" is text; write prevote = true`},
+	{`one value for a list`, `[[link]]
+from = 2
+to = "3"
+loss = 0.1
+`,
+		`x.toml:11: link[0].from: 2 is not a list; write from = [2]
+x.toml:12: link[0].to: "3" is not a list; write to = [3]`},
+	{`a key that only resembles others`, `[network]
+flavour = "5ms"
+`,
+		`x.toml:11: network.flavour: unknown key; [network] has the keys delay, loss, channel, duplicate, reorder, bandwidth, rtt, rto_min, rto_max`},
+	{`a key that a distribution replaces`, `[network]
+jitter = "1ms"
+`,
+		`x.toml:11: network.jitter: unknown key; write the jitter into network.delay, for instance delay = "uniform(4ms, 6ms)"`},
+	{`a key that is near in its section, and nearer elsewhere`, `[network]
+rto_mn = "1ms"
+`,
+		`x.toml:11: network.rto_mn: unknown key; the nearest is network.rto_min`},
+	{`a key of the top that resembles none`, `flavour = 1
+`,
+		`x.toml:10: cluster.flavour: unknown key; [cluster] has the keys voters, observers, behind, absent, regions, snapshot_entries`},
+	{`a section that resembles none`, `[flavour]
+x = 1
+`,
+		`x.toml:10: flavour: unknown key; experiments/README.md describes all keys`},
+}

@@ -1,0 +1,58 @@
+package scenario
+
+import (
+	"math"
+
+	"raftzab/bench/run"
+)
+
+// workload checks that there are clients for what is said of them, and time and
+// servers for the clients.
+func (v *validation) workload() {
+	s := v.s
+	w := &s.Workload
+	if !v.d.good("workload") {
+		return
+	}
+	if w.Clients == 0 {
+		if *w != (run.Workload{}) || s.Writers != (run.Side{}) || s.Readers != (run.Side{}) {
+			v.fail("workload.clients", "is missing; write for instance clients = 10")
+		}
+		return
+	}
+	if s.Observe == 0 && v.d.good("observe") {
+		v.fail("workload.clients", "need observe, the time for which they work; write observe = \"10s\" above the first [section]")
+	}
+	if w.Rate < 0 || math.IsInf(w.Rate, 0) || w.Rate > fastest {
+		v.fail("workload.rate", "%g is not a valid rate; write operations per second, up to %g, or remove it for a closed loop", w.Rate, fastest)
+	}
+	if w.Rate == 0 && w.Arrivals != "" {
+		v.fail("workload.arrivals", "is only for an open loop; write rate, or remove it")
+	}
+	if w.Batches > 0 && w.Reads == 0 {
+		v.fail("workload.visibility_batches", "needs reads; write for instance reads = 0.5, or remove it")
+	}
+	if w.Skew < 0 || w.Skew > steepest {
+		v.fail("workload.skew", "%g is not a valid Zipf exponent; write a number from 0 to %g", w.Skew, steepest)
+	}
+	for _, key := range [][2]string{{"workload.attach", w.Attach}, {"readers.attach", s.Readers.Attach}, {"writers.attach", s.Writers.Attach}} {
+		switch path, place := key[0], key[1]; {
+		case w.OfLeader() && path != "writers.attach" && place != "" && place != "leader":
+			v.fail(path, "reads of mode %q are served only by the leader; write \"leader\", or remove it", w.ReadMode)
+		case place == "observers" && s.Cluster.Observers == 0 && v.d.good("cluster"):
+			v.fail(path, "there are no observers; set cluster.observers, or write \"any\"")
+		}
+	}
+	if s.Readers != (run.Side{}) && w.Reads == 0 {
+		v.r.warn(v.at("readers"), "has no effect without reads; write for instance reads = 0.5 in [workload]")
+	}
+	if s.Staged() {
+		v.fail("workload.clients", "cannot be combined with cluster.behind or phase, because clients would make the logs equal; remove one of them")
+	}
+}
+
+// The greatest rate and exponent that are taken for meant.
+const (
+	fastest  = 1e6
+	steepest = 10.0
+)
