@@ -46,102 +46,99 @@ type Number float64
 // None is the Number that is not there.
 var None = Number(math.NaN())
 
-// A Trial is one row of a trials file. Durations are in milliseconds. The tags
-// name and describe the columns; the data dictionary is generated from them. A column with
-// the tag asked is only in the files of some scenarios: optional says which.
+// A Trial is one row of a trials file. Durations are in milliseconds.
+//
+// Its tags are the table of columns. Files, summaries, figures, rules and the reference all follow it:
+//
+//	csv      name of the column
+//	unit     unit of its values
+//	asked    group of an optional column; see Column.Group
+//	is       properties, separated by commas: key, probes, lasting, observed, added; see Column
+//	summary  position in summary.csv.gz; without it, the column is not summarized
+//	label    text on an axis
+//	doc      text in the reference
 type Trial struct {
-	Scenario       string    `csv:"scenario" doc:"name of the scenario and of its results folder"`
-	Case           string    `csv:"case" doc:"name of the case; empty if the scenario has no cases; in mode conversation: name of the conversation"`
-	Mode           string    `csv:"mode" doc:"sim (simulated time), live (real processes) or conversation (a script of messages and timeouts)"`
-	System         string    `csv:"system" doc:"raft, zab, etcd, hashicorp, zookeeper or mixed"`
+	Scenario       string    `csv:"scenario" is:"key" doc:"name of the scenario and of its results folder"`
+	Case           string    `csv:"case" is:"key" doc:"name of the case; empty if the scenario has no cases; in mode conversation: name of the conversation"`
+	Mode           string    `csv:"mode" is:"key" doc:"sim (simulated time), live (real processes) or conversation (a script of messages and timeouts)"`
+	System         string    `csv:"system" is:"key" doc:"name of the system, as in the scenario"`
 	Swept          []Setting `csv:"*" doc:"one column per swept key, with the name of the key; empty if the key does not affect the system"`
-	Trial          int       `csv:"trial" doc:"number of the trial, from 0; the same number has the same seed in every system"`
-	Seed           uint64    `csv:"seed" doc:"seed of the run; seed and trial determine a simulated trial"`
-	Outcome        Outcome   `csv:"outcome" doc:"ok: the trial ended normally; if no fault hit the leader, the measures are empty. A partition that leaves the leader a majority does not hit it. censored: the time limit was reached before a new leader was active and, with probes, a write was acknowledged; or before paper_ms, overlap_ms, join_ms, follow_ms, recover_ms or level_ms was complete, if the file has this column; with observe: before the observation ended. violated: an invariant was violated, or a conversation differed from its text. failed: the machine failed, not the system; the row has no measurements."`
-	Probed         bool      `csv:"probed" doc:"true if probing clients wrote during the trial. Simulated trials run with and without them: outage_ms comes from the first, the phases of the election from the second."`
-	DetectMS       Number    `csv:"detect_ms" unit:"ms" doc:"time from the fault until the first server looks for a new leader: (pre-)candidate in Raft, LOOKING in Zab"`
-	VoteMS         Number    `csv:"vote_ms" unit:"ms" doc:"time from then until the new leader has won the election, including earlier rounds"`
-	ActivateMS     Number    `csv:"activate_ms" unit:"ms" doc:"time from then until the winner can commit new writes"`
-	ElectMS        Number    `csv:"elect_ms" unit:"ms" doc:"time from the fault until a new leader is active; the sum of the three columns above"`
-	OutageMS       Number    `csv:"outage_ms" unit:"ms" doc:"time from the fault until a write is acknowledged that a probing client sent after the fault"`
-	Rounds         Number    `csv:"rounds" doc:"Raft: number of terms from the old leader's to the new leader's; if servers start in different terms, only those with a candidate. Zab: number of rounds (logicalclock) in which a majority voted, up to the one that the new leader won. A round can also fail after another server has won it. Conversations: rounds with a candidate in the whole conversation; so are split_rounds, split_votes, refused_rounds and votes."`
-	SplitRounds    Number    `csv:"split_rounds" doc:"rounds with a candidate and votes, but without a winner, for any reason: split_votes plus refused_rounds"`
-	Votes          Number    `csv:"votes" doc:"votes cast from the fault until the new leader is active, including changed votes"`
-	Messages       Number    `csv:"messages" doc:"election messages in the same time, without messages from a server to itself, from the old leader, or to the old leader while it is down"`
+	Trial          int       `csv:"trial" is:"key" doc:"number of the trial, from 0; the same number has the same seed in every system"`
+	Seed           uint64    `csv:"seed" is:"key" doc:"seed of the run; seed and trial determine a simulated trial"`
+	Outcome        Outcome   `csv:"outcome" is:"observed" doc:"ok: the trial ended normally; if no fault hit the leader, the measures are empty. A partition that leaves the leader a majority does not hit it. censored: the time limit was reached before a new leader was active and, with probes, a write was acknowledged; or before paper_ms, overlap_ms, join_ms, follow_ms, recover_ms or level_ms was complete, if the file has this column; with observe: before the observation ended. violated: an invariant was violated, or a conversation differed from its text. failed: the machine failed, not the system; the row has no measurements."`
+	Probed         bool      `csv:"probed" is:"key" doc:"true if probing clients wrote during the trial. Simulated trials run with and without them: outage_ms comes from the first, the phases of the election from the second."`
+	DetectMS       Number    `csv:"detect_ms" unit:"ms" summary:"2" label:"detect" doc:"time from the fault until the first server looks for a new leader: (pre-)candidate in Raft, LOOKING in Zab"`
+	VoteMS         Number    `csv:"vote_ms" unit:"ms" summary:"3" label:"vote" doc:"time from then until the new leader has won the election, including earlier rounds"`
+	ActivateMS     Number    `csv:"activate_ms" unit:"ms" summary:"4" label:"activate" doc:"time from then until the winner can commit new writes"`
+	ElectMS        Number    `csv:"elect_ms" unit:"ms" summary:"1" label:"time to a new leader (ms)" doc:"time from the fault until a new leader is active; the sum of the three columns above"`
+	OutageMS       Number    `csv:"outage_ms" unit:"ms" is:"probes,lasting" summary:"5" label:"time until a write succeeds (ms)" doc:"time from the fault until a write is acknowledged that a probing client sent after the fault"`
+	Rounds         Number    `csv:"rounds" summary:"6" label:"rounds of voting" doc:"Raft: number of terms from the old leader's to the new leader's; if servers start in different terms, only those with a candidate. Zab: number of rounds (logicalclock) in which a majority voted, up to the one that the new leader won. A round can also fail after another server has won it. Conversations: rounds with a candidate in the whole conversation; so are split_rounds, split_votes, refused_rounds and votes."`
+	SplitRounds    Number    `csv:"split_rounds" label:"rounds without a winner" doc:"rounds with a candidate and votes, but without a winner, for any reason: split_votes plus refused_rounds"`
+	Votes          Number    `csv:"votes" summary:"9" label:"votes" doc:"votes cast from the fault until the new leader is active, including changed votes"`
+	Messages       Number    `csv:"messages" summary:"10" label:"election messages" doc:"election messages in the same time, without messages from a server to itself, from the old leader, or to the old leader while it is down"`
 	Bytes          Number    `csv:"bytes" unit:"bytes" doc:"size of these messages, calculated. Raft: all fields in full width. Zab: ZooKeeper's packets. So do not compare Raft with Zab."`
 	Leader         Number    `csv:"leader" doc:"number of the new leader; 0: there was no leader before the fault, so the trial is censored"`
 	BestLeader     Number    `csv:"best_leader" doc:"1 if the most up-to-date server that was left won the election, else 0. Zab compares (currentEpoch, zxid, myid), Raft (last term, last index); in Raft several servers can be equal."`
 	WaitRestarts   Number    `csv:"finalize_restarts" doc:"Zab: number of times that a better vote interrupted finalizeWait, over all servers"`
-	PaperMS        Number    `csv:"paper_ms" unit:"ms" asked:"phase" doc:"Raft: time from the fault until all other servers have received the new leader's first heartbeat"`
-	OverlapMS      Number    `csv:"overlap_ms" unit:"ms" asked:"columns" doc:"time from the activation of the new leader until the old one, isolated but running, steps down: in Zab it stops serving, in Raft it becomes follower. The trial continues until then. Negative: it stepped down earlier. Empty, but elect_ms is not: it was still leader at the end, and the trial is censored."`
+	PaperMS        Number    `csv:"paper_ms" unit:"ms" asked:"phase" is:"lasting" summary:"11" label:"time until all servers follow (ms)" doc:"Raft: time from the fault until all other servers have received the new leader's first heartbeat"`
+	OverlapMS      Number    `csv:"overlap_ms" unit:"ms" asked:"columns" is:"lasting" summary:"12" label:"time with two leaders (ms)" doc:"time from the activation of the new leader until the old one, isolated but running, steps down: in Zab it stops serving, in Raft it becomes follower. The trial continues until then. Negative: it stepped down earlier. Empty, but elect_ms is not: it was still leader at the end, and the trial is censored."`
 	ConnectRetries Number    `csv:"connect_retries" asked:"columns" doc:"Zab: failed attempts to connect to a server that had won the election, from the fault until the new leader is active, because its port was not open yet; the next attempt follows after connect_retry"`
 	VotesUnheard   Number    `csv:"votes_unheard" asked:"columns" doc:"Zab: votes of the new leader, from the fault until it is active, that reached a server which still followed the old leader. Such a vote is answered but not counted, and is repeated only after min_notification_interval."`
-	Refused        Number    `csv:"votes_refused" asked:"columns" doc:"raft, etcd and hashicorp: refused votes, from the fault until the new leader is active"`
-	WinnerVotes    Number    `csv:"winner_votes" asked:"columns" doc:"raft, etcd and hashicorp: servers that had voted for the new leader when it was elected, including itself"`
-	JoinMS         Number    `csv:"join_ms" unit:"ms" asked:"columns" doc:"time from the first fault that starts servers (absent or down) until the last of them has applied an entry of the current leader's term or epoch, or a snapshot that ends with one. Needs probes; the trial continues until then. Empty for zookeeper, which does not report what a server applies."`
-	TimerLeast     Number    `csv:"timer_min_ms" unit:"ms" asked:"columns" doc:"simulated raft without prevote: shortest time in the trial that a server waited before it became candidate. The wait begins with the last of these events: start, granted vote, AppendEntries or InstallSnapshot from the current leader, own candidacy, stepping down as leader. It is measured outside the protocol."`
-	TimerMost      Number    `csv:"timer_max_ms" unit:"ms" asked:"columns" doc:"longest such time"`
-	Level          Number    `csv:"level" asked:"columns" doc:"number of servers that know, at the end, all commits that any server knew one second earlier; needs observe. Simulated trials also check LogMatching and StateMachineSafety, so these servers have the same log up to there. Empty for zookeeper, which does not report commits."`
-	MinorityWrite  string    `csv:"minority_write" asked:"columns" doc:"result of a write to the old leader, sent one probe interval after it was isolated from the majority: acknowledged, refused, unknown (the write may or may not take effect) or unanswered. This column and those up to minority_unanswered need probes. Two clients write the same key, one on each side, and the trial continues until all servers have the majority's value."`
-	MinorityTook   Number    `csv:"minority_write_ms" unit:"ms" asked:"columns" doc:"time from sending this write until its answer"`
-	MajorityTook   Number    `csv:"majority_write_ms" unit:"ms" asked:"columns" doc:"time from the beginning of the partition until the new leader acknowledges a write to the same key; the client sends it as soon as the new leader is active and accepts it"`
-	MinorityKept   Number    `csv:"minority_kept" asked:"columns" doc:"1 if the write to the old leader has taken effect at any server by the end, else 0; this is known from the version of the key, which counts its writes"`
-	LevelMS        Number    `csv:"level_ms" unit:"ms" asked:"columns" doc:"time from the end of the partition until the last server returns the majority's write in a local read; there is one read per probe interval"`
-	MinorityAcks   Number    `csv:"minority_acknowledged" asked:"columns" doc:"probes sent to servers on the old leader's side during the partition, and acknowledged at any time"`
-	MinorityRefuse Number    `csv:"minority_refused" asked:"columns" doc:"such probes that were refused, so certainly have no effect"`
-	MinorityOpen   Number    `csv:"minority_unknown" asked:"columns" doc:"such probes with the answer unknown: they may or may not take effect"`
-	MinorityMute   Number    `csv:"minority_unanswered" asked:"columns" doc:"such probes without an answer by the end of the trial"`
-	FollowMS       Number    `csv:"follow_ms" unit:"ms" asked:"columns" doc:"time from the first fault that repairs another one (heal, resume, restart) until all servers, observers included, serve under one leader, to 1 ms. The trial continues until then and, with probes, until a write is acknowledged."`
-	RecoverMS      Number    `csv:"recover_ms" unit:"ms" asked:"columns" doc:"time from the same fault until a write is acknowledged that a probing client sent after it"`
-	FollowVotes    Number    `csv:"follow_votes" asked:"columns" doc:"votes cast during follow_ms by the servers that had been down, paused or isolated; after a partition, by those on the old leader's side"`
-	FollowMessages Number    `csv:"follow_messages" asked:"columns" doc:"messages to and from these servers during follow_ms, of the kinds that the column messages counts"`
-	Terms          Number    `csv:"terms" asked:"observe" doc:"greatest term (Zab: epoch) of any running server at the end, minus the greatest at the first fault; terms without a winner count"`
-	LeaderChanges  Number    `csv:"leader_changes" asked:"observe" doc:"new leaders that could commit writes, from the first fault to the end"`
-	DownMS         Number    `csv:"down_ms" unit:"ms" asked:"observe" doc:"total time without service from the first fault to the end: the sum of all gaps between acknowledged writes that are longer than two probe intervals"`
-	Up             Number    `csv:"up" asked:"observe" doc:"share of that time outside such gaps"`
+	Refused        Number    `csv:"votes_refused" asked:"columns" summary:"33" doc:"raft, etcd and hashicorp: refused votes, from the fault until the new leader is active"`
+	WinnerVotes    Number    `csv:"winner_votes" asked:"columns" summary:"32" doc:"raft, etcd and hashicorp: servers that had voted for the new leader when it was elected, including itself"`
+	JoinMS         Number    `csv:"join_ms" unit:"ms" asked:"columns" is:"probes,lasting" summary:"13" label:"time to join (ms)" doc:"time from the first fault that starts servers (absent or down) until the last of them has applied an entry of the current leader's term or epoch, or a snapshot that ends with one. Needs probes; the trial continues until then. Empty for zookeeper, which does not report what a server applies."`
+	TimerLeast     Number    `csv:"timer_min_ms" unit:"ms" asked:"columns" is:"observed" summary:"30" doc:"simulated raft without prevote: shortest time in the trial that a server waited before it became candidate. The wait begins with the last of these events: start, granted vote, AppendEntries or InstallSnapshot from the current leader, own candidacy, stepping down as leader. It is measured outside the protocol."`
+	TimerMost      Number    `csv:"timer_max_ms" unit:"ms" asked:"columns" is:"observed" summary:"31" doc:"longest such time"`
+	Level          Number    `csv:"level" asked:"columns" is:"observed" doc:"number of servers that know, at the end, all commits that any server knew one second earlier; needs observe. Simulated trials also check LogMatching and StateMachineSafety, so these servers have the same log up to there. Empty for zookeeper, which does not report commits."`
+	MinorityWrite  string    `csv:"minority_write" asked:"columns" is:"probes" doc:"result of a write to the old leader, sent one probe interval after it was isolated from the majority: acknowledged, refused, unknown (the write may or may not take effect) or unanswered. This column and those up to minority_unanswered need probes. Two clients write the same key, one on each side, and the trial continues until all servers have the majority's value."`
+	MinorityTook   Number    `csv:"minority_write_ms" unit:"ms" asked:"columns" is:"probes,lasting" summary:"34" doc:"time from sending this write until its answer"`
+	MajorityTook   Number    `csv:"majority_write_ms" unit:"ms" asked:"columns" is:"probes,lasting" summary:"35" doc:"time from the beginning of the partition until the new leader acknowledges a write to the same key; the client sends it as soon as the new leader is active and accepts it"`
+	MinorityKept   Number    `csv:"minority_kept" asked:"columns" is:"probes" doc:"1 if the write to the old leader has taken effect at any server by the end, else 0; this is known from the version of the key, which counts its writes"`
+	LevelMS        Number    `csv:"level_ms" unit:"ms" asked:"columns" is:"probes,lasting" summary:"36" doc:"time from the end of the partition until the last server returns the majority's write in a local read; there is one read per probe interval"`
+	MinorityAcks   Number    `csv:"minority_acknowledged" asked:"columns" is:"probes" doc:"probes sent to servers on the old leader's side during the partition, and acknowledged at any time"`
+	MinorityRefuse Number    `csv:"minority_refused" asked:"columns" is:"probes" doc:"such probes that were refused, so certainly have no effect"`
+	MinorityOpen   Number    `csv:"minority_unknown" asked:"columns" is:"probes" doc:"such probes with the answer unknown: they may or may not take effect"`
+	MinorityMute   Number    `csv:"minority_unanswered" asked:"columns" is:"probes" doc:"such probes without an answer by the end of the trial"`
+	FollowMS       Number    `csv:"follow_ms" unit:"ms" asked:"columns" is:"lasting" summary:"37" label:"time until all servers follow (ms)" doc:"time from the first fault that repairs another one (heal, resume, restart) until all servers, observers included, serve under one leader, to 1 ms. The trial continues until then and, with probes, until a write is acknowledged."`
+	RecoverMS      Number    `csv:"recover_ms" unit:"ms" asked:"columns" is:"probes,lasting" summary:"38" label:"time until a write succeeds (ms)" doc:"time from the same fault until a write is acknowledged that a probing client sent after it"`
+	FollowVotes    Number    `csv:"follow_votes" asked:"columns" summary:"39" doc:"votes cast during follow_ms by the servers that had been down, paused or isolated; after a partition, by those on the old leader's side"`
+	FollowMessages Number    `csv:"follow_messages" asked:"columns" summary:"40" doc:"messages to and from these servers during follow_ms, of the kinds that the column messages counts"`
+	Terms          Number    `csv:"terms" asked:"observe" summary:"14" label:"new terms" doc:"greatest term (Zab: epoch) of any running server at the end, minus the greatest at the first fault; terms without a winner count"`
+	LeaderChanges  Number    `csv:"leader_changes" asked:"observe" summary:"15" label:"changes of leader" doc:"new leaders that could commit writes, from the first fault to the end"`
+	DownMS         Number    `csv:"down_ms" unit:"ms" asked:"observe" summary:"16" label:"time without service (ms)" doc:"total time without service from the first fault to the end: the sum of all gaps between acknowledged writes that are longer than two probe intervals"`
+	Up             Number    `csv:"up" asked:"observe" label:"share of time with service" doc:"share of that time outside such gaps"`
 	Pressure       Number    `csv:"cpu_pressure" asked:"live" doc:"share of the trial, 0 to 1, in which a process on the machine waited for a core (/proc/pressure/cpu, some)"`
 	LateMS         Number    `csv:"late_ms" unit:"ms" asked:"live" doc:"with the switch: 99 % of the delayed packets were released at most this much too late"`
 	Reads          Number    `csv:"reads" asked:"workload" doc:"answered reads, of those due from the end of the warm-up to the end of observe"`
 	ReadsFailed    Number    `csv:"reads_failed" asked:"workload" doc:"reads that were refused or timed out"`
 	Writes         Number    `csv:"writes" asked:"workload" doc:"acknowledged writes"`
 	WritesFailed   Number    `csv:"writes_failed" asked:"workload" doc:"writes that were refused, or whose result the client does not know"`
-	ReadP50        Number    `csv:"read_p50_ms" unit:"ms" asked:"workload" doc:"median latency of reads, from the time at which the read was due (open loop) or sent (closed loop). A failed read counts as longer than all others; a quantile that falls on one is empty."`
+	ReadP50        Number    `csv:"read_p50_ms" unit:"ms" asked:"workload" summary:"18" label:"read latency (ms)" doc:"median latency of reads, from the time at which the read was due (open loop) or sent (closed loop). A failed read counts as longer than all others; a quantile that falls on one is empty."`
 	ReadP99        Number    `csv:"read_p99_ms" unit:"ms" asked:"workload" doc:"99th percentile of the same; empty below 1000 reads"`
-	CommitP50      Number    `csv:"commit_p50_ms" unit:"ms" asked:"workload" doc:"median latency of writes until the client has the acknowledgement, calculated like read_p50_ms"`
+	CommitP50      Number    `csv:"commit_p50_ms" unit:"ms" asked:"workload" summary:"19" label:"write latency (ms)" doc:"median latency of writes until the client has the acknowledgement, calculated like read_p50_ms"`
 	CommitP99      Number    `csv:"commit_p99_ms" unit:"ms" asked:"workload" doc:"99th percentile of the same; empty below 1000 writes"`
-	Throughput     Number    `csv:"throughput_ops_s" unit:"1/s" asked:"workload" doc:"answered reads and acknowledged writes per second, in the same time"`
-	Stale          Number    `csv:"stale" asked:"workload" doc:"share of answered reads that were stale: a newer version had been acknowledged before the read began. The reads file has this and the next columns for each role."`
+	Throughput     Number    `csv:"throughput_ops_s" unit:"1/s" asked:"workload" summary:"17" label:"operations per second" doc:"answered reads and acknowledged writes per second, in the same time"`
+	Stale          Number    `csv:"stale" asked:"workload" summary:"20" label:"share of stale reads" doc:"share of answered reads that were stale: a newer version had been acknowledged before the read began. The reads file has this and the next columns for each role."`
 	VersionsMost   Number    `csv:"k_max" asked:"workload" doc:"largest number of versions by which a read was behind"`
-	TimeP99        Number    `csv:"t_p99_ms" unit:"ms" asked:"workload" doc:"99th percentile of the age of the values read: for how long a newer version had been acknowledged, 0 if there was none; empty below 1000 reads"`
-	TimeMost       Number    `csv:"t_max_ms" unit:"ms" asked:"workload" doc:"age of the stalest read"`
+	TimeP99        Number    `csv:"t_p99_ms" unit:"ms" asked:"workload" summary:"21" doc:"99th percentile of the age of the values read: for how long a newer version had been acknowledged, 0 if there was none; empty below 1000 reads"`
+	TimeMost       Number    `csv:"t_max_ms" unit:"ms" asked:"workload" label:"age of the stalest read (ms)" doc:"age of the stalest read"`
 	LagP5          Number    `csv:"apply_lag_p5_ms" unit:"ms" asked:"workload" doc:"simulated: 5th percentile of the time from the acknowledgement of a write until a follower applies it, over all writes and followers; 0 if the follower applied it earlier (Kaplan-Meier estimate, accuracy 1 %)"`
-	LagP50         Number    `csv:"apply_lag_p50_ms" unit:"ms" asked:"workload" doc:"median of the same"`
-	LagP95         Number    `csv:"apply_lag_p95_ms" unit:"ms" asked:"workload" doc:"95th percentile of the same"`
+	LagP50         Number    `csv:"apply_lag_p50_ms" unit:"ms" asked:"workload" summary:"22" label:"lag of followers (ms)" doc:"median of the same"`
+	LagP95         Number    `csv:"apply_lag_p95_ms" unit:"ms" asked:"workload" summary:"23" doc:"95th percentile of the same"`
 	LagMost        Number    `csv:"apply_lag_max_ms" unit:"ms" asked:"workload" doc:"maximum of the same; empty if a write that was not applied by the end had waited for longer"`
-	ReadHops       Number    `csv:"read_hops" asked:"columns" doc:"simulated raft, zab and etcd, with [workload]: mean number of consecutive messages from the request of a read to its answer, both included, over all servers that were asked"`
-	ReadMessages   Number    `csv:"read_messages" asked:"columns" doc:"simulated raft, zab and etcd, with [workload]: messages between servers for reads, per finished read"`
-	WriteHops      Number    `csv:"write_hops" asked:"columns" doc:"as read_hops, for writes"`
-	WriteMessages  Number    `csv:"write_messages" asked:"columns" doc:"as read_messages, for writes; a message that serves several writes counts once"`
-	ResumeP50      Number    `csv:"resume_p50_ms" unit:"ms" asked:"columns" doc:"with [workload]: time from the fault until a client's first success with an operation that began after the fault; median over clients; empty if the median client had no success"`
-	ResumeMost     Number    `csv:"resume_max_ms" unit:"ms" asked:"columns" doc:"the same for the last client"`
-	WritesLost     Number    `csv:"writes_lost" asked:"columns" doc:"zookeeper and mixed: acknowledged writes that a server has lost in this trial: another server has them in its log, and this one neither in its log nor in a snapshot"`
+	ReadHops       Number    `csv:"read_hops" asked:"columns" is:"observed" summary:"24" doc:"simulated raft, zab and etcd, with [workload]: mean number of consecutive messages from the request of a read to its answer, both included, over all servers that were asked"`
+	ReadMessages   Number    `csv:"read_messages" asked:"columns" is:"observed" summary:"26" doc:"simulated raft, zab and etcd, with [workload]: messages between servers for reads, per finished read"`
+	WriteHops      Number    `csv:"write_hops" asked:"columns" is:"observed" summary:"25" doc:"as read_hops, for writes"`
+	WriteMessages  Number    `csv:"write_messages" asked:"columns" is:"observed" summary:"27" doc:"as read_messages, for writes; a message that serves several writes counts once"`
+	ResumeP50      Number    `csv:"resume_p50_ms" unit:"ms" asked:"columns" is:"lasting,observed" summary:"28" label:"time until a client goes on (ms)" doc:"with [workload]: time from the fault until a client's first success with an operation that began after the fault; median over clients; empty if the median client had no success"`
+	ResumeMost     Number    `csv:"resume_max_ms" unit:"ms" asked:"columns" is:"lasting,observed" summary:"29" doc:"the same for the last client"`
+	WritesLost     Number    `csv:"writes_lost" asked:"columns" is:"observed" summary:"41" doc:"zookeeper and mixed: acknowledged writes that a server has lost in this trial: another server has them in its log, and this one neither in its log nor in a snapshot"`
 	Settled        string    `csv:"settled" asked:"observe" doc:"behaviour in the last third of that time. stable: writes were acknowledged under one or two leaders. livelock: there were two or more new leaders; or no write was acknowledged and there were two or more election rounds. deadlock: no write was acknowledged, without such activity."`
 	Boot           Number    `csv:"boot" asked:"live" doc:"number of the first trial that ran on the same start of the servers. Only in files of live trials"`
-	SplitVotes     Number    `csv:"split_votes" asked:"added" doc:"split votes: rounds in which at least two candidates got votes and none won. A candidate's own vote counts. In Zab the last vote of each server counts. A failed pre-vote is not a round."`
-	RefusedRounds  Number    `csv:"refused_rounds" asked:"added" doc:"rounds without a winner that had one candidate, for instance one that was refused because its log was shorter"`
-	Outside        Number    `csv:"outside" asked:"observe" doc:"servers that ran during the whole last third of that time but never served, for instance after a restart or in a minority. Results of version 1.0 lack it"`
+	SplitVotes     Number    `csv:"split_votes" asked:"added" summary:"7" label:"split votes" doc:"split votes: rounds in which at least two candidates got votes and none won. A candidate's own vote counts. In Zab the last vote of each server counts. A failed pre-vote is not a round."`
+	RefusedRounds  Number    `csv:"refused_rounds" asked:"added" summary:"8" label:"rounds that a lone candidate lost" doc:"rounds without a winner that had one candidate, for instance one that was refused because its log was shorter"`
+	Outside        Number    `csv:"outside" asked:"observe" is:"added" doc:"servers that ran during the whole last third of that time but never served, for instance after a restart or in a minority. Results of version 1.0 lack it"`
 }
-
-// Added are the columns that results of earlier versions can lack.
-var Added = []string{"split_votes", "refused_rounds", "outside"}
-
-// OfClients are the columns that a scenario with [workload] asks for.
-var OfClients = []string{"reads", "reads_failed", "writes", "writes_failed", "read_p50_ms", "read_p99_ms", "commit_p50_ms", "commit_p99_ms", "throughput_ops_s",
-	"stale", "k_max", "t_p99_ms", "t_max_ms", "apply_lag_p5_ms", "apply_lag_p50_ms", "apply_lag_p95_ms", "apply_lag_max_ms"}
-
-// Lasting are the measures that can end after the new leader is active. A censored trial may
-// lack one of them although it has elect_ms.
-var Lasting = []string{"outage_ms", "paper_ms", "overlap_ms", "join_ms", "minority_write_ms", "majority_write_ms", "level_ms", "follow_ms", "recover_ms", "resume_p50_ms", "resume_max_ms"}
 
 // NewTrial returns a row with nothing measured.
 func NewTrial() Trial { return blankTrial }

@@ -64,9 +64,6 @@ type Condition struct {
 	reads  bool   // then: that is the reads file
 }
 
-// Columns that identify a row, and are no measure.
-var identity = []string{"scenario", "case", "mode", "system", "trial", "seed", "probed"}
-
 // Columns that not all systems have, and the words that say whose they are.
 var owners = map[string][]string{
 	"finalize_restarts": {"zab"},
@@ -79,15 +76,6 @@ var owners = map[string][]string{
 	"timer_min_ms":      {"raft"},
 	"timer_max_ms":      {"raft"},
 }
-
-// Columns that say something of trials that are watched for a stated time: there a
-// trial without a new leader is ok, and has no other.
-var watched = append([]string{"outcome", "terms", "leader_changes", "down_ms", "up", "settled", "outside", "timer_min_ms", "timer_max_ms", "level",
-	"read_hops", "read_messages", "write_hops", "write_messages", "resume_p50_ms", "resume_max_ms", "writes_lost"}, results.OfClients...)
-
-// Columns that only trials with probing clients have.
-var ofProbes = []string{"outage_ms", "join_ms", "recover_ms", "level_ms", "minority_write", "minority_write_ms", "majority_write_ms", "minority_kept",
-	"minority_acknowledged", "minority_refused", "minority_unknown", "minority_unanswered"}
 
 // environment returns all names, for an expression to be evaluated by e.
 func environment(s Scope, e *evaluation) map[string]any {
@@ -107,14 +95,15 @@ func environment(s Scope, e *evaluation) map[string]any {
 	trial, ofRole := &results.Trial{}, &results.Reads{}
 	for _, c := range s.Cells {
 		system := inner(env, inRules(c.System))
-		for _, name := range header {
-			if slices.Contains(identity, name) || owners[name] != nil && !slices.Contains(owners[name], c.System) || s.Watched && !slices.Contains(watched, name) {
+		for _, of := range results.Columns {
+			name := of.Name
+			if !slices.Contains(header, name) || of.Key || owners[name] != nil && !slices.Contains(owners[name], c.System) || s.Watched && !of.Observed {
 				continue
 			}
-			system[name] = column(rows{e: e, system: c.System, text: c.System + "." + name, outages: slices.Contains(ofProbes, name)}, name, trial)
+			system[name] = column(rows{e: e, system: c.System, text: c.System + "." + name, outages: of.Probes}, name, trial)
 		}
 		for _, name := range ofReads {
-			if !slices.Contains(identity, name) {
+			if !results.ColumnOf(name).Key {
 				inner(system, "by_role")[name] = column(rows{e: e, system: c.System, text: c.System + ".by_role." + name, reads: true}, name, ofRole)
 			}
 		}

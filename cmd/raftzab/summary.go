@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -242,9 +241,9 @@ func (t *summary) print(out io.Writer, s *experiments.Scenario, data []column, v
 	if text := timeoutsOf(t.rows, verbose); text != "" {
 		printWrapped(out, text)
 	}
-	for _, f := range reflect.VisibleFields(reflect.TypeFor[results.Trial]()) {
-		if name := f.Tag.Get("csv"); verbose && slices.Contains(names, name) {
-			printWrapped(out, name+": "+f.Tag.Get("doc"))
+	for _, c := range results.Columns {
+		if verbose && slices.Contains(names, c.Name) {
+			printWrapped(out, c.Name+": "+c.Doc)
 		}
 	}
 }

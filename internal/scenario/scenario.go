@@ -46,31 +46,34 @@ func (s *Scenario) Skipped() []results.Skipped { return s.skipped }
 // Warnings returns settings of the file that have no effect, each with its line.
 func (s *Scenario) Warnings() Problems { return s.warnings }
 
-// Asked returns the columns that the scenario asks for, beyond those of all.
-func (s *Scenario) Asked() (columns []string) {
-	if slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Staged() }) {
-		columns = append(columns, "paper_ms")
-	}
-	for _, name := range []string{"overlap_ms", "connect_retries", "votes_unheard", "votes_refused", "winner_votes", "join_ms", "timer_min_ms", "timer_max_ms", "level",
-		"minority_write", "minority_write_ms", "majority_write_ms", "minority_kept", "level_ms", "minority_acknowledged", "minority_refused", "minority_unknown", "minority_unanswered",
-		"follow_ms", "recover_ms", "follow_votes", "follow_messages", "read_hops", "read_messages", "write_hops", "write_messages", "resume_p50_ms", "resume_max_ms", "writes_lost"} {
-		if slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return slices.Contains(c.Settings.Columns, name) }) {
-			columns = append(columns, name)
+// Asked returns the optional columns that the trials files of the scenario have.
+func (s *Scenario) Asked() (names []string) {
+	for _, c := range results.Columns {
+		if c.Name == "boot" || c.Added && !slices.Contains(s.Added, c.Name) { // boot is only in live files
+			continue
+		}
+		if c.Group == "added" || slices.ContainsFunc(s.Cells, func(cell run.Cell) bool { return asks(&cell, &c) }) {
+			names = append(names, c.Name)
 		}
 	}
-	added := s.Added
-	if slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Observe > 0 }) {
-		columns = append(columns, "terms", "leader_changes", "down_ms", "up", "settled")
-	} else {
-		added = slices.DeleteFunc(slices.Clone(added), func(name string) bool { return name == "outside" })
+	return names
+}
+
+// asks reports whether a cell needs an optional column.
+func asks(cell *run.Cell, c *results.Column) bool {
+	switch s := &cell.Settings; c.Group {
+	case "phase":
+		return s.Staged()
+	case "columns":
+		return slices.Contains(s.Columns, c.Name)
+	case "observe":
+		return s.Observe > 0
+	case "workload":
+		return s.Workload.Clients > 0
+	case "live":
+		return cell.Mode == run.Live
 	}
-	if slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Mode == run.Live }) {
-		columns = append(columns, "cpu_pressure", "late_ms")
-	}
-	if slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Workload.Clients > 0 }) {
-		columns = append(columns, results.OfClients...)
-	}
-	return append(columns, added...)
+	return false
 }
 
 // Reads reports whether some cell has clients that read: there is a reads file then.

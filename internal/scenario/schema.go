@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/plots/figure"
+	"raftzab/results"
 )
 
 // A document is a scenario file. What it says about cells is run.Settings, and
@@ -113,6 +114,9 @@ func fields(t reflect.Type) []field {
 		}
 		if s := f.Tag.Get("oneof"); s != "" {
 			x.oneof = strings.Split(s, ",")
+		}
+		if name == "columns" && t != figureType {
+			x.oneof = results.ColumnsIn("columns")
 		}
 		out = append(out, x)
 	}

@@ -8,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"raftzab/results"
 )
 
 // A keyName says what a swept key is called on an axis, and how a value of it is named.
@@ -58,28 +60,12 @@ func Governs(key, system string) bool {
 		strings.HasPrefix(key, "zab.") == ofZab
 }
 
-// columnNames are what axes call columns.
-var columnNames = map[string]string{
-	"elect_ms": "time to a new leader (ms)", "outage_ms": "time until a write succeeds (ms)",
-	"detect_ms": "detect", "vote_ms": "vote", "activate_ms": "activate", "rounds": "rounds of voting",
-	"split_rounds": "rounds without a winner", "split_votes": "split votes", "refused_rounds": "rounds that a lone candidate lost",
-	"votes": "votes", "messages": "election messages",
-	"paper_ms": "time until all servers follow (ms)", "overlap_ms": "time with two leaders (ms)",
-	"join_ms": "time to join (ms)", "follow_ms": "time until all servers follow (ms)",
-	"recover_ms": "time until a write succeeds (ms)", "terms": "new terms", "leader_changes": "changes of leader",
-	"down_ms": "time without service (ms)", "up": "share of time with service",
-	"read_p50_ms": "read latency (ms)", "commit_p50_ms": "write latency (ms)",
-	"throughput_ops_s": "operations per second", "stale": "share of stale reads",
-	"t_max_ms": "age of the stalest read (ms)", "apply_lag_p50_ms": "lag of followers (ms)",
-	"resume_p50_ms": "time until a client goes on (ms)",
-}
-
 var simple = regexp.MustCompile(`^(?:[a-z]+\()?([a-z0-9_]+)(?:\))?$`)
 
 // axisOf is what the numbers of an expression are called.
 func axisOf(expression string) string {
 	if m := simple.FindStringSubmatch(expression); m != nil {
-		if name := columnNames[m[1]]; name != "" {
+		if name := results.ColumnOf(m[1]).Label; name != "" {
 			return name
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"fmt"
 	"math"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -127,10 +126,9 @@ func plain(s string) string {
 
 // columnsOf are the measures of which the scenario has a value.
 func columnsOf(d *results.Data) (columns []string) {
-	row := reflect.TypeFor[results.Trial]()
-	for i := range row.NumField() {
-		column := row.Field(i).Tag.Get("csv")
-		if row.Field(i).Type != reflect.TypeFor[results.Number]() || column == "leader" || column == "boot" {
+	for _, c := range results.Columns {
+		column := c.Name
+		if !c.Numeric || column == "leader" || column == "boot" {
 			continue
 		}
 		if slices.ContainsFunc(d.Trials, func(t results.Trial) bool { return !math.IsNaN(float64(t.Value(column).(results.Number))) }) {

@@ -1,0 +1,84 @@
+package results
+
+import (
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A Column describes one column of the trials files. It is built from the tags of a field of Trial.
+type Column struct {
+	Name, Unit, Doc string
+	Label           string // text on an axis; empty if the name is used
+	Numeric         bool   // the field is a Number
+	Summary         int    // position in summaries, from 1; 0 if the column is not summarized
+
+	// Group says which files have the column. All files have it if Group is empty. The groups are
+	// "columns" (the scenario names it), "observe", "workload", "phase", "live" and "added".
+	Group string
+
+	Key      bool // the column identifies a row and is not a measure
+	Probes   bool // only trials with probing clients measure it
+	Lasting  bool // its measurement can end after the new leader is active
+	Observed bool // it has a meaning in trials of a fixed length (observe)
+	Added    bool // results of earlier versions can lack it
+}
+
+// Columns lists the columns of trials files in file order, without the swept keys.
+var Columns = func() (all []Column) {
+	for f := range reflect.TypeFor[Trial]().Fields() {
+		is, group := strings.Split(f.Tag.Get("is"), ","), f.Tag.Get("asked")
+		c := Column{
+			Name: f.Tag.Get("csv"), Unit: f.Tag.Get("unit"), Doc: f.Tag.Get("doc"), Label: f.Tag.Get("label"),
+			Numeric:  f.Type == reflect.TypeFor[Number](),
+			Group:    group,
+			Key:      slices.Contains(is, "key"),
+			Probes:   slices.Contains(is, "probes"),
+			Lasting:  slices.Contains(is, "lasting"),
+			Observed: slices.Contains(is, "observed") || group == "observe" || group == "workload",
+			Added:    slices.Contains(is, "added") || group == "added",
+		}
+		c.Summary, _ = strconv.Atoi(f.Tag.Get("summary"))
+		if c.Name != "*" {
+			all = append(all, c)
+		}
+	}
+	return all
+}()
+
+// ColumnOf returns the column with a name. It returns the zero Column if there is none.
+func ColumnOf(name string) Column {
+	for i := range Columns {
+		if Columns[i].Name == name {
+			return Columns[i]
+		}
+	}
+	return Column{}
+}
+
+// ColumnsIn returns the names of the columns of a group.
+func ColumnsIn(group string) []string {
+	return columnNames(func(c Column) bool { return c.Group == group })
+}
+
+var (
+	// Added lists the columns that results of earlier versions can lack.
+	Added = columnNames(func(c Column) bool { return c.Added })
+
+	// OfClients lists the columns of a scenario with [workload].
+	OfClients = ColumnsIn("workload")
+
+	// Lasting lists the measures that can end after the new leader is active. A censored trial can
+	// lack them although it has elect_ms.
+	Lasting = columnNames(func(c Column) bool { return c.Lasting })
+)
+
+func columnNames(keep func(Column) bool) (names []string) {
+	for _, c := range Columns {
+		if keep(c) {
+			names = append(names, c.Name)
+		}
+	}
+	return names
+}
