@@ -89,7 +89,7 @@ func (c *Cell) String() string {
 }
 
 // replay is the command that shows a trial again.
-func (c *Cell) replay(trial int, probed bool) string {
+func (c *Cell) replayCommand(trial int, probed bool) string {
 	s := fmt.Sprintf("raftzab replay %s --system %s", quoted(c.File), c.System)
 	if c.Case != "" {
 		s += " --case " + c.Case

@@ -19,20 +19,20 @@ func (s *System) Conversations() []string {
 }
 
 // A player plays the conversation that its cell names.
-type player struct{ cell *Cell }
+type conversationWorker struct{ cell *Cell }
 
-func (p player) trial(trial int, probed bool) (row results.Trial, checksum uint64, broken *Breach, err error) {
-	played, wrong := conversation.Play(p.cell.System, p.cell.Case)
-	row = p.cell.row(trial, probed)
+func (w conversationWorker) trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	played, wrong := conversation.Play(w.cell.System, w.cell.Case)
+	row = w.cell.row(trial, probed)
 	row.Rounds, row.SplitRounds, row.Votes = results.Number(played.Rounds), results.Number(played.SplitRounds), results.Number(played.Votes)
 	row.SplitVotes, row.RefusedRounds = results.Number(played.SplitVotes), results.Number(played.SplitRounds-played.SplitVotes)
 	if wrong != "" {
 		row.Outcome = results.Violated
-		broken = &Breach{p.cell, trial, probed, wrong}
+		violation = &Violation{w.cell, trial, probed, wrong}
 	}
-	return row, 0, broken, nil
+	return row, 0, violation, nil
 }
 
-func (p player) clients(*results.Trial) Told { return Told{} }
+func (w conversationWorker) clientRows(*results.Trial) TrialResult { return TrialResult{} }
 
-func (p player) close() error { return nil }
+func (w conversationWorker) close() error { return nil }

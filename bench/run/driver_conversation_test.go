@@ -23,8 +23,8 @@ func TestConversationsAreRows(t *testing.T) {
 	if etcd, _ := Lookup("etcd"); etcd.Conversations() != nil {
 		t.Error("etcd has conversations")
 	}
-	w := player{&Cell{Mode: Conversation, System: "raft", Case: "nothing"}}
-	if row, _, broken, _ := w.trial(0, false); row.Outcome != results.Violated || broken == nil {
-		t.Errorf("what is not there goes as written: %+v, %v", row, broken)
+	w := conversationWorker{&Cell{Mode: Conversation, System: "raft", Case: "nothing"}}
+	if row, _, violation, _ := w.trial(0, false); row.Outcome != results.Violated || violation == nil {
+		t.Errorf("what is not there goes as written: %+v, %v", row, violation)
 	}
 }

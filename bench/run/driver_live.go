@@ -16,7 +16,7 @@ import (
 )
 
 // servers are an ensemble of processes.
-type servers interface {
+type liveCluster interface {
 	bench.System
 	Now() Time
 	Ready(ctx context.Context, timeout time.Duration) error // everybody serves under one leader
@@ -26,60 +26,60 @@ type servers interface {
 // as the cell says, for it or for several (Turns), and after each trial a mender brings
 // back what it broke; but where some are absent at first they are booted anew for each
 // trial, on empty disks.
-type processed struct {
-	ctx       context.Context
-	cell      *Cell
-	protocol  string
-	conductor conductor
-	network   lan.Network
-	servers   servers
-	start     starter
-	used      bool            // a trial has run on these servers
-	first     map[*Cell]int   // number of the first trial that each cell has run on them
-	inside    bool            // messages can be seen
-	told      func() []string // what the servers say of themselves for run.json; nil: nothing
-	found     []string        // of the machine and the servers; said once
-	breaches  []*Breach       // of promises that only a whole boot can show
+type liveWorker struct {
+	ctx               context.Context
+	cell              *Cell
+	protocol          string
+	handler           trialHandler
+	network           lan.Network
+	servers           liveCluster
+	start             starter
+	used              bool            // a trial has run on these servers
+	firstTrial        map[*Cell]int   // number of the first trial that each cell has run on them
+	seesMessages      bool            // messages can be seen
+	serverNotes       func() []string // what the servers say of themselves for run.json; nil: nothing
+	notes             []string        // of the machine and the servers; said once
+	pendingViolations []*Violation    // of promises that only a whole boot can show
 
-	settings func(*Settings) map[string]string // that the servers must report; nil: they are ours
+	wantSettings func(*Settings) map[string]string // that the servers must report; nil: they are ours
 
-	tallies map[*Cell]*tally
+	statsByCell map[*Cell]*liveStats
 }
 
 // turn has the servers serve the clients of another cell, which differs in nothing
 // that is theirs. Requests are numbered on.
-func (w *processed) turn(cell *Cell) {
-	c := &w.conductor
-	w.cell, c.cell = cell, cell
-	if before := c.load; before != nil {
-		c.load = newLoad(c)
-		c.load.clients.Follow(before.clients)
+func (w *liveWorker) switchCell(cell *Cell) {
+	h := &w.handler
+	w.cell, h.cell = cell, cell
+	if before := h.load; before != nil {
+		h.load = newLoadMeter(h)
+		h.load.clients.Follow(before.clients)
 	}
 }
 
 // A starter makes the servers of a cell, and says in which folder their disks are.
-type starter func() (s servers, dir string, err error)
+type starter func() (s liveCluster, dir string, err error)
 
 // settling is how long an ensemble may take to be whole again. Consul's gossip can need more than
 // a minute after its leader was away.
-const settling = 3 * time.Minute
+const readyTimeout = 3 * time.Minute
 
 // A trial is spoilt, and run again, when something waited for a core during more
 // than this share of it. Ensembles that need the cores themselves, as JVMs do when
 // they elect, stay below; other work on the machine does not. After so many tries
 // it is taken as it is. Clients in a closed loop leave no core idle by themselves:
 // beside them it tells nothing.
-const crowded = 0.9
+const maxPressure = 0.9
 
-var tries = 3 // 1 in tests of this package, which judge no times
+var maxTries = 3 // 1 in tests of this package, which judge no times
 
 // place makes the network of a live cell.
-func place(cell *Cell) (n lan.Network, err error) {
+func newLiveNetwork(cell *Cell) (n lan.Network, err error) {
 	s := &cell.Settings
 	if cell.Loopback {
 		n, err = lan.Loopback(s.members())
 	} else {
-		n, err = lan.New(lan.Config{Network: wires(s), Seed: cell.Seed})
+		n, err = lan.New(lan.Config{Network: networkConfig(s), Seed: cell.Seed})
 	}
 	if err != nil || s.CPU.Quota == 0 {
 		return n, err
@@ -92,16 +92,16 @@ func place(cell *Cell) (n lan.Network, err error) {
 }
 
 // boot boots the servers of a cell for the first time.
-func (w *processed) boot(ctx context.Context, cell *Cell, system *System, start starter) error {
-	w.ctx, w.cell, w.protocol, w.settings, w.start = ctx, cell, system.Protocol, system.reports, start
+func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, start starter) error {
+	w.ctx, w.cell, w.protocol, w.wantSettings, w.start = ctx, cell, system.Protocol, system.wantSettings, start
 	return w.reboot()
 }
 
 // reboot makes a network and has start make the servers on it, in the place of those that
 // there were. The first time it measures what the machine is like. Whatever fails, nothing
 // is left.
-func (w *processed) reboot() (err error) {
-	if err := w.rest(); err != nil {
+func (w *liveWorker) reboot() (err error) {
+	if err := w.stop(); err != nil {
 		return err
 	}
 	defer func() {
@@ -110,30 +110,30 @@ func (w *processed) reboot() (err error) {
 		}
 	}()
 	s := &w.cell.Settings
-	w.conductor = conductor{cell: w.cell, election: election{protocol: w.protocol, nodes: s.Cluster.Voters, observers: s.Cluster.Observers, countable: func(uint8) bool { return false }}}
-	if w.network, err = place(w.cell); err != nil {
+	w.handler = trialHandler{cell: w.cell, failover: failoverMeter{protocol: w.protocol, voters: s.Cluster.Voters, observers: s.Cluster.Observers, isElectionMessage: func(uint8) bool { return false }}}
+	if w.network, err = newLiveNetwork(w.cell); err != nil {
 		return err
 	}
 	var dir string
 	if w.servers, dir, err = w.start(); err != nil {
 		return err
 	}
-	if w.first == nil {
-		if err := w.measure(dir); err != nil {
+	if w.firstTrial == nil {
+		if err := w.measureMachine(dir); err != nil {
 			return err
 		}
 	}
-	w.first = map[*Cell]int{}
+	w.firstTrial = map[*Cell]int{}
 	if err := w.ready(); err != nil {
 		return err
 	}
-	return w.warm()
+	return w.warmUp()
 }
 
 // enter makes the servers ready for a trial: they are those of its boot, and the cell has run
 // on them before, in a trial that does not count, because it finds the code cold.
-func (w *processed) enter(trial int) error {
-	first, known := w.first[w.cell]
+func (w *liveWorker) prepareServers(trial int) error {
+	first, known := w.firstTrial[w.cell]
 	if known && w.cell.boot(trial) != w.cell.boot(first) {
 		if err := w.reboot(); err != nil {
 			return err
@@ -141,18 +141,18 @@ func (w *processed) enter(trial int) error {
 		known = false
 	}
 	if !known {
-		if _, _, err := w.once(-1, w.cell.Settings.Probe.Interval > 0); err != nil {
+		if _, _, err := w.runOnce(-1, w.cell.Settings.Probe.Interval > 0); err != nil {
 			return err
 		}
 	}
 	if !known || len(w.cell.Settings.Cluster.Absent) > 0 { // then each trial has new servers
-		w.first[w.cell] = trial
+		w.firstTrial[w.cell] = trial
 	}
 	return nil
 }
 
 // noNetwork says why there is no network for live cells.
-func noNetwork(loopback bool) string {
+func networkMissing(loopback bool) string {
 	var err error
 	if loopback {
 		var n lan.Network
@@ -170,55 +170,55 @@ func noNetwork(loopback bool) string {
 
 // ready waits for new servers, and gives their clocks the pace that the settings say,
 // which they keep.
-func (w *processed) ready() error {
-	if err := w.servers.Ready(w.ctx, settling); err != nil {
+func (w *liveWorker) ready() error {
+	if err := w.servers.Ready(w.ctx, readyTimeout); err != nil {
 		return err
 	}
-	return w.inject(w.cell.Settings.clocks())
+	return w.inject(w.cell.Settings.clockFaults())
 }
 
 // renew puts new servers in the place of those that a trial has run on.
-func (w *processed) renew() (err error) {
+func (w *liveWorker) replaceServers() (err error) {
 	if err := w.servers.Close(); err != nil {
 		return err
 	}
 	if w.servers, _, err = w.start(); err != nil {
 		return err
 	}
-	w.conductor.restart()
+	w.handler.resetSequences()
 	return w.ready()
 }
 
 // warm lets the clients work while nothing goes wrong, as long as the scenario wants.
 // Half of what they do is reads, so that code for either is compiled.
-func (w *processed) warm() error {
+func (w *liveWorker) warmUp() error {
 	cell := w.cell
 	d := cell.Settings.Workload.Warmup + cell.Settings.Zab.JVMWarmup
 	if d == 0 {
 		return nil
 	}
-	calm := *cell
-	calm.Settings.Faults, calm.Settings.Observe, calm.Settings.Limit = nil, d, calm.Settings.Limit+d
-	calm.Settings.Workload.Reads = 0.5
-	w.turn(&calm)
-	_, _, err := w.once(-2, false)
-	w.turn(cell)
+	warmup := *cell
+	warmup.Settings.Faults, warmup.Settings.Observe, warmup.Settings.Limit = nil, d, warmup.Settings.Limit+d
+	warmup.Settings.Workload.Reads = 0.5
+	w.switchCell(&warmup)
+	_, _, err := w.runOnce(-2, false)
+	w.switchCell(cell)
 	return err
 }
 
 // inject gives effect to faults between two trials.
-func (w *processed) inject(faults []fault.Fault) error {
-	m := mender{faults: faults, sys: w.servers}
-	return errors.Join(w.servers.Run(&m, w.servers.Now()), m.err)
+func (w *liveWorker) inject(faults []fault.Fault) error {
+	in := faultInjector{faults: faults, sys: w.servers}
+	return errors.Join(w.servers.Run(&in, w.servers.Now()), in.err)
 }
 
 // rest ends the servers until the next boot.
-func (w *processed) rest() error {
-	w.listen()
+func (w *liveWorker) stop() error {
+	w.collectNotes()
 	return w.close()
 }
 
-func (w *processed) close() error {
+func (w *liveWorker) close() error {
 	var errs []error
 	if w.servers != nil {
 		errs = append(errs, w.servers.Close())
@@ -230,46 +230,46 @@ func (w *processed) close() error {
 	return errors.Join(errs...)
 }
 
-func (w *processed) trial(trial int, probed bool) (row results.Trial, checksum uint64, broken *Breach, err error) {
-	if err := w.enter(trial); err != nil {
+func (w *liveWorker) trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	if err := w.prepareServers(trial); err != nil {
 		return row, 0, nil, err
 	}
 	for try := 1; ; try++ {
 		pressure := 0.0
-		if row, pressure, err = w.once(trial, probed); err != nil || pressure <= crowded || w.cell.Settings.timeless() || w.ctx.Err() != nil {
+		if row, pressure, err = w.runOnce(trial, probed); err != nil || pressure <= maxPressure || w.cell.Settings.toleratesPressure() || w.ctx.Err() != nil {
 			break
 		}
-		if try == tries {
-			w.tally().kept++
+		if try == maxTries {
+			w.stats().accepted++
 			break
 		}
-		w.tally().spoilt++
+		w.stats().repeated++
 	}
-	row.Boot = results.Number(w.first[w.cell])
-	return row, 0, w.conductor.broken(trial, probed), err
+	row.Boot = results.Number(w.firstTrial[w.cell])
+	return row, 0, w.handler.violation(trial, probed), err
 }
 
-func (w *processed) clients(row *results.Trial) Told {
-	return w.conductor.clients(row)
+func (w *liveWorker) clientRows(row *results.Trial) TrialResult {
+	return w.handler.clientRows(row)
 }
 
 // once runs a trial and mends what it broke. The pressure is that on the cores
 // while the trial lasted, 0 where the kernel does not tell.
-func (w *processed) once(trial int, probed bool) (row results.Trial, pressure float64, err error) {
+func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressure float64, err error) {
 	if w.used && len(w.cell.Settings.Cluster.Absent) > 0 {
-		if err := w.renew(); err != nil {
+		if err := w.replaceServers(); err != nil {
 			return row, 0, err
 		}
 	}
 	w.used = true
-	if err := w.verified(); err != nil {
+	if err := w.waitVerified(); err != nil {
 		return row, 0, err
 	}
-	c := &w.conductor
+	h := &w.handler
 	before, measured := live.ReadPressure()
 	w.network.Reset()
-	c.prepare(w.servers, trial, probed, w.servers.Now())
-	if err := c.conduct(w.ctx); err != nil {
+	h.prepare(w.servers, trial, probed, w.servers.Now())
+	if err := h.run(w.ctx); err != nil {
 		return row, 0, err
 	}
 	after, _ := live.ReadPressure()
@@ -277,10 +277,10 @@ func (w *processed) once(trial int, probed bool) (row results.Trial, pressure fl
 	if _, err := w.readBack("after the trial"); err != nil {
 		return row, 0, err
 	}
-	if err := w.inject(c.wreck.undo(&w.cell.Settings)); err != nil {
+	if err := w.inject(h.active.repairs(&w.cell.Settings)); err != nil {
 		return row, 0, err
 	}
-	row = c.row(trial, w.inside)
+	row = h.row(trial, w.seesMessages)
 	if measured {
 		pressure = after.Since(before)
 		row.Pressure = results.Number(pressure)
@@ -289,26 +289,26 @@ func (w *processed) once(trial int, probed bool) (row results.Trial, pressure fl
 		row.LateMS = results.Number(float64(late.P99) / 1e6)
 	}
 	if trial >= 0 {
-		w.tally().late = w.tally().late.Plus(late)
+		w.stats().late = w.stats().late.Plus(late)
 	}
 	return row, pressure, nil
 }
 
 // A mender is the Handler that undoes what a trial left broken.
-type mender struct {
+type faultInjector struct {
 	faults []fault.Fault
 	sys    bench.System
 	err    error
 }
 
-func (m *mender) Wake(Time) Time {
-	for _, f := range m.faults {
-		m.err = errors.Join(m.err, m.sys.Inject(f))
+func (in *faultInjector) Wake(Time) Time {
+	for _, f := range in.faults {
+		in.err = errors.Join(in.err, in.sys.Inject(f))
 	}
-	m.faults = nil
+	in.faults = nil
 	return 0
 }
 
-func (m *mender) Reply(Time, bench.Reply)               {}
-func (m *mender) Listen() protocols.EventSet            { return 0 }
-func (m *mender) Observe(Time, NodeID, protocols.Event) {}
+func (in *faultInjector) Reply(Time, bench.Reply)               {}
+func (in *faultInjector) Listen() protocols.EventSet            { return 0 }
+func (in *faultInjector) Observe(Time, NodeID, protocols.Event) {}

@@ -17,7 +17,7 @@ type booted struct {
 
 // boots takes down the trials of a cell as they end.
 func boots(t *testing.T, trials *[]booted) Options {
-	return Options{Ended: func(trial int, told *Told) {
+	return Options{Ended: func(trial int, told *TrialResult) {
 		*trials = append(*trials, booted{trial, told.Rows[0].Boot, fmt.Sprint(children(t))})
 	}}
 }
@@ -53,7 +53,7 @@ func TestALiveCellSpreadsItsTrialsOverItsBoots(t *testing.T) {
 
 	// What an interrupted run has left runs on boots of its own.
 	o := boots(t, &rest)
-	o.Kept = map[int]*Told{0: {}, 1: {}, 3: {}}
+	o.Kept = map[int]*TrialResult{0: {}, 1: {}, 3: {}}
 	if _, err := Run(t.Context(), cell, o); err != nil {
 		t.Fatal(err)
 	}
@@ -85,13 +85,13 @@ func TestTurnsGoBootByBoot(t *testing.T) {
 		true:  {"0 0", "1 0", "2 1", "0 1", "0 2", "1 1", "2 3", "0 3"},
 		false: {"0 0", "0 1", "1 0", "2 1", "0 2", "0 3", "1 1", "2 3"},
 	} {
-		cell := func(trials int, kept map[int]*Told) *turner {
-			return &turner{runner: newRunner(t.Context(), &Cell{Trials: trials, Boots: 2, Turns: turns}, Options{Kept: kept})}
+		cell := func(trials int, kept map[int]*TrialResult) *turnRunner {
+			return &turnRunner{runner: newRunner(t.Context(), &Cell{Trials: trials, Boots: 2, Turns: turns}, Options{Kept: kept})}
 		}
-		all := []*turner{cell(4, nil), cell(2, nil), cell(4, map[int]*Told{0: {}, 2: {}})}
+		all := []*turnRunner{cell(4, nil), cell(2, nil), cell(4, map[int]*TrialResult{0: {}, 2: {}})}
 		var got []string
-		for _, x := range order(all) {
-			got = append(got, fmt.Sprint(slices.Index(all, x.of), x.trial))
+		for _, x := range turnOrder(all) {
+			got = append(got, fmt.Sprint(slices.Index(all, x.runner), x.trial))
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("turns %v: cells and trials in the order %q, want %q", turns, got, want)
@@ -110,7 +110,7 @@ func TestCellsHaveTheMachineToThemselvesFromBootToBoot(t *testing.T) {
 	for i, c := range cells {
 		c.Turns, c.Boots, options[i] = false, 2, boots(t, &all[i])
 		note := options[i].Ended
-		options[i].Ended = func(trial int, told *Told) {
+		options[i].Ended = func(trial int, told *TrialResult) {
 			order = append(order, i)
 			if pids := children(t); len(pids) != c.Settings.Cluster.Voters {
 				t.Errorf("%s: %d processes run", c, len(pids))

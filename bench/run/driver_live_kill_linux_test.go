@@ -80,7 +80,7 @@ func TestNothingIsLostToKills(t *testing.T) {
 // A siege is clients that never stop, while nodes are killed. It is the Handler.
 type siege struct {
 	t       *testing.T
-	sys     servers
+	sys     liveCluster
 	nodes   int
 	mode    protocols.ReadMode // of its reads
 	rng     *rand.Rand
@@ -140,16 +140,16 @@ func (g *siege) hold(kills int) {
 		g.callers = append(g.callers, &caller{session: uint32(i + 1), ledger: i >= shared, node: NodeID(1 + i%g.nodes)})
 	}
 	g.at = g.sys.Now() + 300*Time(ms)
-	for limit := g.sys.Now() + Time(settling)*Time(kills+1); !g.ended || g.idle < len(g.callers); {
+	for limit := g.sys.Now() + Time(readyTimeout)*Time(kills+1); !g.ended || g.idle < len(g.callers); {
 		now := g.sys.Now()
 		if err := g.sys.Run(g, now+100*Time(ms)); err != nil {
 			g.t.Fatal(err)
 		}
-		if g.struck && len(g.down) == 0 && now-g.since > Time(settling) || now > limit {
+		if g.struck && len(g.down) == 0 && now-g.since > Time(readyTimeout) || now > limit {
 			g.t.Fatalf("after %d kills and %v not all serve: %s", g.killed, time.Duration(now-g.since), g.states())
 		}
 	}
-	if err := g.sys.Ready(g.t.Context(), settling); err != nil {
+	if err := g.sys.Ready(g.t.Context(), readyTimeout); err != nil {
 		g.t.Fatal(err)
 	}
 }

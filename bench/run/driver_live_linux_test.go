@@ -27,7 +27,7 @@ func TestMain(m *testing.M) {
 		}
 		os.Exit(1)
 	}
-	tries = 1
+	maxTries = 1
 	lan.Reexec() // where it fails there is no LAN, and tests say what they do without
 	os.Exit(m.Run())
 }
@@ -45,7 +45,7 @@ func liveCell(system string, timeout Duration) *Cell {
 
 // raise boots the servers of a cell, on a network, for clients of their own; no
 // trial runs. Both are closed with the test.
-func raise(t *testing.T, cell *Cell) servers {
+func raise(t *testing.T, cell *Cell) liveCluster {
 	t.Helper()
 	system, err := Lookup(cell.System)
 	if err != nil {
@@ -54,8 +54,8 @@ func raise(t *testing.T, cell *Cell) servers {
 	if why := system.Missing(cell.World()); why != "" {
 		t.Skip(why)
 	}
-	w := &processed{cell: cell}
-	if w.network, err = place(cell); err != nil {
+	w := &liveWorker{cell: cell}
+	if w.network, err = newLiveNetwork(cell); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
@@ -66,7 +66,7 @@ func raise(t *testing.T, cell *Cell) servers {
 	if cell.System == "zookeeper" {
 		s, x := &cell.Settings, zookeeper.Default()
 		x.Network, x.Voters, x.Absent, x.Tick, x.SyncLimit = w.network, s.Cluster.Voters, s.Cluster.Absent, time.Duration(s.Zab.Tick), s.Zab.SyncLimit
-		inst, err := installed()
+		inst, err := findZooKeeper()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -76,7 +76,7 @@ func raise(t *testing.T, cell *Cell) servers {
 		}
 		w.servers = e
 	} else {
-		cfg, err := nodes(system, cell, w)
+		cfg, err := liveConfig(system, cell, w)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -86,14 +86,14 @@ func raise(t *testing.T, cell *Cell) servers {
 		}
 		w.servers = e
 	}
-	if err := w.servers.Ready(t.Context(), settling); err != nil {
+	if err := w.servers.Ready(t.Context(), readyTimeout); err != nil {
 		t.Fatal(err)
 	}
 	return w.servers
 }
 
 // leads returns the active leader, if there is one that all others follow.
-func leads(s servers, n int) NodeID {
+func leads(s liveCluster, n int) NodeID {
 	leader := protocols.None
 	var epoch uint64
 	for id := NodeID(1); int(id) <= n; id++ {

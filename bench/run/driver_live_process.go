@@ -38,18 +38,18 @@ const (
 
 // Files that the controller leaves open for a node.
 const (
-	commands   = 3
-	happenings = 4
+	commandsFD = 3
+	eventsFD   = 4
 )
 
 // bootNodes boots a cell whose nodes are processes of this program.
 func bootNodes(ctx context.Context, system *System, cell *Cell) (worker, error) {
-	w := &nodesOf{system: system}
-	err := w.boot(ctx, cell, system, func() (servers, string, error) {
-		if countable := electionKinds[system.Name]; countable != nil {
-			w.inside, w.conductor.election.countable = true, countable
+	w := &processWorker{system: system}
+	err := w.boot(ctx, cell, system, func() (liveCluster, string, error) {
+		if isElectionMessage := electionKinds[system.Name]; isElectionMessage != nil {
+			w.seesMessages, w.handler.failover.isElectionMessage = true, isElectionMessage
 		}
-		cfg, err := nodes(system, cell, &w.processed)
+		cfg, err := liveConfig(system, cell, &w.liveWorker)
 		if err != nil {
 			return nil, "", err
 		}
@@ -57,19 +57,19 @@ func bootNodes(ctx context.Context, system *System, cell *Cell) (worker, error) 
 		if err != nil {
 			return nil, "", err
 		}
-		w.told = e.Observed
+		w.serverNotes = e.Observed
 		return e, e.Dir(), nil
 	})
 	return w, err
 }
 
 // nodesOf are processes, of this program or of a product.
-type nodesOf struct {
-	processed
+type processWorker struct {
+	liveWorker
 	system *System
 }
 
-func (w *nodesOf) versions() []Version {
+func (w *processWorker) versions() []Version {
 	if w.system.product == nil {
 		return nil
 	}
@@ -77,7 +77,7 @@ func (w *nodesOf) versions() []Version {
 }
 
 // nodes describes the ensemble of a cell.
-func nodes(system *System, cell *Cell, w *processed) (live.Config, error) {
+func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) {
 	cfg := live.Default()
 	program, err := os.Executable()
 	args := []string{"node"}
@@ -89,19 +89,19 @@ func nodes(system *System, cell *Cell, w *processed) (live.Config, error) {
 		return cfg, err
 	}
 	cfg.Network, cfg.Nodes, cfg.Absent, cfg.Port = w.network, cell.Settings.members(), cell.Settings.Cluster.Absent, clientPort
-	cfg.Faults, cfg.Reads = slices.Concat(system.live, networked), reads(system.Name, Live)
-	if w.inside {
+	cfg.Faults, cfg.Reads = slices.Concat(system.liveFaults, networkFaults), readModesOf(system.Name, Live)
+	if w.seesMessages {
 		cfg.Sent = func(now Time, from, to NodeID, kind uint8, size int) {
-			w.conductor.sent(from, to, kind, size)
-			w.conductor.election.hinders(from, to, kind, w.servers)
+			w.handler.sent(from, to, kind, size)
+			w.handler.failover.countRetry(from, to, kind, w.servers)
 		}
 	}
 	p := newProcess(system.Name, cell, w.network)
 	p.Images, p.Start = cell.Settings.Cluster.SnapshotEntries, cfg.Clock.Start()
-	cfg.Program = func(id NodeID, life uint64, dir string) *exec.Cmd {
+	cfg.Program = func(id NodeID, incarnation uint64, dir string) *exec.Cmd {
 		p := p
-		p.ID, p.Dir, p.Scenario.Raft = id, dir, cell.Settings.own(id).Raft
-		_, p.Seed = random.Key(cell.Seed, 0, random.Replica, uint64(id)<<32|life)
+		p.ID, p.Dir, p.Scenario.Raft = id, dir, cell.Settings.forNode(id).Raft
+		_, p.Seed = random.Key(cell.Seed, 0, random.Replica, uint64(id)<<32|incarnation)
 		p.Clients = netip.AddrPortFrom(cfg.Network.Address(id), clientPort)
 		text, err := json.Marshal(&p)
 		if err != nil {
@@ -158,8 +158,8 @@ func (p *Process) members() (voters, observers []NodeID) {
 	return voters, observers
 }
 
-func serve[M host.Message](p *Process, grow func(protocols.Recovered, *rand.Rand) protocols.Replica[M], parse func([]byte) (M, error)) error {
-	return host.Serve(context.Background(), host.Config[M]{Settings: p.Settings, New: grow, Parse: parse,
-		Commands: os.NewFile(commands, "commands"), Happenings: os.NewFile(happenings, "happenings"),
+func serve[M host.Message](p *Process, newReplica func(protocols.Recovered, *rand.Rand) protocols.Replica[M], parse func([]byte) (M, error)) error {
+	return host.Serve(context.Background(), host.Config[M]{Settings: p.Settings, New: newReplica, Parse: parse,
+		Commands: os.NewFile(commandsFD, "commands"), Happenings: os.NewFile(eventsFD, "happenings"),
 		Log: func(text string) { fmt.Fprintln(os.Stderr, text) }})
 }

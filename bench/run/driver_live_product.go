@@ -17,7 +17,7 @@ import (
 type product struct {
 	program string // its file
 	module  string // whose version it has
-	called  string // by people
+	name    string // by people
 }
 
 // path returns where the program is: beside this one, in RAFTZAB_SERVERS or in PATH.
@@ -57,7 +57,7 @@ func (p *product) versions() []Version {
 	}
 	for _, m := range info.Deps {
 		if m.Path == p.module {
-			return []Version{{p.called, m.Version}}
+			return []Version{{p.name, m.Version}}
 		}
 	}
 	return nil

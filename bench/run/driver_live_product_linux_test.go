@@ -25,7 +25,7 @@ func TestServersOfProductsFailOver(t *testing.T) {
 		for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff, fault.Pause, fault.Isolate} {
 			c := liveCell(name, 500*ms)
 			c.Settings.Raft.ElectionTimeout, c.Settings.Raft.Heartbeat = Range{timeout, 2 * timeout}, timeout/10
-			c.Settings.Faults = []Planned{{At: random.Always(second), Kind: kind, Target: fault.Target{Who: fault.Leader}, For: 5000 * ms}}
+			c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: kind, Target: fault.Target{Who: fault.Leader}, For: 5000 * ms}}
 			c.Settings.Probe.Interval, c.Settings.Limit = 20*ms, 60_000*ms
 			system.Complete(&c.Settings)
 			rows, sum := measure(t, c, 1)

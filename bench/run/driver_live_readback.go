@@ -27,31 +27,31 @@ type describer interface {
 var errOtherCluster = errors.New("this is not the cluster of the scenario, so the trial does not count")
 
 // readBack compares what the running servers report with the scenario. It returns whether any has answered.
-func (w *processed) readBack(when string) (answered bool, err error) {
-	if w.settings == nil {
+func (w *liveWorker) readBack(when string) (answered bool, err error) {
+	if w.wantSettings == nil {
 		return true, nil
 	}
-	want := effective.Config{Settings: w.settings(&w.cell.Settings)}
+	want := effective.Config{Settings: w.wantSettings(&w.cell.Settings)}
 	want.Voters, want.Observers = (&Process{Scenario: w.cell.Settings}).members()
 	all, err := w.servers.(describer).Describe(w.ctx)
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		if found := all[id].Differences(want); found != nil {
 			return true, fmt.Errorf("%s, server %d reports %s: %w", when, id, strings.Join(found, ", and "), errOtherCluster)
 		}
-		w.tally().reported = all[id]
+		w.stats().reported = all[id]
 	}
 	return len(all) > 0, err
 }
 
 // verified waits until the servers are ready for a trial and have reported the cluster of the scenario.
-func (w *processed) verified() error {
-	for deadline := time.Now().Add(settling); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
-		if err := w.servers.Ready(w.ctx, settling); err != nil {
+func (w *liveWorker) waitVerified() error {
+	for deadline := time.Now().Add(readyTimeout); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
+		if err := w.servers.Ready(w.ctx, readyTimeout); err != nil {
 			return err
 		}
 		if answered, err := w.readBack("before the trial"); answered || err != nil {
 			return err
 		}
 	}
-	return fmt.Errorf("no server reports its voters within %v", settling)
+	return fmt.Errorf("no server reports its voters within %v", readyTimeout)
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // running returns the running servers of a cell. They end with the test.
-func running(t *testing.T, c *Cell) (worker, *processed) {
+func running(t *testing.T, c *Cell) (worker, *liveWorker) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("runs real processes")
@@ -32,10 +32,10 @@ func running(t *testing.T, c *Cell) (worker, *processed) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { w.close() })
-	if e, ok := w.(*ensemble); ok {
-		return w, &e.processed
+	if e, ok := w.(*zookeeperWorker); ok {
+		return w, &e.liveWorker
 	}
-	return w, &w.(*nodesOf).processed
+	return w, &w.(*processWorker).liveWorker
 }
 
 // The servers run with one scenario, and are compared with another.
@@ -50,12 +50,12 @@ func TestProductsReportTheirVotersAndTimeouts(t *testing.T) {
 			c := liveCell(system, 1000*ms)
 			c.Loopback, c.Settings.Raft.Heartbeat = true, 150*ms
 			_, w := running(t, c)
-			if err := w.verified(); err != nil {
+			if err := w.waitVerified(); err != nil {
 				t.Fatal(err)
 			}
 			s := &c.Settings
 			s.Cluster, s.Raft.ElectionTimeout, s.Zab.Tick = Cluster{Voters: 2, Observers: 1}, Range{2000 * ms, 4000 * ms}, 500*ms
-			err := w.verified()
+			err := w.waitVerified()
 			for _, want := range []string{want, "voters [1 2 3] instead of [1 2]", "observers [] instead of [3]"} {
 				if !errors.Is(err, errOtherCluster) || !strings.Contains(err.Error(), want) {
 					t.Errorf("the error lacks %q: %v", want, err)
@@ -76,21 +76,21 @@ func TestATrialWithAnotherTimeoutOfZooKeeperFails(t *testing.T) {
 		t.Errorf("the trial ends with %v", err)
 	}
 	c.Settings.Zab.JVM = []string{flag}
-	if err := p.verified(); err != nil || !slices.Equal(p.tally().reported.Observers, []NodeID{4}) {
-		t.Errorf("the servers report %v: %v", p.tally().reported, err)
+	if err := p.waitVerified(); err != nil || !slices.Equal(p.stats().reported.Observers, []NodeID{4}) {
+		t.Errorf("the servers report %v: %v", p.stats().reported, err)
 	}
 }
 
 // With its default, Consul removes the voter during the trial.
 func TestATrialFailsIfConsulRemovesAVoter(t *testing.T) {
 	c := liveCell("consul-server", 1000*ms)
-	c.Settings.Faults = []Planned{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Follower}}}
+	c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Follower}}}
 	c.Loopback, c.Settings.Observe, c.Settings.Limit = true, 25_000*ms, 60_000*ms
 	_, w := running(t, c)
-	if _, _, err := w.once(0, false); err != nil {
+	if _, _, err := w.runOnce(0, false); err != nil {
 		t.Fatalf("without cleanup: %v", err)
 	}
-	if err := w.verified(); err != nil {
+	if err := w.waitVerified(); err != nil {
 		t.Fatal(err)
 	}
 	conn, err := w.network.Inside(1, 8500, 5*time.Second)
@@ -103,7 +103,7 @@ func TestATrialFailsIfConsulRemovesAVoter(t *testing.T) {
 	if answer, err := io.ReadAll(conn); err != nil || !strings.Contains(string(answer), "200 OK") {
 		t.Fatalf("Consul answers %s (%v)", answer, err)
 	}
-	_, _, err = w.once(1, false)
+	_, _, err = w.runOnce(1, false)
 	if t.Log(err); !errors.Is(err, errOtherCluster) {
 		t.Errorf("with cleanup the trial ends with %v", err)
 	}

@@ -15,80 +15,80 @@ import (
 )
 
 // A tally is what the machine did to the trials of a cell.
-type tally struct {
-	spoilt, kept int // trials that were repeated, and that had to be taken as they were
-	late         lan.Lateness
-	reported     effective.Config // by the servers of a product
+type liveStats struct {
+	repeated, accepted int // trials that were repeated, and that had to be taken as they were
+	late               lan.Lateness
+	reported           effective.Config // by the servers of a product
 }
 
 // tally is that of the present cell.
-func (w *processed) tally() *tally {
-	t := w.tallies[w.cell]
+func (w *liveWorker) stats() *liveStats {
+	t := w.statsByCell[w.cell]
 	if t == nil {
-		t = &tally{}
-		if w.tallies == nil {
-			w.tallies = map[*Cell]*tally{}
+		t = &liveStats{}
+		if w.statsByCell == nil {
+			w.statsByCell = map[*Cell]*liveStats{}
 		}
-		w.tallies[w.cell] = t
+		w.statsByCell[w.cell] = t
 	}
 	return t
 }
 
 // measure finds out what the machine is like.
-func (w *processed) measure(dir string) error {
+func (w *liveWorker) measureMachine(dir string) error {
 	fsync, err := FsyncLatency(dir)
 	if err != nil {
 		return err
 	}
-	w.found = append(w.found, fmt.Sprintf("%s: fsync of the servers' disk took %v", w.cell, fsync))
+	w.notes = append(w.notes, fmt.Sprintf("%s: fsync of the servers' disk took %v", w.cell, fsync))
 	if fsync.Median < 20*time.Microsecond {
-		w.found = append(w.found, "warning: that is no disk: being durable costs nothing here; set TMPDIR to a folder on one")
+		w.notes = append(w.notes, "warning: that is no disk: being durable costs nothing here; set TMPDIR to a folder on one")
 	}
 	if w.cell.Loopback {
 		delay, err := LoopbackDelay()
 		if err != nil {
 			return err
 		}
-		w.found = append(w.found, fmt.Sprintf("%s: one way over loopback took %v", w.cell, delay))
+		w.notes = append(w.notes, fmt.Sprintf("%s: one way over loopback took %v", w.cell, delay))
 	}
 	return nil
 }
 
 // listen takes in what the servers say of themselves, before they are gone.
-func (w *processed) listen() {
-	if w.told == nil {
+func (w *liveWorker) collectNotes() {
+	if w.serverNotes == nil {
 		return
 	}
-	for _, line := range w.told() {
-		if line = fmt.Sprintf("%s: %s", w.cell, line); !slices.Contains(w.found, line) {
-			w.found = append(w.found, line)
+	for _, line := range w.serverNotes() {
+		if line = fmt.Sprintf("%s: %s", w.cell, line); !slices.Contains(w.notes, line) {
+			w.notes = append(w.notes, line)
 		}
 	}
-	w.told = nil
+	w.serverNotes = nil
 }
 
 // observed says what the cell found its machine and its network to be like.
-func (w *processed) observed() []string {
-	w.listen()
-	t, found := w.tally(), w.found
-	w.found = nil
+func (w *liveWorker) takeNotes() []string {
+	w.collectNotes()
+	t, notes := w.stats(), w.notes
+	w.notes = nil
 	if t.reported.Voters != nil {
-		found = append(found, fmt.Sprintf("%s: the servers reported %v", w.cell, t.reported))
+		notes = append(notes, fmt.Sprintf("%s: the servers reported %v", w.cell, t.reported))
 	}
 	if !w.cell.Loopback {
-		found = append(found, fmt.Sprintf("%s: the switch: %v", w.cell, t.late))
-		if delay := shortest(wires(&w.cell.Settings)); t.late.Count > 0 && float64(t.late.P99) > 0.1*float64(delay) {
-			found = append(found, fmt.Sprintf("warning: %s: one packet in 100 was late by %v or more, over a tenth of the shortest delay, %v: the machine was busy", w.cell, t.late.P99, time.Duration(delay)))
+		notes = append(notes, fmt.Sprintf("%s: the switch: %v", w.cell, t.late))
+		if delay := shortestDelay(networkConfig(&w.cell.Settings)); t.late.Count > 0 && float64(t.late.P99) > 0.1*float64(delay) {
+			notes = append(notes, fmt.Sprintf("warning: %s: one packet in 100 was late by %v or more, over a tenth of the shortest delay, %v: the machine was busy", w.cell, t.late.P99, time.Duration(delay)))
 		}
 	}
-	if t.spoilt+t.kept > 0 {
-		found = append(found, fmt.Sprintf("%s: something waited for a core during more than %.0f %% of %d trials, which were run again; %d were as bad %d times and taken", w.cell, 100*crowded, t.spoilt, t.kept, tries))
+	if t.repeated+t.accepted > 0 {
+		notes = append(notes, fmt.Sprintf("%s: something waited for a core during more than %.0f %% of %d trials, which were run again; %d were as bad %d times and taken", w.cell, 100*maxPressure, t.repeated, t.accepted, maxTries))
 	}
-	return found
+	return notes
 }
 
 // shortest is the least mean delay of a link between two servers.
-func shortest(n network.Config) Time {
+func shortestDelay(n network.Config) Time {
 	least := Time(math.MaxInt64)
 	for from := NodeID(1); int(from) <= n.Nodes; from++ {
 		for to := NodeID(1); int(to) <= n.Nodes; to++ {
@@ -106,19 +106,19 @@ func shortest(n network.Config) Time {
 	return least
 }
 
-func (w *processed) broken() []*Breach {
-	broken := w.breaches
-	w.breaches = nil
-	return broken
+func (w *liveWorker) takeViolations() []*Violation {
+	violations := w.pendingViolations
+	w.pendingViolations = nil
+	return violations
 }
 
 // versions of programs that are not ours: there is none among the servers.
-func (w *processed) versions() []Version { return nil }
+func (w *liveWorker) versions() []Version { return nil }
 
 // disturbed says what the machine did to the cell.
-func (w *processed) disturbed() *results.LiveRun {
-	t := w.tally()
-	d := &results.LiveRun{Spoilt: t.spoilt, Kept: t.kept}
+func (w *liveWorker) disturbances() *results.LiveRun {
+	t := w.stats()
+	d := &results.LiveRun{Spoilt: t.repeated, Kept: t.accepted}
 	if t.late.Count > 0 {
 		ms := func(t time.Duration) float64 { return float64(t) / float64(time.Millisecond) }
 		d.Lateness = &results.Lateness{Count: t.late.Count, P50: ms(t.late.P50), P99: ms(t.late.P99), Max: ms(t.late.Max)}

@@ -31,7 +31,7 @@ func (g *siege) sweep(byLeaders bool) {
 	var seen [][]bench.Reply
 	for id := NodeID(1); int(id) <= g.nodes; id++ {
 		w := &sweep{siege: g, node: id, leader: byLeaders, seen: make([]bench.Reply, len(g.keys)), asked: make([]bool, len(g.keys)), missed: len(g.keys)}
-		for limit := g.sys.Now() + 2*Time(settling); w.missed > 0; {
+		for limit := g.sys.Now() + 2*Time(readyTimeout); w.missed > 0; {
 			if err := g.sys.Run(w, g.sys.Now()+50*Time(ms)); err != nil {
 				g.t.Fatal(err)
 			}

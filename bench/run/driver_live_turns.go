@@ -19,42 +19,42 @@ import (
 // machine to themselves from boot to boot: the trials of each on its first boot, then on its
 // second, and so on. Options and summaries are by cell.
 func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summary, err error) {
-	all := make([]*turner, len(cells))
+	all := make([]*turnRunner, len(cells))
 	sums = make([]*Summary, len(cells))
 	for i, cell := range cells {
-		all[i] = &turner{runner: newRunner(ctx, cell, options[i])}
+		all[i] = &turnRunner{runner: newRunner(ctx, cell, options[i])}
 		sums[i] = all[i].sum
 	}
 	defer func() {
 		for _, t := range all {
-			if t.boots {
-				err = errors.Join(err, t.on.close())
+			if t.ownsWorker {
+				err = errors.Join(err, t.worker.close())
 			}
 		}
 	}()
 	together := cells[0].Turns
 	if together {
-		err = boot(all)
+		err = bootAll(all)
 	}
-	entries := order(all)
+	entries := turnOrder(all)
 	for i, next := range entries {
-		t := next.of
-		if !together && t.on == nil && !t.over {
+		t := next.runner
+		if !together && t.worker == nil && !t.failed {
 			err = errors.Join(err, t.boot())
-			t.over = t.on == nil
+			t.failed = t.worker == nil
 		}
-		if t.goes() {
-			err = errors.Join(err, t.do(all, func() error { return t.trial(t.on, next.trial) }))
+		if t.canRun() {
+			err = errors.Join(err, t.do(all, func() error { return t.trial(t.worker, next.trial) }))
 		}
-		if last := i+1 == len(entries) || entries[i+1].of != t; !together && last && t.on != nil {
-			err = errors.Join(err, t.do(all, t.on.rest))
+		if last := i+1 == len(entries) || entries[i+1].runner != t; !together && last && t.worker != nil {
+			err = errors.Join(err, t.do(all, t.worker.stop))
 		}
 	}
 	for _, t := range all {
 		t.end()
-		if t.on != nil {
-			t.on.turn(t.cell)
-			t.sum.report(t.on)
+		if t.worker != nil {
+			t.worker.switchCell(t.cell)
+			t.sum.report(t.worker)
 		}
 	}
 	if ctx.Err() != nil {
@@ -64,85 +64,85 @@ func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summa
 }
 
 // An entry is a trial whose turn comes.
-type entry struct {
-	of          *turner
-	trial       int // among this process's
-	boot, place int // on which start of the servers, and its place among the cell's trials there
+type turn struct {
+	runner         *turnRunner
+	trial          int // among this process's
+	boot, position int // on which start of the servers, and its place among the cell's trials there
 }
 
 // order puts the trials of all cells into the order of their turns, boot by boot.
-func order(all []*turner) (entries []entry) {
+func turnOrder(all []*turnRunner) (entries []turn) {
 	for _, t := range all {
 		boot, place := 0, 0
 		for _, i := range t.todo {
 			if b := t.cell.boot(t.options.trial(i)); b != boot {
 				boot, place = b, 0
 			}
-			entries = append(entries, entry{t, i, boot, place})
+			entries = append(entries, turn{t, i, boot, place})
 			place++
 		}
 	}
-	slices.SortStableFunc(entries, func(a, b entry) int {
-		if a.boot != b.boot || !a.of.cell.Turns {
+	slices.SortStableFunc(entries, func(a, b turn) int {
+		if a.boot != b.boot || !a.runner.cell.Turns {
 			return cmp.Compare(a.boot, b.boot)
 		}
-		return cmp.Compare(a.place, b.place)
+		return cmp.Compare(a.position, b.position)
 	})
 	return entries
 }
 
 // A turner runs the trials of a cell when it is its turn.
-type turner struct {
+type turnRunner struct {
 	*runner
-	on    common // nil: not booted
-	boots bool   // it has booted them
-	over  bool   // they have failed
+	worker     sharedWorker // nil: not booted
+	ownsWorker bool         // it has booted them
+	failed     bool         // they have failed
 }
 
 // common are servers that serve the clients of several cells.
-type common interface {
+type sharedWorker interface {
 	worker
-	reporter
-	turn(cell *Cell)
-	rest() error // no server runs until the next boot
+	machineReporter
+	switchCell(cell *Cell)
+	stop() error // no server runs until the next boot
 }
 
 // goes reports whether there may be another trial.
-func (t *turner) goes() bool { return t.on != nil && !t.over && t.ctx.Err() == nil }
+func (t *turnRunner) canRun() bool { return t.worker != nil && !t.failed && t.ctx.Err() == nil }
 
 // do does something for a cell. Servers that fail end all of theirs.
-func (t *turner) do(all []*turner, what func() error) error {
+func (t *turnRunner) do(all []*turnRunner, what func() error) error {
 	start := time.Now()
-	t.on.turn(t.cell)
+	t.worker.switchCell(t.cell)
 	err := what()
 	t.sum.Wall += time.Since(start)
 	if err != nil {
 		for _, o := range all {
-			o.over = o.over || o.on == t.on
+			o.failed = o.failed || o.worker == t.worker
 		}
 	}
 	return err
 }
 
 // boot boots the servers for the first time.
-func boot(all []*turner) (failed error) {
-	var before []*turner
+func bootAll(all []*turnRunner) (failed error) {
+	var before []*turnRunner
 	for _, t := range all {
 		if len(t.todo) == 0 {
 			continue
 		}
-		host := t.host(before)
+		host := t.findHost(before)
 		before = append(before, t)
 		if host == nil {
 			failed = errors.Join(failed, t.boot())
 		} else {
-			t.on = host.on
+			t.worker = host.worker
 		}
 	}
 	return failed
 }
 
-func (t *turner) boot() error {
+func (t *turnRunner) boot() error {
 	if t.ctx.Err() != nil {
 		return nil
 	}
@@ -155,14 +155,14 @@ func (t *turner) boot() error {
 	if t.sum.Wall += time.Since(start); err != nil {
 		return fmt.Errorf("%s: %w", t.cell, err)
 	}
-	t.on, t.boots = w.(common), true
+	t.worker, t.ownsWorker = w.(sharedWorker), true
 	return nil
 }
 
 // host is the first of the others with servers as this one wants them; nil: none.
-func (t *turner) host(others []*turner) *turner {
+func (t *turnRunner) findHost(others []*turnRunner) *turnRunner {
 	for _, o := range others {
-		if o.cell.System == t.cell.System && o.cell.Loopback == t.cell.Loopback && reflect.DeepEqual(o.cell.Settings.served(), t.cell.Settings.served()) {
+		if o.cell.System == t.cell.System && o.cell.Loopback == t.cell.Loopback && reflect.DeepEqual(o.cell.Settings.serverSettings(), t.cell.Settings.serverSettings()) {
 			return o
 		}
 	}
@@ -171,7 +171,7 @@ func (t *turner) host(others []*turner) *turner {
 
 // served are the settings without what is the clients' own concern. How many clients
 // and keys there are concerns the numbers of requests, and what ZooKeeper must have.
-func (s *Settings) served() Settings {
+func (s *Settings) serverSettings() Settings {
 	x := *s
 	x.Workload = Workload{Clients: s.Workload.Clients, Keys: s.Workload.Keys, Warmup: s.Workload.Warmup}
 	x.Writers.Attach, x.Readers.Attach = "", ""

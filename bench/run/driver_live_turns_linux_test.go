@@ -71,7 +71,7 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 	}
 	totals := make([]total, len(cells)) // of both trials: on a busy machine one may pass without an answer
 	for i, c := range cells {
-		options[i] = Options{Ended: func(trial int, told *Told) {
+		options[i] = Options{Ended: func(trial int, told *TrialResult) {
 			order = append(order, fmt.Sprint(trial, i))
 			for _, r := range told.Rows {
 				if r.System != c.System || r.Trial != trial || r.Outcome != results.OK {
@@ -125,7 +125,7 @@ func TestJVMsGetWritesThatAreNotMeasured(t *testing.T) {
 	cells := servedCells(t, 1, "zookeeper")[:1]
 	s := &cells[0].Settings
 	s.Workload.Reads, s.Workload.Keys, s.Workload.Warmup, s.Zab.JVMWarmup = 1, 1, 0, 3000*ms
-	sums, err := Turns(t.Context(), cells, []Options{{Ended: func(_ int, told *Told) {
+	sums, err := Turns(t.Context(), cells, []Options{{Ended: func(_ int, told *TrialResult) {
 		if n := told.Rows[0].Writes; n > 0 {
 			t.Errorf("%v writes in a trial of reads", n)
 		}
@@ -152,7 +152,7 @@ func TestTurnsThatAreInterruptedKeepWhatHadEndedAndLeaveNobody(t *testing.T) {
 	rows := 0
 	options := make([]Options, len(cells))
 	for i := range options {
-		options[i].Ended = func(int, *Told) {
+		options[i].Ended = func(int, *TrialResult) {
 			if rows++; rows == 5 {
 				cancel()
 			}
@@ -186,11 +186,11 @@ func TestServersThatFailEndTheirCellsAlone(t *testing.T) {
 }
 
 func TestCellsShareServersIfTheyDifferInWhatClientsAskFor(t *testing.T) {
-	one := &turner{runner: newRunner(t.Context(), liveCell("zab", 1000*ms), Options{})}
-	other := func(change func(c *Cell)) *turner {
+	one := &turnRunner{runner: newRunner(t.Context(), liveCell("zab", 1000*ms), Options{})}
+	other := func(change func(c *Cell)) *turnRunner {
 		c := liveCell("zab", 1000*ms)
 		change(c)
-		return &turner{runner: newRunner(t.Context(), c, Options{})}
+		return &turnRunner{runner: newRunner(t.Context(), c, Options{})}
 	}
 	for name, c := range map[string]struct {
 		change func(c *Cell)
@@ -206,7 +206,7 @@ func TestCellsShareServersIfTheyDifferInWhatClientsAskFor(t *testing.T) {
 		"network": {func(c *Cell) { c.Loopback = true }, false},
 		"flags":   {func(c *Cell) { c.Settings.Zab.JVM = []string{"-Xmx1g"} }, false},
 	} {
-		if got := other(c.change).host([]*turner{one}) != nil; got != c.shared {
+		if got := other(c.change).findHost([]*turnRunner{one}) != nil; got != c.shared {
 			t.Errorf("another %s: shared is %t", name, got)
 		}
 	}

@@ -17,31 +17,31 @@ import (
 type factory[M protocols.Message] = func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]
 
 // A maker returns the factory for some settings.
-type maker[M protocols.Message] func(s *Settings, voters, observers []NodeID) factory[M]
+type factoryMaker[M protocols.Message] func(s *Settings, voters, observers []NodeID) factory[M]
 
 // simulated returns a factory of workers for replicas in virtual time. spoken says
 // of which term a message is that only a leader sends; nil: no such timers are measured.
 // summary is that of sim.Config.
-func simulated[M protocols.Message](protocol string, make maker[M], countable func(kind uint8) bool, kindName func(kind uint8) string, spoken func(M) (term uint64, leads bool),
+func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M], isElectionMessage func(kind uint8) bool, kindName func(kind uint8) string, leaderTerm func(M) (term uint64, leads bool),
 	summary func(*M) (uint8, int, protocols.Chunk)) func(context.Context, *Cell, func(*trace.Event)) (worker, error) {
-	return func(ctx context.Context, cell *Cell, tell func(*trace.Event)) (worker, error) {
+	return func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error) {
 		s := &cell.Settings
 		var members []NodeID
 		for id := 1; id <= s.members(); id++ {
 			members = append(members, NodeID(id))
 		}
-		w := &simulation[M]{ctx: ctx, checks: check.New(s.Cluster.Voters, invariants[protocol])}
-		w.checks.Strict = check.ModesOf(s.strict()...)
-		w.conductor = conductor{cell: cell, checks: w.checks, election: election{protocol: protocol, nodes: s.Cluster.Voters, observers: s.Cluster.Observers, countable: countable}, timers: timers{seen: spoken != nil}}
-		grow := w.replicas.recycle(make(s, members[:s.Cluster.Voters], members[s.Cluster.Voters:]), len(members))
-		if w.conductor.timers.reset(s); w.conductor.timers.asked {
-			grow = w.audible(grow, spoken)
+		w := &simWorker[M]{ctx: ctx, checks: check.New(s.Cluster.Voters, invariants[protocol])}
+		w.checks.Strict = check.ModesOf(s.strictReadModes()...)
+		w.handler = trialHandler{cell: cell, checks: w.checks, failover: failoverMeter{protocol: protocol, voters: s.Cluster.Voters, observers: s.Cluster.Observers, isElectionMessage: isElectionMessage}, timers: timerMeter{supported: leaderTerm != nil}}
+		newReplica := w.replicas.recycle(newFactory(s, members[:s.Cluster.Voters], members[s.Cluster.Voters:]), len(members))
+		if w.handler.timers.reset(s); w.handler.timers.enabled {
+			newReplica = w.withTimerObserver(newReplica, leaderTerm)
 		}
 		if s.Staged() {
-			grow = w.staged(grow, s, countable)
+			newReplica = w.withFigure16(newReplica, s, isElectionMessage)
 		}
-		cfg := virtual[M](s, cell.System)
-		cfg.New, cfg.Witness, cfg.Trace, cfg.KindName = grow, &witness{w.checks, &w.conductor}, tell, kindName
+		cfg := simConfig[M](s, cell.System)
+		cfg.New, cfg.Witness, cfg.Trace, cfg.KindName = newReplica, &witness{w.checks, &w.handler}, emit, kindName
 		cfg.Summary = summary
 		w.cluster = sim.New(cfg, cell.Seed, 0)
 		return w, nil
@@ -49,73 +49,73 @@ func simulated[M protocols.Message](protocol string, make maker[M], countable fu
 }
 
 // virtual describes the simulated world of a cell.
-func virtual[M protocols.Message](s *Settings, system string) sim.Config[M] {
-	return sim.Config[M]{Registers: s.registers(), Network: wires(s), Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
-		Message: s.CPU.Message.Time(), Images: s.Cluster.SnapshotEntries, Reads: reads(system, Sim)}
+func simConfig[M protocols.Message](s *Settings, system string) sim.Config[M] {
+	return sim.Config[M]{Registers: s.registers(), Network: networkConfig(s), Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
+		Message: s.CPU.Message.Time(), Images: s.Cluster.SnapshotEntries, Reads: readModesOf(system, Sim)}
 }
 
 // invariants are the checks of each protocol.
 var invariants = map[string]check.Protocol{"raft": check.Raft, "zab": check.Zab}
 
-type simulation[M protocols.Message] struct {
-	ctx       context.Context
-	conductor conductor
-	cluster   *sim.Cluster[M]
-	checks    *check.Invariants
-	replicas  recycler[M]
+type simWorker[M protocols.Message] struct {
+	ctx      context.Context
+	handler  trialHandler
+	cluster  *sim.Cluster[M]
+	checks   *check.Invariants
+	replicas recycler[M]
 }
 
 // staged puts replicas on a stage.
-func (w *simulation[M]) staged(grow factory[M], s *Settings, countable func(uint8) bool) factory[M] {
-	g := &stage{behind: s.Cluster.Behind, election: &w.conductor.election, clock: func() Time { return w.cluster.Now() }}
-	w.conductor.stage = g
+func (w *simWorker[M]) withFigure16(newReplica factory[M], s *Settings, isElectionMessage func(uint8) bool) factory[M] {
+	setup := &figure16Setup{lagging: s.Cluster.Behind, failover: &w.handler.failover, clock: func() Time { return w.cluster.Now() }}
+	w.handler.figure16 = setup
 	return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {
-		return &actor[M]{Replica: grow(id, r, rng), id: id, stage: g, countable: countable}
+		return &figure16Replica[M]{Replica: newReplica(id, r, rng), id: id, setup: setup, isElectionMessage: isElectionMessage}
 	}
 }
 
 // audible lets the timers know what replicas hear.
-func (w *simulation[M]) audible(grow factory[M], spoken func(M) (uint64, bool)) factory[M] {
+func (w *simWorker[M]) withTimerObserver(newReplica factory[M], leaderTerm func(M) (uint64, bool)) factory[M] {
 	return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {
-		return &audible[M]{Replica: grow(id, r, rng), spoken: spoken, heard: func() { w.conductor.timers.start(w.cluster.Now(), id) }}
+		return &timerObserver[M]{Replica: newReplica(id, r, rng), leaderTerm: leaderTerm, onLeaderMessage: func() { w.handler.timers.start(w.cluster.Now(), id) }}
 	}
 }
 
-func (w *simulation[M]) close() error { return nil }
+func (w *simWorker[M]) close() error { return nil }
 
-func (w *simulation[M]) clients(row *results.Trial) Told {
-	return w.conductor.clients(row)
+func (w *simWorker[M]) clientRows(row *results.Trial) TrialResult {
+	return w.handler.clientRows(row)
 }
 
-func (w *simulation[M]) trial(trial int, probed bool) (row results.Trial, checksum uint64, broken *Breach, err error) {
-	c := &w.conductor
+func (w *simWorker[M]) trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	h := &w.handler
 	if err := w.begin(trial, probed); err != nil {
 		return row, 0, nil, err
 	}
-	what, err := guarded(func() error { return c.conduct(w.ctx) })
-	row = c.row(trial, true)
+	what, err := catchPanic(func() error { return h.run(w.ctx) })
+	row = h.row(trial, true)
 	if what == "" {
 		if v := w.checks.Violation(); v != nil {
 			what = v.Error()
 		} else {
-			what = c.breach()
+			what = h.readViolation()
 		}
 	}
 	if what != "" {
 		row.Outcome = results.Violated
-		broken = &Breach{c.cell, trial, probed, what}
+		violation = &Violation{h.cell, trial, probed, what}
 	}
-	return row, w.sum(), broken, err
+	return row, w.checksum(), violation, err
 }
 
 // begin makes ready for a trial.
-func (w *simulation[M]) begin(trial int, probed bool) error {
-	c := &w.conductor
-	w.cluster.Reset(c.cell.Seed, trial)
+func (w *simWorker[M]) begin(trial int, probed bool) error {
+	h := &w.handler
+	w.cluster.Reset(h.cell.Seed, trial)
 	w.replicas.release()
-	c.prepare(w.cluster, trial, probed, 0)
-	c.restart()
-	for _, f := range c.cell.Settings.clocks() {
+	h.prepare(w.cluster, trial, probed, 0)
+	h.resetSequences()
+	for _, f := range h.cell.Settings.clockFaults() {
 		if err := w.cluster.Inject(f); err != nil {
 			return err
 		}
@@ -124,24 +124,24 @@ func (w *simulation[M]) begin(trial int, probed bool) error {
 }
 
 // sum is a checksum over the events of the trial.
-func (w *simulation[M]) sum() uint64 {
+func (w *simWorker[M]) checksum() uint64 {
 	events, sum := w.cluster.Events()
 	return sum ^ events*0x9e3779b97f4a7c15
 }
 
 // goOn runs the world of a trial that is over. What it does now counts for nothing.
-func (w *simulation[M]) goOn(time Time) (protocol string, marks []trace.Mark) {
-	e := &w.conductor.election
-	protocol, marks = e.protocol, e.marks()
+func (w *simWorker[M]) runFurther(d Time) (protocol string, marks []trace.Mark) {
+	m := &w.handler.failover
+	protocol, marks = m.protocol, m.marks()
 	if w.checks.Violation() == nil {
-		guarded(func() error { return w.cluster.Run(&w.conductor, w.cluster.Now()+time) })
+		catchPanic(func() error { return w.cluster.Run(&w.handler, w.cluster.Now()+d) })
 	}
 	return protocol, marks
 }
 
 // guarded runs f and says what broke: an assertion inside a replica. An error is
 // the world's.
-func guarded(f func() error) (what string, err error) {
+func catchPanic(f func() error) (what string, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			what = fmt.Sprintf("panic: %v\n%s", p, debug.Stack())

@@ -13,7 +13,7 @@ type counted interface {
 	events() uint64
 }
 
-func (w *simulation[M]) events() uint64 {
+func (w *simWorker[M]) events() uint64 {
 	n, _ := w.cluster.Events()
 	return n
 }
@@ -27,8 +27,8 @@ func benchmark(b *testing.B, system string, probed bool) {
 	trial := 0
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, _, broken, err := w.trial(trial, probed); err != nil || broken != nil {
-			b.Fatal(err, broken)
+		if _, _, violation, err := w.trial(trial, probed); err != nil || violation != nil {
+			b.Fatal(err, violation)
 		}
 		events += w.(counted).events()
 		trial++
@@ -52,8 +52,8 @@ func BenchmarkAgainstEtcd(b *testing.B) {
 	turn := func(w worker, round, trials int) (each time.Duration) {
 		start := time.Now()
 		for i := range trials {
-			if _, _, broken, err := w.trial(round*trials+i, false); err != nil || broken != nil {
-				b.Fatal(err, broken)
+			if _, _, violation, err := w.trial(round*trials+i, false); err != nil || violation != nil {
+				b.Fatal(err, violation)
 			}
 		}
 		return time.Since(start) / time.Duration(trials)

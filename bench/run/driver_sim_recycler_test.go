@@ -34,10 +34,10 @@ func TestATrialInheritsOnlyMemory(t *testing.T) {
 		s.Cluster.Observers, s.Cluster.SnapshotEntries, s.Faults[0].For = 1, 10, 100*ms
 		used := open(t, cell)
 		for trial := range 40 {
-			_, got, broken, err := used.trial(trial, trial%3 > 0)
+			_, got, violation, err := used.trial(trial, trial%3 > 0)
 			_, want, _, _ := open(t, cell).trial(trial, trial%3 > 0)
-			if got != want || broken != nil || err != nil {
-				t.Fatalf("%s, trial %d: checksum %x, alone %x (%v, %v)", system, trial, got, want, broken, err)
+			if got != want || violation != nil || err != nil {
+				t.Fatalf("%s, trial %d: checksum %x, alone %x (%v, %v)", system, trial, got, want, violation, err)
 			}
 		}
 	}
@@ -55,11 +55,11 @@ func forgets[M protocols.Message](t *testing.T, system string) {
 		return address.ReplaceAllString(fmt.Sprintf("%+v", reflect.ValueOf(r).Elem()), "pointer")
 	}
 	cell := failover(system, fault.Crash, 1)
-	fresh := open(t, cell).(*simulation[M])
-	used := open(t, cell).(*simulation[M])
+	fresh := open(t, cell).(*simWorker[M])
+	used := open(t, cell).(*simWorker[M])
 	used.trial(0, true)
 	fresh.begin(1, false)
-	fresh.cluster.Run(&fresh.conductor, 0) // the replicas boot, and nothing else happens
+	fresh.cluster.Run(&fresh.handler, 0) // the replicas boot, and nothing else happens
 	for id := 1; id <= cell.Settings.members(); id++ {
 		if got, want := afterReset(used.replicas.used[id]), afterReset(fresh.replicas.used[id]); got != want {
 			t.Errorf("server %d is\n%s\nwant\n%s", id, got, want)

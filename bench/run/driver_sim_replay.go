@@ -9,8 +9,8 @@ import (
 )
 
 // Replay runs one trial of a simulated cell and tells every event.
-func Replay(cell *Cell, trial int, probed bool, tell func(*trace.Event)) (row results.Trial, checksum uint64, broken *Breach, err error) {
-	w, err := reopen(cell, tell)
+func Replay(cell *Cell, trial int, probed bool, emit func(*trace.Event)) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	w, err := openRecorder(cell, emit)
 	if err != nil {
 		return row, 0, nil, err
 	}
@@ -20,26 +20,26 @@ func Replay(cell *Cell, trial int, probed bool, tell func(*trace.Event)) (row re
 
 // afterwards is how long a recorded trial is watched when all is measured: a new
 // leader is active before others have heard of it, and another system may take longer.
-const afterwards = Time(1_000_000_000)
+const recordTail = Time(1_000_000_000)
 
 // Record runs one trial of a simulated cell and returns its trace, with the marks
 // of the election that was measured. The trace goes on for a second behind the end
 // of the trial.
-func Record(cell *Cell, trial int, probed bool) (*trace.Trace, *Breach, error) {
+func Record(cell *Cell, trial int, probed bool) (*trace.Trace, *Violation, error) {
 	s := &cell.Settings
 	t := &trace.Trace{Header: trace.Header{Name: fmt.Sprintf("%s, trial %d", cell, trial), System: cell.System, Seed: cell.Seed, Trial: trial, Probed: probed,
 		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers}}
-	w, err := reopen(cell, t.Add)
+	w, err := openRecorder(cell, t.Add)
 	if err != nil {
 		return nil, nil, err
 	}
 	defer w.close()
-	_, _, broken, err := w.trial(trial, probed)
+	_, _, violation, err := w.trial(trial, probed)
 	if err != nil {
 		return nil, nil, err
 	}
-	t.Protocol, t.Marks = w.goOn(afterwards)
-	return t, broken, nil
+	t.Protocol, t.Marks = w.runFurther(recordTail)
+	return t, violation, nil
 }
 
 // A recorder is a worker whose trials can be told.
@@ -47,11 +47,11 @@ type recorder interface {
 	worker
 	// goOn lets the world of the trial go on for a while, and returns the protocol
 	// and the marks of the election.
-	goOn(time Time) (protocol string, marks []trace.Mark)
+	runFurther(d Time) (protocol string, marks []trace.Mark)
 }
 
 // reopen opens a worker that tells every event of the trial that it runs.
-func reopen(cell *Cell, tell func(*trace.Event)) (recorder, error) {
+func openRecorder(cell *Cell, emit func(*trace.Event)) (recorder, error) {
 	system, err := Lookup(cell.System)
 	if err != nil {
 		return nil, err
@@ -59,8 +59,8 @@ func reopen(cell *Cell, tell func(*trace.Event)) (recorder, error) {
 	if cell.Mode != Sim || !system.Reproducible {
 		return nil, fmt.Errorf("%s: only simulated trials of raft, zab and etcd are reproducible", cell)
 	}
-	cell.chaos = system.unrest(cell)
-	w, err := system.open(context.Background(), cell, tell)
+	cell.chaos = system.chaosOptions(cell)
+	w, err := system.open(context.Background(), cell, emit)
 	if err != nil {
 		return nil, err
 	}

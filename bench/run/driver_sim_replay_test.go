@@ -15,14 +15,14 @@ func TestARecordedTrialIsTheTrial(t *testing.T) {
 		cell := failover(system, fault.Crash, 5)
 		for trial := range 5 {
 			told := 0
-			row, checksum, broken, err := Replay(cell, trial, false, func(e *trace.Event) { told++ })
-			if err != nil || broken != nil {
-				t.Fatal(err, broken)
+			row, checksum, violation, err := Replay(cell, trial, false, func(e *trace.Event) { told++ })
+			if err != nil || violation != nil {
+				t.Fatal(err, violation)
 			}
 			_, untold, _, _ := Replay(cell, trial, false, nil)
-			x, broken, err := Record(cell, trial, false)
-			if err != nil || broken != nil {
-				t.Fatal(err, broken)
+			x, violation, err := Record(cell, trial, false)
+			if err != nil || violation != nil {
+				t.Fatal(err, violation)
 			}
 			if checksum != untold || told < 100 {
 				t.Errorf("%s, trial %d: checksum %x when it is told, in %d events, and else %x", system, trial, checksum, told, untold)

@@ -11,9 +11,9 @@ import (
 // and their world are made with, what clients do, and what is measured.
 func Effective(c *Cell) string {
 	s := &c.Settings
-	text := fmt.Sprintln(c.System, c.Mode, s.Warmup, s.Limit, s.Observe, s.Columns, s.Probe, s.Cluster.Behind, s.Cluster.Regions, s.clocks())
+	text := fmt.Sprintln(c.System, c.Mode, s.Warmup, s.Limit, s.Observe, s.Columns, s.Probe, s.Cluster.Behind, s.Cluster.Regions, s.clockFaults())
 	if w := s.Workload; w.Clients > 0 {
-		p := s.population(protocolOf(c))
+		p := s.workloadConfig(protocolOf(c))
 		if forwarding.By(c.System) {
 			text += fmt.Sprintln(*p.Writers)
 		}
@@ -27,7 +27,7 @@ func Effective(c *Cell) string {
 	text += fmt.Sprintln(s.Requests)
 	for i := range s.Faults {
 		f := &s.Faults[i]
-		text += fmt.Sprintf("%v %v %+v\n", f.At, f.Phase, plan(f, s))
+		text += fmt.Sprintf("%v %v %+v\n", f.At, f.Phase, faultPlan(f, s))
 		for _, d := range []any{f.Every, f.Down, f.Up} {
 			text += fmt.Sprintln(d)
 		}
@@ -35,7 +35,7 @@ func Effective(c *Cell) string {
 	for id := NodeID(1); int(id) <= s.members(); id++ {
 		text += fmt.Sprintf("%+v\n", server(c.System, s, id))
 	}
-	net := wires(s)
+	net := networkConfig(s)
 	for id := NodeID(1); int(id) <= s.members(); id++ {
 		for to := NodeID(1); int(to) <= s.members(); to++ {
 			text += fmt.Sprintln(net.Quality(id, to))
@@ -51,7 +51,7 @@ func Effective(c *Cell) string {
 		cfg := hashicorpConfig(s, 1)
 		return text + fmt.Sprintln(cfg.Network.RTOMin, cfg.Network.RTOMax, cfg.Fsync, cfg.Absent)
 	}
-	world := virtual[raft.Message](s, c.System)
+	world := simConfig[raft.Message](s, c.System)
 	return text + fmt.Sprintln(world.Registers, world.Network.Channel, world.Network.RTOMin, world.Network.RTOMax, world.Absent, world.Fsync, world.Timer, world.Message, world.Images, world.Reads)
 }
 
@@ -64,15 +64,15 @@ func protocolOf(c *Cell) string {
 func server(system string, s *Settings, id NodeID) any {
 	switch system {
 	case "raft":
-		return raftConfig(s.own(id))
+		return raftConfig(s.forNode(id))
 	case "etcd":
-		return etcdConfig(s.own(id))
+		return etcdConfig(s.forNode(id))
 	case "zab":
 		return zabConfig(s)
 	case "hashicorp":
 		return hashicorpConfig(s, 1).Settings
 	case "etcd-server", "consul-server": // what their processes read
-		return fmt.Sprint(s.Raft.ElectionTimeout, s.Raft.Heartbeat, is(s.Raft.PreVote))
+		return fmt.Sprint(s.Raft.ElectionTimeout, s.Raft.Heartbeat, isTrue(s.Raft.PreVote))
 	}
 	return fmt.Sprintf("%+v %v", zookeeperConfig(s), system == "mixed" && s.isOurs(id))
 }

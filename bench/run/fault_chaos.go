@@ -11,30 +11,30 @@ import (
 // A spell of chaos injects random faults until it ends, and then undoes them. The times of the faults
 // are drawn beforehand. Which faults these are also depends on the leader and on the servers that are
 // down.
-type spell struct {
-	chaos *fault.Chaos
-	rng   *rand.Rand // of the gaps
-	gap   random.Distribution
-	speed float64 // that links keep, bits per second
-	next  Time    // when it strikes
-	end   Time
-	over  bool
-	undo  []fault.Fault // at the end: not returned yet
+type chaosSource struct {
+	chaos     *fault.Chaos
+	rng       *rand.Rand // of the gaps
+	gap       random.Distribution
+	bandwidth float64 // that links keep, bits per second
+	next      Time    // when it strikes
+	end       Time
+	ended     bool
+	undo      []fault.Fault // at the end: not returned yet
 }
 
 // usualGap is between two strikes of a chaos that does not say. Most elections end
 // within it, and some do not.
-var usualGap = random.Distribution{Shape: random.Uniform, A: 200_000_000, B: 900_000_000}
+var defaultChaosGap = random.Distribution{Shape: random.Uniform, A: 200_000_000, B: 900_000_000}
 
 // leastGap keeps a chaos from striking for ever at one instant.
-const leastGap = Time(1_000_000)
+const minFaultGap = Time(1_000_000)
 
 // spell begins the i-th fault of the scenario, which is chaos.
-func (c *Cell) spell(i, trial int, at Time) *spell {
+func (c *Cell) newChaosSource(i, trial int, at Time) *chaosSource {
 	p := &c.Settings.Faults[i]
-	s := &spell{chaos: fault.NewChaosOf(c.chaos, random.Stream(c.Seed, trial, random.Schedule, 1<<33+2*uint64(i))),
+	s := &chaosSource{chaos: fault.NewChaosOf(c.chaos, random.Stream(c.Seed, trial, random.Schedule, 1<<33+2*uint64(i))),
 		rng: random.Stream(c.Seed, trial, random.Schedule, 1<<33+2*uint64(i)+1),
-		gap: usualGap, speed: c.Settings.Network.Bandwidth, next: at, end: at + p.For.Time()}
+		gap: defaultChaosGap, bandwidth: c.Settings.Network.Bandwidth, next: at, end: at + p.For.Time()}
 	if p.Every != nil {
 		s.gap = *p.Every
 	}
@@ -42,9 +42,9 @@ func (c *Cell) spell(i, trial int, at Time) *spell {
 }
 
 // Next returns when the spell wants to be called; zero: it is over.
-func (s *spell) Next() Time {
+func (s *chaosSource) Next() Time {
 	switch {
-	case !s.over:
+	case !s.ended:
 		return max(1, min(s.next, s.end))
 	case len(s.undo) > 0:
 		return s.end
@@ -54,20 +54,20 @@ func (s *spell) Next() Time {
 
 // Due returns the next fault that is due, if there is one; call it until there is
 // none.
-func (s *spell) Due(now Time, v fault.View) (fault.Fault, bool) {
+func (s *chaosSource) Due(now Time, v fault.View) (fault.Fault, bool) {
 	if at := s.Next(); at == 0 || at > now {
 		return fault.Fault{}, false
 	}
 	if s.next < s.end {
 		f := s.chaos.Next(v)
-		s.next += max(leastGap, s.gap.Draw(s.rng))
+		s.next += max(minFaultGap, s.gap.Draw(s.rng))
 		if f.Kind == fault.Link && !f.Back {
-			f.Bandwidth = s.speed
+			f.Bandwidth = s.bandwidth
 		}
 		return f, true
 	}
-	if !s.over {
-		s.over, s.undo = true, s.chaos.Settle(random.Distribution{})
+	if !s.ended {
+		s.ended, s.undo = true, s.chaos.Settle(random.Distribution{})
 	}
 	if len(s.undo) == 0 {
 		return fault.Fault{}, false
@@ -82,13 +82,13 @@ func (s *spell) Due(now Time, v fault.View) (fault.Fault, bool) {
 // How far clocks may go where nothing rests on them: a fifth faster or slower, and
 // ahead by an election timeout or two.
 const (
-	wildDrift = 0.2
-	wildSkew  = Time(300_000_000)
+	chaosDrift = 0.2
+	chaosSkew  = Time(300_000_000)
 )
 
 // unrest says what chaos may draw in a cell of this system: whatever the system can
 // have there, and nothing that its leases do not allow for.
-func (s *System) unrest(c *Cell) fault.Options {
+func (s *System) chaosOptions(c *Cell) fault.Options {
 	x, w := &c.Settings, c.World()
 	o := fault.Options{Voters: x.Cluster.Voters, Observers: x.Cluster.Observers}
 	for k := range fault.Kinds {
@@ -97,12 +97,12 @@ func (s *System) unrest(c *Cell) fault.Options {
 		}
 	}
 	if s.Supports(w, fault.Clock) {
-		if o.Drift, o.Skew = wildDrift, wildSkew; s.Protocol == "raft" && x.Raft.ClockDrift > 0 {
+		if o.Drift, o.Skew = chaosDrift, chaosSkew; s.Protocol == "raft" && x.Raft.ClockDrift > 0 {
 			o.Drift, o.Skew = x.Raft.ClockDrift, 0
 		}
 	}
 	o.Transfer, o.Partial = s.Supports(w, fault.Transfer), s.Supports(w, fault.Partition)
 	o.FailDisk = s.Supports(w, fault.Disk) && s.lacks["fault.fail"] == ""
-	o.Datagram = w.Mode == Live || wires(x).Channel == network.Datagram // packets are, whatever stands on them
+	o.Datagram = w.Mode == Live || networkConfig(x).Channel == network.Datagram // packets are, whatever stands on them
 	return o
 }

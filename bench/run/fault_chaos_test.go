@@ -15,7 +15,7 @@ import (
 // unruly is the cell of 5 s of chaos, watched for 5 s more.
 func unruly(system string, trials int) *Cell {
 	c := failover(system, fault.Chaotic, trials)
-	c.Settings.Faults[0] = Planned{At: random.Always(second), Kind: fault.Chaotic, For: 5000 * ms}
+	c.Settings.Faults[0] = FaultSpec{At: random.Always(second), Kind: fault.Chaotic, For: 5000 * ms}
 	c.Settings.Observe, c.Settings.Probe.Interval = 12_000*ms, 20*ms
 	return c
 }
@@ -73,7 +73,7 @@ func TestASpellOfChaosHasABeginningAndAnEnd(t *testing.T) {
 	cell.chaos = fault.Options{Voters: 5, Datagram: true}
 	cell.Settings.Network.Bandwidth = 1e6
 	told := func(trial int, late Time) (at []Time, fs []fault.Fault) {
-		var a agenda
+		var a faultScheduler
 		a.reset(cell, trial)
 		for {
 			now := a.Next()
@@ -101,9 +101,9 @@ func TestASpellOfChaosHasABeginningAndAnEnd(t *testing.T) {
 				t.Errorf("trial %d: a gap of %v", trial, gap)
 			}
 		}
-		var broken wreck
+		var violation activeFaults
 		for i, f := range fs {
-			if broken.take(f); f.Kind == fault.Link {
+			if violation.record(f); f.Kind == fault.Link {
 				if f.Back {
 					mended++
 				} else if slowed++; f.Bandwidth != 1e6 || i >= settled {
@@ -111,8 +111,8 @@ func TestASpellOfChaosHasABeginningAndAnEnd(t *testing.T) {
 				}
 			}
 		}
-		if len(broken.down)+len(broken.paused) > 0 {
-			t.Errorf("trial %d leaves %+v", trial, broken)
+		if len(violation.down)+len(violation.paused) > 0 {
+			t.Errorf("trial %d leaves %+v", trial, violation)
 		}
 		if _, again := told(trial, 0); !slices.EqualFunc(fs, again, func(a, b fault.Fault) bool { return a.String() == b.String() }) {
 			t.Errorf("trial %d: %v, then %v", trial, fs, again)
@@ -169,7 +169,7 @@ func TestChaosDrawsWhatTheWorldHas(t *testing.T) {
 		if !s.Supports(c.world, fault.Chaotic) {
 			t.Errorf("%s %v has no chaos", c.system, c.world)
 		}
-		chaos := fault.NewChaosOf(s.unrest(cell), random.Stream(1, 0, random.Schedule, 0))
+		chaos := fault.NewChaosOf(s.chaosOptions(cell), random.Stream(1, 0, random.Schedule, 0))
 		for range 3000 {
 			chaos.Next(whole{})
 		}
@@ -190,7 +190,7 @@ func TestChaosDrawsWhatTheWorldHas(t *testing.T) {
 	}
 	cell := unruly("raft", 1)
 	cell.Settings.Raft.ClockDrift, cell.Settings.Network.Channel = 0.01, datagram
-	if o := Systems[0].unrest(cell); o.Drift != 0.01 || o.Skew != 0 || !o.Datagram {
+	if o := Systems[0].chaosOptions(cell); o.Drift != 0.01 || o.Skew != 0 || !o.Datagram {
 		t.Errorf("with leases, on datagrams: %+v", o)
 	}
 }
@@ -198,14 +198,14 @@ func TestChaosDrawsWhatTheWorldHas(t *testing.T) {
 // What a trial broke many times is mended once: orders to a process that is stopped
 // have to wait, and only so many can.
 func TestAWreckIsMendedOnce(t *testing.T) {
-	var w wreck
+	var w activeFaults
 	for i := range 100 {
 		node := []NodeID{NodeID(1 + i%3)}
-		w.take(fault.Fault{Kind: fault.Disk, Nodes: node, Fsync: random.Always(Time(i))})
-		w.take(fault.Fault{Kind: fault.Clock, Nodes: node, Drift: 0.1, Skew: Time(i)})
-		w.take(fault.Fault{Kind: fault.Link, From: node, To: []NodeID{1, 2, 3}, Loss: 0.1})
+		w.record(fault.Fault{Kind: fault.Disk, Nodes: node, Fsync: random.Always(Time(i))})
+		w.record(fault.Fault{Kind: fault.Clock, Nodes: node, Drift: 0.1, Skew: Time(i)})
+		w.record(fault.Fault{Kind: fault.Link, From: node, To: []NodeID{1, 2, 3}, Loss: 0.1})
 	}
-	if got := w.undo(&Settings{}); len(got) != 9 {
+	if got := w.repairs(&Settings{}); len(got) != 9 {
 		t.Errorf("%d faults: %v", len(got), got)
 	}
 }
@@ -215,7 +215,7 @@ func TestBandwidthsAreThoseOfTheSettings(t *testing.T) {
 		{From: []NodeID{1, 2}, To: []NodeID{2, 3}, Bandwidth: new(5e6)},
 		{From: []NodeID{2}, To: []NodeID{3}, Loss: new(0.1)},
 		{From: []NodeID{3}, To: []NodeID{1}, Bandwidth: new(0.0)}}}
-	n := network.New(wires(x), 1, 0)
+	n := network.New(networkConfig(x), 1, 0)
 	for _, c := range []struct {
 		from, to NodeID
 		want     float64
@@ -228,7 +228,7 @@ func TestBandwidthsAreThoseOfTheSettings(t *testing.T) {
 		t.Errorf("a client's megabit arrives at %v", at)
 	}
 	x.Clients.Delay = new(random.Always(1))
-	if at := network.New(wires(x), 1, 0).Request(0, 1, 1, 125_000); at != 1 {
+	if at := network.New(networkConfig(x), 1, 0).Request(0, 1, 1, 125_000); at != 1 {
 		t.Errorf("clients that have a delay of their own have no bandwidth: %v", at)
 	}
 }

@@ -26,7 +26,7 @@ func figure16(system string, low, high Duration, trials int) *Cell {
 
 // A staging is a trial that stops a while after t0.
 type staging struct {
-	conductor *conductor
+	conductor *trialHandler
 	status    func(NodeID) (protocols.Status, bool)
 	run       func(until Time) error
 }
@@ -34,10 +34,10 @@ type staging struct {
 // staged begins a trial of a cell.
 func staged[M protocols.Message](t *testing.T, cell *Cell, trial int) staging {
 	t.Helper()
-	s := open(t, cell).(*simulation[M])
+	s := open(t, cell).(*simWorker[M])
 	s.cluster.Reset(cell.Seed, trial)
-	s.conductor.prepare(s.cluster, trial, false, 0)
-	return staging{&s.conductor, s.cluster.Status, func(until Time) error { return s.cluster.Run(&s.conductor, until) }}
+	s.handler.prepare(s.cluster, trial, false, 0)
+	return staging{&s.handler, s.cluster.Status, func(until Time) error { return s.cluster.Run(&s.handler, until) }}
 }
 
 func TestServersThatAreBehindLackWhatAMajorityHasWhenTheLeaderIsStruck(t *testing.T) {
@@ -56,7 +56,7 @@ func TestServersThatAreBehindLackWhatAMajorityHasWhenTheLeaderIsStruck(t *testin
 			leaders, short, full := 0, 0, 0
 			for id := NodeID(1); id <= 5; id++ {
 				st, ok := s.status(id)
-				behind := s.conductor.stage.withheld[id]
+				behind := s.conductor.figure16.withheld[id]
 				switch {
 				case !ok:
 					t.Fatalf("%s trial %d: %d is down", system, trial, id)
@@ -70,7 +70,7 @@ func TestServersThatAreBehindLackWhatAMajorityHasWhenTheLeaderIsStruck(t *testin
 					full++
 				}
 				for other := NodeID(1); other <= 5; other++ {
-					if o, _ := s.status(other); behind && !s.conductor.stage.withheld[other] && !st.Last.Less(o.Last) {
+					if o, _ := s.status(other); behind && !s.conductor.figure16.withheld[other] && !st.Last.Less(o.Last) {
 						t.Errorf("%s trial %d: %d is behind and has a log to %v; that of %d goes to %v", system, trial, id, st.Last, other, o.Last)
 					}
 				}
@@ -113,7 +113,7 @@ func TestFaultFiresUniformlyWithinAHeartbeatInterval(t *testing.T) {
 	for trial := range trials {
 		s := staged[raft.Message](t, cell, trial)
 		at := cell.Settings.Faults[0].At.A
-		for until := at; !s.conductor.election.begun; until += slice {
+		for until := at; !s.conductor.failover.begun; until += runStep {
 			if until > 2*at {
 				t.Fatal("nothing strikes")
 			}
@@ -121,11 +121,11 @@ func TestFaultFiresUniformlyWithinAHeartbeatInterval(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		sent := s.conductor.stage.beats
-		if sent < at || s.conductor.stage.beater != s.conductor.election.old {
-			t.Fatalf("trial %d: %d sent at %v, and the fault was due from %v on", trial, s.conductor.stage.beater, sent, at)
+		sent := s.conductor.figure16.broadcastAt
+		if sent < at || s.conductor.figure16.broadcaster != s.conductor.failover.oldLeader {
+			t.Fatalf("trial %d: %d sent at %v, and the fault was due from %v on", trial, s.conductor.figure16.broadcaster, sent, at)
 		}
-		shares = append(shares, float64(s.conductor.election.t0-sent)/float64(cell.Settings.Raft.Heartbeat))
+		shares = append(shares, float64(s.conductor.failover.t0-sent)/float64(cell.Settings.Raft.Heartbeat))
 	}
 	slices.Sort(shares)
 	far := 0.0
@@ -148,12 +148,12 @@ func TestPaperMSIsWhenTheLastOfTheOthersHearsFromTheNewLeader(t *testing.T) {
 	near, away := 0, 0
 	for trial := range cell.Trials {
 		st := staged[raft.Message](t, cell, trial)
-		if err := st.conductor.conduct(context.Background()); err != nil {
+		if err := st.conductor.run(context.Background()); err != nil {
 			t.Fatal(err)
 		}
 		row := st.conductor.row(trial, true)
 		want := row.DetectMS + row.VoteMS + 30
-		if row.Leader == 5 || st.conductor.election.old == 5 {
+		if row.Leader == 5 || st.conductor.failover.oldLeader == 5 {
 			want -= 20
 			near++
 		} else {

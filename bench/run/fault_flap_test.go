@@ -17,7 +17,7 @@ func between(a, b Duration) *random.Distribution {
 // flapping is the cell of a server whose links flap for 5 s, watched for 3 s more.
 func flapping(system string, who fault.Target, trials int) *Cell {
 	c := failover(system, fault.Flapping, trials)
-	c.Settings.Faults[0] = Planned{At: random.Always(second), Kind: fault.Flapping, Target: who, For: 5000 * ms, Down: between(200, 300), Up: between(400, 500)}
+	c.Settings.Faults[0] = FaultSpec{At: random.Always(second), Kind: fault.Flapping, Target: who, For: 5000 * ms, Down: between(200, 300), Up: between(400, 500)}
 	c.Settings.Observe, c.Settings.Probe.Interval = 8000*ms, 20*ms
 	return c
 }
@@ -53,7 +53,7 @@ func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
 		if cell == server {
 			want = 8
 		}
-		var a agenda
+		var a faultScheduler
 		a.reset(cell, trial)
 		for last := Time(0); ; {
 			now := max(a.Next()+late, last)
@@ -100,7 +100,7 @@ func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
 		server.Settings.Faults[0].Down, server.Settings.Faults[0].Up = between(0, 0), between(0, 0)
 		at := told(server, trial, 700*Time(ms))
 		for i := range at {
-			if i > 0 && at[i]-at[i-1] < leastGap {
+			if i > 0 && at[i]-at[i-1] < minFaultGap {
 				t.Errorf("trial %d: links are left alone for %v ns", trial, at[i]-at[i-1])
 			}
 		}
@@ -155,7 +155,7 @@ func TestAFlappingFollowerCostsRaftItsLeaderUnlessItAsksBefore(t *testing.T) {
 // A flap waits for whom it is aimed at, and comes to nothing if there is nobody.
 func TestAFlapOfNobodyEnds(t *testing.T) {
 	cell := flapping("raft", fault.Target{Who: fault.Observer}, 1)
-	var a agenda
+	var a faultScheduler
 	a.reset(cell, 0)
 	looks := 0
 	for now := a.Next(); now != 0 && looks < 10_000; now = a.Next() {

@@ -9,55 +9,55 @@ import (
 )
 
 // strike has all faults strike that are due.
-func (c *conductor) strike(now Time) {
+func (h *trialHandler) injectDue(now Time) {
 	for {
-		f, ok := c.schedule.Due(now-c.base, c.broadcast()-c.base, c.sys)
+		f, ok := h.scheduler.Due(now-h.base, h.lastHeartbeat()-h.base, h.sys)
 		if !ok {
 			break
 		}
-		c.watch(now)
-		c.joins.begin(now, f)
-		c.election.repaired(f)
-		leader := c.leader()
-		deposes := c.deposes(f, leader)
+		h.beginObserving(now)
+		h.join.onFault(now, f)
+		h.failover.onFault(f)
+		leader := h.leader()
+		deposes := h.deposes(f, leader)
 		if f.Kind == fault.Heal || deposes {
-			c.rivals.struck(now, f, leader, &c.probes)
+			h.splitBrain.onFault(now, f, leader, &h.probes)
 		}
-		c.healing.struck(now, f, leader, &c.probes)
-		c.timeline.struck(f)
-		if !c.struck && deposes {
-			c.struck = true
-			c.election.begin(now, f, c.sys)
-			if c.stage != nil {
-				c.stage.end()
+		h.recovery.onFault(now, f, leader, &h.probes)
+		h.timeline.onFault(f)
+		if !h.leaderHit && deposes {
+			h.leaderHit = true
+			h.failover.begin(now, f, h.sys)
+			if h.figure16 != nil {
+				h.figure16.end()
 			}
-			c.probes.begin(now)
-			if c.load != nil {
-				c.load.deposed(now)
+			h.probes.begin(now)
+			if h.load != nil {
+				h.load.onLeaderFault(now)
 			}
 		}
-		if err := c.inject(f); err != nil {
-			c.err = err
+		if err := h.inject(f); err != nil {
+			h.err = err
 		}
-		if c.load != nil {
-			c.load.struck(now, f.Kind)
+		if h.load != nil {
+			h.load.onFault(now, f.Kind)
 		}
-		if c.wreck.take(f); (f.Kind == fault.Crash || f.Kind == fault.PowerOff) && slices.Contains(f.Nodes, c.election.old) {
-			c.election.leaves(now)
+		if h.active.record(f); (f.Kind == fault.Crash || f.Kind == fault.PowerOff) && slices.Contains(f.Nodes, h.failover.oldLeader) {
+			h.failover.onStepDown(now)
 		}
 	}
 }
 
 // inject gives effect to a fault. A clock whose drift ends keeps the one that the
 // settings give its server.
-func (c *conductor) inject(f fault.Fault) error {
-	if f.Kind == fault.Restart && f.Empty && c.checks != nil {
-		c.checks.Emptied(f.Nodes)
+func (h *trialHandler) inject(f fault.Fault) error {
+	if f.Kind == fault.Restart && f.Empty && h.checks != nil {
+		h.checks.Emptied(f.Nodes)
 	}
-	err := c.sys.Inject(f)
+	err := h.sys.Inject(f)
 	if f.Kind == fault.Clock && f.Back {
-		for _, pace := range c.cell.Settings.pace(f.Nodes) {
-			err = errors.Join(err, c.sys.Inject(pace))
+		for _, pace := range h.cell.Settings.restoreDrift(f.Nodes) {
+			err = errors.Join(err, h.sys.Inject(pace))
 		}
 	}
 	return err
@@ -65,7 +65,7 @@ func (c *conductor) inject(f fault.Fault) error {
 
 // deposes reports whether a fault is one that may cost the present leader its
 // place: t0 is the first such.
-func (c *conductor) deposes(f fault.Fault, leader NodeID) bool {
+func (h *trialHandler) deposes(f fault.Fault, leader NodeID) bool {
 	if leader == protocols.None {
 		return false
 	}
@@ -75,15 +75,15 @@ func (c *conductor) deposes(f fault.Fault, leader NodeID) bool {
 	case fault.Transfer:
 		return f.Nodes[0] != leader
 	case fault.Partition:
-		return !keepsMajority(f, leader, c.cell.Settings.Cluster.Voters)
+		return !keepsMajority(f, leader, h.cell.Settings.Cluster.Voters)
 	}
-	return slices.Contains(away(f, leader), leader)
+	return slices.Contains(separated(f, leader), leader)
 }
 
 // keepsMajority reports whether the leader's side of a partition has a majority of the voters.
 // It is false if a server on that side is in another group too.
 func keepsMajority(f fault.Fault, leader NodeID, voters int) bool {
-	own, with := side(f, leader), 0
+	own, with := leaderSide(f, leader), 0
 	for _, id := range own {
 		if int(id) <= voters {
 			with++
@@ -97,18 +97,18 @@ func keepsMajority(f fault.Fault, leader NodeID, voters int) bool {
 
 // away are the servers that a fault takes from the others: those that it strikes, or
 // after a partition those on the leader's side.
-func away(f fault.Fault, leader NodeID) []NodeID {
+func separated(f fault.Fault, leader NodeID) []NodeID {
 	switch f.Kind {
 	case fault.Crash, fault.PowerOff, fault.Pause, fault.Isolate:
 		return f.Nodes
 	case fault.Partition:
-		return side(f, leader)
+		return leaderSide(f, leader)
 	}
 	return nil
 }
 
 // side is those that a fault leaves on the leader's side.
-func side(f fault.Fault, leader NodeID) []NodeID {
+func leaderSide(f fault.Fault, leader NodeID) []NodeID {
 	for _, g := range f.Groups {
 		if slices.Contains(g, leader) {
 			return g

@@ -11,12 +11,12 @@ import (
 func TestAPartitionIsCastAroundItsTarget(t *testing.T) {
 	s := &Settings{Cluster: Cluster{Voters: 5, Observers: 1}}
 	for i := range 2 {
-		s.Faults = append(s.Faults, Planned{At: random.Distribution{Shape: random.Constant, A: Time(i+1) * second}, Kind: fault.Partition,
+		s.Faults = append(s.Faults, FaultSpec{At: random.Distribution{Shape: random.Constant, A: Time(i+1) * second}, Kind: fault.Partition,
 			Target: fault.Target{Who: fault.Fixed, Node: NodeID(4 - i)}, Groups: [][]NodeID{{1, 2, 6}, {3, 4, 5}}})
 	}
 	drawn := map[NodeID]bool{}
 	for trial := range 20 {
-		var a agenda
+		var a faultScheduler
 		a.reset(&Cell{Seed: 1, Settings: *s}, trial)
 		f, ok := a.Due(second, 0, &still{})
 		again, ok2 := a.Due(2*second, 0, &still{})

@@ -9,7 +9,7 @@ import (
 
 // A stall has one server pause and go on, again and again, while it lasts, as garbage
 // collection or a busy host does.
-type stall struct {
+type stallSource struct {
 	id       NodeID
 	down, up random.Distribution
 	rng      *rand.Rand
@@ -19,7 +19,7 @@ type stall struct {
 }
 
 // stalls begins the i-th fault of the scenario: each server stalls by itself.
-func (c *Cell) stalls(i, trial int, at Time) (all []source) {
+func (c *Cell) newStallSources(i, trial int, at Time) (all []faultSource) {
 	p := &c.Settings.Faults[i]
 	ids := p.Target.Named()
 	for id := range c.Settings.members() {
@@ -28,14 +28,14 @@ func (c *Cell) stalls(i, trial int, at Time) (all []source) {
 		}
 	}
 	for _, id := range ids {
-		all = append(all, &stall{id: id, down: *p.Down, up: *p.Up, rng: random.Stream(c.Seed, trial, random.Schedule, 1<<35+uint64(i)<<16+uint64(id)),
+		all = append(all, &stallSource{id: id, down: *p.Down, up: *p.Up, rng: random.Stream(c.Seed, trial, random.Schedule, 1<<35+uint64(i)<<16+uint64(id)),
 			paused: true, next: at, end: at + p.For.Time()}) // a Resume of a server that runs does nothing, but says that the fault has begun
 	}
 	return all
 }
 
 // Next returns when the stall wants to be called; zero: it is over.
-func (s *stall) Next() Time {
+func (s *stallSource) Next() Time {
 	switch {
 	case s.paused:
 		return min(s.next, s.end)
@@ -46,7 +46,7 @@ func (s *stall) Next() Time {
 }
 
 // Due returns the next fault that is due, if there is one.
-func (s *stall) Due(now Time, _ fault.View) (fault.Fault, bool) {
+func (s *stallSource) Due(now Time, _ fault.View) (fault.Fault, bool) {
 	if at := s.Next(); at == 0 || at > now {
 		return fault.Fault{}, false
 	}
@@ -54,6 +54,6 @@ func (s *stall) Due(now Time, _ fault.View) (fault.Fault, bool) {
 	if s.paused {
 		f.Kind, lasts = fault.Resume, &s.up
 	}
-	s.paused, s.next = !s.paused, now+max(leastGap, lasts.Draw(s.rng))
+	s.paused, s.next = !s.paused, now+max(minFaultGap, lasts.Draw(s.rng))
 	return f, true
 }

@@ -14,7 +14,7 @@ import (
 func TestServersStallByThemselves(t *testing.T) {
 	c := flapping("raft", fault.Target{}, 1)
 	c.Settings.Faults[0].Kind, c.Settings.Faults[0].Down, c.Settings.Faults[0].Up = fault.Stalling, between(20, 40), between(100, 200)
-	var a agenda
+	var a faultScheduler
 	a.reset(c, 0)
 	pauses, paused := map[NodeID]int{}, map[NodeID]bool{}
 	var begun Time
@@ -67,7 +67,7 @@ func TestLongPausesReplaceLeadersThatWork(t *testing.T) {
 func TestAServerReturnsWithAnEmptyDisk(t *testing.T) {
 	for system, missing := range map[string]int{"raft": 1, "zab": 0} {
 		c := flapping(system, fault.Target{Who: fault.Follower}, 20)
-		c.Settings.Faults[0] = Planned{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Follower}, For: 500 * ms, EmptyDisk: true}
+		c.Settings.Faults[0] = FaultSpec{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Follower}, For: 500 * ms, EmptyDisk: true}
 		c.Settings.Columns = []string{"level"}
 		rows, sum := measure(t, c, 0)
 		if len(sum.Breaches) > 0 || len(rows) != 20 {
@@ -82,8 +82,8 @@ func TestAServerReturnsWithAnEmptyDisk(t *testing.T) {
 // A lease lasts longer on a clock that is set back, so its reads may be stale.
 func TestAClockThatIsSetBackBreaksLeases(t *testing.T) {
 	for back, strict := range map[Duration]bool{0: true, 50 * ms: false} {
-		s := Settings{Raft: Raft{ClockDrift: 0.1}, Faults: []Planned{{Kind: fault.Clock, Drift: 0.05, Back: back}}}
-		if got := slices.Contains(s.strict(), protocols.ReadLease); got != strict {
+		s := Settings{Raft: Raft{ClockDrift: 0.1}, Faults: []FaultSpec{{Kind: fault.Clock, Drift: 0.05, Back: back}}}
+		if got := slices.Contains(s.strictReadModes(), protocols.ReadLease); got != strict {
 			t.Errorf("set back by %v: reads must be fresh: %t", back, got)
 		}
 	}

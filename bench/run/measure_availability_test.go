@@ -26,8 +26,8 @@ func (s *still) Status(id NodeID) (protocols.Status, bool) {
 const second = Time(1_000_000_000)
 
 // watch begins a window of 30 s at 100 s, in which a client writes every 100 ms.
-func watch(sys *still) *window {
-	w := new(window)
+func watch(sys *still) *availabilityMeter {
+	w := new(availabilityMeter)
 	w.reset(&Settings{Observe: Duration(30 * second), Probe: Probe{Interval: Duration(second / 10)}})
 	w.observe(90*second, &protocols.Event{Kind: protocols.Activated, Epoch: 3})
 	w.begin(100*second, 3, sys)
@@ -35,13 +35,13 @@ func watch(sys *still) *window {
 }
 
 // acks has writes acknowledged every 100 ms, from one time to another.
-func (w *window) acks(from, to Time) {
+func (w *availabilityMeter) acks(from, to Time) {
 	for t := from; t <= to; t += second / 10 {
 		w.reply(t, &bench.Reply{Outcome: bench.OK})
 	}
 }
 
-func (w *window) row() (r results.Trial) {
+func (w *availabilityMeter) row() (r results.Trial) {
 	r = results.NewTrial()
 	w.report(&r)
 	return r
@@ -55,7 +55,7 @@ func TestTimesWithoutServiceAreTheGapsOfMoreThanTwoIntervals(t *testing.T) {
 	w.reply(120*second+second/5, &bench.Reply{Outcome: bench.OK})
 	w.reply(121*second, &bench.Reply{Outcome: bench.Refused})
 	w.acks(122*second, 129*second) // 1.8 s, and 1 s at the end
-	w.look(130*second, 3, sys)
+	w.poll(130*second, 3, sys)
 	if r := w.row(); r.DownMS != 4800 || r.Up != 1-results.Number(4.8)/30 || r.Settled != results.Stable || r.Terms != 0 || r.LeaderChanges != 0 {
 		t.Errorf("%v ms, up %v, %s, %v terms, %v leaders", r.DownMS, r.Up, r.Settled, r.Terms, r.LeaderChanges)
 	}
@@ -68,7 +68,7 @@ func TestTermsAndLeadersAreThoseOfTheWindow(t *testing.T) {
 		w.observe(101*second+Time(i)*second, &protocols.Event{Kind: protocols.Activated, Epoch: e})
 	}
 	sys.epochs = []uint64{11, 7, 20}
-	w.look(130*second, 3, sys)
+	w.poll(130*second, 3, sys)
 	w.observe(131*second, &protocols.Event{Kind: protocols.Activated, Epoch: 30})
 	if r := w.row(); r.Terms != 13 || r.LeaderChanges != 3 {
 		t.Errorf("%v terms, %v leaders", r.Terms, r.LeaderChanges)
@@ -78,37 +78,37 @@ func TestTermsAndLeadersAreThoseOfTheWindow(t *testing.T) {
 // The rule that partial-partitions.toml states.
 func TestHowThingsSettledIsSeenInTheLastThird(t *testing.T) {
 	early, late := 105*second, 125*second
-	leader := func(w *window, at Time, n int) {
+	leader := func(w *availabilityMeter, at Time, n int) {
 		for range n {
-			w.observe(at, &protocols.Event{Kind: protocols.Activated, Epoch: w.reign + 1})
+			w.observe(at, &protocols.Event{Kind: protocols.Activated, Epoch: w.leaderEpoch + 1})
 		}
 	}
-	rounds := func(w *window, at Time, n int) {
+	rounds := func(w *availabilityMeter, at Time, n int) {
 		for range n {
 			w.observe(at, &protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round + 1})
 		}
 	}
 	for _, c := range []struct {
 		name, want string
-		happens    func(w *window)
+		happens    func(w *availabilityMeter)
 	}{
-		{"served all the while", results.Stable, func(w *window) { w.acks(101*second, 129*second) }},
-		{"served in the end", results.Stable, func(w *window) { leader(w, early, 9); w.acks(late, 129*second) }},
-		{"one more leader", results.Stable, func(w *window) { leader(w, late, 1); w.acks(late, 129*second) }},
-		{"two more leaders", results.Livelock, func(w *window) { leader(w, late, 2); w.acks(late, 129*second) }},
-		{"votes beside a leader who serves", results.Stable, func(w *window) { rounds(w, late, 9); w.acks(late, 129*second) }},
-		{"votes in vain", results.Livelock, func(w *window) { w.acks(101*second, early); rounds(w, late, 2) }},
-		{"votes in vain before", results.Deadlock, func(w *window) { w.acks(101*second, early); rounds(w, early, 9); rounds(w, late, 1) }},
-		{"one round of several servers", results.Deadlock, func(w *window) {
+		{"served all the while", results.Stable, func(w *availabilityMeter) { w.acks(101*second, 129*second) }},
+		{"served in the end", results.Stable, func(w *availabilityMeter) { leader(w, early, 9); w.acks(late, 129*second) }},
+		{"one more leader", results.Stable, func(w *availabilityMeter) { leader(w, late, 1); w.acks(late, 129*second) }},
+		{"two more leaders", results.Livelock, func(w *availabilityMeter) { leader(w, late, 2); w.acks(late, 129*second) }},
+		{"votes beside a leader who serves", results.Stable, func(w *availabilityMeter) { rounds(w, late, 9); w.acks(late, 129*second) }},
+		{"votes in vain", results.Livelock, func(w *availabilityMeter) { w.acks(101*second, early); rounds(w, late, 2) }},
+		{"votes in vain before", results.Deadlock, func(w *availabilityMeter) { w.acks(101*second, early); rounds(w, early, 9); rounds(w, late, 1) }},
+		{"one round of several servers", results.Deadlock, func(w *availabilityMeter) {
 			rounds(w, late, 1)
 			w.observe(late, &protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round})
 		}},
-		{"nothing", results.Deadlock, func(*window) {}},
+		{"nothing", results.Deadlock, func(*availabilityMeter) {}},
 	} {
 		sys := &still{}
 		w := watch(sys)
 		c.happens(w)
-		w.look(130*second, 3, sys)
+		w.poll(130*second, 3, sys)
 		if r := w.row(); r.Settled != c.want {
 			t.Errorf("%s: %s, want %s", c.name, r.Settled, c.want)
 		}
@@ -129,12 +129,12 @@ func (s serving) Status(id NodeID) (protocols.Status, bool) {
 // Server 2 never returns. Server 3 returns, 4 loses its leader late, and 5 starts late.
 func TestServersThatRunAndNeverServeInTheLastThirdAreOutside(t *testing.T) {
 	w := watch(&still{})
-	if at := w.until(125 * second); at != 120*second {
+	if at := w.nextStop(125 * second); at != 120*second {
 		t.Errorf("the last third begins at %v", at)
 	}
-	w.look(110*second, 5, serving{active: map[NodeID]bool{1: true, 2: true, 3: true, 4: true}})
-	w.look(120*second, 5, serving{active: map[NodeID]bool{1: true, 2: false, 3: false, 4: true}})
-	w.look(130*second, 5, serving{active: map[NodeID]bool{1: true, 2: false, 3: true, 4: false, 5: false}})
+	w.poll(110*second, 5, serving{active: map[NodeID]bool{1: true, 2: true, 3: true, 4: true}})
+	w.poll(120*second, 5, serving{active: map[NodeID]bool{1: true, 2: false, 3: false, 4: true}})
+	w.poll(130*second, 5, serving{active: map[NodeID]bool{1: true, 2: false, 3: true, 4: false, 5: false}})
 	if r := w.row(); r.Outside != 1 {
 		t.Errorf("outside: %v", w.outside)
 	}
@@ -142,7 +142,7 @@ func TestServersThatRunAndNeverServeInTheLastThirdAreOutside(t *testing.T) {
 
 func TestAWindowThatIsNotOverSaysNothing(t *testing.T) {
 	w := watch(&still{})
-	w.look(129*second, 3, &still{})
+	w.poll(129*second, 3, &still{})
 	if r := w.row(); r.Terms == r.Terms || r.Settled != "" {
 		t.Errorf("%+v", r)
 	}

@@ -31,9 +31,9 @@ func TestRoundsAreThoseOfAllVoters(t *testing.T) {
 		{"nobody won before", append(slices.Clone(second), step{1, began, 3}, step{1, voted, 3}, step{4, voted, 3}, step{4, won, 3}), 2, 1},
 		{"a server starts", append(slices.Clone(second), step{5, began, 1}, step{5, voted, 1}, step{5, voted, 2}, step{4, won, 2}), 1, 0},
 	} {
-		e := election{protocol: "zab", nodes: 5}
+		e := failoverMeter{protocol: "zab", voters: 5}
 		e.reset()
-		e.begun, e.t0, e.old, e.oldEpoch = true, 1, 5, 1
+		e.begun, e.t0, e.oldLeader, e.oldEpoch = true, 1, 5, 1
 		view := &still{epochs: make([]uint64, 5)}
 		for i, s := range c.steps {
 			e.observe(Time(i+2), s.node, &protocols.Event{Kind: s.kind, Epoch: s.round}, view)
@@ -59,16 +59,16 @@ func TestTheBestServerIsOneThatIsLeft(t *testing.T) {
 			t.Errorf("trial %d: %v won, and is not the best", r.Trial, r.Leader)
 		}
 	}
-	e := election{protocol: "zab", nodes: 5}
+	e := failoverMeter{protocol: "zab", voters: 5}
 	e.reset()
 	e.begin(1, fault.Fault{Kind: fault.Crash, Nodes: []NodeID{4, 5}}, &still{epochs: make([]uint64, 5)})
-	e.winner, e.active = 3, 2
-	e.repaired(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{4}})
+	e.winner, e.activeAt = 3, 2
+	e.onFault(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{4}})
 	if left := e.bestWon(); left != 1 {
 		t.Errorf("3 won before 4 was back: %v", left)
 	}
-	e.active = 0
-	e.repaired(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{4}})
+	e.activeAt = 0
+	e.onFault(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{4}})
 	if back := e.bestWon(); back != 0 {
 		t.Errorf("3 won although 4 was back: %v", back)
 	}
@@ -76,9 +76,9 @@ func TestTheBestServerIsOneThatIsLeft(t *testing.T) {
 
 // Of messages to the old leader those count that it can get.
 func TestMessagesToTheOldLeaderCountWhileItRuns(t *testing.T) {
-	e := election{protocol: "raft", nodes: 3, countable: func(uint8) bool { return true }}
+	e := failoverMeter{protocol: "raft", voters: 3, isElectionMessage: func(uint8) bool { return true }}
 	e.reset()
-	e.begun, e.old, e.dead = true, 3, true
+	e.begun, e.oldLeader, e.oldCrashed = true, 3, true
 	e.sent(1, 3, 0, 10, []NodeID{3})
 	e.sent(1, 2, 0, 10, []NodeID{3})
 	e.sent(1, 3, 0, 10, nil) // it has started again

@@ -39,11 +39,11 @@ func TestAnAbsentProcessComesWhenItIsStarted(t *testing.T) {
 			if _, ok := s.Status(1); ok || leads(s, 3) != protocols.None {
 				t.Error("server 1 is there, and should be absent")
 			}
-			m := mender{faults: []fault.Fault{{Kind: fault.Restart, Nodes: []NodeID{1}}}, sys: s}
+			m := faultInjector{faults: []fault.Fault{{Kind: fault.Restart, Nodes: []NodeID{1}}}, sys: s}
 			if err := s.Run(&m, s.Now()); err != nil || m.err != nil {
 				t.Fatal(err, m.err)
 			}
-			if err := s.Ready(t.Context(), settling); err != nil {
+			if err := s.Ready(t.Context(), readyTimeout); err != nil {
 				t.Fatal(err)
 			}
 			if leads(s, 3) == protocols.None { // server 1 itself may lead, after another election on a busy machine
@@ -66,7 +66,7 @@ func TestLiveJoinsAreMeasured(t *testing.T) {
 			cell := anywhere(t, liveCell(system, 200*ms))
 			x := &cell.Settings
 			x.Cluster.Absent, x.Columns, x.Probe.Interval = []NodeID{3}, []string{"join_ms"}, 50*ms
-			x.Faults = []Planned{{At: random.Always(second / 4), Kind: fault.Start, Target: fault.Target{Who: fault.Fixed, Node: 3}}}
+			x.Faults = []FaultSpec{{At: random.Always(second / 4), Kind: fault.Start, Target: fault.Target{Who: fault.Fixed, Node: 3}}}
 			rows, _ := measure(t, cell, 1)
 			for _, r := range rows {
 				if r.Outcome != results.OK || !(r.JoinMS > 1 && r.JoinMS < 10_000) {

@@ -33,7 +33,7 @@ func TestJoiningTakesTheMessagesThatTheProtocolNeeds(t *testing.T) {
 		for _, kind := range []fault.Kind{fault.Start, fault.Crash, fault.PowerOff} {
 			cell := late(c.system, 30)
 			if f := &cell.Settings.Faults[0]; kind != fault.Start {
-				*f = Planned{At: f.At, Kind: kind, Target: fault.Target{Who: fault.Leader}, For: 1000 * ms}
+				*f = FaultSpec{At: f.At, Kind: kind, Target: fault.Target{Who: fault.Leader}, For: 1000 * ms}
 				cell.Settings.Cluster.Absent = nil
 			}
 			system, err := Lookup(c.system)
@@ -68,7 +68,7 @@ func TestJoiningTakesTheMessagesThatTheProtocolNeeds(t *testing.T) {
 func TestAServerThatFindsNoLeaderDoesNotJoin(t *testing.T) {
 	for _, system := range []string{"raft", "etcd", "zab"} {
 		cell := late(system, 5)
-		cell.Settings.Faults = append(cell.Settings.Faults, Planned{At: random.Always(second), Kind: fault.Partition, Groups: [][]NodeID{{1, 2}, {3, 4}, {5}}})
+		cell.Settings.Faults = append(cell.Settings.Faults, FaultSpec{At: random.Always(second), Kind: fault.Partition, Groups: [][]NodeID{{1, 2}, {3, 4}, {5}}})
 		cell.Settings.Faults[0].At = random.Always(2 * second)
 		rows, _ := measure(t, cell, 1)
 		for _, r := range rows {
@@ -83,18 +83,18 @@ func TestAServerThatFindsNoLeaderDoesNotJoin(t *testing.T) {
 func TestOnlyAnEntryOfThePresentLeaderCounts(t *testing.T) {
 	office := reigns{{Role: protocols.Leader, Active: true, Epoch: 3}, {Role: protocols.Leader, Active: true, Epoch: 4}, {Role: protocols.Follower, Active: true, Epoch: 4}}
 	s := &Settings{Columns: []string{"join_ms"}}
-	var j join
+	var j joinMeter
 	j.reset(s, true)
 	begin := fault.Fault{Kind: fault.Restart, Nodes: []NodeID{1, 3}}
 	took := func(at Time, node NodeID, kind protocols.EventKind, epoch uint64) bool {
 		j.observe(at, node, &protocols.Event{Kind: kind, At: protocols.EntryID{Epoch: epoch, Index: 1}, Epoch: 4}, 3, office)
-		return j.over(true)
+		return j.done(true)
 	}
-	if took(1, 3, protocols.Applied, 4); !j.over(true) || j.over(false) {
+	if took(1, 3, protocols.Applied, 4); !j.done(true) || j.done(false) {
 		t.Error("nobody is started; but somebody may be")
 	}
-	j.begin(10, begin)
-	j.begin(20, fault.Fault{Kind: fault.Restart, Nodes: []NodeID{2}}) // the first counts
+	j.onFault(10, begin)
+	j.onFault(20, fault.Fault{Kind: fault.Restart, Nodes: []NodeID{2}}) // the first counts
 	for i, x := range []bool{
 		took(30, 3, protocols.Applied, 3),
 		took(31, 3, protocols.CommitAdvanced, 4),
@@ -114,9 +114,9 @@ func TestOnlyAnEntryOfThePresentLeaderCounts(t *testing.T) {
 		t.Errorf("join_ms %v", row.JoinMS)
 	}
 	for _, silent := range []bool{false, true} {
-		j.silent = silent
+		j.unsupported = silent
 		j.reset(s, silent)
-		if j.begin(10, begin); !j.over(false) {
+		if j.onFault(10, begin); !j.done(false) {
 			t.Errorf("silent %t: it waits for what cannot be seen", silent)
 		}
 	}

@@ -39,9 +39,9 @@ func BenchmarkLoad(b *testing.B) {
 				if err != nil {
 					b.Fatal(err)
 				}
-				row, _, broken, err := w.trial(0, false)
-				if err != nil || broken != nil || row.Outcome != results.OK || row.ReadsFailed+row.WritesFailed > 0 {
-					b.Fatal(err, broken, row)
+				row, _, violation, err := w.trial(0, false)
+				if err != nil || violation != nil || row.Outcome != results.OK || row.ReadsFailed+row.WritesFailed > 0 {
+					b.Fatal(err, violation, row)
 				}
 				runtime.ReadMemStats(&most)
 				events += w.(counted).events()

@@ -36,9 +36,9 @@ func one(t *testing.T, cell *Cell, before ...int) (row results.Trial) {
 		t.Fatal(err)
 	}
 	for _, trial := range append(before, 0) {
-		var broken *Breach
-		if row, _, broken, err = w.trial(trial, false); err != nil || broken != nil {
-			t.Fatal(err, broken)
+		var violation *Violation
+		if row, _, violation, err = w.trial(trial, false); err != nil || violation != nil {
+			t.Fatal(err, violation)
 		}
 	}
 	return row

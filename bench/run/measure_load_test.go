@@ -33,9 +33,9 @@ func busy(system string, trials int, change func(*Settings)) *Cell {
 }
 
 // told runs a cell and gathers what its clients have to say.
-func told(t *testing.T, cell *Cell) (p Told, sum *Summary) {
+func told(t *testing.T, cell *Cell) (p TrialResult, sum *Summary) {
 	t.Helper()
-	sum, err := Run(context.Background(), cell, Options{Jobs: 1, Ended: func(_ int, t *Told) { p.add(t) }})
+	sum, err := Run(context.Background(), cell, Options{Jobs: 1, Ended: func(_ int, t *TrialResult) { p.add(t) }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -112,7 +112,7 @@ func TestOnlyModesThatAskNobodyAreStale(t *testing.T) {
 		{"etcd", "leader", nil, true},
 	} {
 		p, sum := told(t, busy(c.system, 5, func(s *Settings) {
-			s.Faults = []Planned{{At: random.Always(1_500_000_000), Kind: fault.Isolate, Target: fault.Target{Who: fault.Leader}}}
+			s.Faults = []FaultSpec{{At: random.Always(1_500_000_000), Kind: fault.Isolate, Target: fault.Target{Who: fault.Leader}}}
 			s.Workload.ReadMode, s.Workload.Timeout = c.mode, 100*ms
 			if c.change != nil {
 				c.change(s)
@@ -136,9 +136,9 @@ func TestALeaseIsAPromiseWithinItsBound(t *testing.T) {
 		drift Settings
 		want  bool
 	}{{Settings{}, true}, {Settings{Nodes: []Node{{ClockDrift: -0.01}}}, true}, {Settings{Nodes: []Node{{ClockDrift: -0.02}}}, false},
-		{Settings{Faults: []Planned{{Kind: fault.Clock, Drift: 0.5}}}, false}} {
+		{Settings{Faults: []FaultSpec{{Kind: fault.Clock, Drift: 0.5}}}, false}} {
 		s.Nodes, s.Faults = c.drift.Nodes, c.drift.Faults
-		if got := slices.Contains(s.strict(), protocols.ReadLease); got != c.want {
+		if got := slices.Contains(s.strictReadModes(), protocols.ReadLease); got != c.want {
 			t.Errorf("%+v: strict %t", c.drift, got)
 		}
 	}
@@ -149,14 +149,14 @@ func TestALeaseIsAPromiseWithinItsBound(t *testing.T) {
 func TestAStaleReadBreaksAPromise(t *testing.T) {
 	for system, violated := range map[string]bool{"raft": true, "hashicorp": false} {
 		cell := busy(system, 1, func(s *Settings) { s.Workload.ReadMode = "readindex" })
-		c := &conductor{cell: cell, election: election{protocol: "raft", nodes: 5}}
-		c.load = newLoad(c)
+		c := &trialHandler{cell: cell, failover: failoverMeter{protocol: "raft", voters: 5}}
+		c.load = newLoadMeter(c)
 		c.load.reset(1, 0, 0, 0)
 		key := uint32(10)
 		c.load.Record(&workload.Operation{Op: kv.Put, Key: key, Version: 1, Start: 1, End: 2, Client: 1})
 		c.load.Record(&workload.Operation{Op: kv.Get, Mode: protocols.ReadIndex, Key: key, Version: 0, Start: 3, End: 4, Client: 2, Outcome: bench.OK})
-		if row := c.row(0, true); (row.Outcome == results.Violated) != violated || (c.broken(0, false) != nil) != violated {
-			t.Errorf("%s: %v, %v", system, row.Outcome, c.broken(0, false))
+		if row := c.row(0, true); (row.Outcome == results.Violated) != violated || (c.violation(0, false) != nil) != violated {
+			t.Errorf("%s: %v, %v", system, row.Outcome, c.violation(0, false))
 		}
 	}
 }
@@ -166,7 +166,7 @@ func TestLoadIsTheSameAgain(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
 		change := func(s *Settings) {
 			s.Probe.Interval = 5 * ms
-			s.Faults = []Planned{{At: random.Always(1_500_000_000), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}, For: 500 * ms}}
+			s.Faults = []FaultSpec{{At: random.Always(1_500_000_000), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}, For: 500 * ms}}
 		}
 		p, a := told(t, busy(system, 2, change))
 		_, b := told(t, busy(system, 2, change))
@@ -192,8 +192,8 @@ func TestHistogramsAreOfAllTrials(t *testing.T) {
 		cell := busy(system, 12, func(s *Settings) { s.Workload.Attach, s.Workload.Batches = "followers", 10 })
 		var first []results.Visibility
 		for _, jobs := range []int{1, 3} {
-			var p Told
-			if _, err := Run(context.Background(), cell, Options{Jobs: jobs, Ended: func(_ int, t *Told) { p.Reads = append(p.Reads, t.Reads...) },
+			var p TrialResult
+			if _, err := Run(context.Background(), cell, Options{Jobs: jobs, Ended: func(_ int, t *TrialResult) { p.Reads = append(p.Reads, t.Reads...) },
 				Visible: func(rows []results.Visibility) { p.Visible = append(p.Visible, rows...) }}); err != nil {
 				t.Fatal(err)
 			}
@@ -239,12 +239,12 @@ func TestHistogramsAreOfAllTrials(t *testing.T) {
 
 // Two clients go on after 10 and 30 ms, a third one never.
 func TestTheMedianOfTwoClientsLiesBetweenThem(t *testing.T) {
-	l := load{since: second, resumed: []Time{second + 10*Time(ms), second + 30*Time(ms)}}
-	if median, last := l.resumption(); median != 20 || last != 30 {
+	l := loadMeter{t0: second, resumed: []Time{second + 10*Time(ms), second + 30*Time(ms)}}
+	if median, last := l.resumeTimes(); median != 20 || last != 30 {
 		t.Errorf("median %v ms, last %v ms", median, last)
 	}
 	l.resumed = append(l.resumed, 0)
-	if median, last := l.resumption(); median != 30 || there(last) {
+	if median, last := l.resumeTimes(); median != 30 || there(last) {
 		t.Errorf("with a client that never goes on: median %v ms, last %v ms", median, last)
 	}
 }

@@ -16,7 +16,7 @@ type prober struct {
 	next     Time     // when the next write is due
 	sent     int      // so many writes in this trial
 	seq      []uint32 // by server, which is also its client's session; never starts over within a run
-	first    []uint32 // by server: the first write submitted after t0
+	firstSeq []uint32 // by server: the first write submitted after t0
 	begun    bool
 	t0       Time
 	outage   Time // t0 to the first acknowledgement of a write submitted after t0; -1: none yet
@@ -24,39 +24,39 @@ type prober struct {
 
 func (p *prober) reset(servers int, interval, start Time) {
 	if p.servers != servers {
-		p.servers, p.seq, p.first = servers, make([]uint32, servers+1), make([]uint32, servers+1)
+		p.servers, p.seq, p.firstSeq = servers, make([]uint32, servers+1), make([]uint32, servers+1)
 	}
 	p.interval, p.start, p.next, p.sent, p.begun, p.outage = interval, start, start, 0, false, -1
 }
 
 // restart begins numbering anew, where a trial has servers of its own.
-func (p *prober) restart() { clear(p.seq) }
+func (p *prober) resetSequences() { clear(p.seq) }
 
 func (p *prober) begin(now Time) {
 	p.begun, p.t0 = true, now
 	for i := range p.seq {
-		p.first[i] = p.seq[i] + 1
+		p.firstSeq[i] = p.seq[i] + 1
 	}
 }
 
 // wake submits what is due and returns when to be called again.
-func (p *prober) wake(now Time, c *conductor) Time {
+func (p *prober) wake(now Time, h *trialHandler) Time {
 	for p.next <= now {
 		session := uint32(p.sent%p.servers) + 1
 		p.sent++
 		p.next = p.start + p.interval*Time(p.sent)/Time(p.servers)
 		p.seq[session]++
-		c.request = bench.Request{}
-		r := &c.request
+		h.request = bench.Request{}
+		r := &h.request
 		r.ID = protocols.RequestID{Session: session, Seq: p.seq[session]}
 		r.Key, r.Op, r.Size, r.Value = session, kv.Put, 8, valueOf(r.ID)
-		c.post(now, NodeID(session))
+		h.post(now, NodeID(session))
 	}
 	return p.next
 }
 
 func (p *prober) reply(now Time, r *bench.Reply) {
-	if p.begun && p.outage < 0 && r.Outcome == bench.OK && r.ID.Seq >= p.first[r.ID.Session] {
+	if p.begun && p.outage < 0 && r.Outcome == bench.OK && r.ID.Seq >= p.firstSeq[r.ID.Session] {
 		p.outage = now - p.t0
 	}
 }

@@ -17,7 +17,7 @@ func TestFollowingTakesARetransmissionAfterACutAndAHeartbeatAfterACrash(t *testi
 		system      string
 		least, most results.Number
 	}{{fault.Isolate, "raft", 390, 900}, {fault.Isolate, "etcd", 390, 900}, {fault.Crash, "raft", 1, 100}, {fault.Crash, "zab", 30, 60}, {fault.Pause, "raft", 0, 30}} {
-		cell := split(c.system, 20, ofHealing...)
+		cell := split(c.system, 20, recoveryColumns...)
 		f := &cell.Settings.Faults[0]
 		f.Kind, f.Groups = c.kind, nil
 		rows, _ := measure(t, cell, 1)
@@ -37,7 +37,7 @@ func TestFollowingTakesARetransmissionAfterACutAndAHeartbeatAfterACrash(t *testi
 
 // Without a majority anywhere nobody is served until the heal.
 func TestRecoveryIsOfWritesAfterTheHeal(t *testing.T) {
-	cell := split("zab", 10, ofHealing...)
+	cell := split("zab", 10, recoveryColumns...)
 	cell.Settings.Faults[0].Groups = [][]NodeID{{1, 2}, {3, 4}, {5}}
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {

@@ -11,60 +11,60 @@ import (
 // Hindrances are what makes one election of Zab longer than another, by steps:
 // a learner that finds its leader's port not open waits 100 ms, and a vote that
 // comes too early is repeated only after min_notification_interval.
-type hindrances struct {
-	refused int
-	unheard []int // by voter
-	live    bool  // the servers' logs tell
+type electionRetries struct {
+	refused  int
+	unheard  []int // by voter
+	fromLogs bool  // the servers' logs tell
 }
 
 // A hinderer is a system that says itself what hindered an election.
-type hinderer interface {
+type retryReporter interface {
 	Mark()
 	Retries() (connections int, votes []int) // votes by voter
 }
 
-func (h *hindrances) reset(voters int) {
-	h.unheard = append(h.unheard[:0], make([]int, voters+1)...)
-	h.refused, h.live = 0, false
+func (r *electionRetries) reset(voters int) {
+	r.unheard = append(r.unheard[:0], make([]int, voters+1)...)
+	r.refused, r.fromLogs = 0, false
 }
 
 // begin marks t0.
-func (h *hindrances) begin(v bench.System) {
-	if s, ok := v.(hinderer); ok {
-		h.live = true
+func (r *electionRetries) begin(v bench.System) {
+	if s, ok := v.(retryReporter); ok {
+		r.fromLogs = true
 		s.Mark()
 	}
 }
 
 // end marks that a new leader is active.
-func (h *hindrances) end(v bench.System) {
-	if s, ok := v.(hinderer); ok && h.live {
+func (r *electionRetries) end(v bench.System) {
+	if s, ok := v.(retryReporter); ok && r.fromLogs {
 		var votes []int
-		h.refused, votes = s.Retries()
-		copy(h.unheard, votes)
+		r.refused, votes = s.Retries()
+		copy(r.unheard, votes)
 	}
 }
 
 // hinders takes in a message of our own Zab: an answer to who looks for a leader
 // from who has not given the old one up, or to who dials a port that is not open.
-func (e *election) hinders(from, to NodeID, kind uint8, v fault.View) {
-	if e.protocol != "zab" || !e.under() || from == e.old || int(from) > e.nodes || int(to) > e.nodes {
+func (m *failoverMeter) countRetry(from, to NodeID, kind uint8, v fault.View) {
+	if m.protocol != "zab" || !m.inProgress() || from == m.oldLeader || int(from) > m.voters || int(to) > m.voters {
 		return
 	}
 	switch zab.MessageType(kind) {
 	case zab.Refused:
-		e.hindered.refused++
+		m.retries.refused++
 	case zab.Notification:
 		// The status is that after the step: who leaves its leader speaks as a candidate.
-		if s, ok := v.Status(from); ok && s.Role != protocols.Candidate && e.seats[from].entered == 0 {
-			e.hindered.unheard[to]++
+		if s, ok := v.Status(from); ok && s.Role != protocols.Candidate && m.nodes[from].roundsEntered == 0 {
+			m.retries.unheard[to]++
 		}
 	}
 }
 
 // report fills the row.
-func (h *hindrances) report(row *results.Trial, winner NodeID, inside bool) {
-	if inside || h.live {
-		row.ConnectRetries, row.VotesUnheard = results.Number(h.refused), results.Number(h.unheard[winner])
+func (r *electionRetries) report(row *results.Trial, winner NodeID, seesMessages bool) {
+	if seesMessages || r.fromLogs {
+		row.ConnectRetries, row.VotesUnheard = results.Number(r.refused), results.Number(r.unheard[winner])
 	}
 }

@@ -46,20 +46,20 @@ func TestVotesThatComeTooEarlyAndPortsThatAreClosedAreCounted(t *testing.T) {
 // A server that follows the new leader answers those who look as well: what they
 // asked did count.
 func TestOnlyWhoHasTheOldLeaderLeavesAVoteUnheard(t *testing.T) {
-	e := election{protocol: "zab", nodes: 3}
+	e := failoverMeter{protocol: "zab", voters: 3}
 	e.reset()
-	e.begun, e.old = true, 3
+	e.begun, e.oldLeader = true, 3
 	sys := &roles{protocols.Follower, protocols.Follower}
-	e.hinders(1, 2, uint8(zab.Notification), sys)
-	e.seats[1].entered = 1
-	e.hinders(1, 2, uint8(zab.Notification), sys)
-	e.hinders(2, 1, uint8(zab.LeaderInfo), sys)
-	e.hinders(3, 1, uint8(zab.Notification), sys)
-	e.hinders(2, 1, uint8(zab.Refused), sys)
+	e.countRetry(1, 2, uint8(zab.Notification), sys)
+	e.nodes[1].roundsEntered = 1
+	e.countRetry(1, 2, uint8(zab.Notification), sys)
+	e.countRetry(2, 1, uint8(zab.LeaderInfo), sys)
+	e.countRetry(3, 1, uint8(zab.Notification), sys)
+	e.countRetry(2, 1, uint8(zab.Refused), sys)
 	(*sys)[1] = protocols.Candidate
-	e.hinders(2, 1, uint8(zab.Notification), sys)
-	if e.hindered.unheard[1] != 0 || e.hindered.unheard[2] != 1 || e.hindered.refused != 1 {
-		t.Errorf("%+v", e.hindered)
+	e.countRetry(2, 1, uint8(zab.Notification), sys)
+	if e.retries.unheard[1] != 0 || e.retries.unheard[2] != 1 || e.retries.refused != 1 {
+		t.Errorf("%+v", e.retries)
 	}
 }
 

@@ -31,7 +31,7 @@ func TestAWriteInTheMinorityIsUnknownAndNeverKept(t *testing.T) {
 		quorum bool // raft.check_quorum
 		early  bool // the client is told before the heal
 	}{{"raft", false, false}, {"raft", true, true}, {"etcd", false, false}, {"etcd", true, true}, {"zab", false, true}, {"hashicorp", true, true}} {
-		cell := split(c.system, 10, ofRivals...)
+		cell := split(c.system, 10, splitBrainColumns...)
 		cell.Settings.Raft.CheckQuorum = &c.quorum
 		rows, sum := measure(t, cell, 1)
 		for _, r := range rows {
@@ -70,30 +70,30 @@ func there(x results.Number) bool { return x == x }
 // The versions of the key tell whether a write came through that nobody acknowledged.
 func TestAWriteThatComesThroughIsSeen(t *testing.T) {
 	for _, through := range []uint64{0, 1} {
-		s := &Settings{Columns: ofRivals}
+		s := &Settings{Columns: splitBrainColumns}
 		s.Cluster.Voters, s.Probe.Interval = 3, 20*ms
-		var r rivals
+		var r splitBrainMeter
 		r.reset(s, true)
 		id := func(server, seq uint32) protocols.RequestID {
 			return protocols.RequestID{Session: 3 + server, Seq: seq}
 		}
 		read := func(now Time, seq uint32, value, version uint64) {
 			for server := uint32(1); server <= 3; server++ {
-				r.waiting[server] = seq
+				r.pendingRead[server] = seq
 				r.reply(now, &bench.Reply{ID: id(server, seq), Value: value, Version: version})
 			}
 		}
 		read(50, 1, 0, 4) // of earlier trials
 		p := &prober{seq: []uint32{0, 7, 8, 9}}
-		r.struck(100, fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{1}}, 1, p)
+		r.onFault(100, fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{1}}, 1, p)
 		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 7}}) // submitted before
 		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 8}, Outcome: bench.Refused})
 		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 2, Seq: 9}}) // on the other side
-		r.minority.id, r.minority.sent = id(1, 2), 120
-		r.majority.id, r.majority.sent = id(2, 2), 130
+		r.minority.id, r.minority.sentAt = id(1, 2), 120
+		r.majority.id, r.majority.sentAt = id(2, 2), 130
 		r.reply(140, &bench.Reply{ID: r.majority.id, Version: 5 + through})
 		p.seq[1] = 9
-		r.struck(200, fault.Fault{Kind: fault.Heal}, 2, p)
+		r.onFault(200, fault.Fault{Kind: fault.Heal}, 2, p)
 		r.reply(210, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 10}}) // submitted after
 		read(300, 3, valueOf(r.majority.id), 5+through)
 		row := results.NewTrial()

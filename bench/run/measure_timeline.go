@@ -14,98 +14,98 @@ import (
 // length: who leads in whose eyes at the end of each, and what became of the writes
 // that began in it. It is kept of the first trial of a cell.
 type timeline struct {
-	width Time // 0: none is kept
-	from  Time // the end of the warm-up
-	at    Time // when the next window begins
-	over  bool
-	marks []mark
-	views [][]view // by window, by server
+	width  Time // 0: none is kept
+	from   Time // the end of the warm-up
+	at     Time // when the next window begins
+	ended  bool
+	faults []timelineFault
+	views  [][]serverView // by window, by server
 }
 
 // A mark is a fault that struck in a window.
-type mark struct {
+type timelineFault struct {
 	window int
 	text   string
 }
 
 // A view is what is known of one server in a window.
-type view struct {
-	first  uint32 // the number of the first write to it that began in the window, or later
-	told   [bench.Unknown + 1]int
-	status protocols.Status // at the window's end
-	up     bool
+type serverView struct {
+	firstSeq uint32 // the number of the first write to it that began in the window, or later
+	outcomes [bench.Unknown + 1]int
+	status   protocols.Status // at the window's end
+	up       bool
 }
 
-func (l *timeline) reset(s *Settings, trial int, probed bool, from Time) {
-	*l = timeline{marks: l.marks[:0], views: l.views[:0]}
+func (t *timeline) reset(s *Settings, trial int, probed bool, from Time) {
+	*t = timeline{faults: t.faults[:0], views: t.views[:0]}
 	if trial == 0 && probed {
-		l.width, l.from, l.at = s.Probe.Timeline.Time(), from, from
+		t.width, t.from, t.at = s.Probe.Timeline.Time(), from, from
 	}
 }
 
 // wake ends a window and begins the next one, and says when that ends.
-func (l *timeline) wake(now Time, p *prober, v fault.View) Time {
-	if l.over {
+func (t *timeline) wake(now Time, p *prober, v fault.View) Time {
+	if t.ended {
 		return 0
 	}
-	for ; now >= l.at; l.at += l.width {
-		l.turn(p, v)
+	for ; now >= t.at; t.at += t.width {
+		t.nextWindow(p, v)
 	}
-	return l.at
+	return t.at
 }
 
 // turn ends a window and begins the next one.
-func (l *timeline) turn(p *prober, v fault.View) {
-	l.look(v)
-	next := make([]view, p.servers+1)
+func (t *timeline) nextWindow(p *prober, v fault.View) {
+	t.recordStatus(v)
+	next := make([]serverView, p.servers+1)
 	for i, seq := range p.seq {
-		next[i].first = seq + 1
+		next[i].firstSeq = seq + 1
 	}
-	l.views = append(l.views, next)
+	t.views = append(t.views, next)
 }
 
 // end ends the last window with what is watched.
-func (l *timeline) end(now Time, p *prober, v fault.View) {
-	if len(l.views) > 0 && !l.over && now > l.at-l.width {
-		l.turn(p, v)
+func (t *timeline) end(now Time, p *prober, v fault.View) {
+	if len(t.views) > 0 && !t.ended && now > t.at-t.width {
+		t.nextWindow(p, v)
 	}
-	l.over = true
+	t.ended = true
 }
 
 // look completes the last window.
-func (l *timeline) look(v fault.View) {
-	if len(l.views) == 0 {
+func (t *timeline) recordStatus(v fault.View) {
+	if len(t.views) == 0 {
 		return
 	}
-	last := l.views[len(l.views)-1]
+	last := t.views[len(t.views)-1]
 	for id := 1; id < len(last); id++ {
 		last[id].status, last[id].up = v.Status(NodeID(id))
 	}
 }
 
-func (l *timeline) struck(f fault.Fault) {
-	if len(l.views) > 0 {
-		l.marks = append(l.marks, mark{len(l.views) - 1, f.String()})
+func (t *timeline) onFault(f fault.Fault) {
+	if len(t.views) > 0 {
+		t.faults = append(t.faults, timelineFault{len(t.views) - 1, f.String()})
 	}
 }
 
-func (l *timeline) reply(r *bench.Reply) {
-	for i := len(l.views) - 1; i >= 0; i-- {
-		if w := &l.views[i][r.ID.Session]; r.ID.Seq >= w.first {
-			w.told[r.Outcome]++
+func (t *timeline) reply(r *bench.Reply) {
+	for i := len(t.views) - 1; i >= 0; i-- {
+		if w := &t.views[i][r.ID.Session]; r.ID.Seq >= w.firstSeq {
+			w.outcomes[r.Outcome]++
 			return
 		}
 	}
 }
 
 // rows are those of the trial that row reports.
-func (l *timeline) rows(row *results.Trial) (rows []results.Moment) {
-	for i, w := range l.views {
-		if i == len(l.views)-1 {
+func (t *timeline) rows(row *results.Trial) (rows []results.Moment) {
+	for i, w := range t.views {
+		if i == len(t.views)-1 {
 			break // it has no end
 		}
 		var faults []string
-		for _, m := range l.marks {
+		for _, m := range t.faults {
 			if m.window == i {
 				faults = append(faults, m.text)
 			}
@@ -113,15 +113,15 @@ func (l *timeline) rows(row *results.Trial) (rows []results.Moment) {
 		for id := 1; id < len(w); id++ {
 			x := &w[id]
 			m := results.NewMoment(row)
-			m.At, m.Server, m.Faults = milliseconds(l.width*Time(i)), id, strings.Join(faults, "; ")
+			m.At, m.Server, m.Faults = milliseconds(t.width*Time(i)), id, strings.Join(faults, "; ")
 			if x.up {
 				m.Role, m.Epoch = x.status.Role.String(), results.Number(x.status.Epoch)
 				if x.status.Active && x.status.Leader != protocols.None {
 					m.Leader = results.Number(x.status.Leader)
 				}
 			}
-			m.Acknowledged, m.Refused, m.Unknown = x.told[bench.OK], x.told[bench.Refused], x.told[bench.Unknown]
-			m.Unanswered = int(l.views[i+1][id].first-x.first) - m.Acknowledged - m.Refused - m.Unknown
+			m.Acknowledged, m.Refused, m.Unknown = x.outcomes[bench.OK], x.outcomes[bench.Refused], x.outcomes[bench.Unknown]
+			m.Unanswered = int(t.views[i+1][id].firstSeq-x.firstSeq) - m.Acknowledged - m.Refused - m.Unknown
 			rows = append(rows, m)
 		}
 	}

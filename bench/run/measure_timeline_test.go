@@ -13,10 +13,10 @@ import (
 
 // The first trial leaves its timeline: every window of every server, with all writes.
 func TestATimelineHasEveryWindowOfTheFirstTrial(t *testing.T) {
-	cell := split("raft", 3, ofRivals...)
+	cell := split("raft", 3, splitBrainColumns...)
 	cell.Settings.Probe.Timeline, cell.Settings.Faults[0].At = 50*ms, random.Always(Time(1200*ms))
 	var all []results.Moment
-	_, err := Run(context.Background(), cell, Options{Jobs: 2, Ended: func(i int, said *Told) {
+	_, err := Run(context.Background(), cell, Options{Jobs: 2, Ended: func(i int, said *TrialResult) {
 		if i > 0 && len(said.Moments) > 0 {
 			t.Errorf("trial %d has a timeline", i)
 		}
@@ -67,8 +67,8 @@ func TestWhatHappensOnAnEdgeBelongsToTheWindowThatBegins(t *testing.T) {
 		s.Observe, s.Probe = 1000*ms, Probe{Interval: 50 * ms, Timeline: 100 * ms}
 		s.Workload = Workload{Clients: 1, Rate: 50, Window: 100 * ms}
 		s.Faults[0].At = random.Always(at.Time())
-		var told *Told
-		if _, err := Run(t.Context(), cell, Options{Ended: func(_ int, x *Told) { told = x }}); err != nil {
+		var told *TrialResult
+		if _, err := Run(t.Context(), cell, Options{Ended: func(_ int, x *TrialResult) { told = x }}); err != nil {
 			t.Fatal(err)
 		}
 		edge := results.Number(at/ms) - 1000
@@ -96,7 +96,7 @@ func TestTheLastWindowEndsWithTheTrial(t *testing.T) {
 	cell := failover("raft", fault.Crash, 1)
 	cell.Settings.Probe.Timeline, cell.Settings.Faults[0].At = 5000*ms, random.Always(Time(2000*ms))
 	var moments []results.Moment
-	if _, err := Run(t.Context(), cell, Options{Ended: func(_ int, x *Told) { moments = x.Moments }}); err != nil {
+	if _, err := Run(t.Context(), cell, Options{Ended: func(_ int, x *TrialResult) { moments = x.Moments }}); err != nil {
 		t.Fatal(err)
 	}
 	if len(moments) != 5 || !strings.HasPrefix(moments[0].Faults, "crash") || moments[0].Leader == 0 {

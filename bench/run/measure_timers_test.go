@@ -14,27 +14,27 @@ func TestTimersStartWhenAServerIsToldToWait(t *testing.T) {
 	stands := protocols.Event{Kind: protocols.RoundBegan}
 	for _, c := range []struct {
 		name  string
-		at100 func(*timers) // what happens to server 1 at 100 ms; it has started at 0, and stands at 300 ms
+		at100 func(*timerMeter) // what happens to server 1 at 100 ms; it has started at 0, and stands at 300 ms
 		waits results.Number
 	}{
-		{"nothing", func(*timers) {}, 300},
-		{"a granted vote", func(x *timers) {
+		{"nothing", func(*timerMeter) {}, 300},
+		{"a granted vote", func(x *timerMeter) {
 			x.observe(100*Time(ms), 1, &protocols.Event{Kind: protocols.VoteCast, Peer: 2})
 		}, 200},
-		{"the vote of another", func(x *timers) {
+		{"the vote of another", func(x *timerMeter) {
 			x.observe(100*Time(ms), 2, &protocols.Event{Kind: protocols.VoteCast, Peer: 3})
 		}, 300},
-		{"a refusal", func(x *timers) {
+		{"a refusal", func(x *timerMeter) {
 			x.observe(100*Time(ms), 1, &protocols.Event{Kind: protocols.VoteRefused, Peer: 2})
 		}, 300},
-		{"a newer term", func(x *timers) { x.observe(100*Time(ms), 1, new(role(protocols.Follower))) }, 300},
-		{"the end of an office", func(x *timers) {
+		{"a newer term", func(x *timerMeter) { x.observe(100*Time(ms), 1, new(role(protocols.Follower))) }, 300},
+		{"the end of an office", func(x *timerMeter) {
 			x.observe(0, 1, new(role(protocols.Leader)))
 			x.observe(100*Time(ms), 1, new(role(protocols.Follower)))
 		}, 200},
-		{"the leader's word", func(x *timers) { x.start(100*Time(ms), 1) }, 200},
+		{"the leader's word", func(x *timerMeter) { x.start(100*Time(ms), 1) }, 200},
 	} {
-		x := timers{seen: true}
+		x := timerMeter{supported: true}
 		x.reset(&Settings{Cluster: Cluster{Voters: 3}, Columns: []string{"timer_max_ms"}})
 		x.start(0, 1)
 		c.at100(&x)

@@ -13,49 +13,49 @@ import (
 // requests are the single operations of a scenario. Each is sent once, whatever becomes of it.
 // Each server has a client of its own for them.
 type requests struct {
-	planned []Request // by time
-	others  uint32    // sessions and keys up to here are somebody else's
-	seq     []uint32  // by server
+	pending  []Request // by time
+	reserved uint32    // sessions and keys up to here are somebody else's
+	seq      []uint32  // by server
 }
 
 func (q *requests) reset(s *Settings, protocol string, probed bool) {
-	*q = requests{planned: slices.Clone(s.Requests)}
-	slices.SortStableFunc(q.planned, func(a, b Request) int { return cmp.Compare(a.At, b.At) })
-	if len(q.planned) == 0 {
+	*q = requests{pending: slices.Clone(s.Requests)}
+	slices.SortStableFunc(q.pending, func(a, b Request) int { return cmp.Compare(a.At, b.At) })
+	if len(q.pending) == 0 {
 		return
 	}
 	q.seq = make([]uint32, s.members()+1)
 	if probed || s.Staged() || s.Workload.Clients > 0 {
-		all := s.population(protocol)
-		q.others = max(all.Sessions(), all.Limit(), 2*uint32(s.Cluster.Voters))
+		all := s.workloadConfig(protocol)
+		q.reserved = max(all.Sessions(), all.Limit(), 2*uint32(s.Cluster.Voters))
 	}
 }
 
 // wake sends what is due and returns when to be called again. A request for the leader waits
 // until there is one.
-func (q *requests) wake(now Time, c *conductor) (next Time) {
-	for len(q.planned) > 0 {
-		r := &q.planned[0]
-		if at := c.base + r.At.Time(); at > now {
+func (q *requests) wake(now Time, h *trialHandler) (next Time) {
+	for len(q.pending) > 0 {
+		r := &q.pending[0]
+		if at := h.base + r.At.Time(); at > now {
 			return at
 		}
 		to := r.To.Node
 		if r.To.Who == fault.Leader {
-			to = c.leader()
+			to = h.leader()
 		}
 		if to == protocols.None {
-			return now + look
+			return now + pollInterval
 		}
 		q.seq[to]++
-		command := protocols.Command{ID: protocols.RequestID{Session: q.others + uint32(to), Seq: q.seq[to]}, Key: q.others + uint32(cmp.Or(r.Key, 1)), Size: 8, Op: kv.Get}
+		command := protocols.Command{ID: protocols.RequestID{Session: q.reserved + uint32(to), Seq: q.seq[to]}, Key: q.reserved + uint32(cmp.Or(r.Key, 1)), Size: 8, Op: kv.Get}
 		if r.Write > 0 {
 			command.Op, command.Value = kv.Put, uint64(r.Write)
 		}
-		c.submit(now, to, bench.Request{Command: command, Mode: protocols.ReadMode(max(0, slices.Index(readModes[:], r.Read)))})
-		q.planned = q.planned[1:]
+		h.submit(now, to, bench.Request{Command: command, Mode: protocols.ReadMode(max(0, slices.Index(readModes[:], r.Read)))})
+		q.pending = q.pending[1:]
 	}
 	return 0
 }
 
 // own reports whether a reply is to one of them.
-func (q *requests) own(id protocols.RequestID) bool { return q.seq != nil && id.Session > q.others }
+func (q *requests) owns(id protocols.RequestID) bool { return q.seq != nil && id.Session > q.reserved }

@@ -20,11 +20,11 @@ type Options struct {
 
 	// Kept are those of this process's trials that have ended in an earlier one, by their
 	// place among all of them. They are not run, but are in the summary.
-	Kept map[int]*Told
+	Kept map[int]*TrialResult
 
 	// Ended, unless nil, gets what the i-th of this process's trials has to say, never
 	// twice at a time, but in the order in which trials end.
-	Ended func(i int, t *Told)
+	Ended func(i int, t *TrialResult)
 
 	// Visible, unless nil, gets how soon writes were visible, once, when the last trial has
 	// ended; no rows where the cell does not tell.
@@ -49,7 +49,7 @@ type Summary struct {
 	Counts   map[results.Outcome]int
 	Checksum uint64 // over all events, whatever the order of trials; zero where a system has none
 	Wall     time.Duration
-	Breaches []*Breach        // the first few
+	Breaches []*Violation     // the first few
 	Versions []Version        // of what a live cell ran
 	Observed []string         // what a live cell found its machine to be like
 	Live     *results.LiveRun // what the machine did to a live cell
@@ -98,14 +98,14 @@ type runner struct {
 	mu      sync.Mutex
 	sum     *Summary
 	err     error
-	visible batches
+	visible visibilitySums
 }
 
 func newRunner(ctx context.Context, cell *Cell, o Options) *runner {
 	if system, err := Lookup(cell.System); err == nil {
-		cell.chaos = system.unrest(cell)
+		cell.chaos = system.chaosOptions(cell)
 	}
-	r := &runner{cell: cell, options: o, ctx: ctx, visible: batches{}, sum: &Summary{Cell: cell, Counts: map[results.Outcome]int{}}}
+	r := &runner{cell: cell, options: o, ctx: ctx, visible: visibilitySums{}, sum: &Summary{Cell: cell, Counts: map[results.Outcome]int{}}}
 	for i := range o.Trials(cell) {
 		if before := o.Kept[i]; before != nil {
 			r.count(before)
@@ -136,7 +136,7 @@ func (r *runner) work(system *System) (err error) {
 		return fmt.Errorf("%s: %w", r.cell, err)
 	}
 	defer func() {
-		if d, ok := w.(reporter); ok { // a live cell has one worker
+		if d, ok := w.(machineReporter); ok { // a live cell has one worker
 			r.sum.report(d)
 		}
 		err = errors.Join(err, w.close())
@@ -156,52 +156,52 @@ func (r *runner) work(system *System) (err error) {
 // trial has a worker run the i-th of this process's trials.
 func (r *runner) trial(w worker, i int) error {
 	trial := r.options.trial(i)
-	told := &Told{}
+	result := &TrialResult{}
 	for _, probed := range r.cell.Passes() {
-		row, checksum, broken, err := w.trial(trial, probed)
+		row, checksum, violation, err := w.trial(trial, probed)
 		if r.ctx.Err() != nil {
 			return nil // cut short: no row
 		}
 		if err != nil { // the world has failed: say so in the row, and end the cell
-			told.Rows = append(told.Rows, r.cell.failed(trial, probed))
-			r.finish(i, told)
+			result.Rows = append(result.Rows, r.cell.failedRow(trial, probed))
+			r.finish(i, result)
 			return fmt.Errorf("%s, trial %d: %w", r.cell, trial, err)
 		}
-		said := w.clients(&row)
-		said.Rows = append(said.Rows, row)
-		told.add(&said)
+		pass := w.clientRows(&row)
+		pass.Rows = append(pass.Rows, row)
+		result.add(&pass)
 		if checksum != 0 {
-			told.Checksum = combine(told.Checksum, trial, probed, checksum)
+			result.Checksum = combineChecksums(result.Checksum, trial, probed, checksum)
 		}
-		if broken != nil {
-			told.Breaches = append(told.Breaches, broken)
+		if violation != nil {
+			result.Breaches = append(result.Breaches, violation)
 		}
 	}
-	r.finish(i, told)
+	r.finish(i, result)
 	return nil
 }
 
 // A reporter is a worker that has something to say of the machine.
-type reporter interface {
+type machineReporter interface {
 	versions() []Version
-	observed() []string
-	disturbed() *results.LiveRun
-	broken() []*Breach
+	takeNotes() []string
+	disturbances() *results.LiveRun
+	takeViolations() []*Violation
 }
 
 // report takes in what a worker says of the machine.
-func (s *Summary) report(d reporter) {
-	s.Versions, s.Observed, s.Live = d.versions(), d.observed(), d.disturbed()
-	s.Breaches = append(s.Breaches, d.broken()...)
+func (s *Summary) report(d machineReporter) {
+	s.Versions, s.Observed, s.Live = d.versions(), d.takeNotes(), d.disturbances()
+	s.Breaches = append(s.Breaches, d.takeViolations()...)
 }
 
 // keptBreaches is how many a summary tells of.
-const keptBreaches = 5
+const maxViolations = 5
 
 // count adds a trial to the summary.
-func (r *runner) count(t *Told) {
+func (r *runner) count(t *TrialResult) {
 	r.sum.Checksum += t.Checksum
-	if n := keptBreaches - len(r.sum.Breaches); n > 0 {
+	if n := maxViolations - len(r.sum.Breaches); n > 0 {
 		r.sum.Breaches = append(r.sum.Breaches, t.Breaches[:min(n, len(t.Breaches))]...)
 	}
 	r.visible.add(t.Visible)
@@ -211,7 +211,7 @@ func (r *runner) count(t *Told) {
 	}
 }
 
-func (r *runner) finish(i int, t *Told) {
+func (r *runner) finish(i int, t *TrialResult) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.count(t)
@@ -231,14 +231,14 @@ func (r *runner) end() {
 type worker interface {
 	// trial returns the row, and a checksum over the trial's events where a
 	// system has one. An error is the world's, and ends the cell.
-	trial(trial int, probed bool) (row results.Trial, checksum uint64, broken *Breach, err error)
+	trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error)
 	// clients are what the clients of the trial's workload have to say; row is what trial returned.
-	clients(row *results.Trial) Told
+	clientRows(row *results.Trial) TrialResult
 	close() error
 }
 
 // combine folds a trial's checksum into the cell's, in whatever order trials end.
-func combine(sum uint64, trial int, probed bool, checksum uint64) uint64 {
+func combineChecksums(sum uint64, trial int, probed bool, checksum uint64) uint64 {
 	n := 2 * trial
 	if probed {
 		n++

@@ -24,14 +24,14 @@ func failover(system string, kind fault.Kind, trials int) *Cell {
 		Zab: Zab{Tick: 45 * ms, InitLimit: 10, SyncLimit: 5, FinalizeWait: 200 * ms,
 			MinNotification: 200 * ms, MaxNotification: 60_000 * ms, ConnectRetry: 100 * ms, ObserverDelay: 200 * ms},
 		Probe: Probe{Interval: 2 * ms},
-		Faults: []Planned{{At: random.Distribution{Shape: random.Uniform, A: 1_000_000_000, B: 1_075_000_000},
+		Faults: []FaultSpec{{At: random.Distribution{Shape: random.Uniform, A: 1_000_000_000, B: 1_075_000_000},
 			Kind: kind, Target: fault.Target{Who: fault.Leader}}},
 	}}
 }
 
 func measure(t *testing.T, cell *Cell, jobs int) (rows []results.Trial, sum *Summary) {
 	t.Helper()
-	sum, err := Run(context.Background(), cell, Options{Jobs: jobs, Ended: func(_ int, t *Told) { rows = append(rows, t.Rows...) }})
+	sum, err := Run(context.Background(), cell, Options{Jobs: jobs, Ended: func(_ int, t *TrialResult) { rows = append(rows, t.Rows...) }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,19 +65,19 @@ func TestLeaderIsReplaced(t *testing.T) {
 func TestTrialsThatHadEndedAreCountedAndNotRunAgain(t *testing.T) {
 	for _, system := range []string{"raft", "hashicorp"} {
 		cell := busy(system, 6, func(s *Settings) { s.Workload.Attach, s.Workload.Batches = "followers", 3 })
-		all := map[int]*Told{}
+		all := map[int]*TrialResult{}
 		var visible, again []results.Visibility
-		whole, err := Run(t.Context(), cell, Options{Ended: func(i int, told *Told) { all[i] = told }, Visible: func(rows []results.Visibility) { visible = rows }})
+		whole, err := Run(t.Context(), cell, Options{Ended: func(i int, told *TrialResult) { all[i] = told }, Visible: func(rows []results.Visibility) { visible = rows }})
 		if err != nil {
 			t.Fatal(err)
 		}
 		for _, kept := range [][]int{{0}, {1, 4, 5}, {0, 1, 2, 3, 4, 5}} {
-			o := Options{Kept: map[int]*Told{}, Visible: func(rows []results.Visibility) { again = rows }}
+			o := Options{Kept: map[int]*TrialResult{}, Visible: func(rows []results.Visibility) { again = rows }}
 			for _, i := range kept {
 				o.Kept[i] = all[i]
 			}
 			ran := 0
-			o.Ended = func(i int, told *Told) {
+			o.Ended = func(i int, told *TrialResult) {
 				if ran++; slices.Contains(kept, i) {
 					t.Errorf("%s: trial %d ran again", system, i)
 				}

@@ -16,26 +16,26 @@ import (
 // into [raft] or [zab]. The tags are the schema: package experiments reads
 // files by them and makes the key reference from the `doc` tags.
 type Settings struct {
-	Timeouts string    `toml:"timeouts" default:"given" oneof:"given,matched,defaults" doc:"\"given\": the timeouts in [raft] and [zab], or their defaults below, 150-300 ms and 10 s. \"matched\": Zab's tick is the mean of Raft's election timeout, divided by sync_limit. \"defaults\": those that each product has by itself: 1-2 s for etcd (with heartbeats every 100 ms) and hashicorp, 10 s for zab and zookeeper, and for raft the 150-300 ms of its paper. The sections [etcd], [hashicorp] and [zookeeper] override all three."`
-	Warmup   Duration  `toml:"warmup" default:"1s" doc:"time at the start of a trial without faults and measurements"`
-	Limit    Duration  `toml:"limit" default:"60s" least:"1ms" doc:"time limit of a trial, in simulated or real time; a trial that reaches it ends there, and counts as longer than this (censored)"`
-	Observe  Duration  `toml:"observe" json:",omitzero" least:"1ms" doc:"each trial lasts this long after the first fault, or after the warm-up if there is no fault, and is measured until then (columns terms, leader_changes, down_ms, up, settled, outside). Default: a trial ends when there is a new leader."`
-	Columns  []string  `toml:"columns" json:",omitzero" oneof:"overlap_ms,connect_retries,votes_unheard,votes_refused,winner_votes,join_ms,timer_min_ms,timer_max_ms,level,minority_write,minority_write_ms,majority_write_ms,minority_kept,level_ms,minority_acknowledged,minority_refused,minority_unknown,minority_unanswered,follow_ms,recover_ms,follow_votes,follow_messages,read_hops,read_messages,write_hops,write_messages,resume_p50_ms,resume_max_ms,writes_lost" example:"[\"overlap_ms\"]" doc:"additional columns to measure; [results/README.md](../results/README.md#columns) describes them. Some of them make trials longer, or work only with some systems."`
-	Cluster  Cluster   `toml:"cluster"`
-	Network  Network   `toml:"network"`
-	Links    []Link    `toml:"link" doc:"settings for some directed links between servers, instead of [network]"`
-	Nodes    []Node    `toml:"node" json:",omitzero" doc:"settings for some servers; for raft, zab and etcd"`
-	Clients  Clients   `toml:"clients"`
-	Disk     Disk      `toml:"disk"`
-	CPU      CPU       `toml:"cpu"`
-	Raft     Raft      `toml:"raft" doc:"settings of raft, etcd and hashicorp"`
-	Zab      Zab       `toml:"zab" doc:"settings of zab and zookeeper"`
-	Probe    Probe     `toml:"probe"`
-	Workload Workload  `toml:"workload" json:",omitzero" doc:"clients that read and write, in addition to [probe] or instead of it. They work from the end of the warm-up, until the end of observe, which is required"`
-	Writers  Side      `toml:"writers" json:",omitzero" doc:"place and distance of the writes of [workload]"`
-	Readers  Side      `toml:"readers" json:",omitzero" doc:"place and distance of the reads of [workload]"`
-	Faults   []Planned `toml:"fault" doc:"faults that occur during a trial, in any order"`
-	Requests []Request `toml:"request" json:",omitzero" doc:"single reads and writes, in any order. They need observe, which is how long a trial lasts. raftzab replay shows their answers. For simulated trials."`
+	Timeouts string      `toml:"timeouts" default:"given" oneof:"given,matched,defaults" doc:"\"given\": the timeouts in [raft] and [zab], or their defaults below, 150-300 ms and 10 s. \"matched\": Zab's tick is the mean of Raft's election timeout, divided by sync_limit. \"defaults\": those that each product has by itself: 1-2 s for etcd (with heartbeats every 100 ms) and hashicorp, 10 s for zab and zookeeper, and for raft the 150-300 ms of its paper. The sections [etcd], [hashicorp] and [zookeeper] override all three."`
+	Warmup   Duration    `toml:"warmup" default:"1s" doc:"time at the start of a trial without faults and measurements"`
+	Limit    Duration    `toml:"limit" default:"60s" least:"1ms" doc:"time limit of a trial, in simulated or real time; a trial that reaches it ends there, and counts as longer than this (censored)"`
+	Observe  Duration    `toml:"observe" json:",omitzero" least:"1ms" doc:"each trial lasts this long after the first fault, or after the warm-up if there is no fault, and is measured until then (columns terms, leader_changes, down_ms, up, settled, outside). Default: a trial ends when there is a new leader."`
+	Columns  []string    `toml:"columns" json:",omitzero" oneof:"overlap_ms,connect_retries,votes_unheard,votes_refused,winner_votes,join_ms,timer_min_ms,timer_max_ms,level,minority_write,minority_write_ms,majority_write_ms,minority_kept,level_ms,minority_acknowledged,minority_refused,minority_unknown,minority_unanswered,follow_ms,recover_ms,follow_votes,follow_messages,read_hops,read_messages,write_hops,write_messages,resume_p50_ms,resume_max_ms,writes_lost" example:"[\"overlap_ms\"]" doc:"additional columns to measure; [results/README.md](../results/README.md#columns) describes them. Some of them make trials longer, or work only with some systems."`
+	Cluster  Cluster     `toml:"cluster"`
+	Network  Network     `toml:"network"`
+	Links    []Link      `toml:"link" doc:"settings for some directed links between servers, instead of [network]"`
+	Nodes    []Node      `toml:"node" json:",omitzero" doc:"settings for some servers; for raft, zab and etcd"`
+	Clients  Clients     `toml:"clients"`
+	Disk     Disk        `toml:"disk"`
+	CPU      CPU         `toml:"cpu"`
+	Raft     Raft        `toml:"raft" doc:"settings of raft, etcd and hashicorp"`
+	Zab      Zab         `toml:"zab" doc:"settings of zab and zookeeper"`
+	Probe    Probe       `toml:"probe"`
+	Workload Workload    `toml:"workload" json:",omitzero" doc:"clients that read and write, in addition to [probe] or instead of it. They work from the end of the warm-up, until the end of observe, which is required"`
+	Writers  Side        `toml:"writers" json:",omitzero" doc:"place and distance of the writes of [workload]"`
+	Readers  Side        `toml:"readers" json:",omitzero" doc:"place and distance of the reads of [workload]"`
+	Faults   []FaultSpec `toml:"fault" doc:"faults that occur during a trial, in any order"`
+	Requests []Request   `toml:"request" json:",omitzero" doc:"single reads and writes, in any order. They need observe, which is how long a trial lasts. raftzab replay shows their answers. For simulated trials."`
 }
 
 // Cluster is who takes part.
@@ -168,7 +168,7 @@ type Side struct {
 }
 
 // Planned is a fault of the schedule.
-type Planned struct {
+type FaultSpec struct {
 	At        random.Distribution  `toml:"at" required:"true" example:"\"uniform(1s, 1.075s)\"" doc:"time of the fault from the start of the trial; with a distribution it varies, for instance over one heartbeat interval"`
 	Phase     string               `toml:"phase" oneof:"heartbeat" doc:"for a fault of the leader: the fault waits for the first heartbeat after its time, and occurs at a random moment before the next one. So its exact time does not matter. For raft and etcd"`
 	Ready     bool                 `toml:"ready" json:",omitzero" doc:"the fault waits until all servers serve, for instance until a server that crashed has rejoined; for crash, power-off, pause and isolate"`
@@ -219,7 +219,7 @@ func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil
 func (d *Duration) UnmarshalText(text []byte) error {
 	t, err := time.ParseDuration(string(text))
 	if err != nil {
-		return fmt.Errorf("%q is not a duration; write %s", text, instead(string(text)))
+		return fmt.Errorf("%q is not a duration; write %s", text, suggestDuration(string(text)))
 	}
 	if t < 0 {
 		return fmt.Errorf("%q is negative; write a duration of 0 or more", text)
@@ -229,7 +229,7 @@ func (d *Duration) UnmarshalText(text []byte) error {
 }
 
 // instead suggests the text with its blanks taken out, if that makes a duration.
-func instead(s string) string {
+func suggestDuration(s string) string {
 	t := strings.ReplaceAll(s, " ", "")
 	if _, err := time.ParseDuration(t); err == nil {
 		return fmt.Sprintf("%q", t)
@@ -265,9 +265,9 @@ func (r *Range) UnmarshalText(text []byte) error {
 	return nil
 }
 
-func is(key *bool) bool { return key != nil && *key }
+func isTrue(key *bool) bool { return key != nil && *key }
 
 // wants reports whether the scenario asks for one of these columns.
-func (x *Settings) wants(columns ...string) bool {
+func (x *Settings) hasColumn(columns ...string) bool {
 	return slices.ContainsFunc(columns, func(name string) bool { return slices.Contains(x.Columns, name) })
 }

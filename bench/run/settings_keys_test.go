@@ -21,16 +21,16 @@ type sample struct {
 }
 
 var (
-	clients  = []string{`observe = "5s"`, "workload.clients = 5"}
-	readers  = append([]string{"workload.reads = 0.5"}, clients...)
-	fault    = []string{`fault.at = "2s"`, `fault.kind = "crash"`, `fault.target = "leader"`}
-	link     = []string{"link.from = [1]", "link.to = [2]"}
-	linkBad  = []string{`fault.at = "2s"`, `fault.kind = "link"`, `fault.from = "node:1"`, `fault.delay = "9ms"`}
-	clock    = []string{`fault.at = "2s"`, `fault.kind = "clock"`, `fault.target = "leader"`, `fault.skew = "1ms"`}
-	regions  = `cluster.regions = ["a", "a", "b", "b", "c"]`
-	datagram = `network.channel = "datagram"`
-	request  = []string{`observe = "5s"`, `request.at = "2s"`, `request.to = "leader"`, "request.write = 1"}
-	flap     = []string{`fault.at = "2s"`, `fault.kind = "flap"`, `fault.target = "leader"`, `fault.for = "2s"`, `fault.down = "300ms"`, `fault.up = "300ms"`}
+	clients    = []string{`observe = "5s"`, "workload.clients = 5"}
+	readers    = append([]string{"workload.reads = 0.5"}, clients...)
+	fault      = []string{`fault.at = "2s"`, `fault.kind = "crash"`, `fault.target = "leader"`}
+	link       = []string{"link.from = [1]", "link.to = [2]"}
+	linkBad    = []string{`fault.at = "2s"`, `fault.kind = "link"`, `fault.from = "node:1"`, `fault.delay = "9ms"`}
+	clock      = []string{`fault.at = "2s"`, `fault.kind = "clock"`, `fault.target = "leader"`, `fault.skew = "1ms"`}
+	regions    = `cluster.regions = ["a", "a", "b", "b", "c"]`
+	datagram   = `network.channel = "datagram"`
+	request    = []string{`observe = "5s"`, `request.at = "2s"`, `request.to = "leader"`, "request.write = 1"}
+	flapSource = []string{`fault.at = "2s"`, `fault.kind = "flap"`, `fault.target = "leader"`, `fault.for = "2s"`, `fault.down = "300ms"`, `fault.up = "300ms"`}
 )
 
 // samples are those that cannot be guessed from a key's type.
@@ -95,8 +95,8 @@ var samples = map[string]sample{
 	"fault.target":                  {`"follower"`, fault},
 	"fault.for":                     {`"2s"`, fault},
 	"fault.every":                   {`"100ms"`, []string{`fault.at = "2s"`, `fault.kind = "chaos"`, `fault.for = "5s"`}},
-	"fault.down":                    {`"400ms"`, flap},
-	"fault.up":                      {`"400ms"`, flap},
+	"fault.down":                    {`"400ms"`, flapSource},
+	"fault.up":                      {`"400ms"`, flapSource},
 	"fault.groups":                  {"[[1, 2], [3, 4, 5]]", []string{`fault.at = "2s"`, `fault.kind = "partition"`, "fault.groups = [[1], [2, 3, 4, 5]]"}},
 	"fault.from":                    {`"node:2"`, linkBad},
 	"fault.to":                      {`"node:2"`, linkBad},

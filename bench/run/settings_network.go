@@ -10,7 +10,7 @@ import (
 const datagram = "datagram" // of [network]
 
 // wires describes the virtual network of a cell.
-func wires(s *Settings) network.Config {
+func networkConfig(s *Settings) network.Config {
 	q := network.Quality{Delay: s.Network.Delay, Loss: s.Network.Loss, Duplicate: s.Network.Duplicate, Reorder: s.Network.Reorder, Bandwidth: s.Network.Bandwidth}
 	cfg := network.Config{Nodes: s.members(), Default: q, RTOMin: s.Network.RTOMin.Time(), RTOMax: s.Network.RTOMax.Time(), Clients: s.Clients.Delay}
 	if s.Network.Channel == datagram {
@@ -55,7 +55,7 @@ func (s *Settings) sites() (sites []network.Site, of []uint8) {
 			continue
 		}
 		sites = append(sites, network.Site{Delay: side.Delay, Beside: s.firstIn(side.Region)})
-		clients := s.population("")
+		clients := s.workloadConfig("")
 		if of == nil {
 			of = make([]uint8, clients.Sessions()+1)
 		}

@@ -20,7 +20,7 @@ func regions(system string, links bool) *Cell {
 	s.Warmup, s.Observe, s.Probe = 5000*ms, 5000*ms, Probe{}
 	s.Workload = Workload{Clients: 5, Rate: 50, Reads: 0.5}
 	s.Workload.complete(map[string]string{"zab": "zab"}[system])
-	s.Faults = []Planned{{At: random.Always(6_000_000_000), Kind: fault.Link, From: fault.Target{Who: fault.Leader}, Loss: new(0.1), For: 1000 * ms}}
+	s.Faults = []FaultSpec{{At: random.Always(6_000_000_000), Kind: fault.Link, From: fault.Target{Who: fault.Leader}, Loss: new(0.1), For: 1000 * ms}}
 	if s.Network.Delay = far; links {
 		s.Network.Delay = random.Always(5_000_000)
 		s.Links = []Link{{From: []NodeID{1, 2, 3}, To: []NodeID{1, 2, 3}, Delay: &far}}
@@ -45,7 +45,7 @@ func TestAReplayNamesTheConfiguredValuesAtTheEndOfAFault(t *testing.T) {
 	cell := regions("raft", true)
 	s := &cell.Settings
 	s.Disk.Fsync = random.Always(1_000_000)
-	s.Faults = append(s.Faults, Planned{At: random.Always(6_000_000_000), Kind: fault.Disk, Target: fault.Target{Who: fault.Fixed, Node: 3}, Fsync: new(random.Always(20_000_000)), For: 1000 * ms})
+	s.Faults = append(s.Faults, FaultSpec{At: random.Always(6_000_000_000), Kind: fault.Disk, Target: fault.Target{Who: fault.Fixed, Node: 3}, Fsync: new(random.Always(20_000_000)), For: 1000 * ms})
 	s.Faults[0].From, s.Faults[0].To = fault.Target{Who: fault.Fixed, Node: 1}, fault.Target{Who: fault.Fixed, Node: 2}
 	var told []string
 	if _, _, _, err := Replay(cell, 0, false, func(e *trace.Event) {

@@ -11,7 +11,7 @@ import (
 func (s *Settings) members() int { return s.Cluster.Voters + s.Cluster.Observers }
 
 // own returns the settings of one server of Raft, which may have a timeout of its own.
-func (x *Settings) own(id NodeID) *Settings {
+func (x *Settings) forNode(id NodeID) *Settings {
 	for i := range x.Nodes {
 		if n := &x.Nodes[i]; n.Timeout != (Range{}) && slices.Contains(n.ID, id) {
 			of := *x
@@ -39,7 +39,7 @@ func (x *Settings) registers() (all []protocols.Registers) {
 }
 
 // clocks are the faults that give servers the clocks that the settings say.
-func (x *Settings) clocks() (faults []fault.Fault) {
+func (x *Settings) clockFaults() (faults []fault.Fault) {
 	for _, n := range x.Nodes {
 		if n.ClockSkew == 0 && n.ClockDrift == 0 {
 			continue
@@ -50,7 +50,7 @@ func (x *Settings) clocks() (faults []fault.Fault) {
 }
 
 // pace gives back to servers whose drift has ended the one that the settings say.
-func (x *Settings) pace(ids []NodeID) (faults []fault.Fault) {
+func (x *Settings) restoreDrift(ids []NodeID) (faults []fault.Fault) {
 	for _, n := range x.Nodes {
 		for _, id := range ids {
 			if n.ClockDrift != 0 && slices.Contains(n.ID, id) {

@@ -13,14 +13,14 @@ func TestEachProcessIsToldItsTimeout(t *testing.T) {
 	cell := liveCell("raft", 500*ms)
 	cell.Loopback = true
 	cell.Settings.Nodes = []Node{{ID: []NodeID{2}, Timeout: Range{300 * ms, 400 * ms}}}
-	w := &processed{cell: cell}
+	w := &liveWorker{cell: cell}
 	var err error
-	if w.network, err = place(cell); err != nil {
+	if w.network, err = newLiveNetwork(cell); err != nil {
 		t.Fatal(err)
 	}
 	defer w.close()
 	system, _ := Lookup("raft")
-	cfg, err := nodes(system, cell, w)
+	cfg, err := liveConfig(system, cell, w)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -38,11 +38,11 @@ func TestTheServerWithTheShortestTimeoutWins(t *testing.T) {
 // A heartbeat must be shorter than the shortest timeout, whoever has it.
 func TestAHeartbeatIsBelowEveryTimeout(t *testing.T) {
 	s := failover("raft", fault.Crash, 1).Settings
-	if lost := heartbeatBelowTimeout(Sim, &s); lost != nil {
+	if lost := checkHeartbeat(Sim, &s); lost != nil {
 		t.Errorf("%v", lost)
 	}
 	s.Nodes = []Node{{ID: []NodeID{3}, Timeout: Range{60 * ms, 70 * ms}}}
-	if lost := heartbeatBelowTimeout(Sim, &s); len(lost) != 1 {
+	if lost := checkHeartbeat(Sim, &s); len(lost) != 1 {
 		t.Errorf("%v", lost)
 	}
 }

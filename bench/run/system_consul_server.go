@@ -9,8 +9,8 @@ import (
 
 var consulServerSystem = &System{
 	Name: "consul-server", Protocol: "raft", Product: "consul-server", Modes: []Mode{Live}, Notes: consulServerNotes,
-	live: processes, lacks: consulServerLacks, ignores: hashicorpIgnores, check: consulSettings, complete: completeConsulServer,
-	machine: machine{product: consulServer, missing: consulServer.missing, boot: bootNodes, reports: consulReports},
+	liveFaults: processFaults, lacks: consulServerLacks, ignores: hashicorpIgnores, check: checkConsulServer, complete: completeConsulServer,
+	liveSupport: liveSupport{product: consulServer, missing: consulServer.missing, boot: bootNodes, wantSettings: consulWantSettings},
 }
 
 var consulServer = &product{"raftzab-consul-server", "github.com/hashicorp/consul", "consul"}
@@ -33,26 +33,26 @@ var consulServerNotes = []string{
 
 // consulSettings are what the server accepts: its timeouts are a multiple of one second, from 1 to 10
 // (raft_multiplier), and all servers must be there for the first election.
-func consulSettings(_ Mode, s *Settings) (lost []Unsupported) {
+func checkConsulServer(_ Mode, s *Settings) (unsupported []Unsupported) {
 	const second = Duration(time.Second)
 	if t := s.Raft.ElectionTimeout; t.Max != 2*t.Min || t.Min%second != 0 || t.Min < second || t.Min > 10*second {
 		least := min(10*second, max(second, (t.Min+second/2)/second*second))
-		lost = append(lost, Unsupported{"raft.election_timeout", "Consul draws from T to 2T, and T is a whole number of seconds from 1 to 10; write for instance \"" + Range{least, 2 * least}.String() + "\", or set another range only for it in [consul-server]"})
+		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "Consul draws from T to 2T, and T is a whole number of seconds from 1 to 10; write for instance \"" + Range{least, 2 * least}.String() + "\", or set another range only for it in [consul-server]"})
 	}
-	if is(s.Raft.PreVote) {
-		lost = append(lost, Unsupported{"raft.prevote", "its version of hashicorp/raft has no pre-vote; remove it, or set false only for it in [consul-server]"})
+	if isTrue(s.Raft.PreVote) {
+		unsupported = append(unsupported, Unsupported{"raft.prevote", "its version of hashicorp/raft has no pre-vote; remove it, or set false only for it in [consul-server]"})
 	}
 	if len(s.Cluster.Absent) > 0 {
-		lost = append(lost, Unsupported{"cluster.absent", "Consul needs all servers for its first election; remove it, or remove consul-server from systems"})
+		unsupported = append(unsupported, Unsupported{"cluster.absent", "Consul needs all servers for its first election; remove it, or remove consul-server from systems"})
 	}
-	return lost
+	return unsupported
 }
 
 func completeConsulServer(x *Settings) {
 	x.Raft.PreVote, x.Raft.CheckQuorum = new(false), new(true)
 }
 
-func consulReports(s *Settings) map[string]string {
+func consulWantSettings(s *Settings) map[string]string {
 	t := s.Raft.ElectionTimeout.Min
 	return map[string]string{"HeartbeatTimeout": t.String(), "ElectionTimeout": t.String(), "LeaderLeaseTimeout": (t / 2).String()}
 }

@@ -13,10 +13,10 @@ import (
 var etcdSystem = &System{
 	Name: "etcd", Protocol: "raft", Product: "etcd", Modes: []Mode{Sim}, Reproducible: true, lacks: etcdLacks, ignores: etcdIgnores,
 	notes: etcdNotes,
-	check: heartbeatBelowTimeout, complete: completeEtcd,
-	open: simulated("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[etcdraft.Message] {
+	check: checkHeartbeat, complete: completeEtcd,
+	open: simOpener("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[etcdraft.Message] {
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[etcdraft.Message] {
-			cfg := etcdConfig(s.own(id))
+			cfg := etcdConfig(s.forNode(id))
 			cfg.ID, cfg.Voters, cfg.Learners = id, voters, observers
 			return etcdraft.New(cfg, r, rng)
 		}
@@ -42,7 +42,7 @@ func etcdNotes(s *Settings) []string {
 	notes := []string{noSockets,
 		"it stands on timers of ours (RawNode.Campaign), so that its timeouts are exact and reproducible, and draws a timeout anew only when its term or role changes, as etcd does",
 		"unless the scenario says otherwise, PreVote and CheckQuorum are off, as in our Raft; the product etcd has both on"}
-	switch pre, quorum := is(s.Raft.PreVote), is(s.Raft.CheckQuorum); {
+	switch pre, quorum := isTrue(s.Raft.PreVote), isTrue(s.Raft.CheckQuorum); {
 	case quorum:
 		notes = append(notes, "with CheckQuorum a leader looks once in a least election timeout, rounded up to heartbeats, whether a majority has spoken since the last look, where ours steps down when a majority has been silent for a greatest election timeout")
 	case pre:
@@ -56,7 +56,7 @@ func etcdConfig(s *Settings) etcdraft.Config {
 	return etcdraft.Config{
 		ElectionTimeout: etcdraft.Timeout{Min: x.ElectionTimeout.Min.Time(), Max: x.ElectionTimeout.Max.Time()},
 		Heartbeat:       x.Heartbeat.Time(),
-		PreVote:         is(x.PreVote), CheckQuorum: is(x.CheckQuorum),
+		PreVote:         isTrue(x.PreVote), CheckQuorum: isTrue(x.CheckQuorum),
 		Window: cmp.Or(x.Window, etcdraft.DefaultWindow),
 	}
 }

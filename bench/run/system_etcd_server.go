@@ -12,8 +12,8 @@ import (
 
 var etcdServerSystem = &System{
 	Name: "etcd-server", Protocol: "raft", Product: "etcd-server", Modes: []Mode{Live}, Notes: etcdServerNotes,
-	live: append([]fault.Kind{fault.Transfer}, processes...), lacks: etcdServerLacks, ignores: etcdIgnores, check: etcdTimeouts, complete: completeEtcdServer,
-	machine: machine{product: etcdServer, missing: etcdServer.missing, boot: bootNodes, reports: etcdReports},
+	liveFaults: append([]fault.Kind{fault.Transfer}, processFaults...), lacks: etcdServerLacks, ignores: etcdIgnores, check: checkEtcdServer, complete: completeEtcdServer,
+	liveSupport: liveSupport{product: etcdServer, missing: etcdServer.missing, boot: bootNodes, wantSettings: etcdWantSettings},
 }
 
 var etcdServer = &product{"raftzab-etcd-server", "go.etcd.io/etcd/server/v3", "etcd"}
@@ -50,17 +50,17 @@ func etcdRange(s *Settings) Range {
 
 // etcdTimeouts are what the server accepts: whole milliseconds, timeouts from T to 2T, five
 // heartbeats in T, and a T of at most 50 s.
-func etcdTimeouts(_ Mode, s *Settings) (lost []Unsupported) {
+func checkEtcdServer(_ Mode, s *Settings) (unsupported []Unsupported) {
 	const whole, most = Duration(time.Millisecond), Duration(50 * time.Second)
 	t, beat := s.Raft.ElectionTimeout, s.Raft.Heartbeat
 	if t.Max != 2*t.Min || t.Min%whole != 0 || t.Min > most {
 		least := min(most, max(5*whole, (t.Min+whole/2)/whole*whole))
-		lost = append(lost, Unsupported{"raft.election_timeout", "etcd draws from T to 2T, and T is a whole number of milliseconds up to 50s; write for instance \"" + Range{least, 2 * least}.String() + "\""})
+		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "etcd draws from T to 2T, and T is a whole number of milliseconds up to 50s; write for instance \"" + Range{least, 2 * least}.String() + "\""})
 	}
 	if beat%whole != 0 || beat < whole || 5*beat > t.Min {
-		lost = append(lost, Unsupported{"raft.heartbeat", fmt.Sprintf("%v: etcd needs whole milliseconds, and at least five heartbeats in the minimum election timeout; set another value for it in [etcd-server]", beat)})
+		unsupported = append(unsupported, Unsupported{"raft.heartbeat", fmt.Sprintf("%v: etcd needs whole milliseconds, and at least five heartbeats in the minimum election timeout; set another value for it in [etcd-server]", beat)})
 	}
-	return lost
+	return unsupported
 }
 
 func completeEtcdServer(x *Settings) {
@@ -70,6 +70,6 @@ func completeEtcdServer(x *Settings) {
 	x.Raft.CheckQuorum = new(true)
 }
 
-func etcdReports(s *Settings) map[string]string {
-	return map[string]string{"election-timeout": etcdRange(s).Min.String(), "heartbeat-interval": s.Raft.Heartbeat.String(), "pre-vote": fmt.Sprint(is(s.Raft.PreVote))}
+func etcdWantSettings(s *Settings) map[string]string {
+	return map[string]string{"election-timeout": etcdRange(s).Min.String(), "heartbeat-interval": s.Raft.Heartbeat.String(), "pre-vote": fmt.Sprint(isTrue(s.Raft.PreVote))}
 }

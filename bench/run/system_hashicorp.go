@@ -21,9 +21,9 @@ import (
 
 var hashicorpSystem = &System{
 	Name: "hashicorp", Protocol: "raft", Product: "hashicorp", Modes: []Mode{Sim, Live}, notes: hashicorpNotes,
-	live: append([]fault.Kind{fault.Transfer}, processes...), machine: machine{boot: bootNodes, serve: serveHashicorp, reports: hashicorpReports},
-	kinds: []fault.Kind{fault.Crash, fault.PowerOff, fault.Restart, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Disk, fault.Transfer},
-	lacks: hashicorpLacks, ignores: hashicorpIgnores, check: hashicorpRanges, complete: completeHashicorp, open: inBubble,
+	liveFaults: append([]fault.Kind{fault.Transfer}, processFaults...), liveSupport: liveSupport{boot: bootNodes, serve: serveHashicorp, wantSettings: hashicorpWantSettings},
+	simFaults: []fault.Kind{fault.Crash, fault.PowerOff, fault.Restart, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Disk, fault.Transfer},
+	lacks:     hashicorpLacks, ignores: hashicorpIgnores, check: checkHashicorp, complete: completeHashicorp, open: newHashicorpWorker,
 }
 
 var hashicorpLacks = map[string]string{
@@ -46,10 +46,10 @@ var hashicorpIgnores = map[string]string{
 	"raft.commit_notice": "it tells followers of a commit with the next AppendEntries, and after 50 to 100 ms at the latest",
 }
 
-func hashicorpNotes(s *Settings) []string { return ifPreVote(s, hashicorp.Notes) }
+func hashicorpNotes(s *Settings) []string { return withPreVoteNote(s, hashicorp.Notes) }
 
 // ifPreVote corrects the first of the notes on hashicorp/raft where pre-vote is off.
-func ifPreVote(s *Settings, notes []string) []string {
+func withPreVoteNote(s *Settings, notes []string) []string {
 	if s.Raft.PreVote == nil || *s.Raft.PreVote {
 		return notes
 	}
@@ -61,24 +61,24 @@ func ifPreVote(s *Settings, notes []string) []string {
 // hashicorpRanges is what hashicorp/raft cannot have otherwise: its timeouts are
 // drawn from T to 2T, a candidate's T is not below a follower's, and batches are
 // bounded.
-func hashicorpRanges(_ Mode, s *Settings) (lost []Unsupported) {
+func checkHashicorp(_ Mode, s *Settings) (unsupported []Unsupported) {
 	r, c := s.Raft.ElectionTimeout, s.Raft.CandidateTimeout
 	if r.Max != 2*r.Min {
-		lost = append(lost, Unsupported{"raft.election_timeout", "hashicorp/raft always draws from T to 2T; write for instance \"" + Range{r.Min, 2 * r.Min}.String() +
+		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "hashicorp/raft always draws from T to 2T; write for instance \"" + Range{r.Min, 2 * r.Min}.String() +
 			"\", or set another range only for hashicorp in [hashicorp]"})
 	}
 	if least := Duration(10 * time.Millisecond); r.Min < least { // ValidateConfig, for the lease
-		lost = append(lost, Unsupported{"raft.election_timeout", "hashicorp/raft accepts no T below 10ms; write for instance \"" + Range{least, 2 * least}.String() + "\""})
+		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "hashicorp/raft accepts no T below 10ms; write for instance \"" + Range{least, 2 * least}.String() + "\""})
 	}
 	if least := max(r.Min, c.Min); c != (Range{}) && (c.Max != 2*c.Min || c.Min < r.Min) {
-		lost = append(lost, Unsupported{"raft.candidate_timeout", "hashicorp/raft always draws from T to 2T, and no T below that of election_timeout; write for instance \"" +
+		unsupported = append(unsupported, Unsupported{"raft.candidate_timeout", "hashicorp/raft always draws from T to 2T, and no T below that of election_timeout; write for instance \"" +
 			Range{least, 2 * least}.String() + "\", or set another range only for hashicorp in [hashicorp]"})
 	}
 	const most = 1024 // ValidateConfig
 	if n := s.Raft.MaxEntries; n > most {
-		lost = append(lost, Unsupported{"raft.max_entries", fmt.Sprintf("%d are too many for hashicorp/raft; write at most %d, or set another value only for hashicorp in [hashicorp]", n, most)})
+		unsupported = append(unsupported, Unsupported{"raft.max_entries", fmt.Sprintf("%d are too many for hashicorp/raft; write at most %d, or set another value only for hashicorp in [hashicorp]", n, most)})
 	}
-	return lost
+	return unsupported
 }
 
 // hashicorpConfig has the scenario's timeouts for followers and candidates. The
@@ -93,7 +93,7 @@ func hashicorpConfig(s *Settings, seed uint64) hashicorp.Config {
 		cfg.PreVote = *x.PreVote
 	}
 	cfg.MaxEntries = cmp.Or(x.MaxEntries, cfg.MaxEntries)
-	cfg.Network, cfg.Fsync, cfg.Seed = wires(s), s.Disk.Fsync, seed
+	cfg.Network, cfg.Fsync, cfg.Seed = networkConfig(s), s.Disk.Fsync, seed
 	return cfg
 }
 
@@ -102,7 +102,7 @@ func completeHashicorp(x *Settings) {
 	x.Raft.PreVote, x.Raft.CheckQuorum, x.Raft.MaxEntries = new(cfg.PreVote), new(true), cfg.MaxEntries
 }
 
-func hashicorpReports(s *Settings) map[string]string {
+func hashicorpWantSettings(s *Settings) map[string]string {
 	cfg := hashicorpConfig(s, 0)
 	return map[string]string{"HeartbeatTimeout": Duration(cfg.HeartbeatTimeout).String(), "ElectionTimeout": Duration(cfg.ElectionTimeout).String()}
 }
@@ -112,37 +112,37 @@ func serveHashicorp(p *Process) error {
 	x.Library = hashicorpConfig(&p.Scenario, 0).Settings
 	x.ID, x.Peers, x.Clients, x.Dir, x.Start, x.Images = p.ID, p.Peers, p.Clients, p.Dir, p.Start, p.Images
 	return hashicorpnode.Serve(context.Background(), hashicorpnode.Config{Settings: x, Log: os.Stderr,
-		Commands: os.NewFile(commands, "commands"), Happenings: os.NewFile(happenings, "happenings")})
+		Commands: os.NewFile(commandsFD, "commands"), Happenings: os.NewFile(eventsFD, "happenings")})
 }
 
 // inBubble makes workers for hashicorp/raft, each of whose trials is a bubble
 // of virtual time of its own.
-func inBubble(ctx context.Context, cell *Cell, _ func(*trace.Event)) (worker, error) {
-	w := &bubbles{ctx: ctx, cfg: hashicorpConfig(&cell.Settings, cell.Seed)}
-	w.conductor = conductor{cell: cell, election: election{protocol: "raft", nodes: cell.Settings.Cluster.Voters, countable: hashicorp.ElectionKind}}
-	w.cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) { w.conductor.sent(from, to, kind, size) }
+func newHashicorpWorker(ctx context.Context, cell *Cell, _ func(*trace.Event)) (worker, error) {
+	w := &hashicorpWorker{ctx: ctx, cfg: hashicorpConfig(&cell.Settings, cell.Seed)}
+	w.handler = trialHandler{cell: cell, failover: failoverMeter{protocol: "raft", voters: cell.Settings.Cluster.Voters, isElectionMessage: hashicorp.ElectionKind}}
+	w.cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) { w.handler.sent(from, to, kind, size) }
 	return w, w.cfg.Validate()
 }
 
-type bubbles struct {
-	ctx       context.Context
-	conductor conductor
-	cfg       hashicorp.Config
+type hashicorpWorker struct {
+	ctx     context.Context
+	handler trialHandler
+	cfg     hashicorp.Config
 }
 
-func (w *bubbles) close() error { return nil }
+func (w *hashicorpWorker) close() error { return nil }
 
-func (w *bubbles) trial(trial int, probed bool) (row results.Trial, checksum uint64, broken *Breach, err error) {
-	c := &w.conductor
+func (w *hashicorpWorker) trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	h := &w.handler
 	w.cfg.Trial = trial
 	err = hashicorp.Trial(w.cfg, func(sys bench.System) error {
-		c.prepare(sys, trial, probed, 0)
-		c.restart()
-		return c.conduct(w.ctx)
+		h.prepare(sys, trial, probed, 0)
+		h.resetSequences()
+		return h.run(w.ctx)
 	})
-	return c.row(trial, true), 0, c.broken(trial, probed), err
+	return h.row(trial, true), 0, h.violation(trial, probed), err
 }
 
-func (w *bubbles) clients(row *results.Trial) Told {
-	return w.conductor.clients(row)
+func (w *hashicorpWorker) clientRows(row *results.Trial) TrialResult {
+	return w.handler.clientRows(row)
 }

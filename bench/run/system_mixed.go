@@ -22,7 +22,7 @@ import (
 
 var mixedSystem = &System{
 	Name: "mixed", Protocol: "zab", Product: "mixed", Modes: []Mode{Live}, notes: mixedNotes,
-	live: processes, lacks: mixedLacks, check: mixes, complete: completeMixed, machine: machine{missing: noZooKeeper, boot: bootZooKeeper, reports: zookeeperReports, serve: serveMember},
+	liveFaults: processFaults, lacks: mixedLacks, check: checkMixed, complete: completeMixed, liveSupport: liveSupport{missing: zookeeperMissing, boot: bootZooKeeper, wantSettings: zookeeperWantSettings, serve: serveMember},
 }
 
 var mixedLacks = func() map[string]string {
@@ -36,12 +36,12 @@ func mixedNotes(s *Settings) []string {
 }
 
 // mixes says whether there are real servers too.
-func mixes(mode Mode, s *Settings) []Unsupported {
-	lost := constants(mode, s)
+func checkMixed(mode Mode, s *Settings) []Unsupported {
+	unsupported := checkZooKeeper(mode, s)
 	if s.Zab.Ours >= s.Cluster.Voters {
-		lost = append(lost, Unsupported{"zab.ours", fmt.Sprintf("%d of %d voters; at least one is a real server", s.Zab.Ours, s.Cluster.Voters)})
+		unsupported = append(unsupported, Unsupported{"zab.ours", fmt.Sprintf("%d of %d voters; at least one is a real server", s.Zab.Ours, s.Cluster.Voters)})
 	}
-	return lost
+	return unsupported
 }
 
 func completeMixed(x *Settings) { x.Zab.Ours = max(1, x.Zab.Ours) }
@@ -52,7 +52,7 @@ func (s *Settings) isOurs(id NodeID) bool {
 }
 
 // ownMembers are the servers of a cell that are processes of this program.
-func ownMembers(cell *Cell, network lan.Network, version string) (map[NodeID]zookeeper.Program, error) {
+func mixedPrograms(cell *Cell, network lan.Network, version string) (map[NodeID]zookeeper.Program, error) {
 	program, err := os.Executable()
 	if err != nil {
 		return nil, err
@@ -60,7 +60,7 @@ func ownMembers(cell *Cell, network lan.Network, version string) (map[NodeID]zoo
 	p := newProcess("mixed", cell, network)
 	p.Dir = "data"
 	for id := range p.Peers {
-		if cell.Settings.isOurs(id) || writesFirst(version) {
+		if cell.Settings.isOurs(id) || syncsBeforeAck(version) {
 			p.Durable = append(p.Durable, id)
 		}
 	}
@@ -73,20 +73,20 @@ func ownMembers(cell *Cell, network lan.Network, version string) (map[NodeID]zoo
 		if err != nil {
 			panic(fmt.Sprintf("run: a server's settings: %v", err)) // they were read from text
 		}
-		programs[p.ID] = zookeeper.Program{Command: []string{program, "node", string(text)}, History: ownHistory}
+		programs[p.ID] = zookeeper.Program{Command: []string{program, "node", string(text)}, History: memberHistory}
 	}
 	return programs, nil
 }
 
 // writesFirst reports whether a version of ZooKeeper writes its history before it acknowledges
 // NEWLEADER (ZOOKEEPER-4785).
-func writesFirst(version string) bool {
+func syncsBeforeAck(version string) bool {
 	v := make([]int, 3)
 	fmt.Sscanf(version, "%d.%d.%d", &v[0], &v[1], &v[2])
 	return slices.Compare(v, []int{3, 9, 2}) >= 0 || v[1] == 8 && v[2] >= 5
 }
 
-func ownHistory(data string) (h zookeeper.History, err error) {
+func memberHistory(data string) (h zookeeper.History, err error) {
 	transactions, snapshot, err := zookeepermember.History(data)
 	for _, t := range transactions {
 		h.Add(t)
@@ -107,7 +107,7 @@ func serveMember(p *Process) error {
 
 // blames reports whether a difference counts as ours. Unmodified servers have holes and
 // repetitions in their logs too (experiments/zookeeper-lost-writes.toml). All else is ours.
-func (s *Settings) blames(c zookeeper.Comparison) bool {
+func (s *Settings) isOurDefect(c zookeeper.Comparison) bool {
 	for id, flaws := range c.Servers {
 		if s.isOurs(id) && flaws != (zookeeper.Flaws{}) {
 			return true

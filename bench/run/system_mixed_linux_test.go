@@ -19,7 +19,7 @@ func TestAMixedEnsembleFailsOver(t *testing.T) {
 	}
 	c := liveCell("mixed", 800*ms)
 	c.Settings.Zab.Ours, c.Loopback = 2, true
-	c.Settings.Faults = []Planned{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}, For: 500 * ms}}
+	c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}, For: 500 * ms}}
 	c.Settings.Probe.Interval, c.Settings.Limit = 20*ms, 60_000*ms
 	system, err := Lookup("mixed")
 	if err != nil {
@@ -50,8 +50,8 @@ func TestFollowersRejoinOurLeaderWhileClientsWrite(t *testing.T) {
 		t.Skip("the JVM leads")
 	}
 	for _, id := range []NodeID{1, 5 - leader} { // the JVM, and ours
-		c.Settings.Faults = []Planned{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Fixed, Node: id}, For: 500 * ms}}
-		if row, _, err := w.once(0, true); err != nil || row.Outside != 0 || row.LeaderChanges != 0 {
+		c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Fixed, Node: id}, For: 500 * ms}}
+		if row, _, err := w.runOnce(0, true); err != nil || row.Outside != 0 || row.LeaderChanges != 0 {
 			t.Errorf("server %d: %v outside, %v new leaders (%v)", id, row.Outside, row.LeaderChanges, err)
 		}
 	}
@@ -59,7 +59,7 @@ func TestFollowersRejoinOurLeaderWhileClientsWrite(t *testing.T) {
 
 func TestWhichVersionsOfZooKeeperWriteTheirHistoryFirst(t *testing.T) {
 	for version, want := range map[string]bool{"3.6.4": false, "3.7.2": false, "3.8.0": false, "3.8.4": false, "3.8.5": true, "3.9.1": false, "3.9.2": true, "3.10.0": true, "4.0": true} {
-		if writesFirst(version) != want {
+		if syncsBeforeAck(version) != want {
 			t.Errorf("%s: %t", version, !want)
 		}
 	}
@@ -80,7 +80,7 @@ func TestDifferencesBetweenLogsCountAsOurs(t *testing.T) {
 		"other bytes":                   {zookeeper.Comparison{Different: some}, true},
 		"an acknowledged write nowhere": {zookeeper.Comparison{Gone: some}, true},
 	} {
-		if got := s.blames(c.found); got != c.ours {
+		if got := s.isOurDefect(c.found); got != c.ours {
 			t.Errorf("%s: ours is %t", name, got)
 		}
 	}

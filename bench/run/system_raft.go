@@ -10,15 +10,15 @@ import (
 	"raftzab/raft"
 )
 
-var ownRaft = &System{
+var raftSystem = &System{
 	Name: "raft", Protocol: "raft", Modes: []Mode{Sim, Live, Conversation}, Reproducible: true, Notes: []string{noSockets},
-	live: append([]fault.Kind{fault.Transfer}, ours...),
+	liveFaults: append([]fault.Kind{fault.Transfer}, nodeFaults...),
 	check: func(mode Mode, s *Settings) []Unsupported {
-		return append(heartbeatBelowTimeout(mode, s), leases(s)...)
+		return append(checkHeartbeat(mode, s), checkLeases(s)...)
 	}, complete: completeRaft,
-	open: simulated("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[raft.Message] {
+	open: simOpener("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[raft.Message] {
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
-			cfg := raftConfig(s.own(id))
+			cfg := raftConfig(s.forNode(id))
 			cfg.ID, cfg.Voters, cfg.Learners = id, voters, observers
 			return raft.New(cfg, r, rng)
 		}
@@ -33,7 +33,7 @@ func raftConfig(s *Settings) raft.Config {
 	cfg.ElectionTimeout = raft.Timeout{Min: x.ElectionTimeout.Min.Time(), Max: x.ElectionTimeout.Max.Time()}
 	cfg.CandidateTimeout = raft.Timeout{Min: x.CandidateTimeout.Min.Time(), Max: x.CandidateTimeout.Max.Time()}
 	cfg.Heartbeat = x.Heartbeat.Time()
-	cfg.PreVote, cfg.CheckQuorum, cfg.ClockDrift = is(x.PreVote), is(x.CheckQuorum), x.ClockDrift
+	cfg.PreVote, cfg.CheckQuorum, cfg.ClockDrift = isTrue(x.PreVote), isTrue(x.CheckQuorum), x.ClockDrift
 	if x.CommitNotice == eager {
 		cfg.CommitNotice = raft.NoticeEager
 	}
@@ -65,23 +65,23 @@ func completeRaft(x *Settings) {
 
 // leases need CheckQuorum, and one least election timeout for all: for so long the others
 // stay loyal.
-func leases(x *Settings) (lost []Unsupported) {
+func checkLeases(x *Settings) (unsupported []Unsupported) {
 	if x.Raft.ClockDrift == 0 {
 		return nil
 	}
-	if !is(x.Raft.CheckQuorum) {
-		lost = append(lost, Unsupported{"raft.clock_drift", "leases need servers that ignore requests for votes; also write check_quorum = true, or remove it"})
+	if !isTrue(x.Raft.CheckQuorum) {
+		unsupported = append(unsupported, Unsupported{"raft.clock_drift", "leases need servers that ignore requests for votes; also write check_quorum = true, or remove it"})
 	}
 	for i := range x.Nodes {
 		if x.Nodes[i].Timeout != (Range{}) {
-			lost = append(lost, Unsupported{fmt.Sprintf("node[%d].election_timeout", i), "leases need the same election timeout on all servers; remove this or clock_drift"})
+			unsupported = append(unsupported, Unsupported{fmt.Sprintf("node[%d].election_timeout", i), "leases need the same election timeout on all servers; remove this or clock_drift"})
 		}
 	}
-	return lost
+	return unsupported
 }
 
 // heartbeatBelowTimeout keeps a healthy Raft leader from being deposed.
-func heartbeatBelowTimeout(_ Mode, s *Settings) []Unsupported {
+func checkHeartbeat(_ Mode, s *Settings) []Unsupported {
 	h, t := s.Raft.Heartbeat, s.Raft.ElectionTimeout.Min
 	for i := range s.Nodes {
 		if own := s.Nodes[i].Timeout; own != (Range{}) {

@@ -8,11 +8,11 @@ import (
 	"raftzab/zab"
 )
 
-var ownZab = &System{
-	Name: "zab", Protocol: "zab", Modes: []Mode{Sim, Live, Conversation}, Reproducible: true, live: ours, kinds: allButTransfer, lacks: zabLacks, complete: completeZab, Notes: []string{
+var zabSystem = &System{
+	Name: "zab", Protocol: "zab", Modes: []Mode{Sim, Live, Conversation}, Reproducible: true, liveFaults: nodeFaults, simFaults: allButTransfer, lacks: zabLacks, complete: completeZab, Notes: []string{
 		"a learner's connection opens without TCP's handshake, so activation is one round trip shorter than over new connections",
 		"history and currentEpoch share one fsync at NEWLEADER, where ZooKeeper has two in a row"},
-	open: simulated("zab", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[zab.Message] {
+	open: simOpener("zab", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[zab.Message] {
 		cfg := zabConfig(s)
 		cfg.Voters, cfg.Observers = voters, observers
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {

@@ -18,7 +18,7 @@ import (
 
 var zookeeperSystem = &System{
 	Name: "zookeeper", Protocol: "zab", Product: "zookeeper", Modes: []Mode{Live}, notes: zookeeperNotes,
-	live: processes, lacks: zookeeperLacks, check: constants, machine: machine{missing: noZooKeeper, boot: bootZooKeeper, reports: zookeeperReports},
+	liveFaults: processFaults, lacks: zookeeperLacks, check: checkZooKeeper, liveSupport: liveSupport{missing: zookeeperMissing, boot: bootZooKeeper, wantSettings: zookeeperWantSettings},
 }
 
 var zookeeperLacks = map[string]string{
@@ -49,29 +49,29 @@ func zookeeperNotes(s *Settings) []string {
 }
 
 // constants are what ZooKeeper cannot have otherwise.
-func constants(_ Mode, s *Settings) (found []Unsupported) {
+func checkZooKeeper(_ Mode, s *Settings) (unsupported []Unsupported) {
 	if s.Zab.FinalizeWait != Duration(200*time.Millisecond) {
-		found = append(found, Unsupported{"zab.finalize_wait", fmt.Sprintf("%v: in ZooKeeper it is a constant; write \"200ms\"", s.Zab.FinalizeWait)})
+		unsupported = append(unsupported, Unsupported{"zab.finalize_wait", fmt.Sprintf("%v: in ZooKeeper it is a constant; write \"200ms\"", s.Zab.FinalizeWait)})
 	}
 	if s.Zab.MinNotification != Duration(200*time.Millisecond) {
-		found = append(found, Unsupported{"zab.min_notification_interval", "ZooKeeper runs with its own here, 200ms"})
+		unsupported = append(unsupported, Unsupported{"zab.min_notification_interval", "ZooKeeper runs with its own here, 200ms"})
 	}
 	if s.Zab.ConnectRetry != Duration(100*time.Millisecond) {
-		found = append(found, Unsupported{"zab.connect_retry", fmt.Sprintf("%v: ZooKeeper runs with its own delay here; write \"100ms\"", s.Zab.ConnectRetry)})
+		unsupported = append(unsupported, Unsupported{"zab.connect_retry", fmt.Sprintf("%v: ZooKeeper runs with its own delay here; write \"100ms\"", s.Zab.ConnectRetry)})
 	}
 	if t := time.Duration(s.Zab.Tick); t%time.Millisecond != 0 {
-		found = append(found, Unsupported{"zab.tick", fmt.Sprintf("%v: ZooKeeper counts it in whole milliseconds; write \"%v\"", t, t.Round(time.Millisecond))})
+		unsupported = append(unsupported, Unsupported{"zab.tick", fmt.Sprintf("%v: ZooKeeper counts it in whole milliseconds; write \"%v\"", t, t.Round(time.Millisecond))})
 	}
 	if ms := time.Duration(s.Zab.Tick).Milliseconds(); ms*int64(max(s.Zab.InitLimit, s.Zab.SyncLimit)) > math.MaxInt32 {
-		found = append(found, Unsupported{"zab.tick", "ZooKeeper's timeouts, tick times init_limit or sync_limit, are at most 24 days; write smaller values"})
+		unsupported = append(unsupported, Unsupported{"zab.tick", "ZooKeeper's timeouts, tick times init_limit or sync_limit, are at most 24 days; write smaller values"})
 	}
 	if s.Zab.JVMWarmup > 0 && s.Workload.Clients == 0 {
-		found = append(found, Unsupported{"zab.jvm_warmup", "a JVM compiles only while clients work; set workload.clients"})
+		unsupported = append(unsupported, Unsupported{"zab.jvm_warmup", "a JVM compiles only while clients work; set workload.clients"})
 	}
 	if s.Cluster.Voters < 2 {
-		found = append(found, Unsupported{"cluster.voters", "a single ZooKeeper server cannot elect a leader; write 2 or more"})
+		unsupported = append(unsupported, Unsupported{"cluster.voters", "a single ZooKeeper server cannot elect a leader; write 2 or more"})
 	}
-	return found
+	return unsupported
 }
 
 // zookeeperConfig is what an ensemble gets, without its network.
@@ -81,7 +81,7 @@ func zookeeperConfig(s *Settings) zookeeper.Config {
 	cfg.Tick, cfg.InitLimit, cfg.SyncLimit = time.Duration(s.Zab.Tick), s.Zab.InitLimit, s.Zab.SyncLimit
 	cfg.JVM = s.Zab.JVM
 	if s.Workload.Clients > 0 {
-		cfg.Keys = max(cfg.Keys, int(new(s.population("zab")).Limit()))
+		cfg.Keys = max(cfg.Keys, int(new(s.workloadConfig("zab")).Limit()))
 	}
 	cfg.Properties = map[string]string{}
 	if x := time.Duration(s.Zab.MaxNotification); x != 60*time.Second {
@@ -94,7 +94,7 @@ func zookeeperConfig(s *Settings) zookeeper.Config {
 }
 
 // zookeeperReports includes what the scenario sets through the flags of the JVM.
-func zookeeperReports(s *Settings) map[string]string {
+func zookeeperWantSettings(s *Settings) map[string]string {
 	cfg := zookeeperConfig(s)
 	want := map[string]string{"tickTime": fmt.Sprint(cfg.Tick.Milliseconds()), "initLimit": fmt.Sprint(cfg.InitLimit), "syncLimit": fmt.Sprint(cfg.SyncLimit),
 		"minNotificationInterval": "200", "maxNotificationInterval": "60000"}
@@ -108,19 +108,19 @@ func zookeeperReports(s *Settings) map[string]string {
 }
 
 // installed looks for Java and ZooKeeper once.
-var installed = sync.OnceValues(zookeeper.Find)
+var findZooKeeper = sync.OnceValues(zookeeper.Find)
 
 // noZooKeeper says why there is no ensemble on this machine.
-func noZooKeeper() string {
-	if _, err := installed(); err != nil {
+func zookeeperMissing() string {
+	if _, err := findZooKeeper(); err != nil {
 		return err.Error()
 	}
 	return ""
 }
 
 // An ensemble is a worker for a real ZooKeeper.
-type ensemble struct {
-	processed
+type zookeeperWorker struct {
+	liveWorker
 	servers *zookeeper.Ensemble
 	inst    zookeeper.Installation
 
@@ -130,37 +130,37 @@ type ensemble struct {
 }
 
 func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, error) {
-	inst, err := installed()
+	inst, err := findZooKeeper()
 	if err != nil {
 		return nil, err
 	}
-	w, cfg := &ensemble{inst: inst}, zookeeperConfig(&cell.Settings)
-	err = w.boot(ctx, cell, system, func() (servers, string, error) {
-		cfg.Network, w.conductor.joins.silent = w.network, true
+	w, cfg := &zookeeperWorker{inst: inst}, zookeeperConfig(&cell.Settings)
+	err = w.boot(ctx, cell, system, func() (liveCluster, string, error) {
+		cfg.Network, w.handler.join.unsupported = w.network, true
 		var err error
 		if system.serve != nil {
-			if cfg.Programs, err = ownMembers(cell, w.network, inst.ZooKeeperVersion); err != nil {
+			if cfg.Programs, err = mixedPrograms(cell, w.network, inst.ZooKeeperVersion); err != nil {
 				return nil, "", err
 			}
 		}
 		if w.servers, err = zookeeper.Start(ctx, inst, cfg); err != nil {
 			return nil, "", err
 		}
-		w.told, w.lost = w.compare, 0
+		w.serverNotes, w.lost = w.compareLogs, 0
 		return w.servers, w.servers.Dir(), nil
 	})
-	w.found = append(w.found, "flags of the servers' JVMs: "+strings.Join(cfg.JVMFlags(), " "))
+	w.notes = append(w.notes, "flags of the servers' JVMs: "+strings.Join(cfg.JVMFlags(), " "))
 	return w, err
 }
 
-func (w *ensemble) trial(trial int, probed bool) (row results.Trial, checksum uint64, broken *Breach, err error) {
-	if row, checksum, broken, err = w.processed.trial(trial, probed); err == nil && trial >= 0 {
-		w.step()
+func (w *zookeeperWorker) trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	if row, checksum, violation, err = w.liveWorker.trial(trial, probed); err == nil && trial >= 0 {
+		w.recordSteps()
 		if slices.Contains(w.cell.Settings.Columns, "writes_lost") {
-			err = w.lose(&row)
+			err = w.reportLostWrites(&row)
 		}
 	}
-	return row, checksum, broken, err
+	return row, checksum, violation, err
 }
 
 // stepNames are what an election of ZooKeeper consists of besides the vote.
@@ -170,13 +170,13 @@ var stepNames = [...]string{"from the kill to a server reading the end of its co
 
 // step takes in how long the steps of an election took, as far as the logs have
 // them.
-func (w *ensemble) step() {
-	e, h := &w.conductor.election, w.servers.Hindered()
-	if e.active == 0 {
+func (w *zookeeperWorker) recordSteps() {
+	m, logged := &w.handler.failover, w.servers.Hindered()
+	if m.activeAt == 0 {
 		return
 	}
-	won := e.seats[e.winner].elected
-	for i, x := range [...][2]Time{{e.t0, h.Noticed}, {h.Noticed, e.detected}, {won, h.Listening}, {won, h.Connected}, {h.Connected, h.Quorum}, {h.Quorum, e.active}} {
+	won := m.nodes[m.winner].electedAt
+	for i, x := range [...][2]Time{{m.t0, logged.Noticed}, {logged.Noticed, m.detectedAt}, {won, logged.Listening}, {won, logged.Connected}, {logged.Connected, logged.Quorum}, {logged.Quorum, m.activeAt}} {
 		if x[0] != 0 && x[1] >= x[0] {
 			w.steps[i] = append(w.steps[i], float64(milliseconds(x[1]-x[0])))
 		}
@@ -184,33 +184,33 @@ func (w *ensemble) step() {
 }
 
 // compare compares the logs of the ensemble's servers.
-func (w *ensemble) compare() []string {
+func (w *zookeeperWorker) compareLogs() []string {
 	c, err := w.servers.Compare()
 	if err != nil {
 		return []string{"warning: the logs were not compared: " + err.Error()}
 	}
 	w.logs.Add(c)
-	if w.cell.System == "mixed" && w.cell.Settings.blames(c) {
-		w.breaches = append(w.breaches, &Breach{w.cell, w.conductor.trial, w.conductor.probed, "the logs differ: " + c.String()})
+	if w.cell.System == "mixed" && w.cell.Settings.isOurDefect(c) {
+		w.pendingViolations = append(w.pendingViolations, &Violation{w.cell, w.handler.trial, w.handler.probed, "the logs differ: " + c.String()})
 	}
 	return nil
 }
 
 // lose reports how many writes servers have lost in a trial.
-func (w *ensemble) lose(row *results.Trial) error {
+func (w *zookeeperWorker) reportLostWrites(row *results.Trial) error {
 	c, err := w.servers.Compare()
 	row.WritesLost = results.Number(len(c.Lost) - w.lost)
 	w.lost = len(c.Lost)
 	return err
 }
 
-func (w *ensemble) versions() []Version { return versionsOf(w.inst) }
+func (w *zookeeperWorker) versions() []Version { return versionsOf(w.inst) }
 
 func versionsOf(i zookeeper.Installation) []Version {
 	return []Version{{"java", i.JavaVersion}, {"zookeeper", i.ZooKeeperVersion}}
 }
 
-func (w *ensemble) observed() []string {
+func (w *zookeeperWorker) takeNotes() []string {
 	var parts []string
 	for i, took := range w.steps {
 		if len(took) > 0 {
@@ -218,13 +218,13 @@ func (w *ensemble) observed() []string {
 		}
 	}
 	clear(w.steps[:])
-	found := w.processed.observed()
+	notes := w.liveWorker.takeNotes()
 	if w.logs.Transactions > 0 {
-		found = append(found, fmt.Sprintf("%s: %v", w.conductor.cell, w.logs))
+		notes = append(notes, fmt.Sprintf("%s: %v", w.handler.cell, w.logs))
 		w.logs = zookeeper.Comparison{}
 	}
 	if len(parts) == 0 {
-		return found
+		return notes
 	}
-	return append(found, fmt.Sprintf("%s: medians of steps, by the logs: %s", w.conductor.cell, strings.Join(parts, ", ")))
+	return append(notes, fmt.Sprintf("%s: medians of steps, by the logs: %s", w.handler.cell, strings.Join(parts, ", ")))
 }

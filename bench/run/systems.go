@@ -22,24 +22,24 @@ type System struct {
 	// Reproducible says whether the same seed gives the same bytes.
 	Reproducible bool
 
-	notes    func(s *Settings) []string // in the place of Notes, where they depend on the settings
-	kinds    []fault.Kind               // that it can have in virtual time; nil: all
-	live     []fault.Kind               // that its processes can have, besides those of the network
-	lacks    map[string]string          // what settings may ask for and it has not, with why
-	ignores  map[string]string          // keys for all systems of its protocol that have no effect on it, with why
-	check    func(mode Mode, s *Settings) []Unsupported
-	complete func(s *Settings)
-	open     func(ctx context.Context, cell *Cell, tell func(*trace.Event)) (worker, error)
-	machine  // how it runs as processes
+	notes       func(s *Settings) []string // in the place of Notes, where they depend on the settings
+	simFaults   []fault.Kind               // that it can have in virtual time; nil: all
+	liveFaults  []fault.Kind               // that its processes can have, besides those of the network
+	lacks       map[string]string          // what settings may ask for and it has not, with why
+	ignores     map[string]string          // keys for all systems of its protocol that have no effect on it, with why
+	check       func(mode Mode, s *Settings) []Unsupported
+	complete    func(s *Settings)
+	open        func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error)
+	liveSupport // how it runs as processes
 }
 
 // noSockets says why a crash and a power-off look alike.
 const noSockets = "it does not look at connections: with the same seeds a crash and a power-off of the leader are the same trials"
 
 // allButTransfer is for systems whose leader cannot be asked, here, to hand over.
-var allButTransfer = slices.DeleteFunc(everyKind(), func(k fault.Kind) bool { return k == fault.Transfer })
+var allButTransfer = slices.DeleteFunc(allFaultKinds(), func(k fault.Kind) bool { return k == fault.Transfer })
 
-func everyKind() (kinds []fault.Kind) {
+func allFaultKinds() (kinds []fault.Kind) {
 	for k := range fault.Kinds {
 		kinds = append(kinds, k)
 	}
@@ -56,21 +56,21 @@ func (s *System) Supports(w World, k fault.Kind) bool {
 	case k == fault.Stalling:
 		return s.Supports(w, fault.Pause)
 	case w.Mode == Sim:
-		return s.kinds == nil || slices.Contains(s.kinds, k)
-	case slices.Contains(networked, k):
+		return s.simFaults == nil || slices.Contains(s.simFaults, k)
+	case slices.Contains(networkFaults, k):
 		return !w.Loopback
 	}
-	return slices.Contains(s.live, k)
+	return slices.Contains(s.liveFaults, k)
 }
 
 // networked are the kinds of fault that a live network has.
-var networked = []fault.Kind{fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link}
+var networkFaults = []fault.Kind{fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link}
 
 // processes is what can happen to any process, and ours to those that have a disk
 // and a clock of ours as well.
 var (
-	processes = []fault.Kind{fault.Crash, fault.Restart, fault.Pause, fault.Resume}
-	ours      = append([]fault.Kind{fault.Disk, fault.Clock}, processes...)
+	processFaults = []fault.Kind{fault.Crash, fault.Restart, fault.Pause, fault.Resume}
+	nodeFaults    = append([]fault.Kind{fault.Disk, fault.Clock}, processFaults...)
 )
 
 // Ignores says why a key that other systems of the protocol use has no effect on this one;
@@ -113,7 +113,7 @@ func Lookup(name string) (*System, error) {
 func (s *System) Complete(x *Settings) {
 	for i := range x.Faults {
 		if f := &x.Faults[i]; f.Kind == fault.Chaotic && f.Every == nil {
-			f.Every = new(usualGap)
+			f.Every = new(defaultChaosGap)
 		}
 	}
 	x.Workload.complete(s.Protocol)
@@ -123,7 +123,7 @@ func (s *System) Complete(x *Settings) {
 }
 
 // reads returns the modes that a system has in a world.
-func reads(system string, mode Mode) []protocols.ReadMode {
+func readModesOf(system string, mode Mode) []protocols.ReadMode {
 	modes := []protocols.ReadMode{protocols.ReadLocal, protocols.ReadLeader}
 	switch {
 	case system == "raft":

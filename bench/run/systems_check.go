@@ -17,21 +17,21 @@ type Unsupported struct{ Key, Reason string }
 
 // Check returns the settings that the system cannot have.
 func (s *System) Check(mode Mode, x *Settings) []Unsupported {
-	lost := append(s.unstaged(mode, x), s.optionless(mode, x)...)
-	lost = append(lost, s.unread(mode, x)...)
-	lost = append(lost, s.unasked(mode, x)...)
+	unsupported := append(s.checkStaging(mode, x), s.checkOptions(mode, x)...)
+	unsupported = append(unsupported, s.checkWorkload(mode, x)...)
+	unsupported = append(unsupported, s.checkRequests(mode, x)...)
 	if s.check != nil {
-		lost = append(lost, s.check(mode, x)...)
+		unsupported = append(unsupported, s.check(mode, x)...)
 	}
-	return lost
+	return unsupported
 }
 
 // An asked is a key whose value asks for what not every system has: its name,
 // and the feature under which a system says that it lacks it.
-type asked struct{ key, feature string }
+type featureUse struct{ key, feature string }
 
 // asks lists what the settings ask for, in the order of the sections.
-func (x *Settings) asks(mode Mode) (list []asked) {
+func (x *Settings) features(mode Mode) (list []featureUse) {
 	r := &x.Raft
 	for _, o := range []struct {
 		key string
@@ -57,42 +57,42 @@ func (x *Settings) asks(mode Mode) (list []asked) {
 		{"zab.last_counter", x.Zab.LastCounter > 0},
 	} {
 		if o.is {
-			list = append(list, asked{o.key, o.key})
+			list = append(list, featureUse{o.key, o.key})
 		}
 	}
 	for i := range x.Faults {
 		if x.Faults[i].Fail {
-			list = append(list, asked{fmt.Sprintf("fault[%d].fail", i), "fault.fail"})
+			list = append(list, featureUse{fmt.Sprintf("fault[%d].fail", i), "fault.fail"})
 		}
 		if x.Faults[i].EmptyDisk {
-			list = append(list, asked{fmt.Sprintf("fault[%d].empty_disk", i), "fault.empty_disk"})
+			list = append(list, featureUse{fmt.Sprintf("fault[%d].empty_disk", i), "fault.empty_disk"})
 		}
 	}
 	for i := range x.Nodes {
 		if x.Nodes[i].Timeout != (Range{}) {
-			list = append(list, asked{fmt.Sprintf("node[%d].election_timeout", i), "node.election_timeout"})
+			list = append(list, featureUse{fmt.Sprintf("node[%d].election_timeout", i), "node.election_timeout"})
 		}
 	}
 	return list
 }
 
 // optionless lists what the settings ask for and the system lacks.
-func (s *System) optionless(mode Mode, x *Settings) (lost []Unsupported) {
+func (s *System) checkOptions(mode Mode, x *Settings) (unsupported []Unsupported) {
 	for i := range x.Faults {
 		if f := x.Faults[i].Fsync; mode == Live && f != nil && f.Shape == random.Samples {
-			lost = append(lost, Unsupported{fmt.Sprintf("fault[%d].fsync", i), "live servers cannot draw from a file; write a distribution such as \"lognormal(100ms, 0.5)\""})
+			unsupported = append(unsupported, Unsupported{fmt.Sprintf("fault[%d].fsync", i), "live servers cannot draw from a file; write a distribution such as \"lognormal(100ms, 0.5)\""})
 		}
 	}
-	for _, a := range x.asks(mode) {
+	for _, a := range x.features(mode) {
 		why, ok := s.lacks[a.feature]
 		if mode == Live && a.feature == "fault.empty_disk" {
 			why, ok = "live servers keep their disks", true
 		}
 		if ok {
-			lost = append(lost, Unsupported{a.key, why + "; remove it, or remove " + s.Name + " from systems"})
+			unsupported = append(unsupported, Unsupported{a.key, why + "; remove it, or remove " + s.Name + " from systems"})
 		}
 	}
-	return lost
+	return unsupported
 }
 
 // Why systems lack what they lack.
@@ -105,68 +105,68 @@ const (
 
 // unstaged lists what a system cannot have of a stage, of the timers, and of terms to
 // start in: only replicas of ours and etcd's stand on one.
-func (s *System) unstaged(mode Mode, x *Settings) (lost []Unsupported) {
+func (s *System) checkStaging(mode Mode, x *Settings) (unsupported []Unsupported) {
 	ours := mode == Sim && s.Product != "hashicorp"
 	if mode == Sim && !ours && x.CPU.Timer != (random.Distribution{}) {
-		lost = append(lost, Unsupported{"cpu.timer", "it uses the timers of the Go runtime; remove it, or remove " + s.Name + " from systems"})
+		unsupported = append(unsupported, Unsupported{"cpu.timer", "it uses the timers of the Go runtime; remove it, or remove " + s.Name + " from systems"})
 	}
 	if mode == Sim && !ours && x.CPU.Message > 0 {
-		lost = append(lost, Unsupported{"cpu.message", "its work takes no simulated time; remove it, or remove " + s.Name + " from systems"})
+		unsupported = append(unsupported, Unsupported{"cpu.message", "its work takes no simulated time; remove it, or remove " + s.Name + " from systems"})
 	}
 	if ours && s.Protocol == "raft" {
-		return lost
+		return unsupported
 	}
 	if x.Cluster.Behind > 0 {
-		lost = append(lost, Unsupported{"cluster.behind", "only raft and etcd in mode \"sim\" can have servers that are behind; remove " + s.Name + " from systems"})
+		unsupported = append(unsupported, Unsupported{"cluster.behind", "only raft and etcd in mode \"sim\" can have servers that are behind; remove " + s.Name + " from systems"})
 	}
 	for i := range x.Faults {
 		if x.Faults[i].Phase != "" {
-			lost = append(lost, Unsupported{fmt.Sprintf("fault[%d].phase", i), "only the heartbeats of raft and etcd in mode \"sim\" can be observed; remove " + s.Name + " from systems"})
+			unsupported = append(unsupported, Unsupported{fmt.Sprintf("fault[%d].phase", i), "only the heartbeats of raft and etcd in mode \"sim\" can be observed; remove " + s.Name + " from systems"})
 		}
 	}
 	for i := range x.Nodes {
 		if x.Nodes[i].Term > 0 {
-			lost = append(lost, Unsupported{fmt.Sprintf("node[%d].term", i), "only raft and etcd in mode \"sim\" can have a term on disk at the first start; remove " + s.Name + " from systems"})
+			unsupported = append(unsupported, Unsupported{fmt.Sprintf("node[%d].term", i), "only raft and etcd in mode \"sim\" can have a term on disk at the first start; remove " + s.Name + " from systems"})
 		}
 	}
-	return lost
+	return unsupported
 }
 
 // unread lists what a system cannot have of a workload.
-func (s *System) unread(mode Mode, x *Settings) (lost []Unsupported) {
+func (s *System) checkWorkload(mode Mode, x *Settings) (unsupported []Unsupported) {
 	w := &x.Workload
 	if w.Clients == 0 {
 		return nil
 	}
-	if why := s.cannotRead(mode, w.ReadMode); why != "" {
-		lost = append(lost, Unsupported{"workload.read_mode", why})
+	if why := s.checkReadMode(mode, w.ReadMode); why != "" {
+		unsupported = append(unsupported, Unsupported{"workload.read_mode", why})
 	}
 	if w.ReadMode == "lease" && x.Raft.ClockDrift == 0 {
-		lost = append(lost, Unsupported{"workload.read_mode", "a lease needs a bound on the clocks' drift; write clock_drift = 0.01 and check_quorum = true in [raft]"})
+		unsupported = append(unsupported, Unsupported{"workload.read_mode", "a lease needs a bound on the clocks' drift; write clock_drift = 0.01 and check_quorum = true in [raft]"})
 	}
-	if (s.Name == "zookeeper" || s.Name == "mixed") && is(w.Monotonic) {
-		lost = append(lost, Unsupported{"workload.monotonic", "its clients have a separate connection to each server here; remove it, or remove " + s.Name + " from systems"})
+	if (s.Name == "zookeeper" || s.Name == "mixed") && isTrue(w.Monotonic) {
+		unsupported = append(unsupported, Unsupported{"workload.monotonic", "its clients have a separate connection to each server here; remove it, or remove " + s.Name + " from systems"})
 	}
-	return lost
+	return unsupported
 }
 
 // unasked lists what a system cannot have of the requests.
-func (s *System) unasked(mode Mode, x *Settings) (lost []Unsupported) {
+func (s *System) checkRequests(mode Mode, x *Settings) (unsupported []Unsupported) {
 	if len(x.Requests) > 0 && mode != Sim {
 		return []Unsupported{{"request", "single requests are for simulated trials; use [workload], or remove mode \"live\""}}
 	}
 	for i := range x.Requests {
-		if why := s.cannotRead(mode, x.Requests[i].Read); why != "" {
-			lost = append(lost, Unsupported{fmt.Sprintf("request[%d].read", i), why})
+		if why := s.checkReadMode(mode, x.Requests[i].Read); why != "" {
+			unsupported = append(unsupported, Unsupported{fmt.Sprintf("request[%d].read", i), why})
 		}
 	}
-	return lost
+	return unsupported
 }
 
 // cannotRead says why the system has no reads of a mode; empty: it has, or none was named.
-func (s *System) cannotRead(mode Mode, name string) string {
+func (s *System) checkReadMode(mode Mode, name string) string {
 	var names []string
-	for _, m := range reads(s.Name, mode) {
+	for _, m := range readModesOf(s.Name, mode) {
 		if readModes[m] == name {
 			return ""
 		}

@@ -14,24 +14,24 @@ import (
 // Real processes, and libraries of others, need a machine. A browser has none: see systems_js.go.
 
 // A machine says how a system runs as processes.
-type machine struct {
+type liveSupport struct {
 	missing func() string // why it cannot, besides a network
 	boot    func(ctx context.Context, s *System, cell *Cell) (worker, error)
 	serve   func(p *Process) error // one of its nodes, in a process of its own; nil: not ours
 	product *product               // whose program its nodes run; nil: this one
 
-	reports func(*Settings) map[string]string // the settings that its servers must report; nil: they are ours
+	wantSettings func(*Settings) map[string]string // the settings that its servers must report; nil: they are ours
 }
 
-func (s *System) with(m machine) *System {
-	s.machine = m
+func (s *System) withLive(m liveSupport) *System {
+	s.liveSupport = m
 	return s
 }
 
 // Systems are all systems, in the order in which figures list them.
 var Systems = []*System{
-	ownRaft.with(machine{boot: bootNodes, serve: serveRaft}),
-	ownZab.with(machine{boot: bootNodes, serve: serveZab}),
+	raftSystem.withLive(liveSupport{boot: bootNodes, serve: serveRaft}),
+	zabSystem.withLive(liveSupport{boot: bootNodes, serve: serveZab}),
 	etcdSystem,
 	hashicorpSystem,
 	etcdServerSystem,
@@ -55,7 +55,7 @@ func (s *System) Missing(w World) string {
 			return err.Error()
 		}
 	}
-	return noNetwork(w.Loopback)
+	return networkMissing(w.Loopback)
 }
 
 // worker opens what runs the trials of a cell.
@@ -64,22 +64,22 @@ func (s *System) worker(ctx context.Context, cell *Cell) (worker, error) {
 	case Live:
 		return s.boot(ctx, s, cell)
 	case Conversation:
-		return player{cell}, nil
+		return conversationWorker{cell}, nil
 	}
 	return s.open(ctx, cell, nil)
 }
 
 // lighter is how the nodes of this program differ from the servers of products.
-const lighter = "it keeps no values in memory, and collects garbage less often (GOGC=400) than etcd and Consul (100)"
+const lightNodeNote = "it keeps no values in memory, and collects garbage less often (GOGC=400) than etcd and Consul (100)"
 
 // NotesOf are the notes on a cell, with the settings that have no effect on it.
 func (s *System) NotesOf(c *Cell) []string {
 	notes := s.NotesOn(&c.Settings)
 	if c.Mode == Live && s.Name == "hashicorp" {
-		notes = ifPreVote(&c.Settings, hashicorpnode.Notes)
+		notes = withPreVoteNote(&c.Settings, hashicorpnode.Notes)
 	}
 	if c.Mode == Live && s.serve != nil && s.Name != "mixed" && c.Settings.Workload.Clients > 0 {
-		notes = append(slices.Clip(notes), lighter)
+		notes = append(slices.Clip(notes), lightNodeNote)
 	}
 	if s.Name == "etcd-server" {
 		notes = append(slices.Clip(notes), fmt.Sprintf("it counts in heartbeat intervals, so its election timeout of %v is %v", c.Settings.Raft.ElectionTimeout, etcdRange(&c.Settings)))
@@ -96,7 +96,7 @@ func Installed(system string) []Version {
 	if system != "zookeeper" && system != "mixed" {
 		return nil
 	}
-	inst, err := installed()
+	inst, err := findZooKeeper()
 	if err != nil {
 		return nil
 	}

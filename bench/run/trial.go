@@ -12,43 +12,43 @@ import (
 
 // slice is how long a system runs before the conductor looks whether all is
 // measured.
-const slice = Time(10_000_000)
+const runStep = Time(10_000_000)
 
 // connecting is how long before the end of the warm-up live clients begin: they
 // must connect first.
-const connecting = Time(300_000_000)
+const connectTime = Time(300_000_000)
 
 // A conductor is the Handler of a trial. It lets faults strike on time, probes
 // the service as clients do, and measures what comes of it; it is the same for
 // every system, in virtual and in real time.
-type conductor struct {
-	cell     *Cell
-	sys      bench.System
-	poster   poster            // sys, if it is one
-	request  bench.Request     // the last one that was sent
-	checks   *check.Invariants // nil where the inside cannot be seen
-	election election
-	probes   prober
-	load     *load // nil where the scenario asks for none
-	requests requests
-	schedule agenda
-	stage    *stage // nil where the scenario asks for none
-	window   window
-	joins    join
-	timers   timers
-	rivals   rivals
-	healing  healing
-	timeline timeline
-	trial    int
-	base     Time // when the trial began, on the system's clock
-	now      Time // how far it has come
-	probed   bool
-	deposed  bool // a trial goes on until the old leader has left its office
-	struck   bool
-	wreck    wreck
-	err      error
+type trialHandler struct {
+	cell          *Cell
+	sys           bench.System
+	poster        poster            // sys, if it is one
+	request       bench.Request     // the last one that was sent
+	checks        *check.Invariants // nil where the inside cannot be seen
+	failover      failoverMeter
+	probes        prober
+	load          *loadMeter // nil where the scenario asks for none
+	requests      requests
+	scheduler     faultScheduler
+	figure16      *figure16Setup // nil where the scenario asks for none
+	availability  availabilityMeter
+	join          joinMeter
+	timers        timerMeter
+	splitBrain    splitBrainMeter
+	recovery      recoveryMeter
+	timeline      timeline
+	trial         int
+	base          Time // when the trial began, on the system's clock
+	now           Time // how far it has come
+	probed        bool
+	awaitStepDown bool // a trial goes on until the old leader has left its office
+	leaderHit     bool
+	active        activeFaults
+	err           error
 
-	logged func(node NodeID, after protocols.EntryID, entries []protocols.Entry) // nil: nobody asks
+	onLog func(node NodeID, after protocols.EntryID, entries []protocols.Entry) // nil: nobody asks
 }
 
 // A poster is a system that takes requests without copying them: see sim.Cluster.Post.
@@ -57,261 +57,261 @@ type poster interface {
 }
 
 // prepare makes ready for a trial that begins at base.
-func (c *conductor) prepare(sys bench.System, trial int, probed bool, base Time) {
-	c.sys, c.base, c.trial, c.probed, c.struck, c.err = sys, base, trial, probed, false, nil
-	c.poster, _ = sys.(poster)
-	c.wreck = wreck{down: c.wreck.down[:0]}
-	s := &c.cell.Settings
-	c.schedule.reset(c.cell, trial)
-	c.deposed = slices.Contains(s.Columns, "overlap_ms")
-	c.election.reset()
-	c.window.reset(s)
-	c.window.asked = c.window.asked && !c.joins.silent
-	c.joins.reset(s, probed)
-	c.timers.reset(s)
-	c.requests.reset(s, c.election.protocol, probed)
-	c.rivals.reset(s, probed)
-	c.healing.reset(s)
-	c.timeline.reset(s, trial, probed, base+s.Warmup.Time())
-	if c.stage != nil {
-		c.stage.reset(s.Cluster.Voters, c.cell.Seed, trial)
+func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Time) {
+	h.sys, h.base, h.trial, h.probed, h.leaderHit, h.err = sys, base, trial, probed, false, nil
+	h.poster, _ = sys.(poster)
+	h.active = activeFaults{down: h.active.down[:0]}
+	s := &h.cell.Settings
+	h.scheduler.reset(h.cell, trial)
+	h.awaitStepDown = slices.Contains(s.Columns, "overlap_ms")
+	h.failover.reset()
+	h.availability.reset(s)
+	h.availability.countLevel = h.availability.countLevel && !h.join.unsupported
+	h.join.reset(s, probed)
+	h.timers.reset(s)
+	h.requests.reset(s, h.failover.protocol, probed)
+	h.splitBrain.reset(s, probed)
+	h.recovery.reset(s)
+	h.timeline.reset(s, trial, probed, base+s.Warmup.Time())
+	if h.figure16 != nil {
+		h.figure16.reset(s.Cluster.Voters, h.cell.Seed, trial)
 	}
 	if len(s.Faults) == 0 {
-		c.election.begun, c.election.t0 = true, base // nothing goes wrong: the first election is measured
+		h.failover.begun, h.failover.t0 = true, base // nothing goes wrong: the first election is measured
 		// Who leads in a term that is behind another server's will be deposed, and does not count.
 		for _, r := range s.registers() {
-			c.election.apart, c.election.oldEpoch = true, max(c.election.oldEpoch+1, r[0])-1
+			h.failover.termsDiffer, h.failover.oldEpoch = true, max(h.failover.oldEpoch+1, r[0])-1
 		}
 	}
 	start := base + s.Warmup.Time()
-	if c.cell.Mode == Live {
-		start = max(base, start-connecting)
+	if h.cell.Mode == Live {
+		start = max(base, start-connectTime)
 	}
-	c.probes.reset(s.Cluster.Voters, s.Probe.Interval.Time(), start)
-	if c.load == nil {
-		c.load = newLoad(c)
+	h.probes.reset(s.Cluster.Voters, s.Probe.Interval.Time(), start)
+	if h.load == nil {
+		h.load = newLoadMeter(h)
 	}
-	if c.load != nil {
+	if h.load != nil {
 		from := base + s.Warmup.Time()
-		c.load.reset(c.cell.Seed, trial, max(base, from-connecting), from)
+		h.load.reset(h.cell.Seed, trial, max(base, from-connectTime), from)
 	}
-	if c.checks != nil {
-		c.checks.Reset()
+	if h.checks != nil {
+		h.checks.Reset()
 	}
 }
 
 // restart begins the numbers of requests anew, where a trial has servers of its own.
-func (c *conductor) restart() {
-	c.probes.restart()
-	c.rivals.restart()
-	if c.load != nil {
-		c.load.clients.Restart()
+func (h *trialHandler) resetSequences() {
+	h.probes.resetSequences()
+	h.splitBrain.resetSequences()
+	if h.load != nil {
+		h.load.clients.Restart()
 	}
 }
 
 // conduct runs the trial until all is measured, the limit is reached or the
 // context ends.
-func (c *conductor) conduct(ctx context.Context) error {
-	limit := c.base + c.cell.Settings.Limit.Time()
-	for t := c.base; t < limit && !c.done() && ctx.Err() == nil; {
-		next := t + slice
-		if !c.election.begun { // nothing can be over before the leader is struck
-			next = max(next, c.base+c.schedule.Next())
+func (h *trialHandler) run(ctx context.Context) error {
+	limit := h.base + h.cell.Settings.Limit.Time()
+	for t := h.base; t < limit && !h.done() && ctx.Err() == nil; {
+		next := t + runStep
+		if !h.failover.begun { // nothing can be over before the leader is struck
+			next = max(next, h.base+h.scheduler.Next())
 		}
-		t = c.window.until(min(next, limit))
-		if err := c.sys.Run(c, t); err != nil {
+		t = h.availability.nextStop(min(next, limit))
+		if err := h.sys.Run(h, t); err != nil {
 			return err
 		}
-		c.now = t
-		c.window.look(t, c.cell.Settings.members(), c.sys)
-		if c.window.over {
-			c.timeline.end(t, &c.probes, c.sys)
+		h.now = t
+		h.availability.poll(t, h.cell.Settings.members(), h.sys)
+		if h.availability.ended {
+			h.timeline.end(t, &h.probes, h.sys)
 		}
-		if c.err != nil {
-			return c.err
+		if h.err != nil {
+			return h.err
 		}
 	}
-	c.timeline.end(c.now, &c.probes, c.sys)
+	h.timeline.end(h.now, &h.probes, h.sys)
 	return nil
 }
 
-func (c *conductor) done() bool {
-	if c.checks != nil && c.checks.Violation() != nil {
+func (h *trialHandler) done() bool {
+	if h.checks != nil && h.checks.Violation() != nil {
 		return true
 	}
-	if c.window.length > 0 {
-		return c.window.over && (c.load == nil || c.load.clients.Idle())
+	if h.availability.length > 0 {
+		return h.availability.ended && (h.load == nil || h.load.clients.Idle())
 	}
-	rest := c.schedule.Next() == 0
-	if !c.joins.over(rest) || !c.rivals.over(rest) {
+	noMoreFaults := h.scheduler.Next() == 0
+	if !h.join.done(noMoreFaults) || !h.splitBrain.done(noMoreFaults) {
 		return false
 	}
-	if h := &c.healing; h.asked && !(h.t0 == 0 && rest) {
-		return h.over(c.probed) && (!c.deposed || c.election.left != 0)
+	if r := &h.recovery; r.enabled && !(r.t0 == 0 && noMoreFaults) {
+		return r.done(h.probed) && (!h.awaitStepDown || h.failover.steppedDownAt != 0)
 	}
-	if !c.election.begun && rest {
+	if !h.failover.begun && noMoreFaults {
 		return true // nothing has struck the leader: there is nothing more to measure
 	}
-	return c.election.active != 0 && (c.stage == nil || c.election.followed()) && (!c.probed || c.probes.outage >= 0) && (!c.deposed || c.election.left != 0)
+	return h.failover.activeAt != 0 && (h.figure16 == nil || h.failover.allHeard()) && (!h.probed || h.probes.outage >= 0) && (!h.awaitStepDown || h.failover.steppedDownAt != 0)
 }
 
 // Wake does what is due. It runs for each probe, so it calls only the parts that the trial has.
-func (c *conductor) Wake(now Time) (next Time) {
-	if c.stage != nil && !c.stage.set {
-		return c.stage.wake(now, c)
+func (h *trialHandler) Wake(now Time) (next Time) {
+	if h.figure16 != nil && !h.figure16.committed {
+		return h.figure16.wake(now, h)
 	}
-	if c.timeline.width != 0 {
-		next = c.timeline.wake(now, &c.probes, c.sys) // before anything happens that belongs to the next window
+	if h.timeline.width != 0 {
+		next = h.timeline.wake(now, &h.probes, h.sys) // before anything happens that belongs to the next window
 	}
-	if due := c.schedule.Next(); due != 0 && due <= max(now-c.base, 1) {
-		c.strike(now)
+	if due := h.scheduler.Next(); due != 0 && due <= max(now-h.base, 1) {
+		h.injectDue(now)
 	}
-	if due := c.schedule.Next(); due != 0 {
-		next = sooner(next, c.base+due)
+	if due := h.scheduler.Next(); due != 0 {
+		next = sooner(next, h.base+due)
 	}
-	if c.window.length != 0 {
-		next = sooner(next, c.calm(now))
+	if h.availability.length != 0 {
+		next = sooner(next, h.observeAfterWarmup(now))
 	}
-	if c.probed {
-		next = sooner(next, c.probes.wake(now, c))
+	if h.probed {
+		next = sooner(next, h.probes.wake(now, h))
 	}
-	if c.load != nil {
-		next = sooner(next, c.load.clients.Wake(now))
+	if h.load != nil {
+		next = sooner(next, h.load.clients.Wake(now))
 	}
-	if len(c.requests.planned) > 0 {
-		next = sooner(next, c.requests.wake(now, c))
+	if len(h.requests.pending) > 0 {
+		next = sooner(next, h.requests.wake(now, h))
 	}
-	if c.rivals.asked {
-		next = sooner(next, c.rivals.wake(now, c))
+	if h.splitBrain.enabled {
+		next = sooner(next, h.splitBrain.wake(now, h))
 	}
-	if c.healing.under() {
-		next = sooner(next, c.healing.wake(now, c.sys))
+	if h.recovery.inProgress() {
+		next = sooner(next, h.recovery.wake(now, h.sys))
 	}
 	return next
 }
 
 // leader is who leads now.
-func (c *conductor) leader() NodeID { return fault.Leading(c.cell.Settings.Cluster.Voters, c.sys) }
+func (h *trialHandler) leader() NodeID { return fault.Leading(h.cell.Settings.Cluster.Voters, h.sys) }
 
 // submit sends a client's request, and lets the checks know.
-func (c *conductor) submit(now Time, to NodeID, r bench.Request) {
-	c.request = r
-	c.post(now, to)
+func (h *trialHandler) submit(now Time, to NodeID, r bench.Request) {
+	h.request = r
+	h.post(now, to)
 }
 
 // post is submit for c.request.
-func (c *conductor) post(now Time, to NodeID) {
-	if c.poster != nil {
-		c.poster.Post(to, &c.request)
+func (h *trialHandler) post(now Time, to NodeID) {
+	if h.poster != nil {
+		h.poster.Post(to, &h.request)
 	} else {
-		c.sys.Submit(to, c.request)
+		h.sys.Submit(to, h.request)
 	}
-	if c.checks != nil {
-		c.checks.Asked(now, to, &c.request)
+	if h.checks != nil {
+		h.checks.Asked(now, to, &h.request)
 	}
 }
 
 // Reply takes in what clients are told.
-func (c *conductor) Reply(now Time, r bench.Reply) {
-	if c.checks != nil {
-		c.checks.Acknowledged(now, &r)
+func (h *trialHandler) Reply(now Time, r bench.Reply) {
+	if h.checks != nil {
+		h.checks.Acknowledged(now, &r)
 	}
-	if c.requests.own(r.ID) {
+	if h.requests.owns(r.ID) {
 		return
 	}
-	if c.stage != nil {
-		c.stage.reply(r, c.cell.Settings.Cluster.Voters)
+	if h.figure16 != nil {
+		h.figure16.reply(r, h.cell.Settings.Cluster.Voters)
 	}
-	if int(r.ID.Session) <= c.cell.Settings.Cluster.Voters {
-		c.probes.reply(now, &r)
-		c.window.reply(now, &r)
-		c.healing.reply(now, &r)
-		c.timeline.reply(&r)
+	if int(r.ID.Session) <= h.cell.Settings.Cluster.Voters {
+		h.probes.reply(now, &r)
+		h.availability.reply(now, &r)
+		h.recovery.reply(now, &r)
+		h.timeline.reply(&r)
 	}
-	if c.rivals.asked {
-		c.rivals.reply(now, &r)
+	if h.splitBrain.enabled {
+		h.splitBrain.reply(now, &r)
 	}
-	if c.load != nil {
-		c.load.clients.Reply(now, r)
+	if h.load != nil {
+		h.load.clients.Reply(now, r)
 	}
 }
 
 // Listen names the events that the measurement and the checks need.
-func (c *conductor) Listen() protocols.EventSet {
+func (h *trialHandler) Listen() protocols.EventSet {
 	events := electionEvents
-	if c.joins.asked {
+	if h.join.enabled {
 		events |= joinEvents
 	}
-	if c.timers.asked {
+	if h.timers.enabled {
 		events |= timerEvents
 	}
-	if c.healing.asked {
-		events |= healingEvents
+	if h.recovery.enabled {
+		events |= recoveryEvents
 	}
-	if c.checks != nil {
-		events |= c.checks.Listen()
+	if h.checks != nil {
+		events |= h.checks.Listen()
 	}
-	if c.load != nil && c.load.visible != nil {
-		events |= c.load.visible.Listen()
+	if h.load != nil && h.load.visible != nil {
+		events |= h.load.visible.Listen()
 	}
 	return events
 }
 
 // Observe takes in what a node has done.
-func (c *conductor) Observe(now Time, node NodeID, e protocols.Event) {
-	if c.checks != nil {
-		c.checks.Observe(now, node, &e)
+func (h *trialHandler) Observe(now Time, node NodeID, e protocols.Event) {
+	if h.checks != nil {
+		h.checks.Observe(now, node, &e)
 	}
-	c.election.observe(now, node, &e, c.sys)
-	if int(node) <= c.election.nodes {
-		c.window.observe(now, &e)
+	h.failover.observe(now, node, &e, h.sys)
+	if int(node) <= h.failover.voters {
+		h.availability.observe(now, &e)
 	}
-	c.timers.observe(now, node, &e)
-	c.healing.observe(node, &e)
-	if c.joins.begun {
-		c.joins.observe(now, node, &e, c.cell.Settings.Cluster.Voters, c.sys)
+	h.timers.observe(now, node, &e)
+	h.recovery.observe(node, &e)
+	if h.join.begun {
+		h.join.observe(now, node, &e, h.cell.Settings.Cluster.Voters, h.sys)
 	}
-	if c.load != nil && c.load.visible != nil {
-		c.load.visible.Observe(now, node, e)
+	if h.load != nil && h.load.visible != nil {
+		h.load.visible.Observe(now, node, e)
 	}
 }
 
 // sent takes in a message between servers.
-func (c *conductor) sent(from, to NodeID, kind uint8, size int) {
-	c.election.sent(from, to, kind, size, c.wreck.down)
-	if c.healing.under() && c.election.countable(kind) {
-		c.healing.sent(from, to)
+func (h *trialHandler) sent(from, to NodeID, kind uint8, size int) {
+	h.failover.sent(from, to, kind, size, h.active.down)
+	if h.recovery.inProgress() && h.failover.isElectionMessage(kind) {
+		h.recovery.sent(from, to)
 	}
 }
 
 // A witness passes what a system does on to the checks, and counts messages.
 type witness struct {
 	*check.Invariants
-	conductor *conductor
+	handler *trialHandler
 }
 
 func (w *witness) Booted(now Time, node NodeID, r protocols.Recovered) {
 	w.Invariants.Booted(now, node, r)
-	w.conductor.timers.start(now, node)
-	if f := w.conductor.logged; f != nil {
+	w.handler.timers.start(now, node)
+	if f := w.handler.onLog; f != nil {
 		f(node, r.Base, r.Entries)
 	}
 }
 
 func (w *witness) Wrote(now Time, node NodeID, x protocols.Write) {
 	w.Invariants.Wrote(now, node, x)
-	if f := w.conductor.logged; f != nil {
+	if f := w.handler.onLog; f != nil {
 		f(node, x.After, x.Entries)
 	}
 }
 
 func (w *witness) Sent(now Time, from, to NodeID, kind uint8, size int) {
-	c := w.conductor
-	if c.election.under() || c.healing.under() {
+	c := w.handler
+	if c.failover.inProgress() || c.recovery.inProgress() {
 		c.sent(from, to, kind, size)
-		c.election.hinders(from, to, kind, c.sys)
+		c.failover.countRetry(from, to, kind, c.sys)
 	}
-	if c.stage != nil {
-		c.stage.sent(now, from)
+	if c.figure16 != nil {
+		c.figure16.sent(now, from)
 	}
 }

@@ -8,34 +8,34 @@ import (
 
 // Told is what a trial has to say; Reads, Windows, Moments and Visible where its cell has a workload
 // that does.
-type Told struct {
+type TrialResult struct {
 	Rows     []results.Trial
 	Reads    []results.Reads
 	Windows  []results.Window
 	Moments  []results.Moment
 	Visible  []results.Visibility // not in files of its own: the rows of all trials of a cell add up
 	Checksum uint64               // over its events; those of trials add up
-	Breaches []*Breach
+	Breaches []*Violation
 }
 
 // add takes in what another has to say, but for checksum and breaches.
-func (t *Told) add(o *Told) {
+func (t *TrialResult) add(o *TrialResult) {
 	t.Rows, t.Reads = append(t.Rows, o.Rows...), append(t.Reads, o.Reads...)
 	t.Windows, t.Moments, t.Visible = append(t.Windows, o.Windows...), append(t.Moments, o.Moments...), append(t.Visible, o.Visible...)
 }
 
 // A Breach says what went wrong in a trial, and how to see it again.
-type Breach struct {
+type Violation struct {
 	Cell   *Cell
 	Trial  int
 	Probed bool
 	What   string
 }
 
-func (b *Breach) String() string {
+func (b *Violation) String() string {
 	text := fmt.Sprintf("%s: trial %d: %s", b.Cell, b.Trial, b.What)
 	if s, err := Lookup(b.Cell.System); err == nil && s.Reproducible && b.Cell.Mode == Sim {
-		text += "\nto replay it: " + b.Cell.replay(b.Trial, b.Probed)
+		text += "\nto replay it: " + b.Cell.replayCommand(b.Trial, b.Probed)
 	}
 	return text
 }
@@ -49,57 +49,57 @@ func (c *Cell) row(trial int, probed bool) results.Trial {
 }
 
 // failed is the row of a trial that the world has failed.
-func (c *Cell) failed(trial int, probed bool) results.Trial {
+func (c *Cell) failedRow(trial int, probed bool) results.Trial {
 	row := c.row(trial, probed)
 	row.Outcome = results.Failed
 	return row
 }
 
 // row reports the trial; inside says whether messages and waits could be seen.
-func (c *conductor) row(trial int, inside bool) results.Trial {
-	row := c.cell.row(trial, c.probed)
-	c.election.report(&row, inside)
-	c.window.report(&row)
-	c.joins.report(&row)
-	c.timers.report(&row)
-	c.rivals.report(&row)
-	c.healing.report(&row, inside)
-	if c.load != nil {
-		c.load.report(&row, c.now, c.cell.Settings.Workload.mode())
+func (h *trialHandler) row(trial int, seesMessages bool) results.Trial {
+	row := h.cell.row(trial, h.probed)
+	h.failover.report(&row, seesMessages)
+	h.availability.report(&row)
+	h.join.report(&row)
+	h.timers.report(&row)
+	h.splitBrain.report(&row)
+	h.recovery.report(&row, seesMessages)
+	if h.load != nil {
+		h.load.report(&row, h.now, h.cell.Settings.Workload.mode())
 	}
-	if c.probed && c.probes.outage >= 0 {
-		row.OutageMS = milliseconds(c.probes.outage)
+	if h.probed && h.probes.outage >= 0 {
+		row.OutageMS = milliseconds(h.probes.outage)
 	}
-	if !c.done() {
+	if !h.done() {
 		row.Outcome = results.Censored
-		if next := c.schedule.Next(); !c.election.begun && next != 0 && next <= c.now-c.base+look {
+		if next := h.scheduler.Next(); !h.failover.begun && next != 0 && next <= h.now-h.base+pollInterval {
 			row.Leader = 0 // a fault is due, and waits for a leader
 		}
 	}
-	if c.breach() != "" {
+	if h.readViolation() != "" {
 		row.Outcome = results.Violated
 	}
 	return row
 }
 
 // clients are what the trial that row reports has to say of them.
-func (c *conductor) clients(row *results.Trial) (told Told) {
-	told.Moments = c.timeline.rows(row)
-	if c.load == nil {
-		return told
+func (h *trialHandler) clientRows(row *results.Trial) (result TrialResult) {
+	result.Moments = h.timeline.rows(row)
+	if h.load == nil {
+		return result
 	}
-	w := &c.cell.Settings.Workload
-	told.Reads, told.Windows = c.load.reads(row, w.mode()), c.load.series(row)
+	w := &h.cell.Settings.Workload
+	result.Reads, result.Windows = h.load.readRows(row, w.mode()), h.load.windowRows(row)
 	if w.Batches > 0 {
-		told.Visible = c.load.histograms(row, w.mode(), row.Trial*w.Batches/c.cell.Trials)
+		result.Visible = h.load.visibilityRows(row, w.mode(), row.Trial*w.Batches/h.cell.Trials)
 	}
-	return told
+	return result
 }
 
 // breach says what broke a promise to clients; empty: nothing did.
-func (c *conductor) breach() string {
-	if c.load != nil {
-		if v := c.load.stale.Violation(); v != nil {
+func (h *trialHandler) readViolation() string {
+	if h.load != nil {
+		if v := h.load.stale.Violation(); v != nil {
 			return v.Error()
 		}
 	}
@@ -107,9 +107,9 @@ func (c *conductor) breach() string {
 }
 
 // broken is that as a Breach; nil: nothing did.
-func (c *conductor) broken(trial int, probed bool) *Breach {
-	if what := c.breach(); what != "" {
-		return &Breach{c.cell, trial, probed, what}
+func (h *trialHandler) violation(trial int, probed bool) *Violation {
+	if what := h.readViolation(); what != "" {
+		return &Violation{h.cell, trial, probed, what}
 	}
 	return nil
 }
