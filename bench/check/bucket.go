@@ -2,15 +2,16 @@ package check
 
 import "raftzab/protocols"
 
-// A Bucket counts what became visible, or was seen, within a range of times after
-// an acknowledgement: longer than From and up to To. The first is 0 to 0.
+// A Bucket counts visible and invisible writes in a range of times after their acknowledgement. The range
+// excludes From and includes To. The first bucket holds only the time 0.
 type Bucket struct {
 	From, To           protocols.Time
 	Visible, Invisible int
 }
 
-// Buckets sorts lags into ten buckets a decade, from 0.1 ms on: Visible became so
-// within them, and Invisible was not when its trial ended.
+// Buckets groups the lags into ten buckets per decade, starting at 0.1 ms. Visible counts the writes that
+// became visible in a bucket's range. Invisible counts the writes that were still invisible when their trial
+// ended.
 func (l *Lags) Buckets() []Bucket {
 	var b buckets
 	for _, x := range l.seen.bars() {
@@ -22,14 +23,14 @@ func (l *Lags) Buckets() []Bucket {
 	return b.filled()
 }
 
-// Buckets sorts reads likewise, by the time from the acknowledgement of the newest
-// version: to Visible reads it was, and to Invisible ones it was not.
+// Buckets groups the reads by the time since the newest version was acknowledged. It uses the same ranges as
+// Lags.Buckets. Visible counts the reads that saw this version, and Invisible counts the others.
 func (r *Reads) Buckets() []Bucket {
 	var b buckets
-	for _, x := range r.looks.bars() {
+	for _, x := range r.probes.bars() {
 		b.at(x.From).Invisible += int(x.Count)
 	}
-	for _, x := range r.over.bars() {
+	for _, x := range r.hits.bars() {
 		at := b.at(x.From)
 		at.Visible += int(x.Count)
 		at.Invisible -= int(x.Count)
@@ -37,26 +38,27 @@ func (r *Reads) Buckets() []Bucket {
 	return b.filled()
 }
 
-// preferred are Renard's numbers R10 (ISO 3), times a hundred: bounds that are as far
-// apart as tenths of a decade and can be read.
+// preferred holds the Renard series R10 (ISO 3), multiplied by 100. These round numbers divide a decade into
+// ten nearly equal steps on a logarithmic scale.
 var preferred = [...]int64{100, 125, 160, 200, 250, 315, 400, 500, 630, 800}
 
 // bounds are the upper bounds of all buckets.
 var bounds = func() (all []protocols.Time) {
 	all = append(all, 0)
-	for unit := int64(1000); ; unit *= 10 { // 0.1 ms is 100 of it
+	for unit := int64(1000); ; unit *= 10 { // in ns; the first bound is 100 units, or 0.1 ms
 		for _, x := range preferred {
-			if all = append(all, protocols.Time(x*unit)); x*unit > mostCounted {
+			all = append(all, protocols.Time(x*unit))
+			if x*unit > maxCounted {
 				return all
 			}
 		}
 	}
 }()
 
-// buckets are all there are, by bound.
+// buckets holds one Bucket for each element of bounds.
 type buckets []Bucket
 
-// at is the bucket of a time in ns.
+// at returns the bucket for the time t, in ns.
 func (b *buckets) at(t int64) *Bucket {
 	if *b == nil {
 		*b = make(buckets, len(bounds))
@@ -66,13 +68,14 @@ func (b *buckets) at(t int64) *Bucket {
 		i++
 	}
 	x := &(*b)[i]
-	if x.To = bounds[i]; i > 0 {
+	x.To = bounds[i]
+	if i > 0 {
 		x.From = bounds[i-1]
 	}
 	return x
 }
 
-// filled are those in which something is.
+// filled returns the buckets that are not empty.
 func (b *buckets) filled() (some []Bucket) {
 	for _, x := range *b {
 		if x.Visible+x.Invisible > 0 {

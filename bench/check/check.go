@@ -1,9 +1,8 @@
 // Package check checks whether replicas behave correctly, and explains each violation.
 //
-// Invariants watches one trial from outside the replicas. It sees their disk writes, what
-// is durable, what they apply, what they report, and the answers to clients. It stops at
-// the first violation. History uses only the operations of the clients. README.md lists
-// all checks.
+// Invariants watches one trial from outside the replicas. It sees their disk writes, their durable state, the
+// entries that they apply, their events, and the replies to clients. It stops at the first violation. History
+// uses only the operations of the clients. README.md lists all checks.
 package check
 
 import (
@@ -14,7 +13,7 @@ import (
 	"raftzab/protocols"
 )
 
-// A Protocol says how registers and events are to be read.
+// A Protocol selects how the checks interpret registers and events.
 type Protocol uint8
 
 const (
@@ -22,12 +21,12 @@ const (
 	Zab                  // registers: acceptedEpoch, currentEpoch
 )
 
-// tenure is the register with the epoch that a replica works in: what it
-// delivers, it knows to be committed in this epoch or before.
-func (p Protocol) tenure() int { return int(p) } // currentTerm is the first, currentEpoch the second
+// epochRegister returns the index of the register that holds a replica's current epoch. Every entry that the
+// replica delivers was committed in this epoch or earlier.
+func (p Protocol) epochRegister() int { return int(p) } // Raft: currentTerm (0); Zab: currentEpoch (1)
 
-// follows reports whether a log may have id right behind prev: no holes. Raft's
-// index runs on, Zab's counter starts again at 1 with each epoch.
+// follows reports whether id may come directly after prev in a log without holes. Raft's index continues
+// across terms. Zab's counter restarts at 1 in each epoch.
 func (p Protocol) follows(prev, id protocols.EntryID) bool {
 	if prev.Epoch == id.Epoch || p == Raft {
 		return prev.Epoch <= id.Epoch && id.Index == prev.Index+1
@@ -35,19 +34,19 @@ func (p Protocol) follows(prev, id protocols.EntryID) bool {
 	return prev.Epoch < id.Epoch && id.Index == 1
 }
 
-// A Violation is the first thing in a trial that should never be.
+// A Violation describes the first failed check of a trial.
 type Violation struct {
-	Invariant string // a name of README.md
+	Invariant string // name of the check, as listed in README.md
 	At        protocols.Time
-	Node      protocols.NodeID // whose doing showed it
-	Text      string           // what it did, and what that contradicts
+	Node      protocols.NodeID // node whose action revealed the violation
+	Text      string           // the node's action, and the fact that it contradicts
 }
 
 func (v *Violation) Error() string {
-	return fmt.Sprintf("%s violated at %v by node %d: %s", v.Invariant, clock(v.At), v.Node, v.Text)
+	return fmt.Sprintf("%s violated at %v by node %d: %s", v.Invariant, duration(v.At), v.Node, v.Text)
 }
 
-// Names of the invariants, as README.md explains them.
+// Names of the invariants. README.md explains them.
 const (
 	ElectionSafety     = "ElectionSafety"
 	VoteOnce           = "VoteOnce"
@@ -76,12 +75,12 @@ const (
 	RealTime           = "RealTime"
 	ReadFresh          = "ReadFresh"
 
-	NeverStale          = "NeverStale"   // of Staleness
-	LinearizableHistory = "Linearizable" // of History.Check
+	NeverStale          = "NeverStale"   // checked by Staleness
+	LinearizableHistory = "Linearizable" // checked by History.Check
 )
 
-// Invariants is a bench.Witness, and takes events as a bench.Handler does. It
-// allocates nothing once its tables have grown to a trial's size.
+// Invariants checks the safety properties of one trial. It implements bench.Witness, and receives events like
+// a bench.Handler. It does not allocate once its tables have grown to the size of a trial.
 type Invariants struct {
 	// Strict names the modes whose reads must be linearizable. New sets it.
 	Strict Modes
@@ -90,83 +89,83 @@ type Invariants struct {
 	voters   int
 	first    *Violation
 
-	nodes    []node     // by NodeID
-	epochs   []epoch    // by epoch: every entry that ever was in a log, and who led
-	order    []delivery // what was delivered anywhere, in the one order
-	keys     [][]change // by key: what the order makes of it
-	sessions []session  // by session: what clients asked for and were told
-	attempts []attempt  // at requests
-	clients  bool       // Asked or Submitted is in use
-	known    int        // order[:known] is known, to some client, to have happened
-	primary  uint64     // Zab: the greatest epoch in which somebody has broadcast
-	emptied  bool       // a server has lost its disk: disks promise nothing any more
+	nodes        []node     // indexed by NodeID
+	epochs       []epoch    // leader and all logged entries of each epoch
+	order        []delivery // the common order: all entries that any node has delivered
+	keys         [][]change // changes that the common order makes to each key
+	sessions     []session  // requests of each client session
+	attempts     []attempt  // attempts of all requests
+	hasClients   bool       // Asked or Submitted has been called
+	known        int        // some client knows that order[:known] has taken effect
+	primaryEpoch uint64     // Zab: highest epoch in which a leader has broadcast
+	diskLost     bool       // a server has lost its disk, so checkDurable is disabled
 }
 
-// A node is what is known of one server.
+// A node holds what the checks know about one server.
 type node struct {
-	life   int
-	booted protocols.Registers // as recovered
+	incarnation int
+	booted      protocols.Registers // registers recovered at the last boot
 
-	asked    disk // as it will be once all its writes are durable
-	durable  disk // as it is at least; after a crash too, until the next boot tells
-	pending  []pending
-	queued   []protocols.EntryID // the entries of pending
-	promises []promise           // of all lives
+	requested disk // disk contents once all requested writes are durable
+	durable   disk // contents known to be durable; kept after a crash until the next boot
+	pending   []pendingWrite
+	queued    []protocols.EntryID // IDs of the entries of the pending writes
+	promises  []promise           // durable promises of all incarnations
 
-	// Of the present life.
-	delivered int               // it has given its state machine order[:delivered]
-	unsettled bool              // one of the next two is still to be seen
-	owed      protocols.EntryID // in its log, since it is delivered
-	owedAt    protocols.Time
-	heirTo    uint64 // Zab: delivered, all that was there when it became leader of this epoch; 0: none
-	heirAt    protocols.Time
+	// The remaining fields describe the current incarnation.
+	delivered     int               // the node has passed order[:delivered] to its state machine
+	hasDeferred   bool              // unlogged or establishedIn is set; see checkDeferred
+	unlogged      protocols.EntryID // delivered entry that has yet to appear in the node's log
+	unloggedAt    protocols.Time
+	establishedIn uint64 // Zab: epoch whose initial history this leader has yet to deliver, or 0
+	establishedAt protocols.Time
 
-	leads    uint64 // the term that it leads, as its events say; 0: none
-	votedIn  uint64 // its last vote in this life, as its events say
-	votedFor protocols.NodeID
+	leaderTerm uint64 // term that the node leads according to its events, or 0
+	votedIn    uint64 // term of the node's last VoteCast event
+	votedFor   protocols.NodeID
 }
 
-// An epoch is what is known of a term or an epoch.
+// An epoch holds what the checks know about a Raft term or a Zab epoch.
 type epoch struct {
-	leader protocols.NodeID
-	life   int // of the leader
-	at     protocols.Time
-	office        // Zab
-	low    uint64 // index of entries[0]
-	table  []cell
+	leader      protocols.NodeID
+	incarnation int // the leader's incarnation
+	at          protocols.Time
+	leadership         // Zab only
+	firstIndex  uint64 // log index of table[0]
+	table       []entryRecord
 }
 
-// A cell is the first that was seen of an entry.
-type cell struct {
-	prev    protocols.EntryID // what is before it in every log
-	command protocols.Command
-	at      protocols.Time
-	place   int              // order[place-1] is it; 0: nobody delivered it
-	node    protocols.NodeID // None: never seen
+// An entryRecord describes a log entry as it was first seen.
+type entryRecord struct {
+	prev     protocols.EntryID // ID of the preceding entry, which is the same in every log
+	command  protocols.Command
+	at       protocols.Time
+	position int              // the entry is order[position-1]; 0 if not delivered
+	node     protocols.NodeID // first node that logged the entry; None if the record is unused
 }
 
-// A delivery is one place of the order in which all state machines go.
+// A delivery is one entry of the common order, which all state machines follow.
 type delivery struct {
 	protocols.Entry
-	epoch uint64 // the least that it is known to be committed in
+	epoch uint64 // lowest epoch in which the entry is known to be committed
 	at    protocols.Time
-	node  protocols.NodeID // the first that delivered it
+	node  protocols.NodeID // first node that delivered the entry
 }
 
 var _ bench.Witness = (*Invariants)(nil)
 
-// New returns the checks of one trial with voters 1 to voters; whoever has a
-// greater number is an observer, and no majority counts it.
+// New returns the checks for one trial. Nodes 1 to voters are the voters. Nodes with higher numbers are
+// observers, and do not count toward a majority.
 func New(voters int, p Protocol) *Invariants {
 	return &Invariants{protocol: p, voters: voters, nodes: make([]node, voters+1), Strict: Strict}
 }
 
-// Reset begins another trial, with the same voters and in the same memory.
+// Reset prepares c for another trial with the same voters. It reuses the memory.
 func (c *Invariants) Reset() {
 	c.first = nil
 	for i := range c.nodes {
 		n := &c.nodes[i]
-		*n = node{asked: disk{log: n.asked.log[:0]}, durable: disk{log: n.durable.log[:0]},
+		*n = node{requested: disk{log: n.requested.log[:0]}, durable: disk{log: n.durable.log[:0]},
 			pending: n.pending[:0], queued: n.queued[:0], promises: n.promises[:0]}
 	}
 	for i := range c.epochs {
@@ -179,13 +178,13 @@ func (c *Invariants) Reset() {
 	for i := range c.sessions {
 		c.sessions[i] = session{requests: c.sessions[i].requests[:0]}
 	}
-	c.attempts, c.clients, c.known, c.primary, c.emptied = c.attempts[:0], false, 0, 0, false
+	c.attempts, c.hasClients, c.known, c.primaryEpoch, c.diskLost = c.attempts[:0], false, 0, 0, false
 }
 
 // Violation returns the first violation, or nil.
 func (c *Invariants) Violation() *Violation { return c.first }
 
-// Commits returns how many entries have been delivered somewhere.
+// Commits returns the number of entries that at least one node has delivered.
 func (c *Invariants) Commits() int { return len(c.order) }
 
 func (c *Invariants) fail(invariant string, now protocols.Time, id protocols.NodeID, format string, args ...any) {
@@ -194,7 +193,7 @@ func (c *Invariants) fail(invariant string, now protocols.Time, id protocols.Nod
 	}
 }
 
-// node returns what is known of id.
+// node returns the record of node id, and creates it if necessary.
 func (c *Invariants) node(id protocols.NodeID) *node {
 	for int(id) >= len(c.nodes) {
 		c.nodes = append(c.nodes, node{})
@@ -204,9 +203,9 @@ func (c *Invariants) node(id protocols.NodeID) *node {
 
 func (c *Invariants) majority() int { return c.voters/2 + 1 }
 
-func clock(t protocols.Time) time.Duration { return time.Duration(t) }
+func duration(t protocols.Time) time.Duration { return time.Duration(t) }
 
-// describe writes a command for a person.
+// describe formats a command for a violation message.
 func describe(c *protocols.Command) string {
 	if *c == (protocols.Command{}) {
 		return "the no-op"

@@ -6,7 +6,7 @@ import (
 	"raftzab/protocols"
 )
 
-// Modes is a set of read modes, as bits.
+// Modes is a bit set of read modes.
 type Modes uint8
 
 // ModesOf returns the set of the given modes.
@@ -20,65 +20,64 @@ func ModesOf(ms ...protocols.ReadMode) (s Modes) {
 // Has reports whether m is in the set.
 func (s Modes) Has(m protocols.ReadMode) bool { return s&(1<<m) != 0 }
 
-// Strict is the modes that promise linearizability whatever the configuration.
+// Strict is the set of modes that promise linearizability in every configuration.
 var Strict = ModesOf(protocols.ReadIndex, protocols.ReadLease)
 
-// modeNames are those of package protocols.
+// modeNames holds the names of the protocols.ReadMode constants.
 var modeNames = [...]string{"ReadLocal", "ReadLeader", "ReadIndex", "ReadLease", "ReadSync"}
 
-// A session is what one client asked for.
+// A session holds the requests of one client.
 type session struct {
-	requests []request // by Seq
-	last     uint32    // the greatest Seq that has taken effect along the order
+	requests []request // indexed by Seq
+	last     uint32    // highest Seq that has taken effect in the common order
 }
 
 type request struct {
-	command  protocols.Command // Op 0: not submitted
-	open     int               // attempts that are not known to have been refused
-	attempts int               // attempts[attempts-1] is the latest; 0: none
-	place    int               // order[place-1] has it first; 0: nobody delivered it
-	version  uint64            // that it made there; 0: it came too late to take effect
+	command  protocols.Command // Op is 0 if the request was not submitted
+	open     int               // number of attempts that are not known to be refused
+	attempts int               // the latest attempt is Invariants.attempts[attempts-1]; 0 if none
+	position int               // the command first occurs at order[position-1]; 0 if not delivered
+	version  uint64            // version that the write created; 0 if it came too late to take effect
 }
 
-// An attempt is what must hold for the answer to a request; its ID and the node
-// name it. Only seen is of interest for a write.
+// An attempt is one submission of a request to a node. It holds the conditions that the reply must meet. The
+// request ID and the node identify an attempt. For a write, seen is the only condition.
 type attempt struct {
-	node  protocols.NodeID
-	mode  protocols.ReadMode
-	at    protocols.Time
-	floor int               // when it was submitted, order[:floor] was known to a client
-	fresh int               // and order[:fresh] was committed
-	seen  protocols.EntryID // the session had been told of a state so new
-	next  int               // the one before at the same request, as in request
+	node      protocols.NodeID
+	mode      protocols.ReadMode
+	at        protocols.Time
+	known     int               // at submission, some client knew of order[:known]
+	committed int               // at submission, order[:committed] was committed
+	seen      protocols.EntryID // newest state that the session had seen
+	next      int               // previous attempt of the request, encoded like request.attempts
 }
 
-// Asked takes in a request on its way to node to; the same request may come
-// again. Once it has been called, everything that is delivered must have been
-// asked for.
+// Asked records that a client sends r to node to. The client may send the same request again. After the first
+// call, every delivered command must have been requested by a client.
 func (c *Invariants) Asked(now protocols.Time, to protocols.NodeID, r *bench.Request) {
-	// Two attempts at one node have one name: the earlier one promises less.
-	if q := c.submitted(&r.Command); c.attempt(q, to) == nil {
+	// Two attempts at the same node cannot be distinguished. Keep the earlier attempt, because its conditions
+	// are weaker.
+	if q := c.recordSubmit(&r.Command); c.findAttempt(q, to) == nil {
 		c.attempts = append(c.attempts, attempt{})
 		a := &c.attempts[len(c.attempts)-1]
 		a.node, a.mode, a.at, a.seen = to, r.Mode, now, r.Seen
-		a.floor, a.fresh = c.known, len(c.order)
+		a.known, a.committed = c.known, len(c.order)
 		a.next, q.attempts = q.attempts, len(c.attempts)
 	}
 }
 
-// Submitted is Asked for a write, where it does not matter who is asked, nor what
-// the session has seen.
-func (c *Invariants) Submitted(command protocols.Command) { c.submitted(&command) }
+// Submitted records a write like Asked, but without the node and without the state that the session has seen.
+func (c *Invariants) Submitted(command protocols.Command) { c.recordSubmit(&command) }
 
-func (c *Invariants) submitted(command *protocols.Command) *request {
+func (c *Invariants) recordSubmit(command *protocols.Command) *request {
 	q := c.request(command.ID)
 	q.command = *command
 	q.open++
-	c.clients = true
+	c.hasClients = true
 	return q
 }
 
-func (c *Invariants) attempt(q *request, node protocols.NodeID) *attempt {
+func (c *Invariants) findAttempt(q *request, node protocols.NodeID) *attempt {
 	for i := q.attempts; i > 0; i = c.attempts[i-1].next {
 		if a := &c.attempts[i-1]; a.node == node {
 			return a
@@ -87,7 +86,7 @@ func (c *Invariants) attempt(q *request, node protocols.NodeID) *attempt {
 	return nil
 }
 
-// Acknowledged checks the answer to a request.
+// Acknowledged checks the reply to a request.
 func (c *Invariants) Acknowledged(now protocols.Time, r *bench.Reply) {
 	if c.first != nil {
 		return
@@ -98,42 +97,42 @@ func (c *Invariants) Acknowledged(now protocols.Time, r *bench.Reply) {
 		if q.open > 0 {
 			q.open--
 		}
-		if c.clients && q.open == 0 && q.place > 0 {
+		if c.hasClients && q.open == 0 && q.position > 0 {
 			c.fail(RefusedKept, now, r.Node, "it refuses request %d/%d, as did whoever else was asked; node %d delivered it as entry %v",
-				r.ID.Session, r.ID.Seq, c.order[q.place-1].node, c.order[q.place-1].ID)
+				r.ID.Session, r.ID.Seq, c.order[q.position-1].node, c.order[q.position-1].ID)
 		}
 	case r.Outcome != bench.OK:
 	case q.command.Op == kv.Get:
-		c.answered(now, q, r)
+		c.checkReadReply(now, q, r)
 	default:
-		c.acknowledged(now, q, r)
+		c.checkWriteReply(now, q, r)
 	}
 }
 
-// acknowledged checks an OK to a write: it is in the order, the state that
-// answered had it, and the result is that of its one application.
-func (c *Invariants) acknowledged(now protocols.Time, q *request, r *bench.Reply) {
-	_, found := c.place(r.At)
+// checkWriteReply checks an OK reply to a write. The write must be in the common order, and the replying
+// state must include it. The result must match a single application of the write.
+func (c *Invariants) checkWriteReply(now protocols.Time, q *request, r *bench.Reply) {
+	_, found := c.position(r.At)
 	switch {
-	case q.place == 0:
+	case q.position == 0:
 		c.fail(AcknowledgedKept, now, r.Node, "it acknowledges request %d/%d, which nobody delivered", r.ID.Session, r.ID.Seq)
-	case r.At.Less(c.order[q.place-1].ID):
-		c.fail(AcknowledgedKept, now, r.Node, "it acknowledges request %d/%d from its state at %v; that is entry %v", r.ID.Session, r.ID.Seq, r.At, c.order[q.place-1].ID)
+	case r.At.Less(c.order[q.position-1].ID):
+		c.fail(AcknowledgedKept, now, r.Node, "it acknowledges request %d/%d from its state at %v; that is entry %v", r.ID.Session, r.ID.Seq, r.At, c.order[q.position-1].ID)
 	case !found:
 		c.fail(StateMatches, now, r.Node, "it acknowledges request %d/%d from its state at %v, a position that nobody delivered", r.ID.Session, r.ID.Seq, r.At)
 	case q.version == 0:
-		c.fail(StateMatches, now, r.Node, "it acknowledges request %d/%d, which had no effect as entry %v: a later write of its session came before it", r.ID.Session, r.ID.Seq, c.order[q.place-1].ID)
+		c.fail(StateMatches, now, r.Node, "it acknowledges request %d/%d, which had no effect as entry %v: a later write of its session came before it", r.ID.Session, r.ID.Seq, c.order[q.position-1].ID)
 	case r.Version != q.version:
-		c.fail(StateMatches, now, r.Node, "it answers request %d/%d with version %d; as entry %v it made version %d", r.ID.Session, r.ID.Seq, r.Version, c.order[q.place-1].ID, q.version)
+		c.fail(StateMatches, now, r.Node, "it answers request %d/%d with version %d; as entry %v it made version %d", r.ID.Session, r.ID.Seq, r.Version, c.order[q.position-1].ID, q.version)
 	default:
-		c.forward(now, q, r)
+		c.checkSession(now, q, r)
 	}
-	c.known = max(c.known, q.place)
+	c.known = max(c.known, q.position)
 }
 
-// answered checks what a read saw, and that it is new enough.
-func (c *Invariants) answered(now protocols.Time, q *request, r *bench.Reply) {
-	k, found := c.place(r.At)
+// checkReadReply checks that a read returned the right value from a state that is recent enough.
+func (c *Invariants) checkReadReply(now protocols.Time, q *request, r *bench.Reply) {
+	k, found := c.position(r.At)
 	if !found {
 		c.fail(StateMatches, now, r.Node, "it answers read %d/%d from its state at %v, a position that nobody delivered", r.ID.Session, r.ID.Seq, r.At)
 		return
@@ -143,26 +142,26 @@ func (c *Invariants) answered(now protocols.Time, q *request, r *bench.Reply) {
 			r.ID.Session, r.ID.Seq, q.command.Key, r.Value, r.Version, r.At, value, version)
 		return
 	}
-	a := c.forward(now, q, r)
+	a := c.checkSession(now, q, r)
 	if a == nil || !c.Strict.Has(a.mode) {
 		return
 	}
-	if k < a.floor {
-		d := &c.order[a.floor-1]
+	if k < a.known {
+		d := &c.order[a.known-1]
 		c.fail(RealTime, now, r.Node, "it answers read %d/%d, asked for at %v in mode %s, from its state at %v; before that a client had an answer from entry %v (%s)",
-			r.ID.Session, r.ID.Seq, clock(a.at), modeNames[a.mode], r.At, d.ID, describe(&d.Command))
-	} else if k < a.fresh {
-		d := &c.order[a.fresh-1]
+			r.ID.Session, r.ID.Seq, duration(a.at), modeNames[a.mode], r.At, d.ID, describe(&d.Command))
+	} else if k < a.committed {
+		d := &c.order[a.committed-1]
 		c.fail(ReadFresh, now, r.Node, "it answers read %d/%d, asked for at %v in mode %s, from its state at %v; node %d had delivered entry %v (%s) at %v",
-			r.ID.Session, r.ID.Seq, clock(a.at), modeNames[a.mode], r.At, d.node, d.ID, describe(&d.Command), clock(d.at))
+			r.ID.Session, r.ID.Seq, duration(a.at), modeNames[a.mode], r.At, d.node, d.ID, describe(&d.Command), duration(d.at))
 	}
 	c.known = max(c.known, k)
 }
 
-// forward checks that the state that answers is none that the session has left
-// behind, and returns the attempt, if it is known.
-func (c *Invariants) forward(now protocols.Time, q *request, r *bench.Reply) *attempt {
-	a := c.attempt(q, r.Node)
+// checkSession checks that the replying state is not older than the state that the session has seen. It
+// returns the attempt, or nil if the attempt is unknown or the check fails.
+func (c *Invariants) checkSession(now protocols.Time, q *request, r *bench.Reply) *attempt {
+	a := c.findAttempt(q, r.Node)
 	if a != nil && r.At.Less(a.seen) {
 		c.fail(SessionForward, now, r.Node, "it answers request %d/%d from its state at %v; the session had seen %v", r.ID.Session, r.ID.Seq, r.At, a.seen)
 		return nil
@@ -170,32 +169,31 @@ func (c *Invariants) forward(now protocols.Time, q *request, r *bench.Reply) *at
 	return a
 }
 
-// Ordered reports whether anybody has delivered the write.
+// Ordered reports whether some node has delivered the write and the write took effect.
 func (c *Invariants) Ordered(id protocols.RequestID) bool { return c.request(id).version > 0 }
 
-// ordered notes that the command of e is about to be delivered for the first
-// time. A command may come twice, if its client tried again: the state machine
-// sees to that.
-func (c *Invariants) ordered(now protocols.Time, id protocols.NodeID, e *protocols.Entry) bool {
+// recordCommand checks and records the command of e before the first delivery of e. It reports whether the
+// checks pass. A command may occur twice if its client retried. The state machine ignores the duplicate.
+func (c *Invariants) recordCommand(now protocols.Time, id protocols.NodeID, e *protocols.Entry) bool {
 	if e.Command.ID.Seq == 0 {
-		if c.clients && e.Command != (protocols.Command{}) {
+		if c.hasClients && e.Command != (protocols.Command{}) {
 			c.fail(Integrity, now, id, "it delivers entry %v with a command of nobody, and it is not the no-op", e.ID)
 			return false
 		}
 		return true
 	}
 	q := c.request(e.Command.ID)
-	if c.clients && (q.command != e.Command || q.command.Op == kv.Get) {
+	if c.hasClients && (q.command != e.Command || q.command.Op == kv.Get) {
 		c.fail(Integrity, now, id, "it delivers %s as entry %v; what was submitted is %s", describe(&e.Command), e.ID, describe(&q.command))
 		return false
 	}
-	if c.clients && q.open == 0 {
+	if c.hasClients && q.open == 0 {
 		c.fail(RefusedKept, now, id, "it delivers %s as entry %v; whoever was asked has refused it", describe(&e.Command), e.ID)
 		return false
 	}
-	if q.place == 0 {
-		q.place = len(c.order) + 1
-		q.version = c.apply(q.place, &e.Command)
+	if q.position == 0 {
+		q.position = len(c.order) + 1
+		q.version = c.apply(q.position, &e.Command)
 	}
 	return true
 }

@@ -7,16 +7,16 @@ import (
 	"raftzab/protocols"
 )
 
-// A correct story has no violation in it.
-type correct struct {
+// A correctCase is a story without a violation.
+type correctCase struct {
 	name  string
 	begin func() *story
 	then  func(s *story)
 }
 
-// What correct protocols do, however odd it looks, is no violation.
+// Unusual but correct behaviour is not a violation.
 func TestCorrectRunsPass(t *testing.T) {
-	seePass(t, []correct{
+	expectPass(t, []correctCase{
 		{"a restart delivers again from the beginning", inTerm1, func(s *story) {
 			s.boots(1, Registers{1, 1}, noop(1, 1), put(1, 2, 1))
 			s.delivers(1, noop(1, 1))
@@ -28,10 +28,10 @@ func TestCorrectRunsPass(t *testing.T) {
 			s.delivers(3, noop(1, 1), put(1, 2, 1))
 		}},
 		{"a vote that the disk did not get is given again", inTerm1, func(s *story) {
-			s.says(3, protocols.Event{Kind: protocols.VoteCast, Peer: 2, Epoch: 2})
+			s.emits(3, protocols.Event{Kind: protocols.VoteCast, Peer: 2, Epoch: 2})
 			s.writes(3, Registers{2, 2}, at(1, 2))
 			s.boots(3, Registers{1, 1}, noop(1, 1), put(1, 2, 1))
-			s.says(3, protocols.Event{Kind: protocols.VoteCast, Peer: 1, Epoch: 2})
+			s.emits(3, protocols.Event{Kind: protocols.VoteCast, Peer: 1, Epoch: 2})
 			s.writes(3, Registers{2, 1}, at(1, 2))
 		}},
 		{"an entry that was not committed is replaced", inTerm1, func(s *story) {
@@ -39,9 +39,9 @@ func TestCorrectRunsPass(t *testing.T) {
 			s.wins(2, 2, 2, 3)
 			s.writes(2, Registers{2, 2}, at(1, 2), noop(2, 3), put(2, 4, 3)) // tom
 			s.writes(3, Registers{2, 2}, at(1, 2), noop(2, 3), put(2, 4, 3))
-			s.says(2, protocols.Event{Kind: protocols.CommitAdvanced, At: at(2, 4)})
+			s.emits(2, protocols.Event{Kind: protocols.CommitAdvanced, At: at(2, 4)})
 			s.delivers(2, noop(1, 1), put(1, 2, 1), noop(2, 3), put(2, 4, 3))
-			s.writes(1, Registers{2, 0}, at(1, 2), noop(2, 3), put(2, 4, 3)) // bob is gone
+			s.writes(1, Registers{2, 0}, at(1, 2), noop(2, 3), put(2, 4, 3)) // the entry "bob" is overwritten
 		}},
 		{"a deposed leader wins its old term late", inTerm1, func(s *story) {
 			s.votes(2, 3, 1, 3)
@@ -49,10 +49,10 @@ func TestCorrectRunsPass(t *testing.T) {
 			s.writes(2, Registers{3, 2}, at(1, 2), noop(3, 3))
 			s.writes(1, Registers{3, 2}, at(1, 2), noop(3, 3))
 			s.delivers(1, noop(3, 3))
-			s.elected(3, 2) // the last vote for term 2 was long on its way
+			s.elected(3, 2) // the last vote for term 2 was delayed
 		}},
 		{"a late message of a leader of term 3 drops what term 4 has committed (figure 8)", func() *story {
-			s := tell(5, Raft)
+			s := newStory(5, Raft)
 			s.everywhere(Registers{1, 1}, at(0, 0), noop(1, 1))
 			for _, id := range []ID{1, 4} {
 				s.writes(id, Registers{2, 1}, at(1, 1), put(2, 2, 1))
@@ -80,8 +80,8 @@ func TestCorrectRunsPass(t *testing.T) {
 			s.writes(3, Registers{1, 1}, at(1, 3))
 		}},
 		{"two servers believe themselves elected in one round of FLE", inEpoch1, func(s *story) {
-			s.says(1, protocols.Event{Kind: protocols.Elected, Epoch: 4})
-			s.says(2, protocols.Event{Kind: protocols.Elected, Epoch: 4})
+			s.emits(1, protocols.Event{Kind: protocols.Elected, Epoch: 4})
+			s.emits(2, protocols.Event{Kind: protocols.Elected, Epoch: 4})
 		}},
 		{"a log is rewritten in one write", inEpoch1, func(s *story) {
 			s.writes(3, Registers{2, 1}, at(0, 0), put(1, 1, 1), put(1, 2, 2))
@@ -143,7 +143,7 @@ func TestCorrectRunsPass(t *testing.T) {
 			s.writes(1, Registers{1, 1}, at(1, 2), put(1, 3, 2))
 			s.writes(2, Registers{1, 1}, at(1, 2), put(1, 3, 2))
 			s.asks(2, protocols.Write{Registers: Registers{1, 1}, After: at(1, 3), Entries: []Entry{put(1, 4, 3)}})
-			s.delivers(1, put(1, 3, 2)) // the disk of 2 has it, up or down
+			s.delivers(1, put(1, 3, 2)) // the disk of server 2 counts even while the server is down
 			s.boots(2, Registers{1, 1}, noop(1, 1), put(1, 2, 1), put(1, 3, 2), put(1, 4, 3))
 		}},
 		{"a snapshot stands for an entry", inTerm1, func(s *story) {
@@ -154,10 +154,10 @@ func TestCorrectRunsPass(t *testing.T) {
 			s.Delivered(s.tick(), 3, at(1, 3), nil)
 			s.reads(3, 1, protocols.ReadLocal, at(1, 3))
 			s.sees(3, 1, at(1, 3), 2, 2)
-			s.boots(2, Registers{1, 1}, noop(1, 1), put(1, 2, 1)) // 1 and 3 have it
+			s.boots(2, Registers{1, 1}, noop(1, 1), put(1, 2, 1)) // servers 1 and 3 have the entry
 		}},
 		{"a voter has gone on to a later term, and another has crashed, when the last vote arrives", func() *story {
-			s := tell(5, Raft)
+			s := newStory(5, Raft)
 			s.everywhere(Registers{1, 1}, at(0, 0))
 			return s
 		}, func(s *story) {
@@ -167,7 +167,7 @@ func TestCorrectRunsPass(t *testing.T) {
 			s.elected(2, 2)
 		}},
 		{"a candidate's own vote is durable later than the others, and not needed", func() *story {
-			s := tell(5, Raft)
+			s := newStory(5, Raft)
 			s.everywhere(Registers{1, 1}, at(0, 0))
 			return s
 		}, func(s *story) {
@@ -200,7 +200,7 @@ func TestCorrectRunsPass(t *testing.T) {
 			s.activated(2, 2)
 		}},
 		{"reads see the state that they name, however old, where nothing more was promised", inTerm1, func(s *story) {
-			s.reads(1, 1, protocols.ReadIndex, EntryID{}) // asked for before the next entry
+			s.reads(1, 1, protocols.ReadIndex, EntryID{}) // requested before the next entry
 			s.commits(put(1, 3, 2))
 			s.acknowledges(1, 2, at(1, 3), 2)
 			s.reads(2, 2, protocols.ReadLocal, EntryID{})
@@ -220,16 +220,17 @@ func TestCorrectRunsPass(t *testing.T) {
 			s.acknowledges(1, 2, at(1, 3), 2)
 			s.reads(3, 1, protocols.ReadIndex, EntryID{})
 			s.sees(3, 1, at(1, 3), 2, 2)
-			s.sees(2, 1, at(1, 2), 1, 1) // late, and right when it was asked for
+			s.sees(2, 1, at(1, 2), 1, 1) // the reply is late, but was current at the time of the request
 		}},
 	})
 }
 
-func seePass(t *testing.T, stories []correct) {
+func expectPass(t *testing.T, stories []correctCase) {
 	for _, c := range stories {
 		t.Run(c.name, func(t *testing.T) {
 			s := c.begin()
-			if c.then(s); s.Violation() != nil {
+			c.then(s)
+			if s.Violation() != nil {
 				t.Error(s.Violation())
 			}
 		})

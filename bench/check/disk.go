@@ -7,12 +7,11 @@ import (
 	"raftzab/protocols"
 )
 
-// A disk is what a server's disk holds, or will hold once every write is done.
-// Commands are in the table of entries.
+// A disk models the contents of a server's disk. It holds only entry IDs. The commands are in epoch.table.
 type disk struct {
 	registers      protocols.Registers
 	snapshot, base protocols.EntryID
-	log            []protocols.EntryID // behind base
+	log            []protocols.EntryID // entries after base
 }
 
 func (d *disk) load(r *protocols.Recovered) {
@@ -23,10 +22,10 @@ func (d *disk) load(r *protocols.Recovered) {
 	}
 }
 
-// cut drops what comes after after, as Recovered.Apply has it, and returns the
-// first entry dropped. A write with its base there installs a snapshot in place
-// of a log that has no such position.
-func (d *disk) cut(after, base protocols.EntryID) (first protocols.EntryID) {
+// truncate drops the entries that follow after, as Recovered.Apply does. It returns the first dropped entry.
+// If the log does not contain after and base equals after, the write installs a snapshot that replaces the
+// log.
+func (d *disk) truncate(after, base protocols.EntryID) (first protocols.EntryID) {
 	if after == d.last() {
 		return first
 	}
@@ -41,7 +40,7 @@ func (d *disk) cut(after, base protocols.EntryID) (first protocols.EntryID) {
 	return first
 }
 
-// compact moves the snapshot, and drops what comes up to base.
+// compact sets the snapshot position and drops the entries up to base.
 func (d *disk) compact(snapshot, base protocols.EntryID) {
 	d.snapshot = snapshot
 	if d.base.Less(base) {
@@ -51,7 +50,7 @@ func (d *disk) compact(snapshot, base protocols.EntryID) {
 	}
 }
 
-// last returns the end of the log.
+// last returns the ID of the last entry, or the base if the log is empty.
 func (d *disk) last() protocols.EntryID {
 	if k := len(d.log); k > 0 {
 		return d.log[k-1]
@@ -59,22 +58,21 @@ func (d *disk) last() protocols.EntryID {
 	return d.base
 }
 
-// upTo returns how many entries of the log come up to id, and whether id itself
-// is the last of them or the base.
+// upTo returns the number of log entries up to and including id. It also reports whether id is in the log or
+// is the base.
 func (d *disk) upTo(id protocols.EntryID) (int, bool) {
 	k := len(d.log)
 	if last := d.last(); last == id {
 		return k, true
-	} else if x := last.Index - id.Index; x < uint64(k) && d.log[uint64(k)-1-x] == id { // right in Raft, and in Zab within an epoch
+	} else if x := last.Index - id.Index; x < uint64(k) && d.log[uint64(k)-1-x] == id { // fast path for Raft, and for Zab within one epoch
 		return k - int(x), true
 	}
 	k = sort.Search(k, func(i int) bool { return id.Less(d.log[i]) })
 	return k, k > 0 && d.log[k-1] == id || k == 0 && d.base == id
 }
 
-// holds reports whether recovery from this disk would bring back id: it is in
-// the snapshot or in the log. What lies up to the base and behind the snapshot
-// is lost.
+// holds reports whether recovery from this disk would restore id, from the snapshot or from the log. Entries
+// after the snapshot and up to the base are lost.
 func (d *disk) holds(id protocols.EntryID) bool {
 	if !d.snapshot.Less(id) {
 		return true
@@ -83,9 +81,9 @@ func (d *disk) holds(id protocols.EntryID) bool {
 	return found && k > 0
 }
 
-// A pending is a write that was asked for and is not known to be durable. The
-// IDs of its entries are in a queue of their own.
-type pending struct {
+// A pendingWrite is a requested write that is not yet known to be durable. The IDs of its entries are in
+// node.queued.
+type pendingWrite struct {
 	seq            uint64
 	registers      protocols.Registers
 	snapshot, base protocols.EntryID
@@ -93,16 +91,16 @@ type pending struct {
 	entries        int
 }
 
-// A promise is what a disk has that others may rest on: in Raft the vote of a
-// term, in Zab a currentEpoch.
+// A promise is durable state on which other servers may rely. In Raft it is the vote of a term. In Zab it is
+// a currentEpoch.
 type promise struct {
 	epoch uint64
 	to    protocols.NodeID
 }
 
-// ask puts a write behind those under way.
-func (n *node) ask(w *protocols.Write) {
-	n.pending = append(n.pending, pending{})
+// enqueue appends w to the pending writes.
+func (n *node) enqueue(w *protocols.Write) {
+	n.pending = append(n.pending, pendingWrite{})
 	p := &n.pending[len(n.pending)-1]
 	p.seq, p.registers, p.entries = w.Seq, w.Registers, len(w.Entries)
 	p.snapshot, p.base, p.after = w.Snapshot, w.Base, w.After
@@ -111,8 +109,8 @@ func (n *node) ask(w *protocols.Write) {
 	}
 }
 
-// Persisted makes the writes up to seq durable: from now on the node may speak
-// of them.
+// Persisted records that the node's writes up to seq are durable. The node may then send messages that depend
+// on them.
 func (c *Invariants) Persisted(now protocols.Time, id protocols.NodeID, seq uint64) {
 	if c.first != nil {
 		return
@@ -123,22 +121,21 @@ func (c *Invariants) Persisted(now protocols.Time, id protocols.NodeID, seq uint
 	for ; k < len(n.pending) && n.pending[k].seq <= seq; k++ {
 		w := &n.pending[k]
 		d.registers = w.registers
-		d.cut(w.after, w.base)
+		d.truncate(w.after, w.base)
 		for range w.entries {
 			d.log = append(d.log, n.queued[q])
 			q++
 		}
 		d.compact(w.snapshot, w.base)
-		n.vouch(c.protocol)
+		n.recordPromise(c.protocol)
 	}
 	n.pending = n.pending[:copy(n.pending, n.pending[k:])]
 	n.queued = n.queued[:copy(n.queued, n.queued[q:])]
 }
 
-// vouch notes what the durable registers promise. Each state that the node was
-// told of counts, also one that a later write has replaced since: what rested
-// on it may be on its way.
-func (n *node) vouch(p Protocol) {
+// recordPromise records the promise that the durable registers make. A promise still counts after a later
+// write replaces it, because a message that relies on it may be in flight.
+func (n *node) recordPromise(p Protocol) {
 	r := n.durable.registers
 	made := promise{r[0], protocols.NodeID(r[1])}
 	if p == Zab {
@@ -150,10 +147,10 @@ func (n *node) vouch(p Protocol) {
 	n.promises = append(n.promises, made)
 }
 
-// promised counts the voters whose disks have ever made a promise.
-func (c *Invariants) promised(p promise) (count int) {
+// countPromises returns the number of voters that have ever had p on disk.
+func (c *Invariants) countPromises(p promise) (count int) {
 	for i := 1; i <= c.voters; i++ {
-		// Epochs grow along the list: what is sought is near the end.
+		// The list is sorted by epoch, and p is usually near its end.
 		for _, x := range slices.Backward(c.nodes[i].promises) {
 			if x == p {
 				count++
@@ -166,26 +163,26 @@ func (c *Invariants) promised(p promise) (count int) {
 	return count
 }
 
-// votesDurable checks the votes behind a leader of Raft: a majority of the
-// voters have, or had, their votes for it on disk, and its own term is on its own.
-func (c *Invariants) votesDurable(now protocols.Time, id protocols.NodeID, term uint64) {
+// checkVotesDurable checks the votes that elected a Raft leader. A majority of the voters must have had their
+// votes for the leader on disk. The leader must have the term on its own disk.
+func (c *Invariants) checkVotesDurable(now protocols.Time, id protocols.NodeID, term uint64) {
 	if c.first != nil {
 		return
 	}
-	if votes := c.promised(promise{term, id}); votes < c.majority() {
+	if votes := c.countPromises(promise{term, id}); votes < c.majority() {
 		c.fail(VoteDurable, now, id, "it is elected in term %d by votes of which %d are on the disks of the %d voters; %d are a majority", term, votes, c.voters, c.majority())
 	} else if has := c.nodes[id].durable.registers[0]; has < term {
 		c.fail(VoteDurable, now, id, "it is elected in term %d, and its own disk has term %d", term, has)
 	}
 }
 
-// epochDurable checks the acknowledgements behind a leader of Zab, and behind the
-// UPTODATE of a learner.
-func (c *Invariants) epochDurable(now protocols.Time, id protocols.NodeID, epoch uint64, what string) {
+// checkEpochDurable checks that a majority of the voters have had epoch on disk as currentEpoch. Zab requires
+// this before a leader is established and before a learner receives UPTODATE.
+func (c *Invariants) checkEpochDurable(now protocols.Time, id protocols.NodeID, epoch uint64, what string) {
 	if c.first != nil {
 		return
 	}
-	if acks := c.promised(promise{epoch: epoch}); acks < c.majority() {
+	if acks := c.countPromises(promise{epoch: epoch}); acks < c.majority() {
 		c.fail(EpochDurable, now, id, "it %s %d, which is the currentEpoch on the disks of %d of %d voters; %d are a majority", what, epoch, acks, c.voters, c.majority())
 	}
 }

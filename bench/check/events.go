@@ -15,7 +15,7 @@ func (c *Invariants) Listen() protocols.EventSet {
 	return raftEvents
 }
 
-// Observe takes in what a replica says of itself.
+// Observe checks an event that a replica emits.
 func (c *Invariants) Observe(now protocols.Time, id protocols.NodeID, e *protocols.Event) {
 	if c.first != nil {
 		return
@@ -26,32 +26,32 @@ func (c *Invariants) Observe(now protocols.Time, id protocols.NodeID, e *protoco
 	}
 	switch n := c.node(id); e.Kind {
 	case protocols.RoleChanged:
-		n.leads = 0
+		n.leaderTerm = 0
 		if e.Role == protocols.Leader {
-			n.leads = e.Epoch
-			c.leads(now, id, e.Epoch, "leads term")
+			n.leaderTerm = e.Epoch
+			c.checkLeader(now, id, e.Epoch, "leads term")
 		}
 	case protocols.Elected:
-		c.leads(now, id, e.Epoch, "is elected in term")
-		c.complete(LeaderCompleteness, now, id, e.Epoch, "is elected in term")
-		c.votesDurable(now, id, e.Epoch)
+		c.checkLeader(now, id, e.Epoch, "is elected in term")
+		c.checkComplete(LeaderCompleteness, now, id, e.Epoch, "is elected in term")
+		c.checkVotesDurable(now, id, e.Epoch)
 	case protocols.VoteCast:
-		// Of one life only: a vote that a crash kept from the disk was never told.
-		// Across lives the registers show it.
+		// This check covers one incarnation. A vote that a crash kept from the disk was never sent.
+		// checkRegisters covers the votes of different incarnations.
 		if e.Epoch == n.votedIn && e.Peer != n.votedFor {
 			c.fail(VoteOnce, now, id, "it votes for %d in term %d, and has voted for %d", e.Peer, e.Epoch, n.votedFor)
 		}
 		n.votedIn, n.votedFor = e.Epoch, e.Peer
 	case protocols.CommitAdvanced:
-		if n.leads != 0 && e.At.Epoch != n.leads {
-			c.fail(CommitOwnTerm, now, id, "as leader of term %d it commits up to entry %v of an earlier term, by counting replicas", n.leads, e.At)
+		if n.leaderTerm != 0 && e.At.Epoch != n.leaderTerm {
+			c.fail(CommitOwnTerm, now, id, "as leader of term %d it commits up to entry %v of an earlier term, by counting replicas", n.leaderTerm, e.At)
 		}
 	}
 }
 
-// leads checks that nobody else leads in e, nor the same server in another life:
-// a leader that crashed has lost its office, and may not win its term again.
-func (c *Invariants) leads(now protocols.Time, id protocols.NodeID, e uint64, what string) {
+// checkLeader checks that id is a voter and the only leader of epoch e. Another incarnation of the same
+// server counts as a second leader, because a crashed leader must not win its term again.
+func (c *Invariants) checkLeader(now protocols.Time, id protocols.NodeID, e uint64, what string) {
 	if int(id) > c.voters {
 		c.fail(ElectionSafety, now, id, "it %s %d, and is no voter: those are 1 to %d", what, e, c.voters)
 		return
@@ -60,10 +60,10 @@ func (c *Invariants) leads(now protocols.Time, id protocols.NodeID, e uint64, wh
 	if x == nil {
 		return
 	}
-	life := c.node(id).life
+	incarnation := c.node(id).incarnation
 	if x.leader == protocols.None {
-		x.leader, x.life, x.at = id, life, now
-	} else if x.leader != id || x.life != life {
-		c.fail(ElectionSafety, now, id, "it %s %d, which node %d has led since %v (its life %d, here life %d)", what, e, x.leader, clock(x.at), x.life, life)
+		x.leader, x.incarnation, x.at = id, incarnation, now
+	} else if x.leader != id || x.incarnation != incarnation {
+		c.fail(ElectionSafety, now, id, "it %s %d, which node %d has led since %v (its life %d, here life %d)", what, e, x.leader, duration(x.at), x.incarnation, incarnation)
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"raftzab/protocols"
 )
 
-// A trial is a long correct run of five servers, told without allocating. It
-// has a new term or epoch with every hundredth entry.
+// A trial feeds a long correct run of five servers to the checks without allocating. A new term or epoch
+// begins every hundred entries.
 type trial struct {
 	c       *Invariants
 	entries []Entry
@@ -44,7 +44,7 @@ func (t *trial) run() {
 		case term == after.Epoch:
 		case c.protocol == Raft:
 			registers = Registers{term, 1}
-			for id := 1; id <= t.voters; id++ { // first an entry that goes again
+			for id := 1; id <= t.voters; id++ { // first write an entry that is overwritten later
 				c.Observe(now, ID(id), &protocols.Event{Kind: protocols.VoteCast, Peer: 1, Epoch: term})
 				c.Wrote(now, ID(id), protocols.Write{Seq: seq, Registers: registers, After: after})
 				c.Persisted(now, ID(id), seq)
@@ -101,7 +101,7 @@ func TestTrialsAllocateNothingOnceTablesHaveGrown(t *testing.T) {
 
 var protocolNames = [...]string{Raft: "raft", Zab: "zab"}
 
-// A trial after Reset knows nothing of the one before.
+// Reset discards all state of the previous trial.
 func TestResetForgets(t *testing.T) {
 	s := inTerm1()
 	s.elected(2, 1)

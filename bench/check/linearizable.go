@@ -11,59 +11,58 @@ import (
 	"raftzab/protocols"
 )
 
-// A History is one trial as its clients saw it: requests and answers, in the order
-// in which they happened. Check looks for an order of the operations that explains
-// it. This is a second opinion on Invariants, from other evidence. A history has the
-// writes, and the reads in modes that promise to be linearizable.
+// A History records one trial as its clients saw it: requests and replies, in the order in which they
+// happened. Check looks for a sequential order of the operations that explains the replies. It uses other
+// evidence than Invariants, so the two are independent. A history contains the writes, and the reads in modes
+// that promise linearizability.
 //
-//   - A write lasts from its first submission to its first OK, however often it
-//     was tried. An unacknowledged one may take effect at any later time.
-//   - Each attempt at a read is an operation, from its own submission to its OK.
-//     An unanswered one has returned nothing, and is left out.
+//   - A write lasts from its first submission to its first OK, regardless of retries. An unacknowledged write
+//     may take effect at any later time.
+//   - Each attempt at a read is a separate operation, from its submission to its OK. Check ignores a read
+//     without a reply.
 type History struct {
 	// Strict names the modes whose reads are recorded. NewHistory sets it.
 	Strict Modes
 
-	// Memory limits what recording and judging may take, in bytes. NewHistory sets
-	// it. A history that reaches the limit ends there: Check judges this part, and
-	// its verdict is Unknown unless the part has a violation.
+	// Memory limits the bytes used for recording and checking. NewHistory sets it. Recording stops at the
+	// limit. Check then examines the recorded part, and returns Unknown unless this part has a violation.
 	Memory int
 
-	full   bool  // the history has ended before the trial
-	clock  int64 // counts requests and answers, so that no two are at the same time
+	full   bool  // recording has stopped at the memory limit
+	clock  int64 // logical clock that gives each request and reply a distinct time
 	ops    []operation
-	latest [][]int      // by session and Seq: ops[latest-1] is the latest operation; 0: none
-	sorted []*operation // what Check judges
-	first  []*operation // of one key: see judge
+	latest [][]int      // ops[latest[session][seq]-1] is a request's latest operation; 0 if none
+	sorted []*operation // the operations that Check examines
+	first  []*operation // scratch space of checkKey
 }
 
 // An operation is a write, or one attempt at a read.
 type operation struct {
-	id          protocols.RequestID
-	node        protocols.NodeID // the node that a read was sent to, or that acknowledged a write
-	read        bool
-	key         uint32
-	next        int // as in latest, of the same read
-	call, end   int64
-	asked, told protocols.Time
+	id                  protocols.RequestID
+	node                protocols.NodeID // node that received the read, or that acknowledged the write
+	read                bool
+	key                 uint32
+	next                int // previous attempt of the same read, encoded like History.latest
+	call, end           int64
+	askedAt, answeredAt protocols.Time
 	outcome
 }
 
 // An outcome is the state of a key after a write, or as a read returned it.
 type outcome struct{ value, version uint64 }
 
-// forever is the end of an operation without an answer.
+// forever is the end time of an operation without a reply.
 const forever = math.MaxInt64
 
 const (
 	defaultMemory = 256 << 20
-	perOperation  = 256 // bytes, at most: an operation and its places in latest, sorted and first, while these grow
+	perOperation  = 256 // maximum bytes for an operation and its slots in latest, sorted and first
 )
 
 // NewHistory returns an empty history.
 func NewHistory() *History { return &History{Strict: Strict, Memory: defaultMemory} }
 
-// Reset begins another trial, in the same memory.
+// Reset prepares h for another trial. It reuses the memory.
 func (h *History) Reset() {
 	h.full, h.clock, h.ops = false, 0, h.ops[:0]
 	for i := range h.latest {
@@ -71,12 +70,13 @@ func (h *History) Reset() {
 	}
 }
 
-// Asked takes in a request on its way to node to.
+// Asked records that a client sends r to node to.
 func (h *History) Asked(now protocols.Time, to protocols.NodeID, r bench.Request) {
-	if h.full = h.full || len(h.ops) >= h.Memory/perOperation; h.full {
+	h.full = h.full || len(h.ops) >= h.Memory/perOperation
+	if h.full {
 		return
 	}
-	x := operation{id: r.ID, key: r.Key, asked: now, end: forever}
+	x := operation{id: r.ID, key: r.Key, askedAt: now, end: forever}
 	if r.Op == kv.Get && !h.Strict.Has(r.Mode) {
 		return
 	}
@@ -88,7 +88,7 @@ func (h *History) Asked(now protocols.Time, to protocols.NodeID, r bench.Request
 		}
 		x.value = r.Value
 	case r.Op == kv.Get:
-		if h.attempt(*latest, to) != nil { // two with one name: it may have been the first that was answered
+		if h.findAttempt(*latest, to) != nil { // keep the first attempt at this node: the reply may belong to it
 			return
 		}
 		x.read, x.node, x.next = true, to, *latest
@@ -101,7 +101,7 @@ func (h *History) Asked(now protocols.Time, to protocols.NodeID, r bench.Request
 	*latest = len(h.ops)
 }
 
-// Acknowledged takes in an answer. What was refused or is unknown ends nothing.
+// Acknowledged records a reply. Only an OK reply ends an operation.
 func (h *History) Acknowledged(now protocols.Time, r bench.Reply) {
 	if h.full || r.Outcome != bench.OK {
 		return
@@ -112,19 +112,19 @@ func (h *History) Acknowledged(now protocols.Time, r bench.Reply) {
 	}
 	x := &h.ops[i-1]
 	if x.read {
-		x = h.attempt(i, r.Node)
+		x = h.findAttempt(i, r.Node)
 	}
 	if x == nil || x.end != forever {
 		return
 	}
 	h.clock++
-	x.end, x.told, x.node, x.version = h.clock, now, r.Node, r.Version
+	x.end, x.answeredAt, x.node, x.version = h.clock, now, r.Node, r.Version
 	if x.read {
 		x.value = r.Value
 	}
 }
 
-func (h *History) attempt(i int, node protocols.NodeID) *operation {
+func (h *History) findAttempt(i int, node protocols.NodeID) *operation {
 	for ; i > 0; i = h.ops[i-1].next {
 		if x := &h.ops[i-1]; x.node == node {
 			return x
@@ -150,19 +150,19 @@ type Verdict uint8
 const (
 	Linearizable Verdict = iota
 	NotLinearizable
-	Unknown // the history outgrew its memory
+	Unknown // the history exceeded its memory limit
 )
 
 var verdictNames = [...]string{"linearizable", "not linearizable", "unknown"}
 
 func (v Verdict) String() string { return verdictNames[v] }
 
-// Check judges the history. The time it takes grows with the history as sorting does.
+// Check decides whether the history is linearizable. If it is not, Check also returns a violation of
+// LinearizableHistory. Check takes O(n log n) time for n operations.
 //
-// happened reports whether any node has delivered a write. An unacknowledged write
-// that no node has delivered is left out: it took effect nowhere, so no answer can
-// rest on it. If happened is nil, all unacknowledged writes are kept. The violation
-// is that of LinearizableHistory, if the history is not linearizable.
+// happened reports whether any node has delivered a write. Check ignores an unacknowledged write that no node
+// has delivered, because no reply can depend on it. If happened is nil, Check keeps all unacknowledged
+// writes.
 func (h *History) Check(happened func(protocols.RequestID) bool) (Verdict, *Violation) {
 	h.sort(happened)
 	// Keys are independent, so a history is linearizable if each key's part is.
@@ -173,7 +173,7 @@ func (h *History) Check(happened func(protocols.RequestID) bool) (Verdict, *Viol
 				answered = to + 1
 			}
 		}
-		if v := h.judge(h.sorted[from:answered], h.sorted[answered:to]); v != nil {
+		if v := h.checkKey(h.sorted[from:answered], h.sorted[answered:to]); v != nil {
 			return NotLinearizable, v
 		}
 	}
@@ -183,16 +183,16 @@ func (h *History) Check(happened func(protocols.RequestID) bool) (Verdict, *Viol
 	return Linearizable, nil
 }
 
-// sort arranges the operations by key. Those of a key with an answer come first, in
-// the order in which they must have taken effect: by version, the write before the
-// reads that saw it, and the reads as they were requested. Unacknowledged writes
-// follow as they were requested.
+// sort fills h.sorted with the operations, grouped by key. Within a key, the answered operations come first,
+// in the order in which they must have taken effect. They are sorted by version, and each write precedes the
+// reads that saw it. Unacknowledged writes come last. The request time breaks ties.
 func (h *History) sort(happened func(protocols.RequestID) bool) {
 	h.sorted = h.sorted[:0]
 	for i := range h.ops {
 		x := &h.ops[i]
 		if x.end == forever {
-			if x.version = 0; x.read || happened != nil && !happened(x.id) {
+			x.version = 0
+			if x.read || happened != nil && !happened(x.id) {
 				continue
 			}
 		}
@@ -215,34 +215,33 @@ func (h *History) sort(happened func(protocols.RequestID) bool) {
 	})
 }
 
-// judge looks for an order of one key's operations that explains their answers. It
-// needs no search, because each answer has the version that the write made or the
-// read saw. So answered is already the only possible order, except that reads of one
-// version may change places. This order is possible in time if no operation was
-// requested after a later one had been answered: its call is before first[i].end,
-// where first[i] is the operation of answered[i:] that was answered first.
+// checkKey looks for an order of one key's operations that explains their replies. It needs no search,
+// because each reply carries the version that the write created or the read saw. So answered is already the
+// only possible order, except that reads of one version may swap places.
 //
-// Every version needs one write. Where no acknowledged write made it, an
-// unacknowledged one did. As such a write never ended, it can stand anywhere after its
-// request: before answered[i] if its call is before first[i].end. These limits grow
-// along the order, so a write that fits a version fits every later one too.
-// Therefore two simple choices find a write for each version if there is any way:
+// This order respects real time if no operation was requested after a later operation had been answered. Let
+// first[i] be the operation in answered[i:] with the earliest reply. Then the call of answered[i] must
+// precede first[i].end.
 //
-//  1. A version that a read saw needs a write of the value that it returned. It gets
-//     the one that was requested last among those that fit: another one fits every
-//     version that this one fits, so it is worth more to the other versions.
-//  2. A version that nobody saw takes any write that is left and fits. It is enough
-//     to count them.
+// Every version needs one write. If no acknowledged write created a version, an unacknowledged write did.
+// Such a write never ended, so it can take effect at any time after its request. It fits before answered[i]
+// if its call precedes first[i].end. These limits grow along the order, so a write that fits one version also
+// fits every later version. Two greedy choices therefore find a write for each version whenever that is
+// possible:
 //
-// Writes that no version needs took effect after everything else, or never.
-func (h *History) judge(answered, unacked []*operation) *Violation {
+//  1. A version that a read saw needs a write of the returned value. It gets the most recently requested
+//     write that fits. An earlier write fits at least as many versions, so it is more useful for the others.
+//  2. A version that no read saw takes any remaining write that fits. Counting these writes is enough.
+//
+// The writes that remain took effect after all other operations, or never.
+func (h *History) checkKey(answered, unacked []*operation) *Violation {
 	h.first = append(h.first[:0], answered...)
 	for i := len(answered) - 2; i >= 0; i-- {
 		if h.first[i+1].end < h.first[i].end {
 			h.first[i] = h.first[i+1]
 		}
 	}
-	if v := h.judgeSeen(answered, unacked); v != nil {
+	if v := h.checkObserved(answered, unacked); v != nil {
 		return v
 	}
 	var version, missing, fit uint64
@@ -257,31 +256,31 @@ func (h *History) judge(answered, unacked []*operation) *Violation {
 			}
 		}
 		if missing > fit {
-			return broken(h.first[i], "%d versions before version %d need unacknowledged writes, but only %d of these had been requested when this was answered: %v",
+			return keyViolation(h.first[i], "%d versions before version %d need unacknowledged writes, but only %d of these had been requested when this was answered: %v",
 				missing, version, fit, h.first[i])
 		}
 	}
 	return nil
 }
 
-// judgeSeen judges the versions that answers name. It gives each unacknowledged write
-// that a read saw its version.
-func (h *History) judgeSeen(answered, unacked []*operation) *Violation {
-	fit := map[uint64][]*operation{} // by value, as they were requested
-	var last outcome                 // at first the state before any write
+// checkObserved checks the versions that appear in replies. If a read saw an unacknowledged write,
+// checkObserved assigns the version to that write.
+func (h *History) checkObserved(answered, unacked []*operation) *Violation {
+	fit := map[uint64][]*operation{} // unacknowledged writes by value, in request order
+	var last outcome                 // initially the state before any write
 	for i, x := range answered {
 		for ; len(unacked) > 0 && unacked[0].call < h.first[i].end; unacked = unacked[1:] {
 			fit[unacked[0].value] = append(fit[unacked[0].value], unacked[0])
 		}
 		switch {
 		case x.call > h.first[i].end:
-			return broken(x, "by their versions, %v comes before %v, but it was requested after the other was answered", x, h.first[i])
+			return keyViolation(x, "by their versions, %v comes before %v, but it was requested after the other was answered", x, h.first[i])
 		case x.version == last.version && (!x.read || x.value != last.value):
-			return broken(x, "version %d exists with value %d, which contradicts %v", last.version, last.value, x)
+			return keyViolation(x, "version %d exists with value %d, which contradicts %v", last.version, last.value, x)
 		case x.version != last.version && x.read:
 			writes := fit[x.value]
 			if len(writes) == 0 {
-				return broken(x, "no write that can have made this version was requested in time: %v", x)
+				return keyViolation(x, "no write that can have made this version was requested in time: %v", x)
 			}
 			writes[len(writes)-1].version = x.version
 			fit[x.value] = writes[:len(writes)-1]
@@ -291,18 +290,18 @@ func (h *History) judgeSeen(answered, unacked []*operation) *Violation {
 	return nil
 }
 
-func broken(x *operation, format string, args ...any) *Violation {
-	return &Violation{LinearizableHistory, x.told, x.node, fmt.Sprintf("key %d: ", x.key) + fmt.Sprintf(format, args...)}
+func keyViolation(x *operation, format string, args ...any) *Violation {
+	return &Violation{LinearizableHistory, x.answeredAt, x.node, fmt.Sprintf("key %d: ", x.key) + fmt.Sprintf(format, args...)}
 }
 
-// String writes an operation for a person.
+// String formats the operation for a violation message.
 func (x *operation) String() string {
-	what, told := "write", "unacknowledged"
+	what, status := "write", "unacknowledged"
 	if x.read {
 		what = fmt.Sprintf("read at node %d", x.node)
 	}
 	if x.end != forever {
-		told = fmt.Sprintf("answered at %v", clock(x.told))
+		status = fmt.Sprintf("answered at %v", duration(x.answeredAt))
 	}
-	return fmt.Sprintf("%s %d/%d (value %d, version %d, asked for at %v, %s)", what, x.id.Session, x.id.Seq, x.value, x.version, clock(x.asked), told)
+	return fmt.Sprintf("%s %d/%d (value %d, version %d, asked for at %v, %s)", what, x.id.Session, x.id.Seq, x.value, x.version, duration(x.askedAt), status)
 }

@@ -15,13 +15,17 @@ import (
 	"raftzab/protocols"
 )
 
-// A tape is a history told in short words: "w1" asks for a write of value 1 by
-// a session of its own, "w1=3" acknowledges it with version 3, "r2@1" asks for
-// read 2 at node 1, "r2@1=7,3" answers it with value 7, version 3. The value of a
-// write is its last digit: "w11" is another write of value 1.
-func tape(words string) *History { return tapeOn(NewHistory(), words) }
+// parseHistory builds a History from a list of words:
+//
+//	w1        requests a write of value 1, in a session of its own
+//	w1=3      acknowledges that write with version 3
+//	r2@1      requests read 2 at node 1
+//	r2@1=7,3  answers that read with value 7 and version 3
+//
+// The value of a write is its last digit, so "w11" is another write of value 1.
+func parseHistory(words string) *History { return parseHistoryInto(NewHistory(), words) }
 
-func tapeOn(h *History, words string) *History {
+func parseHistoryInto(h *History, words string) *History {
 	for i, word := range strings.Fields(words) {
 		now := protocols.Time(i) * 1_000_000
 		var id, node uint32
@@ -86,7 +90,7 @@ func TestHistoriesAreJudged(t *testing.T) {
 		{"two writes of one value, and both came too late for another version", "w2 w2=2 w1 w11 r1@1 r1@1=1,3", NotLinearizable, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got, v := tape(c.tape).Check(nil)
+			got, v := parseHistory(c.tape).Check(nil)
 			if got != c.want || (v != nil) != (got == NotLinearizable) || v != nil && !strings.Contains(v.Error(), c.text) {
 				t.Errorf("%v, %v; want %v, %q", got, v, c.want, c.text)
 			}
@@ -94,15 +98,15 @@ func TestHistoriesAreJudged(t *testing.T) {
 	}
 }
 
-// A write that nobody acknowledged and nobody delivered explains nothing.
-func TestWhatNobodyDeliveredIsLeftOut(t *testing.T) {
-	h := tape("w1 r1@1 r1@1=1,1")
+// A write that was neither acknowledged nor delivered cannot explain a reply.
+func TestUndeliveredWritesAreIgnored(t *testing.T) {
+	h := parseHistory("w1 r1@1 r1@1=1,1")
 	if got, _ := h.Check(func(protocols.RequestID) bool { return false }); got != NotLinearizable {
 		t.Errorf("%v", got)
 	}
 }
 
-// What promised nothing is no evidence.
+// A History ignores reads in modes that do not promise linearizability.
 func TestOnlyStrictReadsAreRecorded(t *testing.T) {
 	h := NewHistory()
 	for seq, mode := range []protocols.ReadMode{protocols.ReadLocal, protocols.ReadLeader, protocols.ReadIndex, protocols.ReadLease, protocols.ReadSync} {
@@ -113,7 +117,7 @@ func TestOnlyStrictReadsAreRecorded(t *testing.T) {
 	}
 }
 
-// A history that outgrows its memory is judged as far as it goes.
+// Check examines the recorded part of a history that exceeds its memory limit.
 func TestHistoriesEndWhenMemoryIsUsedUp(t *testing.T) {
 	const words = "w1 w1=1 r1@1 r1@1=1,1 w2 w2=2 r2@1 r2@1=2,2"
 	for _, c := range []struct {
@@ -135,12 +139,12 @@ func TestHistoriesEndWhenMemoryIsUsedUp(t *testing.T) {
 				id := protocols.RequestID{Session: 1000, Seq: i + 1}
 				h.Asked(0, 1, bench.Request{Command: protocols.Command{ID: id, Op: kv.Get, Key: 1}, Mode: protocols.ReadIndex})
 			}
-			tapeOn(h, c.tape)
+			parseHistoryInto(h, c.tape)
 			if got, v := h.Check(nil); got != c.want {
 				t.Errorf("%v, %v; want %v", got, v, c.want)
 			}
 			h.Reset()
-			tapeOn(h, words)
+			parseHistoryInto(h, words)
 			if got, v := h.Check(nil); got != Linearizable {
 				t.Errorf("the next trial: %v, %v", got, v)
 			}
@@ -148,14 +152,14 @@ func TestHistoriesEndWhenMemoryIsUsedUp(t *testing.T) {
 	}
 }
 
-// Porcupine searches for an order, and knows nothing of versions but that each write
-// makes the next one. Some writes have the same value.
+// Porcupine searches for an order. Its model knows only that each write creates the next version. Some writes
+// have the same value.
 func TestPorcupineAgrees(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	var seen [2]int
 	for range 20_000 {
-		text := randomTape(rng)
-		h := tape(text)
+		text := randomHistoryText(rng)
+		h := parseHistory(text)
 		got, _ := h.Check(nil)
 		var plain []porcupine.Operation
 		for i := range h.ops {
@@ -167,7 +171,8 @@ func TestPorcupineAgrees(t *testing.T) {
 		if porcupine.CheckOperations(register, plain) {
 			want = Linearizable
 		}
-		if seen[want]++; got != want {
+		seen[want]++
+		if got != want {
 			t.Fatalf("%s: %v; porcupine finds it %v", text, got, want)
 		}
 	}
@@ -176,7 +181,7 @@ func TestPorcupineAgrees(t *testing.T) {
 	}
 }
 
-// register is one key for porcupine.
+// register is porcupine's model of one key.
 var register = porcupine.Model{
 	Init: func() any { return outcome{} },
 	Step: func(state, input, _ any) (bool, any) {
@@ -188,8 +193,8 @@ var register = porcupine.Model{
 	},
 }
 
-// randomTape returns some writes and reads. Their answers are mostly plausible.
-func randomTape(rng *rand.Rand) string {
+// randomHistoryText returns some writes and reads for parseHistory. Most of their replies are plausible.
+func randomHistoryText(rng *rand.Rand) string {
 	var words, open []string
 	values := []int{0} // by version
 	for writes, reads := 1+rng.IntN(7), rng.IntN(7); writes+reads+len(open) > 0; {
@@ -225,9 +230,9 @@ func randomTape(rng *rand.Rand) string {
 	return strings.Join(words, " ")
 }
 
-// A life is a random linearizable history, like those of the swarm: clients of
-// which some go on before they have an answer, writes that nobody acknowledges.
-type life struct {
+// A randomHistory is a random linearizable history, like those of the swarm. Some clients continue without
+// waiting for a reply, and some writes are never acknowledged.
+type randomHistory struct {
 	happened map[protocols.RequestID]bool
 	asked    map[protocols.RequestID]*bench.Request
 	values   [][]uint64 // by key and version
@@ -240,12 +245,12 @@ type step struct {
 	told *bench.Reply
 }
 
-func newLife(seed uint64, keys uint32, writes, reads int, unknown float64) *life {
+func newRandomHistory(seed uint64, keys uint32, writes, reads int, unknown float64) *randomHistory {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	within := func(least, most int) protocols.Time {
 		return protocols.Time(least+rng.IntN(most-least)) * 1_000_000
 	}
-	l := &life{happened: map[protocols.RequestID]bool{}, asked: map[protocols.RequestID]*bench.Request{}, values: make([][]uint64, keys)}
+	l := &randomHistory{happened: map[protocols.RequestID]bool{}, asked: map[protocols.RequestID]*bench.Request{}, values: make([][]uint64, keys)}
 	type effect struct {
 		at    protocols.Time
 		told  *bench.Reply
@@ -291,7 +296,7 @@ func newLife(seed uint64, keys uint32, writes, reads int, unknown float64) *life
 	return l
 }
 
-func (l *life) record(h *History) {
+func (l *randomHistory) record(h *History) {
 	h.Reset()
 	for _, s := range l.steps {
 		if s.ask != nil {
@@ -303,7 +308,7 @@ func (l *life) record(h *History) {
 }
 
 // staleRead makes a read in the middle miss a write that had been acknowledged before.
-func (l *life) staleRead() {
+func (l *randomHistory) staleRead() {
 	acked := make([]uint64, len(l.values)) // by key: the latest version
 	stale := map[protocols.RequestID]uint64{}
 	for i, s := range l.steps {
@@ -324,8 +329,8 @@ func (l *life) staleRead() {
 	}
 }
 
-// lostWrite undoes an acknowledged write in the middle: the next one makes its version again.
-func (l *life) lostWrite() {
+// lostWrite undoes an acknowledged write in the middle, so the next write creates the same version again.
+func (l *randomHistory) lostWrite() {
 	for i := len(l.steps) / 2; ; i++ {
 		lost := l.steps[i].told
 		if lost == nil || l.asked[lost.ID].Op != kv.Put {
@@ -344,8 +349,8 @@ func (l *life) lostWrite() {
 	}
 }
 
-// Right histories and wrong ones are judged, of any length, with every tenth outcome
-// unknown. The time grows with the length.
+// Check handles correct and incorrect histories of any length, with every tenth outcome unknown. Its running
+// time grows about linearly.
 func TestLongHistoriesAreJudged(t *testing.T) {
 	h := NewHistory()
 	shortest := map[int]time.Duration{}
@@ -363,9 +368,9 @@ func TestLongHistoriesAreJudged(t *testing.T) {
 			}
 			for _, plant := range []struct {
 				fault string
-				in    func(*life)
-			}{{"a stale read", (*life).staleRead}, {"a lost write", (*life).lostWrite}} {
-				l := newLife(seed, 1+uint32(seed)%8, requests*2/3, requests/3, 0.1)
+				in    func(*randomHistory)
+			}{{"a stale read", (*randomHistory).staleRead}, {"a lost write", (*randomHistory).lostWrite}} {
+				l := newRandomHistory(seed, 1+uint32(seed)%8, requests*2/3, requests/3, 0.1)
 				happened := func(id protocols.RequestID) bool { return l.happened[id] }
 				l.record(h)
 				judge("no fault", Linearizable, happened)
@@ -378,16 +383,16 @@ func TestLongHistoriesAreJudged(t *testing.T) {
 		}
 	}
 	t.Logf("shortest time by requests: %v", shortest)
-	if shortest[100_000] > 5000*shortest[1000] { // it is about 200; the rest is for a busy machine
+	if shortest[100_000] > 5000*shortest[1000] { // the ratio is about 200; the margin allows for a busy machine
 		t.Errorf("100 times the requests take more than 5000 times as long")
 	}
 }
 
-// One op is the history of one run, recorded or judged.
+// One op records or checks the history of one run.
 func BenchmarkHistory(b *testing.B) {
 	for _, requests := range []int{1000, 10_000, 100_000, 1_000_000} {
 		h := NewHistory()
-		l := newLife(1, 5, requests*2/3, requests/3, 0.1)
+		l := newRandomHistory(1, 5, requests*2/3, requests/3, 0.1)
 		perRequest := func(b *testing.B) {
 			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*requests), "ns/request")
 		}

@@ -10,7 +10,7 @@ import (
 	"raftzab/protocols"
 )
 
-// Names of what Liveness demands, as README.md explains them.
+// Names of the liveness checks. README.md explains them.
 const (
 	LeaderElected      = "LeaderElected"
 	LeaderKept         = "LeaderKept"
@@ -18,91 +18,91 @@ const (
 	CaughtUp           = "CaughtUp"
 )
 
-// Demands says what a service must achieve while faults strike, and under which
-// conditions. README.md says how the swarm derives the times from its settings.
+// Demands specifies the progress that a service must make during faults, and the conditions under which it
+// must do so. README.md explains how the swarm derives the time limits from its settings.
 type Demands struct {
 	Voters, Nodes int
 
-	// The conditions. A server whose disk or links are worse, or whose clock drifts, can
-	// prevent progress, so nothing is demanded while it has connections.
-	Delay, Fsync protocols.Time // at most
-	Bandwidth    float64        // at least, in bits per second; 0: no limit
+	// Delay, Fsync and Bandwidth are the conditions. A server with a worse disk, worse links or a drifting
+	// clock can prevent progress. No progress is required while such a server is connected.
+	Delay, Fsync protocols.Time // upper limits
+	Bandwidth    float64        // lower limit in bits per second; 0 means unlimited links
 
-	Elect  protocols.Time // a leader is elected, once the conditions hold
-	Detect protocols.Time // for Elect, longer after a fault of which no server is informed
-	Late   protocols.Time // how late packets may be that were lost again and again
-	GiveUp protocols.Time // for Elect, longer if a leader waits for followers that have given it up: initLimit in Zab
-	Settle protocols.Time // a disturbance can depose a leader for so long
-	Answer protocols.Time // a leader acknowledges a write
-	Join   protocols.Time // a server that has got its connections back has caught up
-	Owed   float64        // for Join, longer by this share of the time without them
-	Lag    protocols.Time // and then it applies what was committed
+	Elect  protocols.Time // time to elect a leader once the conditions hold
+	Detect protocols.Time // added to Elect after a fault of which no server is notified
+	Late   protocols.Time // maximum delay of a packet that was lost repeatedly
+	GiveUp protocols.Time // extra time while a leader waits for followers that left (Zab's initLimit)
+	Settle protocols.Time // time during which a disturbance may still depose a leader
+	Answer protocols.Time // time for a leader to acknowledge a write
+	Join   protocols.Time // time for a reconnected server to catch up
+	Owed   float64        // fraction of a server's disconnected time that is added to Join
+	Lag    protocols.Time // time for an up-to-date server to apply a committed entry
 
-	Keep   bool // a leader keeps its office
-	Stable bool // even if other servers come back: PreVote, or Zab
+	Keep   bool // a leader must remain leader
+	Stable bool // Keep also applies when other servers rejoin (PreVote or Zab)
 }
 
-// Liveness checks that a service makes progress while faults strike. It gets each
-// fault, so it can compute which servers form a connected majority: voters and others that
-// run, reach each other within the conditions, and are isolated from all other servers.
+// Liveness checks that a service makes progress during faults. It receives each fault, so it can compute the
+// connected majority. This is a group of running servers that includes a majority of the voters. Its members
+// reach each other within the conditions, and are isolated from all other servers.
 //
-// It looks at the servers' Status from time to time, so it sees no more than a client.
+// Liveness polls the servers' Status, so it sees no more than a client does.
 type Liveness struct {
 	Demands
 	first *Violation
 
-	up, paused, failing, slow, drifting set
-	open, good                          []set // by node: the servers that receive its messages; good: those that receive them in time
+	up, paused, failing, slow, drifting nodeSet
+	open, good                          []nodeSet // per sender: the servers that its messages reach (good: in time)
 
-	inside    set  // the connected majority; 0: there is none
-	unfit     bool // it is a single voter, and the conditions do not hold: it must only keep its office
-	joined    []protocols.Time
-	left      []protocols.Time // and was up to date until then
-	changed   protocols.Time   // when it last did
-	silent    protocols.Time   // the last fault of which no server is informed
-	lossy     bool             // a fault has had links lose packets
-	relinked  protocols.Time   // the last fault of links after that
-	disturbed protocols.Time   // what can depose a leader
+	members       nodeSet // the connected majority; 0 if there is none
+	degraded      bool    // a single voter runs outside the conditions; only LeaderKept applies
+	joined        []protocols.Time
+	left          []protocols.Time // when each server last left the majority while up to date
+	changed       protocols.Time   // when members last changed
+	silentFaultAt protocols.Time   // time of the last fault of which no server is notified
+	lossy         bool             // a fault has caused packet loss
+	linkFaultAt   protocols.Time   // time of the last link fault since lossy was set
+	disturbed     protocols.Time   // time of the last event that can depose a leader
 
-	promised []uint64 // Zab: acceptedEpoch by server
+	promised []uint64 // Zab: acceptedEpoch of each server
 
-	leader  protocols.NodeID // in office; 0: none is known
-	epoch   uint64
-	adopted protocols.Time // when it was first seen
-	lost    protocols.Time // when the one before was no longer seen
-	settled protocols.Time // since then a majority has caught up; -1: it has not
+	leader       protocols.NodeID // current leader; 0 if none is known
+	epoch        uint64
+	leaderSince  protocols.Time // when the current leader was first seen
+	leaderLostAt protocols.Time // when the previous leader was found to have stepped down
+	caughtUpAt   protocols.Time // since when a majority has been up to date; -1 if it is not
 
-	offered protocols.Time // a write was submitted then, and none has been acknowledged since; 0: none
+	submittedAt protocols.Time // submission time of a write with no acknowledgement since; 0 if none
 
-	sampled  protocols.Time // the state then had reached
+	sampled  protocols.Time // when sample was taken from the leader's committed position
 	sample   protocols.EntryID
 	sampling bool
 }
 
-// A set has a bit for each server.
-type set uint32
+// A nodeSet is a bit set of servers.
+type nodeSet uint32
 
-func only(id protocols.NodeID) set         { return 1 << id }
-func (s set) has(id protocols.NodeID) bool { return s&only(id) != 0 }
-func (s set) count() int                   { return bits.OnesCount32(uint32(s)) }
-func (s set) next() (id protocols.NodeID, _ set) {
+func setOf(id protocols.NodeID) nodeSet        { return 1 << id }
+func (s nodeSet) has(id protocols.NodeID) bool { return s&setOf(id) != 0 }
+func (s nodeSet) count() int                   { return bits.OnesCount32(uint32(s)) }
+func (s nodeSet) next() (id protocols.NodeID, _ nodeSet) {
 	return protocols.NodeID(bits.TrailingZeros32(uint32(s))), s & (s - 1)
 }
 
-// NewLiveness returns the checks of one trial. There may be 31 servers.
+// NewLiveness returns the checks for one trial. It supports up to 31 servers.
 func NewLiveness(d Demands) *Liveness {
-	l := &Liveness{Demands: d, open: make([]set, d.Nodes+1), good: make([]set, d.Nodes+1), joined: make([]protocols.Time, d.Nodes+1), left: make([]protocols.Time, d.Nodes+1), promised: make([]uint64, d.Nodes+1), settled: -1}
+	l := &Liveness{Demands: d, open: make([]nodeSet, d.Nodes+1), good: make([]nodeSet, d.Nodes+1), joined: make([]protocols.Time, d.Nodes+1), left: make([]protocols.Time, d.Nodes+1), promised: make([]uint64, d.Nodes+1), caughtUpAt: -1}
 	for id := range l.open {
 		l.open[id], l.good[id] = l.all(), l.all()
 	}
 	return l
 }
 
-func (l *Liveness) all() set    { return 1<<(l.Nodes+1) - 2 }
-func (l *Liveness) voters() set { return 1<<(l.Voters+1) - 2 }
+func (l *Liveness) all() nodeSet    { return 1<<(l.Nodes+1) - 2 }
+func (l *Liveness) voters() nodeSet { return 1<<(l.Voters+1) - 2 }
 
-// majority reports whether most voters are in s.
-func (l *Liveness) majority(s set) bool { return (s & l.voters()).count() > l.Voters/2 }
+// majority reports whether s contains a majority of the voters.
+func (l *Liveness) majority(s nodeSet) bool { return (s & l.voters()).count() > l.Voters/2 }
 
 // Violation returns the first violation, or nil.
 func (l *Liveness) Violation() *Violation { return l.first }
@@ -115,29 +115,29 @@ func (l *Liveness) fail(demand string, now protocols.Time, id protocols.NodeID, 
 	}
 }
 
-// Booted is called when a server begins a life.
+// Booted records that a server has started.
 func (l *Liveness) Booted(now protocols.Time, id protocols.NodeID) {
-	if l.up.has(id) { // no fault has ended its life, so its disk has
-		l.failing &^= only(id)
+	if l.up.has(id) { // no fault stopped the server, so its disk has failed
+		l.failing &^= setOf(id)
 	}
-	l.up |= only(id)
-	l.connect(now)
+	l.up |= setOf(id)
+	l.updateMajority(now)
 }
 
-// Promised is called when a server of Zab accepts an epoch. If it is above that of the
-// leader, the leader rejects the server until the next election.
+// Promised records that a Zab server has accepted an epoch. A leader with a lower epoch rejects the server
+// until the next election.
 func (l *Liveness) Promised(id protocols.NodeID, epoch uint64) { l.promised[id] = epoch }
 
-// rejected reports whether a leader of Zab rejects a server.
+// rejected reports whether the Zab leader rejects server id.
 func (l *Liveness) rejected(id protocols.NodeID) bool {
 	return l.leader != 0 && l.promised[id] > l.epoch
 }
 
-// Struck is called after each fault.
+// Struck records a fault. The caller calls it after injecting f.
 func (l *Liveness) Struck(now protocols.Time, f *fault.Fault, v fault.View) {
-	var nodes set
+	var nodes nodeSet
 	for _, id := range f.Nodes {
-		nodes |= only(id)
+		nodes |= setOf(id)
 	}
 	switch f.Kind {
 	case fault.Crash, fault.PowerOff:
@@ -149,12 +149,12 @@ func (l *Liveness) Struck(now protocols.Time, f *fault.Fault, v fault.View) {
 		l.paused &^= nodes
 	case fault.Partition:
 		for a := range l.open[1:] {
-			l.open[a+1] = only(protocols.NodeID(a + 1))
+			l.open[a+1] = setOf(protocols.NodeID(a + 1))
 		}
 		for _, group := range f.Groups {
-			var s set
+			var s nodeSet
 			for _, id := range group {
-				s |= only(id)
+				s |= setOf(id)
 			}
 			for _, id := range group {
 				l.open[id] |= s
@@ -163,7 +163,7 @@ func (l *Liveness) Struck(now protocols.Time, f *fault.Fault, v fault.View) {
 	case fault.Isolate:
 		for a := range l.open[1:] {
 			if id := protocols.NodeID(a + 1); nodes.has(id) {
-				l.open[id] = only(id)
+				l.open[id] = setOf(id)
 			} else {
 				l.open[id] &^= nodes
 			}
@@ -174,18 +174,19 @@ func (l *Liveness) Struck(now protocols.Time, f *fault.Fault, v fault.View) {
 				l.open[a+1] = l.all()
 			}
 		}
-		each(f, l.open, true)
+		setLinks(f, l.open, true)
 	case fault.Cut:
-		each(f, l.open, false)
+		setLinks(f, l.open, false)
 	case fault.Link:
-		if l.lossy = l.lossy || f.Loss > 0; l.lossy {
-			l.relinked = now
+		l.lossy = l.lossy || f.Loss > 0
+		if l.lossy {
+			l.linkFaultAt = now
 		}
-		each(f, l.good, f.Back || within(f.Delay, l.Delay) && f.Loss == 0 && f.Reorder == 0 && (f.Bandwidth == 0 || l.Bandwidth > 0 && f.Bandwidth >= l.Bandwidth))
+		setLinks(f, l.good, f.Back || within(f.Delay, l.Delay) && f.Loss == 0 && f.Reorder == 0 && (f.Bandwidth == 0 || l.Bandwidth > 0 && f.Bandwidth >= l.Bandwidth))
 	case fault.Disk:
 		switch {
 		case f.Fail:
-			l.failing |= nodes // until it fails, which may be in a later life
+			l.failing |= nodes // until the disk fails, which may happen after a restart
 		case f.Back:
 			l.slow &^= nodes
 			l.failing &^= nodes
@@ -207,13 +208,13 @@ func (l *Liveness) Struck(now protocols.Time, f *fault.Fault, v fault.View) {
 		l.disturbed = now
 	}
 	if f.Kind != fault.Crash && f.Kind != fault.Restart {
-		l.silent = now
+		l.silentFaultAt = now
 	}
-	l.connect(now)
-	if l.offered != 0 {
-		l.offered = now
+	l.updateMajority(now)
+	if l.submittedAt != 0 {
+		l.submittedAt = now
 	}
-	if s := l.inside; l.leader != 0 { // a server that comes back with a later term deposes the leader
+	if s := l.members; l.leader != 0 { // a server that rejoins with a later term deposes the leader
 		for s != 0 {
 			var id protocols.NodeID
 			id, s = s.next()
@@ -224,37 +225,39 @@ func (l *Liveness) Struck(now protocols.Time, f *fault.Fault, v fault.View) {
 	}
 }
 
-// within reports whether a distribution never exceeds a time.
+// within reports whether no value of d exceeds most.
 func within(d random.Distribution, most protocols.Time) bool {
 	x, ok := d.Most()
 	return ok && x <= most
 }
 
-// each opens or closes every pair of From and To.
-func each(f *fault.Fault, links []set, open bool) {
+// setLinks opens or closes the link from each node in f.From to each node in f.To.
+func setLinks(f *fault.Fault, links []nodeSet, open bool) {
 	for _, a := range f.From {
 		for _, b := range f.To {
 			if a == b {
 				continue
 			}
-			if links[a] &^= only(b); open {
-				links[a] |= only(b)
+			links[a] &^= setOf(b)
+			if open {
+				links[a] |= setOf(b)
 			}
 		}
 	}
 }
 
-// connect finds the connected majority anew.
-func (l *Liveness) connect(now protocols.Time) {
-	is := l.connected()
-	if l.unfit = is == 0 && l.Voters == 1; l.unfit { // nobody can depose it
-		is = l.up &^ l.failing & only(1)
+// updateMajority recomputes the connected majority.
+func (l *Liveness) updateMajority(now protocols.Time) {
+	is := l.connectedMajority()
+	l.degraded = is == 0 && l.Voters == 1
+	if l.degraded { // no other server can depose a single voter
+		is = l.up &^ l.failing & setOf(1)
 	}
-	was := l.inside
+	was := l.members
 	if is == was {
 		return
 	}
-	l.inside, l.changed = is, now
+	l.members, l.changed = is, now
 	if was == 0 || !l.Stable && l.Voters > 1 {
 		l.disturbed = now
 	}
@@ -266,56 +269,60 @@ func (l *Liveness) connect(now protocols.Time) {
 	for s := was &^ is; s != 0; {
 		var id protocols.NodeID
 		id, s = s.next()
-		if now-l.joined[id] >= l.join(id) { // or it still lacks what it missed before
+		if now-l.joined[id] >= l.joinTimeout(id) { // otherwise the server still lacks entries from an earlier absence
 			l.left[id] = now
 		}
 	}
 	if l.leader != 0 && !is.has(l.leader) {
 		l.leader = 0
 	}
-	l.offered = 0
-	if l.settled = -1; l.majority(l.upToDate(now)) {
-		l.settled = now
+	l.submittedAt = 0
+	l.caughtUpAt = -1
+	if l.majority(l.upToDate(now)) {
+		l.caughtUpAt = now
 	} else {
-		l.disturbed = now // the leader may lose those that follow it
+		l.disturbed = now // the leader may lose its followers
 	}
 	l.sampling = false
 }
 
-// upToDate returns the connected servers that have had the time to catch up.
-func (l *Liveness) upToDate(now protocols.Time) (s set) {
-	for rest := l.inside; rest != 0; {
+// upToDate returns the connected servers that have had enough time to catch up.
+func (l *Liveness) upToDate(now protocols.Time) (s nodeSet) {
+	for rest := l.members; rest != 0; {
 		var id protocols.NodeID
-		if id, rest = rest.next(); now-l.joined[id] >= l.join(id) && !l.rejected(id) {
-			s |= only(id)
+		id, rest = rest.next()
+		if now-l.joined[id] >= l.joinTimeout(id) && !l.rejected(id) {
+			s |= setOf(id)
 		}
 	}
 	return s
 }
 
-// join returns how long a server may take to catch up.
-func (l *Liveness) join(id protocols.NodeID) protocols.Time {
+// joinTimeout returns how long server id may take to catch up.
+func (l *Liveness) joinTimeout(id protocols.NodeID) protocols.Time {
 	return l.Join + protocols.Time(l.Owed*float64(l.joined[id]-l.left[id]))
 }
 
-func (l *Liveness) connected() set {
+func (l *Liveness) connectedMajority() nodeSet {
 	alive := l.up &^ l.paused
 	for from := alive & l.voters(); from != 0; {
 		var start protocols.NodeID
 		start, from = from.next()
-		group := only(start)
+		group := setOf(start)
 		for todo := group; todo != 0; {
 			var a protocols.NodeID
 			a, todo = todo.next()
 			for rest := alive &^ group; rest != 0; {
 				var b protocols.NodeID
-				if b, rest = rest.next(); l.open[a].has(b) || l.open[b].has(a) {
-					group |= only(b)
-					todo |= only(b)
+				b, rest = rest.next()
+				if l.open[a].has(b) || l.open[b].has(a) {
+					group |= setOf(b)
+					todo |= setOf(b)
 				}
 			}
 		}
-		if from &^= group; !l.majority(group) {
+		from &^= group
+		if !l.majority(group) {
 			continue
 		}
 		if group&(l.slow|l.failing|l.drifting) != 0 {
@@ -323,7 +330,8 @@ func (l *Liveness) connected() set {
 		}
 		for s := group; s != 0; {
 			var a protocols.NodeID
-			if a, s = s.next(); group&^(l.open[a]&l.good[a]) != 0 {
+			a, s = s.next()
+			if group&^(l.open[a]&l.good[a]) != 0 {
 				return 0
 			}
 		}
@@ -332,100 +340,101 @@ func (l *Liveness) connected() set {
 	return 0
 }
 
-// Asked is called when a client submits a request to a server.
+// Asked records that a client submits a request to a server.
 func (l *Liveness) Asked(now protocols.Time, to protocols.NodeID, r *bench.Request) {
-	if r.Op != kv.Get && l.offered == 0 && l.leader != 0 && l.inside.has(to) && now-l.joined[to] >= l.join(to) {
-		l.offered = now
+	if r.Op != kv.Get && l.submittedAt == 0 && l.leader != 0 && l.members.has(to) && now-l.joined[to] >= l.joinTimeout(to) {
+		l.submittedAt = now
 	}
 }
 
-// Acknowledged is called with each answer to a write. A server that names the leader has
-// done what it can.
+// Acknowledged records the reply to a write. A refusal that names the leader also counts as progress.
 func (l *Liveness) Acknowledged(r *bench.Reply) {
 	if r.Outcome == bench.OK || r.Outcome == bench.Refused && r.Leader != protocols.None {
-		l.offered = 0
+		l.submittedAt = 0
 	}
 }
 
-// Look compares the servers' state with the demands.
+// Look polls the servers and checks their state against the demands.
 func (l *Liveness) Look(now protocols.Time, v fault.View) {
-	if l.inside == 0 || l.first != nil || l.lossy && now-l.relinked < l.Late {
+	if l.members == 0 || l.first != nil || l.lossy && now-l.linkFaultAt < l.Late {
 		return
 	}
 	if l.paused.has(l.leader) {
 		return
 	}
-	if l.office(now, v); l.unfit {
+	l.checkLeader(now, v)
+	if l.degraded {
 		return
 	}
 	changed := l.changed
-	if l.silent > 0 {
-		changed = max(changed, l.silent+l.Detect)
+	if l.silentFaultAt > 0 {
+		changed = max(changed, l.silentFaultAt+l.Detect)
 	}
-	if due := max(changed, l.lost) + l.Elect; l.leader == 0 && now > due && (now > due+l.GiveUp || !l.abandoned(v)) {
-		l.fail(LeaderElected, now, 0, "there has been no leader since %v, although servers %v have been a connected majority since %v", clock(l.lost), l.inside.list(), clock(l.changed))
+	if due := max(changed, l.leaderLostAt) + l.Elect; l.leader == 0 && now > due && (now > due+l.GiveUp || !l.abandoned(v)) {
+		l.fail(LeaderElected, now, 0, "there has been no leader since %v, although servers %v have been a connected majority since %v", duration(l.leaderLostAt), l.members.list(), duration(l.changed))
 	}
-	if l.settled < 0 && l.majority(l.upToDate(now)) {
-		l.settled = now
+	if l.caughtUpAt < 0 && l.majority(l.upToDate(now)) {
+		l.caughtUpAt = now
 	}
-	if l.offered != 0 && l.settled >= 0 {
-		if waits := now - max(l.offered, l.settled); waits > l.Answer && (waits > l.Answer+l.GiveUp || !l.abandoned(v)) {
+	if l.submittedAt != 0 && l.caughtUpAt >= 0 {
+		if waits := now - max(l.submittedAt, l.caughtUpAt); waits > l.Answer && (waits > l.Answer+l.GiveUp || !l.abandoned(v)) {
 			l.fail(WritesAcknowledged, now, l.leader, "it leads, and no write has been acknowledged since %v, when one was submitted; servers %v have been a connected majority since %v",
-				clock(l.offered), l.inside.list(), clock(l.changed))
+				duration(l.submittedAt), l.members.list(), duration(l.changed))
 		}
 	}
-	l.follow(now, v)
+	l.checkCaughtUp(now, v)
 }
 
-// abandoned reports whether a server waits to lead a majority that does not follow it.
+// abandoned reports whether some server acts as leader although no majority follows it.
 func (l *Liveness) abandoned(v fault.View) bool {
-	for s := l.inside & l.voters(); s != 0; {
+	for s := l.members & l.voters(); s != 0; {
 		var id protocols.NodeID
 		id, s = s.next()
 		if st, ok := v.Status(id); !ok || st.Role != protocols.Leader {
 			continue
 		}
-		var followers set
-		for rest := l.inside; rest != 0; {
+		var followers nodeSet
+		for rest := l.members; rest != 0; {
 			var other protocols.NodeID
 			other, rest = rest.next()
 			if st, ok := v.Status(other); ok && st.Leader == id {
-				followers |= only(other)
+				followers |= setOf(other)
 			}
 		}
-		if !l.majority(followers | only(id)) {
+		if !l.majority(followers | setOf(id)) {
 			return true
 		}
 	}
 	return false
 }
 
-// office checks that the leader still leads.
-func (l *Liveness) office(now protocols.Time, v fault.View) {
+// checkLeader checks that the known leader still leads. If there is no such leader, it looks for a new one.
+func (l *Liveness) checkLeader(now protocols.Time, v fault.View) {
 	if l.leader != 0 {
 		st, ok := v.Status(l.leader)
 		if ok && st.Role == protocols.Leader && st.Epoch == l.epoch {
 			return
 		}
-		if calm := now - l.disturbed; l.Keep && calm > l.Settle && (now-l.adopted > l.Settle || calm > l.Elect) {
+		if calm := now - l.disturbed; l.Keep && calm > l.Settle && (now-l.leaderSince > l.Settle || calm > l.Elect) {
 			l.fail(LeaderKept, now, l.leader, "it has lost the leadership of epoch %d, which it had had since %v; since %v nothing has happened that can depose it",
-				l.epoch, clock(l.adopted), clock(l.disturbed))
+				l.epoch, duration(l.leaderSince), duration(l.disturbed))
 		}
-		l.leader, l.lost, l.offered = 0, now, 0
+		l.leader, l.leaderLostAt, l.submittedAt = 0, now, 0
 	}
 	l.epoch = 0
-	for s := l.inside & l.voters(); s != 0; {
+	for s := l.members & l.voters(); s != 0; {
 		var id protocols.NodeID
 		id, s = s.next()
 		if st, ok := v.Status(id); ok && st.Role == protocols.Leader && st.Active && st.Epoch > l.epoch {
-			l.leader, l.epoch, l.adopted, l.offered = id, st.Epoch, now, 0
-			l.disturbed = max(l.disturbed, l.joined[id]) // if it was away, the others may have begun to replace it
+			l.leader, l.epoch, l.leaderSince, l.submittedAt = id, st.Epoch, now, 0
+			l.disturbed = max(l.disturbed, l.joined[id]) // the others may have begun to replace a leader that was away
 		}
 	}
 }
 
-// follow takes samples of how far the leader has got, and compares the others with them.
-func (l *Liveness) follow(now protocols.Time, v fault.View) {
+// checkCaughtUp samples the leader's committed position. It checks that the other servers reach the sample
+// within Lag.
+func (l *Liveness) checkCaughtUp(now protocols.Time, v fault.View) {
 	if l.leader == 0 {
 		l.sampling = false
 		return
@@ -440,20 +449,20 @@ func (l *Liveness) follow(now protocols.Time, v fault.View) {
 		return
 	}
 	l.sampling = false
-	for s := l.inside; s != 0; {
+	for s := l.members; s != 0; {
 		var id protocols.NodeID
 		id, s = s.next()
-		if l.sampled-max(l.joined[id], l.adopted) < l.join(id) || l.rejected(id) {
+		if l.sampled-max(l.joined[id], l.leaderSince) < l.joinTimeout(id) || l.rejected(id) {
 			continue
 		}
 		if st, ok := v.Status(id); ok && st.Committed.Less(l.sample) && st.Epoch <= l.epoch {
 			l.fail(CaughtUp, now, id, "it has applied entries up to %v, and the leader %d had committed %v at %v; it has had its connections since %v",
-				st.Committed, l.leader, l.sample, clock(l.sampled), clock(l.joined[id]))
+				st.Committed, l.leader, l.sample, duration(l.sampled), duration(l.joined[id]))
 		}
 	}
 }
 
-func (s set) list() (ids []protocols.NodeID) {
+func (s nodeSet) list() (ids []protocols.NodeID) {
 	for s != 0 {
 		var id protocols.NodeID
 		id, s = s.next()

@@ -13,20 +13,20 @@ import (
 
 const tick = protocols.Time(10_000_000)
 
-// A service is what servers say of themselves, as a test wants it.
+// A service is a fake cluster whose Status the test controls.
 type service struct {
 	t *testing.T
 	*Liveness
 	now    protocols.Time
 	status []protocols.Status
-	silent []bool // they do not answer
+	silent []bool // servers that do not reply to Status
 }
 
 func (s *service) Status(id protocols.NodeID) (protocols.Status, bool) {
 	return s.status[id], !s.silent[id]
 }
 
-// serve starts so many voters, of which 1 leads. All times are demanded in ticks.
+// serve starts a service in which server 1 leads. All demands are multiples of tick.
 func serve(t *testing.T, voters int, edit func(*Demands)) *service {
 	d := Demands{Voters: voters, Nodes: voters, Delay: tick, Fsync: tick, Bandwidth: 1e6, Elect: 50 * tick, Detect: 20 * tick, Settle: 10 * tick,
 		Answer: 5 * tick, Join: 20 * tick, Lag: 5 * tick, Keep: true, Stable: true}
@@ -44,13 +44,14 @@ func serve(t *testing.T, voters int, edit func(*Demands)) *service {
 func (s *service) lead(id protocols.NodeID, epoch uint64) {
 	for i := range s.status {
 		st := &s.status[i]
-		if st.Role, st.Active, st.Leader, st.Epoch = protocols.Follower, id != 0, id, epoch; protocols.NodeID(i) == id {
+		st.Role, st.Active, st.Leader, st.Epoch = protocols.Follower, id != 0, id, epoch
+		if protocols.NodeID(i) == id {
 			st.Role = protocols.Leader
 		}
 	}
 }
 
-// wait looks at the service each tick, while it commits an entry a tick.
+// wait polls the service once per tick. The service commits one entry per tick.
 func (s *service) wait(ticks int, write bool) {
 	for range ticks {
 		s.now += tick
@@ -66,7 +67,7 @@ func (s *service) wait(ticks int, write bool) {
 	}
 }
 
-func (s *service) strike(f fault.Fault) { s.Struck(s.now, &f, s) }
+func (s *service) inject(f fault.Fault) { s.Struck(s.now, &f, s) }
 
 func (s *service) finds(demand string) {
 	s.t.Helper()
@@ -88,7 +89,7 @@ func TestAHealthyServiceMeetsAllDemands(t *testing.T) {
 	s.finds("")
 }
 
-func TestALeaderKeepsItsOffice(t *testing.T) {
+func TestALeaderRemainsLeader(t *testing.T) {
 	slow := fault.Fault{Kind: fault.Disk, Nodes: []protocols.NodeID{2}, Fsync: random.Always(2 * tick)}
 	for name, c := range map[string]struct {
 		edit   func(*Demands)
@@ -100,15 +101,15 @@ func TestALeaderKeepsItsOffice(t *testing.T) {
 		"a follower restarts, without PreVote":    {func(d *Demands) { d.Stable = false }, func(s *service) { s.restart(2) }, ""},
 		"a follower comes back with a later term": {nil, func(s *service) { s.status[2].Epoch = 9; s.restart(2) }, ""},
 		"it was away when others began to replace it": {nil, func(s *service) {
-			s.strike(fault.Fault{Kind: fault.Isolate, Nodes: []protocols.NodeID{1}})
+			s.inject(fault.Fault{Kind: fault.Isolate, Nodes: []protocols.NodeID{1}})
 			s.wait(30, false)
-			s.strike(fault.Fault{Kind: fault.Heal})
+			s.inject(fault.Fault{Kind: fault.Heal})
 			s.wait(1, false)
 		}, ""},
-		"it pauses":                    {nil, func(s *service) { s.strike(fault.Fault{Kind: fault.Pause, Nodes: []protocols.NodeID{1}}) }, ""},
-		"it was told to hand over":     {nil, func(s *service) { s.strike(fault.Fault{Kind: fault.Transfer, Nodes: []protocols.NodeID{2}}) }, ""},
-		"a disk is too slow":           {nil, func(s *service) { s.strike(slow) }, ""},
-		"a disk is as slow as allowed": {nil, func(s *service) { f := slow; f.Fsync = random.Always(tick); s.strike(f) }, LeaderKept},
+		"it pauses":                    {nil, func(s *service) { s.inject(fault.Fault{Kind: fault.Pause, Nodes: []protocols.NodeID{1}}) }, ""},
+		"it was told to hand over":     {nil, func(s *service) { s.inject(fault.Fault{Kind: fault.Transfer, Nodes: []protocols.NodeID{2}}) }, ""},
+		"a disk is too slow":           {nil, func(s *service) { s.inject(slow) }, ""},
+		"a disk is as slow as allowed": {nil, func(s *service) { f := slow; f.Fsync = random.Always(tick); s.inject(f) }, LeaderKept},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := serve(t, 3, c.edit)
@@ -122,24 +123,24 @@ func TestALeaderKeepsItsOffice(t *testing.T) {
 }
 
 func (s *service) restart(id protocols.NodeID) {
-	s.strike(fault.Fault{Kind: fault.Crash, Nodes: []protocols.NodeID{id}})
+	s.inject(fault.Fault{Kind: fault.Crash, Nodes: []protocols.NodeID{id}})
 	s.wait(30, false)
 	s.Booted(s.now, id)
-	s.strike(fault.Fault{Kind: fault.Restart, Nodes: []protocols.NodeID{id}})
+	s.inject(fault.Fault{Kind: fault.Restart, Nodes: []protocols.NodeID{id}})
 }
 
-// Nobody can depose a single voter, not even while it pauses or its disk is slow.
-func TestASingleVoterKeepsItsOffice(t *testing.T) {
+// A single voter cannot be deposed, even while it is paused or its disk is slow.
+func TestASingleVoterRemainsLeader(t *testing.T) {
 	one := []protocols.NodeID{1}
 	s := serve(t, 1, func(d *Demands) { d.Stable = false })
 	s.wait(30, false)
-	s.strike(fault.Fault{Kind: fault.Pause, Nodes: one})
+	s.inject(fault.Fault{Kind: fault.Pause, Nodes: one})
 	s.silent[1] = true
 	s.wait(50, false)
 	s.silent[1] = false
-	s.strike(fault.Fault{Kind: fault.Resume, Nodes: one})
-	s.strike(fault.Fault{Kind: fault.Disk, Nodes: one, Fsync: random.Always(9 * tick)})
-	s.wait(50, true) // no write is acknowledged, and need not be
+	s.inject(fault.Fault{Kind: fault.Resume, Nodes: one})
+	s.inject(fault.Fault{Kind: fault.Disk, Nodes: one, Fsync: random.Always(9 * tick)})
+	s.wait(50, true) // no write is acknowledged, which is allowed here
 	s.finds("")
 	s.lead(1, 2)
 	s.wait(1, false)
@@ -165,7 +166,7 @@ func TestAConnectedMajorityElectsALeader(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := serve(t, 5, nil)
 			s.wait(30, false)
-			s.strike(c.f)
+			s.inject(c.f)
 			s.lead(0, 1)
 			s.wait(c.wait, false)
 			s.finds(c.want)
@@ -182,14 +183,14 @@ func TestALeaderAcknowledgesWrites(t *testing.T) {
 	s.finds(WritesAcknowledged)
 }
 
-// Server 3 comes back, and applies entries, but always a snapshot behind.
+// Server 3 rejoins and applies entries, but always lags by one snapshot.
 func TestAServerThatComesBackCatchesUp(t *testing.T) {
 	for behind, want := range map[uint64]string{5: "", 9: CaughtUp} {
 		s := serve(t, 3, nil)
 		s.wait(30, false)
 		s.restart(3)
 		s.status[3].Committed.Index -= behind
-		s.wait(20, false) // it has so long
+		s.wait(20, false) // the time allowed for catching up
 		s.finds("")
 		s.wait(20, false)
 		s.finds(want)
@@ -205,8 +206,8 @@ func TestARejectedServerNeedNotCatchUp(t *testing.T) {
 	s.finds("")
 }
 
-// A disk that is about to fail does so in a later life too, if a crash comes first.
-func TestADiskThatFailsMayDoSoInALaterLife(t *testing.T) {
+// If a server crashes before its failing disk fails, the disk may still fail after the restart.
+func TestADiskThatFailsMayDoSoAfterARestart(t *testing.T) {
 	for name, c := range map[string]struct {
 		crash bool
 		want  string
@@ -214,9 +215,9 @@ func TestADiskThatFailsMayDoSoInALaterLife(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := serve(t, 3, nil)
 			s.wait(30, false)
-			s.strike(fault.Fault{Kind: fault.Disk, Nodes: []protocols.NodeID{3}, Fail: true})
+			s.inject(fault.Fault{Kind: fault.Disk, Nodes: []protocols.NodeID{3}, Fail: true})
 			if c.crash {
-				s.strike(fault.Fault{Kind: fault.Crash, Nodes: []protocols.NodeID{3}})
+				s.inject(fault.Fault{Kind: fault.Crash, Nodes: []protocols.NodeID{3}})
 			}
 			s.Booted(s.now, 3)
 			s.status[3].Leader = 0
@@ -226,19 +227,19 @@ func TestADiskThatFailsMayDoSoInALaterLife(t *testing.T) {
 	}
 }
 
-// Connections that come back for a moment do not pay what a server owes.
+// A brief reconnection does not reset the time that a server has for catching up.
 func TestAServerThatWasAwayTwiceHasTheTimeForBoth(t *testing.T) {
 	s := serve(t, 3, func(d *Demands) { d.Owed = 1 })
 	s.wait(30, false)
 	isolate := fault.Fault{Kind: fault.Isolate, Nodes: []protocols.NodeID{3}}
-	s.strike(isolate)
+	s.inject(isolate)
 	s.status[3].Leader = 0 // it applies nothing
 	s.wait(100, false)
-	s.strike(fault.Fault{Kind: fault.Heal})
+	s.inject(fault.Fault{Kind: fault.Heal})
 	s.wait(1, false)
-	s.strike(isolate)
+	s.inject(isolate)
 	s.wait(1, false)
-	s.strike(fault.Fault{Kind: fault.Heal})
+	s.inject(fault.Fault{Kind: fault.Heal})
 	s.wait(120, false)
 	s.finds("")
 	s.wait(20, false)

@@ -9,10 +9,11 @@ import (
 	"raftzab/protocols"
 )
 
-// maxEpoch is where an epoch is taken for nonsense: tables are dense.
+// maxEpoch is the highest epoch that the checks accept. The limit is needed because Invariants.epochs has an
+// element for every epoch.
 const maxEpoch = 1 << 22
 
-// epoch returns what is known of e, nil if e is no epoch that a trial can reach.
+// epoch returns the record of epoch e. If e exceeds maxEpoch, it records a violation and returns nil.
 func (c *Invariants) epoch(now protocols.Time, id protocols.NodeID, e uint64) *epoch {
 	if e >= uint64(len(c.epochs)) {
 		if e > maxEpoch {
@@ -21,45 +22,44 @@ func (c *Invariants) epoch(now protocols.Time, id protocols.NodeID, e uint64) *e
 		}
 		n := len(c.epochs)
 		c.epochs = slices.Grow(c.epochs, int(e)+1-n)[:e+1]
-		for i := n; i < len(c.epochs); i++ { // an earlier trial's tables may be here
+		for i := n; i < len(c.epochs); i++ { // reuse the tables of an earlier trial
 			c.epochs[i] = epoch{table: c.epochs[i].table[:0]}
 		}
 	}
 	return &c.epochs[e]
 }
 
-// cell returns the place of an entry in the table, nil if there is none yet.
-func (c *Invariants) cell(id protocols.EntryID) *cell {
+// lookup returns the record of entry id, or nil if no log has contained the entry.
+func (c *Invariants) lookup(id protocols.EntryID) *entryRecord {
 	if id.Epoch >= uint64(len(c.epochs)) {
 		return nil
 	}
 	e := &c.epochs[id.Epoch]
-	if i := id.Index - e.low; i < uint64(len(e.table)) && e.table[i].node != protocols.None {
+	if i := id.Index - e.firstIndex; i < uint64(len(e.table)) && e.table[i].node != protocols.None {
 		return &e.table[i]
 	}
 	return nil
 }
 
-// place makes room for an entry and returns its place.
-func (e *epoch) place(index uint64) *cell {
+// slot returns the record for a log index, and grows the table if necessary.
+func (e *epoch) slot(index uint64) *entryRecord {
 	if len(e.table) == 0 {
-		e.low = index
+		e.firstIndex = index
 	}
-	if index < e.low { // logs grow upwards: only what should never be comes here, and disks that began with something
-		e.table = slices.Insert(e.table, 0, make([]cell, e.low-index)...)
-		e.low = index
+	if index < e.firstIndex { // happens only after a violation, or with disks that did not start empty
+		e.table = slices.Insert(e.table, 0, make([]entryRecord, e.firstIndex-index)...)
+		e.firstIndex = index
 	}
-	for uint64(len(e.table)) <= index-e.low {
-		e.table = append(e.table, cell{})
+	for uint64(len(e.table)) <= index-e.firstIndex {
+		e.table = append(e.table, entryRecord{})
 	}
-	return &e.table[index-e.low]
+	return &e.table[index-e.firstIndex]
 }
 
-// logged checks that an entry goes behind prev in node id's log, and enters it
-// in the table if it is new. Two logs with an entry of one ID then have the same
-// command there and the same ID before it, and so, step by step, all before it:
-// this is log matching.
-func (c *Invariants) logged(now protocols.Time, id protocols.NodeID, prev protocols.EntryID, ent *protocols.Entry) bool {
+// checkEntry checks that ent may follow prev in the log of node id, and records ent if it is new. Entries
+// with the same ID must have the same command and the same predecessor. By induction, two logs that share an
+// entry share all earlier entries. This is the log matching property.
+func (c *Invariants) checkEntry(now protocols.Time, id protocols.NodeID, prev protocols.EntryID, ent *protocols.Entry) bool {
 	if !c.protocol.follows(prev, ent.ID) {
 		c.fail(LogMatching, now, id, "its log has entry %v right behind %v: a hole, or the wrong way", ent.ID, prev)
 		return false
@@ -68,52 +68,53 @@ func (c *Invariants) logged(now protocols.Time, id protocols.NodeID, prev protoc
 	if e == nil {
 		return false
 	}
-	x := e.place(ent.ID.Index)
+	x := e.slot(ent.ID.Index)
 	switch {
 	case x.node == protocols.None:
-		*x = cell{prev: prev, command: ent.Command, at: now, node: id}
+		*x = entryRecord{prev: prev, command: ent.Command, at: now, node: id}
 	case x.command != ent.Command:
 		c.fail(LogMatching, now, id, "entry %v is %s in its log; node %d had %s there at %v",
-			ent.ID, describe(&ent.Command), x.node, describe(&x.command), clock(x.at))
+			ent.ID, describe(&ent.Command), x.node, describe(&x.command), duration(x.at))
 		return false
 	case x.prev != prev:
 		c.fail(LogMatching, now, id, "entry %v follows %v in its log; in that of node %d at %v it followed %v",
-			ent.ID, prev, x.node, clock(x.at), x.prev)
+			ent.ID, prev, x.node, duration(x.at), x.prev)
 		return false
 	}
 	return true
 }
 
-// place returns where id is in the order: order[:place] is everything up to it.
-func (c *Invariants) place(id protocols.EntryID) (k int, found bool) {
-	if x := c.cell(id); x != nil && x.place > 0 {
-		return x.place, true
+// position returns k such that order[:k] holds the delivered entries up to id. found reports whether id was
+// delivered or is the zero ID.
+func (c *Invariants) position(id protocols.EntryID) (k int, found bool) {
+	if x := c.lookup(id); x != nil && x.position > 0 {
+		return x.position, true
 	}
 	k = sort.Search(len(c.order), func(i int) bool { return id.Less(c.order[i].ID) })
 	return k, id == (protocols.EntryID{})
 }
 
-// lasting checks that the entry d, and with it everything before it, outlives
-// any crash: a majority of the voters have it on disk, and have not asked to be
-// rid of it. A server that has, counts for nothing: its disk may have obeyed.
-func (c *Invariants) lasting(invariant string, now protocols.Time, id protocols.NodeID, d *delivery, when string) {
-	if c.emptied {
+// checkDurable checks that entry d and all earlier entries survive any crash. A majority of the voters must
+// have d on disk. A voter with a pending write that removes d does not count, because its disk may have
+// completed that write.
+func (c *Invariants) checkDurable(invariant string, now protocols.Time, id protocols.NodeID, d *delivery, when string) {
+	if c.diskLost {
 		return
 	}
 	holders := 0
 	for i := 1; i <= c.voters; i++ {
-		if n := &c.nodes[i]; n.life > 0 && n.durable.holds(d.ID) && (len(n.pending) == 0 || n.asked.holds(d.ID)) {
+		if n := &c.nodes[i]; n.incarnation > 0 && n.durable.holds(d.ID) && (len(n.pending) == 0 || n.requested.holds(d.ID)) {
 			holders++
 		}
 	}
 	if holders < c.majority() {
 		c.fail(invariant, now, id, "%s, entry %v (%s), which node %d delivered at %v, is on the disks of %d of %d voters: %s",
-			when, d.ID, describe(&d.Command), d.node, clock(d.at), holders, c.voters, c.ends())
+			when, d.ID, describe(&d.Command), d.node, duration(d.at), holders, c.voters, c.logEnds())
 	}
 }
 
-// ends says where each voter's log ends.
-func (c *Invariants) ends() string {
+// logEnds describes where each voter's log ends.
+func (c *Invariants) logEnds() string {
 	var b strings.Builder
 	for i := 1; i <= c.voters; i++ {
 		if i > 1 {
@@ -121,23 +122,22 @@ func (c *Invariants) ends() string {
 		}
 		n := &c.nodes[i]
 		fmt.Fprintf(&b, "disk %d ends at %v", i, n.durable.last())
-		if a := n.asked.last(); a != n.durable.last() {
+		if a := n.requested.last(); a != n.durable.last() {
 			fmt.Fprintf(&b, " (soon %v)", a)
 		}
 	}
 	return b.String()
 }
 
-// complete checks that node id has everything in its log that was committed
-// before epoch e.
-func (c *Invariants) complete(invariant string, now protocols.Time, id protocols.NodeID, e uint64, what string) {
+// checkComplete checks that node id holds every entry that was committed before epoch e.
+func (c *Invariants) checkComplete(invariant string, now protocols.Time, id protocols.NodeID, e uint64, what string) {
 	k := len(c.order)
-	for k > 0 && c.order[k-1].epoch >= e { // a deposed leader may go on committing for a while behind e's back
+	for k > 0 && c.order[k-1].epoch >= e { // a deposed leader may keep committing for a while after e has begun
 		k--
 	}
-	if n := &c.nodes[id]; k > 0 && !n.asked.holds(c.order[k-1].ID) {
+	if n := &c.nodes[id]; k > 0 && !n.requested.holds(c.order[k-1].ID) {
 		d := &c.order[k-1]
 		c.fail(invariant, now, id, "it %s %d without entry %v (%s), which node %d delivered in %d at %v; its log ends at %v",
-			what, e, d.ID, describe(&d.Command), d.node, d.epoch, clock(d.at), n.asked.last())
+			what, e, d.ID, describe(&d.Command), d.node, d.epoch, duration(d.at), n.requested.last())
 	}
 }

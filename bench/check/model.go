@@ -7,20 +7,19 @@ import (
 	"raftzab/protocols"
 )
 
-// The model is what every state machine must be: the commands along the one
-// order, applied one after the other, each write of a session once. It is kept as
-// the history of each key, so that a state of any position can be asked for.
+// This file holds the reference model of the state machine. The model applies the commands in the common
+// order, and applies each write of a session once. It keeps the history of each key, so the checks can look
+// up the state at any position.
 
-// A change is what an entry made of a key.
+// A change is the effect of one entry on a key.
 type change struct {
-	place          int // order[place-1]
+	position       int // the entry is order[position-1]
 	value, version uint64
 }
 
-// apply carries out the first occurrence of a command in the order, and returns
-// the version that it makes: 0 if it has no effect, since its session has gone
-// on to a later write.
-func (c *Invariants) apply(place int, x *protocols.Command) (version uint64) {
+// apply executes the first occurrence of a command in the common order, and returns the version that it
+// creates. It returns 0 if the command has no effect because a later write of its session came first.
+func (c *Invariants) apply(position int, x *protocols.Command) (version uint64) {
 	s := &c.sessions[x.ID.Session]
 	if x.Op != kv.Put || x.ID.Seq <= s.last {
 		return 0
@@ -31,21 +30,21 @@ func (c *Invariants) apply(place int, x *protocols.Command) (version uint64) {
 	}
 	h := c.keys[x.Key]
 	version = uint64(len(h)) + 1
-	c.keys[x.Key] = append(h, change{place, x.Value, version})
+	c.keys[x.Key] = append(h, change{position, x.Value, version})
 	return version
 }
 
-// state returns what a key is after order[:k]. Answers come soon after what
-// they tell, so it is looked for from the end.
+// state returns the value and version of a key after order[:k]. It searches from the end, because replies
+// usually refer to a recent state.
 func (c *Invariants) state(key uint32, k int) (value, version uint64) {
 	if int(key) >= len(c.keys) {
 		return 0, 0
 	}
 	h := c.keys[key]
 	i := len(h)
-	for n := 0; i > 0 && h[i-1].place > k; n++ {
+	for n := 0; i > 0 && h[i-1].position > k; n++ {
 		if n == 8 {
-			i = sort.Search(i, func(i int) bool { return h[i].place > k })
+			i = sort.Search(i, func(i int) bool { return h[i].position > k })
 			break
 		}
 		i--

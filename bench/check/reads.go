@@ -9,45 +9,50 @@ import (
 	"raftzab/protocols"
 )
 
-// Reads is what Staleness measured of a kind of reads.
+// Reads holds what Staleness measured for one role and read mode. For each read, k is the number of versions
+// by which it is stale, and t is the time by which it is stale.
+//
+// Refused and Unknown count the failed reads. They matter because a system that does not reply would
+// otherwise look fresh. All other fields cover only completed reads.
 type Reads struct {
-	Completed        int // with an answer: all below is of these
-	Refused, Unknown int // without one: nobody served them, or the client gave up. A system that does not answer looks fresh
-	Stale            int // k >= 1
-	MostBehind       uint64
-	MostLate         protocols.Time
+	Completed        int            // reads that returned a result
+	Refused, Unknown int            // reads that a server refused, and reads that the client gave up
+	Stale            int            // reads with k >= 1
+	MostBehind       uint64         // highest k
+	MostLate         protocols.Time // highest t
 	NonMonotonic     int
-	NotOwn           int // missed a write of the same client
-	Clipped          int // k or t is too small, for what would tell is not remembered
+	NotOwn           int // reads that missed a write of the same client
+	Clipped          int // reads whose k or t is too small because old versions were dropped
 
-	behind, late histogram // k, and t in ns
-	looks, over  histogram // ns from the acknowledgement of the newest version to a read; to those that saw it
+	versionLag, timeLag histogram // k, and t in ns
+	probes, hits        histogram // age in ns of the newest version at each read; hits: reads that saw it
 }
 
-// count takes in k and t of a read.
-func (r *Reads) count(behind uint64, late protocols.Time) {
+// recordLag records k and t of a read.
+func (r *Reads) recordLag(behind uint64, late protocols.Time) {
 	r.MostBehind, r.MostLate = max(r.MostBehind, behind), max(r.MostLate, late)
-	r.behind.add(int64(min(behind, math.MaxInt64)))
-	r.late.add(int64(late))
+	r.versionLag.add(int64(min(behind, math.MaxInt64)))
+	r.timeLag.add(int64(late))
 }
 
-// look takes in a read that started t after a version was acknowledged: it was
-// there, or not.
-func (r *Reads) look(t protocols.Time, over bool) {
-	if r.looks.add(int64(t)); over {
-		r.over.add(int64(t))
+// recordProbe records a read that started t after the newest version was acknowledged. hit reports whether
+// the read saw this version.
+func (r *Reads) recordProbe(t protocols.Time, hit bool) {
+	r.probes.add(int64(t))
+	if hit {
+		r.hits.add(int64(t))
 	}
 }
 
 func (r *Reads) reset() {
-	kept := [...]histogram{r.behind, r.late, r.looks, r.over}
+	kept := [...]histogram{r.versionLag, r.timeLag, r.probes, r.hits}
 	for i := range kept {
 		kept[i].reset()
 	}
-	*r = Reads{behind: kept[0], late: kept[1], looks: kept[2], over: kept[3]}
+	*r = Reads{versionLag: kept[0], timeLag: kept[1], probes: kept[2], hits: kept[3]}
 }
 
-// Add takes in the reads of another trial, or of another kind.
+// Add merges o into r. o may come from another trial, role or mode.
 func (r *Reads) Add(o *Reads) {
 	r.Completed += o.Completed
 	r.Refused += o.Refused
@@ -57,44 +62,45 @@ func (r *Reads) Add(o *Reads) {
 	r.NonMonotonic += o.NonMonotonic
 	r.NotOwn += o.NotOwn
 	r.Clipped += o.Clipped
-	r.behind.merge(o.behind)
-	r.late.merge(o.late)
-	r.looks.merge(o.looks)
-	r.over.merge(o.over)
+	r.versionLag.merge(o.versionLag)
+	r.timeLag.merge(o.timeLag)
+	r.probes.merge(o.probes)
+	r.hits.merge(o.hits)
 }
 
-// Behind returns the p-quantile of k, to 1 %; NaN without reads.
-func (r *Reads) Behind(p float64) float64 { return r.behind.quantile(p) }
+// Behind returns the p-quantile of k, with a precision of 1%. It returns NaN if there are no reads.
+func (r *Reads) Behind(p float64) float64 { return r.versionLag.quantile(p) }
 
-// Late returns the p-quantile of t in milliseconds, to 1 %; NaN without reads.
-func (r *Reads) Late(p float64) float64 { return r.late.quantile(p) / 1e6 }
+// Late returns the p-quantile of t in milliseconds, with a precision of 1%. It returns NaN if there are no
+// reads.
+func (r *Reads) Late(p float64) float64 { return r.timeLag.quantile(p) / 1e6 }
 
-// Failed returns the share of reads without an answer; NaN without reads.
+// Failed returns the fraction of reads without a result. It returns NaN if there are no reads.
 func (r *Reads) Failed() float64 {
 	failed := r.Refused + r.Unknown
 	return float64(failed) / float64(r.Completed+failed)
 }
 
-// Visibility estimates from reads alone what Visibility measures: the chance that a read sees a version so
-// many milliseconds after its acknowledgement. Each read is one look at
-// the newest version that had been acknowledged when it started.
+// Visibility estimates the probability that a read sees a version, by milliseconds since the version's
+// acknowledgement. Unlike the type Visibility, it uses only reads. Each read probes the newest version that
+// had been acknowledged when the read started.
 func (r *Reads) Visibility() metric.Curve {
 	var looks []metric.Look
-	over := r.over.bars()
-	for _, b := range r.looks.bars() {
+	hits := r.hits.bars()
+	for _, b := range r.probes.bars() {
 		l := metric.Look{At: float64(b.From) / 1e6, Of: int(b.Count)}
-		if len(over) > 0 && over[0].From == b.From {
-			l.Over = int(over[0].Count)
-			over = over[1:]
+		if len(hits) > 0 && hits[0].From == b.From {
+			l.Over = int(hits[0].Count)
+			hits = hits[1:]
 		}
 		looks = append(looks, l)
 	}
 	return metric.CurrentStatus(looks)
 }
 
-// StaleShare returns the share of completed reads that were stale, over all
-// trials, with two intervals: Wilson's, which takes reads for independent, and
-// that of a bootstrap which draws whole trials.
+// StaleShare returns the fraction of stale reads among the completed reads of all trials, with two confidence
+// intervals. The Wilson interval assumes that reads are independent. The clustered interval comes from a
+// bootstrap that resamples whole trials.
 func StaleShare(trials []Reads, level float64, seed uint64) (share float64, wilson, clustered metric.Interval) {
 	stale, of := make([]int, len(trials)), make([]int, len(trials))
 	k, n := 0, 0
@@ -105,18 +111,18 @@ func StaleShare(trials []Reads, level float64, seed uint64) (share float64, wils
 	return float64(k) / float64(n), metric.Wilson(k, n, level), metric.ClusterShare(stale, of, level, seed)
 }
 
-// A histogram counts values from 0 up to 2^42, which is 73 minutes in ns, each to
-// 1 %; what is above counts as this.
-type histogram struct{ h *hdrhistogram.Histogram } // nil: empty
+// A histogram counts values from 0 to 2^42 (73 minutes in ns) with a precision of 1%. Larger values count as
+// 2^42.
+type histogram struct{ h *hdrhistogram.Histogram } // h is nil until the first value is added
 
-const mostCounted = 1 << 42
+const maxCounted = 1 << 42
 
 func (x *histogram) add(v int64) {
 	if x.h == nil {
-		x.h = hdrhistogram.New(1, mostCounted, 2)
+		x.h = hdrhistogram.New(1, maxCounted, 2)
 	}
-	if err := x.h.RecordValue(min(v, mostCounted)); err != nil {
-		panic(err) // negative: whoever counts knows better
+	if err := x.h.RecordValue(min(v, maxCounted)); err != nil {
+		panic(err) // v is negative, which is a bug in the caller
 	}
 }
 
@@ -125,7 +131,7 @@ func (x *histogram) merge(o histogram) {
 		return
 	}
 	if x.h == nil {
-		x.h = hdrhistogram.New(1, mostCounted, 2)
+		x.h = hdrhistogram.New(1, maxCounted, 2)
 	}
 	x.h.Merge(o.h)
 }
@@ -150,7 +156,7 @@ func (x *histogram) quantile(p float64) float64 {
 	return float64(x.h.ValueAtPercentile(100 * p))
 }
 
-// bars returns the counts that are not zero, ascending.
+// bars returns the non-empty bars in ascending order.
 func (x *histogram) bars() (bars []hdrhistogram.Bar) {
 	if x.h == nil {
 		return nil

@@ -15,11 +15,16 @@ import (
 	"raftzab/protocols"
 )
 
-// acts tells operations in short words, "what start-end", in ms: "c1w2 0-5" is
-// client 1's write of version 2, "c1r2 7-9" its read that saw version 2. The word may go on with
-// "@n" (node n, 1), "/role" (follower), "*" (mode ReadIndex, not ReadLocal), "!"
-// (refused), "?" (unknown), "kn" (key n, 0).
-func acts(t *testing.T, words string) (ops []workload.Operation) {
+// parseOps parses operations of the form "what start-end", with times in ms. "c1w2 0-5" is client 1's write
+// of version 2. "c1r2 7-9" is its read that saw version 2. The first word may have these suffixes:
+//
+//	@n     node n (default 1)
+//	/role  role (default follower)
+//	*      mode ReadIndex (default ReadLocal)
+//	!      refused
+//	?      unknown outcome
+//	kn     key n (default 0)
+func parseOps(t *testing.T, words string) (ops []workload.Operation) {
 	for _, line := range strings.Split(words, ", ") {
 		if line == "" {
 			continue
@@ -115,7 +120,7 @@ func TestStalenessByHand(t *testing.T) {
 		{"behind and back, twice", "c1w1 0-1, c1w2 0-2, c2r2 3-4, c2r1 5-6, c2r0 7-8", 2, 6, 2, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := measured(acts(t, c.acts))
+			s := measured(parseOps(t, c.acts))
 			r := s.Reads(protocols.Follower, protocols.ReadLocal)
 			stale := 0
 			for range c.k {
@@ -126,7 +131,7 @@ func TestStalenessByHand(t *testing.T) {
 			}
 			if r.MostBehind != c.k || r.MostLate != ms(c.t) || r.Stale != stale || r.NonMonotonic != c.notMono || r.NotOwn != c.notOwn || r.Clipped != 0 {
 				t.Errorf("k %d, t %v, %d stale, %d not monotonic, %d not own, %d clipped; want k %d, t %v ms, %d, %d, %d",
-					r.MostBehind, clock(r.MostLate), r.Stale, r.NonMonotonic, r.NotOwn, r.Clipped, c.k, c.t, stale, c.notMono, c.notOwn)
+					r.MostBehind, duration(r.MostLate), r.Stale, r.NonMonotonic, r.NotOwn, r.Clipped, c.k, c.t, stale, c.notMono, c.notOwn)
 			}
 			if s.Violation() != nil {
 				t.Errorf("a local read promises nothing: %v", s.Violation())
@@ -135,14 +140,14 @@ func TestStalenessByHand(t *testing.T) {
 	}
 }
 
-// Of ten reads, 0 to 9 versions behind, and as many seconds.
+// Ten reads are stale by 0 to 9 versions, and by as many seconds.
 func TestStalenessHasQuantilesByRoleAndMode(t *testing.T) {
 	words := "c1w1 0-1000, c1w2 0-2000, c1w3 0-3000, c1w4 0-4000, c1w5 0-5000, c1w6 0-6000, c1w7 0-7000, c1w8 0-8000, c1w9 0-9000"
 	for v := range 10 {
 		words += fmt.Sprintf(", c2r%d/observer 10000-10001", v)
 	}
 	words += ", c3r9/leader* 10000-10002, c3r9/leader*! 10000-10003, c3r9/leader*? 10000-10004, c3r9/leader*? 10000-10005"
-	s := measured(acts(t, words))
+	s := measured(parseOps(t, words))
 	r := s.Reads(protocols.Observer, protocols.ReadLocal)
 	if r.Completed != 10 || r.Stale != 9 || r.Behind(0.5) != 4 || r.Behind(1) != 9 || math.Abs(r.Late(1)-9000) > 90 || math.Abs(r.Late(0.5)-4000) > 40 || r.Failed() != 0 {
 		t.Errorf("%+v: k %v to %v, t %v to %v", r, r.Behind(0.5), r.Behind(1), r.Late(0.5), r.Late(1))
@@ -151,14 +156,15 @@ func TestStalenessHasQuantilesByRoleAndMode(t *testing.T) {
 	if r.Completed != 1 || r.Refused != 1 || r.Unknown != 2 || r.Failed() != 0.75 || r.Stale != 0 {
 		t.Errorf("%+v", r)
 	}
-	if r = s.Reads(protocols.Follower, protocols.ReadLocal); r.Completed != 0 || !math.IsNaN(r.Late(0.5)) || !math.IsNaN(r.Failed()) {
+	r = s.Reads(protocols.Follower, protocols.ReadLocal)
+	if r.Completed != 0 || !math.IsNaN(r.Late(0.5)) || !math.IsNaN(r.Failed()) {
 		t.Errorf("%+v", r)
 	}
 }
 
-// The gate: what promises linearizability is never behind.
+// A read in a mode that promises linearizability must never be stale.
 func TestStaleStrictReadIsAViolation(t *testing.T) {
-	ops := acts(t, "c1w1 0-1, c1w2 0-2, c2r2*@3 3-4, c2r0@2 3-5, c2r1*@3/leader 5-6, c2r0*@2 7-8")
+	ops := parseOps(t, "c1w1 0-1, c1w2 0-2, c2r2*@3 3-4, c2r0@2 3-5, c2r1*@3/leader 5-6, c2r0*@2 7-8")
 	v := measured(ops).Violation()
 	want := "NeverStale violated at 6ms by node 3: it answers a read of key 0 by client 2, asked for at 5ms in mode ReadIndex, with version 1; version 2 had been acknowledged at 2ms: 1 versions and 3ms behind"
 	if v == nil || v.Error() != want {
@@ -175,7 +181,7 @@ func TestStaleStrictReadIsAViolation(t *testing.T) {
 }
 
 func TestOperationsComeInTheOrderOfTheirEnds(t *testing.T) {
-	ops := acts(t, "c1w1 0-1, c2r0 3-4")
+	ops := parseOps(t, "c1w1 0-1, c2r0 3-4")
 	slices.Reverse(ops)
 	defer func() {
 		if recover() == nil {
@@ -185,7 +191,7 @@ func TestOperationsComeInTheOrderOfTheirEnds(t *testing.T) {
 	measured(ops)
 }
 
-// A brute-force model keeps everything and looks at all of it.
+// bruteForce is a reference model that compares each read with all operations.
 func bruteForce(ops []workload.Operation) (cells map[[2]int]*Reads) {
 	cells = map[[2]int]*Reads{}
 	for i := range ops {
@@ -226,7 +232,7 @@ func bruteForce(ops []workload.Operation) (cells map[[2]int]*Reads) {
 			r.MostLate = max(r.MostLate, o.Start-a(o.Version+1))
 		}
 		back, own := 0, 0
-		for j := range ops[:i] { // of two that end in one instant, one came first
+		for j := range ops[:i] { // the list order breaks ties between equal end times
 			if x := &ops[j]; x.Client == o.Client && x.Key == o.Key && x.Outcome == bench.OK && x.End <= o.Start && x.Version > o.Version {
 				if x.Op == kv.Get {
 					back = 1
@@ -241,9 +247,9 @@ func bruteForce(ops []workload.Operation) (cells map[[2]int]*Reads) {
 	return cells
 }
 
-// randomly returns operations that might be of a trial, in the order of End; few
-// instants, so that many are the same.
-func randomly(rng *rand.Rand, n int) (ops []workload.Operation) {
+// randomOps returns plausible operations in the order of End. It uses few distinct times, so there are many
+// ties.
+func randomOps(rng *rand.Rand, n int) (ops []workload.Operation) {
 	versions := make([]uint64, 3)
 	for range n {
 		o := workload.Operation{Client: 1 + rng.Uint32N(3), Node: 1, Role: protocols.Role(rng.IntN(4)), Op: kv.Get, Mode: protocols.ReadMode(rng.IntN(5)), Key: rng.Uint32N(3)}
@@ -270,7 +276,7 @@ func TestStalenessAgreesWithBruteForce(t *testing.T) {
 	s := NewStaleness()
 	stale, back, own := 0, 0, 0
 	for range 3000 {
-		ops := randomly(rng, 1+rng.IntN(40))
+		ops := randomOps(rng, 1+rng.IntN(40))
 		s.Reset()
 		for i := range ops {
 			s.Record(&ops[i])
@@ -282,7 +288,7 @@ func TestStalenessAgreesWithBruteForce(t *testing.T) {
 				if want == nil {
 					want = &Reads{}
 				}
-				got.behind, got.late, got.looks, got.over = histogram{}, histogram{}, histogram{}, histogram{}
+				got.versionLag, got.timeLag, got.probes, got.hits = histogram{}, histogram{}, histogram{}, histogram{}
 				if got != *want {
 					t.Fatalf("%v reads in mode %v: %+v; by brute force %+v\n%+v", role, modeNames[mode], got, *want, ops)
 				}
@@ -295,8 +301,8 @@ func TestStalenessAgreesWithBruteForce(t *testing.T) {
 	}
 }
 
-// However many writes there are, memory is bounded; k stays exact, and what t
-// was measured too small for is counted.
+// Memory is bounded for any number of writes. k stays exact, and Clipped counts the reads whose t is too
+// small.
 func TestWhatIsForgottenIsCounted(t *testing.T) {
 	s := NewStaleness()
 	const n = 3 * ackedSteps
@@ -312,7 +318,7 @@ func TestWhatIsForgottenIsCounted(t *testing.T) {
 		r := *s.Reads(0, 0)
 		return Reads{Stale: r.Stale - before.Stale, MostBehind: r.MostBehind, MostLate: r.MostLate, Clipped: r.Clipped - before.Clipped}
 	}
-	forgot := s.acked[0].forgot
+	forgot := s.acked[0].dropped
 	if got, want := read(n-10), (Reads{Stale: 1, MostBehind: 10, MostLate: 10}); got != want {
 		t.Errorf("a recent version: %+v", got)
 	}
@@ -346,14 +352,15 @@ func TestViewsDoNotAllocateOneByOne(t *testing.T) {
 func TestReadsOfTrialsAddUp(t *testing.T) {
 	var sum Reads
 	for _, words := range []string{"c1w1 0-1, c2r0 2-3, c2r1 4-5, c2r0! 6-7", "c1w1 0-1, c1w2 0-2, c2r0 12-13, c2r1 14-15"} {
-		sum.Add(measured(acts(t, words)).Reads(protocols.Follower, protocols.ReadLocal))
+		sum.Add(measured(parseOps(t, words)).Reads(protocols.Follower, protocols.ReadLocal))
 	}
 	if sum.Completed != 4 || sum.Stale != 3 || sum.MostBehind != 2 || sum.MostLate != ms(12) || sum.Refused != 1 || sum.Behind(1) != 2 || sum.Behind(0.25) != 0 || math.Abs(sum.Late(1)-12) > 0.12 {
 		t.Errorf("%+v, t up to %v", sum, sum.Late(1))
 	}
 	part := Reads{Refused: 1, Unknown: 2, NonMonotonic: 3, NotOwn: 4, Clipped: 5}
 	twice := part
-	if twice.Add(&part); twice != (Reads{Refused: 2, Unknown: 4, NonMonotonic: 6, NotOwn: 8, Clipped: 10}) {
+	twice.Add(&part)
+	if twice != (Reads{Refused: 2, Unknown: 4, NonMonotonic: 6, NotOwn: 8, Clipped: 10}) {
 		t.Errorf("%+v", twice)
 	}
 	share, wilson, clustered := StaleShare([]Reads{sum, {Completed: 4}}, 0.95, 1)
@@ -412,16 +419,16 @@ func TestReadsLeaveOnlyCountsBehind(t *testing.T) {
 	}
 }
 
-// However long ago, and whatever came in one instant.
-func TestRisesAreFound(t *testing.T) {
+// A versionHistory finds steps of any age, also among steps with equal times.
+func TestVersionHistoryFindsSteps(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 200 {
-		var x rises
+		var x versionHistory
 		at, version := protocols.Time(0), uint64(0)
 		for range 50 {
 			at += protocols.Time(rng.IntN(3))
 			version += rng.Uint64N(3)
-			x.rise(at, version, 100)
+			x.add(at, version, 100)
 		}
 		for now := range at + 2 {
 			var want, when = uint64(0), protocols.Time(0)

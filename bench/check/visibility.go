@@ -11,41 +11,41 @@ import (
 	"raftzab/protocols"
 )
 
-// Visibility answers how soon a write is visible at the replicas: V(t) is the
-// chance that a read which starts t after the acknowledgement a_i at a random
-// replica of a role returns a version >= i. It is made of the instants at which
-// replicas applied what was acknowledged, as they tell them by events, or by an installed snapshot.
+// Visibility measures how soon a write becomes visible at the replicas. Let write i be acknowledged at a_i.
+// V(t) is the probability that a read at a random replica of a role, started t after a_i, returns a version
+// >= i. Visibility computes V from the events that replicas emit when they apply an entry or install a
+// snapshot.
 //
-//   - What a replica applies before the acknowledgement is visible at t = 0.
-//   - A replica belongs to the role that it has at a_i.
-//   - A replica that is down, cut off or paused has not made the write visible, and goes on
-//     counting: a read there does not return it. One that applied it and then
-//     crashed has made it visible once; that counts.
-//   - What is not applied when the trial ends is censored then.
+//   - A write that a replica applies before the acknowledgement is visible at t = 0.
+//   - A replica counts under the role that it has at a_i.
+//   - A replica that is down, disconnected or paused still counts. The write is invisible there, because a
+//     read would not return it.
+//   - A replica that applied the write and then crashed counts as having made it visible.
+//   - A write that is not applied when the trial ends is censored at that time.
 //
-// A write that nobody acknowledged has no a_i and is left out. It is found by
-// Reply.At, which is its own place in the log, since a node answers a write as it
-// applies it; where a snapshot brought it, its end.
+// An unacknowledged write has no a_i and is ignored. Reply.At identifies a write. It is the write's own log
+// position, because a node replies when it applies the write. If the write arrived in a snapshot, Reply.At is
+// the end of the snapshot.
 type Visibility struct {
 	voters   int
-	replicas []replica // by NodeID
-	acks     []ack     // by at: those that somebody has still to apply
+	replicas []replica // indexed by NodeID
+	acks     []ack     // writes that some replica has yet to apply, in log order
 	roles    [protocols.Observer + 1]Lags
 }
 
 type replica struct {
 	applied protocols.EntryID
-	next    int // acks[:next] it has applied
-	roles   []stint
+	next    int // the replica has applied acks[:next]
+	roles   []roleChange
 }
 
-// A stint is since when a replica has had a role.
-type stint struct {
+// A roleChange records when a replica assumed a role.
+type roleChange struct {
 	since protocols.Time
 	role  protocols.Role
 }
 
-// An ack is a write that a client knows of.
+// An ack is an acknowledged write.
 type ack struct {
 	at   protocols.EntryID
 	when protocols.Time
@@ -53,21 +53,21 @@ type ack struct {
 
 var _ workload.Recorder = (*Visibility)(nil)
 
-// NewVisibility returns the measurement of one trial with voters and observers.
+// NewVisibility returns an empty measurement for one trial with the given numbers of voters and observers.
 func NewVisibility(voters, observers int) *Visibility {
 	v := &Visibility{voters: voters, replicas: make([]replica, 1+voters+observers)}
 	v.Reset()
 	return v
 }
 
-// Reset begins another trial, in the same memory.
+// Reset prepares v for another trial. It reuses the memory.
 func (v *Visibility) Reset() {
 	for id := range v.replicas {
 		role := protocols.Follower
 		if id > v.voters {
 			role = protocols.Observer
 		}
-		v.replicas[id] = replica{roles: append(v.replicas[id].roles[:0], stint{0, role})}
+		v.replicas[id] = replica{roles: append(v.replicas[id].roles[:0], roleChange{0, role})}
 	}
 	v.acks = v.acks[:0]
 	for i := range v.roles {
@@ -80,31 +80,31 @@ func (v *Visibility) Listen() protocols.EventSet {
 	return protocols.Events(protocols.RoleChanged, protocols.Applied, protocols.Restored)
 }
 
-// Observe takes in what a node tells.
+// Observe records an event of node id.
 func (v *Visibility) Observe(now protocols.Time, id protocols.NodeID, e protocols.Event) {
 	r := &v.replicas[id]
 	switch e.Kind {
 	case protocols.RoleChanged:
-		r.roles = append(r.roles, stint{now, e.Role})
+		r.roles = append(r.roles, roleChange{now, e.Role})
 	case protocols.Applied, protocols.Restored:
-		if !r.applied.Less(e.At) { // it applies again what a crash took from it
+		if !r.applied.Less(e.At) { // the replica is applying entries again after a crash
 			return
 		}
 		r.applied = e.At
 		for ; r.next < len(v.acks) && !e.At.Less(v.acks[r.next].at); r.next++ {
 			a := &v.acks[r.next]
-			v.roles[r.role(a.when)].seen.add(int64(max(0, now-a.when))) // two nodes may be told of in the wrong order
+			v.roles[r.role(a.when)].seen.add(int64(max(0, now-a.when))) // events of different nodes may arrive out of order
 		}
 	}
 }
 
-// Record takes in a write that was acknowledged.
+// Record records o if it is an acknowledged write.
 func (v *Visibility) Record(o *workload.Operation) {
 	if o.Op != kv.Put || o.Outcome != bench.OK || o.At == (protocols.EntryID{}) {
 		return
 	}
 	i := len(v.acks)
-	for i > 0 && o.At.Less(v.acks[i-1].at) { // nearly in order
+	for i > 0 && o.At.Less(v.acks[i-1].at) { // acknowledgements arrive nearly in log order
 		i--
 	}
 	v.acks = slices.Insert(v.acks, i, ack{o.At, o.End})
@@ -117,8 +117,7 @@ func (v *Visibility) Record(o *workload.Operation) {
 		}
 		least = min(least, r.next)
 	}
-	// What all have applied is of no more interest; it goes once it is most of what
-	// there is.
+	// Drop the writes that all replicas have applied, once they make up more than half of the list.
 	if least > len(v.acks)/2 {
 		v.acks = v.acks[:copy(v.acks, v.acks[least:])]
 		for id := range v.replicas[1:] {
@@ -127,7 +126,7 @@ func (v *Visibility) Record(o *workload.Operation) {
 	}
 }
 
-// End ends the trial: what is still to be applied is censored.
+// End ends the trial. It counts the writes that a replica has not applied as censored.
 func (v *Visibility) End(now protocols.Time) {
 	for id := 1; id < len(v.replicas); id++ {
 		r := &v.replicas[id]
@@ -138,20 +137,20 @@ func (v *Visibility) End(now protocols.Time) {
 	}
 }
 
-// Lags returns what was measured at replicas of a role. It is lent until Reset.
+// Lags returns the measurements of the replicas in the given role. The result is valid until Reset.
 func (v *Visibility) Lags(role protocols.Role) *Lags { return &v.roles[role] }
 
-// role returns the role at t.
+// role returns the replica's role at time t.
 func (r *replica) role(t protocols.Time) protocols.Role {
 	i := sort.Search(len(r.roles), func(i int) bool { return r.roles[i].since > t })
 	return r.roles[max(0, i-1)].role
 }
 
-// Lags is how long after their acknowledgement writes became visible at
-// replicas: one for each write and replica, in ns.
+// Lags holds the times from the acknowledgement of a write until it became visible at a replica. It has one
+// value, in ns, for each write and replica.
 type Lags struct{ seen, censored histogram }
 
-// Add takes in the lags of another trial.
+// Add merges the lags of another trial into l.
 func (l *Lags) Add(o *Lags) {
 	l.seen.merge(o.seen)
 	l.censored.merge(o.censored)
@@ -162,10 +161,10 @@ func (l *Lags) reset() {
 	l.censored.reset()
 }
 
-// Count returns how many lags there are, and how many more are censored.
+// Count returns the numbers of observed and censored lags.
 func (l *Lags) Count() (seen, censored int) { return l.seen.count(), l.censored.count() }
 
-// Curve returns V(t), t in milliseconds, by Kaplan and Meier.
+// Curve returns the Kaplan-Meier estimate of V(t), with t in milliseconds.
 func (l *Lags) Curve() metric.Curve {
 	var bins []metric.Bin
 	seen, censored := l.seen.bars(), l.censored.bars()

@@ -14,10 +14,14 @@ import (
 	"raftzab/protocols"
 )
 
-// watched tells a trial in short words, an event a word: "2+3@5" is node 2 applies
-// entry 1.3 at 5 ms, "2^3@5" installs the snapshot 1.3, "2:leader@5" is its role from then
-// on, "!3@5" acknowledges 1.3, "end@9".
-func watched(t *testing.T, voters, observers int, words string) *Visibility {
+// parseTrial builds a Visibility from a list of events, with times in ms:
+//
+//	2+3@5       node 2 applies entry 1.3 at time 5
+//	2^3@5       node 2 installs the snapshot at 1.3
+//	2:leader@5  node 2 becomes leader
+//	!3@5        entry 1.3 is acknowledged
+//	end@9       the trial ends
+func parseTrial(t *testing.T, voters, observers int, words string) *Visibility {
 	v := NewVisibility(voters, observers)
 	for _, word := range strings.Fields(words) {
 		what, at, _ := strings.Cut(word, "@")
@@ -78,7 +82,7 @@ func TestVisibilityByHand(t *testing.T) {
 		{"the role is that at the acknowledgement", "!1@2 1:leader@3 1+1@4 2+1@4 3+1@4 end@9", protocols.Leader, 0, 0, "9:0"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			l := watched(t, 3, 1, c.words).Lags(c.role)
+			l := parseTrial(t, 3, 1, c.words).Lags(c.role)
 			if seen, censored := l.Count(); seen != c.seen || censored != c.censored {
 				t.Errorf("%d seen, %d censored; want %d, %d", seen, censored, c.seen, c.censored)
 			}
@@ -94,7 +98,7 @@ func TestVisibilityByHand(t *testing.T) {
 	}
 }
 
-// What is applied by all leaves nothing behind.
+// Visibility drops the writes that all replicas have applied.
 func TestVisibilityKeepsOnlyWhatIsStillToBeApplied(t *testing.T) {
 	v := NewVisibility(3, 0)
 	for i := 1; i < 10_000; i++ {
@@ -112,9 +116,8 @@ func TestVisibilityKeepsOnlyWhatIsStillToBeApplied(t *testing.T) {
 	}
 }
 
-// One world, told by replicas and by readers: writes of one key that replicas
-// apply after random times. The lags are those of a model that keeps all, and both
-// curves are the distribution of these times.
+// Replicas apply the writes of one key after random delays, and readers probe them. The lags must match a
+// model that keeps everything. Both curves must match the distribution of the delays.
 func TestVisibilityAgreesWithBruteForceAndWithProbes(t *testing.T) {
 	const writes, replicas, apart = 20_000, 3, 10 // ms
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -170,9 +173,9 @@ func TestVisibilityAgreesWithBruteForceAndWithProbes(t *testing.T) {
 	}
 }
 
-// What is counted in buckets is what there is, each in the one whose bounds it lies in.
+// Each value is counted exactly once, in the bucket whose range contains it.
 func TestBucketsHaveEverythingOnce(t *testing.T) {
-	v := watched(t, 3, 0, "1+1@1 !1@2 2+1@2.1 3+1@7 1+2@7 !2@7 end@8.25")
+	v := parseTrial(t, 3, 0, "1+1@1 !1@2 2+1@2.1 3+1@7 1+2@7 !2@7 end@8.25")
 	want := []Bucket{{0, 0, 2, 0}, {0, ms(0.1), 1, 0}, {ms(1), ms(1.25), 0, 2}, {ms(4), ms(5), 1, 0}}
 	if got := v.Lags(protocols.Follower).Buckets(); !slices.Equal(got, want) {
 		t.Errorf("%v", got)
@@ -185,7 +188,7 @@ func TestBucketsHaveEverythingOnce(t *testing.T) {
 		if there {
 			over++
 		}
-		r.look(protocols.Time(math.Exp(rng.Float64()*math.Log(mostCounted))), there)
+		r.recordProbe(protocols.Time(math.Exp(rng.Float64()*math.Log(maxCounted))), there)
 	}
 	last := protocols.Time(0)
 	for _, b := range r.Buckets() {

@@ -2,35 +2,36 @@ package check
 
 import "raftzab/protocols"
 
-// Emptied takes in that servers start again with empty disks, as new ones. From then on
-// only real harm counts: servers that disagree, or clients that lose what they were promised.
+// Emptied records that the given servers restart with empty disks, like new servers. Afterwards the checks no
+// longer require committed entries on a majority of disks. They still detect servers that disagree and
+// acknowledged writes that are lost.
 func (c *Invariants) Emptied(ids []protocols.NodeID) {
-	c.emptied = true
+	c.diskLost = true
 	for _, id := range ids {
 		n := c.node(id)
 		*n = node{promises: n.promises}
 	}
 }
 
-// Booted checks what came back from the disk, and that it still has, with the
-// other disks, all that was ever committed.
+// Booted checks the state that a server recovered from its disk. It also checks that a majority of the disks
+// still hold every committed entry.
 func (c *Invariants) Booted(now protocols.Time, id protocols.NodeID, r protocols.Recovered) {
 	if c.first != nil {
 		return
 	}
 	n := c.node(id)
-	n.life++
+	n.incarnation++
 	for i, x := range r.Registers[:2] {
-		// votedFor is no epoch: it may be anything.
-		if (i == 0 || c.protocol == Zab) && (x < n.booted[i] || n.life > 1 && x > n.asked.registers[i]) {
-			c.fail(EpochsGrow, now, id, "its disk has register %d at %d; at the boot before it had %d, and the last write asked for %d", i, x, n.booted[i], n.asked.registers[i])
+		// Raft's second register is votedFor. It is not an epoch, so it may decrease.
+		if (i == 0 || c.protocol == Zab) && (x < n.booted[i] || n.incarnation > 1 && x > n.requested.registers[i]) {
+			c.fail(EpochsGrow, now, id, "its disk has register %d at %d; at the boot before it had %d, and the last write asked for %d", i, x, n.booted[i], n.requested.registers[i])
 			return
 		}
 	}
 	n.booted = r.Registers
-	n.unsettled, n.owed, n.heirTo = false, protocols.EntryID{}, 0
-	n.leads, n.votedIn, n.votedFor = 0, 0, protocols.None
-	k, found := c.place(r.Snapshot.At)
+	n.hasDeferred, n.unlogged, n.establishedIn = false, protocols.EntryID{}, 0
+	n.leaderTerm, n.votedIn, n.votedFor = 0, 0, protocols.None
+	k, found := c.position(r.Snapshot.At)
 	if !found {
 		c.fail(RestoreForward, now, id, "it starts from a snapshot at %v, a position that nobody delivered", r.Snapshot.At)
 		return
@@ -39,38 +40,39 @@ func (c *Invariants) Booted(now protocols.Time, id protocols.NodeID, r protocols
 	prev := r.Base
 	for i := range r.Entries {
 		e := &r.Entries[i]
-		if n.life > 1 && c.cell(e.ID) == nil {
+		if n.incarnation > 1 && c.lookup(e.ID) == nil {
 			c.fail(LogMatching, now, id, "it found entry %v on its disk, which nobody ever wrote", e.ID)
 			return
 		}
-		if !c.logged(now, id, prev, e) {
+		if !c.checkEntry(now, id, prev, e) {
 			return
 		}
 		prev = e.ID
 	}
-	n.asked.load(&r)
+	n.requested.load(&r)
 	n.durable.load(&r)
 	n.pending, n.queued = n.pending[:0], n.queued[:0]
-	n.vouch(c.protocol)
+	n.recordPromise(c.protocol)
 	if k := len(c.order); k > 0 {
-		c.lasting(CommittedDurable, now, id, &c.order[k-1], "after it started again")
+		c.checkDurable(CommittedDurable, now, id, &c.order[k-1], "after it started again")
 	}
 }
 
-// Wrote checks a write, as if it were durable: writes keep their order.
+// Wrote checks a requested write against the state after all earlier writes. This is valid because writes
+// become durable in order.
 func (c *Invariants) Wrote(now protocols.Time, id protocols.NodeID, w protocols.Write) {
 	if c.first != nil {
 		return
 	}
 	n := c.node(id)
-	a := &n.asked
+	a := &n.requested
 	was := a.registers
-	if w.Registers != was && !c.registers(now, id, was, w.Registers) {
+	if w.Registers != was && !c.checkRegisters(now, id, was, w.Registers) {
 		return
 	}
 	a.registers = w.Registers
 
-	cut := a.cut(w.After, w.Base)
+	cut := a.truncate(w.After, w.Base)
 	if a.last() != w.After {
 		c.fail(LogMatching, now, id, "it goes on behind %v, which its log, up to %v, does not have", w.After, a.last())
 		return
@@ -78,7 +80,7 @@ func (c *Invariants) Wrote(now protocols.Time, id protocols.NodeID, w protocols.
 	prev := w.After
 	for i := range w.Entries {
 		e := &w.Entries[i]
-		if !c.logged(now, id, prev, e) {
+		if !c.checkEntry(now, id, prev, e) {
 			return
 		}
 		a.log = append(a.log, e.ID)
@@ -89,24 +91,24 @@ func (c *Invariants) Wrote(now protocols.Time, id protocols.NodeID, w protocols.
 		return
 	}
 	a.compact(w.Snapshot, w.Base)
-	n.ask(&w)
+	n.enqueue(&w)
 
 	if cut != (protocols.EntryID{}) {
-		c.truncated(now, id, cut)
+		c.checkTruncation(now, id, cut)
 	}
 	if c.protocol == Zab {
 		if w.Registers[1] != was[1] {
-			c.complete(HistoryBeforeEpoch, now, id, w.Registers[1], "writes currentEpoch")
+			c.checkComplete(HistoryBeforeEpoch, now, id, w.Registers[1], "writes currentEpoch")
 		}
-		c.inHistory(now, id, n)
+		c.checkHistoryPrefix(now, id, n)
 	}
-	if n.unsettled {
-		c.settle(now, id, n)
+	if n.hasDeferred {
+		c.checkDeferred(now, id, n)
 	}
 }
 
-// registers checks a change of the registers.
-func (c *Invariants) registers(now protocols.Time, id protocols.NodeID, was, is protocols.Registers) bool {
+// checkRegisters checks a change of the registers, and reports whether it is allowed.
+func (c *Invariants) checkRegisters(now protocols.Time, id protocols.NodeID, was, is protocols.Registers) bool {
 	switch {
 	case is[0] < was[0]:
 		c.fail(EpochsGrow, now, id, "it writes %d over %d, the greatest epoch that it has promised", is[0], was[0])
@@ -122,50 +124,53 @@ func (c *Invariants) registers(now protocols.Time, id protocols.NodeID, was, is 
 	return false
 }
 
-// truncated checks a write that dropped entries, from cut on.
-func (c *Invariants) truncated(now protocols.Time, id protocols.NodeID, cut protocols.EntryID) {
+// checkTruncation checks a write that dropped the entries from cut on.
+func (c *Invariants) checkTruncation(now protocols.Time, id protocols.NodeID, cut protocols.EntryID) {
 	n := &c.nodes[id]
-	in := n.asked.registers[0]
+	in := n.requested.registers[0]
 	switch {
-	case c.protocol == Raft && n.leads != 0 && n.leads == in:
+	case c.protocol == Raft && n.leaderTerm != 0 && n.leaderTerm == in:
 		c.fail(LeaderAppendOnly, now, id, "it drops its log from entry %v on while it leads term %d", cut, in)
 		return
-	case c.protocol == Zab && c.keepsLog(id, n):
-		c.fail(LeaderAppendOnly, now, id, "it drops its log from entry %v on, has led epoch %d since %v and promised no other", cut, in, clock(c.epochs[in].at))
+	case c.protocol == Zab && c.ledCurrentEpoch(id, n):
+		c.fail(LeaderAppendOnly, now, id, "it drops its log from entry %v on, has led epoch %d since %v and promised no other", cut, in, duration(c.epochs[in].at))
 		return
 	}
-	if n.asked.holds(cut) { // the same write brought it back
+	if n.requested.holds(cut) { // the same write restored the entry
 		return
 	}
-	k, committed := c.place(cut)
+	k, committed := c.position(cut)
 	if !committed {
 		return
 	}
 	d := &c.order[k-1]
-	// In Zab a learner may lose an entry that a quorum of others has committed, in
-	// this same epoch, while its leader brought it level: it gets it again behind
-	// the TRUNC. What was committed in earlier epochs its leader has. In Raft only
-	// an entry that conflicts with a leader's goes, so never this one, unless the
-	// leader is of a term before the one that committed it (the late message of
-	// figure 8's other leader).
+	// A server may drop a committed entry in only two cases.
+	//
+	// In Zab, a quorum of other servers may commit the entry in the same epoch while the leader synchronises
+	// this learner. The learner receives the entry again after the TRUNC. The leader already has all entries
+	// committed in earlier epochs.
+	//
+	// In Raft, a server drops only entries that conflict with a leader's log. So that leader's term must
+	// precede the term that committed the entry. An example is a late message from the other leader in figure
+	// 8 of the Raft paper.
 	if n.delivered >= k || in > d.epoch || c.protocol == Raft && in == d.epoch {
-		c.fail(CommittedDurable, now, id, "it drops entry %v (%s), which node %d delivered at %v, from its log", d.ID, describe(&d.Command), d.node, clock(d.at))
+		c.fail(CommittedDurable, now, id, "it drops entry %v (%s), which node %d delivered at %v, from its log", d.ID, describe(&d.Command), d.node, duration(d.at))
 		return
 	}
-	c.lasting(CommittedDurable, now, id, &c.order[len(c.order)-1], "after it cut its log")
+	c.checkDurable(CommittedDurable, now, id, &c.order[len(c.order)-1], "after it cut its log")
 }
 
-// Delivered checks that all state machines take the same entries in one order.
+// Delivered checks that all state machines receive the same entries in the same order.
 func (c *Invariants) Delivered(now protocols.Time, id protocols.NodeID, restore protocols.EntryID, committed []protocols.Entry) {
 	if c.first != nil {
 		return
 	}
 	n := c.node(id)
-	if n.unsettled {
-		c.settle(now, id, n)
+	if n.hasDeferred {
+		c.checkDeferred(now, id, n)
 	}
 	if restore != (protocols.EntryID{}) {
-		k, found := c.place(restore)
+		k, found := c.position(restore)
 		if !found || k < n.delivered {
 			c.fail(RestoreForward, now, id, "it jumps to a snapshot at %v, having delivered %d entries; of the order that is place %d, known: %v", restore, n.delivered, k, found)
 			return
@@ -175,29 +180,30 @@ func (c *Invariants) Delivered(now protocols.Time, id protocols.NodeID, restore 
 	for i := range committed {
 		e := &committed[i]
 		if n.delivered == len(c.order) {
-			if !c.extend(now, id, n, e) {
+			if !c.extendOrder(now, id, n, e) {
 				return
 			}
 		} else if d := &c.order[n.delivered]; d.Entry != *e {
 			c.fail(StateMachineSafety, now, id, "entry %d that it delivers is %v, %s; node %d delivered %v, %s, there at %v",
-				n.delivered+1, e.ID, describe(&e.Command), d.node, d.ID, describe(&d.Command), clock(d.at))
+				n.delivered+1, e.ID, describe(&e.Command), d.node, d.ID, describe(&d.Command), duration(d.at))
 			return
 		}
 		n.delivered++
 	}
 	if k := len(committed); k > 0 {
-		if !n.asked.holds(committed[k-1].ID) {
-			n.owed, n.owedAt, n.unsettled = committed[k-1].ID, now, true
+		if !n.requested.holds(committed[k-1].ID) {
+			n.unlogged, n.unloggedAt, n.hasDeferred = committed[k-1].ID, now, true
 		}
 		if c.protocol == Zab {
-			c.behindLeader(now, id, n)
+			c.checkCommitConsistency(now, id, n)
 		}
 	}
 }
 
-// extend takes in an entry that nobody delivered before.
-func (c *Invariants) extend(now protocols.Time, id protocols.NodeID, n *node, e *protocols.Entry) bool {
-	x := c.cell(e.ID)
+// extendOrder checks the first delivery of e, and appends e to the common order. It reports whether the
+// checks pass.
+func (c *Invariants) extendOrder(now protocols.Time, id protocols.NodeID, n *node, e *protocols.Entry) bool {
+	x := c.lookup(e.ID)
 	if x == nil || x.command != e.Command {
 		c.fail(StateMachineSafety, now, id, "it delivers entry %v, %s, which is in nobody's log", e.ID, describe(&e.Command))
 		return false
@@ -210,38 +216,38 @@ func (c *Invariants) extend(now protocols.Time, id protocols.NodeID, n *node, e 
 		c.fail(StateMachineSafety, now, id, "it delivers entry %v, %s, behind %v; in every log it follows %v", e.ID, describe(&e.Command), last, x.prev)
 		return false
 	}
-	in := n.asked.registers[c.protocol.tenure()]
-	if c.protocol == Zab && !c.legitimate(now, id, e, in) || !c.ordered(now, id, e) {
+	in := n.requested.registers[c.protocol.epochRegister()]
+	if c.protocol == Zab && !c.checkFirstDelivery(now, id, e, in) || !c.recordCommand(now, id, e) {
 		return false
 	}
 	c.order = append(c.order, delivery{*e, in, now, id})
-	x.place = len(c.order)
-	c.lasting(CommitDurable, now, id, &c.order[len(c.order)-1], "when it is first delivered")
+	x.position = len(c.order)
+	c.checkDurable(CommitDurable, now, id, &c.order[len(c.order)-1], "when it is first delivered")
 	return c.first == nil
 }
 
-// settle looks for what must go with a delivery or an event. Deliveries, writes
-// and events of one instant come in any order among the three: a follower
-// that learns an entry and its commitment at once may seem to deliver first, and
-// a leader to take office before it delivers what it began with.
-func (c *Invariants) settle(now protocols.Time, id protocols.NodeID, n *node) {
-	if n.owed != (protocols.EntryID{}) {
-		if n.asked.holds(n.owed) {
-			n.owed = protocols.EntryID{}
-		} else if now > n.owedAt {
-			c.fail(DeliveredLogged, now, id, "it delivered entry %v at %v, and has not asked for it to be durable; its log ends at %v", n.owed, clock(n.owedAt), n.asked.last())
+// checkDeferred runs the checks that must pass by the end of an instant. Deliveries, writes and events of the
+// same instant may be reported in any order. A follower that receives an entry together with its commit may
+// seem to deliver the entry before logging it. A leader may seem to be established before it delivers its
+// initial history.
+func (c *Invariants) checkDeferred(now protocols.Time, id protocols.NodeID, n *node) {
+	if n.unlogged != (protocols.EntryID{}) {
+		if n.requested.holds(n.unlogged) {
+			n.unlogged = protocols.EntryID{}
+		} else if now > n.unloggedAt {
+			c.fail(DeliveredLogged, now, id, "it delivered entry %v at %v, and has not asked for it to be durable; its log ends at %v", n.unlogged, duration(n.unloggedAt), n.requested.last())
 		}
 	}
-	if n.heirTo != 0 {
-		if c.inherited(n) {
-			n.heirTo = 0
-		} else if now > n.heirAt {
+	if n.establishedIn != 0 {
+		if c.deliveredInitialHistory(n) {
+			n.establishedIn = 0
+		} else if now > n.establishedAt {
 			c.fail(PrimaryIntegrity, now, id, "it was established in epoch %d at %v and has not delivered the history that it began with, up to %v; it has delivered %d entries",
-				n.heirTo, clock(n.heirAt), c.epochs[n.heirTo].initial, n.delivered)
+				n.establishedIn, duration(n.establishedAt), c.epochs[n.establishedIn].initial, n.delivered)
 		}
 	}
-	n.unsettled = n.owed != (protocols.EntryID{}) || n.heirTo != 0
+	n.hasDeferred = n.unlogged != (protocols.EntryID{}) || n.establishedIn != 0
 }
 
-// Sent is of no interest here: what replicas say to each other is their affair.
+// Sent does nothing. The checks ignore the messages between replicas.
 func (c *Invariants) Sent(now protocols.Time, from, to protocols.NodeID, kind uint8, size int) {}

@@ -6,12 +6,11 @@ import (
 	"raftzab/protocols"
 )
 
-// Server 1 leads epoch 1 of three with 1.1 and 1.2 committed, unless the story
-// begins otherwise. What a follower says of its phase needs no leader's name: an
-// epoch has one.
+// Unless a story begins otherwise, server 1 leads three servers in epoch 1, with 1.1 and 1.2 committed. A
+// follower's phase event does not name the leader, because an epoch has only one.
 
 func TestEachInvariantOfZabCatchesItsBreach(t *testing.T) {
-	seeBroken(t, []breach{
+	expectViolations(t, []violationCase{
 		{"two servers synchronise as leaders of an epoch", ElectionSafety, "synchronises in epoch 1, which node 1 has led", inEpoch1, func(s *story) {
 			s.enters(3, protocols.Leader, protocols.Synchronization, 1)
 		}},
@@ -115,7 +114,7 @@ func TestEachInvariantOfZabCatchesItsBreach(t *testing.T) {
 			s.broadcasts(1, put(1, 3, 3))
 			s.promises(2, 2, 3)
 			s.leads(2, 2)
-			s.writes(3, Registers{2, 1}, at(1, 2), put(1, 3, 3)) // it goes on for the old leader
+			s.writes(3, Registers{2, 1}, at(1, 2), put(1, 3, 3)) // server 3 keeps logging for the old leader
 			s.delivers(1, put(1, 3, 3))
 		}},
 		{"a learner cuts off what was committed in an earlier epoch, and a majority has it", CommittedDurable, "drops entry 1.2", inEpoch1, func(s *story) {
@@ -126,7 +125,7 @@ func TestEachInvariantOfZabCatchesItsBreach(t *testing.T) {
 }
 
 func TestCorrectRunsOfZabPass(t *testing.T) {
-	seePass(t, []correct{
+	expectPass(t, []correctCase{
 		{"two servers are leaders-elect, and one follows both, in discovery", inEpoch1, func(s *story) {
 			s.enters(2, protocols.Leader, protocols.Discovery, 1)
 			s.enters(3, protocols.Leader, protocols.Discovery, 1)
@@ -155,7 +154,7 @@ func TestCorrectRunsOfZabPass(t *testing.T) {
 			s.writes(2, Registers{2, 2}, at(1, 2), put(2, 1, 3))
 			s.broadcasts(2, put(2, 1, 3))
 			s.promises(2, 1)
-			s.writes(1, Registers{2, 1}, at(1, 2), put(2, 1, 3)) // behind NEWLEADER, before currentEpoch
+			s.writes(1, Registers{2, 1}, at(1, 2), put(2, 1, 3)) // after NEWLEADER, before currentEpoch
 			s.boots(1, Registers{2, 1}, put(1, 1, 1), put(1, 2, 2), put(2, 1, 3))
 			s.joins(2, 1)
 		}},
@@ -233,7 +232,7 @@ func TestCorrectRunsOfZabPass(t *testing.T) {
 			s.joins(2, 3)
 			now := s.tick()
 			s.Observe(now, 2, &protocols.Event{Kind: protocols.Activated, Epoch: 2})
-			s.Observe(now, 2, &protocols.Event{Kind: protocols.Proposed, At: at(2, 1)}) // of the leader itself
+			s.Observe(now, 2, &protocols.Event{Kind: protocols.Proposed, At: at(2, 1)}) // emitted by the leader itself
 			s.Wrote(now, 2, protocols.Write{Registers: Registers{2, 2}, After: at(1, 2), Entries: []Entry{noop(2, 1)}})
 			s.Delivered(now, 2, EntryID{}, []Entry{put(1, 1, 1), put(1, 2, 2)})
 			s.writes(3, Registers{2, 2}, at(1, 2), noop(2, 1))
@@ -265,7 +264,7 @@ func TestCorrectRunsOfZabPass(t *testing.T) {
 		{"a leader is established late, behind one of a later epoch that has broadcast", inEpoch1, func(s *story) {
 			s.promises(2, 1, 2, 3)
 			s.leads(2, 2)
-			s.joins(2, 1) // its acknowledgement is long on its way
+			s.joins(2, 1) // the acknowledgement of server 1 is delayed
 			s.promises(3, 1, 3)
 			s.leads(1, 3)
 			s.joins(3, 3)
@@ -313,7 +312,7 @@ func TestCorrectRunsOfZabPass(t *testing.T) {
 			s.everywhere(Registers{1, 1}, at(1, 2), put(1, 3, 3))
 			s.broadcasts(1, put(1, 3, 3))
 			s.delivers(1, put(1, 3, 3))
-			s.delivers(4, put(1, 3, 3)) // in the instant of the write, and before it
+			s.delivers(4, put(1, 3, 3)) // at the same instant as the write, but reported first
 			s.Wrote(s.now, 4, protocols.Write{Registers: Registers{1, 1}, After: at(1, 2), Entries: []Entry{put(1, 3, 3)}})
 		}},
 		{"a primary orders a transaction of nobody, that does nothing", inEpoch1, func(s *story) {

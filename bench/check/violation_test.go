@@ -9,16 +9,16 @@ import (
 	"raftzab/protocols"
 )
 
-// A breach is a story with a violation at its end.
-type breach struct {
+// A violationCase is a story that ends with a violation.
+type violationCase struct {
 	name, want, text string
 	begin            func() *story
 	then             func(s *story)
 }
 
-// Each invariant is seen broken once, and named.
+// Each invariant is violated at least once, and the violation names it.
 func TestEachInvariantCatchesItsBreach(t *testing.T) {
-	seeBroken(t, []breach{
+	expectViolations(t, []violationCase{
 		{"two leaders in a term", ElectionSafety, "node 1 has led", inTerm1, func(s *story) {
 			s.elected(2, 1)
 		}},
@@ -30,8 +30,8 @@ func TestEachInvariantCatchesItsBreach(t *testing.T) {
 			s.activated(3, 1)
 		}},
 		{"a second vote in a term, as told", VoteOnce, "votes for 3 in term 2", inTerm1, func(s *story) {
-			s.says(1, protocols.Event{Kind: protocols.VoteCast, Peer: 2, Epoch: 2})
-			s.says(1, protocols.Event{Kind: protocols.VoteCast, Peer: 3, Epoch: 2})
+			s.emits(1, protocols.Event{Kind: protocols.VoteCast, Peer: 2, Epoch: 2})
+			s.emits(1, protocols.Event{Kind: protocols.VoteCast, Peer: 3, Epoch: 2})
 		}},
 		{"a second vote in a term, on disk, over a restart", VoteOnce, "vote for 2 over its vote for 3", inTerm1, func(s *story) {
 			s.writes(1, Registers{2, 3}, at(1, 2))
@@ -88,7 +88,7 @@ func TestEachInvariantCatchesItsBreach(t *testing.T) {
 			s.writes(1, Registers{1, 1}, at(1, 2))
 		}},
 		{"a leader without a committed entry", LeaderCompleteness, "without entry 1.2", inTerm1, func(s *story) {
-			s.boots(3, Registers{1, 1}, noop(1, 1)) // two of three have it still
+			s.boots(3, Registers{1, 1}, noop(1, 1)) // two of the three servers still have the entry
 			s.elected(3, 2)
 		}},
 		{"an established leader without a committed entry", LeaderCompleteness, "epoch 2 without entry 1.2", inEpoch1, func(s *story) {
@@ -102,7 +102,7 @@ func TestEachInvariantCatchesItsBreach(t *testing.T) {
 		}},
 		{"an earlier term's entry committed by counting", CommitOwnTerm, "of an earlier term", inTerm1, func(s *story) {
 			s.wins(2, 2, 2, 3)
-			s.says(2, protocols.Event{Kind: protocols.CommitAdvanced, At: at(1, 2)})
+			s.emits(2, protocols.Event{Kind: protocols.CommitAdvanced, At: at(1, 2)})
 		}},
 		{"two orders", StateMachineSafety, "node 1 delivered 1.2", inTerm1, func(s *story) {
 			s.delivers(2, noop(1, 1), put(1, 3, 2))
@@ -188,7 +188,7 @@ func TestEachInvariantCatchesItsBreach(t *testing.T) {
 			s.wins(2, 2, 2, 4)
 		}},
 		{"elected before the own term is durable", VoteDurable, "its own disk has term 1", func() *story {
-			s := tell(5, Raft)
+			s := newStory(5, Raft)
 			s.everywhere(Registers{1, 1}, at(0, 0))
 			return s
 		}, func(s *story) {
@@ -336,8 +336,8 @@ func TestEachInvariantCatchesItsBreach(t *testing.T) {
 	})
 }
 
-func seeBroken(t *testing.T, breaches []breach) {
-	for _, c := range breaches {
+func expectViolations(t *testing.T, cases []violationCase) {
+	for _, c := range cases {
 		t.Run(c.name, func(t *testing.T) {
 			s := c.begin()
 			if v := s.Violation(); v != nil {
@@ -355,7 +355,7 @@ func seeBroken(t *testing.T, breaches []breach) {
 	}
 }
 
-// The first violation stays: what follows from it is of no interest.
+// Later violations do not replace the first one.
 func TestTheFirstViolationStays(t *testing.T) {
 	s := inTerm1()
 	s.elected(2, 1)
