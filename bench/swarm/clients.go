@@ -10,107 +10,107 @@ import (
 	"raftzab/protocols"
 )
 
-// clientSessions is how many clients there are. The careful ones have one request
-// in doubt at most, and try it again under its own number until they know; the
-// streaming ones write all the time wherever they are, and never try again. Where
-// there is more than one way to read, the careful ones read as well, in any of
-// them, and two do nothing else than to ask for the latest state. The loyal reader
-// stays where it is until it is sent away: with a leader that was deposed and has
-// not heard of it. The roving one asks anybody, and so hears of the next leader
-// before all others.
+// A run has four kinds of clients, with consecutive session numbers from 1.
+//
+//   - A retrying client has at most one open request. It retries the request under the same ID until it
+//     learns the outcome. If the run has reads, this client also reads, in any of the run's modes.
+//   - A streaming client writes continuously, and never retries.
+//   - The sticky reader asks for the latest state, and rarely changes its node unless it is redirected. So it
+//     keeps reading from a deposed leader that does not yet know of its successor.
+//   - The leader reader asks the current leader for the latest state, or a random node if there is no leader.
+//     So it reaches a new leader before the other clients do.
 const (
-	careful        = 4
-	streaming      = careful + 2
-	loyal          = streaming + 1
-	roving         = loyal + 1
-	clientSessions = roving
-	keys           = 5  // unless a run has more
-	putSize        = 16 // bytes, unless a run has larger writes
+	lastRetrying   = 4
+	lastStreaming  = lastRetrying + 2
+	stickyReader   = lastStreaming + 1
+	leaderReader   = stickyReader + 1
+	clientSessions = leaderReader
+	keys           = 5  // default number of keys
+	putSize        = 16 // default size of a write in bytes
 )
 
 type clients struct {
-	n       int // nodes
-	keys    uint32
-	payload uint32
-	rng     *rand.Rand
-	of      [clientSessions + 1]client
+	n        int // number of nodes
+	keys     uint32
+	payload  uint32
+	rng      *rand.Rand
+	sessions [clientSessions + 1]client
 
-	modes  []protocols.ReadMode // in which the careful clients read; nil: nobody reads
-	strict protocols.ReadMode   // of the loyal reader
-	latest protocols.ReadMode   // of the roving one
-	hush   Time                 // until then nobody writes
+	modes      []protocols.ReadMode // read modes of the retrying clients; nil if the run has no reads
+	strict     protocols.ReadMode   // read mode of the sticky reader
+	latest     protocols.ReadMode   // read mode of the leader reader
+	pauseUntil Time                 // the writing clients pause until this time
 }
 
 type client struct {
 	seq      uint32
 	node     NodeID
 	waiting  bool
-	deadline Time // of the answer; or when to ask next; zero: never
+	deadline Time // timeout of the open request, or time of the next request; 0: never
 	think    Time
-	asked    bench.Request     // what it waits for
-	seen     protocols.EntryID // the latest state that it was told of
+	asked    bench.Request     // the open request
+	seen     protocols.EntryID // newest state that a reply has shown to the client
 }
 
 func (c *clients) begin(s *Story, rng *rand.Rand) {
 	c.n, c.keys, c.payload, c.rng = s.Voters+s.Learners, s.Keys, s.Payload, rng
-	for i := 1; i <= streaming; i++ {
-		c.of[i] = client{node: c.anyone(), think: within(rng, 10*ms, 100*ms), deadline: 100 * ms}
+	for i := 1; i <= lastStreaming; i++ {
+		c.sessions[i] = client{node: c.randomNode(), think: randomTime(rng, 10*ms, 100*ms), deadline: 100 * ms}
 	}
 }
 
-// beginReading adds what reads. No client asks for anything more often than every
-// so often.
+// beginReading enables reads. It also raises the think time of the writing clients to at least every.
 func (c *clients) beginReading(every Time, strict protocols.ReadMode, modes ...protocols.ReadMode) {
 	c.modes, c.strict, c.latest = modes, strict, protocols.ReadIndex
 	if !slices.Contains(modes, c.latest) {
 		c.latest = strict
 	}
-	for i := 1; i <= streaming; i++ {
-		c.of[i].think = max(c.of[i].think, every)
+	for i := 1; i <= lastStreaming; i++ {
+		c.sessions[i].think = max(c.sessions[i].think, every)
 	}
-	c.of[loyal] = client{node: c.anyone(), think: within(c.rng, 3*ms, 30*ms), deadline: 100 * ms}
-	c.of[roving] = client{node: c.anyone(), think: within(c.rng, 10*ms, 60*ms), deadline: 100 * ms}
+	c.sessions[stickyReader] = client{node: c.randomNode(), think: randomTime(c.rng, 3*ms, 30*ms), deadline: 100 * ms}
+	c.sessions[leaderReader] = client{node: c.randomNode(), think: randomTime(c.rng, 10*ms, 60*ms), deadline: 100 * ms}
 }
 
-func (c *clients) anyone() NodeID { return NodeID(1 + c.rng.IntN(c.n)) }
+func (c *clients) randomNode() NodeID { return NodeID(1 + c.rng.IntN(c.n)) }
 
-// leader is whoever leads; while nobody does, anybody.
-func (c *clients) leader(on stage) NodeID {
-	if ids := (fault.Target{Who: fault.Leader}).Resolve(c.n, on, c.rng); len(ids) > 0 {
+// leader returns the current leader, or a random node if there is none.
+func (c *clients) leader(env environment) NodeID {
+	if ids := (fault.Target{Who: fault.Leader}).Resolve(c.n, env, c.rng); len(ids) > 0 {
 		return ids[0]
 	}
-	return c.anyone()
+	return c.randomNode()
 }
 
-func (c *clients) wake(now Time, on stage) (next Time) {
+func (c *clients) wake(now Time, env environment) (next Time) {
 	next = never
 	for i := 1; i <= clientSessions; i++ {
-		x := &c.of[i]
+		x := &c.sessions[i]
 		if x.deadline == 0 {
 			continue
 		}
 		if x.deadline <= now {
 			switch {
-			case i <= streaming && now < c.hush:
-				x.deadline = c.hush + within(c.rng, 0, x.think)
-			case i > careful:
+			case i <= lastStreaming && now < c.pauseUntil:
+				x.deadline = c.pauseUntil + randomTime(c.rng, 0, x.think)
+			case i > lastRetrying:
 				x.seq++
 				x.deadline = now + x.think
-				if i <= streaming && c.rng.IntN(10) == 0 || i == loyal && c.rng.IntN(30) == 0 {
-					x.node = c.anyone()
+				if i <= lastStreaming && c.rng.IntN(10) == 0 || i == stickyReader && c.rng.IntN(30) == 0 {
+					x.node = c.randomNode()
 				}
 				switch i {
-				case loyal:
-					on.submit(x.node, c.get(i, c.strict))
-				case roving:
-					x.node = c.leader(on)
-					on.submit(x.node, c.get(i, c.latest))
+				case stickyReader:
+					env.submit(x.node, c.get(i, c.strict))
+				case leaderReader:
+					x.node = c.leader(env)
+					env.submit(x.node, c.get(i, c.latest))
 				default:
-					on.submit(x.node, c.put(i))
+					env.submit(x.node, c.put(i))
 				}
-			case x.waiting: // no answer: the same again, elsewhere
-				x.node = c.anyone()
-				c.ask(i, now, on)
+			case x.waiting: // no reply: retry at a random node
+				x.node = c.randomNode()
+				c.ask(i, now, env)
 			default:
 				x.seq++
 				if c.modes != nil && c.rng.IntN(3) == 0 {
@@ -118,7 +118,7 @@ func (c *clients) wake(now Time, on stage) (next Time) {
 				} else {
 					x.asked = c.put(i)
 				}
-				c.ask(i, now, on)
+				c.ask(i, now, env)
 			}
 		}
 		next = min(next, x.deadline)
@@ -126,53 +126,54 @@ func (c *clients) wake(now Time, on stage) (next Time) {
 	return next
 }
 
-func (c *clients) ask(i int, now Time, on stage) {
-	x := &c.of[i]
-	x.waiting, x.deadline = true, now+within(c.rng, 200*ms, 800*ms)
-	on.submit(x.node, x.asked)
+func (c *clients) ask(i int, now Time, env environment) {
+	x := &c.sessions[i]
+	x.waiting, x.deadline = true, now+randomTime(c.rng, 200*ms, 800*ms)
+	env.submit(x.node, x.asked)
 }
 
 func (c *clients) put(i int) bench.Request {
-	seq := c.of[i].seq
+	seq := c.sessions[i].seq
 	key := (uint32(i) + seq) % keys
-	if seq == 1 { // makes the state as large as it will be
+	if seq == 1 { // the highest key grows the state to its final size
 		key = c.keys - 1
 	}
 	return bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: uint32(i), Seq: seq}, Op: kv.Put,
-		Key: key, Size: c.payload, Value: uint64(i)*1_000_000 + uint64(seq)}} // a value tells whose it is
+		Key: key, Size: c.payload, Value: uint64(i)*1_000_000 + uint64(seq)}} // the value identifies the write
 }
 
 func (c *clients) get(i int, mode protocols.ReadMode) bench.Request {
-	x := &c.of[i]
+	x := &c.sessions[i]
 	return bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: uint32(i), Seq: x.seq}, Op: kv.Get,
 		Key: uint32(c.rng.IntN(int(c.keys)))}, Mode: mode, Seen: x.seen}
 }
 
 func (c *clients) reply(now Time, r bench.Reply) {
 	i := int(r.ID.Session)
-	x := &c.of[i]
-	if i > careful {
+	x := &c.sessions[i]
+	if i > lastRetrying {
 		if r.Outcome == bench.Refused && r.Leader != 0 {
 			x.node = r.Leader
 		}
 		return
 	}
 	if !x.waiting || r.ID.Seq != x.seq || r.Node != x.node {
-		return // an earlier attempt's
+		return // the reply belongs to an earlier attempt
 	}
 	switch r.Outcome {
 	case bench.OK:
-		x.waiting, x.deadline = false, now+within(c.rng, ms, x.think)
+		x.waiting, x.deadline = false, now+randomTime(c.rng, ms, x.think)
 		if x.seen.Less(r.At) {
 			x.seen = r.At
 		}
 	case bench.Refused:
-		if x.node = r.Leader; x.node == 0 {
-			x.node = c.anyone()
+		x.node = r.Leader
+		if x.node == 0 {
+			x.node = c.randomNode()
 		}
-		x.deadline = now + 20*ms // then again
+		x.deadline = now + 20*ms // retry after a short wait
 	case bench.Unknown:
-		x.node = c.anyone()
+		x.node = c.randomNode()
 		x.deadline = now + 20*ms
 	}
 }

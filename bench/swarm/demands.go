@@ -10,16 +10,16 @@ import (
 	"raftzab/raft"
 )
 
-// demandsOf derives from a story's settings what package check demands while faults
-// strike (README.md there explains the formulas). It is false if the settings allow no
-// demands: the timeouts are too short for links and disks, or packets are lost.
+// demandsOf derives the liveness demands from a story's settings. bench/check/README.md explains the
+// formulas. ok is false if the settings cannot guarantee progress. This happens if the timeouts are too short
+// for the links and disks, or if packets are lost or reordered.
 func demandsOf(s *Story) (d check.Demands, ok bool) {
 	delay, bounded := s.Air.Delay.Most()
 	fsync, bounded2 := s.Air.Fsync.Most()
 	if !bounded || !bounded2 || s.Air.Loss > 0 || s.Air.Reorder > 0 {
 		return d, false
 	}
-	t := times{delay: delay, fsync: fsync, bandwidth: s.Air.Bandwidth}
+	t := bounds{delay: delay, fsync: fsync, bandwidth: s.Air.Bandwidth}
 	d = check.Demands{Voters: s.Voters, Nodes: s.Voters + s.Learners, Delay: delay, Fsync: fsync, Bandwidth: s.Air.Bandwidth}
 	if s.Air.Channel == network.Stream {
 		t.reopen, d.Late = 2*s.Air.RTOMax, 10*s.Air.RTOMax
@@ -30,68 +30,68 @@ func demandsOf(s *Story) (d check.Demands, ok bool) {
 	return d, t.zab(s, &d)
 }
 
-// times are what a story's links and disks need at most.
-type times struct {
-	delay, fsync, reopen Time // reopen: from the end of a cut until a stream continues
+// bounds holds the worst-case performance of a story's links and disks.
+type bounds struct {
+	delay, fsync, reopen Time // reopen is the time from the end of a cut until a stream resumes
 	bandwidth            float64
 }
 
-// carry is how long a link needs for so many bytes.
-func (t *times) carry(bytes uint64) Time {
+// transmitTime returns how long a link needs to send the given number of bytes.
+func (t *bounds) transmitTime(bytes uint64) Time {
 	if t.bandwidth == 0 {
 		return 0
 	}
 	return Time(float64(bytes) * 8e9 / t.bandwidth)
 }
 
-// state is the size of a snapshot.
-func state(s *Story) uint64 {
+// snapshotSize returns the size of a snapshot in bytes.
+func snapshotSize(s *Story) uint64 {
 	return kv.ImageSize(int(s.Keys) + clientSessions + 2*(s.Voters+s.Learners+1))
 }
 
 const (
-	largest = 32 << 10 // bytes of entries that a message has, unless one entry is larger
-	extra   = 200      // bytes of a message besides, at most
-	busiest = 200      // writes per second of all clients, at most
+	maxBatchBytes   = 32 << 10 // maximum bytes of entries per message, unless one entry is larger
+	messageOverhead = 200      // maximum bytes of a message besides its payload
+	maxWriteRate    = 200      // maximum writes per second of all clients together
 )
 
-// message is how long a link needs for the largest message.
-func (t *times) message(s *Story, c *raft.Config) Time {
-	return t.carry(max(largest, uint64(s.Payload), min(c.ChunkSize, state(s))) + extra)
+// messageTime returns how long a link needs to send the largest message.
+func (t *bounds) messageTime(s *Story, c *raft.Config) Time {
+	return t.transmitTime(max(maxBatchBytes, uint64(s.Payload), min(c.ChunkSize, snapshotSize(s))) + messageOverhead)
 }
 
-// answer is how long a leader waits for the answer to a message. An fsync may be under
-// way already.
-func (t *times) answer(s *Story, c *raft.Config) Time {
-	return 2*t.delay + 2*t.fsync + t.message(s, c)
+// responseTime returns the longest time that a leader waits for a response. It includes two fsyncs, because
+// one may already be in progress.
+func (t *bounds) responseTime(s *Story, c *raft.Config) Time {
+	return 2*t.delay + 2*t.fsync + t.messageTime(s, c)
 }
 
-func (t *times) raft(s *Story, d *check.Demands) bool {
+func (t *bounds) raft(s *Story, d *check.Demands) bool {
 	c := &s.Raft
-	answer := t.answer(s, c)
-	silence := c.Heartbeat + t.delay + t.message(s, c) // the longest time in which a follower hears nothing
+	answer := t.responseTime(s, c)
+	silence := c.Heartbeat + t.delay + t.messageTime(s, c) // longest gap between messages to a follower
 	if c.ElectionTimeout.Min <= silence || c.CheckQuorum && c.ElectionTimeout.Max <= c.Heartbeat+answer {
 		return false
 	}
 	d.Keep, d.Stable = true, c.PreVote
 	d.Settle = 2*(c.ElectionTimeout.Max+answer) + t.reopen
 	d.Answer = 4*answer + c.Heartbeat
-	d.Elect = patience
-	d.Lag = 2*answer + c.Heartbeat + t.carry(10*uint64(s.Payload+extra))
-	// Chunks of a snapshot are pipelined: one at first, and twice as many with each response.
-	chunk := 2*t.delay + 2*t.fsync + t.carry(min(c.ChunkSize, state(s))+extra)
-	d.Join = t.reopen/2 + 4*c.Heartbeat + Time(2+bits.Len64(state(s)/c.ChunkSize))*chunk + t.carry(state(s)*3/2)
-	exchanges := float64(busiest) / float64(c.Window*c.MaxEntries) // for a second's entries
+	d.Elect = progressTimeout
+	d.Lag = 2*answer + c.Heartbeat + t.transmitTime(10*uint64(s.Payload+messageOverhead))
+	// Snapshot chunks are pipelined. The window starts at one chunk and doubles with each round trip.
+	chunk := 2*t.delay + 2*t.fsync + t.transmitTime(min(c.ChunkSize, snapshotSize(s))+messageOverhead)
+	d.Join = t.reopen/2 + 4*c.Heartbeat + Time(2+bits.Len64(snapshotSize(s)/c.ChunkSize))*chunk + t.transmitTime(snapshotSize(s)*3/2)
+	exchanges := float64(maxWriteRate) / float64(c.Window*c.MaxEntries) // round trips for the entries of one second
 	if c.Backtrack == raft.BacktrackOne {
-		exchanges += busiest
+		exchanges += maxWriteRate
 	}
-	d.Owed = (exchanges*float64(answer) + 4*float64(t.carry(busiest*uint64(s.Payload+protocols.EntrySize+20)))) / float64(second)
+	d.Owed = (exchanges*float64(answer) + 4*float64(t.transmitTime(maxWriteRate*uint64(s.Payload+protocols.EntrySize+20)))) / float64(second)
 	return true
 }
 
-func (t *times) zab(s *Story, d *check.Demands) bool {
+func (t *bounds) zab(s *Story, d *check.Demands) bool {
 	c := &s.Zab
-	answer := 2*t.delay + 2*t.fsync + t.carry(max(state(s), uint64(s.Payload))+extra)
+	answer := 2*t.delay + 2*t.fsync + t.transmitTime(max(snapshotSize(s), uint64(s.Payload))+messageOverhead)
 	if c.Tick*Time(c.SyncLimit) <= c.Tick+answer {
 		return false
 	}

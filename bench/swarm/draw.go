@@ -13,25 +13,26 @@ import (
 	"raftzab/zab"
 )
 
-// draw makes the world of a seed, and who directs what happens in it.
-func draw(system string, seed uint64) (*Story, *chance) {
-	if rng := random.Stream(seed, 0, random.Swarm, 3); rng.IntN(strained) == 0 {
+// draw derives a run's settings from a seed, and returns them with the driver that generates its faults and
+// requests.
+func draw(system string, seed uint64) (*Story, *randomDriver) {
+	if rng := random.Stream(seed, 0, random.Swarm, 3); rng.IntN(strainEvery) == 0 {
 		return drawStrain(system, seed, rng)
 	}
 	rng := random.Stream(seed, 0, random.Swarm, 1)
 	s := &Story{System: system, Seed: seed, Payload: putSize, Keys: keys, Air: drawAir(rng)}
-	// Timeouts leave room for one exchange on the mended network: below that no
-	// leader lasts, and there is no progress to demand.
-	turn := 2*s.Air.Delay.B + 2*s.Air.Fsync.B
-	c := &chance{rng: rng}
+	// The timeouts must allow for one round trip on the healed network. With shorter timeouts no leader
+	// lasts, so the run cannot require progress.
+	roundTrip := 2*s.Air.Delay.B + 2*s.Air.Fsync.B
+	c := &randomDriver{rng: rng}
 	var faults fault.Options
 	pace := Time(0)
 	switch system {
 	case "raft":
-		s.Raft, pace = drawRaft(rng, turn)
-		faults = drawWorld(rng, s)
+		s.Raft, pace = drawRaft(rng, roundTrip)
+		faults = drawRaftWorld(rng, s)
 	case "zab":
-		s.Zab = drawZab(rng, turn)
+		s.Zab = drawZab(rng, roundTrip)
 		faults = drawZabWorld(rng, s)
 	default:
 		panic("swarm: no system " + system)
@@ -39,206 +40,208 @@ func draw(system string, seed uint64) (*Story, *chance) {
 	s.Voters = []int{1, 2, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7}[rng.IntN(12)]
 	faults.Voters, faults.Observers = s.Voters, s.Learners
 	c.chaos = fault.NewChaosOf(faults, random.Stream(seed, 0, random.Swarm, 2))
-	c.gap = within(rng, 150*ms, 900*ms)
-	c.faultAt = within(rng, 200*ms, 1500*ms)
-	s.Heal = within(rng, 12*second, 20*second)
-	s.End = s.Heal + patience
+	c.gap = randomTime(rng, 150*ms, 900*ms)
+	c.faultAt = randomTime(rng, 200*ms, 1500*ms)
+	s.Heal = randomTime(rng, 12*second, 20*second)
+	s.End = s.Heal + progressTimeout
 	if pace > 100*ms {
-		s.End += 2 * patience // an exchange for each entry that a server is behind
+		s.End += 2 * progressTimeout // a lagging server may need one round trip per entry
 	}
 	c.clients.begin(s, rng)
 	switch system {
 	case "zab":
 		c.clients.beginReading(0, protocols.ReadSync, protocols.ReadLocal, protocols.ReadLeader, protocols.ReadSync)
 	case "raft":
-		c.clients.beginReading(pace, of(rng, protocols.ReadIndex, protocols.ReadLease),
+		c.clients.beginReading(pace, pick(rng, protocols.ReadIndex, protocols.ReadLease),
 			protocols.ReadLocal, protocols.ReadLeader, protocols.ReadIndex, protocols.ReadLease)
-		c.timeout, c.coups = s.Raft.ElectionTimeout.Max, 16
+		c.timeout, c.takeoverEvery = s.Raft.ElectionTimeout.Max, 16
 		if s.Raft.CheckQuorum && s.Raft.ClockDrift > 0 {
-			c.coups = 8
-			c.clients.strict = of(rng, protocols.ReadLease, protocols.ReadLease, protocols.ReadIndex)
+			c.takeoverEvery = 8
+			c.clients.strict = pick(rng, protocols.ReadLease, protocols.ReadLease, protocols.ReadIndex)
 		}
 	}
 	return s, c
 }
 
-// of returns one of the values.
-func of[T any](rng *rand.Rand, values ...T) T { return values[rng.IntN(len(values))] }
+// pick returns one of the values at random.
+func pick[T any](rng *rand.Rand, values ...T) T { return values[rng.IntN(len(values))] }
 
-// drawRaft turns every option on or off, and makes every size large, or so small
-// that it binds. No client shall write more often than at the pace: a message at a
-// time with an entry at a time carries no more.
-func drawRaft(rng *rand.Rand, turn Time) (cfg raft.Config, pace Time) {
+// drawRaft draws a Raft configuration. Each option is on or off, and each limit is either large or small
+// enough to take effect. pace is the minimum time between a client's writes. It keeps the load within what
+// small windows and batches can replicate.
+func drawRaft(rng *rand.Rand, roundTrip Time) (cfg raft.Config, pace Time) {
 	cfg = raft.Default()
-	cfg.ElectionTimeout.Min = turn + within(rng, 50*ms, 300*ms)
-	cfg.ElectionTimeout.Max = cfg.ElectionTimeout.Min + within(rng, 20*ms, 300*ms)
+	cfg.ElectionTimeout.Min = roundTrip + randomTime(rng, 50*ms, 300*ms)
+	cfg.ElectionTimeout.Max = cfg.ElectionTimeout.Min + randomTime(rng, 20*ms, 300*ms)
 	cfg.Heartbeat = cfg.ElectionTimeout.Min / Time(2+rng.IntN(3))
 	if rng.IntN(3) == 0 {
-		cfg.CandidateTimeout.Min = turn + within(rng, 20*ms, 100*ms)
-		cfg.CandidateTimeout.Max = cfg.CandidateTimeout.Min + within(rng, 20*ms, 200*ms)
+		cfg.CandidateTimeout.Min = roundTrip + randomTime(rng, 20*ms, 100*ms)
+		cfg.CandidateTimeout.Max = cfg.CandidateTimeout.Min + randomTime(rng, 20*ms, 200*ms)
 	}
-	cfg.PreVote = of(rng, false, true)
-	cfg.CheckQuorum = of(rng, false, true)
-	cfg.ClockDrift = of(rng, 0, 0, 0.002, 0.1+0.3*rng.Float64())
+	cfg.PreVote = pick(rng, false, true)
+	cfg.CheckQuorum = pick(rng, false, true)
+	cfg.ClockDrift = pick(rng, 0, 0, 0.002, 0.1+0.3*rng.Float64())
 	if cfg.CheckQuorum && cfg.ClockDrift > 0 {
-		// Leases that are long against an election: else nobody is elected in time to
-		// show that one has lasted too long.
-		longer := within(rng, 0, 500*ms)
+		// Make leases long compared with an election. Otherwise no new leader is elected early enough to
+		// expose a lease that lasts too long.
+		longer := randomTime(rng, 0, 500*ms)
 		cfg.ElectionTimeout.Min += longer
 		cfg.ElectionTimeout.Max += longer
 		least := float64(cfg.ElectionTimeout.Min) * (1 - cfg.ClockDrift) / (1 + cfg.ClockDrift)
 		cfg.Heartbeat = min(cfg.Heartbeat, Time(least/2))
 	}
-	cfg.CommitNotice = of(rng, raft.NoticeByHeartbeat, raft.NoticeEager)
-	cfg.Backtrack = of(rng, raft.BacktrackTerm, raft.BacktrackOne)
-	cfg.Window = of(rng, 1, 2+rng.IntN(4), cfg.Window)
-	cfg.MaxEntries = of(rng, 1, 2+rng.IntN(8), cfg.MaxEntries)
-	cfg.ChunkSize = of(rng, 48, 64+rng.Uint64N(200), cfg.ChunkSize)
-	cfg.Trailing = of(rng, 0, 1+rng.Uint64N(30), cfg.Trailing)
-	// A server that was away for all of a run has so many entries to fetch.
-	pace = 18 * turn / Time(min(cfg.Window*cfg.MaxEntries, 1000))
+	cfg.CommitNotice = pick(rng, raft.NoticeByHeartbeat, raft.NoticeEager)
+	cfg.Backtrack = pick(rng, raft.BacktrackTerm, raft.BacktrackOne)
+	cfg.Window = pick(rng, 1, 2+rng.IntN(4), cfg.Window)
+	cfg.MaxEntries = pick(rng, 1, 2+rng.IntN(8), cfg.MaxEntries)
+	cfg.ChunkSize = pick(rng, 48, 64+rng.Uint64N(200), cfg.ChunkSize)
+	cfg.Trailing = pick(rng, 0, 1+rng.Uint64N(30), cfg.Trailing)
+	// Limit the write rate so that a server that missed the whole run can still catch up.
+	pace = 18 * roundTrip / Time(min(cfg.Window*cfg.MaxEntries, 1000))
 	if cfg.Backtrack == raft.BacktrackOne {
 		pace = max(pace, 300*ms)
 	}
 	return cfg, pace
 }
 
-// drawWorld adds what a Raft can live with: learners, images, datagrams, and
-// clocks that drift, within the bound of leases where there may be any.
-func drawWorld(rng *rand.Rand, s *Story) (o fault.Options) {
-	s.Learners = of(rng, 0, 0, 0, 0, 0, 1, 1, 1, 2, 3)
-	s.Images = of(rng, 0, 0, 2+rng.IntN(15), 20+rng.IntN(200))
-	if of(rng, false, true) {
+// drawRaftWorld draws the conditions that Raft must tolerate: learners, snapshots, datagrams and clock drift.
+// If the run may use leases, the drift stays within their bound.
+func drawRaftWorld(rng *rand.Rand, s *Story) (o fault.Options) {
+	s.Learners = pick(rng, 0, 0, 0, 0, 0, 1, 1, 1, 2, 3)
+	s.Images = pick(rng, 0, 0, 2+rng.IntN(15), 20+rng.IntN(200))
+	if pick(rng, false, true) {
 		s.Air.Channel = network.Datagram
-		s.Air.Loss = of(rng, 0, 0.1, 0.3) * rng.Float64()
-		s.Air.Duplicate, s.Air.Reorder = of(rng, 0, 0.3)*rng.Float64(), of(rng, 0, 0.3)*rng.Float64()
+		s.Air.Loss = pick(rng, 0, 0.1, 0.3) * rng.Float64()
+		s.Air.Duplicate, s.Air.Reorder = pick(rng, 0, 0.3)*rng.Float64(), pick(rng, 0, 0.3)*rng.Float64()
 	}
 	o.Datagram = s.Air.Channel == network.Datagram
 	o.Drift = s.Raft.ClockDrift
-	if o.Drift == 0 && of(rng, false, true) { // nothing rests on clocks
+	if o.Drift == 0 && pick(rng, false, true) { // without leases, safety does not depend on clocks
 		o.Drift, o.Skew = 0.2, 300*ms
 	}
-	o.Transfer, o.FailDisk, o.Partial = of(rng, false, true), of(rng, false, true), of(rng, false, true)
+	o.Transfer, o.FailDisk, o.Partial = pick(rng, false, true), pick(rng, false, true), pick(rng, false, true)
 	return o
 }
 
-func drawZab(rng *rand.Rand, turn Time) zab.Config {
+func drawZab(rng *rand.Rand, roundTrip Time) zab.Config {
 	cfg := zab.Default()
 	cfg.InitLimit, cfg.SyncLimit = 5+rng.IntN(10), 2+rng.IntN(5)
-	cfg.Tick = 2*turn/Time(cfg.SyncLimit) + within(rng, 20*ms, 120*ms)
+	cfg.Tick = 2*roundTrip/Time(cfg.SyncLimit) + randomTime(rng, 20*ms, 120*ms)
 	cfg.FinalizeWait = []Time{0, 20 * ms, 50 * ms, 200 * ms}[rng.IntN(4)]
-	cfg.MinNotificationInterval = within(rng, 50*ms, 200*ms)
-	// A server that has its quorum waits for silence as long as FinalizeWait: if
-	// one that has not may repeat its vote more often than that for ever, neither
-	// gets on.
-	cfg.MaxNotificationInterval = max(cfg.MinNotificationInterval*Time(1+rng.IntN(8)), 2*cfg.FinalizeWait+turn)
-	cfg.ConnectRetry = within(rng, 10*ms, 100*ms)
-	cfg.ObserverElectionDelay = of(rng, 0, cfg.ObserverElectionDelay)
-	cfg.CommittedLog = of(rng, 0, 1+rng.IntN(30), cfg.CommittedLog)
-	cfg.Sync = of(rng, zab.SyncZooKeeper, zab.SyncQuorum)
-	cfg.LastCounter = of(rng, cfg.LastCounter, cfg.LastCounter, 50+rng.Uint64N(500))
+	cfg.MinNotificationInterval = randomTime(rng, 50*ms, 200*ms)
+	// A server with a quorum waits until no vote has arrived for FinalizeWait. If a server without a quorum
+	// kept repeating its vote faster than that, neither server would make progress.
+	cfg.MaxNotificationInterval = max(cfg.MinNotificationInterval*Time(1+rng.IntN(8)), 2*cfg.FinalizeWait+roundTrip)
+	cfg.ConnectRetry = randomTime(rng, 10*ms, 100*ms)
+	cfg.ObserverElectionDelay = pick(rng, 0, cfg.ObserverElectionDelay)
+	cfg.CommittedLog = pick(rng, 0, 1+rng.IntN(30), cfg.CommittedLog)
+	cfg.Sync = pick(rng, zab.SyncZooKeeper, zab.SyncQuorum)
+	cfg.LastCounter = pick(rng, cfg.LastCounter, cfg.LastCounter, 50+rng.Uint64N(500))
 	return cfg
 }
 
-// drawZabWorld adds what a Zab can live with: observers, images, and clocks that
-// drift and jump, for nothing in it rests on clocks. Its channels are streams.
+// drawZabWorld draws the conditions that Zab must tolerate: observers, snapshots, and clocks that drift and
+// jump. Zab's safety does not depend on clocks. Its channels are always streams.
 func drawZabWorld(rng *rand.Rand, s *Story) (o fault.Options) {
-	s.Learners = of(rng, 0, 0, 0, 1, 1, 2, 3, 4)
-	s.Images = of(rng, 0, 0, 2+rng.IntN(15), 20+rng.IntN(200))
-	if of(rng, false, true) {
+	s.Learners = pick(rng, 0, 0, 0, 1, 1, 2, 3, 4)
+	s.Images = pick(rng, 0, 0, 2+rng.IntN(15), 20+rng.IntN(200))
+	if pick(rng, false, true) {
 		o.Drift, o.Skew = 0.2, 300*ms
 	}
-	o.FailDisk, o.Partial = of(rng, false, true), of(rng, false, true)
+	o.FailDisk, o.Partial = pick(rng, false, true), pick(rng, false, true)
 	return o
 }
 
 func drawAir(rng *rand.Rand) Air {
-	slowest := within(rng, ms, 25*ms)
-	fsync := within(rng, ms/10, 30*ms) // long against the schedule, so that crashes fall into it
+	slowest := randomTime(rng, ms, 25*ms)
+	fsync := randomTime(rng, ms/10, 30*ms) // long enough for crashes to occur during an fsync
 	a := Air{Delay: random.Distribution{Shape: random.Uniform, A: slowest / 4, B: slowest},
-		Fsync: random.Distribution{Shape: random.Uniform, A: fsync / 2, B: fsync}, RTOMin: within(rng, 20*ms, 200*ms), RTOMax: second}
+		Fsync: random.Distribution{Shape: random.Uniform, A: fsync / 2, B: fsync}, RTOMin: randomTime(rng, 20*ms, 200*ms), RTOMax: second}
 	if rng.IntN(3) == 0 {
 		a.Loss = 0.1 * rng.Float64()
 	}
 	return a
 }
 
-func within(rng *rand.Rand, low, high Time) Time { return low + Time(rng.Int64N(int64(high-low)+1)) }
+func randomTime(rng *rand.Rand, low, high Time) Time {
+	return low + Time(rng.Int64N(int64(high-low)+1))
+}
 
-// A chance is the director of a seed's run: it draws faults and requests as the
-// run goes, for whom they concern depends on who leads, and on what clients are
-// told.
-type chance struct {
+// A randomDriver generates the faults and requests of a seed's run. It draws them during the run, because
+// their targets depend on the current leader and on the replies to clients.
+type randomDriver struct {
 	rng     *rand.Rand
 	chaos   *fault.Chaos
 	faultAt Time
-	gap     Time // mean between two faults
+	gap     Time // mean time between two faults
 	clients clients
 
-	follow  []Strike // what goes with a fault, a little later
-	topple  []Time   // after each of these, the next elected server restarts before it leads
-	begun   bool
-	timeout Time // the longest election timeout; zero: no coups
-	coups   int  // every so many faults there is one
+	scheduled       []Strike // faults that are scheduled for a later time
+	restartLeaderAt []Time   // after each of these times, the next elected server restarts before it is active
+	begun           bool
+	timeout         Time // longest election timeout; 0 disables takeovers
+	takeoverEvery   int  // on average, one in this many faults is a takeover
 }
 
-// look is how often clients look whether there is an answer.
-const look = 10 * ms
+// pollInterval is how often clients check for replies.
+const pollInterval = 10 * ms
 
-func (c *chance) wake(now Time, on stage) Time {
-	if !on.mended() {
+func (c *randomDriver) wake(now Time, env environment) Time {
+	if !env.isHealed() {
 		if !c.begun {
 			c.begun = true
-			c.wind(on)
+			c.setClockDrift(env)
 		}
-		for i := 0; i < len(c.follow); i++ {
-			if x := c.follow[i]; x.At <= now {
-				c.follow = slices.Delete(c.follow, i, i+1)
+		for i := 0; i < len(c.scheduled); i++ {
+			if x := c.scheduled[i]; x.At <= now {
+				c.scheduled = slices.Delete(c.scheduled, i, i+1)
 				i--
-				on.inject(x.Fault)
+				env.inject(x.Fault)
 			}
 		}
-		if len(c.topple) > 0 && now >= c.topple[0] {
-			c.restartNext(now, on)
+		if len(c.restartLeaderAt) > 0 && now >= c.restartLeaderAt[0] {
+			c.restartNext(now, env)
 		}
 		if now >= c.faultAt {
 			c.faultAt = now + Time(float64(c.gap)*c.rng.ExpFloat64()) + ms
-			if c.timeout == 0 || c.rng.IntN(c.coups) > 0 || !c.coup(now, on) {
-				f := c.chaos.Next(on)
-				c.pursue(now, &f, on)
-				on.inject(f)
+			if c.timeout == 0 || c.rng.IntN(c.takeoverEvery) > 0 || !c.takeover(now, env) {
+				f := c.chaos.Next(env)
+				c.scheduleFollowUp(now, &f, env)
+				env.inject(f)
 			}
 		}
 	}
-	next := min(c.clients.wake(now, on), now+look)
-	if !on.mended() {
+	next := min(c.clients.wake(now, env), now+pollInterval)
+	if !env.isHealed() {
 		next = min(next, c.faultAt)
-		for i := range c.follow {
-			next = min(next, c.follow[i].At)
+		for i := range c.scheduled {
+			next = min(next, c.scheduled[i].At)
 		}
 	}
 	return next
 }
 
-// wind sets the clocks' pace, where they have one of their own: most of them
-// as slow or as fast as they may be.
-func (c *chance) wind(on stage) {
+// setClockDrift sets the rate of each clock, if the run has clock drift. Most clocks run at the slowest or
+// the fastest allowed rate.
+func (c *randomDriver) setClockDrift(env environment) {
 	if c.chaos.Drift == 0 {
 		return
 	}
 	for id := NodeID(1); int(id) <= c.chaos.Voters+c.chaos.Observers; id++ {
-		drift := of(c.rng, -1, 1, 2*c.rng.Float64()-1) * c.chaos.Drift
-		on.inject(fault.Fault{Kind: fault.Clock, Nodes: []NodeID{id}, Drift: drift})
+		drift := pick(c.rng, -1, 1, 2*c.rng.Float64()-1) * c.chaos.Drift
+		env.inject(fault.Fault{Kind: fault.Clock, Nodes: []NodeID{id}, Drift: drift})
 	}
 }
 
-// coup is what leases and confirmed reads are there for: a server that has not heard from the leader
-// stands again and again, and at some time finds those who would wait for the
-// leader free to vote. Either they are gone for a moment, and know nothing of it
-// any more; or they no longer hear from it either. What they tell the leader may
-// arrive late, or not at all. Nothing else goes wrong meanwhile: few coups succeed.
-func (c *chance) coup(now Time, on stage) bool {
-	lead := (fault.Target{Who: fault.Leader}).Resolve(c.chaos.Voters, on, c.rng)
+// takeover stages the situation that leases and confirmed reads must handle. It reports false if there is no
+// leader or there are fewer than three voters.
+//
+// A rival is cut off from the leader and campaigns repeatedly. At some point other voters, the helpers,
+// become free to vote for it. They either restart and forget the leader, or stop hearing from the leader too.
+// Their messages to the leader may be delayed or lost. No other fault occurs meanwhile, because few takeovers
+// succeed even so.
+func (c *randomDriver) takeover(now Time, env environment) bool {
+	lead := (fault.Target{Who: fault.Leader}).Resolve(c.chaos.Voters, env, c.rng)
 	if len(lead) == 0 || c.chaos.Voters < 3 {
 		return false
 	}
@@ -250,35 +253,35 @@ func (c *chance) coup(now Time, on stage) bool {
 	}
 	c.rng.Shuffle(len(others), func(i, j int) { others[i], others[j] = others[j], others[i] })
 	rival, helpers := others[:1:1], others[1:1+c.chaos.Voters/2]
-	at := now + within(c.rng, c.timeout, 3*c.timeout)
-	end := at + within(c.rng, c.timeout, 3*c.timeout)
+	at := now + randomTime(c.rng, c.timeout, 3*c.timeout)
+	end := at + randomTime(c.rng, c.timeout, 3*c.timeout)
 	c.faultAt = end
 	if c.rng.IntN(2) == 0 {
-		c.clients.hush = at // or the rival's log is too old for anybody's vote
+		c.clients.pauseUntil = at // otherwise the rival's log is too old to win a vote
 	}
-	on.inject(fault.Fault{Kind: fault.Heal})
-	on.inject(fault.Fault{Kind: fault.Resume, Nodes: others})
-	on.inject(fault.Fault{Kind: fault.Restart, Nodes: others})
-	later := func(t Time, f fault.Fault) { c.follow = append(c.follow, Strike{t, f}) }
-	on.inject(fault.Fault{Kind: fault.Cut, From: lead, To: rival})
-	on.inject(fault.Fault{Kind: fault.Cut, From: rival, To: lead})
+	env.inject(fault.Fault{Kind: fault.Heal})
+	env.inject(fault.Fault{Kind: fault.Resume, Nodes: others})
+	env.inject(fault.Fault{Kind: fault.Restart, Nodes: others})
+	later := func(t Time, f fault.Fault) { c.scheduled = append(c.scheduled, Strike{t, f}) }
+	env.inject(fault.Fault{Kind: fault.Cut, From: lead, To: rival})
+	env.inject(fault.Fault{Kind: fault.Cut, From: rival, To: lead})
 	switch c.rng.IntN(3) {
 	case 0:
-		late := random.Always(within(c.rng, 20*ms, 200*ms))
-		on.inject(fault.Fault{Kind: fault.Link, From: helpers, To: lead, Delay: late})
+		late := random.Always(randomTime(c.rng, 20*ms, 200*ms))
+		env.inject(fault.Fault{Kind: fault.Link, From: helpers, To: lead, Delay: late})
 		later(end, fault.Fault{Kind: fault.Link, From: helpers, To: lead, Back: true})
 	case 1:
 		later(at, fault.Fault{Kind: fault.Cut, From: helpers, To: lead})
 	}
-	blink := c.rng.IntN(2) == 0
-	if blink {
+	restart := c.rng.IntN(2) == 0
+	if restart {
 		for _, id := range helpers {
-			dies := at + within(c.rng, 0, 10*ms)
-			later(dies, fault.Fault{Kind: of(c.rng, fault.Crash, fault.PowerOff), Nodes: []NodeID{id}})
-			later(dies+within(c.rng, ms/2, 10*ms), fault.Fault{Kind: fault.Restart, Nodes: []NodeID{id}})
+			crashAt := at + randomTime(c.rng, 0, 10*ms)
+			later(crashAt, fault.Fault{Kind: pick(c.rng, fault.Crash, fault.PowerOff), Nodes: []NodeID{id}})
+			later(crashAt+randomTime(c.rng, ms/2, 10*ms), fault.Fault{Kind: fault.Restart, Nodes: []NodeID{id}})
 		}
 	}
-	if !blink || c.rng.IntN(3) > 0 {
+	if !restart || c.rng.IntN(3) > 0 {
 		later(at, fault.Fault{Kind: fault.Cut, From: lead, To: others})
 	}
 	later(end, fault.Fault{Kind: fault.Heal, From: lead, To: others})
@@ -286,15 +289,15 @@ func (c *chance) coup(now Time, on stage) bool {
 	return true
 }
 
-// pursue draws what chance alone would hardly ever put so close together: a
-// server that is back before its leader has missed it, and a leader that is cut
-// off just when it hands over.
-func (c *chance) pursue(now Time, f *fault.Fault, on stage) {
+// scheduleFollowUp sometimes schedules a second fault shortly after f. Independent random faults would rarely
+// be so close together. A crashed server restarts before its leader notices, or a leader is cut off during a
+// leadership transfer.
+func (c *randomDriver) scheduleFollowUp(now Time, f *fault.Fault, env environment) {
 	if c.clients.modes == nil {
 		return
 	}
 	later := func(low, high Time, f fault.Fault) {
-		c.follow = append(c.follow, Strike{now + within(c.rng, low, high), f})
+		c.scheduled = append(c.scheduled, Strike{now + randomTime(c.rng, low, high), f})
 	}
 	switch f.Kind {
 	case fault.Crash, fault.PowerOff:
@@ -302,7 +305,7 @@ func (c *chance) pursue(now Time, f *fault.Fault, on stage) {
 			later(ms, 100*ms, fault.Fault{Kind: fault.Restart, Nodes: f.Nodes})
 		}
 	case fault.Transfer:
-		lead := (fault.Target{Who: fault.Leader}).Resolve(c.chaos.Voters, on, c.rng)
+		lead := (fault.Target{Who: fault.Leader}).Resolve(c.chaos.Voters, env, c.rng)
 		if len(lead) == 0 || c.rng.IntN(2) == 0 {
 			return
 		}
@@ -315,7 +318,7 @@ func (c *chance) pursue(now Time, f *fault.Fault, on stage) {
 		if len(others) == 0 {
 			return
 		}
-		if c.rng.IntN(2) == 0 { // only who takes over
+		if c.rng.IntN(2) == 0 { // cut off only the transferee
 			others = f.Nodes
 		}
 		later(ms, 60*ms, fault.Fault{Kind: fault.Cut, From: others, To: lead})
@@ -323,4 +326,4 @@ func (c *chance) pursue(now Time, f *fault.Fault, on stage) {
 	}
 }
 
-func (c *chance) reply(now Time, r bench.Reply) { c.clients.reply(now, r) }
+func (c *randomDriver) reply(now Time, r bench.Reply) { c.clients.reply(now, r) }

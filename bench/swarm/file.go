@@ -21,13 +21,13 @@ import (
 	"raftzab/zab"
 )
 
-// A document is a story as a file: TOML, in the words of the scenarios of
-// package experiments, but with every fault and every request resolved.
+// A document is the TOML form of a story. It uses the same keys as the scenarios of package experiments, but
+// lists every fault and request explicitly.
 type document struct {
-	System string `toml:"system"`
-	Seed   uint64 `toml:"seed"`
-	Heal   length `toml:"heal,omitzero"`
-	End    length `toml:"end"`
+	System string   `toml:"system"`
+	Seed   uint64   `toml:"seed"`
+	Heal   duration `toml:"heal,omitzero"`
+	End    duration `toml:"end"`
 
 	Cluster struct {
 		Voters    int `toml:"voters"`
@@ -40,8 +40,8 @@ type document struct {
 		Loss      float64             `toml:"loss"`
 		Duplicate float64             `toml:"duplicate,omitzero"`
 		Reorder   float64             `toml:"reorder,omitzero"`
-		RTOMin    length              `toml:"rto_min"`
-		RTOMax    length              `toml:"rto_max"`
+		RTOMin    duration            `toml:"rto_min"`
+		RTOMax    duration            `toml:"rto_max"`
 		Bandwidth float64             `toml:"bandwidth,omitzero"`
 	} `toml:"network"`
 	Disk struct {
@@ -59,9 +59,9 @@ type document struct {
 }
 
 type raftSection struct {
-	ElectionTimeout  period    `toml:"election_timeout"`
-	CandidateTimeout period    `toml:"candidate_timeout,omitempty"`
-	Heartbeat        length    `toml:"heartbeat"`
+	ElectionTimeout  timeRange `toml:"election_timeout"`
+	CandidateTimeout timeRange `toml:"candidate_timeout,omitempty"`
+	Heartbeat        duration  `toml:"heartbeat"`
 	PreVote          bool      `toml:"prevote"`
 	CheckQuorum      bool      `toml:"check_quorum"`
 	ClockDrift       float64   `toml:"clock_drift"`
@@ -74,21 +74,21 @@ type raftSection struct {
 }
 
 type zabSection struct {
-	Tick            length  `toml:"tick"`
-	InitLimit       int     `toml:"init_limit"`
-	SyncLimit       int     `toml:"sync_limit"`
-	FinalizeWait    length  `toml:"finalize_wait"`
-	MinNotification length  `toml:"min_notification_interval"`
-	MaxNotification length  `toml:"max_notification_interval"`
-	ConnectRetry    length  `toml:"connect_retry"`
-	ObserverDelay   length  `toml:"observer_delay"`
-	CommittedLog    int     `toml:"committed_log"`
-	Sync            syncing `toml:"sync"`
-	LastCounter     uint64  `toml:"last_counter"`
+	Tick            duration `toml:"tick"`
+	InitLimit       int      `toml:"init_limit"`
+	SyncLimit       int      `toml:"sync_limit"`
+	FinalizeWait    duration `toml:"finalize_wait"`
+	MinNotification duration `toml:"min_notification_interval"`
+	MaxNotification duration `toml:"max_notification_interval"`
+	ConnectRetry    duration `toml:"connect_retry"`
+	ObserverDelay   duration `toml:"observer_delay"`
+	CommittedLog    int      `toml:"committed_log"`
+	Sync            syncMode `toml:"sync"`
+	LastCounter     uint64   `toml:"last_counter"`
 }
 
 type faultEntry struct {
-	At        length              `toml:"at"`
+	At        duration            `toml:"at"`
 	Kind      fault.Kind          `toml:"kind"`
 	Nodes     []NodeID            `toml:"nodes,omitempty"`
 	Groups    [][]NodeID          `toml:"groups,omitempty"`
@@ -101,7 +101,7 @@ type faultEntry struct {
 	Bandwidth float64             `toml:"bandwidth,omitzero"`
 	Fsync     random.Distribution `toml:"fsync,omitempty"`
 	Fail      bool                `toml:"fail,omitempty"`
-	Skew      length              `toml:"skew,omitzero"`
+	Skew      duration            `toml:"skew,omitzero"`
 	Drift     float64             `toml:"drift,omitzero"`
 	Back      bool                `toml:"back,omitempty"`
 	Keeps     fault.Keeps         `toml:"keeps,omitzero"`
@@ -109,7 +109,7 @@ type faultEntry struct {
 }
 
 type requestEntry struct {
-	At      length   `toml:"at"`
+	At      duration `toml:"at"`
 	Node    NodeID   `toml:"node"`
 	Session uint32   `toml:"session"`
 	Number  uint32   `toml:"number"`
@@ -120,13 +120,13 @@ type requestEntry struct {
 	Seen    position `toml:"seen,omitempty"`
 }
 
-// Encode writes a story as a file, under a comment.
+// Encode returns the story as a TOML file that starts with comment.
 func (s *Story) Encode(comment string) []byte {
-	d := document{System: s.System, Seed: s.Seed, Heal: length(s.Heal), End: length(s.End)}
+	d := document{System: s.System, Seed: s.Seed, Heal: duration(s.Heal), End: duration(s.End)}
 	d.Cluster.Voters, d.Cluster.Observers, d.Cluster.Images = s.Voters, s.Learners, s.Images
 	d.Network.Channel, d.Network.Delay, d.Network.Loss = s.Air.Channel, s.Air.Delay, s.Air.Loss
 	d.Network.Duplicate, d.Network.Reorder = s.Air.Duplicate, s.Air.Reorder
-	d.Network.RTOMin, d.Network.RTOMax = length(s.Air.RTOMin), length(s.Air.RTOMax)
+	d.Network.RTOMin, d.Network.RTOMax = duration(s.Air.RTOMin), duration(s.Air.RTOMax)
 	d.Network.Bandwidth, d.Disk.Fsync = s.Air.Bandwidth, s.Air.Fsync
 	if s.Payload != putSize {
 		d.Clients.Payload = s.Payload
@@ -137,21 +137,21 @@ func (s *Story) Encode(comment string) []byte {
 	switch s.System {
 	case "raft":
 		c := &s.Raft
-		d.Raft = &raftSection{period(c.ElectionTimeout), period(c.CandidateTimeout), length(c.Heartbeat), c.PreVote, c.CheckQuorum, c.ClockDrift,
+		d.Raft = &raftSection{timeRange(c.ElectionTimeout), timeRange(c.CandidateTimeout), duration(c.Heartbeat), c.PreVote, c.CheckQuorum, c.ClockDrift,
 			notice(c.CommitNotice), backtrack(c.Backtrack), c.Window, c.MaxEntries, c.ChunkSize, c.Trailing}
 	case "zab":
 		c := &s.Zab
-		d.Zab = &zabSection{length(c.Tick), c.InitLimit, c.SyncLimit, length(c.FinalizeWait), length(c.MinNotificationInterval), length(c.MaxNotificationInterval),
-			length(c.ConnectRetry), length(c.ObserverElectionDelay), c.CommittedLog, syncing(c.Sync), c.LastCounter}
+		d.Zab = &zabSection{duration(c.Tick), c.InitLimit, c.SyncLimit, duration(c.FinalizeWait), duration(c.MinNotificationInterval), duration(c.MaxNotificationInterval),
+			duration(c.ConnectRetry), duration(c.ObserverElectionDelay), c.CommittedLog, syncMode(c.Sync), c.LastCounter}
 	}
 	for _, x := range s.Faults {
 		f := &x.Fault
-		d.Faults = append(d.Faults, faultEntry{length(x.At), f.Kind, f.Nodes, f.Groups, f.From, f.To, f.Delay, f.Loss, f.Duplicate, f.Reorder, f.Bandwidth,
-			f.Fsync, f.Fail, length(f.Skew), f.Drift, f.Back, f.Keeps, f.Empty})
+		d.Faults = append(d.Faults, faultEntry{duration(x.At), f.Kind, f.Nodes, f.Groups, f.From, f.To, f.Delay, f.Loss, f.Duplicate, f.Reorder, f.Bandwidth,
+			f.Fsync, f.Fail, duration(f.Skew), f.Drift, f.Back, f.Keeps, f.Empty})
 	}
 	for _, x := range s.Requests {
 		r := &x.Request
-		d.Requests = append(d.Requests, requestEntry{length(x.At), x.To, r.ID.Session, r.ID.Seq, op(r.Op), r.Key, r.Value, mode(r.Mode), position(r.Seen)})
+		d.Requests = append(d.Requests, requestEntry{duration(x.At), x.To, r.ID.Session, r.ID.Seq, op(r.Op), r.Key, r.Value, mode(r.Mode), position(r.Seen)})
 	}
 	var out bytes.Buffer
 	for line := range strings.Lines(strings.TrimSuffix(comment, "\n")) {
@@ -165,8 +165,8 @@ func (s *Story) Encode(comment string) []byte {
 	return out.Bytes()
 }
 
-// IsStory reports whether a text is a story's: its first key is system, which no
-// scenario has there.
+// IsStory reports whether text is a story file. The first key of a story is "system", and no scenario starts
+// with this key.
 func IsStory(text []byte) bool {
 	for line := range strings.Lines(string(text)) {
 		line = strings.TrimSpace(line)
@@ -178,8 +178,7 @@ func IsStory(text []byte) bool {
 	return false
 }
 
-// Decode reads what Encode writes. The error tells all that is wrong, each with
-// file and line.
+// Decode parses the output of Encode. The error lists every problem with its file and line.
 func Decode(file string, text []byte) (*Story, error) {
 	var d document
 	md, err := toml.Decode(string(text), &d)
@@ -203,7 +202,7 @@ func Decode(file string, text []byte) (*Story, error) {
 	return s, nil
 }
 
-// story is the document as a story; what is wrong with it goes to p.
+// story converts the document to a Story, and adds any problems to p.
 func (d *document) story(p *problems) *Story {
 	s := &Story{System: d.System, Seed: d.Seed, Voters: d.Cluster.Voters, Learners: d.Cluster.Observers, Images: d.Cluster.Images,
 		Heal: Time(d.Heal), End: Time(d.End),
@@ -213,17 +212,17 @@ func (d *document) story(p *problems) *Story {
 	if !slices.Contains(Systems, d.System) {
 		p.add(p.line("", -1, "system", 0), "system", "there is no %q; there are %v", d.System, Systems)
 	}
-	if s.Voters < 1 || s.Voters > mostNodes {
-		p.add(p.line("cluster", -1, "voters", 0), "cluster.voters", "%d; write a number from 1 to %d", s.Voters, mostNodes)
+	if s.Voters < 1 || s.Voters > maxNodes {
+		p.add(p.line("cluster", -1, "voters", 0), "cluster.voters", "%d; write a number from 1 to %d", s.Voters, maxNodes)
 	}
-	if s.Learners < 0 || s.Voters+s.Learners > mostNodes {
-		p.add(p.line("cluster", -1, "observers", 0), "cluster.observers", "%d; write a number from 0; there are %d nodes at most", s.Learners, mostNodes)
+	if s.Learners < 0 || s.Voters+s.Learners > maxNodes {
+		p.add(p.line("cluster", -1, "observers", 0), "cluster.observers", "%d; write a number from 0; there are %d nodes at most", s.Learners, maxNodes)
 	}
 	if s.Images < 0 {
 		p.add(p.line("cluster", -1, "images", 0), "cluster.images", "%d; write how many entries are between two images, or 0", s.Images)
 	}
-	if s.End <= s.Heal || s.End > longest {
-		p.add(p.line("", -1, "end", 0), "end", "%v; it must come after heal (%v), and within %v", d.End, d.Heal, length(longest))
+	if s.End <= s.Heal || s.End > maxDuration {
+		p.add(p.line("", -1, "end", 0), "end", "%v; it must come after heal (%v), and within %v", d.End, d.Heal, duration(maxDuration))
 	}
 	for _, x := range []struct {
 		name  string
@@ -236,15 +235,15 @@ func (d *document) story(p *problems) *Story {
 	if b := s.Air.Bandwidth; !(b >= 0 && b < math.Inf(1)) {
 		p.add(p.line("network", -1, "bandwidth", 0), "network.bandwidth", "%g; write bits per second, or 0 for no limit", b)
 	}
-	if s.Payload > mostBytes {
-		p.add(p.line("clients", -1, "payload", 0), "clients.payload", "%d; write at most %d bytes", s.Payload, mostBytes)
+	if s.Payload > maxPayload {
+		p.add(p.line("clients", -1, "payload", 0), "clients.payload", "%d; write at most %d bytes", s.Payload, maxPayload)
 	}
-	if s.Keys > mostKeys {
-		p.add(p.line("clients", -1, "keys", 0), "clients.keys", "%d; write at most %d", s.Keys, mostKeys)
+	if s.Keys > maxKeys {
+		p.add(p.line("clients", -1, "keys", 0), "clients.keys", "%d; write at most %d", s.Keys, maxKeys)
 	}
 	members := s.nodes()
 	if len(p.found) > 0 {
-		return nil // what follows rests on this
+		return nil // the remaining checks need a valid cluster
 	}
 	switch {
 	case d.System == "raft" && d.Raft == nil || d.System == "zab" && d.Zab == nil:
@@ -253,12 +252,12 @@ func (d *document) story(p *problems) *Story {
 		s.Raft = d.Raft.config()
 		c := s.Raft
 		c.ID, c.Voters, c.Learners = 1, members[:s.Voters], members[s.Voters:]
-		p.each("raft", c.Validate())
+		p.addEach("raft", c.Validate())
 	case d.System == "zab":
 		s.Zab = d.Zab.config()
 		c := s.Zab
 		c.ID, c.Voters, c.Observers = 1, members[:s.Voters], members[s.Voters:]
-		p.each("zab", c.Validate())
+		p.addEach("zab", c.Validate())
 	}
 	for i := range d.Faults {
 		e := &d.Faults[i]
@@ -268,7 +267,7 @@ func (d *document) story(p *problems) *Story {
 			p.add(p.line("fault", i, "kind", 0), "fault.kind", "%v is none that strikes; write what it drew", e.Kind)
 		}
 		for _, id := range slices.Concat(e.Nodes, e.From, e.To, slices.Concat(e.Groups...)) {
-			p.node("fault", i, "kind", id, len(members))
+			p.checkNode("fault", i, "kind", id, len(members))
 		}
 		if i > 0 && e.At < d.Faults[i-1].At {
 			p.add(p.line("fault", i, "at", 0), "fault.at", "%v comes before the fault above it; put them in order", e.At)
@@ -279,18 +278,18 @@ func (d *document) story(p *problems) *Story {
 		s.Requests = append(s.Requests, Ask{Time(e.At), e.Node, bench.Request{Command: protocols.Command{
 			ID: protocols.RequestID{Session: e.Session, Seq: e.Number}, Key: e.Key, Size: s.payload(uint8(e.Op)), Value: e.Value, Op: uint8(e.Op)},
 			Mode: protocols.ReadMode(e.Mode), Seen: protocols.EntryID(e.Seen)}})
-		p.node("request", i, "node", e.Node, len(members))
+		p.checkNode("request", i, "node", e.Node, len(members))
 		if e.Session < 1 || e.Session > clientSessions {
 			p.add(p.line("request", i, "session", 0), "request.session", "%d; write a number from 1 to %d", e.Session, clientSessions)
 		}
-		if e.Number < 1 || e.Number > mostRequests {
-			p.add(p.line("request", i, "number", 0), "request.number", "%d; write a number from 1 to %d", e.Number, mostRequests)
+		if e.Number < 1 || e.Number > maxRequests {
+			p.add(p.line("request", i, "number", 0), "request.number", "%d; write a number from 1 to %d", e.Number, maxRequests)
 		}
 		if e.Op == 0 {
 			p.add(p.line("request", i, "at", 0), "request.op", "is missing; write \"put\"")
 		}
-		if e.Key >= mostKeys {
-			p.add(p.line("request", i, "key", 0), "request.key", "%d; write a number below %d", e.Key, mostKeys)
+		if e.Key >= maxKeys {
+			p.add(p.line("request", i, "key", 0), "request.key", "%d; write a number below %d", e.Key, maxKeys)
 		}
 		if i > 0 && e.At < d.Requests[i-1].At {
 			p.add(p.line("request", i, "at", 0), "request.at", "%v comes before the request above it; put them in order", e.At)
@@ -299,16 +298,16 @@ func (d *document) story(p *problems) *Story {
 	return s
 }
 
-// What a file may ask for: tables are as long as these.
+// Limits on the values in a story file. They bound the sizes of the tables that a run allocates.
 const (
-	mostNodes    = 31
-	mostRequests = 1 << 20
-	mostKeys     = 1 << 20
-	mostBytes    = 1 << 26
-	longest      = 3600 * second
+	maxNodes    = 31
+	maxRequests = 1 << 20
+	maxKeys     = 1 << 20
+	maxPayload  = 1 << 26
+	maxDuration = 3600 * second
 )
 
-// payload is the size of what a request carries.
+// payload returns the payload size of a request with the given operation.
 func (s *Story) payload(op uint8) uint32 {
 	if op == kv.Put {
 		return s.Payload

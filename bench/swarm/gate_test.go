@@ -21,53 +21,50 @@ import (
 	"raftzab/zab"
 )
 
-// The gate of reads that promise linearizability (check.NeverStale) has one
-// situation for each way to keep the promise in which whoever breaks it is found
-// out: a leader is replaced that does not know of it, clients write to the next
-// one, and ask the old one.
+// These tests check that reads which promise linearizability are never stale (check.NeverStale). Each kind of
+// read has a scenario that exposes a wrong implementation. A leader is replaced without noticing it. Clients
+// then write to the new leader and read from the old one.
 
 const (
 	gateNodes  = 5
-	gateWriter = gateNodes + 1 // its session; readers have those of their nodes
+	gateWriter = gateNodes + 1 // session of the writer; each reader uses the number of its node
 )
 
-// A gate is one situation. It is a client at each node that reads every 2 ms,
-// and one that writes every 5 ms to whoever leads in the greatest epoch.
+// A gate is one such scenario. A client at each node reads every 2 ms. Another client writes to the leader of
+// the highest epoch every 5 ms.
 type gate struct {
-	name string
-	mode protocols.ReadMode
-	run  func(g *gate, seed uint64) *gateTrial
-	raft raft.Config
-	zab  zab.Config
-	upon func(x *gateTrial, old NodeID) // strikes the leader; clients write no more until there is another
+	name  string
+	mode  protocols.ReadMode
+	run   func(g *gate, seed uint64) *gateTrial
+	raft  raft.Config
+	zab   zab.Config
+	fault func(x *gateTrial, old NodeID) // injects the fault; writes pause until there is a new leader
 }
 
 var gates = []gate{
 	{
-		// The leader's clock is as slow as it may be, all others are as fast; nobody
-		// hears from it any more, and they elect another while its own lease may seem
-		// to last.
+		// The leader's clock runs at the slowest allowed rate, and the other clocks at the fastest. The
+		// leader is isolated. The others elect a new leader while the old lease may still seem valid.
 		name: "raft-lease", mode: protocols.ReadLease, run: raftGate, raft: gateRaft(true),
-		upon: func(x *gateTrial, old NodeID) {
-			x.strike(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{old}})
+		fault: func(x *gateTrial, old NodeID) {
+			x.inject(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{old}})
 		},
 	},
 	{
-		// One server does not hear from the leader and replaces it, while the answers to
-		// the leader's last round are on a slow road.
+		// One server stops hearing from the leader and replaces it. Meanwhile the responses to the leader's
+		// last round are delayed.
 		name: "raft-readindex", mode: protocols.ReadIndex, run: raftGate, raft: gateRaft(false),
-		upon: func(x *gateTrial, old NodeID) {
+		fault: func(x *gateTrial, old NodeID) {
 			others := x.others(old)
-			x.strike(fault.Fault{Kind: fault.Link, From: others, To: []NodeID{old}, Delay: random.Distribution{Shape: random.Constant, A: 700 * ms}})
-			x.strike(fault.Fault{Kind: fault.Cut, From: []NodeID{old}, To: others[:1]})
+			x.inject(fault.Fault{Kind: fault.Link, From: others, To: []NodeID{old}, Delay: random.Distribution{Shape: random.Constant, A: 700 * ms}})
+			x.inject(fault.Fault{Kind: fault.Cut, From: []NodeID{old}, To: others[:1]})
 		},
 	},
 	{
-		// The leader's clock is slow, and it is cut off: the others give it up before
-		// it notices.
+		// The leader has a slow clock and is isolated. The followers leave it before it notices.
 		name: "zab-sync", mode: protocols.ReadSync, run: zabGate, zab: gateZab(zab.SyncQuorum),
-		upon: func(x *gateTrial, old NodeID) {
-			x.strike(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{old}})
+		fault: func(x *gateTrial, old NodeID) {
+			x.inject(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{old}})
 		},
 	},
 }
@@ -117,18 +114,18 @@ type gateTrial struct {
 	asked            map[protocols.RequestID]workload.Operation
 	seq              [gateWriter + 1]uint32
 	next             [gateWriter + 1]Time
-	strikeAt, mendAt Time
-	old              NodeID // the leader that was struck; 0: none is at present
-	epoch            uint64 // of that leader
+	injectAt, healAt Time
+	old              NodeID // leader that the current fault affects; 0 if there is no fault
+	epoch            uint64 // epoch of old
 }
 
-func tryGate[M protocols.Message](g *gate, seed uint64, drift float64, grow func(NodeID, []NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]) *gateTrial {
+func tryGate[M protocols.Message](g *gate, seed uint64, drift float64, newReplica func(NodeID, []NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]) *gateTrial {
 	delay := random.Distribution{Shape: random.Uniform, A: ms / 2, B: 2 * ms}
-	x := &gateTrial{gate: g, rng: rand.New(rand.NewPCG(seed, 1)), stale: check.NewStaleness(), drift: drift, asked: map[protocols.RequestID]workload.Operation{}, strikeAt: 2 * second}
+	x := &gateTrial{gate: g, rng: rand.New(rand.NewPCG(seed, 1)), stale: check.NewStaleness(), drift: drift, asked: map[protocols.RequestID]workload.Operation{}, injectAt: 2 * second}
 	x.stale.Strict = check.ModesOf(g.mode)
 	c := sim.New(sim.Config[M]{
 		New: func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {
-			return grow(id, gateVoters, r, rng)
+			return newReplica(id, gateVoters, r, rng)
 		},
 		Network: network.Config{Nodes: gateNodes, Default: network.Quality{Delay: delay}, RTOMin: 50 * ms, RTOMax: second},
 		Fsync:   random.Distribution{Shape: random.Constant, A: ms / 10},
@@ -141,7 +138,7 @@ func tryGate[M protocols.Message](g *gate, seed uint64, drift float64, grow func
 	return x
 }
 
-func (x *gateTrial) strike(f fault.Fault) {
+func (x *gateTrial) inject(f fault.Fault) {
 	if err := x.sys.Inject(f); err != nil {
 		panic(err)
 	}
@@ -165,24 +162,24 @@ func (x *gateTrial) leader() (id NodeID, epoch uint64) {
 	return 0, 0
 }
 
-// Wake strikes each leader for a second, and lets clients ask.
+// Wake injects a one-second fault at each leader, and submits the clients' requests.
 func (x *gateTrial) Wake(now Time) Time {
 	lead, epoch := x.leader()
 	switch {
-	case x.old == 0 && now >= x.strikeAt && lead != 0:
-		x.old, x.epoch, x.mendAt = lead, epoch, now+second
+	case x.old == 0 && now >= x.injectAt && lead != 0:
+		x.old, x.epoch, x.healAt = lead, epoch, now+second
 		for id := NodeID(1); id <= gateNodes; id++ {
 			drift := x.drift
 			if id == lead {
 				drift = -drift
 			}
-			x.strike(fault.Fault{Kind: fault.Clock, Nodes: []NodeID{id}, Drift: drift})
+			x.inject(fault.Fault{Kind: fault.Clock, Nodes: []NodeID{id}, Drift: drift})
 		}
-		x.gate.upon(x, lead)
-	case x.old != 0 && now >= x.mendAt:
-		x.strike(fault.Fault{Kind: fault.Heal})
-		x.strike(fault.Fault{Kind: fault.Link, From: gateVoters, To: gateVoters, Back: true})
-		x.old, x.strikeAt = 0, now+second+Time(x.rng.Int64N(int64(100*ms)))
+		x.gate.fault(x, lead)
+	case x.old != 0 && now >= x.healAt:
+		x.inject(fault.Fault{Kind: fault.Heal})
+		x.inject(fault.Fault{Kind: fault.Link, From: gateVoters, To: gateVoters, Back: true})
+		x.old, x.injectAt = 0, now+second+Time(x.rng.Int64N(int64(100*ms)))
 	}
 	for session := 1; session <= gateWriter; session++ {
 		if x.next[session] > now {
@@ -218,7 +215,7 @@ func (x *gateTrial) Reply(now Time, r bench.Reply) {
 func (x *gateTrial) Listen() protocols.EventSet                       { return 0 }
 func (x *gateTrial) Observe(now Time, node NodeID, e protocols.Event) {}
 
-// Under the faults that find broken promises out, none is broken.
+// The unmodified protocols serve no stale read in any scenario.
 func TestReadsThatPromiseLinearizabilityAreNeverStale(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
@@ -260,10 +257,10 @@ func stale(t *testing.T, g gate) (trials int) {
 	return trials
 }
 
-// Settings under which a promise cannot be kept are found out as well.
+// The scenarios detect settings under which reads cannot be linearizable.
 func TestGateFailsWhereThePromiseDoesNotHold(t *testing.T) {
 	lease, sync := gates[0], gates[2]
-	lease.run = func(g *gate, seed uint64) *gateTrial { // the clocks drift ten times as much as they may
+	lease.run = func(g *gate, seed uint64) *gateTrial { // the clocks drift ten times more than allowed
 		return tryGate(g, seed, gateDrift, func(id NodeID, voters []NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
 			cfg := g.raft
 			cfg.ID, cfg.Voters, cfg.ClockDrift = id, voters, gateDrift/10
@@ -279,8 +276,8 @@ func TestGateFailsWhereThePromiseDoesNotHold(t *testing.T) {
 	}
 }
 
-// Of the zoo, those bugs that break such a promise. Each is planted in the sources,
-// and then the test above fails at its gate.
+// This test plants each bug that causes stale reads. TestReadsThatPromiseLinearizabilityAreNeverStale must
+// then fail in the matching scenario.
 func TestGateFailsOnPlantedBugs(t *testing.T) {
 	root, err := filepath.Abs("../..")
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// problems gathers what is wrong with a file.
+// problems collects the errors found in a story file.
 type problems struct {
 	file  string
 	text  []byte
@@ -20,8 +20,8 @@ func (p *problems) add(line int, key, format string, args ...any) {
 	p.found = append(p.found, fmt.Errorf("%s: %s: %s", at, key, fmt.Sprintf(format, args...)))
 }
 
-// each adds what a configuration says of itself.
-func (p *problems) each(section string, err error) {
+// addEach adds one problem for each line of a configuration's validation error.
+func (p *problems) addEach(section string, err error) {
 	if err == nil {
 		return
 	}
@@ -30,22 +30,23 @@ func (p *problems) each(section string, err error) {
 	}
 }
 
-func (p *problems) node(table string, i int, key string, id NodeID, n int) {
+func (p *problems) checkNode(table string, i int, key string, id NodeID, n int) {
 	if id < 1 || int(id) > n {
 		p.add(p.line(table, i, key, 0), table, "there is no node %d; they are numbered from 1 to %d", id, n)
 	}
 }
 
-// line returns the line of a key in a table, of the table's own if it is not in
-// it: in its i-th [[table]], from 0, or with i = -1 in all of them, there the one
-// after skip others. Values of many lines are no values that Encode writes.
+// line returns the line number of key in table, or of the table's header if the key is missing. i selects one
+// [[table]], counting from 0, and -1 selects all of them. line ignores the first skip matches. It does not
+// handle multi-line values, which Encode never writes.
 func (p *problems) line(table string, i int, key string, skip int) int {
 	here, count, n, head := "", -1, 0, 0
 	for line := range strings.Lines(string(p.text)) {
 		n++
 		line = strings.TrimSpace(line)
 		if strings.HasPrefix(line, "[") {
-			if here = strings.Trim(line, "[] "); here == table {
+			here = strings.Trim(line, "[] ")
+			if here == table {
 				count++
 			}
 			if here == table && (i < 0 || count == i) && head == 0 {

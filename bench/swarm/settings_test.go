@@ -5,13 +5,12 @@ import (
 	"testing"
 )
 
-// A swarm shows of a setting what it has tried: each value is drawn in at least
-// a twentieth of all runs.
+// The swarm only tests the values that it draws. Each value must occur in at least 5% of the runs.
 func TestEveryValueOfEverySettingIsDrawnOften(t *testing.T) {
 	const runs = 4000
-	never := map[string]bool{"raft learners 4": true, "zab clocks drift within the bound": true} // nothing in Zab rests on clocks
+	never := map[string]bool{"raft learners 4": true, "zab clocks drift within the bound": true} // Zab has no bound on clock drift
 	for _, system := range Systems {
-		var n count
+		var n settingCounts
 		for seed := uint64(1); seed <= runs; seed++ {
 			s, c := draw(system, seed)
 			which := settingsOf(s, c)
@@ -23,7 +22,7 @@ func TestEveryValueOfEverySettingIsDrawnOften(t *testing.T) {
 				drawn += n[i][v]
 			}
 			if drawn == 0 {
-				continue // the other's
+				continue // the setting belongs to the other protocol
 			}
 			for v, value := range x.values {
 				if n[i][v] < runs/20 && !never[system+" "+x.name+" "+value] {
@@ -40,7 +39,7 @@ func TestEveryValueOfEverySettingIsDrawnOften(t *testing.T) {
 	}
 }
 
-// Leases rest on no clock that drifts further than they allow.
+// In runs with leases, no clock drifts more than the leases allow.
 func TestClocksStayWithinTheBoundOfLeases(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
@@ -62,7 +61,7 @@ func TestClocksStayWithinTheBoundOfLeases(t *testing.T) {
 	}
 }
 
-// A run of the whole swarm does all that there is to do, every so often.
+// The swarm exercises every feature of Raft regularly.
 func TestTheSwarmOfRaftDoesEverything(t *testing.T) {
 	var total Tally
 	for seed := uint64(1); seed <= 150; seed++ {

@@ -11,76 +11,73 @@ import (
 	"raftzab/raft"
 )
 
-// Shrinking answers what is needed to break it. It takes parts of a story away,
-// plays what is left, and keeps that wherever the same breaks: Zeller and
-// Hildebrandt's delta debugging ("Simplifying and Isolating Failure-Inducing
-// Input", 2002), of one story after another.
+// Shrinking finds the parts of a story that a violation needs. It removes parts, plays the rest, and keeps
+// the result if the same violation occurs. This is the delta debugging of Zeller and Hildebrandt
+// ("Simplifying and Isolating Failure-Inducing Input", 2002).
 //
-// A story is no text, though: with an event less, everything behind it happens at
-// another time, so a shorter story may need another chance to break. Each is
-// played with several seeds of the cluster's own streams: with few at first, and
-// where nothing more goes, with more and more.
+// Removing one event changes the timing of all later events. So a shorter story may need several attempts to
+// fail. The shrinker plays each candidate with several seeds for the cluster's random streams. It starts with
+// few seeds, and uses more when it can remove nothing else.
 
-// DefaultWork is how many events a shrinking may simulate: some ten seconds.
+// DefaultWork is the default number of events that Shrink may simulate. They take about ten seconds.
 const DefaultWork = 30_000_000
 
 const (
-	startingARun = 200     // costs as much as so many events
-	slack        = second  // how much later than before it may break
-	near         = 20 * ms // gaps shorter than that stay
-	rounded      = 10 * ms // times are rounded to this, or to a millisecond, where that does no harm
+	runOverhead = 200     // cost of starting a run, in events
+	slack       = second  // how much later a candidate's violation may occur
+	minGap      = 20 * ms // shorter gaps are not shortened
+	rounded     = 10 * ms // preferred unit for rounding times; the fallback is a millisecond
 )
 
-// A Size is what shrinking makes smaller.
+// A Size holds the quantities that shrinking reduces.
 type Size struct {
 	Nodes, Faults, Requests int
 	Events                  uint64
-	Length                  Time // until it breaks
+	Length                  Time // time until the violation
 }
 
-// SizeOf measures a story by its run.
+// SizeOf returns the size of story s, given the report of its run.
 func SizeOf(s *Story, r *Report) Size {
 	return Size{s.Voters + s.Learners, len(s.Faults), len(s.Requests), r.Events, r.At}
 }
 
-// A Shrunk is a story that was reduced.
+// A Shrunk is the result of Shrink.
 type Shrunk struct {
 	Story  *Story
-	Report *Report // of its run
+	Report *Report // report of the reduced story's run
 	Before Size
 	After  Size
-	Runs   int // that it took
+	Runs   int // number of candidate runs played
 }
 
 func (s Size) String() string {
-	return fmt.Sprintf("%d faults, %d nodes, %d requests, %d events in %v", s.Faults, s.Nodes, s.Requests, s.Events, length(s.Length/ms*ms))
+	return fmt.Sprintf("%d faults, %d nodes, %d requests, %d events in %v", s.Faults, s.Nodes, s.Requests, s.Events, duration(s.Length/ms*ms))
 }
 
 func (x *Shrunk) String() string {
 	return fmt.Sprintf("from %v to %v, by %d runs", x.Before, x.After, x.Runs)
 }
 
-// Comment is what stands above the story in its file: what broke, in which seed
-// of the swarm it was found, and the command that shows it.
+// Comment returns the header comment for the story's file. It names the violation, the swarm seed that found
+// it, and the command that replays it.
 func (x *Shrunk) Comment(seed uint64, command string) string {
 	broken, _, _ := strings.Cut(x.Report.Violation, "\n")
 	return fmt.Sprintf("%s\n\nFound by seed %d of the swarm of %s; reduced %v.\nTo see it: %s", broken, seed, x.Story.System, x, command)
 }
 
 type shrinker struct {
-	play     func(*Story) *Report
-	mark     string // of what has to break again
-	best     *Story
-	report   *Report
-	chances  int // runs of one candidate
-	runs     int
-	work     uint64 // left
-	progress func(done string, size Size, runs int)
+	play      func(*Story) *Report
+	signature string // signature of the violation to reproduce
+	best      *Story
+	report    *Report
+	attempts  int // maximum runs per candidate
+	runs      int
+	work      uint64 // remaining budget, in events
+	progress  func(done string, size Size, runs int)
 }
 
-// Shrink reduces a story that breaks something, by simulating about as many
-// events as work says, and tells progress, where it is set, what it has come to.
-// It returns nil if the story breaks nothing.
+// Shrink reduces a story that has a violation. It simulates about work events. If progress is not nil, Shrink
+// calls it after each step. It returns nil if the story has no violation.
 func Shrink(s *Story, work uint64, progress func(done string, size Size, runs int)) *Shrunk {
 	x := &shrinker{play: func(s *Story) *Report { return s.Play(nil) }, work: work, progress: progress}
 	return x.shrink(s)
@@ -91,31 +88,31 @@ func (x *shrinker) shrink(s *Story) *Shrunk {
 	if r.Violation == "" {
 		return nil
 	}
-	x.mark = mark(r)
+	x.signature = signatureOf(r)
 	before := SizeOf(s, r)
 	x.adopt(s, r)
-	for x.chances = 3; x.chances <= 200 && x.work > 0; x.chances *= 4 {
+	for x.attempts = 3; x.attempts <= 200 && x.work > 0; x.attempts *= 4 {
 		for x.work > 0 {
 			was := SizeOf(x.best, x.report)
 			x.faults()
 			x.nodes()
 			x.requests()
-			x.plainer()
-			x.sooner()
+			x.simplify()
+			x.shortenGaps()
 			if is := SizeOf(x.best, x.report); is.Nodes == was.Nodes && is.Faults == was.Faults && is.Requests == was.Requests {
 				break
 			}
 		}
 	}
-	x.work, x.chances = work/10, 30
+	x.work, x.attempts = work/10, 30
 	x.round()
-	r = x.play(x.best) // up to the breach and no further
+	r = x.play(x.best) // the final report ends at the violation
 	return &Shrunk{x.best, r, before, SizeOf(x.best, r), x.runs}
 }
 
-// mark is what two runs have in common that break in the same way. Assertions
-// are told apart by their words without numbers.
-func mark(r *Report) string {
+// signatureOf returns a string that is equal for runs that fail in the same way. For an assertion it includes
+// the message without its digits.
+func signatureOf(r *Report) string {
 	by := CaughtBy(r)
 	if by == Assertion {
 		line, _, _ := strings.Cut(r.Violation, "\n")
@@ -129,19 +126,19 @@ func mark(r *Report) string {
 	return by
 }
 
-// try plays a candidate, and makes it the best if it breaks as it should.
+// try plays a candidate, and adopts it if it reproduces the violation.
 func (x *shrinker) try(c *Story) bool {
 	if c.Heal == 0 && x.report.Verdict != check.NotLinearizable {
 		c.End = x.report.At + slack
 	}
-	for i := 0; i < x.chances && x.work > 0; i++ {
+	for i := 0; i < x.attempts && x.work > 0; i++ {
 		if i > 0 {
-			c.Seed = random.TrialSeed(c.Seed, i) >> 40 // short, for it is to be read
+			c.Seed = random.TrialSeed(c.Seed, i) >> 40 // keep the seed short, because people read it
 		}
 		r := x.play(c)
 		x.runs++
-		x.work -= min(x.work, r.Events+startingARun)
-		if r.Violation != "" && mark(r) == x.mark {
+		x.work -= min(x.work, r.Events+runOverhead)
+		if r.Violation != "" && signatureOf(r) == x.signature {
 			x.adopt(c, r)
 			return true
 		}
@@ -149,13 +146,13 @@ func (x *shrinker) try(c *Story) bool {
 	return false
 }
 
-// adopt takes a story that breaks, without all that comes behind the breach.
+// adopt makes s the best story so far, and drops everything after the violation.
 func (x *shrinker) adopt(s *Story, r *Report) {
 	c := s.until(r.At)
 	if c.Heal == 0 || r.At < c.Heal {
 		c.Heal, c.End = 0, r.At
 	}
-	if r.Verdict == check.NotLinearizable { // it may take what came later to see it
+	if r.Verdict == check.NotLinearizable { // the violation may show only with later operations
 		if cut := x.play(c); cut.Violation == "" {
 			c = s.clone()
 		}
@@ -163,7 +160,7 @@ func (x *shrinker) adopt(s *Story, r *Report) {
 	x.best, x.report = c, r
 }
 
-func (x *shrinker) said(done string) {
+func (x *shrinker) reportProgress(done string) {
 	if x.progress != nil {
 		x.progress(done, SizeOf(x.best, x.report), x.runs)
 	}
@@ -175,7 +172,7 @@ func (x *shrinker) faults() {
 		c.Faults = left
 		return x.try(c)
 	}, func() []Strike { return x.best.Faults }, x.affords)
-	x.said("faults")
+	x.reportProgress("faults")
 }
 
 func (x *shrinker) requests() {
@@ -184,34 +181,34 @@ func (x *shrinker) requests() {
 		c.Requests = left
 		return x.try(c)
 	}, func() []Ask { return x.best.Requests }, x.affords)
-	x.said("requests")
+	x.reportProgress("requests")
 }
 
-// affords reports whether it leaves work for the rest to try so many candidates,
-// all in vain.
+// affords reports whether the given number of candidates can all fail and still leave enough budget for the
+// other steps.
 func (x *shrinker) affords(candidates int) bool {
-	return uint64(candidates*x.chances)*(x.report.Events+startingARun) < x.work/3
+	return uint64(candidates*x.attempts)*(x.report.Events+runOverhead) < x.work/3
 }
 
-// nodes takes nodes away, the ones with the highest numbers first.
+// nodes tries to remove each node, starting with the highest number.
 func (x *shrinker) nodes() {
 	for id := NodeID(x.best.Voters + x.best.Learners); id >= 1; id-- {
 		if x.best.Voters == 1 && int(id) == x.best.Voters {
-			continue // somebody has to vote
+			continue // keep at least one voter
 		}
 		if !x.try(x.best.without(id, false)) {
 			x.try(x.best.without(id, true))
 		}
 	}
-	x.said("nodes")
+	x.reportProgress("nodes")
 }
 
-// plainer tries what makes a story easier to follow: no healing where it is not
-// what is broken, no loss, and options as raft.Default has them.
-func (x *shrinker) plainer() {
+// simplify tries settings that make a story easier to follow. It disables packet loss and resets options to
+// raft.Default. It also disables healing, unless the violation is a lack of progress after healing.
+func (x *shrinker) simplify() {
 	standard := raft.Default()
 	for _, change := range []func(s *Story) bool{
-		func(s *Story) bool { return x.mark != Progress && set(&s.Heal, 0) },
+		func(s *Story) bool { return x.signature != Progress && set(&s.Heal, 0) },
 		func(s *Story) bool { return set(&s.Air.Channel, network.Stream) },
 		func(s *Story) bool { return set(&s.Air.Loss, 0) },
 		func(s *Story) bool { return set(&s.Air.Duplicate, 0) },
@@ -232,18 +229,18 @@ func (x *shrinker) plainer() {
 			x.try(c)
 		}
 	}
-	x.said("settings")
+	x.reportProgress("settings")
 }
 
-// set reports whether that changes anything.
+// set assigns value to *x, and reports whether *x changed.
 func set[T comparable](x *T, value T) bool {
 	changed := *x != value
 	*x = value
 	return changed
 }
 
-// sooner brings together what happens, the longest waits first.
-func (x *shrinker) sooner() {
+// shortenGaps halves the idle times between events, starting with the longest.
+func (x *shrinker) shortenGaps() {
 	for x.work > 0 {
 		gaps := x.gaps()
 		slices.SortStableFunc(gaps, func(a, b gap) int { return int(b.length - a.length) })
@@ -252,17 +249,17 @@ func (x *shrinker) sooner() {
 			break
 		}
 	}
-	x.said("waits")
+	x.reportProgress("waits")
 }
 
-// A gap is a time in which nothing befalls the run.
+// A gap is an interval without faults or requests.
 type gap struct{ from, length Time }
 
 func (x *shrinker) gaps() (gs []gap) {
 	s := x.best
 	times := []Time{0}
 	if s.Heal != 0 {
-		times = append(times, s.Heal) // the end follows it
+		times = append(times, s.Heal) // End moves together with Heal
 	}
 	for i := range s.Faults {
 		times = append(times, s.Faults[i].At)
@@ -272,14 +269,14 @@ func (x *shrinker) gaps() (gs []gap) {
 	}
 	slices.Sort(times)
 	for i := 1; i < len(times); i++ {
-		if d := times[i] - times[i-1]; d > near {
+		if d := times[i] - times[i-1]; d > minGap {
 			gs = append(gs, gap{times[i-1], d})
 		}
 	}
 	return gs
 }
 
-// earlier returns s with everything behind from moved ahead.
+// earlier returns a copy of s in which the events after from happen earlier by the given time.
 func (s *Story) earlier(from, by Time) *Story {
 	return s.retimed(func(t Time) Time {
 		if t > from {
@@ -303,7 +300,7 @@ func (s *Story) retimed(move func(Time) Time) *Story {
 	return c
 }
 
-// round gives everything times that can be read.
+// round tries to round all times, so that they are easier to read.
 func (x *shrinker) round() {
 	for _, to := range []Time{rounded, ms} {
 		if x.try(x.best.retimed(func(t Time) Time { return (t + to/2) / to * to })) {
@@ -312,10 +309,11 @@ func (x *shrinker) round() {
 	}
 }
 
-// reduce takes parts out of a list as long as what is left passes: all of it,
-// halves, quarters, and so on to single ones, and these until none goes; or to
-// where so many candidates cannot be afforded. now returns the list as it is
-// after a pass: it may have lost more than was asked.
+// reduce removes parts of list as long as the remainder passes. It tries the whole list, then halves,
+// quarters and so on. It repeats single elements until none can be removed. It stops early if affords rejects
+// the number of candidates.
+//
+// now returns the list after passes has succeeded. This list may be shorter than the candidate.
 func reduce[T any](list []T, passes func(left []T) bool, now func() []T, affords func(candidates int) bool) {
 	if len(list) == 0 || passes(nil) {
 		return

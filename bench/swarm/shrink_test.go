@@ -10,7 +10,7 @@ import (
 	"raftzab/protocols"
 )
 
-// reduce finds what a test needs, whatever it is, and no more.
+// reduce keeps exactly the elements that the predicate needs.
 func TestReduceLeavesWhatIsNeeded(t *testing.T) {
 	all := make([]int, 100)
 	for i := range all {
@@ -45,9 +45,9 @@ func TestReduceTriesNoMoreThanItMay(t *testing.T) {
 	}
 }
 
-// pretend breaks ElectionSafety where node 1 has crashed and come back, and
-// session 2 has asked for something then; and nothing before.
-func pretend(s *Story) *Report {
+// fakePlay reports a violation of ElectionSafety once node 1 has crashed and restarted, and session 2 has
+// then sent a request.
+func fakePlay(s *Story) *Report {
 	r := &Report{System: s.System, Events: uint64(s.Voters * (10 + len(s.Faults) + len(s.Requests)))}
 	stage := 0
 	for _, x := range s.Faults {
@@ -76,7 +76,7 @@ func TestShrinkKeepsWhatBreaksTheSame(t *testing.T) {
 		s.Requests = append(s.Requests, Ask{at + ms, 3, bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: uint32(1 + i%4), Seq: uint32(i)}}}})
 	}
 	said := 0
-	x := &shrinker{play: pretend, work: 1_000_000, progress: func(string, Size, int) { said++ }}
+	x := &shrinker{play: fakePlay, work: 1_000_000, progress: func(string, Size, int) { said++ }}
 	got := x.shrink(s)
 	if got.Before.Faults != 40 || got.Before.Nodes != 7 || got.Before.Requests != 40 {
 		t.Errorf("before: %v", got.Before)
@@ -95,7 +95,7 @@ func TestShrinkKeepsWhatBreaksTheSame(t *testing.T) {
 	if said == 0 || got.Runs == 0 {
 		t.Errorf("%d words in %d runs", said, got.Runs)
 	}
-	if again := (&shrinker{play: pretend, work: 1_000_000}).shrink(s); fmt.Sprint(*again.Story) != fmt.Sprint(*got.Story) {
+	if again := (&shrinker{play: fakePlay, work: 1_000_000}).shrink(s); fmt.Sprint(*again.Story) != fmt.Sprint(*got.Story) {
 		t.Error("the second time it is something else")
 	}
 }

@@ -11,35 +11,33 @@ import (
 	"raftzab/zab"
 )
 
-// A Story is a run written down: the world in which it takes place, and
-// everything that befalls it, with its time. Nothing in it is left to be found
-// out, except what the cluster itself draws from Seed: delays, losses, fsyncs and
-// timeouts.
+// A Story is a complete description of a run: its settings, and every fault and request with its time. Only
+// delays, losses, fsync times and timeouts remain random. The cluster draws them from Seed.
 type Story struct {
 	System   string
 	Seed     uint64
 	Voters   int
-	Learners int         // numbered behind the voters
-	Images   int         // entries between two images of a store; zero: never
-	Payload  uint32      // bytes of a write
-	Keys     uint32      // that clients use; the size of snapshots depends on them
-	Raft     raft.Config // of a raft; without the members
-	Zab      zab.Config  // of a zab; likewise
+	Learners int         // learners have higher node numbers than voters
+	Images   int         // entries between two snapshots; 0 disables snapshots
+	Payload  uint32      // size of a write in bytes
+	Keys     uint32      // number of keys, which determines the size of a snapshot
+	Raft     raft.Config // used if System is "raft"; the member lists are not set
+	Zab      zab.Config  // used if System is "zab"; the member lists are not set
 	Air      Air
 
-	Faults   []Strike // in order of time
-	Requests []Ask    // likewise
-	Heal     Time     // everything is mended, and then there must be progress; zero: never
-	End      Time     // it is over, if nothing broke and no progress was made before
+	Faults   []Strike // sorted by time
+	Requests []Ask    // sorted by time
+	Heal     Time     // time when all faults end and progress is required; 0: never
+	End      Time     // the run ends at this time at the latest
 }
 
-// An Air is what a run's messages and writes pass through.
+// An Air describes the network and the disks of a run.
 type Air struct {
 	Channel                  network.Channel
 	Delay, Fsync             random.Distribution
-	Loss, Duplicate, Reorder float64 // until everything is mended
+	Loss, Duplicate, Reorder float64 // probabilities that apply until Story.Heal
 	RTOMin, RTOMax           Time
-	Bandwidth                float64 // bits per second of each link between nodes, and to clients; zero: no limit
+	Bandwidth                float64 // bits per second of each node link and client link; 0: unlimited
 }
 
 // A Strike is a fault with its time.
@@ -48,26 +46,26 @@ type Strike struct {
 	Fault fault.Fault
 }
 
-// An Ask is a client's request on its way to a node.
+// An Ask is a client request with its time and its target node.
 type Ask struct {
 	At      Time
 	To      NodeID
 	Request bench.Request
 }
 
-// A teller is the director of a run that is told again.
-type teller struct {
+// A replayDriver replays the faults and requests of a story.
+type replayDriver struct {
 	story       *Story
 	fault, next int
 }
 
-func (t *teller) wake(now Time, on stage) Time {
+func (t *replayDriver) wake(now Time, env environment) Time {
 	fs, rs := t.story.Faults, t.story.Requests
 	for ; t.fault < len(fs) && fs[t.fault].At <= now; t.fault++ {
-		on.inject(fs[t.fault].Fault)
+		env.inject(fs[t.fault].Fault)
 	}
 	for ; t.next < len(rs) && rs[t.next].At <= now; t.next++ {
-		on.submit(rs[t.next].To, rs[t.next].Request)
+		env.submit(rs[t.next].To, rs[t.next].Request)
 	}
 	due := never
 	if t.fault < len(fs) {
@@ -79,16 +77,16 @@ func (t *teller) wake(now Time, on stage) Time {
 	return due
 }
 
-func (t *teller) reply(Time, bench.Reply) {}
+func (t *replayDriver) reply(Time, bench.Reply) {}
 
-// clone returns a copy whose lists may be changed.
+// clone returns a copy of s with its own Faults and Requests.
 func (s *Story) clone() *Story {
 	c := *s
 	c.Faults, c.Requests = slices.Clone(s.Faults), slices.Clone(s.Requests)
 	return &c
 }
 
-// until returns s without what comes after t.
+// until returns a copy of s without the faults and requests after t.
 func (s *Story) until(t Time) *Story {
 	c := s.clone()
 	c.Faults = slices.DeleteFunc(c.Faults, func(x Strike) bool { return x.At > t })
@@ -96,19 +94,19 @@ func (s *Story) until(t Time) *Story {
 	return c
 }
 
-// without returns s with an ensemble that has no node gone; those above it move
-// down by one. Faults of it alone are dropped, and so are its requests, unless
-// they are handed to others.
-func (s *Story) without(gone NodeID, hand bool) *Story {
+// without returns a copy of s without the node removed. Higher node numbers decrease by one. Faults that
+// affect only this node are dropped. Its requests go to other nodes if reassign is set, and are dropped
+// otherwise.
+func (s *Story) without(removed NodeID, reassign bool) *Story {
 	c := s.clone()
-	if int(gone) <= c.Voters {
+	if int(removed) <= c.Voters {
 		c.Voters--
 	} else {
 		c.Learners--
 	}
 	c.Faults = c.Faults[:0]
 	for _, x := range s.Faults {
-		f, ok := spare(x.Fault, gone)
+		f, ok := removeNode(x.Fault, removed)
 		if ok {
 			c.Faults = append(c.Faults, Strike{x.At, f})
 		}
@@ -116,11 +114,11 @@ func (s *Story) without(gone NodeID, hand bool) *Story {
 	c.Requests = c.Requests[:0]
 	for _, x := range s.Requests {
 		switch {
-		case x.To == gone && !hand:
+		case x.To == removed && !reassign:
 			continue
-		case x.To == gone:
+		case x.To == removed:
 			x.To = 1 + NodeID(x.Request.ID.Session)%NodeID(c.Voters+c.Learners)
-		case x.To > gone:
+		case x.To > removed:
 			x.To--
 		}
 		c.Requests = append(c.Requests, x)
@@ -128,13 +126,13 @@ func (s *Story) without(gone NodeID, hand bool) *Story {
 	return c
 }
 
-// spare takes a node out of a fault; false: nothing of it is left.
-func spare(f fault.Fault, gone NodeID) (fault.Fault, bool) {
+// removeNode removes a node from a fault, and reports whether the fault still has a target.
+func removeNode(f fault.Fault, removed NodeID) (fault.Fault, bool) {
 	out := func(ids []NodeID) (left []NodeID) {
 		for _, id := range ids {
-			if id > gone {
+			if id > removed {
 				id--
-			} else if id == gone {
+			} else if id == removed {
 				continue
 			}
 			left = append(left, id)
@@ -144,7 +142,8 @@ func spare(f fault.Fault, gone NodeID) (fault.Fault, bool) {
 	was := f
 	f.Nodes, f.From, f.To, f.Groups = out(f.Nodes), out(f.From), out(f.To), nil
 	for _, g := range was.Groups {
-		if g = out(g); len(g) > 0 {
+		g = out(g)
+		if len(g) > 0 {
 			f.Groups = append(f.Groups, g)
 		}
 	}

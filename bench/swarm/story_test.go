@@ -10,8 +10,7 @@ import (
 	"raftzab/bench/trace"
 )
 
-// What a seed's run did, told again, gives the same events to the last one; and
-// so does what is read back from a file.
+// Replaying a recorded story reproduces every event, also after the story is encoded and decoded.
 func TestARecordedStoryGivesTheSameEvents(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
@@ -20,7 +19,7 @@ func TestARecordedStoryGivesTheSameEvents(t *testing.T) {
 		for seed := uint64(1); seed <= 60; seed++ {
 			drawn := Run(system, seed, nil)
 			s, recorded := Record(system, seed)
-			same := func(r *Report) bool { // what it was drawn from is no part of a story
+			same := func(r *Report) bool { // a story does not record Report.Settings
 				r.Settings, r.Verdict = drawn.Settings, drawn.Verdict
 				return *r == *drawn
 			}
@@ -44,7 +43,7 @@ func TestARecordedStoryGivesTheSameEvents(t *testing.T) {
 	}
 }
 
-// A part of a story is a story, and ends where it says.
+// A truncated story is still valid, and stops at its End.
 func TestAStoryEndsWhereItSays(t *testing.T) {
 	s, _ := Record("raft", 1)
 	part := s.until(3 * second)
@@ -55,12 +54,12 @@ func TestAStoryEndsWhereItSays(t *testing.T) {
 	last := Time(0)
 	r := part.Play(func(e *trace.Event) { last = e.At })
 	if r.Violation != "" || last > 3*second || last < 2*second {
-		t.Errorf("the last event is at %v: %q", length(last), r.Violation)
+		t.Errorf("the last event is at %v: %q", duration(last), r.Violation)
 	}
 }
 
-// Where the end leaves no time for progress, there is none: a breach of its own.
-func TestAStoryThatIsNotMendedInTimeBreaks(t *testing.T) {
+// If End leaves no time for progress after healing, the run reports a violation.
+func TestAStoryThatIsNotHealedInTimeFails(t *testing.T) {
 	s, _ := Record("zab", 1)
 	s.End = s.Heal + ms
 	if r := s.Play(nil); CaughtBy(r) != Progress || r.At != s.End {
@@ -68,7 +67,7 @@ func TestAStoryThatIsNotMendedInTimeBreaks(t *testing.T) {
 	}
 }
 
-func TestWithoutANodeTheRestCloseRanks(t *testing.T) {
+func TestWithoutRenumbersNodes(t *testing.T) {
 	crash := func(id NodeID) Strike { return Strike{Fault: fault.Fault{Kind: fault.Crash, Nodes: []NodeID{id}}} }
 	s := &Story{Voters: 4, Faults: []Strike{crash(1), crash(2), crash(4),
 		{Fault: fault.Fault{Kind: fault.Partition, Groups: [][]NodeID{{2}, {1, 2, 4}, {3}}}},
@@ -96,7 +95,7 @@ func TestWithoutANodeTheRestCloseRanks(t *testing.T) {
 	}
 }
 
-// Every field of a fault is in the file, those of later kinds too.
+// The file preserves every field of a fault, for every kind of fault.
 func TestNoPartOfAFaultIsLostInAFile(t *testing.T) {
 	f := fault.Fault{Kind: fault.Clock, Nodes: []NodeID{1, 3}, Groups: [][]NodeID{{1}, {2, 3}}, From: []NodeID{2}, To: []NodeID{1},
 		Delay: random.Always(3 * ms), Loss: 0.1, Duplicate: 0.25, Reorder: 0.5, Bandwidth: 1e6, Fsync: random.Distribution{Shape: random.Uniform, A: 1, B: 2},

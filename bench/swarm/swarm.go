@@ -26,69 +26,68 @@ const (
 	ms     = Time(1_000_000)
 	second = 1000 * ms
 
-	// patience is how long after healing a fresh write may take to come through
-	// at every node; three times as long where a round trip brings a log one entry
-	// nearer (draw).
-	patience = 10 * second
+	// progressTimeout is how long after healing every node may take to complete a probe write. draw triples
+	// it for runs in which a lagging log gains one entry per round trip.
+	progressTimeout = 10 * second
 
 	never = Time(1<<63 - 1)
 )
 
-// A Report tells what one run caused and how it ended.
+// A Report holds the statistics and the outcome of one run.
 type Report struct {
 	System           string
 	Seed             uint64
 	Voters, Learners int
-	Settings         Settings // of a run that was drawn
+	Settings         Settings // set by Run and Record, but not by Story.Play
 
 	Faults        [fault.Kinds]int
-	Partial       int // of the partitions, those with groups that overlap
-	Failing       int // of the disk faults, those in which an fsync fails
+	Partial       int // partitions with overlapping groups
+	Failing       int // disk faults in which an fsync fails
 	LeaderChanges int
-	Transfers     int // of the leadership, that came to pass
+	Transfers     int // completed leadership transfers
 	Commits       int
 	Truncations   int
 	Restores      int                     // snapshots installed
-	Reads         [modesOfReading]int     // served, by mode
-	Syncs         [protocols.Snap + 1]int // how Zab's leaders brought learners level, by phase
-	Overflows     int                     // Zab: epochs used up to their last counter
-	TurnedAway    int                     // Zab: servers that promised an epoch above the established one, out until the next election
-	Verdict       check.Verdict           // on the clients' history, if no other invariant is violated
+	Reads         [numReadModes]int       // reads served, by mode
+	Syncs         [protocols.Snap + 1]int // Zab: learner synchronisations, by DIFF, TRUNC or SNAP
+	Overflows     int                     // Zab: epochs that reached their last counter
+	TurnedAway    int                     // Zab: servers rejected because they accepted an epoch above the leader's
+	Verdict       check.Verdict           // linearizability of the history; set only if no other check failed
 
 	Events    uint64
 	Checksum  uint64
-	Violation string // what broke; empty: nothing
-	At        Time   // when it broke
+	Violation string // description of the violation; empty if there is none
+	At        Time   // time of the violation
 }
 
-const modesOfReading = protocols.ReadSync + 1
+const numReadModes = protocols.ReadSync + 1
 
-// Replay is the command that shows the run again.
+// Replay returns the command line that replays the run.
 func (r *Report) Replay() string {
 	return fmt.Sprintf("raftzab replay --swarm %d --system %s", r.Seed, r.System)
 }
 
-// Systems are the names that Run knows.
+// Systems lists the system names that Run accepts.
 var Systems = []string{"raft", "zab"}
 
-// Run makes the run of a seed. tell, where it is set, is told every event.
-func Run(system string, seed uint64, tell func(*trace.Event)) *Report {
-	s, chance := draw(system, seed)
-	r := play(s, chance, nil, tell)
-	r.Settings = settingsOf(s, chance)
+// Run simulates the run of a seed. If emit is not nil, it receives every event.
+func Run(system string, seed uint64, emit func(*trace.Event)) *Report {
+	s, d := draw(system, seed)
+	r := play(s, d, nil, emit)
+	r.Settings = settingsOf(s, d)
 	return r
 }
 
-// Record makes the run of a seed and writes it down.
+// Record simulates the run of a seed, and also returns it as a story.
 func Record(system string, seed uint64) (*Story, *Report) {
-	s, chance := draw(system, seed)
-	r := play(s, chance, s, nil)
-	r.Settings = settingsOf(s, chance)
+	s, d := draw(system, seed)
+	r := play(s, d, s, nil)
+	r.Settings = settingsOf(s, d)
 	return s, r
 }
 
-// Play makes the run that s tells. A story that was recorded gives the same
-// events again.
-func (s *Story) Play(tell func(*trace.Event)) *Report {
-	return play(s, &teller{story: s}, nil, tell)
+// Play simulates the run that s describes. A recorded story reproduces the events of the original run. If
+// emit is not nil, it receives every event.
+func (s *Story) Play(emit func(*trace.Event)) *Report {
+	return play(s, &replayDriver{story: s}, nil, emit)
 }

@@ -10,15 +10,15 @@ var (
 	first = flag.Uint64("first", 1, "the first seed")
 )
 
-// TestSwarm is the unmodified swarm: nothing breaks, and there is progress
-// after healing.
+// TestSwarm runs the swarm on the unmodified protocols. It expects no violation, and progress after healing.
 func TestSwarm(t *testing.T) {
 	for _, system := range Systems {
 		t.Run(system, func(t *testing.T) {
 			var total Tally
 			for seed := *first; seed < *first+*seeds; seed++ {
 				r := Run(system, seed, nil)
-				if total.Add(r); r.Violation != "" {
+				total.Add(r)
+				if r.Violation != "" {
 					t.Fatalf("seed %d: %s\nto see it again: %s", seed, r.Violation, r.Replay())
 				}
 			}

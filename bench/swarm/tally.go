@@ -9,17 +9,17 @@ import (
 	"raftzab/protocols"
 )
 
-// A Tally adds reports up.
+// A Tally sums the reports of many runs.
 type Tally struct {
 	Runs       int
 	Sum        Report
-	Violations []*Report // the first few
-	Broken     int
+	Violations []*Report // reports of the first few runs with a violation
+	Broken     int       // number of runs with a violation
 	Verdicts   [check.Unknown + 1]int
-	settings   count
+	settings   settingCounts
 }
 
-// Add counts a report in.
+// Add adds r to the tally.
 func (t *Tally) Add(r *Report) {
 	t.Runs++
 	for k := range r.Faults {
@@ -44,13 +44,14 @@ func (t *Tally) Add(r *Report) {
 	t.Verdicts[r.Verdict]++
 	t.settings.add(&r.Settings)
 	if r.Violation != "" {
-		if t.Broken++; len(t.Violations) < 5 {
+		t.Broken++
+		if len(t.Violations) < 5 {
 			t.Violations = append(t.Violations, r)
 		}
 	}
 }
 
-// String writes what an average run caused.
+// String summarises the runs, mostly as averages per run.
 func (t *Tally) String() string {
 	var b strings.Builder
 	mean := func(n int) float64 { return float64(n) / float64(max(1, t.Runs)) }

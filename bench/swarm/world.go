@@ -18,31 +18,31 @@ import (
 	"raftzab/zab"
 )
 
-// A director says what befalls a run. It is called at the times that it asks
-// for, and at no other, so that what it does can be told again: at a time, and
-// before anything else that happens then.
-type director interface {
-	wake(now Time, on stage) (next Time)
+// A driver supplies the faults and requests of a run. The world calls wake before any other event of the same
+// instant, at the times that the driver requests. This makes the driver's actions reproducible from their
+// times alone.
+type driver interface {
+	wake(now Time, env environment) (next Time)
 	reply(now Time, r bench.Reply)
 }
 
-// A stage is what a director acts on.
-type stage interface {
+// An environment is the part of a world that a driver can observe and control.
+type environment interface {
 	fault.View
 	inject(f fault.Fault)
 	submit(to NodeID, r bench.Request)
-	mended() bool
+	isHealed() bool
 }
 
-// play makes a run. What the director does goes down in record, where there is one.
-func play(s *Story, d director, record *Story, tell func(*trace.Event)) *Report {
+// play simulates a run. If record is not nil, play appends the driver's faults and requests to it.
+func play(s *Story, d driver, record *Story, emit func(*trace.Event)) *Report {
 	members := s.nodes()
 	voters := members[:s.Voters]
 	switch s.System {
 	case "raft":
 		cfg := s.Raft
 		cfg.Voters, cfg.Learners = voters, members[s.Voters:]
-		return run(&world[raft.Message]{story: s, director: d, record: record, rules: check.Raft, kindName: raft.KindName}, tell,
+		return run(&world[raft.Message]{story: s, driver: d, record: record, rules: check.Raft, kindName: raft.KindName}, emit,
 			func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
 				cfg := cfg
 				cfg.ID = id
@@ -51,7 +51,7 @@ func play(s *Story, d director, record *Story, tell func(*trace.Event)) *Report 
 	case "zab":
 		cfg := s.Zab
 		cfg.Voters, cfg.Observers = voters, members[s.Voters:]
-		return run(&world[zab.Message]{story: s, director: d, record: record, rules: check.Zab, kindName: zab.KindName}, tell,
+		return run(&world[zab.Message]{story: s, driver: d, record: record, rules: check.Zab, kindName: zab.KindName}, emit,
 			func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
 				cfg := cfg
 				cfg.ID = id
@@ -61,38 +61,38 @@ func play(s *Story, d director, record *Story, tell func(*trace.Event)) *Report 
 	panic("swarm: no system " + s.System)
 }
 
-// A world is one run: the Handler of its cluster, and its Witness.
+// A world holds the state of one run. It is the bench.Handler and the bench.Witness of its cluster.
 type world[M protocols.Message] struct {
 	story    *Story
-	director director
+	driver   driver
 	record   *Story
 	rules    check.Protocol
 	kindName func(kind uint8) string
 
-	n       int
-	cluster *sim.Cluster[M]
-	checks  *check.Invariants
-	history *check.History
-	live    *check.Liveness                          // nil: the settings allow no demands
-	asked   [clientSessions + 1][]protocols.ReadMode // by session and number, of reads
-	report  *Report
-	leader  NodeID
-	heir    NodeID // whom the leader was last told to hand over to
-	heirAt  Time
-	due     Time // when the director, or healing, has something to do
+	n          int
+	cluster    *sim.Cluster[M]
+	checks     *check.Invariants
+	history    *check.History
+	live       *check.Liveness                          // nil if the settings cannot guarantee progress
+	readModes  [clientSessions + 1][]protocols.ReadMode // 1 + mode of each read, by session and Seq; 0: no read
+	report     *Report
+	leader     NodeID
+	transferee NodeID // target of the last leadership transfer
+	transferAt Time
+	due        Time // time of the next action of the driver or of healing
 
-	healed   bool
-	askAt    Time
-	rounds   int
-	accepted []uint64          // Zab: acceptedEpoch by server, as asked for
-	full     uint64            // Zab: the last epoch that was used up
-	level    protocols.EntryID // where the state was when the latest fresh write was acknowledged
-	fresh    []int             // after healing, by node: its fresh write is 0 not sent, 1 under way, 2 acknowledged
-	err      error
+	healed         bool
+	probeAt        Time
+	rounds         int
+	accepted       []uint64          // Zab: acceptedEpoch of each server, including pending writes
+	exhaustedEpoch uint64            // Zab: last epoch that reached its last counter
+	probedUpTo     protocols.EntryID // highest log position in the reply to a probe
+	probes         []int             // state of each node's probe: 0 not sent, 1 in flight, 2 acknowledged
+	err            error
 }
 
-// run carries the run out. An assertion inside a replica is a violation too.
-func run[M protocols.Message](w *world[M], tell func(*trace.Event), replica func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]) (report *Report) {
+// run simulates the run and returns its report. A failed assertion in a replica also counts as a violation.
+func run[M protocols.Message](w *world[M], emit func(*trace.Event), replica func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]) (report *Report) {
 	s := w.story
 	w.n = s.Voters + s.Learners
 	report = &Report{System: s.System, Seed: s.Seed, Voters: s.Voters, Learners: s.Learners}
@@ -106,9 +106,9 @@ func run[M protocols.Message](w *world[M], tell func(*trace.Event), replica func
 		w.checks.Strict = check.ModesOf(protocols.ReadSync)
 		w.history.Strict = w.checks.Strict
 	}
-	if tell != nil {
-		all := tell
-		tell = func(e *trace.Event) { // up to the breach: what follows is of no interest
+	if emit != nil {
+		all := emit
+		emit = func(e *trace.Event) { // drop the events after the violation
 			if v := w.violation(); v == nil || e.At <= v.At {
 				all(e)
 			}
@@ -120,7 +120,7 @@ func run[M protocols.Message](w *world[M], tell func(*trace.Event), replica func
 			Default: network.Quality{Delay: s.Air.Delay, Loss: s.Air.Loss, Duplicate: s.Air.Duplicate, Reorder: s.Air.Reorder, Bandwidth: s.Air.Bandwidth}},
 		Fsync:   s.Air.Fsync,
 		Images:  s.Images,
-		Witness: w, Trace: tell, KindName: w.kindName,
+		Witness: w, Trace: emit, KindName: w.kindName,
 	}, s.Seed, 0)
 	defer func() {
 		if p := recover(); p != nil {
@@ -131,7 +131,8 @@ func run[M protocols.Message](w *world[M], tell func(*trace.Event), replica func
 	}()
 	for t := Time(0); t < s.End && !w.done() && w.violation() == nil && w.err == nil; {
 		t = min(t+10*ms, s.End)
-		if w.cluster.Run(w, t); w.live != nil {
+		w.cluster.Run(w, t)
+		if w.live != nil {
 			w.live.Look(t, w.cluster)
 		}
 	}
@@ -141,9 +142,9 @@ func run[M protocols.Message](w *world[M], tell func(*trace.Event), replica func
 	case w.err != nil:
 		report.Violation, report.At = w.err.Error(), w.cluster.Now()
 	case s.Heal != 0 && !w.done():
-		report.Violation, report.At = w.stuck(), s.End
+		report.Violation, report.At = w.describeStall(), s.End
 	default:
-		w.judge()
+		w.checkHistory()
 	}
 	return report
 }
@@ -156,41 +157,42 @@ func (w *world[M]) violation() *check.Violation {
 	return w.live.Violation()
 }
 
-// judge asks whether the clients' history is linearizable.
-func (w *world[M]) judge() {
+// checkHistory checks whether the clients' history is linearizable, and records the verdict.
+func (w *world[M]) checkHistory() {
 	verdict, broken := w.history.Check(w.checks.Ordered)
-	if w.report.Verdict = verdict; broken != nil {
+	w.report.Verdict = verdict
+	if broken != nil {
 		w.report.Violation, w.report.At = broken.Error(), broken.At
 	}
 }
 
-// Wake lets faults strike and clients speak. Where Run has only begun again,
-// nothing is due.
+// Wake injects the faults and submits the requests that are due. The cluster also calls Wake at the start of
+// each Run, when nothing may be due.
 func (w *world[M]) Wake(now Time) Time {
 	if now < w.due {
 		return w.due
 	}
 	heal := w.story.Heal
 	if heal != 0 && !w.healed && now >= heal {
-		w.mendAll()
-		w.healed, w.fresh, w.askAt = true, make([]int, w.n+1), now
+		w.healAll()
+		w.healed, w.probes, w.probeAt = true, make([]int, w.n+1), now
 	}
-	w.due = w.director.wake(now, w)
+	w.due = w.driver.wake(now, w)
 	switch {
 	case w.healed:
-		if now >= w.askAt {
-			w.askAround()
-			w.askAt += look
+		if now >= w.probeAt {
+			w.sendProbes()
+			w.probeAt += pollInterval
 		}
-		w.due = min(w.due, w.askAt)
+		w.due = min(w.due, w.probeAt)
 	case heal != 0:
 		w.due = min(w.due, heal)
 	}
 	return w.due
 }
 
-// mendAll ends every fault, whatever there was, and all loss.
-func (w *world[M]) mendAll() {
+// healAll ends all faults and all packet loss.
+func (w *world[M]) healAll() {
 	all := w.story.nodes()
 	for _, f := range []fault.Fault{
 		{Kind: fault.Heal},
@@ -200,13 +202,13 @@ func (w *world[M]) mendAll() {
 		{Kind: fault.Resume, Nodes: all},
 		{Kind: fault.Restart, Nodes: all},
 	} {
-		w.strike(f)
+		w.apply(f)
 	}
 }
 
-func (w *world[M]) mended() bool { return w.healed }
+func (w *world[M]) isHealed() bool { return w.healed }
 
-// Status is what the director may see.
+// Status returns the status of node id for the driver.
 func (w *world[M]) Status(id NodeID) (protocols.Status, bool) { return w.cluster.Status(id) }
 
 func (w *world[M]) inject(f fault.Fault) {
@@ -220,9 +222,9 @@ func (w *world[M]) inject(f fault.Fault) {
 	case f.Kind == fault.Partition && overlap(f.Groups):
 		w.report.Partial++
 	case f.Kind == fault.Transfer && f.Nodes[0] != w.leader:
-		w.heir, w.heirAt = f.Nodes[0], w.cluster.Now()
+		w.transferee, w.transferAt = f.Nodes[0], w.cluster.Now()
 	}
-	w.strike(f)
+	w.apply(f)
 }
 
 func overlap(groups [][]NodeID) bool {
@@ -230,7 +232,7 @@ func overlap(groups [][]NodeID) bool {
 	return len(slices.Compact(members)) < len(slices.Concat(groups...))
 }
 
-func (w *world[M]) strike(f fault.Fault) {
+func (w *world[M]) apply(f fault.Fault) {
 	if err := w.cluster.Inject(f); err != nil {
 		w.err = err
 	} else if w.live != nil {
@@ -250,7 +252,7 @@ func (w *world[M]) send(to NodeID, r bench.Request) {
 	w.checks.Asked(now, to, &r)
 	w.history.Asked(now, to, r)
 	if r.Op == kv.Get {
-		asked := &w.asked[r.ID.Session]
+		asked := &w.readModes[r.ID.Session]
 		for len(*asked) <= int(r.ID.Seq) {
 			*asked = append(*asked, 0)
 		}
@@ -262,35 +264,35 @@ func (w *world[M]) send(to NodeID, r bench.Request) {
 	w.cluster.Submit(to, r)
 }
 
-// Reply takes in what clients are told.
+// Reply records a reply to a client, and passes it to the checks and the driver.
 func (w *world[M]) Reply(now Time, r bench.Reply) {
 	w.checks.Acknowledged(now, &r)
 	w.history.Acknowledged(now, r)
-	asked := w.asked[min(int(r.ID.Session), clientSessions)]
+	asked := w.readModes[min(int(r.ID.Session), clientSessions)]
 	isRead := int(r.ID.Session) <= clientSessions && int(r.ID.Seq) < len(asked) && asked[r.ID.Seq] > 0
 	if w.live != nil && !isRead {
 		w.live.Acknowledged(&r)
 	}
 	if int(r.ID.Session) > clientSessions {
-		w.freshReply(r)
+		w.probeReply(r)
 		return
 	}
 	if isRead && r.Outcome == bench.OK {
 		w.report.Reads[asked[r.ID.Seq]-1]++
 	}
-	w.director.reply(now, r)
+	w.driver.reply(now, r)
 }
 
-// Listen names the events that are counted or checked.
+// Listen returns the events that the world counts or checks.
 func (w *world[M]) Listen() protocols.EventSet {
 	return w.checks.Listen() | protocols.Events(protocols.Activated, protocols.LogTruncated, protocols.SyncChosen, protocols.Restored)
 }
 
-// handOver is how soon after it was asked for a change of leaders is taken for a
+// transferWindow is the time after a transfer request in which a change to the requested leader counts as a
 // transfer.
-const handOver = second
+const transferWindow = second
 
-// Observe counts.
+// Observe passes an event to the checks, and counts it in the report.
 func (w *world[M]) Observe(now Time, node NodeID, e protocols.Event) {
 	w.checks.Observe(now, node, &e)
 	switch e.Kind {
@@ -298,10 +300,11 @@ func (w *world[M]) Observe(now Time, node NodeID, e protocols.Event) {
 		if w.leader != 0 {
 			w.report.LeaderChanges++
 		}
-		if w.leader = node; node == w.heir && now-w.heirAt < handOver {
+		w.leader = node
+		if node == w.transferee && now-w.transferAt < transferWindow {
 			w.report.Transfers++
 		}
-		w.heir = 0
+		w.transferee = 0
 	case protocols.Restored:
 		w.report.Restores++
 	case protocols.LogTruncated:
@@ -311,27 +314,28 @@ func (w *world[M]) Observe(now Time, node NodeID, e protocols.Event) {
 	}
 }
 
-// Booted, Wrote, Persisted, Delivered and Sent make the world the cluster's witness.
+// Booted, Wrote, Persisted, Delivered and Sent implement bench.Witness.
 func (w *world[M]) Booted(now Time, node NodeID, r protocols.Recovered) {
-	w.accepts(node, r.Registers[0])
+	w.recordAccepted(node, r.Registers[0])
 	if w.live != nil {
 		w.live.Booted(now, node)
 	}
 	w.checks.Booted(now, node, r)
 }
 
-// accepts notes the first register: in Zab, the epoch that a node has promised.
-func (w *world[M]) accepts(node NodeID, epoch uint64) {
-	if w.accepted[node] = epoch; w.live != nil && w.story.System == "zab" {
+// recordAccepted records a node's first register. In Zab this is acceptedEpoch.
+func (w *world[M]) recordAccepted(node NodeID, epoch uint64) {
+	w.accepted[node] = epoch
+	if w.live != nil && w.story.System == "zab" {
 		w.live.Promised(node, epoch)
 	}
 }
 
 func (w *world[M]) Wrote(now Time, node NodeID, x protocols.Write) {
-	w.accepts(node, x.Registers[0])
+	w.recordAccepted(node, x.Registers[0])
 	if k := len(x.Entries); k > 0 && w.story.System == "zab" {
-		if at := x.Entries[k-1].ID; at.Index == w.story.Zab.LastCounter && at.Epoch > w.full {
-			w.full = at.Epoch
+		if at := x.Entries[k-1].ID; at.Index == w.story.Zab.LastCounter && at.Epoch > w.exhaustedEpoch {
+			w.exhaustedEpoch = at.Epoch
 			w.report.Overflows++
 		}
 	}

@@ -12,22 +12,21 @@ import (
 	"strings"
 )
 
-// A Bug is a mistake that somebody has made, or might, planted to see whether
-// the swarm finds it. It lives outside the cores, in bugs, as replacements of
-// source text that `go build -overlay` puts in place, so no core carries a
-// switch for being wrong.
+// A Bug is a real or plausible mistake that is planted to test whether the swarm finds it. Each bug is a file
+// in the directory bugs that lists replacements of source text. `go build -overlay` applies them, so the
+// protocol code needs no switches for bugs.
 type Bug struct {
-	Name     string   // of its file
-	Protocol string   // raft or zab: the system of the swarm that has it
-	Breaks   string   // what it does
-	Source   string   // where the rule stands that it breaks, and who broke it
-	Caught   []string // what may catch it: an invariant of package check, Assertion or Progress; or one test of the protocol's package
-	Within   int      // seeds of the swarm, from any one on
+	Name     string   // file name without ".txt"
+	Protocol string   // "raft" or "zab"
+	Breaks   string   // description of the wrong behaviour
+	Source   string   // source of the violated rule, and known cases of the bug
+	Caught   []string // checks that may catch the bug (an invariant, Assertion, Progress), or one unit test
+	Within   int      // number of consecutive seeds within which the swarm must catch the bug
 	Edits    []Edit
 }
 
-// Test returns the test that must catch the bug, where the swarm does not: what
-// costs only time breaks no invariant.
+// Test returns the name of the unit test that must catch the bug, or "" if the swarm must catch it. A bug
+// that only costs time violates no invariant, so it needs a unit test.
 func (b *Bug) Test() string {
 	if len(b.Caught) == 1 && strings.HasPrefix(b.Caught[0], "Test") {
 		return b.Caught[0]
@@ -35,30 +34,31 @@ func (b *Bug) Test() string {
 	return ""
 }
 
-// An Edit replaces a passage of a source file, whole lines that occur in it once.
+// An Edit replaces a passage of a source file. The passage consists of whole lines, and must occur exactly
+// once.
 type Edit struct {
-	File     string // from the root of the repository
+	File     string // path relative to the root of the repository
 	Old, New string
 }
 
-// Two more that may catch a bug, besides the invariants of package check.
+// Names of the checks that may catch a bug besides the invariants of package check.
 const (
-	Assertion = "assertion" // a replica's own panic
-	Progress  = "progress"  // no fresh write within the time after healing
+	Assertion = "assertion" // a replica panics
+	Progress  = "progress"  // a probe write does not complete in time after healing
 )
 
 //go:embed bugs/*.txt
-var zoo embed.FS
+var bugFiles embed.FS
 
-// Bugs returns the zoo, by name. It panics if a file of it cannot be read: they
-// are part of the program.
+// Bugs returns all planted bugs, sorted by name. It panics if a bug file is invalid, because the files are
+// embedded in the program.
 func Bugs() (bugs []Bug) {
-	files, err := zoo.ReadDir("bugs")
+	files, err := bugFiles.ReadDir("bugs")
 	if err != nil {
 		panic(err)
 	}
 	for _, f := range files {
-		text, err := zoo.ReadFile(path.Join("bugs", f.Name()))
+		text, err := bugFiles.ReadFile(path.Join("bugs", f.Name()))
 		if err != nil {
 			panic(err)
 		}
@@ -71,9 +71,8 @@ func Bugs() (bugs []Bug) {
 	return bugs
 }
 
-// parseBug reads a file of the zoo: lines "key: value", and then for each edit
-// a line "file: …" and its two passages, between lines "--- old", "--- new" and
-// "--- end".
+// parseBug parses a bug file. The file starts with "key: value" lines. Each edit has a line "file: …" and two
+// passages, delimited by the lines "--- old", "--- new" and "--- end".
 func parseBug(name, text string) (Bug, error) {
 	b := Bug{Name: name}
 	var passage *string
@@ -118,14 +117,16 @@ func parseBug(name, text string) (Bug, error) {
 	return b, nil
 }
 
-// Overlay writes what `go build -overlay` needs to plant the bug in the sources
-// under root: the changed files and the list of them, all in dir. The error says
-// which passage the sources no longer have, or have more than once.
+// Overlay prepares `go build -overlay` to plant the bug in the sources under root. It writes the changed
+// files and the overlay file to dir, and returns the path of the overlay file. It returns an error if a
+// passage does not occur exactly once.
 func (b *Bug) Overlay(dir, root string) (overlayFile string, err error) {
-	if root, err = filepath.Abs(root); err != nil {
+	root, err = filepath.Abs(root)
+	if err != nil {
 		return "", err
 	}
-	if dir, err = filepath.Abs(dir); err != nil {
+	dir, err = filepath.Abs(dir)
+	if err != nil {
 		return "", err
 	}
 	overlay := struct{ Replace map[string]string }{map[string]string{}}
@@ -136,7 +137,7 @@ func (b *Bug) Overlay(dir, root string) (overlayFile string, err error) {
 			changed = filepath.Join(dir, b.Name+"-"+strings.ReplaceAll(e.File, "/", "-"))
 		}
 		from := source
-		if again { // the file as an earlier edit has left it
+		if again { // continue from the result of an earlier edit
 			from = changed
 		}
 		text, err := os.ReadFile(from)
@@ -163,7 +164,7 @@ func (b *Bug) Overlay(dir, root string) (overlayFile string, err error) {
 	return overlayFile, nil
 }
 
-// occurrences returns where the passage begins in text, at the beginning of a line.
+// occurrences returns the offsets at which passage occurs in text at the start of a line.
 func occurrences(text, passage string) (at []int) {
 	for i := 0; i < len(text); i++ {
 		if (i == 0 || text[i-1] == '\n') && strings.HasPrefix(text[i:], passage) {
@@ -173,12 +174,12 @@ func occurrences(text, passage string) (at []int) {
 	return at
 }
 
-// CaughtBy names what broke in a run: an invariant, Assertion or Progress, or in
-// its own words what is neither; "" if nothing did.
+// CaughtBy returns the name of the check that failed in a run: an invariant, Assertion or Progress. For any
+// other failure it returns the message. It returns "" if the run had no violation.
 func CaughtBy(r *Report) string {
 	invariant, _, violated := strings.Cut(r.Violation, " violated at ")
 	switch {
-	case strings.HasPrefix(r.Violation, "panic: runtime error"): // no assertion: an accident
+	case strings.HasPrefix(r.Violation, "panic: runtime error"): // a runtime error is not an assertion
 		line, _, _ := strings.Cut(r.Violation, "\n")
 		return line
 	case strings.HasPrefix(r.Violation, "panic: "):

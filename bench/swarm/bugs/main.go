@@ -1,7 +1,8 @@
-// Command bugs hunts every bug of the zoo: it plants one after the other, lets
-// the unmodified swarm look for it from several seeds, and prints who caught it
-// and after how many seeds. It exits 1 if one got away. With -shrink it also
-// reduces the first catch of each bug to a story, and with -replay it shows such a
+// Command bugs tests whether the swarm finds the planted bugs. It plants one bug at a time, and searches for
+// it with the unmodified swarm from several starting seeds. It prints which check caught the bug, and after
+// how many seeds. It exits with status 1 if a search misses a bug.
+//
+// With -shrink it also reduces the first failing run of each bug to a story. With -replay it replays such a
 // story in a program that has the bug.
 //
 //	go run ./bench/swarm/bugs [-hunts 5] [-only PATTERN] [-shrink DIR]
@@ -36,19 +37,19 @@ func main() {
 	replay := flags.String("replay", "", "show this story in a program that has the bug of -only")
 	flags.Parse(os.Args[1:])
 	if *inside != "" {
-		json.NewEncoder(os.Stdout).Encode(hunt(*inside, *from, *shrink))
+		json.NewEncoder(os.Stdout).Encode(search(*inside, *from, *shrink))
 		return
 	}
 	pattern, err := regexp.Compile("^(?:" + *only + ")")
 	switch {
 	case err != nil:
 	case *replay != "":
-		err = show(pattern, *replay)
+		err = replayStory(pattern, *replay)
 	default:
-		err = all(os.Stdout, pattern, *hunts, *shrink)
+		err = searchAll(os.Stdout, pattern, *hunts, *shrink)
 	}
 	var exit *exec.ExitError
-	if *replay != "" && errors.As(err, &exit) { // it has told why itself
+	if *replay != "" && errors.As(err, &exit) { // the child process has already printed the reason
 		os.Exit(exit.ExitCode())
 	}
 	if err != nil {
@@ -57,17 +58,17 @@ func main() {
 	}
 }
 
-// A prey is how one hunt ended.
-type prey struct {
-	Seeds  int    // tried; the last of them caught it
-	By     string // what caught it; empty: nothing did
-	Others int    // seeds in which something broke that is no mark of this bug
-	Shrunk string // how small it got, where that was asked for
+// A searchResult is the outcome of one search for a bug.
+type searchResult struct {
+	Seeds  int    // number of seeds tried, including the seed that caught the bug
+	By     string // check that caught the bug; empty if none did
+	Others int    // seeds that failed a check that is not expected for this bug
+	Shrunk string // summary of the shrinking, if -shrink is set
 }
 
-// all hunts the bugs, each in a program that has it.
-func all(w io.Writer, pattern *regexp.Regexp, hunts int, stories string) error {
-	root, dir, err := places()
+// searchAll searches for each bug that matches pattern, in a program built with that bug.
+func searchAll(w io.Writer, pattern *regexp.Regexp, hunts int, stories string) error {
+	root, dir, err := directories()
 	if err != nil {
 		return err
 	}
@@ -79,7 +80,7 @@ func all(w io.Writer, pattern *regexp.Regexp, hunts int, stories string) error {
 			continue
 		}
 		if test := b.Test(); test != "" {
-			caught, err := try(&b, root, dir)
+			caught, err := testFails(&b, root, dir)
 			if err != nil {
 				return err
 			}
@@ -90,17 +91,17 @@ func all(w io.Writer, pattern *regexp.Regexp, hunts int, stories string) error {
 			fmt.Fprintf(w, "| %s | %s |  |  | %s |\n", b.Name, test, b.Source)
 			continue
 		}
-		program, err := plant(&b, root, dir, "./bench/swarm/bugs")
+		program, err := buildWithBug(&b, root, dir, "./bench/swarm/bugs")
 		if err != nil {
 			return err
 		}
-		var caught []prey
+		var caught []searchResult
 		for i := range hunts {
 			args := []string{"-inside", b.Name, "-from", fmt.Sprint(1 + i*1_000_000)}
 			if i == 0 && stories != "" {
 				args = append(args, "-shrink", stories)
 			}
-			var p prey
+			var p searchResult
 			out, err := exec.Command(program, args...).Output()
 			if err == nil {
 				err = json.Unmarshal(out, &p)
@@ -126,8 +127,8 @@ func all(w io.Writer, pattern *regexp.Regexp, hunts int, stories string) error {
 	return nil
 }
 
-// places returns the root of the repository and a folder to build in.
-func places() (root, dir string, err error) {
+// directories returns the root of the repository and a new temporary build directory.
+func directories() (root, dir string, err error) {
 	out, err := exec.Command("go", "env", "GOMOD").Output()
 	if err != nil {
 		return "", "", fmt.Errorf("looking for go.mod: %w", err)
@@ -136,8 +137,8 @@ func places() (root, dir string, err error) {
 	return filepath.Dir(strings.TrimSpace(string(out))), dir, err
 }
 
-// plant builds a program that has the bug.
-func plant(b *swarm.Bug, root, dir, pkg string) (program string, err error) {
+// buildWithBug builds the command pkg with the bug planted, and returns the path of the program.
+func buildWithBug(b *swarm.Bug, root, dir, pkg string) (program string, err error) {
 	overlay, err := b.Overlay(dir, root)
 	if err != nil {
 		return "", err
@@ -151,8 +152,8 @@ func plant(b *swarm.Bug, root, dir, pkg string) (program string, err error) {
 	return program, nil
 }
 
-// try reports whether the bug's test fails with it.
-func try(b *swarm.Bug, root, dir string) (bool, error) {
+// testFails reports whether the bug's test fails when the bug is planted.
+func testFails(b *swarm.Bug, root, dir string) (bool, error) {
 	overlay, err := b.Overlay(dir, root)
 	if err != nil {
 		return false, err
@@ -167,18 +168,18 @@ func try(b *swarm.Bug, root, dir string) (bool, error) {
 	return caught, nil
 }
 
-// show replays a story with the one bug that the pattern names.
-func show(pattern *regexp.Regexp, story string) error {
+// replayStory replays a story in a program with the bug that matches pattern. Exactly one bug must match.
+func replayStory(pattern *regexp.Regexp, story string) error {
 	bugs := slices.DeleteFunc(swarm.Bugs(), func(b swarm.Bug) bool { return !pattern.MatchString(b.Name) })
 	if len(bugs) != 1 {
 		return fmt.Errorf("-only names %d bugs; with -replay it must be one", len(bugs))
 	}
-	root, dir, err := places()
+	root, dir, err := directories()
 	if err != nil {
 		return err
 	}
 	defer os.RemoveAll(dir)
-	program, err := plant(&bugs[0], root, dir, "./cmd/raftzab")
+	program, err := buildWithBug(&bugs[0], root, dir, "./cmd/raftzab")
 	if err != nil {
 		return err
 	}
@@ -187,8 +188,8 @@ func show(pattern *regexp.Regexp, story string) error {
 	return replay.Run()
 }
 
-// report prints a bug's line, and says whether every hunt caught it.
-func report(w io.Writer, b *swarm.Bug, hunts []prey) bool {
+// report prints the table row of a bug, and reports whether every search caught the bug.
+func report(w io.Writer, b *swarm.Bug, hunts []searchResult) bool {
 	var seeds []int
 	count := map[string]int{}
 	for _, p := range hunts {
@@ -214,15 +215,16 @@ func report(w io.Writer, b *swarm.Bug, hunts []prey) bool {
 	return true
 }
 
-// hunt runs the swarm from a seed on until something marks the bug of a name.
-func hunt(name string, from uint64, stories string) (p prey) {
+// search runs the swarm on consecutive seeds until an expected check catches the named bug. It gives up after
+// Bug.Within seeds.
+func search(name string, from uint64, stories string) (p searchResult) {
 	bugs := swarm.Bugs()
 	i := slices.IndexFunc(bugs, func(b swarm.Bug) bool { return b.Name == name })
 	if i < 0 {
 		panic("no bug " + name)
 	}
 	b := &bugs[i]
-	found := make([]string, 4*runtime.GOMAXPROCS(0)) // by seed: a few at a time, so that the first one counts
+	found := make([]string, 4*runtime.GOMAXPROCS(0)) // results of one parallel batch, examined in seed order
 	for p.Seeds < b.Within {
 		found = found[:min(len(found), b.Within-p.Seeds)]
 		var wait sync.WaitGroup
@@ -248,7 +250,8 @@ func hunt(name string, from uint64, stories string) (p prey) {
 	return p
 }
 
-// shrink reduces the run of a seed and leaves the story, and says how small it got.
+// shrink reduces the run of a seed, and writes the story to the directory stories. It returns a summary or an
+// error message.
 func shrink(b *swarm.Bug, seed uint64, stories string) string {
 	file := filepath.Join(stories, b.Name+".toml")
 	story, _ := swarm.Record(b.Protocol, seed)
