@@ -11,8 +11,7 @@ import (
 	"raftzab/protocols"
 )
 
-// Conform fails t unless p keeps the contract, as far as a few hundred seeds of
-// random driving tell.
+// Conform drives p at random with a few hundred seeds, and fails t if p violates the contract.
 func Conform[M protocols.Message](t interface {
 	Helper()
 	Error(...any)
@@ -26,73 +25,75 @@ func Conform[M protocols.Message](t interface {
 	t.Log(seen)
 }
 
-// Check drives p with the seeds from 1 to seeds and returns the first breach of
-// the contract, with its seed.
+// Check drives p with the seeds from 1 to seeds. It returns the first violation of the contract, with its
+// seed.
 //
-// Beside what is checked in each call (see laws.go), it looks for
+// In addition to the checks of each call (see contract.go), Check verifies these properties:
 //
-//  1. agreement: behind each position, all replicas deliver the same entry, and
-//     a snapshot that one takes ends where the others have been;
-//  2. one leader an epoch;
-//  3. answers: when all is healed, every proposal and read has been answered at
-//     each node that has lived through it; what was answered OK has been
-//     delivered at every node that is level, what was refused nowhere;
-//  4. progress: a majority is level, and a fresh write is answered OK;
-//  5. durability: what is delivered is on the disks of a majority; and while
-//     those of a majority hang, nobody gets so far that it may commit;
-//  6. freshness: a read by index or lease, or as Fresh has it, misses no write, and
-//     nothing that such a read saw, that was answered before it was asked.
+//  1. Agreement. All replicas deliver the same entry after each position. An installed snapshot ends at a
+//     position that some replica has delivered.
+//  2. Each epoch has at most one leader.
+//  3. Replies. After healing, every proposal and read has a reply, unless its node has crashed since. Every
+//     up-to-date node has delivered the acknowledged writes. No node has delivered a refused write.
+//  4. Progress. After healing, a majority is up to date and a new write succeeds.
+//  5. Durability. A delivered entry is on the disks of a majority. While the disks of a majority are stalled,
+//     no leader becomes active.
+//  6. Freshness. A fresh read sees every write that was acknowledged, or returned by a fresh read, before the
+//     read was submitted. Protocol.Fresh says which reads are fresh.
 //
-// Observers are in no majority. Which options, and how many observers and
-// snapshots there are, and on which channels, follows from the seed. Clocks jump,
-// so that timers run out together; only with the option drift=0.05, say, on which
-// leases may rest, they run up to that much too fast or too slow instead.
+// Observers never count toward a majority. The seed determines the options, the number of observers, the
+// snapshot interval and the kind of channel.
+//
+// By default, clocks jump so that timers expire together. Leases need bounded clocks. So with an option such
+// as drift=0.05, clocks do not jump, and run fast or slow by up to this fraction.
 func Check[M protocols.Message](p Protocol[M], seeds int) error {
 	_, err := check(p, seeds)
 	return err
 }
 
-// A seen counts what the driving has come across: what is zero has proved nothing.
-type seen struct {
-	variants                                        map[string]int // seeds
-	restored, transfers, fresh, observed, unordered int
+// A coverage counts the situations that the random runs reached. A zero count means that the situation was
+// not tested.
+type coverage struct {
+	variants                                               map[string]int // number of seeds for each variant
+	restored, transfers, fresh, withObservers, onDatagrams int
 }
 
-func (s seen) String() string {
+func (s coverage) String() string {
 	return fmt.Sprintf("seeds by options %v; %d with observers, %d on datagrams; %d snapshots taken, %d transfers, %d reads found fresh",
-		s.variants, s.observed, s.unordered, s.restored, s.transfers, s.fresh)
+		s.variants, s.withObservers, s.onDatagrams, s.restored, s.transfers, s.fresh)
 }
 
-func check[M protocols.Message](p Protocol[M], seeds int) (seen, error) {
-	all := seen{variants: map[string]int{}}
+func check[M protocols.Message](p Protocol[M], seeds int) (coverage, error) {
+	all := coverage{variants: map[string]int{}}
 	for seed := uint64(1); seed <= uint64(seeds); seed++ {
-		if err := guard(seed, func() error { return drive(p, seed, &all) }); err != nil {
+		if err := withSeed(seed, func() error { return drive(p, seed, &all) }); err != nil {
 			return all, err
 		}
 		if seed%10 != 1 {
 			continue
 		}
-		if err := guard(seed, func() error { return hang(p, seed, &all) }); err != nil {
+		if err := withSeed(seed, func() error { return stallDisks(p, seed, &all) }); err != nil {
 			return all, err
 		}
 	}
 	return all, nil
 }
 
-// guard says in which seed something went wrong.
-func guard(seed uint64, f func() error) error {
-	if err := caught(f); err != nil {
+// withSeed calls f, and adds the seed to its error or panic.
+func withSeed(seed uint64, f func() error) error {
+	if err := catchPanic(f); err != nil {
 		return fmt.Errorf("seed %d: %w", seed, err)
 	}
 	return nil
 }
 
-// caught makes an error of a panic, a breach or the replica's own.
-func caught(f func() error) (err error) {
+// catchPanic calls f, and converts a panic into an error. The panic may be a violation or a replica's
+// assertion.
+func catchPanic(f func() error) (err error) {
 	defer func() {
 		switch r := recover().(type) {
 		case nil:
-		case breach:
+		case violation:
 			err = r
 		default:
 			err = fmt.Errorf("panic: %v\n%s", r, debug.Stack())
@@ -101,8 +102,8 @@ func caught(f func() error) (err error) {
 	return f()
 }
 
-// settings draws the ensemble of a seed.
-func settings[M protocols.Message](p Protocol[M], rng *rand.Rand, seed uint64) (setting, string, error) {
+// drawSetting draws the ensemble's settings for a seed.
+func drawSetting[M protocols.Message](p Protocol[M], rng *rand.Rand, seed uint64) (setting, string, error) {
 	variant := ""
 	if n := uint64(len(p.Variants)); n > 0 {
 		variant = p.Variants[seed%n]
@@ -113,17 +114,17 @@ func settings[M protocols.Message](p Protocol[M], rng *rand.Rand, seed uint64) (
 		s.observers = 1 + rng.IntN(2)
 	}
 	if rng.IntN(2) == 0 {
-		s.images = 1 + rng.IntN(8)
+		s.snapshotEvery = 1 + rng.IntN(8)
 	}
 	s.datagrams = s.datagrams || p.Datagram && rng.IntN(3) == 0
 	return s, variant, err
 }
 
-// drive lets faults and requests loose on an ensemble, then heals it and looks
-// at what remains.
-func drive[M protocols.Message](p Protocol[M], seed uint64, all *seen) error {
+// drive injects random faults and requests into an ensemble. It then heals the ensemble and verifies the
+// result.
+func drive[M protocols.Message](p Protocol[M], seed uint64, all *coverage) error {
 	rng := random.Stream(seed, 0, random.Swarm, 0)
-	s, variant, err := settings(p, rng, seed)
+	s, variant, err := drawSetting(p, rng, seed)
 	if err != nil {
 		return err
 	}
@@ -133,20 +134,20 @@ func drive[M protocols.Message](p Protocol[M], seed uint64, all *seen) error {
 	}
 	all.variants[variant]++
 	if s.observers > 0 {
-		all.observed++
+		all.withObservers++
 	}
 	if s.datagrams {
-		all.unordered++
+		all.onDatagrams++
 	}
 	for _, id := range t.members() {
 		t.hosts[id].rate = t.rate()
 		t.boot(id)
 	}
-	rivals := rng.IntN(2) == 0
+	probe := rng.IntN(2) == 0
 	for range 120 {
 		t.disturb()
-		if rivals {
-			t.rivals()
+		if probe {
+			t.probeLeaders()
 		}
 		d := 40 * millisecond
 		if rng.IntN(8) == 0 { // long enough for an election
@@ -154,13 +155,13 @@ func drive[M protocols.Message](p Protocol[M], seed uint64, all *seen) error {
 		}
 		t.advance(instant(rng.Int64N(int64(d))))
 	}
-	return t.mend()
+	return t.healAndVerify()
 }
 
-// disturb does something to some node.
+// disturb applies a random fault or request to a random node.
 func (t *trial[M]) disturb() {
 	rng := t.rng
-	id := t.anyone()
+	id := t.randomNode()
 	h := t.hosts[id]
 	switch what := rng.IntN(24); {
 	case !h.up && what < 12:
@@ -178,31 +179,31 @@ func (t *trial[M]) disturb() {
 			t.fail(l)
 		}
 	case what < 10:
-		t.split()
+		t.randomPartition()
 	case what < 12:
 		t.heal()
 	case what < 13:
-		t.disorder(id, t.anyone())
+		t.disturbLink(id, t.randomNode())
 	case h.paused:
 		t.resume(id)
-	case what < 15: // the disk does a part of what it was asked
+	case what < 15: // complete some of the pending writes
 		t.persist(id, rng.IntN(len(h.pending)+1))
-	case what < 17: // early
+	case what < 17: // wake the node early
 		t.wake(id)
-	case what < 18: // late
-		h.dozing = t.now + instant(rng.Int64N(int64(400*millisecond)))
+	case what < 18: // delay the node's timers
+		h.delayTimersUntil = t.now + instant(rng.Int64N(int64(400*millisecond)))
 	case what < 20:
-		t.timers()
+		t.disturbClocks()
 	case what < 21:
 		h.paused = true
 	case what < 22:
-		t.handOver(id)
+		t.randomTransfer(id)
 	}
 }
 
-// rivals asks everybody who takes itself for the leader to write and to read: if
-// there are two, the elder must not answer from the time before the other wrote.
-func (t *trial[M]) rivals() {
+// probeLeaders sends a write and reads to every node that considers itself leader. If there are two, the old
+// leader must not serve a read that misses the new leader's write.
+func (t *trial[M]) probeLeaders() {
 	for _, h := range t.hosts[1:] {
 		if h.up && h.node.Status().Role == protocols.Leader {
 			t.request(h.id, 1, false)
@@ -211,11 +212,10 @@ func (t *trial[M]) rivals() {
 	}
 }
 
-// split makes a partition of two groups, one whose groups overlap, or of one
-// direction only.
-func (t *trial[M]) split() {
+// randomPartition splits the nodes into two groups that may overlap, or cuts one direction of a link.
+func (t *trial[M]) randomPartition() {
 	if t.rng.IntN(4) == 0 {
-		if a, b := t.anyone(), t.anyone(); a != b {
+		if a, b := t.randomNode(), t.randomNode(); a != b {
 			t.cut(a, b, true)
 		}
 		return
@@ -232,9 +232,9 @@ func (t *trial[M]) split() {
 	t.partition(groups)
 }
 
-// disorder loses what is under way between two nodes, or has datagrams come
-// twice or in another order.
-func (t *trial[M]) disorder(a, b nodeID) {
+// disturbLink drops the messages in flight from a to b. With datagrams it may instead duplicate or reorder
+// them.
+func (t *trial[M]) disturbLink(a, b nodeID) {
 	switch what := t.rng.IntN(3); {
 	case a == b:
 	case !t.datagrams || what == 0:
@@ -246,58 +246,57 @@ func (t *trial[M]) disorder(a, b nodeID) {
 	}
 }
 
-// timers run out together, which by chance alone is rare. Where clocks keep to a
-// bound, they do not jump, but their rates change within it.
-func (t *trial[M]) timers() {
+// disturbClocks makes several timers expire together, which rarely happens by chance. If the clocks have a
+// drift bound, it changes their rates within the bound instead.
+func (t *trial[M]) disturbClocks() {
 	for _, id := range t.members() {
 		h := t.hosts[id]
 		switch {
 		case t.drift > 0 && t.rng.IntN(2) == 0:
-			t.set(h, t.clock(h), t.rate())
+			t.setClock(h, t.clock(h), t.rate())
 		case t.drift == 0 && h.up && !h.paused && h.wake != 0 && t.rng.IntN(2) == 0:
 			t.timeout(id)
 		}
 	}
 }
 
-// rate draws how fast a clock runs: often as fast or slow as it may.
+// rate draws the rate of a clock. The rate is often the slowest or the fastest allowed.
 func (t *trial[M]) rate() float64 {
 	return 1 + t.drift*max(-1, min(1, 4*t.rng.Float64()-2))
 }
 
-// handOver asks the leader to hand over to somebody, or now and then one who
-// cannot, or to one who cannot take it. Often the old leader is cut off before it
-// can hear of the new one: it may believe in its office, or its lease, for longer.
-func (t *trial[M]) handOver(id nodeID) {
+// randomTransfer requests a leadership transfer to a random node. It usually asks the leader, and sometimes
+// node id. It often isolates the old leader soon afterwards, so that this node may keep trusting its
+// leadership or its lease.
+func (t *trial[M]) randomTransfer(id nodeID) {
 	if l := t.leader(); l != protocols.None && !t.hosts[l].paused && t.rng.IntN(8) > 0 {
 		id = l
 	}
-	if t.transfer(id, t.anyone()) != nil {
+	if t.transfer(id, t.randomNode()) != nil {
 		return
 	}
-	t.all.transfers++
+	t.coverage.transfers++
 	if t.rng.IntN(2) == 0 {
 		t.advance(instant(t.rng.Int64N(int64(20 * millisecond))))
 		t.partition([][]nodeID{slices.DeleteFunc(t.members(), func(m nodeID) bool { return m == id })})
 	}
 }
 
-// united reports whether there is an active leader and everybody knows it.
-// Zab's notifications come ever more rarely, so it may take long.
-func (t *trial[M]) united() bool {
+// converged reports whether there is an active leader that every node knows. Convergence can take long in
+// Zab, because notifications are repeated at growing intervals.
+func (t *trial[M]) converged() bool {
 	l := t.leader()
 	return l != protocols.None && t.hosts[l].node.Status().Active &&
 		!slices.ContainsFunc(t.hosts[1:], func(h *host[M]) bool { return h.node.Status().Leader != l })
 }
 
-// mend heals everything and demands answers and progress. It does not demand
-// that everybody is back: in Zab, a server that has promised to follow a later
-// epoch than the one that was established without it stays outside until the
-// next election, as in ZooKeeper.
-func (t *trial[M]) mend() error {
+// healAndVerify ends all faults, and then checks replies and progress. It does not require every node to
+// rejoin. A Zab server that has accepted a later epoch than the established one stays out until the next
+// election, as in ZooKeeper.
+func (t *trial[M]) healAndVerify() error {
 	t.heal()
 	for _, h := range t.hosts[1:] {
-		h.dozing = 0
+		h.delayTimersUntil = 0
 		if !h.up {
 			t.boot(h.id)
 		}
@@ -305,12 +304,12 @@ func (t *trial[M]) mend() error {
 			t.resume(h.id)
 		}
 	}
-	for end := t.now + 20_000*millisecond; !t.united() && t.now < end; {
+	for end := t.now + 20_000*millisecond; !t.converged() && t.now < end; {
 		t.advance(100 * millisecond)
 	}
 	t.settle(1000*millisecond, 5000*millisecond)
 	first := t.session + 1
-	for range 2 { // the first may be too much for Zab's epoch, whose leader then resigns
+	for range 2 { // the first writes may exhaust Zab's epoch, and its leader then resigns
 		for _, id := range t.members() {
 			t.request(id, 1, false)
 		}
@@ -319,11 +318,11 @@ func (t *trial[M]) mend() error {
 	return t.verify(first)
 }
 
-// hang stops the disks of a majority from the beginning. A leader that may
-// commit rests on promises, and there cannot be any.
-func hang[M protocols.Message](p Protocol[M], seed uint64, all *seen) error {
+// stallDisks runs an ensemble in which the disks of a majority are stalled from the start. No leader may
+// become active, because this requires durable promises from a majority.
+func stallDisks[M protocols.Message](p Protocol[M], seed uint64, all *coverage) error {
 	rng := random.Stream(seed, 0, random.Swarm, 0)
-	s, _, err := settings(p, rng, seed)
+	s, _, err := drawSetting(p, rng, seed)
 	if err != nil {
 		return err
 	}
@@ -346,5 +345,5 @@ func hang[M protocols.Message](p Protocol[M], seed uint64, all *seen) error {
 	for _, id := range hung {
 		t.hosts[id].stalled = false
 	}
-	return t.mend()
+	return t.healAndVerify()
 }

@@ -11,14 +11,14 @@ func TestToyConforms(t *testing.T) {
 		t.Error(err)
 	}
 	t.Log(seen)
-	// What has not come about has proved nothing.
-	if len(seen.variants) != 3 || seen.observed < 50 || seen.unordered < 30 || seen.restored < 30 || seen.transfers < 100 || seen.fresh < 100 {
+	// A situation that never occurred has not been tested.
+	if len(seen.variants) != 3 || seen.withObservers < 50 || seen.onDatagrams < 30 || seen.restored < 30 || seen.transfers < 100 || seen.fresh < 100 {
 		t.Errorf("the driving proves little: %v", seen)
 	}
 }
 
-// Each way to break the contract is noticed, and for its own reason.
-func TestEachBreachIsNoticed(t *testing.T) {
+// Check detects each kind of contract violation, and reports the right reason.
+func TestEachViolationIsDetected(t *testing.T) {
 	for flaw, reason := range map[string]string{
 		"is not deterministic":                     "two outputs",
 		"keeps what it was lent":                   "two outputs",

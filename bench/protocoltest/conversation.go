@@ -14,21 +14,21 @@ import (
 	"raftzab/protocols"
 )
 
-// A conversation plays one file.
+// A conversation holds the state of playing one file.
 type conversation[M protocols.Message] struct {
-	protocol     Protocol[M]
-	world        *world[M]
-	print        printer
-	keys, values names
-	asked        map[protocols.RequestID]request
-	clients      map[string]uint32 // the sessions of clients with a name
-	sessions     uint32            // the last one in use: a request without a name is a client of its own
-	past         map[protocols.EntryID]protocols.Entry
-	tally        Played
-	rounds       map[uint64]*round // of the present ensemble
+	protocol       Protocol[M]
+	world          *world[M]
+	print          printer
+	keys, values   names
+	asked          map[protocols.RequestID]request
+	clients        map[string]uint32 // session of each named client
+	sessions       uint32            // last session in use; each unnamed request gets a new session
+	historyEntries map[protocols.EntryID]protocols.Entry
+	tally          Played
+	rounds         map[uint64]*round // election rounds of the current ensemble
 }
 
-// A round is a term of Raft, or a round of Zab's election.
+// A round is a Raft term, or a round of Zab's election.
 type round struct {
 	begun, won bool
 	votes      ballot.Box
@@ -43,7 +43,7 @@ func (c *conversation[M]) round(number uint64) *round {
 
 type request struct {
 	text   string
-	client string // "bob#1"
+	client string // for example "bob#1"
 	read   bool
 }
 
@@ -53,14 +53,14 @@ func newConversation[M protocols.Message](p Protocol[M]) *conversation[M] {
 	return c
 }
 
-// end takes in that an ensemble is done with.
+// end runs the final checks of the current ensemble, and adds its rounds to the tally.
 func (c *conversation[M]) end() {
 	if c.world == nil {
 		return
 	}
 	for _, h := range c.world.hosts[1:] {
 		if h.up {
-			h.laws.unchanged()
+			h.checker.checkUnchanged()
 		}
 	}
 	for _, r := range c.rounds {
@@ -77,7 +77,7 @@ func (c *conversation[M]) end() {
 	}
 }
 
-// command carries out one line.
+// command executes one command line.
 func (c *conversation[M]) command(line string) error {
 	words := strings.Fields(line)
 	name, args := words[0], words[1:]
@@ -128,15 +128,15 @@ func (c *conversation[M]) command(line string) error {
 	case "deliver", "drop", "duplicate", "reorder", "cut":
 		return c.links(name, args)
 	case "timeout", "persist", "compact", "clock", "crash", "power-off", "restart", "boot", "pause", "resume", "transfer", "propose", "read":
-		return c.each(name, args)
+		return c.nodesCommand(name, args)
 	default:
 		return fmt.Errorf("there is no such command")
 	}
 	return nil
 }
 
-// each carries out a command about nodes on each of them.
-func (c *conversation[M]) each(name string, args []string) error {
+// nodesCommand executes a command on each node that args[0] names.
+func (c *conversation[M]) nodesCommand(name string, args []string) error {
 	if len(args) == 0 {
 		return fmt.Errorf("which node?")
 	}
@@ -152,15 +152,15 @@ func (c *conversation[M]) each(name string, args []string) error {
 		if mayPause := slices.Contains([]string{"resume", "crash", "power-off", "clock", "propose", "read"}, name); h.paused && !mayPause {
 			return fmt.Errorf("node %d is paused", id)
 		}
-		if err := c.one(name, h, args[1:]); err != nil {
+		if err := c.nodeCommand(name, h, args[1:]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// one carries out a command about one node.
-func (c *conversation[M]) one(name string, h *host[M], args []string) error {
+// nodeCommand executes a command on one node.
+func (c *conversation[M]) nodeCommand(name string, h *host[M], args []string) error {
 	w, id := c.world, h.id
 	switch name {
 	case "timeout":
@@ -175,38 +175,39 @@ func (c *conversation[M]) one(name string, h *host[M], args []string) error {
 	case "clock":
 		return c.clock(h, args)
 	case "restart":
-		c.print.say(w.now, id, "starts again, log to %v", lastOf(h.disk))
+		c.print.printNode(w.now, id, "starts again, log to %v", lastOf(h.disk))
 		w.start(id)
 	case "boot":
-		c.print.say(w.now, id, "starts, log to %v", lastOf(h.disk))
+		c.print.printNode(w.now, id, "starts, log to %v", lastOf(h.disk))
 		w.start(id)
 	case "crash", "power-off":
 		keep, err := 0, error(nil)
 		if len(args) > 0 {
-			if keep, err = strconv.Atoi(strings.TrimPrefix(args[0], "keep=")); err != nil || keep < 0 {
+			keep, err = strconv.Atoi(strings.TrimPrefix(args[0], "keep="))
+			if err != nil || keep < 0 {
 				return fmt.Errorf("%q; write for instance keep=1", args[0])
 			}
 		}
-		c.print.say(w.now, id, "down")
+		c.print.printNode(w.now, id, "down")
 		w.crash(id, keep, name == "power-off")
 	case "pause":
-		c.print.say(w.now, id, "paused")
+		c.print.printNode(w.now, id, "paused")
 		h.paused = true
 	case "resume":
 		if !h.paused {
 			return fmt.Errorf("node %d is not paused", id)
 		}
-		c.print.say(w.now, id, "goes on")
+		c.print.printNode(w.now, id, "goes on")
 		w.resume(id)
 	case "transfer":
 		return c.transfer(id, args)
 	default:
-		return c.ask(id, name, args)
+		return c.submit(id, name, args)
 	}
 	return nil
 }
 
-// clock has a node's clock jump, or run fast or slow from here on.
+// clock makes a node's clock jump, or changes its rate.
 func (c *conversation[M]) clock(h *host[M], args []string) error {
 	const usage = "write for instance clock 2 +500ms or clock 2 x1.5"
 	w := c.world
@@ -218,16 +219,16 @@ func (c *conversation[M]) clock(h *host[M], args []string) error {
 		if err != nil {
 			return err
 		}
-		w.set(h, w.clock(h)+d, h.rate)
-		c.print.say(w.now, h.id, "its clock jumps by %v", time.Duration(d))
+		w.setClock(h, w.clock(h)+d, h.rate)
+		c.print.printNode(w.now, h.id, "its clock jumps by %v", time.Duration(d))
 		return nil
 	}
 	rate, err := strconv.ParseFloat(strings.TrimPrefix(args[0], "x"), 64)
 	if err != nil || rate < 0.001 || rate > 1000 || args[0][0] != 'x' {
 		return fmt.Errorf("%q; %s", args[0], usage)
 	}
-	w.set(h, w.clock(h), rate)
-	c.print.say(w.now, h.id, "its clock runs %g times as fast as time", rate)
+	w.setClock(h, w.clock(h), rate)
+	c.print.printNode(w.now, h.id, "its clock runs %g times as fast as time", rate)
 	return nil
 }
 
@@ -243,7 +244,7 @@ func (c *conversation[M]) transfer(id nodeID, args []string) error {
 		return fmt.Errorf("%s are %d nodes; one can lead", args[0], len(to))
 	}
 	if c.print.detail >= story {
-		c.print.say(c.world.now, id, "is asked to hand its leadership to %d", to[0])
+		c.print.printNode(c.world.now, id, "is asked to hand its leadership to %d", to[0])
 	}
 	return c.world.transfer(id, to[0])
 }
@@ -253,8 +254,8 @@ func lastOf(r protocols.Recovered) protocols.EntryID {
 	return l.Last()
 }
 
-// ask sends a request to a node, of a new client or of one with a name.
-func (c *conversation[M]) ask(id nodeID, name string, args []string) error {
+// submit sends a request to a node, from a named client or from a new client.
+func (c *conversation[M]) submit(id nodeID, name string, args []string) error {
 	if len(args) == 0 {
 		return fmt.Errorf("what?")
 	}
@@ -277,11 +278,12 @@ func (c *conversation[M]) ask(id nodeID, name string, args []string) error {
 		if put || i < 0 {
 			return fmt.Errorf("%q is no way to %s; there are %s, and as=bob#1", a, name, strings.Join(modes, ", "))
 		}
-		if r.Mode = protocols.ReadMode(i); r.Mode > protocols.ReadLeader {
+		r.Mode = protocols.ReadMode(i)
+		if r.Mode > protocols.ReadLeader {
 			asked.text += " by " + a
 		}
 	}
-	if err := c.number(&r, &asked); err != nil {
+	if err := c.assignID(&r, &asked); err != nil {
 		return err
 	}
 	c.print.note(c.world.now, []nodeID{id}, "%s -> %d: %s", asked.client, id, asked.text)
@@ -293,9 +295,9 @@ func (c *conversation[M]) put(key, value string) bench.Request {
 	return bench.Request{Command: protocols.Command{Key: uint32(c.keys.number(key)), Op: kv.Put, Value: c.values.number(value), Size: 100}}
 }
 
-// number gives a request its session and number: those of bob#1, or of a new
-// client. The same once more is a retry.
-func (c *conversation[M]) number(r *bench.Request, asked *request) error {
+// assignID sets the session and sequence number of a request. They come from a name such as bob#1, or else
+// from a new session. A repeated name is a retry.
+func (c *conversation[M]) assignID(r *bench.Request, asked *request) error {
 	if asked.client == "client" {
 		c.sessions++
 		r.ID = protocols.RequestID{Session: c.sessions, Seq: 1}
@@ -319,7 +321,7 @@ func (c *conversation[M]) number(r *bench.Request, asked *request) error {
 	return nil
 }
 
-// links carries out a command about the links of a pattern, on each of them.
+// links executes a command on each link that matches args[0].
 func (c *conversation[M]) links(name string, args []string) error {
 	if len(args) == 0 {
 		return fmt.Errorf("which link?")
@@ -338,7 +340,8 @@ func (c *conversation[M]) links(name string, args []string) error {
 	}
 	most := 1 << 30
 	if len(args) > 1 {
-		if most, err = strconv.Atoi(args[1]); err != nil || most < 1 {
+		most, err = strconv.Atoi(args[1])
+		if err != nil || most < 1 {
 			return fmt.Errorf("%q messages; write a number from 1", args[1])
 		}
 	}
@@ -375,7 +378,7 @@ func (c *conversation[M]) links(name string, args []string) error {
 	return nil
 }
 
-// link does something with the first n packets of a link.
+// link executes a command on one link. Delivery and duplication affect only the first n packets.
 func (c *conversation[M]) link(name string, from, to nodeID, n int) error {
 	w := c.world
 	switch {

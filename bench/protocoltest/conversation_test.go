@@ -24,7 +24,8 @@ func commands(t *testing.T, path string) (lines []string) {
 	}
 	output := false
 	for line := range strings.Lines(string(text)) {
-		switch line = strings.TrimSpace(line); {
+		line = strings.TrimSpace(line)
+		switch {
 		case line == "":
 			output = false
 		case line == "----":
@@ -36,8 +37,8 @@ func commands(t *testing.T, path string) (lines []string) {
 	return lines
 }
 
-// Raft and Zab tell the same story in files of the same name, so that the two
-// outputs can be laid side by side.
+// Files of the same name have the same commands for Raft and Zab, so that the outputs can be compared side by
+// side.
 func TestCommonStoriesHaveTheSameCommands(t *testing.T) {
 	for _, name := range []string{"elect", "leader-crash", "old-leader-returns", "one-write", "partition"} {
 		raft := commands(t, filepath.Join("../../raft/testdata", name+".txt"))
@@ -48,7 +49,7 @@ func TestCommonStoriesHaveTheSameCommands(t *testing.T) {
 	}
 }
 
-// A command that cannot be carried out says why, or what to write instead.
+// The error for an invalid command gives the reason or a correct example.
 func TestBadCommandsSayWhatIsWrong(t *testing.T) {
 	for line, want := range map[string]string{
 		"dance":                  "no such command",

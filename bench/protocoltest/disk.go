@@ -9,26 +9,26 @@ import (
 	"raftzab/protocols"
 )
 
-// A shelf holds the snapshots of one node: those that are durable, and parts of
-// others that have come with messages and that a crash forgets.
-type shelf struct {
-	images  []*kv.Image // durable
-	saving  *kv.Image   // being made durable by the node itself
-	savedAt instant     // when it is
-	asides  []aside
+// A snapshotStore holds the snapshots of one node. It has the durable snapshots, and the received parts of
+// other snapshots. A crash loses these parts.
+type snapshotStore struct {
+	snapshots []*kv.Image // durable snapshots
+	saving    *kv.Image   // snapshot of the node's own state that is being saved
+	savedAt   instant     // time when saving completes
+	partials  []partialSnapshot
 }
 
-// An aside is what has come of a snapshot so far.
-type aside struct {
+// A partialSnapshot holds the parts of a snapshot that have arrived so far.
+type partialSnapshot struct {
 	image *kv.Image
-	parts []part // in order, without overlap
+	parts []part // sorted, without overlap
 }
 
-type part struct{ from, to uint64 } // bytes
+type part struct{ from, to uint64 } // byte offsets
 
-// image returns the content of a durable snapshot, or nil.
-func (s *shelf) image(at protocols.EntryID) *kv.Image {
-	for _, i := range s.images {
+// snapshot returns the content of the durable snapshot at the given position, or nil.
+func (s *snapshotStore) snapshot(at protocols.EntryID) *kv.Image {
+	for _, i := range s.snapshots {
 		if i.Snapshot().At == at {
 			return i
 		}
@@ -36,31 +36,32 @@ func (s *shelf) image(at protocols.EntryID) *kv.Image {
 	return nil
 }
 
-// content looks up what a chunk holds that node from sends.
-func (s *shelf) content(from nodeID, c protocols.Chunk) *kv.Image {
+// content returns the snapshot that contains chunk c, which node from is sending. It returns nil for an empty
+// chunk.
+func (s *snapshotStore) content(from nodeID, c protocols.Chunk) *kv.Image {
 	if c.Length == 0 {
 		return nil
 	}
-	i := s.image(c.At)
+	i := s.snapshot(c.At)
 	if i == nil {
-		panic(breach(fmt.Sprintf("node %d: sends of the snapshot %v, which it does not have", from, c.At)))
+		panic(violation(fmt.Sprintf("node %d: sends of the snapshot %v, which it does not have", from, c.At)))
 	}
 	if size := i.Snapshot().Size; c.Offset+c.Length > size {
-		panic(breach(fmt.Sprintf("node %d: sends the bytes from %d to %d of the snapshot %v, which has %d", from, c.Offset, c.Offset+c.Length, c.At, size)))
+		panic(violation(fmt.Sprintf("node %d: sends the bytes from %d to %d of the snapshot %v, which has %d", from, c.Offset, c.Offset+c.Length, c.At, size)))
 	}
 	return i
 }
 
-// putAside keeps the content of a chunk, unless a durable snapshot has reached it.
-func (s *shelf) putAside(c protocols.Chunk, content *kv.Image, durable protocols.EntryID) {
+// storeChunk records a received chunk, unless the durable snapshot is at least as recent.
+func (s *snapshotStore) storeChunk(c protocols.Chunk, content *kv.Image, durable protocols.EntryID) {
 	if c.Length == 0 || !durable.Less(c.At) {
 		return
 	}
-	i := slices.IndexFunc(s.asides, func(a aside) bool { return a.image.Snapshot().At == c.At })
+	i := slices.IndexFunc(s.partials, func(a partialSnapshot) bool { return a.image.Snapshot().At == c.At })
 	if i < 0 {
-		i, s.asides = len(s.asides), append(s.asides, aside{image: content})
+		i, s.partials = len(s.partials), append(s.partials, partialSnapshot{image: content})
 	}
-	a := &s.asides[i]
+	a := &s.partials[i]
 	a.parts = append(a.parts, part{c.Offset, c.Offset + c.Length})
 	slices.SortFunc(a.parts, func(x, y part) int { return cmp.Compare(x.from, y.from) })
 	joined := a.parts[:1]
@@ -74,9 +75,9 @@ func (s *shelf) putAside(c protocols.Chunk, content *kv.Image, durable protocols
 	a.parts = joined
 }
 
-// arrived returns the content of a snapshot all of which is aside, or nil.
-func (s *shelf) arrived(at protocols.EntryID) *kv.Image {
-	for _, a := range s.asides {
+// assembled returns the content of a snapshot whose chunks have all arrived, or nil.
+func (s *snapshotStore) assembled(at protocols.EntryID) *kv.Image {
+	for _, a := range s.partials {
 		if named := a.image.Snapshot(); named.At == at && len(a.parts) == 1 && a.parts[0] == (part{0, named.Size}) {
 			return a.image
 		}
@@ -84,76 +85,76 @@ func (s *shelf) arrived(at protocols.EntryID) *kv.Image {
 	return nil
 }
 
-// complete reports whether all of a snapshot has come with chunks.
-func (s *shelf) complete(at protocols.EntryID) bool { return s.arrived(at) != nil }
+// complete reports whether all chunks of a snapshot have arrived.
+func (s *snapshotStore) complete(at protocols.EntryID) bool { return s.assembled(at) != nil }
 
-// recover returns the content of the snapshot that the disk names, and fills in
-// its size. Others that were saved and that no write named are of no use any more.
-func (s *shelf) recover(named *protocols.Snapshot) *kv.Image {
-	image := s.image(named.At)
-	s.images = nil
+// recover returns the content of the snapshot that the disk names, and fills in its size. It discards all
+// other saved snapshots, because no durable write refers to them.
+func (s *snapshotStore) recover(named *protocols.Snapshot) *kv.Image {
+	image := s.snapshot(named.At)
+	s.snapshots = nil
 	if image != nil {
-		s.images, *named = append(s.images, image), image.Snapshot()
+		s.snapshots, *named = append(s.snapshots, image), image.Snapshot()
 	}
 	return image
 }
 
-// forget is what a crash does.
-func (s *shelf) forget() { s.saving, s.asides = nil, nil }
+// dropVolatile discards the state that a crash loses.
+func (s *snapshotStore) dropVolatile() { s.saving, s.partials = nil, nil }
 
-// carry makes a write durable, and before it what was put aside of the snapshot
-// that it names. Older snapshots are dropped.
-func (h *host[M]) carry(w protocols.Write) {
-	if w.Snapshot != h.disk.Snapshot.At && h.image(w.Snapshot) == nil {
-		image := h.arrived(w.Snapshot)
+// applyWrite makes a write durable. If the write names a received snapshot, this snapshot becomes durable
+// first. Older snapshots are dropped.
+func (h *host[M]) applyWrite(w protocols.Write) {
+	if w.Snapshot != h.disk.Snapshot.At && h.snapshot(w.Snapshot) == nil {
+		image := h.assembled(w.Snapshot)
 		if image == nil {
-			panic(breach(fmt.Sprintf("node %d: write %d names the snapshot %v, of which not all is here", h.id, w.Seq, w.Snapshot)))
+			panic(violation(fmt.Sprintf("node %d: write %d names the snapshot %v, of which not all is here", h.id, w.Seq, w.Snapshot)))
 		}
-		h.images = append(h.images, image)
+		h.snapshots = append(h.snapshots, image)
 	}
 	h.disk.Apply(w)
-	h.images = slices.DeleteFunc(h.images, func(i *kv.Image) bool { return i.Snapshot().At.Less(w.Snapshot) })
-	h.asides = slices.DeleteFunc(h.asides, func(a aside) bool { return !w.Snapshot.Less(a.image.Snapshot().At) })
+	h.snapshots = slices.DeleteFunc(h.snapshots, func(i *kv.Image) bool { return i.Snapshot().At.Less(w.Snapshot) })
+	h.partials = slices.DeleteFunc(h.partials, func(a partialSnapshot) bool { return !w.Snapshot.Less(a.image.Snapshot().At) })
 }
 
-// persist makes the first count writes under way durable.
+// persist makes the first count pending writes durable.
 func (w *world[M]) persist(id nodeID, count int) {
 	h := w.hosts[id]
 	if count == 0 {
 		return
 	}
 	for _, wr := range h.pending[:count] {
-		h.carry(wr)
+		h.applyWrite(wr)
 	}
 	seq := h.pending[count-1].Seq
 	h.pending = slices.Delete(h.pending, 0, count)
 	h.syncing = 0
-	w.saw.persisted(id, seq)
+	w.notify.persisted(id, seq)
 	h.node.Persisted(w.clock(h), seq, &w.out)
-	w.carryOut(h)
+	w.processOutput(h)
 }
 
-// save makes the image that a node has made of its state durable, and tells it.
-// One that an installed snapshot has overtaken is not kept.
+// save makes a node's snapshot of its own state durable, and notifies the replica. It discards the snapshot
+// if the disk already has one that is at least as recent.
 func (w *world[M]) save(h *host[M]) {
 	s := h.saving.Snapshot()
-	if h.disk.Snapshot.At.Less(s.At) && h.image(s.At) == nil {
-		h.images = append(h.images, h.saving)
+	if h.disk.Snapshot.At.Less(s.At) && h.snapshot(s.At) == nil {
+		h.snapshots = append(h.snapshots, h.saving)
 	}
 	h.saving = nil
-	w.saw.saved(h.id, s)
+	w.notify.saved(h.id, s)
 	h.node.Compact(w.clock(h), s, &w.out)
-	w.carryOut(h)
+	w.processOutput(h)
 }
 
-// compact has a node make a snapshot of its present state, durable at once.
+// compact takes a snapshot of a node's current state, and makes it durable at once.
 func (w *world[M]) compact(id nodeID) error {
 	h := w.hosts[id]
 	i := h.store.Image()
 	switch at := i.Snapshot().At; {
 	case at == (protocols.EntryID{}):
 		return fmt.Errorf("node %d has no state yet", id)
-	case h.image(at) != nil:
+	case h.snapshot(at) != nil:
 		return fmt.Errorf("node %d has the snapshot %v already", id, at)
 	}
 	h.saving, h.node.Save = i, nil

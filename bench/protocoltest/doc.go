@@ -1,87 +1,90 @@
-// Package protocoltest answers two questions about a protocol: what happens in
-// it, step by step, and does it keep the promises of protocols.Replica?
+// Package protocoltest shows what a protocol does step by step, and checks that it follows the contract of
+// protocols.Replica.
 //
 // # Conversations
 //
-// A conversation is a text file of commands and of what came of them, after
-// the testdata of etcd-io/raft. It is test, documentation and record of
-// behaviour in one: raft/testdata and zab/testdata tell the same stories in
-// files of the same name. Play plays one, for tests (Converse) and for runs with
-// mode = "conversation". With the flag -rewrite tests write down what came out
-// instead of comparing it:
+// A conversation is a text file of commands and their output, modelled on the testdata of etcd-io/raft. It
+// serves as a test, as documentation and as a record of behaviour. Files of the same name in raft/testdata
+// and zab/testdata run the same commands. Play plays a conversation, both for tests (see Converse) and for
+// runs with mode = "conversation". With the flag -rewrite, tests store the output instead of comparing it:
 //
 //	go test ./raft ./zab -run Conversation -rewrite
 //
-// One block is one or more commands, a line "----", and the output up to the
-// next blank line. Lines that begin with # are comments.
+// A block consists of one or more commands, a line "----", and the output up to the next blank line. Lines
+// that begin with # are comments.
 //
-//	ensemble 5 [key=value …]  five empty nodes boot; the keys are
-//	    seed=1 delay=5ms fsync=1ms   of the world: these are what they are without
-//	    learners=2 (or observers=2)  nodes behind the voters, here 6 and 7, that receive and count for nothing
-//	    channel=datagram             instead of stream
-//	    images=5                     each node makes a snapshot every five entries
-//	    stopped                      the nodes do not boot yet
+//	ensemble 5 [key=value …]  boot five empty nodes; the keys are
+//	    seed=1 delay=5ms fsync=1ms   settings of the simulation, shown with their defaults
+//	    learners=2 (or observers=2)  non-voting nodes, here numbered 6 and 7
+//	    channel=datagram             use datagrams instead of streams
+//	    images=5                     each node takes a snapshot every five entries
+//	    stopped                      do not boot the nodes yet
 //	    anything else                an option of the protocol; a bare word means word=true
-//	history 1: 1 1 4         before node 1 has booted: its log has entries of these epochs; 1 x=7 4 says what one sets
-//	term 1=8                 (or epoch) likewise: its disk is in term 8, where the log alone says 4
-//	boot 1                   it starts for the first time
+//	history 1: 1 1 4         before boot, give node 1 entries of these epochs; "1 x=7 4" also gives the first entry a write
+//	term 1=8                 (or epoch) before boot, set the term on node 1's disk; the default is that of its last entry
+//	boot 1                   start node 1 for the first time
 //
-//	advance 150ms            time passes: messages, disks and timers do their part
-//	settle                   time passes until for one second no node has left an event, written or answered; at most 10s
-//	timeout 2                node 2's next deadline is now: its own clock jumps there, once and for all
-//	clock 2 +500ms           its own clock jumps by that much;
-//	clock 2 x1.5             or runs half as fast again from here on
+//	advance 150ms            advance the time; messages arrive, disks complete writes and timers expire
+//	settle                   advance until one second passes without an event, write or reply; at most 10s
+//	timeout 2                move node 2's clock to its next deadline; the clock stays ahead
+//	clock 2 +500ms           move node 2's clock forward
+//	clock 2 x1.5             run node 2's clock at 1.5 times the normal rate
 //
-//	deliver 1->2 [3]         what is under way from 1 to 2 arrives, or only the first 3 of it
-//	drop 1->2                what is under way from 1 to 2 is lost; a stream breaks, and both will be told
-//	duplicate 1->2 [3]       datagrams: what is under way arrives, and stays under way as well
-//	reorder 1->2             datagrams: of what is under way the last comes first
-//	partition 1,2 | 3,4,5    no traffic between the groups; a node in no group is alone, and one in two talks to both
-//	cut 1->2                 nothing passes from 1 to 2 any more
-//	heal [1->2]              every partition and cut ends, or that one
+//	deliver 1->2 [3]         deliver the messages in flight from 1 to 2, or only the first 3
+//	drop 1->2                lose the messages in flight from 1 to 2; a stream breaks, and both ends are notified
+//	duplicate 1->2 [3]       deliver the datagrams in flight, and also keep them in flight
+//	reorder 1->2             reverse the order of the datagrams in flight
+//	partition 1,2 | 3,4,5    block traffic between the groups; a node in no group is isolated, a node in two reaches both
+//	cut 1->2                 block traffic from 1 to 2
+//	heal [1->2]              end all partitions and cuts, or only the given cut
 //
-//	persist 2                the disk of 2 has done what it was asked to so far
-//	compact 2                node 2 makes a snapshot of its present state, durable at once, and its replica hears of it
-//	crash 1 [keep=1]         the process dies; of the writes under way the first one is done all the same; peers are told
-//	power-off 1 [keep=1]     the same, and nobody is told until it comes back
-//	restart 1                it starts again from its disk
-//	pause 1                  it lives and does nothing: what comes to it, its timers and its disk wait
-//	resume 1                 it goes on, with all that at once
+//	persist 2                complete the pending disk writes of node 2
+//	compact 2                take a snapshot of node 2's state, make it durable and notify the replica
+//	crash 1 [keep=1]         kill the process and notify its peers; with keep=1 the first pending write survives
+//	power-off 1 [keep=1]     like crash, but the peers are not notified until the node restarts
+//	restart 1                restart node 1 from its disk
+//	pause 1                  suspend node 1; its messages, timers and disk wait
+//	resume 1                 resume node 1; everything that has waited is due at once
 //
 //	propose 1 x=7            a client asks node 1 to set x; values may be words: name=bob
-//	read 2 x [index]         a client asks node 2 for x: local, leader, index, lease or sync
-//	… as=bob#1               either of the two, as request 1 of client bob: the same once more is a retry;
-//	                         the answer says how often the key has been written
-//	transfer 1 3             node 1 is asked to hand its leadership to 3
+//	read 2 x [index]         a client reads x at node 2; the modes are local, leader, index, lease and sync
+//	… as=bob#1               propose or read as request 1 of client bob; repeating the name is a retry;
+//	                         the reply includes the key's version
+//	transfer 1 3             ask node 1 to transfer its leadership to node 3
 //
-//	status                   what each node says of itself
-//	log                      each node's log; | stands behind what it knows to be committed, * behind what its disk has not
-//	                         done; [1.5] is its snapshot, below which the log may keep some entries
-//	trace quiet              from here on, print only what clients see;
-//	trace story              or elections, roles, phases, commits, truncations and snapshots too, as at first;
-//	trace messages           or each message that arrives and each fsync besides
+//	status                   print each node's status
+//	log                      print each node's log; | follows the last entry known to be committed, * marks what is
+//	                         not yet durable, and [1.5] is the snapshot, which may overlap the first entries
+//	trace quiet              print only what clients see
+//	trace story              also print elections, roles, phases, commits, truncations and snapshots (the default)
+//	trace messages           also print each arriving message and each fsync
 //
-// A node is given by its number or as @leader (the active leader of the
-// greatest epoch, or else whoever takes itself for it), @follower1, @follower2,
-// … (the other running voters, by number), @observer1, … (running observers),
-// @down (those that do not run), @rest (those that the command has not named),
-// or * (all). Commas make lists. A common story uses only such names and no
-// command about single messages, so that one text fits every protocol.
+// A command names a node by its number or by a target. Commas separate the elements of a list.
 //
-// Without advance and settle nothing arrives, no disk is done and no timer runs
-// out unless a command says so. Streams are as in TCP: in order, and what meets
-// a partition waits for its end. A crash loses what was on its way to the node;
-// what the node had sent arrives, and behind it the news that the connection
-// broke. Datagrams arrive each by its own delay; one that meets a partition, or
-// a node that is down, is lost, and nobody hears of it. Requests go to the nodes
-// directly: clients are not cut off.
+//	@leader                  the active leader of the highest epoch, or else a node that considers itself leader
+//	@follower1, @follower2   the other running voters, in the order of their numbers
+//	@observer1, @observer2   the running observers
+//	@down                    the nodes that are not running
+//	@rest                    the nodes that the command has not named yet
+//	*                        all nodes
 //
-// Events of one instant that differ only in the node share a line.
+// A conversation that several protocols share uses only these targets, and no command about single messages.
+//
+// Time passes only in advance and settle. Otherwise messages arrive, writes complete and timers expire only
+// on command.
+//
+// Streams behave like TCP. They keep messages in order, and hold them until a partition ends. A crash loses
+// the messages in flight to the node. The messages that the node had sent still arrive, followed by the
+// notification that the connection broke.
+//
+// Each datagram has its own delay. A datagram is silently lost if it meets a partition or a node that is
+// down. Requests go directly to the nodes, so partitions do not affect clients.
+//
+// Simultaneous events that differ only in the node share one line of output.
 //
 // # Conformance
 //
-// Conform drives a protocol at random, by seeds, and checks what the contract
-// promises: see laws.go and Check for the lists. What a protocol can do beyond
-// the least (reads, observers, datagrams, options) it says in its Protocol, and
-// is then driven with.
+// Conform drives a protocol at random with many seeds, and checks the contract. Check and contract.go list
+// the properties. A Protocol declares its optional features: read modes, observers, datagrams and options.
+// Conform then tests these too.
 package protocoltest

@@ -10,28 +10,28 @@ import (
 	"raftzab/protocols"
 )
 
-// A Played is what came of playing a conversation.
+// A Played is the result of playing a conversation.
 type Played struct {
-	Text string // the conversation, with what the protocol answered in the place of what it says was answered
+	Text string // the conversation, with the actual output in place of the stored output
 
-	// What the servers did, in all its ensembles.
-	Rounds      int // rounds of voting that somebody began
-	SplitRounds int // those that nobody won
-	SplitVotes  int // of these, rounds in which at least two candidates had votes
-	Votes       int // that were cast, changed ones included
+	// The counts cover all ensembles of the conversation.
+	Rounds      int // election rounds that a node started
+	SplitRounds int // rounds without a winner
+	SplitVotes  int // rounds without a winner in which at least two candidates had votes
+	Votes       int // votes cast, including changed votes
 }
 
-// Play plays a conversation. An error is a command that cannot be carried out, or a
-// breach of the contract, and says in which line.
+// Play plays a conversation. It returns an error with a line number if a command cannot be executed or the
+// protocol violates the contract.
 func Play[M protocols.Message](text string, p Protocol[M]) (played Played, err error) {
 	c := newConversation(p)
 	var b strings.Builder
-	n, answer, open := 0, false, 0 // in an answer; the command that waits for its own
+	n, answer, open := 0, false, 0 // answer: inside stored output; open: line of a command without output yet
 	for line := range strings.Lines(text) {
 		n++
 		words := strings.TrimSpace(line)
 		switch {
-		case answer && words != "": // what it was
+		case answer && words != "": // skip the stored output
 			continue
 		case words == "", words[0] == '#':
 			answer = false
@@ -40,12 +40,13 @@ func Play[M protocols.Message](text string, p Protocol[M]) (played Played, err e
 				return played, fmt.Errorf("line %d: an answer without a command", n)
 			}
 			answer, open = true, 0
-			if line += c.print.take(); line == "----\n" {
+			line += c.print.take()
+			if line == "----\n" {
 				line += "ok\n"
 			}
 		default:
 			open = n
-			if err := caught(func() error { return c.command(words) }); err != nil {
+			if err := catchPanic(func() error { return c.command(words) }); err != nil {
 				return played, fmt.Errorf("line %d: %s: %w", n, words, err)
 			}
 		}
@@ -54,12 +55,12 @@ func Play[M protocols.Message](text string, p Protocol[M]) (played Played, err e
 	if open > 0 {
 		return played, fmt.Errorf("line %d: what came of it is not asked for; write ---- below", open)
 	}
-	err = caught(func() error { c.end(); return nil })
+	err = catchPanic(func() error { c.end(); return nil })
 	c.tally.Text = b.String()
 	return c.tally, err
 }
 
-// Differ says where two texts differ first; empty: nowhere.
+// Differ describes the first difference between two texts. It returns "" if they are equal.
 func Differ(got, want string) string {
 	g, w := strings.Split(got, "\n"), strings.Split(want, "\n")
 	for i := range max(len(g), len(w)) {
@@ -75,8 +76,8 @@ func Differ(got, want string) string {
 	return ""
 }
 
-// Converse plays the conversations in a folder, each in a test of its own, T being
-// *testing.T, and compares what comes out with what they say, or writes it down instead.
+// Converse plays each conversation in a folder as a subtest, and compares the output with the stored output.
+// If rewrite is set, it stores the output instead. T is *testing.T.
 func Converse[M protocols.Message, T interface {
 	Error(...any)
 	Fatal(...any)

@@ -10,62 +10,60 @@ import (
 	"raftzab/protocols"
 )
 
-// How much a conversation prints.
+// A detail selects how much a conversation prints.
 type detail uint8
 
 const (
 	quiet    detail = iota // what clients see
-	story                  // and elections, roles, phases, commits, truncations
-	messages               // and every message and fsync
+	story                  // also elections, roles, phases, commits and truncations
+	messages               // also every message and fsync
 )
 
-// A printer gathers lines. Those of one instant that differ only in the node
-// become one, "1,2,4: votes for 3 in term 2", as long as each node's own lines
-// keep their order.
+// A printer collects output lines. It merges simultaneous lines that differ only in the node, as in "1,2,4:
+// votes for 3 in term 2". It keeps the lines of each node in order.
 type printer struct {
 	detail detail
 	lines  []printed
-	past   span
+	span   span
 }
 
-// A span is entries without a text of their own, committed one after the other
-// by one node: they share a line.
+// A span is a run of entries without text that one node commits at once. It is printed as one line.
 type span struct {
 	at          instant
-	node        nodeID // None: nothing
+	node        nodeID // None if the span is empty
 	first, last protocols.EntryID
 }
 
 type printed struct {
 	at    instant
-	nodes []nodeID // whose line it is
-	named bool     // it begins with them
+	nodes []nodeID // nodes that the line is about
+	named bool     // print the nodes before the text
 	text  string
 }
 
-// commits prints, with what follows, that a node commits an entry of a history.
+// commits records that a node commits an entry without text. Consecutive calls are merged into a span.
 func (p *printer) commits(at instant, node nodeID, id protocols.EntryID) {
-	if s := &p.past; s.node != node || s.at != at {
+	if s := &p.span; s.node != node || s.at != at {
 		p.flush()
 		*s = span{at, node, id, id}
 	}
-	p.past.last = id
+	p.span.last = id
 }
 
 func (p *printer) flush() {
-	s := p.past
-	p.past = span{}
+	s := p.span
+	p.span = span{}
 	switch {
 	case s.node == protocols.None:
 	case s.first == s.last:
-		p.say(s.at, s.node, "commits %v", s.first)
+		p.printNode(s.at, s.node, "commits %v", s.first)
 	default:
-		p.say(s.at, s.node, "commits %v to %v", s.first, s.last)
+		p.printNode(s.at, s.node, "commits %v to %v", s.first, s.last)
 	}
 }
 
-// say prints what happened at a node.
-func (p *printer) say(at instant, node nodeID, format string, args ...any) {
+// printNode prints a line about a node, prefixed with the node's number.
+func (p *printer) printNode(at instant, node nodeID, format string, args ...any) {
 	p.flush()
 	text := fmt.Sprintf(format, args...)
 	for i := len(p.lines) - 1; i >= 0 && p.lines[i].at == at; i-- {
@@ -77,20 +75,20 @@ func (p *printer) say(at instant, node nodeID, format string, args ...any) {
 			l.nodes = append(l.nodes, node)
 			return
 		}
-		if p.detail == messages { // a line moved up could pass its cause
+		if p.detail == messages { // merging with an earlier line could put an effect before its cause
 			break
 		}
 	}
 	p.lines = append(p.lines, printed{at, []nodeID{node}, true, text})
 }
 
-// note prints a line that names by itself the nodes it concerns.
+// note prints a line without a prefix. The text itself names the nodes.
 func (p *printer) note(at instant, nodes []nodeID, format string, args ...any) {
 	p.flush()
 	p.lines = append(p.lines, printed{at, nodes, false, fmt.Sprintf(format, args...)})
 }
 
-// take returns what was said, and forgets it.
+// take returns the collected lines and clears them.
 func (p *printer) take() string {
 	p.flush()
 	var b strings.Builder
@@ -113,9 +111,8 @@ func list(ids []nodeID) string {
 	return strings.Join(s, ",")
 }
 
-// event says what an event means in the words of the protocol's paper. What
-// another event says as well is left out: a leader was elected, a candidate
-// began a round, a commit shows in what is applied.
+// event counts an event, and prints it in the terms of the protocol's paper. It omits events that repeat
+// another event. For example, Elected implies the change to leader, and Applied implies the commit.
 func (c *conversation[M]) event(node nodeID, e protocols.Event) {
 	switch e.Kind {
 	case protocols.RoundBegan:
@@ -130,47 +127,47 @@ func (c *conversation[M]) event(node nodeID, e protocols.Event) {
 		return
 	}
 	p, words := &c.print, &c.protocol
-	say := func(format string, args ...any) { p.say(c.world.now, node, format, args...) }
+	printf := func(format string, args ...any) { p.printNode(c.world.now, node, format, args...) }
 	switch e.Kind {
 	case protocols.RoleChanged:
 		if e.Role == protocols.Follower || e.Role == protocols.Observer {
-			say("%v%s", e.Role, in(words.Epoch, e.Epoch))
+			printf("%v%s", e.Role, in(words.Epoch, e.Epoch))
 		}
 	case protocols.RoundBegan:
-		say("%s%s", words.Candidate, in(words.Round, e.Epoch))
+		printf("%s%s", words.Candidate, in(words.Round, e.Epoch))
 	case protocols.VoteCast:
 		if e.Peer == node {
-			say("votes for itself%s", in(words.Round, e.Epoch))
+			printf("votes for itself%s", in(words.Round, e.Epoch))
 			return
 		}
-		say("votes for %d%s", e.Peer, in(words.Round, e.Epoch))
+		printf("votes for %d%s", e.Peer, in(words.Round, e.Epoch))
 	case protocols.VoteRefused:
-		say("refuses %d its vote%s", e.Peer, in(words.Round, e.Epoch))
+		printf("refuses %d its vote%s", e.Peer, in(words.Round, e.Epoch))
 	case protocols.Elected:
-		say("elected%s", in(words.Round, e.Epoch))
+		printf("elected%s", in(words.Round, e.Epoch))
 	case protocols.PhaseEntered:
-		if e.Phase == protocols.Election { // RoundBegan
+		if e.Phase == protocols.Election { // already printed for RoundBegan
 			return
 		}
-		say("%s%s", strings.ToLower(e.Phase.String()), in(words.Epoch, e.Epoch))
+		printf("%s%s", strings.ToLower(e.Phase.String()), in(words.Epoch, e.Epoch))
 	case protocols.Activated:
-		say("may commit%s", in(words.Epoch, e.Epoch))
+		printf("may commit%s", in(words.Epoch, e.Epoch))
 	case protocols.Proposed:
-		say("proposes %v %s", e.At, c.operation(e.ID))
+		printf("proposes %v %s", e.At, c.operation(e.ID))
 	case protocols.LogTruncated:
-		say("cuts its log to %v", e.At)
+		printf("cuts its log to %v", e.At)
 	case protocols.SyncChosen:
-		say("brings %d level from %v by %s", e.Peer, e.At, strings.ToUpper(e.Phase.String()))
+		printf("brings %d level from %v by %s", e.Peer, e.At, strings.ToUpper(e.Phase.String()))
 	case protocols.Applied:
 		if c.operation(e.ID) == "" {
 			p.commits(c.world.now, node, e.At)
 			return
 		}
-		say("commits %v %s", e.At, c.operation(e.ID))
+		printf("commits %v %s", e.At, c.operation(e.ID))
 	case protocols.Restored:
-		say("takes the snapshot %v", e.At)
+		printf("takes the snapshot %v", e.At)
 	case protocols.WaitRestarted:
-		say("waits anew for a better vote%s", in(words.Round, e.Epoch))
+		printf("waits anew for a better vote%s", in(words.Round, e.Epoch))
 	}
 }
 
@@ -197,13 +194,13 @@ func (c *conversation[M]) reply(r bench.Reply) {
 	default:
 		what += " OK"
 	}
-	if asked.client != "client" && r.Outcome == bench.OK { // one that may try again: how often has its key been written?
+	if asked.client != "client" && r.Outcome == bench.OK { // a named client may retry, so show the key's version
 		what += fmt.Sprintf(", version %d", r.Version)
 	}
 	c.print.note(c.world.now, []nodeID{r.Node}, "%s <- %d: %s", asked.client, r.Node, what)
 }
 
-// operation names what a request asks for.
+// operation returns the text of a request.
 func (c *conversation[M]) operation(id protocols.RequestID) string {
 	if id == (protocols.RequestID{}) {
 		return "no-op"
@@ -211,11 +208,11 @@ func (c *conversation[M]) operation(id protocols.RequestID) string {
 	return c.asked[id].text
 }
 
-// status prints what each node says of itself.
+// status prints the status of each node.
 func (c *conversation[M]) status() {
 	for _, h := range c.world.hosts[1:] {
 		if !h.up {
-			c.print.say(c.world.now, h.id, "down")
+			c.print.printNode(c.world.now, h.id, "down")
 			continue
 		}
 		s := h.node.Status()
@@ -232,13 +229,12 @@ func (c *conversation[M]) status() {
 		if h.paused {
 			role = "paused, " + role
 		}
-		c.print.say(c.world.now, h.id, "%s%s, log to %v, committed to %v", role, in(c.protocol.Epoch, s.Epoch), s.Last, s.Committed)
+		c.print.printNode(c.world.now, h.id, "%s%s, log to %v, committed to %v", role, in(c.protocol.Epoch, s.Epoch), s.Last, s.Committed)
 	}
 }
 
-// log prints each node's log, or what the disk of a node that is down holds:
-// the snapshot that recovery starts from, if any, and the entries, which may
-// begin below it.
+// log prints each node's log. For a node that is down, it prints the disk contents. A line shows the
+// snapshot, if there is one, and then the entries. The entries may overlap the snapshot.
 func (c *conversation[M]) log() {
 	for _, h := range c.world.hosts[1:] {
 		r := h.disk
@@ -259,7 +255,8 @@ func (c *conversation[M]) log() {
 			if r.Snapshot.At != h.disk.Snapshot.At {
 				line += "*"
 			}
-			if line += " "; committed == r.Base {
+			line += " "
+			if committed == r.Base {
 				line += "| "
 			}
 		}
@@ -278,14 +275,14 @@ func (c *conversation[M]) log() {
 			}
 			line += " "
 		}
-		c.print.say(c.world.now, h.id, "%s", strings.TrimSpace(line))
+		c.print.printNode(c.world.now, h.id, "%s", strings.TrimSpace(line))
 	}
 }
 
-// names gives words numbers and numbers back their words.
+// names maps words to numbers and back.
 type names struct {
 	words []string
-	base  uint64 // of the first word's number; numbers below it stand for themselves
+	base  uint64 // number of the first word; smaller numbers stand for themselves
 }
 
 func (n *names) number(word string) uint64 {

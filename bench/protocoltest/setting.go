@@ -10,19 +10,18 @@ import (
 	"raftzab/protocols"
 )
 
-// A setting is what stands behind the word ensemble.
+// A setting holds the arguments of the ensemble command.
 type setting struct {
 	voters, observers int
 	seed              uint64
 	delay, fsync      instant
-	images            int
+	snapshotEvery     int
 	datagrams         bool
 	stopped           bool
 	options           []Option
 }
 
-// parseSetting takes the words for itself that the world knows, and leaves the
-// others to the protocol.
+// parseSetting parses the arguments of the ensemble command. Unknown words become options of the protocol.
 func parseSetting(words []string) (setting, error) {
 	s := setting{seed: 1, delay: 5 * millisecond, fsync: millisecond}
 	for _, word := range words {
@@ -40,7 +39,7 @@ func parseSetting(words []string) (setting, error) {
 		case key == "learners" || key == "observers":
 			s.observers, err = count(key, value)
 		case key == "images":
-			s.images, err = count(key, value)
+			s.snapshotEvery, err = count(key, value)
 		case word == "channel=stream" || word == "channel=datagram":
 			s.datagrams = value == "datagram"
 		case key == "channel":
@@ -74,7 +73,7 @@ func parseDuration(text string) (instant, error) {
 	return instant(d), err
 }
 
-// ensemble makes a new world.
+// ensemble executes the ensemble command, which creates a new world.
 func (c *conversation[M]) ensemble(args []string) error {
 	if len(args) == 0 {
 		return fmt.Errorf("write for instance ensemble 5")
@@ -89,21 +88,21 @@ func (c *conversation[M]) ensemble(args []string) error {
 	}
 	s.voters = int(n)
 	always := func(d instant) func() instant { return func() instant { return d } }
-	say := func(node nodeID, format string, args ...any) {
+	printf := func(node nodeID, format string, args ...any) {
 		if c.print.detail == messages {
 			c.print.note(c.world.now, []nodeID{node}, format, args...)
 		}
 	}
-	w, err := newWorld(c.protocol, s, always(s.delay), always(s.fsync), sight[M]{
+	w, err := newWorld(c.protocol, s, always(s.delay), always(s.fsync), callbacks[M]{
 		event:     c.event,
 		reply:     c.reply,
-		arrived:   func(from, to nodeID, m M) { say(to, "%d->%d %v", from, to, m) },
-		lost:      func(from, to nodeID, m M) { say(from, "%d->%d lost: %v", from, to, m) },
-		broke:     func(at, peer nodeID) { say(at, "%d: connection with %d broke", at, peer) },
-		persisted: func(at nodeID, seq uint64) { say(at, "%d: durable up to write %d", at, seq) },
+		arrived:   func(from, to nodeID, m M) { printf(to, "%d->%d %v", from, to, m) },
+		lost:      func(from, to nodeID, m M) { printf(from, "%d->%d lost: %v", from, to, m) },
+		broke:     func(at, peer nodeID) { printf(at, "%d: connection with %d broke", at, peer) },
+		persisted: func(at nodeID, seq uint64) { printf(at, "%d: durable up to write %d", at, seq) },
 		saved: func(at nodeID, s protocols.Snapshot) {
 			if c.print.detail >= story {
-				c.print.say(c.world.now, at, "makes the snapshot %v", s.At)
+				c.print.printNode(c.world.now, at, "makes the snapshot %v", s.At)
 			}
 		},
 		delivered: func(nodeID, protocols.Entry) {},
@@ -115,7 +114,7 @@ func (c *conversation[M]) ensemble(args []string) error {
 	c.end()
 	c.rounds = map[uint64]*round{}
 	c.world, c.asked, c.clients, c.sessions = w, map[protocols.RequestID]request{}, map[string]uint32{}, 0
-	c.past = map[protocols.EntryID]protocols.Entry{}
+	c.historyEntries = map[protocols.EntryID]protocols.Entry{}
 	if !s.stopped {
 		for _, id := range w.members() {
 			w.start(id)
@@ -124,9 +123,8 @@ func (c *conversation[M]) ensemble(args []string) error {
 	return nil
 }
 
-// history gives nodes that have not run yet a log: the epochs of its entries,
-// each followed by what it sets, if that matters. An entry of one position is
-// the same at every node.
+// history sets the logs of nodes that have not run yet. The arguments are the epochs of the entries, each
+// optionally followed by a write such as x=7. All nodes must have the same entry at the same position.
 func (c *conversation[M]) history(args []string) error {
 	const usage = "write for instance history 1: 1 1 4, or history 1: 1 x=7 1 x=8"
 	if len(args) == 0 {
@@ -154,10 +152,11 @@ func (c *conversation[M]) history(args []string) error {
 		epoch = epochs[len(epochs)-1]
 	}
 	for _, h := range hosts {
-		h.disk = c.protocol.past(epoch, epochs)
+		h.disk = c.protocol.initialDisk(epoch, epochs)
 		for i := range h.disk.Entries {
 			e := &h.disk.Entries[i]
-			if *e, err = c.pastEntry(e.ID, texts[i]); err != nil {
+			*e, err = c.historyEntry(e.ID, texts[i])
+			if err != nil {
 				return err
 			}
 		}
@@ -165,25 +164,25 @@ func (c *conversation[M]) history(args []string) error {
 	return nil
 }
 
-// pastEntry returns the entry that a position has in every history.
-func (c *conversation[M]) pastEntry(at protocols.EntryID, text string) (protocols.Entry, error) {
-	e, known := c.past[at]
+// historyEntry returns the entry at a position. All histories share this entry.
+func (c *conversation[M]) historyEntry(at protocols.EntryID, text string) (protocols.Entry, error) {
+	e, known := c.historyEntries[at]
 	if known && c.asked[e.Command.ID].text != text {
 		return e, fmt.Errorf("another node's entry %v is %q", at, c.asked[e.Command.ID].text)
 	}
 	if !known {
-		key, value, _ := strings.Cut(text, "=") // without a text, a key that nobody asks for
+		key, value, _ := strings.Cut(text, "=") // an entry without text writes an unused key
 		r := c.put(key, value)
 		c.sessions++
 		r.ID = protocols.RequestID{Session: c.sessions, Seq: 1}
 		c.asked[r.ID] = request{text: text}
 		e = protocols.Entry{ID: at, Command: r.Command}
-		c.past[at] = e
+		c.historyEntries[at] = e
 	}
 	return e, nil
 }
 
-// term raises the epoch that nodes that have not run yet have on their disks.
+// term sets the epoch on the disks of nodes that have not run yet.
 func (c *conversation[M]) term(args []string) error {
 	words := strings.Fields(strings.ReplaceAll(strings.Join(args, " "), "=", " "))
 	if len(words) != 2 {
@@ -203,18 +202,18 @@ func (c *conversation[M]) term(args []string) error {
 		for _, e := range entries {
 			epochs = append(epochs, e.ID.Epoch)
 		}
-		h.disk = c.protocol.past(epoch, epochs)
+		h.disk = c.protocol.initialDisk(epoch, epochs)
 		copy(h.disk.Entries, entries)
 	}
 	return nil
 }
 
-// stopped resolves nodes that have not run yet.
+// stopped resolves targets to hosts. It returns an error if one of them has already run.
 func (c *conversation[M]) stopped(targets string) (hosts []*host[M], err error) {
 	ids, err := c.nodes(targets, nil)
 	for _, id := range ids {
 		h := c.world.hosts[id]
-		if h.life > 0 {
+		if h.incarnation > 0 {
 			return nil, fmt.Errorf("node %d has run; write ensemble %d stopped", id, len(c.world.ensemble.Voters))
 		}
 		hosts = append(hosts, h)
@@ -222,8 +221,8 @@ func (c *conversation[M]) stopped(targets string) (hosts []*host[M], err error) 
 	return hosts, err
 }
 
-// past is Past, or what it is where that is nil.
-func (p *Protocol[M]) past(epoch uint64, epochs []uint64) protocols.Recovered {
+// initialDisk calls p.Past, or applies the default if p.Past is nil.
+func (p *Protocol[M]) initialDisk(epoch uint64, epochs []uint64) protocols.Recovered {
 	if p.Past != nil {
 		return p.Past(epoch, epochs)
 	}

@@ -9,7 +9,7 @@ import (
 	"raftzab/protocols"
 )
 
-// nodes resolves a list of targets; named are those that @rest leaves out.
+// nodes resolves a comma-separated list of targets. @rest excludes the nodes in named.
 func (c *conversation[M]) nodes(text string, named []nodeID) (ids []nodeID, err error) {
 	w := c.world
 	for _, target := range strings.Split(text, ",") {
@@ -27,7 +27,8 @@ func (c *conversation[M]) nodes(text string, named []nodeID) (ids []nodeID, err 
 			}
 			for _, h := range w.hosts[1:] {
 				if h.up && h.id != leader && w.observer(h.id) == strings.HasPrefix(target, "@observer") {
-					if k--; k == 0 {
+					k--
+					if k == 0 {
 						found = append(found, h.id)
 					}
 				}

@@ -2,9 +2,9 @@ package protocoltest
 
 import "raftzab/protocols"
 
-// --- the toy's snapshots
+// This file holds the toy protocol's snapshot code.
 
-// Compact gives up the log before a snapshot, but for the trailing entries.
+// Compact drops the log before a snapshot, except for the trailing entries.
 func (r *toy) Compact(now protocols.Time, s protocols.Snapshot, out *toyOutput) {
 	if r.snapshot.At.Less(s.At) {
 		r.older, r.snapshot = r.snapshot, s
@@ -17,7 +17,7 @@ func (r *toy) Compact(now protocols.Time, s protocols.Snapshot, out *toyOutput) 
 	r.done(out)
 }
 
-// sendSnapshot sends all of it at once, so it need not be held back.
+// sendSnapshot sends all chunks at once, so the toy need not retain the snapshot for a transfer.
 func (r *toy) sendSnapshot(to protocols.NodeID, out *toyOutput) {
 	s := r.snapshot
 	if r.flaw == "sends a snapshot before the last" && r.older.Size > 0 {
@@ -35,15 +35,15 @@ func (r *toy) sendSnapshot(to protocols.NodeID, out *toyOutput) {
 	}
 }
 
-// take notes a part, and installs the snapshot when none is missing. One that
-// is behind the own state is of no use.
-func (r *toy) take(m toyMessage, out *toyOutput) {
-	c := &r.coming
+// receiveChunk records a chunk, and installs the snapshot once it is complete. It ignores a snapshot that is
+// older than the toy's state.
+func (r *toy) receiveChunk(m toyMessage, out *toyOutput) {
+	c := &r.incoming
 	if m.Part.At.Index <= r.committed && r.flaw != "goes back to the leader's snapshot" {
 		return
 	}
 	if c.at != m.Part.At {
-		*c = coming{at: m.Part.At, parts: make([]bool, (m.Total+r.chunk-1)/r.chunk)}
+		*c = incomingSnapshot{at: m.Part.At, parts: make([]bool, (m.Total+r.chunk-1)/r.chunk)}
 	}
 	c.parts[m.Part.Offset/r.chunk] = true
 	for _, here := range c.parts {
@@ -65,8 +65,8 @@ func (r *toy) take(m toyMessage, out *toyOutput) {
 }
 
 func (r *toy) installed(out *toyOutput) {
-	at := r.coming.at
-	out.Restore, r.committed, r.coming = at, at.Index, coming{}
+	at := r.incoming.at
+	out.Restore, r.committed, r.incoming = at, at.Index, incomingSnapshot{}
 	if r.flaw == "forgets to restore" {
 		out.Restore = protocols.EntryID{}
 	}

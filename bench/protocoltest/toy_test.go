@@ -9,11 +9,11 @@ import (
 	"raftzab/protocols"
 )
 
-// A toy is the least protocol that can keep the contract: node 1 always leads,
-// in an epoch for each of its lives, and sends its whole log each time, or its
-// snapshot in parts to whoever lacks what is below it. Without node 1 nothing
-// goes on, so it is good for nothing but trying the driver, and the checks: flaw
-// names a promise that it breaks.
+// A toy is the smallest protocol that can follow the contract. Node 1 always leads, with a new epoch for each
+// incarnation. It sends its whole log each time, and sends its snapshot in chunks to followers that need it.
+//
+// The toy makes no progress without node 1, so it is useful only for testing the driver and the checks. flaw
+// names a rule that the toy breaks on purpose.
 type toy struct {
 	flaw            string
 	id              protocols.NodeID
@@ -22,26 +22,26 @@ type toy struct {
 	chunk, trailing uint64 // options
 
 	epoch        uint64
-	log          protocols.Log // index runs on across epochs
+	log          protocols.Log // indexes continue across epochs
 	snapshot     protocols.Snapshot
-	older        protocols.Snapshot // the one before
-	committed    uint64             // index
+	older        protocols.Snapshot // the previous snapshot
+	committed    uint64             // commit index
 	seq, durable uint64
-	lengths      []uint64 // by seq-1: the last index of the log that the write makes
-	matched      []uint64 // by NodeID: the last index
+	lengths      []uint64 // last log index after each write, indexed by seq-1
+	matched      []uint64 // last matching index of each node
 	held         protocols.Outbox[toyMessage]
 	beat         protocols.Time
-	fresh        bool // the epoch of this life has been written
+	fresh        bool // the epoch of this incarnation has been written
 	active       bool
 	kept         []protocols.Command
-	coming       coming
+	incoming     incomingSnapshot
 }
 
-// coming is a snapshot on its way to a toy.
-type coming struct {
+// An incomingSnapshot is a snapshot that a toy is receiving.
+type incomingSnapshot struct {
 	at    protocols.EntryID
-	parts []bool // which have come
-	seq   uint64 // of the write that installs it
+	parts []bool // which chunks have arrived
+	seq   uint64 // number of the write that installs the snapshot
 }
 
 type toyType uint8
@@ -49,9 +49,9 @@ type toyType uint8
 const (
 	toyLog toyType = iota
 	toyAck
-	toyWant // a snapshot, to go on from
+	toyWant // asks for a snapshot
 	toyPart
-	toyLead // leadership, handed to one who cannot take it
+	toyLead // offers leadership, which the receiver cannot take
 )
 
 type toyMessage struct {
@@ -136,9 +136,9 @@ func (r *toy) write(after protocols.EntryID, es []protocols.Entry, out *toyOutpu
 	r.lengths = append(r.lengths, r.log.Last().Index)
 }
 
-// --- positions
+// Log positions.
 
-func (r *toy) slice(from, to uint64) []protocols.Entry { // the entries behind index from, up to index to
+func (r *toy) slice(from, to uint64) []protocols.Entry { // returns the entries after index from, up to index to
 	base := r.log.Base().Index
 	return r.log.Slice(int(from-base), int(to-base))
 }
@@ -150,7 +150,7 @@ func (r *toy) position(index uint64) protocols.EntryID {
 	return r.slice(index-1, index)[0].ID
 }
 
-// --- the calls
+// The methods of protocols.Replica.
 
 func (r *toy) Wake(now protocols.Time, out *toyOutput) {
 	switch {
@@ -159,7 +159,7 @@ func (r *toy) Wake(now protocols.Time, out *toyOutput) {
 		r.fresh = true
 		r.epoch++
 		out.Emit(protocols.Event{Kind: protocols.Elected, Epoch: r.epoch})
-		r.append(now, out, protocols.Command{}) // as Raft: it commits what came before
+		r.append(now, out, protocols.Command{}) // as in Raft, a no-op commits the earlier entries
 	case now >= r.beat || r.flaw == "acts when woken early":
 		r.broadcast(now, out)
 	}
@@ -190,9 +190,8 @@ func (r *toy) append(now protocols.Time, out *toyOutput, cs ...protocols.Command
 	r.broadcast(now, out)
 }
 
-// broadcast sends all of the log, before its own disk has the end of it. The
-// epoch must be durable first, or the next life would use it again: it is with
-// the first write.
+// broadcast sends the whole log, even before its end is durable on the leader. The epoch must be durable
+// first, or the next incarnation would reuse it. The first write contains the epoch.
 func (r *toy) broadcast(now protocols.Time, out *toyOutput) {
 	r.beat = now + 50*millisecond
 	m := toyMessage{Epoch: r.epoch, Base: r.log.Base(), Entries: r.log.Slice(0, r.log.Len()), Length: r.committed}
@@ -209,7 +208,7 @@ func (r *toy) broadcast(now protocols.Time, out *toyOutput) {
 	r.held.Release(r.durable, out)
 }
 
-var toyCounter uint64 // what the toy that is not deterministic looks at
+var toyCounter uint64 // shared state that makes the flawed toy nondeterministic
 
 func (r *toy) Receive(now protocols.Time, from protocols.NodeID, m toyMessage, out *toyOutput) {
 	switch {
@@ -218,16 +217,16 @@ func (r *toy) Receive(now protocols.Time, from protocols.NodeID, m toyMessage, o
 		r.commitMajority(out)
 	case m.Type == toyWant && m.Epoch == r.epoch:
 		r.sendSnapshot(from, out)
-	case m.Epoch < r.epoch || r.coming.seq != 0: // old, or too early
+	case m.Epoch < r.epoch || r.incoming.seq != 0: // the message is stale, or a snapshot is being installed
 	case m.Type == toyLog:
 		r.follow(from, m, out)
 	case m.Type == toyPart:
-		r.take(m, out)
+		r.receiveChunk(m, out)
 	}
 	r.done(out)
 }
 
-// follow takes the leader's log over.
+// follow adopts the leader's log.
 func (r *toy) follow(from protocols.NodeID, m toyMessage, out *toyOutput) {
 	base := r.log.Base()
 	if _, found := r.log.UpTo(m.Base); !found && !m.Base.Less(base) || r.flaw == "goes back to the leader's snapshot" && m.Base.Index > 0 && r.rng.IntN(4) == 0 {
@@ -235,7 +234,7 @@ func (r *toy) follow(from protocols.NodeID, m toyMessage, out *toyOutput) {
 		return
 	}
 	last := m.Base.Index + uint64(len(m.Entries))
-	es, n := m.Entries, 0 // what is left to compare, and how many of our entries are the leader's
+	es, n := m.Entries, 0 // entries left to compare, and number of local entries that match the leader's
 	if m.Base.Less(base) {
 		es = es[min(len(es), int(base.Index-m.Base.Index)):]
 	} else {
@@ -278,7 +277,7 @@ func (r *toy) commitMajority(out *toyOutput) {
 	if r.flaw == "counts an observer" {
 		n = s[len(s)-len(r.voters)/2-1]
 	}
-	n = min(n, r.matched[1]) // what 1 has lost is lost: nobody else ever leads
+	n = min(n, r.matched[1]) // node 1 must have the entry, because no other node ever leads
 	if n >= r.log.Base().Index && r.position(n).Epoch == r.epoch {
 		if !r.active {
 			r.active = true
@@ -328,7 +327,7 @@ func (r *toy) Propose(now protocols.Time, cs []protocols.Command, out *toyOutput
 	r.done(out)
 }
 
-// Read has an easy task: nobody but node 1 ever commits anything.
+// Read is simple, because only node 1 ever commits.
 func (r *toy) Read(now protocols.Time, id protocols.RequestID, mode protocols.ReadMode, out *toyOutput) {
 	switch {
 	case mode == protocols.ReadLocal || r.flaw == "reads what is old":
@@ -351,13 +350,13 @@ func (r *toy) Persisted(now protocols.Time, seq uint64, out *toyOutput) {
 		}
 		r.commitMajority(out)
 	}
-	if r.coming.seq != 0 && r.coming.seq <= seq {
+	if r.incoming.seq != 0 && r.incoming.seq <= seq {
 		r.installed(out)
 	}
 	r.done(out)
 }
 
-// Transfer has no effect but a message: nobody else can lead.
+// Transfer only sends a message, because no other node can lead.
 func (r *toy) Transfer(now protocols.Time, to protocols.NodeID, out *toyOutput) {
 	if r.id == 1 && to != 1 {
 		out.Send(to, toyMessage{Type: toyLead, Epoch: r.epoch})
@@ -372,7 +371,7 @@ func (r *toy) Status() protocols.Status {
 	} else if !slices.Contains(r.voters, r.id) {
 		s.Role = protocols.Observer
 	}
-	if r.coming.seq == 0 {
+	if r.incoming.seq == 0 {
 		s.Committed = r.position(r.committed)
 	}
 	return s

@@ -12,38 +12,38 @@ import (
 	"raftzab/protocols"
 )
 
-// A trial is one random life of an ensemble, and what has been seen of it.
+// A trial is one random run of an ensemble, together with the observations made during the run.
 type trial[M protocols.Message] struct {
 	*world[M]
-	rng     *rand.Rand
-	all     *seen
-	drift   float64                               // the bound of the clocks' rates; zero: they jump
-	at      []protocols.EntryID                   // by node: the last entry delivered
-	behind  map[protocols.EntryID]protocols.Entry // by position: the entry that all deliver behind it
-	applied []map[protocols.RequestID]bool        // by node: what its state contains
-	leaders map[uint64]nodeID                     // by epoch
-	outcome map[protocols.RequestID]bench.Outcome // of requests that were answered
-	asked   map[protocols.RequestID]question
-	level   []uint64 // by key: the version that is known to have been there
-	session uint32   // the last one in use
-	active  int      // times that somebody could commit
+	rng          *rand.Rand
+	coverage     *coverage
+	drift        float64                               // maximum drift of the clocks; 0 means that clocks jump instead
+	at           []protocols.EntryID                   // last entry that each node has delivered
+	next         map[protocols.EntryID]protocols.Entry // the entry that all nodes deliver after each position
+	applied      []map[protocols.RequestID]bool        // requests that each node's state includes
+	leaders      map[uint64]nodeID                     // leader of each epoch
+	outcome      map[protocols.RequestID]bench.Outcome // outcome of each answered request
+	asked        map[protocols.RequestID]requestInfo
+	knownVersion []uint64 // highest version of each key that a write or fresh read has returned
+	session      uint32   // last session in use
+	active       int      // number of Activated events
 }
 
-// A question is what is known of a request when it is asked.
-type question struct {
-	key   uint32
-	read  bool
-	fresh bool   // it must see
-	level uint64 // this version
+// A requestInfo holds what is known about a request when it is submitted.
+type requestInfo struct {
+	key        uint32
+	read       bool
+	fresh      bool   // the read must see minVersion or a later version
+	minVersion uint64 // the key's known version at submission
 }
 
 const keys = 3
 
-func newTrial[M protocols.Message](p Protocol[M], s setting, rng *rand.Rand, all *seen) (*trial[M], error) {
+func newTrial[M protocols.Message](p Protocol[M], s setting, rng *rand.Rand, all *coverage) (*trial[M], error) {
 	n := s.voters + s.observers
-	t := &trial[M]{rng: rng, all: all, at: make([]protocols.EntryID, n+1), applied: make([]map[protocols.RequestID]bool, n+1),
-		behind: map[protocols.EntryID]protocols.Entry{}, leaders: map[uint64]nodeID{}, outcome: map[protocols.RequestID]bench.Outcome{},
-		asked: map[protocols.RequestID]question{}, level: make([]uint64, keys)}
+	t := &trial[M]{rng: rng, coverage: all, at: make([]protocols.EntryID, n+1), applied: make([]map[protocols.RequestID]bool, n+1),
+		next: map[protocols.EntryID]protocols.Entry{}, leaders: map[uint64]nodeID{}, outcome: map[protocols.RequestID]bench.Outcome{},
+		asked: map[protocols.RequestID]requestInfo{}, knownVersion: make([]uint64, keys)}
 	for _, o := range s.options {
 		if o.Key == "drift" {
 			t.drift, _ = strconv.ParseFloat(o.Value, 64)
@@ -53,9 +53,8 @@ func newTrial[M protocols.Message](p Protocol[M], s setting, rng *rand.Rand, all
 		return func() instant { return min + instant(t.rng.Int64N(int64(max-min))) }
 	}
 	var err error
-	// The fsync is long against the time between two faults: only then do
-	// crashes fall into it.
-	t.world, err = newWorld(p, s, uniform(millisecond, 10*millisecond), uniform(millisecond, 20*millisecond), sight[M]{
+	// An fsync is long compared with the time between faults, so that crashes occur during an fsync.
+	t.world, err = newWorld(p, s, uniform(millisecond, 10*millisecond), uniform(millisecond, 20*millisecond), callbacks[M]{
 		event:     t.event,
 		reply:     t.reply,
 		delivered: t.delivery,
@@ -69,19 +68,19 @@ func newTrial[M protocols.Message](p Protocol[M], s setting, rng *rand.Rand, all
 	return t, err
 }
 
-func (t *trial[M]) anyone() nodeID { return nodeID(1 + t.rng.IntN(len(t.hosts)-1)) }
+func (t *trial[M]) randomNode() nodeID { return nodeID(1 + t.rng.IntN(len(t.hosts)-1)) }
 
 func (t *trial[M]) majority() int { return len(t.ensemble.Voters)/2 + 1 }
 
-// --- what is done
+// Actions of the trial.
 
 func (t *trial[M]) boot(id nodeID) {
 	t.at[id], t.applied[id] = protocols.EntryID{}, map[protocols.RequestID]bool{}
-	t.reach(id, t.hosts[id].disk.Snapshot.At)
+	t.advanceState(id, t.hosts[id].disk.Snapshot.At)
 	t.start(id)
 }
 
-// fail ends a life, often for a moment only.
+// fail crashes a node, and often restarts it at once.
 func (t *trial[M]) fail(id nodeID) {
 	t.crash(id, t.rng.IntN(len(t.hosts[id].pending)+1), t.rng.IntN(2) == 0)
 	if t.rng.IntN(2) == 0 {
@@ -89,19 +88,20 @@ func (t *trial[M]) fail(id nodeID) {
 	}
 }
 
-// request submits count fresh writes or reads to a node, each of a client of its own.
+// request submits count new writes or reads to a node, each in its own session.
 func (t *trial[M]) request(id nodeID, count int, read bool) {
 	var rs []bench.Request
 	for range count {
 		t.session++
 		r := bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: t.session, Seq: 1}, Key: t.session % keys, Value: uint64(t.session), Size: 10, Op: kv.Put}}
-		q := question{key: r.Key, read: read, level: t.level[r.Key]}
+		q := requestInfo{key: r.Key, read: read, minVersion: t.knownVersion[r.Key]}
 		if read {
 			r.Op, r.Mode = kv.Get, protocols.ReadLocal
 			if n := len(t.protocol.Reads); n > 0 && t.rng.IntN(n+1) > 0 {
 				r.Mode = t.protocol.Reads[t.rng.IntN(n)]
 			}
-			if q.fresh = r.Mode == protocols.ReadIndex || r.Mode == protocols.ReadLease; t.protocol.Fresh != nil {
+			q.fresh = r.Mode == protocols.ReadIndex || r.Mode == protocols.ReadLease
+			if t.protocol.Fresh != nil {
 				q.fresh = t.protocol.Fresh(t.ensemble, r.Mode)
 			}
 		}
@@ -111,7 +111,7 @@ func (t *trial[M]) request(id nodeID, count int, read bool) {
 	t.submit(id, rs...)
 }
 
-// --- what is seen
+// Observations of the trial.
 
 func (t *trial[M]) event(node nodeID, e protocols.Event) {
 	if e.Kind != protocols.Activated {
@@ -119,7 +119,7 @@ func (t *trial[M]) event(node nodeID, e protocols.Event) {
 	}
 	t.active++
 	if other, ok := t.leaders[e.Epoch]; ok && other != node {
-		panic(breach(fmt.Sprintf("nodes %d and %d may both commit in epoch %d", other, node, e.Epoch)))
+		panic(violation(fmt.Sprintf("nodes %d and %d may both commit in epoch %d", other, node, e.Epoch)))
 	}
 	t.leaders[e.Epoch] = node
 }
@@ -130,18 +130,18 @@ func (t *trial[M]) reply(r bench.Reply) {
 	if r.Outcome != bench.OK || q.read && !q.fresh {
 		return
 	}
-	if q.read && r.Version < q.level {
-		panic(breach(fmt.Sprintf("node %d reads version %d of key %d, and version %d was known before it was asked: it misses a write", r.Node, r.Version, q.key, q.level)))
+	if q.read && r.Version < q.minVersion {
+		panic(violation(fmt.Sprintf("node %d reads version %d of key %d, and version %d was known before it was asked: it misses a write", r.Node, r.Version, q.key, q.minVersion)))
 	}
-	if q.read && q.level > 0 {
-		t.all.fresh++
+	if q.read && q.minVersion > 0 {
+		t.coverage.fresh++
 	}
-	t.level[q.key] = max(t.level[q.key], r.Version)
+	t.knownVersion[q.key] = max(t.knownVersion[q.key], r.Version)
 }
 
 func (t *trial[M]) delivery(node nodeID, e protocols.Entry) {
-	if other, ok := t.behind[t.at[node]]; ok && other != e {
-		panic(breach(fmt.Sprintf("behind %v, node %d delivers %v, and another %v", t.at[node], node, e, other)))
+	if other, ok := t.next[t.at[node]]; ok && other != e {
+		panic(violation(fmt.Sprintf("behind %v, node %d delivers %v, and another %v", t.at[node], node, e, other)))
 	}
 	durable := 0
 	for _, id := range t.ensemble.Voters {
@@ -152,46 +152,45 @@ func (t *trial[M]) delivery(node nodeID, e protocols.Entry) {
 		}
 	}
 	if durable < t.majority() {
-		panic(breach(fmt.Sprintf("node %d delivers %v, which is on %d disks of %d", node, e, durable, len(t.ensemble.Voters))))
+		panic(violation(fmt.Sprintf("node %d delivers %v, which is on %d disks of %d", node, e, durable, len(t.ensemble.Voters))))
 	}
-	t.behind[t.at[node]] = e
-	t.reach(node, e.ID)
+	t.next[t.at[node]] = e
+	t.advanceState(node, e.ID)
 }
 
 func (t *trial[M]) restore(node nodeID, to protocols.EntryID) {
-	t.all.restored++
-	t.reach(node, to)
+	t.coverage.restored++
+	t.advanceState(node, to)
 }
 
-// reach has a node's state contain what all deliver up to a position.
-func (t *trial[M]) reach(node nodeID, to protocols.EntryID) {
+// advanceState adds the delivered entries up to a position to a node's recorded state.
+func (t *trial[M]) advanceState(node nodeID, to protocols.EntryID) {
 	for t.at[node] != to {
-		e, ok := t.behind[t.at[node]]
+		e, ok := t.next[t.at[node]]
 		if !ok {
-			panic(breach(fmt.Sprintf("node %d takes the snapshot %v, where nobody has been", node, to)))
+			panic(violation(fmt.Sprintf("node %d takes the snapshot %v, where nobody has been", node, to)))
 		}
 		t.at[node] = e.ID
 		t.applied[node][e.Command.ID] = true
 	}
 }
 
-// verify looks at what has been answered and delivered; sessions from first on
-// came when all was healed.
+// verify checks the replies and the delivered entries. Sessions from first on were submitted after healing.
 func (t *trial[M]) verify(first uint32) error {
 	var problems []error
 	problem := func(format string, args ...any) { problems = append(problems, fmt.Errorf(format, args...)) }
 	last := slices.MaxFunc(t.at, protocols.EntryID.Compare)
-	level := 0
+	upToDate := 0
 	for _, h := range t.hosts[1:] {
 		if t.at[h.id] == last && !t.observer(h.id) {
-			level++
+			upToDate++
 		}
-		if len(h.laws.asked) > 0 || len(h.laws.reading) > 0 {
-			problem("node %d has not answered the proposals %v and the reads %v", h.id, h.laws.asked, h.laws.reading)
+		if len(h.checker.proposals) > 0 || len(h.checker.reads) > 0 {
+			problem("node %d has not answered the proposals %v and the reads %v", h.id, h.checker.proposals, h.checker.reads)
 		}
-		h.laws.unchanged()
+		h.checker.checkUnchanged()
 	}
-	if level < t.majority() {
+	if upToDate < t.majority() {
 		problem("all is healed, and the nodes have delivered up to %v", t.at[1:])
 	}
 	fresh := 0

@@ -19,57 +19,57 @@ type (
 
 const millisecond instant = 1e6
 
-// A Protocol is what is under test, and its paper's words.
+// A Protocol describes the protocol under test, including the terms that its paper uses.
 type Protocol[M protocols.Message] struct {
-	// New makes the member id of an ensemble from what its disk holds. An error
-	// says which option there is not, or what is wrong with its value.
+	// New creates member id of an ensemble from its disk contents. It returns an error for an unknown option
+	// or an invalid value.
 	New func(e Ensemble, id protocols.NodeID, r protocols.Recovered, rng *rand.Rand) (protocols.Replica[M], error)
 
-	Candidate string // what a node without a leader is: "candidate", "looking"
-	Round     string // what votes are counted in: "term", "round"
-	Epoch     string // what a leader is established in: "term", "epoch"
+	Candidate string // name of a node that seeks a leader: "candidate" or "looking"
+	Round     string // name of an election round: "term" or "round"
+	Epoch     string // name of a period of leadership: "term" or "epoch"
 
-	// Past gives the disk of a node in an epoch, with a log whose entries are of
-	// the given ones; their commands are filled in. Where it is nil the first
-	// register holds the epoch, and positions count on across epochs, as in Raft.
+	// Past returns the disk of a node in the given epoch. The log has one entry for each element of epochs,
+	// and the caller fills in the commands. If Past is nil, the first register holds the epoch and indexes
+	// continue across epochs, as in Raft.
 	Past func(epoch uint64, epochs []uint64) protocols.Recovered
 
-	// What Conform may drive it with.
-	Reads     []protocols.ReadMode                        // beside ReadLocal
-	Fresh     func(e Ensemble, m protocols.ReadMode) bool // whether such reads must miss no write; nil: those by index and by lease
+	// The remaining fields declare the features that Conform may test.
+	Reads     []protocols.ReadMode                        // supported modes besides ReadLocal
+	Fresh     func(e Ensemble, m protocols.ReadMode) bool // whether reads in m must be fresh; nil: ReadIndex and ReadLease
 	Observers bool
-	Datagram  bool     // it stands channels that lose, repeat and reorder
-	Variants  []string // options to go through, written as behind ensemble; empty: as New has it without
+	Datagram  bool     // the protocol tolerates loss, duplication and reordering
+	Variants  []string // option sets to test, in the syntax of ensemble; empty: only the defaults
 }
 
-// An Ensemble is who belongs together, and how the protocol is set.
+// An Ensemble lists the members of a cluster and the options of the protocol.
 type Ensemble struct {
-	Voters, Observers []protocols.NodeID // voters have the first numbers
+	Voters, Observers []protocols.NodeID // voters have the lowest numbers
 	Options           []Option           // in the order in which they were given
 }
 
-// An Option is a setting of the protocol's own.
-type Option struct{ Key, Value string } // of a bare word, "true"
+// An Option is a protocol-specific setting.
+type Option struct{ Key, Value string } // a bare word has the Value "true"
 
-// A world is a driver small enough to be read before it is trusted: every
-// message, write and timer lies open until somebody, or time, sets it going.
+// A world is a minimal driver that is small enough to verify by reading. Every message, write and timer stays
+// pending until a command or the passing of time triggers it.
 type world[M protocols.Message] struct {
-	protocol     Protocol[M]
-	ensemble     Ensemble
-	seed         uint64
-	images       int  // entries between two snapshots of a node; zero: it makes none by itself
-	datagrams    bool // or streams
-	now          instant
-	delay, fsync func() instant
-	hosts        []*host[M]  // by NodeID, from 1: voters, then observers
-	links        [][]link[M] // by sender and receiver
-	activity     int         // events, writes and replies so far
-	out          protocols.Output[M]
-	saw          sight[M]
+	protocol      Protocol[M]
+	ensemble      Ensemble
+	seed          uint64
+	snapshotEvery int  // entries between two automatic snapshots; 0 disables them
+	datagrams     bool // channels carry datagrams instead of streams
+	now           instant
+	delay, fsync  func() instant
+	hosts         []*host[M]  // indexed by NodeID from 1: voters, then observers
+	links         [][]link[M] // indexed by sender and receiver
+	activity      int         // number of events, writes and replies so far
+	out           protocols.Output[M]
+	notify        callbacks[M]
 }
 
-// A sight is what onlookers are told. None of its functions may be nil.
-type sight[M protocols.Message] struct {
+// callbacks holds the functions that a world calls to report what happens. None of them may be nil.
+type callbacks[M protocols.Message] struct {
 	event     func(nodeID, protocols.Event)
 	reply     func(bench.Reply)
 	arrived   func(from, to nodeID, m M)
@@ -83,34 +83,34 @@ type sight[M protocols.Message] struct {
 
 // A host is one node, its disk and its clock.
 type host[M protocols.Message] struct {
-	id       nodeID
-	up       bool
-	paused   bool // alive, and does nothing
-	life     uint64
-	node     *node.Node[M]
-	laws     *laws[M]
-	store    kv.Store        // what the node's state machine holds, for images on demand
-	requests []bench.Request // came while paused
+	id          nodeID
+	up          bool
+	paused      bool // the node is running but suspended
+	incarnation uint64
+	node        *node.Node[M]
+	checker     *checker[M]
+	store       kv.Store        // copy of the node's state machine, for snapshots on demand
+	requests    []bench.Request // requests that arrived while the node was paused
 
 	disk    protocols.Recovered
-	pending []protocols.Write // asked for, not yet durable
-	syncing int               // of them, what the fsync under way covers
-	synced  instant           // when it is done
-	stalled bool              // its fsync never ends
-	shelf
+	pending []protocols.Write // writes that are not yet durable
+	syncing int               // number of pending writes that the current fsync covers
+	synced  instant           // time when the current fsync completes
+	stalled bool              // no fsync completes while this is set
+	snapshotStore
 
-	// Its clock shows own at the world's instant at, and goes on at rate.
-	own, at instant
-	rate    float64
-	wake    instant // on its own clock; zero: none
-	dozing  instant // no timer runs out before then
+	// The node's clock shows clockBase at the world time clockSetAt, and advances at rate.
+	clockBase, clockSetAt instant
+	rate                  float64
+	wake                  instant // next deadline on the node's clock; 0 if there is none
+	delayTimersUntil      instant // no timer expires before this world time
 }
 
-// newWorld makes an ensemble of nodes that do not run yet. An error is the
-// protocol's, about an option.
-func newWorld[M protocols.Message](p Protocol[M], s setting, delay, fsync func() instant, saw sight[M]) (*world[M], error) {
+// newWorld creates an ensemble of nodes that are not yet running. It returns an error if the protocol rejects
+// an option.
+func newWorld[M protocols.Message](p Protocol[M], s setting, delay, fsync func() instant, notify callbacks[M]) (*world[M], error) {
 	n := s.voters + s.observers
-	w := &world[M]{protocol: p, seed: s.seed, images: s.images, datagrams: s.datagrams, delay: delay, fsync: fsync, saw: saw}
+	w := &world[M]{protocol: p, seed: s.seed, snapshotEvery: s.snapshotEvery, datagrams: s.datagrams, delay: delay, fsync: fsync, notify: notify}
 	w.out.Listen = protocols.AllEvents
 	w.hosts, w.links = make([]*host[M], n+1), make([][]link[M], n+1)
 	for id := range w.hosts {
@@ -135,83 +135,85 @@ func (w *world[M]) members() (ids []nodeID) {
 
 func (w *world[M]) observer(id nodeID) bool { return int(id) > len(w.ensemble.Voters) }
 
-// --- clocks
+// Clocks.
 
 func (w *world[M]) clock(h *host[M]) instant {
 	if h.rate == 1 {
-		return h.own + w.now - h.at
+		return h.clockBase + w.now - h.clockSetAt
 	}
-	return h.own + instant(float64(w.now-h.at)*h.rate)
+	return h.clockBase + instant(float64(w.now-h.clockSetAt)*h.rate)
 }
 
-// set makes a clock show an instant and go on at a rate.
-func (w *world[M]) set(h *host[M], own instant, rate float64) { h.own, h.at, h.rate = own, w.now, rate }
+// setClock sets the time and the rate of a node's clock.
+func (w *world[M]) setClock(h *host[M], own instant, rate float64) {
+	h.clockBase, h.clockSetAt, h.rate = own, w.now, rate
+}
 
-// due returns the world's instant at which the node's next timer runs out.
+// due returns the world time at which the node's next timer expires.
 func (h *host[M]) due() instant {
-	d := h.wake - h.own
+	d := h.wake - h.clockBase
 	if h.rate != 1 {
 		d = instant(float64(d)/h.rate) + 1
 	}
-	return max(h.at+d, h.dozing)
+	return max(h.clockSetAt+d, h.delayTimersUntil)
 }
 
-// --- the life of a node
+// Starting and stopping nodes.
 
-// start boots a node from its disk. Those who lost something on the way to it
-// learn of it before they hear of its new life.
+// start boots a node from its disk. Peers whose stream to the node broke learn of this before they receive a
+// message from the new incarnation.
 func (w *world[M]) start(id nodeID) {
 	h := w.hosts[id]
-	h.up, h.wake, h.dozing = true, 0, 0
-	h.life++
+	h.up, h.wake, h.delayTimersUntil = true, 0, 0
+	h.incarnation++
 	image := h.recover(&h.disk.Snapshot)
 	make := func() protocols.Replica[M] {
 		r := h.disk
 		r.Entries = slices.Clone(r.Entries)
-		replica, err := w.protocol.New(w.ensemble, id, r, random.Stream(w.seed, 0, random.Replica, uint64(id)<<32|h.life))
+		replica, err := w.protocol.New(w.ensemble, id, r, random.Stream(w.seed, 0, random.Replica, uint64(id)<<32|h.incarnation))
 		if err != nil {
-			panic(err) // newWorld has tried these options
+			panic(err) // newWorld has already validated these options
 		}
 		return replica
 	}
-	h.laws = watch(id, make(), make(), h.disk)
-	h.laws.complete = h.complete
-	h.node = node.New(id, h.laws, image, w.images, h.image)
+	h.checker = newChecker(id, make(), make(), h.disk)
+	h.checker.complete = h.complete
+	h.node = node.New(id, h.checker, image, w.snapshotEvery, h.snapshot)
 	h.store = kv.Store{}
 	if image != nil {
 		h.store.Load(image)
 	}
 	h.node.Delivered = func(restore protocols.EntryID, committed []protocols.Entry) {
 		if restore != (protocols.EntryID{}) {
-			h.store.Load(h.image(restore))
-			w.saw.restored(id, restore)
+			h.store.Load(h.snapshot(restore))
+			w.notify.restored(id, restore)
 		}
 		for _, e := range committed {
 			h.store.Apply(e)
-			w.saw.delivered(id, e)
+			w.notify.delivered(id, e)
 		}
 	}
 	for p := range w.links[id] {
-		if w.links[p][id].owed {
-			w.links[p][id].owed = false
-			w.breaks(id, nodeID(p))
+		if w.links[p][id].notifyOnBoot {
+			w.links[p][id].notifyOnBoot = false
+			w.sendBreak(id, nodeID(p))
 		}
 	}
 	h.node.Wake(w.clock(h), &w.out)
-	w.carryOut(h)
+	w.processOutput(h)
 }
 
-// crash ends a life. Of the writes under way the first keep become durable all
-// the same: a disk may have done what it has not yet reported.
+// crash stops a node. The first keep pending writes still become durable, because a disk may complete a write
+// before it reports the completion. If silent is set, the peers are not notified until the node restarts.
 func (w *world[M]) crash(id nodeID, keep int, silent bool) {
 	h := w.hosts[id]
-	h.laws.unchanged()
+	h.checker.checkUnchanged()
 	for _, wr := range h.pending[:min(keep, len(h.pending))] {
-		h.carry(wr)
+		h.applyWrite(wr)
 	}
 	h.up, h.paused, h.requests, h.pending, h.syncing, h.node = false, false, nil, nil, 0, nil
-	h.forget()
-	if w.datagrams { // nobody is told, and what is on its way may meet another life
+	h.dropVolatile()
+	if w.datagrams { // peers are not notified, and datagrams may reach the next incarnation
 		return
 	}
 	for _, p := range w.members() {
@@ -220,14 +222,14 @@ func (w *world[M]) crash(id nodeID, keep int, silent bool) {
 		}
 		w.links[p][id].queue, w.links[p][id].breaks = nil, 0
 		if silent {
-			w.links[p][id].owed = w.hosts[p].up
+			w.links[p][id].notifyOnBoot = w.hosts[p].up
 		} else if w.hosts[p].up {
-			w.breaks(id, p)
+			w.sendBreak(id, p)
 		}
 	}
 }
 
-// resume lets a paused node go on. What has waited is overdue, and comes at once.
+// resume resumes a paused node. Everything that has waited is overdue, and happens at once.
 func (w *world[M]) resume(id nodeID) {
 	h := w.hosts[id]
 	h.paused = false
@@ -238,12 +240,12 @@ func (w *world[M]) resume(id nodeID) {
 	}
 }
 
-// --- what is asked of a node
+// Calls to a node.
 
 func (w *world[M]) wake(id nodeID) {
 	h := w.hosts[id]
 	h.node.Wake(w.clock(h), &w.out)
-	w.carryOut(h)
+	w.processOutput(h)
 }
 
 func (w *world[M]) submit(id nodeID, rs ...bench.Request) {
@@ -253,23 +255,23 @@ func (w *world[M]) submit(id nodeID, rs ...bench.Request) {
 		return
 	}
 	h.node.Submit(w.clock(h), rs, &w.out)
-	w.carryOut(h)
+	w.processOutput(h)
 }
 
-// transfer asks a node to hand its leadership over.
+// transfer asks a node to transfer its leadership.
 func (w *world[M]) transfer(id, to nodeID) error {
 	h := w.hosts[id]
-	if _, ok := h.laws.first.(protocols.Transferrer[M]); !ok {
+	if _, ok := h.checker.first.(protocols.Transferrer[M]); !ok {
 		return fmt.Errorf("this protocol does not hand leadership over")
 	}
 	h.node.Transfer(w.clock(h), to, &w.out)
-	w.carryOut(h)
+	w.processOutput(h)
 	return nil
 }
 
-// carryOut does what the calls to h have asked for. Messages to oneself come
-// back before anything else happens.
-func (w *world[M]) carryOut(h *host[M]) {
+// processOutput executes the output of the latest calls to h. Messages that h sends to itself are delivered
+// before anything else happens.
+func (w *world[M]) processOutput(h *host[M]) {
 	var local []M
 	for {
 		for _, m := range w.out.Messages {
@@ -283,10 +285,10 @@ func (w *world[M]) carryOut(h *host[M]) {
 		h.wake = w.out.Wake
 		w.activity += len(w.out.Writes) + len(w.out.Events) + len(h.node.Replies)
 		for _, e := range w.out.Events {
-			w.saw.event(h.id, e)
+			w.notify.event(h.id, e)
 		}
 		for _, r := range h.node.Replies {
-			w.saw.reply(r)
+			w.notify.reply(r)
 		}
 		h.node.Replies = h.node.Replies[:0]
 		w.out.Reset()
@@ -297,7 +299,7 @@ func (w *world[M]) carryOut(h *host[M]) {
 		local = local[1:]
 		h.node.Receive(w.clock(h), h.id, &m, &w.out)
 	}
-	if h.syncing == 0 && len(h.pending) > 0 { // what has gathered shares one fsync
+	if h.syncing == 0 && len(h.pending) > 0 { // all pending writes share one fsync
 		h.syncing, h.synced = len(h.pending), w.now+w.fsync()
 	}
 	if h.node.Save != nil && h.saving == nil {
@@ -305,10 +307,10 @@ func (w *world[M]) carryOut(h *host[M]) {
 	}
 }
 
-// --- time
+// Time.
 
-// step does the next thing that is due by until, and reports whether there was
-// one. Of things due at once, arrivals come first, then disks, then timers.
+// step executes the next action that is due by until, and reports whether there was such an action. At equal
+// times, arrivals come first, then disk completions, then timers.
 func (w *world[M]) step(until instant) bool {
 	const never instant = 1<<63 - 1
 	best, act := never, func() {}
@@ -349,8 +351,8 @@ func (w *world[M]) advance(d instant) {
 	}
 }
 
-// settle lets time pass until nothing has happened for the length of calm, and
-// reports whether that came about within limit.
+// settle advances the time until nothing has happened for the duration calm. It reports whether this occurred
+// within limit.
 func (w *world[M]) settle(calm, limit instant) bool {
 	last, since := w.activity, w.now
 	for end := w.now + limit; w.now < end; {
@@ -370,13 +372,13 @@ func (w *world[M]) timeout(id nodeID) error {
 	if h.wake == 0 {
 		return fmt.Errorf("node %d waits for nothing", id)
 	}
-	w.set(h, max(h.wake, w.clock(h)), h.rate)
+	w.setClock(h, max(h.wake, w.clock(h)), h.rate)
 	w.wake(id)
 	return nil
 }
 
-// leader returns the active leader of the greatest epoch, or else whoever takes
-// itself for the leader of the greatest epoch, or None.
+// leader returns the active leader of the highest epoch. If no leader is active, it returns the inactive
+// leader of the highest epoch, or None.
 func (w *world[M]) leader() nodeID {
 	var best nodeID
 	var of protocols.Status
