@@ -8,26 +8,25 @@ import (
 	"raftzab/results"
 )
 
-// A Mode is the world that a cell runs in.
+// A Mode says how a cell runs: simulated, live or as a conversation.
 type Mode string
 
 const (
 	Sim  Mode = "sim"  // virtual time
 	Live Mode = "live" // real processes in real time
 
-	// Conversation is a text that says step by step what happens and what is answered.
+	// Conversation plays a script that lists each step and the expected output.
 	Conversation Mode = "conversation"
 )
 
-// A World is where a system runs, as far as it matters for what can happen to it
-// there.
+// A World describes the environment of a system. It determines which faults are possible.
 type World struct {
 	Mode     Mode
-	Loopback bool // live: on the loopback interface, which has no faults
-	Quota    bool // live: a server has a share of the cores
+	Loopback bool // live: the servers use the loopback interface, which has no faults
+	Quota    bool // live: each server has a CPU quota
 }
 
-// String names a world for people.
+// String returns the name of the world for messages.
 func (w World) String() string {
 	switch {
 	case w.Mode == Sim:
@@ -40,33 +39,33 @@ func (w World) String() string {
 	return "live"
 }
 
-// World is where the cell runs.
+// World returns the environment in which the cell runs.
 func (c *Cell) World() World {
 	return World{Mode: c.Mode, Loopback: c.Loopback, Quota: c.Mode == Live && c.Settings.CPU.Quota > 0}
 }
 
-// A Cell is one point of an experiment: run x case x sweep point x system.
+// A Cell is one point of an experiment: one combination of run, case, sweep point and system.
 type Cell struct {
-	Scenario string            // its name, which is the name of its folder
-	File     string            // that it is from
-	Flags    []string          // key=value: what --set changed
-	Case     string            // empty if the scenario has none; the name of a conversation
-	Mode     Mode              //
-	System   string            // a name of Systems
-	Swept    []results.Setting // the swept keys, in the order of the file, with this cell's values
-	Loopback bool              // live: on the loopback interface, without a network of its own
-	Turns    bool              // live: its trials take turns with those of other cells, as Turns has it
+	Scenario string   // name of the scenario and of its results folder
+	File     string   // path of the scenario file
+	Flags    []string // the --set flags, each as key=value
+	Case     string   // name of the case or conversation; empty if there is none
+	Mode     Mode
+	System   string            // name of an entry in Systems
+	Swept    []results.Setting // swept keys in file order, with this cell's values
+	Loopback bool              // live: use the loopback interface, not a private network
+	Turns    bool              // live: alternate trials with other cells; see Turns
 	Trials   int
-	Boots    int // live: how often its servers start, each time for as many trials; 0: once
+	Boots    int // live: number of server starts, which share the trials evenly; 0 means 1
 	Seed     uint64
 	Settings Settings
-	Ignored  []string // settings without effect on this system, with why; for the manifest
+	Ignored  []string // settings that do not affect this system, with reasons, for the manifest
 
-	chaos fault.Options // what chaos may draw; of the system, once it is known
+	chaos fault.Options // faults that chaos may draw; set before the first trial
 }
 
-// boot is on which start of the servers a trial runs, from 0. Where some are absent at first,
-// each trial has new ones anyway.
+// boot returns the index of the server start on which a trial runs. It returns 0 if some servers are absent
+// at first, because each trial then starts new servers.
 func (c *Cell) boot(trial int) int {
 	if len(c.Settings.Cluster.Absent) > 0 {
 		return 0
@@ -74,7 +73,7 @@ func (c *Cell) boot(trial int) int {
 	return trial * c.Boots / c.Trials
 }
 
-// String names a cell for people.
+// String returns the name of the cell for messages.
 func (c *Cell) String() string {
 	parts := []string{c.Scenario, string(c.Mode), c.System}
 	if c.Case != "" {
@@ -88,7 +87,7 @@ func (c *Cell) String() string {
 	return strings.Join(parts, " ")
 }
 
-// replay is the command that shows a trial again.
+// replayCommand returns the command line that replays a trial.
 func (c *Cell) replayCommand(trial int, probed bool) string {
 	s := fmt.Sprintf("raftzab replay %s --system %s", quoted(c.File), c.System)
 	if c.Case != "" {
@@ -116,13 +115,15 @@ func quoted(s string) string {
 	return s
 }
 
-// Passes says how often each trial runs: with probes, a simulated trial runs
-// twice on one seed, since probes load a system and move its elections. Where a
-// service is watched for a stated time, clients are what it is about.
+// Passes returns one element for each time that a trial runs. The element is true if that pass has probes.
+//
+// Probes add load and so change the elections. A simulated trial with probes therefore runs twice with one
+// seed: without probes, then with them. A live trial runs once. So does a trial with Observe, because it
+// measures what clients see.
 func (c *Cell) Passes() []bool {
 	switch {
 	case c.Settings.Probe.Interval == 0:
-		return []bool{false} // clients of a workload are no probes
+		return []bool{false} // workload clients do not count as probes
 	case c.Mode == Live, c.Settings.Observe > 0:
 		return []bool{true}
 	}

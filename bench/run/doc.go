@@ -14,6 +14,7 @@
 //	fault_*.go             scheduling, injection and repair of faults
 //	measure_*.go           one measurement each; most fill a group of columns
 //	units.go               helpers for times
+//	deprecated.go          aliases for exported names that were replaced
 //
 // The package also builds for a browser (GOOS=js), with simulated Raft and Zab only. Files
 // that need processes or another project's library have the build constraint !js.

@@ -9,7 +9,7 @@ import (
 	"raftzab/results"
 )
 
-// Conversations are the names of those that a system has: cases of a run in mode
+// Conversations returns the names of the system's conversations. Each is one case of a run in mode
 // "conversation".
 func (s *System) Conversations() []string {
 	if !slices.Contains(s.Modes, Conversation) {
@@ -18,7 +18,7 @@ func (s *System) Conversations() []string {
 	return conversation.Names(s.Name)
 }
 
-// A player plays the conversation that its cell names.
+// A conversationWorker plays the conversation that its cell names.
 type conversationWorker struct{ cell *Cell }
 
 func (w conversationWorker) trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {

@@ -15,17 +15,18 @@ import (
 	"raftzab/results"
 )
 
-// servers are an ensemble of processes.
+// A liveCluster is a cluster of real processes.
 type liveCluster interface {
 	bench.System
 	Now() Time
-	Ready(ctx context.Context, timeout time.Duration) error // everybody serves under one leader
+	Ready(ctx context.Context, timeout time.Duration) error // waits until all servers serve under one leader
 }
 
-// processed runs the trials of a cell on processes in real time. They are booted as often
-// as the cell says, for it or for several (Turns), and after each trial a mender brings
-// back what it broke; but where some are absent at first they are booted anew for each
-// trial, on empty disks.
+// A liveWorker runs trials on real processes in real time. It boots the servers as often as Cell.Boots says.
+// Several cells may share one worker; see Turns.
+//
+// After each trial the worker repairs the remaining faults. If some servers are absent at first, it boots new
+// servers with empty disks for each trial.
 type liveWorker struct {
 	ctx               context.Context
 	cell              *Cell
@@ -34,20 +35,20 @@ type liveWorker struct {
 	network           lan.Network
 	servers           liveCluster
 	start             starter
-	used              bool            // a trial has run on these servers
-	firstTrial        map[*Cell]int   // number of the first trial that each cell has run on them
-	seesMessages      bool            // messages can be seen
-	serverNotes       func() []string // what the servers say of themselves for run.json; nil: nothing
-	notes             []string        // of the machine and the servers; said once
-	pendingViolations []*Violation    // of promises that only a whole boot can show
+	used              bool            // a trial has run on the servers
+	firstTrial        map[*Cell]int   // number of each cell's first trial since the last boot
+	seesMessages      bool            // the servers report the messages that they send
+	serverNotes       func() []string // returns the servers' notes for run.json; may be nil
+	notes             []string        // notes on the machine and the servers, not yet reported
+	pendingViolations []*Violation    // violations found at the end of a boot, not yet reported
 
-	wantSettings func(*Settings) map[string]string // that the servers must report; nil: they are ours
+	wantSettings func(*Settings) map[string]string // settings that a product must report; nil for our nodes
 
 	statsByCell map[*Cell]*liveStats
 }
 
-// turn has the servers serve the clients of another cell, which differs in nothing
-// that is theirs. Requests are numbered on.
+// switchCell makes the servers serve another cell with the same server settings. The new clients continue the
+// request numbers of the previous ones.
 func (w *liveWorker) switchCell(cell *Cell) {
 	h := &w.handler
 	w.cell, h.cell = cell, cell
@@ -57,23 +58,24 @@ func (w *liveWorker) switchCell(cell *Cell) {
 	}
 }
 
-// A starter makes the servers of a cell, and says in which folder their disks are.
+// A starter starts the servers of a cell. It also returns the folder that holds their data.
 type starter func() (s liveCluster, dir string, err error)
 
-// settling is how long an ensemble may take to be whole again. Consul's gossip can need more than
-// a minute after its leader was away.
+// readyTimeout is the time limit for all servers to become ready. Consul's gossip can need more than a minute
+// after the leader was unreachable.
 const readyTimeout = 3 * time.Minute
 
-// A trial is spoilt, and run again, when something waited for a core during more
-// than this share of it. Ensembles that need the cores themselves, as JVMs do when
-// they elect, stay below; other work on the machine does not. After so many tries
-// it is taken as it is. Clients in a closed loop leave no core idle by themselves:
-// beside them it tells nothing.
+// maxPressure is the highest acceptable CPU pressure: the share of a trial during which some task waited for
+// a core. A trial above it is run again, up to maxTries times in all. The last try is accepted in any case.
+//
+// Servers that need the cores themselves stay below the limit, even JVMs during an election. Other work on
+// the machine exceeds it. The limit does not apply to clients in a closed loop, because they keep all cores
+// busy.
 const maxPressure = 0.9
 
-var maxTries = 3 // 1 in tests of this package, which judge no times
+var maxTries = 3 // the tests of this package set 1, because they do not check times
 
-// place makes the network of a live cell.
+// newLiveNetwork creates the network of a live cell and applies the CPU quota.
 func newLiveNetwork(cell *Cell) (n lan.Network, err error) {
 	s := &cell.Settings
 	if cell.Loopback {
@@ -91,15 +93,14 @@ func newLiveNetwork(cell *Cell) (n lan.Network, err error) {
 	return limited, nil
 }
 
-// boot boots the servers of a cell for the first time.
+// boot starts the servers of a cell for the first time.
 func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, start starter) error {
 	w.ctx, w.cell, w.protocol, w.wantSettings, w.start = ctx, cell, system.Protocol, system.wantSettings, start
 	return w.reboot()
 }
 
-// reboot makes a network and has start make the servers on it, in the place of those that
-// there were. The first time it measures what the machine is like. Whatever fails, nothing
-// is left.
+// reboot stops any running servers, creates a network and starts new servers on it. The first call also
+// measures the machine. After an error no server or network remains.
 func (w *liveWorker) reboot() (err error) {
 	if err := w.stop(); err != nil {
 		return err
@@ -111,11 +112,13 @@ func (w *liveWorker) reboot() (err error) {
 	}()
 	s := &w.cell.Settings
 	w.handler = trialHandler{cell: w.cell, failover: failoverMeter{protocol: w.protocol, voters: s.Cluster.Voters, observers: s.Cluster.Observers, isElectionMessage: func(uint8) bool { return false }}}
-	if w.network, err = newLiveNetwork(w.cell); err != nil {
+	w.network, err = newLiveNetwork(w.cell)
+	if err != nil {
 		return err
 	}
 	var dir string
-	if w.servers, dir, err = w.start(); err != nil {
+	w.servers, dir, err = w.start()
+	if err != nil {
 		return err
 	}
 	if w.firstTrial == nil {
@@ -130,8 +133,8 @@ func (w *liveWorker) reboot() (err error) {
 	return w.warmUp()
 }
 
-// enter makes the servers ready for a trial: they are those of its boot, and the cell has run
-// on them before, in a trial that does not count, because it finds the code cold.
+// prepareServers reboots the servers if the trial belongs to another boot. On servers that are new to the
+// cell, it first runs one trial that does not count, because their code is still cold.
 func (w *liveWorker) prepareServers(trial int) error {
 	first, known := w.firstTrial[w.cell]
 	if known && w.cell.boot(trial) != w.cell.boot(first) {
@@ -145,18 +148,19 @@ func (w *liveWorker) prepareServers(trial int) error {
 			return err
 		}
 	}
-	if !known || len(w.cell.Settings.Cluster.Absent) > 0 { // then each trial has new servers
+	if !known || len(w.cell.Settings.Cluster.Absent) > 0 { // with absent servers each trial has its own boot
 		w.firstTrial[w.cell] = trial
 	}
 	return nil
 }
 
-// noNetwork says why there is no network for live cells.
+// networkMissing returns why this machine cannot provide a network for live cells, or "" if it can.
 func networkMissing(loopback bool) string {
 	var err error
 	if loopback {
 		var n lan.Network
-		if n, err = lan.Loopback(1); err == nil {
+		n, err = lan.Loopback(1)
+		if err == nil {
 			err = n.Close()
 		}
 	} else {
@@ -168,8 +172,7 @@ func networkMissing(loopback bool) string {
 	return ""
 }
 
-// ready waits for new servers, and gives their clocks the pace that the settings say,
-// which they keep.
+// ready waits for new servers and sets the configured skew and drift of their clocks.
 func (w *liveWorker) ready() error {
 	if err := w.servers.Ready(w.ctx, readyTimeout); err != nil {
 		return err
@@ -177,20 +180,21 @@ func (w *liveWorker) ready() error {
 	return w.inject(w.cell.Settings.clockFaults())
 }
 
-// renew puts new servers in the place of those that a trial has run on.
+// replaceServers stops the servers and starts new ones on the same network.
 func (w *liveWorker) replaceServers() (err error) {
 	if err := w.servers.Close(); err != nil {
 		return err
 	}
-	if w.servers, _, err = w.start(); err != nil {
+	w.servers, _, err = w.start()
+	if err != nil {
 		return err
 	}
 	w.handler.resetSequences()
 	return w.ready()
 }
 
-// warm lets the clients work while nothing goes wrong, as long as the scenario wants.
-// Half of what they do is reads, so that code for either is compiled.
+// warmUp runs the clients without faults for the warm-up time of the workload. Half of the operations are
+// reads, so that a JVM compiles the code for both reads and writes.
 func (w *liveWorker) warmUp() error {
 	cell := w.cell
 	d := cell.Settings.Workload.Warmup + cell.Settings.Zab.JVMWarmup
@@ -206,13 +210,13 @@ func (w *liveWorker) warmUp() error {
 	return err
 }
 
-// inject gives effect to faults between two trials.
+// inject applies faults between two trials.
 func (w *liveWorker) inject(faults []fault.Fault) error {
 	in := faultInjector{faults: faults, sys: w.servers}
 	return errors.Join(w.servers.Run(&in, w.servers.Now()), in.err)
 }
 
-// rest ends the servers until the next boot.
+// stop collects the servers' notes and stops the servers until the next boot.
 func (w *liveWorker) stop() error {
 	w.collectNotes()
 	return w.close()
@@ -236,7 +240,8 @@ func (w *liveWorker) trial(trial int, probed bool) (row results.Trial, checksum 
 	}
 	for try := 1; ; try++ {
 		pressure := 0.0
-		if row, pressure, err = w.runOnce(trial, probed); err != nil || pressure <= maxPressure || w.cell.Settings.toleratesPressure() || w.ctx.Err() != nil {
+		row, pressure, err = w.runOnce(trial, probed)
+		if err != nil || pressure <= maxPressure || w.cell.Settings.toleratesPressure() || w.ctx.Err() != nil {
 			break
 		}
 		if try == maxTries {
@@ -253,8 +258,8 @@ func (w *liveWorker) clientRows(row *results.Trial) TrialResult {
 	return w.handler.clientRows(row)
 }
 
-// once runs a trial and mends what it broke. The pressure is that on the cores
-// while the trial lasted, 0 where the kernel does not tell.
+// runOnce runs a trial and repairs its remaining faults. It also returns the CPU pressure during the trial,
+// or 0 if the kernel does not report it.
 func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressure float64, err error) {
 	if w.used && len(w.cell.Settings.Cluster.Absent) > 0 {
 		if err := w.replaceServers(); err != nil {
@@ -294,7 +299,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressur
 	return row, pressure, nil
 }
 
-// A mender is the Handler that undoes what a trial left broken.
+// A faultInjector is a bench.Handler that only injects a list of faults.
 type faultInjector struct {
 	faults []fault.Fault
 	sys    bench.System

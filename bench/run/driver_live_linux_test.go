@@ -55,7 +55,8 @@ func raise(t *testing.T, cell *Cell) liveCluster {
 		t.Skip(why)
 	}
 	w := &liveWorker{cell: cell}
-	if w.network, err = newLiveNetwork(cell); err != nil {
+	w.network, err = newLiveNetwork(cell)
+	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {

@@ -21,28 +21,28 @@ import (
 	"raftzab/zab"
 )
 
-// A Process is one life of a node that is a process of its own, as the controller
-// hands it over: `raftzab node` with this as JSON.
+// A Process describes one incarnation of a node that runs as its own process. The controller passes it to
+// `raftzab node` as JSON.
 type Process struct {
 	System   string
 	Scenario Settings
 	host.Settings
-	Durable []NodeID `json:",omitempty"` // of mixed; see zookeepermember.Config
+	Durable []NodeID `json:",omitempty"` // for the system mixed; see zookeepermember.Config
 }
 
-// Ports of a node, the same on every machine.
+// All nodes use the same ports, because each node has its own address.
 const (
 	clientPort = 2181
 	peerPort   = 2888
 )
 
-// Files that the controller leaves open for a node.
+// The controller passes these file descriptors to a node.
 const (
 	commandsFD = 3
 	eventsFD   = 4
 )
 
-// bootNodes boots a cell whose nodes are processes of this program.
+// bootNodes boots a cell whose servers run this program or the program of a product.
 func bootNodes(ctx context.Context, system *System, cell *Cell) (worker, error) {
 	w := &processWorker{system: system}
 	err := w.boot(ctx, cell, system, func() (liveCluster, string, error) {
@@ -63,7 +63,7 @@ func bootNodes(ctx context.Context, system *System, cell *Cell) (worker, error) 
 	return w, err
 }
 
-// nodesOf are processes, of this program or of a product.
+// A processWorker is a liveWorker whose servers run this program or the program of a product.
 type processWorker struct {
 	liveWorker
 	system *System
@@ -76,7 +76,7 @@ func (w *processWorker) versions() []Version {
 	return w.system.product.versions()
 }
 
-// nodes describes the ensemble of a cell.
+// liveConfig returns the configuration of a cell's live cluster.
 func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) {
 	cfg := live.Default()
 	program, err := os.Executable()
@@ -105,18 +105,18 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 		p.Clients = netip.AddrPortFrom(cfg.Network.Address(id), clientPort)
 		text, err := json.Marshal(&p)
 		if err != nil {
-			panic(fmt.Sprintf("run: a node's settings: %v", err)) // they were read from text
+			panic(fmt.Sprintf("run: a node's settings: %v", err)) // settings parsed from text always marshal
 		}
 		return exec.Command(program, append(slices.Clip(args), string(text))...)
 	}
 	return cfg, nil
 }
 
-// newProcess is what all servers of a cell have in common.
+// newProcess returns the part of a Process that is the same for all servers of a cell.
 func newProcess(system string, cell *Cell, network lan.Network) Process {
 	p := Process{System: system, Scenario: cell.Settings}
 	s := &p.Scenario
-	s.Faults, s.Nodes, s.Links, s.Columns, s.Workload, s.Network, s.Clients = nil, nil, nil, nil, Workload{}, Network{}, Clients{} // not the node's concern
+	s.Faults, s.Nodes, s.Links, s.Columns, s.Workload, s.Network, s.Clients = nil, nil, nil, nil, Workload{}, Network{}, Clients{} // nodes do not need these
 	s.Writers, s.Readers = Side{}, Side{}
 	p.Peers = map[NodeID]netip.AddrPort{}
 	for id := NodeID(1); int(id) <= s.members(); id++ {
@@ -125,12 +125,11 @@ func newProcess(system string, cell *Cell, network lan.Network) Process {
 	return p
 }
 
-// electionKinds tell the messages of elections from load, for systems whose nodes
-// tell what they send.
+// electionKinds has a function that recognizes election messages for each system whose nodes report their
+// messages.
 var electionKinds = map[string]func(kind uint8) bool{"raft": raft.ElectionKind, "zab": zab.ElectionKind, "hashicorp": nil}
 
-// Serve is the life of a node in a process that the controller has started, as
-// text describes it.
+// Serve runs a node in a process that the controller has started. text is a [Process] as JSON.
 func Serve(text string) error {
 	var p Process
 	if err := json.Unmarshal([]byte(text), &p); err != nil {
@@ -146,7 +145,7 @@ func Serve(text string) error {
 	return system.serve(&p)
 }
 
-// members are the servers with and without a vote.
+// members returns the IDs of the voters and of the observers.
 func (p *Process) members() (voters, observers []NodeID) {
 	for id := NodeID(1); int(id) <= p.Scenario.members(); id++ {
 		if int(id) <= p.Scenario.Cluster.Voters {

@@ -10,17 +10,16 @@ import (
 	"path/filepath"
 )
 
-// Servers of other projects whose programs are built by make servers, each from a module of its
-// own. They behave as the nodes of this project do, so all else is the same.
-
-// A product is such a program.
+// A product is a program that wraps the server of another project. `make servers` builds each product from
+// its own module. A product has the same interface as this project's nodes, so the same driver runs it.
 type product struct {
-	program string // its file
-	module  string // whose version it has
-	name    string // by people
+	program string // file name of the executable
+	module  string // Go module that determines the version
+	name    string // name in reports
 }
 
-// path returns where the program is: beside this one, in RAFTZAB_SERVERS or in PATH.
+// path returns the path of the program. It searches RAFTZAB_SERVERS, the folder of this program and PATH, in
+// that order.
 func (p *product) path() (string, error) {
 	own, err := os.Executable()
 	if err != nil {
@@ -37,7 +36,7 @@ func (p *product) path() (string, error) {
 	return "", fmt.Errorf("%s is not here; make servers builds it in bin, beside raftzab", p.program)
 }
 
-// missing says why there is no such server on this machine.
+// missing returns why the program cannot be found, or "" if it is installed.
 func (p *product) missing() string {
 	if _, err := p.path(); err != nil {
 		return err.Error()
@@ -45,7 +44,7 @@ func (p *product) missing() string {
 	return ""
 }
 
-// versions are those of the product.
+// versions returns the version of the product, or nil if it is unknown.
 func (p *product) versions() []Version {
 	path, err := p.path()
 	if err != nil {

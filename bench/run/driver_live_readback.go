@@ -14,19 +14,20 @@ import (
 	"raftzab/internal/effective"
 )
 
-// Products are asked for their voters and timeouts before and after each trial. If one reports another
-// cluster than the scenario describes, the trial fails and the cell ends. It is not repeated: that would
-// keep only those trials in which the product has left its membership alone.
+// The worker asks a product for its voters and timeouts before and after each trial. If they differ from the
+// scenario, the trial fails and the cell ends. The trial is not repeated, because that would select the
+// trials in which the product kept its membership.
 
-// A describer is servers that report their configuration.
+// A describer is a cluster whose servers report their configuration.
 type describer interface {
 	Describe(ctx context.Context) (map[NodeID]effective.Config, error)
 }
 
-// errOtherCluster is the error of a trial on another cluster than the scenario describes.
+// errOtherCluster means that the servers' configuration differs from the scenario.
 var errOtherCluster = errors.New("this is not the cluster of the scenario, so the trial does not count")
 
-// readBack compares what the running servers report with the scenario. It returns whether any has answered.
+// readBack compares the configuration of the running servers with the scenario. It reports whether any server
+// answered.
 func (w *liveWorker) readBack(when string) (answered bool, err error) {
 	if w.wantSettings == nil {
 		return true, nil
@@ -43,7 +44,7 @@ func (w *liveWorker) readBack(when string) (answered bool, err error) {
 	return len(all) > 0, err
 }
 
-// verified waits until the servers are ready for a trial and have reported the cluster of the scenario.
+// waitVerified waits until the servers are ready and have reported the configuration of the scenario.
 func (w *liveWorker) waitVerified() error {
 	for deadline := time.Now().Add(readyTimeout); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 		if err := w.servers.Ready(w.ctx, readyTimeout); err != nil {

@@ -104,7 +104,8 @@ func TestATrialFailsIfConsulRemovesAVoter(t *testing.T) {
 		t.Fatalf("Consul answers %s (%v)", answer, err)
 	}
 	_, _, err = w.runOnce(1, false)
-	if t.Log(err); !errors.Is(err, errOtherCluster) {
+	t.Log(err)
+	if !errors.Is(err, errOtherCluster) {
 		t.Errorf("with cleanup the trial ends with %v", err)
 	}
 }

@@ -14,14 +14,14 @@ import (
 	"raftzab/results"
 )
 
-// A tally is what the machine did to the trials of a cell.
+// liveStats records how the machine disturbed the trials of one cell.
 type liveStats struct {
-	repeated, accepted int // trials that were repeated, and that had to be taken as they were
+	repeated, accepted int // disturbed tries that were repeated, or accepted after maxTries
 	late               lan.Lateness
-	reported           effective.Config // by the servers of a product
+	reported           effective.Config // configuration that a product's servers last reported
 }
 
-// tally is that of the present cell.
+// stats returns the statistics of the current cell.
 func (w *liveWorker) stats() *liveStats {
 	t := w.statsByCell[w.cell]
 	if t == nil {
@@ -34,7 +34,8 @@ func (w *liveWorker) stats() *liveStats {
 	return t
 }
 
-// measure finds out what the machine is like.
+// measureMachine measures the fsync latency in dir and, on loopback, the network delay. It adds both to the
+// notes.
 func (w *liveWorker) measureMachine(dir string) error {
 	fsync, err := FsyncLatency(dir)
 	if err != nil {
@@ -54,20 +55,21 @@ func (w *liveWorker) measureMachine(dir string) error {
 	return nil
 }
 
-// listen takes in what the servers say of themselves, before they are gone.
+// collectNotes adds the servers' notes to w.notes. It must run before the servers stop.
 func (w *liveWorker) collectNotes() {
 	if w.serverNotes == nil {
 		return
 	}
 	for _, line := range w.serverNotes() {
-		if line = fmt.Sprintf("%s: %s", w.cell, line); !slices.Contains(w.notes, line) {
+		line = fmt.Sprintf("%s: %s", w.cell, line)
+		if !slices.Contains(w.notes, line) {
 			w.notes = append(w.notes, line)
 		}
 	}
 	w.serverNotes = nil
 }
 
-// observed says what the cell found its machine and its network to be like.
+// takeNotes returns the notes on the machine and the network for the current cell. It clears w.notes.
 func (w *liveWorker) takeNotes() []string {
 	w.collectNotes()
 	t, notes := w.stats(), w.notes
@@ -87,7 +89,7 @@ func (w *liveWorker) takeNotes() []string {
 	return notes
 }
 
-// shortest is the least mean delay of a link between two servers.
+// shortestDelay returns the smallest mean delay of any link between two servers.
 func shortestDelay(n network.Config) Time {
 	least := Time(math.MaxInt64)
 	for from := NodeID(1); int(from) <= n.Nodes; from++ {
@@ -112,10 +114,10 @@ func (w *liveWorker) takeViolations() []*Violation {
 	return violations
 }
 
-// versions of programs that are not ours: there is none among the servers.
+// versions returns nil, because a plain liveWorker runs no external program.
 func (w *liveWorker) versions() []Version { return nil }
 
-// disturbed says what the machine did to the cell.
+// disturbances returns the repeated trials and the packet lateness of the current cell.
 func (w *liveWorker) disturbances() *results.LiveRun {
 	t := w.stats()
 	d := &results.LiveRun{Spoilt: t.repeated, Kept: t.accepted}

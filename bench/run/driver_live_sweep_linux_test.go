@@ -45,12 +45,14 @@ func (g *siege) sweep(byLeaders bool) {
 	for k, x := range g.keys {
 		for i := range seen {
 			if why := x.judge(&seen[i][k]); why != "" {
-				if wrong++; wrong <= 10 {
+				wrong++
+				if wrong <= 10 {
 					g.t.Errorf("key %d at node %d: %s; it has value %d, version %d", k, i+1, why, seen[i][k].Value, seen[i][k].Version)
 				}
 			}
 			if a, b := &seen[0][k], &seen[i][k]; a.Value != b.Value || a.Version != b.Version {
-				if wrong++; wrong <= 10 {
+				wrong++
+				if wrong <= 10 {
 					g.t.Errorf("key %d: node 1 has value %d, version %d; node %d has value %d, version %d", k, a.Value, a.Version, i+1, b.Value, b.Version)
 				}
 			}

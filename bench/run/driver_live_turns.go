@@ -12,12 +12,15 @@ import (
 	"time"
 )
 
-// Turns measures live cells of one scenario in turns, so that whatever else the machine does
-// strikes all alike. Cells whose Turns is set run the first trial of each, then the second of
-// each, and so on. All servers are up meanwhile, and boot again at the same time. Cells that
-// differ in nothing but what their clients ask for have the same servers. Other cells have the
-// machine to themselves from boot to boot: the trials of each on its first boot, then on its
-// second, and so on. Options and summaries are by cell.
+// Turns measures the live cells of one scenario in turns, so that other load on the machine affects all cells
+// alike. options and sums have one element per cell.
+//
+// If Cell.Turns is set, the cells run their first trials, then their second trials, and so on. The servers of
+// all cells stay up and reboot at the same point. Cells that differ only in their clients' requests share
+// servers.
+//
+// Otherwise only one cell's servers run at a time. Each cell runs the trials of its first boot, then each
+// cell runs those of its second boot, and so on.
 func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summary, err error) {
 	all := make([]*turnRunner, len(cells))
 	sums = make([]*Summary, len(cells))
@@ -63,14 +66,14 @@ func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summa
 	return sums, err
 }
 
-// An entry is a trial whose turn comes.
+// A turn is one trial of one cell in the order of execution.
 type turn struct {
 	runner         *turnRunner
-	trial          int // among this process's
-	boot, position int // on which start of the servers, and its place among the cell's trials there
+	trial          int // index among this process's trials
+	boot, position int // index of the boot, and of the trial within that boot
 }
 
-// order puts the trials of all cells into the order of their turns, boot by boot.
+// turnOrder returns the trials of all cells in the order in which they run.
 func turnOrder(all []*turnRunner) (entries []turn) {
 	for _, t := range all {
 		boot, place := 0, 0
@@ -91,26 +94,26 @@ func turnOrder(all []*turnRunner) (entries []turn) {
 	return entries
 }
 
-// A turner runs the trials of a cell when it is its turn.
+// A turnRunner runs the trials of one cell for Turns.
 type turnRunner struct {
 	*runner
-	worker     sharedWorker // nil: not booted
-	ownsWorker bool         // it has booted them
-	failed     bool         // they have failed
+	worker     sharedWorker // nil before the first boot
+	ownsWorker bool         // this runner booted the worker and must close it
+	failed     bool         // the servers have failed
 }
 
-// common are servers that serve the clients of several cells.
+// A sharedWorker is a worker whose servers can serve several cells.
 type sharedWorker interface {
 	worker
 	machineReporter
 	switchCell(cell *Cell)
-	stop() error // no server runs until the next boot
+	stop() error // stops the servers until the next boot
 }
 
-// goes reports whether there may be another trial.
+// canRun reports whether the cell can run another trial.
 func (t *turnRunner) canRun() bool { return t.worker != nil && !t.failed && t.ctx.Err() == nil }
 
-// do does something for a cell. Servers that fail end all of theirs.
+// do switches the worker to t's cell and calls what. An error ends all cells that share the worker.
 func (t *turnRunner) do(all []*turnRunner, what func() error) error {
 	start := time.Now()
 	t.worker.switchCell(t.cell)
@@ -124,7 +127,7 @@ func (t *turnRunner) do(all []*turnRunner, what func() error) error {
 	return err
 }
 
-// boot boots the servers for the first time.
+// bootAll starts the servers of all cells that have trials to run. Cells share servers where possible.
 func bootAll(all []*turnRunner) (failed error) {
 	var before []*turnRunner
 	for _, t := range all {
@@ -152,14 +155,15 @@ func (t *turnRunner) boot() error {
 	}
 	start := time.Now()
 	w, err := system.worker(t.ctx, t.cell)
-	if t.sum.Wall += time.Since(start); err != nil {
+	t.sum.Wall += time.Since(start)
+	if err != nil {
 		return fmt.Errorf("%s: %w", t.cell, err)
 	}
 	t.worker, t.ownsWorker = w.(sharedWorker), true
 	return nil
 }
 
-// host is the first of the others with servers as this one wants them; nil: none.
+// findHost returns the first runner in others whose servers t can share, or nil.
 func (t *turnRunner) findHost(others []*turnRunner) *turnRunner {
 	for _, o := range others {
 		if o.cell.System == t.cell.System && o.cell.Loopback == t.cell.Loopback && reflect.DeepEqual(o.cell.Settings.serverSettings(), t.cell.Settings.serverSettings()) {
@@ -169,8 +173,8 @@ func (t *turnRunner) findHost(others []*turnRunner) *turnRunner {
 	return nil
 }
 
-// served are the settings without what is the clients' own concern. How many clients
-// and keys there are concerns the numbers of requests, and what ZooKeeper must have.
+// serverSettings returns the settings without those that affect only clients. The numbers of clients and keys
+// remain, because they determine the request IDs and the znodes of ZooKeeper.
 func (s *Settings) serverSettings() Settings {
 	x := *s
 	x.Workload = Workload{Clients: s.Workload.Clients, Keys: s.Workload.Keys, Warmup: s.Workload.Warmup}

@@ -153,7 +153,8 @@ func TestTurnsThatAreInterruptedKeepWhatHadEndedAndLeaveNobody(t *testing.T) {
 	options := make([]Options, len(cells))
 	for i := range options {
 		options[i].Ended = func(int, *TrialResult) {
-			if rows++; rows == 5 {
+			rows++
+			if rows == 5 {
 				cancel()
 			}
 		}

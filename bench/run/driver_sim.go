@@ -13,15 +13,16 @@ import (
 	"raftzab/results"
 )
 
-// A factory makes a node's replica at each start.
+// A factory creates a node's replica each time the node starts.
 type factory[M protocols.Message] = func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]
 
-// A maker returns the factory for some settings.
+// A factoryMaker returns the factory for the given settings and members.
 type factoryMaker[M protocols.Message] func(s *Settings, voters, observers []NodeID) factory[M]
 
-// simulated returns a factory of workers for replicas in virtual time. spoken says
-// of which term a message is that only a leader sends; nil: no such timers are measured.
-// summary is that of sim.Config.
+// simOpener returns the System.open function for a protocol whose replicas run in the simulator.
+//
+// leaderTerm returns the term of a message and whether only a leader sends it. If leaderTerm is nil, election
+// timers are not measured. kindName and summary are passed to sim.Config.
 func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M], isElectionMessage func(kind uint8) bool, kindName func(kind uint8) string, leaderTerm func(M) (term uint64, leads bool),
 	summary func(*M) (uint8, int, protocols.Chunk)) func(context.Context, *Cell, func(*trace.Event)) (worker, error) {
 	return func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error) {
@@ -34,7 +35,8 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		w.checks.Strict = check.ModesOf(s.strictReadModes()...)
 		w.handler = trialHandler{cell: cell, checks: w.checks, failover: failoverMeter{protocol: protocol, voters: s.Cluster.Voters, observers: s.Cluster.Observers, isElectionMessage: isElectionMessage}, timers: timerMeter{supported: leaderTerm != nil}}
 		newReplica := w.replicas.recycle(newFactory(s, members[:s.Cluster.Voters], members[s.Cluster.Voters:]), len(members))
-		if w.handler.timers.reset(s); w.handler.timers.enabled {
+		w.handler.timers.reset(s)
+		if w.handler.timers.enabled {
 			newReplica = w.withTimerObserver(newReplica, leaderTerm)
 		}
 		if s.Staged() {
@@ -48,13 +50,13 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 	}
 }
 
-// virtual describes the simulated world of a cell.
+// simConfig returns the configuration of a cell's simulated cluster, without the replicas.
 func simConfig[M protocols.Message](s *Settings, system string) sim.Config[M] {
 	return sim.Config[M]{Registers: s.registers(), Network: networkConfig(s), Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
 		Message: s.CPU.Message.Time(), Images: s.Cluster.SnapshotEntries, Reads: readModesOf(system, Sim)}
 }
 
-// invariants are the checks of each protocol.
+// invariants maps each protocol to its checks.
 var invariants = map[string]check.Protocol{"raft": check.Raft, "zab": check.Zab}
 
 type simWorker[M protocols.Message] struct {
@@ -65,7 +67,7 @@ type simWorker[M protocols.Message] struct {
 	replicas recycler[M]
 }
 
-// staged puts replicas on a stage.
+// withFigure16 wraps each new replica in a figure16Replica.
 func (w *simWorker[M]) withFigure16(newReplica factory[M], s *Settings, isElectionMessage func(uint8) bool) factory[M] {
 	setup := &figure16Setup{lagging: s.Cluster.Behind, failover: &w.handler.failover, clock: func() Time { return w.cluster.Now() }}
 	w.handler.figure16 = setup
@@ -74,7 +76,7 @@ func (w *simWorker[M]) withFigure16(newReplica factory[M], s *Settings, isElecti
 	}
 }
 
-// audible lets the timers know what replicas hear.
+// withTimerObserver wraps each new replica in a timerObserver.
 func (w *simWorker[M]) withTimerObserver(newReplica factory[M], leaderTerm func(M) (uint64, bool)) factory[M] {
 	return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {
 		return &timerObserver[M]{Replica: newReplica(id, r, rng), leaderTerm: leaderTerm, onLeaderMessage: func() { w.handler.timers.start(w.cluster.Now(), id) }}
@@ -108,7 +110,7 @@ func (w *simWorker[M]) trial(trial int, probed bool) (row results.Trial, checksu
 	return row, w.checksum(), violation, err
 }
 
-// begin makes ready for a trial.
+// begin resets the cluster and the handler for a trial.
 func (w *simWorker[M]) begin(trial int, probed bool) error {
 	h := &w.handler
 	w.cluster.Reset(h.cell.Seed, trial)
@@ -123,13 +125,13 @@ func (w *simWorker[M]) begin(trial int, probed bool) error {
 	return nil
 }
 
-// sum is a checksum over the events of the trial.
+// checksum returns a checksum of the trial's events so far.
 func (w *simWorker[M]) checksum() uint64 {
 	events, sum := w.cluster.Events()
 	return sum ^ events*0x9e3779b97f4a7c15
 }
 
-// goOn runs the world of a trial that is over. What it does now counts for nothing.
+// runFurther continues the simulation for d after a trial has ended. This does not change the trial's result.
 func (w *simWorker[M]) runFurther(d Time) (protocol string, marks []trace.Mark) {
 	m := &w.handler.failover
 	protocol, marks = m.protocol, m.marks()
@@ -139,8 +141,8 @@ func (w *simWorker[M]) runFurther(d Time) (protocol string, marks []trace.Mark) 
 	return protocol, marks
 }
 
-// guarded runs f and says what broke: an assertion inside a replica. An error is
-// the world's.
+// catchPanic calls f and returns its error. If f panics, as a failed assertion in a replica does, what holds
+// the message and the stack.
 func catchPanic(f func() error) (what string, err error) {
 	defer func() {
 		if p := recover(); p != nil {

@@ -6,19 +6,19 @@ import (
 	"raftzab/protocols"
 )
 
-// A recycler lets the replicas of a trial use the memory of those of the last trial. A
-// restart within a trial gets new memory: messages under way may refer to the old log.
+// A recycler lets the replicas of a trial reuse the memory of the previous trial. A replica that restarts
+// within a trial gets new memory, because messages in flight may refer to its old log.
 type recycler[M protocols.Message] struct {
-	used, free []resettable[M] // by NodeID; nil: none
+	used, free []resettable[M] // indexed by NodeID; elements may be nil
 }
 
-// A resettable replica can begin again, as if it were new.
+// A resettable is a replica that can return to the state of a new replica.
 type resettable[M protocols.Message] interface {
 	protocols.Replica[M]
 	Reset(protocols.Recovered, *rand.Rand)
 }
 
-// recycle returns a factory for some servers that calls fresh only if no replica is free.
+// recycle returns a factory that reuses a free replica if there is one, and otherwise calls fresh.
 func (c *recycler[M]) recycle(fresh factory[M], servers int) factory[M] {
 	c.used, c.free = make([]resettable[M], servers+1), make([]resettable[M], servers+1)
 	return func(id NodeID, disk protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {
@@ -33,5 +33,5 @@ func (c *recycler[M]) recycle(fresh factory[M], servers int) factory[M] {
 	}
 }
 
-// release frees the replicas of a trial that is over.
+// release marks the replicas of a finished trial as free.
 func (c *recycler[M]) release() { copy(c.free, c.used) }

@@ -8,7 +8,7 @@ import (
 	"raftzab/results"
 )
 
-// Replay runs one trial of a simulated cell and tells every event.
+// Replay runs one trial of a simulated cell and passes every event to emit.
 func Replay(cell *Cell, trial int, probed bool, emit func(*trace.Event)) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	w, err := openRecorder(cell, emit)
 	if err != nil {
@@ -18,13 +18,12 @@ func Replay(cell *Cell, trial int, probed bool, emit func(*trace.Event)) (row re
 	return w.trial(trial, probed)
 }
 
-// afterwards is how long a recorded trial is watched when all is measured: a new
-// leader is active before others have heard of it, and another system may take longer.
+// recordTail is how long Record continues after the trial has ended. A new leader is active before the other
+// servers know of it, and a system in a comparison may take longer.
 const recordTail = Time(1_000_000_000)
 
-// Record runs one trial of a simulated cell and returns its trace, with the marks
-// of the election that was measured. The trace goes on for a second behind the end
-// of the trial.
+// Record runs one trial of a simulated cell and returns its trace. The trace marks the phases of the measured
+// election. It continues for one second after the end of the trial.
 func Record(cell *Cell, trial int, probed bool) (*trace.Trace, *Violation, error) {
 	s := &cell.Settings
 	t := &trace.Trace{Header: trace.Header{Name: fmt.Sprintf("%s, trial %d", cell, trial), System: cell.System, Seed: cell.Seed, Trial: trial, Probed: probed,
@@ -42,15 +41,15 @@ func Record(cell *Cell, trial int, probed bool) (*trace.Trace, *Violation, error
 	return t, violation, nil
 }
 
-// A recorder is a worker whose trials can be told.
+// A recorder is a worker whose trials can be traced.
 type recorder interface {
 	worker
-	// goOn lets the world of the trial go on for a while, and returns the protocol
-	// and the marks of the election.
+	// runFurther continues the simulation for d after the trial. It returns the protocol and the marks of the
+	// election.
 	runFurther(d Time) (protocol string, marks []trace.Mark)
 }
 
-// reopen opens a worker that tells every event of the trial that it runs.
+// openRecorder opens a worker that passes every event of its trials to emit.
 func openRecorder(cell *Cell, emit func(*trace.Event)) (recorder, error) {
 	system, err := Lookup(cell.System)
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 	"raftzab/protocols"
 )
 
-// A Walk is a simulated trial that runs in steps. Each call of Run continues it up to a given time.
-// Its events are those of Replay, but it does not end when everything is measured.
+// A Stepper runs a simulated trial in steps. Each call of Run continues the trial up to a given time. The
+// events are the same as in [Replay], but the trial does not end when everything is measured.
 type Stepper struct{ steppable }
 
 type steppable interface {
@@ -19,8 +19,10 @@ type steppable interface {
 	setLogListener(func(node NodeID, after protocols.EntryID, entries []protocols.Entry))
 }
 
-// NewWalk begins a trial. tell gets its events. logged is told when a server has started or has
-// written into its log: the entries behind after are gone, and there are these instead.
+// NewStepper begins a trial and passes its events to emit.
+//
+// It calls onLog when a server starts or writes to its log. The given entries then replace all entries that
+// follow the entry after.
 func NewStepper(cell *Cell, trial int, probed bool, emit func(*trace.Event), onLog func(node NodeID, after protocols.EntryID, entries []protocols.Entry)) (*Stepper, error) {
 	w, err := openRecorder(cell, emit)
 	if err != nil {
@@ -34,13 +36,14 @@ func NewStepper(cell *Cell, trial int, probed bool, emit func(*trace.Event), onL
 	return &Stepper{x}, x.begin(trial, probed)
 }
 
-// Run lets the trial go on until an instant. It returns which invariant was violated, if one was.
+// Run continues the trial up to the given time. It returns a description of the violated invariant, if there
+// is one.
 func (s *Stepper) Run(until Time) (violation string, err error) { return s.runUntil(until) }
 
-// Checksum is that of Replay, of all events so far.
+// Checksum returns the checksum of all events so far, computed as in [Replay].
 func (s *Stepper) Checksum() uint64 { return s.checksum() }
 
-// Alarm returns when a server wants to be woken next; 0: never.
+// Alarm returns the time of a server's next timer, or 0 if it has none.
 func (s *Stepper) Alarm(node NodeID) Time { return s.nextWake(node) }
 
 func (w *simWorker[M]) runUntil(until Time) (string, error) {

@@ -6,14 +6,16 @@ import (
 	"time"
 )
 
-// Jobs is how many simulated trials run at a time unless told otherwise.
+// Jobs returns the default number of simulated trials that run in parallel.
 func Jobs() int { return runtime.GOMAXPROCS(0) }
 
-// Estimate says about how long a cell takes on this machine: it runs a few
-// trials of a simulated one, and reckons a live one from its settings.
+// Estimate returns roughly how long a cell takes on this machine. For a simulated cell it times a few trials.
+//
+// For a live cell it computes the time from the settings. Each trial needs the warm-up, the observed time, an
+// election and the repair of its faults. Each boot adds its own time and one trial that does not count.
 func Estimate(cell *Cell) time.Duration {
 	s := &cell.Settings
-	if cell.Mode == Live { // boots, then warm-up, what is observed, election and the victim's return for each trial and for the one of each boot that does not count
+	if cell.Mode == Live {
 		boots, uncounted := max(1, cell.Boots), max(1, cell.Boots)
 		if len(s.Cluster.Absent) > 0 {
 			boots, uncounted = 1+cell.Trials, 1
@@ -23,31 +25,32 @@ func Estimate(cell *Cell) time.Duration {
 			each += liveTrial
 		}
 		all := time.Duration(cell.Trials+uncounted) * each
-		if !cell.Turns { // cells that take turns have servers in common
+		if !cell.Turns { // cells that take turns share their servers
 			all += time.Duration(boots)*Boot + time.Duration(uncounted)*time.Duration(s.Workload.Warmup+s.Zab.JVMWarmup)
 		}
 		return all
 	}
 	few, scale := *cell, 1.0
-	if w := &s.Workload; w.Clients > 0 { // a part of the time is enough, up to 20,000 operations
+	if w := &s.Workload; w.Clients > 0 { // time at most 20,000 operations, and extrapolate
 		short := min(s.Observe, Duration(20_000/max(w.Rate, 1000)*float64(time.Second)))
 		few.Settings.Observe, scale = short, float64(s.Warmup+s.Observe)/float64(s.Warmup+short)
 	}
 	var each time.Duration
-	for _, n := range []int{2, 20} { // the first trials of slow cells are enough
+	for _, n := range []int{2, 20} { // two trials are enough if the cell is slow
 		few.Trials = min(cell.Trials, n)
 		start := time.Now()
 		if _, err := Run(context.Background(), &few, Options{Jobs: 1}); err != nil {
 			return 0
 		}
-		if each = time.Since(start) / time.Duration(few.Trials); each > 20*time.Millisecond {
+		each = time.Since(start) / time.Duration(few.Trials)
+		if each > 20*time.Millisecond {
 			break
 		}
 	}
 	return time.Duration(float64(each) * scale * float64(cell.Trials) / float64(Jobs()))
 }
 
-// As seen with ZooKeeper on two cores.
+// These durations were measured with ZooKeeper on two cores.
 const (
 	Boot      = 4 * time.Second
 	liveTrial = 2500 * time.Millisecond

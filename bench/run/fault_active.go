@@ -6,16 +6,16 @@ import (
 	"raftzab/bench/fault"
 )
 
-// A wreck is what the faults of a trial have left broken.
+// activeFaults records the faults of a trial that may still need repair.
 type activeFaults struct {
-	down   []NodeID // crashed, or without power, and not restarted
+	down   []NodeID // servers that crashed or lost power and have not restarted
 	paused []NodeID
 	cut    bool
-	links  []fault.Fault // changed
-	nodes  []fault.Fault // disks and clocks, likewise
+	links  []fault.Fault // faults that restore the changed links
+	nodes  []fault.Fault // faults that restore the changed disks and clocks
 }
 
-// take takes in that f has struck.
+// record notes that f was injected.
 func (a *activeFaults) record(f fault.Fault) {
 	switch f.Kind {
 	case fault.Crash, fault.PowerOff:
@@ -31,7 +31,7 @@ func (a *activeFaults) record(f fault.Fault) {
 	case fault.Link:
 		a.links = appendOnce(a.links, fault.Fault{Kind: f.Kind, From: f.From, To: f.To, Back: true})
 	case fault.Disk:
-		if f.Fail { // whether the next fsync has come, nobody knows: a restart of who runs does nothing
+		if f.Fail { // the server may not have crashed yet; restarting a running server is harmless
 			a.down = append(a.down, f.Nodes...)
 		}
 		a.nodes = appendOnce(a.nodes, fault.Fault{Kind: f.Kind, Nodes: f.Nodes, Back: true})
@@ -40,7 +40,7 @@ func (a *activeFaults) record(f fault.Fault) {
 	}
 }
 
-// once adds a fault that is not there yet: chaos does the same many times.
+// appendOnce appends f unless the list contains it. Chaos injects the same fault many times.
 func appendOnce(list []fault.Fault, f fault.Fault) []fault.Fault {
 	if slices.ContainsFunc(list, func(o fault.Fault) bool { return o.String() == f.String() }) {
 		return list
@@ -48,7 +48,7 @@ func appendOnce(list []fault.Fault, f fault.Fault) []fault.Fault {
 	return append(list, f)
 }
 
-// undo returns the faults that mend it.
+// repairs returns the faults that undo all active faults.
 func (a *activeFaults) repairs(s *Settings) (faults []fault.Fault) {
 	if a.cut {
 		faults = append(faults, fault.Fault{Kind: fault.Heal})
@@ -60,7 +60,8 @@ func (a *activeFaults) repairs(s *Settings) (faults []fault.Fault) {
 		}
 	}
 	for _, f := range a.nodes {
-		if faults = append(faults, f); f.Kind == fault.Clock {
+		faults = append(faults, f)
+		if f.Kind == fault.Clock {
 			faults = append(faults, s.restoreDrift(f.Nodes)...)
 		}
 	}
@@ -72,7 +73,7 @@ func unique(ids []NodeID) []NodeID {
 	return slices.Compact(ids)
 }
 
-// remove takes ids out of a list.
+// remove deletes ids from list, in place, and returns the result.
 func remove(list, ids []NodeID) []NodeID {
 	return slices.DeleteFunc(list, func(id NodeID) bool { return slices.Contains(ids, id) })
 }

@@ -8,28 +8,27 @@ import (
 	"raftzab/bench/random"
 )
 
-// A spell of chaos injects random faults until it ends, and then undoes them. The times of the faults
-// are drawn beforehand. Which faults these are also depends on the leader and on the servers that are
-// down.
+// A chaosSource injects random faults until its end time, and then undoes them. The times of the faults
+// depend only on the seed. The choice of faults also depends on the leader and on the servers that are down.
 type chaosSource struct {
 	chaos     *fault.Chaos
-	rng       *rand.Rand // of the gaps
+	rng       *rand.Rand // draws the gaps between faults
 	gap       random.Distribution
-	bandwidth float64 // that links keep, bits per second
-	next      Time    // when it strikes
+	bandwidth float64 // configured bandwidth in bits per second, which link faults keep
+	next      Time    // time of the next fault
 	end       Time
 	ended     bool
-	undo      []fault.Fault // at the end: not returned yet
+	undo      []fault.Fault // final repairs that Due has not returned yet
 }
 
-// usualGap is between two strikes of a chaos that does not say. Most elections end
-// within it, and some do not.
+// defaultChaosGap is the default time between two faults of chaos. Most elections end within it, but not all.
 var defaultChaosGap = random.Distribution{Shape: random.Uniform, A: 200_000_000, B: 900_000_000}
 
-// leastGap keeps a chaos from striking for ever at one instant.
+// minFaultGap is the shortest time between two faults of one source. It prevents an endless loop at one
+// instant.
 const minFaultGap = Time(1_000_000)
 
-// spell begins the i-th fault of the scenario, which is chaos.
+// newChaosSource returns the source for the scenario's i-th fault, whose kind is chaos.
 func (c *Cell) newChaosSource(i, trial int, at Time) *chaosSource {
 	p := &c.Settings.Faults[i]
 	s := &chaosSource{chaos: fault.NewChaosOf(c.chaos, random.Stream(c.Seed, trial, random.Schedule, 1<<33+2*uint64(i))),
@@ -41,7 +40,7 @@ func (c *Cell) newChaosSource(i, trial int, at Time) *chaosSource {
 	return s
 }
 
-// Next returns when the spell wants to be called; zero: it is over.
+// Next returns when to call Due next, or 0 if the source has ended.
 func (s *chaosSource) Next() Time {
 	switch {
 	case !s.ended:
@@ -52,8 +51,7 @@ func (s *chaosSource) Next() Time {
 	return 0
 }
 
-// Due returns the next fault that is due, if there is one; call it until there is
-// none.
+// Due returns the next fault that is due, if any. Call it until it returns false.
 func (s *chaosSource) Due(now Time, v fault.View) (fault.Fault, bool) {
 	if at := s.Next(); at == 0 || at > now {
 		return fault.Fault{}, false
@@ -73,21 +71,22 @@ func (s *chaosSource) Due(now Time, v fault.View) (fault.Fault, bool) {
 		return fault.Fault{}, false
 	}
 	f := s.undo[0]
-	if s.undo = s.undo[1:]; f.Kind == fault.Link { // to what the scenario says, not to no loss
+	s.undo = s.undo[1:]
+	if f.Kind == fault.Link { // restore the scenario's link, which may have loss too
 		f = fault.Fault{Kind: f.Kind, From: f.From, To: f.To, Back: true}
 	}
 	return f, true
 }
 
-// How far clocks may go where nothing rests on them: a fifth faster or slower, and
-// ahead by an election timeout or two.
+// These limits apply to clock faults if no lease depends on the clocks. A clock may run 20% faster or slower,
+// and may jump ahead by one or two election timeouts.
 const (
 	chaosDrift = 0.2
 	chaosSkew  = Time(300_000_000)
 )
 
-// unrest says what chaos may draw in a cell of this system: whatever the system can
-// have there, and nothing that its leases do not allow for.
+// chaosOptions returns the faults that chaos may draw in a cell. These are all faults that the system
+// supports there. Clock faults stay within the bounds that leases assume.
 func (s *System) chaosOptions(c *Cell) fault.Options {
 	x, w := &c.Settings, c.World()
 	o := fault.Options{Voters: x.Cluster.Voters, Observers: x.Cluster.Observers}
@@ -97,12 +96,13 @@ func (s *System) chaosOptions(c *Cell) fault.Options {
 		}
 	}
 	if s.Supports(w, fault.Clock) {
-		if o.Drift, o.Skew = chaosDrift, chaosSkew; s.Protocol == "raft" && x.Raft.ClockDrift > 0 {
+		o.Drift, o.Skew = chaosDrift, chaosSkew
+		if s.Protocol == "raft" && x.Raft.ClockDrift > 0 {
 			o.Drift, o.Skew = x.Raft.ClockDrift, 0
 		}
 	}
 	o.Transfer, o.Partial = s.Supports(w, fault.Transfer), s.Supports(w, fault.Partition)
 	o.FailDisk = s.Supports(w, fault.Disk) && s.lacks["fault.fail"] == ""
-	o.Datagram = w.Mode == Live || networkConfig(x).Channel == network.Datagram // packets are, whatever stands on them
+	o.Datagram = w.Mode == Live || networkConfig(x).Channel == network.Datagram // live faults act on packets, below TCP
 	return o
 }

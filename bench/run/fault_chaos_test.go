@@ -101,18 +101,22 @@ func TestASpellOfChaosHasABeginningAndAnEnd(t *testing.T) {
 				t.Errorf("trial %d: a gap of %v", trial, gap)
 			}
 		}
-		var violation activeFaults
+		var active activeFaults
 		for i, f := range fs {
-			if violation.record(f); f.Kind == fault.Link {
+			active.record(f)
+			if f.Kind == fault.Link {
 				if f.Back {
 					mended++
-				} else if slowed++; f.Bandwidth != 1e6 || i >= settled {
-					t.Errorf("trial %d: %v", trial, f)
+				} else {
+					slowed++
+					if f.Bandwidth != 1e6 || i >= settled {
+						t.Errorf("trial %d: %v", trial, f)
+					}
 				}
 			}
 		}
-		if len(violation.down)+len(violation.paused) > 0 {
-			t.Errorf("trial %d leaves %+v", trial, violation)
+		if len(active.down)+len(active.paused) > 0 {
+			t.Errorf("trial %d leaves %+v", trial, active)
 		}
 		if _, again := told(trial, 0); !slices.EqualFunc(fs, again, func(a, b fault.Fault) bool { return a.String() == b.String() }) {
 			t.Errorf("trial %d: %v, then %v", trial, fs, again)
@@ -130,7 +134,8 @@ func TestASpellOfChaosHasABeginningAndAnEnd(t *testing.T) {
 func TestARunnerKnowsWhatCanGoWrong(t *testing.T) {
 	cell := unruly("zookeeper", 1)
 	cell.Mode = Live
-	if newRunner(t.Context(), cell, Options{}); cell.chaos.Voters != cell.Settings.Cluster.Voters {
+	newRunner(t.Context(), cell, Options{})
+	if cell.chaos.Voters != cell.Settings.Cluster.Voters {
 		t.Errorf("the chaos of %d voters has %d", cell.Settings.Cluster.Voters, cell.chaos.Voters)
 	}
 }

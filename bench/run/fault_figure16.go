@@ -8,38 +8,38 @@ import (
 	"raftzab/protocols"
 )
 
-// A stage sets a trial up as the Raft paper's figure 16 has it (§9.3), where
-// the fault would else find a cluster whose logs are all the same.
+// A figure16Setup prepares a trial as in figure 16 of the Raft paper (§9.3). Without it, all logs would be
+// equal at the time of the fault (t0).
 //
-//  1. Up to the first heartbeats one server alone may stand, or a range of
-//     timeouts without randomness would have no leader to lose.
-//  2. Half-way through the warm-up a client writes once, and the entry does not
-//     reach some followers: messages to them that carry entries of clients are
-//     withheld, as where bulk has a slower road than heartbeats. A heartbeat
-//     reaches them as ever, is refused for what they lack, and resets their timers.
-//  3. From t0 on everything reaches everybody.
+//  1. Until the first heartbeats, only one server may campaign. Otherwise timeouts without randomness would
+//     never elect a first leader.
+//  2. Halfway through the warm-up, a client writes one entry. The setup drops all messages that carry client
+//     entries to some followers. Heartbeats still reach these followers, which reject them but reset their
+//     timers.
+//  3. From t0 on, all messages are delivered.
 //
-// The entry is committed, so those that lack it cannot win.
+// The entry is committed, so the followers that lack it cannot win the election.
 type figure16Setup struct {
 	lagging  int
 	clock    func() Time
 	failover *failoverMeter
 
-	first     NodeID // stands alone at the beginning
-	withheld  []bool // by node: entries of clients do not reach it
+	first     NodeID // the only server that may campaign at the start
+	withheld  []bool // by node: client entries do not reach the node
 	committed bool   // the entry is committed
-	ended     bool   // t0 has come
-	seq       uint32 // of the last write asked for
-	retryAt   Time   // when to ask once more, for its leader may be gone
+	ended     bool   // t0 has passed
+	seq       uint32 // sequence number of the last write
+	retryAt   Time   // when to repeat the write, in case the leader has changed
 
-	broadcastAt Time   // when somebody last sent something to all others at once
-	broadcaster NodeID // who that was
-	sender      NodeID // who sends at present,
-	sendingAt   Time   // since when,
-	receivers   int    // and to how many
+	broadcastAt Time   // when a server last sent to all other voters at one instant
+	broadcaster NodeID // sender of that broadcast
+	sender      NodeID // sender of the last message
+	sendingAt   Time   // time of the last message
+	receivers   int    // number of messages from sender at sendingAt
 }
 
-// Staged reports whether the settings ask for what figure 16 measures.
+// Staged reports whether the settings need the setup of figure 16 of the Raft paper: lagging followers, or a
+// fault timed by heartbeats.
 func (s *Settings) Staged() bool {
 	for i := range s.Faults {
 		if s.Faults[i].Phase != "" {
@@ -55,14 +55,14 @@ func (f *figure16Setup) reset(nodes int, seed uint64, trial int) {
 	f.withheld, f.committed, f.ended, f.seq, f.retryAt = make([]bool, nodes+1), f.lagging == 0, false, 0, 0
 }
 
-// How long the write that makes servers fall behind may take before it is tried
-// again, and how often the stage looks.
+// figure16Retry is the timeout of the write that makes followers lag. pollInterval is the time between two
+// checks while a trial waits, for example for a leader.
 const (
 	figure16Retry = Time(100_000_000)
 	pollInterval  = Time(10_000_000)
 )
 
-// wake makes servers fall behind, and returns when to be called again.
+// wake chooses the lagging followers and submits the write that they miss. It returns when to call it again.
 func (f *figure16Setup) wake(now Time, h *trialHandler) Time {
 	s := &h.cell.Settings
 	if start := h.base + s.Warmup.Time()/2; now < start {
@@ -89,7 +89,7 @@ func (f *figure16Setup) wake(now Time, h *trialHandler) Time {
 	return now + pollInterval
 }
 
-// session is that of the one write: the probes have those up to the number of servers.
+// session returns the session of the setup's write. The probes use the sessions 1 to nodes.
 func (f *figure16Setup) session(nodes int) uint32 { return uint32(nodes) + 1 }
 
 func (f *figure16Setup) reply(r bench.Reply, nodes int) {
@@ -98,7 +98,7 @@ func (f *figure16Setup) reply(r bench.Reply, nodes int) {
 	}
 }
 
-// sent takes in a message. A leader's heartbeats go out to all others at one
+// sent records a message in order to detect heartbeats. A leader sends them to all other voters at one
 // instant.
 func (f *figure16Setup) sent(now Time, from NodeID) {
 	if f.ended {
@@ -107,35 +107,36 @@ func (f *figure16Setup) sent(now Time, from NodeID) {
 	if from != f.sender || now != f.sendingAt {
 		f.sender, f.sendingAt, f.receivers = from, now, 0
 	}
-	if f.receivers++; f.receivers == f.failover.voters-1 {
+	f.receivers++
+	if f.receivers == f.failover.voters-1 {
 		f.broadcastAt, f.broadcaster = now, from
 	}
 }
 
-// heartbeats is when the leader last sent them; 0: not yet.
+// lastHeartbeat returns when the leader last sent heartbeats, or 0 if it has not.
 func (f *figure16Setup) lastHeartbeat(v fault.View) Time {
 	if f.broadcaster == protocols.None {
 		return 0
 	}
 	if s, ok := v.Status(f.broadcaster); !ok || s.Role != protocols.Leader {
-		return 0 // candidates speak to all as well
+		return 0 // candidates also broadcast
 	}
 	return f.broadcastAt
 }
 
-// end is t0.
+// end stops dropping messages. The handler calls it at t0.
 func (f *figure16Setup) end() {
 	f.ended = true
 	clear(f.withheld)
 }
 
-// An actor is a replica on the stage.
+// A figure16Replica wraps a replica and applies the rules of a figure16Setup to it.
 type figure16Replica[M protocols.Message] struct {
 	protocols.Replica[M]
 	id                NodeID
 	setup             *figure16Setup
 	isElectionMessage func(kind uint8) bool
-	mayCampaign       bool // it may stand
+	mayCampaign       bool // the replica has heard from a leader, so its timers may fire
 	booted            bool
 }
 
@@ -175,7 +176,7 @@ func (r *figure16Replica[M]) Persisted(now Time, seq uint64, out *protocols.Outp
 	r.withhold(out)
 }
 
-// Transfer hands over to another server, where the replica can.
+// Transfer passes the call on if the replica supports leadership transfer.
 func (r *figure16Replica[M]) Transfer(now Time, to NodeID, out *protocols.Output[M]) {
 	if t, ok := r.Replica.(protocols.Transferrer[M]); ok {
 		t.Transfer(now, to, out)
@@ -183,8 +184,7 @@ func (r *figure16Replica[M]) Transfer(now Time, to NodeID, out *protocols.Output
 	r.withhold(out)
 }
 
-// withhold takes back what carries entries of clients to servers that are to be
-// behind.
+// withhold removes from out the messages that carry client entries to lagging followers.
 func (r *figure16Replica[M]) withhold(out *protocols.Output[M]) {
 	kept := out.Messages[:0]
 	for _, m := range out.Messages {
@@ -195,7 +195,8 @@ func (r *figure16Replica[M]) withhold(out *protocols.Output[M]) {
 	out.Messages = kept
 }
 
-// broadcast is when a leader last sent its heartbeats; 0: never, or nobody saw it.
+// lastHeartbeat returns when the leader last sent heartbeats. It returns 0 if it has not, or if the trial
+// does not observe heartbeats.
 func (h *trialHandler) lastHeartbeat() Time {
 	if h.figure16 == nil {
 		return 0

@@ -7,22 +7,22 @@ import (
 	"raftzab/bench/random"
 )
 
-// A flap cuts links and restores them, again and again, until it ends: all links of a server, or
-// one direction of some links. Its target is chosen when it begins.
+// A flapSource cuts and restores links repeatedly until its end time. It affects all links of a server, or
+// one direction of some links. It chooses the target once, at the first cut.
 type flapSource struct {
-	target   *fault.Schedule // finds it
-	cuts     []fault.Fault   // what that says, once it has
-	repairs  []fault.Fault   // end these cuts, and no others
+	target   *fault.Schedule // resolves the target
+	cuts     []fault.Fault   // faults that take the links down; nil until the target is known
+	repairs  []fault.Fault   // faults that undo exactly these cuts
 	servers  []NodeID
 	down, up random.Distribution
 	rng      *rand.Rand
 	isDown   bool
-	next     Time // when that changes
+	next     Time // when isDown changes next
 	end      Time
-	pending  []fault.Fault // of cuts or repairs: not returned yet
+	pending  []fault.Fault // cuts or repairs that Due has not returned yet
 }
 
-// flap begins the i-th fault of the scenario, which flaps.
+// newFlapSource returns the source for the scenario's i-th fault, whose kind is flap.
 func (c *Cell) newFlapSource(i, trial int, at Time, target *fault.Schedule) *flapSource {
 	p := &c.Settings.Faults[i]
 	var servers []NodeID
@@ -32,7 +32,7 @@ func (c *Cell) newFlapSource(i, trial int, at Time, target *fault.Schedule) *fla
 	return &flapSource{target: target, servers: servers, down: *p.Down, up: *p.Up, rng: random.Stream(c.Seed, trial, random.Schedule, 1<<34+uint64(i)), next: at, end: at + p.For.Time()}
 }
 
-// Next returns when the flap wants to be called; zero: it is over.
+// Next returns when to call Due next, or 0 if the source has ended.
 func (f *flapSource) Next() Time {
 	switch {
 	case f.isDown:
@@ -43,8 +43,8 @@ func (f *flapSource) Next() Time {
 	return max(1, f.next, f.target.Next())
 }
 
-// Due returns the next fault that is due, if there is one; call it until there is
-// none. Links stay down and up for leastGap, even where it is called late.
+// Due returns the next fault that is due, if any. Call it until it returns false. Links stay down or up for
+// at least minFaultGap, even if the call is late.
 func (f *flapSource) Due(now Time, v fault.View) (fault.Fault, bool) {
 	if len(f.pending) == 0 {
 		switch at := f.Next(); {
@@ -56,7 +56,8 @@ func (f *flapSource) Due(now Time, v fault.View) (fault.Fault, bool) {
 			f.next = f.end
 			return fault.Fault{}, false
 		default:
-			if f.pending = f.takeDown(now, v); len(f.pending) == 0 {
+			f.pending = f.takeDown(now, v)
+			if len(f.pending) == 0 {
 				return fault.Fault{}, false
 			}
 		}
@@ -66,7 +67,8 @@ func (f *flapSource) Due(now Time, v fault.View) (fault.Fault, bool) {
 	return x, true
 }
 
-// strike takes the links down, and returns the faults that do so; none while there is no target.
+// takeDown marks the links as down and returns the faults that cut them. It returns nil while there is no
+// target.
 func (f *flapSource) takeDown(now Time, v fault.View) []fault.Fault {
 	if f.cuts == nil {
 		for found, ok := f.target.Due(now, v); ok; found, ok = f.target.Due(now, v) {

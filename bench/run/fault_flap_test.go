@@ -57,7 +57,8 @@ func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
 		a.reset(cell, trial)
 		for last := Time(0); ; {
 			now := max(a.Next()+late, last)
-			if last = now; a.Next() == 0 {
+			last = now
+			if a.Next() == 0 {
 				if len(down) != 1 || !down[[2]NodeID{3, 4}] {
 					t.Errorf("trial %d: when it is over these are down: %v", trial, down)
 				}
@@ -142,7 +143,8 @@ func TestAFlappingFollowerCostsRaftItsLeaderUnlessItAsksBefore(t *testing.T) {
 		rows, _ := measure(t, cell, 1)
 		var changes results.Number
 		for _, r := range rows {
-			if changes += r.LeaderChanges; r.Outcome != results.OK || r.LeaderChanges < c.least || r.LeaderChanges > c.most || r.Settled != results.Stable {
+			changes += r.LeaderChanges
+			if r.Outcome != results.OK || r.LeaderChanges < c.least || r.LeaderChanges > c.most || r.Settled != results.Stable {
 				t.Errorf("%s down %v, asks before: %t, trial %d: %v, %v new leaders, %s", c.system, c.down, c.asks, r.Trial, r.Outcome, r.LeaderChanges, r.Settled)
 			}
 		}

@@ -8,7 +8,7 @@ import (
 	"raftzab/protocols"
 )
 
-// strike has all faults strike that are due.
+// injectDue injects all faults that are due, and reports each to the meters.
 func (h *trialHandler) injectDue(now Time) {
 	for {
 		f, ok := h.scheduler.Due(now-h.base, h.lastHeartbeat()-h.base, h.sys)
@@ -42,14 +42,14 @@ func (h *trialHandler) injectDue(now Time) {
 		if h.load != nil {
 			h.load.onFault(now, f.Kind)
 		}
-		if h.active.record(f); (f.Kind == fault.Crash || f.Kind == fault.PowerOff) && slices.Contains(f.Nodes, h.failover.oldLeader) {
+		h.active.record(f)
+		if (f.Kind == fault.Crash || f.Kind == fault.PowerOff) && slices.Contains(f.Nodes, h.failover.oldLeader) {
 			h.failover.onStepDown(now)
 		}
 	}
 }
 
-// inject gives effect to a fault. A clock whose drift ends keeps the one that the
-// settings give its server.
+// inject applies a fault to the system. When a clock fault ends, the clock returns to its configured drift.
 func (h *trialHandler) inject(f fault.Fault) error {
 	if f.Kind == fault.Restart && f.Empty && h.checks != nil {
 		h.checks.Emptied(f.Nodes)
@@ -63,8 +63,8 @@ func (h *trialHandler) inject(f fault.Fault) error {
 	return err
 }
 
-// deposes reports whether a fault is one that may cost the present leader its
-// place: t0 is the first such.
+// deposes reports whether f may cause the current leader to lose its leadership. The first such fault defines
+// t0.
 func (h *trialHandler) deposes(f fault.Fault, leader NodeID) bool {
 	if leader == protocols.None {
 		return false
@@ -80,8 +80,8 @@ func (h *trialHandler) deposes(f fault.Fault, leader NodeID) bool {
 	return slices.Contains(separated(f, leader), leader)
 }
 
-// keepsMajority reports whether the leader's side of a partition has a majority of the voters.
-// It is false if a server on that side is in another group too.
+// keepsMajority reports whether the leader's side of a partition has a majority of the voters. It returns
+// false if a server on that side is also in another group.
 func keepsMajority(f fault.Fault, leader NodeID, voters int) bool {
 	own, with := leaderSide(f, leader), 0
 	for _, id := range own {
@@ -95,8 +95,8 @@ func keepsMajority(f fault.Fault, leader NodeID, voters int) bool {
 	return with > voters/2
 }
 
-// away are the servers that a fault takes from the others: those that it strikes, or
-// after a partition those on the leader's side.
+// separated returns the servers that f stops or cuts off. For a partition these are the servers on the
+// leader's side.
 func separated(f fault.Fault, leader NodeID) []NodeID {
 	switch f.Kind {
 	case fault.Crash, fault.PowerOff, fault.Pause, fault.Isolate:
@@ -107,7 +107,8 @@ func separated(f fault.Fault, leader NodeID) []NodeID {
 	return nil
 }
 
-// side is those that a fault leaves on the leader's side.
+// leaderSide returns the first group of f that contains the leader. If there is none, it returns only the
+// leader.
 func leaderSide(f fault.Fault, leader NodeID) []NodeID {
 	for _, g := range f.Groups {
 		if slices.Contains(g, leader) {

@@ -8,40 +8,40 @@ import (
 	"raftzab/protocols"
 )
 
-// An agenda has the faults of a trial: a schedule of those whose times are known, and those that
-// wait for the leader's heartbeats.
+// A faultScheduler decides when the faults of a trial occur. Most faults have known times. Some first wait
+// for the leader's heartbeats.
 type faultScheduler struct {
 	sources  []faultSource
 	waiting  []phasedFault
-	next     Time // changes only in Due
+	next     Time // cached result of Next; reset and Due update it
 	cell     *Cell
 	trial    int
 	plans    []fault.Plan
-	schedule fault.Schedule // of plans
+	schedule fault.Schedule // runs the plans, which are the faults with known times
 	rng      random.Generator
-	roles    []NodeID // by number in a partition with a target; nil: not drawn yet
+	roles    []NodeID // server for each number in a partition with a target; nil until drawn
 }
 
-// A source of faults is called at Next, when it is not zero, and then tells one
-// after the other until there is none.
+// A faultSource produces faults. Next returns when to call Due, or 0 if the source has ended. Due returns one
+// fault per call, until no more are due.
 type faultSource interface {
 	Next() Time
 	Due(now Time, v fault.View) (fault.Fault, bool)
 }
 
-// A phased fault waits, from the time of its plan on, for the leader to send
-// its heartbeats, and fires a share of a heartbeat interval later.
+// A phasedFault waits for the leader's first heartbeat after the planned time. It occurs a random share of
+// the heartbeat interval later.
 type phasedFault struct {
 	plan     fault.Plan
 	share    float64
-	nextPoll Time // when to look next whether they were sent
+	nextPoll Time // when to check again for the heartbeat
 }
 
-// looks is how often a heartbeat interval is looked at for the heartbeats: a
-// fault is late by one part in so many at most.
+// pollsPerHeartbeat is the number of checks for a heartbeat in one heartbeat interval. A phased fault is late
+// by at most the time between two checks.
 const pollsPerHeartbeat = 1000
 
-// reset makes the agenda of a trial.
+// reset draws the fault times for a trial.
 func (fs *faultScheduler) reset(c *Cell, trial int) {
 	s, rng := &c.Settings, fs.rng.Start(c.Seed, trial, random.Schedule, 2)
 	fs.cell, fs.trial, fs.roles = c, trial, nil
@@ -67,13 +67,13 @@ func (fs *faultScheduler) reset(c *Cell, trial int) {
 	fs.updateNext()
 }
 
-// begin returns the schedule of one plan.
+// scheduleOf returns a schedule that contains only p.
 func (fs *faultScheduler) scheduleOf(p fault.Plan) *fault.Schedule {
 	c := &fs.cell.Settings.Cluster
 	return fault.NewSchedule([]fault.Plan{p}, c.Voters, fs.cell.Seed, fs.trial).Observers(c.Observers)
 }
 
-// plan is a fault of the scenario without its time.
+// faultPlan converts a fault of the scenario to a plan, without its time.
 func faultPlan(f *FaultSpec, s *Settings) fault.Plan {
 	p := fault.Plan{For: f.For.Time(), Target: f.Target, From: f.From, To: f.To, Both: f.Both, Ready: f.Ready,
 		Fault: fault.Fault{Kind: f.Kind, Groups: f.Groups, Fsync: s.Disk.Fsync, Fail: f.Fail, Skew: f.Skew.Time() - f.Back.Time(), Drift: f.Drift, Empty: f.EmptyDisk}}
@@ -84,7 +84,7 @@ func faultPlan(f *FaultSpec, s *Settings) fault.Plan {
 		p.Fault.Kind, p.For = fault.Cut, 0
 	case f.Kind == fault.Flapping:
 		p.Fault.Kind, p.For = fault.Isolate, 0
-	case f.Kind == fault.Cut && f.From.Who == fault.Nobody: // so that cases can set the kind alone
+	case f.Kind == fault.Cut && f.From.Who == fault.Nobody: // target stands for from, so that cases can vary only the kind
 		p.From, p.Target = f.Target, fault.Target{}
 	}
 	if f.Kind == fault.Link {
@@ -98,7 +98,8 @@ func faultPlan(f *FaultSpec, s *Settings) fault.Plan {
 	return p
 }
 
-// set gives a property of a link the value of a key. Without one the link keeps its own.
+// setOrKeep copies *key to *property and returns 0. If key is nil it returns keeps, the flag that leaves this
+// property of the link unchanged.
 func setOrKeep[T any](property, key *T, keeps fault.Keeps) fault.Keeps {
 	if key == nil {
 		return keeps
@@ -107,7 +108,7 @@ func setOrKeep[T any](property, key *T, keeps fault.Keeps) fault.Keeps {
 	return 0
 }
 
-// Next returns when the agenda wants to be called; zero: it is done.
+// Next returns when to call Due next, or 0 if no fault remains.
 func (fs *faultScheduler) Next() Time { return fs.next }
 
 func (fs *faultScheduler) updateNext() {
@@ -120,8 +121,8 @@ func (fs *faultScheduler) updateNext() {
 	}
 }
 
-// Due returns the next fault that is due, if there is one; call it until there
-// is none. sent is when the leader last sent its heartbeats.
+// Due returns the next fault that is due, if any. Call it until it returns false. sent is when the leader
+// last sent heartbeats.
 func (fs *faultScheduler) Due(now, sent Time, v fault.View) (fault.Fault, bool) {
 	defer fs.updateNext()
 	heartbeat := fs.cell.Settings.Raft.Heartbeat.Time()
@@ -149,9 +150,9 @@ func (fs *faultScheduler) Due(now, sent Time, v fault.View) (fault.Fault, bool) 
 	return fault.Fault{}, false
 }
 
-// cast puts servers in the place of the numbers in groups: 1 is whom the first
-// such partition was aimed at, and the others are 2, 3, ... in a drawn order, for
-// the whole trial. Observers keep their numbers.
+// assignRoles replaces the numbers in groups with servers. Number 1 is the target of the trial's first
+// partition that has a target. The other voters get 2, 3, ... in random order. The mapping holds for the
+// whole trial. Observers keep their numbers.
 func (fs *faultScheduler) assignRoles(groups [][]NodeID, first NodeID) (out [][]NodeID) {
 	if fs.roles == nil {
 		fs.roles = []NodeID{protocols.None, first}

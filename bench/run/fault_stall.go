@@ -7,18 +7,19 @@ import (
 	"raftzab/bench/random"
 )
 
-// A stall has one server pause and go on, again and again, while it lasts, as garbage
-// collection or a busy host does.
+// A stallSource pauses and resumes one server repeatedly until its end time. It models garbage collection or
+// a busy host.
 type stallSource struct {
 	id       NodeID
 	down, up random.Distribution
 	rng      *rand.Rand
 	paused   bool
-	next     Time // when that changes
+	next     Time // when paused changes next
 	end      Time
 }
 
-// stalls begins the i-th fault of the scenario: each server stalls by itself.
+// newStallSources returns the sources for the scenario's i-th fault, whose kind is stall. Each server has its
+// own source.
 func (c *Cell) newStallSources(i, trial int, at Time) (all []faultSource) {
 	p := &c.Settings.Faults[i]
 	ids := p.Target.Named()
@@ -29,12 +30,12 @@ func (c *Cell) newStallSources(i, trial int, at Time) (all []faultSource) {
 	}
 	for _, id := range ids {
 		all = append(all, &stallSource{id: id, down: *p.Down, up: *p.Up, rng: random.Stream(c.Seed, trial, random.Schedule, 1<<35+uint64(i)<<16+uint64(id)),
-			paused: true, next: at, end: at + p.For.Time()}) // a Resume of a server that runs does nothing, but says that the fault has begun
+			paused: true, next: at, end: at + p.For.Time()}) // so the first fault is a harmless Resume, which marks the start
 	}
 	return all
 }
 
-// Next returns when the stall wants to be called; zero: it is over.
+// Next returns when to call Due next, or 0 if the source has ended.
 func (s *stallSource) Next() Time {
 	switch {
 	case s.paused:
@@ -45,7 +46,7 @@ func (s *stallSource) Next() Time {
 	return max(1, s.next)
 }
 
-// Due returns the next fault that is due, if there is one.
+// Due returns the next fault that is due, if any.
 func (s *stallSource) Due(now Time, _ fault.View) (fault.Fault, bool) {
 	if at := s.Next(); at == 0 || at > now {
 		return fault.Fault{}, false

@@ -8,52 +8,49 @@ import (
 	"raftzab/results"
 )
 
-// A window watches a service for a stated time from the first fault on, whatever
-// comes of it, where an election is watched only until it has a winner. It asks
-// how many terms and leaders there were, how long nobody was served, and whether
-// things have settled when it ends.
+// An availabilityMeter observes the service during a window of fixed length, from the first fault on. It
+// counts terms and leaders and measures the downtime. It also decides whether the cluster is stable at the
+// end. A failoverMeter, in contrast, stops at the first new leader.
 type availabilityMeter struct {
-	length      Time // 0: none is asked for
-	interval    Time // between two writes of a client; 0: nobody writes
+	length      Time // length of the window; 0 disables the meter
+	interval    Time // time between two writes of a probe; 0 without probes
 	begun       bool
 	ended       bool
 	t0, end     Time
-	epoch       uint64            // the greatest that any server had at t0
-	terms       uint64            // so many more at the end
-	leaderEpoch uint64            // the greatest epoch whose leader has been active
-	changes     int               // new active leaders
-	ackedAt     Time              // when a write was last acknowledged, or t0
-	down        Time              // the sum of all gaps
-	countLevel  bool              // level is
-	targetKnown bool              // mark is known:
-	target      protocols.EntryID // the farthest that was known to be committed, shortly before the end; zero: nothing
-	level       int               // servers that know so much at the end
-	round       uint64            // the greatest that a server has begun
+	epoch       uint64            // highest epoch of any server at t0
+	terms       uint64            // increase of the highest epoch during the window
+	leaderEpoch uint64            // highest epoch that has had an active leader
+	changes     int               // number of new active leaders
+	ackedAt     Time              // time of the last acknowledged write, or t0
+	down        Time              // downtime: the sum of all gaps
+	countLevel  bool              // the scenario asks for the column level
+	targetKnown bool              // target has been set
+	target      protocols.EntryID // newest committed entry at catchUpTime before the end; may be zero
+	level       int               // number of servers that have committed target at the end
+	round       uint64            // highest election round that any server has begun
 
-	// Of the last third.
+	// These fields cover the last third of the window.
 	lateChanges, lateAcks, lateRounds int
-	lateBegun                         bool     // it has begun
-	outside                           []NodeID // servers that have run since then, and have not served
+	lateBegun                         bool     // the last third has begun
+	outside                           []NodeID // servers that ran all the time but never served
 }
 
-// A gap is a time without acknowledgements that is longer than two intervals: a
-// client whose server serves it is answered once in an interval, and its first
-// answer from another server comes an interval later at most.
+// A gap is a time without acknowledgements that is longer than gapIntervals probe intervals. A working server
+// answers its probe once per interval. The first answer from another server comes at most one interval later.
 const gapIntervals = 2
 
-// spread is how long what is committed has to reach every server.
+// catchUpTime is the time that a committed entry has to reach every server.
 const catchUpTime = Time(1_000_000_000)
 
-// restless is how many new leaders, or rounds of voting that serve nobody, in the
-// last third of a window say that things do not settle. One may be an accident
-// that is over.
+// livelockThreshold is the number of new leaders in the last third that indicates a livelock. The same number
+// of election rounds does too, if no write succeeds. A single one may be a passing accident.
 const livelockThreshold = 2
 
 func (m *availabilityMeter) reset(s *Settings) {
 	*m = availabilityMeter{length: s.Observe.Time(), interval: s.Probe.Interval.Time(), countLevel: slices.Contains(s.Columns, "level"), outside: m.outside[:0]}
 }
 
-// begin marks the first fault, which is about to strike.
+// begin opens the window, unless it has begun already. The handler calls it just before a fault.
 func (m *availabilityMeter) begin(now Time, servers int, v bench.System) {
 	if m.length == 0 || m.begun {
 		return
@@ -62,7 +59,7 @@ func (m *availabilityMeter) begin(now Time, servers int, v bench.System) {
 	m.epoch = maxEpoch(servers, v)
 }
 
-// greatest is the greatest epoch that a server which answers is in.
+// maxEpoch returns the highest epoch of any server that answers.
 func maxEpoch(servers int, v bench.System) (epoch uint64) {
 	for id := NodeID(1); int(id) <= servers; id++ {
 		if s, ok := v.Status(id); ok {
@@ -72,7 +69,8 @@ func maxEpoch(servers int, v bench.System) (epoch uint64) {
 	return epoch
 }
 
-// until is when the last third begins or the window ends, if that is before t.
+// nextStop returns the earliest of t, the start of the last third and the end of the window. It ignores the
+// points that poll has handled.
 func (m *availabilityMeter) nextStop(t Time) Time {
 	switch {
 	case !m.begun || m.ended:
@@ -83,7 +81,7 @@ func (m *availabilityMeter) nextStop(t Time) Time {
 	return min(t, m.end)
 }
 
-// look ends the window if it is time.
+// poll samples the servers' status, and closes the window when its time is over.
 func (m *availabilityMeter) poll(now Time, servers int, v bench.System) {
 	if m.countLevel && m.begun && !m.targetKnown && now >= m.end-catchUpTime {
 		for id := NodeID(1); int(id) <= servers; id++ {
@@ -110,7 +108,7 @@ func (m *availabilityMeter) poll(now Time, servers int, v bench.System) {
 	}
 }
 
-// lookOutside keeps those servers in outside that still run and do not serve.
+// updateOutside removes from m.outside the servers that are down or serve.
 func (m *availabilityMeter) updateOutside(servers int, v bench.System) {
 	if !m.lateBegun {
 		m.lateBegun = true
@@ -124,21 +122,23 @@ func (m *availabilityMeter) updateOutside(servers int, v bench.System) {
 	})
 }
 
-// lastThird is when that begins.
+// lastThird returns when the last third of the window begins.
 func (m *availabilityMeter) lastThird() Time { return m.end - m.length/3 }
 
-// late reports whether now is in the last third.
+// late reports whether now is in the last third of the window.
 func (m *availabilityMeter) late(now Time) bool { return now > m.lastThird() }
 
 func (m *availabilityMeter) observe(now Time, e *protocols.Event) {
 	watched := m.begun && !m.ended
 	switch {
-	case e.Kind == protocols.RoundBegan && e.Epoch > m.round: // several servers may stand in one
-		if m.round = e.Epoch; watched && m.late(now) {
+	case e.Kind == protocols.RoundBegan && e.Epoch > m.round: // count a round once, even with several candidates
+		m.round = e.Epoch
+		if watched && m.late(now) {
 			m.lateRounds++
 		}
 	case e.Kind == protocols.Activated && e.Epoch > m.leaderEpoch:
-		if m.leaderEpoch = e.Epoch; watched {
+		m.leaderEpoch = e.Epoch
+		if watched {
 			m.changes++
 			if m.late(now) {
 				m.lateChanges++
@@ -156,7 +156,7 @@ func (m *availabilityMeter) reply(now Time, r *bench.Reply) {
 	}
 }
 
-// pass takes in that nothing was acknowledged from the last time up to now.
+// closeGap adds the time since the last acknowledgement to the downtime, if that time is a gap.
 func (m *availabilityMeter) closeGap(now Time) {
 	if d := now - m.ackedAt; d > gapIntervals*m.interval {
 		m.down += d
@@ -164,7 +164,7 @@ func (m *availabilityMeter) closeGap(now Time) {
 	m.ackedAt = now
 }
 
-// report fills the row. What clients would tell is left out where there are none.
+// report fills the meter's columns. Without probes it omits the columns that need them.
 func (m *availabilityMeter) report(row *results.Trial) {
 	if !m.ended {
 		return
@@ -187,15 +187,16 @@ func (m *availabilityMeter) report(row *results.Trial) {
 	}
 }
 
-// watch begins the time that the service is watched for.
+// beginObserving opens the availability window. The workload ends when the window does.
 func (h *trialHandler) beginObserving(now Time) {
-	if h.availability.begin(now, h.cell.Settings.members(), h.sys); h.availability.begun && h.load != nil {
+	h.availability.begin(now, h.cell.Settings.members(), h.sys)
+	if h.availability.begun && h.load != nil {
 		h.load.end(h.availability.end)
 	}
 }
 
-// calm begins that time where nothing goes wrong, when the warm-up is over, and
-// says when to be called for it.
+// observeAfterWarmup opens the availability window at the end of the warm-up, in a trial without faults. It
+// returns when to call it again, or 0.
 func (h *trialHandler) observeAfterWarmup(now Time) Time {
 	s := &h.cell.Settings
 	if len(s.Faults) > 0 || h.availability.begun {

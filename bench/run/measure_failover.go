@@ -12,62 +12,61 @@ import (
 	"raftzab/results"
 )
 
-// An election measures how a leader is replaced, from what the nodes tell.
-// All intervals begin with the fault at t0; the terms are those of
-// results.Trial.
+// A failoverMeter measures from the nodes' events how a leader is replaced. t0 is the time of the first fault
+// that may depose the leader. [results.Trial] defines the reported values.
 type failoverMeter struct {
-	protocol          string // "raft" or "zab": what a round is, and who is best
-	voters            int    // with a vote,
-	observers         int    // and without
+	protocol          string // "raft" or "zab"; defines rounds and the best server
+	voters            int
+	observers         int
 	begun             bool
-	termsDiffer       bool // servers have started in terms of their own, of which oldEpoch is one below the greatest
+	termsDiffer       bool // servers started with configured terms; oldEpoch is the highest minus 1
 	t0                Time
-	oldLeader         NodeID // the leader at t0
-	oldCrashed        bool   // it went down, and was not only cut off
+	oldLeader         NodeID // leader at t0
+	oldCrashed        bool   // the old leader went down and was not just cut off
 	oldEpoch          uint64
-	detectedAt        Time // when the first server gave the leader up
+	detectedAt        Time // when the first server gave up on the old leader
 	activeAt          Time
-	steppedDownAt     Time   // when the deposed leader left its office
-	allHeardAt        Time   // when every other server had heard from a new leader
-	heardEpoch        uint64 // the greatest epoch of a new leader that somebody has heard from
-	heardCount        int    // how many have, of that one
+	steppedDownAt     Time   // when the old leader stepped down or went down
+	allHeardAt        Time   // when all other voters had heard from one new leader
+	heardEpoch        uint64 // highest epoch of a new leader that a voter has heard from
+	heardCount        int    // number of voters that have heard from the leader of heardEpoch
 	winner            NodeID
 	newEpoch          uint64
 	votes             int
-	refused           int // votes
+	refused           int // number of refused votes
 	messages          int
 	bytes             int
 	waitRestarts      int
 	retries           electionRetries
-	rounds            []round     // since t0
-	nodes             []nodeState // by node
+	rounds            []round     // election rounds since t0
+	nodes             []nodeState // indexed by NodeID
 	isElectionMessage func(kind uint8) bool
 }
 
-// A round is a term of Raft, or a round of Zab's election (logicalclock).
+// A round is a term in Raft, or an election round in Zab (ZooKeeper's logicalclock).
 type round struct {
 	number       uint64
 	hadCandidate bool
-	voters       uint32 // a bit for each
+	voters       uint32 // bit set of the servers that voted
 	votes        ballot.Box
 	won          bool
 }
 
-// A seat is what the measurement knows of one node.
+// A nodeState is what the failoverMeter knows about one node.
 type nodeState struct {
-	roundsEntered    int              // times it entered a round since t0
-	electedAt        Time             // when it last won, since t0,
-	wonRound         uint64           // and which round
-	status           protocols.Status // with what data it stood or voted last
+	roundsEntered    int              // number of rounds that the node began since t0
+	electedAt        Time             // when the node last won an election since t0
+	wonRound         uint64           // round that the node won at electedAt
+	status           protocols.Status // status at the node's last candidacy or vote
 	known            bool
-	separated        bool   // the fault took it from those that elect
-	term             uint64 // Raft: the last one in which somebody voted for it,
-	votes            int    // how many did,
-	votesWhenElected int    // and how many had when it was last elected
-	heardEpoch       uint64 // the last new leader's epoch that it has heard of from that leader itself
+	separated        bool   // the fault keeps the node out of the election
+	term             uint64 // Raft: last term in which the node received a vote
+	votes            int    // Raft: votes received in that term
+	votesWhenElected int    // Raft: value of votes when the node was last elected
+	heardEpoch       uint64 // epoch of the last new leader that sent the node a message
 }
 
-// electionEvents is what an election listens to.
+// electionEvents are the events that a failoverMeter needs.
 var electionEvents = protocols.Events(protocols.RoleChanged, protocols.RoundBegan, protocols.VoteCast, protocols.VoteRefused,
 	protocols.Elected, protocols.Activated, protocols.WaitRestarted)
 
@@ -80,7 +79,7 @@ func (m *failoverMeter) reset() {
 	*m = failoverMeter{protocol: m.protocol, voters: m.voters, observers: m.observers, isElectionMessage: m.isElectionMessage, retries: m.retries, rounds: m.rounds[:0], nodes: seats}
 }
 
-// begin marks t0: f is about to strike the leader.
+// begin records t0. The handler calls it just before f hits the leader.
 func (m *failoverMeter) begin(now Time, f fault.Fault, v bench.System) {
 	m.oldCrashed = f.Kind == fault.Crash || f.Kind == fault.PowerOff
 	m.begun, m.t0 = true, now
@@ -91,7 +90,7 @@ func (m *failoverMeter) begin(now Time, f fault.Fault, v bench.System) {
 			m.oldLeader, m.oldEpoch = id, s.Epoch
 		}
 		if ok && s.Role == protocols.Candidate {
-			m.detectedAt = now // somebody had given it up before
+			m.detectedAt = now // this server gave up on the leader before the fault
 		}
 	}
 	for _, id := range separated(f, m.oldLeader) {
@@ -100,10 +99,10 @@ func (m *failoverMeter) begin(now Time, f fault.Fault, v bench.System) {
 	m.retries.begin(v)
 }
 
-// under reports whether the election is under way.
+// inProgress reports whether t0 has passed and no new leader is active yet.
 func (m *failoverMeter) inProgress() bool { return m.begun && m.activeAt == 0 }
 
-// repaired takes in that a fault strikes. It may bring servers back in time to elect.
+// onFault records that a repair brings servers back in time for the election.
 func (m *failoverMeter) onFault(f fault.Fault) {
 	for id := range m.nodes {
 		back := f.Kind == fault.Heal || (f.Kind == fault.Restart || f.Kind == fault.Resume) && slices.Contains(f.Nodes, NodeID(id))
@@ -115,7 +114,7 @@ func (m *failoverMeter) onFault(f fault.Fault) {
 
 func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v bench.System) {
 	s := &m.nodes[node]
-	now = max(now, m.t0) // what a process did just before the fault may be told just behind it
+	now = max(now, m.t0) // a live event from just before the fault may arrive after it
 	if ev.Kind == protocols.RoleChanged && node == m.oldLeader && ev.Role != protocols.Leader {
 		m.onStepDown(now)
 	}
@@ -156,8 +155,8 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v be
 	}
 }
 
-// grants counts the votes of Raft by candidate, those before the fault too: who is
-// elected after it may have stood before.
+// countVotes counts Raft's votes for each candidate. It includes votes before t0, because the winner may have
+// become a candidate before the fault.
 func (m *failoverMeter) countVotes(node NodeID, ev *protocols.Event) {
 	switch ev.Kind {
 	case protocols.VoteCast:
@@ -171,38 +170,39 @@ func (m *failoverMeter) countVotes(node NodeID, ev *protocols.Event) {
 	}
 }
 
-// leaves takes in that the deposed leader has left its office, or is down.
+// onStepDown records that the old leader has stepped down or is down.
 func (m *failoverMeter) onStepDown(now Time) {
 	if m.begun && m.steppedDownAt == 0 {
 		m.steppedDownAt = now
 	}
 }
 
-// heard takes in that a server has had a message from the leader of an epoch.
-// paper_ms ends when all the others have, of one leader.
+// onLeaderMessage records that node received a message from the leader of an epoch. paper_ms ends when all
+// other voters have heard from the same new leader.
 func (m *failoverMeter) onLeaderMessage(now Time, node NodeID, epoch uint64) {
 	if !m.begun || m.allHeardAt != 0 || int(node) > m.voters || epoch <= m.oldEpoch || node == m.oldLeader || m.nodes[node].heardEpoch >= epoch {
 		return
 	}
-	if m.nodes[node].heardEpoch = epoch; epoch > m.heardEpoch {
+	m.nodes[node].heardEpoch = epoch
+	if epoch > m.heardEpoch {
 		m.heardEpoch, m.heardCount = epoch, 0
 	}
 	if epoch == m.heardEpoch {
-		if m.heardCount++; m.heardCount == m.others() {
+		m.heardCount++
+		if m.heardCount == m.others() {
 			m.allHeardAt = now
 		}
 	}
 }
 
-// others is how many servers are to hear of the new leader.
+// others returns the number of voters besides the old and the new leader.
 func (m *failoverMeter) others() int { return m.voters - 2 }
 
-// followed reports whether they all have.
+// allHeard reports whether all other voters have heard from the new leader.
 func (m *failoverMeter) allHeard() bool { return m.allHeardAt != 0 || m.others() < 1 }
 
-// sent counts a message of the election. What the deposed leader goes on sending
-// is none, and what is sent to it while it is down reaches no wire in life: there
-// is no connection.
+// sent counts an election message. It ignores messages from the old leader. It also ignores messages to the
+// old leader while that is down, because a real server would have no connection to send them on.
 func (m *failoverMeter) sent(from, to NodeID, kind uint8, size int, down []NodeID) {
 	if m.inProgress() && m.isElectionMessage(kind) && from != m.oldLeader && !(to == m.oldLeader && slices.Contains(down, to)) {
 		m.messages++
@@ -210,7 +210,7 @@ func (m *failoverMeter) sent(from, to NodeID, kind uint8, size int, down []NodeI
 	}
 }
 
-// round returns the round of a number.
+// round returns the round with the given number, and adds it if it is new.
 func (m *failoverMeter) round(number uint64) *round {
 	i := slices.IndexFunc(m.rounds, func(r round) bool { return r.number == number })
 	if i < 0 {
@@ -219,8 +219,8 @@ func (m *failoverMeter) round(number uint64) *round {
 	return &m.rounds[i]
 }
 
-// countRounds fills in the rounds up to the one that the new leader won. In Zab a round counts only
-// if a majority voted in it. A round with fewer votes is that of servers that have just started.
+// countRounds fills the round columns. last is the round that the new leader won. In Zab a round counts only
+// if a majority voted in it. Rounds with fewer votes come from servers that have just started.
 func (m *failoverMeter) countRounds(row *results.Trial, last uint64) {
 	row.Rounds, row.SplitVotes, row.RefusedRounds = 1, 0, 0
 	for i := range m.rounds {
@@ -240,8 +240,8 @@ func (m *failoverMeter) countRounds(row *results.Trial, last uint64) {
 	row.SplitRounds = row.SplitVotes + row.RefusedRounds
 }
 
-// report fills the row. What has not come about is left out, and so is what
-// only the inside of a system tells.
+// report fills the meter's columns. It omits phases that did not end. Unless seesMessages is set, it also
+// omits the counts that need access to the system's internals.
 func (m *failoverMeter) report(row *results.Trial, seesMessages bool) {
 	if m.detectedAt != 0 {
 		row.DetectMS = milliseconds(m.detectedAt - m.t0)
@@ -287,7 +287,7 @@ func (m *failoverMeter) report(row *results.Trial, seesMessages bool) {
 	}
 }
 
-// marks are the ends of the phases that report has, with the fault before them.
+// marks returns trace marks for t0 and for the end of each reported phase.
 func (m *failoverMeter) marks() (marks []trace.Mark) {
 	if !m.begun {
 		return nil
@@ -305,8 +305,8 @@ func (m *failoverMeter) marks() (marks []trace.Mark) {
 	return append(marks, trace.Mark{At: m.activeAt, Name: "activate"})
 }
 
-// bestWon compares the winner with every other server that was left, each by the data
-// with which it last stood or voted.
+// bestWon returns 1 if the winner was the most up-to-date of the remaining voters, 0 if not, and None if
+// unknown. It compares each server's status at its last candidacy or vote.
 func (m *failoverMeter) bestWon() results.Number {
 	w := &m.nodes[m.winner]
 	if !w.known {

@@ -40,7 +40,8 @@ func TestRoundsAreThoseOfAllVoters(t *testing.T) {
 		}
 		e.observe(100, 4, &protocols.Event{Kind: protocols.Activated, Epoch: 2}, view)
 		row := results.NewTrial()
-		if e.report(&row, true); row.Rounds != c.rounds || row.SplitRounds != c.split || row.Leader != 4 {
+		e.report(&row, true)
+		if row.Rounds != c.rounds || row.SplitRounds != c.split || row.Leader != 4 {
 			t.Errorf("%s: %v rounds, %v of them split, leader %v", c.name, row.Rounds, row.SplitRounds, row.Leader)
 		}
 	}
@@ -151,7 +152,8 @@ func TestVotesOfWinnersAndRefusalsAreCounted(t *testing.T) {
 			if r.WinnerVotes > 5 {
 				t.Errorf("%s, trial %d: %v votes", system, r.Trial, r.WinnerVotes)
 			}
-			if least = min(least, r.WinnerVotes); r.Refused > 0 {
+			least = min(least, r.WinnerVotes)
+			if r.Refused > 0 {
 				refused++
 			}
 		}

@@ -8,19 +8,19 @@ import (
 	"raftzab/results"
 )
 
-// A join is the way back of servers that a fault starts, the first that does: from
-// there to the last of them having applied an entry of the leader's, whose term or
-// epoch the entry has. Who leads is looked up then: it may be another than before.
+// A joinMeter measures the time from the first restart fault until the restarted servers have caught up. A
+// server has caught up when it applies an entry from the current leader's epoch. That leader may be newer
+// than the restart.
 type joinMeter struct {
 	enabled     bool
-	unsupported bool // the system does not tell what its servers apply
+	unsupported bool // the system does not report applied entries
 	begun       bool
 	t0          Time
-	pending     []NodeID // they have yet to
+	pending     []NodeID // restarted servers that have not caught up yet
 	took        Time
 }
 
-// joinEvents is what a join listens to.
+// joinEvents are the events that a joinMeter needs.
 var joinEvents = protocols.Events(protocols.Applied, protocols.Restored)
 
 func (m *joinMeter) reset(s *Settings, probed bool) {
@@ -28,7 +28,7 @@ func (m *joinMeter) reset(s *Settings, probed bool) {
 	*m = joinMeter{enabled: asked, unsupported: m.unsupported, pending: m.pending[:0]}
 }
 
-// begin takes in that a fault strikes.
+// onFault starts the measurement if f is the first restart.
 func (m *joinMeter) onFault(now Time, f fault.Fault) {
 	if m.enabled && !m.begun && f.Kind == fault.Restart {
 		m.begun, m.t0, m.pending = true, now, append(m.pending, f.Nodes...)
@@ -41,14 +41,15 @@ func (m *joinMeter) observe(now Time, node NodeID, e *protocols.Event, voters in
 	}
 	for _, leader := range (fault.Target{Who: fault.Leader}).Resolve(voters, v, nil) {
 		if s, _ := v.Status(leader); s.Epoch == e.At.Epoch {
-			if m.pending = remove(m.pending, []NodeID{node}); len(m.pending) == 0 {
+			m.pending = remove(m.pending, []NodeID{node})
+			if len(m.pending) == 0 {
 				m.took = now - m.t0
 			}
 		}
 	}
 }
 
-// over reports whether there is nothing to wait for; rest: no fault is to come.
+// done reports whether the meter has nothing left to wait for.
 func (m *joinMeter) done(noMoreFaults bool) bool {
 	if m.begun {
 		return len(m.pending) == 0

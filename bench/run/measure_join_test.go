@@ -90,7 +90,8 @@ func TestOnlyAnEntryOfThePresentLeaderCounts(t *testing.T) {
 		j.observe(at, node, &protocols.Event{Kind: kind, At: protocols.EntryID{Epoch: epoch, Index: 1}, Epoch: 4}, 3, office)
 		return j.done(true)
 	}
-	if took(1, 3, protocols.Applied, 4); !j.done(true) || j.done(false) {
+	took(1, 3, protocols.Applied, 4)
+	if !j.done(true) || j.done(false) {
 		t.Error("nobody is started; but somebody may be")
 	}
 	j.onFault(10, begin)
@@ -110,13 +111,15 @@ func TestOnlyAnEntryOfThePresentLeaderCounts(t *testing.T) {
 		t.Errorf("over after %d", j.took)
 	}
 	row := results.NewTrial()
-	if j.report(&row); row.JoinMS != 30e-6 {
+	j.report(&row)
+	if row.JoinMS != 30e-6 {
 		t.Errorf("join_ms %v", row.JoinMS)
 	}
 	for _, silent := range []bool{false, true} {
 		j.unsupported = silent
 		j.reset(s, silent)
-		if j.onFault(10, begin); !j.done(false) {
+		j.onFault(10, begin)
+		if !j.done(false) {
 			t.Errorf("silent %t: it waits for what cannot be seen", silent)
 		}
 	}

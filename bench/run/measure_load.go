@@ -17,53 +17,51 @@ import (
 	"raftzab/results"
 )
 
-// A load is the clients of a scenario's workload and what became of what they
-// asked for.
+// A loadMeter owns the clients of a scenario's workload and measures their operations.
 type loadMeter struct {
 	clients     *workload.Population
 	system      bench.System
 	stale       *check.Staleness
-	visible     *check.Visibility // nil: nobody tells when it applies what
-	from        Time              // measured is what was due from here on, when the warm-up ends,
-	to          Time              // up to here
+	visible     *check.Visibility // nil if the servers do not report applied entries
+	from        Time              // start of the measured period: the end of the warm-up
+	to          Time              // end of the measured period; 0 until it is known
 	byKind      [2]operationStats
-	readsByRole [protocols.Observer + 1]operationStats // reads by who answered
-	acked       int                                    // in that time
-	width       Time                                   // of a window; 0: no time series
-	windows     []windowCounts                         // by window, from from on
-	ended       [2]int                                 // operations, by kind, of the whole trial
-	t0          Time                                   // t0; 0: no leader has been struck
-	resumed     []Time                                 // by client: when an operation that began after t0 first succeeded
+	readsByRole [protocols.Observer + 1]operationStats // reads by the role of the answering server
+	acked       int                                    // successful operations in the measured period
+	width       Time                                   // width of a window of the time series; 0 disables it
+	windows     []windowCounts                         // time series; the first window begins at from
+	ended       [2]int                                 // finished operations of the whole trial, by kind
+	t0          Time                                   // time of the first fault that hit the leader, or 0
+	resumed     []Time                                 // by client: end of the first successful operation begun after t0
 }
 
-// Kinds of operations.
+// These constants index the arrays that have one element per kind of operation.
 const (
 	reading = iota
 	writing
 )
 
-// An ended is how many operations ended in a window of time, with success and
-// without, and what faults struck in it.
+// windowCounts holds the finished operations and the injected faults of one window of the time series.
 type windowCounts struct {
 	reads, writes, failed int
 	faults                []fault.Kind
 }
 
-// operations are a kind of operations: how many failed, and how long the others took.
+// operationStats holds the failure counts and the latencies of one group of operations.
 type operationStats struct {
 	refused, unknown int
-	hops, counted    int                     // of those that were answered, where somebody has counted
-	latency          *hdrhistogram.Histogram // ns, to a thousandth
+	hops, counted    int                     // sum of hops, and number of answered operations with a hop count
+	latency          *hdrhistogram.Histogram // in ns, with three significant digits
 }
 
-// A service is a conductor as its clients see it.
+// A clientAPI adapts a trialHandler to the interface that workload clients use.
 type clientAPI struct{ *trialHandler }
 
 func (s clientAPI) Submit(now Time, to NodeID, r bench.Request)     { s.submit(now, to, r) }
 func (s clientAPI) Disconnect(session uint32, node NodeID)          { s.sys.Disconnect(session, node) }
 func (s clientAPI) Status(id NodeID) (st protocols.Status, ok bool) { return s.sys.Status(id) }
 
-// newLoad returns the clients that settings ask for; nil: none.
+// newLoadMeter returns a meter with the clients of the cell's workload, or nil if there is no workload.
 func newLoadMeter(h *trialHandler) *loadMeter {
 	s := &h.cell.Settings
 	if s.Workload.Clients == 0 {
@@ -71,7 +69,7 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 	}
 	m := &loadMeter{width: s.Workload.Window.Time(), stale: check.NewStaleness()}
 	m.stale.Strict = check.ModesOf(s.strictReadModes()...)
-	if h.cell.System == "hashicorp" || h.cell.System == "consul-server" { // VerifyLeader does not promise fresh reads
+	if h.cell.System == "hashicorp" || h.cell.System == "consul-server" { // VerifyLeader does not guarantee fresh reads
 		m.stale.Strict = check.ModesOf()
 	}
 	if h.checks != nil {
@@ -85,8 +83,7 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 	return m
 }
 
-// reset begins a trial, in which clients ask from start on and are measured a
-// little later.
+// reset prepares a trial. The clients begin at start, and the measured period begins at from.
 func (m *loadMeter) reset(seed uint64, trial int, start, from Time) {
 	m.from, m.to, m.acked, m.windows = from, 0, 0, m.windows[:0]
 	m.ended, m.t0 = [2]int{}, 0
@@ -103,13 +100,13 @@ func (m *loadMeter) reset(seed uint64, trial int, start, from Time) {
 	m.clients.Reset(seed, trial, start)
 }
 
-// end says when clients stop asking.
+// end sets the time at which the clients stop sending.
 func (m *loadMeter) end(at Time) {
 	m.to = at
 	m.clients.End(at)
 }
 
-// Record takes in an operation that has ended.
+// Record counts a finished operation.
 func (m *loadMeter) Record(o *workload.Operation) {
 	if o.Op == kv.Put || o.Due >= m.from {
 		m.stale.Record(o)
@@ -149,7 +146,7 @@ func (m *loadMeter) Record(o *workload.Operation) {
 	}
 }
 
-// window is that of an instant; nil: there is no time series.
+// window returns the window that contains at, or nil if the time series is disabled or begins later.
 func (m *loadMeter) window(at Time) *windowCounts {
 	if m.width == 0 || at < m.from {
 		return nil
@@ -161,22 +158,22 @@ func (m *loadMeter) window(at Time) *windowCounts {
 	return &m.windows[i]
 }
 
-// deposed takes in that a fault strikes the leader: from here on clients resume.
+// onLeaderFault records t0, from which the clients' resume times count.
 func (m *loadMeter) onLeaderFault(now Time) { m.t0 = now }
 
-// A causer is a system that counts the messages between nodes that operations cause.
+// A messageCounter is a system that counts the messages between nodes that reads and writes cause.
 type messageCounter interface {
 	Caused() (reads, writes uint64)
 }
 
-// struck takes in that a fault has struck.
+// onFault records a fault in the time series.
 func (m *loadMeter) onFault(now Time, k fault.Kind) {
 	if w := m.window(now); w != nil {
 		w.faults = append(w.faults, k)
 	}
 }
 
-// longestTook is what a histogram of latencies holds, in ns.
+// maxLatency is the largest value in a latency histogram, in ns.
 const maxLatency = int64(1 << 40)
 
 func (s *operationStats) reset() {
@@ -196,11 +193,11 @@ func (s *operationStats) add(o *workload.Operation) {
 		if s.latency == nil {
 			s.latency = hdrhistogram.New(1000, maxLatency, 3)
 		}
-		if o.Hops > 0 { // else what a timer sent answered it as well
+		if o.Hops > 0 { // 0 means that the reply also depended on a message from a timer
 			s.hops += o.Hops
 			s.counted++
 		}
-		_ = s.latency.RecordValue(min(int64(o.End-o.Due), maxLatency)) // it is in range
+		_ = s.latency.RecordValue(min(int64(o.End-o.Due), maxLatency)) // cannot fail: the value is in range
 	}
 }
 
@@ -213,11 +210,11 @@ func (s *operationStats) answered() int {
 
 func (s *operationStats) failed() int { return s.refused + s.unknown }
 
-// least is how many operations a trial must have for its p99.
+// minForP99 is the number of operations that a trial needs to report a p99.
 const minForP99 = 1000
 
-// quantile is that of all operations, in ms: those that failed took longer than
-// all others, and a quantile among them is not there.
+// quantile returns the p-quantile of the latency in ms. Failed operations rank above all others. It returns
+// None if the quantile falls on a failed operation, or if there are too few operations.
 func (s *operationStats) quantile(p float64) results.Number {
 	n := s.answered()
 	all := n + s.failed()
@@ -231,7 +228,7 @@ func (s *operationStats) quantile(p float64) results.Number {
 	return milliseconds(Time(s.latency.ValueAtQuantile(100 * rank / float64(n))))
 }
 
-// report fills the row of a trial that ends now, whose reads are in a mode.
+// report fills the meter's columns for a trial that ends at now. mode is the read mode of the workload.
 func (m *loadMeter) report(row *results.Trial, now Time, mode protocols.ReadMode) {
 	if m.visible != nil {
 		m.visible.End(now)
@@ -264,10 +261,10 @@ func (m *loadMeter) report(row *results.Trial, now Time, mode protocols.ReadMode
 	}
 }
 
-// paths fills in how many messages in a row operations took, and how many in all.
+// reportPaths fills the mean number of hops and of messages per read and per write.
 func (m *loadMeter) reportPaths(row *results.Trial) {
 	s, ok := m.system.(messageCounter)
-	if !ok || row.Probed { // what probes cause is in the count
+	if !ok || row.Probed { // the counts would include the messages that probes cause
 		return
 	}
 	var caused [2]uint64
@@ -280,14 +277,15 @@ func (m *loadMeter) reportPaths(row *results.Trial) {
 	}
 }
 
-// resumption is when clients went on after the fault: the median and the last.
+// resumeTimes returns the median and the maximum time from t0 until a client succeeded again.
 func (m *loadMeter) resumeTimes() (median, most results.Number) {
 	if m.t0 == 0 {
 		return results.None, results.None
 	}
 	took := make([]float64, len(m.resumed))
 	for i, at := range m.resumed {
-		if took[i] = math.Inf(1); at > 0 {
+		took[i] = math.Inf(1)
+		if at > 0 {
 			took[i] = float64(milliseconds(at - m.t0))
 		}
 	}
@@ -301,7 +299,7 @@ func (m *loadMeter) resumeTimes() (median, most results.Number) {
 	return reached(s.Median()), reached(s[len(s)-1])
 }
 
-// reads are the rows of the trial that row reports.
+// readRows returns the trial's read statistics, with one row per server role.
 func (m *loadMeter) readRows(row *results.Trial, mode protocols.ReadMode) (rows []results.Reads) {
 	for role := range protocols.Observer + 1 {
 		s, took := m.stale.Reads(role, mode), &m.readsByRole[role]
@@ -327,8 +325,8 @@ func (m *loadMeter) readRows(row *results.Trial, mode protocols.ReadMode) (rows 
 	return rows
 }
 
-// lags fills in how soon writes were visible at servers in a role, and returns how
-// often they were to be.
+// reportLags fills in how soon writes became visible at the servers in a role. It returns the number of
+// samples, including censored ones.
 func (m *loadMeter) reportLags(r *results.Reads, role protocols.Role) int {
 	lags := m.visible.Lags(role)
 	seen, censored := lags.Count()
@@ -344,7 +342,7 @@ func (m *loadMeter) reportLags(r *results.Reads, role protocols.Role) int {
 	return seen + censored
 }
 
-// series are the rows of the time series of the trial that row reports.
+// windowRows returns the trial's time series, with one row per window.
 func (m *loadMeter) windowRows(row *results.Trial) (rows []results.Window) {
 	if m.width == 0 {
 		return nil

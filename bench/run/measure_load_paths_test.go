@@ -37,7 +37,8 @@ func one(t *testing.T, cell *Cell, before ...int) (row results.Trial) {
 	}
 	for _, trial := range append(before, 0) {
 		var violation *Violation
-		if row, _, violation, err = w.trial(trial, false); err != nil || violation != nil {
+		row, _, violation, err = w.trial(trial, false)
+		if err != nil || violation != nil {
 			t.Fatal(err, violation)
 		}
 	}

@@ -209,7 +209,8 @@ func TestHistogramsAreOfAllTrials(t *testing.T) {
 			var stale, reads int
 			var lags [2]results.Number
 			for _, r := range p.Reads {
-				if stale, reads = stale+r.Stale, reads+r.Reads; r.Reads > 0 && system != "hashicorp" {
+				stale, reads = stale+r.Stale, reads+r.Reads
+				if r.Reads > 0 && system != "hashicorp" {
 					lags[0], lags[1] = lags[0]+r.Visible, lags[1]+r.Invisible
 				}
 			}

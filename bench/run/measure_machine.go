@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// A Latency is what so many measurements of the machine came to.
+// A Latency summarizes N timings of an operation on this machine. Most is the maximum.
 type Latency struct {
 	Median, P95, Most time.Duration
 	N                 int
@@ -28,11 +28,10 @@ func (l Latency) String() string {
 	return fmt.Sprintf("%v (median), %v (p95), %v at most, of %d", l.Median, l.P95, l.Most, l.N)
 }
 
-// Fsyncs is how many writes FsyncLatency times.
+// Fsyncs is the number of writes that FsyncLatency times.
 const Fsyncs = 200
 
-// FsyncLatency writes and syncs small records in a folder and says how long that
-// takes.
+// FsyncLatency measures how long it takes to write and sync a small record in dir.
 func FsyncLatency(dir string) (l Latency, err error) {
 	f, err := os.CreateTemp(dir, "fsync-*")
 	if err != nil {
@@ -54,12 +53,11 @@ func FsyncLatency(dir string) (l Latency, err error) {
 	return latencyOf(took), nil
 }
 
-// RoundTrips is how many LoopbackDelay times.
+// RoundTrips is the number of round trips that LoopbackDelay times.
 const RoundTrips = 2000
 
-// LoopbackDelay sends small messages there and back over a TCP connection of
-// the loopback interface and says how long one way takes: half a round trip, with
-// what it takes to wake whoever waits.
+// LoopbackDelay measures the one-way delay of small TCP messages on the loopback interface. The result is
+// half a round trip, and includes the time to wake the receiver.
 func LoopbackDelay() (l Latency, err error) {
 	defer func() {
 		if err != nil {
@@ -75,7 +73,7 @@ func LoopbackDelay() (l Latency, err error) {
 	go func() {
 		c, err := listener.Accept()
 		if err == nil {
-			_, err = io.Copy(c, struct{ io.Reader }{c}) // the type hidden, or the kernel would do it alone
+			_, err = io.Copy(c, struct{ io.Reader }{c}) // hide the type, so that Copy does not splice in the kernel
 			err = errors.Join(err, c.Close())
 		}
 		echoed <- err
@@ -86,7 +84,8 @@ func LoopbackDelay() (l Latency, err error) {
 		return l, errors.Join(err, <-echoed)
 	}
 	took, err := roundTrips(c)
-	if err = errors.Join(err, c.Close(), <-echoed); err != nil {
+	err = errors.Join(err, c.Close(), <-echoed)
+	if err != nil {
 		return l, err
 	}
 	for i := range took {

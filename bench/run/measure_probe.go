@@ -6,20 +6,20 @@ import (
 	"raftzab/protocols"
 )
 
-// A prober is one client pinned to each server. Each writes at a fixed rate,
-// whatever becomes of the writes before (open loop), so an outage is seen with
-// the same eyes in every system. They take turns, evenly spaced.
+// A prober runs one client, a probe, for each voter. Each probe writes to its server at a fixed rate and does
+// not wait for replies (open loop). So outages are measured in the same way for every system. The writes of
+// all probes are evenly spaced.
 type prober struct {
 	servers  int
 	interval Time
 	start    Time
 	next     Time     // when the next write is due
-	sent     int      // so many writes in this trial
-	seq      []uint32 // by server, which is also its client's session; never starts over within a run
-	firstSeq []uint32 // by server: the first write submitted after t0
+	sent     int      // number of writes in this trial
+	seq      []uint32 // by server: last sequence number; the session is the server's ID
+	firstSeq []uint32 // by server: sequence number of the first write after t0
 	begun    bool
 	t0       Time
-	outage   Time // t0 to the first acknowledgement of a write submitted after t0; -1: none yet
+	outage   Time // time from t0 until a write sent after t0 succeeded; -1 until then
 }
 
 func (p *prober) reset(servers int, interval, start Time) {
@@ -29,7 +29,7 @@ func (p *prober) reset(servers int, interval, start Time) {
 	p.interval, p.start, p.next, p.sent, p.begun, p.outage = interval, start, start, 0, false, -1
 }
 
-// restart begins numbering anew, where a trial has servers of its own.
+// resetSequences restarts the sequence numbers. Call it only for new servers.
 func (p *prober) resetSequences() { clear(p.seq) }
 
 func (p *prober) begin(now Time) {
@@ -39,7 +39,7 @@ func (p *prober) begin(now Time) {
 	}
 }
 
-// wake submits what is due and returns when to be called again.
+// wake submits the writes that are due and returns when to call it again.
 func (p *prober) wake(now Time, h *trialHandler) Time {
 	for p.next <= now {
 		session := uint32(p.sent%p.servers) + 1

@@ -9,34 +9,34 @@ import (
 	"raftzab/results"
 )
 
-// A healing is how a cluster comes together again, from the first fault that mends
-// another: the end of a cut, a server that starts or goes on.
+// A recoveryMeter measures how a cluster recovers after the first repair: a heal, a restart or a resume. Its
+// t0 is the time of that repair.
 type recoveryMeter struct {
 	enabled    bool
 	servers    int
-	separated  []NodeID // whom the first fault took away, where it says whom
+	separated  []NodeID // servers that the faults before t0 stopped or cut off
 	t0         Time
-	firstSeq   []uint32 // by server: the first probe that was submitted after t0
+	firstSeq   []uint32 // by server: sequence number of the first probe write after t0
 	followedAt Time     // when all servers first served under one leader
-	servedAt   Time     // when such a probe was first acknowledged
-	votes      int      // up to followed, by those who were away
-	messages   int      // that elect, to and from them
+	servedAt   Time     // when a probe write sent after t0 first succeeded
+	votes      int      // votes of the separated servers until followedAt
+	messages   int      // election messages to and from the separated servers until followedAt
 }
 
-// ofHealing are the columns that it fills.
+// recoveryColumns are the columns that a recoveryMeter fills.
 var recoveryColumns = []string{"follow_ms", "recover_ms", "follow_votes", "follow_messages"}
 
-// healingEvents is what it listens to.
+// recoveryEvents are the events that a recoveryMeter needs.
 var recoveryEvents = protocols.Events(protocols.VoteCast)
 
-// glance is how often it looks whether all servers follow.
+// recoveryPoll is the time between two checks whether all servers follow one leader.
 const recoveryPoll = Time(1_000_000)
 
 func (m *recoveryMeter) reset(s *Settings) {
 	*m = recoveryMeter{enabled: s.hasColumn(recoveryColumns...), servers: s.members(), separated: m.separated[:0], firstSeq: m.firstSeq[:0]}
 }
 
-// struck takes in that a fault strikes.
+// onFault records the separated servers, and starts the measurement at the first repair.
 func (m *recoveryMeter) onFault(now Time, f fault.Fault, leader NodeID, p *prober) {
 	if !m.enabled || m.t0 != 0 {
 		return
@@ -51,7 +51,7 @@ func (m *recoveryMeter) onFault(now Time, f fault.Fault, leader NodeID, p *probe
 	}
 }
 
-// wake looks whether all servers serve under one leader, and says when to look again.
+// wake checks whether all servers serve under one leader. It returns when to check again, or 0 if they do.
 func (m *recoveryMeter) wake(now Time, v fault.View) Time {
 	var leader NodeID
 	for id := NodeID(1); int(id) <= m.servers; id++ {
@@ -73,7 +73,7 @@ func (m *recoveryMeter) reply(now Time, r *bench.Reply) {
 	}
 }
 
-// under reports whether messages and votes count.
+// inProgress reports whether the recovery has begun and has not ended. Messages and votes count only then.
 func (m *recoveryMeter) inProgress() bool { return m.enabled && m.t0 != 0 && m.followedAt == 0 }
 
 func (m *recoveryMeter) observe(node NodeID, e *protocols.Event) {
@@ -88,12 +88,12 @@ func (m *recoveryMeter) sent(from, to NodeID) {
 	}
 }
 
-// over reports whether there is nothing to wait for; probed: somebody writes.
+// done reports whether all servers follow one leader and, in a probed trial, a write has succeeded.
 func (m *recoveryMeter) done(probed bool) bool {
 	return m.followedAt != 0 && (m.servedAt != 0 || !probed)
 }
 
-// report fills the row; inside says whether messages could be seen.
+// report fills the meter's columns. It omits votes and messages unless seesMessages is set.
 func (m *recoveryMeter) report(row *results.Trial, seesMessages bool) {
 	if !m.enabled || m.t0 == 0 {
 		return

@@ -8,19 +8,20 @@ import (
 	"raftzab/zab"
 )
 
-// Hindrances are what makes one election of Zab longer than another, by steps:
-// a learner that finds its leader's port not open waits 100 ms, and a vote that
-// comes too early is repeated only after min_notification_interval.
+// electionRetries counts the retries that each delay a Zab election by a fixed time. A learner waits 100 ms
+// if the leader's port is not open yet. A vote that arrives too early is repeated only after
+// min_notification_interval.
 type electionRetries struct {
 	refused  int
-	unheard  []int // by voter
-	fromLogs bool  // the servers' logs tell
+	unheard  []int // by voter: number of its votes that arrived too early
+	fromLogs bool  // the counts come from a retryReporter, which reads server logs
 }
 
-// A hinderer is a system that says itself what hindered an election.
+// A retryReporter is a system that counts the retries of an election itself. Retries returns the counts since
+// the last call of Mark.
 type retryReporter interface {
 	Mark()
-	Retries() (connections int, votes []int) // votes by voter
+	Retries() (connections int, votes []int) // votes is indexed by voter
 }
 
 func (r *electionRetries) reset(voters int) {
@@ -28,7 +29,7 @@ func (r *electionRetries) reset(voters int) {
 	r.refused, r.fromLogs = 0, false
 }
 
-// begin marks t0.
+// begin starts counting at t0.
 func (r *electionRetries) begin(v bench.System) {
 	if s, ok := v.(retryReporter); ok {
 		r.fromLogs = true
@@ -36,7 +37,7 @@ func (r *electionRetries) begin(v bench.System) {
 	}
 }
 
-// end marks that a new leader is active.
+// end fetches the system's own counts when a new leader is active.
 func (r *electionRetries) end(v bench.System) {
 	if s, ok := v.(retryReporter); ok && r.fromLogs {
 		var votes []int
@@ -45,8 +46,8 @@ func (r *electionRetries) end(v bench.System) {
 	}
 }
 
-// hinders takes in a message of our own Zab: an answer to who looks for a leader
-// from who has not given the old one up, or to who dials a port that is not open.
+// countRetry counts a message of this project's Zab that causes a retry. One such message is a refused
+// connection. The other is the answer to a vote from a server that still follows the old leader.
 func (m *failoverMeter) countRetry(from, to NodeID, kind uint8, v fault.View) {
 	if m.protocol != "zab" || !m.inProgress() || from == m.oldLeader || int(from) > m.voters || int(to) > m.voters {
 		return
@@ -55,14 +56,15 @@ func (m *failoverMeter) countRetry(from, to NodeID, kind uint8, v fault.View) {
 	case zab.Refused:
 		m.retries.refused++
 	case zab.Notification:
-		// The status is that after the step: who leaves its leader speaks as a candidate.
+		// Status shows the state after the step. A server that has just left its leader is already a
+		// candidate.
 		if s, ok := v.Status(from); ok && s.Role != protocols.Candidate && m.nodes[from].roundsEntered == 0 {
 			m.retries.unheard[to]++
 		}
 	}
 }
 
-// report fills the row.
+// report fills the retry columns if the counts are known.
 func (r *electionRetries) report(row *results.Trial, winner NodeID, seesMessages bool) {
 	if seesMessages || r.fromLogs {
 		row.ConnectRetries, row.VotesUnheard = results.Number(r.refused), results.Number(r.unheard[winner])

@@ -10,30 +10,30 @@ import (
 	"raftzab/results"
 )
 
-// Rivals are two writes to one key while the network is split, as in every
-// introduction to Raft: the minority's to the old leader, one probe interval after
-// the split, and the majority's to the new leader as soon as it is active. All the
-// while a client of each server reads the key there, wherever that leads. So a write
-// of the minority that comes through is seen, though nobody acknowledged it: in the
-// versions of the key, which count its writes.
+// A splitBrainMeter sends two competing writes to one key during a partition, as introductions to Raft do.
+// The minority's write goes to the old leader, one probe interval after the split. The majority's write goes
+// to the new leader as soon as that is active.
+//
+// Meanwhile one client per voter reads the key from its server. The version of a key counts its writes. So
+// the reads reveal a minority write that took effect without an acknowledgement.
 type splitBrainMeter struct {
 	enabled     bool
 	voters      int
 	interval    Time
-	seq         []uint32 // by server: of a session behind the probes'
-	pendingRead []uint32 // by server: the read that is under way; 0: none
-	caughtUp    []bool   // by server: it has returned the majority's write since the heal
+	seq         []uint32 // by server: last sequence number; the sessions follow those of the probes
+	pendingRead []uint32 // by server: sequence number of the read in flight, or 0
+	caughtUp    []bool   // by server: its last read since the heal returned the majority's write
 	next        Time     // when to read again
 
 	splitAt, healedAt      Time
-	firstSeq, lastSeq      []uint32 // by server on the small side: probes from the split to the heal; first 0: on the other side
+	firstSeq, lastSeq      []uint32 // by server: probe writes from split to heal; firstSeq is 0 in the majority
 	outcomes               [bench.Unknown + 1]int
 	minority, majority     competingWrite
-	versionBefore, version uint64 // the key's versions: before the split, and the greatest that was read
-	caughtUpAt             Time   // when the last server had returned the majority's write
+	versionBefore, version uint64 // highest version read before the split, and overall
+	caughtUpAt             Time   // when all servers had returned the majority's write
 }
 
-// A rivalWrite is one of the two.
+// A competingWrite is the write of the minority or of the majority.
 type competingWrite struct {
 	id                protocols.RequestID
 	node              NodeID
@@ -41,10 +41,10 @@ type competingWrite struct {
 	outcome           bench.Outcome
 }
 
-// rivalKey is a key that nobody else writes.
+// splitBrainKey is a key that no other client writes.
 const splitBrainKey = 0
 
-// ofRivals are the columns that a trial with rivals fills.
+// splitBrainColumns are the columns that a splitBrainMeter fills.
 var splitBrainColumns = []string{"minority_write", "minority_write_ms", "majority_write_ms", "minority_kept", "level_ms",
 	"minority_acknowledged", "minority_refused", "minority_unknown", "minority_unanswered"}
 
@@ -59,10 +59,10 @@ func (m *splitBrainMeter) reset(s *Settings, probed bool) {
 	}
 }
 
-// restart begins numbering anew, where a trial has servers of its own.
+// resetSequences restarts the sequence numbers. Call it only for new servers.
 func (m *splitBrainMeter) resetSequences() { clear(m.seq) }
 
-// struck takes in that a fault strikes: the split, or its end.
+// onFault records the first split and the heal that ends it.
 func (m *splitBrainMeter) onFault(now Time, f fault.Fault, leader NodeID, p *prober) {
 	switch {
 	case !m.enabled:
@@ -77,7 +77,7 @@ func (m *splitBrainMeter) onFault(now Time, f fault.Fault, leader NodeID, p *pro
 	}
 }
 
-// wake reads and writes what is due and returns when to be called again.
+// wake submits the reads and writes that are due and returns when to call it again.
 func (m *splitBrainMeter) wake(now Time, h *trialHandler) Time {
 	if m.caughtUpAt != 0 {
 		return 0
@@ -112,7 +112,7 @@ func (m *splitBrainMeter) submit(now Time, id NodeID, op uint8, h *trialHandler)
 	return q
 }
 
-// reply takes in what a client is told, a probe's too.
+// reply handles a reply to one of the meter's requests or to a probe.
 func (m *splitBrainMeter) reply(now Time, a *bench.Reply) {
 	if s, seq := a.ID.Session, a.ID.Seq; int(s) <= m.voters {
 		if m.firstSeq[s] != 0 && seq >= m.firstSeq[s] && (m.healedAt == 0 || seq <= m.lastSeq[s]) {
@@ -134,7 +134,7 @@ func (m *splitBrainMeter) reply(now Time, a *bench.Reply) {
 	}
 }
 
-// read takes in what a server has returned.
+// onRead records the result of a successful read from server id.
 func (m *splitBrainMeter) onRead(now Time, id NodeID, a *bench.Reply) {
 	if m.splitAt == 0 {
 		m.versionBefore = max(m.versionBefore, a.Version)
@@ -149,12 +149,12 @@ func (m *splitBrainMeter) onRead(now Time, id NodeID, a *bench.Reply) {
 	}
 }
 
-// over reports whether there is nothing to wait for; rest: no fault is to come.
+// done reports whether the meter has nothing left to wait for.
 func (m *splitBrainMeter) done(noMoreFaults bool) bool {
 	return !m.enabled || m.caughtUpAt != 0 || m.splitAt == 0 && noMoreFaults
 }
 
-// report fills the row.
+// report fills the meter's columns.
 func (m *splitBrainMeter) report(row *results.Trial) {
 	if !m.enabled || m.splitAt == 0 {
 		return
@@ -183,5 +183,5 @@ func (m *splitBrainMeter) report(row *results.Trial) {
 	}
 }
 
-// outcomes are what clients are told, in words.
+// outcomeNames maps the outcome of a request to its name in the results.
 var outcomeNames = [...]string{bench.OK: results.Acknowledged, bench.Refused: results.Refused, bench.Unknown: results.Unknown}

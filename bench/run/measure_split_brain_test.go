@@ -97,7 +97,8 @@ func TestAWriteThatComesThroughIsSeen(t *testing.T) {
 		r.reply(210, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 10}}) // submitted after
 		read(300, 3, valueOf(r.majority.id), 5+through)
 		row := results.NewTrial()
-		if r.report(&row); row.MinorityKept != results.Number(through) || row.LevelMS != milliseconds(100) || row.MinorityWrite != results.Unanswered {
+		r.report(&row)
+		if row.MinorityKept != results.Number(through) || row.LevelMS != milliseconds(100) || row.MinorityWrite != results.Unanswered {
 			t.Errorf("kept %v of %d, level after %v ms, %q", row.MinorityKept, through, row.LevelMS, row.MinorityWrite)
 		}
 		if row.MinorityAcks != 0 || row.MinorityRefuse != 1 || row.MinorityOpen != 0 || row.MinorityMute != 1 {

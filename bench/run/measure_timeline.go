@@ -10,29 +10,29 @@ import (
 	"raftzab/results"
 )
 
-// A timeline is a trial as its servers and their clients see it, in windows of equal
-// length: who leads in whose eyes at the end of each, and what became of the writes
-// that began in it. It is kept of the first trial of a cell.
+// A timeline records the first trial of a cell in windows of equal length. For each window and server it
+// records the server's status at the end. It also counts the outcomes of the probe writes that began in the
+// window.
 type timeline struct {
-	width  Time // 0: none is kept
-	from   Time // the end of the warm-up
+	width  Time // length of a window; 0 disables the timeline
+	from   Time // start of the first window: the end of the warm-up
 	at     Time // when the next window begins
 	ended  bool
 	faults []timelineFault
-	views  [][]serverView // by window, by server
+	views  [][]serverView // indexed by window, then by server
 }
 
-// A mark is a fault that struck in a window.
+// A timelineFault is a fault and the window in which it was injected.
 type timelineFault struct {
 	window int
 	text   string
 }
 
-// A view is what is known of one server in a window.
+// A serverView holds the data of one server in one window.
 type serverView struct {
-	firstSeq uint32 // the number of the first write to it that began in the window, or later
+	firstSeq uint32 // sequence number of the first probe write in this window or later
 	outcomes [bench.Unknown + 1]int
-	status   protocols.Status // at the window's end
+	status   protocols.Status // status at the end of the window
 	up       bool
 }
 
@@ -43,7 +43,7 @@ func (t *timeline) reset(s *Settings, trial int, probed bool, from Time) {
 	}
 }
 
-// wake ends a window and begins the next one, and says when that ends.
+// wake begins all windows that are due and returns when the current window ends.
 func (t *timeline) wake(now Time, p *prober, v fault.View) Time {
 	if t.ended {
 		return 0
@@ -54,7 +54,7 @@ func (t *timeline) wake(now Time, p *prober, v fault.View) Time {
 	return t.at
 }
 
-// turn ends a window and begins the next one.
+// nextWindow ends the current window and begins the next one.
 func (t *timeline) nextWindow(p *prober, v fault.View) {
 	t.recordStatus(v)
 	next := make([]serverView, p.servers+1)
@@ -64,7 +64,7 @@ func (t *timeline) nextWindow(p *prober, v fault.View) {
 	t.views = append(t.views, next)
 }
 
-// end ends the last window with what is watched.
+// end closes the last window and stops the timeline.
 func (t *timeline) end(now Time, p *prober, v fault.View) {
 	if len(t.views) > 0 && !t.ended && now > t.at-t.width {
 		t.nextWindow(p, v)
@@ -72,7 +72,7 @@ func (t *timeline) end(now Time, p *prober, v fault.View) {
 	t.ended = true
 }
 
-// look completes the last window.
+// recordStatus stores each server's status in the current window.
 func (t *timeline) recordStatus(v fault.View) {
 	if len(t.views) == 0 {
 		return
@@ -98,11 +98,11 @@ func (t *timeline) reply(r *bench.Reply) {
 	}
 }
 
-// rows are those of the trial that row reports.
+// rows returns the timeline, with one row per window and server.
 func (t *timeline) rows(row *results.Trial) (rows []results.Moment) {
 	for i, w := range t.views {
 		if i == len(t.views)-1 {
-			break // it has no end
+			break // the last window is still open
 		}
 		var faults []string
 		for _, m := range t.faults {

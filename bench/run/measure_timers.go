@@ -7,25 +7,26 @@ import (
 	"raftzab/results"
 )
 
-// timers measure, from outside, for how long servers wait before they stand: from
-// the last thing that starts a server's election timer again to its candidacy. By
-// the paper (§5.2, §5.4, figure 2) that is a vote that it grants, AppendEntries (or InstallSnapshot)
-// of the current leader, and a candidacy of its own; and it starts with the
-// process, and when a leader steps down.
+// A timerMeter measures the election timeouts of Raft from outside the replicas. A timeout lasts from the
+// last reset of a server's timer to its candidacy.
+//
+// By the Raft paper (§5.2, §5.4, figure 2), a server resets its timer when it grants a vote or becomes a
+// candidate. It also does so on AppendEntries or InstallSnapshot from the current leader. The timer starts
+// when the process starts and when a leader steps down.
 type timerMeter struct {
-	supported         bool // messages of the leader can be told
+	supported         bool // the meter can recognize the leader's messages
 	enabled           bool
-	since             []Time // by node: when its timer started; running where it has one
+	since             []Time // by node: when its timer was last reset; valid if running is set
 	running           []bool
-	shortest, longest Time // of all waits; -1: none
+	shortest, longest Time // extremes of the measured timeouts; -1 if there is none
 }
 
-// timerEvents is what timers listen to.
+// timerEvents are the events that a timerMeter needs.
 var timerEvents = protocols.Events(protocols.RoundBegan, protocols.VoteCast, protocols.RoleChanged)
 
 func (m *timerMeter) reset(s *Settings) {
 	n := s.members() + 1
-	prevote := s.Raft.PreVote != nil && *s.Raft.PreVote // who stands has asked before
+	prevote := s.Raft.PreVote != nil && *s.Raft.PreVote // PreVote adds a round before the candidacy
 	m.enabled = m.supported && !prevote && (slices.Contains(s.Columns, "timer_min_ms") || slices.Contains(s.Columns, "timer_max_ms"))
 	if !m.enabled {
 		return
@@ -35,7 +36,7 @@ func (m *timerMeter) reset(s *Settings) {
 	m.shortest, m.longest = -1, -1
 }
 
-// start takes in that a server's timer starts again.
+// start records that a server's timer was started or reset.
 func (m *timerMeter) start(now Time, node NodeID) {
 	if m.enabled {
 		m.since[node], m.running[node] = now, true
@@ -66,10 +67,10 @@ func (m *timerMeter) report(row *results.Trial) {
 	}
 }
 
-// An audible replica tells its timer when the leader has spoken.
+// A timerObserver wraps a replica and reports each message from a current leader.
 type timerObserver[M protocols.Message] struct {
 	protocols.Replica[M]
-	leaderTerm      func(m M) (term uint64, leads bool) // whether only the leader of a term sends this
+	leaderTerm      func(m M) (term uint64, leads bool) // returns m's term and whether only a leader sends m
 	onLeaderMessage func()
 }
 
@@ -80,7 +81,7 @@ func (o *timerObserver[M]) Receive(now Time, from NodeID, m M, out *protocols.Ou
 	o.Replica.Receive(now, from, m, out)
 }
 
-// Transfer hands over to another server, where the replica can.
+// Transfer passes the call on if the replica supports leadership transfer.
 func (o *timerObserver[M]) Transfer(now Time, to NodeID, out *protocols.Output[M]) {
 	if t, ok := o.Replica.(protocols.Transferrer[M]); ok {
 		t.Transfer(now, to, out)

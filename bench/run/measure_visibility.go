@@ -10,8 +10,9 @@ import (
 	"raftzab/results"
 )
 
-// histograms are how soon writes were visible in the trial that row reports, to reads
-// and, where servers tell, by their application; of roles that answered reads.
+// visibilityRows returns the trial's histograms of the time until a write is visible, for each role that
+// answered reads. One histogram comes from the reads. A second comes from applied entries, if the servers
+// report them.
 func (m *loadMeter) visibilityRows(row *results.Trial, mode protocols.ReadMode, batch int) (rows []results.Visibility) {
 	add := func(role protocols.Role, source string, all []check.Bucket) {
 		for _, b := range all {
@@ -31,10 +32,10 @@ func (m *loadMeter) visibilityRows(row *results.Trial, mode protocols.ReadMode, 
 	return rows
 }
 
-// batches add the rows of a cell's trials up, whatever their order.
+// visibilitySums adds up the histogram rows of a cell's trials, in any order.
 type visibilitySums map[bucketKey]results.Visibility
 
-// A bucket is what rows have in common that add up.
+// A bucketKey identifies the histogram rows that are added together.
 type bucketKey struct {
 	batch        int
 	role, source string

@@ -10,12 +10,12 @@ import (
 	"raftzab/protocols"
 )
 
-// requests are the single operations of a scenario. Each is sent once, whatever becomes of it.
-// Each server has a client of its own for them.
+// requests sends the single operations of a scenario. Each operation is sent once and never retried. Each
+// server has its own session for them.
 type requests struct {
-	pending  []Request // by time
-	reserved uint32    // sessions and keys up to here are somebody else's
-	seq      []uint32  // by server
+	pending  []Request // requests not yet sent, sorted by time
+	reserved uint32    // highest session and key that other clients may use
+	seq      []uint32  // by server: last sequence number
 }
 
 func (q *requests) reset(s *Settings, protocol string, probed bool) {
@@ -31,8 +31,8 @@ func (q *requests) reset(s *Settings, protocol string, probed bool) {
 	}
 }
 
-// wake sends what is due and returns when to be called again. A request for the leader waits
-// until there is one.
+// wake sends the requests that are due and returns when to call it again. A request for the leader waits
+// until there is a leader.
 func (q *requests) wake(now Time, h *trialHandler) (next Time) {
 	for len(q.pending) > 0 {
 		r := &q.pending[0]
@@ -57,5 +57,5 @@ func (q *requests) wake(now Time, h *trialHandler) (next Time) {
 	return 0
 }
 
-// own reports whether a reply is to one of them.
+// owns reports whether id belongs to one of the scenario's single requests.
 func (q *requests) owns(id protocols.RequestID) bool { return q.seq != nil && id.Session > q.reserved }

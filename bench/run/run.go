@@ -13,25 +13,25 @@ import (
 	"raftzab/results"
 )
 
-// Options say how a cell is run.
+// Options control how a cell is run.
 type Options struct {
-	Jobs  int    // trials at a time; 0: as many as there are cores
-	Shard [2]int // this process's number and how many share the trials; zero: all
+	Jobs  int    // number of parallel trials; 0 means one per core
+	Shard [2]int // index of this process and number of processes; zero runs all trials
 
-	// Kept are those of this process's trials that have ended in an earlier one, by their
-	// place among all of them. They are not run, but are in the summary.
+	// Kept holds the results of trials that finished in an earlier run. The key is the index among this
+	// process's trials. These trials are not run again, but they count in the summary.
 	Kept map[int]*TrialResult
 
-	// Ended, unless nil, gets what the i-th of this process's trials has to say, never
-	// twice at a time, but in the order in which trials end.
+	// Ended, if not nil, receives the result of this process's i-th trial. The calls come one at a time, in
+	// the order in which trials end.
 	Ended func(i int, t *TrialResult)
 
-	// Visible, unless nil, gets how soon writes were visible, once, when the last trial has
-	// ended; no rows where the cell does not tell.
+	// Visible, if not nil, receives the summed histograms of the time until writes are visible. It is called
+	// once, after the last trial. rows is empty if the cell has no such histograms.
 	Visible func(rows []results.Visibility)
 }
 
-// Trials is how many of the trials of a cell are this process's.
+// Trials returns the number of the cell's trials that belong to this process.
 func (o *Options) Trials(cell *Cell) int {
 	if o.Shard[1] == 0 {
 		return cell.Trials
@@ -39,30 +39,30 @@ func (o *Options) Trials(cell *Cell) int {
 	return (cell.Trials - o.Shard[0] + o.Shard[1] - 1) / o.Shard[1]
 }
 
-// trial is the number of the i-th of them.
+// trial returns the number within the cell of this process's i-th trial.
 func (o *Options) trial(i int) int { return o.Shard[0] + i*max(1, o.Shard[1]) }
 
-// A Summary tells how a cell went.
+// A Summary describes the result of a cell.
 type Summary struct {
 	Cell     *Cell
 	Rows     int
 	Counts   map[results.Outcome]int
-	Checksum uint64 // over all events, whatever the order of trials; zero where a system has none
+	Checksum uint64 // checksum of all events, independent of trial order; 0 if the system has none
 	Wall     time.Duration
-	Breaches []*Violation     // the first few
-	Versions []Version        // of what a live cell ran
-	Observed []string         // what a live cell found its machine to be like
-	Live     *results.LiveRun // what the machine did to a live cell
+	Breaches []*Violation     // the first few violations
+	Versions []Version        // live: versions of the external programs
+	Observed []string         // live: notes on the machine and the servers
+	Live     *results.LiveRun // live: how the machine disturbed the trials
 }
 
-// A Version is that of a program that is not ours.
+// A Version is the version of an external program. Of names the program, and Is holds its version.
 type Version struct{ Of, Is string }
 
-// ErrInterrupted is what Run returns when its context ends; finished trials are
-// in the rows.
+// ErrInterrupted is the error that Run returns when its context ends. The summary still counts the finished
+// trials.
 var ErrInterrupted = errors.New("interrupted")
 
-// Run measures a cell.
+// Run runs the trials of a cell and returns their summary.
 func Run(ctx context.Context, cell *Cell, o Options) (*Summary, error) {
 	system, err := Lookup(cell.System)
 	if err != nil {
@@ -74,25 +74,25 @@ func Run(ctx context.Context, cell *Cell, o Options) (*Summary, error) {
 		jobs = runtime.GOMAXPROCS(0)
 	}
 	if cell.Mode == Live {
-		jobs = 1 // one ensemble, and the machine to itself
+		jobs = 1 // a live cluster needs the whole machine
 	}
 	r := newRunner(ctx, cell, o)
 	r.workers(system, min(jobs, len(r.todo)))
 	r.end()
 	r.sum.Wall = time.Since(start)
 	switch {
-	case ctx.Err() != nil: // which may be why something failed
+	case ctx.Err() != nil: // the interruption may have caused r.err
 		return r.sum, errors.Join(r.err, ErrInterrupted)
 	}
 	return r.sum, r.err
 }
 
-// A runner shares the trials of a cell among workers.
+// A runner distributes the trials of a cell among workers.
 type runner struct {
 	cell    *Cell
 	options Options
 	ctx     context.Context
-	todo    []int // which of this process's trials
+	todo    []int // indexes of this process's trials that are not in Options.Kept
 	next    atomic.Int64
 
 	mu      sync.Mutex
@@ -136,7 +136,7 @@ func (r *runner) work(system *System) (err error) {
 		return fmt.Errorf("%s: %w", r.cell, err)
 	}
 	defer func() {
-		if d, ok := w.(machineReporter); ok { // a live cell has one worker
+		if d, ok := w.(machineReporter); ok { // no lock is needed: a live cell has one worker
 			r.sum.report(d)
 		}
 		err = errors.Join(err, w.close())
@@ -153,16 +153,16 @@ func (r *runner) work(system *System) (err error) {
 	return nil
 }
 
-// trial has a worker run the i-th of this process's trials.
+// trial runs all passes of this process's i-th trial on w.
 func (r *runner) trial(w worker, i int) error {
 	trial := r.options.trial(i)
 	result := &TrialResult{}
 	for _, probed := range r.cell.Passes() {
 		row, checksum, violation, err := w.trial(trial, probed)
 		if r.ctx.Err() != nil {
-			return nil // cut short: no row
+			return nil // an interrupted trial has no row
 		}
-		if err != nil { // the world has failed: say so in the row, and end the cell
+		if err != nil { // the driver failed: record that in a row, and end the cell
 			result.Rows = append(result.Rows, r.cell.failedRow(trial, probed))
 			r.finish(i, result)
 			return fmt.Errorf("%s, trial %d: %w", r.cell, trial, err)
@@ -181,7 +181,7 @@ func (r *runner) trial(w worker, i int) error {
 	return nil
 }
 
-// A reporter is a worker that has something to say of the machine.
+// A machineReporter is a live worker, which reports on the machine and the servers.
 type machineReporter interface {
 	versions() []Version
 	takeNotes() []string
@@ -189,13 +189,13 @@ type machineReporter interface {
 	takeViolations() []*Violation
 }
 
-// report takes in what a worker says of the machine.
+// report copies a live worker's reports into the summary.
 func (s *Summary) report(d machineReporter) {
 	s.Versions, s.Observed, s.Live = d.versions(), d.takeNotes(), d.disturbances()
 	s.Breaches = append(s.Breaches, d.takeViolations()...)
 }
 
-// keptBreaches is how many a summary tells of.
+// maxViolations is the number of violations from trials that a summary keeps.
 const maxViolations = 5
 
 // count adds a trial to the summary.
@@ -220,24 +220,25 @@ func (r *runner) finish(i int, t *TrialResult) {
 	}
 }
 
-// end tells what is known when the last trial has ended.
+// end passes the summed histograms to Options.Visible, after the last trial.
 func (r *runner) end() {
 	if r.options.Visible != nil {
 		r.options.Visible(r.visible.rows())
 	}
 }
 
-// A worker runs trials of one cell, one after the other.
+// A worker runs trials of one cell, one at a time. Each driver has its own implementation.
 type worker interface {
-	// trial returns the row, and a checksum over the trial's events where a
-	// system has one. An error is the world's, and ends the cell.
+	// trial runs one pass of a trial. It returns the row and, if the system has one, a checksum of the
+	// events. An error means that the driver failed, and ends the cell.
 	trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error)
-	// clients are what the clients of the trial's workload have to say; row is what trial returned.
+	// clientRows returns the client rows of the last trial. row is the row that trial returned.
 	clientRows(row *results.Trial) TrialResult
 	close() error
 }
 
-// combine folds a trial's checksum into the cell's, in whatever order trials end.
+// combineChecksums adds the checksum of one pass to sum. The result does not depend on the order of the
+// calls.
 func combineChecksums(sum uint64, trial int, probed bool, checksum uint64) uint64 {
 	n := 2 * trial
 	if probed {

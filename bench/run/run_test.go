@@ -78,7 +78,8 @@ func TestTrialsThatHadEndedAreCountedAndNotRunAgain(t *testing.T) {
 			}
 			ran := 0
 			o.Ended = func(i int, told *TrialResult) {
-				if ran++; slices.Contains(kept, i) {
+				ran++
+				if slices.Contains(kept, i) {
 					t.Errorf("%s: trial %d ran again", system, i)
 				}
 			}

@@ -11,10 +11,11 @@ import (
 	"raftzab/protocols"
 )
 
-// Settings are everything that a scenario file says about one cell, once its
-// case and its sweep point are applied and what one product overrides is merged
-// into [raft] or [zab]. The tags are the schema: package experiments reads
-// files by them and makes the key reference from the `doc` tags.
+// Settings hold everything that a scenario file specifies for one cell. The case and the sweep point are
+// already applied. A product's overrides are already merged into [raft] or [zab].
+//
+// The struct tags are the schema. Package experiments uses them to parse files and to generate the key
+// reference.
 type Settings struct {
 	Timeouts string      `toml:"timeouts" default:"given" oneof:"given,matched,defaults" doc:"\"given\": the timeouts in [raft] and [zab], or their defaults below, 150-300 ms and 10 s. \"matched\": Zab's tick is the mean of Raft's election timeout, divided by sync_limit. \"defaults\": those that each product has by itself: 1-2 s for etcd (with heartbeats every 100 ms) and hashicorp, 10 s for zab and zookeeper, and for raft the 150-300 ms of its paper. The sections [etcd], [hashicorp] and [zookeeper] override all three."`
 	Warmup   Duration    `toml:"warmup" default:"1s" doc:"time at the start of a trial without faults and measurements"`
@@ -38,7 +39,7 @@ type Settings struct {
 	Requests []Request   `toml:"request" json:",omitzero" doc:"single reads and writes, in any order. They need observe, which is how long a trial lasts. raftzab replay shows their answers. For simulated trials."`
 }
 
-// Cluster is who takes part.
+// Cluster describes the servers.
 type Cluster struct {
 	Voters          int      `toml:"voters" required:"true" example:"5" least:"1" most:"31" doc:"number of servers with a vote; they are named 1, 2, ..."`
 	Observers       int      `toml:"observers" json:",omitzero" default:"0" least:"0" most:"1000" doc:"number of servers without a vote (learners in Raft); their numbers follow those of the voters; for all systems but hashicorp"`
@@ -48,8 +49,7 @@ type Cluster struct {
 	SnapshotEntries int      `toml:"snapshot_entries" json:",omitzero" default:"0" least:"0" doc:"number of entries between two snapshots of a server's state; the log before a snapshot can be removed; 0: no snapshots; for raft and zab"`
 }
 
-// Network describes the links: the simulated ones, and those of the switch in live
-// runs, below TCP there.
+// Network describes the links. In live runs it configures the switch, which works below TCP.
 type Network struct {
 	Delay     random.Distribution `toml:"delay" default:"constant(5ms)" doc:"one-way delay of each message"`
 	Loss      float64             `toml:"loss" unit:"probability" doc:"probability that a packet is lost, below 1; streams retransmit it, so there a loss becomes a delay"`
@@ -62,7 +62,7 @@ type Network struct {
 	RTOMax    Duration            `toml:"rto_max" default:"120s" least:"1us" doc:"maximum retransmission timeout; 120s as in Linux"`
 }
 
-// Link overrides the network for the pairs From x To.
+// Link overrides the network settings for all links from a server in From to a server in To.
 type Link struct {
 	From      []protocols.NodeID   `toml:"from" required:"true" doc:"senders"`
 	To        []protocols.NodeID   `toml:"to" required:"true" doc:"receivers"`
@@ -74,7 +74,7 @@ type Link struct {
 	Bandwidth *float64             `toml:"bandwidth" json:",omitzero" example:"10_000_000" doc:"bits per second; 0: no limit; default: as in [network]"`
 }
 
-// Node overrides what all servers have.
+// Node overrides settings for individual servers.
 type Node struct {
 	ID         []protocols.NodeID `toml:"id" required:"true" example:"[3]" doc:"the servers"`
 	ClockSkew  Duration           `toml:"clock_skew" json:",omitzero" doc:"time by which their clocks are ahead of the trial's clock"`
@@ -83,7 +83,7 @@ type Node struct {
 	Term       int                `toml:"term" json:",omitzero" least:"1" most:"1000000" example:"1000" doc:"term on their disks at the first start; for simulated raft and etcd; default: 0"`
 }
 
-// Clients are endpoints of the same network.
+// Clients describes the links between clients and servers.
 type Clients struct {
 	Delay  *random.Distribution `toml:"delay" doc:"one-way delay between a client and its server; default: as between servers; if [[link]] makes them differ, as on the median link of the client's server"`
 	Region string               `toml:"region" json:",omitzero" example:"\"us\"" doc:"region of the clients: their links are as those of the region's first server. Instead of delay."`
@@ -101,7 +101,7 @@ type CPU struct {
 	Timer   random.Distribution `toml:"timer" default:"constant(0s)" doc:"delay between the end of a timeout and the server's reaction; for raft, zab and etcd"`
 }
 
-// Raft's timeouts.
+// Raft holds the timeouts and options of the Raft systems.
 type Raft struct {
 	ElectionTimeout  Range    `toml:"election_timeout" default:"150ms-300ms" least:"1us" doc:"each timeout is drawn uniformly from this range; etcd's --election-timeout=1000 is 1s-2s"`
 	Heartbeat        Duration `toml:"heartbeat" least:"1us" doc:"time between two heartbeats of the leader; for raft and etcd; default: half of the minimum election timeout"`
@@ -117,7 +117,7 @@ type Raft struct {
 	Trailing         *int     `toml:"trailing" json:",omitzero" least:"0" doc:"number of entries from before a snapshot that the log keeps, and more while a follower needs them; for raft; default: 1024"`
 }
 
-// Zab's timeouts, in ZooKeeper's terms.
+// Zab holds the timeouts and options of the Zab systems, in ZooKeeper's terms.
 type Zab struct {
 	Tick            Duration `toml:"tick" default:"2s" least:"1us" doc:"ZooKeeper's tickTime"`
 	InitLimit       int      `toml:"init_limit" default:"10" least:"1" doc:"ticks that a follower or observer has to connect to the leader and synchronize"`
@@ -135,13 +135,13 @@ type Zab struct {
 	LastCounter     int      `toml:"last_counter" json:",omitzero" least:"1" most:"4294967295" doc:"counter of an epoch's last transaction; the leader then resigns; for zab; default: all counters, as in ZooKeeper, where 2^32-2 is the last"`
 }
 
-// Probe is the black box's view: clients that write all the time.
+// Probe configures the clients that write continuously to measure outages from outside.
 type Probe struct {
 	Interval Duration `toml:"interval" doc:"time between two writes of a probing client; there is one client for each voter. Each simulated trial then runs twice from the same seed: without these clients, to measure the election, and with them, to measure the outage. With observe or [workload] it runs once, with the clients. Default: no probing clients; outage_ms is then empty."`
 	Timeline Duration `toml:"timeline" json:",omitzero" least:"1ms" example:"\"50ms\"" doc:"write a time series with this resolution to timeline-MODE-SYSTEM.csv. For the first trial it shows which leader each server follows, and the results of its writes. Default: no such file."`
 }
 
-// Workload is clients that read and write. Without Clients there is none.
+// Workload configures the clients that read and write. There is no workload if Clients is 0.
 type Workload struct {
 	Clients    int      `toml:"clients" least:"1" most:"10000" example:"10" doc:"number of clients; each has one session for reads and one for writes; default: required"`
 	Rate       float64  `toml:"rate" example:"1000.0" doc:"total number of operations that start per second, independent of earlier ones (open loop); latency counts from the planned start. Default: each client sends its next operation when it has the answer to the last (closed loop)."`
@@ -160,14 +160,14 @@ type Workload struct {
 	Batches    int      `toml:"visibility_batches" json:",omitzero" least:"10" most:"1000" example:"20" doc:"write histograms of the time until writes are visible to histograms-MODE-SYSTEM.csv. The trials of a cell are divided into this number of batches, from which intervals are calculated. Default: no such file."`
 }
 
-// A Side is the writing or the reading sessions of a Workload.
+// A Side configures either the writing or the reading sessions of a Workload.
 type Side struct {
 	Attach string               `toml:"attach" json:",omitzero" oneof:"any,leader,followers,observers" doc:"servers to which these sessions connect. Writers of raft, etcd and hashicorp always connect to the leader, because they do not forward writes here. Default: workload.attach."`
 	Delay  *random.Distribution `toml:"delay" json:",omitzero" doc:"one-way delay between these sessions and their server; default: as in [clients]"`
 	Region string               `toml:"region" json:",omitzero" example:"\"us\"" doc:"region of these sessions, as in [clients]. Instead of delay."`
 }
 
-// Planned is a fault of the schedule.
+// A FaultSpec is one [[fault]] of a scenario.
 type FaultSpec struct {
 	At        random.Distribution  `toml:"at" required:"true" example:"\"uniform(1s, 1.075s)\"" doc:"time of the fault from the start of the trial; with a distribution it varies, for instance over one heartbeat interval"`
 	Phase     string               `toml:"phase" oneof:"heartbeat" doc:"for a fault of the leader: the fault waits for the first heartbeat after its time, and occurs at a random moment before the next one. So its exact time does not matter. For raft and etcd"`
@@ -204,18 +204,18 @@ type Request struct {
 	Key   int          `toml:"key" json:",omitzero" least:"1" most:"1000" doc:"the key to write or read; default: 1"`
 }
 
-// A Duration is written as "150ms".
+// A Duration is a length of time whose text form is like "150ms".
 type Duration protocols.Time
 
-// Time returns d in the terms of the protocols.
+// Time converts d to a protocols.Time.
 func (d Duration) Time() protocols.Time { return protocols.Time(d) }
 
 func (d Duration) String() string { return time.Duration(d).String() }
 
-// MarshalText is String.
+// MarshalText returns the same text as String.
 func (d Duration) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText reads what String writes; its errors say what to write instead.
+// UnmarshalText parses the format of String. Its errors suggest a correct value.
 func (d *Duration) UnmarshalText(text []byte) error {
 	t, err := time.ParseDuration(string(text))
 	if err != nil {
@@ -228,7 +228,8 @@ func (d *Duration) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// instead suggests the text with its blanks taken out, if that makes a duration.
+// suggestDuration returns a suggestion for an error message. It suggests s without blanks if that is a valid
+// duration, and otherwise an example.
 func suggestDuration(s string) string {
 	t := strings.ReplaceAll(s, " ", "")
 	if _, err := time.ParseDuration(t); err == nil {
@@ -237,15 +238,15 @@ func suggestDuration(s string) string {
 	return "for instance \"150ms\""
 }
 
-// A Range is written as "150ms-300ms".
+// A Range is an interval of durations whose text form is like "150ms-300ms".
 type Range struct{ Min, Max Duration }
 
 func (r Range) String() string { return r.Min.String() + "-" + r.Max.String() }
 
-// MarshalText is String.
+// MarshalText returns the same text as String.
 func (r Range) MarshalText() ([]byte, error) { return []byte(r.String()), nil }
 
-// UnmarshalText reads what String writes; its errors say what to write instead.
+// UnmarshalText parses the format of String. Its errors suggest a correct value.
 func (r *Range) UnmarshalText(text []byte) error {
 	low, high, ok := strings.Cut(string(text), "-")
 	if !ok {
@@ -267,7 +268,7 @@ func (r *Range) UnmarshalText(text []byte) error {
 
 func isTrue(key *bool) bool { return key != nil && *key }
 
-// wants reports whether the scenario asks for one of these columns.
+// hasColumn reports whether the scenario asks for any of the columns.
 func (x *Settings) hasColumn(columns ...string) bool {
 	return slices.ContainsFunc(columns, func(name string) bool { return slices.Contains(x.Columns, name) })
 }

@@ -7,9 +7,9 @@ import (
 	"raftzab/protocols"
 )
 
-const datagram = "datagram" // of [network]
+const datagram = "datagram" // a value of network.channel
 
-// wires describes the virtual network of a cell.
+// networkConfig returns the configuration of a cell's network, simulated or live.
 func networkConfig(s *Settings) network.Config {
 	q := network.Quality{Delay: s.Network.Delay, Loss: s.Network.Loss, Duplicate: s.Network.Duplicate, Reorder: s.Network.Reorder, Bandwidth: s.Network.Bandwidth}
 	cfg := network.Config{Nodes: s.members(), Default: q, RTOMin: s.Network.RTOMin.Time(), RTOMax: s.Network.RTOMax.Time(), Clients: s.Clients.Delay}
@@ -47,8 +47,8 @@ func networkConfig(s *Settings) network.Config {
 	return cfg
 }
 
-// sites returns the sites of writers and readers that have a distance of their own, and the site of
-// each session.
+// sites returns a network site for the writers and for the readers, if they have their own delay or region.
+// of maps each session to its site, counted from 1; 0 is the default site.
 func (s *Settings) sites() (sites []network.Site, of []uint8) {
 	for _, side := range []*Side{&s.Writers, &s.Readers} {
 		if s.Workload.Clients == 0 || side.Delay == nil && side.Region == "" {
@@ -68,7 +68,7 @@ func (s *Settings) sites() (sites []network.Site, of []uint8) {
 	return sites, of
 }
 
-// firstIn returns the first server of a region; none for the region "".
+// firstIn returns the first server of a region, or None if region is empty.
 func (s *Settings) firstIn(region string) NodeID {
 	if region == "" {
 		return protocols.None

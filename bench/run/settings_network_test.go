@@ -21,7 +21,8 @@ func regions(system string, links bool) *Cell {
 	s.Workload = Workload{Clients: 5, Rate: 50, Reads: 0.5}
 	s.Workload.complete(map[string]string{"zab": "zab"}[system])
 	s.Faults = []FaultSpec{{At: random.Always(6_000_000_000), Kind: fault.Link, From: fault.Target{Who: fault.Leader}, Loss: new(0.1), For: 1000 * ms}}
-	if s.Network.Delay = far; links {
+	s.Network.Delay = far
+	if links {
 		s.Network.Delay = random.Always(5_000_000)
 		s.Links = []Link{{From: []NodeID{1, 2, 3}, To: []NodeID{1, 2, 3}, Delay: &far}}
 	}

@@ -7,10 +7,10 @@ import (
 	"raftzab/protocols"
 )
 
-// members is how many servers there are, with and without a vote.
+// members returns the number of voters and observers.
 func (s *Settings) members() int { return s.Cluster.Voters + s.Cluster.Observers }
 
-// own returns the settings of one server of Raft, which may have a timeout of its own.
+// forNode returns the settings for one Raft server, with its own election timeout if it has one.
 func (x *Settings) forNode(id NodeID) *Settings {
 	for i := range x.Nodes {
 		if n := &x.Nodes[i]; n.Timeout != (Range{}) && slices.Contains(n.ID, id) {
@@ -22,7 +22,8 @@ func (x *Settings) forNode(id NodeID) *Settings {
 	return x
 }
 
-// registers are those of Raft's servers, by id, where some start in a term; else nil.
+// registers returns the initial registers of the Raft servers, indexed by ID. It returns nil if no server has
+// a configured term.
 func (x *Settings) registers() (all []protocols.Registers) {
 	for i := range x.Nodes {
 		n := &x.Nodes[i]
@@ -38,7 +39,7 @@ func (x *Settings) registers() (all []protocols.Registers) {
 	return all
 }
 
-// clocks are the faults that give servers the clocks that the settings say.
+// clockFaults returns the faults that set the configured skew and drift of the servers' clocks.
 func (x *Settings) clockFaults() (faults []fault.Fault) {
 	for _, n := range x.Nodes {
 		if n.ClockSkew == 0 && n.ClockDrift == 0 {
@@ -49,7 +50,7 @@ func (x *Settings) clockFaults() (faults []fault.Fault) {
 	return faults
 }
 
-// pace gives back to servers whose drift has ended the one that the settings say.
+// restoreDrift returns the faults that restore the configured drift of the given servers after a clock fault.
 func (x *Settings) restoreDrift(ids []NodeID) (faults []fault.Fault) {
 	for _, n := range x.Nodes {
 		for _, id := range ids {

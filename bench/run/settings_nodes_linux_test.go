@@ -15,7 +15,8 @@ func TestEachProcessIsToldItsTimeout(t *testing.T) {
 	cell.Settings.Nodes = []Node{{ID: []NodeID{2}, Timeout: Range{300 * ms, 400 * ms}}}
 	w := &liveWorker{cell: cell}
 	var err error
-	if w.network, err = newLiveNetwork(cell); err != nil {
+	w.network, err = newLiveNetwork(cell)
+	if err != nil {
 		t.Fatal(err)
 	}
 	defer w.close()

@@ -10,22 +10,22 @@ import (
 	"raftzab/zab"
 )
 
-// readModes are the modes of reading by the names that scenarios use.
+// readModes maps each read mode to its name in scenarios.
 var readModes = [...]string{
 	protocols.ReadLocal: "local", protocols.ReadLeader: "leader", protocols.ReadIndex: "readindex",
 	protocols.ReadLease: "lease", protocols.ReadSync: "sync",
 }
 
-// OfLeader reports whether reads of the mode are the leader's alone.
+// OfLeader reports whether only the leader answers reads in the workload's read mode.
 func (w *Workload) OfLeader() bool {
 	return slices.Contains([]string{"leader", "lease", "readindex"}, w.ReadMode)
 }
 
-// closed reports whether clients ask as fast as they are answered.
+// closedLoop reports whether each client sends its next operation as soon as it has a reply.
 func (w *Workload) closedLoop() bool { return w.Clients > 0 && w.Rate == 0 }
 
-// timeless reports whether busy cores do not spoil a trial: clients in a closed loop use them
-// all, and a write is lost whatever the time.
+// toleratesPressure reports whether a trial is valid even under high CPU pressure. Clients in a closed loop
+// always keep all cores busy. The count of lost writes does not depend on timing.
 func (s *Settings) toleratesPressure() bool {
 	return s.Workload.closedLoop() || slices.Contains(s.Columns, "writes_lost")
 }
@@ -34,17 +34,18 @@ func (w *Workload) mode() protocols.ReadMode {
 	return protocols.ReadMode(max(0, slices.Index(readModes[:], w.ReadMode)))
 }
 
-// findings are the ways to find the leader by the names that scenarios use.
+// findLeaderNames maps each way to find the leader to its name in scenarios.
 var findLeaderNames = []string{workload.Known: "known", workload.Asked: "asked", workload.Each: "each"}
 
-// complete fills in what the scenario leaves open.
+// complete sets the defaults of the keys that the scenario omits.
 func (w *Workload) complete(protocol string) {
 	if w.Clients == 0 {
 		return
 	}
 	d := workload.Default()
 	w.ReadMode = cmp.Or(w.ReadMode, "local")
-	if w.Attach = cmp.Or(w.Attach, "any"); w.OfLeader() {
+	w.Attach = cmp.Or(w.Attach, "any")
+	if w.OfLeader() {
 		w.Attach = "leader"
 	}
 	w.FindLeader = cmp.Or(w.FindLeader, findLeaderNames[workload.Known])
@@ -57,13 +58,13 @@ func (w *Workload) complete(protocol string) {
 	}
 }
 
-// population describes the clients of a system.
+// workloadConfig returns the configuration of the workload's clients.
 func (s *Settings) workloadConfig(protocol string) workload.Config {
 	w := s.Workload
 	w.complete(protocol)
 	return workload.Config{
 		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers,
-		Others:  uint32(s.Cluster.Voters) + 1, // the probes and the stage
+		Others:  uint32(s.Cluster.Voters) + 1, // sessions of the probes and of the figure16Setup
 		Clients: w.Clients, Rate: w.Rate, Poisson: w.Arrivals == "poisson", Reads: w.Reads, Mode: w.mode(),
 		Attach: attachment(cmp.Or(s.Readers.Attach, w.Attach)), Writers: new(attachment(cmp.Or(s.Writers.Attach, w.Attach))),
 		Finding: workload.Finding(slices.Index(findLeaderNames, w.FindLeader)),
@@ -71,14 +72,14 @@ func (s *Settings) workloadConfig(protocol string) workload.Config {
 	}
 }
 
-// attachment returns the place of sessions that a scenario names.
+// attachment converts a value of the key attach.
 func attachment(name string) workload.Attach {
 	names := []string{workload.Any: "any", workload.Leader: "leader", workload.Followers: "followers", workload.Observers: "observers"}
 	return workload.Attach(slices.Index(names, name))
 }
 
-// strict are the modes whose reads must be fresh: a lease while no clock breaks the
-// bound, a sync that a quorum answers.
+// strictReadModes returns the read modes that must never return stale data. ReadIndex is always strict.
+// Leases are strict if no clock can exceed the drift bound. Sync is strict if it waits for a quorum.
 func (s *Settings) strictReadModes() (modes []protocols.ReadMode) {
 	modes = append(modes, protocols.ReadIndex)
 	drifts := func(d float64) bool { return max(d, -d) > s.Raft.ClockDrift }

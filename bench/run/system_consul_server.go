@@ -7,6 +7,7 @@ import (
 	"time"
 )
 
+// consulServerSystem is a cluster of real Consul servers.
 var consulServerSystem = &System{
 	Name: "consul-server", Protocol: "raft", Product: "consul-server", Modes: []Mode{Live}, Notes: consulServerNotes,
 	liveFaults: processFaults, lacks: consulServerLacks, ignores: hashicorpIgnores, check: checkConsulServer, complete: completeConsulServer,
@@ -31,8 +32,8 @@ var consulServerNotes = []string{
 	"its phases are the instants of its log lines; a leader is active when it has committed a write",
 }
 
-// consulSettings are what the server accepts: its timeouts are a multiple of one second, from 1 to 10
-// (raft_multiplier), and all servers must be there for the first election.
+// checkConsulServer returns the settings that Consul does not accept. Its timeout is 1 to 10 whole seconds
+// (raft_multiplier). It has no pre-vote, and its first election needs all servers.
 func checkConsulServer(_ Mode, s *Settings) (unsupported []Unsupported) {
 	const second = Duration(time.Second)
 	if t := s.Raft.ElectionTimeout; t.Max != 2*t.Min || t.Min%second != 0 || t.Min < second || t.Min > 10*second {

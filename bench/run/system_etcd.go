@@ -10,6 +10,7 @@ import (
 	"raftzab/protocols"
 )
 
+// etcdSystem is the library go.etcd.io/raft in the simulator.
 var etcdSystem = &System{
 	Name: "etcd", Protocol: "raft", Product: "etcd", Modes: []Mode{Sim}, Reproducible: true, lacks: etcdLacks, ignores: etcdIgnores,
 	notes: etcdNotes,

@@ -10,6 +10,7 @@ import (
 	"raftzab/internal/effective"
 )
 
+// etcdServerSystem is a cluster of real etcd servers.
 var etcdServerSystem = &System{
 	Name: "etcd-server", Protocol: "raft", Product: "etcd-server", Modes: []Mode{Live}, Notes: etcdServerNotes,
 	liveFaults: append([]fault.Kind{fault.Transfer}, processFaults...), lacks: etcdServerLacks, ignores: etcdIgnores, check: checkEtcdServer, complete: completeEtcdServer,
@@ -42,14 +43,14 @@ var etcdServerNotes = []string{
 	"its phases are the instants at which its Raft library writes \"became candidate\" and \"became leader\" into the log; its messages are not counted",
 }
 
-// etcdRange is the range from which etcd really draws its election timeout.
+// etcdRange returns the range from which etcd really draws its election timeout.
 func etcdRange(s *Settings) Range {
 	least, most := effective.EtcdTimeout(time.Duration(s.Raft.ElectionTimeout.Min), time.Duration(s.Raft.Heartbeat))
 	return Range{Duration(least), Duration(most)}
 }
 
-// etcdTimeouts are what the server accepts: whole milliseconds, timeouts from T to 2T, five
-// heartbeats in T, and a T of at most 50 s.
+// checkEtcdServer returns the settings that etcd does not accept. etcd needs whole milliseconds and draws
+// timeouts from T to 2T. T must be at least five heartbeats and at most 50 s.
 func checkEtcdServer(_ Mode, s *Settings) (unsupported []Unsupported) {
 	const whole, most = Duration(time.Millisecond), Duration(50 * time.Second)
 	t, beat := s.Raft.ElectionTimeout, s.Raft.Heartbeat

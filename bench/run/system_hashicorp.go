@@ -19,6 +19,7 @@ import (
 	"raftzab/results"
 )
 
+// hashicorpSystem is the library hashicorp/raft, simulated or live.
 var hashicorpSystem = &System{
 	Name: "hashicorp", Protocol: "raft", Product: "hashicorp", Modes: []Mode{Sim, Live}, notes: hashicorpNotes,
 	liveFaults: append([]fault.Kind{fault.Transfer}, processFaults...), liveSupport: liveSupport{boot: bootNodes, serve: serveHashicorp, wantSettings: hashicorpWantSettings},
@@ -48,7 +49,7 @@ var hashicorpIgnores = map[string]string{
 
 func hashicorpNotes(s *Settings) []string { return withPreVoteNote(s, hashicorp.Notes) }
 
-// ifPreVote corrects the first of the notes on hashicorp/raft where pre-vote is off.
+// withPreVoteNote returns the notes on hashicorp/raft. It corrects the first note if pre-vote is off.
 func withPreVoteNote(s *Settings, notes []string) []string {
 	if s.Raft.PreVote == nil || *s.Raft.PreVote {
 		return notes
@@ -58,32 +59,31 @@ func withPreVoteNote(s *Settings, notes []string) []string {
 	return notes
 }
 
-// hashicorpRanges is what hashicorp/raft cannot have otherwise: its timeouts are
-// drawn from T to 2T, a candidate's T is not below a follower's, and batches are
-// bounded.
+// checkHashicorp returns the settings that hashicorp/raft does not accept. The library draws timeouts from T
+// to 2T. A candidate's T must not be below a follower's, and the batch size has a limit.
 func checkHashicorp(_ Mode, s *Settings) (unsupported []Unsupported) {
 	r, c := s.Raft.ElectionTimeout, s.Raft.CandidateTimeout
 	if r.Max != 2*r.Min {
 		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "hashicorp/raft always draws from T to 2T; write for instance \"" + Range{r.Min, 2 * r.Min}.String() +
 			"\", or set another range only for hashicorp in [hashicorp]"})
 	}
-	if least := Duration(10 * time.Millisecond); r.Min < least { // ValidateConfig, for the lease
+	if least := Duration(10 * time.Millisecond); r.Min < least { // the lease, T/2, must pass the library's ValidateConfig
 		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "hashicorp/raft accepts no T below 10ms; write for instance \"" + Range{least, 2 * least}.String() + "\""})
 	}
 	if least := max(r.Min, c.Min); c != (Range{}) && (c.Max != 2*c.Min || c.Min < r.Min) {
 		unsupported = append(unsupported, Unsupported{"raft.candidate_timeout", "hashicorp/raft always draws from T to 2T, and no T below that of election_timeout; write for instance \"" +
 			Range{least, 2 * least}.String() + "\", or set another range only for hashicorp in [hashicorp]"})
 	}
-	const most = 1024 // ValidateConfig
+	const most = 1024 // limit in the library's ValidateConfig
 	if n := s.Raft.MaxEntries; n > most {
 		unsupported = append(unsupported, Unsupported{"raft.max_entries", fmt.Sprintf("%d are too many for hashicorp/raft; write at most %d, or set another value only for hashicorp in [hashicorp]", n, most)})
 	}
 	return unsupported
 }
 
-// hashicorpConfig has the scenario's timeouts for followers and candidates. The
-// lease keeps the product's proportion, half the timeout; what a scenario does
-// not speak of stays as the product has it.
+// hashicorpConfig returns the configuration of hashicorp/raft, with the scenario's timeouts for followers and
+// candidates. The lease is half the timeout, as in the product. All other values keep the product's defaults
+// unless the scenario sets them.
 func hashicorpConfig(s *Settings, seed uint64) hashicorp.Config {
 	x, cfg := &s.Raft, hashicorp.Default()
 	t := x.ElectionTimeout.Min.Time()
@@ -115,8 +115,8 @@ func serveHashicorp(p *Process) error {
 		Commands: os.NewFile(commandsFD, "commands"), Happenings: os.NewFile(eventsFD, "happenings")})
 }
 
-// inBubble makes workers for hashicorp/raft, each of whose trials is a bubble
-// of virtual time of its own.
+// newHashicorpWorker returns a worker for simulated hashicorp/raft. Each trial runs in its own synctest
+// bubble, in virtual time.
 func newHashicorpWorker(ctx context.Context, cell *Cell, _ func(*trace.Event)) (worker, error) {
 	w := &hashicorpWorker{ctx: ctx, cfg: hashicorpConfig(&cell.Settings, cell.Seed)}
 	w.handler = trialHandler{cell: cell, failover: failoverMeter{protocol: "raft", voters: cell.Settings.Cluster.Voters, isElectionMessage: hashicorp.ElectionKind}}

@@ -17,9 +17,8 @@ import (
 	"raftzab/protocols"
 )
 
-// A mixed ensemble is a real ZooKeeper in which some servers are this project's Zab: those with
-// the greatest numbers among the voters. If all logs are equal, one of them leads.
-
+// mixedSystem is a real ZooKeeper ensemble in which some servers run this project's Zab. These
+// are the voters with the highest IDs. If all logs are equal, one of them becomes the leader.
 var mixedSystem = &System{
 	Name: "mixed", Protocol: "zab", Product: "mixed", Modes: []Mode{Live}, notes: mixedNotes,
 	liveFaults: processFaults, lacks: mixedLacks, check: checkMixed, complete: completeMixed, liveSupport: liveSupport{missing: zookeeperMissing, boot: bootZooKeeper, wantSettings: zookeeperWantSettings, serve: serveMember},
@@ -35,7 +34,8 @@ func mixedNotes(s *Settings) []string {
 	return append(zookeeperNotes(s), fmt.Sprintf("%d of its servers run this project's Zab, without a JVM", s.Zab.Ours))
 }
 
-// mixes says whether there are real servers too.
+// checkMixed returns the settings that a mixed ensemble does not accept. At least one voter must be a real
+// ZooKeeper server.
 func checkMixed(mode Mode, s *Settings) []Unsupported {
 	unsupported := checkZooKeeper(mode, s)
 	if s.Zab.Ours >= s.Cluster.Voters {
@@ -46,12 +46,13 @@ func checkMixed(mode Mode, s *Settings) []Unsupported {
 
 func completeMixed(x *Settings) { x.Zab.Ours = max(1, x.Zab.Ours) }
 
-// isOurs reports whether a server of a mixed ensemble is this project's.
+// isOurs reports whether a server of a mixed ensemble runs this project's Zab.
 func (s *Settings) isOurs(id NodeID) bool {
 	return int(id) <= s.Cluster.Voters && int(id) > s.Cluster.Voters-s.Zab.Ours
 }
 
-// ownMembers are the servers of a cell that are processes of this program.
+// mixedPrograms returns the commands of the servers that run this project's Zab. version is the version of
+// ZooKeeper.
 func mixedPrograms(cell *Cell, network lan.Network, version string) (map[NodeID]zookeeper.Program, error) {
 	program, err := os.Executable()
 	if err != nil {
@@ -71,15 +72,15 @@ func mixedPrograms(cell *Cell, network lan.Network, version string) (map[NodeID]
 		}
 		text, err := json.Marshal(&p)
 		if err != nil {
-			panic(fmt.Sprintf("run: a server's settings: %v", err)) // they were read from text
+			panic(fmt.Sprintf("run: a server's settings: %v", err)) // settings parsed from text always marshal
 		}
 		programs[p.ID] = zookeeper.Program{Command: []string{program, "node", string(text)}, History: memberHistory}
 	}
 	return programs, nil
 }
 
-// writesFirst reports whether a version of ZooKeeper writes its history before it acknowledges
-// NEWLEADER (ZOOKEEPER-4785).
+// syncsBeforeAck reports whether a version of ZooKeeper writes its history before it acknowledges NEWLEADER
+// (ZOOKEEPER-4785).
 func syncsBeforeAck(version string) bool {
 	v := make([]int, 3)
 	fmt.Sscanf(version, "%d.%d.%d", &v[0], &v[1], &v[2])
@@ -105,8 +106,9 @@ func serveMember(p *Process) error {
 	return zookeepermember.Serve(cfg)
 }
 
-// blames reports whether a difference counts as ours. Unmodified servers have holes and
-// repetitions in their logs too (experiments/zookeeper-lost-writes.toml). All else is ours.
+// isOurDefect reports whether a difference between the logs counts as a defect of this project's Zab. Holes
+// and repetitions in a real server's log do not count, because unmodified ZooKeeper has them too
+// (experiments/zookeeper-lost-writes.toml). All other differences count.
 func (s *Settings) isOurDefect(c zookeeper.Comparison) bool {
 	for id, flaws := range c.Servers {
 		if s.isOurs(id) && flaws != (zookeeper.Flaws{}) {

@@ -10,6 +10,7 @@ import (
 	"raftzab/raft"
 )
 
+// raftSystem is this project's Raft.
 var raftSystem = &System{
 	Name: "raft", Protocol: "raft", Modes: []Mode{Sim, Live, Conversation}, Reproducible: true, Notes: []string{noSockets},
 	liveFaults: append([]fault.Kind{fault.Transfer}, nodeFaults...),
@@ -27,7 +28,7 @@ var raftSystem = &System{
 	}, (*raft.Message).Summary),
 }
 
-// raftConfig is what our Raft gets, without the members.
+// raftConfig returns the configuration of this project's Raft, without the members.
 func raftConfig(s *Settings) raft.Config {
 	x, cfg := &s.Raft, raft.Default()
 	cfg.ElectionTimeout = raft.Timeout{Min: x.ElectionTimeout.Min.Time(), Max: x.ElectionTimeout.Max.Time()}
@@ -49,7 +50,7 @@ func raftConfig(s *Settings) raft.Config {
 	return cfg
 }
 
-// Values that are words.
+// These are the values of the keys commit_notice and backtrack.
 const (
 	byHeartbeat, eager = "heartbeat", "eager"
 	byTerm, byOne      = "term", "one"
@@ -63,8 +64,8 @@ func completeRaft(x *Settings) {
 	r.Window, r.MaxEntries, r.ChunkSize = cfg.Window, cfg.MaxEntries, int(cfg.ChunkSize)
 }
 
-// leases need CheckQuorum, and one least election timeout for all: for so long the others
-// stay loyal.
+// checkLeases returns the settings that would make leases unsafe. Leases need CheckQuorum and the same
+// minimum election timeout on all servers, because followers refuse votes for that long.
 func checkLeases(x *Settings) (unsupported []Unsupported) {
 	if x.Raft.ClockDrift == 0 {
 		return nil
@@ -80,7 +81,8 @@ func checkLeases(x *Settings) (unsupported []Unsupported) {
 	return unsupported
 }
 
-// heartbeatBelowTimeout keeps a healthy Raft leader from being deposed.
+// checkHeartbeat requires a heartbeat interval below every election timeout. Otherwise followers would depose
+// a healthy leader.
 func checkHeartbeat(_ Mode, s *Settings) []Unsupported {
 	h, t := s.Raft.Heartbeat, s.Raft.ElectionTimeout.Min
 	for i := range s.Nodes {

@@ -8,6 +8,7 @@ import (
 	"raftzab/zab"
 )
 
+// zabSystem is this project's Zab.
 var zabSystem = &System{
 	Name: "zab", Protocol: "zab", Modes: []Mode{Sim, Live, Conversation}, Reproducible: true, liveFaults: nodeFaults, simFaults: allButTransfer, lacks: zabLacks, complete: completeZab, Notes: []string{
 		"a learner's connection opens without TCP's handshake, so activation is one round trip shorter than over new connections",
@@ -31,7 +32,7 @@ var zabLacks = map[string]string{
 	"node.election_timeout": "it has ticks instead of an election timeout",
 }
 
-// zabConfig is what our Zab gets, without the members.
+// zabConfig returns the configuration of this project's Zab, without the members.
 func zabConfig(s *Settings) zab.Config {
 	x, cfg := &s.Zab, zab.Default()
 	cfg.Tick, cfg.InitLimit, cfg.SyncLimit = x.Tick.Time(), x.InitLimit, x.SyncLimit
@@ -50,8 +51,8 @@ func zabConfig(s *Settings) zab.Config {
 	return cfg
 }
 
-// allCounters is the default of last_counter. It stands for the last counter that a
-// transaction can have, which is one less: results of earlier versions have this value.
+// allCounters is the default of last_counter and means no limit. The real last counter is one less, but
+// stored results contain this value.
 const allCounters = 1<<32 - 1
 
 func completeZab(x *Settings) {

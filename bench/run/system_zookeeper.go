@@ -16,6 +16,7 @@ import (
 	"raftzab/results"
 )
 
+// zookeeperSystem is an ensemble of real ZooKeeper servers.
 var zookeeperSystem = &System{
 	Name: "zookeeper", Protocol: "zab", Product: "zookeeper", Modes: []Mode{Live}, notes: zookeeperNotes,
 	liveFaults: processFaults, lacks: zookeeperLacks, check: checkZooKeeper, liveSupport: liveSupport{missing: zookeeperMissing, boot: bootZooKeeper, wantSettings: zookeeperWantSettings},
@@ -48,7 +49,8 @@ func zookeeperNotes(s *Settings) []string {
 	return notes
 }
 
-// constants are what ZooKeeper cannot have otherwise.
+// checkZooKeeper returns the settings that ZooKeeper does not accept. Several of Zab's settings are fixed
+// here.
 func checkZooKeeper(_ Mode, s *Settings) (unsupported []Unsupported) {
 	if s.Zab.FinalizeWait != Duration(200*time.Millisecond) {
 		unsupported = append(unsupported, Unsupported{"zab.finalize_wait", fmt.Sprintf("%v: in ZooKeeper it is a constant; write \"200ms\"", s.Zab.FinalizeWait)})
@@ -74,7 +76,7 @@ func checkZooKeeper(_ Mode, s *Settings) (unsupported []Unsupported) {
 	return unsupported
 }
 
-// zookeeperConfig is what an ensemble gets, without its network.
+// zookeeperConfig returns the configuration of an ensemble, without its network.
 func zookeeperConfig(s *Settings) zookeeper.Config {
 	cfg := zookeeper.Default()
 	cfg.Voters, cfg.Observers, cfg.Absent = s.Cluster.Voters, s.Cluster.Observers, s.Cluster.Absent
@@ -93,7 +95,8 @@ func zookeeperConfig(s *Settings) zookeeper.Config {
 	return cfg
 }
 
-// zookeeperReports includes what the scenario sets through the flags of the JVM.
+// zookeeperWantSettings returns the settings that ZooKeeper must report. They include the values that the
+// scenario sets through JVM flags.
 func zookeeperWantSettings(s *Settings) map[string]string {
 	cfg := zookeeperConfig(s)
 	want := map[string]string{"tickTime": fmt.Sprint(cfg.Tick.Milliseconds()), "initLimit": fmt.Sprint(cfg.InitLimit), "syncLimit": fmt.Sprint(cfg.SyncLimit),
@@ -107,10 +110,10 @@ func zookeeperWantSettings(s *Settings) map[string]string {
 	return want
 }
 
-// installed looks for Java and ZooKeeper once.
+// findZooKeeper searches for Java and ZooKeeper, and caches the result.
 var findZooKeeper = sync.OnceValues(zookeeper.Find)
 
-// noZooKeeper says why there is no ensemble on this machine.
+// zookeeperMissing returns why ZooKeeper cannot run on this machine, or "" if it can.
 func zookeeperMissing() string {
 	if _, err := findZooKeeper(); err != nil {
 		return err.Error()
@@ -118,15 +121,15 @@ func zookeeperMissing() string {
 	return ""
 }
 
-// An ensemble is a worker for a real ZooKeeper.
+// A zookeeperWorker is a liveWorker for a real or mixed ZooKeeper ensemble.
 type zookeeperWorker struct {
 	liveWorker
 	servers *zookeeper.Ensemble
 	inst    zookeeper.Installation
 
-	steps [len(stepNames)][]float64 // ms, of each trial that counts
+	steps [len(stepNames)][]float64 // duration of each step in ms, for each trial that counts
 	logs  zookeeper.Comparison
-	lost  int // writes that were lost after the last trial on these servers
+	lost  int // total of lost writes on these servers after the last trial
 }
 
 func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, error) {
@@ -139,11 +142,13 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, err
 		cfg.Network, w.handler.join.unsupported = w.network, true
 		var err error
 		if system.serve != nil {
-			if cfg.Programs, err = mixedPrograms(cell, w.network, inst.ZooKeeperVersion); err != nil {
+			cfg.Programs, err = mixedPrograms(cell, w.network, inst.ZooKeeperVersion)
+			if err != nil {
 				return nil, "", err
 			}
 		}
-		if w.servers, err = zookeeper.Start(ctx, inst, cfg); err != nil {
+		w.servers, err = zookeeper.Start(ctx, inst, cfg)
+		if err != nil {
 			return nil, "", err
 		}
 		w.serverNotes, w.lost = w.compareLogs, 0
@@ -154,7 +159,8 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, err
 }
 
 func (w *zookeeperWorker) trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
-	if row, checksum, violation, err = w.liveWorker.trial(trial, probed); err == nil && trial >= 0 {
+	row, checksum, violation, err = w.liveWorker.trial(trial, probed)
+	if err == nil && trial >= 0 {
 		w.recordSteps()
 		if slices.Contains(w.cell.Settings.Columns, "writes_lost") {
 			err = w.reportLostWrites(&row)
@@ -163,13 +169,12 @@ func (w *zookeeperWorker) trial(trial int, probed bool) (row results.Trial, chec
 	return row, checksum, violation, err
 }
 
-// stepNames are what an election of ZooKeeper consists of besides the vote.
+// stepNames describes the steps of a ZooKeeper election, other than the vote.
 var stepNames = [...]string{"from the kill to a server reading the end of its connection to the leader", "from there to a server looking",
 	"from victory to the new leader listening", "from victory to a learner being connected", "from there to a quorum of acknowledgements of NEWLEADER",
 	"from there to the leader serving"}
 
-// step takes in how long the steps of an election took, as far as the logs have
-// them.
+// recordSteps records the durations of the election's steps that appear in the server logs.
 func (w *zookeeperWorker) recordSteps() {
 	m, logged := &w.handler.failover, w.servers.Hindered()
 	if m.activeAt == 0 {
@@ -183,7 +188,8 @@ func (w *zookeeperWorker) recordSteps() {
 	}
 }
 
-// compare compares the logs of the ensemble's servers.
+// compareLogs compares the transaction logs of the servers. In a mixed ensemble it records a violation if
+// this project's Zab may have caused a difference. It returns a warning if the comparison fails.
 func (w *zookeeperWorker) compareLogs() []string {
 	c, err := w.servers.Compare()
 	if err != nil {
@@ -196,7 +202,7 @@ func (w *zookeeperWorker) compareLogs() []string {
 	return nil
 }
 
-// lose reports how many writes servers have lost in a trial.
+// reportLostWrites fills in the number of writes that the servers lost in the trial.
 func (w *zookeeperWorker) reportLostWrites(row *results.Trial) error {
 	c, err := w.servers.Compare()
 	row.WritesLost = results.Number(len(c.Lost) - w.lost)

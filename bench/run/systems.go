@@ -11,32 +11,32 @@ import (
 	"raftzab/protocols"
 )
 
-// A System is something that can be measured, by the name that scenarios use.
+// A System is an implementation that can be measured. Scenarios refer to it by Name.
 type System struct {
 	Name     string
-	Protocol string   // the section of a scenario that governs it: raft or zab
-	Product  string   // the section with overrides for it alone; empty for our own
-	Modes    []Mode   // the worlds that it can run in
-	Notes    []string // where it is treated otherwise than the rest; for the manifest and captions
+	Protocol string   // scenario section that configures the system: raft or zab
+	Product  string   // scenario section with overrides for this system; empty for raft and zab
+	Modes    []Mode   // modes in which the system can run
+	Notes    []string // differences from other systems, for the manifest and captions
 
-	// Reproducible says whether the same seed gives the same bytes.
+	// Reproducible is true if the same seed gives the same results, byte for byte.
 	Reproducible bool
 
-	notes       func(s *Settings) []string // in the place of Notes, where they depend on the settings
-	simFaults   []fault.Kind               // that it can have in virtual time; nil: all
-	liveFaults  []fault.Kind               // that its processes can have, besides those of the network
-	lacks       map[string]string          // what settings may ask for and it has not, with why
-	ignores     map[string]string          // keys for all systems of its protocol that have no effect on it, with why
-	check       func(mode Mode, s *Settings) []Unsupported
-	complete    func(s *Settings)
-	open        func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error)
-	liveSupport // how it runs as processes
+	notes      func(s *Settings) []string // replaces Notes if the notes depend on the settings
+	simFaults  []fault.Kind               // faults supported in simulation; nil means all
+	liveFaults []fault.Kind               // faults supported live, besides networkFaults
+	lacks      map[string]string          // features that the system lacks, with reasons
+	ignores    map[string]string          // keys of its protocol that have no effect on it, with reasons
+	check      func(mode Mode, s *Settings) []Unsupported
+	complete   func(s *Settings)
+	open       func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error)
+	liveSupport
 }
 
-// noSockets says why a crash and a power-off look alike.
+// noSockets is the note for systems that cannot distinguish a crash from a power-off.
 const noSockets = "it does not look at connections: with the same seeds a crash and a power-off of the leader are the same trials"
 
-// allButTransfer is for systems whose leader cannot be asked, here, to hand over.
+// allButTransfer lists the faults of a system without leadership transfer.
 var allButTransfer = slices.DeleteFunc(allFaultKinds(), func(k fault.Kind) bool { return k == fault.Transfer })
 
 func allFaultKinds() (kinds []fault.Kind) {
@@ -46,10 +46,10 @@ func allFaultKinds() (kinds []fault.Kind) {
 	return kinds
 }
 
-// Supports reports whether the system can have a kind of fault in a world.
+// Supports reports whether the system supports a kind of fault in a world.
 func (s *System) Supports(w World, k fault.Kind) bool {
 	switch {
-	case k == fault.Chaotic, k == fault.Start: // which draws what there is; which all systems can have
+	case k == fault.Chaotic, k == fault.Start: // chaos draws only supported faults; every system supports start
 		return true
 	case k == fault.Flapping:
 		return s.Supports(w, fault.Isolate)
@@ -63,21 +63,21 @@ func (s *System) Supports(w World, k fault.Kind) bool {
 	return slices.Contains(s.liveFaults, k)
 }
 
-// networked are the kinds of fault that a live network has.
+// networkFaults are the faults that a live network provides, except on loopback.
 var networkFaults = []fault.Kind{fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link}
 
-// processes is what can happen to any process, and ours to those that have a disk
-// and a clock of ours as well.
+// processFaults are the faults that work on any process. nodeFaults adds those that need this project's disk
+// and clock.
 var (
 	processFaults = []fault.Kind{fault.Crash, fault.Restart, fault.Pause, fault.Resume}
 	nodeFaults    = append([]fault.Kind{fault.Disk, fault.Clock}, processFaults...)
 )
 
-// Ignores says why a key that other systems of the protocol use has no effect on this one;
-// empty: it has.
+// Ignores returns why a key of the protocol's section has no effect on this system. It returns "" if the key
+// has an effect.
 func (s *System) Ignores(key string) string { return s.ignores[key] }
 
-// NotesOn are the notes on a cell with these settings.
+// NotesOn returns the system's notes for the given settings.
 func (s *System) NotesOn(x *Settings) []string {
 	if s.notes != nil {
 		return s.notes(x)
@@ -85,7 +85,7 @@ func (s *System) NotesOn(x *Settings) []string {
 	return s.Notes
 }
 
-// Worlds are where the system can run.
+// Worlds returns the worlds in which the system can run.
 func (s *System) Worlds() (worlds []World) {
 	for _, m := range s.Modes {
 		worlds = append(worlds, World{Mode: m})
@@ -96,7 +96,7 @@ func (s *System) Worlds() (worlds []World) {
 	return worlds
 }
 
-// Lookup returns the system of a name.
+// Lookup returns the system with the given name.
 func Lookup(name string) (*System, error) {
 	var names []string
 	for _, s := range Systems {
@@ -108,8 +108,7 @@ func Lookup(name string) (*System, error) {
 	return nil, fmt.Errorf("unknown system %q; write one of %s", name, strings.Join(names, ", "))
 }
 
-// Complete fills in what settings leave to the system, so that the manifest says
-// what it got.
+// Complete sets the system's defaults in x, so that the manifest shows the values in effect.
 func (s *System) Complete(x *Settings) {
 	for i := range x.Faults {
 		if f := &x.Faults[i]; f.Kind == fault.Chaotic && f.Every == nil {
@@ -122,7 +121,7 @@ func (s *System) Complete(x *Settings) {
 	}
 }
 
-// reads returns the modes that a system has in a world.
+// readModesOf returns the read modes that a system supports in a mode.
 func readModesOf(system string, mode Mode) []protocols.ReadMode {
 	modes := []protocols.ReadMode{protocols.ReadLocal, protocols.ReadLeader}
 	switch {

@@ -8,14 +8,13 @@ import (
 	"raftzab/zab"
 )
 
-// What [raft] may leave open, each system fills in with what it has by itself.
-// What a system cannot have is an error, or a warning where an earlier version accepted
-// it: a test compares what each key changes for each system.
+// A setting that a system does not support is an error (System.lacks). It is only a warning if earlier
+// versions accepted it (System.ignores). TestNoSettingIsIgnored checks what each key changes for each system.
 
-// Unsupported is a setting that a system cannot have.
+// Unsupported names a setting that a system does not support, and gives the reason.
 type Unsupported struct{ Key, Reason string }
 
-// Check returns the settings that the system cannot have.
+// Check returns the settings that the system does not support.
 func (s *System) Check(mode Mode, x *Settings) []Unsupported {
 	unsupported := append(s.checkStaging(mode, x), s.checkOptions(mode, x)...)
 	unsupported = append(unsupported, s.checkWorkload(mode, x)...)
@@ -26,11 +25,10 @@ func (s *System) Check(mode Mode, x *Settings) []Unsupported {
 	return unsupported
 }
 
-// An asked is a key whose value asks for what not every system has: its name,
-// and the feature under which a system says that it lacks it.
+// A featureUse is a key whose value needs a feature that some systems lack. feature is a key of System.lacks.
 type featureUse struct{ key, feature string }
 
-// asks lists what the settings ask for, in the order of the sections.
+// features returns the optional features that the settings use, in the order of the sections.
 func (x *Settings) features(mode Mode) (list []featureUse) {
 	r := &x.Raft
 	for _, o := range []struct {
@@ -76,7 +74,7 @@ func (x *Settings) features(mode Mode) (list []featureUse) {
 	return list
 }
 
-// optionless lists what the settings ask for and the system lacks.
+// checkOptions returns the settings that need a feature that the system lacks.
 func (s *System) checkOptions(mode Mode, x *Settings) (unsupported []Unsupported) {
 	for i := range x.Faults {
 		if f := x.Faults[i].Fsync; mode == Live && f != nil && f.Shape == random.Samples {
@@ -95,7 +93,7 @@ func (s *System) checkOptions(mode Mode, x *Settings) (unsupported []Unsupported
 	return unsupported
 }
 
-// Why systems lack what they lack.
+// These reasons appear in the lacks tables of several systems.
 const (
 	noObservers = "it has no observers here"
 	noSnapshots = "it keeps its whole log here"
@@ -103,8 +101,9 @@ const (
 	noNodes     = "its servers are all alike here"
 )
 
-// unstaged lists what a system cannot have of a stage, of the timers, and of terms to
-// start in: only replicas of ours and etcd's stand on one.
+// checkStaging returns the unsupported settings among those that need control over the replicas. The
+// simulated CPU does not work with hashicorp/raft. The setup of figure 16 and initial terms work only with
+// simulated raft and etcd.
 func (s *System) checkStaging(mode Mode, x *Settings) (unsupported []Unsupported) {
 	ours := mode == Sim && s.Product != "hashicorp"
 	if mode == Sim && !ours && x.CPU.Timer != (random.Distribution{}) {
@@ -132,7 +131,7 @@ func (s *System) checkStaging(mode Mode, x *Settings) (unsupported []Unsupported
 	return unsupported
 }
 
-// unread lists what a system cannot have of a workload.
+// checkWorkload returns the workload settings that the system does not support.
 func (s *System) checkWorkload(mode Mode, x *Settings) (unsupported []Unsupported) {
 	w := &x.Workload
 	if w.Clients == 0 {
@@ -150,7 +149,7 @@ func (s *System) checkWorkload(mode Mode, x *Settings) (unsupported []Unsupporte
 	return unsupported
 }
 
-// unasked lists what a system cannot have of the requests.
+// checkRequests returns the single requests that the system does not support.
 func (s *System) checkRequests(mode Mode, x *Settings) (unsupported []Unsupported) {
 	if len(x.Requests) > 0 && mode != Sim {
 		return []Unsupported{{"request", "single requests are for simulated trials; use [workload], or remove mode \"live\""}}
@@ -163,7 +162,8 @@ func (s *System) checkRequests(mode Mode, x *Settings) (unsupported []Unsupporte
 	return unsupported
 }
 
-// cannotRead says why the system has no reads of a mode; empty: it has, or none was named.
+// checkReadMode returns an error text if the system lacks the named read mode. It returns "" if the system
+// has that mode or name is empty.
 func (s *System) checkReadMode(mode Mode, name string) string {
 	var names []string
 	for _, m := range readModesOf(s.Name, mode) {

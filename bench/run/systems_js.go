@@ -2,13 +2,13 @@ package run
 
 import "context"
 
-// A browser has no processes, and the systems of others are left out.
+// liveSupport is empty, because a browser has no processes.
 type liveSupport struct{}
 
-// Systems are all systems, in the order in which figures list them.
+// Systems lists the systems that run in a browser. It omits those of other projects.
 var Systems = []*System{raftSystem, zabSystem}
 
-// worker opens what runs the trials of a cell.
+// worker opens a worker for the trials of a cell.
 func (s *System) worker(ctx context.Context, cell *Cell) (worker, error) {
 	return s.open(ctx, cell, nil)
 }

@@ -11,16 +11,16 @@ import (
 	"raftzab/bench/live/lan"
 )
 
-// Real processes, and libraries of others, need a machine. A browser has none: see systems_js.go.
+// This file has the parts of the system table that a browser cannot run. See systems_js.go.
 
-// A machine says how a system runs as processes.
+// liveSupport describes how a system runs as real processes.
 type liveSupport struct {
-	missing func() string // why it cannot, besides a network
+	missing func() string // returns why the system's programs are unavailable, or ""
 	boot    func(ctx context.Context, s *System, cell *Cell) (worker, error)
-	serve   func(p *Process) error // one of its nodes, in a process of its own; nil: not ours
-	product *product               // whose program its nodes run; nil: this one
+	serve   func(p *Process) error // runs one node in this process; nil if the nodes are external
+	product *product               // program that the nodes run; nil means this program
 
-	wantSettings func(*Settings) map[string]string // the settings that its servers must report; nil: they are ours
+	wantSettings func(*Settings) map[string]string // settings that the servers must report; nil for raft and zab
 }
 
 func (s *System) withLive(m liveSupport) *System {
@@ -28,7 +28,7 @@ func (s *System) withLive(m liveSupport) *System {
 	return s
 }
 
-// Systems are all systems, in the order in which figures list them.
+// Systems lists all systems, in the order in which figures show them.
 var Systems = []*System{
 	raftSystem.withLive(liveSupport{boot: bootNodes, serve: serveRaft}),
 	zabSystem.withLive(liveSupport{boot: bootNodes, serve: serveZab}),
@@ -40,7 +40,7 @@ var Systems = []*System{
 	mixedSystem,
 }
 
-// Missing says why the system cannot run on this machine; empty if it can.
+// Missing returns why the system cannot run on this machine, or "" if it can.
 func (s *System) Missing(w World) string {
 	if w.Mode != Live {
 		return ""
@@ -58,7 +58,7 @@ func (s *System) Missing(w World) string {
 	return networkMissing(w.Loopback)
 }
 
-// worker opens what runs the trials of a cell.
+// worker opens a worker for the trials of a cell.
 func (s *System) worker(ctx context.Context, cell *Cell) (worker, error) {
 	switch cell.Mode {
 	case Live:
@@ -69,10 +69,10 @@ func (s *System) worker(ctx context.Context, cell *Cell) (worker, error) {
 	return s.open(ctx, cell, nil)
 }
 
-// lighter is how the nodes of this program differ from the servers of products.
+// lightNodeNote says how this program's nodes differ from the servers of products.
 const lightNodeNote = "it keeps no values in memory, and collects garbage less often (GOGC=400) than etcd and Consul (100)"
 
-// NotesOf are the notes on a cell, with the settings that have no effect on it.
+// NotesOf returns the system's notes for a cell, followed by the settings that have no effect.
 func (s *System) NotesOf(c *Cell) []string {
 	notes := s.NotesOn(&c.Settings)
 	if c.Mode == Live && s.Name == "hashicorp" {
@@ -87,8 +87,8 @@ func (s *System) NotesOf(c *Cell) []string {
 	return slices.Concat(notes, c.Ignored)
 }
 
-// Installed returns the versions of the programs of others that a live system would start on
-// this machine; none where it has none, or they are not here.
+// Installed returns the versions of the external programs that a live system would start on this machine. It
+// returns nil if the system needs none, or if they are not installed.
 func Installed(system string) []Version {
 	if s, err := Lookup(system); err == nil && s.product != nil {
 		return s.product.versions()

@@ -57,7 +57,8 @@ func TestEveryOptionReachesOurZab(t *testing.T) {
 	if got, want := fmt.Sprintf("%+v", zabConfig(&s)), fmt.Sprintf("%+v", want); got != want {
 		t.Errorf("without options %s, want %s", got, want)
 	}
-	if completeZab(&s); s.Zab.LastCounter != 1<<32-1 || zabConfig(&s).LastCounter != 1<<32-2 {
+	completeZab(&s)
+	if s.Zab.LastCounter != 1<<32-1 || zabConfig(&s).LastCounter != 1<<32-2 {
 		t.Errorf("all counters: %d, and %d is the last", s.Zab.LastCounter, zabConfig(&s).LastCounter)
 	}
 	s.Zab = Zab{Tick: 2, InitLimit: 3, SyncLimit: 4, FinalizeWait: 5, MinNotification: 6, MaxNotification: 7, ConnectRetry: 8, ObserverDelay: 9,

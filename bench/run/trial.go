@@ -10,29 +10,27 @@ import (
 	"raftzab/protocols"
 )
 
-// slice is how long a system runs before the conductor looks whether all is
-// measured.
+// runStep is how long the system runs between two checks whether the trial is done.
 const runStep = Time(10_000_000)
 
-// connecting is how long before the end of the warm-up live clients begin: they
-// must connect first.
+// connectTime is how long before the end of the warm-up the clients start. Live clients need this time to
+// connect.
 const connectTime = Time(300_000_000)
 
-// A conductor is the Handler of a trial. It lets faults strike on time, probes
-// the service as clients do, and measures what comes of it; it is the same for
-// every system, in virtual and in real time.
+// A trialHandler is the bench.Handler of a trial. It injects the faults, runs the clients, and passes events
+// and replies to the meters. The same code serves every system, in virtual and in real time.
 type trialHandler struct {
 	cell          *Cell
 	sys           bench.System
-	poster        poster            // sys, if it is one
-	request       bench.Request     // the last one that was sent
-	checks        *check.Invariants // nil where the inside cannot be seen
+	poster        poster            // sys, if it implements poster
+	request       bench.Request     // the request that was sent last
+	checks        *check.Invariants // nil if the system does not expose its replicas
 	failover      failoverMeter
 	probes        prober
-	load          *loadMeter // nil where the scenario asks for none
+	load          *loadMeter // nil without a workload
 	requests      requests
 	scheduler     faultScheduler
-	figure16      *figure16Setup // nil where the scenario asks for none
+	figure16      *figure16Setup // nil unless Settings.Staged is true
 	availability  availabilityMeter
 	join          joinMeter
 	timers        timerMeter
@@ -40,23 +38,23 @@ type trialHandler struct {
 	recovery      recoveryMeter
 	timeline      timeline
 	trial         int
-	base          Time // when the trial began, on the system's clock
-	now           Time // how far it has come
+	base          Time // start of the trial on the system's clock
+	now           Time // time up to which the system has run
 	probed        bool
-	awaitStepDown bool // a trial goes on until the old leader has left its office
+	awaitStepDown bool // the trial continues until the old leader steps down
 	leaderHit     bool
 	active        activeFaults
 	err           error
 
-	onLog func(node NodeID, after protocols.EntryID, entries []protocols.Entry) // nil: nobody asks
+	onLog func(node NodeID, after protocols.EntryID, entries []protocols.Entry) // receives log changes; may be nil
 }
 
-// A poster is a system that takes requests without copying them: see sim.Cluster.Post.
+// A poster is a system that accepts requests without copying them. See sim.Cluster.Post.
 type poster interface {
 	Post(to NodeID, r *bench.Request)
 }
 
-// prepare makes ready for a trial that begins at base.
+// prepare resets the handler and its meters for a trial that begins at base.
 func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Time) {
 	h.sys, h.base, h.trial, h.probed, h.leaderHit, h.err = sys, base, trial, probed, false, nil
 	h.poster, _ = sys.(poster)
@@ -77,8 +75,9 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 		h.figure16.reset(s.Cluster.Voters, h.cell.Seed, trial)
 	}
 	if len(s.Faults) == 0 {
-		h.failover.begun, h.failover.t0 = true, base // nothing goes wrong: the first election is measured
-		// Who leads in a term that is behind another server's will be deposed, and does not count.
+		h.failover.begun, h.failover.t0 = true, base // without faults, measure the first election
+		// A leader whose term is below another server's initial term does not count, because it will be
+		// deposed.
 		for _, r := range s.registers() {
 			h.failover.termsDiffer, h.failover.oldEpoch = true, max(h.failover.oldEpoch+1, r[0])-1
 		}
@@ -100,7 +99,7 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 	}
 }
 
-// restart begins the numbers of requests anew, where a trial has servers of its own.
+// resetSequences restarts the sequence numbers of all clients. Call it only for new servers.
 func (h *trialHandler) resetSequences() {
 	h.probes.resetSequences()
 	h.splitBrain.resetSequences()
@@ -109,13 +108,12 @@ func (h *trialHandler) resetSequences() {
 	}
 }
 
-// conduct runs the trial until all is measured, the limit is reached or the
-// context ends.
+// run runs the trial until everything is measured, the time limit is reached or ctx ends.
 func (h *trialHandler) run(ctx context.Context) error {
 	limit := h.base + h.cell.Settings.Limit.Time()
 	for t := h.base; t < limit && !h.done() && ctx.Err() == nil; {
 		next := t + runStep
-		if !h.failover.begun { // nothing can be over before the leader is struck
+		if !h.failover.begun { // the trial cannot end before the next fault
 			next = max(next, h.base+h.scheduler.Next())
 		}
 		t = h.availability.nextStop(min(next, limit))
@@ -150,18 +148,19 @@ func (h *trialHandler) done() bool {
 		return r.done(h.probed) && (!h.awaitStepDown || h.failover.steppedDownAt != 0)
 	}
 	if !h.failover.begun && noMoreFaults {
-		return true // nothing has struck the leader: there is nothing more to measure
+		return true // no fault has hit the leader, and none will
 	}
 	return h.failover.activeAt != 0 && (h.figure16 == nil || h.failover.allHeard()) && (!h.probed || h.probes.outage >= 0) && (!h.awaitStepDown || h.failover.steppedDownAt != 0)
 }
 
-// Wake does what is due. It runs for each probe, so it calls only the parts that the trial has.
+// Wake runs the faults, clients and meters that are due. It is called for every probe write, so it skips the
+// parts that the trial does not use.
 func (h *trialHandler) Wake(now Time) (next Time) {
 	if h.figure16 != nil && !h.figure16.committed {
 		return h.figure16.wake(now, h)
 	}
 	if h.timeline.width != 0 {
-		next = h.timeline.wake(now, &h.probes, h.sys) // before anything happens that belongs to the next window
+		next = h.timeline.wake(now, &h.probes, h.sys) // first, because what follows belongs to the next window
 	}
 	if due := h.scheduler.Next(); due != 0 && due <= max(now-h.base, 1) {
 		h.injectDue(now)
@@ -190,16 +189,16 @@ func (h *trialHandler) Wake(now Time) (next Time) {
 	return next
 }
 
-// leader is who leads now.
+// leader returns the current leader, or None.
 func (h *trialHandler) leader() NodeID { return fault.Leading(h.cell.Settings.Cluster.Voters, h.sys) }
 
-// submit sends a client's request, and lets the checks know.
+// submit sends a client's request and reports it to the checks.
 func (h *trialHandler) submit(now Time, to NodeID, r bench.Request) {
 	h.request = r
 	h.post(now, to)
 }
 
-// post is submit for c.request.
+// post is like submit, but sends h.request without copying it.
 func (h *trialHandler) post(now Time, to NodeID) {
 	if h.poster != nil {
 		h.poster.Post(to, &h.request)
@@ -211,7 +210,7 @@ func (h *trialHandler) post(now Time, to NodeID) {
 	}
 }
 
-// Reply takes in what clients are told.
+// Reply passes a reply to the checks, the meters and the clients.
 func (h *trialHandler) Reply(now Time, r bench.Reply) {
 	if h.checks != nil {
 		h.checks.Acknowledged(now, &r)
@@ -236,7 +235,7 @@ func (h *trialHandler) Reply(now Time, r bench.Reply) {
 	}
 }
 
-// Listen names the events that the measurement and the checks need.
+// Listen returns the events that the meters and the checks need.
 func (h *trialHandler) Listen() protocols.EventSet {
 	events := electionEvents
 	if h.join.enabled {
@@ -257,7 +256,7 @@ func (h *trialHandler) Listen() protocols.EventSet {
 	return events
 }
 
-// Observe takes in what a node has done.
+// Observe passes a node's event to the checks and the meters.
 func (h *trialHandler) Observe(now Time, node NodeID, e protocols.Event) {
 	if h.checks != nil {
 		h.checks.Observe(now, node, &e)
@@ -276,7 +275,7 @@ func (h *trialHandler) Observe(now Time, node NodeID, e protocols.Event) {
 	}
 }
 
-// sent takes in a message between servers.
+// sent passes a message between servers to the meters that count messages.
 func (h *trialHandler) sent(from, to NodeID, kind uint8, size int) {
 	h.failover.sent(from, to, kind, size, h.active.down)
 	if h.recovery.inProgress() && h.failover.isElectionMessage(kind) {
@@ -284,7 +283,7 @@ func (h *trialHandler) sent(from, to NodeID, kind uint8, size int) {
 	}
 }
 
-// A witness passes what a system does on to the checks, and counts messages.
+// A witness passes the internal steps of a simulated system to the checks and to the trialHandler.
 type witness struct {
 	*check.Invariants
 	handler *trialHandler

@@ -6,25 +6,25 @@ import (
 	"raftzab/results"
 )
 
-// Told is what a trial has to say; Reads, Windows, Moments and Visible where its cell has a workload
-// that does.
+// A TrialResult holds the rows of one trial. Rows has one element per pass. The other kinds of rows are
+// present only if the scenario asks for them.
 type TrialResult struct {
 	Rows     []results.Trial
 	Reads    []results.Reads
 	Windows  []results.Window
 	Moments  []results.Moment
-	Visible  []results.Visibility // not in files of its own: the rows of all trials of a cell add up
-	Checksum uint64               // over its events; those of trials add up
+	Visible  []results.Visibility // histograms, which are written only as sums over the cell
+	Checksum uint64               // checksum of the events; Summary.Checksum is the sum over all trials
 	Breaches []*Violation
 }
 
-// add takes in what another has to say, but for checksum and breaches.
+// add appends the rows of o to t. It ignores Checksum and Breaches.
 func (t *TrialResult) add(o *TrialResult) {
 	t.Rows, t.Reads = append(t.Rows, o.Rows...), append(t.Reads, o.Reads...)
 	t.Windows, t.Moments, t.Visible = append(t.Windows, o.Windows...), append(t.Moments, o.Moments...), append(t.Visible, o.Visible...)
 }
 
-// A Breach says what went wrong in a trial, and how to see it again.
+// A Violation describes a safety violation and identifies the trial in which it occurred.
 type Violation struct {
 	Cell   *Cell
 	Trial  int
@@ -40,7 +40,7 @@ func (b *Violation) String() string {
 	return text
 }
 
-// row begins the row of a trial.
+// row returns a new row that identifies a trial and has no measurements yet.
 func (c *Cell) row(trial int, probed bool) results.Trial {
 	row := results.NewTrial()
 	row.Scenario, row.Case, row.Mode, row.System, row.Swept = c.Scenario, c.Case, string(c.Mode), c.System, c.Swept
@@ -48,14 +48,15 @@ func (c *Cell) row(trial int, probed bool) results.Trial {
 	return row
 }
 
-// failed is the row of a trial that the world has failed.
+// failedRow returns the row of a trial in which the driver failed.
 func (c *Cell) failedRow(trial int, probed bool) results.Trial {
 	row := c.row(trial, probed)
 	row.Outcome = results.Failed
 	return row
 }
 
-// row reports the trial; inside says whether messages and waits could be seen.
+// row returns the row of the finished trial. seesMessages is true if the driver reports the system's messages
+// and internal waits.
 func (h *trialHandler) row(trial int, seesMessages bool) results.Trial {
 	row := h.cell.row(trial, h.probed)
 	h.failover.report(&row, seesMessages)
@@ -73,7 +74,7 @@ func (h *trialHandler) row(trial int, seesMessages bool) results.Trial {
 	if !h.done() {
 		row.Outcome = results.Censored
 		if next := h.scheduler.Next(); !h.failover.begun && next != 0 && next <= h.now-h.base+pollInterval {
-			row.Leader = 0 // a fault is due, and waits for a leader
+			row.Leader = 0 // a fault is due but still waits for a leader
 		}
 	}
 	if h.readViolation() != "" {
@@ -82,7 +83,7 @@ func (h *trialHandler) row(trial int, seesMessages bool) results.Trial {
 	return row
 }
 
-// clients are what the trial that row reports has to say of them.
+// clientRows returns the trial's rows on reads, time series and visibility. row identifies the trial.
 func (h *trialHandler) clientRows(row *results.Trial) (result TrialResult) {
 	result.Moments = h.timeline.rows(row)
 	if h.load == nil {
@@ -96,7 +97,8 @@ func (h *trialHandler) clientRows(row *results.Trial) (result TrialResult) {
 	return result
 }
 
-// breach says what broke a promise to clients; empty: nothing did.
+// readViolation describes a read that violated the guarantee of its read mode. It returns "" if there was
+// none.
 func (h *trialHandler) readViolation() string {
 	if h.load != nil {
 		if v := h.load.stale.Violation(); v != nil {
@@ -106,7 +108,7 @@ func (h *trialHandler) readViolation() string {
 	return ""
 }
 
-// broken is that as a Breach; nil: nothing did.
+// violation returns the result of readViolation as a Violation, or nil.
 func (h *trialHandler) violation(trial int, probed bool) *Violation {
 	if what := h.readViolation(); what != "" {
 		return &Violation{h.cell, trial, probed, what}

@@ -12,7 +12,7 @@ type (
 
 func milliseconds(t Time) results.Number { return results.Number(t) / 1e6 }
 
-// sooner is the earlier of two instants, of which zero is none.
+// sooner returns the earlier of two times. Zero means never.
 func sooner(a, b Time) Time {
 	if a == 0 || b != 0 && b < a {
 		return b
