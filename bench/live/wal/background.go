@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// A background does what nobody waits for, and remembers what a store died of.
+// A background runs asynchronous tasks and records the store's first fatal error.
 type background struct {
 	inline bool
 	group  sync.WaitGroup
@@ -27,7 +27,8 @@ func (b *background) check(err error) {
 	}
 }
 
-// fail makes every later call fail.
+// fail records err unless an error is already recorded, and returns the recorded error. All later writes to
+// the store fail.
 func (b *background) fail(err error) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -45,7 +46,7 @@ func (b *background) failed() error {
 
 func (b *background) wait() { b.group.Wait() }
 
-func (b *background) end() {
+func (b *background) markClosed() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.err = errClosed

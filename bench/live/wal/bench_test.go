@@ -7,14 +7,14 @@ import (
 	"raftzab/protocols"
 )
 
-// A flow is appends to one log without end, of which the base follows behind.
+// A flow generates endless appends to one log. The log's base follows at a distance.
 type flow struct {
 	ws      []protocols.Write
 	entries []protocols.Entry
 	index   uint64
 }
 
-// newFlow makes batches of so many writes of one entry.
+// newFlow returns a flow whose batches have the given number of writes, with one entry each.
 func newFlow(writes int, size uint32) *flow {
 	f := &flow{ws: make([]protocols.Write, writes), entries: make([]protocols.Entry, writes)}
 	for i := range f.entries {
@@ -29,7 +29,7 @@ func (f *flow) next() []protocols.Write {
 		f.index++
 		f.entries[i].ID = protocols.EntryID{Epoch: 1, Index: f.index}
 		f.ws[i] = protocols.Write{Registers: protocols.Registers{1, 1}, After: after, Entries: f.entries[i : i+1]}
-		if f.index > 1000 { // not the case of a real log, whose base has a snapshot
+		if f.index > 1000 { // unlike in a real log, the base has no snapshot
 			f.ws[i].Base = protocols.EntryID{Epoch: 1, Index: f.index - 1000}
 		}
 	}
@@ -68,11 +68,11 @@ func BenchmarkAppendAndSync(b *testing.B) {
 	}
 }
 
-// Without a sync: what the processor does, for a disk that swallows everything.
+// BenchmarkAppend measures the CPU cost of Append, with a disk that discards all data.
 func BenchmarkAppend(b *testing.B) {
 	for _, writes := range []int{1, 64} {
 		b.Run(fmt.Sprint(writes), func(b *testing.B) {
-			s, f := openReal(b, Options{Files: abyss{OS()}}), newFlow(writes, 128)
+			s, f := openReal(b, Options{Files: discardFS{OS()}}), newFlow(writes, 128)
 			b.ReportAllocs()
 			for b.Loop() {
 				f.append(b, s)
@@ -82,19 +82,19 @@ func BenchmarkAppend(b *testing.B) {
 	}
 }
 
-// An abyss writes nothing.
-type abyss struct{ FS }
+// A discardFS discards all writes.
+type discardFS struct{ FS }
 
-func (a abyss) Open(name string) (File, error) {
+func (a discardFS) Open(name string) (File, error) {
 	f, err := a.FS.Open(name)
-	return nothing{f}, err
+	return discardFile{f}, err
 }
 
-type nothing struct{ File }
+type discardFile struct{ File }
 
-func (nothing) WriteAt(b []byte, _ int64) (int, error) { return len(b), nil }
-func (nothing) Reserve(int64) error                    { return nil }
-func (nothing) Sync() error                            { return nil }
+func (discardFile) WriteAt(b []byte, _ int64) (int, error) { return len(b), nil }
+func (discardFile) Reserve(int64) error                    { return nil }
+func (discardFile) Sync() error                            { return nil }
 
 func BenchmarkOpen(b *testing.B) {
 	dir := b.TempDir()
@@ -119,10 +119,10 @@ func BenchmarkOpen(b *testing.B) {
 	}
 }
 
-// Once its buffer is there, appending allocates nothing.
+// Append does not allocate once its buffer exists.
 func TestAppendAllocatesNothing(t *testing.T) {
 	s, f := openReal(t, Options{SegmentSize: 8 << 20}), newFlow(64, 128)
-	for range 110 { // into the second segment, past the half of it, where the third is made
+	for range 110 { // go past the middle of the second segment, where the third is created
 		f.append(t, s)
 	}
 	s.work.wait()

@@ -4,8 +4,8 @@ import (
 	"testing"
 )
 
-// crashes lets a store live and die some times.
-func (y *story) crashes(lives int) (problem string) {
+// crashes runs a store through several crashes and recoveries.
+func (y *model) crashes(lives int) (problem string) {
 	if problem := y.recover(true); problem != "" {
 		return problem
 	}
@@ -14,7 +14,7 @@ func (y *story) crashes(lives int) (problem string) {
 		if y.rng.IntN(2) == 0 {
 			y.disk.left, y.disk.fault = y.rng.IntN(120), none
 		}
-		y.live(1 + y.rng.IntN(40))
+		y.run(1 + y.rng.IntN(40))
 		for power := false; ; y.counts["death in recovery"]++ {
 			if y.disk.dies {
 				y.counts["death in a call"]++
@@ -42,8 +42,8 @@ func (y *story) crashes(lives int) (problem string) {
 	return ""
 }
 
-// Whatever becomes of the process, the machine and single calls, what is found
-// afterwards is the effect of some prefix of the writes, at least of those synced.
+// After any failure of the process, the machine or a single call, recovery finds a prefix of the writes. The
+// prefix includes all synced writes.
 func TestCrashLeavesAPrefixOfTheWrites(t *testing.T) {
 	t.Parallel()
 	seeds, total := uint64(3000), map[string]int{}
@@ -51,7 +51,7 @@ func TestCrashLeavesAPrefixOfTheWrites(t *testing.T) {
 		seeds = 400
 	}
 	for seed := range seeds {
-		y := newStory(t, seed)
+		y := newModel(t, seed)
 		if problem := y.crashes(4); problem != "" {
 			y.fatalf("%s", problem)
 		}
@@ -67,16 +67,16 @@ func TestCrashLeavesAPrefixOfTheWrites(t *testing.T) {
 	}
 }
 
-// A sync that says yes and does nothing cannot be helped, but it is seen: this
-// test would find a store that does the same.
+// A store cannot defend against a sync that does nothing, but the model detects the loss. The model would
+// therefore also catch a store that omits a sync.
 func TestLyingSyncIsSeenAsLoss(t *testing.T) {
 	seen := 0
 	for seed := range uint64(200) {
-		y := newStory(t, seed)
+		y := newModel(t, seed)
 		y.open(true)
-		y.live(10)
+		y.run(10)
 		y.disk.lies = true
-		y.live(20)
+		y.run(20)
 		y.disk.powerOff()
 		if y.recover(true) != "" {
 			seen++

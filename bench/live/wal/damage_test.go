@@ -12,7 +12,7 @@ import (
 	"raftzab/protocols"
 )
 
-// copyOf is a disk with the same files, all of which are durable.
+// copyOf returns a disk with the same files, all of them durable.
 func (d *disk) copyOf() *disk {
 	c := newDisk(d.rng)
 	for name, n := range d.names {
@@ -22,12 +22,12 @@ func (d *disk) copyOf() *disk {
 	return c
 }
 
-// settled is a story without faults, whose store is closed and all is durable.
-func settled(t testing.TB, seed uint64, size int64, acts int) *story {
-	y := newStory(t, seed)
+// settled returns a model that ran without faults. Its store is closed and all data is durable.
+func settled(t testing.TB, seed uint64, size int64, acts int) *model {
+	y := newModel(t, seed)
 	y.opts.SegmentSize = size
 	y.open(true)
-	y.live(acts)
+	y.run(acts)
 	if err := y.store.Sync(); err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +38,7 @@ func settled(t testing.TB, seed uint64, size int64, acts int) *story {
 }
 
 // opens recovers from a copy of a disk.
-func (y *story) opens(d *disk) (protocols.Recovered, error) {
+func (y *model) opens(d *disk) (protocols.Recovered, error) {
 	d.kill()
 	o := y.opts
 	o.Files = d
@@ -53,10 +53,10 @@ func (y *story) opens(d *disk) (protocols.Recovered, error) {
 	return got, s.Close()
 }
 
-// An extent is where a record lies.
+// An extent is the position of a record.
 type extent struct {
 	at, pad, end int64
-	durable      int64 // at least so much of the file is, as this record says
+	durable      int64 // durable length of the file, according to this record
 }
 
 // extents finds the records of a segment.
@@ -68,7 +68,7 @@ func extents(t testing.TB, d *disk, name string, number uint64) (all []extent) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if !rec.kept {
+		if !rec.valid {
 			return all
 		}
 		all = append(all, extent{at, at + headerSize + int64(rec.length), at + rec.size, int64(rec.durable)})
@@ -76,9 +76,9 @@ func extents(t testing.TB, d *disk, name string, number uint64) (all []extent) {
 	}
 }
 
-// Whichever byte of what was durable is another, every third is tried: the store does not open, and says
-// where. Or it is one of those that say nothing, and all is there.
-func TestDamageIsToldWithFileAndOffset(t *testing.T) {
+// The test changes about every third durable byte, one at a time. Open must fail and report the position. If
+// the byte has no meaning, Open may succeed with the complete log.
+func TestDamageIsReportedWithFileAndOffset(t *testing.T) {
 	t.Parallel()
 	flips := map[bool]int{}
 	for seed := range uint64(3) {
@@ -119,9 +119,9 @@ func TestDamageIsToldWithFileAndOffset(t *testing.T) {
 	}
 }
 
-// A sector that was durable and was lost looks like one that was never written;
-// later records know better. That of the last sync has none behind it.
-func TestLostSectorIsTold(t *testing.T) {
+// A durable sector that was lost looks like a sector that was never written, but later records reveal the
+// loss. The sectors of the last sync have no later record.
+func TestLostSectorIsReported(t *testing.T) {
 	told := 0
 	for seed := range uint64(20) {
 		y := settled(t, seed, 8192, 40)
@@ -150,7 +150,7 @@ func TestLostSectorIsTold(t *testing.T) {
 	}
 }
 
-func TestLostFileIsTold(t *testing.T) {
+func TestLostFileIsReported(t *testing.T) {
 	segments, snapshots := 0, 0
 	for seed := range uint64(40) {
 		y := settled(t, seed, 2048, 40)
@@ -164,7 +164,7 @@ func TestLostFileIsTold(t *testing.T) {
 				got, err := y.opens(d)
 				var damage *Damage
 				needed := err != nil || !same(&got, y.now())
-				last := i+1 == len(y.store.log.segments) // which might never have been there
+				last := i+1 == len(y.store.log.segments) // a missing last segment might never have existed
 				if !errors.As(err, &damage) && (needed && !last || what == "shorter") {
 					y.fatalf("%s is %s: %v; found %s, not %s", name, what, err, describe(&got), describe(y.now()))
 				}
@@ -188,7 +188,7 @@ func TestLostFileIsTold(t *testing.T) {
 	}
 }
 
-// A segment of another log, or of another place in this one, does not pass.
+// A segment from another log, or from another position in this log, is rejected.
 func TestSegmentPassesInItsPlaceOnly(t *testing.T) {
 	y := settled(t, 3, 1024, 100)
 	segments := y.store.log.segments
@@ -213,9 +213,9 @@ func TestSegmentPassesInItsPlaceOnly(t *testing.T) {
 	}
 }
 
-// Nor does a record, though it were the right one there but for that.
+// A record from another position is rejected, even if its content would be correct there.
 func TestRecordPassesInItsPlaceOnly(t *testing.T) {
-	b, _ := seal(append(begin(nil), "body"...), 0, header{mark: writeMark}, 3, 96)
+	b, _ := sealRecord(append(beginRecord(nil), "body"...), 0, header{mark: writeMark}, 3, 96)
 	for segment := range uint64(7) {
 		for offset := int64(0); offset < 1<<12; offset += align {
 			if _, ok := parseHeader(b, segment, offset); ok != (segment == 3 && offset == 96) {
@@ -225,11 +225,11 @@ func TestRecordPassesInItsPlaceOnly(t *testing.T) {
 	}
 }
 
-// Two logs that are alike but for the content of an entry.
+// The two logs differ only in the content of one entry.
 func TestSegmentOfATwinDoesNotPass(t *testing.T) {
-	var twins [2]*story
+	var twins [2]*model
 	for i := range twins {
-		y := newStory(t, 1)
+		y := newModel(t, 1)
 		y.opts.SegmentSize = 2048
 		y.open(true)
 		for n := uint64(1); n < 20; n++ {
@@ -251,10 +251,10 @@ func TestSegmentOfATwinDoesNotPass(t *testing.T) {
 	}
 }
 
-// torn builds a store with a batch at the end, and returns it without and with
-// the batch, the name of the file and the states after each write of the batch.
-func torn(t *testing.T, batch []uint32) (y *story, before, after *disk, name string, states []protocols.Recovered) {
-	y = newStory(t, 1)
+// torn builds a store whose log ends with a batch. It returns the disk before and after the batch, the name
+// of the file, and the state after each write of the batch.
+func torn(t *testing.T, batch []uint32) (y *model, before, after *disk, name string, states []protocols.Recovered) {
+	y = newModel(t, 1)
 	y.opts.SegmentSize = 1 << 15
 	y.open(true)
 	add := func(sizes ...uint32) {
@@ -280,9 +280,8 @@ func torn(t *testing.T, batch []uint32) (y *story, before, after *disk, name str
 	return y, before, y.disk.copyOf(), filepath.Join(folder, segmentName(1)), y.states[from:]
 }
 
-// goesOn checks that what is found is one of the states, and that the log goes on
-// behind it.
-func (y *story) goesOn(d *disk, states []protocols.Recovered) (found int, problem string) {
+// goesOn checks that the recovered state is one of states, and that the log accepts further writes.
+func (y *model) goesOn(d *disk, states []protocols.Recovered) (found int, problem string) {
 	got, err := y.opens(d)
 	if err != nil {
 		return 0, err.Error()
@@ -312,7 +311,7 @@ func (y *story) goesOn(d *disk, states []protocols.Recovered) (found int, proble
 	return found, ""
 }
 
-// A write that stops short, after whichever byte, is cut to a prefix.
+// An append may stop after any byte, and recovery then finds a prefix of its writes.
 func TestAppendMayStopAfterAnyByte(t *testing.T) {
 	y, before, after, name, states := torn(t, []uint32{0, 700, 30, 1})
 	records := extents(t, after, name, 1)
@@ -332,7 +331,7 @@ func TestAppendMayStopAfterAnyByte(t *testing.T) {
 	}
 }
 
-// A record whose last byte is gone, with the pad behind it there, is no torn one.
+// A record whose last byte is lost but whose padding is present is damaged, not torn.
 func TestPadShowsThatARecordWasWrittenToItsEnd(t *testing.T) {
 	for size := range uint32(2 * align) {
 		y, _, d, name, _ := torn(t, []uint32{size})
@@ -345,7 +344,7 @@ func TestPadShowsThatARecordWasWrittenToItsEnd(t *testing.T) {
 	}
 }
 
-// So is one of which any sectors are there and others are not.
+// Recovery also finds a prefix if an arbitrary subset of an append's sectors was written.
 func TestAnySectorsOfAnAppendMayBeThere(t *testing.T) {
 	y, before, after, name, states := torn(t, []uint32{0, 1500, 30, 900, 0, 400})
 	old, new := before.names[name].cached, after.names[name].cached
@@ -374,10 +373,10 @@ func TestAnySectorsOfAnAppendMayBeThere(t *testing.T) {
 	}
 }
 
-// After a failed sync the system may take for clean what is not on the disk. A
-// process that comes back and finds it must not take it for durable as it is.
+// After a failed sync, the kernel may treat unwritten pages as clean. A restarted process must not assume
+// that they are durable.
 func TestWhatAFailedSyncLeftIsWrittenAgain(t *testing.T) {
-	y := newStory(t, 1)
+	y := newModel(t, 1)
 	y.disk.rng = rand.New(fixed{}) // nothing survives
 	y.open(true)
 	if err := y.append(protocols.Write{Registers: protocols.Registers{1}}); err != nil {
@@ -388,7 +387,7 @@ func TestWhatAFailedSyncLeftIsWrittenAgain(t *testing.T) {
 		t.Fatalf("a failed sync: %v", err)
 	}
 	y.disk.kill()
-	y.open(false) // the cache has it, so it is found
+	y.open(false) // the data is found in the page cache
 	if y.now().Registers[0] != 1 {
 		t.Fatalf("found %s: this test tests nothing", describe(y.now()))
 	}
@@ -396,7 +395,7 @@ func TestWhatAFailedSyncLeftIsWrittenAgain(t *testing.T) {
 	y.open(true)
 }
 
-// fixed draws 1 of 2, 4 or 5.
+// fixed is a random source that makes IntN return 1 for n = 2, 4 or 5.
 type fixed struct{}
 
 func (fixed) Uint64() uint64 { return 1 << 62 }

@@ -12,20 +12,20 @@ import (
 	"strings"
 )
 
-// A disk is a file system in memory that does its worst: when the power goes, what
-// was synced is there, and of the rest whatever the draw says, sector by sector and
-// name by name. Processes see their own writes until then, as with a page cache.
+// A disk is an in-memory file system with worst-case behavior. After a power loss, synced data survives. Any
+// other sector or directory entry survives at random. Until then processes see their own writes, as with a
+// page cache.
 type disk struct {
 	rng     *rand.Rand
-	names   map[string]*inode // as processes see them
-	durable map[string]*inode // as they are after a loss of power
-	changes []change          // of names, from the one to the other
+	names   map[string]*inode // directory entries that processes see
+	durable map[string]*inode // directory entries that survive a power loss
+	changes []change          // changes that lead from durable to names
 	locked  map[string]bool
 
-	left  int  // calls until the process dies in the middle of one; negative: it lives on
-	dies  bool // it has died
+	left  int  // calls until the process dies during a call; negative means never
+	dies  bool // the process has died
 	fault fault
-	after int // calls until the fault strikes
+	after int // calls until the fault is injected
 	lies  bool
 	calls int
 }
@@ -35,12 +35,12 @@ type fault uint8
 const (
 	none       fault = iota
 	shortWrite       // a write ends early, with an error
-	failedSync       // a sync fails, and what it was for is clean in the cache and not on the disk
+	failedSync       // a sync fails, and its data is clean in the cache but not on the disk
 )
 
 type inode struct {
 	cached, stable []byte
-	writes         []written // since the last sync
+	writes         []written // writes since the last sync
 }
 
 type written struct {
@@ -48,7 +48,7 @@ type written struct {
 	data   []byte
 }
 
-// A change gives names to files, or takes them away, all at once.
+// A change atomically adds or removes directory entries.
 type change struct {
 	dir   string
 	names map[string]*inode
@@ -63,7 +63,7 @@ func newDisk(rng *rand.Rand) *disk {
 	return &disk{rng: rng, names: map[string]*inode{}, durable: map[string]*inode{}, locked: map[string]bool{}, left: -1}
 }
 
-// step counts a call. It is the last one where cut is true.
+// step counts a call. The result cut is true if the process dies during this call.
 func (d *disk) step() (cut bool, err error) {
 	if d.dies {
 		return false, errDead
@@ -77,7 +77,7 @@ func (d *disk) step() (cut bool, err error) {
 	return false, nil
 }
 
-func (d *disk) strikes(f fault) bool {
+func (d *disk) injects(f fault) bool {
 	if d.fault != f {
 		return false
 	}
@@ -89,7 +89,7 @@ func (d *disk) strikes(f fault) bool {
 	return true
 }
 
-// kill ends the process; the machine goes on.
+// kill ends the process. The machine keeps running.
 func (d *disk) kill() {
 	clear(d.locked)
 	d.left, d.dies, d.fault = -1, false, none
@@ -122,8 +122,8 @@ func (d *disk) apply(c change) {
 	}
 }
 
-// lose leaves of what was not synced: all, nothing, the first writes and a part of
-// the next one, or for each sector some version since the last sync.
+// lose simulates a power loss for the unsynced writes. It keeps all, none, a prefix that ends within a write,
+// or a random version of each sector.
 func (n *inode) lose(rng *rand.Rand) {
 	var kept func(write, sector int) bool
 	switch mode := rng.IntN(5); mode {
@@ -140,7 +140,7 @@ func (n *inode) lose(rng *rand.Rand) {
 			if _, ok := versions[s]; !ok {
 				versions[s] = rng.IntN(len(n.writes) + 1)
 				if mode == 4 && rng.IntN(4) > 0 {
-					versions[s] = len(n.writes) // few are missing
+					versions[s] = len(n.writes) // only a few sectors are missing
 				}
 			}
 			return w < versions[s]
@@ -246,7 +246,7 @@ func (d *disk) SyncDir(dir string) error {
 	if _, err := d.step(); err != nil {
 		return err
 	}
-	if d.strikes(failedSync) {
+	if d.injects(failedSync) {
 		return errFault
 	}
 	d.changes = slices.DeleteFunc(d.changes, func(c change) bool {
@@ -287,7 +287,7 @@ func (h *handle) WriteAt(b []byte, at int64) (int, error) {
 		return 0, err
 	}
 	whole := len(b)
-	if h.strikes(shortWrite) {
+	if h.injects(shortWrite) {
 		cut, err = true, errFault
 	}
 	if cut {
@@ -306,7 +306,7 @@ func (h *handle) Sync() error {
 	if err != nil && !cut {
 		return err
 	}
-	if cut || h.strikes(failedSync) { // some of it may have been done
+	if cut || h.injects(failedSync) { // a part of the data may have been synced
 		before := h.n.cached
 		h.n.lose(h.rng)
 		h.n.cached = before
@@ -329,7 +329,7 @@ func (h *handle) Reserve(size int64) error {
 	return h.Sync()
 }
 
-// find returns the names of files that begin so, in order.
+// find returns the sorted names of the files with the given prefix.
 func (d *disk) find(prefix string) (names []string) {
 	for name := range d.names {
 		if strings.HasPrefix(filepath.Base(name), prefix) {

@@ -9,21 +9,19 @@ import (
 	"path/filepath"
 )
 
-// FS is what a store asks of a file system. Tests, and faults of the disk, stand
-// in between.
+// FS is the file system interface that a store uses. Tests substitute it to inject disk faults.
 type FS interface {
-	// MkdirAll makes a folder and those that it is in, durably.
+	// MkdirAll durably creates a directory and its parents.
 	MkdirAll(dir string) error
-	// Lock takes the folder for one store at a time; the lock ends with Close, and
-	// with the process.
+	// Lock locks a directory for one store. The lock ends when it is closed or the process exits.
 	Lock(dir string) (io.Closer, error)
-	// List returns the names in a folder, in any order.
+	// List returns the names in a directory, in any order.
 	List(dir string) ([]string, error)
-	// Open opens a file to read and write, and makes it if it is not there.
+	// Open opens a file for reading and writing, and creates it if necessary.
 	Open(name string) (File, error)
 	Rename(from, to string) error
 	Remove(name string) error
-	// SyncDir makes durable which names a folder holds.
+	// SyncDir makes the entries of a directory durable.
 	SyncDir(dir string) error
 }
 
@@ -33,23 +31,22 @@ type File interface {
 	io.WriterAt
 	io.Closer
 	Size() (int64, error)
-	// Reserve makes a new file of zeros, durable when it returns, of which parts can
-	// be overwritten and synced with nothing to say about the file itself.
+	// Reserve durably fills a new file with size zeros. Later overwrites can then be synced without a
+	// metadata update.
 	Reserve(size int64) error
-	// Sync makes the content durable: fdatasync.
+	// Sync makes the content durable, like fdatasync.
 	Sync() error
 }
 
-// OS returns the operating system's files, on which a store works unless its
-// Options say otherwise.
-func OS() FS { return system{} }
+// OS returns the operating system's file system. It is the default for Options.Files.
+func OS() FS { return osFS{} }
 
-type system struct{}
+type osFS struct{}
 
-func (system) Rename(from, to string) error { return os.Rename(from, to) }
-func (system) Remove(name string) error     { return os.Remove(name) }
+func (osFS) Rename(from, to string) error { return os.Rename(from, to) }
+func (osFS) Remove(name string) error     { return os.Remove(name) }
 
-func (s system) MkdirAll(dir string) error {
+func (s osFS) MkdirAll(dir string) error {
 	name := filepath.Clean(dir)
 	if _, err := os.Stat(name); errors.Is(err, fs.ErrNotExist) {
 		if err := s.MkdirAll(filepath.Dir(name)); err != nil {
@@ -62,7 +59,7 @@ func (s system) MkdirAll(dir string) error {
 	return s.SyncDir(filepath.Dir(name))
 }
 
-func (system) List(dir string) (names []string, err error) {
+func (osFS) List(dir string) (names []string, err error) {
 	f, err := os.Open(dir)
 	if err != nil {
 		return nil, err
@@ -71,7 +68,7 @@ func (system) List(dir string) (names []string, err error) {
 	return f.Readdirnames(-1)
 }
 
-func (system) Open(name string) (File, error) {
+func (osFS) Open(name string) (File, error) {
 	f, err := os.OpenFile(name, os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
 		return nil, err
@@ -79,7 +76,7 @@ func (system) Open(name string) (File, error) {
 	return file{f}, nil
 }
 
-func (system) SyncDir(dir string) error {
+func (osFS) SyncDir(dir string) error {
 	f, err := os.Open(dir)
 	if err != nil {
 		return err
@@ -88,7 +85,7 @@ func (system) SyncDir(dir string) error {
 	return syncDir(f)
 }
 
-// remove removes a file that may be gone already.
+// remove removes a file. A missing file is not an error.
 func remove(files FS, name string) error {
 	if err := files.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -108,19 +105,19 @@ func (f file) Size() (int64, error) {
 
 func (f file) Sync() error { return datasync(f.File) }
 
-// piece is how much is written between two syncs of what nobody waits for, so
-// that those of somebody who does are not held up for long.
-const piece = 256 << 10
+// syncBytes is how much a background task writes between two syncs. Small steps keep it from delaying the
+// log's syncs for long.
+const syncBytes = 256 << 10
 
-// Reserve writes the zeros, for of space that is merely allocated the file system
-// has to write down, with the sync that somebody waits for, that it is in use.
-// It is allocated first nevertheless: in one place, or else refused now.
+// Reserve writes real zeros. In space that is only allocated, the first write also changes metadata, which
+// would slow down the log's sync. Reserve still allocates first, so that the space is contiguous and a full
+// disk is detected at once.
 func (f file) Reserve(size int64) error {
 	if err := allocate(f.File, size); err != nil {
 		return fmt.Errorf("no room for %d bytes: %w", size, err)
 	}
-	for at := int64(0); at < size; at += piece {
-		if _, err := f.WriteAt(zeros[:min(piece, size-at)], at); err != nil {
+	for at := int64(0); at < size; at += syncBytes {
+		if _, err := f.WriteAt(zeros[:min(syncBytes, size-at)], at); err != nil {
 			return err
 		}
 		if err := f.Sync(); err != nil {
@@ -130,4 +127,4 @@ func (f file) Reserve(size int64) error {
 	return nil
 }
 
-var zeros [piece]byte
+var zeros [syncBytes]byte

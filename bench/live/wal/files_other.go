@@ -9,7 +9,7 @@ import (
 
 func datasync(f *os.File) error { return f.Sync() }
 
-// A folder cannot be synced on Windows, which keeps its names in a journal.
+// syncDir syncs a directory. Windows cannot do that, but it journals directory entries.
 func syncDir(f *os.File) error {
 	if runtime.GOOS == "windows" {
 		return nil
@@ -17,4 +17,4 @@ func syncDir(f *os.File) error {
 	return f.Sync()
 }
 
-func allocate(*os.File, int64) error { return nil } // the zeros will do it
+func allocate(*os.File, int64) error { return nil } // writing the zeros allocates the space

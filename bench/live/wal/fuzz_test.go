@@ -11,8 +11,8 @@ import (
 	"raftzab/protocols"
 )
 
-// FuzzOpen opens a folder with whatever content. It opens or it says why not; what
-// opens goes on as a log does, and is found again.
+// FuzzOpen opens a directory with arbitrary content. Open must succeed or return an error. A store that opens
+// must accept writes and recover them.
 func FuzzOpen(f *testing.F) {
 	y := settled(f, 3, 2048, 60)
 	name := filepath.Join(folder, segmentName(y.store.log.segments[0].number))
@@ -38,8 +38,8 @@ func FuzzOpen(f *testing.F) {
 
 const (
 	asFile    = iota // the bytes are a segment
-	asBodies         // the bytes are bodies, each in front of which is its length; the records are well made
-	asChanges        // the bytes are changes of a good folder: number of the file, position, new byte
+	asBodies         // the bytes are length-prefixed bodies of otherwise valid records
+	asChanges        // the bytes are edits of a valid directory: file number, position, new byte
 )
 
 func with(name string, content []byte) *disk {
@@ -50,11 +50,11 @@ func with(name string, content []byte) *disk {
 
 func sealed(b []byte) []byte {
 	const size = 8192
-	out, sum := seal(appendStart(begin(nil), &start{size: size}), 0, header{mark: startMark}, 1, 0)
+	out, sum := sealRecord(appendStart(beginRecord(nil), &start{size: size}), 0, header{mark: startMark}, 1, 0)
 	for len(b) > 3 {
 		n, entries := min(int(b[0])<<3|int(b[1])&7, len(b)-2), uint32(b[1]>>3)
 		at := len(out)
-		out, sum = seal(append(begin(out), b[2:2+n]...), at, header{mark: writeMark, previous: sum, entries: entries, durable: uint64(b[1]) << 5}, 1, int64(at))
+		out, sum = sealRecord(append(beginRecord(out), b[2:2+n]...), at, header{mark: writeMark, previous: sum, entries: entries, durable: uint64(b[1]) << 5}, 1, int64(at))
 		b = b[2+n:]
 	}
 	if len(out) < size {

@@ -11,15 +11,16 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Lock holds a file of the folder with flock(2), which ends with the process
-// however it dies. Another Open in this process is another holder too.
-func (system) Lock(dir string) (io.Closer, error) {
+// Lock locks a file in the directory with flock(2). The kernel releases the lock however the process dies.
+// The lock also excludes a second Open in the same process.
+func (osFS) Lock(dir string) (io.Closer, error) {
 	f, err := os.OpenFile(filepath.Join(dir, lockName), os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {
 		return nil, err
 	}
 	for {
-		switch err = unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB); {
+		err = unix.Flock(int(f.Fd()), unix.LOCK_EX|unix.LOCK_NB)
+		switch {
 		case err == nil:
 			return f, nil
 		case err == unix.EINTR:

@@ -7,8 +7,8 @@ import (
 	"io"
 )
 
-// Lock refuses: two stores in one folder would destroy it, and a lock that
-// outlives a killed process would have to be broken by hand.
-func (system) Lock(string) (io.Closer, error) {
+// Lock always fails on systems without flock(2). Two stores in one directory would corrupt it. A lock that
+// outlives a killed process would have to be removed by hand.
+func (osFS) Lock(string) (io.Closer, error) {
 	return nil, errors.New("this system has no flock(2), without which a store is not safe")
 }

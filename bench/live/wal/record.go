@@ -9,28 +9,29 @@ import (
 	"raftzab/protocols"
 )
 
-// A segment is a file of records, one behind the other, in front of zeros. A
-// record is a header, a body, and a pad up to the next multiple of 32:
+// A segment is a file of consecutive records, followed by zeros. A record consists of a header, a body, and
+// padding up to the next multiple of 32 bytes. The header has these fields:
 //
 //	 0  mark: a write, or the start of a segment
 //	 4  length of the body
-//	 8  durable: the part of the segment that was durable when the record was made
+//	 8  durable: bytes of the segment that were durable when the record was made
 //	16  CRC of the body
-//	20  sum of the record before, across segments
+//	20  sum of the previous record, even if that is in the previous segment
 //	24  number of entries
-//	28  sum: CRC of the 28 bytes before, beginning with a salt of segment and offset
+//	28  sum: CRC of the first 28 bytes, salted with segment number and offset
 //
-// All numbers are little-endian, all CRCs are CRC32C, which the processor computes.
-// What makes it possible to tell a torn record from a damaged one:
+// All numbers are little-endian. All CRCs are CRC32C, which processors compute in hardware.
 //
-//  1. A sector is there as it was before or as it was to be. (A write that stopped
-//     short may leave one of which only the beginning is new, with zeros to the end.)
+// Recovery can distinguish a torn record from a damaged record for these reasons:
+//
+//  1. A sector has either its old or its new content. After a short write, a sector may have a prefix of the
+//     new content followed by zeros.
 //  2. A header lies within one sector.
-//  3. Nothing but zeros was there before: segments are not used twice, and what is
-//     behind a torn record is not written to. (startNext in segment.go.)
-//  4. No sector of a record is all zeros: words are stored in a disguise, payloads
-//     likewise, and the pad shows that the record was written to its end.
-//  5. What is durable is known to all that comes later: field durable.
+//  3. The old content is always zeros. Segments are not reused, and nothing is written after a torn record.
+//     See startNext in segment.go.
+//  4. No sector of a record is all zeros, because words and payloads are XORed with mask. The padding shows
+//     that the record was written to its end.
+//  5. The field durable of each later record shows which earlier records were durable.
 const (
 	headerSize = 32
 	align      = 32
@@ -39,20 +40,20 @@ const (
 	writeMark uint32 = 0x5752_4731
 	startMark uint32 = 0x5347_4d31
 
-	disguise = 0x5a5a_5a5a_5a5a_5a5a
+	mask = 0x5a5a_5a5a_5a5a_5a5a
 
 	writeBody = 10 * 8
 	startBody = 12 * 8
 	entrySize = 6 * 8
-	largest   = 1 << 30 // bytes of a body
+	maxBody   = 1 << 30 // maximum size of a body, in bytes
 )
 
 var (
 	castagnoli = crc32.MakeTable(crc32.Castagnoli)
-	payload    = bytes.Repeat([]byte{disguise & 0xff}, 4096) // what a command's payload looks like: zeros
+	payload    = bytes.Repeat([]byte{mask & 0xff}, 4096) // masked zeros, the stored form of a command's payload
 )
 
-// A header is what stands before a body.
+// A header precedes the body of a record.
 type header struct {
 	mark, length            uint32
 	durable                 uint64
@@ -60,22 +61,22 @@ type header struct {
 	sum                     uint32
 }
 
-// recordSize is the size of a record with so many bytes of body. There is at
-// least one byte of pad.
+// recordSize returns the size of a record with the given body size. A record has at least one byte of
+// padding.
 func recordSize(body int64) int64 { return (headerSize+body)/align*align + align }
 
-// salt is different for each offset of a segment, and for one offset in each
-// segment, so that a record passes in its own place only.
+// salt returns a CRC seed that depends on the segment and the offset. A record is therefore valid only at its
+// original position.
 func salt(segment uint64, offset int64) uint32 {
 	return uint32(offset/align)*0x9e37_79b1 ^ uint32(segment)*0x85eb_ca77
 }
 
-// begin makes room for a header, which seal fills in.
-func begin(b []byte) []byte { return append(b, payload[:headerSize]...) }
+// beginRecord appends space for a header, which sealRecord fills in.
+func beginRecord(b []byte) []byte { return append(b, payload[:headerSize]...) }
 
-// seal ends the record that began at b[start:], at the offset of segment, and
-// returns its sum beside the longer b.
-func seal(b []byte, start int, h header, segment uint64, offset int64) ([]byte, uint32) {
+// sealRecord pads the record that starts at b[start] and fills in its header. The arguments segment and
+// offset give its position in the log. It returns the extended b and the record's sum.
+func sealRecord(b []byte, start int, h header, segment uint64, offset int64) ([]byte, uint32) {
 	body := b[start+headerSize:]
 	h.length, h.body = uint32(len(body)), checksum(body)
 	b = append(b, payload[:int(recordSize(int64(len(body))))-headerSize-len(body)]...)
@@ -91,7 +92,7 @@ func seal(b []byte, start int, h header, segment uint64, offset int64) ([]byte, 
 	return b, h.sum
 }
 
-// parseHeader reads what begin and seal have written, in that place.
+// parseHeader decodes a header and reports whether it is valid at the given position.
 func parseHeader(b []byte, segment uint64, offset int64) (h header, ok bool) {
 	h = header{
 		mark:     binary.LittleEndian.Uint32(b[0:]),
@@ -106,13 +107,13 @@ func parseHeader(b []byte, segment uint64, offset int64) (h header, ok bool) {
 	return h, ok
 }
 
-func appendWord(b []byte, w uint64) []byte { return binary.LittleEndian.AppendUint64(b, w^disguise) }
+func appendWord(b []byte, w uint64) []byte { return binary.LittleEndian.AppendUint64(b, w^mask) }
 
 func appendID(b []byte, id protocols.EntryID) []byte {
 	return appendWord(appendWord(b, id.Epoch), id.Index)
 }
 
-// writeSize is the size of a write's body.
+// writeSize returns the size of a write's body.
 func writeSize(w *protocols.Write) int64 {
 	n := writeBody + entrySize*int64(len(w.Entries))
 	for i := range w.Entries {
@@ -144,42 +145,44 @@ func appendWrite(b []byte, w *protocols.Write) []byte {
 
 var errBody = errors.New("the content makes no sense, though its CRC is right")
 
-// words reads a body from its front.
-type words struct {
+// A wordReader decodes the masked words of a body in order.
+type wordReader struct {
 	b []byte
 }
 
-func (r *words) word() uint64 {
-	w := binary.LittleEndian.Uint64(r.b) ^ disguise
+func (r *wordReader) word() uint64 {
+	w := binary.LittleEndian.Uint64(r.b) ^ mask
 	r.b = r.b[8:]
 	return w
 }
 
-func (r *words) id() protocols.EntryID { return protocols.EntryID{Epoch: r.word(), Index: r.word()} }
+func (r *wordReader) id() protocols.EntryID {
+	return protocols.EntryID{Epoch: r.word(), Index: r.word()}
+}
 
-func (r *words) registers() (all protocols.Registers) {
+func (r *wordReader) registers() (all protocols.Registers) {
 	for i := range all {
 		all[i] = r.word()
 	}
 	return all
 }
 
-// parseWrite reads a body with so many entries, which it puts into space.
+// parseWrite decodes the body of a write with the given number of entries. It reuses space for the entries.
 func parseWrite(b []byte, entries uint32, space []protocols.Entry) (w protocols.Write, err error) {
 	if len(b) < writeBody || uint64(len(b)-writeBody) < entrySize*uint64(entries) {
 		return w, errBody
 	}
-	r := words{b}
+	r := wordReader{b}
 	w = protocols.Write{Registers: r.registers(), Snapshot: r.id(), Base: r.id(), After: r.id(), Entries: space[:0]}
 	for range entries {
 		if len(r.b) < entrySize {
 			return w, errBody
 		}
 		e := protocols.Entry{ID: r.id()}
-		who, what, value, op := r.word(), r.word(), r.word(), r.word()
+		id, keySize, value, op := r.word(), r.word(), r.word(), r.word()
 		e.Command = protocols.Command{
-			ID:  protocols.RequestID{Session: uint32(who >> 32), Seq: uint32(who)},
-			Key: uint32(what >> 32), Size: uint32(what), Value: value, Op: uint8(op),
+			ID:  protocols.RequestID{Session: uint32(id >> 32), Seq: uint32(id)},
+			Key: uint32(keySize >> 32), Size: uint32(keySize), Value: value, Op: uint8(op),
 		}
 		if op > 0xff || uint64(e.Command.Size) > uint64(len(r.b)) {
 			return w, errBody
@@ -193,13 +196,13 @@ func parseWrite(b []byte, entries uint32, space []protocols.Entry) (w protocols.
 	return w, nil
 }
 
-// A start is what the first record of a segment says, so that all before it can be
-// deleted once its entries are of no use.
+// A start is the first record of a segment. It repeats the log's state, so earlier segments can be deleted
+// once their entries are no longer needed.
 type start struct {
-	state        // when the segment began
-	size  int64  // of the segment
-	ended int64  // the record before it ended there, in the segment before
-	sum   uint32 // of that record
+	state          // state of the log at the start of the segment
+	size    int64  // size of the segment file
+	prevEnd int64  // offset at which the records of the previous segment end
+	sum     uint32 // sum of the last record of the previous segment
 }
 
 func appendStart(b []byte, s *start) []byte {
@@ -207,16 +210,16 @@ func appendStart(b []byte, s *start) []byte {
 		b = appendWord(b, r)
 	}
 	b = appendID(appendID(appendID(b, s.snapshot), s.base), s.last)
-	return appendWord(appendWord(b, uint64(s.size)), uint64(s.ended))
+	return appendWord(appendWord(b, uint64(s.size)), uint64(s.prevEnd))
 }
 
 func parseStart(b []byte) (s start, err error) {
 	if len(b) != startBody {
 		return s, errBody
 	}
-	r := words{b}
+	r := wordReader{b}
 	s.state = state{r.registers(), r.id(), r.id(), r.id()}
-	s.size, s.ended = int64(r.word()), int64(r.word())
+	s.size, s.prevEnd = int64(r.word()), int64(r.word())
 	return s, nil
 }
 

@@ -10,8 +10,8 @@ import (
 	"raftzab/protocols"
 )
 
-// A Damage is what no crash explains, if disk and file system keep their word:
-// what had been durable is no longer what it was.
+// A Damage is an error that reports a change to durable data. A crash cannot cause it if the disk and the
+// file system work correctly.
 type Damage struct {
 	File   string
 	Offset int64
@@ -22,29 +22,29 @@ func (d *Damage) Error() string {
 	return fmt.Sprintf("wal: %s is damaged at offset %d: %s", d.File, d.Offset, d.What)
 }
 
-// A reader finds the records of one segment.
+// A reader reads the records of one segment.
 type reader struct {
 	name   string
 	number uint64
 	file   File
 	size   int64
-	window []byte // of the file, from offset at
+	window []byte // cached part of the file, starting at offset at
 	at     int64
-	began  start
+	first  start
 }
 
-// A record as it is found. The body is valid until the next one is asked for.
+// A record is the result of reader.next. Its body is valid until the next call.
 type record struct {
 	header
-	kept bool // it is there; if not: the log ends here
-	torn bool // and not all that follows is zeros
-	body []byte
-	size int64
+	valid bool // a complete record was found; otherwise the log ends here
+	torn  bool // the log ends here, but nonzero bytes follow
+	body  []byte
+	size  int64
 }
 
-const windowSize = piece // as many as there are zeros to compare with
+const windowSize = syncBytes // must not exceed len(zeros), which isZero compares with
 
-// bytes returns n bytes of the file, valid until it is called again.
+// bytes returns n bytes of the file at offset. They are valid until the next call.
 func (r *reader) bytes(offset, n int64) ([]byte, error) {
 	if offset < r.at || offset+n > r.at+int64(len(r.window)) {
 		size := max(n, min(windowSize, r.size-offset))
@@ -64,7 +64,7 @@ func (r *reader) damaged(offset int64, format string, args ...any) error {
 	return &Damage{r.name, offset, fmt.Sprintf(format, args...)}
 }
 
-// next reads the record at offset, which follows the one with the sum previous.
+// next reads the record at offset. The argument previous is the sum of the preceding record.
 func (r *reader) next(offset int64, previous uint32) (record, error) {
 	if r.size-offset < headerSize {
 		return record{}, nil
@@ -75,7 +75,7 @@ func (r *reader) next(offset int64, previous uint32) (record, error) {
 	}
 	h, ok := parseHeader(b, r.number, offset)
 	if !ok {
-		return r.judge(offset, nil)
+		return r.classify(offset, nil)
 	}
 	size := recordSize(int64(h.length))
 	if size > r.size-offset {
@@ -87,21 +87,22 @@ func (r *reader) next(offset int64, previous uint32) (record, error) {
 	if h.durable > uint64(offset) {
 		return record{}, r.damaged(offset, "the record says that %d bytes before it were durable", h.durable)
 	}
-	if b, err = r.bytes(offset, size); err != nil {
+	b, err = r.bytes(offset, size)
+	if err != nil {
 		return record{}, err
 	}
 	body := b[headerSize:][:h.length]
 	if checksum(body) != h.body {
-		return r.judge(offset, &h)
+		return r.classify(offset, &h)
 	}
-	return record{header: h, kept: true, body: body, size: size}, nil
+	return record{header: h, valid: true, body: body, size: size}, nil
 }
 
-// judge says why the record at offset is not whole: because nothing was written
-// there, or it was torn by a crash, or it is damaged. The header is nil if it is
-// not whole either. See the list in record.go.
-func (r *reader) judge(offset int64, h *header) (record, error) {
-	end, witness, err := r.rest(offset)
+// classify determines why there is no valid record at offset. Either nothing was written there, or a crash
+// tore the record, or the record is damaged. h is nil if the header is invalid too. The rules are listed in
+// record.go.
+func (r *reader) classify(offset int64, h *header) (record, error) {
+	end, witness, err := r.scanTail(offset)
 	switch {
 	case err != nil:
 		return record{}, err
@@ -116,9 +117,9 @@ func (r *reader) judge(offset int64, h *header) (record, error) {
 		switch {
 		case err != nil:
 			return record{}, err
-		case isZero(b): // its sector was not written
+		case isZero(b): // the header's sector was not written
 			return torn, nil
-		case end < offset+headerSize: // its write stopped short
+		case end < offset+headerSize: // short write
 			return torn, nil
 		}
 		return record{}, r.damaged(offset, "the header's CRC is wrong")
@@ -133,15 +134,15 @@ func (r *reader) judge(offset int64, h *header) (record, error) {
 			return torn, nil
 		}
 	}
-	if end <= offset+headerSize+int64(h.length) { // its write stopped short: there is no pad
+	if end <= offset+headerSize+int64(h.length) { // short write: the padding is missing
 		return torn, nil
 	}
 	return record{}, r.damaged(offset, "the body's CRC is wrong")
 }
 
-// rest looks at what follows offset. Behind end there are only zeros. The witness
-// is a record that knows of more than offset that it was durable, or 0.
-func (r *reader) rest(offset int64) (end, witness int64, err error) {
+// scanTail examines the file from offset on. Only zeros follow end. The result witness is the offset of a
+// later record that proves that the bytes at offset were durable, or 0.
+func (r *reader) scanTail(offset int64) (end, witness int64, err error) {
 	for at := offset; at < r.size; at += windowSize {
 		b, err := r.bytes(at, min(windowSize, r.size-at))
 		if err != nil {
@@ -165,13 +166,13 @@ func isZero(b []byte) bool { return bytes.Equal(b, zeros[:len(b)]) }
 // A recovery reads a log from its files.
 type recovery struct {
 	*log
-	readers []*reader // of the segments, each of which is the next of the one before
-	found   protocols.Recovered
-	claimed int64 // what the records of the last segment say of it that is durable
-	space   []protocols.Entry
+	readers      []*reader // consecutive segments, oldest first
+	found        protocols.Recovered
+	knownDurable int64 // durable length of the last segment, according to its last record
+	entryBuf     []protocols.Entry
 }
 
-// recover finds the log in the files with these names, and what it comes to.
+// recover replays the segment files among names and returns the resulting state.
 func (l *log) recover(names []string) (protocols.Recovered, error) {
 	var numbers []uint64
 	for _, name := range names {
@@ -195,10 +196,10 @@ func (l *log) recover(names []string) (protocols.Recovered, error) {
 	if err := v.replay(); err != nil {
 		return protocols.Recovered{}, err
 	}
-	if err := v.settle(); err != nil {
+	if err := v.makeDurable(); err != nil {
 		return protocols.Recovered{}, err
 	}
-	for _, n := range numbers { // older ones, and those that had not begun
+	for _, n := range numbers { // remove old segments, and segments without a start record
 		if len(l.segments) == 0 || n < l.segments[0].number || n > l.number() {
 			if err := remove(l.files, filepath.Join(l.dir, segmentName(n))); err != nil {
 				return protocols.Recovered{}, err
@@ -208,8 +209,8 @@ func (l *log) recover(names []string) (protocols.Recovered, error) {
 	return v.found, nil
 }
 
-// find opens the segments: the last one that has begun, and those before it up to
-// a gap. Later ones were made, and nothing of them was durable.
+// find opens the last segment that has a start record, and its predecessors back to the first gap. Later
+// segments were preallocated but hold nothing durable.
 func (v *recovery) find(numbers []uint64) error {
 	for _, number := range slices.Backward(numbers) {
 		n := len(v.readers)
@@ -221,7 +222,7 @@ func (v *recovery) find(numbers []uint64) error {
 			return err
 		}
 		v.readers = append(v.readers, r)
-		begun, err := r.start()
+		begun, err := r.readStart()
 		switch {
 		case err != nil:
 			return err
@@ -253,49 +254,51 @@ func (l *log) open(number uint64) (*reader, error) {
 	return &reader{name: name, number: number, file: file, size: size}, nil
 }
 
-// start reads the first record of a segment; there may be none yet.
-func (r *reader) start() (begun bool, err error) {
+// readStart reads the start record of a segment. It returns false if the segment has none yet.
+func (r *reader) readStart() (begun bool, err error) {
 	rec, err := r.next(0, 0)
-	if err != nil || !rec.kept {
+	if err != nil || !rec.valid {
 		return false, err
 	}
 	if rec.mark != startMark {
 		return false, r.damaged(0, "the segment does not begin with a start")
 	}
-	if r.began, err = parseStart(rec.body); err != nil {
+	r.first, err = parseStart(rec.body)
+	if err != nil {
 		return false, r.damaged(0, "%v", err)
 	}
-	if r.began.sum = rec.previous; r.began.size != r.size {
-		return false, r.damaged(0, "the file has %d bytes and was made with %d", r.size, r.began.size)
+	r.first.sum = rec.previous
+	if r.first.size != r.size {
+		return false, r.damaged(0, "the file has %d bytes and was made with %d", r.size, r.first.size)
 	}
 	return true, nil
 }
 
-// replay goes through the segments.
+// replay applies the records of all segments in order.
 func (v *recovery) replay() error {
 	if len(v.readers) == 0 {
 		return nil
 	}
 	first := v.readers[0]
-	s := &first.began
-	if first.number == 1 && (s.ended != 0 || s.state != (state{})) {
+	s := &first.first
+	if first.number == 1 && (s.prevEnd != 0 || s.state != (state{})) {
 		return first.damaged(0, "the first segment says that it follows another")
 	}
-	v.asked, v.lost = s.state, s.last
+	v.appended, v.deletedLast = s.state, s.last
 	v.found = protocols.Recovered{Registers: s.registers, Snapshot: protocols.Snapshot{At: s.snapshot}, Base: s.base}
 	for i, r := range v.readers {
 		var next *start
 		if i+1 < len(v.readers) {
-			next = &v.readers[i+1].began
+			next = &v.readers[i+1].first
 		}
 		if err := v.segment(r, next); err != nil {
 			return err
 		}
 	}
-	// Segments are deleted when the base has passed all that they hold; so it has in
-	// what is found, or the files are gone for another reason.
-	if first.number > 1 && v.found.Base.Less(v.lost) {
-		return v.missing(first.number-1, fmt.Sprintf("it is gone, and the log from %v on to %v was in it or before", v.found.Base, v.lost))
+	// A segment is deleted only after the base has passed all its entries. If the recovered base is lower, a
+	// segment is missing for another reason.
+	if first.number > 1 && v.found.Base.Less(v.deletedLast) {
+		return v.missing(first.number-1, fmt.Sprintf("it is gone, and the log from %v on to %v was in it or before", v.found.Base, v.deletedLast))
 	}
 	return nil
 }
@@ -304,21 +307,21 @@ func (v *recovery) missing(number uint64, what string) error {
 	return &Damage{filepath.Join(v.dir, segmentName(number)), 0, what}
 }
 
-// segment replays one segment, up to where the next one says that it ended.
+// segment replays one segment. If next is not nil, the replay stops at the end offset recorded in next.
 func (v *recovery) segment(r *reader, next *start) error {
-	if r.began.state != v.asked {
-		return r.damaged(0, "the segment begins with %+v, and the one before ends with %+v", r.began.state, v.asked)
+	if r.first.state != v.appended {
+		return r.damaged(0, "the segment begins with %+v, and the one before ends with %+v", r.first.state, v.appended)
 	}
-	v.segments = append(v.segments, segment{r.number, v.asked.last})
-	v.file, v.room, v.end, v.claimed, v.torn = r.file, r.size, 0, 0, false
-	for next == nil || v.end < next.ended {
+	v.segments = append(v.segments, segment{r.number, v.appended.last})
+	v.file, v.fileSize, v.end, v.knownDurable, v.torn = r.file, r.size, 0, 0, false
+	for next == nil || v.end < next.prevEnd {
 		rec, err := r.next(v.end, v.sum)
 		if err != nil {
 			return err
 		}
-		if !rec.kept {
+		if !rec.valid {
 			if next != nil {
-				return r.damaged(v.end, "the next segment says that this one ends at %d; here is no record", next.ended)
+				return r.damaged(v.end, "the next segment says that this one ends at %d; here is no record", next.prevEnd)
 			}
 			v.torn = rec.torn
 			return nil
@@ -327,10 +330,10 @@ func (v *recovery) segment(r *reader, next *start) error {
 			return err
 		}
 		v.end += rec.size
-		v.sum, v.claimed = rec.sum, int64(rec.durable)
+		v.sum, v.knownDurable = rec.sum, int64(rec.durable)
 	}
-	if v.end > next.ended || v.sum != next.sum {
-		return r.damaged(v.end, "the next segment says that this one ends at %d with the sum %08x; it ends with %08x", next.ended, next.sum, v.sum)
+	if v.end > next.prevEnd || v.sum != next.sum {
+		return r.damaged(v.end, "the next segment says that this one ends at %d with the sum %08x; it ends with %08x", next.prevEnd, next.sum, v.sum)
 	}
 	return nil
 }
@@ -342,26 +345,28 @@ func (v *recovery) record(r *reader, rec *record) error {
 	if rec.mark == startMark {
 		return nil
 	}
-	w, err := parseWrite(rec.body, rec.entries, v.space)
+	w, err := parseWrite(rec.body, rec.entries, v.entryBuf)
 	if err != nil {
 		return r.damaged(v.end, "%v", err)
 	}
-	v.space = w.Entries
+	v.entryBuf = w.Entries
 	v.found.Apply(w)
 	v.apply(&w)
 	return nil
 }
 
-// settle makes durable what has been found, for from now on it counts as such. A
-// process may have died between write and sync, or of a failed sync, after which
-// the system takes its pages for clean; so what no record vouches for is written
-// once more. The bytes are the same: no crash on the way does any harm.
-func (v *recovery) settle() error {
+// makeDurable makes the recovered log durable, because the caller will rely on it. The previous process may
+// have died between a write and its sync. It may also have died of a failed sync, after which the kernel
+// treats the pages as clean.
+//
+// makeDurable therefore rewrites all records that are not known to be durable. The bytes are the same, so a
+// crash during the rewrite is harmless.
+func (v *recovery) makeDurable() error {
 	if v.file == nil {
 		return nil
 	}
-	b := make([]byte, min(windowSize, v.end-v.claimed))
-	for at := v.claimed; at < v.end; at += windowSize {
+	b := make([]byte, min(windowSize, v.end-v.knownDurable))
+	for at := v.knownDurable; at < v.end; at += windowSize {
 		b = b[:min(windowSize, v.end-at)]
 		if _, err := v.file.ReadAt(b, at); err != nil {
 			return fmt.Errorf("wal: reading %s: %w", segmentName(v.number()), err)
@@ -373,6 +378,6 @@ func (v *recovery) settle() error {
 	if err := v.file.Sync(); err != nil {
 		return fmt.Errorf("wal: syncing %s: %w", segmentName(v.number()), err)
 	}
-	v.durable, v.safe = v.end, v.asked
+	v.durable, v.synced = v.end, v.appended
 	return nil
 }

@@ -7,34 +7,34 @@ import (
 	"raftzab/protocols"
 )
 
-// A log is the segments of a store. One goroutine owns it.
+// A log manages the segments of a store. Only one goroutine may use it.
 type log struct {
 	dir   string
 	files FS
-	size  int64 // of a segment, in the long run
+	size  int64 // full segment size; the first segments are smaller
 	work  *background
 
-	segments []segment // oldest first; records go to the last
-	file     File      // of the last
-	room     int64     // its size
-	end      int64     // of its last record
-	durable  int64     // the part of it that is durable
-	sum      uint32    // of the last record
-	torn     bool      // what is behind end is not zeros
+	segments []segment // oldest first; records are appended to the last segment
+	file     File      // file of the last segment
+	fileSize int64     // size of file
+	end      int64     // offset in file after the last record
+	durable  int64     // number of durable bytes in file
+	sum      uint32    // sum of the last record
+	torn     bool      // file has nonzero bytes after end
 
-	asked, safe state             // after all writes; after those that are durable
-	lost        protocols.EntryID // as segment.last, of those that were deleted before this life
+	appended, synced state             // state after all writes, and after the durable writes
+	deletedLast      protocols.EntryID // segment.last of the segments that were deleted before Open
 
 	buffer []byte
-	next   chan reserved // the segment that is being made, if there is one
+	next   chan reserved // delivers the next segment; nil if none is being prepared
 }
 
 type segment struct {
 	number uint64
-	last   protocols.EntryID // no later entry of the log is in this segment or one before
+	last   protocols.EntryID // upper bound of the log's entries in this and earlier segments
 }
 
-// A state is what becomes of writes, without the entries.
+// A state is the result of a sequence of writes, without the entries.
 type state struct {
 	registers            protocols.Registers
 	snapshot, base, last protocols.EntryID
@@ -47,7 +47,8 @@ type reserved struct {
 	err    error
 }
 
-// A young log has small segments, so that the many that never get old are made quickly.
+// Segments start at firstSize and double up to the full size. Most logs are short-lived, and small segments
+// are quick to create.
 const (
 	firstSize   = 1 << 20
 	defaultSize = 64 << 20
@@ -55,30 +56,30 @@ const (
 
 func segmentName(number uint64) string { return fmt.Sprintf("log-%010d", number) }
 
-// append writes the records of ws behind the last one.
+// append writes one record for each of ws at the end of the log.
 func (l *log) append(ws []protocols.Write) error {
 	var size int64
 	for i := range ws {
 		n := writeSize(&ws[i])
-		if n > largest {
-			return fmt.Errorf("a write of %d bytes; %d are the most", n, largest)
+		if n > maxBody {
+			return fmt.Errorf("a write of %d bytes; %d are the most", n, maxBody)
 		}
 		size += recordSize(n)
 	}
 	b := l.buffer[:0]
-	if l.file == nil || l.torn || l.end+size > l.room {
+	if l.file == nil || l.torn || l.end+size > l.fileSize {
 		began, err := l.startNext(recordSize(startBody) + size)
 		if err != nil {
 			return err
 		}
-		b = appendStart(begin(b), &began)
-		b, l.sum = seal(b, 0, header{mark: startMark, previous: began.sum}, l.number(), 0)
+		b = appendStart(beginRecord(b), &began)
+		b, l.sum = sealRecord(b, 0, header{mark: startMark, previous: began.sum}, l.number(), 0)
 	}
 	for i := range ws {
 		w, from := &ws[i], len(b)
-		b = appendWrite(begin(b), w)
+		b = appendWrite(beginRecord(b), w)
 		h := header{mark: writeMark, durable: uint64(l.durable), previous: l.sum, entries: uint32(len(w.Entries))}
-		b, l.sum = seal(b, from, h, l.number(), l.end+int64(from))
+		b, l.sum = sealRecord(b, from, h, l.number(), l.end+int64(from))
 		l.apply(w)
 	}
 	l.buffer = b
@@ -88,7 +89,7 @@ func (l *log) append(ws []protocols.Write) error {
 		return fmt.Errorf("%d of %d bytes were written", n, len(b))
 	}
 	l.end += int64(len(b))
-	if l.next == nil && l.end > l.room/2 {
+	if l.next == nil && l.end > l.fileSize/2 {
 		l.reserve()
 	}
 	return nil
@@ -101,20 +102,20 @@ func (l *log) number() uint64 {
 	return l.segments[len(l.segments)-1].number
 }
 
-// apply notes what w leaves. Entries that it drops are in no segment any more.
+// apply updates the state for write w. Entries that w truncates no longer count as part of any segment.
 func (l *log) apply(w *protocols.Write) {
-	if w.After.Less(l.asked.last) {
-		l.asked.last = w.After
+	if w.After.Less(l.appended.last) {
+		l.appended.last = w.After
 		for i := range l.segments {
 			l.segments[i].last = lesser(l.segments[i].last, w.After)
 		}
-		l.lost = lesser(l.lost, w.After)
+		l.deletedLast = lesser(l.deletedLast, w.After)
 	}
 	if n := len(w.Entries); n > 0 {
-		l.asked.last = w.Entries[n-1].ID
-		l.segments[len(l.segments)-1].last = l.asked.last
+		l.appended.last = w.Entries[n-1].ID
+		l.segments[len(l.segments)-1].last = l.appended.last
 	}
-	l.asked.registers, l.asked.snapshot, l.asked.base = w.Registers, w.Snapshot, w.Base
+	l.appended.registers, l.appended.snapshot, l.appended.base = w.Registers, w.Snapshot, w.Base
 }
 
 func lesser(a, b protocols.EntryID) protocols.EntryID {
@@ -124,7 +125,7 @@ func lesser(a, b protocols.EntryID) protocols.EntryID {
 	return a
 }
 
-// sync makes durable what has been appended.
+// sync makes all appended records durable.
 func (l *log) sync() error {
 	if l.durable < l.end {
 		if err := l.file.Sync(); err != nil {
@@ -132,24 +133,24 @@ func (l *log) sync() error {
 		}
 		l.durable = l.end
 	}
-	l.safe = l.asked
+	l.synced = l.appended
 	l.release()
 	return nil
 }
 
-// release deletes the segments that hold nothing of the log. The last one stays.
-// Deletions may be durable in any order: see recovery.replay.
+// release deletes the segments whose entries are all compacted. It keeps the last segment. The deletions may
+// become durable in any order; see recovery.replay.
 func (l *log) release() {
-	for len(l.segments) > 1 && !l.safe.base.Less(l.segments[0].last) {
+	for len(l.segments) > 1 && !l.synced.base.Less(l.segments[0].last) {
 		name := filepath.Join(l.dir, segmentName(l.segments[0].number))
 		l.segments = l.segments[:copy(l.segments, l.segments[1:])]
 		l.work.do(func() error { return remove(l.files, name) })
 	}
 }
 
-// startNext goes on to a new segment, with room for so many bytes. The one before
-// is made durable first: who finds the start of a segment knows that all before it
-// must be there. If that one ends in a torn record, the start says where.
+// startNext switches to a new segment with room for need bytes, and returns its start record. It first syncs
+// the current segment, so a start record proves that all earlier records are durable. The start record also
+// gives the end of the valid records, in case a torn record follows them.
 func (l *log) startNext(need int64) (start, error) {
 	if l.file != nil {
 		if err := l.sync(); err != nil {
@@ -165,21 +166,22 @@ func (l *log) startNext(need int64) (start, error) {
 	}
 	r := <-l.next
 	l.next = nil
-	if r.err == nil && r.size < need { // a single write that is larger than a segment
-		if r.err = r.file.Close(); r.err == nil {
+	if r.err == nil && r.size < need { // a single append can be larger than a segment
+		r.err = r.file.Close()
+		if r.err == nil {
 			r = l.makeSegment(r.number, need)
 		}
 	}
 	if r.err != nil {
 		return start{}, fmt.Errorf("making %s: %w", segmentName(r.number), r.err)
 	}
-	began := start{l.asked, r.size, l.end, l.sum}
-	l.segments = append(l.segments, segment{r.number, l.asked.last})
-	l.file, l.room, l.end, l.durable, l.torn = r.file, r.size, 0, 0, false
+	began := start{l.appended, r.size, l.end, l.sum}
+	l.segments = append(l.segments, segment{r.number, l.appended.last})
+	l.file, l.fileSize, l.end, l.durable, l.torn = r.file, r.size, 0, 0, false
 	return began, nil
 }
 
-// reserve has the next segment made, beside what goes on.
+// reserve starts to create the next segment in the background.
 func (l *log) reserve() {
 	next, number := make(chan reserved, 1), l.number()+1
 	size := min(l.size, firstSize)
@@ -193,8 +195,8 @@ func (l *log) reserve() {
 	})
 }
 
-// makeSegment makes a file of zeros, durably. Until its start is written, it is
-// of no meaning.
+// makeSegment durably creates a segment file full of zeros. Recovery ignores the file until it has a start
+// record.
 func (l *log) makeSegment(number uint64, size int64) reserved {
 	size = (size + sector - 1) / sector * sector
 	name := filepath.Join(l.dir, segmentName(number))
@@ -202,7 +204,8 @@ func (l *log) makeSegment(number uint64, size int64) reserved {
 	if err != nil {
 		return reserved{number: number, err: err}
 	}
-	if err = file.Reserve(size); err == nil {
+	err = file.Reserve(size)
+	if err == nil {
 		err = l.files.SyncDir(l.dir)
 	}
 	if err != nil {

@@ -11,31 +11,30 @@ import (
 	"raftzab/protocols"
 )
 
-// A shelf holds the snapshots: those that are durable, and the parts of those that
-// are on their way in. Content is kept in memory beside the files, so that a
-// restore and a part to send wait for no disk.
-type shelf struct {
+// A snapshotStore holds the durable snapshots and the chunks of snapshots that are being received. It also
+// keeps their content in memory, so restoring a snapshot or sending a chunk never waits for the disk.
+type snapshotStore struct {
 	dir   string
 	files FS
 	work  *background
 
-	mu    sync.Mutex
-	kept  []*kept
-	aside []*parts
-	named protocols.EntryID // by the latest durable write: earlier ones are of no use
-	made  int               // temporary files so far
+	mu         sync.Mutex
+	durable    []*durableSnapshot
+	partial    []*partialSnapshot
+	referenced protocols.EntryID // snapshot of the latest durable write; older snapshots are obsolete
+	tempFiles  int               // number of temporary files created so far
 }
 
-type kept struct {
+type durableSnapshot struct {
 	image *kv.Image
 	once  sync.Once
-	bytes []byte // for chunks; whoever sends one holds on to them
+	bytes []byte // encoding of image, made on first use; chunks share this memory
 }
 
-// The parts of a snapshot, by offset.
-type parts struct {
-	at     protocols.EntryID
-	pieces []part
+// A partialSnapshot holds the received parts of a snapshot, sorted by offset.
+type partialSnapshot struct {
+	at    protocols.EntryID
+	parts []part
 }
 
 type part struct {
@@ -45,17 +44,17 @@ type part struct {
 
 func (p part) end() uint64 { return p.offset + uint64(len(p.data)) }
 
-const unfinished = ".tmp" // in the name of a file that is not yet what it is to be
+const tempSuffix = ".tmp" // marks a snapshot file that is still being written
 
 func snapshotName(at protocols.EntryID) string {
 	return fmt.Sprintf("snapshot-%d.%d", at.Epoch, at.Index)
 }
 
-// find returns the durable snapshot at that position, or nil.
-func (s *shelf) find(at protocols.EntryID) *kept {
+// find returns the durable snapshot at the given position, or nil.
+func (s *snapshotStore) find(at protocols.EntryID) *durableSnapshot {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, k := range s.kept {
+	for _, k := range s.durable {
 		if k.image.Snapshot().At == at {
 			return k
 		}
@@ -63,33 +62,33 @@ func (s *shelf) find(at protocols.EntryID) *kept {
 	return nil
 }
 
-// save makes an image durable, unless a later one has been named meanwhile.
-func (s *shelf) save(image *kv.Image) error {
+// save makes a snapshot durable, unless it already is durable or has become obsolete.
+func (s *snapshotStore) save(image *kv.Image) error {
 	at := image.Snapshot().At
-	if s.find(at) != nil || !s.wants(at) {
+	if s.find(at) != nil || !s.isNewer(at) {
 		return nil
 	}
 	return s.put(image, kv.AppendImage(make([]byte, 0, image.Snapshot().Size), image))
 }
 
-func (s *shelf) wants(at protocols.EntryID) bool {
+func (s *snapshotStore) isNewer(at protocols.EntryID) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return s.named.Less(at)
+	return s.referenced.Less(at)
 }
 
-// put writes a snapshot's file, and takes it into the shelf when it is durable.
-func (s *shelf) put(image *kv.Image, content []byte) error {
+// put writes a snapshot's file. Once the file is durable, put adds the snapshot to the store.
+func (s *snapshotStore) put(image *kv.Image, content []byte) error {
 	at := image.Snapshot().At
 	name := filepath.Join(s.dir, snapshotName(at))
 	if err := s.write(name, content); err != nil {
 		return fmt.Errorf("snapshot %v: %w", at, err)
 	}
 	s.mu.Lock()
-	overtaken := at.Less(s.named)
-	twice := slices.ContainsFunc(s.kept, func(k *kept) bool { return k.image.Snapshot().At == at })
-	if !overtaken && !twice { // saved and installed at the same time
-		s.kept = append(s.kept, &kept{image: image})
+	overtaken := at.Less(s.referenced)
+	twice := slices.ContainsFunc(s.durable, func(k *durableSnapshot) bool { return k.image.Snapshot().At == at })
+	if !overtaken && !twice { // twice: the snapshot was saved and installed concurrently
+		s.durable = append(s.durable, &durableSnapshot{image: image})
 	}
 	s.mu.Unlock()
 	if overtaken {
@@ -98,18 +97,19 @@ func (s *shelf) put(image *kv.Image, content []byte) error {
 	return nil
 }
 
-// write makes the file durable under another name, and then renames it.
-func (s *shelf) write(name string, content []byte) error {
+// write makes the content durable in a temporary file, and then renames the file.
+func (s *snapshotStore) write(name string, content []byte) error {
 	s.mu.Lock()
-	s.made++
-	temporary := fmt.Sprintf("%s-%d%s", name, s.made, unfinished)
+	s.tempFiles++
+	temporary := fmt.Sprintf("%s-%d%s", name, s.tempFiles, tempSuffix)
 	s.mu.Unlock()
 	f, err := s.files.Open(temporary)
 	if err != nil {
 		return err
 	}
-	for at := 0; at < len(content) && err == nil; at += piece {
-		if _, err = f.WriteAt(content[at:min(at+piece, len(content))], int64(at)); err == nil {
+	for at := 0; at < len(content) && err == nil; at += syncBytes {
+		_, err = f.WriteAt(content[at:min(at+syncBytes, len(content))], int64(at))
+		if err == nil {
 			err = f.Sync()
 		}
 	}
@@ -125,42 +125,41 @@ func (s *shelf) write(name string, content []byte) error {
 	return err
 }
 
-// putAside keeps the content of a chunk, unless the snapshot is there, or a later one.
-func (s *shelf) putAside(c protocols.Chunk, data []byte) error {
+// addChunk stores a received chunk, unless its snapshot is already durable or obsolete.
+func (s *snapshotStore) addChunk(c protocols.Chunk, data []byte) error {
 	if uint64(len(data)) != c.Length {
 		return fmt.Errorf("wal: %d bytes for the %d of a chunk of snapshot %v", len(data), c.Length, c.At)
 	}
-	if c.Length == 0 || s.find(c.At) != nil || !s.wants(c.At) {
+	if c.Length == 0 || s.find(c.At) != nil || !s.isNewer(c.At) {
 		return nil
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	i := slices.IndexFunc(s.aside, func(p *parts) bool { return p.at == c.At })
+	i := slices.IndexFunc(s.partial, func(p *partialSnapshot) bool { return p.at == c.At })
 	if i < 0 {
-		i = len(s.aside)
-		s.aside = append(s.aside, &parts{at: c.At})
+		i = len(s.partial)
+		s.partial = append(s.partial, &partialSnapshot{at: c.At})
 	}
-	s.aside[i].add(part{c.Offset, data})
+	s.partial[i].add(part{c.Offset, data})
 	return nil
 }
 
-// add copies a part to its place, unless its bytes are there. A part that is
-// there twice in part stays so.
-func (p *parts) add(n part) {
+// add inserts a copy of a part, unless an existing part covers all its bytes. Parts may overlap.
+func (p *partialSnapshot) add(n part) {
 	i := 0
-	for ; i < len(p.pieces) && p.pieces[i].offset <= n.offset; i++ {
-		if p.pieces[i].end() >= n.end() {
+	for ; i < len(p.parts) && p.parts[i].offset <= n.offset; i++ {
+		if p.parts[i].end() >= n.end() {
 			return
 		}
 	}
 	n.data = slices.Clone(n.data)
-	p.pieces = slices.Insert(p.pieces, i, n)
+	p.parts = slices.Insert(p.parts, i, n)
 }
 
-// whole puts the parts together.
-func (p *parts) whole() ([]byte, error) {
+// assemble joins the parts. It returns an error if there is a gap.
+func (p *partialSnapshot) assemble() ([]byte, error) {
 	var content []byte
-	for _, n := range p.pieces {
+	for _, n := range p.parts {
 		there := uint64(len(content))
 		if n.offset > there {
 			return nil, fmt.Errorf("bytes %d..%d never arrived", there, n.offset)
@@ -172,19 +171,19 @@ func (p *parts) whole() ([]byte, error) {
 	return content, nil
 }
 
-// claim makes sure that a snapshot which a write is about to name is durable: it
-// is, or all its parts are there and it is made so now.
-func (s *shelf) claim(at protocols.EntryID) error {
+// ensureDurable makes a snapshot durable before a write refers to it. If the snapshot is not durable yet, all
+// its chunks must have been received.
+func (s *snapshotStore) ensureDurable(at protocols.EntryID) error {
 	if s.find(at) != nil {
 		return nil
 	}
 	s.mu.Lock()
-	i := slices.IndexFunc(s.aside, func(p *parts) bool { return p.at == at })
+	i := slices.IndexFunc(s.partial, func(p *partialSnapshot) bool { return p.at == at })
 	if i < 0 {
 		s.mu.Unlock()
 		return fmt.Errorf("a write names snapshot %v, of which nothing is there", at)
 	}
-	content, err := s.aside[i].whole()
+	content, err := s.partial[i].assemble()
 	s.mu.Unlock()
 	if err != nil {
 		return fmt.Errorf("a write names snapshot %v, of which %w", at, err)
@@ -201,17 +200,18 @@ func (s *shelf) claim(at protocols.EntryID) error {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.aside = slices.DeleteFunc(s.aside, func(p *parts) bool { return p.at == at })
+	s.partial = slices.DeleteFunc(s.partial, func(p *partialSnapshot) bool { return p.at == at })
 	return nil
 }
 
-// drop gives up what is of no use now that a durable write names at.
-func (s *shelf) drop(at protocols.EntryID) {
+// dropOlder deletes the snapshots and chunks that are obsolete once a durable write refers to the snapshot
+// at.
+func (s *snapshotStore) dropOlder(at protocols.EntryID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.named = at
-	s.aside = slices.DeleteFunc(s.aside, func(p *parts) bool { return !at.Less(p.at) })
-	s.kept = slices.DeleteFunc(s.kept, func(k *kept) bool {
+	s.referenced = at
+	s.partial = slices.DeleteFunc(s.partial, func(p *partialSnapshot) bool { return !at.Less(p.at) })
+	s.durable = slices.DeleteFunc(s.durable, func(k *durableSnapshot) bool {
 		old := k.image.Snapshot().At
 		if !old.Less(at) {
 			return false
@@ -222,8 +222,8 @@ func (s *shelf) drop(at protocols.EntryID) {
 	})
 }
 
-// chunk returns bytes of a durable snapshot, which never change.
-func (s *shelf) chunk(c protocols.Chunk) ([]byte, error) {
+// chunk returns a part of a durable snapshot. The returned bytes never change.
+func (s *snapshotStore) chunk(c protocols.Chunk) ([]byte, error) {
 	k := s.find(c.At)
 	if k == nil {
 		return nil, fmt.Errorf("wal: a chunk of snapshot %v, which is not durable here", c.At)
@@ -236,15 +236,15 @@ func (s *shelf) chunk(c protocols.Chunk) ([]byte, error) {
 	return k.bytes[c.Offset:][:c.Length:c.Length], nil
 }
 
-// recover reads the snapshot at that position, which the log names, and removes the others.
-func (s *shelf) recover(names []string, at protocols.EntryID) (*kv.Image, error) {
-	s.named = at
+// recover reads the snapshot that the log refers to. It removes all other snapshots and temporary files.
+func (s *snapshotStore) recover(names []string, at protocols.EntryID) (*kv.Image, error) {
+	s.referenced = at
 	there := false
 	for _, name := range names {
 		var id protocols.EntryID
 		_, err := fmt.Sscanf(name, "snapshot-%d.%d", &id.Epoch, &id.Index)
 		switch {
-		case strings.HasSuffix(name, unfinished) || err == nil && name == snapshotName(id) && id != at:
+		case strings.HasSuffix(name, tempSuffix) || err == nil && name == snapshotName(id) && id != at:
 			if err := remove(s.files, filepath.Join(s.dir, name)); err != nil {
 				return nil, err
 			}
@@ -270,11 +270,11 @@ func (s *shelf) recover(names []string, at protocols.EntryID) (*kv.Image, error)
 	if err != nil {
 		return nil, &Damage{name, 0, err.Error()}
 	}
-	s.kept = append(s.kept, &kept{image: image})
+	s.durable = append(s.durable, &durableSnapshot{image: image})
 	return image, nil
 }
 
-func (s *shelf) read(name string) ([]byte, error) {
+func (s *snapshotStore) read(name string) ([]byte, error) {
 	f, err := s.files.Open(name)
 	if err != nil {
 		return nil, err

@@ -8,20 +8,21 @@ import (
 	"raftzab/protocols"
 )
 
-// fresh is a store with one entry on a disk that does no harm.
-func fresh(t *testing.T) *story {
-	y := newStory(t, 1)
+// fresh returns a model whose store has one entry, on a disk without faults.
+func fresh(t *testing.T) *model {
+	y := newModel(t, 1)
 	y.open(true)
 	must(t, y.append(protocols.Write{Entries: []protocols.Entry{entry(1, 10)}}), y.store.Sync())
 	return y
 }
 
-// aside puts bytes from a to b of a snapshot aside, of content that need not be its own.
-func (y *story) aside(id protocols.EntryID, content []byte, a, b int) error {
+// aside passes content[a:b] to the store as a chunk of snapshot id. The content need not belong to that
+// snapshot.
+func (y *model) aside(id protocols.EntryID, content []byte, a, b int) error {
 	return y.store.Aside(protocols.Chunk{At: id, Offset: uint64(a), Length: uint64(b - a)}, content[a:b])
 }
 
-// A write may name a snapshot only if it is there from its first byte to its last.
+// A write may refer to a snapshot only if all its bytes have been received.
 func TestSnapshotIsInstalledWhole(t *testing.T) {
 	good := kv.AppendImage(nil, image(at(9)))
 	n := len(good)
@@ -86,10 +87,10 @@ func TestSnapshotIsKeptUntilALaterOneIsDurable(t *testing.T) {
 		t.Error("a part of it is to be had")
 	}
 
-	// What is behind is of no use any more.
+	// Older snapshots are obsolete.
 	must(t, y.aside(at(6), b, 0, 10), y.store.Save(image(at(3))), y.store.Save(second))
-	if len(y.store.shelf.aside) != 0 || y.store.Image(at(3)) != nil || len(y.disk.find("snapshot-")) != 1 {
-		t.Errorf("parts %v, files %v", y.store.shelf.aside, y.disk.find("snapshot-"))
+	if len(y.store.snapshots.partial) != 0 || y.store.Image(at(3)) != nil || len(y.disk.find("snapshot-")) != 1 {
+		t.Errorf("parts %v, files %v", y.store.snapshots.partial, y.disk.find("snapshot-"))
 	}
 	if err := y.append(protocols.Write{Snapshot: at(1), After: at(1)}); err == nil {
 		t.Error("a write goes back to an earlier snapshot")

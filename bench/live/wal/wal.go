@@ -1,17 +1,16 @@
-// Package wal is the disk of a live node. After the node was killed or its machine lost
-// power, the disk contains the first part of the requested writes: at least all writes
-// covered by a Sync, and nothing else.
+// Package wal is the durable storage of a live node. After a kill or a power loss, the store holds a prefix
+// of the requested writes. That prefix includes all writes covered by a Sync.
 //
-// A folder contains
+// A store's directory contains these files:
 //
-//	log-0000000001 …   segments of records, each of which is one protocols.Write (record.go, segment.go)
+//	log-0000000001 …   segments of records, one per protocols.Write (record.go, segment.go)
 //	snapshot-3.1200    the content of the snapshot at that position (snapshot.go)
-//	lock               held by the one store that uses the folder
+//	lock               locked by the store that uses the directory
 //
-// recover.go reads it. A record that is incomplete because of a crash ends the log. A
-// record that was durable and has changed is a Damage, with file and offset, and the store
-// does not open. The package cannot detect a disk that reports writes as durable too
-// early. If such a disk loses the last writes, they seem never to have been written.
+// Recovery (recover.go) treats a record that a crash left incomplete as the end of the log. If a durable
+// record has changed, Open fails with a Damage that gives the file and the offset. The package cannot detect
+// a disk that reports writes as durable too early. If such a disk loses the last writes, they seem never to
+// have been written.
 package wal
 
 import (
@@ -24,27 +23,27 @@ import (
 	"raftzab/protocols"
 )
 
-// Options say how a store works. The zero value will do.
+// Options configures a store. The zero value selects the defaults.
 type Options struct {
-	SegmentSize int64 // bytes, preallocated; 0: 64 MiB. The first ones are smaller
-	Files       FS    // nil: the operating system's
+	SegmentSize int64 // preallocated bytes per segment; 0 means 64 MiB; the first segments are smaller
+	Files       FS    // nil means the operating system's file system
 
-	inline bool // what goes on beside the rest is done in between: for tests
+	inline bool // run background tasks synchronously, for tests
 }
 
-// A Store is a node's durable state. Append and Sync belong to one goroutine at a
-// time; the other methods may be called beside them, and from several goroutines.
+// A Store is a node's durable state. Only one goroutine at a time may call Append and Sync. The other methods
+// may be called concurrently from any goroutine.
 type Store struct {
-	dir    string
-	files  FS
-	lock   io.Closer
-	work   background
-	log    log
-	shelf  shelf
-	named  protocols.EntryID // by the latest write asked for
-	found  protocols.Recovered
-	image  *kv.Image
-	saving sync.Mutex
+	dir        string
+	files      FS
+	lock       io.Closer
+	work       background
+	log        log
+	snapshots  snapshotStore
+	referenced protocols.EntryID // snapshot of the latest appended write
+	recovered  protocols.Recovered
+	image      *kv.Image
+	saving     sync.Mutex
 }
 
 var (
@@ -54,8 +53,8 @@ var (
 
 const lockName = "lock"
 
-// Open recovers what is durable in a folder, which it makes if it is not there.
-// What Recovered returns is durable when Open does.
+// Open recovers the store in dir, and creates the directory if necessary. When Open returns, the state that
+// Recovered returns is durable.
 func Open(dir string, o Options) (*Store, error) {
 	s := &Store{dir: dir, files: o.Files, work: background{inline: o.inline}}
 	if s.files == nil {
@@ -65,7 +64,7 @@ func Open(dir string, o Options) (*Store, error) {
 	if s.log.size <= 0 {
 		s.log.size = defaultSize
 	}
-	s.shelf = shelf{dir: dir, files: s.files, work: &s.work}
+	s.snapshots = snapshotStore{dir: dir, files: s.files, work: &s.work}
 	if err := s.files.MkdirAll(dir); err != nil {
 		return nil, fmt.Errorf("wal: %w", err)
 	}
@@ -86,44 +85,46 @@ func (s *Store) recover() (err error) {
 	if err != nil {
 		return fmt.Errorf("wal: %w", err)
 	}
-	if s.found, err = s.log.recover(names); err != nil {
+	s.recovered, err = s.log.recover(names)
+	if err != nil {
 		return err
 	}
-	s.named = s.found.Snapshot.At
-	if s.image, err = s.shelf.recover(names, s.named); err != nil {
+	s.referenced = s.recovered.Snapshot.At
+	s.image, err = s.snapshots.recover(names, s.referenced)
+	if err != nil {
 		return err
 	}
 	if s.image != nil {
-		s.found.Snapshot = s.image.Snapshot()
+		s.recovered.Snapshot = s.image.Snapshot()
 	}
 	s.log.release()
-	if s.log.file == nil || s.log.torn || s.log.end > s.log.room/2 {
+	if s.log.file == nil || s.log.torn || s.log.end > s.log.fileSize/2 {
 		s.log.reserve()
 	}
 	return nil
 }
 
-// Recovered returns what Open found, and the content of the snapshot that it
-// starts from; nil for the empty state. The first Append forgets the entries.
-func (s *Store) Recovered() (protocols.Recovered, *kv.Image) { return s.found, s.image }
+// Recovered returns the state that Open found, and the content of its snapshot. The content is nil if there
+// is no snapshot. After the first Append, the entries and the content are no longer available.
+func (s *Store) Recovered() (protocols.Recovered, *kv.Image) { return s.recovered, s.image }
 
-// Append writes ws, which the next Sync makes durable, in one call to the system:
-// except that a segment which is full is synced before the next one begins, and
-// that a snapshot which one of ws names anew is made durable before it.
+// Append writes ws to the log, normally with one system call. The next Sync makes them durable. If the
+// current segment is full, Append first syncs it. If a write refers to a new snapshot, Append first makes
+// that snapshot durable.
 func (s *Store) Append(ws []protocols.Write) error {
 	if err := s.work.failed(); err != nil || len(ws) == 0 {
 		return err
 	}
-	s.found.Entries, s.image = nil, nil
+	s.recovered.Entries, s.image = nil, nil
 	for i := range ws {
-		if at := ws[i].Snapshot; at != s.named {
-			if at.Less(s.named) {
-				return s.work.fail(fmt.Errorf("a write goes back from snapshot %v to %v: %+v", s.named, at, ws[i]))
+		if at := ws[i].Snapshot; at != s.referenced {
+			if at.Less(s.referenced) {
+				return s.work.fail(fmt.Errorf("a write goes back from snapshot %v to %v: %+v", s.referenced, at, ws[i]))
 			}
-			if err := s.shelf.claim(at); err != nil {
+			if err := s.snapshots.ensureDurable(at); err != nil {
 				return s.work.fail(err)
 			}
-			s.named = at
+			s.referenced = at
 		}
 	}
 	if err := s.log.append(ws); err != nil {
@@ -132,8 +133,8 @@ func (s *Store) Append(ws []protocols.Write) error {
 	return nil
 }
 
-// Sync makes durable what has been appended. If it fails, nobody knows what is
-// durable, nor will a second try tell: the store is dead, and every call fails.
+// Sync makes all appended writes durable. After a failure it is unknown what is durable, and a retry cannot
+// find out. All later writes and syncs therefore fail too.
 func (s *Store) Sync() error {
 	if err := s.work.failed(); err != nil {
 		return err
@@ -141,49 +142,49 @@ func (s *Store) Sync() error {
 	if err := s.log.sync(); err != nil {
 		return s.work.fail(fmt.Errorf("syncing: %w", err))
 	}
-	if at := s.log.safe.snapshot; at != s.shelf.named { // nobody else writes it
-		s.shelf.drop(at)
+	if at := s.log.synced.snapshot; at != s.snapshots.referenced { // no lock needed: only this goroutine writes the field
+		s.snapshots.dropOlder(at)
 	}
 	return nil
 }
 
-// Save makes an image durable. One that is behind the snapshot of a durable write
-// is of no use to anybody, and Image does not know it afterwards.
+// Save makes a snapshot durable. It discards a snapshot that is older than the snapshot of a durable write.
+// Image then returns nil for it.
 func (s *Store) Save(i *kv.Image) error {
 	s.saving.Lock()
 	defer s.saving.Unlock()
 	if err := s.work.failed(); err != nil {
 		return err
 	}
-	if err := s.shelf.save(i); err != nil {
+	if err := s.snapshots.save(i); err != nil {
 		return s.work.fail(err)
 	}
 	return nil
 }
 
-// Image returns the content of a snapshot that is durable here; nil if none is.
-// Snapshots are dropped when a durable write names a later one.
+// Image returns the content of the durable snapshot at the given position, or nil. A snapshot is deleted when
+// a durable write refers to a later one.
 func (s *Store) Image(at protocols.EntryID) *kv.Image {
-	if k := s.shelf.find(at); k != nil {
+	if k := s.snapshots.find(at); k != nil {
 		return k.image
 	}
 	return nil
 }
 
-// Chunk returns the bytes of a part of a snapshot that is durable here. They never
-// change, and stay valid when the snapshot is dropped.
-func (s *Store) Chunk(c protocols.Chunk) ([]byte, error) { return s.shelf.chunk(c) }
+// Chunk returns a part of a durable snapshot. The bytes never change, and stay valid after the snapshot is
+// deleted.
+func (s *Store) Chunk(c protocols.Chunk) ([]byte, error) { return s.snapshots.chunk(c) }
 
-// Aside keeps a part of a snapshot on its way in, until a write names it or a
-// later one. The data are lent.
+// Aside stores a received chunk of a snapshot until a write refers to that snapshot or a later one. It copies
+// data.
 func (s *Store) Aside(c protocols.Chunk, data []byte) error {
 	if err := s.work.failed(); err != nil {
 		return err
 	}
-	return s.shelf.putAside(c, data)
+	return s.snapshots.addChunk(c, data)
 }
 
-// Close lets others open the folder. It makes nothing durable.
+// Close closes the files and unlocks the directory. It does not sync.
 func (s *Store) Close() error {
 	s.saving.Lock()
 	defer s.saving.Unlock()
@@ -193,7 +194,7 @@ func (s *Store) Close() error {
 	}
 	s.work.wait()
 	err := s.log.close()
-	s.work.end()
+	s.work.markClosed()
 	if unlocked := s.lock.Close(); err == nil {
 		err = unlocked
 	}

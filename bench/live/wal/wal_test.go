@@ -29,7 +29,7 @@ func must(t *testing.T, errs ...error) {
 	}
 }
 
-// open opens a store in a folder of the machine's.
+// open opens a store on the real file system.
 func open(t *testing.T, dir string, o Options) *Store {
 	t.Helper()
 	s, err := Open(dir, o)
@@ -56,8 +56,8 @@ func TestFolderHasOneStoreAtATime(t *testing.T) {
 	must(t, open(t, dir, Options{}).Close())
 }
 
-// On the machine's own disk, with a segment made beside the appends: everything is
-// found again, writes larger than a segment too, and old segments are gone.
+// This test uses the real disk, and creates segments in the background. Recovery finds all writes, including
+// writes larger than a segment. Old segments are deleted.
 func TestLogGoesThroughManySegments(t *testing.T) {
 	dir := t.TempDir()
 	var want protocols.Recovered
@@ -73,7 +73,7 @@ func TestLogGoesThroughManySegments(t *testing.T) {
 				index++
 				w.Entries = append(w.Entries, entry(index, uint32(100*round)))
 			}
-			if round%20 == 19 { // the write before may be in a segment to come
+			if round%20 == 19 { // occasionally save a snapshot and compact the log
 				must(t, s.Save(image(at(index-3))))
 				w.Snapshot, w.Base = at(index-3), at(index-5)
 			}
@@ -92,9 +92,9 @@ func TestLogGoesThroughManySegments(t *testing.T) {
 	}
 }
 
-// Entries that were cut hold no segment back.
+// Truncated entries do not keep a segment from being deleted.
 func TestSegmentsOfEntriesThatWereCutAreDeleted(t *testing.T) {
-	y := newStory(t, 1)
+	y := newModel(t, 1)
 	y.opts.SegmentSize = 2048
 	y.open(true)
 	add := func(w protocols.Write) { must(t, y.append(w), y.store.Sync()) }
@@ -112,7 +112,7 @@ func TestSegmentsOfEntriesThatWereCutAreDeleted(t *testing.T) {
 	y.open(true)
 }
 
-// What one goroutine appends, another saves and a third looks at, under the race detector.
+// Three goroutines append, save and read concurrently. The test is meant for the race detector.
 func TestSnapshotsAreSavedBesideAppends(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir, Options{SegmentSize: 32 << 10})
@@ -169,11 +169,11 @@ func TestSnapshotsAreSavedBesideAppends(t *testing.T) {
 
 const helper = "RAFTZAB_WAL_TEST_FOLDER"
 
-// A process that is killed between and in its appends has on its disk what it has
-// said that it synced, life after life.
+// A process is killed repeatedly, between and during appends. Its disk must hold everything that it reported
+// as synced.
 func TestKilledProcessKeepsWhatItSynced(t *testing.T) {
 	if dir := os.Getenv(helper); dir != "" {
-		appendForGood(dir)
+		appendForever(dir)
 	}
 	if runtime.GOOS == "windows" {
 		t.Skip("a folder cannot be locked here")
@@ -192,7 +192,7 @@ func TestKilledProcessKeepsWhatItSynced(t *testing.T) {
 			}
 		}
 		cmd.Process.Kill()
-		for lines.Scan() { // what it said before it died
+		for lines.Scan() { // read the output from before the kill
 			fmt.Sscan(lines.Text(), &told)
 		}
 		cmd.Wait()
@@ -208,8 +208,8 @@ func TestKilledProcessKeepsWhatItSynced(t *testing.T) {
 	}
 }
 
-// appendForGood is the process that is killed.
-func appendForGood(dir string) {
+// appendForever is the main function of the process that is killed.
+func appendForever(dir string) {
 	s, err := Open(dir, Options{SegmentSize: 64 << 10})
 	if err != nil {
 		fmt.Println(err)

@@ -14,8 +14,8 @@ import (
 
 const folder = "/node/wal"
 
-// A story is lives of one store, drawn from a seed, beside what ought to be on its disk.
-type story struct {
+// A model runs one store through random operations and crashes, and tracks what its disk should hold.
+type model struct {
 	t     testing.TB
 	seed  uint64
 	rng   *rand.Rand
@@ -23,31 +23,31 @@ type story struct {
 	store *Store
 	opts  Options
 
-	states []protocols.Recovered // after 0, 1, 2, … writes of this life, each of which may be found
-	synced int                   // at least this one
-	whole  int                   // as long as the machine lives, at least this one
-	saved  protocols.EntryID     // the latest image that was saved
-	counts map[string]int        // what has happened
+	states []protocols.Recovered // state after 0, 1, 2, … writes since Open; recovery may find any of them
+	synced int                   // lowest index in states that a power loss may leave
+	whole  int                   // lowest index in states that a process crash may leave
+	saved  protocols.EntryID     // latest saved snapshot
+	counts map[string]int        // how often each kind of event occurred
 }
 
-func newStory(t testing.TB, seed uint64) *story {
+func newModel(t testing.TB, seed uint64) *model {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	d := newDisk(rng)
-	return &story{
+	return &model{
 		t: t, seed: seed, rng: rng, disk: d,
 		opts:   Options{Files: d, SegmentSize: int64(sector * (2 + rng.IntN(30))), inline: true},
 		states: make([]protocols.Recovered, 1), counts: map[string]int{},
 	}
 }
 
-func (y *story) fatalf(format string, args ...any) {
+func (y *model) fatalf(format string, args ...any) {
 	y.t.Helper()
 	y.t.Fatalf("seed %d: %s", y.seed, fmt.Sprintf(format, args...))
 }
 
-func (y *story) now() *protocols.Recovered { return &y.states[len(y.states)-1] }
+func (y *model) now() *protocols.Recovered { return &y.states[len(y.states)-1] }
 
-// image is the content of the snapshot at that position, the same each time.
+// image returns deterministic content for the snapshot at the given position.
 func image(at protocols.EntryID) *kv.Image {
 	var s kv.Store
 	for i := range uint32(1 + at.Index%40) {
@@ -65,8 +65,8 @@ func lastOf(r *protocols.Recovered) protocols.EntryID {
 	return r.Base
 }
 
-// entries draws some that come after a position.
-func (y *story) entries(after protocols.EntryID) (es []protocols.Entry) {
+// entries returns random entries that follow the given position.
+func (y *model) entries(after protocols.EntryID) (es []protocols.Entry) {
 	for range y.rng.IntN(4) {
 		after.Index++
 		if y.rng.IntN(6) == 0 { // Zab counts from 1 in each epoch
@@ -82,10 +82,10 @@ func (y *story) entries(after protocols.EntryID) (es []protocols.Entry) {
 	return es
 }
 
-// write draws one that a replica might ask for in the state r.
-func (y *story) write(r *protocols.Recovered) protocols.Write {
+// write returns a random write that a replica in state r might request.
+func (y *model) write(r *protocols.Recovered) protocols.Write {
 	w := protocols.Write{Registers: r.Registers, Snapshot: r.Snapshot.At, Base: r.Base, After: lastOf(r)}
-	position := func() protocols.EntryID { // of the log, the base included
+	position := func() protocols.EntryID { // a position in the log, including the base
 		if i := y.rng.IntN(len(r.Entries) + 1); i > 0 {
 			return r.Entries[i-1].ID
 		}
@@ -95,7 +95,7 @@ func (y *story) write(r *protocols.Recovered) protocols.Write {
 	case 0:
 		w.Registers[y.rng.IntN(4)] = y.rng.Uint64()
 		return w
-	case 1, 2: // truncation, not of what is in a snapshot
+	case 1, 2: // truncation, but not of entries in a snapshot
 		w.After = position()
 		for _, at := range []protocols.EntryID{r.Snapshot.At, y.saved} {
 			if w.After.Less(at) {
@@ -104,7 +104,7 @@ func (y *story) write(r *protocols.Recovered) protocols.Write {
 		}
 		w.Entries = y.entries(protocols.EntryID{Epoch: lastOf(r).Epoch + 1})
 		y.counts["truncation"]++
-	case 3, 4: // compaction, if there is an image
+	case 3, 4: // compaction, if a snapshot has been saved
 		if r.Snapshot.At.Less(y.saved) && !lastOf(r).Less(y.saved) {
 			w.Snapshot = y.saved
 			if base := position(); y.rng.IntN(2) == 0 {
@@ -121,8 +121,8 @@ func (y *story) write(r *protocols.Recovered) protocols.Write {
 	return w
 }
 
-// append asks for some writes at once, and for the snapshot that one may name before.
-func (y *story) append(ws ...protocols.Write) error {
+// append appends the writes in one call and records the expected states.
+func (y *model) append(ws ...protocols.Write) error {
 	for i := range ws {
 		next := *y.now()
 		next.Apply(ws[i])
@@ -135,11 +135,12 @@ func (y *story) append(ws ...protocols.Write) error {
 	return err
 }
 
-// install takes in a snapshot from elsewhere, in parts, and names it.
-func (y *story) install() error {
+// install receives a snapshot in chunks, and then appends a write that refers to it.
+func (y *model) install() error {
 	r := y.now()
 	at := lastOf(r)
-	if at.Index += 1 + y.rng.Uint64N(9); y.rng.IntN(3) == 0 {
+	at.Index += 1 + y.rng.Uint64N(9)
+	if y.rng.IntN(3) == 0 {
 		at = protocols.EntryID{Epoch: at.Epoch + 1, Index: 1 + y.rng.Uint64N(50)}
 	}
 	content := kv.AppendImage(nil, image(at))
@@ -147,7 +148,7 @@ func (y *story) install() error {
 	for from := uint64(0); from < uint64(len(content)); {
 		n := min(1+y.rng.Uint64N(200), uint64(len(content))-from)
 		chunks = append(chunks, protocols.Chunk{At: at, Offset: from, Length: n})
-		if y.rng.IntN(4) == 0 { // once more, more of it
+		if y.rng.IntN(4) == 0 { // add an overlapping chunk
 			chunks = append(chunks, protocols.Chunk{At: at, Offset: from / 2, Length: from + n - from/2})
 		}
 		from += n
@@ -165,16 +166,17 @@ func (y *story) install() error {
 	return y.append(protocols.Write{Registers: r.Registers, Snapshot: at, Base: at, After: at})
 }
 
-// act does one thing with the store.
-func (y *story) act() error {
+// act performs one random operation on the store.
+func (y *model) act() error {
 	switch k := y.rng.IntN(20); {
 	case k < 5:
 		synced := len(y.states) - 1
 		if err := y.store.Sync(); err != nil {
 			return err
 		}
-		if y.synced = synced; !y.disk.dies {
-			y.looks()
+		y.synced = synced
+		if !y.disk.dies {
+			y.checkFiles()
 		}
 		return nil
 	case k < 8:
@@ -202,9 +204,8 @@ func (y *story) act() error {
 	return y.append(ws...)
 }
 
-// looks checks what is there of snapshots, and that of the log's files none is
-// kept that holds nothing.
-func (y *story) looks() {
+// checkFiles checks the snapshots, and that no obsolete segment is kept.
+func (y *model) checkFiles() {
 	at := y.now().Snapshot.At
 	i := y.store.Image(at)
 	if at == (protocols.EntryID{}) {
@@ -221,22 +222,23 @@ func (y *story) looks() {
 	}
 	for _, name := range y.disk.find("snapshot-") {
 		var id protocols.EntryID
-		if fmt.Sscanf(filepath.Base(name), "snapshot-%d.%d", &id.Epoch, &id.Index); id.Less(at) {
+		fmt.Sscanf(filepath.Base(name), "snapshot-%d.%d", &id.Epoch, &id.Index)
+		if id.Less(at) {
 			y.fatalf("%s is still there; a durable write names %v", name, at)
 		}
 	}
 }
 
-// open recovers, and finds out which of the possible states this is. The machine
-// has lost its power, or it has only been the process that died.
-func (y *story) open(power bool) {
+// open recovers the store and determines which of the possible states it has. The argument power is true
+// after a power loss and false after a process crash.
+func (y *model) open(power bool) {
 	y.t.Helper()
 	if problem := y.recover(power); problem != "" {
 		y.fatalf("%s", problem)
 	}
 }
 
-func (y *story) recover(power bool) (problem string) {
+func (y *model) recover(power bool) (problem string) {
 	s, err := Open(folder, y.opts)
 	if err != nil {
 		return fmt.Sprintf("after writes %d..%d of this life: %v", y.synced, len(y.states)-1, err)
@@ -262,7 +264,7 @@ func (y *story) recover(power bool) (problem string) {
 	return ""
 }
 
-// contains checks that the image is that of the snapshot.
+// contains checks that i is the content of r's snapshot.
 func contains(r *protocols.Recovered, i *kv.Image) string {
 	at := r.Snapshot.At
 	switch want := image(at); {
@@ -285,9 +287,9 @@ func describe(r *protocols.Recovered) string {
 	return fmt.Sprintf("registers %x, snapshot %v, log after %v: %d entries up to %v", r.Registers, r.Snapshot.At, r.Base, len(r.Entries), lastOf(r))
 }
 
-// live goes on for so many acts, or until the process dies or an act fails, after
-// which the store has to be dead. It returns whether it was a fault.
-func (y *story) live(acts int) {
+// run performs up to acts operations. It stops when the process dies or an operation fails. After a failure,
+// the store must reject all writes.
+func (y *model) run(acts int) {
 	y.t.Helper()
 	for range acts {
 		err := y.act()
