@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// dial connects from a machine. Only the making of the socket is bound to the
-// machine's thread, so any number of attempts may wait for an answer at once.
+// dial opens a TCP connection from this machine. Only the socket is created on the machine's thread, so any
+// number of attempts can be in progress at once.
 func (m *machine) dial(to netip.AddrPort, timeout time.Duration) (net.Conn, error) {
 	var fd int
 	err := m.thread.try(func() (err error) {
@@ -23,10 +23,10 @@ func (m *machine) dial(to netip.AddrPort, timeout time.Duration) (net.Conn, erro
 		return nil, fmt.Errorf("lan: connect to %v: %w", to, err)
 	}
 	err = unix.Connect(fd, &unix.SockaddrInet4{Port: int(to.Port()), Addr: to.Addr().As4()})
-	file := os.NewFile(uintptr(fd), to.String()) // now, so that Go's poller does not see it unconnected
-	defer file.Close()                           // the connection has a duplicate
+	file := os.NewFile(uintptr(fd), to.String()) // after Connect, so that Go's poller never sees an unconnected socket
+	defer file.Close()                           // net.FileConn duplicates the descriptor
 	if errors.Is(err, unix.EINPROGRESS) {
-		err = connected(file, timeout)
+		err = waitConnected(file, timeout)
 	}
 	var c net.Conn
 	if err == nil {
@@ -38,8 +38,8 @@ func (m *machine) dial(to netip.AddrPort, timeout time.Duration) (net.Conn, erro
 	return c, nil
 }
 
-// connected waits for the end of an attempt to connect.
-func connected(file *os.File, timeout time.Duration) error {
+// waitConnected waits until a nonblocking connect succeeds, fails or times out.
+func waitConnected(file *os.File, timeout time.Duration) error {
 	if timeout > 0 {
 		if err := file.SetWriteDeadline(time.Now().Add(timeout)); err != nil {
 			return err
@@ -59,7 +59,7 @@ func connected(file *os.File, timeout time.Duration) error {
 			result = unix.Errno(code)
 		default:
 			_, err := unix.Getpeername(int(fd))
-			return err == nil // or it is still under way
+			return err == nil // an error means that the connect is still in progress
 		}
 		return true
 	})

@@ -13,7 +13,7 @@ import (
 	"raftzab/bench/live/clock"
 )
 
-// Facts says what this machine can do for live runs. It takes a fifth of a second.
+// Facts checks which features for live runs this machine has. It takes about 200 ms.
 func Facts() []Fact {
 	return []Fact{kernelFact(), switchFact(), tunFact(), userNamespaceFact(), congestionFact(), backoffFact(), realtimeFact(), timerFact(), quotaFact()}
 }
@@ -38,13 +38,13 @@ func kernelFact() Fact {
 
 func switchFact() Fact {
 	f := Fact{Name: "faulty network", Meaning: "needed for live runs with delay, loss, partitions and power-off; without it, live runs can only use the loopback interface"}
-	var l *lack
+	var l *unavailableError
 	switch err := Possible(); {
 	case errors.As(err, &l):
 		f.State, f.Remedy = "impossible: "+l.what, l.remedy
 	case err != nil:
 		f.State = fmt.Sprintf("impossible: %v", err)
-	case ours() == nil:
+	case tryNamespace() == nil:
 		f.State = "possible, as root"
 	default:
 		f.State = "possible, in user namespaces"
@@ -54,7 +54,7 @@ func switchFact() Fact {
 
 func tunFact() Fact {
 	f := Fact{Name: "/dev/net/tun", State: "available", Meaning: "needed for the faulty network"}
-	if l := tunOpens(); l != nil {
+	if l := checkTUN(); l != nil {
 		f.State, f.Remedy = l.what, l.remedy
 	}
 	return f
@@ -62,7 +62,7 @@ func tunFact() Fact {
 
 func userNamespaceFact() Fact {
 	f := Fact{Name: "user namespaces", State: "available", Meaning: "needed for the faulty network without root"}
-	if l := userNamespaces(); l != nil {
+	if l := checkUserNamespaces(); l != nil {
 		f.State, f.Remedy = l.what, l.remedy
 	}
 	return f
@@ -88,31 +88,31 @@ func backoffFact() Fact {
 
 func realtimeFact() Fact {
 	f := Fact{Name: "SCHED_FIFO", State: "allowed", Meaning: "the switch has priority over busy servers"}
-	if err := onThread(func() error { return hurry(dispatcherPriority) }); err != nil {
+	if err := onThread(func() error { return setRealtime(dispatcherPriority) }); err != nil {
 		f.State, f.Remedy = fmt.Sprintf("refused (%v)", err), "run as root, or check the lateness in run.json"
 	}
 	return f
 }
 
-// Waits that the accuracy of timers is measured with.
+// timerFact measures the accuracy of timers with timerSamples waits of timerWait each.
 const (
-	waits   = 50
-	waiting = 2 * time.Millisecond
+	timerSamples = 50
+	timerWait    = 2 * time.Millisecond
 )
 
 func timerFact() Fact {
 	f := Fact{Name: "exact timers", Meaning: "affects the delay of packets; the switch corrects most of it, because it wakes early and then waits actively for up to 100 us"}
 	var late []time.Duration
 	err := onThread(func() error {
-		hurry(dispatcherPriority)
+		setRealtime(dispatcherPriority)
 		fd, err := unix.TimerfdCreate(unix.CLOCK_MONOTONIC, unix.TFD_CLOEXEC)
 		if err != nil {
 			return err
 		}
 		defer unix.Close(fd)
 		var expirations [8]byte
-		for range waits {
-			due := clock.Monotonic() + int64(waiting)
+		for range timerSamples {
+			due := clock.Monotonic() + int64(timerWait)
 			spec := unix.ItimerSpec{Value: unix.NsecToTimespec(due)}
 			if err := unix.TimerfdSettime(fd, unix.TFD_TIMER_ABSTIME, &spec, nil); err != nil {
 				return err
@@ -129,8 +129,8 @@ func timerFact() Fact {
 	}
 	slices.Sort(late)
 	median := late[len(late)/2]
-	f.State = fmt.Sprintf("a wait of %v ends %v late (median), at most %v (of %d)", waiting, median.Round(time.Microsecond), late[len(late)-1].Round(time.Microsecond), len(late))
-	if median > early {
+	f.State = fmt.Sprintf("a wait of %v ends %v late (median), at most %v (of %d)", timerWait, median.Round(time.Microsecond), late[len(late)-1].Round(time.Microsecond), len(late))
+	if median > wakeEarly {
 		f.Remedy = "use a kernel with CONFIG_HIGH_RES_TIMERS, stop other programs, or use delays of 5 ms and more"
 	}
 	return f

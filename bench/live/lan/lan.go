@@ -1,20 +1,18 @@
-// Package lan provides the machines and the network of a live cell. A Network is a set of
-// machines, one for each node and one for each site of clients, with network faults between them.
+// Package lan provides the machines and the network of a live cell. A Network has one machine for each node
+// and one for each site of clients.
 //
-// There are two kinds. A LAN (New) gives each machine its own network namespace, with its
-// own TCP/IP stack, addresses and settings, and one TUN device. A switch in this process
-// carries IP packets between the devices, and adds delay, loss, cuts and silence
-// (switch_linux.go). So the programs run unmodified, with real retransmissions and real
-// silence. Loopback uses the loopback interface: the processes are connected directly,
-// without network faults.
+// There are two kinds of Network. A LAN (New) gives each machine its own network namespace, with its own
+// TCP/IP stack, addresses and settings, and one TUN device. A switch in this process carries IP packets
+// between the devices, and adds delay, loss, cuts and power failures (switch_linux.go). The programs
+// therefore run unmodified, with real retransmissions and timeouts. Loopback connects the processes directly
+// over the loopback interface, without network faults.
 //
-// A cut affects packets that are sent during it. Packets under way arrive, as in the
-// simulator. link.go decides everything else about a packet, including the order of
-// arrival. A delay begins when the switch has read the packet. Lateness reports how much
-// too late the switch releases packets; the kernel adds a few tens of microseconds.
+// A cut drops the packets that are sent while it lasts. Packets already in flight arrive, as in the
+// simulator. link.go decides everything else about a packet, including the order of arrival. A delay starts
+// when the switch has read the packet. Lateness reports how late the switch releases packets. The kernel adds
+// a few tens of microseconds.
 //
-// A LAN needs root, or user namespaces and access to /dev/net/tun (Possible, Reexec,
-// Facts).
+// A LAN needs root, or user namespaces and access to /dev/net/tun. See Possible, Reexec and Facts.
 package lan
 
 import (
@@ -34,66 +32,60 @@ type (
 	NodeID = protocols.NodeID
 )
 
-// Clients stands for the machine of all clients that have no site of their own.
+// Clients is the ID of the machine of all clients that have no site of their own.
 const Clients = protocols.None
 
-// Most is how many nodes a network has room for.
+// Most is the maximum number of nodes in a network.
 const Most = 200
 
-// A Network is where the processes of one cell live and talk. Its methods may
-// be called by several goroutines.
+// A Network runs and connects the processes of one cell. Its methods are safe for concurrent use.
 type Network interface {
-	// Address returns where a machine is. Ports are alike everywhere.
+	// Address returns the IP address of a machine. All machines can use the same port numbers.
 	Address(id NodeID) netip.Addr
 
-	// Start is cmd.Start on that machine, with its network. The process gets a
-	// group of its own, so that an interrupt from the terminal is for us alone,
-	// and dies with us whatever becomes of us, kill -9 included. It also dies
-	// with Close, and with the PowerOn that replaces its machine.
+	// Start calls cmd.Start on the given machine. The process gets its own process group, so an interrupt
+	// from the terminal does not reach it. It is killed when this process ends in any way, including kill -9.
+	// Close also kills it, and so does a PowerOn that replaces its machine.
 	Start(id NodeID, cmd *exec.Cmd) error
 
-	// Dial connects from the clients' machine, over the faulty network.
+	// Dial connects from the clients' machine to a node. Network faults affect the connection.
 	Dial(to NodeID, port int, timeout time.Duration) (net.Conn, error)
 
-	// Inside connects from inside a machine to itself: out of band, no fault
-	// touches it.
+	// Inside connects from a machine to a port on the same machine. Network faults do not affect the
+	// connection.
 	Inside(id NodeID, port int, timeout time.Duration) (net.Conn, error)
 
-	// PowerOff makes a machine silent at once: nothing leaves or enters it any
-	// more. Its processes are the caller's to kill, after this, so that the
-	// network sees nothing of their end.
+	// PowerOff immediately drops all packets from and to a machine. The caller then kills the machine's
+	// processes. In this order, other machines cannot see the connections close.
 	PowerOff(id NodeID) error
 
-	// PowerOn puts a new machine in the place of one that is off. It has the same
-	// address, and nothing of the old one's kernel: no socket, no retransmission.
+	// PowerOn replaces a machine that is off with a new one. The new machine has the same address, but none
+	// of the old kernel state, such as sockets or retransmissions.
 	PowerOn(id NodeID) error
 
-	// Inject gives effect to a fault of the links: Partition, Isolate, Cut, Heal
-	// or Link. It is done when Inject returns.
+	// Inject applies a link fault: Partition, Isolate, Cut, Heal or Link. The fault is in effect when Inject
+	// returns.
 	Inject(f fault.Fault) error
 
-	// Supports reports whether a kind of fault is possible here: those of Inject
-	// and PowerOff on a LAN, none of them on Loopback. What concerns processes
-	// only is not the network's.
+	// Supports reports whether the network can cause a kind of fault. A LAN supports PowerOff and the faults
+	// of Inject. Loopback supports none. The result is false for faults that affect only processes.
 	Supports(k fault.Kind) bool
 
-	// Observed returns what run.json says of this network, a sentence each:
-	// which settings the kernel took or refused, how late packets were, how many
-	// were lost.
+	// Observed returns notes on this network for run.json, one sentence per element. They cover the kernel
+	// settings, the lateness of packets, and the number of lost packets.
 	Observed() []string
 
 	// Lateness returns how late packets were released since the last Reset.
 	Lateness() Lateness
 
-	// Reset begins to measure lateness anew.
+	// Reset clears the lateness statistics.
 	Reset()
 
-	// Close takes the network down with everything that runs on it. Nothing of
-	// it remains: no process, namespace or device.
+	// Close shuts down the network and everything that runs on it. No process, namespace or device remains.
 	Close() error
 }
 
-// A Dialer connects from a machine of clients, over the faulty network.
+// A Dialer connects from a client machine to a node. Network faults affect the connection.
 type Dialer interface {
 	Dial(to NodeID, port int, timeout time.Duration) (net.Conn, error)
 }
@@ -108,21 +100,20 @@ func DialerOf(n Network, session uint32) Dialer {
 
 // A Config describes a LAN.
 type Config struct {
-	// Network says how many nodes there are, and what each direction of each link
-	// does to packets. Its Channel and retransmission time-outs are of simulated
-	// networks: here the kernels' are at work.
+	// Network gives the number of nodes and the quality of each direction of each link. Its Channel and
+	// retransmission timeouts apply only to simulations. A LAN uses the kernel's TCP instead.
 	Network network.Config
 
-	// Seed decides, with trial 0, what chance does to each packet of a link in
-	// turn; which packet that is, the machine decides.
+	// Seed seeds the random decisions of each link, as for trial 0. The sequence of decisions is
+	// reproducible, but real timing determines which packet gets which decision.
 	Seed uint64
 
-	// Queue is how many bytes may wait for a direction with a bandwidth; what
-	// comes on top is lost. Zero stands for 256 KiB.
+	// Queue is how many bytes may wait on a link with limited bandwidth. Further packets are dropped. Zero
+	// means 256 KiB.
 	Queue int
 }
 
-// Validate reports what cannot be.
+// Validate returns an error for the first invalid setting.
 func (c Config) Validate() error {
 	if n := c.Network.Nodes; n < 1 || n > Most {
 		return fmt.Errorf("lan: %d nodes; there may be 1 to %d", n, Most)
@@ -140,10 +131,10 @@ func (c Config) Validate() error {
 	return nil
 }
 
-// A Fact is something about this machine on which live runs depend.
+// A Fact describes a feature of this machine that live runs depend on.
 type Fact struct {
 	Name    string `json:"name"`
-	State   string `json:"state"`   // as found
-	Meaning string `json:"meaning"` // what depends on it
-	Remedy  string `json:"remedy"`  // what to do about it; empty where nothing need be done
+	State   string `json:"state"`   // result of the check
+	Meaning string `json:"meaning"` // what depends on the feature
+	Remedy  string `json:"remedy"`  // how to fix a problem; empty if there is none
 }

@@ -13,11 +13,12 @@ import (
 	"raftzab/bench/network"
 )
 
-// Node i is at 10.77.0.i, the clients at 10.77.1.1. Further sites of clients follow the nodes.
-// Addresses are the same in all runs: no other run, and nothing else on this computer, can see them.
+// Node i has the address 10.77.0.i, and the clients have 10.77.1.1. Further client sites are numbered after
+// the nodes. All runs use the same addresses, because the addresses are invisible outside the run's
+// namespaces.
 var (
 	clientsAddress = [4]byte{10, 77, 1, 1}
-	nobody         = [4]byte{10, 77, 255, 254}
+	unusedAddress  = [4]byte{10, 77, 255, 254}
 )
 
 func addressOf(id NodeID) [4]byte {
@@ -37,15 +38,15 @@ func machineAt(a [4]byte) (NodeID, bool) {
 	return 0, false
 }
 
-// A lan is a Network of machines around one switch.
+// A lan is a Network whose machines are connected by one switch.
 type lan struct {
-	mu      sync.Mutex // one change at a time: of power, of faults, the end
+	mu      sync.Mutex // serializes power changes, faults and Close
 	sw      *packetSwitch
 	network network.Config
 	closed  bool
 }
 
-// New builds the machines and the network between them.
+// New creates a LAN with its machines and its switch.
 func New(cfg Config) (Network, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -67,7 +68,7 @@ func New(cfg Config) (Network, error) {
 
 func (l *lan) Address(id NodeID) netip.Addr { return netip.AddrFrom4(addressOf(id)) }
 
-// machine returns what is in a port now.
+// machine returns the machine that is currently plugged into port id.
 func (l *lan) machine(id NodeID) (*machine, error) {
 	if int(id) >= l.sw.links.machines {
 		return nil, fmt.Errorf("lan: there is no node %d", id)
@@ -152,14 +153,15 @@ func (l *lan) PowerOn(id NodeID) error {
 	if err := l.unplug(id); err != nil {
 		return err
 	}
-	if m, err = boot(l.Address(id)); err != nil {
+	m, err = boot(l.Address(id))
+	if err != nil {
 		return err
 	}
 	l.sw.plug(id, m)
 	return nil
 }
 
-// unplug takes a machine away, and ends it.
+// unplug removes a machine from its port and shuts it down.
 func (l *lan) unplug(id NodeID) error {
 	p := &l.sw.ports[id]
 	p.mu.Lock()
@@ -169,13 +171,13 @@ func (l *lan) unplug(id NodeID) error {
 	if m == nil {
 		return nil
 	}
-	m.ending.Store(true)
+	m.stopping.Store(true)
 	for range 500 {
-		m.nudge()
+		m.wakeReader()
 		select {
 		case <-m.ended:
 			return m.close()
-		case <-time.After(10 * time.Millisecond): // the nudge was lost
+		case <-time.After(10 * time.Millisecond): // the wake-up packet may be lost; send another
 		}
 	}
 	return fmt.Errorf("lan: the device of %v cannot be stopped", l.Address(id))
@@ -189,10 +191,10 @@ func (l *lan) Inject(f fault.Fault) error {
 
 func (l *lan) Supports(k fault.Kind) bool { return linkFault(k) || k == fault.PowerOff }
 
-func (l *lan) Lateness() Lateness { return l.sw.tally.lateness() }
-func (l *lan) Reset()             { l.sw.tally.reset() }
+func (l *lan) Lateness() Lateness { return l.sw.late.lateness() }
+func (l *lan) Reset()             { l.sw.late.reset() }
 
-// Counts returns what became of the packets of one direction so far.
+// Counts returns the packet counters of one direction of a link.
 func (l *lan) Counts(from, to NodeID) Counts { return l.sw.links.link(from, to).counts() }
 
 func (l *lan) Observed() (lines []string) {
@@ -204,7 +206,7 @@ func (l *lan) Observed() (lines []string) {
 	for id := range l.sw.ports {
 		if m, err := l.machine(NodeID(id)); err == nil {
 			if id == int(Clients) {
-				lines = describe(m.told)
+				lines = describe(m.applied)
 			}
 			dropped += m.dropped()
 		}
@@ -215,8 +217,8 @@ func (l *lan) Observed() (lines []string) {
 	lines = append(lines, fmt.Sprintf("network: %v", l.Lateness()),
 		fmt.Sprintf("network: of %d packets %d were delivered, %d lost by chance, %d cut off, %d had no room, %d came from or to a machine without power; %d were doubled, %d held back",
 			all.Sent, all.Delivered, all.Lost, all.Cut, all.Overflowed, all.Dead, all.Duplicated, all.HeldBack))
-	if stray, wrong := l.sw.stray.Load(), l.sw.wrong.Load(); dropped+stray+wrong > 0 {
-		lines = append(lines, fmt.Sprintf("network: %d packets found a device's queue full, %d could not be written to a device, %d went to no machine", dropped, wrong, stray))
+	if stray, ioErrors := l.sw.stray.Load(), l.sw.ioErrors.Load(); dropped+stray+ioErrors > 0 {
+		lines = append(lines, fmt.Sprintf("network: %d packets found a device's queue full, %d could not be written to a device, %d went to no machine", dropped, ioErrors, stray))
 	}
 	return lines
 }

@@ -19,7 +19,7 @@ import (
 	"raftzab/bench/random"
 )
 
-// lanOf returns a LAN, or skips the test with the reason why there is none here.
+// lanOf returns a LAN. It skips the test if this machine cannot create one.
 func lanOf(t *testing.T, nodes int, q network.Quality) *lan {
 	t.Helper()
 	return lanAs(t, Config{Network: network.Config{Nodes: nodes, Default: q}, Seed: 1})
@@ -27,7 +27,7 @@ func lanOf(t *testing.T, nodes int, q network.Quality) *lan {
 
 func lanAs(t *testing.T, cfg Config) *lan {
 	t.Helper()
-	if err := ours(); err != nil {
+	if err := tryNamespace(); err != nil {
 		t.Skipf("no LAN can be made in this process: %v (with Reexec: %v)", err, Possible())
 	}
 	n, err := New(cfg)
@@ -60,8 +60,8 @@ func (l *lan) udp(t *testing.T, id NodeID, port int) *net.UDPConn {
 	return c
 }
 
-// sendNumbers sends datagrams that count from 0, from machine 1 to machine 2, and
-// returns them in the order in which they arrive.
+// sendNumbers sends numbered datagrams from machine 1 to machine 2. It returns the numbers in order of
+// arrival.
 func (l *lan) sendNumbers(t *testing.T, count int) (got []int) {
 	t.Helper()
 	const port = 9000
@@ -76,7 +76,7 @@ func (l *lan) sendNumbers(t *testing.T, count int) (got []int) {
 		if _, err := out.WriteToUDPAddrPort(b, to); err != nil {
 			t.Fatal(err)
 		}
-		if i%64 == 63 || i == count-1 { // or the socket's buffer runs over
+		if i%64 == 63 || i == count-1 { // otherwise the socket's buffer overflows
 			got = l.receive(t, in, got, begun, int64(i+1))
 		}
 	}
@@ -87,7 +87,7 @@ func (l *lan) sendNumbers(t *testing.T, count int) (got []int) {
 func (l *lan) receive(t *testing.T, in *net.UDPConn, got []int, begun Counts, sent int64) []int {
 	t.Helper()
 	b := make([]byte, 8)
-	limit := time.Now().Add(patient)
+	limit := time.Now().Add(testTimeout)
 	in.SetReadDeadline(limit)
 	for {
 		if time.Now().After(limit) {
@@ -115,7 +115,7 @@ func TestMachinesTalkOverTheNetworkAndToThemselves(t *testing.T) {
 	for id := NodeID(1); id <= 3; id++ {
 		start(t, l, id, "echo", "0.0.0.0:2181") // the same port everywhere
 		for _, dial := range []dialer{l.Dial, l.Inside} {
-			c, err := dial(id, 2181, patient)
+			c, err := dial(id, 2181, testTimeout)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -126,7 +126,7 @@ func TestMachinesTalkOverTheNetworkAndToThemselves(t *testing.T) {
 			c.Close()
 		}
 	}
-	if _, err := l.Dial(1, 2182, patient); !errors.Is(err, syscall.ECONNREFUSED) {
+	if _, err := l.Dial(1, 2182, testTimeout); !errors.Is(err, syscall.ECONNREFUSED) {
 		t.Errorf("where nobody listens: %v", err)
 	}
 	if _, err := l.Dial(4, 2181, time.Second); err == nil {
@@ -162,7 +162,7 @@ func TestEveryMachineIsSetUpAlike(t *testing.T) {
 			if err := unix.IoctlIfreq(s, unix.SIOCGIFTXQLEN, r); err != nil || r.Uint32() != queueLength {
 				t.Errorf("queue length %d, %v", r.Uint32(), err)
 			}
-			for _, set := range m.told {
+			for _, set := range m.applied {
 				text, err := os.ReadFile("/proc/sys/" + strings.ReplaceAll(set.name, ".", "/"))
 				if got := strings.TrimSpace(string(text)); set.err == nil && (err != nil || got != set.value) {
 					t.Errorf("%s is %q (%v), and was said to be %s", set.name, got, err, set.value)
@@ -174,7 +174,7 @@ func TestEveryMachineIsSetUpAlike(t *testing.T) {
 	}
 }
 
-// Sockets that no reader empties in time do not count: the sender waits.
+// The sender waits for the reader, so socket overflows do not count as loss.
 func TestLossOnTheWireIsWithinTheBoundsOfItsChance(t *testing.T) {
 	for _, loss := range []float64{0.01, 0.1} {
 		const n = 20_000
@@ -195,7 +195,8 @@ func TestDatagramsOnTheWireAreDoubledAndOvertaken(t *testing.T) {
 	seen := make([]int, n)
 	twice, overtaken, most := int64(0), 0, -1
 	for _, i := range got {
-		if seen[i]++; seen[i] == 2 {
+		seen[i]++
+		if seen[i] == 2 {
 			twice++
 		}
 		if i < most {
@@ -223,10 +224,10 @@ func TestDatagramsOnTheWireStayInOrderWithoutReordering(t *testing.T) {
 	if len(got) != 5000 || l.Lateness().Count < 5000 {
 		t.Errorf("%d of 5000 came; %v", len(got), l.Lateness())
 	}
-	until(t, func() bool { // every buffer is free again, but those that three readers wait with
+	until(t, func() bool { // all buffers are free again, except those of the three readers
 		l.sw.mu.Lock()
 		defer l.sw.mu.Unlock()
-		return (len(l.sw.flight.free)+3)%slab == 0
+		return (len(l.sw.inflight.free)+3)%slab == 0
 	})
 }
 
@@ -263,7 +264,7 @@ func TestACutIsOneWayAndLetsArriveWhatIsInFlight(t *testing.T) {
 func hear(t *testing.T, c *net.UDPConn) string {
 	t.Helper()
 	b := make([]byte, 100)
-	c.SetReadDeadline(time.Now().Add(patient))
+	c.SetReadDeadline(time.Now().Add(testTimeout))
 	n, err := c.Read(b)
 	if err != nil {
 		t.Fatal(err)
@@ -271,10 +272,8 @@ func hear(t *testing.T, c *net.UDPConn) string {
 	return string(b[:n])
 }
 
-// A partition parts nodes, which TCP notices by time-outs only; clients go on
-// talking to both sides.
-// In the simulator a cut breaks no connection. Linux would give one up after 15 s, and an attempt
-// to connect after 7 s.
+// In the simulator a cut breaks no connection. By default, Linux would drop a connection after 15 s and a
+// connection attempt after 7 s.
 func TestConnectionsOutlastALongCut(t *testing.T) {
 	t.Parallel()
 	n := lanOf(t, 2, network.Quality{})
@@ -306,7 +305,7 @@ func TestConnectionsOutlastALongCut(t *testing.T) {
 	if err := n.Inject(fault.Fault{Kind: fault.Heal}); err != nil {
 		t.Fatal(err)
 	}
-	old.SetReadDeadline(time.Now().Add(patient))
+	old.SetReadDeadline(time.Now().Add(testTimeout))
 	if _, err := io.ReadFull(old, make([]byte, 1)); err != nil {
 		t.Errorf("an old connection: %v", err)
 	}
@@ -317,6 +316,8 @@ func TestConnectionsOutlastALongCut(t *testing.T) {
 	}
 }
 
+// A partition separates nodes, which TCP notices only through timeouts. Clients still reach
+// both sides.
 func TestAPartitionPartsNodesAndNotClients(t *testing.T) {
 	l := lanOf(t, 3, network.Quality{})
 	for id := NodeID(1); id <= 3; id++ {
@@ -329,7 +330,7 @@ func TestAPartitionPartsNodesAndNotClients(t *testing.T) {
 		from, to NodeID
 		parted   bool
 	}{{1, 2, false}, {2, 3, false}, {1, 3, true}, {3, 1, true}, {Clients, 1, false}, {Clients, 3, false}} {
-		wait := patient
+		wait := testTimeout
 		if c.parted {
 			wait = 200 * time.Millisecond
 		}
@@ -344,7 +345,7 @@ func TestAPartitionPartsNodesAndNotClients(t *testing.T) {
 	if err := l.Inject(fault.Fault{Kind: fault.Heal}); err != nil {
 		t.Fatal(err)
 	}
-	if c, err := l.dial(1, 3, 2181, patient); err != nil {
+	if c, err := l.dial(1, 3, 2181, testTimeout); err != nil {
 		t.Errorf("after the heal: %v", err)
 	} else {
 		echoes(t, c)
@@ -379,7 +380,7 @@ func TestALANSupportsFaultsOfLinksAndPower(t *testing.T) {
 	}
 }
 
-func TestObservedTellsSettingsAndCounts(t *testing.T) {
+func TestObservedReportsSettingsAndCounts(t *testing.T) {
 	l := lanOf(t, 2, network.Quality{Delay: random.Always(ms / 10)})
 	l.sendNumbers(t, 100)
 	text := strings.Join(l.Observed(), "\n")
@@ -404,18 +405,18 @@ func TestForwardingAllocatesNothing(t *testing.T) {
 		s := &packetSwitch{links: newLinks(Config{Network: network.Config{Nodes: 2, Default: q}}), ports: make([]port, 3), armed: awake}
 		m := &machine{tun: null}
 		s.ports[2].machine = m
-		p := s.flight.take()
+		p := s.inflight.alloc()
 		round := func() {
 			for range 200 {
 				p.size = 100
 				copy(p.data[16:20], []byte{10, 77, 0, 2})
-				p = s.take(1, m, p)
+				p = s.route(1, m, p)
 			}
-			for range len(s.flight.heap) {
-				q := s.flight.pop()
+			for range len(s.inflight.heap) {
+				q := s.inflight.pop()
 				s.deliver(q)
-				q.link.line.Add(-1)
-				s.flight.give(q)
+				q.link.inflight.Add(-1)
+				s.inflight.release(q)
 			}
 		}
 		round()

@@ -9,25 +9,25 @@ import (
 
 var errUnsupported = errors.New("lan: live runs need Linux: its network namespaces, and signals at a parent's death")
 
-// Possible says that no LAN can be made here.
+// Possible returns an error, because a LAN needs Linux.
 func Possible() error { return errUnsupported }
 
-// New says that no LAN can be made here.
+// New returns an error, because a LAN needs Linux.
 func New(Config) (Network, error) { return nil, errUnsupported }
 
-// Loopback says that nothing can be kept from outliving us here.
+// Loopback returns an error, because only Linux can kill child processes when their parent dies.
 func Loopback(int) (Network, error) { return nil, errUnsupported }
 
-// Limit says that there are no quotas here.
+// Limit returns an error, because CPU quotas need Linux.
 func Limit(Network, int, float64, string) (Network, error) { return nil, errUnsupported }
 
-// Limitable says so too.
+// Limitable returns an error, because CPU quotas need Linux.
 func Limitable() error { return errUnsupported }
 
-// Reexec says that there is nothing to gain.
+// Reexec returns an error, because namespaces need Linux.
 func Reexec() error { return errUnsupported }
 
-// Facts has one only.
+// Facts returns a single fact, which states that live runs need Linux.
 func Facts() []Fact {
 	return []Fact{{"live runs", "none on " + runtime.GOOS, "real processes on a faulty network", "use Linux 5.4 or later; simulated runs work everywhere"}}
 }

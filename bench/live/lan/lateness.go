@@ -7,24 +7,22 @@ import (
 	"time"
 )
 
-// A Lateness says how late the switch released packets that it had to delay:
-// each after the instant that was drawn for it. Packets without delay pass
-// straight through and are not in it. P50 and P99 are the upper bounds of their
-// buckets, so true values are up to a quarter lower.
+// A Lateness describes how long after their scheduled time the switch released delayed packets. Packets
+// without a delay are not counted. P50 and P99 are the upper bounds of their buckets, so the true values are
+// up to a quarter lower.
 type Lateness struct {
 	Count         int64
 	P50, P99, Max time.Duration
-	Histogram     []Bucket // in ascending order, without empty ones
+	Histogram     []Bucket // in ascending order, without empty buckets
 }
 
-// A Bucket counts what was late by less than Below, and not by less than the
-// bucket before.
+// A Bucket counts the packets that were less than Below late and belong to no earlier bucket.
 type Bucket struct {
 	Below time.Duration
 	Count int64
 }
 
-// String writes a lateness for run.json.
+// String formats the lateness for run.json.
 func (l Lateness) String() string {
 	if l.Count == 0 {
 		return "no packet was delayed"
@@ -32,20 +30,21 @@ func (l Lateness) String() string {
 	return fmt.Sprintf("%d packets were delayed; release was late by up to %v in half of them, %v in 99 %%, %v at most", l.Count, l.P50, l.P99, l.Max)
 }
 
-// Four buckets an octave, from 1 us to beyond an hour; the first is of all below.
+// The histogram has four buckets per octave, from 1 us to more than an hour. The first bucket holds all
+// smaller values.
 const (
 	octaves = 32
 	buckets = 4 * octaves
 )
 
-// A tally is a lateness being measured: one goroutine adds, others read.
-type tally struct {
+// A latenessCounter accumulates a Lateness. One goroutine adds values, and others may read concurrently.
+type latenessCounter struct {
 	counts [buckets]atomic.Int64
 	max    atomic.Int64
 }
 
-// bucket returns where a lateness in nanoseconds belongs. Steps are of 1024 ns,
-// so that four buckets an octave need no division.
+// bucket returns the bucket index for a lateness in nanoseconds. The unit is 1024 ns, so the computation
+// needs no division.
 func bucket(late int64) int {
 	units := uint64(max(late, 0)) >> 10
 	if units < 4 {
@@ -63,21 +62,21 @@ func below(i int) time.Duration {
 	return time.Duration(i%4+5) << (10 + i/4 - 1)
 }
 
-func (t *tally) add(late int64) {
+func (t *latenessCounter) add(late int64) {
 	t.counts[bucket(late)].Add(1)
 	if late > t.max.Load() {
 		t.max.Store(late)
 	}
 }
 
-func (t *tally) reset() {
+func (t *latenessCounter) reset() {
 	for i := range t.counts {
 		t.counts[i].Store(0)
 	}
 	t.max.Store(0)
 }
 
-func (t *tally) lateness() Lateness {
+func (t *latenessCounter) lateness() Lateness {
 	var l Lateness
 	for i := range t.counts {
 		if n := t.counts[i].Load(); n > 0 {
@@ -90,7 +89,7 @@ func (t *tally) lateness() Lateness {
 	return l
 }
 
-// Plus returns what both counted.
+// Plus returns the combined statistics of l and m.
 func (l Lateness) Plus(m Lateness) Lateness {
 	sum := Lateness{Count: l.Count + m.Count, Max: max(l.Max, m.Max)}
 	a, b := l.Histogram, m.Histogram
@@ -112,7 +111,8 @@ func (l Lateness) Plus(m Lateness) Lateness {
 func (l Lateness) quantile(p float64) time.Duration {
 	left := p * float64(l.Count)
 	for _, b := range l.Histogram {
-		if left -= float64(b.Count); left <= 0 {
+		left -= float64(b.Count)
+		if left <= 0 {
 			return min(b.Below, l.Max)
 		}
 	}

@@ -21,7 +21,7 @@ func TestEachLatenessIsInTheBucketThatBoundsIt(t *testing.T) {
 }
 
 func TestLatenessIsThatSinceTheLastReset(t *testing.T) {
-	var y tally
+	var y latenessCounter
 	for range 98 {
 		y.add(10_000)
 	}

@@ -8,58 +8,57 @@ import (
 	"raftzab/bench/random"
 )
 
-// A link is one direction between two machines: what becomes of the packets on
-// it. Only the goroutine that reads the sender's device draws from it; faults
-// change it by putting another rule in place.
+// A link is one direction between two machines. It decides whether and when each packet arrives. Only the
+// goroutine that reads the sender's device calls send. A fault changes the link by atomically replacing its
+// rule.
 //
-// Decisions, where there was a choice:
+// A link behaves as follows:
 //
-//   - A cut takes what is sent into it. What is in flight arrives, as in the
-//     simulator: a cable that is pulled does not call back what has left it. The
-//     same goes for what a machine sent before it lost its power. What arrives at
-//     a machine without power is lost.
-//   - Packets stay in order, whatever their delays are: one that would overtake
-//     arrives together with the one before. Only those that Reorder holds back,
-//     for 1 to 5 further delays, are overtaken. So without delay nothing is.
-//   - When a link changes, the next packets wait for earlier ones for at most
-//     200 ms, the time after which TCP sends a packet again. So a fault with a long
-//     delay ends when it ends. A new bandwidth applies at once.
-//   - A packet first takes its time on the line, and is lost or doubled after; a
-//     copy takes no time on the line, and has a delay of its own.
+//   - A cut drops the packets that are sent while it lasts. Packets already in flight arrive, as in the
+//     simulator. So do packets that a machine sent before it lost power. Packets that arrive at a machine
+//     without power are lost.
+//   - Packets stay in order whatever their delays are. A packet that would overtake its predecessor arrives
+//     together with it. The exception is Reorder, which holds a packet back for 1 to 5 further delays. A link
+//     without delay therefore never reorders.
+//   - After the rule changes, new packets wait at most 200 ms for earlier ones, which is TCP's retransmission
+//     timeout. A fault with a long delay therefore has little effect after its end. A new bandwidth applies
+//     at once.
+//   - A packet first uses its share of the bandwidth, and is then lost or duplicated. A duplicate uses no
+//     bandwidth and has its own delay.
 type link struct {
-	rule  atomic.Pointer[rule]
-	count Counts       // for atomic use
-	line  atomic.Int64 // packets in flight: drawn, and not arrived yet
-	last  int64        // when the last packet in order arrives
-	free  int64        // when the line has sent what waits for it
-	under *rule        // of the packet before
-	base  network.Quality
-	queue int // bytes that may wait for the line
-	pcg   rand.PCG
-	rng   *rand.Rand
+	rule     atomic.Pointer[rule]
+	count    Counts       // accessed atomically
+	inflight atomic.Int64 // number of packets that are scheduled but have not arrived
+	last     int64        // arrival time of the last in-order packet
+	free     int64        // time at which all queued packets will have been transmitted
+	lastRule *rule        // rule that applied to the previous packet
+	base     network.Quality
+	queue    int // maximum bytes that wait for transmission
+	pcg      rand.PCG
+	rng      *rand.Rand
 }
 
-// A rule is what a link does at present. It never changes.
+// A rule is the current behavior of a link. It is immutable.
 type rule struct {
 	network.Quality
-	cut      bool
-	straight bool // a packet that finds nothing in flight need not wait
+	cut       bool
+	immediate bool // the link has no delay and no bandwidth limit
 }
 
-// Counts say what became of the packets that a machine sent to another.
+// Counts holds the counters for the packets from one machine to another.
 type Counts struct {
-	Sent       int64 // by the kernel there
-	Lost       int64 // by chance
-	Cut        int64 // into a cut
-	Overflowed int64 // no room was left in the queue before the line, or in flight
+	Sent       int64 // sent by the source's kernel
+	Lost       int64 // dropped by random loss
+	Cut        int64 // dropped by a cut
+	Overflowed int64 // dropped because the queue was full or too many packets were in flight
 	Duplicated int64
-	HeldBack   int64 // by Reorder, copies included
-	Delivered  int64 // copies included
-	Dead       int64 // sent, or arrived, at a machine without power
+	HeldBack   int64 // delayed by Reorder, including duplicates
+	Delivered  int64 // delivered, including duplicates
+	Dead       int64 // dropped because the source or the destination had no power
 }
 
-// mostInFlight bounds the memory that one link may take: 100 MB.
-const mostInFlight = 1 << 16
+// maxInflight limits the packets in flight on one link, which bounds its memory to 100 MB.
+const maxInflight = 1 << 16
 
 func newLink(q network.Quality, queue int, seed, id uint64) *link {
 	l := &link{base: q, queue: queue}
@@ -74,8 +73,8 @@ func (l *link) set(q network.Quality, cut bool) {
 	l.rule.Store(&rule{q, cut, none && q.Bandwidth == 0})
 }
 
-// sever begins or ends a cut, and leaves the rest as it is.
-func (l *link) sever(cut bool) {
+// setCut starts or ends a cut without changing the link's quality.
+func (l *link) setCut(cut bool) {
 	r := l.rule.Load()
 	l.set(r.Quality, cut)
 }
@@ -83,12 +82,11 @@ func (l *link) sever(cut bool) {
 func (l *link) quality() network.Quality { return l.rule.Load().Quality }
 func (l *link) isCut() bool              { return l.rule.Load().cut }
 
-// atOnce is an arrival that need not be waited for.
-const atOnce = 0
+// noDelay is the arrival time of a packet that must be delivered immediately.
+const noDelay = 0
 
-// send decides what becomes of a packet of some bytes: how many copies of it
-// arrive, none to two, and when. Those that are not atOnce are in flight from
-// now on.
+// send decides how many copies of a packet arrive (0, 1 or 2), and when. Copies with a time other than
+// noDelay count as in flight from now on.
 func (l *link) send(now int64, size int) (at [2]int64, copies int) {
 	add(&l.count.Sent, 1)
 	r := l.rule.Load()
@@ -96,13 +94,13 @@ func (l *link) send(now int64, size int) (at [2]int64, copies int) {
 		add(&l.count.Cut, 1)
 		return at, 0
 	}
-	if l.under != r {
-		l.change(now, r)
+	if l.lastRule != r {
+		l.changeRule(now, r)
 	}
-	room := l.line.Load() < mostInFlight
+	room := l.inflight.Load() < maxInflight
 	left := now
 	if room && r.Bandwidth > 0 {
-		left, room = l.leaves(now, size, r.Bandwidth)
+		left, room = l.departure(now, size, r.Bandwidth)
 	}
 	if !room {
 		add(&l.count.Overflowed, 1)
@@ -117,32 +115,33 @@ func (l *link) send(now int64, size int) (at [2]int64, copies int) {
 		add(&l.count.Duplicated, 1)
 		copies = 2
 	}
-	if r.straight && l.line.Load() == 0 {
-		return at, copies // atOnce: zero
+	if r.immediate && l.inflight.Load() == 0 {
+		return at, copies // both elements of at are noDelay
 	}
 	for i := range copies {
-		at[i] = l.arrives(r, left)
+		at[i] = l.drawArrival(r, left)
 	}
-	l.line.Add(int64(copies))
+	l.inflight.Add(int64(copies))
 	return at, copies
 }
 
-// order is how long a packet waits for one that was sent under another rule.
-const order = 200_000_000
+// maxOrderWait is how long a packet may wait for a packet that was sent under the previous rule, in ns.
+const maxOrderWait = 200_000_000
 
-// change begins another rule.
-func (l *link) change(now int64, r *rule) {
-	l.last = min(l.last, now+order)
+// changeRule adapts the timing of earlier packets to the new rule r.
+func (l *link) changeRule(now int64, r *rule) {
+	l.last = min(l.last, now+maxOrderWait)
 	if waits := l.free - now; waits > 0 {
-		if l.free = now; r.Bandwidth > 0 {
-			l.free += int64(float64(waits) * l.under.Bandwidth / r.Bandwidth)
+		l.free = now
+		if r.Bandwidth > 0 {
+			l.free += int64(float64(waits) * l.lastRule.Bandwidth / r.Bandwidth)
 		}
 	}
-	l.under = r
+	l.lastRule = r
 }
 
-// leaves returns when the line has sent a packet; false: the queue is full.
-func (l *link) leaves(now int64, size int, speed float64) (int64, bool) {
+// departure returns when the transmission of a packet ends, or false if the queue is full.
+func (l *link) departure(now int64, size int, speed float64) (int64, bool) {
 	begins := max(l.free, now)
 	if float64(begins-now)*speed > float64(l.queue)*8e9 {
 		return 0, false
@@ -151,8 +150,8 @@ func (l *link) leaves(now int64, size int, speed float64) (int64, bool) {
 	return l.free, true
 }
 
-// arrives draws when a packet is there that leaves at an instant.
-func (l *link) arrives(r *rule, left int64) int64 {
+// drawArrival draws the arrival time of a packet that departs at the time left.
+func (l *link) drawArrival(r *rule, left int64) int64 {
 	at := max(l.last, left+int64(r.Delay.Draw(l.rng)))
 	if r.Reorder == 0 || l.rng.Float64() >= r.Reorder {
 		l.last = at
@@ -165,7 +164,7 @@ func (l *link) arrives(r *rule, left int64) int64 {
 	return at
 }
 
-// counts returns what has been counted so far.
+// counts returns a copy of the link's counters.
 func (l *link) counts() (c Counts) {
 	for i, p := range l.count.fields() {
 		*c.fields()[i] = atomic.LoadInt64(p)

@@ -10,7 +10,7 @@ import (
 
 const (
 	ms    = Time(1_000_000)
-	began = int64(1_000_000_000) // links know no instant 0
+	began = int64(1_000_000_000) // links treat time 0 as noDelay
 )
 
 func linkOf(q network.Quality) *link { return newLink(q, 0, 1, 1) }
@@ -38,17 +38,17 @@ func TestPacketsStayInOrderWhateverTheirDelays(t *testing.T) {
 	}
 }
 
-// A delay that a fault has made shorter lets nothing overtake what is in flight.
+// When a fault shortens the delay, new packets do not overtake packets in flight.
 func TestNothingOvertakesWhatIsInFlight(t *testing.T) {
 	l := linkOf(network.Quality{Delay: random.Always(50 * ms)})
 	first, _ := l.send(began, 100)
 	l.set(network.Quality{}, false)
 	second, copies := l.send(began+1, 100)
-	if copies != 1 || second[0] < first[0] || second[0] == atOnce {
+	if copies != 1 || second[0] < first[0] || second[0] == noDelay {
 		t.Errorf("one arrives at %d, the one sent after it at %d", first[0], second[0])
 	}
-	l.line.Add(-2) // both are there
-	if at, copies := l.send(began+int64(60*ms), 100); at[0] != atOnce || copies != 1 {
+	l.inflight.Add(-2) // both packets have arrived
+	if at, copies := l.send(began+int64(60*ms), 100); at[0] != noDelay || copies != 1 {
 		t.Errorf("with nothing in flight it arrives at %d", at[0])
 	}
 }
@@ -75,9 +75,9 @@ func TestLossDuplicationAndReorderingAreAsOftenAsAsked(t *testing.T) {
 	var arrived, twice, overtaken int64
 	now, last := began, int64(0)
 	for range n {
-		now += int64(10 * ms) // farther apart than jitter: overtaken are those held back only
+		now += int64(10 * ms) // farther apart than the jitter, so only held-back packets are overtaken
 		at, copies := l.send(now, 100)
-		l.line.Add(-int64(copies)) // there is room for more
+		l.inflight.Add(-int64(copies)) // make room for more packets
 		if copies == 2 {
 			twice++
 		}
@@ -107,13 +107,13 @@ func TestLossDuplicationAndReorderingAreAsOftenAsAsked(t *testing.T) {
 func TestACutTakesAllThatIsSentIntoIt(t *testing.T) {
 	l := linkOf(network.Quality{Delay: random.Always(5 * ms)})
 	l.send(began, 100)
-	l.sever(true)
+	l.setCut(true)
 	for range 10 {
 		if _, copies := l.send(began, 100); copies != 0 {
 			t.Fatal("through a cut")
 		}
 	}
-	l.sever(false)
+	l.setCut(false)
 	if at, copies := l.send(began+1, 100); copies != 1 || at[0] != began+1+int64(5*ms) {
 		t.Errorf("after the cut: %d copies, the first at %d", copies, at[0])
 	}
@@ -122,7 +122,7 @@ func TestACutTakesAllThatIsSentIntoIt(t *testing.T) {
 	}
 }
 
-// 8 Mbit/s are a byte a microsecond.
+// 8 Mbit/s is one byte per microsecond.
 func TestALineSendsOnePacketAfterAnotherAndItsQueueIsBounded(t *testing.T) {
 	l := newLink(network.Quality{Delay: random.Always(5 * ms), Bandwidth: 8e6}, 10_000, 1, 1)
 	var arrivals []int64
@@ -136,7 +136,7 @@ func TestALineSendsOnePacketAfterAnotherAndItsQueueIsBounded(t *testing.T) {
 			t.Fatalf("packet %d arrives at %d, want %d", i, at, want)
 		}
 	}
-	if c := l.counts(); len(arrivals) != 11 || c.Overflowed != 89 { // 10 wait behind the first
+	if c := l.counts(); len(arrivals) != 11 || c.Overflowed != 89 { // 10 packets wait after the first
 		t.Errorf("%d got in, %+v", len(arrivals), c)
 	}
 	if at, copies := l.send(began+int64(100*ms), 500); copies != 1 || at[0] != began+int64(100*ms)+int64(ms)/2+int64(5*ms) {
@@ -146,15 +146,15 @@ func TestALineSendsOnePacketAfterAnotherAndItsQueueIsBounded(t *testing.T) {
 
 func TestALinkHoldsNoMoreThanItsShareOfMemory(t *testing.T) {
 	l := linkOf(network.Quality{Delay: random.Always(3_600_000 * ms)})
-	for range mostInFlight + 5 {
+	for range maxInflight + 5 {
 		l.send(began, 100)
 	}
-	if c := l.counts(); c.Overflowed != 5 || l.line.Load() != mostInFlight {
-		t.Errorf("%d in flight, %+v", l.line.Load(), c)
+	if c := l.counts(); c.Overflowed != 5 || l.inflight.Load() != maxInflight {
+		t.Errorf("%d in flight, %+v", l.inflight.Load(), c)
 	}
 }
 
-// Another number gives other chances; the same gives the same.
+// The same seed gives the same decisions, and another seed gives different decisions.
 func TestChanceComesFromTheSeed(t *testing.T) {
 	fates := func(seed, id uint64) (all []int) {
 		l := newLink(network.Quality{Loss: 0.5}, 0, seed, id)

@@ -7,11 +7,11 @@ import (
 	"raftzab/bench/fault"
 )
 
-// links are all directions between machines, and what faults do to them. Machine 0 is the
-// clients'. The nodes follow, and then one machine for each further site of clients.
+// links holds the links between all pairs of machines, and applies faults to them. Machine 0 belongs to the
+// clients. The nodes follow, and then one machine for each further client site.
 type links struct {
 	nodes, machines int
-	all             []*link // by from and to
+	all             []*link // indexed by from*machines + to
 }
 
 func newLinks(cfg Config) *links {
@@ -40,7 +40,7 @@ func newLinks(cfg Config) *links {
 
 func (ls *links) link(from, to NodeID) *link { return ls.all[int(from)*ls.machines+int(to)] }
 
-// check says what a fault names that is not there.
+// check returns an error if a fault refers to a node that does not exist.
 func (ls *links) check(f fault.Fault) error {
 	for _, id := range slices.Concat(f.Nodes, f.From, f.To, slices.Concat(f.Groups...)) {
 		if id < 1 || int(id) > ls.nodes {
@@ -50,7 +50,7 @@ func (ls *links) check(f fault.Fault) error {
 	return nil
 }
 
-// linkFault reports whether a fault is one of links.
+// linkFault reports whether a kind of fault affects links.
 func linkFault(k fault.Kind) bool {
 	switch k {
 	case fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link:
@@ -59,15 +59,15 @@ func linkFault(k fault.Kind) bool {
 	return false
 }
 
-// inject gives effect to a fault, as bench/sim does. A partition takes the place
-// of every earlier cut. No cut parts clients from nodes.
+// inject applies a fault in the same way as bench/sim. A partition replaces all earlier cuts. A cut never
+// separates clients from nodes.
 func (ls *links) inject(f fault.Fault) error {
 	if err := ls.check(f); err != nil {
 		return err
 	}
 	switch f.Kind {
 	case fault.Partition:
-		ls.pairs(func(a, b NodeID) { ls.cut(a, b, !together(f.Groups, a, b)) })
+		ls.pairs(func(a, b NodeID) { ls.cut(a, b, !sameGroup(f.Groups, a, b)) })
 	case fault.Isolate:
 		ls.pairs(func(a, b NodeID) {
 			if slices.Contains(f.Nodes, a) || slices.Contains(f.Nodes, b) {
@@ -78,11 +78,11 @@ func (ls *links) inject(f fault.Fault) error {
 		if len(f.From) == 0 {
 			ls.pairs(func(a, b NodeID) { ls.cut(a, b, false) })
 		}
-		each(f, func(a, b NodeID) { ls.cut(a, b, false) })
+		eachPair(f, func(a, b NodeID) { ls.cut(a, b, false) })
 	case fault.Cut:
-		each(f, func(a, b NodeID) { ls.cut(a, b, true) })
+		eachPair(f, func(a, b NodeID) { ls.cut(a, b, true) })
 	case fault.Link:
-		each(f, func(a, b NodeID) {
+		eachPair(f, func(a, b NodeID) {
 			l := ls.link(a, b)
 			q := l.base
 			f.Change(&q.Delay, &q.Loss, &q.Duplicate, &q.Reorder, &q.Bandwidth)
@@ -94,7 +94,7 @@ func (ls *links) inject(f fault.Fault) error {
 	return nil
 }
 
-func (ls *links) cut(from, to NodeID, cut bool) { ls.link(from, to).sever(cut) }
+func (ls *links) cut(from, to NodeID, cut bool) { ls.link(from, to).setCut(cut) }
 
 func (ls *links) pairs(do func(a, b NodeID)) {
 	for a := NodeID(1); int(a) <= ls.nodes; a++ {
@@ -106,8 +106,8 @@ func (ls *links) pairs(do func(a, b NodeID)) {
 	}
 }
 
-// each does it for every pair of From and To.
-func each(f fault.Fault, do func(from, to NodeID)) {
+// eachPair calls do for every pair of distinct nodes from f.From and f.To.
+func eachPair(f fault.Fault, do func(from, to NodeID)) {
 	for _, a := range f.From {
 		for _, b := range f.To {
 			if a != b {
@@ -117,7 +117,7 @@ func each(f fault.Fault, do func(from, to NodeID)) {
 	}
 }
 
-// together reports whether two nodes are in one group.
-func together(groups [][]NodeID, a, b NodeID) bool {
+// sameGroup reports whether two nodes are in the same group.
+func sameGroup(groups [][]NodeID, a, b NodeID) bool {
 	return slices.ContainsFunc(groups, func(g []NodeID) bool { return slices.Contains(g, a) && slices.Contains(g, b) })
 }

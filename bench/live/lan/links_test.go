@@ -18,7 +18,7 @@ func four(edit func(*Config)) *links {
 	return newLinks(cfg)
 }
 
-// cuts writes which directions are cut, as 12 for 1->2.
+// cuts lists the directions that are cut, with 12 for 1->2.
 func (ls *links) cuts() string {
 	var all []string
 	for from := range ls.nodes + 1 {
@@ -115,16 +115,15 @@ func TestDirectionsMayDiffer(t *testing.T) {
 	}
 }
 
-// A link that is slowed down goes as fast as before when the fault is taken back,
-// and a cut leaves its speed alone.
+// A link gets its old bandwidth back when the fault ends. A cut does not change the bandwidth.
 func TestALinkFaultHasABandwidth(t *testing.T) {
 	ls := four(func(c *Config) { c.Network.Default.Bandwidth = 8e6 })
-	taken := func(now int64) int64 { // how long 1000 bytes are on the line
+	taken := func(now int64) int64 { // transmission time of 1000 bytes
 		at, copies := ls.link(1, 2).send(now, 1000)
 		switch {
 		case copies != 1:
 			return -1
-		case at[0] == atOnce:
+		case at[0] == noDelay:
 			return 0
 		}
 		return at[0] - now
@@ -145,7 +144,7 @@ func TestALinkFaultHasABandwidth(t *testing.T) {
 			t.Errorf("%d: %v: %d ns, want %d", i, c.f, got, c.want)
 		}
 		now += int64(10_000 * ms)
-		ls.link(1, 2).line.Store(0)
+		ls.link(1, 2).inflight.Store(0)
 	}
 	if err := ls.inject(back); err != nil {
 		t.Fatal(err)
@@ -161,7 +160,7 @@ func TestWhatCannotBeIsAnError(t *testing.T) {
 		{Kind: fault.Isolate, Nodes: ids{5}},
 		{Kind: fault.Partition, Groups: []ids{{1}, {0}}},
 		{Kind: fault.Crash, Nodes: ids{1}},
-		{Kind: fault.PowerOff, Nodes: ids{1}}, // processes have to die with it: PowerOff
+		{Kind: fault.PowerOff, Nodes: ids{1}}, // needs the method PowerOff, because processes must die too
 	} {
 		if err := ls.inject(f); err == nil {
 			t.Errorf("%v is taken", f)

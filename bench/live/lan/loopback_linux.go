@@ -14,21 +14,21 @@ import (
 	"raftzab/bench/fault"
 )
 
-// loopback is the machine's own interface. Node i is at 127.x.y.i; x and y are
-// drawn, and kept from other runs on this machine by a port that is held there.
+// loopback is a Network on the loopback interface. Node i has the address 127.x.y.i, with random x and y. A
+// bound port reserves the subnet, so other runs on this machine do not use it.
 type loopback struct {
-	nodes  int
-	net    [4]byte // of the clients
-	held   int     // socket
-	thread *thread
+	nodes       int
+	net         [4]byte // address of the clients
+	reservation int     // socket that reserves the subnet
+	thread      *thread
 }
 
 const (
-	clientsHost = 254  // the clients' last byte
-	heldPort    = 2180 // below those of ZooKeeper, above those of root
+	clientsHost     = 254  // last byte of the clients' address
+	reservationPort = 2180 // below ZooKeeper's ports and above the privileged ports
 )
 
-// Loopback returns a network of nodes 1 to nodes without any fault in it.
+// Loopback returns a network without faults for the given number of nodes.
 func Loopback(nodes int) (Network, error) {
 	if nodes < 1 || nodes > Most {
 		return nil, fmt.Errorf("lan: %d nodes; there may be 1 to %d", nodes, Most)
@@ -37,7 +37,8 @@ func Loopback(nodes int) (Network, error) {
 	var err error
 	for range 100 {
 		l.net = [4]byte{127, byte(1 + rand.IntN(254)), byte(rand.IntN(256)), clientsHost}
-		if l.held, err = hold(l.net); err == nil {
+		l.reservation, err = reserveNet(l.net)
+		if err == nil {
 			l.thread = newThread()
 			return l, nil
 		}
@@ -45,12 +46,14 @@ func Loopback(nodes int) (Network, error) {
 	return nil, fmt.Errorf("lan: no free net on the loopback interface: %w", err)
 }
 
-// hold binds the port that stands for a net.
-func hold(ip [4]byte) (fd int, err error) {
-	if fd, err = unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0); err != nil {
+// reserveNet reserves a subnet by binding reservationPort at ip.
+func reserveNet(ip [4]byte) (fd int, err error) {
+	fd, err = unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC, 0)
+	if err != nil {
 		return 0, err
 	}
-	if err = unix.Bind(fd, &unix.SockaddrInet4{Port: heldPort, Addr: ip}); err != nil {
+	err = unix.Bind(fd, &unix.SockaddrInet4{Port: reservationPort, Addr: ip})
+	if err != nil {
 		unix.Close(fd)
 		return 0, err
 	}
@@ -104,5 +107,5 @@ func (l *loopback) Observed() []string {
 }
 
 func (l *loopback) Close() error {
-	return errors.Join(l.thread.close(), unix.Close(l.held))
+	return errors.Join(l.thread.close(), unix.Close(l.reservation))
 }

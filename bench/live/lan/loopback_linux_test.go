@@ -75,17 +75,17 @@ func TestClosingALoopbackNetworkEndsItsProcesses(t *testing.T) {
 	if err := n.Close(); err != nil {
 		t.Fatal(err)
 	}
-	gone(t, cmd.Process.Pid)
+	waitExited(t, cmd.Process.Pid)
 	if err := n.Start(1, role("echo", "127.0.0.1:0")); err == nil {
 		t.Error("a closed network starts processes")
 	}
 }
 
-// The child has no other reason to end: its standard input is the test's, and stays open.
+// The child has no other reason to exit, because the test keeps its standard input open.
 func TestProcessesDieWithUsWhateverKillsUs(t *testing.T) {
 	for _, kind := range []string{"loopback", "lan"} {
 		t.Run(kind, func(t *testing.T) {
-			if err := ours(); kind == "lan" && err != nil {
+			if err := tryNamespace(); kind == "lan" && err != nil {
 				t.Skip(err)
 			}
 			cmd := role("holder", kind)
@@ -97,7 +97,7 @@ func TestProcessesDieWithUsWhateverKillsUs(t *testing.T) {
 			if err := cmd.Process.Kill(); err != nil {
 				t.Fatal(err)
 			}
-			gone(t, pid)
+			waitExited(t, pid)
 		})
 	}
 }

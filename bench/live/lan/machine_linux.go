@@ -15,46 +15,44 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A machine is a network namespace with one TUN device, which is the machine's
-// end of the cable. The namespace has no name: it lasts as long as its thread,
-// the processes in it and its open sockets. The device lasts as long as tun is
-// open.
+// A machine is a network namespace with one TUN device, which connects it to the switch. The namespace is
+// anonymous. It exists as long as its thread, its processes or its open sockets do. The device exists as long
+// as tun is open.
 type machine struct {
-	thread *thread
-	tun    int
-	off    atomic.Bool // without power: it neither sends nor gets anything
-	ending atomic.Bool // its reader is to return
-	ended  chan struct{}
-	told   []setting // what the kernel said to the settings
+	thread   *thread
+	tun      int
+	off      atomic.Bool // powered off: all its packets are dropped
+	stopping atomic.Bool // asks the device's reader to return
+	ended    chan struct{}
+	applied  []setting // the settings, each with the result of applying it
 }
 
 const device = "tun0"
 
-// A setting is one of the kernel's for a machine, and what it said to it.
+// A setting is a sysctl value for a machine, with the error from applying it.
 type setting struct {
 	name, value string
 	err         error
 }
 
-// settings are what every machine gets. Differences between kernels would show
-// as differences between systems, so what decides is set, and run.json tells
-// what a kernel did not take.
+// settings lists the sysctl values for every machine. They are fixed, because differences between kernels
+// would look like differences between systems. run.json lists the values that the kernel rejected.
 var settings = []setting{
-	{name: "net.ipv6.conf.all.disable_ipv6", value: "1"}, // or it talks to neighbours that are not there
+	{name: "net.ipv6.conf.all.disable_ipv6", value: "1"}, // avoid neighbor discovery traffic
 	{name: "net.ipv6.conf.default.disable_ipv6", value: "1"},
-	{name: "net.ipv4.tcp_congestion_control", value: "reno"}, // every kernel has it; distributions differ in their default
-	{name: "net.ipv4.tcp_rto_max_ms", value: "1000"},         // or the back-off of a cut grows to two minutes and outlasts it
-	{name: "net.ipv4.tcp_retries2", value: "255"},            // or with that limit a connection breaks after 15 s of silence, and in the simulator it never does
-	{name: "net.ipv4.tcp_syn_retries", value: "127"},         // likewise while it is being opened
-	{name: "net.ipv4.tcp_no_metrics_save", value: "1"},       // or a connection learns from those before it
-	{name: "net.ipv4.tcp_tw_reuse", value: "1"},              // or clients that come again and again run out of ports
+	{name: "net.ipv4.tcp_congestion_control", value: "reno"}, // every kernel has reno; the default varies
+	{name: "net.ipv4.tcp_rto_max_ms", value: "1000"},         // otherwise backoff grows to two minutes and outlasts a cut
+	{name: "net.ipv4.tcp_retries2", value: "255"},            // otherwise connections break after 15 s of silence, unlike in the simulator
+	{name: "net.ipv4.tcp_syn_retries", value: "127"},         // the same for connection attempts
+	{name: "net.ipv4.tcp_no_metrics_save", value: "1"},       // do not carry metrics over to later connections
+	{name: "net.ipv4.tcp_tw_reuse", value: "1"},              // otherwise reconnecting clients run out of ports
 }
 
-// queueLength is that of the device, in packets. The usual 500 overflow in bursts,
-// silently.
+// queueLength is the length of the device's queue, in packets. The default of 500 silently overflows in
+// bursts.
 const queueLength = 20_000
 
-// boot makes a machine with an address. The error says what was attempted.
+// boot creates a machine with the given address. An error names the step that failed.
 func boot(address netip.Addr) (*machine, error) {
 	m := &machine{thread: newThread(), tun: -1, ended: make(chan struct{})}
 	if err := m.thread.try(func() error { return m.setup(address) }); err != nil {
@@ -68,12 +66,13 @@ func (m *machine) setup(address netip.Addr) error {
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 		return fmt.Errorf("new network namespace: %w", err)
 	}
-	for _, s := range settings { // before the device is there, for IPv6's sake
+	for _, s := range settings { // before creating the device, so that it never uses IPv6
 		s.err = os.WriteFile("/proc/sys/"+strings.ReplaceAll(s.name, ".", "/"), []byte(s.value), 0)
-		m.told = append(m.told, s)
+		m.applied = append(m.applied, s)
 	}
 	var err error
-	if m.tun, err = openTUN(); err != nil {
+	m.tun, err = openTUN()
+	if err != nil {
 		return err
 	}
 	s, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
@@ -105,18 +104,18 @@ func (m *machine) setup(address netip.Addr) error {
 		}
 	}
 	for _, name := range []string{device, "lo"} {
-		if err := up(s, name); err != nil {
+		if err := bringUp(s, name); err != nil {
 			return fmt.Errorf("%s up: %w", name, err)
 		}
 	}
 	return nil
 }
 
-// openTUN makes the device in the namespace of the calling thread, and returns
-// its other end. Reads from it block: a reader that Go's poller has to wake is
-// later.
+// openTUN creates the device in the namespace of the calling thread and returns its file descriptor. Reads
+// from the descriptor block, because waiting through Go's poller would add latency.
 func openTUN() (fd int, err error) {
-	if fd, err = unix.Open("/dev/net/tun", unix.O_RDWR|unix.O_CLOEXEC, 0); err != nil {
+	fd, err = unix.Open("/dev/net/tun", unix.O_RDWR|unix.O_CLOEXEC, 0)
+	if err != nil {
 		return -1, fmt.Errorf("open /dev/net/tun: %w", err)
 	}
 	r, err := unix.NewIfreq(device)
@@ -131,7 +130,7 @@ func openTUN() (fd int, err error) {
 	return fd, nil
 }
 
-func up(socket int, name string) error {
+func bringUp(socket int, name string) error {
 	r, err := unix.NewIfreq(name)
 	if err != nil {
 		return err
@@ -143,8 +142,8 @@ func up(socket int, name string) error {
 	return unix.IoctlIfreq(socket, unix.SIOCSIFFLAGS, r)
 }
 
-// setQueueLength asks over netlink: the ioctl for it wants root itself, this
-// only power over the namespace.
+// setQueueLength sets a device's queue length through netlink. The equivalent ioctl needs real root, whereas
+// netlink needs only privileges in the namespace.
 func setQueueLength(name string, length uint32) error {
 	i, err := net.InterfaceByName(name)
 	if err != nil {
@@ -181,25 +180,24 @@ func setQueueLength(name string, length uint32) error {
 	return nil
 }
 
-// nudge has the reader of the device return from its read: it gets a packet to
-// nobody.
-func (m *machine) nudge() {
+// wakeReader unblocks the device's reader by sending a packet to an unused address.
+func (m *machine) wakeReader() {
 	m.thread.do(func() {
 		if s, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0); err == nil {
-			unix.Sendto(s, nil, 0, &unix.SockaddrInet4{Port: 9, Addr: nobody})
+			unix.Sendto(s, nil, 0, &unix.SockaddrInet4{Port: 9, Addr: unusedAddress})
 			unix.Close(s)
 		}
 	})
 }
 
-// dropped returns how many packets the device had no room for.
+// dropped returns how many packets the device dropped because its queue was full.
 func (m *machine) dropped() (n int64) {
 	m.thread.do(func() {
 		text, _ := os.ReadFile("/proc/thread-self/net/dev")
 		for line := range strings.Lines(string(text)) {
 			if name, rest, ok := strings.Cut(line, ":"); ok && strings.TrimSpace(name) == device {
 				if fields := strings.Fields(rest); len(fields) > 11 {
-					fmt.Sscan(fields[11], &n) // 8 of receiving; bytes, packets, errs, drop of sending
+					fmt.Sscan(fields[11], &n) // transmit drops: after 8 receive fields, bytes, packets and errs
 				}
 			}
 		}
@@ -207,7 +205,7 @@ func (m *machine) dropped() (n int64) {
 	return n
 }
 
-// close ends the machine's thread, and with it its processes; its reader must
+// close closes the device and ends the machine's thread, which kills its processes. The device's reader must
 // have returned.
 func (m *machine) close() error {
 	var err error
@@ -217,10 +215,10 @@ func (m *machine) close() error {
 	return errors.Join(err, m.thread.close())
 }
 
-// describe says which settings the kernel took and which not.
-func describe(told []setting) (lines []string) {
+// describe returns notes on which settings the kernel accepted and rejected.
+func describe(applied []setting) (lines []string) {
 	var took []string
-	for _, s := range told {
+	for _, s := range applied {
 		switch {
 		case s.err == nil:
 			took = append(took, s.name+"="+s.value)

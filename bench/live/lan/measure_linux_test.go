@@ -20,8 +20,7 @@ func init() {
 	roles["pingpong"] = pingpong
 }
 
-// pingpong sends a byte there and back count times, and tells the median and the
-// 99 % quantile in nanoseconds.
+// pingpong measures count round trips of one byte. It prints the median and the 99 % quantile in nanoseconds.
 func pingpong(args []string) error {
 	c, err := net.Dial("tcp4", args[0])
 	if err != nil {
@@ -41,7 +40,7 @@ func pingpong(args []string) error {
 		if _, err := io.ReadFull(c, b); err != nil {
 			return err
 		}
-		if i >= count/10 { // warm
+		if i >= count/10 { // skip the warm-up
 			took = append(took, time.Since(began))
 		}
 	}
@@ -50,7 +49,7 @@ func pingpong(args []string) error {
 	return nil
 }
 
-// roundTrip measures from one machine to another.
+// roundTrip measures the round-trip time between two machines.
 func roundTrip(t *testing.T, n Network, count int) (p50, p99 time.Duration) {
 	t.Helper()
 	const port = ":21820"
@@ -82,7 +81,7 @@ func TestMeasureRoundTrips(t *testing.T) {
 	for _, c := range []struct {
 		delay Time
 		count int
-		most  time.Duration // of the median
+		most  time.Duration // upper limit for the median
 	}{
 		{0, 20_000, base + 150*time.Microsecond},
 		{ms / 10, 5000, 0},
@@ -123,7 +122,8 @@ func TestMeasureChances(t *testing.T) {
 	l = lanOf(t, 2, network.Quality{Delay: random.Distribution{Shape: random.Uniform, A: ms / 20, B: ms / 10}, Reorder: 0.02})
 	got, most, overtaken := l.sendNumbers(t, n), -1, 0
 	for _, i := range got {
-		if most = max(most, i); i < most {
+		most = max(most, i)
+		if i < most {
 			overtaken++
 		}
 	}
@@ -182,7 +182,7 @@ func (l *lan) stream(t *testing.T, bytes int) float64 {
 
 func TestMeasureBandwidth(t *testing.T) {
 	needMeasure(t)
-	const payload = 1448.0 / 1500 // of a full packet: IP, TCP and its time stamps take 52 bytes
+	const payload = 1448.0 / 1500 // payload share of a full packet; IP, TCP and timestamps take 52 bytes
 	for _, speed := range []float64{1e6, 10e6, 100e6} {
 		l := lanAs(t, Config{Network: network.Config{Nodes: 2, Default: network.Quality{Delay: random.Always(ms), Bandwidth: speed}}, Seed: 1})
 		got := l.stream(t, int(speed/8)) / payload

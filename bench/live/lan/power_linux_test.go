@@ -12,13 +12,12 @@ import (
 	"raftzab/bench/random"
 )
 
-// The kernel of a machine without power closes the connections of its dead
-// processes, and says so; nobody may hear it. Its successor knows nothing of
-// them.
+// The kernel of a machine without power closes the connections of its dead processes. Its packets must not
+// reach any peer. The replacement machine does not know those connections.
 func TestPowerOffIsSilentAndPowerOnForgets(t *testing.T) {
 	l := lanOf(t, 2, network.Quality{})
 	cmd, _ := start(t, l, 1, "echo", "0.0.0.0:2181")
-	c, err := l.Dial(1, 2181, patient)
+	c, err := l.Dial(1, 2181, testTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,13 +51,13 @@ func TestPowerOffIsSilentAndPowerOnForgets(t *testing.T) {
 		t.Fatal(err)
 	}
 	start(t, l, 1, "echo", "0.0.0.0:2181")
-	fresh, err := l.Dial(1, 2181, patient)
+	fresh, err := l.Dial(1, 2181, testTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
 	echoes(t, fresh)
 	fresh.Close()
-	c.SetDeadline(time.Now().Add(patient))
+	c.SetDeadline(time.Now().Add(testTimeout))
 	c.Write([]byte("are you there?"))
 	if _, err := c.Read(make([]byte, 1)); !errors.Is(err, syscall.ECONNRESET) {
 		t.Errorf("the old connection ends with %v", err)
@@ -82,7 +81,7 @@ func TestNothingEntersAMachineWithoutPower(t *testing.T) {
 	}
 }
 
-// The caller may be slow to kill: what a machine runs dies when it is replaced.
+// PowerOn kills the old machine's processes if the caller has not killed them yet.
 func TestPowerOnEndsWhatStillRuns(t *testing.T) {
 	l := lanOf(t, 1, network.Quality{})
 	cmd, _ := start(t, l, 1, "echo", "0.0.0.0:2181")
@@ -90,12 +89,12 @@ func TestPowerOnEndsWhatStillRuns(t *testing.T) {
 	if err := l.PowerOn(1); err != nil {
 		t.Fatal(err)
 	}
-	gone(t, cmd.Process.Pid)
+	waitExited(t, cmd.Process.Pid)
 }
 
-// Threads, descriptors and processes are what namespaces and devices live by.
+// Namespaces and devices exist only as long as threads, descriptors or processes refer to them.
 func TestClosingALANLeavesNothing(t *testing.T) {
-	lanOf(t, 3, network.Quality{}).Close() // Go's own threads and descriptors come with the first
+	lanOf(t, 3, network.Quality{}).Close() // the first LAN makes Go create its own threads and descriptors
 	threads, files := entries(t, "/proc/self/task"), entries(t, "/proc/self/fd")
 	for range 3 {
 		useAndClose(t)
@@ -103,7 +102,7 @@ func TestClosingALANLeavesNothing(t *testing.T) {
 	if now := entries(t, "/proc/self/fd"); now > files {
 		t.Errorf("%d descriptors, %d before", now, files)
 	}
-	if now := entries(t, "/proc/self/task"); now >= threads+3*7 { // 13 a LAN; Go's own are a few more or less
+	if now := entries(t, "/proc/self/task"); now >= threads+3*7 { // 13 per LAN; the number of Go's own threads varies a little
 		t.Errorf("%d threads, %d before", now, threads)
 	}
 	spaces := map[string]bool{}
@@ -121,7 +120,7 @@ func TestClosingALANLeavesNothing(t *testing.T) {
 func useAndClose(t *testing.T) {
 	l := lanOf(t, 5, network.Quality{Delay: random.Always(ms)})
 	cmd, _ := start(t, l, 3, "echo", "0.0.0.0:2181")
-	c, err := l.Dial(3, 2181, patient)
+	c, err := l.Dial(3, 2181, testTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -133,7 +132,7 @@ func useAndClose(t *testing.T) {
 	if err := l.Close(); err != nil {
 		t.Fatal(err)
 	}
-	gone(t, cmd.Process.Pid)
+	waitExited(t, cmd.Process.Pid)
 	cmd.Process.Kill()
 	cmd.Wait()
 	if err := l.Close(); err != nil {

@@ -13,22 +13,22 @@ import (
 	"time"
 )
 
-// quotaPeriod is how often a node gets its share anew. The kernel's usual 100 ms
-// would stop a busy node for longer than an election may take.
+// quotaPeriod is how often a node's CPU quota is refilled. The kernel's default of 100 ms could stop a busy
+// node for longer than an election takes.
 const quotaPeriod = 10 * time.Millisecond
 
-// A hierarchy is the kernel's tree of cgroups that has the controller of cores: of
-// version 2, or the one of version 1 that is cpu's.
+// A hierarchy is a cgroup tree that has the cpu controller. It is either the unified tree of version 2 or the
+// cpu tree of version 1.
 type hierarchy struct {
 	root    string
-	unified bool // version 2
+	unified bool // cgroup version 2
 }
 
-// hierarchies are where it may be mounted.
+// hierarchies lists the possible mount points.
 var hierarchies = []hierarchy{{"/sys/fs/cgroup", true}, {"/sys/fs/cgroup/cpu", false}, {"/sys/fs/cgroup/cpu,cpuacct", false}}
 
-// cores finds it.
-func cores() (h hierarchy, ok bool) {
+// findHierarchy returns the first mounted hierarchy that has the cpu controller.
+func findHierarchy() (h hierarchy, ok bool) {
 	for _, h := range hierarchies {
 		if h.unified {
 			text, _ := os.ReadFile(filepath.Join(h.root, "cgroup.controllers"))
@@ -44,7 +44,7 @@ func cores() (h hierarchy, ok bool) {
 	return h, false
 }
 
-// GroupFolders are the folders in which Limit may make groups under a name.
+// GroupFolders returns the directories in which Limit may create cgroups for the given name.
 func GroupFolders(name string) (folders []string) {
 	for _, h := range hierarchies {
 		folders = append(folders, filepath.Join(h.root, name))
@@ -52,7 +52,7 @@ func GroupFolders(name string) (folders []string) {
 	return folders
 }
 
-// limit makes a folder whose processes get so many cores together.
+// limit creates a cgroup whose processes share a quota of the given number of cores.
 func (h hierarchy) limit(dir string, cores float64) error {
 	if err := os.Mkdir(dir, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
@@ -65,35 +65,36 @@ func (h hierarchy) limit(dir string, cores float64) error {
 	return errors.Join(write("cpu.cfs_period_us", period), write("cpu.cfs_quota_us", quota))
 }
 
-// Limitable reports whether Limit can be had here; its error says what is missing,
-// and the remedy.
+// Limitable returns nil if Limit works on this machine. Otherwise the error names the missing feature and the
+// remedy.
 func Limitable() error {
-	h, ok := cores()
+	h, ok := findHierarchy()
 	if !ok {
-		return &lack{"there is no cgroup controller of cores", "mount cgroup version 2, as current distributions do; for a container: --cgroupns=private and a writable /sys/fs/cgroup"}
+		return &unavailableError{"there is no cgroup controller of cores", "mount cgroup version 2, as current distributions do; for a container: --cgroupns=private and a writable /sys/fs/cgroup"}
 	}
 	name := fmt.Sprintf("raftzab-live-try-%d", os.Getpid())
 	l := &limited{hierarchy: h, dir: filepath.Join(h.root, name)}
 	err := l.group(1, 0.5)
-	if err = errors.Join(err, l.remove()); err != nil {
-		return &lack{fmt.Sprintf("cgroups are not available: %v", err), "run as root; for a container: --cgroupns=private and a writable /sys/fs/cgroup"}
+	err = errors.Join(err, l.remove())
+	if err != nil {
+		return &unavailableError{fmt.Sprintf("cgroups are not available: %v", err), "run as root; for a container: --cgroupns=private and a writable /sys/fs/cgroup"}
 	}
 	return nil
 }
 
-// limited is a Network whose nodes have a group of processes each.
+// limited is a Network that puts each node into its own cgroup.
 type limited struct {
 	Network
 	hierarchy
-	dir  string // of all groups
+	dir  string // parent directory of the nodes' cgroups
 	made []NodeID
 }
 
-// Limit gives each node's processes no more than so many cores together, so that
-// nodes do not take them from each other; n is closed with it. The kernel's groups for
-// that are in GroupFolders of a name, which no other run may have.
+// Limit wraps n so that each node's processes use at most quota cores in total. Nodes then do not compete for
+// CPU time. Closing the result also closes n. The cgroups are created in GroupFolders(name), and no other run
+// may use that name.
 func Limit(n Network, nodes int, quota float64, name string) (Network, error) {
-	h, ok := cores()
+	h, ok := findHierarchy()
 	if !ok {
 		return nil, Limitable()
 	}
@@ -113,7 +114,7 @@ func (l *limited) group(id NodeID, quota float64) error {
 		return err
 	}
 	if l.unified {
-		for _, dir := range []string{l.root, l.dir} { // children have the controllers that their parent gives away
+		for _, dir := range []string{l.root, l.dir} { // a cgroup has only the controllers that its parent enables
 			if err := os.WriteFile(filepath.Join(dir, "cgroup.subtree_control"), []byte("+cpu"), 0); err != nil {
 				return err
 			}
@@ -123,7 +124,7 @@ func (l *limited) group(id NodeID, quota float64) error {
 	return l.limit(l.folder(id), quota)
 }
 
-// Start puts the process into its node's group as soon as there is one.
+// Start starts the process and immediately moves it into its node's cgroup.
 func (l *limited) Start(id NodeID, cmd *exec.Cmd) error {
 	if err := l.Network.Start(id, cmd); err != nil {
 		return err
@@ -137,7 +138,7 @@ func (l *limited) Start(id NodeID, cmd *exec.Cmd) error {
 	return nil
 }
 
-// Observed says how often nodes had used up their share.
+// Observed adds a note for each node on how often it was throttled.
 func (l *limited) Observed() []string {
 	lines := l.Network.Observed()
 	for _, id := range l.made {
@@ -159,7 +160,7 @@ func (l *limited) dialerOf(session uint32) Dialer { return DialerOf(l.Network, s
 
 func (l *limited) Close() error { return errors.Join(l.Network.Close(), l.remove()) }
 
-// remove takes the groups away. Their last processes may be dying still.
+// remove deletes the cgroups. It retries, because their last processes may still be exiting.
 func (l *limited) remove() (err error) {
 	for range 100 {
 		err = nil
@@ -181,7 +182,7 @@ func (l *limited) remove() (err error) {
 
 func quotaFact() Fact {
 	f := Fact{Name: "quota of cores", State: "possible", Meaning: "limits the CPU time of each live server ([cpu] quota), so that servers do not compete for cores"}
-	var l *lack
+	var l *unavailableError
 	if errors.As(Limitable(), &l) {
 		f.State, f.Remedy = "impossible: "+l.what, l.remedy
 	}

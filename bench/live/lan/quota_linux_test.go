@@ -40,13 +40,13 @@ func TestANodeGetsNoMoreThanItsShare(t *testing.T) {
 		t.Fatalf("groups %v", there(name))
 	}
 	cmd, _ := start(t, n, 1, "burner")
-	before, begun := burnt(t, cmd.Process.Pid), time.Now()
+	before, begun := cpuTime(t, cmd.Process.Pid), time.Now()
 	time.Sleep(time.Second)
-	took := burnt(t, cmd.Process.Pid) - before
+	took := cpuTime(t, cmd.Process.Pid) - before
 	if share := float64(took) / float64(time.Since(begun)); share > 0.3 {
 		t.Errorf("it had %.2f cores, with a quota of 0.2", share)
 	}
-	for { // on a busy machine it may have less than its share for long
+	for { // on a busy machine the process may stay below its quota for a long time
 		told := strings.Join(n.Observed(), "\n")
 		if strings.Contains(told, "cores: node 1 had used up its share in ") && !strings.Contains(told, "node 1 had used up its share in 0 ") {
 			break
@@ -63,9 +63,8 @@ func TestANodeGetsNoMoreThanItsShare(t *testing.T) {
 	}
 }
 
-// burnt is how much of the cores a process has had: its clock, as clock_getcpuclockid
-// makes it.
-func burnt(t *testing.T, pid int) time.Duration {
+// cpuTime returns the CPU time of a process. It computes the clock ID as clock_getcpuclockid does.
+func cpuTime(t *testing.T, pid int) time.Duration {
 	t.Helper()
 	var at unix.Timespec
 	if err := unix.ClockGettime(int32(^pid)<<3|2, &at); err != nil {
@@ -81,5 +80,5 @@ func TestAClosedLimitLeavesNothingEvenWithProcessesRunning(t *testing.T) {
 	if err := n.Close(); err != nil || len(there(name)) > 0 {
 		t.Errorf("closed with %v left: %v", there(name), err)
 	}
-	gone(t, cmd.Process.Pid)
+	waitExited(t, cmd.Process.Pid)
 }

@@ -11,31 +11,30 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// containedKey tells a process that Reexec has started it.
+// containedKey is the environment variable that marks a process started by Reexec.
 const containedKey = "RAFTZAB_CONTAINED"
 
-// Reexec sees to it that this process may make a LAN; call it before New, and
-// before anything that should happen once. Where it may, as root, it returns. A
-// user may only inside of namespaces that are the user's own: Reexec runs this
-// program again, with the same arguments, as root of such namespaces, passes
-// signals on to it, and exits with its exit code. It returns there, in the second
-// process. An error says what is missing, as that of Possible does.
+// Reexec obtains the privileges to create a LAN. Call it before New, and before anything that must happen
+// only once. An error names the missing feature, as with Possible.
 //
-// Whatever ends the first process ends the second, and that ends all that it has
-// started: it is the first of its namespace of processes.
+// If the process already has the privileges, for example as root, Reexec just returns. Otherwise it runs this
+// program again with the same arguments, as root of new user namespaces. The first process forwards signals
+// to the second and exits with its exit code. Reexec returns only in the second process.
+//
+// The second process dies with the first. It is PID 1 of its namespace, so all its descendants die too.
 func Reexec() error {
 	if os.Getenv(containedKey) != "" {
 		os.Unsetenv(containedKey)
-		furnish()
-		return ours()
+		prepareNamespaces()
+		return tryNamespace()
 	}
-	if ours() == nil {
+	if tryNamespace() == nil {
 		return nil
 	}
 	if err := Possible(); err != nil {
 		return err
 	}
-	code, err := again(os.Args[1:]...)
+	code, err := runInNamespaces(os.Args[1:]...)
 	if err != nil {
 		return err
 	}
@@ -43,12 +42,12 @@ func Reexec() error {
 	return nil
 }
 
-// furnish makes the namespaces that this process was born into livable. What
-// does not succeed can be done without: other interfaces than loopback are the
-// machines', and only what is told of single processes is wrong in an old /proc.
-func furnish() {
+// prepareNamespaces brings up the loopback interface and mounts a new /proc. It ignores errors, because
+// neither step is essential. The machines have their own interfaces, and the old /proc is wrong only about
+// individual processes.
+func prepareNamespaces() {
 	if s, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0); err == nil {
-		up(s, "lo")
+		bringUp(s, "lo")
 		unix.Close(s)
 	}
 	if unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, "") == nil {
@@ -56,17 +55,17 @@ func furnish() {
 	}
 }
 
-// again runs this program in namespaces of its own and returns its exit code.
-func again(args ...string) (code int, err error) {
+// runInNamespaces runs this program in new namespaces and returns its exit code.
+func runInNamespaces(args ...string) (code int, err error) {
 	cmd := exec.Command("/proc/self/exe", args...)
 	cmd.Args[0] = os.Args[0]
 	cmd.Env = append(os.Environ(), containedKey+"=1")
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
-	cmd.SysProcAttr = contained()
+	cmd.SysProcAttr = namespaceAttr()
 	signals := make(chan os.Signal, 8)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT)
 	defer signal.Stop(signals)
-	if err := newThread().start(cmd); err != nil { // a thread that lasts as long as we do
+	if err := newThread().start(cmd); err != nil { // the thread is never closed, because its end would kill the child
 		return 0, fmt.Errorf("lan: this program in namespaces of its own: %w", err)
 	}
 	ended := make(chan struct{})
@@ -90,7 +89,7 @@ func again(args ...string) (code int, err error) {
 		return 0, fmt.Errorf("lan: this program in namespaces of its own: %w", err)
 	}
 	if status, ok := exit.Sys().(syscall.WaitStatus); ok && status.Signaled() {
-		return 128 + int(status.Signal()), nil // as shells have it
+		return 128 + int(status.Signal()), nil // the convention of shells
 	}
 	return exit.ExitCode(), nil
 }

@@ -17,11 +17,10 @@ import (
 	"raftzab/bench/network"
 )
 
-// Processes of these tests are this test binary in another role.
+// roleKey is the environment variable that makes the test binary run as a helper process.
 const roleKey = "LAN_TEST_ROLE"
 
-// roles are what a process of these tests may be. It ends when its standard
-// input does, at the latest.
+// roles lists the helper programs. A helper exits at the latest when its standard input closes.
 var roles = map[string]func(args []string) error{
 	"echo":   echo,
 	"holder": holder,
@@ -40,13 +39,14 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	if inside = os.Getenv(containedKey) != ""; inside || os.Getuid() != 0 {
-		Reexec() // where it fails, the tests that need a LAN skip themselves, and say why
+	inside = os.Getenv(containedKey) != ""
+	if inside || os.Getuid() != 0 {
+		Reexec() // if this fails, the tests that need a LAN are skipped with the reason
 	}
 	os.Exit(m.Run())
 }
 
-// inside reports whether these tests run in namespaces of the user's own.
+// inside reports whether these tests run in a user namespace.
 var inside bool
 
 // echo sends back what it gets, byte by byte, at any address of its machine.
@@ -68,7 +68,7 @@ func echo(args []string) error {
 	}
 }
 
-// burner wants a core all the time.
+// burner keeps one core busy.
 func burner([]string) error {
 	fmt.Println("ready")
 	for i := uint64(1); i != 0; i++ {
@@ -76,7 +76,7 @@ func burner([]string) error {
 	return nil
 }
 
-// holder keeps a network with one process on it, and tells its number.
+// holder creates a network with one process and prints the process ID.
 func holder(args []string) error {
 	n, err := Loopback(1)
 	if args[0] == "lan" {
@@ -102,7 +102,7 @@ func role(words ...string) *exec.Cmd {
 	return cmd
 }
 
-// start starts a role on a machine and returns its first line.
+// start starts a helper on a machine and returns its first line of output.
 func start(t *testing.T, n Network, id NodeID, words ...string) (*exec.Cmd, string) {
 	t.Helper()
 	cmd := role(words...)
@@ -134,21 +134,20 @@ func begin(t *testing.T, cmd *exec.Cmd, start func() error) string {
 	return strings.TrimSpace(line)
 }
 
-// patient is how long what must come may take: only what never comes takes so long,
-// on a busy machine too.
-const patient = 60 * time.Second
+// testTimeout is how long a test waits for an expected event. It is long enough for a busy machine.
+const testTimeout = 60 * time.Second
 
-// until waits for what must come soon.
+// until waits until done returns true.
 func until(t *testing.T, done func() bool) {
 	t.Helper()
 	for begun := time.Now(); !done(); time.Sleep(time.Millisecond) {
-		if time.Since(begun) > patient {
+		if time.Since(begun) > testTimeout {
 			t.Fatal("it does not come")
 		}
 	}
 }
 
-// code returns the exit code of a process that is to end by itself.
+// code waits for a process to exit by itself and returns its exit code.
 func code(t *testing.T, cmd *exec.Cmd) int {
 	t.Helper()
 	ended := make(chan bool)
@@ -159,7 +158,7 @@ func code(t *testing.T, cmd *exec.Cmd) int {
 	select {
 	case <-ended:
 		return cmd.ProcessState.ExitCode()
-	case <-time.After(patient):
+	case <-time.After(testTimeout):
 		cmd.Process.Kill()
 		<-ended
 		t.Fatal("it does not end")
@@ -167,8 +166,8 @@ func code(t *testing.T, cmd *exec.Cmd) int {
 	}
 }
 
-// gone waits until a process is no more, or a zombie.
-func gone(t *testing.T, pid int) {
+// waitExited waits until a process no longer exists or is a zombie.
+func waitExited(t *testing.T, pid int) {
 	t.Helper()
 	until(t, func() bool {
 		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
@@ -184,7 +183,7 @@ func echoes(t *testing.T, c net.Conn) {
 		t.Fatal(err)
 	}
 	got := make([]byte, len(want))
-	c.SetReadDeadline(time.Now().Add(patient))
+	c.SetReadDeadline(time.Now().Add(testTimeout))
 	if _, err := io.ReadFull(c, got); err != nil || string(got) != want {
 		t.Fatalf("sent %q, got %q (%v)", want, got, err)
 	}

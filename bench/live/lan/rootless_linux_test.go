@@ -24,8 +24,7 @@ func init() {
 	roles["unprivileged"] = unprivileged
 }
 
-// outer runs itself again in namespaces of its own, whoever runs it, and there
-// does what its argument says.
+// outer runs itself again in new namespaces, even as root. There it does what its argument selects.
 func outer(args []string) error {
 	if os.Getenv(containedKey) != "" {
 		if err := Reexec(); err != nil {
@@ -33,7 +32,7 @@ func outer(args []string) error {
 		}
 		return contents(args)
 	}
-	code, err := again()
+	code, err := runInNamespaces()
 	if err != nil {
 		return err
 	}
@@ -41,7 +40,7 @@ func outer(args []string) error {
 	return nil
 }
 
-// user does the same as a program would: only where it has to.
+// user is like outer, but uses new namespaces only if necessary, as a real program does.
 func user(args []string) error {
 	if err := Reexec(); err != nil {
 		return err
@@ -49,7 +48,7 @@ func user(args []string) error {
 	return contents(args)
 }
 
-// contents is a cell: one process on a LAN, which is talked to.
+// contents runs a minimal cell: it starts one process on a LAN and exchanges data with it.
 func contents(args []string) error {
 	n, err := New(Config{Network: network.Config{Nodes: 2}})
 	if err != nil {
@@ -67,7 +66,7 @@ func contents(args []string) error {
 	if _, err := bufio.NewReader(stdout).ReadString('\n'); err != nil {
 		return err
 	}
-	c, err := n.Dial(1, 2181, patient)
+	c, err := n.Dial(1, 2181, testTimeout)
 	if err != nil {
 		return err
 	}
@@ -95,22 +94,22 @@ func contents(args []string) error {
 	return errors.New("to do what?")
 }
 
-// unprivileged is a user who may have namespaces, but makes no further network in them.
+// unprivileged simulates a user that may create namespaces, but no further network namespace in them.
 func unprivileged([]string) error {
 	if os.Getenv(containedKey) == "" {
-		code, err := again()
+		code, err := runInNamespaces()
 		if err != nil {
 			return err
 		}
 		os.Exit(code)
 	}
 	os.Unsetenv(containedKey)
-	furnish()
-	// One is this process's, one the next one's, and there is none for its machine.
+	prepareNamespaces()
+	// The limit covers this process and the next one, and leaves no namespace for a machine.
 	if err := os.WriteFile("/proc/sys/user/max_net_namespaces", []byte("2"), 0); err != nil {
 		return err
 	}
-	fmt.Println(userNamespaces())
+	fmt.Println(checkUserNamespaces())
 	return nil
 }
 
@@ -125,10 +124,10 @@ func TestUserNamespacesWithoutNetworkPrivilegesAreNotEnough(t *testing.T) {
 
 func needNamespaces(t *testing.T) {
 	t.Helper()
-	if l := tunOpens(); l != nil {
+	if l := checkTUN(); l != nil {
 		t.Skip(l)
 	}
-	if l := userNamespaces(); l != nil {
+	if l := checkUserNamespaces(); l != nil {
 		t.Skip(l)
 	}
 }
@@ -163,8 +162,8 @@ func TestSignalsReachTheContainedProcess(t *testing.T) {
 	}
 }
 
-// kill -9 of the first process: the second has no other reason to end, nor has
-// the server that it has started.
+// After kill -9 of the first process, the second process and its server must die. They have no other reason
+// to exit.
 func TestNothingOutlivesTheProcessThatWasRunAgain(t *testing.T) {
 	needNamespaces(t)
 	cmd := role("outer", "wait")
@@ -173,9 +172,9 @@ func TestNothingOutlivesTheProcessThatWasRunAgain(t *testing.T) {
 	if len(all) != 2 {
 		t.Fatalf("%d processes have come of it", len(all))
 	}
-	cmd.Process.Kill() // and no Wait, which would close their standard input
+	cmd.Process.Kill() // no Wait, because it would close their standard input
 	for _, pid := range all {
-		gone(t, pid)
+		waitExited(t, pid)
 	}
 }
 
@@ -198,8 +197,8 @@ func descendants(t *testing.T, pid int) (all []int) {
 	return all
 }
 
-// As root this tries it as the user nobody; where the device is closed to nobody,
-// what is said has to tell so.
+// As root, this test runs as the user "nobody". If that user cannot open the device, the error must give that
+// reason.
 func TestAUserWithoutPowerGetsALANOrARemedy(t *testing.T) {
 	if inside {
 		t.Skip("these tests are themselves what a user gets")

@@ -12,112 +12,111 @@ import (
 	"raftzab/bench/live/clock"
 )
 
-// A packetSwitch carries packets from machine to machine. One goroutine a
-// machine reads its device, each on a thread of its own; a packet that need not
-// wait is written to its destination by the goroutine that has read it. The
-// others go to the flight, from which the dispatcher writes them when they are
-// due. Its timer is set early, because a sleeping processor wakes late, and it
-// spins for the rest.
+// A packetSwitch carries packets between machines. Each machine has a reader goroutine on its own thread. The
+// reader delivers packets without delay itself and queues all others. The dispatcher goroutine delivers
+// queued packets when they are due. Because a sleeping processor wakes late, the dispatcher sets its timer
+// early and spins for the remaining time.
 type packetSwitch struct {
-	links *links
-	ports []port // by NodeID; 0: the clients'
-	tally tally
-	stray atomic.Int64 // packets to no machine
-	wrong atomic.Int64 // writes that failed
+	links    *links
+	ports    []port // indexed by NodeID; port 0 belongs to the clients
+	late     latenessCounter
+	stray    atomic.Int64 // packets to unknown addresses
+	ioErrors atomic.Int64 // failed reads and writes on devices
 
-	mu      sync.Mutex
-	flight  flight
-	armed   int64        // when the timer rings; never: it does not; awake: the dispatcher is not asleep
-	first   atomic.Int64 // the head of the flight, for the dispatcher while it spins
-	timer   int          // timerfd
-	closing bool
-	ended   chan struct{}
+	mu       sync.Mutex
+	inflight packetQueue
+	armed    int64        // time at which the timer fires, or never, or awake while the dispatcher runs
+	first    atomic.Int64 // arrival time of the first queued packet; the dispatcher reads it while spinning
+	timer    int          // timerfd
+	closing  bool
+	ended    chan struct{}
 
-	realtime atomic.Pointer[error] // what the kernel said to SCHED_FIFO last
+	realtime atomic.Pointer[error] // result of the last request for SCHED_FIFO
 }
 
-// A port is where a machine is plugged in. The lock keeps its device open while
-// it is written to.
+// A port connects one machine to the switch. The lock keeps the device open during a write.
 type port struct {
 	mu sync.RWMutex
 	*machine
 }
 
 const (
-	early = 100_000 // ns that the dispatcher wakes before a packet is due
-	never = int64(1<<63 - 1)
-	awake = int64(-1)
+	wakeEarly = 100_000 // the dispatcher wakes this many ns before a packet is due
+	never     = int64(1<<63 - 1)
+	awake     = int64(-1)
 )
 
 func newSwitch(ls *links) (*packetSwitch, error) {
 	s := &packetSwitch{links: ls, ports: make([]port, ls.machines), armed: awake, ended: make(chan struct{})}
 	s.first.Store(never)
 	var err error
-	if s.timer, err = unix.TimerfdCreate(unix.CLOCK_MONOTONIC, unix.TFD_CLOEXEC); err != nil {
+	s.timer, err = unix.TimerfdCreate(unix.CLOCK_MONOTONIC, unix.TFD_CLOEXEC)
+	if err != nil {
 		return nil, fmt.Errorf("lan: timerfd_create: %w", err)
 	}
-	widen(s.threads())
-	go locked(s.dispatch)
+	addProcs(s.threads())
+	go runLocked(s.dispatch)
 	return s, nil
 }
 
-// threads returns how many threads the switch has at work.
+// threads returns the number of threads that the switch uses.
 func (s *packetSwitch) threads() int { return len(s.ports) + 1 }
 
-var widening sync.Mutex
+var procsMu sync.Mutex
 
-// widen lets so many more threads of this process run Go at once. A thread that
-// comes back from the kernel waits for one of these permits, which threads may
-// hold that are not in a hurry, and that the kernel has put aside. With two busy
-// goroutines here, and a load of 17 on two cores, a round trip of 10 ms took 34 ms
-// (median) without this, and 10.1 to 10.3 ms with it.
-func widen(by int) {
-	widening.Lock()
-	defer widening.Unlock()
+// addProcs changes GOMAXPROCS by the given amount. A thread that returns from a system call needs a free
+// GOMAXPROCS slot. Without extra slots, ordinary threads that the kernel has descheduled can hold all of
+// them.
+//
+// In one measurement, this process had two busy goroutines and the load was 17 on two cores. A round trip of
+// 10 ms took 34 ms (median) without extra slots, and 10.1 to 10.3 ms with them.
+func addProcs(by int) {
+	procsMu.Lock()
+	defer procsMu.Unlock()
 	runtime.GOMAXPROCS(runtime.GOMAXPROCS(0) + by)
 }
 
-// plug puts a machine in a port and begins to read from it.
+// plug connects a machine to a port and starts its reader.
 func (s *packetSwitch) plug(id NodeID, m *machine) {
 	p := &s.ports[id]
 	p.mu.Lock()
 	p.machine = m
 	p.mu.Unlock()
-	go locked(func() {
+	go runLocked(func() {
 		defer close(m.ended)
 		s.read(id, m)
 	})
 }
 
-// read takes in what a machine sends.
+// read reads and routes a machine's packets until the machine stops.
 func (s *packetSwitch) read(from NodeID, m *machine) {
-	s.hurry(readerPriority)
+	s.setRealtime(readerPriority)
 	s.mu.Lock()
-	p := s.flight.take()
+	p := s.inflight.alloc()
 	s.mu.Unlock()
-	for !m.ending.Load() {
+	for !m.stopping.Load() {
 		n, err := unix.Read(m.tun, p.data[:])
 		switch {
 		case errors.Is(err, unix.EINTR):
-		case err != nil: // somebody took the device from the namespace
-			s.wrong.Add(1)
+		case err != nil: // the device was removed from the namespace
+			s.ioErrors.Add(1)
 			return
-		case n < 20 || p.data[0]>>4 != 4: // no IPv4: neighbour discovery, where IPv6 could not be turned off
+		case n < 20 || p.data[0]>>4 != 4: // not IPv4: neighbor discovery, if IPv6 could not be disabled
 		default:
 			p.size = n
-			p = s.take(from, m, p)
+			p = s.route(from, m, p)
 		}
 	}
 	s.mu.Lock()
-	s.flight.give(p)
+	s.inflight.release(p)
 	s.mu.Unlock()
 }
 
-// take decides what becomes of a packet, and returns a buffer for the next one.
-func (s *packetSwitch) take(from NodeID, m *machine, p *packet) *packet {
+// route drops, delivers or queues a packet. It returns a buffer for the next packet.
+func (s *packetSwitch) route(from NodeID, m *machine, p *packet) *packet {
 	to, ok := machineAt([4]byte(p.data[16:20]))
 	if !ok || int(to) >= s.links.machines {
-		if [4]byte(p.data[16:20]) != nobody {
+		if [4]byte(p.data[16:20]) != unusedAddress {
 			s.stray.Add(1)
 		}
 		return p
@@ -132,7 +131,7 @@ func (s *packetSwitch) take(from NodeID, m *machine, p *packet) *packet {
 	if copies == 0 {
 		return p
 	}
-	if at[0] == atOnce {
+	if at[0] == noDelay {
 		for range copies {
 			s.deliver(p)
 		}
@@ -141,26 +140,25 @@ func (s *packetSwitch) take(from NodeID, m *machine, p *packet) *packet {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if copies == 2 {
-		q := s.flight.take()
+		q := s.inflight.alloc()
 		q.link, q.to, q.size = p.link, p.to, p.size
 		copy(q.data[:q.size], p.bytes())
-		s.flight.push(at[1], q)
+		s.inflight.push(at[1], q)
 	}
-	s.flight.push(at[0], p)
+	s.inflight.push(at[0], p)
 	s.wake()
-	return s.flight.take()
+	return s.inflight.alloc()
 }
 
-// wake sees to it that the dispatcher does not oversleep the head of the flight.
-// The caller holds the lock.
+// wake makes sure that the dispatcher wakes in time for the first queued packet. The caller holds s.mu.
 func (s *packetSwitch) wake() {
-	head, ok := s.flight.head()
+	head, ok := s.inflight.head()
 	if !ok {
 		head = never
 	}
 	s.first.Store(head)
-	if s.armed != awake && ok && head-early < s.armed {
-		s.arm(head - early)
+	if s.armed != awake && ok && head-wakeEarly < s.armed {
+		s.arm(head - wakeEarly)
 	}
 }
 
@@ -168,43 +166,44 @@ func (s *packetSwitch) arm(at int64) {
 	s.armed = at
 	spec := unix.ItimerSpec{}
 	if at != never {
-		spec.Value = unix.NsecToTimespec(max(at, 1)) // zero would disarm it
+		spec.Value = unix.NsecToTimespec(max(at, 1)) // zero would disarm the timer
 	}
 	if err := unix.TimerfdSettime(s.timer, unix.TFD_TIMER_ABSTIME, &spec, nil); err != nil {
-		panic(fmt.Sprintf("lan: timerfd_settime: %v", err)) // an instant that is none
+		panic(fmt.Sprintf("lan: timerfd_settime: %v", err)) // only an invalid time can cause this
 	}
 }
 
-// dispatch writes delayed packets when they are due.
+// dispatch delivers delayed packets when they are due.
 func (s *packetSwitch) dispatch() {
 	defer close(s.ended)
-	s.hurry(dispatcherPriority)
+	s.setRealtime(dispatcherPriority)
 	var expirations [8]byte
 	s.mu.Lock()
 	for !s.closing {
-		head, some := s.flight.head()
+		head, some := s.inflight.head()
 		now := clock.Monotonic()
 		switch {
 		case some && head <= now:
-			p := s.flight.pop()
+			p := s.inflight.pop()
 			s.mu.Unlock()
-			s.tally.add(now - head)
+			s.late.add(now - head)
 			s.deliver(p)
-			p.link.line.Add(-1)
+			p.link.inflight.Add(-1)
 			s.mu.Lock()
-			s.flight.give(p)
+			s.inflight.release(p)
 			s.wake()
-		case some && head-now <= early:
+		case some && head-now <= wakeEarly:
 			s.mu.Unlock()
 			for clock.Monotonic() < s.first.Load() {
 			}
 			s.mu.Lock()
 		default:
-			if s.armed = never; some {
-				s.arm(head - early)
+			s.armed = never
+			if some {
+				s.arm(head - wakeEarly)
 			}
 			s.mu.Unlock()
-			unix.Read(s.timer, expirations[:]) // an interruption is as good as a ring
+			unix.Read(s.timer, expirations[:]) // an interrupted read is harmless: the loop checks again
 			s.mu.Lock()
 			s.armed = awake
 		}
@@ -222,39 +221,39 @@ func (s *packetSwitch) deliver(p *packet) {
 		return
 	}
 	if _, err := unix.Write(port.tun, p.bytes()); err != nil {
-		s.wrong.Add(1)
+		s.ioErrors.Add(1)
 		return
 	}
 	add(&p.link.count.Delivered, 1)
 }
 
-// Readers come before the dispatcher: it spins, and they are soon done.
+// Readers have a higher priority than the dispatcher, because they finish quickly and the dispatcher spins.
 const (
 	readerPriority     = 11
 	dispatcherPriority = 10
 )
 
-// hurry asks that the calling thread be run before all that are not in a hurry,
-// and be woken exactly. Only root may; without it, packets are later while the
-// machine is busy. What the thread starts is not in a hurry.
-func (s *packetSwitch) hurry(priority uint32) {
-	err := hurry(priority)
+// setRealtime requests SCHED_FIFO and minimal timer slack for the calling thread, and records the result.
+// SCHED_FIFO needs root. Without it, packets are later while the machine is busy. New threads and processes
+// do not inherit the priority.
+func (s *packetSwitch) setRealtime(priority uint32) {
+	err := setRealtime(priority)
 	s.realtime.Store(&err)
 }
 
-func hurry(priority uint32) error {
+func setRealtime(priority uint32) error {
 	unix.Prctl(unix.PR_SET_TIMERSLACK, 1, 0, 0, 0)
 	return unix.SchedSetAttr(0, &unix.SchedAttr{Size: unix.SizeofSchedAttr, Policy: unix.SCHED_FIFO, Priority: priority, Flags: unix.SCHED_FLAG_RESET_ON_FORK}, 0)
 }
 
-// close ends the dispatcher. What is in flight is lost.
+// close stops the dispatcher. Packets in flight are lost.
 func (s *packetSwitch) close() error {
 	s.mu.Lock()
 	s.closing = true
-	s.first.Store(0) // no more spinning
+	s.first.Store(0) // stop the dispatcher's spinning
 	s.arm(1)
 	s.mu.Unlock()
 	<-s.ended
-	widen(-s.threads())
+	addProcs(-s.threads())
 	return unix.Close(s.timer)
 }

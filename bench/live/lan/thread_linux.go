@@ -11,12 +11,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A thread is an operating system thread that does one thing after another and
-// lasts until it is told to end. Two things hang on threads. A network namespace
-// is a thread's: what a process inherits and where a socket belongs is decided
-// by the thread that makes it. And a child's parent-death signal comes when the
-// thread that forked it ends, so a thread that the Go runtime may retire would
-// take the servers with it.
+// A thread is a dedicated operating system thread that runs functions in order until it is closed. It is
+// needed for two reasons:
+//
+//   - A network namespace belongs to a thread. New processes and sockets get the namespace of the thread that
+//     creates them.
+//   - A child gets its parent-death signal when the thread that forked it ends. If the Go runtime retired
+//     that thread, the servers would die.
 type thread struct {
 	id   int
 	work chan func()
@@ -27,7 +28,7 @@ type thread struct {
 func newThread() *thread {
 	t := &thread{work: make(chan func()), end: make(chan struct{})}
 	begun := make(chan struct{})
-	go locked(func() {
+	go runLocked(func() {
 		t.id = unix.Gettid()
 		close(begun)
 		for {
@@ -43,17 +44,17 @@ func newThread() *thread {
 	return t
 }
 
-// locked runs f on a thread of its own, which ends with it, since it is never
-// unlocked. The process's first thread would not end, and what others see as the
-// namespaces of the process are that thread's; so it is left out.
-func locked(f func()) {
+// runLocked runs f on a dedicated thread. The thread is never unlocked, so it ends with the goroutine.
+// runLocked avoids the main thread, which would not end. Other processes also see the main thread's
+// namespaces as those of the whole process.
+func runLocked(f func()) {
 	runtime.LockOSThread()
 	if unix.Gettid() != unix.Getpid() {
 		f()
 		return
 	}
 	moved := make(chan struct{})
-	go func() { // elsewhere, for we hold the first thread
+	go func() { // runs on another thread, because the caller holds the main thread
 		runtime.LockOSThread()
 		close(moved)
 		f()
@@ -64,7 +65,7 @@ func locked(f func()) {
 
 var errEnded = errors.New("lan: the machine is gone")
 
-// do runs f on the thread. It fails only if the thread has been told to end.
+// do runs f on the thread and waits for it. It fails only if the thread has been closed.
 func (t *thread) do(f func()) error {
 	done := make(chan struct{})
 	select {
@@ -76,14 +77,14 @@ func (t *thread) do(f func()) error {
 	}
 }
 
-// try is do for what can fail.
+// try is like do, for a function that returns an error.
 func (t *thread) try(f func() error) error {
 	var err error
 	failed := t.do(func() { err = f() })
 	return errors.Join(failed, err)
 }
 
-// start is cmd.Start on the thread.
+// start calls cmd.Start on the thread. The child is killed when the thread ends.
 func (t *thread) start(cmd *exec.Cmd) error {
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = new(syscall.SysProcAttr)
@@ -92,8 +93,7 @@ func (t *thread) start(cmd *exec.Cmd) error {
 	return t.try(cmd.Start)
 }
 
-// close ends the thread, and waits for it: from then on its children have had
-// their signal.
+// close ends the thread and waits for its exit. After that, its children have been sent SIGKILL.
 func (t *thread) close() error {
 	t.once.Do(func() { close(t.end) })
 	for wait := time.Millisecond; wait < 2*time.Second; wait *= 2 {
@@ -105,7 +105,7 @@ func (t *thread) close() error {
 	return errors.New("lan: a machine's thread does not end")
 }
 
-// onThread does something on a thread that ends with it.
+// onThread runs f on a temporary thread.
 func onThread(f func() error) error {
 	t := newThread()
 	err := t.try(f)

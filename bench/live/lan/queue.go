@@ -1,9 +1,9 @@
 package lan
 
-// mtu is the size of the largest packet, Ethernet's.
+// mtu is the maximum packet size, the same as in Ethernet.
 const mtu = 1500
 
-// A packet is one on its way, or a buffer for one.
+// A packet is an IP packet in flight, or a free buffer.
 type packet struct {
 	link *link
 	to   NodeID
@@ -13,32 +13,31 @@ type packet struct {
 
 func (p *packet) bytes() []byte { return p.data[:p.size] }
 
-// A flight holds the packets that are on their way, by arrival, and the buffers
-// that are free. In the steady state it allocates nothing, so that traffic gives
-// the garbage collector no work.
-type flight struct {
+// A packetQueue is a min-heap of the packets in flight, ordered by arrival time. It also keeps the free
+// buffers. In the steady state it does not allocate, so traffic causes no garbage collection.
+type packetQueue struct {
 	heap []arrival
 	next uint64
 	free []*packet
 }
 
 type arrival struct {
-	at int64
-	nr uint64 // of two at one instant the earlier sent comes first
-	p  *packet
+	at  int64
+	seq uint64 // breaks ties: the packet that was sent first arrives first
+	p   *packet
 }
 
-func (a *arrival) before(b *arrival) bool { return a.at < b.at || a.at == b.at && a.nr < b.nr }
+func (a *arrival) before(b *arrival) bool { return a.at < b.at || a.at == b.at && a.seq < b.seq }
 
-// head returns when the first packet arrives; false: none is on its way.
-func (f *flight) head() (int64, bool) {
+// head returns the arrival time of the first packet, or false if the queue is empty.
+func (f *packetQueue) head() (int64, bool) {
 	if len(f.heap) == 0 {
 		return 0, false
 	}
 	return f.heap[0].at, true
 }
 
-func (f *flight) push(at int64, p *packet) {
+func (f *packetQueue) push(at int64, p *packet) {
 	a := arrival{at, f.next, p}
 	f.next++
 	f.heap = append(f.heap, a)
@@ -54,7 +53,7 @@ func (f *flight) push(at int64, p *packet) {
 	f.heap[i] = a
 }
 
-func (f *flight) pop() *packet {
+func (f *packetQueue) pop() *packet {
 	p := f.heap[0].p
 	last := len(f.heap) - 1
 	a := f.heap[last]
@@ -82,11 +81,11 @@ func (f *flight) pop() *packet {
 	return p
 }
 
-// slab is how many buffers are made at a time.
+// slab is the number of buffers allocated at a time.
 const slab = 64
 
-// take returns a free buffer.
-func (f *flight) take() *packet {
+// alloc returns a free buffer.
+func (f *packetQueue) alloc() *packet {
 	if len(f.free) == 0 {
 		made := make([]packet, slab)
 		for i := range made {
@@ -99,4 +98,4 @@ func (f *flight) take() *packet {
 	return p
 }
 
-func (f *flight) give(p *packet) { f.free = append(f.free, p) }
+func (f *packetQueue) release(p *packet) { f.free = append(f.free, p) }

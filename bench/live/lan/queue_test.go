@@ -6,13 +6,13 @@ import (
 )
 
 func TestPacketsArriveByInstantAndThenInTheOrderOfSending(t *testing.T) {
-	var f flight
+	var f packetQueue
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 200 {
 		sent := map[*packet]int{}
 		for i := range 300 {
-			p := f.take()
-			p.size = rng.IntN(20) // the instant: many are at the same one
+			p := f.alloc()
+			p.size = rng.IntN(20) // arrival time; many packets have the same time
 			sent[p] = i
 			f.push(int64(p.size), p)
 			if rng.IntN(3) == 0 {
@@ -21,7 +21,7 @@ func TestPacketsArriveByInstantAndThenInTheOrderOfSending(t *testing.T) {
 					t.Fatalf("the head was due at %d, and %d came", head, q.size)
 				} else {
 					delete(sent, q)
-					f.give(q)
+					f.release(q)
 				}
 			}
 		}
@@ -32,7 +32,7 @@ func TestPacketsArriveByInstantAndThenInTheOrderOfSending(t *testing.T) {
 				t.Fatalf("packet %d due at %d comes behind packet %d due at %d", sent[p], p.size, last, at)
 			}
 			at, last = p.size, sent[p]
-			f.give(p)
+			f.release(p)
 		}
 		if _, some := f.head(); some {
 			t.Fatal("one is left")
@@ -41,13 +41,13 @@ func TestPacketsArriveByInstantAndThenInTheOrderOfSending(t *testing.T) {
 }
 
 func TestPacketsInFlightAllocateNothing(t *testing.T) {
-	var f flight
+	var f packetQueue
 	round := func() {
 		for i := range int64(500) {
-			f.push(i*7919%503, f.take())
+			f.push(i*7919%503, f.alloc())
 		}
 		for range 500 {
-			f.give(f.pop())
+			f.release(f.pop())
 		}
 	}
 	round()
