@@ -11,8 +11,8 @@ import (
 	"raftzab/bench/load"
 )
 
-// Clients at a leader, with fsync on: what the runtime is made for. They share one
-// connection, or each has its own. An operation is a second of load.
+// BenchmarkWrites measures clients that write to the leader, with fsync enabled. The clients share one
+// connection or have one each. One operation is one second of load.
 func BenchmarkWrites(b *testing.B) {
 	for _, protocol := range []string{"raft", "zab"} {
 		for _, c := range []struct{ clients, connections int }{{1, 1}, {64, 1}, {64, 64}, {1024, 1}} {
@@ -30,7 +30,7 @@ func writes(b *testing.B, protocol string, clients, connections int) {
 	leader, session := e.leader(), uint32(0)
 	crowd := load.Crowd{Clients: clients, Dial: func() (conns []net.Conn, err error) {
 		for range connections {
-			conn, err := e.net.Dial(leader, clientPort, patience)
+			conn, err := e.net.Dial(leader, clientPort, testTimeout)
 			if err != nil {
 				return nil, err
 			}

@@ -9,32 +9,32 @@ import (
 	"raftzab/bench/live/wire"
 )
 
-// Who asks without end, or does not read, is cut off.
+// The host closes the connection of a client that exceeds one of these limits.
 const (
-	mostOwed   = 1 << 16 // requests of one connection that wait for their answers
-	mostUnread = 4 << 20 // bytes of answers that wait for the connection
+	maxUnanswered = 1 << 16 // unanswered requests per connection
+	maxUnread     = 4 << 20 // bytes of replies that wait to be written to a connection
 )
 
-// A client is one connection of a client, which is one session.
+// A client is one client connection. It carries one session.
 type client struct {
 	conn    *net.TCPConn
-	number  int    // connections count from 1 in each life
-	session uint32 // of its first request; belongs to the reader
+	number  int    // connection number, from 1 in each incarnation
+	session uint32 // session of the first request; set by the reader
 
-	owed  int  // requests that are not answered; belongs to the owner, like the next
-	dirty bool // it has replies since the last flush
+	unanswered int  // unanswered requests, or -1 once ended; event loop only
+	dirty      bool // has new replies since the last flush; event loop only
 
 	ready chan struct{}
 	mu    sync.Mutex
-	out   []byte // replies, as frames
+	out   []byte // encoded replies that wait to be written
 }
 
-// serve reads a client's requests. What has come at once goes in at once.
-func (h *host[M]) serve(conn *net.TCPConn, number int) {
+// serveClient reads a client's requests. Requests that arrive together enter the inbox together.
+func (h *host[M]) serveClient(conn *net.TCPConn, number int) {
 	c := &client{conn: conn, number: number, ready: make(chan struct{}, 1)}
-	over := make(chan struct{})
-	h.goes(func() { c.write(over) })
-	defer close(over)
+	done := make(chan struct{})
+	h.spawn(func() { c.write(done) })
+	defer close(done)
 	r := wire.NewReader(conn, 4<<10)
 	var got []request
 	for {
@@ -63,13 +63,13 @@ func (h *host[M]) serve(conn *net.TCPConn, number int) {
 	h.in.request(append(got, request{client: c, ended: true})...)
 }
 
-// write sends replies as long as there are any, and then waits for more.
-func (c *client) write(over chan struct{}) {
+// write sends queued replies until the connection ends.
+func (c *client) write(done chan struct{}) {
 	var b []byte
 	for {
 		select {
 		case <-c.ready:
-		case <-over:
+		case <-done:
 			return
 		}
 		c.mu.Lock()
@@ -85,50 +85,50 @@ func (c *client) write(over chan struct{}) {
 	}
 }
 
-// admit reports whether r, the next of its connection, may go to the node. A session
-// is on its latest connection: one from before ends here, whichever of them it is that
-// we hear of first. flush hands over what came before r.
+// admit reports whether request r may go to the node. A session belongs to its newest connection. admit
+// closes the older connection, no matter which of the two delivers a request first. It calls flush to submit
+// the earlier requests before it replaces a connection.
 func (h *host[M]) admit(r *request, flush func()) bool {
 	c, session := r.client, r.ID.Session
 	for int(session) >= len(h.sessions) {
 		h.sessions = append(h.sessions, nil)
 	}
 	switch before := h.sessions[session]; {
-	case c.owed < 0: // it has ended: see forget
+	case c.unanswered < 0: // endSession or the case below has closed this connection
 		return false
 	case before == nil:
 		h.sessions[session] = c
 	case before.number > c.number:
-		c.owed = -1
+		c.unanswered = -1
 		c.conn.Close()
 		return false
 	case before != c:
 		flush()
-		h.forget(before)
+		h.endSession(before)
 		h.sessions[session] = c
 	}
-	if c.owed++; c.owed > mostOwed {
+	c.unanswered++
+	if c.unanswered > maxUnanswered {
 		c.conn.Close()
 	}
 	return true
 }
 
-// forget ends a session at this node: its connection is gone, or another has taken
-// its place. Answers of this turn that have not gone out go with it, or the next
-// connection would get them, which has not asked for that.
-func (h *host[M]) forget(c *client) {
-	session := c.session // its reader has set it before it sent anything
-	if c.owed < 0 || session == 0 || int(session) >= len(h.sessions) || h.sessions[session] != c {
+// endSession ends a session whose connection has closed or been replaced. It also drops the session's unsent
+// replies. Otherwise the next connection would get replies to requests that it never sent.
+func (h *host[M]) endSession(c *client) {
+	session := c.session // the reader sets this before it puts a request into the inbox
+	if c.unanswered < 0 || session == 0 || int(session) >= len(h.sessions) || h.sessions[session] != c {
 		return
 	}
 	h.node.Forget(session)
 	h.node.Replies = slices.DeleteFunc(h.node.Replies, func(r bench.Reply) bool { return r.ID.Session == session })
 	h.sessions[session] = nil
-	c.owed = -1
+	c.unanswered = -1
 	c.conn.Close()
 }
 
-// reply hands the node's replies to their connections.
+// reply queues the node's replies on their connections and wakes the writers.
 func (h *host[M]) reply() {
 	for i := range h.node.Replies {
 		r := &h.node.Replies[i]
@@ -139,26 +139,26 @@ func (h *host[M]) reply() {
 		if c == nil {
 			continue
 		}
-		c.owed--
+		c.unanswered--
 		c.mu.Lock()
 		c.out = wire.AppendFrame(c.out, wire.TypeReply, wire.AppendReply, *r)
-		if len(c.out) > mostUnread {
+		if len(c.out) > maxUnread {
 			c.conn.Close()
 		}
 		c.mu.Unlock()
 		if !c.dirty {
 			c.dirty = true
-			h.owed = append(h.owed, c)
+			h.dirtyClients = append(h.dirtyClients, c)
 		}
 	}
 	h.node.Replies = h.node.Replies[:0]
-	for i, c := range h.owed {
+	for i, c := range h.dirtyClients {
 		c.dirty = false
 		select {
 		case c.ready <- struct{}{}:
 		default:
 		}
-		h.owed[i] = nil
+		h.dirtyClients[i] = nil
 	}
-	h.owed = h.owed[:0]
+	h.dirtyClients = h.dirtyClients[:0]
 }

@@ -26,25 +26,25 @@ func read(session, seq, key uint32, mode protocols.ReadMode) bench.Request {
 	return r
 }
 
-// A plug is a client's connection, frame by frame.
-type plug struct {
+// A clientConn is a client's connection that the test drives frame by frame.
+type clientConn struct {
 	t    *testing.T
 	conn net.Conn
 	r    *wire.Reader
 }
 
-func (e *ensemble) plug(id protocols.NodeID) *plug {
+func (e *ensemble) dialClient(id protocols.NodeID) *clientConn {
 	e.t.Helper()
-	conn, err := e.net.Dial(id, clientPort, patience)
+	conn, err := e.net.Dial(id, clientPort, testTimeout)
 	if err != nil {
 		e.t.Fatal(err)
 	}
-	conn.SetDeadline(time.Now().Add(patience))
+	conn.SetDeadline(time.Now().Add(testTimeout))
 	e.t.Cleanup(func() { conn.Close() })
-	return &plug{e.t.(*testing.T), conn, wire.NewReader(conn, 64)}
+	return &clientConn{e.t.(*testing.T), conn, wire.NewReader(conn, 64)}
 }
 
-func (p *plug) sends(rs ...bench.Request) {
+func (p *clientConn) sends(rs ...bench.Request) {
 	p.t.Helper()
 	var b []byte
 	for _, r := range rs {
@@ -55,7 +55,7 @@ func (p *plug) sends(rs ...bench.Request) {
 	}
 }
 
-func (p *plug) gets() bench.Reply {
+func (p *clientConn) gets() bench.Reply {
 	p.t.Helper()
 	kind, body, err := p.r.Next()
 	if err != nil || kind != wire.TypeReply {
@@ -68,20 +68,20 @@ func (p *plug) gets() bench.Reply {
 	return r
 }
 
-func (p *plug) ends() {
+func (p *clientConn) ends() {
 	p.t.Helper()
 	if kind, _, err := p.r.Next(); err != io.EOF && !isReset(err) {
 		p.t.Fatalf("a %v, %v; want the end", kind, err)
 	}
 }
 
-// A client may send many requests before it reads: answers come in their order, and a
-// read sees the writes before it.
+// A client may send many requests before it reads. Replies arrive in order, and a read sees the earlier
+// writes.
 func TestRequestsOfASessionAreAnsweredInOrder(t *testing.T) {
 	both(t, func(t *testing.T, protocol string) {
 		e := newEnsemble(t, protocol, nil)
 		e.start(e.all()...)
-		p := e.plug(e.leader())
+		p := e.dialClient(e.leader())
 		var rs []bench.Request
 		const n = 300
 		for i := uint32(1); i <= n; i++ {
@@ -104,20 +104,20 @@ func TestRequestsOfASessionAreAnsweredInOrder(t *testing.T) {
 	})
 }
 
-// A session that comes back on a new connection leaves what it asked for on the old
-// one behind: no answer to that comes any more, anywhere.
+// A session that reconnects abandons its requests on the old connection. Neither connection gets replies to
+// them.
 func TestANewConnectionTakesTheSessionOver(t *testing.T) {
 	e := newEnsemble(t, "raft", nil)
-	e.start(1) // alone it answers no write, and keeps nobody from asking
-	for _, k := range []func(old, next *plug){
-		func(old, next *plug) { // while the old one stands
+	e.start(1) // without a quorum the node commits no write, but it accepts requests
+	for _, k := range []func(old, next *clientConn){
+		func(old, next *clientConn) { // the old connection is still open
 			old.sends(read(1, 1, 1, protocols.ReadLocal))
 			old.gets()
 			next.sends(read(1, 2, 1, protocols.ReadLocal))
 			next.gets()
 			old.ends()
 		},
-		func(old, next *plug) { // and we hear of the new one first
+		func(old, next *clientConn) { // the node hears from the new connection first
 			next.sends(read(3, 2, 1, protocols.ReadLocal))
 			next.gets()
 			old.sends(read(3, 1, 1, protocols.ReadLocal))
@@ -125,7 +125,7 @@ func TestANewConnectionTakesTheSessionOver(t *testing.T) {
 			next.sends(read(3, 3, 1, protocols.ReadLocal))
 			next.gets()
 		},
-		func(old, next *plug) { // behind it
+		func(old, next *clientConn) { // the old connection is closed first
 			old.sends(read(2, 1, 1, protocols.ReadLocal))
 			old.gets()
 			old.conn.Close()
@@ -135,35 +135,35 @@ func TestANewConnectionTakesTheSessionOver(t *testing.T) {
 			}
 		},
 	} {
-		k(e.plug(1), e.plug(1))
+		k(e.dialClient(1), e.dialClient(1))
 	}
 }
 
-// The node forgets a session whose connection is gone; what it had asked for may
-// still take effect, and is answered to nobody.
+// The node forgets a session whose connection has closed. Its requests may still take effect, but get no
+// reply.
 func TestAClosedConnectionIsForgotten(t *testing.T) {
 	e := newEnsemble(t, "raft", nil)
 	e.start(e.all()...)
 	leader := e.leader()
-	for _, id := range e.all() { // so that the answer has to wait
+	for _, id := range e.all() { // delay the reply
 		e.command(id, wire.AppendFrame(nil, wire.TypeDisk, wire.AppendDisk, wire.Disk{Fsync: slowly}))
 	}
-	p := e.plug(leader)
+	p := e.dialClient(leader)
 	p.sends(write(1, 1, 1, 11))
 	p.conn.Close()
-	next := e.plug(leader)
+	next := e.dialClient(leader)
 	next.sends(write(1, 2, 1, 22))
-	if r := next.gets(); r.ID.Seq != 2 { // whatever it says: a busy machine may have lost its leader
+	if r := next.gets(); r.ID.Seq != 2 { // any outcome is fine: the leader may change on a busy machine
 		t.Errorf("%+v; an answer to the connection before", r)
 	}
 }
 
-// Whatever comes from a client, the node lives and serves the others.
+// Invalid input from a client does not affect the node or other clients.
 func TestNonsenseFromClientsEndsTheirConnectionsOnly(t *testing.T) {
 	e := newEnsemble(t, "zab", nil)
 	e.start(e.all()...)
 	leader := e.leader()
-	good := e.plug(leader)
+	good := e.dialClient(leader)
 	good.sends(write(1, 1, 1, 1))
 	good.gets()
 	for name, b := range map[string][]byte{
@@ -173,7 +173,7 @@ func TestNonsenseFromClientsEndsTheirConnectionsOnly(t *testing.T) {
 		"another's session": append(wire.AppendFrame(nil, wire.TypeRequest, wire.AppendRequest, read(7, 1, 1, 0)), wire.AppendFrame(nil, wire.TypeRequest, wire.AppendRequest, write(1, 2, 1, 5))...),
 	} {
 		t.Run(name, func(t *testing.T) {
-			bad := e.plug(leader)
+			bad := e.dialClient(leader)
 			bad.t = t
 			if _, err := bad.conn.Write(b); err != nil {
 				t.Fatal(err)
@@ -187,10 +187,10 @@ func TestNonsenseFromClientsEndsTheirConnectionsOnly(t *testing.T) {
 	}
 }
 
-// Who asks and does not read the answers is cut off.
+// The node disconnects a client that does not read its replies.
 func TestAClientThatDoesNotReadIsCutOff(t *testing.T) {
-	x := newStage(t, &script{}) // every write is refused at once
-	x.peer()                    // it is up
+	x := newScriptedNode(t, &scriptedReplica{}) // every write is refused at once
+	x.peer()                                    // wait until the node is up
 	conn, err := dialOnce(x.clients)
 	if err != nil {
 		t.Fatal(err)
@@ -205,13 +205,13 @@ func TestAClientThatDoesNotReadIsCutOff(t *testing.T) {
 				fmt.Sscanf(call, "propose %d", &n)
 				answered += n
 			case <-time.After(300 * time.Millisecond):
-				return // it may be cut off already
+				return // the node may have closed the connection already
 			}
 		}
 	})
 }
 
-// Who asks for more than can be answered is cut off, too.
+// The node disconnects a client that has too many unanswered requests.
 func TestAClientThatAsksWithoutEndIsCutOff(t *testing.T) {
 	e := newEnsemble(t, "raft", nil)
 	e.start(1, 2)
@@ -219,16 +219,16 @@ func TestAClientThatAsksWithoutEndIsCutOff(t *testing.T) {
 	for _, id := range []protocols.NodeID{1, 2} {
 		e.command(id, wire.AppendFrame(nil, wire.TypeDisk, wire.AppendDisk, wire.Disk{Fsync: random.Always(3600 * 1000 * ms)}))
 	}
-	p := e.plug(leader)
-	go io.Copy(io.Discard, p.conn) // it reads well
+	p := e.dialClient(leader)
+	go io.Copy(io.Discard, p.conn) // this client does read its replies
 	asksUntilCutOff(t, p.conn, func(int) {})
 }
 
-// asksUntilCutOff sends many requests at a time, and waits for goOn in between.
+// asksUntilCutOff sends batches of requests until the connection closes. It calls goOn between batches.
 func asksUntilCutOff(t *testing.T, conn net.Conn, goOn func(asked int)) {
 	t.Helper()
 	const many = 1000
-	for seq := uint32(1); seq < 10*mostOwed; {
+	for seq := uint32(1); seq < 10*maxUnanswered; {
 		var b []byte
 		for range many {
 			b = wire.AppendFrame(b, wire.TypeRequest, wire.AppendRequest, write(1, seq, 1, 1))
@@ -242,6 +242,5 @@ func asksUntilCutOff(t *testing.T, conn net.Conn, goOn func(asked int)) {
 	t.Error("many requests, and no end")
 }
 
-// slowly is an fsync that is far longer than a client's way to the node, and far
-// shorter than an election timeout.
+// slowly is an fsync latency far above a client's network delay and far below an election timeout.
 var slowly = random.Always(50 * ms)

@@ -8,8 +8,8 @@ import (
 	"raftzab/bench/live/wire"
 )
 
-// obey reads what the parent commands. Its end is ours.
-func (h *host[M]) obey() {
+// readCommands moves the parent's commands to the inbox. When the pipe closes, the host stops with ErrParent.
+func (h *host[M]) readCommands() {
 	r := wire.NewReader(h.cfg.Commands, 4<<10)
 	for {
 		t, body, err := r.Next()
@@ -40,44 +40,46 @@ func (h *host[M]) obey() {
 	}
 }
 
-// A teller tells the parent what happens. It never waits for the parent.
-type teller struct {
-	to    io.Writer
-	more  chan struct{}
-	over  chan struct{} // closed when nothing is written any more
-	mu    sync.Mutex
-	ended bool
-	out   []byte
+// A reporter sends events to the parent process. It buffers them, so the event loop never blocks on the
+// parent.
+type reporter struct {
+	to     io.Writer
+	more   chan struct{}
+	done   chan struct{} // closed when the writer goroutine has returned
+	mu     sync.Mutex
+	closed bool
+	out    []byte
 }
 
-// mostUntold is how many bytes may wait for the parent to read them.
-const mostUntold = 256 << 20
+// maxUnreported is how many bytes may wait for the parent to read them.
+const maxUnreported = 256 << 20
 
-func newTeller(to io.Writer) *teller {
-	t := &teller{to: to, more: make(chan struct{}, 1), over: make(chan struct{})}
+func newReporter(to io.Writer) *reporter {
+	t := &reporter{to: to, more: make(chan struct{}, 1), done: make(chan struct{})}
 	go t.write()
 	return t
 }
 
-func (t *teller) ready() {
+func (t *reporter) ready() {
 	t.add(func(b []byte) []byte { return wire.AppendFrame(b, wire.TypeReady, nil, 0) })
 }
 
-func (t *teller) happened(x wire.Happened) {
+func (t *reporter) happened(x wire.Happened) {
 	t.add(func(b []byte) []byte { return wire.AppendFrame(b, wire.TypeHappened, wire.AppendHappened, x) })
 }
 
-func (t *teller) sent(x wire.Sent) {
+func (t *reporter) sent(x wire.Sent) {
 	t.add(func(b []byte) []byte { return wire.AppendFrame(b, wire.TypeSent, wire.AppendSent, x) })
 }
 
-func (t *teller) add(frame func([]byte) []byte) {
+func (t *reporter) add(frame func([]byte) []byte) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.ended {
+	if t.closed {
 		return
 	}
-	if t.out = frame(t.out); len(t.out) > mostUntold {
+	t.out = frame(t.out)
+	if len(t.out) > maxUnreported {
 		panic(fmt.Sprintf("%d bytes of what happened wait for a parent that does not read", len(t.out)))
 	}
 	select {
@@ -86,20 +88,21 @@ func (t *teller) add(frame func([]byte) []byte) {
 	}
 }
 
-// end writes what is left, and why this life ends if that is an error.
-func (t *teller) end(why error) {
+// close writes the remaining frames and stops the reporter. If why is not nil, it is sent as the reason for
+// the exit.
+func (t *reporter) close(why error) {
 	if why != nil {
 		t.add(func(b []byte) []byte { return wire.AppendFrame(b, wire.TypeFailed, wire.AppendText, why.Error()) })
 	}
 	t.mu.Lock()
-	t.ended = true
+	t.closed = true
 	close(t.more)
 	t.mu.Unlock()
-	<-t.over
+	<-t.done
 }
 
-func (t *teller) write() {
-	defer close(t.over)
+func (t *reporter) write() {
+	defer close(t.done)
 	var b []byte
 	for open := true; open; {
 		_, open = <-t.more
@@ -110,7 +113,7 @@ func (t *teller) write() {
 			continue
 		}
 		if _, err := t.to.Write(b); err != nil {
-			return // the parent is gone; whoever reads its commands finds out
+			return // the parent has exited; readCommands will notice
 		}
 	}
 }

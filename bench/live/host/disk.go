@@ -13,37 +13,37 @@ import (
 	"raftzab/protocols"
 )
 
-// A disk makes writes durable, in order: all that have gathered during one fsync
-// share the next (group commit).
+// A disk makes writes durable in order. All writes that arrive during one fsync share the next one (group
+// commit).
 type disk[M Message] struct {
-	h     *host[M]
-	ready chan struct{}
-	bad   atomic.Pointer[wire.Disk] // what is wrong with it; nil: nothing
-	other chan struct{}             // something else is
+	h            *host[M]
+	ready        chan struct{}
+	fault        atomic.Pointer[wire.Disk] // injected fault, or nil
+	faultChanged chan struct{}             // signals that fault has changed
 
 	mu      sync.Mutex
 	waiting []protocols.Write
 
 	rng   *rand.Rand
-	alarm *clock.Alarm // made where somebody wants fsyncs to last
+	alarm *clock.Alarm // created on first use, to prolong fsyncs
 }
 
-func (d *disk[M]) begin(h *host[M]) {
-	d.h, d.ready, d.other = h, make(chan struct{}, 1), make(chan struct{}, 1)
-	d.rng = random.Stream(h.cfg.Seed, 0, random.Disk, uint64(h.cfg.ID)<<48^h.life)
-	h.goes(d.work)
+func (d *disk[M]) start(h *host[M]) {
+	d.h, d.ready, d.faultChanged = h, make(chan struct{}, 1), make(chan struct{}, 1)
+	d.rng = random.Stream(h.cfg.Seed, 0, random.Disk, uint64(h.cfg.ID)<<48^h.incarnation)
+	h.spawn(d.run)
 }
 
-// turn changes what is wrong with the disk.
-func (d *disk[M]) turn(bad *wire.Disk) {
-	d.bad.Store(bad)
+// setFault replaces the injected fault. Nil removes it.
+func (d *disk[M]) setFault(fault *wire.Disk) {
+	d.fault.Store(fault)
 	select {
-	case d.other <- struct{}{}:
+	case d.faultChanged <- struct{}{}:
 	default:
 	}
 }
 
-// write takes the writes over; the slice is lent.
+// write queues writes. The caller may reuse the slice afterwards.
 func (d *disk[M]) write(ws []protocols.Write) {
 	d.mu.Lock()
 	d.waiting = append(d.waiting, ws...)
@@ -54,7 +54,7 @@ func (d *disk[M]) write(ws []protocols.Write) {
 	}
 }
 
-func (d *disk[M]) work() {
+func (d *disk[M]) run() {
 	defer func() {
 		if d.alarm != nil {
 			d.alarm.Close()
@@ -89,27 +89,28 @@ func (d *disk[M]) perform(ws []protocols.Write) error {
 	if err := d.h.store.Append(ws); err != nil {
 		return err
 	}
-	bad := d.bad.Load()
-	if bad == nil {
+	fault := d.fault.Load()
+	if fault == nil {
 		return d.h.store.Sync()
 	}
 	began := clock.Monotonic()
 	switch {
-	case bad.Fail:
+	case fault.Fail:
 		return fmt.Errorf("an fsync was told to fail")
-	case !bad.Lie:
+	case !fault.Lie:
 		if err := d.h.store.Sync(); err != nil {
 			return err
 		}
 	}
-	return d.wait(began+int64(bad.Fsync.Draw(d.rng)), bad)
+	return d.wait(began+int64(fault.Fsync.Draw(d.rng)), fault)
 }
 
-// wait lets an fsync last until an instant, or until the end of this life. If the disk
-// changes meanwhile, it lasts no longer than one that begins then.
-func (d *disk[M]) wait(until int64, bad *wire.Disk) (err error) {
+// wait prolongs an fsync until the given time, or until the host stops. If the fault changes meanwhile, the
+// fsync ends no later than a new fsync would.
+func (d *disk[M]) wait(until int64, fault *wire.Disk) (err error) {
 	if d.alarm == nil {
-		if d.alarm, err = clock.NewAlarm(); err != nil {
+		d.alarm, err = clock.NewAlarm()
+		if err != nil {
 			return err
 		}
 	}
@@ -123,13 +124,14 @@ func (d *disk[M]) wait(until int64, bad *wire.Disk) (err error) {
 		}
 		select {
 		case <-d.alarm.C:
-		case <-d.other:
-			now, before := clock.Monotonic(), bad
-			if bad = d.bad.Load(); bad == before {
-				break // this was for an earlier fsync
+		case <-d.faultChanged:
+			now, before := clock.Monotonic(), fault
+			fault = d.fault.Load()
+			if fault == before {
+				break // the signal is left over from an earlier fsync
 			}
-			if bad != nil {
-				now += int64(bad.Fsync.Draw(d.rng))
+			if fault != nil {
+				now += int64(fault.Fsync.Draw(d.rng))
 			}
 			until = min(until, now)
 		case <-d.h.ctx.Done():

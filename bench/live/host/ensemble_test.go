@@ -34,13 +34,13 @@ const (
 	ms         = protocols.Time(time.Millisecond)
 )
 
-// A server is what one of the protocols needs to be hosted, by name.
+// A server holds the settings for hosting a protocol that is chosen by name.
 type server struct {
 	Settings
 	Protocol string
 	Voters   int
-	Mortal   bool // the test ends leaders; otherwise a busy machine replaces none
-	Trailing int  // entries behind a snapshot
+	Mortal   bool // the test kills leaders; if false, the leader stays even on a busy machine
+	Trailing int  // entries kept before a snapshot
 	Chunk    uint64
 }
 
@@ -63,7 +63,7 @@ func (s *server) serve(ctx context.Context, commands io.Reader, happenings io.Wr
 					cfg.Learners = []protocols.NodeID{s.ID}
 				}
 				cfg.ElectionTimeout, cfg.Heartbeat = raft.Timeout{Min: 300 * ms, Max: 600 * ms}, 100*ms
-				if !s.Mortal && s.ID != 1 { // nobody else stands
+				if !s.Mortal && s.ID != 1 { // only node 1 starts elections
 					cfg.ElectionTimeout = raft.Timeout{Min: 60_000 * ms, Max: 60_000 * ms}
 				}
 				cfg.Trailing, cfg.ChunkSize = uint64(s.Trailing), s.Chunk
@@ -85,8 +85,8 @@ func (s *server) serve(ctx context.Context, commands io.Reader, happenings io.Wr
 }
 
 const (
-	asNode  = "RAFTZAB_HOST_TEST_NODE" // holds a server: the test binary is its process
-	verbose = "RAFTZAB_HOST_TEST_LOG"  // not empty: nodes say what their operator might want to know
+	asNode  = "RAFTZAB_HOST_TEST_NODE" // holds a server; the test binary then runs as that node
+	verbose = "RAFTZAB_HOST_TEST_LOG"  // if not empty, nodes print diagnostic messages
 )
 
 func TestMain(m *testing.M) {
@@ -111,20 +111,20 @@ func TestMain(m *testing.M) {
 type ensemble struct {
 	t         testing.TB
 	net       lan.Network
-	servers   []server // by NodeID
-	lives     []*life
+	servers   []server // indexed by NodeID
+	lives     []*instance
 	processes bool
 	listen    wire.Listen
 }
 
-// A life is one server's, as the parent sees it.
-type life struct {
+// An instance is one incarnation of a server, as its parent sees it.
+type instance struct {
 	t        testing.TB
-	end      func()     // at once
-	pid      int        // of a process
-	over     chan error // what Serve returned
+	end      func()     // stops the server at once
+	pid      int        // set if the server is a separate process
+	over     chan error // receives the result of Serve
 	commands *os.File
-	closes   *os.File // nil in a process
+	closes   *os.File // nil if the server is a separate process
 
 	mu     sync.Mutex
 	ready  bool
@@ -140,7 +140,7 @@ func newEnsemble(t testing.TB, protocol string, change func(*server)) *ensemble 
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := &ensemble{t: t, net: net, servers: make([]server, 4), lives: make([]*life, 4)}
+	e := &ensemble{t: t, net: net, servers: make([]server, 4), lives: make([]*instance, 4)}
 	peers := map[protocols.NodeID]netip.AddrPort{}
 	for id := range protocols.NodeID(3) {
 		peers[id+1] = netip.AddrPortFrom(net.Address(id+1), peerPort)
@@ -189,7 +189,7 @@ func (e *ensemble) begin(id protocols.NodeID) {
 	if err != nil {
 		e.t.Fatal(err)
 	}
-	l := &life{t: e.t, over: make(chan error, 1), commands: commandsW}
+	l := &instance{t: e.t, over: make(chan error, 1), commands: commandsW}
 	e.lives[id] = l
 	s := &e.servers[id]
 	if e.processes {
@@ -229,8 +229,8 @@ func (e *ensemble) command(id protocols.NodeID, frame []byte) {
 	}
 }
 
-// follow takes in what a node tells.
-func (l *life) follow(f *os.File) {
+// follow records the frames that a node reports.
+func (l *instance) follow(f *os.File) {
 	defer f.Close()
 	r := wire.NewReader(f, 4096)
 	var last protocols.Time
@@ -245,14 +245,16 @@ func (l *life) follow(f *os.File) {
 			l.ready = true
 		case wire.TypeHappened:
 			var h wire.Happened
-			if h, err = wire.ParseHappened(body); err == nil {
+			h, err = wire.ParseHappened(body)
+			if err == nil {
 				last, err = later(last, h.At)
 				l.status = h.Status
 				l.events = append(l.events, h)
 			}
 		case wire.TypeSent:
 			var s wire.Sent
-			if s, err = wire.ParseSent(body); err == nil {
+			s, err = wire.ParseSent(body)
+			if err == nil {
 				last, err = later(last, s.At)
 				l.sent = append(l.sent, s)
 			}
@@ -268,7 +270,7 @@ func (l *life) follow(f *os.File) {
 	}
 }
 
-// later says that a node's stamps go back, if they do.
+// later returns an error if a node's timestamps go backwards.
 func later(last, at protocols.Time) (protocols.Time, error) {
 	if at < last {
 		return last, fmt.Errorf("%v comes after %v", time.Duration(at), time.Duration(last))
@@ -276,20 +278,20 @@ func later(last, at protocols.Time) (protocols.Time, error) {
 	return at, nil
 }
 
-func (l *life) isReady() bool {
+func (l *instance) isReady() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.ready
 }
 
-func (l *life) now() protocols.Status {
+func (l *instance) now() protocols.Status {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.status
 }
 
-// has reports whether an event of a kind has been told, and counts them.
-func (l *life) count(k protocols.EventKind) (n int) {
+// count returns how many events of a kind the node has reported.
+func (l *instance) count(k protocols.EventKind) (n int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, h := range l.events {
@@ -320,19 +322,19 @@ func (e *ensemble) kill(id protocols.NodeID) {
 	}
 }
 
-func (l *life) wait() error {
+func (l *instance) wait() error {
 	l.t.Helper()
 	select {
 	case err := <-l.over:
 		return err
-	case <-time.After(patience):
+	case <-time.After(testTimeout):
 		l.t.Fatal("a node does not end")
 		return nil
 	}
 }
 
-// patience is how long what must happen may take on a machine that is busy.
-const patience = 60 * time.Second
+// testTimeout is how long a test waits for an expected event on a busy machine.
+const testTimeout = 60 * time.Second
 
 func (e *ensemble) await(what string, is func() bool) {
 	e.t.Helper()
@@ -340,11 +342,11 @@ func (e *ensemble) await(what string, is func() bool) {
 		for id, l := range e.lives {
 			if l != nil && len(l.over) > 0 {
 				err := <-l.over
-				l.over <- err // for kill
+				l.over <- err // put it back for kill
 				e.t.Fatalf("waiting until %s: node %d ends: %v", what, id, err)
 			}
 		}
-		if time.Since(begin) > patience {
+		if time.Since(begin) > testTimeout {
 			for id, l := range e.lives {
 				if l != nil {
 					e.t.Logf("node %d: %+v", id, l.now())
@@ -373,7 +375,7 @@ func (e *ensemble) leader() (leader protocols.NodeID) {
 	return leader
 }
 
-// A session is a client that has one request under way at a time, and numbers them.
+// A session is a client that numbers its requests and has one in flight at a time.
 type session struct {
 	e    *ensemble
 	id   uint32
@@ -397,10 +399,10 @@ func (s *session) close() {
 	}
 }
 
-// try sends a request to where the session is, and waits for the reply.
+// try sends a request to the session's current node and waits for the reply.
 func (s *session) try(r bench.Request) (bench.Reply, error) {
 	if s.conn == nil {
-		conn, err := s.e.net.Dial(s.at, clientPort, patience)
+		conn, err := s.e.net.Dial(s.at, clientPort, testTimeout)
 		if err != nil {
 			return bench.Reply{}, errRefused
 		}
@@ -426,7 +428,7 @@ func (s *session) try(r bench.Request) (bench.Reply, error) {
 	return reply, err
 }
 
-// put writes until it is acknowledged, wherever that may be.
+// put retries a write, at any node, until it is acknowledged.
 func (s *session) put(key uint32, value uint64) bench.Reply {
 	s.seq++
 	r := bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: s.id, Seq: s.seq}, Key: key, Value: value, Op: kv.Put, Size: 100}}
@@ -435,7 +437,7 @@ func (s *session) put(key uint32, value uint64) bench.Reply {
 		switch {
 		case err == nil && reply.Outcome == bench.OK:
 			return reply
-		case time.Since(begin) > patience:
+		case time.Since(begin) > testTimeout:
 			s.e.t.Errorf("session %d: no write at node %d: %v, %+v", s.id, s.at, err, reply)
 			return reply
 		case err == nil && reply.Leader != 0 && reply.Leader != s.at:
@@ -448,7 +450,7 @@ func (s *session) put(key uint32, value uint64) bench.Reply {
 	}
 }
 
-// get reads at the node where the session is.
+// get reads at the session's current node.
 func (s *session) get(key uint32, mode protocols.ReadMode) (bench.Reply, error) {
 	s.seq++
 	return s.try(bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: s.id, Seq: s.seq}, Key: key, Op: kv.Get}, Mode: mode})

@@ -1,20 +1,19 @@
-// Package host runs one node in real time, inside the process of that node. A
-// bench/node.Node makes the decisions. The host adds connections to other nodes and to
-// clients, a write-ahead log, a clock, and two pipes to the process that controls the
-// node.
+// Package host runs one node in real time, inside the process of that node. A bench/node.Node makes the
+// decisions. The host adds connections to other nodes and to clients, a write-ahead log, a clock, and two
+// pipes to the parent process.
 //
-// Only one goroutine calls the node. While it works, new input collects in an inbox. The
-// inbox is then one batch: all messages, all finished disk writes, and all requests in one
-// Submit. So requests share messages, records and fsyncs when there is much to do, and no
-// request waits for others.
+// Only one goroutine, the event loop, calls the node. While it works, new input collects in an inbox. The
+// loop then takes the inbox as one batch: all messages, all finished disk writes, and all requests in one
+// Submit. Under load, requests therefore share messages, records and fsyncs. No request waits for a batch to
+// fill.
 //
 //	peers   ─ reader ─┐                       ┌─ writer ─ peers
-//	clients ─ reader ─┤  inbox ─ owner ───────┼─ writer ─ clients
+//	clients ─ reader ─┤  inbox ─ event loop ──┼─ writer ─ clients
 //	alarm, commands ──┤    ▲                  └─ disk: append, fsync
 //	disk ─────────────┘    └──── durable ────────────┘
 //
-// Messages are sent while the disk is writing. The replica itself holds back messages that
-// must wait for the disk.
+// Messages are sent while the disk is writing. The replica itself holds back messages that must wait for the
+// disk.
 package host
 
 import (
@@ -37,158 +36,160 @@ import (
 	"raftzab/protocols"
 )
 
-// Settings are what a node must know, in a form that can be handed over as JSON.
+// Settings holds the part of a node's configuration that can be passed as JSON.
 type Settings struct {
 	ID      protocols.NodeID
-	Peers   map[protocols.NodeID]netip.AddrPort // where each node listens for the others, this one included
-	Clients netip.AddrPort                      // where this one listens for clients
-	Dir     string                              // of its disk
-	Images  int                                 // entries between two snapshots; 0: none
-	Seed    uint64                              // of the replica's choices
-	Start   int64                               // of the run, on CLOCK_MONOTONIC: what the instants of Happened count from
+	Peers   map[protocols.NodeID]netip.AddrPort // peer address of every node, including this one
+	Clients netip.AddrPort                      // address on which this node listens for clients
+	Dir     string                              // data directory
+	Images  int                                 // entries between two snapshots; 0 disables snapshots
+	Seed    uint64                              // seed for the replica's random choices
+	Start   int64                               // start of the run on CLOCK_MONOTONIC; timestamps count from here
 }
 
-// Validate names everything that keeps s from working.
+// Validate returns an error that lists all invalid settings.
 func (s *Settings) Validate() error {
 	var problems []error
-	wrong := func(format string, args ...any) { problems = append(problems, fmt.Errorf("host: "+format, args...)) }
+	reject := func(format string, args ...any) { problems = append(problems, fmt.Errorf("host: "+format, args...)) }
 	if s.ID == protocols.None {
-		wrong("the node has no number; they count from 1")
+		reject("the node has no number; they count from 1")
 	}
 	if _, ok := s.Peers[s.ID]; !ok {
-		wrong("node %d is not among the peers %v", s.ID, s.Peers)
+		reject("node %d is not among the peers %v", s.ID, s.Peers)
 	}
 	for id, at := range s.Peers {
 		if !at.IsValid() || id == protocols.None {
-			wrong("node %d is at %v", id, at)
+			reject("node %d is at %v", id, at)
 		}
 	}
 	if !s.Clients.IsValid() {
-		wrong("there is no address for clients")
+		reject("there is no address for clients")
 	}
 	if s.Dir == "" {
-		wrong("there is no folder for the disk")
+		reject("there is no folder for the disk")
 	}
 	if s.Images < 0 {
-		wrong("a snapshot every %d entries; write 0 for none", s.Images)
+		reject("a snapshot every %d entries; write 0 for none", s.Images)
 	}
 	return errors.Join(problems...)
 }
 
-// A Message is a protocol's, with its form on the wire.
+// A Message is a protocol message that has a wire encoding.
 type Message interface {
 	protocols.Message
 	encoding.BinaryAppender
 }
 
-// A Config is Settings, and what cannot be written down.
+// A Config adds to Settings the parts that cannot be passed as JSON, such as functions and pipes.
 type Config[M Message] struct {
 	Settings
 	New   func(protocols.Recovered, *rand.Rand) protocols.Replica[M]
-	Parse func([]byte) (M, error) // undoes M's AppendBinary; the message shares no memory with its argument
+	Parse func([]byte) (M, error) // inverse of M's AppendBinary; the result must not share memory with the input
 	Disk  wal.Options
 
-	// The pipes to the process that started this one: see package wire. A node
-	// without Commands has nobody to obey; when they end, the node ends.
+	// Commands and Happenings are the pipes from and to the parent process; see package wire. Either may be
+	// nil. The node stops when Commands reaches EOF.
 	Commands   io.Reader
 	Happenings io.Writer
 
-	Log func(string) // what an operator might want to know; nil: nobody does
+	Log func(string) // receives diagnostic messages; may be nil
 }
 
-// Reasons for which Serve ends.
+// Serve can return these errors.
 var (
-	ErrDisk   = errors.New("host: the disk fails")      // an fsync failed: what it was to make durable may be there or not
-	ErrParent = errors.New("host: nobody commands any") // the control pipe is closed
+	ErrDisk   = errors.New("host: the disk fails")      // an fsync failed, so its writes may or may not be durable
+	ErrParent = errors.New("host: nobody commands any") // the command pipe is closed
 )
 
-// A host is one life of a node.
+// A host is one incarnation of a node.
 type host[M Message] struct {
-	cfg   Config[M]
-	life  uint64 // the instant of CLOCK_MONOTONIC at which it began
-	bent  bend
-	store *wal.Store
-	in    inbox[M]
-	disk  disk[M]
-	links []*link[M] // by NodeID; nil: not a peer
-	tell  *teller    // nil: nobody listens
+	cfg         Config[M]
+	incarnation uint64 // start time on CLOCK_MONOTONIC
+	localClock  skewedClock
+	store       *wal.Store
+	in          inbox[M]
+	disk        disk[M]
+	links       []*link[M] // indexed by NodeID; nil for IDs that are not peers
+	reporter    *reporter  // nil if Config.Happenings is nil
 
 	ctx  context.Context
 	stop context.CancelFunc
-	done sync.WaitGroup // of all goroutines
+	done sync.WaitGroup // counts the goroutines started by spawn
 
 	mu      sync.Mutex
-	closers map[io.Closer]bool // what must be closed for goroutines to end
+	closers map[io.Closer]bool // closed by shutdown to unblock the goroutines
 
-	owner[M]
+	eventLoop[M]
 }
 
-// Serve is a node's life. It ends with ctx, abruptly, as a process that is killed
-// does, and then returns nil; or with an error. A panic of the replica, which has
-// then broken a promise, is an error as well.
+// Serve runs one incarnation of a node. When ctx is done, the node stops abruptly like a killed process, and
+// Serve returns nil. Otherwise Serve returns the error that stopped the node. A panic of the replica means a
+// violated invariant and is also returned as an error.
 func Serve[M Message](ctx context.Context, cfg Config[M]) (err error) {
 	if err := cfg.Validate(); err != nil {
 		return err
 	}
-	h := &host[M]{cfg: cfg, life: uint64(clock.Monotonic()), closers: make(map[io.Closer]bool)}
-	h.bent.begin(int64(h.life))
+	h := &host[M]{cfg: cfg, incarnation: uint64(clock.Monotonic()), closers: make(map[io.Closer]bool)}
+	h.localClock.start(int64(h.incarnation))
 	h.in.ready = make(chan struct{}, 1)
 	h.ctx, h.stop = context.WithCancel(ctx)
 	if cfg.Happenings != nil {
-		h.tell = newTeller(cfg.Happenings)
+		h.reporter = newReporter(cfg.Happenings)
 	}
 	defer func() {
 		if r := recover(); r != nil {
 			err = fmt.Errorf("host: node %d: %v\n%s", cfg.ID, r, debug.Stack())
 		}
-		err = errors.Join(err, h.end(err))
+		err = errors.Join(err, h.shutdown(err))
 	}()
-	if h.store, err = wal.Open(cfg.Dir, cfg.Disk); err != nil {
+	h.store, err = wal.Open(cfg.Dir, cfg.Disk)
+	if err != nil {
 		return fmt.Errorf("host: node %d: %w", cfg.ID, err)
 	}
 	if err := h.boot(); err != nil {
 		return err
 	}
-	return h.own()
+	return h.runLoop()
 }
 
-// boot makes the node from its disk and opens its ports.
+// boot restores the node from its disk, opens its ports and starts the goroutines.
 func (h *host[M]) boot() error {
 	recovered, image := h.store.Recovered()
-	replica := h.cfg.New(recovered, random.Stream(h.cfg.Seed, 0, random.Replica, uint64(h.cfg.ID)<<48^h.life))
+	replica := h.cfg.New(recovered, random.Stream(h.cfg.Seed, 0, random.Replica, uint64(h.cfg.ID)<<48^h.incarnation))
 	h.node = node.New(h.cfg.ID, replica, image, h.cfg.Images, func(at protocols.EntryID) *kv.Image { return h.store.Image(at) })
-	h.named = recovered.Snapshot.At
+	h.lastSnapshot = recovered.Snapshot.At
 	var err error
-	if h.alarm, err = clock.NewAlarm(); err != nil {
+	h.alarm, err = clock.NewAlarm()
+	if err != nil {
 		return fmt.Errorf("host: node %d: %w", h.cfg.ID, err)
 	}
 	h.links = newLinks(h)
-	peers, err := h.open(h.cfg.Peers[h.cfg.ID], "nodes")
+	peers, err := h.listenOn(h.cfg.Peers[h.cfg.ID], "nodes")
 	if err != nil {
 		return err
 	}
-	clients, err := h.open(h.cfg.Clients, "clients")
+	clients, err := h.listenOn(h.cfg.Clients, "clients")
 	if err != nil {
 		return err
 	}
-	h.disk.begin(h)
+	h.disk.start(h)
 	h.saves = make(chan *kv.Image, 1)
-	h.goes(h.save)
-	h.goes(func() { h.accept(peers, func(conn *net.TCPConn, _ int) { h.answer(conn) }) })
-	h.goes(func() { h.accept(clients, h.serve) })
+	h.spawn(h.save)
+	h.spawn(func() { h.accept(peers, func(conn *net.TCPConn, _ int) { h.servePeer(conn) }) })
+	h.spawn(func() { h.accept(clients, h.serveClient) })
 	for _, l := range h.links {
 		if l != nil {
-			l.greet()
+			l.connect()
 		}
 	}
 	if h.cfg.Commands != nil {
-		go h.obey() // it may be in a read that nothing ends
+		go h.readCommands() // not spawn: shutdown cannot interrupt a read from the pipe
 	}
 	return nil
 }
 
-// goes runs f as a goroutine that end waits for.
-func (h *host[M]) goes(f func()) {
+// spawn runs f in a goroutine that shutdown waits for.
+func (h *host[M]) spawn(f func()) {
 	h.done.Add(1)
 	go func() {
 		defer h.done.Done()
@@ -196,17 +197,17 @@ func (h *host[M]) goes(f func()) {
 	}()
 }
 
-func (h *host[M]) open(at netip.AddrPort, whom string) (*net.TCPListener, error) {
+func (h *host[M]) listenOn(at netip.AddrPort, purpose string) (*net.TCPListener, error) {
 	l, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(at))
 	if err != nil {
-		return nil, fmt.Errorf("host: node %d listens for %s: %w", h.cfg.ID, whom, err)
+		return nil, fmt.Errorf("host: node %d listens for %s: %w", h.cfg.ID, purpose, err)
 	}
-	h.keep(l)
+	h.track(l)
 	return l, nil
 }
 
-// accept has serve look after each connection, which it numbers. It closes what serve
-// leaves.
+// accept numbers the incoming connections and calls serve for each in a new goroutine. It closes the
+// connection when serve returns.
 func (h *host[M]) accept(l *net.TCPListener, serve func(conn *net.TCPConn, number int)) {
 	for number := 1; ; number++ {
 		conn, err := l.AcceptTCP()
@@ -220,8 +221,8 @@ func (h *host[M]) accept(l *net.TCPListener, serve func(conn *net.TCPConn, numbe
 			h.fail(fmt.Errorf("host: node %d: %w", h.cfg.ID, err))
 			return
 		}
-		h.goes(func() {
-			if h.keep(conn) {
+		h.spawn(func() {
+			if h.track(conn) {
 				defer h.close(conn)
 				serve(conn, number)
 			}
@@ -229,8 +230,9 @@ func (h *host[M]) accept(l *net.TCPListener, serve func(conn *net.TCPConn, numbe
 	}
 }
 
-// keep has end close c, and does so at once if that is over; close does it now.
-func (h *host[M]) keep(c io.Closer) bool {
+// track registers c to be closed by shutdown. If shutdown has already started, track closes c and returns
+// false.
+func (h *host[M]) track(c io.Closer) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.closers == nil {
@@ -241,6 +243,7 @@ func (h *host[M]) keep(c io.Closer) bool {
 	return true
 }
 
+// close closes c and undoes track.
 func (h *host[M]) close(c io.Closer) {
 	c.Close()
 	h.mu.Lock()
@@ -248,7 +251,7 @@ func (h *host[M]) close(c io.Closer) {
 	delete(h.closers, c)
 }
 
-// fail ends the life because of err.
+// fail makes the event loop stop with err.
 func (h *host[M]) fail(err error) { h.in.fail(err) }
 
 func (h *host[M]) log(format string, args ...any) {
@@ -257,9 +260,8 @@ func (h *host[M]) log(format string, args ...any) {
 	}
 }
 
-// end closes everything, as a kernel does for a process that dies, and waits until
-// nothing runs any more.
-func (h *host[M]) end(why error) error {
+// shutdown closes everything, as the kernel does when a process dies. It then waits for the goroutines.
+func (h *host[M]) shutdown(why error) error {
 	h.stop()
 	h.mu.Lock()
 	closers := h.closers
@@ -272,13 +274,13 @@ func (h *host[M]) end(why error) error {
 	if h.alarm != nil {
 		h.alarm.Close()
 	}
-	if h.tell != nil {
-		h.tell.end(why)
+	if h.reporter != nil {
+		h.reporter.close(why)
 	}
 	if h.store == nil {
 		return nil
 	}
-	if err := h.store.Close(); err != nil && why == nil { // a store that has failed says so again
+	if err := h.store.Close(); err != nil && why == nil { // a failed store would only repeat its error
 		return fmt.Errorf("host: node %d: %w", h.cfg.ID, err)
 	}
 	return nil

@@ -29,8 +29,7 @@ func both(t *testing.T, f func(t *testing.T, protocol string)) {
 	}
 }
 
-// same waits until every node has the value and the version of each key, so that
-// local reads there show the same state.
+// same waits until local reads at every node return the wanted value and version of each key.
 func (e *ensemble) same(want map[uint32]bench.Reply) {
 	e.t.Helper()
 	for _, id := range e.all() {
@@ -48,9 +47,8 @@ func (e *ensemble) same(want map[uint32]bench.Reply) {
 	}
 }
 
-// Sessions write and try again, each its own key, while every server is killed in
-// turn, the leader first, and comes back on its disk. What was acknowledged is there,
-// each write once, and on all servers alike.
+// crashes kills and restarts every server in turn, starting with the leader. Meanwhile each session writes
+// its own key and retries. Afterwards every server must have applied each acknowledged write exactly once.
 func crashes(t *testing.T, protocol string, processes bool, rounds int) {
 	e := newEnsemble(t, protocol, func(s *server) { s.Mortal, s.Images, s.Trailing = true, 300, 20 })
 	e.processes = processes
@@ -118,8 +116,8 @@ func TestAcknowledgedWritesSurviveKills(t *testing.T) {
 	both(t, func(t *testing.T, protocol string) { crashes(t, protocol, true, 1) })
 }
 
-// A server that was away for longer than the log remembers gets a snapshot over TCP,
-// in many chunks or in one, restores it, and has it on its disk.
+// A server that lags beyond the start of the leader's log gets a snapshot over TCP, in one or many chunks. It
+// restores the snapshot and saves it to disk.
 func TestASnapshotTravelsInChunks(t *testing.T) {
 	both(t, func(t *testing.T, protocol string) {
 		e := newEnsemble(t, protocol, func(s *server) { s.Images, s.Trailing, s.Chunk = 20, 2, 100 })
@@ -147,19 +145,19 @@ func TestASnapshotTravelsInChunks(t *testing.T) {
 			t.Errorf("the snapshot of over 1600 bytes came in %d chunks of 100", chunks)
 		}
 		e.kill(3)
-		e.start(3) // from its own snapshot
+		e.start(3) // restarts from its own snapshot
 		e.same(want)
 	})
 }
 
-func (l *life) allSent() []wire.Sent {
+func (l *instance) allSent() []wire.Sent {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.sent
 }
 
-// A disk whose fsync fails may have done anything: the process ends and says why.
-func TestAFailingFsyncEndsTheLife(t *testing.T) {
+// After a failed fsync the disk's state is unknown, so the node exits and reports the reason.
+func TestAFailingFsyncStopsTheNode(t *testing.T) {
 	e := newEnsemble(t, "raft", func(s *server) { s.Mortal = true })
 	e.start(e.all()...)
 	leader := e.leader()
@@ -168,13 +166,13 @@ func TestAFailingFsyncEndsTheLife(t *testing.T) {
 	e.command(leader, wire.AppendFrame(nil, wire.TypeDisk, wire.AppendDisk, wire.Disk{Fail: true}))
 	l := e.lives[leader]
 	n := uint64(1)
-	for ; len(l.over) == 0 && !t.Failed(); n++ { // until its disk has something to do
+	for ; len(l.over) == 0 && !t.Failed(); n++ { // write until the node needs an fsync
 		s.put(1, n+1)
 	}
 	if err := l.wait(); !errors.Is(err, ErrDisk) {
 		t.Errorf("the node ends with %v", err)
 	}
-	l.over <- nil // for kill
+	l.over <- nil // put a result back for kill
 	e.await("the parent is told", func() bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -186,8 +184,8 @@ func TestAFailingFsyncEndsTheLife(t *testing.T) {
 	e.same(map[uint32]bench.Reply{1: {Value: n + 1, Version: n + 1}})
 }
 
-// A slow fsync holds up what waits for it; a lying one nothing.
-func TestFsyncsLastAsLongAsTheyAreTold(t *testing.T) {
+// A slow fsync delays the writes that wait for it. A lying fsync delays nothing.
+func TestFsyncsHaveTheInjectedLatency(t *testing.T) {
 	e := newEnsemble(t, "raft", nil)
 	e.start(e.all()...)
 	leader := e.leader()
@@ -230,7 +228,7 @@ func TestFsyncsLastAsLongAsTheyAreTold(t *testing.T) {
 	e.same(map[uint32]bench.Reply{1: {Value: n, Version: n}})
 }
 
-// The life hangs on the pipe of its parent.
+// A node stops when its command pipe closes.
 func TestANodeEndsWithItsParent(t *testing.T) {
 	e := newEnsemble(t, "zab", nil)
 	e.start(1)
@@ -242,7 +240,7 @@ func TestANodeEndsWithItsParent(t *testing.T) {
 	l.over <- nil
 }
 
-// Commands that are none end it too: somebody else is at the other end.
+// A node also stops when it gets an invalid command.
 func TestNonsenseFromTheParentIsAnError(t *testing.T) {
 	e := newEnsemble(t, "zab", nil)
 	e.start(1)
@@ -254,8 +252,8 @@ func TestNonsenseFromTheParentIsAnError(t *testing.T) {
 	l.over <- nil
 }
 
-// What the parent asks for is told, with the instants of the run; and a leader hands
-// over to whom the parent names.
+// A node reports the subscribed events with timestamps on the run's clock. A leader transfers its leadership
+// to the node that the parent names.
 func TestTheParentSeesAndCommands(t *testing.T) {
 	e := newEnsemble(t, "raft", nil)
 	e.listen = wire.Listen{Events: protocols.AllEvents, Sent: true}
@@ -278,7 +276,7 @@ func TestTheParentSeesAndCommands(t *testing.T) {
 	heir := leader%3 + 1
 	e.command(leader, wire.AppendFrame(nil, wire.TypeTransfer, wire.AppendTransfer, heir))
 	e.await("another leads", func() bool { return e.lives[heir].now().Role == protocols.Leader })
-	// A follower whose clock jumps believes that it has waited for long.
+	// A follower whose clock jumps forward times out.
 	jumper := heir%3 + 1
 	before := e.lives[jumper].count(protocols.RoundBegan)
 	e.command(jumper, wire.AppendFrame(nil, wire.TypeClock, wire.AppendClock, wire.Clock{Skew: 3600 * 1000 * ms}))
@@ -305,7 +303,7 @@ func TestTheParentSeesAndCommands(t *testing.T) {
 	}
 }
 
-// Where a log ends is told without events too, a little later.
+// A node reports new log positions even without events, after a short delay.
 func TestTheParentLearnsOfPositionsWithoutListening(t *testing.T) {
 	e := newEnsemble(t, "zab", nil)
 	e.start(e.all()...)
@@ -316,7 +314,7 @@ func TestTheParentLearnsOfPositionsWithoutListening(t *testing.T) {
 	}
 }
 
-// A replica that breaks its promises ends the life with an error that says how.
+// A panic of the replica stops the node with an error that describes the panic.
 func TestAPanicOfTheReplicaIsAnError(t *testing.T) {
 	e := newEnsemble(t, "raft", nil)
 	cfg := Config[raft.Message]{Settings: e.servers[1].Settings, Parse: raft.ParseMessage,
@@ -341,15 +339,15 @@ func TestSettingsThatCannotWorkAreNamed(t *testing.T) {
 		"every -1 entries": func(s *Settings) { s.Images = -1 },
 	} {
 		s := good
-		if spoil(&s); s.Validate() == nil || !strings.Contains(s.Validate().Error(), want) {
+		spoil(&s)
+		if s.Validate() == nil || !strings.Contains(s.Validate().Error(), want) {
 			t.Errorf("%v, want something with %q", s.Validate(), want)
 		}
 	}
 }
 
-// A learner has nothing to say before it is spoken to; its streams are there all the
-// same.
-func TestANodeGreetsItsPeersWhenItsLifeBegins(t *testing.T) {
+// A learner sends nothing until it gets a message, but its streams are opened at startup anyway.
+func TestANodeDialsItsPeersAtStartup(t *testing.T) {
 	e := newEnsemble(t, "raft", func(s *server) { s.Voters = 2 })
 	port, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(e.servers[3].Peers[1]))
 	if err != nil {
@@ -357,13 +355,13 @@ func TestANodeGreetsItsPeersWhenItsLifeBegins(t *testing.T) {
 	}
 	defer port.Close()
 	e.start(3)
-	port.SetDeadline(time.Now().Add(patience))
+	port.SetDeadline(time.Now().Add(testTimeout))
 	conn, err := port.Accept()
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	conn.SetDeadline(time.Now().Add(patience))
+	conn.SetDeadline(time.Now().Add(testTimeout))
 	if kind, _, err := wire.NewReader(conn, 64).Next(); kind != wire.TypeHello {
 		t.Errorf("the peer hears %v, %v", kind, err)
 	}

@@ -7,49 +7,49 @@ import (
 	"raftzab/protocols"
 )
 
-// An inbox is where everything for the owner gathers.
+// An inbox collects all input for the event loop.
 type inbox[M Message] struct {
-	ready chan struct{} // holds one token while something may be waiting
+	ready chan struct{} // holds a token while input may be waiting
 
 	mu      sync.Mutex
 	waiting batch[M]
 }
 
-// A batch is what has gathered. Each kind keeps its order; between the kinds there
-// is none.
+// A batch is the input for one iteration of the event loop. Items of one kind are in order. There is no order
+// between kinds.
 type batch[M Message] struct {
 	arrivals  []arrival[M]
-	persisted uint64 // writes up to here are durable
+	persisted uint64 // writes up to this sequence number are durable
 	saved     []protocols.Snapshot
 	requests  []request
 	commands  []any // wire.Listen, wire.Disk, wire.Clock, or the protocols.NodeID of a transfer
-	err       error // the first that ends this life
+	err       error // first fatal error
 }
 
-// An arrival is a message, or the end of the stream that the ones before it came on.
+// An arrival is a message from a peer, or the notice that the stream from that peer has broken.
 type arrival[M Message] struct {
-	from  protocols.NodeID
-	broke bool
-	msg   M
+	from         protocols.NodeID
+	disconnected bool
+	msg          M
 }
 
-// A request is one of a client's, or the end of its connection.
+// A request is a client's request, or the notice that the client's connection has closed.
 type request struct {
 	client *client
 	ended  bool
 	bench.Request
 }
 
-// take swaps what has gathered for an empty batch.
+// take moves the waiting input to into, and reuses into's old buffers for the inbox.
 func (b *inbox[M]) take(into *batch[M]) {
-	clear(into.arrivals) // or old entries live on in the room behind
+	clear(into.arrivals) // do not keep old entries reachable through the spare capacity
 	clear(into.requests)
 	into.arrivals, into.requests = into.arrivals[:0], into.requests[:0]
 	into.saved, into.commands, into.persisted = into.saved[:0], into.commands[:0], 0
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	*into, b.waiting = b.waiting, *into
-	b.waiting.err = into.err // it stays
+	b.waiting.err = into.err // a fatal error stays set
 }
 
 func (b *inbox[M]) wake() {

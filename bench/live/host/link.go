@@ -12,56 +12,55 @@ import (
 	"raftzab/protocols"
 )
 
-// A link is one node's half of what connects it with a peer: a queue, and at most
-// one stream. A node calls when its life begins, so that no later message waits for
-// a handshake, and when it has something to say and there is no stream; both
-// directions share the connection. What the other end of the contract needs is this:
+// A link is one node's side of its connection to a peer. It has a send queue and at most one stream, which
+// carries both directions. A node dials at startup, so that later messages need not wait for a handshake. It
+// also dials when it has a message to send and no stream.
 //
-//  1. A stream carries messages only after Hello and Welcome, so both ends know of
-//     each other's life: nothing of one life reaches another.
-//  2. A stream that breaks is reported once, behind all that came on it, and before
-//     anything that comes on the next.
-//  3. What the replica sent before it heard of the break is lost with the stream: the
-//     queue, and all that is sent until then (mourning).
-//  4. When both call at once, the call of the greater number wins. Calls are counted:
-//     one that was taken back, and whose Hello comes nevertheless, is void.
+// A link guarantees the following:
+//
+//  1. A stream carries messages only after Hello and Welcome, so each end knows the other's incarnation. No
+//     message passes from one incarnation's stream to another's.
+//  2. A broken stream is reported once, after all its messages and before any message of the next stream.
+//  3. A break discards the queue, and everything that the replica sends before it learns of the break.
+//  4. If both nodes dial at once, the attempt of the node with the greater ID wins. Attempts are numbered, so
+//     a late Hello from a canceled attempt is ignored.
 type link[M Message] struct {
 	h    *host[M]
 	peer protocols.NodeID
 
-	pending []parcel[M] // sent in this turn; belongs to the owner
+	pending []queuedMessage[M] // sent during the current batch; event loop only
 
-	mu       sync.Mutex
-	queue    []parcel[M]
-	bytes    int // in the queue, or on their way from it to the socket
-	stream   *stream[M]
-	call     *call  // our own, if one is under way
-	calls    uint64 // how many there were
-	mourning int    // breaks that have been reported and that the replica has not heard of
-	life     uint64 // the latest of the peer's that has called or been reached
-	void     uint64 // its calls up to here have been answered, or were taken back
+	mu              sync.Mutex
+	queue           []queuedMessage[M]
+	bytes           int // size of the messages that are queued or being written
+	stream          *stream[M]
+	attempt         *dialAttempt // this node's attempt in progress, or nil
+	attempts        uint64       // number of attempts so far
+	unackedBreaks   int          // breaks in the inbox that the replica has not seen yet
+	peerIncarnation uint64       // newest known incarnation of the peer
+	staleUpTo       uint64       // the peer's attempts up to this number are accepted or canceled
 }
 
-// A parcel is a message in a queue.
-type parcel[M Message] struct {
+// A queuedMessage is a message that waits to be sent, with its snapshot chunk if it has one.
+type queuedMessage[M Message] struct {
 	msg   M
 	chunk []byte
 	size  int
 }
 
-// A call is an attempt to reach the peer. It has no time limit of its own: TCP
-// repeats its SYN, and messages wait.
-type call struct {
+// A dialAttempt is an attempt to connect to the peer. It has no timeout. TCP retransmits the SYN, and
+// messages wait in the queue.
+type dialAttempt struct {
 	ctx    context.Context
 	cancel context.CancelFunc
-	conn   *net.TCPConn // once the peer's kernel has answered
-	since  int64        // and when that was
+	conn   *net.TCPConn // nil until the TCP handshake completes
+	since  int64        // time at which the TCP handshake completed
 	number uint64
 }
 
 const (
-	mostQueued = 64 << 20               // bytes for one peer; a queue that is longer breaks the stream
-	afterBusy  = 100 * time.Millisecond // until we call again where the peer has said that it calls, and does not
+	maxQueued = 64 << 20               // bytes queued for one peer; exceeding this breaks the stream
+	busyRetry = 100 * time.Millisecond // delay before redialing if the peer sent Busy but its Hello does not arrive
 )
 
 func newLinks[M Message](h *host[M]) []*link[M] {
@@ -77,23 +76,23 @@ func newLinks[M Message](h *host[M]) []*link[M] {
 	return links
 }
 
-// send moves what is pending into the queue, and sees to it that the queue goes out.
+// send moves the pending messages to the queue. It then wakes the stream's writer, or dials if necessary.
 func (l *link[M]) send() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
-	case l.mourning > 0: // lost, like all on that stream
-	case l.stream == nil && l.call == nil:
+	case l.unackedBreaks > 0: // the messages were meant for the broken stream: drop them
+	case l.stream == nil && l.attempt == nil:
 		l.enqueue()
-		l.begin()
+		l.startAttempt()
 	default:
 		l.enqueue()
-		if l.bytes > mostQueued {
+		if l.bytes > maxQueued {
 			l.h.log("node %d: %d bytes wait for node %d: the stream breaks", l.h.cfg.ID, l.bytes, l.peer)
 			if l.stream != nil {
-				l.stream.conn.Close() // its reader does the rest
+				l.stream.conn.Close() // the stream's reader reports the break
 			} else {
-				l.lose() // the call may go on
+				l.reportBreak() // the attempt continues
 			}
 		} else if l.stream != nil {
 			l.stream.wake()
@@ -110,148 +109,150 @@ func (l *link[M]) enqueue() {
 	l.queue = append(l.queue, l.pending...)
 }
 
-// lose drops what waits, and has the replica told.
-func (l *link[M]) lose() {
+// reportBreak drops the queue and notifies the replica of the break. The caller holds l.mu.
+func (l *link[M]) reportBreak() {
 	clear(l.queue)
 	l.queue, l.bytes = l.queue[:0], 0
-	l.mourning++
-	l.h.in.arrive(arrival[M]{from: l.peer, broke: true})
+	l.unackedBreaks++
+	l.h.in.arrive(arrival[M]{from: l.peer, disconnected: true})
 }
 
-// mourned is called when the replica hears of the break: what it sends from now on
-// is for the next stream.
-func (l *link[M]) mourned() {
+// ackDisconnect records that the replica is being notified of a break. Messages that the replica sends from
+// now on go to the next stream.
+func (l *link[M]) ackDisconnect() {
 	clear(l.pending)
 	l.pending = l.pending[:0]
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.mourning--
+	l.unackedBreaks--
 }
 
-// --- calling
+// --- dialing
 
-// greet calls the peer before there is anything to say.
-func (l *link[M]) greet() {
+// connect dials the peer in advance, unless a stream or an attempt exists.
+func (l *link[M]) connect() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.stream == nil && l.call == nil {
-		l.begin()
+	if l.stream == nil && l.attempt == nil {
+		l.startAttempt()
 	}
 }
 
-// begin starts a call.
-func (l *link[M]) begin() {
-	l.calls++
-	c := &call{number: l.calls}
+// startAttempt starts a connection attempt. The caller holds l.mu.
+func (l *link[M]) startAttempt() {
+	l.attempts++
+	c := &dialAttempt{number: l.attempts}
 	c.ctx, c.cancel = context.WithCancel(l.h.ctx)
-	l.call = c
-	l.h.goes(func() { l.dial(c) })
+	l.attempt = c
+	l.h.spawn(func() { l.dial(c) })
 }
 
-// dial is a call from its beginning to the end of the stream that it leads to.
-func (l *link[M]) dial(c *call) {
+// dial connects and performs the handshake. On success it runs the stream until the stream breaks.
+func (l *link[M]) dial(c *dialAttempt) {
 	defer c.cancel()
 	own, at := l.h.cfg.Peers[l.h.cfg.ID].Addr(), l.h.cfg.Peers[l.peer]
 	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: own.AsSlice(), Zone: own.Zone()}, KeepAlive: -1}
 	var conn net.Conn
 	for {
 		var err error
-		if conn, err = dialer.DialContext(c.ctx, "tcp", at.String()); err == nil {
+		conn, err = dialer.DialContext(c.ctx, "tcp", at.String())
+		if err == nil {
 			break
 		}
 		if timeout := net.Error(nil); c.ctx.Err() == nil && errors.As(err, &timeout) && timeout.Timeout() {
-			continue // the kernel has given up; we do not
+			continue // the kernel's connect timed out; try again
 		}
-		l.failed(c)
+		l.attemptFailed(c)
 		return
 	}
 	tcp := conn.(*net.TCPConn)
-	if !l.h.keep(tcp) {
+	if !l.h.track(tcp) {
 		return
 	}
 	defer l.h.close(tcp)
-	if !l.reached(c, tcp) {
+	if !l.setConn(c, tcp) {
 		return
 	}
 	r := wire.NewReader(tcp, streamBuffer)
-	hello := wire.Hello{From: l.h.cfg.ID, Life: l.h.life, Call: c.number}
+	hello := wire.Hello{From: l.h.cfg.ID, Life: l.h.incarnation, Call: c.number}
 	if _, err := tcp.Write(wire.AppendFrame(nil, wire.TypeHello, wire.AppendHello, hello)); err != nil {
-		l.failed(c)
+		l.attemptFailed(c)
 		return
 	}
 	switch t, body, err := r.Next(); {
 	case err == nil && t == wire.TypeBusy:
-		l.wait(c)
+		l.retryAfterBusy(c)
 	case err == nil && t == wire.TypeWelcome:
 		if w, err := wire.ParseWelcome(body); err != nil {
-			l.failed(c)
-		} else if s := l.welcomed(c, w); s != nil {
+			l.attemptFailed(c)
+		} else if s := l.handleWelcome(c, w); s != nil {
 			s.run(r)
 		}
 	default:
-		l.failed(c)
+		l.attemptFailed(c)
 	}
 }
 
-// reached notes that the peer's kernel has answered; false: the call was taken back.
-func (l *link[M]) reached(c *call, conn *net.TCPConn) bool {
+// setConn records that the TCP handshake has completed. It returns false if the attempt was canceled.
+func (l *link[M]) setConn(c *dialAttempt, conn *net.TCPConn) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.call != c {
+	if l.attempt != c {
 		return false
 	}
 	c.conn, c.since = conn, clock.Monotonic()
 	return true
 }
 
-// failed ends a call that nobody takes: the peer's kernel refuses it, or the peer has
-// died over it. Where nothing waits, nothing is lost, and the replica need not know.
-func (l *link[M]) failed(c *call) {
+// attemptFailed ends an attempt that the peer's kernel refused, or during which the peer died. If the queue
+// is empty, no message is lost and the replica is not notified.
+func (l *link[M]) attemptFailed(c *dialAttempt) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.call == c && l.h.ctx.Err() == nil {
-		l.call = nil
+	if l.attempt == c && l.h.ctx.Err() == nil {
+		l.attempt = nil
 		if len(l.queue) > 0 {
-			l.lose()
+			l.reportBreak()
 		}
 	}
 }
 
-// wait ends a call for which the peer was busy with its own to us. That one has gone
-// as far as our kernel, so it comes at once, or something is wrong with it.
-func (l *link[M]) wait(c *call) {
+// retryAfterBusy handles a Busy reply. The peer's own connection has already reached this machine, so its
+// Hello should cancel c at once. If that does not happen within busyRetry, this node dials again.
+func (l *link[M]) retryAfterBusy(c *dialAttempt) {
 	select {
-	case <-time.After(afterBusy):
+	case <-time.After(busyRetry):
 	case <-c.ctx.Done():
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.call == c && l.h.ctx.Err() == nil {
-		l.begin()
+	if l.attempt == c && l.h.ctx.Err() == nil {
+		l.startAttempt()
 	}
 }
 
-// welcomed turns a call into a stream; nil: it was taken back.
-func (l *link[M]) welcomed(c *call, w wire.Welcome) *stream[M] {
+// handleWelcome turns an attempt into a stream. It returns nil if the attempt was canceled or the Welcome is
+// stale.
+func (l *link[M]) handleWelcome(c *dialAttempt, w wire.Welcome) *stream[M] {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.call != c {
+	if l.attempt != c {
 		return nil
 	}
-	l.call = nil
-	if w.Life < l.life { // of a life that is over
-		l.lose()
+	l.attempt = nil
+	if w.Life < l.peerIncarnation { // the Welcome is from an earlier incarnation
+		l.reportBreak()
 		return nil
 	}
-	l.life, l.void = w.Life, w.Calls
+	l.peerIncarnation, l.staleUpTo = w.Life, w.Calls
 	l.stream = newStream(l, c.conn)
 	return l.stream
 }
 
-// --- being called
+// --- accepting
 
-// answer looks after a connection that another node has opened, until it ends.
-func (h *host[M]) answer(conn *net.TCPConn) {
+// servePeer serves a connection that another node has opened, until the connection ends.
+func (h *host[M]) servePeer(conn *net.TCPConn) {
 	r := wire.NewReader(conn, streamBuffer)
 	t, body, err := r.Next()
 	if err != nil || t != wire.TypeHello {
@@ -263,7 +264,7 @@ func (h *host[M]) answer(conn *net.TCPConn) {
 		return
 	}
 	l := h.links[hello.From]
-	s, busy := l.called(hello, conn)
+	s, busy := l.handleHello(hello, conn)
 	switch {
 	case busy:
 		conn.Write(wire.AppendFrame(nil, wire.TypeBusy, nil, 0))
@@ -272,59 +273,60 @@ func (h *host[M]) answer(conn *net.TCPConn) {
 	}
 }
 
-// called decides on a peer's call: a stream, or none. It waits for the end of the
-// stream before.
-func (l *link[M]) called(hello wire.Hello, conn *net.TCPConn) (s *stream[M], busy bool) {
+// handleHello decides whether to accept a peer's connection. It returns the new stream, or nil. The result
+// busy is true if this node's own attempt wins. Before it accepts, handleHello closes the previous stream and
+// waits for its end.
+func (l *link[M]) handleHello(hello wire.Hello, conn *net.TCPConn) (s *stream[M], busy bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.isVoid(hello) {
+	if l.isStale(hello) {
 		return nil, false
 	}
 	if l.wins(hello) {
 		return nil, true
 	}
-	l.giveWay()
-	l.life, l.void = hello.Life, hello.Call
+	l.cancelAttempt()
+	l.peerIncarnation, l.staleUpTo = hello.Life, hello.Call
 	for l.stream != nil {
 		old := l.stream
 		old.conn.Close()
 		l.mu.Unlock()
-		<-old.over
+		<-old.done
 		l.mu.Lock()
-		if l.life != hello.Life || l.void != hello.Call {
-			return nil, false // meanwhile it has called again
+		if l.peerIncarnation != hello.Life || l.staleUpTo != hello.Call {
+			return nil, false // the peer has dialed again meanwhile
 		}
 	}
-	if l.wins(hello) { // by a call that was begun meanwhile
+	if l.wins(hello) { // this node may have started a new attempt meanwhile
 		return nil, true
 	}
-	l.giveWay()
+	l.cancelAttempt()
 	l.stream = newStream(l, conn)
-	welcome := wire.Welcome{Life: l.h.life, Calls: l.calls}
+	welcome := wire.Welcome{Life: l.h.incarnation, Calls: l.attempts}
 	l.stream.first = wire.AppendFrame(nil, wire.TypeWelcome, wire.AppendWelcome, welcome)
 	return l.stream, false
 }
 
-// wins reports whether our own call goes before the peer's: it has got as far as the
-// peer's kernel, in the life that calls, and ours is the greater number. There it is
-// answered; and the peer, whose number is the lesser, gives way.
+// wins reports whether this node's attempt takes priority over the peer's Hello. The attempt must have
+// connected to the incarnation that sent the Hello, and this node must have the greater ID. The peer then
+// accepts the attempt and cancels its own.
 func (l *link[M]) wins(hello wire.Hello) bool {
-	return l.call != nil && l.call.conn != nil && l.h.cfg.ID > l.peer && hello.Life < uint64(l.call.since)
+	return l.attempt != nil && l.attempt.conn != nil && l.h.cfg.ID > l.peer && hello.Life < uint64(l.attempt.since)
 }
 
-// giveWay takes our own call back, if there is one.
-func (l *link[M]) giveWay() {
-	if l.call != nil {
-		l.call.cancel()
-		if l.call.conn != nil {
-			l.call.conn.Close()
+// cancelAttempt cancels this node's attempt if one is in progress.
+func (l *link[M]) cancelAttempt() {
+	if l.attempt != nil {
+		l.attempt.cancel()
+		if l.attempt.conn != nil {
+			l.attempt.conn.Close()
 		}
-		l.call = nil
+		l.attempt = nil
 	}
 }
 
-// isVoid reports whether a call is of a life that is over, or was answered or taken
-// back.
-func (l *link[M]) isVoid(hello wire.Hello) bool {
-	return hello.Life < l.life || hello.Life == l.life && hello.Call <= l.void
+// isStale reports whether a Hello is from an earlier incarnation, or from an attempt that was already
+// accepted or canceled.
+func (l *link[M]) isStale(hello wire.Hello) bool {
+	return hello.Life < l.peerIncarnation || hello.Life == l.peerIncarnation && hello.Call <= l.staleUpTo
 }

@@ -12,314 +12,315 @@ import (
 	"raftzab/protocols"
 )
 
-// Whoever sends first calls; the first message waits for the welcome, and the other
-// direction takes the same connection.
+// The node that sends first dials. The first message waits for the Welcome, and the other direction uses the
+// same connection.
 func TestAStreamBeginsWithHelloAndWelcome(t *testing.T) {
-	s := newStreet(t)
+	s := newTestNet(t)
 	port := s.port(2)
 	h := s.host(1)
 	h.send(2, note{1, 1})
 	p := s.called(port)
-	p.hears("hello of 1, call 1")
+	p.expect("hello of 1, call 1")
 	h.send(2, note{1, 2})
 	p.welcome(now(), 0)
 	p.note(5, 5)
-	p.hears("1.1", "1.2")
-	h.hears("2: 5.5")
+	p.expect("1.1", "1.2")
+	h.expect("2: 5.5")
 	h.send(2, note{1, 3})
-	p.hears("1.3")
+	p.expect("1.3")
 }
 
-// A greeting opens the stream that the first message then finds; one that is refused
-// is no news, and the first message calls again.
-func TestAGreetingGoesBeforeTheFirstMessage(t *testing.T) {
-	s := newStreet(t)
+// The first message uses the stream that connect has opened. If that early attempt is refused, the replica is
+// not notified, and the first message dials again.
+func TestAnEarlyDialPrecedesTheFirstMessage(t *testing.T) {
+	s := newTestNet(t)
 	h := s.host(1)
-	h.links[2].greet()
-	for begin := time.Now(); h.calling(2); time.Sleep(time.Millisecond) { // nobody listens yet
-		if time.Since(begin) > patience {
+	h.links[2].connect()
+	for begin := time.Now(); h.calling(2); time.Sleep(time.Millisecond) { // the peer is not listening yet
+		if time.Since(begin) > testTimeout {
 			t.Fatal("a call that is refused goes on")
 		}
 	}
 	port := s.port(2)
-	h.links[2].greet()
-	h.links[2].greet() // one call is enough
+	h.links[2].connect()
+	h.links[2].connect() // starts no second attempt
 	p := s.called(port)
-	p.hears("hello of 1, call 2")
+	p.expect("hello of 1, call 2")
 	p.welcome(now(), 0)
 	h.send(2, note{1, 1})
-	p.hears("1.1")
+	p.expect("1.1")
 	p.note(5, 5)
-	h.hears("2: 5.5")
+	h.expect("2: 5.5")
 }
 
-func (b *bare) calling(peer protocols.NodeID) bool {
+func (b *bareHost) calling(peer protocols.NodeID) bool {
 	l := b.links[peer]
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return l.call != nil
+	return l.attempt != nil
 }
 
-// A message that finds a greeting under way goes out with it, and is lost with it.
-func TestWhatWaitsForAGreetingIsLostWithIt(t *testing.T) {
-	s := newStreet(t)
+// A message waits for an early attempt in progress, and is lost if that attempt fails.
+func TestAFailedEarlyDialDropsTheQueue(t *testing.T) {
+	s := newTestNet(t)
 	port := s.port(2)
 	h := s.host(1)
-	h.links[2].greet()
+	h.links[2].connect()
 	p := s.called(port)
-	p.hears("hello of 1, call 1")
+	p.expect("hello of 1, call 1")
 	h.send(2, note{1, 1})
 	p.conn.Close()
-	h.hears("2 broke")
+	h.expect("2 broke")
 }
 
-// Both call at once, and each has got as far as the other's kernel: the lesser gives
-// way. Its own call is void, should the hello come later.
-func TestTheLesserGivesWay(t *testing.T) {
-	s := newStreet(t)
+// Both nodes dial at once, and both TCP handshakes complete. The node with the lower ID cancels its attempt,
+// so a late Hello from that attempt is stale.
+func TestTheLowerIDCancelsItsAttempt(t *testing.T) {
+	s := newTestNet(t)
 	life := now()
 	port := s.port(3)
 	h := s.host(2)
 	h.send(3, note{1, 1})
 	out := s.called(port)
-	out.hears("hello of 2, call 1")
+	out.expect("hello of 2, call 1")
 	in := s.calls(2)
 	in.hello(3, life, 1)
-	in.hears("welcome, calls 1", "1.1")
-	out.hears("end")
+	in.expect("welcome, calls 1", "1.1")
+	out.expect("end")
 	in.note(2, 2)
-	h.hears("3: 2.2")
+	h.expect("3: 2.2")
 }
 
-// The greater says that it is busy calling, and its call goes on.
-func TestTheGreaterIsBusy(t *testing.T) {
-	s := newStreet(t)
+// The node with the higher ID replies Busy and continues its own attempt.
+func TestTheHigherIDRepliesBusy(t *testing.T) {
+	s := newTestNet(t)
 	life := now()
 	port := s.port(1)
 	h := s.host(2)
 	h.send(1, note{1, 1})
 	out := s.called(port)
-	out.hears("hello of 2, call 1")
+	out.expect("hello of 2, call 1")
 	in := s.calls(2)
 	in.hello(1, life, 1)
-	in.hears("busy", "end")
+	in.expect("busy", "end")
 	out.welcome(life, 1)
-	out.hears("1.1")
-	// The hello of the call that was given up comes again, late: nothing happens.
+	out.expect("1.1")
+	// A late Hello from the canceled attempt has no effect.
 	late := s.calls(2)
 	late.hello(1, life, 1)
-	late.hears("end")
+	late.expect("end")
 	out.note(3, 3)
-	h.hears("1: 3.3")
+	h.expect("1: 3.3")
 }
 
-// A call that has reached a life which is over is not waited for: the new life's
-// call is taken, and what waited goes there.
-func TestTheGreaterGivesWayToANewLife(t *testing.T) {
-	s := newStreet(t)
+// A node does not wait for an attempt that reached an earlier incarnation. It accepts the new incarnation's
+// connection and sends the queued messages there.
+func TestTheHigherIDAcceptsANewIncarnation(t *testing.T) {
+	s := newTestNet(t)
 	port := s.port(1)
 	h := s.host(2)
 	h.send(1, note{1, 1})
 	out := s.called(port)
-	out.hears("hello of 2, call 1")
+	out.expect("hello of 2, call 1")
 	in := s.calls(2)
-	in.hello(1, now(), 1) // it began after our call got through
-	in.hears("welcome, calls 1", "1.1")
-	out.hears("end")
+	in.hello(1, now(), 1) // this incarnation started after the node's attempt had connected
+	in.expect("welcome, calls 1", "1.1")
+	out.expect("end")
 }
 
-// A call that nobody has answered, not even a kernel, counts for nothing.
+// An attempt whose TCP handshake has not completed never wins.
 func TestACallThatDoesNotGetThroughGivesWay(t *testing.T) {
-	s := newStreet(t)
+	s := newTestNet(t)
 	life := now()
 	h := s.host(2)
 	l := h.links[1]
-	l.mu.Lock() // as if the SYN were lost: a call without a connection
+	l.mu.Lock() // simulate a lost SYN: an attempt without a connection
 	ctx, cancel := context.WithCancel(h.ctx)
-	l.call = &call{ctx: ctx, cancel: cancel, number: 1}
-	l.calls = 1
+	l.attempt = &dialAttempt{ctx: ctx, cancel: cancel, number: 1}
+	l.attempts = 1
 	l.mu.Unlock()
 	h.send(1, note{1, 1})
 	in := s.calls(2)
 	in.hello(1, life, 1)
-	in.hears("welcome, calls 1", "1.1")
+	in.expect("welcome, calls 1", "1.1")
 	if ctx.Err() == nil {
 		t.Error("the call goes on")
 	}
 }
 
-// Where a peer is busy and does not call after all, we call again.
+// A node dials again if the peer replied Busy but never connects.
 func TestAfterBusyWeCallAgain(t *testing.T) {
-	s := newStreet(t)
+	s := newTestNet(t)
 	port := s.port(3)
 	h := s.host(2)
 	h.send(3, note{1, 1})
 	out := s.called(port)
-	out.hears("hello of 2, call 1")
-	out.says(wire.AppendFrame(nil, wire.TypeBusy, nil, 0))
-	out.hears("end")
+	out.expect("hello of 2, call 1")
+	out.send(wire.AppendFrame(nil, wire.TypeBusy, nil, 0))
+	out.expect("end")
 	again := s.called(port)
-	again.hears("hello of 2, call 2")
+	again.expect("hello of 2, call 2")
 	again.welcome(now(), 0)
-	again.hears("1.1")
+	again.expect("1.1")
 }
 
-// A hello of a new life breaks the stream that stands, and its messages come behind
-// the break. What was sent before the owner heard of the break is for nobody.
+// A Hello from a new incarnation breaks the existing stream, and its messages arrive after the break.
+// Messages sent before the event loop saw the break are dropped.
 func TestAHelloBreaksTheOldStreamFirst(t *testing.T) {
-	s := newStreet(t)
+	s := newTestNet(t)
 	h := s.host(2)
 	old := s.calls(2)
 	old.hello(1, now(), 1)
-	old.hears("welcome, calls 0")
+	old.expect("welcome, calls 0")
 	old.note(1, 1)
-	h.hears("1: 1.1")
+	h.expect("1: 1.1")
 	next := s.calls(2)
 	next.hello(1, now(), 1)
-	next.hears("welcome, calls 0")
-	old.hears("end")
-	h.send(1, note{7, 7}) // it does not know yet
+	next.expect("welcome, calls 0")
+	old.expect("end")
+	h.send(1, note{7, 7}) // the event loop has not seen the break yet
 	next.note(2, 2)
 	next.note(2, 3)
-	h.hears("1 broke", "1: 2.2", "1: 2.3")
+	h.expect("1 broke", "1: 2.2", "1: 2.3")
 	h.send(1, note{8, 8})
-	next.hears("8.8")
-	// The dead life says hello once more: nobody cares.
+	next.expect("8.8")
+	// Another Hello from the old incarnation is ignored.
 	ghost := s.calls(2)
 	ghost.hello(1, 1, 9)
-	ghost.hears("end")
+	ghost.expect("end")
 	next.note(2, 4)
-	h.hears("1: 2.4")
+	h.expect("1: 2.4")
 }
 
-// The same life may call anew, with a greater number: its end of the stream is broken.
-func TestTheSameLifeMayCallAgain(t *testing.T) {
-	s := newStreet(t)
+// The same incarnation may dial again with a greater number. This means that its end of the stream has
+// broken.
+func TestTheSameIncarnationMayDialAgain(t *testing.T) {
+	s := newTestNet(t)
 	life := now()
 	h := s.host(2)
 	first := s.calls(2)
 	first.hello(3, life, 4)
-	first.hears("welcome, calls 0")
+	first.expect("welcome, calls 0")
 	void := s.calls(2)
 	void.hello(3, life, 4)
-	void.hears("end")
+	void.expect("end")
 	void = s.calls(2)
 	void.hello(3, life, 3)
-	void.hears("end")
+	void.expect("end")
 	second := s.calls(2)
 	second.hello(3, life, 5)
-	second.hears("welcome, calls 0")
-	first.hears("end")
+	second.expect("welcome, calls 0")
+	first.expect("end")
 	second.note(1, 1)
-	h.hears("3 broke", "3: 1.1")
+	h.expect("3 broke", "3: 1.1")
 }
 
-// All that came on a stream comes before the news of its end, and the news come once.
-func TestABreakIsReportedOnceBehindAllThatCame(t *testing.T) {
-	s := newStreet(t)
+// A break is reported once, after all messages of the stream.
+func TestABreakIsReportedOnceAfterAllMessages(t *testing.T) {
+	s := newTestNet(t)
 	h := s.host(2)
 	p := s.calls(2)
 	p.hello(3, now(), 1)
-	p.hears("welcome, calls 0")
+	p.expect("welcome, calls 0")
 	var want []string
 	var b []byte
 	for i := range uint32(500) {
 		b, _ = wire.AppendMessage(b, note{1, i}.AppendBinary, nil)
 		want = append(want, fmt.Sprintf("3: 1.%d", i))
 	}
-	p.says(b)
+	p.send(b)
 	p.conn.Close()
-	h.hears(append(want, "3 broke")...)
+	h.expect(append(want, "3 broke")...)
 	select {
 	case <-h.links[3].h.in.ready:
-		if h.turn(); len(h.heard) > 0 {
+		h.turn()
+		if len(h.heard) > 0 {
 			t.Errorf("and then %q", h.heard)
 		}
 	case <-time.After(20 * time.Millisecond):
 	}
 }
 
-// A peer whose process is dead refuses: what waited is lost, and the replica is told.
-// The next message calls again.
+// If the peer's process is dead, the connection is refused. The queue is dropped and the replica is notified.
+// The next message dials again.
 func TestARefusedCallIsABreak(t *testing.T) {
-	s := newStreet(t)
+	s := newTestNet(t)
 	h := s.host(2)
 	h.send(3, note{1, 1}, note{1, 2})
-	h.hears("3 broke")
+	h.expect("3 broke")
 	port := s.port(3)
 	h.send(3, note{2, 1})
 	p := s.called(port)
-	p.hears("hello of 2, call 2")
+	p.expect("hello of 2, call 2")
 	p.welcome(now(), 0)
-	p.hears("2.1")
+	p.expect("2.1")
 }
 
-// A peer that dies over the hello is as one that refuses.
+// A peer that dies during the handshake is treated like a peer that refuses.
 func TestACallThatIsBrokenOffIsABreak(t *testing.T) {
-	s := newStreet(t)
+	s := newTestNet(t)
 	port := s.port(3)
 	h := s.host(2)
 	h.send(3, note{1, 1})
 	p := s.called(port)
-	p.hears("hello of 2, call 1")
+	p.expect("hello of 2, call 1")
 	p.conn.Close()
-	h.hears("3 broke")
+	h.expect("3 broke")
 }
 
-// Between the break and the owner's hearing of it everything is lost, also what a
-// new stream could take already.
-func TestWhatIsSentInMourningIsLost(t *testing.T) {
-	s := newStreet(t)
+// Messages sent before the event loop acknowledges a break are lost, even if a new stream already exists.
+func TestMessagesAreLostUntilABreakIsAcknowledged(t *testing.T) {
+	s := newTestNet(t)
 	h := s.host(2)
 	l := h.links[3]
 	p := s.calls(2)
 	p.hello(3, now(), 1)
-	p.hears("welcome, calls 0")
+	p.expect("welcome, calls 0")
 	p.conn.Close()
 	for lost := false; !lost; time.Sleep(time.Millisecond) {
 		l.mu.Lock()
-		lost = l.mourning > 0
+		lost = l.unackedBreaks > 0
 		l.mu.Unlock()
 	}
 	h.send(3, note{1, 1})
 	next := s.calls(2)
 	next.hello(3, now(), 1)
-	next.hears("welcome, calls 0")
+	next.expect("welcome, calls 0")
 	h.send(3, note{1, 2})
-	l.pending = append(l.pending, parcel[note]{msg: note{1, 3}}) // in the same turn, before it hears
-	h.hears("3 broke")
+	l.pending = append(l.pending, queuedMessage[note]{msg: note{1, 3}}) // in the same batch, before the break is acknowledged
+	h.expect("3 broke")
 	h.send(3, note{2, 1})
-	next.hears("2.1")
+	next.expect("2.1")
 }
 
-// A queue that a peer does not empty breaks the stream, and so does one that waits
-// for a call to get through, which goes on.
+// An overfull queue causes a break, whether the peer does not read or an attempt is still in progress. The
+// attempt continues.
 func TestAQueueThatIsTooLongBreaksTheStream(t *testing.T) {
-	s := newStreet(t)
+	s := newTestNet(t)
 	h := s.host(2)
 	l := h.links[3]
 	p := s.calls(2)
 	p.hello(3, now(), 1)
-	p.hears("welcome, calls 0")
-	l.pending = append(l.pending, parcel[note]{size: mostQueued + 1})
+	p.expect("welcome, calls 0")
+	l.pending = append(l.pending, queuedMessage[note]{size: maxQueued + 1})
 	l.send()
-	h.hears("3 broke")
+	h.expect("3 broke")
 	p.conn.Close()
 	port := s.port(3)
 	h.send(3, note{1, 1})
 	out := s.called(port)
-	out.hears("hello of 2, call 1")
-	l.pending = append(l.pending, parcel[note]{size: mostQueued})
+	out.expect("hello of 2, call 1")
+	l.pending = append(l.pending, queuedMessage[note]{size: maxQueued})
 	l.send()
-	h.hears("3 broke")
+	h.expect("3 broke")
 	h.send(3, note{2, 1})
 	out.welcome(now(), 0)
-	out.hears("2.1")
+	out.expect("2.1")
 }
 
-// Strangers, and frames that have no place there, end a connection and nothing else.
+// An unknown peer or an unexpected frame closes only that connection.
 func TestNonsenseEndsTheConnection(t *testing.T) {
-	s := newStreet(t)
+	s := newTestNet(t)
 	h := s.host(2)
 	for name, frame := range map[string][]byte{
 		"a message before hello": wire.AppendFrame(nil, wire.TypeMessage, nil, 0),
@@ -330,8 +331,8 @@ func TestNonsenseEndsTheConnection(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := s.calls(2)
-			p.says(frame)
-			p.hears("end")
+			p.send(frame)
+			p.expect("end")
 		})
 	}
 	for name, frame := range map[string][]byte{
@@ -343,11 +344,11 @@ func TestNonsenseEndsTheConnection(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := s.calls(2)
 			p.hello(3, now(), 1)
-			p.hears("welcome, calls 0")
+			p.expect("welcome, calls 0")
 			good, _ := wire.AppendMessage(nil, note{1, 1}.AppendBinary, nil)
-			p.says(append(good, frame...))
-			p.hears("end")
-			h.hears("3: 1.1", "3 broke")
+			p.send(append(good, frame...))
+			p.expect("end")
+			h.expect("3: 1.1", "3 broke")
 		})
 	}
 }

@@ -10,23 +10,23 @@ import (
 
 const (
 	streamBuffer = 64 << 10
-	writeSize    = 256 << 10       // bytes that are encoded before they are written, about
-	drainWithin  = 1 * time.Second // what came before the end, once we cannot write any more
+	writeSize    = 256 << 10       // approximate number of bytes per socket write
+	drainWithin  = 1 * time.Second // time left for reading after a write has failed
 )
 
-// A stream is a connection to a peer that both ends have agreed on. Its reader lives
-// as long as it does, and reports its end; the writer is told by it.
+// A stream is a connection to a peer after the handshake. Its reader runs until the connection ends. The
+// reader then reports the break and stops the writer.
 type stream[M Message] struct {
 	l     *link[M]
 	conn  *net.TCPConn
-	first []byte        // to be sent before any message
-	ready chan struct{} // holds one token while there may be something to write
-	over  chan struct{} // closed when the reader has reported the end
+	first []byte        // frame to send before any message
+	ready chan struct{} // holds a token while there may be data to write
+	done  chan struct{} // closed when the reader has reported the break
 }
 
 func newStream[M Message](l *link[M], conn *net.TCPConn) *stream[M] {
-	s := &stream[M]{l: l, conn: conn, ready: make(chan struct{}, 1), over: make(chan struct{})}
-	s.wake() // for what waits already
+	s := &stream[M]{l: l, conn: conn, ready: make(chan struct{}, 1), done: make(chan struct{})}
+	s.wake() // messages may already be queued
 	return s
 }
 
@@ -37,10 +37,10 @@ func (s *stream[M]) wake() {
 	}
 }
 
-// run reads until the stream breaks. What has come at once goes in at once.
+// run reads until the stream breaks. Messages that arrive together enter the inbox together.
 func (s *stream[M]) run(r *wire.Reader) {
 	l, h := s.l, s.l.h
-	h.goes(s.write)
+	h.spawn(s.write)
 	var got []arrival[M]
 	for {
 		m, err := s.read(r)
@@ -61,13 +61,13 @@ func (s *stream[M]) run(r *wire.Reader) {
 	s.conn.Close()
 	l.mu.Lock()
 	l.stream = nil
-	l.lose()
+	l.reportBreak()
 	l.mu.Unlock()
-	close(s.over)
+	close(s.done)
 }
 
-// read returns the next message. A part of a snapshot that comes with it is put
-// aside first.
+// read returns the next message. If the message carries a snapshot chunk, read first passes the chunk to the
+// store.
 func (s *stream[M]) read(r *wire.Reader) (m M, err error) {
 	t, body, err := r.Next()
 	if err != nil {
@@ -80,7 +80,8 @@ func (s *stream[M]) read(r *wire.Reader) (m M, err error) {
 	if err != nil {
 		return m, err
 	}
-	if m, err = s.l.h.cfg.Parse(message); err != nil {
+	m, err = s.l.h.cfg.Parse(message)
+	if err != nil {
 		return m, err
 	}
 	c := m.Chunk()
@@ -96,23 +97,25 @@ func (s *stream[M]) read(r *wire.Reader) (m M, err error) {
 	return m, nil
 }
 
-// write sends what is in the queue, and then waits for more. A message is encoded
-// here and not by the owner; what it refers to does not change.
+// write sends queued messages until the stream breaks. It encodes them here to relieve the event loop. This
+// is safe because the data that a message refers to never changes.
 func (s *stream[M]) write() {
 	var b []byte
-	var taken []parcel[M]
+	var taken []queuedMessage[M]
 	for {
 		select {
 		case <-s.ready:
-		case <-s.over:
+		case <-s.done:
 			return
 		}
-		if b = append(b, s.first...); len(b) > 0 {
+		b = append(b, s.first...)
+		if len(b) > 0 {
 			s.first = nil
 		}
 		for {
 			clear(taken)
-			if taken = s.take(taken); len(taken) == 0 {
+			taken = s.take(taken)
+			if len(taken) == 0 {
 				break
 			}
 			for i := 0; i < len(taken); {
@@ -131,9 +134,9 @@ func (s *stream[M]) write() {
 	}
 }
 
-// take swaps the queue for an empty one; none if this stream is not the link's any
-// more. While a break is mourned there is none.
-func (s *stream[M]) take(empty []parcel[M]) []parcel[M] {
+// take returns the link's queue and replaces it with empty. It returns no messages if s is no longer the
+// link's stream. The queue is empty while a break is unacknowledged.
+func (s *stream[M]) take(empty []queuedMessage[M]) []queuedMessage[M] {
 	l := s.l
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -145,20 +148,22 @@ func (s *stream[M]) take(empty []parcel[M]) []parcel[M] {
 	return taken
 }
 
-// encode appends messages to b, from taken[i] on, until there is enough for a write.
-func (s *stream[M]) encode(taken []parcel[M], i int, b []byte) (int, []byte) {
+// encode appends messages from taken[i:] to b until b reaches writeSize. It returns the next index and the
+// extended b.
+func (s *stream[M]) encode(taken []queuedMessage[M], i int, b []byte) (int, []byte) {
 	for ; i < len(taken) && len(b) < writeSize; i++ {
 		p := &taken[i]
 		var err error
-		if b, err = wire.AppendMessage(b, p.msg.AppendBinary, p.chunk); err != nil {
+		b, err = wire.AppendMessage(b, p.msg.AppendBinary, p.chunk)
+		if err != nil {
 			s.l.h.fail(fmt.Errorf("host: node %d sends %d %v: %w", s.l.h.cfg.ID, s.l.peer, p.msg, err))
 		}
 	}
 	return i, b
 }
 
-// flush reports whether the bytes are with the kernel. If they are not the stream is
-// broken, and its reader gets to know it, behind what came before.
+// flush writes b to the socket and reports whether it succeeded. After a failure, the reader delivers the
+// messages that have already arrived and then reports the break.
 func (s *stream[M]) flush(b []byte) bool {
 	if _, err := s.conn.Write(b); err != nil {
 		s.conn.SetReadDeadline(time.Now().Add(drainWithin))
@@ -167,8 +172,8 @@ func (s *stream[M]) flush(b []byte) bool {
 	return true
 }
 
-// written gives back the room of what is with the kernel.
-func (l *link[M]) written(ps []parcel[M]) {
+// written subtracts messages that have been written to the socket from the queue's size.
+func (l *link[M]) written(ps []queuedMessage[M]) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i := range ps {

@@ -12,15 +12,14 @@ import (
 	"raftzab/protocols"
 )
 
-// A citizen is an owner in a storm. It sends what it likes, loses what it has to, and
-// holds what comes against the contract: between two breaks come messages of one of
-// the sender's epochs, from the first on, without a gap. An epoch is what the sender
-// sends between two breaks that it hears of.
-type citizen struct {
-	*bare
+// A stressNode acts as the event loop in the stress test. It sends messages at random and checks the
+// guarantees of link. An epoch is the sequence of messages that a sender sends between two breaks. Between
+// two breaks, a receiver must get a prefix of one epoch without gaps.
+type stressNode struct {
+	*bareHost
 	rng    *rand.Rand
 	epochs *atomic.Uint32
-	out    map[protocols.NodeID]note // the next to send
+	out    map[protocols.NodeID]note // next message to send to each peer
 	in     map[protocols.NodeID]*progress
 	breaks int
 	got    int
@@ -28,17 +27,17 @@ type citizen struct {
 
 type progress struct {
 	next   note
-	latest uint32 // epoch, of all
-	open   bool   // something has come since the last break
+	latest uint32 // highest epoch seen
+	open   bool   // a message has arrived since the last break
 }
 
-func (c *citizen) live(s *street, id protocols.NodeID) {
-	c.bare = s.host(id)
+func (c *stressNode) restart(s *testNet, id protocols.NodeID) {
+	c.bareHost = s.host(id)
 	for peer := range s.peers {
 		if peer != id {
 			c.out[peer] = note{c.epochs.Add(1), 0}
 			if p := c.in[peer]; p != nil {
-				p.open = false // a new life has new streams
+				p.open = false // a new incarnation has new streams
 			} else {
 				c.in[peer] = &progress{}
 			}
@@ -46,17 +45,17 @@ func (c *citizen) live(s *street, id protocols.NodeID) {
 	}
 }
 
-func (c *citizen) say(to protocols.NodeID) {
+func (c *stressNode) sendNext(to protocols.NodeID) {
 	n := c.out[to]
 	c.out[to] = note{n.epoch, n.seq + 1}
 	c.send(to, n)
 }
 
-func (c *citizen) listen() {
+func (c *stressNode) checkArrivals() {
 	for _, a := range c.turn() {
 		p := c.in[a.from]
 		switch {
-		case a.broke:
+		case a.disconnected:
 			c.breaks++
 			p.open = false
 			c.out[a.from] = note{c.epochs.Add(1), 0}
@@ -71,13 +70,13 @@ func (c *citizen) listen() {
 	c.heard = c.heard[:0]
 }
 
-// hurt breaks something: a stream, a call, or the life.
-func (c *citizen) hurt(s *street) {
+// injectFault breaks a stream or an attempt, or restarts the node.
+func (c *stressNode) injectFault(s *testNet) {
 	peer := protocols.NodeID(1 + c.rng.IntN(3))
 	l := c.links[peer]
 	if l == nil {
-		c.end(nil)
-		c.live(s, c.cfg.ID)
+		c.shutdown(nil)
+		c.restart(s, c.cfg.ID)
 		return
 	}
 	l.mu.Lock()
@@ -85,37 +84,37 @@ func (c *citizen) hurt(s *street) {
 	switch {
 	case l.stream != nil:
 		l.stream.conn.Close()
-	case l.call != nil && l.call.conn != nil:
-		l.call.conn.Close()
+	case l.attempt != nil && l.attempt.conn != nil:
+		l.attempt.conn.Close()
 	}
 }
 
-// Three nodes that call each other at the same time, break their streams and die at
-// random keep the contract; and when they rest, everybody reaches everybody.
-func TestStreamsKeepTheContractInAStorm(t *testing.T) {
-	s := newStreet(t)
+// Three nodes dial each other concurrently, break their streams and crash at random. The guarantees of link
+// must hold. When the faults stop, every node must reach every other node.
+func TestStreamsKeepTheContractUnderStress(t *testing.T) {
+	s := newTestNet(t)
 	var epochs atomic.Uint32
-	var citizens [4]*citizen
+	var citizens [4]*stressNode
 	var all sync.WaitGroup
 	for id := protocols.NodeID(1); id <= 3; id++ {
-		c := &citizen{rng: rand.New(rand.NewPCG(1, uint64(id))), epochs: &epochs, out: map[protocols.NodeID]note{}, in: map[protocols.NodeID]*progress{}}
+		c := &stressNode{rng: rand.New(rand.NewPCG(1, uint64(id))), epochs: &epochs, out: map[protocols.NodeID]note{}, in: map[protocols.NodeID]*progress{}}
 		citizens[id] = c
-		c.live(s, id)
+		c.restart(s, id)
 		all.Go(func() {
 			for range 20_000 {
 				switch c.rng.IntN(60) {
 				case 0:
-					c.hurt(s)
+					c.injectFault(s)
 				case 1:
 					time.Sleep(time.Duration(c.rng.IntN(3000)) * time.Microsecond)
 				default:
 					for range c.rng.IntN(4) {
 						if peer := protocols.NodeID(1 + c.rng.IntN(3)); peer != id {
-							c.say(peer)
+							c.sendNext(peer)
 						}
 					}
 				}
-				c.listen()
+				c.checkArrivals()
 			}
 		})
 	}
@@ -124,13 +123,14 @@ func TestStreamsKeepTheContractInAStorm(t *testing.T) {
 	for _, c := range citizens[1:] {
 		breaks, got = breaks+c.breaks, got+c.got
 	}
-	if t.Logf("%d messages, %d breaks", got, breaks); breaks < 5 || got < 200 {
+	t.Logf("%d messages, %d breaks", got, breaks)
+	if breaks < 5 || got < 200 {
 		t.Errorf("%d messages came and %d streams broke: that was no storm", got, breaks)
 	}
 	for begin := time.Now(); ; {
 		heard := 0
 		for _, c := range citizens[1:] {
-			c.listen()
+			c.checkArrivals()
 			for peer, p := range c.in {
 				if p.open && p.next.epoch == citizens[peer].out[c.cfg.ID].epoch && p.next.seq > 0 {
 					heard++
@@ -140,12 +140,12 @@ func TestStreamsKeepTheContractInAStorm(t *testing.T) {
 		if heard == 6 {
 			break
 		}
-		if time.Since(begin) > patience {
+		if time.Since(begin) > testTimeout {
 			t.Fatalf("%d of 6 directions work at the end", heard)
 		}
 		for _, c := range citizens[1:] {
 			for peer := range c.in {
-				c.say(peer)
+				c.sendNext(peer)
 			}
 		}
 		time.Sleep(5 * time.Millisecond)

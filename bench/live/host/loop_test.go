@@ -17,15 +17,14 @@ import (
 	"raftzab/protocols"
 )
 
-// A script is a replica that tells which calls it gets, and does in them what the
-// test has put there.
-type script struct {
+// A scriptedReplica reports the calls that it gets, and runs the test's functions in them.
+type scriptedReplica struct {
 	told chan string
 	does func(call string, now protocols.Time, out *protocols.Output[note])
-	wake protocols.Time // the deadline, which every call sets anew
+	wake protocols.Time // deadline that every call returns
 }
 
-func (s *script) call(now protocols.Time, out *protocols.Output[note], format string, args ...any) {
+func (s *scriptedReplica) call(now protocols.Time, out *protocols.Output[note], format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
 	if s.does != nil {
 		s.does(text, now, out)
@@ -34,42 +33,44 @@ func (s *script) call(now protocols.Time, out *protocols.Output[note], format st
 	s.told <- text
 }
 
-func (s *script) Wake(now protocols.Time, out *protocols.Output[note]) { s.call(now, out, "wake") }
-func (s *script) Receive(now protocols.Time, from protocols.NodeID, m note, out *protocols.Output[note]) {
+func (s *scriptedReplica) Wake(now protocols.Time, out *protocols.Output[note]) {
+	s.call(now, out, "wake")
+}
+func (s *scriptedReplica) Receive(now protocols.Time, from protocols.NodeID, m note, out *protocols.Output[note]) {
 	s.call(now, out, "receive %v from %d", m, from)
 }
-func (s *script) Disconnected(now protocols.Time, peer protocols.NodeID, out *protocols.Output[note]) {
+func (s *scriptedReplica) Disconnected(now protocols.Time, peer protocols.NodeID, out *protocols.Output[note]) {
 	s.call(now, out, "disconnected %d", peer)
 }
-func (s *script) Propose(now protocols.Time, cs []protocols.Command, out *protocols.Output[note]) {
+func (s *scriptedReplica) Propose(now protocols.Time, cs []protocols.Command, out *protocols.Output[note]) {
 	for _, c := range cs {
 		out.Refused = append(out.Refused, protocols.Refusal{ID: c.ID})
 	}
 	s.call(now, out, "propose %d", len(cs))
 }
-func (s *script) Read(now protocols.Time, id protocols.RequestID, _ protocols.ReadMode, out *protocols.Output[note]) {
+func (s *scriptedReplica) Read(now protocols.Time, id protocols.RequestID, _ protocols.ReadMode, out *protocols.Output[note]) {
 	s.call(now, out, "read %d.%d", id.Session, id.Seq)
 }
-func (s *script) Persisted(now protocols.Time, seq uint64, out *protocols.Output[note]) {
+func (s *scriptedReplica) Persisted(now protocols.Time, seq uint64, out *protocols.Output[note]) {
 	s.call(now, out, "persisted %d", seq)
 }
-func (s *script) Compact(now protocols.Time, x protocols.Snapshot, out *protocols.Output[note]) {
+func (s *scriptedReplica) Compact(now protocols.Time, x protocols.Snapshot, out *protocols.Output[note]) {
 	s.call(now, out, "compact %v", x.At)
 }
-func (s *script) Status() protocols.Status { return protocols.Status{} }
+func (s *scriptedReplica) Status() protocols.Status { return protocols.Status{} }
 
-// A stage is a node with a script in it, between a peer and clients that the test plays.
-type stage struct {
-	*script
-	*street
+// A scriptedNode hosts a scriptedReplica. The test acts as its peer and its clients.
+type scriptedNode struct {
+	*scriptedReplica
+	*testNet
 	t        *testing.T
 	clients  netip.AddrPort
 	commands io.Writer
 }
 
-func newStage(t *testing.T, s *script) *stage {
+func newScriptedNode(t *testing.T, s *scriptedReplica) *scriptedNode {
 	t.Helper()
-	x := &stage{script: s, street: newStreet(t), t: t}
+	x := &scriptedNode{scriptedReplica: s, testNet: newTestNet(t), t: t}
 	s.told = make(chan string, 1000)
 	x.clients = netip.AddrPortFrom(x.peers[2].Addr(), clientPort)
 	r, w := io.Pipe()
@@ -91,7 +92,7 @@ func newStage(t *testing.T, s *script) *stage {
 	return x
 }
 
-func (x *stage) expect(want ...string) {
+func (x *scriptedNode) expect(want ...string) {
 	x.t.Helper()
 	for i, w := range want {
 		select {
@@ -99,31 +100,31 @@ func (x *stage) expect(want ...string) {
 			if got != w {
 				x.t.Fatalf("call %d is %q, want %q", i, got, want)
 			}
-		case <-time.After(patience):
+		case <-time.After(testTimeout):
 			x.t.Fatalf("call %d does not come; want %q", i, want)
 		}
 	}
 }
 
-// peer makes node 3 of the test, with a stream.
-func (x *stage) peer() *puppet {
+// peer connects to the node as fake node 3.
+func (x *scriptedNode) peer() *fakePeer {
 	x.t.Helper()
-	var p *puppet
+	var p *fakePeer
 	for begin := time.Now(); p == nil; time.Sleep(time.Millisecond) { // until the port is open
 		if conn, err := dialOnce(x.peers[2]); err == nil {
-			p = x.puppet(conn)
-		} else if time.Since(begin) > patience {
+			p = x.newPeer(conn)
+		} else if time.Since(begin) > testTimeout {
 			x.t.Fatal(err)
 		}
 	}
 	p.hello(3, now(), 1)
-	p.hears("welcome, calls 1")
+	p.expect("welcome, calls 1")
 	return p
 }
 
-// A message to oneself comes back right after the call, before any other input.
+// A node's message to itself is delivered right after the call, before any other input.
 func TestMessagesToOneselfComeBackFirst(t *testing.T) {
-	x := newStage(t, &script{does: func(call string, _ protocols.Time, out *protocols.Output[note]) {
+	x := newScriptedNode(t, &scriptedReplica{does: func(call string, _ protocols.Time, out *protocols.Output[note]) {
 		if strings.HasSuffix(call, "from 3") {
 			out.Send(2, note{9, 1})
 			out.Send(3, note{9, 2})
@@ -134,18 +135,18 @@ func TestMessagesToOneselfComeBackFirst(t *testing.T) {
 	p := x.peer()
 	a, _ := wire.AppendMessage(nil, note{1, 1}.AppendBinary, nil)
 	a, _ = wire.AppendMessage(a, note{1, 2}.AppendBinary, nil)
-	p.says(a)
+	p.send(a)
 	x.expect("receive 1.1 from 3", "receive 9.1 from 2", "receive 9.3 from 2", "receive 1.2 from 3", "receive 9.1 from 2", "receive 9.3 from 2")
-	p.hears("9.2", "9.2")
+	p.expect("9.2", "9.2")
 	p.conn.Close()
 	x.expect("disconnected 3")
 }
 
-// All that comes while the owner is at work is one batch, and all writes in it one
+// All input that arrives while the event loop is busy forms one batch. All writes of the batch go into one
 // Propose.
 func TestWhatGathersIsOneBatch(t *testing.T) {
 	busy, free := make(chan bool), make(chan bool)
-	x := newStage(t, &script{does: func(call string, _ protocols.Time, out *protocols.Output[note]) {
+	x := newScriptedNode(t, &scriptedReplica{does: func(call string, _ protocols.Time, out *protocols.Output[note]) {
 		if call == "receive 1.1 from 3" {
 			busy <- true
 			<-free
@@ -154,18 +155,18 @@ func TestWhatGathersIsOneBatch(t *testing.T) {
 	p := x.peer()
 	p.note(1, 1)
 	<-busy
-	var clients []*plug
+	var clients []*clientConn
 	for session := uint32(1); session <= 20; session++ {
 		conn, err := dialOnce(x.clients)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer conn.Close()
-		c := &plug{t, conn, wire.NewReader(conn, 64)}
+		c := &clientConn{t, conn, wire.NewReader(conn, 64)}
 		c.sends(write(session, 1, 1, 1), write(session, 2, 1, 1), write(session, 3, 1, 1))
 		clients = append(clients, c)
 	}
-	time.Sleep(50 * time.Millisecond) // if that is too short the test sees several batches
+	time.Sleep(50 * time.Millisecond) // if this is too short, the test sees several batches
 	free <- true
 	x.expect("receive 1.1 from 3")
 	batches := 0
@@ -188,10 +189,10 @@ func TestWhatGathersIsOneBatch(t *testing.T) {
 	}
 }
 
-// The writes of one turn share an fsync, which is reported once.
+// The writes of one batch share an fsync, which is reported once.
 func TestWritesOfATurnShareAnFsync(t *testing.T) {
 	seq := uint64(0)
-	x := newStage(t, &script{does: func(call string, _ protocols.Time, out *protocols.Output[note]) {
+	x := newScriptedNode(t, &scriptedReplica{does: func(call string, _ protocols.Time, out *protocols.Output[note]) {
 		if strings.HasPrefix(call, "receive") {
 			for range 5 {
 				seq++
@@ -206,10 +207,9 @@ func TestWritesOfATurnShareAnFsync(t *testing.T) {
 	x.expect("receive 1.2 from 3", "persisted 10")
 }
 
-// What the state machine has made durable is reported, unless a snapshot from
-// elsewhere has overtaken it meanwhile.
-func TestAnImageIsCompactedOnceItIsDurable(t *testing.T) {
-	x := newStage(t, &script{does: func(call string, _ protocols.Time, out *protocols.Output[note]) {
+// The replica is notified of a saved snapshot, unless a newer snapshot was installed meanwhile.
+func TestTheLogIsCompactedOnceASnapshotIsDurable(t *testing.T) {
+	x := newScriptedNode(t, &scriptedReplica{does: func(call string, _ protocols.Time, out *protocols.Output[note]) {
 		if call == "receive 1.1 from 3" {
 			out.Committed = append(out.Committed, protocols.Entry{ID: protocols.EntryID{Epoch: 1, Index: 1}})
 		}
@@ -219,11 +219,11 @@ func TestAnImageIsCompactedOnceItIsDurable(t *testing.T) {
 	x.expect("receive 1.1 from 3", "compact 1.1")
 }
 
-// An alarm that is needed sooner than it was set for rings sooner, also where it is
-// the clock that has changed. One that rings too early finds nothing to do.
+// The alarm is reset when a deadline moves earlier, also through a change of the clock. An early alarm is
+// harmless.
 func TestTheAlarmRingsWhenItIsNeeded(t *testing.T) {
 	const hour = 3600 * 1000 * ms
-	s := &script{}
+	s := &scriptedReplica{}
 	s.does = func(call string, now protocols.Time, _ *protocols.Output[note]) {
 		switch {
 		case call == "receive 1.1 from 3":
@@ -235,7 +235,7 @@ func TestTheAlarmRingsWhenItIsNeeded(t *testing.T) {
 			s.wake = now + hour
 		}
 	}
-	x := newStage(t, s)
+	x := newScriptedNode(t, s)
 	p := x.peer()
 	p.note(1, 1)
 	x.expect("receive 1.1 from 3", "wake")

@@ -14,10 +14,10 @@ import (
 	"raftzab/raft"
 )
 
-// A write is done in the same turn in which its session's next connection sends its
-// first request: the answer belongs to the connection before, not to its heir.
+// A write completes in the same batch in which its session's new connection sends its first request. The new
+// connection must not get the reply to that write.
 func TestAnAnswerIsNotInherited(t *testing.T) {
-	for _, told := range []bool{true, false} { // whether the end of the connection before has come
+	for _, closeSeen := range []bool{true, false} { // whether the host has seen the old connection close
 		cfg := raft.Default()
 		cfg.ID, cfg.Voters = 1, []protocols.NodeID{1}
 		h := &host[raft.Message]{cfg: Config[raft.Message]{Settings: Settings{ID: 1}}}
@@ -28,7 +28,7 @@ func TestAnAnswerIsNotInherited(t *testing.T) {
 			at += int64(ms)
 			h.batch = b
 			h.at = at
-			h.turn()
+			h.handleBatch()
 			if ws := h.out.Writes; len(ws) > 0 {
 				written = ws[len(ws)-1].Seq
 			}
@@ -37,10 +37,11 @@ func TestAnAnswerIsNotInherited(t *testing.T) {
 			return written
 		}
 		h.node.Wake(0, &h.out)
-		h.carryOut()
+		h.handleOutput()
 		h.out.Reset()
 		for durable := uint64(0); h.node.Status().Role != protocols.Leader || !h.node.Status().Active; {
-			if durable = turn(batch[raft.Message]{persisted: durable}); at > int64(10_000*ms) {
+			durable = turn(batch[raft.Message]{persisted: durable})
+			if at > int64(10_000*ms) {
 				t.Fatalf("one server alone does not lead: %+v", h.node.Status())
 			}
 		}
@@ -48,17 +49,17 @@ func TestAnAnswerIsNotInherited(t *testing.T) {
 		asked := func(c *client, r bench.Request) request { return request{client: c, Request: r} }
 		seq := turn(batch[raft.Message]{requests: []request{asked(old, write(7, 1, 1, 11))}})
 		rs := []request{asked(heir, write(7, 2, 1, 22))}
-		if told {
+		if closeSeen {
 			rs = append([]request{{client: old, ended: true}}, rs...)
 		}
 		next := turn(batch[raft.Message]{persisted: seq, requests: rs})
-		if len(heir.out) > 0 || heir.owed != 1 {
-			t.Errorf("end told %v: the heir has %d bytes of answers to a request that waits, and is owed %d", told, len(heir.out), heir.owed)
+		if len(heir.out) > 0 || heir.unanswered != 1 {
+			t.Errorf("end told %v: the heir has %d bytes of answers to a request that waits, and is owed %d", closeSeen, len(heir.out), heir.unanswered)
 		}
 		turn(batch[raft.Message]{persisted: next})
 		want := bench.Reply{ID: protocols.RequestID{Session: 7, Seq: 2}, Node: 1, Value: 22, Version: 2, At: h.node.Status().Committed}
-		if got := string(heir.out); got != string(wire.AppendFrame(nil, wire.TypeReply, wire.AppendReply, want)) || heir.owed != 0 {
-			t.Errorf("end told %v: the heir got %x, and is owed %d; want the answer %+v alone", told, got, heir.owed, want)
+		if got := string(heir.out); got != string(wire.AppendFrame(nil, wire.TypeReply, wire.AppendReply, want)) || heir.unanswered != 0 {
+			t.Errorf("end told %v: the heir got %x, and is owed %d; want the answer %+v alone", closeSeen, got, heir.unanswered, want)
 		}
 	}
 }

@@ -20,7 +20,7 @@ import (
 	"raftzab/protocols"
 )
 
-// A note is a message for tests of streams alone.
+// A note is a minimal message for testing streams.
 type note struct{ epoch, seq uint32 }
 
 func (note) Kind() uint8            { return 0 }
@@ -38,66 +38,66 @@ func parseNote(b []byte) (note, error) {
 	return n, s.Done()
 }
 
-// A street is a net in which hosts without a node live: the test is the owner.
-type street struct {
+// A testNet is a network of hosts without nodes. The test acts as their event loop.
+type testNet struct {
 	t     *testing.T
 	peers map[protocols.NodeID]netip.AddrPort
 }
 
-func newStreet(t *testing.T) *street {
+func newTestNet(t *testing.T) *testNet {
 	t.Helper()
 	net, err := lan.Loopback(3)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { net.Close() })
-	s := &street{t, map[protocols.NodeID]netip.AddrPort{}}
+	s := &testNet{t, map[protocols.NodeID]netip.AddrPort{}}
 	for id := range protocols.NodeID(3) {
 		s.peers[id+1] = netip.AddrPortFrom(net.Address(id+1), peerPort)
 	}
 	return s
 }
 
-// host begins a life. heard is what its owner has taken in: "2: 1.7", "2 broke".
-type bare struct {
+// A bareHost is a host without a node. heard lists its arrivals, such as "2: 1.7" and "2 broke".
+type bareHost struct {
 	*host[note]
 	t     *testing.T
 	heard []string
 }
 
-func (s *street) host(id protocols.NodeID) *bare {
+func (s *testNet) host(id protocols.NodeID) *bareHost {
 	s.t.Helper()
-	h := &host[note]{life: uint64(clock.Monotonic()), closers: make(map[io.Closer]bool)}
+	h := &host[note]{incarnation: uint64(clock.Monotonic()), closers: make(map[io.Closer]bool)}
 	h.cfg = Config[note]{Settings: Settings{ID: id, Peers: s.peers}, Parse: parseNote}
 	h.in.ready = make(chan struct{}, 1)
 	h.ctx, h.stop = context.WithCancel(context.Background())
 	h.links = newLinks(h)
-	l, err := h.open(s.peers[id], "nodes")
+	l, err := h.listenOn(s.peers[id], "nodes")
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	h.goes(func() { h.accept(l, func(conn *net.TCPConn, _ int) { h.answer(conn) }) })
-	s.t.Cleanup(func() { h.end(nil) })
-	return &bare{host: h, t: s.t}
+	h.spawn(func() { h.accept(l, func(conn *net.TCPConn, _ int) { h.servePeer(conn) }) })
+	s.t.Cleanup(func() { h.shutdown(nil) })
+	return &bareHost{host: h, t: s.t}
 }
 
-func (b *bare) send(to protocols.NodeID, ns ...note) {
+func (b *bareHost) send(to protocols.NodeID, ns ...note) {
 	l := b.links[to]
 	for _, n := range ns {
-		l.pending = append(l.pending, parcel[note]{msg: n, size: n.Size()})
+		l.pending = append(l.pending, queuedMessage[note]{msg: n, size: n.Size()})
 	}
 	l.send()
 }
 
-// turn takes what has come, and returns it.
-func (b *bare) turn() []arrival[note] {
+// turn takes the arrivals from the inbox and returns them.
+func (b *bareHost) turn() []arrival[note] {
 	b.in.take(&b.batch)
 	if b.batch.err != nil {
 		b.t.Errorf("node %d: %v", b.cfg.ID, b.batch.err)
 	}
 	for _, a := range b.batch.arrivals {
-		if a.broke {
-			b.links[a.from].mourned()
+		if a.disconnected {
+			b.links[a.from].ackDisconnect()
 			b.heard = append(b.heard, fmt.Sprintf("%d broke", a.from))
 		} else {
 			b.heard = append(b.heard, fmt.Sprintf("%d: %v", a.from, a.msg))
@@ -106,14 +106,14 @@ func (b *bare) turn() []arrival[note] {
 	return b.batch.arrivals
 }
 
-// hears waits until the owner has heard just this.
-func (b *bare) hears(want ...string) {
+// expect waits until exactly the wanted arrivals have been received.
+func (b *bareHost) expect(want ...string) {
 	b.t.Helper()
 	for begin := time.Now(); len(b.heard) < len(want); {
 		select {
 		case <-b.in.ready:
 			b.turn()
-		case <-time.After(patience - time.Since(begin)):
+		case <-time.After(testTimeout - time.Since(begin)):
 			b.t.Fatalf("node %d has heard %q only, want %q", b.cfg.ID, b.heard, want)
 		}
 	}
@@ -123,75 +123,75 @@ func (b *bare) hears(want ...string) {
 	b.heard = b.heard[:0]
 }
 
-// A puppet is a peer that the test plays byte by byte.
-type puppet struct {
+// A fakePeer is a peer that the test drives frame by frame.
+type fakePeer struct {
 	t    *testing.T
 	conn net.Conn
 	r    *wire.Reader
 }
 
 // calls opens a connection to a node.
-func (s *street) calls(to protocols.NodeID) *puppet {
+func (s *testNet) calls(to protocols.NodeID) *fakePeer {
 	s.t.Helper()
-	conn, err := net.DialTimeout("tcp", s.peers[to].String(), patience)
+	conn, err := net.DialTimeout("tcp", s.peers[to].String(), testTimeout)
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	return s.puppet(conn)
+	return s.newPeer(conn)
 }
 
-func (s *street) puppet(conn net.Conn) *puppet {
+func (s *testNet) newPeer(conn net.Conn) *fakePeer {
 	s.t.Cleanup(func() { conn.Close() })
-	conn.SetDeadline(time.Now().Add(patience))
-	return &puppet{s.t, conn, wire.NewReader(conn, 64)}
+	conn.SetDeadline(time.Now().Add(testTimeout))
+	return &fakePeer{s.t, conn, wire.NewReader(conn, 64)}
 }
 
-// port is where a puppet is called.
-func (s *street) port(id protocols.NodeID) *net.TCPListener {
+// port returns the listener of a fake peer.
+func (s *testNet) port(id protocols.NodeID) *net.TCPListener {
 	s.t.Helper()
 	l, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(s.peers[id]))
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	s.t.Cleanup(func() { l.Close() })
-	l.SetDeadline(time.Now().Add(patience))
+	l.SetDeadline(time.Now().Add(testTimeout))
 	return l
 }
 
-func (s *street) called(l *net.TCPListener) *puppet {
+func (s *testNet) called(l *net.TCPListener) *fakePeer {
 	s.t.Helper()
 	conn, err := l.Accept()
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	return s.puppet(conn)
+	return s.newPeer(conn)
 }
 
-func (p *puppet) says(frame []byte) {
+func (p *fakePeer) send(frame []byte) {
 	p.t.Helper()
 	if _, err := p.conn.Write(frame); err != nil {
 		p.t.Fatal(err)
 	}
 }
 
-func (p *puppet) hello(from protocols.NodeID, life, call uint64) {
+func (p *fakePeer) hello(from protocols.NodeID, life, call uint64) {
 	p.t.Helper()
-	p.says(wire.AppendFrame(nil, wire.TypeHello, wire.AppendHello, wire.Hello{From: from, Life: life, Call: call}))
+	p.send(wire.AppendFrame(nil, wire.TypeHello, wire.AppendHello, wire.Hello{From: from, Life: life, Call: call}))
 }
 
-func (p *puppet) welcome(life, calls uint64) {
+func (p *fakePeer) welcome(life, calls uint64) {
 	p.t.Helper()
-	p.says(wire.AppendFrame(nil, wire.TypeWelcome, wire.AppendWelcome, wire.Welcome{Life: life, Calls: calls}))
+	p.send(wire.AppendFrame(nil, wire.TypeWelcome, wire.AppendWelcome, wire.Welcome{Life: life, Calls: calls}))
 }
 
-func (p *puppet) note(epoch, seq uint32) {
+func (p *fakePeer) note(epoch, seq uint32) {
 	p.t.Helper()
 	b, _ := wire.AppendMessage(nil, note{epoch, seq}.AppendBinary, nil)
-	p.says(b)
+	p.send(b)
 }
 
-// hears compares the next frames; "end" is the end of the connection.
-func (p *puppet) hears(want ...string) {
+// expect checks the next frames. The string "end" stands for the end of the connection.
+func (p *fakePeer) expect(want ...string) {
 	p.t.Helper()
 	for _, w := range want {
 		kind, body, err := p.r.Next()
@@ -229,5 +229,5 @@ func isReset(err error) bool {
 func now() uint64 { return uint64(clock.Monotonic()) }
 
 func dialOnce(to netip.AddrPort) (net.Conn, error) {
-	return net.DialTimeout("tcp", to.String(), patience)
+	return net.DialTimeout("tcp", to.String(), testTimeout)
 }

@@ -7,14 +7,13 @@ import (
 	"raftzab/protocols"
 )
 
-// A node's clock never goes back, whatever bends it, jumps by what it is told, and
-// runs as fast as it is told.
-func TestABentClockNeverGoesBack(t *testing.T) {
+// A node's clock follows the requested skew and drift, and never goes backwards.
+func TestASkewedClockNeverGoesBack(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 200 {
-		var k bend
+		var k skewedClock
 		at := rng.Int64N(1 << 50)
-		k.begin(at)
+		k.start(at)
 		if k.read(at) <= 0 {
 			t.Fatalf("a life begins at %d, which is no time", k.read(at))
 		}
@@ -33,12 +32,13 @@ func TestABentClockNeverGoesBack(t *testing.T) {
 				if rng.IntN(3) == 0 {
 					drift = 0
 				}
-				if k.set(at, skew, drift); k.read(at) != now+skew {
+				k.set(at, skew, drift)
+				if k.read(at) != now+skew {
 					t.Fatalf("told to jump by %d, it jumps from %d to %d", skew, now, k.read(at))
 				}
 				own = k.read(at)
 			}
-			// An alarm set for when it reaches an instant rings then, give or take a rounding.
+			// An alarm for a local time fires at that time, up to rounding.
 			goal := own + protocols.Time(rng.Int64N(1<<34))
 			if got := k.read(k.when(goal)); got > goal+1000 || got < goal-1000 {
 				t.Fatalf("when it should be %d it is %d", goal, got)
@@ -47,11 +47,11 @@ func TestABentClockNeverGoesBack(t *testing.T) {
 	}
 }
 
-// A clock that is set back stands still until it has reached what it showed. What is due then is
-// due at once, and what comes later is late by as much.
-func TestABentClockThatIsSetBackStandsStill(t *testing.T) {
-	var k bend
-	k.begin(1000)
+// A clock that is set back stands still until it has caught up with its previous reading. Deadlines up to
+// that reading are due at once. Later deadlines are delayed by the size of the jump.
+func TestASkewedClockThatIsSetBackStandsStill(t *testing.T) {
+	var k skewedClock
+	k.start(1000)
 	k.set(1100, -50, 0)
 	shown := k.read(1100)
 	for at, want := range map[int64]protocols.Time{1100: shown, 1150: shown, 1160: shown + 10} {
