@@ -8,18 +8,19 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Go's monotonic clock is CLOCK_MONOTONIC, read without a system call, but from
-// an origin that it does not tell. That is measured once, to within the shortest
-// of many attempts: a tenth of a microsecond.
+// Go reads CLOCK_MONOTONIC without a system call, but does not expose the raw value. originAt is the raw
+// value at the time origin. It is measured once.
 var origin, originAt = calibrate()
 
+// calibrate pairs a time.Time with the raw clock value. It keeps the fastest of many attempts,
+// which is accurate to about a tenth of a microsecond.
 func calibrate() (time.Time, int64) {
 	var best, at int64
 	var origin time.Time
 	for i := range 100 {
-		before := system()
+		before := clockGettime()
 		now := time.Now()
-		after := system()
+		after := clockGettime()
 		if i == 0 || after-before < best {
 			best, origin, at = after-before, now, before+(after-before)/2
 		}
@@ -27,10 +28,10 @@ func calibrate() (time.Time, int64) {
 	return origin, at
 }
 
-func system() int64 {
+func clockGettime() int64 {
 	var now unix.Timespec
 	if err := unix.ClockGettime(unix.CLOCK_MONOTONIC, &now); err != nil {
-		panic(fmt.Sprintf("clock: clock_gettime: %v", err)) // no Linux lacks this clock
+		panic(fmt.Sprintf("clock: clock_gettime: %v", err)) // every Linux has this clock
 	}
 	return now.Nano()
 }
@@ -38,10 +39,11 @@ func system() int64 {
 // Monotonic returns CLOCK_MONOTONIC in nanoseconds.
 func Monotonic() int64 { return originAt + int64(time.Since(origin)) }
 
-// An Alarm rings on C once the time last set has passed; a ring of an earlier
-// setting may be left in it. It is a timerfd, because an idle Go runtime rounds
-// its own timers to milliseconds, and a live run waits for less than that.
-// Spinning would take a core from the servers.
+// An Alarm sends on C when the duration of the last Set has passed. C may still hold a signal from an earlier
+// Set.
+//
+// An Alarm uses a timerfd because an idle Go runtime rounds its timers to milliseconds. A live run needs
+// shorter waits, and spinning would take a core from the servers.
 type Alarm struct {
 	C    <-chan struct{}
 	file *os.File
@@ -54,16 +56,16 @@ func NewAlarm() (*Alarm, error) {
 	if err != nil {
 		return nil, fmt.Errorf("clock: timerfd_create: %w", err)
 	}
-	rings := make(chan struct{}, 1)
-	a := &Alarm{C: rings, file: os.NewFile(uintptr(fd), "timerfd"), fd: fd}
+	fired := make(chan struct{}, 1)
+	a := &Alarm{C: fired, file: os.NewFile(uintptr(fd), "timerfd"), fd: fd}
 	go func() {
 		var expirations [8]byte
 		for {
 			if _, err := a.file.Read(expirations[:]); err != nil {
-				return // closed
+				return // the alarm has been closed
 			}
 			select {
-			case rings <- struct{}{}:
+			case fired <- struct{}{}:
 			default:
 			}
 		}
@@ -71,15 +73,15 @@ func NewAlarm() (*Alarm, error) {
 	return a, nil
 }
 
-// Set has the alarm ring after d, and no more for what was set before. What has
-// passed already rings at once.
+// Set makes the alarm fire after d, and cancels the previous setting. If d is not positive, the alarm fires
+// at once.
 func (a *Alarm) Set(d time.Duration) error {
-	at := unix.ItimerSpec{Value: unix.NsecToTimespec(max(int64(d), 1))} // zero would disarm it
+	at := unix.ItimerSpec{Value: unix.NsecToTimespec(max(int64(d), 1))} // zero would disarm the timer
 	if err := unix.TimerfdSettime(a.fd, 0, &at, nil); err != nil {
 		return fmt.Errorf("clock: timerfd_settime: %w", err)
 	}
 	return nil
 }
 
-// Close frees the timer. Set must not be under way.
+// Close releases the timer. It must not be called concurrently with Set.
 func (a *Alarm) Close() error { return a.file.Close() }

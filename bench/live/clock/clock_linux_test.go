@@ -11,7 +11,7 @@ import (
 	"raftzab/protocols"
 )
 
-// A child that is asked for the time tells it and ends.
+// TestMain makes a child process print the time and exit, if it is asked to.
 func TestMain(m *testing.M) {
 	if os.Getenv("CLOCK_TEST_TELL") != "" {
 		os.Stdout.WriteString(strconv.FormatInt(Monotonic(), 10))
@@ -29,18 +29,18 @@ func TestProcessesReadOneClock(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	told, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
-	const exact = int64(20 * time.Microsecond) // of each of the two, on a machine with better things to do
-	if err != nil || told < before-exact || told > after+exact {
-		t.Errorf("a process between %d and %d reads %d (%v)", before, after, told, err)
+	reported, err := strconv.ParseInt(strings.TrimSpace(string(text)), 10, 64)
+	const exact = int64(20 * time.Microsecond) // tolerance for each of the two clocks, on a busy machine
+	if err != nil || reported < before-exact || reported > after+exact {
+		t.Errorf("a process between %d and %d reads %d (%v)", before, after, reported, err)
 	}
 }
 
 func TestMonotonicIsTheSystemsClock(t *testing.T) {
 	for range 100 {
-		before := system()
+		before := clockGettime()
 		now := Monotonic()
-		after := system()
+		after := clockGettime()
 		if exact := int64(20 * time.Microsecond); now < before-exact || now > after+exact {
 			t.Fatalf("between %d and %d it is %d", before, after, now)
 		}
@@ -82,7 +82,7 @@ func TestSettingAnAlarmAnewTakesThePlaceOfWhatWasSet(t *testing.T) {
 	}
 	ring(t, a)
 	const soon = 20 * time.Millisecond
-	for begun := int64(0); Monotonic()-begun >= int64(soon); { // again, if it was due before it was set anew
+	for begun := int64(0); Monotonic()-begun >= int64(soon); { // retry if the alarm was due before it was reset
 		select {
 		case <-a.C:
 		default:

@@ -9,20 +9,20 @@ import (
 
 var began = time.Now()
 
-// Monotonic returns nanoseconds since this process began: nothing live runs
-// here, so there is no second process to agree with.
+// Monotonic returns the nanoseconds since this process started. Live runs need Linux, so no other process has
+// to share this clock.
 func Monotonic() int64 { return int64(time.Since(began)) }
 
 var errUnsupported = errors.New("clock: exact alarms are made of timerfd, which is Linux's")
 
-// An Alarm rings on C once the time last set has passed.
+// An Alarm sends on C when the duration of the last Set has passed.
 type Alarm struct{ C <-chan struct{} }
 
-// NewAlarm says that there is none here.
+// NewAlarm returns an error, because alarms need Linux.
 func NewAlarm() (*Alarm, error) { return nil, errUnsupported }
 
-// Set says that there is none here.
+// Set returns an error, because alarms need Linux.
 func (a *Alarm) Set(time.Duration) error { return errUnsupported }
 
-// Close has nothing to free.
+// Close does nothing.
 func (a *Alarm) Close() error { return nil }

@@ -11,23 +11,23 @@ import (
 	"raftzab/protocols"
 )
 
-// A Process has the settings that every server needs. The type with the settings of a product embeds it.
+// A Process holds the settings that every server needs. The settings type of each product embeds it.
 type Process struct {
 	ID      protocols.NodeID
 	Peers   map[protocols.NodeID]netip.AddrPort
 	Clients netip.AddrPort
-	Dir     string // of its disk
-	Start   int64  // of the run, on CLOCK_MONOTONIC
+	Dir     string // data directory
+	Start   int64  // start of the run, on CLOCK_MONOTONIC
 }
 
 func (p *Process) common() *Process { return p }
 
-// Settings are a pointer to a type that embeds Process.
+// Settings is a pointer to a struct that embeds Process.
 type Settings interface{ common() *Process }
 
-// Main is the program of a server. Its only argument is JSON with the settings of the node. Main
-// reads it into p and calls start, which boots the server and returns how to use it. Then the server
-// runs until it fails or the controller ends.
+// Main is the main function of a server program. The program's only argument is the node's settings as JSON.
+// Main decodes them into p and calls start, which boots the server. The server then runs until it fails or
+// the parent process exits.
 func Main(p Settings, start func(v *Voice) (Begin, *Life, error)) {
 	if len(os.Args) != 2 {
 		fmt.Fprintln(os.Stderr, "raftzab starts this program")
@@ -43,12 +43,12 @@ func serve(settings string, p Settings, start func(v *Voice) (Begin, *Life, erro
 	if err := json.Unmarshal([]byte(settings), p); err != nil {
 		return fmt.Errorf("guest: settings of the node: %w", err)
 	}
-	// The controller passes both files on.
-	commands, happenings := os.NewFile(3, "commands"), os.NewFile(4, "happenings")
+	// The parent process passes both pipes as inherited files.
+	commands, events := os.NewFile(3, "commands"), os.NewFile(4, "happenings")
 	v := NewVoice(p.common().Start)
 	begin, l, err := start(v)
 	if err == nil {
-		l.Commands, l.Happenings = commands, happenings
+		l.Commands, l.Happenings = commands, events
 		l.Clients, err = Listen(p.common().Clients, begin)
 	}
 	if err == nil {
@@ -56,7 +56,7 @@ func serve(settings string, p Settings, start func(v *Voice) (Begin, *Life, erro
 	}
 	if err != ErrParent {
 		v.Say(wire.TypeFailed, err.Error())
-		_ = v.Flush(happenings) // err says more
+		_ = v.Flush(events) // err is more informative than an error of Flush
 	}
 	return err
 }

@@ -10,13 +10,13 @@ import (
 	"raftzab/bench/live/wire"
 )
 
-// A Begin hands a request to the server, and may wait while that takes no more. The function
-// that it returns waits for the answer. If it returns nil, the server calls reply instead,
-// whenever it has the answer.
+// A Begin submits a request to the server. It may block while the server accepts no more requests. The
+// returned function waits for the reply. If Begin returns nil, the server calls reply instead, at any later
+// time.
 type Begin func(r bench.Request, reply func(bench.Reply)) (end func() bench.Reply)
 
-// A Port is where clients come. One connection is one session: its requests are
-// begun in the order in which they come, with any number of them under way.
+// A Port accepts client connections. Each connection is one session. The requests of a session are submitted
+// in order of arrival, and many may be in flight.
 type Port struct {
 	begin    Begin
 	listener net.Listener
@@ -26,10 +26,11 @@ type Port struct {
 	closed bool
 }
 
-// underway is how many requests of a session may be; more wait in its connection.
-const underway = 1024
+// maxInflight limits how many requests of a session can await their replies. Further requests stay unread in
+// the connection.
+const maxInflight = 1024
 
-// Listen opens a port.
+// Listen opens a port for clients at the given address.
 func Listen(at netip.AddrPort, begin Begin) (*Port, error) {
 	l, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(at))
 	if err != nil {
@@ -38,7 +39,7 @@ func Listen(at netip.AddrPort, begin Begin) (*Port, error) {
 	return &Port{begin: begin, listener: l, conns: map[net.Conn]struct{}{}}, nil
 }
 
-// Accept takes clients in until the port is closed.
+// Accept accepts and serves clients until the port is closed.
 func (p *Port) Accept() error {
 	for {
 		conn, err := p.listener.Accept()
@@ -56,7 +57,7 @@ func (p *Port) Accept() error {
 	}
 }
 
-// Close hangs up on everybody.
+// Close closes the listener and all client connections.
 func (p *Port) Close() {
 	p.listener.Close()
 	p.mu.Lock()
@@ -67,13 +68,13 @@ func (p *Port) Close() {
 	}
 }
 
-// session serves one connection until it breaks, or says what nobody may say. What
-// is under way then still takes effect.
+// session serves one connection until it breaks or the client sends an invalid frame. Requests that are in
+// flight at that time can still take effect.
 func (p *Port) session(conn net.Conn) {
-	o := &outlet{conn: conn, more: make(chan struct{}, 1)}
+	o := &replyWriter{conn: conn, more: make(chan struct{}, 1)}
 	go o.run()
-	begun := make(chan func() bench.Reply, underway)
-	go o.answer(begun)
+	begun := make(chan func() bench.Reply, maxInflight)
+	go o.finishRequests(begun)
 	session := uint32(0)
 	for r := wire.NewReader(conn, 1<<12); ; {
 		frame, body, err := r.Next()
@@ -96,11 +97,11 @@ func (p *Port) session(conn net.Conn) {
 	p.mu.Unlock()
 }
 
-// answer ends a session's requests one after the other, and sends the replies.
-func (o *outlet) answer(begun <-chan func() bench.Reply) {
+// finishRequests waits for the replies to a session's requests in order, and sends them.
+func (o *replyWriter) finishRequests(begun <-chan func() bench.Reply) {
 	for end := range begun {
-		// The last one's reply goes out from here. While more are under way, the
-		// outlet's goroutine sends what has gathered.
+		// If no other request is waiting, write the reply directly. Otherwise the writer's goroutine sends
+		// the replies in batches.
 		o.put(end(), len(begun) == 0)
 	}
 	o.mu.Lock()
@@ -109,18 +110,18 @@ func (o *outlet) answer(begun <-chan func() bench.Reply) {
 	close(o.more)
 }
 
-// An outlet sends replies, as many at once as have gathered.
-type outlet struct {
+// A replyWriter sends the replies of one session in batches.
+type replyWriter struct {
 	conn net.Conn
-	more chan struct{} // holds one token while something may be waiting
+	more chan struct{} // holds a token while replies may be waiting
 
 	mu      sync.Mutex
 	replies []byte
 	broken  bool
-	closed  bool // the session is over, and replies are for nobody
+	closed  bool // the session has ended; further replies are dropped
 }
 
-func (o *outlet) put(r bench.Reply, now bool) {
+func (o *replyWriter) put(r bench.Reply, now bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	if o.closed {
@@ -133,11 +134,11 @@ func (o *outlet) put(r bench.Reply, now bool) {
 	}
 	select {
 	case o.more <- struct{}{}:
-	default: // there is one
+	default: // a token is already there
 	}
 }
 
-func (o *outlet) run() {
+func (o *replyWriter) run() {
 	for range o.more {
 		o.mu.Lock()
 		o.flush()
@@ -145,12 +146,13 @@ func (o *outlet) run() {
 	}
 }
 
-// flush writes what there is, under the lock. A connection that takes nothing holds up its
-// own session only.
-func (o *outlet) flush() {
+// flush writes the buffered replies. The caller holds o.mu. A client that does not read blocks only its own
+// session.
+func (o *replyWriter) flush() {
 	if len(o.replies) > 0 && !o.broken {
 		_, err := o.conn.Write(o.replies)
-		if o.broken = err != nil; o.broken {
+		o.broken = err != nil
+		if o.broken {
 			o.conn.Close()
 		}
 	}

@@ -9,22 +9,22 @@ import (
 	"raftzab/protocols"
 )
 
-// Sessions and keys are dense, so whoever receives them indexes with them. Numbers
-// beyond these cannot be meant.
+// Session numbers and keys are dense, and receivers use them as slice indexes. Values above these limits are
+// invalid.
 const (
 	MaxSession = 1<<24 - 1
 	MaxKey     = 1<<24 - 1
 )
 
-// AppendRequest appends the body of a Request frame: the fields, and as many bytes
-// as the payload that the command stands for.
+// AppendRequest appends the body of a Request frame. The body has the request's fields, followed by as many
+// bytes as the command's payload size.
 func AppendRequest(b []byte, r bench.Request) []byte {
 	b = append(b, uint8(r.Mode))
 	b = protocols.AppendEntryID(b, r.Seen)
 	return protocols.AppendCommand(b, &r.Command)
 }
 
-// ParseRequest reads what AppendRequest has written.
+// ParseRequest decodes the body of a Request frame.
 func ParseRequest(b []byte) (r bench.Request, err error) {
 	s := protocols.Scan(b)
 	r.Mode = protocols.ReadMode(s.Uint8())
@@ -54,7 +54,7 @@ func AppendReply(b []byte, r bench.Reply) []byte {
 	return binary.BigEndian.AppendUint16(b, r.Hops)
 }
 
-// ParseReply reads what AppendReply has written.
+// ParseReply decodes the body of a Reply frame.
 func ParseReply(b []byte) (r bench.Reply, err error) {
 	s := protocols.Scan(b)
 	r = bench.Reply{

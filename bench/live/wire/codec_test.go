@@ -13,12 +13,12 @@ import (
 	"raftzab/protocols"
 )
 
-// A codec is one pair of functions, seen from tests.
+// A codec is one pair of Append and Parse functions.
 type codec struct {
 	name   string
 	append func(any) []byte
 	parse  func([]byte) (any, error)
-	random func(*rand.Rand) any // in the ranges that the codec has, else any value of each field
+	random func(*rand.Rand) any // returns a random value that the codec accepts
 }
 
 func pair[X any](name string, enc func([]byte, X) []byte, dec func([]byte) (X, error), arrange func(*X)) codec {
@@ -35,7 +35,7 @@ func pair[X any](name string, enc func([]byte, X) []byte, dec func([]byte) (X, e
 	}
 }
 
-// fill gives every field a value by chance, one in four of them zero.
+// fill sets every field to a random value, which is zero in one of four cases.
 func fill(v reflect.Value, rng *rand.Rand) {
 	switch v.Kind() {
 	case reflect.Struct:
@@ -66,7 +66,7 @@ func fill(v reflect.Value, rng *rand.Rand) {
 		v.SetFloat(rng.NormFloat64() * 1e9)
 	case reflect.String:
 		v.SetString(string([]byte{byte(rng.Uint32()), byte(rng.Uint32())}))
-	case reflect.Pointer: // of measured durations, which do not travel
+	case reflect.Pointer: // measured durations, which are not encoded
 	default:
 		panic("cannot fill a " + v.Kind().String())
 	}
@@ -102,7 +102,7 @@ var codecs = []codec{
 	pair("Clock", AppendClock, ParseClock, func(c *Clock) { c.Skew, c.Drift = c.Skew&math.MaxInt64, max(c.Drift, -0.5) }),
 }
 
-// Whoever adds a field to one of these types and forgets its codec is told.
+// This test fails if a field is added to one of these types but not to its codec.
 func TestEverythingTravelsWithEveryField(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for _, c := range codecs {
@@ -116,19 +116,19 @@ func TestEverythingTravelsWithEveryField(t *testing.T) {
 	}
 }
 
-// A body that is cut short or goes on is an error, and never half a value.
+// A body that is too short or too long is an error, and never gives a partial value.
 func TestBodiesOfAnotherLengthAreRefused(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	for _, c := range codecs {
 		if c.name == "Text" {
-			continue // any length will do
+			continue // any length is valid
 		}
 		for range 50 {
 			b := c.append(c.random(rng))
 			for n := range b {
 				got, err := c.parse(b[:n])
 				if c.name == "Happened" && err == nil && (n-statusSize-8)%eventSize == 0 {
-					continue // one event less
+					continue // valid, with one event less
 				}
 				if !errors.Is(err, protocols.ErrShort) && !errors.Is(err, protocols.ErrTrailing) || !reflect.ValueOf(got).IsZero() {
 					t.Fatalf("%s: %d of %d bytes give %+v, %v", c.name, n, len(b), got, err)
@@ -156,7 +156,8 @@ func TestWhatCannotBeIsRefused(t *testing.T) {
 		"a read mode":         func(r *bench.Request) { r.Mode = protocols.ReadSync + 1 },
 	} {
 		r := request
-		if spoil(&r); passes(ParseRequest(AppendRequest(nil, r))) {
+		spoil(&r)
+		if passes(ParseRequest(AppendRequest(nil, r))) {
 			t.Errorf("a request with %s passes", name)
 		}
 	}
@@ -183,7 +184,7 @@ func TestWhatCannotBeIsRefused(t *testing.T) {
 
 func passes[X any](_ X, err error) bool { return err == nil }
 
-// A message and its chunk come apart where they were put together.
+// SplitMessage returns the message and the chunk that AppendMessage has joined.
 func TestMessagesAndChunks(t *testing.T) {
 	if err := quick.Check(func(message, chunk []byte) bool {
 		b, err := AppendMessage([]byte("x"), func(b []byte) ([]byte, error) { return append(b, message...), nil }, chunk)
@@ -210,7 +211,7 @@ func TestMessagesAndChunks(t *testing.T) {
 	}
 }
 
-// What parses goes back to the bytes that it came from, but for payloads.
+// A body that parses is encoded to the same bytes again, except for payloads.
 func FuzzBodies(f *testing.F) {
 	rng := rand.New(rand.NewPCG(5, 6))
 	for i, c := range codecs {

@@ -9,18 +9,18 @@ import (
 	"raftzab/protocols"
 )
 
-// What a node tells the process that started it. Ready has no body: the node
-// listens, and its replica runs.
+// A node sends the following frames to its parent process. It also sends Ready, which has no body, once it
+// listens and its replica runs.
 
-// A Happened has the events of one turn of a node, and the status behind it.
-// Instants are on CLOCK_MONOTONIC, counted from the start of the run.
+// A Happened holds the events from one batch of a node's input, and the node's status afterwards. At is
+// measured on CLOCK_MONOTONIC from the start of the run.
 type Happened struct {
 	At     protocols.Time
 	Status protocols.Status
 	Events []protocols.Event
 }
 
-// A Sent is a message to another node, in bytes as the protocol counts them.
+// A Sent describes a message to another node. Size is in bytes, as the protocol counts them.
 type Sent struct {
 	At   protocols.Time
 	To   protocols.NodeID
@@ -28,24 +28,24 @@ type Sent struct {
 	Size uint64
 }
 
-// What the process that started a node tells it.
+// The parent process sends the following frames to a node.
 
-// A Listen says what the node shall tell: which events, and whether messages.
+// A Listen selects what a node reports: which kinds of events, and whether to report sent messages.
 type Listen struct {
 	Events protocols.EventSet
 	Sent   bool
 }
 
-// A Disk changes what an fsync does from now on.
+// A Disk changes the behavior of a node's future fsyncs.
 type Disk struct {
-	Fsync random.Distribution // the least that one takes, unless something below is set
-	Fail  bool                // the next one fails
-	Lie   bool                // they do nothing, and say that they have
-	Back  bool                // to what the disk does by itself
+	Fsync random.Distribution // minimum duration of an fsync, unless Fail or Back is set
+	Fail  bool                // the next fsync fails
+	Lie   bool                // fsyncs do nothing but report success
+	Back  bool                // the disk returns to its normal behavior
 }
 
-// A Clock bends what the node takes for the time: it jumps by Skew, and runs
-// 1+Drift times as fast from then on. Back ends the drift.
+// A Clock changes a node's clock. The clock jumps by Skew and then runs 1+Drift times as fast as real time.
+// Back ends the drift.
 type Clock struct {
 	Skew  protocols.Time
 	Drift float64
@@ -77,7 +77,7 @@ func AppendHappened(b []byte, h Happened) []byte {
 	return b
 }
 
-// ParseHappened reads what AppendHappened has written.
+// ParseHappened decodes the body of a Happened frame.
 func ParseHappened(b []byte) (Happened, error) {
 	s := protocols.Scan(b)
 	h := Happened{At: protocols.Time(s.Uint64())}
@@ -85,7 +85,7 @@ func ParseHappened(b []byte) (Happened, error) {
 	active := s.Uint8()
 	h.Status.Active, h.Status.Leader = active == 1, protocols.NodeID(s.Uint16())
 	h.Status.Epoch, h.Status.Last, h.Status.Committed = s.Uint64(), s.EntryID(), s.EntryID()
-	wrong := h.Status.Role > protocols.Observer || active > 1
+	invalid := h.Status.Role > protocols.Observer || active > 1
 	if n := s.Len() / eventSize; n > 0 {
 		h.Events = make([]protocols.Event, n)
 	}
@@ -94,12 +94,12 @@ func ParseHappened(b []byte) (Happened, error) {
 		e.Kind, e.Role, e.Phase = protocols.EventKind(s.Uint8()), protocols.Role(s.Uint8()), protocols.Phase(s.Uint8())
 		e.Peer, e.ID = protocols.NodeID(s.Uint16()), protocols.RequestID{Session: s.Uint32(), Seq: s.Uint32()}
 		e.Epoch, e.At = s.Uint64(), s.EntryID()
-		wrong = wrong || e.Kind >= protocols.EventKinds || e.Role > protocols.Observer || e.Phase > protocols.Snap
+		invalid = invalid || e.Kind >= protocols.EventKinds || e.Role > protocols.Observer || e.Phase > protocols.Snap
 	}
 	switch err := s.Done(); {
 	case err != nil:
 		return Happened{}, fmt.Errorf("wire: what happened %w", err)
-	case wrong:
+	case invalid:
 		return Happened{}, fmt.Errorf("wire: what happened has a role, an event or a phase that there is not")
 	}
 	return h, nil
@@ -113,7 +113,7 @@ func AppendSent(b []byte, x Sent) []byte {
 	return binary.BigEndian.AppendUint64(b, x.Size)
 }
 
-// ParseSent reads what AppendSent has written.
+// ParseSent decodes the body of a Sent frame.
 func ParseSent(b []byte) (Sent, error) {
 	s := protocols.Scan(b)
 	x := Sent{At: protocols.Time(s.Uint64()), To: protocols.NodeID(s.Uint16()), Kind: s.Uint8(), Size: s.Uint64()}
@@ -123,10 +123,10 @@ func ParseSent(b []byte) (Sent, error) {
 	return x, nil
 }
 
-// AppendText appends the body of a Failed frame: why, in words.
+// AppendText appends a body that is plain text, such as the reason in a Failed frame.
 func AppendText(b []byte, text string) []byte { return append(b, text...) }
 
-// ParseText reads what AppendText has written; any text will do.
+// ParseText decodes a body that is plain text. It never fails.
 func ParseText(b []byte) (string, error) { return string(b), nil }
 
 // AppendListen appends the body of a Listen frame.
@@ -135,7 +135,7 @@ func AppendListen(b []byte, l Listen) []byte {
 	return append(b, bit(l.Sent, 0))
 }
 
-// ParseListen reads what AppendListen has written.
+// ParseListen decodes the body of a Listen frame.
 func ParseListen(b []byte) (Listen, error) {
 	s := protocols.Scan(b)
 	l := Listen{Events: protocols.EventSet(s.Uint32())}
@@ -150,12 +150,12 @@ func ParseListen(b []byte) (Listen, error) {
 	return l, nil
 }
 
-// AppendTransfer appends the body of a Transfer frame: whom to hand the leadership to.
+// AppendTransfer appends the body of a Transfer frame, which names the new leader.
 func AppendTransfer(b []byte, to protocols.NodeID) []byte {
 	return binary.BigEndian.AppendUint16(b, uint16(to))
 }
 
-// ParseTransfer reads what AppendTransfer has written.
+// ParseTransfer decodes the body of a Transfer frame.
 func ParseTransfer(b []byte) (protocols.NodeID, error) {
 	s := protocols.Scan(b)
 	to := protocols.NodeID(s.Uint16())
@@ -173,7 +173,7 @@ func AppendDisk(b []byte, d Disk) []byte {
 	return binary.BigEndian.AppendUint64(b, math.Float64bits(d.Fsync.Sigma))
 }
 
-// ParseDisk reads what AppendDisk has written.
+// ParseDisk decodes the body of a Disk frame.
 func ParseDisk(b []byte) (Disk, error) {
 	s := protocols.Scan(b)
 	flags := s.Uint8()
@@ -195,7 +195,8 @@ func AppendClock(b []byte, c Clock) []byte {
 	return binary.BigEndian.AppendUint64(b, math.Float64bits(c.Drift))
 }
 
-// ParseClock reads what AppendClock has written. No clock runs backwards.
+// ParseClock decodes the body of a Clock frame. It rejects a drift that would stop the clock or run it
+// backwards.
 func ParseClock(b []byte) (Clock, error) {
 	s := protocols.Scan(b)
 	back := s.Uint8()

@@ -7,20 +7,19 @@ import (
 	"raftzab/protocols"
 )
 
-// A Hello opens a connection between two nodes. A life is named by the instant of
-// CLOCK_MONOTONIC at which it began: the clock is one for all processes of the
-// machine, so of two lives of a node the later has the greater name.
+// A Hello opens a connection between two nodes. It identifies the dialer's incarnation by its start time on
+// CLOCK_MONOTONIC. All processes of the machine share that clock, so a later incarnation has a greater value.
 type Hello struct {
 	From protocols.NodeID
-	Life uint64 // of the caller
-	Call uint64 // counts the caller's calls to this peer in this life, from 1
+	Life uint64 // incarnation of the dialer
+	Call uint64 // number of this connection attempt, from 1 for each peer and incarnation
 }
 
-// A Welcome accepts a Hello. Whoever is called takes back its own calls with it:
-// a Hello of one of them, which may still be on its way, is void.
+// A Welcome accepts a Hello. It also cancels the acceptor's own connection attempts. The dialer ignores a
+// Hello from those attempts if one still arrives.
 type Welcome struct {
-	Life  uint64 // of the called
-	Calls uint64 // its own to the caller up to this one are void
+	Life  uint64 // incarnation of the acceptor
+	Calls uint64 // the acceptor's attempts up to this number are canceled
 }
 
 // AppendHello appends the body of a Hello frame.
@@ -30,7 +29,7 @@ func AppendHello(b []byte, h Hello) []byte {
 	return binary.BigEndian.AppendUint64(b, h.Call)
 }
 
-// ParseHello reads what AppendHello has written.
+// ParseHello decodes the body of a Hello frame.
 func ParseHello(b []byte) (Hello, error) {
 	s := protocols.Scan(b)
 	h := Hello{From: protocols.NodeID(s.Uint16()), Life: s.Uint64(), Call: s.Uint64()}
@@ -49,7 +48,7 @@ func AppendWelcome(b []byte, w Welcome) []byte {
 	return binary.BigEndian.AppendUint64(b, w.Calls)
 }
 
-// ParseWelcome reads what AppendWelcome has written.
+// ParseWelcome decodes the body of a Welcome frame.
 func ParseWelcome(b []byte) (Welcome, error) {
 	s := protocols.Scan(b)
 	w := Welcome{Life: s.Uint64(), Calls: s.Uint64()}
@@ -59,8 +58,8 @@ func ParseWelcome(b []byte) (Welcome, error) {
 	return w, nil
 }
 
-// AppendMessage appends a whole frame with a message of a protocol, and the content
-// of its chunk where one travels with it.
+// AppendMessage appends a complete frame with a protocol message. If chunk is not empty, the frame also
+// carries that part of a snapshot.
 func AppendMessage(b []byte, message func([]byte) ([]byte, error), chunk []byte) (_ []byte, err error) {
 	at, t := len(b), TypeMessage
 	if len(chunk) > 0 {
@@ -71,7 +70,8 @@ func AppendMessage(b []byte, message func([]byte) ([]byte, error), chunk []byte)
 		b = append(b, 0, 0, 0, 0)
 	}
 	from := len(b)
-	if b, err = message(b); err != nil {
+	b, err = message(b)
+	if err != nil {
 		return b[:at], err
 	}
 	if t == TypeMessageChunk {
@@ -84,8 +84,7 @@ func AppendMessage(b []byte, message func([]byte) ([]byte, error), chunk []byte)
 	return b, nil
 }
 
-// SplitMessage takes the body of a Message or a MessageChunk frame apart. Both parts
-// are aliases.
+// SplitMessage splits the body of a Message or MessageChunk frame. Both results share memory with body.
 func SplitMessage(t Type, body []byte) (message, chunk []byte, err error) {
 	if t != TypeMessageChunk {
 		return body, nil, nil

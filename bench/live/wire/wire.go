@@ -14,36 +14,36 @@ import (
 	"io"
 )
 
-// A Type says what a frame's body is.
+// A Type identifies the content of a frame's body.
 type Type uint8
 
 const (
 	_ Type = iota
 
-	// Between clients and nodes. One connection is one session.
+	// Frames between clients and nodes. Each connection is one session.
 	TypeRequest // client -> node
 	TypeReply   // node -> client
 
-	// Between nodes. One connection carries both directions of a pair.
-	TypeHello        // caller -> called
-	TypeWelcome      // called -> caller: messages may begin, both ways
-	TypeBusy         // called -> caller: my own call to you is on its way
-	TypeMessage      // of the protocol
-	TypeMessageChunk // of the protocol, and a part of a snapshot
+	// Frames between nodes. One connection carries both directions of a pair.
+	TypeHello        // dialer -> acceptor
+	TypeWelcome      // acceptor -> dialer: both sides may start to send messages
+	TypeBusy         // acceptor -> dialer: the acceptor's own attempt takes priority
+	TypeMessage      // a protocol message
+	TypeMessageChunk // a protocol message and a part of a snapshot
 
-	// From a node to the process that started it.
+	// Frames from a node to its parent process.
 	TypeReady
 	TypeHappened
 	TypeSent
 	TypeFailed
 
-	// From the process that started a node to it.
+	// Frames from the parent process to a node.
 	TypeListen
 	TypeTransfer
 	TypeDisk
 	TypeClock
 
-	// A question to the server of a product, without a body, and its answer, as JSON.
+	// Describe asks a guest server for its configuration and has no body. Description is the answer, in JSON.
 	TypeDescribe
 	TypeDescription
 
@@ -60,18 +60,18 @@ func (t Type) String() string {
 	return fmt.Sprintf("frame of type %d", uint8(t))
 }
 
-// MaxBody is the greatest length of a body.
+// MaxBody is the maximum length of a body, in bytes.
 const MaxBody = 64 << 20
 
 const headerSize = 4 + 1
 
-// ErrTooLong is of a frame whose body is, or claims to be, longer than MaxBody.
+// ErrTooLong is returned for a frame whose actual or declared body length exceeds MaxBody.
 var ErrTooLong = errors.New("wire: a frame of over 64 MiB")
 
-// Begin appends the header of a frame to b. The body follows, and then End.
+// Begin appends the header of a frame to b. The caller then appends the body and calls End.
 func Begin(b []byte, t Type) []byte { return append(b, 0, 0, 0, 0, byte(t)) }
 
-// End completes the frame that began at b[at:].
+// End writes the body length into the header of the frame that starts at b[at].
 func End(b []byte, at int) error {
 	n := len(b) - at - headerSize
 	if n > MaxBody {
@@ -81,8 +81,8 @@ func End(b []byte, at int) error {
 	return nil
 }
 
-// AppendFrame appends a frame whose body is none, or what a codec makes of x; such
-// bodies are short.
+// AppendFrame appends a frame whose body is x, encoded by the function body. If body is nil, the frame has no
+// body. AppendFrame is meant for short bodies and panics above MaxBody.
 func AppendFrame[X any](b []byte, t Type, body func([]byte, X) []byte, x X) []byte {
 	at := len(b)
 	b = Begin(b, t)
@@ -95,23 +95,22 @@ func AppendFrame[X any](b []byte, t Type, body func([]byte, X) []byte, x X) []by
 	return b
 }
 
-// A Reader takes frames from a stream. It reads as much as there is at once, so
-// that many small frames share a system call.
+// A Reader reads frames from a stream. It buffers its input, so many small frames share one system call.
 type Reader struct {
 	from io.Reader
 	buf  []byte
-	at   int // the frames up to here have been taken
-	end  int // and this is how much has been read
+	at   int // offset in buf of the next frame
+	end  int // end of the valid data in buf
 }
 
-// NewReader returns a Reader that begins with a buffer of size bytes. The buffer
-// grows with what has arrived, not with what a header promises.
+// NewReader returns a Reader with an initial buffer of size bytes. The buffer grows only as data arrives,
+// whatever length a header declares.
 func NewReader(from io.Reader, size int) *Reader {
 	return &Reader{from: from, buf: make([]byte, max(size, headerSize))}
 }
 
-// Next returns the next frame. The body is lent until the next call. At the end of
-// the stream the error is io.EOF between two frames and io.ErrUnexpectedEOF inside one.
+// Next returns the next frame. The body is valid until the next call. If the stream ends between two frames,
+// the error is io.EOF. If it ends inside a frame, the error is io.ErrUnexpectedEOF.
 func (r *Reader) Next() (Type, []byte, error) {
 	if err := r.fill(headerSize); err != nil {
 		return 0, nil, err
@@ -133,14 +132,13 @@ func (r *Reader) Next() (Type, []byte, error) {
 	return t, body, nil
 }
 
-// Buffered reports whether Next would return without reading. Whoever collects
-// frames does so until there is none.
+// Buffered reports whether Next would return without reading. Callers use it to collect frames into a batch.
 func (r *Reader) Buffered() bool {
 	have := r.end - r.at
 	return have >= headerSize && have-headerSize >= int(min(binary.BigEndian.Uint32(r.buf[r.at:]), MaxBody))
 }
 
-// fill reads until n bytes are there.
+// fill reads until at least n unconsumed bytes are buffered.
 func (r *Reader) fill(n int) error {
 	if r.at == r.end {
 		r.at, r.end = 0, 0

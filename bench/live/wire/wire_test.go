@@ -12,7 +12,7 @@ import (
 	"testing/iotest"
 )
 
-// stream returns frames of many sizes one behind the other, and what they are.
+// stream returns consecutive frames of many sizes, with their types and bodies.
 func stream() (b []byte, kinds []Type, bodies [][]byte) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for i, n := range []int{0, 1, 5, 100, 4091, 4096, 10_000, 0, 3} {
@@ -65,8 +65,7 @@ func (p *pieces) Read(b []byte) (int, error) {
 	return n, nil
 }
 
-// A stream that ends inside a frame has lost something; one that ends between two
-// has not.
+// An EOF inside a frame is unexpected. An EOF between two frames is not.
 func TestTheEndInsideAFrameIsUnexpected(t *testing.T) {
 	b, _, bodies := stream()
 	ends := map[int]bool{}
@@ -93,7 +92,7 @@ func TestTheEndInsideAFrameIsUnexpected(t *testing.T) {
 	}
 }
 
-// Buffered tells whether to go on collecting: exactly when a whole frame is there.
+// Buffered returns true exactly when a complete frame is buffered.
 func TestBufferedMeansThatNextDoesNotRead(t *testing.T) {
 	b, _, bodies := stream()
 	from := &pieces{b: b, n: 600}
@@ -114,7 +113,7 @@ func TestBufferedMeansThatNextDoesNotRead(t *testing.T) {
 	}
 }
 
-// A header may promise anything. It gets no memory before bytes come.
+// A header may declare any length. The Reader allocates memory only when the bytes arrive.
 func TestALengthGetsNoMemoryByItself(t *testing.T) {
 	for _, n := range []uint32{MaxBody + 1, 1 << 31, 1<<32 - 1} {
 		b := append(binary.BigEndian.AppendUint32(nil, n), byte(TypeMessage))
