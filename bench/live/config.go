@@ -15,36 +15,36 @@ import (
 
 // A Config describes an ensemble.
 type Config struct {
-	// Network is where the nodes are. Close leaves it open: whoever made it may
-	// have another use for it.
+	// Network connects the nodes. Ensemble.Close leaves it open, so the caller can reuse it.
 	Network lan.Network
-	Nodes   int                // voters and observers, numbered from 1
-	Absent  []protocols.NodeID // of them, those that are not started until a restart
-	Clock   clock.Clock        // the run's: what nodes stamp with, and all instants of Run
+	Nodes   int                // number of voters and observers; IDs start at 1
+	Absent  []protocols.NodeID // nodes that start only with a Restart fault
+	Clock   clock.Clock        // clock for the nodes' timestamps and all times of Run
 
-	// Program returns the command that a life of a node is to run, without files:
-	// the network starts it, and the ensemble gives it its pipes (3: what it is
-	// told, 4: what it tells) and, as its output, its log. Lives count from 1. In
-	// dir, which is there, it keeps what outlasts its life. It speaks package wire, and
-	// ends with ExitDisk if its disk has failed.
+	// Program returns the command for one incarnation of a node. The argument life numbers the incarnations
+	// from 1. The directory dir exists and holds the data that survives a restart.
+	//
+	// The command must have no files set. The ensemble attaches the pipes (descriptor 3 for commands, 4 for
+	// events) and sends the output to the node's log. The network then starts the command.
+	//
+	// The program uses the protocol of package wire. It exits with ExitDisk if its disk fails.
 	Program func(id protocols.NodeID, life uint64, dir string) *exec.Cmd
 
-	Dir  string // of the nodes' folders and logs; empty: a temporary one, which Close removes
-	Port int    // of the nodes, for clients
+	Dir  string // holds the nodes' data and logs; if empty, a temporary directory that Close removes
+	Port int    // port on which the nodes listen for clients
 
-	Faults []fault.Kind         // that the nodes and their protocol can have; those which the network must cause only if it can, too
-	Reads  []protocols.ReadMode // that they know
+	Faults []fault.Kind         // faults that the nodes support; network faults also need Network's support
+	Reads  []protocols.ReadMode // read modes that the nodes support
 
-	// Sent, unless nil, is told of each message to another node, as a bench.Witness
-	// is, in the order of Observe.
+	// Sent, if not nil, is called for each message between nodes, as in bench.Witness. The calls are in
+	// timestamp order with the calls to Observe.
 	Sent func(now protocols.Time, from, to protocols.NodeID, kind uint8, size int)
 
-	Hold time.Duration // how long what a node tells waits for what another may tell of an earlier instant
-	Dial time.Duration // the time limit of one attempt to connect, more than a round trip from the clients
+	Hold time.Duration // how long an event is held back so that earlier events of other nodes can arrive
+	Dial time.Duration // timeout of one connection attempt; must exceed the clients' round-trip time
 }
 
-// Default returns a configuration that lacks the network, the nodes and their
-// program.
+// Default returns the default configuration. The caller must set Network, Nodes and Program.
 func Default() Config {
 	return Config{
 		Clock:  clock.At(clock.Monotonic()),
@@ -56,25 +56,25 @@ func Default() Config {
 	}
 }
 
-// Validate reports what no ensemble can be made of.
+// Validate returns an error that lists all invalid settings.
 func (c *Config) Validate() error {
 	var errs []error
-	complain := func(bad bool, format string, args ...any) {
+	reject := func(bad bool, format string, args ...any) {
 		if bad {
 			errs = append(errs, fmt.Errorf("live: "+format, args...))
 		}
 	}
-	complain(c.Network == nil, "there is no network")
-	complain(c.Nodes < 1, "%d nodes", c.Nodes)
-	complain(c.Program == nil, "there is no program for the nodes")
-	complain(c.Port < 1 || c.Port > 65535, "port %d for clients", c.Port)
-	complain(c.Hold < 0, "what nodes tell is held for %v", c.Hold)
-	complain(c.Dial <= 0, "%v to connect", c.Dial)
+	reject(c.Network == nil, "there is no network")
+	reject(c.Nodes < 1, "%d nodes", c.Nodes)
+	reject(c.Program == nil, "there is no program for the nodes")
+	reject(c.Port < 1 || c.Port > 65535, "port %d for clients", c.Port)
+	reject(c.Hold < 0, "what nodes tell is held for %v", c.Hold)
+	reject(c.Dial <= 0, "%v to connect", c.Dial)
 	return errors.Join(errs...)
 }
 
-// ofNetwork reports whether a fault needs a network that can be told to have it.
-func ofNetwork(k fault.Kind) bool {
+// needsNetwork reports whether a kind of fault needs support from the network.
+func needsNetwork(k fault.Kind) bool {
 	switch k {
 	case fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link:
 		return true
@@ -82,7 +82,7 @@ func ofNetwork(k fault.Kind) bool {
 	return false
 }
 
-// supports reports whether an ensemble of this configuration can have a fault.
+// supports reports whether an ensemble with this configuration supports a kind of fault.
 func (c *Config) supports(k fault.Kind) bool {
-	return slices.Contains(c.Faults, k) && (!ofNetwork(k) || c.Network.Supports(k))
+	return slices.Contains(c.Faults, k) && (!needsNetwork(k) || c.Network.Supports(k))
 }

@@ -10,35 +10,35 @@ import (
 	"raftzab/protocols"
 )
 
-// describing is how long nodes may take to answer Describe.
-const describing = 30 * time.Second
+// describeTimeout is how long nodes may take to answer Describe.
+const describeTimeout = 30 * time.Second
 
-// Describe asks each running node for its voters and timeouts. Nodes that do not know them yet are left
-// out. It is for nodes of package guest, and not for Handlers.
+// Describe asks each running node for its voters and timeouts. The result omits nodes that do not know them
+// yet. Only nodes that use package guest can answer. A Handler must not call Describe.
 func (e *Ensemble) Describe(ctx context.Context) (map[protocols.NodeID]effective.Config, error) {
-	var asked []*life
+	var asked []*process
 	for _, n := range e.nodes {
-		if l := n.life; l.runs() && l.ready {
+		if l := n.proc; l.running() && l.ready {
 			l.config, asked = nil, append(asked, l)
-			if err := l.order(wire.TypeDescribe, nil); err != nil {
+			if err := l.send(wire.TypeDescribe, nil); err != nil {
 				return nil, fmt.Errorf("live: node %d: %w", n.id, err)
 			}
 		}
 	}
 	all := map[protocols.NodeID]effective.Config{}
-	err := e.drive(e.Now()+protocols.Time(describing), hearer{}, func(protocols.Time) (protocols.Time, bool) {
+	err := e.drive(e.Now()+protocols.Time(describeTimeout), listener{}, func(protocols.Time) (protocols.Time, bool) {
 		for ; len(asked) > 0 && asked[0].config != nil; asked = asked[1:] {
 			if l := asked[0]; len(l.config.Voters) > 0 {
 				all[l.node.id] = *l.config
 			}
 		}
-		return e.Now() + glance, len(asked) == 0 || ctx.Err() != nil
+		return e.Now() + pollInterval, len(asked) == 0 || ctx.Err() != nil
 	})
 	switch {
 	case err != nil && len(asked) > 0:
 		return nil, fmt.Errorf("a node ended when it was asked for its voters; if its program is older than raftzab, run make servers: %w", err)
 	case err == nil && len(asked) > 0:
-		err = fmt.Errorf("live: node %d does not report its voters within %v", asked[0].node.id, describing)
+		err = fmt.Errorf("live: node %d does not report its voters within %v", asked[0].node.id, describeTimeout)
 	}
 	return all, err
 }

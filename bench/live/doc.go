@@ -7,8 +7,8 @@
 //     over another. The pipes do not use the network, so faults do not affect them.
 //   - Each pair of session and node has one TCP connection over the faulty network
 //     (session.go). A request without a connection is refused at once. If the connection
-//     breaks before the answer, the result is unknown. One session per node tries every 2
-//     ms to connect again (door.go).
+//     breaks before the answer, the result is unknown. One goroutine per node and client
+//     site tries to reconnect every 2 ms (redialer.go).
 //   - A crash is SIGKILL, a pause SIGSTOP. For a power-off, the network first silences the
 //     machine, so that its kernel cannot close connections visibly. The network causes
 //     link faults; the node itself causes disk and clock faults (inject.go).
@@ -19,8 +19,8 @@
 //   - Wake and Reply are called immediately. Their times never go back.
 //   - Observe gets the events of all nodes, in the order of the nodes' own timestamps. The
 //     pipes have different delays, so each event waits until Config.Hold after its
-//     timestamp (merge.go). It may therefore arrive after a Wake or Reply with a later
-//     time. Events that arrive too late for their place are passed on at once and counted:
+//     timestamp (event.go). It may therefore arrive after a Wake or Reply with a later
+//     time. An event that arrives too late to be sorted is passed on at once and counted;
 //     see Observed.
 //
 // Status returns the state as of the last event passed to Observe.

@@ -28,13 +28,13 @@ func TestANodeThatEndsOnItsOwnIsReportedWithItsLastWords(t *testing.T) {
 		{"cut", []string{"node 2 ended on its own: unexpected EOF", "node 2, life 1"}, ""},
 	} {
 		t.Run(c.last, func(t *testing.T) {
-			e := stage(t, 2, nil, func(a *actor) {
+			e := startFakes(t, 2, nil, func(a *fakeNode) {
 				if a.ID == 2 {
 					a.Last = c.last
 				}
 			})
 			var err error
-			for deadline := time.Now().Add(patient); err == nil && time.Now().Before(deadline); {
+			for deadline := time.Now().Add(testTimeout); err == nil && time.Now().Before(deadline); {
 				err = e.Run(newClient(t, e), e.Now()+10*ms)
 			}
 			if err == nil {
@@ -59,16 +59,16 @@ func TestANodeThatEndsOnItsOwnIsReportedWithItsLastWords(t *testing.T) {
 }
 
 func TestANodeKilledFromOutsideIsReported(t *testing.T) {
-	e := stage(t, 1, nil, nil)
+	e := startFakes(t, 1, nil, nil)
 	mustReady(t, e)
-	e.nodes[0].life.cmd.Process.Kill()
-	if err := e.Run(newClient(t, e), e.Now()+protocols.Time(patient)); err == nil || !strings.Contains(err.Error(), "node 1 ended on its own: signal: killed") {
+	e.nodes[0].proc.cmd.Process.Kill()
+	if err := e.Run(newClient(t, e), e.Now()+protocols.Time(testTimeout)); err == nil || !strings.Contains(err.Error(), "node 1 ended on its own: signal: killed") {
 		t.Errorf("%v", err)
 	}
 }
 
-func TestReadyTellsWhoIsNotAndShowsTheirLogs(t *testing.T) {
-	e := stage(t, 3, nil, func(a *actor) {
+func TestReadyNamesUnreadyNodesAndShowsTheirLogs(t *testing.T) {
+	e := startFakes(t, 3, nil, func(a *fakeNode) {
 		a.Leader = 3
 		switch a.ID {
 		case 1:
@@ -100,11 +100,11 @@ func TestReadyTellsWhoIsNotAndShowsTheirLogs(t *testing.T) {
 	cancel()
 	mustBe(e.Ready(ctx, time.Hour), "canceled")
 	for id := range e.nodes {
-		e.nodes[id].life.dead = true
+		e.nodes[id].proc.dead = true
 	}
 	mustBe(e.Ready(t.Context(), 0), "no node is up")
 	for id := range e.nodes {
-		e.nodes[id].life.dead = false
+		e.nodes[id].proc.dead = false
 	}
 }
 
@@ -130,16 +130,16 @@ func TestOneLeaderThatAllFollowIsWhole(t *testing.T) {
 		e := &Ensemble{}
 		for i, s := range []protocols.Status{c.first, c.second} {
 			n := &node{id: protocols.NodeID(i + 1)}
-			n.life = &life{node: n, ready: true, known: true, status: s}
+			n.proc = &process{node: n, ready: true, hasStatus: true, status: s}
 			e.nodes = append(e.nodes, n)
 		}
-		if got := e.misfits(nil); len(got) == 0 != c.whole {
+		if got := e.readyProblems(nil); len(got) == 0 != c.whole {
 			t.Errorf("%s: %v", c.name, got)
 		}
 	}
 }
 
-// alive reports whether a process is there, reaped or not.
+// alive reports whether a process exists, even as a zombie.
 func alive(pid int) bool { return syscall.Kill(pid, 0) == nil }
 
 func TestCloseLeavesNothing(t *testing.T) {
@@ -148,23 +148,23 @@ func TestCloseLeavesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer network.Close()
-	e := stageOn(t, network, 4, func(c *Config) { c.Dir = "" }, nil)
+	e := startFakesOn(t, network, 4, func(c *Config) { c.Dir = "" }, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 1)
-	var lives []*life
+	var lives []*process
 	for _, n := range e.nodes {
-		lives = append(lives, n.life)
+		lives = append(lives, n.proc)
 	}
 	c.inject(of(fault.Pause, 2))
 	c.inject(of(fault.Crash, 3))
-	c.act(0, func() { e.Submit(3, put(1, 1, answer, 0)) }) // a session that knocks
+	c.act(0, func() { e.Submit(3, put(1, 1, answer, 0)) }) // a session that keeps redialing
 	dir := e.Dir()
 	if err := e.Close(); err != nil {
 		t.Error(err)
 	}
 	for _, l := range lives {
-		if !l.gone() || alive(l.cmd.Process.Pid) {
+		if !l.reaped() || alive(l.cmd.Process.Pid) {
 			t.Errorf("process %d is left", l.cmd.Process.Pid)
 		}
 	}
@@ -175,11 +175,11 @@ func TestCloseLeavesNothing(t *testing.T) {
 		t.Errorf("closed again: %v", err)
 	}
 
-	// Where there is nothing else to wait for, it waits for the processes.
-	e = stageOn(t, network, 4, nil, nil)
+	// Close waits for the processes even if there is nothing else to wait for.
+	e = startFakesOn(t, network, 4, nil, nil)
 	mustReady(t, e)
-	last := e.nodes[3].life
-	if err := e.Close(); err != nil || !last.gone() {
+	last := e.nodes[3].proc
+	if err := e.Close(); err != nil || !last.reaped() {
 		t.Errorf("closed with a process left (%v)", err)
 	}
 }
@@ -199,10 +199,11 @@ func TestAStartThatFailsLeavesNothing(t *testing.T) {
 		if id == 2 {
 			return exec.Command("/nothing")
 		}
-		first = (&actor{ID: id, Life: life, Addr: network.Address(id)}).command()
+		first = (&fakeNode{ID: id, Life: life, Addr: network.Address(id)}).command()
 		return first
 	}
-	if _, err = Start(cfg); err == nil || !strings.Contains(err.Error(), "node 2: start /nothing") {
+	_, err = Start(cfg)
+	if err == nil || !strings.Contains(err.Error(), "node 2: start /nothing") {
 		t.Errorf("%v", err)
 	}
 	if alive(first.Process.Pid) {
@@ -216,8 +217,7 @@ func TestAStartThatFailsLeavesNothing(t *testing.T) {
 	}
 }
 
-// On a LAN a machine that is off is silent: its client waits. When it is on again it
-// is another one.
+// On a LAN, a machine without power sends nothing, so its client waits. After power-on it is a new machine.
 func TestAMachineWithoutPowerIsSilent(t *testing.T) {
 	if err := lan.Possible(); err != nil {
 		t.Skip(err)
@@ -232,7 +232,7 @@ func TestAMachineWithoutPowerIsSilent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer network.Close()
-	e := stageOn(t, network, 2, nil, nil)
+	e := startFakesOn(t, network, 2, nil, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 1)

@@ -20,63 +20,65 @@ import (
 	"raftzab/protocols"
 )
 
-// An Ensemble is a running one. Its time is that of Config.Clock.
+// An Ensemble is a running cluster of node processes. Its times are on Config.Clock.
 type Ensemble struct {
-	cfg   Config
-	dir   string
-	in    *inbox
-	order order
-	alarm *clock.Alarm
-	nodes []*node // node k+1 is the k-th
-	doors map[route]*door
+	cfg       Config
+	dir       string
+	in        *inbox
+	reorder   reorderBuffer
+	alarm     *clock.Alarm
+	nodes     []*node // indexed by node ID minus 1
+	redialers map[route]*redialer
 
-	sessions map[place]*session
+	sessions map[sessionKey]*session
 	listen   protocols.EventSet
-	since    protocols.Time // what nodes did before is told to nobody
-	failed   error          // what goes wrong in the background
+	since    protocols.Time // node events before this time are not passed to the handler
+	failed   error          // first asynchronous error
 
-	prompt, stamped []happening // that take may reuse
+	immediate, stamped []event // buffers that inbox.take reuses
 }
 
 var _ bench.System = (*Ensemble)(nil)
 
-// A place is where a client's session is.
-type place struct {
+// A sessionKey identifies the connection of one client session to one node.
+type sessionKey struct {
 	session uint32
 	node    protocols.NodeID
 }
 
-// A route leads from a site of clients to a node.
+// A route is a pair of client site and node.
 type route struct {
 	from lan.Dialer
 	to   protocols.NodeID
 }
 
-// door returns that of a route.
-func (e *Ensemble) door(r route) *door {
-	if e.doors[r] == nil {
-		e.doors[r] = &door{dial: func() (net.Conn, error) { return r.from.Dial(r.to, e.cfg.Port, e.cfg.Dial) }}
+// redialerFor returns the redialer of a route, and creates it on first use.
+func (e *Ensemble) redialerFor(r route) *redialer {
+	if e.redialers[r] == nil {
+		e.redialers[r] = &redialer{dial: func() (net.Conn, error) { return r.from.Dial(r.to, e.cfg.Port, e.cfg.Dial) }}
 	}
-	return e.doors[r]
+	return e.redialers[r]
 }
 
-// Start starts the nodes of an ensemble. They boot meanwhile: see Ready.
+// Start starts the nodes of an ensemble. It does not wait for them to boot; Ready does.
 func Start(cfg Config) (_ *Ensemble, err error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
 	hold := protocols.Time(cfg.Hold)
-	e := &Ensemble{cfg: cfg, dir: cfg.Dir, in: newInbox(cfg.Clock, hold), order: order{hold: hold}, doors: map[route]*door{}, sessions: make(map[place]*session)}
+	e := &Ensemble{cfg: cfg, dir: cfg.Dir, in: newInbox(cfg.Clock, hold), reorder: reorderBuffer{hold: hold}, redialers: map[route]*redialer{}, sessions: make(map[sessionKey]*session)}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, e.Close())
 		}
 	}()
-	if e.alarm, err = clock.NewAlarm(); err != nil {
+	e.alarm, err = clock.NewAlarm()
+	if err != nil {
 		return nil, fmt.Errorf("live: %w", err)
 	}
 	if e.dir == "" {
-		if e.dir, err = os.MkdirTemp("", "raftzab-live-"); err != nil {
+		e.dir, err = os.MkdirTemp("", "raftzab-live-")
+		if err != nil {
 			return nil, fmt.Errorf("live: %w", err)
 		}
 	}
@@ -88,7 +90,7 @@ func Start(cfg Config) (_ *Ensemble, err error) {
 		}
 		e.nodes = append(e.nodes, n)
 		if slices.Contains(cfg.Absent, id) {
-			n.life = unborn(n)
+			n.proc = notStarted(n)
 		} else if err := e.boot(n); err != nil {
 			return nil, fmt.Errorf("live: node %d: %w", id, err)
 		}
@@ -96,27 +98,27 @@ func Start(cfg Config) (_ *Ensemble, err error) {
 	return e, nil
 }
 
-// Dir is the folder with the nodes' folders and logs.
+// Dir returns the directory that holds the nodes' data and logs.
 func (e *Ensemble) Dir() string { return e.dir }
 
-// Now is the time, for the until of Run.
+// Now returns the current time on the clock that Run uses.
 func (e *Ensemble) Now() protocols.Time { return e.cfg.Clock.Now() }
 
-// A hearer is whom drive tells.
-type hearer struct {
+// A listener receives the events of drive. Any field may be nil.
+type listener struct {
 	observe func(protocols.Time, protocols.NodeID, protocols.Event)
 	sent    func(now protocols.Time, from, to protocols.NodeID, kind uint8, size int)
 	reply   func(protocols.Time, bench.Reply)
 }
 
-// Run implements bench.System. Replies that came between two runs are stamped with
-// the beginning of the second; what nodes did keeps its stamp.
+// Run implements bench.System. A reply that arrived between two calls gets the start time of the second call.
+// Node events keep their timestamps.
 func (e *Ensemble) Run(h bench.Handler, until protocols.Time) error {
 	listen := h.Listen()
-	e.hear(listen)
+	e.subscribe(listen)
 	begin := e.Now()
 	next := h.Wake(begin)
-	return e.drive(until, hearer{
+	return e.drive(until, listener{
 		observe: func(now protocols.Time, n protocols.NodeID, ev protocols.Event) {
 			if listen&protocols.Events(ev.Kind) != 0 {
 				h.Observe(now, n, ev)
@@ -132,38 +134,39 @@ func (e *Ensemble) Run(h bench.Handler, until protocols.Time) error {
 	})
 }
 
-// hear tells the nodes which events are wanted from now on.
-func (e *Ensemble) hear(listen protocols.EventSet) {
+// subscribe sets which kinds of events the nodes report from now on.
+func (e *Ensemble) subscribe(listen protocols.EventSet) {
 	if listen == e.listen {
 		return
 	}
 	e.listen = listen
 	for _, n := range e.nodes {
-		if err := n.life.order(wire.TypeListen, wire.AppendListen(nil, e.listening())); err != nil {
+		if err := n.proc.send(wire.TypeListen, wire.AppendListen(nil, e.subscription())); err != nil {
 			e.fail(fmt.Errorf("live: node %d: %w", n.id, err))
 		}
 	}
 }
 
-func (e *Ensemble) listening() wire.Listen {
+func (e *Ensemble) subscription() wire.Listen {
 	return wire.Listen{Events: e.listen, Sent: e.cfg.Sent != nil}
 }
 
-// glance is how often Ready looks whether its context has ended.
-const glance = protocols.Time(100 * time.Millisecond)
+// pollInterval is how often Ready and Describe check their context.
+const pollInterval = protocols.Time(100 * time.Millisecond)
 
-// Ready waits until every node that is there and has not been crashed or paused answers, and all
-// follow one active leader: the state in which a trial begins. What is under way
-// for clients is forgotten, and no reply to it comes any more; what nodes did
-// before is not told. It is not for Handlers.
+// Ready waits for the state in which a trial starts: all running nodes respond and follow one active leader.
+// It ignores nodes that are absent, crashed or paused.
+//
+// Ready drops the replies to all requests in flight. Node events from before its return never reach a
+// Handler. A Handler must not call Ready.
 func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 	for _, s := range e.sessions {
-		s.forget()
+		s.dropReplies()
 	}
-	var wrong []misfit
-	err := e.drive(e.Now()+protocols.Time(timeout), hearer{}, func(protocols.Time) (protocols.Time, bool) {
-		wrong = e.misfits(wrong[:0])
-		return e.Now() + glance, len(wrong) == 0 || ctx.Err() != nil
+	var problems []readyProblem
+	err := e.drive(e.Now()+protocols.Time(timeout), listener{}, func(protocols.Time) (protocols.Time, bool) {
+		problems = e.readyProblems(problems[:0])
+		return e.Now() + pollInterval, len(problems) == 0 || ctx.Err() != nil
 	})
 	if err != nil {
 		return err
@@ -171,9 +174,9 @@ func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 	if ctx.Err() != nil {
 		return fmt.Errorf("live: %w", context.Cause(ctx))
 	}
-	if len(wrong) > 0 {
+	if len(problems) > 0 {
 		text := fmt.Sprintf("live: not one leader that all follow after %v", timeout)
-		for _, m := range wrong {
+		for _, m := range problems {
 			text += ": " + m.why
 			if m.node != nil {
 				text += "; its log ends\n" + m.node.tail() + "\n"
@@ -182,24 +185,25 @@ func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 		return errors.New(strings.TrimRight(text, "\n"))
 	}
 	e.since = e.Now()
-	for x, ok := e.order.next(e.since + e.order.hold); ok; x, ok = e.order.next(e.since + e.order.hold) {
-		e.told(x, hearer{})
+	for x, ok := e.reorder.next(e.since + e.reorder.hold); ok; x, ok = e.reorder.next(e.since + e.reorder.hold) {
+		e.handleStamped(x, listener{})
 	}
 	return nil
 }
 
-// A misfit is what keeps an ensemble from being whole: a node, or none in particular.
-type misfit struct {
+// A readyProblem is a reason why the ensemble is not ready. Its node is nil if the reason does not concern a
+// single node.
+type readyProblem struct {
 	node *node
 	why  string
 }
 
-// misfits appends what there are.
-func (e *Ensemble) misfits(wrong []misfit) []misfit {
-	var leader *life
+// readyProblems appends the current problems to problems and returns the result.
+func (e *Ensemble) readyProblems(problems []readyProblem) []readyProblem {
+	var leader *process
 	leaders, live := 0, 0
 	for _, n := range e.nodes {
-		if l := n.life; l.runs() {
+		if l := n.proc; l.running() {
 			live++
 			if l.status.Role == protocols.Leader && l.status.Active {
 				leader = l
@@ -209,40 +213,41 @@ func (e *Ensemble) misfits(wrong []misfit) []misfit {
 	}
 	switch {
 	case live == 0:
-		return append(wrong, misfit{nil, "no node is up"})
+		return append(problems, readyProblem{nil, "no node is up"})
 	case leaders == 0:
-		wrong = append(wrong, misfit{nil, "nobody leads"})
+		problems = append(problems, readyProblem{nil, "nobody leads"})
 	case leaders > 1:
-		wrong = append(wrong, misfit{nil, fmt.Sprintf("%d nodes lead", leaders)})
+		problems = append(problems, readyProblem{nil, fmt.Sprintf("%d nodes lead", leaders)})
 	}
 	for _, n := range e.nodes {
-		switch l := n.life; {
-		case !l.runs():
-		case !l.ready || !l.known:
-			wrong = append(wrong, misfit{n, fmt.Sprintf("node %d does not answer", n.id)})
+		switch l := n.proc; {
+		case !l.running():
+		case !l.ready || !l.hasStatus:
+			problems = append(problems, readyProblem{n, fmt.Sprintf("node %d does not answer", n.id)})
 		case !l.status.Active || leaders == 1 && (l.status.Leader != leader.node.id || l.status.Epoch != leader.status.Epoch):
-			wrong = append(wrong, misfit{n, fmt.Sprintf("node %d says %+v", n.id, l.status)})
+			problems = append(problems, readyProblem{n, fmt.Sprintf("node %d says %+v", n.id, l.status)})
 		}
 	}
-	return wrong
+	return problems
 }
 
-// drive is the one loop that waits. Before each wait it hands on what has arrived,
-// and then asks when to be back, at the latest, and whether to stop.
-func (e *Ensemble) drive(until protocols.Time, to hearer, ask func(protocols.Time) (next protocols.Time, stop bool)) error {
+// drive is the event loop, and the only place where the ensemble waits for events. In each iteration it
+// passes the events that have arrived to the listener. It then calls ask, which returns the latest time for
+// the next iteration and whether to stop.
+func (e *Ensemble) drive(until protocols.Time, to listener, ask func(protocols.Time) (next protocols.Time, stop bool)) error {
 	for {
-		prompt, stamped, now := e.in.take(e.prompt, e.stamped)
-		e.prompt, e.stamped = prompt, stamped
+		immediate, stamped, now := e.in.take(e.immediate, e.stamped)
+		e.immediate, e.stamped = immediate, stamped
 		for _, x := range stamped {
-			e.order.add(x)
+			e.reorder.add(x)
 		}
-		for x, ok := e.order.next(now); ok; x, ok = e.order.next(now) {
-			e.told(x, to)
+		for x, ok := e.reorder.next(now); ok; x, ok = e.reorder.next(now) {
+			e.handleStamped(x, to)
 		}
-		for i := range prompt {
-			e.deliver(&prompt[i], to)
+		for i := range immediate {
+			e.handleImmediate(&immediate[i], to)
 		}
-		clear(prompt) // what they point to may go
+		clear(immediate) // let the garbage collector free what the events refer to
 		clear(stamped)
 		if e.failed != nil {
 			return e.failed
@@ -254,14 +259,14 @@ func (e *Ensemble) drive(until protocols.Time, to hearer, ask func(protocols.Tim
 		if next == 0 || next > until {
 			next = until
 		}
-		if due, held := e.order.due(); held && due < next {
+		if due, held := e.reorder.due(); held && due < next {
 			next = due
 		}
 		wait := e.cfg.Clock.Until(next)
 		if wait <= 0 {
 			continue
 		}
-		e.in.sleep(next)
+		e.in.setWake(next)
 		if err := e.alarm.Set(wait); err != nil {
 			return fmt.Errorf("live: %w", err)
 		}
@@ -272,67 +277,67 @@ func (e *Ensemble) drive(until protocols.Time, to hearer, ask func(protocols.Tim
 	}
 }
 
-// told takes in what a node has done. What the dead did while they lived they have
-// done.
-func (e *Ensemble) told(x happening, to hearer) {
-	l := x.life
-	swallow := x.at < e.since
+// handleStamped handles an event that a node has timestamped. The event counts even if the process has exited
+// since.
+func (e *Ensemble) handleStamped(x event, to listener) {
+	l := x.proc
+	suppress := x.at < e.since
 	switch x.kind {
-	case happened:
-		l.status, l.known = x.status, true
+	case eventStep:
+		l.status, l.hasStatus = x.status, true
 		for _, ev := range x.events {
-			if to.observe != nil && !swallow {
+			if to.observe != nil && !suppress {
 				to.observe(x.at, l.node.id, ev)
 			}
 		}
-	case sent:
-		if to.sent != nil && !swallow {
+	case eventSent:
+		if to.sent != nil && !suppress {
 			to.sent(x.at, l.node.id, x.to, x.message, x.size)
 		}
 	}
 }
 
-// deliver gives a prompt happening its effect.
-func (e *Ensemble) deliver(x *happening, to hearer) {
-	switch l := x.life; x.kind {
-	case broke:
+// handleImmediate handles an event that bypasses the reorder buffer.
+func (e *Ensemble) handleImmediate(x *event, to listener) {
+	switch l := x.proc; x.kind {
+	case eventError:
 		e.fail(x.err)
-	case replied:
-		if x.period == x.session.period && to.reply != nil {
+	case eventReply:
+		if x.generation == x.session.generation && to.reply != nil {
 			to.reply(x.at, x.reply)
 		}
-	case ready:
+	case eventReady:
 		l.ready = true
-	case described:
+	case eventDescribed:
 		l.config = x.config
-	case failed:
-		l.words = x.text
-	case ended:
-		e.ended(l, x.err)
+	case eventFailed:
+		l.exitReason = x.text
+	case eventExited:
+		e.handleExit(l, x.err)
 	}
 }
 
 // ExitDisk is the exit code of a node whose disk has failed.
 const ExitDisk = 4
 
-// ended takes in that a process is no more. That a fault has ended it is known
-// before, except that nobody knows when a disk fails.
-func (e *Ensemble) ended(l *life, err error) {
+// handleExit records that a process has exited. An exit is expected after a crash fault or an injected disk
+// failure. Any other exit fails the ensemble.
+func (e *Ensemble) handleExit(l *process, err error) {
 	if l.dead {
 		return
 	}
 	l.dead = true
 	n := l.node
-	if l.mortal && l.cmd.ProcessState.ExitCode() == ExitDisk {
-		n.failing = false
+	if l.mayExit && l.cmd.ProcessState.ExitCode() == ExitDisk {
+		n.diskFailing = false
 		return
 	}
 	why := l.cmd.ProcessState.String()
 	if err != io.EOF {
 		why = err.Error()
 	}
-	if l.words != "" {
-		why += ": " + l.words
+	if l.exitReason != "" {
+		why += ": " + l.exitReason
 	}
 	e.fail(fmt.Errorf("live: node %d ended on its own: %s; its log ends\n%s", n.id, why, n.tail()))
 }
@@ -343,22 +348,22 @@ func (e *Ensemble) fail(err error) {
 	}
 }
 
-// Submit implements bench.System. A session's first request at a node opens the
-// connection and is refused, as all are until the node's machine has accepted it.
+// Submit implements bench.System. The first request of a session at a node starts to open the connection.
+// Requests are refused until the node's machine has accepted that connection.
 func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
-	at := place{r.ID.Session, to}
+	at := sessionKey{r.ID.Session, to}
 	s := e.sessions[at]
 	if s == nil {
-		s = &session{node: to, door: e.door(route{lan.DialerOf(e.cfg.Network, at.session), to}), in: e.in}
+		s = &session{node: to, redialer: e.redialerFor(route{lan.DialerOf(e.cfg.Network, at.session), to}), in: e.in}
 		e.sessions[at] = s
-		s.door.wait(s)
+		s.redialer.enqueue(s)
 	}
 	s.submit(r)
 }
 
-// Disconnect implements bench.System. The client connects again on its own.
+// Disconnect implements bench.System. The client reconnects automatically.
 func (e *Ensemble) Disconnect(session uint32, node protocols.NodeID) {
-	if s := e.sessions[place{session, node}]; s != nil {
+	if s := e.sessions[sessionKey{session, node}]; s != nil {
 		s.disconnect()
 	}
 }
@@ -371,40 +376,39 @@ func (e *Ensemble) SupportsRead(m protocols.ReadMode) bool { return slices.Conta
 
 // Status implements bench.System.
 func (e *Ensemble) Status(id protocols.NodeID) (protocols.Status, bool) {
-	l := e.nodes[id-1].life
-	if !l.runs() || !l.known {
+	l := e.nodes[id-1].proc
+	if !l.running() || !l.hasStatus {
 		return protocols.Status{}, false
 	}
 	return l.status, true
 }
 
-// Observed returns what run.json says of this ensemble, a sentence each.
+// Observed returns notes on this ensemble for run.json, one sentence per element.
 func (e *Ensemble) Observed() []string {
-	o := &e.order
+	o := &e.reorder
 	return append(e.cfg.Network.Observed(), fmt.Sprintf("of %d reports of nodes, held back for %v, %d came too late for their place, by up to %v",
-		o.count, e.cfg.Hold, o.late, time.Duration(o.latest)))
+		o.count, e.cfg.Hold, o.late, time.Duration(o.maxLate)))
 }
 
-// Close implements bench.System: it ends the sessions, kills the nodes and waits
-// until they are gone.
+// Close implements bench.System. It closes the sessions, kills the nodes and waits until they have exited.
 func (e *Ensemble) Close() error {
 	var errs []error
-	for _, d := range e.doors {
-		d.shut()
+	for _, d := range e.redialers {
+		d.close()
 	}
 	for _, s := range e.sessions {
 		s.close()
 	}
 	for _, n := range e.nodes {
-		if n.life != nil {
-			errs = append(errs, n.life.kill())
-			<-n.life.over
+		if n.proc != nil {
+			errs = append(errs, n.proc.kill())
+			<-n.proc.done
 		}
 	}
-	for _, d := range e.doors {
-		d.callers.Wait()
+	for _, d := range e.redialers {
+		d.goroutines.Wait()
 	}
-	e.sessions, e.doors, e.nodes = nil, nil, nil
+	e.sessions, e.redialers, e.nodes = nil, nil, nil
 	if e.alarm != nil {
 		errs = append(errs, e.alarm.Close())
 		e.alarm = nil

@@ -18,13 +18,13 @@ import (
 )
 
 const (
-	ms      = protocols.Time(time.Millisecond)
-	patient = 60 * time.Second // for what is a matter of milliseconds, on a machine that others use
+	ms          = protocols.Time(time.Millisecond)
+	testTimeout = 60 * time.Second // the operations take milliseconds, but the machine may be busy
 )
 
-// stage starts n actors on the loopback interface; change may give them other
-// roles, and the ensemble another configuration.
-func stage(t *testing.T, n int, change func(*Config), cast func(*actor)) *Ensemble {
+// startFakes starts n fake nodes on the loopback interface. change may modify the ensemble's configuration,
+// and configure may modify each node.
+func startFakes(t *testing.T, n int, change func(*Config), configure func(*fakeNode)) *Ensemble {
 	t.Helper()
 	network, err := lan.Loopback(n)
 	if err != nil {
@@ -35,10 +35,10 @@ func stage(t *testing.T, n int, change func(*Config), cast func(*actor)) *Ensemb
 			t.Error(err)
 		}
 	})
-	return stageOn(t, network, n, change, cast)
+	return startFakesOn(t, network, n, change, configure)
 }
 
-func stageOn(t *testing.T, network lan.Network, n int, change func(*Config), cast func(*actor)) *Ensemble {
+func startFakesOn(t *testing.T, network lan.Network, n int, change func(*Config), configure func(*fakeNode)) *Ensemble {
 	t.Helper()
 	cfg := Default()
 	cfg.Network, cfg.Nodes, cfg.Dir = network, n, t.TempDir()
@@ -47,9 +47,9 @@ func stageOn(t *testing.T, network lan.Network, n int, change func(*Config), cas
 		if info, err := os.Stat(dir); err != nil || !info.IsDir() {
 			t.Errorf("the folder %s of node %d: %v", dir, id, err)
 		}
-		a := &actor{ID: id, Life: life, Addr: network.Address(id), Start: cfg.Clock.Start(), Leader: 1}
-		if cast != nil {
-			cast(a)
+		a := &fakeNode{ID: id, Life: life, Addr: network.Address(id), Start: cfg.Clock.Start(), Leader: 1}
+		if configure != nil {
+			configure(a)
 		}
 		return a.command()
 	}
@@ -68,7 +68,7 @@ func stageOn(t *testing.T, network lan.Network, n int, change func(*Config), cas
 	return e
 }
 
-// A client notes what it is told. What it does besides is a function.
+// A client is a Handler that records its events and replies. A function supplies any further behavior.
 type client struct {
 	t        *testing.T
 	e        *Ensemble
@@ -77,7 +77,7 @@ type client struct {
 	watch    func(now protocols.Time, node protocols.NodeID, ev protocols.Event)
 	oks      int
 	replies  map[protocols.RequestID]bench.Reply
-	order    []protocols.RequestID // of the replies
+	order    []protocols.RequestID // request IDs in the order of the replies
 	last     protocols.Time
 	observed protocols.Time
 }
@@ -116,8 +116,8 @@ func (c *client) Reply(now protocols.Time, r bench.Reply) {
 func (c *client) Listen() protocols.EventSet { return c.listen }
 
 func (c *client) Observe(now protocols.Time, node protocols.NodeID, ev protocols.Event) {
-	// On a busy machine a report may come too late for its place; the ensemble counts it.
-	if now < c.observed && c.e.order.late == 0 || now > c.e.Now() {
+	// On a busy machine a report may arrive out of order. The ensemble counts such reports.
+	if now < c.observed && c.e.reorder.late == 0 || now > c.e.Now() {
 		c.t.Errorf("told of something at %d, after something at %d", now, c.observed)
 	}
 	c.observed = now
@@ -126,7 +126,7 @@ func (c *client) Observe(now protocols.Time, node protocols.NodeID, ev protocols
 	}
 }
 
-// act has f do something as a Handler may, and lets d pass.
+// act calls f from within the Handler, and then runs for d.
 func (c *client) act(d time.Duration, f func()) {
 	c.t.Helper()
 	c.do = func(protocols.Time) protocols.Time { f(); return 0 }
@@ -145,12 +145,12 @@ func (c *client) inject(f fault.Fault) {
 	})
 }
 
-// until runs until cond holds.
+// until runs the ensemble until cond holds.
 func (c *client) until(what string, cond func() bool) {
 	c.t.Helper()
-	for deadline := time.Now().Add(patient); !cond(); {
+	for deadline := time.Now().Add(testTimeout); !cond(); {
 		if time.Now().After(deadline) {
-			c.t.Fatalf("%s: not after %v", what, patient)
+			c.t.Fatalf("%s: not after %v", what, testTimeout)
 		}
 		if err := c.e.Run(c, c.e.Now()+5*ms); err != nil {
 			c.t.Fatalf("%s: %v", what, err)
@@ -158,7 +158,7 @@ func (c *client) until(what string, cond func() bool) {
 	}
 }
 
-// connect opens a session at a node; its first requests are of high numbers.
+// connect opens a session at a node. The requests for that use high sequence numbers.
 func (c *client) connect(session uint32, node protocols.NodeID) {
 	c.t.Helper()
 	seq := uint32(1 << 30)
@@ -186,7 +186,7 @@ func (c *client) outcome(session, seq uint32) string {
 	return [...]string{"OK", "Refused", "Unknown"}[r.Outcome]
 }
 
-// logs waits until a node's log has a text so many times.
+// logs waits until a node's log contains text the given number of times.
 func (c *client) logs(node int, text string, times int) {
 	c.t.Helper()
 	c.until(fmt.Sprintf("%q in the log of node %d", text, node), func() bool {
@@ -197,17 +197,17 @@ func (c *client) logs(node int, text string, times int) {
 
 func mustReady(t *testing.T, e *Ensemble) {
 	t.Helper()
-	if err := e.Ready(t.Context(), patient); err != nil {
+	if err := e.Ready(t.Context(), testTimeout); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// stopped waits until a signal has reached all of a process: its threads go on until
-// each has had a core to take it in.
+// stopped waits until all threads of a process have stopped. Each thread runs on until it is scheduled and
+// handles the signal.
 func (c *client) stopped(id protocols.NodeID) {
 	c.t.Helper()
 	c.until("the process stops", func() bool {
-		states, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", c.e.nodes[id-1].life.cmd.Process.Pid))
+		states, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", c.e.nodes[id-1].proc.cmd.Process.Pid))
 		return len(states) > 0 && !slices.ContainsFunc(states, func(name string) bool {
 			text, err := os.ReadFile(name)
 			return err != nil || !strings.Contains(string(text), ") T ")
@@ -220,7 +220,7 @@ func of(k fault.Kind, nodes ...protocols.NodeID) fault.Fault {
 }
 
 func TestACrashedNodeIsDownUntilItIsStartedAgain(t *testing.T) {
-	e := stage(t, 3, nil, nil)
+	e := startFakes(t, 3, nil, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 1)
@@ -229,7 +229,7 @@ func TestACrashedNodeIsDownUntilItIsStartedAgain(t *testing.T) {
 	if s, ok := e.Status(2); ok {
 		t.Errorf("the dead node says %+v", s)
 	}
-	<-e.nodes[1].life.over
+	<-e.nodes[1].proc.done
 	c.until("its client's connection breaks", func() bool {
 		c.act(0, func() { e.Submit(2, put(2, uint32(len(c.replies)+1), answer, 0)) })
 		return len(c.replies) > 3 && c.replies[c.order[len(c.order)-1]].Outcome == bench.Refused
@@ -245,15 +245,15 @@ func TestACrashedNodeIsDownUntilItIsStartedAgain(t *testing.T) {
 	if c.outcome(1, 1000) != "OK" {
 		t.Errorf("a request to another node: %s", c.outcome(1, 1000))
 	}
-	c.inject(of(fault.Crash, 2)) // for nothing
-	mustReady(t, e)              // without it
+	c.inject(of(fault.Crash, 2)) // has no effect
+	mustReady(t, e)              // Ready ignores the crashed node
 	c.inject(of(fault.Restart, 2))
 	mustReady(t, e)
 	if s, ok := e.Status(2); !ok || s.Leader != 1 {
 		t.Errorf("started again it says %+v, %v", s, ok)
 	}
 	c.connect(2, 2)
-	c.inject(of(fault.Restart, 2)) // for nothing
+	c.inject(of(fault.Restart, 2)) // has no effect
 	c.act(0, func() { e.Submit(2, put(2, 2000, answer, 0)) })
 	c.until("an answer", func() bool { return c.outcome(2, 2000) != "none" })
 	if r := c.replies[protocols.RequestID{Session: 2, Seq: 2000}]; r.Version != 2 {
@@ -262,7 +262,7 @@ func TestACrashedNodeIsDownUntilItIsStartedAgain(t *testing.T) {
 }
 
 func TestAPausedNodeAnswersWhenItGoesOn(t *testing.T) {
-	e := stage(t, 2, nil, nil)
+	e := startFakes(t, 2, nil, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 2)
@@ -271,7 +271,7 @@ func TestAPausedNodeAnswersWhenItGoesOn(t *testing.T) {
 		t.Error("the paused node says something")
 	}
 	c.stopped(2)
-	mustReady(t, e) // without it
+	mustReady(t, e) // Ready ignores the paused node
 	c.act(100*time.Millisecond, func() { e.Submit(2, put(1, 1, answer, 0)) })
 	if c.outcome(1, 1) != "none" {
 		t.Errorf("a paused node is asked: %s", c.outcome(1, 1))
@@ -282,7 +282,7 @@ func TestAPausedNodeAnswersWhenItGoesOn(t *testing.T) {
 		t.Errorf("when it goes on it says %+v, %v", s, ok)
 	}
 	c.inject(of(fault.Pause, 2))
-	c.inject(of(fault.Crash, 2)) // a paused one can die
+	c.inject(of(fault.Crash, 2)) // a paused node can crash
 	c.inject(of(fault.Resume, 2))
 	c.inject(of(fault.Restart, 2))
 	mustReady(t, e)
@@ -291,46 +291,46 @@ func TestAPausedNodeAnswersWhenItGoesOn(t *testing.T) {
 	}
 }
 
-// An order of faults is one that a wrong order would show in.
-type witnessing struct {
+// A recordingNetwork records the faults that it gets, so that a test can check their order.
+type recordingNetwork struct {
 	lan.Network
 	t     *testing.T
 	e     *Ensemble
 	power []string
 }
 
-func (w *witnessing) Supports(k fault.Kind) bool { return ofNetwork(k) }
-func (w *witnessing) Observed() []string         { return []string{"a network"} }
+func (w *recordingNetwork) Supports(k fault.Kind) bool { return needsNetwork(k) }
+func (w *recordingNetwork) Observed() []string         { return []string{"a network"} }
 
-func (w *witnessing) PowerOff(id protocols.NodeID) error {
-	if l := w.e.nodes[id-1].life; l.dead || l.gone() {
+func (w *recordingNetwork) PowerOff(id protocols.NodeID) error {
+	if l := w.e.nodes[id-1].proc; l.dead || l.reaped() {
 		w.t.Error("the process dies before its machine is silent")
 	}
 	w.power = append(w.power, fmt.Sprint("off ", id))
 	return nil
 }
 
-func (w *witnessing) PowerOn(id protocols.NodeID) error {
-	if !w.e.nodes[id-1].life.gone() {
+func (w *recordingNetwork) PowerOn(id protocols.NodeID) error {
+	if !w.e.nodes[id-1].proc.reaped() {
 		w.t.Error("a new machine runs beside the old process")
 	}
 	w.power = append(w.power, fmt.Sprint("on ", id))
 	return nil
 }
 
-func (w *witnessing) Inject(f fault.Fault) error {
+func (w *recordingNetwork) Inject(f fault.Fault) error {
 	w.power = append(w.power, f.String())
 	return nil
 }
 
-func TestTheNetworkIsToldFirst(t *testing.T) {
+func TestTheNetworkGetsFaultsFirst(t *testing.T) {
 	loopback, err := lan.Loopback(2)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer loopback.Close()
-	w := &witnessing{Network: loopback, t: t}
-	e := stageOn(t, w, 2, nil, nil)
+	w := &recordingNetwork{Network: loopback, t: t}
+	e := startFakesOn(t, w, 2, nil, nil)
 	w.e = e
 	mustReady(t, e)
 	c := newClient(t, e)
@@ -342,14 +342,14 @@ func TestTheNetworkIsToldFirst(t *testing.T) {
 	if got, want := strings.Join(w.power, ", "), "off 2, on 2, isolate [1], heal"; got != want {
 		t.Errorf("the network is told %q, not %q", got, want)
 	}
-	e.order.count, e.order.late, e.order.latest = 77, 5, 3*ms
+	e.reorder.count, e.reorder.late, e.reorder.maxLate = 77, 5, 3*ms
 	if got := e.Observed(); len(got) != 2 || got[0] != "a network" || !strings.Contains(got[1], "of 77 reports of nodes, held back for 2ms, 5 came too late for their place, by up to 3ms") {
 		t.Errorf("observed %q", got)
 	}
 }
 
 func TestWhatTheNetworkCannotDoIsNoFaultOfTheEnsemble(t *testing.T) {
-	e := stage(t, 1, func(c *Config) {
+	e := startFakes(t, 1, func(c *Config) {
 		c.Faults = slices.DeleteFunc(c.Faults, func(k fault.Kind) bool { return k == fault.Clock })
 	}, nil)
 	for k := fault.Crash; k < fault.Kinds; k++ {
@@ -369,8 +369,8 @@ func TestWhatTheNetworkCannotDoIsNoFaultOfTheEnsemble(t *testing.T) {
 	}
 }
 
-func TestOrdersReachTheNodeAndEachOfItsLives(t *testing.T) {
-	e := stage(t, 2, nil, nil)
+func TestCommandsReachEveryIncarnation(t *testing.T) {
+	e := startFakes(t, 2, nil, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.listen = protocols.Events(protocols.Applied)
@@ -385,7 +385,7 @@ func TestOrdersReachTheNodeAndEachOfItsLives(t *testing.T) {
 		c.logs(node, "life 1: transfer to 2", 1)
 	}
 
-	// A failing disk ends a life, and that is no mistake.
+	// A disk failure ends the process, and the ensemble does not treat that as an error.
 	c.inject(fault.Fault{Kind: fault.Disk, Nodes: []protocols.NodeID{2}, Fail: true})
 	c.until("the disk fails", func() bool { _, ok := e.Status(2); return !ok })
 	c.inject(of(fault.Restart, 2))

@@ -11,9 +11,9 @@ import (
 	"raftzab/protocols"
 )
 
-// Inject implements bench.System. What a node that is in the wrong state cannot do
-// (restart while it runs) is left undone: schedules that rest on chance need not
-// know. What an order to a node changes, changes when the node has read it.
+// Inject implements bench.System. It ignores a fault that does not apply to the node's state, such as
+// restarting a running node. Random schedules therefore need not track that state. A fault that is sent as a
+// command takes effect when the node reads it.
 func (e *Ensemble) Inject(f fault.Fault) error {
 	if !e.Supports(f.Kind) {
 		return fmt.Errorf("live: %v: no such fault here", f)
@@ -40,16 +40,16 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 		}
 	}
 	for _, id := range f.Nodes {
-		if err := e.strike(e.nodes[id-1], f); err != nil {
+		if err := e.injectNode(e.nodes[id-1], f); err != nil {
 			return fmt.Errorf("live: %v of node %d: %w", f.Kind, id, err)
 		}
 	}
 	return nil
 }
 
-// strike gives effect to a fault of one node.
-func (e *Ensemble) strike(n *node, f fault.Fault) error {
-	l := n.life
+// injectNode injects a fault into one node.
+func (e *Ensemble) injectNode(n *node, f fault.Fault) error {
+	l := n.proc
 	up := !l.dead
 	switch {
 	case f.Kind == fault.Crash && up:
@@ -58,16 +58,16 @@ func (e *Ensemble) strike(n *node, f fault.Fault) error {
 		if err := e.cfg.Network.PowerOff(n.id); err != nil {
 			return err
 		}
-		n.silent = true
+		n.poweredOff = true
 		return l.kill()
-	case f.Kind == fault.Restart && (!up || l.gone()):
-		<-l.over // the kernel has yet to reap it only if it was killed just now
-		if n.silent {
+	case f.Kind == fault.Restart && (!up || l.reaped()):
+		<-l.done // blocks only if the process was just killed and is not reaped yet
+		if n.poweredOff {
 			if err := e.cfg.Network.PowerOn(n.id); err != nil {
 				return err
 			}
-			n.silent = false
-			e.hangUp(n.id)
+			n.poweredOff = false
+			e.breakConnections(n.id)
 		}
 		return e.boot(n)
 	case f.Kind == fault.Pause && up:
@@ -81,41 +81,42 @@ func (e *Ensemble) strike(n *node, f fault.Fault) error {
 		if d.Fail || d.Back {
 			d.Fsync = random.Distribution{}
 		}
-		if n.failing = d.Fail; d.Fail {
-			l.mortal = true
+		n.diskFailing = d.Fail
+		if d.Fail {
+			l.mayExit = true
 		} else {
 			n.disk = &d
 		}
-		return l.order(wire.TypeDisk, wire.AppendDisk(nil, d))
+		return l.send(wire.TypeDisk, wire.AppendDisk(nil, d))
 	case f.Kind == fault.Clock:
 		c := wire.Clock{Skew: f.Skew, Drift: f.Drift, Back: f.Back}
 		if c.Back {
 			c.Skew, c.Drift = 0, 0
 		}
-		n.clock = &wire.Clock{Drift: c.Drift, Back: c.Back} // no life knows how far an earlier one had got
-		return l.order(wire.TypeClock, wire.AppendClock(nil, c))
+		n.clock = &wire.Clock{Drift: c.Drift, Back: c.Back} // an incarnation does not inherit the previous one's offset
+		return l.send(wire.TypeClock, wire.AppendClock(nil, c))
 	}
 	return nil
 }
 
-// hangUp ends the clients' connections to a machine that is no more. Left alone,
-// they would find that out with TCP's next retransmission, and have waited for as
-// long as the machine was off.
-func (e *Ensemble) hangUp(id protocols.NodeID) {
+// breakConnections breaks the clients' connections to a machine that was powered off. Otherwise the clients
+// would notice only at TCP's next retransmission. Because of backoff, that can take as long as the machine
+// was off.
+func (e *Ensemble) breakConnections(id protocols.NodeID) {
 	for at, s := range e.sessions {
 		if at.node == id {
-			s.hangUp()
+			s.breakConnection()
 		}
 	}
 }
 
-// transfer has whoever leads, or believes to, hand over to a node; each knows best
-// itself.
+// transfer asks the leader to transfer its leadership to a node. The command goes to all running nodes,
+// because each knows best whether it is the leader.
 func (e *Ensemble) transfer(to protocols.NodeID) error {
 	var errs []error
 	for _, n := range e.nodes {
-		if n.life.runs() {
-			errs = append(errs, n.life.order(wire.TypeTransfer, wire.AppendTransfer(nil, to)))
+		if n.proc.running() {
+			errs = append(errs, n.proc.send(wire.TypeTransfer, wire.AppendTransfer(nil, to)))
 		}
 	}
 	return errors.Join(errs...)

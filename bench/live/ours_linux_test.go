@@ -24,13 +24,13 @@ import (
 
 var alone = flag.Duration("alone", 300*time.Millisecond, "how long a server of Zab waits alone")
 
-// hostKey makes the test binary a node of Raft or Zab in the runtime of live nodes.
+// hostKey is the environment variable that makes the test binary run a Raft or Zab node in package host.
 const hostKey = "RAFTZAB_LIVE_TEST_HOST"
 
 type ours struct {
 	host.Settings
 	Protocol string
-	Repeat   protocols.Time // Zab's MinNotificationInterval; 0: a short one
+	Repeat   protocols.Time // Zab's MinNotificationInterval; 0 selects a short interval
 }
 
 func (o *ours) serve() error {
@@ -61,7 +61,7 @@ func (o *ours) serve() error {
 		}})
 }
 
-func playHost(text string) {
+func runHost(text string) {
 	var o ours
 	err := json.Unmarshal([]byte(text), &o)
 	if err == nil {
@@ -74,12 +74,12 @@ func playHost(text string) {
 	os.Exit(1)
 }
 
-// A prober is a client pinned to each node, who writes every few milliseconds
-// whatever becomes of it.
+// A prober has one client pinned to each node. Each client writes every few milliseconds, whatever the
+// outcome.
 type prober struct {
 	*client
 	seq    uint32
-	active []protocols.NodeID // who became an active leader
+	active []protocols.NodeID // nodes that became an active leader
 }
 
 func newProber(t *testing.T, e *Ensemble) *prober {
@@ -103,15 +103,15 @@ func newProber(t *testing.T, e *Ensemble) *prober {
 	return p
 }
 
-// more runs until writes have gone through again.
+// more runs the ensemble until further writes have succeeded.
 func (p *prober) more() {
 	p.t.Helper()
 	before := p.oks
 	p.until("writes go through", func() bool { return p.oks >= before+10 })
 }
 
-// stageOurs starts three of our own nodes, except those that are absent.
-func stageOurs(t *testing.T, o ours, absent ...protocols.NodeID) *Ensemble {
+// startOurs starts three of this project's nodes, except the absent nodes.
+func startOurs(t *testing.T, o ours, absent ...protocols.NodeID) *Ensemble {
 	t.Helper()
 	network, err := lan.Loopback(3)
 	if err != nil {
@@ -122,7 +122,7 @@ func stageOurs(t *testing.T, o ours, absent ...protocols.NodeID) *Ensemble {
 	for id := protocols.NodeID(1); id <= 3; id++ {
 		peers[id] = netip.AddrPortFrom(network.Address(id), 2888)
 	}
-	return stageOn(t, network, 3, func(c *Config) {
+	return startFakesOn(t, network, 3, func(c *Config) {
 		c.Absent = absent
 		c.Program = func(id protocols.NodeID, life uint64, dir string) *exec.Cmd {
 			o := o
@@ -135,13 +135,13 @@ func stageOurs(t *testing.T, o ours, absent ...protocols.NodeID) *Ensemble {
 	}, nil)
 }
 
-// Our own nodes, with everything that a process of theirs can have.
+// This test runs this project's nodes with all faults that can affect their processes.
 func TestOurNodesReplaceTheirLeader(t *testing.T) {
 	t.Parallel()
 	for _, protocol := range []string{"raft", "zab"} {
 		t.Run(protocol, func(t *testing.T) {
 			t.Parallel()
-			e := stageOurs(t, ours{Protocol: protocol})
+			e := startOurs(t, ours{Protocol: protocol})
 			mustReady(t, e)
 			leader := func() protocols.NodeID {
 				for id := protocols.NodeID(1); id <= 3; id++ {
@@ -180,7 +180,7 @@ func TestOurNodesReplaceTheirLeader(t *testing.T) {
 				}
 				p.more()
 				newClient(t, e).inject(of(fault.Restart, old))
-				if err := e.Ready(t.Context(), patient); err != nil {
+				if err := e.Ready(t.Context(), testTimeout); err != nil {
 					t.Fatal(err)
 				}
 				if _, ok := e.Status(old); !ok {
@@ -193,10 +193,10 @@ func TestOurNodesReplaceTheirLeader(t *testing.T) {
 	}
 }
 
-// A follower stands still for longer than its election timeout. The leader's messages of
-// that time are still in its sockets, and it must read them before it starts an election.
-func TestAFollowerThatStoodStillReadsFirst(t *testing.T) {
-	e := stageOurs(t, ours{Protocol: "raft"})
+// A follower is paused for longer than its election timeout. The leader's messages from that time are still
+// in its sockets. It must read them before it starts an election.
+func TestAPausedFollowerReadsFirst(t *testing.T) {
+	e := startOurs(t, ours{Protocol: "raft"})
 	mustReady(t, e)
 	c := newClient(t, e)
 	elections, in := 0, false
@@ -221,20 +221,19 @@ func TestAFollowerThatStoodStillReadsFirst(t *testing.T) {
 		c.inject(of(fault.Resume, follower))
 		c.act(100*time.Millisecond, func() {})
 	}
-	if elections > pauses/2 { // one may be due to a busy machine
+	if elections > pauses/2 { // a busy machine can cause an occasional election
 		t.Errorf("%d pauses of a follower led to %d elections, and the leader never failed", pauses, elections)
 	}
 }
 
-// A server of Zab waits alone, and all connections to the others are refused. It would
-// repeat its vote after ten minutes, so only a new connection can bring it to the next
-// server that starts.
+// A Zab server runs alone, and all its connections to the others are refused. It would repeat its vote only
+// after ten minutes. Only a new connection can therefore bring the vote to the next server that starts.
 func TestAServerThatWaitedAloneElectsWithTheNextOne(t *testing.T) {
 	t.Parallel()
 	for _, order := range [][]protocols.NodeID{{3, 1}, {1, 3}} {
 		t.Run(fmt.Sprintf("%d before %d", order[0], order[1]), func(t *testing.T) {
 			t.Parallel()
-			e := stageOurs(t, ours{Protocol: "zab", Repeat: 600_000 * ms}, 2, order[1])
+			e := startOurs(t, ours{Protocol: "zab", Repeat: 600_000 * ms}, 2, order[1])
 			c := newClient(t, e)
 			c.until("the first server looks for a leader", func() bool {
 				s, ok := e.Status(order[0])

@@ -9,14 +9,14 @@ import (
 	"raftzab/bench/live/clock"
 )
 
-// A Pressure is a reading of how long, so far, something on this machine has
-// waited for a core: the line "some" of the kernel's /proc/pressure/cpu.
+// A Pressure is a reading of the total time during which some task on this machine waited for a core. It
+// comes from the line "some" of /proc/pressure/cpu.
 type Pressure struct {
 	at      int64 // clock.Monotonic
 	stalled time.Duration
 }
 
-// ReadPressure takes a reading; false: this kernel has none.
+// ReadPressure returns the current reading, or false if the kernel provides none.
 func ReadPressure() (Pressure, bool) {
 	text, err := os.ReadFile("/proc/pressure/cpu")
 	if err != nil {
@@ -26,8 +26,8 @@ func ReadPressure() (Pressure, bool) {
 	return Pressure{clock.Monotonic(), stalled}, ok
 }
 
-// parsePressure reads "some avg10=0.00 avg60=0.00 avg300=0.00 total=123", in
-// microseconds.
+// parsePressure returns the total of a line such as "some avg10=0.00 avg60=0.00 avg300=0.00 total=123". The
+// kernel gives the total in microseconds.
 func parsePressure(text string) (time.Duration, bool) {
 	for line := range strings.Lines(text) {
 		averages, ok := strings.CutPrefix(line, "some ")
@@ -41,8 +41,8 @@ func parsePressure(text string) (time.Duration, bool) {
 	return 0, false
 }
 
-// Since returns in which share of the time since an earlier reading something
-// waited for a core, from 0 to 1.
+// Since returns the fraction of the time since an earlier reading during which some task waited for a core.
+// The result is between 0 and 1.
 func (p Pressure) Since(earlier Pressure) float64 {
 	if p.at <= earlier.at {
 		return 0

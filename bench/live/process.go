@@ -14,151 +14,153 @@ import (
 	"raftzab/protocols"
 )
 
-// A node is one member, over all its lives.
+// A node is one member of the ensemble. It outlives its processes.
 type node struct {
-	id    protocols.NodeID
-	dir   string // its own
-	log   string // of all lives
-	lives uint64
-	life  *life // the last
+	id          protocols.NodeID
+	dir         string // data directory
+	log         string // path of the log file, which all incarnations share
+	incarnation uint64
+	proc        *process // latest incarnation
 
-	silent bool // its machine is off
+	poweredOff bool // the node's machine is powered off
 
-	// What no death of the process sets right: its disk's pace, and that the next
-	// fsync fails, and its clock's pace.
-	disk    *wire.Disk
-	failing bool
-	clock   *wire.Clock
+	// These faults persist across restarts: the fsync latency, a pending fsync failure, and the clock drift.
+	disk        *wire.Disk
+	diskFailing bool
+	clock       *wire.Clock
 }
 
-// A life is one process. What changes of it belongs to the goroutine that runs the
-// ensemble.
-type life struct {
-	node   *node
-	cmd    *exec.Cmd
-	orders chan []byte // to be written to its pipe
+// A process is one incarnation of a node. Only the goroutine that runs the ensemble uses its mutable fields.
+type process struct {
+	node     *node
+	cmd      *exec.Cmd
+	commands chan []byte // frames to write to the command pipe
 
-	ready  bool // it has said that it is
-	dead   bool // for all of us: by a fault, or on its own with leave to
-	paused bool
-	mortal bool // its disk was told to fail: it may end on its own
-	known  bool // it has told its status:
-	status protocols.Status
-	config *effective.Config // its answer to Describe; nil: none yet
-	words  string            // why it will end, in its own words
-	over   chan struct{}     // closed when it is reaped
+	ready      bool // the process has reported that it is ready
+	dead       bool // the process has been killed, has exited or was never started
+	paused     bool
+	mayExit    bool // a disk failure was injected, so an exit is expected
+	hasStatus  bool // the process has reported a status
+	status     protocols.Status
+	config     *effective.Config // answer to Describe, or nil if there is none yet
+	exitReason string            // reason that the process gave for exiting
+	done       chan struct{}     // closed when the process has been reaped
 }
 
-// unborn is the life of a node that is not started yet: it is over.
-func unborn(n *node) *life {
-	l := &life{node: n, dead: true, over: make(chan struct{})}
-	close(l.over)
+// notStarted returns a placeholder for a node that has not been started. It acts like a process that has
+// exited.
+func notStarted(n *node) *process {
+	l := &process{node: n, dead: true, done: make(chan struct{})}
+	close(l.done)
 	return l
 }
 
-// runs reports whether the process is one that can answer.
-func (l *life) runs() bool { return l != nil && !l.dead && !l.paused }
+// running reports whether the process is neither dead nor paused.
+func (l *process) running() bool { return l != nil && !l.dead && !l.paused }
 
-// gone reports whether the process is reaped, whatever we think of it.
-func (l *life) gone() bool {
+// reaped reports whether the process has been reaped. This can be true before the ensemble has set l.dead.
+func (l *process) reaped() bool {
 	select {
-	case <-l.over:
+	case <-l.done:
 		return true
 	default:
 		return false
 	}
 }
 
-// boot starts a life, and tells it what its node has to bear.
+// boot starts a new incarnation of a node, and sends it the node's persistent faults.
 func (e *Ensemble) boot(n *node) error {
-	n.lives++
-	l := &life{node: n, cmd: e.cfg.Program(n.id, n.lives, n.dir), orders: make(chan []byte, 64), over: make(chan struct{})}
+	n.incarnation++
+	l := &process{node: n, cmd: e.cfg.Program(n.id, n.incarnation, n.dir), commands: make(chan []byte, 64), done: make(chan struct{})}
 	log, err := os.OpenFile(n.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	if err != nil {
 		return fmt.Errorf("its log: %w", err)
 	}
 	defer log.Close()
 	l.cmd.Stdout, l.cmd.Stderr = log, log
-	told, tell, err := os.Pipe() // what the node is told
+	commandsR, commandsW, err := os.Pipe()
 	if err != nil {
 		return fmt.Errorf("pipe: %w", err)
 	}
-	defer told.Close()
-	news, happens, err := os.Pipe() // what it tells
+	defer commandsR.Close()
+	eventsR, eventsW, err := os.Pipe()
 	if err != nil {
-		tell.Close()
+		commandsW.Close()
 		return fmt.Errorf("pipe: %w", err)
 	}
-	defer happens.Close()
-	widen(news)
-	l.cmd.ExtraFiles = []*os.File{told, happens}
+	defer eventsW.Close()
+	growPipe(eventsR)
+	l.cmd.ExtraFiles = []*os.File{commandsR, eventsW}
 	if err := e.cfg.Network.Start(n.id, l.cmd); err != nil {
-		tell.Close()
-		news.Close()
+		commandsW.Close()
+		eventsR.Close()
 		return fmt.Errorf("start %s: %w", l.cmd.Path, err)
 	}
-	n.life = l
-	go l.obey(tell)
-	go l.read(news, e.in)
-	errs := []error{l.order(wire.TypeListen, wire.AppendListen(nil, e.listening()))}
+	n.proc = l
+	go l.writeCommands(commandsW)
+	go l.readEvents(eventsR, e.in)
+	errs := []error{l.send(wire.TypeListen, wire.AppendListen(nil, e.subscription()))}
 	if n.disk != nil {
-		errs = append(errs, l.order(wire.TypeDisk, wire.AppendDisk(nil, *n.disk)))
+		errs = append(errs, l.send(wire.TypeDisk, wire.AppendDisk(nil, *n.disk)))
 	}
-	if l.mortal = n.failing; n.failing {
-		errs = append(errs, l.order(wire.TypeDisk, wire.AppendDisk(nil, wire.Disk{Fail: true})))
+	l.mayExit = n.diskFailing
+	if n.diskFailing {
+		errs = append(errs, l.send(wire.TypeDisk, wire.AppendDisk(nil, wire.Disk{Fail: true})))
 	}
 	if n.clock != nil {
-		errs = append(errs, l.order(wire.TypeClock, wire.AppendClock(nil, *n.clock)))
+		errs = append(errs, l.send(wire.TypeClock, wire.AppendClock(nil, *n.clock)))
 	}
 	return errors.Join(errs...)
 }
 
-// order tells the node something, and does not wait until it reads. It says nothing
-// to the dead.
-func (l *life) order(t wire.Type, body []byte) error {
+// send queues a command for the process without waiting for it to be read. A command to a process that has
+// exited is dropped.
+func (l *process) send(t wire.Type, body []byte) error {
 	frame := wire.AppendFrame(nil, t, func(b, body []byte) []byte { return append(b, body...) }, body)
 	select {
-	case l.orders <- frame:
+	case l.commands <- frame:
 		return nil
-	case <-l.over:
+	case <-l.done:
 		return nil
 	default:
-		return fmt.Errorf("it has not read its last %d orders", len(l.orders))
+		return fmt.Errorf("it has not read its last %d orders", len(l.commands))
 	}
 }
 
-// obey carries the orders to the node. Its end of the pipe stays open as long as the
-// process lives: a node ends when it loses its parent.
-func (l *life) obey(tell *os.File) {
-	defer tell.Close()
+// writeCommands writes queued commands to the pipe. It keeps the pipe open until the process has exited,
+// because a node exits when its command pipe closes.
+func (l *process) writeCommands(commandsW *os.File) {
+	defer commandsW.Close()
 	for {
 		select {
-		case frame := <-l.orders:
-			tell.Write(frame) // fails only if the node has ended, which read tells
-		case <-l.over:
+		case frame := <-l.commands:
+			commandsW.Write(frame) // fails only if the node has exited, which readEvents reports
+		case <-l.done:
 			return
 		}
 	}
 }
 
-// read takes in what the node tells, until there is no more, and reaps it.
-func (l *life) read(news *os.File, in *inbox) {
-	defer news.Close()
-	r := wire.NewReader(news, 64<<10)
-	var stamped []happening
+// readEvents moves the node's events to the inbox until the pipe closes. It then reaps the process.
+func (l *process) readEvents(eventsR *os.File, in *inbox) {
+	defer eventsR.Close()
+	r := wire.NewReader(eventsR, 64<<10)
+	var stamped []event
 	var err error
 	for err == nil {
 		var t wire.Type
 		var body []byte
-		if t, body, err = r.Next(); err != nil {
+		t, body, err = r.Next()
+		if err != nil {
 			break
 		}
-		x := happening{life: l}
-		if err = x.parse(t, body); err != nil {
+		x := event{proc: l}
+		err = x.parse(t, body)
+		if err != nil {
 			break
 		}
 		switch x.kind {
-		case happened, sent:
+		case eventStep, eventSent:
 			stamped = append(stamped, x)
 		default:
 			in.put(x)
@@ -169,43 +171,43 @@ func (l *life) read(news *os.File, in *inbox) {
 		}
 	}
 	in.putStamped(stamped)
-	if err != io.EOF { // it cannot be understood, and shall not wait for us to read on
+	if err != io.EOF { // after an invalid frame, the node must not block on a pipe that is no longer read
 		l.cmd.Process.Kill()
 	}
-	l.cmd.Wait() // reaps; how it ended is in its ProcessState
-	close(l.over)
-	in.put(happening{kind: ended, life: l, err: err})
+	l.cmd.Wait() // the exit status is in cmd.ProcessState
+	close(l.done)
+	in.put(event{kind: eventExited, proc: l, err: err})
 }
 
-// parse takes in a frame from a node.
-func (x *happening) parse(t wire.Type, body []byte) error {
+// parse decodes a frame from a node into x.
+func (x *event) parse(t wire.Type, body []byte) error {
 	switch t {
 	case wire.TypeHappened:
 		h, err := wire.ParseHappened(body)
-		x.kind, x.at, x.status, x.events = happened, h.At, h.Status, h.Events
+		x.kind, x.at, x.status, x.events = eventStep, h.At, h.Status, h.Events
 		return err
 	case wire.TypeSent:
 		m, err := wire.ParseSent(body)
-		x.kind, x.at, x.to, x.message, x.size = sent, m.At, m.To, m.Kind, int(m.Size)
+		x.kind, x.at, x.to, x.message, x.size = eventSent, m.At, m.To, m.Kind, int(m.Size)
 		return err
 	case wire.TypeFailed:
 		text, err := wire.ParseText(body)
-		x.kind, x.text = failed, text
+		x.kind, x.text = eventFailed, text
 		return err
 	case wire.TypeDescription:
-		x.kind, x.config = described, new(effective.Config)
+		x.kind, x.config = eventDescribed, new(effective.Config)
 		return json.Unmarshal(body, x.config)
 	case wire.TypeReady:
-		x.kind = ready
+		x.kind = eventReady
 		return nil
 	}
 	return fmt.Errorf("live: a node tells us a %v", t)
 }
 
-// kill is kill -9. Its connections are closed by the kernel.
-func (l *life) kill() error {
+// kill sends SIGKILL to the process. The kernel closes its connections.
+func (l *process) kill() error {
 	l.dead = true
-	if l.gone() {
+	if l.reaped() {
 		return nil
 	}
 	if err := l.cmd.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
@@ -214,14 +216,14 @@ func (l *life) kill() error {
 	return nil
 }
 
-// How much of a log goes into an error.
+// These constants limit how much of a log an error message includes.
 const (
 	tailBytes = 16 << 10
 	tailLines = 20
 )
 
-// tail returns the end of a node's log, for an error. A panic is shown from its
-// beginning, for it ends in pages of goroutines.
+// tail returns the end of a node's log for an error message. If the log has a panic, tail returns the start
+// of the panic, because the end has only goroutine stacks.
 func (n *node) tail() string {
 	text, err := os.ReadFile(n.log)
 	if err != nil {

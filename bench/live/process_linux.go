@@ -10,9 +10,9 @@ import (
 func pause(p *os.Process) error  { return p.Signal(syscall.SIGSTOP) }
 func resume(p *os.Process) error { return p.Signal(syscall.SIGCONT) }
 
-// widen makes a pipe hold so much that a node which tells of every entry need not
-// wait for us. Where the system allows no more it stays as it is.
-func widen(pipe *os.File) {
+// growPipe enlarges a pipe's buffer, so that a node that reports every entry does not block. If the kernel
+// refuses, the size stays unchanged.
+func growPipe(pipe *os.File) {
 	if c, err := pipe.SyscallConn(); err == nil {
 		c.Control(func(fd uintptr) { unix.FcntlInt(fd, unix.F_SETPIPE_SZ, 1<<20) })
 	}

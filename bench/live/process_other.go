@@ -11,10 +11,10 @@ var errUnsupported = errors.New("live: node processes run on Linux only")
 
 func pause(*os.Process) error  { return errUnsupported }
 func resume(*os.Process) error { return errUnsupported }
-func widen(*os.File)           {}
+func growPipe(*os.File)        {}
 
-// Scratch says that nothing here needs a folder.
+// Scratch returns an error, because live runs need Linux.
 func Scratch() (done func() error, err error) { return nil, errUnsupported }
 
-// Group is the name that a run's groups of processes would have.
+// Group returns the name that a run's cgroups would have.
 func Group() string { return "raftzab-live" }

@@ -13,14 +13,13 @@ import (
 	"raftzab/bench/live/lan"
 )
 
-// scratchKey tells a process that it has a scratch folder already: this program is
-// run again, by lan.Reexec.
+// scratchKey is the environment variable that names an existing scratch directory. It is already set when
+// lan.Reexec has run this program again.
 const scratchKey = "RAFTZAB_SCRATCH"
 
-// reaper waits until nobody holds the other end of its input, and then removes a
-// folder, and folders of the kernel's groups of processes, which are empty but for
-// files that go with them. It looks again after a moment, for the last processes of a
-// run may be dying still, and gives up after ten seconds.
+// reaper is a shell script that waits for EOF on its standard input. It then removes the scratch directory
+// and the run's cgroup directories. A cgroup needs rmdir, which also removes its control files. The script
+// retries for up to ten seconds, because the last processes of a run may still be exiting.
 const reaper = `read -r end; n=0; left=1
 while [ -n "$left" ] && [ $n -lt 50 ]; do
 	rm -rf -- "$1"; left=
@@ -29,8 +28,9 @@ while [ -n "$left" ] && [ $n -lt 50 ]; do
 	for g; do if [ -e "$g" ]; then left=1; fi; done
 done`
 
-// Group is the name under which this run may make groups of processes (lan.Limit):
-// that of its scratch folder, so that they go with it; without one, a name of its own.
+// Group returns the name under which this run may create cgroups with lan.Limit. It is the name of the
+// scratch directory, so the reaper removes the cgroups too. Without a scratch directory, the name contains
+// the process ID.
 func Group() string {
 	if dir := os.Getenv(scratchKey); dir != "" {
 		return filepath.Base(dir)
@@ -38,27 +38,28 @@ func Group() string {
 	return fmt.Sprintf("raftzab-live-%d", os.Getpid())
 }
 
-// Scratch makes a folder for what a run needs only while it lasts, its nodes' disks
-// above all, and has TMPDIR name it: for this process and for those that it starts.
+// Scratch creates a directory for the temporary files of a run, mainly the nodes' data. It sets TMPDIR to
+// that directory for this process and its children.
 //
-// The folder is gone when done returns. If the process ends otherwise, kill -9 and
-// panics included, a shell removes it: it waits at a pipe whose other end only this
-// process has. The shell has a session of its own, so that what is meant for us does
-// not reach it, and it is started here, before lan.Reexec, so that it is not one of
-// the processes that die with their namespace.
+// Calling done removes the directory. If the process ends in any other way, including kill -9 and panics, a
+// shell removes it. That shell waits on a pipe whose write end only this process holds. It has its own
+// session, so signals from the terminal do not reach it. Call Scratch before lan.Reexec, so that the shell
+// does not die with the new namespace.
 func Scratch() (done func() error, err error) {
 	before, set := os.LookupEnv("TMPDIR")
 	dir := os.Getenv(scratchKey)
 	if dir != "" {
 		return func() error { return os.RemoveAll(dir) }, nil
 	}
-	if dir, err = os.MkdirTemp("", "raftzab-live-"); err != nil {
+	dir, err = os.MkdirTemp("", "raftzab-live-")
+	if err != nil {
 		return nil, fmt.Errorf("live: a folder for the nodes: %w", err)
 	}
-	if dir, err = filepath.Abs(dir); err != nil { // the shell is elsewhere
+	dir, err = filepath.Abs(dir) // the shell has another working directory
+	if err != nil {
 		return nil, fmt.Errorf("live: a folder for the nodes: %w", err)
 	}
-	var pipe [2]int // by number: an os.File is closed when it is collected
+	var pipe [2]int // raw descriptors, because the garbage collector would close an os.File
 	if err := unix.Pipe2(pipe[:], unix.O_CLOEXEC); err != nil {
 		return nil, errors.Join(fmt.Errorf("live: pipe: %w", err), os.Remove(dir))
 	}
@@ -73,7 +74,8 @@ func Scratch() (done func() error, err error) {
 	os.Setenv(scratchKey, dir)
 	return func() error {
 		os.Unsetenv(scratchKey)
-		if os.Unsetenv("TMPDIR"); set {
+		os.Unsetenv("TMPDIR")
+		if set {
 			os.Setenv("TMPDIR", before)
 		}
 		return errors.Join(os.RemoveAll(dir), unix.Close(held), watcher.Wait())

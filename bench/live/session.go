@@ -11,67 +11,65 @@ import (
 	"raftzab/protocols"
 )
 
-// mostUnderWay is how many requests of one connection may wait for their answers: more
-// than an open loop at full rate submits in a second, and no more than a node allows.
-const mostUnderWay = 1 << 15
+// maxInflight limits the unanswered requests of one connection. It is more than an open loop at full rate
+// submits per second, and within the limit of a node.
+const maxInflight = 1 << 15
 
-// A session is one client's connection to one node, over all its lives.
+// A session is one client's connection to one node. It reconnects after failures and restarts.
 //
-// Submitting never waits. Requests go out in the order in which they were
-// submitted, as many at once as have gathered, and any number of them may be under
-// way. What is submitted without a connection is refused: kept until there is one,
-// it would hide an outage.
+// Submitting never blocks. Requests are sent in order and in batches, and many may be in flight. A request is
+// refused if there is no connection, because queueing it would hide an outage.
 type session struct {
-	node protocols.NodeID
-	door *door
-	in   *inbox
+	node     protocols.NodeID
+	redialer *redialer
+	in       *inbox
 
-	mu     sync.Mutex
-	line   *line  // nil: not connected
-	period uint32 // changed by Run's goroutine: replies to requests of earlier periods are dropped
-	closed bool
+	mu         sync.Mutex
+	current    *connection // nil while disconnected
+	generation uint32      // replies to older generations are dropped; only Run's goroutine writes this field
+	closed     bool
 }
 
-// A line is one connection of a session. Its lists belong to the session's lock.
-type line struct {
+// A connection is one TCP connection of a session. The session's mutex guards its lists.
+type connection struct {
 	session  *session
 	conn     net.Conn
-	more     chan struct{} // holds one token while something may be waiting, or the line has broken
-	waiting  []attempt     // to be written
-	underway []attempt     // written, or about to be, and not answered
-	answered int           // of underway: so many at its head are done with
+	more     chan struct{} // holds a token while requests may be waiting, or after a failure
+	waiting  []attempt     // requests not yet written
+	inflight []attempt     // requests that are written or being written
+	answered int           // number of answered requests at the start of inflight
 }
 
-// An attempt is a request at a node.
+// An attempt is a request that was submitted to one node.
 type attempt struct {
-	request bench.Request
-	period  uint32
+	request    bench.Request
+	generation uint32
 }
 
-// submit takes a request.
+// submit queues a request, or refuses it if the session is disconnected or full.
 func (s *session) submit(r bench.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	a := attempt{r, s.period}
-	l := s.line
-	if l == nil || len(l.waiting)+len(l.underway)-l.answered == mostUnderWay {
-		s.end(a, bench.Refused)
+	a := attempt{r, s.generation}
+	l := s.current
+	if l == nil || len(l.waiting)+len(l.inflight)-l.answered == maxInflight {
+		s.replyLocally(a, bench.Refused)
 		return
 	}
 	l.waiting = append(l.waiting, a)
 	l.wake()
 }
 
-// end replies on the node's behalf.
-func (s *session) end(a attempt, o bench.Outcome) {
-	s.in.put(s.replied(a, bench.Reply{ID: a.request.ID, Node: s.node, Outcome: o}))
+// replyLocally completes an attempt with outcome o, without a reply from the node.
+func (s *session) replyLocally(a attempt, o bench.Outcome) {
+	s.in.put(s.replyEvent(a, bench.Reply{ID: a.request.ID, Node: s.node, Outcome: o}))
 }
 
-func (s *session) replied(a attempt, r bench.Reply) happening {
-	return happening{kind: replied, session: s, period: a.period, reply: r}
+func (s *session) replyEvent(a attempt, r bench.Reply) event {
+	return event{kind: eventReply, session: s, generation: a.generation, reply: r}
 }
 
-// connected takes a connection over.
+// connected makes conn the session's connection and starts its reader and writer.
 func (s *session) connected(conn net.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -79,46 +77,46 @@ func (s *session) connected(conn net.Conn) {
 		conn.Close()
 		return
 	}
-	l := &line{session: s, conn: conn, more: make(chan struct{}, 1)}
-	s.line = l
-	s.door.callers.Go(l.write)
-	s.door.callers.Go(l.read)
+	l := &connection{session: s, conn: conn, more: make(chan struct{}, 1)}
+	s.current = l
+	s.redialer.goroutines.Go(l.write)
+	s.redialer.goroutines.Go(l.read)
 }
 
-// disconnect closes the connection and forgets what is under way.
+// disconnect closes the connection, drops the replies to requests in flight, and reconnects.
 func (s *session) disconnect() {
 	s.mu.Lock()
-	l := s.line
+	l := s.current
 	if l != nil {
 		s.drop(l)
 	}
 	s.mu.Unlock()
-	s.forget()
+	s.dropReplies()
 	if l != nil {
-		s.door.wait(s)
+		s.redialer.enqueue(s)
 	}
 }
 
-// hangUp ends the connection as a break of it does.
-func (s *session) hangUp() {
+// breakConnection closes the connection as if it had failed.
+func (s *session) breakConnection() {
 	s.mu.Lock()
-	l := s.line
+	l := s.current
 	s.mu.Unlock()
 	if l != nil {
-		l.broken()
+		l.fail()
 	}
 }
 
-// forget drops the replies to all that is under way.
-func (s *session) forget() {
+// dropReplies discards the future replies to all requests in flight.
+func (s *session) dropReplies() {
 	s.mu.Lock()
-	s.period++
+	s.generation++
 	s.mu.Unlock()
 }
 
-// drop leaves a line; its goroutines end.
-func (s *session) drop(l *line) {
-	s.line = nil
+// drop closes and detaches a connection, which stops its goroutines. The caller holds s.mu.
+func (s *session) drop(l *connection) {
+	s.current = nil
 	l.conn.Close()
 	l.wake()
 }
@@ -127,49 +125,50 @@ func (s *session) close() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.closed = true
-	if s.line != nil {
-		s.drop(s.line)
+	if s.current != nil {
+		s.drop(s.current)
 	}
 }
 
-// broken ends what was under way on a line that has failed, and goes for another.
-// A read that was not answered has done nothing.
-func (l *line) broken() {
+// fail completes the pending requests of a failed connection and reconnects. A write in flight gets the
+// outcome Unknown. Reads and unsent requests get Refused, because they had no effect.
+func (l *connection) fail() {
 	s := l.session
 	s.mu.Lock()
-	if s.line != l { // told already, or dropped
+	if s.current != l { // the connection has already failed or been dropped
 		s.mu.Unlock()
 		return
 	}
 	s.drop(l)
-	for _, a := range l.underway[l.answered:] {
+	for _, a := range l.inflight[l.answered:] {
 		if a.request.Op == kv.Get {
-			s.end(a, bench.Refused)
+			s.replyLocally(a, bench.Refused)
 		} else {
-			s.end(a, bench.Unknown)
+			s.replyLocally(a, bench.Unknown)
 		}
 	}
 	for _, a := range l.waiting {
-		s.end(a, bench.Refused)
+		s.replyLocally(a, bench.Refused)
 	}
 	s.mu.Unlock()
-	s.door.wait(s)
+	s.redialer.enqueue(s)
 }
 
-func (l *line) wake() {
+func (l *connection) wake() {
 	select {
 	case l.more <- struct{}{}:
 	default:
 	}
 }
 
-// write sends what has gathered, again and again.
-func (l *line) write() {
+// write sends waiting requests in batches until the connection closes.
+func (l *connection) write() {
 	var batch []attempt
 	var frames []byte
 	for range l.more {
 		var open bool
-		if batch, open = l.take(batch); !open {
+		batch, open = l.take(batch)
+		if !open {
 			return
 		}
 		frames = frames[:0]
@@ -177,42 +176,43 @@ func (l *line) write() {
 			frames = wire.AppendFrame(frames, wire.TypeRequest, wire.AppendRequest, batch[i].request)
 		}
 		if _, err := l.conn.Write(frames); err != nil {
-			l.broken()
+			l.fail()
 			return
 		}
 	}
 }
 
-// take moves what waits to what is under way: a write that fails may have sent
-// some of it.
-func (l *line) take(batch []attempt) (taken []attempt, open bool) {
+// take moves the waiting requests to inflight and returns them. They count as in flight before the socket
+// write, because a failed write may have sent some of them.
+func (l *connection) take(batch []attempt) (taken []attempt, open bool) {
 	s := l.session
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.line != l {
+	if s.current != l {
 		return nil, false
 	}
 	taken, l.waiting = l.waiting, batch[:0]
-	if n := len(l.underway) - l.answered; len(l.underway)+len(taken) > cap(l.underway) && n <= l.answered {
-		l.underway, l.answered = l.underway[:copy(l.underway, l.underway[l.answered:])], 0
+	if n := len(l.inflight) - l.answered; len(l.inflight)+len(taken) > cap(l.inflight) && n <= l.answered {
+		l.inflight, l.answered = l.inflight[:copy(l.inflight, l.inflight[l.answered:])], 0
 	}
-	l.underway = append(l.underway, taken...)
+	l.inflight = append(l.inflight, taken...)
 	return taken, true
 }
 
-// read takes the answers in, as many at once as have come.
-func (l *line) read() {
+// read passes replies to the inbox in batches until the connection closes.
+func (l *connection) read() {
 	r := wire.NewReader(l.conn, 4096)
-	var batch []happening
+	var batch []event
 	for {
 		t, body, err := r.Next()
 		if err != nil {
-			l.broken()
+			l.fail()
 			return
 		}
-		if batch, err = l.answer(batch, t, body); err != nil {
-			l.broken()
-			l.session.in.put(happening{kind: broke, err: fmt.Errorf("live: node %d: %w", l.session.node, err)})
+		batch, err = l.handleReply(batch, t, body)
+		if err != nil {
+			l.fail()
+			l.session.in.put(event{kind: eventError, err: fmt.Errorf("live: node %d: %w", l.session.node, err)})
 			return
 		}
 		if !r.Buffered() {
@@ -222,9 +222,9 @@ func (l *line) read() {
 	}
 }
 
-// answer takes one answer in. What answers nothing that is under way is a mistake
-// of the node's.
-func (l *line) answer(batch []happening, t wire.Type, body []byte) ([]happening, error) {
+// handleReply decodes one reply and appends its event to batch. It returns an error if the reply matches no
+// request in flight.
+func (l *connection) handleReply(batch []event, t wire.Type, body []byte) ([]event, error) {
 	if t != wire.TypeReply {
 		return batch, fmt.Errorf("it answers a client with a %v", t)
 	}
@@ -235,26 +235,28 @@ func (l *line) answer(batch []happening, t wire.Type, body []byte) ([]happening,
 	s := l.session
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.line != l {
-		return batch, nil // dropped
+	if s.current != l {
+		return batch, nil // the connection has been dropped
 	}
-	a, ok := l.done(reply.ID)
+	a, ok := l.removeInflight(reply.ID)
 	if !ok || reply.Node != s.node {
 		return batch, fmt.Errorf("it answers as node %d request %v, which is not under way", reply.Node, reply.ID)
 	}
-	return append(batch, s.replied(a, reply)), nil
+	return append(batch, s.replyEvent(a, reply)), nil
 }
 
-// done takes an attempt off what is under way. Answers come in order, nearly always.
-func (l *line) done(id protocols.RequestID) (attempt, bool) {
-	for i := l.answered; i < len(l.underway); i++ {
-		a := l.underway[i]
+// removeInflight removes and returns the attempt with the given ID. Replies nearly always arrive in order, so
+// the search is short.
+func (l *connection) removeInflight(id protocols.RequestID) (attempt, bool) {
+	for i := l.answered; i < len(l.inflight); i++ {
+		a := l.inflight[i]
 		if a.request.ID != id {
 			continue
 		}
-		copy(l.underway[l.answered+1:i+1], l.underway[l.answered:i])
-		if l.answered++; l.answered == len(l.underway) {
-			l.underway, l.answered = l.underway[:0], 0
+		copy(l.inflight[l.answered+1:i+1], l.inflight[l.answered:i])
+		l.answered++
+		if l.answered == len(l.inflight) {
+			l.inflight, l.answered = l.inflight[:0], 0
 		}
 		return a, true
 	}

@@ -17,8 +17,8 @@ import (
 	"raftzab/protocols"
 )
 
-func TestWhatIsUnderWayAtADyingNodeIsUnknown(t *testing.T) {
-	e := stage(t, 2, nil, nil)
+func TestWritesInFlightAtADyingNodeAreUnknown(t *testing.T) {
+	e := startFakes(t, 2, nil, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 2)
@@ -34,17 +34,17 @@ func TestWhatIsUnderWayAtADyingNodeIsUnknown(t *testing.T) {
 		}
 	})
 	c.logs(2, "swallowed", n)
-	c.inject(of(fault.Pause, 2)) // so that it reads no more
+	c.inject(of(fault.Pause, 2)) // make the node stop reading
 	c.stopped(2)
-	line := e.sessions[place{2, 2}].line
+	line := e.sessions[sessionKey{2, 2}].current
 	taken := func() int {
 		line.session.mu.Lock()
 		defer line.session.mu.Unlock()
-		return len(line.underway) - line.answered
+		return len(line.inflight) - line.answered
 	}
 	c.act(0, func() {
 		r := put(2, 1, answer, 0)
-		r.Size = 16 << 20 // more than any socket buffers
+		r.Size = 16 << 20 // larger than any socket buffer
 		e.Submit(2, r)
 	})
 	c.until("the great one is being written", func() bool { return taken() == 1 })
@@ -60,7 +60,7 @@ func TestWhatIsUnderWayAtADyingNodeIsUnknown(t *testing.T) {
 	c.until("an outcome for all", func() bool { return len(c.replies) == n+5 })
 	for seq := uint32(1); seq <= n; seq++ {
 		want := "Unknown"
-		if seq%5 == 0 { // a read that is not answered has done nothing
+		if seq%5 == 0 { // an unanswered read has no effect
 			want = "Refused"
 		}
 		if got := c.outcome(1, seq); got != want {
@@ -69,7 +69,7 @@ func TestWhatIsUnderWayAtADyingNodeIsUnknown(t *testing.T) {
 	}
 	for seq := uint32(1); seq <= 5; seq++ {
 		want := "Refused"
-		if seq == 1 { // it was half written
+		if seq == 1 { // the request was partly written
 			want = "Unknown"
 		}
 		if got := c.outcome(2, seq); got != want {
@@ -79,7 +79,7 @@ func TestWhatIsUnderWayAtADyingNodeIsUnknown(t *testing.T) {
 }
 
 func TestRequestsGoOutInOrderAndManyAtOnce(t *testing.T) {
-	e := stage(t, 1, nil, nil)
+	e := startFakes(t, 1, nil, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 1)
@@ -97,9 +97,9 @@ func TestRequestsGoOutInOrderAndManyAtOnce(t *testing.T) {
 	}
 }
 
-// Who answers nothing has only so much to answer.
-func TestThereIsAnEndToWhatMayBeUnderWay(t *testing.T) {
-	e := stage(t, 1, nil, nil)
+// The number of requests in flight at an unresponsive node is limited.
+func TestRequestsInFlightAreLimited(t *testing.T) {
+	e := startFakes(t, 1, nil, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 1)
@@ -107,49 +107,49 @@ func TestThereIsAnEndToWhatMayBeUnderWay(t *testing.T) {
 	c.stopped(1)
 	const more = 10
 	c.act(0, func() {
-		for seq := uint32(1); seq <= mostUnderWay+more; seq++ {
+		for seq := uint32(1); seq <= maxInflight+more; seq++ {
 			e.Submit(1, put(1, seq, answer, 0))
 		}
 	})
 	c.until("some replies", func() bool { return len(c.order) >= more })
 	for i, id := range c.order {
-		if id.Seq != uint32(mostUnderWay+1+i) || c.replies[id].Outcome != bench.Refused {
+		if id.Seq != uint32(maxInflight+1+i) || c.replies[id].Outcome != bench.Refused {
 			t.Errorf("request %d: %v", id.Seq, c.replies[id].Outcome)
 		}
 	}
 	c.inject(of(fault.Resume, 1))
-	c.until("all answers", func() bool { return len(c.order) == mostUnderWay+more })
+	c.until("all answers", func() bool { return len(c.order) == maxInflight+more })
 	c.act(0, func() { e.Submit(1, put(1, 1<<20, answer, 0)) })
 	c.until("one more", func() bool { return c.outcome(1, 1<<20) == "OK" })
 }
 
-// An answer out of order finds its request, and the others keep theirs.
+// A reply that arrives out of order is matched to its request, and the other requests stay in flight.
 func TestAnswersMayComeOutOfOrder(t *testing.T) {
-	l := &line{}
+	l := &connection{}
 	for seq := range uint32(6) {
-		l.underway = append(l.underway, attempt{request: put(1, seq, 0, uint64(seq))})
+		l.inflight = append(l.inflight, attempt{request: put(1, seq, 0, uint64(seq))})
 	}
 	for _, seq := range []uint32{2, 0, 5, 1, 3, 4} {
-		a, ok := l.done(protocols.RequestID{Session: 1, Seq: seq})
+		a, ok := l.removeInflight(protocols.RequestID{Session: 1, Seq: seq})
 		if !ok || a.request.ID.Seq != seq || a.request.Value != uint64(seq) {
 			t.Errorf("asked for %d: %+v, %v", seq, a.request, ok)
 		}
-		if _, again := l.done(protocols.RequestID{Session: 1, Seq: seq}); again {
+		if _, again := l.removeInflight(protocols.RequestID{Session: 1, Seq: seq}); again {
 			t.Errorf("%d is there again", seq)
 		}
 	}
-	if len(l.underway) != 0 {
-		t.Errorf("left: %+v", l.underway)
+	if len(l.inflight) != 0 {
+		t.Errorf("left: %+v", l.inflight)
 	}
 }
 
-func TestDisconnectDropsWhatIsUnderWay(t *testing.T) {
-	e := stage(t, 1, nil, nil)
+func TestDisconnectDropsRequestsInFlight(t *testing.T) {
+	e := startFakes(t, 1, nil, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 1)
 	c.connect(2, 1)
-	old := e.sessions[place{1, 1}].line
+	old := e.sessions[sessionKey{1, 1}].current
 	c.act(0, func() {
 		e.Submit(1, put(1, 1, swallow, 0))
 		e.Submit(1, put(2, 1, swallow, 0))
@@ -159,12 +159,12 @@ func TestDisconnectDropsWhatIsUnderWay(t *testing.T) {
 		e.Submit(1, put(1, 2, answer, 0))
 		for arrived := false; !arrived; time.Sleep(time.Millisecond) {
 			e.in.mu.Lock()
-			arrived = len(e.in.prompt) > 0
+			arrived = len(e.in.immediate) > 0
 			e.in.mu.Unlock()
 		}
-		e.Disconnect(1, 1) // with that answer on the threshold
+		e.Disconnect(1, 1) // the reply is already in the inbox
 		e.Disconnect(1, 1)
-		e.Disconnect(77, 1) // nobody
+		e.Disconnect(77, 1) // unknown session
 		e.Submit(1, put(1, 3, answer, 0))
 	})
 	if old.conn.SetDeadline(time.Now()) == nil {
@@ -183,9 +183,9 @@ func TestDisconnectDropsWhatIsUnderWay(t *testing.T) {
 	}
 }
 
-// A trial begins with what it has asked itself.
-func TestReadyForgetsWhatIsUnderWay(t *testing.T) {
-	e := stage(t, 1, nil, nil)
+// A trial gets no replies to requests from before Ready.
+func TestReadyDropsRequestsInFlight(t *testing.T) {
+	e := startFakes(t, 1, nil, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 1)
@@ -200,20 +200,20 @@ func TestReadyForgetsWhatIsUnderWay(t *testing.T) {
 
 func TestAnAnswerToNothingIsTheNodesMistake(t *testing.T) {
 	for key, want := range map[uint32]string{wrong: "request {1 2}, which is not under way", stray: "as node 2 request {1 1}"} {
-		e := stage(t, 1, nil, nil)
+		e := startFakes(t, 1, nil, nil)
 		mustReady(t, e)
 		c := newClient(t, e)
 		c.connect(1, 1)
 		c.do = func(protocols.Time) protocols.Time { e.Submit(1, put(1, 1, key, 0)); return 0 }
-		if err := e.Run(c, e.Now()+protocols.Time(patient)); err == nil || !contains(err, want) {
+		if err := e.Run(c, e.Now()+protocols.Time(testTimeout)); err == nil || !contains(err, want) {
 			t.Errorf("%v, not %q", err, want)
 		}
 	}
 }
 
-// However many wait, a closed door is knocked at by one, and when it opens all are
-// in, even those whom it has let wait once more.
-func TestOneKnocksForAll(t *testing.T) {
+// One goroutine redials for any number of waiting sessions. After it succeeds, all sessions connect,
+// including those whose first attempt fails.
+func TestOneGoroutineRedialsForAllSessions(t *testing.T) {
 	listener, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -221,7 +221,7 @@ func TestOneKnocksForAll(t *testing.T) {
 	defer listener.Close()
 	var dials, under, most atomic.Int64
 	var open atomic.Bool
-	d := &door{dial: func() (net.Conn, error) {
+	d := &redialer{dial: func() (net.Conn, error) {
 		n := dials.Add(1)
 		most.Store(max(most.Load(), under.Add(1)))
 		defer under.Add(-1)
@@ -233,20 +233,20 @@ func TestOneKnocksForAll(t *testing.T) {
 	var sessions []*session
 	began := time.Now()
 	for range 50 {
-		s := &session{node: 1, door: d, in: newInbox(clock.At(clock.Monotonic()), 0)}
+		s := &session{node: 1, redialer: d, in: newInbox(clock.At(clock.Monotonic()), 0)}
 		sessions = append(sessions, s)
-		d.wait(s)
+		d.enqueue(s)
 	}
 	for dials.Load() < 20 {
 		time.Sleep(time.Millisecond)
 	}
-	if n, limit := dials.Load(), int64(time.Since(began)/knock)+2; most.Load() != 1 || n > limit {
+	if n, limit := dials.Load(), int64(time.Since(began)/redialInterval)+2; most.Load() != 1 || n > limit {
 		t.Errorf("%d knocks in %v, %d at once", n, time.Since(began), most.Load())
 	}
 	connected := func() (n int) {
 		for _, s := range sessions {
 			s.mu.Lock()
-			if s.line != nil {
+			if s.current != nil {
 				n++
 			}
 			s.mu.Unlock()
@@ -254,7 +254,7 @@ func TestOneKnocksForAll(t *testing.T) {
 		return n
 	}
 	open.Store(true)
-	for deadline := time.Now().Add(patient); connected() < len(sessions); time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); connected() < len(sessions); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatalf("%d of %d are in", connected(), len(sessions))
 		}
@@ -264,15 +264,15 @@ func TestOneKnocksForAll(t *testing.T) {
 	if dials.Load() != before {
 		t.Error("somebody still knocks")
 	}
-	d.shut()
+	d.close()
 	for _, s := range sessions {
 		s.close()
 	}
-	d.callers.Wait()
+	d.goroutines.Wait()
 }
 
-// How many requests a second go through, and what one costs this process; the nodes
-// of this test answer at once.
+// BenchmarkRequests measures the request rate and the cost per request in this process. The fake nodes reply
+// at once.
 func BenchmarkRequests(b *testing.B) {
 	network, err := lan.Loopback(3)
 	if err != nil {
@@ -282,14 +282,14 @@ func BenchmarkRequests(b *testing.B) {
 	cfg := Default()
 	cfg.Network, cfg.Nodes, cfg.Dir = network, 3, b.TempDir()
 	cfg.Program = func(id protocols.NodeID, life uint64, dir string) *exec.Cmd {
-		return (&actor{ID: id, Life: life, Addr: network.Address(id), Start: cfg.Clock.Start(), Leader: 1}).command()
+		return (&fakeNode{ID: id, Life: life, Addr: network.Address(id), Start: cfg.Clock.Start(), Leader: 1}).command()
 	}
 	e, err := Start(cfg)
 	if err != nil {
 		b.Fatal(err)
 	}
 	defer e.Close()
-	if err := e.Ready(b.Context(), patient); err != nil {
+	if err := e.Ready(b.Context(), testTimeout); err != nil {
 		b.Fatal(err)
 	}
 	l := &loop{e: e}
@@ -309,7 +309,7 @@ func BenchmarkRequests(b *testing.B) {
 	b.ReportMetric(float64(cpu()-began)/float64(b.N)/1e3, "cpu-µs/request")
 }
 
-// A loop is 64 clients, each with one request under way.
+// A loop is 64 clients, each with one request in flight.
 type loop struct {
 	e        *Ensemble
 	begun    bool

@@ -19,33 +19,33 @@ import (
 	"raftzab/protocols"
 )
 
-// Nodes of these tests are this test binary in another role.
+// roleKey is the environment variable that makes the test binary run as a fake node.
 const roleKey = "RAFTZAB_LIVE_TEST_NODE"
 
 func TestMain(m *testing.M) {
 	if text := os.Getenv(roleKey); text != "" {
-		var a actor
+		var a fakeNode
 		if err := json.Unmarshal([]byte(text), &a); err != nil {
 			panic(err)
 		}
-		a.play()
+		a.run()
 	}
 	if text := os.Getenv(hostKey); text != "" {
-		playHost(text)
+		runHost(text)
 	}
 	os.Exit(m.Run())
 }
 
-// An actor is a node that follows a script and knows no protocol.
-type actor struct {
+// A fakeNode is a node that follows a script and runs no protocol.
+type fakeNode struct {
 	ID     protocols.NodeID
 	Life   uint64
 	Addr   netip.Addr
 	Start  int64
 	Leader protocols.NodeID
-	Mute   bool          // it says nothing of itself
-	Late   time.Duration // between the stamp of what it tells and the telling
-	Last   string        // how it ends as soon as it is ready, if it does
+	Mute   bool          // the node reports nothing
+	Late   time.Duration // delay between an event's timestamp and its report
+	Last   string        // if set, how the node exits as soon as it is ready
 
 	steps uint64
 	later chan late
@@ -53,7 +53,7 @@ type actor struct {
 	news  *os.File
 }
 
-func (a *actor) command() *exec.Cmd {
+func (a *fakeNode) command() *exec.Cmd {
 	text, err := json.Marshal(a)
 	if err != nil {
 		panic(err)
@@ -63,25 +63,25 @@ func (a *actor) command() *exec.Cmd {
 	return cmd
 }
 
-// What a key asks of an actor.
+// The key of a request selects what a fakeNode does.
 const (
-	answer  uint32 = iota // with how many steps it has taken
-	swallow               // never answer
-	step                  // and answer: tell of as many steps as the value says, and of a message after each
-	wrong                 // answer another request
-	stray                 // answer as another node
+	answer  uint32 = iota // reply with the number of steps taken
+	swallow               // never reply
+	step                  // reply, and report as many steps as the value gives, each followed by a message
+	wrong                 // reply to another request
+	stray                 // reply as another node
 )
 
-func (a *actor) play() {
+func (a *fakeNode) run() {
 	a.news, a.later = os.NewFile(4, "news"), make(chan late, 1000)
-	go a.tellLater()
+	go a.reportLater()
 	fmt.Fprintf(os.Stderr, "node %d, life %d\n", a.ID, a.Life)
 	l, err := net.Listen("tcp4", netip.AddrPortFrom(a.Addr, uint16(Default().Port)).String())
 	if err != nil {
 		panic(err)
 	}
 	if !a.Mute {
-		a.tell(wire.AppendFrame(nil, wire.TypeReady, nil, 0))
+		a.report(wire.AppendFrame(nil, wire.TypeReady, nil, 0))
 		a.step(1)
 	}
 	switch a.Last {
@@ -91,18 +91,18 @@ func (a *actor) play() {
 		go func() { panic("the actor has forgotten its lines") }()
 		select {}
 	case "words":
-		a.tell(wire.AppendFrame(nil, wire.TypeFailed, wire.AppendText, "no stage"))
+		a.report(wire.AppendFrame(nil, wire.TypeFailed, wire.AppendText, "no stage"))
 		os.Exit(1)
 	case "babble":
 		a.news.WriteString("To be, or not to be, that is the question")
 	case "cut":
 		frame := wire.AppendFrame(nil, wire.TypeFailed, wire.AppendText, "no stage")
 		a.news.Write(frame[:len(frame)-1])
-		os.Exit(1) // with 0 the race detector takes a second
+		os.Exit(1) // with exit code 0 the race detector waits for a second
 	default:
 		panic(a.Last)
 	}
-	go a.obey()
+	go a.readCommands()
 	for {
 		conn, err := l.Accept()
 		if err != nil {
@@ -112,15 +112,14 @@ func (a *actor) play() {
 	}
 }
 
-func (a *actor) tell(frame []byte) {
+func (a *fakeNode) report(frame []byte) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.news.Write(frame)
 }
 
-// step takes n steps, some time apart, and tells of each; how many there were is in
-// the status and in the events.
-func (a *actor) step(n uint64) {
+// step takes n steps with short pauses, and reports each. The status and the events contain the step count.
+func (a *fakeNode) step(n uint64) {
 	run := clock.At(a.Start)
 	for range n {
 		a.steps++
@@ -146,15 +145,15 @@ type late struct {
 	frame []byte
 }
 
-func (a *actor) tellLater() {
+func (a *fakeNode) reportLater() {
 	for x := range a.later {
 		time.Sleep(time.Until(x.until))
-		a.tell(x.frame)
+		a.report(x.frame)
 	}
 }
 
 // serve answers one client.
-func (a *actor) serve(conn net.Conn) {
+func (a *fakeNode) serve(conn net.Conn) {
 	r := wire.NewReader(conn, 4096)
 	var out []byte
 	for {
@@ -178,7 +177,8 @@ func (a *actor) serve(conn net.Conn) {
 		case stray:
 			reply.Node++
 		}
-		if out = wire.AppendFrame(out, wire.TypeReply, wire.AppendReply, reply); !r.Buffered() {
+		out = wire.AppendFrame(out, wire.TypeReply, wire.AppendReply, reply)
+		if !r.Buffered() {
 			if _, err := conn.Write(out); err != nil {
 				return
 			}
@@ -187,13 +187,13 @@ func (a *actor) serve(conn net.Conn) {
 	}
 }
 
-// obey notes what it is told.
-func (a *actor) obey() {
+// readCommands logs the commands that the node gets.
+func (a *fakeNode) readCommands() {
 	r := wire.NewReader(os.NewFile(3, "orders"), 64)
 	for {
 		t, body, err := r.Next()
 		if err == io.EOF {
-			os.Exit(0) // nobody is there any more
+			os.Exit(0) // the parent process has exited
 		}
 		switch t {
 		case wire.TypeListen:
@@ -209,7 +209,7 @@ func (a *actor) obey() {
 			x, _ := wire.ParseDisk(body)
 			fmt.Fprintf(os.Stderr, "life %d: disk %v %v %v\n", a.Life, x.Fsync, x.Fail, x.Back)
 			if x.Fail {
-				a.tell(wire.AppendFrame(nil, wire.TypeFailed, wire.AppendText, "the disk fails"))
+				a.report(wire.AppendFrame(nil, wire.TypeFailed, wire.AppendText, "the disk fails"))
 				os.Exit(ExitDisk)
 			}
 		default:

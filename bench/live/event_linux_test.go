@@ -11,15 +11,15 @@ import (
 	"raftzab/protocols"
 )
 
-// held is how long what nodes tell is held back where a test must be first: so long that
-// no process of a busy machine is later.
+// held is the Config.Hold of tests that depend on the order of events. It exceeds any delay of a process on a
+// busy machine.
 const held = time.Second
 
 func contains(err error, text string) bool { return strings.Contains(err.Error(), text) }
 
-// Node 2 tells much later than it stamps, node 1 at once. Both are
-// told of in the order of the stamps, with the status of that moment.
-func TestWhatNodesDoIsToldInTheOrderOfTheirStamps(t *testing.T) {
+// Node 2 reports its events late, and node 1 at once. The handler gets all events in timestamp order, each
+// with the status of that moment.
+func TestEventsAreDeliveredInTimestampOrder(t *testing.T) {
 	t.Parallel()
 	type message struct {
 		at       protocols.Time
@@ -28,19 +28,19 @@ func TestWhatNodesDoIsToldInTheOrderOfTheirStamps(t *testing.T) {
 		size     int
 	}
 	var messages []message
-	e := stage(t, 2, func(c *Config) {
+	e := startFakes(t, 2, func(c *Config) {
 		c.Hold = held
 		c.Sent = func(now protocols.Time, from, to protocols.NodeID, kind uint8, size int) {
 			messages = append(messages, message{now, from, to, kind, size})
 		}
-	}, func(a *actor) {
+	}, func(a *fakeNode) {
 		if a.ID == 2 {
 			a.Late = 80 * time.Millisecond
 		}
 	})
 	mustReady(t, e)
 	c := newClient(t, e)
-	c.listen = protocols.Events(protocols.Applied) // and not RoleChanged, which they tell of, too
+	c.listen = protocols.Events(protocols.Applied) // not RoleChanged, which the nodes also report
 	c.connect(1, 1)
 	c.connect(2, 2)
 	var from []protocols.NodeID
@@ -48,7 +48,7 @@ func TestWhatNodesDoIsToldInTheOrderOfTheirStamps(t *testing.T) {
 	c.watch = func(now protocols.Time, node protocols.NodeID, ev protocols.Event) {
 		from = append(from, node)
 		s, ok := e.Status(node)
-		if ev.Kind != protocols.Applied || !ok || s.Last != ev.At || ev.At.Index != next[node]+2 { // the first was before Ready
+		if ev.Kind != protocols.Applied || !ok || s.Last != ev.At || ev.At.Index != next[node]+2 { // the first step was before Ready
 			t.Errorf("node %d: %+v after %d, with status %+v", node, ev, next[node], s)
 		}
 		next[node]++
@@ -68,7 +68,7 @@ func TestWhatNodesDoIsToldInTheOrderOfTheirStamps(t *testing.T) {
 			turns++
 		}
 	}
-	if turns < 4 { // what would be told as it comes, would be told in one turn
+	if turns < 4 { // without reordering, all events of a node would arrive together
 		t.Errorf("they did it in turns %v", from)
 	}
 	if !slices.IsSortedFunc(messages, func(a, b message) int { return int(a.at - b.at) }) || len(messages) != 2*n {
@@ -77,16 +77,16 @@ func TestWhatNodesDoIsToldInTheOrderOfTheirStamps(t *testing.T) {
 	if m := messages[len(messages)-1]; m.to != 9 || m.kind != 7 || m.size != n+1 || m.from != from[len(from)-1] {
 		t.Errorf("the last message is %+v", m)
 	}
-	if e.order.late != 0 {
-		t.Errorf("%d came too late", e.order.late)
+	if e.reorder.late != 0 {
+		t.Errorf("%d came too late", e.reorder.late)
 	}
 }
 
-// What is held keeps its stamp from one run to the next, and what a node did before it
-// died is told after its death.
+// A held event keeps its timestamp across calls to Run. Events from before a crash are still delivered after
+// the crash.
 func TestWhatIsHeldOutlastsTheRunAndTheNode(t *testing.T) {
 	t.Parallel()
-	e := stage(t, 2, func(c *Config) { c.Hold = held }, nil)
+	e := startFakes(t, 2, func(c *Config) { c.Hold = held }, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.listen = protocols.Events(protocols.Applied)
@@ -109,10 +109,10 @@ func TestWhatIsHeldOutlastsTheRunAndTheNode(t *testing.T) {
 	}
 }
 
-// What was on its way to us when Ready returned is known from then on, and told to nobody.
-func TestWhatCameBeforeReadyIsToldToNobody(t *testing.T) {
+// Events that are in flight when Ready returns update the status, but do not reach the handler.
+func TestEventsBeforeReadyAreNotDelivered(t *testing.T) {
 	var messages int
-	e := stage(t, 1, func(c *Config) {
+	e := startFakes(t, 1, func(c *Config) {
 		c.Sent = func(protocols.Time, protocols.NodeID, protocols.NodeID, uint8, int) { messages++ }
 	}, nil)
 	mustReady(t, e)
@@ -120,11 +120,11 @@ func TestWhatCameBeforeReadyIsToldToNobody(t *testing.T) {
 	c.listen = protocols.AllEvents
 	var told []protocols.Time
 	c.watch = func(now protocols.Time, _ protocols.NodeID, _ protocols.Event) { told = append(told, now) }
-	l, since := e.nodes[0].life, e.since
+	l, since := e.nodes[0].proc, e.since
 	for _, at := range []protocols.Time{since - 1, since} {
-		e.in.putStamped([]happening{
-			{kind: happened, life: l, at: at, status: protocols.Status{Epoch: uint64(at)}, events: make([]protocols.Event, 1)},
-			{kind: sent, life: l, at: at},
+		e.in.putStamped([]event{
+			{kind: eventStep, proc: l, at: at, status: protocols.Status{Epoch: uint64(at)}, events: make([]protocols.Event, 1)},
+			{kind: eventSent, proc: l, at: at},
 		})
 		c.act(20*time.Millisecond, func() {})
 		if s, _ := e.Status(1); s.Epoch != uint64(at) {
@@ -137,7 +137,7 @@ func TestWhatCameBeforeReadyIsToldToNobody(t *testing.T) {
 }
 
 func TestWakeComesWhenAskedForAndNoSooner(t *testing.T) {
-	e := stage(t, 1, nil, nil)
+	e := startFakes(t, 1, nil, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	var asked protocols.Time
@@ -155,12 +155,12 @@ func TestWakeComesWhenAskedForAndNoSooner(t *testing.T) {
 		return asked
 	}
 	for begun := time.Now(); len(lateness) < 200; {
-		asked = 0 // a run begins with a call that nobody has asked for
+		asked = 0 // Run starts with an unrequested call to Wake
 		if err := e.Run(c, e.Now()+20*ms); err != nil {
 			t.Fatal(err)
 		}
-		if time.Since(begun) > patient {
-			t.Fatalf("woken %d times in %v", len(lateness), patient)
+		if time.Since(begun) > testTimeout {
+			t.Fatalf("woken %d times in %v", len(lateness), testTimeout)
 		}
 	}
 	slices.Sort(lateness)
@@ -168,7 +168,7 @@ func TestWakeComesWhenAskedForAndNoSooner(t *testing.T) {
 }
 
 func TestAnOrderHoldsBackAndSorts(t *testing.T) {
-	o := order{hold: 10}
+	o := reorderBuffer{hold: 10}
 	take := func(now protocols.Time) (got []protocols.Time) {
 		for x, ok := o.next(now); ok; x, ok = o.next(now) {
 			got = append(got, x.at)
@@ -177,7 +177,7 @@ func TestAnOrderHoldsBackAndSorts(t *testing.T) {
 	}
 	add := func(stamps ...protocols.Time) {
 		for _, at := range stamps {
-			o.add(happening{at: at, size: len(o.held)})
+			o.add(event{at: at, size: len(o.held)})
 		}
 	}
 	if _, ok := o.due(); ok {
@@ -193,7 +193,7 @@ func TestAnOrderHoldsBackAndSorts(t *testing.T) {
 	if got := take(14); !slices.Equal(got, []protocols.Time{1, 3, 4}) {
 		t.Errorf("told at 14: %v", got)
 	}
-	if at, _ := o.due(); at != 16 { // 15, but it was asked at 14
+	if at, _ := o.due(); at != 16 { // 15, but the last release was at 14
 		t.Errorf("due at %d", at)
 	}
 	add(6, 4)
@@ -201,12 +201,12 @@ func TestAnOrderHoldsBackAndSorts(t *testing.T) {
 	if got := take(18); !slices.Equal(got, []protocols.Time{3, 4, 5, 6, 8}) {
 		t.Errorf("told at 18: %v", got)
 	}
-	if o.count != 8 || o.late != 1 || o.latest != 1 {
-		t.Errorf("of %d, %d late by up to %d", o.count, o.late, o.latest)
+	if o.count != 8 || o.late != 1 || o.maxLate != 1 {
+		t.Errorf("of %d, %d late by up to %d", o.count, o.late, o.maxLate)
 	}
-	// Equal stamps keep their order, and nothing is lost however much is held.
+	// Equal timestamps keep their order, and no event is lost however many are held.
 	for i := range 10_000 {
-		o.add(happening{at: protocols.Time(100 + i/4), size: i})
+		o.add(event{at: protocols.Time(100 + i/4), size: i})
 		if i%3 == 0 {
 			continue
 		}
@@ -221,7 +221,7 @@ func TestAnOrderHoldsBackAndSorts(t *testing.T) {
 	}
 }
 
-// Whoever sleeps is woken for what is due before the end of the sleep, and only then.
+// The inbox wakes the event loop only for events that are due before its sleep ends.
 func TestAnInboxWakesForWhatCannotWait(t *testing.T) {
 	b := newInbox(clock.At(clock.Monotonic()), 10)
 	awake := func() bool {
@@ -232,7 +232,7 @@ func TestAnInboxWakesForWhatCannotWait(t *testing.T) {
 			return false
 		}
 	}
-	b.putStamped([]happening{{at: 1000}})
+	b.putStamped([]event{{at: 1000}})
 	if !awake() {
 		t.Error("nobody said how long to sleep")
 	}
@@ -240,23 +240,23 @@ func TestAnInboxWakesForWhatCannotWait(t *testing.T) {
 	if len(s) != 1 {
 		t.Errorf("taken %v", s)
 	}
-	b.sleep(2000)
+	b.setWake(2000)
 	b.putStamped(nil)
-	b.putStamped([]happening{{at: 1990}})
+	b.putStamped([]event{{at: 1990}})
 	if awake() {
 		t.Error("woken for what is told at 2000")
 	}
-	b.putStamped([]happening{{at: 1989}})
+	b.putStamped([]event{{at: 1989}})
 	if !awake() {
 		t.Error("not woken for what is told at 1999")
 	}
 	_, s, now := b.take(nil, nil)
-	b.putStamped([]happening{{at: 5000}})
+	b.putStamped([]event{{at: 5000}})
 	if !awake() || len(s) != 2 {
 		t.Error("not woken after taking", s)
 	}
-	b.sleep(2000)
-	b.put(happening{kind: replied})
+	b.setWake(2000)
+	b.put(event{kind: eventReply})
 	p, _, then := b.take(nil, nil)
 	if !awake() || len(p) != 1 || p[0].at < now || p[0].at > then {
 		t.Errorf("taken %v between %d and %d", p, now, then)
