@@ -7,8 +7,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// CPU returns for how long a process has had a core so far. On a machine that is shared, it
-// says more than the time that has passed.
+// CPU returns the CPU time that a process has used so far. On a shared machine, CPU time is a better measure
+// of cost than elapsed time.
 func CPU(pid int) (time.Duration, error) {
 	var used unix.Timespec
 	if err := unix.ClockGettime(int32(^pid<<3|2), &used); err != nil { // clock_getcpuclockid(3)

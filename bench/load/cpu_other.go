@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// CPU says that it can tell nothing here.
+// CPU returns an error, because it needs Linux.
 func CPU(int) (time.Duration, error) {
 	return 0, errors.New("load: only Linux tells the CPU time of another process")
 }

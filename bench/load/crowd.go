@@ -1,8 +1,9 @@
-// Package load measures how many writes a cluster takes, and at what price. A Crowd is any
-// number of clients in a closed loop: each sends its next write when it has the answer to
-// the last one. All clients of a server share one connection, so many requests and many
-// answers go through one system call. The crowd therefore needs little of the machine, which
-// it shares with the servers, and treats all systems alike.
+// Package load measures the write throughput of a cluster and its CPU cost.
+//
+// A Crowd is a group of clients in a closed loop. Each client sends its next write when it has the reply to
+// the previous one. All clients of a server share one connection, so one system call carries many requests or
+// replies. The crowd therefore takes little CPU time from the servers on the same machine, and treats all
+// systems alike.
 package load
 
 import (
@@ -16,27 +17,27 @@ import (
 	"time"
 )
 
-// A Crowd is the clients of one cluster.
+// A Crowd describes the clients of one cluster.
 type Crowd struct {
 	Clients int
-	Servers []int                      // the processes whose CPU time counts
-	Dial    func() ([]net.Conn, error) // connects to the servers that the clients write to; the clients spread evenly over the connections
+	Servers []int                      // IDs of the processes whose CPU time is measured
+	Dial    func() ([]net.Conn, error) // connects to the servers; the clients are spread evenly over the connections
 	Speak   func(net.Conn) (Dialect, error)
 }
 
-// A Dialect is how clients write to a system over one connection.
+// A Dialect is the client protocol of one system, on one connection.
 type Dialect interface {
-	// Append appends a write to b that is sent at an instant.
+	// Append appends one write request to b. The argument sent is the time of sending.
 	Append(b []byte, sent time.Duration) []byte
-	// Answers waits for an answer. It appends the instants at which the writes were sent that
-	// have been answered at once. A write that has failed is an error.
+	// Answers waits for at least one reply, and also reads the replies that arrived with it. It appends the
+	// send time of each answered write to sent. It returns an error if a write has failed.
 	Answers(sent []time.Duration) ([]time.Duration, error)
 }
 
-// A Round is what a crowd has measured.
+// A Round is the result of one measurement.
 type Round struct {
 	Elapsed time.Duration
-	Took    []time.Duration // by each write that was answered in that time, in ascending order
+	Took    []time.Duration // latencies of the writes answered during Elapsed, in ascending order
 	Servers time.Duration   // CPU time of the servers
 	Clients time.Duration   // CPU time of this process
 }
@@ -44,21 +45,21 @@ type Round struct {
 // Rate returns the number of writes per second.
 func (r *Round) Rate() float64 { return float64(len(r.Took)) / r.Elapsed.Seconds() }
 
-// Quantile returns the time that a share of the writes did not exceed.
+// Quantile returns the latency that the given fraction of the writes did not exceed.
 func (r *Round) Quantile(share float64) time.Duration {
 	return r.Took[min(len(r.Took)-1, int(share*float64(len(r.Took))))]
 }
 
-// Phases of a round, which begins with a warm-up.
+// These are the phases of a round. Phase 0 is the warm-up.
 const (
 	measuring = iota + 1
 	ending
 )
 
-// patience is how long the last answers may take.
-const patience = 10 * time.Second
+// drainTimeout is how long Run waits for the last replies.
+const drainTimeout = 10 * time.Second
 
-// Run has the clients write during warm, and then measures during d.
+// Run warms up for the duration warm, and then measures for the duration d.
 func (c *Crowd) Run(warm, d time.Duration) (r Round, err error) {
 	conns, err := c.Dial()
 	if err != nil {
@@ -66,31 +67,32 @@ func (c *Crowd) Run(warm, d time.Duration) (r Round, err error) {
 	}
 	var phase atomic.Int32
 	var all sync.WaitGroup
-	lines := make([]*line, len(conns))
+	connections := make([]*connection, len(conns))
 	for i, conn := range conns {
 		defer conn.Close()
-		l := &line{conn: conn, clients: (c.Clients + i) / len(conns), phase: &phase}
-		if l.dialect, err = c.Speak(conn); err != nil {
+		l := &connection{conn: conn, clients: (c.Clients + i) / len(conns), phase: &phase}
+		l.dialect, err = c.Speak(conn)
+		if err != nil {
 			return r, err
 		}
-		lines[i] = l
+		connections[i] = l
 	}
-	for _, l := range lines {
+	for _, l := range connections {
 		all.Go(func() { l.err = l.run() })
 	}
 	time.Sleep(warm)
-	err = c.spent(&r, -1)
+	err = c.addCPU(&r, -1)
 	begin := time.Now()
 	phase.Store(measuring)
 	time.Sleep(d)
 	phase.Store(ending)
 	r.Elapsed = time.Since(begin)
-	err = errors.Join(err, c.spent(&r, +1))
-	for _, l := range lines {
-		l.conn.SetDeadline(time.Now().Add(patience))
+	err = errors.Join(err, c.addCPU(&r, +1))
+	for _, l := range connections {
+		l.conn.SetDeadline(time.Now().Add(drainTimeout))
 	}
 	all.Wait()
-	for _, l := range lines {
+	for _, l := range connections {
 		err = errors.Join(err, l.err)
 		r.Took = append(r.Took, l.took...)
 	}
@@ -101,20 +103,20 @@ func (c *Crowd) Run(warm, d time.Duration) (r Round, err error) {
 	return r, err
 }
 
-// spent adds the CPU time up to now to r, or subtracts it.
-func (c *Crowd) spent(r *Round, sign time.Duration) error {
+// addCPU adds the CPU times used so far to r, multiplied by sign.
+func (c *Crowd) addCPU(r *Round, sign time.Duration) error {
 	own, err := CPU(os.Getpid())
 	r.Clients += sign * own
 	for _, pid := range c.Servers {
-		used, wrong := CPU(pid)
+		used, cpuErr := CPU(pid)
 		r.Servers += sign * used
-		err = errors.Join(err, wrong)
+		err = errors.Join(err, cpuErr)
 	}
 	return err
 }
 
-// A line is the clients of one connection.
-type line struct {
+// A connection runs the clients that share one network connection.
+type connection struct {
 	conn    net.Conn
 	dialect Dialect
 	clients int
@@ -123,29 +125,30 @@ type line struct {
 	err     error
 }
 
-// run sends a write for each client, and then one for each answer. What was answered at once
-// is sent at once.
-func (l *line) run() (err error) {
+// run sends one write per client, and then one new write per reply. Replies that arrive together cause one
+// batch of writes.
+func (l *connection) run() (err error) {
 	var out []byte
-	var sent []time.Duration // by the writes that were answered last
-	start, underWay := time.Now(), 0
+	var sent []time.Duration // send times of the writes in the last batch of replies
+	start, inflight := time.Now(), 0
 	for {
 		if l.phase.Load() != ending {
 			out = out[:0]
-			for now := time.Since(start); underWay < l.clients; underWay++ {
+			for now := time.Since(start); inflight < l.clients; inflight++ {
 				out = l.dialect.Append(out, now)
 			}
 			if _, err := l.conn.Write(out); err != nil {
 				return fmt.Errorf("load: %w", err)
 			}
 		}
-		if underWay == 0 {
+		if inflight == 0 {
 			return nil
 		}
-		if sent, err = l.dialect.Answers(sent[:0]); err != nil {
-			return fmt.Errorf("load: %d writes are under way: %w", underWay, err)
+		sent, err = l.dialect.Answers(sent[:0])
+		if err != nil {
+			return fmt.Errorf("load: %d writes are under way: %w", inflight, err)
 		}
-		underWay -= len(sent)
+		inflight -= len(sent)
 		if l.phase.Load() == measuring {
 			now := time.Since(start)
 			for _, at := range sent {

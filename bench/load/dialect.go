@@ -12,7 +12,7 @@ import (
 	"raftzab/bench/live/wire"
 )
 
-// What clients write.
+// These constants describe the clients' writes.
 const (
 	keys = 16
 	size = 128 // bytes of a value
@@ -20,28 +20,28 @@ const (
 
 const readBuffer = 64 << 10
 
-// Own returns how clients speak to this project's nodes, and to the servers in package guest.
-// Session is the number of the connection: a cluster must not have seen a greater one.
+// Own returns the Dialect of this project's nodes and of servers that use package guest. The session number
+// identifies the connection. The cluster must not have seen a greater one.
 func Own(conn net.Conn, session uint32) Dialect {
-	w := &own{from: wire.NewReader(conn, readBuffer)}
+	w := &ownDialect{from: wire.NewReader(conn, readBuffer)}
 	w.write.ID.Session, w.write.Op, w.write.Size = session, kv.Put, size
 	return w
 }
 
-type own struct {
+type ownDialect struct {
 	from  *wire.Reader
-	write bench.Request // the last one
+	write bench.Request // last request sent
 }
 
-// Append makes the instant the value of the write, which the answer repeats: answers may come
+// Append stores the send time as the value of the write. The reply repeats the value, so replies may arrive
 // in any order.
-func (w *own) Append(b []byte, sent time.Duration) []byte {
+func (w *ownDialect) Append(b []byte, sent time.Duration) []byte {
 	w.write.ID.Seq++
 	w.write.Key, w.write.Value = w.write.ID.Seq%keys, uint64(sent)
 	return wire.AppendFrame(b, wire.TypeRequest, wire.AppendRequest, w.write)
 }
 
-func (w *own) Answers(sent []time.Duration) ([]time.Duration, error) {
+func (w *ownDialect) Answers(sent []time.Duration) ([]time.Duration, error) {
 	for {
 		kind, body, err := w.from.Next()
 		if err != nil {
@@ -51,19 +51,19 @@ func (w *own) Answers(sent []time.Duration) ([]time.Duration, error) {
 		if err != nil || kind != wire.TypeReply || r.Outcome != bench.OK {
 			return sent, fmt.Errorf("a %v answers write %d: %+v, %v", kind, r.ID.Seq, r, err)
 		}
-		if sent = append(sent, time.Duration(r.Value)); !w.from.Buffered() {
+		sent = append(sent, time.Duration(r.Value))
+		if !w.from.Buffered() {
 			return sent, nil
 		}
 	}
 }
 
-// A zooKeeper is how clients speak to ZooKeeper. Packets begin with their length. See
-// ConnectRequest, RequestHeader, SetDataRequest and ReplyHeader in zookeeper.jute. Answers come
-// in the order of the writes.
+// A zooKeeper is the Dialect of ZooKeeper. Each packet starts with its length. See ConnectRequest,
+// RequestHeader, SetDataRequest and ReplyHeader in zookeeper.jute. Replies arrive in the order of the writes.
 type zooKeeper struct {
 	from     *bufio.Reader
-	last     uint32          // xid
-	underWay []time.Duration // when they were sent
+	last     uint32          // xid of the last request
+	inflight []time.Duration // send times of the unanswered writes
 }
 
 const (
@@ -72,7 +72,7 @@ const (
 	replyHeader    = 4 + 8 + 4
 )
 
-// ZooKeeper begins a session.
+// ZooKeeper opens a ZooKeeper session on conn and returns its Dialect.
 func ZooKeeper(conn net.Conn) (Dialect, error) {
 	z := &zooKeeper{from: bufio.NewReaderSize(conn, readBuffer)}
 	b := make([]byte, 4+4+8, 64) // length, protocolVersion, lastZxidSeen
@@ -90,7 +90,7 @@ func ZooKeeper(conn net.Conn) (Dialect, error) {
 	return z, nil
 }
 
-// packet waits for the next one. It is lent.
+// packet waits for the next packet and returns its body. The body is valid until the next read.
 func (z *zooKeeper) packet() ([]byte, error) {
 	head, err := z.from.Peek(4)
 	if err != nil {
@@ -107,7 +107,7 @@ func (z *zooKeeper) packet() ([]byte, error) {
 
 func (z *zooKeeper) Append(b []byte, sent time.Duration) []byte {
 	z.last++
-	z.underWay = append(z.underWay, sent)
+	z.inflight = append(z.inflight, sent)
 	path := fmt.Appendf(nil, "/k%d", z.last%keys)
 	b = binary.BigEndian.AppendUint32(b, uint32(4+4+4+len(path)+4+size+4))
 	b = binary.BigEndian.AppendUint32(b, z.last)
@@ -125,12 +125,12 @@ func (z *zooKeeper) Answers(sent []time.Duration) ([]time.Duration, error) {
 		if err != nil {
 			return sent, err
 		}
-		xid := z.last - uint32(len(z.underWay)) + 1
+		xid := z.last - uint32(len(z.inflight)) + 1
 		if len(p) < replyHeader || binary.BigEndian.Uint32(p) != xid || binary.BigEndian.Uint32(p[12:]) != 0 {
 			return sent, fmt.Errorf("%x answers write %d", p, xid)
 		}
-		sent, z.underWay = append(sent, z.underWay[0]), z.underWay[1:]
-		if z.from.Buffered() < 4+replyHeader { // what is left of a packet comes at once
+		sent, z.inflight = append(sent, z.inflight[0]), z.inflight[1:]
+		if z.from.Buffered() < 4+replyHeader { // if a header is buffered, the rest of its packet follows at once
 			return sent, nil
 		}
 	}

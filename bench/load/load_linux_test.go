@@ -45,16 +45,16 @@ func crowd(t *testing.T, clients, connections int, begin guest.Begin) (Round, er
 	return c.Run(10*time.Millisecond, 50*time.Millisecond)
 }
 
-func TestEachClientHasOneWriteUnderWay(t *testing.T) {
+func TestEachClientHasOneWriteInFlight(t *testing.T) {
 	for _, c := range []struct{ clients, connections int }{{1, 1}, {1, 3}, {10, 3}} {
-		var underWay, most, answered atomic.Int64
+		var inflight, most, answered atomic.Int64
 		r, err := crowd(t, c.clients, c.connections, func(r bench.Request, _ func(bench.Reply)) func() bench.Reply {
-			for n := underWay.Add(1); n > most.Load(); {
+			for n := inflight.Add(1); n > most.Load(); {
 				most.Store(n)
 			}
 			return func() bench.Reply {
 				time.Sleep(100 * time.Microsecond)
-				underWay.Add(-1)
+				inflight.Add(-1)
 				answered.Add(1)
 				return bench.Reply{ID: r.ID, Node: 1, Value: r.Value}
 			}
@@ -62,8 +62,8 @@ func TestEachClientHasOneWriteUnderWay(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if most.Load() != int64(c.clients) || underWay.Load() != 0 {
-			t.Errorf("%d clients have up to %d writes under way, and leave %d", c.clients, most.Load(), underWay.Load())
+		if most.Load() != int64(c.clients) || inflight.Load() != 0 {
+			t.Errorf("%d clients have up to %d writes under way, and leave %d", c.clients, most.Load(), inflight.Load())
 		}
 		if n := len(r.Took); n == 0 || int64(n) >= answered.Load() || r.Took[0] < 100*time.Microsecond || r.Quantile(0) > r.Quantile(1) {
 			t.Errorf("%d clients: %d of %d writes were measured; they took %v to %v", c.clients, n, answered.Load(), r.Quantile(0), r.Quantile(1))
@@ -86,8 +86,8 @@ func TestAWriteThatFailsEndsTheRound(t *testing.T) {
 	}
 }
 
-// Answers of ZooKeeper's that come in pieces are counted when they are whole, and a failed
-// one is seen.
+// Replies from ZooKeeper that arrive in pieces are counted when they are complete. A failed write is
+// detected.
 func TestZooKeepersAnswersAreCounted(t *testing.T) {
 	own, peer := net.Pipe()
 	defer own.Close()

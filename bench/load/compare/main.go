@@ -1,8 +1,8 @@
 //go:build linux
 
-// Command compare measures how many writes a second the live systems take, side by side, and
-// prints one table. All clusters of a size are up at the same time and are measured in turns,
-// so what else the machine does affects all of them.
+// Command compare measures the write throughput of the live systems and prints one table. All clusters of one
+// size run at the same time and are measured in turn. Other load on the machine therefore affects all of
+// them.
 //
 //	go run ./bench/load/compare [-rounds 6] [-for 1s] [-clients 1,64,1024] [-servers 3,5] [-only raft,hashicorp]
 package main
@@ -32,7 +32,7 @@ func main() {
 		err = run.Serve(os.Args[2])
 	} else {
 		ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
-		context.AfterFunc(ctx, stop) // who interrupts twice does not want to wait
+		context.AfterFunc(ctx, stop) // a second interrupt ends the program at once
 		err = compare(ctx, os.Stdout, os.Args[1:])
 	}
 	if err != nil {
@@ -41,7 +41,7 @@ func main() {
 	}
 }
 
-// A plan is what the flags say.
+// A plan holds the settings of a comparison.
 type plan struct {
 	to        io.Writer
 	rounds    int
@@ -81,7 +81,7 @@ func compare(ctx context.Context, to io.Writer, args []string) error {
 		return err
 	}
 	p.floor = floor.total()
-	fmt.Fprintf(to, "%d cores. One way over loopback takes %v, and an fsync %v.\n", runtime.NumCPU(), floor.way, floor.fsync)
+	fmt.Fprintf(to, "%d cores. One way over loopback takes %v, and an fsync %v.\n", runtime.NumCPU(), floor.oneWay, floor.fsync)
 	fmt.Fprintf(to, "The floor is two round trips, from the client to the leader and from there to a follower, and an fsync.\n")
 	fmt.Fprintf(to, "This is no ranking of products: see docs/speed.md for the differences in their work and settings.\n\n")
 	fmt.Fprintf(to, format, "servers", "clients", "system", "writes/s", "p50 ms", "p99 ms", "CPU µs", "clients'", "ours: writes/s", "ours: CPU")
@@ -97,16 +97,16 @@ func compare(ctx context.Context, to io.Writer, args []string) error {
 	return nil
 }
 
-// The columns, medians over the rounds. CPU time is that of all servers for a write, and then
-// the clients' share in all CPU time. The last two divide ours by the system of the row, with
-// 95 % intervals.
+// format lays out one row of the table. The values are medians over the rounds. The CPU columns are the CPU
+// time of all servers per write, and the clients' share of all CPU time. The last two columns divide our
+// system's value by the row's value, with 95 % intervals.
 const format = "%7v %7v  %-11s %9s %8s %8s %8s %8s  %-18s %s\n"
 
-// tries is how often a round begins anew because a write failed. On a busy machine a leader may
-// be replaced.
-const tries = 5
+// maxTries is how often a round is attempted if writes fail. On a busy machine the leader may change during a
+// round.
+const maxTries = 5
 
-// measure prints the rows of clusters of a size.
+// measure measures all systems with count servers and prints their rows.
 func (p *plan) measure(ctx context.Context, count int, clients []string) (err error) {
 	var clusters []*cluster
 	defer func() {
@@ -139,7 +139,7 @@ func (p *plan) measure(ctx context.Context, count int, clients []string) (err er
 		for range p.rounds {
 			for i, c := range clusters {
 				r, err := c.measure(ctx, n, p.warm, p.per)
-				for try := 1; err != nil && try < tries && ctx.Err() == nil; try++ {
+				for try := 1; err != nil && try < maxTries && ctx.Err() == nil; try++ {
 					r, err = c.measure(ctx, n, p.warm, p.per)
 				}
 				if err != nil {
@@ -154,10 +154,10 @@ func (p *plan) measure(ctx context.Context, count int, clients []string) (err er
 		ours := -1
 		for i, c := range clusters {
 			var rate, cpu string
-			if c.rival && ours >= 0 {
+			if c.baseline && ours >= 0 {
 				rate = ratio(rounds[ours], rounds[i], (*load.Round).Rate)
 				cpu = ratio(rounds[ours], rounds[i], perWrite)
-			} else if !c.rival {
+			} else if !c.baseline {
 				ours = i
 			}
 			of := func(what func(*load.Round) float64) float64 { return median(rounds[i], what) }
@@ -175,7 +175,7 @@ func quantile(share float64) func(*load.Round) float64 {
 	return func(r *load.Round) float64 { return r.Quantile(share).Seconds() * 1e3 }
 }
 
-// perWrite is the servers' CPU time for a write, in µs.
+// perWrite returns the servers' CPU time per write, in µs.
 func perWrite(r *load.Round) float64 { return r.Servers.Seconds() * 1e6 / float64(len(r.Took)) }
 
 func median(rounds []load.Round, of func(*load.Round) float64) float64 {
@@ -186,7 +186,7 @@ func median(rounds []load.Round, of func(*load.Round) float64) float64 {
 	return metric.NewSample(all).Median()
 }
 
-// ratio compares round by round.
+// ratio divides a by b round by round, and formats the median with its 95 % interval.
 func ratio(a, b []load.Round, of func(*load.Round) float64) string {
 	var all []float64
 	for i := range a {
@@ -197,10 +197,10 @@ func ratio(a, b []load.Round, of func(*load.Round) float64) string {
 	return fmt.Sprintf("%.2f (%.2f-%.2f)", s.Median(), interval.Low, interval.High)
 }
 
-// A floor is what no protocol can do without.
-type floor struct{ way, fsync time.Duration }
+// A floor holds the network and disk latencies that no protocol can avoid.
+type floor struct{ oneWay, fsync time.Duration }
 
-func (f floor) total() time.Duration { return 4*f.way + f.fsync }
+func (f floor) total() time.Duration { return 4*f.oneWay + f.fsync }
 
 func measureFloor() (f floor, err error) {
 	dir, err := os.MkdirTemp("", "raftzab-load-")
@@ -212,6 +212,6 @@ func measureFloor() (f floor, err error) {
 	if err != nil {
 		return f, err
 	}
-	way, err := run.LoopbackDelay()
-	return floor{way.Median, fsync.Median}, err
+	oneWay, err := run.LoopbackDelay()
+	return floor{oneWay.Median, fsync.Median}, err
 }

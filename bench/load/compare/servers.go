@@ -23,24 +23,24 @@ import (
 	"raftzab/protocols"
 )
 
-// A system is one that is compared.
+// A system describes one of the compared systems.
 type system struct {
-	name    string
-	program string // of its servers, which make servers builds; empty: this one
-	spread  bool   // every server takes writes, as users of ZooKeeper know it. Otherwise clients write to the leader
-	rival   bool   // compared with the last one before it that is not
+	name     string
+	program  string // server binary built by "make servers"; empty means this program
+	spread   bool   // clients write to all servers, as is usual for ZooKeeper, not only to the leader
+	baseline bool   // compared with the closest earlier system that is not a baseline
 }
 
 var systems = []system{
 	{name: "raft"},
-	{name: "hashicorp", rival: true},
-	{name: "etcd-server", program: "raftzab-etcd-server", rival: true},
-	{name: "dragonboat", program: "raftzab-dragonboat-server", rival: true},
+	{name: "hashicorp", baseline: true},
+	{name: "etcd-server", program: "raftzab-etcd-server", baseline: true},
+	{name: "dragonboat", program: "raftzab-dragonboat-server", baseline: true},
 	{name: "zab", spread: true},
-	{name: "zookeeper", spread: true, rival: true},
+	{name: "zookeeper", spread: true, baseline: true},
 }
 
-// A cluster is the servers of a system, on the loopback interface.
+// A cluster holds the running servers of one system, on the loopback interface.
 type cluster struct {
 	system
 	recorder
@@ -48,11 +48,11 @@ type cluster struct {
 		bench.System
 		Ready(ctx context.Context, timeout time.Duration) error
 	}
-	count    int    // of the servers
-	sessions uint32 // of clients, so far
+	count    int    // number of servers
+	sessions uint32 // number of client sessions opened so far
 }
 
-// A recorder is a network that knows what was started on it.
+// A recorder is a network that records the IDs of the processes started on it.
 type recorder struct {
 	lan.Network
 	pids []int
@@ -66,21 +66,22 @@ func (r *recorder) Start(id protocols.NodeID, cmd *exec.Cmd) error {
 	return err
 }
 
-// Ports of every server.
+// Every server listens on these ports.
 const (
 	clientPort = 2181
 	peerPort   = 2888
 )
 
-// settling is how long a cluster may take to follow one leader.
-const settling = time.Minute
+// readyTimeout is how long a cluster may take to agree on one leader.
+const readyTimeout = time.Minute
 
 var errMissing = errors.New("not here")
 
 // start boots a cluster.
 func start(ctx context.Context, s system, count int) (c *cluster, err error) {
 	c = &cluster{system: s, count: count}
-	if c.Network, err = lan.Loopback(count); err != nil {
+	c.Network, err = lan.Loopback(count)
+	if err != nil {
 		return nil, err
 	}
 	if s.name == "zookeeper" {
@@ -101,7 +102,7 @@ func (c *cluster) startZooKeeper(ctx context.Context) error {
 	}
 	cfg := zookeeper.Default()
 	cfg.Network, cfg.Voters = &c.recorder, c.count
-	cfg.JVM = []string{"-Xms512m", "-Xmx512m", "-Dzookeeper.jmx.log4j.disable=true"} // as for production, and not for a quick start
+	cfg.JVM = []string{"-Xms512m", "-Xmx512m", "-Dzookeeper.jmx.log4j.disable=true"} // tuned for production, not for a quick start
 	c.servers, err = zookeeper.Start(ctx, found, cfg)
 	return err
 }
@@ -129,7 +130,7 @@ func (c *cluster) startNodes(ctx context.Context) error {
 		p.ID, p.Dir, p.Seed, p.Clients = id, dir, uint64(id), netip.AddrPortFrom(c.Address(id), clientPort)
 		text, err := json.Marshal(&p)
 		if err != nil {
-			panic(fmt.Sprintf("settings of a node: %v", err)) // they are constants
+			panic(fmt.Sprintf("settings of a node: %v", err)) // cannot happen: the settings are plain data
 		}
 		return exec.Command(program, append(args, string(text))...)
 	}
@@ -137,7 +138,7 @@ func (c *cluster) startNodes(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := e.Ready(ctx, settling); err != nil {
+	if err := e.Ready(ctx, readyTimeout); err != nil {
 		return errors.Join(err, e.Close())
 	}
 	c.servers = e
@@ -146,17 +147,18 @@ func (c *cluster) startNodes(ctx context.Context) error {
 
 const (
 	second        = run.Duration(time.Second)
-	snapshotEvery = 100_000 // entries, as in ZooKeeper
+	snapshotEvery = 100_000 // entries between snapshots, as in ZooKeeper
 )
 
-// find returns the program of the servers, and the arguments before the settings.
+// find returns the server program and the arguments that precede the settings.
 func (c *cluster) find() (program string, args []string, err error) {
 	if c.program == "" {
 		program, err = os.Executable()
 		return program, []string{"node"}, err
 	}
 	for _, dir := range []string{os.Getenv("RAFTZAB_SERVERS"), "bin"} {
-		if program, err = exec.LookPath(filepath.Join(dir, c.program)); err == nil && dir != "" {
+		program, err = exec.LookPath(filepath.Join(dir, c.program))
+		if err == nil && dir != "" {
 			program, err = filepath.Abs(program)
 			return program, nil, err
 		}
@@ -164,9 +166,9 @@ func (c *cluster) find() (program string, args []string, err error) {
 	return "", nil, fmt.Errorf("%w: make servers builds %s", errMissing, c.program)
 }
 
-// measure has so many clients write.
+// measure runs one round with the given number of clients.
 func (c *cluster) measure(ctx context.Context, clients int, warm, d time.Duration) (load.Round, error) {
-	if err := c.servers.Ready(ctx, settling); err != nil {
+	if err := c.servers.Ready(ctx, readyTimeout); err != nil {
 		return load.Round{}, err
 	}
 	crowd := load.Crowd{Clients: clients, Servers: c.pids, Dial: c.dial, Speak: func(conn net.Conn) (load.Dialect, error) {
@@ -179,13 +181,13 @@ func (c *cluster) measure(ctx context.Context, clients int, warm, d time.Duratio
 	return crowd.Run(warm, d)
 }
 
-// dial connects to the leader, or to every server.
+// dial connects to the leader, or to every server if c.spread is set.
 func (c *cluster) dial() (conns []net.Conn, err error) {
 	for id := protocols.NodeID(1); int(id) <= c.count; id++ {
 		if s, _ := c.servers.Status(id); !c.spread && s.Role != protocols.Leader {
 			continue
 		}
-		conn, err := c.Dial(id, clientPort, settling)
+		conn, err := c.Dial(id, clientPort, readyTimeout)
 		if err != nil {
 			return nil, err
 		}
