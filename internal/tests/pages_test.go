@@ -9,28 +9,33 @@ import (
 )
 
 var (
-	linked  = regexp.MustCompile(`\]\(([^)#\s]*)(#[^)\s]*)?\)`)
-	heading = regexp.MustCompile(`(?m)^#+ (.*)$`)
-	noCode  = regexp.MustCompile("(?s)```.*?```")
+	link      = regexp.MustCompile(`\]\(([^)#\s]*)(#[^)\s]*)?\)`)
+	heading   = regexp.MustCompile(`(?m)^#+ (.*)$`)
+	codeBlock = regexp.MustCompile("(?s)```.*?```")
 )
 
-// pagesOf lists the pages that people write, which link to each other.
-func pagesOf(t *testing.T) (pages []string) {
+// manual returns README.md and all pages below docs.
+func manual(t *testing.T) []string {
+	return findPages(t, "README.md", "docs/*.md", "docs/*/*.md")
+}
+
+// findPages returns the files that match the patterns. Each pattern must match a file.
+func findPages(t *testing.T, patterns ...string) (pages []string) {
 	t.Helper()
-	for _, pattern := range []string{"*.md", "docs/*.md", "experiments/*.md", "results/*.md", "bench/*/*.md"} {
+	for _, pattern := range patterns {
 		found, _ := filepath.Glob(pattern)
+		if len(found) == 0 {
+			t.Fatalf("no page matches %s", pattern)
+		}
 		pages = append(pages, found...)
-	}
-	if len(pages) < 5 {
-		t.Fatalf("found %q only", pages)
 	}
 	return pages
 }
 
 func TestLinksInPagesLeadSomewhere(t *testing.T) {
 	t.Chdir(root)
-	for _, page := range pagesOf(t) {
-		for _, m := range linked.FindAllStringSubmatch(noCode.ReplaceAllString(string(read(t, page)), ""), -1) {
+	for _, page := range findPages(t, "*.md", "docs/*.md", "docs/*/*.md", "experiments/*.md", "results/*.md", "results/reference/*.md", "bench/*/*.md") {
+		for _, m := range link.FindAllStringSubmatch(codeBlock.ReplaceAllString(string(read(t, page)), ""), -1) {
 			file, part := m[1], strings.TrimPrefix(m[2], "#")
 			if strings.Contains(file, "://") {
 				continue
@@ -48,10 +53,10 @@ func TestLinksInPagesLeadSomewhere(t *testing.T) {
 	}
 }
 
-// anchors returns the names that headings get on the hosting platform.
+// anchors returns the anchors that GitHub gives to the headings of a page.
 func anchors(text string) map[string]bool {
 	names := map[string]bool{}
-	for _, m := range heading.FindAllStringSubmatch(noCode.ReplaceAllString(text, ""), -1) {
+	for _, m := range heading.FindAllStringSubmatch(codeBlock.ReplaceAllString(text, ""), -1) {
 		name := strings.Map(func(r rune) rune {
 			switch {
 			case r == ' ':

@@ -14,12 +14,12 @@ import (
 	"testing"
 )
 
-// cores are the packages that only decide, in the order in which they import
-// each other: same calls, same outputs.
+// cores lists the packages that must be deterministic: the same calls give the same outputs.
+// Each package comes after those that it imports.
 var cores = []string{"protocols", "raft", "zab"}
 
-// pure are the packages of the standard library that a core may import. maps is
-// none: what it iterates over has no order.
+// pure lists the standard packages that a core may import. Package maps is not allowed, because
+// its iterators have a random order.
 var pure = []string{"cmp", "container/heap", "encoding/binary", "errors", "fmt", "math", "math/bits", "math/rand/v2", "slices", "sort", "strconv", "strings"}
 
 func TestCoresHaveNoClockNoGoroutineAndNoOrderByChance(t *testing.T) {
@@ -62,7 +62,7 @@ func TestEachImpurityIsSeen(t *testing.T) {
 		{`nothing`, `import "math/rand/v2"; var a = []int{1}; func f(r *rand.Rand) int { n := 0; for _, x := range a { n += x }; return n + r.IntN(3) }`, ``},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			// What is not pure need not be found to be refused.
+			// A forbidden import is reported before type checking, so the package need not exist.
 			wrong, _ := newLoader().impurities("x", map[string]string{"x.go": "package x\n" + c.body})
 			got := strings.Join(wrong, "\n")
 			if c.want == "" && got != "" || !strings.Contains(got, c.want) {
@@ -72,8 +72,7 @@ func TestEachImpurityIsSeen(t *testing.T) {
 	}
 }
 
-// A loader type-checks the cores from their text, and the standard library from
-// what the go command has compiled.
+// A loader type-checks the cores from their source. It imports the standard library in compiled form.
 type loader struct {
 	fset *token.FileSet
 	std  types.Importer
@@ -92,8 +91,8 @@ func (l *loader) Import(p string) (*types.Package, error) {
 	return l.std.Import(p)
 }
 
-// impurities tells what in a package could make the same calls give other
-// outputs. The error is that of the type checker.
+// impurities returns the places that could make a package nondeterministic. The error comes from
+// the parser or the type checker.
 func (l *loader) impurities(name string, texts map[string]string) (wrong []string, err error) {
 	var files []*ast.File
 	for name, text := range texts {
@@ -103,13 +102,13 @@ func (l *loader) impurities(name string, texts map[string]string) (wrong []strin
 		}
 		files = append(files, file)
 	}
-	say := func(at ast.Node, format string, args ...any) {
+	report := func(at ast.Node, format string, args ...any) {
 		wrong = append(wrong, fmt.Sprintf("%v: %s", l.fset.Position(at.Pos()), fmt.Sprintf(format, args...)))
 	}
 	for _, file := range files {
 		for _, spec := range file.Imports {
 			if p, _ := strconv.Unquote(spec.Path.Value); !slices.Contains(pure, p) && l.ours[p] == nil {
-				say(spec, "imports %s", p)
+				report(spec, "imports %s", p)
 			}
 		}
 	}
@@ -126,29 +125,29 @@ func (l *loader) impurities(name string, texts map[string]string) (wrong []strin
 		ast.Inspect(file, func(n ast.Node) bool {
 			switch n := n.(type) {
 			case *ast.GoStmt:
-				say(n, "go statement")
+				report(n, "go statement")
 			case *ast.SelectStmt:
-				say(n, "select")
-			case *ast.ChanType: // without one there is nothing to send to or to receive from
-				say(n, "channel")
+				report(n, "select")
+			case *ast.ChanType: // every send and receive needs a channel type
+				report(n, "channel")
 			case *ast.RangeStmt:
 				if isMap(info.TypeOf(n.X)) {
-					say(n, "ranges over a map")
+					report(n, "ranges over a map")
 				}
 			case *ast.Ident:
 				if f, ok := info.Uses[n].(*types.Func); ok && f.Pkg() != nil && f.Pkg().Path() == "math/rand/v2" &&
 					f.Signature().Recv() == nil && !strings.HasPrefix(f.Name(), "New") {
-					say(n, "rand.%s draws from the generator that all share", f.Name())
+					report(n, "rand.%s draws from the generator that all share", f.Name())
 				}
 			case *ast.AssignStmt:
 				for _, x := range n.Lhs {
-					if v := shared(info, x); v != nil {
-						say(x, "changes %s, which all share", v.Name())
+					if v := packageVar(info, x); v != nil {
+						report(x, "changes %s, which all share", v.Name())
 					}
 				}
 			case *ast.IncDecStmt:
-				if v := shared(info, n.X); v != nil {
-					say(n, "changes %s, which all share", v.Name())
+				if v := packageVar(info, n.X); v != nil {
+					report(n, "changes %s, which all share", v.Name())
 				}
 			}
 			return true
@@ -176,15 +175,15 @@ func isMap(t types.Type) bool {
 	return ok
 }
 
-// shared returns the variable of a package that x is or is a part of, if it is.
-func shared(info *types.Info, x ast.Expr) *types.Var {
+// packageVar returns the package-level variable that x denotes or is a part of, or nil.
+func packageVar(info *types.Info, x ast.Expr) *types.Var {
 	for {
 		switch y := x.(type) {
 		case *ast.IndexExpr:
 			x = y.X
 		case *ast.SelectorExpr:
 			if v, ok := info.Uses[y.Sel].(*types.Var); ok && !v.IsField() {
-				return v // of another package
+				return v // a variable of another package
 			}
 			x = y.X
 		case *ast.StarExpr:

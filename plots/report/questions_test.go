@@ -76,7 +76,7 @@ func TestACrossoverLiesBetweenTheMeasuredTimeouts(t *testing.T) {
 	}
 }
 
-// README.md and docs/findings.md state these.
+// README.md and docs/findings/failover.md state these.
 func TestTheCrossoverDependsOnOtherSettings(t *testing.T) {
 	r, _ := committed(t)
 	_, f := r.figureOf("crossover")

@@ -1,0 +1,155 @@
+package tests
+
+import (
+	"bytes"
+	"compress/gzip"
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"os"
+	"path"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftzab/results"
+)
+
+// sources caches the tables of the reference results by name. The first row of a table is its header.
+// A name is a path below results/reference:
+//
+//	timeouts                       summary.csv.gz of the scenario
+//	timeouts/figure                figures/timeouts.csv, the figure with the scenario's name
+//	timeouts/figures/phases.csv    any CSV file
+//	timeouts/verdicts              the numbers that decided claims: claim, says, of, value, n, low, high
+//	timeouts/compared              medians of live cells and of their simulations: case, swept, system, measure, mode, value, n
+//	zookeeper-3.9.3/failover       the results of another version
+type sources map[string][][]string
+
+// errNoValue means that the results have no row for some conditions, or no number in a column of the row.
+var errNoValue = errors.New("no value")
+
+// values returns the numbers in some columns of the one row that meets all conditions. A condition is the
+// text of any cell of the row, or COLUMN=TEXT. A * in the text matches any characters.
+func (s sources) values(name string, conditions, columns []string) ([]float64, error) {
+	if s[name] == nil {
+		table, err := loadSource(name)
+		if err != nil {
+			return nil, err
+		}
+		s[name] = table
+	}
+	header, rows := s[name][0], slices.Clone(s[name][1:])
+	for _, condition := range conditions {
+		meets := matcher(header, condition)
+		rows = slices.DeleteFunc(rows, func(row []string) bool { return !meets(row) })
+	}
+	rows = slices.CompactFunc(rows, slices.Equal)
+	if len(rows) == 0 {
+		return nil, fmt.Errorf("%w: no row of %s has %q; the columns are %q", errNoValue, name, conditions, header)
+	}
+	if len(rows) > 1 {
+		return nil, fmt.Errorf("two rows of %s have %q: %q and %q", name, conditions, rows[0], rows[1])
+	}
+	var values []float64
+	for _, column := range columns {
+		i := slices.Index(header, column)
+		if i < 0 {
+			return nil, fmt.Errorf("%s has no column %q; the columns are %q", name, column, header)
+		}
+		value, err := strconv.ParseFloat(rows[0][i], 64)
+		if err != nil || math.IsNaN(value) || math.IsInf(value, 0) {
+			return nil, fmt.Errorf("%w: %s is %q", errNoValue, column, rows[0][i])
+		}
+		values = append(values, value)
+	}
+	return values, nil
+}
+
+// matcher returns a function that reports whether a row meets a condition.
+func matcher(header []string, condition string) func(row []string) bool {
+	key, text, found := strings.Cut(condition, "=")
+	column := slices.Index(header, key)
+	if !found || column < 0 {
+		column, text = -1, condition
+	}
+	pattern := regexp.MustCompile(`(?s)^` + strings.ReplaceAll(regexp.QuoteMeta(text), `\*`, `.*`) + `$`)
+	return func(row []string) bool {
+		if column < 0 {
+			return slices.ContainsFunc(row, pattern.MatchString)
+		}
+		return pattern.MatchString(row[column])
+	}
+}
+
+func loadSource(name string) ([][]string, error) {
+	full := path.Join("results/reference", name)
+	dir := path.Dir(full)
+	switch base := path.Base(full); {
+	case base == "verdicts" || base == "compared":
+		d, err := results.Describe(dir)
+		if err != nil {
+			return nil, err
+		}
+		if base == "verdicts" {
+			return verdictTable(append(d.Manifest.Verdicts, d.Run.Verdicts...)), nil
+		}
+		return comparisonTable(d.Run.Compared), nil
+	case base == "figure":
+		return readCSV(path.Join(dir, "figures", path.Base(dir)+".csv"))
+	case path.Ext(base) == ".csv":
+		return readCSV(full)
+	}
+	return readCSV(path.Join(full, "summary.csv.gz"))
+}
+
+func readCSV(name string) ([][]string, error) {
+	text, err := os.ReadFile(name)
+	if err != nil {
+		return nil, err
+	}
+	var in io.Reader = bytes.NewReader(text)
+	if path.Ext(name) == ".gz" {
+		in, err = gzip.NewReader(in)
+		if err != nil {
+			return nil, err
+		}
+	}
+	r := csv.NewReader(in)
+	r.Comment = '#'
+	return r.ReadAll()
+}
+
+func verdictTable(verdicts []results.Verdict) [][]string {
+	table := [][]string{{"claim", "says", "of", "value", "n", "low", "high"}}
+	for _, v := range verdicts {
+		for _, d := range v.Numbers {
+			row := []string{v.Claim, v.Says, d.Of, fmt.Sprint(d.Value), fmt.Sprint(d.N), "", ""}
+			if d.Interval != nil {
+				row[5], row[6] = fmt.Sprint(d.Interval[0]), fmt.Sprint(d.Interval[1])
+			}
+			table = append(table, row)
+		}
+	}
+	return table
+}
+
+func comparisonTable(all []results.Comparison) [][]string {
+	table := [][]string{{"case", "swept", "system", "measure", "mode", "value", "n"}}
+	for _, c := range all {
+		var swept []string
+		for _, s := range c.Swept {
+			swept = append(swept, s.Key+"="+fmt.Sprint(s.Value))
+		}
+		for _, m := range c.Measures {
+			row := func(mode string, side results.Side) []string {
+				return []string{c.Case, strings.Join(swept, " "), c.Live, m.Measure, mode, fmt.Sprint(side.Median), fmt.Sprint(side.N)}
+			}
+			table = append(table, row("live", m.Live), row("sim", m.Simulated))
+		}
+	}
+	return table
+}

@@ -1,0 +1,291 @@
+package tests
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+// A table of measured numbers is generated from the query in the comment above it:
+//
+//	<!-- table "failure" from timeouts where sim; elect_ms; 150ms-300ms show {median} ({median_low}-{median_high})
+//	column "Raft" where raft
+//	column "Zab" where zab
+//	row "crash" where crash
+//	row "silent" where silent
+//	-->
+//
+// Each line has a label, and then any of from, where and show. A cell must meet the conditions of the
+// table, its column and its row. It uses the from and the show of its row, or else of its column, or else
+// of the table. The type sources explains from and where.
+//
+//   - In show, {median} is a column of the source. {median.1} has one decimal.
+//   - A | in a label or in show starts another cell.
+//   - The numbers follow the label of the table or row, or replace a ... in it.
+//   - In a row, a|b in from or where gives a to the first column and b to the second.
+//   - A cell without a result stays empty. A row or column without any result is an error.
+var (
+	queryAndTable = regexp.MustCompile(`(?m)^<!-- (table "(?s:.*?))\n-->\n(?:\n(?:\|.*\n)+)?`)
+	queryLine     = regexp.MustCompile(`^(table|column|row) "([^"]*)"(?: from (\S+))?(?: where (.+?))?(?: show (.+))?$`)
+	placeholder   = regexp.MustCompile(`\{(\w+)(?:\.(\d))?\}`)
+)
+
+// A clause is one line of a query.
+type clause struct {
+	label, from, show string
+	where             []string
+}
+
+type query struct {
+	table         clause
+	columns, rows []clause
+}
+
+func parseQuery(text string) (q query, err error) {
+	for i, line := range strings.Split(text, "\n") {
+		m := queryLine.FindStringSubmatch(line)
+		if m == nil || (m[1] == "table") != (i == 0) {
+			return q, fmt.Errorf(`want row or column "LABEL" [from SOURCE] [where CONDITIONS] [show TEXT], got %s`, line)
+		}
+		c := clause{label: m[2], from: m[3], show: m[5]}
+		if m[4] != "" {
+			c.where = strings.Split(m[4], "; ")
+		}
+		switch m[1] {
+		case "table":
+			q.table = c
+		case "column":
+			q.columns = append(q.columns, c)
+		case "row":
+			q.rows = append(q.rows, c)
+		}
+	}
+	if len(q.columns) == 0 || len(q.rows) == 0 {
+		return q, errors.New("a table needs a column and a row")
+	}
+	return q, nil
+}
+
+// cell combines the clauses that apply to a row in column i.
+func (q query) cell(row clause, i int) clause {
+	column := q.columns[i]
+	choose := func(text string) string {
+		if choices := strings.Split(text, "|"); len(choices) == len(q.columns) {
+			return choices[i]
+		}
+		return text
+	}
+	c := clause{
+		from:  cmp.Or(choose(row.from), column.from, q.table.from),
+		show:  cmp.Or(row.show, column.show, q.table.show),
+		where: slices.Concat(q.table.where, column.where),
+	}
+	for _, condition := range row.where {
+		c.where = append(c.where, choose(condition))
+	}
+	return c
+}
+
+// fill returns the show of a cell with the numbers of the results.
+func (s sources) fill(c clause) (string, error) {
+	found := placeholder.FindAllStringSubmatchIndex(c.show, -1)
+	if found == nil {
+		return "", fmt.Errorf("show %q names no column", c.show)
+	}
+	var columns []string
+	for _, at := range found {
+		columns = append(columns, c.show[at[2]:at[3]])
+	}
+	values, err := s.values(c.from, c.where, columns)
+	if err != nil {
+		return "", err
+	}
+	text := c.show
+	for i, at := range slices.Backward(found) {
+		decimals := 0
+		if at[4] >= 0 {
+			decimals = int(text[at[4]] - '0')
+		}
+		text = text[:at[0]] + formatNumber(values[i], decimals, text[at[1]:]) + text[at[1]:]
+	}
+	return text, nil
+}
+
+// markdown returns the table of a query.
+func (s sources) markdown(q query) (string, error) {
+	var labels []string
+	for _, column := range q.columns {
+		labels = append(labels, column.label)
+	}
+	header := tableLine(q.table.label, labels)
+	width := strings.Count(header, "|") - 1
+	table := header + strings.Repeat("|---", width) + "|\n"
+	filled := make([]bool, len(q.columns))
+	for _, row := range q.rows {
+		var cells []string
+		var missing []error
+		for i := range q.columns {
+			c := q.cell(row, i)
+			text, err := s.fill(c)
+			switch {
+			case errors.Is(err, errNoValue):
+				missing = append(missing, err)
+				text = strings.Repeat(" | ", strings.Count(c.show, "|"))
+			case err != nil:
+				return "", fmt.Errorf("row %q: %w", row.label, err)
+			default:
+				filled[i] = true
+			}
+			cells = append(cells, text)
+		}
+		if len(missing) == len(cells) {
+			return "", fmt.Errorf("row %q: %w", row.label, missing[0])
+		}
+		line := tableLine(row.label, cells)
+		if n := strings.Count(line, "|") - 1; n != width {
+			return "", fmt.Errorf("row %q has %d cells, and the header has %d", row.label, n, width)
+		}
+		table += line
+	}
+	if i := slices.Index(filled, false); i >= 0 {
+		return "", fmt.Errorf("column %q: %w", q.columns[i].label, errNoValue)
+	}
+	return table, nil
+}
+
+func tableLine(label string, cells []string) string {
+	if !strings.Contains(label, "...") {
+		label += " | ..."
+	}
+	line := "| " + strings.Replace(label, "...", strings.Join(cells, " | "), 1) + " |"
+	return strings.Join(strings.Fields(line), " ") + "\n"
+}
+
+// updateTables returns a page with the tables of its queries, and the number of these tables.
+// A query with an error keeps its old table.
+func (s sources) updateTables(page string) (updated string, n int, errs []error) {
+	updated = queryAndTable.ReplaceAllStringFunc(page, func(old string) string {
+		text := queryAndTable.FindStringSubmatch(old)[1]
+		q, err := parseQuery(text)
+		var table string
+		if err == nil {
+			table, err = s.markdown(q)
+		}
+		if err != nil {
+			first, _, _ := strings.Cut(text, "\n")
+			errs = append(errs, fmt.Errorf("%s: %w", first, err))
+			return old
+		}
+		n++
+		return "<!-- " + text + "\n-->\n\n" + table
+	})
+	if want := strings.Count("\n"+page, "\n<!-- table"); n+len(errs) != want {
+		errs = append(errs, errors.New(`a query must start with <!-- table "LABEL" and end with --> on a line of its own`))
+	}
+	return updated, n, errs
+}
+
+// A table with live numbers of a product must name the product with its version.
+func TestTablesHaveTheVersionsOfLiveProducts(t *testing.T) {
+	t.Chdir(root)
+	for _, page := range manual(t) {
+		for _, m := range queryAndTable.FindAllStringSubmatch(string(read(t, page)), -1) {
+			q, err := parseQuery(m[1])
+			if err != nil {
+				t.Fatalf("%s: %v", page, err)
+			}
+			_, table, _ := strings.Cut(m[0], "\n-->\n\n")
+			header, _, _ := strings.Cut(table, "\n")
+			table = strings.ReplaceAll(table, "etcd/raft", "")
+			for _, name := range q.liveScenarios() {
+				d, err := results.Describe(path.Join("results/reference", name))
+				if err != nil {
+					continue // the folder of another version
+				}
+				for _, live := range figure.MeasuredIn(d, nil) {
+					want := live.Product + " " + live.Version
+					if live.Product != "" && strings.Contains(table, live.Product) && !strings.Contains(table, want) {
+						t.Errorf("%s: this table lacks %q: %s", page, want, header)
+					}
+				}
+			}
+		}
+	}
+}
+
+// liveScenarios returns the scenarios of all cells that are not restricted to simulated trials.
+func (q query) liveScenarios() (names []string) {
+	for _, row := range q.rows {
+		for i := range q.columns {
+			c := q.cell(row, i)
+			name, _, _ := strings.Cut(c.from, "/")
+			if !slices.Contains(c.where, "sim") && !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
+const exampleQuery = `<!-- table "system | ... | note" from times where sim show {median.1} s | {low}-{high} %
+column "crash | share" where case=*crash
+column "pause | share" where pause
+row "Raft | ... | first" where raft
+row "Zab, then Raft | ... | second" where zab|raft
+row "Zab | ... | third" where zab
+-->
+`
+
+const exampleTable = `
+| system | crash | share | pause | share | note |
+|---|---|---|---|---|---|
+| Raft | 1.3 s | 10-25 % | 2.0 s | 0-100 % | first |
+| Zab, then Raft | 0.4 s | 1-2 % | 2.0 s | 0-100 % | second |
+| Zab | 0.4 s | 1-2 % | | | third |
+`
+
+var exampleSources = sources{"times": {
+	{"case", "mode", "system", "median", "low", "high"},
+	{"crash", "sim", "raft", "1320", "0.1", "0.25"},
+	{"crash", "live", "raft", "1500", "0.1", "0.25"},
+	{"pause", "sim", "raft", "2000", "0", "1"},
+	{"zab-crash", "sim", "zab", "360", "0.01", "0.02"},
+}}
+
+func TestAQueryWritesItsTable(t *testing.T) {
+	const rest = "\nA sentence.\n"
+	for _, old := range []string{"", exampleTable, strings.Replace(exampleTable, "1.3", "1.4", 1), exampleTable + "| another | row |\n"} {
+		got, n, errs := exampleSources.updateTables(exampleQuery + old + rest)
+		if got != exampleQuery+exampleTable+rest || n != 1 || errs != nil {
+			t.Errorf("with the table\n%s\ngot %d tables, the errors %v and\n%s", old, n, errs, got)
+		}
+	}
+}
+
+func TestAWrongQueryIsAnError(t *testing.T) {
+	for _, c := range []struct{ old, new, want string }{
+		{"from times", "from none", "summary.csv.gz"},
+		{" where sim", "", "two rows"},
+		{"{median.1}", "{middle}", `no column "middle"`},
+		{"{median.1} s | {low}-{high} %", "median", "names no column"},
+		{"where raft", "where paxos", `row "Raft | ... | first": no value`},
+		{"where pause", "where stall", `column "pause | share": no value`},
+		{" | first", "", "has 5 cells"},
+		{`row "Raft`, `line "Raft`, "want row or column"},
+		{"\n-->", " -->", "on a line of its own"},
+	} {
+		page := strings.Replace(exampleQuery, c.old, c.new, 1) + exampleTable
+		got, _, errs := exampleSources.updateTables(page)
+		if got != page || len(errs) != 1 || !strings.Contains(errs[0].Error(), c.want) {
+			t.Errorf("%q for %q: got the errors %v, want one with %q", c.new, c.old, errs, c.want)
+		}
+	}
+}
