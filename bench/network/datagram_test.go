@@ -34,8 +34,8 @@ func near(got, n int, p float64) bool {
 	return math.Abs(float64(got)-float64(n)*p) <= 5*math.Sqrt(float64(n)*p*(1-p))
 }
 
-// Each is lost, doubled and held back as often as its chances say, whatever became
-// of the others; a copy has a delay of its own, and may be held back on its own.
+// Datagrams are lost, duplicated and reordered independently, with the configured probabilities. A duplicate
+// has its own delay and is reordered independently.
 func TestDatagramsHaveFatesOfTheirOwn(t *testing.T) {
 	const count = 100_000
 	n := datagrams(Quality{Delay: random.Distribution{Shape: random.Uniform, A: 4 * ms, B: 6 * ms}, Loss: 0.2, Duplicate: 0.3, Reorder: 0.1})
@@ -47,7 +47,8 @@ func TestDatagramsHaveFatesOfTheirOwn(t *testing.T) {
 		case 0:
 			lost++
 		case 2:
-			if twice++; a.At[0] != a.At[1] {
+			twice++
+			if a.At[0] != a.At[1] {
 				apart++
 			}
 		}
@@ -56,7 +57,8 @@ func TestDatagramsHaveFatesOfTheirOwn(t *testing.T) {
 			case d < 4*ms || d >= 36*ms:
 				t.Fatalf("a delay of %v", d)
 			case d >= 6*ms: // a second delay makes it at least 8 ms
-				if held++; d < 8*ms {
+				held++
+				if d < 8*ms {
 					t.Fatalf("a delay of %v", d)
 				}
 				if d >= 24*ms {
@@ -74,7 +76,7 @@ func TestDatagramsHaveFatesOfTheirOwn(t *testing.T) {
 	}
 }
 
-// A later one overtakes an earlier one where their delays say so, which no stream does.
+// Unlike on a stream, a later datagram with a shorter delay overtakes an earlier one.
 func TestDatagramsOvertakeEachOther(t *testing.T) {
 	n := datagrams(Quality{Delay: random.Distribution{Shape: random.Uniform, B: 10 * ms}})
 	overtaken := 0
@@ -94,7 +96,7 @@ func TestDatagramsOvertakeEachOther(t *testing.T) {
 	}
 }
 
-// A cut takes what is sent into it, in its direction, and leaves nothing behind.
+// A cut drops the datagrams in its direction, and has no effect after it ends.
 func TestDatagramsIntoACutAreLost(t *testing.T) {
 	n := datagrams(Quality{Delay: random.Always(5 * ms)})
 	n.Cut(1, 2)
@@ -119,7 +121,7 @@ func TestCertainLossTakesEveryDatagram(t *testing.T) {
 	}
 }
 
-// On a stream, chances of datagrams draw nothing and change nothing.
+// On a stream, Duplicate and Reorder have no effect and draw no random numbers.
 func TestStreamsKnowNoCopiesAndNoReordering(t *testing.T) {
 	plain := arrivals(New(lossy(nil), 1, 0), 1, 2, 500)
 	odd := arrivals(New(lossy(func(c *Config) { c.Default.Duplicate, c.Default.Reorder = 0.5, 0.5 }), 1, 0), 1, 2, 500)
@@ -128,8 +130,8 @@ func TestStreamsKnowNoCopiesAndNoReordering(t *testing.T) {
 	}
 }
 
-// Clients are on streams either way.
-func TestClientsOfADatagramNetworkSpeakInOrder(t *testing.T) {
+// Clients use streams even if nodes use datagrams.
+func TestClientsOfADatagramNetworkUseStreams(t *testing.T) {
 	n := datagrams(Quality{Delay: random.Distribution{Shape: random.Uniform, B: 100 * ms}, Loss: 0.3})
 	last := Time(0)
 	for i := range 1000 {

@@ -1,67 +1,71 @@
 package network
 
-// A Line is one direction of a link with a limited bandwidth. A message occupies it for
-// its size divided by the bandwidth, and the messages behind it wait in order. The driver
-// keeps its messages in the Line, and sends each on when it has left.
+// A Line is the send queue for one direction of a link with limited bandwidth. A message occupies the Line
+// for its size divided by the bandwidth, and later messages wait in order. The driver adds its messages to
+// the Line. It passes each message to the network when its last byte has left.
 type Line[T any] struct {
-	waiting []transmission[T] // the first is being sent
-	head    int
-	speed   float64 // bits per second; 0: no limit
-	began   Time    // when the first began
-	due     Time    // when the first has left
-	bytes   int     // of all that wait, the first included
+	waiting   []transmission[T] // waiting[head] is being transmitted
+	head      int
+	bandwidth float64 // bits per second; 0 means no limit
+	began     Time    // start of the current transmission
+	due       Time    // end of the current transmission
+	bytes     int     // total size of all queued messages, including the current one
 }
 
 type transmission[T any] struct {
 	message T
 	size    int
-	ready   Time // it cannot begin earlier
+	ready   Time // earliest start of the transmission
 }
 
-// room is how many bytes may wait for a line of datagrams. It is the queue of live runs.
-const room = 256 << 10
+// maxQueued is the number of bytes of datagrams that may wait in a Line. Live runs use the same limit.
+const maxQueued = 256 << 10
 
 // Empty reports whether no message waits.
 func (l *Line[T]) Empty() bool { return l.head == len(l.waiting) }
 
-// Full reports whether a further datagram finds no room and is lost.
+// Full reports whether the queue is full, so that another datagram would be dropped.
 func (l *Line[T]) Full(now Time) bool {
-	return !l.Empty() && l.bytes-l.sent(now) > room
+	return !l.Empty() && l.bytes-l.sent(now) > maxQueued
 }
 
-// sent returns how many bytes of the first message have left.
+// sent returns how many bytes of the first message have been transmitted.
 func (l *Line[T]) sent(now Time) int {
-	return min(int(float64(max(now-l.began, 0))*l.speed/8e9), l.waiting[l.head].size)
+	return min(int(float64(max(now-l.began, 0))*l.bandwidth/8e9), l.waiting[l.head].size)
 }
 
-// Add puts a message of some bytes behind the others. It can begin at ready.
+// Add appends a message of size bytes. Its transmission starts no earlier than ready.
 func (l *Line[T]) Add(message T, size int, ready Time, bandwidth float64) {
 	first := l.Empty()
 	l.waiting = append(l.waiting, transmission[T]{message, size, ready})
 	l.bytes += size
-	if l.speed = bandwidth; first {
+	l.bandwidth = bandwidth
+	if first {
 		l.begin(ready)
 	}
 }
 
-// begin starts to send the first message.
+// begin starts the transmission of the first message.
 func (l *Line[T]) begin(at Time) {
 	x := &l.waiting[l.head]
 	l.began = max(at, x.ready)
-	if l.due = l.began; l.speed > 0 {
-		l.due += occupied(x.size, l.speed)
+	l.due = l.began
+	if l.bandwidth > 0 {
+		l.due += transmissionTime(x.size, l.bandwidth)
 	}
 }
 
-// Due returns when the next message has left. The driver then calls Next.
+// Due returns when the transmission of the first message ends. The driver calls Next at that time. The result
+// ok is false if the Line is empty.
 func (l *Line[T]) Due() (at Time, ok bool) { return l.due, !l.Empty() }
 
-// Next removes the first message, which has left.
+// Next removes and returns the first message, whose transmission has ended.
 func (l *Line[T]) Next() T {
 	x := &l.waiting[l.head]
 	message := x.message
 	l.bytes -= x.size
-	if l.head++; l.Empty() {
+	l.head++
+	if l.Empty() {
 		l.waiting, l.head = l.waiting[:0], 0
 		return message
 	}
@@ -72,8 +76,8 @@ func (l *Line[T]) Next() T {
 	return message
 }
 
-// Clear calls do for each message that waits, in order, and removes them all. The size
-// is what has not left yet.
+// Clear removes all messages and calls do for each of them in order. The size passed to do is the number of
+// bytes not yet transmitted.
 func (l *Line[T]) Clear(now Time, do func(message T, size int)) {
 	if l.Empty() {
 		return
@@ -81,7 +85,7 @@ func (l *Line[T]) Clear(now Time, do func(message T, size int)) {
 	l.waiting[l.head].size -= l.sent(now)
 	waiting := l.waiting[l.head:]
 	l.Reset()
-	for _, x := range waiting { // do may add them again: in cells that were read before
+	for _, x := range waiting { // do may call Add, which overwrites only elements already visited
 		do(x.message, x.size)
 	}
 }

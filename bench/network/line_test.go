@@ -29,7 +29,7 @@ func TestMessagesLeaveALineOneAfterTheOther(t *testing.T) {
 	}
 }
 
-// What has been sent of the first message counts when the rest gets another line.
+// When a message moves to another line, the bytes already transmitted are not sent again.
 func TestAClearedLineReturnsWhatHasNotLeft(t *testing.T) {
 	var l Line[string]
 	l.Add("a", 12_500, 0, 1e6)
@@ -47,8 +47,8 @@ func TestAClearedLineReturnsWhatHasNotLeft(t *testing.T) {
 	}
 }
 
-// Live links let 256 KiB wait, and then take one more packet.
-func TestALineIsFullBehind256KiB(t *testing.T) {
+// As on live links, 256 KiB may wait, and one more packet is accepted.
+func TestALineIsFullAbove256KiB(t *testing.T) {
 	var l Line[string]
 	for i := range 5 {
 		if full := l.Full(0); full != (i == 4) {
@@ -56,7 +56,8 @@ func TestALineIsFullBehind256KiB(t *testing.T) {
 		}
 		l.Add("x", 80<<10, 0, 8e6)
 	}
-	if l.Next(); !l.Full(120 * ms) { // 327,680 bytes, of which 38,080 have left
+	l.Next()
+	if !l.Full(120 * ms) { // 327,680 bytes, of which 38,080 have left
 		t.Error("there is room, and 289,600 bytes wait")
 	}
 	if l.Full(150 * ms) { // 68,080
@@ -77,7 +78,7 @@ func TestALineKeepsNoMemoryOfWhatHasLeft(t *testing.T) {
 	}
 }
 
-// A client's link is shared by all clients and carries both directions at once.
+// All clients share one link, which carries both directions at once.
 func TestClientsShareTheBandwidthOfTheirLink(t *testing.T) {
 	n := New(lossy(func(c *Config) { steady(0)(c); c.Default.Bandwidth = 1e6 }), 1, 0)
 	for i, c := range []struct{ got, want Time }{
@@ -91,7 +92,8 @@ func TestClientsShareTheBandwidthOfTheirLink(t *testing.T) {
 			t.Errorf("message %d arrives at %v, want %d ms", i, c.got, c.want)
 		}
 	}
-	if n.Reset(1, 1); n.Request(0, 1, 1, 1250) != 15*ms {
+	n.Reset(1, 1)
+	if n.Request(0, 1, 1, 1250) != 15*ms {
 		t.Error("a new trial waits for the one before")
 	}
 }

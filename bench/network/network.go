@@ -1,26 +1,23 @@
-// Package network calculates when a message arrives in a simulated network. It knows
-// links, delays, packet loss and cuts, and does not wait itself. All simulated systems use
-// it.
+// Package network calculates when a message arrives in a simulated network. It models links, delays, packet
+// loss and cuts, and never waits. All simulated systems use it.
 //
-// Links are streams by default. As with TCP, messages in one direction arrive in order,
-// and a lost packet causes a delay. Retransmission uses only timeouts: RTOMin, doubled
-// with each consecutive loss, up to RTOMax. Linux is faster if more packets follow:
-// selective acknowledgement and RACK recover in about 1.25 round trips. So packet loss has
-// a greater effect here than in reality, above all for a protocol with timeouts near
-// RTOMin. Vary RTOMin to see this.
+// Links are streams by default. As with TCP, messages in one direction arrive in order, and a lost packet
+// causes a delay. Retransmission uses only timeouts: RTOMin, doubled with each consecutive loss, up to
+// RTOMax. Linux is faster if more packets follow: selective acknowledgement and RACK recover in about 1.25
+// round trips. So packet loss has a greater effect here than in reality, above all for a protocol with
+// timeouts near RTOMin. Vary RTOMin to see this.
 //
-// A cut affects only messages that are sent after it. Messages under way arrive. While a
-// direction is cut, the sender retransmits at growing intervals. So after the end of the
-// cut, the stream continues only with the next retransmission. This back-off is TCP's, and
-// grows with the length of the cut.
+// A cut affects only messages that are sent after it. Messages in flight still arrive. While a direction is
+// cut, the sender retransmits at growing intervals. So after the end of the cut, the stream continues only
+// with the next retransmission. As in TCP, this back-off grows with the length of the cut.
 //
-// With datagrams, as with UDP, each message is independent. It is lost, or it arrives
-// after its own delay, so later messages may overtake it. Some are delayed for longer, and
-// some arrive twice. Messages sent during a cut are lost. There is no retransmission, and
-// no node is informed. Clients use streams in both cases.
+// With datagrams, as with UDP, each message is independent. It is lost, or it arrives after its own delay, so
+// later messages may overtake it. Some messages are delayed for longer, and some arrive twice. Messages sent
+// during a cut are lost. There is no retransmission, and no node is informed. Clients use streams in both
+// cases.
 //
-// Where a link has a bandwidth, a [Line] delays each message before all this. A message
-// leaves when its last byte has been sent.
+// If a link has limited bandwidth, each message first waits in a [Line]. A message leaves when its last byte
+// has been sent.
 package network
 
 import (
@@ -36,32 +33,33 @@ type (
 	NodeID = protocols.NodeID
 )
 
-// A Quality is what a direction of a link does to messages. Duplicate and
-// Reorder are of datagrams: TCP hides copies from its users, and puts in order
-// again what came out of order, which shows as delay. On streams they do nothing.
+// A Quality describes one direction of a link. Duplicate and Reorder apply only to datagrams. They have no
+// effect on streams, because TCP removes duplicates and turns reordering into delay.
 type Quality struct {
 	Delay     random.Distribution
-	Loss      float64 // chance that a packet is lost, from 0 to 1
-	Duplicate float64 // chance that a datagram arrives twice, the copy after a delay of its own
-	Reorder   float64 // chance that a datagram, or its copy, is held back for 1 to 5 further delays
-	Bandwidth float64 // bits per second; 0: no limit. Drivers apply it with a Line before they call Send or Cast
+	Loss      float64 // probability that a packet is lost, from 0 to 1
+	Duplicate float64 // probability that a datagram arrives twice, with independent delays
+	Reorder   float64 // probability that a datagram or its copy gets 1 to 5 extra delays
+	// Bandwidth is in bits per second, and 0 means no limit. Drivers apply it with a Line before
+	// they call Send or Cast.
+	Bandwidth float64
 }
 
-// A Config describes a network of nodes 1 to Nodes and of clients.
+// A Config describes a network that connects the nodes 1 to Nodes and their clients.
 type Config struct {
 	Nodes    int
-	Channel  Channel // between nodes
+	Channel  Channel // transport between nodes
 	Default  Quality
-	RTOMin   Time                 // a stream's least retransmission time-out
-	RTOMax   Time                 // where it stops doubling; Linux has 120 s
-	Clients  *random.Distribution // between a client and a node; nil: as between nodes, see ClientLinks
-	Beside   NodeID               // unless zero: the clients are beside this node, and their links are as its own
+	RTOMin   Time                 // minimum retransmission timeout of a stream
+	RTOMax   Time                 // maximum retransmission timeout; Linux uses 120 s
+	Clients  *random.Distribution // delay between a client and a node; see ClientLinks for nil
+	Beside   NodeID               // if not zero, the clients use the same links as this node
 	Override []Override
-	Sites    []Site  // further places of clients; their numbers begin with 1
-	SiteOf   []uint8 // the site of each session; 0, or beyond the end: Clients and Beside apply
+	Sites    []Site  // additional client locations, numbered from 1
+	SiteOf   []uint8 // site of each session; Clients and Beside apply if 0 or missing
 }
 
-// A Site is a place of clients. Its fields replace Clients and Beside of the Config.
+// A Site is a location of clients. Its fields override Config.Clients and Config.Beside.
 type Site struct {
 	Delay  *random.Distribution
 	Beside NodeID
@@ -75,7 +73,7 @@ func (c *Config) Site(session uint32) int {
 	return 0
 }
 
-// SiteLinks is ClientLinks for the clients of a site.
+// SiteLinks is like ClientLinks, but for the clients of the given site.
 func (c *Config) SiteLinks(site int, id NodeID) (to, from Quality) {
 	there := *c
 	if site > 0 {
@@ -84,15 +82,15 @@ func (c *Config) SiteLinks(site int, id NodeID) (to, from Quality) {
 	return there.ClientLinks(id)
 }
 
-// An Override gives one direction a quality of its own.
+// An Override sets the quality of one direction of a link.
 type Override struct {
 	From, To NodeID
 	Quality
 }
 
-// Quality returns that of a direction before any fault.
+// Quality returns the quality of a direction before any fault.
 func (c *Config) Quality(from, to NodeID) Quality {
-	for _, o := range slices.Backward(c.Override) { // the last one counts
+	for _, o := range slices.Backward(c.Override) { // the last override wins
 		if o.From == from && o.To == to {
 			return o.Quality
 		}
@@ -100,9 +98,9 @@ func (c *Config) Quality(from, to NodeID) Quality {
 	return c.Default
 }
 
-// ClientLinks returns the quality of the clients' links to a node and from it. Unless
-// Clients says otherwise, clients are as far from a node as other nodes are. Where these
-// differ, the median counts: the link with the median delay there and back.
+// ClientLinks returns the quality of the links from the clients to a node and back. If neither Clients nor
+// Beside is set, clients are as far from the node as the other nodes are. If those distances differ,
+// ClientLinks uses the link with the median round-trip delay.
 func (c *Config) ClientLinks(id NodeID) (to, from Quality) {
 	if c.Clients != nil {
 		q := Quality{Delay: *c.Clients}
@@ -119,7 +117,7 @@ func (c *Config) ClientLinks(id NodeID) (to, from Quality) {
 	}
 	type peer struct {
 		to, from Quality
-		delay    Time // there and back
+		delay    Time // mean round-trip delay
 	}
 	var peers []peer
 	for p := NodeID(1); int(p) <= c.Nodes; p++ {
@@ -135,21 +133,21 @@ func (c *Config) ClientLinks(id NodeID) (to, from Quality) {
 	return median.to, median.from
 }
 
-// A Network is the state of all links.
+// A Network holds the state of all links.
 type Network struct {
-	cfg     Config
-	links   []link // by from and to
-	clients []path // by session, node and direction
-	free    []Time // as ends: when the clients' link has sent what waits for it
-	seed    uint64
-	trial   int
-	rng     random.Generator // of the clients' links
-	ends    []Quality        // of the clients' links, by site, node and direction
+	cfg         Config
+	links       []link // by sender and receiver
+	clients     []path // by session, node and direction
+	idleAt      []Time // time at which each client link is idle, indexed like clientLinks
+	seed        uint64
+	trial       int
+	rng         random.Generator // random numbers of the client links
+	clientLinks []Quality        // by site, node and direction
 }
 
-type path struct{ last Time }
+type path struct{ lastArrival Time }
 
-// The sizes of a client's messages are those between live clients and servers.
+// The sizes of client messages in bytes. They match the messages between live clients and servers.
 const (
 	RequestSize = 5 + 1 + 16 + protocols.CommandSize // without the payload
 	ReplySize   = 5 + 4 + 4 + 2 + 1 + 2 + 16 + 8 + 8 + 2
@@ -158,9 +156,9 @@ const (
 type link struct {
 	path
 	cut       bool
-	stalled   Time // when the first message was sent into the cut; 0: none
-	notBefore Time // the retransmission that gets through after a cut
-	first     Time // when the first message was sent that may still be under way; 0: none
+	stalled   Time // time of the first message sent during the cut, or 0
+	notBefore Time // time of the first successful retransmission after a cut
+	firstSent Time // send time of the first message that may still be in flight, or 0
 	rng       random.Generator
 	q, base   Quality
 }
@@ -175,38 +173,38 @@ func New(cfg Config, seed uint64, trial int) *Network {
 	for _, o := range cfg.Override {
 		n.link(o.From, o.To).base = o.Quality
 	}
-	n.ends = make([]Quality, n.end(len(cfg.Sites)+1, 0))
-	n.free = make([]Time, len(n.ends))
+	n.clientLinks = make([]Quality, n.clientLinkIndex(len(cfg.Sites)+1, 0))
+	n.idleAt = make([]Time, len(n.clientLinks))
 	for site := range len(cfg.Sites) + 1 {
 		for id := NodeID(1); int(id) <= cfg.Nodes; id++ {
-			i := n.end(site, id)
-			n.ends[i], n.ends[i+1] = cfg.SiteLinks(site, id)
+			i := n.clientLinkIndex(site, id)
+			n.clientLinks[i], n.clientLinks[i+1] = cfg.SiteLinks(site, id)
 		}
 	}
 	n.Reset(seed, trial)
 	return n
 }
 
-// Reset begins another trial on the same network, everything mended.
+// Reset starts a new trial on the same network and removes all faults.
 func (n *Network) Reset(seed uint64, trial int) {
 	n.seed, n.trial = seed, trial
 	for i := n.cfg.Nodes + 2; i < len(n.links); i++ { // there is no node 0
 		l := &n.links[i]
 		l.q = l.base
-		l.path, l.cut, l.stalled, l.notBefore, l.first = path{}, false, 0, 0, 0
+		l.path, l.cut, l.stalled, l.notBefore, l.firstSent = path{}, false, 0, 0, 0
 		l.rng.Start(seed, trial, random.Link, uint64(i))
 	}
 	n.rng.Start(seed, trial, random.Link, 1<<32)
 	clear(n.clients)
-	clear(n.free)
+	clear(n.idleAt)
 }
 
 func (n *Network) link(from, to NodeID) *link {
 	return &n.links[int(from)*(n.cfg.Nodes+1)+int(to)]
 }
 
-// Send returns when a message sent now arrives. It is false while the direction
-// is cut: the caller keeps the message, in order, and sends it again after Mend.
+// Send returns the arrival time of a message sent on a stream at time now. It returns false while the
+// direction is cut. The caller must then keep its messages in order and send them again after Mend.
 func (n *Network) Send(now Time, from, to NodeID) (Time, bool) {
 	l := n.link(from, to)
 	if l.cut {
@@ -215,69 +213,74 @@ func (n *Network) Send(now Time, from, to NodeID) (Time, bool) {
 		}
 		return 0, false
 	}
-	if l.first == 0 || l.last <= now {
-		l.first = max(now, 1)
+	if l.firstSent == 0 || l.lastArrival <= now {
+		l.firstSent = max(now, 1)
 	}
 	t := max(now, l.notBefore)
 	if l.q.Loss > 0 {
 		return l.arrival(t, &l.q, &n.cfg, &l.rng), true
 	}
-	l.last = max(l.last, t+l.rng.Draw(&l.q.Delay))
-	return l.last, true
+	l.lastArrival = max(l.lastArrival, t+l.rng.Draw(&l.q.Delay))
+	return l.lastArrival, true
 }
 
-// never is how late a packet comes that is lost each time: past the end of any
-// trial. It holds its stream up for good; Cut is there to stop one for a while.
+// never is the delay of a packet on a link that loses everything. It exceeds the length of any trial, so the
+// packet blocks its stream permanently. Use Cut to block a stream temporarily.
 const never = Time(3_600_000_000_000)
 
-// arrival is when a packet sent at t is there, behind those before it.
+// arrival returns when a packet sent at time t arrives. A packet never overtakes an earlier packet on the
+// same path.
 func (p *path) arrival(t Time, q *Quality, cfg *Config, rng *random.Generator) Time {
 	if q.Loss > 0 {
-		t += cfg.lost(q.Loss, rng)
+		t += cfg.lossDelay(q.Loss, rng)
 	}
-	p.last = max(p.last, t+rng.Draw(&q.Delay))
-	return p.last
+	p.lastArrival = max(p.lastArrival, t+rng.Draw(&q.Delay))
+	return p.lastArrival
 }
 
-// lost draws for how long a packet and its retransmissions are lost.
-func (cfg *Config) lost(chance float64, rng *random.Generator) (t Time) {
-	if chance >= 1 {
+// lossDelay returns the random delay that the loss of a packet and of its retransmissions causes.
+func (cfg *Config) lossDelay(probability float64, rng *random.Generator) (t Time) {
+	if probability >= 1 {
 		return never
 	}
-	for rto := cfg.RTOMin; rng.Float64() < chance; rto = min(2*rto, cfg.RTOMax) {
+	for rto := cfg.RTOMin; rng.Float64() < probability; rto = min(2*rto, cfg.RTOMax) {
 		t += rto
 	}
 	return t
 }
 
-// Request returns when a client's message of some bytes to a node arrives there.
+// Request returns when a client's message of size bytes arrives at a node.
 func (n *Network) Request(now Time, session uint32, node NodeID, size int) Time {
-	i := n.end(n.cfg.Site(session), node)
-	return n.client(session, node, 0).arrival(n.leaves(now, i, size), &n.ends[i], &n.cfg, &n.rng)
+	i := n.clientLinkIndex(n.cfg.Site(session), node)
+	return n.client(session, node, 0).arrival(n.transmit(now, i, size), &n.clientLinks[i], &n.cfg, &n.rng)
 }
 
-// Reply returns when a node's answer of some bytes arrives at the client.
+// Reply returns when a node's reply of size bytes arrives at the client.
 func (n *Network) Reply(now Time, session uint32, node NodeID, size int) Time {
-	i := n.end(n.cfg.Site(session), node) + 1
-	return n.client(session, node, 1).arrival(n.leaves(now, i, size), &n.ends[i], &n.cfg, &n.rng)
+	i := n.clientLinkIndex(n.cfg.Site(session), node) + 1
+	return n.client(session, node, 1).arrival(n.transmit(now, i, size), &n.clientLinks[i], &n.cfg, &n.rng)
 }
 
-// end returns the index in ends of the link from a site to a node. The link back has the next index.
-func (n *Network) end(site int, node NodeID) int { return 2 * (site*(n.cfg.Nodes+1) + int(node)) }
+// clientLinkIndex returns the index in clientLinks of the link from a site to a node. The reverse direction
+// has the next index.
+func (n *Network) clientLinkIndex(site int, node NodeID) int {
+	return 2 * (site*(n.cfg.Nodes+1) + int(node))
+}
 
-// leaves returns when link i of ends has sent a message. All clients of a site share it, as they
-// share a machine in live runs. No fault strikes these links, so they need no Line.
-func (n *Network) leaves(now Time, i, size int) Time {
-	if n.ends[i].Bandwidth == 0 {
+// transmit occupies client link i with a message and returns when the message has left. All clients of a site
+// share the link, just as they share a machine in live runs. Faults do not affect client links, so these need
+// no Line.
+func (n *Network) transmit(now Time, i, size int) Time {
+	if n.clientLinks[i].Bandwidth == 0 {
 		return now
 	}
-	free := &n.free[i]
-	*free = max(*free, now) + occupied(size, n.ends[i].Bandwidth)
+	free := &n.idleAt[i]
+	*free = max(*free, now) + transmissionTime(size, n.clientLinks[i].Bandwidth)
 	return *free
 }
 
-// occupied is how long a message keeps a link busy.
-func occupied(size int, bandwidth float64) Time { return Time(float64(size) * 8e9 / bandwidth) }
+// transmissionTime returns how long a message of size bytes occupies a link.
+func transmissionTime(size int, bandwidth float64) Time { return Time(float64(size) * 8e9 / bandwidth) }
 
 func (n *Network) client(session uint32, node NodeID, direction int) *path {
 	i := (int(session)*(n.cfg.Nodes+1)+int(node))*2 + direction
@@ -287,14 +290,14 @@ func (n *Network) client(session uint32, node NodeID, direction int) *path {
 	return &n.clients[i]
 }
 
-// Cut stops a direction.
+// Cut blocks one direction of a link.
 func (n *Network) Cut(from, to NodeID) { n.link(from, to).cut = true }
 
 // IsCut reports whether a direction is cut.
 func (n *Network) IsCut(from, to NodeID) bool { return n.link(from, to).cut }
 
-// Mend ends a cut. What was held is to be sent again, at the present time: it
-// gets through with the first retransmission after now.
+// Mend ends a cut. The caller must then send the held messages again at time now. They get through with the
+// sender's next retransmission.
 func (n *Network) Mend(now Time, from, to NodeID) {
 	l := n.link(from, to)
 	l.cut = false
@@ -303,8 +306,8 @@ func (n *Network) Mend(now Time, from, to NodeID) {
 	}
 }
 
-// retransmission returns when a message is sent again that was sent at an instant, for the
-// first time after now.
+// retransmission returns the first time, not before now, at which a message sent at time sent is
+// retransmitted.
 func (cfg *Config) retransmission(sent, now Time) Time {
 	for rto := cfg.RTOMin; rto > 0 && sent < now; rto = min(2*rto, cfg.RTOMax) {
 		sent += rto
@@ -312,48 +315,46 @@ func (cfg *Config) retransmission(sent, now Time) Time {
 	return sent
 }
 
-// Again changes when the messages of a stream arrive that are under way when Set is called.
-// They are given in order. TCP has sent them again before they arrive if they are very
-// late, and that retransmission has the new quality. So a fault holds a stream up for
-// little longer than it lasts.
+// Again updates the arrival times in due after Set has changed a link. Due lists the messages in flight on
+// the stream, in order. TCP retransmits a very late message, and the retransmission has the link's new
+// quality. So a fault delays a stream only a little longer than the fault lasts.
 func (n *Network) Again(now Time, from, to NodeID, due []Time) {
 	l := n.link(from, to)
-	t := n.cfg.retransmission(l.first, now)
+	t := n.cfg.retransmission(l.firstSent, now)
 	i, _ := slices.BinarySearch(due, t+1)
 	late := due[i:]
-	if l.first == 0 || len(late) == 0 {
-		l.first = 0
+	if l.firstSent == 0 || len(late) == 0 {
+		l.firstSent = 0
 		return
 	}
-	l.last = 0
+	l.lastArrival = 0
 	for i, at := range late {
 		late[i] = min(at, l.arrival(t, &l.q, &n.cfg, &l.rng))
-		l.last = late[i]
+		l.lastArrival = late[i]
 	}
 }
 
-// Renew begins a new stream in both directions: nothing of the old one holds
-// it up.
+// Renew starts a new stream between two nodes in both directions. Packets of the old stream do not delay the
+// new one.
 func (n *Network) Renew(a, b NodeID) {
 	for _, l := range [...]*link{n.link(a, b), n.link(b, a)} {
-		l.path, l.stalled, l.notBefore, l.first = path{}, 0, 0, 0
+		l.path, l.stalled, l.notBefore, l.firstSent = path{}, 0, 0, 0
 	}
 }
 
-// Bandwidth returns the bits per second of a direction at present; 0: no limit.
+// Bandwidth returns the current bandwidth of a direction in bits per second, or 0 if there is no limit.
 func (n *Network) Bandwidth(from, to NodeID) float64 { return n.link(from, to).q.Bandwidth }
 
-// Limited reports whether any direction has a bandwidth from the beginning.
+// Limited reports whether any direction has limited bandwidth before any fault.
 func (c *Config) Limited() bool {
 	return c.Default.Bandwidth > 0 || slices.ContainsFunc(c.Override, func(o Override) bool { return o.Bandwidth > 0 })
 }
 
-// Opens returns when a stream continues after a cut, or zero. What is sent before this
-// time waits for it.
+// Opens returns when a stream continues after a cut, or zero. Messages sent earlier wait until that time.
 func (n *Network) Opens(from, to NodeID) Time { return n.link(from, to).notBefore }
 
 // Base returns the quality of a direction before any fault.
 func (n *Network) Base(from, to NodeID) Quality { return n.link(from, to).base }
 
-// Set gives a direction another quality.
+// Set changes the quality of a direction.
 func (n *Network) Set(from, to NodeID, q Quality) { n.link(from, to).q = q }

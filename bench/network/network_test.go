@@ -10,7 +10,7 @@ import (
 
 const ms = Time(1_000_000)
 
-// lossy is a network of three whose links have chance in them, unless edited.
+// lossy returns the configuration of three nodes with random delay and loss. The function edit may change it.
 func lossy(edit func(*Config)) Config {
 	cfg := Config{Nodes: 3, RTOMin: 200 * ms, RTOMax: 800 * ms,
 		Default: Quality{Delay: random.Distribution{Shape: random.Uniform, A: 4 * ms, B: 6 * ms}, Loss: 0.3}}
@@ -24,8 +24,7 @@ func steady(loss float64) func(*Config) {
 	return func(c *Config) { c.Default = Quality{Delay: random.Always(5 * ms), Loss: loss} }
 }
 
-// arrivals sends a message each millisecond and returns when they are there, -1: not
-// for now.
+// arrivals sends one message per millisecond and returns the arrival times. A held message has the time -1.
 func arrivals(n *Network, from, to NodeID, count int) (at []Time) {
 	for i := range count {
 		t, ok := n.Send(Time(i)*ms, from, to)
@@ -70,14 +69,14 @@ func TestMessagesOfADirectionArriveInOrder(t *testing.T) {
 	}
 }
 
-// A lost packet comes after the time-out, a packet lost k times after k of them,
-// each twice the last, up to the limit; and so often as the chance of loss says.
+// Each loss of a packet adds one retransmission timeout. The timeout doubles each time, up to the maximum.
+// Losses occur with the configured probability.
 func TestLossIsARetransmissionDelayThatDoubles(t *testing.T) {
 	const count = 100_000
 	n := New(lossy(steady(0.3)), 1, 0)
 	after := map[Time]int{}
 	for i := range count {
-		now := Time(i) * 1_000_000 * ms // far apart: nothing waits behind anything
+		now := Time(i) * 1_000_000 * ms // far apart, so that no message waits for another
 		at, _ := n.Send(now, 1, 2)
 		after[at-now-5*ms]++
 	}
@@ -99,7 +98,7 @@ func TestLossIsARetransmissionDelayThatDoubles(t *testing.T) {
 	}
 }
 
-// Without a limit above the least time-out, it does not double.
+// The timeout does not double unless RTOMax is above RTOMin.
 func TestRetransmissionLimitIsAtLeastTheLeastTimeout(t *testing.T) {
 	n := New(lossy(func(c *Config) { steady(0.6)(c); c.RTOMax = 0 }), 1, 0)
 	for i := range 1000 {
@@ -117,12 +116,12 @@ func TestCertainLossDeliversNothingWithinAnyTrial(t *testing.T) {
 	}
 }
 
-// What comes behind a lost packet waits for it.
-func TestLostPacketHoldsUpThoseBehindIt(t *testing.T) {
+// Later messages wait for a lost packet.
+func TestLostPacketDelaysLaterPackets(t *testing.T) {
 	n := New(lossy(steady(0.3)), 1, 0)
 	at := arrivals(n, 1, 2, 100)
 	for i, x := range at[:99] {
-		if x > Time(i)*ms+5*ms { // lost, or behind one that was
+		if x > Time(i)*ms+5*ms { // lost, or delayed by a lost packet
 			if at[i+1] < x {
 				t.Errorf("message %d is there at %v, the next at %v", i, x, at[i+1])
 			}
@@ -145,8 +144,8 @@ func TestCutHoldsOneDirectionOnly(t *testing.T) {
 	}
 }
 
-// What a cut held gets through with the first retransmission after its end; the
-// back-off counts from the first message held.
+// Held messages get through with the first retransmission after the cut. The back-off starts with the first
+// held message.
 func TestMendGoesOnWithTheNextRetransmission(t *testing.T) {
 	for _, c := range []struct{ sent, mend, through Time }{
 		{100, 101, 300}, // sent at 100, again at 300, 700, 1500, then every 800
@@ -173,8 +172,7 @@ func TestMendGoesOnWithTheNextRetransmission(t *testing.T) {
 	}
 }
 
-// A cut into which nobody spoke leaves nothing behind, and neither does the one
-// before last.
+// A cut during which nothing was sent causes no delay afterwards. Neither does a cut before the latest one.
 func TestMendOfASilentCutCostsNothing(t *testing.T) {
 	n := New(lossy(steady(0)), 1, 0)
 	n.Cut(1, 2)
@@ -187,7 +185,7 @@ func TestMendOfASilentCutCostsNothing(t *testing.T) {
 	}
 }
 
-// Each link draws from a stream of its own, clients from another.
+// Each link has its own random numbers, and so do the clients.
 func TestLinksDrawApart(t *testing.T) {
 	alone := arrivals(New(lossy(nil), 1, 0), 1, 2, 200)
 	busy := New(lossy(nil), 1, 0)
@@ -212,7 +210,7 @@ func TestLinksDrawApart(t *testing.T) {
 	}
 }
 
-// A network that has been through everything is as good as new after Reset.
+// After Reset, a network that had all kinds of faults behaves like a new one.
 func TestResetEqualsNew(t *testing.T) {
 	used := New(lossy(nil), 1, 0)
 	arrivals(used, 1, 2, 50)
@@ -268,8 +266,7 @@ func TestOverrideAndSetConcernOneDirection(t *testing.T) {
 	expect("reset", 1, 2, 0, 40*ms)
 }
 
-// A new stream does not wait for the packets of the old one, in neither
-// direction, and no other link has a part in it.
+// A new stream does not wait for packets of the old stream in either direction. Other links are not affected.
 func TestRenewBeginsANewStream(t *testing.T) {
 	for _, renew := range [][2]NodeID{{1, 2}, {2, 1}} {
 		n := New(lossy(steady(0)), 1, 0)
@@ -304,7 +301,7 @@ func TestClientsHaveTheNodesQualityOrTheirOwn(t *testing.T) {
 		t.Errorf("there at %v, back at %v", a, b)
 	}
 	n = New(lossy(func(c *Config) { c.Default = Quality{Delay: random.Distribution{Shape: random.Uniform, B: 100 * ms}} }), 1, 0)
-	for session := range uint32(100) { // no direction, node or session waits behind another
+	for session := range uint32(100) { // directions, nodes and sessions do not delay each other
 		late := n.Request(1000*ms, session, 1, 100)
 		if early := n.Reply(0, session, 1, 100); early > 100*ms {
 			t.Fatalf("a reply waits behind a request: there at %v, the request at %v", early, late)
@@ -313,7 +310,7 @@ func TestClientsHaveTheNodesQualityOrTheirOwn(t *testing.T) {
 			t.Fatalf("a request waits behind another node's: there at %v", early)
 		}
 	}
-	// Nodes 1 and 2 are near each other, 3 is far from both: so it is from clients.
+	// Nodes 1 and 2 are close to each other. Node 3 is far from both, so it is also far from the clients.
 	delay := func(d Time, from, to NodeID) Override {
 		return Override{from, to, Quality{Delay: random.Always(d * ms)}}
 	}

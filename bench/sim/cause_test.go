@@ -8,9 +8,9 @@ import (
 	"raftzab/protocols"
 )
 
-// A write of Raft takes four messages in a row: request, AppendEntries, its answer,
-// reply. A follower refuses in two. A read that asks nobody takes two, whoever answers,
-// and one that asks a majority four. What heartbeats say meanwhile counts for nobody.
+// A Raft write takes four consecutive messages: request, AppendEntries, response and reply. A refusal by a
+// follower takes two. A read without a quorum takes two on any server, and a read with a quorum takes four.
+// Heartbeats are not counted.
 func TestHopsAreTheMessagesInARow(t *testing.T) {
 	w := ensemble(t, 5, nil)
 	w.run(1000 * ms)
@@ -47,7 +47,8 @@ func TestHopsAreTheMessagesInARow(t *testing.T) {
 			t.Errorf("%+v: it caused %d messages as a read and %d as a write, want %d and %d", c.r, r-reads, x-writes, c.reads, c.writes)
 		}
 	}
-	if w.Reset(1, 0); w.caused != (New(w.cfg, 1, 0).caused) {
+	w.Reset(1, 0)
+	if w.caused != (New(w.cfg, 1, 0).caused) {
 		t.Error("a new trial counts on")
 	}
 }

@@ -11,12 +11,12 @@ import (
 	"raftzab/protocols"
 )
 
-// A client is 10 ms away in these stories. Its requests take effect 1 ms after
-// they came, where node 1 answers at all.
-func clients(t testing.TB, answers bool) *told {
-	w := tell(t, 2, nil)
+// clients returns a cluster whose clients are 10 ms away. If answers is true, node 1 completes each request 1
+// ms after it arrives.
+func clients(t testing.TB, answers bool) *scriptedCluster {
+	w := newScripted(t, 2, nil)
 	told := w.script
-	w.script = func(r *recorder, call string, out *protocols.Output[note]) {
+	w.script = func(r *recorder, call string, out *protocols.Output[testMessage]) {
 		told(r, call, out)
 		if call == "wake" && answers {
 			for len(r.waiting) > 0 {
@@ -38,8 +38,8 @@ func clients(t testing.TB, answers bool) *told {
 	return w
 }
 
-// replied compares how many replies each request has had.
-func (w *told) replied(want ...int) {
+// replied checks the number of replies to each request.
+func (w *scriptedCluster) replied(want ...int) {
 	w.t.Helper()
 	for i, n := range want {
 		for id, a := range w.attempts {
@@ -58,16 +58,16 @@ func TestRequestsArriveInOrderAndAreAnsweredOnce(t *testing.T) {
 	}
 	w.run(20 * ms)
 	w.replied(0, 0, 0, 0, 0, 0)
-	w.hears(1, 1, "10 propose", "10 read", "10 propose", "10 read", "10 propose", "10 read")
+	w.expectCalls(1, 1, "10 propose", "10 read", "10 propose", "10 read", "10 propose", "10 read")
 	w.run(21 * ms)
 	w.replied(1, 1, 1, 1, 1, 1)
 	w.run(500 * ms)
 	w.replied(1, 1, 1, 1, 1, 1)
 }
 
-// Dropping a connection voids the request on its way, the answer on its way and
-// the answer that is still owed, and nothing of the next connection.
-func TestDisconnectVoidsWhatIsUnderWay(t *testing.T) {
+// Closing a connection drops the request in flight, the reply in flight and the reply not yet sent. The next
+// connection is not affected.
+func TestDisconnectDropsRequestsInFlight(t *testing.T) {
 	for _, c := range []struct {
 		name    string
 		at      Time
@@ -90,29 +90,29 @@ func TestDisconnectVoidsWhatIsUnderWay(t *testing.T) {
 	}
 }
 
-// A node that is back knows nothing of what its earlier life was asked.
-func TestRequestsToOneLifeDoNotReachAnother(t *testing.T) {
+// A restarted node does not receive the requests that were sent before the restart.
+func TestRequestsDoNotSurviveARestart(t *testing.T) {
 	for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff} {
 		w := clients(t, true)
 		w.submit(1, 1, kv.Put)
 		w.run(5 * ms)
-		w.strike(kind, 1)
-		w.submit(1, 1, kv.Put) // to nobody
-		w.strike(fault.Restart, 1)
+		w.injectNodes(kind, 1)
+		w.submit(1, 1, kv.Put) // the node is down
+		w.injectNodes(fault.Restart, 1)
 		w.submit(1, 1, kv.Put)
 		w.run(100 * ms)
 		w.replied(0, 0, 1)
-		w.hears(1, 1)
-		w.hears(1, 2, "15 propose")
+		w.expectCalls(1, 1)
+		w.expectCalls(1, 2, "15 propose")
 	}
 }
 
-// What a node answered before it died is on its way to the client.
+// A reply that a node sent before it stopped still reaches the client.
 func TestAnswerOutlivesTheNode(t *testing.T) {
 	w := clients(t, true)
 	w.submit(1, 1, kv.Put)
 	w.run(12 * ms)
-	w.strike(fault.Crash, 1)
+	w.injectNodes(fault.Crash, 1)
 	w.run(100 * ms)
 	w.replied(1)
 }
@@ -123,28 +123,28 @@ func TestPausedNodeTakesRequestsWhenItGoesOn(t *testing.T) {
 	w.submit(1, 1, kv.Put)
 	w.submit(2, 1, kv.Put)
 	w.run(5 * ms)
-	w.strike(fault.Pause, 1)
+	w.injectNodes(fault.Pause, 1)
 	w.run(50 * ms)
 	w.disconnect(2, 1) // before the process has seen the request
-	w.strike(fault.Resume, 1)
+	w.injectNodes(fault.Resume, 1)
 	w.run(100 * ms)
 	w.replied(1, 1, 0)
-	w.hears(1, 1, "50 propose", "50 propose")
+	w.expectCalls(1, 1, "50 propose", "50 propose")
 }
 
 func TestClientsHaveADelayOfTheirOwn(t *testing.T) {
 	quick := random.Always(2 * ms)
-	w := tell(t, 1, func(c *Config[note]) { c.Network.Clients = &quick })
+	w := newScripted(t, 1, func(c *Config[testMessage]) { c.Network.Clients = &quick })
 	w.run(0)
 	w.submit(1, 1, kv.Put)
 	w.run(100 * ms)
-	w.hears(1, 1, "2 propose")
+	w.expectCalls(1, 1, "2 propose")
 }
 
-// The handler is woken when Run begins, when it asked to be, and not else; Run
-// leaves off at its time and goes on where it was.
+// The handler is woken only when Run begins and at the times that it requests. Run stops at the given time,
+// and the next call continues from there.
 func TestHandlerIsWokenWhenItAskedToBe(t *testing.T) {
-	w := tell(t, 1, nil)
+	w := newScripted(t, 1, nil)
 	var woken []Time
 	w.onWake = func(now Time) Time {
 		woken = append(woken, now/ms)
@@ -161,7 +161,7 @@ func TestHandlerIsWokenWhenItAskedToBe(t *testing.T) {
 }
 
 func TestSimulatorSupportsEveryFaultAndTheReadsThatAreNamed(t *testing.T) {
-	var c bench.System = tell(t, 1, nil).c
+	var c bench.System = newScripted(t, 1, nil).c
 	for k := range fault.Kinds + 1 {
 		if c.Supports(k) != (k < fault.Kinds) {
 			t.Errorf("Supports(%d) is %t", k, c.Supports(k))
@@ -171,7 +171,7 @@ func TestSimulatorSupportsEveryFaultAndTheReadsThatAreNamed(t *testing.T) {
 		if c.SupportsRead(m) != (m <= protocols.ReadLeader) {
 			t.Errorf("SupportsRead(%d) is %t", m, c.SupportsRead(m))
 		}
-		more := tell(t, 1, func(c *Config[note]) { c.Reads = []protocols.ReadMode{protocols.ReadLocal, protocols.ReadSync} }).c
+		more := newScripted(t, 1, func(c *Config[testMessage]) { c.Reads = []protocols.ReadMode{protocols.ReadLocal, protocols.ReadSync} }).c
 		if more.SupportsRead(m) != (m == protocols.ReadLocal || m == protocols.ReadSync) {
 			t.Errorf("where local and sync are named, SupportsRead(%d) is %t", m, more.SupportsRead(m))
 		}

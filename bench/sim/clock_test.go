@@ -9,28 +9,27 @@ import (
 	"raftzab/protocols"
 )
 
-// wakes has a node do nothing at an instant of its own clock, and notes when that
-// was on the clock of the run.
-func (w *told) wakes(id NodeID, at Time, into *[]Time) {
-	w.at(id, at, func(*recorder, *protocols.Output[note]) { *into = append(*into, w.c.Now()/ms) })
+// wakes sets a node's timer to a local time, and records the run's time at which the timer fires.
+func (w *scriptedCluster) wakes(id NodeID, at Time, into *[]Time) {
+	w.at(id, at, func(*recorder, *protocols.Output[testMessage]) { *into = append(*into, w.c.Now()/ms) })
 }
 
 func clockFault(id NodeID, skew Time, drift float64) fault.Fault {
 	return fault.Fault{Kind: fault.Clock, Nodes: []NodeID{id}, Skew: skew, Drift: drift}
 }
 
-// A clock that drifts is late or early by so much; it keeps what it has gained when
-// the drift ends, and everybody else's is right.
+// A drifting clock makes timers fire early or late. It keeps its offset when the drift ends. The clocks of
+// other nodes are not affected.
 func TestDriftConcernsANodesOwnTimeOnly(t *testing.T) {
 	for _, c := range []struct {
 		drift      float64
-		wake, want []Time // on its clock; on the run's, whose 50 is its 50
+		wake, want []Time // local times and times of the run; the clocks agree at 50
 	}{
-		{1, []Time{60, 100, 210}, []Time{55, 75, 160}}, // at 100 it says 150
+		{1, []Time{60, 100, 210}, []Time{55, 75, 160}}, // at 100 the clock shows 150
 		{-0.5, []Time{55, 75, 210}, []Time{60, 100, 235}},
 		{0, []Time{60, 90, 210}, []Time{60, 90, 210}},
 	} {
-		w := tell(t, 2, nil)
+		w := newScripted(t, 2, nil)
 		w.slack = 1
 		w.run(50 * ms)
 		w.inject(clockFault(1, 0, c.drift))
@@ -52,9 +51,9 @@ func TestDriftConcernsANodesOwnTimeOnly(t *testing.T) {
 	}
 }
 
-// A jump past an alarm rings it at once, and messages come at the new time.
+// A jump past a timer fires the timer at once. Later messages arrive with the new local time.
 func TestSkewJumpsForwardAndStays(t *testing.T) {
-	w := tell(t, 2, nil)
+	w := newScripted(t, 2, nil)
 	var got []Time
 	w.wakes(1, 100*ms, &got)
 	w.wakes(1, 300*ms, &got)
@@ -62,7 +61,7 @@ func TestSkewJumpsForwardAndStays(t *testing.T) {
 	w.run(50 * ms)
 	w.inject(clockFault(1, 80*ms, 0))
 	w.run(150 * ms)
-	w.hears(1, 1, "150 receive 1.0 from 2") // at 70
+	w.expectCalls(1, 1, "150 receive 1.0 from 2") // at 70
 	w.inject(fault.Fault{Kind: fault.Clock, Nodes: []NodeID{1}, Back: true})
 	w.run(500 * ms)
 	if !slices.Equal(got, []Time{50, 220}) {
@@ -70,27 +69,27 @@ func TestSkewJumpsForwardAndStays(t *testing.T) {
 	}
 }
 
-// The clock is the machine's: a death does not set it right. A fault while the
-// process sleeps is there when it goes on.
+// The clock belongs to the machine, so a restart does not reset it. A clock fault during a pause is visible
+// after the pause.
 func TestClockOutlivesTheProcess(t *testing.T) {
-	w := tell(t, 2, nil)
+	w := newScripted(t, 2, nil)
 	w.run(10 * ms)
 	w.inject(clockFault(1, 30*ms, 0))
-	w.strike(fault.Crash, 1)
+	w.injectNodes(fault.Crash, 1)
 	w.inject(clockFault(1, 30*ms, 0))
-	w.strike(fault.Restart, 1)
-	w.strike(fault.Pause, 1)
+	w.injectNodes(fault.Restart, 1)
+	w.injectNodes(fault.Pause, 1)
 	w.inject(clockFault(1, 30*ms, 0))
 	w.sends(2, 12*ms, 1)
 	w.run(30 * ms)
-	w.strike(fault.Resume, 1)
+	w.injectNodes(fault.Resume, 1)
 	w.writes(1, 200*ms, 1) // at 110
 	w.run(200 * ms)
-	w.hears(1, 2, "120 receive 1.0 from 2", "204 persisted 1")
+	w.expectCalls(1, 2, "120 receive 1.0 from 2", "204 persisted 1")
 }
 
-// The reading of any clock grows with the run's time, and when is the first
-// instant at which it has got to where it shall.
+// The reading of a clock never decreases. The method when returns the first time at which the clock reaches a
+// given value.
 func TestClockReadsForwardAndWhenIsItsInverse(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 300 {
@@ -122,10 +121,9 @@ func TestClockReadsForwardAndWhenIsItsInverse(t *testing.T) {
 	}
 }
 
-// A clock that is set back stands still until it has reached what it showed, and alarms
-// ring later by as much.
+// A clock that is set back stands still until it has caught up. Timers fire later by the same amount.
 func TestAClockThatIsSetBackStandsStill(t *testing.T) {
-	w := tell(t, 2, nil)
+	w := newScripted(t, 2, nil)
 	var got []Time
 	w.wakes(1, 100*ms, &got)
 	w.run(50 * ms)

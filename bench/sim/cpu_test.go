@@ -10,10 +10,9 @@ import (
 	"raftzab/raft"
 )
 
-// A queue of readers asks one server for the same at one instant, and notes when
-// each is answered.
+// readers sends several identical reads to one server at the same time, and records when each reply arrives.
 type readers struct {
-	*world
+	*raftCluster
 	n     int
 	after Time
 	got   []Time
@@ -35,11 +34,10 @@ func (r *readers) Wake(now Time) Time {
 
 func (r *readers) Reply(now Time, _ bench.Reply) { r.got = append(r.got, now) }
 
-// answered returns how long after the first of n readers each is answered, if each
-// request costs so much.
+// answered returns the reply times of n simultaneous reads. Each request needs the given processor time.
 func answered(t *testing.T, n int, cost Time) []Time {
 	t.Helper()
-	r := &readers{world: ensemble(t, 1, func(c *Config[raft.Message]) { c.Message = cost }), n: n, after: 1000 * ms}
+	r := &readers{raftCluster: ensemble(t, 1, func(c *Config[raft.Message]) { c.Message = cost }), n: n, after: 1000 * ms}
 	if err := r.Cluster.Run(r, 2000*ms); err != nil {
 		t.Fatal(err)
 	}

@@ -9,28 +9,28 @@ import (
 	"raftzab/protocols"
 )
 
-// An fsync takes 4 ms in these stories.
+// An fsync takes 4 ms in these tests.
 
-func (w *told) writes(id NodeID, at Time, count int) {
-	w.at(id, at, func(r *recorder, out *protocols.Output[note]) {
+func (w *scriptedCluster) writes(id NodeID, at Time, count int) {
+	w.at(id, at, func(r *recorder, out *protocols.Output[testMessage]) {
 		for range count {
 			r.append(out, r.last)
 		}
 	})
 }
 
-func TestWhatGathersBehindAnFsyncSharesTheNext(t *testing.T) {
-	w := tell(t, 1, nil)
+func TestWritesDuringAnFsyncShareTheNext(t *testing.T) {
+	w := newScripted(t, 1, nil)
 	w.writes(1, 0, 1)
 	w.writes(1, ms, 1)
 	w.writes(1, 3*ms, 2)
 	w.writes(1, 20*ms, 1)
 	w.run(100 * ms)
-	w.hears(1, 1, "4 persisted 1", "8 persisted 4", "24 persisted 5")
+	w.expectCalls(1, 1, "4 persisted 1", "8 persisted 4", "24 persisted 5")
 }
 
 func TestDiskFaultConcernsTheNextFsyncAndIsTakenBack(t *testing.T) {
-	w := tell(t, 2, nil)
+	w := newScripted(t, 2, nil)
 	for _, at := range []Time{0, 2 * ms, 50 * ms} {
 		w.writes(1, at, 1)
 		w.writes(2, at, 1)
@@ -42,13 +42,14 @@ func TestDiskFaultConcernsTheNextFsyncAndIsTakenBack(t *testing.T) {
 	back, _ := f.Undo()
 	w.inject(back)
 	w.run(100 * ms)
-	w.hears(1, 1, "4 persisted 1", "24 persisted 2", "54 persisted 3")
-	w.hears(2, 1, "4 persisted 1", "8 persisted 2", "54 persisted 3")
+	w.expectCalls(1, 1, "4 persisted 1", "24 persisted 2", "54 persisted 3")
+	w.expectCalls(2, 1, "4 persisted 1", "8 persisted 2", "54 persisted 3")
 }
 
-// A stall ends with its fault: an fsync that began in it takes no longer than one that begins now.
+// A stall ends with its fault. An fsync that began during the stall completes no later than a new fsync
+// would.
 func TestAStallEndsWithItsFault(t *testing.T) {
-	w := tell(t, 2, nil)
+	w := newScripted(t, 2, nil)
 	w.run(ms)
 	stall := fault.Fault{Kind: fault.Disk, Nodes: []NodeID{1, 2}, Fsync: random.Always(3600 * 1000 * ms)}
 	w.inject(stall)
@@ -59,41 +60,41 @@ func TestAStallEndsWithItsFault(t *testing.T) {
 	back, _ := stall.Undo()
 	back.Nodes = []NodeID{1}
 	w.inject(back)
-	stall.Nodes, stall.Fsync = []NodeID{2}, random.Always(20*ms) // another fault takes its place
+	stall.Nodes, stall.Fsync = []NodeID{2}, random.Always(20*ms) // a second fault replaces the first
 	w.inject(stall)
 	w.run(100 * ms)
-	w.hears(1, 1, "54 persisted 1", "58 persisted 2")
-	w.hears(2, 1, "70 persisted 1")
+	w.expectCalls(1, 1, "54 persisted 1", "58 persisted 2")
+	w.expectCalls(2, 1, "70 persisted 1")
 
-	w = shots(t, 3) // so does the saving of an image
+	w = withSnapshots(t, 3) // the same holds for saving a snapshot
 	w.run(2 * ms)
 	stall.Nodes, stall.Fsync = []NodeID{1}, random.Always(3600*1000*ms)
 	w.inject(stall)
 	w.run(5 * ms)
 	w.inject(back)
 	w.run(20 * ms)
-	if len(w.c.hosts[1].images) == 0 {
+	if len(w.c.hosts[1].snapshots) == 0 {
 		t.Error("no image is durable after the stall")
 	}
 }
 
-// What is Persisted survives a death; of what is under way, in the fsync or
-// behind it, each prefix survives about equally often.
-func TestEveryPrefixOfTheWritesUnderWaySurvives(t *testing.T) {
+// Writes reported by Persisted survive a crash. Of the pending writes, each prefix survives about equally
+// often.
+func TestAnyPrefixOfPendingWritesCanSurvive(t *testing.T) {
 	const seeds = 1000
 	for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff} {
 		var count [6]int
-		w := tell(t, 1, nil)
+		w := newScripted(t, 1, nil)
 		for seed := range uint64(seeds) {
-			w.lives[1], w.up[1] = nil, true
+			w.incarnations[1], w.up[1] = nil, true
 			w.c.Reset(seed, 0)
 			w.writes(1, 0, 2)
 			w.writes(1, 5*ms, 1)
 			w.writes(1, 6*ms, 2)
 			w.run(8 * ms)
-			w.strike(kind, 1)
-			w.strike(fault.Restart, 1)
-			found := w.lives[1][1].found
+			w.injectNodes(kind, 1)
+			w.injectNodes(fault.Restart, 1)
+			found := w.incarnations[1][1].found
 			if len(found.Entries) != int(found.Registers[1]) {
 				t.Fatalf("seed %d: a write is half there: %v", seed, found)
 			}
@@ -110,25 +111,25 @@ func TestEveryPrefixOfTheWritesUnderWaySurvives(t *testing.T) {
 	}
 }
 
-// A death ends the fsync under way: the next life is told of its own only.
-func TestFsyncOfOneLifeIsNotReportedToTheNext(t *testing.T) {
-	w := tell(t, 1, nil)
+// A crash cancels the current fsync. After the restart, Persisted reports only new writes.
+func TestFsyncIsNotReportedAfterARestart(t *testing.T) {
+	w := newScripted(t, 1, nil)
 	w.writes(1, 0, 1)
 	w.run(2 * ms)
-	w.strike(fault.Crash, 1)
+	w.injectNodes(fault.Crash, 1)
 	w.writes(1, 3*ms, 1)
-	w.strike(fault.Restart, 1)
+	w.injectNodes(fault.Restart, 1)
 	w.run(100 * ms)
-	w.hears(1, 1)
-	w.hears(1, 2, "7 persisted 1")
+	w.expectCalls(1, 1)
+	w.expectCalls(1, 2, "7 persisted 1")
 }
 
-// A failing fsync ends the life as a crash does: a prefix of what was under way is
-// there, peers are told, and the next life's disk works.
-func TestFailingFsyncEndsTheLife(t *testing.T) {
+// A failed fsync stops the process like a crash. A prefix of the pending writes survives, and peers see the
+// connections break. The disk works again after the restart.
+func TestFailedFsyncStopsTheProcess(t *testing.T) {
 	var count [3]int
 	for seed := range uint64(300) {
-		w := tell(t, 2, nil)
+		w := newScripted(t, 2, nil)
 		w.c.Reset(seed, 0)
 		w.writes(1, 0, 1)
 		w.writes(1, 5*ms, 2)
@@ -144,43 +145,43 @@ func TestFailingFsyncEndsTheLife(t *testing.T) {
 		if _, up := w.c.Status(1); up {
 			t.Fatal("node 1 outlives its fsync")
 		}
-		w.hears(1, 1, "4 persisted 1")
-		w.hears(2, 1, "9 persisted 1", "19 disconnected 1")
+		w.expectCalls(1, 1, "4 persisted 1")
+		w.expectCalls(2, 1, "9 persisted 1", "19 disconnected 1")
 		w.up[1] = false
-		w.strike(fault.Restart, 1)
-		count[len(w.lives[1][1].found.Entries)-1]++
+		w.injectNodes(fault.Restart, 1)
+		count[len(w.incarnations[1][1].found.Entries)-1]++
 		w.writes(1, 40*ms, 1)
 		w.run(60 * ms)
-		w.hears(1, 2, "44 persisted 1")
+		w.expectCalls(1, 2, "44 persisted 1")
 	}
 	if slices.Min(count[:]) < 60 {
 		t.Errorf("none, one and two of the writes under way were there %v times", count)
 	}
 }
 
-// It is the disk that fails, whoever uses it next, unless it is mended before.
+// The fault belongs to the disk. The next fsync of any incarnation fails, unless the disk is repaired first.
 func TestFailingDiskWaitsForTheNextFsync(t *testing.T) {
-	w := tell(t, 2, nil)
+	w := newScripted(t, 2, nil)
 	w.run(0)
 	fail := fault.Fault{Kind: fault.Disk, Nodes: []NodeID{1, 2}, Fail: true}
 	w.inject(fail)
 	w.inject(fault.Fault{Kind: fault.Disk, Nodes: []NodeID{2}, Back: true})
-	w.strike(fault.Crash, 1)
-	w.strike(fault.Restart, 1)
+	w.injectNodes(fault.Crash, 1)
+	w.injectNodes(fault.Restart, 1)
 	w.writes(1, 50*ms, 1)
 	w.writes(2, 50*ms, 1)
 	w.run(100 * ms)
-	w.hears(1, 2)
+	w.expectCalls(1, 2)
 	if _, up := w.c.Status(1); up {
 		t.Error("the disk of node 1 has forgotten that it fails")
 	}
-	w.hears(2, 1, "54 persisted 1", "64 disconnected 1")
+	w.expectCalls(2, 1, "54 persisted 1", "64 disconnected 1")
 
-	w = shots(t, 3) // the fsync of an image is one too
+	w = withSnapshots(t, 3) // the fsync of a snapshot can fail too
 	w.run(6 * ms)
 	w.inject(fail)
 	w.run(20 * ms)
-	w.hears(1, 1)
+	w.expectCalls(1, 1)
 	if _, up := w.c.Status(1); up {
 		t.Error("node 1 outlives the fsync of its image")
 	}

@@ -5,53 +5,53 @@ import (
 	"raftzab/protocols"
 )
 
-// A kind says what an event does to its node.
+// A kind is the type of an event.
 type kind uint8
 
 const (
-	deliver  kind = iota // a message arrives
-	fsynced              // the fsync under way is done
-	alarm                // the node's timer
-	submit               // a client's request arrives
-	answer               // a reply arrives at its client
-	saved                // the image being saved is durable
-	handled              // its core is done with the first of what waits for it
-	left                 // a message from peer has left its line
-	numKinds = iota
+	deliver       kind = iota // a message arrives at the node
+	fsynced                   // the current fsync completes
+	timerFired                // the node's timer expires
+	submit                    // a client's request arrives at the node
+	replyArrived              // a reply arrives at its client
+	snapshotSaved             // the snapshot that is being saved becomes durable
+	cpuDone                   // the processor finishes the first event in its queue
+	transmitted               // the last byte of a message from peer leaves its line
+	numKinds      = iota
 )
 
-// An event is something that will happen to a node. It is large, so it is never copied:
-// it comes from a pool, is filled in place, and goes back when it has happened.
+// An event is a future step of a node. Events are large, so they are never copied. The cluster takes an event
+// from the pool, fills it in place and returns it after use.
 type event[M protocols.Message] struct {
 	rank
-	next *event[M] // in the queue, or in the pool
+	next *event[M] // next event in the queue or in the pool's free list
 
-	kind kind
-	node NodeID
-	peer NodeID
-	life uint32 // of node: an event of another life is void
+	kind        kind
+	node        NodeID
+	peer        NodeID
+	incarnation uint32 // incarnation of node that the event is meant for
 
-	// Only the fields of its kind have a meaning.
+	// Which of the following fields are valid depends on the kind.
 	packet[M]
-	connection uint32           // that carries the request or the reply
-	request    [1]bench.Request // a node takes a slice
+	connection uint32           // client connection that carries the request or the reply
+	request    [1]bench.Request // an array, because Node.Submit takes a slice
 	reply      bench.Reply
 }
 
-// A pool has all events of a cluster, and uses them again.
+// A pool owns all events of a cluster and reuses them.
 type pool[M protocols.Message] struct {
 	all  []*event[M]
 	free *event[M]
 }
 
-// get returns an event without a rank.
-func (p *pool[M]) get(k kind, node, peer NodeID, life uint32) *event[M] {
+// get returns a free event. Its rank is not set.
+func (p *pool[M]) get(k kind, node, peer NodeID, incarnation uint32) *event[M] {
 	if p.free == nil {
 		p.grow()
 	}
 	e := p.free
 	p.free = e.next
-	e.kind, e.node, e.peer, e.life = k, node, peer, life
+	e.kind, e.node, e.peer, e.incarnation = k, node, peer, incarnation
 	return e
 }
 
@@ -63,7 +63,7 @@ func (p *pool[M]) grow() {
 
 func (p *pool[M]) put(e *event[M]) { e.next, p.free = p.free, e }
 
-// reset takes all events back.
+// reset marks all events as free.
 func (p *pool[M]) reset() {
 	p.free = nil
 	for _, e := range p.all {

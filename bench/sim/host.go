@@ -11,108 +11,112 @@ import (
 	"raftzab/protocols"
 )
 
-// A host is one machine: a process that lives and dies, and a disk that stays.
+// A host is one simulated machine. Its process can stop and restart, and its disk survives a restart. An
+// incarnation is one run of the process, from its start to its stop.
 type host[M protocols.Message] struct {
-	id       NodeID
-	up       bool
-	paused   bool
-	refuses  bool             // the process crashed, the machine runs: connections are refused
-	life     uint32           // odd while up
-	node     *node.Node[M]    // nil before the first life
-	choices  random.Generator // of the replica
-	streams  []uint32         // by peer: the number of the stream to it, as far as this host knows
-	spoken   []uint32         // by peer: the greatest number under which either has sent
-	deferred []*event[M]      // what came while paused,
-	since    Time             // from when on
-	core     core[M]
-	told     protocols.Status // the state that Trace has been told of
+	id           NodeID
+	up           bool
+	paused       bool
+	refuses      bool             // the machine runs without the process and refuses connections
+	incarnation  uint32           // incremented at each start and stop; odd while the process runs
+	node         *node.Node[M]    // nil before the first start
+	replicaRand  random.Generator // random numbers of the replica
+	streams      []uint32         // number of the stream that this host uses, by peer
+	usedStreams  []uint32         // highest stream number on which either side has sent, by peer
+	deferred     []*event[M]      // events that became due during the pause
+	pausedAt     Time             // start of the pause
+	cpu          processor[M]
+	tracedStatus protocols.Status // last status reported to Config.Trace
 
-	clock  clock
-	alarm  Time // when the node wants to be woken, on its own clock
-	queued Time // when the earliest alarm event is due
-	late   Time // the alarm that is due and rings late; 0: none
-	timers random.Generator
+	clock       clock
+	wakeAt      Time // local time at which the node wants to be woken
+	timerAt     Time // time of the earliest queued timer event
+	delayedWake Time // wakeAt of the timer that delayTimer has postponed, or 0
+	timerRand   random.Generator
 
-	disk    protocols.Recovered
-	images  []*kv.Image         // durable: the newest that a durable write names, and newer ones
-	aside   []part              // of snapshots that are on their way in
-	named   protocols.EntryID   // the snapshot of the latest write asked for
-	writes  []protocols.Write   // asked for and not yet durable
-	inSync  int                 // of them, covered by the fsync under way,
-	synced  Time                // which ends then,
-	syncing cause               // for which that is,
-	asking  cause               // and for which the others are
-	saving  *kv.Image           // being made durable
-	saved   Time                // until then
-	fsync   random.Distribution // at present
-	fails   bool                // the next fsync does
-	rng     random.Generator
+	disk          protocols.Recovered
+	snapshots     []*kv.Image         // durable snapshots: the one in disk.Snapshot and any newer ones
+	incoming      []partialSnapshot   // snapshots that are being received
+	writeSnapshot protocols.EntryID   // snapshot named in the last requested write
+	writes        []protocols.Write   // requested writes that are not yet durable
+	syncCount     int                 // number of writes that the current fsync covers
+	syncEnd       Time                // time at which the current fsync completes
+	syncCause     cause               // cause of the writes that the current fsync covers
+	pendingCause  cause               // cause of the writes that wait for the next fsync
+	saving        *kv.Image           // snapshot that is being saved, or nil
+	saveEnd       Time                // time at which the save of the snapshot completes
+	fsync         random.Distribution // current latency of an fsync
+	failNext      bool                // the next fsync will fail
+	diskRand      random.Generator
 }
 
 func newHost[M protocols.Message](id NodeID, n int) *host[M] {
-	return &host[M]{id: id, streams: make([]uint32, n+1), spoken: make([]uint32, n+1)}
+	return &host[M]{id: id, streams: make([]uint32, n+1), usedStreams: make([]uint32, n+1)}
 }
 
 func (h *host[M]) reset(fsync random.Distribution, seed uint64, trial int) {
-	h.up, h.paused, h.refuses, h.life = false, false, false, 0
+	h.up, h.paused, h.refuses, h.incarnation = false, false, false, 0
 	clear(h.streams)
-	clear(h.spoken)
-	h.deferred, h.alarm, h.queued, h.late, h.clock = h.deferred[:0], 0, 0, 0, clock{}
-	h.disk, h.named = protocols.Recovered{Entries: h.disk.Entries[:0]}, protocols.EntryID{} // nobody holds the old entries: boot lends them
-	h.core.reset()
-	h.images, h.saving, h.aside = h.images[:0], nil, h.aside[:0]
-	h.writes, h.inSync, h.fsync, h.fails = h.writes[:0], 0, fsync, false
-	h.asking = cause{}
-	h.rng.Start(seed, trial, random.Disk, uint64(h.id))
-	h.timers.Start(seed, trial, random.Timer, uint64(h.id))
+	clear(h.usedStreams)
+	h.deferred, h.wakeAt, h.timerAt, h.delayedWake, h.clock = h.deferred[:0], 0, 0, 0, clock{}
+	// The array of entries can be reused, because boot only lends it to the replica.
+	h.disk, h.writeSnapshot = protocols.Recovered{Entries: h.disk.Entries[:0]}, protocols.EntryID{}
+	h.cpu.reset()
+	h.snapshots, h.saving, h.incoming = h.snapshots[:0], nil, h.incoming[:0]
+	h.writes, h.syncCount, h.fsync, h.failNext = h.writes[:0], 0, fsync, false
+	h.pendingCause = cause{}
+	h.diskRand.Start(seed, trial, random.Disk, uint64(h.id))
+	h.timerRand.Start(seed, trial, random.Timer, uint64(h.id))
 }
 
-// schedule queues an event for the present life of the host.
+// schedule queues an event for the current incarnation of the host.
 func (c *Cluster[M]) schedule(h *host[M], k kind, at Time) {
-	c.queue.push(c.pool.get(k, h.id, protocols.None, h.life), at)
+	c.queue.push(c.pool.get(k, h.id, protocols.None, h.incarnation), at)
 }
 
-// rise begins a life. Its streams are new, under numbers above all others, so
-// whoever still uses an older one finds out. A peer that has sent and got
-// nothing on the older one has nothing to find out: the new one is its as well.
-func (c *Cluster[M]) rise(h *host[M]) {
+// startProcess begins a new incarnation. Its streams get numbers above all earlier ones, so a peer that uses
+// an older stream detects the break. If the older stream carried no message, the peer switches to the new
+// stream without noticing.
+func (c *Cluster[M]) startProcess(h *host[M]) {
 	h.up, h.refuses = true, false
-	h.life++
-	h.alarm, h.queued, h.late = 0, 0, 0
-	c.silence(h.id) // or what an old stream held for a cut to end would overtake what it has on its way
+	h.incarnation++
+	h.wakeAt, h.timerAt, h.delayedWake = 0, 0, 0
+	// Drop the unsent packets of the previous incarnation. After Renew they could overtake earlier
+	// packets of their stream that are still in flight.
+	c.dropUnsent(h.id)
 	for p := 1; p < len(c.hosts); p++ {
 		if NodeID(p) == h.id {
 			continue
 		}
 		c.net.Renew(h.id, NodeID(p))
 		c.streams++
-		h.streams[p], h.spoken[p] = c.streams, 0
-		if peer := c.hosts[p]; peer.up && peer.spoken[h.id] < peer.streams[h.id] {
+		h.streams[p], h.usedStreams[p] = c.streams, 0
+		if peer := c.hosts[p]; peer.up && peer.usedStreams[h.id] < peer.streams[h.id] {
 			peer.streams[h.id] = c.streams
 		}
 	}
 }
 
-// boot has the node of a new life begin, from what is on the disk.
+// boot starts the node of a new incarnation from the state on the disk.
 func (c *Cluster[M]) boot(h *host[M]) {
 	rec := h.disk
-	image := h.image(rec.Snapshot.At)
-	h.named = rec.Snapshot.At
-	if image != nil {
-		rec.Snapshot = image.Snapshot()
+	snapshot := h.snapshotAt(rec.Snapshot.At)
+	h.writeSnapshot = rec.Snapshot.At
+	if snapshot != nil {
+		rec.Snapshot = snapshot.Snapshot()
 	}
 	if c.tracing {
-		c.trace(trace.Event{Kind: trace.Boot, Node: h.id, Text: fmt.Sprintf("boots from registers %v, log %v..%v", h.disk.Registers[:2], h.disk.Base, last(&h.disk))})
+		c.trace(trace.Event{Kind: trace.Boot, Node: h.id, Text: fmt.Sprintf("boots from registers %v, log %v..%v", h.disk.Registers[:2], h.disk.Base, lastEntry(&h.disk))})
 	}
-	h.told = nobody
+	h.tracedStatus = noStatus
 	if c.cfg.Witness != nil {
 		c.cfg.Witness.Booted(c.now, h.id, rec)
 	}
-	replica := c.cfg.New(h.id, rec, h.choices.Start(c.seed, c.trial, random.Replica, uint64(h.id)<<32|uint64(h.life)))
+	replica := c.cfg.New(h.id, rec, h.replicaRand.Start(c.seed, c.trial, random.Replica, uint64(h.id)<<32|uint64(h.incarnation)))
 	if h.node != nil {
-		h.node.Restart(replica, image)
+		h.node.Restart(replica, snapshot)
 	} else {
-		h.node = node.New(h.id, replica, image, c.cfg.Images, h.image)
+		h.node = node.New(h.id, replica, snapshot, c.cfg.Images, h.snapshotAt)
 		if w := c.cfg.Witness; w != nil {
 			h.node.Delivered = func(restore protocols.EntryID, committed []protocols.Entry) {
 				w.Delivered(c.now, h.id, restore, committed)
@@ -123,39 +127,42 @@ func (c *Cluster[M]) boot(h *host[M]) {
 	c.carryOut(h)
 }
 
-func last(r *protocols.Recovered) protocols.EntryID {
+func lastEntry(r *protocols.Recovered) protocols.EntryID {
 	if n := len(r.Entries); n > 0 {
 		return r.Entries[n-1].ID
 	}
 	return r.Base
 }
 
-// down ends a life. The disk may have done what it has not yet reported: some
-// prefix of the writes under way is there, none and all included.
-func (c *Cluster[M]) down(h *host[M]) {
-	kept := h.rng.IntN(len(h.writes) + 1)
+// stopProcess ends the current incarnation. The disk may have completed writes that it has not yet reported.
+// A random prefix of the pending writes therefore survives, possibly none or all of them.
+func (c *Cluster[M]) stopProcess(h *host[M]) {
+	kept := h.diskRand.IntN(len(h.writes) + 1)
 	for i := range kept {
-		h.perform(&h.writes[i])
+		h.applyWrite(&h.writes[i])
 	}
-	h.forget()
+	h.dropVolatile()
 	if c.tracing {
 		c.trace(trace.Event{Kind: trace.Stop, Node: h.id, Text: fmt.Sprintf("dies; %d of %d writes under way are durable", kept, len(h.writes))})
 	}
-	h.writes, h.inSync, h.asking = h.writes[:0], 0, cause{}
-	c.resume(h) // what came meanwhile finds nobody,
-	for _, e := range h.core.waiting[h.core.head:] {
-		c.queue.restore(e) // and so does what waited for the core
+	h.writes, h.syncCount, h.pendingCause = h.writes[:0], 0, cause{}
+	// Return the deferred events and the processor's events to the queue. They will find the
+	// process stopped.
+	c.resume(h)
+	for _, e := range h.cpu.waiting[h.cpu.head:] {
+		c.queue.restore(e)
 	}
-	h.core.reset()
+	h.cpu.reset()
 	h.up = false
-	h.life++
+	h.incarnation++
 	for p := 1; p < len(c.hosts); p++ {
 		c.streams++
 		h.streams[p] = c.streams
 	}
 }
 
-// carryOut does what the node asked for, until it asks for nothing more.
+// carryOut executes the node's output. It delivers the node's messages to itself at once, and repeats until
+// there is no more output.
 func (c *Cluster[M]) carryOut(h *host[M]) {
 	for i := 0; ; i++ {
 		for k := 0; k < len(c.out.Messages); k++ {
@@ -167,12 +174,12 @@ func (c *Cluster[M]) carryOut(h *host[M]) {
 		}
 		c.out.Messages = c.out.Messages[:0]
 		if len(c.out.Writes) > 0 {
-			c.write(h)
+			c.queueWrites(h)
 		}
 		if len(c.out.Events) > 0 {
-			c.note(h)
+			c.collectEvents(h)
 		}
-		h.alarm, c.out.Wake = c.out.Wake, 0
+		h.wakeAt, c.out.Wake = c.out.Wake, 0
 		if i == len(c.local) {
 			break
 		}
@@ -182,39 +189,39 @@ func (c *Cluster[M]) carryOut(h *host[M]) {
 	if c.tracing {
 		c.traceState(h)
 	}
-	if h.inSync == 0 && len(h.writes) > 0 {
+	if h.syncCount == 0 && len(h.writes) > 0 {
 		c.sync(h)
 	}
 	if h.node.Save != nil && h.saving == nil {
 		h.saving, h.node.Save = h.node.Save, nil
-		c.save(h, c.now+3*h.rng.Draw(&h.fsync))
+		c.scheduleSaveEnd(h, c.now+3*h.diskRand.Draw(&h.fsync))
 	}
 	if len(h.node.Replies) > 0 {
-		c.reply(h)
+		c.sendReplies(h)
 	}
-	if h.alarm != 0 && !h.armed() {
-		c.arm(h)
+	if h.wakeAt != 0 && !h.timerArmed() {
+		c.armTimer(h)
 	}
 }
 
-// write takes the writes that the node asked for.
-func (c *Cluster[M]) write(h *host[M]) {
+// queueWrites moves the requested writes from the node's output to the host's disk queue.
+func (c *Cluster[M]) queueWrites(h *host[M]) {
 	for k := range c.out.Writes {
 		w := &c.out.Writes[k]
 		if c.cfg.Witness != nil {
 			c.cfg.Witness.Wrote(c.now, h.id, *w)
 		}
-		if w.Snapshot != h.named {
-			h.claims(w)
+		if w.Snapshot != h.writeSnapshot {
+			h.checkSnapshot(w)
 		}
 		h.writes = append(h.writes, *w)
 	}
-	h.asking = h.asking.or(c.cause)
+	h.pendingCause = h.pendingCause.longer(c.cause)
 	c.out.Writes = c.out.Writes[:0]
 }
 
-// note keeps what the node has reported, for the handler.
-func (c *Cluster[M]) note(h *host[M]) {
+// collectEvents stores the node's events until observe passes them to the handler.
+func (c *Cluster[M]) collectEvents(h *host[M]) {
 	for k := range c.out.Events {
 		if e := &c.out.Events[k]; !c.tracing || c.traceEvent(h, e) {
 			c.observed = append(c.observed, observation{})
@@ -226,127 +233,130 @@ func (c *Cluster[M]) note(h *host[M]) {
 	c.out.Events = c.out.Events[:0]
 }
 
-// reply sends the node's replies to their clients.
-func (c *Cluster[M]) reply(h *host[M]) {
+// sendReplies sends the node's replies to their clients.
+func (c *Cluster[M]) sendReplies(h *host[M]) {
 	for i := range h.node.Replies {
-		r, e := &h.node.Replies[i], c.pool.get(answer, h.id, protocols.None, 0)
+		r, e := &h.node.Replies[i], c.pool.get(replyArrived, h.id, protocols.None, 0)
 		c.queue.push(e, c.net.Reply(c.now, r.ID.Session, h.id, network.ReplySize))
 		e.connection = *c.connection(r.ID.Session, h.id)
 		e.reply = *r
-		e.reply.Hops = c.cause.next().hops
+		e.reply.Hops = c.cause.nextHop().hops
 	}
 	h.node.Replies = h.node.Replies[:0]
 }
 
-// armed reports whether an alarm event is surely due in time.
-func (h *host[M]) armed() bool {
-	return h.queued != 0 && !h.clock.changed && h.queued <= h.alarm
+// timerArmed reports whether a queued timer event is certain to fire by wakeAt.
+func (h *host[M]) timerArmed() bool {
+	return h.timerAt != 0 && !h.clock.changed && h.timerAt <= h.wakeAt
 }
 
-// arm makes sure that an alarm event is due no later than the node wants.
-func (c *Cluster[M]) arm(h *host[M]) {
-	if h.alarm == 0 {
+// armTimer makes sure that a timer event fires no later than the node has requested.
+func (c *Cluster[M]) armTimer(h *host[M]) {
+	if h.wakeAt == 0 {
 		return
 	}
-	due := h.clock.when(h.alarm, c.now)
-	if h.queued != 0 && (h.queued <= due || h.late == h.alarm) {
+	due := h.clock.when(h.wakeAt, c.now)
+	if h.timerAt != 0 && (h.timerAt <= due || h.delayedWake == h.wakeAt) {
 		return
 	}
-	h.queued = due
-	c.schedule(h, alarm, h.queued)
+	h.timerAt = due
+	c.schedule(h, timerFired, h.timerAt)
 }
 
-// delay puts an alarm that is due off, once, by as much as timers are late.
-func (c *Cluster[M]) delay(h *host[M]) bool {
-	if h.late == h.alarm {
-		h.late = 0
+// delayTimer postpones an expired timer by a delay drawn from Config.Timer, and reports whether it did so. It
+// postpones each timer at most once.
+func (c *Cluster[M]) delayTimer(h *host[M]) bool {
+	if h.delayedWake == h.wakeAt {
+		h.delayedWake = 0
 		return false
 	}
-	d := h.timers.Draw(&c.cfg.Timer)
+	d := h.timerRand.Draw(&c.cfg.Timer)
 	if d == 0 {
 		return false
 	}
-	h.late, h.queued = h.alarm, c.now+d
-	c.schedule(h, alarm, h.queued)
+	h.delayedWake, h.timerAt = h.wakeAt, c.now+d
+	c.schedule(h, timerFired, h.timerAt)
 	return true
 }
 
-// crash ends a life whose machine runs on: its kernel resets the connections,
-// behind what was sent before, and refuses new ones.
+// crash stops the process while the machine keeps running. The kernel refuses new connections and resets the
+// open ones. Each reset arrives after the messages sent before it.
 func (c *Cluster[M]) crash(h *host[M]) {
-	c.down(h)
+	c.stopProcess(h)
 	h.refuses = true
 	if c.datagrams {
-		return // there is no connection, and nobody is told
+		return // there are no connections, so peers do not notice the crash
 	}
 	for p := 1; p < len(c.hosts); p++ {
 		if NodeID(p) != h.id {
-			c.hangUp(h, NodeID(p), h.streams[p])
+			c.sendReset(h, NodeID(p), h.streams[p])
 		}
 	}
 }
 
-// failed ends the life whose fsync failed.
-func (c *Cluster[M]) failed(h *host[M]) {
+// failFsync crashes the process because its fsync has failed.
+func (c *Cluster[M]) failFsync(h *host[M]) {
 	if c.tracing {
 		c.trace(trace.Event{Kind: trace.Disk, Node: h.id, Text: "an fsync fails"})
 	}
-	h.fails = false
+	h.failNext = false
 	c.crash(h)
 }
 
-// sync starts an fsync. This is group commit: all writes that have gathered share it.
+// sync starts an fsync that covers all pending writes (group commit).
 func (c *Cluster[M]) sync(h *host[M]) {
-	h.inSync = len(h.writes)
-	h.syncing, h.asking = h.asking, cause{}
-	c.complete(h, c.now+h.rng.Draw(&h.fsync))
+	h.syncCount = len(h.writes)
+	h.syncCause, h.pendingCause = h.pendingCause, cause{}
+	c.scheduleSyncEnd(h, c.now+h.diskRand.Draw(&h.fsync))
 }
 
-// complete has the fsync under way end at an instant, whatever was said before.
-func (c *Cluster[M]) complete(h *host[M], at Time) {
-	h.synced = at
+// scheduleSyncEnd sets the time at which the current fsync completes. It overrides any earlier call.
+func (c *Cluster[M]) scheduleSyncEnd(h *host[M], at Time) {
+	h.syncEnd = at
 	c.schedule(h, fsynced, at)
 }
 
-// save does the same for the image that is being saved.
-func (c *Cluster[M]) save(h *host[M], at Time) {
-	h.saved = at
-	c.schedule(h, saved, at)
+// scheduleSaveEnd sets the time at which the snapshot being saved becomes durable. It overrides any earlier
+// call.
+func (c *Cluster[M]) scheduleSaveEnd(h *host[M], at Time) {
+	h.saveEnd = at
+	c.schedule(h, snapshotSaved, at)
 }
 
-// replace gives the disk another speed. What is under way takes no longer than if it
-// began now: so a stall ends with its fault.
-func (c *Cluster[M]) replace(h *host[M], fsync random.Distribution) {
+// setFsync changes the latency of the disk. An operation in progress completes no later than if it started
+// now. A stall therefore ends when its fault ends.
+func (c *Cluster[M]) setFsync(h *host[M], fsync random.Distribution) {
 	h.fsync = fsync
-	if h.inSync > 0 && h.synced > c.now {
-		if at := c.now + h.rng.Draw(&fsync); at < h.synced {
-			c.complete(h, at)
+	if h.syncCount > 0 && h.syncEnd > c.now {
+		if at := c.now + h.diskRand.Draw(&fsync); at < h.syncEnd {
+			c.scheduleSyncEnd(h, at)
 		}
 	}
-	if h.saving != nil && h.saved > c.now {
-		if at := c.now + 3*h.rng.Draw(&fsync); at < h.saved {
-			c.save(h, at)
+	if h.saving != nil && h.saveEnd > c.now {
+		if at := c.now + 3*h.diskRand.Draw(&fsync); at < h.saveEnd {
+			c.scheduleSaveEnd(h, at)
 		}
 	}
 }
 
-// durable makes what the fsync covered durable, and returns the last Seq.
-func (h *host[M]) durable() (seq uint64) {
-	for i := range h.inSync {
-		h.perform(&h.writes[i])
+// finishSync makes the writes of the current fsync durable, and returns the Seq of the last write.
+func (h *host[M]) finishSync() (seq uint64) {
+	for i := range h.syncCount {
+		h.applyWrite(&h.writes[i])
 	}
-	seq = h.writes[h.inSync-1].Seq
-	h.writes = h.writes[:copy(h.writes, h.writes[h.inSync:])]
-	h.inSync = 0
+	seq = h.writes[h.syncCount-1].Seq
+	h.writes = h.writes[:copy(h.writes, h.writes[h.syncCount:])]
+	h.syncCount = 0
 	return seq
 }
 
-// keep makes the image that was being saved durable. One that a snapshot has
-// overtaken meanwhile is of no use to anybody.
-func (h *host[M]) keep() (s protocols.Snapshot, ok bool) {
+// finishSave makes the snapshot that was being saved durable. If the disk has meanwhile got the same or a
+// newer snapshot, finishSave drops the snapshot and returns false.
+func (h *host[M]) finishSave() (s protocols.Snapshot, ok bool) {
 	s = h.saving.Snapshot()
-	if ok = h.disk.Snapshot.At.Less(s.At); ok {
-		h.images = append(h.images, h.saving)
+	ok = h.disk.Snapshot.At.Less(s.At)
+	if ok {
+		h.snapshots = append(h.snapshots, h.saving)
 	}
 	h.saving = nil
 	return s, ok

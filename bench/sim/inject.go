@@ -9,9 +9,9 @@ import (
 	"raftzab/protocols"
 )
 
-// Inject gives effect to a fault. A partition takes the place of every earlier
-// cut. What a node that is in the wrong state cannot do (restart while it runs)
-// is left undone: schedules that rest on chance need not know.
+// Inject applies a fault. A partition replaces all earlier cuts. Inject ignores a fault that does not fit the
+// state of a node, such as the restart of a running node. Random schedules therefore need not track the
+// state.
 func (c *Cluster[M]) Inject(f fault.Fault) error {
 	for _, ids := range append([][]NodeID{f.Nodes, f.From, f.To}, f.Groups...) {
 		if i := slices.IndexFunc(ids, func(id NodeID) bool { return id < 1 || int(id) >= len(c.hosts) }); i >= 0 {
@@ -22,45 +22,45 @@ func (c *Cluster[M]) Inject(f fault.Fault) error {
 		return fmt.Errorf("sim: fault %v: a clock does not run backwards", f)
 	}
 	if c.tracing {
-		c.trace(trace.Event{Kind: trace.Fault, Type: f.Kind.String(), Fault: new(f), Text: c.explain(f)})
+		c.trace(trace.Event{Kind: trace.Fault, Type: f.Kind.String(), Fault: new(f), Text: c.describeFault(f)})
 	}
-	c.fold(uint64(c.now) ^ uint64(f.Kind)<<56)
+	c.addToChecksum(uint64(c.now) ^ uint64(f.Kind)<<56)
 	c.cause = cause{}
 	for _, id := range f.Nodes {
-		c.fold(uint64(id))
+		c.addToChecksum(uint64(id))
 	}
 	switch f.Kind {
 	case fault.Partition:
-		c.pairs(func(a, b NodeID) {
-			if together(f.Groups, a, b) {
-				c.mend(a, b)
+		c.forEachPair(func(a, b NodeID) {
+			if sameGroup(f.Groups, a, b) {
+				c.healLink(a, b)
 			} else {
 				c.cut(a, b) // an existing cut continues, and its held messages stay held
 			}
 		})
 	case fault.Isolate:
-		c.pairs(func(a, b NodeID) {
+		c.forEachPair(func(a, b NodeID) {
 			if slices.Contains(f.Nodes, a) != slices.Contains(f.Nodes, b) || slices.Contains(f.Nodes, a) {
 				c.cut(a, b)
 			}
 		})
 	case fault.Heal:
 		if len(f.From) == 0 {
-			c.heal()
+			c.healAll()
 		}
-		each(f, c.mend)
+		forEachLink(f, c.healLink)
 	case fault.Cut:
-		each(f, c.cut)
+		forEachLink(f, c.cut)
 	case fault.Link:
 		if f.Bandwidth > 0 && !f.Back {
-			c.limit()
+			c.enableLines()
 		}
-		each(f, func(a, b NodeID) {
+		forEachLink(f, func(a, b NodeID) {
 			q := c.net.Base(a, b)
 			f.Change(&q.Delay, &q.Loss, &q.Duplicate, &q.Reorder, &q.Bandwidth)
 			c.net.Set(a, b, q)
-			c.pace(a, b)
-			c.hurry(a, b)
+			c.applyBandwidth(a, b)
+			c.rescheduleInFlight(a, b)
 		})
 	case fault.Transfer:
 		if len(f.Nodes) > 0 {
@@ -68,15 +68,15 @@ func (c *Cluster[M]) Inject(f fault.Fault) error {
 		}
 	default:
 		for _, id := range f.Nodes {
-			c.strike(c.hosts[id], f)
+			c.injectNode(c.hosts[id], f)
 		}
 	}
 	return nil
 }
 
-// explain says what a fault does. At the end of one it names the values that the scenario
-// has, unless they differ from link to link.
-func (c *Cluster[M]) explain(f fault.Fault) string {
+// describeFault returns the text of a fault for the trace. If the fault restores the scenario's values, the
+// text names these values, unless they differ between links.
+func (c *Cluster[M]) describeFault(f fault.Fault) string {
 	if !f.Back {
 		return f.String()
 	}
@@ -87,56 +87,57 @@ func (c *Cluster[M]) explain(f fault.Fault) string {
 		texts = append(texts, x.String())
 	case fault.Link:
 		x.Back = false
-		each(f, func(a, b NodeID) {
+		forEachLink(f, func(a, b NodeID) {
 			q := c.net.Base(a, b)
 			x.Delay, x.Loss, x.Duplicate, x.Reorder, x.Bandwidth = q.Delay, q.Loss, q.Duplicate, q.Reorder, q.Bandwidth
 			texts = append(texts, x.String())
 		})
 	}
-	if texts = slices.Compact(texts); len(texts) == 1 {
+	texts = slices.Compact(texts)
+	if len(texts) == 1 {
 		return texts[0]
 	}
 	return f.String()
 }
 
-// strike gives effect to a fault of one node.
-func (c *Cluster[M]) strike(h *host[M], f fault.Fault) {
+// injectNode applies a fault to one node.
+func (c *Cluster[M]) injectNode(h *host[M], f fault.Fault) {
 	switch {
 	case f.Kind == fault.Crash && h.up:
 		c.crash(h)
 	case f.Kind == fault.PowerOff && h.up:
-		c.down(h)
-		c.silence(h.id) // it retransmits no more
+		c.stopProcess(h)
+		c.dropUnsent(h.id) // a machine without power does not retransmit
 	case f.Kind == fault.Restart && !h.up:
 		if f.Empty {
-			h.disk, h.named, h.images = protocols.Recovered{}, protocols.EntryID{}, nil
+			h.disk, h.writeSnapshot, h.snapshots = protocols.Recovered{}, protocols.EntryID{}, nil
 		}
-		c.rise(h)
+		c.startProcess(h)
 		c.boot(h)
 	case f.Kind == fault.Pause && h.up:
-		h.paused, h.since = true, c.now
+		h.paused, h.pausedAt = true, c.now
 	case f.Kind == fault.Resume && h.paused:
 		c.resume(h)
 	case f.Kind == fault.Disk && f.Back:
-		h.fails = false
-		c.replace(h, c.cfg.Fsync)
+		h.failNext = false
+		c.setFsync(h, c.cfg.Fsync)
 	case f.Kind == fault.Disk && f.Fail:
-		h.fails = true
+		h.failNext = true
 	case f.Kind == fault.Disk:
-		c.replace(h, f.Fsync)
+		c.setFsync(h, f.Fsync)
 	case f.Kind == fault.Clock:
 		if f.Back {
 			f.Skew, f.Drift = 0, 0
 		}
 		h.clock.set(c.now, f.Skew, f.Drift)
 		if h.up {
-			c.arm(h) // its alarm may be due sooner now
+			c.armTimer(h) // the timer may be due earlier on the changed clock
 		}
 	}
 }
 
-// transfer has whoever leads, or believes to, hand over to a node, where its
-// replica can.
+// transfer asks every node that considers itself leader to transfer leadership to the given node. A replica
+// without support for transfers ignores the request.
 func (c *Cluster[M]) transfer(to NodeID) {
 	for _, h := range c.hosts[1:] {
 		if h.up && !h.paused && h.node.Status().Role == protocols.Leader && h.node.Transfer(h.clock.read(c.now), to, &c.out) {
@@ -145,11 +146,11 @@ func (c *Cluster[M]) transfer(to NodeID) {
 	}
 }
 
-// resume gives back what was deferred, with its old time and rank: so it comes
-// before anything else, in the order in which it would have come.
+// resume ends a pause and returns the deferred events to the queue. They keep their ranks, so they run first
+// and in their original order.
 func (c *Cluster[M]) resume(h *host[M]) {
 	if h.paused {
-		h.core.shift(h.since, c.now)
+		h.cpu.shift(h.pausedAt, c.now)
 	}
 	h.paused = false
 	for _, e := range h.deferred {
@@ -158,7 +159,7 @@ func (c *Cluster[M]) resume(h *host[M]) {
 	h.deferred = h.deferred[:0]
 }
 
-func (c *Cluster[M]) pairs(do func(a, b NodeID)) {
+func (c *Cluster[M]) forEachPair(do func(a, b NodeID)) {
 	for a := 1; a < len(c.hosts); a++ {
 		for b := 1; b < len(c.hosts); b++ {
 			if a != b {
@@ -168,10 +169,10 @@ func (c *Cluster[M]) pairs(do func(a, b NodeID)) {
 	}
 }
 
-func (c *Cluster[M]) heal() { c.pairs(c.mend) }
+func (c *Cluster[M]) healAll() { c.forEachPair(c.healLink) }
 
-// each does it for every pair of From and To.
-func each(f fault.Fault, do func(from, to NodeID)) {
+// forEachLink calls do for every direction from a node in f.From to another node in f.To.
+func forEachLink(f fault.Fault, do func(from, to NodeID)) {
 	for _, a := range f.From {
 		for _, b := range f.To {
 			if a != b {
@@ -181,7 +182,7 @@ func each(f fault.Fault, do func(from, to NodeID)) {
 	}
 }
 
-// together reports whether two nodes are in one group.
-func together(groups [][]NodeID, a, b NodeID) bool {
+// sameGroup reports whether some group contains both nodes.
+func sameGroup(groups [][]NodeID, a, b NodeID) bool {
 	return slices.ContainsFunc(groups, func(g []NodeID) bool { return slices.Contains(g, a) && slices.Contains(g, b) })
 }

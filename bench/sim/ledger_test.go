@@ -12,20 +12,20 @@ import (
 	"raftzab/protocols"
 )
 
-// A stage is a cluster of recorders, and the handler that a test steers.
-type stage struct {
+// A testCluster is a cluster of recorders with a handler that the test controls.
+type testCluster struct {
 	*ledger
 	onWake func(now Time) Time
 	seq    uint32
 }
 
-func newStage(t testing.TB, n int, seed uint64, edit func(*Config[note])) *stage {
-	l := &ledger{t: t, lives: make([][]*recorder, n+1), up: make([]bool, n+1), paused: make([]bool, n+1), attempts: map[protocols.RequestID]*attempt{}, connections: map[[2]int]int{}}
+func newTestCluster(t testing.TB, n int, seed uint64, edit func(*Config[testMessage])) *testCluster {
+	l := &ledger{t: t, incarnations: make([][]*recorder, n+1), up: make([]bool, n+1), paused: make([]bool, n+1), attempts: map[protocols.RequestID]*attempt{}, connections: map[[2]int]int{}}
 	for id := range l.up {
 		l.up[id] = id > 0
 	}
-	cfg := Config[note]{
-		New:     l.born,
+	cfg := Config[testMessage]{
+		New:     l.newReplica,
 		Network: network.Config{Nodes: n, Default: network.Quality{Delay: random.Always(10 * ms)}, RTOMin: 20 * ms, RTOMax: 200 * ms},
 		Fsync:   random.Always(4 * ms),
 		Witness: l,
@@ -35,7 +35,7 @@ func newStage(t testing.TB, n int, seed uint64, edit func(*Config[note])) *stage
 	}
 	l.datagrams = cfg.Network.Channel == network.Datagram
 	l.c = New(cfg, seed, 0)
-	return &stage{ledger: l}
+	return &testCluster{ledger: l}
 }
 
 func (l *ledger) Booted(_ Time, id NodeID, _ protocols.Recovered)              { l.boots++ }
@@ -47,24 +47,24 @@ func (l *ledger) Sent(_ Time, _, _ NodeID, _ uint8, size int) {
 	l.bytes += size
 }
 
-func (s *stage) Listen() protocols.EventSet            { return 0 }
-func (s *stage) Observe(Time, NodeID, protocols.Event) {}
-func (s *stage) Wake(now Time) Time {
+func (s *testCluster) Listen() protocols.EventSet            { return 0 }
+func (s *testCluster) Observe(Time, NodeID, protocols.Event) {}
+func (s *testCluster) Wake(now Time) Time {
 	if s.onWake != nil {
 		return s.onWake(now)
 	}
 	return 0
 }
 
-func (s *stage) run(until Time) {
+func (s *testCluster) run(until Time) {
 	s.t.Helper()
 	if err := s.c.Run(s, until); err != nil {
 		s.t.Fatal(err)
 	}
 }
 
-// strike injects a fault of single nodes and notes what it ends and begins.
-func (s *stage) strike(k fault.Kind, ids ...NodeID) {
+// injectNodes injects a fault into the given nodes and records their new state in the ledger.
+func (s *testCluster) injectNodes(k fault.Kind, ids ...NodeID) {
 	s.step++
 	for _, id := range ids {
 		switch k {
@@ -82,40 +82,40 @@ func (s *stage) strike(k fault.Kind, ids ...NodeID) {
 	s.inject(fault.Fault{Kind: k, Nodes: ids})
 }
 
-func (s *stage) inject(f fault.Fault) {
+func (s *testCluster) inject(f fault.Fault) {
 	s.t.Helper()
 	if err := s.c.Inject(f); err != nil {
 		s.t.Fatal(err)
 	}
 	if f.Kind == fault.Clock {
 		for _, id := range f.Nodes {
-			if r := s.current(id); r != nil { // whatever it wanted to be woken for is past now
+			if r := s.current(id); r != nil { // the requested wake time may have passed
 				r.resumed = s.c.hosts[id].clock.read(s.c.Now())
 			}
 		}
 	}
 }
 
-// submit hands in a request of a session under its next number.
-func (s *stage) submit(session uint32, to NodeID, op uint8) protocols.RequestID {
+// submit sends a request of a session with the next sequence number.
+func (s *testCluster) submit(session uint32, to NodeID, op uint8) protocols.RequestID {
 	s.seq++
 	r := bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: session, Seq: s.seq}, Key: 1, Value: uint64(s.seq), Op: op}}
-	s.attempts[r.ID] = &attempt{node: to, life: s.lifeOf(to), connection: s.connections[[2]int{int(session), int(to)}]}
+	s.attempts[r.ID] = &attempt{node: to, incarnation: s.incarnationOf(to), connection: s.connections[[2]int{int(session), int(to)}]}
 	s.c.Submit(to, r)
 	return r.ID
 }
 
-func (s *stage) disconnect(session uint32, node NodeID) {
+func (s *testCluster) disconnect(session uint32, node NodeID) {
 	s.connections[[2]int{int(session), int(node)}]++
 	s.c.Disconnect(session, node)
 }
 
-// arrived judges a request that reaches a node.
+// arrived checks a request that reaches a node.
 func (r *recorder) arrived(id protocols.RequestID) {
 	a := r.attempts[id]
 	switch {
-	case a.node != r.id || a.life != r.life:
-		r.fail("request %v reaches life %d of node %d; it was sent to life %d of node %d", id, r.life, r.id, a.life, a.node)
+	case a.node != r.id || a.incarnation != r.incarnation:
+		r.fail("request %v reaches life %d of node %d; it was sent to life %d of node %d", id, r.incarnation, r.id, a.incarnation, a.node)
 	case a.arrived:
 		r.fail("request %v arrives twice", id)
 	case a.connection != r.connections[[2]int{int(id.Session), int(r.id)}]:
@@ -127,10 +127,11 @@ func (r *recorder) arrived(id protocols.RequestID) {
 	a.arrived = true
 }
 
-// Reply judges an answer.
-func (s *stage) Reply(_ Time, r bench.Reply) {
+// Reply checks a reply.
+func (s *testCluster) Reply(_ Time, r bench.Reply) {
 	a := s.attempts[r.ID]
-	switch a.replies++; {
+	a.replies++
+	switch {
 	case !a.arrived || a.replies > 1 || a.node != r.Node:
 		s.fail("%d replies to request %v at %d: %+v", a.replies, r.ID, a.node, r)
 	case a.connection != s.connections[[2]int{int(r.ID.Session), int(r.Node)}]:
@@ -138,10 +139,10 @@ func (s *stage) Reply(_ Time, r bench.Reply) {
 	}
 }
 
-// settled judges what became of all that was sent, once there is peace and the
-// ends of every stream have heard of each other: it was delivered, or lost and
-// then Disconnected at both ends that live.
-func (s *stage) settled() (lost int) {
+// settled checks every sent message after all faults have ended and all nodes have exchanged messages. Each
+// message must have been delivered, or else each running end must have seen Disconnected. It returns the
+// number of lost messages.
+func (s *testCluster) settled() (lost int) {
 	for i := range s.sent {
 		m := &s.sent[i]
 		if m.delivered {
@@ -149,14 +150,14 @@ func (s *stage) settled() (lost int) {
 		}
 		lost++
 		if s.datagrams {
-			continue // which nobody is told
+			continue // lost datagrams are not reported
 		}
-		if from := s.current(m.from); from.life == m.life && from.lost[m.to] < m.step {
-			s.fail("%+v is lost, and the sender was not told", m.note)
+		if from := s.current(m.from); from.incarnation == m.incarnation && from.lost[m.to] < m.step {
+			s.fail("%+v is lost, and the sender was not told", m.testMessage)
 		}
-		// A new life never had the streams that were opened to its predecessors.
-		if to := s.current(m.to); to.life == m.toLife && m.opened >= to.boot && to.lost[m.from] < m.step {
-			s.fail("%+v, sent at step %d, is lost, and the receiver was not told", m.note, m.step)
+		// A new incarnation never had the streams that were opened before its start.
+		if to := s.current(m.to); to.incarnation == m.toIncarnation && m.opened >= to.boot && to.lost[m.from] < m.step {
+			s.fail("%+v, sent at step %d, is lost, and the receiver was not told", m.testMessage, m.step)
 		}
 	}
 	sent := 0
@@ -171,20 +172,20 @@ func (s *stage) settled() (lost int) {
 	return lost
 }
 
-// A told stage is one whose nodes do what a test has told them to, at its time.
-type told struct {
-	*stage
+// A scriptedCluster is a testCluster whose nodes run the test's tasks at given times.
+type scriptedCluster struct {
+	*testCluster
 	tasks [][]task // by node
 }
 
 type task struct {
 	at Time
-	do func(r *recorder, out *protocols.Output[note])
+	do func(r *recorder, out *protocols.Output[testMessage])
 }
 
-func tell(t testing.TB, n int, edit func(*Config[note])) *told {
-	w := &told{newStage(t, n, 1, edit), make([][]task, n+1)}
-	w.script = func(r *recorder, call string, out *protocols.Output[note]) {
+func newScripted(t testing.TB, n int, edit func(*Config[testMessage])) *scriptedCluster {
+	w := &scriptedCluster{newTestCluster(t, n, 1, edit), make([][]task, n+1)}
+	w.script = func(r *recorder, call string, out *protocols.Output[testMessage]) {
 		for i := 0; i < len(w.tasks[r.id]); {
 			if x := w.tasks[r.id][i]; x.at <= r.now && (call == "wake" || call == "boot") {
 				w.tasks[r.id] = slices.Delete(w.tasks[r.id], i, i+1)
@@ -202,29 +203,29 @@ func tell(t testing.TB, n int, edit func(*Config[note])) *told {
 	return w
 }
 
-// at has a node do something at an instant. One that has asked for no alarm, or a
-// later one, gets it earlier.
-func (w *told) at(id NodeID, at Time, do func(r *recorder, out *protocols.Output[note])) {
+// at schedules a task on a node. It moves the node's timer forward if necessary.
+func (w *scriptedCluster) at(id NodeID, at Time, do func(r *recorder, out *protocols.Output[testMessage])) {
 	w.tasks[id] = append(w.tasks[id], task{at, do})
-	if r, h := w.current(id), w.c.hosts[id]; h.up && (h.alarm == 0 || at < h.alarm) {
-		h.alarm, r.wake = at, at
-		w.c.arm(h)
+	if r, h := w.current(id), w.c.hosts[id]; h.up && (h.wakeAt == 0 || at < h.wakeAt) {
+		h.wakeAt, r.wake = at, at
+		w.c.armTimer(h)
 	}
 }
 
-// sends has a node send a note.
-func (w *told) sends(from NodeID, at Time, to NodeID) {
-	w.at(from, at, func(r *recorder, out *protocols.Output[note]) { r.send(to, out) })
+// sends makes a node send a message at the given time.
+func (w *scriptedCluster) sends(from NodeID, at Time, to NodeID) {
+	w.at(from, at, func(r *recorder, out *protocols.Output[testMessage]) { r.send(to, out) })
 }
 
-// hears compares what a life of a node heard: millisecond and call.
-func (w *told) hears(id NodeID, life int, want ...string) {
+// expectCalls checks the calls that one incarnation of a node received. Each call is written as its time in
+// milliseconds and its description.
+func (w *scriptedCluster) expectCalls(id NodeID, incarnation int, want ...string) {
 	w.t.Helper()
-	if len(w.lives[id]) < life {
-		w.t.Fatalf("node %d has had %d lives", id, len(w.lives[id]))
+	if len(w.incarnations[id]) < incarnation {
+		w.t.Fatalf("node %d has had %d lives", id, len(w.incarnations[id]))
 	}
-	got := slices.DeleteFunc(slices.Clone(w.lives[id][life-1].heard), func(s string) bool { return strings.HasSuffix(s, "wake") || strings.HasSuffix(s, "boot") })
+	got := slices.DeleteFunc(slices.Clone(w.incarnations[id][incarnation-1].callLog), func(s string) bool { return strings.HasSuffix(s, "wake") || strings.HasSuffix(s, "boot") })
 	if !slices.Equal(got, want) {
-		w.t.Errorf("life %d of node %d heard\n%q, want\n%q", life, id, got, want)
+		w.t.Errorf("life %d of node %d heard\n%q, want\n%q", incarnation, id, got, want)
 	}
 }

@@ -7,63 +7,66 @@ import (
 	"raftzab/protocols"
 )
 
-// A line holds messages that wait for their link, where it has a bandwidth. Each is the
-// event of its arrival, whose time is not known yet.
+// A line queues the messages for a link with limited bandwidth. Each element is the arrival event of a
+// message. The time of the event is not yet known.
 type line[M protocols.Message] = network.Line[*event[M]]
 
-// limit gives the links lines. Until then, no message takes this detour.
-func (c *Cluster[M]) limit() {
-	if c.limited = true; c.lines == nil {
+// enableLines makes messages pass through the line of their link. Before this call they go directly to the
+// network.
+func (c *Cluster[M]) enableLines() {
+	c.limited = true
+	if c.lines == nil {
 		c.lines = make([]line[M], len(c.hosts)*len(c.hosts))
 	}
 }
 
 func (c *Cluster[M]) line(from, to NodeID) *line[M] { return &c.lines[int(from)*len(c.hosts)+int(to)] }
 
-// launch sends a message of some bytes at an instant, behind those that wait for the link.
-func (c *Cluster[M]) launch(at Time, e *event[M], size int) {
+// transmit sends a message of size bytes at the given time. If the link has limited bandwidth, the message
+// waits in its line first.
+func (c *Cluster[M]) transmit(at Time, e *event[M], size int) {
 	if !c.limited || c.net.IsCut(e.peer, e.node) {
-		c.depart(at, e, size)
+		c.propagate(at, e, size)
 		return
 	}
 	l, speed := c.line(e.peer, e.node), c.net.Bandwidth(e.peer, e.node)
 	first := l.Empty()
 	switch {
 	case first && speed == 0:
-		c.depart(at, e, size)
+		c.propagate(at, e, size)
 	case c.datagrams && l.Full(c.now):
 		c.discard(e, "too many bytes wait for the link")
 	default:
 		l.Add(e, size, max(at, c.net.Opens(e.peer, e.node)), speed)
 		if first {
-			c.expect(e.peer, e.node)
+			c.scheduleTransmitted(e.peer, e.node)
 		}
 	}
 }
 
-// expect queues the instant at which the first message of a line has left.
-func (c *Cluster[M]) expect(from, to NodeID) {
+// scheduleTransmitted queues an event for the time at which the first message leaves the line.
+func (c *Cluster[M]) scheduleTransmitted(from, to NodeID) {
 	if due, ok := c.line(from, to).Due(); ok {
-		c.queue.push(c.pool.get(left, to, from, 0), due)
+		c.queue.push(c.pool.get(transmitted, to, from, 0), due)
 	}
 }
 
-// leave sends on the message that has left its line.
-func (c *Cluster[M]) leave(e *event[M]) {
+// finishTransmit takes the transmitted message from its line and passes it to the network.
+func (c *Cluster[M]) finishTransmit(e *event[M]) {
 	l := c.line(e.peer, e.node)
-	if due, ok := l.Due(); !ok || due != e.at { // the line was emptied meanwhile
+	if due, ok := l.Due(); !ok || due != e.at { // the line was cleared after the event was queued
 		return
 	}
 	m := l.Next()
-	c.expect(e.peer, e.node)
-	c.depart(c.now, m, 0)
+	c.scheduleTransmitted(e.peer, e.node)
+	c.propagate(c.now, m, 0)
 }
 
-// depart has the network choose when a message arrives that leaves at an instant. A cut
-// holds it, with the bytes that its line still has to send.
-func (c *Cluster[M]) depart(at Time, e *event[M], size int) {
+// propagate passes a message to the network, which chooses the arrival time. If a stream is cut, propagate
+// holds the message. Size is the number of bytes that the line still has to transmit.
+func (c *Cluster[M]) propagate(at Time, e *event[M], size int) {
 	if c.datagrams {
-		c.cast(at, e)
+		c.sendDatagram(at, e)
 		return
 	}
 	arrival, ok := c.net.Send(at, e.peer, e.node)
@@ -74,26 +77,27 @@ func (c *Cluster[M]) depart(at Time, e *event[M], size int) {
 	c.queue.push(e, arrival)
 }
 
-// cut stops a direction. What has not left yet is held, or lost if it is a datagram.
+// cut blocks one direction of a link. Messages that have not left the line are held on a stream, and lost if
+// they are datagrams.
 func (c *Cluster[M]) cut(from, to NodeID) {
 	c.net.Cut(from, to)
 	if c.limited {
-		c.line(from, to).Clear(c.now, func(e *event[M], size int) { c.depart(c.now, e, size) })
+		c.line(from, to).Clear(c.now, func(e *event[M], size int) { c.propagate(c.now, e, size) })
 	}
 }
 
-// pace applies a new bandwidth to what waits already.
-func (c *Cluster[M]) pace(from, to NodeID) {
+// applyBandwidth applies a new bandwidth to the messages that already wait in a line.
+func (c *Cluster[M]) applyBandwidth(from, to NodeID) {
 	if c.limited {
-		c.line(from, to).Clear(c.now, func(e *event[M], size int) { c.launch(c.now, e, size) })
+		c.line(from, to).Clear(c.now, func(e *event[M], size int) { c.transmit(c.now, e, size) })
 	}
 }
 
-// abandon drops what a host still has to send on streams that it knows to be dead, as a
-// kernel does.
-func (c *Cluster[M]) abandon(h *host[M], peer NodeID) {
+// dropDeadStreams drops the unsent messages to peer on streams that the host knows to be broken. A kernel
+// does the same.
+func (c *Cluster[M]) dropDeadStreams(h *host[M], peer NodeID) {
 	dead := func(e *event[M]) bool {
-		if e.fin || e.stream >= h.streams[peer] {
+		if e.reset || e.stream >= h.streams[peer] {
 			return false
 		}
 		c.discard(e, "its stream is dead")
@@ -101,13 +105,13 @@ func (c *Cluster[M]) abandon(h *host[M], peer NodeID) {
 	}
 	c.line(h.id, peer).Clear(c.now, func(e *event[M], size int) {
 		if !dead(e) {
-			c.launch(c.now, e, size)
+			c.transmit(c.now, e, size)
 		}
 	})
 	c.held = slices.DeleteFunc(c.held, func(p heldPacket[M]) bool { return p.peer == h.id && p.node == peer && dead(p.event) })
 }
 
-// discard frees what a message holds that will never arrive.
+// discard reports a message as lost and frees its event.
 func (c *Cluster[M]) discard(e *event[M], why string) {
 	c.traceLost(e, why)
 	c.pool.put(e)

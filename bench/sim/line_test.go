@@ -12,12 +12,13 @@ import (
 	"raftzab/raft"
 )
 
-// A note has 10 bytes. At 8 kbit/s it occupies its link for 10 ms, and takes 10 ms more.
+// A testMessage has 10 bytes. At 8 kbit/s its transmission takes 10 ms, and the link adds a delay of 10 ms.
 var narrowedDelay = random.Always(10 * ms)
 
-func narrowed(t testing.TB, n int, edit func(*Config[note])) *told {
-	return tell(t, n, func(c *Config[note]) {
-		if c.Network.Default.Bandwidth = 8e3; edit != nil {
+func narrowed(t testing.TB, n int, edit func(*Config[testMessage])) *scriptedCluster {
+	return newScripted(t, n, func(c *Config[testMessage]) {
+		c.Network.Default.Bandwidth = 8e3
+		if edit != nil {
 			edit(c)
 		}
 	})
@@ -30,23 +31,23 @@ func TestMessagesWaitForTheirLinkInOrder(t *testing.T) {
 	}
 	w.sends(1, 0, 3)     // another link
 	w.sends(2, 0, 1)     // the other direction
-	w.sends(1, 50*ms, 2) // it is free again
+	w.sends(1, 50*ms, 2) // the link is idle again
 	w.run(200 * ms)
-	w.hears(2, 1, "20 receive 1.0 from 1", "30 receive 1.1 from 1", "40 receive 1.2 from 1", "70 receive 1.3 from 1")
-	w.hears(3, 1, "20 receive 1.0 from 1")
-	w.hears(1, 1, "20 receive 1.0 from 2")
+	w.expectCalls(2, 1, "20 receive 1.0 from 1", "30 receive 1.1 from 1", "40 receive 1.2 from 1", "70 receive 1.3 from 1")
+	w.expectCalls(3, 1, "20 receive 1.0 from 1")
+	w.expectCalls(1, 1, "20 receive 1.0 from 2")
 }
 
 func TestDatagramsOccupyTheirLinkToo(t *testing.T) {
-	w := narrowed(t, 2, func(c *Config[note]) { c.Network.Channel = network.Datagram })
+	w := narrowed(t, 2, func(c *Config[testMessage]) { c.Network.Channel = network.Datagram })
 	for range 3 {
 		w.sends(1, 0, 2)
 	}
 	w.run(200 * ms)
-	w.hears(2, 1, "20 receive 1.0 from 1", "30 receive 1.1 from 1", "40 receive 1.2 from 1")
+	w.expectCalls(2, 1, "20 receive 1.0 from 1", "30 receive 1.1 from 1", "40 receive 1.2 from 1")
 }
 
-// The second message has half left when the link becomes four times as fast.
+// Half of the second message has left when the link becomes four times as fast.
 func TestAFaultChangesTheSpeedOfWhatWaits(t *testing.T) {
 	link := fault.Fault{Kind: fault.Link, From: []NodeID{1}, To: []NodeID{2}, Delay: narrowedDelay}
 	fast, none := link, link
@@ -66,27 +67,27 @@ func TestAFaultChangesTheSpeedOfWhatWaits(t *testing.T) {
 			w.run(15 * ms)
 			w.inject(c.f)
 			w.run(200 * ms)
-			w.hears(2, 1, c.want...)
+			w.expectCalls(2, 1, c.want...)
 			f := link
 			f.Back = true
 			w.inject(f)
 			w.sends(1, 300*ms, 2)
 			w.run(400 * ms)
-			w.hears(2, 1, append(c.want, "320 receive 1.3 from 1")...)
+			w.expectCalls(2, 1, append(c.want, "320 receive 1.3 from 1")...)
 		})
 	}
 }
 
-// A link without a limit gets one by a fault.
+// A fault limits the bandwidth of an unlimited link.
 func TestAFaultLimitsALink(t *testing.T) {
-	w := tell(t, 2, nil)
+	w := newScripted(t, 2, nil)
 	w.inject(fault.Fault{Kind: fault.Link, From: []NodeID{1}, To: []NodeID{2}, Delay: narrowedDelay, Bandwidth: 8e3})
 	w.sends(1, 0, 2)
 	w.sends(1, 0, 2)
 	w.sends(2, 0, 1)
 	w.run(100 * ms)
-	w.hears(2, 1, "20 receive 1.0 from 1", "30 receive 1.1 from 1")
-	w.hears(1, 1, "10 receive 1.0 from 2")
+	w.expectCalls(2, 1, "20 receive 1.0 from 1", "30 receive 1.1 from 1")
+	w.expectCalls(1, 1, "10 receive 1.0 from 2")
 }
 
 // The cut happens after the first message and in the middle of the second. TCP retransmits
@@ -101,10 +102,10 @@ func TestACutHoldsWhatHasNotLeft(t *testing.T) {
 	w.run(30 * ms)
 	w.inject(fault.Fault{Kind: fault.Heal})
 	w.run(200 * ms)
-	w.hears(2, 1, "20 receive 1.0 from 1", "50 receive 1.1 from 1", "60 receive 1.2 from 1")
+	w.expectCalls(2, 1, "20 receive 1.0 from 1", "50 receive 1.1 from 1", "60 receive 1.2 from 1")
 }
 
-// A crash lets the kernel finish, a power-off does not.
+// After a crash the kernel still sends the queued messages. After a power-off it does not.
 func TestWhatWaitsForItsLinkSurvivesTheProcessOnly(t *testing.T) {
 	for kind, want := range map[fault.Kind][]string{
 		fault.Crash:    {"20 receive 1.0 from 1", "30 receive 1.1 from 1", "30 disconnected 1"},
@@ -114,33 +115,33 @@ func TestWhatWaitsForItsLinkSurvivesTheProcessOnly(t *testing.T) {
 		w.sends(1, 0, 2)
 		w.sends(1, 0, 2)
 		w.run(15 * ms)
-		w.strike(kind, 1)
+		w.injectNodes(kind, 1)
 		w.run(200 * ms)
-		w.hears(2, 1, want...)
+		w.expectCalls(2, 1, want...)
 		if n := w.c.leaked(); n != 0 {
 			t.Errorf("%v: %d events are never used again", kind, n)
 		}
 	}
 }
 
-// When a server learns that its peer has restarted, it drops what it still had to send to
-// the old life. The new life does not wait for that.
+// When a server learns that its peer has restarted, it drops its unsent messages to the old incarnation. They
+// do not delay messages to the new incarnation.
 func TestANewStreamDoesNotWaitForTheOldOne(t *testing.T) {
 	w := narrowed(t, 2, nil)
 	for range 50 {
 		w.sends(1, 0, 2)
 	}
 	w.run(15 * ms)
-	w.strike(fault.PowerOff, 2)
-	w.strike(fault.Restart, 2)
-	w.sends(2, 20*ms, 1) // it leaves at 30; the reset for the first note left at 20
+	w.injectNodes(fault.PowerOff, 2)
+	w.injectNodes(fault.Restart, 2)
+	w.sends(2, 20*ms, 1) // leaves at 30; the reset for the first message left at 20
 	w.sends(1, 50*ms, 2)
 	w.run(700 * ms)
-	w.hears(1, 1, "30 disconnected 2", "40 receive 2.0 from 2")
-	w.hears(2, 2, "70 receive 1.0 from 1")
+	w.expectCalls(1, 1, "30 disconnected 2", "40 receive 2.0 from 2")
+	w.expectCalls(2, 2, "70 receive 1.0 from 1")
 }
 
-// A payload counts on each of its ways.
+// A payload uses bandwidth on every link that it crosses.
 func TestTheSizeOfAMessageIsThatOnTheWire(t *testing.T) {
 	w := ensemble(t, 3, func(c *Config[raft.Message]) { c.Network.Default.Bandwidth = 1e9 })
 	w.run(1000 * ms)
@@ -149,14 +150,17 @@ func TestTheSizeOfAMessageIsThatOnTheWire(t *testing.T) {
 	write.Size = 1_250_000 // 10 ms from the client, and 10 ms to each follower
 	began := w.Now()
 	w.Submit(leader, write)
-	if w.run(began + 36*ms); len(w.replies) != 0 { // and four delays of 4 to 6 ms
+	w.run(began + 36*ms)
+	if len(w.replies) != 0 { // and four delays of 4 to 6 ms
 		t.Error("the answer comes before the command can have reached a follower")
 	}
-	if w.run(began + 55*ms); len(w.replies) != 1 || w.replies[0].Outcome != bench.OK {
+	w.run(began + 55*ms)
+	if len(w.replies) != 1 || w.replies[0].Outcome != bench.OK {
 		t.Fatalf("%+v", w.replies)
 	}
 	w.Submit(leader, bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 1, Seq: 2}, Key: 1, Op: kv.Get}})
-	if w.run(began + 68*ms); len(w.replies) != 2 {
+	w.run(began + 68*ms)
+	if len(w.replies) != 2 {
 		t.Error("a read has no payload, and takes two delays")
 	}
 }

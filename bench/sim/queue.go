@@ -7,13 +7,14 @@ import (
 	"raftzab/protocols"
 )
 
-// A rank is the place of an event among all others.
+// A rank is the position of an event in the order of execution.
 type rank struct {
 	at  Time
-	ord uint64 // first pushed, first popped, among those of one instant
+	ord uint64 // sequence number of the push; orders events with the same time
 }
 
-// before subtracts time and order as numbers of 128 bits. So the processor has no branch to guess.
+// before reports whether r precedes o. It subtracts the ranks as 128-bit numbers, which avoids a mispredicted
+// branch.
 func (r rank) before(o rank) bool {
 	_, borrow := bits.Sub64(r.ord, o.ord, 0)
 	_, borrow = bits.Sub64(uint64(r.at), uint64(o.at), borrow)
@@ -22,20 +23,19 @@ func (r rank) before(o rank) bool {
 
 // A queue returns events in the order of their ranks.
 //
-// At first they are all in one sorted list, and a new event walks to its place. That is the
-// fastest way for a few events. After a long walk the queue is crowded. Then a timing wheel
-// (Varghese and Lauck, 1987) has the last event of each tick of the near future, so a new
-// event finds its place at once. A heap has the events that are later than the wheel, or
-// earlier than the last one of their tick.
+// At first the queue is one sorted list, and push finds the position by a linear search. This is fastest for
+// few events. After a long search the queue is crowded and switches to a timing wheel (Varghese and Lauck,
+// 1987). The wheel points to the last list element of each tick in the near future, so push needs no search.
+// A heap holds the events that lie beyond the wheel or before the last event of their tick.
 type queue[M protocols.Message] struct {
 	ord     uint64
 	heap    heap[M]
 	crowded bool
 
-	first *event[M]            // of the list
-	now   Time                 // the first tick that may have events in the list
+	first *event[M]            // head of the sorted list
+	now   Time                 // first tick that may have events in the list
 	used  [buckets / 64]uint64 // one bit for each bucket that has events
-	last  [buckets]*event[M]   // of each bucket that is used
+	last  [buckets]*event[M]   // last event of each used bucket
 }
 
 // A tick lasts 33 µs, and all buckets together last 34 ms. This covers most messages and fsyncs.
@@ -44,15 +44,15 @@ const (
 	buckets  = 1 << 10
 )
 
-// longWalk is how many events a new one may pass before the queue is crowded.
-const longWalk = 12
+// maxSearch is the number of events that push may skip before the queue counts as crowded.
+const maxSearch = 12
 
 func (q *queue[M]) reset() {
 	q.ord, q.heap, q.first, q.now, q.crowded = 0, q.heap[:0], nil, 0, false
 	clear(q.used[:])
 }
 
-// push adds an event, behind all others of its instant.
+// push adds an event after all other events with the same time.
 func (q *queue[M]) push(e *event[M], at Time) {
 	q.ord++
 	e.rank = rank{at, q.ord}
@@ -61,8 +61,9 @@ func (q *queue[M]) push(e *event[M], at Time) {
 		for ; *link != nil && (*link).at <= at; passed++ {
 			link = &(*link).next
 		}
-		if e.next, *link = *link, e; passed > longWalk {
-			q.crowd()
+		e.next, *link = *link, e
+		if passed > maxSearch {
+			q.startWheel()
 		}
 		return
 	}
@@ -80,14 +81,16 @@ func (q *queue[M]) push(e *event[M], at Time) {
 	e.next, *link, q.last[b] = *link, e, e
 }
 
-// crowd empties the list, because the wheel does not know its events.
-func (q *queue[M]) crowd() {
+// startWheel marks the queue as crowded. It moves the events of the list to the heap, because the wheel does
+// not index them.
+func (q *queue[M]) startWheel() {
 	for q.crowded = true; q.first != nil; q.first = q.first.next {
 		q.heap.push(q.first)
 	}
 }
 
-// seek returns the nearest bucket that is used, from b backwards around the wheel. There must be one.
+// seek returns the nearest used bucket at or before b, wrapping around the wheel. At least one bucket must be
+// used.
 func seek(used *[buckets / 64]uint64, b uint) uint {
 	word, rest := b/64, used[b/64]&(2<<(b%64)-1)
 	for rest == 0 {
@@ -97,10 +100,10 @@ func seek(used *[buckets / 64]uint64, b uint) uint {
 	return (64*word + uint(bits.Len64(rest)) - 1) % buckets
 }
 
-// restore adds an event that was in the queue before. It keeps its rank.
+// restore puts an event back into the queue. The event keeps its rank.
 func (q *queue[M]) restore(e *event[M]) { q.heap.push(e) }
 
-// pop returns the first event, or nil if none is due by an instant.
+// pop removes and returns the first event. It returns nil if no event is due by the given time.
 func (q *queue[M]) pop(by Time) *event[M] {
 	e := q.first
 	if len(q.heap) > 0 && q.heap[0].at <= by && (e == nil || q.heap[0].before(e.rank)) {
@@ -110,7 +113,8 @@ func (q *queue[M]) pop(by Time) *event[M] {
 	if e == nil || e.at > by {
 		return nil
 	}
-	if q.first = e.next; !q.crowded {
+	q.first = e.next
+	if !q.crowded {
 		return e
 	}
 	q.now = e.at >> tickBits
@@ -123,12 +127,12 @@ func (q *queue[M]) pop(by Time) *event[M] {
 	return e
 }
 
-// remove returns the events for which is true, in their order.
-func (q *queue[M]) remove(which func(e *event[M]) bool) (removed []*event[M]) {
+// remove removes the events for which match is true, and returns them in order.
+func (q *queue[M]) remove(match func(e *event[M]) bool) (removed []*event[M]) {
 	var kept []*event[M]
 	now := q.now
 	for e := q.pop(math.MaxInt64); e != nil; e = q.pop(math.MaxInt64) {
-		if which(e) {
+		if match(e) {
 			removed = append(removed, e)
 		} else {
 			kept = append(kept, e)
@@ -141,8 +145,8 @@ func (q *queue[M]) remove(which func(e *event[M]) bool) (removed []*event[M]) {
 	return removed
 }
 
-// A heap is 4-ary: half as deep as a binary one, with the four children side by side in
-// memory.
+// A heap is a 4-ary min-heap of events. It is half as deep as a binary heap, and the four children of an
+// element are adjacent in memory.
 type heap[M protocols.Message] []ranked[M]
 
 type ranked[M protocols.Message] struct {

@@ -10,34 +10,34 @@ import (
 	"raftzab/bench/random"
 )
 
-// Events come in the order of time, and at one instant in the order in which they were
-// pushed, however many wait, and whichever were removed or came back with their old rank.
-// They are due at the same instants, in the same ticks, beyond the wheel, and in the past.
+// The queue returns events by time, and events with the same time in the order of their pushes. This holds
+// for any length of the queue, and after remove and restore. The test uses equal times, equal ticks, times
+// beyond the wheel and times in the past.
 func TestEventsComeInOrder(t *testing.T) {
 	for _, unit := range []Time{1, 1 << (tickBits - 2), 1 << tickBits, 16 << tickBits} {
-		var q queue[note]
-		var model []*event[note]
+		var q queue[testMessage]
+		var model []*event[testMessage]
 		var now Time
 		rng := random.Stream(1, 0, random.Swarm, 0)
 		for step := range 100_000 {
-			grows := step/5_000%2 == 0 // up to some thousand events, and down to none
+			grows := step/5_000%2 == 0 // the queue grows to a few thousand events, then empties
 			switch {
-			case step%33_000 == 0, step > 90_000 && step%50 == 0: // in the end it is seldom crowded
+			case step%33_000 == 0, step > 90_000 && step%50 == 0: // frequent resets at the end keep the queue uncrowded
 				q.reset()
 				model, now = nil, 0
 			case rng.IntN(1000) == 0:
-				which := func(e *event[note]) bool { return e.node == 3 }
-				removed := q.remove(which)
-				if want := slices.DeleteFunc(slices.Clone(model), func(e *event[note]) bool { return !which(e) }); !slices.Equal(removed, want) {
+				match := func(e *event[testMessage]) bool { return e.node == 3 }
+				removed := q.remove(match)
+				if want := slices.DeleteFunc(slices.Clone(model), func(e *event[testMessage]) bool { return !match(e) }); !slices.Equal(removed, want) {
 					t.Fatalf("unit %d, step %d: removes %v, want %v", unit, step, removed, want)
 				}
 				for _, e := range removed {
 					q.restore(e)
 				}
 			case len(model) == 0 || grows && rng.IntN(4) > 0 || rng.IntN(4) == 0:
-				e := &event[note]{node: NodeID(rng.IntN(5))}
+				e := &event[testMessage]{node: NodeID(rng.IntN(5))}
 				q.push(e, max(1, now+unit*Time(rng.IntN(500)-10)))
-				i, _ := slices.BinarySearchFunc(model, e.at+1, func(e *event[note], at Time) int { return int(e.at - at) })
+				i, _ := slices.BinarySearchFunc(model, e.at+1, func(e *event[testMessage], at Time) int { return int(e.at - at) })
 				model = slices.Insert(model, i, e)
 			default:
 				want := model[0]
@@ -50,13 +50,13 @@ func TestEventsComeInOrder(t *testing.T) {
 				model, now = model[1:], max(now, want.at)
 			}
 		}
-		if rest := q.remove(func(*event[note]) bool { return true }); !slices.Equal(rest, model) {
+		if rest := q.remove(func(*event[testMessage]) bool { return true }); !slices.Equal(rest, model) {
 			t.Errorf("unit %d: in the end %v wait, want %v", unit, rest, model)
 		}
 	}
 }
 
-// leaked counts the events that are neither free nor queued for something else than a message.
+// leaked counts the events that are not free, except queued events that are not messages.
 func (c *Cluster[M]) leaked() int {
 	n := len(c.pool.all)
 	for e := c.pool.free; e != nil; e = e.next {
@@ -69,8 +69,8 @@ func (c *Cluster[M]) leaked() int {
 	return n
 }
 
-// BenchmarkQueue takes the first of n events and pushes another, most of them soon and
-// some as late as an election timeout.
+// BenchmarkQueue pops the first of n events and pushes a new one. Most new events are due soon, and some
+// after an election timeout.
 func BenchmarkQueue(b *testing.B) {
 	for _, n := range []int{10, 100, 1000} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
@@ -82,9 +82,9 @@ func BenchmarkQueue(b *testing.B) {
 					delays[i] += 150 * ms
 				}
 			}
-			var q queue[note]
+			var q queue[testMessage]
 			for i := range n {
-				q.push(new(event[note]), delays[i])
+				q.push(new(event[testMessage]), delays[i])
 			}
 			i := 0
 			for b.Loop() {

@@ -13,9 +13,9 @@ import (
 	"raftzab/raft"
 )
 
-// compacting is a Raft cluster with an image every 20 entries, a log that keeps 5
-// below it, and chunks that a snapshot does not fit into.
-func compacting(t testing.TB, voters, learners int, edit func(*Config[raft.Message])) *world {
+// compacting returns a Raft cluster that takes a snapshot every 20 entries and keeps 5 entries before it. A
+// snapshot needs several chunks.
+func compacting(t testing.TB, voters, learners int, edit func(*Config[raft.Message])) *raftCluster {
 	var members []NodeID
 	for id := 1; id <= voters+learners; id++ {
 		members = append(members, NodeID(id))
@@ -34,9 +34,8 @@ func compacting(t testing.TB, voters, learners int, edit func(*Config[raft.Messa
 	})
 }
 
-// load writes a number to key 1, again and again, under an ID of its own, to
-// whoever leads.
-func (w *world) load(from, until Time) {
+// load repeatedly writes a number to key 1 at the current leader. Each write has its own ID.
+func (w *raftCluster) load(from, until Time) {
 	for t := from; t < until; t += 2 * ms {
 		w.run(t)
 		if leader := w.leader(); leader != 0 {
@@ -46,7 +45,7 @@ func (w *world) load(from, until Time) {
 	}
 }
 
-func (w *world) reads(id NodeID, session uint32) bench.Reply {
+func (w *raftCluster) reads(id NodeID, session uint32) bench.Reply {
 	w.Submit(id, bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: session, Seq: 1}, Key: 1, Op: kv.Get}})
 	w.run(w.now + 50*ms)
 	if len(w.replies) == 0 {
@@ -55,10 +54,10 @@ func (w *world) reads(id NodeID, session uint32) bench.Reply {
 	return w.replies[len(w.replies)-1]
 }
 
-// A server that was away for longer than the logs go back is brought level by a
-// snapshot, in chunks, over either channel; it keeps no more than it needs; and
-// after the power has failed everywhere, all start from what they have.
-func TestRaftBringsALateServerLevelBySnapshot(t *testing.T) {
+// A server that lags beyond the start of the logs catches up from a chunked snapshot, on streams and on
+// datagrams. It keeps only the snapshots that it needs. After a power failure of all servers, each restarts
+// from its disk.
+func TestRaftCatchesUpFromASnapshot(t *testing.T) {
 	for _, channel := range []network.Channel{network.Stream, network.Datagram} {
 		w := compacting(t, 3, 1, func(c *Config[raft.Message]) { c.Network.Channel = channel })
 		w.run(1000 * ms)
@@ -78,8 +77,8 @@ func TestRaftBringsALateServerLevelBySnapshot(t *testing.T) {
 		}
 		w.inject(fault.PowerOff, 1, 2, 3, 4)
 		for id, h := range w.hosts[1:] {
-			if len(h.images) != 1 || h.images[0].Snapshot().At != h.disk.Snapshot.At {
-				t.Errorf("%v: server %d has %v on its disk; recovery starts from %v", channel, id+1, h.names(), h.disk.Snapshot.At)
+			if len(h.snapshots) != 1 || h.snapshots[0].Snapshot().At != h.disk.Snapshot.At {
+				t.Errorf("%v: server %d has %v on its disk; recovery starts from %v", channel, id+1, h.snapshotIDs(), h.disk.Snapshot.At)
 			}
 		}
 		w.inject(fault.Restart, 1, 2, 3, 4)
@@ -92,9 +91,8 @@ func TestRaftBringsALateServerLevelBySnapshot(t *testing.T) {
 	}
 }
 
-// Whatever goes wrong, no server ever asks the driver for what there is not (a
-// snapshot that never arrived, a chunk of one that is gone), nor delivers twice;
-// and when all is mended, everybody has the same state.
+// Under any faults, no server uses a snapshot that never arrived or was deleted, and no server delivers an
+// entry twice. After all faults have ended, all servers have the same state.
 func TestRaftKeepsItsSideOfTheContractInChaos(t *testing.T) {
 	var restores int
 	var count [fault.Kinds]int

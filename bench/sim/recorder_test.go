@@ -10,165 +10,165 @@ import (
 	"raftzab/protocols"
 )
 
-// What a driver promises a replica, judged by a replica that promises nothing:
-// it sends, writes, refuses and commits as chance has it, or as a test tells it
-// to, and a ledger that all nodes share compares each call with the promises.
+// This file checks the guarantees that a driver gives to a replica. The test replica follows no protocol. It
+// sends, writes, refuses and commits at random, or as the test's script says. A ledger that all nodes share
+// checks each call against the guarantees.
 
-// A note is a message that knows where it belongs.
-type note struct {
-	id       int // in the ledger
-	from, to NodeID
-	life     int // of the sender
-	toLife   int // of the receiver when it was sent; 0: it was down
-	tag      int // how many times the sender had lost its stream to the receiver
-	n        int // from 0, of those with this tag
-	part     protocols.Chunk
+// A testMessage carries its sender, its receiver and its position in the stream.
+type testMessage struct {
+	id            int // index in ledger.sent
+	from, to      NodeID
+	incarnation   int // incarnation of the sender
+	toIncarnation int // incarnation of the receiver at sending time; 0 if it was down
+	tag           int // how many times the sender had lost its stream to the receiver
+	n             int // position among the messages with this tag, from 0
+	part          protocols.Chunk
 }
 
-func (note) Kind() uint8              { return 0 }
-func (note) Size() int                { return 10 }
-func (m note) Chunk() protocols.Chunk { return m.part }
-func (m note) String() string {
-	return fmt.Sprintf("note %d (life %d of %d to life %d of %d, stream %d, place %d)", m.id, m.life, m.from, m.toLife, m.to, m.tag, m.n)
+func (testMessage) Kind() uint8              { return 0 }
+func (testMessage) Size() int                { return 10 }
+func (m testMessage) Chunk() protocols.Chunk { return m.part }
+func (m testMessage) String() string {
+	return fmt.Sprintf("note %d (life %d of %d to life %d of %d, stream %d, place %d)", m.id, m.incarnation, m.from, m.toIncarnation, m.to, m.tag, m.n)
 }
 
-// A posted note is one that was sent: when, and since when the sender had the stream.
-type posted struct {
-	note
+// A sentMessage records the step at which a message was sent, and the step at which its stream was opened.
+type sentMessage struct {
+	testMessage
 	step, opened int
 	delivered    bool
-	copies       int // of a datagram
+	copies       int // number of times that a datagram arrived
 }
 
-// An attempt is a request on its way.
+// An attempt is a submitted request.
 type attempt struct {
-	node       NodeID
-	life       int // 0: the node was down
-	connection int
-	arrived    bool
-	replies    int
+	node        NodeID
+	incarnation int // 0 if the node was down
+	connection  int
+	arrived     bool
+	replies     int
 }
 
-// A ledger is what was asked for and what came of it.
+// A ledger records what the replicas requested and what the driver did.
 type ledger struct {
 	t                    testing.TB
-	c                    *Cluster[note]
+	c                    *Cluster[testMessage]
 	step                 int
-	lives                [][]*recorder // by node and life, from 1
+	incarnations         [][]*recorder // by node; incarnation i has the index i-1
 	up                   []bool
 	paused               []bool
-	sent                 []posted
-	self                 []note // messages of a node to itself that must come next
-	talk                 bool   // replicas send of their own accord
-	roll                 Time   // since when each speaks once to every other; 0: no
+	sent                 []sentMessage
+	self                 []testMessage // messages of a node to itself that must be delivered next
+	talk                 bool          // replicas send messages at random
+	pingAt               Time          // time from which each node sends one message to every node, or 0
 	rng                  *rand.Rand
-	sents, wrotes, boots int // what the witness saw
+	sents, wrotes, boots int // calls of the witness
 	bytes                int
 	wrote                int
-	kept                 [3]int // after a death with writes under way: none, some, all of them were there
+	kept                 [3]int // crashes in which none, some or all pending writes survived
 	grouped              int    // calls of Persisted that covered several writes
 
-	slack              Time // a fast clock may skip an instant
+	slack              Time // tolerated lateness of timers; a fast clock may skip a value
 	datagrams          bool
-	doubled, overtaken int // datagrams that came twice, or behind a later one
+	doubled, overtaken int // numbers of duplicated and of reordered datagrams
 
 	attempts    map[protocols.RequestID]*attempt
 	connections map[[2]int]int
 	failed      bool
-	script      func(r *recorder, call string, out *protocols.Output[note]) // what replicas do; nil: as chance has it
+	script      func(r *recorder, call string, out *protocols.Output[testMessage]) // behaviour of the replicas; nil means random
 }
 
-// A stretch is what a life has had of a stream: how many messages, and the steps
-// of the first and of the latest.
-type stretch struct{ count, began, latest int }
+// A streamStats records what an incarnation received on a stream: the number of messages, and the steps of
+// the first and the latest message.
+type streamStats struct{ count, began, latest int }
 
-// A recorder is one life of a node.
+// A recorder is the test replica for one incarnation of a node.
 type recorder struct {
 	*ledger
-	id        NodeID
-	life      int
-	chance    *rand.Rand
-	boot      int // step
-	calls     int
-	now       Time
-	wake      Time
-	resumed   Time
-	found     protocols.Recovered
-	asked     []protocols.Write
-	persisted uint64
-	last      protocols.EntryID // of its log
-	snapshot  protocols.EntryID // and base, of its latest write
-	base      protocols.EntryID
-	applied   uint64
-	lost      []int               // by peer: the step of the last Disconnected
-	tag, n    []int               // by peer
-	got       map[[3]int]*stretch // by sender, its life, its tag
-	stream    []*stretch          // by peer: where the latest message came from
-	newest    []int               // datagrams by peer: the latest sent of those that came
-	waiting   []protocols.Command
-	latest    map[uint32]uint32 // by session
-	spoke     Time              // at the last roll call
-	role      protocols.Role
-	heard     []string // where there is a script
+	id          NodeID
+	incarnation int
+	random      *rand.Rand
+	boot        int // step at which the incarnation started
+	calls       int
+	now         Time
+	wake        Time
+	resumed     Time
+	found       protocols.Recovered
+	asked       []protocols.Write
+	persisted   uint64
+	last        protocols.EntryID // last entry of the log
+	snapshot    protocols.EntryID // snapshot of the latest write
+	base        protocols.EntryID
+	applied     uint64
+	lost        []int                   // step of the last Disconnected, by peer
+	tag, n      []int                   // by peer
+	got         map[[3]int]*streamStats // by sender, sender's incarnation and tag
+	stream      []*streamStats          // stream of the latest message, by peer
+	newest      []int                   // most recently sent datagram that has arrived, by peer
+	waiting     []protocols.Command
+	latest      map[uint32]uint32 // by session
+	pingedAt    Time              // value of ledger.pingAt at the last ping
+	role        protocols.Role
+	callLog     []string // calls received; recorded only with a script
 }
 
 func (l *ledger) fail(format string, args ...any) {
-	if !l.failed { // the first breach is the one to look at
+	if !l.failed { // report only the first violation
 		l.t.Errorf("step %d, %v: %s", l.step, l.c.Now(), fmt.Sprintf(format, args...))
 	}
 	l.failed = true
 }
 
 func (l *ledger) current(id NodeID) *recorder {
-	if n := len(l.lives[id]); n > 0 && l.up[id] {
-		return l.lives[id][n-1]
+	if n := len(l.incarnations[id]); n > 0 && l.up[id] {
+		return l.incarnations[id][n-1]
 	}
 	return nil
 }
 
-// lifeOf returns the number of the present life, 0 while the node is down.
-func (l *ledger) lifeOf(id NodeID) int {
+// incarnationOf returns the number of a node's current incarnation, or 0 while the node is down.
+func (l *ledger) incarnationOf(id NodeID) int {
 	switch {
 	case !l.up[id]:
 		return 0
-	case len(l.lives[id]) == 0: // all nodes start together, whatever the order in which they are made
+	case len(l.incarnations[id]) == 0: // all nodes start together, in any order of creation
 		return 1
 	}
-	return len(l.lives[id])
+	return len(l.incarnations[id])
 }
 
-// born is Config.New.
-func (l *ledger) born(id NodeID, found protocols.Recovered, rng *rand.Rand) protocols.Replica[note] {
+// newReplica implements Config.New.
+func (l *ledger) newReplica(id NodeID, found protocols.Recovered, rng *rand.Rand) protocols.Replica[testMessage] {
 	n := len(l.up)
-	r := &recorder{ledger: l, id: id, life: len(l.lives[id]) + 1, chance: rng, latest: map[uint32]uint32{}, boot: l.step, lost: make([]int, n), tag: make([]int, n), n: make([]int, n), got: map[[3]int]*stretch{}, stream: make([]*stretch, n), newest: make([]int, n)}
+	r := &recorder{ledger: l, id: id, incarnation: len(l.incarnations[id]) + 1, random: rng, latest: map[uint32]uint32{}, boot: l.step, lost: make([]int, n), tag: make([]int, n), n: make([]int, n), got: map[[3]int]*streamStats{}, stream: make([]*streamStats, n), newest: make([]int, n)}
 	r.found = protocols.Recovered{Registers: found.Registers, Snapshot: found.Snapshot, Base: found.Base, Entries: slices.Clone(found.Entries)}
-	if r.life > 1 {
-		l.recovered(l.lives[id][r.life-2], found)
+	if r.incarnation > 1 {
+		l.recovered(l.incarnations[id][r.incarnation-2], found)
 	} else if found.Registers != (protocols.Registers{}) || len(found.Entries) > 0 {
 		l.fail("node %d finds %v on an empty disk", id, found)
 	}
-	r.last, r.snapshot, r.base = last(&found), found.Snapshot.At, found.Base
-	l.lives[id] = append(l.lives[id], r)
+	r.last, r.snapshot, r.base = lastEntry(&found), found.Snapshot.At, found.Base
+	l.incarnations[id] = append(l.incarnations[id], r)
 	return r
 }
 
-// recovered judges what a life finds of its predecessor's writes: the effect of
-// a prefix of them, at least those that were Persisted.
+// recovered checks the state that an incarnation finds on its disk. The state must result from a prefix of
+// the previous incarnation's writes. The prefix must include all writes reported by Persisted.
 func (l *ledger) recovered(before *recorder, found protocols.Recovered) {
 	model := protocols.Recovered{Registers: before.found.Registers, Snapshot: before.found.Snapshot, Base: before.found.Base, Entries: slices.Clone(before.found.Entries)}
 	k := 0
-	for k < len(before.asked) && model.Registers != found.Registers { // registers name life and write
+	for k < len(before.asked) && model.Registers != found.Registers { // the registers identify the incarnation and the write
 		model.Apply(before.asked[k])
 		k++
 	}
 	if model.Registers != found.Registers || model.Base != found.Base || model.Snapshot.At != found.Snapshot.At || !slices.Equal(model.Entries, found.Entries) {
-		l.fail("node %d: what life %d left is no prefix of its writes: %v", before.id, before.life, found)
+		l.fail("node %d: what life %d left is no prefix of its writes: %v", before.id, before.incarnation, found)
 	}
 	if uint64(k) < before.persisted {
-		l.fail("node %d: %d writes of life %d are there, %d were Persisted", before.id, k, before.life, before.persisted)
+		l.fail("node %d: %d writes of life %d are there, %d were Persisted", before.id, k, before.incarnation, before.persisted)
 	}
-	switch under := len(before.asked) - int(before.persisted); {
-	case under < 2:
+	switch inFlight := len(before.asked) - int(before.persisted); {
+	case inFlight < 2:
 	case k == int(before.persisted):
 		l.kept[0]++
 	case k == len(before.asked):
@@ -178,14 +178,14 @@ func (l *ledger) recovered(before *recorder, found protocols.Recovered) {
 	}
 }
 
-// called judges what all calls have in common.
+// called checks the rules that hold for every call.
 func (r *recorder) called(now Time, format string, args ...any) {
 	call := fmt.Sprintf(format, args...)
 	r.step++
 	r.calls++
 	switch {
 	case r.current(r.id) != r:
-		r.fail("node %d: %s reaches life %d, which is over", r.id, call, r.life)
+		r.fail("node %d: %s reaches life %d, which is over", r.id, call, r.incarnation)
 	case (r.calls == 1) != (call == "boot"):
 		r.fail("node %d: call %d is %s", r.id, r.calls, call)
 	case now < r.now:
@@ -200,85 +200,86 @@ func (r *recorder) called(now Time, format string, args ...any) {
 	}
 	r.now, r.wake = now, 0
 	if r.script != nil {
-		r.heard = append(r.heard, fmt.Sprintf("%d %s", now/ms, call))
+		r.callLog = append(r.callLog, fmt.Sprintf("%d %s", now/ms, call))
 	}
 }
 
-// acts ends a call.
-func (r *recorder) acts(call string, out *protocols.Output[note]) {
+// act produces the output of a call, from the script or at random.
+func (r *recorder) act(call string, out *protocols.Output[testMessage]) {
 	if r.script != nil {
 		r.script(r, call, out)
 	} else {
-		r.acted(out)
+		r.actRandomly(out)
 	}
 	out.Wake = r.wake
 }
 
-// acted does as chance has it.
-func (r *recorder) acted(out *protocols.Output[note]) {
+// actRandomly produces a random output.
+func (r *recorder) actRandomly(out *protocols.Output[testMessage]) {
 	n := len(r.up) - 1
 	if r.talk {
-		for r.chance.IntN(3) == 0 {
-			r.send(NodeID(1+r.chance.IntN(n)), out)
+		for r.random.IntN(3) == 0 {
+			r.send(NodeID(1+r.random.IntN(n)), out)
 		}
 	}
-	if r.roll > r.spoke && r.now >= r.roll {
-		r.spoke = r.roll
+	if r.pingAt > r.pingedAt && r.now >= r.pingAt {
+		r.pingedAt = r.pingAt
 		for to := range n {
 			r.send(NodeID(to+1), out)
 		}
 	}
-	for r.chance.IntN(3) == 0 {
+	for r.random.IntN(3) == 0 {
 		r.write(out)
 	}
-	if len(r.waiting) > 0 && r.chance.IntN(3) == 0 {
+	if len(r.waiting) > 0 && r.random.IntN(3) == 0 {
 		r.answer(out)
 	}
-	if r.wake = r.now + Time(1+r.chance.IntN(int(5*ms))); !r.talk {
+	r.wake = r.now + Time(1+r.random.IntN(int(5*ms)))
+	if !r.talk {
 		r.wake += 200 * ms
 	}
 }
 
-func (r *recorder) send(to NodeID, out *protocols.Output[note]) {
+func (r *recorder) send(to NodeID, out *protocols.Output[testMessage]) {
 	r.sendPart(to, protocols.Chunk{}, out)
 }
 
-func (r *recorder) sendPart(to NodeID, part protocols.Chunk, out *protocols.Output[note]) {
-	m := note{len(r.sent), r.id, to, r.life, r.lifeOf(to), r.tag[to], r.n[to], part}
+func (r *recorder) sendPart(to NodeID, part protocols.Chunk, out *protocols.Output[testMessage]) {
+	m := testMessage{len(r.sent), r.id, to, r.incarnation, r.incarnationOf(to), r.tag[to], r.n[to], part}
 	r.n[to]++
-	r.sent = append(r.sent, posted{note: m, step: r.step, opened: max(r.boot, r.lost[to])})
+	r.sent = append(r.sent, sentMessage{testMessage: m, step: r.step, opened: max(r.boot, r.lost[to])})
 	if to == r.id {
 		r.self = append(r.self, m)
 	}
 	out.Send(to, m)
 }
 
-// write appends an entry, now and then in place of the last one.
-func (r *recorder) write(out *protocols.Output[note]) {
+// write appends an entry, or sometimes replaces the last entry.
+func (r *recorder) write(out *protocols.Output[testMessage]) {
 	after := r.last
-	if n := len(r.asked); n > 0 && r.chance.IntN(4) == 0 {
+	if n := len(r.asked); n > 0 && r.random.IntN(4) == 0 {
 		after = r.asked[n-1].After
 	}
 	r.append(out, after)
 }
 
-func (r *recorder) append(out *protocols.Output[note], after protocols.EntryID) {
-	r.last = protocols.EntryID{Epoch: uint64(r.life), Index: uint64(len(r.asked) + 1)}
-	r.asks(out, after, protocols.Entry{ID: r.last, Command: protocols.Command{Value: r.last.Index}})
+func (r *recorder) append(out *protocols.Output[testMessage], after protocols.EntryID) {
+	r.last = protocols.EntryID{Epoch: uint64(r.incarnation), Index: uint64(len(r.asked) + 1)}
+	r.requestWrite(out, after, protocols.Entry{ID: r.last, Command: protocols.Command{Value: r.last.Index}})
 }
 
-// asks writes entries behind after, and snapshot and base as they are to be.
-func (r *recorder) asks(out *protocols.Output[note], after protocols.EntryID, es ...protocols.Entry) {
+// requestWrite requests a write of the entries that follow after, with the current snapshot and base.
+func (r *recorder) requestWrite(out *protocols.Output[testMessage], after protocols.EntryID, es ...protocols.Entry) {
 	seq := uint64(len(r.asked) + 1)
-	w := protocols.Write{Seq: seq, Registers: protocols.Registers{uint64(r.life), seq}, Snapshot: r.snapshot, Base: r.base, After: after, Entries: es}
+	w := protocols.Write{Seq: seq, Registers: protocols.Registers{uint64(r.incarnation), seq}, Snapshot: r.snapshot, Base: r.base, After: after, Entries: es}
 	r.asked = append(r.asked, w)
 	r.wrote++
 	out.Writes = append(out.Writes, w)
 }
 
-// answer says something about what was proposed.
-func (r *recorder) answer(out *protocols.Output[note]) {
-	switch r.chance.IntN(8) {
+// answer commits, refuses or abandons a waiting command.
+func (r *recorder) answer(out *protocols.Output[testMessage]) {
+	switch r.random.IntN(8) {
 	case 0:
 		out.Abandoned = true
 		r.waiting = r.waiting[:0]
@@ -296,16 +297,16 @@ func (r *recorder) answer(out *protocols.Output[note]) {
 	r.waiting = r.waiting[1:]
 }
 
-func (r *recorder) Wake(now Time, out *protocols.Output[note]) {
+func (r *recorder) Wake(now Time, out *protocols.Output[testMessage]) {
 	call := "wake"
 	if r.calls == 0 {
 		call = "boot"
 	}
 	r.called(now, "%s", call)
-	r.acts(call, out)
+	r.act(call, out)
 }
 
-func (r *recorder) Receive(now Time, from NodeID, m note, out *protocols.Output[note]) {
+func (r *recorder) Receive(now Time, from NodeID, m testMessage, out *protocols.Output[testMessage]) {
 	p := &r.sent[m.id]
 	if m.from == r.id {
 		if len(r.self) == 0 || r.self[0] != m || r.now != now {
@@ -315,26 +316,26 @@ func (r *recorder) Receive(now Time, from NodeID, m note, out *protocols.Output[
 			r.self = r.self[1:]
 			p.delivered = true
 		}
-		r.acts("self", out)
+		r.act("self", out)
 		return
 	}
-	r.called(now, "receive %d.%d from %d", m.life, m.n, from)
+	r.called(now, "receive %d.%d from %d", m.incarnation, m.n, from)
 	if r.datagrams {
 		r.receivedDatagram(from, m, p)
-		r.acts("receive", out)
+		r.act("receive", out)
 		return
 	}
-	key := [3]int{int(from), m.life, m.tag}
+	key := [3]int{int(from), m.incarnation, m.tag}
 	if r.got[key] == nil {
-		r.got[key] = &stretch{began: r.step}
+		r.got[key] = &streamStats{began: r.step}
 	}
 	had := r.got[key]
-	sender := r.lives[from][m.life-1]
+	sender := r.incarnations[from][m.incarnation-1]
 	switch {
 	case from != m.from || m.to != r.id:
 		r.fail("node %d gets %+v from %d", r.id, m, from)
-	case m.toLife != r.life:
-		r.fail("life %d of node %d gets %+v, sent to another life", r.life, r.id, m)
+	case m.toIncarnation != r.incarnation:
+		r.fail("life %d of node %d gets %+v, sent to another life", r.incarnation, r.id, m)
 	case p.delivered:
 		r.fail("node %d gets %+v twice", r.id, m)
 	case m.n != had.count:
@@ -350,29 +351,30 @@ func (r *recorder) Receive(now Time, from NodeID, m note, out *protocols.Output[
 	had.latest = r.step
 	r.stream[from] = had
 	p.delivered = true
-	r.acts("receive", out)
+	r.act("receive", out)
 }
 
-// receivedDatagram judges a message that has no place in any order.
-func (r *recorder) receivedDatagram(from NodeID, m note, p *posted) {
+// receivedDatagram checks a datagram, which may arrive in any order.
+func (r *recorder) receivedDatagram(from NodeID, m testMessage, p *sentMessage) {
 	switch {
 	case from != m.from || m.to != r.id:
 		r.fail("node %d gets %+v from %d", r.id, m, from)
-	case m.toLife != r.life:
-		r.fail("life %d of node %d gets %+v, sent to another life", r.life, r.id, m)
+	case m.toIncarnation != r.incarnation:
+		r.fail("life %d of node %d gets %+v, sent to another life", r.incarnation, r.id, m)
 	case p.copies == 2:
 		r.fail("node %d gets %+v a third time", r.id, m)
 	case m.id < r.newest[from]:
 		r.overtaken++
 	}
 	r.newest[from] = max(r.newest[from], m.id)
-	if p.copies++; p.copies == 2 {
+	p.copies++
+	if p.copies == 2 {
 		r.doubled++
 	}
 	p.delivered = true
 }
 
-func (r *recorder) Disconnected(now Time, peer NodeID, out *protocols.Output[note]) {
+func (r *recorder) Disconnected(now Time, peer NodeID, out *protocols.Output[testMessage]) {
 	r.called(now, "disconnected %d", peer)
 	if r.datagrams {
 		r.fail("node %d: Disconnected from %d, and there are no streams", r.id, peer)
@@ -380,26 +382,26 @@ func (r *recorder) Disconnected(now Time, peer NodeID, out *protocols.Output[not
 	r.lost[peer] = r.step
 	r.tag[peer]++
 	r.n[peer] = 0
-	r.acts("disconnected", out)
+	r.act("disconnected", out)
 }
 
-func (r *recorder) Propose(now Time, commands []protocols.Command, out *protocols.Output[note]) {
+func (r *recorder) Propose(now Time, commands []protocols.Command, out *protocols.Output[testMessage]) {
 	r.called(now, "propose")
 	for _, c := range commands {
 		r.arrived(c.ID)
 		r.waiting = append(r.waiting, c)
 	}
-	r.acts("propose", out)
+	r.act("propose", out)
 }
 
-func (r *recorder) Read(now Time, id protocols.RequestID, _ protocols.ReadMode, out *protocols.Output[note]) {
+func (r *recorder) Read(now Time, id protocols.RequestID, _ protocols.ReadMode, out *protocols.Output[testMessage]) {
 	r.called(now, "read")
 	r.arrived(id)
 	r.waiting = append(r.waiting, protocols.Command{ID: id, Op: kv.Get})
-	r.acts("read", out)
+	r.act("read", out)
 }
 
-func (r *recorder) Persisted(now Time, seq uint64, out *protocols.Output[note]) {
+func (r *recorder) Persisted(now Time, seq uint64, out *protocols.Output[testMessage]) {
 	r.called(now, "persisted %d", seq)
 	if seq <= r.persisted || seq > uint64(len(r.asked)) {
 		r.fail("node %d: Persisted(%d) after %d, asked for %d", r.id, seq, r.persisted, len(r.asked))
@@ -408,17 +410,17 @@ func (r *recorder) Persisted(now Time, seq uint64, out *protocols.Output[note]) 
 		r.grouped++
 	}
 	r.persisted = seq
-	r.acts("persisted", out)
+	r.act("persisted", out)
 }
 
-func (r *recorder) Compact(now Time, s protocols.Snapshot, out *protocols.Output[note]) {
+func (r *recorder) Compact(now Time, s protocols.Snapshot, out *protocols.Output[testMessage]) {
 	r.called(now, "compact %v", s.At)
-	r.acts("compact", out)
+	r.act("compact", out)
 }
 
-func (r *recorder) Transfer(now Time, to NodeID, out *protocols.Output[note]) {
+func (r *recorder) Transfer(now Time, to NodeID, out *protocols.Output[testMessage]) {
 	r.called(now, "transfer to %d", to)
-	r.acts("transfer", out)
+	r.act("transfer", out)
 }
 
 func (r *recorder) Status() protocols.Status { return protocols.Status{Role: r.role} }

@@ -35,31 +35,34 @@ type (
 	NodeID = protocols.NodeID
 )
 
-// A Config describes the world; Network.Nodes is the number of nodes.
+// A Config describes a simulated cluster. Network.Nodes is the number of nodes.
 type Config[M protocols.Message] struct {
-	// New makes a node's replica at each start of a life, for which rng is lent.
+	// New creates the replica of a node at each start of its process. The replica may use rng until the
+	// process stops.
 	New func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M]
 
-	Registers []protocols.Registers // what each node's disk has at first, by NodeID; nil: nothing
+	Registers []protocols.Registers // initial content of each disk, by NodeID; nil means empty
 
 	Network network.Config
-	Absent  []NodeID // their machines run, and their processes do not until a restart
+	Absent  []NodeID // nodes whose process does not run until a Restart fault
 	Fsync   random.Distribution
-	Timer   random.Distribution  // how late alarms ring
-	Message Time                 // that a node's core takes for each message that it receives or sends, and for a request with its answer; zero: none, and it does everything at once
-	Images  int                  // entries between two images of the store; zero: never
-	Reads   []protocols.ReadMode // that the replicas know; nil: ReadLocal and ReadLeader, which need no more than one node
+	Timer   random.Distribution // delay with which timers fire
+	// Message is the processor time for each message that a node receives or sends, and for each
+	// request with its reply. Zero means that a node needs no time.
+	Message Time
+	Images  int                  // number of entries between two snapshots; 0 means no snapshots
+	Reads   []protocols.ReadMode // supported read modes; nil means ReadLocal and ReadLeader
 
-	// Summary, unless nil, gives the results of a message's Kind, Size and Chunk. It saves
-	// time, because each of those copies the message.
+	// Summary returns the results of a message's Kind, Size and Chunk methods. It is optional and saves time,
+	// because each of these methods copies the message.
 	Summary func(*M) (kind uint8, size int, chunk protocols.Chunk)
 
-	Witness  bench.Witness           // nil: nobody
-	Trace    func(e *trace.Event)    // nil: nobody
-	KindName func(kind uint8) string // of messages, for Trace
+	Witness  bench.Witness           // optional observer of internal steps
+	Trace    func(e *trace.Event)    // optional receiver of trace events
+	KindName func(kind uint8) string // returns the name of a message kind for the trace
 }
 
-// A Cluster is a simulated ensemble.
+// A Cluster is a set of simulated nodes and their network.
 type Cluster[M protocols.Message] struct {
 	cfg   Config[M]
 	now   Time
@@ -70,30 +73,30 @@ type Cluster[M protocols.Message] struct {
 	seed  uint64
 	trial int
 
-	held     []heldPacket[M] // sent into a cut, in order
-	limited  bool            // a link has had a bandwidth in this trial
-	lines    []line[M]       // by from and to; nil: no link ever had one
-	streams  uint32          // the last stream number given out
-	sessions []uint32        // connections by session and node
+	held     []heldPacket[M] // packets that wait for the end of a cut, in order
+	limited  bool            // some link has had limited bandwidth in this trial
+	lines    []line[M]       // by sender and receiver; nil until a link has limited bandwidth
+	streams  uint32          // last stream number that was assigned
+	sessions []uint32        // number of the current client connection, by session and node
 
 	out      protocols.Output[M]
-	local    []M // messages of a node to itself
+	local    []M // messages that a node has sent to itself
 	observed []observation
-	cause    cause // of what happens now
+	cause    cause // cause of the current step
 	caused   [kv.Get + 1]uint64
 
-	begun     bool // nodes have booted
-	handler   bench.Handler
-	listen    protocols.EventSet
-	tracing   bool
-	told      uint32 // messages that Trace has been told of
-	datagrams bool
-	events    uint64
-	checksum  uint64
+	booted         bool // Run has booted the nodes
+	handler        bench.Handler
+	listen         protocols.EventSet
+	tracing        bool
+	tracedMessages uint32 // number of messages reported to Config.Trace
+	datagrams      bool
+	events         uint64
+	checksum       uint64
 }
 
-// An observation waits until the node's call is over, so that the handler may
-// do in Observe whatever it may do elsewhere.
+// An observation is an event of a node that the handler has not yet seen. It is delayed until the call into
+// the node has returned, so that Observe may call any method of the cluster.
 type observation struct {
 	node  NodeID
 	event protocols.Event
@@ -113,11 +116,11 @@ func New[M protocols.Message](cfg Config[M], seed uint64, trial int) *Cluster[M]
 	return c
 }
 
-// Reset begins another trial with the same configuration and the same buffers.
+// Reset starts a new trial with the same configuration. It reuses the buffers.
 func (c *Cluster[M]) Reset(seed uint64, trial int) {
 	c.seed, c.trial = seed, trial
-	c.now, c.streams, c.events, c.checksum, c.begun = 0, 0, 0, 0, false
-	c.cause, c.caused, c.told = cause{}, [kv.Get + 1]uint64{}, 0
+	c.now, c.streams, c.events, c.checksum, c.booted = 0, 0, 0, 0, false
+	c.cause, c.caused, c.tracedMessages = cause{}, [kv.Get + 1]uint64{}, 0
 	c.queue.reset()
 	c.pool.reset()
 	c.held, c.observed, c.local = c.held[:0], c.observed[:0], c.local[:0]
@@ -126,12 +129,14 @@ func (c *Cluster[M]) Reset(seed uint64, trial int) {
 	for i := range c.lines {
 		c.lines[i].Reset()
 	}
-	if c.limited = false; c.cfg.Network.Limited() {
-		c.limit()
+	c.limited = false
+	if c.cfg.Network.Limited() {
+		c.enableLines()
 	}
 	c.out.Reset()
 	for _, h := range c.hosts[1:] {
-		if h.reset(c.cfg.Fsync, seed, trial); c.cfg.Registers != nil {
+		h.reset(c.cfg.Fsync, seed, trial)
+		if c.cfg.Registers != nil {
 			h.disk.Registers = c.cfg.Registers[h.id]
 		}
 	}
@@ -141,14 +146,16 @@ func (c *Cluster[M]) Reset(seed uint64, trial int) {
 func (c *Cluster[M]) Run(h bench.Handler, until Time) error {
 	c.handler = h
 	c.listen = h.Listen()
-	if c.out.Listen = c.listen; c.tracing {
+	c.out.Listen = c.listen
+	if c.tracing {
 		c.out.Listen = protocols.AllEvents
 	}
-	if !c.begun {
-		c.begun = true
-		for _, host := range c.hosts[1:] { // all before the first one speaks
-			if host.refuses = slices.Contains(c.cfg.Absent, host.id); !host.refuses {
-				c.rise(host)
+	if !c.booted {
+		c.booted = true
+		for _, host := range c.hosts[1:] { // start all processes before any node sends
+			host.refuses = slices.Contains(c.cfg.Absent, host.id)
+			if !host.refuses {
+				c.startProcess(host)
 			}
 		}
 		for _, host := range c.hosts[1:] {
@@ -164,12 +171,12 @@ func (c *Cluster[M]) Run(h bench.Handler, until Time) error {
 			c.now = until
 			return nil
 		}
-		c.advance(wake - 1) // the handler comes before the events of its instant
+		c.advance(wake - 1) // the handler runs before the events with the same time
 		c.now = max(c.now, wake)
 	}
 }
 
-// advance takes all events up to an instant to their nodes.
+// advance executes all events that are due by the given time.
 func (c *Cluster[M]) advance(by Time) {
 	for {
 		if len(c.observed) > 0 {
@@ -179,19 +186,19 @@ func (c *Cluster[M]) advance(by Time) {
 		if e == nil {
 			return
 		}
-		c.now = max(c.now, e.at) // a deferred event keeps the time at which it was due
+		c.now = max(c.now, e.at) // a deferred event keeps its original time, which has passed
 		c.events++
-		c.fold(uint64(e.at) ^ uint64(e.kind)<<60 ^ uint64(e.node)<<48 ^ uint64(e.peer)<<32)
+		c.addToChecksum(uint64(e.at) ^ uint64(e.kind)<<60 ^ uint64(e.node)<<48 ^ uint64(e.peer)<<32)
 		switch h := c.hosts[e.node]; {
-		case e.kind == answer:
-			c.answered(e)
-		case e.kind == left:
-			c.leave(e)
-		case h.paused && h.life == e.life:
+		case e.kind == replyArrived:
+			c.deliverReply(e)
+		case e.kind == transmitted:
+			c.finishTransmit(e)
+		case h.paused && h.incarnation == e.incarnation:
 			h.deferred = append(h.deferred, e)
 			continue
 		case c.cfg.Message > 0 && h.up:
-			c.await(h, e)
+			c.enqueueCPU(h, e)
 			continue
 		default:
 			c.handle(h, e)
@@ -200,76 +207,76 @@ func (c *Cluster[M]) advance(by Time) {
 	}
 }
 
-// handle hands an event to its node.
+// handle passes an event to its node and executes the node's output.
 func (c *Cluster[M]) handle(h *host[M], e *event[M]) {
 	c.cause = cause{}
 	switch e.kind {
 	case deliver:
-		if usual := !c.datagrams && h.up && !e.fin && e.stream == h.streams[e.peer]; !usual && !c.arrive(h, e) {
+		if usual := !c.datagrams && h.up && !e.reset && e.stream == h.streams[e.peer]; !usual && !c.accept(h, e) {
 			return
 		}
 		if c.tracing {
 			c.traceReceived(e)
 		}
-		if e.image != nil {
-			h.putAside(e.msg.Chunk(), e.image)
+		if e.snapshot != nil {
+			h.storeChunk(e.msg.Chunk(), e.snapshot)
 		}
 		c.cause = e.cause
 		h.node.Receive(h.clock.read(c.now), e.peer, &e.msg, &c.out)
 	case submit:
 		r := &e.request[0]
-		if !h.up || h.life != e.life || *c.connection(r.ID.Session, e.node) != e.connection {
+		if !h.up || h.incarnation != e.incarnation || *c.connection(r.ID.Session, e.node) != e.connection {
 			return
 		}
 		if c.tracing {
-			c.trace(trace.Event{Kind: trace.Request, Node: e.node, Client: r.ID.Session, ID: requestID(r.ID), Text: describe(r)})
+			c.trace(trace.Event{Kind: trace.Request, Node: e.node, Client: r.ID.Session, ID: requestID(r.ID), Text: describeRequest(r)})
 		}
 		c.cause = causeOf(r)
 		h.node.Submit(h.clock.read(c.now), e.request[:], &c.out)
 	case fsynced:
-		if h.life != e.life || h.inSync == 0 || e.at != h.synced { // another life's, or it ended earlier
+		if h.incarnation != e.incarnation || h.syncCount == 0 || e.at != h.syncEnd { // the process has stopped, or the fsync was rescheduled
 			return
 		}
-		if h.fails {
-			c.failed(h)
+		if h.failNext {
+			c.failFsync(h)
 			return
 		}
-		seq := h.durable()
-		c.cause = h.syncing
+		seq := h.finishSync()
+		c.cause = h.syncCause
 		if c.cfg.Witness != nil {
 			c.cfg.Witness.Persisted(c.now, h.id, seq)
 		}
 		h.node.Persisted(h.clock.read(c.now), seq, &c.out)
-	case saved:
-		if h.life != e.life || h.saving == nil || e.at != h.saved {
+	case snapshotSaved:
+		if h.incarnation != e.incarnation || h.saving == nil || e.at != h.saveEnd {
 			return
 		}
-		if h.fails {
-			c.failed(h)
+		if h.failNext {
+			c.failFsync(h)
 			return
 		}
-		if s, ok := h.keep(); ok {
+		if s, ok := h.finishSave(); ok {
 			if c.tracing {
 				c.trace(trace.Event{Kind: trace.Disk, Node: h.id, Text: fmt.Sprintf("the image of %v is durable", s.At)})
 			}
 			h.node.Compact(h.clock.read(c.now), s, &c.out)
 		} else {
-			c.out.Wake = h.alarm // the node is not called, so its alarm stays
+			c.out.Wake = h.wakeAt // the node was not called, so keep its timer
 		}
-	case alarm:
-		if h.life != e.life || e.at != h.queued { // another life's, or superseded by an earlier one
+	case timerFired:
+		if h.incarnation != e.incarnation || e.at != h.timerAt { // the process has stopped, or an earlier timer event replaced e
 			return
 		}
-		h.queued = 0
-		if h.alarm == 0 {
+		h.timerAt = 0
+		if h.wakeAt == 0 {
 			return
 		}
 		now := h.clock.read(c.now)
-		if now < h.alarm { // it was put off meanwhile
-			c.arm(h)
+		if now < h.wakeAt { // the node has postponed its timer
+			c.armTimer(h)
 			return
 		}
-		if c.delay(h) {
+		if c.delayTimer(h) {
 			return
 		}
 		h.node.Wake(now, &c.out)
@@ -277,30 +284,30 @@ func (c *Cluster[M]) handle(h *host[M], e *event[M]) {
 	c.carryOut(h)
 }
 
-// observe tells the handler what has happened.
+// observe passes the collected events to the handler.
 func (c *Cluster[M]) observe() {
-	for i := 0; i < len(c.observed); i++ { // the handler's answer may add more
+	for i := 0; i < len(c.observed); i++ { // Observe may append further events
 		c.handler.Observe(c.now, c.observed[i].node, c.observed[i].event)
 	}
 	c.observed = c.observed[:0]
 }
 
-// fold takes an event or a fault into the checksum.
-func (c *Cluster[M]) fold(x uint64) { c.checksum = (c.checksum ^ x) * 0x9e3779b97f4a7c15 }
+// addToChecksum mixes an event or a fault into the checksum.
+func (c *Cluster[M]) addToChecksum(x uint64) { c.checksum = (c.checksum ^ x) * 0x9e3779b97f4a7c15 }
 
-// Submit sends a client's request on its way.
+// Submit sends a client's request to a node.
 func (c *Cluster[M]) Submit(to NodeID, r bench.Request) { c.Post(to, &r) }
 
-// Post is Submit without copies of the argument. It does not keep r.
+// Post is like Submit, but avoids copying the argument. It does not retain r.
 func (c *Cluster[M]) Post(to NodeID, r *bench.Request) {
-	e := c.pool.get(submit, to, protocols.None, c.hosts[to].life)
+	e := c.pool.get(submit, to, protocols.None, c.hosts[to].incarnation)
 	c.queue.push(e, c.net.Request(c.now, r.ID.Session, to, network.RequestSize+int(r.Size)))
 	e.connection = *c.connection(r.ID.Session, to)
 	e.request[0] = *r
 }
 
-// Disconnect voids what is on its way between the session and the node, and
-// the answers that the node still owes.
+// Disconnect closes the connection between a session and a node. It drops the requests and replies in flight,
+// and the replies that the node has not yet sent.
 func (c *Cluster[M]) Disconnect(session uint32, node NodeID) {
 	*c.connection(session, node)++
 	if h := c.hosts[node]; h.up {
@@ -316,8 +323,8 @@ func (c *Cluster[M]) connection(session uint32, node NodeID) *uint32 {
 	return &c.sessions[i]
 }
 
-// answered hands a reply to the client.
-func (c *Cluster[M]) answered(e *event[M]) {
+// deliverReply passes a reply to the handler, unless its connection was closed.
+func (c *Cluster[M]) deliverReply(e *event[M]) {
 	if r := &e.reply; *c.connection(r.ID.Session, r.Node) == e.connection {
 		if c.tracing {
 			c.trace(trace.Event{Kind: trace.Reply, Node: r.Node, Client: r.ID.Session, ID: requestID(r.ID), Text: describeReply(r)})
@@ -326,7 +333,7 @@ func (c *Cluster[M]) answered(e *event[M]) {
 	}
 }
 
-// Status reports what a node says of itself; one that is down or paused says nothing.
+// Status returns the status of a node. It returns false if the node is down or paused.
 func (c *Cluster[M]) Status(id NodeID) (protocols.Status, bool) {
 	if h := c.hosts[id]; h.up && !h.paused {
 		return h.node.Status(), true
@@ -334,20 +341,20 @@ func (c *Cluster[M]) Status(id NodeID) (protocols.Status, bool) {
 	return protocols.Status{}, false
 }
 
-// Alarm returns when a node wants to be woken next; zero: never.
+// Alarm returns the time at which a node wants to be woken next, or zero if it has no timer.
 func (c *Cluster[M]) Alarm(id NodeID) Time {
 	h := c.hosts[id]
-	if !h.up || h.alarm == 0 {
+	if !h.up || h.wakeAt == 0 {
 		return 0
 	}
-	return max(c.now, c.now+h.alarm-h.clock.read(c.now))
+	return max(c.now, c.now+h.wakeAt-h.clock.read(c.now))
 }
 
-// Supports reports every kind of fault: the simulator has them all. What a
-// replica has no part in (a transfer, where it is no Transferrer) is left undone.
+// Supports reports whether the simulator can inject a kind of fault. It supports all kinds. A transfer has no
+// effect if the replica is not a Transferrer.
 func (c *Cluster[M]) Supports(k fault.Kind) bool { return k < fault.Kinds }
 
-// SupportsRead reports the modes of reading that the configuration names.
+// SupportsRead reports whether Config.Reads allows a read mode.
 func (c *Cluster[M]) SupportsRead(m protocols.ReadMode) bool {
 	if c.cfg.Reads == nil {
 		return m == protocols.ReadLocal || m == protocols.ReadLeader
@@ -355,12 +362,11 @@ func (c *Cluster[M]) SupportsRead(m protocols.ReadMode) bool {
 	return slices.Contains(c.cfg.Reads, m)
 }
 
-// Close does nothing: a cluster holds nothing but memory.
+// Close does nothing, because a cluster holds only memory.
 func (c *Cluster[M]) Close() error { return nil }
 
-// Now returns the present instant.
+// Now returns the current simulated time.
 func (c *Cluster[M]) Now() Time { return c.now }
 
-// Events returns how many events there were, and a checksum over all of them and
-// over the faults.
+// Events returns the number of events so far, and a checksum of all events and faults.
 func (c *Cluster[M]) Events() (count, checksum uint64) { return c.events, c.checksum }

@@ -15,30 +15,30 @@ import (
 
 const ms = Time(1_000_000)
 
-// A world is a Raft cluster with a handler that tests steer.
-type world struct {
+// A raftCluster is a Raft cluster with a handler that the test controls.
+type raftCluster struct {
 	*Cluster[raft.Message]
 	t       testing.TB
 	events  []observation
 	replies []bench.Reply
 	onWake  func(now Time) Time
 	listen  protocols.EventSet
-	seq     uint32 // of the latest write
+	seq     uint32 // sequence number of the latest write
 }
 
-func (w *world) Wake(now Time) Time {
+func (w *raftCluster) Wake(now Time) Time {
 	if w.onWake != nil {
 		return w.onWake(now)
 	}
 	return 0
 }
-func (w *world) Reply(_ Time, r bench.Reply) { w.replies = append(w.replies, r) }
-func (w *world) Listen() protocols.EventSet  { return w.listen }
-func (w *world) Observe(_ Time, n NodeID, e protocols.Event) {
+func (w *raftCluster) Reply(_ Time, r bench.Reply) { w.replies = append(w.replies, r) }
+func (w *raftCluster) Listen() protocols.EventSet  { return w.listen }
+func (w *raftCluster) Observe(_ Time, n NodeID, e protocols.Event) {
 	w.events = append(w.events, observation{n, e})
 }
 
-func ensemble(t testing.TB, n int, edit func(*Config[raft.Message])) *world {
+func ensemble(t testing.TB, n int, edit func(*Config[raft.Message])) *raftCluster {
 	var voters []NodeID
 	for id := 1; id <= n; id++ {
 		voters = append(voters, NodeID(id))
@@ -55,17 +55,17 @@ func ensemble(t testing.TB, n int, edit func(*Config[raft.Message])) *world {
 	if edit != nil {
 		edit(&cfg)
 	}
-	return &world{Cluster: New(cfg, 1, 0), t: t, listen: protocols.AllEvents}
+	return &raftCluster{Cluster: New(cfg, 1, 0), t: t, listen: protocols.AllEvents}
 }
 
-func (w *world) run(until Time) {
+func (w *raftCluster) run(until Time) {
 	w.t.Helper()
 	if err := w.Run(w, until); err != nil {
 		w.t.Fatal(err)
 	}
 }
 
-func (w *world) inject(k fault.Kind, nodes ...NodeID) {
+func (w *raftCluster) inject(k fault.Kind, nodes ...NodeID) {
 	w.t.Helper()
 	if err := w.Inject(fault.Fault{Kind: k, Nodes: nodes}); err != nil {
 		w.t.Fatal(err)
@@ -73,7 +73,7 @@ func (w *world) inject(k fault.Kind, nodes ...NodeID) {
 }
 
 // leader returns the active leader of the greatest epoch.
-func (w *world) leader() (id NodeID) {
+func (w *raftCluster) leader() (id NodeID) {
 	var best uint64
 	for i := 1; i < len(w.hosts); i++ {
 		if s, ok := w.Status(NodeID(i)); ok && s.Role == protocols.Leader && s.Active && s.Epoch > best {
@@ -113,10 +113,10 @@ func TestClusterElectsAndReplacesALeader(t *testing.T) {
 	}
 }
 
-// The same seed gives the same events; another trial gives others; and a
-// cluster that is used again is as good as a new one.
+// The same seed gives the same events, and another trial gives different events. A reused cluster behaves
+// like a new one.
 func TestSameSeedSameEvents(t *testing.T) {
-	sum := func(w *world, trial int) uint64 {
+	sum := func(w *raftCluster, trial int) uint64 {
 		w.Reset(7, trial)
 		w.run(1000 * ms)
 		w.inject(fault.PowerOff, w.leader())
@@ -137,8 +137,8 @@ func TestSameSeedSameEvents(t *testing.T) {
 	}
 }
 
-// driven keeps a cluster under load for a benchmark or an allocation count.
-func driven(t testing.TB) *world {
+// driven returns a cluster under constant load, for benchmarks and allocation counts.
+func driven(t testing.TB) *raftCluster {
 	w := ensemble(t, 5, nil)
 	w.listen = protocols.Events(protocols.RoleChanged)
 	w.run(1000 * ms)
@@ -157,8 +157,7 @@ func driven(t testing.TB) *world {
 	return w
 }
 
-// Nothing is allocated per event. What is left is the windows of the logs,
-// which grow by doubling.
+// Events cause no allocations. Only the windows of the logs allocate, and they grow by doubling.
 func TestNoAllocationPerEvent(t *testing.T) {
 	w := driven(t)
 	before, _ := w.Events()

@@ -9,41 +9,41 @@ import (
 	"raftzab/protocols"
 )
 
-// trace is called only while tracing: building its argument costs more than an event.
+// trace sends an event to Config.Trace. Callers check c.tracing first, because building the argument costs
+// more than simulating an event.
 func (c *Cluster[M]) trace(e trace.Event) {
 	e.At = c.now
 	c.cfg.Trace(&e)
 }
 
-// traceSent tells of a message, or of a copy of it, and gives it its number.
+// traceSent assigns a number to a message or to its duplicate, and traces that it was sent.
 func (c *Cluster[M]) traceSent(p *event[M]) {
-	c.told++
-	p.traced = c.told
-	c.trace(trace.Event{Kind: trace.Message, Node: p.peer, Peer: p.node, Message: p.traced, Type: c.cfg.KindName(p.msg.Kind()), Text: p.msg.String(), Quiet: true})
+	c.tracedMessages++
+	p.traceID = c.tracedMessages
+	c.trace(trace.Event{Kind: trace.Message, Node: p.peer, Peer: p.node, Message: p.traceID, Type: c.cfg.KindName(p.msg.Kind()), Text: p.msg.String(), Quiet: true})
 }
 
-// traceReceived tells that a message is handed to its node.
+// traceReceived traces that a node receives a message.
 func (c *Cluster[M]) traceReceived(p *event[M]) {
-	c.trace(trace.Event{Kind: trace.Received, Node: p.peer, Peer: p.node, Message: p.traced, Text: p.msg.String()})
+	c.trace(trace.Event{Kind: trace.Received, Node: p.peer, Peer: p.node, Message: p.traceID, Text: p.msg.String()})
 }
 
-// traceLost tells that a message will not be received, if its sending was told.
+// traceLost traces that a message is lost, provided that its sending was traced.
 func (c *Cluster[M]) traceLost(p *event[M], why string) {
-	if p.traced != 0 {
-		c.trace(trace.Event{Kind: trace.Lost, Node: p.peer, Peer: p.node, Message: p.traced, Text: why, Quiet: true})
+	if p.traceID != 0 {
+		c.trace(trace.Event{Kind: trace.Lost, Node: p.peer, Peer: p.node, Message: p.traceID, Text: why, Quiet: true})
 	}
 }
 
-// gap says why a datagram finds no way.
-func (c *Cluster[M]) gap(from, to NodeID) string {
+// lossReason returns why the network dropped a datagram.
+func (c *Cluster[M]) lossReason(from, to NodeID) string {
 	if c.net.IsCut(from, to) {
 		return "the link is cut"
 	}
 	return "the link lost it"
 }
 
-// traceEvent tells what a replica says of itself, and reports whether the handler
-// wants to hear it too.
+// traceEvent traces an event of a replica, and reports whether the handler listens to its kind.
 func (c *Cluster[M]) traceEvent(h *host[M], e *protocols.Event) (asked bool) {
 	asked = c.listen&(1<<e.Kind) != 0
 	t := trace.Event{Kind: trace.Replica, Node: h.id, Peer: e.Peer, Type: e.Kind.String(), Epoch: e.Epoch, Position: e.At, Text: describeEvent(e), Quiet: !asked}
@@ -54,22 +54,22 @@ func (c *Cluster[M]) traceEvent(h *host[M], e *protocols.Event) (asked bool) {
 	return asked
 }
 
-// traceState tells of a change of what a node takes itself for.
+// traceState traces the status of a node if its role, activity, leader or epoch has changed.
 func (c *Cluster[M]) traceState(h *host[M]) {
 	s := h.node.Status()
-	if t := &h.told; s.Role == t.Role && s.Active == t.Active && s.Leader == t.Leader && s.Epoch == t.Epoch {
+	if t := &h.tracedStatus; s.Role == t.Role && s.Active == t.Active && s.Leader == t.Leader && s.Epoch == t.Epoch {
 		return
 	}
-	h.told = s
+	h.tracedStatus = s
 	c.trace(trace.Event{Kind: trace.Changed, Node: h.id, State: &s, Quiet: true})
 }
 
-// nobody is what was told of a node whose life begins.
-var nobody = protocols.Status{Epoch: ^uint64(0)}
+// noStatus differs from every real status, so traceState always reports the first status after a boot.
+var noStatus = protocols.Status{Epoch: ^uint64(0)}
 
 func requestID(id protocols.RequestID) string { return fmt.Sprintf("%d.%d", id.Session, id.Seq) }
 
-func describe(r *bench.Request) string {
+func describeRequest(r *bench.Request) string {
 	if r.Op == kv.Get {
 		return fmt.Sprintf("get #%d key %d", r.ID.Seq, r.Key)
 	}

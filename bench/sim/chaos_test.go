@@ -11,17 +11,17 @@ import (
 	"raftzab/bench/random"
 )
 
-// A storm is chance at its worst: a fault every few milliseconds, so that lives
-// end while packets of the ones before are still on their way.
-type storm struct {
-	*stage
+// A chaosTest injects a random fault every few milliseconds. Processes therefore stop while packets of
+// earlier incarnations are still in flight.
+type chaosTest struct {
+	*testCluster
 	deaths bool
 	more   bool // clocks drift and jump, disks fail
-	ended  int  // lives, by a disk
-	narrow bool // links have a bandwidth, which faults change
+	ended  int  // number of crashes caused by a failed fsync
+	narrow bool // links have limited bandwidth, which faults change
 }
 
-func (w *storm) wake(now Time) Time {
+func (w *chaosTest) wake(now Time) Time {
 	rng := w.rng
 	n := len(w.up) - 1
 	id := NodeID(1 + rng.IntN(n))
@@ -38,19 +38,19 @@ func (w *storm) wake(now Time) Time {
 		w.submit(session, other, op)
 	}
 	if w.more {
-		w.worsen(id)
+		w.injectClockOrDisk(id)
 	}
 	switch x := rng.IntN(16); {
 	case x < 2 && w.deaths && w.up[id]:
-		w.strike(fault.Crash, id)
+		w.injectNodes(fault.Crash, id)
 	case x < 4 && w.deaths && w.up[id]:
-		w.strike(fault.PowerOff, id)
+		w.injectNodes(fault.PowerOff, id)
 	case x < 8 && !w.up[id]:
-		w.strike(fault.Restart, id)
+		w.injectNodes(fault.Restart, id)
 	case x == 8 && w.up[id] && !w.paused[id]:
-		w.strike(fault.Pause, id)
+		w.injectNodes(fault.Pause, id)
 	case x < 11 && w.paused[id]:
-		w.strike(fault.Resume, id)
+		w.injectNodes(fault.Resume, id)
 	case x == 11:
 		w.inject(fault.Fault{Kind: fault.Cut, From: []NodeID{id}, To: []NodeID{other}})
 	case x == 12:
@@ -69,8 +69,8 @@ func (w *storm) wake(now Time) Time {
 	return now + 1 + Time(rng.IntN(int(8*ms)))
 }
 
-// worsen has clocks and disks go wrong too.
-func (w *storm) worsen(id NodeID) {
+// injectClockOrDisk injects a clock fault or a disk failure.
+func (w *chaosTest) injectClockOrDisk(id NodeID) {
 	rng := w.rng
 	switch rng.IntN(8) {
 	case 0:
@@ -82,11 +82,11 @@ func (w *storm) worsen(id NodeID) {
 	case 3:
 		w.inject(fault.Fault{Kind: fault.Disk, Nodes: []NodeID{id}, Fail: true})
 	}
-	w.notice()
+	w.recordDiskCrashes()
 }
 
-// notice tells the ledger whom a disk has ended.
-func (w *storm) notice() {
+// recordDiskCrashes records in the ledger which nodes a failed fsync has stopped.
+func (w *chaosTest) recordDiskCrashes() {
 	for id := range w.up[1:] {
 		id := NodeID(id + 1)
 		if h := w.c.hosts[id]; w.up[id] && !h.up {
@@ -97,71 +97,72 @@ func (w *storm) notice() {
 	}
 }
 
-// peace mends everything and has every node speak to every other, twice, since
-// the first word may go into a dead stream.
-func (w *storm) peace() {
+// healAll ends all faults and makes every node send to every other node. It does so twice, because the first
+// message may go into a broken stream.
+func (w *chaosTest) healAll() {
 	w.talk, w.onWake = false, nil
-	w.notice()
+	w.recordDiskCrashes()
 	w.inject(fault.Fault{Kind: fault.Heal})
 	for id := range w.up[1:] {
 		id := NodeID(id + 1)
 		w.inject(fault.Fault{Kind: fault.Disk, Nodes: []NodeID{id}, Back: true})
 		w.inject(fault.Fault{Kind: fault.Clock, Nodes: []NodeID{id}, Back: true})
 		if !w.up[id] {
-			w.strike(fault.Restart, id)
+			w.injectNodes(fault.Restart, id)
 		}
 		if w.paused[id] {
-			w.strike(fault.Resume, id)
+			w.injectNodes(fault.Resume, id)
 		}
 	}
 	for range 2 {
 		w.run(w.c.Now() + 10_000*ms)
-		w.roll = w.c.Now() + ms
+		w.pingAt = w.c.Now() + ms
 	}
 	w.run(w.c.Now() + 10_000*ms)
 }
 
-func brew(t testing.TB, seed uint64, deaths, more bool, edit func(*Config[note])) *storm {
-	w := &storm{stage: newStage(t, 4, seed, edit), deaths: deaths, more: more}
+func newChaosTest(t testing.TB, seed uint64, deaths, more bool, edit func(*Config[testMessage])) *chaosTest {
+	w := &chaosTest{testCluster: newTestCluster(t, 4, seed, edit), deaths: deaths, more: more}
 	w.rng = random.Stream(seed, 0, random.Swarm, 0)
 	w.narrow = w.c.limited
-	if w.talk, w.onWake = true, w.wake; more {
+	w.talk, w.onWake = true, w.wake
+	if more {
 		w.slack = 1
 	}
 	if w.c.cfg.Message > 0 {
-		w.slack = 1000 * ms // what a core is late by has no bound
+		w.slack = 1000 * ms // a busy processor can delay a timer without bound
 	}
 	w.run(1000 * ms)
-	w.peace()
+	w.healAll()
 	return w
 }
 
-// Every promise of the driver, with everything going wrong at once.
-func TestDriverKeepsItsPromisesInAnyStorm(t *testing.T) {
+// The driver keeps all its guarantees when all kinds of faults occur at once.
+func TestDriverKeepsItsGuaranteesInChaos(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
 	for name, c := range map[string]struct {
 		seeds uint64
 		more  bool
-		edit  func(*Config[note])
+		edit  func(*Config[testMessage])
 	}{
 		"streams":                     {200, false, nil},
 		"streams, clocks and disks":   {60, true, nil},
-		"datagrams":                   {40, false, unruly},
-		"datagrams, clocks and disks": {60, true, unruly},
+		"datagrams":                   {40, false, unreliable},
+		"datagrams, clocks and disks": {60, true, unreliable},
 		"busy cores":                  {40, true, busy},
-		"busy cores, datagrams": {40, true, func(c *Config[note]) {
-			unruly(c)
+		"busy cores, datagrams": {40, true, func(c *Config[testMessage]) {
+			unreliable(c)
 			busy(c)
 		}},
 		"narrow links": {100, true, narrow},
-		"narrow links, busy cores": {40, true, func(c *Config[note]) {
+		"narrow links, busy cores": {40, true, func(c *Config[testMessage]) {
 			narrow(c)
 			busy(c)
 		}},
-		"narrow links, datagrams": {40, true, func(c *Config[note]) {
-			unruly(c)
+		"narrow links, datagrams": {40, true, func(c *Config[testMessage]) {
+			unreliable(c)
 			narrow(c)
 		}},
 	} {
@@ -169,15 +170,15 @@ func TestDriverKeepsItsPromisesInAnyStorm(t *testing.T) {
 			var kept [3]int
 			var lives, lost, grouped, sent, ended, doubled, overtaken int
 			for seed := uint64(1); seed <= c.seeds && !t.Failed(); seed++ {
-				w := brew(t, seed, true, c.more, c.edit)
+				w := newChaosTest(t, seed, true, c.more, c.edit)
 				lost += w.settled()
 				sent += len(w.sent)
 				grouped += w.grouped
 				ended += w.ended
 				doubled += w.doubled
 				overtaken += w.overtaken
-				for id := range w.lives {
-					lives += len(w.lives[id])
+				for id := range w.incarnations {
+					lives += len(w.incarnations[id])
 				}
 				for i := range kept {
 					kept[i] += w.kept[i]
@@ -195,35 +196,35 @@ func TestDriverKeepsItsPromisesInAnyStorm(t *testing.T) {
 	}
 }
 
-// unruly makes a network of datagrams that come late, twice, or never.
-func unruly(c *Config[note]) {
+// unreliable configures datagrams that are delayed, duplicated and lost.
+func unreliable(c *Config[testMessage]) {
 	c.Network.Channel = network.Datagram
 	c.Network.Default = network.Quality{Delay: random.Distribution{Shape: random.Uniform, B: 20 * ms}, Loss: 0.1, Duplicate: 0.2, Reorder: 0.2}
 }
 
-// busy makes cores so slow that much waits for them.
-func busy(c *Config[note]) { c.Message = ms }
+// busy makes processors so slow that their queues grow long.
+func busy(c *Config[testMessage]) { c.Message = ms }
 
-// narrow makes links so slow that messages, of 10 bytes, wait for each other.
-func narrow(c *Config[note]) { c.Network.Default.Bandwidth = 16e3 }
+// narrow limits the bandwidth so much that 10-byte messages queue up.
+func narrow(c *Config[testMessage]) { c.Network.Default.Bandwidth = 16e3 }
 
-// Where nobody dies, nothing is lost and no stream breaks, however long a cut,
-// a pause or a row of losses.
-func TestNothingIsLostWhereNobodyDies(t *testing.T) {
+// If no node stops, no message is lost and no stream breaks. This holds for cuts, pauses and packet loss of
+// any length.
+func TestNothingIsLostWithoutCrashes(t *testing.T) {
 	for seed := uint64(1); seed <= 60 && !t.Failed(); seed++ {
-		edit := func(*Config[note]) {}
+		edit := func(*Config[testMessage]) {}
 		switch {
 		case seed > 50:
 			edit = busy
 		case seed > 30:
 			edit = narrow
 		}
-		w := brew(t, seed, false, false, edit)
+		w := newChaosTest(t, seed, false, false, edit)
 		if lost := w.settled(); lost > 0 {
 			t.Errorf("seed %d: %d of %d messages are lost", seed, lost, len(w.sent))
 		}
-		for id := 1; id < len(w.lives); id++ {
-			if r := w.lives[id][0]; slices.Max(r.tag) > 0 {
+		for id := 1; id < len(w.incarnations); id++ {
+			if r := w.incarnations[id][0]; slices.Max(r.tag) > 0 {
 				t.Errorf("seed %d: node %d lost streams: %v", seed, id, r.tag)
 			}
 		}

@@ -1,0 +1,85 @@
+package sim
+
+import "raftzab/protocols"
+
+// A processor models the single CPU of a machine if messages cost processing time. All events of the node
+// wait in one queue, including expired timers and finished fsyncs. A busy node therefore handles everything
+// late. An outgoing message leaves when the processor has finished sending it.
+type processor[M protocols.Message] struct {
+	waiting []*event[M] // events in order of arrival; waiting[head] is being processed
+	head    int
+	doneAt  Time // time at which waiting[head] has been processed
+	freeAt  Time // time at which all outgoing messages have been sent
+}
+
+func (k *processor[M]) reset() { *k = processor[M]{waiting: k.waiting[:0]} }
+
+// enqueueCPU adds an event to the queue of the host's processor. A cpuDone event is not queued: it completes
+// the event at the head of the queue.
+func (c *Cluster[M]) enqueueCPU(h *host[M], e *event[M]) {
+	k := &h.cpu
+	if e.kind == cpuDone {
+		switch {
+		case h.incarnation != e.incarnation:
+		case c.now < k.doneAt: // a pause has delayed the processor
+			c.schedule(h, cpuDone, k.doneAt)
+		default:
+			c.handleNext(h)
+			c.runCPU(h)
+		}
+		c.pool.put(e)
+		return
+	}
+	k.waiting = append(k.waiting, e)
+	if len(k.waiting)-k.head == 1 {
+		c.runCPU(h)
+	}
+}
+
+// runCPU handles queued events until it reaches an event that has to wait for processing time.
+func (c *Cluster[M]) runCPU(h *host[M]) {
+	for k := &h.cpu; k.head < len(k.waiting); {
+		k.doneAt = max(c.now, k.freeAt)
+		if e := k.waiting[k.head]; e.kind == deliver || e.kind == submit {
+			k.doneAt += c.cfg.Message
+		}
+		if k.doneAt > c.now {
+			c.schedule(h, cpuDone, k.doneAt)
+			return
+		}
+		c.handleNext(h)
+	}
+}
+
+// handleNext removes the first event from the processor's queue and passes it to the node.
+func (c *Cluster[M]) handleNext(h *host[M]) {
+	k := &h.cpu
+	e := k.waiting[k.head]
+	k.head++
+	if k.head == len(k.waiting) {
+		k.waiting, k.head = k.waiting[:0], 0
+	} else if 2*k.head > cap(k.waiting) {
+		k.waiting, k.head = k.waiting[:copy(k.waiting, k.waiting[k.head:])], 0
+	}
+	c.handle(h, e)
+	c.pool.put(e)
+}
+
+// departureTime charges the processor for sending one message, and returns when the message leaves.
+func (c *Cluster[M]) departureTime(h *host[M]) Time {
+	if c.cfg.Message == 0 {
+		return c.now
+	}
+	h.cpu.freeAt = max(h.cpu.freeAt, c.now) + c.cfg.Message
+	return h.cpu.freeAt
+}
+
+// shift postpones unfinished work by the length of a pause that lasted from since to now.
+func (k *processor[M]) shift(since, now Time) {
+	if k.doneAt > since {
+		k.doneAt += now - since
+	}
+	if k.freeAt > since {
+		k.freeAt += now - since
+	}
+}

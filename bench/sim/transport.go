@@ -1,0 +1,194 @@
+package sim
+
+import (
+	"fmt"
+
+	"raftzab/bench/kv"
+	"raftzab/bench/trace"
+	"raftzab/protocols"
+)
+
+// A packet is a message or a stream reset in flight.
+//
+// Stream numbers increase over the whole run, and each end knows the number of the stream that it uses. An
+// end takes a new number when its process stops or starts. An end that receives a higher number than its own
+// learns that the old stream has broken.
+type packet[M protocols.Message] struct {
+	stream   uint32
+	reset    bool   // the packet is a reset: all streams below stream are broken
+	traceID  uint32 // number of the message in the trace, or 0 if it is not traced
+	msg      M
+	snapshot *kv.Image // snapshot that the chunk in msg belongs to
+	cause    cause
+}
+
+// A heldPacket is a packet that waits for the end of a cut. It holds the arrival event and the number of
+// bytes that the line still has to transmit.
+type heldPacket[M protocols.Message] struct {
+	*event[M]
+	size int
+}
+
+// send sends a message to another node.
+func (c *Cluster[M]) send(h *host[M], m *protocols.Envelope[M]) {
+	to := c.hosts[m.To]
+	e := c.pool.get(deliver, m.To, h.id, to.incarnation)
+	e.stream, e.reset, e.traceID, e.cause = h.streams[m.To], false, 0, c.cause.nextHop()
+	if e.cause.hops > 0 {
+		c.caused[e.cause.op]++
+	}
+	if !c.datagrams {
+		h.usedStreams[m.To] = max(h.usedStreams[m.To], e.stream)
+		to.usedStreams[h.id] = max(to.usedStreams[h.id], e.stream)
+	}
+	kind, size, chunk := c.cfg.Summary(&m.Msg)
+	e.snapshot = nil
+	if chunk.Length > 0 {
+		e.snapshot = h.chunkSnapshot(m, chunk)
+		size += int(chunk.Length)
+	}
+	c.addToChecksum(uint64(kind)<<40 ^ uint64(size)) // the checksum covers the content as well as the time
+	if c.cfg.Witness != nil {
+		c.cfg.Witness.Sent(c.now, e.peer, e.node, kind, size)
+	}
+	e.msg = m.Msg
+	if c.tracing {
+		c.traceSent(e)
+	}
+	at := c.departureTime(h)
+	if !c.limited && !c.datagrams { // fast path for the common case
+		if arrival, ok := c.net.Send(at, e.peer, e.node); ok {
+			c.queue.push(e, arrival)
+			return
+		}
+	}
+	c.transmit(at, e, size)
+}
+
+// sendReset notifies a peer that all streams below the given number are broken.
+func (c *Cluster[M]) sendReset(h *host[M], to NodeID, stream uint32) {
+	e := c.pool.get(deliver, to, h.id, c.hosts[to].incarnation)
+	e.packet = packet[M]{reset: true, stream: stream}
+	c.transmit(c.now, e, 0)
+}
+
+// sendDatagram sends a datagram. The network decides whether it is lost or duplicated.
+func (c *Cluster[M]) sendDatagram(now Time, e *event[M]) {
+	a := c.net.Cast(now, e.peer, e.node)
+	if a.Count == 0 {
+		c.discard(e, c.lossReason(e.peer, e.node))
+		return
+	}
+	c.queue.push(e, a.At[0])
+	if a.Count > 1 {
+		duplicate := c.pool.get(deliver, e.node, e.peer, e.incarnation)
+		duplicate.packet = e.packet
+		if c.tracing {
+			c.traceSent(duplicate)
+		}
+		c.queue.push(duplicate, a.At[1])
+	}
+}
+
+// healLink ends the cut of one direction and sends the held packets again.
+func (c *Cluster[M]) healLink(from, to NodeID) {
+	if !c.net.IsCut(from, to) {
+		return
+	}
+	c.net.Mend(c.now, from, to)
+	kept := c.held[:0]
+	for _, p := range c.held {
+		if p.peer != from || p.node != to {
+			kept = append(kept, p)
+		} else {
+			c.transmit(c.now, p.event, p.size)
+		}
+	}
+	c.held = kept
+}
+
+// rescheduleInFlight recalculates the arrival times of a stream's messages after its link has changed. It
+// does nothing if the sender has no power, because such a machine does not retransmit.
+func (c *Cluster[M]) rescheduleInFlight(from, to NodeID) {
+	if h := c.hosts[from]; c.datagrams || !h.up && !h.refuses {
+		return
+	}
+	inFlight := c.queue.remove(func(e *event[M]) bool { return e.kind == deliver && e.peer == from && e.node == to })
+	var due []Time
+	for _, e := range inFlight {
+		due = append(due, e.at)
+	}
+	c.net.Again(c.now, from, to, due)
+	for i, e := range inFlight {
+		e.at = due[i]
+		c.queue.restore(e)
+	}
+}
+
+// dropUnsent drops the packets of a machine that are held by a cut or wait in a line.
+func (c *Cluster[M]) dropUnsent(from NodeID) {
+	kept := c.held[:0]
+	for _, p := range c.held {
+		if p.peer == from {
+			c.discard(p.event, "its sender is down")
+		} else {
+			kept = append(kept, p)
+		}
+	}
+	c.held = kept
+	if c.limited {
+		for to := range c.hosts {
+			c.line(from, NodeID(to)).Clear(c.now, func(e *event[M], _ int) { c.discard(e, "its sender is down") })
+		}
+	}
+}
+
+// accept reports whether a node receives the message in a packet. On streams, the packet must belong to the
+// node's current stream or to a newer one. A datagram reaches only the incarnation that it was sent to.
+func (c *Cluster[M]) accept(h *host[M], p *event[M]) bool {
+	if !h.up || c.datagrams && h.incarnation != p.incarnation {
+		c.traceLost(p, "its receiver is down")
+		if !c.datagrams && h.refuses && !p.reset { // the kernel of a crashed process answers with a reset
+			c.streams++
+			h.streams[p.peer] = c.streams
+			c.sendReset(h, p.peer, c.streams)
+		}
+		return false // a machine without power is silent until it restarts
+	}
+	switch known := h.streams[p.peer]; {
+	case c.datagrams:
+	case p.reset:
+		if known < p.stream {
+			c.disconnect(h, p.peer, p.stream)
+		}
+		return false
+	case p.stream < known: // the stream is broken, so the kernel answers with a reset
+		c.traceLost(p, "its stream is dead")
+		c.sendReset(h, p.peer, known)
+		return false
+	case p.stream > known: // the peer uses a newer stream, so the old one is broken
+		c.disconnect(h, p.peer, p.stream)
+		if p.stream < h.streams[p.peer] {
+			c.traceLost(p, "its stream is dead")
+			return false
+		}
+	}
+	return true
+}
+
+// disconnect notifies a node that its streams with peer below the given number are broken. The node continues
+// on that stream, or on a newer one if the peer has restarted since.
+func (c *Cluster[M]) disconnect(h *host[M], peer NodeID, stream uint32) {
+	h.streams[peer] = stream
+	if p := c.hosts[peer]; p.up {
+		h.streams[peer] = max(stream, p.streams[h.id])
+	}
+	if c.limited {
+		c.dropDeadStreams(h, peer)
+	}
+	if c.tracing {
+		c.trace(trace.Event{Kind: trace.Broken, Node: h.id, Peer: peer, Text: fmt.Sprintf("stream with %d broke", peer)})
+	}
+	h.node.Disconnected(h.clock.read(c.now), peer, &c.out)
+	c.carryOut(h)
+}
