@@ -8,71 +8,71 @@ import (
 	"raftzab/protocols"
 )
 
-// Options say what a Chaos strikes, and what it draws besides the kinds of fault
-// that no ensemble is excused from.
+// Options describe the cluster of a Chaos and enable its optional faults.
 type Options struct {
 	Voters, Observers int
-	Drift             float64        // clocks run up to so much faster or slower; zero: none drifts
-	Skew              protocols.Time // clocks jump forward by up to so much; zero: none does. No lease survives it
-	Transfer          bool           // leaders are told to hand over
-	Datagram          bool           // links duplicate and reorder
-	FailDisk          bool           // an fsync fails
-	Partial           bool           // partitions that overlap
-	Without           []Kind         // what cannot be had here, besides; never Crash and Restart, and with Pause also Resume
+	Drift             float64        // maximum relative drift of a clock; 0 disables drift
+	Skew              protocols.Time // maximum forward jump of a clock, or 0; jumps make leases unsafe
+	Transfer          bool           // enables leadership transfers
+	Datagram          bool           // enables duplication and reordering on links
+	FailDisk          bool           // enables failing fsyncs
+	Partial           bool           // enables partitions with overlapping groups
+	// Without lists the kinds that the system does not support. It must not contain Crash or
+	// Restart. Listing Pause also excludes Resume.
+	Without []Kind
 }
 
 func (o *Options) has(k Kind) bool { return !slices.Contains(o.Without, k) }
 
-// A Chaos draws one fault after another, of every kind, and remembers who is
-// down, so that what it draws can happen. About half of its faults strike the
-// leader, since these are the ones that change something; and it mends about as
-// often as it breaks, so that there is something to break.
+// A Chaos generates a sequence of random faults of all kinds. It tracks which nodes are down, so every
+// generated fault is possible. About half of the faults target the leader, because those have the greatest
+// effect. Repairs are about as frequent as failures, so the cluster keeps recovering.
 type Chaos struct {
 	Options
 	nodes   int
 	rng     *rand.Rand
 	down    []bool
 	paused  []bool
-	failing []bool // the next fsync ends it
+	failing []bool // the node's next fsync will fail and stop its process
 	cut     bool
-	slow    bool          // some link or disk is not as the scenario has it
-	next    *Fault        // the second half of a partial partition
-	Count   [Kinds]int    // by kind
-	Variant [Variants]int // and by what stands out within a kind
+	slow    bool          // a link fault has changed the scenario's values
+	next    *Fault        // second step of a ConstrainedElection partition
+	Count   [Kinds]int    // number of generated faults, by kind
+	Variant [Variants]int // number of generated faults, by variant
 }
 
-// A Variant is a fault that its kind does not tell apart.
+// A Variant is a special case of a kind of fault. Variants are counted separately.
 type Variant uint8
 
 const (
-	QuorumLoss          Variant = iota // partition: one hub hears everybody, the others hear only the hub
-	ConstrainedElection                // the same without the leader, who had written behind the hub's back
-	Chained                            // each hears its two neighbours
-	Overlapping                        // groups drawn by chance
-	OneWay                             // cut
-	Unruly                             // link: it duplicates and reorders
-	Failing                            // disk
-	Variants                           // how many there are
+	QuorumLoss          Variant = iota // partition: every node reaches only one hub
+	ConstrainedElection                // like QuorumLoss, but the hub lags and the leader is isolated
+	Chained                            // partition: each node reaches only its two neighbours
+	Overlapping                        // partition into random overlapping groups
+	OneWay                             // cut in one direction
+	Unruly                             // link that duplicates and reorders datagrams
+	Failing                            // disk whose next fsync fails
+	Variants                           // number of variants
 )
 
 var variants = [Variants]string{"quorum-loss", "constrained-election", "chained", "overlapping", "one-way", "unruly", "failing"}
 
 func (v Variant) String() string { return variants[v] }
 
-// NewChaos returns a generator for voters 1 to n, without any option.
+// NewChaos returns a Chaos for the voters 1 to n, without optional faults.
 func NewChaos(n int, rng *rand.Rand) *Chaos { return NewChaosOf(Options{Voters: n}, rng) }
 
-// NewChaosOf returns a generator.
+// NewChaosOf returns a Chaos with the given options.
 func NewChaosOf(o Options, rng *rand.Rand) *Chaos {
 	n := o.Voters + o.Observers
 	return &Chaos{Options: o, nodes: n, rng: rng, down: make([]bool, n+1), paused: make([]bool, n+1), failing: make([]bool, n+1)}
 }
 
-// Next draws a fault.
+// Next returns the next random fault.
 func (c *Chaos) Next(v View) Fault {
-	c.look(v)
+	c.detectDiskCrashes(v)
 	for {
-		if f, ok := c.option(v); ok {
+		if f, ok := c.drawOptional(v); ok {
 			c.count(&f)
 			return f
 		}
@@ -95,8 +95,8 @@ func (c *Chaos) count(f *Fault) {
 	}
 }
 
-// look finds those whose disk has failed meanwhile.
-func (c *Chaos) look(v View) {
+// detectDiskCrashes marks as down the nodes that a failed fsync has stopped.
+func (c *Chaos) detectDiskCrashes(v View) {
 	for id, failing := range c.failing {
 		if failing && !c.down[id] && !c.paused[id] {
 			if _, up := v.Status(protocols.NodeID(id)); !up {
@@ -106,9 +106,10 @@ func (c *Chaos) look(v View) {
 	}
 }
 
-// Settle returns the faults that mend everything, and end all loss.
+// Settle returns the faults that repair the whole cluster. Afterwards all links have the given delay and no
+// loss.
 func (c *Chaos) Settle(delay random.Distribution) (fs []Fault) {
-	all := c.every()
+	all := c.allNodes()
 	for _, f := range []Fault{{Kind: Heal}, {Kind: Link, From: all, To: all, Delay: delay}, {Kind: Disk, Nodes: all, Back: true}} {
 		if c.has(f.Kind) {
 			fs = append(fs, f)
@@ -119,10 +120,11 @@ func (c *Chaos) Settle(delay random.Distribution) (fs []Fault) {
 	}
 	for _, id := range all {
 		if c.paused[id] {
-			fs = append(fs, c.mend(Resume, c.paused, id))
+			fs = append(fs, c.repair(Resume, c.paused, id))
 		}
-		if c.down[id] || c.failing[id] { // the disk may have failed unseen; a restart of who runs does nothing
-			fs = append(fs, c.mend(Restart, c.down, id))
+		// The disk may have failed unnoticed. Restarting a running node has no effect.
+		if c.down[id] || c.failing[id] {
+			fs = append(fs, c.repair(Restart, c.down, id))
 		}
 		c.failing[id] = false
 	}
@@ -130,14 +132,15 @@ func (c *Chaos) Settle(delay random.Distribution) (fs []Fault) {
 	return fs
 }
 
-func (c *Chaos) every() (ids []protocols.NodeID) {
+func (c *Chaos) allNodes() (ids []protocols.NodeID) {
 	for id := 1; id <= c.nodes; id++ {
 		ids = append(ids, protocols.NodeID(id))
 	}
 	return ids
 }
 
-// draw makes one attempt; false: there is nobody to strike, or nothing to mend.
+// draw tries once to generate a basic fault. It returns false if the chosen fault is unsupported or has no
+// possible target.
 func (c *Chaos) draw(v View) (Fault, bool) {
 	id := c.victim(v)
 	some := func(of []bool) (protocols.NodeID, bool) {
@@ -155,39 +158,39 @@ func (c *Chaos) draw(v View) (Fault, bool) {
 			broken++
 		}
 	}
-	mend := broken > 0 && c.rng.IntN(c.nodes+1) < 2*broken // the more are down, the sooner one comes back
+	repair := broken > 0 && c.rng.IntN(c.nodes+1) < 2*broken // more likely when more nodes are down
 	switch x := c.rng.IntN(20); {
-	case mend && x < 14:
-		if id, ok := some(c.down); ok && (x%2 == 0 || !c.any(c.paused)) {
-			return c.mend(Restart, c.down, id), true
+	case repair && x < 14:
+		if id, ok := some(c.down); ok && (x%2 == 0 || !c.anyMarked(c.paused)) {
+			return c.repair(Restart, c.down, id), true
 		}
 		id, ok := some(c.paused)
-		return c.mend(Resume, c.paused, id), ok
+		return c.repair(Resume, c.paused, id), ok
 	case c.cut && x < 8:
 		c.cut, c.next = false, nil
 		return Fault{Kind: Heal}, true
 	case x < 4:
-		return c.strike(Crash, c.down, id)
+		return c.stopNode(Crash, c.down, id)
 	case x < 8:
-		return c.strike(PowerOff, c.down, id)
+		return c.stopNode(PowerOff, c.down, id)
 	case x < 10:
-		return c.strike(Pause, c.paused, id)
+		return c.stopNode(Pause, c.paused, id)
 	case c.nodes == 1:
-		return Fault{Kind: Disk, Nodes: c.every(), Fsync: c.delay(60)}, x == 19 && c.has(Disk)
+		return Fault{Kind: Disk, Nodes: c.allNodes(), Fsync: c.delay(60)}, x == 19 && c.has(Disk)
 	case x < 13:
-		return c.part(Fault{Kind: Partition, Groups: c.groups()})
+		return c.cutNetwork(Fault{Kind: Partition, Groups: c.groups()})
 	case x < 14:
-		return c.part(Fault{Kind: Isolate, Nodes: []protocols.NodeID{id}})
+		return c.cutNetwork(Fault{Kind: Isolate, Nodes: []protocols.NodeID{id}})
 	case x < 17:
-		return c.part(c.oneWay(id))
+		return c.cutNetwork(c.oneWay(id))
 	case x < 18 && c.slow:
 		c.slow = false
-		return Fault{Kind: Link, From: c.every(), To: c.every(), Back: true}, true
+		return Fault{Kind: Link, From: c.allNodes(), To: c.allNodes(), Back: true}, true
 	case x < 19 && !c.has(Link):
 		return Fault{}, false
 	case x < 19:
 		c.slow = true
-		f := Fault{Kind: Link, From: []protocols.NodeID{id}, To: c.every(), Delay: c.delay(80), Loss: c.rng.Float64() * 0.3}
+		f := Fault{Kind: Link, From: []protocols.NodeID{id}, To: c.allNodes(), Delay: c.delay(80), Loss: c.rng.Float64() * 0.3}
 		if c.Datagram {
 			f.Duplicate, f.Reorder = c.rng.Float64()*0.3, c.rng.Float64()*0.3
 		}
@@ -196,7 +199,7 @@ func (c *Chaos) draw(v View) (Fault, bool) {
 	return Fault{Kind: Disk, Nodes: []protocols.NodeID{id}, Fsync: c.delay(100)}, c.has(Disk)
 }
 
-// victim is the leader every other time, and anybody otherwise.
+// victim returns the leader with probability 1/2, and a random node otherwise.
 func (c *Chaos) victim(v View) protocols.NodeID {
 	if c.rng.IntN(2) == 0 {
 		if ids := (Target{Who: Leader}).Resolve(c.Voters, v, c.rng); len(ids) > 0 {
@@ -206,7 +209,7 @@ func (c *Chaos) victim(v View) protocols.NodeID {
 	return protocols.NodeID(1 + c.rng.IntN(c.nodes))
 }
 
-func (c *Chaos) any(of []bool) bool {
+func (c *Chaos) anyMarked(of []bool) bool {
 	for _, x := range of {
 		if x {
 			return true
@@ -215,7 +218,7 @@ func (c *Chaos) any(of []bool) bool {
 	return false
 }
 
-func (c *Chaos) strike(k Kind, mark []bool, id protocols.NodeID) (Fault, bool) {
+func (c *Chaos) stopNode(k Kind, mark []bool, id protocols.NodeID) (Fault, bool) {
 	if c.down[id] || c.paused[id] || !c.has(k) {
 		return Fault{}, false
 	}
@@ -223,29 +226,29 @@ func (c *Chaos) strike(k Kind, mark []bool, id protocols.NodeID) (Fault, bool) {
 	return Fault{Kind: k, Nodes: []protocols.NodeID{id}}, true
 }
 
-func (c *Chaos) part(f Fault) (Fault, bool) {
+func (c *Chaos) cutNetwork(f Fault) (Fault, bool) {
 	c.cut = c.cut || c.has(f.Kind)
 	return f, c.has(f.Kind)
 }
 
-func (c *Chaos) mend(k Kind, mark []bool, id protocols.NodeID) Fault {
+func (c *Chaos) repair(k Kind, mark []bool, id protocols.NodeID) Fault {
 	mark[id] = false
 	return Fault{Kind: k, Nodes: []protocols.NodeID{id}}
 }
 
-// groups splits the nodes in two.
+// groups splits the nodes into two random groups.
 func (c *Chaos) groups() [][]protocols.NodeID {
-	ids := c.every()
+	ids := c.allNodes()
 	c.rng.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
 	k := 1 + c.rng.IntN(len(ids)-1)
 	return [][]protocols.NodeID{ids[:k], ids[k:]}
 }
 
-// oneWay cuts what a node sends, or what it gets, with some or all of the rest.
+// oneWay returns a cut of one direction between a node and some or all other nodes.
 func (c *Chaos) oneWay(id protocols.NodeID) Fault {
 	var others []protocols.NodeID
 	all := c.rng.IntN(2) == 0
-	for _, o := range c.every() {
+	for _, o := range c.allNodes() {
 		if o != id && (all || c.rng.IntN(2) == 0) {
 			others = append(others, o)
 		}
@@ -257,8 +260,8 @@ func (c *Chaos) oneWay(id protocols.NodeID) Fault {
 	return f
 }
 
-// delay draws a distribution of up to about most milliseconds.
-func (c *Chaos) delay(most int) random.Distribution {
-	a := protocols.Time(c.rng.IntN(most*1_000_000) + 1)
+// delay returns a uniform distribution with a random upper limit of at most maxMillis milliseconds.
+func (c *Chaos) delay(maxMillis int) random.Distribution {
+	a := protocols.Time(c.rng.IntN(maxMillis*1_000_000) + 1)
 	return random.Distribution{Shape: random.Uniform, A: a / 4, B: a}
 }

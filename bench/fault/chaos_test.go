@@ -8,16 +8,16 @@ import (
 	"raftzab/protocols"
 )
 
-// A cluster believes what a Chaos does to it, and says where that is impossible.
+// A cluster applies the faults of a Chaos to a model, and reports impossible faults.
 type cluster struct {
 	t            *testing.T
 	n            int
 	down, paused map[protocols.NodeID]bool
-	failing      map[protocols.NodeID]bool // their next fsync ends them
+	failing      map[protocols.NodeID]bool // nodes whose next fsync stops the process
 	drifting     map[protocols.NodeID]bool
 	cut, slow    bool
 	partial      bool // groups may overlap
-	settling     bool // restarts may be for nothing
+	settling     bool // a restart of a running node is allowed
 	leader       protocols.NodeID
 }
 
@@ -26,7 +26,7 @@ func newCluster(t *testing.T, n int) *cluster {
 	return &cluster{t: t, n: n, down: set(), paused: set(), failing: set(), drifting: set()}
 }
 
-// fsync has a node reach for its disk.
+// fsync simulates an fsync on a node.
 func (c *cluster) fsync(id protocols.NodeID) {
 	if c.failing[id] && !c.down[id] && !c.paused[id] {
 		c.down[id] = true
@@ -72,11 +72,13 @@ func (c *cluster) inject(f Fault) {
 		case Resume:
 			delete(c.paused, id)
 		case Disk:
-			if c.failing[id] = f.Fail; f.Back || !f.Fail {
+			c.failing[id] = f.Fail
+			if f.Back || !f.Fail {
 				delete(c.failing, id)
 			}
 		case Clock:
-			if c.drifting[id] = f.Drift != 0; f.Back {
+			c.drifting[id] = f.Drift != 0
+			if f.Back {
 				delete(c.drifting, id)
 			}
 		}
@@ -85,7 +87,8 @@ func (c *cluster) inject(f Fault) {
 	case Partition:
 		in := 0
 		for _, g := range f.Groups {
-			if in += len(g); len(g) == 0 {
+			in += len(g)
+			if len(g) == 0 {
 				bad("an empty group")
 			}
 		}
@@ -111,8 +114,8 @@ func (c *cluster) inject(f Fault) {
 	}
 }
 
-// What a Chaos draws can happen, all kinds of it do, and it mends about as often
-// as it breaks, for every size of ensemble.
+// For every cluster size, a Chaos generates only possible faults and covers all kinds. Repairs are about as
+// frequent as failures.
 func TestChaosDrawsWhatCanHappen(t *testing.T) {
 	for n := 1; n <= 7; n++ {
 		c := newCluster(t, n)
@@ -160,8 +163,8 @@ func TestChaosDrawsWhatCanHappen(t *testing.T) {
 	}
 }
 
-// After Settle, everybody works, on links and disks as they should be.
-func TestSettleMendsEverything(t *testing.T) {
+// After Settle, all nodes run, and links and disks have their normal values.
+func TestSettleRepairsEverything(t *testing.T) {
 	for seed := range uint64(300) {
 		n := 1 + int(seed%5)
 		c := newCluster(t, n)
@@ -171,7 +174,7 @@ func TestSettleMendsEverything(t *testing.T) {
 		}
 		delay := random.Always(5)
 		kinds := map[Kind]Fault{}
-		c.cut = true // a heal of nothing is fine here
+		c.cut = true // allow a Heal without a cut
 		for _, f := range chaos.Settle(delay) {
 			kinds[f.Kind] = f
 			c.inject(f)
@@ -186,13 +189,13 @@ func TestSettleMendsEverything(t *testing.T) {
 			t.Errorf("seed %d: %v", seed, f)
 		}
 		c.slow = false
-		for range 10 { // and the generator knows
+		for range 10 { // the generator must know the settled state
 			c.inject(chaos.Next(c))
 		}
 	}
 }
 
-// Where some kinds cannot be had it draws the others, and mends with these alone.
+// A Chaos uses no unsupported kind, neither for failures nor for repairs.
 func TestChaosDoesWithoutWhatCannotBeHad(t *testing.T) {
 	network := []Kind{PowerOff, Partition, Isolate, Cut, Heal, Link}
 	for name, without := range map[string][]Kind{
@@ -212,12 +215,13 @@ func TestChaosDoesWithoutWhatCannotBeHad(t *testing.T) {
 				}
 				c.settling = true
 				for _, f := range chaos.Settle(random.Always(5)) {
-					if f.Kind != Heal { // of nothing, perhaps
+					if f.Kind != Heal { // a Heal is allowed without a cut
 						c.inject(f)
 					}
 					chaos.Count[f.Kind]++
 				}
-				if c.settling, c.cut, c.slow = false, false, false; len(c.down)+len(c.paused) > 0 {
+				c.settling, c.cut, c.slow = false, false, false
+				if len(c.down)+len(c.paused) > 0 {
 					t.Fatalf("%s, %d nodes: down %v, paused %v", name, n, c.down, c.paused)
 				}
 			}

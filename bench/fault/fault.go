@@ -1,6 +1,5 @@
-// Package fault describes faults. It does not cause them itself. A Fault is a disturbance
-// whose targets are known, ready for a driver to apply. A Plan is one [[fault]] of a
-// scenario, and a Schedule turns plans into faults.
+// Package fault describes faults, but does not inject them. A Fault has known targets and is ready for a
+// driver to apply. A Plan is one [[fault]] of a scenario, and a Schedule turns plans into faults.
 package fault
 
 import (
@@ -12,43 +11,43 @@ import (
 	"raftzab/protocols"
 )
 
-// A Kind is a way to go wrong, or to be mended.
+// A Kind is a type of failure or repair.
 type Kind uint8
 
 const (
-	Crash     Kind = iota // the process dies; peers see its connections break
-	PowerOff              // the machine falls silent; nobody is told
-	Restart               // it starts again from its disk
-	Pause                 // the process stops (SIGSTOP); its kernel does not
-	Resume                // and goes on
-	Partition             // Groups: no traffic between two groups
-	Isolate               // Nodes: no traffic between each of them and any other node
-	Cut                   // From, To: no traffic in this direction
-	Heal                  // every cut ends; or with From and To, these
-	Link                  // From, To: another Delay and Loss
-	Disk                  // Nodes: another Fsync; or the next one fails
-	Clock                 // Nodes: their clocks jump by Skew, and gain Drift from then on
-	Transfer              // Nodes[0]: whoever leads hands over to it
-	Kinds                 // how many kinds a system may have
+	Crash     Kind = iota // the process stops; peers see its connections break
+	PowerOff              // the machine stops; peers get no notification
+	Restart               // the process starts again from its disk
+	Pause                 // the process is suspended (SIGSTOP); its kernel keeps running
+	Resume                // a paused process continues
+	Partition             // blocks traffic between nodes that share none of the Groups
+	Isolate               // blocks all traffic between each of the Nodes and any other node
+	Cut                   // blocks traffic in the direction from From to To
+	Heal                  // ends the cuts from From to To, or all cuts if From is empty
+	Link                  // changes the quality of the links from From to To
+	Disk                  // changes the Fsync latency of the Nodes, or fails their next fsync
+	Clock                 // makes the clocks of the Nodes jump by Skew and then Drift
+	Transfer              // the leader transfers leadership to Nodes[0]
+	Kinds                 // number of kinds that a system may support
 )
 
-// Kinds of plans, which come down to others: no system is asked for them.
+// These kinds occur only in plans. They are translated into the kinds above before a system sees them.
 const (
-	Chaotic   = Kinds + iota // whatever a Chaos draws, for a while
-	Start                    // of a server that was absent: a Restart, of whom no life came before
-	Flapping                 // an Isolate or a Cut that comes and goes, for a while
-	Stalling                 // servers that Pause and Resume by themselves, for a while
-	PlanKinds                // how many kinds a plan may have
+	Chaotic   = Kinds + iota // a period of random faults from a Chaos
+	Start                    // first start of an absent server; becomes a Restart
+	Flapping                 // a period in which an Isolate or a Cut repeatedly begins and ends
+	Stalling                 // a period in which servers repeatedly Pause and Resume
+	PlanKinds                // number of kinds that a plan may have
 )
 
 var names = [PlanKinds]string{"crash", "power-off", "restart", "pause", "resume", "partition", "isolate", "cut", "heal", "link", "disk", "clock", "transfer", "chaos", "start", "flap", "stall"}
 
 func (k Kind) String() string { return names[k] }
 
-// MarshalText is String.
+// MarshalText returns the same text as String.
 func (k Kind) MarshalText() ([]byte, error) { return []byte(k.String()), nil }
 
-// UnmarshalText reads what String writes.
+// UnmarshalText parses the output of String.
 func (k *Kind) UnmarshalText(text []byte) error {
 	for i, name := range names {
 		if name == string(text) {
@@ -59,43 +58,41 @@ func (k *Kind) UnmarshalText(text []byte) error {
 	return fmt.Errorf("unknown kind of fault %q; write one of %s", text, strings.Join(names[:], ", "))
 }
 
-// A Fault is one disturbance. Clients are not cut off by Partition, Isolate
-// and Cut: these concern the links among the nodes.
+// A Fault is one failure or repair with known targets. Partition, Isolate and Cut affect only the links
+// between nodes, not the links to clients.
 //
-// The groups of a partition may overlap, which makes it a partial one: a pair may
-// talk if some group holds both, so a node in two groups hears those who do not
-// hear each other.
+// The groups of a partition may overlap, which gives a partial partition. Two nodes can communicate if some
+// group contains both. A node in two groups can therefore reach nodes that cannot reach each other.
 //
-// A failing disk ends the life of its process, as a crash does: what the fsync was
-// to make durable is there or not, and a process that went on would have to know.
+// A failed fsync stops the process like a crash. The process cannot continue, because it does not know
+// whether the data became durable.
 //
-// A clock fault concerns what a node takes for the time: its timeouts and leases.
-// Faults, requests, events and all measurements stay on the clock of the run.
-// A clock that jumped stays ahead; Back ends the drift only. One that is set back stands
-// still until it has again reached what it showed: nobody sees time go back.
+// A clock fault changes a node's local time, and so its timeouts and leases. Faults, requests, events and all
+// measurements use the clock of the run. Back ends only the drift, so a clock that has jumped keeps its
+// offset. A clock that is set back stands still until it has caught up, so local time never decreases.
 //
-// A voter whose disk is empty has forgotten its votes and entries. No protocol promises
-// anything then.
+// A voter that restarts with an empty disk has lost its votes and entries. No protocol gives any guarantee in
+// that case.
 type Fault struct {
 	Kind      Kind
-	Nodes     []protocols.NodeID   // crash to resume, isolate, disk, clock, transfer
-	Groups    [][]protocols.NodeID // partition; a node in no group is alone
-	From, To  []protocols.NodeID   // cut, heal, link: every pair of the two
-	Delay     random.Distribution  // link
-	Loss      float64              // link; from 0 to 1
-	Duplicate float64              // link of datagrams; from 0 to 1
-	Reorder   float64              // link of datagrams; from 0 to 1
-	Bandwidth float64              // link; bits per second, 0: no limit
-	Fsync     random.Distribution  // disk, unless Fail
-	Fail      bool                 // disk: the next fsync fails
-	Skew      protocols.Time       // clock: forward; below zero: back
-	Drift     float64              // clock: it runs 1+Drift times as fast; above -1
-	Back      bool                 // link, disk, clock: back to what the scenario has
-	Keeps     Keeps                // link: what is as the scenario has it
-	Empty     bool                 // restart: the disk is empty; crash, power-off: it will be
+	Nodes     []protocols.NodeID   // targets of all kinds except Partition, Cut, Heal and Link
+	Groups    [][]protocols.NodeID // Partition: a node in no group is isolated
+	From, To  []protocols.NodeID   // Cut, Heal, Link: affects every pair of From and To
+	Delay     random.Distribution  // Link: one-way delay
+	Loss      float64              // Link: probability of packet loss
+	Duplicate float64              // Link: probability that a datagram is duplicated
+	Reorder   float64              // Link: probability that a datagram is reordered
+	Bandwidth float64              // Link: bits per second; 0 means no limit
+	Fsync     random.Distribution  // Disk: latency of an fsync; ignored if Fail is set
+	Fail      bool                 // Disk: the next fsync fails
+	Skew      protocols.Time       // Clock: size of the jump; negative means backwards
+	Drift     float64              // Clock: runs 1+Drift times as fast; must be above -1
+	Back      bool                 // Link, Disk, Clock: restore the scenario's values
+	Keeps     Keeps                // Link: properties that keep the scenario's values
+	Empty     bool                 // Restart: the disk is empty; Crash, PowerOff: Undo sets Empty
 }
 
-// Keeps are the properties that a link keeps under a fault.
+// Keeps is a set of link properties that a fault does not change.
 type Keeps uint8
 
 const (
@@ -106,7 +103,8 @@ const (
 	KeepsBandwidth
 )
 
-// Change gives the properties of a link the values that they have under f.
+// Change applies the link fault f to the given properties. The caller initializes them with the scenario's
+// values.
 func (f *Fault) Change(delay *random.Distribution, loss, duplicate, reorder, bandwidth *float64) {
 	if f.Back {
 		return
@@ -125,7 +123,7 @@ func (f *Fault) Change(delay *random.Distribution, loss, duplicate, reorder, ban
 	}
 }
 
-// String writes a fault for traces.
+// String returns the description of a fault that traces use.
 func (f Fault) String() string {
 	switch f.Kind {
 	case Partition:

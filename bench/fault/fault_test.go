@@ -13,8 +13,8 @@ import (
 
 type ids = []protocols.NodeID
 
-// An ensemble is a View in short words: what each node says of itself, by id
-// from 1; those that are not there do not answer.
+// An ensemble is a View that maps each node to its status. Nodes that are missing from the map do not
+// respond.
 type ensemble map[protocols.NodeID]protocols.Status
 
 func (e ensemble) Status(id protocols.NodeID) (protocols.Status, bool) {
@@ -66,13 +66,13 @@ func TestErrorsSayWhatThereIs(t *testing.T) {
 	}
 }
 
-func TestTargetsResolveToThoseWhoAnswer(t *testing.T) {
+func TestTargetsResolveToRespondingNodes(t *testing.T) {
 	five := ensemble{1: follows(2, 9), 2: leads(3, true), 3: follows(3, 1), 4: follows(3, 1), 5: follows(1, 50)}
 	for _, c := range []struct {
 		name string
 		e    ensemble
 		who  Who
-		want []ids // each may come out, and each does
+		want []ids // all possible results; each must occur
 	}{
 		{"the active leader", five, Leader, []ids{{2}}},
 		{"of two the one of the greater epoch", ensemble{1: leads(4, true), 2: leads(3, true), 3: leads(5, false)}, Leader, []ids{{1}}},
@@ -110,13 +110,13 @@ func TestTargetsResolveToThoseWhoAnswer(t *testing.T) {
 	}
 }
 
-// Observers stand behind the voters: only Random and Observer ever mean one.
+// Observers are numbered after the voters. Only Random and Observer select them.
 func TestTargetsAmongObservers(t *testing.T) {
 	watches := protocols.Status{Role: protocols.Observer, Last: protocols.EntryID{Epoch: 9, Index: 9}}
 	e := ensemble{1: follows(2, 9), 2: leads(3, true), 3: follows(3, 1), 4: watches, 6: watches, 7: follows(3, 9), 8: watches}
 	rng := random.Stream(1, 0, random.Schedule, 0)
 	for who, want := range map[Who]ids{
-		Random:   {1, 2, 3, 4, 6, 7}, // 5 does not answer, 8 is not of them
+		Random:   {1, 2, 3, 4, 6, 7}, // 5 does not respond, and 8 is not in the cluster
 		Observer: {4, 6},             // 7 has no role yet
 		Follower: {1, 3}, Leader: {2}, Best: {3}, Minority: {2}, Majority: {1, 3},
 	} {
@@ -135,7 +135,7 @@ func TestTargetsAmongObservers(t *testing.T) {
 	}
 }
 
-// A minority leaves a majority, a majority leaves none, whatever the size.
+// For every cluster size, the nodes outside Minority form a majority, and the nodes outside Majority do not.
 func TestMinorityAndMajorityByEnsembleSize(t *testing.T) {
 	rng := random.Stream(1, 0, random.Schedule, 0)
 	for n := 2; n <= 9; n++ {

@@ -6,11 +6,10 @@ import (
 	"raftzab/protocols"
 )
 
-// option draws a fault of the kinds that the options add; false: another kind's
-// turn. Without options it draws nothing, so a seed means what it meant before
-// there were any.
-func (c *Chaos) option(v View) (Fault, bool) {
-	if c.next != nil { // what was begun is carried on
+// drawOptional generates one of the faults that the options enable. It returns false if a basic fault should
+// come next. Without options it uses no random numbers, so it does not affect the sequence of basic faults.
+func (c *Chaos) drawOptional(v View) (Fault, bool) {
+	if c.next != nil { // complete a partition that has two steps
 		f := *c.next
 		c.next = nil
 		return f, true
@@ -40,14 +39,15 @@ func (c *Chaos) option(v View) (Fault, bool) {
 		if !w.on || x < 0 {
 			continue
 		}
-		if x -= w.weight; x < 0 {
+		x -= w.weight
+		if x < 0 {
 			return w.draw(v)
 		}
 	}
 	return Fault{}, false
 }
 
-// clock has one clock drift within the bound, and jump, or sets its pace right.
+// clock returns a fault that makes one clock drift and jump within the limits, or that ends its drift.
 func (c *Chaos) clock(v View) (Fault, bool) {
 	f := Fault{Kind: Clock, Nodes: []protocols.NodeID{c.victim(v)}}
 	if c.rng.IntN(4) == 0 {
@@ -63,7 +63,7 @@ func (c *Chaos) clock(v View) (Fault, bool) {
 	return f, true
 }
 
-// transfer has the leader hand over to some voter, which may be down, or itself.
+// transfer returns a transfer to a random voter. The voter may be down, or may be the leader itself.
 func (c *Chaos) transfer(View) (Fault, bool) {
 	return Fault{Kind: Transfer, Nodes: []protocols.NodeID{protocols.NodeID(1 + c.rng.IntN(c.Voters))}}, true
 }
@@ -77,17 +77,17 @@ func (c *Chaos) failDisk(v View) (Fault, bool) {
 	return Fault{Kind: Disk, Nodes: []protocols.NodeID{id}, Fail: true}, true
 }
 
-// partial draws a partition in which some hear those who do not hear each other:
-// the three of Omni-Paxos (Ng, Haridi and Carbone 2023, section 2), around the
-// present leader if there is one, and one that is all chance.
+// partial returns a partial partition, in which some node reaches nodes that cannot reach each other. It
+// chooses among a random partition and the three partitions of Omni-Paxos (Ng, Haridi and Carbone 2023,
+// section 2). Those three are arranged around the current leader, if there is one.
 func (c *Chaos) partial(v View) (Fault, bool) {
-	all := c.every()
+	all := c.allNodes()
 	c.rng.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
-	if ids := (Target{Who: Leader}).Resolve(c.Voters, v, c.rng); len(ids) > 0 { // it goes first
+	if ids := (Target{Who: Leader}).Resolve(c.Voters, v, c.rng); len(ids) > 0 { // put the leader first
 		lead := slices.Index(all, ids[0])
 		all[0], all[lead] = all[lead], all[0]
 	}
-	if i := slices.IndexFunc(all[1:], func(id protocols.NodeID) bool { return int(id) <= c.Voters }); i > 0 { // a hub has a vote
+	if i := slices.IndexFunc(all[1:], func(id protocols.NodeID) bool { return int(id) <= c.Voters }); i > 0 { // the hub must be a voter
 		all[1], all[1+i] = all[1+i], all[1]
 	}
 	c.cut = true
@@ -95,14 +95,14 @@ func (c *Chaos) partial(v View) (Fault, bool) {
 	c.Variant[kind]++
 	f := Fault{Kind: Partition}
 	switch leader, hub := all[0], all[1]; kind {
-	case QuorumLoss: // the leader keeps one link, and the hub alone has a majority
+	case QuorumLoss: // the leader keeps one link, and only the hub reaches a majority
 		f.Groups = star(hub, append([]protocols.NodeID{leader}, all[2:]...))
 	case ConstrainedElection:
-		// First the hub misses what the leader writes; then it alone has a
-		// majority, and those who have the entries hear nobody but it.
+		// In the first step, the hub misses the leader's writes. In the second step, only the hub reaches a
+		// majority, and the nodes with the entries reach only the hub.
 		f.Groups = [][]protocols.NodeID{all[1:], append([]protocols.NodeID{leader}, all[2:]...)}
 		c.next = &Fault{Kind: Partition, Groups: star(hub, all[2:])}
-	case Chained: // the leader at one end
+	case Chained: // the leader is at one end of the chain
 		for i := range all[1:] {
 			f.Groups = append(f.Groups, all[i:i+2:i+2])
 		}
@@ -115,7 +115,7 @@ func (c *Chaos) partial(v View) (Fault, bool) {
 	return f, true
 }
 
-// star has the hub talk with each of the others, and nobody else with anybody.
+// star returns groups that connect the hub with each of the other nodes, and no other pair.
 func star(hub protocols.NodeID, others []protocols.NodeID) (groups [][]protocols.NodeID) {
 	for _, id := range others {
 		groups = append(groups, []protocols.NodeID{hub, id})

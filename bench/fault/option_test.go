@@ -10,13 +10,13 @@ import (
 
 var everything = Options{Drift: 0.1, Skew: 1000, Transfer: true, Datagram: true, FailDisk: true, Partial: true}
 
-// hears tells whether a partition leaves a pair connected.
-func hears(f Fault, a, b protocols.NodeID) bool {
+// connected reports whether two nodes can communicate in a partition.
+func connected(f Fault, a, b protocols.NodeID) bool {
 	return slices.ContainsFunc(f.Groups, func(g []protocols.NodeID) bool { return slices.Contains(g, a) && slices.Contains(g, b) })
 }
 
-// With every option on, what is drawn can still happen, though disks end lives
-// behind the generator's back; each option has its share, and keeps its bounds.
+// With all options, every generated fault is possible, although failed fsyncs stop nodes without notice. Each
+// option gets its share of the faults and respects its limits.
 func TestOptionsDrawWhatCanHappen(t *testing.T) {
 	for n := 1; n <= 7; n++ {
 		for observers := range 3 {
@@ -102,7 +102,7 @@ func TestEachOptionAddsItsOwn(t *testing.T) {
 	}
 }
 
-// overlaps tells whether somebody hears two who do not hear each other.
+// overlaps reports whether some node reaches two nodes that cannot reach each other.
 func overlaps(f Fault) bool {
 	if f.Kind != Partition {
 		return false
@@ -118,7 +118,7 @@ func overlaps(f Fault) bool {
 			return true
 		}
 	}
-	return len(in) < 5 // somebody is alone
+	return len(in) < 5 // some node is in no group
 }
 
 // The three partitions of Omni-Paxos, in a group of five whose leader is 4.
@@ -129,11 +129,12 @@ func TestPartialPartitionsAreThoseOfOmniPaxos(t *testing.T) {
 		for a := protocols.NodeID(1); a <= 7; a++ {
 			d := 0
 			for b := protocols.NodeID(1); b <= 7; b++ {
-				if a != b && hears(f, a, b) {
+				if a != b && connected(f, a, b) {
 					d++
 				}
 			}
-			if of = append(of, d); a == 4 {
+			of = append(of, d)
+			if a == 4 {
 				leaders = d
 			}
 			if d == 6 && a > 5 && chaos.Variant[QuorumLoss] > 0 {
@@ -161,20 +162,20 @@ func TestPartialPartitionsAreThoseOfOmniPaxos(t *testing.T) {
 			}
 		}
 		if chaos.Variant[ConstrainedElection] > 0 {
-			then, _ := chaos.option(v)
+			then, _ := chaos.drawOptional(v)
 			if got, leader := degrees(then); !slices.Equal(got, []int{0, 1, 1, 1, 1, 1, 5}) || leader != 0 {
 				t.Errorf("then %v: links %v, the leader's %d", then, got, leader)
 			}
-			if hub := then.Groups[0][0]; hears(f, hub, 4) || hub > 5 {
+			if hub := then.Groups[0][0]; connected(f, hub, 4) || hub > 5 {
 				t.Errorf("the hub %d heard the leader in %v", hub, f)
 			}
 		}
 	}
 }
 
-// Settle ends drift, disarms disks, starts those whom a disk has ended unseen, and
-// drops what was still to come.
-func TestSettleMendsWhatTheOptionsBroke(t *testing.T) {
+// Settle ends drift, repairs disks and drops the pending second step of a partition. It also restarts nodes
+// that a failed fsync has stopped unnoticed.
+func TestSettleRepairsOptionalFaults(t *testing.T) {
 	for seed := range uint64(300) {
 		o := everything
 		o.Voters, o.Observers = 1+int(seed%5), int(seed%3)
@@ -194,7 +195,7 @@ func TestSettleMendsWhatTheOptionsBroke(t *testing.T) {
 			t.Fatalf("seed %d: down %v, paused %v, failing %v, drifting %v, cut %t", seed, c.down, c.paused, c.failing, c.drifting, c.cut)
 		}
 		c.slow, c.settling = true, false
-		for range 10 { // and the generator knows
+		for range 10 { // the generator must know the settled state
 			if f := chaos.Next(c); f.Kind != Heal {
 				c.inject(f)
 			}

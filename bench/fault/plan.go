@@ -12,42 +12,42 @@ import (
 	"raftzab/protocols"
 )
 
-// A Target says whom a fault concerns; who that is comes out when it fires.
+// A Target selects the nodes of a fault. It is resolved when the fault is injected.
 type Target struct {
 	Who   Who
-	Node  protocols.NodeID   // of Fixed
-	Nodes []protocols.NodeID // of Listed
+	Node  protocols.NodeID   // the node, if Who is Fixed
+	Nodes []protocols.NodeID // the nodes, if Who is Listed
 }
 
-// A Who is a way to choose.
+// A Who is a rule that selects nodes.
 type Who uint8
 
 const (
-	Nobody   Who = iota // not given
+	Nobody   Who = iota // no target is given
 	Fixed               // one named node
-	Leader              // the active leader of the greatest epoch
-	Follower            // a voter that runs and does not lead
-	Best                // the voter that would win by data and then by number: Zab's choice
-	Random              // any node that runs
-	Minority            // the leader and as many followers as still are no majority
-	Majority            // as many followers as make a majority
-	Observer            // a node that runs and receives without a vote
+	Leader              // the active leader with the highest epoch
+	Follower            // a random running voter other than the leader
+	Best                // Zab's choice: the voter with the newest log, then the highest ID
+	Random              // a random running node
+	Minority            // the largest minority that includes the leader
+	Majority            // a majority that consists of followers
+	Observer            // a random running observer
 	Listed              // several named nodes
 )
 
-var whos = [...]string{"", "node:", "leader", "follower", "best", "random", "minority", "majority", "observer", "nodes:"}
+var whoNames = [...]string{"", "node:", "leader", "follower", "best", "random", "minority", "majority", "observer", "nodes:"}
 
 func (t Target) String() string {
 	switch t.Who {
 	case Fixed:
-		return whos[Fixed] + strconv.Itoa(int(t.Node))
+		return whoNames[Fixed] + strconv.Itoa(int(t.Node))
 	case Listed:
-		return whos[Listed] + strings.Trim(strings.ReplaceAll(fmt.Sprint(t.Nodes), " ", ","), "[]")
+		return whoNames[Listed] + strings.Trim(strings.ReplaceAll(fmt.Sprint(t.Nodes), " ", ","), "[]")
 	}
-	return whos[t.Who]
+	return whoNames[t.Who]
 }
 
-// Servers is the target of these nodes.
+// Servers returns the target that consists of the given nodes.
 func Servers(ids ...protocols.NodeID) Target {
 	if len(ids) == 1 {
 		return Target{Who: Fixed, Node: ids[0]}
@@ -55,7 +55,7 @@ func Servers(ids ...protocols.NodeID) Target {
 	return Target{Who: Listed, Nodes: ids}
 }
 
-// Named are the nodes that the target names.
+// Named returns the nodes of a Fixed or Listed target.
 func (t Target) Named() []protocols.NodeID {
 	if t.Who == Fixed {
 		return []protocols.NodeID{t.Node}
@@ -63,10 +63,10 @@ func (t Target) Named() []protocols.NodeID {
 	return t.Nodes
 }
 
-// MarshalText is String.
+// MarshalText returns the same text as String.
 func (t Target) MarshalText() ([]byte, error) { return []byte(t.String()), nil }
 
-// UnmarshalJSON reads what a manifest has, where nobody is an empty text.
+// UnmarshalJSON parses a target in a manifest, where the empty string means Nobody.
 func (t *Target) UnmarshalJSON(text []byte) error {
 	var s string
 	if err := json.Unmarshal(text, &s); err != nil || s == "" {
@@ -76,10 +76,10 @@ func (t *Target) UnmarshalJSON(text []byte) error {
 	return t.UnmarshalText([]byte(s))
 }
 
-// UnmarshalText reads what String writes, except for nobody: a scenario names somebody.
+// UnmarshalText parses the output of String. It rejects Nobody, because a scenario must name a target.
 func (t *Target) UnmarshalText(text []byte) error {
 	s := string(text)
-	if id, ok := strings.CutPrefix(s, whos[Fixed]); ok {
+	if id, ok := strings.CutPrefix(s, whoNames[Fixed]); ok {
 		n, err := strconv.ParseUint(id, 10, 16)
 		if err != nil || n == 0 {
 			return fmt.Errorf("%q: %q is not a server; write for instance \"node:3\"", s, id)
@@ -87,11 +87,11 @@ func (t *Target) UnmarshalText(text []byte) error {
 		*t = Servers(protocols.NodeID(n))
 		return nil
 	}
-	if ids, ok := strings.CutPrefix(s, whos[Listed]); ok {
+	if ids, ok := strings.CutPrefix(s, whoNames[Listed]); ok {
 		var all []protocols.NodeID
 		for id := range strings.SplitSeq(ids, ",") {
 			var one Target
-			if err := one.UnmarshalText([]byte(whos[Fixed] + strings.TrimSpace(id))); err != nil {
+			if err := one.UnmarshalText([]byte(whoNames[Fixed] + strings.TrimSpace(id))); err != nil {
 				return err
 			}
 			all = append(all, one.Node)
@@ -99,35 +99,35 @@ func (t *Target) UnmarshalText(text []byte) error {
 		*t = Servers(all...)
 		return nil
 	}
-	if i := slices.Index(whos[:Listed], s); i > int(Fixed) {
+	if i := slices.Index(whoNames[:Listed], s); i > int(Fixed) {
 		*t = Target{Who: Who(i)}
 		return nil
 	}
 	return fmt.Errorf("%q is not a target; write leader, follower, best, random, minority, majority, observer or for instance node:3", s)
 }
 
-// A View is what targets are resolved from.
+// A View provides the status of the nodes, from which targets are resolved.
 type View interface {
-	// Status reports what a node says of itself, and whether it answers.
+	// Status returns the status of a node. It returns false if the node does not respond.
 	Status(id protocols.NodeID) (protocols.Status, bool)
 }
 
-// Resolve returns who t is among the voters 1 to n, or nil if nobody is just now.
+// Resolve returns the nodes that t selects among the voters 1 to n. It returns nil if no node currently
+// matches.
 func (t Target) Resolve(n int, v View, rng *rand.Rand) []protocols.NodeID {
 	return t.Among(n, 0, v, rng)
 }
 
-// Among returns who t is among the voters 1 to n and the observers behind them.
-// Random may be an observer; what is said of leaders, followers and majorities
-// concerns voters.
+// Among is like Resolve for a cluster with observers, which are numbered after the n voters. Random may
+// select an observer. Leader, Follower, Best, Minority and Majority select only voters.
 func (t Target) Among(n, observers int, v View, rng *rand.Rand) []protocols.NodeID {
 	if t.Who == Leader {
-		return some(Leading(n, v))
+		return asList(Leading(n, v))
 	}
 	up := make([]protocols.NodeID, 0, n+observers)
-	var watching []protocols.NodeID
+	var observing []protocols.NodeID
 	var leader, best protocols.NodeID
-	var leading, great protocols.Status
+	var leading, bestStatus protocols.Status
 	for id := protocols.NodeID(1); int(id) <= n; id++ {
 		s, ok := v.Status(id)
 		if !ok {
@@ -137,8 +137,8 @@ func (t Target) Among(n, observers int, v View, rng *rand.Rand) []protocols.Node
 		if outranks(&s, leader, leading.Epoch) {
 			leader, leading = id, s
 		}
-		if best == 0 || !s.Last.Less(great.Last) {
-			best, great = id, s
+		if best == 0 || !s.Last.Less(bestStatus.Last) {
+			best, bestStatus = id, s
 		}
 	}
 	running := up
@@ -146,7 +146,7 @@ func (t Target) Among(n, observers int, v View, rng *rand.Rand) []protocols.Node
 		if s, ok := v.Status(id); ok {
 			running = append(running, id)
 			if s.Role == protocols.Observer {
-				watching = append(watching, id)
+				observing = append(observing, id)
 			}
 		}
 	}
@@ -154,11 +154,11 @@ func (t Target) Among(n, observers int, v View, rng *rand.Rand) []protocols.Node
 	case Fixed, Listed:
 		return t.Named()
 	case Best:
-		return some(best)
+		return asList(best)
 	case Random:
-		return one(running, rng)
+		return pickOne(running, rng)
 	case Observer:
-		return one(watching, rng)
+		return pickOne(observing, rng)
 	}
 	if leader == protocols.None {
 		return nil
@@ -180,7 +180,7 @@ func (t Target) Among(n, observers int, v View, rng *rand.Rand) []protocols.Node
 	return nil
 }
 
-// Leading returns the active leader of the greatest epoch among the voters 1 to n, or None.
+// Leading returns the active leader with the highest epoch among the voters 1 to n, or None.
 func Leading(n int, v View) (leader protocols.NodeID) {
 	var epoch uint64
 	for id := protocols.NodeID(1); int(id) <= n; id++ {
@@ -191,85 +191,85 @@ func Leading(n int, v View) (leader protocols.NodeID) {
 	return leader
 }
 
-// outranks reports whether s is an active leader, and of a greater epoch than the one found so far.
+// outranks reports whether s is an active leader with a higher epoch than the leader found so far.
 func outranks(s *protocols.Status, found protocols.NodeID, epoch uint64) bool {
 	return s.Role == protocols.Leader && s.Active && (found == protocols.None || epoch < s.Epoch)
 }
 
-func one(of []protocols.NodeID, rng *rand.Rand) []protocols.NodeID {
+func pickOne(of []protocols.NodeID, rng *rand.Rand) []protocols.NodeID {
 	if len(of) == 0 {
 		return nil
 	}
-	return some(of[rng.IntN(len(of))])
+	return asList(of[rng.IntN(len(of))])
 }
 
-func some(id protocols.NodeID) []protocols.NodeID {
+func asList(id protocols.NodeID) []protocols.NodeID {
 	if id == protocols.None {
 		return nil
 	}
 	return []protocols.NodeID{id}
 }
 
-// A Plan is one fault of a schedule, its targets still to be found.
+// A Plan is a scheduled fault whose targets are not yet resolved.
 type Plan struct {
-	At       protocols.Time // from the start of the trial
-	For      protocols.Time // undone after this; zero: never
-	Fault    Fault          // what is known of it beforehand
-	Target   Target         // fills Nodes
-	From, To Target         // fill From and To; To given by nobody: all the others
-	Both     bool           // the same happens from To to From
-	Ready    bool           // it waits until all servers serve
+	At       protocols.Time // time since the start of the trial
+	For      protocols.Time // duration until the fault is undone; 0 means forever
+	Fault    Fault          // the fields of the fault that are known in advance
+	Target   Target         // selects Fault.Nodes
+	From, To Target         // select Fault.From and Fault.To; To defaults to all other nodes
+	Both     bool           // the fault also affects the direction from To to From
+	Ready    bool           // the fault waits until all servers are active
 }
 
-// A Schedule carries out plans in order of time. A fault whose target is nobody
-// waits until it is somebody, and one with Ready until all servers serve.
+// A Schedule turns plans into faults in order of time. A plan waits until its target matches some node. A
+// plan with Ready also waits until all servers are active.
 type Schedule struct {
 	plans     []Plan
 	voters    int
 	observers int
 	rng       *rand.Rand
-	generator random.Generator // of rng
-	undo      []timed
-	ends      []Fault // due now
-	standing  []standing
-	struck    int
+	generator random.Generator // backs rng
+	undo      []pendingUndo
+	ends      []Fault // faults that end an earlier fault and are due now
+	active    []activeFault
+	injected  int
 	next      int
-	since     protocols.Time // when the next plan began to wait
+	retryAt   protocols.Time // time of the next attempt, if the next plan is waiting
 }
 
-type timed struct {
+type pendingUndo struct {
 	at     protocols.Time
 	f      Fault
-	number int // of the fault that it ends
+	number int // number of the fault that f ends
 }
 
-// patience is how long a fault that waits does so before it looks again.
-const patience = protocols.Time(1_000_000)
+// retryInterval is the time between two attempts to resolve a waiting plan.
+const retryInterval = protocols.Time(1_000_000)
 
-// NewSchedule returns the schedule of plans for voters 1 to n.
+// NewSchedule returns a schedule of the given plans for the voters 1 to n.
 func NewSchedule(plans []Plan, n int, seed uint64, trial int) *Schedule {
 	s := new(Schedule)
 	s.Reset(plans, n, seed, trial)
 	return s
 }
 
-// Reset is NewSchedule in the memory of s.
+// Reset is like NewSchedule, but reuses the memory of s.
 func (s *Schedule) Reset(plans []Plan, n int, seed uint64, trial int) {
-	*s = Schedule{plans: append(s.plans[:0], plans...), voters: n, generator: s.generator, undo: s.undo[:0], standing: s.standing[:0]}
+	*s = Schedule{plans: append(s.plans[:0], plans...), voters: n, generator: s.generator, undo: s.undo[:0], active: s.active[:0]}
 	s.rng = s.generator.Start(seed, trial, random.Schedule, 1)
 	slices.SortStableFunc(s.plans, func(a, b Plan) int { return int(a.At - b.At) })
 }
 
-// Observers says that there are m observers behind the voters, and returns s.
+// Observers sets the number of observers, which are numbered after the voters. It returns s.
 func (s *Schedule) Observers(m int) *Schedule {
 	s.observers = m
 	return s
 }
 
-// Next returns when the schedule wants to be called; zero: it is done.
+// Next returns when Due should be called next, or zero if the schedule is finished.
 func (s *Schedule) Next() protocols.Time {
-	plan, isPlan := s.plan()
-	undo, isUndo := s.earliest()
+	plan, isPlan := s.nextPlan()
+	undo, isUndo := s.earliestUndo()
 	switch {
 	case isPlan && (!isUndo || plan < s.undo[undo].at):
 		return max(plan, 1)
@@ -279,16 +279,16 @@ func (s *Schedule) Next() protocols.Time {
 	return 0
 }
 
-// plan returns when the next plan is due.
-func (s *Schedule) plan() (protocols.Time, bool) {
+// nextPlan returns when the next plan is due, and false if no plan is left.
+func (s *Schedule) nextPlan() (protocols.Time, bool) {
 	if s.next == len(s.plans) {
 		return 0, false
 	}
-	return max(s.plans[s.next].At, s.since), true
+	return max(s.plans[s.next].At, s.retryAt), true
 }
 
-// earliest returns which fault is to be undone first.
-func (s *Schedule) earliest() (first int, ok bool) {
+// earliestUndo returns the index of the earliest element of s.undo, and false if there is none.
+func (s *Schedule) earliestUndo() (first int, ok bool) {
 	for i, u := range s.undo {
 		if u.at < s.undo[first].at {
 			first = i
@@ -297,12 +297,11 @@ func (s *Schedule) earliest() (first int, ok bool) {
 	return first, len(s.undo) > 0
 }
 
-// Due returns the next fault that is due, if there is one; call it until there
-// is none.
+// Due returns the next fault that is due. Call it repeatedly until it returns false.
 func (s *Schedule) Due(now protocols.Time, v View) (Fault, bool) {
-	plan, isPlan := s.plan()
+	plan, isPlan := s.nextPlan()
 	for len(s.ends) == 0 {
-		i, ok := s.earliest()
+		i, ok := s.earliestUndo()
 		if !ok || s.undo[i].at > now || isPlan && s.undo[i].at > plan {
 			break
 		}
@@ -319,7 +318,7 @@ func (s *Schedule) Due(now protocols.Time, v View) (Fault, bool) {
 	}
 	p := &s.plans[s.next]
 	if p.Ready && !s.ready(v) {
-		s.since = now + patience
+		s.retryAt = now + retryInterval
 		return Fault{}, false
 	}
 	f := p.Fault
@@ -328,12 +327,13 @@ func (s *Schedule) Due(now protocols.Time, v View) (Fault, bool) {
 	}
 	if p.From.Who != Nobody {
 		f.From = p.From.Among(s.voters, s.observers, v, s.rng)
-		if f.To = s.others(f.From); p.To.Who != Nobody {
+		f.To = s.others(f.From)
+		if p.To.Who != Nobody {
 			f.To = p.To.Among(s.voters, s.observers, v, s.rng)
 		}
 	}
 	if p.Target.Who != Nobody && len(f.Nodes) == 0 || p.From.Who != Nobody && (len(f.From) == 0 || len(f.To) == 0) {
-		s.since = now + patience
+		s.retryAt = now + retryInterval
 		return Fault{}, false
 	}
 	s.next++
@@ -343,14 +343,14 @@ func (s *Schedule) Due(now protocols.Time, v View) (Fault, bool) {
 		s.plans = slices.Insert(s.plans, s.next, back)
 		p = &s.plans[s.next-1]
 	}
-	number := s.strike(f)
+	number := s.record(f)
 	if undo, ok := f.Undo(); ok && p.For > 0 {
-		s.undo = append(s.undo, timed{now + p.For, undo, number})
+		s.undo = append(s.undo, pendingUndo{now + p.For, undo, number})
 	}
 	return f, true
 }
 
-// ready reports whether all servers serve.
+// ready reports whether all servers are running and active.
 func (s *Schedule) ready(v View) bool {
 	for id := protocols.NodeID(1); int(id) <= s.voters+s.observers; id++ {
 		if status, up := v.Status(id); !up || !status.Active {
@@ -369,7 +369,7 @@ func (s *Schedule) others(of []protocols.NodeID) (ids []protocols.NodeID) {
 	return ids
 }
 
-// Undo returns the fault that takes f back, where there is one.
+// Undo returns the fault that reverts f. It returns false if there is no such fault.
 func (f Fault) Undo() (Fault, bool) {
 	switch f.Kind {
 	case Crash, PowerOff:
@@ -383,7 +383,7 @@ func (f Fault) Undo() (Fault, bool) {
 	case Link:
 		return Fault{Kind: Link, From: f.From, To: f.To, Back: true}, true
 	case Disk:
-		if !f.Fail { // which is over when it has happened
+		if !f.Fail { // a failed fsync is a single event and cannot be undone
 			return Fault{Kind: Disk, Nodes: f.Nodes, Back: true}, true
 		}
 	case Clock:

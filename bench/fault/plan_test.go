@@ -9,24 +9,24 @@ import (
 	"raftzab/protocols"
 )
 
-// told carries a schedule out as a handler would, woken whenever it asks, and
-// returns what came due and when. view may change with time.
-func told(s *Schedule, until protocols.Time, view func(now protocols.Time) View) (said []string) {
+// runSchedule drives a schedule like a handler, and returns each fault with its time. The view may change
+// over time.
+func runSchedule(s *Schedule, until protocols.Time, view func(now protocols.Time) View) (faults []string) {
 	for now := s.Next(); now != 0 && now <= until; {
 		for {
 			f, ok := s.Due(now, view(now))
 			if !ok {
 				break
 			}
-			said = append(said, fmt.Sprintf("%d %v", now, f))
+			faults = append(faults, fmt.Sprintf("%d %v", now, f))
 		}
 		next := s.Next()
 		if next != 0 && next <= now {
-			return append(said, fmt.Sprintf("%d asks for %d", now, next))
+			return append(faults, fmt.Sprintf("%d asks for %d", now, next))
 		}
 		now = next
 	}
-	return said
+	return faults
 }
 
 func always(e ensemble) func(protocols.Time) View {
@@ -48,9 +48,9 @@ func TestScheduleGoesByTimeAndTakesBack(t *testing.T) {
 		{At: 100, For: 150, Fault: Fault{Kind: Crash}, Target: Target{Who: Leader}},
 		{At: 200, For: 100, Fault: Fault{Kind: Pause, Nodes: ids{3}}},
 		{At: 200, For: 20, Fault: Fault{Kind: Isolate, Nodes: ids{1}}},
-		{At: 400, For: 10, Fault: Fault{Kind: Restart, Nodes: ids{2}}}, // nothing takes it back
+		{At: 400, For: 10, Fault: Fault{Kind: Restart, Nodes: ids{2}}}, // a restart cannot be undone
 	}, 3, 1, 0)
-	expect(t, told(s, 10_000, always(three)),
+	expect(t, runSchedule(s, 10_000, always(three)),
 		"100 crash [2]", "200 pause [3]", "200 isolate [1]", "220 heal", "250 restart [2]", "300 resume [3]", "300 heal", "400 restart [2]")
 }
 
@@ -59,17 +59,17 @@ func TestFaultsThatOverlapEndByThemselves(t *testing.T) {
 	slow := func(fsync protocols.Time) Fault { return Fault{Kind: Disk, Nodes: ids{1}, Fsync: random.Always(fsync)} }
 	s := NewSchedule([]Plan{
 		{At: 100, For: 900, Fault: slow(10)},
-		{At: 200, For: 100, Fault: slow(20)}, // 10 again
+		{At: 200, For: 100, Fault: slow(20)}, // afterwards the latency is 10 again
 		{At: 900, Fault: slow(30)},           // still slow after 1000, when the first fault ends
 		{At: 2000, For: 900, Fault: Fault{Kind: Isolate, Nodes: ids{1}}},
-		{At: 2100, For: 100, Fault: Fault{Kind: Isolate, Nodes: ids{2}}}, // but not from 1
+		{At: 2100, For: 100, Fault: Fault{Kind: Isolate, Nodes: ids{2}}}, // node 2 stays cut off from node 1
 		{At: 3000, For: 900, Fault: Fault{Kind: Isolate, Nodes: ids{1}}},
-		{At: 3100, For: 1000, Fault: Fault{Kind: Partition, Groups: []ids{{1, 2}, {3}}}}, // instead
+		{At: 3100, For: 1000, Fault: Fault{Kind: Partition, Groups: []ids{{1, 2}, {3}}}}, // replaces the earlier cut
 		{At: 5000, For: 900, Fault: Fault{Kind: Link, From: ids{1}, To: ids{2, 3}, Loss: 0.5}},
 		{At: 5100, For: 100, Fault: Fault{Kind: Link, From: ids{1}, To: ids{2}, Loss: 0.1}},
 		{At: 6000, For: 100, Fault: Fault{Kind: Link, From: ids{1}, To: ids{2}, Loss: 0.1}},
 	}, 3, 1, 0)
-	expect(t, told(s, 10_000, always(three)),
+	expect(t, runSchedule(s, 10_000, always(three)),
 		"100 disk [1] fsync constant(10ns)", "200 disk [1] fsync constant(20ns)", "300 disk [1] fsync constant(10ns)", "900 disk [1] fsync constant(30ns)",
 		"2000 isolate [1]", "2100 isolate [2]", "2200 heal [2]->[3]", "2200 heal [3]->[2]", "2900 heal",
 		"3000 isolate [1]", "3100 partition [[1 2] [3]]", "4100 heal",
@@ -77,7 +77,7 @@ func TestFaultsThatOverlapEndByThemselves(t *testing.T) {
 		"6000 link [1]->[2] delay constant(0s) loss 0.1", "6100 link [1]->[2] back")
 }
 
-// One that is late all round still goes by time.
+// A schedule that is called late still returns the faults in order of time.
 func TestLateScheduleKeepsItsOrder(t *testing.T) {
 	s := NewSchedule([]Plan{
 		{At: 100, For: 100, Fault: Fault{Kind: Crash, Nodes: ids{1}}},
@@ -100,17 +100,17 @@ func TestLateScheduleKeepsItsOrder(t *testing.T) {
 	}
 }
 
-// A fault at the very start is one too: zero would mean that there is none.
+// A fault at time zero is injected, although Next uses zero to mean that no fault is left.
 func TestScheduleAtZeroIsNotDone(t *testing.T) {
 	s := NewSchedule([]Plan{{Fault: Fault{Kind: Heal}}}, 3, 1, 0)
-	expect(t, told(s, 100, always(three)), "1 heal")
+	expect(t, runSchedule(s, 100, always(three)), "1 heal")
 	if NewSchedule(nil, 3, 1, 0).Next() != 0 {
 		t.Error("a schedule of nothing asks to be called")
 	}
 }
 
-// A fault whose target is nobody looks again each millisecond, and those behind
-// it wait; what is to be taken back does not.
+// A plan without a matching target retries every millisecond, and later plans wait for it. The undoing of
+// earlier faults does not wait.
 func TestScheduleWaitsForATarget(t *testing.T) {
 	const ms = 1_000_000
 	s := NewSchedule([]Plan{
@@ -124,10 +124,10 @@ func TestScheduleWaitsForATarget(t *testing.T) {
 		}
 		return three
 	}
-	expect(t, told(s, 1000*ms, view), "1000000 pause [3]", "5000000 resume [3]", "7000000 crash [2]", "7000000 heal", "9000000 restart [2]")
+	expect(t, runSchedule(s, 1000*ms, view), "1000000 pause [3]", "5000000 resume [3]", "7000000 crash [2]", "7000000 heal", "9000000 restart [2]")
 }
 
-// A fault with Ready waits until all servers serve, observers too.
+// A fault with Ready waits until all servers are active, including observers.
 func TestScheduleWaitsUntilAllServe(t *testing.T) {
 	const ms = 1_000_000
 	s := NewSchedule([]Plan{{At: 1 * ms, Ready: true, Fault: Fault{Kind: Crash}, Target: Target{Who: Leader}}}, 3, 1, 0).Observers(1)
@@ -138,34 +138,33 @@ func TestScheduleWaitsUntilAllServe(t *testing.T) {
 		}
 		return e
 	}
-	expect(t, told(s, 1000*ms, view), "7000000 crash [2]")
+	expect(t, runSchedule(s, 1000*ms, view), "7000000 crash [2]")
 }
 
-// Ends of a link are found when the fault fires; the other end is all the
-// others where it is not given, and the same two are mended.
+// From and To are resolved at injection, and To defaults to all other nodes. The undo affects the same links.
 func TestScheduleFindsBothEndsOfALink(t *testing.T) {
 	s := NewSchedule([]Plan{
 		{At: 1, For: 10, Fault: Fault{Kind: Cut}, From: Target{Who: Leader}},
 		{At: 2, For: 10, Fault: Fault{Kind: Cut}, From: Target{Who: Leader}, To: Servers(3)},
 	}, 3, 1, 0)
-	moved := func(now protocols.Time) View { // the leader is another one by the time of the mending
+	moved := func(now protocols.Time) View { // the leader changes before the undo
 		if now > 5 {
 			return ensemble{1: leads(9, true)}
 		}
 		return three
 	}
-	expect(t, told(s, 100, moved), "1 cut [2]->[1 3]", "2 cut [2]->[3]", "11 heal [2]->[1]", "12 heal [2]->[3]")
+	expect(t, runSchedule(s, 100, moved), "1 cut [2]->[1 3]", "2 cut [2]->[3]", "11 heal [2]->[1]", "12 heal [2]->[3]")
 }
 
-// A schedule that knows of observers finds them, and counts them to the others.
+// A schedule with observers can select them, and includes them in the default of To.
 func TestScheduleKnowsObservers(t *testing.T) {
 	e := ensemble{1: follows(1, 1), 2: leads(3, true), 3: follows(1, 1), 4: {Role: protocols.Observer}}
 	plans := []Plan{
 		{At: 1, For: 5, Fault: Fault{Kind: Clock, Drift: 0.5}, Target: Target{Who: Observer}},
 		{At: 2, Fault: Fault{Kind: Cut}, From: Target{Who: Leader}},
 	}
-	expect(t, told(NewSchedule(plans, 3, 1, 0).Observers(1), 100, always(e)), "1 clock [4] skew 0s drift 0.5", "2 cut [2]->[1 3 4]", "6 clock [4] back")
-	expect(t, told(NewSchedule(plans[1:], 3, 1, 0), 100, always(e)), "2 cut [2]->[1 3]")
+	expect(t, runSchedule(NewSchedule(plans, 3, 1, 0).Observers(1), 100, always(e)), "1 clock [4] skew 0s drift 0.5", "2 cut [2]->[1 3 4]", "6 clock [4] back")
+	expect(t, runSchedule(NewSchedule(plans[1:], 3, 1, 0), 100, always(e)), "2 cut [2]->[1 3]")
 }
 
 func TestUndoIsTheOpposite(t *testing.T) {
@@ -192,14 +191,14 @@ func TestUndoIsTheOpposite(t *testing.T) {
 	}
 }
 
-// The same seed and trial strike the same; another trial does not.
+// The same seed and trial select the same targets. Another trial selects different targets.
 func TestScheduleIsDrawnFromItsTrial(t *testing.T) {
 	strikes := func(trial int) []string {
 		var plans []Plan
 		for i := range 20 {
 			plans = append(plans, Plan{At: protocols.Time(i + 1), Fault: Fault{Kind: Crash}, Target: Target{Who: Random}})
 		}
-		return told(NewSchedule(plans, 3, 1, trial), 100, always(three))
+		return runSchedule(NewSchedule(plans, 3, 1, trial), 100, always(three))
 	}
 	if a, b := strikes(1), strikes(1); !slices.Equal(a, b) {
 		t.Errorf("trial 1: %v, then %v", a, b)

@@ -2,37 +2,37 @@ package workload
 
 import "raftzab/protocols"
 
-// bound reports whether a session is the leader's.
-func (p *Population) bound(session uint32) bool {
+// needsLeader reports whether a session must send its requests to the leader.
+func (p *Population) needsLeader(session uint32) bool {
 	writes := isWriter(session)
 	return p.cfg.attachOf(writes) == Leader || writes && !p.cfg.Forwards
 }
 
-// move takes a session away from a server that has failed it, unless it has moved
-// already.
+// move moves a session away from a server after a failed request. It does nothing if the session has already
+// moved.
 func (p *Population) move(session uint32, from NodeID) {
 	if s := &p.sessions[session]; s.node == from {
 		p.attach(session, from%NodeID(p.cfg.Voters+p.cfg.Observers)+1)
-		if s.node == from && p.bound(session) { // the leader itself
+		if s.node == from && p.needsLeader(session) { // the failed server is the known leader
 			s.node = from%NodeID(p.cfg.Voters) + 1
 		}
 	}
 }
 
-// attach gives a session the first server from id on that it may have. Who leads is
-// looked up as it is then; while nobody does, every voter is as good.
+// attach assigns a session to the first suitable server, starting at id. It looks up the current leader. If
+// there is no leader, every voter is equally suitable.
 func (p *Population) attach(session uint32, id NodeID) {
 	leader := p.leader()
 	all := NodeID(p.cfg.Voters + p.cfg.Observers)
 	s, place := &p.sessions[session], p.cfg.attachOf(isWriter(session))
-	if p.bound(session) && leader != protocols.None && p.cfg.Finding == Known {
+	if p.needsLeader(session) && leader != protocols.None && p.cfg.Finding == Known {
 		s.node = leader
 		return
 	}
 	for range all {
 		voter := int(id) <= p.cfg.Voters
 		switch {
-		case p.bound(session) && p.cfg.Finding != Each:
+		case p.needsLeader(session) && p.cfg.Finding != Each:
 			if voter {
 				s.node = id
 				return
@@ -45,11 +45,11 @@ func (p *Population) attach(session uint32, id NodeID) {
 	}
 }
 
-// leader is the active leader of the greatest epoch.
+// leader returns the active leader with the highest epoch, or None.
 func (p *Population) leader() (leader NodeID) {
 	var epoch uint64
 	for id := NodeID(1); int(id) <= p.cfg.Voters; id++ {
-		if s, ok := p.on.Status(id); ok && s.Role == protocols.Leader && s.Active && (leader == protocols.None || s.Epoch > epoch) {
+		if s, ok := p.service.Status(id); ok && s.Role == protocols.Leader && s.Active && (leader == protocols.None || s.Epoch > epoch) {
 			leader, epoch = id, s.Epoch
 		}
 	}

@@ -8,52 +8,54 @@ import (
 	"raftzab/protocols"
 )
 
-// An Attach says to which servers sessions attach themselves.
+// An Attach selects the servers that sessions connect to.
 type Attach uint8
 
 const (
-	Any       Attach = iota // all, as evenly as it goes
-	Leader                  // whoever leads
-	Followers               // the voters that do not lead
+	Any       Attach = iota // all servers, as evenly as possible
+	Leader                  // the current leader
+	Followers               // the voters other than the leader
 	Observers               // the servers without a vote
 )
 
-// A Finding says how a client finds the leader, where requests are the leader's.
+// A Finding selects how a client finds the leader, for requests that must go to the leader.
 type Finding uint8
 
 const (
-	Known Finding = iota // it knows who leads, whenever its session attaches itself
-	Asked                // it asks a server, goes where that one sends it, and stays there
-	Each                 // likewise, but each operation begins where the session is attached
+	Known Finding = iota // the client knows the leader whenever its session attaches
+	Asked                // the client follows a server's redirect and stays at the new server
+	Each                 // like Asked, but each operation starts at the session's own server
 )
 
 // A Config describes a population of clients.
 type Config struct {
 	Voters, Observers int
-	Forwards          bool   // any server takes a write, as ZooKeeper's do; else it is the leader's
-	Others            uint32 // sessions 1 to Others, and keys 0 to Others, are somebody else's
+	Forwards          bool   // every server accepts writes, as in ZooKeeper, not only the leader
+	Others            uint32 // sessions 1 to Others and keys 0 to Others are reserved for other clients
 
-	Clients   int
-	Rate      float64            // operations per second that are meant to begin, of all clients together; 0: closed loop, each client asks when it has been answered
-	Poisson   bool               // they begin at random instants, and not at even intervals
+	Clients int
+	// Rate is the planned number of operations per second, of all clients together. Zero selects a
+	// closed loop, in which each client sends its next operation after the last reply.
+	Rate      float64
+	Poisson   bool               // operations start at random times instead of even intervals
 	Reads     float64            // share of reads
-	Mode      protocols.ReadMode // of reads
-	Attach    Attach             // of read sessions, and the default of Writers
-	Writers   *Attach            // of write sessions, where any server takes writes
+	Mode      protocols.ReadMode // mode of the reads
+	Attach    Attach             // servers of read sessions; also the default for Writers
+	Writers   *Attach            // servers of write sessions, if Forwards is set
 	Finding   Finding
 	Keys      int
-	Skew      float64 // key i is chosen in proportion to i^-Skew (zipf); 0: uniformly
-	ValueSize uint32  // bytes
-	Timeout   Time    // after which a client gives an operation up, and its session's connection with it
-	Monotonic bool    // a session tells each server how new a state it has seen (Request.Seen)
+	Skew      float64 // key i is chosen in proportion to i^-Skew (Zipf); 0 means uniform
+	ValueSize uint32  // size of a written value in bytes
+	Timeout   Time    // time until a client abandons an operation and closes its connection
+	Monotonic bool    // requests carry the newest state seen by the session (Request.Seen)
 }
 
-// Default returns ten clients that write as fast as they are answered.
+// Default returns a configuration of ten clients that write in a closed loop.
 func Default() Config {
 	return Config{Voters: 3, Clients: 10, Poisson: true, Keys: 100, ValueSize: 128, Timeout: 1_000_000_000}
 }
 
-// Validate reports what makes no sense.
+// Validate returns an error that lists all invalid settings, or nil.
 func (c *Config) Validate() error {
 	var errs []error
 	check := func(ok bool, format string, args ...any) {
@@ -72,17 +74,17 @@ func (c *Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// sessions of a client: one for reads and one for writes. In one session a server
-// answers in order, so that a read would wait for the writes before it.
+// perClient is the number of sessions of a client: one for reads and one for writes. A server answers the
+// requests of a session in order. In a shared session, a read would wait for earlier writes.
 const perClient = 2
 
 // isWriter reports whether the i-th session of a population writes.
 func isWriter(i uint32) bool { return i%perClient == 1 }
 
-// Writes reports whether a session of the population writes. The others read.
+// Writes reports whether a session of the population is a write session. The other sessions read.
 func (c *Config) Writes(session uint32) bool { return isWriter(session - c.Others - 1) }
 
-// attachOf says to which servers the sessions of writers or of readers attach.
+// attachOf returns the Attach of the write sessions or of the read sessions.
 func (c *Config) attachOf(writers bool) Attach {
 	if writers && c.Writers != nil {
 		return *c.Writers
@@ -90,8 +92,8 @@ func (c *Config) attachOf(writers bool) Attach {
 	return c.Attach
 }
 
-// Sessions returns the greatest session number that is in use.
+// Sessions returns the highest session number in use.
 func (c *Config) Sessions() uint32 { return c.Others + perClient*uint32(c.Clients) }
 
-// Limit returns the number that all keys are below.
+// Limit returns the highest key plus one.
 func (c *Config) Limit() uint32 { return c.Others + 1 + uint32(c.Keys) }

@@ -10,27 +10,27 @@ type (
 	NodeID = protocols.NodeID
 )
 
-// An Operation is one read or write of a client that has ended, as the client saw
-// it. All instants are on the clock of the run.
+// An Operation is a finished read or write, as its client saw it. All times are on the clock of the run.
 type Operation struct {
-	Client  uint32             // from 1: who asked. A client's reads are one session of the system, its writes another
-	Node    NodeID             // that answered; where nobody did, that was asked last
-	Role    protocols.Role     // of Node when the answer came, as far as the system told; Follower where it did not
-	Op      uint8              // kv.Put or kv.Get
-	Mode    protocols.ReadMode // of a read
-	Outcome bench.Outcome      // OK: Value, Version and At count. Refused: without effect. Unknown: a write may still have its effect
+	Client uint32             // number of the client, from 1; each client has two sessions
+	Node   NodeID             // server that replied, or the last server asked if none replied
+	Role   protocols.Role     // last known role of Node at the end; Follower if unknown
+	Op     uint8              // kv.Put or kv.Get
+	Mode   protocols.ReadMode // mode of a read
+	// Value, Version and At are valid if Outcome is OK. A Refused operation had no effect. An
+	// Unknown write may still take effect.
+	Outcome bench.Outcome
 	Key     uint32
-	Value   uint64            // what a read saw (0: nothing yet), or a write wrote: no two writes of a run have the same
-	Version uint64            // writes of the key up to this one, or up to what the read saw
-	At      protocols.EntryID // the last entry applied at Node when it answered
-	Due     Time              // when the open loop meant it to begin; latency counts from here. In a closed loop it is Start
-	Start   Time              // when it was first submitted
-	End     Time              // when the answer came, or the client gave up
-	Hops    int               // messages in a row, over all servers that were asked; 0: nobody has counted
+	Value   uint64            // value read (0 if never written) or written (unique in a run)
+	Version uint64            // number of writes of the key up to the one written or read
+	At      protocols.EntryID // last entry applied at Node when it replied
+	Due     Time              // planned start, from which latency counts; Start in a closed loop
+	Start   Time              // time of the first submission
+	End     Time              // time at which the reply arrived or the client gave up
+	Hops    int               // consecutive messages, over all servers asked; 0 if not counted
 }
 
-// A Recorder is told of every operation that has ended, in the order of End. The
-// operation is lent for the call.
+// A Recorder receives every finished operation, in the order of End. Record must not retain its argument.
 type Recorder interface {
 	Record(o *Operation)
 }

@@ -10,87 +10,87 @@ import (
 	"raftzab/protocols"
 )
 
-// A Service is what a population needs of the system.
+// A Service is the part of a system that a Population uses.
 type Service interface {
 	Submit(now Time, to NodeID, r bench.Request)
 	Disconnect(session uint32, node NodeID)
 	Status(id NodeID) (protocols.Status, bool)
 }
 
-// A Population is the clients of a trial, as part of a bench.Handler.
+// A Population is the set of clients in a trial. It is used as part of a bench.Handler.
 type Population struct {
 	cfg      Config
-	choice   choice
-	on       Service
+	keys     keyChooser
+	service  Service
 	recorder Recorder
 
 	clients  []client
-	sessions []session // from cfg.Others+1
+	sessions []session // index 0 is session number cfg.Others+1
 	roles    []protocols.Role
 	arrivals *rand.Rand
 	pcg      rand.PCG
-	gap      random.Distribution // between two arrivals
+	gap      random.Distribution // time between two arrivals
 
 	begun      bool
-	now        Time // the latest that it was told: in real time an answer may be stamped a little before the last wake
+	now        Time // latest time seen; in real time a reply may predate the last Wake
 	start, end Time
-	due        Time // of the next arrival, in an open loop
+	due        Time // time of the next arrival in an open loop
 	arrived    int
 
-	flights   []flight
+	pending   []pendingOp
 	free      []uint32
-	underway  int
+	inFlight  int
 	serial    uint64
-	deadlines []deadline // in order
-	expired   int        // so many at their head are done with
+	deadlines []deadline // in ascending order
+	expired   int        // number of leading deadlines that are already handled
 }
 
 type client struct {
-	pcg   rand.PCG
-	rng   *rand.Rand
-	again Time // in a closed loop, after a failure: when it asks next; 0: it has something under way
+	pcg     rand.PCG
+	rng     *rand.Rand
+	retryAt Time // closed loop: time of the next operation after a failure, or 0
 }
 
 type session struct {
 	node        NodeID
-	seq         uint32            // of the last request; never starts over while a system lives
-	seen        protocols.EntryID // the greatest Reply.At
-	first, last int32             // of what is under way, as linked flights; none
+	seq         uint32            // number of the last request; not reused while the servers run
+	seen        protocols.EntryID // highest Reply.At so far
+	first, last int32             // ends of the linked list of pending operations, or none
 }
 
-// A flight is an operation under way.
-type flight struct {
+// A pendingOp is an operation in flight.
+type pendingOp struct {
 	Operation
 	session   uint32
 	seq       uint32
 	next      int32
 	redirects int
-	serial    uint64 // tells the operation from others that have had the place; 0: free
+	serial    uint64 // distinguishes the operations that reuse a slot; 0 if the slot is free
 }
 
 const none = -1
 
-// A deadline is when an operation is given up. All operations have the same time,
-// so deadlines come in the order of their operations.
+// A deadline is the time at which an operation times out. All operations have the same timeout, so their
+// deadlines are in the order of their start.
 type deadline struct {
 	at     Time
 	serial uint64
 	slot   uint32
 }
 
-// In a closed loop a client that failed asks again after a pause, at the population's
-// next look: without it a service that refuses would get nothing but requests.
-const pause = Time(10_000_000)
+// retryDelay is how long a client in a closed loop waits after a failure. The client continues at the first
+// Wake after this delay. Without the delay, clients would flood a service that refuses requests.
+const retryDelay = Time(10_000_000)
 
-// redirects is how often an operation goes where it is sent.
-const redirects = 2
+// maxRedirects is the number of redirects that one operation follows.
+const maxRedirects = 2
 
-// New returns a population. The configuration must be valid.
+// New returns a population. It panics if the configuration is invalid.
 func New(cfg Config, on Service, to Recorder) *Population {
 	if err := cfg.Validate(); err != nil {
 		panic(err)
 	}
-	p := &Population{cfg: cfg, choice: newChoice(cfg.Keys, cfg.Skew), on: on, recorder: to, clients: make([]client, cfg.Clients),
+	p := &Population{cfg: cfg, keys: newKeyChooser(cfg.Keys, cfg.Skew), service: on, recorder: to, clients: make([]client, cfg.Clients),
 		sessions: make([]session, perClient*cfg.Clients), roles: make([]protocols.Role, cfg.Voters+cfg.Observers+1)}
 	p.arrivals = rand.New(&p.pcg)
 	for i := range p.clients {
@@ -105,31 +105,30 @@ func New(cfg Config, on Service, to Recorder) *Population {
 
 const second = 1e9
 
-// Restart begins numbering anew, where a trial has servers of its own.
+// Restart resets the sequence numbers of all sessions. Call it when a trial has new servers.
 func (p *Population) Restart() {
 	for i := range p.sessions {
 		p.sessions[i].seq = 0
 	}
 }
 
-// Follow numbers on where another population of as many clients has come to, for the
-// same servers.
+// Follow continues the sequence numbers of another population that used the same servers. Both populations
+// must have the same number of clients.
 func (p *Population) Follow(other *Population) {
 	for i := range p.sessions {
 		p.sessions[i].seq = other.sessions[i].seq
 	}
 }
 
-// Reset begins a trial in which clients ask from start on, until End is called.
-// Each client's choices have a stream of their own: its n-th operation is the same
-// in every system.
+// Reset begins a trial in which the clients send operations from start until the time passed to End. Each
+// client has its own random numbers, so its n-th operation is the same in every system.
 func (p *Population) Reset(seed uint64, trial int, start Time) {
 	p.now = 0
 	p.begun, p.start, p.end, p.due, p.arrived = false, start, never, start, 0
-	p.flights, p.free, p.deadlines, p.underway, p.expired = p.flights[:0], p.free[:0], p.deadlines[:0], 0, 0
+	p.pending, p.free, p.deadlines, p.inFlight, p.expired = p.pending[:0], p.free[:0], p.deadlines[:0], 0, 0
 	p.pcg.Seed(random.Key(seed, trial, random.Workload, 0))
 	for i := range p.clients {
-		p.clients[i].again = 0
+		p.clients[i].retryAt = 0
 		p.clients[i].pcg.Seed(random.Key(seed, trial, random.Workload, uint64(i)+1))
 	}
 	for i := range p.sessions {
@@ -149,14 +148,15 @@ func (p *Population) Reset(seed uint64, trial int, start Time) {
 
 const never = Time(1<<63 - 1)
 
-// End says when clients stop asking.
+// End sets the time after which clients start no more operations.
 func (p *Population) End(at Time) { p.end = at }
 
-// Idle reports whether all that was asked for has been answered or given up, for
-// good if it is time to end.
-func (p *Population) Idle() bool { return p.underway == 0 }
+// Idle reports whether no operation is in flight. After the time passed to End, an idle population stays
+// idle.
+func (p *Population) Idle() bool { return p.inFlight == 0 }
 
-// Wake does what is due, and returns when to be called again; zero: never.
+// Wake starts the operations that are due and handles timeouts. It returns the time of the next call, or zero
+// if none is needed.
 func (p *Population) Wake(now Time) Time {
 	if now < p.start {
 		return p.start
@@ -173,21 +173,21 @@ func (p *Population) Wake(now Time) Time {
 			if p.cfg.Poisson {
 				c = p.arrivals.IntN(len(p.clients))
 			}
-			p.ask(uint32(c), p.due, now)
+			p.startOp(uint32(c), p.due, now)
 			p.arrived++
-			p.advance()
+			p.scheduleArrival()
 		}
 		if p.due < p.end {
 			next = p.due
 		}
 	} else if now < p.end {
 		for i := range p.clients {
-			if c := &p.clients[i]; c.again != 0 && c.again <= now {
-				c.again = 0
-				p.ask(uint32(i), now, now)
+			if c := &p.clients[i]; c.retryAt != 0 && c.retryAt <= now {
+				c.retryAt = 0
+				p.startOp(uint32(i), now, now)
 			}
 		}
-		next = now + pause
+		next = now + retryDelay
 	}
 	if p.expired < len(p.deadlines) {
 		next = min(next, p.deadlines[p.expired].at)
@@ -198,7 +198,7 @@ func (p *Population) Wake(now Time) Time {
 	return next
 }
 
-// begin attaches sessions, and in a closed loop has every client ask.
+// begin attaches the sessions. In a closed loop it also starts the first operation of each client.
 func (p *Population) begin(now Time) {
 	p.begun = true
 	for i := range p.sessions {
@@ -206,12 +206,12 @@ func (p *Population) begin(now Time) {
 	}
 	if p.cfg.Rate == 0 {
 		for i := range p.clients {
-			p.ask(uint32(i), now, now)
+			p.startOp(uint32(i), now, now)
 		}
 	}
 }
 
-func (p *Population) advance() {
+func (p *Population) scheduleArrival() {
 	if p.cfg.Poisson {
 		p.due += p.gap.Draw(p.arrivals)
 	} else {
@@ -219,8 +219,8 @@ func (p *Population) advance() {
 	}
 }
 
-// ask begins a client's next operation.
-func (p *Population) ask(client uint32, due, now Time) {
+// startOp starts the next operation of a client.
+func (p *Population) startOp(client uint32, due, now Time) {
 	rng := p.clients[client].rng
 	o := Operation{Client: client + 1, Op: kv.Put, Due: due, Start: now}
 	session := perClient * client
@@ -229,11 +229,11 @@ func (p *Population) ask(client uint32, due, now Time) {
 	} else {
 		session++
 	}
-	o.Key = p.cfg.Others + 1 + p.choice.draw(rng)
-	slot := p.slot()
+	o.Key = p.cfg.Others + 1 + p.keys.draw(rng)
+	slot := p.allocSlot()
 	p.serial++
-	p.underway++
-	p.flights[slot] = flight{Operation: o, session: session, serial: p.serial}
+	p.inFlight++
+	p.pending[slot] = pendingOp{Operation: o, session: session, serial: p.serial}
 	if len(p.deadlines) == cap(p.deadlines) && p.expired > len(p.deadlines)/2 {
 		p.deadlines, p.expired = p.deadlines[:copy(p.deadlines, p.deadlines[p.expired:])], 0
 	}
@@ -241,21 +241,21 @@ func (p *Population) ask(client uint32, due, now Time) {
 	p.submit(now, slot, p.sessions[session].node)
 }
 
-func (p *Population) slot() uint32 {
+func (p *Population) allocSlot() uint32 {
 	if k := len(p.free); k > 0 {
 		slot := p.free[k-1]
 		p.free = p.free[:k-1]
 		return slot
 	}
-	p.flights = append(p.flights, flight{})
-	return uint32(len(p.flights) - 1)
+	p.pending = append(p.pending, pendingOp{})
+	return uint32(len(p.pending) - 1)
 }
 
-// submit sends a flight to a server. A redirected one has a number of
-// its own: what was refused has had no effect, and what the session has sent
-// meanwhile would make the old number a duplicate.
+// submit sends a pending operation to a server. A redirected operation gets a new sequence number. This is
+// safe, because the refused request had no effect. The old number would look like a duplicate if the session
+// has sent other requests meanwhile.
 func (p *Population) submit(now Time, slot uint32, to NodeID) {
-	f := &p.flights[slot]
+	f := &p.pending[slot]
 	s := &p.sessions[f.session]
 	s.seq++
 	number := p.cfg.Others + 1 + f.session
@@ -266,7 +266,7 @@ func (p *Population) submit(now Time, slot uint32, to NodeID) {
 	if s.last == none {
 		s.first = int32(slot)
 	} else {
-		p.flights[s.last].next = int32(slot)
+		p.pending[s.last].next = int32(slot)
 	}
 	s.last = int32(slot)
 	r := bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: number, Seq: f.seq}, Op: f.Op, Key: f.Key, Value: f.Value}, Mode: f.Mode}
@@ -276,22 +276,22 @@ func (p *Population) submit(now Time, slot uint32, to NodeID) {
 	if p.cfg.Monotonic {
 		r.Seen = s.seen
 	}
-	p.on.Submit(now, f.Node, r)
+	p.service.Submit(now, f.Node, r)
 }
 
-// Reply takes in what a client is told; answers to others are none of its business.
+// Reply handles a reply from a server. It ignores replies to sessions outside the population.
 func (p *Population) Reply(now Time, r bench.Reply) {
 	if r.ID.Session <= p.cfg.Others || r.ID.Session > p.cfg.Sessions() {
 		return
 	}
 	number := r.ID.Session - p.cfg.Others - 1
-	slot, ok := p.take(number, r.ID.Seq)
+	slot, ok := p.takePending(number, r.ID.Seq)
 	if !ok {
-		return // it was given up
+		return // the operation has timed out
 	}
 	p.now = max(p.now, now)
 	now = p.now
-	s, f := &p.sessions[number], &p.flights[slot]
+	s, f := &p.sessions[number], &p.pending[slot]
 	f.Hops += int(r.Hops)
 	if f.Node != r.Node {
 		panic(fmt.Sprintf("workload: node %d answers request %v, which went to node %d", r.Node, r.ID, f.Node))
@@ -306,7 +306,7 @@ func (p *Population) Reply(now Time, r bench.Reply) {
 			f.Value = r.Value
 		}
 	case bench.Refused:
-		if p.bound(number) && r.Leader != protocols.None && r.Leader != r.Node && f.redirects < redirects {
+		if p.needsLeader(number) && r.Leader != protocols.None && r.Leader != r.Node && f.redirects < maxRedirects {
 			to := r.Leader
 			if p.cfg.Finding != Each {
 				if s.node == r.Node {
@@ -325,20 +325,20 @@ func (p *Population) Reply(now Time, r bench.Reply) {
 	p.finish(now, slot, r.Outcome)
 }
 
-// take takes the request with a number out of what its session has under way.
-// Answers come in order, nearly always.
-func (p *Population) take(session, seq uint32) (uint32, bool) {
+// takePending removes the request with the given number from its session's list, and returns its slot. The
+// search is short, because replies nearly always arrive in order.
+func (p *Population) takePending(session, seq uint32) (uint32, bool) {
 	s := &p.sessions[session]
 	before := int32(none)
-	for i := s.first; i != none; before, i = i, p.flights[i].next {
-		f := &p.flights[i]
+	for i := s.first; i != none; before, i = i, p.pending[i].next {
+		f := &p.pending[i]
 		if f.seq != seq {
 			continue
 		}
 		if before == none {
 			s.first = f.next
 		} else {
-			p.flights[before].next = f.next
+			p.pending[before].next = f.next
 		}
 		if s.last == i {
 			s.last = before
@@ -348,66 +348,67 @@ func (p *Population) take(session, seq uint32) (uint32, bool) {
 	return 0, false
 }
 
-// finish ends an operation, and in a closed loop begins the client's next.
+// finish records an operation. In a closed loop it also starts or schedules the client's next operation.
 func (p *Population) finish(now Time, slot uint32, outcome bench.Outcome) {
-	f := &p.flights[slot]
+	f := &p.pending[slot]
 	f.Outcome, f.End, f.Role = outcome, now, p.role(f.Node)
 	p.recorder.Record(&f.Operation)
 	client := f.Client - 1
 	f.serial = 0
 	p.free = append(p.free, slot)
-	p.underway--
+	p.inFlight--
 	switch {
 	case p.cfg.Rate > 0 || now >= p.end:
 	case outcome == bench.OK:
-		p.ask(client, now, now)
+		p.startOp(client, now, now)
 	default:
-		p.clients[client].again = now + pause
+		p.clients[client].retryAt = now + retryDelay
 	}
 }
 
-// role is what a node last said that it was. One without a vote is an observer,
-// whatever it looks for.
+// role returns the last role that a node has reported. A node without a vote always counts as an observer,
+// even while it looks for a leader.
 func (p *Population) role(id NodeID) protocols.Role {
-	if s, ok := p.on.Status(id); ok && int(id) <= p.cfg.Voters {
+	if s, ok := p.service.Status(id); ok && int(id) <= p.cfg.Voters {
 		p.roles[id] = s.Role
 	}
 	return p.roles[id]
 }
 
-// expire gives up what has waited for too long, and with it all that its session
-// has under way at the same server.
+// expire ends the operations that have timed out. Each timeout also ends the other operations of the same
+// session at the same server.
 func (p *Population) expire(now Time) {
 	for ; p.expired < len(p.deadlines); p.expired++ {
 		d := &p.deadlines[p.expired]
-		f := &p.flights[d.slot]
+		f := &p.pending[d.slot]
 		if f.serial != d.serial {
-			continue // it was answered
+			continue // the operation has already finished
 		}
 		if d.at > now {
 			return
 		}
 		session, node := f.session, f.Node
-		p.on.Disconnect(p.cfg.Others+1+session, node)
+		p.service.Disconnect(p.cfg.Others+1+session, node)
 		p.move(session, node)
 		p.abandon(now, session, node)
 	}
 }
 
-// abandon ends what a session has under way at a server.
+// abandon ends all pending operations of a session at one server with the outcome Unknown.
 func (p *Population) abandon(now Time, session uint32, node NodeID) {
 	s := &p.sessions[session]
 	i := s.first
 	s.first, s.last = none, none
 	for i != none {
-		f := &p.flights[i]
+		f := &p.pending[i]
 		slot := uint32(i)
-		if i = f.next; f.Node != node { // it goes on
+		i = f.next
+		if f.Node != node { // keep operations at other servers
 			f.next = none
 			if s.last == none {
 				s.first = int32(slot)
 			} else {
-				p.flights[s.last].next = int32(slot)
+				p.pending[s.last].next = int32(slot)
 			}
 			s.last = int32(slot)
 			continue

@@ -12,15 +12,15 @@ import (
 
 const ms = Time(1_000_000)
 
-// A desk is a service that answers each request after a fixed time, in order, from
-// one store; node 1 leads until told otherwise.
-type desk struct {
+// A fakeService answers each request after a fixed time, in order, from one store. Node 1 is the leader
+// unless the test changes that.
+type fakeService struct {
 	t        *testing.T
 	p        *Population
 	takes    Time
-	silent   NodeID // answers nobody
+	silent   NodeID // this node never replies
 	leader   NodeID
-	strict   bool // only the leader answers, and others name it
+	strict   bool // only the leader accepts requests, and the others redirect
 	waiting  []arrived
 	head     int
 	versions [256]uint64
@@ -38,7 +38,7 @@ type arrived struct {
 	r  bench.Request
 }
 
-func (d *desk) Submit(now Time, to NodeID, r bench.Request) {
+func (d *fakeService) Submit(now Time, to NodeID, r bench.Request) {
 	if d.head > 0 && len(d.waiting) == cap(d.waiting) {
 		d.waiting, d.head = d.waiting[:copy(d.waiting, d.waiting[d.head:])], 0
 	}
@@ -48,9 +48,9 @@ func (d *desk) Submit(now Time, to NodeID, r bench.Request) {
 	}
 }
 
-func (d *desk) Disconnect(uint32, NodeID) { d.cut++ }
+func (d *fakeService) Disconnect(uint32, NodeID) { d.cut++ }
 
-func (d *desk) Status(id NodeID) (protocols.Status, bool) {
+func (d *fakeService) Status(id NodeID) (protocols.Status, bool) {
 	s := protocols.Status{Leader: d.leader, Active: true, Epoch: 1}
 	if id == d.leader {
 		s.Role = protocols.Leader
@@ -58,14 +58,14 @@ func (d *desk) Status(id NodeID) (protocols.Status, bool) {
 	return s, id != d.silent
 }
 
-func (d *desk) Record(o *Operation) {
+func (d *fakeService) Record(o *Operation) {
 	if d.keep {
 		d.ended = append(d.ended, *o)
 	}
 }
 
-// run has time pass.
-func (d *desk) run(from, until Time) {
+// run advances the time.
+func (d *fakeService) run(from, until Time) {
 	wake := d.p.Wake(from)
 	for now := from; now <= until; {
 		next := until + 1
@@ -73,15 +73,18 @@ func (d *desk) run(from, until Time) {
 			next = d.waiting[d.head].at
 		}
 		if wake != 0 && wake <= next {
-			if now = wake; now > until {
+			now = wake
+			if now > until {
 				return
 			}
-			if wake = d.p.Wake(now); wake != 0 && wake <= now {
+			wake = d.p.Wake(now)
+			if wake != 0 && wake <= now {
 				d.t.Fatalf("woken at %d, and wants to be at %d", now, wake)
 			}
 			continue
 		}
-		if now = next; now > until {
+		now = next
+		if now > until {
 			return
 		}
 		a := d.waiting[d.head]
@@ -108,19 +111,19 @@ func (d *desk) run(from, until Time) {
 	}
 }
 
-func newDesk(t *testing.T, change func(*Config)) *desk {
+func newFakeService(t *testing.T, change func(*Config)) *fakeService {
 	cfg := Default()
 	cfg.Rate, cfg.Reads, cfg.Others = 1000, 0.5, 3
 	if change != nil {
 		change(&cfg)
 	}
-	d := &desk{t: t, takes: ms, leader: 1, values: map[uint64]bool{}, keep: true}
+	d := &fakeService{t: t, takes: ms, leader: 1, values: map[uint64]bool{}, keep: true}
 	d.p = New(cfg, d, d)
 	d.p.Reset(1, 0, 10*ms)
 	return d
 }
 
-func (d *desk) count(want func(*Operation) bool) (n int) {
+func (d *fakeService) count(want func(*Operation) bool) (n int) {
 	for i := range d.ended {
 		if want(&d.ended[i]) {
 			n++
@@ -131,7 +134,7 @@ func (d *desk) count(want func(*Operation) bool) (n int) {
 
 func TestAnOpenLoopKeepsItsRate(t *testing.T) {
 	for _, poisson := range []bool{true, false} {
-		d := newDesk(t, func(c *Config) { c.Poisson = poisson })
+		d := newFakeService(t, func(c *Config) { c.Poisson = poisson })
 		d.p.End(10_010 * ms)
 		d.run(0, 11_000*ms)
 		n, reads := len(d.ended), d.count(func(o *Operation) bool { return o.Op == kv.Get })
@@ -147,9 +150,9 @@ func TestAnOpenLoopKeepsItsRate(t *testing.T) {
 	}
 }
 
-// What is due while nobody answers begins all the same, and what it waits for counts.
+// Operations start on schedule even while no server replies, and the wait counts as latency.
 func TestLatencyCountsFromTheInstantThatWasMeant(t *testing.T) {
-	d := newDesk(t, func(c *Config) { c.Poisson = false })
+	d := newFakeService(t, func(c *Config) { c.Poisson = false })
 	d.p.End(100 * ms)
 	d.run(0, 20*ms)
 	d.run(50*ms+1, 500*ms) // the clients' machine slept for 30 ms
@@ -163,7 +166,7 @@ func TestLatencyCountsFromTheInstantThatWasMeant(t *testing.T) {
 }
 
 func TestAClosedLoopHasOneOperationAClient(t *testing.T) {
-	d := newDesk(t, func(c *Config) { c.Rate, c.Clients = 0, 4 })
+	d := newFakeService(t, func(c *Config) { c.Rate, c.Clients = 0, 4 })
 	d.p.End(1010 * ms)
 	d.run(0, 2000*ms)
 	if n := len(d.ended); n < 3990 || n > 4004 {
@@ -180,7 +183,7 @@ func TestAClosedLoopHasOneOperationAClient(t *testing.T) {
 
 func TestWhatIsNotAnsweredIsGivenUpAndTheSessionMoves(t *testing.T) {
 	for _, rate := range []float64{1000, 0} {
-		d := newDesk(t, func(c *Config) { c.Rate, c.Forwards, c.Timeout = rate, true, 100*ms })
+		d := newFakeService(t, func(c *Config) { c.Rate, c.Forwards, c.Timeout = rate, true, 100*ms })
 		d.silent = 2
 		d.p.End(1010 * ms)
 		d.run(0, 2000*ms)
@@ -195,9 +198,9 @@ func TestWhatIsNotAnsweredIsGivenUpAndTheSessionMoves(t *testing.T) {
 	}
 }
 
-// A service that refuses all is not asked without end.
+// Clients do not flood a service that refuses all requests.
 func TestAClosedLoopPausesAfterAFailure(t *testing.T) {
-	d := newDesk(t, func(c *Config) { c.Rate, c.Clients, c.Forwards = 0, 4, true })
+	d := newFakeService(t, func(c *Config) { c.Rate, c.Clients, c.Forwards = 0, 4, true })
 	d.strict, d.leader = true, protocols.None
 	d.p.End(1010 * ms)
 	d.run(0, 2000*ms)
@@ -207,7 +210,7 @@ func TestAClosedLoopPausesAfterAFailure(t *testing.T) {
 }
 
 func TestARedirectIsFollowed(t *testing.T) {
-	d := newDesk(t, nil)
+	d := newFakeService(t, nil)
 	d.strict = true
 	d.p.Reset(1, 0, 10*ms)
 	d.p.End(1010 * ms)
@@ -223,16 +226,16 @@ func TestARedirectIsFollowed(t *testing.T) {
 	}
 }
 
-// A client that is not told who leads asks, goes where it is sent, and stays there, or
-// begins where it is attached with each operation.
+// A client that does not know the leader follows a redirect. With Asked it stays at the new server. With Each
+// it starts every operation at its own server.
 func TestAClientFindsTheLeader(t *testing.T) {
 	for _, c := range []struct {
 		finding Finding
 		attach  Attach
-		refused int // operations' first requests that went to others, of those of 4 clients
+		refused int // first requests that went to a non-leader, from 4 clients
 		most    int
 	}{{Known, Any, 0, 0}, {Asked, Any, 1, 4}, {Each, Followers, 100, 1 << 20}} {
-		d := newDesk(t, func(x *Config) { x.Clients, x.Reads, x.Finding, x.Attach = 4, 0, c.finding, c.attach })
+		d := newFakeService(t, func(x *Config) { x.Clients, x.Reads, x.Finding, x.Attach = 4, 0, c.finding, c.attach })
 		d.strict, d.leader = true, 2
 		d.p.Reset(1, 0, 10*ms)
 		d.p.End(1010 * ms)
@@ -258,7 +261,7 @@ func TestAClientFindsTheLeader(t *testing.T) {
 	}
 }
 
-func TestSessionsAttachToWhomTheyMay(t *testing.T) {
+func TestSessionsAttachToAllowedServers(t *testing.T) {
 	for _, c := range []struct {
 		attach   Attach
 		forwards bool
@@ -270,7 +273,7 @@ func TestSessionsAttachToWhomTheyMay(t *testing.T) {
 		{Any, true, []NodeID{1, 2, 3, 4, 5}, []NodeID{1, 2, 3, 4, 5}}, {Leader, true, []NodeID{1}, []NodeID{1}},
 		{Followers, true, []NodeID{2, 3}, []NodeID{2, 3}}, {Observers, true, []NodeID{4, 5}, []NodeID{4, 5}},
 	} {
-		d := newDesk(t, func(x *Config) { x.Observers, x.Attach, x.Forwards = 2, c.attach, c.forwards })
+		d := newFakeService(t, func(x *Config) { x.Observers, x.Attach, x.Forwards = 2, c.attach, c.forwards })
 		d.p.End(200 * ms)
 		d.run(0, 400*ms)
 		var reads, writes []NodeID
@@ -292,7 +295,7 @@ func TestSessionsAttachToWhomTheyMay(t *testing.T) {
 
 func TestOneSeedAsksForTheSame(t *testing.T) {
 	ask := func(trial int, takes Time) []bench.Request {
-		d := newDesk(t, nil)
+		d := newFakeService(t, nil)
 		d.takes = takes
 		d.p.Reset(1, trial, 10*ms)
 		d.p.End(200 * ms)
@@ -310,7 +313,7 @@ func TestOneSeedAsksForTheSame(t *testing.T) {
 
 func TestKeysAreChosenByTheirWeights(t *testing.T) {
 	for _, skew := range []float64{0, 0.99, 2} {
-		d := newDesk(t, func(c *Config) { c.Rate, c.Keys, c.Skew = 20_000, 10, skew })
+		d := newFakeService(t, func(c *Config) { c.Rate, c.Keys, c.Skew = 20_000, 10, skew })
 		d.p.End(1010 * ms)
 		d.run(0, 1100*ms)
 		var sum, n float64
@@ -336,7 +339,7 @@ func TestKeysAreChosenByTheirWeights(t *testing.T) {
 
 func TestASteadyStateAllocatesNothing(t *testing.T) {
 	for _, rate := range []float64{10_000, 0} {
-		d := newDesk(t, func(c *Config) { c.Rate = rate })
+		d := newFakeService(t, func(c *Config) { c.Rate = rate })
 		d.keep = false
 		d.run(0, 2000*ms)
 		from := 2000 * ms
