@@ -2,17 +2,18 @@ package metric
 
 import "math/rand/v2"
 
-// ClusterShare returns the bootstrap interval of a share that was counted in
-// clusters: hits[i] of of[i] in cluster i. Measurements of one trial resemble each
-// other, so Wilson's interval of the pooled counts is too narrow; here whole
-// trials are drawn, with replacement (Davison, Hinkley 1997, section 3.8), and the
-// share of a resample is the ratio of its sums. The same seed gives the same
-// interval; it is [0, 1] where nothing was counted.
+// ClusterShare returns the bootstrap interval of a proportion that was counted in clusters. Cluster i has
+// hits[i] hits among of[i] measurements. The same seed gives the same interval. If there are no measurements,
+// the interval is [0, 1].
+//
+// The measurements of one trial are correlated, so Wilson's interval of the pooled counts is too narrow.
+// ClusterShare therefore draws whole clusters with replacement (Davison, Hinkley 1997, section 3.8). The
+// proportion of a resample is the ratio of its two sums.
 func ClusterShare(hits, of []int, level float64, seed uint64) Interval {
 	values := make([]float64, 0, Resamples)
-	Clusters(len(of), seed, func(times []int) {
+	Clusters(len(of), seed, func(counts []int) {
 		k, n := 0, 0
-		for i, t := range times {
+		for i, t := range counts {
 			k, n = k+t*hits[i], n+t*of[i]
 		}
 		if n > 0 {
@@ -22,19 +23,19 @@ func ClusterShare(hits, of []int, level float64, seed uint64) Interval {
 	if len(values) == 0 {
 		return Interval{0, 1}
 	}
-	return middle(values, widened(level, len(of)))
+	return percentileInterval(values, expandedLevel(level, len(of)))
 }
 
-// Clusters calls resample Resamples times, each time with how often each of n clusters
-// is drawn, for statistics of what was counted in clusters. The same seed draws the same.
-func Clusters(n int, seed uint64, resample func(times []int)) {
+// Clusters draws Resamples resamples of n clusters and calls resample for each. The argument counts[i] is how
+// often cluster i was drawn. The same seed gives the same resamples.
+func Clusters(n int, seed uint64, resample func(counts []int)) {
 	rng := rand.New(rand.NewPCG(seed, uint64(n)))
-	times := make([]int, n)
+	counts := make([]int, n)
 	for range Resamples {
-		clear(times)
+		clear(counts)
 		for range n {
-			times[rng.IntN(n)]++
+			counts[rng.IntN(n)]++
 		}
-		resample(times)
+		resample(counts)
 	}
 }

@@ -19,19 +19,21 @@ func KS(a, b Sample) float64 {
 	return gap
 }
 
-// KSCritical returns the distance that two samples of n and m from one
-// continuous distribution exceed with probability alpha: Smirnov's
-// c(alpha) sqrt((n+m)/(nm)), c(alpha) = sqrt(-ln(alpha/2)/2), good from about
-// 100 on either side. At n = m = 1000 chance alone passes 0.05 one time in six.
+// KSCritical returns the critical Kolmogorov-Smirnov distance. Two samples of sizes n and m from the same
+// continuous distribution exceed it with probability alpha.
+//
+// It uses Smirnov's approximation c(alpha) sqrt((n+m)/(nm)) with c(alpha) = sqrt(-ln(alpha/2)/2). This is
+// accurate if both sizes are at least about 100. For n = m = 1000, the distance exceeds 0.05 by chance in one
+// case out of six.
 func KSCritical(alpha float64, n, m int) float64 {
 	return math.Sqrt(-math.Log(alpha/2)/2) * math.Sqrt(float64(n+m)/(float64(n)*float64(m)))
 }
 
-// HodgesLehmann returns by how much a is shifted against b: the median of all
-// differences of a measurement of a and one of b (Hodges, Lehmann 1963). NaN if
-// either is empty. Nothing is subsampled: the differences are counted in the
-// two sorted samples and never listed, so that 10 000 x 10 000 take
-// milliseconds.
+// HodgesLehmann estimates the shift of a relative to b (Hodges, Lehmann 1963). The estimate is the median of
+// all differences between a measurement of a and a measurement of b. It is NaN if either sample is empty.
+//
+// The result is exact. The function counts the differences in the sorted samples without listing them, so two
+// samples of 10,000 take milliseconds.
 func HodgesLehmann(a, b Sample) float64 {
 	pairs := len(a) * len(b)
 	if pairs == 0 {
@@ -48,7 +50,7 @@ func HodgesLehmann(a, b Sample) float64 {
 	return low + (high-low)/2
 }
 
-// difference is x - y, where two censored values count as equal.
+// difference returns x - y. Two censored values count as equal.
 func difference(x, y float64) float64 {
 	if x == y {
 		return 0
@@ -56,24 +58,24 @@ func difference(x, y float64) float64 {
 	return x - y
 }
 
-// selectDifference returns the k-th smallest of all differences, from 0. It
-// bisects over the floating-point numbers themselves, so it ends after at most
-// 64 steps at a difference that occurs.
+// selectDifference returns the k-th smallest of all differences, counted from 0. It bisects the ordered set
+// of all floating-point numbers. After at most 64 steps it therefore ends at a difference that actually
+// occurs.
 func selectDifference(a, b Sample, k int) float64 {
-	low, high := order(math.Inf(-1)), order(math.Inf(1))
+	low, high := floatToOrdered(math.Inf(-1)), floatToOrdered(math.Inf(1))
 	for low < high {
 		mid := low + int64(uint64(high-low)/2)
-		if countDifferences(a, b, number(mid)) > k {
+		if countDifferences(a, b, orderedToFloat(mid)) > k {
 			high = mid
 		} else {
 			low = mid + 1
 		}
 	}
-	return number(low)
+	return orderedToFloat(low)
 }
 
-// countDifferences returns how many differences are at most x. Along a they
-// rise and along b they fall, so one pass over both is enough.
+// countDifferences returns how many differences are at most x. The differences increase along a and decrease
+// along b, so one pass over both samples is enough.
 func countDifferences(a, b Sample, x float64) int {
 	count, j := 0, 0
 	for _, v := range a {
@@ -85,15 +87,16 @@ func countDifferences(a, b Sample, x float64) int {
 	return count
 }
 
-// order maps floats to integers in the same order, 0 to 0; number is its inverse.
-func order(x float64) int64 {
+// floatToOrdered maps floats to integers and preserves their order. It maps 0 to 0. Its inverse is
+// orderedToFloat.
+func floatToOrdered(x float64) int64 {
 	if x < 0 {
 		return -int64(math.Float64bits(-x))
 	}
 	return int64(math.Float64bits(x))
 }
 
-func number(i int64) float64 {
+func orderedToFloat(i int64) float64 {
 	if i < 0 {
 		return -math.Float64frombits(uint64(-i))
 	}

@@ -5,14 +5,14 @@ import (
 	"sort"
 )
 
-// A Point is where a Curve takes a step: from At on it is Share.
+// A Point is one step of a Curve. The curve has the value Share from At on.
 type Point struct{ At, Share float64 }
 
-// A Curve is a distribution function in steps, ascending in both. It is 0 before
-// its first point, and stays below 1 where it is not known to end.
+// A Curve is a cumulative distribution function made of steps. Its points ascend in At and in Share. The
+// curve is 0 before its first point. It stays below 1 if the end of the distribution was not observed.
 type Curve []Point
 
-// At returns the curve at x.
+// At returns the value of the curve at x.
 func (c Curve) At(x float64) float64 {
 	i := sort.Search(len(c), func(i int) bool { return c[i].At > x })
 	if i == 0 {
@@ -21,8 +21,8 @@ func (c Curve) At(x float64) float64 {
 	return c[i-1].Share
 }
 
-// Quantile returns the least x at which the curve is at least p; NaN where it
-// does not get there.
+// Quantile returns the smallest x at which the curve is at least p. It returns NaN if the curve never reaches
+// p.
 func (c Curve) Quantile(p float64) float64 {
 	if i := sort.Search(len(c), func(i int) bool { return c[i].Share >= p }); i < len(c) {
 		return c[i].At
@@ -30,45 +30,43 @@ func (c Curve) Quantile(p float64) float64 {
 	return math.NaN()
 }
 
-// A Bin counts waits of one length: those that ended, and those that were
-// censored, for nobody looked any longer.
+// A Bin counts the waiting times of length At. Ended counts the waits that were observed to end. Censored
+// counts the waits whose observation stopped first.
 type Bin struct {
 	At              float64
 	Ended, Censored int
 }
 
-// KaplanMeier estimates how waits are distributed that were not all watched to
-// their end (Kaplan, Meier 1958): the share that has ended at each length. Bins
-// ascend. One that is censored at a length counts as watched up to and including
-// it.
+// KaplanMeier estimates the distribution of waiting times from censored data (Kaplan, Meier 1958). The bins
+// must be in ascending order. A wait that is censored at some length counts as observed up to and including
+// that length.
 func KaplanMeier(bins []Bin) Curve {
-	watched := 0
+	atRisk := 0
 	for _, b := range bins {
-		watched += b.Ended + b.Censored
+		atRisk += b.Ended + b.Censored
 	}
 	var c Curve
-	left := 1.0
+	survival := 1.0
 	for _, b := range bins {
 		if b.Ended > 0 {
-			left *= 1 - float64(b.Ended)/float64(watched)
-			c = append(c, Point{b.At, 1 - left})
+			survival *= 1 - float64(b.Ended)/float64(atRisk)
+			c = append(c, Point{b.At, 1 - survival})
 		}
-		watched -= b.Ended + b.Censored
+		atRisk -= b.Ended + b.Censored
 	}
 	return c
 }
 
-// A Look counts how often somebody looked whether a wait of one length was over,
-// and how often it was.
+// A Look counts the waits that were inspected after the time At. Of is their number, and Over is the number
+// that had ended by then.
 type Look struct {
 	At       float64
 	Over, Of int
 }
 
-// CurrentStatus estimates how waits are distributed of which each was looked at
-// once, so that it is only known whether it was over by then: the ascending curve
-// of greatest likelihood (Ayer et al. 1955), by pooling neighbours that descend.
-// Looks ascend in At.
+// CurrentStatus estimates the distribution of waiting times from waits that were each inspected only once. It
+// returns the non-decreasing curve with maximum likelihood, which it finds by pooling adjacent violators
+// (Ayer et al. 1955). The looks must be in ascending order of At.
 func CurrentStatus(looks []Look) Curve {
 	var pools []Look
 	for _, l := range looks {

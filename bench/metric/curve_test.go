@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// The answers are those of R's survival package for its data set aml, the
-// maintained group: survfit(Surv(time, status) ~ 1, aml[aml$x == "Maintained", ]).
+// The expected values come from R's survival package, for the maintained group of its data set aml:
+// survfit(Surv(time, status) ~ 1, aml[aml$x == "Maintained", ]).
 func TestKaplanMeierOfTheMaintainedPatients(t *testing.T) {
 	var bins []Bin
 	for _, x := range []struct {
@@ -40,8 +40,8 @@ func TestKaplanMeierWithoutCensoringIsTheShare(t *testing.T) {
 	}
 }
 
-// Half of the waits are censored, at times that know nothing of them, and the
-// curve is that of all.
+// Half of the waits are censored at times that are independent of their lengths. The curve still matches the
+// distribution of all waits.
 func TestKaplanMeierIsNotMisledByCensoring(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	bins := make([]Bin, 1000)
@@ -91,8 +91,8 @@ func TestCurrentStatusFindsTheDistribution(t *testing.T) {
 	}
 }
 
-// Trials that are all alike tell as much as their measurements; where each
-// trial is all or nothing, they tell as much as so many trials.
+// If all trials are alike, the interval matches that of the pooled measurements. If each trial has only hits
+// or only misses, the interval matches that of one measurement per trial.
 func TestClusterShareIsAsWideAsTrialsDiffer(t *testing.T) {
 	alike, split, of := make([]int, 100), make([]int, 100), make([]int, 100)
 	for i := range of {

@@ -6,10 +6,9 @@ import (
 	"slices"
 )
 
-// Holm adjusts the p-values of comparisons that are made at once (Holm 1979): whoever
-// takes those for real whose adjusted value is at most alpha is wrong anywhere among
-// them with probability alpha at most, however they depend on each other. The result
-// is in the order of p.
+// Holm adjusts p-values for multiple comparisons (Holm 1979), and returns them in the order of p. Suppose
+// that every comparison with an adjusted value of at most alpha counts as significant. Then the probability
+// of any false positive is at most alpha, even if the comparisons depend on each other.
 func Holm(p []float64) []float64 {
 	order := make([]int, len(p))
 	for i := range order {
@@ -24,18 +23,19 @@ func Holm(p []float64) []float64 {
 	return adjusted
 }
 
-// KSP returns the probability that two samples of n and m from one continuous
-// distribution are at least that distance apart: Smirnov's limit, good from about 100
-// on either side, of which KSCritical is the inverse where it is small.
+// KSP returns the p-value of a Kolmogorov-Smirnov distance. This is the probability that two samples of sizes
+// n and m from the same continuous distribution are at least so far apart. KSP uses Smirnov's limit, which is
+// accurate if both sizes are at least about 100. For small p-values, KSCritical is its inverse.
 func KSP(distance float64, n, m int) float64 {
 	x := distance * math.Sqrt(float64(n)*float64(m)/float64(n+m))
-	if x < 0.2 { // there it is 1 to twelve digits, and the sum below takes long
+	if x < 0.2 { // the result is 1 to twelve digits, and the series converges slowly
 		return 1
 	}
 	p, sign := 0.0, 1.0
 	for k := 1.0; k <= 100; k++ {
 		term := 2 * math.Exp(-2*k*k*x*x)
-		if p += sign * term; term < 1e-16 {
+		p += sign * term
+		if term < 1e-16 {
 			break
 		}
 		sign = -sign

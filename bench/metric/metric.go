@@ -11,10 +11,10 @@ import (
 	"slices"
 )
 
-// A Sample is a set of measurements in ascending order, +Inf for each censored one.
+// A Sample is a set of measurements in ascending order. A censored measurement is +Inf.
 type Sample []float64
 
-// NewSample returns the sample of values, without those that are not there (NaN).
+// NewSample returns the sorted sample of values. It omits missing values (NaN).
 func NewSample(values []float64) Sample {
 	s := make(Sample, 0, len(values))
 	for _, x := range values {
@@ -40,31 +40,32 @@ func (s Sample) upTo(x float64) int {
 	return n
 }
 
-// Fraction returns the share of measurements that are at most x: the empirical
-// distribution function, which stays below 1 where some are censored.
+// Fraction returns the share of measurements that are at most x. This is the empirical distribution function.
+// It stays below 1 if some measurements are censored.
 func (s Sample) Fraction(x float64) float64 {
 	return float64(s.upTo(x)) / float64(len(s))
 }
 
-// Quantile returns the p-quantile, 0 <= p <= 1, interpolated between order
-// statistics as R (type 7), NumPy and pandas do it by themselves; NaN for an
-// empty sample, +Inf where it falls among, or just before, the censored.
+// Quantile returns the p-quantile for 0 <= p <= 1. It interpolates between order statistics like the default
+// method of R (type 7), NumPy and pandas. The result is NaN for an empty sample, and +Inf if the
+// interpolation involves a censored measurement.
 func (s Sample) Quantile(p float64) float64 {
 	if len(s) == 0 {
 		return math.NaN()
 	}
-	i, share := place(p, len(s))
-	return between(s[i], s[min(i+1, len(s)-1)], share)
+	i, share := quantilePosition(p, len(s))
+	return interpolate(s[i], s[min(i+1, len(s)-1)], share)
 }
 
-// place is where the p-quantile of n measurements lies: so far behind the i-th.
-func place(p float64, n int) (i int, share float64) {
+// quantilePosition locates the p-quantile of n sorted measurements. The quantile lies the fraction share of
+// the way from measurement i to the next.
+func quantilePosition(p float64, n int) (i int, share float64) {
 	below, share := math.Modf(p * float64(n-1))
 	return int(below), share
 }
 
-// between is so far on the way from one measurement to the next.
-func between(a, b, share float64) float64 {
+// interpolate returns the value that lies the fraction share of the way from a to b.
+func interpolate(a, b, share float64) float64 {
 	switch {
 	case share == 0 || a == b:
 		return a
@@ -74,10 +75,10 @@ func between(a, b, share float64) float64 {
 	return a + share*(b-a)
 }
 
-// Median is the quantile of one half.
+// Median returns the 0.5-quantile.
 func (s Sample) Median() float64 { return s.Quantile(0.5) }
 
-// Mean returns the arithmetic mean; NaN for an empty sample.
+// Mean returns the arithmetic mean, or NaN for an empty sample.
 func (s Sample) Mean() float64 {
 	sum := 0.0
 	for _, x := range s {
@@ -86,9 +87,8 @@ func (s Sample) Mean() float64 {
 	return sum / float64(len(s))
 }
 
-// Supports reports whether a sample of n is large enough to state its
-// p-quantile: at least ten measurements beyond it once it lies past p95, so p99
-// from n = 1000 and p99.9 from n = 10 000.
+// Supports reports whether a sample of size n is large enough to state its p-quantile. A quantile above p95
+// needs at least ten measurements beyond it. So p99 needs n = 1000, and p99.9 needs n = 10,000.
 func Supports(n int, p float64) bool {
 	const rounding = 1e-9
 	return n > 0 && (p <= 0.95 || float64(n)*(1-p) >= 10-rounding)

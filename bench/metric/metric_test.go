@@ -28,7 +28,7 @@ func normal(n int, mean float64, seed uint64) Sample {
 	return NewSample(values)
 }
 
-// The finite answers are those of numpy.quantile with its default method.
+// The finite expected values come from numpy.quantile with its default method.
 func TestQuantilesAgreeWithNumPyAndKeepTheCensored(t *testing.T) {
 	for _, c := range []struct {
 		values  []float64
@@ -88,7 +88,7 @@ func TestBootstrapIntervalsHaveTheWidthThatTheoryGives(t *testing.T) {
 	}{
 		{"mean", s.MeanInterval(0.95, 1), s.Mean(), 2 * 1.96 / math.Sqrt(n)},
 		{"median", s.MedianInterval(0.95, 1), s.Median(), 2 * 1.96 * math.Sqrt(math.Pi/2/n)},
-		{"difference", MedianDifference(alone(s), alone(normal(n, 4, 2)), 0.95, 1), 1, 2 * 1.96 * math.Sqrt(math.Pi/n)},
+		{"difference", MedianDifference(singleUnits(s), singleUnits(normal(n, 4, 2)), 0.95, 1), 1, 2 * 1.96 * math.Sqrt(math.Pi/n)},
 	} {
 		if !c.got.Contains(c.at) {
 			t.Errorf("%s: %v is not in %v", c.name, c.at, c.got)
@@ -129,7 +129,7 @@ func TestBootstrapReachesInfinityWhereCensoringMay(t *testing.T) {
 	if i.High != inf || i.Low > 4 {
 		t.Errorf("median of nine with four censored in %v", i)
 	}
-	if d := MedianDifference(alone(s), alone(s), 0.95, 1); math.IsNaN(d.Low) || math.IsNaN(d.High) {
+	if d := MedianDifference(singleUnits(s), singleUnits(s), 0.95, 1); math.IsNaN(d.Low) || math.IsNaN(d.High) {
 		t.Errorf("difference of two censored samples in %v", d)
 	}
 }
@@ -150,7 +150,7 @@ func TestKSDistance(t *testing.T) {
 	}
 }
 
-// c(0.05) = 1.3581 and c(0.01) = 1.6276 stand in every table.
+// Standard tables give c(0.05) = 1.3581 and c(0.01) = 1.6276.
 func TestKSCriticalValues(t *testing.T) {
 	near(t, "5 %", KSCritical(0.05, 1000, 1000), 1.35810*math.Sqrt(2.0/1000), 1e-6)
 	near(t, "1 %", KSCritical(0.01, 100, 400), 1.62762*math.Sqrt(500.0/40000), 1e-6)
@@ -165,7 +165,7 @@ func TestKSPassesItsCriticalValueAsOftenAsItSays(t *testing.T) {
 			over++
 		}
 	}
-	// The asymptotic value errs on the safe side at n = 200.
+	// The asymptotic value is conservative at n = 200.
 	if i := ClopperPearson(over, pairs, 0.999); i.Low > alpha || i.High < alpha/2 {
 		t.Errorf("%d of %d pairs from one distribution were over the critical value: %v", over, pairs, i)
 	}

@@ -7,17 +7,16 @@ import (
 	"slices"
 )
 
-// A Paired is a sample whose measurements say of which unit they are. Units are what is
-// independent, and so what a bootstrap draws: trials, or the boots of servers that ran
-// several trials each. Trials have the same number in all samples that are compared:
-// common random numbers.
+// A Paired is a sample in which each measurement belongs to a unit. Units are independent of each other, so a
+// bootstrap draws whole units. A unit is a trial, or a boot of servers that ran several trials. A trial has
+// the same number in all compared samples, where it uses common random numbers.
 type Paired struct {
 	Sample
-	Units []int // of each measurement
+	Units []int // unit of each measurement
 }
 
-// NewPaired returns the sample of values, one of each of units, without those
-// that are not there (NaN). A unit may occur more than once.
+// NewPaired returns the sample in which values[i] belongs to units[i]. It omits missing values (NaN). A unit
+// may occur more than once.
 func NewPaired(values []float64, units []int) Paired {
 	order := make([]int, 0, len(values))
 	for i, x := range values {
@@ -35,17 +34,17 @@ func NewPaired(values []float64, units []int) Paired {
 	return p
 }
 
-// Repeats reports whether some unit has more than one measurement. They are then not
+// Repeats reports whether some unit has more than one measurement. In that case the measurements are not
 // independent.
-func (p Paired) Repeats() bool { return p.number() < len(p.Units) }
+func (p Paired) Repeats() bool { return p.unitCount() < len(p.Units) }
 
-// number is how many units there are.
-func (p Paired) number() int {
+// unitCount returns the number of distinct units.
+func (p Paired) unitCount() int {
 	return len(slices.Compact(slices.Sorted(slices.Values(p.Units))))
 }
 
-// MedianInterval returns the bootstrap interval of the median, for which units are drawn. If
-// each measured once, it is that of the Sample.
+// MedianInterval returns the bootstrap interval of the median, drawing whole units. If each unit has one
+// measurement, the result equals Sample.MedianInterval.
 func (p Paired) MedianInterval(level float64, seed uint64) Interval {
 	if !p.Repeats() {
 		return p.Sample.MedianInterval(level, seed)
@@ -53,58 +52,60 @@ func (p Paired) MedianInterval(level float64, seed uint64) Interval {
 	return BootstrapPaired([]Paired{p}, level, seed, func(s []Sample) float64 { return s[0].Median() })
 }
 
-// BootstrapPaired returns the percentile bootstrap interval of a statistic of
-// several samples, at the given level. What is drawn with replacement is units,
-// each with all that it measured in all samples, so what a seed does to all of
-// them alike cancels in their differences and ratios. Units that
-// measured in the same samples are drawn among themselves: each sample keeps its
-// number of units. The same seed gives the same interval. Statistic must not keep
-// its argument. A statistic that is NaN in a resample, as of two medians among the
-// censored, leaves no bound: the interval is then from -Inf to +Inf.
+// BootstrapPaired returns the percentile bootstrap interval of a statistic of several samples, at the given
+// level. The same seed gives the same interval. The function statistic must not retain its argument.
+//
+// The bootstrap draws units with replacement, each with all its measurements in all samples. An effect that a
+// seed has on all samples alike therefore cancels in differences and ratios. Units that occur in the same
+// samples form a stratum and are drawn separately, so each sample keeps its number of units.
+//
+// If the statistic is NaN in any resample, the interval is from -Inf to +Inf. This happens, for example, if
+// two medians are both censored.
 func BootstrapPaired(samples []Paired, level float64, seed uint64, statistic func([]Sample) float64) Interval {
 	strata, units := strata(samples)
-	times := make([]int32, units)
+	counts := make([]int32, units)
 	rng := rand.New(rand.NewPCG(seed, uint64(units)))
 	drawn := make([]Sample, len(samples))
-	values := make([]float64, resamples(units))
+	values := make([]float64, resampleCount(units))
 	for i := range values {
-		clear(times)
+		clear(counts)
 		for _, s := range strata {
 			for range s {
-				times[s[rng.IntN(len(s))]]++
+				counts[s[rng.IntN(len(s))]]++
 			}
 		}
 		for j, from := range samples {
 			to := drawn[j][:0]
 			for k, x := range from.Sample {
-				for range times[from.Units[k]] {
+				for range counts[from.Units[k]] {
 					to = append(to, x)
 				}
 			}
 			drawn[j] = to
 		}
-		if values[i] = statistic(drawn); math.IsNaN(values[i]) {
+		values[i] = statistic(drawn)
+		if math.IsNaN(values[i]) {
 			return Interval{math.Inf(-1), math.Inf(1)}
 		}
 	}
 	for _, s := range samples {
-		if s.Repeats() { // units are few, and trials many
-			level = max(level, widened(level, s.number()))
+		if s.Repeats() { // few units with many trials each need a wider interval
+			level = max(level, expandedLevel(level, s.unitCount()))
 		}
 	}
-	return middle(values, level)
+	return percentileInterval(values, level)
 }
 
-// strata groups units by the samples that they measured in, and returns how many
-// numbers of units there are, from 0.
+// strata groups the units by the set of samples in which they occur. It also returns the highest unit number
+// plus one.
 func strata(samples []Paired) (groups [][]int, units int) {
 	for _, s := range samples {
 		for _, u := range s.Units {
 			units = max(units, u+1)
 		}
 	}
-	// Refined sample by sample: units of one group that are in it part from those that are not.
-	group, sizes := make([]int, units), 1
+	// Each sample splits every group into the units that occur in the sample and the rest.
+	group, groupCount := make([]int, units), 1
 	for _, s := range samples {
 		in := make([]bool, units)
 		for _, u := range s.Units {
@@ -121,9 +122,9 @@ func strata(samples []Paired) (groups [][]int, units int) {
 			}
 			group[t] = next[key]
 		}
-		sizes = len(next)
+		groupCount = len(next)
 	}
-	groups = make([][]int, sizes)
+	groups = make([][]int, groupCount)
 	for u, g := range group {
 		groups[g] = append(groups[g], u)
 	}

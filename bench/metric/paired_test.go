@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// drawn returns two samples of n trials in which b is a plus delta and hardly
-// any noise, while trials differ a lot.
+// drawn returns two samples of n trials. In each trial, b equals a plus delta and very little noise. The
+// trials differ a lot from each other.
 func drawn(n int, delta float64, seed uint64) (a, b Paired) {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	var x, y []float64
@@ -29,7 +29,7 @@ func TestPairingTakesOutWhatTrialsHaveInCommon(t *testing.T) {
 		t.Errorf("paired: %v, want a narrow interval around 1", paired)
 	}
 	for i := range b.Units {
-		b.Units[i] += 200 // other trials
+		b.Units[i] += 200 // use different trials than a
 	}
 	apart := BootstrapPaired([]Paired{a, b}, 0.95, 1, meanDifference)
 	if apart.High-apart.Low < 50*(paired.High-paired.Low) {
@@ -56,7 +56,7 @@ func TestEachSampleKeepsItsNumberOfTrials(t *testing.T) {
 		if len(s[0]) != 3 || len(s[1]) != 2 || !slices.IsSorted(s[0]) {
 			t.Fatalf("resamples %v", s)
 		}
-		// Trial 0 is in a alone and is drawn among its like, so 3 is there once.
+		// Trial 0 occurs only in a and forms its own stratum, so every resample contains the value 3 once.
 		if s[0][2] != 3 || s[0][1] == 3 {
 			t.Fatalf("resample %v", s[0])
 		}
@@ -84,8 +84,8 @@ func TestWhatIsUndefinedInAResampleHasNoBound(t *testing.T) {
 	}
 }
 
-// alone makes a unit of each measurement.
-func alone(s Sample) Paired {
+// singleUnits makes each measurement its own unit.
+func singleUnits(s Sample) Paired {
 	units := make([]int, len(s))
 	for i := range units {
 		units[i] = i
@@ -93,7 +93,7 @@ func alone(s Sample) Paired {
 	return NewPaired(s, units)
 }
 
-// Six boots of twenty trials each: boots differ by far more than the trials on one.
+// There are six boots of twenty trials each. The boots differ far more than the trials of one boot.
 func TestMeasurementsOfOneUnitAreNoEvidenceOfTheirOwn(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 0))
 	var values []float64
@@ -108,8 +108,8 @@ func TestMeasurementsOfOneUnitAreNoEvidenceOfTheirOwn(t *testing.T) {
 	if drawn.High-drawn.Low < 1.5*(each.High-each.Low) {
 		t.Errorf("boots are drawn: %v; trials are drawn: %v", drawn, each)
 	}
-	others := MedianDifference(x, alone(x.Sample), 0.95, 1)
-	if narrow := MedianDifference(alone(x.Sample), alone(x.Sample), 0.95, 1); others.High-others.Low <= narrow.High-narrow.Low {
+	others := MedianDifference(x, singleUnits(x.Sample), 0.95, 1)
+	if narrow := MedianDifference(singleUnits(x.Sample), singleUnits(x.Sample), 0.95, 1); others.High-others.Low <= narrow.High-narrow.Low {
 		t.Errorf("the difference of boots is in %v, of trials in %v", others, narrow)
 	}
 	if got := boots.Sum(trials, trials); !slices.Equal(got, []int{190, 590, 990, 1390, 1790, 2190}) {
@@ -120,8 +120,8 @@ func TestMeasurementsOfOneUnitAreNoEvidenceOfTheirOwn(t *testing.T) {
 func TestIntervalsOfFewBootsCoverAsOftenAsTheySay(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 0))
 	covered, shares := 0, 0
-	const times = 1000
-	for seed := range uint64(times) {
+	const counts = 1000
+	for seed := range uint64(counts) {
 		var values []float64
 		var units, hits, of []int
 		for boot := range 6 {
@@ -138,8 +138,8 @@ func TestIntervalsOfFewBootsCoverAsOftenAsTheySay(t *testing.T) {
 			shares++
 		}
 	}
-	near(t, "medians covered", float64(covered)/times, 0.95, 0.03)
-	near(t, "shares covered", float64(shares)/times, 0.95, 0.03)
+	near(t, "medians covered", float64(covered)/counts, 0.95, 0.03)
+	near(t, "shares covered", float64(shares)/counts, 0.95, 0.03)
 }
 
 func TestTrialsAreUnitsUnlessThereAreSeveralBoots(t *testing.T) {

@@ -2,8 +2,8 @@ package metric
 
 import "math"
 
-// Wilson returns the score interval (Wilson 1927) of a share of which k in n
-// were seen, at the given level, for instance 0.95.
+// Wilson returns the score interval (Wilson 1927) for k successes in n trials at the given level, for
+// instance 0.95.
 func Wilson(k, n int, level float64) Interval {
 	if n == 0 {
 		return Interval{0, 1}
@@ -11,9 +11,9 @@ func Wilson(k, n int, level float64) Interval {
 	z := math.Sqrt2 * math.Erfinv(level)
 	total, p := float64(n), float64(k)/float64(n)
 	centre := p + z*z/(2*total)
-	reach := z * math.Sqrt(p*(1-p)/total+z*z/(4*total*total))
-	i := Interval{(centre - reach) / (1 + z*z/total), (centre + reach) / (1 + z*z/total)}
-	// Both hold exactly, and rounding would miss them.
+	halfWidth := z * math.Sqrt(p*(1-p)/total+z*z/(4*total*total))
+	i := Interval{(centre - halfWidth) / (1 + z*z/total), (centre + halfWidth) / (1 + z*z/total)}
+	// These two bounds are exact, but rounding errors would miss them.
 	if k == 0 {
 		i.Low = 0
 	}
@@ -23,9 +23,8 @@ func Wilson(k, n int, level float64) Interval {
 	return i
 }
 
-// ClopperPearson returns the exact interval (Clopper, Pearson 1934) of a share
-// of which k in n were seen: all p for which neither k or more nor k or fewer
-// is rarer than (1-level)/2.
+// ClopperPearson returns the exact interval (Clopper, Pearson 1934) for k successes in n trials. It contains
+// every p for which both P(X >= k) and P(X <= k) are at least (1-level)/2.
 func ClopperPearson(k, n int, level float64) Interval {
 	tail, i := (1-level)/2, Interval{0, 1}
 	if k > 0 {
@@ -37,7 +36,7 @@ func ClopperPearson(k, n int, level float64) Interval {
 	return i
 }
 
-// bisect returns where in [0, 1] holds stops being true.
+// bisect returns the point in [0, 1] at which holds changes from true to false.
 func bisect(holds func(p float64) bool) float64 {
 	low, high := 0.0, 1.0
 	for range 60 {
@@ -50,27 +49,27 @@ func bisect(holds func(p float64) bool) float64 {
 	return (low + high) / 2
 }
 
-// atLeast returns the chance of k or more in n, each with probability p. It
-// sums the shorter way from k outwards, each term made from the one before.
+// atLeast returns the probability of at least k successes in n trials with success probability p. It sums the
+// tail that does not contain the mean, starting at k. Each term is computed from the previous term.
 func atLeast(k, n int, p float64) float64 {
 	switch {
 	case k <= 0 || p >= 1:
 		return 1
 	case p <= 0:
 		return 0
-	case float64(k) <= float64(n)*p: // most of it is here: sum the rest
+	case float64(k) <= float64(n)*p: // the upper tail contains the mean, so sum the lower tail
 		return 1 - atLeast(n-k+1, n, 1-p)
 	}
 	sum, odds := 0.0, p/(1-p)
-	for i, term := k, chance(k, n, p); i <= n && term > sum*1e-17; i++ {
+	for i, term := k, binomial(k, n, p); i <= n && term > sum*1e-17; i++ {
 		sum += term
 		term *= odds * float64(n-i) / float64(i+1)
 	}
 	return sum
 }
 
-// chance returns the binomial probability of exactly k in n, 0 < p < 1.
-func chance(k, n int, p float64) float64 {
+// binomial returns the probability of exactly k successes in n trials, for 0 < p < 1.
+func binomial(k, n int, p float64) float64 {
 	return math.Exp(logFactorial(n) - logFactorial(k) - logFactorial(n-k) + float64(k)*math.Log(p) + float64(n-k)*math.Log1p(-p))
 }
 

@@ -6,8 +6,7 @@ import (
 	"testing"
 )
 
-// The answers for 8 in 10 are those of R's prop.test(correct = FALSE) and
-// binom.test.
+// The expected values for 8 in 10 come from R's prop.test(correct = FALSE) and binom.test.
 func TestProportionIntervalsOfEightInTen(t *testing.T) {
 	w, e := Wilson(8, 10, 0.95), ClopperPearson(8, 10, 0.95)
 	near(t, "Wilson, low", w.Low, 0.4901625, 1e-7)
@@ -18,7 +17,7 @@ func TestProportionIntervalsOfEightInTen(t *testing.T) {
 
 func TestProportionIntervalsAtTheEnds(t *testing.T) {
 	for _, level := range []float64{0.95, 0.999} {
-		// Nothing in n: (1-p)^n = (1-level)/2 has a closed form.
+		// For k = 0, the equation (1-p)^n = (1-level)/2 has a closed-form solution.
 		want := 1 - math.Pow((1-level)/2, 1.0/20000)
 		near(t, "none, exact", ClopperPearson(0, 20000, level).High, want, 1e-12)
 		near(t, "all, exact", ClopperPearson(20000, 20000, level).Low, 1-want, 1e-12)
@@ -31,8 +30,8 @@ func TestProportionIntervalsAtTheEnds(t *testing.T) {
 	}
 }
 
-// At each bound of the exact interval, a result as extreme as the one seen has
-// the chance (1-level)/2. Arithmetic of 200 bits is the judge.
+// At each bound of the exact interval, a result as extreme as the observed one has the probability
+// (1-level)/2. The test verifies this with 200-bit arithmetic.
 func TestExactIntervalOfTwentyThousandHasTheTailsItPromises(t *testing.T) {
 	const n, level = 20000, 0.999
 	for _, k := range []int{1, 12, 280, 1040, 3620, 19990} {
@@ -67,7 +66,7 @@ func TestWilsonCoversAsOftenAsItSays(t *testing.T) {
 	covered := 0.0
 	for k := range n + 1 {
 		if Wilson(k, n, level).Contains(p) {
-			covered += chance(k, n, p)
+			covered += binomial(k, n, p)
 		}
 	}
 	near(t, "coverage", covered, level, 0.02)

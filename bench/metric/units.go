@@ -6,12 +6,12 @@ import (
 	"slices"
 )
 
-// Units say what is independent among the trials of a cell, and so what an interval draws.
-// Trials on one boot of live servers resemble each other: if there were several boots,
-// each is a unit. Otherwise each trial is one. The zero value has no boots.
-type Units struct{ boots map[int]float64 } // by trial
+// Units assigns the trials of a cell to independent units, which a bootstrap then draws. Trials on the same
+// boot of live servers are correlated. If there were several boots, each boot is a unit. Otherwise each trial
+// is a unit. The zero value has no boots.
+type Units struct{ boots map[int]float64 } // boot of each trial
 
-// Add says on which boot a trial ran; NaN: on none.
+// Add records the boot on which a trial ran. NaN means that the trial has no boot.
 func (u *Units) Add(trial int, boot float64) {
 	if math.IsNaN(boot) {
 		return
@@ -35,7 +35,7 @@ func (u *Units) Of(trials []int) []int {
 	return units
 }
 
-// Sum adds up what was counted in each of these trials, by unit.
+// Sum adds up the counts of the given trials by unit.
 func (u *Units) Sum(trials, counts []int) []int {
 	units := u.Of(trials)
 	if len(units) == 0 || &units[0] == &trials[0] {

@@ -15,13 +15,13 @@ import (
 type Shape uint8
 
 const (
-	Constant    Shape = iota // A
-	Uniform                  // on [A, B)
-	Normal                   // mean A, standard deviation B, cut off at 0
-	Lognormal                // median A, sigma Sigma
+	Constant    Shape = iota // always A
+	Uniform                  // uniform on [A, B)
+	Normal                   // mean A, standard deviation B; negative values become 0
+	Lognormal                // median A, shape parameter Sigma
 	Exponential              // mean A
-	Pareto                   // least A, tail index Sigma
-	Samples                  // those that were Measured
+	Pareto                   // minimum A, tail index Sigma
+	Samples                  // the durations in Measured
 )
 
 var shapes = [...]struct {
@@ -37,13 +37,13 @@ type Distribution struct {
 	A, B  protocols.Time
 	Sigma float64
 
-	Measured *Measured // of Samples: see NewMeasured
+	Measured *Measured // used if Shape is Samples; see NewMeasured
 }
 
-// Always returns the distribution that is always t.
+// Always returns the constant distribution with the value t.
 func Always(t protocols.Time) Distribution { return Distribution{A: t} }
 
-// Draw returns a duration, never negative. A constant draws nothing from r.
+// Draw returns a random duration, which is never negative. A constant distribution does not use r.
 func (d *Distribution) Draw(r *rand.Rand) protocols.Time {
 	switch d.Shape {
 	case Constant:
@@ -54,7 +54,7 @@ func (d *Distribution) Draw(r *rand.Rand) protocols.Time {
 		}
 		return d.A + protocols.Time(r.Int64N(int64(d.B-d.A)))
 	case Normal:
-		return clamp(float64(d.A) + float64(float64(d.B)*r.NormFloat64())) // the conversion forbids a fused multiply-add
+		return clamp(float64(d.A) + float64(float64(d.B)*r.NormFloat64())) // the conversion prevents a fused multiply-add
 	case Lognormal:
 		return clamp(float64(d.A) * exp(d.Sigma*r.NormFloat64()))
 	case Exponential:
@@ -67,17 +67,18 @@ func (d *Distribution) Draw(r *rand.Rand) protocols.Time {
 	panic(fmt.Sprintf("random: shape %d", d.Shape))
 }
 
-// clamp keeps a draw of a heavy tail inside an hour.
+// clamp limits a value to the range from zero to one hour, which bounds heavy tails.
 func clamp(x float64) protocols.Time {
 	return protocols.Time(min(max(x, 0), float64(time.Hour)))
 }
 
-// Mean returns the mean, infinite for a Pareto with tail index up to 1.
+// Mean returns the mean. For a Pareto distribution with a tail index of at most 1, the mean is infinite and
+// Mean returns math.MaxInt64.
 func (d Distribution) Mean() protocols.Time {
 	switch d.Shape {
 	case Uniform:
 		return (d.A + d.B) / 2
-	case Normal: // of max(0, x)
+	case Normal: // mean of max(0, x)
 		if d.B == 0 {
 			return d.A
 		}
@@ -107,7 +108,7 @@ func (d Distribution) Least() protocols.Time {
 	return 0
 }
 
-// Most returns the largest value that can be drawn, and false where there is none.
+// Most returns the largest value that can be drawn. It returns false if the distribution is unbounded.
 func (d Distribution) Most() (protocols.Time, bool) {
 	switch d.Shape {
 	case Constant:
@@ -120,7 +121,7 @@ func (d Distribution) Most() (protocols.Time, bool) {
 	return 0, false
 }
 
-// String writes d as a scenario has it.
+// String returns d in the syntax of scenario files.
 func (d Distribution) String() string {
 	a, b := time.Duration(d.A).String(), time.Duration(d.B).String()
 	sigma := strconv.FormatFloat(d.Sigma, 'g', -1, 64)
@@ -135,11 +136,11 @@ func (d Distribution) String() string {
 	return fmt.Sprintf("%s(%s)", shapes[d.Shape].name, a)
 }
 
-// MarshalText is String.
+// MarshalText returns the same text as String.
 func (d Distribution) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText reads what String writes, or a plain duration, but not samples, which are in a
-// file. Its errors say what to write instead.
+// UnmarshalText parses the output of String, or a plain duration. It rejects samples, because they have to be
+// read from a file. Its errors suggest a correct form.
 func (d *Distribution) UnmarshalText(text []byte) error {
 	s := strings.TrimSpace(string(text))
 	name, rest, call := strings.Cut(s, "(")

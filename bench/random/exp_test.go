@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// exp agrees with math.Exp to the last bits, and a few values are pinned, so that
-// another machine with other bits is found out.
+// The results of exp agree with math.Exp except for the last bits. A few results are pinned, to detect a
+// machine that computes different bits.
 func TestExpIsTheExponentialAndTheSameEverywhere(t *testing.T) {
 	for x := -30.0; x < 30; x += 0.0137 {
 		if got, want := exp(x), math.Exp(x); math.Abs(got-want) > 4e-16*want {

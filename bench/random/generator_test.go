@@ -2,7 +2,7 @@ package random
 
 import "testing"
 
-// The widest range makes Int64N draw again in every fourth case.
+// With the widest range, Int64N needs a second number in one case out of four.
 func TestAGeneratorDrawsWhatItsStreamDraws(t *testing.T) {
 	var g Generator
 	for trial, d := range []Distribution{

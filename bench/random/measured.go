@@ -8,15 +8,17 @@ import (
 	"raftzab/protocols"
 )
 
-// Measured are durations that somebody has measured. Each is drawn as often as it occurred.
+// Measured is an empirical distribution of durations. Each duration is drawn in proportion to how often it
+// was measured.
 type Measured struct {
-	text  string           // what a scenario has for them
-	times []protocols.Time // ascending
-	upTo  []int64          // measurements up to each
+	text       string           // the distribution as written in the scenario
+	times      []protocols.Time // durations in ascending order
+	cumulative []int64          // number of measurements up to and including each duration
 }
 
-// NewMeasured returns the distribution of durations, the i-th of which occurred counts[i] times;
-// nil: once each. text is what a scenario has for them. There must be one.
+// NewMeasured returns the distribution in which times[i] occurred counts[i] times. If counts is nil, each
+// duration occurred once. There must be at least one measurement. Text is the distribution as written in the
+// scenario.
 func NewMeasured(text string, times []protocols.Time, counts []int64) Distribution {
 	order := make([]int, len(times))
 	for i := range order {
@@ -31,22 +33,22 @@ func NewMeasured(text string, times []protocols.Time, counts []int64) Distributi
 		}
 		if n > 0 {
 			total += n
-			m.times, m.upTo = append(m.times, times[i]), append(m.upTo, total)
+			m.times, m.cumulative = append(m.times, times[i]), append(m.cumulative, total)
 		}
 	}
 	return Distribution{Shape: Samples, Measured: m}
 }
 
 func (m *Measured) draw(r *rand.Rand) protocols.Time {
-	n := r.Int64N(m.upTo[len(m.upTo)-1])
-	return m.times[sort.Search(len(m.upTo), func(i int) bool { return m.upTo[i] > n })]
+	n := r.Int64N(m.cumulative[len(m.cumulative)-1])
+	return m.times[sort.Search(len(m.cumulative), func(i int) bool { return m.cumulative[i] > n })]
 }
 
 func (m *Measured) mean() protocols.Time {
 	sum, before := 0.0, int64(0)
 	for i, t := range m.times {
-		sum += float64(t) * float64(m.upTo[i]-before)
-		before = m.upTo[i]
+		sum += float64(t) * float64(m.cumulative[i]-before)
+		before = m.cumulative[i]
 	}
 	return protocols.Time(sum / float64(before))
 }

@@ -20,7 +20,7 @@ func TestMeasuredDurationsAreDrawnAsOftenAsTheyOccurred(t *testing.T) {
 			t.Errorf("%v: %g of the draws, want %g", at, got, share)
 		}
 	}
-	if most, bounded := d.Most(); len(drawn) != 3 || d.Mean() != 3600*ms/1000 || d.Least() != 2*ms || most != 9*ms || !bounded || d.String() != "samples(x.csv)" {
-		t.Errorf("%v: mean %v, from %v to %v", d, d.Mean(), d.Least(), most)
+	if limit, bounded := d.Most(); len(drawn) != 3 || d.Mean() != 3600*ms/1000 || d.Least() != 2*ms || limit != 9*ms || !bounded || d.String() != "samples(x.csv)" {
+		t.Errorf("%v: mean %v, from %v to %v", d, d.Mean(), d.Least(), limit)
 	}
 }

@@ -4,39 +4,38 @@ package random
 
 import "math/rand/v2"
 
-// A Purpose names what a stream is drawn for.
+// A Purpose identifies what a stream of random numbers is used for.
 type Purpose uint64
 
 const (
-	Replica  Purpose = iota + 1 // the protocol's own choices; id: node and life
-	Link                        // delay and loss; id: from and to
-	Disk                        // fsync latency, the prefix that survives; id: node
-	Schedule                    // when faults strike, and whom
-	Workload                    // clients; id: session
-	Swarm                       // what a swarm run is made of
-	Baseline                    // chance inside a system that is not ours; id: its own
-	Timer                       // how late timers fire; id: node
+	Replica  Purpose = iota + 1 // the protocol's own choices; the id is the node and its incarnation
+	Link                        // delay and loss; the id is the direction of the link
+	Disk                        // fsync latency and the writes that survive a crash; the id is the node
+	Schedule                    // times and targets of faults
+	Workload                    // operations of clients; the id is the client
+	Swarm                       // configuration of a swarm run
+	Baseline                    // randomness in a third-party system, which chooses the id
+	Timer                       // lateness of timers; the id is the node
 )
 
-// Stream returns the stream of (seed, trial, purpose, id).
+// Stream returns the stream of random numbers that seed, trial, purpose and id identify.
 func Stream(seed uint64, trial int, p Purpose, id uint64) *rand.Rand {
 	return rand.New(Source(seed, trial, p, id))
 }
 
-// Source returns the generator behind Stream.
+// Source returns the generator that Stream uses.
 func Source(seed uint64, trial int, p Purpose, id uint64) *rand.PCG {
 	return rand.NewPCG(Key(seed, trial, p, id))
 }
 
-// Key returns the two words that a generator is seeded with, for those who
-// reuse one.
+// Key returns the two words that seed the generator of a stream. Callers use it to reseed an existing
+// generator.
 func Key(seed uint64, trial int, p Purpose, id uint64) (hi, lo uint64) {
 	c := mix(TrialSeed(seed, trial) ^ uint64(p)<<56 ^ id)
 	return c, mix(c)
 }
 
-// TrialSeed returns the number that stands for (seed, trial) where a system
-// takes one seed only.
+// TrialSeed combines seed and trial into one number, for systems that accept only a single seed.
 func TrialSeed(seed uint64, trial int) uint64 {
 	return mix(mix(seed) ^ uint64(trial)*0x9e3779b97f4a7c15)
 }

@@ -11,7 +11,7 @@ import (
 
 const ms = protocols.Time(time.Millisecond)
 
-// Everything that draws has a stream of its own, and finds it again.
+// Each key has its own stream, and the same key always gives the same stream.
 func TestStreamsDifferInEachPartOfTheirKey(t *testing.T) {
 	type key struct {
 		seed  uint64
@@ -40,8 +40,8 @@ func TestStreamsDifferInEachPartOfTheirKey(t *testing.T) {
 	}
 }
 
-// The first draws of neighbouring streams look independent: their mean and the
-// correlation of neighbours are those of a fair generator.
+// The first numbers of neighbouring streams look independent. Their mean and their correlation match those of
+// a fair generator.
 func TestNeighbouringStreamsAreIndependent(t *testing.T) {
 	const n = 20_000
 	var sum, product, last float64
@@ -59,7 +59,7 @@ func TestNeighbouringStreamsAreIndependent(t *testing.T) {
 	}
 }
 
-// A generator that is seeded again with Key is as Stream's.
+// A generator that is reseeded with Key gives the same numbers as Stream.
 func TestKeySeedsTheSameStream(t *testing.T) {
 	var pcg rand.PCG
 	pcg.Seed(Key(3, 4, Disk, 5))
@@ -88,7 +88,7 @@ var some = []struct {
 	text string
 	d    Distribution
 	mean float64 // ms
-	sd   float64 // of a draw, ms; what 5 standard errors of the mean are made of
+	sd   float64 // standard deviation in ms; the tolerance is 5 standard errors
 }{
 	{"constant(5ms)", Distribution{A: 5 * ms}, 5, 0},
 	{"uniform(4ms, 6ms)", Distribution{Shape: Uniform, A: 4 * ms, B: 6 * ms}, 5, 2 / math.Sqrt(12)},
@@ -120,7 +120,7 @@ func TestDistributionsReadWhatTheyWrite(t *testing.T) {
 	}
 }
 
-// An error quotes what stands there and says what to write instead.
+// An error quotes the input and suggests a correct form.
 func TestErrorsSayWhatToWrite(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                    `"" is not a distribution; write for instance "5ms" or "uniform(4ms, 6ms)"`,
@@ -148,16 +148,16 @@ func TestErrorsSayWhatToWrite(t *testing.T) {
 	}
 }
 
-// 100 000 draws have the mean that Mean promises, and stay within Least and Most.
+// The mean of 100,000 draws matches Mean, and all draws lie between Least and Most.
 func TestDrawsHaveTheirMeanAndTheirBounds(t *testing.T) {
 	const n = 100_000
 	for _, c := range some {
 		r := Stream(1, 0, Disk, 1)
 		sum := 0.0
-		most, bounded := c.d.Most()
+		limit, bounded := c.d.Most()
 		for range n {
 			x := c.d.Draw(r)
-			if x < c.d.Least() || bounded && (x > most || x == most && c.d.Shape == Uniform) {
+			if x < c.d.Least() || bounded && (x > limit || x == limit && c.d.Shape == Uniform) {
 				t.Fatalf("%v draws %v", c.d, time.Duration(x))
 			}
 			sum += float64(x) / float64(ms)
@@ -171,11 +171,11 @@ func TestDrawsHaveTheirMeanAndTheirBounds(t *testing.T) {
 	}
 }
 
-// Half of the draws are below the median of each shape, a quarter below the
-// quartile: the mean alone would not tell a shape.
+// For each shape, half of the draws are below the median and a quarter below the first quartile. The mean
+// alone would not verify the shape.
 func TestDrawsHaveTheirQuartiles(t *testing.T) {
 	const n = 100_000
-	for text, q := range map[string][2]float64{ // ms, from the distributions' inverses
+	for text, q := range map[string][2]float64{ // in ms, from the inverse distribution functions
 		"uniform(4ms, 6ms)":   {4.5, 5},
 		"normal(5ms, 1ms)":    {5 - 0.6744898, 5},
 		"lognormal(1ms, 0.3)": {math.Exp(-0.3 * 0.6744898), 1},
@@ -228,7 +228,7 @@ func TestDrawsAreNeverNegativeNorEndless(t *testing.T) {
 	}
 }
 
-// A constant draws nothing, so that it does not shift what else its stream is for.
+// A constant distribution uses no random number, so it does not affect other users of the stream.
 func TestConstantDrawsNothing(t *testing.T) {
 	for _, d := range []Distribution{Always(5 * ms), {}, {Shape: Uniform, A: 5 * ms, B: 5 * ms}} {
 		r := Stream(1, 0, Link, 1)
