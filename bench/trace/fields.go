@@ -1,15 +1,14 @@
 package trace
 
-// A Field is a field of a line of JSON.
+// A Field describes one field of a JSON line.
 type Field struct {
 	Name    string
-	Kinds   []Kind // of the lines that may have it; none: all but the first
+	Kinds   []Kind // kinds of lines that may have the field; nil means all events
 	Meaning string
 }
 
-// Fields are those of all lines but the first, in their order. Those that are
-// empty or zero are left out. TestTheResultsPageHasTheFields copies them to
-// results/README.md.
+// Fields describes the fields of all lines after the header, in their order. A line omits fields that are
+// empty or zero. TestTheResultsPageHasTheFields copies this list to results/README.md.
 var Fields = []Field{
 	{"order", nil, "number of the event, from 1; it orders events at the same time"},
 	{"at_ms", nil, "time of the event; for a message the time when it was sent"},
@@ -29,7 +28,7 @@ var Fields = []Field{
 	{"arrived_order", []Kind{Message}, "like `order`, for the receipt or loss of the message"},
 }
 
-// Kinds are the kinds of lines behind the first.
+// Kinds describes the kinds of lines after the header.
 var Kinds = []struct {
 	Kind    Kind
 	Meaning string

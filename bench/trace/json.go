@@ -8,32 +8,32 @@ import (
 	"raftzab/protocols"
 )
 
-// Version is that of the JSON schema.
+// Version is the version of the JSON schema.
 const Version = 1
 
 // A header is the first line of a trace in JSON.
 type header struct {
-	Kind      string   `json:"kind"` // header
-	Version   int      `json:"version"`
-	Name      string   `json:"name"`
-	System    string   `json:"system"`
-	Protocol  string   `json:"protocol"`
-	Seed      uint64   `json:"seed"`
-	Trial     int      `json:"trial"`
-	Probed    bool     `json:"probed"`
-	Voters    int      `json:"voters"`
-	Observers int      `json:"observers"`
-	From      instant  `json:"from_ms"`
-	To        instant  `json:"to_ms"`
-	Marks     []marked `json:"marks"`
+	Kind      string     `json:"kind"` // always "header"
+	Version   int        `json:"version"`
+	Name      string     `json:"name"`
+	System    string     `json:"system"`
+	Protocol  string     `json:"protocol"`
+	Seed      uint64     `json:"seed"`
+	Trial     int        `json:"trial"`
+	Probed    bool       `json:"probed"`
+	Voters    int        `json:"voters"`
+	Observers int        `json:"observers"`
+	From      instant    `json:"from_ms"`
+	To        instant    `json:"to_ms"`
+	Marks     []jsonMark `json:"marks"`
 }
 
-type marked struct {
+type jsonMark struct {
 	At   instant `json:"at_ms"`
 	Name string  `json:"name"`
 }
 
-// A record is each further line; Fields says what it holds.
+// A record is the JSON line of one event. Fields documents its content.
 type record struct {
 	Order    int      `json:"order"`
 	At       instant  `json:"at_ms"`
@@ -48,7 +48,7 @@ type record struct {
 	State    *state   `json:"state,omitempty"`
 	Text     string   `json:"text,omitempty"`
 	Received instant  `json:"received_ms,omitempty"`
-	Gone     instant  `json:"lost_ms,omitempty"`
+	Gone     instant  `json:"lost_ms,omitempty"` // time at which the message was lost
 	Lost     string   `json:"lost,omitempty"`
 	Arrived  int      `json:"arrived_order,omitempty"`
 }
@@ -62,7 +62,7 @@ type state struct {
 	Committed position `json:"committed"`
 }
 
-// An instant is written in milliseconds.
+// An instant is a time that is encoded in milliseconds.
 type instant Time
 
 func (t instant) MarshalJSON() ([]byte, error) {
@@ -75,7 +75,7 @@ func (p position) MarshalJSON() ([]byte, error) {
 	return json.Marshal(protocols.EntryID(p).String())
 }
 
-// WriteJSON writes a trace as JSON lines, as the package says.
+// WriteJSON writes a trace as JSON lines. The package comment describes the format.
 func WriteJSON(w io.Writer, t *Trace) error {
 	e := json.NewEncoder(w)
 	if err := e.Encode(t.Header); err != nil {
@@ -89,21 +89,22 @@ func WriteJSON(w io.Writer, t *Trace) error {
 	return nil
 }
 
-// MarshalJSON writes the first line of WriteJSON.
+// MarshalJSON encodes the header as the first line of WriteJSON.
 func (h Header) MarshalJSON() ([]byte, error) {
-	marks := []marked{}
+	marks := []jsonMark{}
 	for _, m := range h.Marks {
-		marks = append(marks, marked{instant(m.At), m.Name})
+		marks = append(marks, jsonMark{instant(m.At), m.Name})
 	}
 	return json.Marshal(header{Kind: "header", Version: Version, Name: h.Name, System: h.System, Protocol: h.Protocol, Seed: h.Seed, Trial: h.Trial,
 		Probed: h.Probed, Voters: h.Voters, Observers: h.Observers, From: instant(h.From), To: instant(h.To), Marks: marks})
 }
 
-// MarshalJSON writes one of its further lines.
+// MarshalJSON encodes the event as one line of WriteJSON.
 func (e *Event) MarshalJSON() ([]byte, error) {
 	r := record{Order: e.Order, At: instant(e.At), Kind: e.Kind, Node: e.Node, Peer: e.Peer, Client: e.Client, Type: e.Type, Epoch: e.Epoch,
 		ID: e.ID, Position: position(e.Position), Text: e.Text, Arrived: e.Arrived, Lost: e.Lost}
-	if r.Received = instant(e.Arrival); e.Lost != "" {
+	r.Received = instant(e.Arrival)
+	if e.Lost != "" {
 		r.Received, r.Gone = 0, instant(e.Arrival)
 	}
 	if s := e.State; s != nil {

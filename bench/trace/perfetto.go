@@ -7,9 +7,9 @@ import (
 	"strconv"
 )
 
-// A slice, an instant or an arrow of Chrome's trace-event format, which Perfetto
-// opens. Times are in microseconds.
-type chrome struct {
+// A chromeEvent is a slice, an instant or an arrow in Chrome's trace-event format, which Perfetto reads.
+// Times are in microseconds.
+type chromeEvent struct {
 	Phase    string         `json:"ph"`
 	Process  int            `json:"pid"`
 	Track    int            `json:"tid"`
@@ -18,7 +18,7 @@ type chrome struct {
 	At       micros         `json:"ts"`
 	Duration micros         `json:"dur,omitempty"`
 	ID       string         `json:"id,omitempty"`
-	Binding  string         `json:"bp,omitempty"` // e: an arrow ends at the slice that encloses it
+	Binding  string         `json:"bp,omitempty"` // "e" binds an arrow's end to the enclosing slice
 	Scope    string         `json:"s,omitempty"`
 	Args     map[string]any `json:"args,omitempty"`
 }
@@ -29,14 +29,13 @@ func (t micros) MarshalJSON() ([]byte, error) {
 	return strconv.AppendFloat(nil, float64(t)/1e3, 'f', -1, 64), nil
 }
 
-// moment is how long a slice lasts that stands for an instant: an arrow needs one
-// to begin and to end at, and two instants are never closer.
-const moment = micros(1)
+// minDuration is the length of a slice that represents an instant. Such slices are needed, because an arrow
+// must begin and end at a slice. Two different instants are never closer than minDuration.
+const minDuration = micros(1)
 
-// WritePerfetto writes traces in Chrome's trace-event format, for
-// ui.perfetto.dev. Each trace is a process. It has a track of faults, and of each
-// node one with its roles, and under these its life, and one with what it sends,
-// receives and says; messages are arrows between the latter.
+// WritePerfetto writes traces in Chrome's trace-event format, for ui.perfetto.dev. Each trace becomes a
+// process with one track for faults, one for the election, and two for each node. A node's first track shows
+// its roles while it runs. The second shows its messages and events, with an arrow for each message.
 func WritePerfetto(w io.Writer, traces ...*Trace) error {
 	if _, err := io.WriteString(w, `{"displayTimeUnit":"ms","traceEvents":[`); err != nil {
 		return err
@@ -44,7 +43,7 @@ func WritePerfetto(w io.Writer, traces ...*Trace) error {
 	p := &perfetto{out: w}
 	for i, t := range traces {
 		p.process, p.trace = i+1, t
-		p.all()
+		p.writeTrace()
 	}
 	if p.err != nil {
 		return p.err
@@ -54,30 +53,30 @@ func WritePerfetto(w io.Writer, traces ...*Trace) error {
 }
 
 type perfetto struct {
-	out     io.Writer
-	trace   *Trace
-	process int
-	begun   bool
-	err     error
+	out       io.Writer
+	trace     *Trace
+	process   int
+	needComma bool
+	err       error
 }
 
-// The tracks of a trace: faults and the phases of an election, and two of each node.
-func roles(n NodeID) int { return 2 * int(n) }
-func says(n NodeID) int  { return 2*int(n) + 1 }
+// Track 0 shows faults, and track 1 the phases of an election. Two tracks for each node follow.
+func roleTrack(n NodeID) int    { return 2 * int(n) }
+func messageTrack(n NodeID) int { return 2*int(n) + 1 }
 
-func (p *perfetto) all() {
+func (p *perfetto) writeTrace() {
 	t := p.trace
 	p.name("process_name", 0, t.Name)
 	p.name("thread_name", 0, "faults")
 	p.name("thread_name", 1, "election")
 	for n := NodeID(1); int(n) <= t.Nodes(); n++ {
-		p.name("thread_name", roles(n), fmt.Sprintf("node %d", n))
-		p.name("thread_name", says(n), fmt.Sprintf("node %d: messages", n))
+		p.name("thread_name", roleTrack(n), fmt.Sprintf("node %d", n))
+		p.name("thread_name", messageTrack(n), fmt.Sprintf("node %d: messages", n))
 	}
 	for i := range t.Marks[min(1, len(t.Marks)):] {
 		a, b := t.Marks[i], t.Marks[i+1]
 		if b.At > t.From && a.At < t.To {
-			p.write(chrome{Phase: "X", Track: 1, Name: b.Name, At: micros(a.At), Duration: micros(b.At - a.At)})
+			p.write(chromeEvent{Phase: "X", Track: 1, Name: b.Name, At: micros(a.At), Duration: micros(b.At - a.At)})
 		}
 	}
 	for _, s := range t.Spans() {
@@ -88,19 +87,19 @@ func (p *perfetto) all() {
 	}
 }
 
-func (p *perfetto) write(c chrome) {
+func (p *perfetto) write(c chromeEvent) {
 	c.Process = p.process
 	text, err := json.Marshal(c)
 	if p.err != nil || err != nil {
 		p.err = firstError(p.err, err)
 		return
 	}
-	lead := "\n"
-	if p.begun {
-		lead = ",\n"
+	separator := "\n"
+	if p.needComma {
+		separator = ",\n"
 	}
-	p.begun = true
-	_, p.err = p.out.Write(append([]byte(lead), text...))
+	p.needComma = true
+	_, p.err = p.out.Write(append([]byte(separator), text...))
 }
 
 func firstError(a, b error) error {
@@ -111,23 +110,23 @@ func firstError(a, b error) error {
 }
 
 func (p *perfetto) name(what string, track int, name string) {
-	p.write(chrome{Phase: "M", Track: track, Name: what, Args: map[string]any{"name": name}})
+	p.write(chromeEvent{Phase: "M", Track: track, Name: what, Args: map[string]any{"name": name}})
 	if what == "thread_name" {
-		p.write(chrome{Phase: "M", Track: track, Name: "thread_sort_index", Args: map[string]any{"sort_index": track}})
+		p.write(chromeEvent{Phase: "M", Track: track, Name: "thread_sort_index", Args: map[string]any{"sort_index": track}})
 	}
 }
 
 func (p *perfetto) span(s Span) {
 	e := &p.trace.Events[s.Event]
-	c := chrome{Phase: "X", At: micros(s.From), Duration: micros(s.To - s.From)}
+	c := chromeEvent{Phase: "X", At: micros(s.From), Duration: micros(s.To - s.From)}
 	switch s.Kind {
 	case Boot:
-		return // the states of a node say that it is up
+		return // the spans of a node's states already show that it is up
 	case Changed:
-		c.Track, c.Category = roles(s.Node), "role"
+		c.Track, c.Category = roleTrack(s.Node), "role"
 		c.Name = fmt.Sprintf("%s, %s %d", e.State.Role, p.trace.Epoch(), e.State.Epoch)
 		c.Args = map[string]any{"active": e.State.Active, "leader": e.State.Leader, "last": e.State.Last.String(), "committed": e.State.Committed.String()}
-	case Fault: // several may stand at a time, and need not be nested
+	case Fault: // faults may overlap without being nested
 		c.Category, c.Name, c.ID = "fault", e.Text, strconv.Itoa(e.Order)
 		end := c
 		c.Phase, end.Phase, end.At = "b", "e", micros(s.To)
@@ -139,13 +138,13 @@ func (p *perfetto) span(s Span) {
 	p.write(c)
 }
 
-// event writes what takes no time. Perfetto binds an arrow to the slice that was
-// written before it.
+// event writes an event without a duration. The order of the writes matters, because Perfetto binds an arrow
+// to the slice written before it.
 func (p *perfetto) event(e *Event) {
 	if e.At < p.trace.From && e.Kind != Message {
-		return // it stands for what lasts, which span has written
+		return // the event only begins a span, which is already written
 	}
-	c := chrome{Phase: "X", Track: says(e.Node), At: micros(e.At), Duration: moment, Category: string(e.Kind), Name: e.Type, Args: map[string]any{"text": e.Text}}
+	c := chromeEvent{Phase: "X", Track: messageTrack(e.Node), At: micros(e.At), Duration: minDuration, Category: string(e.Kind), Name: e.Type, Args: map[string]any{"text": e.Text}}
 	switch e.Kind {
 	case Message:
 		c.Name = "send " + e.Type
@@ -157,9 +156,9 @@ func (p *perfetto) event(e *Event) {
 		if e.Lost != "" || e.Arrived == 0 {
 			return
 		}
-		arrow := chrome{Phase: "s", Track: c.Track, Name: e.Type, Category: "message", At: c.At, ID: strconv.Itoa(e.Order)}
+		arrow := chromeEvent{Phase: "s", Track: c.Track, Name: e.Type, Category: "message", At: c.At, ID: strconv.Itoa(e.Order)}
 		p.write(arrow)
-		c.Name, c.Track, c.At, c.Args = "receive "+e.Type, says(e.Peer), micros(e.Arrival), map[string]any{"text": e.Text, "from": e.Node}
+		c.Name, c.Track, c.At, c.Args = "receive "+e.Type, messageTrack(e.Peer), micros(e.Arrival), map[string]any{"text": e.Text, "from": e.Node}
 		p.write(c)
 		arrow.Phase, arrow.Track, arrow.At, arrow.Binding = "f", c.Track, c.At, "e"
 		p.write(arrow)

@@ -51,7 +51,7 @@ kind   = "crash"
 target = "leader"
 `
 
-// recorded is the trace of a small trial.
+// recorded returns the trace of a small trial.
 func recorded(t *testing.T, system string, probed bool) *trace.Trace {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "small.toml")
@@ -69,8 +69,8 @@ func recorded(t *testing.T, system string, probed bool) *trace.Trace {
 	return x
 }
 
-// drawn is the trace of a run of the swarm.
-func drawn(system string, seed uint64) *trace.Trace {
+// swarmTrace returns the trace of a swarm run.
+func swarmTrace(system string, seed uint64) *trace.Trace {
 	x := &trace.Trace{}
 	r := swarm.Run(system, seed, x.Add)
 	x.System, x.Protocol, x.Voters, x.Observers = system, system, r.Voters, r.Learners
@@ -123,7 +123,7 @@ func TestTheSameTrialGivesTheSameTraces(t *testing.T) {
 	}
 }
 
-// A line is one of JSON, as a reader sees it.
+// A line is one decoded JSON line.
 type line map[string]any
 
 func (l line) number(name string) float64 { x, _ := l[name].(float64); return x }
@@ -145,7 +145,7 @@ func TestEveryLineKeepsTheSchema(t *testing.T) {
 	traces := []*trace.Trace{recorded(t, "raft", true), recorded(t, "zab", true), recorded(t, "etcd", false)}
 	for seed := range uint64(16) {
 		for _, system := range []string{"raft", "zab"} {
-			x := drawn(system, seed+1)
+			x := swarmTrace(system, seed+1)
 			for i := range x.Events {
 				lost[x.Events[i].Lost]++
 			}
@@ -153,7 +153,7 @@ func TestEveryLineKeepsTheSchema(t *testing.T) {
 				traces = append(traces, x.Cut(1000*ms, 2500*ms))
 			}
 		}
-		if seed >= 8 && lost["its sender is down"] > 0 { // the rarest
+		if seed >= 8 && lost["its sender is down"] > 0 { // the rarest reason for a loss
 			break
 		}
 	}
@@ -207,8 +207,7 @@ func TestEveryLineKeepsTheSchema(t *testing.T) {
 	}
 }
 
-// A message is received by whom it was sent to, once, and what a node receives
-// was sent before.
+// A message is received at most once, by its addressee, and only after it was sent.
 func TestAMessageHasOneFate(t *testing.T) {
 	for seed := range uint64(2) {
 		received := 0
@@ -271,10 +270,10 @@ func TestTheResultsPageHasTheFields(t *testing.T) {
 	}
 }
 
-// ShiViz wants the clock of a host to begin at 1 and to go on by 1, and what a host
-// has received to be in its clock.
+// ShiViz requires that a host's clock starts at 1 and increases by 1. The clock must also cover all messages
+// that the host has received.
 func TestShiVizReadsTheClocks(t *testing.T) {
-	for _, x := range []*trace.Trace{recorded(t, "zab", true), drawn("raft", 3).Cut(0, 2000*ms), drawn("raft", 2).Cut(1000*ms, 3000*ms)} {
+	for _, x := range []*trace.Trace{recorded(t, "zab", true), swarmTrace("raft", 3).Cut(0, 2000*ms), swarmTrace("raft", 2).Cut(1000*ms, 3000*ms)} {
 		out := text(t, func(out *bytes.Buffer) error { return trace.WriteShiViz(out, x) })
 		pattern, rest, _ := strings.Cut(out, "\n\n")
 		event := regexp.MustCompile(strings.ReplaceAll(pattern, "(?<", "(?P<"))
@@ -299,7 +298,8 @@ func TestShiVizReadsTheClocks(t *testing.T) {
 				}
 			}
 			if from := regexp.MustCompile(`^receives from (\d+):`).FindStringSubmatch(told); from != nil && x.From == 0 {
-				if receives++; clock["node"+from[1]] == 0 {
+				receives++
+				if clock["node"+from[1]] == 0 {
 					t.Fatalf("%s has received, and knows nothing of the sender: %s", host, m[0])
 				}
 			}

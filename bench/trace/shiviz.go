@@ -10,14 +10,15 @@ import (
 	"raftzab/protocols"
 )
 
-// shivizPattern is how ShiViz reads the log: its first line.
+// shivizPattern is the first line of the log. ShiViz uses it to parse the events.
 const shivizPattern = `(?<at>\d+\.\d+) (?<event>.*)\n(?<host>\S+) (?<clock>\{.*\})`
 
-// WriteShiViz writes a trace with vector clocks, as ShiViz
-// (https://bestchai.bitbucket.io/shiviz) reads it from a file: the pattern, an
-// empty line, since there is one execution, and two lines an event, whose instant
-// is in milliseconds. Hosts are node1, node2, …; faults that are none of one node
-// are events of a host of their own. A message that is lost is an event of its sender alone.
+// WriteShiViz writes a trace with vector clocks, as a file for ShiViz (https://bestchai.bitbucket.io/shiviz).
+// The file begins with the pattern. An empty line follows, because there is only one execution. Each event
+// then takes two lines, with its time in milliseconds.
+//
+// The hosts are named node1, node2 and so on. Faults without target nodes belong to a separate host. A lost
+// message appears only at its sender.
 func WriteShiViz(w io.Writer, t *Trace) error {
 	v := &vectors{out: w, clocks: make([][]int, t.Nodes()+1), sent: map[int][]int{}}
 	for i := range v.clocks {
@@ -27,12 +28,12 @@ func WriteShiViz(w io.Writer, t *Trace) error {
 	for _, s := range t.steps() {
 		e := &t.Events[s.event]
 		switch {
-		case s.receipt && e.At < t.From: // its sending is not in the window
+		case s.receipt && e.At < t.From: // the message was sent before the window
 			v.event(e.Peer, s.at, fmt.Sprintf("receives from %d: %s", e.Node, e.Text))
 		case s.receipt:
 			v.merge(e.Peer, v.sent[e.Order])
 			v.event(e.Peer, s.at, fmt.Sprintf("receives from %d: %s", e.Node, e.Text))
-		case s.at < t.From: // what stands at the beginning
+		case s.at < t.From: // skip events before the window
 		case e.Kind == Message:
 			v.event(e.Node, s.at, fmt.Sprintf("sends to %d: %s", e.Peer, e.Text)+lostNote(e))
 			v.sent[e.Order] = slices.Clone(v.clocks[e.Node])
@@ -46,7 +47,7 @@ func WriteShiViz(w io.Writer, t *Trace) error {
 			v.event(e.Node, s.at, fmt.Sprintf("is %s of %s %d, leader %d", e.State.Role, t.Epoch(), e.State.Epoch, e.State.Leader))
 		case e.Kind == Request:
 			v.event(e.Node, s.at, fmt.Sprintf("receives from client %d: %s", e.Client, e.Text))
-		case e.Kind == Reply, e.Type == protocols.RoleChanged.String(): // it reaches the client, who is no host; it is told by the state
+		case e.Kind == Reply, e.Type == protocols.RoleChanged.String(): // clients are not hosts, and Changed covers roles
 		default:
 			v.event(e.Node, s.at, e.Text)
 		}
@@ -61,14 +62,14 @@ func lostNote(e *Event) string {
 	return " (lost: " + e.Lost + ")"
 }
 
-// A step is an event, or the receipt of the message that it is.
+// A step is an event or the receipt of a message.
 type step struct {
 	order, event int
 	at           Time
 	receipt      bool
 }
 
-// steps are all steps in their order.
+// steps returns all steps of the trace in order.
 func (t *Trace) steps() (all []step) {
 	for i := range t.Events {
 		e := &t.Events[i]
@@ -81,11 +82,11 @@ func (t *Trace) steps() (all []step) {
 	return all
 }
 
-// vectors are the clocks of all hosts; that of faults is the first.
+// vectors holds the vector clocks of all hosts. Index 0 is the host for faults.
 type vectors struct {
 	out    io.Writer
 	clocks [][]int
-	sent   map[int][]int // by a message's order: its sender's clock
+	sent   map[int][]int // sender's clock at sending time, by the message's Order
 	err    error
 }
 
@@ -95,7 +96,7 @@ func (v *vectors) print(text string) {
 	}
 }
 
-// merge takes in what a message knows.
+// merge merges the vector clock of a received message into the clock of a node.
 func (v *vectors) merge(node NodeID, clock []int) {
 	mine := v.clocks[node]
 	for i := range clock {
@@ -107,11 +108,11 @@ func (v *vectors) event(node NodeID, at Time, text string) {
 	v.clocks[node][node]++
 	var b strings.Builder
 	fmt.Fprintf(&b, "%.6f %s\n%s {", float64(at)/1e6, text, host(node))
-	lead := ""
+	separator := ""
 	for i, n := range v.clocks[node] {
 		if n > 0 {
-			fmt.Fprintf(&b, "%s%q:%d", lead, host(NodeID(i)), n)
-			lead = ", "
+			fmt.Fprintf(&b, "%s%q:%d", separator, host(NodeID(i)), n)
+			separator = ", "
 		}
 	}
 	b.WriteString("}\n")

@@ -6,66 +6,65 @@ import (
 	"raftzab/bench/fault"
 )
 
-// A Span is something that lasts.
+// A Span is a period in a trace: an incarnation of a node, a state of a running node, or an active fault.
 type Span struct {
 	From, To Time
-	Kind     Kind   // Boot: a life; Changed: a state, of a node that is up; Fault
-	Node     NodeID // of a life and a state
-	Event    int    // the index of the event that began it
+	Kind     Kind   // Boot for an incarnation, Changed for a state, or Fault
+	Node     NodeID // node of the incarnation or state
+	Event    int    // index of the event that began the span
 }
 
-// Spans are the lives and states of nodes, and the faults, in the order in which
-// they began. What has no end lasts to that of the trace. A fault that is over at
-// once (a restart, the end of another one) is none.
+// Spans returns the spans of the trace in the order of their start. A span without an end lasts until the end
+// of the trace. Faults without a duration, such as a restart or the end of another fault, have no span.
 func (t *Trace) Spans() []Span {
-	b := book{trace: t, life: make([]int, t.Nodes()+1), state: make([]int, t.Nodes()+1), cuts: map[int]map[[2]NodeID]bool{}}
-	for i := range b.life {
-		b.life[i], b.state[i] = -1, -1
+	b := spanBuilder{trace: t, incarnation: make([]int, t.Nodes()+1), state: make([]int, t.Nodes()+1), cuts: map[int]map[[2]NodeID]bool{}}
+	for i := range b.incarnation {
+		b.incarnation[i], b.state[i] = -1, -1
 	}
 	for i := range t.Events {
 		switch e := &t.Events[i]; e.Kind {
 		case Boot:
-			b.life[e.Node] = b.open(i, e.Node)
+			b.incarnation[e.Node] = b.open(i, e.Node)
 			b.endFaults(e, func(f *fault.Fault) bool {
 				return (f.Kind == fault.Crash || f.Kind == fault.PowerOff || f.Kind == fault.Disk && f.Fail) && slices.Contains(f.Nodes, e.Node)
 			})
 		case Stop:
 			b.close(&b.state[e.Node], e.At)
-			b.close(&b.life[e.Node], e.At)
+			b.close(&b.incarnation[e.Node], e.At)
 		case Changed:
 			b.close(&b.state[e.Node], e.At)
 			b.state[e.Node] = b.open(i, e.Node)
 		case Fault:
-			b.strike(i, e)
+			b.addFault(i, e)
 		}
 	}
 	return b.spans
 }
 
-// A book keeps the spans that are open.
-type book struct {
-	trace       *Trace
-	spans       []Span
-	life, state []int                      // by node: which span; -1: none
-	faults      []int                      // spans of faults that stand
-	cuts        map[int]map[[2]NodeID]bool // by such a span: the directions that are cut
+// A spanBuilder collects spans and tracks which of them are still open.
+type spanBuilder struct {
+	trace              *Trace
+	spans              []Span
+	incarnation, state []int                      // index of the open span by node, or -1
+	faults             []int                      // spans of the active faults
+	cuts               map[int]map[[2]NodeID]bool // directions that are still cut, by span
 }
 
-func (b *book) open(event int, node NodeID) int {
+func (b *spanBuilder) open(event int, node NodeID) int {
 	e := &b.trace.Events[event]
 	b.spans = append(b.spans, Span{From: e.At, To: b.trace.To, Kind: e.Kind, Node: node, Event: event})
 	return len(b.spans) - 1
 }
 
-func (b *book) close(span *int, at Time) {
+func (b *spanBuilder) close(span *int, at Time) {
 	if *span >= 0 {
 		b.spans[*span].To = at
 	}
 	*span = -1
 }
 
-// endFaults ends the standing faults that match.
-func (b *book) endFaults(e *Event, over func(*fault.Fault) bool) {
+// endFaults ends the active faults that match.
+func (b *spanBuilder) endFaults(e *Event, over func(*fault.Fault) bool) {
 	b.faults = slices.DeleteFunc(b.faults, func(s int) bool {
 		if over(b.trace.Events[b.spans[s].Event].Fault) {
 			b.spans[s].To = e.At
@@ -75,13 +74,13 @@ func (b *book) endFaults(e *Event, over func(*fault.Fault) bool) {
 	})
 }
 
-// strike takes in a fault: it may end others, and stand itself.
-func (b *book) strike(i int, e *Event) {
+// addFault handles a fault event. The fault may end other faults, and may open a span of its own.
+func (b *spanBuilder) addFault(i int, e *Event) {
 	f := e.Fault
 	sameNodes := func(x *fault.Fault) bool { return slices.Equal(x.Nodes, f.Nodes) }
 	switch f.Kind {
 	case fault.Restart, fault.Transfer:
-		return // the boot ends what the restart ends
+		return // after a restart, the Boot event ends the crash
 	case fault.Resume:
 		b.endFaults(e, func(x *fault.Fault) bool {
 			return x.Kind == fault.Pause && slices.ContainsFunc(x.Nodes, func(n NodeID) bool { return slices.Contains(f.Nodes, n) })
@@ -99,8 +98,8 @@ func (b *book) strike(i int, e *Event) {
 		if f.Back {
 			return
 		}
-	case fault.Partition: // it takes the place of every earlier cut
-		b.endFaults(e, cutting)
+	case fault.Partition: // a partition replaces all earlier cuts
+		b.endFaults(e, isCut)
 	case fault.Heal:
 		b.heal(e, f)
 		return
@@ -110,14 +109,15 @@ func (b *book) strike(i int, e *Event) {
 	b.cuts[s] = b.directions(f)
 }
 
-func cutting(f *fault.Fault) bool {
+func isCut(f *fault.Fault) bool {
 	return f.Kind == fault.Partition || f.Kind == fault.Isolate || f.Kind == fault.Cut
 }
 
-// heal ends cuts: all, or those of which no direction is left.
-func (b *book) heal(e *Event, f *fault.Fault) {
+// heal handles a Heal fault. Without From, it ends all cuts. Otherwise it ends the cuts that have no blocked
+// direction left.
+func (b *spanBuilder) heal(e *Event, f *fault.Fault) {
 	if len(f.From) == 0 {
-		b.endFaults(e, cutting)
+		b.endFaults(e, isCut)
 		return
 	}
 	b.faults = slices.DeleteFunc(b.faults, func(s int) bool {
@@ -127,7 +127,7 @@ func (b *book) heal(e *Event, f *fault.Fault) {
 				delete(cut, [2]NodeID{x, y})
 			}
 		}
-		over := len(cut) == 0 && cutting(b.trace.Events[b.spans[s].Event].Fault)
+		over := len(cut) == 0 && isCut(b.trace.Events[b.spans[s].Event].Fault)
 		if over {
 			b.spans[s].To = e.At
 		}
@@ -135,8 +135,8 @@ func (b *book) heal(e *Event, f *fault.Fault) {
 	})
 }
 
-// directions are those that a fault cuts.
-func (b *book) directions(f *fault.Fault) map[[2]NodeID]bool {
+// directions returns the directions that a fault cuts.
+func (b *spanBuilder) directions(f *fault.Fault) map[[2]NodeID]bool {
 	cut := map[[2]NodeID]bool{}
 	for x := NodeID(1); int(x) <= b.trace.Nodes(); x++ {
 		for y := NodeID(1); int(y) <= b.trace.Nodes(); y++ {

@@ -10,8 +10,8 @@ import (
 	"raftzab/protocols"
 )
 
-// told is a trace of five nodes, of events whose instants are their places.
-func told(events ...Event) *Trace {
+// traceOf returns a trace of five nodes. The time of each event is its index.
+func traceOf(events ...Event) *Trace {
 	t := &Trace{Header: Header{Voters: 5, Protocol: "raft"}}
 	for i := range events {
 		events[i].At = Time(i)
@@ -20,10 +20,10 @@ func told(events ...Event) *Trace {
 	return t
 }
 
-func struck(f fault.Fault) Event { return Event{Kind: Fault, Fault: &f, Text: f.String()} }
+func faultEvent(f fault.Fault) Event { return Event{Kind: Fault, Fault: &f, Text: f.String()} }
 
-// spelt lists spans as what, from-to.
-func spelt(t *Trace) string {
+// formatSpans lists the spans of a trace with their start and end.
+func formatSpans(t *Trace) string {
 	var all []string
 	for _, s := range t.Spans() {
 		e := &t.Events[s.Event]
@@ -39,7 +39,7 @@ func spelt(t *Trace) string {
 	return strings.Join(all, "; ")
 }
 
-func TestSpansEndWhereWhatTheyStandForEnds(t *testing.T) {
+func TestSpansEndWithTheirStateOrFault(t *testing.T) {
 	nodes := func(ids ...NodeID) []NodeID { return ids }
 	boot, stop, quiet := Event{Kind: Boot, Node: 3}, Event{Kind: Stop, Node: 3}, Event{Kind: Replica, Node: 1}
 	leads := Event{Kind: Changed, Node: 3, State: &protocols.Status{Role: protocols.Leader}}
@@ -50,29 +50,29 @@ func TestSpansEndWhereWhatTheyStandForEnds(t *testing.T) {
 		want   string
 	}{
 		{"a life and its states", []Event{boot, follows, leads, stop, boot}, "boot 0-3; follower 1-2; leader 2-3; boot 4-4"},
-		{"a crash, until the node is back", []Event{struck(fault.Fault{Kind: fault.Crash, Nodes: nodes(3)}), quiet, struck(fault.Fault{Kind: fault.Restart, Nodes: nodes(3)}), boot, quiet},
+		{"a crash, until the node is back", []Event{faultEvent(fault.Fault{Kind: fault.Crash, Nodes: nodes(3)}), quiet, faultEvent(fault.Fault{Kind: fault.Restart, Nodes: nodes(3)}), boot, quiet},
 			"crash [3] 0-3; boot 3-4"},
-		{"a pause", []Event{struck(fault.Fault{Kind: fault.Pause, Nodes: nodes(3)}), struck(fault.Fault{Kind: fault.Resume, Nodes: nodes(3)}), quiet}, "pause [3] 0-1"},
-		{"a partition in the place of a cut", []Event{struck(fault.Fault{Kind: fault.Cut, From: nodes(1), To: nodes(2)}), struck(fault.Fault{Kind: fault.Partition, Groups: [][]NodeID{{1, 2}, {3, 4, 5}}}), quiet,
-			struck(fault.Fault{Kind: fault.Heal}), quiet}, "cut [1]->[2] 0-1; partition [[1 2] [3 4 5]] 1-3"},
-		{"an isolation that is healed one way at a time", []Event{struck(fault.Fault{Kind: fault.Isolate, Nodes: nodes(3)}), struck(fault.Fault{Kind: fault.Heal, From: nodes(3), To: nodes(1, 2, 4, 5)}), quiet,
-			struck(fault.Fault{Kind: fault.Heal, From: nodes(1, 2, 4, 5), To: nodes(3)}), quiet}, "isolate [3] 0-3"},
-		{"what nothing ends", []Event{struck(fault.Fault{Kind: fault.PowerOff, Nodes: nodes(3)}), struck(fault.Fault{Kind: fault.Heal}), quiet}, "power-off [3] 0-2"},
-		{"a clock that is set back to its pace", []Event{struck(fault.Fault{Kind: fault.Clock, Nodes: nodes(3), Drift: .1}), quiet, struck(fault.Fault{Kind: fault.Clock, Nodes: nodes(3), Back: true}), quiet},
+		{"a pause", []Event{faultEvent(fault.Fault{Kind: fault.Pause, Nodes: nodes(3)}), faultEvent(fault.Fault{Kind: fault.Resume, Nodes: nodes(3)}), quiet}, "pause [3] 0-1"},
+		{"a partition in the place of a cut", []Event{faultEvent(fault.Fault{Kind: fault.Cut, From: nodes(1), To: nodes(2)}), faultEvent(fault.Fault{Kind: fault.Partition, Groups: [][]NodeID{{1, 2}, {3, 4, 5}}}), quiet,
+			faultEvent(fault.Fault{Kind: fault.Heal}), quiet}, "cut [1]->[2] 0-1; partition [[1 2] [3 4 5]] 1-3"},
+		{"an isolation that is healed one way at a time", []Event{faultEvent(fault.Fault{Kind: fault.Isolate, Nodes: nodes(3)}), faultEvent(fault.Fault{Kind: fault.Heal, From: nodes(3), To: nodes(1, 2, 4, 5)}), quiet,
+			faultEvent(fault.Fault{Kind: fault.Heal, From: nodes(1, 2, 4, 5), To: nodes(3)}), quiet}, "isolate [3] 0-3"},
+		{"what nothing ends", []Event{faultEvent(fault.Fault{Kind: fault.PowerOff, Nodes: nodes(3)}), faultEvent(fault.Fault{Kind: fault.Heal}), quiet}, "power-off [3] 0-2"},
+		{"a clock that is set back to its pace", []Event{faultEvent(fault.Fault{Kind: fault.Clock, Nodes: nodes(3), Drift: .1}), quiet, faultEvent(fault.Fault{Kind: fault.Clock, Nodes: nodes(3), Back: true}), quiet},
 			"clock [3] skew 0s drift 0.1 0-2"},
 	} {
-		if got := spelt(told(c.events...)); got != c.want {
+		if got := formatSpans(traceOf(c.events...)); got != c.want {
 			t.Errorf("%s:\n%s\nwant\n%s", c.name, got, c.want)
 		}
 	}
 }
 
-func TestAWindowBeginsWithWhatStands(t *testing.T) {
+func TestAWindowBeginsWithTheOpenSpans(t *testing.T) {
 	message := func(number uint32, kind Kind) Event { return Event{Kind: kind, Node: 1, Peer: 3, Message: number} }
-	all := told(
+	all := traceOf(
 		Event{Kind: Boot, Node: 3}, Event{Kind: Changed, Node: 3, State: &protocols.Status{Role: protocols.Candidate}}, // 0, 1
 		Event{Kind: Changed, Node: 3, State: &protocols.Status{Role: protocols.Leader}}, // 2
-		struck(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{2}}),                    // 3
+		faultEvent(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{2}}),                // 3
 		message(1, Message), message(2, Message), message(1, Received), // 4, 5, 6
 		Event{Kind: Replica, Node: 3, Text: "in"}, message(3, Message), message(2, Lost), // 7, 8, 9
 		Event{Kind: Replica, Node: 3, Text: "out"}) // 10
@@ -81,7 +81,8 @@ func TestAWindowBeginsWithWhatStands(t *testing.T) {
 	for i := range got.Events {
 		orders = append(orders, got.Events[i].Order)
 	}
-	// Its life, that it leads, the fault; the messages that were under way; what happened.
+	// The window has the node's incarnation, its leadership, the fault, the messages in flight and its own
+	// events.
 	if want := []int{1, 3, 4, 6, 8, 9}; !slices.Equal(orders, want) || got.From != 7 || got.To != 9 {
 		t.Errorf("events %v from %d to %d; want %v", orders, got.From, got.To, want)
 	}

@@ -36,35 +36,36 @@ const (
 	Reply   Kind = "reply"
 )
 
-// What a world tells of a message after it was sent; Add enters it in the message.
+// A system reports the outcome of a sent message with these kinds. Add stores the outcome in the message's
+// event.
 const (
 	Received Kind = "received"
-	Lost     Kind = "lost" // Text says why
+	Lost     Kind = "lost" // Text holds the reason
 )
 
-// An Event is one thing that happened; the package says which fields its kind has.
+// An Event is one step of a run. Fields lists which fields each kind uses.
 type Event struct {
 	Order    int
 	At       Time
 	Kind     Kind
 	Node     NodeID
 	Peer     NodeID
-	Client   uint32 // its session
+	Client   uint32 // session of the client
 	Type     string
 	Epoch    uint64
-	ID       string            // of a request: session.number
-	Position protocols.EntryID // of the log
-	State    *protocols.Status // Changed
-	Fault    *fault.Fault      // Fault
-	Text     string            //
-	Quiet    bool              // not in a trace of text lines
-	Message  uint32            // Message, Received, Lost: the world's own number of it, from 1
-	Arrival  Time              // Message: when it was received or lost; 0: neither
-	Arrived  int               // Message: its Order when it was received or lost
-	Lost     string            // Message: why; empty: it is not
+	ID       string            // ID of a request, as session.number
+	Position protocols.EntryID // position in the log
+	State    *protocols.Status // new status, for Changed
+	Fault    *fault.Fault      // injected fault, for Fault
+	Text     string            // description in words
+	Quiet    bool              // the event is omitted from a text trace
+	Message  uint32            // the system's number of the message, from 1
+	Arrival  Time              // time at which the message was received or lost, or 0
+	Arrived  int               // like Order, for the receipt or loss of the message
+	Lost     string            // reason why the message was lost, or empty
 }
 
-// String writes an event as a trace of text lines has it, without its instant.
+// String returns the event as a line of a text trace, without its time.
 func (e *Event) String() string {
 	switch e.Kind {
 	case Message, Received, Lost:
@@ -79,36 +80,38 @@ func (e *Event) String() string {
 	return fmt.Sprintf("%d: %s", e.Node, e.Text)
 }
 
-// A Header says what was run.
+// A Header describes the run that a trace belongs to.
 type Header struct {
-	Name      string // for people
+	Name      string // name for display
 	System    string
-	Protocol  string // raft or zab: what an epoch is called
+	Protocol  string // "raft" or "zab"; determines the word that Epoch returns
 	Seed      uint64
 	Trial     int
-	Probed    bool   // with probing clients
-	Voters    int    // numbered from 1,
-	Observers int    // and those without a vote behind them
-	From, To  Time   // the trace has what happened between
-	Marks     []Mark // of the election that was measured
+	Probed    bool   // the run had probing clients
+	Voters    int    // number of voters, which are numbered from 1
+	Observers int    // number of observers, which are numbered after the voters
+	From, To  Time   // period that the trace covers
+	Marks     []Mark // phases of the measured election
 }
 
-// A Mark is an instant of an election.
+// A Mark is the beginning of an election or the end of one of its phases.
 type Mark struct {
-	At   Time
-	Name string // "begin": the fault, or the first instant where there is none; or the phase that ends here: "detect", "vote" or "activate", as in detect_ms
+	At Time
+	// Name is "begin" for the time of the fault, or for the start if there is no fault. Otherwise
+	// it is the phase that ends here: "detect", "vote" or "activate", as in detect_ms.
+	Name string
 }
 
-// A Trace is a run, or a window of one.
+// A Trace holds the events of a run, or of a time window of a run.
 type Trace struct {
 	Header
-	Events []Event // by order
+	Events []Event // sorted by Order
 
 	order    int
-	messages map[uint32]int // where in Events, by the world's number
+	messages map[uint32]int // index in Events, by Event.Message
 }
 
-// Add takes in what a world tells. What e refers to is kept.
+// Add records an event that a system reports. It copies e, but retains the State and Fault that e points to.
 func (t *Trace) Add(e *Event) {
 	t.order++
 	t.To = e.At
@@ -130,7 +133,7 @@ func (t *Trace) Add(e *Event) {
 	t.Events[len(t.Events)-1].Order = t.order
 }
 
-// Epoch is what the protocol calls an epoch.
+// Epoch returns the protocol's word for an epoch.
 func (h *Header) Epoch() string {
 	if h.Protocol == "raft" {
 		return "term"
@@ -138,5 +141,5 @@ func (h *Header) Epoch() string {
 	return "epoch"
 }
 
-// Nodes is how many there are.
+// Nodes returns the number of voters and observers.
 func (h *Header) Nodes() int { return h.Voters + h.Observers }

@@ -2,9 +2,9 @@ package trace
 
 import "slices"
 
-// Election returns the window from so long before the election that was measured
-// began, with its fault, until so long after the new leader became active; false: the trace
-// has no such election.
+// Election returns a time window around the measured election, from the fault to the activation of the new
+// leader. The arguments before and after widen the window. The result ok is false if the trace has no such
+// election.
 func (t *Trace) Election(before, after Time) (from, to Time, ok bool) {
 	last := slices.IndexFunc(t.Marks, func(m Mark) bool { return m.Name == "activate" })
 	if last < 0 {
@@ -13,8 +13,8 @@ func (t *Trace) Election(before, after Time) (from, to Time, ok bool) {
 	return max(t.From, t.Marks[0].At-before), min(t.To, t.Marks[last].At+after), true
 }
 
-// CutElections cuts traces to one window that holds the election of each, as
-// Election has it. A trace without one stays whole if none has one.
+// CutElections cuts all traces to one common window, which covers the Election window of each trace. If no
+// trace has an election, the traces stay whole.
 func CutElections(before, after Time, traces ...*Trace) (cut []*Trace) {
 	from, to := Time(-1), Time(-1)
 	for _, t := range traces {
@@ -34,28 +34,28 @@ func CutElections(before, after Time, traces ...*Trace) (cut []*Trace) {
 	return cut
 }
 
-// Cut returns what happened from one instant to another: messages that were under
-// way between them, other events, and before these what stood at the first: who
-// was up, in what state, and under which faults. So a window can be understood
-// without what was before it.
+// Cut returns the part of the trace between two times. It includes the events in this window and the messages
+// in flight during it. It also includes the earlier events whose spans are open at the start. The window
+// therefore shows which nodes are up, their states and the active faults.
 func (t *Trace) Cut(from, to Time) *Trace {
 	c := &Trace{Header: t.Header}
 	c.From, c.To = max(from, t.From), min(to, t.To)
-	stands := map[int]bool{}
+	openAtStart := map[int]bool{}
 	for _, s := range t.Spans() {
 		if s.From < c.From && s.To > c.From {
-			stands[s.Event] = true
+			openAtStart[s.Event] = true
 		}
 	}
 	for i := range t.Events {
 		e := &t.Events[i]
 		over := e.At
 		if e.Kind == Message {
-			if over = e.Arrival; over == 0 {
+			over = e.Arrival
+			if over == 0 {
 				over = t.To
 			}
 		}
-		if e.At <= c.To && over >= c.From || stands[i] {
+		if e.At <= c.To && over >= c.From || openAtStart[i] {
 			c.Events = append(c.Events, *e)
 		}
 	}

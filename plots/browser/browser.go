@@ -1,4 +1,4 @@
-// Package browser shows tests what a reader sees of a page, in a headless Chromium.
+// Package browser opens pages in a headless Chromium, so that tests can check what a reader sees.
 package browser
 
 import (
@@ -20,7 +20,7 @@ import (
 
 var screenshots = flag.String("screenshots", "", "keep pictures of what the browser shows in this `folder`")
 
-// A Page is what a browser shows, with what goes wrong in it.
+// A Page is a page that is open in the browser. It collects the errors that the page causes.
 type Page struct {
 	*testing.T
 	ctx context.Context
@@ -29,8 +29,8 @@ type Page struct {
 	problems []string
 }
 
-// Open shows a page in a window of so many pixels, and returns when what the CSS
-// selector ready says is to be seen. Where there is no Chromium the test is skipped.
+// Open shows a page in a window of the given size in pixels. It returns when the element that the CSS
+// selector ready matches is visible. If Chromium is not installed, Open skips the test.
 func Open(t *testing.T, html []byte, width, height int, ready string) *Page {
 	t.Helper()
 	program := ""
@@ -47,16 +47,17 @@ func Open(t *testing.T, html []byte, width, height int, ready string) *Page {
 	if err := os.WriteFile(file, html, 0o666); err != nil {
 		t.Fatal(err)
 	}
-	limited, stop := context.WithTimeout(t.Context(), 8*time.Minute) // only a hang takes so long
+	limited, stop := context.WithTimeout(t.Context(), 8*time.Minute) // only a hung test takes this long
 	t.Cleanup(stop)
 	allocated, stop := chromedp.NewExecAllocator(limited, chromedp.ExecPath(program), chromedp.Headless, chromedp.NoSandbox, chromedp.DisableGPU,
 		chromedp.NoFirstRun, chromedp.UserDataDir(t.TempDir()), chromedp.WindowSize(width, height), chromedp.Flag("disable-quic", true),
 		chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true),
-		// Otherwise Chromium ignores changes of the address beyond 200 in 10 s, which only a fast machine reaches.
+		// Without this flag, Chromium ignores more than 200 address changes in 10 s. Only fast machines reach
+		// that limit.
 		chromedp.Flag("disable-ipc-flooding-protection", true))
 	t.Cleanup(stop)
 	p := &Page{T: t}
-	ctx, stop := chromedp.NewContext(allocated, chromedp.WithListener(p.hear))
+	ctx, stop := chromedp.NewContext(allocated, chromedp.WithListener(p.recordProblem))
 	t.Cleanup(stop)
 	p.ctx = ctx
 	if _, err := chromedp.Call(ctx, network.Enable, network.EnableParams{}); err != nil {
@@ -66,12 +67,13 @@ func Open(t *testing.T, html []byte, width, height int, ready string) *Page {
 	return p
 }
 
-// hear takes in what a page must not do.
-func (p *Page) hear(event any) {
+// recordProblem records a browser event if it is an exception, a log message or a network request.
+func (p *Page) recordProblem(event any) {
 	problem := ""
 	switch e := event.(type) {
 	case *runtime.EventExceptionThrown:
-		if problem = e.ExceptionDetails.Text; e.ExceptionDetails.Exception != nil {
+		problem = e.ExceptionDetails.Text
+		if e.ExceptionDetails.Exception != nil {
 			problem += " " + e.ExceptionDetails.Exception.Description
 		}
 	case *runtime.EventConsoleAPICalled:
@@ -90,8 +92,7 @@ func (p *Page) hear(event any) {
 	}
 }
 
-// Sound fails the test if the page has thrown or logged anything, or asked for more
-// than its own file.
+// Sound fails the test if the page has thrown an exception, logged a message or made a network request.
 func (p *Page) Sound() {
 	p.Helper()
 	p.mu.Lock()
@@ -101,7 +102,7 @@ func (p *Page) Sound() {
 	}
 }
 
-// Do takes steps in the page.
+// Do runs actions in the page. An error ends the test.
 func (p *Page) Do(steps ...chromedp.Action[chromedp.Void]) {
 	p.Helper()
 	if err := chromedp.Do(p.ctx, steps...); err != nil {
@@ -109,14 +110,14 @@ func (p *Page) Do(steps ...chromedp.Action[chromedp.Void]) {
 	}
 }
 
-// Evaluate returns what the body of a function in JavaScript returns, once all before
-// it is drawn.
+// Evaluate waits until pending changes are drawn. Then it runs the body of a JavaScript function and returns
+// the result.
 func Evaluate[T any](p *Page, body string) T {
 	p.Helper()
 	return Await[T](p, `await new Promise(requestAnimationFrame); await new Promise(requestAnimationFrame); `+body)
 }
 
-// Await returns what the body of an async function in JavaScript returns. It does not wait for a frame.
+// Await runs the body of an async JavaScript function and returns the result. It does not wait for a frame.
 func Await[T any](p *Page, body string) T {
 	p.Helper()
 	v, err := chromedp.Run(p.ctx, chromedp.Evaluate[T](`(async () => { `+body+` })()`, chromedp.EvalAwaitPromise))
@@ -126,8 +127,8 @@ func Await[T any](p *Page, body string) T {
 	return v
 }
 
-// Screenshot demands that something is to be seen, and keeps a picture of it where
-// -screenshots asks for that.
+// Screenshot takes a picture of the page and fails the test if the picture is blank. It saves the picture if
+// the flag -screenshots is set.
 func (p *Page) Screenshot(name string) {
 	p.Helper()
 	png, err := chromedp.Run(p.ctx, chromedp.CaptureScreenshot())

@@ -16,8 +16,8 @@ type view struct {
 	Lines   []string
 }
 
-// look returns the present view: the texts, and the places of timers and messages.
-func look(b *browser.Page) view {
+// currentView returns the current view: the texts, and the positions of timers and messages.
+func currentView(b *browser.Page) view {
 	b.Helper()
 	return evaluate[view](b, `const all = (selector, f) => [...document.querySelectorAll(selector)].map(f);
 		return { Address: location.hash.slice(1), Lines: [
@@ -31,10 +31,10 @@ func look(b *browser.Page) view {
 // walk takes some steps, and returns the views before, between and after them.
 func walk(b *browser.Page, steps int) []view {
 	b.Helper()
-	views := []view{look(b)}
+	views := []view{currentView(b)}
 	for range steps {
 		press(b, "footer [name=step]")
-		views = append(views, look(b))
+		views = append(views, currentView(b))
 	}
 	return views
 }
@@ -44,7 +44,7 @@ func reopen(t *testing.T, b *browser.Page, views ...view) {
 	t.Helper()
 	for _, want := range views {
 		open(b, want.Address)
-		got := look(b)
+		got := currentView(b)
 		if got.Address != want.Address {
 			t.Errorf("%s becomes %s", want.Address, got.Address)
 			return
@@ -56,7 +56,7 @@ func reopen(t *testing.T, b *browser.Page, views ...view) {
 	}
 }
 
-// differing returns the lines that are not at the same place in others.
+// differing returns the lines that differ from the line at the same index in others.
 func differing(lines, others []string) (out []string) {
 	for i, line := range lines {
 		if i >= len(others) || others[i] != line {
@@ -66,7 +66,7 @@ func differing(lines, others []string) (out []string) {
 	return out
 }
 
-// do selects a server, presses one of its buttons, and selects no server again.
+// do selects a server, presses one of its buttons, and deselects the server.
 func do(b *browser.Page, stage, server, button string) {
 	b.Helper()
 	selector := stage + "[data-server='" + server + "'] [role=button]"
@@ -81,7 +81,8 @@ func TestAnAddressDoesNotDependOnTheWayToIt(t *testing.T) {
 		name, from string
 		way        func() []view
 	}{
-		// The action discards a future in which the followers confirm an entry. The heartbeats after it are no news.
+		// The action discards a future in which the followers confirm an entry. Only routine heartbeats
+		// follow it.
 		{"answers to heartbeats after an action", "system=raft&raft=600_write_5_1&at=700", func() []view {
 			choose(b, "footer input", "400")
 			do(b, raft, "1", "read")

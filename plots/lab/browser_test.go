@@ -11,10 +11,10 @@ import (
 	"raftzab/plots/lab"
 )
 
-// The stages, as selectors.
+// CSS selectors of the stages.
 const raft, zab = ".stage:first-child ", ".stage:last-child "
 
-func TestEachStoryShowsWhatItTells(t *testing.T) {
+func TestEachStoryMatchesItsText(t *testing.T) {
 	b := start(t, 1440, 900)
 	ends := map[string]struct {
 		selector, has, lacks string
@@ -30,13 +30,13 @@ func TestEachStoryShowsWhatItTells(t *testing.T) {
 	}
 	for _, story := range lab.Stories() {
 		open(b, "story="+story)
-		rest(b)
+		playUntilPause(b)
 		for step := 1; shown(b, ".story [name=next]:enabled") != ""; step++ {
 			if step == 8 {
 				t.Fatalf("%s has more than eight steps", story)
 			}
 			press(b, ".story [name=next]")
-			rest(b)
+			playUntilPause(b)
 		}
 		b.Screenshot(story)
 		if end, got := ends[story], shown(b, ends[story].selector); !strings.Contains(got, end.has) || strings.Contains(got, end.lacks) {
@@ -50,7 +50,7 @@ func TestAnAddressShowsTheSameRun(t *testing.T) {
 	b := start(t, 390, 844)
 	open(b, "at=400")
 	for range 2 {
-		click(b, ".stage:first-child [data-server='5'] [role=button]") // selects it, and then no server
+		click(b, ".stage:first-child [data-server='5'] [role=button]") // selects the server, and later deselects it
 	}
 	for _, selector := range []string{raft + "[data-server='5'] [role=button]", raft + "[name=crash]"} {
 		b.Do(chromedp.Focus(selector), chromedp.KeyEvent(kb.Enter))
@@ -124,7 +124,7 @@ func leaders(b *browser.Page) {
 
 func TestACopyOfThePageShowsTheSameRun(t *testing.T) {
 	b := start(t, 1440, 900)
-	hurry(b)
+	setRealTime(b)
 	if now := shown(b, "output"); now != "0.0 ms" {
 		t.Errorf("the page begins at %s", now)
 	}

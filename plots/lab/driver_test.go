@@ -20,7 +20,7 @@ import (
 	"raftzab/plots/lab"
 )
 
-var compiled lab.Parts // without worlds
+var compiled lab.Parts // Worlds is not set
 
 // compile returns the simulation as WebAssembly. It builds it once for all tests.
 func compile(t *testing.T) lab.Parts {
@@ -61,7 +61,8 @@ func compile(t *testing.T) lab.Parts {
 	return compiled
 }
 
-// page is the page that raftzab lab writes. If change is not nil, it changes the settings of both systems.
+// page returns the page that raftzab lab writes. If change is not nil, it changes the settings of both
+// systems.
 func page(t *testing.T, change func(*run.Settings)) []byte {
 	t.Helper()
 	scenarios, err := experiments.Load([]string{filepath.FromSlash("../../cmd/raftzab/lab/lab.toml")}, experiments.Options{})
@@ -119,7 +120,7 @@ const { requestAnimationFrame, setTimeout, performance } = window.driver = {
 };
 `
 
-// frameMS is the length of a frame that passes time.
+// frameMS is the length in milliseconds of a frame that advances the time.
 const frameMS = 50
 
 // start shows the page of raftzab lab with the driver.
@@ -152,7 +153,7 @@ func draw(b *browser.Page) {
 	evaluate[bool](b, `driver.frame(0); return true`)
 }
 
-// click clicks with the mouse on what a selector finds first.
+// click clicks the first element that matches a selector, using the mouse.
 func click(b *browser.Page, selector string) {
 	b.Helper()
 	b.Do(chromedp.Click(chromedp.CSS(selector)))
@@ -165,7 +166,7 @@ func press(b *browser.Page, selector string) {
 	evaluate[bool](b, fmt.Sprintf(`driver.press(%q); return true`, selector))
 }
 
-// resize changes the size of the window. The browser tells the page about it in its next frame.
+// resize changes the size of the window. The page sees the change in the browser's next frame.
 func resize(b *browser.Page, width, height int64) {
 	b.Helper()
 	b.Do(chromedp.EmulateViewport(width, height))
@@ -173,13 +174,13 @@ func resize(b *browser.Page, width, height int64) {
 	browser.Evaluate[bool](b, `driver.frame(0); return true`)
 }
 
-// play passes the time of some frames.
+// play advances the time by some frames.
 func play(b *browser.Page, frames int) {
 	b.Helper()
 	evaluate[bool](b, fmt.Sprintf(`for (let i = 0; i < %d; i++) driver.frame(%d); return true`, frames, frameMS))
 }
 
-// playUntil passes time until each selector finds something.
+// playUntil advances the time until each selector matches an element.
 func playUntil(b *browser.Page, selectors ...string) {
 	b.Helper()
 	const most = 2000
@@ -193,21 +194,21 @@ func playUntil(b *browser.Page, selectors ...string) {
 	}
 }
 
-// rest plays until the page pauses by itself.
-func rest(b *browser.Page) {
+// playUntilPause plays until the page pauses by itself.
+func playUntilPause(b *browser.Page) {
 	b.Helper()
 	playUntil(b, `body[data-runs="false"]`)
 }
 
-// open shows what an address says, at the speed "real time".
+// open navigates to an address and sets the speed to "real time".
 func open(b *browser.Page, address string) {
 	b.Helper()
 	evaluate[bool](b, fmt.Sprintf(`await driver.open(%q); return true`, address))
-	hurry(b)
+	setRealTime(b)
 }
 
-// hurry sets the speed to "real time": a frame passes as much simulated time as it is long.
-func hurry(b *browser.Page) {
+// setRealTime sets the speed to "real time", at which a frame advances the simulation by its own length.
+func setRealTime(b *browser.Page) {
 	b.Helper()
 	choose(b, "[name=speed]", "1")
 }
@@ -222,13 +223,13 @@ func choose(b *browser.Page, selector, value string) {
 		return true`, selector, value))
 }
 
-// shown is the text of all parts of the page that a selector finds, one a line.
+// shown returns the texts of all elements that match a selector, one per line.
 func shown(b *browser.Page, selector string) string {
 	b.Helper()
 	return evaluate[string](b, fmt.Sprintf(`return [...document.querySelectorAll(%q)].map(e => e.textContent).join("\n")`, selector))
 }
 
-// address is the part of the page's address after the #.
+// address returns the part of the page's address after the #.
 func address(b *browser.Page) string {
 	b.Helper()
 	return evaluate[string](b, `return location.hash.slice(1)`)

@@ -1,16 +1,16 @@
 // Package lab writes a page on which Raft and Zab run side by side, in the browser.
 //
-// The page is one file, and works without a server or a network. The simulation in it is
-// that of package sim, as WebAssembly. A user stops servers, cuts links, writes and reads,
-// and follows stories that explain the protocols step by step.
+// The page is one file, and works without a server or a network. It contains package sim, compiled to
+// WebAssembly. A user stops servers, cuts links, writes and reads, and follows stories that explain the
+// protocols step by step.
 //
-//	run.js      a run: its events, and the state of all servers at any instant
+//	run.js      the events of a run, and the state of all servers at any time
 //	votes.js    the votes of a run, with their reasons
 //	setup.js    the set-up and the user's actions, also as an address and as a scenario
-//	places.js   where servers and their labels are
-//	stage.js    draws one system
+//	places.js   the positions of servers and their labels
+//	stage.js    the drawing of one system
 //	page.js     the clock, the buttons and the stories
-//	stories.js  what the stories do and say
+//	stories.js  the actions and texts of the stories
 //	texts.js    all other texts
 package lab
 
@@ -53,14 +53,16 @@ var stage string
 //go:embed page.js
 var page string
 
-// Parts are what a page consists of, besides its script.
+// Parts holds the content of a page other than its script.
 type Parts struct {
-	Wasm   []byte          // the simulation, compressed with gzip
-	Exec   string          // wasm_exec.js of the Go version that has compiled it
-	Worlds json.RawMessage // the trials from which a user starts, as raftzab.open reads them: {"raft": {...}, "zab": {...}}
+	Wasm []byte // the simulation, compressed with gzip
+	Exec string // wasm_exec.js of the Go version that compiled Wasm
+	// Worlds holds the initial trials in the form that raftzab.open reads: {"raft": {...}, "zab":
+	// {...}}.
+	Worlds json.RawMessage
 }
 
-// Stories returns the names of the stories, which stand in the page's address as #story=NAME.
+// Stories returns the names of the stories. The page's address selects a story with #story=NAME.
 func Stories() (names []string) {
 	for _, m := range regexp.MustCompile(`(?m)^    name: "([a-z0-9-]+)"`).FindAllStringSubmatch(stories, -1) {
 		names = append(names, m[1])
@@ -86,8 +88,8 @@ var skeleton = template.Must(template.New("").Parse(`<!doctype html>
 </html>
 `))
 
-// pack writes bytes as text for page.js. Base 85 needs less room than base 64. The characters that
-// JSON and HTML would escape are replaced.
+// pack encodes bytes as text for page.js. It uses base 85, which is shorter than base 64. It replaces the
+// characters that JSON and HTML would escape.
 func pack(b []byte) string {
 	text := make([]byte, ascii85.MaxEncodedLen(len(b)))
 	text = text[:ascii85.Encode(text, b)]
@@ -96,7 +98,7 @@ func pack(b []byte) string {
 
 // Page writes the page.
 func Page(w io.Writer, p Parts) error {
-	data, err := json.Marshal(map[string]any{"wasm": pack(p.Wasm), "worlds": p.Worlds}) // it writes < as \u003c, so no tag can end it
+	data, err := json.Marshal(map[string]any{"wasm": pack(p.Wasm), "worlds": p.Worlds}) // Marshal escapes <, so the data cannot close the script element
 	if err != nil {
 		return err
 	}

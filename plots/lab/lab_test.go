@@ -17,7 +17,7 @@ func TestThePageIsOneSmallFile(t *testing.T) {
 	if out.Len() > 125_000 {
 		t.Errorf("without the simulation the page has %d bytes", out.Len())
 	}
-	text := strings.ReplaceAll(out.String(), "http://www.w3.org/2000/svg", "") // a name, which nobody fetches
+	text := strings.ReplaceAll(out.String(), "http://www.w3.org/2000/svg", "") // an XML namespace, which is never fetched
 	if m := regexp.MustCompile(`(?i)https?:|src=|@import|\burl\(`).FindString(text); m != "" {
 		t.Errorf("it refers to %q", m)
 	}

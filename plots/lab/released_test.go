@@ -10,15 +10,15 @@ import (
 	"raftzab/plots/browser"
 )
 
-// A released is an address that the page of a release wrote, and what a copy of that page showed for it.
+// A released holds an address that the page of a release wrote, and what that page showed for the address.
 type released struct {
 	Name    string   `json:"name"`
 	Address string   `json:"address"`
 	Shows   []string `json:"shows"`
 }
 
-// understood opens an address. It returns what the page shows of it, and which actions the simulation gets.
-// Nothing of this depends on the times of simulated events or on the winner of an election.
+// understood opens an address. It returns what the page shows and which actions the simulation gets. The
+// result does not depend on the times of simulated events or on the winner of an election.
 func understood(b *browser.Page, address string) []string {
 	b.Helper()
 	evaluate[bool](b, `window.realOpen ??= raftzab.open;

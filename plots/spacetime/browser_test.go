@@ -18,7 +18,7 @@ import (
 	"raftzab/plots/spacetime"
 )
 
-// elections are those of Raft and of Zab on one seed, each cut to its window.
+// elections returns a Raft and a Zab trace with the same seed, cut to their elections.
 func elections(t *testing.T) (titles []string, traces []*trace.Trace) {
 	t.Helper()
 	for _, system := range []string{"raft", "zab"} {
@@ -36,7 +36,7 @@ func elections(t *testing.T) (titles []string, traces []*trace.Trace) {
 	return titles, trace.CutElections(300_000_000, 300_000_000, traces...)
 }
 
-// press clicks a button of a diagram, by its name.
+// press clicks the diagram's button with the given name.
 func press(b *browser.Page, name string) {
 	b.Helper()
 	b.Do(chromedp.Click(`section.spacetime button[name="` + name + `"]`))
@@ -48,7 +48,7 @@ func read[T any](b *browser.Page, expression string) T {
 	return browser.Evaluate[T](b, `return (s => `+expression+`)(document.querySelector("section.spacetime"))`)
 }
 
-// number is an attribute of the diagram.
+// number returns a numeric attribute of the diagram.
 func number(b *browser.Page, name string) float64 {
 	b.Helper()
 	x, err := strconv.ParseFloat(read[string](b, "s.dataset."+name), 64)
@@ -58,16 +58,16 @@ func number(b *browser.Page, name string) float64 {
 	return x
 }
 
-// leaders are the nodes of a panel that lead, and may commit, as node:epoch.
+// leaders returns the active leaders of a panel, as node:epoch.
 func leaders(b *browser.Page, panel int) []string {
 	b.Helper()
 	return read[[]string](b, `[...s.querySelectorAll("svg.plot")[`+strconv.Itoa(panel)+`].querySelectorAll("g.node[data-role=leader][data-active=true]")].map(g => g.dataset.node + ":" + g.dataset.epoch)`)
 }
 
-// walk clicks a button, at most so often, until a panel has a leader of term or epoch 2. It
-// returns how often, and whether nobody led in between. The page does it by itself: to
-// ask it after each click would take a hundred times as long.
-func walk(b *browser.Page, button string, panel, most int) (clicks int, gone bool) {
+// walk clicks a button until a panel has a leader of term or epoch 2, but no more than most times. It returns
+// the number of clicks, and whether the panel had no leader at some point. The loop runs in the page, because
+// a query after each click would take a hundred times as long.
+func walk(b *browser.Page, button string, panel, most int) (clicks int, leaderless bool) {
 	b.Helper()
 	told := read[[]int](b, `{
 		const leaders = () => [...s.querySelectorAll("svg.plot")[`+strconv.Itoa(panel)+`].querySelectorAll("g.node[data-role=leader][data-active=true]")];
@@ -88,7 +88,7 @@ func walk(b *browser.Page, button string, panel, most int) (clicks int, gone boo
 	return told[0], told[1] == 1
 }
 
-// The walk of a student through an election of Raft and one of Zab.
+// A student steps through an election of Raft and an election of Zab.
 func TestAnElectionCanBeWalkedThrough(t *testing.T) {
 	titles, traces := elections(t)
 	var page bytes.Buffer
@@ -107,8 +107,8 @@ func TestAnElectionCanBeWalkedThrough(t *testing.T) {
 			t.Fatalf("%s: before the first step %v lead", titles[panel], old)
 		}
 	}
-	steps, gone := walk(b, "forward", 0, 300)
-	if !gone {
+	steps, leaderless := walk(b, "forward", 0, 300)
+	if !leaderless {
 		t.Error("Raft had a leader all the time")
 	}
 	if at := number(b, "step"); at != float64(steps) {
@@ -119,7 +119,7 @@ func TestAnElectionCanBeWalkedThrough(t *testing.T) {
 	}
 	b.Screenshot("raft-leads")
 
-	// What the mouse does: a tooltip, a closer look at a phase, the wheel.
+	// Hovering shows a tooltip. A click on a phase and the mouse wheel both zoom in.
 	middle := read[[]float64](b, `{ const r = s.querySelector("path.current").getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2] }`)
 	b.Do(chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, middle[0], middle[1]))
 	if tip := read[string](b, `s.querySelector(".tip").hidden ? "" : s.querySelector(".tip").textContent`); !strings.Contains(tip, "AppendEntriesResponse term=2") || !strings.Contains(tip, "received +219.758 ms") {
@@ -142,7 +142,7 @@ func TestAnElectionCanBeWalkedThrough(t *testing.T) {
 		t.Errorf("the right arrow leads to %v", leaders(b, 0))
 	}
 
-	// Zab, turn by turn, looked at closely.
+	// Step through the Zab election at a high zoom.
 	b.Do(chromedp.SetValue("select[name=only]", "1"))
 	read[bool](b, `s.querySelector("select[name=only]").dispatchEvent(new Event("change"))`)
 	press(b, "election")

@@ -1,11 +1,9 @@
-// Package spacetime draws what happened in runs as space-time diagrams that can be
-// walked through: time goes to the right, each node is a line, each message an
-// arrow from where and when it was sent to where and when it was received.
+// Package spacetime draws traces as interactive space-time diagrams. Time runs from left to right, and each
+// node is a line. Each message is an arrow from its sending to its receipt.
 //
-// A diagram is HTML with everything in it, and asks no other host for anything.
-// The traces of one diagram, Raft and Zab on one seed for instance, lie one below
-// the other on one axis of time, and move together. Roles, message types and faults
-// differ by shape and dash as well as by colour, so a grey print can be read.
+// A diagram is self-contained HTML and makes no network requests. It can hold several traces, for instance
+// Raft and Zab with the same seed. The traces are stacked on one time axis and move together. Roles, message
+// types and faults differ by shape and dash pattern as well as by colour, so a greyscale print is readable.
 package spacetime
 
 import (
@@ -21,8 +19,8 @@ import (
 //go:embed spacetime.css
 var style string
 
-// Looks is the script that says how messages, roles and events look, and what happened in
-// words. Package lab uses it too.
+// Looks is the script that defines the appearance and the descriptions of messages, roles and events. Package
+// lab uses it too.
 //
 //go:embed looks.js
 var Looks string
@@ -36,22 +34,22 @@ var draw string
 //go:embed control.js
 var control string
 
-// A panel is one trace as the script reads it.
+// A panel is one trace in the form that the script reads.
 type panel struct {
 	Title  string        `json:"title"`
-	Epoch  string        `json:"epoch"` // term, or epoch
+	Epoch  string        `json:"epoch"` // "term" or "epoch"
 	Header trace.Header  `json:"header"`
 	Events []trace.Event `json:"events"`
 	Spans  []span        `json:"spans"`
 }
 
-// A span is a trace.Span; instants in milliseconds.
+// A span is a trace.Span with times in milliseconds.
 type span struct {
 	From  float64        `json:"from_ms"`
 	To    float64        `json:"to_ms"`
 	Kind  trace.Kind     `json:"kind"`
 	Node  trace.NodeID   `json:"node"`
-	Nodes []trace.NodeID `json:"nodes"` // of a fault: those that it stops
+	Nodes []trace.NodeID `json:"nodes"` // target nodes, if the span is a fault
 	Event int            `json:"event"` // index in Events
 }
 
@@ -63,9 +61,8 @@ var fragment = template.Must(template.New("").Parse(`<section class="spacetime" 
 </section>
 `))
 
-// Fragment writes one diagram, a section of a page, of traces under these titles,
-// one each. It may be used several times in a page. Whole runs make large pages:
-// see trace.Trace.Cut.
+// Fragment writes a diagram of the traces as an HTML section. Each trace needs one title. A page may contain
+// several fragments. Whole runs make large pages, so consider trace.Trace.Cut.
 func Fragment(w io.Writer, titles []string, traces []*trace.Trace) error {
 	if len(titles) != len(traces) || len(traces) == 0 {
 		return fmt.Errorf("spacetime: %d titles for %d traces; give one each", len(titles), len(traces))
@@ -87,7 +84,7 @@ func Fragment(w io.Writer, titles []string, traces []*trace.Trace) error {
 		}
 		names += titles[i]
 	}
-	data, err := json.Marshal(panels) // it writes < and > as \u003c and \u003e, so no tag can end it
+	data, err := json.Marshal(panels) // Marshal escapes < and >, so the data cannot close the script element
 	if err != nil {
 		return err
 	}

@@ -10,7 +10,7 @@ import (
 	"raftzab/plots/spacetime"
 )
 
-func TestADiagramAsksNobodyForAnything(t *testing.T) {
+func TestADiagramIsSelfContained(t *testing.T) {
 	titles, traces := elections(t)
 	var a, b bytes.Buffer
 	for _, out := range []*bytes.Buffer{&a, &b} {
@@ -21,7 +21,7 @@ func TestADiagramAsksNobodyForAnything(t *testing.T) {
 	if !bytes.Equal(a.Bytes(), b.Bytes()) {
 		t.Error("the same traces give another diagram")
 	}
-	text := strings.ReplaceAll(a.String(), "http://www.w3.org/2000/svg", "") // a name, which nobody fetches
+	text := strings.ReplaceAll(a.String(), "http://www.w3.org/2000/svg", "") // an XML namespace, which is never fetched
 	if m := regexp.MustCompile(`(?i)https?:|src=|href=|@import|url\((&quot;|['"])?[^#'"]`).FindString(text); m != "" {
 		t.Errorf("it refers to %q", m)
 	}
