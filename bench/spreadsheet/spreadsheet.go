@@ -1,4 +1,4 @@
-// Package spreadsheet reads CSV files as people and spreadsheets save them.
+// Package spreadsheet reads CSV files that were edited by hand or saved by a spreadsheet program.
 package spreadsheet
 
 import (
@@ -9,9 +9,9 @@ import (
 	"unicode/utf16"
 )
 
-// Reader reads a CSV file as this program or a spreadsheet has saved it: with a
-// byte-order mark, in UTF-16, or with semicolons or tabs between the fields. Numbers then have
-// a decimal comma in many countries, and comma is true.
+// Reader returns a reader for CSV text saved by raftzab or by a spreadsheet program. It accepts a byte-order
+// mark, UTF-16, and semicolons or tabs as separators. With those separators, the result comma is true:
+// numbers may then have a decimal comma, as in many countries.
 func Reader(text []byte) (r *csv.Reader, comma bool) {
 	var order binary.ByteOrder
 	switch {
@@ -28,11 +28,11 @@ func Reader(text []byte) (r *csv.Reader, comma bool) {
 		text = []byte(string(utf16.Decode(units)))
 	}
 	text = bytes.TrimPrefix(text, []byte("\ufeff"))
-	if !bytes.Contains(text, []byte{'\n'}) { // as old Macs end lines
+	if !bytes.Contains(text, []byte{'\n'}) { // classic Mac OS ends lines with CR
 		text = bytes.ReplaceAll(text, []byte{'\r'}, []byte{'\n'})
 	}
 	header, rest, _ := bytes.Cut(text, []byte{'\n'})
-	if bytes.HasPrefix(header, []byte("sep=")) { // Excel's way to name what separates the fields
+	if bytes.HasPrefix(header, []byte("sep=")) { // Excel may name the separator in a first line
 		text = rest
 		header, _, _ = bytes.Cut(text, []byte{'\n'})
 	}
@@ -44,8 +44,8 @@ func Reader(text []byte) (r *csv.Reader, comma bool) {
 	return r, r.Comma != ','
 }
 
-// Filled are the fields of a row without empty ones at its end, which spreadsheets add; n are
-// needed. A row with nothing in it has none.
+// Filled removes the empty trailing fields that spreadsheet programs add to a row, but keeps the first n
+// fields. It returns nil for a blank row.
 func Filled(fields []string, n int) []string {
 	for len(fields) > n && strings.TrimSpace(fields[len(fields)-1]) == "" {
 		fields = fields[:len(fields)-1]
@@ -56,7 +56,7 @@ func Filled(fields []string, n int) []string {
 	return fields
 }
 
-// Headed are the names in a header, however they are spelled.
+// Headed returns the column names of a header row, in lower case and without surrounding space.
 func Headed(fields []string) (names []string) {
 	for _, f := range Filled(fields, 0) {
 		names = append(names, strings.ToLower(strings.TrimSpace(f)))

@@ -3,7 +3,7 @@ package ballot
 
 import "raftzab/protocols"
 
-// A Box has the last vote of each voter in one round. The zero value is empty.
+// A Box holds the latest vote of each voter in one round. The zero value is empty.
 type Box struct {
 	votes [32]protocols.NodeID // by voter; a cluster has at most 31 voters
 }

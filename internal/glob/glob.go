@@ -1,4 +1,4 @@
-// Package glob finds files by a pattern in a folder whose own name is not a pattern.
+// Package glob finds files by pattern in a folder, without treating the folder's name as a pattern.
 package glob
 
 import (
@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 )
 
-// In returns the sorted paths of the files in dir that match a pattern of path.Match. The name of dir
-// can have any characters. A folder that cannot be read has no files.
+// In returns the sorted paths of the files in dir that match a pattern of path.Match. The name of dir may
+// contain any characters. If dir cannot be read, In returns no paths.
 func In(dir, pattern string) []string {
 	names, err := fs.Glob(os.DirFS(filepath.Clean(dir)), pattern)
 	if err != nil {

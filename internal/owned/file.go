@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 )
 
-// Partial ends the name of a file while it is being written.
+// Partial is the suffix of a file's name while the file is being written.
 const Partial = ".partial"
 
 // A ConflictError reports that an output would replace a file of the user.
@@ -26,8 +26,8 @@ func (e *ConflictError) Error() string {
 	return fmt.Sprintf("%s is not replaced, because %s; rename or delete it, or write to another place", e.Path, why)
 }
 
-// WriteAtomic writes a file and its folder. After an error or a crash, the file is whole: the old one
-// or the new one. The caller has checked that the file may be replaced.
+// WriteAtomic writes a file and creates its folder if necessary. After an error or a crash, the file has
+// either its old or its new content. The caller must have checked that the file may be replaced.
 func WriteAtomic(path string, text []byte) error {
 	if err := writePartial(path, text); err != nil {
 		return err
@@ -43,17 +43,19 @@ func writePartial(path string, text []byte) error {
 	if err != nil {
 		return err
 	}
-	if _, err = file.Write(text); err == nil {
+	_, err = file.Write(text)
+	if err == nil {
 		err = file.Sync()
 	}
-	if err = errors.Join(err, file.Close()); err != nil {
+	err = errors.Join(err, file.Close())
+	if err != nil {
 		os.Remove(path + Partial)
 	}
 	return err
 }
 
-// WriteFile writes a single output, such as a trace, into a folder that has no List. It replaces a file
-// only if that is empty or isOurs recognizes its content. Devices and pipes are written directly.
+// WriteFile writes a single output, such as a trace, into a folder that has no List. It replaces an existing
+// file only if the file is empty or isOurs recognizes its content. Devices and pipes are written directly.
 func WriteFile(path string, text []byte, isOurs func(old []byte) bool) error {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && (!info.Mode().IsRegular() || info.Size() == 0) {

@@ -15,19 +15,19 @@ import (
 	"slices"
 )
 
-// ListName is the file in which a folder has its List.
+// ListName is the name of the file that stores a folder's List.
 const ListName = ".raftzab-files"
 
-// anyContent is the sum of a file that is raftzab's whatever it contains.
+// anyContent is a checksum that matches any content of a file.
 const anyContent = "*"
 
-// A List has the files in a folder that raftzab wrote. Names are relative to the folder, with slashes.
+// A List records which files in a folder raftzab wrote. Names are relative to the folder and use slashes.
 type List struct {
 	dir  string
-	sums map[string][]string // by name; the old and the new sum while a file is being replaced
+	sums map[string][]string // checksums by name; a file being replaced has the old and the new one
 }
 
-// Read reads the list of a folder. If there is none, or it is damaged, the list is empty.
+// Read reads the list of a folder. It returns an empty list if the stored list is missing or damaged.
 func Read(dir string) *List {
 	var stored map[string][]string
 	if text, err := os.ReadFile(filepath.Join(dir, ListName)); err != nil || json.Unmarshal(text, &stored) != nil {
@@ -42,8 +42,8 @@ func Read(dir string) *List {
 	return l
 }
 
-// IsReference reports whether dir is results/reference. Git knows the files of this folder, and changes
-// them. So it has no lists, and neither have the folders in it.
+// IsReference reports whether dir is results/reference. Git tracks and changes the files of this folder. So
+// neither the folder nor its subfolders store a list.
 func IsReference(dir string) bool {
 	dir, err := filepath.Abs(dir)
 	return err == nil && filepath.Base(dir) == "reference" && filepath.Base(filepath.Dir(dir)) == "results"
@@ -73,10 +73,11 @@ func (l *List) Exists(name string) bool {
 	return err == nil
 }
 
-// Names returns the listed files in sorted order, also those that do not exist.
+// Names returns the listed files in sorted order, including files that do not exist.
 func (l *List) Names() []string { return slices.Sorted(maps.Keys(l.sums)) }
 
-// Adopt lists files whatever they contain. Files that are listed already keep their sum.
+// Adopt adds files to the list regardless of their content. Files that are already listed keep their
+// checksum.
 func (l *List) Adopt(names ...string) {
 	for _, name := range names {
 		if !l.Has(name) && filepath.IsLocal(name) {
@@ -85,7 +86,7 @@ func (l *List) Adopt(names ...string) {
 	}
 }
 
-// Forget takes a file off the list.
+// Forget removes a file from the list.
 func (l *List) Forget(name string) { delete(l.sums, name) }
 
 // Edited reports whether a listed file has changed since raftzab wrote it.
@@ -97,7 +98,7 @@ func (l *List) Edited(name string) bool {
 	return !errors.Is(err, fs.ErrNotExist) && !slices.Contains(l.sums[name], Sum(text))
 }
 
-// Sum returns the SHA-256 of a text. It ignores the line ends of Windows, which git may add.
+// Sum returns the SHA-256 of a text. It treats CRLF like LF, because git may convert line endings on Windows.
 func Sum(text []byte) string {
 	sum := sha256.Sum256(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")))
 	return hex.EncodeToString(sum[:])
@@ -113,8 +114,8 @@ func (l *List) Check(names ...string) error {
 	return nil
 }
 
-// Write writes files, lists them and saves the list. If one of them would replace a file of the user,
-// the error is a *ConflictError. After that, or a full disk, no file has changed.
+// Write writes files, adds them to the list and saves the list. If a file would replace a file of the user,
+// Write returns a *ConflictError. No file is changed after a conflict or if the disk is full.
 func (l *List) Write(files map[string][]byte) error {
 	var names []string
 	for _, name := range slices.Sorted(maps.Keys(files)) {
@@ -125,7 +126,7 @@ func (l *List) Write(files map[string][]byte) error {
 		if old, err := os.ReadFile(l.Path(name)); err != nil || !bytes.Equal(old, files[name]) {
 			return &ConflictError{Path: l.Path(name), Edited: l.Has(name)}
 		}
-		// The user's file has this content already. It stays the user's.
+		// The user's file already has this content, so it is neither written nor listed.
 	}
 	for _, name := range names {
 		l.sums[name] = append(l.sums[name], Sum(files[name]))
@@ -160,13 +161,13 @@ func (l *List) replace(names []string, files map[string][]byte) error {
 	return nil
 }
 
-// Remove removes those of these files that are listed and were not edited, and saves the list.
+// Remove deletes the named files that are listed and unedited. Then it saves the list.
 func (l *List) Remove(names ...string) error {
 	for _, name := range names {
 		if !l.Has(name) || l.Edited(name) {
 			continue
 		}
-		os.Remove(l.Path(name) + Partial) // of a process that was killed
+		os.Remove(l.Path(name) + Partial) // may be left over from a killed process
 		if err := os.Remove(l.Path(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}

@@ -1,9 +1,9 @@
-// Command sourcesum prints the sum that identifies the program in journals and results. It runs in the
+// Command sourcesum prints the checksum that identifies the program in journals and results. Run it in the
 // root of the repository.
 //
-// The sum covers what decides the data of a run: the packages that run and judge trials, the versions of
-// libraries, and the conversations. It ignores comments, layout, tests and the drawing of figures. It is
-// computed from source text alone, so it is the same on every machine and for every target.
+// The checksum covers everything that determines the data of a run: the packages that run and judge trials,
+// the versions of libraries, and the conversations. It ignores comments, layout, tests and the drawing of
+// figures. It is computed from source text alone, so it is the same on every machine and for every target.
 package main
 
 import (
@@ -65,10 +65,10 @@ func sumOf(root fs.FS) ([]byte, error) {
 	return h.Sum(nil), nil
 }
 
-// docTag is the part of a struct tag that is text for the manual.
+// docTag matches the part of a struct tag that holds text for the manual.
 var docTag = regexp.MustCompile(`doc:"(?:[^"\\]|\\.)*"`)
 
-// addSource writes the tokens of a Go file, and returns its imports from this module.
+// addSource writes the tokens of a Go file to w, and returns the file's imports from this module.
 func addSource(w io.Writer, root fs.FS, name string) (imports []string, err error) {
 	text, err := fs.ReadFile(root, name)
 	if err != nil {

@@ -24,14 +24,14 @@ const (
 	Journal      = "journal.jsonl"
 	Figures      = "figures/"
 	Notes        = Figures + "notes.csv"
-	Declared     = Figures + "figures.toml" // the figures of a scenario that was given after the run
+	Declared     = Figures + "figures.toml" // figures declared by a scenario given after the run
 )
 
 // Files returns the list of raftzab's files in a results folder.
 //
-// Folders of version 1.0 have no stored list. There, the files of the manifest are raftzab's, and so are
-// the figures that its scenario names. If plot wrote into such a folder from other results, it has no
-// manifest. Then expected stands for the figures of the scenario.
+// Folders of version 1.0 have no stored list. For them, Files lists the files in the manifest and the figures
+// that the manifest's scenario names. Such a folder has no manifest if the plot command filled it from other
+// results. In that case, Files uses expected as the scenario's figures.
 func Files(dir string, expected []figure.Figure) *owned.List {
 	l := owned.Read(dir)
 	d := describe(l)
@@ -55,8 +55,8 @@ func Files(dir string, expected []figure.Figure) *owned.List {
 	return l
 }
 
-// describe reads the manifest of any schema, and run.json if possible. It returns nil if raftzab
-// wrote no manifest into the folder.
+// describe reads a manifest of any schema version, and run.json if possible. It returns nil if the folder has
+// no manifest that raftzab wrote.
 func describe(l *owned.List) *results.Data {
 	d := &results.Data{}
 	text, err := os.ReadFile(l.Path(Manifest))
@@ -94,15 +94,15 @@ func namedFigures(l *owned.List, d *results.Data) []figure.Figure {
 	return all
 }
 
-// figuresOf506c419 are the figures of release 506c419, whose scenarios named none and whose folders have
-// no notes.
+// figuresOf506c419 lists the figures of release 506c419. The scenarios of that release named no figures, and
+// its folders have no notes.
 const figuresOf506c419 = `election-cases winners join raft-figure16 settled message-complexity finalize-wait
 	stale-leader zab-phases failover failover-outage read-staleness live-read-staleness visibility commit-notice
 	sync-limits pause-stale-reads read-share throughput-over-time observers observers-election hops find-leader
 	timeline recovery returning-leader wan-commits commit-messages split-votes election-size-delay
 	election-latency election-phases outage`
 
-// adoptFigures lists the summary, and the files of those figures that were drawn.
+// adoptFigures adds the summary and the files of all drawn figures to the list.
 func adoptFigures(l *owned.List, figures []figure.Figure) {
 	names := []string{Summary}
 	for _, f := range figures {
@@ -130,8 +130,9 @@ func FigureFiles(f figure.Figure) []string {
 	return names
 }
 
-// Captions returns the paths of the captions in a results folder, in sorted order. A text of the user is a
-// caption only if a picture has the same name, in this format: svg or png.
+// Captions returns the paths of the captions in a results folder, in sorted order. A user's text file counts
+// as a caption only if a picture with the same name exists. The picture must have the given format, svg or
+// png.
 func Captions(dir, format string) []string {
 	l, signature := Files(dir, nil), map[string]string{"svg": "<svg", "png": "\x89PNG"}[format]
 	return slices.DeleteFunc(glob.In(dir, Figures+"*.txt"), func(caption string) bool {
@@ -143,8 +144,9 @@ func Captions(dir, format string) []string {
 	})
 }
 
-// existing returns the listed files that exist. The manifest is first, then the figures, then the rest.
-// If files leave a folder in this order and enter it in reverse, a figure is never beside other data.
+// existing returns the listed files that exist: first the manifest, then the figures, then the rest. Files
+// leave a folder in this order and enter it in reverse order. A figure is therefore never next to the data of
+// another run.
 func existing(l *owned.List) []string {
 	names := slices.DeleteFunc(l.Names(), func(name string) bool { return !l.Exists(name) })
 	rank := func(name string) int {

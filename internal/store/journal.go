@@ -17,17 +17,17 @@ import (
 	"raftzab/results"
 )
 
-// A journal begins with a line that identifies its run. The first field is the program.
+// journalStart is the beginning of a journal's first line, which identifies the run.
 const journalStart = `{"program":`
 
 // HasJournal reports whether a folder has the journal of the run with this identity.
 func HasJournal(dir string, identity any) bool {
 	want, err := json.Marshal(identity)
-	head, _, unread := readHead(filepath.Join(dir, Journal))
-	return err == nil && unread == nil && bytes.Equal(head, want)
+	head, _, readErr := readHead(filepath.Join(dir, Journal))
+	return err == nil && readErr == nil && bytes.Equal(head, want)
 }
 
-// readHead returns the first line of a journal, and whether more follows.
+// readHead returns the first line of a journal, and reports whether more data follows.
 func readHead(path string) (head []byte, more bool, err error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -43,25 +43,25 @@ func readHead(path string) (head []byte, more bool, err error) {
 	return bytes.TrimRight(head, "\n\x00"), end == nil, nil // a power failure can leave zeros
 }
 
-// Resume opens the journal of a run and returns its finished trials by cell. It finds the journal also
-// among the earlier runs. With anew the run starts from the beginning.
+// Resume opens the journal of a run and returns its finished trials by cell. It also searches the earlier
+// runs for the journal. If anew is true, the run starts from the beginning.
 func (r *Run) Resume(identity any, anew bool) (map[int]*results.Earlier, error) {
 	if anew || !HasJournal(r.Dir, identity) {
 		if err := r.SetAside(); err != nil {
 			return nil, err
 		}
 		if !anew {
-			if err := r.takeBack(identity); err != nil {
+			if err := r.restoreJournal(identity); err != nil {
 				return nil, r.unwritable(err)
 			}
 		}
 	}
-	earlier, _, err := r.home.Journal(identity, false)
+	earlier, _, err := r.folder.Journal(identity, false)
 	return earlier, err
 }
 
-// takeBack moves the longest journal of a run from the earlier runs into the folder.
-func (r *Run) takeBack(identity any) error {
+// restoreJournal moves the longest journal with this identity from the earlier runs into the folder.
+func (r *Run) restoreJournal(identity any) error {
 	longest, size := "", int64(0)
 	for _, journal := range glob.In(r.path(Earlier), "*/"+Journal) {
 		if info, err := os.Stat(journal); err == nil && info.Size() > size && HasJournal(filepath.Dir(journal), identity) {
@@ -79,7 +79,7 @@ func (r *Run) takeBack(identity any) error {
 	return nil
 }
 
-// SetAside moves an unfinished run to the earlier runs: its journal, and the results that it has written.
+// SetAside moves the journal and the results of an unfinished run to the earlier runs.
 func (r *Run) SetAside() error {
 	head, hasTrials, err := readHead(r.path(Journal))
 	switch {
@@ -95,7 +95,7 @@ func (r *Run) SetAside() error {
 	}
 	hasResults := files.Has(Manifest) && files.Exists(Manifest)
 	to := trash
-	if (hasTrials || hasResults && slices.ContainsFunc(existing(files), isTrials)) && (!r.reference() || hasLiveTrials(r.path(Journal))) {
+	if (hasTrials || hasResults && slices.ContainsFunc(existing(files), isTrials)) && (!r.isReference() || hasLiveTrials(r.path(Journal))) {
 		to = r.nextEarlier()
 	}
 	var moves []move
@@ -112,7 +112,7 @@ func (r *Run) SetAside() error {
 		return r.unwritable(err)
 	}
 	if to != trash {
-		r.say("an unfinished run was moved to %s; the same command and program can continue it", r.path(to))
+		r.notifyf("an unfinished run was moved to %s; the same command and program can continue it", r.path(to))
 	}
 	return nil
 }
@@ -129,7 +129,7 @@ func isInterrupted(dir string) bool {
 }
 
 // Keep adds a finished trial to the journal.
-func (r *Run) Keep(cell int, k results.Kept) error { return r.home.Keep(cell, k) }
+func (r *Run) Keep(cell int, k results.Kept) error { return r.folder.Keep(cell, k) }
 
 // Note adds the end of a cell to the journal.
-func (r *Run) Note(cell int, s results.Session) error { return r.home.Note(cell, s) }
+func (r *Run) Note(cell int, s results.Session) error { return r.folder.Note(cell, s) }

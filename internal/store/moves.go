@@ -16,14 +16,14 @@ import (
 )
 
 const (
-	movesName = "moves" + owned.Partial // the moves that are in progress
-	trash     = "trash" + owned.Partial // a folder for files that the moves delete
+	movesName = "moves" + owned.Partial // file that stores the moves in progress
+	trash     = "trash" + owned.Partial // folder for the files that the moves delete
 )
 
 // A move renames a file. Both names are relative to the results folder.
 type move struct{ From, To string }
 
-// movesOf returns the moves of the listed files of one folder into another, with their list.
+// movesOf returns the moves that take the listed files, and the list itself, from one folder to another.
 func movesOf(l *owned.List, from, to string) (moves []move) {
 	for _, name := range append(existing(l), owned.ListName) {
 		if l.Exists(name) {
@@ -33,8 +33,8 @@ func movesOf(l *owned.List, from, to string) (moves []move) {
 	return moves
 }
 
-// apply stores moves and then makes them. If the process is killed in between, the next one finishes
-// them.
+// apply stores the moves and then executes them. If the process is killed in between, the next process
+// finishes the moves.
 func (r *Run) apply(moves []move) error {
 	text, err := json.Marshal(moves)
 	if err != nil {
@@ -51,7 +51,8 @@ func (r *Run) apply(moves []move) error {
 	return r.finishMoves()
 }
 
-// finishMoves makes the stored moves. A move whose target exists has been made.
+// finishMoves executes the stored moves. It skips a move whose target exists, because that move is already
+// done.
 func (r *Run) finishMoves() error {
 	text, err := os.ReadFile(r.path(movesName))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -81,7 +82,7 @@ func (r *Run) finishMoves() error {
 // osRename is replaced by tests, to stop between two moves.
 var osRename = os.Rename
 
-// rename moves a file, also to another file system: the folder of figures may be a link.
+// rename moves a file, even to another file system. The folder of figures may be a link to one.
 func rename(from, to string) error {
 	if err := osRename(from, to); !errors.Is(err, syscall.EXDEV) {
 		return err
@@ -96,10 +97,10 @@ func rename(from, to string) error {
 	return os.Remove(from)
 }
 
-// nextEarlier returns the name of a new folder for an earlier run. Later runs have greater numbers.
+// nextEarlier returns the name of a new folder for an earlier run. Later runs get higher numbers.
 func (r *Run) nextEarlier() string {
 	prefix, last := filepath.Base(r.Dir)+"-", 0
-	entries, _ := os.ReadDir(r.path(Earlier)) // at first there is no such folder
+	entries, _ := os.ReadDir(r.path(Earlier)) // the folder may not exist yet
 	for _, e := range entries {
 		if n, err := strconv.Atoi(strings.TrimPrefix(e.Name(), prefix)); err == nil {
 			last = max(last, n)

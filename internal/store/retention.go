@@ -11,13 +11,13 @@ import (
 	"raftzab/results"
 )
 
-// worthKeeping reports whether old results have anything that the staged results lack. In the reference
-// results only live trials count, and only if git does not have them.
+// worthKeeping reports whether the old results contain anything that the staged results lack. In the
+// reference results, only live trials that are not committed to git count.
 func (r *Run) worthKeeping(old, staged *owned.List) bool {
 	names := existing(old)
 	hasOtherTrials := func(name string) bool { return isTrials(name) && !hasAllLines(staged, old, name) }
 	switch {
-	case r.reference():
+	case r.isReference():
 		live := liveFiles(old)
 		return slices.ContainsFunc(live, hasOtherTrials) && !inGit(r.Dir, live)
 	case slices.ContainsFunc(names, old.Edited):
@@ -35,7 +35,7 @@ func liveFiles(l *owned.List) []string {
 	return slices.DeleteFunc(existing(l), func(name string) bool { return !strings.HasPrefix(name, "trials-live-") })
 }
 
-// inGit reports whether these files of a folder are committed as they are.
+// inGit reports whether the named files of a folder are committed and unchanged.
 func inGit(dir string, names []string) bool {
 	changes, err := exec.Command("git", append([]string{"-C", dir, "status", "--porcelain", "--ignored", "--untracked-files=all", "--"}, names...)...).Output()
 	return err == nil && len(changes) == 0
@@ -48,13 +48,14 @@ func sameFile(a, b *owned.List, name string) bool {
 	return errX == nil && errY == nil && x == y
 }
 
-// hasAllLines reports whether a file has all rows in one folder that it has in another, in the same order.
+// hasAllLines reports whether the named file in whole contains all rows of the same file in part, in the same
+// order.
 func hasAllLines(whole, part *owned.List, name string) bool {
 	text, err := os.ReadFile(part.Path(name))
 	if err != nil {
 		return false
 	}
-	_, rest, _ := bytes.Cut(text, []byte("\n")) // the header
+	_, rest, _ := bytes.Cut(text, []byte("\n")) // skip the header
 	all, _ := os.ReadFile(whole.Path(name))     // a missing file has no rows
 	for line := range bytes.Lines(all) {
 		rest = bytes.TrimPrefix(rest, line)

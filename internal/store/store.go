@@ -1,7 +1,7 @@
 // Package store replaces the results in a folder without losing any.
 //
-// A run keeps its journal in the folder, and writes data and figures into the subfolder unfinished. When
-// these are complete, the old results move to earlier/NAME-N and the new ones take their place.
+// A run keeps its journal in the folder, and writes data and figures into the subfolder "unfinished". When
+// the run is complete, the old results move to earlier/NAME-N and the new results take their place.
 package store
 
 import (
@@ -28,21 +28,22 @@ const (
 type Run struct {
 	Dir string
 
-	home     *results.Folder // for the lock and the journal
+	folder   *results.Folder // holds the lock and the journal
 	names    []string
 	figures  []figure.Figure
 	notify   func(line string)
-	complete bool // a complete run is in place
+	complete bool // Commit has installed a complete run
 }
 
-// Begin locks a folder for a run that will write these data files and figures. If a file of the user has
-// one of their names, the error is an *owned.ConflictError. Notify gets a line whenever results move.
+// Begin locks a folder for a run that will write the given data files and figures. If a file of the user has
+// one of their names, Begin returns an *owned.ConflictError. The function notify receives a message whenever
+// results are moved.
 func Begin(dir string, data []string, figures []figure.Figure, notify func(line string)) (*Run, error) {
 	home, err := results.Open(dir)
 	if err != nil {
 		return nil, err
 	}
-	r := &Run{Dir: dir, home: home, names: append([]string{Manifest, RunInfo, Summary}, data...), figures: figures, notify: notify}
+	r := &Run{Dir: dir, folder: home, names: append([]string{Manifest, RunInfo, Summary}, data...), figures: figures, notify: notify}
 	if err := r.finishMoves(); err != nil {
 		return nil, errors.Join(r.unwritable(err), home.Close())
 	}
@@ -67,14 +68,14 @@ func (r *Run) Close() error {
 			defer os.Remove(r.path(Journal))
 		}
 	}
-	return r.home.Close()
+	return r.folder.Close()
 }
 
-// Staged is the path of the folder that Stage opens.
+// Staged returns the path of the folder that Stage opens.
 func (r *Run) Staged() string { return r.path(Unfinished) }
 
-// Stage opens the folder into which the run writes. It follows Resume or SetAside, so the journal has all
-// trials that are still in this folder.
+// Stage empties and opens the folder into which the run writes. Call it after Resume or SetAside. Then the
+// journal has all trials that are still in this folder.
 func (r *Run) Stage() (*results.Folder, error) {
 	l := Files(r.Staged(), nil)
 	if slices.ContainsFunc(l.Names(), l.Edited) {
@@ -82,7 +83,7 @@ func (r *Run) Stage() (*results.Folder, error) {
 		if err := r.apply(movesOf(l, Unfinished, to)); err != nil {
 			return nil, r.unwritable(err)
 		}
-		r.say("the edited files of the unfinished run were moved to %s", r.path(to))
+		r.notifyf("the edited files of the unfinished run were moved to %s", r.path(to))
 		l = Files(r.Staged(), nil)
 	}
 	if err := l.Remove(slices.Concat(existing(l), l.Names())...); err != nil {
@@ -98,9 +99,9 @@ func (r *Run) Stage() (*results.Folder, error) {
 	return results.Open(r.Staged())
 }
 
-// Commit ends a run that has written its results into the staged folder, and returns where they are then.
-// A complete run replaces the results of the folder. An incomplete run replaces
-// them only if they are unfinished too.
+// Commit ends a run that has written its results into the staged folder. It returns the folder that holds
+// these results afterwards. A complete run replaces the old results. An incomplete run replaces them only if
+// they are unfinished too.
 func (r *Run) Commit(complete bool) (dir string, err error) {
 	if !complete && Finished(r.Dir) {
 		return r.Staged(), nil
@@ -113,7 +114,7 @@ func (r *Run) Commit(complete bool) (dir string, err error) {
 			if !sameFile(old, staged, name) {
 				return r.Staged(), err
 			}
-			if err := staged.Remove(name); err != nil { // the user's file stays the user's
+			if err := staged.Remove(name); err != nil { // keep the user's identical file, unlisted
 				return r.Staged(), r.unwritable(err)
 			}
 		}
@@ -123,21 +124,22 @@ func (r *Run) Commit(complete bool) (dir string, err error) {
 		to = r.nextEarlier()
 	}
 	in := movesOf(staged, Unfinished, ".")
-	if r.reference() {
-		in[len(in)-1].To = path.Join(trash, Unfinished) // the list
+	if r.isReference() {
+		in[len(in)-1].To = path.Join(trash, Unfinished) // reference results store no list
 	}
 	slices.Reverse(in)
 	moves := append(movesOf(old, ".", to), in...)
-	if err = staged.Save(); err == nil {
+	err = staged.Save()
+	if err == nil {
 		err = r.apply(moves)
 	}
 	if err != nil {
 		return r.Staged(), r.unwritable(err)
 	}
 	if to != trash {
-		r.say("the earlier results were moved to %s", r.path(to))
+		r.notifyf("the earlier results were moved to %s", r.path(to))
 	}
-	syscall.Rmdir(r.path(Figures)) // if the new run has no figures
+	syscall.Rmdir(r.path(Figures)) // succeeds only if the new run has no figures
 	r.complete = complete
 	return r.Dir, nil
 }
@@ -150,8 +152,8 @@ func Finished(dir string) bool {
 
 func (r *Run) path(name string) string { return filepath.Join(r.Dir, filepath.FromSlash(name)) }
 
-func (r *Run) reference() bool { return owned.IsReference(filepath.Dir(r.Dir)) }
+func (r *Run) isReference() bool { return owned.IsReference(filepath.Dir(r.Dir)) }
 
-func (r *Run) say(format string, args ...any) { r.notify(fmt.Sprintf(format, args...)) }
+func (r *Run) notifyf(format string, args ...any) { r.notify(fmt.Sprintf(format, args...)) }
 
 func (r *Run) unwritable(err error) error { return &results.UnwritableError{Dir: r.Dir, Err: err} }
