@@ -1,19 +1,20 @@
 package protocols
 
-// An EventKind says what happened in a replica. Measurements and checks use these events.
+// An EventKind identifies what happened in a replica. Measurements and checks use these events. The comment
+// on each kind names the fields of Event that it sets.
 type EventKind uint8
 
 const (
-	RoleChanged    EventKind = iota // Role, Epoch
-	RoundBegan                      // this node starts an election: Epoch is Raft's term, or logicalclock of ZooKeeper's election
-	VoteCast                        // for Peer in round Epoch; in Zab one event for each change of the vote
-	VoteRefused                     // to Peer in round Epoch
-	Elected                         // this node has the votes for Epoch
-	PhaseEntered                    // Zab: Phase, Epoch
-	Activated                       // this leader may commit new writes in Epoch
+	RoleChanged    EventKind = iota // the node took the role Role in Epoch
+	RoundBegan                      // the node started an election; Epoch is Raft's term or Zab's logicalclock
+	VoteCast                        // the node voted for Peer in round Epoch; Zab emits each change of vote
+	VoteRefused                     // the node refused its vote to Peer in round Epoch
+	Elected                         // the node won the election of round Epoch
+	PhaseEntered                    // Zab: the node entered Phase in Epoch
+	Activated                       // the leader may commit new writes in Epoch
 	Proposed                        // the leader gave position At to request ID
-	CommitAdvanced                  // to At
-	LogTruncated                    // to At
+	CommitAdvanced                  // the log is committed up to At
+	LogTruncated                    // the entries after At were removed
 	SyncChosen                      // the leader brings Peer up to date from At; Phase is the method
 	Applied                         // the state machine applied entry At of request ID; emitted by the node, not the replica
 	Restored                        // the state machine loaded the snapshot At; emitted by the node, not the replica
@@ -26,7 +27,7 @@ var eventNames = [EventKinds]string{"RoleChanged", "RoundBegan", "VoteCast", "Vo
 
 func (k EventKind) String() string { return eventNames[k] }
 
-// An EventSet is a set of kinds, as bits.
+// An EventSet is a bit set of event kinds.
 type EventSet uint32
 
 // Events returns the set of the given kinds.
@@ -38,7 +39,7 @@ func Events(kinds ...EventKind) EventSet {
 	return s
 }
 
-// AllEvents is every kind.
+// AllEvents is the set of all kinds.
 const AllEvents EventSet = 1<<EventKinds - 1
 
 // A Phase is a phase of Zab, or (Diff, Trunc, Snap) the method that brings a learner up

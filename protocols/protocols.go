@@ -65,7 +65,7 @@ func (a EntryID) Less(b EntryID) bool {
 	return a.Epoch < b.Epoch || a.Epoch == b.Epoch && a.Index < b.Index
 }
 
-// String writes a position as epoch.index.
+// String formats a position as epoch.index.
 func (a EntryID) String() string {
 	return strconv.FormatUint(a.Epoch, 10) + "." + strconv.FormatUint(a.Index, 10)
 }
@@ -81,13 +81,13 @@ type Entry struct {
 // the committed log determines the state.
 type Snapshot struct {
 	At   EntryID
-	Size uint64 // bytes; positive unless At is zero, which is the empty state
+	Size uint64 // in bytes; positive unless At is zero, which is the empty state
 }
 
 // A Chunk is the part of a snapshot that is sent with a message.
 type Chunk struct {
 	At             EntryID
-	Offset, Length uint64 // bytes; Length 0: the message has no chunk
+	Offset, Length uint64 // in bytes; Length is 0 if the message has no chunk
 }
 
 // Registers are the few numbers that a replica keeps on disk in addition to its log:
@@ -105,7 +105,7 @@ type Write struct {
 	Snapshot  EntryID // recovery starts from this snapshot, which must be durable no later than this write
 	Base      EntryID // the log starts after Base; Base <= Snapshot
 	After     EntryID // entries up to After are kept, later ones are removed
-	Entries   []Entry // these are added after After
+	Entries   []Entry // entries to append after After
 }
 
 // Recovered is what a node finds on its disk when it starts. It is zero for an empty disk.
@@ -119,10 +119,10 @@ type Recovered struct {
 // A Message is what one replica sends to another, as a plain value. Each
 // protocol has its own type, with the field names of its paper.
 type Message interface {
-	Kind() uint8    // for counters and filters; a small number from 0
+	Kind() uint8    // a small number from 0, for counters and filters
 	Size() int      // bytes on the wire, without the chunk
-	Chunk() Chunk   // the part of a snapshot that is sent with it
-	String() string // for traces and conversations
+	Chunk() Chunk   // the part of a snapshot that is sent with the message
+	String() string // a description for traces and conversations
 }
 
 // An Envelope is a message and its receiver.
@@ -135,11 +135,11 @@ type Envelope[M Message] struct {
 type ReadMode uint8
 
 const (
-	ReadLocal  ReadMode = iota // none: the present state of this node
+	ReadLocal  ReadMode = iota // no guarantee: the node answers from its current state
 	ReadLeader                 // this node believes that it is the leader
 	ReadIndex                  // this node was the leader at some time after the read began (dissertation 6.4)
 	ReadLease                  // like ReadIndex, but based on a lease and a bound on clock drift (6.4.1)
-	ReadSync                   // ZooKeeper's sync; the mode is in zab's configuration
+	ReadSync                   // ZooKeeper's sync; zab.Config.Sync selects its guarantee
 )
 
 // A ReadState permits the read ID as soon as all entries up to At are applied. If
@@ -175,7 +175,7 @@ type Effects struct {
 	Wake Time
 
 	Events []Event
-	Listen EventSet // set by the driver: the events that it needs
+	Listen EventSet // the events that Emit records; set by the driver
 }
 
 // An Output collects the results of calls to a Replica. The driver owns it and reuses
@@ -195,8 +195,8 @@ type Output[M Message] struct {
 // after the current call. It does not use the network, so no fault affects it.
 func (o *Output[M]) Send(to NodeID, m M) { *o.Compose(to) = m }
 
-// Compose is Send for a zero message, which the caller fills in before it adds the next
-// one. This is faster, because a message is large and Send copies it.
+// Compose is like Send, but adds a zero message and returns a pointer to it. The caller must fill in the
+// message before it adds the next one. Compose avoids the copy of the message that Send makes.
 func (o *Output[M]) Compose(to NodeID) *M {
 	o.Messages = append(o.Messages, Envelope[M]{})
 	e := &o.Messages[len(o.Messages)-1]
@@ -235,10 +235,9 @@ type Replica[M Message] interface {
 	// already stored the chunk's content.
 	Receive(now Time, from NodeID, m M, out *Output[M])
 
-	// Disconnected reports that the stream between this node and peer broke.
-	// Messages that were under way in either direction are lost. Later messages from
-	// peer were sent on a new stream. The next Send to peer opens a new stream. A
-	// broken stream does not prove that the peer has failed.
+	// Disconnected reports that the stream between this node and peer broke. Messages that were in flight in
+	// either direction are lost. Later messages from peer were sent on a new stream. The next Send to peer
+	// opens a new stream. A broken stream does not prove that the peer has failed.
 	Disconnected(now Time, peer NodeID, out *Output[M])
 
 	// Propose asks the protocol to add the commands to the log, in this order. The
@@ -271,7 +270,7 @@ type Role uint8
 
 const (
 	Follower  Role = iota
-	Candidate      // looks for a new leader: Raft's (pre-)candidate, Zab's LOOKING
+	Candidate      // Raft's candidate or pre-candidate; Zab's LOOKING
 	Leader
 	Observer // receives the log without a vote: Raft's learner, Zab's observer
 )

@@ -5,13 +5,13 @@ import (
 	"errors"
 )
 
-// This file defines the binary format between processes. All fields are written in
-// full width, big-endian. A command is followed by its payload, as zero bytes that
-// are never read: the network then carries as much data as with a real payload.
+// This file defines the binary format between processes. All fields are written in full width, big-endian. A
+// command is followed by its payload, as zero bytes that are never read. The network thus carries as much
+// data as with a real payload.
 
 const (
 	entryIDSize = 8 + 8
-	// CommandSize and EntrySize are the bytes of a command and of an entry, without the payload.
+	// CommandSize and EntrySize are the encoded sizes of a command and of an entry, without the payload.
 	CommandSize = 4 + 4 + 4 + 4 + 8 + 1
 	EntrySize   = entryIDSize + CommandSize
 )
@@ -51,7 +51,7 @@ type Scanner struct {
 	short bool
 }
 
-// Scan returns a Scanner of b, which it does not change.
+// Scan returns a Scanner that reads from b. The Scanner does not modify b.
 func Scan(b []byte) Scanner { return Scanner{rest: b} }
 
 // Take returns the next n bytes without copying, or nil if fewer are left.

@@ -6,8 +6,7 @@ import (
 	"testing/quick"
 )
 
-// Every field travels: whoever adds one to a Command or an Entry and forgets it
-// here is told.
+// Every field survives encoding. The test fails if a new field of Command or Entry is not encoded.
 func TestEntriesTravelWithEveryField(t *testing.T) {
 	if err := quick.Check(func(e Entry, before, after uint8) bool {
 		e.Command.Size %= 500
@@ -41,7 +40,8 @@ func TestScannerSaysWhatIsMissingAndWhatIsLeft(t *testing.T) {
 	whole := AppendEntry(nil, &Entry{EntryID{3, 4}, Command{Size: 5, Value: 6}})
 	for n := range whole {
 		s := Scan(whole[:n])
-		if s.Entry(); !errors.Is(s.Done(), ErrShort) || !errors.Is(s.Err(), ErrShort) {
+		s.Entry()
+		if !errors.Is(s.Done(), ErrShort) || !errors.Is(s.Err(), ErrShort) {
 			t.Errorf("%d of %d bytes: %v", n, len(whole), s.Done())
 		}
 		if s.Uint8() != 0 || s.Uint16() != 0 || s.Uint32() != 0 || s.Uint64() != 0 || s.EntryID() != (EntryID{}) || s.Command() != (Command{}) {
@@ -49,7 +49,8 @@ func TestScannerSaysWhatIsMissingAndWhatIsLeft(t *testing.T) {
 		}
 	}
 	s := Scan(append(whole, 1))
-	if s.Entry(); !errors.Is(s.Done(), ErrTrailing) || s.Err() != nil {
+	s.Entry()
+	if !errors.Is(s.Done(), ErrTrailing) || s.Err() != nil {
 		t.Errorf("one byte more: %v", s.Done())
 	}
 	if s := Scan(whole); s.Take(-1) != nil || s.Err() == nil {
