@@ -6,13 +6,13 @@ import (
 	"raftzab/protocols"
 )
 
-// pump is an ensemble led by server 1 that works without the harness, which allocates.
+// A pump is an ensemble led by server 1. It avoids the harness, which allocates.
 type pump struct {
 	servers []*Replica
 	outs    []Output
 	seqs    []uint64
-	letters []letter
-	taken   []letter
+	letters []packet
+	taken   []packet
 	now     protocols.Time
 }
 
@@ -27,14 +27,14 @@ func newPump(t testing.TB, n int, edit func(*Config)) *pump {
 	return p
 }
 
-// drain carries out everything that the calls so far want done.
+// drain processes all outputs until none are left.
 func (p *pump) drain() {
 	for busy := true; busy; {
 		busy = false
 		for i := range p.servers {
 			out := &p.outs[i]
 			for _, env := range out.Messages {
-				p.letters = append(p.letters, letter{p.servers[i].cfg.ID, env.To, env.Msg})
+				p.letters = append(p.letters, packet{p.servers[i].cfg.ID, env.To, env.Msg})
 			}
 			writes := len(out.Writes)
 			out.Reset()
@@ -79,9 +79,8 @@ func (p *pump) burst(commands []protocols.Command) {
 	p.drain()
 }
 
-// No call allocates in the steady state, with every event listened to and whatever
-// options are on. What the log needs, a doubling now and then, is far less than one a
-// call.
+// No call allocates in the steady state, with all events enabled and with any options. The log occasionally
+// doubles its array, which is far less than one allocation per call.
 func TestSteadyStateAllocatesNothing(t *testing.T) {
 	for name, c := range map[string]struct {
 		servers int
@@ -89,7 +88,7 @@ func TestSteadyStateAllocatesNothing(t *testing.T) {
 	}{
 		"default": {3, unchanged},
 		"every option": {5, func(c *Config) {
-			learning(2)(c)
+			withLearners(2)(c)
 			leases(c)
 			c.PreVote, c.CommitNotice, c.Window, c.MaxEntries = true, NoticeEager, 2, 2
 		}},

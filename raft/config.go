@@ -58,13 +58,13 @@ type Config struct {
 	CommitNotice CommitNotice
 	Backtrack    Backtrack
 
-	Window     int    // maximum number of AppendEntries with entries under way to one server
+	Window     int    // maximum number of AppendEntries with entries in flight to one server
 	MaxEntries int    // maximum number of entries in one AppendEntries
 	ChunkSize  uint64 // maximum number of snapshot bytes in one InstallSnapshot
-	Trailing   uint64 // entries before the snapshot that the log keeps, for followers that are a little behind
+	Trailing   uint64 // entries before the snapshot that the log keeps for lagging followers
 }
 
-// A CommitNotice says when followers learn that an entry is committed.
+// A CommitNotice selects when followers learn that an entry is committed.
 type CommitNotice uint8
 
 const (
@@ -72,7 +72,7 @@ const (
 	NoticeEager                           // at once, with an extra AppendEntries
 )
 
-// A Backtrack says how a leader finds the last entry that a follower's log shares with its own.
+// A Backtrack selects how a leader finds the last entry that its log shares with a follower's log.
 type Backtrack uint8
 
 const (
@@ -93,7 +93,7 @@ func Default() Config {
 	}
 }
 
-// member returns the i-th member: voters come first.
+// member returns the ID of the i-th member. Voters come before learners.
 func (c *Config) member(i int) protocols.NodeID {
 	if i < len(c.Voters) {
 		return c.Voters[i]
@@ -104,37 +104,37 @@ func (c *Config) member(i int) protocols.NodeID {
 // Validate returns all problems of c in one error.
 func (c Config) Validate() error {
 	var problems []error
-	wrong := func(format string, args ...any) { problems = append(problems, fmt.Errorf("raft: "+format, args...)) }
+	addProblem := func(format string, args ...any) { problems = append(problems, fmt.Errorf("raft: "+format, args...)) }
 	if !slices.Contains(c.Voters, c.ID) && !slices.Contains(c.Learners, c.ID) {
-		wrong("server %d is not among the voters %v and the learners %v", c.ID, c.Voters, c.Learners)
+		addProblem("server %d is not among the voters %v and the learners %v", c.ID, c.Voters, c.Learners)
 	}
 	if len(c.Voters) == 0 {
-		wrong("there are no voters")
+		addProblem("there are no voters")
 	}
 	for i := range len(c.Voters) + len(c.Learners) {
 		if c.member(i) == protocols.None {
-			wrong("member %d has number 0; servers are numbered from 1", i)
+			addProblem("member %d has number 0; servers are numbered from 1", i)
 		}
 		for k := range i {
 			if c.member(i) == c.member(k) {
-				wrong("server %d is listed twice", c.member(i))
+				addProblem("server %d is listed twice", c.member(i))
 			}
 		}
 	}
 	if t := c.ElectionTimeout; t.Min <= 0 || t.Max < t.Min {
-		wrong("election timeout from %d to %d ns: the minimum must be positive, and not greater than the maximum", t.Min, t.Max)
+		addProblem("election timeout from %d to %d ns: the minimum must be positive, and not greater than the maximum", t.Min, t.Max)
 	}
 	if t := c.CandidateTimeout; t != (Timeout{}) && (t.Min <= 0 || t.Max < t.Min) {
-		wrong("candidate timeout from %d to %d ns: the minimum must be positive, and not greater than the maximum; or both must be zero", t.Min, t.Max)
+		addProblem("candidate timeout from %d to %d ns: the minimum must be positive, and not greater than the maximum; or both must be zero", t.Min, t.Max)
 	}
 	if c.Heartbeat <= 0 || c.Heartbeat >= c.ElectionTimeout.Min {
-		wrong("heartbeat interval of %d ns: it must be positive, and less than the minimum election timeout of %d ns; otherwise a healthy leader is deposed", c.Heartbeat, c.ElectionTimeout.Min)
+		addProblem("heartbeat interval of %d ns: it must be positive, and less than the minimum election timeout of %d ns; otherwise a healthy leader is deposed", c.Heartbeat, c.ElectionTimeout.Min)
 	}
 	if c.ClockDrift < 0 || c.ClockDrift >= 1 {
-		wrong("clock drift of %g: it must be at least 0 and less than 1", c.ClockDrift)
+		addProblem("clock drift of %g: it must be at least 0 and less than 1", c.ClockDrift)
 	}
 	if c.Window < 1 || c.MaxEntries < 1 || c.ChunkSize < 1 {
-		wrong("Window %d, MaxEntries %d, ChunkSize %d: each must be at least 1", c.Window, c.MaxEntries, c.ChunkSize)
+		addProblem("Window %d, MaxEntries %d, ChunkSize %d: each must be at least 1", c.Window, c.MaxEntries, c.ChunkSize)
 	}
 	return errors.Join(problems...)
 }

@@ -71,7 +71,7 @@ func TestKindsTellElectionFromLoad(t *testing.T) {
 	e := configured(t, 3, inChunks)
 	kinds := map[string]bool{}
 	note := func() {
-		for _, l := range e.letters {
+		for _, l := range e.packets {
 			k := l.m.Kind()
 			kinds[KindName(k)] = true
 			if ElectionKind(k) == (strings.Contains(KindName(k), "Data") || strings.Contains(KindName(k), "Snapshot")) {
@@ -107,7 +107,7 @@ func TestKindsTellElectionFromLoad(t *testing.T) {
 	e.propose(1, 11)
 	e.drop(to(3))
 	run()
-	e.forget(1, 3)
+	e.markSilent(1, 3)
 	e.compact(1)
 	e.disconnect(1, 3)
 	e.beat(1)

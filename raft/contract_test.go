@@ -6,15 +6,15 @@ import (
 	"raftzab/protocols"
 )
 
-// These tests hold the replica to what it promises its driver.
+// These tests check the contract between a replica and its driver.
 
-// Whatever tells a term or a vote leaves when it is durable, or a crash takes
-// it back: here the same term would be stood for twice.
+// A message that carries a term or a vote is sent only when both are durable. Otherwise a crash could undo
+// them, and the server could campaign twice in one term.
 func TestRequestVoteLeavesOnlyWhenItsTermIsDurable(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.timeout(1)
-	if len(e.letters) != 0 {
-		t.Fatalf("sent before the write is durable: %v", e.letters)
+	if len(e.packets) != 0 {
+		t.Fatalf("sent before the write is durable: %v", e.packets)
 	}
 	e.crash(1, 0)
 	e.restart(1)
@@ -30,8 +30,8 @@ func TestVoteLeavesOnlyWhenItIsDurable(t *testing.T) {
 	e.receive(1, 3, Message{Type: RequestVoteResponse, Term: 3})
 	e.persist(1) // the term; the vote is still to come
 	e.receive(1, 2, Message{Type: RequestVote, Term: 3})
-	if len(e.letters) != 0 || len(e.at(1).pending) != 1 {
-		t.Fatalf("sent %v, to write %v", e.letters, e.at(1).pending)
+	if len(e.packets) != 0 || len(e.at(1).pending) != 1 {
+		t.Fatalf("sent %v, to write %v", e.packets, e.at(1).pending)
 	}
 	e.persist(1)
 	if ms := e.sent(1, RequestVoteResponse); len(ms) != 1 || !ms[0].VoteGranted || e.at(1).disk.Registers != (protocols.Registers{3, 2}) {
@@ -39,7 +39,7 @@ func TestVoteLeavesOnlyWhenItIsDurable(t *testing.T) {
 	}
 }
 
-// A candidate's own vote is as good as anybody's: it counts when it is durable.
+// A candidate's own vote counts only when it is durable, like any other vote.
 func TestOwnVoteCountsOnlyWhenItIsDurable(t *testing.T) {
 	e := newEnsemble(t, 1)
 	e.timeout(1)
@@ -60,8 +60,8 @@ func TestFollowerAcknowledgesOnlyDurableEntries(t *testing.T) {
 	if ms := e.sent(2, AppendEntriesResponse); len(ms) != 0 {
 		t.Fatalf("%v", ms)
 	}
-	e.beat(1) // what states the same, with nothing to write of its own, waits too
-	e.deliver(func(l letter) bool { return l.from == 1 })
+	e.beat(1) // a response without a write of its own also waits
+	e.deliver(func(l packet) bool { return l.from == 1 })
 	if ms := e.sent(2, AppendEntriesResponse); len(ms) != 0 {
 		t.Fatalf("%v", ms)
 	}
@@ -71,13 +71,12 @@ func TestFollowerAcknowledgesOnlyDurableEntries(t *testing.T) {
 	}
 }
 
-// The leader sends entries before its own disk has them, and its own copy
-// counts after.
+// The leader sends entries before they are on its disk. Its own copy counts only when it is durable.
 func TestLeaderCountsItsOwnCopyOnlyWhenItIsDurable(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
 	e.propose(1, 10)
-	e.drop(func(l letter) bool { return l.to == 3 })
+	e.drop(func(l packet) bool { return l.to == 3 })
 	e.deliver(nil)
 	e.persist(2)
 	e.deliver(nil)
@@ -89,13 +88,13 @@ func TestLeaderCountsItsOwnCopyOnlyWhenItIsDurable(t *testing.T) {
 	s.disk.Apply(s.pending[0])
 	s.Persisted(e.now, s.pending[0].Seq, &s.out)
 	s.pending = s.pending[1:]
-	e.take(s)
+	e.handleOutput(s)
 	if s.commitIndex != 2 || s.self.matchIndex != 2 {
 		t.Errorf("%v, own copy to %d", s, s.self.matchIndex)
 	}
 }
 
-// Two of three are enough, the leader's own disk not being among them.
+// Two of three servers are a majority, even without the leader's disk.
 func TestFollowersCommitWithoutTheLeadersDisk(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
@@ -109,7 +108,7 @@ func TestFollowersCommitWithoutTheLeadersDisk(t *testing.T) {
 	}
 }
 
-// One record says everything: a new term, the vote in it, entries and a cut.
+// One write holds a new term, the vote, a truncation and new entries.
 func TestAWriteStatesTermVoteAndLog(t *testing.T) {
 	e := newEnsemble(t, 3, []uint64{1, 2, 2})
 	entry := protocols.Entry{ID: protocols.EntryID{Epoch: 3, Index: 2}}
@@ -125,8 +124,8 @@ func TestAWriteStatesTermVoteAndLog(t *testing.T) {
 	}
 }
 
-// A restarted server delivers its log once more, from the beginning, as far as
-// it hears that it is committed; each entry once.
+// A restarted server delivers its log again from the beginning, as far as it is known to be committed. It
+// delivers each entry once.
 func TestRestartDeliversEachEntryOnceALife(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
@@ -196,8 +195,8 @@ func TestOthersRefuseWithTheLeadersName(t *testing.T) {
 	}
 }
 
-// Local reads are for everybody, leader reads for a leader that knows what is
-// committed; nobody else serves what only a leader has proof for.
+// Every server answers local reads. Leader reads need a leader that knows the commit index. Other servers
+// refuse all reads that need the leader.
 func TestReadsAreServedOrRefusedAtOnce(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.timeout(1)
@@ -209,7 +208,7 @@ func TestReadsAreServedOrRefusedAtOnce(t *testing.T) {
 		s := e.at(id)
 		s.reads, s.refused = nil, nil
 		s.Read(e.now, protocols.RequestID{Session: 1, Seq: 1}, mode, &s.out)
-		e.take(s)
+		e.handleOutput(s)
 		if len(s.reads)+len(s.refused) != 1 {
 			t.Fatalf("answered by %v and %v", s.reads, s.refused)
 		}
@@ -234,7 +233,7 @@ func TestReadsAreServedOrRefusedAtOnce(t *testing.T) {
 	}
 }
 
-// An ensemble of one needs nobody.
+// A single server needs no other server.
 func TestSingleServerCommits(t *testing.T) {
 	e := newEnsemble(t, 1)
 	e.elect(1)
@@ -243,12 +242,12 @@ func TestSingleServerCommits(t *testing.T) {
 		t.Fatalf("committed before it is durable: %v", s.committed)
 	}
 	e.persist(1)
-	if s := e.at(1); len(s.committed) != 2 || !s.Status().Active || len(e.letters) != 0 {
-		t.Errorf("%v, committed %v, sent %v", s, s.committed, e.letters)
+	if s := e.at(1); len(s.committed) != 2 || !s.Status().Active || len(e.packets) != 0 {
+		t.Errorf("%v, committed %v, sent %v", s, s.committed, e.packets)
 	}
 }
 
-// Promises of an older term interest nobody, and are dropped with it.
+// A new term drops the held messages of the older term.
 func TestMessagesHeldInAnOlderTermAreDropped(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.timeout(1) // its RequestVotes are held
@@ -262,17 +261,17 @@ func TestMessagesHeldInAnOlderTermAreDropped(t *testing.T) {
 	}
 }
 
-// Law 11: what was acknowledged in an older term may be gone, and does not
-// count in this one.
+// Law 11: an entry that was acknowledged in an older term may have been removed. The acknowledgement does not
+// count in the current term.
 func TestAcknowledgementsOfAnOlderTermDoNotCount(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
 	e.propose(1, 10)
-	e.deliver(func(l letter) bool { return l.to == 2 })
+	e.deliver(func(l packet) bool { return l.to == 2 })
 	e.persist(1)
 	e.persist(2)
-	late := e.letters // 2 acknowledges index 2 in term 1
-	e.letters = nil
+	late := e.packets // 2 acknowledges index 2 in term 1
+	e.packets = nil
 	e.timeout(1)
 	e.receive(1, 3, Message{Type: RequestVoteResponse, Term: 5}) // and 1 steps down
 	for e.at(1).role != protocols.Leader {
@@ -297,8 +296,7 @@ func TestAcknowledgementsOfAnOlderTermDoNotCount(t *testing.T) {
 	}
 }
 
-// The disk of a leader that has stepped down goes on with its writes; what they
-// held counts for nobody's commit.
+// The writes of a leader that has stepped down still become durable, but they commit nothing.
 func TestDeposedLeaderCountsNoCopies(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
@@ -311,7 +309,7 @@ func TestDeposedLeaderCountsNoCopies(t *testing.T) {
 	}
 }
 
-// Each call leaves the deadline, whether it does something or not.
+// Every call sets the wake time, even if it does nothing else.
 func TestEveryCallLeavesTheNextDeadline(t *testing.T) {
 	e := newEnsemble(t, 3)
 	s := e.at(1)
@@ -328,7 +326,8 @@ func TestEveryCallLeavesTheNextDeadline(t *testing.T) {
 	check := func(want protocols.Time) {
 		for name, call := range calls {
 			s.out.Reset()
-			if call(); s.out.Wake != want {
+			call()
+			if s.out.Wake != want {
 				t.Errorf("%s, %v: Wake %d, want %d", name, s.role, s.out.Wake, want)
 			}
 			if len(s.out.Messages)+len(s.out.Writes)+len(s.out.Committed) > 0 {

@@ -4,8 +4,8 @@
 // writes, and the other servers copy its log.
 //
 // A [Replica] implements protocols.Replica. It has no clock, no goroutine and no
-// disk. The caller passes in the time, the messages, and the news that a write is
-// durable. The replica returns what to send, write and apply.
+// disk. The caller passes in the time, the messages, and the completions of disk
+// writes. The replica returns what to send, write and apply.
 //
 // # Sources
 //
@@ -27,23 +27,23 @@
 //	                    nextIndex, matchIndex, the window     progress.go
 //	                    the log in memory and on disk         log.go
 //	§5.4.1              election restriction                  election.go (mayVote)
-//	§5.4.2              committing entries of earlier terms   replication.go (advance)
-//	§5.5                crashes of followers and candidates   progress.go (lost)
+//	§5.4.2              committing entries of earlier terms   replication.go (tryToCommit)
+//	§5.5                crashes of followers and candidates   progress.go (becomeProbe)
 //	§5.6, §9.3          timing                                config.go
 //	§6                  membership change                     left out, see below
 //	§7, figure 13       log compaction, InstallSnapshot       snapshot.go
-//	§8                  the no-op of a new leader             election.go (lead)
+//	§8                  the no-op of a new leader             election.go (becomeLeader)
 //	                    exactly-once writes                   bench/kv: the session table
 //	figures 2 and 13    RPCs                                  message.go
 //	dissertation 3.10   leadership transfer                   transfer.go
 //	             4.2.1  learners                              config.go, progress.go (voters)
-//	             4.2.3  disruptive servers                    replica.go (ignores)
-//	             6.2    a leader that has lost its quorum     replica.go (reign), read.go (quorumEnd)
+//	             4.2.3  disruptive servers                    replica.go (shouldIgnore)
+//	             6.2    a leader that has lost its quorum     replica.go (wakeLeader), read.go (quorumDeadline)
 //	             6.3    sessions                              bench/kv, bench/node
 //	             6.4    ReadIndex                             read.go
 //	             6.4.1  leases                                read.go (leaseEnd)
-//	             9.6    PreVote                               election.go (canvass)
-//	             10.2.1 writing to the leader's disk in       replication.go (appendOwn)
+//	             9.6    PreVote                               election.go (startPreVote)
+//	             10.2.1 writing to the leader's disk in       replication.go (propose)
 //	                    parallel with the followers
 //	             10.2.2 batching and pipelining               replication.go (replicate)
 //
@@ -68,7 +68,7 @@
 //   - Lease: a time in which the leader may answer reads without asking.
 //   - CheckQuorum: a leader that no longer hears from a majority steps down.
 //   - PreVote: a server asks whether it could win before it starts an election.
-//   - TimeoutNow: the leader tells a follower to start an election at once.
+//   - TimeoutNow: the leader asks a follower to start an election at once.
 //
 // # Differences from the paper
 //
@@ -84,15 +84,15 @@
 //     heartbeats, and the response returns it. ReadIndex and leases need the latest
 //     round that a majority has answered, and leases need its start time.
 //   - AppendEntries has at most 32 KiB of entries, or one larger entry, and at most
-//     about 4 MiB are under way to one server. A follower hears nothing of its leader
-//     while a message is on the link, so during a large one its election timeout could
-//     end. etcd's server puts up to 1 MB into one message.
+//     about 4 MiB are in flight to one server. A follower receives no heartbeat while a
+//     message occupies the link, so its election timeout could expire during a large
+//     message. etcd's server puts up to 1 MB into one message.
 //
 // Log replication:
 //
 //   - AppendEntries is pipelined (dissertation 10.2.2). nextIndex advances when
 //     entries are sent, not when they are acknowledged. Config.Window limits how many
-//     messages are under way. After a rejection or a broken stream nextIndex goes
+//     messages are in flight. After a rejection or a broken stream nextIndex goes
 //     back. The leader then sends one message at a time until it finds the place where
 //     the logs agree.
 //   - A successful AppendEntriesResponse carries matchIndex. With pipelining, a
@@ -104,19 +104,19 @@
 //   - A rejection also returns the position that it rejects. Without it, late
 //     rejections on datagrams would start the same repair again and again.
 //   - The log keeps some entries from before the snapshot (Config.Trailing), as
-//     etcd/raft and hashicorp/raft do. A follower that is only a little behind gets
+//     etcd/raft and hashicorp/raft do. A follower that is only slightly lagging gets
 //     these entries instead of the snapshot.
 //
 // Durability:
 //
 //   - The leader writes to its disk at the same time as its followers (dissertation
 //     10.2.1). It counts its own copy only when that copy is durable.
-//   - A follower responds when its write is durable. Later responses wait behind this
-//     one, including those to heartbeats. If a response to a heartbeat still waits when
+//   - A follower responds when its write is durable. Later responses keep their order and
+//     wait too, even for heartbeats. If a response to a heartbeat still waits when
 //     the next heartbeat arrives, the follower answers the new heartbeat at once. This
 //     answer confirms only that the follower follows this leader.
 //   - A candidate sends RequestVote only when its new term and its vote for itself are
-//     durable. RequestVote tells other servers of both, so a crash must not undo them.
+//     durable. RequestVote implies both, so a crash must not undo them.
 //
 // Elections and leadership:
 //
@@ -131,9 +131,9 @@
 //     stay leader, because its followers ignore all candidates.
 //   - With CheckQuorum, a restarted server behaves as if it had just heard from a
 //     leader, because it may have. Without this rule a restart could break a lease.
-//   - A lease rests on the first of these rules. A majority that has answered a round of
-//     heartbeats ignores candidates for the minimum election timeout, so there is no other
-//     leader. The lease is this time from the start of the round, shortened because the
+//   - A lease depends on the first rule of CheckQuorum. A majority that has answered a
+//     round of heartbeats ignores candidates for the minimum election timeout. The lease
+//     lasts this long from the start of the round. It is shortened because the
 //     leader's clock may be slow and the followers' clocks fast.
 //   - A leader that has sent TimeoutNow has no lease for the rest of its term. The message
 //     may arrive late, and servers do not ignore the election that it starts.
@@ -141,13 +141,13 @@
 // Snapshots:
 //
 //   - InstallSnapshotResponse names the offset that the follower needs next. Chunks
-//     are pipelined: one at first, and more with each that arrives. They start with
+//     are pipelined: one at first, and more after each confirmation. They start with
 //     16 KiB and grow up to Config.ChunkSize if the link is fast.
 //   - A chunk is sent again if the follower has answered a later heartbeat and does not
 //     have the chunk. This happens on datagrams only.
 //   - The leader changes to a newer snapshot only when no follower is installing the
-//     present one. It keeps the entries that a follower still needs while the follower
-//     answers, up to a million. So a late follower gets one snapshot, and then entries.
+//     current one. It keeps up to a million entries that a responsive follower still
+//     needs. So a lagging follower gets one snapshot, and then entries.
 //   - A follower whose log already has the snapshot's last entry does not install the
 //     snapshot. It commits its log up to that entry, which leads to the same state as
 //     step 6 of figure 13.
@@ -168,7 +168,7 @@
 //	R6   the steps of a write                                one-write
 //	R7   a partition: one entry undone, another committed    partition
 //	R8   six followers' logs become equal to the leader's    figure7
-//	R9   no vote for a candidate whose log is behind         figure8, check LeaderCompleteness
+//	R9   no vote for a candidate whose log is outdated       figure8, check LeaderCompleteness
 //	R10  an earlier term's entry is not committed by count   figure8, check CommitOwnTerm
 //	R11  split votes can repeat, but rarely do               split-vote; experiments/split-votes.toml
 //

@@ -2,9 +2,9 @@ package raft
 
 import "raftzab/protocols"
 
-// resetElectionTimer draws a new timeout (§5.2: "election timeouts are chosen
-// randomly from a fixed interval"). It is called when an election starts, when
-// a vote is granted, and at each message from the current leader.
+// resetElectionTimer draws a new timeout (§5.2: "election timeouts are chosen randomly from a fixed
+// interval"). A server resets the timer when it starts an election, grants a vote, or receives a request from
+// the current leader.
 func (r *Replica) resetElectionTimer(now protocols.Time) {
 	t := r.cfg.ElectionTimeout
 	if c := r.cfg.CandidateTimeout; r.role == protocols.Candidate && c.Min > 0 {
@@ -16,45 +16,45 @@ func (r *Replica) resetElectionTimer(now protocols.Time) {
 	}
 }
 
-// timedOut gives the leader up, or the election.
-func (r *Replica) timedOut(now protocols.Time, out *Output) {
+// handleElectionTimeout starts a PreVote round or an election.
+func (r *Replica) handleElectionTimeout(now protocols.Time, out *Output) {
 	switch {
-	case !r.votes: // a learner waits for whoever is elected
+	case !r.canVote: // a learner forgets its leader and waits for a new one
 		r.leader, r.electionAt = protocols.None, 0
 	case r.cfg.PreVote:
-		r.canvass(now, out)
+		r.startPreVote(now, out)
 	default:
 		r.campaign(now, false, out)
 	}
 }
 
-// canvass asks the voters whether they would vote for this server, in a term
-// that nobody enters before a majority has said so (dissertation 9.6). The own
-// word needs no disk: it promises nothing.
-func (r *Replica) canvass(now protocols.Time, out *Output) {
+// startPreVote asks the voters whether they would vote for this server in the next term (dissertation 9.6).
+// The term changes only after a majority has agreed. The server counts its own PreVote at once, because a
+// PreVote is not binding and needs no disk write.
+func (r *Replica) startPreVote(now protocols.Time, out *Output) {
 	r.leader = protocols.None
-	r.become(protocols.Candidate, now, out)
-	r.canvassing = true
+	r.setRole(protocols.Candidate, now, out)
+	r.preCandidate = true
 	r.resetElectionTimer(now)
 	r.round++
 	voters := r.voters()
 	for i := range voters {
 		p := &voters[i]
-		if p.granted = p == r.self; !p.granted {
-			r.promise(p.id, Message{Type: PreVote, Term: r.currentTerm, Round: r.round, LastLog: r.log.Last()}, out)
+		p.granted = p == r.self
+		if p != r.self {
+			r.sendWhenDurable(p.id, Message{Type: PreVote, Term: r.currentTerm, Round: r.round, LastLog: r.log.Last()}, out)
 		}
 	}
-	r.count(now, out)
+	r.tallyVotes(now, out)
 }
 
-// campaign starts an election (§5.2): "a follower increments its current term
-// and transitions to candidate state. It then votes for itself and issues
-// RequestVote RPCs in parallel". The own vote takes the same road as the
-// others', over the disk and back, and counts when it arrives.
+// campaign starts an election (§5.2): "a follower increments its current term and transitions to candidate
+// state. It then votes for itself and issues RequestVote RPCs in parallel". The candidate sends its own vote
+// to itself as a message. That vote therefore counts only when it is durable, like every other vote.
 func (r *Replica) campaign(now protocols.Time, transfer bool, out *Output) {
 	r.enterTerm(r.currentTerm + 1)
 	r.votedFor = r.cfg.ID
-	r.become(protocols.Candidate, now, out)
+	r.setRole(protocols.Candidate, now, out)
 	r.resetElectionTimer(now)
 	out.Emit(protocols.Event{Kind: protocols.RoundBegan, Epoch: r.currentTerm})
 	out.Emit(protocols.Event{Kind: protocols.VoteCast, Peer: r.cfg.ID, Epoch: r.currentTerm})
@@ -63,15 +63,15 @@ func (r *Replica) campaign(now protocols.Time, transfer bool, out *Output) {
 		p := &voters[i]
 		p.granted = false
 		if p == r.self {
-			r.promise(p.id, Message{Type: RequestVoteResponse, Term: r.currentTerm, VoteGranted: true}, out)
+			r.sendWhenDurable(p.id, Message{Type: RequestVoteResponse, Term: r.currentTerm, VoteGranted: true}, out)
 		} else {
-			r.promise(p.id, Message{Type: RequestVote, Term: r.currentTerm, LastLog: r.log.Last(), Transfer: transfer}, out)
+			r.sendWhenDurable(p.id, Message{Type: RequestVote, Term: r.currentTerm, LastLog: r.log.Last(), Transfer: transfer}, out)
 		}
 	}
 }
 
-// requestVote answers a candidate.
-func (r *Replica) requestVote(now protocols.Time, from protocols.NodeID, m *Message, out *Output) {
+// handleRequestVote grants or refuses a vote.
+func (r *Replica) handleRequestVote(now protocols.Time, from protocols.NodeID, m *Message, out *Output) {
 	granted := r.mayVote(from, m)
 	if !granted {
 		out.Emit(protocols.Event{Kind: protocols.VoteRefused, Peer: from, Epoch: m.Term})
@@ -80,65 +80,69 @@ func (r *Replica) requestVote(now protocols.Time, from protocols.NodeID, m *Mess
 		r.resetElectionTimer(now)
 		out.Emit(protocols.Event{Kind: protocols.VoteCast, Peer: from, Epoch: m.Term})
 	}
-	r.promise(from, Message{Type: RequestVoteResponse, Term: r.currentTerm, VoteGranted: granted}, out)
+	r.sendWhenDurable(from, Message{Type: RequestVoteResponse, Term: r.currentTerm, VoteGranted: granted}, out)
 }
 
-// mayVote: §5.2, "each server will vote for at most one candidate in a given
-// term"; §5.4.1, "the voter denies its vote if its own log is more up-to-date
-// than that of the candidate", by last term, then by last index.
+// mayVote reports whether this server may vote for the candidate that sent m. Two rules apply:
+//
+//   - "Each server will vote for at most one candidate in a given term" (§5.2).
+//   - "The voter denies its vote if its own log is more up-to-date than that of the candidate" (§5.4.1). Logs
+//     are compared by last term, then by last index.
 func (r *Replica) mayVote(from protocols.NodeID, m *Message) bool {
 	return m.Term == r.currentTerm &&
 		(r.votedFor == protocols.None || r.votedFor == from) &&
 		!m.LastLog.Less(r.log.Last())
 }
 
-// preVote answers who asks whether it would get this vote in the term after its
-// own (dissertation 9.6): not while this server believes in a leader. It changes
-// nothing here, the term included.
-func (r *Replica) preVote(now protocols.Time, from protocols.NodeID, m *Message, out *Output) {
-	granted := m.Term >= r.currentTerm && !r.loyal(now) && !m.LastLog.Less(r.log.Last())
-	r.promise(from, Message{Type: PreVoteResponse, Term: r.currentTerm, Round: m.Round, VoteGranted: granted}, out)
+// handlePreVote answers whether this server would vote for the sender in the sender's next term (dissertation
+// 9.6). The server refuses if it has recently heard from a leader. A PreVote changes no state, not even the
+// term.
+func (r *Replica) handlePreVote(now protocols.Time, from protocols.NodeID, m *Message, out *Output) {
+	granted := m.Term >= r.currentTerm && !r.heardFromLeader(now) && !m.LastLog.Less(r.log.Last())
+	r.sendWhenDurable(from, Message{Type: PreVoteResponse, Term: r.currentTerm, Round: m.Round, VoteGranted: granted}, out)
 }
 
-// loyal reports whether this server leads, or has heard from a leader so lately
-// that a minimum election timeout has not passed (dissertation 4.2.3, 9.6).
-func (r *Replica) loyal(now protocols.Time) bool {
-	return r.role == protocols.Leader || now < r.loyalUntil
+// heardFromLeader reports whether this server is the leader, or has heard from a leader within the minimum
+// election timeout (dissertation 4.2.3, 9.6).
+func (r *Replica) heardFromLeader(now protocols.Time) bool {
+	return r.role == protocols.Leader || now < r.refuseVotesUntil
 }
 
-// follow recognises the leader of the term.
-func (r *Replica) follow(now protocols.Time, leader protocols.NodeID, out *Output) {
+// followLeader records the leader of the current term and resets the election timer.
+func (r *Replica) followLeader(now protocols.Time, leader protocols.NodeID, out *Output) {
 	if r.leader != protocols.None && r.leader != leader {
 		panic("raft: a second leader in one term: " + r.String())
 	}
-	r.become(r.resting(), now, out) // a candidate recognises the leader
+	r.setRole(r.passiveRole(), now, out) // a candidate reverts to follower (§5.2)
 	r.leader = leader
-	r.loyalUntil = now + r.cfg.ElectionTimeout.Min
+	r.refuseVotesUntil = now + r.cfg.ElectionTimeout.Min
 	r.resetElectionTimer(now)
 }
 
-// requestVoteResponse takes in a vote.
-func (r *Replica) requestVoteResponse(now protocols.Time, p *progress, m *Message, out *Output) {
-	if r.role == protocols.Candidate && !r.canvassing && m.Term == r.currentTerm && m.VoteGranted {
+// handleRequestVoteResponse counts a vote for the current election.
+func (r *Replica) handleRequestVoteResponse(now protocols.Time, p *progress, m *Message, out *Output) {
+	if r.role == protocols.Candidate && !r.preCandidate && m.Term == r.currentTerm && m.VoteGranted {
 		p.granted = true
-		r.count(now, out)
+		r.tallyVotes(now, out)
 	}
 }
 
-// preVoteResponse takes in what would be a vote. An answer to an earlier question
-// is void: much may have come to pass since.
-// Rounds start anew with each life, so on datagrams a word to the life before may
-// count. That is harmless: PreVotes promise nothing.
-func (r *Replica) preVoteResponse(now protocols.Time, p *progress, m *Message, out *Output) {
-	if r.canvassing && m.Round == r.round && m.VoteGranted {
+// handlePreVoteResponse counts a PreVote. It ignores responses to earlier rounds, because they may be out of
+// date.
+//
+// Round numbers start again after a restart. On datagrams, a late response from before the restart can
+// therefore be counted. This is harmless, because a PreVote is not binding.
+func (r *Replica) handlePreVoteResponse(now protocols.Time, p *progress, m *Message, out *Output) {
+	if r.preCandidate && m.Round == r.round && m.VoteGranted {
 		p.granted = true
-		r.count(now, out)
+		r.tallyVotes(now, out)
 	}
 }
 
-// count looks for a majority (§5.2: "a candidate wins an election if it receives
-// votes from a majority of the servers in the full cluster for the same term").
-func (r *Replica) count(now protocols.Time, out *Output) {
+// tallyVotes checks for a majority (§5.2: "a candidate wins an election if it receives votes from a majority
+// of the servers in the full cluster for the same term"). A majority of PreVotes only starts the real
+// election.
+func (r *Replica) tallyVotes(now protocols.Time, out *Output) {
 	votes, voters := 0, r.voters()
 	for i := range voters {
 		if voters[i].granted {
@@ -147,30 +151,29 @@ func (r *Replica) count(now protocols.Time, out *Output) {
 	}
 	switch {
 	case votes < r.majority():
-	case r.canvassing:
+	case r.preCandidate:
 		r.campaign(now, false, out)
 	default:
-		r.lead(now, out)
+		r.becomeLeader(now, out)
 	}
 }
 
-// lead takes the office, and tells the others with a no-op: the leader cannot
-// know which of its entries are committed until it has committed one of its
-// term (§5.4.2, §8).
-func (r *Replica) lead(now protocols.Time, out *Output) {
-	r.become(protocols.Leader, now, out)
+// becomeLeader makes this server the leader and announces it with a no-op entry. A leader knows which entries
+// are committed only after it has committed an entry of its own term (§5.4.2, §8).
+func (r *Replica) becomeLeader(now protocols.Time, out *Output) {
+	r.setRole(protocols.Leader, now, out)
 	r.leader = r.cfg.ID
 	r.heartbeatAt = now + r.cfg.Heartbeat
 	out.Emit(protocols.Event{Kind: protocols.Elected, Epoch: r.currentTerm})
 	last := r.log.Last().Index
 	for i := range r.members {
-		r.members[i].begin(last)
-		r.members[i].heard = now
+		r.members[i].reset(last)
+		r.members[i].heardAt = now
 	}
-	r.self.heard = forever
+	r.self.heardAt = forever
 	r.firstIndex = last + 1
-	r.confirmed, r.confirmedAt, r.leased, r.asked = r.round, now, false, 0
-	r.ask(now)
-	r.appendOwn([]protocols.Command{{}}, out)
-	r.confirm(now, out)
+	r.confirmedRound, r.confirmedAt, r.leaseStarted, r.timedRound = r.round, now, false, 0
+	r.startRound(now)
+	r.propose([]protocols.Command{{}}, out)
+	r.confirmRounds(now, out)
 }

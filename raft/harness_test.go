@@ -10,38 +10,38 @@ import (
 	"raftzab/protocols"
 )
 
-// An ensemble is driven by hand: nothing is delivered, made durable or woken
-// unless a test says so.
+// An ensemble is a set of servers that a test drives step by step. Messages, writes and timers advance only
+// when the test asks for it.
 type ensemble struct {
 	t       testing.TB
 	now     protocols.Time
 	servers []*server // by id - 1
-	letters []letter  // under way, in the order in which they were sent
-	taken   []letter  // scratch of deliver
+	packets []packet  // in flight, in the order in which they were sent
+	taken   []packet  // buffer for deliver
 }
 
-type letter struct {
+type packet struct {
 	from, to protocols.NodeID
 	m        Message
 }
 
 type server struct {
-	*Replica  // nil while it is down
-	cfg       Config
-	lives     uint64
-	disk      protocols.Recovered
-	pending   []protocols.Write
-	out       Output
-	committed []protocols.Entry
-	restored  []protocols.EntryID
-	reads     []protocols.ReadState
-	refused   []protocols.Refusal
-	abandoned int
-	events    []protocols.Event
+	*Replica    // nil while it is down
+	cfg         Config
+	incarnation uint64
+	disk        protocols.Recovered
+	pending     []protocols.Write
+	out         Output
+	committed   []protocols.Entry
+	restored    []protocols.EntryID
+	reads       []protocols.ReadState
+	refused     []protocols.Refusal
+	abandoned   int
+	events      []protocols.Event
 }
 
-// imageSize is the size of all snapshots here.
-const imageSize = 100
+// snapshotSize is the size of all snapshots in these tests.
+const snapshotSize = 100
 
 // newEnsemble starts n servers, the i-th with a log of the given terms and the
 // greatest of them as its term.
@@ -49,15 +49,15 @@ func newEnsemble(t testing.TB, n int, logs ...[]uint64) *ensemble {
 	return configured(t, n, func(*Config) {}, logs...)
 }
 
-// learning is for configured: the last n servers are learners.
-func learning(n int) func(*Config) {
+// withLearners returns an option for configured that makes the last n servers learners.
+func withLearners(n int) func(*Config) {
 	return func(c *Config) {
 		k := len(c.Voters) - n
 		c.Voters, c.Learners = c.Voters[:k], c.Voters[k:]
 	}
 }
 
-// configured starts an ensemble under a configuration of its own.
+// configured starts an ensemble whose configuration is modified by edit.
 func configured(t testing.TB, n int, edit func(*Config), logs ...[]uint64) *ensemble {
 	e := &ensemble{t: t}
 	var voters []protocols.NodeID
@@ -85,11 +85,12 @@ func configured(t testing.TB, n int, edit func(*Config), logs ...[]uint64) *ense
 
 func (e *ensemble) at(id protocols.NodeID) *server { return e.servers[id-1] }
 
-// take carries a call's effects out: loopback at once, the rest by hand.
-func (e *ensemble) take(s *server) {
+// handleOutput collects the output of a call. It delivers a server's messages to itself at once, and queues
+// all others.
+func (e *ensemble) handleOutput(s *server) {
 	for i := 0; i < len(s.out.Messages); i++ {
 		if env := s.out.Messages[i]; env.To != s.cfg.ID {
-			e.letters = append(e.letters, letter{s.cfg.ID, env.To, env.Msg})
+			e.packets = append(e.packets, packet{s.cfg.ID, env.To, env.Msg})
 		} else {
 			s.Receive(e.now, s.cfg.ID, env.Msg, &s.out)
 		}
@@ -105,7 +106,7 @@ func (e *ensemble) take(s *server) {
 	if s.out.Abandoned {
 		s.abandoned++
 	}
-	if s.out.Wake == 0 && s.Replica.votes { // a learner without a leader waits for nothing
+	if s.out.Wake == 0 && s.Replica.canVote { // a learner without a leader waits for nothing
 		e.t.Fatalf("no deadline: %v", s)
 	}
 	s.out.Reset()
@@ -113,21 +114,21 @@ func (e *ensemble) take(s *server) {
 
 func (e *ensemble) restart(id protocols.NodeID) {
 	s := e.at(id)
-	s.lives++
-	s.Replica = New(s.cfg, s.disk, rand.New(rand.NewPCG(uint64(id), s.lives)))
+	s.incarnation++
+	s.Replica = New(s.cfg, s.disk, rand.New(rand.NewPCG(uint64(id), s.incarnation)))
 	s.committed, s.restored = s.committed[:0], s.restored[:0]
 	s.Wake(e.now, &s.out)
-	e.take(s)
+	e.handleOutput(s)
 }
 
-// crash ends a life; its disk keeps the first so many of the pending writes.
+// crash stops a server. The first kept pending writes become durable, and the others are lost.
 func (e *ensemble) crash(id protocols.NodeID, kept int) {
 	s := e.at(id)
 	for _, w := range s.pending[:kept] {
 		s.apply(w)
 	}
 	s.pending, s.Replica = nil, nil
-	e.drop(func(l letter) bool { return l.to == id })
+	e.drop(func(l packet) bool { return l.to == id })
 }
 
 // timeout lets time pass until id's election timer runs out, for id alone.
@@ -135,7 +136,7 @@ func (e *ensemble) timeout(id protocols.NodeID) {
 	s := e.at(id)
 	e.now = max(e.now, s.electionAt)
 	s.Wake(e.now, &s.out)
-	e.take(s)
+	e.handleOutput(s)
 }
 
 // beat lets time pass until the leader's next heartbeat.
@@ -143,14 +144,14 @@ func (e *ensemble) beat(id protocols.NodeID) {
 	s := e.at(id)
 	e.now = max(e.now, s.heartbeatAt)
 	s.Wake(e.now, &s.out)
-	e.take(s)
+	e.handleOutput(s)
 }
 
 // apply makes a write durable, and the snapshot that it names.
 func (s *server) apply(w protocols.Write) {
 	s.disk.Apply(w)
 	if s.disk.Snapshot.At != (protocols.EntryID{}) {
-		s.disk.Snapshot.Size = imageSize
+		s.disk.Snapshot.Size = snapshotSize
 	}
 }
 
@@ -165,32 +166,32 @@ func (e *ensemble) persist(id protocols.NodeID) {
 	seq := s.pending[len(s.pending)-1].Seq
 	s.pending = s.pending[:0]
 	s.Persisted(e.now, seq, &s.out)
-	e.take(s)
+	e.handleOutput(s)
 }
 
-// deliver delivers what is under way now and which lets through, and keeps the rest.
-func (e *ensemble) deliver(which func(letter) bool) (delivered int) {
-	e.taken = append(e.taken[:0], e.letters...)
-	e.letters = e.letters[:0]
+// deliver delivers the packets in flight that match which, and keeps the rest.
+func (e *ensemble) deliver(which func(packet) bool) (delivered int) {
+	e.taken = append(e.taken[:0], e.packets...)
+	e.packets = e.packets[:0]
 	for _, l := range e.taken {
 		if which != nil && !which(l) {
-			e.letters = append(e.letters, l)
+			e.packets = append(e.packets, l)
 			continue
 		}
 		delivered++
 		if s := e.at(l.to); s.Replica != nil {
 			s.Receive(e.now, l.from, l.m, &s.out)
-			e.take(s)
+			e.handleOutput(s)
 		}
 	}
 	return delivered
 }
 
-func (e *ensemble) drop(which func(letter) bool) {
-	e.letters = slices.DeleteFunc(e.letters, which)
+func (e *ensemble) drop(which func(packet) bool) {
+	e.packets = slices.DeleteFunc(e.packets, which)
 }
 
-// settle lets disks and network work until nothing is under way.
+// settle delivers packets and persists writes until none are left.
 func (e *ensemble) settle() {
 	for busy := true; busy; {
 		busy = e.deliver(nil) > 0
@@ -220,34 +221,34 @@ func (e *ensemble) propose(id protocols.NodeID, values ...uint64) {
 		commands = append(commands, protocols.Command{ID: protocols.RequestID{Session: 1, Seq: uint32(v)}, Op: 1, Value: v})
 	}
 	s.Propose(e.now, commands, &s.out)
-	e.take(s)
+	e.handleOutput(s)
 }
 
-// ask hands a server a read.
-func (e *ensemble) ask(id protocols.NodeID, seq uint32, mode protocols.ReadMode) {
+// read submits a read to a server.
+func (e *ensemble) read(id protocols.NodeID, seq uint32, mode protocols.ReadMode) {
 	s := e.at(id)
 	s.Read(e.now, protocols.RequestID{Session: 9, Seq: seq}, mode, &s.out)
-	e.take(s)
+	e.handleOutput(s)
 }
 
 func (e *ensemble) transfer(id, to protocols.NodeID) {
 	s := e.at(id)
 	s.Transfer(e.now, to, &s.out)
-	e.take(s)
+	e.handleOutput(s)
 }
 
-// compact has a server's state machine save all that it has been handed.
+// compact takes a snapshot of all entries that a server has delivered.
 func (e *ensemble) compact(id protocols.NodeID) {
-	if s := e.at(id); s.restoring == 0 {
-		s.Compact(e.now, protocols.Snapshot{At: s.entryID(s.delivered), Size: imageSize}, &s.out)
-		e.take(s)
+	if s := e.at(id); s.restoreSeq == 0 {
+		s.Compact(e.now, protocols.Snapshot{At: s.entryID(s.delivered), Size: snapshotSize}, &s.out)
+		e.handleOutput(s)
 	}
 }
 
-// forget makes a leader take id for gone: it has not answered for a long time.
-func (e *ensemble) forget(leader, id protocols.NodeID) {
+// markSilent makes a leader believe that id has not responded for a long time.
+func (e *ensemble) markSilent(leader, id protocols.NodeID) {
 	s := e.at(leader)
-	s.member(id).heard = e.now - patience*s.cfg.Heartbeat - 1
+	s.member(id).heardAt = e.now - maxSilentHeartbeats*s.cfg.Heartbeat - 1
 }
 
 // disconnect breaks the stream between two servers.
@@ -256,21 +257,21 @@ func (e *ensemble) disconnect(a, b protocols.NodeID) {
 	for _, end := range [2][2]protocols.NodeID{{a, b}, {b, a}} {
 		if s := e.at(end[0]); s.Replica != nil {
 			s.Disconnected(e.now, end[1], &s.out)
-			e.take(s)
+			e.handleOutput(s)
 		}
 	}
 }
 
-// receive hands id a message by itself.
+// receive passes a message directly to the server id.
 func (e *ensemble) receive(id, from protocols.NodeID, m Message) {
 	s := e.at(id)
 	s.Receive(e.now, from, m, &s.out)
-	e.take(s)
+	e.handleOutput(s)
 }
 
-// sent returns what is under way of a type from a server.
+// sent returns the messages in flight that have the given sender and type.
 func (e *ensemble) sent(from protocols.NodeID, typ MessageType) (ms []Message) {
-	for _, l := range e.letters {
+	for _, l := range e.packets {
 		if l.from == from && l.m.Type == typ {
 			ms = append(ms, l.m)
 		}
@@ -278,7 +279,7 @@ func (e *ensemble) sent(from protocols.NodeID, typ MessageType) (ms []Message) {
 	return ms
 }
 
-// terms writes the terms of a server's log.
+// terms returns the terms of a server's log as a string.
 func (e *ensemble) terms(id protocols.NodeID) string {
 	var b strings.Builder
 	for i := range e.at(id).log.Len() {
@@ -296,17 +297,17 @@ func (s *server) saw(k protocols.EventKind) (es []protocols.Event) {
 	return es
 }
 
-// between lets through what passes between two servers.
-func between(a, b protocols.NodeID) func(letter) bool {
-	return func(l letter) bool { return l.from == a && l.to == b || l.from == b && l.to == a }
+// between matches the packets between two servers.
+func between(a, b protocols.NodeID) func(packet) bool {
+	return func(l packet) bool { return l.from == a && l.to == b || l.from == b && l.to == a }
 }
 
-// to and from let through what is for a server, and what is its own.
-func to(id protocols.NodeID) func(letter) bool   { return func(l letter) bool { return l.to == id } }
-func from(id protocols.NodeID) func(letter) bool { return func(l letter) bool { return l.from == id } }
+// to and from match packets by receiver and by sender.
+func to(id protocols.NodeID) func(packet) bool   { return func(l packet) bool { return l.to == id } }
+func from(id protocols.NodeID) func(packet) bool { return func(l packet) bool { return l.from == id } }
 
-// all is for drop.
-func all(letter) bool { return true }
+// all matches every packet.
+func all(packet) bool { return true }
 
-// at is a position of a log.
+// at returns a log position.
 func at(term, index uint64) protocols.EntryID { return protocols.EntryID{Epoch: term, Index: index} }

@@ -9,20 +9,20 @@ import (
 // These tests are about progress. They run an ensemble in time, with links and disks that
 // are slow but work.
 
-// A pace is an ensemble in steps of a millisecond.
-type pace struct {
+// A timedEnsemble runs an ensemble in steps of one millisecond.
+type timedEnsemble struct {
 	*ensemble
-	delay func(letter) protocols.Time // of a message
+	delay func(packet) protocols.Time // returns the delay of a packet
 	fsync protocols.Time
 	each  func() // called at each step, if set
 
-	onTheWay []dated // by server: in order
+	inflight []timedPacket // in order for each server
 	syncing  []sync
 	installs int // snapshots that began to be sent
 }
 
-type dated struct {
-	letter
+type timedPacket struct {
+	packet
 	due protocols.Time
 }
 
@@ -32,23 +32,23 @@ type sync struct {
 }
 
 // run lets time pass.
-func (p *pace) run(d protocols.Time) {
+func (p *timedEnsemble) run(d protocols.Time) {
 	if p.syncing == nil {
 		p.syncing = make([]sync, len(p.servers))
 	}
 	for end := p.now + d; p.now < end; {
 		p.now += millisecond
 		p.send()
-		kept := p.onTheWay[:0]
-		var due []letter
-		for _, x := range p.onTheWay {
+		kept := p.inflight[:0]
+		var due []packet
+		for _, x := range p.inflight {
 			if x.due <= p.now {
-				due = append(due, x.letter)
+				due = append(due, x.packet)
 			} else {
 				kept = append(kept, x)
 			}
 		}
-		p.onTheWay = kept
+		p.inflight = kept
 		for _, l := range due {
 			if p.at(l.to).Replica != nil {
 				p.receive(l.to, l.from, l.m)
@@ -66,10 +66,10 @@ func (p *pace) run(d protocols.Time) {
 				s.pending = s.pending[x.writes:]
 				x.writes = 0
 				s.Persisted(p.now, seq, &s.out)
-				p.take(s)
+				p.handleOutput(s)
 			}
 			s.Wake(p.now, &s.out)
-			p.take(s)
+			p.handleOutput(s)
 			if x := &p.syncing[i]; x.writes == 0 && len(s.pending) > 0 {
 				*x = sync{len(s.pending), p.now + p.fsync}
 			}
@@ -80,20 +80,20 @@ func (p *pace) run(d protocols.Time) {
 	}
 }
 
-// send puts new messages on their way.
-func (p *pace) send() {
-	for _, l := range p.letters {
+// send schedules the delivery of new packets.
+func (p *timedEnsemble) send() {
+	for _, l := range p.packets {
 		if l.m.Type == InstallSnapshot && l.m.Snapshot.Offset == 0 {
 			p.installs++
 		}
-		p.onTheWay = append(p.onTheWay, dated{l, p.now + p.delay(l)})
+		p.inflight = append(p.inflight, timedPacket{l, p.now + p.delay(l)})
 	}
-	p.letters = p.letters[:0]
+	p.packets = p.packets[:0]
 }
 
 // after gives all messages the same delay.
-func after(d protocols.Time) func(letter) protocols.Time {
-	return func(letter) protocols.Time { return d }
+func after(d protocols.Time) func(packet) protocols.Time {
+	return func(packet) protocols.Time { return d }
 }
 
 // Dissertation 6.2: "a leader steps down if an election timeout elapses without a
@@ -112,7 +112,7 @@ func TestLeaderKeepsItsQuorumWhileItAnswers(t *testing.T) {
 	} {
 		e := configured(t, 3, func(c *Config) { c.CheckQuorum = true })
 		e.elect(1)
-		p := &pace{ensemble: e, fsync: c.fsync, delay: func(l letter) protocols.Time {
+		p := &timedEnsemble{ensemble: e, fsync: c.fsync, delay: func(l packet) protocols.Time {
 			if l.to == 1 {
 				return c.answer
 			}
@@ -125,7 +125,7 @@ func TestLeaderKeepsItsQuorumWhileItAnswers(t *testing.T) {
 			p.run(10_000 * millisecond)
 		} else {
 			for i := range protocols.Time(20) { // a link that becomes slow, by less than an election timeout at a time
-				p.delay = func(l letter) protocols.Time {
+				p.delay = func(l packet) protocols.Time {
 					if l.to == 1 {
 						return i * c.answer / 20
 					}
@@ -144,7 +144,7 @@ func TestLeaderKeepsItsQuorumWhileItAnswers(t *testing.T) {
 func TestLeaderStepsDownWithoutAnswers(t *testing.T) {
 	e := configured(t, 5, func(c *Config) { c.CheckQuorum = true })
 	e.elect(1)
-	p := &pace{ensemble: e, delay: after(5 * millisecond)}
+	p := &timedEnsemble{ensemble: e, delay: after(5 * millisecond)}
 	p.run(1000 * millisecond)
 	for _, id := range []protocols.NodeID{2, 3, 4} {
 		e.crash(id, 0)
@@ -159,15 +159,15 @@ func TestLeaderStepsDownWithoutAnswers(t *testing.T) {
 	}
 }
 
-// A single voter is its own majority: nobody else can have been elected during a pause.
+// A single voter is its own majority. No other leader can be elected while it is paused.
 func TestSingleVoterStaysLeaderAfterAPause(t *testing.T) {
 	for _, learners := range []int{0, 2} {
-		e := configured(t, 1+learners, func(c *Config) { learning(learners)(c); c.CheckQuorum = true })
+		e := configured(t, 1+learners, func(c *Config) { withLearners(learners)(c); c.CheckQuorum = true })
 		e.elect(1)
 		e.now += 400 * millisecond
 		s := e.at(1)
 		s.Wake(e.now, &s.out)
-		e.take(s)
+		e.handleOutput(s)
 		e.propose(1, 1)
 		e.settle()
 		if s.role != protocols.Leader || s.currentTerm != 1 || s.commitIndex != 2 {
@@ -178,14 +178,15 @@ func TestSingleVoterStaysLeaderAfterAPause(t *testing.T) {
 
 // late is an ensemble under load, with snapshots every 50 entries, whose server 3 comes
 // back after two seconds.
-func late(t *testing.T, window int) *pace {
+func late(t *testing.T, window int) *timedEnsemble {
 	e := configured(t, 3, func(c *Config) { c.Trailing, c.ChunkSize, c.Window, c.MaxEntries = 0, 10, window, 30 })
 	e.elect(1)
-	p := &pace{ensemble: e, delay: after(5 * millisecond), fsync: millisecond}
+	p := &timedEnsemble{ensemble: e, delay: after(5 * millisecond), fsync: millisecond}
 	steps := 0
 	p.each = func() {
 		e.propose(1, 1)
-		if steps++; steps%50 == 0 {
+		steps++
+		if steps%50 == 0 {
 			e.compact(1)
 		}
 	}
@@ -201,8 +202,8 @@ func late(t *testing.T, window int) *pace {
 	return p
 }
 
-// The leader keeps the entries behind a snapshot until the follower that has taken it in
-// has them, though clients write and the state machine saves newer snapshots.
+// The leader keeps the entries after a snapshot until the follower that installed the snapshot has them. This
+// holds while clients write and the state machine saves newer snapshots.
 func TestLateFollowerNeedsOneSnapshot(t *testing.T) {
 	for _, window := range []int{1, 64} {
 		p := late(t, window)
@@ -220,7 +221,7 @@ func TestLateFollowerNeedsOneSnapshot(t *testing.T) {
 // The same if the follower's disk needs three seconds for the snapshot.
 func TestLateFollowerWithASlowDiskNeedsOneSnapshot(t *testing.T) {
 	p := late(t, 64)
-	for p.at(3).restoring == 0 {
+	for p.at(3).restoreSeq == 0 {
 		p.run(millisecond)
 	}
 	p.syncing[2] = sync{len(p.at(3).pending), p.now + 3000*millisecond}
@@ -231,8 +232,8 @@ func TestLateFollowerWithASlowDiskNeedsOneSnapshot(t *testing.T) {
 	}
 }
 
-// A message is short against an election timeout, also where commands are large, and
-// little is under way at a time. A command that is larger than that goes alone.
+// Messages stay small compared with an election timeout, even with large commands. The bytes in flight are
+// limited too. A command above the size limit is sent alone.
 func TestMessagesAreLimitedInBytes(t *testing.T) {
 	for _, size := range []uint32{100, 5000, 64 << 10, 1 << 20} {
 		e := newEnsemble(t, 2)
@@ -243,16 +244,17 @@ func TestMessagesAreLimitedInBytes(t *testing.T) {
 			commands = append(commands, protocols.Command{ID: protocols.RequestID{Session: 1, Seq: i + 1}, Op: 1, Size: size})
 		}
 		s.Propose(e.now, commands, &s.out)
-		e.take(s)
-		for len(e.letters) > 0 {
-			underway := 0
+		e.handleOutput(s)
+		for len(e.packets) > 0 {
+			inflight := 0
 			for _, m := range e.sent(1, AppendEntries) {
-				if underway += m.Size(); len(m.Entries) > 1 && m.Size() > 33_000 {
+				inflight += m.Size()
+				if len(m.Entries) > 1 && m.Size() > 33_000 {
 					t.Fatalf("%d commands of %d bytes in one message", len(m.Entries), size)
 				}
 			}
-			if underway > 6_000_000 {
-				t.Fatalf("commands of %d bytes: %d bytes are under way", size, underway)
+			if inflight > 6_000_000 {
+				t.Fatalf("commands of %d bytes: %d bytes are under way", size, inflight)
 			}
 			e.deliver(nil)
 			e.persist(1)

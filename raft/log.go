@@ -6,40 +6,43 @@ import (
 	"raftzab/protocols"
 )
 
-// A mark says which write makes the leader's own log durable up to an index.
-type mark struct{ seq, last uint64 }
+// A pendingWrite is a write that is not yet durable. When the write seq is durable, so is the leader's own
+// log up to the index last.
+type pendingWrite struct{ seq, last uint64 }
 
-// In Raft, an entry's index is its position in the log, from 1. These functions
-// are the only ones that rely on it. The log holds what follows its base; what is
-// up to the base is committed, and in the snapshot.
+// In Raft, an entry's index is its position in the log, from 1. Only the functions below rely on this. The
+// log holds the entries after its base. The entries up to the base are committed, and the snapshot contains
+// them.
 
-// upTo returns how many entries of the log come up to index.
-func (r *Replica) upTo(index uint64) int { return int(index - r.log.Base().Index) }
+// countUpTo returns the number of entries in the log up to and including index.
+func (r *Replica) countUpTo(index uint64) int { return int(index - r.log.Base().Index) }
 
-// entryID returns the (term, index) at index, the base or behind it.
+// entryID returns the term and index of the entry at index. The index must be at least that of the log's
+// base.
 func (r *Replica) entryID(index uint64) protocols.EntryID {
 	if index == r.log.Base().Index {
 		return r.log.Base()
 	}
-	return r.log.At(r.upTo(index) - 1).ID
+	return r.log.At(r.countUpTo(index) - 1).ID
 }
 
-// holds reports whether the log has an entry at id's index with id's term. What
-// it has given up for a snapshot it had, and so has every later leader.
-func (r *Replica) holds(id protocols.EntryID) bool {
+// hasEntry reports whether the log has an entry with the index and term of id. An entry before the base
+// always matches: it is committed, so every later leader has the same entry.
+func (r *Replica) hasEntry(id protocols.EntryID) bool {
 	return id == r.log.Last() || id.Index < r.log.Base().Index || id.Index <= r.log.Last().Index && r.entryID(id.Index) == id
 }
 
-// after returns the entries after index.
-func (r *Replica) after(index uint64) []protocols.Entry {
-	return r.log.Slice(r.upTo(index), r.log.Len())
+// entriesAfter returns the entries after index.
+func (r *Replica) entriesAfter(index uint64) []protocols.Entry {
+	return r.log.Slice(r.countUpTo(index), r.log.Len())
 }
 
-// mayShare returns the last position of this log that is not greater than id. A
-// log that ends at id has nothing greater, since terms never decrease along a
-// log: behind this position, the two share nothing. Below the base nobody knows,
-// but a log that ends there, longer and older, does not hold the base.
-func (r *Replica) mayShare(id protocols.EntryID) protocols.EntryID {
+// lastPossibleMatch returns the last position at which this log may agree with a log that ends at id. This is
+// the last position that is not greater than id, because terms never decrease along a log.
+//
+// If id is less than the base, the entries to compare are compacted. The other log cannot contain the base,
+// even if it is longer, so the result is before the base.
+func (r *Replica) lastPossibleMatch(id protocols.EntryID) protocols.EntryID {
 	if b := r.log.Base(); id.Less(b) {
 		return protocols.EntryID{Epoch: id.Epoch, Index: min(id.Index, b.Index-1)}
 	}
@@ -47,12 +50,12 @@ func (r *Replica) mayShare(id protocols.EntryID) protocols.EntryID {
 	return r.entryID(r.log.Base().Index + uint64(n))
 }
 
-// write asks for the registers and the snapshot to be durable, and for the log
-// to go on with es after what it holds up to after.
+// write asks the driver to persist the registers, the snapshot and the log. The log on disk keeps its entries
+// up to after, and continues with es.
 func (r *Replica) write(after protocols.EntryID, es []protocols.Entry, out *Output) {
 	r.seq++
 	if r.unsaved {
-		r.unsaved, r.saving = false, r.seq
+		r.unsaved, r.registersSeq = false, r.seq
 	}
 	out.Writes = append(out.Writes, protocols.Write{})
 	w := &out.Writes[len(out.Writes)-1]
@@ -60,30 +63,33 @@ func (r *Replica) write(after protocols.EntryID, es []protocols.Entry, out *Outp
 	w.Snapshot, w.Base, w.After, w.Entries = r.snapshot.At, r.log.Base(), after, es
 }
 
-// save writes the registers, unless a write since they changed has them.
-func (r *Replica) save(out *Output) {
+// saveRegisters writes currentTerm and votedFor if they have changed since the last write.
+func (r *Replica) saveRegisters(out *Output) {
 	if r.unsaved {
 		r.writeRegisters(out)
 	}
 }
 
+// writeRegisters writes currentTerm and votedFor.
 func (r *Replica) writeRegisters(out *Output) { r.write(r.log.Last(), nil, out) }
 
-// promise sends m once everything it may rest on is durable: all that has been
-// written. Figure 2: persistent state is updated on stable storage before
-// responding to RPCs; and before asking for votes, for that tells one's own.
-func (r *Replica) promise(to protocols.NodeID, m Message, out *Output) { *r.promised(to, out) = m }
+// sendWhenDurable sends m as soon as the registers and all earlier writes are durable. Figure 2 requires that
+// persistent state is updated on stable storage before responding to RPCs. RequestVote also waits, because it
+// implies the candidate's vote for itself.
+func (r *Replica) sendWhenDurable(to protocols.NodeID, m Message, out *Output) {
+	*r.promised(to, out) = m
+}
 
-// promised is promise for a zero message, which the caller fills in.
+// promised is like sendWhenDurable, but returns a zero message for the caller to fill in.
 func (r *Replica) promised(to protocols.NodeID, out *Output) *Message {
-	r.save(out)
+	r.saveRegisters(out)
 	if r.persisted == r.seq {
 		return out.Compose(to)
 	}
 	return r.held.Compose(r.seq, to)
 }
 
-// truncate drops the entries after id, which conflict with the leader's.
+// truncate removes the entries after id, which conflict with the leader's log.
 func (r *Replica) truncate(id protocols.EntryID, out *Output) {
 	if id.Index < r.commitIndex {
 		panic(fmt.Sprintf("raft: truncates a committed entry, to %v: %v", id, r))
@@ -92,7 +98,7 @@ func (r *Replica) truncate(id protocols.EntryID, out *Output) {
 	out.Emit(protocols.Event{Kind: protocols.LogTruncated, At: id})
 }
 
-// commit moves commitIndex to index, and hands what it can to the state machine.
+// commit advances commitIndex to index and delivers the newly committed entries.
 func (r *Replica) commit(index uint64, out *Output) {
 	if index <= r.commitIndex {
 		return
@@ -102,11 +108,11 @@ func (r *Replica) commit(index uint64, out *Output) {
 	out.Emit(protocols.Event{Kind: protocols.CommitAdvanced, At: r.entryID(index)})
 }
 
-// deliver hands the committed entries to the state machine: none of them while
-// it waits for a snapshot.
+// deliver passes the committed entries to the state machine. It delivers nothing while an installed snapshot
+// is not yet durable.
 func (r *Replica) deliver(out *Output) {
-	if r.restoring == 0 && r.delivered < r.commitIndex {
-		out.Committed = append(out.Committed, r.log.Slice(r.upTo(r.delivered), r.upTo(r.commitIndex))...)
+	if r.restoreSeq == 0 && r.delivered < r.commitIndex {
+		out.Committed = append(out.Committed, r.log.Slice(r.countUpTo(r.delivered), r.countUpTo(r.commitIndex))...)
 		r.delivered = r.commitIndex
 	}
 }

@@ -15,8 +15,8 @@ const (
 	RequestVoteResponse
 	AppendEntries
 	AppendEntriesResponse
-	_ // the kinds AppendEntriesData and
-	_ // AppendEntriesDataResponse
+	_ // reserved for the kind AppendEntriesData
+	_ // reserved for the kind AppendEntriesDataResponse
 	PreVote
 	PreVoteResponse
 	InstallSnapshot
@@ -25,9 +25,9 @@ const (
 	messageTypes
 )
 
-// A message's kind is its type, with one exception: an AppendEntries with client
-// commands has a kind of its own, and so has its response. They belong to the load, not
-// to the election, and are counted separately.
+// A message's kind is its type, with one exception. An AppendEntries with client commands has a separate
+// kind, and so has its response. These messages belong to the load, not to the election, and are counted
+// separately.
 const (
 	AppendEntriesData         = uint8(AppendEntries) + 2 // AppendEntries with client commands
 	AppendEntriesDataResponse = uint8(AppendEntriesResponse) + 2
@@ -78,12 +78,12 @@ type Message struct {
 	Snapshot protocols.Chunk
 }
 
-// entrySize is an entry without the payload that its command stands for:
-// position, request, key, size, value, operation.
+// entrySize is the size of an entry without its payload, in bytes. The summands are position, request ID,
+// key, size, value and operation.
 const entrySize = 16 + 8 + 4 + 4 + 8 + 1
 
-// sizes are the bytes of the fields that a type has, each at its full width,
-// flags and the type in four, and a length: without entries and chunks.
+// sizes holds the size of each message type in bytes, without entries and chunks. Type and flags take four
+// bytes, and a length takes another four. All other fields count at their full width.
 var sizes = [messageTypes]int{
 	RequestVote:             4 + 4 + 8 + 16,
 	RequestVoteResponse:     4 + 4 + 8,
@@ -116,7 +116,8 @@ func (m Message) Chunk() protocols.Chunk {
 
 // Summary returns the results of Kind, Size and Chunk, and does not copy the message.
 func (m *Message) Summary() (kind uint8, size int, chunk protocols.Chunk) {
-	if kind = uint8(m.Type); m.Data {
+	kind = uint8(m.Type)
+	if m.Data {
 		kind += 2
 	}
 	size = sizes[m.Type]
@@ -165,8 +166,8 @@ func (m Message) String() string {
 	return s
 }
 
-// holdsCommands reports whether a client's command is among es.
-func holdsCommands(es []protocols.Entry) bool {
+// hasCommands reports whether es contains a client's command.
+func hasCommands(es []protocols.Entry) bool {
 	for i := range es {
 		if es[i].Command.Op != 0 {
 			return true

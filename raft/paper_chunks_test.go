@@ -7,18 +7,18 @@ import (
 	"raftzab/protocols"
 )
 
-// Figure 13: "Invoked by leader to send chunks of a snapshot to a follower. Leaders
-// always send chunks in order". The first one goes alone. With each that arrives, more
-// may be under way. The entries behind the snapshot follow.
+// Figure 13: "Invoked by leader to send chunks of a snapshot to a follower. Leaders always send chunks in
+// order". The first chunk is sent alone. Each confirmed chunk allows more bytes in flight. The entries after
+// the snapshot follow.
 func TestLeaderSendsChunksInOrder(t *testing.T) {
-	e := behind(t, unchanged)
+	e := lagging(t, unchanged)
 	part := func(offset, length uint64) protocols.Chunk {
 		return protocols.Chunk{At: at(1, 5), Offset: offset, Length: length}
 	}
 	for i, want := range [][]protocols.Chunk{{part(0, 40)}, {part(40, 40), part(80, 20)}} {
 		ms := e.sent(1, InstallSnapshot)
-		if len(ms) != len(want) || len(e.letters) != len(want) {
-			t.Fatalf("%v", e.letters)
+		if len(ms) != len(want) || len(e.packets) != len(want) {
+			t.Fatalf("%v", e.packets)
 		}
 		for k, m := range ms {
 			if m.Snapshot != want[k] || m.Chunk() != want[k] || m.Done != (want[k].Length == 20) {
@@ -53,15 +53,15 @@ func TestLeaderSendsChunksInOrder(t *testing.T) {
 // the responses take: over 3 Mbit/s copies would leave no room for anything else.
 func TestLateChunksAreNotSentAgain(t *testing.T) {
 	for _, late := range []int{1, 2, 4} { // heartbeats until anything arrives
-		e := behind(t, func(c *Config) { c.ChunkSize = 1 << 16 })
+		e := lagging(t, func(c *Config) { c.ChunkSize = 1 << 16 })
 		e.drop(all)
 		s := e.at(1)
 		p := s.member(3)
 		s.snapshot.Size = 1 << 20
-		s.install(p, &s.out)
-		s.alarm(&s.out)
-		e.take(s)
-		var onTheWay [][]letter
+		s.sendSnapshot(p, &s.out)
+		s.setWake(&s.out)
+		e.handleOutput(s)
+		var onTheWay [][]packet
 		next := uint64(0)
 		for p.isInstalling() {
 			e.beat(1)
@@ -73,8 +73,8 @@ func TestLateChunksAreNotSentAgain(t *testing.T) {
 				}
 				next += m.Snapshot.Length
 			}
-			onTheWay = append(onTheWay, slices.Clone(e.letters))
-			e.letters = nil
+			onTheWay = append(onTheWay, slices.Clone(e.packets))
+			e.packets = nil
 			if len(onTheWay) <= late {
 				continue
 			}
@@ -83,10 +83,10 @@ func TestLateChunksAreNotSentAgain(t *testing.T) {
 				case l.to == 1:
 					e.receive(1, l.from, l.m)
 				case l.m.Type == InstallSnapshot && l.m.Done:
-					e.letters = append(e.letters, letter{3, 1, Message{Type: InstallSnapshotResponse, Term: s.currentTerm, Round: l.m.Round, Success: true, MatchIndex: 5}})
+					e.packets = append(e.packets, packet{3, 1, Message{Type: InstallSnapshotResponse, Term: s.currentTerm, Round: l.m.Round, Success: true, MatchIndex: 5}})
 				case l.m.Type == InstallSnapshot:
 					has := protocols.Chunk{At: l.m.Snapshot.At, Offset: l.m.Snapshot.Offset + l.m.Snapshot.Length}
-					e.letters = append(e.letters, letter{3, 1, Message{Type: InstallSnapshotResponse, Term: s.currentTerm, Round: l.m.Round, Snapshot: has}})
+					e.packets = append(e.packets, packet{3, 1, Message{Type: InstallSnapshotResponse, Term: s.currentTerm, Round: l.m.Round, Snapshot: has}})
 				default:
 					e.receive(3, 1, l.m)
 				}
@@ -99,11 +99,11 @@ func TestLateChunksAreNotSentAgain(t *testing.T) {
 	}
 }
 
-// A chunk or an answer that is lost is found out with the answer to a heartbeat that was
-// sent behind it; a chunk that comes twice is not taken twice; a follower that has
-// crashed meanwhile has lost what it had, says so, and is sent it from the beginning.
+// The response to a later heartbeat reveals a lost chunk or a lost confirmation. A duplicate chunk is
+// ignored. A follower that crashes loses its chunks, reports this, and receives the snapshot from the
+// beginning.
 func TestLostChunksAreSentAgain(t *testing.T) {
-	e := behind(t, unchanged)
+	e := lagging(t, unchanged)
 	e.drop(all) // the first chunk
 	for range 3 {
 		e.beat(1)
@@ -118,8 +118,8 @@ func TestLostChunksAreSentAgain(t *testing.T) {
 		e.drop(all)
 	}
 	e.receive(1, 3, Message{Type: InstallSnapshotResponse, Term: 1, Snapshot: protocols.Chunk{At: at(1, 3), Offset: 80}})
-	if len(e.letters) != 0 {
-		t.Fatalf("asked for a part of another snapshot, it sends %v", e.letters)
+	if len(e.packets) != 0 {
+		t.Fatalf("asked for a part of another snapshot, it sends %v", e.packets)
 	}
 	e.receive(3, 1, chunk(1, at(1, 5), 0, 40))
 	e.receive(3, 1, chunk(1, at(1, 5), 0, 40))
@@ -129,7 +129,7 @@ func TestLostChunksAreSentAgain(t *testing.T) {
 			t.Fatalf("%v", m)
 		}
 	}
-	e.deliver(to(1)) // the two others tell nothing new
+	e.deliver(to(1)) // the other two responses change nothing
 	if ms := e.sent(1, InstallSnapshot); len(ms) != 2 || ms[0].Snapshot.Offset != 40 || ms[1].Snapshot.Offset != 80 {
 		t.Fatalf("%v", ms)
 	}
@@ -150,11 +150,11 @@ func TestLostChunksAreSentAgain(t *testing.T) {
 	}
 }
 
-// Dissertation, figure 5.3: each chunk "gives the follower a sign of life", "so it can
-// reset its election timer"; and heartbeats go on meanwhile, which ask nothing of a log
-// that has no answer. Both count for the leader's quorum.
+// Dissertation, figure 5.3: each chunk "gives the follower a sign of life", "so it can reset its election
+// timer". Heartbeats continue meanwhile, and do not test the follower's log. Responses to both count for the
+// leader's quorum.
 func TestHeartbeatsGoOnDuringATransfer(t *testing.T) {
-	e := behind(t, func(c *Config) { c.CheckQuorum = true })
+	e := lagging(t, func(c *Config) { c.CheckQuorum = true })
 	s, f := e.at(1), e.at(3)
 	e.crash(2, 0)
 	for range 5 {
@@ -163,7 +163,7 @@ func TestHeartbeatsGoOnDuringATransfer(t *testing.T) {
 		if ms := e.sent(1, AppendEntries); len(ms) != 2 || ms[1].PrevLog != at(0, 0) || ms[1].LeaderCommit != 6 {
 			t.Fatalf("%v", ms)
 		}
-		e.drop(func(l letter) bool { return l.to == 2 || l.m.Type == InstallSnapshot })
+		e.drop(func(l packet) bool { return l.to == 2 || l.m.Type == InstallSnapshot })
 		e.deliver(to(3))
 		if ms := e.sent(3, AppendEntriesResponse); len(ms) != 1 || !ms[0].Success || ms[0].MatchIndex != 0 {
 			t.Fatalf("%v", ms)
@@ -173,28 +173,27 @@ func TestHeartbeatsGoOnDuringATransfer(t *testing.T) {
 			t.Fatalf("%v; heard of a majority at %d, now is %d", f, s.confirmedAt, e.now)
 		}
 	}
-	before, answered := f.electionAt, s.member(3).answered
+	before, answered := f.electionAt, s.member(3).ackedRound
 	e.beat(1)
 	e.deliver(to(3))
 	e.now += millisecond
 	e.deliver(to(1)) // it has not confirmed the chunk, which is sent once more
 	e.deliver(nil)
-	if f.electionAt == before || s.member(3).answered == answered {
+	if f.electionAt == before || s.member(3).ackedRound == answered {
 		t.Errorf("a chunk is no sign of life: %v", f)
 	}
 }
 
-// A snapshot that is being sent is not replaced, so that each chunk is of one that is
-// there. A follower that does not answer for ten heartbeats is given up, and is sent
-// the newest when it is back.
+// The leader does not replace a snapshot while it sends it. It gives up on a follower that does not respond
+// for ten heartbeats. That follower gets the newest snapshot when it returns.
 func TestSilentFollowerDoesNotHoldCompactionUp(t *testing.T) {
-	e := behind(t, unchanged)
+	e := lagging(t, unchanged)
 	s := e.at(1)
 	e.propose(1, 20)
 	e.drop(to(3))
 	e.settle()
 	e.compact(1)
-	for i := range patience {
+	for i := range maxSilentHeartbeats {
 		e.beat(1)
 		e.drop(to(3))
 		e.settle()
@@ -214,14 +213,14 @@ func TestSilentFollowerDoesNotHoldCompactionUp(t *testing.T) {
 	}
 }
 
-// The same when the stream breaks, when the transfer is over, or the office.
+// The leader also releases the snapshot when the stream breaks, the transfer ends, or the leader steps down.
 func TestCompactionGoesOnAfterATransfer(t *testing.T) {
 	for name, end := range map[string]func(*ensemble){
 		"the stream breaks": func(e *ensemble) { e.disconnect(1, 3) },
 		"all is taken in":   func(e *ensemble) { e.settle() },
 		"another leads":     func(e *ensemble) { e.receive(1, 2, Message{Type: AppendEntries, Term: 2}) },
 	} {
-		e := behind(t, unchanged)
+		e := lagging(t, unchanged)
 		s := e.at(1)
 		e.compact(1)
 		if s.snapshot.At != at(1, 5) {
@@ -247,9 +246,9 @@ func TestCompactionGoesOnAfterATransfer(t *testing.T) {
 	}
 }
 
-// One that is slow is not silent.
+// A slow follower does not count as silent.
 func TestSlowTransferIsNotGivenUp(t *testing.T) {
-	e := behind(t, func(c *Config) { c.ChunkSize = 10 })
+	e := lagging(t, func(c *Config) { c.ChunkSize = 10 })
 	s := e.at(1)
 	for range 9 {
 		for range 5 {
@@ -258,7 +257,7 @@ func TestSlowTransferIsNotGivenUp(t *testing.T) {
 			e.settle()
 		}
 		if !s.member(3).isInstalling() {
-			t.Fatalf("given up at %d of %d bytes", s.member(3).received, imageSize)
+			t.Fatalf("given up at %d of %d bytes", s.member(3).received, snapshotSize)
 		}
 		e.receive(3, 1, chunk(1, at(1, 5), s.member(3).received, 10))
 		e.deliver(to(1))
@@ -272,15 +271,15 @@ func TestSlowTransferIsNotGivenUp(t *testing.T) {
 // Each read sends a heartbeat, so heartbeats can be frequent. Their number does not show how
 // long a follower has been silent. The leader must not send the chunk again because of them.
 func TestReadsDoNotHurryATransfer(t *testing.T) {
-	e := behind(t, unchanged)
+	e := lagging(t, unchanged)
 	s, began := e.at(1), e.now
 	e.propose(1, 20)
 	e.drop(to(3))
 	e.settle()
 	e.compact(1)
 	chunks := 0
-	for i := range uint32(2 * patience) {
-		e.ask(1, i, protocols.ReadIndex)
+	for i := range uint32(2 * maxSilentHeartbeats) {
+		e.read(1, i, protocols.ReadIndex)
 		chunks += len(e.sent(1, InstallSnapshot))
 		e.drop(to(3))
 		e.settle()
@@ -288,7 +287,7 @@ func TestReadsDoNotHurryATransfer(t *testing.T) {
 	if chunks > 0 || e.now != began || !s.member(3).isInstalling() || s.snapshot.At != at(1, 5) {
 		t.Errorf("%d chunks in %d ns: %v", chunks, e.now-began, s)
 	}
-	if len(s.reads) != 2*patience {
+	if len(s.reads) != 2*maxSilentHeartbeats {
 		t.Errorf("%d reads were answered", len(s.reads))
 	}
 }

@@ -43,7 +43,7 @@ func TestLeaderStepsDownWithoutASuccessfulRoundOfHeartbeats(t *testing.T) {
 		began := e.now
 		e.settle()
 		e.propose(1, 10)
-		silent := func(l letter) bool { return l.from != 1 && l.from != 2 }
+		silent := func(l packet) bool { return l.from != 1 && l.from != 2 }
 		for e.beat(1); e.now+s.cfg.Heartbeat < began+s.cfg.ElectionTimeout.Max; e.beat(1) {
 			e.deliver(from(1))
 			e.persist(2)
@@ -55,13 +55,13 @@ func TestLeaderStepsDownWithoutASuccessfulRoundOfHeartbeats(t *testing.T) {
 		if check && s.out.Wake != began+s.cfg.ElectionTimeout.Max {
 			t.Errorf("asks to be woken at %d, and not when it began, at %d, and an election timeout", s.out.Wake, began)
 		}
-		e.take(s)
+		e.handleOutput(s)
 		if s.role != protocols.Leader || s.abandoned != 0 {
 			t.Fatalf("CheckQuorum %t, before its time: %v", check, s)
 		}
 		e.now++
 		s.Wake(e.now, &s.out)
-		e.take(s)
+		e.handleOutput(s)
 		if (s.role == protocols.Leader) == check || s.abandoned != map[bool]int{true: 1}[check] {
 			t.Errorf("CheckQuorum %t: abandoned %d times, %v", check, s.abandoned, s)
 		}
@@ -76,13 +76,14 @@ func TestLeaderStepsDownWithoutASuccessfulRoundOfHeartbeats(t *testing.T) {
 func TestLeaderStaysWhenAnswersTakeLongerThanAHeartbeat(t *testing.T) {
 	e := configured(t, 3, func(c *Config) { c.CheckQuorum = true })
 	e.elect(1)
-	var answers []letter
+	var answers []packet
 	for i := range 20 {
 		e.beat(1)
 		e.deliver(from(1))
 		late := answers
-		answers, e.letters = e.letters, nil
-		if e.letters = late; len(late) != 2 && i > 0 {
+		answers, e.packets = e.packets, nil
+		e.packets = late
+		if len(late) != 2 && i > 0 {
 			t.Fatalf("%d answers", len(late))
 		}
 		e.deliver(nil)
@@ -92,7 +93,7 @@ func TestLeaderStaysWhenAnswersTakeLongerThanAHeartbeat(t *testing.T) {
 	}
 }
 
-// 6.2: a leader that is answered goes on, whoever of a majority it is; learners are no part of it.
+// 6.2: a leader stays leader while any majority responds. Learners do not count.
 func TestLeaderStaysWhileAMajorityAnswers(t *testing.T) {
 	for _, c := range []struct {
 		answers []protocols.NodeID
@@ -102,7 +103,7 @@ func TestLeaderStaysWhileAMajorityAnswers(t *testing.T) {
 		{[]protocols.NodeID{3}, true},
 		{[]protocols.NodeID{4, 5}, false}, // learners
 	} {
-		e := configured(t, 5, func(c *Config) { learning(2)(c); c.CheckQuorum = true })
+		e := configured(t, 5, func(c *Config) { withLearners(2)(c); c.CheckQuorum = true })
 		e.elect(1)
 		for range 10 {
 			e.beat(1)
@@ -135,14 +136,14 @@ func TestFollowersForgetTheLeaderWithItsTerm(t *testing.T) {
 		{"a learner's timer runs out", false, 4, func(e *ensemble) { e.timeout(4) }, protocols.None},
 		{"a candidate has this term", false, 2, func(e *ensemble) { e.receive(2, 3, Message{Type: RequestVote, Term: 1}) }, 1},
 	} {
-		e := configured(t, 4, func(cfg *Config) { learning(1)(cfg); cfg.PreVote = c.prevote })
+		e := configured(t, 4, func(cfg *Config) { withLearners(1)(cfg); cfg.PreVote = c.prevote })
 		e.elect(1)
 		s := e.at(c.id)
 		if s.leader != 1 {
 			t.Fatalf("%v", s)
 		}
 		c.end(e)
-		e.ask(c.id, 1, protocols.ReadIndex)
+		e.read(c.id, 1, protocols.ReadIndex)
 		e.propose(c.id, 1)
 		if len(s.refused) != 2 || s.refused[0].Leader != c.leader || s.refused[1].Leader != c.leader {
 			t.Errorf("%s: refused %v", c.name, s.refused)
@@ -161,12 +162,12 @@ func TestLeaderReadsNothingBeforeAnEntryOfItsTermIsCommitted(t *testing.T) {
 		e.deliver(nil)
 		e.persist(2)
 		e.deliver(to(1))
-		e.ask(1, 1, mode)
+		e.read(1, 1, mode)
 		e.deliver(nil)
 		e.receive(1, 2, Message{Type: AppendEntriesResponse, Term: 2, Round: e.at(1).round, Success: true, MatchIndex: 2})
 		e.receive(1, 3, Message{Type: AppendEntriesResponse, Term: 2, Round: e.at(1).round, Success: true, MatchIndex: 2})
-		confirmed := e.at(1).confirmed == e.at(1).round
-		e.ask(1, 2, mode)
+		confirmed := e.at(1).confirmedRound == e.at(1).round
+		e.read(1, 2, mode)
 		if s := e.at(1); !confirmed || s.commitIndex != 0 || len(s.reads) != 0 {
 			t.Fatalf("%v permits %v", s, s.reads)
 		}
@@ -184,7 +185,7 @@ func TestReadIndexIsTheCommitIndexWhenTheReadCame(t *testing.T) {
 	e.elect(1)
 	e.propose(1, 10)
 	e.settle()
-	e.ask(1, 1, protocols.ReadIndex)
+	e.read(1, 1, protocols.ReadIndex)
 	e.drop(all)
 	e.propose(1, 11) // its answer confirms the round as well
 	e.settle()
@@ -203,9 +204,9 @@ func TestReadOutlivesTheEntryOfItsReadIndex(t *testing.T) {
 	e.deliver(nil)
 	e.persist(2)
 	e.persist(1)
-	e.ask(1, 1, protocols.ReadIndex)
+	e.read(1, 1, protocols.ReadIndex)
 	e.deliver(from(2)) // commits, and confirms an older round
-	e.forget(1, 3)
+	e.markSilent(1, 3)
 	e.compact(1)
 	if s := e.at(1); s.log.Base() != at(1, 3) || len(s.reads) != 0 {
 		t.Fatalf("%v permits %v", s, s.reads)
@@ -224,7 +225,7 @@ func TestReadIsPermittedWhenTheLeadersDiskCommitsItsFirstEntry(t *testing.T) {
 	e.deliver(to(2))
 	e.persist(2)
 	e.deliver(to(1))
-	e.ask(1, 1, protocols.ReadIndex)
+	e.read(1, 1, protocols.ReadIndex)
 	for range 2 {
 		e.deliver(between(1, 2))
 		e.persist(2)
@@ -233,7 +234,7 @@ func TestReadIsPermittedWhenTheLeadersDiskCommitsItsFirstEntry(t *testing.T) {
 	if s := e.at(1); s.commitIndex != 0 || len(s.pending) == 0 || len(s.reads) != 0 {
 		t.Fatalf("%v permits %v", s, s.reads)
 	}
-	e.persist(1) // now it knows what is committed, and asks who follows it
+	e.persist(1) // the leader knows the commit index and starts a round
 	e.settle()
 	if s := e.at(1); len(s.reads) != 1 {
 		t.Errorf("%v permits %v", s, s.reads)
@@ -244,15 +245,15 @@ func TestReadIsPermittedWhenTheLeadersDiskCommitsItsFirstEntry(t *testing.T) {
 // from a majority of the cluster." New is a round that began after the read came:
 // answers to heartbeats that went out before it confirm nothing.
 func TestReadIndexWaitsForARoundThatBeganAfterIt(t *testing.T) {
-	e := configured(t, 5, learning(2))
+	e := configured(t, 5, withLearners(2))
 	e.elect(1)
-	e.ask(1, 1, protocols.ReadIndex)
+	e.read(1, 1, protocols.ReadIndex)
 	if ms := e.sent(1, AppendEntries); len(ms) != 4 {
 		t.Fatalf("%v", ms)
 	}
-	e.deliver(from(1)) // the answers of the first round are under way
-	e.ask(1, 2, protocols.ReadIndex)
-	e.deliver(func(l letter) bool { return l.from > 3 })
+	e.deliver(from(1)) // the answers to the first round are in flight
+	e.read(1, 2, protocols.ReadIndex)
+	e.deliver(func(l packet) bool { return l.from > 3 })
 	if s := e.at(1); len(s.reads) != 0 {
 		t.Fatalf("learners permit %v", s.reads)
 	}
@@ -266,11 +267,11 @@ func TestReadIndexWaitsForARoundThatBeganAfterIt(t *testing.T) {
 	}
 }
 
-// A round that nobody answers is followed by the next heartbeat, which serves as well.
+// If a round gets no answer, the next heartbeat confirms the read instead.
 func TestReadIsConfirmedByALaterRound(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
-	e.ask(1, 1, protocols.ReadIndex)
+	e.read(1, 1, protocols.ReadIndex)
 	e.drop(all)
 	e.beat(1)
 	e.settle()
@@ -279,13 +280,13 @@ func TestReadIsConfirmedByALaterRound(t *testing.T) {
 	}
 }
 
-// 6.4: "it can use a single round of heartbeats for any number of read-only queries that
-// it has accumulated": what gathers while a round is under way shares the next one.
+// 6.4: "it can use a single round of heartbeats for any number of read-only queries that it has accumulated".
+// Reads that arrive while a round is in flight share the next round.
 func TestOneRoundServesAllReadsThatHaveAccumulated(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
 	for seq := range uint32(10) {
-		e.ask(1, 1+seq, protocols.ReadIndex)
+		e.read(1, 1+seq, protocols.ReadIndex)
 	}
 	if n := len(e.sent(1, AppendEntries)); n != 2 {
 		t.Fatalf("%d messages for the first of ten", n)
@@ -306,13 +307,13 @@ func TestOneRoundServesAllReadsThatHaveAccumulated(t *testing.T) {
 	}
 }
 
-// §8: "a leader must check whether it has been deposed before processing a read-only
-// request". One that has been permits nothing, and gives its reads up when it hears so.
+// §8: "a leader must check whether it has been deposed before processing a read-only request". A deposed
+// leader permits no read, and abandons its reads when it learns of the new term.
 func TestDeposedLeaderConfirmsNoRead(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
-	e.ask(1, 1, protocols.ReadIndex)
-	e.deliver(to(2)) // the answers of its term are under way
+	e.read(1, 1, protocols.ReadIndex)
+	e.deliver(to(2)) // the answers of the old term are in flight
 	e.drop(to(3))
 	e.receive(1, 3, Message{Type: AppendEntries, Term: 2, PrevLog: at(1, 1)})
 	e.settle()
@@ -327,7 +328,7 @@ func TestDeposedLeaderConfirmsNoRead(t *testing.T) {
 	}
 }
 
-// leases is for configured.
+// leases is an option for configured that enables leases.
 func leases(c *Config) { c.CheckQuorum, c.ClockDrift = true, 0.1 }
 
 // Dissertation 6.4.1, figure 6.3: "Once the leader's heartbeats were acknowledged by a
@@ -353,7 +354,7 @@ func TestLeaseLastsAMinimumTimeoutLessTheDrift(t *testing.T) {
 		}{{want - 1, true}, {want, false}} {
 			e.now = c.now
 			s.reads = nil
-			e.ask(1, uint32(1+i), protocols.ReadLease)
+			e.read(1, uint32(1+i), protocols.ReadLease)
 			if (len(s.reads) == 1) != c.atOnce || c.atOnce && s.reads[0].At != at(1, 1) {
 				t.Errorf("%d ns before the end: %v", want-c.now, s.reads)
 			}
@@ -376,7 +377,7 @@ func TestNoLeaseWithoutCheckQuorumOrABoundOnDrift(t *testing.T) {
 	} {
 		e := configured(t, 3, edit)
 		e.elect(1)
-		e.ask(1, 1, protocols.ReadLease)
+		e.read(1, 1, protocols.ReadLease)
 		if s := e.at(1); len(s.reads) != 0 {
 			t.Errorf("served at once: %v", s.reads)
 		}
@@ -396,19 +397,19 @@ func TestLeaseExpiresBeforeLeadershipIsTransferred(t *testing.T) {
 	e.propose(1, 10)
 	e.settle()
 	e.propose(1, 11)
-	e.transfer(1, 2) // who does not have the last entry yet
-	e.ask(1, 1, protocols.ReadLease)
+	e.transfer(1, 2) // server 2 does not have the last entry yet
+	e.read(1, 1, protocols.ReadLease)
 	if len(e.sent(1, TimeoutNow)) != 0 || len(s.reads) != 1 {
 		t.Fatalf("it has not told anybody to stand, and serves %v", s.reads)
 	}
 	e.deliver(to(2))
 	e.persist(2)
 	e.deliver(to(1))
-	e.ask(1, 2, protocols.ReadLease)
+	e.read(1, 2, protocols.ReadLease)
 	if len(e.sent(1, TimeoutNow)) != 1 || len(s.reads) != 1 {
 		t.Fatalf("it has told %v, and serves %v", e.sent(1, TimeoutNow), s.reads)
 	}
-	e.drop(func(l letter) bool { return l.m.Type == TimeoutNow })
+	e.drop(func(l packet) bool { return l.m.Type == TimeoutNow })
 	for range 5 { // the transfer is given up
 		e.beat(1)
 		e.settle()
@@ -416,7 +417,7 @@ func TestLeaseExpiresBeforeLeadershipIsTransferred(t *testing.T) {
 	e.propose(1, 12)
 	e.settle()
 	s.reads = nil
-	e.ask(1, 3, protocols.ReadLease)
+	e.read(1, 3, protocols.ReadLease)
 	if s.commitIndex != 4 || len(s.reads) != 0 {
 		t.Fatalf("%v serves %v", s, s.reads)
 	}
@@ -428,7 +429,7 @@ func TestLeaseExpiresBeforeLeadershipIsTransferred(t *testing.T) {
 	e.beat(1)
 	e.settle()
 	s.reads = nil
-	e.ask(1, 4, protocols.ReadLease)
+	e.read(1, 4, protocols.ReadLease)
 	if s.role != protocols.Leader || s.currentTerm != 3 || len(s.reads) != 1 {
 		t.Errorf("%v serves %v", s, s.reads)
 	}

@@ -12,7 +12,7 @@ import (
 // "The leader replicates log entries to it, but it is not yet counted towards majorities
 // for voting or commitment purposes."
 func TestLearnersAreNotCounted(t *testing.T) {
-	e := configured(t, 5, learning(3))
+	e := configured(t, 5, withLearners(3))
 	e.timeout(1)
 	e.persist(1)
 	if ms := e.sent(1, RequestVote); len(ms) != 1 {
@@ -49,10 +49,10 @@ func TestLearnersAreNotCounted(t *testing.T) {
 	}
 }
 
-// A learner neither votes nor stands, and answers nobody who asks; it follows whoever is
-// elected. Without a leader it waits.
+// A learner does not vote, campaign or answer requests for votes. It follows the elected leader, and waits
+// while there is none.
 func TestLearnersNeitherVoteNorStand(t *testing.T) {
-	e := configured(t, 4, func(c *Config) { learning(1)(c); c.PreVote = true })
+	e := configured(t, 4, func(c *Config) { withLearners(1)(c); c.PreVote = true })
 	s := e.at(4)
 	if s.role != protocols.Observer || s.electionAt != 0 {
 		t.Fatalf("%v", s)
@@ -61,12 +61,12 @@ func TestLearnersNeitherVoteNorStand(t *testing.T) {
 	e.receive(4, 2, Message{Type: RequestVote, Term: 5, LastLog: at(5, 5)})
 	e.receive(4, 2, Message{Type: PreVote, Term: 5, LastLog: at(5, 5)})
 	e.receive(4, 1, Message{Type: TimeoutNow, Term: 1})
-	if len(s.pending)+len(e.letters) != 0 || s.currentTerm != 1 || s.role != protocols.Observer {
-		t.Errorf("%v, sent %v", s, e.letters)
+	if len(s.pending)+len(e.packets) != 0 || s.currentTerm != 1 || s.role != protocols.Observer {
+		t.Errorf("%v, sent %v", s, e.packets)
 	}
 	e.timeout(4)
-	if s.leader != protocols.None || s.role != protocols.Observer || s.currentTerm != 1 || len(e.letters) != 0 || s.electionAt != 0 {
-		t.Errorf("%v, sent %v", s, e.letters)
+	if s.leader != protocols.None || s.role != protocols.Observer || s.currentTerm != 1 || len(e.packets) != 0 || s.electionAt != 0 {
+		t.Errorf("%v, sent %v", s, e.packets)
 	}
 	e.elect(2)
 	if s.leader != 2 || s.currentTerm != 2 || s.log.Last() != at(2, 2) {
@@ -74,16 +74,16 @@ func TestLearnersNeitherVoteNorStand(t *testing.T) {
 	}
 }
 
-// Learners are brought level as voters are, by snapshots too.
+// Learners catch up like voters, also through snapshots.
 func TestLearnersTakeSnapshots(t *testing.T) {
-	e := configured(t, 3, func(c *Config) { learning(1)(c); inChunks(c) })
+	e := configured(t, 3, func(c *Config) { withLearners(1)(c); inChunks(c) })
 	e.elect(1)
 	for v := range uint64(4) {
 		e.propose(1, v)
 		e.drop(to(3))
 		e.settle()
 	}
-	e.forget(1, 3)
+	e.markSilent(1, 3)
 	e.compact(1)
 	e.disconnect(1, 3)
 	for range 2 {
@@ -216,8 +216,8 @@ func TestVotersAreWillingOnlyWithoutALeader(t *testing.T) {
 	}
 }
 
-// What was said to an earlier question is void: much may have come to pass since. Nor
-// does it help in an election.
+// A response to an earlier PreVote round is ignored, because it may be out of date. It does not count in an
+// election either.
 func TestAnswersToAnEarlierQuestionAreVoid(t *testing.T) {
 	e := configured(t, 5, func(c *Config) { c.PreVote = true }, []uint64{1})
 	s := e.at(1)
@@ -244,7 +244,7 @@ func TestAnswersToAnEarlierQuestionAreVoid(t *testing.T) {
 	}
 }
 
-// Words are no votes, and votes of an election that is over are no words.
+// PreVotes do not count as votes, and votes of a finished election do not count as PreVotes.
 func TestVotesDoNotAnswerThePreVote(t *testing.T) {
 	e := configured(t, 5, func(c *Config) { c.PreVote = true })
 	s := e.at(1)
@@ -253,7 +253,7 @@ func TestVotesDoNotAnswerThePreVote(t *testing.T) {
 		e.receive(1, id, Message{Type: PreVoteResponse, Round: s.round, VoteGranted: true})
 	}
 	e.persist(1)
-	e.timeout(1) // nobody has answered; it asks again, in the term in which it stood
+	e.timeout(1) // no vote has arrived; a new PreVote round starts in the same term
 	if s.currentTerm != 1 || s.role != protocols.Candidate {
 		t.Fatalf("%v", s)
 	}
@@ -265,9 +265,9 @@ func TestVotesDoNotAnswerThePreVote(t *testing.T) {
 	}
 }
 
-// "Once the server receives a heartbeat from the leader itself, it will return to the
-// follower state (in the same term)": a server that was cut off and comes back raises
-// nobody's term. Without PreVote it does.
+// "Once the server receives a heartbeat from the leader itself, it will return to the follower state (in the
+// same term)". With PreVote, a server that returns from a partition does not raise the term of the others.
+// Without PreVote it does.
 func TestServerThatRejoinsDisturbsNobody(t *testing.T) {
 	for _, prevote := range []bool{true, false} {
 		e := configured(t, 3, func(c *Config) { c.PreVote = prevote })
@@ -277,7 +277,7 @@ func TestServerThatRejoinsDisturbsNobody(t *testing.T) {
 			e.persist(3)
 			e.drop(all)
 			e.beat(1)
-			e.drop(func(l letter) bool { return l.to == 3 })
+			e.drop(func(l packet) bool { return l.to == 3 })
 			e.settle()
 		}
 		e.timeout(3)
@@ -292,8 +292,7 @@ func TestServerThatRejoinsDisturbsNobody(t *testing.T) {
 	}
 }
 
-// A refusal carries the term, so that a server whose own is behind learns it, and asks in
-// that one.
+// A refusal carries the term. A server with an older term adopts it, and uses it in its next PreVote.
 func TestPreVoteIsAskedInTheTermThatTheOthersHave(t *testing.T) {
 	e := configured(t, 3, func(c *Config) { c.PreVote = true }, nil, []uint64{5})
 	e.at(1).disk.Entries = []protocols.Entry{{ID: at(5, 1)}} // it has the entry, from the leader of term 5, but not
@@ -314,11 +313,10 @@ func TestPreVoteIsAskedInTheTermThatTheOthersHave(t *testing.T) {
 
 // --- batching and pipelining (10.2.2)
 
-// "The leader treats the next index for each follower optimistically; it updates the next
-// index to send immediately after sending the previous entry, rather than waiting for the
-// previous entry's acknowledgment": up to Window messages are under way. Behind that,
-// leaders "send as many entries as are available between the follower's next index and the
-// end of the log", up to MaxEntries.
+// "The leader treats the next index for each follower optimistically; it updates the next index to send
+// immediately after sending the previous entry, rather than waiting for the previous entry's acknowledgment".
+// Up to Window messages are in flight. Beyond that, leaders "send as many entries as are available between
+// the follower's next index and the end of the log", up to MaxEntries.
 func TestLeaderPipelinesUpToAWindowAndBatchesBehindIt(t *testing.T) {
 	e := configured(t, 2, func(c *Config) { c.Window, c.MaxEntries = 3, 4 })
 	e.elect(1)
@@ -337,16 +335,16 @@ func TestLeaderPipelinesUpToAWindowAndBatchesBehindIt(t *testing.T) {
 		e.propose(1, v)
 	}
 	check(1, 1, 1)
-	if p.nextIndex != 5 || len(p.window) != 3 {
+	if p.nextIndex != 5 || len(p.inflight) != 3 {
 		t.Fatalf("%+v", p)
 	}
 	e.beat(1)
 	check(1, 1, 1, 0) // a heartbeat needs no room
-	e.drop(func(l letter) bool { return len(l.m.Entries) == 0 })
+	e.drop(func(l packet) bool { return len(l.m.Entries) == 0 })
 	e.deliver(nil)
 	e.persist(2)
-	answers := e.letters
-	e.letters = nil
+	answers := e.packets
+	e.packets = nil
 	for i, l := range answers { // each makes room for one
 		e.receive(l.to, l.from, l.m)
 		check([][]int{{4}, {4, 4}, {4, 4, 1}}[i]...)
@@ -354,9 +352,9 @@ func TestLeaderPipelinesUpToAWindowAndBatchesBehindIt(t *testing.T) {
 	e.drop(all)
 	e.propose(1, 13)
 	check()
-	e.beat(1) // what was lost is found out, and goes again
+	e.beat(1) // the heartbeat reveals the loss, and the leader resends
 	e.settle()
-	if s := e.at(2); s.log.Last() != at(1, 14) || p.matchIndex != 14 || len(p.window) != 0 {
+	if s := e.at(2); s.log.Last() != at(1, 14) || p.matchIndex != 14 || len(p.inflight) != 0 {
 		t.Errorf("%v; %+v", s, p)
 	}
 	e.propose(1, 1, 2, 3, 4, 5, 6)
@@ -372,10 +370,10 @@ func TestOneAcknowledgmentEmptiesTheWindow(t *testing.T) {
 	}
 	e.deliver(nil)
 	e.persist(2)
-	last := e.letters[len(e.letters)-1]
+	last := e.packets[len(e.packets)-1]
 	e.drop(all)
 	e.receive(1, 2, last.m)
-	if ms := e.sent(1, AppendEntries); len(ms) != 1 || len(ms[0].Entries) != 2 || len(e.at(1).member(2).window) != 1 {
-		t.Errorf("%v, window %v", ms, e.at(1).member(2).window)
+	if ms := e.sent(1, AppendEntries); len(ms) != 1 || len(ms[0].Entries) != 2 || len(e.at(1).member(2).inflight) != 1 {
+		t.Errorf("%v, window %v", ms, e.at(1).member(2).inflight)
 	}
 }

@@ -9,7 +9,7 @@ import (
 // Figure 13, step 1: "Reply immediately if term < currentTerm."
 func TestSnapshotOfADeposedLeaderIsNotTaken(t *testing.T) {
 	e := newEnsemble(t, 3, []uint64{5})
-	e.receive(1, 2, chunk(4, at(4, 9), 0, imageSize))
+	e.receive(1, 2, chunk(4, at(4, 9), 0, snapshotSize))
 	if ms := e.sent(1, InstallSnapshotResponse); len(ms) != 1 || ms[0].Success || ms[0].Term != 5 || ms[0].Snapshot != (protocols.Chunk{}) {
 		t.Errorf("%v", ms)
 	}
@@ -18,9 +18,8 @@ func TestSnapshotOfADeposedLeaderIsNotTaken(t *testing.T) {
 	}
 }
 
-// Figure 13, steps 2 and 5: a follower gathers one snapshot at a time. A chunk of
-// another one, of an earlier leader or older, begins anew; nothing is put together
-// of two.
+// Figure 13, steps 2 and 5: a follower receives one snapshot at a time. A chunk of another snapshot starts
+// over, even if that snapshot is older. Chunks of two snapshots are never combined.
 func TestChunksOfTwoSnapshotsAreNotPutTogether(t *testing.T) {
 	e := newEnsemble(t, 3)
 	s := e.at(1)
@@ -77,7 +76,7 @@ func TestEntriesFollowingASnapshotAreRetained(t *testing.T) {
 func TestFollowerDiscardsItsEntireLogForASnapshot(t *testing.T) {
 	for _, log := range [][]uint64{nil, {1, 1}, {1, 1, 2}, {1, 1, 2, 2, 2}, {1, 1, 4, 4}} {
 		e := newEnsemble(t, 3, log)
-		e.receive(1, 2, chunk(5, at(3, 3), 0, imageSize))
+		e.receive(1, 2, chunk(5, at(3, 3), 0, snapshotSize))
 		s := e.at(1)
 		w := s.pending[len(s.pending)-1]
 		if w.Snapshot != at(3, 3) || w.Base != at(3, 3) || w.After != at(3, 3) || w.Registers[0] != 5 || len(w.Entries) != 0 {
@@ -98,18 +97,18 @@ func TestFollowerDiscardsItsEntireLogForASnapshot(t *testing.T) {
 	}
 }
 
-// Figure 13, step 8: "Reset state machine using snapshot contents": when it is durable,
-// and with it nothing from before, nor from behind it too early.
+// Figure 13, step 8: "Reset state machine using snapshot contents". This happens when the snapshot is
+// durable. Earlier entries are not delivered, and later entries wait for the snapshot.
 func TestStateMachineIsResetWhenTheSnapshotIsDurable(t *testing.T) {
 	e := newEnsemble(t, 3, []uint64{1})
 	s := e.at(1)
 	e.receive(1, 2, Message{Type: AppendEntries, Term: 4, PrevLog: at(1, 1), LeaderCommit: 1})
 	e.persist(1)
 	e.drop(all)
-	e.receive(1, 2, chunk(4, at(3, 3), 0, imageSize))
+	e.receive(1, 2, chunk(4, at(3, 3), 0, snapshotSize))
 	e.receive(1, 2, Message{Type: AppendEntries, Term: 4, PrevLog: at(3, 3), Entries: []protocols.Entry{{ID: at(4, 4)}}, LeaderCommit: 4})
-	if len(e.letters) != 0 || len(s.restored) != 0 || len(s.committed) != 1 || s.commitIndex != 4 {
-		t.Fatalf("before it is durable: sent %v, applied %v, %v", e.letters, s.committed, s)
+	if len(e.packets) != 0 || len(s.restored) != 0 || len(s.committed) != 1 || s.commitIndex != 4 {
+		t.Fatalf("before it is durable: sent %v, applied %v, %v", e.packets, s.committed, s)
 	}
 	s.apply(s.pending[0])
 	s.Persisted(e.now, s.pending[0].Seq, &s.out)
@@ -117,11 +116,11 @@ func TestStateMachineIsResetWhenTheSnapshotIsDurable(t *testing.T) {
 		t.Errorf("restores %v, applies %v", s.out.Restore, s.out.Committed)
 	}
 	s.pending = s.pending[1:]
-	e.take(s)
+	e.handleOutput(s)
 	if ms := e.sent(1, InstallSnapshotResponse); len(ms) != 1 || !ms[0].Success {
 		t.Errorf("%v", ms)
 	}
-	e.receive(1, 2, chunk(4, at(4, 5), 0, imageSize)) // and a second one, on top
+	e.receive(1, 2, chunk(4, at(4, 5), 0, snapshotSize)) // and a second one, on top
 	e.persist(1)
 	if len(s.restored) != 2 || s.restored[1] != at(4, 5) || len(s.committed) != 2 {
 		t.Errorf("restored %v, applied %v", s.restored, s.committed)

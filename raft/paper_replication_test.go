@@ -47,7 +47,7 @@ func TestCommandIsReplicatedCommittedAndLearned(t *testing.T) {
 func TestFollowersEventuallyFindOutWhatIsCommitted(t *testing.T) {
 	for _, eager := range []bool{false, true} {
 		e := configured(t, 4, func(c *Config) {
-			learning(1)(c)
+			withLearners(1)(c)
 			if eager {
 				c.CommitNotice = NoticeEager
 			}
@@ -82,8 +82,8 @@ func TestFollowersEventuallyFindOutWhatIsCommitted(t *testing.T) {
 	}
 }
 
-// Such a notice goes out whatever moved commitIndex, the leader's own disk included, and
-// only to those that answer: what a silent follower misses is the heartbeat's business.
+// Every advance of commitIndex causes a notice, also an advance through the leader's own disk. Only
+// responsive followers get the notice. A silent follower relies on heartbeats.
 func TestNoticesGoToThoseThatAnswer(t *testing.T) {
 	e := configured(t, 3, func(c *Config) { c.CommitNotice = NoticeEager })
 	e.elect(1)
@@ -92,19 +92,18 @@ func TestNoticesGoToThoseThatAnswer(t *testing.T) {
 	e.deliver(nil)
 	e.persist(2)
 	e.deliver(nil)
-	if s := e.at(1); s.commitIndex != 1 || len(e.letters) != 0 {
-		t.Fatalf("%v, under way %v", s, e.letters)
+	if s := e.at(1); s.commitIndex != 1 || len(e.packets) != 0 {
+		t.Fatalf("%v, under way %v", s, e.packets)
 	}
 	e.persist(1)
-	if len(e.letters) != 1 || e.letters[0].to != 2 || e.letters[0].m.LeaderCommit != 2 {
-		t.Errorf("under way %v", e.letters)
+	if len(e.packets) != 1 || e.packets[0].to != 2 || e.packets[0].m.LeaderCommit != 2 {
+		t.Errorf("under way %v", e.packets)
 	}
 }
 
-// §5.3: "If followers crash or run slowly, or if network packets are lost, the leader
-// retries AppendEntries RPCs indefinitely (even after it has responded to the client)
-// until all followers eventually store all log entries." Here with every heartbeat,
-// and nothing more often to who does not answer.
+// §5.3: "If followers crash or run slowly, or if network packets are lost, the leader retries AppendEntries
+// RPCs indefinitely (even after it has responded to the client) until all followers eventually store all log
+// entries." Here the leader retries once per heartbeat, and sends a silent follower nothing else.
 func TestLeaderRetriesUntilAllFollowersStoreAllEntries(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
@@ -114,7 +113,7 @@ func TestLeaderRetriesUntilAllFollowersStoreAllEntries(t *testing.T) {
 		e.settle()
 	}
 	e.at(1).Disconnected(e.now, 3, &e.at(1).out)
-	e.take(e.at(1))
+	e.handleOutput(e.at(1))
 	for range 50 {
 		e.beat(1)
 		e.propose(1, 9)
@@ -203,7 +202,7 @@ func TestConflictingEntriesAreOverwrittenWithTheLeaders(t *testing.T) {
 			for id := protocols.NodeID(1); id <= 7; id++ {
 				e.persist(id)
 			}
-			for _, l := range e.letters {
+			for _, l := range e.packets {
 				if l.m.Type == AppendEntriesResponse && !l.m.Success {
 					refusals[l.from-2]++
 				}
@@ -282,8 +281,8 @@ func TestRepairEndsForAnyTwoLogs(t *testing.T) {
 	}
 }
 
-// A refusal that comes late, when what it asked for has been brought, is no reason to
-// begin anew: on datagrams each repair would cause the next.
+// A late rejection of entries that have since arrived must not restart the repair. On datagrams, each repair
+// would otherwise cause the next.
 func TestLateRefusalsCauseNoRepair(t *testing.T) {
 	e := newEnsemble(t, 2)
 	e.elect(1)
@@ -302,8 +301,8 @@ func TestLateRefusalsCauseNoRepair(t *testing.T) {
 		}
 		e.receive(1, 2, m)
 	}
-	if p := e.at(1).member(2); p.probing || len(e.letters) != 1 {
-		t.Errorf("%+v, under way %v", p, e.letters)
+	if p := e.at(1).member(2); p.probing || len(e.packets) != 1 {
+		t.Errorf("%+v, under way %v", p, e.packets)
 	}
 }
 

@@ -50,7 +50,7 @@ func figure8(t *testing.T) *ensemble {
 	for id := protocols.NodeID(2); id <= 4; id++ {
 		e.persist(id)
 	}
-	e.deliver(func(l letter) bool { return l.m.Type == RequestVoteResponse })
+	e.deliver(func(l packet) bool { return l.m.Type == RequestVoteResponse })
 	if s := e.at(1); s.role != protocols.Leader || s.currentTerm != 4 {
 		t.Fatalf("%v", s)
 	}
@@ -132,10 +132,9 @@ func TestRestartedFollowerGetsWhatItMisses(t *testing.T) {
 	}
 }
 
-// §5.5: "Raft RPCs are idempotent, so this causes no harm"; dissertation 3.3: "Raft does
-// not assume the network preserves ordering between RPCs." Here every message comes
-// twice, the second time in reverse order with those that were under way, and some come
-// a third time when they are long out of date.
+// §5.5: "Raft RPCs are idempotent, so this causes no harm"; dissertation 3.3: "Raft does not assume the
+// network preserves ordering between RPCs." Here every message arrives twice, and the duplicates arrive in
+// reverse order. Some messages arrive a third time, much later.
 func TestRPCsRepeatedAndOutOfOrderCauseNoHarm(t *testing.T) {
 	const seeds = 150
 	seen := make([]int, messageTypes)
@@ -143,17 +142,17 @@ func TestRPCsRepeatedAndOutOfOrderCauseNoHarm(t *testing.T) {
 	for seed := range uint64(seeds) {
 		rng := rand.New(rand.NewPCG(seed, 5))
 		e := configured(t, 5, func(c *Config) {
-			learning(int(seed % 3))(c)
+			withLearners(int(seed % 3))(c)
 			c.PreVote, c.CheckQuorum = seed%2 == 0, seed%4 < 2
 			c.Trailing, c.ChunkSize, c.Window = seed%5, 30, 1+int(seed%3)
 			c.Backtrack = Backtrack(seed / 2 % 2)
 		})
 		l := &ledger{seed: seed, leaders: map[uint64]protocols.NodeID{}}
-		var old []letter
+		var old []packet
 		deliver := func() {
-			again := slices.Clone(e.letters)
+			again := slices.Clone(e.packets)
 			slices.Reverse(again)
-			e.letters = append(again, again...)
+			e.packets = append(again, again...)
 			for _, l := range again {
 				seen[l.m.Type]++
 				if len(old) < 100 {
@@ -163,7 +162,7 @@ func TestRPCsRepeatedAndOutOfOrderCauseNoHarm(t *testing.T) {
 				}
 			}
 			if len(old) > 0 {
-				e.letters = append(e.letters, old[rng.IntN(len(old))])
+				e.packets = append(e.packets, old[rng.IntN(len(old))])
 			}
 			e.deliver(nil)
 		}
@@ -180,7 +179,7 @@ func TestRPCsRepeatedAndOutOfOrderCauseNoHarm(t *testing.T) {
 			case k < 2:
 				e.crash(id, rng.IntN(len(s.pending)+1))
 				e.restart(id)
-			case k < 4 && s.votes && !leads:
+			case k < 4 && s.canVote && !leads:
 				e.timeout(id)
 			case k < 6:
 				away = protocols.NodeID(rng.IntN(6))
@@ -198,7 +197,7 @@ func TestRPCsRepeatedAndOutOfOrderCauseNoHarm(t *testing.T) {
 				e.drop(to(away))
 				deliver()
 			}
-			l.look(e)
+			l.check(e)
 		}
 		for range 20 {
 			deliver()
@@ -206,7 +205,7 @@ func TestRPCsRepeatedAndOutOfOrderCauseNoHarm(t *testing.T) {
 				e.persist(s.cfg.ID)
 			}
 		}
-		l.look(e)
+		l.check(e)
 		commits += len(l.committed)
 		for _, s := range e.servers {
 			restored += len(s.restored)

@@ -12,12 +12,12 @@ func inChunks(c *Config) { c.ChunkSize, c.Trailing = 40, 0 }
 
 // chunk is an InstallSnapshot of a part of the snapshot at id.
 func chunk(term uint64, id protocols.EntryID, offset, length uint64) Message {
-	return Message{Type: InstallSnapshot, Term: term, Snapshot: protocols.Chunk{At: id, Offset: offset, Length: length}, Done: offset+length == imageSize}
+	return Message{Type: InstallSnapshot, Term: term, Snapshot: protocols.Chunk{At: id, Offset: offset, Length: length}, Done: offset+length == snapshotSize}
 }
 
-// behind is an ensemble whose server 3 has missed what the leader, 1, has given up:
-// the leader has found that out, and its first chunk is under way. Its log holds 1.6.
-func behind(t *testing.T, edit func(*Config)) *ensemble {
+// lagging returns an ensemble in which server 3 lacks entries that the leader, server 1, has compacted. The
+// leader has noticed this, and its first chunk is in flight. The leader's log holds 1.6.
+func lagging(t *testing.T, edit func(*Config)) *ensemble {
 	e := configured(t, 3, func(c *Config) { inChunks(c); edit(c) })
 	e.elect(1)
 	for v := range uint64(4) {
@@ -25,7 +25,7 @@ func behind(t *testing.T, edit func(*Config)) *ensemble {
 		e.drop(to(3))
 		e.settle()
 	}
-	e.forget(1, 3)
+	e.markSilent(1, 3)
 	e.compact(1)
 	e.propose(1, 9)
 	e.drop(to(3))
@@ -36,13 +36,13 @@ func behind(t *testing.T, edit func(*Config)) *ensemble {
 		e.deliver(between(1, 2))
 		e.deliver(between(1, 3)) // the heartbeat, that asks nothing of the log
 	}
-	if ms := e.sent(1, InstallSnapshot); len(ms) != 1 || len(e.letters) != 1 || ms[0].Snapshot.At != at(1, 5) {
-		t.Fatalf("under way: %v", e.letters)
+	if ms := e.sent(1, InstallSnapshot); len(ms) != 1 || len(e.packets) != 1 || ms[0].Snapshot.At != at(1, 5) {
+		t.Fatalf("under way: %v", e.packets)
 	}
 	return e
 }
 
-// unchanged is for configured.
+// unchanged is an option for configured that keeps the defaults.
 func unchanged(*Config) {}
 
 // §7: "Each server takes snapshots independently, covering just the committed entries
@@ -79,8 +79,8 @@ func TestSnapshotReplacesThePrefixOfTheLog(t *testing.T) {
 	}
 }
 
-// Not the paper's: the log keeps a tail below the snapshot, and never gives up more
-// for an older snapshot, or one that it has already.
+// Unlike in the paper, the log keeps some entries from before the snapshot. An older or repeated snapshot
+// discards no further entries.
 func TestLogKeepsATailBelowTheSnapshot(t *testing.T) {
 	e := configured(t, 3, func(c *Config) { c.Trailing = 3 })
 	e.elect(1)
@@ -96,18 +96,17 @@ func TestLogKeepsATailBelowTheSnapshot(t *testing.T) {
 		}
 	}
 	for _, old := range []protocols.EntryID{at(1, 4), s.snapshot.At} {
-		s.Compact(e.now, protocols.Snapshot{At: old, Size: imageSize}, &s.out)
-		e.take(s)
+		s.Compact(e.now, protocols.Snapshot{At: old, Size: snapshotSize}, &s.out)
+		e.handleOutput(s)
 		if s.snapshot.At != at(1, 9) || s.log.Base() != at(1, 6) {
 			t.Errorf("after an older snapshot: %v", s)
 		}
 	}
 }
 
-// §7: last included index and term "are preserved to support the AppendEntries
-// consistency check for the first log entry following the snapshot, since that entry
-// needs a previous log index and term". What lies below was committed: nobody who leads
-// has anything else there.
+// §7: last included index and term "are preserved to support the AppendEntries consistency check for the
+// first log entry following the snapshot, since that entry needs a previous log index and term". Earlier
+// entries are committed, so every leader has the same ones.
 func TestConsistencyCheckAtTheBoundaryOfTheSnapshot(t *testing.T) {
 	entries := func(term uint64, from, to uint64) (es []protocols.Entry) {
 		for i := from; i <= to; i++ {
@@ -164,7 +163,7 @@ func TestLeaderSendsASnapshotOnlyWhereTheLogNoLongerReaches(t *testing.T) {
 			}
 			e.settle()
 		}
-		e.forget(1, 3)
+		e.markSilent(1, 3)
 		e.compact(1) // entries 6 and 7 are kept
 		e.disconnect(1, 3)
 		sent := 0
@@ -199,7 +198,7 @@ func TestNewLeaderFindsThatOnlyASnapshotHelps(t *testing.T) {
 				t.Fatalf("%v", s)
 			}
 			e.restart(3)
-			s.member(3).begin(s.log.Last().Index) // what a new leader assumes
+			s.member(3).reset(s.log.Last().Index) // what a new leader assumes
 			for range 2 {
 				e.beat(1)
 				e.settle()
@@ -211,9 +210,8 @@ func TestNewLeaderFindsThatOnlyASnapshotHelps(t *testing.T) {
 	}
 }
 
-// A follower that was away when the leader took office has answered nothing when its
-// stream breaks. What the leader assumes of its log stays: it is asked where the two
-// agree, and sent what it lacks.
+// A follower that was down during the election has not responded when its stream breaks. The leader keeps its
+// nextIndex, probes for the match, and sends the missing entries.
 func TestFollowerThatWasAwayIsSentWhatItLacks(t *testing.T) {
 	var log []uint64
 	for range 20 {
@@ -231,7 +229,7 @@ func TestFollowerThatWasAwayIsSentWhatItLacks(t *testing.T) {
 		e.beat(1)
 		entries := 0
 		for range 10 {
-			for _, l := range e.letters {
+			for _, l := range e.packets {
 				if l.to == 3 {
 					entries += len(l.m.Entries)
 				}

@@ -23,10 +23,9 @@ import (
 // RPCs"; dissertation 10.2.1) is in contract_test.go, since it is the contract's law
 // as well; sessions (6.3) are in bench/kv and in testdata/exactly-once.txt.
 
-// §5.1: "Current terms are exchanged whenever servers communicate; if one server's
-// current term is smaller than the other's, then it updates its current term to the
-// larger value." A PreVote is the exception: it asks, and nobody has entered a term
-// for it (dissertation 9.6).
+// §5.1: "Current terms are exchanged whenever servers communicate; if one server's current term is smaller
+// than the other's, then it updates its current term to the larger value." A PreVote is the exception: it
+// never changes the receiver's term (dissertation 9.6).
 func TestSmallerTermIsUpdatedToTheLargerValue(t *testing.T) {
 	for typ := RequestVote; typ < messageTypes; typ++ {
 		if sizes[typ] == 0 {
@@ -79,10 +78,10 @@ func TestStaleRequestsAreRejectedWithTheCurrentTerm(t *testing.T) {
 	before := e.at(1).electionAt
 	e.receive(1, 2, Message{Type: AppendEntries, Term: 4})
 	e.receive(1, 3, Message{Type: RequestVote, Term: 4, LastLog: at(9, 9)})
-	if len(e.letters) != 2 {
-		t.Fatalf("%v", e.letters)
+	if len(e.packets) != 2 {
+		t.Fatalf("%v", e.packets)
 	}
-	for _, l := range e.letters {
+	for _, l := range e.packets {
 		if l.m.Success || l.m.VoteGranted || l.m.Term != 5 {
 			t.Errorf("%v", l.m)
 		}
@@ -95,7 +94,7 @@ func TestStaleRequestsAreRejectedWithTheCurrentTerm(t *testing.T) {
 // §5.2: "Leaders send periodic heartbeats (AppendEntries RPCs that carry no log
 // entries) to all followers in order to maintain their authority."
 func TestLeaderSendsPeriodicHeartbeats(t *testing.T) {
-	e := configured(t, 4, learning(1))
+	e := configured(t, 4, withLearners(1))
 	e.elect(1)
 	s := e.at(1)
 	for range 3 {
@@ -161,9 +160,9 @@ func TestCandidateVotesForItselfAndAsksTheOthers(t *testing.T) {
 		t.Errorf("%v", asked)
 	}
 	s.Wake(s.electionAt-1, &s.out)
-	e.take(s)
-	if len(e.letters) != 2 {
-		t.Errorf("asks again within the term: %v", e.letters)
+	e.handleOutput(s)
+	if len(e.packets) != 2 {
+		t.Errorf("asks again within the term: %v", e.packets)
 	}
 	for _, k := range []protocols.EventKind{protocols.RoleChanged, protocols.RoundBegan, protocols.VoteCast} {
 		if got := s.saw(k); len(got) != 1 || got[0].Epoch != 3 {
@@ -307,7 +306,7 @@ func TestCandidateRejectsTheLeaderOfAnOlderTerm(t *testing.T) {
 		e.persist(1)
 		e.drop(all)
 		before := e.at(1).electionAt
-		e.receive(1, 2, Message{Type: typ, Term: 1, Snapshot: protocols.Chunk{At: at(1, 9), Length: imageSize}, Done: true})
+		e.receive(1, 2, Message{Type: typ, Term: 1, Snapshot: protocols.Chunk{At: at(1, 9), Length: snapshotSize}, Done: true})
 		if s := e.at(1); s.role != protocols.Candidate || s.currentTerm != 2 || s.leader != protocols.None || s.electionAt != before {
 			t.Errorf("%v: %v", typ, s)
 		}
@@ -326,7 +325,7 @@ func TestSplitVoteEndsInANewElection(t *testing.T) {
 	e.timeout(2)
 	e.persist(1)
 	e.persist(2)
-	e.drop(func(l letter) bool { return l.from == 1 && l.to == 4 || l.from == 2 && l.to == 3 })
+	e.drop(func(l packet) bool { return l.from == 1 && l.to == 4 || l.from == 2 && l.to == 3 })
 	e.settle()
 	for id := protocols.NodeID(1); id <= 2; id++ {
 		if s := e.at(id); s.role != protocols.Candidate || s.currentTerm != 1 {

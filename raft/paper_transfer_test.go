@@ -35,11 +35,11 @@ func TestPriorLeaderUpdatesTheTargetAndTellsItToStand(t *testing.T) {
 	e.drop(all) // it is lost
 	e.beat(1)
 	e.settle()
-	e.transfer(1, 2) // it is told once
+	e.transfer(1, 2) // TimeoutNow is sent only once
 	if ms := e.sent(1, TimeoutNow); len(ms) != 0 || s.role != protocols.Leader {
 		t.Errorf("sends %v", ms)
 	}
-	e.ask(1, 1, protocols.ReadIndex) // for reads it still leads
+	e.read(1, 1, protocols.ReadIndex) // for reads it still leads
 	e.settle()
 	if len(s.reads) != 1 {
 		t.Errorf("permits %v", s.reads)
@@ -59,20 +59,21 @@ func TestPriorLeaderAbortsATransferThatDoesNotComplete(t *testing.T) {
 	for s.heartbeatAt < end {
 		e.beat(1)
 		e.settle()
-		if e.propose(1, 66); len(s.refused) != 1 {
+		e.propose(1, 66)
+		if len(s.refused) != 1 {
 			t.Fatalf("%d ns before the end it accepts", end-e.now)
 		}
 		s.refused = nil
 	}
 	e.now = end
 	s.Wake(e.now, &s.out)
-	e.take(s)
+	e.handleOutput(s)
 	e.propose(1, 2)
 	e.settle()
 	if s.role != protocols.Leader || len(s.refused) != 0 || s.commitIndex != 3 {
 		t.Fatalf("%v refuses %v", s, s.refused)
 	}
-	e.restart(2) // the target is back, and level, and is told nothing any more
+	e.restart(2) // the target returns and catches up, but gets no TimeoutNow
 	e.beat(1)
 	e.settle()
 	if s := e.at(2); s.log.Last() != at(1, 3) || s.role != protocols.Follower || s.currentTerm != 1 {
@@ -85,9 +86,9 @@ func TestPriorLeaderAbortsATransferThatDoesNotComplete(t *testing.T) {
 	}
 }
 
-// A target may be brought level by a snapshot alone.
+// A snapshot alone can bring the target up to date.
 func TestTargetIsToldToStandWhenItHasTheSnapshot(t *testing.T) {
-	e := behind(t, unchanged)
+	e := lagging(t, unchanged)
 	e.compact(1)
 	e.disconnect(1, 3)
 	e.transfer(1, 3)
@@ -98,7 +99,7 @@ func TestTargetIsToldToStandWhenItHasTheSnapshot(t *testing.T) {
 	}
 }
 
-// Who is deposed during a transfer sends clients to the new leader, not to the target.
+// A leader that is deposed during a transfer redirects clients to the new leader, not to the target.
 func TestDeposedLeaderForgetsTheTransfer(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
@@ -124,16 +125,15 @@ func TestTransferHasADeadline(t *testing.T) {
 		e.drop(all)
 	}
 	s.Wake(e.now, &s.out)
-	if want := s.transferEnd; s.out.Wake != want || want >= s.heartbeatAt {
+	if want := s.transferDeadline; s.out.Wake != want || want >= s.heartbeatAt {
 		t.Errorf("wakes at %d, the transfer ends at %d, the next heartbeat is at %d", s.out.Wake, want, s.heartbeatAt)
 	}
 }
 
-// "This request has the same effect as the target server's election timer firing": even
-// if the target has just heard from the leader, it asks nobody first (9.6), and the
-// others vote though they have heard as well: "I have permission to disrupt the
-// leader---it told me to!" (4.2.3). "Its next message to the prior leader will include
-// its new term number, causing the prior leader to step down."
+// "This request has the same effect as the target server's election timer firing". The target skips PreVote
+// (9.6), even if it has just heard from the leader. The others vote although they have heard from the leader
+// too: "I have permission to disrupt the leader---it told me to!" (4.2.3). "Its next message to the prior
+// leader will include its new term number, causing the prior leader to step down."
 func TestTimeoutNowStartsAnElectionAtOnce(t *testing.T) {
 	e := configured(t, 3, func(c *Config) { c.PreVote, c.CheckQuorum = true, true })
 	e.elect(1)
@@ -197,14 +197,14 @@ func TestTimeoutNowOfAnotherTermDoesNothing(t *testing.T) {
 	}
 }
 
-// Who does not lead has nothing to hand over, and only another voter can take it.
+// Only a leader can transfer the leadership, and only to another voter.
 func TestOnlyALeaderTransfersAndOnlyToAnotherVoter(t *testing.T) {
-	e := configured(t, 4, learning(1))
+	e := configured(t, 4, withLearners(1))
 	e.elect(1)
 	for _, c := range [][2]protocols.NodeID{{1, 1}, {1, 4}, {1, 9}, {1, protocols.None}, {2, 3}, {4, 2}} {
 		e.transfer(c[0], c[1])
-		if s := e.at(c[0]); s.transferee != protocols.None || len(e.letters) != 0 {
-			t.Errorf("%d to %d: %v", c[0], c[1], e.letters)
+		if s := e.at(c[0]); s.transferee != protocols.None || len(e.packets) != 0 {
+			t.Errorf("%d to %d: %v", c[0], c[1], e.packets)
 		}
 	}
 	e.propose(1, 1)
@@ -231,11 +231,11 @@ func TestSecondTransferReplacesTheFirst(t *testing.T) {
 		t.Fatalf("%v refuses %v", s, s.refused)
 	}
 	e.transfer(1, 2)
-	first := s.transferEnd
+	first := s.transferDeadline
 	e.now += 100 * millisecond
 	e.transfer(1, 3)
-	if s.transferEnd != first+100*millisecond {
-		t.Errorf("the second transfer has until %d, the first had until %d", s.transferEnd, first)
+	if s.transferDeadline != first+100*millisecond {
+		t.Errorf("the second transfer has until %d, the first had until %d", s.transferDeadline, first)
 	}
 	e.settle()
 	if x := e.at(3); x.role != protocols.Leader || x.currentTerm != 2 {

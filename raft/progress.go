@@ -6,83 +6,83 @@ import (
 	"raftzab/protocols"
 )
 
-// A progress is what this server knows of a member, itself included: the votes
-// while it is a candidate, figure 2's volatile state on leaders while it leads.
+// A progress is this server's view of one member, which may be the server itself. A candidate uses it to
+// count votes. A leader uses it for the "volatile state on leaders" of figure 2.
 type progress struct {
 	id      protocols.NodeID
-	granted bool // its vote, in the current term, or its word that it would vote
+	granted bool // the member has granted its vote or PreVote in the current election
 
-	// Up to matchIndex the member's log agrees with the leader's, durably. Up to
-	// nextIndex it has been sent to a follower; matchIndex < nextIndex there.
+	// matchIndex is the highest index up to which the member's durable log is known to match the leader's
+	// log. nextIndex is the index of the next entry to send. For a follower, matchIndex < nextIndex.
 	matchIndex uint64
 	nextIndex  uint64
 
-	// While probing, the leader does not know where the logs agree: nextIndex
-	// stays where it is until the member has answered, so that a server that is
-	// away, or far behind, is not sent the same entries with every proposal.
-	// Otherwise nextIndex moves on with what is sent, as far as the window allows.
-	probing  bool
-	window   []flight // each AppendEntries with entries that is under way, in order
-	underway int      // their bytes
+	// probing is set while the leader does not know where the two logs agree. nextIndex then stays unchanged
+	// until the member responds. This keeps the leader from sending the same entries with every proposal to a
+	// server that is down or lagging. Without probing, nextIndex advances as entries are sent, up to
+	// Config.Window messages.
+	probing       bool
+	inflight      []inflightMessage // unacknowledged messages, oldest first
+	inflightBytes int               // total size of the entries in these messages
 
-	answered uint64         // the last round of the leader that it has answered
-	heard    protocols.Time // when it last answered anything
-	told     uint64         // the commitIndex that it has been told
+	ackedRound uint64         // latest round that the member has answered
+	heardAt    protocols.Time // time of the member's latest response
+	sentCommit uint64         // latest commitIndex sent to the member
 
-	installing protocols.Snapshot // on its way to the member; zero at most times
-	*transfer                     // of it; nil until there was one
+	installing        protocols.Snapshot // the snapshot that the leader is sending; zero if none
+	*snapshotProgress                    // nil until the leader first sends a snapshot
 }
 
-// A transfer is what a leader knows of a snapshot on its way to a member. Its chunks are
-// pipelined like entries.
-type transfer struct {
-	received uint64 // the member has the bytes up to here
-	offset   uint64 // the leader has sent the bytes up to here
-	ahead    uint64 // how many bytes may be under way
-	chunk    uint64 // how many bytes the next chunk may have
+// A snapshotProgress tracks a snapshot that the leader is sending to a member. Chunks are pipelined like
+// entries.
+type snapshotProgress struct {
+	received  uint64 // number of bytes that the member has confirmed
+	offset    uint64 // number of bytes that the leader has sent
+	window    uint64 // maximum number of bytes in flight
+	chunkSize uint64 // maximum size of the next chunk, in bytes
 
-	// A heartbeat that was sent behind the chunks up to checkOffset. The response to
-	// it shows whether they arrived: see checkChunks. Zero: there is none.
+	// checkRound is the round of a heartbeat that was sent after the chunks up to checkOffset, or 0 if there
+	// is none. The response to that heartbeat shows whether the chunks arrived; see resendLostChunks.
 	checkRound, checkOffset uint64
 }
 
-// A flight is an AppendEntries with entries that is under way.
-type flight struct {
-	last  uint64 // index of its last entry
+// An inflightMessage is an AppendEntries with entries that is not yet acknowledged.
+type inflightMessage struct {
+	last  uint64 // index of the message's last entry
 	bytes int
 }
 
-// begin is what a new leader assumes of everybody, itself included until its
-// no-op is durable: nothing is there, and the logs agree to its last entry.
-func (p *progress) begin(last uint64) {
-	*p = progress{id: p.id, nextIndex: last + 1, window: p.window[:0]}
+// reset initializes p for a new leader whose log ends at the index last. As in figure 2, matchIndex is 0 and
+// nextIndex is last+1. The leader's own matchIndex also stays 0 until its no-op is durable.
+func (p *progress) reset(last uint64) {
+	*p = progress{id: p.id, nextIndex: last + 1, inflight: p.inflight[:0]}
 }
 
-// responded takes in that the member has answered a message of this round.
-func (p *progress) responded(now protocols.Time, round uint64) {
-	p.heard, p.answered = now, max(p.answered, round)
+// recordResponse records that the member has answered a message of the given round.
+func (p *progress) recordResponse(now protocols.Time, round uint64) {
+	p.heardAt, p.ackedRound = now, max(p.ackedRound, round)
 }
 
-// sent takes in that entries up to last are under way.
-func (p *progress) sent(last uint64, bytes int) {
+// recordSent records that the entries up to the index last are in flight.
+func (p *progress) recordSent(last uint64, bytes int) {
 	p.nextIndex = last + 1
-	p.window = append(p.window, flight{last, bytes})
-	p.underway += bytes
+	p.inflight = append(p.inflight, inflightMessage{last, bytes})
+	p.inflightBytes += bytes
 }
 
-// land empties the window: what was in it has arrived, or counts as lost.
-func (p *progress) land() { p.window, p.underway = p.window[:0], 0 }
+// clearInflight forgets all messages in flight. They have arrived or count as lost.
+func (p *progress) clearInflight() { p.inflight, p.inflightBytes = p.inflight[:0], 0 }
 
-// succeeded takes in that the logs agree up to index.
-func (p *progress) succeeded(index uint64) {
+// recordSuccess records that the member's log matches the leader's log up to index.
+func (p *progress) recordSuccess(index uint64) {
 	p.matchIndex = max(p.matchIndex, index)
 	n := 0
-	for n < len(p.window) && p.window[n].last <= p.matchIndex {
-		p.underway -= p.window[n].bytes
+	for n < len(p.inflight) && p.inflight[n].last <= p.matchIndex {
+		p.inflightBytes -= p.inflight[n].bytes
 		n++
 	}
 	if n > 0 {
-		p.window = p.window[:copy(p.window, p.window[n:])]
+		p.inflight = p.inflight[:copy(p.inflight, p.inflight[n:])]
 	}
 	if p.isInstalling() {
 		if p.matchIndex < p.installing.At.Index {
@@ -90,51 +90,53 @@ func (p *progress) succeeded(index uint64) {
 		}
 		p.installing = protocols.Snapshot{}
 	}
-	// A probe is over when its own place is acknowledged, not by something older; or
-	// when the follower has only said that it is there (sendAppendEntries: index 0).
+	// Probing ends when the member acknowledges the probed position; an older acknowledgement is not enough.
+	// Probing also ends with index 0, which answers a heartbeat that did not test the log (see
+	// sendAppendEntries).
 	if p.probing && (index+1 >= p.nextIndex || index == 0) || p.nextIndex <= p.matchIndex {
 		p.nextIndex, p.probing = p.matchIndex+1, false
-		p.land()
+		p.clearInflight()
 	}
 }
 
-// refused takes in that the logs may agree up to index, but not behind it, and
-// reports whether that is new: all that was under way behind the first message
-// that was refused is refused as well.
-func (p *progress) refused(index uint64) bool {
+// recordRejection records that the logs can agree at most up to index. It reports whether nextIndex has moved
+// back. After one rejection, the member also rejects all later messages in flight, and those rejections
+// change nothing.
+func (p *progress) recordRejection(index uint64) bool {
 	next := max(p.matchIndex, index) + 1
 	if next >= p.nextIndex {
 		return false
 	}
 	p.nextIndex, p.probing = next, true
-	p.land()
+	p.clearInflight()
 	return true
 }
 
-// stale reports whether a refusal of entries behind prev tells nothing new: what
-// is there has been acknowledged since, or was not asked for by the probe that is
-// under way.
-func (p *progress) stale(prev uint64) bool {
+// isStaleRejection reports whether a rejection of the entries after the index prev is out of date. While
+// probing, only the answer to the current probe counts. Otherwise a rejection is stale if the member has
+// acknowledged prev.
+func (p *progress) isStaleRejection(prev uint64) bool {
 	if p.probing {
 		return prev+1 != p.nextIndex
 	}
 	return prev <= p.matchIndex
 }
 
-// lost takes in that all that was under way may be lost.
-func (p *progress) lost() {
-	if p.matchIndex > 0 { // else begin's guess, or what refusals made of it, is as good as any
+// becomeProbe treats all messages in flight as lost, and starts probing.
+func (p *progress) becomeProbe() {
+	if p.matchIndex > 0 { // without a known match, nextIndex is still the best guess
 		p.nextIndex = p.matchIndex + 1
 	}
 	p.probing, p.installing = true, protocols.Snapshot{}
-	p.land()
+	p.clearInflight()
 }
 
+// isInstalling reports whether the leader is sending a snapshot to the member.
 func (p *progress) isInstalling() bool { return p.installing.At.Index != 0 }
 
-// member returns what is known of id, nil if it is no member.
+// member returns the progress of the server id, or nil if id is not a member.
 func (r *Replica) member(id protocols.NodeID) *progress {
-	if i := uint(id) - 1; i < uint(len(r.members)) && r.members[i].id == id { // the usual numbering
+	if i := uint(id) - 1; i < uint(len(r.members)) && r.members[i].id == id { // fast path for IDs 1, 2, 3, …
 		return &r.members[i]
 	}
 	for i := range r.members {
@@ -145,18 +147,18 @@ func (r *Replica) member(id protocols.NodeID) *progress {
 	return nil
 }
 
-// voters are the members that count; learners are behind them.
+// voters returns the members that count for a majority.
 func (r *Replica) voters() []progress { return r.members[:len(r.cfg.Voters)] }
 
 func (r *Replica) isVoter(id protocols.NodeID) bool { return slices.Contains(r.cfg.Voters, id) }
 
-// majority is how many of the voters are one.
+// majority returns the smallest number of voters that is a majority.
 func (r *Replica) majority() int { return len(r.cfg.Voters)/2 + 1 }
 
-// reached returns the greatest number that a majority of the voters have reached.
-func (r *Replica) reached(of func(*progress) uint64) uint64 {
+// quorumValue returns the greatest x for which a majority of the voters have of(p) >= x.
+func (r *Replica) quorumValue(of func(*progress) uint64) uint64 {
 	voters := r.voters()
-	for i := range voters { // the greatest first
+	for i := range voters { // insertion sort, in descending order
 		x := of(&voters[i])
 		for ; i > 0 && r.scratch[i-1] < x; i-- {
 			r.scratch[i] = r.scratch[i-1]

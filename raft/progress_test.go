@@ -9,9 +9,8 @@ import (
 // These tests are about what a leader believes of its followers, when messages
 // get lost.
 
-// What was under way on a broken stream is lost. The leader finds out with its
-// next heartbeat what the follower has, and sends the rest, not before: to a
-// dead peer every message breaks another stream.
+// Messages in flight on a broken stream are lost. The leader waits until the next heartbeat to probe the
+// follower and send the rest. Each earlier message to a crashed peer would break another stream.
 func TestLeaderSendsAgainWhatABrokenStreamLost(t *testing.T) {
 	e := newEnsemble(t, 2)
 	e.elect(1)
@@ -20,10 +19,10 @@ func TestLeaderSendsAgainWhatABrokenStreamLost(t *testing.T) {
 	e.drop(all)
 	s := e.at(1)
 	s.Disconnected(e.now, 2, &s.out)
-	e.take(s)
+	e.handleOutput(s)
 	e.propose(1, 12)
-	if len(e.letters) != 0 {
-		t.Fatalf("%v", e.letters)
+	if len(e.packets) != 0 {
+		t.Fatalf("%v", e.packets)
 	}
 	e.beat(1)
 	if ms := e.sent(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog.Index != 1 || len(ms[0].Entries) != 0 {
@@ -35,8 +34,8 @@ func TestLeaderSendsAgainWhatABrokenStreamLost(t *testing.T) {
 	}
 }
 
-// Where nobody tells of the loss, the consistency check does: the heartbeat
-// comes where the lost entries would be.
+// If no Disconnected reports the loss, the consistency check finds it. The heartbeat's PrevLog is the last of
+// the lost entries.
 func TestHeartbeatFindsWhatWasLostUnnoticed(t *testing.T) {
 	e := newEnsemble(t, 2)
 	e.elect(1)
@@ -49,8 +48,8 @@ func TestHeartbeatFindsWhatWasLostUnnoticed(t *testing.T) {
 	}
 }
 
-// All that is under way behind a refused message is refused too. The leader
-// looks for the place once, and sends nothing new meanwhile.
+// After one rejection, the follower rejects all later messages in flight too. The leader probes once, and
+// sends no new entries meanwhile.
 func TestManyRefusalsOfOneGapMakeOneRepair(t *testing.T) {
 	e := newEnsemble(t, 2)
 	e.elect(1)
@@ -74,54 +73,54 @@ func TestManyRefusalsOfOneGapMakeOneRepair(t *testing.T) {
 	}
 }
 
-// matchIndex never falls within a term, and nextIndex never to it: late answers
-// on channels that reorder change nothing.
+// matchIndex never decreases within a term, and nextIndex stays above it. Late or reordered responses change
+// nothing.
 func TestProgressOnlyGoesForward(t *testing.T) {
 	p := progress{id: 2, matchIndex: 3, nextIndex: 4, probing: true}
-	p.begin(9)
+	p.reset(9)
 	if !same(p, progress{id: 2, nextIndex: 10}) {
 		t.Fatalf("a new leader begins with %+v", p)
 	}
-	p.succeeded(6)
-	p.succeeded(4)
+	p.recordSuccess(6)
+	p.recordSuccess(4)
 	if !same(p, progress{id: 2, matchIndex: 6, nextIndex: 10}) {
 		t.Fatalf("%+v", p)
 	}
-	if !p.refused(2) || !same(p, progress{id: 2, matchIndex: 6, nextIndex: 7, probing: true}) {
+	if !p.recordRejection(2) || !same(p, progress{id: 2, matchIndex: 6, nextIndex: 7, probing: true}) {
 		t.Fatalf("%+v", p)
 	}
-	if p.refused(8) || p.refused(6) {
+	if p.recordRejection(8) || p.recordRejection(6) {
 		t.Fatalf("refusals of what lies behind are news: %+v", p)
 	}
-	p.succeeded(8)
+	p.recordSuccess(8)
 	if !same(p, progress{id: 2, matchIndex: 8, nextIndex: 9}) {
 		t.Fatalf("%+v", p)
 	}
 	p.nextIndex = 12
-	if !p.refused(9) || !same(p, progress{id: 2, matchIndex: 8, nextIndex: 10, probing: true}) {
+	if !p.recordRejection(9) || !same(p, progress{id: 2, matchIndex: 8, nextIndex: 10, probing: true}) {
 		t.Fatalf("%+v", p)
 	}
-	p.succeeded(5) // an older one; the probe behind 9 is still to be answered
+	p.recordSuccess(5) // an older one; the probe behind 9 is still to be answered
 	if !same(p, progress{id: 2, matchIndex: 8, nextIndex: 10, probing: true}) {
 		t.Fatalf("%+v", p)
 	}
-	p.lost()
+	p.becomeProbe()
 	if !same(p, progress{id: 2, matchIndex: 8, nextIndex: 9, probing: true}) {
 		t.Fatalf("%+v", p)
 	}
 }
 
-// same compares without the window's memory.
+// same compares two progress values and ignores the capacity of inflight.
 func same(a, b progress) bool {
-	if !slices.Equal(a.window, b.window) {
+	if !slices.Equal(a.inflight, b.inflight) {
 		return false
 	}
-	a.window, b.window = nil, nil
+	a.inflight, b.inflight = nil, nil
 	return reflect.DeepEqual(a, b)
 }
 
-// A late refusal tells nothing: of what has been acknowledged since, or of
-// something else than the probe that is under way.
+// A rejection is stale if its position has since been acknowledged, or if it does not answer the current
+// probe.
 func TestLateRefusalsAreStale(t *testing.T) {
 	for _, c := range []struct {
 		probing bool
@@ -132,7 +131,7 @@ func TestLateRefusalsAreStale(t *testing.T) {
 		{true, 8, true}, {true, 9, false}, {true, 10, true}, // the probe asks behind 9
 	} {
 		p := progress{matchIndex: 6, nextIndex: 10, probing: c.probing}
-		if got := p.stale(c.prev); got != c.want {
+		if got := p.isStaleRejection(c.prev); got != c.want {
 			t.Errorf("%+v: stale(%d) = %t", p, c.prev, got)
 		}
 	}

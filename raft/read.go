@@ -2,8 +2,8 @@ package raft
 
 import "raftzab/protocols"
 
-// A pendingRead waits for a round of heartbeats that began after it came
-// (dissertation 6.4).
+// A pendingRead is a read that waits for a majority to answer a round of heartbeats. The round must start
+// after the read has arrived (dissertation 6.4).
 type pendingRead struct {
 	id           protocols.RequestID
 	index, round uint64
@@ -22,67 +22,68 @@ func (r *Replica) Read(now protocols.Time, id protocols.RequestID, mode protocol
 	case mode == protocols.ReadLease && leads && r.active() && now < r.leaseEnd():
 		out.Reads = append(out.Reads, protocols.ReadState{ID: id, At: r.entryID(r.commitIndex)})
 	case (mode == protocols.ReadIndex || mode == protocols.ReadLease) && leads:
-		// Dissertation 6.4: the round must begin after the read came. One serves all
-		// that gathered while the one before was under way.
+		// The round must start after the read has arrived (dissertation 6.4). All reads that arrive while a
+		// round is in flight share the next round.
 		r.reads = append(r.reads, pendingRead{id, r.commitIndex, r.round + 1})
-		if r.confirmed == r.round {
+		if r.confirmedRound == r.round {
 			r.heartbeat(now, out)
 		}
 	default:
 		r.refuse(id, r.leader, out)
 	}
-	r.alarm(out)
+	r.setWake(out)
 }
 
-// ask begins a round: messages from here on carry its number, and who answers
-// one of them followed this leader after now.
-func (r *Replica) ask(now protocols.Time) {
-	if r.round++; r.asked == 0 {
-		r.asked, r.askedAt = r.round, now
+// startRound starts a round of heartbeats. All further requests carry the new round number. A response with
+// that number proves that its sender followed this leader at the time now or later.
+func (r *Replica) startRound(now protocols.Time) {
+	r.round++
+	if r.timedRound == 0 {
+		r.timedRound, r.timedRoundAt = r.round, now
 	}
 }
 
-// confirm looks how far a majority has answered. Whoever they are, this server
-// led when that round began.
-func (r *Replica) confirm(now protocols.Time, out *Output) {
+// confirmRounds finds the latest round that a majority has answered. This server was still the leader when
+// that round started. So confirmRounds extends the lease and permits the reads that waited for the round.
+func (r *Replica) confirmRounds(now protocols.Time, out *Output) {
 	if r.role != protocols.Leader {
 		return
 	}
-	r.self.answered = r.round
-	if r.confirmed+1 < r.round {
-		r.confirmed = max(r.confirmed, r.reached(func(p *progress) uint64 { return p.answered }))
-	} else if r.confirmed < r.round && r.answered(r.round) { // one open round needs no sorting
-		r.confirmed = r.round
+	r.self.ackedRound = r.round
+	if r.confirmedRound+1 < r.round {
+		r.confirmedRound = max(r.confirmedRound, r.quorumValue(func(p *progress) uint64 { return p.ackedRound }))
+	} else if r.confirmedRound < r.round && r.quorumAcked(r.round) { // fast path: one open round
+		r.confirmedRound = r.round
 	}
-	if r.asked != 0 && r.asked <= r.confirmed {
-		r.confirmedAt, r.leased, r.asked = r.askedAt, true, 0
+	if r.timedRound != 0 && r.timedRound <= r.confirmedRound {
+		r.confirmedAt, r.leaseStarted, r.timedRound = r.timedRoundAt, true, 0
 	}
 	if r.cfg.CheckQuorum {
-		r.heardAt = protocols.Time(r.reached(func(p *progress) uint64 { return uint64(p.heard) }))
+		r.quorumHeardAt = protocols.Time(r.quorumValue(func(p *progress) uint64 { return uint64(p.heardAt) }))
 	}
 	if len(r.reads) == 0 {
 		return
 	}
 	if !r.active() {
-		return // it does not know yet what is committed (dissertation 6.4, step 1)
+		return // the commit index is not yet known (dissertation 6.4, step 1)
 	}
 	n := 0
-	for ; n < len(r.reads) && r.reads[n].round <= r.confirmed; n++ {
-		// What an earlier leader committed lies before the first entry of this one.
+	for ; n < len(r.reads) && r.reads[n].round <= r.confirmedRound; n++ {
+		// firstIndex covers all entries that earlier leaders have committed.
 		at := r.entryID(max(r.reads[n].index, r.firstIndex, r.log.Base().Index))
 		out.Reads = append(out.Reads, protocols.ReadState{ID: r.reads[n].id, At: at})
 	}
 	r.reads = r.reads[:copy(r.reads, r.reads[n:])]
-	if len(r.reads) > 0 && r.confirmed == r.round {
+	if len(r.reads) > 0 && r.confirmedRound == r.round {
 		r.heartbeat(now, out)
 	}
 }
 
-// answered reports whether a majority has answered a round.
-func (r *Replica) answered(round uint64) bool {
+// quorumAcked reports whether a majority has answered the given round or a later one.
+func (r *Replica) quorumAcked(round uint64) bool {
 	n, voters := 0, r.voters()
 	for i := range voters {
-		if voters[i].answered >= round {
+		if voters[i].ackedRound >= round {
 			n++
 		}
 	}
@@ -92,23 +93,26 @@ func (r *Replica) answered(round uint64) bool {
 // forever is later than any time.
 const forever protocols.Time = 1<<63 - 1
 
-// quorumEnd is when a leader that checks for its quorum gives up: there has been no
-// answer from a majority for an election timeout (dissertation 6.2). It does not
-// matter when the question was asked. A single voter is its own majority.
-func (r *Replica) quorumEnd() protocols.Time {
-	if r.heardAt == forever {
+// quorumDeadline returns the time at which a leader with CheckQuorum steps down. This is one election timeout
+// after it last heard from a majority (dissertation 6.2). Responses to old requests count too. A single voter
+// is its own majority and has no deadline.
+func (r *Replica) quorumDeadline() protocols.Time {
+	if r.quorumHeardAt == forever {
 		return forever
 	}
-	return r.heardAt + r.cfg.ElectionTimeout.Max
+	return r.quorumHeardAt + r.cfg.ElectionTimeout.Max
 }
 
-// leaseEnd is until when nobody else can have been elected (dissertation 6.4.1).
-// A majority heard from this leader after confirmedAt, and votes for nobody
-// until its clocks have gone a minimum election timeout further: theirs may be
-// fast, and this one slow. Who has been told to stand is not bound by that.
+// leaseEnd returns the time until which no other leader can be elected, or 0 if there is no lease
+// (dissertation 6.4.1).
+//
+// A majority has heard from this leader after confirmedAt. These servers refuse votes for the minimum
+// election timeout, measured on their own clocks. The lease is shorter, because their clocks may be fast and
+// the leader's clock slow. TimeoutNow ends the lease, because servers do not refuse the election that it
+// starts.
 func (r *Replica) leaseEnd() protocols.Time {
 	drift := r.cfg.ClockDrift
-	if !r.cfg.CheckQuorum || drift == 0 || !r.leased || r.handedOver {
+	if !r.cfg.CheckQuorum || drift == 0 || !r.leaseStarted || r.timeoutNowSent {
 		return 0
 	}
 	return r.confirmedAt + protocols.Time(float64(r.cfg.ElectionTimeout.Min)*(1-drift)/(1+drift))

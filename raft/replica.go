@@ -12,16 +12,16 @@ type Output = protocols.Output[Message]
 
 var _ protocols.Replica[Message] = (*Replica)(nil)
 
-// A Replica is one server.
+// A Replica is one Raft server.
 //
-// Invariants, beyond those of each field:
-//  1. currentTerm never decreases; votedFor changes within a term only from None.
+// It maintains these invariants:
+//
+//  1. currentTerm never decreases. Within a term, votedFor changes only from None.
 //  2. The log up to commitIndex never changes.
-//  3. While unsaved is set, no message that depends on the new currentTerm or votedFor
-//     has been sent.
+//  3. While unsaved is set, no message that depends on the new currentTerm or votedFor has been sent.
 //  4. A leader only appends to its log (Leader Append-Only, figure 3).
-//  5. log.Base() <= snapshot.At <= delivered <= commitIndex <= log.Last(). While
-//     restoring is set, delivered is less than snapshot.At.
+//  5. log.Base() <= snapshot.At <= delivered <= commitIndex <= log.Last(). The exception: while restoreSeq is
+//     not 0, delivered is less than snapshot.At.
 type Replica struct {
 	cfg Config
 	rng *rand.Rand
@@ -30,55 +30,55 @@ type Replica struct {
 	currentTerm uint64
 	votedFor    protocols.NodeID
 	log         protocols.Log
-	snapshot    protocols.Snapshot // §7: the state that recovery starts from, and what followers far behind are sent
+	snapshot    protocols.Snapshot // used for recovery, and sent to lagging followers (§7)
 
 	// Volatile state.
 	role        protocols.Role
-	leader      protocols.NodeID // of the current term, as far as known
+	leader      protocols.NodeID // leader of the current term; None if unknown
 	commitIndex uint64
-	delivered   uint64     // lastApplied is the node's; up to here entries were handed over
+	delivered   uint64     // index of the last entry passed to the state machine
 	members     []progress // voters in the order of Config.Voters, then learners
 	self        *progress  // this server, in members
-	votes       bool       // this server is a voter
-	scratch     []uint64   // of reached
-	round       uint64     // of questions: PreVotes, or a leader's heartbeats
+	canVote     bool       // this server is a voter
+	scratch     []uint64   // buffer for quorumValue
+	round       uint64     // number of the latest round of PreVotes or heartbeats
 
-	// Of a candidate.
-	canvassing bool // it asks for PreVotes, in the term as it was
+	// Candidate state.
+	preCandidate bool // the server is collecting PreVotes and has not raised its term
 
-	// Of a follower.
-	loyalUntil protocols.Time     // before then it helps nobody to unseat the leader that it heard from
-	incoming   protocols.Chunk    // the snapshot that is coming in: its chunks up to Length are here
-	saved      protocols.Snapshot // the latest of the state machine's own
-	restoring  uint64             // the write of an installed snapshot that is not yet durable; 0: none
-	owed       uint64             // the write that the response to the latest heartbeat waits for, or waited for
+	// Follower state.
+	refuseVotesUntil protocols.Time     // until this time, heardFromLeader is true
+	incoming         protocols.Chunk    // the snapshot being received; Length bytes have arrived
+	localSnapshot    protocols.Snapshot // latest snapshot that the local state machine has saved
+	restoreSeq       uint64             // pending write that installs a snapshot; 0 if none
+	heartbeatSeq     uint64             // write that the response to the latest heartbeat depends on
 
-	// Of a leader.
-	firstIndex  uint64         // of the entries of its term
-	confirmed   uint64         // a majority has answered this round
-	confirmedAt protocols.Time // or a later one, begun then; at first when it was elected
-	heardAt     protocols.Time // since then it has had answers from a majority
-	leased      bool           // confirmedAt is of a round
-	asked       uint64         // the round that will move confirmedAt; 0: none
-	askedAt     protocols.Time
-	reads       []pendingRead // in the order of their rounds
-	transferee  protocols.NodeID
-	toTell      bool // that it shall stand
-	handedOver  bool // somebody has been told so, in this term
+	// Leader state.
+	firstIndex        uint64           // index of the first entry of this term
+	confirmedRound    uint64           // latest round that a majority has answered
+	confirmedAt       protocols.Time   // start of the latest confirmed timedRound; at first, the election time
+	quorumHeardAt     protocols.Time   // a majority has responded at or after this time
+	leaseStarted      bool             // confirmedAt is the start of a round, not the election time
+	timedRound        uint64           // round whose confirmation advances confirmedAt; 0 if none
+	timedRoundAt      protocols.Time   // start of timedRound
+	reads             []pendingRead    // ordered by round
+	transferee        protocols.NodeID // target of the leadership transfer; None if there is none
+	timeoutNowPending bool             // TimeoutNow has not yet been sent to the transferee
+	timeoutNowSent    bool             // the leader has sent TimeoutNow in this term
 
-	// The way to the disk.
-	seq       uint64 // of the last write
-	persisted uint64 // writes up to here are durable
-	unsaved   bool   // currentTerm or votedFor changed since the last write
-	saving    uint64 // the write that has them as they are, unless unsaved is set
-	held      protocols.Outbox[Message]
-	underway  []mark // a leader's writes that are not yet durable, in order
+	// Disk writes. Each write has a sequence number.
+	seq           uint64                    // number of the latest write
+	persisted     uint64                    // number of the latest durable write
+	unsaved       bool                      // currentTerm or votedFor changed since the last write
+	registersSeq  uint64                    // write that stored the latest change of currentTerm or votedFor
+	held          protocols.Outbox[Message] // messages that wait for a write
+	pendingWrites []pendingWrite            // the leader's appends that are not yet durable, oldest first
 
-	// Deadlines. A leader has no electionAt, the others only that.
-	awake       bool
-	electionAt  protocols.Time
-	heartbeatAt protocols.Time
-	transferEnd protocols.Time // while there is a transferee
+	// Deadlines. A leader uses heartbeatAt and transferDeadline. All other roles use electionAt.
+	started          bool // Wake has been called
+	electionAt       protocols.Time
+	heartbeatAt      protocols.Time
+	transferDeadline protocols.Time // valid while there is a transferee
 }
 
 // New returns a server with the settings cfg and the recovered content of its disk. It
@@ -96,11 +96,11 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	return r
 }
 
-// Reset is New with the same settings, in the memory of r. The entries in earlier outputs
-// of r must not be used any more.
+// Reset restarts r like New, with the same settings, and reuses the memory of r. The caller must no longer
+// use the entries in earlier outputs of r.
 func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	*r = Replica{cfg: r.cfg, rng: rng, log: r.log, held: r.held,
-		members: r.members, scratch: r.scratch, reads: r.reads[:0], underway: r.underway[:0]}
+		members: r.members, scratch: r.scratch, reads: r.reads[:0], pendingWrites: r.pendingWrites[:0]}
 	r.held.Clear()
 	clear(r.scratch)
 	r.log.Reset(recovered)
@@ -110,48 +110,48 @@ func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	r.commitIndex, r.delivered = r.snapshot.At.Index, r.snapshot.At.Index
 	for i := range r.members {
 		p := &r.members[i]
-		window := p.window[:0]
+		window := p.inflight[:0]
 		*p = progress{}
-		p.id, p.window = r.cfg.member(i), window
+		p.id, p.inflight = r.cfg.member(i), window
 	}
 	r.self = r.member(r.cfg.ID)
-	r.votes = r.isVoter(r.cfg.ID)
-	r.role = r.resting()
+	r.canVote = r.isVoter(r.cfg.ID)
+	r.role = r.passiveRole()
 }
 
 // Wake checks the deadlines. The first call starts the election timer.
 func (r *Replica) Wake(now protocols.Time, out *Output) {
 	switch {
-	case !r.awake:
+	case !r.started:
 		r.start(now)
 	case r.role == protocols.Leader:
-		r.reign(now, out)
+		r.wakeLeader(now, out)
 	case r.electionAt != 0 && now >= r.electionAt:
-		r.timedOut(now, out)
+		r.handleElectionTimeout(now, out)
 	}
-	r.alarm(out)
+	r.setWake(out)
 }
 
-// start begins a life. Where leases may rest on it, this server may have promised
-// in the life before to wait for its leader, and nobody has told it for how long.
+// start handles the first Wake after a start or restart. With CheckQuorum, the server refuses votes for one
+// minimum election timeout, because a lease from before the crash may still be valid.
 func (r *Replica) start(now protocols.Time) {
-	r.awake = true
+	r.started = true
 	if r.cfg.CheckQuorum {
-		r.loyalUntil = now + r.cfg.ElectionTimeout.Min
+		r.refuseVotesUntil = now + r.cfg.ElectionTimeout.Min
 	}
-	if r.votes {
+	if r.canVote {
 		r.resetElectionTimer(now)
 	}
 }
 
-// reign looks at a leader's deadlines.
-func (r *Replica) reign(now protocols.Time, out *Output) {
-	if r.cfg.CheckQuorum && now >= r.quorumEnd() {
+// wakeLeader checks the leader's deadlines.
+func (r *Replica) wakeLeader(now protocols.Time, out *Output) {
+	if r.cfg.CheckQuorum && now >= r.quorumDeadline() {
 		r.leader = protocols.None
-		r.become(protocols.Follower, now, out)
+		r.setRole(protocols.Follower, now, out)
 		return
 	}
-	if r.transferee != protocols.None && now >= r.transferEnd {
+	if r.transferee != protocols.None && now >= r.transferDeadline {
 		r.transferee = protocols.None
 	}
 	if now >= r.heartbeatAt {
@@ -161,50 +161,51 @@ func (r *Replica) reign(now protocols.Time, out *Output) {
 
 // Receive processes one message.
 func (r *Replica) Receive(now protocols.Time, from protocols.NodeID, m Message, out *Output) {
-	if p := r.member(from); p != nil && !r.ignores(now, &m) { // others have no say: membership is fixed
-		// §5.1: "If one server's current term is smaller than the other's, then it
-		// updates its current term to the larger value. If a candidate or leader
-		// discovers that its term is out of date, it immediately reverts to
-		// follower state." A PreVote asks about a term, and brings none.
+	if p := r.member(from); p != nil && !r.shouldIgnore(now, &m) { // membership is fixed: drop messages of others
+		// §5.1: "If one server's current term is smaller than the other's, then it updates its current term
+		// to the larger value. If a candidate or leader discovers that its term is out of date, it
+		// immediately reverts to follower state." A PreVote never changes the receiver's term.
 		if m.Term > r.currentTerm && m.Type != PreVote {
 			r.enterTerm(m.Term)
-			r.become(r.resting(), now, out)
+			r.setRole(r.passiveRole(), now, out)
 		}
 		switch m.Type {
 		case RequestVote:
-			r.requestVote(now, from, &m, out)
+			r.handleRequestVote(now, from, &m, out)
 		case RequestVoteResponse:
-			r.requestVoteResponse(now, p, &m, out)
+			r.handleRequestVoteResponse(now, p, &m, out)
 		case PreVote:
-			r.preVote(now, from, &m, out)
+			r.handlePreVote(now, from, &m, out)
 		case PreVoteResponse:
-			r.preVoteResponse(now, p, &m, out)
+			r.handlePreVoteResponse(now, p, &m, out)
 		case AppendEntries:
-			r.appendEntries(now, from, &m, out)
+			r.handleAppendEntries(now, from, &m, out)
 		case AppendEntriesResponse:
-			r.appendEntriesResponse(now, p, &m, out)
+			r.handleAppendEntriesResponse(now, p, &m, out)
 		case InstallSnapshot:
-			r.installSnapshot(now, from, &m, out)
+			r.handleInstallSnapshot(now, from, &m, out)
 		case InstallSnapshotResponse:
-			r.installSnapshotResponse(now, p, &m, out)
+			r.handleInstallSnapshotResponse(now, p, &m, out)
 		case TimeoutNow:
-			r.timeoutNow(now, from, &m, out)
+			r.handleTimeoutNow(now, from, &m, out)
 		}
-		r.save(out)
+		r.saveRegisters(out)
 	}
-	r.alarm(out)
+	r.setWake(out)
 }
 
-// ignores reports whether a request for a vote comes too soon (dissertation
-// 4.2.3): "if a server receives a RequestVote request within the minimum election
-// timeout of hearing from a current leader, it does not update its term or grant
-// its vote", unless that leader wants it. Learners have no vote.
-func (r *Replica) ignores(now protocols.Time, m *Message) bool {
+// shouldIgnore reports whether m is a request for a vote that this server must drop. A learner drops all such
+// requests.
+//
+// With CheckQuorum, a voter follows dissertation 4.2.3: "if a server receives a RequestVote request within
+// the minimum election timeout of hearing from a current leader, it does not update its term or grant its
+// vote". A leadership transfer is exempt.
+func (r *Replica) shouldIgnore(now protocols.Time, m *Message) bool {
 	switch m.Type {
 	case RequestVote:
-		return !r.votes || r.cfg.CheckQuorum && !m.Transfer && r.loyal(now)
+		return !r.canVote || r.cfg.CheckQuorum && !m.Transfer && r.heardFromLeader(now)
 	case PreVote:
-		return !r.votes
+		return !r.canVote
 	}
 	return false
 }
@@ -214,17 +215,17 @@ func (r *Replica) ignores(now protocols.Time, m *Message) bool {
 // stream at once.
 func (r *Replica) Disconnected(now protocols.Time, peer protocols.NodeID, out *Output) {
 	if p := r.member(peer); p != nil && r.role == protocols.Leader {
-		p.lost()
+		p.becomeProbe()
 		r.compact(now)
 	}
-	r.alarm(out)
+	r.setWake(out)
 }
 
 // Propose appends the commands to the log if this server is the leader. It rejects them
 // at other servers, and during a leadership transfer.
 func (r *Replica) Propose(now protocols.Time, commands []protocols.Command, out *Output) {
 	if r.role == protocols.Leader && r.transferee == protocols.None {
-		r.appendOwn(commands, out)
+		r.propose(commands, out)
 	} else {
 		leader := r.leader
 		if r.transferee != protocols.None {
@@ -234,9 +235,10 @@ func (r *Replica) Propose(now protocols.Time, commands []protocols.Command, out 
 			r.refuse(commands[i].ID, leader, out)
 		}
 	}
-	r.alarm(out)
+	r.setWake(out)
 }
 
+// refuse rejects a client request and names the server to try instead.
 func (r *Replica) refuse(id protocols.RequestID, leader protocols.NodeID, out *Output) {
 	out.Refused = append(out.Refused, protocols.Refusal{ID: id, Leader: leader})
 }
@@ -250,17 +252,17 @@ func (r *Replica) Persisted(now protocols.Time, seq uint64, out *Output) {
 	r.held.Release(seq, out)
 	r.restore(out)
 	n := 0
-	for n < len(r.underway) && r.underway[n].seq <= seq {
+	for n < len(r.pendingWrites) && r.pendingWrites[n].seq <= seq {
 		n++
 	}
 	if n > 0 {
-		r.self.matchIndex = r.underway[n-1].last
-		r.underway = r.underway[:copy(r.underway, r.underway[n:])]
-		r.advance(r.self, out)
-		r.notify(out)
-		r.confirm(now, out)
+		r.self.matchIndex = r.pendingWrites[n-1].last
+		r.pendingWrites = r.pendingWrites[:copy(r.pendingWrites, r.pendingWrites[n:])]
+		r.tryToCommit(r.self, out)
+		r.sendCommitNotices(out)
+		r.confirmRounds(now, out)
 	}
-	r.alarm(out)
+	r.setWake(out)
 }
 
 // Status returns the server's public state.
@@ -275,72 +277,72 @@ func (r *Replica) Status() protocols.Status {
 	}
 }
 
-// String returns the state, for the text of a panic.
+// String describes the server's state for panic messages.
 func (r *Replica) String() string {
 	return fmt.Sprintf("server %d, %v in term %d, voted %d, leader %d, log %v to %v, snapshot %v, committed %d, delivered %d, writes %d of %d durable",
 		r.cfg.ID, r.role, r.currentTerm, r.votedFor, r.leader, r.log.Base(), r.log.Last(), r.snapshot.At, r.commitIndex, r.delivered, r.persisted, r.seq)
 }
 
-// active reports whether the leader is known and has committed an entry of its
-// term, as far as this server has heard.
+// active reports whether this server knows the leader, and knows that an entry of the current term is
+// committed.
 func (r *Replica) active() bool {
 	return r.leader != protocols.None && r.entryID(r.commitIndex).Epoch == r.currentTerm
 }
 
-// alarm ends every call: it asks to be woken at the earliest deadline.
-func (r *Replica) alarm(out *Output) {
+// setWake sets out.Wake to the earliest deadline. Every call from the driver ends with it.
+func (r *Replica) setWake(out *Output) {
 	if r.role != protocols.Leader {
 		out.Wake = r.electionAt
 		return
 	}
 	out.Wake = r.heartbeatAt
 	if r.cfg.CheckQuorum {
-		out.Wake = min(out.Wake, r.quorumEnd())
+		out.Wake = min(out.Wake, r.quorumDeadline())
 	}
 	if r.transferee != protocols.None {
-		out.Wake = min(out.Wake, r.transferEnd)
+		out.Wake = min(out.Wake, r.transferDeadline)
 	}
 }
 
-// enterTerm begins a term that is new to this server. What is held back was
-// said in an older one and interests nobody.
+// enterTerm advances to a new term. It drops the messages that wait for the disk, because they belong to an
+// older term.
 func (r *Replica) enterTerm(term uint64) {
 	r.currentTerm, r.votedFor, r.leader, r.unsaved = term, protocols.None, protocols.None, true
-	r.canvassing = false
-	r.owed = 0
+	r.preCandidate = false
+	r.heartbeatSeq = 0
 	r.held.Clear()
 }
 
-// resting is the role of a server that neither leads nor stands.
-func (r *Replica) resting() protocols.Role {
-	if r.votes {
+// passiveRole returns the role of this server when it is neither leader nor candidate.
+func (r *Replica) passiveRole() protocols.Role {
+	if r.canVote {
 		return protocols.Follower
 	}
 	return protocols.Observer
 }
 
-// become changes the role. The election timer goes on as it was, or a server
-// with an old log could keep those with a newer one from ever standing; only a
-// leader, who had none, starts it.
-func (r *Replica) become(role protocols.Role, now protocols.Time, out *Output) {
-	r.canvassing = false
+// setRole changes the role. It resets the election timer only when a leader steps down, because a leader has
+// no such timer. If every change reset the timer, a candidate with an outdated log could keep the other
+// servers from ever starting an election.
+func (r *Replica) setRole(role protocols.Role, now protocols.Time, out *Output) {
+	r.preCandidate = false
 	if role == r.role {
 		return
 	}
-	led := r.role == protocols.Leader
+	wasLeader := r.role == protocols.Leader
 	r.role = role
-	if led {
-		r.resign(now, out)
+	if wasLeader {
+		r.stepDown(now, out)
 	}
 	out.Emit(protocols.Event{Kind: protocols.RoleChanged, Role: role, Epoch: r.currentTerm})
 }
 
-// resign ends an office. Its entries may survive in its successor's log, or may
-// not; its reads have no answer.
-func (r *Replica) resign(now protocols.Time, out *Output) {
+// stepDown clears the leader state and abandons all pending requests. Uncommitted entries may or may not
+// survive in the next leader's log. Pending reads fail.
+func (r *Replica) stepDown(now protocols.Time, out *Output) {
 	out.Abandoned = true
-	r.underway, r.reads = r.underway[:0], r.reads[:0]
-	r.transferee, r.handedOver = protocols.None, false
+	r.pendingWrites, r.reads = r.pendingWrites[:0], r.reads[:0]
+	r.transferee, r.timeoutNowSent = protocols.None, false
 	for i := range r.members {
 		r.members[i].installing = protocols.Snapshot{}
 	}

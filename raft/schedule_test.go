@@ -8,12 +8,13 @@ import (
 	"raftzab/protocols"
 )
 
-// §5.6: "safety must not depend on timing: the system must not produce incorrect
-// results just because some event happens more quickly or slowly than expected."
-// Under any schedule of delays, losses, crashes that leave any prefix of the
-// writes, and elections, what is committed stays so. When it is over, the
-// ensemble goes on. With streams, order is kept and a loss is told at both ends;
-// without, messages overtake each other, vanish and come twice.
+// §5.6: "safety must not depend on timing: the system must not produce incorrect results just because some
+// event happens more quickly or slowly than expected." Committed entries survive any schedule of delays,
+// losses, elections and crashes. A crash may keep any prefix of the writes. After the faults, the ensemble
+// makes progress again.
+//
+// Streams keep the order of messages and report a loss at both ends. Datagrams are reordered, lost and
+// duplicated.
 func TestNothingCommittedIsEverLost(t *testing.T) {
 	const seeds = 600
 	commits, leaders, truncations := 0, 0, 0
@@ -23,7 +24,7 @@ func TestNothingCommittedIsEverLost(t *testing.T) {
 		l := &ledger{seed: seed, leaders: map[uint64]protocols.NodeID{}}
 		for i := range uint64(1000) {
 			e.disturb(rng, seed%2 == 0, i)
-			l.look(e)
+			l.check(e)
 		}
 		for _, s := range e.servers {
 			if s.Replica == nil {
@@ -32,8 +33,8 @@ func TestNothingCommittedIsEverLost(t *testing.T) {
 		}
 		e.settle()
 		commits, leaders, truncations = commits+len(l.committed), leaders+len(l.leaders), truncations+l.truncations
-		e.goesOn(seed)
-		l.look(e)
+		e.checkProgress(seed)
+		l.check(e)
 	}
 	t.Logf("%d entries committed, %d leaders elected, %d logs truncated", commits, leaders, truncations)
 	if commits < 10*seeds || leaders < 3*seeds || truncations < seeds/4 {
@@ -41,7 +42,7 @@ func TestNothingCommittedIsEverLost(t *testing.T) {
 	}
 }
 
-// disturb does something to some server.
+// disturb performs a random step on a random server.
 func (e *ensemble) disturb(rng *rand.Rand, streams bool, value uint64) {
 	id := protocols.NodeID(1 + rng.IntN(len(e.servers)))
 	other := protocols.NodeID(1 + rng.IntN(len(e.servers)))
@@ -71,7 +72,7 @@ func (e *ensemble) disturb(rng *rand.Rand, streams bool, value uint64) {
 		e.persist(id)
 	case streams:
 		room := rng.IntN(8)
-		e.deliver(func(l letter) bool {
+		e.deliver(func(l packet) bool {
 			if l.to != id || room == 0 {
 				return false
 			}
@@ -79,16 +80,16 @@ func (e *ensemble) disturb(rng *rand.Rand, streams bool, value uint64) {
 			return true
 		})
 	default:
-		e.deliver(func(letter) bool { return rng.IntN(3) == 0 })
-		if n := len(e.letters); n > 0 {
-			e.letters = append(e.letters, e.letters[rng.IntN(n)])
-			rng.Shuffle(n+1, func(i, j int) { e.letters[i], e.letters[j] = e.letters[j], e.letters[i] })
-			e.letters = slices.Delete(e.letters, 0, max(0, n-40))
+		e.deliver(func(packet) bool { return rng.IntN(3) == 0 })
+		if n := len(e.packets); n > 0 {
+			e.packets = append(e.packets, e.packets[rng.IntN(n)])
+			rng.Shuffle(n+1, func(i, j int) { e.packets[i], e.packets[j] = e.packets[j], e.packets[i] })
+			e.packets = slices.Delete(e.packets, 0, max(0, n-40))
 		}
 	}
 }
 
-// lose loses what is under way between two servers; a stream tells both.
+// lose drops the packets in flight between two servers. With streams, both servers are notified.
 func (e *ensemble) lose(a, b protocols.NodeID, streams bool) {
 	if streams && a != b {
 		e.disconnect(a, b)
@@ -97,22 +98,21 @@ func (e *ensemble) lose(a, b protocols.NodeID, streams bool) {
 	}
 }
 
-// goesOn demands that in a few rounds there is a leader whose fresh write
-// everybody has.
-func (e *ensemble) goesOn(seed uint64) {
+// checkProgress checks that within a few rounds a leader replicates a new write to all servers.
+func (e *ensemble) checkProgress(seed uint64) {
 	for round := range 20 {
 		id := protocols.NodeID(1 + round%len(e.servers))
 		e.timeout(id)
 		e.settle()
 		s := e.at(id)
 		s.Propose(e.now, []protocols.Command{{Op: 1, Value: 1_000_000}}, &s.out)
-		e.take(s)
+		e.handleOutput(s)
 		e.settle()
-		for range 2 { // the first may find out what is missing, the second tells the commit
+		for range 2 { // the first heartbeat finds missing entries, the second carries the commit
 			e.beat(id)
 			e.settle()
 		}
-		if s.role != protocols.Leader { // somebody knows a later term
+		if s.role != protocols.Leader { // another server has a later term
 			continue
 		}
 		for _, f := range e.servers {
@@ -135,7 +135,7 @@ type ledger struct {
 	truncations int
 }
 
-func (l *ledger) look(e *ensemble) {
+func (l *ledger) check(e *ensemble) {
 	for _, s := range e.servers {
 		for _, ev := range s.saw(protocols.Elected) {
 			if other, ok := l.leaders[ev.Epoch]; ok {
@@ -143,7 +143,7 @@ func (l *ledger) look(e *ensemble) {
 			}
 			l.leaders[ev.Epoch] = s.cfg.ID
 			for i, c := range l.committed { // a candidate of an older term may win late, and hold less
-				if l.terms[i] < ev.Epoch && !s.holds(c.ID) {
+				if l.terms[i] < ev.Epoch && !s.hasEntry(c.ID) {
 					e.t.Fatalf("seed %d: elected without %v, which is committed: %v", l.seed, c.ID, s)
 				}
 			}

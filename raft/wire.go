@@ -8,11 +8,11 @@ import (
 	"raftzab/protocols"
 )
 
-// A message on the wire is its type, its flags, a set of the fields that are not
-// zero, and these fields in their order. Nobody needs to know which field belongs
-// to which type, and a message takes about the bytes that Size counts.
+// An encoded message consists of its type, its flags, a bit set of the nonzero fields, and these fields in
+// order. So the encoding does not depend on which fields a type uses. The encoded length is close to
+// Message.Size.
 
-// Flags.
+// Bits for the boolean fields.
 const (
 	flagVoteGranted = 1 << iota
 	flagSuccess
@@ -22,7 +22,7 @@ const (
 	flagsEnd
 )
 
-// Fields.
+// Bits for the other fields. A bit is set if the field is present.
 const (
 	hasTerm = 1 << iota
 	hasRound
@@ -112,54 +112,54 @@ func ParseMessage(b []byte) (Message, error) {
 	case flags >= flagsEnd || fields >= fieldsEnd:
 		return Message{}, errField
 	}
-	zero := false // a field that is there for nothing: each message has one encoding
+	invalid := false // zero fields must be omitted, so that the encoding is unique
 	if fields&hasTerm != 0 {
 		m.Term = s.Uint64()
-		zero = zero || m.Term == 0
+		invalid = invalid || m.Term == 0
 	}
 	if fields&hasRound != 0 {
 		m.Round = s.Uint64()
-		zero = zero || m.Round == 0
+		invalid = invalid || m.Round == 0
 	}
 	if fields&hasLastLog != 0 {
 		m.LastLog = s.EntryID()
-		zero = zero || m.LastLog == protocols.EntryID{}
+		invalid = invalid || m.LastLog == protocols.EntryID{}
 	}
 	if fields&hasPrevLog != 0 {
 		m.PrevLog = s.EntryID()
-		zero = zero || m.PrevLog == protocols.EntryID{}
+		invalid = invalid || m.PrevLog == protocols.EntryID{}
 	}
 	if fields&hasLeaderCommit != 0 {
 		m.LeaderCommit = s.Uint64()
-		zero = zero || m.LeaderCommit == 0
+		invalid = invalid || m.LeaderCommit == 0
 	}
 	if fields&hasMatchIndex != 0 {
 		m.MatchIndex = s.Uint64()
-		zero = zero || m.MatchIndex == 0
+		invalid = invalid || m.MatchIndex == 0
 	}
 	if fields&hasConflict != 0 {
 		m.Conflict = s.EntryID()
-		zero = zero || m.Conflict == protocols.EntryID{}
+		invalid = invalid || m.Conflict == protocols.EntryID{}
 	}
 	if fields&hasSnapshot != 0 {
 		m.Snapshot = protocols.Chunk{At: s.EntryID(), Offset: s.Uint64(), Length: s.Uint64()}
-		zero = zero || m.Snapshot == protocols.Chunk{}
+		invalid = invalid || m.Snapshot == protocols.Chunk{}
 	}
 	if fields&hasEntries != 0 {
 		count := int(s.Uint32())
-		if count > s.Len()/protocols.EntrySize { // or a few bytes could ask for any amount of memory
+		if count > s.Len()/protocols.EntrySize { // a short input must not cause a huge allocation
 			return Message{}, fmt.Errorf("raft: a message with %d entries in %d bytes %w", count, s.Len(), protocols.ErrShort)
 		}
 		m.Entries = make([]protocols.Entry, count)
 		for i := range m.Entries {
 			m.Entries[i] = s.Entry()
 		}
-		zero = zero || count == 0
+		invalid = invalid || count == 0
 	}
 	switch err := s.Done(); {
 	case err != nil:
 		return Message{}, fmt.Errorf("raft: %v %w", m.Type, err)
-	case zero:
+	case invalid:
 		return Message{}, errField
 	}
 	return m, nil

@@ -11,9 +11,9 @@ import (
 	"raftzab/protocols"
 )
 
-// arrange brings a message whose fields are by chance into the range of each, and
-// sets about half of them to zero, which is the usual case on the wire.
-func (m *Message) arrange(rng *rand.Rand) {
+// normalize brings the random fields of m into their valid ranges. It sets about half of them to zero, as in
+// real messages.
+func (m *Message) normalize(rng *rand.Rand) {
 	m.Entries = m.Entries[:min(len(m.Entries), 3)]
 	for i := range m.Entries {
 		m.Entries[i].Command.Size %= 200
@@ -25,7 +25,8 @@ func (m *Message) arrange(rng *rand.Rand) {
 			v.Field(i).SetZero()
 		}
 	}
-	if m.Type %= messageTypes; sizes[m.Type] == 0 {
+	m.Type %= messageTypes
+	if sizes[m.Type] == 0 {
 		m.Type = AppendEntries
 	}
 	if len(m.Entries) == 0 {
@@ -33,15 +34,15 @@ func (m *Message) arrange(rng *rand.Rand) {
 	}
 }
 
-// Every field travels: whoever adds one to Message and forgets the wire is told.
+// Every field survives encoding. The test fails if a new field of Message is not encoded.
 func TestMessagesTravelWithEveryField(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	whole := 0
 	if err := quick.Check(func(m Message, all bool) bool {
 		if !all {
-			m.arrange(rng)
+			m.normalize(rng)
 		} else {
-			m.arrange(rand.New(ones{}))
+			m.normalize(rand.New(ones{}))
 			whole++
 		}
 		b, err := m.AppendBinary([]byte("before"))
@@ -63,13 +64,13 @@ func TestMessagesTravelWithEveryField(t *testing.T) {
 	}
 }
 
-// ones draws what is never zero.
+// ones is a random source that never returns zero.
 type ones struct{}
 
 func (ones) Uint64() uint64 { return ^uint64(0) }
 
-// What is cut short, or goes on, or has a field for nothing, is an error, and
-// never half a message.
+// Truncated input, trailing bytes and encoded zero fields are errors. ParseMessage never returns a partial
+// message.
 func TestMessagesThatAreNoneAreRefused(t *testing.T) {
 	m := Message{Type: AppendEntries, Data: true, Term: 2, Round: 3, PrevLog: protocols.EntryID{Epoch: 1, Index: 7}, LeaderCommit: 7,
 		Entries: []protocols.Entry{{ID: protocols.EntryID{Epoch: 2, Index: 8}, Command: protocols.Command{Size: 5, Op: 1}}}}
@@ -102,7 +103,7 @@ func FuzzParseMessage(f *testing.F) {
 	for t := MessageType(0); t < messageTypes; t++ {
 		m := Message{Type: AppendEntries, Data: true, Term: 2, Round: 3, PrevLog: protocols.EntryID{Epoch: 1, Index: 7}, LeaderCommit: 7,
 			Entries: []protocols.Entry{{ID: protocols.EntryID{Epoch: 2, Index: 8}, Command: protocols.Command{Size: 5, Op: 1}}}}
-		m.arrange(rng)
+		m.normalize(rng)
 		b, _ := m.AppendBinary(nil)
 		f.Add(b)
 	}
