@@ -7,11 +7,11 @@ import (
 	"raftzab/protocols"
 )
 
-// Broadcast: proposals in the order of zxid on FIFO streams, an acknowledgement
-// of each after its fsync, and COMMIT in the same order.
+// This file implements the broadcast phase. The leader sends proposals in zxid order over FIFO streams. A
+// follower acknowledges each proposal after its fsync. The leader sends the COMMITs in the same order.
 
-// Epoch and counter have 32 bits each. The leader does not propose a transaction whose
-// counter has all bits set, it resigns (Leader.propose). So the last counter is one less.
+// Epoch and counter have 32 bits each. ZooKeeper's leader resigns instead of proposing a counter with all
+// bits set (Leader.propose). So the last counter is one less than that.
 const (
 	lastEpoch   = 1<<32 - 1
 	lastCounter = 1<<32 - 2
@@ -19,86 +19,89 @@ const (
 
 // --- leader: Leader.propose, processAck, tryToCommit
 
-// propose orders commands, as many as the epoch has counters left for, and sends
-// them out before its own disk has them. The others are not proposed: the leader
-// has to resign, so that a new epoch begins (ZOOKEEPER-1277).
+// propose assigns zxids to the commands, and sends the proposals before they are durable on the leader's
+// disk. It returns the number of commands proposed.
+//
+// That number is less than len(commands) if the epoch runs out of counters. The caller must then resign, so
+// that a new epoch starts (ZOOKEEPER-1277).
 func (r *Replica) propose(now Time, commands []Command, out *Output) int {
-	o := &r.office
-	room := min(len(commands), int(r.cfg.LastCounter-o.proposed.Index))
-	o.entries = o.entries[:0]
-	for i := range room {
-		o.proposed.Index++
-		o.entries = append(o.entries, Entry{ID: o.proposed, Command: commands[i]})
-		out.Emit(Event{Kind: protocols.Proposed, At: o.proposed, ID: commands[i].ID})
+	ls := &r.leaderState
+	count := min(len(commands), int(r.cfg.LastCounter-ls.lastProposed.Index))
+	ls.entries = ls.entries[:0]
+	for i := range count {
+		ls.lastProposed.Index++
+		ls.entries = append(ls.entries, Entry{ID: ls.lastProposed, Command: commands[i]})
+		out.Emit(Event{Kind: protocols.Proposed, At: ls.lastProposed, ID: commands[i].ID})
 		for _, id := range r.cfg.Voters {
-			if l := &o.learners[id]; l.stage >= syncing && id != r.cfg.ID {
-				r.sendProposal(id, &o.entries[i], out)
-				l.check.proposed(o.proposed, now)
+			if l := &ls.learners[id]; l.stage >= syncing && id != r.cfg.ID {
+				r.sendProposal(id, &ls.entries[i], out)
+				l.check.recordProposal(ls.lastProposed, now)
 			}
 		}
 	}
-	if room > 0 {
-		r.log(o.entries, out)
+	if count > 0 {
+		r.logEntries(ls.entries, out)
 	}
-	return room
+	return count
 }
 
-// request proposes what a client asked of a learner. The answer is with the
-// learner: its own COMMIT, or the end of its connection.
-func (r *Replica) request(now Time, m *Message, out *Output) {
+// handleRequest proposes a write that a learner has forwarded. There is no reply. The learner answers its
+// client when the write is committed, or when the connection closes.
+func (r *Replica) handleRequest(now Time, m *Message, out *Output) {
 	one := [1]Command{m.Command}
 	if r.propose(now, one[:], out) == 0 {
-		r.leave(now, out)
+		r.returnToElection(now, out)
 	}
 }
 
 func (r *Replica) sendProposal(to NodeID, e *Entry, out *Output) {
-	r.toLearner(to, Proposal, e.ID, out).Command = e.Command
+	r.sendToLearner(to, Proposal, e.ID, out).Command = e.Command
 }
 
-// ack counts a learner's copy. It has all before z too: acknowledgements come in
-// the order of zxid.
-func (r *Replica) ack(from NodeID, z Zxid, out *Output) {
-	l := &r.office.learners[from]
-	if z.Epoch != r.office.epoch || r.office.proposed.Less(z) || !l.acked.Less(z) {
-		panic(fmt.Sprintf("server %d: ACK %v from %d, which has acknowledged %v of the %v proposed: %v", r.cfg.ID, z, from, l.acked, r.office.proposed, r))
+// handleAck records that a follower has the proposal z on disk. The follower has all earlier proposals too,
+// because acknowledgements arrive in zxid order.
+func (r *Replica) handleAck(from NodeID, z Zxid, out *Output) {
+	l := &r.leaderState.learners[from]
+	if z.Epoch != r.leaderState.epoch || r.leaderState.lastProposed.Less(z) || !l.acked.Less(z) {
+		panic(fmt.Sprintf("server %d: ACK %v from %d, which has acknowledged %v of the %v proposed: %v", r.cfg.ID, z, from, l.acked, r.leaderState.lastProposed, r))
 	}
 	l.acked = z
-	l.check.acked(z)
+	l.check.recordAck(z)
 	r.tryToCommit(out)
 }
 
-// tryToCommit commits what a quorum has on disk. ZooKeeper looks at one zxid per
-// acknowledgement, and at no other when that commits; taking all up to the
-// quorum's is the same as long as acknowledgements keep their order, and needs
-// no such argument. Our own disk is one of the quorum's or not, as it comes.
+// tryToCommit commits all proposals that a quorum has on disk. The leader counts like any other voter, and
+// need not be part of the quorum.
+//
+// ZooKeeper checks only one zxid per acknowledgement. The result is the same as long as acknowledgements
+// arrive in order. This function does not rely on that order.
 func (r *Replica) tryToCommit(out *Output) {
 	if r.phase != protocols.Broadcast {
 		return
 	}
-	o := &r.office
-	o.acks = slices.Grow(o.acks[:0], len(r.cfg.Voters))
-	for _, id := range r.cfg.Voters { // the greatest first
-		i := len(o.acks)
-		o.acks = append(o.acks, o.learners[id].acked)
-		for ; i > 0 && o.acks[i-1].Less(o.acks[i]); i-- {
-			o.acks[i-1], o.acks[i] = o.acks[i], o.acks[i-1]
+	ls := &r.leaderState
+	ls.acks = slices.Grow(ls.acks[:0], len(r.cfg.Voters))
+	for _, id := range r.cfg.Voters { // insertion sort, in descending order
+		i := len(ls.acks)
+		ls.acks = append(ls.acks, ls.learners[id].acked)
+		for ; i > 0 && ls.acks[i-1].Less(ls.acks[i]); i-- {
+			ls.acks[i-1], ls.acks[i] = ls.acks[i], ls.acks[i-1]
 		}
 	}
-	z := o.acks[len(r.cfg.Voters)/2]
+	z := ls.acks[len(r.cfg.Voters)/2]
 	if !r.committed.Less(z) {
-		return // in particular where it is of an earlier epoch
+		return // nothing new; this includes every z of an earlier epoch
 	}
 	i, _ := r.history.UpTo(r.committed)
 	for ; i < r.history.Len() && !z.Less(r.history.At(i).ID); i++ {
 		e := r.history.At(i)
-		for _, id := range r.others {
+		for _, id := range r.peers {
 			switch {
-			case o.learners[id].stage < syncing:
+			case ls.learners[id].stage < syncing:
 			case r.isVoter(id):
-				r.toLearner(id, Commit, e.ID, out)
+				r.sendToLearner(id, Commit, e.ID, out)
 			default:
-				r.toLearner(id, Inform, e.ID, out).Command = e.Command
+				r.sendToLearner(id, Inform, e.ID, out).Command = e.Command
 			}
 		}
 		r.answerSyncs(e.ID, out)
@@ -108,45 +111,46 @@ func (r *Replica) tryToCommit(out *Output) {
 
 // --- learner: Follower.processPacket, Observer.processPacket
 
-// checkStream: each transaction is the next one behind last. Of one in the live
-// stream, behind NEWLEADER, an observer hears by INFORM and by nothing else, and
-// of INFORM nobody hears otherwise.
+// checkStream panics if m does not fit into the stream from the leader. Each transaction must directly follow
+// the zxid last.
+//
+// The argument live is true after NEWLEADER. From then on, an observer receives INFORM instead of PROPOSAL
+// and COMMIT. INFORM is invalid in all other cases.
 func (r *Replica) checkStream(m *Message, last Zxid, live bool) {
-	informed := live && r.isObserver()
+	wantInform := live && r.isObserver()
 	switch m.Type {
 	case Proposal, Inform:
-		if informed != (m.Type == Inform) || !follows(last, m.Zxid) {
-			r.illegal(r.leader, m)
+		if wantInform != (m.Type == Inform) || !follows(last, m.Zxid) {
+			r.panicUnexpected(r.leader, m)
 		}
 	case Commit:
-		if informed {
-			r.illegal(r.leader, m)
+		if wantInform {
+			r.panicUnexpected(r.leader, m)
 		}
 	}
 }
 
-// following takes what comes behind UPTODATE.
-func (r *Replica) following(m *Message, out *Output) {
+// handleBroadcast processes a packet that a learner receives after UPTODATE.
+func (r *Replica) handleBroadcast(m *Message, out *Output) {
 	r.checkStream(m, r.history.Last(), true)
 	switch m.Type {
 	case Proposal:
-		r.logOne(Entry{ID: m.Zxid, Command: m.Command}, out)
-		r.promiseLeader(Ack, m.Zxid, out)
+		r.logEntry(Entry{ID: m.Zxid, Command: m.Command}, out)
+		r.sendWhenDurable(Ack, m.Zxid, out)
 	case Commit:
-		// The head of what is pending, or nothing: ZooKeeper's follower ends its
-		// process here.
+		// A COMMIT must name the oldest pending proposal. If it does not, ZooKeeper's follower exits.
 		if i, _ := r.history.UpTo(r.committed); i == r.history.Len() || r.history.At(i).ID != m.Zxid {
 			panic(fmt.Sprintf("server %d: COMMIT %v is not of the next proposal: %v", r.cfg.ID, m.Zxid, r))
 		}
 		r.commit(m.Zxid, out)
 	case Inform:
-		r.logOne(Entry{ID: m.Zxid, Command: m.Command}, out)
+		r.logEntry(Entry{ID: m.Zxid, Command: m.Command}, out)
 		r.commit(m.Zxid, out)
 	case Sync:
-		r.synced(m, out)
+		r.handleSync(m, out)
 	case Ping:
-		r.toLeader(Ping, Zxid{}, out)
+		r.sendToLeader(Ping, Zxid{}, out)
 	default:
-		r.illegal(r.leader, m)
+		r.panicUnexpected(r.leader, m)
 	}
 }

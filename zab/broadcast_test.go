@@ -30,9 +30,8 @@ func TestProposalLeavesBeforeTheLeadersFsync(t *testing.T) {
 	}
 }
 
-// The leader's disk is one of the quorum's, or not: two learners of three will
-// do. COMMITs keep the order, one each, also when one acknowledgement moves the
-// quorum by several.
+// The leader's disk need not be in the quorum: two learners of three servers are enough. Each proposal gets
+// one COMMIT, in order, even if one acknowledgement commits several proposals.
 func TestCommitNeedsAQuorumOfDisks(t *testing.T) {
 	s := established(t, protocols.Recovered{})
 	s.fromLearner(2, Message{Type: FollowerInfo}, Message{Type: AckEpoch}, Message{Type: AckNewLeader})
@@ -103,7 +102,7 @@ func TestCounterOverflowBeginsANewEpoch(t *testing.T) {
 	if got := Default().LastCounter; got != last {
 		t.Fatalf("the last counter is %#x", got)
 	}
-	s.r.office.proposed.Index = last - 1
+	s.r.leaderState.lastProposed.Index = last - 1
 	s.r.history = protocols.NewLog(protocols.Recovered{Base: zx(1, last-1)})
 	s.r.committed = s.r.history.Last()
 	s.propose(1, 2)
@@ -112,7 +111,7 @@ func TestCounterOverflowBeginsANewEpoch(t *testing.T) {
 	}
 
 	s = established(t, protocols.Recovered{})
-	s.r.office.proposed.Index = last
+	s.r.leaderState.lastProposed.Index = last
 	s.fromLearner(1, Message{Type: Request})
 	if s.r.role != protocols.Candidate || s.refused != 0 {
 		t.Errorf("asked by a learner: %v, %d refused", s.r, s.refused)
@@ -160,8 +159,8 @@ func TestWhoDoesNotServeRefuses(t *testing.T) {
 	}
 }
 
-// "bob": a proposal whose leader is lost is neither done nor refused, wherever it
-// was made.
+// "bob": if the leader is lost, a pending proposal is neither committed nor refused, whichever server
+// received it.
 func TestLostLeaderAbandonsProposals(t *testing.T) {
 	w := ensemble(t, 3)
 	w.settle()
@@ -247,7 +246,8 @@ func steadyBroadcast(t *testing.T, mode SyncMode) {
 	cs := []Command{command(1)}
 	round := 0
 	got := testing.AllocsPerRun(runs, func() {
-		if round++; round%10 == 0 {
+		round++
+		if round%10 == 0 {
 			now += servers[3].cfg.Tick / 2
 			wake() // pings
 		}

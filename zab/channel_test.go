@@ -57,8 +57,8 @@ func TestNewConnectionBeginsWithTheLastNotification(t *testing.T) {
 		}
 	}
 
-	// A follower too, and an observer gets what it was told last.
-	s := single(t, 1, 3, disk(1, 1), watched)
+	// A follower also repeats its last notification, and so does a voter to an observer.
+	s := single(t, 1, 3, disk(1, 1), withObservers)
 	s.receive(4, looking(1, Vote{}))
 	s.followAgain()
 	for _, peer := range []NodeID{2, 4} {
@@ -82,8 +82,8 @@ func TestNewConnectionWaitsForTheDisk(t *testing.T) {
 	s.expect("after it", "2: "+vote, "3: "+vote)
 }
 
-// The lesser of two servers restarts after it has accepted the epoch. No vote of ours
-// beats its own, and our LEADING alone is no quorum.
+// The server with the smaller ID restarts after it has accepted the epoch. No vote of this server beats the
+// restarted server's vote, and one LEADING is not a quorum.
 func TestNewLeaderResignsWhenItsOnlyFollowerLooksAgain(t *testing.T) {
 	for _, c := range []struct {
 		name  string

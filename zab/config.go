@@ -10,7 +10,7 @@ const (
 	millisecond Time = 1_000_000
 	second      Time = 1000 * millisecond
 
-	connectTries = 5 // Learner.connectToLeader
+	maxConnectAttempts = 5 // as in Learner.connectToLeader
 )
 
 // A Config holds the settings of one server. The limits are in ticks, as in zoo.cfg.
@@ -37,14 +37,14 @@ type Config struct {
 	ConnectRetry          Time // time between two attempts to connect to the leader
 	ObserverElectionDelay Time // maximum time that an observer waits after it has lost its leader, before it looks for a new one
 
-	// CommittedLog is the minimum number of entries from before the newest snapshot that
-	// a server keeps. With them it brings learners up to date without the snapshot.
+	// CommittedLog is the minimum number of entries from before the newest snapshot that a server keeps. A
+	// leader uses them to bring learners up to date without the snapshot.
 	CommittedLog int
 
 	Sync SyncMode
 
-	// LastCounter is the counter of the last possible transaction of an epoch. ZooKeeper
-	// has 2^32-2. Tests use less to reach the end of an epoch.
+	// LastCounter is the counter of the last possible transaction of an epoch. It is 2^32-2 in ZooKeeper.
+	// Tests use a smaller value to reach the end of an epoch.
 	LastCounter uint64
 }
 
@@ -110,8 +110,8 @@ func (c *Config) Validate() error {
 	check(c.CommittedLog >= 0, "CommittedLog is negative: %d", c.CommittedLog)
 	check(c.Sync <= SyncQuorum, "there is no Sync %d", c.Sync)
 	check(0 < c.LastCounter && c.LastCounter <= lastCounter, "LastCounter is %d; it must be from 1 to %d", c.LastCounter, uint64(lastCounter))
-	// A server still LOOKING repeats its vote inside everybody else's finalizeWait,
-	// and each repetition begins the wait again: neither side would ever get on.
+	// With a shorter interval, a LOOKING server would repeat its vote during every finalizeWait of the
+	// others. Each repetition restarts that wait, so the election would never end.
 	check(c.FinalizeWait == 0 || c.MaxNotificationInterval > c.FinalizeWait, "MaxNotificationInterval %d ns is not above FinalizeWait %d ns",
 		c.MaxNotificationInterval, c.FinalizeWait)
 	return errors.Join(errs...)

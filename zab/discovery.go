@@ -7,75 +7,76 @@ import (
 	"raftzab/protocols"
 )
 
-// Discovery: the leader-elect learns of every epoch that a quorum has accepted,
-// takes a later one, and has a quorum promise to follow none before it.
+// This file implements the discovery phase. The leader-elect collects the acceptedEpoch of a quorum and
+// chooses a greater epoch. A quorum then promises not to follow any leader of an earlier epoch.
 
 // --- learner: Learner.connectToLeader, registerWithLeader
 
 // A link is a learner's connection to its leader.
 type link struct {
-	conn      uint32 // counts the attempts of this life: packets of another are stale
-	up        bool   // as far as we know
-	tries     int    // since the election
-	tried     Time   // the last of them
-	connectAt Time   // the next
-	giveUpAt  Time   // when no more begins
-	timeout   Time   // of a read
-	deadline  Time   // of this read, or of the wait to connect
+	conn        uint32 // connection number; packets with another number are stale
+	up          bool   // the connection is open, as far as the learner knows
+	attempts    int    // connection attempts since the election
+	lastAttempt Time   // time of the latest attempt
+	connectAt   Time   // time of the next attempt
+	giveUpAt    Time   // no retry starts at or after this time
+	timeout     Time   // read timeout
+	deadline    Time   // deadline for the next packet, or for connecting
 
-	mode      protocols.Phase    // Diff, Trunc or Snap; Election before the header
-	lastSeen  Zxid               // the last proposal, or what the header says to go on from
-	snapshot  protocols.Snapshot // Snap: the leader's
-	notLogged []Entry            // ZooKeeper's packetsNotLogged
-	commits   int                // so many of them are committed
-	epochSeq  uint64             // the write behind the acknowledgement of NEWLEADER; 0: no NEWLEADER yet
-	acked     bool               // that has gone
+	mode           protocols.Phase    // Diff, Trunc or Snap; Election until that header arrives
+	lastSeen       Zxid               // zxid that the next transaction must follow
+	snapshot       protocols.Snapshot // the leader's snapshot, if mode is Snap
+	notLogged      []Entry            // ZooKeeper's packetsNotLogged
+	commits        int                // number of committed entries at the start of notLogged
+	epochSeq       uint64             // write that stores currentEpoch; 0 before NEWLEADER
+	newLeaderAcked bool               // the learner has acknowledged NEWLEADER
 
-	rejected bool   // the last attempt, by a leader that runs
-	by       NodeID // that leader,
-	in       uint64 // and the round in which it was elected
+	rejected      bool   // a running leader rejected the latest attempt
+	rejectedBy    NodeID // the leader that rejected it
+	rejectedRound uint64 // the round in which that leader was elected
 }
 
-// follow begins discovery at a learner. A learner that has promised a later epoch than
-// its leader's is rejected until the next election. It waits a tick between two
-// attempts, or it would go through election and discovery at the speed of messages. It
-// connects at once after everything else: the leader has failed, the connection broke,
-// or there was an election, even if the same server won it again.
-func (r *Replica) follow(now Time, out *Output) {
+// followLeader starts discovery at a learner. The learner normally connects at once.
+//
+// A leader rejects a learner that has accepted a later epoch, until the next election. Such a learner waits
+// one tick between two attempts. Otherwise it would repeat election and discovery as fast as messages travel.
+// The learner does not wait after a leader failure, a broken connection or a new election, even if the same
+// server has won again.
+func (r *Replica) followLeader(now Time, out *Output) {
 	l := &r.link
-	l.mode, l.commits, l.epochSeq, l.acked, l.notLogged = protocols.Election, 0, 0, false, l.notLogged[:0]
-	l.tries, l.timeout = 0, r.ticks(r.cfg.InitLimit)
+	l.mode, l.commits, l.epochSeq, l.newLeaderAcked, l.notLogged = protocols.Election, 0, 0, false, l.notLogged[:0]
+	l.attempts, l.timeout = 0, r.ticks(r.cfg.InitLimit)
 	l.giveUpAt, l.deadline = now+l.timeout, now+l.timeout
-	if again := l.tried + r.cfg.Tick; l.rejected && l.by == r.leader && l.in == r.clock && now < again {
+	if again := l.lastAttempt + r.cfg.Tick; l.rejected && l.rejectedBy == r.leader && l.rejectedRound == r.logicalClock && now < again {
 		l.connectAt = again
 		return
 	}
 	r.connect(now, out)
 }
 
-// connect opens the learner connection.
+// connect opens a new connection to the leader and sends FOLLOWERINFO or OBSERVERINFO.
 func (r *Replica) connect(now Time, out *Output) {
 	l := &r.link
 	l.conn++
-	l.tries++
-	l.up, l.tried, l.rejected = true, now, false
+	l.attempts++
+	l.up, l.lastAttempt, l.rejected = true, now, false
 	l.connectAt, l.deadline = 0, now+l.timeout
 	info := FollowerInfo
 	if r.isObserver() {
 		info = ObserverInfo
 	}
-	r.promiseLeader(info, Zxid{Epoch: r.acceptedEpoch}, out)
+	r.sendWhenDurable(info, Zxid{Epoch: r.acceptedEpoch}, out)
 }
 
-// toLeader sends a packet on the learner connection. The caller may fill in more.
-func (r *Replica) toLeader(t MessageType, z Zxid, out *Output) *Message {
+// sendToLeader sends a packet to the leader. The caller may set more fields.
+func (r *Replica) sendToLeader(t MessageType, z Zxid, out *Output) *Message {
 	return packet(out.Compose(r.leader), t, z, r.cfg.ID, r.link.conn)
 }
 
-// promiseLeader is toLeader for a packet that waits until everything written so far is durable.
-func (r *Replica) promiseLeader(t MessageType, z Zxid, out *Output) *Message {
+// sendWhenDurable is like sendToLeader, but the packet waits until all earlier writes are durable.
+func (r *Replica) sendWhenDurable(t MessageType, z Zxid, out *Output) *Message {
 	if r.persisted == r.seq {
-		return r.toLeader(t, z, out)
+		return r.sendToLeader(t, z, out)
 	}
 	return packet(r.held.Compose(r.seq, r.leader), t, z, r.cfg.ID, r.link.conn)
 }
@@ -86,81 +87,82 @@ func packet(m *Message, t MessageType, z Zxid, learner NodeID, conn uint32) *Mes
 	return m
 }
 
-// connectAgain is what a refused connection leads to: the leader-elect may be
-// still in its finalizeWait. A FOLLOWERINFO that waits for the disk belongs to
-// the connection that is no more.
-func (r *Replica) connectAgain(now Time, out *Output) {
+// retryConnect schedules another attempt after a failed connection, because the leader-elect may still be in
+// its finalizeWait. If no attempt is left, the learner returns to the election. A FOLLOWERINFO that waits for
+// the disk belongs to the failed connection and is dropped.
+func (r *Replica) retryConnect(now Time, out *Output) {
 	l := &r.link
 	l.up = false
 	r.held.Clear()
-	if next := now + r.cfg.ConnectRetry; l.tries < connectTries && next < l.giveUpAt {
+	if next := now + r.cfg.ConnectRetry; l.attempts < maxConnectAttempts && next < l.giveUpAt {
 		l.connectAt = next
 	} else {
-		r.leave(now, out)
+		r.returnToElection(now, out)
 	}
 }
 
-// lostLeader is the end of the stream to the leader: of the connection, or of an
-// attempt at one.
-func (r *Replica) lostLeader(now Time, out *Output) {
+// handleLeaderDisconnect handles a broken stream to the leader. During discovery, this counts as a failed
+// attempt to connect.
+func (r *Replica) handleLeaderDisconnect(now Time, out *Output) {
 	if r.phase == protocols.Discovery {
-		r.connectAgain(now, out)
+		r.retryConnect(now, out)
 	} else {
-		r.leave(now, out)
+		r.returnToElection(now, out)
 	}
 }
 
-// closeLeader hangs up.
+// closeLeader closes the connection to the leader.
 func (r *Replica) closeLeader(out *Output) {
 	l := &r.link
 	if l.up {
-		r.toLeader(Close, Zxid{}, out)
+		r.sendToLeader(Close, Zxid{}, out)
 	}
 	l.up, l.connectAt, l.deadline = false, 0, 0
 }
 
-// fromLeader takes a packet in. Every packet starts a new read.
-func (r *Replica) fromLeader(now Time, m *Message, out *Output) {
+// handleLeaderPacket processes a packet from the leader. Every packet extends the read deadline.
+func (r *Replica) handleLeaderPacket(now Time, m *Message, out *Output) {
 	if m.Type == Refused && r.phase == protocols.Discovery {
-		r.connectAgain(now, out)
+		r.retryConnect(now, out)
 		return
 	}
 	r.link.deadline = now + r.link.timeout
 	switch {
 	case m.Type == Close:
-		if r.link.up = false; r.link.mode == protocols.Election {
-			r.rejected() // it answers our epochs and history with nothing
+		r.link.up = false
+		if r.link.mode == protocols.Election {
+			r.recordRejection() // the leader closed the connection before DIFF, TRUNC or SNAP
 		}
-		r.leave(now, out)
+		r.returnToElection(now, out)
 	case r.phase == protocols.Discovery && m.Type == LeaderInfo:
-		r.leaderInfo(now, m.Zxid.Epoch, out)
+		r.handleLeaderInfo(now, m.Zxid.Epoch, out)
 	case r.phase == protocols.Synchronization:
-		r.synchronizing(m, out)
+		r.handleSynchronization(m, out)
 	case r.phase == protocols.Broadcast:
-		r.following(m, out)
+		r.handleBroadcast(m, out)
 	default:
-		r.illegal(r.leader, m)
+		r.panicUnexpected(r.leader, m)
 	}
 }
 
-// illegal: streams keep their order and connections their number, so a packet
-// that has no business here is a mistake of ours.
-func (r *Replica) illegal(from NodeID, m *Message) {
+// panicUnexpected panics because m is not valid in the current state. Streams are FIFO and stale connections
+// are filtered by number, so only a bug can cause such a packet.
+func (r *Replica) panicUnexpected(from NodeID, m *Message) {
 	panic(fmt.Sprintf("server %d: %v from %d has no business here: %v", r.cfg.ID, *m, from, r))
 }
 
-// rejected remembers which leader has no use for us. Its round tells this term of
-// office from its next one.
-func (r *Replica) rejected() {
+// recordRejection records that the current leader has rejected this learner. The round distinguishes this
+// leadership from a later one of the same server.
+func (r *Replica) recordRejection() {
 	l := &r.link
-	l.rejected, l.by, l.in = true, r.leader, r.clock
+	l.rejected, l.rejectedBy, l.rejectedRound = true, r.leader, r.logicalClock
 }
 
-// leaderInfo answers LEADERINFO(epoch), the paper's NEWEPOCH, with ACKEPOCH.
-func (r *Replica) leaderInfo(now Time, epoch uint64, out *Output) {
+// handleLeaderInfo answers LEADERINFO, the paper's NEWEPOCH, with ACKEPOCH.
+func (r *Replica) handleLeaderInfo(now Time, epoch uint64, out *Output) {
 	if epoch < r.acceptedEpoch {
-		r.rejected()
-		r.leave(now, out)
+		r.recordRejection()
+		r.returnToElection(now, out)
 		return
 	}
 	current := r.currentEpoch
@@ -168,275 +170,285 @@ func (r *Replica) leaderInfo(now Time, epoch uint64, out *Output) {
 		current = NoEpoch
 	} else {
 		r.acceptedEpoch = epoch
-		r.writeEpochs(out)
+		r.writeRegisters(out)
 	}
-	r.enter(protocols.Synchronization, epoch, out)
-	r.promiseLeader(AckEpoch, r.history.Last(), out).CurrentEpoch = current
+	r.enterPhase(protocols.Synchronization, epoch, out)
+	r.sendWhenDurable(AckEpoch, r.history.Last(), out).CurrentEpoch = current
 }
 
 // --- leader: Leader.lead, getEpochToPropose, waitForEpochAck
 
-// An office is what a leader knows that a learner does not.
-type office struct {
-	learners []handler // by NodeID, ourselves among them
-	epoch    uint64    // to propose; final when chosen
-	chosen   bool
-	durable  bool   // our promise of it: acceptedEpoch
-	epochSeq uint64 // the write of acceptedEpoch, then that of currentEpoch; 0: none, or durable
-	waitTill Time   // for this phase's quorum
-	pingAt   Time
-	halfTick bool // the tick is counted at every second ping
-	tick     int
-	proposed Zxid // lastProposed
-	syncs    []pendingSync
-	acks     []Zxid  // scratch
-	entries  []Entry // scratch
+// A leaderState holds the state that only a leader has.
+type leaderState struct {
+	learners       []learnerHandler // indexed by NodeID; includes the leader itself
+	epoch          uint64           // the new epoch; it can grow until epochChosen is set
+	epochChosen    bool
+	epochDurable   bool          // the new epoch is durable as the leader's acceptedEpoch
+	epochSeq       uint64        // pending write of acceptedEpoch or currentEpoch; 0 if none
+	quorumDeadline Time          // the leader resigns if this phase has no quorum by then
+	pingAt         Time          // time of the next ping
+	halfTick       bool          // toggles with each ping; two pings make a tick
+	tick           int           // ticks since activation
+	lastProposed   Zxid          // zxid of the latest proposal
+	syncs          []pendingSync // syncs that wait for a commit, oldest first
+	acks           []Zxid        // buffer for tryToCommit
+	entries        []Entry       // buffer for propose
 }
 
-// vacate forgets everything, and keeps the memory.
-func (o *office) vacate() {
-	clear(o.learners)
-	*o = office{learners: o.learners, syncs: o.syncs[:0], acks: o.acks[:0], entries: o.entries[:0]}
+// reset clears the state and keeps the buffers.
+func (ls *leaderState) reset() {
+	clear(ls.learners)
+	*ls = leaderState{learners: ls.learners, syncs: ls.syncs[:0], acks: ls.acks[:0], entries: ls.entries[:0]}
 }
 
-// A handler is the leader's end of a learner connection: LearnerHandler.
-type handler struct {
-	conn     uint32 // the learner's number
-	stage    stage
-	last     Zxid // in ACKEPOCH
-	counted  bool // and it was an acknowledgement
-	spent    bool // or it was none: the learner had accepted the epoch before
-	acked    Zxid // the last proposal
-	deadline Time // of this read, or of the wait for a quorum
-	ackTick  int  // tickOfNextAckDeadline
-	check    syncLimitCheck
+// A learnerHandler is the leader's end of a connection to a learner, like ZooKeeper's LearnerHandler.
+type learnerHandler struct {
+	conn           uint32 // connection number, chosen by the learner
+	stage          stage
+	last           Zxid // the learner's last zxid, from ACKEPOCH
+	counted        bool // the learner's ACKEPOCH counts for the quorum
+	acceptedBefore bool // the learner had already accepted the epoch, so it cannot count
+	acked          Zxid // latest proposal that the learner has acknowledged
+	deadline       Time // deadline for the next packet, or for a quorum to form
+	ackTick        int  // ZooKeeper's tickOfNextAckDeadline
+	check          syncLimitCheck
 }
 
-// A stage is how far a learner has come on its connection.
+// A stage is the last step that a learner has completed on its connection.
 type stage uint8
 
 const (
-	absent     stage = iota
-	connected        // FOLLOWERINFO is here
-	informed         // LEADERINFO is sent
-	ackedEpoch       // ACKEPOCH is here
-	syncing          // history and NEWLEADER are sent: proposals go to it
-	inEpoch          // NEWLEADER is acknowledged
-	upToDate         // UPTODATE is sent
+	absent         stage = iota
+	connected            // FOLLOWERINFO or OBSERVERINFO received
+	sentLeaderInfo       // LEADERINFO sent
+	ackedEpoch           // ACKEPOCH received
+	syncing              // history and NEWLEADER sent; new proposals follow
+	ackedNewLeader       // acknowledgement of NEWLEADER received
+	upToDate             // UPTODATE sent
 )
 
-// lead begins discovery at the leader-elect. It opens the port, so to speak: an
-// earlier FOLLOWERINFO was refused.
-func (r *Replica) lead(now Time, out *Output) {
-	o := &r.office
-	o.vacate()
-	o.waitTill = now + r.ticks(r.cfg.InitLimit)
-	o.learners[r.cfg.ID] = handler{stage: connected}
+// becomeLeader starts discovery at the leader-elect. From this point on the server accepts learners, like a
+// ZooKeeper leader that has opened its port.
+func (r *Replica) becomeLeader(now Time, out *Output) {
+	ls := &r.leaderState
+	ls.reset()
+	ls.quorumDeadline = now + r.ticks(r.cfg.InitLimit)
+	ls.learners[r.cfg.ID] = learnerHandler{stage: connected}
 	r.raiseEpoch(r.acceptedEpoch)
-	r.chooseEpoch(now, out)
+	r.maybeChooseEpoch(now, out)
 }
 
+// raiseEpoch makes the new epoch greater than the acceptedEpoch of one server.
 func (r *Replica) raiseEpoch(accepted uint64) {
-	if r.office.epoch = max(r.office.epoch, accepted+1); r.office.epoch > lastEpoch {
+	r.leaderState.epoch = max(r.leaderState.epoch, accepted+1)
+	if r.leaderState.epoch > lastEpoch {
 		panic(fmt.Sprintf("server %d: 32 bits of epochs are used up: %v", r.cfg.ID, r))
 	}
 }
 
-// quorum counts ourselves and the learners that have come as far as s.
-func (r *Replica) quorum(s stage) bool {
+// quorumReached reports whether a quorum of voters, including the leader, has reached the stage s.
+func (r *Replica) quorumReached(s stage) bool {
 	count := 0
 	for _, id := range r.cfg.Voters {
-		if l := &r.office.learners[id]; l.stage >= s && (s != ackedEpoch || l.counted) {
+		if l := &r.leaderState.learners[id]; l.stage >= s && (s != ackedEpoch || l.counted) {
 			count++
 		}
 	}
-	return r.isQuorum(count) && r.office.learners[r.cfg.ID].stage >= s
+	return r.isQuorum(count) && r.leaderState.learners[r.cfg.ID].stage >= s
 }
 
-// acksLeft reports whether the connected voters can still acknowledge our epoch.
-func (r *Replica) acksLeft() bool {
+// epochQuorumPossible reports whether a quorum of the connected voters has acknowledged the new epoch or can
+// still do so.
+func (r *Replica) epochQuorumPossible() bool {
 	count := 0
 	for _, id := range r.cfg.Voters {
-		if l := &r.office.learners[id]; l.stage >= connected && !l.spent {
+		if l := &r.leaderState.learners[id]; l.stage >= connected && !l.acceptedBefore {
 			count++
 		}
 	}
 	return r.isQuorum(count)
 }
 
-// outvoted reports whether a new leader has lost its quorum, and v, the vote of a server
-// that looks for a leader, beats the vote that elected us. That server has accepted our
-// epoch, and restarted before we could count it. It cannot elect us again in this round.
+// outvoted reports whether a new leader should resign because of v, the vote of a LOOKING server. This is the
+// case if the leader has lost its quorum, and v beats the vote that elected the leader. The sender has then
+// accepted the leader's epoch and restarted before it was counted. It cannot elect this leader again in this
+// round.
 func (r *Replica) outvoted(v Vote) bool {
-	o := &r.office
-	return o.chosen && o.tick == 0 && v.beats(r.proposal) && !r.quorum(connected)
+	ls := &r.leaderState
+	return ls.epochChosen && ls.tick == 0 && v.beats(r.proposedVote) && !r.quorumReached(connected)
 }
 
-// closeLearners resigns.
+// closeLearners closes the connections to all learners and clears the leader's deadlines.
 func (r *Replica) closeLearners(out *Output) {
-	for _, id := range r.others {
+	for _, id := range r.peers {
 		r.closeLearner(id, out)
 	}
-	r.office.pingAt, r.office.waitTill = 0, 0
+	r.leaderState.pingAt, r.leaderState.quorumDeadline = 0, 0
 }
 
+// closeLearner closes the connection to a learner, if there is one.
 func (r *Replica) closeLearner(id NodeID, out *Output) {
-	if l := &r.office.learners[id]; l.stage != absent {
-		r.toLearner(id, Close, Zxid{}, out)
-		r.forget(id)
+	if l := &r.leaderState.learners[id]; l.stage != absent {
+		r.sendToLearner(id, Close, Zxid{}, out)
+		r.removeLearner(id)
 	}
 }
 
-// forget drops a learner whose connection is no more, and what it waited for.
-func (r *Replica) forget(id NodeID) {
-	r.office.learners[id] = handler{}
-	r.office.syncs = slices.DeleteFunc(r.office.syncs, func(s pendingSync) bool { return s.of == id })
+// removeLearner discards the state and the pending syncs of a learner whose connection has ended.
+func (r *Replica) removeLearner(id NodeID) {
+	r.leaderState.learners[id] = learnerHandler{}
+	r.leaderState.syncs = slices.DeleteFunc(r.leaderState.syncs, func(s pendingSync) bool { return s.from == id })
 }
 
-// toLearner sends a packet on a learner's connection. The caller may fill in more.
-func (r *Replica) toLearner(id NodeID, t MessageType, z Zxid, out *Output) *Message {
-	return packet(out.Compose(id), t, z, id, r.office.learners[id].conn)
+// sendToLearner sends a packet to the learner id. The caller may set more fields.
+func (r *Replica) sendToLearner(id NodeID, t MessageType, z Zxid, out *Output) *Message {
+	return packet(out.Compose(id), t, z, id, r.leaderState.learners[id].conn)
 }
 
-// fromLearner takes a packet in, of the connection that is up or for a new one.
-func (r *Replica) fromLearner(now Time, from NodeID, m *Message, out *Output) {
+// handleLearnerPacket processes a packet from a learner. It drops packets of earlier connections.
+func (r *Replica) handleLearnerPacket(now Time, from NodeID, m *Message, out *Output) {
 	if m.Type == FollowerInfo || m.Type == ObserverInfo {
-		r.learnerInfo(now, from, m, out)
+		r.handleLearnerInfo(now, from, m, out)
 		return
 	}
-	if int(from) >= len(r.office.learners) {
+	if int(from) >= len(r.leaderState.learners) {
 		return
 	}
-	l := &r.office.learners[from]
+	l := &r.leaderState.learners[from]
 	if l.stage == absent || m.Conn != l.conn {
 		return
 	}
-	l.heard(r, now)
+	l.resetDeadline(r, now)
 	switch {
 	case m.Type == Close:
-		r.forget(from)
-	case m.Type == AckEpoch && l.stage == informed:
-		r.ackEpoch(now, from, m, out)
-	case m.Type == AckNewLeader && m.Zxid != (Zxid{Epoch: r.office.epoch}), m.Type == Ack && !r.isVoter(from):
-		r.illegal(from, m)
+		r.removeLearner(from)
+	case m.Type == AckEpoch && l.stage == sentLeaderInfo:
+		r.handleAckEpoch(now, from, m, out)
+	case m.Type == AckNewLeader && m.Zxid != (Zxid{Epoch: r.leaderState.epoch}), m.Type == Ack && !r.isVoter(from):
+		r.panicUnexpected(from, m)
 	case m.Type == AckNewLeader && l.stage == syncing:
-		r.ackNewLeader(now, from, out)
+		r.handleAckNewLeader(now, from, out)
 	case l.stage != upToDate:
-		r.illegal(from, m)
+		r.panicUnexpected(from, m)
 	case m.Type == Ack:
-		r.ack(from, m.Zxid, out)
+		r.handleAck(from, m.Zxid, out)
 	case m.Type == Request:
-		r.request(now, m, out)
+		r.handleRequest(now, m, out)
 	case m.Type == SyncRequest:
-		r.sync(now, pendingSync{of: from}, out)
+		r.processSync(now, pendingSync{from: from}, out)
 	case m.Type == AckNewLeader || m.Type == Ping:
 	default:
-		r.illegal(from, m)
+		r.panicUnexpected(from, m)
 	}
 }
 
-// learnerInfo accepts a learner, the paper's CEPOCH. An observer too raises the
-// epoch, and is counted nowhere. A server is rejected if our configuration does not
-// have it, or has it in another role: it would expect other packets than we send.
-func (r *Replica) learnerInfo(now Time, from NodeID, m *Message, out *Output) {
-	o := &r.office
-	if !r.isOther(from) || r.isVoter(from) != (m.Type == FollowerInfo) {
+// handleLearnerInfo accepts a new connection. FOLLOWERINFO and OBSERVERINFO are the paper's CEPOCH. An
+// observer can raise the new epoch, but never counts for a quorum.
+//
+// The leader rejects a server that is missing from its configuration or has another role there. Such a server
+// would expect other packets than the leader sends.
+func (r *Replica) handleLearnerInfo(now Time, from NodeID, m *Message, out *Output) {
+	ls := &r.leaderState
+	if !r.isPeer(from) || r.isVoter(from) != (m.Type == FollowerInfo) {
 		out.Send(from, Message{Type: Close, Learner: from, Conn: m.Conn})
 		return
 	}
-	r.forget(from)
-	o.learners[from] = handler{
+	r.removeLearner(from)
+	ls.learners[from] = learnerHandler{
 		conn:     m.Conn,
 		stage:    connected,
 		deadline: now + r.ticks(r.cfg.InitLimit),
-		ackTick:  o.tick + r.cfg.InitLimit + r.cfg.SyncLimit,
+		ackTick:  ls.tick + r.cfg.InitLimit + r.cfg.SyncLimit,
 	}
 	switch {
-	case o.durable:
-		r.inform(now, from, out)
-	case !o.chosen:
+	case ls.epochDurable:
+		r.sendLeaderInfo(now, from, out)
+	case !ls.epochChosen:
 		r.raiseEpoch(m.Zxid.Epoch)
-		r.chooseEpoch(now, out)
+		r.maybeChooseEpoch(now, out)
 	}
 }
 
-// chooseEpoch settles the epoch when a quorum has said what it had accepted.
-func (r *Replica) chooseEpoch(now Time, out *Output) {
-	o := &r.office
-	if !r.quorum(connected) {
+// maybeChooseEpoch fixes the new epoch once a quorum has reported its acceptedEpoch.
+func (r *Replica) maybeChooseEpoch(now Time, out *Output) {
+	ls := &r.leaderState
+	if !r.quorumReached(connected) {
 		return
 	}
-	o.chosen = true
-	o.waitTill = now + r.ticks(r.cfg.InitLimit)
-	r.acceptedEpoch = o.epoch
-	r.writeEpochs(out)
-	o.epochSeq = r.seq
+	ls.epochChosen = true
+	ls.quorumDeadline = now + r.ticks(r.cfg.InitLimit)
+	r.acceptedEpoch = ls.epoch
+	r.writeRegisters(out)
+	ls.epochSeq = r.seq
 }
 
-// epochDurable goes on when our own promise of the epoch is durable.
-func (r *Replica) epochDurable(now Time, out *Output) {
-	o := &r.office
-	o.durable = true
-	self := &o.learners[r.cfg.ID]
+// announceEpoch sends LEADERINFO to the connected learners. It runs when the leader's own acceptedEpoch is
+// durable.
+func (r *Replica) announceEpoch(now Time, out *Output) {
+	ls := &r.leaderState
+	ls.epochDurable = true
+	self := &ls.learners[r.cfg.ID]
 	self.stage, self.counted = ackedEpoch, true
-	for _, id := range r.others {
-		if o.learners[id].stage == connected {
-			r.inform(now, id, out)
+	for _, id := range r.peers {
+		if ls.learners[id].stage == connected {
+			r.sendLeaderInfo(now, id, out)
 		}
 	}
-	r.epochAcked(now, out)
+	r.maybeFinishDiscovery(now, out)
 }
 
-// inform sends LEADERINFO, the paper's NEWEPOCH.
-func (r *Replica) inform(now Time, to NodeID, out *Output) {
-	l := &r.office.learners[to]
-	l.stage, l.deadline = informed, now+r.ticks(r.cfg.InitLimit)
-	r.toLearner(to, LeaderInfo, Zxid{Epoch: r.office.epoch}, out)
+// sendLeaderInfo sends LEADERINFO, the paper's NEWEPOCH.
+func (r *Replica) sendLeaderInfo(now Time, to NodeID, out *Output) {
+	l := &r.leaderState.learners[to]
+	l.stage, l.deadline = sentLeaderInfo, now+r.ticks(r.cfg.InitLimit)
+	r.sendToLearner(to, LeaderInfo, Zxid{Epoch: r.leaderState.epoch}, out)
 }
 
-// ackEpoch compares what the learner has with what we have: the leader refuses
-// a more recent follower, and never pulls history. Until a quorum has
-// acknowledged, that means there is a better leader than us, and we resign, where
-// ZooKeeper's leader goes on without that learner and waits for others.
-func (r *Replica) ackEpoch(now Time, from NodeID, m *Message, out *Output) {
-	l := &r.office.learners[from]
+// handleAckEpoch compares the learner's history with the leader's. The leader never fetches history from a
+// learner.
+//
+// If a voter has a more recent history during discovery, that voter is a better leader, and this leader
+// resigns. ZooKeeper's leader instead drops that learner and waits for others.
+func (r *Replica) handleAckEpoch(now Time, from NodeID, m *Message, out *Output) {
+	l := &r.leaderState.learners[from]
 	l.stage, l.last = ackedEpoch, m.Zxid
 	if r.phase != protocols.Discovery {
 		r.synchronize(now, from, out)
 		return
 	}
 	if m.CurrentEpoch == NoEpoch {
-		if l.spent = true; r.quorum(connected) && !r.acksLeft() {
-			r.leave(now, out)
+		l.acceptedBefore = true
+		if r.quorumReached(connected) && !r.epochQuorumPossible() {
+			r.returnToElection(now, out)
 		}
-		return // it waits with the others
+		return // the learner does not count, but is synchronized with the others
 	}
 	if m.CurrentEpoch > r.currentEpoch || m.CurrentEpoch == r.currentEpoch && r.history.Last().Less(m.Zxid) {
 		if r.isVoter(from) {
-			r.leave(now, out)
-		} else { // it may have followed a leader that was never established
+			r.returnToElection(now, out)
+		} else { // the observer may have followed a leader that was never established
 			r.closeLearner(from, out)
 		}
 		return
 	}
 	l.counted = true
-	r.epochAcked(now, out)
+	r.maybeFinishDiscovery(now, out)
 }
 
-// epochAcked ends discovery when a quorum, none of it more recent than we are,
-// has promised to follow nobody earlier.
-func (r *Replica) epochAcked(now Time, out *Output) {
-	if !r.quorum(ackedEpoch) {
+// maybeFinishDiscovery starts synchronization once a quorum has acknowledged the new epoch. No server of this
+// quorum has a more recent history than the leader, and none will follow a leader of an earlier epoch.
+func (r *Replica) maybeFinishDiscovery(now Time, out *Output) {
+	if !r.quorumReached(ackedEpoch) {
 		return
 	}
-	o := &r.office
-	r.enter(protocols.Synchronization, o.epoch, out)
-	o.waitTill = now + r.ticks(r.cfg.InitLimit)
-	r.currentEpoch = o.epoch
-	r.writeEpochs(out)
-	o.epochSeq = r.seq
-	for _, id := range r.others {
-		if o.learners[id].stage == ackedEpoch {
+	ls := &r.leaderState
+	r.enterPhase(protocols.Synchronization, ls.epoch, out)
+	ls.quorumDeadline = now + r.ticks(r.cfg.InitLimit)
+	r.currentEpoch = ls.epoch
+	r.writeRegisters(out)
+	ls.epochSeq = r.seq
+	for _, id := range r.peers {
+		if ls.learners[id].stage == ackedEpoch {
 			r.synchronize(now, id, out)
 		}
 	}

@@ -42,8 +42,8 @@ func TestAckEpochLeavesWhenThePromiseIsDurable(t *testing.T) {
 	s.expect("after the fsync", "3: ACKEPOCH epoch 2 zxid 0.0")
 }
 
-// Turned away for its promise of a later epoch, a learner takes a tick between
-// two attempts at the same leader, and none at another.
+// A learner that is rejected because it has accepted a later epoch waits one tick before it tries the same
+// leader again. It does not wait for another leader.
 func TestTurnedAwayLearnerWaitsATick(t *testing.T) {
 	s := learner(t, disk(3, 2))
 	s.fromLeader(Message{Type: LeaderInfo, Zxid: Zxid{Epoch: 2}})
@@ -63,8 +63,8 @@ func TestTurnedAwayLearnerWaitsATick(t *testing.T) {
 	s.expect("another leader", "2: FOLLOWERINFO epoch 3")
 }
 
-// Only a leader that runs rejects a learner. A broken connection, a leader that lost its
-// office, and one that was elected again are no reason to wait.
+// Only a running leader rejects a learner. The learner does not wait after a broken connection, or if the
+// leader has resigned or was elected again.
 func TestLearnerConnectsAtOnceUnlessItWasRejected(t *testing.T) {
 	info := Message{Type: LeaderInfo, Zxid: Zxid{Epoch: 4}}
 	broken := func(s *solo) { s.call(func(r *Replica) { r.Disconnected(s.now, 3, &s.out) }) }
@@ -198,7 +198,7 @@ func TestPacketsOfAnotherConnectionAreDropped(t *testing.T) {
 	}
 	s = established(t, protocols.Recovered{})
 	s.receive(1, Message{Type: Close, Learner: 3, Conn: 1}) // of 1 as our leader
-	if s.r.office.learners[1].stage != upToDate {
+	if s.r.leaderState.learners[1].stage != upToDate {
 		t.Error("the end of another connection ends this one")
 	}
 }
@@ -260,8 +260,8 @@ func TestLeaderElectResignsForAMoreRecentVoter(t *testing.T) {
 			t.Errorf("%s: does not hang up", c.name)
 		}
 	}
-	// Once a quorum has acknowledged, nobody is compared any more: it is late, and
-	// its log is cut.
+	// After a quorum has acknowledged the epoch, the leader no longer compares histories. It truncates the
+	// log of a late learner.
 	s := established(t, mine)
 	s.fromLearner(2, Message{Type: FollowerInfo}, Message{Type: AckEpoch, CurrentEpoch: 2, Zxid: zx(2, 9)})
 	s.expect("a late one", "2: LEADERINFO epoch 3", "2: TRUNC 2.2", "2: NEWLEADER epoch 3")
@@ -297,13 +297,13 @@ func TestServersThatAreNotConfiguredChangeNothing(t *testing.T) {
 		"in the epoch": served(t, disk(1, 1), 2),
 		"about to decide": func() *solo {
 			s := single(t, 3, 3, disk(1, 1), known)
-			s.receive(1, looking(1, s.r.proposal))
+			s.receive(1, looking(1, s.r.proposedVote))
 			return s
 		}(),
 	} {
-		before, epoch := s.r.String(), s.r.office.epoch
+		before, epoch := s.r.String(), s.r.leaderState.epoch
 		for _, from := range []NodeID{0, 4, 9, 60000} {
-			if from == s.r.cfg.ID || s.r.isOther(from) {
+			if from == s.r.cfg.ID || s.r.isPeer(from) {
 				continue
 			}
 			for kind := range MessageTypes {
@@ -322,7 +322,7 @@ func TestServersThatAreNotConfiguredChangeNothing(t *testing.T) {
 			}
 			s.call(func(r *Replica) { r.Disconnected(s.now, from, &s.out) })
 		}
-		if after := s.r.String(); after != before || s.r.office.epoch != epoch {
+		if after := s.r.String(); after != before || s.r.leaderState.epoch != epoch {
 			t.Errorf("%s: from %s\nto %s", name, before, after)
 		}
 	}
@@ -331,7 +331,7 @@ func TestServersThatAreNotConfiguredChangeNothing(t *testing.T) {
 // An observer gets INFORM, and a follower PROPOSAL and COMMIT. A server that expects the
 // other is not configured either.
 func TestServersInAnotherRoleAreRejected(t *testing.T) {
-	s := established(t, disk(1, 1), watched)
+	s := established(t, disk(1, 1), withObservers)
 	s.fromLearner(2, Message{Type: ObserverInfo})
 	s.fromLearner(4, Message{Type: FollowerInfo})
 	s.expect("in the wrong role", "2: CLOSE", "4: CLOSE")

@@ -5,8 +5,8 @@
 // date, and then orders all writes.
 //
 // A [Replica] implements protocols.Replica. It is a state machine: it has no clock, no
-// goroutine and no disk. The caller passes in the time, the messages, and the news that
-// a write is durable.
+// goroutine and no disk. The caller passes in the time, the messages, and the completions
+// of disk writes.
 //
 // The names are those of Junqueira, Reed, Serafini, "Zab: High-performance broadcast
 // for primary-backup systems" (DSN 2011), and of ZooKeeper's source (commit 53a78e36,
@@ -31,7 +31,7 @@
 //	(no snapshots)            snapshots, committedLog             snapshot.go
 //	heartbeats                PING, read timeouts, SyncLimit      liveness.go
 //	f.p, f.a, h_f             acceptedEpoch, currentEpoch, log    history.go
-//	a channel                 Learner, LearnerHandler sockets     link, handler in discovery.go; Close, Refused
+//	a channel                 Learner, LearnerHandler sockets     link, learnerHandler in discovery.go; Close, Refused
 //
 // A learner is a server that follows a leader: a follower or an observer. An observer
 // receives the history but has no vote.
@@ -42,10 +42,10 @@
 // packets, config.go the settings. A server runs through these functions:
 //
 //  1. lookForLeader and decide (election.go)
-//  2. lead or follow (discovery.go)
-//  3. synchronize or synchronizing, then activate or serve (synchronization.go)
-//  4. propose or following (broadcast.go)
-//  5. leave (replica.go), and back to 1
+//  2. becomeLeader or followLeader (discovery.go)
+//  3. synchronize or handleSynchronization, then maybeActivate or handleUpToDate (synchronization.go)
+//  4. propose or handleBroadcast (broadcast.go)
+//  5. returnToElection (replica.go), and back to 1
 //
 // # How ZooKeeper differs from the paper
 //
@@ -55,7 +55,7 @@
 //   - In the paper a follower accepts NEWLEADER in one atomic step. In ZooKeeper it
 //     makes two writes: the history, then the epoch. Most of ZooKeeper's bugs in this
 //     protocol came from the order of these two writes and the acknowledgement (see
-//     newLeader).
+//     handleNewLeader).
 //
 // # How this package differs from ZooKeeper
 //
@@ -69,8 +69,8 @@
 //     than in ZooKeeper, where FOLLOWERINFO follows SYN and SYN-ACK.
 //   - A refused connection is tried again as in ZooKeeper: 5 attempts, 100 ms apart,
 //     within initLimit. Here this includes a connection that breaks before LEADERINFO;
-//     ZooKeeper then returns to LOOKING. A stream without a handshake cannot tell the
-//     two cases apart. So a learner may need up to four ConnectRetry longer to give up
+//     ZooKeeper then returns to LOOKING. A stream without a handshake cannot
+//     distinguish the two cases. So a learner may need up to four ConnectRetry longer to give up
 //     a leader that fails during discovery.
 //   - A learner that its leader has rejected waits one tick before it tries the same
 //     leader again. After the next election it does not wait. In ZooKeeper a server whose
@@ -92,14 +92,14 @@
 //   - A voter that is LOOKING and has been silent for 16 MinNotificationIntervals repeats
 //     its vote soon when it receives a worse one of the same round. The sender does not
 //     know the better vote, because it had a leader when that vote arrived. In ZooKeeper
-//     it learns of it when the back-off ends, and each notification postpones this. So a
-//     connected majority can be without a leader for more than a minute.
+//     the sender learns the better vote when the back-off ends, and each notification
+//     restarts the back-off. So a connected majority can be without a leader for more than a minute.
 //   - A new leader that has lost its quorum resigns if a voter looks for a leader and
 //     cannot elect it again, because this voter has accepted the leader's epoch. This is
 //     possible until the end of the leader's first tick. In ZooKeeper the leader waits
 //     until then, or for initLimit if it is not established yet.
-//   - An observer does not answer notifications. In ZooKeeper it does, gets the same
-//     notification back, and this repeats while one of the two is LOOKING.
+//   - An observer does not answer notifications. In ZooKeeper it does, and the voter answers
+//     in turn. This repeats while one of the two is LOOKING.
 //   - A vote names the last zxid of the log. In ZooKeeper a server that was present when
 //     an epoch was established, but has no transaction of it yet, votes with (e,0). This
 //     beats servers that were not present. Here the two are equal, and the greater myid
@@ -113,7 +113,7 @@
 //
 // Discovery:
 //
-//   - ZooKeeper refuses to start if currentEpoch is behind the epoch of the last zxid. A
+//   - ZooKeeper refuses to start if currentEpoch is less than the epoch of the last zxid. A
 //     crash between the two writes at NEWLEADER leaves this state. Here a server refuses
 //     to start only if the last zxid is beyond acceptedEpoch (see New).
 //   - A leader-elect that finds a voter with a more recent history resigns at once. In
@@ -126,7 +126,7 @@
 //     itself. ZooKeeper does this with every learner.
 //   - FOLLOWERINFO, ACKEPOCH and the acknowledgement of NEWLEADER count only while the
 //     learner's connection lasts. ZooKeeper counts them afterwards too. Counting fewer is
-//     always safe, and it keeps all facts about a learner in one place (handler).
+//     always safe, and it keeps all facts about a learner in one place (learnerHandler).
 //
 // Synchronization:
 //
@@ -140,15 +140,15 @@
 //   - ZooKeeper brings learners up to date from committedLog in memory, and then from the
 //     log on disk, up to a size limit. Here one log serves both purposes. It keeps at
 //     least Config.CommittedLog entries from before the newest snapshot.
-//   - No learner here names an (e,0) beyond the leader's log. If one does, chooseSync
-//     sends DIFF, because the learner has nothing that the leader lacks. ZooKeeper sends
-//     SNAP.
+//   - A learner of this package never reports an (e,0) beyond the leader's log. If another
+//     learner does, chooseSync sends DIFF, because that learner has nothing that the leader
+//     lacks. ZooKeeper sends SNAP.
 //   - History and currentEpoch are two writes in this order, but they may share one
 //     fsync. ZooKeeper waits for the first write before it begins the second. The disk
 //     keeps the order, so a crash between them has the same result. Waiting would add one
 //     fsync to every election.
 //   - An observer logs its history at NEWLEADER, as a follower does. ZooKeeper's observer
-//     does so at UPTODATE. Its acknowledgement is not counted in either.
+//     does so at UPTODATE. Neither counts the observer's acknowledgement.
 //
 // Broadcast:
 //
@@ -178,11 +178,11 @@
 //
 // # Left out
 //
-//   - Of the ensemble: dynamic configuration, hierarchical quorums, ObserverMaster,
+//   - Ensemble features: dynamic configuration, hierarchical quorums, ObserverMaster,
 //     disloyal voters.
-//   - Of the service: read-only mode, local sessions, throttles, digests, back-pressure on
+//   - Service features: read-only mode, local sessions, throttles, digests, back-pressure on
 //     clients.
-//   - Of sessions: creation and expiry as transactions, the session touches in PING, and
+//   - Session features: creation and expiry as transactions, the session touches in PING, and
 //     REVALIDATE. A session here is a number that the client sends.
 //
 // None of them changes the guarantees of the protocol.
@@ -190,7 +190,7 @@
 // # Use in an ensemble of real ZooKeeper servers
 //
 // Package bench/baseline/zookeepermember runs a Replica as a server among real ones. This
-// package has what that needs:
+// package supports that as follows:
 //
 //   - Commands and snapshots are opaque.
 //   - The leader reports which zxid it gave to which request (the event Proposed) in the

@@ -2,21 +2,23 @@ package zab
 
 import "raftzab/protocols"
 
-// Fast leader election: FastLeaderElection.lookForLeader, with its two loops
-// turned inside out. ZooKeeper's thread waits for the next notification in one
-// of two places: the main loop, which repeats the own vote when nothing comes
-// for the back-off (notifyAt), and finalizeWait, which ends the election when
-// nothing comes for that long (finalizeAt). Exactly one of the two is set while
-// LOOKING. Both wait anew after every notification, whatever it says.
+// This file implements ZooKeeper's FastLeaderElection.lookForLeader as a state machine. ZooKeeper's thread
+// waits for the next notification in one of two loops. Here each loop is a deadline:
+//
+//   - notifyAt is the main loop. If no notification arrives during the back-off, the server repeats its vote.
+//   - finalizeAt is finalizeWait. If no notification arrives during this wait, the election ends.
+//
+// Exactly one of the two is set during a round. Every notification from a voter restarts the wait, whatever
+// its content.
 
-// lookForLeader begins an election. Whoever calls it has left its office. An
-// observer that lost its leader takes its time, so that the voters have theirs
-// (QuorumPeer.run, Observer.waitForObserverElectionDelay).
+// lookForLeader starts an election. The caller must already have closed the connections of the previous role.
+// An observer that has lost its leader first waits for a random time, which gives the voters time to elect
+// one (QuorumPeer.run, Observer.waitForObserverElectionDelay).
 func (r *Replica) lookForLeader(now Time, out *Output) {
 	r.role, r.leader = protocols.Candidate, protocols.None
 	out.Emit(Event{Kind: protocols.RoleChanged, Role: r.role, Epoch: r.currentEpoch})
-	r.enter(protocols.Election, r.currentEpoch, out)
-	if r.isObserver() && r.clock > 0 && r.cfg.ObserverElectionDelay > 0 {
+	r.enterPhase(protocols.Election, r.currentEpoch, out)
+	if r.isObserver() && r.logicalClock > 0 && r.cfg.ObserverElectionDelay > 0 {
 		r.lookAt = now + Time(r.rng.Int64N(int64(r.cfg.ObserverElectionDelay)))
 		if r.lookAt > now {
 			return
@@ -25,25 +27,26 @@ func (r *Replica) lookForLeader(now Time, out *Output) {
 	r.beginRound(now, out)
 }
 
-// enter begins a phase of office in an epoch.
-func (r *Replica) enter(p protocols.Phase, epoch uint64, out *Output) {
+// enterPhase sets the phase and emits PhaseEntered.
+func (r *Replica) enterPhase(p protocols.Phase, epoch uint64, out *Output) {
 	r.phase = p
 	out.Emit(Event{Kind: protocols.PhaseEntered, Phase: p, Role: r.role, Peer: r.leader, Epoch: epoch})
 }
 
-// beginRound is the beginning of FastLeaderElection.lookForLeader.
+// beginRound starts a round of the election, like the first lines of FastLeaderElection.lookForLeader.
 func (r *Replica) beginRound(now Time, out *Output) {
-	r.clock++
-	r.initial = r.ownVote()
+	r.logicalClock++
+	r.initialVote = r.ownVote()
 	clear(r.recvset)
 	clear(r.outofelection)
 	r.backoff = r.cfg.MinNotificationInterval
 	r.finalizeAt, r.notifyAt, r.lookAt = 0, now+r.backoff, 0
-	out.Emit(Event{Kind: protocols.RoundBegan, Epoch: r.clock})
-	r.cast(now, r.initial, out)
+	out.Emit(Event{Kind: protocols.RoundBegan, Epoch: r.logicalClock})
+	r.castVote(now, r.initialVote, out)
 }
 
-// ownVote is what a server begins with. An observer's is worse than any voter's.
+// ownVote returns the vote with which this server starts a round. An observer's vote is worse than the vote
+// of any voter.
 func (r *Replica) ownVote() Vote {
 	if r.isObserver() {
 		return Vote{}
@@ -51,135 +54,139 @@ func (r *Replica) ownVote() Vote {
 	return Vote{Leader: r.cfg.ID, Zxid: r.history.Last(), PeerEpoch: r.currentEpoch}
 }
 
-// cast makes v the proposal and tells all voters, oneself included: the own vote
-// counts when its loopback copy comes in, like any other. Observers tell voters
-// too, and nobody counts them.
-func (r *Replica) cast(now Time, v Vote, out *Output) {
-	r.proposal = v
+// castVote makes v the proposed vote and sends it to all voters, including this server. The server's own vote
+// counts when that message arrives, like any other vote. Observers also send their votes, but these are never
+// counted.
+func (r *Replica) castVote(now Time, v Vote, out *Output) {
+	r.proposedVote = v
 	if !r.isObserver() {
-		out.Emit(Event{Kind: protocols.VoteCast, Peer: v.Leader, Epoch: r.clock})
+		out.Emit(Event{Kind: protocols.VoteCast, Peer: v.Leader, Epoch: r.logicalClock})
 	}
-	r.sendNotifications(now, out)
+	r.broadcastVote(now, out)
 }
 
-func (r *Replica) sendNotifications(now Time, out *Output) {
-	r.castAt = now
+// broadcastVote sends the proposed vote to all voters.
+func (r *Replica) broadcastVote(now Time, out *Output) {
+	r.voteSentAt = now
 	for _, id := range r.cfg.Voters {
-		r.channels[id].redialed = false
-		r.notify(id, out)
+		r.channels[id].reconnected = false
+		r.sendVote(id, out)
 	}
 }
 
-// notify sends the live proposal. It waits for the disk: the initial vote states
-// what our log ends with, and a restart must not find less.
-func (r *Replica) notify(to NodeID, out *Output) {
+// sendVote sends the proposed vote as soon as all earlier writes are durable. The initial vote names the last
+// zxid of the log, and a crash must not lose that entry.
+func (r *Replica) sendVote(to NodeID, out *Output) {
 	if r.persisted == r.seq {
-		r.tell(to, r.notification(r.proposal), out)
+		r.sendNotification(to, r.notification(r.proposedVote), out)
 		return
 	}
 	c := &r.channels[to]
-	c.last, c.waits, r.waitSeq = r.notification(r.proposal), true, r.seq
+	c.last, c.pending, r.notificationSeq = r.notification(r.proposedVote), true, r.seq
 }
 
-// A channel is the election connection with another server: the queue and
-// lastMessageSent of ZooKeeper's QuorumCnxManager. The queue has room for one
-// notification, and the newest replaces the oldest.
+// A channel is the election connection to another server. It models the queue and lastMessageSent of
+// ZooKeeper's QuorumCnxManager. The queue holds one notification, and a new notification replaces the old
+// one.
 type channel struct {
-	last     Message // the last notification to that server; round 0: none
-	waits    bool    // last is not sent yet: it waits for the disk
-	fresh    bool    // the connection broke, and nothing has been sent on the next one
-	redialed bool    // last was sent at once after a break, and nothing has arrived since
+	last        Message // latest notification for the peer; its round is 0 if there is none
+	pending     bool    // last waits for the disk and has not been sent
+	needsResend bool    // the connection broke, and nothing has been sent since
+	reconnected bool    // reconnect has sent last, and nothing has arrived since
 }
 
-// tell sends a notification. The last one is kept, because it may get lost.
-func (r *Replica) tell(to NodeID, m Message, out *Output) {
+// sendNotification sends m. It keeps a copy, because m may be lost with the connection.
+func (r *Replica) sendNotification(to NodeID, m Message, out *Output) {
 	c := &r.channels[to]
-	c.last, c.waits, c.fresh = m, false, false
+	c.last, c.pending, c.needsResend = m, false, false
 	out.Send(to, m)
 }
 
-// tellAgain repeats the last notification, unless it is not even sent yet.
-func (r *Replica) tellAgain(to NodeID, out *Output) {
-	if c := &r.channels[to]; c.last.ElectionEpoch != 0 && !c.waits {
-		r.tell(to, c.last, out)
+// resendNotification repeats the last notification, unless that notification still waits for the disk.
+func (r *Replica) resendNotification(to NodeID, out *Output) {
+	if c := &r.channels[to]; c.last.ElectionEpoch != 0 && !c.pending {
+		r.sendNotification(to, c.last, out)
 	}
 }
 
-// greet is called when a notification arrives. On a new connection we first repeat
-// our last one, in every state (SendWorker.run). The other server may have restarted
-// during the election. It then needs the vote that we cast in it, because our leader
-// may be waiting for just this server, and one LEADING is no quorum.
-func (r *Replica) greet(from NodeID, out *Output) {
+// resendOnNewConnection runs when a notification arrives. If the connection is new, the server first repeats
+// its last notification, in every state (SendWorker.run).
+//
+// The peer may have restarted during the election. It then needs this server's vote from that election,
+// because the leader's LEADING alone is not a quorum. The leader may be waiting for exactly this peer.
+func (r *Replica) resendOnNewConnection(from NodeID, out *Output) {
 	c := &r.channels[from]
-	if c.redialed = false; c.fresh {
-		r.tellAgain(from, out)
+	c.reconnected = false
+	if c.needsResend {
+		r.resendNotification(from, out)
 	}
 }
 
-// redial opens a new connection after a break, by repeating the last notification.
-// It does so once until something arrives: each connection to a server that is down
-// breaks at once.
-func (r *Replica) redial(to NodeID, out *Output) {
-	if c := &r.channels[to]; !c.redialed {
-		r.tellAgain(to, out)
-		c.redialed = true
+// reconnect opens a new connection after a break by repeating the last notification. It tries only once until
+// the peer responds, because every connection to a crashed server breaks at once.
+func (r *Replica) reconnect(to NodeID, out *Output) {
+	if c := &r.channels[to]; !c.reconnected {
+		r.resendNotification(to, out)
+		c.reconnected = true
 	}
 }
 
-// sendWaiting sends the notifications that waited for the disk.
-func (r *Replica) sendWaiting(out *Output) {
-	if r.waitSeq == 0 || r.waitSeq > r.persisted {
+// sendPendingNotifications sends the notifications that waited for the disk.
+func (r *Replica) sendPendingNotifications(out *Output) {
+	if r.notificationSeq == 0 || r.notificationSeq > r.persisted {
 		return
 	}
-	r.waitSeq = 0
+	r.notificationSeq = 0
 	for _, id := range r.cfg.Voters {
-		if c := &r.channels[id]; c.waits {
-			r.tell(id, c.last, out)
+		if c := &r.channels[id]; c.pending {
+			r.sendNotification(id, c.last, out)
 		}
 	}
 }
 
+// notification returns a notification with the vote v and this server's role and round.
 func (r *Replica) notification(v Vote) Message {
-	return Message{Type: Notification, State: r.role, Leader: v.Leader, Zxid: v.Zxid, PeerEpoch: v.PeerEpoch, ElectionEpoch: r.clock}
+	return Message{Type: Notification, State: r.role, Leader: v.Leader, Zxid: v.Zxid, PeerEpoch: v.PeerEpoch, ElectionEpoch: r.logicalClock}
 }
 
-// repeatNotification is the back-off of the main loop.
-func (r *Replica) repeatNotification(now Time, out *Output) {
+// repeatVote sends the vote again and doubles the back-off, like ZooKeeper's main loop.
+func (r *Replica) repeatVote(now Time, out *Output) {
 	r.backoff = min(2*r.backoff, r.cfg.MaxNotificationInterval)
 	r.notifyAt = now + r.backoff
-	r.sendNotifications(now, out)
+	r.broadcastVote(now, out)
 }
 
-// answerObserver is the receiver thread's answer to a server that has no vote: the
-// last decision, even while the next one is under way. So an observer may learn of a
-// leader that has failed, and look for it in vain, here as in ZooKeeper. A server that
-// is not configured gets an answer too, but no connection is kept for it.
-func (r *Replica) answerObserver(from NodeID, out *Output) {
+// answerNonVoter answers a notification from a server that has no vote, like ZooKeeper's receiver thread. The
+// answer is the result of the last election, even if a new election is in progress. So an observer may try to
+// connect to a failed leader, as in ZooKeeper.
+//
+// A server that is not in the configuration also gets an answer, but has no channel.
+func (r *Replica) answerNonVoter(from NodeID, out *Output) {
 	switch answer := r.notification(r.currentVote); {
 	case r.isObserver():
-	case r.isOther(from):
-		r.greet(from, out)
-		r.tell(from, answer, out)
+	case r.isPeer(from):
+		r.resendOnNewConnection(from, out)
+		r.sendNotification(from, answer, out)
 	default:
 		out.Send(from, answer)
 	}
 }
 
-// receiveNotification is the receiver thread (WorkerReceiver.run), which
-// answers, and behind it the queue, which while LOOKING is empty by the time we
-// return.
+// handleNotification processes a notification from a voter. It first answers the sender, like ZooKeeper's
+// receiver thread (WorkerReceiver.run). A LOOKING server then processes the vote at once, so it needs no
+// receive queue.
 //
-// An observer answers nobody: whoever looks would answer with the same, and so
-// on, at the speed of messages until a leader is found.
-func (r *Replica) receiveNotification(now Time, from NodeID, m *Message, out *Output) {
+// An observer never answers. A LOOKING voter would answer it in turn, and the two would exchange
+// notifications without a pause until a leader is found.
+func (r *Replica) handleNotification(now Time, from NodeID, m *Message, out *Output) {
 	n := m.ballot()
-	r.greet(from, out)
+	r.resendOnNewConnection(from, out)
 	if r.role != protocols.Candidate {
 		if n.state == protocols.Candidate && !r.isObserver() {
-			// At once: it depends on no write of ours, it names our leader.
-			r.tell(from, r.notification(r.currentVote), out)
+			// The answer names the leader and depends on no write, so it does not wait.
+			r.sendNotification(from, r.notification(r.currentVote), out)
 			if r.role == protocols.Leader && r.outvoted(n.vote) {
-				r.leave(now, out)
+				r.returnToElection(now, out)
 			}
 		}
 		return
@@ -187,105 +194,104 @@ func (r *Replica) receiveNotification(now Time, from NodeID, m *Message, out *Ou
 	if r.lookAt != 0 {
 		return
 	}
-	if n.state == protocols.Candidate && n.round < r.clock && !r.isObserver() {
-		r.notify(from, out)
+	if n.state == protocols.Candidate && n.round < r.logicalClock && !r.isObserver() {
+		r.sendVote(from, out)
 	}
 	if r.finalizeAt != 0 {
-		// Only the triple is looked at: not who sends it, nor in which round.
-		if !n.vote.beats(r.proposal) {
+		// Compare only (peerEpoch, zxid, leader). Sender and round do not matter.
+		if !n.vote.beats(r.proposedVote) {
 			r.finalizeAt = now + r.cfg.FinalizeWait
 			return
 		}
 		r.finalizeAt = 0
-		out.Emit(Event{Kind: protocols.WaitRestarted, Epoch: r.clock})
+		out.Emit(Event{Kind: protocols.WaitRestarted, Epoch: r.logicalClock})
 	}
 	r.notifyAt = now + r.backoff
 	switch {
 	case !r.isVoter(n.vote.Leader):
 	case n.state == protocols.Candidate:
-		r.receiveVote(now, from, n, out)
+		r.handleVote(now, from, n, out)
 	case n.state == protocols.Follower || n.state == protocols.Leader:
-		r.receiveResult(now, from, n, out)
+		r.handleResult(now, from, n, out)
 	}
 }
 
-// longSilence is the time, in MinNotificationIntervals, after which a worse vote makes us
-// repeat ours soon. With less, elections would differ from ZooKeeper's wherever messages
-// are late.
+// longSilence is a time in units of MinNotificationInterval. A server that has not sent its vote for this
+// long resets its back-off when it receives a worse vote. With a smaller value, late messages would make
+// elections differ from ZooKeeper's.
 const longSilence = 16
 
-// receiveVote takes the vote of a server that is looking too.
-func (r *Replica) receiveVote(now Time, from NodeID, n ballot, out *Output) {
+// handleVote processes the vote of a server that is also LOOKING.
+func (r *Replica) handleVote(now Time, from NodeID, n ballot, out *Output) {
 	switch {
-	case n.round > r.clock:
-		// What was proposed in the old round is forgotten: the comparison is with
-		// the initial vote.
-		r.clock = n.round
+	case n.round > r.logicalClock:
+		// Discard the vote of the old round, and compare with the initial vote.
+		r.logicalClock = n.round
 		clear(r.recvset)
-		if n.vote.beats(r.initial) {
-			r.cast(now, n.vote, out)
+		if n.vote.beats(r.initialVote) {
+			r.castVote(now, n.vote, out)
 		} else {
-			r.cast(now, r.initial, out)
+			r.castVote(now, r.initialVote, out)
 		}
-	case n.round < r.clock:
-		return // answered above; and not recorded
-	case n.vote.beats(r.proposal):
-		r.cast(now, n.vote, out)
-	case r.proposal.beats(n.vote) && now-r.castAt > longSilence*r.cfg.MinNotificationInterval && !r.isObserver():
-		// The sender has not counted our vote, or it would have adopted it. It had a
-		// leader when the vote arrived, and only answered.
+	case n.round < r.logicalClock:
+		return // handleNotification has answered; the vote does not count
+	case n.vote.beats(r.proposedVote):
+		r.castVote(now, n.vote, out)
+	case r.proposedVote.beats(n.vote) && now-r.voteSentAt > longSilence*r.cfg.MinNotificationInterval && !r.isObserver():
+		// The sender has not counted this server's vote, or it would have adopted the vote. It still had a
+		// leader when the vote arrived. So repeat the vote soon.
 		r.backoff = r.cfg.MinNotificationInterval
 		r.notifyAt = now + r.backoff
 	}
 	r.recvset[from] = n
-	if r.quorumOf(r.recvset, ballot{vote: r.proposal, round: r.clock, state: protocols.Candidate}) {
+	if r.hasQuorum(r.recvset, ballot{vote: r.proposedVote, round: r.logicalClock, state: protocols.Candidate}) {
 		r.finalizeAt, r.notifyAt = now+r.cfg.FinalizeWait, 0
 		if r.cfg.FinalizeWait == 0 {
-			r.decide(now, r.proposal, out)
+			r.decide(now, r.proposedVote, out)
 		}
 	}
 }
 
-// receiveResult takes the vote of a server that has found its leader. There is
-// no finalizeWait here, and no round is adopted without a quorum.
-func (r *Replica) receiveResult(now Time, from NodeID, n ballot, out *Output) {
-	if n.round == r.clock {
+// handleResult processes the vote of a server that is FOLLOWING or LEADING. Such votes end the election
+// without finalizeWait. This server adopts the sender's round only if a quorum agrees.
+func (r *Replica) handleResult(now Time, from NodeID, n ballot, out *Output) {
+	if n.round == r.logicalClock {
 		r.recvset[from] = n
-		if r.quorumOf(r.recvset, n) && r.checkLeader(r.recvset, n) {
+		if r.hasQuorum(r.recvset, n) && r.checkLeader(r.recvset, n) {
 			r.decide(now, n.vote, out)
 			return
 		}
 	}
 	r.outofelection[from] = n
-	if r.quorumOf(r.outofelection, n) && r.checkLeader(r.outofelection, n) {
-		r.clock = n.round
+	if r.hasQuorum(r.outofelection, n) && r.checkLeader(r.outofelection, n) {
+		r.logicalClock = n.round
 		r.decide(now, n.vote, out)
 	}
 }
 
-// quorumOf counts the voters of which set holds the same vote as n.
-func (r *Replica) quorumOf(set []ballot, n ballot) bool {
+// hasQuorum reports whether set contains a quorum of votes that equal n.
+func (r *Replica) hasQuorum(set []ballot, n ballot) bool {
 	count := 0
 	for _, id := range r.cfg.Voters {
-		if b := &set[id]; b.present && b.same(&n) {
+		if b := &set[id]; b.present && b.equals(&n) {
 			count++
 		}
 	}
 	return r.isQuorum(count)
 }
 
-// checkLeader keeps the followers of a dead leader from electing it again, for
-// want of its own word that it leads, and us from taking an office that we held
-// in an older round.
+// checkLeader reports whether the leader that n names is acceptable. Another server must itself have reported
+// LEADING, so that followers cannot elect a crashed leader again. This server accepts itself as leader only
+// in its current round.
 func (r *Replica) checkLeader(set []ballot, n ballot) bool {
 	if n.vote.Leader == r.cfg.ID {
-		return r.clock == n.round
+		return r.logicalClock == n.round
 	}
 	l := &set[n.vote.Leader]
 	return l.present && l.state == protocols.Leader
 }
 
-// decide ends the election.
+// decide ends the election with the vote v, and starts discovery.
 func (r *Replica) decide(now Time, v Vote, out *Output) {
 	r.currentVote = v
 	r.finalizeAt, r.notifyAt = 0, 0
@@ -293,17 +299,17 @@ func (r *Replica) decide(now Time, v Vote, out *Output) {
 	switch {
 	case r.leader == r.cfg.ID:
 		r.role = protocols.Leader
-		out.Emit(Event{Kind: protocols.Elected, Role: r.role, Epoch: r.clock})
+		out.Emit(Event{Kind: protocols.Elected, Role: r.role, Epoch: r.logicalClock})
 	case r.isObserver():
 		r.role = protocols.Observer
 	default:
 		r.role = protocols.Follower
 	}
 	out.Emit(Event{Kind: protocols.RoleChanged, Role: r.role, Epoch: r.currentEpoch})
-	r.enter(protocols.Discovery, r.currentEpoch, out)
+	r.enterPhase(protocols.Discovery, r.currentEpoch, out)
 	if r.role == protocols.Leader {
-		r.lead(now, out)
+		r.becomeLeader(now, out)
 	} else {
-		r.follow(now, out)
+		r.followLeader(now, out)
 	}
 }

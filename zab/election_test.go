@@ -44,7 +44,7 @@ func TestVoteEquality(t *testing.T) {
 			if states[0] == L || states[1] == L {
 				want = c.sameIfLooked
 			}
-			if got := c.a.same(&c.b); got != want {
+			if got := c.a.equals(&c.b); got != want {
 				t.Errorf("%s, %v: %v", c.name, states, got)
 			}
 		}
@@ -198,8 +198,8 @@ func TestFinalizeWaitIsLeftForABetterVote(t *testing.T) {
 	s.advance(150 * millisecond)
 	s.take()
 	s.receive(4, looking(1, Vote{Leader: 4}))
-	if s.count(protocols.WaitRestarted) != 1 || s.r.proposal.Leader != 4 {
-		t.Fatalf("after a better vote: %v", s.r.proposal)
+	if s.count(protocols.WaitRestarted) != 1 || s.r.proposedVote.Leader != 4 {
+		t.Fatalf("after a better vote: %v", s.r.proposedVote)
 	}
 	if got := len(s.take()); got != 4 {
 		t.Errorf("told %d others of its new vote", got)
@@ -226,8 +226,8 @@ func TestFinalizeWaitLooksOnlyAtTheTriple(t *testing.T) {
 	s.take()
 	s.receive(4, looking(1, Vote{Leader: 4}))
 	s.expect("to a vote of round 1", "4: NOTIFICATION round 2: LOOKING votes for 3 (epoch 0, zxid 0.0)")
-	if s.r.finalizeAt != 0 || s.r.proposal.Leader != 3 || s.count(protocols.WaitRestarted) != 1 {
-		t.Errorf("wait until %d, proposal %v", s.r.finalizeAt, s.r.proposal)
+	if s.r.finalizeAt != 0 || s.r.proposedVote.Leader != 3 || s.count(protocols.WaitRestarted) != 1 {
+		t.Errorf("wait until %d, proposal %v", s.r.finalizeAt, s.r.proposedVote)
 	}
 }
 
@@ -246,14 +246,14 @@ func TestHigherRoundFallsBackToTheInitialVote(t *testing.T) {
 	// Better than the initial vote: adopted, though it is worse than the proposal.
 	s.receive(5, looking(5, Vote{5, zx(1, 2), 1}))
 	s.receive(4, looking(6, Vote{4, zx(1, 2), 1}))
-	if s.r.proposal.Leader != 4 || s.r.clock != 6 {
-		t.Errorf("%v in round %d", s.r.proposal, s.r.clock)
+	if s.r.proposedVote.Leader != 4 || s.r.logicalClock != 6 {
+		t.Errorf("%v in round %d", s.r.proposedVote, s.r.logicalClock)
 	}
 	// An older round is answered and not counted.
 	s.take()
 	s.receive(5, looking(3, Vote{5, zx(1, 9), 1}))
 	s.expect("to round 3", "5: NOTIFICATION round 6: LOOKING votes for 4 (epoch 1, zxid 1.2)")
-	if s.r.recvset[5].present || s.r.proposal.Leader != 4 {
+	if s.r.recvset[5].present || s.r.proposedVote.Leader != 4 {
 		t.Error("a vote of an older round is counted")
 	}
 }
@@ -268,13 +268,12 @@ func TestWhoHasALeaderAnswersOnlyWhoLooks(t *testing.T) {
 	s.expect("to a later round", found)
 	s.receive(2, following(7, Vote{Leader: 3}))
 	s.expect("to a follower")
-	if s.r.clock != 7 {
-		t.Errorf("round %d, want that of the ensemble", s.r.clock)
+	if s.r.logicalClock != 7 {
+		t.Errorf("round %d, want that of the ensemble", s.r.logicalClock)
 	}
 }
 
-// The followers of a dead leader still name it; without its own word that it
-// leads, nobody joins.
+// The followers of a crashed leader still name it. A server joins only if the leader itself reports LEADING.
 func TestCheckLeader(t *testing.T) {
 	v := Vote{Leader: 5, PeerEpoch: 4}
 	s := single(t, 1, 5, protocols.Recovered{}, nil)
@@ -287,11 +286,11 @@ func TestCheckLeader(t *testing.T) {
 		t.Fatal("follows a leader that does not lead")
 	}
 	s.receive(5, leads(3, v))
-	if s.r.role != protocols.Follower || s.r.leader != 5 || s.r.clock != 3 {
+	if s.r.role != protocols.Follower || s.r.leader != 5 || s.r.logicalClock != 3 {
 		t.Errorf("%v", s.r)
 	}
 
-	// Who is named as the leader of an older round no longer is.
+	// A server that is named as the leader of another round does not take the lead.
 	s = single(t, 5, 5, protocols.Recovered{}, nil)
 	for id := NodeID(1); id <= 3; id++ {
 		s.receive(id, following(3, v))
@@ -299,7 +298,7 @@ func TestCheckLeader(t *testing.T) {
 	if s.r.role != protocols.Candidate {
 		t.Fatal("takes an office of round 3 in round 1")
 	}
-	// In its own round it is.
+	// In its own round it does.
 	s = single(t, 5, 5, protocols.Recovered{}, nil)
 	for id := NodeID(1); id <= 3; id++ {
 		s.receive(id, following(1, v))
@@ -313,9 +312,9 @@ func TestResultsNeedAQuorum(t *testing.T) {
 	s := single(t, 1, 5, protocols.Recovered{}, nil)
 	v := Vote{Leader: 5, PeerEpoch: 4}
 	s.receive(5, leads(3, v))
-	s.receive(2, following(8, Vote{5, zx(1, 1), 4})) // who joined later names another round and zxid
+	s.receive(2, following(8, Vote{5, zx(1, 1), 4})) // a server that joined later names another round and zxid
 	s.receive(3, following(3, Vote{Leader: 5, PeerEpoch: 3}))
-	if s.r.role != protocols.Candidate || s.r.clock != 1 {
+	if s.r.role != protocols.Candidate || s.r.logicalClock != 1 {
 		t.Fatalf("two of five agree: %v", s.r)
 	}
 	s.receive(4, following(3, v))
@@ -340,7 +339,7 @@ func TestResultOfTheOwnRoundCountsWithVotes(t *testing.T) {
 	}
 }
 
-// A newcomer joins whoever leads, whatever its own id, zxid or epoch.
+// A new server joins the current leader, whatever its own ID, zxid or epoch.
 func TestNewcomerJoinsTheRunningEnsemble(t *testing.T) {
 	w := newWorld(t, 5)
 	for id := NodeID(1); id <= 3; id++ {
@@ -360,8 +359,8 @@ func TestNewcomerJoinsTheRunningEnsemble(t *testing.T) {
 	if l := w.servers[5].r.leader; l != 3 || len(w.established) != 1 {
 		t.Errorf("5 follows %d, epochs %v", l, w.established)
 	}
-	if n := len(w.find(from, protocols.WaitRestarted)); n != 0 || w.servers[5].r.clock != w.servers[3].r.clock {
-		t.Errorf("round %d, the ensemble's is %d", w.servers[5].r.clock, w.servers[3].r.clock)
+	if n := len(w.find(from, protocols.WaitRestarted)); n != 0 || w.servers[5].r.logicalClock != w.servers[3].r.logicalClock {
+		t.Errorf("round %d, the ensemble's is %d", w.servers[5].r.logicalClock, w.servers[3].r.logicalClock)
 	}
 }
 

@@ -6,45 +6,46 @@ import (
 	"raftzab/protocols"
 )
 
-// The history is the log, the paper's h_f, and with the two epochs all that
-// is ever written. The memory changes at once and the disk later, so whatever
-// a write backs is held back until the write is durable.
+// The history is the log; the paper calls it h_f. A server persists only the history, the snapshot and the
+// two epochs. The state in memory changes at once, and the disk follows later. So a message that depends on a
+// write waits until that write is durable.
 
-// A mark remembers where the log ended with a write.
-type mark struct {
+// A pendingWrite is a write that is not yet durable. When the write seq is durable, so is the log up to the
+// zxid last.
+type pendingWrite struct {
 	seq  uint64
 	last Zxid
 }
 
-// write asks for the registers, and for the log to be what it is up to after
-// and then entries.
+// write asks the driver to persist the registers, the snapshot and the log. The log on disk keeps its entries
+// up to after, and continues with entries.
 func (r *Replica) write(after Zxid, entries []Entry, out *Output) {
 	r.seq++
 	out.Writes = append(out.Writes, protocols.Write{})
 	w := &out.Writes[len(out.Writes)-1]
 	w.Seq, w.Registers[0], w.Registers[1] = r.seq, r.acceptedEpoch, r.currentEpoch
 	w.Snapshot, w.Base, w.After, w.Entries = r.snapshot.At, r.history.Base(), after, entries
-	r.marks = append(r.marks, mark{r.seq, r.history.Last()})
+	r.pendingWrites = append(r.pendingWrites, pendingWrite{r.seq, r.history.Last()})
 }
 
-// writeEpochs makes the registers durable.
-func (r *Replica) writeEpochs(out *Output) { r.write(r.history.Last(), nil, out) }
+// writeRegisters writes acceptedEpoch and currentEpoch.
+func (r *Replica) writeRegisters(out *Output) { r.write(r.history.Last(), nil, out) }
 
-// log appends entries in one write.
-func (r *Replica) log(entries []Entry, out *Output) {
+// logEntries appends entries to the history in one write.
+func (r *Replica) logEntries(entries []Entry, out *Output) {
 	after := r.history.Last()
 	r.write(after, r.history.Append(entries...), out)
 }
 
-// logOne is log for a single entry, which needs no slice to live on.
-func (r *Replica) logOne(e Entry, out *Output) {
+// logEntry is like logEntries for a single entry.
+func (r *Replica) logEntry(e Entry, out *Output) {
 	after := r.history.Last()
 	r.write(after, r.history.Append(e), out)
 }
 
-// cut drops the entries after z, in memory; the caller writes. What has been
-// delivered is never taken back.
-func (r *Replica) cut(z Zxid, out *Output) {
+// truncate removes the entries after z from the history in memory. The caller must write the change to disk.
+// truncate panics instead of removing a delivered entry.
+func (r *Replica) truncate(z Zxid, out *Output) {
 	if _, found := r.history.UpTo(z); !found || z.Less(r.committed) {
 		panic(fmt.Sprintf("server %d: told to cut its log after %v, which is not in it or behind what it delivered: %v", r.cfg.ID, z, r))
 	}
@@ -54,23 +55,23 @@ func (r *Replica) cut(z Zxid, out *Output) {
 	}
 }
 
-// reached takes in that writes up to seq are durable.
-func (r *Replica) reached(seq uint64, out *Output) {
+// recordPersisted records that the writes up to seq are durable, and sends the messages that waited for them.
+func (r *Replica) recordPersisted(seq uint64, out *Output) {
 	r.persisted = max(r.persisted, seq)
 	n := 0
-	for n < len(r.marks) && r.marks[n].seq <= seq {
-		r.durable = r.marks[n].last
+	for n < len(r.pendingWrites) && r.pendingWrites[n].seq <= seq {
+		r.lastDurable = r.pendingWrites[n].last
 		n++
 	}
-	r.marks = r.marks[:copy(r.marks, r.marks[n:])]
+	r.pendingWrites = r.pendingWrites[:copy(r.pendingWrites, r.pendingWrites[n:])]
 	r.restore(out)
 	r.held.Release(seq, out)
-	r.sendWaiting(out)
+	r.sendPendingNotifications(out)
 }
 
-// commit delivers the history up to z. Nothing is delivered before activation
-// or UPTODATE, the paper's COMMIT-LD: from then on it is in the log of every
-// leader to come.
+// commit delivers the history up to z. A leader delivers nothing before activation, and a learner nothing
+// before UPTODATE (the paper's COMMIT-LD). Only then is the history certain to be in the log of every later
+// leader.
 func (r *Replica) commit(z Zxid, out *Output) {
 	if !r.committed.Less(z) {
 		return
@@ -85,8 +86,8 @@ func (r *Replica) commit(z Zxid, out *Output) {
 	out.Committed = append(out.Committed, r.history.Slice(i, j)...)
 }
 
-// follows reports whether z may come behind last: it is the next, or the first of
-// a later epoch (ZOOKEEPER-4925; ZooKeeper takes any of a later epoch).
+// follows reports whether z can come directly after last. z must be the next zxid of the same epoch, or the
+// first zxid of a later epoch. ZooKeeper accepts any zxid of a later epoch (ZOOKEEPER-4925).
 func follows(last, z Zxid) bool {
 	return z.Epoch == last.Epoch && z.Index == last.Index+1 || z.Epoch > last.Epoch && z.Index == 1
 }

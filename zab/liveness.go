@@ -1,94 +1,92 @@
 package zab
 
-import "raftzab/protocols"
+// This file implements failure detection. A learner has one read deadline, in link. A leader has a read
+// deadline for each learner, a deadline for the quorum of the current phase, and the time of the next ping.
 
-// Who is heard, and when somebody is given up. A learner has one deadline, that
-// of its read (link). A leader has one for each handler, one for the quorum it
-// waits for, and its round of pings.
-
-// nextLeader returns the leader's earliest deadline.
-func (r *Replica) nextLeader() Time {
-	o := &r.office
-	next := earlier(o.waitTill, o.pingAt)
-	for _, id := range r.others {
-		next = earlier(next, o.learners[id].deadline)
+// nextLeaderDeadline returns the leader's earliest deadline.
+func (r *Replica) nextLeaderDeadline() Time {
+	ls := &r.leaderState
+	next := earlier(ls.quorumDeadline, ls.pingAt)
+	for _, id := range r.peers {
+		next = earlier(next, ls.learners[id].deadline)
 	}
 	return next
 }
 
-// wakeLeader looks at the leader's deadlines.
+// wakeLeader checks the leader's deadlines.
 func (r *Replica) wakeLeader(now Time, out *Output) {
-	o := &r.office
-	if o.waitTill != 0 && now >= o.waitTill {
-		r.leave(now, out)
+	ls := &r.leaderState
+	if ls.quorumDeadline != 0 && now >= ls.quorumDeadline {
+		r.returnToElection(now, out)
 		return
 	}
-	for _, id := range r.others {
-		if l := &o.learners[id]; l.deadline != 0 && now >= l.deadline {
+	for _, id := range r.peers {
+		if l := &ls.learners[id]; l.deadline != 0 && now >= l.deadline {
 			r.closeLearner(id, out)
 		}
 	}
-	if o.pingAt != 0 && now >= o.pingAt {
+	if ls.pingAt != 0 && now >= ls.pingAt {
 		r.ping(now, out)
 	}
 }
 
-// ping is a turn of Leader.lead's loop, twice a tick: at every second turn the
-// leader counts a tick and looks whether a quorum is still with it. So it may
-// serve on for up to a tick after its followers have gone.
+// ping is one iteration of the loop in Leader.lead, which runs twice per tick. In every second iteration, the
+// leader counts a tick and checks that it still has a quorum. So a leader can serve for up to one tick after
+// it has lost its followers.
 func (r *Replica) ping(now Time, out *Output) {
-	o := &r.office
-	o.pingAt = now + r.cfg.Tick/2
-	if o.halfTick = !o.halfTick; !o.halfTick {
-		o.tick++
+	ls := &r.leaderState
+	ls.pingAt = now + r.cfg.Tick/2
+	ls.halfTick = !ls.halfTick
+	if !ls.halfTick {
+		ls.tick++
 		count := 1
 		for _, id := range r.cfg.Voters {
-			if l := &o.learners[id]; l.stage != absent && o.tick <= l.ackTick && id != r.cfg.ID {
+			if l := &ls.learners[id]; l.stage != absent && ls.tick <= l.ackTick && id != r.cfg.ID {
 				count++
 			}
 		}
 		if !r.isQuorum(count) {
-			r.leave(now, out)
+			r.returnToElection(now, out)
 			return
 		}
 	}
-	for _, id := range r.others {
-		l := &o.learners[id]
+	for _, id := range r.peers {
+		l := &ls.learners[id]
 		if l.stage < syncing {
 			continue
 		}
-		if l.check.late(now, r.ticks(r.cfg.SyncLimit)) {
+		if l.check.expired(now, r.ticks(r.cfg.SyncLimit)) {
 			r.closeLearner(id, out)
 			continue
 		}
-		r.toLearner(id, Ping, o.proposed, out)
+		r.sendToLearner(id, Ping, ls.lastProposed, out)
 	}
 }
 
-// heard starts a handler's next read.
-func (l *handler) heard(r *Replica, now Time) {
+// resetDeadline extends the deadlines after a packet from the learner.
+func (l *learnerHandler) resetDeadline(r *Replica, now Time) {
 	if l.stage == upToDate {
 		l.deadline = now + r.ticks(r.cfg.SyncLimit)
-		l.ackTick = r.office.tick + r.cfg.SyncLimit
+		l.ackTick = r.leaderState.tick + r.cfg.SyncLimit
 	} else {
 		l.deadline = now + r.ticks(r.cfg.InitLimit)
 	}
 }
 
-// A syncLimitCheck cuts off a learner that answers pings and acknowledges
-// nothing: LearnerHandler.SyncLimitCheck. It times one proposal, and knows the
-// last one behind it as the next to time.
+// A syncLimitCheck detects a learner that answers pings but does not acknowledge proposals, like
+// LearnerHandler.SyncLimitCheck. It times one proposal, current. When that proposal is acknowledged, it
+// continues with next, the latest proposal sent since.
 type syncLimitCheck struct {
 	started       bool
 	current, next timedProposal
 }
 
 type timedProposal struct {
-	zxid Zxid // zero: none
+	zxid Zxid // zero if there is no proposal
 	sent Time
 }
 
-func (c *syncLimitCheck) proposed(z Zxid, now Time) {
+func (c *syncLimitCheck) recordProposal(z Zxid, now Time) {
 	switch {
 	case !c.started:
 	case c.current.zxid == (Zxid{}):
@@ -98,14 +96,13 @@ func (c *syncLimitCheck) proposed(z Zxid, now Time) {
 	}
 }
 
-func (c *syncLimitCheck) acked(z Zxid) {
+func (c *syncLimitCheck) recordAck(z Zxid) {
 	if c.current.zxid == z {
 		c.current, c.next = c.next, timedProposal{}
 	}
 }
 
-func (c *syncLimitCheck) late(now, limit Time) bool {
+// expired reports whether the timed proposal has waited for at least limit.
+func (c *syncLimitCheck) expired(now, limit Time) bool {
 	return c.current.zxid != (Zxid{}) && now-c.current.sent >= limit
 }
-
-var _ protocols.Replica[Message] = (*Replica)(nil)

@@ -48,7 +48,7 @@ func TestLearnerHangsUpAtItsLimit(t *testing.T) {
 	}
 }
 
-// The fsync at NEWLEADER may take longer than syncLimit: nobody reads meanwhile.
+// The fsync at NEWLEADER may take longer than syncLimit, because that timeout does not apply yet.
 func TestSyncLimitBeginsBehindTheFsyncAtNewLeader(t *testing.T) {
 	s := learner(t, protocols.Recovered{})
 	s.fromLeader(Message{Type: LeaderInfo, Zxid: Zxid{Epoch: 1}}, Message{Type: Diff})
@@ -128,7 +128,7 @@ func TestHandlerHangsUpAtItsLimit(t *testing.T) {
 		}
 		from := s.now
 		step(from + s.r.ticks(c.limit) - 1)
-		if s.r.office.learners[2].stage == absent {
+		if s.r.leaderState.learners[2].stage == absent {
 			t.Fatalf("%s: cut off early", c.name)
 		}
 		s.take()
@@ -164,8 +164,8 @@ func TestLeaderLooksAtItsQuorumOnceATick(t *testing.T) {
 	}
 }
 
-// A learner has initLimit and syncLimit together to become level; a leader does not
-// stay in office for one that takes longer, though the connection is alive.
+// A learner has initLimit plus syncLimit to catch up. A learner that takes longer does not count for the
+// leader's quorum, even if its connection is open.
 func TestSlowLearnerDoesNotHoldTheLeaderInOffice(t *testing.T) {
 	s := established(t, protocols.Recovered{})
 	s.fromLearner(2, Message{Type: FollowerInfo})
@@ -205,7 +205,7 @@ func TestLearnerThatDoesNotAcknowledgeIsCutOff(t *testing.T) {
 	for range 7 {
 		turn()
 	}
-	if s.r.office.learners[1].stage == absent {
+	if s.r.leaderState.learners[1].stage == absent {
 		t.Fatal("cut off early")
 	}
 	s.take()
@@ -217,24 +217,24 @@ func TestLearnerThatDoesNotAcknowledgeIsCutOff(t *testing.T) {
 
 func TestSyncLimitCheckTimesOneProposalAndTheLastBehindIt(t *testing.T) {
 	var c syncLimitCheck
-	c.proposed(zx(1, 1), 5)
-	if c.late(99, 10) {
+	c.recordProposal(zx(1, 1), 5)
+	if c.expired(99, 10) {
 		t.Error("times what came before the acknowledgement of NEWLEADER")
 	}
 	c.started = true
 	for i := uint64(2); i <= 4; i++ {
-		c.proposed(zx(1, i), Time(10*i))
+		c.recordProposal(zx(1, i), Time(10*i))
 	}
-	c.acked(zx(1, 3)) // neither the one nor the other
-	if c.late(29, 10) || !c.late(30, 10) {
+	c.recordAck(zx(1, 3)) // neither the one nor the other
+	if c.expired(29, 10) || !c.expired(30, 10) {
 		t.Error("does not time 1.2")
 	}
-	c.acked(zx(1, 2))
-	if c.late(49, 10) || !c.late(50, 10) {
+	c.recordAck(zx(1, 2))
+	if c.expired(49, 10) || !c.expired(50, 10) {
 		t.Error("does not time 1.4 next")
 	}
-	c.acked(zx(1, 4))
-	if c.late(99, 10) {
+	c.recordAck(zx(1, 4))
+	if c.expired(99, 10) {
 		t.Error("times what is acknowledged")
 	}
 }

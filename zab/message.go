@@ -21,7 +21,7 @@ const (
 	Notification MessageType = iota // the sender's vote
 
 	FollowerInfo // learner -> leader: acceptedEpoch; opens the learner connection
-	ObserverInfo // the same from an observer
+	ObserverInfo // like FollowerInfo, but from an observer
 	LeaderInfo   // leader -> learner: the new epoch
 	AckEpoch     // learner -> leader: currentEpoch and last zxid
 
@@ -65,8 +65,8 @@ func ElectionKind(kind uint8) bool { return MessageType(kind) <= UpToDate }
 // counted: they stand for flags in TCP's headers.
 func Traffic(kind uint8) bool { return MessageType(kind) < Close }
 
-// NoEpoch is the value −1 in ACKEPOCH. The learner has accepted this epoch before. It may
-// follow the leader, but the packet does not count as an acknowledgement.
+// NoEpoch is the value −1 in ACKEPOCH. It means that the learner had already accepted this epoch. The learner
+// may follow the leader, but the packet does not count as an acknowledgement.
 const NoEpoch = ^uint64(0)
 
 // A Message is one packet. The fields have the names that they have in ZooKeeper. Fields
@@ -75,8 +75,8 @@ type Message struct {
 	Type  MessageType
 	State protocols.Role // Notification: the sender's role
 
-	// All types but Notification: the learner, and the number that it gave to this
-	// connection.
+	// Learner and Conn identify the connection in all types except Notification. The learner chooses the
+	// number Conn.
 	Learner NodeID
 	Conn    uint32
 
@@ -85,7 +85,7 @@ type Message struct {
 	ElectionEpoch uint64 // the sender's logicalclock
 	PeerEpoch     uint64 // the proposed leader's currentEpoch
 
-	CurrentEpoch uint64 // AckEpoch: the learner's, or NoEpoch
+	CurrentEpoch uint64 // AckEpoch: the learner's currentEpoch, or NoEpoch
 
 	// Zxid depends on the type:
 	//
@@ -110,7 +110,7 @@ func (m Message) Kind() uint8 { return uint8(m.Type) }
 func (m Message) Chunk() protocols.Chunk { return m.chunk() }
 
 func (m *Message) chunk() protocols.Chunk {
-	if m.SnapshotSize == 0 { // no SNAP, or one of the empty state
+	if m.SnapshotSize == 0 { // not a SNAP, or a SNAP of the empty state
 		return protocols.Chunk{}
 	}
 	return protocols.Chunk{At: m.Zxid, Length: m.SnapshotSize}
@@ -166,5 +166,5 @@ func (m Message) String() string {
 	return m.Type.String()
 }
 
-// stateNames are ZooKeeper's ServerStates for our roles.
+// stateNames maps each role to the name of ZooKeeper's ServerState.
 var stateNames = [...]string{protocols.Follower: "FOLLOWING", protocols.Candidate: "LOOKING", protocols.Leader: "LEADING", protocols.Observer: "OBSERVING"}

@@ -8,10 +8,10 @@ import (
 
 // observer returns observer 4 of voters 1 to 3.
 func observer(t *testing.T, d protocols.Recovered) *solo {
-	return single(t, 4, 3, d, watched)
+	return single(t, 4, 3, d, withObservers)
 }
 
-// observing returns it under leader 3 in the epoch.
+// observing returns an observer that serves under leader 3 in the given epoch.
 func observing(t *testing.T, d protocols.Recovered, epoch uint64) *solo {
 	s := observer(t, d)
 	s.followAgain()
@@ -35,8 +35,8 @@ func TestObserverAsksTheVoters(t *testing.T) {
 	}
 	// It adopts the worst vote there is.
 	s.receive(1, looking(1, Vote{Leader: 1}))
-	if s.r.proposal != (Vote{Leader: 1}) {
-		t.Errorf("proposes %v", s.r.proposal)
+	if s.r.proposedVote != (Vote{Leader: 1}) {
+		t.Errorf("proposes %v", s.r.proposedVote)
 	}
 }
 
@@ -63,13 +63,13 @@ func TestObserverDecidesByVoters(t *testing.T) {
 // FastLeaderElection.WorkerReceiver: a voter answers an observer with its last decision and its
 // own state, and takes no notice of the vote, even while it looks for a leader.
 func TestVoterAnswersAnObserverWithItsLastDecision(t *testing.T) {
-	s := single(t, 1, 3, disk(2, 2, zx(2, 1)), watched)
+	s := single(t, 1, 3, disk(2, 2, zx(2, 1)), withObservers)
 	s.take()
 	before := s.r.notifyAt
 	s.advance(millisecond)
 	s.receive(4, looking(5, Vote{Leader: 3, PeerEpoch: 9}))
 	s.expect("first", "4: NOTIFICATION round 1: LOOKING votes for 1 (epoch 2, zxid 2.1)")
-	if s.r.clock != 1 || s.r.notifyAt != before || s.r.proposal.Leader != 1 {
+	if s.r.logicalClock != 1 || s.r.notifyAt != before || s.r.proposedVote.Leader != 1 {
 		t.Errorf("heeds an observer: %v", s.r)
 	}
 	s.followAgain()
@@ -98,7 +98,7 @@ func TestObserverAnswersNobody(t *testing.T) {
 	s.take()
 	s.receive(2, looking(3, Vote{Leader: 2}))
 	s.expect("an older round")
-	if s.r.clock != 4 || s.r.recvset[2].present {
+	if s.r.logicalClock != 4 || s.r.recvset[2].present {
 		t.Errorf("counts it: %v", s.r)
 	}
 }
@@ -114,11 +114,11 @@ func TestObserverTakesItsTimeWhenItLostItsLeader(t *testing.T) {
 		s.expect("waiting")
 		s.receive(1, looking(9, Vote{Leader: 1})) // of no interest yet
 		s.advance(s.r.lookAt - s.now)
-		if sent := s.take(); len(sent) != 3 || s.r.clock != 8 {
+		if sent := s.take(); len(sent) != 3 || s.r.logicalClock != 8 {
 			t.Errorf("sent %v: %v", sent, s.r)
 		}
 	}
-	s := single(t, 4, 3, protocols.Recovered{}, func(c *Config) { watched(c); c.ObserverElectionDelay = 0 })
+	s := single(t, 4, 3, protocols.Recovered{}, func(c *Config) { withObservers(c); c.ObserverElectionDelay = 0 })
 	s.followAgain()
 	s.fromLeader(Message{Type: LeaderInfo, Zxid: zx(1, 0)}, Message{Type: Close})
 	if s.r.lookAt != 0 || s.r.notifyAt == 0 {
@@ -129,7 +129,7 @@ func TestObserverTakesItsTimeWhenItLostItsLeader(t *testing.T) {
 // Leader.getEpochToPropose: observers raise the epoch until it is chosen; neither their
 // connection, nor ACKEPOCH, nor the acknowledgement of NEWLEADER counts.
 func TestObserversRaiseTheEpochAndAreNotCounted(t *testing.T) {
-	s := elect(t, 3, protocols.Recovered{}, watched)
+	s := elect(t, 3, protocols.Recovered{}, withObservers)
 	s.fromLearner(4, Message{Type: ObserverInfo, Zxid: Zxid{Epoch: 6}})
 	s.fromLearner(5, Message{Type: ObserverInfo, Zxid: Zxid{Epoch: 2}})
 	s.expect("two observers and the leader")
@@ -157,16 +157,16 @@ func TestObserversRaiseTheEpochAndAreNotCounted(t *testing.T) {
 	s.expect("when it is chosen", "5: LEADERINFO epoch 7")
 }
 
-// Leader.waitForEpochAck: who is more recent than the leader-elect is refused. Of an
-// observer only the connection ends; a voter ends the office (10b.6).
+// Leader.waitForEpochAck: the leader-elect rejects a learner with a more recent history. For an observer, it
+// only closes the connection. For a voter, it resigns (10b.6).
 func TestMoreRecentObserverIsHungUpOn(t *testing.T) {
-	s := elect(t, 3, disk(2, 2, zx(2, 2)), watched)
+	s := elect(t, 3, disk(2, 2, zx(2, 2)), withObservers)
 	s.fromLearner(4, Message{Type: ObserverInfo})
 	s.fromLearner(1, Message{Type: FollowerInfo})
 	s.take()
 	s.fromLearner(4, Message{Type: AckEpoch, CurrentEpoch: 2, Zxid: zx(2, 3)})
 	s.expect("more recent", "4: CLOSE")
-	if s.r.role != protocols.Leader || s.r.office.learners[4].stage != absent {
+	if s.r.role != protocols.Leader || s.r.leaderState.learners[4].stage != absent {
 		t.Errorf("%v", s.r)
 	}
 }
@@ -174,7 +174,7 @@ func TestMoreRecentObserverIsHungUpOn(t *testing.T) {
 // Leader.inform, Observer: observers hear of a transaction when it is committed, by INFORM.
 // Before that they are sent nothing, whenever they come.
 func TestObserversAreInformedOfWhatIsCommitted(t *testing.T) {
-	s := established(t, disk(1, 1, zx(1, 1)), watched)
+	s := established(t, disk(1, 1, zx(1, 1)), withObservers)
 	s.propose(1)
 	s.fromLearner(4, Message{Type: ObserverInfo})
 	s.take()
@@ -190,7 +190,7 @@ func TestObserversAreInformedOfWhatIsCommitted(t *testing.T) {
 // The leader looks whether a quorum of voters is with it (Leader.lead), and cuts off
 // an observer that says nothing.
 func TestObserversDoNotHoldTheLeaderInOffice(t *testing.T) {
-	s := established(t, protocols.Recovered{}, watched)
+	s := established(t, protocols.Recovered{}, withObservers)
 	for _, id := range []NodeID{4, 5} {
 		s.fromLearner(id, Message{Type: ObserverInfo}, Message{Type: AckEpoch}, Message{Type: AckNewLeader})
 	}
@@ -199,8 +199,8 @@ func TestObserversDoNotHoldTheLeaderInOffice(t *testing.T) {
 		s.fromLearner(4, Message{Type: Ping})
 		s.fromLearner(1, Message{Type: Ping})
 	}
-	if s.r.role != protocols.Leader || s.r.office.learners[5].stage != absent || s.r.office.learners[4].stage != upToDate {
-		t.Fatalf("%v: %+v", s.r, s.r.office.learners[4:])
+	if s.r.role != protocols.Leader || s.r.leaderState.learners[5].stage != absent || s.r.leaderState.learners[4].stage != upToDate {
+		t.Fatalf("%v: %+v", s.r, s.r.leaderState.learners[4:])
 	}
 	for range 20 {
 		s.advance(s.r.cfg.Tick / 2)
@@ -222,7 +222,8 @@ func TestObserverTakesInforms(t *testing.T) {
 	if len(s.done) != 0 || s.r.history.Last() != zx(1, 1) {
 		t.Fatalf("before UPTODATE: %v delivered, %v", s.done, s.r)
 	}
-	if s.fromLeader(Message{Type: UpToDate}); len(s.done) != 2 {
+	s.fromLeader(Message{Type: UpToDate})
+	if len(s.done) != 2 {
 		t.Fatalf("at UPTODATE: %v delivered, %v", s.done, s.r)
 	}
 	s.fromLeader(Message{Type: Inform, Zxid: zx(1, 3), Command: command(3)})

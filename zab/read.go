@@ -15,69 +15,71 @@ func (r *Replica) Read(now Time, id protocols.RequestID, mode protocols.ReadMode
 	case r.serving && (mode == protocols.ReadLocal || mode == protocols.ReadLeader && leads):
 		out.Reads = append(out.Reads, protocols.ReadState{ID: id})
 	case r.serving && mode == protocols.ReadSync && leads:
-		r.sync(now, pendingSync{of: r.cfg.ID, id: id}, out)
+		r.processSync(now, pendingSync{from: r.cfg.ID, id: id}, out)
 	case r.serving && mode == protocols.ReadSync:
 		r.syncs = append(r.syncs, id)
-		r.toLeader(SyncRequest, Zxid{}, out)
+		r.sendToLeader(SyncRequest, Zxid{}, out)
 	default:
 		out.Refused = append(out.Refused, protocols.Refusal{ID: id, Leader: r.leader})
 	}
-	r.done(out)
+	r.setWake(out)
 }
 
-// A pendingSync waits at the leader for a commit.
+// A pendingSync is a sync that waits at the leader until the zxid at is committed.
 type pendingSync struct {
-	of NodeID
-	id protocols.RequestID // where it is our own
-	at Zxid
+	from NodeID
+	id   protocols.RequestID // set only for a sync of the leader's own client
+	at   Zxid
 }
 
-// sync takes a sync in at the leader. As ZooKeeper has it, nobody is asked whether
-// we still lead, and at the leader itself there is nothing to wait for. For a
-// quorum a transaction is ordered that does nothing: what is under way already
-// will not do, for its acknowledgements may be older than the sync.
-func (r *Replica) sync(now Time, s pendingSync, out *Output) {
+// processSync handles a sync at the leader.
+//
+// With SyncZooKeeper, the leader does not check that it still leads, and it answers its own clients at once.
+// With SyncQuorum, the leader proposes an empty transaction. It cannot use a proposal that is already in
+// flight, because its acknowledgements may be older than the sync.
+func (r *Replica) processSync(now Time, s pendingSync, out *Output) {
 	s.at = r.history.Last()
 	if r.cfg.Sync == SyncQuorum {
 		var null [1]Command
 		if r.propose(now, null[:], out) == 0 {
-			r.leave(now, out)
+			r.returnToElection(now, out)
 			return
 		}
 		s.at = r.history.Last()
-	} else if s.of == r.cfg.ID {
+	} else if s.from == r.cfg.ID {
 		s.at = r.committed
 	}
 	if r.committed.Less(s.at) {
-		r.office.syncs = append(r.office.syncs, s)
+		r.leaderState.syncs = append(r.leaderState.syncs, s)
 	} else {
 		r.answerSync(s, out)
 	}
 }
 
-// answerSyncs answers those that waited for z, right behind its COMMIT.
+// answerSyncs answers the syncs that waited for z. The answers directly follow the COMMIT of z.
 func (r *Replica) answerSyncs(z Zxid, out *Output) {
-	waiting := r.office.syncs
+	waiting := r.leaderState.syncs
 	n := 0
 	for n < len(waiting) && !z.Less(waiting[n].at) {
 		r.answerSync(waiting[n], out)
 		n++
 	}
-	r.office.syncs = waiting[:copy(waiting, waiting[n:])]
+	r.leaderState.syncs = waiting[:copy(waiting, waiting[n:])]
 }
 
+// answerSync permits the leader's own read, or sends SYNC to the learner.
 func (r *Replica) answerSync(s pendingSync, out *Output) {
-	if s.of == r.cfg.ID {
+	if s.from == r.cfg.ID {
 		out.Reads = append(out.Reads, protocols.ReadState{ID: s.id, At: s.at})
 	} else {
-		r.toLearner(s.of, Sync, s.at, out)
+		r.sendToLearner(s.from, Sync, s.at, out)
 	}
 }
 
-// synced takes the leader's answer to the oldest sync.
-func (r *Replica) synced(m *Message, out *Output) {
+// handleSync processes the leader's answer to the learner's oldest sync.
+func (r *Replica) handleSync(m *Message, out *Output) {
 	if len(r.syncs) == 0 {
-		r.illegal(r.leader, m)
+		r.panicUnexpected(r.leader, m)
 	}
 	out.Reads = append(out.Reads, protocols.ReadState{ID: r.syncs[0], At: r.committed})
 	r.syncs = r.syncs[:copy(r.syncs, r.syncs[1:])]

@@ -26,7 +26,7 @@ func TestSyncLeavesBehindTheCommitThatItWaitsFor(t *testing.T) {
 	s.expect("all are", "1: COMMIT 1.2", "1: SYNC 1.2", "1: COMMIT 1.3")
 }
 
-// At the leader itself a sync asks nobody and waits for nothing.
+// A sync at the leader itself sends no message and does not wait.
 func TestSyncAtTheLeaderIsLocal(t *testing.T) {
 	s := established(t, protocols.Recovered{})
 	s.propose(1)
@@ -49,7 +49,7 @@ func TestSyncsAreAnsweredInOrder(t *testing.T) {
 	if fmt.Sprint(s.permits) != "[{{1 1} 0.0} {{1 2} 1.1}]" {
 		t.Errorf("permits %v", s.permits)
 	}
-	// With the connection they are gone, and clients are told.
+	// When the connection closes, the pending syncs are abandoned.
 	s.read(3, protocols.ReadSync)
 	s.fromLeader(Message{Type: Close})
 	if !s.abandoned || len(s.r.syncs) != 0 {
@@ -61,8 +61,8 @@ func TestSyncsAreAnsweredInOrder(t *testing.T) {
 	}
 }
 
-// ZOOKEEPER-1675: each sync is a transaction of its own. What is under way when it
-// comes does not do: it may have been acknowledged before.
+// ZOOKEEPER-1675: each sync gets its own transaction. A proposal already in flight is not enough, because it
+// may have been acknowledged before the sync.
 func TestQuorumSyncIsATransaction(t *testing.T) {
 	s := established(t, protocols.Recovered{}, quorumSync)
 	s.propose(1)
@@ -82,7 +82,7 @@ func TestQuorumSyncIsATransaction(t *testing.T) {
 	}
 }
 
-// A learner that has gone is answered nothing, nor is it on its next connection.
+// The syncs of a disconnected learner get no answer, not even on its next connection.
 func TestSyncEndsWithTheConnection(t *testing.T) {
 	s := established(t, protocols.Recovered{})
 	s.propose(1)
@@ -95,12 +95,12 @@ func TestSyncEndsWithTheConnection(t *testing.T) {
 	s.take()
 	s.receive(1, Message{Type: Ack, Learner: 1, Conn: 2, Zxid: zx(1, 1)})
 	s.expect("committed", "1: COMMIT 1.1")
-	if len(s.r.office.syncs) != 0 {
-		t.Errorf("waiting: %v", s.r.office.syncs)
+	if len(s.r.leaderState.syncs) != 0 {
+		t.Errorf("waiting: %v", s.r.leaderState.syncs)
 	}
 }
 
-// A sync that finds no number left is the end of the epoch, like a write.
+// A sync that finds no counter left ends the epoch, like a write.
 func TestQuorumSyncMayUseTheEpochUp(t *testing.T) {
 	s := established(t, protocols.Recovered{}, quorumSync, func(c *Config) { c.LastCounter = 1 })
 	s.propose(1)
@@ -116,8 +116,7 @@ func TestQuorumSyncMayUseTheEpochUp(t *testing.T) {
 	}
 }
 
-// Exactly LastCounter transactions; the rest is refused for certain, and nobody is
-// named who could do better yet.
+// An epoch has exactly LastCounter transactions. Further commands are refused, and no leader is known yet.
 func TestWhatTheEpochHasNoNumberForIsRefused(t *testing.T) {
 	s := established(t, protocols.Recovered{}, func(c *Config) { c.LastCounter = 2 })
 	s.propose(1, 2, 3, 4)

@@ -56,7 +56,7 @@ func TestRecoveryFromASnapshot(t *testing.T) {
 func TestCompactKeepsTheCommittedLog(t *testing.T) {
 	for keep, want := range map[int]Zxid{0: zx(2, 1), 1: zx(1, 6), 4: zx(1, 3), 6: zx(1, 1), 7: {}, 500: {}} {
 		s := single(t, 3, 3, disk(2, 2, zx(1, 6), zx(2, 2)), func(c *Config) { c.FinalizeWait, c.CommittedLog = 0, keep })
-		s.receive(1, looking(1, s.r.proposal))
+		s.receive(1, looking(1, s.r.proposedVote))
 		s.fromLearner(1, Message{Type: FollowerInfo}, Message{Type: AckEpoch}, Message{Type: AckNewLeader})
 		s.writes = nil
 		s.call(func(r *Replica) { r.Compact(s.now, protocols.Snapshot{At: zx(2, 1), Size: 5}, &s.out) })
@@ -109,7 +109,8 @@ func TestSnapReplacesAnOlderState(t *testing.T) {
 		t.Errorf("restored %v before it is durable", s.restored)
 	}
 	s.take()
-	if s.persisted(s.writes[0].Seq - 1); len(s.restored) != 0 {
+	s.persisted(s.writes[0].Seq - 1)
+	if len(s.restored) != 0 {
 		t.Errorf("restored %v with an earlier write", s.restored)
 	}
 	s.persisted(s.writes[0].Seq)

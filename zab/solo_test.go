@@ -49,7 +49,7 @@ func single(t *testing.T, id NodeID, n int, disk protocols.Recovered, edit func(
 func (s *solo) call(input func(r *Replica)) {
 	input(s.r)
 	for {
-		if problem := s.r.valid(); problem != "" {
+		if problem := s.r.checkInvariants(); problem != "" {
 			s.t.Fatalf("%s: %v", problem, s.r)
 		}
 		var local []Message
@@ -105,7 +105,7 @@ func (s *solo) fromLearner(from NodeID, ms ...Message) {
 	for _, m := range ms {
 		m.Learner, m.Conn = from, 1
 		if m.Type == AckNewLeader && m.Zxid == (Zxid{}) {
-			m.Zxid.Epoch = s.r.office.epoch
+			m.Zxid.Epoch = s.r.leaderState.epoch
 		}
 		s.receive(from, m)
 	}
@@ -220,7 +220,7 @@ func elect(t *testing.T, n int, d protocols.Recovered, edits ...func(*Config)) *
 		}
 	})
 	for id := NodeID(1); id <= NodeID(n/2); id++ {
-		s.receive(id, looking(1, s.r.proposal))
+		s.receive(id, looking(1, s.r.proposedVote))
 	}
 	if s.r.role != protocols.Leader {
 		t.Fatalf("is not elected: %v", s.r)
@@ -234,8 +234,8 @@ func (s *solo) read(seq uint32, mode protocols.ReadMode) {
 	s.call(func(r *Replica) { r.Read(s.now, command(seq).ID, mode, &s.out) })
 }
 
-// watched adds observers 4 and 5.
-func watched(c *Config) { c.Observers = []NodeID{4, 5} }
+// withObservers adds observers 4 and 5.
+func withObservers(c *Config) { c.Observers = []NodeID{4, 5} }
 
 // established returns server 3 of 3 that leads, with 1 level and 2 not there.
 func established(t *testing.T, d protocols.Recovered, edits ...func(*Config)) *solo {

@@ -6,49 +6,50 @@ import (
 	"raftzab/protocols"
 )
 
-// Synchronisation: every learner gets the leader's history, and then the live
-// stream, on a path of its own. NEWLEADER only says that the history is over.
+// This file implements the synchronization phase. The leader sends its history to each learner separately,
+// followed by new proposals. NEWLEADER marks the end of the history.
 
 // --- leader: LearnerHandler.syncFollower, Leader.startForwarding
 
-// synchronize chooses what brings the learner level and sends it. What counts
-// as committed is, before activation, the leader's whole log. A SNAP's entries
-// come behind it as in a DIFF. Of what is not committed an observer hears
-// nothing until it is.
+// synchronize brings a learner up to date. It sends a header (DIFF, TRUNC or SNAP), the entries that the
+// learner lacks, and NEWLEADER. Before activation, the leader's whole log counts as committed. An observer
+// receives only committed entries.
 func (r *Replica) synchronize(now Time, to NodeID, out *Output) {
-	l := &r.office.learners[to]
+	l := &r.leaderState.learners[to]
 	end := r.history.Len()
 	if r.phase == protocols.Broadcast {
 		end, _ = r.history.UpTo(r.committed)
 	}
 	how, header, from := r.chooseSync(l.last, end)
 	out.Emit(Event{Kind: protocols.SyncChosen, Peer: to, Phase: how, At: l.last})
-	r.toLearner(to, header.Type, header.Zxid, out).SnapshotSize = header.SnapshotSize
+	r.sendToLearner(to, header.Type, header.Zxid, out).SnapshotSize = header.SnapshotSize
 	for i := from; i < end; i++ {
 		r.sendProposal(to, r.history.At(i), out)
-		r.toLearner(to, Commit, r.history.At(i).ID, out)
+		r.sendToLearner(to, Commit, r.history.At(i).ID, out)
 	}
-	for i := end; i < r.history.Len() && r.isVoter(to); i++ { // outstanding
+	for i := end; i < r.history.Len() && r.isVoter(to); i++ { // uncommitted proposals
 		r.sendProposal(to, r.history.At(i), out)
 	}
-	// Behind what has been queued (ZOOKEEPER-3104), and before what comes: from
-	// here on the learner is sent every proposal and every COMMIT.
-	r.toLearner(to, NewLeader, Zxid{Epoch: r.office.epoch}, out)
+	// NEWLEADER must follow the packets above (ZOOKEEPER-3104). From here on, the learner receives every new
+	// proposal and every COMMIT.
+	r.sendToLearner(to, NewLeader, Zxid{Epoch: r.leaderState.epoch}, out)
 	l.stage, l.deadline = syncing, now+r.ticks(r.cfg.InitLimit)
 }
 
-// chooseSync is the decision table: how to bring a learner level whose last
-// zxid is p, when the first end entries of our log are committed; with the
-// header, and the first entry to send behind it. ZooKeeper walks its
-// committedLog and below that the log on disk; here one log serves down to its
-// base. There is no cut across the border of an epoch.
+// chooseSync decides how to synchronize a learner whose last zxid is p. The first end entries of the leader's
+// log are committed. chooseSync returns the method, the header packet, and the position in the log of the
+// first entry to send.
+//
+// ZooKeeper searches its committedLog and then the log on disk. Here one log serves both purposes. If the
+// learner's log diverges at the end of an epoch, and the leader has committed later entries, the learner gets
+// SNAP instead of TRUNC.
 func (r *Replica) chooseSync(p Zxid, end int) (how protocols.Phase, header Message, from int) {
 	last := r.history.Base()
 	if end > 0 {
 		last = r.history.At(end - 1).ID
 	}
 	diff, trunc := Message{Type: Diff, Zxid: last}, Message{Type: Trunc, Zxid: last}
-	newEpoch := p.Index == 0 // of nothing that anybody logs: an empty log, or an epoch without a transaction
+	newEpoch := p.Index == 0 // p is not a transaction: the log or the epoch is empty
 	n, found := r.history.UpTo(p)
 	switch {
 	case p == last:
@@ -60,169 +61,175 @@ func (r *Replica) chooseSync(p Zxid, end int) (how protocols.Phase, header Messa
 	case found || newEpoch && r.history.Base().Less(p):
 		return protocols.Diff, diff, n
 	case n > 0 && r.history.At(n).ID.Epoch == p.Epoch:
-		// p is unknown here, and by invariant 2 no log of ours has such a gap; a
-		// history that began in a ZooKeeper may.
+		// The leader's log has a gap at p. Invariant 2 rules this out, except for a history that a real
+		// ZooKeeper has written.
 		trunc.Zxid = r.history.At(n - 1).ID
 		return protocols.Trunc, trunc, n
 	}
-	// p is unknown and no cut within its epoch reaches what we share, or it is from
-	// before our log. Our first snapshot is the empty state.
+	// Either p is before the leader's log, or p is unknown and no truncation within its epoch reaches a
+	// shared entry. If the leader has no snapshot yet, it sends the empty state.
 	n, _ = r.history.UpTo(r.snapshot.At)
 	return protocols.Snap, Message{Type: Snap, Zxid: r.snapshot.At, SnapshotSize: r.snapshot.Size}, n
 }
 
-// ackNewLeader counts a learner whose disk has the history and the epoch.
-func (r *Replica) ackNewLeader(now Time, from NodeID, out *Output) {
-	l := &r.office.learners[from]
-	l.stage, l.check.started = inEpoch, true
+// handleAckNewLeader records that a learner has the history and the epoch on disk.
+func (r *Replica) handleAckNewLeader(now Time, from NodeID, out *Output) {
+	l := &r.leaderState.learners[from]
+	l.stage, l.check.started = ackedNewLeader, true
 	if r.phase == protocols.Broadcast {
 		r.sendUpToDate(now, from, out)
 	} else {
-		r.activate(now, out)
+		r.maybeActivate(now, out)
 	}
 }
 
-// persistedLeader counts our own writes.
-func (r *Replica) persistedLeader(now Time, out *Output) {
-	o := &r.office
-	if o.epochSeq != 0 && o.epochSeq <= r.persisted {
-		o.epochSeq = 0
-		if !o.durable {
-			r.epochDurable(now, out)
+// leaderPersisted continues the steps that waited for the leader's own disk.
+func (r *Replica) leaderPersisted(now Time, out *Output) {
+	ls := &r.leaderState
+	if ls.epochSeq != 0 && ls.epochSeq <= r.persisted {
+		ls.epochSeq = 0
+		if !ls.epochDurable {
+			r.announceEpoch(now, out)
 		} else {
-			o.learners[r.cfg.ID].stage = inEpoch
-			r.activate(now, out)
+			ls.learners[r.cfg.ID].stage = ackedNewLeader
+			r.maybeActivate(now, out)
 		}
 	}
-	o.learners[r.cfg.ID].acked = r.durable
+	ls.learners[r.cfg.ID].acked = r.lastDurable
 	r.tryToCommit(out)
 }
 
-// activate takes office when a quorum is in the epoch: our history is now that
-// of every leader to come.
-func (r *Replica) activate(now Time, out *Output) {
-	if r.phase != protocols.Synchronization || !r.quorum(inEpoch) {
+// maybeActivate starts the broadcast phase once a quorum has acknowledged NEWLEADER. From then on, every
+// later leader has this leader's history.
+func (r *Replica) maybeActivate(now Time, out *Output) {
+	if r.phase != protocols.Synchronization || !r.quorumReached(ackedNewLeader) {
 		return
 	}
-	o := &r.office
+	ls := &r.leaderState
 	r.serving = true
-	r.enter(protocols.Broadcast, o.epoch, out)
-	r.currentVote.PeerEpoch = o.epoch // or who joins later never sees a quorum of equal votes
-	o.proposed = Zxid{Epoch: o.epoch}
-	o.waitTill, o.pingAt = 0, now+r.cfg.Tick/2
-	out.Emit(Event{Kind: protocols.Activated, Role: r.role, Epoch: o.epoch})
+	r.enterPhase(protocols.Broadcast, ls.epoch, out)
+	r.currentVote.PeerEpoch = ls.epoch // a server that joins later needs a quorum of equal votes
+	ls.lastProposed = Zxid{Epoch: ls.epoch}
+	ls.quorumDeadline, ls.pingAt = 0, now+r.cfg.Tick/2
+	out.Emit(Event{Kind: protocols.Activated, Role: r.role, Epoch: ls.epoch})
 	r.commit(r.history.Last(), out)
-	for _, id := range r.others {
-		if o.learners[id].stage == inEpoch {
+	for _, id := range r.peers {
+		if ls.learners[id].stage == ackedNewLeader {
 			r.sendUpToDate(now, id, out)
 		}
 	}
 }
 
+// sendUpToDate allows a learner to serve clients.
 func (r *Replica) sendUpToDate(now Time, to NodeID, out *Output) {
-	l := &r.office.learners[to]
+	l := &r.leaderState.learners[to]
 	l.stage, l.deadline = upToDate, now+r.ticks(r.cfg.SyncLimit)
-	r.toLearner(to, UpToDate, Zxid{}, out)
+	r.sendToLearner(to, UpToDate, Zxid{}, out)
 }
 
 // --- learner: Learner.syncWithLeader
 
-// synchronizing takes what comes between ACKEPOCH and UPTODATE.
-func (r *Replica) synchronizing(m *Message, out *Output) {
+// handleSynchronization processes a packet that a learner receives after it has accepted the epoch, up to
+// UPTODATE.
+func (r *Replica) handleSynchronization(m *Message, out *Output) {
 	l := &r.link
-	headed := l.mode != protocols.Election
-	if headed {
+	gotHeader := l.mode != protocols.Election
+	if gotHeader {
 		r.checkStream(m, l.lastSeen, l.epochSeq != 0)
 	}
 	switch {
-	case m.Type == Diff && !headed:
+	case m.Type == Diff && !gotHeader:
 		l.mode, l.lastSeen = protocols.Diff, r.history.Last()
-	case m.Type == Trunc && !headed:
+	case m.Type == Trunc && !gotHeader:
 		l.mode, l.lastSeen = protocols.Trunc, m.Zxid
-		r.cut(m.Zxid, out)
+		r.truncate(m.Zxid, out)
 		r.write(m.Zxid, nil, out)
-	case m.Type == Snap && !headed:
+	case m.Type == Snap && !gotHeader:
 		l.mode, l.lastSeen = protocols.Snap, m.Zxid // the log stays until NEWLEADER
 		l.snapshot = protocols.Snapshot{At: m.Zxid, Size: m.SnapshotSize}
-	case (m.Type == Proposal || m.Type == Inform) && headed:
+	case (m.Type == Proposal || m.Type == Inform) && gotHeader:
 		l.lastSeen = m.Zxid
 		l.notLogged = append(l.notLogged, Entry{ID: m.Zxid, Command: m.Command})
 		if m.Type == Inform {
-			l.commits++ // an observer is sent nothing else than what is committed
+			l.commits++ // INFORM carries a committed entry
 		}
-	case m.Type == Commit && headed:
+	case m.Type == Commit && gotHeader:
 		if l.commits == len(l.notLogged) || l.notLogged[l.commits].ID != m.Zxid {
 			panic(fmt.Sprintf("server %d: COMMIT %v, of %d proposals the first %d are committed: %v", r.cfg.ID, m.Zxid, len(l.notLogged), l.commits, r))
 		}
 		l.commits++
-	case m.Type == NewLeader && headed && l.epochSeq == 0 && m.Zxid.Epoch == r.acceptedEpoch:
-		r.newLeader(m.Zxid.Epoch, out)
-	case m.Type == UpToDate && l.acked:
-		r.serve(out)
+	case m.Type == NewLeader && gotHeader && l.epochSeq == 0 && m.Zxid.Epoch == r.acceptedEpoch:
+		r.handleNewLeader(m.Zxid.Epoch, out)
+	case m.Type == UpToDate && l.newLeaderAcked:
+		r.handleUpToDate(out)
 	case m.Type == Ping: // no answer before UPTODATE
 	default:
-		r.illegal(r.leader, m)
+		r.panicUnexpected(r.leader, m)
 	}
 }
 
-// newLeader answers NEWLEADER. The order of the two writes is the point: the
-// history, and behind it the epoch that vouches for it (ZOOKEEPER-4643, 4785);
-// then, when both are durable, the acknowledgement (3911, 4646). Proposals
-// without a COMMIT are kept back, neither logged nor acknowledged (4394, 4685).
-func (r *Replica) newLeader(epoch uint64, out *Output) {
+// handleNewLeader answers NEWLEADER. The order of the steps is essential:
+//
+//  1. Write the history.
+//  2. Write currentEpoch, which claims that the history is complete (ZOOKEEPER-4643, 4785).
+//  3. Acknowledge NEWLEADER when both writes are durable (ZOOKEEPER-3911, 4646).
+//
+// Uncommitted proposals stay in notLogged. The learner neither logs nor acknowledges them before UPTODATE
+// (ZOOKEEPER-4394, 4685).
+func (r *Replica) handleNewLeader(epoch uint64, out *Output) {
 	l := &r.link
 	history := l.notLogged[:l.commits]
 	switch {
 	case l.mode == protocols.Snap && r.committed.Less(l.snapshot.At):
-		r.install(l.snapshot, history, out)
+		r.installSnapshot(l.snapshot, history, out)
 	case l.mode == protocols.Snap:
-		r.keep(history, out)
+		r.skipSnapshot(history, out)
 	case len(history) > 0:
-		r.log(history, out)
+		r.logEntries(history, out)
 	}
-	r.keepProposals(l.commits)
+	r.dropNotLogged(l.commits)
 
 	r.currentEpoch = epoch
-	r.writeEpochs(out)
+	r.writeRegisters(out)
 	l.epochSeq = r.seq
-	r.promiseLeader(AckNewLeader, Zxid{Epoch: epoch}, out)
+	r.sendWhenDurable(AckNewLeader, Zxid{Epoch: epoch}, out)
 }
 
-// keepProposals drops the first n of those that are not logged.
-func (r *Replica) keepProposals(n int) {
+// dropNotLogged removes the first n entries from notLogged.
+func (r *Replica) dropNotLogged(n int) {
 	l := &r.link
 	l.notLogged = l.notLogged[:copy(l.notLogged, l.notLogged[n:])]
 	l.commits = 0
 }
 
-// persistedLearner starts the reads that come behind the acknowledgement of
-// NEWLEADER: from here on the leader is to be heard every syncLimit.
-func (r *Replica) persistedLearner(now Time) {
+// learnerPersisted changes the read timeout from initLimit to syncLimit once the learner has acknowledged
+// NEWLEADER.
+func (r *Replica) learnerPersisted(now Time) {
 	l := &r.link
-	if l.epochSeq == 0 || l.epochSeq > r.persisted || l.acked {
+	if l.epochSeq == 0 || l.epochSeq > r.persisted || l.newLeaderAcked {
 		return
 	}
-	l.acked, l.timeout = true, r.ticks(r.cfg.SyncLimit)
+	l.newLeaderAcked, l.timeout = true, r.ticks(r.cfg.SyncLimit)
 	l.deadline = now + l.timeout
 }
 
-// serve answers UPTODATE, the paper's COMMIT-LD: the history is delivered, and
-// what came behind it goes on as in broadcast.
-func (r *Replica) serve(out *Output) {
+// handleUpToDate processes UPTODATE, the paper's COMMIT-LD. The learner delivers the history and starts to
+// serve clients. It then handles the entries in notLogged as in the broadcast phase.
+func (r *Replica) handleUpToDate(out *Output) {
 	l := &r.link
 	r.serving = true
-	r.enter(protocols.Broadcast, r.currentEpoch, out)
-	r.currentVote.PeerEpoch = r.currentEpoch // or who joins later never sees a quorum of equal votes
-	r.toLeader(AckNewLeader, Zxid{Epoch: r.currentEpoch}, out)
+	r.enterPhase(protocols.Broadcast, r.currentEpoch, out)
+	r.currentVote.PeerEpoch = r.currentEpoch // a server that joins later needs a quorum of equal votes
+	r.sendToLeader(AckNewLeader, Zxid{Epoch: r.currentEpoch}, out)
 	r.commit(r.history.Last(), out)
 	if len(l.notLogged) > 0 {
-		r.log(l.notLogged, out)
+		r.logEntries(l.notLogged, out)
 	}
 	for i := range l.notLogged {
 		if r.isObserver() {
-			break // it is not asked
+			break // observers do not acknowledge proposals
 		}
-		r.promiseLeader(Ack, l.notLogged[i].ID, out)
+		r.sendWhenDurable(Ack, l.notLogged[i].ID, out)
 	}
 	if l.commits > 0 {
 		r.commit(l.notLogged[l.commits-1].ID, out)

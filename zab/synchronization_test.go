@@ -19,7 +19,7 @@ func TestChooseSync(t *testing.T) {
 		{zx(3, 2), 7, "Diff DIFF 3.2, then from 7"},   // level with what is committed
 		{zx(3, 3), 7, "Trunc TRUNC 3.2, then from 7"}, // beyond it
 		{zx(4, 1), 9, "Trunc TRUNC 3.4, then from 9"}, // beyond all
-		{zx(4, 0), 9, "Diff DIFF 3.4, then from 9"},   // (e, 0) is in nobody's log, and ahead of nothing
+		{zx(4, 0), 9, "Diff DIFF 3.4, then from 9"},   // (e, 0) is not a transaction, so nothing is truncated
 		{zx(3, 1), 9, "Diff DIFF 3.4, then from 6"},   // known
 		{zx(1, 2), 9, "Diff DIFF 3.4, then from 2"},   // known, an epoch ago
 		{zx(0, 0), 9, "Diff DIFF 3.4, then from 0"},   // empty
@@ -190,7 +190,7 @@ func TestCrashAtNewLeader(t *testing.T) {
 func TestEveryWayToBecomeLevel(t *testing.T) {
 	for _, c := range []struct {
 		name   string
-		tail   bool // it has a proposal that nobody else has
+		tail   bool // the server has a proposal that no other server has
 		missed bool
 		want   protocols.Phase
 	}{
@@ -248,8 +248,8 @@ func TestTruncIsDurableBeforeTheNextVote(t *testing.T) {
 	s.expect("after it", "2: "+vote, "3: "+vote)
 }
 
-// SNAP to a server that lives on: what it has delivered stays, what it has not
-// is replaced, in one write with the history.
+// A SNAP to a running server keeps the delivered entries. One write replaces the other entries with the
+// leader's history.
 func TestSnapKeepsWhatWasDelivered(t *testing.T) {
 	s := served(t, disk(1, 1, zx(1, 2)), 2)
 	s.fromLeader(Message{Type: Proposal, Zxid: zx(2, 1)}, Message{Type: Commit, Zxid: zx(2, 1)}, Message{Type: Proposal, Zxid: zx(2, 2)})
@@ -318,7 +318,7 @@ func TestBrokenInvariantsPanic(t *testing.T) {
 			s.fromLearner(2, Message{Type: FollowerInfo}, Message{Type: AckEpoch}, Message{Type: Ack, Zxid: zx(1, 1)})
 		},
 		"ACK of an observer": func() {
-			s := established(t, protocols.Recovered{}, watched)
+			s := established(t, protocols.Recovered{}, withObservers)
 			s.fromLearner(4, Message{Type: ObserverInfo}, Message{Type: AckEpoch}, Message{Type: AckNewLeader})
 			s.propose(1)
 			s.fromLearner(4, Message{Type: Ack, Zxid: zx(1, 1)})

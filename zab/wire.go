@@ -8,12 +8,11 @@ import (
 	"raftzab/protocols"
 )
 
-// A message on the wire is its type, a set of the fields that are not zero, and
-// these fields in their order. Nobody needs to know which field belongs to which
-// type. A PROPOSAL takes a few bytes more than ZooKeeper's, for the connection,
-// which there is the socket.
+// An encoded message consists of its type, a bit set of the nonzero fields, and these fields in order. So the
+// encoding does not depend on which fields a type uses. A PROPOSAL is a few bytes longer than in ZooKeeper,
+// because it names its connection. In ZooKeeper, the socket identifies the connection.
 
-// Fields.
+// Bits for the fields. A bit is set if the field is present.
 const (
 	hasState = 1 << iota
 	hasLearner
@@ -101,51 +100,51 @@ func ParseMessage(b []byte) (Message, error) {
 	case fields >= fieldsEnd:
 		return Message{}, errField
 	}
-	wrong := false // a field that is there for nothing: each message has one encoding
+	invalid := false // zero fields must be omitted, so that the encoding is unique
 	if fields&hasState != 0 {
 		m.State = protocols.Role(s.Uint8())
-		wrong = wrong || m.State == 0 || int(m.State) >= len(stateNames)
+		invalid = invalid || m.State == 0 || int(m.State) >= len(stateNames)
 	}
 	if fields&hasLearner != 0 {
 		m.Learner = NodeID(s.Uint16())
-		wrong = wrong || m.Learner == 0
+		invalid = invalid || m.Learner == 0
 	}
 	if fields&hasConn != 0 {
 		m.Conn = s.Uint32()
-		wrong = wrong || m.Conn == 0
+		invalid = invalid || m.Conn == 0
 	}
 	if fields&hasLeader != 0 {
 		m.Leader = NodeID(s.Uint16())
-		wrong = wrong || m.Leader == 0
+		invalid = invalid || m.Leader == 0
 	}
 	if fields&hasElectionEpoch != 0 {
 		m.ElectionEpoch = s.Uint64()
-		wrong = wrong || m.ElectionEpoch == 0
+		invalid = invalid || m.ElectionEpoch == 0
 	}
 	if fields&hasPeerEpoch != 0 {
 		m.PeerEpoch = s.Uint64()
-		wrong = wrong || m.PeerEpoch == 0
+		invalid = invalid || m.PeerEpoch == 0
 	}
 	if fields&hasCurrentEpoch != 0 {
 		m.CurrentEpoch = s.Uint64()
-		wrong = wrong || m.CurrentEpoch == 0
+		invalid = invalid || m.CurrentEpoch == 0
 	}
 	if fields&hasZxid != 0 {
 		m.Zxid = s.EntryID()
-		wrong = wrong || m.Zxid == Zxid{}
+		invalid = invalid || m.Zxid == Zxid{}
 	}
 	if fields&hasSnapshotSize != 0 {
 		m.SnapshotSize = s.Uint64()
-		wrong = wrong || m.SnapshotSize == 0
+		invalid = invalid || m.SnapshotSize == 0
 	}
 	if fields&hasCommand != 0 {
 		m.Command = s.Command()
-		wrong = wrong || m.Command == Command{}
+		invalid = invalid || m.Command == Command{}
 	}
 	switch err := s.Done(); {
 	case err != nil:
 		return Message{}, fmt.Errorf("zab: %v %w", m.Type, err)
-	case wrong:
+	case invalid:
 		return Message{}, errField
 	}
 	return m, nil

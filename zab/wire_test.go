@@ -11,9 +11,9 @@ import (
 	"raftzab/protocols"
 )
 
-// arrange brings a message whose fields are by chance into the range of each, and
-// sets about half of them to zero, which is the usual case on the wire.
-func (m *Message) arrange(rng *rand.Rand) {
+// normalize brings the random fields of m into their valid ranges. It sets about half of them to zero, as in
+// real messages.
+func (m *Message) normalize(rng *rand.Rand) {
 	m.Command.Size %= 200
 
 	v := reflect.ValueOf(m).Elem()
@@ -26,15 +26,15 @@ func (m *Message) arrange(rng *rand.Rand) {
 	m.State %= protocols.Role(len(stateNames))
 }
 
-// Every field travels: whoever adds one to Message and forgets the wire is told.
+// Every field survives encoding. The test fails if a new field of Message is not encoded.
 func TestMessagesTravelWithEveryField(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	whole := 0
 	if err := quick.Check(func(m Message, all bool) bool {
 		if !all {
-			m.arrange(rng)
+			m.normalize(rng)
 		} else {
-			m.arrange(rand.New(ones{}))
+			m.normalize(rand.New(ones{}))
 			whole++
 		}
 		b, err := m.AppendBinary([]byte("before"))
@@ -56,13 +56,13 @@ func TestMessagesTravelWithEveryField(t *testing.T) {
 	}
 }
 
-// ones draws what is never zero.
+// ones is a random source that never returns zero.
 type ones struct{}
 
 func (ones) Uint64() uint64 { return ^uint64(0) }
 
-// What is cut short, or goes on, or has a field for nothing, is an error, and
-// never half a message.
+// Truncated input, trailing bytes and encoded zero fields are errors. ParseMessage never returns a partial
+// message.
 func TestMessagesThatAreNoneAreRefused(t *testing.T) {
 	m := Message{Type: Proposal, Learner: 3, Conn: 2, Zxid: Zxid{Epoch: 2, Index: 8}, Command: Command{Size: 5, Op: 1}}
 	whole, _ := m.AppendBinary(nil)
@@ -90,7 +90,7 @@ func FuzzParseMessage(f *testing.F) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	for t := MessageType(0); t < MessageTypes; t++ {
 		m := Message{Type: Proposal, Learner: 3, Conn: 2, Zxid: Zxid{Epoch: 2, Index: 8}, Command: Command{Size: 5, Op: 1}}
-		m.arrange(rng)
+		m.normalize(rng)
 		b, _ := m.AppendBinary(nil)
 		f.Add(b)
 	}

@@ -8,10 +8,9 @@ import (
 	"raftzab/protocols"
 )
 
-// A world drives servers by hand: constant delays, group commit, streams that
-// break, crashes that leave a chosen prefix of the writes under way. After every
-// call it checks the replica's invariants, and at every delivery that all
-// servers deliver one sequence.
+// A world is a small simulator with constant delays, group commit and streams that can break. A crash keeps a
+// chosen prefix of the pending writes. The world checks the replica's invariants after every call. At every
+// delivery it checks that all servers deliver the same sequence.
 
 type world struct {
 	t            *testing.T
@@ -24,7 +23,7 @@ type world struct {
 	cut          func(from, to NodeID) bool // packets that vanish
 	trace        func(from, to NodeID, m Message)
 
-	order       []Entry           // what has been delivered, by anybody
+	order       []Entry           // the entries that any server has delivered
 	established map[uint64]NodeID // by epoch
 	probes      []probe           // all events
 	done        map[uint32]Time   // proposals answered by Committed, by sequence number
@@ -42,18 +41,18 @@ type probe struct {
 }
 
 type server struct {
-	id        NodeID
-	cfg       Config
-	r         *Replica
-	up        bool
-	silent    bool // powered off: nobody is told
-	life      int
-	disk      protocols.Recovered
-	writes    []protocols.Write // not durable
-	inSync    int               // so many of them in the fsync under way
-	stream    []int             // by peer
-	delivered int               // in this life
-	alarm     Time
+	id          NodeID
+	cfg         Config
+	r           *Replica
+	up          bool
+	silent      bool // powered off; its peers are not notified
+	incarnation int
+	disk        protocols.Recovered
+	writes      []protocols.Write // not durable
+	inSync      int               // number of writes in the current fsync
+	stream      []int             // by peer
+	delivered   int               // entries delivered since the last start
+	wakeAt      Time
 }
 
 type event struct {
@@ -100,7 +99,7 @@ func newWorld(t *testing.T, n int) *world {
 	return w
 }
 
-// ensemble returns a world in which everybody has just been started.
+// ensemble returns a world in which all servers have just started.
 func ensemble(t *testing.T, n int) *world {
 	w := newWorld(t, n)
 	w.startAll()
@@ -148,11 +147,11 @@ func (w *world) step(until Time) bool {
 	return true
 }
 
-// call hands an input to a server that is up and carries out what comes of it.
+// call passes an input to a running server and processes the output.
 func (w *world) call(s *server, input func(r *Replica)) {
 	input(s.r)
 	for {
-		if problem := s.r.valid(); problem != "" {
+		if problem := s.r.checkInvariants(); problem != "" {
 			w.t.Fatalf("server %d, %s: %v", s.id, problem, s.r)
 		}
 		var local []Message
@@ -166,7 +165,7 @@ func (w *world) call(s *server, input func(r *Replica)) {
 				w.trace(s.id, e.To, e.Msg)
 			}
 		}
-		w.takeIn(s)
+		w.handleEffects(s)
 		w.out.Reset()
 		if len(local) == 0 {
 			break
@@ -178,8 +177,8 @@ func (w *world) call(s *server, input func(r *Replica)) {
 	w.sync(s)
 }
 
-// takeIn handles all outputs but the messages.
-func (w *world) takeIn(s *server) {
+// handleEffects processes all output except the messages.
+func (w *world) handleEffects(s *server) {
 	s.writes = append(s.writes, w.out.Writes...)
 	w.arm(s, w.out.Wake)
 	for _, e := range w.out.Events {
@@ -226,13 +225,13 @@ func (w *world) abandon(s *server) {
 }
 
 func (w *world) arm(s *server, at Time) {
-	s.alarm = at
+	s.wakeAt = at
 	if at == 0 {
 		return
 	}
-	life := s.life
+	incarnation := s.incarnation
 	w.at(max(at, w.now), func() {
-		if s.life == life && s.alarm == at {
+		if s.incarnation == incarnation && s.wakeAt == at {
 			w.call(s, func(r *Replica) { r.Wake(w.now, &w.out) })
 		}
 	})
@@ -260,11 +259,11 @@ func (w *world) send(s *server, to NodeID, m Message) {
 	})
 }
 
-// broken tells a server, a delay later, that its stream with peer has gone.
+// broken notifies a server, after one delay, that its stream with peer broke.
 func (w *world) broken(id, peer NodeID, stream int) {
-	s, life := w.servers[id], w.servers[id].life
+	s, incarnation := w.servers[id], w.servers[id].incarnation
 	w.at(w.now+w.delay, func() {
-		if s.up && s.life == life && s.stream[peer] < stream {
+		if s.up && s.incarnation == incarnation && s.stream[peer] < stream {
 			w.disconnect(s, peer, stream)
 		}
 	})
@@ -287,9 +286,9 @@ func (w *world) sync(s *server) {
 		return
 	}
 	s.inSync = len(s.writes)
-	life := s.life
+	incarnation := s.incarnation
 	w.at(w.now+w.fsync, func() {
-		if s.life != life {
+		if s.incarnation != incarnation {
 			return
 		}
 		seq := s.writes[s.inSync-1].Seq
@@ -304,13 +303,13 @@ func (w *world) sync(s *server) {
 
 func (w *world) start(id NodeID) {
 	s := w.servers[id]
-	s.life++
+	s.incarnation++
 	s.up, s.delivered = true, 0
 	s.r = New(s.cfg, s.disk, nil)
 	w.call(s, func(r *Replica) { r.Wake(w.now, &w.out) })
 }
 
-// crash ends a life; the first keep of the writes under way become durable.
+// crash stops a server. The first keep pending writes become durable.
 func (w *world) crash(id NodeID, keep int) {
 	w.stop(id, keep)
 	for _, p := range w.servers[1:] {
@@ -320,7 +319,7 @@ func (w *world) crash(id NodeID, keep int) {
 	}
 }
 
-// powerOff is a crash of which nobody is told.
+// powerOff is like crash, but the peers are not notified.
 func (w *world) powerOff(id NodeID, keep int) {
 	w.stop(id, keep)
 	w.servers[id].silent = true
@@ -331,8 +330,8 @@ func (w *world) stop(id NodeID, keep int) {
 	for _, wr := range s.writes[:min(keep, len(s.writes))] {
 		s.disk.Apply(wr)
 	}
-	s.up, s.silent, s.writes, s.inSync, s.alarm = false, false, nil, 0, 0
-	s.life++
+	s.up, s.silent, s.writes, s.inSync, s.wakeAt = false, false, nil, 0, 0
+	s.incarnation++
 	for p := range s.stream {
 		s.stream[p]++
 	}
@@ -360,7 +359,7 @@ func (w *world) leader() NodeID {
 	return best
 }
 
-// settle runs until all that are up serve under one leader and are level.
+// settle runs until all running servers serve under one leader and are up to date.
 func (w *world) settle() NodeID {
 	w.t.Helper()
 	w.runUntil("all serve and are level", 5*second, func() bool {
@@ -369,7 +368,7 @@ func (w *world) settle() NodeID {
 			return false
 		}
 		for _, s := range w.servers[1:] {
-			if s.up && (!s.r.serving || s.r.leader != l || s.r.committed != w.servers[l].r.history.Last() || s.r.durable != s.r.committed) {
+			if s.up && (!s.r.serving || s.r.leader != l || s.r.committed != w.servers[l].r.history.Last() || s.r.lastDurable != s.r.committed) {
 				return false
 			}
 		}
@@ -392,17 +391,17 @@ func (p probe) String() string {
 	return fmt.Sprintf("%d at %d us: %v %v %v peer %d epoch %d %v", p.node, p.at/1000, p.Kind, p.Role, p.Phase, p.Peer, p.Epoch, p.At)
 }
 
-// cutOff parts the server from the others; packets vanish, and nobody is told.
+// cutOff isolates a server. Packets are dropped without notice.
 func (w *world) cutOff(alone NodeID) {
 	w.heal()
 	w.cut = func(a, b NodeID) bool { return (a == alone) != (b == alone) }
 }
 
-// heal ends a cut. What vanished was lost with its stream, so both ends hear of
-// that before anything else.
+// heal ends a partition. The dropped packets broke their streams, so both ends first get Disconnected.
 func (w *world) heal() {
 	cut := w.cut
-	if w.cut = nil; cut == nil {
+	w.cut = nil
+	if cut == nil {
 		return
 	}
 	for _, a := range w.servers[1:] {
