@@ -1,5 +1,6 @@
-// Package conversation runs the conversations in raft/testdata and zab/testdata. It
-// contains their texts, and tells protocoltest how to create the servers of each protocol.
+// Package conversation runs the conversations in raft/testdata and zab/testdata. A conversation is a script
+// of commands with their expected output. This package also defines how protocoltest creates the servers of
+// each protocol.
 package conversation
 
 import (
@@ -15,7 +16,7 @@ import (
 func Names(protocol string) (names []string) {
 	files, err := fs.Glob(raftzab.Conversations, protocol+"/testdata/*.txt")
 	if err != nil {
-		panic(err) // a pattern of ours
+		panic(err) // only a malformed pattern can fail
 	}
 	for _, f := range files {
 		names = append(names, strings.TrimSuffix(f[len(protocol+"/testdata/"):], ".txt"))
@@ -23,9 +24,9 @@ func Names(protocol string) (names []string) {
 	return names
 }
 
-// Play plays a conversation of a protocol by its name, and says where it does not go
-// word by word as it is written; empty: nowhere.
-func Play(protocol, name string) (played protocoltest.Played, wrong string) {
+// Play runs the named conversation of a protocol. problem describes an error, or where the output differs from
+// the expected text. It is empty if the two are identical.
+func Play(protocol, name string) (played protocoltest.Played, problem string) {
 	file := fmt.Sprintf("%s/testdata/%s.txt", protocol, name)
 	text, err := raftzab.Conversations.ReadFile(file)
 	if err != nil {
@@ -34,7 +35,7 @@ func Play(protocol, name string) (played protocoltest.Played, wrong string) {
 	return play(protocol, file, string(text))
 }
 
-func play(protocol, file, text string) (played protocoltest.Played, wrong string) {
+func play(protocol, file, text string) (played protocoltest.Played, problem string) {
 	var err error
 	switch protocol {
 	case "raft":
@@ -47,8 +48,9 @@ func play(protocol, file, text string) (played protocoltest.Played, wrong string
 	if err != nil {
 		return played, fmt.Sprintf("%s: %v", file, err)
 	}
-	if wrong = protocoltest.Differ(played.Text, text); wrong != "" {
-		wrong = file + ": " + wrong
+	problem = protocoltest.Differ(played.Text, text)
+	if problem != "" {
+		problem = file + ": " + problem
 	}
-	return played, wrong
+	return played, problem
 }

@@ -12,8 +12,8 @@ import (
 	"raftzab/raft"
 )
 
-// Raft is our Raft as conversations and conformance drive it: with the paper's
-// timeouts.
+// Raft configures package raft for conversations and conformance tests. It uses the timeouts of the Raft
+// paper.
 var Raft = protocoltest.Protocol[raft.Message]{
 	New: func(e protocoltest.Ensemble, id protocols.NodeID, r protocols.Recovered, rng *rand.Rand) (protocols.Replica[raft.Message], error) {
 		c := raft.Default()
@@ -41,7 +41,7 @@ var Raft = protocoltest.Protocol[raft.Message]{
 	},
 }
 
-// raftOption sets what a conversation calls an option.
+// raftOption applies an option of a conversation to c.
 func raftOption(c *raft.Config, o protocoltest.Option) (err error) {
 	switch o.Key {
 	case "prevote":
@@ -52,17 +52,19 @@ func raftOption(c *raft.Config, o protocoltest.Option) (err error) {
 		c.ClockDrift, err = strconv.ParseFloat(o.Value, 64)
 	case "commit_notice":
 		i := slices.Index([]string{"heartbeat", "eager"}, o.Value)
-		if c.CommitNotice = raft.CommitNotice(i); i < 0 {
+		c.CommitNotice = raft.CommitNotice(i)
+		if i < 0 {
 			err = fmt.Errorf("write heartbeat or eager")
 		}
 	case "backtrack":
 		i := slices.Index([]string{"term", "one"}, o.Value)
-		if c.Backtrack = raft.Backtrack(i); i < 0 {
+		c.Backtrack = raft.Backtrack(i)
+		if i < 0 {
 			err = fmt.Errorf("write term or one")
 		}
 	case "candidate":
-		d, bad := time.ParseDuration(o.Value)
-		c.CandidateTimeout, err = raft.Timeout{Min: protocols.Time(d), Max: 2 * protocols.Time(d)}, bad
+		d, parseErr := time.ParseDuration(o.Value)
+		c.CandidateTimeout, err = raft.Timeout{Min: protocols.Time(d), Max: 2 * protocols.Time(d)}, parseErr
 	case "window":
 		c.Window, err = strconv.Atoi(o.Value)
 	case "entries":

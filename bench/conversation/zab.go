@@ -12,9 +12,8 @@ import (
 	"raftzab/zab"
 )
 
-// Zab is our Zab as conversations and conformance drive it. The tick
-// makes syncLimit the mean of Raft's election timeouts, so that the stories of
-// the two lie side by side.
+// Zab configures package zab for conversations and conformance tests. With a tick of 45 ms, syncLimit equals
+// Raft's mean election timeout. This makes the conversations of the two protocols comparable.
 var Zab = protocoltest.Protocol[zab.Message]{
 	New: func(e protocoltest.Ensemble, id protocols.NodeID, r protocols.Recovered, rng *rand.Rand) (protocols.Replica[zab.Message], error) {
 		c := zab.Default()
@@ -27,7 +26,7 @@ var Zab = protocoltest.Protocol[zab.Message]{
 		return zab.New(c, r, rng), nil
 	},
 	Candidate: "looking", Round: "round", Epoch: "epoch",
-	Past:  past,
+	Past:  recoveredDisk,
 	Reads: []protocols.ReadMode{protocols.ReadLeader, protocols.ReadSync},
 	Fresh: func(e protocoltest.Ensemble, m protocols.ReadMode) bool {
 		return m == protocols.ReadSync && slices.Contains(e.Options, protocoltest.Option{Key: "sync", Value: "quorum"})
@@ -42,8 +41,8 @@ var Zab = protocoltest.Protocol[zab.Message]{
 	},
 }
 
-// past is a disk in an epoch, with a log of entries of these epochs.
-func past(epoch uint64, epochs []uint64) protocols.Recovered {
+// recoveredDisk returns the disk of a server in the given epoch. Its log has one entry for each element of epochs.
+func recoveredDisk(epoch uint64, epochs []uint64) protocols.Recovered {
 	r := protocols.Recovered{Registers: protocols.Registers{epoch, epoch}}
 	z := zab.Zxid{}
 	for _, e := range epochs {
@@ -56,22 +55,23 @@ func past(epoch uint64, epochs []uint64) protocols.Recovered {
 	return r
 }
 
-// zabOption sets what a conversation calls an option.
+// zabOption applies an option of a conversation to c.
 func zabOption(c *zab.Config, o protocoltest.Option) (err error) {
 	times := map[string]*zab.Time{"tick": &c.Tick, "finalize_wait": &c.FinalizeWait, "min_notification_interval": &c.MinNotificationInterval,
 		"max_notification_interval": &c.MaxNotificationInterval, "connect_retry": &c.ConnectRetry, "observer_delay": &c.ObserverElectionDelay}
 	numbers := map[string]*int{"init_limit": &c.InitLimit, "sync_limit": &c.SyncLimit, "committed_log": &c.CommittedLog}
 	switch {
 	case times[o.Key] != nil:
-		d, bad := time.ParseDuration(o.Value)
-		*times[o.Key], err = zab.Time(d), bad
+		d, parseErr := time.ParseDuration(o.Value)
+		*times[o.Key], err = zab.Time(d), parseErr
 	case numbers[o.Key] != nil:
 		*numbers[o.Key], err = strconv.Atoi(o.Value)
 	case o.Key == "last_counter":
 		c.LastCounter, err = strconv.ParseUint(o.Value, 10, 32)
 	case o.Key == "sync":
 		i := slices.Index([]string{"zookeeper", "quorum"}, o.Value)
-		if c.Sync = zab.SyncMode(i); i < 0 {
+		c.Sync = zab.SyncMode(i)
+		if i < 0 {
 			err = fmt.Errorf("write zookeeper or quorum")
 		}
 	default:

@@ -9,20 +9,19 @@ import (
 	"raftzab/protocols"
 )
 
-// The binary form of an image is Snapshot().Size bytes long: a header, and 16
-// bytes for each cell and each session. All numbers are big-endian.
+// An encoded Image is Snapshot().Size bytes long. It has a header, and 16 bytes for each cell and each
+// session. All numbers are big-endian. The offsets are:
 //
 //	 0  "kvimage1"
 //	 8  the position: epoch, index
 //	24  the number of cells
 //	32  the number of sessions
-//	40  four zeros; CRC32C of all that is not these eight bytes
+//	40  four zeros; CRC32C of everything except these eight bytes
 //	48  zeros
 //	64  cells: value, version; sessions: seq, four zeros, version
 //
-// There is one form of each image and no other: what ParseImage takes in,
-// AppendImage gives back, byte for byte. So parts of one snapshot from several
-// servers fit together.
+// Each Image has exactly one encoding: AppendImage reproduces the input of ParseImage byte for byte. So
+// chunks of the same snapshot from different servers fit together.
 const (
 	imageMark   = "kvimage1"
 	imageHeader = 64
@@ -33,7 +32,7 @@ var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
 var errImage = errors.New("kv: not an image")
 
-// AppendImage appends the binary form of i to b.
+// AppendImage appends the encoding of i to b.
 func AppendImage(b []byte, i *Image) []byte {
 	start, s := len(b), &i.s
 	b = append(b, imageMark...)
@@ -51,8 +50,7 @@ func AppendImage(b []byte, i *Image) []byte {
 	return b
 }
 
-// ParseImage reads the binary form of an image, which b is, from its first byte
-// to its last. It refuses everything else.
+// ParseImage decodes an Image. It returns an error unless b is exactly one valid encoding.
 func ParseImage(b []byte) (*Image, error) {
 	if len(b) < imageHeader || string(b[:len(imageMark)]) != imageMark {
 		return nil, fmt.Errorf("%w: the header is wrong", errImage)
@@ -92,7 +90,7 @@ func ParseImage(b []byte) (*Image, error) {
 	return &Image{s}, nil
 }
 
-// imageSum is the CRC of all but its own place.
+// imageSum returns the CRC of an encoded Image, without the eight bytes of the CRC field.
 func imageSum(image []byte) uint32 {
 	return crc32.Update(crc32.Checksum(image[:40], castagnoli), castagnoli, image[48:])
 }

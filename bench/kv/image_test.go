@@ -10,7 +10,7 @@ import (
 	"raftzab/protocols"
 )
 
-// drawn returns the image of a store that so many random writes have made.
+// drawn returns the Image of a store after the given number of random writes.
 func drawn(rng *rand.Rand, writes int) *Image {
 	var s Store
 	for i := range writes {
@@ -38,8 +38,7 @@ func TestImageGoesThroughBytes(t *testing.T) {
 	}
 }
 
-// Every byte counts: another one in its place is found out, and so is a length
-// that is not the image's.
+// ParseImage detects every changed byte and every wrong length.
 func TestImageThatChangedOnTheWayIsRefused(t *testing.T) {
 	b := AppendImage(nil, drawn(rand.New(rand.NewPCG(5, 6)), 12))
 	for i := range b {
@@ -61,7 +60,7 @@ func TestImageThatChangedOnTheWayIsRefused(t *testing.T) {
 	}
 }
 
-// What the CRC does not find, because it was made over it.
+// ParseImage also rejects invalid content that has a correct CRC.
 func TestImageHasOneForm(t *testing.T) {
 	good := AppendImage(nil, drawn(rand.New(rand.NewPCG(7, 8)), 12))
 	for name, change := range map[string]func(b []byte){
@@ -105,7 +104,8 @@ func FuzzParseImage(f *testing.F) {
 		var s Store
 		s.Load(image)
 		s.Apply(put(1, 1, 1, 1, 1))
-		if s.Result(protocols.RequestID{Session: 1, Seq: 1}); s.At().Index != 1 {
+		s.Result(protocols.RequestID{Session: 1, Seq: 1})
+		if s.At().Index != 1 {
 			t.Errorf("the store is at %v", s.At())
 		}
 	})

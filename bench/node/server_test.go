@@ -11,7 +11,7 @@ import (
 
 // A node passes its inputs on; requests become one Propose and a Read each, in order.
 func TestNodePassesItsInputsOn(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	s.Node.Wake(0, &s.out)
 	s.Node.Receive(0, 2, &nothing{}, &s.out)
 	s.Node.Disconnected(0, 4, &s.out)
@@ -24,8 +24,8 @@ func TestNodePassesItsInputsOn(t *testing.T) {
 	s.submit(read(1, 2, 1))
 	s.submit(write(1, 3, 1, 30))
 	want := []string{"wake", "receive from 2", "disconnected 4", "persisted 9", "compact 1.5", "transfer to 2", "propose [1.1 2.1]", "read 1.2 in mode 1", "propose [1.3]"}
-	if !slices.Equal(s.heard, want) {
-		t.Errorf("heard %q, want %q", s.heard, want)
+	if !slices.Equal(s.calls, want) {
+		t.Errorf("heard %q, want %q", s.calls, want)
 	}
 	if s.Node.Status().Epoch != 7 {
 		t.Errorf("status %v", s.Node.Status())
@@ -34,16 +34,16 @@ func TestNodePassesItsInputsOn(t *testing.T) {
 
 // A replica that cannot hand over is not asked to.
 func TestNodeTellsWhoCannotTransfer(t *testing.T) {
-	p := &puppet{}
+	p := &fakeReplica{}
 	n := New[nothing](3, struct{ protocols.Replica[nothing] }{p}, nil, 0, nil)
-	if n.Transfer(0, 2, &protocols.Output[nothing]{}) || len(p.heard) > 0 {
-		t.Errorf("heard %q", p.heard)
+	if n.Transfer(0, 2, &protocols.Output[nothing]{}) || len(p.calls) > 0 {
+		t.Errorf("heard %q", p.calls)
 	}
 }
 
-// Deliveries are taken after each call; messages, writes and the alarm stay.
+// The node removes deliveries after each call. Messages, writes and the wake time stay in the output.
 func TestNodeTakesDeliveriesOnly(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	var seen []protocols.Entry
 	s.Delivered = func(_ protocols.EntryID, committed []protocols.Entry) {
 		if s.store.At() != (protocols.EntryID{}) {
@@ -70,7 +70,7 @@ func TestNodeTakesDeliveriesOnly(t *testing.T) {
 }
 
 func TestWriteIsAnsweredWhenItIsApplied(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	a, b := write(1, 1, 7, 10), write(2, 1, 7, 20)
 	s.submit(a)
 	s.submit(b)
@@ -85,7 +85,7 @@ func TestWriteIsAnsweredWhenItIsApplied(t *testing.T) {
 
 // A reply names the last entry applied before it, of whichever session.
 func TestReplyNamesItsPosition(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	a, b, r := write(1, 1, 7, 10), write(2, 1, 7, 20), read(3, 1, 7)
 	s.submit(a)
 	s.submit(b)
@@ -101,7 +101,7 @@ func TestReplyNamesItsPosition(t *testing.T) {
 
 // A session's requests are answered in their order; another session's pass by.
 func TestReadWaitsForTheWritesBeforeItInItsSession(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	w, r, v, other := write(1, 1, 7, 10), read(1, 2, 7), write(1, 3, 7, 20), read(2, 1, 7)
 	s.submit(w)
 	s.submit(r)
@@ -118,7 +118,7 @@ func TestReadWaitsForTheWritesBeforeItInItsSession(t *testing.T) {
 // A write that is applied waits for the read before it, which sees the state as
 // it is by then.
 func TestWriteWaitsForTheReadBeforeIt(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	r, w := read(1, 1, 7), write(1, 2, 7, 10)
 	s.submit(r)
 	s.submit(w)
@@ -130,7 +130,7 @@ func TestWriteWaitsForTheReadBeforeIt(t *testing.T) {
 
 // A read is served once the state has reached what it must see.
 func TestReadWaitsForItsPosition(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	a, b, c := read(1, 1, 7), read(2, 1, 7), read(2, 2, 7)
 	s.submit(a)
 	s.submit(b)
@@ -151,7 +151,7 @@ func TestReadWaitsForItsPosition(t *testing.T) {
 }
 
 func TestRefusalIsPassedOnAndOpensTheWay(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	w, r, v := write(1, 1, 7, 10), read(1, 2, 7), write(2, 1, 7, 20)
 	s.submit(w)
 	s.submit(r)
@@ -167,7 +167,7 @@ func TestRefusalIsPassedOnAndOpensTheWay(t *testing.T) {
 
 // The request that a refusal is about may be behind others, which go on.
 func TestRefusalBehindAnUnansweredRequest(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	w, v, x := write(1, 1, 7, 10), write(1, 2, 7, 20), write(1, 3, 7, 30)
 	s.submit(w)
 	s.submit(v)
@@ -178,9 +178,10 @@ func TestRefusalBehindAnUnansweredRequest(t *testing.T) {
 	s.replies("1.1 ok 10 v1", "1.3 ok 30 v2")
 }
 
-// Nobody may call a write refused that may yet take effect; a read has no effect.
+// A write that may still take effect must not be reported as refused. A read has no effect, so it can be
+// refused.
 func TestAbandonedWritesAreUnknownAndReadsRefused(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	w, r, v := write(1, 1, 7, 10), read(1, 2, 7), write(2, 1, 7, 20)
 	s.submit(w)
 	s.submit(r)
@@ -200,18 +201,18 @@ func TestAbandonedWritesAreUnknownAndReadsRefused(t *testing.T) {
 
 // A node that is behind what the session has seen elsewhere refuses.
 func TestNodeBehindTheSessionRefuses(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	s.commits(write(9, 1, 7, 10), write(9, 2, 7, 20))
 	for _, c := range []struct {
 		seen  uint64
 		heard bool
 	}{{3, false}, {2, true}, {1, true}} {
 		for _, r := range []bench.Request{read(1, 10+uint32(c.seen), 7), write(1, 20+uint32(c.seen), 7, 1)} {
-			s.heard = nil
+			s.calls = nil
 			r.Seen = at(c.seen)
 			s.submit(r)
-			if (len(s.heard) > 0) != c.heard {
-				t.Errorf("seen %d, at 2: the replica heard %q", c.seen, s.heard)
+			if (len(s.calls) > 0) != c.heard {
+				t.Errorf("seen %d, at 2: the replica heard %q", c.seen, s.calls)
 			}
 		}
 	}
@@ -221,7 +222,7 @@ func TestNodeBehindTheSessionRefuses(t *testing.T) {
 // The same write tried twice at one node is answered twice, once per entry, even
 // where both attempts wait behind a read.
 func TestEachAttemptIsAnswered(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	r, w := read(1, 1, 7), write(1, 2, 7, 10)
 	s.submit(r)
 	s.submit(w)
@@ -235,22 +236,22 @@ func TestEachAttemptIsAnswered(t *testing.T) {
 // A write that turns out to be behind a later one of its session may have taken
 // effect before, or not: Unknown, never OK.
 func TestWriteBehindALaterOneIsUnknown(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	w := write(1, 1, 7, 10)
 	s.submit(w)
 	s.commits(write(1, 2, 7, 20), w)
 	s.replies("1.1 unknown")
 }
 
-// A connection that is gone is owed no answers; what was asked takes effect, and
-// the session's next requests, and other sessions, have theirs.
+// The requests of a closed connection get no reply, but still take effect. Later requests and other sessions
+// get their replies.
 func TestForgottenSessionIsOwedNothing(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	w, r, other := write(1, 1, 7, 10), read(1, 2, 7), write(2, 1, 8, 20)
 	s.submit(w)
 	s.submit(r)
 	s.submit(other)
-	s.permits(r, 5) // parked
+	s.permits(r, 5) // blocked
 	s.Forget(1)
 	s.Forget(77)
 	next := read(1, 3, 7)
@@ -272,7 +273,7 @@ func TestRestoreAnswersTheWritesItContains(t *testing.T) {
 		there.Apply(protocols.Entry{ID: at(uint64(i + 1)), Command: r.Command})
 	}
 	image := there.Image()
-	s := begin(t, nil, 0, func(id protocols.EntryID) *kv.Image {
+	s := newFixture(t, nil, 0, func(id protocols.EntryID) *kv.Image {
 		if id != at(3) {
 			t.Errorf("asks for the image %v", id)
 		}
@@ -301,7 +302,7 @@ func TestRestoreAnswersTheWritesItContains(t *testing.T) {
 func TestNodeBeginsWithItsImage(t *testing.T) {
 	var there kv.Store
 	there.Apply(protocols.Entry{ID: at(4), Command: write(1, 1, 7, 10).Command})
-	s := begin(t, there.Image(), 0, nil)
+	s := newFixture(t, there.Image(), 0, nil)
 	r := read(1, 2, 7)
 	r.Seen = at(4)
 	s.submit(r)
@@ -312,7 +313,7 @@ func TestNodeBeginsWithItsImage(t *testing.T) {
 // An image is made each time so many entries are applied, unless the last is
 // still to be saved.
 func TestNodeMakesAnImageEverySoManyEntries(t *testing.T) {
-	s := begin(t, nil, 3, nil)
+	s := newFixture(t, nil, 3, nil)
 	var made []protocols.EntryID
 	for i := range uint32(12) {
 		s.commits(write(1, i+1, 7, 1))
@@ -326,7 +327,7 @@ func TestNodeMakesAnImageEverySoManyEntries(t *testing.T) {
 	if want := []protocols.EntryID{at(3), at(6), at(12)}; !slices.Equal(made, want) {
 		t.Errorf("images at %v, want %v", made, want)
 	}
-	never := begin(t, nil, 0, nil)
+	never := newFixture(t, nil, 0, nil)
 	never.commits(write(1, 1, 7, 1))
 	if never.Save != nil {
 		t.Error("an image that nobody asked for")
@@ -338,7 +339,7 @@ func TestNodeMakesAnImageEverySoManyEntries(t *testing.T) {
 func TestRestoreDropsTheImageOfTheStateBefore(t *testing.T) {
 	var there kv.Store
 	there.Apply(protocols.Entry{ID: at(8)})
-	s := begin(t, nil, 3, func(protocols.EntryID) *kv.Image { return there.Image() })
+	s := newFixture(t, nil, 3, func(protocols.EntryID) *kv.Image { return there.Image() })
 	for i := range uint32(5) {
 		s.commits(write(1, i+1, 7, 1))
 	}
@@ -355,7 +356,7 @@ func TestRestoreDropsTheImageOfTheStateBefore(t *testing.T) {
 	}
 }
 
-// An entry delivered twice, or a step back, is a broken promise of the replica's.
+// A duplicate entry or an older snapshot violates the replica's contract.
 func TestDeliveryOutOfOrderPanics(t *testing.T) {
 	for name, e := range map[string]protocols.Effects{
 		"an entry twice":               {Committed: []protocols.Entry{{ID: at(5)}, {ID: at(5)}}},
@@ -369,7 +370,7 @@ func TestDeliveryOutOfOrderPanics(t *testing.T) {
 					t.Error("no panic")
 				}
 			}()
-			s := begin(t, nil, 0, func(id protocols.EntryID) *kv.Image {
+			s := newFixture(t, nil, 0, func(id protocols.EntryID) *kv.Image {
 				if id == at(9) {
 					return nil
 				}
@@ -381,10 +382,10 @@ func TestDeliveryOutOfOrderPanics(t *testing.T) {
 	}
 }
 
-// The node refuses a request whose session has seen more, and never asks the
-// replica: the alarm that the replica wants is still set.
+// If the session has seen a newer state, the node refuses the request without calling the replica. The
+// replica's wake time must still be set.
 func TestARefusalOfTheNodeKeepsTheAlarm(t *testing.T) {
-	s := begin(t, nil, 0, nil)
+	s := newFixture(t, nil, 0, nil)
 	s.does(protocols.Effects{Wake: 42})
 	s.out.Reset()
 	r := write(1, 1, 1, 7)
