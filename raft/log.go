@@ -77,16 +77,12 @@ func (r *Replica) writeRegisters(out *Output) { r.write(r.log.Last(), nil, out) 
 // persistent state is updated on stable storage before responding to RPCs. RequestVote also waits, because it
 // implies the candidate's vote for itself.
 func (r *Replica) sendWhenDurable(to protocols.NodeID, m Message, out *Output) {
-	*r.promised(to, out) = m
-}
-
-// promised is like sendWhenDurable, but returns a zero message for the caller to fill in.
-func (r *Replica) promised(to protocols.NodeID, out *Output) *Message {
 	r.saveRegisters(out)
 	if r.persisted == r.seq {
-		return out.Compose(to)
+		out.Send(to, m)
+	} else {
+		r.held.Hold(r.seq, to, m)
 	}
-	return r.held.Compose(r.seq, to)
 }
 
 // truncate removes the entries after id, which conflict with the leader's log.

@@ -47,7 +47,7 @@ type Replica struct {
 	preCandidate bool // the server is collecting PreVotes and has not raised its term
 
 	// Follower state.
-	refuseVotesUntil protocols.Time     // until this time, heardFromLeader is true
+	refuseVotesUntil protocols.Time     // the last leader counts as alive until this time
 	incoming         protocols.Chunk    // the snapshot being received; Length bytes have arrived
 	localSnapshot    protocols.Snapshot // latest snapshot that the local state machine has saved
 	restoreSeq       uint64             // pending write that installs a snapshot; 0 if none

@@ -92,13 +92,20 @@ func (r *Replica) heartbeat(now protocols.Time, out *Output) {
 // If the follower needs a snapshot, PrevLog is zero. All logs agree at index 0, so the message does not test
 // the follower's log.
 func (r *Replica) sendAppendEntries(p *progress, es []protocols.Entry, out *Output) {
-	m := out.Compose(p.id)
-	m.Type, m.Term, m.Round = AppendEntries, r.currentTerm, r.round
-	m.Entries, m.Data = es, hasCommands(es)
-	m.LeaderCommit, p.sentCommit = r.commitIndex, r.commitIndex
+	var prevLog protocols.EntryID
 	if !p.isInstalling() && p.nextIndex > r.log.Base().Index {
-		m.PrevLog = r.entryID(p.nextIndex - 1)
+		prevLog = r.entryID(p.nextIndex - 1)
 	}
+	p.sentCommit = r.commitIndex
+	out.Send(p.id, Message{
+		Type:         AppendEntries,
+		Term:         r.currentTerm,
+		PrevLog:      prevLog,
+		Entries:      es,
+		LeaderCommit: r.commitIndex,
+		Round:        r.round,
+		Data:         hasCommands(es),
+	})
 }
 
 // handleAppendEntriesResponse updates the follower's progress, commits entries if possible, and sends the
@@ -170,7 +177,7 @@ func (r *Replica) sendCommitNotices(out *Output) {
 // handleAppendEntries appends the leader's entries to the log, or rejects them (§5.3, figure 2).
 func (r *Replica) handleAppendEntries(now protocols.Time, from protocols.NodeID, m *Message, out *Output) {
 	if m.Term < r.currentTerm {
-		r.respond(m, r.promised(from, out))
+		r.sendWhenDurable(from, Message{Type: AppendEntriesResponse, Term: r.currentTerm, Success: false, Round: m.Round, Data: m.Data}, out)
 		return
 	}
 	r.followLeader(now, from, out)
@@ -178,12 +185,12 @@ func (r *Replica) handleAppendEntries(now protocols.Time, from protocols.NodeID,
 	// The consistency check: "If the follower does not find an entry in its log
 	// with the same index and term, then it refuses the new entries."
 	if !r.hasEntry(m.PrevLog) {
-		reply := r.respond(m, r.promised(from, out))
-		reply.PrevLog = m.PrevLog
-		reply.Conflict = r.lastPossibleMatch(m.PrevLog)
+		conflict := r.lastPossibleMatch(m.PrevLog)
 		if r.cfg.Backtrack == BacktrackOne {
-			reply.Conflict = protocols.EntryID{Index: m.PrevLog.Index - 1}
+			conflict = protocols.EntryID{Index: m.PrevLog.Index - 1}
 		}
+		r.sendWhenDurable(from, Message{Type: AppendEntriesResponse, Term: r.currentTerm, Success: false,
+			PrevLog: m.PrevLog, Conflict: conflict, Round: m.Round, Data: m.Data}, out)
 		return
 	}
 	es := m.Entries
@@ -202,16 +209,11 @@ func (r *Replica) handleAppendEntries(now protocols.Time, from protocols.NodeID,
 	if len(m.Entries) == 0 {
 		r.ackHeartbeatEarly(from, m, out)
 	}
-	reply := r.respond(m, r.promised(from, out))
-	reply.Success, reply.MatchIndex = true, m.PrevLog.Index+uint64(len(m.Entries))
+	lastNew := m.PrevLog.Index + uint64(len(m.Entries))
+	r.sendWhenDurable(from, Message{Type: AppendEntriesResponse, Term: r.currentTerm, Success: true,
+		MatchIndex: lastNew, Round: m.Round, Data: m.Data}, out)
 	// The log after the message's last entry may differ from the leader's (figure 2).
-	r.commit(min(m.LeaderCommit, reply.MatchIndex), out)
-}
-
-// respond initializes reply as a rejection of the AppendEntries m.
-func (r *Replica) respond(m, reply *Message) *Message {
-	reply.Type, reply.Term, reply.Round, reply.Data = AppendEntriesResponse, r.currentTerm, m.Round, m.Data
-	return reply
+	r.commit(min(m.LeaderCommit, lastNew), out)
 }
 
 // ackHeartbeatEarly answers a heartbeat at once if the response to an earlier heartbeat still waits for the
@@ -222,7 +224,7 @@ func (r *Replica) respond(m, reply *Message) *Message {
 func (r *Replica) ackHeartbeatEarly(leader protocols.NodeID, m *Message, out *Output) {
 	r.saveRegisters(out)
 	if r.persisted < r.heartbeatSeq && r.registersSeq <= r.persisted {
-		r.respond(m, out.Compose(leader))
+		out.Send(leader, Message{Type: AppendEntriesResponse, Term: r.currentTerm, Success: false, Round: m.Round, Data: m.Data})
 	}
 	r.heartbeatSeq = r.seq
 }

@@ -151,9 +151,8 @@ func (r *Replica) handleInstallSnapshotResponse(now protocols.Time, p *progress,
 // handleInstallSnapshot processes one chunk (figure 13). The driver has already stored the chunk's content,
 // so the replica only counts the bytes.
 func (r *Replica) handleInstallSnapshot(now protocols.Time, from protocols.NodeID, m *Message, out *Output) {
-	reply := Message{Type: InstallSnapshotResponse, Term: r.currentTerm, Round: m.Round}
 	if m.Term < r.currentTerm {
-		r.sendWhenDurable(from, reply, out)
+		r.sendWhenDurable(from, Message{Type: InstallSnapshotResponse, Term: r.currentTerm, Success: false, Round: m.Round}, out)
 		return
 	}
 	r.followLeader(now, from, out)
@@ -162,8 +161,7 @@ func (r *Replica) handleInstallSnapshot(now protocols.Time, from protocols.NodeI
 		// The follower already has all entries of the snapshot, and commits them. The result is the same as
 		// in figure 13, step 6, which loads the snapshot and keeps the later entries.
 		r.commit(at.Index, out)
-		reply.Success, reply.MatchIndex = true, at.Index
-		r.sendWhenDurable(from, reply, out)
+		r.sendWhenDurable(from, Message{Type: InstallSnapshotResponse, Term: r.currentTerm, Success: true, MatchIndex: at.Index, Round: m.Round}, out)
 		return
 	}
 	if r.incoming.At != at {
@@ -173,11 +171,13 @@ func (r *Replica) handleInstallSnapshot(now protocols.Time, from protocols.NodeI
 		r.incoming.Length += m.Snapshot.Length
 		if m.Done {
 			r.installSnapshot(protocols.Snapshot{At: at, Size: r.incoming.Length}, out)
-			reply.Success, reply.MatchIndex = true, at.Index
+			r.sendWhenDurable(from, Message{Type: InstallSnapshotResponse, Term: r.currentTerm, Success: true,
+				MatchIndex: at.Index, Snapshot: protocols.Chunk{At: at}, Round: m.Round}, out)
+			return
 		}
 	}
-	reply.Snapshot = protocols.Chunk{At: at, Offset: r.incoming.Length}
-	r.sendWhenDurable(from, reply, out)
+	r.sendWhenDurable(from, Message{Type: InstallSnapshotResponse, Term: r.currentTerm, Success: false,
+		Snapshot: protocols.Chunk{At: at, Offset: r.incoming.Length}, Round: m.Round}, out)
 }
 
 // installSnapshot replaces the whole log with a snapshot (figure 13, step 7). The state machine receives

@@ -55,7 +55,7 @@ func (r *Replica) handleRequest(now Time, m *Message, out *Output) {
 }
 
 func (r *Replica) sendProposal(to NodeID, e *Entry, out *Output) {
-	r.sendToLearner(to, Proposal, e.ID, out).Command = e.Command
+	r.sendToLearner(to, Message{Type: Proposal, Zxid: e.ID, Command: e.Command}, out)
 }
 
 // handleAck records that a follower has the proposal z on disk. The follower has all earlier proposals too,
@@ -99,9 +99,9 @@ func (r *Replica) tryToCommit(out *Output) {
 			switch {
 			case ls.learners[id].stage < syncing:
 			case r.isVoter(id):
-				r.sendToLearner(id, Commit, e.ID, out)
+				r.sendToLearner(id, Message{Type: Commit, Zxid: e.ID}, out)
 			default:
-				r.sendToLearner(id, Inform, e.ID, out).Command = e.Command
+				r.sendToLearner(id, Message{Type: Inform, Zxid: e.ID, Command: e.Command}, out)
 			}
 		}
 		r.answerSyncs(e.ID, out)
@@ -136,7 +136,7 @@ func (r *Replica) handleBroadcast(m *Message, out *Output) {
 	switch m.Type {
 	case Proposal:
 		r.logEntry(Entry{ID: m.Zxid, Command: m.Command}, out)
-		r.sendWhenDurable(Ack, m.Zxid, out)
+		r.sendWhenDurable(Message{Type: Ack, Zxid: m.Zxid}, out)
 	case Commit:
 		// A COMMIT must name the oldest pending proposal. If it does not, ZooKeeper's follower exits.
 		if i, _ := r.history.UpTo(r.committed); i == r.history.Len() || r.history.At(i).ID != m.Zxid {
@@ -149,7 +149,7 @@ func (r *Replica) handleBroadcast(m *Message, out *Output) {
 	case Sync:
 		r.handleSync(m, out)
 	case Ping:
-		r.sendToLeader(Ping, Zxid{}, out)
+		r.sendToLeader(Message{Type: Ping}, out)
 	default:
 		r.panicUnexpected(r.leader, m)
 	}

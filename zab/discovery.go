@@ -65,26 +65,23 @@ func (r *Replica) connect(now Time, out *Output) {
 	if r.isObserver() {
 		info = ObserverInfo
 	}
-	r.sendWhenDurable(info, Zxid{Epoch: r.acceptedEpoch}, out)
+	r.sendWhenDurable(Message{Type: info, Zxid: Zxid{Epoch: r.acceptedEpoch}}, out)
 }
 
-// sendToLeader sends a packet to the leader. The caller may set more fields.
-func (r *Replica) sendToLeader(t MessageType, z Zxid, out *Output) *Message {
-	return packet(out.Compose(r.leader), t, z, r.cfg.ID, r.link.conn)
+// sendToLeader sends m on the connection to the leader. It sets m.Learner and m.Conn.
+func (r *Replica) sendToLeader(m Message, out *Output) {
+	m.Learner, m.Conn = r.cfg.ID, r.link.conn
+	out.Send(r.leader, m)
 }
 
-// sendWhenDurable is like sendToLeader, but the packet waits until all earlier writes are durable.
-func (r *Replica) sendWhenDurable(t MessageType, z Zxid, out *Output) *Message {
+// sendWhenDurable is like sendToLeader, but m waits until all earlier writes are durable.
+func (r *Replica) sendWhenDurable(m Message, out *Output) {
+	m.Learner, m.Conn = r.cfg.ID, r.link.conn
 	if r.persisted == r.seq {
-		return r.sendToLeader(t, z, out)
+		out.Send(r.leader, m)
+	} else {
+		r.held.Hold(r.seq, r.leader, m)
 	}
-	return packet(r.held.Compose(r.seq, r.leader), t, z, r.cfg.ID, r.link.conn)
-}
-
-// packet fills in what all packets of a learner connection have.
-func packet(m *Message, t MessageType, z Zxid, learner NodeID, conn uint32) *Message {
-	m.Type, m.Zxid, m.Learner, m.Conn = t, z, learner, conn
-	return m
 }
 
 // retryConnect schedules another attempt after a failed connection, because the leader-elect may still be in
@@ -115,7 +112,7 @@ func (r *Replica) handleLeaderDisconnect(now Time, out *Output) {
 func (r *Replica) closeLeader(out *Output) {
 	l := &r.link
 	if l.up {
-		r.sendToLeader(Close, Zxid{}, out)
+		r.sendToLeader(Message{Type: Close}, out)
 	}
 	l.up, l.connectAt, l.deadline = false, 0, 0
 }
@@ -173,7 +170,7 @@ func (r *Replica) handleLeaderInfo(now Time, epoch uint64, out *Output) {
 		r.writeRegisters(out)
 	}
 	r.enterPhase(protocols.Synchronization, epoch, out)
-	r.sendWhenDurable(AckEpoch, r.history.Last(), out).CurrentEpoch = current
+	r.sendWhenDurable(Message{Type: AckEpoch, Zxid: r.history.Last(), CurrentEpoch: current}, out)
 }
 
 // --- leader: Leader.lead, getEpochToPropose, waitForEpochAck
@@ -289,7 +286,7 @@ func (r *Replica) closeLearners(out *Output) {
 // closeLearner closes the connection to a learner, if there is one.
 func (r *Replica) closeLearner(id NodeID, out *Output) {
 	if l := &r.leaderState.learners[id]; l.stage != absent {
-		r.sendToLearner(id, Close, Zxid{}, out)
+		r.sendToLearner(id, Message{Type: Close}, out)
 		r.removeLearner(id)
 	}
 }
@@ -300,9 +297,10 @@ func (r *Replica) removeLearner(id NodeID) {
 	r.leaderState.syncs = slices.DeleteFunc(r.leaderState.syncs, func(s pendingSync) bool { return s.from == id })
 }
 
-// sendToLearner sends a packet to the learner id. The caller may set more fields.
-func (r *Replica) sendToLearner(id NodeID, t MessageType, z Zxid, out *Output) *Message {
-	return packet(out.Compose(id), t, z, id, r.leaderState.learners[id].conn)
+// sendToLearner sends m on the connection to the learner id. It sets m.Learner and m.Conn.
+func (r *Replica) sendToLearner(id NodeID, m Message, out *Output) {
+	m.Learner, m.Conn = id, r.leaderState.learners[id].conn
+	out.Send(id, m)
 }
 
 // handleLearnerPacket processes a packet from a learner. It drops packets of earlier connections.
@@ -401,7 +399,7 @@ func (r *Replica) announceEpoch(now Time, out *Output) {
 func (r *Replica) sendLeaderInfo(now Time, to NodeID, out *Output) {
 	l := &r.leaderState.learners[to]
 	l.stage, l.deadline = sentLeaderInfo, now+r.ticks(r.cfg.InitLimit)
-	r.sendToLearner(to, LeaderInfo, Zxid{Epoch: r.leaderState.epoch}, out)
+	r.sendToLearner(to, Message{Type: LeaderInfo, Zxid: Zxid{Epoch: r.leaderState.epoch}}, out)
 }
 
 // handleAckEpoch compares the learner's history with the leader's. The leader never fetches history from a

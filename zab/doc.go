@@ -93,7 +93,8 @@
 //     its vote soon when it receives a worse one of the same round. The sender does not
 //     know the better vote, because it had a leader when that vote arrived. In ZooKeeper
 //     the sender learns the better vote when the back-off ends, and each notification
-//     restarts the back-off. So a connected majority can be without a leader for more than a minute.
+//     restarts the back-off. So a connected majority can be without a leader for more
+//     than a minute.
 //   - A new leader that has lost its quorum resigns if a voter looks for a leader and
 //     cannot elect it again, because this voter has accepted the leader's epoch. This is
 //     possible until the end of the leader's first tick. In ZooKeeper the leader waits

@@ -59,7 +59,7 @@ func (r *Replica) ping(now Time, out *Output) {
 			r.closeLearner(id, out)
 			continue
 		}
-		r.sendToLearner(id, Ping, ls.lastProposed, out)
+		r.sendToLearner(id, Message{Type: Ping, Zxid: ls.lastProposed}, out)
 	}
 }
 

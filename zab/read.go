@@ -18,7 +18,7 @@ func (r *Replica) Read(now Time, id protocols.RequestID, mode protocols.ReadMode
 		r.processSync(now, pendingSync{from: r.cfg.ID, id: id}, out)
 	case r.serving && mode == protocols.ReadSync:
 		r.syncs = append(r.syncs, id)
-		r.sendToLeader(SyncRequest, Zxid{}, out)
+		r.sendToLeader(Message{Type: SyncRequest}, out)
 	default:
 		out.Refused = append(out.Refused, protocols.Refusal{ID: id, Leader: r.leader})
 	}
@@ -72,7 +72,7 @@ func (r *Replica) answerSync(s pendingSync, out *Output) {
 	if s.from == r.cfg.ID {
 		out.Reads = append(out.Reads, protocols.ReadState{ID: s.id, At: s.at})
 	} else {
-		r.sendToLearner(s.from, Sync, s.at, out)
+		r.sendToLearner(s.from, Message{Type: Sync, Zxid: s.at}, out)
 	}
 }
 

@@ -67,7 +67,7 @@ type Replica struct {
 	logicalClock              uint64    // the current round; ZooKeeper's logicalclock
 	initialVote, proposedVote Vote      // this server's first and current vote in this round
 	currentVote               Vote      // result of the latest election
-	recvset, outofelection    []ballot  // ballots of this round; results of any round
+	recvset, outofelection    []ballot  // by sender: votes of this round, and results of any round
 	channels                  []channel // indexed by NodeID
 	notificationSeq           uint64    // write that pending notifications wait for; 0 if none
 	voteSentAt                Time      // time at which proposedVote was last sent to all voters
@@ -219,7 +219,7 @@ func (r *Replica) Propose(now Time, commands []Command, out *Output) {
 		}
 	default:
 		for i := range commands {
-			r.sendToLeader(Request, Zxid{}, out).Command = commands[i]
+			r.sendToLeader(Message{Type: Request, Command: commands[i]}, out)
 		}
 	}
 	r.setWake(out)

@@ -22,17 +22,17 @@ func (r *Replica) synchronize(now Time, to NodeID, out *Output) {
 	}
 	how, header, from := r.chooseSync(l.last, end)
 	out.Emit(Event{Kind: protocols.SyncChosen, Peer: to, Phase: how, At: l.last})
-	r.sendToLearner(to, header.Type, header.Zxid, out).SnapshotSize = header.SnapshotSize
+	r.sendToLearner(to, header, out)
 	for i := from; i < end; i++ {
 		r.sendProposal(to, r.history.At(i), out)
-		r.sendToLearner(to, Commit, r.history.At(i).ID, out)
+		r.sendToLearner(to, Message{Type: Commit, Zxid: r.history.At(i).ID}, out)
 	}
 	for i := end; i < r.history.Len() && r.isVoter(to); i++ { // uncommitted proposals
 		r.sendProposal(to, r.history.At(i), out)
 	}
 	// NEWLEADER must follow the packets above (ZOOKEEPER-3104). From here on, the learner receives every new
 	// proposal and every COMMIT.
-	r.sendToLearner(to, NewLeader, Zxid{Epoch: r.leaderState.epoch}, out)
+	r.sendToLearner(to, Message{Type: NewLeader, Zxid: Zxid{Epoch: r.leaderState.epoch}}, out)
 	l.stage, l.deadline = syncing, now+r.ticks(r.cfg.InitLimit)
 }
 
@@ -48,23 +48,21 @@ func (r *Replica) chooseSync(p Zxid, end int) (how protocols.Phase, header Messa
 	if end > 0 {
 		last = r.history.At(end - 1).ID
 	}
-	diff, trunc := Message{Type: Diff, Zxid: last}, Message{Type: Trunc, Zxid: last}
 	newEpoch := p.Index == 0 // p is not a transaction: the log or the epoch is empty
 	n, found := r.history.UpTo(p)
 	switch {
 	case p == last:
-		return protocols.Diff, diff, end
+		return protocols.Diff, Message{Type: Diff, Zxid: last}, end
 	case last.Less(p) && newEpoch:
-		return protocols.Diff, diff, end
+		return protocols.Diff, Message{Type: Diff, Zxid: last}, end
 	case last.Less(p):
-		return protocols.Trunc, trunc, end
+		return protocols.Trunc, Message{Type: Trunc, Zxid: last}, end
 	case found || newEpoch && r.history.Base().Less(p):
-		return protocols.Diff, diff, n
+		return protocols.Diff, Message{Type: Diff, Zxid: last}, n
 	case n > 0 && r.history.At(n).ID.Epoch == p.Epoch:
 		// The leader's log has a gap at p. Invariant 2 rules this out, except for a history that a real
 		// ZooKeeper has written.
-		trunc.Zxid = r.history.At(n - 1).ID
-		return protocols.Trunc, trunc, n
+		return protocols.Trunc, Message{Type: Trunc, Zxid: r.history.At(n - 1).ID}, n
 	}
 	// Either p is before the leader's log, or p is unknown and no truncation within its epoch reaches a
 	// shared entry. If the leader has no snapshot yet, it sends the empty state.
@@ -124,7 +122,7 @@ func (r *Replica) maybeActivate(now Time, out *Output) {
 func (r *Replica) sendUpToDate(now Time, to NodeID, out *Output) {
 	l := &r.leaderState.learners[to]
 	l.stage, l.deadline = upToDate, now+r.ticks(r.cfg.SyncLimit)
-	r.sendToLearner(to, UpToDate, Zxid{}, out)
+	r.sendToLearner(to, Message{Type: UpToDate}, out)
 }
 
 // --- learner: Learner.syncWithLeader
@@ -192,7 +190,7 @@ func (r *Replica) handleNewLeader(epoch uint64, out *Output) {
 	r.currentEpoch = epoch
 	r.writeRegisters(out)
 	l.epochSeq = r.seq
-	r.sendWhenDurable(AckNewLeader, Zxid{Epoch: epoch}, out)
+	r.sendWhenDurable(Message{Type: AckNewLeader, Zxid: Zxid{Epoch: epoch}}, out)
 }
 
 // dropNotLogged removes the first n entries from notLogged.
@@ -220,7 +218,7 @@ func (r *Replica) handleUpToDate(out *Output) {
 	r.serving = true
 	r.enterPhase(protocols.Broadcast, r.currentEpoch, out)
 	r.currentVote.PeerEpoch = r.currentEpoch // a server that joins later needs a quorum of equal votes
-	r.sendToLeader(AckNewLeader, Zxid{Epoch: r.currentEpoch}, out)
+	r.sendToLeader(Message{Type: AckNewLeader, Zxid: Zxid{Epoch: r.currentEpoch}}, out)
 	r.commit(r.history.Last(), out)
 	if len(l.notLogged) > 0 {
 		r.logEntries(l.notLogged, out)
@@ -229,7 +227,7 @@ func (r *Replica) handleUpToDate(out *Output) {
 		if r.isObserver() {
 			break // observers do not acknowledge proposals
 		}
-		r.sendWhenDurable(Ack, l.notLogged[i].ID, out)
+		r.sendWhenDurable(Message{Type: Ack, Zxid: l.notLogged[i].ID}, out)
 	}
 	if l.commits > 0 {
 		r.commit(l.notLogged[l.commits-1].ID, out)
