@@ -6,7 +6,7 @@ import (
 	"raftzab/results"
 )
 
-// A conversation is a row, the same each time.
+// Each conversation produces one reproducible row.
 func TestConversationsAreRows(t *testing.T) {
 	for _, name := range []string{"raft", "zab"} {
 		system, err := Lookup(name)

@@ -8,23 +8,22 @@ import (
 	"raftzab/results"
 )
 
-// A booted is a trial, the boot that its row names, and the processes that served it.
-type booted struct {
+// A bootedTrial records a trial, the boot in its row, and the processes that served it.
+type bootedTrial struct {
 	trial     int
 	boot      results.Number
 	processes string
 }
 
-// boots takes down the trials of a cell as they end.
-func boots(t *testing.T, trials *[]booted) Options {
-	return Options{Ended: func(trial int, told *TrialResult) {
-		*trials = append(*trials, booted{trial, told.Rows[0].Boot, fmt.Sprint(children(t))})
+// recordBoots returns options that append each finished trial to trials.
+func recordBoots(t *testing.T, trials *[]bootedTrial) Options {
+	return Options{Ended: func(trial int, result *TrialResult) {
+		*trials = append(*trials, bootedTrial{trial, result.Rows[0].Boot, fmt.Sprint(children(t))})
 	}}
 }
 
-// onBoots fails the test if these are not the trials, on boots with these numbers, each with
-// processes of its own.
-func onBoots(t *testing.T, trials []booted, want map[int]int) {
+// checkBoots checks that the trials ran on the wanted boots, and that each boot had its own processes.
+func checkBoots(t *testing.T, trials []bootedTrial, want map[int]int) {
 	t.Helper()
 	if len(trials) != len(want) {
 		t.Errorf("%d trials, want %d", len(trials), len(want))
@@ -45,35 +44,35 @@ func TestALiveCellSpreadsItsTrialsOverItsBoots(t *testing.T) {
 	}
 	cell := servedCells(t, 5, "raft")[0]
 	cell.Turns, cell.Boots = false, 2
-	var all, rest []booted
-	if _, err := Run(t.Context(), cell, boots(t, &all)); err != nil {
+	var all, rest []bootedTrial
+	if _, err := Run(t.Context(), cell, recordBoots(t, &all)); err != nil {
 		t.Fatal(err)
 	}
-	onBoots(t, all, map[int]int{0: 0, 1: 0, 2: 0, 3: 3, 4: 3})
+	checkBoots(t, all, map[int]int{0: 0, 1: 0, 2: 0, 3: 3, 4: 3})
 
-	// What an interrupted run has left runs on boots of its own.
-	o := boots(t, &rest)
+	// The remaining trials of an interrupted run get new boots.
+	o := recordBoots(t, &rest)
 	o.Kept = map[int]*TrialResult{0: {}, 1: {}, 3: {}}
 	if _, err := Run(t.Context(), cell, o); err != nil {
 		t.Fatal(err)
 	}
-	onBoots(t, rest, map[int]int{2: 2, 4: 4})
+	checkBoots(t, rest, map[int]int{2: 2, 4: 4})
 }
 
 func TestCellsInTurnsBootTogether(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
-	cells := servedCells(t, 2, "raft") // with common servers
-	all, options := make([][]booted, len(cells)), make([]Options, len(cells))
+	cells := servedCells(t, 2, "raft") // these cells share servers
+	all, options := make([][]bootedTrial, len(cells)), make([]Options, len(cells))
 	for i, c := range cells {
-		c.Boots, options[i] = 2, boots(t, &all[i])
+		c.Boots, options[i] = 2, recordBoots(t, &all[i])
 	}
 	if _, err := Turns(t.Context(), cells, options); err != nil {
 		t.Fatal(err)
 	}
 	for i := range all {
-		onBoots(t, all[i], map[int]int{0: 0, 1: 1})
+		checkBoots(t, all[i], map[int]int{0: 0, 1: 1})
 		if all[i][0].processes != all[0][0].processes || all[i][1].processes != all[0][1].processes {
 			t.Errorf("%v and %v", all[0], all[i])
 		}
@@ -105,17 +104,17 @@ func TestCellsHaveTheMachineToThemselvesFromBootToBoot(t *testing.T) {
 	}
 	cells := servedCells(t, 2, "raft", "zab")
 	cells = []*Cell{cells[0], cells[2]}
-	all, options := make([][]booted, len(cells)), make([]Options, len(cells))
+	all, options := make([][]bootedTrial, len(cells)), make([]Options, len(cells))
 	var order []int
 	for i, c := range cells {
-		c.Turns, c.Boots, options[i] = false, 2, boots(t, &all[i])
+		c.Turns, c.Boots, options[i] = false, 2, recordBoots(t, &all[i])
 		note := options[i].Ended
-		options[i].Ended = func(trial int, told *TrialResult) {
+		options[i].Ended = func(trial int, result *TrialResult) {
 			order = append(order, i)
 			if pids := children(t); len(pids) != c.Settings.Cluster.Voters {
 				t.Errorf("%s: %d processes run", c, len(pids))
 			}
-			note(trial, told)
+			note(trial, result)
 		}
 	}
 	sums, err := Turns(t.Context(), cells, options)
@@ -126,7 +125,7 @@ func TestCellsHaveTheMachineToThemselvesFromBootToBoot(t *testing.T) {
 		t.Errorf("cells in the order %v, want %v", order, want)
 	}
 	for i := range all {
-		onBoots(t, all[i], map[int]int{0: 0, 1: 1})
+		checkBoots(t, all[i], map[int]int{0: 0, 1: 1})
 		if sums[i].Live == nil || sums[i].Rows != 2 || sums[i].Wall == 0 {
 			t.Errorf("%+v", sums[i])
 		}
@@ -142,9 +141,9 @@ func TestServersThatAreNewForEachTrialAreBootsOfTheirOwn(t *testing.T) {
 	}
 	cell := servedCells(t, 2, "raft")[0]
 	cell.Turns, cell.Boots, cell.Settings.Cluster.Absent = false, 1, []NodeID{3}
-	var all []booted
-	if _, err := Run(t.Context(), cell, boots(t, &all)); err != nil {
+	var all []bootedTrial
+	if _, err := Run(t.Context(), cell, recordBoots(t, &all)); err != nil {
 		t.Fatal(err)
 	}
-	onBoots(t, all, map[int]int{0: 0, 1: 1})
+	checkBoots(t, all, map[int]int{0: 0, 1: 1})
 }

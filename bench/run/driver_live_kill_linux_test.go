@@ -21,13 +21,12 @@ var (
 	killSeed = flag.Uint64("killseed", 1, "of the clients' and the kills' choices; what processes do with them is theirs")
 )
 
-// Nodes die by kill -9 under load, one after the other, the next as soon as all
-// serve again, and after each round all at once, and a leader whose last entries
-// nobody else has; they come back on the disks that they left. No acknowledged write is lost, and the clients' history is linearizable.
+// This test kills nodes with SIGKILL under load and restarts them on their old disks. It kills one node at a
+// time, as soon as all serve again. After each round it kills all nodes at once, and then a leader with
+// unreplicated entries. No acknowledged write may be lost, and the history must be linearizable.
 //
-// A kill takes what the process has not given to the kernel. What the kernel has
-// not given to the disk survives it: an fsync that does nothing is not found here,
-// but in bench/live/wal, whose tests have a disk that forgets.
+// A kill loses only the data that the process has not passed to the kernel. So this test cannot find a
+// missing fsync. The tests of bench/live/wal can, because their disk loses unsynced data.
 func TestNothingIsLostToKills(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
@@ -44,7 +43,7 @@ func TestNothingIsLostToKills(t *testing.T) {
 			s := &cell.Settings
 			s.Network.Delay = random.Always(Time(ms) / 2)
 			s.Zab.Sync, s.Zab.FinalizeWait = zab.SyncQuorum.String(), 50*ms
-			s.Cluster.SnapshotEntries = 500 // so that some lives begin with a snapshot, and some learners are sent one
+			s.Cluster.SnapshotEntries = 500 // so that some nodes restart from a snapshot, and some receive one
 			trailing := 100
 			s.Raft.Trailing, s.Zab.CommittedLog = &trailing, &trailing
 			system, err := Lookup(c.system)
@@ -56,9 +55,9 @@ func TestNothingIsLostToKills(t *testing.T) {
 				cell.Loopback, where = true, "on loopback ("+why+")"
 			}
 			began := time.Now()
-			g := &siege{t: t, sys: raise(t, cell), nodes: s.Cluster.Voters, mode: c.mode, rng: random.Stream(*killSeed, 0, random.Schedule, 0), history: check.NewHistory()}
+			g := &killTest{t: t, sys: bootServers(t, cell), nodes: s.Cluster.Voters, mode: c.mode, rng: random.Stream(*killSeed, 0, random.Schedule, 0), history: check.NewHistory()}
 			g.history.Strict, g.history.Memory = check.ModesOf(c.mode), 1<<30
-			g.hold(*kills)
+			g.run(*kills)
 			g.sweep(c.system == "raft")
 			judged := time.Now()
 			verdict, violation := g.history.Check(nil)
@@ -77,67 +76,67 @@ func TestNothingIsLostToKills(t *testing.T) {
 	}
 }
 
-// A siege is clients that never stop, while nodes are killed. It is the Handler.
-type siege struct {
+// A killTest is a bench.Handler that kills nodes while its clients keep working.
+type killTest struct {
 	t       *testing.T
 	sys     liveCluster
 	nodes   int
-	mode    protocols.ReadMode // of its reads
+	mode    protocols.ReadMode // read mode of the clients
 	rng     *rand.Rand
 	history *check.History
 
-	callers []*caller
+	callers []*killClient
 	keys    []*key
-	value   uint64 // the last that was written; each is written once
+	value   uint64 // last value written; each value is written once
 
-	want     int      // kills
-	down     []NodeID // or about to be
-	struck   bool     // since the last kill not all have served
-	cutOff   bool     // who is about to be down, before it is
-	isolated bool
-	at       Time // of the next kill, or restart
-	since    Time // of the last kill
-	ended    bool // there are kills enough, and clients ask for nothing new
-	longest  time.Duration
+	want       int      // number of kills to perform
+	down       []NodeID // nodes that are down or about to be killed
+	recovering bool     // not all nodes have served since the last kill
+	cutOff     bool     // the next victim is isolated before the kill
+	isolated   bool
+	at         Time // time of the next kill or restart
+	since      Time // time of the last kill
+	ended      bool // all kills are done, and clients send no new requests
+	longest    time.Duration
 
 	killed, leaders, massacres, severed          int
 	acked, reads, refused, unknown, silent, idle int
 }
 
-// A caller is one client: one session, one request at a time.
-type caller struct {
+// A killClient is a client with one session and one request in flight at a time.
+type killClient struct {
 	session, seq uint32
-	ledger       bool // writes each key once, and never reads
+	ledger       bool // the client writes each key once and never reads
 	node         NodeID
 	request      bench.Request
-	open         bool // it waits for an answer,
-	asked        Time // since
-	again        Time // when it asks again; 0: it does not
+	open         bool // the client waits for a reply
+	sentAt       Time // when the request was sent
+	retryAt      Time // when to send again; 0 means never
 }
 
-// A key is what is known of one.
+// A key records the writes to one key.
 type key struct {
-	acked   map[uint64]uint64 // value, by version
-	written map[uint64]bool   // values; true: acknowledged
+	acked   map[uint64]uint64 // acknowledged values by version
+	written map[uint64]bool   // all values sent; true if acknowledged
 }
 
 const (
-	shared     = 8 // callers that write and read
-	sharedKeys = 4 // these, from 0
-	ledgers    = 4
-	pause      = 4 * Time(ms)
-	answers    = 500 * Time(ms) // a caller that has waited for so long hangs up
+	shared       = 8 // number of clients that write and read
+	sharedKeys   = 4 // number of keys that they share, from key 0 on
+	ledgers      = 4
+	pause        = 4 * Time(ms)
+	replyTimeout = 500 * Time(ms) // a client disconnects after waiting this long
 )
 
-// hold is the siege from beginning to end.
-func (g *siege) hold(kills int) {
+// run runs the test until it has performed the given number of kills.
+func (g *killTest) run(kills int) {
 	g.t.Helper()
 	g.want = kills
 	for range sharedKeys {
-		g.fresh()
+		g.newKey()
 	}
 	for i := range shared + ledgers {
-		g.callers = append(g.callers, &caller{session: uint32(i + 1), ledger: i >= shared, node: NodeID(1 + i%g.nodes)})
+		g.callers = append(g.callers, &killClient{session: uint32(i + 1), ledger: i >= shared, node: NodeID(1 + i%g.nodes)})
 	}
 	g.at = g.sys.Now() + 300*Time(ms)
 	for limit := g.sys.Now() + Time(readyTimeout)*Time(kills+1); !g.ended || g.idle < len(g.callers); {
@@ -145,7 +144,7 @@ func (g *siege) hold(kills int) {
 		if err := g.sys.Run(g, now+100*Time(ms)); err != nil {
 			g.t.Fatal(err)
 		}
-		if g.struck && len(g.down) == 0 && now-g.since > Time(readyTimeout) || now > limit {
+		if g.recovering && len(g.down) == 0 && now-g.since > Time(readyTimeout) || now > limit {
 			g.t.Fatalf("after %d kills and %v not all serve: %s", g.killed, time.Duration(now-g.since), g.states())
 		}
 	}
@@ -154,7 +153,7 @@ func (g *siege) hold(kills int) {
 	}
 }
 
-func (g *siege) states() (text string) {
+func (g *killTest) states() (text string) {
 	for id := NodeID(1); int(id) <= g.nodes; id++ {
 		s, ok := g.sys.Status(id)
 		text += fmt.Sprintf("%d: %+v, %v; ", id, s, ok)
@@ -162,40 +161,39 @@ func (g *siege) states() (text string) {
 	return text
 }
 
-func (g *siege) Listen() protocols.EventSet            { return 0 }
-func (g *siege) Observe(Time, NodeID, protocols.Event) {}
+func (g *killTest) Listen() protocols.EventSet            { return 0 }
+func (g *killTest) Observe(Time, NodeID, protocols.Event) {}
 
-func (g *siege) Wake(now Time) Time {
-	g.strike(now)
+func (g *killTest) Wake(now Time) Time {
+	g.killOrRestart(now)
 	g.idle = 0
 	for _, c := range g.callers {
 		switch {
-		case c.open && now-c.asked > answers:
+		case c.open && now-c.sentAt > replyTimeout:
 			g.silent++
 			g.sys.Disconnect(c.session, c.node)
 			g.failed(now, c, protocols.None)
-		case !c.open && c.again != 0 && now >= c.again:
+		case !c.open && c.retryAt != 0 && now >= c.retryAt:
 			g.submit(now, c)
-		case !c.open && c.again == 0 && !g.ended:
+		case !c.open && c.retryAt == 0 && !g.ended:
 			g.next(now, c)
-		case !c.open && c.again == 0:
+		case !c.open && c.retryAt == 0:
 			g.idle++
 		}
 	}
 	return now + pause
 }
 
-// strike kills and restarts. After each round of single nodes all are killed at once,
-// and then, where the network can do it, the leader goes with entries on its disk
-// that nobody else has.
-func (g *siege) strike(now Time) {
-	leader := leads(g.sys, g.nodes)
+// killOrRestart performs the next kill or restart. After each round of single nodes it kills all nodes at
+// once. If the network supports isolation, it then kills a leader that has unreplicated entries on its disk.
+func (g *killTest) killOrRestart(now Time) {
+	leader := activeLeader(g.sys, g.nodes)
 	rounds := g.killed / g.nodes
 	switch {
 	case g.cutOff && now >= g.at:
 		g.inject(fault.PowerOff, g.down)
 		g.cutOff, g.since = false, now
-		g.at = now + Time(500*ms) + Time(g.rng.Int64N(200*int64(ms))) // the others go on without it
+		g.at = now + Time(500*ms) + Time(g.rng.Int64N(200*int64(ms))) // the other nodes continue meanwhile
 	case g.cutOff:
 	case len(g.down) > 0 && now >= g.at:
 		if g.isolated {
@@ -204,10 +202,10 @@ func (g *siege) strike(now Time) {
 		g.inject(fault.Restart, g.down)
 		g.down, g.isolated = nil, false
 	case len(g.down) > 0:
-	case g.struck && leader != protocols.None:
-		g.struck, g.longest = false, max(g.longest, time.Duration(now-g.since))
+	case g.recovering && leader != protocols.None:
+		g.recovering, g.longest = false, max(g.longest, time.Duration(now-g.since))
 		g.at = now + Time(g.rng.Int64N(20*int64(ms)))
-	case g.struck || now < g.at:
+	case g.recovering || now < g.at:
 	case rounds > g.massacres:
 		g.massacres++
 		g.kill(now, leader, 1, 2, 3)
@@ -218,7 +216,7 @@ func (g *siege) strike(now Time) {
 		g.severed++
 		g.down = []NodeID{leader}
 		g.inject(fault.Isolate, g.down)
-		g.struck, g.cutOff, g.isolated, g.since = true, true, true, now
+		g.recovering, g.cutOff, g.isolated, g.since = true, true, true, now
 		g.at = now + Time(5*ms) + Time(g.rng.Int64N(20*int64(ms)))
 	case g.killed == g.want:
 		g.ended = true
@@ -228,33 +226,33 @@ func (g *siege) strike(now Time) {
 	}
 }
 
-func (g *siege) kill(now Time, leader NodeID, ids ...NodeID) {
+func (g *killTest) kill(now Time, leader NodeID, ids ...NodeID) {
 	if len(ids) == 1 && ids[0] == leader {
 		g.leaders++
 	}
 	g.inject(fault.Crash, ids)
-	g.down, g.struck, g.since = ids, true, now
+	g.down, g.recovering, g.since = ids, true, now
 	g.at = now + Time(g.rng.Int64N(150*int64(ms)))
 }
 
-func (g *siege) inject(k fault.Kind, ids []NodeID) {
+func (g *killTest) inject(k fault.Kind, ids []NodeID) {
 	if err := g.sys.Inject(fault.Fault{Kind: k, Nodes: ids}); err != nil {
 		g.t.Fatal(err)
 	}
 }
 
-// fresh returns a key that nobody has used.
-func (g *siege) fresh() uint32 {
+// newKey returns an unused key.
+func (g *killTest) newKey() uint32 {
 	g.keys = append(g.keys, &key{acked: map[uint64]uint64{}, written: map[uint64]bool{}})
 	return uint32(len(g.keys) - 1)
 }
 
-// next makes up a caller's next request.
-func (g *siege) next(now Time, c *caller) {
+// next creates a client's next request.
+func (g *killTest) next(now Time, c *killClient) {
 	c.seq++
 	r := bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: c.session, Seq: c.seq}, Size: 64}}
 	if c.ledger {
-		r.Key = g.fresh()
+		r.Key = g.newKey()
 	} else {
 		r.Key = g.rng.Uint32N(sharedKeys)
 	}
@@ -269,19 +267,19 @@ func (g *siege) next(now Time, c *caller) {
 	g.submit(now, c)
 }
 
-func (g *siege) submit(now Time, c *caller) {
-	c.open, c.asked, c.again = true, now, 0
+func (g *killTest) submit(now Time, c *killClient) {
+	c.open, c.sentAt, c.retryAt = true, now, 0
 	g.history.Asked(now, c.node, c.request)
 	g.sys.Submit(c.node, c.request)
 }
 
-func (g *siege) Reply(now Time, r bench.Reply) {
+func (g *killTest) Reply(now Time, r bench.Reply) {
 	if int(r.ID.Session) > len(g.callers) {
 		return
 	}
 	c := g.callers[r.ID.Session-1]
 	if !c.open || r.ID != c.request.ID || r.Node != c.node {
-		return // it has hung up on that one
+		return // the client has abandoned this request
 	}
 	c.open = false
 	switch r.Outcome {
@@ -302,7 +300,7 @@ func (g *siege) Reply(now Time, r bench.Reply) {
 		}
 	case bench.Refused:
 		g.refused++
-		g.elsewhere(c, r.Leader)
+		g.switchNode(c, r.Leader)
 		g.repeat(now, c)
 	case bench.Unknown:
 		g.unknown++
@@ -310,40 +308,39 @@ func (g *siege) Reply(now Time, r bench.Reply) {
 	}
 }
 
-// failed decides what becomes of a request whose outcome nobody knows. Of the
-// writes half are tried again, under their name; the others are given up, and may
-// have had their effect.
-func (g *siege) failed(now Time, c *caller, leader NodeID) {
+// failed handles a request with an unknown outcome. Half of the writes are retried with the same ID. The
+// others are abandoned, but may have taken effect.
+func (g *killTest) failed(now Time, c *killClient, leader NodeID) {
 	c.open = false
-	g.elsewhere(c, leader)
+	g.switchNode(c, leader)
 	if c.request.Op == kv.Get || g.rng.IntN(2) == 0 {
 		g.repeat(now, c)
 	} else {
-		c.again = 0
+		c.retryAt = 0
 	}
 }
 
-func (g *siege) repeat(now Time, c *caller) {
-	if c.request.Op == kv.Get { // each attempt is an operation of its own
+func (g *killTest) repeat(now Time, c *killClient) {
+	if c.request.Op == kv.Get { // each attempt to read is a separate operation
 		if g.ended {
-			c.again = 0
+			c.retryAt = 0
 			return
 		}
 		c.seq++
 		c.request.ID.Seq = c.seq
 	}
-	c.again = now + pause
+	c.retryAt = now + pause
 }
 
-// elsewhere is where a caller tries next.
-func (g *siege) elsewhere(c *caller, leader NodeID) {
+// switchNode chooses the node that a client tries next.
+func (g *killTest) switchNode(c *killClient, leader NodeID) {
 	if leader == protocols.None || leader == c.node {
 		leader = NodeID(1 + g.rng.IntN(g.nodes))
 	}
 	c.node = leader
 }
 
-func (g *siege) unacked() (n int) {
+func (g *killTest) unacked() (n int) {
 	for _, k := range g.keys {
 		n += len(k.written) - len(k.acked)
 	}

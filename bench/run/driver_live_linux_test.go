@@ -16,7 +16,7 @@ import (
 	"raftzab/protocols"
 )
 
-// These tests run ensembles of processes. A node is this test binary in another role.
+// These tests run clusters of processes. Each node is this test binary, started with the argument "node".
 
 func TestMain(m *testing.M) {
 	if len(os.Args) == 3 && os.Args[1] == "node" {
@@ -28,12 +28,11 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	maxTries = 1
-	lan.Reexec() // where it fails there is no LAN, and tests say what they do without
+	lan.Reexec() // if this fails there is no LAN, and tests skip or use loopback
 	os.Exit(m.Run())
 }
 
-// liveCell is a cell of three servers whose timeouts a busy machine does not exceed
-// by itself.
+// liveCell returns a cell of three servers. Its timeouts are long enough for a busy machine.
 func liveCell(system string, timeout Duration) *Cell {
 	c := failover(system, fault.Crash, 1)
 	c.Mode, c.Settings.Faults, c.Settings.Probe.Interval = Live, nil, 0
@@ -43,9 +42,9 @@ func liveCell(system string, timeout Duration) *Cell {
 	return c
 }
 
-// raise boots the servers of a cell, on a network, for clients of their own; no
-// trial runs. Both are closed with the test.
-func raise(t *testing.T, cell *Cell) liveCluster {
+// bootServers starts the network and the servers of a cell without running a trial. Both close when the test
+// ends.
+func bootServers(t *testing.T, cell *Cell) liveCluster {
 	t.Helper()
 	system, err := Lookup(cell.System)
 	if err != nil {
@@ -93,8 +92,8 @@ func raise(t *testing.T, cell *Cell) liveCluster {
 	return w.servers
 }
 
-// leads returns the active leader, if there is one that all others follow.
-func leads(s liveCluster, n int) NodeID {
+// activeLeader returns the active leader that all other servers follow, or None.
+func activeLeader(s liveCluster, n int) NodeID {
 	leader := protocols.None
 	var epoch uint64
 	for id := NodeID(1); int(id) <= n; id++ {

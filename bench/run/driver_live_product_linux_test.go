@@ -8,7 +8,7 @@ import (
 	"raftzab/results"
 )
 
-// The servers of products elect a new leader, and serve, after each fault.
+// After each fault, the servers of a product elect a new leader and serve again.
 func TestServersOfProductsFailOver(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")

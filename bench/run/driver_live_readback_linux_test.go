@@ -13,7 +13,7 @@ import (
 	"raftzab/bench/random"
 )
 
-// running returns the running servers of a cell. They end with the test.
+// running boots the servers of a cell and returns their worker. The servers stop when the test ends.
 func running(t *testing.T, c *Cell) (worker, *liveWorker) {
 	t.Helper()
 	if testing.Short() {
@@ -38,7 +38,7 @@ func running(t *testing.T, c *Cell) (worker, *liveWorker) {
 	return w, &w.(*processWorker).liveWorker
 }
 
-// The servers run with one scenario, and are compared with another.
+// The test starts the servers with one scenario and compares them with another.
 func TestProductsReportTheirVotersAndTimeouts(t *testing.T) {
 	for system, want := range map[string]string{
 		"hashicorp":     "ElectionTimeout 1s instead of 2s",
@@ -65,7 +65,7 @@ func TestProductsReportTheirVotersAndTimeouts(t *testing.T) {
 	}
 }
 
-// A setting from the environment is not the scenario's, unless zab.jvm has it too.
+// A JVM flag from the environment fails the trial, unless zab.jvm contains the same flag.
 func TestATrialWithAnotherTimeoutOfZooKeeperFails(t *testing.T) {
 	const flag = "-Dzookeeper.fastleader.minNotificationInterval=100"
 	t.Setenv("JAVA_TOOL_OPTIONS", flag)
@@ -81,7 +81,7 @@ func TestATrialWithAnotherTimeoutOfZooKeeperFails(t *testing.T) {
 	}
 }
 
-// With its default, Consul removes the voter during the trial.
+// With its default settings, Consul removes the crashed voter during the trial.
 func TestATrialFailsIfConsulRemovesAVoter(t *testing.T) {
 	c := liveCell("consul-server", 1000*ms)
 	c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Follower}}}

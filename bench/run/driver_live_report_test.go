@@ -9,7 +9,7 @@ import (
 	"raftzab/results"
 )
 
-func TestALiveCellTellsWhatTheMachineDidToIt(t *testing.T) {
+func TestALiveCellReportsDisturbances(t *testing.T) {
 	late := lan.Lateness{Count: 7, P50: 2048, P99: 1500 * time.Microsecond, Max: 1500 * time.Microsecond, Histogram: []lan.Bucket{{Below: 2048, Count: 6}, {Below: 2 * time.Millisecond, Count: 1}}}
 	d := (&liveWorker{statsByCell: map[*Cell]*liveStats{nil: {repeated: 3, accepted: 1, late: late}}}).disturbances()
 	if d.Spoilt != 3 || d.Kept != 1 {
@@ -23,7 +23,7 @@ func TestALiveCellTellsWhatTheMachineDidToIt(t *testing.T) {
 	}
 }
 
-// A worker that lacks one of these says nothing at all.
+// A live worker that lacks a method of machineReporter would silently report nothing.
 func TestEveryWorkerOfLiveCellsReports(t *testing.T) {
 	for _, w := range []worker{&liveWorker{}, &zookeeperWorker{}} {
 		if _, ok := w.(machineReporter); !ok {

@@ -7,30 +7,30 @@ import (
 	"raftzab/protocols"
 )
 
-// A sweep reads every key once, strictly, at one node.
+// A sweep reads every key once at one node, with linearizable reads.
 type sweep struct {
-	*siege
+	*killTest
 	node   NodeID
-	leader bool // only a leader answers strict reads: it has to become one
+	leader bool // only the leader answers such reads, so the node must become the leader
 	seen   []bench.Reply
-	asked  []bool   // it was, and not refused
+	asked  []bool   // by key: a read was sent and not refused
 	of     []uint32 // the key of each request
-	open   int      // reads under way
-	from   int      // the keys before this one need not be asked for now
-	missed int      // keys without an answer
-	moved  Time     // when to ask for the leadership again
+	open   int      // number of reads in flight
+	from   int      // first key that may still need a read
+	missed int      // number of keys without an answer
+	moved  Time     // when to request the leadership transfer again
 }
 
-// abreast is how many reads are under way.
-const abreast = 200
+// maxReadsInFlight limits the concurrent reads of a sweep.
+const maxReadsInFlight = 200
 
-// sweep compares what each node has with what the clients know. Where strict reads
-// are a leader's, each node becomes it in turn.
-func (g *siege) sweep(byLeaders bool) {
+// sweep compares each node's data with what the clients know. If byLeaders is set, each node becomes the
+// leader in turn.
+func (g *killTest) sweep(byLeaders bool) {
 	g.t.Helper()
 	var seen [][]bench.Reply
 	for id := NodeID(1); int(id) <= g.nodes; id++ {
-		w := &sweep{siege: g, node: id, leader: byLeaders, seen: make([]bench.Reply, len(g.keys)), asked: make([]bool, len(g.keys)), missed: len(g.keys)}
+		w := &sweep{killTest: g, node: id, leader: byLeaders, seen: make([]bench.Reply, len(g.keys)), asked: make([]bool, len(g.keys)), missed: len(g.keys)}
 		for limit := g.sys.Now() + 2*Time(readyTimeout); w.missed > 0; {
 			if err := g.sys.Run(w, g.sys.Now()+50*Time(ms)); err != nil {
 				g.t.Fatal(err)
@@ -44,7 +44,7 @@ func (g *siege) sweep(byLeaders bool) {
 	wrong := 0
 	for k, x := range g.keys {
 		for i := range seen {
-			if why := x.judge(&seen[i][k]); why != "" {
+			if why := x.check(&seen[i][k]); why != "" {
 				wrong++
 				if wrong <= 10 {
 					g.t.Errorf("key %d at node %d: %s; it has value %d, version %d", k, i+1, why, seen[i][k].Value, seen[i][k].Version)
@@ -63,9 +63,9 @@ func (g *siege) sweep(byLeaders bool) {
 	}
 }
 
-// judge says what a state of the key lacks of what was acknowledged, or has that
-// nobody wrote.
-func (x *key) judge(r *bench.Reply) string {
+// check describes an acknowledged write that the reply lacks, or a value that no client wrote. It returns ""
+// if the reply is correct.
+func (x *key) check(r *bench.Reply) string {
 	for version := range x.acked {
 		if version > r.Version {
 			return "an acknowledged write is lost"
@@ -100,13 +100,13 @@ func (w *sweep) Wake(now Time) Time {
 		}
 		return now + pause
 	}
-	for ; w.open < abreast && w.from < len(w.keys); w.from++ {
+	for ; w.open < maxReadsInFlight && w.from < len(w.keys); w.from++ {
 		if !w.asked[w.from] {
 			w.ask(now, uint32(w.from))
 		}
 	}
 	if w.from == len(w.keys) && w.open == 0 && w.missed > 0 {
-		w.from = 0 // some were refused
+		w.from = 0 // retry the refused reads
 	}
 	return now + pause
 }

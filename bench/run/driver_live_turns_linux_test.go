@@ -13,8 +13,8 @@ import (
 	"raftzab/results"
 )
 
-// servedCells are cells of those systems that can run here, whose clients read once
-// locally and once in the way that each has to be sure of the present.
+// servedCells returns two cells for each system that can run on this machine. One cell reads locally, and the
+// other uses the system's mode for fresh reads.
 func servedCells(t *testing.T, trials int, systems ...string) (cells []*Cell) {
 	t.Helper()
 	for _, name := range systems {
@@ -44,7 +44,7 @@ func servedCells(t *testing.T, trials int, systems ...string) (cells []*Cell) {
 	return cells
 }
 
-// children are the processes that this one has started.
+// children returns the IDs of this process's child processes.
 func children(t *testing.T) (pids []string) {
 	t.Helper()
 	tasks, err := filepath.Glob("/proc/self/task/*/children")
@@ -69,11 +69,11 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 		reads, writes, failed results.Number
 		modes                 int
 	}
-	totals := make([]total, len(cells)) // of both trials: on a busy machine one may pass without an answer
+	totals := make([]total, len(cells)) // sum both trials: on a busy machine one may get no reply
 	for i, c := range cells {
-		options[i] = Options{Ended: func(trial int, told *TrialResult) {
+		options[i] = Options{Ended: func(trial int, result *TrialResult) {
 			order = append(order, fmt.Sprint(trial, i))
-			for _, r := range told.Rows {
+			for _, r := range result.Rows {
 				if r.System != c.System || r.Trial != trial || r.Outcome != results.OK {
 					t.Errorf("%s: %+v", c, r)
 				}
@@ -81,8 +81,8 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 				totals[i].writes += r.Writes
 				totals[i].failed += r.ReadsFailed + r.WritesFailed
 			}
-			totals[i].modes += len(told.Reads)
-			for _, r := range told.Reads {
+			totals[i].modes += len(result.Reads)
+			for _, r := range result.Reads {
 				if r.ReadMode != c.Settings.Workload.ReadMode {
 					t.Errorf("%s: %+v", c, r)
 				}
@@ -125,8 +125,8 @@ func TestJVMsGetWritesThatAreNotMeasured(t *testing.T) {
 	cells := servedCells(t, 1, "zookeeper")[:1]
 	s := &cells[0].Settings
 	s.Workload.Reads, s.Workload.Keys, s.Workload.Warmup, s.Zab.JVMWarmup = 1, 1, 0, 3000*ms
-	sums, err := Turns(t.Context(), cells, []Options{{Ended: func(_ int, told *TrialResult) {
-		if n := told.Rows[0].Writes; n > 0 {
+	sums, err := Turns(t.Context(), cells, []Options{{Ended: func(_ int, result *TrialResult) {
+		if n := result.Rows[0].Writes; n > 0 {
 			t.Errorf("%v writes in a trial of reads", n)
 		}
 	}}})
@@ -137,7 +137,7 @@ func TestJVMsGetWritesThatAreNotMeasured(t *testing.T) {
 	for _, line := range sums[0].Observed {
 		fmt.Sscanf(line, cells[0].String()+": %d transactions", &logged)
 	}
-	if logged < 50 { // sessions and keys take fewer
+	if logged < 50 { // creating the sessions and keys logs less than this
 		t.Errorf("%d transactions in the logs", logged)
 	}
 }
@@ -168,13 +168,13 @@ func TestTurnsThatAreInterruptedKeepWhatHadEndedAndLeaveNobody(t *testing.T) {
 	}
 }
 
-// What ends the servers of one system ends its cells, and the others go on.
+// A failure of one system's servers ends only that system's cells.
 func TestServersThatFailEndTheirCellsAlone(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
 	cells := servedCells(t, 2, "raft", "zab")
-	cells[0].Settings.Raft.Heartbeat, cells[1].Settings.Raft.Heartbeat = -1, -1 // no node takes it
+	cells[0].Settings.Raft.Heartbeat, cells[1].Settings.Raft.Heartbeat = -1, -1 // nodes reject this value
 	sums, err := Turns(t.Context(), cells, make([]Options, len(cells)))
 	if err == nil || strings.Count(err.Error(), cells[0].System+":") == 0 {
 		t.Errorf("%v", err)

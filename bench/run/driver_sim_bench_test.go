@@ -7,7 +7,7 @@ import (
 	"raftzab/bench/fault"
 )
 
-// counted is a worker of a simulated system.
+// counted is a simulated worker that counts its events.
 type counted interface {
 	worker
 	events() uint64
@@ -18,9 +18,8 @@ func (w *simWorker[M]) events() uint64 {
 	return n
 }
 
-// benchmark measures whole trials: boot, warm-up, the leader's end and its
-// replacement, with every invariant checked. An event is a queue pop that
-// reaches a handler.
+// benchmark measures whole trials with all invariants checked: boot, warm-up, fault and election. An event is
+// a queue pop that reaches a handler.
 func benchmark(b *testing.B, system string, probed bool) {
 	w := open(b, failover(system, fault.PowerOff, 1))
 	var events uint64
@@ -44,9 +43,9 @@ func BenchmarkElection(b *testing.B) {
 	}
 }
 
-// BenchmarkAgainstEtcd lets our Raft and etcd/raft take turns of a third of a second. So both have
-// the same machine, even if its speed varies. In shorter turns, ours would pay for some of
-// the garbage of etcd.
+// BenchmarkAgainstEtcd alternates between our Raft and etcd/raft every third of a second. So changes in the
+// machine's speed affect both alike. With shorter turns, our Raft would pay for collecting some of etcd's
+// garbage.
 func BenchmarkAgainstEtcd(b *testing.B) {
 	ours, theirs := open(b, failover("raft", fault.PowerOff, 1)), open(b, failover("etcd", fault.PowerOff, 1))
 	turn := func(w worker, round, trials int) (each time.Duration) {

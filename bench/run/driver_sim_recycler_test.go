@@ -25,8 +25,7 @@ func open(t testing.TB, cell *Cell) worker {
 	return w
 }
 
-// A trial has the same events after other trials as it has alone, also with restarts,
-// snapshots and observers.
+// Earlier trials do not change the events of a trial, even with restarts, snapshots and observers.
 func TestATrialInheritsOnlyMemory(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
 		cell := failover(system, fault.Crash, 1)
@@ -59,7 +58,7 @@ func forgets[M protocols.Message](t *testing.T, system string) {
 	used := open(t, cell).(*simWorker[M])
 	used.trial(0, true)
 	fresh.begin(1, false)
-	fresh.cluster.Run(&fresh.handler, 0) // the replicas boot, and nothing else happens
+	fresh.cluster.Run(&fresh.handler, 0) // only boots the replicas
 	for id := 1; id <= cell.Settings.members(); id++ {
 		if got, want := afterReset(used.replicas.used[id]), afterReset(fresh.replicas.used[id]); got != want {
 			t.Errorf("server %d is\n%s\nwant\n%s", id, got, want)
@@ -81,14 +80,14 @@ func TestARestartWithinATrialGetsNewMemory(t *testing.T) {
 	}
 }
 
-// Once the buffers have grown, a trial allocates only the list of its fault's targets,
-// however many events it has.
+// Once the buffers have grown, a trial allocates only the list of its fault's targets. The number of events
+// does not matter.
 func TestEventsOfWholeTrialsAllocateNothing(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
 		for _, probed := range []bool{false, true} {
 			w := open(t, failover(system, fault.PowerOff, 1))
 			const trials = 10
-			allocations := testing.AllocsPerRun(1, func() { // it runs once before it counts
+			allocations := testing.AllocsPerRun(1, func() { // AllocsPerRun runs once before it counts
 				for trial := range trials {
 					w.trial(trial, probed)
 				}

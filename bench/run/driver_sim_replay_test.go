@@ -8,24 +8,23 @@ import (
 	"raftzab/results"
 )
 
-// What a trace marks of an election is what the row of the trial says of it, and to
-// be traced changes nothing.
+// The marks in a trace match the trial's row, and tracing does not change the trial.
 func TestARecordedTrialIsTheTrial(t *testing.T) {
 	for _, system := range []string{"raft", "zab", "etcd"} {
 		cell := failover(system, fault.Crash, 5)
 		for trial := range 5 {
-			told := 0
-			row, checksum, violation, err := Replay(cell, trial, false, func(e *trace.Event) { told++ })
+			emitted := 0
+			row, checksum, violation, err := Replay(cell, trial, false, func(e *trace.Event) { emitted++ })
 			if err != nil || violation != nil {
 				t.Fatal(err, violation)
 			}
-			_, untold, _, _ := Replay(cell, trial, false, nil)
+			_, untraced, _, _ := Replay(cell, trial, false, nil)
 			x, violation, err := Record(cell, trial, false)
 			if err != nil || violation != nil {
 				t.Fatal(err, violation)
 			}
-			if checksum != untold || told < 100 {
-				t.Errorf("%s, trial %d: checksum %x when it is told, in %d events, and else %x", system, trial, checksum, told, untold)
+			if checksum != untraced || emitted < 100 {
+				t.Errorf("%s, trial %d: checksum %x when it is told, in %d events, and else %x", system, trial, checksum, emitted, untraced)
 			}
 			want := []results.Number{row.DetectMS, row.VoteMS, row.ActivateMS}
 			if len(x.Marks) != 4 {

@@ -7,8 +7,8 @@ import (
 	"raftzab/raft"
 )
 
-// Effective writes all that the settings of a cell decide for its system: what its servers
-// and their world are made with, what clients do, and what is measured.
+// Effective returns a text with everything that a cell's settings determine: the configuration of its
+// servers, network, clients and measurements.
 func Effective(c *Cell) string {
 	s := &c.Settings
 	text := fmt.Sprintln(c.System, c.Mode, s.Warmup, s.Limit, s.Observe, s.Columns, s.Probe, s.Cluster.Behind, s.Cluster.Regions, s.clockFaults())
@@ -40,7 +40,7 @@ func Effective(c *Cell) string {
 		for to := NodeID(1); int(to) <= s.members(); to++ {
 			text += fmt.Sprintln(net.Quality(id, to))
 		}
-		for session := range uint32(s.Cluster.Voters + 4) { // up to the first client's
+		for session := range uint32(s.Cluster.Voters + 4) { // includes the first workload client
 			text += fmt.Sprintln(net.SiteLinks(net.Site(session), id))
 		}
 	}
@@ -60,7 +60,7 @@ func protocolOf(c *Cell) string {
 	return s.Protocol
 }
 
-// server is the configuration of one server.
+// server returns the configuration of one server.
 func server(system string, s *Settings, id NodeID) any {
 	switch system {
 	case "raft":
@@ -71,7 +71,7 @@ func server(system string, s *Settings, id NodeID) any {
 		return zabConfig(s)
 	case "hashicorp":
 		return hashicorpConfig(s, 1).Settings
-	case "etcd-server", "consul-server": // what their processes read
+	case "etcd-server", "consul-server": // the settings that their processes read
 		return fmt.Sprint(s.Raft.ElectionTimeout, s.Raft.Heartbeat, isTrue(s.Raft.PreVote))
 	}
 	return fmt.Sprintf("%+v %v", zookeeperConfig(s), system == "mixed" && s.isOurs(id))

@@ -12,17 +12,17 @@ import (
 	"raftzab/results"
 )
 
-// unruly is the cell of 5 s of chaos, watched for 5 s more.
-func unruly(system string, trials int) *Cell {
+// chaosCell returns a cell with 5 s of chaos, observed for 12 s.
+func chaosCell(system string, trials int) *Cell {
 	c := failover(system, fault.Chaotic, trials)
 	c.Settings.Faults[0] = FaultSpec{At: random.Always(second), Kind: fault.Chaotic, For: 5000 * ms}
 	c.Settings.Observe, c.Settings.Probe.Interval = 12_000*ms, 20*ms
 	return c
 }
 
-// Every simulated system is struck, and serves again when all is mended; the same
-// seed gives the same, whatever the number of jobs.
-func TestChaosStrikesAndIsMended(t *testing.T) {
+// Chaos disturbs every simulated system, and each serves again after the repairs. The result does not depend
+// on the number of jobs.
+func TestChaosInjectsAndRepairsFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
@@ -31,7 +31,7 @@ func TestChaosStrikesAndIsMended(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cell := unruly(system, 12)
+		cell := chaosCell(system, 12)
 		rows, sum := measure(t, cell, 1)
 		var down results.Number
 		for _, r := range rows {
@@ -56,23 +56,23 @@ func TestChaosStrikesAndIsMended(t *testing.T) {
 	}
 }
 
-// whole is a View of servers that run, and of which the first leads.
-type whole struct{}
+// healthyView is a View in which all servers run and server 1 leads.
+type healthyView struct{}
 
-func (whole) Status(id NodeID) (protocols.Status, bool) {
+func (healthyView) Status(id NodeID) (protocols.Status, bool) {
 	if id == 1 {
 		return protocols.Status{Role: protocols.Leader, Active: true, Epoch: 1}, true
 	}
 	return protocols.Status{}, true
 }
 
-// When it strikes is drawn from seed and trial alone; it strikes from its beginning
-// to before its end, and then undoes its faults, even where it is called late.
-func TestASpellOfChaosHasABeginningAndAnEnd(t *testing.T) {
-	cell := unruly("raft", 1)
+// The times of the faults depend only on seed and trial. Chaos injects faults from its start until before its
+// end, and then undoes them. This holds even if Due is called late.
+func TestChaosHasABeginningAndAnEnd(t *testing.T) {
+	cell := chaosCell("raft", 1)
 	cell.chaos = fault.Options{Voters: 5, Datagram: true}
 	cell.Settings.Network.Bandwidth = 1e6
-	told := func(trial int, late Time) (at []Time, fs []fault.Fault) {
+	drain := func(trial int, late Time) (at []Time, fs []fault.Fault) {
 		var a faultScheduler
 		a.reset(cell, trial)
 		for {
@@ -81,7 +81,7 @@ func TestASpellOfChaosHasABeginningAndAnEnd(t *testing.T) {
 				return at, fs
 			}
 			for {
-				f, ok := a.Due(now+late, 0, whole{})
+				f, ok := a.Due(now+late, 0, healthyView{})
 				if !ok {
 					break
 				}
@@ -89,9 +89,9 @@ func TestASpellOfChaosHasABeginningAndAnEnd(t *testing.T) {
 			}
 		}
 	}
-	slowed, mended := 0, 0
+	slowed, repaired := 0, 0
 	for trial := range 50 {
-		at, fs := told(trial, 0)
+		at, fs := drain(trial, 0)
 		settled := slices.Index(at, 6*second)
 		if at[0] != second || settled < 6 || settled > 26 || at[len(at)-1] != 6*second {
 			t.Fatalf("trial %d: strikes at %v", trial, at)
@@ -106,7 +106,7 @@ func TestASpellOfChaosHasABeginningAndAnEnd(t *testing.T) {
 			active.record(f)
 			if f.Kind == fault.Link {
 				if f.Back {
-					mended++
+					repaired++
 				} else {
 					slowed++
 					if f.Bandwidth != 1e6 || i >= settled {
@@ -118,21 +118,21 @@ func TestASpellOfChaosHasABeginningAndAnEnd(t *testing.T) {
 		if len(active.down)+len(active.paused) > 0 {
 			t.Errorf("trial %d leaves %+v", trial, active)
 		}
-		if _, again := told(trial, 0); !slices.EqualFunc(fs, again, func(a, b fault.Fault) bool { return a.String() == b.String() }) {
+		if _, again := drain(trial, 0); !slices.EqualFunc(fs, again, func(a, b fault.Fault) bool { return a.String() == b.String() }) {
 			t.Errorf("trial %d: %v, then %v", trial, fs, again)
 		}
-		if _, late := told(trial, 10*second); len(late) != len(fs) || late[len(late)-1].String() != fs[len(fs)-1].String() {
+		if _, late := drain(trial, 10*second); len(late) != len(fs) || late[len(late)-1].String() != fs[len(fs)-1].String() {
 			t.Errorf("trial %d, called late: %v, and in time %v", trial, late, fs)
 		}
 	}
-	if slowed == 0 || mended < 50 {
-		t.Errorf("links slowed %d times, and mended %d times", slowed, mended)
+	if slowed == 0 || repaired < 50 {
+		t.Errorf("links slowed %d times, and mended %d times", slowed, repaired)
 	}
 }
 
-// However a cell runs, its chaos knows the system.
-func TestARunnerKnowsWhatCanGoWrong(t *testing.T) {
-	cell := unruly("zookeeper", 1)
+// A runner sets the chaos options for its system, in live mode too.
+func TestARunnerSetsTheChaosOptions(t *testing.T) {
+	cell := chaosCell("zookeeper", 1)
 	cell.Mode = Live
 	newRunner(t.Context(), cell, Options{})
 	if cell.chaos.Voters != cell.Settings.Cluster.Voters {
@@ -140,7 +140,7 @@ func TestARunnerKnowsWhatCanGoWrong(t *testing.T) {
 	}
 }
 
-// Chaos strikes with all that a system can have where it runs, and with nothing else.
+// Chaos draws exactly the faults that a system supports in its world.
 func TestChaosDrawsWhatTheWorldHas(t *testing.T) {
 	process := []fault.Kind{fault.Crash, fault.Restart, fault.Pause, fault.Resume}
 	network := []fault.Kind{fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link}
@@ -150,7 +150,7 @@ func TestChaosDrawsWhatTheWorldHas(t *testing.T) {
 		system string
 		world  World
 		want   []fault.Kind
-		fails  bool // disks do
+		fails  bool // disks may fail
 	}{
 		{"raft", sim, slices.Concat(process, network, []fault.Kind{disk, clock, transfer}), true},
 		{"etcd", sim, slices.Concat(process, network, []fault.Kind{disk, clock, transfer}), true},
@@ -169,14 +169,14 @@ func TestChaosDrawsWhatTheWorldHas(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cell := unruly(c.system, 1)
+		cell := chaosCell(c.system, 1)
 		cell.Mode, cell.Loopback = c.world.Mode, c.world.Loopback
 		if !s.Supports(c.world, fault.Chaotic) {
 			t.Errorf("%s %v has no chaos", c.system, c.world)
 		}
 		chaos := fault.NewChaosOf(s.chaosOptions(cell), random.Stream(1, 0, random.Schedule, 0))
 		for range 3000 {
-			chaos.Next(whole{})
+			chaos.Next(healthyView{})
 		}
 		for _, f := range chaos.Settle(random.Distribution{}) {
 			chaos.Count[f.Kind]++
@@ -193,16 +193,16 @@ func TestChaosDrawsWhatTheWorldHas(t *testing.T) {
 			t.Errorf("%s %v: links are unruly %d times", c.system, c.world, chaos.Variant[fault.Unruly])
 		}
 	}
-	cell := unruly("raft", 1)
+	cell := chaosCell("raft", 1)
 	cell.Settings.Raft.ClockDrift, cell.Settings.Network.Channel = 0.01, datagram
 	if o := Systems[0].chaosOptions(cell); o.Drift != 0.01 || o.Skew != 0 || !o.Datagram {
 		t.Errorf("with leases, on datagrams: %+v", o)
 	}
 }
 
-// What a trial broke many times is mended once: orders to a process that is stopped
-// have to wait, and only so many can.
-func TestAWreckIsMendedOnce(t *testing.T) {
+// A fault that was injected many times is repaired once. Commands to a paused process wait in a queue of
+// limited size.
+func TestARepeatedFaultIsRepairedOnce(t *testing.T) {
 	var w activeFaults
 	for i := range 100 {
 		node := []NodeID{NodeID(1 + i%3)}

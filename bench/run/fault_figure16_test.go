@@ -14,7 +14,7 @@ import (
 	"raftzab/results"
 )
 
-// figure16 is the cell of a curve of the Raft paper's figure 16.
+// figure16 returns the cell for one curve of figure 16 in the Raft paper.
 func figure16(system string, low, high Duration, trials int) *Cell {
 	cell := failover(system, fault.Crash, trials)
 	s := &cell.Settings
@@ -24,11 +24,11 @@ func figure16(system string, low, high Duration, trials int) *Cell {
 	return cell
 }
 
-// A staging is a trial that stops a while after t0.
+// A staging is a trial that the test runs in steps.
 type staging struct {
-	conductor *trialHandler
-	status    func(NodeID) (protocols.Status, bool)
-	run       func(until Time) error
+	handler *trialHandler
+	status  func(NodeID) (protocols.Status, bool)
+	run     func(until Time) error
 }
 
 // staged begins a trial of a cell.
@@ -40,7 +40,7 @@ func staged[M protocols.Message](t *testing.T, cell *Cell, trial int) staging {
 	return staging{&s.handler, s.cluster.Status, func(until Time) error { return s.cluster.Run(&s.handler, until) }}
 }
 
-func TestServersThatAreBehindLackWhatAMajorityHasWhenTheLeaderIsStruck(t *testing.T) {
+func TestLaggingServersLackACommittedEntryAtTheFault(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
 		for trial := range 20 {
 			cell := figure16(system, 150*ms, 300*ms, 1)
@@ -50,13 +50,13 @@ func TestServersThatAreBehindLackWhatAMajorityHasWhenTheLeaderIsStruck(t *testin
 			} else {
 				s = staged[etcdraft.Message](t, cell, trial)
 			}
-			if err := s.run(cell.Settings.Faults[0].At.A); err != nil { // nothing strikes before
+			if err := s.run(cell.Settings.Faults[0].At.A); err != nil { // no fault occurs before this time
 				t.Fatal(err)
 			}
 			leaders, short, full := 0, 0, 0
 			for id := NodeID(1); id <= 5; id++ {
 				st, ok := s.status(id)
-				behind := s.conductor.figure16.withheld[id]
+				behind := s.handler.figure16.withheld[id]
 				switch {
 				case !ok:
 					t.Fatalf("%s trial %d: %d is down", system, trial, id)
@@ -70,7 +70,7 @@ func TestServersThatAreBehindLackWhatAMajorityHasWhenTheLeaderIsStruck(t *testin
 					full++
 				}
 				for other := NodeID(1); other <= 5; other++ {
-					if o, _ := s.status(other); behind && !s.conductor.figure16.withheld[other] && !st.Last.Less(o.Last) {
+					if o, _ := s.status(other); behind && !s.handler.figure16.withheld[other] && !st.Last.Less(o.Last) {
 						t.Errorf("%s trial %d: %d is behind and has a log to %v; that of %d goes to %v", system, trial, id, st.Last, other, o.Last)
 					}
 				}
@@ -82,9 +82,9 @@ func TestServersThatAreBehindLackWhatAMajorityHasWhenTheLeaderIsStruck(t *testin
 	}
 }
 
-// They stand as the others do, and make terms without a winner; once the old
-// leader is gone they get what they lack.
-func TestServersThatAreBehindStandAndNeverWin(t *testing.T) {
+// Lagging servers campaign like the others, which causes terms without a winner. They receive the missing
+// entry after the old leader has crashed.
+func TestLaggingServersCampaignAndNeverWin(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
 		rows, sum := measure(t, figure16(system, 150*ms, 300*ms, 200), 1)
 		again := 0
@@ -96,7 +96,7 @@ func TestServersThatAreBehindStandAndNeverWin(t *testing.T) {
 				again++
 			}
 		}
-		if again < 50 { // one of the two is the first to stand in half of all trials
+		if again < 50 { // a lagging server campaigns first in half of all trials
 			t.Errorf("%s: %d of 200 trials had a term without a winner", system, again)
 		}
 		if sum.Counts[results.OK] != 200 {
@@ -113,7 +113,7 @@ func TestFaultFiresUniformlyWithinAHeartbeatInterval(t *testing.T) {
 	for trial := range trials {
 		s := staged[raft.Message](t, cell, trial)
 		at := cell.Settings.Faults[0].At.A
-		for until := at; !s.conductor.failover.begun; until += runStep {
+		for until := at; !s.handler.failover.begun; until += runStep {
 			if until > 2*at {
 				t.Fatal("nothing strikes")
 			}
@@ -121,11 +121,11 @@ func TestFaultFiresUniformlyWithinAHeartbeatInterval(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		sent := s.conductor.figure16.broadcastAt
-		if sent < at || s.conductor.figure16.broadcaster != s.conductor.failover.oldLeader {
-			t.Fatalf("trial %d: %d sent at %v, and the fault was due from %v on", trial, s.conductor.figure16.broadcaster, sent, at)
+		sent := s.handler.figure16.broadcastAt
+		if sent < at || s.handler.figure16.broadcaster != s.handler.failover.oldLeader {
+			t.Fatalf("trial %d: %d sent at %v, and the fault was due from %v on", trial, s.handler.figure16.broadcaster, sent, at)
 		}
-		shares = append(shares, float64(s.conductor.failover.t0-sent)/float64(cell.Settings.Raft.Heartbeat))
+		shares = append(shares, float64(s.handler.failover.t0-sent)/float64(cell.Settings.Raft.Heartbeat))
 	}
 	slices.Sort(shares)
 	far := 0.0
@@ -137,8 +137,8 @@ func TestFaultFiresUniformlyWithinAHeartbeatInterval(t *testing.T) {
 	}
 }
 
-// With constant delays and no disk the winner tells all others a delay after it
-// has won: 10 ms, but for one server that is 30 ms away from everybody.
+// With constant delays and no fsync time, all servers hear from the winner one delay after its victory. The
+// delay is 10 ms, but 30 ms for one distant server.
 func TestPaperMSIsWhenTheLastOfTheOthersHearsFromTheNewLeader(t *testing.T) {
 	cell := figure16("raft", 150*ms, 300*ms, 60)
 	s := &cell.Settings
@@ -148,12 +148,12 @@ func TestPaperMSIsWhenTheLastOfTheOthersHearsFromTheNewLeader(t *testing.T) {
 	near, away := 0, 0
 	for trial := range cell.Trials {
 		st := staged[raft.Message](t, cell, trial)
-		if err := st.conductor.run(context.Background()); err != nil {
+		if err := st.handler.run(context.Background()); err != nil {
 			t.Fatal(err)
 		}
-		row := st.conductor.row(trial, true)
+		row := st.handler.row(trial, true)
 		want := row.DetectMS + row.VoteMS + 30
-		if row.Leader == 5 || st.conductor.failover.oldLeader == 5 {
+		if row.Leader == 5 || st.handler.failover.oldLeader == 5 {
 			want -= 20
 			near++
 		} else {

@@ -8,14 +8,14 @@ import (
 	"raftzab/results"
 )
 
-// A leader whose links flap is replaced, over a network of real packets too, and
-// follows when they are up to stay.
+// In a live network too, a leader with flapping links is replaced. It follows the new leader when the
+// flapping ends.
 func TestLiveLinksFlap(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
 	t.Parallel()
-	cell := anywhere(t, liveCell("raft", 200*ms))
+	cell := withLoopbackFallback(t, liveCell("raft", 200*ms))
 	if cell.Loopback {
 		t.Skip("there is no network here whose links could flap")
 	}

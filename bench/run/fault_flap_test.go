@@ -9,12 +9,12 @@ import (
 	"raftzab/results"
 )
 
-// between is a uniform distribution, in milliseconds.
+// between returns a uniform distribution from a to b milliseconds.
 func between(a, b Duration) *random.Distribution {
 	return &random.Distribution{Shape: random.Uniform, A: (a * ms).Time(), B: (b * ms).Time()}
 }
 
-// flapping is the cell of a server whose links flap for 5 s, watched for 3 s more.
+// flapping returns a cell in which a server's links flap for 5 s, observed for 8 s.
 func flapping(system string, who fault.Target, trials int) *Cell {
 	c := failover(system, fault.Flapping, trials)
 	c.Settings.Faults[0] = FaultSpec{At: random.Always(second), Kind: fault.Flapping, Target: who, For: 5000 * ms, Down: between(200, 300), Up: between(400, 500)}
@@ -22,10 +22,10 @@ func flapping(system string, who fault.Target, trials int) *Cell {
 	return c
 }
 
-// A cutter keeps in mind which links are down, as drivers do.
-type cutter map[[2]NodeID]bool
+// cutLinks tracks which links are down, as a driver does.
+type cutLinks map[[2]NodeID]bool
 
-func (c cutter) take(f fault.Fault, nodes NodeID) {
+func (c cutLinks) apply(f fault.Fault, nodes NodeID) {
 	for a := NodeID(1); a <= nodes; a++ {
 		for b := NodeID(1); b <= nodes; b++ {
 			hit := slices.Contains(f.From, a) && slices.Contains(f.To, b)
@@ -40,15 +40,14 @@ func (c cutter) take(f fault.Fault, nodes NodeID) {
 	}
 }
 
-// The links go down and up in turn, each time for as long as is drawn from seed and
-// trial, and are up when it is over. Whoever led at first is struck each time. Where it
-// is called late it is late, and leaves links alone for a millisecond nonetheless.
+// The links go down and up in turn, for times drawn from seed and trial, and are up at the end. The target
+// stays the initial leader. If Due is called late, each state still lasts at least a millisecond.
 func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
 	server := flapping("raft", fault.Target{Who: fault.Leader}, 1)
 	link := flapping("raft", fault.Target{}, 1)
 	link.Settings.Faults[0].From, link.Settings.Faults[0].To = fault.Target{Who: fault.Leader}, fault.Target{Who: fault.Fixed, Node: 2}
-	told := func(cell *Cell, trial int, late Time) (changes []Time) {
-		down := cutter{{3, 4}: true} // by somebody else
+	drain := func(cell *Cell, trial int, late Time) (changes []Time) {
+		down := cutLinks{{3, 4}: true} // cut by another fault
 		want := 1
 		if cell == server {
 			want = 8
@@ -65,8 +64,8 @@ func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
 				return changes
 			}
 			before := len(down)
-			for f, ok := a.Due(now, 0, whole{}); ok; f, ok = a.Due(now, 0, whole{}) {
-				down.take(f, 5)
+			for f, ok := a.Due(now, 0, healthyView{}); ok; f, ok = a.Due(now, 0, healthyView{}) {
+				down.apply(f, 5)
 			}
 			if n := len(down) - 1; n != want && n != 0 || len(down) == before && late == 0 {
 				t.Errorf("trial %d: %d links are down at %v", trial, n, now)
@@ -78,7 +77,7 @@ func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
 	}
 	for trial := range 50 {
 		for _, cell := range []*Cell{server, link} {
-			at := told(cell, trial, 0)
+			at := drain(cell, trial, 0)
 			if n := len(at); n%2 != 0 || n < 12 || at[0] != second || at[n-1] > 6*second {
 				t.Fatalf("trial %d: changes at %v", trial, at)
 			}
@@ -91,15 +90,15 @@ func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
 					t.Errorf("trial %d: change %d comes after %v ns", trial, i+1, stay)
 				}
 			}
-			if !slices.Equal(at, told(cell, trial, 0)) {
+			if !slices.Equal(at, drain(cell, trial, 0)) {
 				t.Errorf("trial %d: another flap from the same seed", trial)
 			}
-			if at[1] == told(cell, trial+1, 0)[1] {
+			if at[1] == drain(cell, trial+1, 0)[1] {
 				t.Errorf("trial %d: the same flap as in the next", trial)
 			}
 		}
 		server.Settings.Faults[0].Down, server.Settings.Faults[0].Up = between(0, 0), between(0, 0)
-		at := told(server, trial, 700*Time(ms))
+		at := drain(server, trial, 700*Time(ms))
 		for i := range at {
 			if i > 0 && at[i]-at[i-1] < minFaultGap {
 				t.Errorf("trial %d: links are left alone for %v ns", trial, at[i]-at[i-1])
@@ -112,9 +111,9 @@ func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
 	}
 }
 
-// A follower that is away for longer than an election timeout comes back with a
-// greater term, each time; one that is away for less does not, nor does one that asks
-// before (PreVote). Zab's leader stays: nobody believes a server that is alone.
+// A follower that is cut off for longer than an election timeout returns with a higher term each time. This
+// does not happen after shorter cuts, or with PreVote. Zab keeps its leader, because the others ignore a
+// single server's vote.
 func TestAFlappingFollowerCostsRaftItsLeaderUnlessItAsksBefore(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
@@ -124,7 +123,7 @@ func TestAFlappingFollowerCostsRaftItsLeaderUnlessItAsksBefore(t *testing.T) {
 		system      string
 		down        *random.Distribution
 		asks        bool
-		least, most results.Number // leader_changes
+		least, most results.Number // bounds of leader_changes
 	}{
 		{"raft", between(600, 700), false, 2, 8},
 		{"raft", between(40, 60), false, 0, 0},
@@ -136,7 +135,7 @@ func TestAFlappingFollowerCostsRaftItsLeaderUnlessItAsksBefore(t *testing.T) {
 	} {
 		cell := flapping(c.system, follower, 20)
 		cell.Settings.Faults[0].Down = c.down
-		cell.Settings.Network.RTOMin = 20 * ms // or what was lost in a short cut would come later than a timeout
+		cell.Settings.Network.RTOMin = 20 * ms // otherwise retransmission after a short cut would outlast a timeout
 		if c.system != "zab" {
 			cell.Settings.Raft.PreVote = &c.asks
 		}
@@ -154,14 +153,14 @@ func TestAFlappingFollowerCostsRaftItsLeaderUnlessItAsksBefore(t *testing.T) {
 	}
 }
 
-// A flap waits for whom it is aimed at, and comes to nothing if there is nobody.
-func TestAFlapOfNobodyEnds(t *testing.T) {
+// A flap waits for its target, and ends without effect if there is none.
+func TestAFlapWithoutATargetEnds(t *testing.T) {
 	cell := flapping("raft", fault.Target{Who: fault.Observer}, 1)
 	var a faultScheduler
 	a.reset(cell, 0)
 	looks := 0
 	for now := a.Next(); now != 0 && looks < 10_000; now = a.Next() {
-		if f, ok := a.Due(now, 0, whole{}); ok {
+		if f, ok := a.Due(now, 0, healthyView{}); ok {
 			t.Fatalf("%v", f)
 		}
 		looks++

@@ -8,7 +8,7 @@ import (
 )
 
 // Numbers in the groups of a partition with a target are roles: 1 is the leader.
-func TestAPartitionIsCastAroundItsTarget(t *testing.T) {
+func TestPartitionGroupsAreRelativeToTheTarget(t *testing.T) {
 	s := &Settings{Cluster: Cluster{Voters: 5, Observers: 1}}
 	for i := range 2 {
 		s.Faults = append(s.Faults, FaultSpec{At: random.Distribution{Shape: random.Constant, A: Time(i+1) * second}, Kind: fault.Partition,
@@ -18,8 +18,8 @@ func TestAPartitionIsCastAroundItsTarget(t *testing.T) {
 	for trial := range 20 {
 		var a faultScheduler
 		a.reset(&Cell{Seed: 1, Settings: *s}, trial)
-		f, ok := a.Due(second, 0, &still{})
-		again, ok2 := a.Due(2*second, 0, &still{})
+		f, ok := a.Due(second, 0, &epochSystem{})
+		again, ok2 := a.Due(2*second, 0, &epochSystem{})
 		if !ok || !ok2 || len(f.Nodes) > 0 || f.Groups[0][0] != 4 || f.Groups[0][2] != 6 || again.String() != f.String() {
 			t.Fatalf("trial %d: %v and %v", trial, f, again)
 		}

@@ -10,7 +10,7 @@ import (
 	"raftzab/results"
 )
 
-// Each server pauses by itself, and runs when it is over.
+// Each server pauses independently, and all run after the fault has ended.
 func TestServersStallByThemselves(t *testing.T) {
 	c := flapping("raft", fault.Target{}, 1)
 	c.Settings.Faults[0].Kind, c.Settings.Faults[0].Down, c.Settings.Faults[0].Up = fault.Stalling, between(20, 40), between(100, 200)
@@ -22,7 +22,7 @@ func TestServersStallByThemselves(t *testing.T) {
 		if begun == 0 {
 			begun = now
 		}
-		for f, ok := a.Due(now, 0, whole{}); ok; f, ok = a.Due(now, 0, whole{}) {
+		for f, ok := a.Due(now, 0, healthyView{}); ok; f, ok = a.Due(now, 0, healthyView{}) {
 			id := f.Nodes[0]
 			if f.Kind == fault.Pause {
 				pauses[id]++
@@ -37,13 +37,13 @@ func TestServersStallByThemselves(t *testing.T) {
 		t.Errorf("it begins at %v, and leaves %v; pauses: %v", begun, paused, pauses)
 	}
 	for id, n := range pauses {
-		if n < 20 || n > 45 { // 5 s with one in 180 ms
+		if n < 20 || n > 45 { // one pause per 180 ms, for 5 s
 			t.Errorf("%d pauses of %d", n, id)
 		}
 	}
 }
 
-// Only pauses that are longer than the timeout cost a leader its place.
+// Only pauses that are longer than the timeout depose a leader.
 func TestLongPausesReplaceLeadersThatWork(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
 		for pause, replaced := range map[Time]bool{20 * Time(ms): false, 1500 * Time(ms): true} {
@@ -62,8 +62,8 @@ func TestLongPausesReplaceLeadersThatWork(t *testing.T) {
 	}
 }
 
-// A server that has lost its disk gets all again from Zab's leader. Raft's leader counts on what
-// the server had acknowledged, and does not look for the end of its log before that.
+// Zab's leader sends the whole log to a server that has lost its disk. Raft's leader relies on the server's
+// earlier acknowledgements, and does not resend those entries.
 func TestAServerReturnsWithAnEmptyDisk(t *testing.T) {
 	for system, missing := range map[string]int{"raft": 1, "zab": 0} {
 		c := flapping(system, fault.Target{Who: fault.Follower}, 20)

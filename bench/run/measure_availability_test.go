@@ -10,13 +10,13 @@ import (
 	"raftzab/results"
 )
 
-// A still is a system of which only epochs are asked.
-type still struct {
+// An epochSystem is a fake system whose Status returns only epochs.
+type epochSystem struct {
 	bench.System
-	epochs []uint64 // by node, from 1; the others are down
+	epochs []uint64 // epochs of the nodes from 1 on; further nodes are down
 }
 
-func (s *still) Status(id NodeID) (protocols.Status, bool) {
+func (s *epochSystem) Status(id NodeID) (protocols.Status, bool) {
 	if int(id) > len(s.epochs) {
 		return protocols.Status{}, false
 	}
@@ -25,8 +25,8 @@ func (s *still) Status(id NodeID) (protocols.Status, bool) {
 
 const second = Time(1_000_000_000)
 
-// watch begins a window of 30 s at 100 s, in which a client writes every 100 ms.
-func watch(sys *still) *availabilityMeter {
+// watch returns a meter whose window of 30 s begins at 100 s. A probe writes every 100 ms.
+func watch(sys *epochSystem) *availabilityMeter {
 	w := new(availabilityMeter)
 	w.reset(&Settings{Observe: Duration(30 * second), Probe: Probe{Interval: Duration(second / 10)}})
 	w.observe(90*second, &protocols.Event{Kind: protocols.Activated, Epoch: 3})
@@ -34,7 +34,7 @@ func watch(sys *still) *availabilityMeter {
 	return w
 }
 
-// acks has writes acknowledged every 100 ms, from one time to another.
+// acks acknowledges a write every 100 ms between two times.
 func (w *availabilityMeter) acks(from, to Time) {
 	for t := from; t <= to; t += second / 10 {
 		w.reply(t, &bench.Reply{Outcome: bench.OK})
@@ -48,13 +48,13 @@ func (w *availabilityMeter) row() (r results.Trial) {
 }
 
 func TestTimesWithoutServiceAreTheGapsOfMoreThanTwoIntervals(t *testing.T) {
-	sys := &still{epochs: []uint64{3, 3, 3}}
+	sys := &epochSystem{epochs: []uint64{3, 3, 3}}
 	w := watch(sys)
 	w.acks(100*second+second/10, 105*second)
-	w.acks(107*second, 120*second) // 2 s
+	w.acks(107*second, 120*second) // a gap of 2 s
 	w.reply(120*second+second/5, &bench.Reply{Outcome: bench.OK})
 	w.reply(121*second, &bench.Reply{Outcome: bench.Refused})
-	w.acks(122*second, 129*second) // 1.8 s, and 1 s at the end
+	w.acks(122*second, 129*second) // a gap of 1.8 s, and one of 1 s at the end
 	w.poll(130*second, 3, sys)
 	if r := w.row(); r.DownMS != 4800 || r.Up != 1-results.Number(4.8)/30 || r.Settled != results.Stable || r.Terms != 0 || r.LeaderChanges != 0 {
 		t.Errorf("%v ms, up %v, %s, %v terms, %v leaders", r.DownMS, r.Up, r.Settled, r.Terms, r.LeaderChanges)
@@ -62,9 +62,9 @@ func TestTimesWithoutServiceAreTheGapsOfMoreThanTwoIntervals(t *testing.T) {
 }
 
 func TestTermsAndLeadersAreThoseOfTheWindow(t *testing.T) {
-	sys := &still{epochs: []uint64{3, 7, 3}}
+	sys := &epochSystem{epochs: []uint64{3, 7, 3}}
 	w := watch(sys)
-	for i, e := range []uint64{8, 9, 9, 5, 11} { // an epoch has one leader, and an older one is none
+	for i, e := range []uint64{8, 9, 9, 5, 11} { // repeated and older epochs do not count
 		w.observe(101*second+Time(i)*second, &protocols.Event{Kind: protocols.Activated, Epoch: e})
 	}
 	sys.epochs = []uint64{11, 7, 20}
@@ -75,7 +75,7 @@ func TestTermsAndLeadersAreThoseOfTheWindow(t *testing.T) {
 	}
 }
 
-// The rule that partial-partitions.toml states.
+// This test checks the rule that partial-partitions.toml states.
 func TestHowThingsSettledIsSeenInTheLastThird(t *testing.T) {
 	early, late := 105*second, 125*second
 	leader := func(w *availabilityMeter, at Time, n int) {
@@ -105,7 +105,7 @@ func TestHowThingsSettledIsSeenInTheLastThird(t *testing.T) {
 		}},
 		{"nothing", results.Deadlock, func(*availabilityMeter) {}},
 	} {
-		sys := &still{}
+		sys := &epochSystem{}
 		w := watch(sys)
 		c.happens(w)
 		w.poll(130*second, 3, sys)
@@ -115,41 +115,40 @@ func TestHowThingsSettledIsSeenInTheLastThird(t *testing.T) {
 	}
 }
 
-// A serving is a system whose running servers serve or do not.
-type serving struct {
+// An activeSystem is a fake system whose Status reports only whether a server serves.
+type activeSystem struct {
 	bench.System
 	active map[NodeID]bool
 }
 
-func (s serving) Status(id NodeID) (protocols.Status, bool) {
+func (s activeSystem) Status(id NodeID) (protocols.Status, bool) {
 	active, runs := s.active[id]
 	return protocols.Status{Active: active}, runs
 }
 
 // Server 2 never returns. Server 3 returns, 4 loses its leader late, and 5 starts late.
 func TestServersThatRunAndNeverServeInTheLastThirdAreOutside(t *testing.T) {
-	w := watch(&still{})
+	w := watch(&epochSystem{})
 	if at := w.nextStop(125 * second); at != 120*second {
 		t.Errorf("the last third begins at %v", at)
 	}
-	w.poll(110*second, 5, serving{active: map[NodeID]bool{1: true, 2: true, 3: true, 4: true}})
-	w.poll(120*second, 5, serving{active: map[NodeID]bool{1: true, 2: false, 3: false, 4: true}})
-	w.poll(130*second, 5, serving{active: map[NodeID]bool{1: true, 2: false, 3: true, 4: false, 5: false}})
+	w.poll(110*second, 5, activeSystem{active: map[NodeID]bool{1: true, 2: true, 3: true, 4: true}})
+	w.poll(120*second, 5, activeSystem{active: map[NodeID]bool{1: true, 2: false, 3: false, 4: true}})
+	w.poll(130*second, 5, activeSystem{active: map[NodeID]bool{1: true, 2: false, 3: true, 4: false, 5: false}})
 	if r := w.row(); r.Outside != 1 {
 		t.Errorf("outside: %v", w.outside)
 	}
 }
 
 func TestAWindowThatIsNotOverSaysNothing(t *testing.T) {
-	w := watch(&still{})
-	w.poll(129*second, 3, &still{})
+	w := watch(&epochSystem{})
+	w.poll(129*second, 3, &epochSystem{})
 	if r := w.row(); r.Terms == r.Terms || r.Settled != "" {
 		t.Errorf("%+v", r)
 	}
 }
 
-// A trial lasts as long as it is to be watched, though the leader is replaced
-// long before, and runs once.
+// A trial with Observe runs once and lasts for the whole window, even if the leader is replaced early.
 func TestAnObservedTrialLastsToTheEndOfItsWindow(t *testing.T) {
 	cell := failover("raft", fault.Crash, 3)
 	cell.Settings.Observe = Duration(10 * second)
@@ -164,28 +163,28 @@ func TestAnObservedTrialLastsToTheEndOfItsWindow(t *testing.T) {
 	}
 }
 
-// Who is cut off to the end is not level; who came back is.
-func TestLogsComeLevelWhenAllIsMended(t *testing.T) {
+// A server that stays cut off does not count in level. A server that returns does.
+func TestServersCatchUpAfterAllRepairs(t *testing.T) {
 	for _, c := range []struct {
-		mended Duration
-		want   results.Number
+		repaired Duration
+		want     results.Number
 	}{{0, 4}, {2000 * ms, 5}} {
 		for _, system := range []string{"raft", "zab"} {
 			cell := failover(system, fault.Isolate, 5)
 			s := &cell.Settings
-			s.Columns, s.Observe, s.Probe.Interval, s.Faults[0].For = []string{"level"}, 8000*ms, 50*ms, c.mended
+			s.Columns, s.Observe, s.Probe.Interval, s.Faults[0].For = []string{"level"}, 8000*ms, 50*ms, c.repaired
 			s.Network.Delay = random.Always(5 * Time(ms))
 			rows, _ := measure(t, cell, 1)
 			for _, r := range rows {
 				if r.Level != c.want {
-					t.Errorf("%s, mended after %v, trial %d: %v servers are level, want %v", system, c.mended, r.Trial, r.Level, c.want)
+					t.Errorf("%s, mended after %v, trial %d: %v servers are level, want %v", system, c.repaired, r.Trial, r.Level, c.want)
 				}
 			}
 		}
 	}
 }
 
-// Where nothing was ever written, every server that runs knows all commits.
+// If nothing was ever written, every running server counts in level.
 func TestServersOfAQuietClusterAreLevel(t *testing.T) {
 	for _, system := range []string{"raft", "etcd", "zab"} {
 		cell := failover(system, fault.Start, 2)

@@ -10,9 +10,9 @@ import (
 	"raftzab/results"
 )
 
-// An election of Zab as the simulator has it at delays of up to 10 ms: 3 wins round 2, but
-// 2 changes its mind, so 3 finds no majority of followers. 4 wins round 3, to which it was
-// called by others. Server 1 of another trial starts meanwhile, in round 1 of its own.
+// The events come from a simulated Zab election with delays of up to 10 ms. Server 3 wins round 2, but server
+// 2 changes its vote, so 3 finds no majority of followers. Server 4 wins round 3, which other servers began.
+// In a variant, server 5 starts meanwhile in its own round 1.
 func TestRoundsAreThoseOfAllVoters(t *testing.T) {
 	began, voted, won := protocols.RoundBegan, protocols.VoteCast, protocols.Elected
 	type step struct {
@@ -34,7 +34,7 @@ func TestRoundsAreThoseOfAllVoters(t *testing.T) {
 		e := failoverMeter{protocol: "zab", voters: 5}
 		e.reset()
 		e.begun, e.t0, e.oldLeader, e.oldEpoch = true, 1, 5, 1
-		view := &still{epochs: make([]uint64, 5)}
+		view := &epochSystem{epochs: make([]uint64, 5)}
 		for i, s := range c.steps {
 			e.observe(Time(i+2), s.node, &protocols.Event{Kind: s.kind, Epoch: s.round}, view)
 		}
@@ -47,8 +47,8 @@ func TestRoundsAreThoseOfAllVoters(t *testing.T) {
 	}
 }
 
-// Of five servers the leader and a follower are gone. The greatest number among the other
-// three wins in Zab, whoever the follower was.
+// The leader and one follower of five servers are down. In Zab the highest remaining ID wins, whichever
+// follower failed.
 func TestTheBestServerIsOneThatIsLeft(t *testing.T) {
 	cell := failover("zab", fault.Crash, 20)
 	cell.Settings.Probe.Interval = 0
@@ -62,7 +62,7 @@ func TestTheBestServerIsOneThatIsLeft(t *testing.T) {
 	}
 	e := failoverMeter{protocol: "zab", voters: 5}
 	e.reset()
-	e.begin(1, fault.Fault{Kind: fault.Crash, Nodes: []NodeID{4, 5}}, &still{epochs: make([]uint64, 5)})
+	e.begin(1, fault.Fault{Kind: fault.Crash, Nodes: []NodeID{4, 5}}, &epochSystem{epochs: make([]uint64, 5)})
 	e.winner, e.activeAt = 3, 2
 	e.onFault(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{4}})
 	if left := e.bestWon(); left != 1 {
@@ -75,21 +75,22 @@ func TestTheBestServerIsOneThatIsLeft(t *testing.T) {
 	}
 }
 
-// Of messages to the old leader those count that it can get.
+// Messages to the old leader count only while it runs.
 func TestMessagesToTheOldLeaderCountWhileItRuns(t *testing.T) {
 	e := failoverMeter{protocol: "raft", voters: 3, isElectionMessage: func(uint8) bool { return true }}
 	e.reset()
 	e.begun, e.oldLeader, e.oldCrashed = true, 3, true
 	e.sent(1, 3, 0, 10, []NodeID{3})
 	e.sent(1, 2, 0, 10, []NodeID{3})
-	e.sent(1, 3, 0, 10, nil) // it has started again
+	e.sent(1, 3, 0, 10, nil) // the old leader has restarted
 	e.sent(3, 1, 0, 10, nil)
 	if e.messages != 2 || e.bytes != 20 {
 		t.Errorf("%d messages, %d bytes", e.messages, e.bytes)
 	}
 }
 
-// A partition strikes a leader that loses its majority, or whom others can still depose.
+// A partition counts as a fault of the leader if the leader loses its majority, or if others can still depose
+// it.
 func TestAPartitionThatLeavesTheLeaderItsMajorityElectsNobody(t *testing.T) {
 	for _, c := range []struct {
 		groups [][]NodeID
@@ -109,14 +110,13 @@ func TestAPartitionThatLeavesTheLeaderItsMajorityElectsNobody(t *testing.T) {
 	cell.Settings.Faults[0].Groups = [][]NodeID{{1, 4, 5}, {2, 3}} // 1 is the leader
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
-		if r.Outcome != results.OK || there(r.ElectMS) {
+		if r.Outcome != results.OK || isNumber(r.ElectMS) {
 			t.Errorf("trial %d: %v, elected after %v ms", r.Trial, r.Outcome, r.ElectMS)
 		}
 	}
 }
 
-// Candidates whose timeouts are shorter than a round trip never win, so that there is no
-// leader for the fault.
+// Candidates never win if their timeouts are shorter than a round trip. The fault then finds no leader.
 func TestAFaultThatFindsNoLeaderSaysSo(t *testing.T) {
 	for _, system := range []string{"raft", "etcd", "hashicorp", "zab"} {
 		cell := failover(system, fault.Crash, 2)
@@ -130,17 +130,18 @@ func TestAFaultThatFindsNoLeaderSaysSo(t *testing.T) {
 			}
 		}
 	}
-	cell := failover("raft", fault.Crash, 2) // struck, but the trial ends before anybody notices
+	cell := failover("raft", fault.Crash, 2) // the fault occurs, but the trial ends before any server notices
 	cell.Settings.Limit = 1080 * ms
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
-		if r.Outcome != results.Censored || there(r.Leader) {
+		if r.Outcome != results.Censored || isNumber(r.Leader) {
 			t.Errorf("trial %d: %v, leader %v", r.Trial, r.Outcome, r.Leader)
 		}
 	}
 }
 
-// A winner has the votes of a majority, whenever they were cast, and who is behind is refused.
+// A winner has the votes of a majority, even if some were cast before the fault. Lagging candidates are
+// refused.
 func TestVotesOfWinnersAndRefusalsAreCounted(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
 		cell := failover(system, fault.PowerOff, 100)

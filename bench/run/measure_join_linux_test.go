@@ -9,8 +9,8 @@ import (
 	"raftzab/results"
 )
 
-// anywhere puts a cell on loopback where there are no machines for it.
-func anywhere(t *testing.T, cell *Cell) *Cell {
+// withLoopbackFallback moves a cell to loopback if this machine cannot create a private network.
+func withLoopbackFallback(t *testing.T, cell *Cell) *Cell {
 	t.Helper()
 	system, err := Lookup(cell.System)
 	if err != nil {
@@ -23,8 +23,8 @@ func anywhere(t *testing.T, cell *Cell) *Cell {
 	return cell
 }
 
-// Every live system elects a leader without a server that is absent, which comes when
-// it is started, and follows.
+// Every live system elects a leader while one server is absent. That server follows the leader after it is
+// started.
 func TestAnAbsentProcessComesWhenItIsStarted(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
@@ -33,10 +33,10 @@ func TestAnAbsentProcessComesWhenItIsStarted(t *testing.T) {
 	for _, system := range []string{"raft", "zab", "hashicorp", "zookeeper"} {
 		t.Run(system, func(t *testing.T) {
 			t.Parallel()
-			cell := anywhere(t, liveCell(system, 200*ms))
+			cell := withLoopbackFallback(t, liveCell(system, 200*ms))
 			cell.Settings.Cluster.Absent = []NodeID{1}
-			s := raise(t, cell)
-			if _, ok := s.Status(1); ok || leads(s, 3) != protocols.None {
+			s := bootServers(t, cell)
+			if _, ok := s.Status(1); ok || activeLeader(s, 3) != protocols.None {
 				t.Error("server 1 is there, and should be absent")
 			}
 			m := faultInjector{faults: []fault.Fault{{Kind: fault.Restart, Nodes: []NodeID{1}}}, sys: s}
@@ -46,15 +46,15 @@ func TestAnAbsentProcessComesWhenItIsStarted(t *testing.T) {
 			if err := s.Ready(t.Context(), readyTimeout); err != nil {
 				t.Fatal(err)
 			}
-			if leads(s, 3) == protocols.None { // server 1 itself may lead, after another election on a busy machine
+			if activeLeader(s, 3) == protocols.None { // server 1 itself may lead, after another election on a busy machine
 				t.Error("the three servers do not follow one leader")
 			}
 		})
 	}
 }
 
-// A trial begins with the servers that the settings say, on empty disks, though the
-// trial before has started the others.
+// Each trial begins with the configured servers on empty disks, although the previous trial started the
+// absent ones.
 func TestLiveJoinsAreMeasured(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
@@ -63,7 +63,7 @@ func TestLiveJoinsAreMeasured(t *testing.T) {
 	for _, system := range []string{"raft", "zab", "hashicorp"} {
 		t.Run(system, func(t *testing.T) {
 			t.Parallel()
-			cell := anywhere(t, liveCell(system, 200*ms))
+			cell := withLoopbackFallback(t, liveCell(system, 200*ms))
 			x := &cell.Settings
 			x.Cluster.Absent, x.Columns, x.Probe.Interval = []NodeID{3}, []string{"join_ms"}, 50*ms
 			x.Faults = []FaultSpec{{At: random.Always(second / 4), Kind: fault.Start, Target: fault.Target{Who: fault.Fixed, Node: 3}}}

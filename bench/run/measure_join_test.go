@@ -9,8 +9,8 @@ import (
 	"raftzab/results"
 )
 
-// late is the cell of a server that comes late, on messages of 5 ms.
-func late(system string, trials int) *Cell {
+// lateJoinCell returns a cell in which one server starts late. Messages take 5 ms.
+func lateJoinCell(system string, trials int) *Cell {
 	c := failover(system, fault.Start, trials)
 	x := &c.Settings
 	x.Columns, x.Cluster.Absent, x.Limit = []string{"join_ms"}, []NodeID{5}, 5000*ms
@@ -20,18 +20,19 @@ func late(system string, trials int) *Cell {
 	return c
 }
 
-// A late server of Raft, or a leader that comes back, is spoken to within a heartbeat
-// interval, refuses once, and has the leader's entries two messages later. One of Zab
-// asks at once: eight messages in a row, and a write to disk. After a power-off the first
-// heartbeat goes into a connection that is no more, and it takes a second one. Only where
-// clients write is there an end to it.
+// In Raft, a late server or a returning leader gets a heartbeat within one interval. It rejects the heartbeat
+// and has the leader's entries two messages later. In Zab the server asks at once, and needs eight messages
+// in a row and one disk write.
+//
+// After a power-off the first heartbeat goes to a dead connection, so a second one is needed. A join ends
+// only if clients write.
 func TestJoiningTakesTheMessagesThatTheProtocolNeeds(t *testing.T) {
 	for _, c := range []struct {
 		system      string
 		least, most results.Number
 	}{{"raft", 15, 15 + 75 + 2}, {"etcd", 15, 15 + 75 + 2}, {"zab", 40, 40 + 2}, {"hashicorp", 1, 2000}} {
 		for _, kind := range []fault.Kind{fault.Start, fault.Crash, fault.PowerOff} {
-			cell := late(c.system, 30)
+			cell := lateJoinCell(c.system, 30)
 			if f := &cell.Settings.Faults[0]; kind != fault.Start {
 				*f = FaultSpec{At: f.At, Kind: kind, Target: fault.Target{Who: fault.Leader}, For: 1000 * ms}
 				cell.Settings.Cluster.Absent = nil
@@ -63,11 +64,11 @@ func TestJoiningTakesTheMessagesThatTheProtocolNeeds(t *testing.T) {
 	}
 }
 
-// A server that is started among those who have no leader waits for one, and one that
-// never comes is censored.
+// A server that starts among servers without a leader waits for one. The trial is censored if no leader
+// appears.
 func TestAServerThatFindsNoLeaderDoesNotJoin(t *testing.T) {
 	for _, system := range []string{"raft", "etcd", "zab"} {
-		cell := late(system, 5)
+		cell := lateJoinCell(system, 5)
 		cell.Settings.Faults = append(cell.Settings.Faults, FaultSpec{At: random.Always(second), Kind: fault.Partition, Groups: [][]NodeID{{1, 2}, {3, 4}, {5}}})
 		cell.Settings.Faults[0].At = random.Always(2 * second)
 		rows, _ := measure(t, cell, 1)
@@ -79,15 +80,15 @@ func TestAServerThatFindsNoLeaderDoesNotJoin(t *testing.T) {
 	}
 }
 
-// Somebody's entry of a leader who has been replaced is no sign of following.
+// Applying an entry of a replaced leader does not end a join.
 func TestOnlyAnEntryOfThePresentLeaderCounts(t *testing.T) {
-	office := reigns{{Role: protocols.Leader, Active: true, Epoch: 3}, {Role: protocols.Leader, Active: true, Epoch: 4}, {Role: protocols.Follower, Active: true, Epoch: 4}}
+	view := statusView{{Role: protocols.Leader, Active: true, Epoch: 3}, {Role: protocols.Leader, Active: true, Epoch: 4}, {Role: protocols.Follower, Active: true, Epoch: 4}}
 	s := &Settings{Columns: []string{"join_ms"}}
 	var j joinMeter
 	j.reset(s, true)
 	begin := fault.Fault{Kind: fault.Restart, Nodes: []NodeID{1, 3}}
 	took := func(at Time, node NodeID, kind protocols.EventKind, epoch uint64) bool {
-		j.observe(at, node, &protocols.Event{Kind: kind, At: protocols.EntryID{Epoch: epoch, Index: 1}, Epoch: 4}, 3, office)
+		j.observe(at, node, &protocols.Event{Kind: kind, At: protocols.EntryID{Epoch: epoch, Index: 1}, Epoch: 4}, 3, view)
 		return j.done(true)
 	}
 	took(1, 3, protocols.Applied, 4)
@@ -95,7 +96,7 @@ func TestOnlyAnEntryOfThePresentLeaderCounts(t *testing.T) {
 		t.Error("nobody is started; but somebody may be")
 	}
 	j.onFault(10, begin)
-	j.onFault(20, fault.Fault{Kind: fault.Restart, Nodes: []NodeID{2}}) // the first counts
+	j.onFault(20, fault.Fault{Kind: fault.Restart, Nodes: []NodeID{2}}) // only the first restart counts
 	for i, x := range []bool{
 		took(30, 3, protocols.Applied, 3),
 		took(31, 3, protocols.CommitAdvanced, 4),
@@ -125,6 +126,6 @@ func TestOnlyAnEntryOfThePresentLeaderCounts(t *testing.T) {
 	}
 }
 
-type reigns []protocols.Status
+type statusView []protocols.Status
 
-func (r reigns) Status(id NodeID) (protocols.Status, bool) { return r[id-1], true }
+func (r statusView) Status(id NodeID) (protocols.Status, bool) { return r[id-1], true }

@@ -9,9 +9,9 @@ import (
 	"raftzab/results"
 )
 
-// loaded is a cell without faults whose clients ask for ten thousand operations a
-// second, for so long.
-func loaded(system string, length Duration) *Cell {
+// loadedCell returns a cell without faults whose clients send 10,000 operations per second for the given
+// time.
+func loadedCell(system string, length Duration) *Cell {
 	cell := failover(system, 0, 1)
 	s := &cell.Settings
 	s.Faults, s.Probe, s.Observe, s.Limit = nil, Probe{}, length, length+10_000*ms
@@ -20,12 +20,12 @@ func loaded(system string, length Duration) *Cell {
 	return cell
 }
 
-// BenchmarkLoad simulates 60 s of ten thousand operations a second on five servers,
-// with every check, and says what memory it took at the most.
+// BenchmarkLoad simulates 60 s of 10,000 operations per second on five servers, with all checks. It reports
+// the peak memory.
 func BenchmarkLoad(b *testing.B) {
 	for _, system := range []string{"raft", "zab", "etcd"} {
 		b.Run(system, func(b *testing.B) {
-			cell := loaded(system, 60_000*ms)
+			cell := loadedCell(system, 60_000*ms)
 			cell.Settings.Cluster.SnapshotEntries = map[string]int{"raft": 10_000, "zab": 10_000}[system]
 			s, err := Lookup(system)
 			if err != nil {

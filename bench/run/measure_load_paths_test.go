@@ -10,9 +10,8 @@ import (
 	"raftzab/results"
 )
 
-// alone is a cell with one client, which asks for one thing after the other, where
-// disks take no time and delays are constant.
-func alone(system string, edit func(s *Settings)) *Cell {
+// oneClientCell returns a cell with one client in a closed loop, constant delays and no fsync time.
+func oneClientCell(system string, edit func(s *Settings)) *Cell {
 	cell := failover(system, 0, 1)
 	s := &cell.Settings
 	s.Faults, s.Probe, s.Observe, s.Limit = nil, Probe{}, 1000*ms, 20_000*ms
@@ -23,8 +22,8 @@ func alone(system string, edit func(s *Settings)) *Cell {
 	return cell
 }
 
-// one runs a trial of a cell, the first unless others come before it.
-func one(t *testing.T, cell *Cell, before ...int) (row results.Trial) {
+// runTrials runs the trials in before and then trial 0, and returns the last row.
+func runTrials(t *testing.T, cell *Cell, before ...int) (row results.Trial) {
 	t.Helper()
 	s, err := Lookup(cell.System)
 	if err != nil {
@@ -45,9 +44,9 @@ func one(t *testing.T, cell *Cell, before ...int) (row results.Trial) {
 	return row
 }
 
-// With 3 voters and an observer a write of Raft costs AppendEntries to three servers and
-// their answers; one of Zab PROPOSAL, ACK and COMMIT of two, INFORM of one, and REQUEST
-// where another than the leader is asked.
+// The cluster has three voters and one observer. A Raft write costs three AppendEntries and their replies. A
+// Zab write costs PROPOSAL, ACK and COMMIT for two followers, and one INFORM. It also costs a REQUEST if the
+// client is not at the leader.
 func TestOperationsTakeTheMessagesThatTheirProtocolSays(t *testing.T) {
 	for _, c := range []struct {
 		system, attach, mode, find                       string
@@ -63,29 +62,29 @@ func TestOperationsTakeTheMessagesThatTheirProtocolSays(t *testing.T) {
 		{"zab", "leader", "sync", "", 2, 0, 4, 7},
 		{"zab", "observers", "sync", "", 4, 2, 6, 8},
 	} {
-		row := one(t, alone(c.system, func(s *Settings) {
+		row := runTrials(t, oneClientCell(c.system, func(s *Settings) {
 			s.Workload.Attach, s.Workload.ReadMode, s.Workload.FindLeader = c.attach, c.mode, c.find
 		}))
 		if row.ReadHops != c.readHops || row.ReadMessages != c.readMessages || row.WriteHops != c.writeHops || row.WriteMessages != c.writeMessages || row.Reads < 10 || row.Writes < 10 {
 			t.Errorf("%+v: a read takes %v hops and %v messages, a write %v and %v", c, row.ReadHops, row.ReadMessages, row.WriteHops, row.WriteMessages)
 		}
 	}
-	row := one(t, alone("raft", func(s *Settings) { s.Workload.ReadMode = "readindex" }))
+	row := runTrials(t, oneClientCell("raft", func(s *Settings) { s.Workload.ReadMode = "readindex" }))
 	if row.ReadHops != 4 || row.ReadMessages < 4 || row.ReadMessages > 6 {
 		t.Errorf("a ReadIndex takes %v hops and %v messages", row.ReadHops, row.ReadMessages)
 	}
 }
 
-// Clients go on when there is a new leader, some of them a little later.
+// Clients resume when there is a new leader, some of them a little later.
 func TestClientsResumeAfterTheFault(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
-		lost := alone(system, func(s *Settings) {
+		lost := oneClientCell(system, func(s *Settings) {
 			s.Faults = failover(system, fault.Crash, 1).Settings.Faults
 			s.Workload = Workload{Clients: 9, Timeout: 100 * ms, FindLeader: "asked"}
 			s.Observe = 3000 * ms
 		})
-		row := one(t, lost)
-		if again := one(t, lost, 5, 6); again.ResumeP50 != row.ResumeP50 || again.ResumeMost != row.ResumeMost {
+		row := runTrials(t, lost)
+		if again := runTrials(t, lost, 5, 6); again.ResumeP50 != row.ResumeP50 || again.ResumeMost != row.ResumeMost {
 			t.Errorf("%s: after other trials the clients go on after %v and %v ms, not %v and %v", system, again.ResumeP50, again.ResumeMost, row.ResumeP50, row.ResumeMost)
 		}
 		if !(row.ElectMS > 0 && row.ResumeP50 >= row.ElectMS && row.ResumeMost >= row.ResumeP50 && row.ResumeMost < row.ElectMS+500) {
@@ -94,9 +93,9 @@ func TestClientsResumeAfterTheFault(t *testing.T) {
 	}
 }
 
-// A client that never succeeds again leaves the last one's time empty.
+// If a client never succeeds again, resume_max_ms is empty.
 func TestNobodyResumesWithoutALeader(t *testing.T) {
-	row := one(t, alone("raft", func(s *Settings) {
+	row := runTrials(t, oneClientCell("raft", func(s *Settings) {
 		s.Cluster.Voters, s.Cluster.Observers = 1, 0
 		s.Faults = failover("raft", fault.Crash, 1).Settings.Faults
 		s.Workload = Workload{Clients: 3}
@@ -106,11 +105,10 @@ func TestNobodyResumesWithoutALeader(t *testing.T) {
 	}
 }
 
-// A core that takes time for messages makes writes slower where there are more servers
-// to send them to, and takes nothing from a cluster that has none of it.
+// If messages cost CPU time, more observers make writes slower. Without that cost they do not.
 func TestABusyCoreSlowsWritesByTheNumberOfObservers(t *testing.T) {
 	writes := func(observers int, message Duration) results.Number {
-		return one(t, alone("zab", func(s *Settings) {
+		return runTrials(t, oneClientCell("zab", func(s *Settings) {
 			s.Cluster.Observers, s.CPU.Message, s.Network.Delay = observers, message, random.Always(500_000)
 			s.Workload = Workload{Clients: 50, Attach: "followers"}
 		})).Throughput

@@ -15,8 +15,9 @@ import (
 	"raftzab/results"
 )
 
-// busy is a cell in which clients work for two seconds beside a fault, if any.
-func busy(system string, trials int, change func(*Settings)) *Cell {
+// workloadCell returns a cell in which clients work for two seconds. change may add a fault or edit other
+// settings.
+func workloadCell(system string, trials int, change func(*Settings)) *Cell {
 	cell := failover(system, fault.Crash, trials)
 	s := &cell.Settings
 	s.Faults, s.Probe, s.Observe = nil, Probe{}, 2000*ms
@@ -32,8 +33,8 @@ func busy(system string, trials int, change func(*Settings)) *Cell {
 	return cell
 }
 
-// told runs a cell and gathers what its clients have to say.
-func told(t *testing.T, cell *Cell) (p TrialResult, sum *Summary) {
+// collect runs a cell and returns the rows of all its trials.
+func collect(t *testing.T, cell *Cell) (p TrialResult, sum *Summary) {
 	t.Helper()
 	sum, err := Run(context.Background(), cell, Options{Jobs: 1, Ended: func(_ int, t *TrialResult) { p.add(t) }})
 	if err != nil {
@@ -42,11 +43,11 @@ func told(t *testing.T, cell *Cell) (p TrialResult, sum *Summary) {
 	return p, sum
 }
 
-// What a trial, its reads and its windows say of one number agrees, nothing fails in
-// calm, and a trial without a fault ends.
+// The trial rows, read rows and windows agree on their counts. Without a fault no operation fails, and the
+// trial ends.
 func TestCountsOfClientsAgree(t *testing.T) {
 	for _, system := range []string{"raft", "zab", "etcd", "hashicorp"} {
-		p, sum := told(t, busy(system, 2, nil))
+		p, sum := collect(t, workloadCell(system, 2, nil))
 		if len(p.Rows) != 2 || sum.Counts[results.OK] != 2 || len(p.Windows) != 400 {
 			t.Fatalf("%s: %d rows, %v, %d windows", system, len(p.Rows), sum.Counts, len(p.Windows))
 		}
@@ -69,7 +70,7 @@ func TestCountsOfClientsAgree(t *testing.T) {
 			if float64(row.Throughput) != float64(inWindows)/2 {
 				t.Errorf("%s: %v operations/s, and %d in windows of 2 s", system, row.Throughput, inWindows)
 			}
-			// One round trip of 8 to 12 ms, and for a write at least one more.
+			// A read needs one round trip of 8 to 12 ms. A write needs at least two.
 			if !(row.ReadP50 > 8 && row.ReadP50 < 12 && row.CommitP50 > 16 && row.CommitP50 < 40) {
 				t.Errorf("%s: medians of %v ms for reads and %v ms for writes", system, row.ReadP50, row.CommitP50)
 			}
@@ -77,11 +78,11 @@ func TestCountsOfClientsAgree(t *testing.T) {
 	}
 }
 
-// A write is visible at a follower of Zab by one delay after the leader knows, which
-// is when the client hears of it; in Raft, when the next AppendEntries comes.
+// A Zab follower sees a write one delay after the leader commits it, at the same time as the client. A Raft
+// follower sees it with the next AppendEntries.
 func TestRaftsFollowersHearOfCommitsLaterThanZabs(t *testing.T) {
 	of := func(system, notice string) results.Reads {
-		p, _ := told(t, busy(system, 1, func(s *Settings) { s.Observe, s.Workload.Rate, s.Raft.CommitNotice = 10_000*ms, 100, notice }))
+		p, _ := collect(t, workloadCell(system, 1, func(s *Settings) { s.Observe, s.Workload.Rate, s.Raft.CommitNotice = 10_000*ms, 100, notice }))
 		for _, r := range p.Reads {
 			if r.Role == "follower" {
 				return r
@@ -99,8 +100,8 @@ func TestRaftsFollowersHearOfCommitsLaterThanZabs(t *testing.T) {
 	}
 }
 
-// A leader that is cut off goes on answering, unless it must ask others before.
-func TestOnlyModesThatAskNobodyAreStale(t *testing.T) {
+// An isolated leader keeps answering reads, unless the read mode needs a quorum.
+func TestOnlyModesWithoutAQuorumAreStale(t *testing.T) {
 	for _, c := range []struct {
 		system, mode string
 		change       func(*Settings)
@@ -111,7 +112,7 @@ func TestOnlyModesThatAskNobodyAreStale(t *testing.T) {
 		{"zab", "sync", func(s *Settings) { s.Zab.Sync = "quorum" }, false},
 		{"etcd", "leader", nil, true},
 	} {
-		p, sum := told(t, busy(c.system, 5, func(s *Settings) {
+		p, sum := collect(t, workloadCell(c.system, 5, func(s *Settings) {
 			s.Faults = []FaultSpec{{At: random.Always(1_500_000_000), Kind: fault.Isolate, Target: fault.Target{Who: fault.Leader}}}
 			s.Workload.ReadMode, s.Workload.Timeout = c.mode, 100*ms
 			if c.change != nil {
@@ -128,9 +129,9 @@ func TestOnlyModesThatAskNobodyAreStale(t *testing.T) {
 	}
 }
 
-// Within its bound a lease is a promise; a clock that breaks it takes the promise away.
+// Lease reads must be fresh only while all clocks stay within the drift bound.
 func TestALeaseIsAPromiseWithinItsBound(t *testing.T) {
-	s := busy("raft", 1, nil).Settings
+	s := workloadCell("raft", 1, nil).Settings
 	s.Raft.ClockDrift = 0.01
 	for _, c := range []struct {
 		drift Settings
@@ -144,11 +145,11 @@ func TestALeaseIsAPromiseWithinItsBound(t *testing.T) {
 	}
 }
 
-// A stale read in a mode that promises none makes its trial violated. hashicorp/raft promises
-// nothing: its VerifyLeader can confirm an old leader.
+// A stale read in a strict mode marks the trial as violated. hashicorp/raft has no strict mode, because its
+// VerifyLeader can confirm an old leader.
 func TestAStaleReadBreaksAPromise(t *testing.T) {
 	for system, violated := range map[string]bool{"raft": true, "hashicorp": false} {
-		cell := busy(system, 1, func(s *Settings) { s.Workload.ReadMode = "readindex" })
+		cell := workloadCell(system, 1, func(s *Settings) { s.Workload.ReadMode = "readindex" })
 		c := &trialHandler{cell: cell, failover: failoverMeter{protocol: "raft", voters: 5}}
 		c.load = newLoadMeter(c)
 		c.load.reset(1, 0, 0, 0)
@@ -161,15 +162,15 @@ func TestAStaleReadBreaksAPromise(t *testing.T) {
 	}
 }
 
-// One seed gives the same bytes, and probes can stand beside a workload.
-func TestLoadIsTheSameAgain(t *testing.T) {
+// The same seed gives the same bytes, also with both probes and a workload.
+func TestLoadIsReproducible(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
 		change := func(s *Settings) {
 			s.Probe.Interval = 5 * ms
 			s.Faults = []FaultSpec{{At: random.Always(1_500_000_000), Kind: fault.Crash, Target: fault.Target{Who: fault.Leader}, For: 500 * ms}}
 		}
-		p, a := told(t, busy(system, 2, change))
-		_, b := told(t, busy(system, 2, change))
+		p, a := collect(t, workloadCell(system, 2, change))
+		_, b := collect(t, workloadCell(system, 2, change))
 		if a.Checksum != b.Checksum || a.Checksum == 0 {
 			t.Errorf("%s: checksums %x and %x", system, a.Checksum, b.Checksum)
 		}
@@ -181,15 +182,14 @@ func TestLoadIsTheSameAgain(t *testing.T) {
 	}
 }
 
-// The histograms of a cell are of all its trials, in their batches, whoever ends first:
-// what reads did not see is what was stale, and what was applied or not is what the
-// rows of the trials say.
+// A cell's histograms cover all its trials, by batch, in whatever order the trials end. Invisible reads match
+// the stale reads. The counts of applied entries match the trials' rows.
 func TestHistogramsAreOfAllTrials(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
 	for _, system := range []string{"raft", "zab", "hashicorp"} {
-		cell := busy(system, 12, func(s *Settings) { s.Workload.Attach, s.Workload.Batches = "followers", 10 })
+		cell := workloadCell(system, 12, func(s *Settings) { s.Workload.Attach, s.Workload.Batches = "followers", 10 })
 		var first []results.Visibility
 		for _, jobs := range []int{1, 3} {
 			var p TrialResult
@@ -214,7 +214,7 @@ func TestHistogramsAreOfAllTrials(t *testing.T) {
 					lags[0], lags[1] = lags[0]+r.Visible, lags[1]+r.Invisible
 				}
 			}
-			if n := read[0] + read[1]; read[1] != stale || stale == 0 && system != "zab" || n > reads || n < reads*9/10 { // before the first write of a key there is nothing to see
+			if n := read[0] + read[1]; read[1] != stale || stale == 0 && system != "zab" || n > reads || n < reads*9/10 { // reads before a key's first write are not counted
 				t.Errorf("%s: %v reads saw the version or not; %d of %d were stale", system, read, stale, reads)
 			}
 			if lags != [2]results.Number{results.Number(applied[0]), results.Number(applied[1])} || (lags[0] > 0) != (system != "hashicorp") {
@@ -224,7 +224,7 @@ func TestHistogramsAreOfAllTrials(t *testing.T) {
 				t.Errorf("%s: %d batches", system, len(batches))
 			}
 			if system == "hashicorp" {
-				continue // not the same again
+				continue // not reproducible
 			}
 			if first == nil {
 				first = p.Visible
@@ -238,14 +238,14 @@ func TestHistogramsAreOfAllTrials(t *testing.T) {
 	}
 }
 
-// Two clients go on after 10 and 30 ms, a third one never.
+// Two clients resume after 10 and 30 ms. A third never does.
 func TestTheMedianOfTwoClientsLiesBetweenThem(t *testing.T) {
 	l := loadMeter{t0: second, resumed: []Time{second + 10*Time(ms), second + 30*Time(ms)}}
 	if median, last := l.resumeTimes(); median != 20 || last != 30 {
 		t.Errorf("median %v ms, last %v ms", median, last)
 	}
 	l.resumed = append(l.resumed, 0)
-	if median, last := l.resumeTimes(); median != 30 || there(last) {
+	if median, last := l.resumeTimes(); median != 30 || isNumber(last) {
 		t.Errorf("with a client that never goes on: median %v ms, last %v ms", median, last)
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"raftzab/results"
 )
 
-// deposed is the cell of a leader that is cut off and stays so.
-func deposed(system string, trials int) *Cell {
+// isolatedLeaderCell returns a cell in which the leader is isolated for the rest of the trial.
+func isolatedLeaderCell(system string, trials int) *Cell {
 	c := failover(system, fault.Isolate, trials)
 	c.Settings.Columns = []string{"overlap_ms"}
 	c.Settings.Limit = 10_000 * ms
@@ -19,12 +19,11 @@ func deposed(system string, trials int) *Cell {
 	return c
 }
 
-// A Zab leader looks whether it has a quorum once a tick, and the last answers
-// come half a tick apart: when its followers have left it stays for a tick, for
-// half of one, or hardly at all, less what a message takes.
+// A Zab leader checks its quorum once per tick, and its followers' last answers are half a tick apart. After
+// the followers leave, the leader stays for a tick, half a tick or almost no time, minus one message delay.
 func TestADeposedZabLeaderStaysAsLongAsTicksSay(t *testing.T) {
 	for _, tick := range []Duration{100 * ms, 400 * ms, 1000 * ms} {
-		cell := deposed("zab", 60)
+		cell := isolatedLeaderCell("zab", 60)
 		cell.Settings.Zab.Tick, cell.Settings.Zab.SyncLimit = tick, 3
 		rows, _ := measure(t, cell, 1)
 		var whole, half int
@@ -48,10 +47,10 @@ func TestADeposedZabLeaderStaysAsLongAsTicksSay(t *testing.T) {
 	}
 }
 
-// A deposed Raft leader learns of it from its successor alone, whom it cannot
-// hear; with CheckQuorum it gives up after the greatest election timeout.
+// An isolated Raft leader cannot hear its successor, so it never steps down. With CheckQuorum it steps down
+// after the maximum election timeout.
 func TestADeposedRaftLeaderLeavesOnlyIfItChecksItsQuorum(t *testing.T) {
-	cell := deposed("raft", 20)
+	cell := isolatedLeaderCell("raft", 20)
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
 		if r.Outcome != results.Censored || !(r.ElectMS > 0) || !math.IsNaN(float64(r.OverlapMS)) {
@@ -62,16 +61,16 @@ func TestADeposedRaftLeaderLeavesOnlyIfItChecksItsQuorum(t *testing.T) {
 	cell.Settings.Raft.CheckQuorum = &yes
 	rows, _ = measure(t, cell, 1)
 	for _, r := range rows {
-		// The last answer that it had arrived at most a heartbeat before t0, or was on its way then.
+		// The leader's last reply arrived at most one heartbeat before t0, or was in flight at t0.
 		if left := float64(r.ElectMS + r.OverlapMS); r.Outcome != results.OK || left < 225-12 || left > 300+7 {
 			t.Errorf("trial %d: %v, it left %v ms after the fault", r.Trial, r.Outcome, left)
 		}
 	}
 }
 
-// When the partition ends, the term of the others deposes it.
+// When the partition ends, the higher term of the others deposes the old leader.
 func TestADeposedRaftLeaderLeavesWhenItHearsAgain(t *testing.T) {
-	cell := deposed("raft", 10)
+	cell := isolatedLeaderCell("raft", 10)
 	cell.Settings.Faults[0].For = 2000 * ms
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
@@ -81,8 +80,8 @@ func TestADeposedRaftLeaderLeavesWhenItHearsAgain(t *testing.T) {
 	}
 }
 
-func TestOnlyWhoAsksWaitsForTheDeposedLeader(t *testing.T) {
-	cell := deposed("raft", 3)
+func TestOnlyTheOverlapColumnWaitsForTheDeposedLeader(t *testing.T) {
+	cell := isolatedLeaderCell("raft", 3)
 	cell.Settings.Columns = nil
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
@@ -93,7 +92,7 @@ func TestOnlyWhoAsksWaitsForTheDeposedLeader(t *testing.T) {
 	cell = failover("zab", fault.Crash, 3)
 	cell.Settings.Columns = []string{"overlap_ms"}
 	rows, _ = measure(t, cell, 1)
-	for _, r := range rows { // who is dead has no office
+	for _, r := range rows { // a crashed leader has no overlap
 		if r.Outcome != results.OK || !math.IsNaN(float64(r.OverlapMS)) {
 			t.Errorf("crash, trial %d: %v, overlap %v ms", r.Trial, r.Outcome, r.OverlapMS)
 		}

@@ -8,16 +8,16 @@ import (
 	"raftzab/results"
 )
 
-// TCP sends again 200, 600, 1400 ms after the first packet that was lost, so an old leader of
-// Raft that a cut of a second has isolated is spoken to some 400 ms after the heal, and may
-// cost the others an election then; one that was down, with the next heartbeat.
+// TCP retransmits 200, 600 and 1400 ms after the first lost packet. So an old Raft leader that was isolated
+// for a second gets a message about 400 ms after the heal. It may then cause another election. A leader that
+// had crashed gets the next heartbeat.
 func TestFollowingTakesARetransmissionAfterACutAndAHeartbeatAfterACrash(t *testing.T) {
 	for _, c := range []struct {
 		kind        fault.Kind
 		system      string
 		least, most results.Number
 	}{{fault.Isolate, "raft", 390, 900}, {fault.Isolate, "etcd", 390, 900}, {fault.Crash, "raft", 1, 100}, {fault.Crash, "zab", 30, 60}, {fault.Pause, "raft", 0, 30}} {
-		cell := split(c.system, 20, recoveryColumns...)
+		cell := splitCell(c.system, 20, recoveryColumns...)
 		f := &cell.Settings.Faults[0]
 		f.Kind, f.Groups = c.kind, nil
 		rows, _ := measure(t, cell, 1)
@@ -35,9 +35,9 @@ func TestFollowingTakesARetransmissionAfterACutAndAHeartbeatAfterACrash(t *testi
 	}
 }
 
-// Without a majority anywhere nobody is served until the heal.
+// If no group has a majority, no write succeeds until the heal.
 func TestRecoveryIsOfWritesAfterTheHeal(t *testing.T) {
-	cell := split("zab", 10, recoveryColumns...)
+	cell := splitCell("zab", 10, recoveryColumns...)
 	cell.Settings.Faults[0].Groups = [][]NodeID{{1, 2}, {3, 4}, {5}}
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
@@ -47,8 +47,8 @@ func TestRecoveryIsOfWritesAfterTheHeal(t *testing.T) {
 	}
 }
 
-// An observer of Zab that starts again serves after eight messages of 5 ms: two to learn who
-// leads, three to agree on the epoch, DIFF with NEWLEADER, its acknowledgement, and UPTODATE.
+// A restarted Zab observer serves after eight messages of 5 ms. Two find the leader, and three agree on the
+// epoch. The others are DIFF with NEWLEADER, its acknowledgement, and UPTODATE.
 func TestFollowingLastsUntilObserversFollow(t *testing.T) {
 	cell := failover("zab", fault.Crash, 3)
 	s := &cell.Settings

@@ -10,7 +10,7 @@ import (
 	"raftzab/zab"
 )
 
-// Votes of a server that looks, answered by those who do not.
+// A vote is too early if its receiver is not yet looking for a leader.
 func TestVotesThatComeTooEarlyAndPortsThatAreClosedAreCounted(t *testing.T) {
 	cell := failover("zab", fault.Crash, 60)
 	cell.Settings.Cluster.Voters = 3
@@ -19,8 +19,8 @@ func TestVotesThatComeTooEarlyAndPortsThatAreClosedAreCounted(t *testing.T) {
 	rows, _ := measure(t, cell, 1)
 	var retried, unheard int
 	for _, r := range rows {
-		// One server is left beside the winner: the vote that it did not count was repeated
-		// after 200 ms, and as often as it found the port closed it waited for 100.
+		// One server remains besides the winner. It repeats an unheard vote after 200 ms. It waits 100 ms
+		// each time that it finds the port closed.
 		if late := r.VoteMS > 350; late != (r.VotesUnheard > 0) {
 			t.Errorf("trial %d: a vote of %.1f ms, %v unheard", r.Trial, r.VoteMS, r.VotesUnheard)
 		}
@@ -43,9 +43,8 @@ func TestVotesThatComeTooEarlyAndPortsThatAreClosedAreCounted(t *testing.T) {
 	}
 }
 
-// A server that follows the new leader answers those who look as well: what they
-// asked did count.
-func TestOnlyWhoHasTheOldLeaderLeavesAVoteUnheard(t *testing.T) {
+// A follower of the new leader also answers votes, but these votes are not unheard.
+func TestOnlyFollowersOfTheOldLeaderLeaveAVoteUnheard(t *testing.T) {
 	e := failoverMeter{protocol: "zab", voters: 3}
 	e.reset()
 	e.begun, e.oldLeader = true, 3
@@ -63,7 +62,7 @@ func TestOnlyWhoHasTheOldLeaderLeavesAVoteUnheard(t *testing.T) {
 	}
 }
 
-// Roles are a system of which only these are asked, by node.
+// roles is a fake system whose Status returns only the role of each node.
 type roles []protocols.Role
 
 func (r *roles) Status(id NodeID) (protocols.Status, bool) {

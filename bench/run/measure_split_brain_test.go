@@ -10,9 +10,9 @@ import (
 	"raftzab/results"
 )
 
-// split is the cell of a leader that a partition leaves with one follower for a second,
-// on messages of 5 ms.
-func split(system string, trials int, columns ...string) *Cell {
+// splitCell returns a cell in which a partition leaves the leader with one follower for a second. Messages
+// take 5 ms.
+func splitCell(system string, trials int, columns ...string) *Cell {
 	c := failover(system, fault.Partition, trials)
 	x := &c.Settings
 	x.Columns, x.Limit = columns, 8000*ms
@@ -22,21 +22,21 @@ func split(system string, trials int, columns ...string) *Cell {
 	return c
 }
 
-// A leader in the minority cannot say what becomes of a write. It says so when it leaves
-// its office: after the heal, or, with CheckQuorum and in Zab, in the minority already. The
-// majority's write goes through meanwhile, and to everybody after the heal.
+// A leader in the minority cannot know the outcome of a write. It replies Unknown when it steps down. That
+// happens after the heal, or before it with CheckQuorum and in Zab. The majority's write succeeds meanwhile,
+// and reaches all servers after the heal.
 func TestAWriteInTheMinorityIsUnknownAndNeverKept(t *testing.T) {
 	for _, c := range []struct {
 		system string
 		quorum bool // raft.check_quorum
-		early  bool // the client is told before the heal
+		early  bool // the client gets its reply before the heal
 	}{{"raft", false, false}, {"raft", true, true}, {"etcd", false, false}, {"etcd", true, true}, {"zab", false, true}, {"hashicorp", true, true}} {
-		cell := split(c.system, 10, splitBrainColumns...)
+		cell := splitCell(c.system, 10, splitBrainColumns...)
 		cell.Settings.Raft.CheckQuorum = &c.quorum
 		rows, sum := measure(t, cell, 1)
 		for _, r := range rows {
 			if !r.Probed {
-				if r.MinorityWrite != "" || there(r.LevelMS) {
+				if r.MinorityWrite != "" || isNumber(r.LevelMS) {
 					t.Errorf("%s, trial %d: without clients a client was told %q", c.system, r.Trial, r.MinorityWrite)
 				}
 				continue
@@ -47,10 +47,10 @@ func TestAWriteInTheMinorityIsUnknownAndNeverKept(t *testing.T) {
 			if early := r.MinorityTook < 950; early != c.early {
 				t.Errorf("%s %t, trial %d: the client was told after %v ms", c.system, c.quorum, r.Trial, r.MinorityTook)
 			}
-			if r.MajorityTook < r.ElectMS || r.MajorityTook > r.ElectMS+60 { // a probe interval, a round trip to the client, one to the others
+			if r.MajorityTook < r.ElectMS || r.MajorityTook > r.ElectMS+60 { // a probe interval, plus round trips to the client and the followers
 				t.Errorf("%s, trial %d: active after %v ms, the majority's write acknowledged after %v ms", c.system, r.Trial, r.ElectMS, r.MajorityTook)
 			}
-			if all := r.MinorityAcks + r.MinorityRefuse + r.MinorityOpen + r.MinorityMute; all < 99 || all > 101 { // two servers for a second
+			if all := r.MinorityAcks + r.MinorityRefuse + r.MinorityOpen + r.MinorityMute; all < 99 || all > 101 { // the probes of two servers for one second
 				t.Errorf("%s, trial %d: %v writes to the minority", c.system, r.Trial, all)
 			}
 		}
@@ -65,9 +65,9 @@ func TestAWriteInTheMinorityIsUnknownAndNeverKept(t *testing.T) {
 	}
 }
 
-func there(x results.Number) bool { return x == x }
+func isNumber(x results.Number) bool { return x == x }
 
-// The versions of the key tell whether a write came through that nobody acknowledged.
+// The key's version reveals a write that took effect without an acknowledgement.
 func TestAWriteThatComesThroughIsSeen(t *testing.T) {
 	for _, through := range []uint64{0, 1} {
 		s := &Settings{Columns: splitBrainColumns}
@@ -83,18 +83,18 @@ func TestAWriteThatComesThroughIsSeen(t *testing.T) {
 				r.reply(now, &bench.Reply{ID: id(server, seq), Value: value, Version: version})
 			}
 		}
-		read(50, 1, 0, 4) // of earlier trials
+		read(50, 1, 0, 4) // versions from earlier trials
 		p := &prober{seq: []uint32{0, 7, 8, 9}}
 		r.onFault(100, fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{1}}, 1, p)
-		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 7}}) // submitted before
+		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 7}}) // submitted before the split
 		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 8}, Outcome: bench.Refused})
-		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 2, Seq: 9}}) // on the other side
+		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 2, Seq: 9}}) // on the majority's side
 		r.minority.id, r.minority.sentAt = id(1, 2), 120
 		r.majority.id, r.majority.sentAt = id(2, 2), 130
 		r.reply(140, &bench.Reply{ID: r.majority.id, Version: 5 + through})
 		p.seq[1] = 9
 		r.onFault(200, fault.Fault{Kind: fault.Heal}, 2, p)
-		r.reply(210, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 10}}) // submitted after
+		r.reply(210, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 10}}) // submitted after the heal
 		read(300, 3, valueOf(r.majority.id), 5+through)
 		row := results.NewTrial()
 		r.report(&row)
@@ -107,9 +107,9 @@ func TestAWriteThatComesThroughIsSeen(t *testing.T) {
 	}
 }
 
-// A leader that keeps its majority is no minority's.
+// A leader that keeps its majority gets no minority write.
 func TestAnIsolatedFollowerLeavesNoWriteInTheMinority(t *testing.T) {
-	cell := split("raft", 2, "minority_write")
+	cell := splitCell("raft", 2, "minority_write")
 	f := &cell.Settings.Faults[0]
 	f.Kind, f.Groups, f.Target.Who = fault.Isolate, nil, fault.Follower
 	rows, _ := measure(t, cell, 1)

@@ -11,9 +11,9 @@ import (
 	"raftzab/results"
 )
 
-// The first trial leaves its timeline: every window of every server, with all writes.
+// The timeline of the first trial has every window of every server, and counts all writes.
 func TestATimelineHasEveryWindowOfTheFirstTrial(t *testing.T) {
-	cell := split("raft", 3, splitBrainColumns...)
+	cell := splitCell("raft", 3, splitBrainColumns...)
 	cell.Settings.Probe.Timeline, cell.Settings.Faults[0].At = 50*ms, random.Always(Time(1200*ms))
 	var all []results.Moment
 	_, err := Run(context.Background(), cell, Options{Jobs: 2, Ended: func(i int, said *TrialResult) {
@@ -33,7 +33,7 @@ func TestATimelineHasEveryWindowOfTheFirstTrial(t *testing.T) {
 		if m.Trial != 0 || m.Server != i%5+1 || m.At != results.Number(50*(i/5)) {
 			t.Fatalf("%d: trial %d, server %d at %v ms", i, m.Trial, m.Server, m.At)
 		}
-		if n := m.Acknowledged + m.Refused + m.Unknown + m.Unanswered; n < 2 || n > 3 { // 50 ms by 20 ms
+		if n := m.Acknowledged + m.Refused + m.Unknown + m.Unanswered; n < 2 || n > 3 { // one write per 20 ms, in a window of 50 ms
 			t.Errorf("%v ms, server %d: %d writes", m.At, m.Server, n)
 		}
 		if m.Server == 1 && strings.HasPrefix(m.Faults, "partition [[") {
@@ -58,8 +58,8 @@ func TestATimelineHasEveryWindowOfTheFirstTrial(t *testing.T) {
 	}
 }
 
-// What happens at the edge of two windows belongs to the later one, in both files: a fault,
-// and the write that a client sends then. The first window begins with the warm-up's end.
+// A fault or a write at the boundary of two windows belongs to the later one, in both files. The first window
+// begins at the end of the warm-up.
 func TestWhatHappensOnAnEdgeBelongsToTheWindowThatBegins(t *testing.T) {
 	for _, at := range []Duration{1000 * ms, 1100 * ms} {
 		cell := failover("raft", fault.Crash, 1)
@@ -67,15 +67,15 @@ func TestWhatHappensOnAnEdgeBelongsToTheWindowThatBegins(t *testing.T) {
 		s.Observe, s.Probe = 1000*ms, Probe{Interval: 50 * ms, Timeline: 100 * ms}
 		s.Workload = Workload{Clients: 1, Rate: 50, Window: 100 * ms}
 		s.Faults[0].At = random.Always(at.Time())
-		var told *TrialResult
-		if _, err := Run(t.Context(), cell, Options{Ended: func(_ int, x *TrialResult) { told = x }}); err != nil {
+		var result *TrialResult
+		if _, err := Run(t.Context(), cell, Options{Ended: func(_ int, x *TrialResult) { result = x }}); err != nil {
 			t.Fatal(err)
 		}
 		edge := results.Number(at/ms) - 1000
-		if last := told.Moments[len(told.Moments)-1].At; last != edge+900 { // what is watched ends after 1 s
+		if last := result.Moments[len(result.Moments)-1].At; last != edge+900 { // the observation ends after 1 s
 			t.Errorf("the last window begins at %v ms", last)
 		}
-		for _, m := range told.Moments {
+		for _, m := range result.Moments {
 			if n := m.Acknowledged + m.Refused + m.Unknown + m.Unanswered; n != 2 {
 				t.Errorf("server %d has %d writes from %v ms on", m.Server, n, m.At)
 			}
@@ -83,7 +83,7 @@ func TestWhatHappensOnAnEdgeBelongsToTheWindowThatBegins(t *testing.T) {
 				t.Errorf("timeline, fault at %v ms: from %v ms on there is %q", edge, m.At, m.Faults)
 			}
 		}
-		for _, w := range told.Windows {
+		for _, w := range result.Windows {
 			if (w.Faults == "crash") != (w.At == edge) {
 				t.Errorf("windows, fault at %v ms: from %v ms on there is %q", edge, w.At, w.Faults)
 			}
@@ -91,7 +91,7 @@ func TestWhatHappensOnAnEdgeBelongsToTheWindowThatBegins(t *testing.T) {
 	}
 }
 
-// A trial that ends in the window of its fault leaves this window too.
+// A trial that ends in the window of its fault still reports that window.
 func TestTheLastWindowEndsWithTheTrial(t *testing.T) {
 	cell := failover("raft", fault.Crash, 1)
 	cell.Settings.Probe.Timeline, cell.Settings.Faults[0].At = 5000*ms, random.Always(Time(2000*ms))

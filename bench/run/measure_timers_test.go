@@ -8,13 +8,13 @@ import (
 	"raftzab/results"
 )
 
-// What starts a server's timer, by the paper, and what does not.
-func TestTimersStartWhenAServerIsToldToWait(t *testing.T) {
+// Only the events that the Raft paper lists reset a server's timer.
+func TestWhichEventsResetATimer(t *testing.T) {
 	role := func(r protocols.Role) protocols.Event { return protocols.Event{Kind: protocols.RoleChanged, Role: r} }
 	stands := protocols.Event{Kind: protocols.RoundBegan}
 	for _, c := range []struct {
 		name  string
-		at100 func(*timerMeter) // what happens to server 1 at 100 ms; it has started at 0, and stands at 300 ms
+		at100 func(*timerMeter) // event at 100 ms; server 1 starts at 0 and campaigns at 300 ms
 		waits results.Number
 	}{
 		{"nothing", func(*timerMeter) {}, 300},
@@ -39,7 +39,7 @@ func TestTimersStartWhenAServerIsToldToWait(t *testing.T) {
 		x.start(0, 1)
 		c.at100(&x)
 		x.observe(300*Time(ms), 1, &stands)
-		x.observe(450*Time(ms), 1, &stands) // its own candidacy starts it, too
+		x.observe(450*Time(ms), 1, &stands) // its own candidacy also resets the timer
 		row := results.NewTrial()
 		x.report(&row)
 		if row.TimerMost != c.waits || row.TimerLeast != 150 {
@@ -48,8 +48,7 @@ func TestTimersStartWhenAServerIsToldToWait(t *testing.T) {
 	}
 }
 
-// A trial that is measured so is the same trial; and who does not hear what starts the
-// timers finds waits that are too long.
+// Measuring timers does not change a trial. A meter that missed a reset would find timeouts above the range.
 func TestTimeoutsOfRaftAreThoseOfItsRange(t *testing.T) {
 	cell := failover("raft", fault.Crash, 100)
 	_, without := measure(t, cell, 1)

@@ -13,7 +13,7 @@ import (
 
 const ms = Duration(1_000_000)
 
-// failover is the cell of a crashed or silenced leader.
+// failover returns a cell in which a fault of the given kind hits the leader.
 func failover(system string, kind fault.Kind, trials int) *Cell {
 	return &Cell{Scenario: "test", Mode: Sim, System: system, Trials: trials, Seed: 1, Settings: Settings{
 		Timeouts: "given", Warmup: 1000 * ms, Limit: 30_000 * ms,
@@ -61,13 +61,13 @@ func TestLeaderIsReplaced(t *testing.T) {
 	}
 }
 
-// What a run says of a cell does not depend on how many of its trials had ended before.
+// The summary of a cell does not depend on how many of its trials finished in an earlier run.
 func TestTrialsThatHadEndedAreCountedAndNotRunAgain(t *testing.T) {
 	for _, system := range []string{"raft", "hashicorp"} {
-		cell := busy(system, 6, func(s *Settings) { s.Workload.Attach, s.Workload.Batches = "followers", 3 })
+		cell := workloadCell(system, 6, func(s *Settings) { s.Workload.Attach, s.Workload.Batches = "followers", 3 })
 		all := map[int]*TrialResult{}
 		var visible, again []results.Visibility
-		whole, err := Run(t.Context(), cell, Options{Ended: func(i int, told *TrialResult) { all[i] = told }, Visible: func(rows []results.Visibility) { visible = rows }})
+		whole, err := Run(t.Context(), cell, Options{Ended: func(i int, result *TrialResult) { all[i] = result }, Visible: func(rows []results.Visibility) { visible = rows }})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -77,7 +77,7 @@ func TestTrialsThatHadEndedAreCountedAndNotRunAgain(t *testing.T) {
 				o.Kept[i] = all[i]
 			}
 			ran := 0
-			o.Ended = func(i int, told *TrialResult) {
+			o.Ended = func(i int, result *TrialResult) {
 				ran++
 				if slices.Contains(kept, i) {
 					t.Errorf("%s: trial %d ran again", system, i)

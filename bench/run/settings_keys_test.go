@@ -13,8 +13,8 @@ import (
 	"raftzab/experiments"
 )
 
-// A sample is a value of a key that is not its default, and what else it needs, as "section.key
-// = value".
+// A sample is a value for a key that differs from the default. needs lists other settings that it requires,
+// as "section.key = value".
 type sample struct {
 	value string
 	needs []string
@@ -33,7 +33,7 @@ var (
 	flapSource = []string{`fault.at = "2s"`, `fault.kind = "flap"`, `fault.target = "leader"`, `fault.for = "2s"`, `fault.down = "300ms"`, `fault.up = "300ms"`}
 )
 
-// samples are those that cannot be guessed from a key's type.
+// samples holds the values that cannot be guessed from a key's type.
 var samples = map[string]sample{
 	"timeouts":                      {`"defaults"`, []string{`raft.election_timeout = "200ms-400ms"`, `zab.tick = "1s"`}},
 	"limit":                         {value: `"30s"`},
@@ -142,8 +142,8 @@ func sampleOf(key string, t reflect.Type) sample {
 	return x
 }
 
-// scenario writes a file for one system, with settings as "section.key = value"; later ones
-// replace earlier ones.
+// scenario returns a scenario file for one system. Each setting has the form "section.key = value", and later
+// ones replace earlier ones.
 func scenario(system string, w run.World, settings ...string) string {
 	of := map[string]string{}
 	var keys []string
@@ -182,7 +182,7 @@ func scenario(system string, w run.World, settings ...string) string {
 	return text + fmt.Sprintf("[[run]]\nmode = %q\nsystems = [%q]\ntrials = 1\nloopback = %t\n", w.Mode, system, w.Loopback)
 }
 
-// keys are all settings, in the order of the reference; each with its type.
+// keys returns the names and types of all settings, in the order of the reference.
 func keys(t reflect.Type, section string) (names []string, types []reflect.Type) {
 	for _, f := range reflect.VisibleFields(t) {
 		name := f.Tag.Get("toml")
@@ -218,13 +218,13 @@ func TestNoSettingIsIgnored(t *testing.T) {
 			for i, key := range names {
 				section, name, _ := strings.Cut(key, ".")
 				if (section == "raft" || section == "zab") && section != s.Protocol {
-					continue // it is for the others
+					continue // the key is for other systems
 				}
 				x, whole := sampleOf(key, types[i]), []string{key}
 				if section == s.Protocol && s.Product != "" {
 					whole = append(whole, s.Product+"."+name)
 				}
-				for _, key := range whole { // of the protocol, of the product
+				for _, key := range whole { // the key in the protocol's section and in the product's
 					found := judge(t, file, s, w, key, x)
 					if found == "ignored" {
 						t.Errorf("%s, %v: %s has no effect, and neither check nor run reports this", s.Name, w, key)

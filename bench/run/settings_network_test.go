@@ -9,8 +9,8 @@ import (
 	"raftzab/bench/trace"
 )
 
-// regions is a cell of three servers that are 75 ms apart, with clients, and a fault of all
-// links that changes nothing but their loss.
+// regions returns a cell with clients and three servers that are 75 ms apart. Its fault changes only the loss
+// of all links.
 func regions(system string, links bool) *Cell {
 	cell := failover(system, fault.Link, 3)
 	s, far := &cell.Settings, random.Always(75_000_000)
@@ -29,8 +29,7 @@ func regions(system string, links bool) *Cell {
 	return cell
 }
 
-// The delays may stand in [network] or in [[link]]: it is the same world, for servers, clients
-// and faults.
+// Delays in [network] and in [[link]] have the same effect on servers, clients and faults.
 func TestLinksAreForClientsAndFaultsToo(t *testing.T) {
 	for _, system := range []string{"raft", "zab", "etcd"} {
 		_, one := measure(t, regions(system, false), 1)
@@ -48,15 +47,15 @@ func TestAReplayNamesTheConfiguredValuesAtTheEndOfAFault(t *testing.T) {
 	s.Disk.Fsync = random.Always(1_000_000)
 	s.Faults = append(s.Faults, FaultSpec{At: random.Always(6_000_000_000), Kind: fault.Disk, Target: fault.Target{Who: fault.Fixed, Node: 3}, Fsync: new(random.Always(20_000_000)), For: 1000 * ms})
 	s.Faults[0].From, s.Faults[0].To = fault.Target{Who: fault.Fixed, Node: 1}, fault.Target{Who: fault.Fixed, Node: 2}
-	var told []string
+	var texts []string
 	if _, _, _, err := Replay(cell, 0, false, func(e *trace.Event) {
 		if e.Kind == trace.Fault {
-			told = append(told, e.Text)
+			texts = append(texts, e.Text)
 		}
 	}); err != nil {
 		t.Fatal(err)
 	}
-	if want := []string{"link [1]->[2] loss 0.1", "disk [3] fsync constant(20ms)", "link [1]->[2] delay constant(75ms) loss 0", "disk [3] fsync constant(1ms)"}; !slices.Equal(told, want) {
-		t.Errorf("got  %q\nwant %q", told, want)
+	if want := []string{"link [1]->[2] loss 0.1", "disk [3] fsync constant(20ms)", "link [1]->[2] delay constant(75ms) loss 0", "disk [3] fsync constant(1ms)"}; !slices.Equal(texts, want) {
+		t.Errorf("got  %q\nwant %q", texts, want)
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// A process gets the timeout of its server, which may be its own.
-func TestEachProcessIsToldItsTimeout(t *testing.T) {
+// Each process gets the election timeout of its server, including an override in [[node]].
+func TestEachProcessGetsItsTimeout(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}

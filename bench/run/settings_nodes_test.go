@@ -9,8 +9,8 @@ import (
 	"raftzab/results"
 )
 
-// A server with shorter timeouts than all others stands first, and so wins; where all have
-// the same each wins now and then.
+// The server with the shortest timeouts campaigns first and wins. With equal timeouts every server wins
+// sometimes.
 func TestTheServerWithTheShortestTimeoutWins(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
 		for _, eager := range []bool{false, true} {
@@ -35,7 +35,7 @@ func TestTheServerWithTheShortestTimeoutWins(t *testing.T) {
 	}
 }
 
-// A heartbeat must be shorter than the shortest timeout, whoever has it.
+// The heartbeat interval must be below the election timeout of every server.
 func TestAHeartbeatIsBelowEveryTimeout(t *testing.T) {
 	s := failover("raft", fault.Crash, 1).Settings
 	if lost := checkHeartbeat(Sim, &s); lost != nil {
@@ -47,14 +47,14 @@ func TestAHeartbeatIsBelowEveryTimeout(t *testing.T) {
 	}
 }
 
-// coldStart is a cell whose trials are the first election of five servers.
+// coldStart returns a cell that measures the first election of five servers.
 func coldStart(system string, trials int, nodes ...Node) *Cell {
 	cell := failover(system, fault.Crash, trials)
 	cell.Settings.Probe.Interval, cell.Settings.Faults, cell.Settings.Nodes = 0, nil, nodes
 	return cell
 }
 
-// Which term it is makes no difference where all servers start in the same.
+// The initial term makes no difference if all servers have the same one.
 func TestTermsThatAreAlikeChangeNothing(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
 		none, _ := measure(t, coldStart(system, 40), 1)
@@ -65,17 +65,17 @@ func TestTermsThatAreAlikeChangeNothing(t *testing.T) {
 	}
 }
 
-// A leader whose term is behind another server's does not count, so whoever else wins has
-// stood again, or somebody has in between. In Raft the server that is ahead says so when it is
-// asked for its vote; in etcd it says nothing, and stands when its own timeout ends.
-func TestWhoIsBehindWinsNoFirstRound(t *testing.T) {
+// A leader whose term is below another server's does not count. So any other winner needs more than one
+// round. In Raft the server with the higher term reports it when asked for a vote. In etcd that server stays
+// silent, and campaigns when its own timeout ends.
+func TestAServerInALowerTermWinsNoFirstRound(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
 		rows, sum := measure(t, coldStart(system, 100, Node{ID: []NodeID{5}, Term: 1000}), 1)
 		if sum.Counts[results.OK] != 100 {
 			t.Errorf("%s: %v", system, sum.Counts)
 		}
 		if _, sum := measure(t, coldStart(system, 40, Node{ID: []NodeID{4}, Term: 9}, Node{ID: []NodeID{5}, Term: 10}), 1); sum.Counts[results.OK] != 40 {
-			t.Errorf("%s: a term apart: %v", system, sum.Counts) // 4 may win in 10, and stays
+			t.Errorf("%s: a term apart: %v", system, sum.Counts) // server 4 may win in term 10 and stay the leader
 		}
 		again := 0
 		for _, r := range rows {
@@ -86,13 +86,14 @@ func TestWhoIsBehindWinsNoFirstRound(t *testing.T) {
 				again++
 			}
 		}
-		if again < 50 { // one in five has 5 stand first
+		if again < 50 { // server 5 campaigns first in one of five trials
 			t.Errorf("%s: more than one round in %d of 100", system, again)
 		}
 	}
 }
 
-// A leader whose fsync takes longer than an election timeout is silent, as etcd's server is.
+// An etcd/raft leader sends nothing during a slow fsync, as in the real server. It is replaced if that
+// outlasts an election timeout.
 func TestALeaderOfEtcdWithASlowDiskIsReplaced(t *testing.T) {
 	cell := failover("etcd", fault.Disk, 5)
 	s := &cell.Settings

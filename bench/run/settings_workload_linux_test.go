@@ -6,8 +6,8 @@ import (
 	"raftzab/bench/random"
 )
 
-// No operation can be faster than its round trip. If writers and readers shared a link, the reads of one
-// of the two runs, or its writes, would be too fast.
+// No operation can be faster than its round trip. If writers and readers shared a link, the reads or the
+// writes of one run would be too fast.
 func TestLiveWritersAndReadersHaveTheirOwnDistance(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts real processes")

@@ -33,7 +33,7 @@ func TestWritersAndReadersHaveTheirOwnPlaceAndDistance(t *testing.T) {
 		{"zab", "leader", 4 * ms, 1 * ms, 28, 5},
 		{"zab", "leader", 1 * ms, 12 * ms, 22, 0},
 		{"zab", "followers", 1 * ms, 2 * ms, 42, 0},
-		{"raft", "followers", 1 * ms, 2 * ms, 22, math.NaN()}, // it does not forward
+		{"raft", "followers", 1 * ms, 2 * ms, 22, math.NaN()}, // raft does not forward writes
 	} {
 		rows, _ := measure(t, withSides(c.system, c.writersAt, c.toWriters, c.toReaders), 1)
 		r := rows[0]

@@ -12,7 +12,8 @@ import (
 	"raftzab/results"
 )
 
-// One of our servers succeeds the other, and leads a real one. In the end all logs are equal.
+// One of our servers replaces the other as the leader of a real ZooKeeper server. At the end all logs are
+// equal.
 func TestAMixedEnsembleFailsOver(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
@@ -49,7 +50,7 @@ func TestFollowersRejoinOurLeaderWhileClientsWrite(t *testing.T) {
 	if leader == 1 {
 		t.Skip("the JVM leads")
 	}
-	for _, id := range []NodeID{1, 5 - leader} { // the JVM, and ours
+	for _, id := range []NodeID{1, 5 - leader} { // a real server and our follower
 		c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Fixed, Node: id}, For: 500 * ms}}
 		if row, _, err := w.runOnce(0, true); err != nil || row.Outside != 0 || row.LeaderChanges != 0 {
 			t.Errorf("server %d: %v outside, %v new leaders (%v)", id, row.Outside, row.LeaderChanges, err)
@@ -65,7 +66,7 @@ func TestWhichVersionsOfZooKeeperWriteTheirHistoryFirst(t *testing.T) {
 	}
 }
 
-// Servers 2 and 3 are ours. What real servers do to their logs without them is not.
+// Servers 2 and 3 run our Zab. Holes and repetitions in the logs of the real servers do not count against it.
 func TestDifferencesBetweenLogsCountAsOurs(t *testing.T) {
 	s := Settings{Cluster: Cluster{Voters: 3, Observers: 1}, Zab: Zab{Ours: 2}}
 	some := []protocols.EntryID{{Epoch: 1, Index: 1}}

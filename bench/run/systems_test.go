@@ -13,7 +13,7 @@ import (
 	"raftzab/zab"
 )
 
-// What a scenario leaves open is what each system has by itself, and is told.
+// Complete fills in each system's own defaults for the keys that a scenario omits.
 func TestCompleteSettingsSayWhatASystemGets(t *testing.T) {
 	for name, want := range map[string]string{
 		"raft":      `"PreVote":false,"CheckQuorum":false,"CommitNotice":"heartbeat","Backtrack":"term","Window":64,"MaxEntries":1024,"ChunkSize":65536,"Trailing":1024`,
@@ -70,7 +70,7 @@ func TestEveryOptionReachesOurZab(t *testing.T) {
 	}
 }
 
-// Every feature that a system says it lacks is one that settings can ask for.
+// Every feature in a lacks table is one that some setting can ask for.
 func TestWhatSystemsLackCanBeAskedFor(t *testing.T) {
 	x := Settings{Observe: 1, Cluster: Cluster{Observers: 1, SnapshotEntries: 1}, Network: Network{Channel: datagram}, Nodes: []Node{{Timeout: Range{1, 1}}}, Faults: []FaultSpec{{Fail: true, EmptyDisk: true}},
 		Zab:  Zab{JVM: []string{"-Xmx1g"}, JVMWarmup: 1, Ours: 1, CommittedLog: new(1), Sync: "quorum", LastCounter: 1},
@@ -88,9 +88,8 @@ func TestWhatSystemsLackCanBeAskedFor(t *testing.T) {
 	}
 }
 
-// Systems that can have them elect and serve under every check, with what the new
-// keys bring: datagrams that are lost, doubled and overtaken, learners, snapshots,
-// clocks that go their own ways, and both options.
+// Raft and etcd elect and serve without violations when many options are set at once. These include lossy
+// datagrams, learners, snapshots, drifting clocks, PreVote and CheckQuorum.
 func TestLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
 		cell := failover(system, fault.PowerOff, 20)
@@ -116,8 +115,8 @@ func TestLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 	}
 }
 
-// The same for our Zab: observers, snapshots, clocks, and epochs that are short
-// enough for some leaders to resign when they are used up.
+// Zab elects and serves with observers, snapshots and drifting clocks. Its epochs are so short that some
+// leaders run out of counters and resign.
 func TestZabsLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 	cell := failover("zab", fault.PowerOff, 20)
 	s := &cell.Settings
@@ -135,7 +134,7 @@ func TestZabsLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 	}
 }
 
-// A transfer is a short election, which whom it names wins.
+// A transfer causes a short election, which the target wins.
 func TestTransferMovesTheLeadershipToItsTarget(t *testing.T) {
 	for _, system := range []string{"raft", "etcd", "hashicorp"} {
 		cell := failover(system, fault.Transfer, 5)
@@ -151,7 +150,7 @@ func TestTransferMovesTheLeadershipToItsTarget(t *testing.T) {
 			t.Errorf("%s: %v", system, sum.Counts)
 		}
 		for _, r := range rows {
-			if r.Outcome == results.OK && !(r.ElectMS < 140) { // nobody's timeout has ended: those are of 150 ms or more
+			if r.Outcome == results.OK && !(r.ElectMS < 140) { // faster than the shortest election timeout, 150 ms
 				t.Errorf("%s, trial %d: active after %v ms", system, r.Trial, r.ElectMS)
 			}
 		}
@@ -168,7 +167,7 @@ func TestTheFastestClockStandsFirst(t *testing.T) {
 	first, _ := measure(t, cell, 1)
 	led := 0
 	for _, r := range first {
-		if r.ElectMS == r.ElectMS { // to strike 2 was to strike the leader
+		if r.ElectMS == r.ElectMS { // not NaN: server 2 was the leader when the fault hit it
 			led++
 		}
 	}
