@@ -1,7 +1,3 @@
-// Package bench defines the interface between an experiment and the system that it
-// measures. A [System] is a replicated service: a simulated cluster, real processes,
-// hashicorp/raft or ZooKeeper. A [Handler] is the experiment: clients, faults and
-// measurements.
 package bench
 
 import (
@@ -14,7 +10,7 @@ import (
 type Request struct {
 	protocols.Command                    // Op is kv.Get for a read
 	Mode              protocols.ReadMode // for a read
-	Seen              protocols.EntryID  // the greatest Reply.At of the session: a node that has applied less rejects the request
+	Seen              protocols.EntryID  // highest Reply.At of the session; a node that has applied less rejects the request
 }
 
 // An Outcome is the result of a request, as far as the client can know it.
@@ -55,8 +51,8 @@ type System interface {
 	// or the link fails first. The client must handle its own timeouts.
 	Submit(to protocols.NodeID, r Request)
 
-	// Disconnect closes the session's connection to the node. Messages under way in both
-	// directions are lost. Requests that have arrived may still take effect.
+	// Disconnect closes the session's connection to the node. Messages in flight in both directions are lost.
+	// Requests that have arrived may still take effect.
 	Disconnect(session uint32, node protocols.NodeID)
 
 	// Inject starts or ends a fault. Its kind must be one that Supports allows.
@@ -81,11 +77,14 @@ type Handler interface {
 	// Zero means that no further call is needed.
 	Wake(now protocols.Time) (next protocols.Time)
 
+	// Reply is called when a reply reaches a client.
 	Reply(now protocols.Time, r Reply)
 
 	// Listen is called once, when Run begins. It returns the kinds of events that are
 	// then passed to Observe. Not every system has events.
 	Listen() protocols.EventSet
+
+	// Observe is called for each event of a node that Listen has selected.
 	Observe(now protocols.Time, node protocols.NodeID, e protocols.Event)
 }
 
@@ -99,8 +98,8 @@ type Witness interface {
 	// Wrote is called when the replica requests the write w, before w is durable.
 	Wrote(now protocols.Time, node protocols.NodeID, w protocols.Write)
 
-	// Persisted is called when all writes up to seq since the node's last start are
-	// durable. The replica is informed after this call.
+	// Persisted is called when all writes up to seq since the node's last start are durable. The replica is
+	// informed after this call.
 	Persisted(now protocols.Time, node protocols.NodeID, seq uint64)
 
 	// Delivered is called when the state machine loads a snapshot or applies entries.

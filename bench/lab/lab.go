@@ -1,8 +1,8 @@
-// Package lab runs simulated trials for the page of raftzab lab. Each call of Run continues a trial
-// up to a given time, and returns its events as JSON.
+// Package lab runs simulated trials for the web page of raftzab lab. Each call of Run continues a trial up to
+// a given time, and returns its events as JSON.
 //
-// A Setup determines a trial completely. To go back, the page runs the trial again up to an earlier
-// time. To change what follows, it adds a fault or a request to the Setup.
+// A Setup determines a trial completely. To go back, the page runs the trial again up to an earlier time. To
+// change what follows, the page adds a fault or a request to the Setup.
 package lab
 
 import (
@@ -23,69 +23,69 @@ type Setup struct {
 	Seed     uint64       `json:"seed"`
 	Trial    int          `json:"trial"`
 	Probed   bool         `json:"probed"`
-	Settings run.Settings `json:"settings"` // as in a manifest
+	Settings run.Settings `json:"settings"` // same format as in a manifest
 }
 
-// Of returns the setup of a trial of a cell.
+// Of returns the Setup of one trial of a cell.
 func Of(cell *run.Cell, trial int, probed bool) Setup {
 	return Setup{cell.System, cell.Seed, trial, probed, cell.Settings}
 }
 
-// A World is a trial under way.
+// A World is a trial in progress.
 type World struct {
-	walk    *run.Walk
+	stepper *run.Stepper
 	members int
 	now     protocols.Time
-	events  []byte // JSON, since the last Run
-	wrong   error
+	events  []byte // JSON of the events in the current call of Run
+	err     error
 }
 
-// most is how many servers a page can show.
-const most = 31
+// maxServers is the largest number of servers that the page can show.
+const maxServers = 31
 
-// Open begins a trial.
+// Open checks the Setup, fills in its defaults and begins the trial.
 func Open(s *Setup) (*World, error) {
 	x := &s.Settings
-	if x.Cluster.Voters < 1 || x.Cluster.Observers < 0 || x.Cluster.Voters+x.Cluster.Observers > most {
-		return nil, fmt.Errorf("lab: %d voters and %d observers; there can be 1 to %d servers", x.Cluster.Voters, x.Cluster.Observers, most)
+	if x.Cluster.Voters < 1 || x.Cluster.Observers < 0 || x.Cluster.Voters+x.Cluster.Observers > maxServers {
+		return nil, fmt.Errorf("lab: %d voters and %d observers; there can be 1 to %d servers", x.Cluster.Voters, x.Cluster.Observers, maxServers)
 	}
 	system, err := run.Lookup(s.System)
 	if err != nil {
 		return nil, err
 	}
-	if lost := system.Check(run.Sim, x); len(lost) > 0 {
-		return nil, fmt.Errorf("lab: %s: %s", lost[0].Key, lost[0].Reason)
+	if unsupported := system.Check(run.Sim, x); len(unsupported) > 0 {
+		return nil, fmt.Errorf("lab: %s: %s", unsupported[0].Key, unsupported[0].Reason)
 	}
 	system.Complete(x)
 	w := &World{members: x.Cluster.Voters + x.Cluster.Observers}
-	w.walk, err = run.NewWalk(&run.Cell{Scenario: "lab", Mode: run.Sim, System: s.System, Trials: s.Trial + 1, Seed: s.Seed, Settings: *x}, s.Trial, s.Probed, w.tell, w.log)
+	w.stepper, err = run.NewStepper(&run.Cell{Scenario: "lab", Mode: run.Sim, System: s.System, Trials: s.Trial + 1, Seed: s.Seed, Settings: *x}, s.Trial, s.Probed, w.onEvent, w.onLog)
 	return w, err
 }
 
-// A step is what Run returns.
+// A step is the JSON result of Run.
 type step struct {
 	Now      millis          `json:"now_ms"`
 	Events   json.RawMessage `json:"events"`
-	Timers   []millis        `json:"timers"` // by server: when it wants to be woken next; 0: never
+	Timers   []millis        `json:"timers"` // by server: time of its next timer; 0 means none
 	Checksum string          `json:"checksum"`
-	Violated string          `json:"violated,omitempty"` // an invariant
+	Violated string          `json:"violated,omitempty"` // description of a violated invariant
 }
 
 type millis float64
 
-func in(t protocols.Time) millis { return millis(float64(t) / 1e6) }
+func toMillis(t protocols.Time) millis { return millis(float64(t) / 1e6) }
 
-// Run lets the trial go on until an instant and returns what has happened, as JSON. Without
-// events it only says where things stand.
+// Run continues the trial up to untilMS and returns the new events and the current state as JSON. If events
+// is false, the list of events is empty.
 func (w *World) Run(untilMS float64, events bool) ([]byte, error) {
 	until := protocols.Time(math.Round(untilMS * 1e6))
 	if until < w.now {
-		return nil, fmt.Errorf("lab: the trial is at %v ms; to go back to %v ms, open it again", in(w.now), untilMS)
+		return nil, fmt.Errorf("lab: the trial is at %v ms; to go back to %v ms, open it again", toMillis(w.now), untilMS)
 	}
 	w.events = append(w.events[:0], '[')
-	violated, err := w.walk.Run(until)
+	violated, err := w.stepper.Run(until)
 	if err == nil {
-		err = w.wrong
+		err = w.err
 	}
 	if err != nil {
 		return nil, err
@@ -94,17 +94,17 @@ func (w *World) Run(untilMS float64, events bool) ([]byte, error) {
 	if !events {
 		w.events = w.events[:1]
 	}
-	s := step{Now: in(until), Events: append(w.events, ']'), Checksum: fmt.Sprintf("%016x", w.walk.Checksum()), Violated: violated}
+	s := step{Now: toMillis(until), Events: append(w.events, ']'), Checksum: fmt.Sprintf("%016x", w.stepper.Checksum()), Violated: violated}
 	for id := range w.members {
-		s.Timers = append(s.Timers, in(w.walk.Alarm(protocols.NodeID(id+1))))
+		s.Timers = append(s.Timers, toMillis(w.stepper.Alarm(protocols.NodeID(id+1))))
 	}
 	return json.Marshal(&s)
 }
 
-// add adds an event.
+// add appends the JSON of an event to w.events, or records err.
 func (w *World) add(text []byte, err error) {
 	if err != nil {
-		w.wrong = err
+		w.err = err
 		return
 	}
 	if len(w.events) > 1 {
@@ -113,21 +113,21 @@ func (w *World) add(text []byte, err error) {
 	w.events = append(w.events, text...)
 }
 
-// A fate says when a message arrived or was lost.
-type fate struct {
+// A delivery records when a message arrived or was lost.
+type delivery struct {
 	Order   int        `json:"order"`
 	At      millis     `json:"at_ms"`
 	Kind    trace.Kind `json:"kind"`
 	Message uint32     `json:"message"`
-	Text    string     `json:"text,omitempty"` // why it is lost
+	Text    string     `json:"text,omitempty"` // reason for the loss
 }
 
-func (w *World) tell(e *trace.Event) {
+func (w *World) onEvent(e *trace.Event) {
 	switch e.Kind {
 	case trace.Received:
-		w.add(json.Marshal(fate{e.Order, in(e.At), e.Kind, e.Message, ""}))
+		w.add(json.Marshal(delivery{e.Order, toMillis(e.At), e.Kind, e.Message, ""}))
 	case trace.Lost:
-		w.add(json.Marshal(fate{e.Order, in(e.At), e.Kind, e.Message, e.Text}))
+		w.add(json.Marshal(delivery{e.Order, toMillis(e.At), e.Kind, e.Message, e.Text}))
 	case trace.Message:
 		text, err := e.MarshalJSON()
 		if err == nil {
@@ -139,10 +139,9 @@ func (w *World) tell(e *trace.Event) {
 	}
 }
 
-// A written is a change of a server's log: the entries behind After are gone, and there are
-// these instead.
-type written struct {
-	Kind    string           `json:"kind"` // log
+// A logChange is a change to a server's log. Entries replace all entries that follow After.
+type logChange struct {
+	Kind    string           `json:"kind"` // always "log"
 	Node    protocols.NodeID `json:"node"`
 	After   string           `json:"after"`
 	Entries []entry          `json:"entries"`
@@ -150,14 +149,14 @@ type written struct {
 
 type entry struct {
 	ID      string `json:"id"`
-	Client  uint32 `json:"client,omitempty"` // 0: the leader's own entry
+	Client  uint32 `json:"client,omitempty"` // 0 for an entry that is not a client's write
 	Request uint32 `json:"request,omitempty"`
 	Key     uint32 `json:"key,omitempty"`
 	Value   uint64 `json:"value,omitempty"`
 }
 
-func (w *World) log(node protocols.NodeID, after protocols.EntryID, entries []protocols.Entry) {
-	x := written{Kind: "log", Node: node, After: after.String(), Entries: []entry{}}
+func (w *World) onLog(node protocols.NodeID, after protocols.EntryID, entries []protocols.Entry) {
+	x := logChange{Kind: "log", Node: node, After: after.String(), Entries: []entry{}}
 	for _, e := range entries {
 		c := &e.Command
 		to := entry{ID: e.ID.String()}

@@ -62,7 +62,7 @@ type step struct {
 	}
 }
 
-// open opens the trial of a cell as a page does: its setup is JSON.
+// open opens the trial of a cell as the page does, with a Setup that has passed through JSON.
 func open(t *testing.T, cell *run.Cell) *lab.World {
 	t.Helper()
 	text, err := json.Marshal(lab.Of(cell, 0, false))
@@ -80,7 +80,7 @@ func open(t *testing.T, cell *run.Cell) *lab.World {
 	return w
 }
 
-func walk(t *testing.T, w *lab.World, until float64) (s step) {
+func runUntil(t *testing.T, w *lab.World, until float64) (s step) {
 	t.Helper()
 	text, err := w.Run(until, true)
 	if err == nil {
@@ -94,15 +94,15 @@ func walk(t *testing.T, w *lab.World, until float64) (s step) {
 
 func TestAWorldIsTheTrialThatReplayShows(t *testing.T) {
 	for _, cell := range cells(t) {
-		_, checksum, broken, err := run.Replay(&cell, 0, false, nil)
-		if err != nil || broken != nil {
-			t.Fatal(err, broken)
+		_, checksum, violation, err := run.Replay(&cell, 0, false, nil)
+		if err != nil || violation != nil {
+			t.Fatal(err, violation)
 		}
-		w, said, wrote := open(t, &cell), "", 0
+		w, texts, wrote := open(t, &cell), "", 0
 		for _, until := range []float64{17, 1000.5, 1001, 2000, 5000} {
-			s := walk(t, w, until)
+			s := runUntil(t, w, until)
 			for _, e := range s.Events {
-				said += e.Text + "\n"
+				texts += e.Text + "\n"
 				for _, x := range e.Entries {
 					if x.Value == 7 {
 						wrote++
@@ -119,15 +119,15 @@ func TestAWorldIsTheTrialThatReplayShows(t *testing.T) {
 		if wrote < 3 {
 			t.Errorf("%s: %d servers wrote the value into their logs", cell.System, wrote)
 		}
-		if !strings.Contains(said, "7") {
-			t.Errorf("%s: nobody has read the value:\n%s", cell.System, said)
+		if !strings.Contains(texts, "7") {
+			t.Errorf("%s: nobody has read the value:\n%s", cell.System, texts)
 		}
 	}
 }
 
 func TestATrialDoesNotGoBack(t *testing.T) {
 	w := open(t, &cells(t)[0])
-	walk(t, w, 100)
+	runUntil(t, w, 100)
 	if _, err := w.Run(50, true); err == nil || !strings.Contains(err.Error(), "open it again") {
 		t.Error(err)
 	}
