@@ -12,7 +12,7 @@ import (
 	"raftzab/protocols"
 )
 
-// A killer crashes each leader as it becomes active and starts the one before.
+// A killer crashes each leader as soon as it is active, and restarts the previous leader.
 type killer struct {
 	sys       bench.System
 	down      NodeID
@@ -31,8 +31,8 @@ func (k *killer) Observe(now Time, node NodeID, _ protocols.Event) {
 	k.down = node
 }
 
-// BenchmarkElections is the control's side of the comparison with our own Raft:
-// five servers, 150 to 300 ms, in the same simulator.
+// BenchmarkElections is the counterpart of the benchmark for package raft. It runs five servers with timeouts
+// of 150 to 300 ms in the same simulator.
 func BenchmarkElections(b *testing.B) {
 	voters := []NodeID{1, 2, 3, 4, 5}
 	c := sim.New(sim.Config[Message]{

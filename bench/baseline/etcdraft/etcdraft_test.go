@@ -21,13 +21,13 @@ func TestElectionEndsInAnActiveLeader(t *testing.T) {
 	w := newWorld(t, 5, 5*ms, 2*ms)
 	w.until(2000*ms, "active leader", func() bool { return w.leader() != 0 })
 	l := w.leader()
-	first := slices.IndexFunc(w.events, func(e seen) bool { return e.Kind == protocols.RoundBegan })
-	elected := slices.IndexFunc(w.events, func(e seen) bool { return e.Kind == protocols.Elected })
-	activated := slices.IndexFunc(w.events, func(e seen) bool { return e.Kind == protocols.Activated })
+	first := slices.IndexFunc(w.events, func(e recordedEvent) bool { return e.Kind == protocols.RoundBegan })
+	elected := slices.IndexFunc(w.events, func(e recordedEvent) bool { return e.Kind == protocols.Elected })
+	activated := slices.IndexFunc(w.events, func(e recordedEvent) bool { return e.Kind == protocols.Activated })
 	if first < 0 || elected < first || activated < elected || w.events[activated].node != l {
 		t.Fatalf("events out of order: %v", w.events)
 	}
-	// The vote: request after an fsync, grant after an fsync, two delays; then the no-op: two delays and an fsync.
+	// The vote takes two fsyncs and two delays. The no-op then takes one fsync and two delays.
 	if r := w.count(protocols.RoundBegan); r == 1 {
 		if d := w.events[elected].at - w.events[first].at; d != 14*ms {
 			t.Errorf("from candidacy to office: %d ns; want 2 fsyncs and 2 delays", d)
@@ -55,15 +55,15 @@ func TestVoteWaitsForTheDisk(t *testing.T) {
 	h := w.hosts[1]
 	w.now = h.wake
 	w.call(1, func(out *Output) { h.rep.Wake(w.now, out) })
-	if h.rep.Status().Role != protocols.Candidate || len(w.flying) != 0 {
-		t.Fatalf("candidate with %d messages sent; its term is not durable", len(w.flying))
+	if h.rep.Status().Role != protocols.Candidate || len(w.inFlight) != 0 {
+		t.Fatalf("candidate with %d messages sent; its term is not durable", len(w.inFlight))
 	}
 	w.now += w.fsync
 	w.persist(h)
-	if len(w.flying) != 2 || w.flying[0].msg.Kind() != Vote {
-		t.Fatalf("%v; want two requests for votes", w.flying)
+	if len(w.inFlight) != 2 || w.inFlight[0].msg.Kind() != Vote {
+		t.Fatalf("%v; want two requests for votes", w.inFlight)
 	}
-	v := w.hand(2, w.flying[0].msg)
+	v := w.inject(2, w.inFlight[0].msg)
 	if len(v.Messages) != 0 || len(v.Writes) != 1 || v.Writes[0].Registers != (protocols.Registers{1, 1}) {
 		t.Fatalf("a voter says %v and writes %v", v.Messages, v.Writes)
 	}
@@ -100,7 +100,7 @@ func TestConflictIsRepaired(t *testing.T) {
 	old := w.leader()
 	w.run(100 * ms)
 	w.cut = func(from, to NodeID) bool { return from == old || to == old }
-	for seq := uint32(1); seq <= 3; seq++ { // these reach nobody
+	for seq := uint32(1); seq <= 3; seq++ { // these entries reach no other server
 		w.propose(old, seq)
 	}
 	w.until(2000*ms, "second leader", func() bool { return w.leader() != old })
@@ -140,7 +140,7 @@ func TestTimerStartsAndIsDrawnAsInRaftGo(t *testing.T) {
 	h := w.hosts[1]
 	after := func(at Time, m Message) Time {
 		w.now = at
-		out := w.hand(1, m)
+		out := w.inject(1, m)
 		return out.Wake - at
 	}
 	newTerm := after(10*ms, message(pb.MsgHeartbeat, 2, 1, 1))
@@ -174,7 +174,7 @@ func TestTimerStartsAndIsDrawnAsInRaftGo(t *testing.T) {
 	if h.rep.Status().Role != protocols.Candidate || h.wake < w.now+100*ms {
 		t.Fatalf("%+v until %d", h.rep.Status(), h.wake)
 	}
-	// Two refusals: a majority, so the candidacy is over and the timer is drawn anew.
+	// Two refusals are a majority, so the candidate gives up and draws a new timeout.
 	before := h.wake
 	for _, from := range []NodeID{2, 3} {
 		m := message(pb.MsgVoteResp, from, 1, 3)
@@ -193,8 +193,8 @@ func TestLeaderDeliversOnlyWhatItsOwnDiskHas(t *testing.T) {
 	w.run(100 * ms)
 	before := len(l.committed)
 	w.propose(l.id, 1)
-	if len(l.writes) != 1 || len(w.flying) < 2 || w.flying[len(w.flying)-1].msg.Kind() != AppData {
-		t.Fatalf("a leader sends commands (%v) while it writes them (%v)", w.flying, l.writes)
+	if len(l.writes) != 1 || len(w.inFlight) < 2 || w.inFlight[len(w.inFlight)-1].msg.Kind() != AppData {
+		t.Fatalf("a leader sends commands (%v) while it writes them (%v)", w.inFlight, l.writes)
 	}
 	l.syncAt = w.now + 40*ms // a slow disk
 	w.run(30 * ms)
@@ -207,19 +207,19 @@ func TestLeaderDeliversOnlyWhatItsOwnDiskHas(t *testing.T) {
 	}
 }
 
-func TestKindsTellClientCommandsApart(t *testing.T) {
+func TestClientCommandsHaveSeparateKinds(t *testing.T) {
 	w := newWorld(t, 3, 5*ms, 0)
 	kinds := map[uint8]int{}
 	sizes := map[uint8]int{}
 	look := func() {
-		for _, p := range w.flying {
+		for _, p := range w.inFlight {
 			kinds[p.msg.Kind()]++
 			sizes[p.msg.Kind()] = p.msg.Size()
 		}
 	}
 	w.until(2000*ms, "leader", func() bool { look(); return w.leader() != 0 })
 	w.until(200*ms, "heartbeat", func() bool { look(); return kinds[HeartbeatResp] > 0 })
-	if kinds[AppData]+kinds[AppDataResp]+kinds[other] != 0 || kinds[Vote] == 0 || kinds[VoteResp] == 0 || kinds[App] == 0 || kinds[AppResp] == 0 {
+	if kinds[AppData]+kinds[AppDataResp]+kinds[otherKind] != 0 || kinds[Vote] == 0 || kinds[VoteResp] == 0 || kinds[App] == 0 || kinds[AppResp] == 0 {
 		t.Errorf("an election without load sends %v", kinds)
 	}
 	w.propose(w.leader(), 1)
@@ -227,7 +227,7 @@ func TestKindsTellClientCommandsApart(t *testing.T) {
 	if kinds[AppData] == 0 || sizes[AppData] != headerSize+entrySize+100 || sizes[Vote] != headerSize {
 		t.Errorf("kinds %v, sizes %v", kinds, sizes)
 	}
-	m := Message{Message: &pb.Message{Type: pb.MsgApp.Enum(), From: new(uint64(1)), To: new(uint64(2)), Entries: inside([]protocols.Entry{
+	m := Message{Message: &pb.Message{Type: pb.MsgApp.Enum(), From: new(uint64(1)), To: new(uint64(2)), Entries: toLibrary([]protocols.Entry{
 		{ID: protocols.EntryID{Epoch: 3, Index: 4}, Command: protocols.Command{ID: protocols.RequestID{Session: 5, Seq: 6}, Op: 1}}})}}
 	if s := m.String(); !strings.Contains(s, "1->2 MsgApp") || !strings.Contains(s, "3/4 EntryNormal 5.6") {
 		t.Errorf("a message reads %q", s)
@@ -239,9 +239,8 @@ func TestKindsTellClientCommandsApart(t *testing.T) {
 	}
 }
 
-// A smaller cousin of the swarm: leaders crash in the midst of writes, messages
-// overtake each other, and everybody ends up with the same log, in which every
-// acknowledged command stands.
+// This test is a small version of the swarm. Leaders crash during writes, and messages are reordered. In the
+// end all servers have the same log, which contains every acknowledged command.
 func TestLogsAgreeAfterCrashes(t *testing.T) {
 	for seed := range uint64(20) {
 		w := newWorld(t, 3, 5*ms, 4*ms)

@@ -9,14 +9,14 @@ import (
 	"raftzab/protocols"
 )
 
-// A Message is the library's own. Receivers share it, and nobody changes it.
+// A Message wraps a message of the library. Receivers share it and must not modify it.
 type Message struct {
 	*pb.Message
-	data bool // carries client commands, or answers a message that did
+	data bool // the message carries client commands, or answers such a message
 }
 
-// Kinds of messages, to count by. Client commands are the load, not the
-// election, and are counted apart.
+// Messages are counted by these kinds. Messages with client commands have separate kinds, because they belong
+// to the workload and not to the election.
 const (
 	Vote uint8 = iota
 	VoteResp
@@ -24,13 +24,13 @@ const (
 	AppResp
 	Heartbeat
 	HeartbeatResp
-	other // none of these occurs
+	otherKind // any other type; never sent
 	AppData
 	AppDataResp
 	PreVote
 	PreVoteResp
 	TimeoutNow
-	Kinds // how many kinds there are
+	Kinds // number of kinds
 )
 
 var kindNames = [Kinds]string{"MsgVote", "MsgVoteResp", "MsgApp", "MsgAppResp", "MsgHeartbeat", "MsgHeartbeatResp", "other",
@@ -39,11 +39,11 @@ var kindNames = [Kinds]string{"MsgVote", "MsgVoteResp", "MsgApp", "MsgAppResp", 
 // KindName returns the name under which messages of a kind are counted.
 func KindName(kind uint8) string { return kindNames[kind] }
 
-// ElectionKind reports whether messages of a kind elect and activate a leader:
-// all but those of client commands.
+// ElectionKind reports whether messages of a kind help to elect and activate a leader. Only the kinds for
+// client commands do not.
 func ElectionKind(kind uint8) bool { return kind != AppData && kind != AppDataResp }
 
-// Kind tells messages with client commands from those that elect.
+// Kind returns the kind under which m is counted.
 func (m Message) Kind() uint8 {
 	switch m.GetType() {
 	case pb.MsgVote:
@@ -71,31 +71,31 @@ func (m Message) Kind() uint8 {
 	case pb.MsgTimeoutNow:
 		return TimeoutNow
 	}
-	return other
+	return otherKind
 }
 
-// Sizes are those of our Raft's messages, which have the same fields: so bytes
-// differ by what is sent and not by how it is encoded.
+// These sizes are the same as in package raft, whose messages have the same fields. Byte counts therefore
+// compare what is sent, not how it is encoded.
 const (
 	headerSize = 80
 	entrySize  = 16 + 8 + 4 + 4 + 8 + 1
 )
 
-// Size returns the bytes on the wire.
+// Size returns the number of bytes that m takes on the wire.
 func (m Message) Size() int {
 	n := headerSize + entrySize*len(m.GetEntries())
 	if m.data {
 		for _, e := range m.GetEntries() {
-			n += int(payload(e))
+			n += int(payloadSize(e))
 		}
 	}
 	return n
 }
 
-// Chunk is none: the log is never compacted.
+// Chunk returns the zero Chunk, because the log is never compacted.
 func (m Message) Chunk() protocols.Chunk { return protocols.Chunk{} }
 
-// String writes the message as the library describes it.
+// String returns the library's description of the message.
 func (m Message) String() string {
 	return raft.DescribeMessage(m.Message, func(data []byte) string {
 		e := protocols.Entry{}
@@ -104,8 +104,8 @@ func (m Message) String() string {
 	})
 }
 
-// holdsCommands reports whether a client's command is among es.
-func holdsCommands(es []*pb.Entry) bool {
+// hasCommands reports whether es contains a client command.
+func hasCommands(es []*pb.Entry) bool {
 	for _, e := range es {
 		if len(e.GetData()) > 0 {
 			return true
@@ -114,8 +114,7 @@ func holdsCommands(es []*pb.Entry) bool {
 	return false
 }
 
-// commandSize is the length of an encoded command; the library's own no-op has
-// no data.
+// commandSize is the length of an encoded command. The library's no-op entry has no data.
 const commandSize = 4 + 4 + 4 + 4 + 8 + 1
 
 func encode(b []byte, c *protocols.Command) []byte {
@@ -137,18 +136,17 @@ func decode(b []byte, c *protocols.Command) {
 	c.Key, c.Size, c.Value, c.Op = le.Uint32(b[8:]), le.Uint32(b[12:]), le.Uint64(b[16:]), b[24]
 }
 
-// payload is the Size of the command that an entry holds.
-func payload(e *pb.Entry) uint32 {
+// payloadSize returns the Size field of the command in e, or 0 for a no-op.
+func payloadSize(e *pb.Entry) uint32 {
 	if b := e.GetData(); len(b) > 0 {
 		return binary.LittleEndian.Uint32(b[12:])
 	}
 	return 0
 }
 
-// outside translates entries of the library's log. Positions are the same: the
-// log starts behind an empty snapshot at index 0, not behind the customary one
-// at (1, 1).
-func outside(es []*pb.Entry, buf []protocols.Entry) []protocols.Entry {
+// fromLibrary converts entries of the library and appends them to buf. Indexes need no conversion, because
+// the log starts after an empty snapshot at index 0. The usual snapshot at (1, 1) is not used.
+func fromLibrary(es []*pb.Entry, buf []protocols.Entry) []protocols.Entry {
 	for _, e := range es {
 		t := protocols.Entry{ID: protocols.EntryID{Epoch: e.GetTerm(), Index: e.GetIndex()}}
 		decode(e.GetData(), &t.Command)
@@ -157,8 +155,8 @@ func outside(es []*pb.Entry, buf []protocols.Entry) []protocols.Entry {
 	return buf
 }
 
-// inside is the reverse.
-func inside(es []protocols.Entry) []*pb.Entry {
+// toLibrary converts entries to the library's type.
+func toLibrary(es []protocols.Entry) []*pb.Entry {
 	ts := make([]*pb.Entry, len(es))
 	for i := range es {
 		ts[i] = &pb.Entry{Term: new(es[i].ID.Epoch), Index: new(es[i].ID.Index)}

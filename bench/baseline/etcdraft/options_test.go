@@ -8,8 +8,8 @@ import (
 	"raftzab/protocols"
 )
 
-// optioned returns a world of servers with options.
-func optioned(t *testing.T, n int, set func(*Config)) *world {
+// newWorldWith returns a world of n servers whose configurations are changed by set.
+func newWorldWith(t *testing.T, n int, set func(*Config)) *world {
 	w := newWorld(t, n, 5*ms, 2*ms)
 	for _, h := range w.hosts[1:] {
 		cfg := h.rep.cfg
@@ -22,7 +22,7 @@ func optioned(t *testing.T, n int, set func(*Config)) *world {
 
 func TestWithPreVoteAServerThatIsAloneKeepsItsTerm(t *testing.T) {
 	for _, pre := range []bool{false, true} {
-		w := optioned(t, 3, func(c *Config) { c.PreVote, c.CheckQuorum = pre, pre })
+		w := newWorldWith(t, 3, func(c *Config) { c.PreVote, c.CheckQuorum = pre, pre })
 		w.until(3000*ms, "leader", func() bool { return w.leader() != 0 })
 		w.run(100 * ms)
 		l := w.leader()
@@ -43,7 +43,7 @@ func TestWithPreVoteAServerThatIsAloneKeepsItsTerm(t *testing.T) {
 
 func TestWithCheckQuorumALeaderAloneStepsDown(t *testing.T) {
 	for _, check := range []bool{false, true} {
-		w := optioned(t, 3, func(c *Config) { c.CheckQuorum = check })
+		w := newWorldWith(t, 3, func(c *Config) { c.CheckQuorum = check })
 		w.until(3000*ms, "leader", func() bool { return w.leader() != 0 })
 		w.run(100 * ms)
 		l := w.leader()
@@ -60,7 +60,7 @@ func TestWithCheckQuorumALeaderAloneStepsDown(t *testing.T) {
 }
 
 func TestWithCheckQuorumARequestIsIgnoredWhileTheLeaseLasts(t *testing.T) {
-	w := optioned(t, 3, func(c *Config) { c.CheckQuorum = true })
+	w := newWorldWith(t, 3, func(c *Config) { c.CheckQuorum = true })
 	w.until(3000*ms, "leader", func() bool { return w.leader() != 0 })
 	w.run(300 * ms)
 	l := w.leader()
@@ -72,20 +72,23 @@ func TestWithCheckQuorumARequestIsIgnoredWhileTheLeaseLasts(t *testing.T) {
 		m.Index, m.LogTerm = new(uint64(99)), new(term+4)
 		w.call(voter, func(out *Output) { w.hosts[voter].rep.Receive(w.now, other, m, out) })
 	}
-	if request(); w.hosts[voter].rep.Status().Epoch != term {
+	request()
+	if w.hosts[voter].rep.Status().Epoch != term {
 		t.Error("a server that hears from its leader took up a request for its vote")
 	}
 	h := w.hosts[voter].rep
-	if w.now = h.startedAt + h.cfg.ElectionTimeout.Min; w.now >= h.electionAt {
+	w.now = h.timerStart + h.cfg.ElectionTimeout.Min
+	if w.now >= h.electionAt {
 		t.Fatal("its own timeout is over as well")
 	}
-	if request(); h.Status().Epoch != term+5 {
+	request()
+	if h.Status().Epoch != term+5 {
 		t.Error("a server that has not heard from its leader for the least timeout ignored a request")
 	}
 }
 
-func TestTransferElectsWhomItNames(t *testing.T) {
-	w := optioned(t, 3, func(c *Config) { c.PreVote, c.CheckQuorum = true, true })
+func TestTransferElectsItsTarget(t *testing.T) {
+	w := newWorldWith(t, 3, func(c *Config) { c.PreVote, c.CheckQuorum = true, true })
 	w.until(3000*ms, "leader", func() bool { return w.leader() != 0 })
 	w.run(300 * ms)
 	l := w.leader()
@@ -97,7 +100,7 @@ func TestTransferElectsWhomItNames(t *testing.T) {
 	}
 }
 
-func TestATransferToNobodyIsGivenUp(t *testing.T) {
+func TestATransferThatCannotCompleteIsAborted(t *testing.T) {
 	w := newWorld(t, 3, 5*ms, 2*ms)
 	w.until(3000*ms, "leader", func() bool { return w.leader() != 0 })
 	w.run(300 * ms)
@@ -116,8 +119,8 @@ func TestATransferToNobodyIsGivenUp(t *testing.T) {
 	}
 }
 
-func TestALearnerFollowsAndNeverStands(t *testing.T) {
-	w := optioned(t, 4, func(c *Config) { c.Voters, c.Learners = []NodeID{1, 2, 3}, []NodeID{4} })
+func TestALearnerFollowsAndNeverCampaigns(t *testing.T) {
+	w := newWorldWith(t, 4, func(c *Config) { c.Voters, c.Learners = []NodeID{1, 2, 3}, []NodeID{4} })
 	w.until(3000*ms, "leader", func() bool { return w.leader() != 0 })
 	w.propose(w.leader(), 1)
 	w.run(300 * ms)

@@ -7,18 +7,17 @@ import (
 	"raftzab/protocols"
 )
 
-// drain carries out what the library has ready. Every input of the library is
-// followed by it, so one Ready shows the effect of one input. data says that the
-// input was a message with client commands.
-func (r *Replica) drain(now Time, data bool, out *Output) {
-	for again := !r.stuck(now); again && r.lib.HasReady(); {
+// handleReady processes the library's pending Ready values. It runs after every input to the library, so one
+// Ready shows the effect of one input. The data flag is true if the input was a message with client commands.
+func (r *Replica) handleReady(now Time, data bool, out *Output) {
+	for again := !r.blockedOnFsync(now); again && r.lib.HasReady(); {
 		again = false
 		rd := r.lib.Ready()
 		wasLeader := r.role == raft.StateLeader
-		r.learn(now, &rd, out)
-		for _, m := range rd.Messages { // what backs the others, first
+		r.updateState(now, &rd, out)
+		for _, m := range rd.Messages { // writes come first, because other messages depend on them
 			if m.GetTo() == raft.LocalAppendThread {
-				again = r.write(now, &rd, waiting{msg: m, data: data}, out)
+				again = r.write(now, &rd, pendingMessage{msg: m, data: data}, out)
 			}
 		}
 		for _, m := range rd.Messages {
@@ -28,25 +27,25 @@ func (r *Replica) drain(now Time, data bool, out *Output) {
 				r.apply(m, out)
 				again = true
 			default:
-				r.send(waiting{r.seq, m, data}, out)
+				r.send(pendingMessage{r.seq, m, data}, out)
 			}
 		}
 		if c := rd.HardState.GetCommit(); c > r.commit {
-			r.advance(c, out)
+			r.advanceCommit(c, out)
 		}
 		if wasLeader && r.role != raft.StateLeader {
 			out.Abandoned = true
 		}
 	}
-	if out.Wake = r.electionAt; r.role == raft.StateLeader {
-		out.Wake = r.heartAt
+	out.Wake = r.electionAt
+	if r.role == raft.StateLeader {
+		out.Wake = r.heartbeatAt
 	}
 }
 
-// learn takes in the library's term and role. Whenever one of them changes, its
-// reset has started the timer with a new length; becoming a pre-candidate alone
-// keeps the length.
-func (r *Replica) learn(now Time, rd *raft.Ready, out *Output) {
+// updateState records the library's term and role. When either changes, the library's reset draws a new
+// election timeout, and so does updateState. Only a server that becomes a pre-candidate keeps its timeout.
+func (r *Replica) updateState(now Time, rd *raft.Ready, out *Output) {
 	oldRole, oldTerm := r.role, r.term
 	if s := rd.SoftState; s != nil {
 		r.role, r.leader = s.RaftState, NodeID(s.Lead)
@@ -61,42 +60,42 @@ func (r *Replica) learn(now Time, rd *raft.Ready, out *Output) {
 		r.drawTimeout()
 	}
 	r.restartTimer(now)
-	if role := r.as(r.role); role != r.as(oldRole) {
+	if role := r.roleOf(r.role); role != r.roleOf(oldRole) {
 		out.Emit(protocols.Event{Kind: protocols.RoleChanged, Role: role, Epoch: r.term})
 	}
 	switch {
 	case r.role == raft.StateCandidate:
 		out.Emit(protocols.Event{Kind: protocols.RoundBegan, Epoch: r.term})
 	case r.role == raft.StateLeader:
-		r.heartAt = now + r.cfg.Heartbeat
+		r.heartbeatAt = now + r.cfg.Heartbeat
 		out.Emit(protocols.Event{Kind: protocols.Elected, Epoch: r.term})
 	}
 }
 
-// write turns a MsgStorageAppend into a Write. It reports whether the library
-// has had an answer already.
-func (r *Replica) write(now Time, rd *raft.Ready, w waiting, out *Output) bool {
+// write turns a MsgStorageAppend into a Write. It reports whether the responses were delivered at once,
+// without waiting for the disk.
+func (r *Replica) write(now Time, rd *raft.Ready, w pendingMessage, out *Output) bool {
 	for _, m := range w.msg.Responses {
 		if m.GetType() == pb.MsgVoteResp {
-			r.vouch(now, m, out)
+			r.recordVote(now, m, out)
 		}
 	}
 	if !rd.MustSync {
-		// Only the commit index has moved, or something is to be said that rests
-		// on earlier writes.
+		// Nothing new must be written. Either only the commit index has changed, or the responses depend on
+		// earlier writes.
 		if r.durable == r.seq {
 			r.release(w, out)
 			return true
 		}
 		w.seq = r.seq
-		r.waiting = append(r.waiting, w)
+		r.pending = append(r.pending, w)
 		return false
 	}
 	after, es := r.log.Last(), r.buf[:0]
 	if len(w.msg.Entries) > 0 {
-		es = outside(w.msg.Entries, es)
+		es = fromLibrary(w.msg.Entries, es)
 		if i := es[0].ID.Index - 1; i < after.Index {
-			after = r.at(i)
+			after = r.entryID(i)
 			r.log.Truncate(after)
 			out.Emit(protocols.Event{Kind: protocols.LogTruncated, At: after})
 		}
@@ -110,29 +109,31 @@ func (r *Replica) write(now Time, rd *raft.Ready, w waiting, out *Output) bool {
 			}
 		}
 	}
-	if r.seq++; r.savingSince == 0 {
-		r.savingSince = now
+	r.seq++
+	if r.fsyncStart == 0 {
+		r.fsyncStart = now
 	}
 	w.seq = r.seq
 	out.Writes = append(out.Writes, protocols.Write{Seq: r.seq, Registers: protocols.Registers{r.term, r.vote}, After: after, Entries: es})
-	r.waiting = append(r.waiting, w)
+	r.pending = append(r.pending, w)
 	return false
 }
 
-// vouch sees a vote, the own one included, when it is given; it leaves later.
-func (r *Replica) vouch(now Time, m *pb.Message, out *Output) {
+// recordVote emits the event for a granted or refused vote, including a vote for this server. The response
+// itself is sent later.
+func (r *Replica) recordVote(now Time, m *pb.Message, out *Output) {
 	ev := protocols.Event{Kind: protocols.VoteRefused, Peer: NodeID(m.GetTo()), Epoch: m.GetTerm()}
 	if !m.GetReject() {
 		ev.Kind = protocols.VoteCast
-		r.restartTimer(now) // Step, MsgVote: electionElapsed = 0
+		r.restartTimer(now) // the library's Step sets electionElapsed = 0 for MsgVote
 	}
 	out.Emit(ev)
 }
 
-// release lets go what waited for the disk.
-func (r *Replica) release(w waiting, out *Output) {
+// release sends or completes a message that waited for the disk.
+func (r *Replica) release(w pendingMessage, out *Output) {
 	if w.msg.GetTo() != raft.LocalAppendThread {
-		r.post(w.msg, w.data, out)
+		r.sendNow(w.msg, w.data, out)
 		return
 	}
 	must(r.store.Append(w.msg.Entries))
@@ -140,26 +141,27 @@ func (r *Replica) release(w waiting, out *Output) {
 		if m.GetTo() == uint64(r.cfg.ID) {
 			_ = r.lib.Step(m)
 		} else {
-			r.post(m, w.data, out)
+			r.sendNow(m, w.data, out)
 		}
 	}
 }
 
-// send posts m now, or when what it rests on is durable.
-func (r *Replica) send(w waiting, out *Output) {
+// send sends a message at once if this server leads or all writes are durable. Otherwise it queues the
+// message until the writes are durable.
+func (r *Replica) send(w pendingMessage, out *Output) {
 	if r.role == raft.StateLeader || r.durable == r.seq {
-		r.post(w.msg, w.data, out)
+		r.sendNow(w.msg, w.data, out)
 	} else {
-		r.waiting = append(r.waiting, w)
+		r.pending = append(r.pending, w)
 	}
 }
 
-func (r *Replica) post(m *pb.Message, answersData bool, out *Output) {
-	data := answersData && m.GetType() == pb.MsgAppResp || holdsCommands(m.GetEntries())
+func (r *Replica) sendNow(m *pb.Message, answersData bool, out *Output) {
+	data := answersData && m.GetType() == pb.MsgAppResp || hasCommands(m.GetEntries())
 	out.Send(NodeID(m.GetTo()), Message{m, data})
 }
 
-// apply turns a MsgStorageApply into a delivery.
+// apply delivers the committed entries of a MsgStorageApply.
 func (r *Replica) apply(m *pb.Message, out *Output) {
 	last := m.Entries[len(m.Entries)-1].GetIndex()
 	out.Committed = append(out.Committed, r.log.Slice(int(r.delivered), int(last))...)
@@ -169,11 +171,11 @@ func (r *Replica) apply(m *pb.Message, out *Output) {
 	}
 }
 
-// advance sees the commit index move. At a leader it only moves to entries of
-// its own term (§5.4.2), so with the first move its term is active.
-func (r *Replica) advance(commit uint64, out *Output) {
+// advanceCommit records a new commit index. A leader advances the index only to entries of its own term
+// (§5.4.2). So the first advance activates the leader.
+func (r *Replica) advanceCommit(commit uint64, out *Output) {
 	r.commit = commit
-	out.Emit(protocols.Event{Kind: protocols.CommitAdvanced, At: r.at(commit)})
+	out.Emit(protocols.Event{Kind: protocols.CommitAdvanced, At: r.entryID(commit)})
 	if r.role == raft.StateLeader && r.activeTerm != r.term {
 		r.activeTerm = r.term
 		out.Emit(protocols.Event{Kind: protocols.Activated, Epoch: r.term})

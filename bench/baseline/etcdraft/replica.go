@@ -19,45 +19,45 @@ type (
 
 var _ protocols.Transferrer[Message] = (*Replica)(nil)
 
-// A Replica is one server of the library, driven through the contract.
+// A Replica is one server of the library. It implements protocols.Replica.
 type Replica struct {
 	cfg   Config
 	rng   *rand.Rand
 	lib   *raft.RawNode
-	store *raft.MemoryStorage // what the library reads of its log: the durable part
+	store *raft.MemoryStorage // durable part of the log, which the library reads
 
-	// What the library has told, as of the last Ready.
+	// These fields mirror the library's state as of the last Ready.
 	role       raft.StateType
 	term       uint64
 	vote       uint64
 	commit     uint64
 	leader     NodeID
-	log        protocols.Log // what it has asked to be written
-	delivered  uint64        // index up to which entries were committed
-	activeTerm uint64        // the last of the own terms with a committed entry
+	log        protocols.Log // entries that the library has asked to write
+	delivered  uint64        // index of the last committed entry that was delivered
+	activeTerm uint64        // last term in which this server committed an entry as leader
 
-	// The timer (see the package comment).
-	timeout    Time
-	startedAt  Time // when electionElapsed was 0
-	electionAt Time // zero before the first Wake, and for learners
-	heartAt    Time // of a leader
-	votes      bool // this server is a voter
+	// These fields implement the timers; see the package comment.
+	timeout     Time
+	timerStart  Time // last time at which electionElapsed was set to 0
+	electionAt  Time // election deadline; zero before the first Wake and for learners
+	heartbeatAt Time // time of a leader's next heartbeat
+	isVoter     bool
 
 	seq, durable uint64
-	savingSince  Time // when the fsync under way began, about; 0: there is none
-	waiting      []waiting
+	fsyncStart   Time // approximate start of the fsync in progress; 0 if there is none
+	pending      []pendingMessage
 	buf          []protocols.Entry
 }
 
-// waiting is a message that a write backs: to others, to be sent when it is
-// durable, or a MsgStorageAppend, whose responses are to be delivered then.
-type waiting struct {
+// A pendingMessage waits until write seq is durable. A message to another server is then sent. For a
+// MsgStorageAppend, the responses are then delivered.
+type pendingMessage struct {
 	seq  uint64
 	msg  *pb.Message
-	data bool // it answers a message with client commands
+	data bool // msg answers a message with client commands
 }
 
-// New returns the server c.ID with what its disk has.
+// New returns server c.ID, with the state that was recovered from its disk.
 func New(c Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	if err := c.Validate(); err != nil {
 		panic(err)
@@ -67,7 +67,7 @@ func New(c Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	}
 	r := &Replica{cfg: c, rng: rng, store: raft.NewMemoryStorage(), log: protocols.NewLog(recovered),
 		term: recovered.Registers[0], vote: recovered.Registers[1]}
-	r.votes = slices.Contains(c.Voters, c.ID)
+	r.isVoter = slices.Contains(c.Voters, c.ID)
 	members := &pb.ConfState{}
 	for _, v := range c.Voters {
 		members.Voters = append(members.Voters, uint64(v))
@@ -79,8 +79,8 @@ func New(c Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	if r.term > 0 {
 		must(r.store.SetHardState(&pb.HardState{Term: new(r.term), Vote: new(r.vote), Commit: new(uint64(0))}))
 	}
-	must(r.store.Append(inside(recovered.Entries)))
-	lib, err := raft.NewRawNode(c.library(r.store))
+	must(r.store.Append(toLibrary(recovered.Entries)))
+	lib, err := raft.NewRawNode(c.libraryConfig(r.store))
 	must(err)
 	r.lib = lib
 	r.drawTimeout()
@@ -93,66 +93,67 @@ func must(err error) {
 	}
 }
 
-// Wake looks at the own deadlines.
+// Wake handles the election and heartbeat deadlines.
 func (r *Replica) Wake(now Time, out *Output) {
 	switch {
-	case r.electionAt == 0: // boot
+	case r.electionAt == 0: // first call after the start
 		r.restartTimer(now)
 	case r.role == raft.StateLeader:
-		if now >= r.heartAt {
-			if r.heartAt = now + r.cfg.Heartbeat; !r.stuck(now) {
+		if now >= r.heartbeatAt {
+			r.heartbeatAt = now + r.cfg.Heartbeat
+			if !r.blockedOnFsync(now) {
 				r.lib.Tick()
 			}
 		}
 	case now >= r.electionAt:
-		r.restartTimer(now) // tickElection: electionElapsed = 0
+		r.restartTimer(now) // the library's tickElection sets electionElapsed = 0
 		must(r.lib.Campaign())
 	}
-	r.drain(now, false, out)
+	r.handleReady(now, false, out)
 }
 
-// Receive takes in a message.
+// Receive handles a message from another server.
 func (r *Replica) Receive(now Time, _ NodeID, m Message, out *Output) {
 	msg := m.Message
-	if r.leaseIsOver(now, msg) {
-		msg = &pb.Message{Type: m.Type, To: m.To, From: m.From, Term: m.Term, LogTerm: m.LogTerm, Index: m.Index, Context: leaseOver}
+	if r.leaseExpired(now, msg) {
+		msg = &pb.Message{Type: m.Type, To: m.To, From: m.From, Term: m.Term, LogTerm: m.LogTerm, Index: m.Index, Context: campaignTransfer}
 	}
-	// The library drops what it cannot use by returning an error.
+	// An error only means that the library has dropped the message.
 	_ = r.lib.Step(msg)
-	r.drain(now, m.data, out)
+	r.handleReady(now, m.data, out)
 	switch m.GetType() {
 	case pb.MsgApp, pb.MsgHeartbeat, pb.MsgSnap:
-		if r.role == raft.StateFollower && m.GetTerm() == r.term { // stepFollower: electionElapsed = 0
+		if r.role == raft.StateFollower && m.GetTerm() == r.term { // the library's stepFollower sets electionElapsed = 0
 			r.restartTimer(now)
 			out.Wake = r.electionAt
 		}
 	}
 }
 
-// leaseOver is the context of a request for votes that the library takes up
-// whatever its lease says (raft.go: campaignTransfer).
-var leaseOver = []byte("CampaignTransfer")
+// campaignTransfer is the context that makes the library accept a vote request despite the leader's lease. It
+// has the same name in raft.go.
+var campaignTransfer = []byte("CampaignTransfer")
 
-// leaseIsOver reports whether the library would ignore a request for votes though
-// it shall not. With CheckQuorum it does while it has a leader and the least
-// election timeout has not passed since its timer began, by ticks that a server
-// which does not lead never gets here. Leaders get theirs.
-func (r *Replica) leaseIsOver(now Time, m *pb.Message) bool {
+// leaseExpired reports whether m is a vote request that arrives after the leader's lease has expired. With
+// CheckQuorum, the library ignores vote requests for the minimum election timeout after it hears from a
+// leader. It measures this time in ticks, but only leaders get ticks here. So a follower must check the clock
+// instead.
+func (r *Replica) leaseExpired(now Time, m *pb.Message) bool {
 	if t := m.GetType(); !r.cfg.CheckQuorum || t != pb.MsgVote && t != pb.MsgPreVote {
 		return false
 	}
-	return r.role == raft.StateFollower && now >= r.startedAt+r.cfg.ElectionTimeout.Min
+	return r.role == raft.StateFollower && now >= r.timerStart+r.cfg.ElectionTimeout.Min
 }
 
-// Disconnected makes a leader probe where the peer's log ends.
+// Disconnected reports the peer as unreachable. A leader then probes for the end of the peer's log.
 func (r *Replica) Disconnected(now Time, peer NodeID, out *Output) {
 	r.lib.ReportUnreachable(uint64(peer))
-	r.drain(now, false, out)
+	r.handleReady(now, false, out)
 }
 
-// Propose appends the commands at a leader, as one proposal.
+// Propose appends the commands as one proposal. A server that is not the leader refuses them.
 func (r *Replica) Propose(now Time, commands []protocols.Command, out *Output) {
-	refused := r.lib.BasicStatus().RaftState != raft.StateLeader // r.role is old while it is stuck
+	refused := r.lib.BasicStatus().RaftState != raft.StateLeader // r.role is stale while blockedOnFsync
 	if !refused {
 		es := make([]*pb.Entry, len(commands))
 		for i := range commands {
@@ -165,84 +166,87 @@ func (r *Replica) Propose(now Time, commands []protocols.Command, out *Output) {
 			out.Refused = append(out.Refused, protocols.Refusal{ID: commands[i].ID, Leader: r.leader})
 		}
 	}
-	r.drain(now, false, out)
+	r.handleReady(now, false, out)
 }
 
-// Read permits ReadLocal, ReadLeader at a leader, and nothing else.
+// Read permits ReadLocal on any server and ReadLeader on a leader. It refuses all other reads.
 func (r *Replica) Read(now Time, id protocols.RequestID, mode protocols.ReadMode, out *Output) {
 	if mode == protocols.ReadLocal || mode == protocols.ReadLeader && r.role == raft.StateLeader {
 		out.Reads = append(out.Reads, protocols.ReadState{ID: id})
 	} else {
 		out.Refused = append(out.Refused, protocols.Refusal{ID: id, Leader: r.leader})
 	}
-	r.drain(now, false, out)
+	r.handleReady(now, false, out)
 }
 
-// Transfer hands the leadership over, or gives up after an election timeout.
+// Transfer starts a leadership transfer. The leader aborts the transfer after an election timeout.
 func (r *Replica) Transfer(now Time, to NodeID, out *Output) {
 	if r.role == raft.StateLeader {
 		r.lib.TransferLeader(uint64(to))
 	}
-	r.drain(now, false, out)
+	r.handleReady(now, false, out)
 }
 
-// Persisted releases what waited for the writes up to seq.
+// Persisted releases the messages that waited for the writes up to seq.
 func (r *Replica) Persisted(now Time, seq uint64, out *Output) {
-	if r.durable, r.savingSince = seq, now; seq == r.seq {
-		r.savingSince = 0
+	r.durable, r.fsyncStart = seq, now
+	if seq == r.seq {
+		r.fsyncStart = 0
 	}
 	n := 0
-	for n < len(r.waiting) && r.waiting[n].seq <= seq {
-		r.release(r.waiting[n], out)
+	for n < len(r.pending) && r.pending[n].seq <= seq {
+		r.release(r.pending[n], out)
 		n++
 	}
-	r.waiting = append(r.waiting[:0], r.waiting[n:]...)
-	r.drain(now, false, out)
+	r.pending = append(r.pending[:0], r.pending[n:]...)
+	r.handleReady(now, false, out)
 }
 
-// stuck reports whether this leader waits for an fsync that takes longer than a heartbeat
-// interval. Like etcd's server, it does nothing else in the meantime.
-func (r *Replica) stuck(now Time) bool {
-	return r.role == raft.StateLeader && r.savingSince != 0 && now >= r.savingSince+r.cfg.Heartbeat
+// blockedOnFsync reports whether this server is a leader that has waited a heartbeat interval or longer for
+// an fsync. Like etcd's server, the leader does nothing else in the meantime.
+func (r *Replica) blockedOnFsync(now Time) bool {
+	return r.role == raft.StateLeader && r.fsyncStart != 0 && now >= r.fsyncStart+r.cfg.Heartbeat
 }
 
-// Compact does nothing: the control keeps its whole log.
-func (r *Replica) Compact(now Time, _ protocols.Snapshot, out *Output) { r.drain(now, false, out) }
+// Compact does nothing, because this replica keeps its whole log.
+func (r *Replica) Compact(now Time, _ protocols.Snapshot, out *Output) {
+	r.handleReady(now, false, out)
+}
 
-// Status is what a probe may see.
+// Status returns the server's current role, term and log positions.
 func (r *Replica) Status() protocols.Status {
 	return protocols.Status{
-		Role:      r.as(r.role),
+		Role:      r.roleOf(r.role),
 		Active:    r.role == raft.StateLeader && r.activeTerm == r.term || r.role == raft.StateFollower && r.leader != protocols.None,
 		Leader:    r.leader,
 		Epoch:     r.term,
 		Last:      r.log.Last(),
-		Committed: r.at(r.commit),
+		Committed: r.entryID(r.commit),
 	}
 }
 
-// as says what the contract calls a state of this server.
-func (r *Replica) as(s raft.StateType) protocols.Role {
+// roleOf converts a state of the library to this server's protocols.Role.
+func (r *Replica) roleOf(s raft.StateType) protocols.Role {
 	switch {
 	case s == raft.StateLeader:
 		return protocols.Leader
 	case s != raft.StateFollower:
-		return protocols.Candidate // or pre-candidate
-	case r.votes:
+		return protocols.Candidate // includes pre-candidates
+	case r.isVoter:
 		return protocols.Follower
 	}
 	return protocols.Observer
 }
 
-// at returns the position with an index.
-func (r *Replica) at(index uint64) protocols.EntryID {
+// entryID returns the ID of the entry at index.
+func (r *Replica) entryID(index uint64) protocols.EntryID {
 	if index == 0 {
 		return protocols.EntryID{}
 	}
 	return r.log.At(int(index) - 1).ID
 }
 
-// drawTimeout is resetRandomizedElectionTimeout.
+// drawTimeout draws a new election timeout, like the library's resetRandomizedElectionTimeout.
 func (r *Replica) drawTimeout() {
 	r.timeout = r.cfg.ElectionTimeout.Min
 	if d := r.cfg.ElectionTimeout.Max - r.timeout; d > 0 {
@@ -250,9 +254,11 @@ func (r *Replica) drawTimeout() {
 	}
 }
 
-// restartTimer is electionElapsed = 0. Learners never stand.
+// restartTimer restarts the election timer, like electionElapsed = 0 in the library. Learners get no
+// deadline, because they never campaign.
 func (r *Replica) restartTimer(now Time) {
-	if r.startedAt = now; r.votes {
+	r.timerStart = now
+	if r.isVoter {
 		r.electionAt = now + r.timeout
 	}
 }

@@ -10,33 +10,33 @@ import (
 
 const ms = Time(1_000_000)
 
-// A world drives a few replicas by hand: constant delays, one thing at a time,
-// and every intermediate state open to a test.
+// A world drives a few replicas step by step, with constant delays. A test can inspect every intermediate
+// state.
 type world struct {
-	t       *testing.T
-	now     Time
-	delay   Time
-	fsync   Time
-	jitter  *rand.Rand // nil: none
-	hosts   []*host    // by NodeID
-	flying  []packet   // in order of sending
-	cut     func(from, to NodeID) bool
-	events  []seen
-	refused []protocols.Refusal
+	t        *testing.T
+	now      Time
+	delay    Time
+	fsync    Time
+	jitter   *rand.Rand // nil means no jitter
+	hosts    []*host    // by NodeID
+	inFlight []packet   // in order of sending
+	cut      func(from, to NodeID) bool
+	events   []recordedEvent
+	refused  []protocols.Refusal
 }
 
 type host struct {
-	id        NodeID
-	up        bool
-	life      uint64
-	rep       *Replica
-	disk      protocols.Recovered
-	writes    []protocols.Write
-	syncAt    Time // when the fsync under way ends
-	syncing   uint64
-	wake      Time
-	committed []protocols.Entry
-	abandoned int
+	id          NodeID
+	up          bool
+	incarnation uint64
+	rep         *Replica
+	disk        protocols.Recovered
+	writes      []protocols.Write
+	syncAt      Time // end of the fsync in progress
+	syncing     uint64
+	wake        Time
+	committed   []protocols.Entry
+	abandoned   int
 }
 
 type packet struct {
@@ -45,7 +45,7 @@ type packet struct {
 	msg      Message
 }
 
-type seen struct {
+type recordedEvent struct {
 	at   Time
 	node NodeID
 	protocols.Event
@@ -70,19 +70,19 @@ func (w *world) config(id NodeID) Config {
 
 func (w *world) start(id NodeID) {
 	h := w.hosts[id]
-	h.up, h.life, h.committed = true, h.life+1, nil
-	h.rep = New(w.config(id), h.disk, rand.New(rand.NewPCG(uint64(id), h.life)))
+	h.up, h.incarnation, h.committed = true, h.incarnation+1, nil
+	h.rep = New(w.config(id), h.disk, rand.New(rand.NewPCG(uint64(id), h.incarnation)))
 	w.call(id, func(out *Output) { h.rep.Wake(w.now, out) })
 }
 
-// crash ends a life; the first kept of the writes under way are durable.
+// crash stops a server. Of its pending writes, the first kept become durable.
 func (w *world) crash(id NodeID, kept int) {
 	h := w.hosts[id]
 	for _, wr := range h.writes[:min(kept, len(h.writes))] {
 		h.disk.Apply(wr)
 	}
 	h.up, h.writes, h.syncAt = false, nil, 0
-	w.flying = slices.DeleteFunc(w.flying, func(p packet) bool { return p.to == id || p.from == id })
+	w.inFlight = slices.DeleteFunc(w.inFlight, func(p packet) bool { return p.to == id || p.from == id })
 }
 
 func (w *world) call(id NodeID, f func(*Output)) {
@@ -99,11 +99,11 @@ func (w *world) call(id NodeID, f func(*Output)) {
 			if w.jitter != nil {
 				at += Time(w.jitter.Int64N(int64(w.delay)))
 			}
-			w.flying = append(w.flying, packet{at, id, e.To, e.Msg})
+			w.inFlight = append(w.inFlight, packet{at, id, e.To, e.Msg})
 		}
 	}
 	for _, e := range out.Events {
-		w.events = append(w.events, seen{w.now, id, e})
+		w.events = append(w.events, recordedEvent{w.now, id, e})
 	}
 	h.writes = append(h.writes, out.Writes...)
 	h.committed = append(h.committed, out.Committed...)
@@ -128,7 +128,7 @@ func (w *world) persist(h *host) {
 	w.call(h.id, func(out *Output) { h.rep.Persisted(w.now, h.syncing, out) })
 }
 
-// step carries out the next thing, and reports whether there was one until then.
+// step runs the next action that is due no later than until. It reports whether there was one.
 func (w *world) step(until Time) bool {
 	at, what := until+1, func() {}
 	sooner := func(t Time, f func()) {
@@ -136,9 +136,9 @@ func (w *world) step(until Time) bool {
 			at, what = max(t, w.now), f
 		}
 	}
-	for i, p := range w.flying {
+	for i, p := range w.inFlight {
 		sooner(p.at, func() {
-			w.flying = slices.Delete(w.flying, i, i+1)
+			w.inFlight = slices.Delete(w.inFlight, i, i+1)
 			if h := w.hosts[p.to]; h.up {
 				w.call(p.to, func(out *Output) { h.rep.Receive(w.now, p.from, p.msg, out) })
 			}
@@ -166,7 +166,7 @@ func (w *world) run(d Time) {
 	}
 }
 
-// until runs until ok, at most for d.
+// until runs the world until ok returns true, for at most d.
 func (w *world) until(d Time, what string, ok func() bool) {
 	w.t.Helper()
 	for end := w.now + d; !ok(); {
@@ -201,8 +201,8 @@ func (w *world) count(k protocols.EventKind) (n int) {
 	return n
 }
 
-// hand returns a message that no world sent.
-func (w *world) hand(to NodeID, m Message) (out Output) {
+// inject passes m directly to a replica and returns the replica's output.
+func (w *world) inject(to NodeID, m Message) (out Output) {
 	out.Listen = protocols.AllEvents
 	w.hosts[to].rep.Receive(w.now, NodeID(m.GetFrom()), m, &out)
 	return out
