@@ -7,18 +7,15 @@ import (
 	"testing/synctest"
 )
 
-// bubble runs f on a virtual clock of its own, and returns when f has returned
-// and every goroutine that it started has ended. A panic of f comes back as an
-// error, and so does a goroutine left behind.
+// bubble runs f in a synctest bubble, which has its own virtual clock. It returns when f and all goroutines
+// started by f have ended. It returns an error if f panics or leaks a goroutine.
 //
-// testing/synctest is meant for tests, and its only entrance asks for a
-// *testing.T. It uses of it what a zero T has, as long as nothing fails through
-// it; so f does not get it. Nothing here registers flags: that is testing.Init,
-// which a plain binary never calls. Should a release of Go think otherwise,
-// TestBubbleOutsideTests says so.
+// Package testing/synctest is meant for tests, and its only entry point requires a *testing.T. A zero T works
+// as long as no failure is reported through it, so f does not get the T. No flags are registered, because a
+// plain binary never calls testing.Init. TestBubbleOutsideTests fails if a Go release changes this.
 func bubble(f func()) (err error) {
 	defer func() {
-		if p := recover(); p != nil { // of synctest: deadlock
+		if p := recover(); p != nil { // synctest panics on a deadlock
 			err = fmt.Errorf("hashicorp: virtual time: %v", p)
 		}
 	}()
@@ -33,6 +30,5 @@ func bubble(f func()) (err error) {
 	return err
 }
 
-// settle returns when every other goroutine of the bubble waits for time to pass
-// or for this one.
-func settle() { synctest.Wait() }
+// waitIdle returns when all other goroutines of the bubble are blocked.
+func waitIdle() { synctest.Wait() }

@@ -16,81 +16,81 @@ import (
 	"raftzab/protocols"
 )
 
-// A Cluster is a bench.System inside a bubble. The goroutine that calls Run is
-// the only one that calls the handler.
+// A Cluster is a bench.System that runs inside a synctest bubble. Only the goroutine that calls Run calls the
+// handler.
 type Cluster struct {
-	cfg     Config
-	start   time.Time
-	handler bench.Handler
-	nodes   []*node // by NodeID
-	due     []event // what the clients' connections carry, in order of time
-	conns   map[end]uint32
+	cfg         Config
+	start       time.Time
+	handler     bench.Handler
+	nodes       []*node         // indexed by NodeID
+	clientQueue []clientMessage // requests and replies in flight, by arrival time
+	conns       map[clientConn]uint32
 
-	mu       sync.Mutex // of all that follows, and of nodes and lives
-	net      *network.Network
-	links    []link
-	listen   protocols.EventSet
-	happened []happening
-	wakeup   chan struct{} // to the run's goroutine: look
+	mu            sync.Mutex // guards the fields below, the nodes and their incarnations
+	net           *network.Network
+	links         []link
+	listen        protocols.EventSet
+	notifications []notification
+	wakeup        chan struct{} // wakes the goroutine of Run
 }
 
-// An end is a client's connection to a node; its number counts how often it was
+// A clientConn identifies a client's connection to a node. Cluster.conns counts how often each connection was
 // dropped.
-type end struct {
+type clientConn struct {
 	session uint32
 	node    NodeID
 }
 
-// An event is a request that arrives at a node, or a reply at its client.
-type event struct {
-	at      Time
-	conn    uint32
-	life    uint32 // of the node when the request was sent
-	node    NodeID
-	request *bench.Request // nil: reply
-	reply   bench.Reply
+// A clientMessage is a request in flight to a node, or a reply in flight to a client.
+type clientMessage struct {
+	at          Time
+	conn        uint32
+	incarnation uint32 // incarnation of the node when the request was sent
+	node        NodeID
+	request     *bench.Request // nil for a reply
+	reply       bench.Reply
 }
 
-// A happening waits for the run's goroutine: a message that was sent, an answer
-// of the library to a write, an event.
-type happening struct {
+// A notification is queued for the goroutine of Run. It holds a sent message, the reply to a write, or an
+// event.
+type notification struct {
 	at    Time
 	node  NodeID
 	event protocols.Event
-	sent  *message
+	sent  *sentMessage
 	reply *bench.Reply
 	conn  uint32
 }
 
-type message struct {
+type sentMessage struct {
 	to   NodeID
 	kind uint8
 	size int
 }
 
-// Trial runs a fresh cluster in a bubble of its own, for as long as run lasts. A
-// panic comes back as an error.
+// Trial creates a cluster in a new synctest bubble, calls run, and closes the cluster. It returns a panic as
+// an error.
 func Trial(cfg Config, run func(bench.System) error) error {
 	if err := cfg.Validate(); err != nil {
 		return err
 	}
-	var ran error
-	broke := bubble(func() {
+	var runErr error
+	bubbleErr := bubble(func() {
 		c := newCluster(cfg)
 		defer c.Close()
-		ran = run(c)
+		runErr = run(c)
 	})
-	return errors.Join(broke, ran)
+	return errors.Join(bubbleErr, runErr)
 }
 
 func newCluster(cfg Config) *Cluster {
 	n := cfg.Voters
-	c := &Cluster{cfg: cfg, start: time.Now(), net: network.New(cfg.Network, cfg.Seed, cfg.Trial), conns: map[end]uint32{},
+	c := &Cluster{cfg: cfg, start: time.Now(), net: network.New(cfg.Network, cfg.Seed, cfg.Trial), conns: map[clientConn]uint32{},
 		nodes: make([]*node, n+1), links: make([]link, (n+1)*(n+1)), wakeup: make(chan struct{}, 1)}
 	members := cfg.members()
 	for id := NodeID(1); int(id) <= n; id++ {
-		c.nodes[id] = &node{c: c, id: id, fsync: cfg.Fsync, disk: random.Stream(cfg.Seed, cfg.Trial, random.Disk, uint64(id))}
-		c.nodes[id].format(members)
+		c.nodes[id] = &node{c: c, id: id, fsync: cfg.Fsync, diskRand: random.Stream(cfg.Seed, cfg.Trial, random.Disk, uint64(id))}
+		c.nodes[id].bootstrap(members)
 		for to := NodeID(1); int(to) <= n; to++ {
 			l := c.link(id, to)
 			l.from, l.to = id, to
@@ -102,13 +102,13 @@ func newCluster(cfg Config) *Cluster {
 // now returns the virtual time of the run.
 func (c *Cluster) now() Time { return Time(time.Since(c.start)) }
 
-// Run drives the handler; the cluster drives itself.
+// Run starts the nodes and drives the handler until the given time. The nodes run in their own goroutines.
 func (c *Cluster) Run(h bench.Handler, until Time) error {
 	c.mu.Lock()
 	c.handler, c.listen = h, h.Listen()
 	c.mu.Unlock()
 	for _, n := range c.nodes[1:] {
-		if n.lives == 0 && !slices.Contains(c.cfg.Absent, n.id) {
+		if n.incarnations == 0 && !slices.Contains(c.cfg.Absent, n.id) {
 			if err := n.boot(); err != nil {
 				return fmt.Errorf("hashicorp: start of node %d: %w", n.id, err)
 			}
@@ -118,16 +118,16 @@ func (c *Cluster) Run(h bench.Handler, until Time) error {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
 	for {
-		settle()
-		if c.tell() {
+		waitIdle()
+		if c.dispatch() {
 			continue
 		}
 		now := c.now()
 		switch {
-		case len(c.due) > 0 && c.due[0].at <= now:
-			e := c.due[0]
-			c.due = slices.Delete(c.due, 0, 1)
-			c.carry(now, &e)
+		case len(c.clientQueue) > 0 && c.clientQueue[0].at <= now:
+			e := c.clientQueue[0]
+			c.clientQueue = slices.Delete(c.clientQueue, 0, 1)
+			c.deliver(now, &e)
 			continue
 		case wake != 0 && wake <= now:
 			wake = h.Wake(now)
@@ -136,8 +136,8 @@ func (c *Cluster) Run(h bench.Handler, until Time) error {
 			return nil
 		}
 		next := until
-		if len(c.due) > 0 {
-			next = min(next, c.due[0].at)
+		if len(c.clientQueue) > 0 {
+			next = min(next, c.clientQueue[0].at)
 		}
 		if wake != 0 {
 			next = min(next, wake)
@@ -150,153 +150,153 @@ func (c *Cluster) Run(h bench.Handler, until Time) error {
 	}
 }
 
-// tell hands on what has happened, and reports whether there was anything.
-func (c *Cluster) tell() bool {
+// dispatch handles the queued notifications and reports whether there were any.
+func (c *Cluster) dispatch() bool {
 	c.mu.Lock()
 	for _, n := range c.nodes[1:] {
-		if n.life != nil {
-			n.life.watch.Activate()
+		if n.current != nil {
+			n.current.watch.Activate()
 		}
 	}
-	happened := c.happened
-	c.happened = nil
+	notifications := c.notifications
+	c.notifications = nil
 	c.mu.Unlock()
-	for i := range happened {
-		switch h := &happened[i]; {
-		case h.sent != nil:
-			c.cfg.Sent(h.at, h.node, h.sent.to, h.sent.kind, h.sent.size)
-		case h.reply != nil:
-			c.reply(h.at, h.conn, *h.reply)
+	for i := range notifications {
+		switch note := &notifications[i]; {
+		case note.sent != nil:
+			c.cfg.Sent(note.at, note.node, note.sent.to, note.sent.kind, note.sent.size)
+		case note.reply != nil:
+			c.reply(note.at, note.conn, *note.reply)
 		default:
-			c.handler.Observe(h.at, h.node, h.event)
+			c.handler.Observe(note.at, note.node, note.event)
 		}
 	}
-	return len(happened) > 0
+	return len(notifications) > 0
 }
 
-// happen leaves h for the run's goroutine.
-func (c *Cluster) happen(h happening) {
-	h.at = c.now()
-	c.happened = append(c.happened, h)
+// notify queues a notification for the goroutine of Run.
+func (c *Cluster) notify(note notification) {
+	note.at = c.now()
+	c.notifications = append(c.notifications, note)
 	c.signal()
 }
 
 func (c *Cluster) signal() {
 	select {
 	case c.wakeup <- struct{}{}:
-	default: // it will look anyway
+	default: // a wakeup is already pending
 	}
 }
 
-// sent counts a message. It wakes nobody: the count is told before anything that
-// happens later.
-func (c *Cluster) sent(from, to NodeID, kind uint8, content any) {
+// recordSent queues a sent message for Config.Sent. It does not wake Run, because the queue keeps the message
+// ahead of all later notifications.
+func (c *Cluster) recordSent(from, to NodeID, kind uint8, content any) {
 	if c.cfg.Sent != nil {
-		c.happened = append(c.happened, happening{at: c.now(), node: from, sent: &message{to, kind, size(content)}})
+		c.notifications = append(c.notifications, notification{at: c.now(), node: from, sent: &sentMessage{to, kind, size(content)}})
 	}
 }
 
 // Submit sends a request to a node.
 func (c *Cluster) Submit(to NodeID, r bench.Request) {
-	e := event{at: c.net.Request(c.now(), r.ID.Session, to, network.RequestSize+int(r.Size)), conn: c.conns[end{r.ID.Session, to}], node: to, request: &r}
-	if l := c.nodes[to].life; l != nil {
-		e.life = l.number
+	e := clientMessage{at: c.net.Request(c.now(), r.ID.Session, to, network.RequestSize+int(r.Size)), conn: c.conns[clientConn{r.ID.Session, to}], node: to, request: &r}
+	if inc := c.nodes[to].current; inc != nil {
+		e.incarnation = inc.number
 	}
 	c.schedule(e)
 }
 
-// Disconnect drops all that is under way between a session and a node.
-func (c *Cluster) Disconnect(session uint32, id NodeID) { c.conns[end{session, id}]++ }
+// Disconnect drops all requests and replies in flight between a session and a node.
+func (c *Cluster) Disconnect(session uint32, id NodeID) { c.conns[clientConn{session, id}]++ }
 
-func (c *Cluster) schedule(e event) {
-	i, _ := slices.BinarySearchFunc(c.due, e.at, func(e event, at Time) int {
-		if e.at <= at { // behind what arrives at the same instant
+func (c *Cluster) schedule(e clientMessage) {
+	i, _ := slices.BinarySearchFunc(c.clientQueue, e.at, func(e clientMessage, at Time) int {
+		if e.at <= at { // insert after messages with the same arrival time
 			return -1
 		}
 		return 1
 	})
-	c.due = slices.Insert(c.due, i, e)
+	c.clientQueue = slices.Insert(c.clientQueue, i, e)
 }
 
-// carry takes a request to its node, or a reply to its client.
-func (c *Cluster) carry(now Time, e *event) {
+// deliver passes a request to its node, or a reply to its client.
+func (c *Cluster) deliver(now Time, e *clientMessage) {
 	session := e.reply.ID.Session
 	if e.request != nil {
 		session = e.request.ID.Session
 	}
-	if c.conns[end{session, e.node}] != e.conn {
+	if c.conns[clientConn{session, e.node}] != e.conn {
 		return
 	}
 	if e.request == nil {
 		c.handler.Reply(now, e.reply)
-	} else if l := c.nodes[e.node].life; l != nil && l.number == e.life {
-		c.serve(now, l, e.conn, e.request)
+	} else if inc := c.nodes[e.node].current; inc != nil && inc.number == e.incarnation {
+		c.serve(now, inc, e.conn, e.request)
 	}
 }
 
-// reply sends an answer to its client, who gets it even if the node dies now.
+// reply sends r to its client. The client receives it even if the node crashes in the meantime.
 func (c *Cluster) reply(now Time, conn uint32, r bench.Reply) {
-	c.schedule(event{at: c.net.Reply(now, r.ID.Session, r.Node, network.ReplySize), conn: conn, node: r.Node, reply: r})
+	c.schedule(clientMessage{at: c.net.Reply(now, r.ID.Session, r.Node, network.ReplySize), conn: conn, node: r.Node, reply: r})
 }
 
-// serve answers a read at once and begins a write.
-func (c *Cluster) serve(now Time, l *life, conn uint32, r *bench.Request) {
+// serve answers a read at once, or starts a write.
+func (c *Cluster) serve(now Time, inc *incarnation, conn uint32, r *bench.Request) {
 	c.mu.Lock()
-	a := l.answer(r)
+	a := inc.newReply(r)
 	switch {
-	case a.At.Less(r.Seen): // the node is behind what the session has seen
+	case a.At.Less(r.Seen): // the session has seen a newer state than the node has
 		a.Outcome = bench.Refused
 	case r.Op != kv.Get:
 		c.mu.Unlock()
-		go l.apply(conn, *r)
+		go inc.applyWrite(conn, *r)
 		return
-	case r.Mode == protocols.ReadLocal, r.Mode == protocols.ReadLeader && l.watch.Raft.State() == raft.Leader:
-		a.Value, a.Version = l.kv.Read(r.Key)
+	case r.Mode == protocols.ReadLocal, r.Mode == protocols.ReadLeader && inc.watch.Raft.State() == raft.Leader:
+		a.Value, a.Version = inc.kv.Read(r.Key)
 	default:
-		a.Outcome, a.Leader = bench.Refused, l.watch.Leader()
+		a.Outcome, a.Leader = bench.Refused, inc.watch.Leader()
 	}
 	c.mu.Unlock()
 	c.reply(now, conn, a)
 }
 
-func (l *life) answer(r *bench.Request) bench.Reply {
-	return bench.Reply{ID: r.ID, Node: l.n.id, At: l.kv.At()}
+func (inc *incarnation) newReply(r *bench.Request) bench.Reply {
+	return bench.Reply{ID: r.ID, Node: inc.n.id, At: inc.kv.At()}
 }
 
-// apply waits for the library's answer to a write.
-func (l *life) apply(conn uint32, r bench.Request) {
-	f := l.watch.Raft.Apply(encode(&r.Command), 0)
-	_ = f.Error() // waits; Conclude asks again
-	c := l.n.c
+// applyWrite submits a write to the library and queues the reply.
+func (inc *incarnation) applyWrite(conn uint32, r bench.Request) {
+	f := inc.watch.Raft.Apply(encode(&r.Command), 0)
+	_ = f.Error() // waits for the result, which Conclude reads
+	c := inc.n.c
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if l.over {
+	if inc.stopped {
 		return
 	}
-	a := l.answer(&r)
-	Conclude(&a, r.Value, f, l.watch.Leader)
-	c.happen(happening{reply: &a, conn: conn})
+	a := inc.newReply(&r)
+	Conclude(&a, r.Value, f, inc.watch.Leader)
+	c.notify(notification{reply: &a, conn: conn})
 }
 
-// Status reports what a node says of itself.
+// Status returns the status of a node, and reports whether the node is running.
 func (c *Cluster) Status(id NodeID) (protocols.Status, bool) {
 	n := c.nodes[id]
-	if n.life == nil {
+	if n.current == nil {
 		return protocols.Status{}, false
 	}
-	return n.life.watch.Status((&store{n.store, n.life}).at), true
+	return n.current.watch.Status((&store{n.store, n.current}).entryID), true
 }
 
-// SupportsRead any server's state, and the leader's.
+// SupportsRead reports whether m is ReadLocal or ReadLeader.
 func (c *Cluster) SupportsRead(m protocols.ReadMode) bool {
 	return m == protocols.ReadLocal || m == protocols.ReadLeader
 }
 
-// Close ends all lives. Trial does it.
+// Close stops all nodes. Trial calls it.
 func (c *Cluster) Close() error {
-	settle()
+	waitIdle()
 	for _, n := range c.nodes[1:] {
-		if n.life != nil {
+		if n.current != nil {
 			n.kill(true)
 		}
 	}

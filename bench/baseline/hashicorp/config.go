@@ -20,35 +20,35 @@ type (
 	NodeID = protocols.NodeID
 )
 
-// Settings are the library's own, but for RPCTimeout: the same in virtual time
-// and in a process (package hashicorpnode).
+// Settings holds the library's settings and the transport's RPCTimeout. The simulated cluster and package
+// hashicorpnode both use them.
 type Settings struct {
-	HeartbeatTimeout Time // T of a follower
-	ElectionTimeout  Time // T of a candidate, not less
-	LeaderLease      Time // a leader that hears from no majority for so long steps down; at most HeartbeatTimeout
-	CommitTimeout    Time // a leader tells its commit index to each peer every U[C, 2C)
-	RPCTimeout       Time // of the transport
-	MaxEntries       int  // in one AppendEntries
+	HeartbeatTimeout Time // timeout T of a follower
+	ElectionTimeout  Time // timeout T of a candidate; at least HeartbeatTimeout
+	LeaderLease      Time // how long a leader stays without a majority; at most HeartbeatTimeout
+	CommitTimeout    Time // a leader sends its commit index every 1 to 2 times this interval
+	RPCTimeout       Time // how long the transport waits for a response
+	MaxEntries       int  // maximum number of entries in one AppendEntries
 	PreVote          bool
 }
 
-// A Config describes a cluster and its world.
+// A Config describes a cluster, its network and its disks.
 type Config struct {
 	Voters int
-	Absent []NodeID // their machines run, and their processes do not until a restart
+	Absent []NodeID // nodes whose machines are on, but whose processes start only at a restart
 	Settings
-	Network network.Config // Nodes is Voters
+	Network network.Config // Network.Nodes must equal Voters
 	Fsync   random.Distribution
 	Seed    uint64
 	Trial   int
 
-	// Sent, if not nil, is told each message to another node, in the order in
-	// which they are sent, by the goroutine that runs the handler.
+	// Sent, if not nil, is called for each message between nodes, in the order of sending. It runs in the
+	// handler's goroutine.
 	Sent func(now Time, from, to NodeID, kind uint8, size int)
 }
 
-// Default returns the product's own settings, for a cluster and a world that
-// are still to be named.
+// Default returns a Config with the library's default settings. The caller must fill in the voters, network
+// and disk.
 func Default() Config {
 	d := raft.DefaultConfig()
 	return Config{Settings: Settings{
@@ -62,7 +62,7 @@ func Default() Config {
 	}}
 }
 
-// Validate names everything that keeps c from working.
+// Validate returns all problems of c in one error.
 func (c Config) Validate() error {
 	var problems []error
 	if c.Voters < 1 {
@@ -74,7 +74,7 @@ func (c Config) Validate() error {
 	return errors.Join(append(problems, c.Settings.Validate())...)
 }
 
-// Validate names everything that keeps s from working.
+// Validate returns all problems of s in one error.
 func (s Settings) Validate() error {
 	var problems []error
 	if s.RPCTimeout <= 0 {
@@ -86,8 +86,7 @@ func (s Settings) Validate() error {
 	return errors.Join(problems...)
 }
 
-// Library returns the library's settings for one server that takes no snapshots
-// and keeps no log of its doings.
+// Library returns the library's configuration for server id, with snapshots and logging turned off.
 func (s Settings) Library(id NodeID) *raft.Config {
 	l := raft.DefaultConfig()
 	l.LocalID = ServerID(id)
@@ -112,17 +111,17 @@ func (c Config) members() raft.Configuration {
 	return m
 }
 
-// ServerID returns a server's name: its number.
+// ServerID returns the library's ID for a server, which is its number in decimal.
 func ServerID(id NodeID) raft.ServerID { return raft.ServerID(strconv.Itoa(int(id))) }
 
-// In virtual time the address is the number too.
+// address returns the simulated address of a server, which is also its number.
 func address(id NodeID) raft.ServerAddress { return raft.ServerAddress(strconv.Itoa(int(id))) }
 
-// Number returns the number that is a server's name; None, if it is none.
+// Number parses a server's ID or simulated address. It returns protocols.None if s is not a number.
 func Number[S ~string | ~[]byte](s S) NodeID {
 	n, err := strconv.ParseUint(string(s), 10, 16)
 	if err != nil {
-		return protocols.None // the library's empty address: nobody
+		return protocols.None // the library uses an empty string for no server
 	}
 	return NodeID(n)
 }

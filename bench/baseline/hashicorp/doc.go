@@ -1,32 +1,31 @@
-// Package hashicorp runs github.com/hashicorp/raft, unmodified, in simulated time. So this
-// widely used Raft can be compared with the other simulated systems.
+// Package hashicorp runs github.com/hashicorp/raft, unmodified, in simulated time. So this widely used Raft
+// can be compared with the other simulated systems.
 //
-// The library consists of goroutines and timers. In a bubble of testing/synctest, they all
-// use a virtual clock, which advances when all of them wait. One trial is one bubble
-// (bubble.go). The network is bench/network, and a write takes the same simulated fsync
-// time as in all systems. A Cluster is a bench.System:
+// The library consists of goroutines and timers. In a bubble of testing/synctest, they all use a virtual
+// clock, which advances when all of them wait. One trial is one bubble (bubble.go). The network is
+// bench/network, and a write takes the same simulated fsync time as in all systems. A Cluster is a
+// bench.System:
 //
-//	cluster.go    Run, clients, Status: one goroutine, the handler's
-//	inject.go     faults
-//	node.go       a server from start to end, and its state machine
-//	watch.go      events and status, from what the library shows
+//	cluster.go    Run, clients and Status, all in the handler's goroutine
+//	inject.go     faults and links
+//	node.go       start and stop of a server, and its state machine
+//	watch.go      events and status, derived from the library's observations
 //	store.go      log and stable store with fsync
 //	transport.go  RPCs over bench/network
 //
-// Times are exact, because the handler's goroutine runs only when all others wait. Results
-// are reproducible only in distribution. The library draws its timeouts from the
-// process-wide source of math/rand, and the Go runtime chooses between goroutines that are
-// ready at the same time. Neither can be seeded. Network and disk do depend on seed and
-// trial.
+// Times are exact, because the handler's goroutine runs only when all others wait. Results are reproducible
+// only in distribution. The library draws its timeouts from the process-wide source of math/rand. The Go
+// runtime also chooses between goroutines that are ready at the same time. Neither can be seeded. Network and
+// disk do depend on seed and trial.
 //
-// Package hashicorpnode runs the same library as a process, in real time. It uses the
-// settings, events and answers defined here.
+// Package hashicorpnode runs the same library as a process, in real time. It uses the settings, events and
+// replies defined here.
 //
-// The library does not show its disk writes, so a Witness cannot check its safety.
+// The library does not expose its disk writes, so a Witness cannot check its safety.
 package hashicorp
 
-// Notes say where this system is treated unlike the others, or differs by its
-// own design, for whoever compares results.
+// Notes lists how this system differs from the others, by design or in the way it is run. The notes help
+// readers to compare results.
 var Notes = []string{
 	"pre-vote is on, and CommitTimeout is 50 ms, as in the product; the leader's lease is half the timeout, in the product's proportion",
 	"timeouts are drawn from [T, 2T); a follower's timer is not set again at a heartbeat: it looks every U[T, 2T) whether the last contact is older than T",

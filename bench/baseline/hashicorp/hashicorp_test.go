@@ -14,15 +14,14 @@ import (
 	"raftzab/protocols"
 )
 
-// What bubble.go relies on and nobody promises: that a T which no test made
-// works, at the speed of virtual time.
+// bubble.go relies on undocumented behaviour: synctest accepts a zero testing.T and still uses virtual time.
 func TestBubbleOutsideTests(t *testing.T) {
 	began := time.Now()
 	var slept time.Duration
 	if err := bubble(func() {
 		start := time.Now()
 		time.Sleep(time.Hour)
-		settle()
+		waitIdle()
 		slept = time.Since(start)
 	}); err != nil || slept != time.Hour || time.Since(began) > time.Minute {
 		t.Fatalf("slept %v of an hour, in %v: %v", slept, time.Since(began), err)
@@ -47,7 +46,8 @@ func TestElectionAfterCrash(t *testing.T) {
 		var t0 Time
 		play(t, testing150(trial), 4500*ms, func(s *script) {
 			s.steps = append(s.steps, at(3000*ms), func(now Time) Time {
-				if victim, t0 = leader(s.sys), now; victim == 0 {
+				victim, t0 = leader(s.sys), now
+				if victim == 0 {
 					t.Errorf("trial %d: no leader", trial)
 					victim = 1
 				}
@@ -55,7 +55,7 @@ func TestElectionAfterCrash(t *testing.T) {
 				return 0
 			})
 		}, func(s *script) {
-			role := func(e seen) bool {
+			role := func(e recordedEvent) bool {
 				return e.at >= t0 && e.Kind == protocols.RoleChanged && e.Role == protocols.Candidate
 			}
 			candidate := slices.IndexFunc(s.events, role)
@@ -65,7 +65,8 @@ func TestElectionAfterCrash(t *testing.T) {
 				failed++
 				return
 			}
-			// One round trip of 10 to 20 ms, or two if the first AppendEntries left before the no-op was there.
+			// Activation takes one round trip of 10 to 20 ms. It takes two if the first AppendEntries left
+			// before the no-op was stored.
 			if d := activated.at - elected.at; d < 10*ms || d > 40*ms {
 				t.Errorf("trial %d: %d ns from office to activity", trial, d)
 			}
@@ -82,7 +83,7 @@ func TestElectionAfterCrash(t *testing.T) {
 	if mean < 290*ms || mean > 375*ms {
 		t.Errorf("mean %d ms; expected about 330", mean/ms)
 	}
-	// The last heartbeat was at most 50 ms old: a wait of up to 2T/10 and a round trip.
+	// The last heartbeat was at most 50 ms old: the leader waits up to 2T/10, plus a round trip.
 	if least := slices.Min(elect); least < 100*ms {
 		t.Errorf("a leader after %d ms, before anybody can have missed the old one for T", least/ms)
 	}
@@ -124,13 +125,13 @@ func TestWriteIsAcknowledgedAndRead(t *testing.T) {
 		if len(s.replies) != 5 {
 			t.Fatalf("replies %v", s.replies)
 		}
-		slices.SortFunc(s.replies, func(a, b replied) int { return int(a.ID.Seq) - int(b.ID.Seq) })
+		slices.SortFunc(s.replies, func(a, b recordedReply) int { return int(a.ID.Seq) - int(b.ID.Seq) })
 		r := s.replies
 		if r[0].Outcome != bench.OK || r[0].Version != 1 || r[0].At.Index == 0 {
 			t.Errorf("write: %+v", r[0])
 		}
-		// To the leader, its fsync, to a follower, its fsync, back, to the client; and first
-		// perhaps the rest of an AppendEntries that was under way.
+		// The request travels to the leader and to a follower, with an fsync at each. The reply travels back
+		// the same way. The leader may first have to wait for an AppendEntries in flight.
 		if least := 3000*ms + 4*5*ms + 2*2*ms; r[0].at < least || r[0].at > least+10*ms {
 			t.Errorf("acknowledged at %d ns; want %d to 10 ms later", r[0].at, least)
 		}
@@ -164,8 +165,8 @@ func TestWriteIsAcknowledgedAndRead(t *testing.T) {
 	}
 }
 
-// Each vote waits for three fsyncs, and the first AppendEntries of a leader
-// leaves before its no-op is on its disk, so that activity takes two round trips.
+// Each vote waits for three fsyncs. A leader sends its first AppendEntries before its no-op is on disk, so
+// activation takes two round trips.
 func TestElectionWaitsForDisks(t *testing.T) {
 	alone := 0
 	for trial := 0; trial < 200 && alone < 5; trial++ {
@@ -177,10 +178,10 @@ func TestElectionWaitsForDisks(t *testing.T) {
 			elected, ok := s.first(protocols.Elected, 0, 0)
 			rival, _ := s.first(protocols.RoundBegan, 0, began.node)
 			if !ok || began.node != elected.node || began.Epoch != elected.Epoch || rival.at != 0 {
-				return // somebody else stood as well
+				return // another server was also a candidate
 			}
 			alone++
-			var known []Time // when the candidate knows of each vote
+			var known []Time // times at which the candidate learns of each vote
 			for _, e := range s.events {
 				if e.Kind != protocols.VoteCast {
 					continue
@@ -188,7 +189,8 @@ func TestElectionWaitsForDisks(t *testing.T) {
 				if e.Peer != elected.node || e.Epoch != elected.Epoch {
 					t.Errorf("a vote for %d in term %d", e.Peer, e.Epoch)
 				}
-				if known = append(known, e.at); e.node != elected.node {
+				known = append(known, e.at)
+				if e.node != elected.node {
 					known[len(known)-1] += 5 * ms
 				}
 			}
@@ -196,8 +198,8 @@ func TestElectionWaitsForDisks(t *testing.T) {
 			if len(known) < 3 || elected.at != known[2] {
 				t.Errorf("votes known at %v, elected at %d ns; three of five elect", known, elected.at)
 			}
-			// Pre-vote: a round trip. Term: an fsync. Vote: a delay, three fsyncs, a delay; and
-			// two more fsyncs before the requests that leave behind the own vote.
+			// The pre-vote takes a round trip, and the new term takes an fsync. A vote takes two delays and
+			// three fsyncs. Requests that are sent after the candidate's own vote wait for two more fsyncs.
 			if d := elected.at - began.at; d != (10+2+16)*ms && d != (10+2+4+16)*ms {
 				t.Errorf("elected %d ns after it began", d)
 			}
@@ -212,7 +214,7 @@ func TestElectionWaitsForDisks(t *testing.T) {
 	}
 }
 
-// A stall ends with its fault, also for what began in it.
+// A disk stall ends with its fault, even for an fsync that began during the stall.
 func TestAStallEndsWithItsFault(t *testing.T) {
 	all, hour := []NodeID{1, 2, 3, 4, 5}, random.Always(3600*1000*ms)
 	for _, stall := range []fault.Fault{{Kind: fault.Disk, Nodes: all, Fsync: hour}, {Kind: fault.Link, From: all, To: all, Delay: hour}} {
@@ -254,7 +256,7 @@ func TestRestartFindsItsDisk(t *testing.T) {
 				if _, up := s.sys.Status(l); up {
 					t.Errorf("%v: server %d still answers", kind, l)
 				}
-				s.put(l, 2) // nobody answers
+				s.put(l, 2) // gets no reply
 				return now + 2000*ms
 			}, func(now Time) Time {
 				must(t, s.sys.Inject(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{l}}))
@@ -280,8 +282,8 @@ func TestRestartFindsItsDisk(t *testing.T) {
 	}
 }
 
-// A peer learns of a crash after one delay, of a power failure never: only then
-// does an RPC last as long as the transport lets it.
+// A peer learns of a crash after one delay, but never learns of a power failure. Only after a power failure
+// does an RPC last until the transport's timeout.
 func TestOnlyACrashClosesConnections(t *testing.T) {
 	for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff} {
 		cfg := testing150(2)
@@ -297,7 +299,7 @@ func TestOnlyACrashClosesConnections(t *testing.T) {
 				must(t, s.sys.Inject(fault.Fault{Kind: kind, Nodes: []NodeID{victim}}))
 				return now + 600*ms
 			}, func(Time) Time {
-				for _, k := range c.nodes[l].life.trans.calls {
+				for _, k := range c.nodes[l].current.trans.calls {
 					if k.to == victim {
 						calls++
 					}
@@ -305,7 +307,7 @@ func TestOnlyACrashClosesConnections(t *testing.T) {
 				return 0
 			})
 		}, func(*script) {})
-		// Under a crash only what is on its way to the kernel that refuses it.
+		// After a crash, only the calls that the peer's kernel has not yet refused are pending.
 		if kind == fault.PowerOff && calls == 0 {
 			t.Errorf("%v: nobody waits for the silent server", kind)
 		}
@@ -322,10 +324,11 @@ func TestPartitionAndHeal(t *testing.T) {
 		s.steps = append(s.steps, at(3000*ms), func(now Time) Time {
 			old = leader(s.sys)
 			must(t, s.sys.Inject(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{old}}))
-			s.put(old, 1) // "bob": nobody can say what becomes of it
+			s.put(old, 1) // the outcome of this write is unknown
 			return now + 3000*ms
 		}, func(now Time) Time {
-			if new = leader(s.sys); new == old || new == 0 {
+			new = leader(s.sys)
+			if new == old || new == 0 {
 				t.Errorf("leader %d after %d was cut off", new, old)
 			}
 			if st, _ := s.sys.Status(old); st.Role == protocols.Leader {
@@ -359,7 +362,7 @@ func TestDisconnectDropsTheAnswer(t *testing.T) {
 	play(t, testing150(0), 5000*ms, func(s *script) {
 		s.steps = append(s.steps, at(3000*ms), func(now Time) Time {
 			s.put(leader(s.sys), 1)
-			return now + 12*ms // it has arrived
+			return now + 12*ms // the request has arrived by then
 		}, func(now Time) Time {
 			s.sys.Disconnect(1, leader(s.sys))
 			return now + 500*ms
@@ -386,7 +389,7 @@ func TestTrialsLeaveNothingBehind(t *testing.T) {
 		play(t, cfg, 1500*ms, func(s *script) {
 			probe := uint32(0)
 			var step func(now Time) Time
-			step = func(now Time) Time { // writes all the while, through the crash and to the end
+			step = func(now Time) Time { // keeps writing during the crash and until the end
 				probe++
 				s.put(NodeID(probe%5+1), probe)
 				if probe == 300 {
@@ -444,8 +447,8 @@ func BenchmarkCrashTrial(b *testing.B) {
 	}
 }
 
-// A command of 1.25 MB takes 100 ms to the leader and 100 ms to a follower at 100 Mbit/s.
-// On a link that a fault has slowed down, it reaches its follower later still.
+// At 100 Mbit/s, a command of 1.25 MB takes 100 ms to the leader and 100 ms to a follower. It takes longer on
+// a link that a fault has slowed down.
 func TestBandwidthDelaysLargeCommands(t *testing.T) {
 	cfg := testing150(0)
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout = 1000*ms, 1000*ms

@@ -11,32 +11,32 @@ import (
 	"raftzab/bench/network"
 )
 
-// Supports every kind of fault but a pause and a clock's: a bubble has one clock,
-// and no goroutine of it can be stopped from outside.
+// Supports reports whether the cluster can inject faults of kind k. Pauses and clock faults are not
+// supported. A bubble has only one clock, and its goroutines cannot be stopped from outside.
 func (c *Cluster) Supports(k fault.Kind) bool {
 	return k != fault.Pause && k != fault.Resume && k != fault.Clock
 }
 
-// Inject gives effect to a fault. A partition takes the place of every earlier
-// cut. What a node in the wrong state cannot do is left undone.
+// Inject applies a fault. A partition replaces all earlier cuts. Inject skips nodes in the wrong state, such
+// as a running node in a restart.
 func (c *Cluster) Inject(f fault.Fault) error {
 	for _, id := range slices.Concat(f.Nodes, f.From, f.To, slices.Concat(f.Groups...)) {
 		if id < 1 || int(id) > c.cfg.Voters {
 			return fmt.Errorf("hashicorp: fault %v: there is no node %d", f, id)
 		}
 	}
-	settle() // nothing is half done when a node dies
+	waitIdle() // a node must not crash in the middle of a step
 	switch f.Kind {
 	case fault.Crash, fault.PowerOff:
 		for _, id := range f.Nodes {
-			if n := c.nodes[id]; n.life != nil {
+			if n := c.nodes[id]; n.current != nil {
 				n.kill(f.Kind == fault.PowerOff)
 			}
 		}
 		return nil
 	case fault.Restart:
 		for _, id := range f.Nodes {
-			if n := c.nodes[id]; n.life == nil {
+			if n := c.nodes[id]; n.current == nil {
 				if err := n.boot(); err != nil {
 					return fmt.Errorf("hashicorp: restart of node %d: %w", id, err)
 				}
@@ -53,101 +53,102 @@ func (c *Cluster) Inject(f fault.Fault) error {
 	defer c.mu.Unlock()
 	switch f.Kind {
 	case fault.Partition:
-		c.pairs(func(l *link) { l.cut = !together(f.Groups, l.from, l.to) })
+		c.forAllLinks(func(l *link) { l.cut = !sameGroup(f.Groups, l.from, l.to) })
 	case fault.Isolate:
-		c.pairs(func(l *link) {
+		c.forAllLinks(func(l *link) {
 			l.cut = l.cut || slices.Contains(f.Nodes, l.from) || slices.Contains(f.Nodes, l.to)
 		})
 	case fault.Cut:
-		c.each(f, func(l *link) { l.cut = true })
+		c.forFaultLinks(f, func(l *link) { l.cut = true })
 	case fault.Heal:
 		if len(f.From) == 0 {
-			c.pairs(func(l *link) { l.cut = false })
+			c.forAllLinks(func(l *link) { l.cut = false })
 		}
-		c.each(f, func(l *link) { l.cut = false })
+		c.forFaultLinks(f, func(l *link) { l.cut = false })
 	case fault.Link:
-		c.each(f, func(l *link) {
+		c.forFaultLinks(f, func(l *link) {
 			q := c.net.Base(l.from, l.to)
 			f.Change(&q.Delay, &q.Loss, &q.Duplicate, &q.Reorder, &q.Bandwidth)
 			c.net.Set(l.from, l.to, q)
-			l.line.Clear(c.now(), func(deliver func(), size int) { c.post(l.from, l.to, size, deliver) })
-			l.hurry(c)
+			l.line.Clear(c.now(), func(deliver func(), size int) { c.send(l.from, l.to, size, deliver) })
+			l.reschedule(c)
 		})
 	case fault.Disk:
 		for _, id := range f.Nodes {
 			if f.Back {
 				f.Fsync = c.cfg.Fsync
 			}
-			c.nodes[id].replace(f.Fsync)
+			c.nodes[id].setFsync(f.Fsync)
 		}
 	default:
 		return fmt.Errorf("hashicorp: fault %v is not supported", f)
 	}
-	c.relink()
+	c.updateLinks()
 	return nil
 }
 
-// transfer has whoever leads, or believes to, hand over. Nobody waits for how it
-// ends: the next leader will be seen.
+// transfer asks every node that considers itself leader to transfer leadership. It does not wait for the
+// result, because events report the next leader.
 func (c *Cluster) transfer(to NodeID) {
 	for _, n := range c.nodes[1:] {
-		if n.life != nil && n.id != to && n.life.watch.Raft.State() == raft.Leader {
-			n.life.watch.Raft.LeadershipTransferToServer(ServerID(to), address(to))
+		if n.current != nil && n.id != to && n.current.watch.Raft.State() == raft.Leader {
+			n.current.watch.Raft.LeadershipTransferToServer(ServerID(to), address(to))
 		}
 	}
 }
 
-// A link is one direction between two nodes. It carries nothing while it is cut
-// and while there is no power at one of its ends.
+// A link is one direction between two nodes. It carries nothing while it is cut or while either node is
+// powered off.
 type link struct {
 	from, to NodeID
 	cut      bool
-	held     []held // sent meanwhile, in order
-	flying   []flight
+	held     []heldMessage // messages sent while the link was down, in order
+	inFlight []inFlightMessage
 	line     network.Line[func()]
 }
 
-// held is a message that waits for a link to open, with the bytes still to be sent.
-type held struct {
+// A heldMessage waits until its link is up again. Its size is the number of bytes still to be sent.
+type heldMessage struct {
 	deliver func()
 	size    int
 }
 
-// A flight is a message that is under way, in order, or has arrived.
-type flight struct {
-	at      Time
-	arrives *time.Timer
+// An inFlightMessage has left its sender. It stays in link.inFlight, in order of arrival, until dropArrived
+// removes it.
+type inFlightMessage struct {
+	at    Time
+	timer *time.Timer
 }
 
-// land forgets what has arrived.
-func (l *link) land(now Time) {
+// dropArrived removes the messages that have arrived from l.inFlight.
+func (l *link) dropArrived(now Time) {
 	i := 0
-	for i < len(l.flying) && l.flying[i].at <= now {
+	for i < len(l.inFlight) && l.inFlight[i].at <= now {
 		i++
 	}
-	l.flying = slices.Delete(l.flying, 0, i)
+	l.inFlight = slices.Delete(l.inFlight, 0, i)
 }
 
-// hurry has the network tell again when messages arrive, because the link has changed.
-func (l *link) hurry(c *Cluster) {
+// reschedule updates the arrival times of the messages in flight after the link has changed. Messages can
+// only arrive earlier.
+func (l *link) reschedule(c *Cluster) {
 	now := c.now()
-	l.land(now)
+	l.dropArrived(now)
 	var due []Time
-	for _, f := range l.flying {
+	for _, f := range l.inFlight {
 		due = append(due, f.at)
 	}
 	c.net.Again(now, l.from, l.to, due)
-	for i := range l.flying {
-		if f := &l.flying[i]; due[i] < f.at {
+	for i := range l.inFlight {
+		if f := &l.inFlight[i]; due[i] < f.at {
 			f.at = due[i]
-			f.arrives.Reset(time.Duration(due[i] - now))
+			f.timer.Reset(time.Duration(due[i] - now))
 		}
 	}
 }
 
-// post sends a message of some bytes, behind those that wait for the link. Deliver runs
-// when it arrives, in a goroutine of its own.
-func (c *Cluster) post(from, to NodeID, size int, deliver func()) {
+// send queues a message of size bytes on a link. When the message arrives, deliver runs in its own goroutine.
+func (c *Cluster) send(from, to NodeID, size int, deliver func()) {
 	l, speed := c.link(from, to), c.net.Bandwidth(from, to)
 	first := l.line.Empty()
 	if c.net.IsCut(from, to) || first && speed == 0 {
@@ -156,12 +157,12 @@ func (c *Cluster) post(from, to NodeID, size int, deliver func()) {
 	}
 	l.line.Add(deliver, size, max(c.now(), c.net.Opens(from, to)), speed)
 	if first {
-		c.expect(l)
+		c.scheduleDeparture(l)
 	}
 }
 
-// expect waits until the first message of a line has left.
-func (c *Cluster) expect(l *link) {
+// scheduleDeparture sets a timer for the time at which the first queued message of l is fully transmitted.
+func (c *Cluster) scheduleDeparture(l *link) {
 	due, ok := l.line.Due()
 	if !ok {
 		return
@@ -169,29 +170,31 @@ func (c *Cluster) expect(l *link) {
 	time.AfterFunc(time.Duration(due-c.now()), func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if now, ok := l.line.Due(); ok && now == due { // else the line was emptied meanwhile
+		if now, ok := l.line.Due(); ok && now == due { // otherwise the queue was cleared meanwhile
 			deliver := l.line.Next()
-			c.expect(l)
+			c.scheduleDeparture(l)
 			c.depart(l, 0, deliver)
 		}
 	})
 }
 
-// depart has the network choose when a message arrives that leaves now.
+// depart puts a message in flight, with an arrival time that the network chooses. If the link is down, depart
+// holds the message.
 func (c *Cluster) depart(l *link, size int, deliver func()) {
 	now := c.now()
 	if at, ok := c.net.Send(now, l.from, l.to); ok {
-		l.land(now)
-		l.flying = append(l.flying, flight{at, time.AfterFunc(time.Duration(at-now), deliver)})
+		l.dropArrived(now)
+		l.inFlight = append(l.inFlight, inFlightMessage{at, time.AfterFunc(time.Duration(at-now), deliver)})
 	} else {
-		l.held = append(l.held, held{deliver, size})
+		l.held = append(l.held, heldMessage{deliver, size})
 	}
 }
 
-// relink tells the network which links carry; what was held goes out again.
-func (c *Cluster) relink() {
-	c.pairs(func(l *link) {
-		open := !l.cut && !c.nodes[l.from].dark && !c.nodes[l.to].dark
+// updateLinks applies the cuts and power states to the network. It resends the held messages of each link
+// that is up again.
+func (c *Cluster) updateLinks() {
+	c.forAllLinks(func(l *link) {
+		open := !l.cut && !c.nodes[l.from].poweredOff && !c.nodes[l.to].poweredOff
 		switch {
 		case !open:
 			c.net.Cut(l.from, l.to)
@@ -201,29 +204,30 @@ func (c *Cluster) relink() {
 			held := l.held
 			l.held = nil
 			for _, x := range held {
-				c.post(l.from, l.to, x.size, x.deliver)
+				c.send(l.from, l.to, x.size, x.deliver)
 			}
 		}
 	})
 }
 
-// light switches the machine's power. What its kernel still had to send is lost
-// with it; what others have for it, they keep sending.
-func (n *node) light(on bool) {
-	if n.dark = !on; n.dark {
-		n.c.pairs(func(l *link) {
+// setPower turns the node's machine on or off. Turning it off discards its unsent messages. Other nodes keep
+// retransmitting their messages to it.
+func (n *node) setPower(on bool) {
+	n.poweredOff = !on
+	if n.poweredOff {
+		n.c.forAllLinks(func(l *link) {
 			if l.from == n.id {
 				l.held = nil
 				l.line.Reset()
 			}
 		})
 	}
-	n.c.relink()
+	n.c.updateLinks()
 }
 
 func (c *Cluster) link(from, to NodeID) *link { return &c.links[int(from)*(c.cfg.Voters+1)+int(to)] }
 
-func (c *Cluster) pairs(do func(*link)) {
+func (c *Cluster) forAllLinks(do func(*link)) {
 	for _, a := range c.nodes[1:] {
 		for _, b := range c.nodes[1:] {
 			if a != b {
@@ -233,8 +237,8 @@ func (c *Cluster) pairs(do func(*link)) {
 	}
 }
 
-// each does it for every pair of From and To.
-func (c *Cluster) each(f fault.Fault, do func(*link)) {
+// forFaultLinks calls do for every link from a node in f.From to a node in f.To.
+func (c *Cluster) forFaultLinks(f fault.Fault, do func(*link)) {
 	for _, a := range f.From {
 		for _, b := range f.To {
 			if a != b {
@@ -244,7 +248,7 @@ func (c *Cluster) each(f fault.Fault, do func(*link)) {
 	}
 }
 
-// together reports whether two nodes are in one group.
-func together(groups [][]NodeID, a, b NodeID) bool {
+// sameGroup reports whether a and b are in the same group.
+func sameGroup(groups [][]NodeID, a, b NodeID) bool {
 	return slices.ContainsFunc(groups, func(g []NodeID) bool { return slices.Contains(g, a) && slices.Contains(g, b) })
 }

@@ -12,122 +12,122 @@ import (
 	"raftzab/protocols"
 )
 
-// A node is a server: its disk, and the life that runs on it, if one does.
+// A node is a server with its disk. It persists across restarts.
 type node struct {
-	c     *Cluster
-	id    NodeID
-	store *raft.InmemStore // what its disk holds
-	disk  *rand.Rand
-	fsync random.Distribution
-	lives uint32
-	life  *life // nil: down
-	dark  bool  // without power: nothing answers, not even a kernel
+	c            *Cluster
+	id           NodeID
+	store        *raft.InmemStore // contents of the disk
+	diskRand     *rand.Rand
+	fsync        random.Distribution
+	incarnations uint32
+	current      *incarnation // nil while the node is down
+	poweredOff   bool         // the machine is off, so not even its kernel answers
 }
 
-// A life is one run of the process. It is the library's state machine too.
-type life struct {
-	n      *node
-	number uint32 // from 1
-	watch  Watch
-	trans  *transport
-	kv     kv.Store
-	dead   chan struct{} // closed when the life is over
-	over   bool
-	writes []*pending
+// An incarnation is one run of a node's process, from start to crash. It also implements raft.FSM.
+type incarnation struct {
+	n       *node
+	number  uint32 // counts from 1
+	watch   Watch
+	trans   *transport
+	kv      kv.Store
+	done    chan struct{} // closed when the incarnation stops
+	stopped bool
+	writes  []*pendingWrite
 }
 
-// format makes the disk of a server that was installed and never run: the
-// members stand in the first entry of every log.
-func (n *node) format(members raft.Configuration) {
+// bootstrap creates the disk of a new server. The first log entry lists the members.
+func (n *node) bootstrap(members raft.Configuration) {
 	n.store = raft.NewInmemStore()
-	// The store in memory never fails.
+	// The in-memory store never fails.
 	_ = n.store.SetUint64([]byte(KeyTerm), 1)
 	_ = n.store.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(members)})
 }
 
-// boot begins a life.
+// boot starts a new incarnation.
 func (n *node) boot() error {
-	n.lives++
-	l := &life{n: n, number: n.lives, dead: make(chan struct{})}
-	l.watch.Emit = l.emit
-	l.trans = newTransport(l)
-	s := &store{n.store, l}
-	r, err := raft.NewRaft(n.c.cfg.Library(n.id), l, s, s, raft.NewInmemSnapshotStore(), l.trans)
+	n.incarnations++
+	inc := &incarnation{n: n, number: n.incarnations, done: make(chan struct{})}
+	inc.watch.Emit = inc.emit
+	inc.trans = newTransport(inc)
+	s := &store{n.store, inc}
+	r, err := raft.NewRaft(n.c.cfg.Library(n.id), inc, s, s, raft.NewInmemSnapshotStore(), inc.trans)
 	if err != nil {
 		return err
 	}
 	n.c.mu.Lock()
-	l.watch.Raft, n.life = r, l
-	n.light(true)
+	inc.watch.Raft, n.current = r, inc
+	n.setPower(true)
 	n.c.mu.Unlock()
-	r.RegisterObserver(raft.NewObserver(nil, false, l.observe))
+	r.RegisterObserver(raft.NewObserver(nil, false, inc.observe))
 	return nil
 }
 
-// kill ends the life. Silently: the machine loses its power, and nobody learns
-// of it; otherwise its kernel closes its connections.
-func (n *node) kill(silently bool) {
-	c, l := n.c, n.life
+// kill stops the current incarnation. If powerOff is set, the machine loses power and the peers are not
+// notified. Otherwise the kernel closes the connections.
+func (n *node) kill(powerOff bool) {
+	c, inc := n.c, n.current
 	c.mu.Lock()
-	n.life, l.over = nil, true
-	close(l.dead)
-	for _, w := range l.writes { // a prefix of what the disk was at may have become durable
-		if n.disk.IntN(2) == 0 {
+	n.current, inc.stopped = nil, true
+	close(inc.done)
+	for _, w := range inc.writes { // a random prefix of the pending writes becomes durable
+		if n.diskRand.IntN(2) == 0 {
 			break
 		}
 		w.do()
 	}
-	if silently {
-		n.light(false)
+	if powerOff {
+		n.setPower(false)
 	} else {
-		c.closed(l)
+		c.closeConnections(inc)
 	}
 	c.mu.Unlock()
-	// Everybody waited for time to pass when this began, so nothing is on its way
-	// to the state machine and every client's goroutine gets its answer. Waiting
-	// here takes no virtual time: dead stores and transports return at once.
-	_ = l.watch.Raft.Shutdown().Error() // always nil
+	// All goroutines were blocked when kill was called. So no entry is on its way to the state machine, and
+	// every client goroutine gets its result. The wait takes no virtual time, because a stopped store or
+	// transport returns at once.
+	_ = inc.watch.Raft.Shutdown().Error() // always nil
 }
 
-// observe sees a change of state in the goroutine that makes it.
-func (l *life) observe(o *raft.Observation) bool {
+// observe handles a change of the Raft state. It runs in the goroutine that makes the change.
+func (inc *incarnation) observe(o *raft.Observation) bool {
 	state, ok := o.Data.(raft.RaftState)
 	if !ok {
 		return false
 	}
-	l.n.c.mu.Lock()
-	defer l.n.c.mu.Unlock()
-	l.watch.Changed(o.Raft, state)
+	inc.n.c.mu.Lock()
+	defer inc.n.c.mu.Unlock()
+	inc.watch.Changed(o.Raft, state)
 	return false
 }
 
-func (l *life) emit(e protocols.Event) {
-	if !l.over && l.n.c.listen&(1<<e.Kind) != 0 {
-		l.n.c.happen(happening{node: l.n.id, event: e})
+func (inc *incarnation) emit(e protocols.Event) {
+	if !inc.stopped && inc.n.c.listen&(1<<e.Kind) != 0 {
+		inc.n.c.notify(notification{node: inc.n.id, event: e})
 	}
 }
 
-// looked makes the run's goroutine look whether a new leader has committed.
-func (l *life) looked() {
-	if l.watch.Waits() && !l.over {
-		l.n.c.signal()
+// wakeIfActivating wakes Run if this server is a new leader. Run then checks whether the leader has committed
+// its first entry.
+func (inc *incarnation) wakeIfActivating() {
+	if inc.watch.Waits() && !inc.stopped {
+		inc.n.c.signal()
 	}
 }
 
-// Apply takes an entry into the state machine and returns the version it made.
-func (l *life) Apply(e *raft.Log) any {
-	l.n.c.mu.Lock()
-	defer l.n.c.mu.Unlock()
+// Apply applies an entry to the state machine and returns the resulting version.
+func (inc *incarnation) Apply(e *raft.Log) any {
+	inc.n.c.mu.Lock()
+	defer inc.n.c.mu.Unlock()
 	ent := protocols.Entry{ID: protocols.EntryID{Epoch: e.Term, Index: e.Index}, Command: decode(e.Data)}
-	version := l.kv.Apply(ent)
-	l.emit(protocols.Event{Kind: protocols.Applied, At: ent.ID, ID: ent.Command.ID})
+	version := inc.kv.Apply(ent)
+	inc.emit(protocols.Event{Kind: protocols.Applied, At: ent.ID, ID: ent.Command.ID})
 	return version
 }
 
 var errSnapshot = errors.New("hashicorp: snapshots are not taken")
 
-// Snapshot is never called: the threshold is out of reach.
-func (l *life) Snapshot() (raft.FSMSnapshot, error) { return nil, errSnapshot }
+// Snapshot is never called, because the snapshot threshold is never reached.
+func (inc *incarnation) Snapshot() (raft.FSMSnapshot, error) { return nil, errSnapshot }
 
 // Restore is never called.
-func (l *life) Restore(io.ReadCloser) error { return errSnapshot }
+func (inc *incarnation) Restore(io.ReadCloser) error { return errSnapshot }

@@ -12,8 +12,8 @@ import (
 
 const ms = Time(1_000_000)
 
-// testing150 is the setting of the published figures: T = 150 ms, delays of 5 to
-// 10 ms, and a disk that takes no time.
+// testing150 returns the configuration of the published figures: T = 150 ms, delays of 5 to 10 ms, and a disk
+// that takes no time.
 func testing150(trial int) Config {
 	c := Default()
 	c.Voters = 5
@@ -24,23 +24,22 @@ func testing150(trial int) Config {
 	return c
 }
 
-// A script is a handler made of steps: each is called when the one before has
-// asked for it, and says when the next comes.
+// A script is a handler that runs a list of steps. Each step returns the time of the next step.
 type script struct {
 	sys     bench.System
 	steps   []func(now Time) Time
-	events  []seen
-	replies []replied
+	events  []recordedEvent
+	replies []recordedReply
 	watch   func(now Time, node NodeID, e protocols.Event)
 }
 
-type seen struct {
+type recordedEvent struct {
 	at   Time
 	node NodeID
 	protocols.Event
 }
 
-type replied struct {
+type recordedReply struct {
 	at Time
 	bench.Reply
 }
@@ -53,16 +52,16 @@ func (s *script) Wake(now Time) Time {
 	s.steps = s.steps[1:]
 	return step(now)
 }
-func (s *script) Reply(now Time, r bench.Reply) { s.replies = append(s.replies, replied{now, r}) }
+func (s *script) Reply(now Time, r bench.Reply) { s.replies = append(s.replies, recordedReply{now, r}) }
 func (s *script) Listen() protocols.EventSet    { return protocols.AllEvents }
 func (s *script) Observe(now Time, node NodeID, e protocols.Event) {
-	s.events = append(s.events, seen{now, node, e})
+	s.events = append(s.events, recordedEvent{now, node, e})
 	if s.watch != nil {
 		s.watch(now, node, e)
 	}
 }
 
-// at is a step that only waits.
+// at returns a step that only waits until t.
 func at(t Time) func(Time) Time { return func(Time) Time { return t } }
 
 func (s *script) put(to NodeID, seq uint32) {
@@ -84,18 +83,17 @@ func leader(sys bench.System) (id NodeID) {
 	return id
 }
 
-// first returns the first event of a kind after an instant, at anybody but one.
-func (s *script) first(k protocols.EventKind, after Time, not NodeID) (seen, bool) {
+// first returns the first event of kind k after the given time. It ignores the node not.
+func (s *script) first(k protocols.EventKind, after Time, not NodeID) (recordedEvent, bool) {
 	for _, e := range s.events {
 		if e.Kind == k && e.at >= after && e.node != not {
 			return e, true
 		}
 	}
-	return seen{}, false
+	return recordedEvent{}, false
 }
 
-// play runs steps and then the cluster until the given time, and inspects what
-// the script saw, within the bubble.
+// play runs the steps and the cluster until the given time. It then calls inspect, still inside the bubble.
 func play(t *testing.T, cfg Config, until Time, steps func(*script), inspect func(*script)) {
 	t.Helper()
 	err := Trial(cfg, func(sys bench.System) error {

@@ -10,93 +10,92 @@ import (
 	"raftzab/protocols"
 )
 
-// The names under which the library keeps its term and its vote, which is cast
-// when KeyCandidate is written.
+// The library stores its term and its vote under these keys. A vote is cast when KeyCandidate is written.
 const (
 	KeyTerm      = "CurrentTerm"
 	KeyVoteTerm  = "LastVoteTerm"
 	KeyCandidate = "LastVoteCand"
 )
 
-var errDead = errors.New("hashicorp: this life is over")
+var errStopped = errors.New("hashicorp: this life is over")
 
-// A store is the disk as one life sees it. Reading is free; writing is
-// synchronous and takes an fsync, which is how the product's own store does it.
+// A store is one incarnation's access to the disk. Reads take no time. Writes are synchronous and take one
+// fsync, as in HashiCorp's own store.
 type store struct {
-	*raft.InmemStore // survives the life
-	l                *life
+	*raft.InmemStore // survives restarts
+	inc              *incarnation
 }
 
-// write takes an fsync and then carries do out. If the node dies meanwhile, chance
-// decides at that moment whether it was carried out.
+// write waits for one fsync and then calls do. If the node crashes in the meantime, kill decides at random
+// whether to call do.
 func (s *store) write(do func()) error {
-	c, l := s.l.n.c, s.l
+	c, inc := s.inc.n.c, s.inc
 	c.mu.Lock()
-	if l.over {
+	if inc.stopped {
 		c.mu.Unlock()
-		return errDead
+		return errStopped
 	}
-	wait := l.n.fsync.Draw(l.n.disk)
-	if l.watch.Raft == nil { // within NewRaft, which writes its term again: the run's clock must not wait for it
+	wait := inc.n.fsync.Draw(inc.n.diskRand)
+	if inc.watch.Raft == nil { // NewRaft rewrites the term, and that must take no virtual time
 		wait = 0
 	}
 	if wait > 0 {
-		w := &pending{do, c.now() + wait, time.NewTimer(time.Duration(wait))}
-		l.writes = append(l.writes, w)
+		w := &pendingWrite{do, c.now() + wait, time.NewTimer(time.Duration(wait))}
+		inc.writes = append(inc.writes, w)
 		c.mu.Unlock()
 		select {
 		case <-w.fsync.C:
-		case <-l.dead:
+		case <-inc.done:
 			w.fsync.Stop()
 		}
 		c.mu.Lock()
-		if l.over {
+		if inc.stopped {
 			c.mu.Unlock()
-			return errDead
+			return errStopped
 		}
-		l.remove(w)
+		inc.removeWrite(w)
 	}
 	do()
 	c.mu.Unlock()
 	return nil
 }
 
-// pending is a write within its fsync.
-type pending struct {
+// A pendingWrite is a write whose fsync is in progress.
+type pendingWrite struct {
 	do    func()
 	until Time
 	fsync *time.Timer
 }
 
-// replace gives the disk another speed. An fsync under way takes no longer than one that
-// begins now.
-func (n *node) replace(fsync random.Distribution) {
-	if n.fsync = fsync; n.life == nil {
+// setFsync changes the disk's fsync time. An fsync in progress ends no later than an fsync that starts now.
+func (n *node) setFsync(fsync random.Distribution) {
+	n.fsync = fsync
+	if n.current == nil {
 		return
 	}
-	for _, w := range n.life.writes {
-		if d := fsync.Draw(n.disk); n.c.now()+d < w.until {
+	for _, w := range n.current.writes {
+		if d := fsync.Draw(n.diskRand); n.c.now()+d < w.until {
 			w.until = n.c.now() + d
 			w.fsync.Reset(time.Duration(d))
 		}
 	}
 }
 
-func (l *life) remove(w *pending) {
-	for i := range l.writes {
-		if l.writes[i] == w {
-			l.writes = append(l.writes[:i], l.writes[i+1:]...)
+func (inc *incarnation) removeWrite(w *pendingWrite) {
+	for i := range inc.writes {
+		if inc.writes[i] == w {
+			inc.writes = append(inc.writes[:i], inc.writes[i+1:]...)
 			return
 		}
 	}
 }
 
-// StoreLogs appends. An error of a dead life keeps the library from going on
-// with entries that it could not read again.
+// StoreLogs appends entries to the log. It fails after a crash, so the library does not continue with entries
+// that it cannot read back.
 func (s *store) StoreLogs(logs []*raft.Log) error {
 	return s.write(func() {
 		_ = s.InmemStore.StoreLogs(logs) // never fails
-		s.l.looked()
+		s.inc.wakeIfActivating()
 	})
 }
 
@@ -105,36 +104,36 @@ func (s *store) StoreLog(log *raft.Log) error { return s.StoreLogs([]*raft.Log{l
 func (s *store) DeleteRange(from, to uint64) error {
 	return s.write(func() {
 		_ = s.InmemStore.DeleteRange(from, to) // never fails
-		s.l.emit(protocols.Event{Kind: protocols.LogTruncated, At: s.at(from - 1)})
+		s.inc.emit(protocols.Event{Kind: protocols.LogTruncated, At: s.entryID(from - 1)})
 	})
 }
 
-// SetUint64 keeps the term, or the term of the vote. Whatever a dead life
-// believes, the library would panic at an error.
+// SetUint64 stores the current term or the term of the vote. It returns nil even after a crash, because the
+// library panics on an error.
 func (s *store) SetUint64(key []byte, value uint64) error {
 	if string(key) == KeyTerm {
-		s.l.n.c.mu.Lock()
-		s.l.watch.Enters(value)
-		s.l.n.c.mu.Unlock()
+		s.inc.n.c.mu.Lock()
+		s.inc.watch.Enters(value)
+		s.inc.n.c.mu.Unlock()
 	}
 	_ = s.write(func() { _ = s.InmemStore.SetUint64(key, value) })
 	return nil
 }
 
-// Set keeps whom the vote is for, the last step of casting it.
+// Set stores the candidate that this server votes for. This is the last step of casting a vote.
 func (s *store) Set(key, value []byte) error {
 	_ = s.write(func() {
 		_ = s.InmemStore.Set(key, value)
 		if string(key) == KeyCandidate {
 			term, _ := s.GetUint64([]byte(KeyVoteTerm))
-			s.l.emit(protocols.Event{Kind: protocols.VoteCast, Peer: Number(value), Epoch: term})
+			s.inc.emit(protocols.Event{Kind: protocols.VoteCast, Peer: Number(value), Epoch: term})
 		}
 	})
 	return nil
 }
 
-// at returns the position with an index; zero if there is none.
-func (s *store) at(index uint64) protocols.EntryID {
+// entryID returns the ID of the entry at index, or zero if there is no such entry.
+func (s *store) entryID(index uint64) protocols.EntryID {
 	var e raft.Log
 	if index == 0 || s.GetLog(index, &e) != nil {
 		return protocols.EntryID{}

@@ -16,45 +16,45 @@ var (
 	errReset   = errors.New("hashicorp: connection reset by peer")
 )
 
-// A transport carries the RPCs of one life.
+// A transport carries the RPCs of one incarnation.
 type transport struct {
-	l         *life
+	inc       *incarnation
 	in        chan raft.RPC
 	heartbeat func(raft.RPC)
-	conn      []uint32 // by peer: the life at the other end of the connection; 0: none, the next RPC opens one
+	conn      []uint32 // per peer, the incarnation that is connected; 0 if there is no connection
 	calls     []*call
 }
 
-// A call is an RPC that its caller waits for.
+// A call is an RPC that is waiting for its response.
 type call struct {
-	t    *transport
-	to   NodeID
-	life uint32 // at the other end, once known
-	over bool
-	done chan answer
+	t               *transport
+	to              NodeID
+	peerIncarnation uint32 // incarnation of the receiver; 0 until it is known
+	finished        bool
+	done            chan callResult
 }
 
-type answer struct {
+type callResult struct {
 	response any
 	err      error
 }
 
-func newTransport(l *life) *transport {
-	return &transport{l: l, in: make(chan raft.RPC), conn: make([]uint32, l.n.c.cfg.Voters+1)}
+func newTransport(inc *incarnation) *transport {
+	return &transport{inc: inc, in: make(chan raft.RPC), conn: make([]uint32, inc.n.c.cfg.Voters+1)}
 }
 
-// call sends a request and waits for what comes back.
+// call sends a request and waits for the response.
 func (t *transport) call(to NodeID, kind uint8, request any) (any, error) {
-	c := t.l.n.c
+	c := t.inc.n.c
 	c.mu.Lock()
-	if t.l.over {
+	if t.inc.stopped {
 		c.mu.Unlock()
-		return nil, errDead
+		return nil, errStopped
 	}
-	k := &call{t: t, to: to, life: t.conn[to], done: make(chan answer, 1)}
+	k := &call{t: t, to: to, peerIncarnation: t.conn[to], done: make(chan callResult, 1)}
 	t.calls = append(t.calls, k)
-	c.sent(t.l.n.id, to, kind, request)
-	c.post(t.l.n.id, to, size(request), func() { k.arrive(kind, request) })
+	c.recordSent(t.inc.n.id, to, kind, request)
+	c.send(t.inc.n.id, to, size(request), func() { k.arrive(kind, request) })
 	c.mu.Unlock()
 
 	timeout := time.NewTimer(time.Duration(c.cfg.RPCTimeout))
@@ -63,21 +63,21 @@ func (t *transport) call(to NodeID, kind uint8, request any) (any, error) {
 	case a := <-k.done:
 		return a.response, a.err
 	case <-timeout.C:
-	case <-t.l.dead:
+	case <-t.inc.done:
 	}
 	c.mu.Lock()
-	k.finish(answer{nil, errTimeout})
+	k.finish(callResult{nil, errTimeout})
 	c.mu.Unlock()
 	a := <-k.done
 	return a.response, a.err
 }
 
-// finish ends a call, once. After an error the connection is closed.
-func (k *call) finish(a answer) {
-	if k.over {
+// finish completes the call, unless it is already finished. A timeout or a reset also closes the connection.
+func (k *call) finish(a callResult) {
+	if k.finished {
 		return
 	}
-	k.over = true
+	k.finished = true
 	t := k.t
 	for i := range t.calls {
 		if t.calls[i] == k {
@@ -85,31 +85,32 @@ func (k *call) finish(a answer) {
 			break
 		}
 	}
-	if t.conn[k.to] = k.life; errors.Is(a.err, errTimeout) || errors.Is(a.err, errReset) {
+	t.conn[k.to] = k.peerIncarnation
+	if errors.Is(a.err, errTimeout) || errors.Is(a.err, errReset) {
 		t.conn[k.to] = 0
 	}
 	k.done <- a
 }
 
-// arrive takes the request to whoever runs there now, as the goroutine of a
-// connection does, and sends the answer.
+// arrive passes the request to the receiver's current incarnation and sends the response. It takes the place
+// of the goroutine that serves a real connection.
 func (k *call) arrive(kind uint8, request any) {
-	from, c := k.t.l.n.id, k.t.l.n.c
+	from, c := k.t.inc.n.id, k.t.inc.n.c
 	c.mu.Lock()
 	n := c.nodes[k.to]
-	l := n.life
+	inc := n.current
 	switch {
-	case n.dark: // it will be sent again
-		c.post(from, k.to, size(request), func() { k.arrive(kind, request) })
+	case n.poweredOff: // the sender retransmits the request
+		c.send(from, k.to, size(request), func() { k.arrive(kind, request) })
 		c.mu.Unlock()
 		return
-	case l == nil || k.life != 0 && k.life != l.number: // the kernel answers: no such connection
-		c.post(k.to, from, 0, func() { k.fail() })
+	case inc == nil || k.peerIncarnation != 0 && k.peerIncarnation != inc.number: // the kernel resets the connection
+		c.send(k.to, from, 0, func() { k.reset() })
 		c.mu.Unlock()
 		return
 	}
-	k.life = l.number
-	heartbeat := l.trans.heartbeat
+	k.peerIncarnation = inc.number
+	heartbeat := inc.trans.heartbeat
 	c.mu.Unlock()
 
 	response := make(chan raft.RPCResponse, 1)
@@ -118,8 +119,8 @@ func (k *call) arrive(kind uint8, request any) {
 		heartbeat(rpc)
 	} else {
 		select {
-		case l.trans.in <- rpc:
-		case <-l.dead:
+		case inc.trans.in <- rpc:
+		case <-inc.done:
 			return
 		}
 	}
@@ -127,65 +128,65 @@ func (k *call) arrive(kind uint8, request any) {
 	case r := <-response:
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if l.over {
+		if inc.stopped {
 			return
 		}
 		if v, ok := r.Response.(*raft.RequestVoteResponse); ok && !v.Granted {
-			l.emit(protocols.Event{Kind: protocols.VoteRefused, Peer: from, Epoch: request.(*raft.RequestVoteRequest).Term})
+			inc.emit(protocols.Event{Kind: protocols.VoteRefused, Peer: from, Epoch: request.(*raft.RequestVoteRequest).Term})
 		}
-		c.sent(k.to, from, kind+1, r.Response)
-		c.post(k.to, from, size(r.Response), func() {
+		c.recordSent(k.to, from, kind+1, r.Response)
+		c.send(k.to, from, size(r.Response), func() {
 			c.mu.Lock()
 			defer c.mu.Unlock()
-			k.finish(answer{r.Response, r.Error})
-			k.t.l.looked()
+			k.finish(callResult{r.Response, r.Error})
+			k.t.inc.wakeIfActivating()
 		})
-	case <-l.dead:
+	case <-inc.done:
 	}
 }
 
-// fail is the news that the connection is no more.
-func (k *call) fail() {
-	k.t.l.n.c.mu.Lock()
-	defer k.t.l.n.c.mu.Unlock()
-	k.finish(answer{nil, errReset})
+// reset fails the call because its connection was reset.
+func (k *call) reset() {
+	k.t.inc.n.c.mu.Lock()
+	defer k.t.inc.n.c.mu.Unlock()
+	k.finish(callResult{nil, errReset})
 }
 
-// closed tells every peer that the connections to a dead process are closed.
-func (c *Cluster) closed(l *life) {
+// closeConnections notifies every peer that the connections to a crashed process are closed.
+func (c *Cluster) closeConnections(inc *incarnation) {
 	for _, p := range c.nodes[1:] {
-		if p != l.n {
-			c.post(l.n.id, p.id, 0, func() {
+		if p != inc.n {
+			c.send(inc.n.id, p.id, 0, func() {
 				c.mu.Lock()
 				defer c.mu.Unlock()
-				if p.life != nil {
-					p.life.trans.broken(l.n.id, l.number)
+				if p.current != nil {
+					p.current.trans.peerClosed(inc.n.id, inc.number)
 				}
 			})
 		}
 	}
 }
 
-// broken fails what was asked of a life that has ended.
-func (t *transport) broken(peer NodeID, number uint32) {
+// peerClosed fails all calls to the given incarnation of a peer.
+func (t *transport) peerClosed(peer NodeID, number uint32) {
 	if t.conn[peer] == number {
 		t.conn[peer] = 0
 	}
 	for _, k := range append([]*call(nil), t.calls...) {
-		if k.to == peer && k.life == number {
-			k.finish(answer{nil, errReset})
+		if k.to == peer && k.peerIncarnation == number {
+			k.finish(callResult{nil, errReset})
 		}
 	}
 }
 
-// isHeartbeat is NetworkTransport's test for the fast path that does not queue
-// behind the disk.
+// isHeartbeat reports whether a is a heartbeat, by the same test as raft.NetworkTransport. Heartbeats take a
+// fast path that does not wait for the disk.
 func isHeartbeat(a *raft.AppendEntriesRequest) bool {
 	return a.Term != 0 && a.Addr != nil && a.PrevLogEntry == 0 && a.PrevLogTerm == 0 && len(a.Entries) == 0 && a.LeaderCommitIndex == 0
 }
 
-// rpc is call with the types of one RPC. The request is copied: the library uses
-// its own again after an error, when this one may still be on its way.
+// rpc is a typed wrapper around transport.call. It copies the request, because the library reuses the
+// original after an error. The copy may still be in flight at that time.
 func rpc[Q, P any](t *transport, to raft.ServerAddress, kind uint8, request *Q, response *P) error {
 	q := *request
 	a, err := t.call(Number(to), kind, &q)
@@ -200,7 +201,7 @@ func rpc[Q, P any](t *transport, to raft.ServerAddress, kind uint8, request *Q, 
 	return nil
 }
 
-// What follows is raft.Transport, raft.WithPreVote and raft.WithClose.
+// The methods below implement raft.Transport, raft.WithPreVote and raft.WithClose.
 
 func (t *transport) RequestVote(_ raft.ServerID, to raft.ServerAddress, a *raft.RequestVoteRequest, r *raft.RequestVoteResponse) error {
 	return rpc(t, to, RequestVote, a, r)
@@ -218,7 +219,7 @@ func (t *transport) TimeoutNow(_ raft.ServerID, to raft.ServerAddress, a *raft.T
 	return rpc(t, to, TimeoutNow, a, r)
 }
 
-// InstallSnapshot is never called: no log is ever cut off at its beginning.
+// InstallSnapshot is never called, because logs are never compacted.
 func (t *transport) InstallSnapshot(raft.ServerID, raft.ServerAddress, *raft.InstallSnapshotRequest, *raft.InstallSnapshotResponse, io.Reader) error {
 	return errSnapshot
 }
@@ -228,13 +229,13 @@ func (t *transport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (ra
 }
 
 func (t *transport) Consumer() <-chan raft.RPC     { return t.in }
-func (t *transport) LocalAddr() raft.ServerAddress { return address(t.l.n.id) }
+func (t *transport) LocalAddr() raft.ServerAddress { return address(t.inc.n.id) }
 
 func (t *transport) EncodePeer(_ raft.ServerID, a raft.ServerAddress) []byte { return []byte(a) }
 func (t *transport) DecodePeer(b []byte) raft.ServerAddress                  { return raft.ServerAddress(b) }
 
-// SetHeartbeatHandler is called within NewRaft, before anything can arrive.
+// SetHeartbeatHandler sets the handler for heartbeats. NewRaft calls it before any RPC can arrive.
 func (t *transport) SetHeartbeatHandler(f func(raft.RPC)) { t.heartbeat = f }
 
-// Close does nothing: whoever ends the life has closed everything.
+// Close does nothing, because node.kill has already closed everything.
 func (t *transport) Close() error { return nil }

@@ -9,9 +9,9 @@ import (
 	"raftzab/bench/random"
 )
 
-// VerifyLeader accepts the answer to a heartbeat that was sent before the call. So it can
-// confirm a leader that has been replaced and lacks an acknowledged write. The pages and a
-// verdict say so: if this test fails, they are out of date.
+// VerifyLeader accepts the response to a heartbeat that was sent before the call. So it can confirm a leader
+// that has been replaced and lacks an acknowledged write. The documentation and a verdict state this. If this
+// test fails, they are out of date.
 func TestVerifyLeaderCanConfirmAnOldLeader(t *testing.T) {
 	for trial := range 100 {
 		if confirmsOldLeader(t, trial) {
@@ -21,9 +21,9 @@ func TestVerifyLeaderCanConfirmAnOldLeader(t *testing.T) {
 	t.Error("VerifyLeader confirmed no old leader in 100 trials")
 }
 
-// confirmsOldLeader has a leader hand over to another server. The old leader does not hear from
-// that one, and the third server's answers take 200 ms. Then a client writes, and the old
-// leader is asked whether it leads.
+// confirmsOldLeader transfers leadership to another server. The old leader does not hear from the new leader,
+// and the third server's responses take 200 ms. A client then writes. The result reports whether VerifyLeader
+// still confirms the old leader.
 func confirmsOldLeader(t *testing.T, trial int) (confirmed bool) {
 	cfg := testing150(trial)
 	cfg.Voters, cfg.Network.Nodes = 3, 3
@@ -47,7 +47,7 @@ func confirmsOldLeader(t *testing.T, trial int) (confirmed bool) {
 			if len(s.replies) != 1 || s.replies[0].Outcome != bench.OK {
 				return 0 // the other server does not lead yet
 			}
-			l := s.sys.(*Cluster).nodes[old].life
+			l := s.sys.(*Cluster).nodes[old].current
 			future := l.watch.Raft.VerifyLeader()
 			go func() {
 				if future.Error() == nil {

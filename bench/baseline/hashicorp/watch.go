@@ -9,32 +9,32 @@ import (
 	"raftzab/protocols"
 )
 
-// A Watch makes events of what the library shows of one life of a server. Its
-// owner keeps its calls apart.
+// A Watch derives events from the library's state during one incarnation of a server. It is not safe for
+// concurrent use.
 type Watch struct {
 	Raft *raft.Raft // nil until NewRaft has returned
 	Emit func(protocols.Event)
 
-	stood uint64 // the last term that the server was said to stand for
+	lastRound uint64 // last term for which RoundBegan was emitted
 
-	// Of a leader, since it was elected.
+	// These fields describe the current leadership of this server.
 	leading bool
 	active  bool
 	term    uint64
-	first   uint64 // index of its first entry
+	first   uint64 // index of the leader's first entry
 }
 
-// Changed takes in a change of state. It is for a filter of observations, which
-// is called in the goroutine that makes the change.
+// Changed records a change of the Raft state. Call it from an observer's filter function, which runs in the
+// goroutine that makes the change.
 func (w *Watch) Changed(r *raft.Raft, state raft.RaftState) {
 	term := r.CurrentTerm()
 	w.leading, w.active = false, false
 	switch state {
 	case raft.Follower:
 		w.Emit(protocols.Event{Kind: protocols.RoleChanged, Role: protocols.Follower, Epoch: term})
-	case raft.Candidate: // a pre-candidate, for a term that it has not entered
+	case raft.Candidate: // starts as a pre-candidate, which has not yet entered the next term
 		w.Emit(protocols.Event{Kind: protocols.RoleChanged, Role: protocols.Candidate, Epoch: term})
-		w.stands(term + 1)
+		w.beginRound(term + 1)
 	case raft.Leader:
 		w.leading, w.term, w.first = true, term, r.LastIndex()+1
 		w.Emit(protocols.Event{Kind: protocols.RoleChanged, Role: protocols.Leader, Epoch: term})
@@ -42,25 +42,25 @@ func (w *Watch) Changed(r *raft.Raft, state raft.RaftState) {
 	}
 }
 
-// Enters takes in a term on its way to the disk. A candidate that enters one
-// stands for it; all others have become followers before.
+// Enters records that the server is about to write a new term to disk. For a candidate this begins an
+// election round. In all other cases the server has already become a follower.
 func (w *Watch) Enters(term uint64) {
 	if w.Raft != nil && w.Raft.State() == raft.Candidate {
-		w.stands(term)
+		w.beginRound(term)
 	}
 }
 
-func (w *Watch) stands(term uint64) {
-	if w.stood < term {
-		w.stood = term
+func (w *Watch) beginRound(term uint64) {
+	if w.lastRound < term {
+		w.lastRound = term
 		w.Emit(protocols.Event{Kind: protocols.RoundBegan, Epoch: term})
 	}
 }
 
-// Waits reports whether this is a leader that has yet to commit.
+// Waits reports whether the server is a leader that has not yet committed its first entry.
 func (w *Watch) Waits() bool { return w.leading && !w.active }
 
-// Activate looks whether a leader's first entry is committed, and says so once.
+// Activate emits Activated, once per term, if the leader's first entry is committed.
 func (w *Watch) Activate() {
 	if w.Waits() && w.Raft != nil && w.Raft.State() == raft.Leader && w.Raft.CommitIndex() >= w.first {
 		w.active = true
@@ -68,8 +68,7 @@ func (w *Watch) Activate() {
 	}
 }
 
-// Status is what the server says of itself. at returns the position with an
-// index.
+// Status returns the server's status. The function at returns the ID of the entry at an index.
 func (w *Watch) Status(at func(index uint64) protocols.EntryID) protocols.Status {
 	s := protocols.Status{Leader: w.Leader(), Epoch: w.Raft.CurrentTerm(), Last: at(w.Raft.LastIndex()), Committed: at(w.Raft.CommitIndex())}
 	switch w.Raft.State() {
@@ -83,25 +82,25 @@ func (w *Watch) Status(at func(index uint64) protocols.EntryID) protocols.Status
 	return s
 }
 
-// Leader returns whom the server takes for its leader.
+// Leader returns the leader that the server knows of, or protocols.None.
 func (w *Watch) Leader() NodeID {
 	_, id := w.Raft.LeaderWithID()
 	return Number(id)
 }
 
-// Conclude completes the reply to a write of value with what its client may
-// conclude from the library's answer.
+// Conclude waits for the library's result f of a write of value. It fills in the reply a accordingly.
 func Conclude(a *bench.Reply, value uint64, f raft.ApplyFuture, leader func() NodeID) {
 	switch err := f.Error(); {
 	case errors.Is(err, raft.ErrNotLeader):
 		a.Outcome, a.Leader = bench.Refused, leader()
-	case errors.Is(err, raft.ErrLeadershipTransferInProgress): // nobody can do better yet
+	case errors.Is(err, raft.ErrLeadershipTransferInProgress): // there is no other leader to name yet
 		a.Outcome = bench.Refused
 	case err != nil: // leadership lost
 		a.Outcome = bench.Unknown
 	default:
-		// A version of 0 says that the session has gone on to a later write.
-		if a.Value, a.Version = value, f.Response().(uint64); a.Version == 0 {
+		// Version 0 means that a later write of the same session was already applied.
+		a.Value, a.Version = value, f.Response().(uint64)
+		if a.Version == 0 {
 			a.Value, a.Outcome = 0, bench.Unknown
 		}
 	}

@@ -9,32 +9,32 @@ import (
 	"raftzab/bench"
 )
 
-type answered struct {
+type fakeFuture struct {
 	raft.ApplyFuture
 	err     error
 	version uint64
 }
 
-func (a answered) Error() error  { return a.err }
-func (a answered) Response() any { return a.version }
+func (a fakeFuture) Error() error  { return a.err }
+func (a fakeFuture) Response() any { return a.version }
 
-// What the library answers before a write enters the log has no effect; of the
-// rest nobody knows.
+// A write that fails before it enters the log has no effect. After any other error its outcome is unknown.
 func TestWhatAClientMayConclude(t *testing.T) {
 	for _, c := range []struct {
-		answer answered
+		answer fakeFuture
 		want   bench.Reply
 	}{
-		{answered{version: 3}, bench.Reply{Outcome: bench.OK, Value: 7, Version: 3}},
-		{answered{version: 0}, bench.Reply{Outcome: bench.Unknown}},
-		{answered{err: raft.ErrNotLeader}, bench.Reply{Outcome: bench.Refused, Leader: 2}},
-		{answered{err: raft.ErrLeadershipTransferInProgress}, bench.Reply{Outcome: bench.Refused}},
-		{answered{err: raft.ErrLeadershipLost}, bench.Reply{Outcome: bench.Unknown}},
-		{answered{err: raft.ErrRaftShutdown}, bench.Reply{Outcome: bench.Unknown}},
-		{answered{err: errors.New("no space left on device")}, bench.Reply{Outcome: bench.Unknown}},
+		{fakeFuture{version: 3}, bench.Reply{Outcome: bench.OK, Value: 7, Version: 3}},
+		{fakeFuture{version: 0}, bench.Reply{Outcome: bench.Unknown}},
+		{fakeFuture{err: raft.ErrNotLeader}, bench.Reply{Outcome: bench.Refused, Leader: 2}},
+		{fakeFuture{err: raft.ErrLeadershipTransferInProgress}, bench.Reply{Outcome: bench.Refused}},
+		{fakeFuture{err: raft.ErrLeadershipLost}, bench.Reply{Outcome: bench.Unknown}},
+		{fakeFuture{err: raft.ErrRaftShutdown}, bench.Reply{Outcome: bench.Unknown}},
+		{fakeFuture{err: errors.New("no space left on device")}, bench.Reply{Outcome: bench.Unknown}},
 	} {
 		var r bench.Reply
-		if Conclude(&r, 7, c.answer, func() NodeID { return 2 }); r != c.want {
+		Conclude(&r, 7, c.answer, func() NodeID { return 2 })
+		if r != c.want {
 			t.Errorf("%v, version %d: %+v; want %+v", c.answer.err, c.answer.version, r, c.want)
 		}
 	}

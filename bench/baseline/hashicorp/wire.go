@@ -8,8 +8,9 @@ import (
 	"raftzab/protocols"
 )
 
-// Kinds of messages, to count by. A request's kind is even, and its answer's the
-// next. Client commands are the load, not the election, and are counted apart.
+// Messages are counted by these kinds. A request has an even kind, and its response has the next kind.
+// Messages with client commands have separate kinds, because they belong to the workload and not to the
+// election.
 const (
 	RequestVote uint8 = iota
 	RequestVoteResponse
@@ -21,7 +22,7 @@ const (
 	TimeoutNowResponse
 	AppendEntriesData
 	AppendEntriesDataResponse
-	Kinds // how many kinds there are
+	Kinds // number of kinds
 )
 
 var kindNames = [Kinds]string{"RequestVote", "RequestVoteResponse", "RequestPreVote", "RequestPreVoteResponse", "AppendEntries",
@@ -30,11 +31,11 @@ var kindNames = [Kinds]string{"RequestVote", "RequestVoteResponse", "RequestPreV
 // KindName returns the name under which messages of a kind are counted.
 func KindName(kind uint8) string { return kindNames[kind] }
 
-// ElectionKind reports whether messages of a kind elect and activate a leader:
-// all but those of client commands.
+// ElectionKind reports whether messages of a kind help to elect and activate a leader. Only the kinds for
+// client commands do not.
 func ElectionKind(kind uint8) bool { return kind < AppendEntriesData }
 
-// appendKind tells a request with client commands from one that elects.
+// appendKind returns AppendEntriesData if a carries client commands, and AppendEntries otherwise.
 func appendKind(a *raft.AppendEntriesRequest) uint8 {
 	for _, e := range a.Entries {
 		if e.Type == raft.LogCommand {
@@ -44,14 +45,14 @@ func appendKind(a *raft.AppendEntriesRequest) uint8 {
 	return AppendEntries
 }
 
-// Sizes are those of our Raft's messages, which have the same fields: so bytes
-// differ by what is sent and not by how it is encoded.
+// These sizes are the same as in package raft, whose messages have the same fields. Byte counts therefore
+// compare what is sent, not how it is encoded.
 const (
 	headerSize = 80
 	entrySize  = 16 + 8 + 4 + 4 + 8 + 1
 )
 
-// size returns the bytes that a request or an answer counts for on the wire.
+// size returns the number of bytes that a request or response takes on the wire.
 func size(message any) int {
 	n := headerSize
 	if a, ok := message.(*raft.AppendEntriesRequest); ok {
