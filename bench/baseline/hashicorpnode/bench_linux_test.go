@@ -7,9 +7,8 @@ import (
 	"time"
 )
 
-// Closed-loop clients at a leader, with fsync on, as in the benchmark of our own
-// nodes (bench/live/host); with writes gathered before they enter the log, as in
-// Vault, and without, as is the library's default.
+// BenchmarkWrites runs closed-loop clients against a leader with fsync on, like the benchmark in
+// bench/live/host. It runs with batched writes, as in Vault, and without, which is the library's default.
 func BenchmarkWrites(b *testing.B) {
 	b.Run("gathered", func(b *testing.B) { writes(b, true, 64) })
 	b.Run("single", func(b *testing.B) { writes(b, false, 64) })
@@ -18,14 +17,14 @@ func BenchmarkWrites(b *testing.B) {
 func writes(b *testing.B, gathered bool, clients int) {
 	c := newCluster(b, func(s *Settings) { s.Images, s.BatchApply = 100_000, gathered })
 	leader := c.leader(0)
-	for _, s := range c.servers { // nobody listens to entries
-		s.order(listenFor(0))
+	for _, s := range c.servers { // turn off the events for entries
+		s.sendCommand(listenFor(0))
 	}
 	var sessions []*client
 	for i := range clients {
 		l := c.client(uint32(i + 1))
 		l.at = leader
-		l.insist(l.put(uint32(i), 0), nil)
+		l.retry(l.put(uint32(i), 0), nil)
 		sessions = append(sessions, l)
 	}
 	took := make([][]time.Duration, clients)
@@ -37,7 +36,7 @@ func writes(b *testing.B, gathered bool, clients int) {
 		all.Go(func() {
 			for range n {
 				sent := time.Now()
-				l.insist(l.put(uint32(i), 1), nil)
+				l.retry(l.put(uint32(i), 1), nil)
 				took[i] = append(took[i], time.Since(sent))
 			}
 		})

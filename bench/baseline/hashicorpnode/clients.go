@@ -11,87 +11,89 @@ import (
 	"raftzab/protocols"
 )
 
-// A desk serves the requests of clients.
-type desk struct {
-	id      NodeID
-	raft    *raft.Raft
-	machine *machine
-	leader  func() NodeID
-	barrier atomic.Uint64 // the last term in which one has come through
+// A requestHandler serves the requests of clients.
+type requestHandler struct {
+	id          NodeID
+	raft        *raft.Raft
+	machine     *stateMachine
+	leader      func() NodeID
+	barrierTerm atomic.Uint64 // last term in which a Barrier has completed
 }
 
-// An attempt is a request that has begun.
-type attempt struct {
-	request bench.Request
-	write   raft.ApplyFuture // of a write
-	leads   raft.Future      // of a linearizable read: this server led after it began,
-	barrier bool             // by a Barrier, and not by VerifyLeader,
-	term    uint64           // in this term
-	refused bool
+// A pendingRequest is a request that has started but has no reply yet.
+type pendingRequest struct {
+	request     bench.Request
+	write       raft.ApplyFuture // result of a write
+	leaderCheck raft.Future      // for a linearizable read, confirms that this server still leads
+	usesBarrier bool             // leaderCheck is a Barrier, not a VerifyLeader
+	term        uint64           // term in which leaderCheck started
+	refused     bool
 }
 
-// verifyLeader is the library's. A test plants a leader that believes itself.
+// verifyLeader is the library's VerifyLeader. A test replaces it with a faulty version that asks no other
+// server.
 var verifyLeader = (*raft.Raft).VerifyLeader
 
-// begin hands a request to the library. It waits while the library takes no more.
-func (p *desk) begin(r bench.Request, _ func(bench.Reply)) (end func() bench.Reply) {
-	a := &attempt{request: r}
+// begin passes a request to the library. It blocks while the library accepts no more requests.
+func (h *requestHandler) begin(r bench.Request, _ func(bench.Reply)) (end func() bench.Reply) {
+	a := &pendingRequest{request: r}
 	switch {
-	case p.machine.at().Less(r.Seen): // the server is behind what the session has seen
+	case h.machine.lastApplied().Less(r.Seen): // the session has seen a newer state than the server has
 		a.refused = true
 	case r.Op == kv.Put:
-		a.write = p.raft.ApplyLog(raft.Log{Data: encode(&r.Command)}, 0)
-	case r.Mode == protocols.ReadLocal, r.Mode == protocols.ReadLeader: // answered when its turn has come
+		a.write = h.raft.ApplyLog(raft.Log{Data: encode(&r.Command)}, 0)
+	case r.Mode == protocols.ReadLocal, r.Mode == protocols.ReadLeader: // end serves these reads in request order
 	case r.Mode == protocols.ReadIndex:
-		// VerifyLeader says that this server leads, and what it has acknowledged is in
-		// its state. What earlier leaders have is there once a Barrier of its own term
-		// has come through.
-		a.term = p.raft.CurrentTerm()
-		if a.barrier = p.barrier.Load() != a.term; a.barrier {
-			a.leads = p.raft.Barrier(0)
+		// VerifyLeader confirms that this server leads. The state machine has all writes that this leader has
+		// acknowledged. It has the writes of earlier leaders only after a Barrier of the current term has
+		// completed.
+		a.term = h.raft.CurrentTerm()
+		a.usesBarrier = h.barrierTerm.Load() != a.term
+		if a.usesBarrier {
+			a.leaderCheck = h.raft.Barrier(0)
 		} else {
-			a.leads = verifyLeader(p.raft)
+			a.leaderCheck = verifyLeader(h.raft)
 		}
 	default:
 		a.refused = true
 	}
-	return func() bench.Reply { return p.end(a) }
+	return func() bench.Reply { return h.end(a) }
 }
 
-// end waits for an attempt's answer.
-func (p *desk) end(a *attempt) bench.Reply {
-	r := bench.Reply{ID: a.request.ID, Node: p.id}
+// end waits for the result of a request and returns the reply.
+func (h *requestHandler) end(a *pendingRequest) bench.Reply {
+	r := bench.Reply{ID: a.request.ID, Node: h.id}
 	switch {
 	case a.refused:
-		r.Outcome, r.At = bench.Refused, p.machine.at()
+		r.Outcome, r.At = bench.Refused, h.machine.lastApplied()
 		return r
 	case a.write != nil:
-		_ = a.write.Error() // waits; Conclude asks again
-		r.At = p.machine.at()
-		hashicorp.Conclude(&r, a.request.Value, a.write, p.leader)
+		_ = a.write.Error() // waits for the result, which Conclude reads
+		r.At = h.machine.lastApplied()
+		hashicorp.Conclude(&r, a.request.Value, a.write, h.leader)
 		return r
 	}
-	if !p.permits(a) {
-		r.Outcome, r.Leader, r.At = bench.Refused, p.leader(), p.machine.at()
+	if !h.permits(a) {
+		r.Outcome, r.Leader, r.At = bench.Refused, h.leader(), h.machine.lastApplied()
 		return r
 	}
-	r.Value, r.Version, r.At = p.machine.read(a.request.Key)
+	r.Value, r.Version, r.At = h.machine.read(a.request.Key)
 	return r
 }
 
 // permits reports whether a read may be served now.
-func (p *desk) permits(a *attempt) bool {
+func (h *requestHandler) permits(a *pendingRequest) bool {
 	switch a.request.Mode {
 	case protocols.ReadLocal:
 		return true
 	case protocols.ReadLeader:
-		return p.raft.State() == raft.Leader
+		return h.raft.State() == raft.Leader
 	}
-	if a.leads.Error() != nil || p.raft.CurrentTerm() != a.term {
+	if a.leaderCheck.Error() != nil || h.raft.CurrentTerm() != a.term {
 		return false
 	}
-	if a.barrier {
-		p.barrier.Store(a.term)
+	if a.usesBarrier {
+		h.barrierTerm.Store(a.term)
 	}
 	return true
 }

@@ -32,12 +32,12 @@ import (
 )
 
 const (
-	ms         = Time(time.Millisecond)
-	clientPort = 2181
-	patient    = 60 * time.Second // only what will never come takes so long, on a busy machine too
+	ms          = Time(time.Millisecond)
+	clientPort  = 2181
+	testTimeout = 60 * time.Second // long enough even on a busy machine
 )
 
-// With this in its environment the test binary is a server.
+// If this environment variable is set, the test binary runs as a server.
 const asServer = "HASHICORPNODE_TEST_SERVER"
 
 func TestMain(m *testing.M) {
@@ -45,8 +45,8 @@ func TestMain(m *testing.M) {
 	if text == "" {
 		os.Exit(m.Run())
 	}
-	if os.Getenv(asBeliever) != "" {
-		verifyLeader = believe
+	if os.Getenv(asUnverified) != "" {
+		verifyLeader = skipVerify
 	}
 	cfg := Config{Commands: os.NewFile(3, "commands"), Happenings: os.NewFile(4, "happenings"), Log: os.Stderr}
 	if err := json.Unmarshal([]byte(text), &cfg.Settings); err != nil {
@@ -60,14 +60,14 @@ func TestMain(m *testing.M) {
 	}
 }
 
-// A cluster is three servers, each a process.
+// A cluster is three servers, each in its own process.
 type cluster struct {
 	t       testing.TB
 	net     lan.Network
 	clock   clock.Clock
 	servers []*server
-	env     []string      // of the servers, beside this process's own
-	change  chan struct{} // holds a token when something was told
+	env     []string      // additional environment variables of the servers
+	change  chan struct{} // holds a token after a server has sent a report
 }
 
 type server struct {
@@ -79,11 +79,11 @@ type server struct {
 	mu     sync.Mutex
 	ready  bool
 	status protocols.Status
-	events []seen
+	events []recordedEvent
 	failed string
 }
 
-type seen struct {
+type recordedEvent struct {
 	at   Time
 	node NodeID
 	protocols.Event
@@ -127,16 +127,16 @@ func newCluster(t testing.TB, change func(*Settings), env ...string) *cluster {
 	return c
 }
 
-// newSteadyCluster has server 1 as its leader. A busy machine does not replace it: no
-// server gives a leader up within a minute. Therefore none would stand either, and the
-// test asks server 1 to, as a leader does that hands over.
+// newSteadyCluster returns a cluster in which server 1 leads. The timeouts are a minute long, so a busy
+// machine causes no election. No server would campaign in time either. So the test makes server 1 campaign,
+// as in a leadership transfer.
 func newSteadyCluster(t testing.TB) *cluster {
 	t.Helper()
 	c := newCluster(t, func(s *Settings) {
 		l := &s.Library
 		l.HeartbeatTimeout, l.ElectionTimeout, l.LeaderLease = 60_000*ms, 60_000*ms, 60_000*ms
 	})
-	c.until("server that takes votes", func() bool { // all three: a lost vote is not asked for again
+	c.until("server that takes votes", func() bool { // wait for all three: a lost RequestVote is not repeated
 		return !slices.ContainsFunc(c.servers, func(s *server) bool { return !s.isReady() })
 	})
 	from, to := c.server(3), c.server(1)
@@ -146,10 +146,10 @@ func newSteadyCluster(t testing.TB) *cluster {
 	return c
 }
 
-// newTransport sends what one server may send to another.
+// newTransport returns a transport with which a test sends RPCs to a server.
 func newTransport(t testing.TB) *raft.NetworkTransport {
 	t.Helper()
-	trans, err := raft.NewTCPTransportWithLogger("127.0.0.1:0", nil, 1, patient, hclog.NewNullLogger())
+	trans, err := raft.NewTCPTransportWithLogger("127.0.0.1:0", nil, 1, testTimeout, hclog.NewNullLogger())
 	must(t, err)
 	t.Cleanup(func() { trans.Close() })
 	return trans
@@ -179,16 +179,16 @@ func (s *server) start() {
 	s.mu.Lock()
 	s.in, s.ready, s.status = toIn, false, protocols.Status{}
 	s.mu.Unlock()
-	go s.hear(fromOut)
-	s.order(listenFor(protocols.AllEvents))
+	go s.readReports(fromOut)
+	s.sendCommand(listenFor(protocols.AllEvents))
 }
 
 func listenFor(events protocols.EventSet) []byte {
 	return wire.AppendFrame(nil, wire.TypeListen, wire.AppendListen, wire.Listen{Events: events})
 }
 
-// hear takes in what a life tells.
-func (s *server) hear(from *os.File) {
+// readReports records the reports of one incarnation of the server.
+func (s *server) readReports(from *os.File) {
 	defer from.Close()
 	for r := wire.NewReader(from, 4096); ; {
 		frame, body, err := r.Next()
@@ -204,7 +204,7 @@ func (s *server) hear(from *os.File) {
 			}
 			s.status = h.Status
 			for _, e := range h.Events {
-				s.events = append(s.events, seen{h.At, s.ID, e})
+				s.events = append(s.events, recordedEvent{h.At, s.ID, e})
 				if e.Kind == protocols.Activated && (!h.Status.Active || h.Status.Committed.Epoch != e.Epoch || h.Status.Last.Epoch != e.Epoch) {
 					s.failed = fmt.Sprintf("it is active in term %d with %+v", e.Epoch, h.Status)
 				}
@@ -231,20 +231,20 @@ func (s *server) isReady() bool {
 	return s.ready
 }
 
-func (s *server) order(frame []byte) {
+func (s *server) sendCommand(frame []byte) {
 	if _, err := s.in.Write(frame); err != nil {
 		s.c.t.Error(err)
 	}
 }
 
-// kill is kill -9. It returns when the process is no more.
+// kill sends SIGKILL and waits until the process has exited.
 func (s *server) kill() {
 	_ = s.cmd.Process.Kill()
 	_ = s.cmd.Wait()
 	s.in.Close()
 }
 
-// snapshots returns the indexes of those on a server's disk, in order.
+// snapshots returns the indexes of the snapshots on the server's disk, in order.
 func (s *server) snapshots() (all []uint64) {
 	names, _ := filepath.Glob(filepath.Join(s.Dir, "snapshots", "*-*-*"))
 	for _, name := range names {
@@ -257,16 +257,16 @@ func (s *server) snapshots() (all []uint64) {
 	return all
 }
 
-// until waits for something that is looked at whenever something was told.
+// until waits until holds returns true. It checks again after every report.
 func (c *cluster) until(what string, holds func() bool) {
 	c.t.Helper()
-	deadline := time.After(patient)
+	deadline := time.After(testTimeout)
 	for !holds() {
 		select {
 		case <-c.change:
 		case <-time.After(20 * time.Millisecond):
 		case <-deadline:
-			c.t.Fatalf("no %s in %v: %+v", what, patient, c.statuses())
+			c.t.Fatalf("no %s in %v: %+v", what, testTimeout, c.statuses())
 		}
 		for _, s := range c.servers {
 			s.mu.Lock()
@@ -288,7 +288,7 @@ func (c *cluster) statuses() (all []protocols.Status) {
 	return all
 }
 
-// leader waits for an active leader that a majority follows, other than not.
+// leader waits for an active leader that a majority follows. It ignores the server not.
 func (c *cluster) leader(not NodeID) (id NodeID) {
 	c.t.Helper()
 	c.until("leader", func() bool {
@@ -307,8 +307,8 @@ func (c *cluster) leader(not NodeID) (id NodeID) {
 
 func (c *cluster) server(id NodeID) *server { return c.servers[id-1] }
 
-// seen returns what all have told since an instant, in the order of the stamps.
-func (c *cluster) seen(since Time) (all []seen) {
+// seen returns the events of all servers since the given time, ordered by timestamp.
+func (c *cluster) seen(since Time) (all []recordedEvent) {
 	for _, s := range c.servers {
 		s.mu.Lock()
 		for _, e := range s.events {
@@ -318,18 +318,18 @@ func (c *cluster) seen(since Time) (all []seen) {
 		}
 		s.mu.Unlock()
 	}
-	slices.SortStableFunc(all, func(a, b seen) int { return int(a.at - b.at) })
+	slices.SortStableFunc(all, func(a, b recordedEvent) int { return int(a.at - b.at) })
 	return all
 }
 
-// first returns the first event of a kind that a server told since an instant.
-func (c *cluster) first(since Time, node NodeID, k protocols.EventKind) (seen, bool) {
+// first returns the first event of kind k that node reported since the given time.
+func (c *cluster) first(since Time, node NodeID, k protocols.EventKind) (recordedEvent, bool) {
 	for _, e := range c.seen(since) {
 		if e.Kind == k && (e.node == node || node == 0) {
 			return e, true
 		}
 	}
-	return seen{}, false
+	return recordedEvent{}, false
 }
 
 // A client is one session, with a connection to each server that it has talked to.
@@ -337,7 +337,7 @@ type client struct {
 	c       *cluster
 	session uint32
 	seq     uint32
-	at      NodeID // where it goes next
+	at      NodeID // server that gets the next request
 	conns   [4]*link
 }
 
@@ -350,7 +350,7 @@ func (c *cluster) client(session uint32) *client {
 	l := &client{c: c, session: session, at: 1}
 	c.t.Cleanup(func() {
 		for id := range l.conns {
-			l.hangUp(NodeID(id))
+			l.disconnect(NodeID(id))
 		}
 	})
 	return l
@@ -358,7 +358,7 @@ func (c *cluster) client(session uint32) *client {
 
 func (l *client) connect(id NodeID) (*link, error) {
 	if l.conns[id] == nil {
-		conn, err := l.c.net.Dial(id, clientPort, patient)
+		conn, err := l.c.net.Dial(id, clientPort, testTimeout)
 		if err != nil {
 			return nil, err
 		}
@@ -367,7 +367,7 @@ func (l *client) connect(id NodeID) (*link, error) {
 	return l.conns[id], nil
 }
 
-func (l *client) hangUp(id NodeID) {
+func (l *client) disconnect(id NodeID) {
 	if l.conns[id] != nil {
 		l.conns[id].Close()
 		l.conns[id] = nil
@@ -391,7 +391,7 @@ func (l *client) send(id NodeID, rs ...bench.Request) error {
 // receive waits for the next reply of a server.
 func (l *client) receive(id NodeID) (bench.Reply, error) {
 	conn := l.conns[id]
-	if err := conn.SetReadDeadline(time.Now().Add(patient)); err != nil {
+	if err := conn.SetReadDeadline(time.Now().Add(testTimeout)); err != nil {
 		return bench.Reply{}, err
 	}
 	frame, body, err := conn.in.Next()
@@ -404,16 +404,17 @@ func (l *client) receive(id NodeID) (bench.Reply, error) {
 	return wire.ParseReply(body)
 }
 
-// ask is one attempt.
+// ask sends one request and waits for its reply.
 func (l *client) ask(id NodeID, r bench.Request) (bench.Reply, error) {
 	err := l.send(id, r)
 	if err == nil {
 		var a bench.Reply
-		if a, err = l.receive(id); err == nil {
+		a, err = l.receive(id)
+		if err == nil {
 			return a, nil
 		}
 	}
-	l.hangUp(id)
+	l.disconnect(id)
 	return bench.Reply{}, err
 }
 
@@ -427,15 +428,15 @@ func (l *client) get(key uint32, mode protocols.ReadMode) bench.Request {
 	return bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: l.session, Seq: l.seq}, Op: kv.Get, Key: key}, Mode: mode}
 }
 
-// insist tries until somebody says OK. It gives up, and returns false, when stop is
-// closed.
-func (l *client) insist(r bench.Request, stop <-chan struct{}) (bench.Reply, bool) {
+// retry repeats a request until a server answers OK. It returns false if stop is closed first.
+func (l *client) retry(r bench.Request, stop <-chan struct{}) (bench.Reply, bool) {
 	for {
 		a, err := l.ask(l.at, r)
 		if err == nil && a.Outcome == bench.OK {
 			return a, true
 		}
-		if l.at = a.Leader; l.at == 0 {
+		l.at = a.Leader
+		if l.at == 0 {
 			l.at = NodeID(1 + rand.IntN(3))
 		}
 		select {

@@ -23,82 +23,81 @@ type (
 	NodeID = protocols.NodeID
 )
 
-// Settings are what a server must know, in a form that can be handed over as JSON.
+// Settings holds the settings of one server. It can be encoded as JSON.
 type Settings struct {
 	ID      NodeID
-	Peers   map[NodeID]netip.AddrPort // where each member listens for the others, this one included
-	Clients netip.AddrPort            // where this one listens for clients
-	Dir     string                    // of its disk: made if it is not there
-	Start   int64                     // of the run, on CLOCK_MONOTONIC: what is told is stamped from there
+	Peers   map[NodeID]netip.AddrPort // peer addresses of all members, including this server
+	Clients netip.AddrPort            // address on which this server listens for clients
+	Dir     string                    // data directory; created if it does not exist
+	Start   int64                     // start of the run on CLOCK_MONOTONIC; origin of all timestamps
 
 	Library    hashicorp.Settings
-	BatchApply bool // writes gather before they enter the log, up to MaxEntries
-	Images     int  // entries between two snapshots; 0: none are taken
-	Trailing   int  // entries that the log keeps behind a snapshot
-	Segment    int  // bytes of a file of the log, which goes as a whole: what is behind a snapshot is there as long as it is
+	BatchApply bool // batch up to MaxEntries writes before appending them to the log
+	Images     int  // number of entries between snapshots; 0 turns snapshots off
+	Trailing   int  // number of entries that the log keeps after compaction
+	Segment    int  // size of a log file in bytes; compaction removes only whole files
 }
 
-// A Config is Settings, and what cannot be written down.
+// A Config holds the Settings and the streams of a server.
 type Config struct {
 	Settings
 
-	// The pipes to the process that started this one: see package wire. When
-	// Commands end, the server ends.
+	// Commands and Happenings are the pipes from and to the parent process; see package wire. The server
+	// stops when Commands is closed.
 	Commands   io.Reader
 	Happenings io.Writer
 
-	Log io.Writer // of what the library says in words; nil: nobody reads it
+	Log io.Writer // receives the library's log; nil discards it
 }
 
-// Default returns the product's own settings, for a server that is still to be
-// named.
+// Default returns the product's default settings. The caller must fill in the ID, addresses and directory.
 func Default() Settings {
 	return Settings{Library: hashicorp.Default().Settings, BatchApply: true, Trailing: int(raft.DefaultConfig().TrailingLogs), Segment: wal.DefaultSegmentSize}
 }
 
-// Validate names everything that keeps s from working.
+// Validate returns all problems of s in one error.
 func (s *Settings) Validate() error {
 	var problems []error
-	wrong := func(format string, args ...any) {
+	addProblem := func(format string, args ...any) {
 		problems = append(problems, fmt.Errorf("hashicorpnode: "+format, args...))
 	}
 	if _, ok := s.Peers[s.ID]; !ok || s.ID == protocols.None {
-		wrong("server %d is not among the peers %v", s.ID, s.Peers)
+		addProblem("server %d is not among the peers %v", s.ID, s.Peers)
 	}
 	for id, at := range s.Peers {
 		if !at.IsValid() || id == protocols.None {
-			wrong("server %d is at %v", id, at)
+			addProblem("server %d is at %v", id, at)
 		}
 	}
 	if !s.Clients.IsValid() {
-		wrong("there is no address for clients")
+		addProblem("there is no address for clients")
 	}
 	if s.Dir == "" {
-		wrong("there is no folder for the disk")
+		addProblem("there is no folder for the disk")
 	}
 	if s.Images < 0 || s.Trailing < 0 || s.Segment <= 0 {
-		wrong("%d entries between snapshots, %d behind one, %d bytes in a file of the log", s.Images, s.Trailing, s.Segment)
+		addProblem("%d entries between snapshots, %d behind one, %d bytes in a file of the log", s.Images, s.Trailing, s.Segment)
 	}
 	return errors.Join(append(problems, s.Library.Validate())...)
 }
 
 const (
-	pooled    = 3   // connections kept open to a peer (Consul)
-	cached    = 512 // entries kept in memory before the log (Consul)
-	retained  = 2   // snapshots kept (Consul)
-	snapCheck = 100 * time.Millisecond
+	maxPool           = 3   // connections kept open per peer, as in Consul
+	logCacheSize      = 512 // log entries cached in memory, as in Consul
+	retainedSnapshots = 2   // snapshots kept on disk, as in Consul
+	snapshotInterval  = 100 * time.Millisecond
 )
 
-// library returns the library's settings.
-func (s *Settings) library(log hclog.Logger) *raft.Config {
+// libraryConfig returns the library's configuration for this server.
+func (s *Settings) libraryConfig(log hclog.Logger) *raft.Config {
 	l := s.Library.Library(s.ID)
 	l.BatchApplyCh = s.BatchApply
 	l.TrailingLogs = uint64(s.Trailing)
 	l.Logger = log
 	if s.Images > 0 {
-		// It looks every U[i, 2i) whether there are so many; the product's two
-		// minutes are longer than most runs.
-		l.SnapshotThreshold, l.SnapshotInterval = uint64(s.Images), snapCheck
+		// The library checks the threshold every 1 to 2 SnapshotIntervals. The default interval of two
+		// minutes is longer than most runs.
+		l.SnapshotThreshold, l.SnapshotInterval = uint64(s.Images), snapshotInterval
 	} else {
 		l.SnapshotThreshold, l.SnapshotInterval = math.MaxUint64, time.Hour
 	}
@@ -118,8 +117,8 @@ func (s *Settings) address(id NodeID) raft.ServerAddress {
 	return raft.ServerAddress(s.Peers[id].String())
 }
 
-// member returns who has an address; None if nobody has.
-func (s *Settings) member(a raft.ServerAddress) NodeID {
+// memberAt returns the member with address a, or protocols.None.
+func (s *Settings) memberAt(a raft.ServerAddress) NodeID {
 	for id, p := range s.Peers {
 		if p.String() == string(a) {
 			return id

@@ -14,16 +14,16 @@ import (
 	"raftzab/protocols"
 )
 
-// A disk is what outlives the process.
+// A disk holds the state that survives a restart.
 type disk struct {
-	files *watched
-	meta  *metadb.BoltMetaDB // of files, which do not close it
-	logs  *raft.LogCache     // before files
+	files *observedStore
+	meta  *metadb.BoltMetaDB // metadata of the WAL; closing the WAL does not close it
+	logs  *raft.LogCache     // cache in front of files
 	snaps *raft.FileSnapshotStore
 }
 
-// openDisk recovers what is in the disk's folder. t is told of what is written.
-func openDisk(cfg *Settings, t *teller, log hclog.Logger) (*disk, error) {
+// openDisk opens or creates the disk in cfg.Dir. The disk reports its writes to r.
+func openDisk(cfg *Settings, r *reporter, log hclog.Logger) (*disk, error) {
 	logDir := filepath.Join(cfg.Dir, "wal")
 	if err := os.MkdirAll(logDir, 0o755); err != nil {
 		return nil, fmt.Errorf("hashicorpnode: the disk: %w", err)
@@ -33,9 +33,10 @@ func openDisk(cfg *Settings, t *teller, log hclog.Logger) (*disk, error) {
 	if err != nil {
 		return nil, fmt.Errorf("hashicorpnode: recover the log in %s: %w", logDir, err)
 	}
-	d.files = &watched{files, t, cfg.member}
-	if d.logs, err = raft.NewLogCache(cached, d.files); err == nil {
-		d.snaps, err = raft.NewFileSnapshotStoreWithLogger(cfg.Dir, retained, log.Named("snapshot"))
+	d.files = &observedStore{files, r, cfg.memberAt}
+	d.logs, err = raft.NewLogCache(logCacheSize, d.files)
+	if err == nil {
+		d.snaps, err = raft.NewFileSnapshotStoreWithLogger(cfg.Dir, retainedSnapshots, log.Named("snapshot"))
 	}
 	if err != nil {
 		d.close()
@@ -44,10 +45,10 @@ func openDisk(cfg *Settings, t *teller, log hclog.Logger) (*disk, error) {
 	return d, nil
 }
 
-// format makes the disk of a server that was installed and never run: the
-// members stand in the first entry of every log, as after raft.BootstrapCluster,
-// which a crash between its two steps would leave without.
-func (d *disk) format(members raft.Configuration) error {
+// bootstrap initializes the disk of a new server. The first log entry lists the members, as after
+// raft.BootstrapCluster. That function is not used, because a crash between its two steps leaves a disk
+// without members.
+func (d *disk) bootstrap(members raft.Configuration) error {
 	last, err := d.files.LastIndex()
 	if err != nil {
 		return fmt.Errorf("hashicorpnode: bootstrap: %w", err)
@@ -59,7 +60,8 @@ func (d *disk) format(members raft.Configuration) error {
 	if last > 0 || len(snaps) > 0 {
 		return nil
 	}
-	if err = d.files.SetUint64([]byte(hashicorp.KeyTerm), 1); err == nil {
+	err = d.files.SetUint64([]byte(hashicorp.KeyTerm), 1)
+	if err == nil {
 		err = d.files.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(members)})
 	}
 	if err != nil {
@@ -68,8 +70,8 @@ func (d *disk) format(members raft.Configuration) error {
 	return nil
 }
 
-// at returns the position with an index; zero if there is none.
-func (d *disk) at(index uint64) protocols.EntryID {
+// entryID returns the ID of the entry at index, or zero if there is no such entry.
+func (d *disk) entryID(index uint64) protocols.EntryID {
 	if index == 0 {
 		return protocols.EntryID{}
 	}
@@ -77,7 +79,7 @@ func (d *disk) at(index uint64) protocols.EntryID {
 	if d.logs.GetLog(index, &e) == nil {
 		return protocols.EntryID{Epoch: e.Term, Index: index}
 	}
-	snaps, _ := d.snaps.List() // where the log is empty behind one
+	snaps, _ := d.snaps.List() // the entry may exist only as the end of a snapshot
 	for _, s := range snaps {
 		if s.Index == index {
 			return protocols.EntryID{Epoch: s.Term, Index: index}
@@ -91,16 +93,16 @@ func (d *disk) close() {
 	d.meta.Close()
 }
 
-// A watched store shows what reaches the disk and means something to others.
-type watched struct {
+// An observedStore wraps the WAL. It reports new terms, votes and log truncations.
+type observedStore struct {
 	*wal.WAL
-	t      *teller
-	member func(raft.ServerAddress) NodeID
+	reporter *reporter
+	memberAt func(raft.ServerAddress) NodeID
 }
 
-// DeleteRange cuts the end of the log off, where another leader's entries are to
-// come, or its beginning, which a snapshot holds.
-func (w *watched) DeleteRange(from, to uint64) error {
+// DeleteRange removes entries from the log. The library removes a suffix that conflicts with a new leader, or
+// a prefix that a snapshot covers. Only the removal of a suffix is reported.
+func (w *observedStore) DeleteRange(from, to uint64) error {
 	first, err := w.FirstIndex()
 	if err != nil {
 		return err
@@ -111,39 +113,40 @@ func (w *watched) DeleteRange(from, to uint64) error {
 		return err
 	}
 	if cut {
-		w.t.tell(func() {
-			w.t.Emit(protocols.Event{Kind: protocols.LogTruncated, At: protocols.EntryID{Epoch: before.Term, Index: before.Index}})
+		w.reporter.report(func() {
+			w.reporter.Emit(protocols.Event{Kind: protocols.LogTruncated, At: protocols.EntryID{Epoch: before.Term, Index: before.Index}})
 		})
 	}
 	return nil
 }
 
-// SetUint64 keeps the term, or the term of the vote.
-func (w *watched) SetUint64(key []byte, value uint64) error {
+// SetUint64 stores the current term or the term of the vote.
+func (w *observedStore) SetUint64(key []byte, value uint64) error {
 	if string(key) == hashicorp.KeyTerm {
-		w.t.tell(func() { w.t.watch.Enters(value) })
+		w.reporter.report(func() { w.reporter.watch.Enters(value) })
 	}
 	return w.WAL.SetUint64(key, value)
 }
 
-// Set keeps whom the vote is for, the last step of casting it.
-func (w *watched) Set(key, value []byte) error {
+// Set stores the candidate that this server votes for. This is the last step of casting a vote.
+func (w *observedStore) Set(key, value []byte) error {
 	if err := w.WAL.Set(key, value); err != nil || string(key) != hashicorp.KeyCandidate {
 		return err
 	}
 	v, err := w.vote()
 	if err == nil {
-		w.t.tell(func() { w.t.cast(v) })
+		w.reporter.report(func() { w.reporter.recordVote(v) })
 	}
 	return err
 }
 
 // vote reads the last vote cast.
-func (w *watched) vote() (v vote, err error) {
-	if v.term, err = w.GetUint64([]byte(hashicorp.KeyVoteTerm)); err != nil {
+func (w *observedStore) vote() (v vote, err error) {
+	v.term, err = w.GetUint64([]byte(hashicorp.KeyVoteTerm))
+	if err != nil {
 		return vote{}, err
 	}
 	candidate, err := w.Get([]byte(hashicorp.KeyCandidate))
-	v.candidate = w.member(raft.ServerAddress(candidate))
+	v.candidate = w.memberAt(raft.ServerAddress(candidate))
 	return v, err
 }

@@ -16,7 +16,7 @@ import (
 
 func newDisk(t *testing.T, s *Settings) *disk {
 	t.Helper()
-	d, err := openDisk(s, newTeller(0), hclog.NewNullLogger())
+	d, err := openDisk(s, newReporter(0), hclog.NewNullLogger())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -40,18 +40,18 @@ func TestADiskIsFormattedOnce(t *testing.T) {
 	d.close()
 	for range 2 {
 		d = newDisk(t, &s)
-		try(t, d.format(members))
+		try(t, d.bootstrap(members))
 		if last, err := d.files.LastIndex(); last != 1 || err != nil {
 			t.Errorf("the log goes to %d (%v)", last, err)
 		}
-		if at := d.at(1); at != (protocols.EntryID{Epoch: 1, Index: 1}) || d.at(2) != (protocols.EntryID{}) {
+		if at := d.entryID(1); at != (protocols.EntryID{Epoch: 1, Index: 1}) || d.entryID(2) != (protocols.EntryID{}) {
 			t.Errorf("at 1 is %v", at)
 		}
 		d.close()
 	}
 }
 
-// Behind a snapshot that was sent whole the log is empty.
+// The log is empty after a snapshot was installed.
 func TestTheEndOfASnapshotHasAPosition(t *testing.T) {
 	s := Default()
 	s.Dir = t.TempDir()
@@ -60,52 +60,51 @@ func TestTheEndOfASnapshotHasAPosition(t *testing.T) {
 	sink, err := d.snaps.Create(1, 77, 5, raft.Configuration{}, 1, nil)
 	try(t, err)
 	try(t, sink.Close())
-	if at := d.at(77); at != (protocols.EntryID{Epoch: 5, Index: 77}) {
+	if at := d.entryID(77); at != (protocols.EntryID{Epoch: 5, Index: 77}) {
 		t.Errorf("at 77 is %v", at)
 	}
 }
 
-// Only what is cut off the end was taken back.
+// Only the removal of a suffix counts as a truncation.
 func TestTheBeginningOfALogIsNotTruncated(t *testing.T) {
 	s := Default()
 	s.Dir = t.TempDir()
 	d := newDisk(t, &s)
 	defer d.close()
-	d.files.t.Listen(protocols.AllEvents)
+	d.files.reporter.Listen(protocols.AllEvents)
 	for i := uint64(1); i <= 10; i++ {
 		try(t, d.logs.StoreLog(&raft.Log{Index: i, Term: 3}))
 	}
 	try(t, d.logs.DeleteRange(1, 4))
 	try(t, d.logs.DeleteRange(8, 10))
 	try(t, d.logs.StoreLog(&raft.Log{Index: 8, Term: 4}))
-	told := d.files.t.Left() // none is sent before the server runs
-	if len(told) != 1 || told[0] != (protocols.Event{Kind: protocols.LogTruncated, At: protocols.EntryID{Epoch: 3, Index: 7}}) {
-		t.Errorf("told %+v", told)
+	events := d.files.reporter.Left() // no event is sent before the server runs
+	if len(events) != 1 || events[0] != (protocols.Event{Kind: protocols.LogTruncated, At: protocols.EntryID{Epoch: 3, Index: 7}}) {
+		t.Errorf("told %+v", events)
 	}
-	if at := d.at(8); at.Epoch != 4 {
+	if at := d.entryID(8); at.Epoch != 4 {
 		t.Errorf("at 8 is %v", at)
 	}
 }
 
-// A snapshot that was sent whole takes the place of all of a log, of which what was
-// cut off before may still be readable.
+// An installed snapshot replaces the whole log. Entries that were compacted earlier may still be readable.
 func TestALogThatASnapshotReplacesIsNotTruncated(t *testing.T) {
 	s := Default()
 	s.Dir = t.TempDir()
 	d := newDisk(t, &s)
 	defer d.close()
-	d.files.t.Listen(protocols.AllEvents)
+	d.files.reporter.Listen(protocols.AllEvents)
 	for i := uint64(1); i <= 10; i++ {
 		try(t, d.logs.StoreLog(&raft.Log{Index: i, Term: 3}))
 	}
 	try(t, d.logs.DeleteRange(1, 4))
 	try(t, d.logs.DeleteRange(5, 10))
-	if told := d.files.t.Left(); len(told) != 0 {
-		t.Errorf("told %+v", told)
+	if events := d.files.reporter.Left(); len(events) != 0 {
+		t.Errorf("told %+v", events)
 	}
 }
 
-// A fileSink is where the library has a snapshot written.
+// A fileSink is a raft.SnapshotSink for tests.
 type fileSink struct {
 	bytes.Buffer
 	closed bool
@@ -116,7 +115,7 @@ func (f *fileSink) Cancel() error { return nil }
 func (f *fileSink) Close() error  { f.closed = true; return nil }
 
 func TestASnapshotIsTheState(t *testing.T) {
-	m := &machine{t: newTeller(0)}
+	m := &stateMachine{reporter: newReporter(0)}
 	entry := func(index uint64, session, seq, key uint32) *raft.Log {
 		return &raft.Log{Type: raft.LogCommand, Term: 2, Index: index, Data: encode(&protocols.Command{
 			ID: protocols.RequestID{Session: session, Seq: seq}, Op: kv.Put, Key: key, Value: index, Size: 50})}
@@ -129,14 +128,14 @@ func TestASnapshotIsTheState(t *testing.T) {
 	}
 	snapshot, err := m.Snapshot()
 	try(t, err)
-	m.Apply(entry(5, 1, 2, 9)) // while it is written
+	m.Apply(entry(5, 1, 2, 9)) // applied while the snapshot is being written
 	var sink fileSink
 	try(t, snapshot.Persist(&sink))
 	if !sink.closed {
 		t.Error("the snapshot was not ended")
 	}
 	whole := sink.String()
-	other := &machine{t: newTeller(0)}
+	other := &stateMachine{reporter: newReporter(0)}
 	try(t, other.Restore(io.NopCloser(strings.NewReader(whole))))
 	if value, version, at := other.read(9); value != 3 || version != 2 || at != (protocols.EntryID{Epoch: 2, Index: 4}) {
 		t.Errorf("restored %d in version %d at %v", value, version, at)

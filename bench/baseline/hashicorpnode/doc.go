@@ -1,37 +1,39 @@
-// Package hashicorpnode runs hashicorp/raft as in production. Serve is one unmodified
-// server in its own process, with a real disk and real connections. It has the same client
-// port and control pipes as this project's own nodes.
+// Package hashicorpnode runs hashicorp/raft as in production. Serve runs one unmodified server in its own
+// process, with a real disk and real connections. It has the same client port and control pipes as this
+// project's own nodes.
 //
-//	serve.go      start, bootstrap, end
-//	config.go     settings: those of package hashicorp, and those that only a process has
-//	disk.go       hashicorp/raft-wal and the snapshot files, and events from them
+//	serve.go      start, bootstrap and shutdown
+//	config.go     settings of package hashicorp, and additional settings for a process
+//	disk.go       hashicorp/raft-wal, the snapshot files, and events from them
 //	machine.go    the state machine: bench/kv
-//	clients.go    the requests of clients; package guest has their connections
-//	tell.go       events and status; package guest has the control pipes
-//	telemetry.go  the library's own measurements, as a source of events
+//	clients.go    client requests; package guest handles the connections
+//	reporter.go   events and status; package guest handles the control pipes
+//	telemetry.go  the library's own metrics, as a source of events
 //
-// The library, its TCP transport and raft-wal are unmodified. Around them are the parts
-// that Consul and Vault use: a cache of 512 entries before the log, at most three open
-// connections per peer, deadlines of 10 s, two snapshots, and commands that are collected
-// before they enter the log (BatchApplyCh) and applied in batches. The state machine and
-// the client port belong to this project.
+// The library, its TCP transport and raft-wal are unmodified. They are set up as in Consul and Vault:
 //
-// Events have timestamps of CLOCK_MONOTONIC, taken in the goroutine in which they occur.
-// Their sources are:
+//   - The log has a cache of 512 entries.
+//   - At most three connections per peer stay open, with deadlines of 10 s.
+//   - Two snapshots are kept.
+//   - Commands enter the log in batches (BatchApplyCh) and are applied in batches.
+//
+// The state machine and the client port belong to this project.
+//
+// Events have timestamps of CLOCK_MONOTONIC, taken in the goroutine in which they occur. Their sources are:
 //
 //	RoleChanged, RoundBegan, Elected   the library's observations, and the term written to disk
 //	VoteCast                           the vote on disk
 //	LogTruncated                       the log
 //	Applied, Restored                  the state machine
-//	Activated                          telemetry: the first measured commit at or after the first entry of the
-//	                                   leader's term, which follows directly after the new commit index
+//	Activated                          telemetry: the first commit sample at or after the first entry of the
+//	                                   leader's term; the sample directly follows the new commit index
 //	VoteRefused                        telemetry: the end of a RequestVote without a vote on disk
 //
-// The library does not show its messages, so they are not reported.
+// The library does not expose its messages, so they are not reported.
 package hashicorpnode
 
-// Notes say where this system is treated unlike the others, or differs by its
-// own design, for whoever compares live results.
+// Notes lists how this system differs from the others, by design or in the way it is run. The notes help
+// readers to compare live results.
 var Notes = []string{
 	"pre-vote is on, and CommitTimeout is 50 ms, as in the product; the leader's lease is half the timeout, in the product's proportion",
 	"timeouts are drawn from [T, 2T); a follower's timer is not set again at a heartbeat: it looks every U[T, 2T) whether the last contact is older than T",

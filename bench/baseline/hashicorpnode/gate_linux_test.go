@@ -18,29 +18,28 @@ import (
 	"raftzab/protocols"
 )
 
-// The gate of reads that promise linearizability (check.NeverStale), for readindex,
-// that is VerifyLeader. Server 1 is slow to say that it leads, from 6 s on; after half a
-// second of silence the others elect another. It reaches them, and over a road that is
-// cut they do not reach it: so it does not know. Clients write to the new leader, and
-// ask the old one.
+// These tests check that readindex reads, which use VerifyLeader, are never stale (check.NeverStale). Server
+// 1 leads and sends heartbeats only every 6 s or more. The others elect a new leader after half a second of
+// silence. They reach server 1 through a proxy that is cut, so server 1 does not learn of the new leader.
+// Clients then write to the new leader and read from the old leader.
 
-// With this in its environment too, a server reads without asking others whether it leads.
-const asBeliever = "HASHICORPNODE_TEST_BELIEVER"
+// If this environment variable is also set, a server serves reads without confirming that it leads.
+const asUnverified = "HASHICORPNODE_TEST_BELIEVER"
 
-// A belief is the planted bug: VerifyLeader without a round of heartbeats.
-type belief struct{ raft *raft.Raft }
+// An unverifiedFuture is the injected bug: VerifyLeader without a round of heartbeats.
+type unverifiedFuture struct{ raft *raft.Raft }
 
-func believe(r *raft.Raft) raft.Future { return belief{r} }
+func skipVerify(r *raft.Raft) raft.Future { return unverifiedFuture{r} }
 
-func (b belief) Error() error {
+func (b unverifiedFuture) Error() error {
 	if b.raft.State() != raft.Leader {
 		return raft.ErrNotLeader
 	}
 	return nil
 }
 
-// A gate is what comes of the situation: how stale reads were, and how many of the
-// deposed leader were answered or refused.
+// A gate holds the result of runGate. It records how stale the reads were, and how many reads the deposed
+// leader answered or refused.
 type gate struct {
 	stale             *check.Staleness
 	answers, refusals int
@@ -49,23 +48,23 @@ type gate struct {
 const (
 	deposed     = NodeID(1)
 	depositions = 3
-	oldReads    = 10 // of the deposed leader, each time
+	oldReads    = 10 // reads from the deposed leader after each deposition
 )
 
-// A road leads to a server, and can be cut.
-type road struct {
+// A proxy forwards connections to a server until it is cut.
+type proxy struct {
 	listener net.Listener
 	to       string
 
 	mu    sync.Mutex
 	isCut bool
-	conns []net.Conn // that end when it is cut
+	conns []net.Conn // connections to close when the proxy is cut
 }
 
-func build(t *testing.T, to string) *road {
+func newProxy(t *testing.T, to string) *proxy {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	r := &road{listener: l, to: to}
+	r := &proxy{listener: l, to: to}
 	go r.accept()
 	t.Cleanup(func() {
 		l.Close()
@@ -74,7 +73,7 @@ func build(t *testing.T, to string) *road {
 	return r
 }
 
-func (r *road) accept() {
+func (r *proxy) accept() {
 	for {
 		in, err := r.listener.Accept()
 		if err != nil {
@@ -92,7 +91,7 @@ func (r *road) accept() {
 	}
 }
 
-func (r *road) cut(now bool) {
+func (r *proxy) cut(now bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for _, c := range r.conns {
@@ -102,11 +101,11 @@ func (r *road) cut(now bool) {
 }
 
 func runGate(t *testing.T, env ...string) *gate {
-	var r *road
+	var r *proxy
 	c := newCluster(t, func(s *Settings) {
 		l := &s.Library
-		if s.ID == deposed { // the first
-			r = build(t, s.Peers[deposed].String())
+		if s.ID == deposed { // server 1 is configured first
+			r = newProxy(t, s.Peers[deposed].String())
 			l.HeartbeatTimeout, l.ElectionTimeout, l.LeaderLease, l.CommitTimeout = 60_000*ms, 60_000*ms, 60_000*ms, 60_000*ms
 			return
 		}
@@ -136,9 +135,9 @@ func runGate(t *testing.T, env ...string) *gate {
 		c.until("leader that will be slow", func() bool {
 			transfer := wire.AppendFrame(nil, wire.TypeTransfer, wire.AppendTransfer, deposed)
 			for _, s := range c.servers {
-				s.order(transfer)
+				s.sendCommand(transfer)
 			}
-			// When it has read, the barrier of its term is behind it.
+			// After a successful read, the Barrier of the leader's term has completed.
 			return put(deposed) && get(deposed)
 		})
 		r.cut(true)
@@ -166,9 +165,9 @@ func TestReadsThatPromiseLinearizabilityAreNeverStale(t *testing.T) {
 	}
 }
 
-func TestGateFailsOnALeaderThatBelievesItself(t *testing.T) {
+func TestGateFailsOnALeaderThatSkipsVerification(t *testing.T) {
 	t.Parallel()
-	g := runGate(t, asBeliever+"=1")
+	g := runGate(t, asUnverified+"=1")
 	if v := g.stale.Violation(); v == nil || v.Invariant != check.NeverStale || v.Node != deposed || !strings.Contains(v.Text, "versions and") {
 		t.Errorf("%v", v)
 	}

@@ -11,31 +11,31 @@ import (
 	"raftzab/protocols"
 )
 
-// A machine is the library's state machine: the store that all our nodes have, with
-// its table of sessions.
-type machine struct {
-	t *teller
+// A stateMachine implements raft.FSM with a kv.Store. All of this project's nodes use the same store,
+// including its session table.
+type stateMachine struct {
+	reporter *reporter
 
 	mu sync.RWMutex
 	kv kv.Store
 }
 
-var _ raft.BatchingFSM = (*machine)(nil)
+var _ raft.BatchingFSM = (*stateMachine)(nil)
 
-// encode is a command as it stands in the log: with its payload.
+// encode returns the log representation of a command, including its payload.
 func encode(c *protocols.Command) []byte {
 	return protocols.AppendCommand(make([]byte, 0, protocols.CommandSize+int(c.Size)), c)
 }
 
-// ApplyBatch takes entries, and returns the versions that they made.
-func (m *machine) ApplyBatch(logs []*raft.Log) []any {
+// ApplyBatch applies entries and returns the resulting versions.
+func (m *stateMachine) ApplyBatch(logs []*raft.Log) []any {
 	versions := make([]any, len(logs))
 	var events []protocols.Event
-	listens := m.t.Listens(protocols.Applied)
+	listens := m.reporter.Listens(protocols.Applied)
 	m.mu.Lock()
 	for i, e := range logs {
 		if e.Type != raft.LogCommand {
-			continue // the members
+			continue // a configuration entry
 		}
 		s := protocols.Scan(e.Data)
 		ent := protocols.Entry{ID: protocols.EntryID{Epoch: e.Term, Index: e.Index}, Command: s.Command()}
@@ -49,23 +49,23 @@ func (m *machine) ApplyBatch(logs []*raft.Log) []any {
 	}
 	m.mu.Unlock()
 	if len(events) > 0 {
-		m.t.tell(func() { m.t.Emit(events...) })
+		m.reporter.report(func() { m.reporter.Emit(events...) })
 	}
 	return versions
 }
 
-// Apply is for the library where it has one entry only.
-func (m *machine) Apply(e *raft.Log) any { return m.ApplyBatch([]*raft.Log{e})[0] }
+// Apply applies a single entry.
+func (m *stateMachine) Apply(e *raft.Log) any { return m.ApplyBatch([]*raft.Log{e})[0] }
 
-// Snapshot returns the state as it is, to be written while it goes on.
-func (m *machine) Snapshot() (raft.FSMSnapshot, error) {
+// Snapshot captures the current state. The library writes the snapshot while further entries are applied.
+func (m *stateMachine) Snapshot() (raft.FSMSnapshot, error) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	return image{m.kv.Image()}, nil
+	return fsmSnapshot{m.kv.Image()}, nil
 }
 
-// Restore replaces the state.
-func (m *machine) Restore(from io.ReadCloser) error {
+// Restore replaces the state with a snapshot.
+func (m *stateMachine) Restore(from io.ReadCloser) error {
 	b, err := io.ReadAll(from)
 	if err != nil {
 		return fmt.Errorf("hashicorpnode: read a snapshot: %w", err)
@@ -77,34 +77,34 @@ func (m *machine) Restore(from io.ReadCloser) error {
 	m.mu.Lock()
 	m.kv.Load(i)
 	m.mu.Unlock()
-	m.t.tell(func() { m.t.Emit(protocols.Event{Kind: protocols.Restored, At: i.Snapshot().At}) })
+	m.reporter.report(func() { m.reporter.Emit(protocols.Event{Kind: protocols.Restored, At: i.Snapshot().At}) })
 	return nil
 }
 
-// at returns the position of the last command applied.
-func (m *machine) at() protocols.EntryID {
+// lastApplied returns the position of the last applied command.
+func (m *stateMachine) lastApplied() protocols.EntryID {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	return m.kv.At()
 }
 
-// read returns a value, its version, and the position of the state that has it.
-func (m *machine) read(key uint32) (value, version uint64, at protocols.EntryID) {
+// read returns the value and version of a key, and the position of the last applied command.
+func (m *stateMachine) read(key uint32) (value, version uint64, at protocols.EntryID) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
 	value, version = m.kv.Read(key)
 	return value, version, m.kv.At()
 }
 
-// An image is a snapshot that is being written.
-type image struct{ *kv.Image }
+// An fsmSnapshot is a snapshot that the library is writing to disk.
+type fsmSnapshot struct{ *kv.Image }
 
-func (i image) Persist(to raft.SnapshotSink) error {
+func (i fsmSnapshot) Persist(to raft.SnapshotSink) error {
 	if _, err := to.Write(kv.AppendImage(nil, i.Image)); err != nil {
-		_ = to.Cancel() // the first error says it
+		_ = to.Cancel() // the write error is more useful
 		return fmt.Errorf("hashicorpnode: write a snapshot: %w", err)
 	}
 	return to.Close()
 }
 
-func (i image) Release() {}
+func (i fsmSnapshot) Release() {}

@@ -13,7 +13,7 @@ import (
 	"raftzab/protocols"
 )
 
-// Pipelined, and answered in order.
+// Pipelined requests are answered in order.
 func TestALeaderAnswersRequestsInTheirOrder(t *testing.T) {
 	t.Parallel()
 	c := newSteadyCluster(t)
@@ -21,7 +21,8 @@ func TestALeaderAnswersRequestsInTheirOrder(t *testing.T) {
 	l := c.client(1)
 	var rs []bench.Request
 	for i := range uint32(200) {
-		if rs = append(rs, l.put(i, uint64(1000+i))); i%10 == 9 {
+		rs = append(rs, l.put(i, uint64(1000+i)))
+		if i%10 == 9 {
 			rs = append(rs, l.get(i, protocols.ReadLeader))
 		}
 	}
@@ -40,18 +41,19 @@ func TestALeaderIsReplacedAndComesBack(t *testing.T) {
 	l := c.client(1)
 	const keys = 50
 	for i := range uint32(keys) {
-		l.insist(l.put(i, uint64(1000+i)), nil)
+		l.retry(l.put(i, uint64(1000+i)), nil)
 	}
 	var old, next NodeID
 	var before protocols.Status
-	var elected seen
+	var elected recordedEvent
 	for found := false; !found; {
 		old = c.leader(0)
 		before = c.statuses()[old-1]
 		t0 := c.clock.Now()
 		c.server(old).kill()
 		next = c.leader(old)
-		if elected, found = c.first(t0, next, protocols.Elected); !found {
+		elected, found = c.first(t0, next, protocols.Elected)
+		if !found {
 			c.server(old).start() // on a busy machine it may have been replaced before it was killed
 		}
 	}
@@ -59,7 +61,7 @@ func TestALeaderIsReplacedAndComesBack(t *testing.T) {
 	if elected.Epoch <= before.Epoch || activated.Epoch != elected.Epoch {
 		t.Errorf("elected as %+v after term %d, and active as %+v", elected, before.Epoch, activated)
 	}
-	var order []protocols.EventKind // of what the winner tells, from its candidacy on
+	var order []protocols.EventKind // events of the winner since it became a candidate
 	voted := 0
 	for _, e := range c.seen(0) {
 		if e.node == next && e.at <= activated.at && e.Kind != protocols.Applied && e.Kind != protocols.VoteRefused {
@@ -75,7 +77,7 @@ func TestALeaderIsReplacedAndComesBack(t *testing.T) {
 			}
 		}
 	}
-	// What a single round leaves; more rounds, more of the first three.
+	// A single round produces these events. Further rounds repeat some of the first three.
 	single := []protocols.EventKind{protocols.RoleChanged, protocols.RoundBegan, protocols.VoteCast, protocols.RoleChanged, protocols.Elected, protocols.Activated}
 	if n := len(order); n < len(single) || !slices.Equal(order[:2], single[:2]) || !slices.Equal(order[n-3:], single[3:]) || !slices.Contains(order, protocols.VoteCast) {
 		t.Errorf("the winner tells of %v", order)
@@ -90,10 +92,10 @@ func TestALeaderIsReplacedAndComesBack(t *testing.T) {
 		leader := all[old-1].Leader
 		return leader != protocols.None && leader != old && all[old-1].Last == all[leader-1].Last && all[old-1].Committed == all[leader-1].Committed && all[old-1].Last.Index >= before.Last.Index
 	})
-	l.hangUp(old)
+	l.disconnect(old)
 	for i := range uint32(keys) {
 		for id := NodeID(1); id <= 3; id++ {
-			c.until("state", func() bool { // who knows of a commit has still to apply it
+			c.until("state", func() bool { // a server may know of a commit that it has not yet applied
 				a, err := l.ask(id, l.get(i, protocols.ReadLocal))
 				return err == nil && a.Outcome == bench.OK && a.Value == uint64(1000+i) && a.Version == 1
 			})
@@ -138,12 +140,12 @@ func TestOnlyALeaderAnswersWhatALeaderMust(t *testing.T) {
 	if a, err := l.ask(leader, late); err != nil || a.Outcome != bench.Unknown || a.Version != 0 {
 		t.Errorf("a write behind which its session has gone on: %+v, %v", a, err)
 	}
-	for range 3 { // the first waits for a barrier, the others do not
+	for range 3 { // only the first read waits for a barrier
 		if a, err := l.ask(leader, l.get(1, protocols.ReadIndex)); err != nil || a.Outcome != bench.OK || a.Value != 9 || a.Version != 2 {
 			t.Errorf("a linearizable read sees %+v, %v", a, err)
 		}
 	}
-	// Between the first and this one three attempts more, and one barrier.
+	// Three more attempts and one barrier lie between the first write and this write.
 	if a, err := l.ask(leader, l.put(2, 1)); err != nil || a.At != (protocols.EntryID{Epoch: first.At.Epoch, Index: first.At.Index + 5}) {
 		t.Errorf("after a write at %v: %+v, %v", first.At, a, err)
 	}
@@ -153,9 +155,9 @@ func TestOnlyALeaderAnswersWhatALeaderMust(t *testing.T) {
 	if a, err := l.receive(leader); err == nil {
 		t.Errorf("another session is answered by %+v", a)
 	}
-	l.hangUp(leader)
+	l.disconnect(leader)
 
-	// A frame that is no request ends the connection and nothing else.
+	// A frame that is not a request closes the connection and has no other effect.
 	must(t, l.send(leader))
 	if _, err := l.conns[leader].Write([]byte("GET / HTTP/1.1\r\n\r\n")); err != nil {
 		t.Fatal(err)
@@ -163,15 +165,15 @@ func TestOnlyALeaderAnswersWhatALeaderMust(t *testing.T) {
 	if a, err := l.receive(leader); err == nil {
 		t.Errorf("noise is answered by %+v", a)
 	}
-	l.hangUp(leader)
+	l.disconnect(leader)
 	if a, err := l.ask(leader, l.get(1, protocols.ReadLocal)); err != nil || a.Value != 9 {
 		t.Errorf("after noise: %+v, %v", a, err)
 	}
 
 	target := follower%3 + 1
 	t0 := c.clock.Now()
-	for _, s := range c.servers { // only the leader can
-		s.order(wire.AppendFrame(nil, wire.TypeTransfer, wire.AppendTransfer, target))
+	for _, s := range c.servers { // only the leader can answer
+		s.sendCommand(wire.AppendFrame(nil, wire.TypeTransfer, wire.AppendTransfer, target))
 	}
 	if got := c.leader(leader); got != target {
 		t.Errorf("the leadership went to %d instead of %d", got, target)
@@ -182,8 +184,8 @@ func TestOnlyALeaderAnswersWhatALeaderMust(t *testing.T) {
 	})
 }
 
-// Clients write all the while one server after the other is killed and started
-// again, and logs are cut behind snapshots.
+// Clients keep writing while the servers are killed and restarted in turn. Snapshots compact the logs in the
+// meantime.
 func TestAcknowledgedWritesOutliveEveryServer(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, func(s *Settings) { s.Images, s.Trailing, s.Segment = 200, 50, 16<<10 })
@@ -202,11 +204,12 @@ func TestAcknowledgedWritesOutliveEveryServer(t *testing.T) {
 				default:
 				}
 				begun[i] = value
-				a, ok := l.insist(l.put(i, value), stop)
+				a, ok := l.retry(l.put(i, value), stop)
 				if !ok {
 					return
 				}
-				if acknowledged[i] = value; a.Version != value {
+				acknowledged[i] = value
+				if a.Version != value {
 					t.Errorf("write %d of session %d made version %d", value, i, a.Version)
 					return
 				}
@@ -217,12 +220,13 @@ func TestAcknowledgedWritesOutliveEveryServer(t *testing.T) {
 	for round := range 6 {
 		victim := c.servers[round%3]
 		victim.kill()
-		if c.leader(victim.ID); round > 3 { // let the others go on without it, and cut their logs
-			behind := c.statuses()[victim.ID-1].Last.Index
+		c.leader(victim.ID)
+		if round > 3 { // let the other servers continue and compact their logs
+			victimLast := c.statuses()[victim.ID-1].Last.Index
 			c.until("cut", func() bool {
 				for _, s := range c.servers {
-					// The older of two is there only if the log was cut behind the other.
-					if all := s.snapshots(); s != victim && (len(all) < 2 || all[0] < behind+uint64(s.Trailing)) {
+					// Wait for two snapshots: once the newer exists, the log was compacted after the older.
+					if all := s.snapshots(); s != victim && (len(all) < 2 || all[0] < victimLast+uint64(s.Trailing)) {
 						return false
 					}
 				}
@@ -240,7 +244,7 @@ func TestAcknowledgedWritesOutliveEveryServer(t *testing.T) {
 	all.Wait()
 	reader := c.client(sessions + 1)
 	for i := uint32(1); i <= sessions; i++ {
-		a, ok := reader.insist(reader.get(i, protocols.ReadIndex), nil)
+		a, ok := reader.retry(reader.get(i, protocols.ReadIndex), nil)
 		if !ok || a.Value < acknowledged[i] || a.Value > begun[i] || a.Version != a.Value {
 			t.Errorf("session %d: %d acknowledged, %d begun, and now %+v", i, acknowledged[i], begun[i], a)
 		}
@@ -251,13 +255,13 @@ func TestAcknowledgedWritesOutliveEveryServer(t *testing.T) {
 	t.Logf("acknowledged %v", acknowledged[1:])
 }
 
-// A vote that was cast may be asked for again, and is granted without the disk; it
-// is refused to anybody else, before and after a restart.
-func TestVotesAreToldAsTheyAreGiven(t *testing.T) {
+// A server grants a repeated request for the same vote without writing to disk. It refuses all other
+// candidates, before and after a restart.
+func TestVotesAreReportedWhenCast(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, nil)
 	voter := c.servers[0]
-	c.servers[1].kill() // alone, a server raises no term
+	c.servers[1].kill() // a server that is alone does not increase its term
 	c.servers[2].kill()
 	c.until("server alone", func() bool {
 		return voter.isReady() && c.statuses()[0].Role == protocols.Candidate
@@ -269,16 +273,16 @@ func TestVotesAreToldAsTheyAreGiven(t *testing.T) {
 		must(t, trans.RequestVote(hashicorp.ServerID(1), voter.address(1), &request, &answer))
 		return answer.Granted
 	}
-	for life := range 2 {
+	for incarnation := range 2 {
 		t0 := c.clock.Now()
 		if given := []bool{ask(2), ask(2), ask(3)}; !slices.Equal(given, []bool{true, true, false}) {
 			t.Errorf("to 2, 2 and 3 the votes are %v", given)
 		}
 		c.until("refusal", func() bool {
 			_, ok := c.first(t0, 1, protocols.VoteRefused)
-			return ok || ask(3) // it may not have listened yet
+			return ok || ask(3) // the server may not have been listening yet
 		})
-		if life == 0 {
+		if incarnation == 0 {
 			voter.kill()
 			trans.CloseStreams()
 			voter.start()
@@ -301,17 +305,17 @@ func TestVotesAreToldAsTheyAreGiven(t *testing.T) {
 	}
 }
 
-func TestTheStatusIsToldWithoutAnEvent(t *testing.T) {
+func TestTheStatusIsReportedWithoutAnEvent(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, nil)
 	l := c.client(1)
 	l.at = c.leader(0)
 	for _, s := range c.servers {
-		s.order(listenFor(0))
+		s.sendCommand(listenFor(0))
 	}
 	var last protocols.EntryID
-	for range 10 { // of which the first may still be events
-		a, _ := l.insist(l.put(1, 1), nil)
+	for range 10 { // the first writes may still cause events
+		a, _ := l.retry(l.put(1, 1), nil)
 		last = a.At
 	}
 	c.until("status", func() bool {
@@ -324,7 +328,7 @@ func TestTheStatusIsToldWithoutAnEvent(t *testing.T) {
 	})
 }
 
-func TestAServerEndsWithWhoeverStartedIt(t *testing.T) {
+func TestAServerExitsWithItsParent(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, nil)
 	c.leader(0)

@@ -13,69 +13,72 @@ import (
 	"raftzab/internal/effective"
 )
 
-// A node is one life of a server.
+// A node is one incarnation of a server.
 type node struct {
-	cfg     *Config
-	tell    *teller
-	disk    *disk
-	trans   *raft.NetworkTransport
-	raft    *raft.Raft
-	clients *guest.Port
+	cfg      *Config
+	reporter *reporter
+	disk     *disk
+	trans    *raft.NetworkTransport
+	raft     *raft.Raft
+	clients  *guest.Port
 }
 
-// patience is how long the library may take to shut down: an RPC into silence would
-// hold it up for RPCTimeout, and a process that just ends does no harm.
-const patience = time.Second
+// shutdownTimeout limits the wait for the library's shutdown. An unanswered RPC would delay the shutdown by
+// RPCTimeout. Exiting without a clean shutdown is harmless.
+const shutdownTimeout = time.Second
 
-// Serve runs a server until ctx is done, and then returns nil, or until something
-// goes wrong. It is meant to be all that a process does: the library's telemetry,
-// by which it sees some events, is one for all, and what waits in the library for
-// an answer when it is shut down may wait for ever.
+// Serve runs a server until ctx is done or an error occurs. It returns nil in the first case.
+//
+// The process should do nothing else. Some events come from the library's telemetry, which is global. Also,
+// goroutines that wait for the library during its shutdown may block forever.
 func Serve(ctx context.Context, cfg Config) error {
 	if err := cfg.Validate(); err != nil {
 		return err
 	}
-	n := &node{cfg: &cfg, tell: newTeller(cfg.Start)}
+	n := &node{cfg: &cfg, reporter: newReporter(cfg.Start)}
 	err := n.start()
 	if err == nil {
-		err = n.tell.Live(ctx, &guest.Life{Commands: cfg.Commands, Happenings: cfg.Happenings, Clients: n.clients, Look: func() { n.tell.tell(func() {}) }, Transfer: n.transfer, Describe: n.describe})
+		err = n.reporter.Live(ctx, &guest.Life{Commands: cfg.Commands, Happenings: cfg.Happenings, Clients: n.clients, Look: func() { n.reporter.report(func() {}) }, Transfer: n.transfer, Describe: n.describe})
 	}
 	if err != nil && err != guest.ErrParent {
-		n.tell.Say(wire.TypeFailed, err.Error())
+		n.reporter.Say(wire.TypeFailed, err.Error())
 	}
-	_ = n.tell.Flush(cfg.Happenings) // err says more
+	_ = n.reporter.Flush(cfg.Happenings) // err is more useful
 	n.stop()
 	return err
 }
 
-// start boots.
+// start opens the disk, and starts the library and the client port.
 func (n *node) start() (err error) {
 	cfg, log := n.cfg, n.cfg.logger()
-	if n.disk, err = openDisk(&cfg.Settings, n.tell, log); err != nil {
+	n.disk, err = openDisk(&cfg.Settings, n.reporter, log)
+	if err != nil {
 		return err
 	}
-	if err := n.disk.format(cfg.members()); err != nil {
+	if err := n.disk.bootstrap(cfg.members()); err != nil {
 		return err
 	}
-	if n.tell.last, err = n.disk.files.vote(); err != nil {
+	n.reporter.lastVote, err = n.disk.files.vote()
+	if err != nil {
 		return fmt.Errorf("hashicorpnode: recover the vote: %w", err)
 	}
-	n.tell.at = n.disk.at
-	if err := listenTo(n.tell); err != nil {
+	n.reporter.entryID = n.disk.entryID
+	if err := installSink(n.reporter); err != nil {
 		return fmt.Errorf("hashicorpnode: telemetry: %w", err)
 	}
 	self := cfg.Peers[cfg.ID]
-	n.trans, err = raft.NewTCPTransportWithLogger(self.String(), net.TCPAddrFromAddrPort(self), pooled, time.Duration(cfg.Library.RPCTimeout), log.Named("transport"))
+	n.trans, err = raft.NewTCPTransportWithLogger(self.String(), net.TCPAddrFromAddrPort(self), maxPool, time.Duration(cfg.Library.RPCTimeout), log.Named("transport"))
 	if err != nil {
 		return fmt.Errorf("hashicorpnode: listen for peers on %v: %w", self, err)
 	}
-	m := &machine{t: n.tell}
-	if n.raft, err = raft.NewRaft(cfg.library(log), m, n.disk.logs, n.disk.files, n.disk.snaps, n.trans); err != nil {
+	m := &stateMachine{reporter: n.reporter}
+	n.raft, err = raft.NewRaft(cfg.libraryConfig(log), m, n.disk.logs, n.disk.files, n.disk.snaps, n.trans)
+	if err != nil {
 		return fmt.Errorf("hashicorpnode: boot: %w", err)
 	}
-	n.tell.tell(func() { n.tell.watch.Raft = n.raft })
-	n.raft.RegisterObserver(raft.NewObserver(nil, false, n.tell.observe))
-	d := &desk{id: cfg.ID, raft: n.raft, machine: m, leader: n.tell.watch.Leader}
+	n.reporter.report(func() { n.reporter.watch.Raft = n.raft })
+	n.raft.RegisterObserver(raft.NewObserver(nil, false, n.reporter.observe))
+	d := &requestHandler{id: cfg.ID, raft: n.raft, machine: m, leader: n.reporter.watch.Leader}
 	n.clients, err = guest.Listen(cfg.Clients, d.begin)
 	return err
 }
@@ -88,12 +91,12 @@ func (n *node) describe() (effective.Config, error) {
 		return c, err
 	}
 	for _, s := range latest.Configuration().Servers {
-		c.Add(n.cfg.member(s.Address), s.Suffrage == raft.Voter)
+		c.Add(n.cfg.memberAt(s.Address), s.Suffrage == raft.Voter)
 	}
 	return c, nil
 }
 
-// stop ends what start began, as far as it came.
+// stop releases whatever start has created, even if start failed.
 func (n *node) stop() {
 	if n.clients != nil {
 		n.clients.Close()
@@ -106,7 +109,7 @@ func (n *node) stop() {
 		go func() { down <- n.raft.Shutdown().Error() }()
 		select {
 		case <-down: // always nil
-		case <-time.After(patience): // it still writes
+		case <-time.After(shutdownTimeout): // the library may still write, so the disk stays open
 			return
 		}
 	}

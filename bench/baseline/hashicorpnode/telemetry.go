@@ -2,25 +2,24 @@ package hashicorpnode
 
 import "github.com/hashicorp/go-metrics"
 
-// A sink takes what the library measures of itself, in the goroutine that
-// measures: it measures an entry's commit right behind setting the commit index,
-// and a RequestVote when it has answered it.
+// A sink receives the library's metrics, in the goroutine that measures them. The library records commitTime
+// right after it sets the commit index. It records requestVote after it has answered a RequestVote.
 type sink struct {
 	metrics.BlackholeSink
-	t *teller
+	reporter *reporter
 }
 
-// listenTo has the library's telemetry come to t. It is one for all of a process.
-func listenTo(t *teller) error {
-	_, err := metrics.NewGlobal(&metrics.Config{FilterDefault: true}, &sink{t: t}) // true lets everything through
+// installSink directs the library's metrics to r. The setting applies to the whole process.
+func installSink(r *reporter) error {
+	_, err := metrics.NewGlobal(&metrics.Config{FilterDefault: true}, &sink{reporter: r}) // no metric is filtered out
 	return err
 }
 
 func (s *sink) AddSampleWithLabels(key []string, _ float32, _ []metrics.Label) {
 	switch {
 	case len(key) == 2 && key[1] == "commitTime":
-		s.t.committed()
+		s.reporter.leaderCommitted()
 	case len(key) == 3 && key[2] == "requestVote":
-		s.t.answered()
+		s.reporter.voteAnswered()
 	}
 }
