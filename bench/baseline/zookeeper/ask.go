@@ -12,59 +12,58 @@ import (
 	"raftzab/protocols"
 )
 
-// asking is how long a server may take to answer Ask.
-const asking = 5 * time.Second
+// askTimeout is how long a server may take to answer Ask.
+const askTimeout = 5 * time.Second
 
-// Ask sends a server one of ZooKeeper's four letter words, "srvr" or "mntr", and
-// returns what it says. It asks from inside the server's machine, so that no
-// fault of the network is in the way. It waits for the answer: for between
-// runs, not for Handlers.
+// Ask sends a four-letter command, such as "srvr" or "mntr", to a server and returns the response. It
+// connects from inside the server's machine, so network faults do not affect it. Ask blocks, so call it
+// between runs and not from a Handler.
 func (e *Ensemble) Ask(id protocols.NodeID, word string) (answer string, err error) {
 	defer func() {
 		if err != nil {
 			err = fmt.Errorf("zookeeper: ask server %d for %s: %w", id, word, err)
 		}
 	}()
-	c, err := e.network.Inside(id, clientPort, asking)
+	c, err := e.network.Inside(id, clientPort, askTimeout)
 	if err != nil {
 		return "", err
 	}
 	defer c.Close()
-	if err := c.SetDeadline(time.Now().Add(asking)); err != nil {
+	if err := c.SetDeadline(time.Now().Add(askTimeout)); err != nil {
 		return "", err
 	}
 	if _, err := io.WriteString(c, word); err != nil {
 		return "", err
 	}
-	said, err := io.ReadAll(c)
-	return string(said), err
+	response, err := io.ReadAll(c)
+	return string(response), err
 }
 
-// Describe asks each JVM that serves clients for its voters and timeouts. Others do not report them.
-// The intervals between notifications are those in its log. It is not for Handlers.
+// Describe asks each active JVM server for its voters and timeouts. Other servers do not report them. The
+// notification intervals come from the server's log. A Handler must not call Describe.
 func (e *Ensemble) Describe(context.Context) (map[protocols.NodeID]effective.Config, error) {
 	all := map[protocols.NodeID]effective.Config{}
 	for _, s := range e.servers {
-		if s.program.Command != nil || !s.life.serves() || !s.life.view.status().Active {
+		if s.program.Command != nil || !s.current.running() || !s.current.view.status().Active {
 			continue
 		}
 		answer, _ := e.Ask(s.id, "conf") // a server that has just lost its leader closes the connection
 		if c := parseConf(answer); len(c.Voters) > 0 {
-			maps.Copy(c.Settings, s.life.settings)
+			maps.Copy(c.Settings, s.current.settings)
 			all[s.id] = c
 		}
 	}
 	return all, nil
 }
 
-// parseConf reads the answer to "conf", which has the form of zoo.cfg.
+// parseConf parses the response to "conf", which has the format of zoo.cfg.
 func parseConf(answer string) effective.Config {
 	c := effective.Config{Settings: map[string]string{}}
 	for line := range strings.Lines(answer) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), "=")
 		switch id, member := strings.CutPrefix(key, "server."); {
 		case member:
-			c.Add(node(id), !strings.Contains(value, ":observer"))
+			c.Add(parseNodeID(id), !strings.Contains(value, ":observer"))
 		case key == "tickTime", key == "initLimit", key == "syncLimit":
 			c.Settings[key] = value
 		}

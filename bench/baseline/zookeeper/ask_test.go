@@ -11,18 +11,17 @@ import (
 	"raftzab/protocols"
 )
 
-// A wire is a network with one server in it, which can be reached from inside its
-// machine only.
-type wire struct {
+// A pipeNetwork has one server, which is reachable only from inside its machine.
+type pipeNetwork struct {
 	lan.Network
 	server net.Conn
 }
 
-func (w *wire) Dial(protocols.NodeID, int, time.Duration) (net.Conn, error) {
+func (w *pipeNetwork) Dial(protocols.NodeID, int, time.Duration) (net.Conn, error) {
 	return nil, errors.New("over the faulty network")
 }
 
-func (w *wire) Inside(id protocols.NodeID, port int, _ time.Duration) (c net.Conn, err error) {
+func (w *pipeNetwork) Inside(id protocols.NodeID, port int, _ time.Duration) (c net.Conn, err error) {
 	if id != 2 || port != 2181 {
 		return nil, errors.New("nobody listens")
 	}
@@ -30,7 +29,7 @@ func (w *wire) Inside(id protocols.NodeID, port int, _ time.Duration) (c net.Con
 	go func() {
 		var word [4]byte
 		if _, err := io.ReadFull(w.server, word[:]); err == nil {
-			io.WriteString(w.server, "said "+string(word[:])) // net.Pipe has no buffer: it is read when this returns
+			io.WriteString(w.server, "said "+string(word[:])) // net.Pipe has no buffer, so this blocks until the response is read
 		}
 		w.server.Close()
 	}()
@@ -38,11 +37,11 @@ func (w *wire) Inside(id protocols.NodeID, port int, _ time.Duration) (c net.Con
 }
 
 func TestServersAreAskedFromInsideTheirMachines(t *testing.T) {
-	e := &Ensemble{network: &wire{}}
-	if said, err := e.Ask(2, "srvr"); said != "said srvr" || err != nil {
-		t.Errorf("server 2 says %q, %v", said, err)
+	e := &Ensemble{network: &pipeNetwork{}}
+	if response, err := e.Ask(2, "srvr"); response != "said srvr" || err != nil {
+		t.Errorf("server 2 says %q, %v", response, err)
 	}
-	if said, err := e.Ask(1, "srvr"); said != "" || err == nil {
-		t.Errorf("a server that is not there says %q, %v", said, err)
+	if response, err := e.Ask(1, "srvr"); response != "" || err == nil {
+		t.Errorf("a server that is not there says %q, %v", response, err)
 	}
 }

@@ -17,27 +17,27 @@ import (
 
 // A Config describes an ensemble. The timeouts are ZooKeeper's own settings.
 type Config struct {
-	Network    lan.Network        // where the servers live; Close leaves it to its owner. Nil: a loopback of the ensemble's own
-	Voters     int                // servers 1 to Voters,
-	Observers  int                // and behind them those without a vote
-	Absent     []protocols.NodeID // of all these, those that are not started until a restart
-	Tick       time.Duration      // tickTime; whole milliseconds
+	Network    lan.Network        // network of the servers, which Close leaves open; nil means a private loopback
+	Voters     int                // number of voters, with IDs 1 to Voters
+	Observers  int                // number of observers, whose IDs follow the voters' IDs
+	Absent     []protocols.NodeID // servers that start only at a restart fault
+	Tick       time.Duration      // tickTime, in whole milliseconds
 	InitLimit  int                // ticks that a learner may take to connect and synchronise
-	SyncLimit  int                // ticks of silence after which leader and learner give each other up
-	Properties map[string]string  // Java's system properties: what ZooKeeper lets be set in no file, "zookeeper.fastleader.maxNotificationInterval"
-	JVM        []string           // flags of the servers' JVMs; nil: those of small servers that start quickly
-	Keys       int                // znodes, made by Start: keys 0 to Keys-1
-	Dir        string             // where the servers keep their data; empty: a temporary folder, removed by Close
+	SyncLimit  int                // ticks of silence after which leader and learner disconnect
+	Properties map[string]string  // Java system properties, such as zookeeper.fastleader.maxNotificationInterval
+	JVM        []string           // JVM flags; nil selects flags for small servers that start quickly
+	Keys       int                // number of znodes that Start creates, for keys 0 to Keys-1
+	Dir        string             // data directory; if empty, a temporary directory that Close removes
 	Boot       time.Duration      // how long Start may take
 
 	Programs map[protocols.NodeID]Program // servers that are not JVMs
 }
 
-// A Program is a server that is not a JVM. It has ZooKeeper's ports and logs the same lines
-// (log.go). It keeps its data in the folder "data" below its working directory.
+// A Program is a server that is not a JVM. It uses ZooKeeper's ports and logs the same lines (log.go). It
+// keeps its data in the directory "data" below its working directory.
 type Program struct {
-	Command []string                           // with its arguments
-	History func(data string) (History, error) // reads the data; for Compare
+	Command []string                           // program and arguments
+	History func(data string) (History, error) // reads the data directory for Compare
 }
 
 func (c Config) members() int { return c.Voters + c.Observers }
@@ -48,7 +48,7 @@ func Default() Config {
 	return Config{Voters: 3, Tick: 2 * time.Second, InitLimit: 10, SyncLimit: 5, Keys: 16, Boot: time.Minute}
 }
 
-// Validate reports what is wrong with c.
+// Validate returns all problems of c in one error.
 func (c Config) Validate() error {
 	var errs []error
 	check := func(ok bool, format string, args ...any) {
@@ -70,22 +70,23 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// The ports that ZooKeeper's documentation has, for every server has an address
-// of its own. All are below those that a kernel hands out: a client that keeps
-// dialling a dead server would otherwise, sooner or later, be given the server's
-// own port to dial from, connect to itself, and keep the server from coming back.
+// Every server has its own address, so all use ZooKeeper's standard ports.
+//
+// The ports are below the kernel's range of ephemeral ports. Otherwise a client that keeps dialling a crashed
+// server could get the server's port as its source port. The client would then connect to itself and prevent
+// the server's restart.
 const (
 	clientPort   = 2181
 	quorumPort   = 2888
 	electionPort = 3888
 )
 
-// The heap is small and compiled code simple, so that five servers fit beside
-// the clients on two cores; a server needs 70 MB and a second to start.
+// jvmFlags selects a small heap and the simple JIT compiler, so five servers and the clients fit on two
+// cores. A server then needs 70 MB and starts in one second.
 var jvmFlags = []string{"-Xms32m", "-Xmx128m", "-Xss256k", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
 	"-XX:-UsePerfData", "-Xshare:auto", "-Dzookeeper.jmx.log4j.disable=true"}
 
-// JVMFlags are those that every server runs under.
+// JVMFlags returns the flags of every server's JVM, including the system properties.
 func (c Config) JVMFlags() []string {
 	flags := slices.Clone(jvmFlags)
 	if c.JVM != nil {
@@ -99,7 +100,7 @@ func (c Config) JVMFlags() []string {
 
 const dataFolder = "data"
 
-// write makes the folder of server id and returns its zoo.cfg.
+// write creates the directory and configuration files of server id. It returns the path of zoo.cfg.
 func (c Config) write(dir string, id protocols.NodeID, all []netip.Addr) (cfg string, err error) {
 	if err := os.MkdirAll(filepath.Join(dir, dataFolder), 0o755); err != nil {
 		return "", err
@@ -118,7 +119,7 @@ func (c Config) write(dir string, id protocols.NodeID, all []netip.Addr) (cfg st
 	return cfg, nil
 }
 
-// text is the zoo.cfg of server id.
+// text returns the contents of zoo.cfg for server id.
 func (c Config) text(dir string, id protocols.NodeID, all []netip.Addr) string {
 	var b strings.Builder
 	set := func(key string, value any) { fmt.Fprintf(&b, "%s=%v\n", key, value) }
@@ -129,11 +130,11 @@ func (c Config) text(dir string, id protocols.NodeID, all []netip.Addr) string {
 	set("clientPort", clientPort)
 	set("clientPortAddress", all[id-1]) // the other two ports are bound to the server's own address below
 	set("admin.enableServer", false)
-	set("4lw.commands.whitelist", "*") // for Ask
+	set("4lw.commands.whitelist", "*") // needed by Ask
 	set("maxClientCnxns", 0)           // no limit: all clients come from one address
 	set("forceSync", "yes")
-	// The bounds of a session would follow the tick (2 and 20 of it), so that
-	// a short tick, meant for the servers, would end the clients' sessions.
+	// By default, session timeouts are limited to between 2 and 20 ticks. A short tick would then expire the
+	// clients' sessions.
 	set("minSessionTimeout", 1000)
 	set("maxSessionTimeout", 2*sessionTimeout.Milliseconds())
 	for k, address := range all {
@@ -149,9 +150,9 @@ func (c Config) text(dir string, id protocols.NodeID, all []netip.Addr) string {
 	return b.String()
 }
 
-// Whichever of the two a release logs with: everything to stdout, except for a
-// warning about each client that a server turns away while it has no leader.
-// Pinned clients knock hundreds of times a second.
+// A release logs with either log4j or logback, so both are configured. Everything goes to stdout, except the
+// warning for each client that a server without a leader rejects. Pinned clients reconnect hundreds of times
+// per second.
 const (
 	log4j = `log4j.rootLogger=INFO, CONSOLE
 log4j.logger.org.apache.zookeeper.server.NIOServerCnxn=ERROR

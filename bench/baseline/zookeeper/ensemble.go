@@ -22,98 +22,105 @@ import (
 	"raftzab/protocols"
 )
 
-// An Ensemble is a running one. Its time is nanoseconds since Start.
+// An Ensemble is a running ZooKeeper ensemble. Its clock counts nanoseconds since Start.
 type Ensemble struct {
 	inst    Installation
 	cfg     Config
-	flags   []string // of the JVMs
+	flags   []string // JVM flags
 	network lan.Network
 	dir     string
 	in      *inbox
 	alarm   *clock.Alarm
-	buffer  []happening // that take may reuse
-	servers []*server   // server k+1 is the k-th
+	buffer  []inboxEvent // spare slice that inbox.take reuses
+	servers []*server    // indexed by ID minus 1
 
-	sessions    map[place]*session
-	gates       []gate // of server k+1 the k-th
-	established uint64 // the greatest epoch so far
-	committed   zxids  // the writes that replies are about
-	cut         bool   // some links among the servers are, as far as we were told
-	hindered    Hindrances
-	failed      error // what goes wrong in the background
+	sessions    map[sessionKey]*session
+	redialers   []redialer // one per server, indexed by ID minus 1
+	established uint64     // highest epoch established so far
+	committed   zxids      // zxids in successful replies, which are known to be committed
+	linksCut    bool       // an injected fault has cut some links between servers
+	hindrances  Hindrances
+	failed      error // first error from the background
 }
 
 var _ bench.System = (*Ensemble)(nil)
 
-// A place is where a client's session is.
-type place struct {
+// A sessionKey identifies a client's session at one server.
+type sessionKey struct {
 	session uint32
 	node    protocols.NodeID
 }
 
-// Start boots an ensemble and returns when every server that is not absent serves,
-// and the znodes are there.
+// Start boots an ensemble. It returns when all servers that are not absent are serving and the znodes exist.
 func Start(ctx context.Context, inst Installation, cfg Config) (_ *Ensemble, err error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	e := &Ensemble{inst: inst, cfg: cfg, flags: cfg.JVMFlags(), network: cfg.Network, dir: cfg.Dir, in: newInbox(), sessions: make(map[place]*session), gates: make([]gate, cfg.members()), committed: zxids{}}
+	e := &Ensemble{inst: inst, cfg: cfg, flags: cfg.JVMFlags(), network: cfg.Network, dir: cfg.Dir, in: newInbox(), sessions: make(map[sessionKey]*session), redialers: make([]redialer, cfg.members()), committed: zxids{}}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, e.Close())
 		}
 	}()
-	if e.alarm, err = clock.NewAlarm(); err != nil {
+	e.alarm, err = clock.NewAlarm()
+	if err != nil {
 		return nil, fmt.Errorf("zookeeper: %w", err)
 	}
 	if e.network == nil {
-		if e.network, err = lan.Loopback(cfg.members()); err != nil {
+		e.network, err = lan.Loopback(cfg.members())
+		if err != nil {
 			return nil, fmt.Errorf("zookeeper: %w", err)
 		}
 	}
 	if e.dir == "" {
-		if e.dir, err = os.MkdirTemp("", "raftzab-zookeeper-"); err != nil {
+		e.dir, err = os.MkdirTemp("", "raftzab-zookeeper-")
+		if err != nil {
 			return nil, fmt.Errorf("zookeeper: %w", err)
 		}
 	}
-	if e.servers, err = newServers(e.dir, cfg, e.network); err != nil {
+	e.servers, err = newServers(e.dir, cfg, e.network)
+	if err != nil {
 		return nil, err
 	}
 	for _, s := range e.servers {
 		if slices.Contains(cfg.Absent, s.id) {
-			s.life = unborn(s)
-		} else if err = e.boot(s); err != nil {
+			s.current = notStarted(s)
+			continue
+		}
+		err = e.boot(s)
+		if err != nil {
 			return nil, err
 		}
 	}
-	if err = e.settle(ctx, cfg.Boot); err != nil {
+	err = e.awaitStable(ctx, cfg.Boot)
+	if err != nil {
 		return nil, err
 	}
 	return e, e.makeKeys(ctx)
 }
 
 func (e *Ensemble) boot(s *server) (err error) {
-	s.life, err = s.boot(e.inst, e.flags, e.network, e.in)
+	s.current, err = s.boot(e.inst, e.flags, e.network, e.in)
 	return err
 }
 
-// dial returns how a machine of clients reaches a server.
+// dial returns a dialer that connects from a client machine to a server.
 func dial(from lan.Dialer, to protocols.NodeID) dialer {
 	return func(timeout time.Duration) (net.Conn, error) { return from.Dial(to, clientPort, timeout) }
 }
 
-// makeKeys creates the znodes, some hundred a transaction. The library would wait forever for
-// a server that accepts no clients.
+// makeKeys creates the znodes, 200 per transaction. It enforces a timeout, because the library would wait
+// forever for a server that accepts no clients.
 func (e *Ensemble) makeKeys(ctx context.Context) error {
-	at := slices.IndexFunc(e.servers, func(s *server) bool { return s.life.serves() })
-	server := &pinned{open: dial(e.network, e.servers[at].id), gate: new(gate)}
+	at := slices.IndexFunc(e.servers, func(s *server) bool { return s.current.running() })
+	server := &pinnedProvider{open: dial(e.network, e.servers[at].id), redialer: new(redialer)}
 	client, err := server.connect(nil)
 	if err != nil {
 		return fmt.Errorf("zookeeper: %w", err)
 	}
 	stop := func() {
 		server.closed.Store(true)
-		server.hangUp()
+		server.disconnect()
 		client.Close()
 	}
 	defer stop()
@@ -123,7 +130,7 @@ func (e *Ensemble) makeKeys(ctx context.Context) error {
 	for from := 0; from < e.cfg.Keys; from += 200 {
 		var creations []any
 		for key := from; key < min(from+200, e.cfg.Keys); key++ {
-			creations = append(creations, &zk.CreateRequest{Path: path(uint32(key)), Data: content(&protocols.Command{}), Acl: zk.WorldACL(zk.PermAll)})
+			creations = append(creations, &zk.CreateRequest{Path: path(uint32(key)), Data: znodeData(&protocols.Command{}), Acl: zk.WorldACL(zk.PermAll)})
 		}
 		if err := create(ctx, client.Multi, creations); err != nil {
 			return fmt.Errorf("zookeeper: create the znodes: %w", cmp.Or(context.Cause(ctx), err))
@@ -132,8 +139,8 @@ func (e *Ensemble) makeKeys(ctx context.Context) error {
 	return nil
 }
 
-// create commits one transaction. A server closes its connections when it loses its leader,
-// as it may on a busy machine; then create tries again. The znodes may exist by then.
+// create commits one transaction. It retries if the server closes the connection. A server does so when it
+// loses its leader, which can happen on a busy machine. The znodes may already exist at the retry.
 func create(ctx context.Context, multi func(...any) ([]zk.MultiResponse, error), creations []any) error {
 	for again := false; ; again = true {
 		_, err := multi(creations...)
@@ -146,19 +153,18 @@ func create(ctx context.Context, multi func(...any) ([]zk.MultiResponse, error),
 	}
 }
 
-// Dir is the folder with the servers' data.
+// Dir returns the directory with the servers' data.
 func (e *Ensemble) Dir() string { return e.dir }
 
-// Now is the time, for the until of Run.
+// Now returns the ensemble's current time, on the clock that Run uses.
 func (e *Ensemble) Now() protocols.Time { return e.in.now() }
 
-// Run implements bench.System. What came between two runs is stamped with the
-// beginning of the second.
+// Run implements bench.System. Events that arrived between two runs get the start time of the second run.
 func (e *Ensemble) Run(h bench.Handler, until protocols.Time) error {
 	listen := h.Listen()
 	begin := e.Now()
 	next := h.Wake(begin)
-	return e.drive(until, func(x happening) {
+	return e.drive(until, func(x inboxEvent) {
 		x.at = max(x.at, begin)
 		e.deliver(x, func(n protocols.NodeID, ev protocols.Event) {
 			if listen&protocols.Events(ev.Kind) != 0 {
@@ -173,57 +179,56 @@ func (e *Ensemble) Run(h bench.Handler, until protocols.Time) error {
 	})
 }
 
-// Ready waits until every server that has not been crashed or paused serves,
-// under one leader: the state in which a trial begins. What is under way for
-// clients is forgotten; no reply to it comes any more. It is not for Handlers.
+// Ready waits until all running servers serve under the same leader. A trial begins in this state. Ready
+// drops the replies to all requests in flight. A Handler must not call Ready.
 func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 	for at, s := range e.sessions {
-		s.forget()
-		// A connection to a machine that was off would come to life, or rather be
-		// found dead, with TCP's next retransmission: the later the longer it was off.
-		if server := e.servers[at.node-1]; server.stale && !server.dark {
-			s.server.hangUp()
+		s.dropPending()
+		// A connection to a machine that was off is found to be dead only at TCP's next retransmission. That
+		// delay grows with the length of the outage, so close the connection now.
+		if server := e.servers[at.node-1]; server.wasPoweredOff && !server.poweredOff {
+			s.server.disconnect()
 		}
 	}
 	for _, s := range e.servers {
-		s.stale = s.stale && s.dark
+		s.wasPoweredOff = s.wasPoweredOff && s.poweredOff
 	}
-	return e.settle(ctx, timeout)
+	return e.awaitStable(ctx, timeout)
 }
 
-func (e *Ensemble) settle(ctx context.Context, timeout time.Duration) error {
+func (e *Ensemble) awaitStable(ctx context.Context, timeout time.Duration) error {
 	defer context.AfterFunc(ctx, e.in.wake)()
-	settled := false
-	err := e.drive(e.Now()+protocols.Time(timeout), func(x happening) {
+	stable := false
+	err := e.drive(e.Now()+protocols.Time(timeout), func(x inboxEvent) {
 		e.deliver(x, func(protocols.NodeID, protocols.Event) {}, func(bench.Reply) {})
 	}, func(protocols.Time) (protocols.Time, bool) {
-		settled = e.settled()
-		return 0, settled || ctx.Err() != nil
+		stable = e.stable()
+		return 0, stable || ctx.Err() != nil
 	})
-	if err != nil || settled {
+	if err != nil || stable {
 		return err
 	}
 	if ctx.Err() != nil {
 		return fmt.Errorf("zookeeper: %w", context.Cause(ctx))
 	}
 	for _, s := range e.servers {
-		if st := s.life.view.status(); s.life.serves() && !st.Active {
+		if st := s.current.view.status(); s.current.running() && !st.Active {
 			return fmt.Errorf("zookeeper: server %d does not serve after %v; its log ends\n%s", s.id, timeout, s.tail())
 		}
 	}
 	return fmt.Errorf("zookeeper: the servers have not agreed on a leader after %v", timeout)
 }
 
-// settled reports whether all that can serve do, and under the same leader. One
-// that serves may yet have to notice that its leader is cut off or gone: an
-// observer takes longest, for no election needs it.
-func (e *Ensemble) settled() bool {
+// stable reports whether all running servers serve under the same running leader. Checking only that they
+// serve is not enough: a server may not yet have noticed that its leader is cut off or has crashed. An
+// observer takes longest to notice, because no election needs it.
+func (e *Ensemble) stable() bool {
 	leader := protocols.None
 	for _, s := range e.servers {
-		if !s.life.serves() {
+		if !s.current.running() {
 			continue
 		}
-		v := &s.life.view
+		v := &s.current.view
 		if leader == protocols.None {
 			leader = v.leader
 		}
@@ -231,23 +236,23 @@ func (e *Ensemble) settled() bool {
 			return false
 		}
 	}
-	return leader != protocols.None && e.servers[leader-1].life.serves() && e.servers[leader-1].life.view.role == protocols.Leader
+	return leader != protocols.None && e.servers[leader-1].current.running() && e.servers[leader-1].current.view.role == protocols.Leader
 }
 
-// drive is the one loop that waits. Before each wait it hands on what has
-// arrived, and then asks when to be back, at the latest, and whether to stop.
-func (e *Ensemble) drive(until protocols.Time, deliver func(happening), ask func(protocols.Time) (next protocols.Time, stop bool)) error {
+// drive is the event loop of the ensemble. In each iteration it passes all new events to deliver and then
+// calls poll. The results of poll are the next wake-up time and whether to stop.
+func (e *Ensemble) drive(until protocols.Time, deliver func(inboxEvent), poll func(protocols.Time) (next protocols.Time, stop bool)) error {
 	for {
 		batch, now := e.in.take(e.buffer)
 		for k := range batch {
 			deliver(batch[k])
-			batch[k] = happening{}
+			batch[k] = inboxEvent{}
 		}
 		e.buffer = batch
 		if e.failed != nil {
 			return e.failed
 		}
-		next, stop := ask(now)
+		next, stop := poll(now)
 		if stop || now >= until {
 			return nil
 		}
@@ -268,29 +273,29 @@ func (e *Ensemble) drive(until protocols.Time, deliver func(happening), ask func
 	}
 }
 
-// deliver gives a happening its effect on what we know.
-func (e *Ensemble) deliver(x happening, observe func(protocols.NodeID, protocols.Event), reply func(bench.Reply)) {
-	switch l := x.life; {
+// deliver applies x to the ensemble's state, and passes on the resulting events or reply.
+func (e *Ensemble) deliver(x inboxEvent, observe func(protocols.NodeID, protocols.Event), reply func(bench.Reply)) {
+	switch inc := x.incarnation; {
 	case x.err != nil:
 		e.fail(x.err)
 	case x.session != nil:
 		if x.reply.Outcome == bench.OK {
 			e.committed.add(x.reply.At)
 		}
-		if x.period == x.session.period {
+		if x.generation == x.session.generation {
 			reply(x.reply)
 		}
-	case l.killed || l != l.server.life:
-		// The last words of a server that is dead for everybody else.
-	case x.ended:
-		l.killed = true
-		e.fail(fmt.Errorf("zookeeper: server %d ended on its own: %v; its log ends\n%s", l.server.id, l.cmd.ProcessState, l.server.tail()))
-	case x.fact.kind == configured:
-		l.settings[x.fact.name] = x.fact.state
+	case inc.killed || inc != inc.server.current:
+		// Ignore late output of a process that was killed.
+	case x.exited:
+		inc.killed = true
+		e.fail(fmt.Errorf("zookeeper: server %d ended on its own: %v; its log ends\n%s", inc.server.id, inc.cmd.ProcessState, inc.server.tail()))
+	case x.record.kind == configured:
+		inc.settings[x.record.name] = x.record.state
 	default:
-		e.hinder(x)
-		l.view.take(x.fact, e.established, e.leaderAt, func(ev protocols.Event) { observe(l.server.id, ev) })
-		e.established = max(e.established, l.view.epoch)
+		e.recordHindrance(x)
+		inc.view.apply(x.record, e.established, e.leaderAt, func(ev protocols.Event) { observe(inc.server.id, ev) })
+		e.established = max(e.established, inc.view.epoch)
 	}
 }
 
@@ -300,28 +305,29 @@ func (e *Ensemble) fail(err error) {
 	}
 }
 
-func (e *Ensemble) leaderAt(where netip.Addr) protocols.NodeID {
+func (e *Ensemble) leaderAt(leaderAddr netip.Addr) protocols.NodeID {
 	for _, s := range e.servers {
-		if s.address == where {
+		if s.address == leaderAddr {
 			return s.id
 		}
 	}
 	return protocols.None
 }
 
-// Submit implements bench.System. A session's first request at a server opens
-// the connection and is refused, as all are until the server has accepted it.
-// Seen is not looked at: ZooKeeper compares only when a client connects.
+// Submit implements bench.System. A session's first request to a server opens the connection. All requests
+// are refused until the server has accepted the session. Submit ignores r.Seen, because ZooKeeper checks the
+// last seen zxid only when a client connects.
 func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
 	if int(r.Key) >= e.cfg.Keys || r.Op != kv.Put && r.Op != kv.Get {
 		panic(fmt.Sprintf("zookeeper: request %v: operation %d on key %d of %d", r.ID, r.Op, r.Key, e.cfg.Keys))
 	}
-	at := place{r.ID.Session, to}
+	at := sessionKey{r.ID.Session, to}
 	s := e.sessions[at]
 	if s == nil {
 		var err error
-		if s, err = newSession(to, dial(lan.DialerOf(e.network, at.session), to), &e.gates[to-1], e.in); err != nil {
-			e.in.put(happening{err: err})
+		s, err = newSession(to, dial(lan.DialerOf(e.network, at.session), to), &e.redialers[to-1], e.in)
+		if err != nil {
+			e.in.put(inboxEvent{err: err})
 			return
 		}
 		e.sessions[at] = s
@@ -329,11 +335,11 @@ func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
 	s.submit(r)
 }
 
-// Disconnect implements bench.System. The client connects again on its own.
+// Disconnect implements bench.System. The client reconnects automatically.
 func (e *Ensemble) Disconnect(session uint32, node protocols.NodeID) {
-	if s := e.sessions[place{session, node}]; s != nil {
-		s.forget()
-		s.server.hangUp()
+	if s := e.sessions[sessionKey{session, node}]; s != nil {
+		s.dropPending()
+		s.server.disconnect()
 	}
 }
 
@@ -348,36 +354,37 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 		if err := e.network.Inject(f); err != nil {
 			return fmt.Errorf("zookeeper: %w", err)
 		}
-		e.cut = e.cut && (f.Kind != fault.Heal || len(f.From) > 0) || f.Kind == fault.Partition || f.Kind == fault.Isolate || f.Kind == fault.Cut
+		e.linksCut = e.linksCut && (f.Kind != fault.Heal || len(f.From) > 0) || f.Kind == fault.Partition || f.Kind == fault.Isolate || f.Kind == fault.Cut
 		return nil
 	}
 	for _, id := range f.Nodes {
 		s := e.servers[id-1]
-		l := s.life
+		inc := s.current
 		var err error
 		switch {
-		case f.Kind == fault.Restart && !l.killed:
+		case f.Kind == fault.Restart && !inc.killed:
 			err = errors.New("it runs")
-		case f.Kind != fault.Restart && l.killed:
+		case f.Kind != fault.Restart && inc.killed:
 			err = errors.New("it is down")
 		case f.Kind == fault.Crash:
-			err = l.kill()
+			err = inc.kill()
 		case f.Kind == fault.PowerOff:
-			s.dark, s.stale = true, true
-			err = errors.Join(e.network.PowerOff(id), l.kill()) // silent first, so that nobody hears of the kill
+			s.poweredOff, s.wasPoweredOff = true, true
+			err = errors.Join(e.network.PowerOff(id), inc.kill()) // power off first, so the peers do not notice the kill
 		case f.Kind == fault.Pause:
-			l.paused = true
-			err = pause(l.cmd.Process)
+			inc.paused = true
+			err = pause(inc.cmd.Process)
 		case f.Kind == fault.Resume:
-			l.paused = false
-			err = resume(l.cmd.Process)
+			inc.paused = false
+			err = resume(inc.cmd.Process)
 		case f.Kind == fault.Restart:
-			<-l.over // the kernel has yet to reap it only if it was killed just now
-			if s.dark {
-				if err = e.network.PowerOn(id); err != nil {
+			<-inc.exited // blocks only if the process was just killed and is not yet reaped
+			if s.poweredOff {
+				err = e.network.PowerOn(id)
+				if err != nil {
 					break
 				}
-				s.dark = false
+				s.poweredOff = false
 			}
 			err = e.boot(s)
 		}
@@ -402,15 +409,14 @@ func (e *Ensemble) SupportsRead(m protocols.ReadMode) bool {
 	return m == protocols.ReadLocal || m == protocols.ReadSync
 }
 
-// Status implements bench.System. A server tells how far its history goes only
-// when it stands for election: Last is zero at other times, Committed always.
+// Status implements bench.System. A server logs its last zxid only when it starts an election. So Last is
+// zero outside elections, and Committed is always zero.
 func (e *Ensemble) Status(id protocols.NodeID) (protocols.Status, bool) {
-	l := e.servers[id-1].life
-	return l.view.status(), l.serves()
+	inc := e.servers[id-1].current
+	return inc.view.status(), inc.running()
 }
 
-// Close implements bench.System: it ends the sessions, kills the servers and
-// waits until they are gone.
+// Close implements bench.System. It closes the sessions, kills the servers and waits until they have exited.
 func (e *Ensemble) Close() error {
 	var errs []error
 	var closing sync.WaitGroup
@@ -420,9 +426,9 @@ func (e *Ensemble) Close() error {
 	closing.Wait()
 	e.sessions = nil
 	for _, s := range e.servers {
-		if s.life != nil {
-			errs = append(errs, s.life.kill())
-			<-s.life.over
+		if s.current != nil {
+			errs = append(errs, s.current.kill())
+			<-s.current.exited
 		}
 	}
 	e.servers = nil

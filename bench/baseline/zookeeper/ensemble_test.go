@@ -22,7 +22,7 @@ import (
 
 const ms = protocols.Time(time.Millisecond)
 
-// install finds ZooKeeper, or skips the test and says why.
+// install finds ZooKeeper, or skips the test with the reason.
 func install(t *testing.T) Installation {
 	t.Helper()
 	inst, err := Find()
@@ -32,8 +32,8 @@ func install(t *testing.T) Installation {
 	return inst
 }
 
-// fast gives a silent leader up after a second: a busy machine must not depose one
-// that is only slow.
+// fast returns a configuration that detects a silent leader after a second. With a shorter timeout, a busy
+// machine could depose a leader that is only slow.
 func fast() Config {
 	c := Default()
 	c.Tick, c.InitLimit, c.SyncLimit = 200*time.Millisecond, 10, 5
@@ -49,14 +49,14 @@ func (e *Ensemble) leading() protocols.NodeID {
 	return protocols.None
 }
 
-// One ensemble, because booting is what takes time: its leader is killed and
-// comes back, the next one is paused and goes on, and all that its clients were
-// told is true in the end.
+// This test uses one ensemble for several faults, because booting is slow. The leader is killed and
+// restarted. The next leader is paused and resumed. In the end, all replies to clients must match the stored
+// data.
 func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
 	t.Parallel()
 	inst := install(t)
 	t.Log(inst.Version())
-	// From a thread that ends here: the servers must not end with it.
+	// Start from a thread that exits here. The servers must outlive that thread.
 	var e *Ensemble
 	var err error
 	started := make(chan struct{})
@@ -77,15 +77,15 @@ func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
 	p := &prober{e: e, every: 5 * ms}
 	p.untilAllWrite(t)
 	leader := func(id protocols.NodeID) protocols.NodeID { return id }
-	p.says(t, leader, "srvr", "Mode: leader\n", "Zxid: 0xEPOCH000")
-	p.says(t, func(leader protocols.NodeID) protocols.NodeID { return leader%3 + 1 }, "srvr", "Mode: follower\n", "Zxid: 0xEPOCH000")
-	p.says(t, leader, "mntr", "zk_peer_state\tleading - broadcast\n", "zk_synced_followers\t2\n")
+	p.awaitAnswer(t, leader, "srvr", "Mode: leader\n", "Zxid: 0xEPOCH000")
+	p.awaitAnswer(t, func(leader protocols.NodeID) protocols.NodeID { return leader%3 + 1 }, "srvr", "Mode: follower\n", "Zxid: 0xEPOCH000")
+	p.awaitAnswer(t, leader, "mntr", "zk_peer_state\tleading - broadcast\n", "zk_synced_followers\t2\n")
 	for _, k := range []fault.Kind{fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link} {
 		if err := e.Inject(fault.Fault{Kind: k, Nodes: []protocols.NodeID{1}}); e.Supports(k) || err == nil {
 			t.Errorf("%v on loopback: supported %v, %v", k, e.Supports(k), err)
 		}
 	}
-	old, active, detected := p.strike(t, func(leader protocols.NodeID) fault.Fault {
+	old, active, detected := p.inject(t, func(leader protocols.NodeID) fault.Fault {
 		return fault.Fault{Kind: fault.Crash, Nodes: []protocols.NodeID{leader}}
 	})
 	before, replied := len(p.sent), 0
@@ -106,8 +106,8 @@ func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
 		t.Errorf("server %d killed: noticed after %.1f ms, %d elected after %.1f, active after %.1f",
 			old, float64(detected)/1e6, active, float64(elected)/1e6, float64(activated)/1e6)
 	}
-	// The outage seen from outside is at least as long. Once a client of the dead
-	// server has noticed, it is refused at once.
+	// The outage that clients see is at least as long. A client of the crashed server is refused at once
+	// after it has noticed the crash.
 	outage, noticed := protocols.Time(0), protocols.Time(0)
 	for _, r := range p.replies {
 		if r.value.Outcome == bench.OK && r.sent >= p.t0 && outage == 0 {
@@ -130,8 +130,8 @@ func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
 	if _, ok := e.Status(old); ok {
 		t.Error("the dead server answers")
 	}
-	if said, err := e.Ask(old, "srvr"); err == nil {
-		t.Errorf("the dead server says %q", said)
+	if response, err := e.Ask(old, "srvr"); err == nil {
+		t.Errorf("the dead server says %q", response)
 	}
 	if err := e.Inject(fault.Fault{Kind: fault.Crash, Nodes: []protocols.NodeID{old}}); err == nil {
 		t.Error("a dead server is killed again")
@@ -139,13 +139,13 @@ func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
 	if err := e.Inject(fault.Fault{Kind: fault.Restart, Nodes: []protocols.NodeID{old}}); err != nil {
 		t.Fatal(err)
 	}
-	if err := e.Ready(t.Context(), patient); err != nil {
+	if err := e.Ready(t.Context(), testTimeout); err != nil {
 		t.Fatal(err)
 	}
 	p.allServe(t)
 
-	// A silent leader is given up after syncLimit ticks, and follows when it is back.
-	paused, _, detected := p.strike(t, func(leader protocols.NodeID) fault.Fault {
+	// A silent leader is replaced after syncLimit ticks. It becomes a follower when it resumes.
+	paused, _, detected := p.inject(t, func(leader protocols.NodeID) fault.Fault {
 		return fault.Fault{Kind: fault.Pause, Nodes: []protocols.NodeID{leader}}
 	})
 	if detected < 300*ms {
@@ -154,14 +154,14 @@ func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
 	if err := e.Inject(fault.Fault{Kind: fault.Resume, Nodes: []protocols.NodeID{paused}}); err != nil {
 		t.Fatal(err)
 	}
-	if err := e.Ready(t.Context(), patient); err != nil {
+	if err := e.Ready(t.Context(), testTimeout); err != nil {
 		t.Fatal(err)
 	}
 	checkOutcomes(t, p)
 
-	// A server that ends without a fault is the world's failure.
-	e.servers[0].life.cmd.Process.Kill()
-	if err := e.Run(p, e.Now()+protocols.Time(patient)); err == nil || !strings.Contains(err.Error(), "server 1 ended on its own") {
+	// A server that exits without an injected fault is a failure of the test environment.
+	e.servers[0].current.cmd.Process.Kill()
+	if err := e.Run(p, e.Now()+protocols.Time(testTimeout)); err == nil || !strings.Contains(err.Error(), "server 1 ended on its own") {
 		t.Errorf("a server killed from outside: %v", err)
 	}
 
@@ -177,19 +177,20 @@ func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
 	}
 }
 
-// checkOutcomes reads every key through a server that did not write it. Its
-// version counts the writes that took effect: all the acknowledged ones, none
-// of the refused ones, and maybe those of unknown fate.
+// checkOutcomes reads every key through a server that did not write it. The key's version counts the writes
+// that took effect. It must include all acknowledged writes and no refused write. It may include writes with
+// an unknown outcome.
 func checkOutcomes(t *testing.T, p *prober) {
 	t.Helper()
 	ok, open := map[uint32]uint64{}, map[uint32]uint64{}
 	for id := range p.sent {
-		open[id.Session]++ // no reply, if Ready forgot it
+		open[id.Session]++ // there is no reply if Ready dropped it
 	}
 	for _, r := range p.replies {
 		switch s := r.value.ID.Session; r.value.Outcome {
 		case bench.OK:
-			if ok[s]++; r.value.Version < ok[s] || r.value.Version > ok[s]+open[s] {
+			ok[s]++
+			if r.value.Version < ok[s] || r.value.Version > ok[s]+open[s] {
 				t.Errorf("session %d: acknowledgement %d has version %d", s, ok[s], r.value.Version)
 			}
 			open[s]--
@@ -198,7 +199,7 @@ func checkOutcomes(t *testing.T, p *prober) {
 		}
 	}
 	reader := &keyReader{e: p.e, reads: map[protocols.RequestID]bench.Reply{}}
-	for end := p.e.Now() + protocols.Time(patient); len(reader.reads) < len(p.e.servers) && p.e.Now() < end; {
+	for end := p.e.Now() + protocols.Time(testTimeout); len(reader.reads) < len(p.e.servers) && p.e.Now() < end; {
 		if err := p.e.Run(reader, p.e.Now()+50*ms); err != nil {
 			t.Fatal(err)
 		}
@@ -211,8 +212,7 @@ func checkOutcomes(t *testing.T, p *prober) {
 	}
 }
 
-// A keyReader reads the key of each server at the next server, with sync, once
-// it gets through.
+// A keyReader reads each server's key from the next server, with sync. It retries until the read succeeds.
 type keyReader struct {
 	e     *Ensemble
 	reads map[protocols.RequestID]bench.Reply
@@ -230,7 +230,7 @@ func (k *keyReader) Wake(now protocols.Time) protocols.Time {
 }
 
 func (k *keyReader) Reply(_ protocols.Time, r bench.Reply) {
-	if r.Outcome == bench.OK && r.ID.Session > 100 { // or it is of a write before
+	if r.Outcome == bench.OK && r.ID.Session > 100 { // other replies belong to earlier writes
 		k.reads[r.ID] = r
 	}
 }
@@ -279,7 +279,7 @@ func TestNoServerIsLeftWhenTheParentIsKilled(t *testing.T) {
 		t.Fatalf("servers %v are running", running)
 	}
 	parent.Process.Kill()
-	for deadline := time.Now().Add(patient); ; time.Sleep(10 * time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); ; time.Sleep(10 * time.Millisecond) {
 		left := processesUnder(dir)
 		if len(left) == 0 {
 			return
@@ -290,8 +290,8 @@ func TestNoServerIsLeftWhenTheParentIsKilled(t *testing.T) {
 	}
 }
 
-// processesUnder finds the processes with a file of dir on their command line.
-// A dead one that nobody has reaped has no command line.
+// processesUnder returns the processes that have a file in dir on their command line. It skips zombies, which
+// have no command line.
 func processesUnder(dir string) (found []string) {
 	names, _ := filepath.Glob("/proc/[0-9]*/cmdline")
 	for _, name := range names {

@@ -15,38 +15,37 @@ import (
 	"raftzab/internal/glob"
 )
 
-// How to get what Find looks for. Debian 11 and Ubuntu 22.04 have packages of 3.4.13.
+// aptCommand installs Java and ZooKeeper. The packages of Debian 11 and Ubuntu 22.04 are too old (3.4.13).
 const aptCommand = "apt-get install -y zookeeper default-jre-headless"
 
 const remedy = "on Debian 12, Ubuntu 24.04 or later: " + aptCommand + "\n" +
 	"elsewhere: install Java, unpack https://archive.apache.org/dist/zookeeper/zookeeper-3.9.3/apache-zookeeper-3.9.3-bin.tar.gz, and set ZOOKEEPER_HOME to its folder"
 
-// oldest is the first version whose log and settings this package understands.
-var oldest = [2]int{3, 6}
+// minVersion is the oldest ZooKeeper version whose log and settings this package understands.
+var minVersion = [2]int{3, 6}
 
-// Where Debian's packages put their jars.
+// debianJars is the directory in which Debian's packages install their jars.
 const debianJars = "/usr/share/java"
 
-// An Installation is a Java and a ZooKeeper that work together.
+// An Installation describes a Java runtime and a ZooKeeper release that work together.
 type Installation struct {
-	Java      string   // the command
-	ClassPath []string // without the folder of the logging configuration
+	Java      string   // path of the java command
+	ClassPath []string // jars, without the directory of the logging configuration
 
-	ZooKeeperVersion string // as ZooKeeper's VersionInfoMain tells it: "3.8.0"
-	JavaVersion      string // as java -version tells it: "17.0.15"
+	ZooKeeperVersion string // version that VersionInfoMain prints, such as "3.8.0"
+	JavaVersion      string // version that java -version prints, such as "17.0.15"
 }
 
-// Version tells both versions, for a manifest.
+// Version returns both versions in one string, for a manifest.
 func (i Installation) Version() string {
 	return "zookeeper " + i.ZooKeeperVersion + ", java " + i.JavaVersion
 }
 
-// Find looks for Java in JAVA_HOME and on the PATH, and for ZooKeeper in
-// ZOOKEEPER_HOME, if it is set, or where Debian's package puts it. It starts
-// them once to ask for their versions, which takes half a second. The error
-// says how to get what is missing.
+// Find locates Java and ZooKeeper. It looks for Java in JAVA_HOME, or else on the PATH. It looks for
+// ZooKeeper in ZOOKEEPER_HOME, or else in Debian's directory. It runs both once to get their versions, which
+// takes half a second. The error explains how to install what is missing.
 func Find() (Installation, error) {
-	i, noJava, noZooKeeper := look()
+	i, noJava, noZooKeeper := locate()
 	for _, err := range []error{noJava, noZooKeeper} {
 		if err != nil {
 			return Installation{}, fmt.Errorf("%w; to get it on Debian or Ubuntu: %s (elsewhere see raftzab doctor)", err, aptCommand)
@@ -55,9 +54,9 @@ func Find() (Installation, error) {
 	return i, nil
 }
 
-// Facts says what of it is there.
+// Facts reports whether Java and ZooKeeper are installed, and how to install them otherwise.
 func Facts() []lan.Fact {
-	i, noJava, noZooKeeper := look()
+	i, noJava, noZooKeeper := locate()
 	java := lan.Fact{Name: "Java", State: i.JavaVersion, Meaning: "needed only for ZooKeeper"}
 	if noJava != nil {
 		java.State, java.Remedy = noJava.Error(), remedy
@@ -72,21 +71,24 @@ func Facts() []lan.Fact {
 	return []lan.Fact{java, zookeeper}
 }
 
-// look finds what there is. Without a Java, of ZooKeeper only its files are looked for.
-func look() (i Installation, noJava, noZooKeeper error) {
+// locate finds Java and ZooKeeper, and returns a separate error for each. Without Java it only checks that
+// ZooKeeper's files exist.
+func locate() (i Installation, noJava, noZooKeeper error) {
 	if !supported {
 		err := fmt.Errorf("the servers can be run on Linux only, not on %s", runtime.GOOS)
 		return i, err, err
 	}
 	var err error
-	if i.Java, err = findJava(os.Getenv("JAVA_HOME")); err != nil {
+	i.Java, err = findJava(os.Getenv("JAVA_HOME"))
+	if err != nil {
 		noJava = fmt.Errorf("no Java: %w", err)
 	} else if out, err := exec.Command(i.Java, "-version").CombinedOutput(); err != nil {
 		noJava = fmt.Errorf("%s -version: %w", i.Java, err)
 	} else {
 		i.JavaVersion, noJava = javaVersion(string(out))
 	}
-	if i.ClassPath, noZooKeeper = findJars(os.Getenv("ZOOKEEPER_HOME"), debianJars); noJava != nil || noZooKeeper != nil {
+	i.ClassPath, noZooKeeper = findJars(os.Getenv("ZOOKEEPER_HOME"), debianJars)
+	if noJava != nil || noZooKeeper != nil {
 		return i, noJava, noZooKeeper
 	}
 	out, err := exec.Command(i.Java, "-cp", i.classPath(""), "org.apache.zookeeper.version.VersionInfoMain").CombinedOutput()
@@ -106,18 +108,19 @@ func findJava(home string) (string, error) {
 
 var serverJar = regexp.MustCompile(`^zookeeper(-\d.*)?\.jar$`)
 
-// findJars returns the jars of the release in home, or those of Debian.
+// findJars returns the jars of the release in home. If home is empty, it returns Debian's jars.
 func findJars(home, debian string) ([]string, error) {
 	if home != "" {
 		jars := glob.In(home, "lib/*.jar")
 		if main := slices.IndexFunc(jars, func(jar string) bool { return serverJar.MatchString(filepath.Base(jar)) }); main >= 0 {
-			// It comes last. If Debian has built it, it names jars in /usr/share/java, which can be of another version.
+			// The server's jar comes last. If Debian built it, its manifest names jars in /usr/share/java,
+			// which may have another version.
 			return slices.Concat(jars[:main], jars[main+1:], jars[main:main+1]), nil
 		}
 		return nil, fmt.Errorf("ZOOKEEPER_HOME is %s, but there is no lib/zookeeper-*.jar in it", home)
 	}
-	// zookeeper.jar names in its manifest all that it needs, except for a
-	// binding of slf4j: without one there is no log, and so no event.
+	// The manifest of zookeeper.jar names all dependencies except an slf4j binding. Without a binding there
+	// is no log, and therefore no events.
 	jars := []string{"zookeeper.jar", "slf4j-log4j12.jar", "log4j-1.2.jar"}
 	for k, jar := range jars {
 		jars[k] = filepath.Join(debian, jar)
@@ -128,7 +131,7 @@ func findJars(home, debian string) ([]string, error) {
 	return jars, nil
 }
 
-// classPath joins the jars behind the folder of the logging configuration.
+// classPath returns the class path: conf, the directory of the logging configuration, followed by the jars.
 func (i Installation) classPath(conf string) string {
 	parts := i.ClassPath
 	if conf != "" {
@@ -153,8 +156,8 @@ func zookeeperVersion(out string) (string, error) {
 	if m := zookeeperVersionText.FindStringSubmatch(out); m != nil {
 		var v [2]int
 		fmt.Sscanf(m[1], "%d.%d", &v[0], &v[1])
-		if slices.Compare(v[:], oldest[:]) < 0 {
-			return m[1], fmt.Errorf("ZooKeeper %s is too old; %d.%d or later is needed", m[1], oldest[0], oldest[1])
+		if slices.Compare(v[:], minVersion[:]) < 0 {
+			return m[1], fmt.Errorf("ZooKeeper %s is too old; %d.%d or later is needed", m[1], minVersion[0], minVersion[1])
 		}
 		return m[1], nil
 	}

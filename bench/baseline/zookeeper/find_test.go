@@ -43,7 +43,7 @@ func TestClassPathIsTheLibFolderOfZookeeperHome(t *testing.T) {
 	}
 }
 
-// Debian's jar names /usr/share/java/zookeeper-jute.jar, which must not hide that of the same version.
+// Debian's jar names /usr/share/java/zookeeper-jute.jar. That file must not hide the release's own jute jar.
 func TestTheJarOfTheServerComesLast(t *testing.T) {
 	home := t.TempDir()
 	want := []string{filepath.Join(home, "lib", "zookeeper-jute-3.9.3.jar"), filepath.Join(home, "lib", "zookeeper-3.9.3.jar")}
@@ -133,7 +133,8 @@ func TestBadConfigurationsAreRefused(t *testing.T) {
 		"a property with a =":  func(c *Config) { c.Properties = map[string]string{"x=y": "1"} },
 	} {
 		c := Default()
-		if spoil(&c); c.Validate() == nil {
+		spoil(&c)
+		if c.Validate() == nil {
 			t.Errorf("%s is accepted", name)
 		}
 	}
@@ -181,7 +182,7 @@ func TestFactsSayWhatIsMissingAndHowToGetIt(t *testing.T) {
 		}
 	}
 	os.Unsetenv("ZOOKEEPER_HOME")
-	if f := Facts()[1]; f.Remedy != remedy { // with its files or without
+	if f := Facts()[1]; f.Remedy != remedy { // whether or not ZooKeeper's files exist
 		t.Errorf("ZooKeeper without Java: %+v", f)
 	}
 }

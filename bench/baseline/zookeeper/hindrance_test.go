@@ -11,9 +11,9 @@ import (
 	"raftzab/protocols"
 )
 
-// Server 2 of ZooKeeper 3.8.0, follower of 3, which has just been killed. Server 1
-// looks before it does, and then dials 2 before that listens.
-const hinders = `
+// earlyVoteLog is the log of server 2 (ZooKeeper 3.8.0) after its leader, server 3, was killed. Server 1
+// starts looking before server 2 does. It then dials server 2 before server 2 listens.
+const earlyVoteLog = `
 2026-11-23 08:27:28,122 WARN  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):Follower] - Exception when following the leader
 2026-11-23 08:27:28,139 INFO  [WorkerReceiver[myid=2]:FastLeaderElection$Messenger$WorkerReceiver] - Notification: my state:FOLLOWING; n.sid:1, n.state:LOOKING, n.leader:1, n.round:0x4, n.peerEpoch:0x3, n.zxid:0x300000010, message format version:0x2, n.config version:0x0
 2026-11-23 08:27:28,142 INFO  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):QuorumPeer] - Peer state changed: looking
@@ -29,82 +29,81 @@ const hinders = `
 2026-11-23 08:27:28,476 INFO  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):Leader] - Have quorum of supporters, sids: [[1, 2]]; starting up and setting last processed zxid: 0x400000000
 `
 
-const dials = `
+const earlyDialLog = `
 2026-11-23 08:27:28,351 WARN  [LeaderConnector-/127.9.8.2:2888:Learner$LeaderConnector] - Unexpected exception, tries=0, remaining init limit=2000, connecting to /127.9.8.2:2888
 2026-11-23 08:27:28,452 INFO  [LeaderConnector-/127.9.8.2:2888:Learner$LeaderConnector] - Successfully connected to leader, using address: /127.9.8.2:2888
 `
 
 const aMS protocols.Time = 1_000_000
 
-// three are three servers of which the third leads, and observers behind them.
+// three returns an ensemble of three voters and the given number of observers. Server 3 leads.
 func three(observers int) *Ensemble {
 	const voters = 3
 	e := &Ensemble{cfg: Config{Voters: voters, Observers: observers}}
 	for id := protocols.NodeID(1); int(id) <= e.cfg.members(); id++ {
 		s := &server{id: id, voter: int(id) <= voters, address: netip.AddrFrom4([4]byte{127, 9, 8, byte(id)})}
-		s.life = &life{server: s, view: newView(id)}
-		s.life.view.role, s.life.view.leader, s.life.view.epoch = protocols.Follower, 3, 3
+		s.current = &incarnation{server: s, view: newView(id)}
+		s.current.view.role, s.current.view.leader, s.current.view.epoch = protocols.Follower, 3, 3
 		e.servers = append(e.servers, s)
 	}
 	return e
 }
 
-// hear takes a server's log in, a line a millisecond.
-func (e *Ensemble) hear(id protocols.NodeID, from protocols.Time, log string) {
+// feedLog delivers a server's log, one line per millisecond.
+func (e *Ensemble) feedLog(id protocols.NodeID, from protocols.Time, log string) {
 	for line := range strings.Lines(log) {
 		if f, ok := parse(line); ok {
 			from += aMS
-			e.deliver(happening{at: from, life: e.servers[id-1].life, fact: f}, func(protocols.NodeID, protocols.Event) {}, nil)
+			e.deliver(inboxEvent{at: from, incarnation: e.servers[id-1].current, record: f}, func(protocols.NodeID, protocols.Event) {}, nil)
 		}
 	}
 }
 
-func TestLogsTellWhatHinderedAnElection(t *testing.T) {
+func TestLogsShowWhatDelayedAnElection(t *testing.T) {
 	e := three(0)
-	e.hear(2, 0, hinders) // nobody asks
+	e.feedLog(2, 0, earlyVoteLog) // before Mark, so nothing is recorded
 	e = three(0)
 	e.Mark()
-	e.servers[2].life.killed = true
-	e.hear(2, 100*aMS, hinders)
+	e.servers[2].current.killed = true
+	e.feedLog(2, 100*aMS, earlyVoteLog)
 	if h, want := e.Hindered(), (Hindrances{Noticed: 101 * aMS, Listening: 112 * aMS, Quorum: 113 * aMS, Unheard: []int{0, 2, 0, 0}}); !reflect.DeepEqual(h, want) {
 		t.Errorf("%+v, want %+v", h, want)
 	}
 	e.Mark()
-	e.hear(1, 200*aMS, dials)
+	e.feedLog(1, 200*aMS, earlyDialLog)
 	if h, want := e.Hindered(), (Hindrances{Connected: 202 * aMS, Refused: 1, Unheard: []int{0, 0, 0, 0}}); !reflect.DeepEqual(h, want) {
 		t.Errorf("%+v, want %+v", h, want)
 	}
 }
 
-// A server that joins is answered by followers of a leader that lives: that is no
-// vote that came too early.
-func TestAVoteToThoseWhoHaveALivingLeaderIsNotUnheard(t *testing.T) {
+// A joining server sends its vote to followers of a running leader. That vote does not count as too early.
+func TestAVoteToFollowersOfARunningLeaderIsNotUnheard(t *testing.T) {
 	e := three(0)
 	e.Mark()
-	e.hear(2, 0, strings.Split(hinders, "\n")[2])
+	e.feedLog(2, 0, strings.Split(earlyVoteLog, "\n")[2])
 	if n := e.Hindered().Unheard[1]; n != 0 {
 		t.Errorf("%d votes unheard", n)
 	}
 }
 
-// What an observer meets hinders no election.
+// An observer's retries do not delay an election.
 func TestObserversDoNotHinder(t *testing.T) {
 	e := three(1)
 	e.Mark()
-	e.servers[2].life.killed = true
-	e.hear(4, 0, hinders)
-	e.hear(4, 0, dials)
+	e.servers[2].current.killed = true
+	e.feedLog(4, 0, earlyVoteLog)
+	e.feedLog(4, 0, earlyDialLog)
 	if h, want := e.Hindered(), (Hindrances{Unheard: []int{0, 0, 0, 0}}); !reflect.DeepEqual(h, want) {
 		t.Errorf("%+v", h)
 	}
 }
 
-// Who is cut off is no longer heard, though it lives; once all is mended it is the
-// vote of a newcomer again.
+// Votes to the followers of a leader that is cut off count as ignored, although the leader runs. After the
+// links are healed, such a vote is that of a joining server again.
 func TestVotesAreUnheardWhereTheLeaderIsCutOff(t *testing.T) {
 	e := three(0)
-	e.network = deaf{}
-	vote := strings.Split(hinders, "\n")[2]
+	e.network = nopNetwork{}
+	vote := strings.Split(earlyVoteLog, "\n")[2]
 	for k, c := range []struct {
 		f    fault.Fault
 		want int
@@ -118,15 +117,15 @@ func TestVotesAreUnheardWhereTheLeaderIsCutOff(t *testing.T) {
 			t.Fatal(err)
 		}
 		e.Mark()
-		e.hear(2, 0, vote)
+		e.feedLog(2, 0, vote)
 		if n := e.Hindered().Unheard[1]; n != c.want {
 			t.Errorf("after fault %d, %v: %d votes unheard, want %d", k, c.f, n, c.want)
 		}
 	}
 }
 
-// A deaf network takes faults and does nothing.
-type deaf struct{ lan.Network }
+// A nopNetwork accepts all faults and ignores them.
+type nopNetwork struct{ lan.Network }
 
-func (deaf) Supports(fault.Kind) bool { return true }
-func (deaf) Inject(fault.Fault) error { return nil }
+func (nopNetwork) Supports(fault.Kind) bool { return true }
+func (nopNetwork) Inject(fault.Fault) error { return nil }

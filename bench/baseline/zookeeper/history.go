@@ -20,14 +20,14 @@ import (
 	"raftzab/protocols"
 )
 
-// A History is what a server has on disk: the transactions of its log, and the last zxids of
-// its snapshots. A transaction has the same bytes on all servers.
+// A History is a server's state on disk: the transactions in its log and the last zxid of each snapshot. A
+// transaction has the same bytes on all servers.
 type History struct {
 	log       []transaction
 	Snapshots []protocols.EntryID
 }
 
-// A transaction is known by the hash of its bytes, since logs can be large.
+// A transaction stores only a hash of its bytes, because logs can be large.
 type transaction struct {
 	zxid protocols.EntryID
 	hash uint64
@@ -35,12 +35,12 @@ type transaction struct {
 
 var hashSeed = maphash.MakeSeed()
 
-// Add adds a transaction to the end of the log. Its zxid is in it, at byte 12.
+// Add appends an encoded transaction to the log. The zxid starts at byte 12 of the transaction.
 func (h *History) Add(bytes []byte) {
 	h.log = append(h.log, transaction{zxid(int64(binary.BigEndian.Uint64(bytes[12:]))), maphash.Bytes(hashSeed, bytes)})
 }
 
-// ReadHistory reads the data folder of a real server, which may be running.
+// ReadHistory reads the data directory of a real ZooKeeper server. The server may be running.
 func ReadHistory(data string) (h History, err error) {
 	dir := filepath.Join(data, "version-2")
 	files, err := os.ReadDir(dir)
@@ -70,17 +70,17 @@ func ReadHistory(data string) (h History, err error) {
 	return h, nil
 }
 
-// read adds the transactions of a log file. It has 16 bytes of header, then records of a
-// checksum, a length, the transaction and a mark, and then zeros.
+// read adds the transactions of a log file. The file has a 16-byte header, then records, then zeros. A record
+// consists of a checksum, a length, the transaction and an end mark.
 func (h *History) read(log *bufio.Reader) {
-	const header, front, least, most, mark = 16, 8 + 4, 32, 4 << 20, 'B'
+	const header, front, minSize, maxSize, mark = 16, 8 + 4, 32, 4 << 20, 'B'
 	log.Discard(header)
 	for record := make([]byte, front); ; {
 		if _, err := io.ReadFull(log, record[:front]); err != nil {
 			return
 		}
 		sum, n := binary.BigEndian.Uint64(record), int(binary.BigEndian.Uint32(record[8:]))
-		if n < least || n > most {
+		if n < minSize || n > maxSize {
 			return
 		}
 		record = slices.Grow(record[:0], n+1)[:n+1]
@@ -91,27 +91,27 @@ func (h *History) read(log *bufio.Reader) {
 	}
 }
 
-// A Comparison is what differs between the histories of an ensemble.
+// A Comparison lists the differences between the histories of an ensemble's servers.
 type Comparison struct {
-	Transactions int                        // in at least one log
-	Different    []protocols.EntryID        // transactions with other bytes in another log
-	Gone         []protocols.EntryID        // writes that clients know to be committed, and that are in no log
-	Lost         []protocols.EntryID        // those that a server has lost, and another one has
-	Servers      map[protocols.NodeID]Flaws // of a single server's log
+	Transactions int                        // number of transactions that are in at least one log
+	Different    []protocols.EntryID        // transactions whose bytes differ between logs
+	Gone         []protocols.EntryID        // writes that clients saw committed, but that are in no log
+	Lost         []protocols.EntryID        // writes that clients saw committed, but that are missing in some logs
+	Servers      map[protocols.NodeID]Flaws // flaws of each server's log
 }
 
-// Flaws are numbers of transactions.
+// Flaws counts the faulty transactions of one server.
 type Flaws struct {
-	Missing  int // in a server's log and its snapshots
-	Repeated int // in its log
+	Missing  int // transactions that are in neither its log nor its snapshots
+	Repeated int // duplicate transactions in its log
 }
 
-// Compare compares the histories. Committed are the zxids of writes that clients know to be
-// committed.
+// Compare compares the histories with each other and with committed. The sequence committed yields the zxids
+// of the writes that clients saw committed.
 //
-// A server can have transactions at the end of its log that never were committed. So a
-// transaction is missing in a log only if the log has a later one, and another log has both.
-// Where a leader sent a snapshot, the transactions in it are not in the log.
+// The end of a log can have transactions that were never committed. So a transaction counts as missing only
+// if the log has a later transaction, and another log has both. Transactions that a server received in a
+// snapshot are not expected in its log.
 func Compare(histories map[protocols.NodeID]History, committed iter.Seq[protocols.EntryID]) Comparison {
 	c := Comparison{Servers: map[protocols.NodeID]Flaws{}}
 	byZxid := func(a, b transaction) int { return a.zxid.Compare(b.zxid) }
@@ -150,7 +150,7 @@ func Compare(histories map[protocols.NodeID]History, committed iter.Seq[protocol
 	return c
 }
 
-// missing returns the transactions that the log of a server lacks. All logs are sorted.
+// missing returns the transactions that the log of server id lacks. All logs must be sorted.
 func missing(histories map[protocols.NodeID]History, id protocols.NodeID) (all []transaction) {
 	position := func(log []transaction, z protocols.EntryID) (int, bool) {
 		return slices.BinarySearchFunc(log, z, func(t transaction, z protocols.EntryID) int { return t.zxid.Compare(z) })
@@ -159,31 +159,31 @@ func missing(histories map[protocols.NodeID]History, id protocols.NodeID) (all [
 	for _, t := range histories[id].log {
 		next := t.zxid
 		if next.Epoch != last.Epoch || next.Index != last.Index+1 {
-			for _, z := range histories[id].Snapshots { // of a leader: it ends between the two
+			for _, z := range histories[id].Snapshots { // a snapshot from a leader may cover part of the gap
 				if last.Less(z) && z.Less(next) {
 					last = z
 				}
 			}
-			var most []transaction
+			var longest []transaction
 			for _, other := range histories {
 				if to, found := position(other.log, next); found {
 					from, found := position(other.log, last)
 					if found {
 						from++
 					}
-					if to-from > len(most) {
-						most = other.log[from:to]
+					if to-from > len(longest) {
+						longest = other.log[from:to]
 					}
 				}
 			}
-			all = append(all, most...)
+			all = append(all, longest...)
 		}
 		last = next
 	}
 	return all
 }
 
-// Add adds what another comparison has found, of the same servers after another start.
+// Add merges o into c. Both must compare the same servers, from different starts of the ensemble.
 func (c *Comparison) Add(o Comparison) {
 	c.Transactions += o.Transactions
 	c.Different, c.Gone, c.Lost = append(c.Different, o.Different...), append(c.Gone, o.Gone...), append(c.Lost, o.Lost...)
@@ -195,7 +195,7 @@ func (c *Comparison) Add(o Comparison) {
 	}
 }
 
-// String says what differs, in one line.
+// String summarizes the differences in one line.
 func (c Comparison) String() string {
 	parts := []string{fmt.Sprintf("%d transactions in the logs of all servers", c.Transactions)}
 	add := func(n int, what string) {
@@ -216,7 +216,7 @@ func (c Comparison) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// zxids is a set of zxids, with a bit for each counter of an epoch.
+// zxids is a set of zxids. It maps each epoch to a bitmap of counters.
 type zxids map[uint64][]uint64
 
 func (s zxids) add(z protocols.EntryID) {
@@ -240,7 +240,7 @@ func (s zxids) all(yield func(protocols.EntryID) bool) {
 	}
 }
 
-// Compare compares the logs of all servers with each other, and with what clients have seen.
+// Compare compares the logs of all servers with each other and with the writes that clients have seen.
 func (e *Ensemble) Compare() (Comparison, error) {
 	histories := map[protocols.NodeID]History{}
 	for _, s := range e.servers {
@@ -249,7 +249,8 @@ func (e *Ensemble) Compare() (Comparison, error) {
 			read = s.program.History
 		}
 		var err error
-		if histories[s.id], err = read(filepath.Join(s.dir, dataFolder)); err != nil {
+		histories[s.id], err = read(filepath.Join(s.dir, dataFolder))
+		if err != nil {
 			return Comparison{}, err
 		}
 	}

@@ -13,7 +13,7 @@ import (
 
 func at(epoch, index uint64) protocols.EntryID { return protocols.EntryID{Epoch: epoch, Index: index} }
 
-// written is a transaction with a zxid and some content.
+// written returns an encoded transaction with the given zxid and content.
 func written(z protocols.EntryID, content byte) []byte {
 	b := make([]byte, 33)
 	binary.BigEndian.PutUint64(b[12:], z.Epoch<<32|z.Index)
@@ -60,7 +60,7 @@ func TestHistoriesAreCompared(t *testing.T) {
 	}
 }
 
-// A log file ends with zeros, or with a record that a kill has cut.
+// A log file ends with zeros, or with a record that a crash left incomplete.
 func TestTransactionsAreReadFromLogFiles(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.Mkdir(filepath.Join(dir, "version-2"), 0o755); err != nil {

@@ -14,11 +14,10 @@ import (
 	"raftzab/protocols"
 )
 
-// Three voters and an observer on machines of their own. Their leader is parted
-// from them, and while it is, nobody gets a write through it. It comes back, the
-// machine of the next leader falls silent and starts again, and all that the
-// clients were told is true in the end.
-func TestMajorityGoesOnWithoutALeaderThatIsPartedOrSilent(t *testing.T) {
+// Three voters and an observer run on separate machines. The leader is partitioned from the others, and no
+// write succeeds through it during that time. After it rejoins, the next leader's machine is powered off and
+// restarted. In the end, all replies to clients must match the stored data.
+func TestMajorityReplacesAPartitionedOrSilentLeader(t *testing.T) {
 	t.Parallel()
 	inst := install(t)
 	if err := lan.Possible(); err != nil {
@@ -46,13 +45,13 @@ func TestMajorityGoesOnWithoutALeaderThatIsPartedOrSilent(t *testing.T) {
 	p.untilAllWrite(t)
 	leader := func(id protocols.NodeID) protocols.NodeID { return id }
 	watching := func(protocols.NodeID) protocols.NodeID { return observer }
-	p.says(t, watching, "srvr", "Mode: observer\n", "Zxid: 0xEPOCH000")
-	p.says(t, watching, "mntr", "zk_peer_state\tobserving - broadcast\n", "zk_observer_master_id\t")
-	p.says(t, leader, "mntr", "zk_synced_followers\t2\n", "zk_synced_observers\t1\n")
+	p.awaitAnswer(t, watching, "srvr", "Mode: observer\n", "Zxid: 0xEPOCH000")
+	p.awaitAnswer(t, watching, "mntr", "zk_peer_state\tobserving - broadcast\n", "zk_observer_master_id\t")
+	p.awaitAnswer(t, leader, "mntr", "zk_synced_followers\t2\n", "zk_synced_observers\t1\n")
 	p.allServe(t)
 
 	// Clients reach both sides, and so does Ask.
-	old, next, noticed := p.strike(t, func(leader protocols.NodeID) fault.Fault {
+	old, next, noticed := p.inject(t, func(leader protocols.NodeID) fault.Fault {
 		rest := slices.DeleteFunc([]protocols.NodeID{1, 2, 3, observer}, func(id protocols.NodeID) bool { return id == leader })
 		return fault.Fault{Kind: fault.Partition, Groups: [][]protocols.NodeID{{leader}, rest}}
 	})
@@ -63,20 +62,20 @@ func TestMajorityGoesOnWithoutALeaderThatIsPartedOrSilent(t *testing.T) {
 	if s, ok := e.Status(old); !ok || s.Active {
 		t.Errorf("the old leader is %+v", s)
 	}
-	p.says(t, func(protocols.NodeID) protocols.NodeID { return old }, "srvr", "not currently serving requests")
+	p.awaitAnswer(t, func(protocols.NodeID) protocols.NodeID { return old }, "srvr", "not currently serving requests")
 	if n := p.acknowledged(old, p.t0); n > 0 {
 		t.Errorf("%d writes that began after the partition got through the old leader", n)
 	}
 	if err := e.Inject(fault.Fault{Kind: fault.Heal}); err != nil {
 		t.Fatal(err)
 	}
-	if err := e.Ready(t.Context(), patient); err != nil {
+	if err := e.Ready(t.Context(), testTimeout); err != nil {
 		t.Fatal(err)
 	}
 	p.allServe(t)
 
-	// Nobody is told that a machine is off: it is noticed by its silence only.
-	old, next, noticed = p.strike(t, func(leader protocols.NodeID) fault.Fault {
+	// The peers detect a machine that is off only by its silence.
+	old, next, noticed = p.inject(t, func(leader protocols.NodeID) fault.Fault {
 		return fault.Fault{Kind: fault.PowerOff, Nodes: []protocols.NodeID{leader}}
 	})
 	if next == observer || next == old || noticed < 300*ms {
@@ -91,7 +90,7 @@ func TestMajorityGoesOnWithoutALeaderThatIsPartedOrSilent(t *testing.T) {
 	if err := e.Inject(fault.Fault{Kind: fault.Restart, Nodes: []protocols.NodeID{old}}); err != nil {
 		t.Fatal(err)
 	}
-	if err := e.Ready(t.Context(), patient); err != nil {
+	if err := e.Ready(t.Context(), testTimeout); err != nil {
 		t.Fatal(err)
 	}
 	p.allServe(t)
@@ -116,7 +115,7 @@ func TestMajorityGoesOnWithoutALeaderThatIsPartedOrSilent(t *testing.T) {
 	}
 }
 
-// allServe waits until all servers do, under one leader, each in its role.
+// allServe waits until all servers serve under one leader, each in its role.
 func (p *prober) allServe(t *testing.T) {
 	t.Helper()
 	p.until(t, "all serve", func() bool {

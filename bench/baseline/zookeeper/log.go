@@ -10,31 +10,31 @@ import (
 	"raftzab/protocols"
 )
 
-// A fact is what one line of a server's log tells.
-type fact struct {
-	kind  factKind
-	name  string            // of configured: the setting
-	state string            // of stateChanged: "leading - broadcast"; of configured: the value
-	from  protocols.NodeID  // of notified: the server that votes,
-	peer  protocols.NodeID  // for whom,
-	heard bool              // whether it counts here: this server is looking too,
-	round uint64            // in which round,
-	epoch uint64            // and that one's currentEpoch; of quorum: the epoch that the leader establishes
-	last  protocols.EntryID // of newElection: the server's last zxid
-	where netip.Addr        // of connected: the leader's address
+// A logRecord is a parsed line of a server's log. Its kind determines which fields are set.
+type logRecord struct {
+	kind       recordKind
+	name       string            // configured: name of the setting
+	state      string            // stateChanged: a state such as "leading - broadcast"; configured: the value
+	from       protocols.NodeID  // notified: server that votes
+	peer       protocols.NodeID  // notified: server that gets the vote
+	counted    bool              // notified: the receiver is also looking, so the vote counts
+	round      uint64            // notified: election round
+	epoch      uint64            // notified: currentEpoch of peer; quorum: the leader's new epoch
+	last       protocols.EntryID // newElection: last zxid of the server
+	leaderAddr netip.Addr        // connected: address of the leader
 }
 
-type factKind uint8
+type recordKind uint8
 
 const (
-	stateChanged factKind = iota // QuorumPeer: Peer state changed: …
-	newElection                  // FastLeaderElection.lookForLeader begins
-	notified                     // FastLeaderElection took in a notification, its own included
-	connected                    // Learner: reached its leader
-	quorum                       // Leader: a quorum has acknowledged NEWLEADER
-	lost                         // Follower: the connection to the leader has ended
-	refused                      // Learner: the elected leader's port is not open yet; it waits and dials again
-	configured                   // FastLeaderElection: an interval between notifications, in ms
+	stateChanged recordKind = iota // QuorumPeer: Peer state changed: …
+	newElection                    // FastLeaderElection.lookForLeader begins
+	notified                       // FastLeaderElection: received a notification, possibly its own
+	connected                      // Learner: connected to its leader
+	quorum                         // Leader: a quorum has acknowledged NEWLEADER
+	lost                           // Follower: the connection to the leader has ended
+	refused                        // Learner: the elected leader is not listening yet; the learner will redial
+	configured                     // FastLeaderElection: a notification interval, in ms
 )
 
 const (
@@ -45,7 +45,7 @@ const (
 	lostText      = "Exception when following the leader"
 	refusedText   = "Unexpected exception, tries="
 	intervalText  = "NotificationInterval"
-	notifiedText  = " Notification: my state:" // the spaced form spares the regular expression
+	notifiedText  = " Notification: my state:" // cheap test before the regular expression
 )
 
 var (
@@ -55,15 +55,15 @@ var (
 	lastZxid     = regexp.MustCompile(`setting last processed zxid: 0x([0-9a-f]+)`)
 )
 
-// parse reads a line of the log, wherever the layout put the message in it.
-func parse(line string) (fact, bool) {
+// parse parses a log line and reports whether it is relevant. The message may start anywhere in the line.
+func parse(line string) (logRecord, bool) {
 	if _, state, ok := strings.Cut(line, stateText); ok {
-		return fact{kind: stateChanged, state: strings.TrimSpace(state)}, true
+		return logRecord{kind: stateChanged, state: strings.TrimSpace(state)}, true
 	}
 	if strings.Contains(line, electionText) {
-		f := fact{kind: newElection}
+		f := logRecord{kind: newElection}
 		if m := proposedZxid.FindStringSubmatch(line); m != nil {
-			if z := int64(hex(m[1])); z != math.MinInt64 { // an observer's: it proposes what nobody would follow
+			if z := int64(parseHex(m[1])); z != math.MinInt64 { // an observer proposes MinInt64, which is not a real zxid
 				f.last = zxid(z)
 			}
 		}
@@ -72,41 +72,42 @@ func parse(line string) (fact, bool) {
 	if strings.Contains(line, notifiedText) {
 		m := notification.FindStringSubmatch(line)
 		if m == nil {
-			return fact{}, false // of a server that is not looking
+			return logRecord{}, false // the sender is not looking
 		}
-		return fact{kind: notified, heard: m[1] == "LOOKING", from: node(m[2]), peer: node(m[3]), round: hex(m[4]), epoch: hex(m[5])}, true
+		return logRecord{kind: notified, counted: m[1] == "LOOKING", from: parseNodeID(m[2]), peer: parseNodeID(m[3]), round: parseHex(m[4]), epoch: parseHex(m[5])}, true
 	}
 	if _, address, ok := strings.Cut(line, connectedText); ok {
 		// InetSocketAddress.toString: "name/address:port", and the name is empty.
-		where, err := netip.ParseAddrPort(strings.TrimSpace(address[strings.LastIndexByte(address, '/')+1:]))
-		return fact{kind: connected, where: where.Addr()}, err == nil
+		leaderAddr, err := netip.ParseAddrPort(strings.TrimSpace(address[strings.LastIndexByte(address, '/')+1:]))
+		return logRecord{kind: connected, leaderAddr: leaderAddr.Addr()}, err == nil
 	}
 	if strings.Contains(line, lostText) {
-		return fact{kind: lost}, true
+		return logRecord{kind: lost}, true
 	}
 	if strings.Contains(line, refusedText) {
-		return fact{kind: refused}, true
+		return logRecord{kind: refused}, true
 	}
 	if strings.Contains(line, quorumText) {
 		if m := lastZxid.FindStringSubmatch(line); m != nil {
-			return fact{kind: quorum, epoch: zxid(int64(hex(m[1]))).Epoch}, true
+			return logRecord{kind: quorum, epoch: zxid(int64(parseHex(m[1]))).Epoch}, true
 		}
 	}
 	if strings.Contains(line, intervalText) {
 		if m := interval.FindStringSubmatch(line); m != nil {
-			return fact{kind: configured, name: m[1], state: m[2]}, true
+			return logRecord{kind: configured, name: m[1], state: m[2]}, true
 		}
 	}
-	return fact{}, false
+	return logRecord{}, false
 }
 
-// The patterns let nothing but digits through, and ZooKeeper's numbers fit.
-func node(digits string) protocols.NodeID {
+// parseNodeID parses a decimal server ID. Like parseHex it ignores errors, because the patterns match only
+// digits and ZooKeeper's numbers fit.
+func parseNodeID(digits string) protocols.NodeID {
 	n, _ := strconv.ParseUint(digits, 10, 16)
 	return protocols.NodeID(n)
 }
 
-func hex(digits string) uint64 {
+func parseHex(digits string) uint64 {
 	n, _ := strconv.ParseUint(digits, 16, 64)
 	return n
 }
@@ -116,24 +117,24 @@ func zxid(z int64) protocols.EntryID {
 	return protocols.EntryID{Epoch: uint64(z) >> 32, Index: uint64(z) & 0xffffffff}
 }
 
-// A view is what the log of one life of a server has told so far.
+// A view is the state of one incarnation of a server, as derived from its log so far.
 type view struct {
 	id      protocols.NodeID
 	looking bool
 	role    protocols.Role
 	phase   protocols.Phase
 	leader  protocols.NodeID
-	epoch   uint64 // established, as far as known
+	epoch   uint64 // last established epoch, as far as the logs show it
 	round   uint64 // FastLeaderElection's logicalclock
 	vote    protocols.NodeID
-	last    protocols.EntryID // when the last election began
+	last    protocols.EntryID // last zxid at the start of the latest election
 }
 
-// A newView is a server's that has logged nothing yet.
+// newView returns the view of a server that has logged nothing yet.
 func newView(id protocols.NodeID) view { return view{id: id, role: protocols.Candidate} }
 
-// status is what a server says of itself. How far its history goes it says only
-// when it stands for election, so that Last is zero at other times.
+// status returns the server's status. A server logs its last zxid only when it starts an election, so Last is
+// zero outside elections.
 func (v *view) status() protocols.Status {
 	s := protocols.Status{Role: v.role, Active: v.phase == protocols.Broadcast, Leader: v.leader, Epoch: v.epoch}
 	if v.looking {
@@ -142,39 +143,40 @@ func (v *view) status() protocols.Status {
 	return s
 }
 
-// take takes the next fact in and passes on the events that it means. RoundBegan,
-// VoteCast and Elected carry the round of the election, which is all that
-// fast leader election knows; the other events the epoch. Established is the
-// greatest epoch that any leader of the ensemble has established: learners do
-// not log theirs. LeaderAt tells whose address it is.
-func (v *view) take(f fact, established uint64, leaderAt func(netip.Addr) protocols.NodeID, emit func(protocols.Event)) {
+// apply updates the view with a log record and emits the resulting events. RoundBegan, VoteCast and Elected
+// carry the election round, because fast leader election does not know the new epoch. All other events carry
+// the epoch.
+//
+// The argument established is the highest epoch that any leader has established. It is needed because
+// learners do not log their epoch. The function leaderAt maps an address to its server.
+func (v *view) apply(f logRecord, established uint64, leaderAt func(netip.Addr) protocols.NodeID, emit func(protocols.Event)) {
 	switch f.kind {
 	case stateChanged:
 		v.changeState(f.state, established, emit)
 	case newElection:
-		v.look(emit) // a server that boots is looking without having changed to it
-		// lookForLeader begins by advancing the logical clock; own
-		// notifications correct it where others are ahead.
+		v.startLooking(emit) // a booting server is looking, but logs no change of state
+		// lookForLeader first increments the logical clock. If other servers are in a later round, this
+		// server's own notifications correct the value.
 		v.round++
 		v.vote, v.last = protocols.None, f.last
 		emit(protocols.Event{Kind: protocols.RoundBegan, Epoch: v.round})
 	case notified:
 		if f.from != v.id || f.round == v.round && f.peer == v.vote {
-			return // another's, or our own repeated
+			return // another server's vote, or a repetition of this server's vote
 		}
 		v.round, v.vote = f.round, f.peer
 		if f.peer == v.id {
-			v.epoch = f.epoch // a server that boots has not logged it before
+			v.epoch = f.epoch // a booting server has not logged its epoch before
 		}
 		emit(protocols.Event{Kind: protocols.VoteCast, Peer: f.peer, Epoch: f.round})
 	case connected:
-		v.leader = leaderAt(f.where)
+		v.leader = leaderAt(f.leaderAddr)
 	case quorum:
 		v.epoch = f.epoch
 	}
 }
 
-func (v *view) look(emit func(protocols.Event)) {
+func (v *view) startLooking(emit func(protocols.Event)) {
 	if v.looking {
 		return
 	}
@@ -183,14 +185,14 @@ func (v *view) look(emit func(protocols.Event)) {
 	emit(protocols.Event{Kind: protocols.PhaseEntered, Phase: protocols.Election, Epoch: v.epoch})
 }
 
-// changeState takes the server's state and Zab's: "following",
-// "leading - discovery", "following - synchronization - diff", "observing - broadcast".
+// changeState handles a logged state, which names the role and optionally Zab's phase. Examples are
+// "following", "leading - discovery" and "following - synchronization - diff".
 func (v *view) changeState(state string, established uint64, emit func(protocols.Event)) {
 	role, rest, _ := strings.Cut(state, " - ")
 	zab, _, _ := strings.Cut(rest, " - ")
 	switch role {
 	case "looking":
-		v.look(emit)
+		v.startLooking(emit)
 		return
 	case "leading":
 		v.become(protocols.Leader, emit)
@@ -213,7 +215,7 @@ func (v *view) changeState(state string, established uint64, emit func(protocols
 		return
 	}
 	if phase == v.phase {
-		return // synchronization is logged again when its kind is settled, and when it is over
+		return // synchronization is also logged when its mode is chosen and when it ends
 	}
 	v.phase = phase
 	if phase == protocols.Broadcast && v.role != protocols.Leader {
@@ -225,7 +227,7 @@ func (v *view) changeState(state string, established uint64, emit func(protocols
 	}
 }
 
-// become leaves fast leader election.
+// become records that the server has left fast leader election with role r.
 func (v *view) become(r protocols.Role, emit func(protocols.Event)) {
 	if !v.looking && v.role == r {
 		return

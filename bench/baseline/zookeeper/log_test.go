@@ -9,7 +9,7 @@ import (
 	"raftzab/protocols"
 )
 
-// Server 2 of ZooKeeper 3.8.0, when the leader of three servers, 3, is killed.
+// takesOver is the log of server 2 (ZooKeeper 3.8.0) when server 3, the leader of three servers, is killed.
 const takesOver = `
 2026-11-22 21:08:55,936 WARN  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):Follower] - Exception when following the leader
 java.io.EOFException
@@ -31,7 +31,7 @@ java.io.EOFException
 2026-11-22 21:08:56,307 INFO  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):QuorumPeer] - Peer state changed: leading - broadcast
 `
 
-// The same server as it boots and follows 3.
+// boots is the log of the same server as it boots and follows server 3.
 const boots = `
 2026-11-22 21:08:52,664 INFO  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):QuorumPeer] - LOOKING
 2026-11-22 21:08:52,664 INFO  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):FastLeaderElection] - New election. My id = 2, proposed zxid=0x0
@@ -47,7 +47,7 @@ const boots = `
 2026-11-22 21:08:53,357 INFO  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):QuorumPeer] - Peer state changed: following - broadcast
 `
 
-// Server 4, an observer, as it boots and observes 3, until that is killed.
+// observes is the log of server 4, an observer. It boots and observes server 3 until server 3 is killed.
 const observes = `
 2026-11-26 14:53:27,628 INFO  [QuorumPeer[myid=4](plain=127.9.8.4:2181)(secure=disabled):QuorumPeer] - LOOKING
 2026-11-26 14:53:27,629 INFO  [QuorumPeer[myid=4](plain=127.9.8.4:2181)(secure=disabled):FastLeaderElection] - New election. My id = 4, proposed zxid=0x8000000000000000
@@ -67,20 +67,20 @@ const observes = `
 2026-11-26 14:53:54,380 INFO  [QuorumPeer[myid=4](plain=127.9.8.4:2181)(secure=disabled):FastLeaderElection] - New election. My id = 4, proposed zxid=0x8000000000000000
 `
 
-// The server with the address 127.9.8.3 is 3.
+// byLastByte maps an address such as 127.9.8.3 to server 3.
 func byLastByte(a netip.Addr) protocols.NodeID { return protocols.NodeID(a.As4()[3]) }
 
-// play gives a view the lines of a log and returns what it tells.
+// play applies the lines of a log to a view and returns the events.
 func play(v *view, text string, established uint64) (events []protocols.Event) {
 	for line := range strings.Lines(text) {
 		if f, ok := parse(line); ok {
-			v.take(f, established, byLastByte, func(e protocols.Event) { events = append(events, e) })
+			v.apply(f, established, byLastByte, func(e protocols.Event) { events = append(events, e) })
 		}
 	}
 	return events
 }
 
-func TestLogTellsThePhasesOfTheZabPaper(t *testing.T) {
+func TestLogShowsThePhasesOfTheZabPaper(t *testing.T) {
 	type event = protocols.Event
 	v := newView(2)
 
@@ -108,7 +108,7 @@ func TestLogTellsThePhasesOfTheZabPaper(t *testing.T) {
 		{Kind: protocols.RoleChanged, Role: protocols.Candidate, Epoch: 1},
 		{Kind: protocols.PhaseEntered, Phase: protocols.Election, Epoch: 1},
 		{Kind: protocols.RoundBegan, Epoch: 2},
-		{Kind: protocols.VoteCast, Peer: 2, Epoch: 2}, // its repetition is no second vote, and others' are not its own
+		{Kind: protocols.VoteCast, Peer: 2, Epoch: 2}, // repeated votes and other servers' votes cause no event
 		{Kind: protocols.Elected, Role: protocols.Leader, Epoch: 2},
 		{Kind: protocols.RoleChanged, Role: protocols.Leader, Epoch: 1},
 		{Kind: protocols.PhaseEntered, Phase: protocols.Discovery, Epoch: 1},
@@ -124,7 +124,7 @@ func TestLogTellsThePhasesOfTheZabPaper(t *testing.T) {
 	}
 }
 
-func TestLogTellsThePhasesOfAnObserver(t *testing.T) {
+func TestLogShowsThePhasesOfAnObserver(t *testing.T) {
 	type event = protocols.Event
 	v := newView(4)
 	before, after, _ := strings.Cut(observes, "Exception when observing the leader")
@@ -133,7 +133,7 @@ func TestLogTellsThePhasesOfAnObserver(t *testing.T) {
 	want := []event{
 		{Kind: protocols.RoleChanged, Role: protocols.Candidate},
 		{Kind: protocols.PhaseEntered, Phase: protocols.Election},
-		{Kind: protocols.RoundBegan, Epoch: 1}, // and it casts no vote
+		{Kind: protocols.RoundBegan, Epoch: 1}, // an observer casts no vote
 		{Kind: protocols.RoleChanged, Role: protocols.Observer},
 		{Kind: protocols.PhaseEntered, Phase: protocols.Discovery},
 		{Kind: protocols.PhaseEntered, Phase: protocols.Synchronization},
@@ -155,14 +155,14 @@ func TestLogTellsThePhasesOfAnObserver(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("its leader is lost: got\n%+v\nwant\n%+v", got, want)
 	}
-	// The zxid that it proposes is no position in its history.
+	// The zxid that an observer proposes is not a position in its history.
 	if s, want := v.status(), (protocols.Status{Role: protocols.Candidate, Epoch: 1}); s != want {
 		t.Errorf("its leader is lost: status %+v, want %+v", s, want)
 	}
 }
 
-// While it stands, and only then, a server tells how far its history goes: who
-// was best is made of this.
+// A server reports its last zxid only during an election. The most up-to-date server is determined from this
+// value.
 func TestStatusHasTheLastZxidDuringAnElection(t *testing.T) {
 	v := newView(2)
 	before, _, _ := strings.Cut(takesOver, "2026-11-22 21:08:56,186") // up to the end of the election
@@ -173,40 +173,40 @@ func TestStatusHasTheLastZxidDuringAnElection(t *testing.T) {
 	}
 }
 
-// An observer that has not noticed that its leader is gone says that it serves; so
-// does a leader that is cut off.
-func TestNobodyIsReadyBeforeAllHaveTheSameLeader(t *testing.T) {
-	ready := func(spoil func(by []*life)) bool {
+// An observer still reports that it serves until it notices that its leader has crashed. So does a leader
+// that is cut off.
+func TestReadyRequiresTheSameLeaderOnAllServers(t *testing.T) {
+	ready := func(spoil func(by []*incarnation)) bool {
 		e := three(1)
-		var by []*life
+		var by []*incarnation
 		for _, s := range e.servers {
-			by = append(by, s.life)
-			s.life.view.phase = protocols.Broadcast
+			by = append(by, s.current)
+			s.current.view.phase = protocols.Broadcast
 		}
 		by[2].view.role, by[3].view.role = protocols.Leader, protocols.Observer
 		spoil(by)
-		return e.settled()
+		return e.stable()
 	}
 	lead := func(v *view) { v.role, v.leader = protocols.Leader, v.id }
 	for _, c := range []struct {
 		what string
 		want bool
-		by   func(by []*life)
+		by   func(by []*incarnation)
 	}{
-		{"all serve", true, func([]*life) {}},
-		{"a follower is dead", true, func(by []*life) { by[0].killed = true }},
-		{"the observer is dead", true, func(by []*life) { by[3].killed = true }},
-		{"a follower synchronises", false, func(by []*life) { by[0].view.phase = protocols.Synchronization }},
-		{"the observer looks", false, func(by []*life) { by[3].view.look(func(protocols.Event) {}) }},
-		{"the leader is dead, and nobody has noticed", false, func(by []*life) { by[2].killed = true }},
-		{"the leader is paused, and nobody has noticed", false, func(by []*life) { by[2].paused = true }},
-		{"two lead", false, func(by []*life) { lead(&by[0].view) }},
-		{"the old leader follows the new one, and the observer has not noticed", false, func(by []*life) {
+		{"all serve", true, func([]*incarnation) {}},
+		{"a follower is dead", true, func(by []*incarnation) { by[0].killed = true }},
+		{"the observer is dead", true, func(by []*incarnation) { by[3].killed = true }},
+		{"a follower synchronises", false, func(by []*incarnation) { by[0].view.phase = protocols.Synchronization }},
+		{"the observer looks", false, func(by []*incarnation) { by[3].view.startLooking(func(protocols.Event) {}) }},
+		{"the leader is dead, and nobody has noticed", false, func(by []*incarnation) { by[2].killed = true }},
+		{"the leader is paused, and nobody has noticed", false, func(by []*incarnation) { by[2].paused = true }},
+		{"two lead", false, func(by []*incarnation) { lead(&by[0].view) }},
+		{"the old leader follows the new one, and the observer has not noticed", false, func(by []*incarnation) {
 			lead(&by[0].view)
 			by[1].view.leader, by[2].view.leader, by[2].view.role = 1, 1, protocols.Follower
 		}},
-		{"nobody leads", false, func(by []*life) { by[2].view.role = protocols.Follower }},
-		{"all are dead", false, func(by []*life) {
+		{"nobody leads", false, func(by []*incarnation) { by[2].view.role = protocols.Follower }},
+		{"all are dead", false, func(by []*incarnation) {
 			for _, l := range by {
 				l.killed = true
 			}

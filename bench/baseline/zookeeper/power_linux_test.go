@@ -14,35 +14,35 @@ import (
 	"raftzab/protocols"
 )
 
-// A ledger notes what a network is asked for, and of whom, dead or alive.
-type ledger struct {
+// A recordingNetwork records each call, its server, and whether that server was running.
+type recordingNetwork struct {
 	lan.Network
 	e     *Ensemble
 	calls []string
 }
 
-func (l *ledger) note(what string, id protocols.NodeID) error {
-	if l.e.servers[id-1].life.killed {
+func (l *recordingNetwork) note(what string, id protocols.NodeID) error {
+	if l.e.servers[id-1].current.killed {
 		what += " the dead"
 	}
 	l.calls = append(l.calls, what)
 	return nil
 }
 
-func (l *ledger) Supports(fault.Kind) bool           { return true }
-func (l *ledger) PowerOff(id protocols.NodeID) error { return l.note("off", id) }
-func (l *ledger) PowerOn(id protocols.NodeID) error  { return l.note("on", id) }
-func (l *ledger) Start(id protocols.NodeID, cmd *exec.Cmd) error {
+func (l *recordingNetwork) Supports(fault.Kind) bool           { return true }
+func (l *recordingNetwork) PowerOff(id protocols.NodeID) error { return l.note("off", id) }
+func (l *recordingNetwork) PowerOn(id protocols.NodeID) error  { return l.note("on", id) }
+func (l *recordingNetwork) Start(id protocols.NodeID, cmd *exec.Cmd) error {
 	l.note("start", id)
 	return cmd.Start()
 }
 
-// Were a server killed first, its kernel could still tell the peers.
+// If a server were killed first, its kernel could still notify the peers.
 func TestAMachineFallsSilentBeforeItsServerIsKilled(t *testing.T) {
 	e := three(0)
-	net := &ledger{e: e}
+	net := &recordingNetwork{e: e}
 	e.network, e.in = net, newInbox()
-	e.inst.Java = "true" // which takes any flags, and ends
+	e.inst.Java = "true" // accepts any flags and exits
 	s := e.servers[0]
 	s.log = t.TempDir() + "/log"
 	live := func() {
@@ -61,46 +61,47 @@ func TestAMachineFallsSilentBeforeItsServerIsKilled(t *testing.T) {
 	if want := []string{"start", "off", "on the dead", "start the dead", "start the dead"}; !slices.Equal(net.calls, want) {
 		t.Errorf("the network was asked for %s", strings.Join(net.calls, ", "))
 	}
-	<-s.life.over
+	<-s.current.exited
 }
 
-// A client cannot know that the machine at the other end was off, until it sends
-// something: it would begin the next trial with that.
+// A client learns that the server's machine was off only when it sends something. That failure must not fall
+// into the next trial.
 func TestClientsOfAMachineThatWasOffConnectAnewBeforeATrial(t *testing.T) {
 	e := three(0)
 	var err error
-	if e.alarm, err = clock.NewAlarm(); err != nil {
+	e.alarm, err = clock.NewAlarm()
+	if err != nil {
 		t.Fatal(err)
 	}
 	defer e.alarm.Close()
 	e.in = newInbox()
 	for _, s := range e.servers {
-		s.life.view.phase = protocols.Broadcast
+		s.current.view.phase = protocols.Broadcast
 	}
-	e.servers[2].life.view.role = protocols.Leader
-	e.sessions = map[place]*session{}
+	e.servers[2].current.view.role = protocols.Leader
+	e.sessions = map[sessionKey]*session{}
 	var ends [3]net.Conn
 	for k := range ends {
 		near, far := net.Pipe()
 		defer far.Close()
 		ends[k] = near
-		e.sessions[place{1, protocols.NodeID(k + 1)}] = &session{server: &pinned{conn: near}}
+		e.sessions[sessionKey{1, protocols.NodeID(k + 1)}] = &session{server: &pinnedProvider{conn: near}}
 	}
-	hungUp := func(k int) bool {
+	disconnected := func(k int) bool {
 		ends[k].SetReadDeadline(time.Now())
 		_, err := ends[k].Read(make([]byte, 1))
 		timeout, ok := err.(net.Error)
 		return !ok || !timeout.Timeout()
 	}
-	e.servers[0].stale = true
-	e.servers[1].stale, e.servers[1].dark, e.servers[1].life.killed = true, true, true
-	for range 2 { // the second finds nothing more to do
+	e.servers[0].wasPoweredOff = true
+	e.servers[1].wasPoweredOff, e.servers[1].poweredOff, e.servers[1].current.killed = true, true, true
+	for range 2 { // the second call has nothing to do
 		if err := e.Ready(t.Context(), time.Second); err != nil {
 			t.Fatal(err)
 		}
-		if !hungUp(0) || hungUp(1) || hungUp(2) || e.servers[0].stale || !e.servers[1].stale {
+		if !disconnected(0) || disconnected(1) || disconnected(2) || e.servers[0].wasPoweredOff || !e.servers[1].wasPoweredOff {
 			t.Errorf("back: hung up %v, still to do %v; off: %v, %v; on all the time: %v",
-				hungUp(0), e.servers[0].stale, hungUp(1), e.servers[1].stale, hungUp(2))
+				disconnected(0), e.servers[0].wasPoweredOff, disconnected(1), e.servers[1].wasPoweredOff, disconnected(2))
 		}
 	}
 }

@@ -13,15 +13,14 @@ import (
 	"raftzab/protocols"
 )
 
-// A prober writes to every server, each through a session of its own and to a
-// key of its own, and carries out a fault.
+// A prober writes to every server and injects a fault. It uses a separate session and key for each server.
 type prober struct {
 	e     *Ensemble
 	every protocols.Time
 
-	fault  func(leader protocols.NodeID) fault.Fault // strikes when all follow one leader
-	struck protocols.NodeID                          // who led then,
-	t0     protocols.Time                            // and when that was
+	fault     func(leader protocols.NodeID) fault.Fault // injected when all servers follow one leader
+	oldLeader protocols.NodeID                          // leader at the time of the fault
+	t0        protocols.Time                            // time of the fault
 
 	due  protocols.Time
 	sent map[protocols.RequestID]protocols.Time
@@ -47,9 +46,9 @@ func (p *prober) now(now protocols.Time) {
 
 func (p *prober) Wake(now protocols.Time) protocols.Time {
 	p.now(now)
-	if p.fault != nil && p.e.settled() {
-		p.struck, p.t0 = p.e.leading(), now
-		if err := p.e.Inject(p.fault(p.struck)); err != nil {
+	if p.fault != nil && p.e.stable() {
+		p.oldLeader, p.t0 = p.e.leading(), now
+		if err := p.e.Inject(p.fault(p.oldLeader)); err != nil {
 			p.errs = append(p.errs, err)
 		}
 		p.fault = nil
@@ -63,7 +62,7 @@ func (p *prober) Wake(now protocols.Time) protocols.Time {
 	return p.due
 }
 
-// submit asks a server; the request's number is its value.
+// submit sends a request to a server. The request's sequence number is also its value.
 func (p *prober) submit(now protocols.Time, to protocols.NodeID, op uint8, mode protocols.ReadMode) {
 	if p.sent == nil {
 		p.sent = make(map[protocols.RequestID]protocols.Time)
@@ -97,7 +96,7 @@ func (p *prober) run(t *testing.T, d time.Duration) {
 	}
 }
 
-// first returns when an event first came after the fault, and from whom.
+// first returns the time and server of the first matching event after the fault.
 func (p *prober) first(match func(protocols.NodeID, protocols.Event) bool) (protocols.Time, protocols.NodeID) {
 	for _, e := range p.events {
 		if e.at >= p.t0 && match(e.node, e.value) {
@@ -109,13 +108,13 @@ func (p *prober) first(match func(protocols.NodeID, protocols.Event) bool) (prot
 
 func (p *prober) until(t *testing.T, what string, so func() bool) {
 	t.Helper()
-	for end := p.e.Now() + protocols.Time(patient); !so(); p.run(t, 20*time.Millisecond) {
+	for end := p.e.Now() + protocols.Time(testTimeout); !so(); p.run(t, 20*time.Millisecond) {
 		if p.e.Now() > end {
 			for _, s := range p.e.servers {
 				st, ok := p.e.Status(s.id)
 				t.Logf("server %d is %+v, answers: %v", s.id, st, ok)
 			}
-			t.Fatalf("in %v it has not come about that %s", patient, what)
+			t.Fatalf("in %v it has not come about that %s", testTimeout, what)
 		}
 	}
 }
@@ -134,10 +133,9 @@ func (p *prober) untilAllWrite(t *testing.T) {
 	})
 }
 
-// strike has a fault happen to the leader, and runs until a server has taken its place
-// and clients get writes through it. It returns both, and how long it took until the
-// first of the others gave the old leader up.
-func (p *prober) strike(t *testing.T, f func(leader protocols.NodeID) fault.Fault) (old, next protocols.NodeID, noticed protocols.Time) {
+// inject injects a fault at the leader, and runs until writes succeed through a new leader. It returns both
+// leaders, and the time until the first other server noticed the failure.
+func (p *prober) inject(t *testing.T, f func(leader protocols.NodeID) fault.Fault) (old, next protocols.NodeID, noticed protocols.Time) {
 	t.Helper()
 	p.fault = f
 	p.until(t, "the leader is struck", func() bool { return p.fault == nil })
@@ -146,26 +144,26 @@ func (p *prober) strike(t *testing.T, f func(leader protocols.NodeID) fault.Faul
 		return next != protocols.None && p.acknowledged(next, p.t0) > 0
 	})
 	noticed, _ = p.first(func(id protocols.NodeID, e protocols.Event) bool {
-		return id != p.struck && e.Kind == protocols.RoleChanged && e.Role == protocols.Candidate
+		return id != p.oldLeader && e.Kind == protocols.RoleChanged && e.Role == protocols.Candidate
 	})
-	return p.struck, next, noticed
+	return p.oldLeader, next, noticed
 }
 
-// says waits until a server, who may be another one under another leader, answers a
-// four-letter word as it shall. EPOCH stands for that of the leader.
-func (p *prober) says(t *testing.T, who func(leader protocols.NodeID) protocols.NodeID, word string, want ...string) {
+// awaitAnswer waits until a server's response to a four-letter command contains want. The function who
+// selects the server, given the current leader. EPOCH in want stands for the leader's epoch.
+func (p *prober) awaitAnswer(t *testing.T, pick func(leader protocols.NodeID) protocols.NodeID, word string, want ...string) {
 	t.Helper()
-	var said string
+	var response string
 	var err error
 	defer func() {
 		if t.Failed() {
-			t.Logf("the last answer to %s: %q, %v", word, said, err)
+			t.Logf("the last answer to %s: %q, %v", word, response, err)
 		}
 	}()
 	p.until(t, fmt.Sprintf("a server asked for %s says %q", word, want), func() bool {
-		said, err = p.e.Ask(who(p.e.leading()), word)
+		response, err = p.e.Ask(pick(p.e.leading()), word)
 		return err == nil && !slices.ContainsFunc(want, func(w string) bool {
-			return !strings.Contains(said, strings.ReplaceAll(w, "EPOCH", fmt.Sprintf("%x", p.e.established)))
+			return !strings.Contains(response, strings.ReplaceAll(w, "EPOCH", fmt.Sprintf("%x", p.e.established)))
 		})
 	})
 }

@@ -7,8 +7,8 @@ import (
 	"os"
 )
 
-// Without a parent-death signal a killed experiment would leave its servers
-// behind.
+// supported is false because this system has no parent-death signal. The servers of a killed experiment would
+// keep running.
 const supported = false
 
 var errUnsupported = errors.New("zookeeper: the servers can be run on Linux only")

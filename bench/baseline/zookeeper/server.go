@@ -16,100 +16,101 @@ import (
 	"raftzab/protocols"
 )
 
-// A server is one member, over all its lives.
+// A server is one member of the ensemble. It persists across restarts.
 type server struct {
-	id      protocols.NodeID
-	voter   bool
-	address netip.Addr
-	dir     string // its configuration and data
-	cfg     string
-	log     string  // of all lives
-	program Program // zero: a JVM
-	life    *life
-	dark    bool // its machine is off
-	stale   bool // it has been since the last Ready
+	id            protocols.NodeID
+	voter         bool
+	address       netip.Addr
+	dir           string // directory with the configuration and data
+	cfg           string
+	log           string  // path of the log file, which all incarnations share
+	program       Program // zero for a JVM
+	current       *incarnation
+	poweredOff    bool // the machine is off
+	wasPoweredOff bool // the machine has been off since the last call of Ready
 }
 
-// A life is one process. All but its reader belongs to the goroutine that runs
-// the ensemble.
-type life struct {
+// An incarnation is one process of a server. Apart from the read method, only the ensemble's goroutine uses
+// it.
+type incarnation struct {
 	server *server
 	cmd    *exec.Cmd
 	view   view
-	killed bool // by us: nothing that it logs counts from here on
+	killed bool // the process was killed, so its further log lines are ignored
 	paused bool
-	over   chan struct{} // closed when it is reaped
+	exited chan struct{} // closed when the process has been reaped
 
-	settings map[string]string // that its log names
+	settings map[string]string // settings found in the process's log
 }
 
-// unborn is the life of a server that is not started yet: it is over.
-func unborn(s *server) *life {
-	l := &life{server: s, view: newView(s.id), killed: true, over: make(chan struct{})}
-	close(l.over)
-	return l
+// notStarted returns a placeholder for a server that has not been started. It looks like a process that has
+// exited.
+func notStarted(s *server) *incarnation {
+	inc := &incarnation{server: s, view: newView(s.id), killed: true, exited: make(chan struct{})}
+	close(inc.exited)
+	return inc
 }
 
-// serves reports whether the process can answer.
-func (l *life) serves() bool { return l != nil && !l.killed && !l.paused }
+// running reports whether the process is neither killed nor paused.
+func (inc *incarnation) running() bool { return inc != nil && !inc.killed && !inc.paused }
 
-// boot starts a life. Its log lines and its end come to the inbox.
-func (s *server) boot(inst Installation, flags []string, network lan.Network, in *inbox) (*life, error) {
+// boot starts a new incarnation. Its log records and its exit are sent to the inbox.
+func (s *server) boot(inst Installation, flags []string, network lan.Network, in *inbox) (*incarnation, error) {
 	command := s.program.Command
 	if command == nil {
 		command = slices.Concat([]string{inst.Java}, flags, []string{"-cp", inst.classPath(s.dir), "org.apache.zookeeper.server.quorum.QuorumPeerMain", s.cfg})
 	}
-	l := &life{server: s, cmd: exec.Command(command[0], command[1:]...), view: newView(s.id), over: make(chan struct{}), settings: map[string]string{}}
-	l.cmd.Dir = s.dir
-	out, err := l.cmd.StdoutPipe()
+	inc := &incarnation{server: s, cmd: exec.Command(command[0], command[1:]...), view: newView(s.id), exited: make(chan struct{}), settings: map[string]string{}}
+	inc.cmd.Dir = s.dir
+	out, err := inc.cmd.StdoutPipe()
 	if err != nil {
 		return nil, fmt.Errorf("zookeeper: server %d: %w", s.id, err)
 	}
-	l.cmd.Stderr = l.cmd.Stdout
+	inc.cmd.Stderr = inc.cmd.Stdout
 	log, err := os.OpenFile(s.log, os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	if err != nil {
 		return nil, fmt.Errorf("zookeeper: server %d: its log: %w", s.id, err)
 	}
-	if err := network.Start(s.id, l.cmd); err != nil {
+	if err := network.Start(s.id, inc.cmd); err != nil {
 		log.Close()
 		return nil, fmt.Errorf("zookeeper: server %d: start %s: %w", s.id, command[0], err)
 	}
-	go l.read(out, log, in)
-	return l, nil
+	go inc.read(out, log, in)
+	return inc, nil
 }
 
-func (l *life) read(out io.Reader, log *os.File, in *inbox) {
-	// ReadString has no longest line, and ends only with the process.
+func (inc *incarnation) read(out io.Reader, log *os.File, in *inbox) {
+	// ReadString has no limit on the line length, and fails only when the process exits.
 	for lines := bufio.NewReader(out); ; {
 		line, err := lines.ReadString('\n')
 		if f, ok := parse(line); ok {
-			in.put(happening{life: l, fact: f})
+			in.put(inboxEvent{incarnation: inc, record: f})
 		}
-		log.WriteString(line) // a copy for people; failing to keep it changes no result
+		log.WriteString(line) // the copy is only for debugging, so errors are ignored
 		if err != nil {
 			break
 		}
 	}
-	l.cmd.Wait() // reaps; how it ended does not matter, that it ended does
+	inc.cmd.Wait() // reaps the process; the exit status does not matter
 	log.Close()
-	close(l.over)
-	in.put(happening{life: l, ended: true})
+	close(inc.exited)
+	in.put(inboxEvent{incarnation: inc, exited: true})
 }
 
-// kill is kill -9. Its connections are closed by the kernel, and the peers hear of
-// it unless the machine is off.
-func (l *life) kill() error {
-	l.killed = true
-	if l.cmd == nil { // it was never born
+// kill sends SIGKILL. The kernel closes the process's connections, so the peers notice the crash unless the
+// machine is off.
+func (inc *incarnation) kill() error {
+	inc.killed = true
+	if inc.cmd == nil { // the server was never started
 		return nil
 	}
-	if err := l.cmd.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
-		return fmt.Errorf("zookeeper: kill server %d: %w", l.server.id, err)
+	if err := inc.cmd.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
+		return fmt.Errorf("zookeeper: kill server %d: %w", inc.server.id, err)
 	}
 	return nil
 }
 
-// tail returns the end of a server's log, for an error.
+// tail returns the last lines of the server's log, for an error message.
 func (s *server) tail() string {
 	text, err := os.ReadFile(s.log)
 	if err != nil {
@@ -133,7 +134,8 @@ func newServers(dir string, c Config, network lan.Network) (servers []*server, e
 		if _, err := os.Stat(s.dir); err == nil {
 			return nil, fmt.Errorf("zookeeper: %s is there already: an ensemble starts with empty data folders", s.dir)
 		}
-		if s.cfg, err = c.write(s.dir, s.id, all); err != nil {
+		s.cfg, err = c.write(s.dir, s.id, all)
+		if err != nil {
 			return nil, fmt.Errorf("zookeeper: configuration of server %d: %w", s.id, err)
 		}
 		servers = append(servers, s)

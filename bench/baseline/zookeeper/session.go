@@ -17,142 +17,144 @@ import (
 
 const (
 	sessionTimeout = 10 * time.Second     // longer than any restart of a server
-	knock          = 2 * time.Millisecond // between two tries to connect; as far apart as probes
-	queueLength    = 1024                 // of requests that wait for the one before them to be sent
+	redialInterval = 2 * time.Millisecond // time between connection attempts; same as between probes
+	queueLength    = 1024                 // maximum number of requests that wait to be sent
 )
 
 // A session is one client's go-zookeeper/zk connection, pinned to one server.
 //
-// Submitting never waits. While there is no connection a request is refused at
-// once, rather than kept until there is one, as the library would do. The
-// library's calls wait for their answers, so each request has a goroutine, but
-// the next begins only when the one before it has been written to the socket:
-// requests stay in order, many can be under way, and one that fails tells
-// whether it had been sent (its fate is unknown) or not (it had no effect).
+// Submitting a request never blocks. Without a connection the request is refused at once, whereas the library
+// would queue it.
+//
+// The library's calls block, so each request has its own goroutine. A request starts only after the previous
+// request has been written to the socket. So requests stay in order, although many can be in flight. The
+// session also knows whether a failed request was sent. If it was sent, its outcome is unknown; otherwise it
+// had no effect.
 type session struct {
 	node    protocols.NodeID
 	in      *inbox
 	client  *zk.Conn
-	server  *pinned
-	queue   chan *attempt
-	up      atomic.Bool             // the server has accepted the session
-	sending atomic.Pointer[attempt] // it is with the library and not all written yet
+	server  *pinnedProvider
+	queue   chan *pendingRequest
+	up      atomic.Bool                    // the server has accepted the session
+	sending atomic.Pointer[pendingRequest] // request that the library has not yet fully written
 
-	period uint32 // belongs to Run's goroutine: replies to requests of earlier periods are dropped
+	generation uint32 // replies of older generations are dropped; used only by Run's goroutine
 }
 
-// An attempt is a request at a server.
-type attempt struct {
-	session *session
-	period  uint32 // session.period when it was submitted
-	request bench.Request
-	packets int           // still to be written; belongs to the socket's writer
-	begun   atomic.Bool   // something of it was written
-	written chan struct{} // closed when all was
-	over    chan struct{} // closed when the library has returned and the reply is sent
-	ended   atomic.Bool
+// A pendingRequest is a request that has been submitted to a session.
+type pendingRequest struct {
+	session    *session
+	generation uint32 // session.generation when the request was submitted
+	request    bench.Request
+	packets    int           // packets still to write; used only by the socket's writer
+	begun      atomic.Bool   // some bytes of the request may have been written
+	written    chan struct{} // closed when all packets have been written
+	done       chan struct{} // closed when the library has returned and the reply is sent
+	finished   atomic.Bool
 }
 
-// A dialer opens a connection to the server that it stands for.
+// A dialer opens a connection to one particular server.
 type dialer func(timeout time.Duration) (net.Conn, error)
 
-func newSession(node protocols.NodeID, dial dialer, gate *gate, in *inbox) (*session, error) {
-	s := &session{node: node, in: in, queue: make(chan *attempt, queueLength)}
-	s.server = &pinned{open: dial, gate: gate, session: s}
+func newSession(node protocols.NodeID, dial dialer, redialer *redialer, in *inbox) (*session, error) {
+	s := &session{node: node, in: in, queue: make(chan *pendingRequest, queueLength)}
+	s.server = &pinnedProvider{open: dial, redialer: redialer, session: s}
 	var err error
-	if s.client, err = s.server.connect(s.event); err != nil {
+	s.client, err = s.server.connect(s.onEvent)
+	if err != nil {
 		return nil, fmt.Errorf("zookeeper: a client of server %d: %w", node, err)
 	}
-	go s.pump()
+	go s.sendLoop()
 	return s, nil
 }
 
-// submit takes a request, and does not wait.
+// submit queues or refuses a request. It does not block.
 func (s *session) submit(r bench.Request) {
-	a := &attempt{session: s, period: s.period, request: r, packets: 1, written: make(chan struct{}), over: make(chan struct{})}
+	a := &pendingRequest{session: s, generation: s.generation, request: r, packets: 1, written: make(chan struct{}), done: make(chan struct{})}
 	if r.Op == kv.Get && r.Mode == protocols.ReadSync {
 		a.packets = 2
 	}
 	if !s.up.Load() {
-		a.end(bench.Reply{Outcome: bench.Refused})
+		a.finish(bench.Reply{Outcome: bench.Refused})
 		return
 	}
 	select {
 	case s.queue <- a:
 	default:
-		a.end(bench.Reply{Outcome: bench.Refused})
+		a.finish(bench.Reply{Outcome: bench.Refused})
 	}
 }
 
-// pump hands one request after the other to the library.
-func (s *session) pump() {
-	before := make(chan struct{}) // the over of the request before
+// sendLoop passes the queued requests to the library, one at a time.
+func (s *session) sendLoop() {
+	before := make(chan struct{}) // done channel of the previous request
 	close(before)
 	for a := range s.queue {
 		s.sending.Store(a)
-		if !s.up.Load() { // looked at after the store, as event does it the other way round: one of the two sees the other
+		if !s.up.Load() { // onEvent clears up and then loads sending, so one side always sees the other
 			s.sending.Store(nil)
-			a.end(bench.Reply{Outcome: bench.Refused})
+			a.finish(bench.Reply{Outcome: bench.Refused})
 			continue
 		}
 		go a.run(before)
-		before = a.over
+		before = a.done
 		select {
 		case <-a.written:
-		case <-a.over:
+		case <-a.done:
 		}
 		s.sending.Store(nil)
 	}
 }
 
-// event follows the library's connection.
-func (s *session) event(e zk.Event) {
+// onEvent tracks the state of the library's connection.
+func (s *session) onEvent(e zk.Event) {
 	if e.State == zk.StateHasSession {
 		s.up.Store(true)
-		s.server.gate.open()
+		s.server.redialer.unblock()
 		return
 	}
 	if e.Type != zk.EventSession || !s.up.Swap(false) {
 		return
 	}
-	s.server.gate.close()
-	// What is under way the library ends itself. What it has taken and not
-	// begun to write it keeps for its next connection, so its fate is open.
+	s.server.redialer.block()
+	// The library itself fails the requests in flight. But it keeps a request that it has not begun to write
+	// for the next connection. The outcome of that request is unknown.
 	if a := s.sending.Load(); a != nil {
-		a.end(bench.Reply{Outcome: bench.Unknown})
+		a.finish(bench.Reply{Outcome: bench.Unknown})
 	}
 	for {
 		select {
 		case a := <-s.queue:
 			if a == nil {
-				return // closed
+				return // the queue is closed
 			}
-			a.end(bench.Reply{Outcome: bench.Refused})
+			a.finish(bench.Reply{Outcome: bench.Refused})
 		default:
 			return
 		}
 	}
 }
 
-// run makes the library's calls and waits for the answer. Answers arrive in the
-// order of the requests; the goroutines that wait for them may not wake in it.
-func (a *attempt) run(before <-chan struct{}) {
-	defer close(a.over)
+// run executes the request and sends its reply. Responses arrive in request order, but their goroutines may
+// wake in any order. So run first waits for the previous request.
+func (a *pendingRequest) run(before <-chan struct{}) {
+	defer close(a.done)
 	r, err := a.call()
 	<-before
 	if err == nil {
-		a.end(r)
+		a.finish(r)
 	} else if a.begun.Load() {
-		a.end(bench.Reply{Outcome: bench.Unknown})
+		a.finish(bench.Reply{Outcome: bench.Unknown})
 	} else {
-		a.end(bench.Reply{Outcome: bench.Refused})
+		a.finish(bench.Reply{Outcome: bench.Refused})
 	}
 }
 
-func (a *attempt) call() (bench.Reply, error) {
+func (a *pendingRequest) call() (bench.Reply, error) {
 	client, path := a.session.client, path(a.request.Key)
 	if a.request.Op == kv.Put {
-		stat, err := client.Set(path, content(&a.request.Command), -1)
+		stat, err := client.Set(path, znodeData(&a.request.Command), -1)
 		if err != nil {
 			return bench.Reply{}, err
 		}
@@ -167,8 +169,8 @@ func (a *attempt) call() (bench.Reply, error) {
 	if err != nil {
 		return bench.Reply{}, err
 	}
-	// The library keeps the reply's zxid to itself. The zxid of the write that
-	// was read is not after it, and for this key the state is the same.
+	// The library does not expose the response's zxid, so use the zxid of the key's last write. That zxid is
+	// not later, and the key has the same state at both.
 	r := bench.Reply{At: zxid(stat.Mzxid), Version: uint64(stat.Version)}
 	if len(data) >= 8 {
 		r.Value = binary.BigEndian.Uint64(data)
@@ -176,77 +178,77 @@ func (a *attempt) call() (bench.Reply, error) {
 	return r, nil
 }
 
-// end sends the reply, once.
-func (a *attempt) end(r bench.Reply) {
-	if a.ended.Swap(true) {
+// finish sends the reply, unless the request already has one.
+func (a *pendingRequest) finish(r bench.Reply) {
+	if a.finished.Swap(true) {
 		return
 	}
 	r.ID, r.Node = a.request.ID, a.session.node
-	a.session.in.put(happening{session: a.session, period: a.period, reply: r})
+	a.session.in.put(inboxEvent{session: a.session, generation: a.generation, reply: r})
 }
 
-// forget drops the replies to all that is under way.
-func (s *session) forget() { s.period++ }
+// dropPending discards the replies to all requests in flight.
+func (s *session) dropPending() { s.generation++ }
 
-// close ends the session at the server, if that takes at most a second. The
-// library's own goroutines end with it.
+// close closes the session, and waits at most a second for the server. It also stops the library's
+// goroutines.
 func (s *session) close() {
 	s.server.closed.Store(true)
 	s.up.Store(false)
 	s.client.Close()
-	s.server.hangUp()
+	s.server.disconnect()
 	close(s.queue)
 }
 
 func path(key uint32) string { return fmt.Sprintf("/k%d", key) }
 
-// content is a znode's data: the value, and zeros up to the payload's size.
-func content(c *protocols.Command) []byte {
+// znodeData returns the data that c writes: the value, padded with zeros to the payload size.
+func znodeData(c *protocols.Command) []byte {
 	data := make([]byte, max(8, c.Size))
 	binary.BigEndian.PutUint64(data, c.Value)
 	return data
 }
 
-// A pinned host provider always names the same server. The library's own makes
-// it sleep for a second whenever all servers have failed once, which would be
-// seen as an outage.
-type pinned struct {
-	open    dialer
-	gate    *gate    // of the server
-	session *session // nil for a client that nobody watches
-	closed  atomic.Bool
-	last    time.Time // only the library's loop comes here
+// A pinnedProvider is a zk.HostProvider that always returns the same server. With the default provider, the
+// library sleeps for a second whenever all servers have failed once. That sleep would be measured as an
+// outage.
+type pinnedProvider struct {
+	open     dialer
+	redialer *redialer // shared by all sessions of the server
+	session  *session  // nil for a client whose requests are not tracked
+	closed   atomic.Bool
+	last     time.Time // time of the last dial; used only by the library's loop
 
 	mu   sync.Mutex
 	conn net.Conn
 }
 
-// connect makes the library's client; watch, unless nil, follows its connection.
-func (p *pinned) connect(watch zk.EventCallback) (*zk.Conn, error) {
-	c, _, err := zk.Connect([]string{nameless}, sessionTimeout, zk.WithHostProvider(p), zk.WithDialer(p.dial),
-		zk.WithEventCallback(watch), zk.WithLogger(silent{}), zk.WithLogInfo(false))
+// connect creates the library's client. If watch is not nil, it receives the connection's events.
+func (p *pinnedProvider) connect(watch zk.EventCallback) (*zk.Conn, error) {
+	c, _, err := zk.Connect([]string{placeholderHost}, sessionTimeout, zk.WithHostProvider(p), zk.WithDialer(p.dial),
+		zk.WithEventCallback(watch), zk.WithLogger(discardLogger{}), zk.WithLogInfo(false))
 	return c, err
 }
 
-// The library wants a name for a server, and only hands it to the dialer.
-const nameless = "pinned"
+// placeholderHost is the server name that the library requires. The library only passes it to the dialer.
+const placeholderHost = "pinned"
 
-func (p *pinned) Init([]string) error { return nil }
-func (p *pinned) Len() int            { return 1 }
-func (p *pinned) Connected()          {}
+func (p *pinnedProvider) Init([]string) error { return nil }
+func (p *pinnedProvider) Len() int            { return 1 }
+func (p *pinnedProvider) Connected()          {}
 
-// Next says after close that all servers have failed: this is where the
-// library looks whether it shall end.
-func (p *pinned) Next() (server string, allFailed bool) {
-	if wait := knock - time.Since(p.last); wait > 0 {
+// Next waits until the client may dial again. After the provider is closed, Next reports that all servers
+// have failed. Only then does the library check whether it should stop.
+func (p *pinnedProvider) Next() (server string, allFailed bool) {
+	if wait := redialInterval - time.Since(p.last); wait > 0 {
 		time.Sleep(wait)
 	}
-	p.gate.wait()
+	p.redialer.wait()
 	p.last = time.Now()
-	return nameless, p.closed.Load()
+	return placeholderHost, p.closed.Load()
 }
 
-func (p *pinned) dial(_, _ string, timeout time.Duration) (net.Conn, error) {
+func (p *pinnedProvider) dial(_, _ string, timeout time.Duration) (net.Conn, error) {
 	if p.closed.Load() {
 		return nil, net.ErrClosed
 	}
@@ -257,11 +259,11 @@ func (p *pinned) dial(_, _ string, timeout time.Duration) (net.Conn, error) {
 	p.mu.Lock()
 	p.conn = c
 	p.mu.Unlock()
-	return &watched{Conn: c, session: p.session}, nil
+	return &trackedConn{Conn: c, session: p.session}, nil
 }
 
-// hangUp breaks the connection.
-func (p *pinned) hangUp() {
+// disconnect closes the current connection.
+func (p *pinnedProvider) disconnect() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.conn != nil {
@@ -269,26 +271,25 @@ func (p *pinned) hangUp() {
 	}
 }
 
-// Of the packets that the library writes, those that are requests of ours
-// (ZooDefs.OpCode).
+// These are the opcodes of the requests that a session sends (ZooDefs.OpCode). The library also writes other
+// packets.
 const (
 	opGetData = 4
 	opSetData = 5
 	opSync    = 9
 )
 
-// A watched connection notes when the packets of a request are written. The
-// library writes one packet a call: length, xid, opcode, body. The first on a
-// connection has no opcode: it asks for the session.
-type watched struct {
+// A trackedConn records when the packets of a request are written. The library writes one packet per call:
+// length, xid, opcode and body. The first packet on a connection requests the session and has no opcode.
+type trackedConn struct {
 	net.Conn
-	session *session
-	greeted bool
+	session       *session
+	handshakeSent bool
 }
 
-func (w *watched) Write(packet []byte) (int, error) {
-	if !w.greeted || w.session == nil || len(packet) < 12 {
-		w.greeted = true
+func (w *trackedConn) Write(packet []byte) (int, error) {
+	if !w.handshakeSent || w.session == nil || len(packet) < 12 {
+		w.handshakeSent = true
 		return w.Conn.Write(packet)
 	}
 	a := w.session.sending.Load()
@@ -298,17 +299,18 @@ func (w *watched) Write(packet []byte) (int, error) {
 		a = nil
 	}
 	if a != nil {
-		a.begun.Store(true) // before: a write that fails may have sent something
+		a.begun.Store(true) // set first, because a failed write may still have sent bytes
 	}
 	n, err := w.Conn.Write(packet)
 	if a != nil {
-		if a.packets--; a.packets == 0 {
+		a.packets--
+		if a.packets == 0 {
 			close(a.written)
 		}
 	}
 	return n, err
 }
 
-type silent struct{}
+type discardLogger struct{}
 
-func (silent) Printf(string, ...any) {}
+func (discardLogger) Printf(string, ...any) {}

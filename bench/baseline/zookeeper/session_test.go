@@ -21,9 +21,8 @@ import (
 	"raftzab/protocols"
 )
 
-// patient is how long what must happen may take: only what never does takes so long, on
-// a busy machine too.
-const patient = time.Minute
+// testTimeout limits every wait. It is long enough even on a busy machine.
+const testTimeout = time.Minute
 
 func put(seq uint32) bench.Request {
 	return bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 1, Seq: seq}, Op: kv.Put, Value: uint64(seq)}}
@@ -33,7 +32,7 @@ func put(seq uint32) bench.Request {
 func outcomes(t *testing.T, in *inbox, n int) map[uint32]bench.Outcome {
 	t.Helper()
 	got := map[uint32]bench.Outcome{}
-	for deadline := time.Now().Add(patient); len(got) < n; time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); len(got) < n; time.Sleep(time.Millisecond) {
 		batch, _ := in.take(nil)
 		for _, x := range batch {
 			if _, twice := got[x.reply.ID.Seq]; twice {
@@ -42,16 +41,16 @@ func outcomes(t *testing.T, in *inbox, n int) map[uint32]bench.Outcome {
 			got[x.reply.ID.Seq] = x.reply.Outcome
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("%d of %d replies after %v", len(got), n, patient)
+			t.Fatalf("%d of %d replies after %v", len(got), n, testTimeout)
 		}
 	}
 	return got
 }
 
-// What the library would queue until there is a connection is refused at once.
+// Without a connection, requests are refused at once. The library would queue them.
 func TestRequestsAreRefusedWhileThereIsNoServer(t *testing.T) {
 	in := newInbox()
-	s, err := newSession(1, func(time.Duration) (net.Conn, error) { return nil, syscall.ECONNREFUSED }, &gate{}, in)
+	s, err := newSession(1, func(time.Duration) (net.Conn, error) { return nil, syscall.ECONNREFUSED }, &redialer{}, in)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -70,10 +69,9 @@ func TestRequestsAreRefusedWhileThereIsNoServer(t *testing.T) {
 	}
 }
 
-// A server that grants the session, takes requests and never answers: many are
-// under way at once, in the order in which they were submitted. When it dies
-// their fate is unknown, and what comes later is refused.
-func TestRequestsUnderWayAtADyingServerAreUnknown(t *testing.T) {
+// The server grants the session and reads requests, but never answers. So many requests are in flight, in the
+// order of submission. When the server crashes, their outcome is unknown, and later requests are refused.
+func TestRequestsInFlightAtACrashAreUnknown(t *testing.T) {
 	const n = 200
 	l, err := net.Listen("tcp4", "127.0.0.1:0")
 	if err != nil {
@@ -87,7 +85,7 @@ func TestRequestsUnderWayAtADyingServerAreUnknown(t *testing.T) {
 		if err != nil {
 			return
 		}
-		l.Close() // nobody comes in a second time
+		l.Close() // accept no second connection
 		defer c.Close()
 		if _, err := readPacket(c); err != nil {
 			return
@@ -112,12 +110,12 @@ func TestRequestsUnderWayAtADyingServerAreUnknown(t *testing.T) {
 		}
 	}()
 	in := newInbox()
-	s, err := newSession(1, func(d time.Duration) (net.Conn, error) { return net.DialTimeout("tcp4", l.Addr().String(), d) }, &gate{}, in)
+	s, err := newSession(1, func(d time.Duration) (net.Conn, error) { return net.DialTimeout("tcp4", l.Addr().String(), d) }, &redialer{}, in)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer s.close()
-	for deadline := time.Now().Add(patient); !s.up.Load(); time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); !s.up.Load(); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("no session")
 		}
@@ -135,7 +133,7 @@ func TestRequestsUnderWayAtADyingServerAreUnknown(t *testing.T) {
 			t.Errorf("request %d: outcome %d", seq, o)
 		}
 	}
-	for deadline := time.Now().Add(patient); s.up.Load(); time.Sleep(time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); s.up.Load(); time.Sleep(time.Millisecond) {
 		if time.Now().After(deadline) {
 			t.Fatal("the session does not notice that the server is gone")
 		}
@@ -146,8 +144,8 @@ func TestRequestsUnderWayAtADyingServerAreUnknown(t *testing.T) {
 	}
 }
 
-// A server without a leader closes its connections, and nobody knows whether it committed
-// the transaction before.
+// A server that loses its leader closes its connections. The client then does not know whether its
+// transaction was committed.
 func TestZnodesAreCreatedAgainAfterALostConnection(t *testing.T) {
 	over, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -172,8 +170,8 @@ func TestZnodesAreCreatedAgainAfterALostConnection(t *testing.T) {
 	}
 }
 
-// A server may listen and not answer, or not listen at all. Either way the start ends in time,
-// or when the user interrupts it.
+// A server may listen without answering, or not listen at all. In both cases Start returns at its timeout, or
+// when the user interrupts it.
 func TestAStartEndsThoughItsFirstServerAcceptsNoClients(t *testing.T) {
 	if !supported {
 		t.Skip("on Linux only")
@@ -193,14 +191,14 @@ func TestAStartEndsThoughItsFirstServerAcceptsNoClients(t *testing.T) {
 		}
 		for _, interrupted := range []bool{false, true} {
 			ctx, cancel := context.WithCancelCause(t.Context())
-			e := &Ensemble{cfg: Config{Keys: 1, Boot: 300 * time.Millisecond}, network: network, servers: []*server{{id: 1, life: &life{}}}}
+			e := &Ensemble{cfg: Config{Keys: 1, Boot: 300 * time.Millisecond}, network: network, servers: []*server{{id: 1, current: &incarnation{}}}}
 			want := "server 1 accepts no clients after 300ms"
 			if interrupted {
 				e.cfg.Boot, want = time.Hour, "enough"
 				time.AfterFunc(100*time.Millisecond, func() { cancel(errors.New(want)) })
 			}
 			begun := time.Now()
-			if err := e.makeKeys(ctx); err == nil || !strings.Contains(err.Error(), want) || time.Since(begun) > patient {
+			if err := e.makeKeys(ctx); err == nil || !strings.Contains(err.Error(), want) || time.Since(begun) > testTimeout {
 				t.Errorf("listens: %t, interrupted: %t: %v after %v", listens, interrupted, err, time.Since(begun))
 			}
 			cancel(nil)
