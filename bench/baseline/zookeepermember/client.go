@@ -10,31 +10,31 @@ import (
 	"raftzab/protocols"
 )
 
-// A service is the port for clients. It has the operations that change nodes, and simple
-// reads: no watches and no authentication.
+// A service holds the state of the client port. It supports writes and simple reads, but no watches and no
+// authentication.
 type service struct {
-	serving  bool
-	clients  map[int64]*client // by session
-	heard    map[int64]int32   // timeouts of the sessions that were heard since the last PING
-	sessions int64             // the last one that began here
-	syncing  request           // for the core, which has a message for each sync and no content
+	serving        bool
+	clients        map[int64]*client // connections by session ID
+	activeSessions map[int64]int32   // timeouts of the sessions that were active since the last PING
+	lastSession    int64             // ID of the last session created on this server
+	syncRequest    request           // latest sync request, because the core's sync message has no body
 }
 
-// A client is one connection.
+// A client is one client connection.
 type client struct {
-	output  output
-	session int64 // 0: it has not asked for one
-	timeout int32 // ms
-	flag    bool  // it knows read-only servers, and expects to hear that this is none
-	calls   []*call
+	output       output
+	session      int64 // 0 until the client has requested a session
+	timeout      int32 // session timeout in ms
+	readOnlyFlag bool  // the client sent a readOnly flag and expects one in the response
+	calls        []*call
 }
 
-// A call is a request under way. Calls are answered in their order.
+// A call is a client request in progress. Calls are answered in order.
 type call struct {
 	request
-	waits bool // for its commit, or for the leader's answer to a sync
+	waits bool // the call waits for its commit, or for the leader's reply to a sync
 	id    protocols.RequestID
-	reply *reply // of a write
+	reply *reply // result of a write
 }
 
 type reply struct {
@@ -43,8 +43,9 @@ type reply struct {
 	body   []byte
 }
 
-// welcome takes connections of clients. A packet has its length in front, like a buffer.
-func (m *member) welcome(listener net.Listener) error {
+// acceptClients accepts client connections and reads their packets. A packet is prefixed with its length,
+// like a jute buffer.
+func (m *member) acceptClients(listener net.Listener) error {
 	for {
 		conn, err := listener.Accept()
 		if err != nil {
@@ -59,7 +60,7 @@ func (m *member) welcome(listener net.Listener) error {
 					m.inbox <- func() { m.drop(c) }
 					return
 				}
-				m.inbox <- func() { m.hear(c, packet) }
+				m.inbox <- func() { m.handleClientPacket(c, packet) }
 			}
 		}()
 	}
@@ -67,35 +68,37 @@ func (m *member) welcome(listener net.Listener) error {
 
 // drop closes the connection of a client. The session remains until it expires.
 func (m *member) drop(c *client) {
-	c.output.hangUp()
+	c.output.close()
 	if m.clients[c.session] == c {
 		delete(m.clients, c.session)
 	}
 }
 
-// serve begins or ends the service. Without a leader no client is connected.
-func (m *member) serve(active bool) {
+// setServing starts or stops serving clients. It disconnects all clients when the state changes, because a
+// server without a leader has no clients.
+func (m *member) setServing(active bool) {
 	if active == m.serving {
 		return
 	}
 	for _, c := range m.clients {
-		c.output.hangUp()
+		c.output.close()
 	}
-	m.service = service{serving: active, clients: map[int64]*client{}, heard: map[int64]int32{}, sessions: m.sessions}
+	m.service = service{serving: active, clients: map[int64]*client{}, activeSessions: map[int64]int32{}, lastSession: m.lastSession}
 	clear(m.requests)
 }
 
-func (m *member) hear(c *client, packet []byte) {
+func (m *member) handleClientPacket(c *client, packet []byte) {
 	switch {
 	case !m.serving || c.session != 0 && m.clients[c.session] != c:
 		m.drop(c)
 		return
 	case c.session == 0:
-		m.join(c, read(packet))
+		m.handleConnect(c, read(packet))
 		return
 	}
-	if m.heard[c.session] = c.timeout; m.office != nil && m.office.sessions[c.session] != nil {
-		m.office.touch(c.session, c.timeout)
+	m.activeSessions[c.session] = c.timeout
+	if m.leaderState != nil && m.leaderState.sessions[c.session] != nil {
+		m.leaderState.touch(c.session, c.timeout)
 	}
 	if len(packet) < 8 {
 		m.drop(c)
@@ -107,24 +110,24 @@ func (m *member) hear(c *client, packet []byte) {
 	switch q.op {
 	case opPing, opExists, opGetData, opGetChildren, opGetChildren2:
 	case opSync:
-		q.waits, m.syncing = true, q.request
-		m.asked.Seq++
-		q.id = m.asked
+		q.waits, m.syncRequest = true, q.request
+		m.lastRequest.Seq++
+		q.id = m.lastRequest
 		m.replica.Read(m.now(), q.id, protocols.ReadSync, &m.out)
 	default:
 		q.waits = true
-		m.replica.Propose(m.now(), []protocols.Command{m.keep(q.request)}, &m.out)
+		m.replica.Propose(m.now(), []protocols.Command{m.storeRequest(q.request)}, &m.out)
 	}
-	m.proceed(c)
+	m.sendReplies(c)
 }
 
-// proceed answers the calls that wait for nothing.
-func (m *member) proceed(c *client) {
+// sendReplies answers the client's calls in order, up to the first call that is still waiting.
+func (m *member) sendReplies(c *client) {
 	for len(c.calls) > 0 && !c.calls[0].waits {
 		q := c.calls[0]
 		c.calls = c.calls[1:]
 		if q.reply == nil {
-			q.reply = m.look(&q.request)
+			q.reply = m.readTree(&q.request)
 		}
 		b := appendInt(appendLong(appendInt(nil, q.cxid), pack(q.reply.zxid)), int32(q.reply.failed))
 		if q.reply.failed == ok {
@@ -134,8 +137,8 @@ func (m *member) proceed(c *client) {
 	}
 }
 
-// look reads from the tree.
-func (m *member) look(q *request) *reply {
+// readTree returns the reply to a read, sync or ping.
+func (m *member) readTree(q *request) *reply {
 	a := &reply{zxid: m.tree.last}
 	if q.op == opPing {
 		return a
@@ -164,8 +167,9 @@ func (m *member) look(q *request) *reply {
 	return a
 }
 
-// answer tells a client of this server that its request is committed.
-func (m *member) answer(transaction []byte) {
+// replyCommitted replies to the client whose request produced a committed transaction. It does nothing if the
+// client is not connected to this server.
+func (m *member) replyCommitted(transaction []byte) {
 	r := read(transaction)
 	h := r.header()
 	c := m.clients[h.session]
@@ -173,7 +177,7 @@ func (m *member) answer(transaction []byte) {
 		return
 	}
 	if h.op == opCreateSession {
-		m.accept(c, true)
+		m.sendConnectResponse(c, true)
 		return
 	}
 	for _, q := range c.calls {
@@ -187,19 +191,19 @@ func (m *member) answer(transaction []byte) {
 			break
 		}
 	}
-	m.proceed(c)
+	m.sendReplies(c)
 	if h.op == opCloseSession {
 		m.drop(c)
 	}
 }
 
-// synced takes in the leader's answer to a sync.
-func (m *member) synced(id protocols.RequestID) {
+// handleSyncReply completes the sync call that the leader has answered.
+func (m *member) handleSyncReply(id protocols.RequestID) {
 	for _, c := range m.clients {
 		for _, q := range c.calls {
 			if q.id == id {
 				q.waits = false
-				m.proceed(c)
+				m.sendReplies(c)
 				return
 			}
 		}
@@ -208,23 +212,23 @@ func (m *member) synced(id protocols.RequestID) {
 
 // --- sessions
 
-// join takes in the first packet of a connection. It asks for a new session, or for one that
-// began earlier, maybe at another server.
-func (m *member) join(c *client, r *reader) {
+// handleConnect handles the first packet of a connection. The packet requests a new session, or resumes a
+// session that may have begun on another server.
+func (m *member) handleConnect(c *client, r *reader) {
 	r.int() // protocol version
 	seen, timeout, id, password := unpack(r.long()), r.int(), r.long(), r.buffer()
-	if r.err != nil || m.tree.last.Less(seen) { // a client must not go back in time
+	if r.err != nil || m.tree.last.Less(seen) { // a client must not see an older state than before
 		m.drop(c)
 		return
 	}
 	r.bool()
-	c.timeout, c.session, c.flag = timeout, id, r.err == nil
+	c.timeout, c.session, c.readOnlyFlag = timeout, id, r.err == nil
 	if id == 0 {
-		if m.sessions == 0 { // numbers as ZooKeeper chooses them: server, time, counter
-			m.sessions = int64(m.cfg.ID)<<56 | int64(uint64(time.Now().UnixMilli())<<24>>8)
+		if m.lastSession == 0 { // ZooKeeper's format of session IDs: server, time, counter
+			m.lastSession = int64(m.cfg.ID)<<56 | int64(uint64(time.Now().UnixMilli())<<24>>8)
 		}
-		m.sessions++
-		c.session = m.sessions
+		m.lastSession++
+		c.session = m.lastSession
 	}
 	if old := m.clients[c.session]; old != nil {
 		m.drop(old)
@@ -232,25 +236,25 @@ func (m *member) join(c *client, r *reader) {
 	m.clients[c.session] = c
 	switch {
 	case id == 0:
-		m.replica.Propose(m.now(), []protocols.Command{m.keep(request{session: c.session, op: opCreateSession, body: appendInt(nil, timeout)})}, &m.out)
+		m.replica.Propose(m.now(), []protocols.Command{m.storeRequest(request{session: c.session, op: opCreateSession, body: appendInt(nil, timeout)})}, &m.out)
 	case !bytes.Equal(password, passwordOf(id)):
-		m.accept(c, false)
-	case m.office != nil:
-		m.accept(c, m.office.sessions[id] != nil)
-	default: // only the leader knows which sessions there are
+		m.sendConnectResponse(c, false)
+	case m.leaderState != nil:
+		m.sendConnectResponse(c, m.leaderState.sessions[id] != nil)
+	default: // only the leader knows which sessions exist
 		p := packet{kind: qpRevalidate, zxid: -1, data: appendInt(appendLong(nil, id), timeout)}
 		m.leader.output.put(p.append(nil))
 	}
 }
 
-// accept tells a client that its session is valid, or that it has expired.
-func (m *member) accept(c *client, valid bool) {
+// sendConnectResponse informs a client that its session is valid, or that it has expired.
+func (m *member) sendConnectResponse(c *client, valid bool) {
 	timeout, id, password := c.timeout, c.session, passwordOf(c.session)
 	if !valid {
 		timeout, id, password = 0, 0, make([]byte, 16)
 	}
 	b := appendBuffer(appendLong(appendInt(appendInt(nil, 0), timeout), id), password)
-	if c.flag {
+	if c.readOnlyFlag {
 		b = appendBool(b, false)
 	}
 	c.output.put(appendBuffer(nil, b))
@@ -259,35 +263,36 @@ func (m *member) accept(c *client, valid bool) {
 	}
 }
 
-// revalidate answers a learner's question about a session, or takes in the leader's answer.
+// revalidate handles a REVALIDATE packet. A leader answers whether the session is valid. A learner passes the
+// leader's answer to the client.
 func (m *member) revalidate(s *stream, p *packet) error {
 	r := read(p.data)
 	id := r.long()
 	if s != m.leader {
-		valid := m.office != nil && m.office.sessions[id] != nil
+		valid := m.leaderState != nil && m.leaderState.sessions[id] != nil
 		if valid {
-			m.office.touch(id, r.int())
+			m.leaderState.touch(id, r.int())
 		}
 		p.data = appendBool(appendLong(nil, id), valid)
 		s.output.put(p.append(nil))
 	} else if c := m.clients[id]; c != nil {
-		m.accept(c, r.bool())
+		m.sendConnectResponse(c, r.bool())
 	}
 	return r.err
 }
 
-// touched returns the sessions that were heard since the last PING.
-func (m *member) touched() []byte {
+// takeActiveSessions encodes the sessions that were active since the last PING, and resets the set.
+func (m *member) takeActiveSessions() []byte {
 	b := []byte{}
-	for id, timeout := range m.heard {
+	for id, timeout := range m.activeSessions {
 		b = appendInt(appendLong(b, id), timeout)
 	}
-	clear(m.heard)
+	clear(m.activeSessions)
 	return b
 }
 
-// passwordOf returns the password of a session. All servers compute the same one: 16 bytes of
-// java.util.Random, with ZooKeeper's constant in the seed.
+// passwordOf returns the password of a session. All servers compute the same password: 16 bytes from
+// java.util.Random, seeded with the session ID and ZooKeeper's constant.
 func passwordOf(session int64) (b []byte) {
 	const multiplier, mask = 0x5DEECE66D, 1<<48 - 1
 	seed := (uint64(session) ^ 0xB3415C00 ^ multiplier) & mask

@@ -12,36 +12,37 @@ import (
 	"raftzab/protocols"
 )
 
-// A disk is a folder with a log and the snapshots that leaders have sent. The log has a
-// record for each protocols.Write, with the transactions of its entries: length, CRC32C,
-// body. A record that is incomplete ends the log: the process was killed while it wrote.
-// Nothing is ever removed, so the log has the whole history since the last snapshot, to be
-// compared with those of other servers.
+// A disk is a directory with a log and the snapshots that leaders have sent. The log has one record for each
+// protocols.Write, including the transactions of its entries. A record consists of a length, a CRC32C and a
+// body. An incomplete record ends the log; it means that the process was killed during a write.
+//
+// Nothing is ever removed. So the log has the whole history since the last snapshot, and can be compared with
+// the logs of other servers.
 type disk struct {
 	dir  string
 	log  *os.File
 	jobs *queue[job]
 }
 
-// A job is a record of the log, or a snapshot.
+// A job is a log record or a snapshot that must be written.
 type job struct {
 	record   []byte
 	seq      uint64
 	at       Zxid
-	snapshot []byte // nil: this is a record
+	snapshot []byte // nil for a log record
 }
 
 const logName = "log"
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// recovered is what a disk has: the state of the core, and its transactions by zxid.
+// recovered holds the contents of a disk: the state of the core, and the transactions by zxid.
 type recovered struct {
 	protocols.Recovered
 	transactions map[Zxid][]byte
 }
 
-// openDisk recovers a disk. The folder is made if it is not there.
+// openDisk opens the disk in dir and recovers its contents. It creates dir if necessary.
 func openDisk(dir string) (*disk, *recovered, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, nil, err
@@ -58,14 +59,15 @@ func openDisk(dir string) (*disk, *recovered, error) {
 		}
 		found.Snapshot.Size = uint64(len(snapshot))
 	}
-	if d.log, err = os.OpenFile(filepath.Join(dir, logName), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644); err != nil {
+	d.log, err = os.OpenFile(filepath.Join(dir, logName), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
+	if err != nil {
 		return nil, nil, err
 	}
 	return d, found, d.log.Truncate(size)
 }
 
-// recoverLog reads the log of a server, which may be running. The size is that of its
-// complete records.
+// recoverLog reads the log of a server, which may be running. It also returns the total size of the complete
+// records.
 func recoverLog(dir string) (_ *recovered, size int64, err error) {
 	name := filepath.Join(dir, logName)
 	log, err := os.ReadFile(name)
@@ -94,8 +96,8 @@ func recoverLog(dir string) (_ *recovered, size int64, err error) {
 	return found, size, nil
 }
 
-// History returns the transactions in the log of a server, which may be running, and the last
-// zxid of the snapshot in front of them.
+// History returns the transactions in a server's log, and the last zxid of the snapshot that precedes them.
+// The server may be running.
 func History(dir string) (transactions [][]byte, snapshot Zxid, err error) {
 	found, _, err := recoverLog(dir)
 	if err != nil {
@@ -125,7 +127,7 @@ func appendRecord(b []byte, w *protocols.Write, transactions map[Zxid][]byte) []
 	return b
 }
 
-// write reads the body of a record.
+// write decodes the body of a log record, and adds its transactions to the map.
 func (r *reader) write(transactions map[Zxid][]byte) (w protocols.Write) {
 	for i := range w.Registers {
 		w.Registers[i] = uint64(r.long())
@@ -144,14 +146,14 @@ func (r *reader) write(transactions map[Zxid][]byte) (w protocols.Write) {
 	return w
 }
 
-// run writes what is asked for, and reports what is durable. Records that have gathered
-// share an fsync.
+// run writes the queued jobs and reports when they are durable. Records that are queued together share one
+// fsync.
 func (d *disk) run(persisted func(seq uint64), fail func(error)) {
 	for {
 		var records bytes.Buffer
 		seq := uint64(0)
 		for _, j := range d.jobs.take() {
-			if j.snapshot != nil { // before the record that names it
+			if j.snapshot != nil { // save the snapshot before the record that refers to it
 				if err := d.save(j.at, j.snapshot); err != nil {
 					fail(err)
 					return
@@ -183,13 +185,14 @@ func (d *disk) save(at Zxid, snapshot []byte) error {
 	if err != nil {
 		return err
 	}
-	if _, err = f.Write(snapshot); err == nil {
+	_, err = f.Write(snapshot)
+	if err == nil {
 		err = f.Sync()
 	}
 	return errors.Join(err, f.Close())
 }
 
-// snapshot returns the content of one; that of zxid 0 is the empty tree.
+// snapshot returns the contents of the snapshot at a zxid. The snapshot at zxid 0 is the empty tree.
 func (d *disk) snapshot(at Zxid) ([]byte, error) {
 	if at == (Zxid{}) {
 		return emptySnapshot(), nil

@@ -17,7 +17,7 @@ func transaction(z Zxid) []byte {
 	return append(h.bytes(), setData("/a", int32(z.Index))...)
 }
 
-// filled returns a disk after some writes, and what they mean.
+// filled returns the directory of a disk after some writes, and the state that recovery should find.
 func filled(t *testing.T) (dir string, want protocols.Recovered, transactions map[Zxid][]byte) {
 	t.Helper()
 	dir = t.TempDir()

@@ -10,9 +10,8 @@ import (
 	"raftzab/zab"
 )
 
-// Elections keeps the election connections, one for each pair of servers, as ZooKeeper's
-// QuorumCnxManager does. Only the last notification to a server matters. A new connection
-// begins with it.
+// elections manages the election connections, like ZooKeeper's QuorumCnxManager. Each pair of servers has one
+// connection. Only the latest notification to a server matters, and a new connection starts by sending it.
 type elections struct {
 	me      NodeID
 	address func(NodeID) netip.AddrPort
@@ -23,19 +22,20 @@ type elections struct {
 }
 
 type electionPeer struct {
-	last    []byte // the last notification; nil: none
+	last    []byte // latest notification, encoded; nil if there is none
 	conn    net.Conn
-	changed chan struct{} // of conn: holds a token while last is to be sent
+	changed chan struct{} // holds a token while last must be sent on conn
 	dialing bool
 }
 
 const (
 	electionVersion = -65536          // QuorumCnxManager.PROTOCOL_VERSION_V1
-	dialLimit       = 5 * time.Second // zookeeper.cnxTimeout
+	dialTimeout     = 5 * time.Second // zookeeper.cnxTimeout
 )
 
-// accept takes connections of others. Of two servers the one with the greater number makes
-// the connection. A connection of the other one is closed, and means that it has none.
+// accept accepts election connections. Between two servers, only the connection from the server with the
+// higher ID is kept. A connection from a lower ID means that the peer has no connection. This server then
+// closes it and dials the peer.
 func (e *elections) accept(listener net.Listener) error {
 	for {
 		conn, err := listener.Accept()
@@ -43,11 +43,11 @@ func (e *elections) accept(listener net.Listener) error {
 			return err
 		}
 		go func() {
-			conn.SetReadDeadline(time.Now().Add(dialLimit))
-			from, ok := greeting(conn)
+			conn.SetReadDeadline(time.Now().Add(dialTimeout))
+			from, ok := readHandshake(conn)
 			conn.SetReadDeadline(time.Time{})
 			if ok && from > e.me {
-				e.use(from, conn)
+				e.serveConn(from, conn)
 				return
 			}
 			conn.Close()
@@ -64,15 +64,15 @@ func (e *elections) accept(listener net.Listener) error {
 	}
 }
 
-// greeting reads how a connection begins: a version, the sender's number and its address.
-func greeting(conn net.Conn) (from NodeID, ok bool) {
+// readHandshake reads the start of a connection: a version, the sender's ID and the sender's address.
+func readHandshake(conn net.Conn) (from NodeID, ok bool) {
 	r := &reader{from: conn}
 	version, sid := r.long(), r.long()
 	r.buffer()
 	return NodeID(sid), r.err == nil && version < 0 && sid > 0 && sid == int64(NodeID(sid))
 }
 
-// peer returns what there is of a server. The caller holds mu.
+// peer returns the state for server id, and creates it if necessary. The caller must hold mu.
 func (e *elections) peer(id NodeID) *electionPeer {
 	p := e.peers[id]
 	if p == nil {
@@ -82,12 +82,13 @@ func (e *elections) peer(id NodeID) *electionPeer {
 	return p
 }
 
-// send sends a notification, or the next one in its place.
+// send sends a notification. A later notification replaces it if it has not been written yet.
 func (e *elections) send(to NodeID, m *zab.Message) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	p := e.peer(to)
-	if p.last = appendNotification(nil, m); p.conn == nil {
+	p.last = appendNotification(nil, m)
+	if p.conn == nil {
 		e.dial(to)
 		return
 	}
@@ -97,7 +98,7 @@ func (e *elections) send(to NodeID, m *zab.Message) {
 	}
 }
 
-// dial connects to a server in the background. The caller holds mu.
+// dial connects to a server in the background. The caller must hold mu.
 func (e *elections) dial(to NodeID) {
 	p := e.peer(to)
 	if p.dialing || p.conn != nil {
@@ -105,15 +106,15 @@ func (e *elections) dial(to NodeID) {
 	}
 	p.dialing = true
 	go func() {
-		conn, err := net.DialTimeout("tcp", e.address(to).String(), dialLimit)
+		conn, err := net.DialTimeout("tcp", e.address(to).String(), dialTimeout)
 		if err == nil {
 			_, err = conn.Write(appendString(appendLong(appendLong(nil, electionVersion), int64(e.me)), e.address(e.me).String()))
 			if err == nil && to < e.me {
-				e.use(to, conn)
+				e.serveConn(to, conn)
 				return
 			}
-			conn.SetReadDeadline(time.Now().Add(dialLimit))
-			conn.Read(make([]byte, 1)) // until the other one closes it, to make its own
+			conn.SetReadDeadline(time.Now().Add(dialTimeout))
+			conn.Read(make([]byte, 1)) // wait until the peer closes this connection to dial back
 			conn.Close()
 		}
 		e.mu.Lock()
@@ -122,8 +123,9 @@ func (e *elections) dial(to NodeID) {
 	}()
 }
 
-// use exchanges notifications on a connection until it ends. It replaces an earlier one.
-func (e *elections) use(peer NodeID, conn net.Conn) {
+// serveConn exchanges notifications on conn until it is closed. It replaces any earlier connection to the
+// peer.
+func (e *elections) serveConn(peer NodeID, conn net.Conn) {
 	changed := make(chan struct{}, 1)
 	changed <- struct{}{}
 	e.mu.Lock()

@@ -7,34 +7,34 @@ import (
 	"raftzab/zab"
 )
 
-// A real ZooKeeper sends some packets that package zab treats as impossible, because no
-// server of its own sends them. The filters remove or reorder these packets. They decide
-// nothing: each follows what ZooKeeper's receiver of the same packet does. ZooKeeper's
-// source files are named in doc.go.
+// A real ZooKeeper sends some packets that package zab treats as impossible, because its own servers never
+// send them. The filters remove or reorder these packets. They make no protocol decisions: each follows
+// ZooKeeper's receiver of the same packet. See doc.go for ZooKeeper's source files.
 
-// errHistory ends a connection on which a log would get a hole, or lose what is committed.
+// errHistory closes a connection that would leave a gap in the log or remove committed transactions.
 var errHistory = errors.New("the leader's history does not continue this server's")
 
-// A leaderFilter is for the packets that come from a leader.
+// A leaderFilter filters the packets from a leader.
 type leaderFilter struct {
-	snapshot Zxid // of SNAP; transactions up to it are in the snapshot already
-	last     Zxid // the last transaction that was passed on
-	live     bool // NEWLEADER has passed
+	snapshot      Zxid // zxid of SNAP; the snapshot contains all transactions up to it
+	last          Zxid // zxid of the last transaction that was passed on
+	newLeaderSeen bool
 }
 
-// pass returns the messages that replace m. Status is that of this server.
+// pass returns the messages to deliver in place of m. The status is this server's own.
 func (f *leaderFilter) pass(m zab.Message, status *protocols.Status) ([]zab.Message, error) {
 	switch m.Type {
 	case zab.Diff:
 		f.last = status.Last
 	case zab.Trunc:
-		if f.last = m.Zxid; m.Zxid.Less(status.Committed) {
-			return nil, errHistory // a leader sends COMMIT before it has applied the transaction itself
+		f.last = m.Zxid
+		if m.Zxid.Less(status.Committed) {
+			return nil, errHistory // possible because a leader sends COMMIT before it applies the transaction
 		}
 	case zab.Snap:
 		f.last, f.snapshot = m.Zxid, m.Zxid
 	case zab.NewLeader:
-		f.live = true
+		f.newLeaderSeen = true
 	case zab.Proposal, zab.Inform, zab.Commit:
 		if !f.snapshot.Less(m.Zxid) {
 			return nil, nil
@@ -43,10 +43,10 @@ func (f *leaderFilter) pass(m zab.Message, status *protocols.Status) ([]zab.Mess
 			break
 		}
 		if next := m.Zxid.Index == 1 && f.last.Epoch < m.Zxid.Epoch || m.Zxid == (Zxid{Epoch: f.last.Epoch, Index: f.last.Index + 1}); !next {
-			return nil, errHistory // its log has a hole (ZOOKEEPER-4925)
+			return nil, errHistory // the leader's log has a gap (ZOOKEEPER-4925)
 		}
 		f.last = m.Zxid
-		if m.Type == zab.Inform && !f.live {
+		if m.Type == zab.Inform && !f.newLeaderSeen {
 			proposal, commit := m, m
 			proposal.Type, commit.Type, commit.Command = zab.Proposal, zab.Commit, protocols.Command{}
 			return []zab.Message{proposal, commit}, nil
@@ -55,25 +55,27 @@ func (f *leaderFilter) pass(m zab.Message, status *protocols.Status) ([]zab.Mess
 	return []zab.Message{m}, nil
 }
 
-// A learnerFilter is for the acknowledgements that come from a learner. For package zab, that of
-// NEWLEADER says that the history is on disk. A follower of ZooKeeper 3.8.0 sends it earlier, and can
-// lose the history (ZOOKEEPER-4646). It also acknowledges each transaction, so the filter waits for these.
-// Later versions write first, and send no such acknowledgements before UPTODATE.
+// A learnerFilter filters the acknowledgements from a learner.
+//
+// In package zab, the ACK of NEWLEADER means that the history is on disk. A follower of ZooKeeper 3.8.0 sends
+// this ACK earlier, and can lose the history (ZOOKEEPER-4646). That follower also acknowledges each
+// transaction, so the filter waits for those ACKs. Later versions write the history first, and acknowledge no
+// transaction before UPTODATE.
 type learnerFilter struct {
-	late    bool          // it may write its history after it has acknowledged NEWLEADER
-	diff    bool          // the history is being sent, to be written to the log
-	history Zxid          // its last transaction, until this is acknowledged
-	stored  []zab.Message // acknowledgements of NEWLEADER that wait for it
-	acked   Zxid
-	early   []zab.Message // acknowledgements that wait for UPTODATE
-	synced  bool          // UPTODATE is sent
+	acksEarly     bool          // the learner may acknowledge NEWLEADER before it writes its history
+	diff          bool          // a DIFF is being sent to a learner that acknowledges early
+	history       Zxid          // last zxid of the DIFF; zero once it is acknowledged
+	heldNewLeader []zab.Message // ACKs of NEWLEADER that wait for the ACK of history
+	acked         Zxid
+	heldAcks      []zab.Message // ACKs of transactions that wait for UPTODATE
+	synced        bool          // UPTODATE has been sent
 }
 
-// sent takes note of a message to the learner.
+// sent records a message that was sent to the learner.
 func (f *learnerFilter) sent(m *zab.Message) {
 	switch m.Type {
 	case zab.Diff:
-		f.diff = f.late
+		f.diff = f.acksEarly
 	case zab.Proposal:
 		if f.diff {
 			f.history = m.Zxid
@@ -83,31 +85,31 @@ func (f *learnerFilter) sent(m *zab.Message) {
 	}
 }
 
-// pass returns the messages that replace m in the given epoch, which is that of this leader.
+// pass returns the messages to deliver in place of m. The epoch is this leader's own.
 func (f *learnerFilter) pass(m zab.Message, epoch uint64) (passed []zab.Message) {
 	switch {
 	case m.Type == zab.AckNewLeader && f.history != Zxid{}:
-		f.stored = append(f.stored, m)
+		f.heldNewLeader = append(f.heldNewLeader, m)
 		return nil
 	case m.Type != zab.Ack:
 		return []zab.Message{m}
 	case m.Zxid == f.history:
-		passed, f.stored, f.history = f.stored, nil, Zxid{}
+		passed, f.heldNewLeader, f.history = f.heldNewLeader, nil, Zxid{}
 	}
 	if m.Zxid.Epoch != epoch || !f.acked.Less(m.Zxid) {
 		return passed
 	}
 	f.acked = m.Zxid
 	if !f.synced {
-		f.early = append(f.early, m)
+		f.heldAcks = append(f.heldAcks, m)
 		return passed
 	}
 	return append(passed, m)
 }
 
-// upToDate returns the acknowledgements that have waited.
+// upToDate records that UPTODATE was sent, and returns the acknowledgements that were held until then.
 func (f *learnerFilter) upToDate() []zab.Message {
-	early := f.early
-	f.synced, f.early = true, nil
+	early := f.heldAcks
+	f.synced, f.heldAcks = true, nil
 	return early
 }

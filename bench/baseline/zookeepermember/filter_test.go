@@ -9,7 +9,7 @@ import (
 	"raftzab/zab"
 )
 
-// messages makes messages like "SNAP 1.8" of their names.
+// messages parses a list of messages such as "SNAP 1.8".
 func messages(t *testing.T, text string) (all []zab.Message) {
 	t.Helper()
 	for _, word := range strings.Split(text, ", ") {
@@ -34,7 +34,7 @@ func names(all []zab.Message) string {
 	return strings.Join(words, ", ")
 }
 
-// This server has 2.7, and 2.5 is committed.
+// This server's log ends at 2.7, and is committed up to 2.5.
 func TestPacketsOfALeaderContinueTheHistory(t *testing.T) {
 	status := protocols.Status{Last: Zxid{Epoch: 2, Index: 7}, Committed: Zxid{Epoch: 2, Index: 5}}
 	for _, c := range []struct{ name, sent, passed string }{
@@ -68,7 +68,7 @@ func TestPacketsOfALeaderContinueTheHistory(t *testing.T) {
 }
 
 // This server leads in epoch 5.
-func TestAcknowledgementsOfALearnerAreOfThisEpochAndBehindUpToDate(t *testing.T) {
+func TestAcknowledgementsOfALearnerAreOfThisEpochAndFollowUpToDate(t *testing.T) {
 	var f learnerFilter
 	pass := func(text string) string {
 		var passed []zab.Message
@@ -88,7 +88,7 @@ func TestAcknowledgementsOfALearnerAreOfThisEpochAndBehindUpToDate(t *testing.T)
 	}
 }
 
-// ZooKeeper's follower acknowledges NEWLEADER before it has written what DIFF brought.
+// ZooKeeper's follower acknowledges NEWLEADER before it has written the transactions of the DIFF.
 func TestAcknowledgementOfNewLeaderWaitsForTheHistory(t *testing.T) {
 	for _, c := range []struct {
 		late         bool
@@ -96,10 +96,10 @@ func TestAcknowledgementOfNewLeaderWaitsForTheHistory(t *testing.T) {
 	}{
 		{true, "DIFF 4.8, PROPOSAL 4.7, COMMIT 4.7, PROPOSAL 4.8, COMMIT 4.8, NEWLEADER 5.0, PROPOSAL 5.1", "ACK 4.8: ACK-NEWLEADER 5.0"},
 		{true, "DIFF 4.6, NEWLEADER 5.0", "ACK-NEWLEADER 5.0: ACK-NEWLEADER 5.0"},
-		{true, "TRUNC 4.6, PROPOSAL 4.7, COMMIT 4.7, NEWLEADER 5.0", "ACK-NEWLEADER 5.0: ACK-NEWLEADER 5.0"}, // it makes a snapshot first
+		{true, "TRUNC 4.6, PROPOSAL 4.7, COMMIT 4.7, NEWLEADER 5.0", "ACK-NEWLEADER 5.0: ACK-NEWLEADER 5.0"}, // the follower takes a snapshot first
 		{false, "DIFF 4.8, PROPOSAL 4.8, COMMIT 4.8, NEWLEADER 5.0", "ACK-NEWLEADER 5.0: ACK-NEWLEADER 5.0"},
 	} {
-		f := learnerFilter{late: c.late}
+		f := learnerFilter{acksEarly: c.late}
 		for _, m := range messages(t, c.sent) {
 			f.sent(&m)
 		}

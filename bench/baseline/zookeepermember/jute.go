@@ -22,7 +22,7 @@ func appendBool(b []byte, v bool) []byte {
 
 func appendString(b []byte, s string) []byte { return append(appendInt(b, int32(len(s))), s...) }
 
-// appendBuffer appends data; nil is null.
+// appendBuffer appends data with its length. It encodes nil as null.
 func appendBuffer(b, data []byte) []byte {
 	if data == nil {
 		return appendInt(b, -1)
@@ -30,16 +30,16 @@ func appendBuffer(b, data []byte) []byte {
 	return append(appendInt(b, int32(len(data))), data...)
 }
 
-// largest is the longest buffer that ZooKeeper accepts by default: jute.maxbuffer, and the
-// same again for what a server adds to a client's data.
-const largest = 2 * 0xfffff
+// maxBuffer is the longest buffer that ZooKeeper accepts by default. It is twice jute.maxbuffer, which leaves
+// room for what a server adds to a client's data.
+const maxBuffer = 2 * 0xfffff
 
 var (
 	errLength    = errors.New("a length that ZooKeeper would not accept")
 	errSignature = errors.New("a snapshot without ZooKeeper's signature at its end")
 )
 
-// A reader reads records. After an error all fields are zero, so it is enough to check err
+// A reader decodes jute records. After an error all reads return zero, so the caller needs to check err only
 // once.
 type reader struct {
 	from io.Reader
@@ -73,10 +73,10 @@ func (r *reader) bool() bool {
 	return r.word[0] != 0
 }
 
-// buffer returns nil for null.
+// buffer reads a buffer. It returns nil for null.
 func (r *reader) buffer() []byte {
 	n := r.int()
-	if n < -1 || n > largest {
+	if n < -1 || n > maxBuffer {
 		r.err = errLength
 	}
 	if r.err != nil || n == -1 {

@@ -19,12 +19,13 @@ import (
 	"raftzab/zab"
 )
 
-// TestMain is a server if it is called as one: the test starts itself.
+// TestMain runs a server if the arguments request one. The tests start their own binary as the server.
 func TestMain(m *testing.M) {
 	if len(os.Args) == 3 && os.Args[1] == "member" {
 		var c Config
 		err := json.Unmarshal([]byte(os.Args[2]), &c)
-		if c.Log = os.Stdout; err == nil {
+		c.Log = os.Stdout
+		if err == nil {
 			err = Serve(c)
 		}
 		fmt.Fprintln(os.Stderr, err)
@@ -33,7 +34,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// A cluster is an ensemble in which some servers are ours.
+// A cluster is an ensemble in which some servers run this package.
 type cluster struct {
 	*testing.T
 	*zookeeper.Ensemble
@@ -48,7 +49,8 @@ func start(t *testing.T, cfg zookeeper.Config, ours ...NodeID) *cluster {
 	var err error
 	members := cfg.Voters + cfg.Observers
 	if len(ours) < members {
-		if inst, err = zookeeper.Find(); err != nil {
+		inst, err = zookeeper.Find()
+		if err != nil {
 			t.Skip(err)
 		}
 	}
@@ -61,7 +63,8 @@ func start(t *testing.T, cfg zookeeper.Config, ours ...NodeID) *cluster {
 	c := Config{Config: zab.Default(), Dir: "data"}
 	c.Tick, c.Addresses = protocols.Time(cfg.Tick), map[NodeID]netip.Addr{}
 	for id := NodeID(1); int(id) <= members; id++ {
-		if c.Addresses[id] = network.Address(id); int(id) <= cfg.Voters {
+		c.Addresses[id] = network.Address(id)
+		if int(id) <= cfg.Voters {
 			c.Voters = append(c.Voters, id)
 		} else {
 			c.Observers = append(c.Observers, id)
@@ -89,7 +92,7 @@ func (c *cluster) do(kind fault.Kind, id NodeID) {
 	}
 }
 
-// leader waits until all servers that run serve, and returns their leader.
+// leader waits until all running servers serve, and returns their leader.
 func (c *cluster) leader() NodeID {
 	c.Helper()
 	if err := c.Ready(c.Context(), time.Minute); err != nil {
@@ -105,18 +108,18 @@ func (c *cluster) leader() NodeID {
 
 func (c *cluster) client(id NodeID) *zk.Conn {
 	c.Helper()
-	client, _, err := zk.Connect([]string{fmt.Sprintf("%v:%d", c.network.Address(id), clientPort)}, 10*time.Second, zk.WithLogger(silent{}))
+	client, _, err := zk.Connect([]string{fmt.Sprintf("%v:%d", c.network.Address(id), clientPort)}, 10*time.Second, zk.WithLogger(discardLogger{}))
 	if err != nil {
 		c.Fatal(err)
 	}
 	return client
 }
 
-type silent struct{}
+type discardLogger struct{}
 
-func (silent) Printf(string, ...any) {}
+func (discardLogger) Printf(string, ...any) {}
 
-// write has a client of a server write.
+// write performs writes through a client of server id.
 func (c *cluster) write(id NodeID) {
 	c.Helper()
 	client := c.client(id)
@@ -158,8 +161,7 @@ func (c *cluster) compare() {
 	c.Log(got)
 }
 
-// Three of ours are an ensemble too, with an observer. It loses its leader twice, and nothing
-// else.
+// Three of our servers and an observer form an ensemble. It loses its leader twice, but loses no data.
 func TestOursAlone(t *testing.T) {
 	cfg := zookeeper.Default()
 	cfg.Observers = 1
@@ -176,8 +178,8 @@ func TestOursAlone(t *testing.T) {
 	c.compare()
 }
 
-// Server 3 is ours. It follows, and its acknowledgement and its vote decide. Then it leads.
-// In the end all logs are equal.
+// Server 3 is ours. First it follows, and its acknowledgement and its vote are needed for a quorum. Then it
+// leads. In the end all logs are equal.
 func TestOursAmongZooKeepers(t *testing.T) {
 	cfg := zookeeper.Default()
 	cfg.Absent = []NodeID{3}
@@ -187,7 +189,7 @@ func TestOursAmongZooKeepers(t *testing.T) {
 	c.write(3)
 	other := 3 - leader
 	c.do(fault.Crash, other)
-	c.write(leader) // ours has to acknowledge
+	c.write(leader) // needs our server's acknowledgement
 
 	c.do(fault.Restart, other)
 	c.leader()
@@ -195,7 +197,7 @@ func TestOursAmongZooKeepers(t *testing.T) {
 	c.write(leader)
 	c.do(fault.Crash, leader)
 	c.do(fault.Restart, 3)
-	if got := c.leader(); got != other { // ours has to vote for it: its own log is shorter
+	if got := c.leader(); got != other { // our server has the shorter log, so it must vote for the other
 		t.Fatalf("server %d leads; expected %d", got, other)
 	}
 	c.write(other)

@@ -16,17 +16,17 @@ import (
 // A Config describes a member.
 type Config struct {
 	zab.Config                       // Sync must be zab.SyncZooKeeper
-	Addresses  map[NodeID]netip.Addr // of all servers, this one included
-	Dir        string                // of its disk; made if it is not there
-	Log        io.Writer             // gets the lines that ZooKeeper would log
+	Addresses  map[NodeID]netip.Addr // addresses of all servers, including this server
+	Dir        string                // data directory; created if it does not exist
+	Log        io.Writer             // receives the lines that ZooKeeper would log
 
-	// Durable are the servers that write their history before they acknowledge NEWLEADER: those of this
-	// package, and ZooKeeper from 3.8.5 and 3.9.2 on. For all others a leader waits until they have also
-	// acknowledged the history.
+	// Durable lists the servers that write their history before they acknowledge NEWLEADER. This package does
+	// so, and so does ZooKeeper since 3.8.5 and 3.9.2. For any other server, a leader waits until the server
+	// has also acknowledged the history.
 	Durable []NodeID
 }
 
-// Ports, the same at all servers.
+// All servers use the same ports.
 const (
 	clientPort   = 2181
 	quorumPort   = 2888
@@ -47,39 +47,39 @@ func (c *Config) Validate() error {
 	return errors.Join(problems...)
 }
 
-// A member is one life of a server. All of it belongs to the goroutine that runs it. The
-// other goroutines wait for disk and network, and send functions to the inbox.
+// A member is one incarnation of a server. Only the goroutine of run accesses its state. Other goroutines
+// wait for disk and network, and send functions to the inbox.
 type member struct {
 	cfg     Config
 	started time.Time
 	replica *zab.Replica
 	out     zab.Output
 	inbox   chan func()
-	local   []func() // to be called next
+	local   []func() // functions to call before the next one from the inbox
 	failed  error
 
 	disk         *disk
-	transactions map[Zxid][]byte // of the entries of the log
-	tree         *tree           // after all committed transactions
+	transactions map[Zxid][]byte // encoded transactions of the log entries
+	tree         *tree           // state after all committed transactions
 
-	elections *elections
-	listener  net.Listener // for learners; nil: this server does not lead
-	leader    *stream      // as a learner; nil: no connection
-	learners  map[NodeID]*stream
-	accepted  uint32 // connections of learners
-	office    *office
+	elections   *elections
+	listener    net.Listener // listener for learners; nil unless this server leads
+	leader      *stream      // connection to the leader; nil if there is none
+	learners    map[NodeID]*stream
+	accepted    uint32 // number of learner connections accepted so far
+	leaderState *leaderState
 
-	requests map[protocols.RequestID]request // that the core has, but has neither sent nor proposed
-	asked    protocols.RequestID             // the last one
+	requests    map[protocols.RequestID]request // requests that the core has not yet forwarded or proposed
+	lastRequest protocols.RequestID             // ID of the latest request
 	service
 }
 
-// opaque stands for a transaction in the core's log. The zxid tells which one it is.
+// opaque is the placeholder for every transaction in the core's log. The entry's zxid identifies the real
+// transaction.
 var opaque = protocols.Command{Op: 1}
 
-// Serve runs a server until something goes wrong. It is meant to be all that a process does:
-// the server ends when the process is killed. A packet that the protocol does not allow ends
-// the process too, with a panic.
+// Serve runs a server until an error occurs. The process should do nothing else, because the only way to stop
+// the server is to kill the process. Serve panics on a packet that the protocol does not allow.
 func Serve(cfg Config) error {
 	if err := cfg.Validate(); err != nil {
 		return fmt.Errorf("zookeepermember: %w", err)
@@ -105,7 +105,7 @@ func (m *member) start() error {
 	m.out.Listen = protocols.Events(protocols.RoundBegan, protocols.PhaseEntered, protocols.Proposed)
 	m.elections = &elections{me: m.cfg.ID, peers: map[NodeID]*electionPeer{},
 		address: func(id NodeID) netip.AddrPort { return m.address(id, electionPort) },
-		receive: func(from NodeID, x zab.Message) { m.inbox <- func() { m.notified(from, x) } }}
+		receive: func(from NodeID, x zab.Message) { m.inbox <- func() { m.handleNotification(from, x) } }}
 	votes, err := m.listen(electionPort)
 	if err != nil {
 		return err
@@ -116,7 +116,7 @@ func (m *member) start() error {
 	}
 	fail := func(err error) { m.inbox <- func() { m.fail(err) } }
 	go func() { fail(m.elections.accept(votes)) }()
-	go func() { fail(m.welcome(clients)) }()
+	go func() { fail(m.acceptClients(clients)) }()
 	go m.disk.run(func(seq uint64) { m.inbox <- func() { m.replica.Persisted(m.now(), seq, &m.out) } }, fail)
 	return nil
 }
@@ -145,65 +145,66 @@ func (m *member) restore(at Zxid) error {
 	return r.err
 }
 
-// An alarm that is later than stood shows that the process stood still. It then first reads what
-// came in the meantime, for which the streams have the time catchUp. ZooKeeper does the same: a
-// read of a socket ends with its timeout only if there is nothing to read.
+// If the timer fires more than pauseThreshold late, the process was paused. The member then gives the streams
+// catchUpDelay to read, and handles their packets before the timeout. ZooKeeper behaves the same way, because
+// a socket read times out only if there is nothing to read.
 const (
-	stood   = 10 * protocols.Time(time.Millisecond)
-	catchUp = 2 * time.Millisecond
+	pauseThreshold = 10 * protocols.Time(time.Millisecond)
+	catchUpDelay   = 2 * time.Millisecond
 )
 
 func (m *member) run() error {
 	m.replica.Wake(m.now(), &m.out)
-	alarm := time.NewTimer(0)
+	timer := time.NewTimer(0)
 	tick := time.NewTicker(time.Duration(m.cfg.Tick))
-	for m.carryOut(); m.failed == nil; m.carryOut() {
+	for m.drain(); m.failed == nil; m.drain() {
 		wait := time.Hour
 		if m.out.Wake != 0 {
 			wait = time.Duration(m.out.Wake - m.now())
 		}
-		alarm.Reset(wait)
+		timer.Reset(wait)
 		select {
 		case event := <-m.inbox:
 			event()
-		case <-alarm.C:
-			if m.now() > m.out.Wake+stood {
-				time.Sleep(catchUp)
+		case <-timer.C:
+			if m.now() > m.out.Wake+pauseThreshold {
+				time.Sleep(catchUpDelay)
 				for len(m.inbox) > 0 {
 					(<-m.inbox)()
-					m.carryOut()
+					m.drain()
 				}
 			}
 			m.replica.Wake(m.now(), &m.out)
 		case <-tick.C:
-			m.expire()
+			m.expireSessions()
 		}
 	}
 	return m.failed
 }
 
-// carryOut does what the core has asked for, until it asks for nothing more.
-func (m *member) carryOut() {
-	for m.effects(); len(m.local) > 0; m.effects() {
+// drain handles the core's output until there is none left. It then updates the ports and the leader's state
+// to match the core's role.
+func (m *member) drain() {
+	for m.handleOutput(); len(m.local) > 0; m.handleOutput() {
 		next := m.local[0]
 		m.local = m.local[1:]
 		next()
 	}
 	status := m.replica.Status()
-	m.port(status.Role == protocols.Leader)
+	m.setLearnerPort(status.Role == protocols.Leader)
 	if leads := status.Active && status.Role == protocols.Leader; !leads {
-		m.office = nil
-	} else if m.office == nil {
-		m.office = newOffice(m.tree)
+		m.leaderState = nil
+	} else if m.leaderState == nil {
+		m.leaderState = newLeaderState(m.tree)
 	} else {
-		m.office.settle(m.tree)
+		m.leaderState.dropCommitted(m.tree)
 	}
-	m.serve(status.Active)
+	m.setServing(status.Active)
 }
 
-func (m *member) effects() {
+func (m *member) handleOutput() {
 	o := &m.out
-	for i := range o.Events { // first: a transaction is made when it gets its zxid
+	for i := range o.Events { // events come first, because Proposed builds the transaction
 		m.observe(&o.Events[i])
 	}
 	for i := range o.Writes {
@@ -213,7 +214,7 @@ func (m *member) effects() {
 	for i := range o.Messages {
 		x := o.Messages[i]
 		if x.To == m.cfg.ID {
-			m.local = append(m.local, func() { m.notified(x.To, x.Msg) })
+			m.local = append(m.local, func() { m.handleNotification(x.To, x.Msg) })
 		} else {
 			m.send(x.To, &x.Msg)
 		}
@@ -226,25 +227,26 @@ func (m *member) effects() {
 	for i := range o.Committed {
 		transaction := m.transactions[o.Committed[i].ID]
 		m.tree.apply(transaction)
-		m.answer(transaction)
+		m.replyCommitted(transaction)
 	}
 	for _, r := range o.Reads {
-		m.synced(r.ID)
+		m.handleSyncReply(r.ID)
 	}
-	wake := o.Wake // until the next call
+	wake := o.Wake // the deadline stays valid until the next call of the core
 	o.Reset()
 	o.Wake = wake
 }
 
-// notified takes in a notification, this server's own included.
-func (m *member) notified(from NodeID, x zab.Message) {
-	m.sayNotification(from, &x)
+// handleNotification logs a notification and passes it to the core. This includes the server's own
+// notifications.
+func (m *member) handleNotification(from NodeID, x zab.Message) {
+	m.logNotification(from, &x)
 	m.replica.Receive(m.now(), from, x, &m.out)
 }
 
-// port opens the port for learners when this server leads. A learner that comes too early is
-// refused, and tries again soon.
-func (m *member) port(open bool) {
+// setLearnerPort opens or closes the port for learners. The port is open only while this server leads. A
+// learner that dials too early is refused, and retries soon.
+func (m *member) setLearnerPort(open bool) {
 	if open == (m.listener != nil) {
 		return
 	}
@@ -259,5 +261,5 @@ func (m *member) port(open bool) {
 		return
 	}
 	m.listener = listener
-	go m.admit(listener)
+	go m.acceptLearners(listener)
 }

@@ -14,7 +14,7 @@ type (
 	Zxid   = protocols.EntryID
 )
 
-// Types of QuorumPackets, the constants of ZooKeeper's class Leader.
+// These are the QuorumPacket types, as defined in ZooKeeper's class Leader.
 const (
 	qpRequest int32 = iota + 1
 	qpProposal
@@ -36,13 +36,12 @@ const (
 	qpAckEpoch
 )
 
-// A packet is a QuorumPacket, which is all that learner connections carry, except for the
-// content of a snapshot.
+// A packet is a QuorumPacket. Learner connections carry only packets and the contents of snapshots.
 type packet struct {
 	kind int32
 	zxid int64
-	data []byte     // nil is null
-	auth []identity // of the client that a request is from; nil is null
+	data []byte     // nil encodes null
+	auth []identity // identities of the client that sent a request; nil encodes null
 }
 
 type identity struct{ scheme, id string }
@@ -71,7 +70,7 @@ func (r *reader) packet() (p packet) {
 	return p
 }
 
-// A zxid has 32 bits of epoch and 32 bits of counter.
+// pack encodes a zxid as 32 bits of epoch and 32 bits of counter. unpack reverses it.
 func pack(z Zxid) int64   { return int64(z.Epoch<<32 | z.Index) }
 func unpack(z int64) Zxid { return Zxid{Epoch: uint64(z) >> 32, Index: uint64(z) & math.MaxUint32} }
 
@@ -82,11 +81,11 @@ var kinds = map[zab.MessageType]int32{
 	zab.Proposal: qpProposal, zab.Ack: qpAck, zab.Commit: qpCommit, zab.Inform: qpInform, zab.Ping: qpPing,
 }
 
-// protocolVersion is that of LearnerInfo and LEADERINFO since ZooKeeper 3.4.
+// protocolVersion is the version in LearnerInfo and LEADERINFO since ZooKeeper 3.4.
 const protocolVersion = 0x10000
 
-// encode returns the packet of a message. Body is what the core does not have: the request
-// of a REQUEST, the transaction of a PROPOSAL or INFORM, the sessions of a learner's PING.
+// encode converts a message to a packet. The body holds the data that the core does not have. This is the
+// request of a REQUEST, the transaction of a PROPOSAL or INFORM, or the sessions of a learner's PING.
 func encode(m *zab.Message, body []byte) packet {
 	p := packet{kind: kinds[m.Type], zxid: pack(m.Zxid), data: body}
 	switch m.Type {
@@ -104,19 +103,19 @@ func encode(m *zab.Message, body []byte) packet {
 	return p
 }
 
-// message returns the message of a packet, without the number of its connection.
+// message converts a packet to a message. The caller must set the connection number.
 func (p *packet) message() (zab.Message, error) {
 	m := zab.Message{Zxid: unpack(p.zxid)}
-	least := 0 // bytes of data
+	minSize := 0 // minimum length of p.data
 	switch p.kind {
 	case qpFollowerInfo:
-		m.Type, least = zab.FollowerInfo, 8
+		m.Type, minSize = zab.FollowerInfo, 8
 	case qpObserverInfo:
-		m.Type, least = zab.ObserverInfo, 8
+		m.Type, minSize = zab.ObserverInfo, 8
 	case qpLeaderInfo:
 		m.Type = zab.LeaderInfo
 	case qpAckEpoch:
-		m.Type, least = zab.AckEpoch, 4
+		m.Type, minSize = zab.AckEpoch, 4
 	case qpDiff:
 		m.Type = zab.Diff
 	case qpTrunc:
@@ -128,13 +127,13 @@ func (p *packet) message() (zab.Message, error) {
 	case qpUpToDate:
 		m.Type, m.Zxid = zab.UpToDate, Zxid{}
 	case qpRequest:
-		m.Type, m.Zxid, least = zab.Request, Zxid{}, requestSize
+		m.Type, m.Zxid, minSize = zab.Request, Zxid{}, requestSize
 	case qpSync:
 		m.Type, m.Zxid = zab.Sync, Zxid{}
 	case qpProposal:
-		m.Type, least = zab.Proposal, headerSize
+		m.Type, minSize = zab.Proposal, headerSize
 	case qpInform:
-		m.Type, least = zab.Inform, headerSize
+		m.Type, minSize = zab.Inform, headerSize
 	case qpCommit:
 		m.Type = zab.Commit
 	case qpAck:
@@ -147,13 +146,14 @@ func (p *packet) message() (zab.Message, error) {
 	default:
 		return m, fmt.Errorf("a packet of type %d", p.kind)
 	}
-	if len(p.data) < least {
+	if len(p.data) < minSize {
 		return m, fmt.Errorf("%v with %d bytes of data", m, len(p.data))
 	}
 	switch m.Type {
 	case zab.FollowerInfo, zab.ObserverInfo:
 		sid := binary.BigEndian.Uint64(p.data)
-		if m.Learner = NodeID(sid); uint64(m.Learner) != sid || sid == 0 {
+		m.Learner = NodeID(sid)
+		if uint64(m.Learner) != sid || sid == 0 {
 			return m, fmt.Errorf("%v of server %d", m, sid)
 		}
 	case zab.AckEpoch:
@@ -166,27 +166,27 @@ func (p *packet) message() (zab.Message, error) {
 	return m, nil
 }
 
-// States in a notification, ZooKeeper's QuorumPeer.ServerState.
+// states maps the state in a notification (QuorumPeer.ServerState) to a role.
 var states = [...]protocols.Role{protocols.Candidate, protocols.Follower, protocols.Leader, protocols.Observer}
 
 const (
-	notificationVersion = 2 // it ends with the configuration, which may be empty
-	shortNotification   = 40
-	longNotification    = 512 << 10 // QuorumCnxManager.PACKETMAXSIZE
+	notificationVersion = 2 // this version ends with the configuration, which may be empty
+	minNotification     = 40
+	maxNotification     = 512 << 10 // QuorumCnxManager.PACKETMAXSIZE
 )
 
-// proposal returns the vote of a notification. An observer proposes no leader, and all three
-// are the least number of 64 bits.
-func proposal(m *zab.Message) (leader, zxid, epoch int64) {
+// proposedVote returns the vote in a notification. An observer proposes no leader, so all three of its values
+// are math.MinInt64.
+func proposedVote(m *zab.Message) (leader, zxid, epoch int64) {
 	if m.Leader == protocols.None {
 		return math.MinInt64, math.MinInt64, math.MinInt64
 	}
 	return int64(m.Leader), pack(m.Zxid), int64(m.PeerEpoch)
 }
 
-// appendNotification appends a notification with its length in front.
+// appendNotification appends a notification, prefixed with its length.
 func appendNotification(b []byte, m *zab.Message) []byte {
-	leader, zxid, epoch := proposal(m)
+	leader, zxid, epoch := proposedVote(m)
 	state := 0
 	for states[state] != m.State {
 		state++
@@ -198,17 +198,18 @@ func appendNotification(b []byte, m *zab.Message) []byte {
 	return b
 }
 
-// notification reads a notification with its length.
+// notification reads a notification that is prefixed with its length.
 func (r *reader) notification() (m zab.Message) {
 	n := r.int()
-	if n < shortNotification || n > longNotification {
+	if n < minNotification || n > maxNotification {
 		r.err = errLength
 	}
 	if r.err != nil {
 		return m
 	}
 	b := make([]byte, n)
-	if r.fill(b); r.err != nil {
+	r.fill(b)
+	if r.err != nil {
 		return m
 	}
 	in := read(b)

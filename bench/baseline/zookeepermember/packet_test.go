@@ -12,8 +12,8 @@ import (
 	"raftzab/zab"
 )
 
-// recorded returns the lines of testdata/packets.txt: who sent it, what it is, its bytes, and
-// the message that it stands for.
+// recorded returns the lines of testdata/packets.txt. Each line has a packet's sender, type and bytes, and
+// the corresponding message.
 func recorded(t testing.TB) (lines [][4]string) {
 	text, err := os.ReadFile("testdata/packets.txt")
 	if err != nil {
@@ -27,8 +27,8 @@ func recorded(t testing.TB) (lines [][4]string) {
 	return lines
 }
 
-// Both directions: what ZooKeeper and this package said to each other is read as the same
-// message, and what this package sends comes out byte by byte.
+// Recorded packets from both ZooKeeper and this package decode to the expected messages. This package's
+// packets also encode to the same bytes.
 func TestPacketsAreZooKeepers(t *testing.T) {
 	for _, line := range recorded(t) {
 		sender, kind, want := line[0], line[1], line[3]
@@ -54,13 +54,14 @@ func TestPacketsAreZooKeepers(t *testing.T) {
 			if got := p.append(nil); !bytes.Equal(got, b) {
 				t.Errorf("%s\nis read and written as\n%x", line[2], got)
 			}
-			if m, err = p.message(); err != nil {
+			m, err = p.message()
+			if err != nil {
 				t.Error(err)
 			}
 			body := p.data
 			switch m.Type {
 			case zab.FollowerInfo, zab.ObserverInfo, zab.LeaderInfo, zab.AckEpoch:
-				body = nil // encode knows it
+				body = nil // encode builds this body itself
 			}
 			out := encode(&m, body)
 			out.auth = p.auth
@@ -75,9 +76,9 @@ func TestPacketsAreZooKeepers(t *testing.T) {
 	}
 }
 
-// A client can take its session from a real server to this one and back.
+// A client can move its session from a real server to this server and back.
 func TestPasswordsAreZooKeepers(t *testing.T) {
-	const session, want = 0x010002cb231a0001, "4719b61551e36b1b27abb9d2b61a8214" // as server 1 of ZooKeeper 3.8.0 gave them
+	const session, want = 0x010002cb231a0001, "4719b61551e36b1b27abb9d2b61a8214" // recorded from server 1 of ZooKeeper 3.8.0
 	if got := hex.EncodeToString(passwordOf(session)); got != want {
 		t.Errorf("%x has the password %s; want %s", session, got, want)
 	}
@@ -98,7 +99,7 @@ func TestPacketsThatAreNoneAreRefused(t *testing.T) {
 	}
 	for name, b := range map[string][]byte{
 		"a buffer that ends early":  appendInt(appendLong(appendInt(nil, qpAck), 1), 5),
-		"a buffer that is too long": appendInt(appendLong(appendInt(nil, qpAck), 1), largest+1),
+		"a buffer that is too long": appendInt(appendLong(appendInt(nil, qpAck), 1), maxBuffer+1),
 		"a negative length":         appendInt(appendLong(appendInt(nil, qpAck), 1), -2),
 	} {
 		r := read(b)
@@ -117,7 +118,8 @@ func TestPacketsThatAreNoneAreRefused(t *testing.T) {
 	}
 }
 
-// Bytes that are a packet are written as they were, and what they mean survives.
+// FuzzPacket checks that a valid packet encodes to its original bytes, and that its message survives a round
+// trip.
 func FuzzPacket(f *testing.F) {
 	for _, line := range recorded(f) {
 		b, _ := hex.DecodeString(line[2])

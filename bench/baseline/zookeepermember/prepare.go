@@ -14,7 +14,7 @@ type code int32
 
 const (
 	ok                      code = 0
-	runtimeInconsistency    code = -2 // of the parts of a multi that do not fail themselves
+	runtimeInconsistency    code = -2 // result of the operations of a multi after the failed one
 	unsupported             code = -6
 	badArguments            code = -8
 	noNode                  code = -101
@@ -25,18 +25,17 @@ const (
 	sessionExpired          code = -112
 )
 
-// Flags of a create request. The others are for containers and times to live.
+// These are the supported flags of a create request. The other flags are for containers and TTL nodes.
 const (
 	flagEphemeral  = 1
 	flagSequential = 2
 )
 
-// container is the owner of a container.
+// container is the owner value that marks a container node.
 const container = math.MinInt64
 
-// prepare turns a request into the type and the body of its transaction, as ZooKeeper's
-// PrepRequestProcessor does. It does not change the tree. A request that fails becomes a
-// transaction too: the code of its error.
+// prepare returns the type and body of the transaction for a request, like ZooKeeper's PrepRequestProcessor.
+// It does not change the tree. A failed request also becomes a transaction, which holds the error code.
 func (t *tree) prepare(q *request) (op int32, body []byte) {
 	r := read(q.body)
 	switch q.op {
@@ -54,7 +53,7 @@ func (t *tree) prepare(q *request) (op int32, body []byte) {
 	return q.op, body
 }
 
-// prepareClose lists the ephemeral nodes of a session.
+// prepareClose returns the body of a closeSession transaction, which lists the session's ephemeral nodes.
 func (t *tree) prepareClose(session int64) []byte {
 	ephemeral := t.paths(func(_ string, n *node) bool { return n.owner == session })
 	b := appendInt(nil, int32(len(ephemeral)))
@@ -64,7 +63,7 @@ func (t *tree) prepareClose(session int64) []byte {
 	return b
 }
 
-// prepareOne is prepare for the operations that can be part of a multi.
+// prepareOne prepares an operation that can be part of a multi.
 func (t *tree) prepareOne(op int32, r *reader) (body []byte, failed code) {
 	switch op {
 	case opCreate, opCreate2:
@@ -97,7 +96,8 @@ func (t *tree) prepareOne(op int32, r *reader) (body []byte, failed code) {
 	return body, failed
 }
 
-// nextVersion returns the version that a node gets with its next data; -1 expects any.
+// nextVersion returns the version that a node has after its next write. An expected version of -1 matches any
+// version.
 func (t *tree) nextVersion(path string, expected int32) (int32, code) {
 	switch n := t.node(path); {
 	case n == nil:
@@ -111,12 +111,12 @@ func (t *tree) nextVersion(path string, expected int32) (int32, code) {
 
 func (t *tree) prepareCreate(r *reader) ([]byte, code) {
 	name, data, acls, flags := r.string(), r.buffer(), r.acls(), r.int()
-	above := t.node(parent(name))
-	if above == nil {
+	parentNode := t.node(parent(name))
+	if parentNode == nil {
 		return nil, noNode
 	}
 	if flags&flagSequential != 0 {
-		name += fmt.Sprintf("%010d", above.cversion)
+		name += fmt.Sprintf("%010d", parentNode.cversion)
 	}
 	switch {
 	case flags&^(flagEphemeral|flagSequential) != 0:
@@ -125,15 +125,15 @@ func (t *tree) prepareCreate(r *reader) ([]byte, code) {
 		return nil, badArguments
 	case t.node(name) != nil:
 		return nil, nodeExists
-	case above.owner != 0 && above.owner != container:
+	case parentNode.owner != 0 && parentNode.owner != container:
 		return nil, noChildrenForEphemerals
 	}
 	b := append(appendBuffer(appendString(nil, name), data), acls...)
-	return appendInt(appendBool(b, flags&flagEphemeral != 0), above.cversion+1), ok
+	return appendInt(appendBool(b, flags&flagEphemeral != 0), parentNode.cversion+1), ok
 }
 
-// prepareMulti prepares each operation on what the ones before it leave. If one fails, none
-// has an effect.
+// prepareMulti prepares the operations of a multi in order. Each operation sees the changes of the earlier
+// ones. If one operation fails, none takes effect.
 func (t *tree) prepareMulti(session int64, r *reader) (op int32, body []byte) {
 	layer, count, broken := t.layer(), int32(0), false
 	for {
@@ -147,7 +147,7 @@ func (t *tree) prepareMulti(session int64, r *reader) (op int32, body []byte) {
 		}
 		part, failed := layer.prepareOne(op, r)
 		switch {
-		case failed == unsupported: // where it ends is unknown
+		case failed == unsupported: // the length of the operation is unknown, so parsing must stop
 			return opError, appendInt(nil, int32(failed))
 		case broken:
 			failed = runtimeInconsistency

@@ -5,10 +5,9 @@ import (
 	"sync"
 )
 
-// A queue is unlimited, so that the goroutine that decides never waits for a slow disk or
-// peer.
+// A queue is an unbounded FIFO queue. The member's goroutine therefore never blocks on a slow disk or peer.
 type queue[T any] struct {
-	ready chan struct{} // holds one token while something may be waiting
+	ready chan struct{} // holds one token while items may be waiting
 	mu    sync.Mutex
 	items []T
 }
@@ -25,7 +24,7 @@ func (q *queue[T]) put(items ...T) {
 	}
 }
 
-// take waits for items and returns all that there are; sometimes there are none.
+// take waits for items and returns all of them. It may return none.
 func (q *queue[T]) take() []T {
 	<-q.ready
 	q.mu.Lock()
@@ -35,22 +34,23 @@ func (q *queue[T]) take() []T {
 	return items
 }
 
-// An output is what is still to be sent on a connection. A nil ends it.
+// An output queues the data to send on a connection. A nil item closes the connection.
 type output struct{ *queue[[]byte] }
 
 func newOutput() output { return output{newQueue[[]byte]()} }
 
-// hangUp closes the connection behind what has been put.
-func (o output) hangUp() { o.put(nil) }
+// close closes the connection after the queued data has been sent.
+func (o output) close() { o.put(nil) }
 
-// sendTo writes to conn until it is closed at either end.
+// sendTo writes the queued data to conn until either end closes the connection.
 func (o output) sendTo(conn net.Conn) {
 	defer conn.Close()
 	for {
 		var buffers net.Buffers
 		end := false
 		for _, b := range o.take() {
-			if end = end || b == nil; !end {
+			end = end || b == nil
+			if !end {
 				buffers = append(buffers, b)
 			}
 		}

@@ -13,18 +13,18 @@ import (
 	"raftzab/zab"
 )
 
-// A stream is a learner connection, at either end. It belongs to the goroutine that runs
-// the member.
+// A stream is either end of a connection between a leader and a learner. Only the member's goroutine accesses
+// its state.
 type stream struct {
-	peer    NodeID // None: a learner that has not said who it is
-	learner NodeID // the one of the two that learns
-	number  uint32 // of the connection, as package zab counts
+	peer    NodeID // other end; None until a learner has identified itself
+	learner NodeID // the end that is the learner
+	number  uint32 // connection number, as in zab.Message.Conn
 	output  output
 	leaderFilter
 	learnerFilter
 }
 
-// connect opens the connection to a leader, which begins with m.
+// connect opens a connection to a leader and sends info as the first packet.
 func (m *member) connect(to NodeID, info *zab.Message) {
 	s := &stream{peer: to, learner: m.cfg.ID, number: info.Conn, output: newOutput()}
 	m.leader = s
@@ -34,10 +34,10 @@ func (m *member) connect(to NodeID, info *zab.Message) {
 		conn, err := net.DialTimeout("tcp", address.String(), limit)
 		m.inbox <- func() {
 			if err != nil {
-				m.say("Unexpected exception, tries=, connecting to /%v", address)
+				m.logf("Unexpected exception, tries=, connecting to /%v", address)
 				m.deliver(s, zab.Message{Type: zab.Refused})
 			} else {
-				m.say("Successfully connected to leader, using address: /%v", address)
+				m.logf("Successfully connected to leader, using address: /%v", address)
 			}
 		}
 		if err == nil {
@@ -46,8 +46,8 @@ func (m *member) connect(to NodeID, info *zab.Message) {
 	}()
 }
 
-// admit takes connections of learners while this server leads.
-func (m *member) admit(listener net.Listener) {
+// acceptLearners accepts connections from learners while this server leads.
+func (m *member) acceptLearners(listener net.Listener) {
 	for {
 		conn, err := listener.Accept()
 		if err != nil {
@@ -57,7 +57,7 @@ func (m *member) admit(listener net.Listener) {
 	}
 }
 
-// exchange sends and receives until the connection ends.
+// exchange sends and receives packets until the connection is closed.
 func (m *member) exchange(s *stream, conn net.Conn) {
 	go s.output.sendTo(conn)
 	in := bufio.NewReader(conn)
@@ -71,30 +71,30 @@ func (m *member) exchange(s *stream, conn net.Conn) {
 			snapshot, r.err = content.Bytes(), copied.err
 		}
 		if r.err != nil {
-			m.inbox <- func() { m.ended(s, r.err) }
+			m.inbox <- func() { m.closeStream(s, r.err) }
 			return
 		}
 		m.inbox <- func() {
 			if err := m.receive(s, &p, snapshot); err != nil {
-				m.ended(s, err)
+				m.closeStream(s, err)
 			}
 		}
 	}
 }
 
-// current reports whether s is still the connection with its peer.
-func (m *member) current(s *stream) bool {
+// isCurrent reports whether s is still the current connection to its peer.
+func (m *member) isCurrent(s *stream) bool {
 	return s == m.leader || s.peer != protocols.None && s == m.learners[s.peer]
 }
 
-// ended is the end of a connection, whichever side wanted it.
-func (m *member) ended(s *stream, why error) {
-	s.output.hangUp()
-	if !m.current(s) {
+// closeStream closes s after either side has ended it. If s was current, closeStream notifies the core.
+func (m *member) closeStream(s *stream, cause error) {
+	s.output.close()
+	if !m.isCurrent(s) {
 		return
 	}
 	if s == m.leader {
-		m.say("Exception when following the leader: %v", why)
+		m.logf("Exception when following the leader: %v", cause)
 		m.leader = nil
 	} else {
 		delete(m.learners, s.peer)
@@ -102,15 +102,15 @@ func (m *member) ended(s *stream, why error) {
 	m.deliver(s, zab.Message{Type: zab.Close})
 }
 
-// deliver hands a message to the core.
+// deliver passes a message to the core.
 func (m *member) deliver(s *stream, x zab.Message) {
 	x.Learner, x.Conn = s.learner, s.number
 	m.replica.Receive(m.now(), s.peer, x, &m.out)
 }
 
-// receive takes in a packet. An error ends the connection.
+// receive handles a packet. If it returns an error, the caller closes the connection.
 func (m *member) receive(s *stream, p *packet, snapshot []byte) error {
-	if s.peer != protocols.None && !m.current(s) {
+	if s.peer != protocols.None && !m.isCurrent(s) {
 		return nil
 	}
 	if p.kind == qpRevalidate {
@@ -149,18 +149,18 @@ func (m *member) fromLearner(s *stream, x zab.Message, p *packet) error {
 			return fmt.Errorf("a second %v", x)
 		}
 		if old := m.learners[x.Learner]; old != nil {
-			old.output.hangUp()
+			old.output.close()
 		}
 		m.accepted++
 		s.peer, s.learner, s.number = x.Learner, x.Learner, m.accepted
-		s.late = x.Type == zab.FollowerInfo && !slices.Contains(m.cfg.Durable, s.peer)
+		s.acksEarly = x.Type == zab.FollowerInfo && !slices.Contains(m.cfg.Durable, s.peer)
 		m.learners[s.peer] = s
 	case s.peer == protocols.None:
 		return fmt.Errorf("%v from an unknown server", x)
 	case x.Type == zab.Request:
-		x.Command = m.keep(parseRequest(p.data))
+		x.Command = m.storeRequest(parseRequest(p.data))
 	case x.Type == zab.Ping:
-		m.touch(p.data)
+		m.touchSessions(p.data)
 	}
 	for _, x := range s.learnerFilter.pass(x, m.replica.Status().Epoch) {
 		m.deliver(s, x)
@@ -168,7 +168,7 @@ func (m *member) fromLearner(s *stream, x zab.Message, p *packet) error {
 	return nil
 }
 
-// send carries out a message of the core to another server.
+// send sends a message of the core to another server.
 func (m *member) send(to NodeID, x *zab.Message) {
 	switch {
 	case x.Type == zab.Notification:
@@ -190,21 +190,21 @@ func (m *member) put(s *stream, x *zab.Message, body []byte) {
 func (m *member) toLeader(s *stream, x *zab.Message) {
 	switch x.Type {
 	case zab.Close:
-		s.output.hangUp()
+		s.output.close()
 		m.leader = nil
 	case zab.Request:
-		q := m.take(x.Command.ID)
+		q := m.takeRequest(x.Command.ID)
 		p := encode(x, q.bytes())
 		if q.op != opCreateSession { // ZooKeeper's leader needs a list here, even an empty one
 			p.auth = []identity{}
 		}
 		s.output.put(p.append(nil))
 	case zab.SyncRequest:
-		p := encode(x, m.syncing.bytes())
+		p := encode(x, m.syncRequest.bytes())
 		p.auth = []identity{}
 		s.output.put(p.append(nil))
 	case zab.Ping:
-		m.put(s, x, m.touched())
+		m.put(s, x, m.takeActiveSessions())
 	default:
 		m.put(s, x, nil)
 	}
@@ -214,7 +214,7 @@ func (m *member) toLearner(s *stream, x *zab.Message) {
 	s.sent(x)
 	switch x.Type {
 	case zab.Close, zab.Refused:
-		s.output.hangUp()
+		s.output.close()
 		delete(m.learners, s.peer)
 	case zab.Snap:
 		snapshot, err := m.disk.snapshot(x.Zxid)

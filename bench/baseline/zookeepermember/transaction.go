@@ -2,7 +2,7 @@ package zookeepermember
 
 import "encoding/binary"
 
-// Operations of requests and transactions, ZooKeeper's ZooDefs.OpCode.
+// These are the operations of requests and transactions, as defined in ZooKeeper's ZooDefs.OpCode.
 const (
 	opCreateSession   int32 = -10
 	opCloseSession    int32 = -11
@@ -25,22 +25,22 @@ const (
 	opCreateTTL       int32 = 21
 )
 
-// A request is what a server asks of its leader for a client. Body is the record that the
-// client has sent, or the timeout of a new session.
+// A request is a client's operation that a server forwards to its leader. The body is the record that the
+// client sent, or the timeout of a new session.
 type request struct {
 	session  int64
 	cxid, op int32
 	body     []byte
 }
 
-// requestSize is the number of bytes in front of the body.
+// requestSize is the size of an encoded request without its body.
 const requestSize = 8 + 4 + 4
 
 func (q *request) bytes() []byte {
 	return append(appendInt(appendInt(appendLong(nil, q.session), q.cxid), q.op), q.body...)
 }
 
-// parseRequest reads at least requestSize bytes.
+// parseRequest decodes a request. b must have at least requestSize bytes.
 func parseRequest(b []byte) request {
 	r := read(b)
 	return request{r.long(), r.int(), r.int(), b[requestSize:]}
@@ -49,9 +49,9 @@ func parseRequest(b []byte) request {
 // operation returns the op of an encoded request.
 func operation(b []byte) int32 { return int32(binary.BigEndian.Uint32(b[12:])) }
 
-// A header begins each transaction, ZooKeeper's TxnHeader. The transaction of a PROPOSAL is
-// byte for byte what all servers have in their logs. It ends with an optional digest of the
-// tree, which is neither read nor written here.
+// A header is the start of each transaction, ZooKeeper's TxnHeader. All servers log the transaction of a
+// PROPOSAL unchanged. A transaction may end with a digest of the tree, which this package neither reads nor
+// writes.
 type header struct {
 	session int64
 	cxid    int32
@@ -68,7 +68,7 @@ func (h *header) bytes() []byte {
 
 func (r *reader) header() header { return header{r.long(), r.int(), r.long(), r.long(), r.int()} }
 
-// acls reads a vector of ACLs and returns it encoded as it was.
+// acls reads a vector of ACLs and returns it in encoded form.
 func (r *reader) acls() []byte {
 	count := int32(0)
 	var list []byte

@@ -7,36 +7,39 @@ import (
 	"strings"
 )
 
-// A tree is the state that transactions change: ZooKeeper's DataTree, without ACLs and
-// watches. Clients call its root "/", and snapshots "". A leader prepares requests on a layer of changes above what is committed.
+// A tree is the state that transactions change. It is ZooKeeper's DataTree without ACLs and watches. The
+// root's path is "/" for clients and "" in snapshots.
+//
+// A tree can be a layer of changes on top of another tree. A leader prepares requests on such a layer above
+// the committed tree.
 type tree struct {
-	below    *tree            // nil, or the tree that this one changes
-	nodes    map[string]*node // by path; nil: deleted in this layer
-	sessions map[int64]int32  // timeouts in ms; not in a layer
+	base     *tree            // tree below this layer; nil if this tree is not a layer
+	nodes    map[string]*node // nodes by path; a nil node was deleted in this layer
+	sessions map[int64]int32  // session timeouts in ms; nil in a layer
 	last     Zxid
 }
 
-// A node is a znode. It is never changed, only replaced.
+// A node is a znode. It is immutable: a change replaces the node.
 type node struct {
 	data                        []byte
-	created, modified           int64 // zxid
+	created, modified           int64 // zxids
 	createdAt, modifiedAt       int64 // ms since 1970
 	version, cversion, aversion int32
-	owner                       int64 // the session of an ephemeral node
+	owner                       int64 // session that owns an ephemeral node
 	childrenModified            int64 // zxid
 	children                    int32
 }
 
 func newTree() *tree { return &tree{nodes: map[string]*node{}, sessions: map[int64]int32{}} }
 
-func (t *tree) layer() *tree { return &tree{below: t, nodes: map[string]*node{}} }
+func (t *tree) layer() *tree { return &tree{base: t, nodes: map[string]*node{}} }
 
-// node returns nil if there is no such node.
+// node returns the node at path, or nil if there is none.
 func (t *tree) node(path string) *node {
 	if path == "/" {
 		path = ""
 	}
-	for ; t != nil; t = t.below {
+	for ; t != nil; t = t.base {
 		if n, ok := t.nodes[path]; ok {
 			return n
 		}
@@ -48,7 +51,7 @@ func (t *tree) set(path string, n *node) {
 	if path == "/" {
 		path = ""
 	}
-	if n == nil && t.below == nil {
+	if n == nil && t.base == nil {
 		delete(t.nodes, path)
 	} else {
 		t.nodes[path] = n
@@ -57,12 +60,12 @@ func (t *tree) set(path string, n *node) {
 
 func parent(path string) string { return path[:max(0, strings.LastIndexByte(path, '/'))] }
 
-// paths returns those for which the test holds, sorted.
-func (t *tree) paths(is func(path string, n *node) bool) []string {
+// paths returns the sorted paths of the nodes for which match returns true.
+func (t *tree) paths(match func(path string, n *node) bool) []string {
 	found := map[string]bool{}
-	for layer := t; layer != nil; layer = layer.below {
+	for layer := t; layer != nil; layer = layer.base {
 		for path := range layer.nodes {
-			if n := t.node(path); n != nil && is(path, n) {
+			if n := t.node(path); n != nil && match(path, n) {
 				found[path] = true
 			}
 		}
@@ -70,8 +73,8 @@ func (t *tree) paths(is func(path string, n *node) bool) []string {
 	return slices.Sorted(maps.Keys(found))
 }
 
-// apply executes a committed or proposed transaction. It can be executed twice: a leader's
-// snapshot may contain transactions that follow it.
+// apply executes a committed or proposed transaction. Executing a transaction twice is safe. This matters
+// because a leader's snapshot may already contain transactions that the leader sends after it.
 func (t *tree) apply(transaction []byte) {
 	r := read(transaction)
 	h := r.header()
@@ -107,11 +110,11 @@ func (t *tree) change(h *header, op int32, r *reader) {
 			t.set(path, &changed)
 		}
 	case opCreateSession:
-		if t.below == nil {
+		if t.base == nil {
 			t.sessions[h.session] = r.int()
 		}
 	case opCloseSession:
-		if t.below == nil {
+		if t.base == nil {
 			delete(t.sessions, h.session)
 		}
 		r.vector(func() { t.remove(h, r.string()) })
@@ -124,7 +127,7 @@ func (t *tree) change(h *header, op int32, r *reader) {
 	}
 }
 
-// A part of a multi is a transaction without a header.
+// A part is one operation of a multi. It is a transaction without a header.
 type part struct {
 	op   int32
 	body []byte
@@ -136,11 +139,11 @@ func (r *reader) parts() (parts []part) {
 }
 
 func (t *tree) create(path string, n *node, cversion int32) {
-	above := t.node(parent(path))
-	if above == nil {
+	parentNode := t.node(parent(path))
+	if parentNode == nil {
 		return
 	}
-	changed := *above
+	changed := *parentNode
 	if t.node(path) == nil {
 		changed.children++
 	}
@@ -150,19 +153,19 @@ func (t *tree) create(path string, n *node, cversion int32) {
 }
 
 func (t *tree) remove(h *header, path string) {
-	above := t.node(parent(path))
-	if t.node(path) == nil || above == nil {
+	parentNode := t.node(parent(path))
+	if t.node(path) == nil || parentNode == nil {
 		return
 	}
-	changed := *above
+	changed := *parentNode
 	changed.children--
 	changed.childrenModified = max(changed.childrenModified, h.zxid)
 	t.set(parent(path), &changed)
 	t.set(path, nil)
 }
 
-// appendStat appends what clients get to know of a node. ZooKeeper reports the number of
-// creations and deletions as cversion, but stores only the creations.
+// appendStat appends the node's Stat record for a client. ZooKeeper reports cversion as the number of child
+// creations and deletions, but stores only the creations.
 func (n *node) appendStat(b []byte) []byte {
 	b = appendLong(appendLong(appendLong(appendLong(b, n.created), n.modified), n.createdAt), n.modifiedAt)
 	b = appendInt(appendInt(appendInt(b, n.version), 2*n.cversion-n.children), n.aversion)
@@ -182,7 +185,7 @@ func (t *tree) appendStat(b []byte, path string) []byte {
 	return cmp.Or(t.node(path), &node{}).appendStat(b) // a multi may delete what it has created
 }
 
-// appendResult appends what a client gets to know of a transaction that has succeeded.
+// appendResult appends the body of the reply to a successful transaction.
 func (t *tree) appendResult(b []byte, op int32, r *reader) []byte {
 	switch op {
 	case opCreate:
@@ -213,24 +216,24 @@ func (t *tree) appendResult(b []byte, op int32, r *reader) []byte {
 // signature ends the content of a snapshot.
 const signature = "BenWasHere"
 
-// tree reads the content of a snapshot as it follows SNAP. It has no length in front.
+// tree reads the snapshot that follows a SNAP packet. The snapshot has no length prefix.
 func (r *reader) tree() *tree {
 	t := newTree()
 	r.vector(func() {
 		id := r.long()
 		t.sessions[id] = r.int()
 	})
-	r.vector(func() { // the ACLs, which nodes name by number
+	r.vector(func() { // skip the ACLs, which nodes refer to by number
 		r.long()
 		r.acls()
 	})
 	for r.err == nil {
 		path := r.string()
-		if path == "/" { // the end; the root is ""
+		if path == "/" { // "/" marks the end; the root's path is ""
 			break
 		}
 		n := &node{data: r.buffer()}
-		r.long() // the number of its ACL
+		r.long() // skip the number of the node's ACL
 		n.created, n.modified, n.createdAt, n.modifiedAt = r.long(), r.long(), r.long(), r.long()
 		n.version, n.cversion, n.aversion = r.int(), r.int(), r.int()
 		n.owner, n.childrenModified = r.long(), r.long()
@@ -240,17 +243,17 @@ func (r *reader) tree() *tree {
 		r.err = errSignature
 	}
 	for path := range t.nodes {
-		if above := t.nodes[parent(path)]; path != "" && above != nil {
-			above.children++
+		if parentNode := t.nodes[parent(path)]; path != "" && parentNode != nil {
+			parentNode.children++
 		}
 	}
 	return t
 }
 
-// permanent are the nodes of an empty tree.
+// permanent lists the nodes of an empty tree.
 var permanent = []string{"", "/zookeeper", "/zookeeper/quota", "/zookeeper/config"}
 
-// emptySnapshot is the content of a new server's snapshot.
+// emptySnapshot returns the snapshot of a new server.
 func emptySnapshot() []byte {
 	b := appendInt(appendInt(nil, 0), 0)
 	for _, path := range permanent {

@@ -7,11 +7,11 @@ import (
 	"testing"
 )
 
-// world is one open ACL: everybody may do everything.
-var world = appendString(appendString(appendInt(appendInt(nil, 1), 31), "world"), "anyone")
+// openACL is an encoded ACL that grants all permissions to all clients.
+var openACL = appendString(appendString(appendInt(appendInt(nil, 1), 31), "world"), "anyone")
 
 func create(path string, flags int32) []byte {
-	return appendInt(append(appendBuffer(appendString(nil, path), []byte("x")), world...), flags)
+	return appendInt(append(appendBuffer(appendString(nil, path), []byte("x")), openACL...), flags)
 }
 
 func change(path string, version int32) []byte { return appendInt(appendString(nil, path), version) }
@@ -20,7 +20,7 @@ func setData(path string, version int32) []byte {
 	return appendInt(appendBuffer(appendString(nil, path), []byte("data")), version)
 }
 
-// multi joins operations, as type and body in turn.
+// multi encodes a multi request. The arguments alternate between type and body.
 func multi(operations ...any) (b []byte) {
 	for i := 0; i < len(operations); i += 2 {
 		b = append(appendInt(appendBool(appendInt(b, operations[i].(int32)), false), -1), operations[i+1].([]byte)...)
@@ -28,8 +28,8 @@ func multi(operations ...any) (b []byte) {
 	return appendInt(appendBool(appendInt(b, -1), true), -1)
 }
 
-// Each request is prepared on what is proposed, and executed on what is committed, as a
-// leader does. The results are those that ZooKeeper gives.
+// As in a leader, each request is prepared on the proposed state and executed on the committed state. The
+// expected results are those of ZooKeeper.
 func TestRequestsBecomeTransactions(t *testing.T) {
 	committed := read(emptySnapshot()).tree()
 	pending := committed.layer()
@@ -38,7 +38,7 @@ func TestRequestsBecomeTransactions(t *testing.T) {
 		op      int32
 		body    []byte
 		want    code
-		tree    string // after it: path, version, number of children
+		tree    string // resulting tree: path, version, number of children
 	}{
 		{7, opCreateSession, appendInt(nil, 4000), ok, ""},
 		{7, opCreate, create("/a", 0), ok, "/a 0 0"},
@@ -95,7 +95,7 @@ func TestRequestsBecomeTransactions(t *testing.T) {
 	}
 }
 
-// A part that fails tells which one it was.
+// The result of a failed multi shows which part failed.
 func TestAMultiFailsAsAWhole(t *testing.T) {
 	x := read(emptySnapshot()).tree()
 	_, body := x.prepare(&request{op: opMulti, body: multi(opCreate, create("/a", 0), opDelete, change("/b", -1), opCreate, create("/c", 0))})

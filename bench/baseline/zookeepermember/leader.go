@@ -1,0 +1,105 @@
+package zookeepermember
+
+import (
+	"time"
+
+	"raftzab/protocols"
+)
+
+// A leaderState holds the state that only a leader has: the uncommitted changes and the expiry time of each
+// session.
+type leaderState struct {
+	pending  *tree
+	proposed Zxid
+	sessions map[int64]*session
+}
+
+type session struct {
+	timeout time.Duration
+	expires time.Time
+}
+
+// newLeaderState returns the state of a new leader, based on the committed tree t. All session timeouts start
+// again.
+func newLeaderState(t *tree) *leaderState {
+	l := &leaderState{pending: t.layer(), sessions: map[int64]*session{}}
+	for id, timeout := range t.sessions {
+		l.touch(id, timeout)
+	}
+	return l
+}
+
+// touch restarts the timeout of a session. It adds the session if it is new.
+func (l *leaderState) touch(id int64, timeout int32) {
+	limit := time.Duration(timeout) * time.Millisecond
+	l.sessions[id] = &session{limit, time.Now().Add(limit)}
+}
+
+// dropCommitted discards the layer of proposed changes once all of them are committed.
+func (l *leaderState) dropCommitted(t *tree) {
+	if !t.last.Less(l.proposed) && len(l.pending.nodes) > 0 {
+		l.pending = t.layer()
+	}
+}
+
+// storeRequest stores a request until the core forwards or proposes it. It returns the command that stands
+// for the request.
+func (m *member) storeRequest(q request) protocols.Command {
+	m.lastRequest.Session, m.lastRequest.Seq = 1, m.lastRequest.Seq+1
+	m.requests[m.lastRequest] = q
+	return protocols.Command{ID: m.lastRequest, Op: opaque.Op}
+}
+
+func (m *member) takeRequest(id protocols.RequestID) request {
+	q := m.requests[id]
+	delete(m.requests, id)
+	return q
+}
+
+// buildTransaction creates the transaction for a request to which the core has assigned a zxid.
+func (m *member) buildTransaction(at Zxid, q request) {
+	l := m.leaderState
+	h := header{q.session, q.cxid, pack(at), time.Now().UnixMilli(), opError}
+	body := appendInt(nil, int32(sessionExpired))
+	if l.sessions[q.session] != nil || q.op == opCreateSession || q.op == opCloseSession {
+		h.op, body = l.pending.prepare(&q)
+	}
+	switch h.op {
+	case opCreateSession:
+		l.touch(q.session, read(body).int())
+	case opCloseSession:
+		delete(l.sessions, q.session)
+	}
+	m.transactions[at] = append(h.bytes(), body...)
+	l.pending.apply(m.transactions[at])
+	l.proposed = at
+}
+
+// expireSessions proposes to close the sessions whose timeout has passed.
+func (m *member) expireSessions() {
+	if m.leaderState == nil {
+		return
+	}
+	var commands []protocols.Command
+	for id, s := range m.leaderState.sessions {
+		if time.Now().After(s.expires) {
+			commands = append(commands, m.storeRequest(request{session: id, op: opCloseSession}))
+		}
+	}
+	if len(commands) > 0 {
+		m.replica.Propose(m.now(), commands, &m.out)
+	}
+}
+
+// touchSessions restarts the timeouts of the sessions that a learner lists in its reply to PING.
+func (m *member) touchSessions(active []byte) {
+	for r := read(active); m.leaderState != nil; {
+		id, timeout := r.long(), r.int()
+		if r.err != nil {
+			return
+		}
+		if m.leaderState.sessions[id] != nil {
+			m.leaderState.touch(id, timeout)
+		}
+	}
+}
