@@ -1,8 +1,8 @@
-// Command consulserver runs one Consul server, unmodified, as a node of a live cell. It has the
-// same port for clients and the same control pipes as this project's own nodes. Requests go
-// on to Consul's HTTP API on the same machine.
+// Command consulserver runs one Consul server, unmodified, as a node of a live cell. It has the same client
+// port and control pipes as this project's own nodes. Requests are forwarded to Consul's HTTP API on the same
+// machine.
 //
-// Its only argument is JSON with the settings of the node. Events come from Consul's log.
+// The only argument is JSON with the settings of the node. Events come from Consul's log.
 package main
 
 import (
@@ -27,7 +27,7 @@ func main() {
 	guest.Main(&p, p.start)
 }
 
-// A process is the part of bench/run's Process that concerns a Consul server.
+// A process holds the fields of bench/run's Process that a Consul server needs.
 type process struct {
 	guest.Process
 	Scenario struct {
@@ -35,13 +35,13 @@ type process struct {
 	}
 }
 
-// Ports of Consul, which are its own but for the one of the Raft library.
+// These are Consul's default ports. The Raft port comes from the node's settings instead.
 const (
 	httpPort = 8500
 	serfPort = 8301
 )
 
-// start boots the server, and waits until it answers.
+// start boots the server and waits until its HTTP API answers.
 func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 	file, err := p.config()
 	if err != nil {
@@ -53,7 +53,7 @@ func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 		ui := &ccli.BasicUI{BasicUi: cli.BasicUi{Reader: os.Stdin, Writer: m, ErrorWriter: os.Stderr}}
 		ended <- fmt.Errorf("consulserver: the agent has ended with code %d", agent.New(ui).Run([]string{"-config-file", file}))
 	}()
-	for !m.answers() {
+	for !m.reachable() {
 		select {
 		case err := <-ended:
 			return nil, nil, err
@@ -63,16 +63,18 @@ func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 	if err := m.readTimeouts(); err != nil {
 		return nil, nil, err
 	}
-	go m.watch()
-	return m.begin, &guest.Life{Look: func() { m.tell(func() {}) }, Transfer: func(protocols.NodeID) {}, Ended: ended, Describe: m.describe}, nil
+	go m.pollLeader()
+	return m.begin, &guest.Life{Look: func() { m.report(func() {}) }, Transfer: func(protocols.NodeID) {}, Ended: ended, Describe: m.describe}, nil
 }
 
-// config writes the configuration, which is the product's but for what a test cluster needs,
-// and returns its file. Consul's timeouts are multiples of one second. By default it removes a voter that has
-// failed, and gives it the vote again some time after its return. Here membership is fixed, as in all systems.
+// config writes Consul's configuration file and returns its path. It changes only the defaults that do not
+// suit a test cluster. Consul's timeouts are multiples of one second.
+//
+// By default Consul removes a failed voter, and restores its vote some time after it returns. Here membership
+// is fixed, as in all other systems.
 func (p *process) config() (string, error) {
-	least, _, _ := strings.Cut(p.Scenario.Raft.ElectionTimeout, "-")
-	timeout, err := time.ParseDuration(least)
+	minTimeout, _, _ := strings.Cut(p.Scenario.Raft.ElectionTimeout, "-")
+	timeout, err := time.ParseDuration(minTimeout)
 	if err != nil {
 		return "", fmt.Errorf("consulserver: timeouts: %w", err)
 	}

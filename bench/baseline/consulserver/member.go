@@ -21,39 +21,39 @@ import (
 	"raftzab/protocols"
 )
 
-// A member is the server, as clients and measurements see it.
+// A member serves client requests with a Consul agent, and reports the agent's events.
 type member struct {
-	id    protocols.NodeID
-	voice *guest.Voice
-	url   string
-	peers map[protocols.NodeID]netip.AddrPort
-	http  *http.Client
+	id       protocols.NodeID
+	reporter *guest.Voice
+	url      string
+	peers    map[protocols.NodeID]netip.AddrPort
+	http     *http.Client
 
-	timeouts map[string]string // as the agent has reported them at its start
+	timeouts map[string]string // timeouts that the agent reported at its start
 
-	// Within tell.
+	// These fields may be used only inside report.
 	role   protocols.Role
 	active bool
 	term   uint64
 	leader protocols.NodeID
 
-	last, committed uint64 // when it last followed another leader
+	last, committed uint64 // log indexes as of the last call of recordLeader
 }
 
 func newMember(p *process, v *guest.Voice) *member {
 	transport := &http.Transport{MaxIdleConnsPerHost: 10_000}
-	return &member{id: p.ID, peers: p.Peers, voice: v, http: &http.Client{Transport: transport},
+	return &member{id: p.ID, peers: p.Peers, reporter: v, http: &http.Client{Transport: transport},
 		url: "http://" + netip.AddrPortFrom(p.Clients.Addr(), httpPort).String() + "/v1/"}
 }
 
-// An entry is a key in Consul's answers. It has no count of its writes: the index of the last one in
-// the log stands for it.
+// An entry is a key's state in a response of Consul. Consul does not count the writes to a key. So the log
+// index of the last write serves as the version.
 type entry struct {
 	Value       []byte
 	ModifyIndex uint64
 }
 
-// begin starts a request. Consul may take those of a session in any order.
+// begin starts a request. Consul may process the requests of a session in any order.
 func (m *member) begin(r bench.Request, done func(bench.Reply)) (end func() bench.Reply) {
 	go func() {
 		found, err := m.do(&r)
@@ -71,17 +71,17 @@ func (m *member) begin(r bench.Request, done func(bench.Reply)) (end func() benc
 	return nil
 }
 
-// errRefused is an answer that says that nothing has happened.
+// errRefused means that Consul had no leader, so the request had no effect.
 var errRefused = errors.New("consulserver: no leader")
 
-// modes are Consul's for reads.
+// modes maps each read mode to Consul's query parameter.
 var modes = map[protocols.ReadMode]string{protocols.ReadLocal: "?stale", protocols.ReadLeader: "", protocols.ReadIndex: "?consistent"}
 
 func (m *member) do(r *bench.Request) (e entry, err error) {
 	key := fmt.Sprint("k", r.Key)
 	if r.Op == kv.Get {
 		var found []entry
-		err := m.ask(http.MethodGet, "kv/"+key+modes[r.Mode], nil, &found)
+		err := m.call(http.MethodGet, "kv/"+key+modes[r.Mode], nil, &found)
 		if len(found) > 0 {
 			e = found[0]
 		}
@@ -94,7 +94,7 @@ func (m *member) do(r *bench.Request) (e entry, err error) {
 		return e, err
 	}
 	var done struct{ Results []struct{ KV entry } }
-	if err := m.ask(http.MethodPut, "txn", body, &done); err != nil {
+	if err := m.call(http.MethodPut, "txn", body, &done); err != nil {
 		return e, err
 	}
 	if len(done.Results) != 1 {
@@ -105,8 +105,9 @@ func (m *member) do(r *bench.Request) (e entry, err error) {
 	return e, nil
 }
 
-// ask sends a request to the agent. A key that is not there has no answer.
-func (m *member) ask(method, path string, body []byte, answer any) error {
+// call sends an HTTP request to the agent and decodes the response into answer. If the key does not exist,
+// call leaves answer unchanged and returns nil.
+func (m *member) call(method, path string, body []byte, answer any) error {
 	request, err := http.NewRequest(method, m.url+path, bytes.NewReader(body))
 	if err != nil {
 		return err
@@ -130,8 +131,8 @@ func (m *member) ask(method, path string, body []byte, answer any) error {
 	return json.Unmarshal(text, answer)
 }
 
-// answers reports whether the API is there.
-func (m *member) answers() bool {
+// reachable reports whether the agent's HTTP API answers.
+func (m *member) reachable() bool {
 	r, err := m.http.Get(m.url + "status/leader")
 	if err != nil {
 		return false
@@ -145,14 +146,14 @@ func (m *member) readTimeouts() error {
 	var self struct {
 		DebugConfig struct{ ConsulRaftHeartbeatTimeout, ConsulRaftElectionTimeout, ConsulRaftLeaderLeaseTimeout string }
 	}
-	err := m.ask(http.MethodGet, "agent/self", nil, &self)
+	err := m.call(http.MethodGet, "agent/self", nil, &self)
 	t := &self.DebugConfig
 	m.timeouts = map[string]string{"HeartbeatTimeout": t.ConsulRaftHeartbeatTimeout, "ElectionTimeout": t.ConsulRaftElectionTimeout, "LeaderLeaseTimeout": t.ConsulRaftLeaderLeaseTimeout}
 	return err
 }
 
-// describe returns this server's latest configuration and its timeouts. A server that has not heard from a
-// leader since its start refuses to report the first.
+// describe returns this server's latest Raft configuration and its timeouts. A server refuses to report its
+// configuration until it has heard from a leader.
 func (m *member) describe() (effective.Config, error) {
 	var latest struct {
 		Servers []struct {
@@ -161,17 +162,17 @@ func (m *member) describe() (effective.Config, error) {
 		}
 	}
 	c := effective.Config{Settings: m.timeouts}
-	if err := m.ask(http.MethodGet, "operator/raft/configuration?stale", nil, &latest); err != nil && err != errRefused {
+	if err := m.call(http.MethodGet, "operator/raft/configuration?stale", nil, &latest); err != nil && err != errRefused {
 		return c, err
 	}
 	for _, s := range latest.Servers {
-		c.Add(m.at(s.Address), s.Voter)
+		c.Add(m.peerAt(s.Address), s.Voter)
 	}
 	return c, nil
 }
 
-// at returns the server with an address, or None.
-func (m *member) at(address string) protocols.NodeID {
+// peerAt returns the server with the given address, or protocols.None.
+func (m *member) peerAt(address string) protocols.NodeID {
 	for id, peer := range m.peers {
 		if peer.String() == address {
 			return id
@@ -180,10 +181,10 @@ func (m *member) at(address string) protocols.NodeID {
 	return protocols.None
 }
 
-// tell tells what something leaves.
-func (m *member) tell(something func()) {
-	m.voice.Tell(func() (protocols.Status, bool) {
-		something()
+// report calls update under the lock. It then sends the events that update emitted, and the resulting status.
+func (m *member) report(update func()) {
+	m.reporter.Tell(func() (protocols.Status, bool) {
+		update()
 		s := protocols.Status{Role: m.role, Active: m.active, Leader: m.leader, Epoch: m.term,
 			Last: protocols.EntryID{Epoch: m.term, Index: m.last}, Committed: protocols.EntryID{Epoch: m.term, Index: m.committed}}
 		if m.role == protocols.Follower {
@@ -193,49 +194,49 @@ func (m *member) tell(something func()) {
 	})
 }
 
-// What Consul and its Raft library write of elections.
+// These patterns match the log lines of Consul and its Raft library about elections.
 var (
-	stands = regexp.MustCompile(`entering candidate state: .*term=(\d+)`)
-	won    = regexp.MustCompile(`election won: term=(\d+)`)
-	other  = regexp.MustCompile(`New leader elected: payload=server-(\d+)`)
+	candidateLine = regexp.MustCompile(`entering candidate state: .*term=(\d+)`)
+	wonLine       = regexp.MustCompile(`election won: term=(\d+)`)
+	leaderLine    = regexp.MustCompile(`New leader elected: payload=server-(\d+)`)
 )
 
-// Write takes in a line of the log.
+// Write reports the events that a line of Consul's log implies. It also copies the line to standard error.
 func (m *member) Write(line []byte) (int, error) {
 	number := func(x [][]byte) uint64 {
-		n, _ := strconv.ParseUint(string(x[1]), 10, 64) // the expression has found digits
+		n, _ := strconv.ParseUint(string(x[1]), 10, 64) // the pattern matches only digits
 		return n
 	}
 	become := func(r protocols.Role) {
 		m.role, m.active, m.leader = r, false, protocols.None
-		m.voice.Emit(protocols.Event{Kind: protocols.RoleChanged, Role: r, Epoch: m.term})
+		m.reporter.Emit(protocols.Event{Kind: protocols.RoleChanged, Role: r, Epoch: m.term})
 	}
-	if x := stands.FindSubmatch(line); x != nil {
-		m.tell(func() {
+	if x := candidateLine.FindSubmatch(line); x != nil {
+		m.report(func() {
 			m.term = number(x)
 			become(protocols.Candidate)
-			m.voice.Emit(protocols.Event{Kind: protocols.RoundBegan, Epoch: m.term})
+			m.reporter.Emit(protocols.Event{Kind: protocols.RoundBegan, Epoch: m.term})
 		})
-	} else if x := won.FindSubmatch(line); x != nil {
-		m.tell(func() {
+	} else if x := wonLine.FindSubmatch(line); x != nil {
+		m.report(func() {
 			become(protocols.Leader)
 			m.leader = m.id
-			m.voice.Emit(protocols.Event{Kind: protocols.Elected, Epoch: m.term})
+			m.reporter.Emit(protocols.Event{Kind: protocols.Elected, Epoch: m.term})
 		})
 	} else if bytes.Contains(line, []byte("entering leader state")) {
-		go m.serves()
+		go m.awaitActive()
 	} else if bytes.Contains(line, []byte("entering follower state")) {
-		m.tell(func() { become(protocols.Follower) })
-	} else if x := other.FindSubmatch(line); x != nil {
-		go m.follow(protocols.NodeID(number(x)))
+		m.report(func() { become(protocols.Follower) })
+	} else if x := leaderLine.FindSubmatch(line); x != nil {
+		go m.recordLeader(protocols.NodeID(number(x)))
 	}
 	return os.Stderr.Write(line)
 }
 
-// follow records the leader and its term, which the log of a follower does not have. The term can
-// come much later, because agent/self waits while the agent has a request under way to a silent leader.
-func (m *member) follow(leader protocols.NodeID) {
-	m.tell(func() {
+// recordLeader records the leader. It then asks the agent for the term, which a follower does not log. The
+// answer can come much later, because agent/self blocks while the agent waits for an unresponsive leader.
+func (m *member) recordLeader(leader protocols.NodeID) {
+	m.report(func() {
 		if m.role != protocols.Leader {
 			m.leader = leader
 		}
@@ -249,8 +250,8 @@ func (m *member) follow(leader protocols.NodeID) {
 			}
 		}
 	}
-	_ = m.ask(http.MethodGet, "agent/self", nil, &self) // then the term is the one before
-	m.tell(func() {
+	_ = m.call(http.MethodGet, "agent/self", nil, &self) // on error the previous term is kept
+	m.report(func() {
 		if r := self.Stats.Raft; m.role != protocols.Leader {
 			m.term = max(m.term, r.Term)
 			m.last, m.committed = r.Last, r.Committed
@@ -258,41 +259,42 @@ func (m *member) follow(leader protocols.NodeID) {
 	})
 }
 
-// watch finds the leader of a follower that has not been told of one, as after a restart. It asks
-// all others now and then, because Consul may name the leader before it knows the term.
-func (m *member) watch() {
+// pollLeader asks for the leader while this server is a follower that knows no leader, as after a restart.
+// Other followers ask less often. They must ask too, because Consul may name the leader before it knows the
+// term.
+func (m *member) pollLeader() {
 	const ticks = 25
 	for i := 0; ; i++ {
 		time.Sleep(20 * time.Millisecond)
-		asks := false
-		m.tell(func() { asks = m.role == protocols.Follower && (m.leader == protocols.None || i%ticks == 0) })
+		poll := false
+		m.report(func() { poll = m.role == protocols.Follower && (m.leader == protocols.None || i%ticks == 0) })
 		var at string
-		if !asks || m.ask(http.MethodGet, "status/leader", nil, &at) != nil {
+		if !poll || m.call(http.MethodGet, "status/leader", nil, &at) != nil {
 			continue
 		}
-		if id := m.at(at); id != protocols.None && id != m.id {
-			m.follow(id)
+		if id := m.peerAt(at); id != protocols.None && id != m.id {
+			m.recordLeader(id)
 		}
 	}
 }
 
-// serves waits until a new leader has committed a write. A consistent read would report this too
-// late: Consul repeats an early one only after a random wait.
-func (m *member) serves() {
-	for m.ask(http.MethodPut, "kv/active", nil, new(bool)) != nil {
-		if m.leads() != protocols.Leader {
+// awaitActive reports Activated when a new leader has committed a write. A consistent read would detect this
+// too late, because Consul retries an early read only after a random wait.
+func (m *member) awaitActive() {
+	for m.call(http.MethodPut, "kv/active", nil, new(bool)) != nil {
+		if m.currentRole() != protocols.Leader {
 			return
 		}
 	}
-	m.tell(func() {
+	m.report(func() {
 		if m.role == protocols.Leader && !m.active {
 			m.active = true
-			m.voice.Emit(protocols.Event{Kind: protocols.Activated, Epoch: m.term})
+			m.reporter.Emit(protocols.Event{Kind: protocols.Activated, Epoch: m.term})
 		}
 	})
 }
 
-func (m *member) leads() (role protocols.Role) {
-	m.tell(func() { role = m.role })
+func (m *member) currentRole() (role protocols.Role) {
+	m.report(func() { role = m.role })
 	return role
 }

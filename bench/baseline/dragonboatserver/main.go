@@ -1,9 +1,9 @@
-// Command dragonboatserver runs one server of Dragonboat, a Raft library in Go. It has the same
-// port for clients and the same control pipes as this project's own nodes. Its one shard
-// replicates the state machine that all nodes here have.
+// Command dragonboatserver runs one server of Dragonboat, a Raft library in Go. It has the same client port
+// and control pipes as this project's own nodes. Its single shard replicates the same state machine as those
+// nodes.
 //
-// Its only argument is JSON with the settings of the node. The server is used to compare
-// throughput, so it reports only the leader and no events.
+// The only argument is JSON with the settings of the node. The server is used to compare throughput, so it
+// reports only the leader and no events.
 package main
 
 import (
@@ -29,10 +29,10 @@ func main() {
 	guest.Main(&p, p.start)
 }
 
-// A process is the part of a node's settings that concerns Dragonboat.
+// A process holds the node settings that a Dragonboat server needs.
 type process struct {
 	guest.Process
-	Images   uint64 // entries between two snapshots
+	Images   uint64 // number of entries between snapshots
 	Scenario struct {
 		Raft struct {
 			ElectionTimeout, Heartbeat string
@@ -42,34 +42,34 @@ type process struct {
 
 const (
 	shard   = 1
-	tick    = 10               // ms: the unit of its timeouts
-	timeout = 10 * time.Second // of a write
+	tick    = 10               // unit of Dragonboat's timeouts, in ms
+	timeout = 10 * time.Second // time limit for a write
 )
 
 func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
-	s := &server{id: p.ID, voice: v}
+	s := &server{id: p.ID, reporter: v}
 	if err := s.boot(p); err != nil {
 		return nil, nil, fmt.Errorf("dragonboatserver: boot: %w", err)
 	}
 	return s.begin, &guest.Life{Look: func() {}, Transfer: func(protocols.NodeID) {}}, nil
 }
 
-// A server is one replica.
+// A server is one Dragonboat replica.
 type server struct {
-	id      protocols.NodeID
-	voice   *guest.Voice
-	host    *dragonboat.NodeHost
-	session *client.Session
+	id       protocols.NodeID
+	reporter *guest.Voice
+	host     *dragonboat.NodeHost
+	session  *client.Session
 }
 
 // boot starts the library with its defaults and the timeouts of the scenario.
 func (s *server) boot(p *process) error {
 	low, _, _ := strings.Cut(p.Scenario.Raft.ElectionTimeout, "-")
-	least, err := time.ParseDuration(low)
+	election, err := time.ParseDuration(low)
 	if err != nil {
 		return err
 	}
-	beat, err := time.ParseDuration(p.Scenario.Raft.Heartbeat)
+	heartbeat, err := time.ParseDuration(p.Scenario.Raft.Heartbeat)
 	if err != nil {
 		return err
 	}
@@ -77,19 +77,20 @@ func (s *server) boot(p *process) error {
 	for id, at := range p.Peers {
 		members[uint64(id)] = at.String()
 	}
-	if s.host, err = dragonboat.NewNodeHost(config.NodeHostConfig{NodeHostDir: p.Dir, RTTMillisecond: tick, RaftAddress: p.Peers[p.ID].String(), RaftEventListener: s}); err != nil {
+	s.host, err = dragonboat.NewNodeHost(config.NodeHostConfig{NodeHostDir: p.Dir, RTTMillisecond: tick, RaftAddress: p.Peers[p.ID].String(), RaftEventListener: s})
+	if err != nil {
 		return err
 	}
 	s.session = s.host.GetNoOPSession(shard)
-	return s.host.StartConcurrentReplica(members, false, func(uint64, uint64) sm.IConcurrentStateMachine { return &machine{} }, config.Config{
+	return s.host.StartConcurrentReplica(members, false, func(uint64, uint64) sm.IConcurrentStateMachine { return &stateMachine{} }, config.Config{
 		ReplicaID: uint64(p.ID), ShardID: shard, CheckQuorum: true, PreVote: true,
-		ElectionRTT: uint64(least.Milliseconds()) / tick, HeartbeatRTT: uint64(beat.Milliseconds()) / tick,
+		ElectionRTT: uint64(election.Milliseconds()) / tick, HeartbeatRTT: uint64(heartbeat.Milliseconds()) / tick,
 		SnapshotEntries: p.Images, CompactionOverhead: p.Images / 10})
 }
 
-// LeaderUpdated tells who leads.
+// LeaderUpdated reports the new leader to the parent process.
 func (s *server) LeaderUpdated(x raftio.LeaderInfo) {
-	s.voice.Tell(func() (protocols.Status, bool) {
+	s.reporter.Tell(func() (protocols.Status, bool) {
 		status := protocols.Status{Role: protocols.Follower, Active: x.LeaderID != 0, Leader: protocols.NodeID(x.LeaderID), Epoch: x.Term}
 		if status.Leader == s.id {
 			status.Role = protocols.Leader
@@ -98,7 +99,7 @@ func (s *server) LeaderUpdated(x raftio.LeaderInfo) {
 	})
 }
 
-// begin proposes a write. It serves no reads.
+// begin proposes a write. It refuses all reads.
 func (s *server) begin(r bench.Request, _ func(bench.Reply)) (end func() bench.Reply) {
 	reply := bench.Reply{ID: r.ID, Node: s.id, Outcome: bench.Refused}
 	if r.Op != kv.Put {
@@ -119,10 +120,10 @@ func (s *server) begin(r bench.Request, _ func(bench.Reply)) (end func() bench.R
 	}
 }
 
-// A machine is the store that all our nodes have.
-type machine struct{ store kv.Store }
+// A stateMachine adapts kv.Store, which all of this project's nodes use, to Dragonboat.
+type stateMachine struct{ store kv.Store }
 
-func (m *machine) Update(entries []sm.Entry) ([]sm.Entry, error) {
+func (m *stateMachine) Update(entries []sm.Entry) ([]sm.Entry, error) {
 	for i := range entries {
 		e := &entries[i]
 		s := protocols.Scan(e.Cmd)
@@ -135,25 +136,25 @@ func (m *machine) Update(entries []sm.Entry) ([]sm.Entry, error) {
 	return entries, nil
 }
 
-func (m *machine) Lookup(any) (any, error) { return nil, nil }
+func (m *stateMachine) Lookup(any) (any, error) { return nil, nil }
 
-func (m *machine) PrepareSnapshot() (any, error) { return m.store.Image(), nil }
+func (m *stateMachine) PrepareSnapshot() (any, error) { return m.store.Image(), nil }
 
-func (m *machine) SaveSnapshot(image any, to io.Writer, _ sm.ISnapshotFileCollection, _ <-chan struct{}) error {
-	_, err := to.Write(kv.AppendImage(nil, image.(*kv.Image)))
+func (m *stateMachine) SaveSnapshot(snapshot any, to io.Writer, _ sm.ISnapshotFileCollection, _ <-chan struct{}) error {
+	_, err := to.Write(kv.AppendImage(nil, snapshot.(*kv.Image)))
 	return err
 }
 
-func (m *machine) RecoverFromSnapshot(from io.Reader, _ []sm.SnapshotFile, _ <-chan struct{}) error {
+func (m *stateMachine) RecoverFromSnapshot(from io.Reader, _ []sm.SnapshotFile, _ <-chan struct{}) error {
 	b, err := io.ReadAll(from)
 	if err != nil {
 		return err
 	}
-	image, err := kv.ParseImage(b)
+	snapshot, err := kv.ParseImage(b)
 	if err == nil {
-		m.store.Load(image)
+		m.store.Load(snapshot)
 	}
 	return err
 }
 
-func (m *machine) Close() error { return nil }
+func (m *stateMachine) Close() error { return nil }

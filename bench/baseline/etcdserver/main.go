@@ -1,9 +1,8 @@
-// Command etcdserver runs one etcd server, unmodified, as a node of a live cell. It has the
-// same port for clients and the same control pipes as this project's own nodes. Requests go
-// to the server in this process, without gRPC.
+// Command etcdserver runs one etcd server, unmodified, as a node of a live cell. It has the same client port
+// and control pipes as this project's own nodes. Requests go to the server in this process, without gRPC.
 //
-// Its only argument is JSON with the settings of the node. Events come from the log of the
-// Raft library inside etcd, which writes each line in the goroutine in which it happens.
+// The only argument is JSON with the settings of the node. Events come from the log of etcd's Raft library.
+// The library writes each line in the goroutine in which the event occurs.
 package main
 
 import (
@@ -26,7 +25,7 @@ func main() {
 	guest.Main(&p, p.start)
 }
 
-// A process is the part of bench/run's Process that concerns an etcd server.
+// A process holds the fields of bench/run's Process that an etcd server needs.
 type process struct {
 	guest.Process
 	Scenario struct {
@@ -43,54 +42,55 @@ func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	m := &member{id: p.ID, ids: ids, voice: v}
+	m := &member{id: p.ID, ids: ids, reporter: v}
 	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(m.logger())
 	e, err := embed.StartEtcd(cfg)
 	if err != nil {
 		return nil, nil, fmt.Errorf("etcdserver: boot: %w", err)
 	}
 	m.server.Store(e.Server)
-	go m.follow()
-	return m.begin, &guest.Life{Look: func() { m.tell(func() {}) }, Transfer: m.transfer, Describe: m.describe}, nil
+	go m.watchCommits()
+	return m.begin, &guest.Life{Look: func() { m.report(func() {}) }, Transfer: m.transfer, Describe: m.describe}, nil
 }
 
-// cluster is the token from which servers compute their numbers.
+// cluster is the cluster token, from which etcd computes the member IDs.
 const cluster = "raftzab"
 
-// clientPort is etcd's own, which nobody uses here.
+// clientPort is etcd's standard client port. No client uses it here.
 const clientPort = 2379
 
-// config returns the product's defaults with the scenario's timeouts, and who has which of
-// the numbers in logs.
+// config returns etcd's default configuration with the scenario's timeouts. It also returns a map from etcd's
+// member IDs, as they appear in the log, to node IDs.
 func (p *process) config() (*embed.Config, map[string]protocols.NodeID, error) {
 	cfg, ids := embed.NewConfig(), map[string]protocols.NodeID{}
 	cfg.Name, cfg.Dir, cfg.InitialClusterToken, cfg.InitialCluster = name(p.ID), p.Dir, cluster, ""
 	for id, at := range p.Peers {
-		urls := types.URLs{*link(at)}
+		urls := types.URLs{*httpURL(at)}
 		ids[membership.NewMember(name(id), urls, cluster, nil).ID.String()] = id
 		if cfg.InitialCluster != "" {
 			cfg.InitialCluster += ","
 		}
 		cfg.InitialCluster += name(id) + "=" + urls.String()
 	}
-	own, clients := *link(p.Peers[p.ID]), *link(netip.AddrPortFrom(p.Clients.Addr(), clientPort))
+	own, clients := *httpURL(p.Peers[p.ID]), *httpURL(netip.AddrPortFrom(p.Clients.Addr(), clientPort))
 	cfg.ListenPeerUrls, cfg.AdvertisePeerUrls = []url.URL{own}, []url.URL{own}
 	cfg.ListenClientUrls, cfg.AdvertiseClientUrls = []url.URL{clients}, []url.URL{clients}
-	var least, beat time.Duration
+	var election, heartbeat time.Duration
 	var err error
 	low, _, _ := strings.Cut(p.Scenario.Raft.ElectionTimeout, "-")
 	for _, x := range []struct {
 		to   *time.Duration
 		text string
-	}{{&least, low}, {&beat, p.Scenario.Raft.Heartbeat}} {
-		if *x.to, err = time.ParseDuration(x.text); err != nil {
+	}{{&election, low}, {&heartbeat, p.Scenario.Raft.Heartbeat}} {
+		*x.to, err = time.ParseDuration(x.text)
+		if err != nil {
 			return nil, nil, fmt.Errorf("etcdserver: timeouts: %w", err)
 		}
 	}
-	cfg.ElectionMs, cfg.TickMs, cfg.PreVote = uint(least.Milliseconds()), uint(beat.Milliseconds()), p.Scenario.Raft.PreVote
+	cfg.ElectionMs, cfg.TickMs, cfg.PreVote = uint(election.Milliseconds()), uint(heartbeat.Milliseconds()), p.Scenario.Raft.PreVote
 	return cfg, ids, nil
 }
 
 func name(id protocols.NodeID) string { return fmt.Sprint("server-", id) }
 
-func link(at netip.AddrPort) *url.URL { return &url.URL{Scheme: "http", Host: at.String()} }
+func httpURL(at netip.AddrPort) *url.URL { return &url.URL{Scheme: "http", Host: at.String()} }

@@ -24,29 +24,29 @@ import (
 	"raftzab/protocols"
 )
 
-// A member is the server, as clients and measurements see it.
+// A member serves client requests with an etcd server, and reports the server's events.
 type member struct {
-	id     protocols.NodeID
-	ids    map[string]protocols.NodeID // by the number in logs
-	voice  *guest.Voice
-	server atomic.Pointer[etcdserver.EtcdServer] // nil: it is booting
+	id       protocols.NodeID
+	ids      map[string]protocols.NodeID // node IDs by etcd's hexadecimal member ID
+	reporter *guest.Voice
+	server   atomic.Pointer[etcdserver.EtcdServer] // nil while the server boots
 
-	// Within tell.
+	// These fields may be used only inside report.
 	role   protocols.Role
-	active bool // a leader that has committed an entry of its term
+	active bool // the server leads and has committed an entry of its term
 	term   uint64
-	round  uint64 // the greatest that it has stood in
+	round  uint64 // highest term for which the server has campaigned
 }
 
-// begin starts a request. Like etcd's own clients, a session does not wait for one answer
-// before the next request, and etcd may take them in any order.
+// begin starts a request. Like etcd's own clients, a session can have several requests in flight. The server
+// may process them in any order.
 func (m *member) begin(r bench.Request, done func(bench.Reply)) (end func() bench.Reply) {
 	go func() {
 		reply, err := m.do(&r)
 		reply.ID, reply.Node = r.ID, m.id
 		if err != nil {
 			reply = bench.Reply{ID: r.ID, Node: m.id, Outcome: bench.Unknown, Leader: m.leader()}
-			if r.Op == kv.Get || errors.Is(err, failures.ErrTooManyRequests) || errors.Is(err, errBehind) {
+			if r.Op == kv.Get || errors.Is(err, failures.ErrTooManyRequests) || errors.Is(err, errLagging) {
 				reply.Outcome = bench.Refused
 			}
 		}
@@ -55,12 +55,12 @@ func (m *member) begin(r bench.Request, done func(bench.Reply)) (end func() benc
 	return nil
 }
 
-var errBehind = errors.New("the session has seen a newer state")
+var errLagging = errors.New("the session has seen a newer state")
 
 func (m *member) do(r *bench.Request) (reply bench.Reply, err error) {
 	s, ctx, key := m.server.Load(), context.Background(), fmt.Appendf(nil, "k%d", r.Key)
 	if uint64(s.KV().Rev()) < r.Seen.Index {
-		return reply, errBehind
+		return reply, errLagging
 	}
 	if r.Op == kv.Put {
 		value := make([]byte, max(8, int(r.Size)))
@@ -69,21 +69,22 @@ func (m *member) do(r *bench.Request) (reply bench.Reply, err error) {
 		if err != nil {
 			return reply, err
 		}
-		return bench.Reply{At: at(done.Header), Value: r.Value, Version: uint64(done.PrevKv.GetVersion()) + 1}, nil
+		return bench.Reply{At: position(done.Header), Value: r.Value, Version: uint64(done.PrevKv.GetVersion()) + 1}, nil
 	}
 	found, err := s.Range(ctx, &pb.RangeRequest{Key: key, Serializable: r.Mode == protocols.ReadLocal})
 	if err != nil {
 		return reply, err
 	}
-	reply.At = at(found.Header)
+	reply.At = position(found.Header)
 	if len(found.Kvs) > 0 {
 		reply.Value, reply.Version = binary.BigEndian.Uint64(found.Kvs[0].Value), uint64(found.Kvs[0].Version)
 	}
 	return reply, nil
 }
 
-// at is the position of a state: revisions count on from one leader to the next.
-func at(h *pb.ResponseHeader) protocols.EntryID {
+// position returns the position of the state that a response reflects. The epoch is constant, because
+// revisions keep increasing across leader changes.
+func position(h *pb.ResponseHeader) protocols.EntryID {
 	return protocols.EntryID{Epoch: 1, Index: uint64(h.GetRevision())}
 }
 
@@ -94,12 +95,12 @@ func (m *member) leader() protocols.NodeID {
 	return protocols.None
 }
 
-// transfer has a leader hand over.
+// transfer starts a leadership transfer if this server leads.
 func (m *member) transfer(to protocols.NodeID) {
 	s := m.server.Load()
 	for number, id := range m.ids {
 		if target, err := strconv.ParseUint(number, 16, 64); id == to && err == nil && s.Leader() == s.MemberID() {
-			go s.MoveLeader(context.Background(), s.Lead(), target) // how it ends shows in who leads
+			go s.MoveLeader(context.Background(), s.Lead(), target) // events report the result
 		}
 	}
 }
@@ -119,12 +120,12 @@ func (m *member) describe() (effective.Config, error) {
 	return c, nil
 }
 
-// follow tells when a leader has committed the first entry of its term.
-func (m *member) follow() {
+// watchCommits reports when a leader has committed the first entry of its term.
+func (m *member) watchCommits() {
 	for s := m.server.Load(); ; {
 		select {
 		case <-s.FirstCommitInTermNotify():
-			m.tell(m.activate)
+			m.report(m.activate)
 		case <-s.StopNotify():
 			return
 		}
@@ -134,14 +135,14 @@ func (m *member) follow() {
 func (m *member) activate() {
 	if m.role == protocols.Leader && !m.active {
 		m.active = true
-		m.voice.Emit(protocols.Event{Kind: protocols.Activated, Epoch: m.term})
+		m.reporter.Emit(protocols.Event{Kind: protocols.Activated, Epoch: m.term})
 	}
 }
 
-// tell tells what something leaves.
-func (m *member) tell(something func()) {
-	m.voice.Tell(func() (protocols.Status, bool) {
-		something()
+// report calls update under the lock. It then sends the events that update emitted, and the resulting status.
+func (m *member) report(update func()) {
+	m.reporter.Tell(func() (protocols.Status, bool) {
+		update()
 		status := protocols.Status{Role: m.role, Active: m.active, Leader: m.leader(), Epoch: m.term}
 		if s := m.server.Load(); s != nil {
 			status.Last = protocols.EntryID{Epoch: m.term, Index: s.AppliedIndex()}
@@ -154,48 +155,48 @@ func (m *member) tell(something func()) {
 	})
 }
 
-// logger writes etcd's log to the standard error, and has this member look at each line.
+// logger returns a logger that writes etcd's log to standard error and passes each line to parseLine.
 func (m *member) logger() *zap.Logger {
 	lines := zapcore.NewCore(zapcore.NewConsoleEncoder(zap.NewProductionEncoderConfig()), zapcore.Lock(os.Stderr), zap.InfoLevel)
 	return zap.New(zapcore.RegisterHooks(lines, func(e zapcore.Entry) error {
-		m.read(e.Message)
+		m.parseLine(e.Message)
 		return nil
 	}))
 }
 
-// What the Raft library says of elections. Numbers of servers are hexadecimal.
+// These patterns match the Raft library's log lines about elections. Member IDs are hexadecimal.
 var (
-	became = regexp.MustCompile(`^[0-9a-f]+ became (follower|pre-candidate|candidate|leader) at term (\d+)$`)
-	voted  = regexp.MustCompile(`\] cast MsgVote for ([0-9a-f]+) .* at term (\d+)$`)
-	denied = regexp.MustCompile(`\] rejected MsgVote from ([0-9a-f]+) .* at term (\d+)$`)
+	roleLine   = regexp.MustCompile(`^[0-9a-f]+ became (follower|pre-candidate|candidate|leader) at term (\d+)$`)
+	voteLine   = regexp.MustCompile(`\] cast MsgVote for ([0-9a-f]+) .* at term (\d+)$`)
+	rejectLine = regexp.MustCompile(`\] rejected MsgVote from ([0-9a-f]+) .* at term (\d+)$`)
 )
 
-// read makes events of a line.
-func (m *member) read(line string) {
+// parseLine reports the events that a log line implies.
+func (m *member) parseLine(line string) {
 	number := func(s string) uint64 {
-		n, _ := strconv.ParseUint(s, 10, 64) // the expression has found digits
+		n, _ := strconv.ParseUint(s, 10, 64) // the pattern matches only digits
 		return n
 	}
-	if x := became.FindStringSubmatch(line); x != nil {
-		m.tell(func() { m.change(x[1], number(x[2])) })
-	} else if x := voted.FindStringSubmatch(line); x != nil {
-		m.tell(func() {
-			m.voice.Emit(protocols.Event{Kind: protocols.VoteCast, Peer: m.ids[x[1]], Epoch: number(x[2])})
+	if x := roleLine.FindStringSubmatch(line); x != nil {
+		m.report(func() { m.changeRole(x[1], number(x[2])) })
+	} else if x := voteLine.FindStringSubmatch(line); x != nil {
+		m.report(func() {
+			m.reporter.Emit(protocols.Event{Kind: protocols.VoteCast, Peer: m.ids[x[1]], Epoch: number(x[2])})
 		})
-	} else if x := denied.FindStringSubmatch(line); x != nil {
-		m.tell(func() {
-			m.voice.Emit(protocols.Event{Kind: protocols.VoteRefused, Peer: m.ids[x[1]], Epoch: number(x[2])})
+	} else if x := rejectLine.FindStringSubmatch(line); x != nil {
+		m.report(func() {
+			m.reporter.Emit(protocols.Event{Kind: protocols.VoteRefused, Peer: m.ids[x[1]], Epoch: number(x[2])})
 		})
 	}
 }
 
-// change takes in another role. A pre-candidate stands for the next term, which it has not entered.
-func (m *member) change(to string, term uint64) {
+// changeRole records a new role. A pre-candidate campaigns for the next term, which it has not yet entered.
+func (m *member) changeRole(to string, term uint64) {
 	m.term, m.active = term, false
-	stands := func(round uint64) {
+	beginRound := func(round uint64) {
 		if m.round < round {
 			m.round = round
-			m.voice.Emit(protocols.Event{Kind: protocols.RoundBegan, Epoch: round})
+			m.reporter.Emit(protocols.Event{Kind: protocols.RoundBegan, Epoch: round})
 		}
 	}
 	role := map[string]protocols.Role{"follower": protocols.Follower, "leader": protocols.Leader}[to]
@@ -204,14 +205,14 @@ func (m *member) change(to string, term uint64) {
 	}
 	if role != m.role || role == protocols.Follower {
 		m.role = role
-		m.voice.Emit(protocols.Event{Kind: protocols.RoleChanged, Role: role, Epoch: term})
+		m.reporter.Emit(protocols.Event{Kind: protocols.RoleChanged, Role: role, Epoch: term})
 	}
 	switch to {
 	case "pre-candidate":
-		stands(term + 1)
+		beginRound(term + 1)
 	case "candidate":
-		stands(term)
+		beginRound(term)
 	case "leader":
-		m.voice.Emit(protocols.Event{Kind: protocols.Elected, Epoch: term})
+		m.reporter.Emit(protocols.Event{Kind: protocols.Elected, Epoch: term})
 	}
 }
