@@ -149,7 +149,7 @@ func (p *prober) inject(t *testing.T, f func(leader protocols.NodeID) fault.Faul
 	return p.oldLeader, next, noticed
 }
 
-// awaitAnswer waits until a server's response to a four-letter command contains want. The function who
+// awaitAnswer waits until a server's response to a four-letter command contains want. The function pick
 // selects the server, given the current leader. EPOCH in want stands for the leader's epoch.
 func (p *prober) awaitAnswer(t *testing.T, pick func(leader protocols.NodeID) protocols.NodeID, word string, want ...string) {
 	t.Helper()
