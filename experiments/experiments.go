@@ -64,7 +64,8 @@ func Keys() []string { return scenario.Keys() }
 // Reference describes all keys of a scenario file, in Markdown.
 func Reference() string { return scenario.Reference() }
 
-// Index returns a Markdown table of scenarios. The function figures returns the links to a scenario's figures.
+// Index returns a Markdown table of scenarios. The function figures returns the links to a
+// scenario's figures. If it is nil, the table has no column for them.
 func Index(scenarios []*Scenario, figures func(name string) []string) string {
 	return scenario.Index(scenarios, figures)
 }

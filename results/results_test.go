@@ -15,7 +15,7 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "rewrite the data dictionary in README.md")
+var update = flag.Bool("update", false, "rewrite the data dictionary in docs/reference/columns.md")
 
 const header = "scenario,case,mode,system,network.loss,network.delay,trial,seed,outcome,probed,detect_ms,vote_ms,activate_ms,elect_ms,outage_ms," +
 	"rounds,split_rounds,votes,messages,bytes,leader,best_leader,finalize_restarts\n"
@@ -368,23 +368,23 @@ func TestUnwritableFolderIsFoundBeforeAnythingRuns(t *testing.T) {
 
 func TestEveryColumnIsInTheDictionary(t *testing.T) {
 	const begin, end = "<!-- dictionary: written by go test ./results -update -->\n", "<!-- end of dictionary -->"
-	text, err := os.ReadFile("README.md")
+	text, err := os.ReadFile("../docs/reference/columns.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	before, rest, found := strings.Cut(string(text), begin)
 	inside, after, ended := strings.Cut(rest, end)
 	if !found || !ended {
-		t.Fatal("README.md has no place for the dictionary")
+		t.Fatal("docs/reference/columns.md has no place for the dictionary")
 	}
 	if *update {
-		if err := os.WriteFile("README.md", []byte(before+begin+Dictionary()+end+after), 0o666); err != nil {
+		if err := os.WriteFile("../docs/reference/columns.md", []byte(before+begin+Dictionary()+end+after), 0o666); err != nil {
 			t.Fatal(err)
 		}
 		inside = Dictionary()
 	}
 	if inside != Dictionary() {
-		t.Errorf("the dictionary in README.md is not that of the code; run go test ./results -update")
+		t.Errorf("the dictionary in docs/reference/columns.md is not that of the code; run go test ./results -update")
 	}
 	for _, c := range columnsOf(new(Trial)) {
 		if c.doc == "" || strings.HasSuffix(c.name, "_ms") != (c.unit == "ms") {

@@ -2,7 +2,7 @@
 //
 // Invariants watches one trial from outside the replicas. It sees their disk writes, their durable state, the
 // entries that they apply, their events, and the replies to clients. It stops at the first violation. History
-// uses only the operations of the clients. README.md lists all checks.
+// uses only the operations of the clients. docs/reference/invariants.md lists all checks.
 package check
 
 import (
@@ -36,7 +36,7 @@ func (p Protocol) follows(prev, id protocols.EntryID) bool {
 
 // A Violation describes the first failed check of a trial.
 type Violation struct {
-	Invariant string // name of the check, as listed in README.md
+	Invariant string // name of the check, as listed in docs/reference/invariants.md
 	At        protocols.Time
 	Node      protocols.NodeID // node whose action revealed the violation
 	Text      string           // the node's action, and the fact that it contradicts
@@ -46,7 +46,7 @@ func (v *Violation) Error() string {
 	return fmt.Sprintf("%s violated at %v by node %d: %s", v.Invariant, duration(v.At), v.Node, v.Text)
 }
 
-// Names of the invariants. README.md explains them.
+// Names of the invariants. docs/reference/invariants.md explains them.
 const (
 	ElectionSafety     = "ElectionSafety"
 	VoteOnce           = "VoteOnce"

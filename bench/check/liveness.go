@@ -10,7 +10,7 @@ import (
 	"raftzab/protocols"
 )
 
-// Names of the liveness checks. README.md explains them.
+// Names of the liveness checks. docs/reference/invariants.md explains them.
 const (
 	LeaderElected      = "LeaderElected"
 	LeaderKept         = "LeaderKept"
@@ -19,7 +19,7 @@ const (
 )
 
 // Demands specifies the progress that a service must make during faults, and the conditions under which it
-// must do so. README.md explains how the swarm derives the time limits from its settings.
+// must do so. docs/reference/invariants.md explains how the swarm derives the time limits from its settings.
 type Demands struct {
 	Voters, Nodes int
 

@@ -10,7 +10,7 @@ import (
 	"raftzab/raft"
 )
 
-// demandsOf derives the liveness demands from a story's settings. bench/check/README.md explains the
+// demandsOf derives the liveness demands from a story's settings. docs/reference/invariants.md explains the
 // formulas. ok is false if the settings cannot guarantee progress. This happens if the timeouts are too short
 // for the links and disks, or if packets are lost or reordered.
 func demandsOf(s *Story) (d check.Demands, ok bool) {

@@ -74,7 +74,7 @@ func TestEveryBugOfTheZooApplies(t *testing.T) {
 
 // The table says of every bug what caught it, and of no other.
 func TestTableHasARowForEveryBugOfTheZoo(t *testing.T) {
-	text, err := os.ReadFile("../check/README.md")
+	text, err := os.ReadFile("../../docs/reference/planted-bugs.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -86,12 +86,12 @@ func TestTableHasARowForEveryBugOfTheZoo(t *testing.T) {
 	}
 	for _, b := range Bugs() {
 		if !rows[b.Name] {
-			t.Errorf("bench/check/README.md has no row for %s: hunt it with go run ./bench/swarm/bugs -only %s", b.Name, b.Name)
+			t.Errorf("docs/reference/planted-bugs.md has no row for %s: hunt it with go run ./bench/swarm/bugs -only %s", b.Name, b.Name)
 		}
 		delete(rows, b.Name)
 	}
 	for name := range rows {
-		t.Errorf("bench/check/README.md has a row for %s, and there is no such bug", name)
+		t.Errorf("docs/reference/planted-bugs.md has a row for %s, and there is no such bug", name)
 	}
 }
 

@@ -20,7 +20,7 @@ import (
 	"raftzab/protocols"
 )
 
-var update = flag.Bool("update", false, "rewrite golden files and the fields in results/README.md")
+var update = flag.Bool("update", false, "rewrite golden files and the fields in docs/reference/traces.md")
 
 const ms = protocols.Time(1_000_000)
 
@@ -230,7 +230,7 @@ func TestAMessageHasOneFate(t *testing.T) {
 	}
 }
 
-func TestTheResultsPageHasTheFields(t *testing.T) {
+func TestTheReferenceHasTheFields(t *testing.T) {
 	const begin, end = "<!-- trace: written by go test ./bench/trace -update -->\n", "<!-- end of trace -->"
 	var b strings.Builder
 	b.WriteString("| kind | what it is |\n|---|---|\n")
@@ -251,7 +251,7 @@ func TestTheResultsPageHasTheFields(t *testing.T) {
 		}
 		fmt.Fprintf(&b, "| `%s` | %s | %s |\n", f.Name, of, f.Meaning)
 	}
-	name := filepath.FromSlash("../../results/README.md")
+	name := filepath.FromSlash("../../docs/reference/traces.md")
 	page, err := os.ReadFile(name)
 	if err != nil {
 		t.Fatal(err)
@@ -259,14 +259,14 @@ func TestTheResultsPageHasTheFields(t *testing.T) {
 	before, rest, ok := strings.Cut(string(page), begin)
 	was, after, closed := strings.Cut(rest, end)
 	if !ok || !closed {
-		t.Fatal("results/README.md has no place for the fields of a trace")
+		t.Fatal("docs/reference/traces.md has no place for the fields of a trace")
 	}
 	if *update {
 		if err := os.WriteFile(name, []byte(before+begin+b.String()+end+after), 0o666); err != nil {
 			t.Fatal(err)
 		}
 	} else if was != b.String() {
-		t.Error("the fields of a trace in results/README.md are not those of the code; run go test ./bench/trace -update")
+		t.Error("the fields of a trace in docs/reference/traces.md are not those of the code; run go test ./bench/trace -update")
 	}
 }
 

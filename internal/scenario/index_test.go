@@ -1,9 +1,7 @@
 package scenario
 
 import (
-	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,7 +10,7 @@ import (
 )
 
 func TestReadmeHasTheIndexOfAllScenarios(t *testing.T) {
-	inReadme(t, "index", "the scenario files", Index(all(t), committedFigures(t)))
+	checkGenerated(t, "experiments/README.md", "index", "the scenario files", Index(all(t), nil))
 }
 
 func TestEveryScenarioSaysHowLongItTakes(t *testing.T) {
@@ -28,15 +26,11 @@ func TestTheIndexHasWhatAScenarioSays(t *testing.T) {
 		{Name: "late", Question: "Later?", Claims: []string{"E6"}},
 		{Name: "early", Question: "How early?", Claims: []string{"E4", "R2"}, Minutes: 2.5},
 	}, func(name string) []string { return []string{name + ".png", "b.png"} })
-	want := "| How early? | [early](early.toml) | E4, R2 | early.png, b.png | `raftzab run experiments/early.toml` | 2.5 |\n" +
-		"| Later? | [late](late.toml) | E6 | late.png, b.png | `raftzab run experiments/late.toml` |  |\n"
-	if !strings.Contains(got, want) {
-		t.Errorf("got\n%s\nwant in it\n%s", got, want)
-	}
-	for _, c := range Claims {
-		if !strings.Contains(got, "\n| "+c.ID+" | ") {
-			t.Errorf("%s is not there", c.ID)
-		}
+	want := "| question | scenario | minutes | figures |\n|---|---|---|---|\n" +
+		"| How early? | [early](early.toml) | 2.5 | early.png, b.png |\n" +
+		"| Later? | [late](late.toml) |  | late.png, b.png |\n"
+	if got != want {
+		t.Errorf("got\n%s\nwant\n%s", got, want)
 	}
 }
 
@@ -48,31 +42,6 @@ func all(t *testing.T) []*Scenario {
 		t.Fatal(err)
 	}
 	return scenarios
-}
-
-// committedFigures links the figures that the repository holds: a run of one's own
-// leaves some too, of which the page says nothing.
-func committedFigures(t *testing.T) func(name string) []string {
-	t.Helper()
-	listed, err := exec.Command("git", "ls-files", "../results/reference").Output()
-	if err != nil {
-		t.Skip("which results are committed is git's to say, and it is not here: ", err)
-	}
-	return func(name string) (links []string) {
-		for path := range strings.Lines(string(listed)) {
-			path = strings.TrimSpace(path)
-			stem, captioned := strings.CutSuffix(path, ".txt")
-			if ok, _ := filepath.Match("../results/reference/"+name+"/figures/*.txt", path); !ok || !captioned {
-				continue
-			}
-			ending := ".png"
-			if !strings.Contains(string(listed), stem+ending) { // it is a table
-				ending = ".csv"
-			}
-			links = append(links, fmt.Sprintf("[%s](%s)", filepath.Base(stem), stem+ending))
-		}
-		return links
-	}
 }
 
 // The page has an example of each mark; a reader copies them.

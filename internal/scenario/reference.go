@@ -51,7 +51,7 @@ func reference(b *strings.Builder, t reflect.Type, title, doc string) {
 }
 
 func paragraph(b *strings.Builder, title, doc string) {
-	fmt.Fprintf(b, "### %s\n\n", title)
+	fmt.Fprintf(b, "## %s\n\n", title)
 	if doc != "" {
 		fmt.Fprintf(b, "%s.\n\n", strings.ToUpper(doc[:1])+strings.TrimSuffix(doc[1:], "."))
 	}

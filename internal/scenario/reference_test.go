@@ -9,36 +9,36 @@ import (
 	"testing"
 )
 
-var update = flag.Bool("update", false, "write what the code says into README.md")
+var update = flag.Bool("update", false, "write the index of scenarios and the reference of keys")
 
-func TestReadmeHasTheReferenceOfAllKeys(t *testing.T) {
-	inReadme(t, "reference", "the schema", Reference())
+func TestTheReferenceHasAllKeys(t *testing.T) {
+	checkGenerated(t, "docs/reference/keys.md", "reference", "the schema", Reference())
 }
 
-// inReadme demands that a part of README.md, between two lines that begin and end
-// it, is what the code says; with -update it becomes that.
-func inReadme(t *testing.T, part, of, want string) {
+// checkGenerated checks the text between the two comments that mark a part of a page. With -update, it
+// writes the text. The page is a path from the root of the repository.
+func checkGenerated(t *testing.T, page, part, of, want string) {
 	t.Helper()
 	begin := fmt.Sprintf("<!-- %s: made from %s by `go test ./internal/scenario -update` -->\n", part, of)
 	end := fmt.Sprintf("<!-- end of %s -->\n", part)
-	text, err := os.ReadFile("README.md")
+	text, err := os.ReadFile("../" + page)
 	if err != nil {
 		t.Fatal(err)
 	}
 	before, rest, ok := strings.Cut(string(text), begin)
 	inside, after, closed := strings.Cut(rest, end)
 	if !ok || !closed {
-		t.Fatalf("README.md lacks the lines\n%s%s", begin, end)
+		t.Fatalf("%s lacks the lines\n%s%s", page, begin, end)
 	}
 	want = "\n" + want
 	if *update {
-		if err := os.WriteFile("README.md", []byte(before+begin+want+end+after), 0o644); err != nil {
+		if err := os.WriteFile("../"+page, []byte(before+begin+want+end+after), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		return
 	}
 	if inside != want {
-		t.Errorf("the %s in README.md is not that of %s; run go test ./internal/scenario -update", part, of)
+		t.Errorf("the %s in %s is not that of %s; run go test ./internal/scenario -update", part, page, of)
 	}
 }
 

@@ -25,8 +25,8 @@ type document struct {
 	Runs     []entry  `toml:"run" doc:"systems to run; at least one section"`
 	settings
 	Cases    *node           `toml:"case" doc:"settings that belong together: a name, an optional label for figures, and any keys, written as \"network.loss\" or \"fault[0].kind\". Each case runs with all systems that use at least one of its keys; one without keys runs with all"`
-	Figures  []figure.Figure `toml:"figure" doc:"a figure of the results; changing it does not change the run. Default: figures that fit the scenario. See Figures, above"`
-	Verdicts []stated        `toml:"verdict" doc:"a rule that evaluates a part of a claim with the data; each claim in claims needs at least one. See Verdicts, above"`
+	Figures  []figure.Figure `toml:"figure" doc:"a figure of the results; changing it does not change the run. Default: figures that fit the scenario. See [Figures](../figures.md)"`
+	Verdicts []stated        `toml:"verdict" doc:"a rule that evaluates a part of a claim with the data; each claim in claims needs at least one. See [Verdicts](../verdicts.md)"`
 	Quick    *node           `toml:"quick" doc:"cases and swept values of the quick tier: cases = [names], and lists of values for swept keys, such as \"cluster.voters\" = [3]. Default: all"`
 	Sweep    *node           `toml:"sweep" doc:"lists of values for any keys, such as \"cluster.voters\" = [3, 5]. All combinations run. A system runs with the swept keys that it uses, and once if it uses none"`
 }
@@ -261,7 +261,7 @@ func suggest(section, said, name string) string {
 	case least < 0 && section != "" && len(own) <= 12:
 		return fmt.Sprintf("[%s] has the keys %s", section, strings.Join(own, ", "))
 	case least < 0:
-		return "experiments/README.md describes all keys"
+		return "docs/reference/keys.md describes all keys"
 	case best.section == section:
 		return "the nearest is " + join(said, best.name)
 	case best.section == "":

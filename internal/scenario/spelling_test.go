@@ -119,5 +119,5 @@ rto_mn = "1ms"
 	{`a section that resembles none`, `[flavour]
 x = 1
 `,
-		`x.toml:10: flavour: unknown key; experiments/README.md describes all keys`},
+		`x.toml:10: flavour: unknown key; docs/reference/keys.md describes all keys`},
 }

@@ -55,7 +55,7 @@ var Docs = map[string]string{
 	"name":    "name of its files; letters, digits and hyphens",
 	"title":   "short description of the figure; its caption begins with it",
 	"caption": "a few sentences after the title, at most 60 words with it; n and the main conditions are added automatically",
-	"mark":    "type of the figure; see Figures, above",
+	"mark":    "type of the figure; see [Figures](../figures.md#marks)",
 	"x": "line: the swept key on the horizontal axis. dots, phases, table: what the rows show, for " +
 		`instance "case", a swept key or "leader". Default: the first swept key, or else the case.`,
 	"y": "expression as in [[verdict]]; a column without a system means the system of the series. line, dots: a " +

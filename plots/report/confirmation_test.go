@@ -22,7 +22,7 @@ func TestTheReportHasBothVerdicts(t *testing.T) {
 	}
 	r := read(t, dir, files)
 	text := html(t, r) + string(r.Markdown())
-	for _, want := range []string{"<p>Confirmation: refuted, with data of another seed.</p>", " Confirmation: refuted.</p>", "| **holds with a limit**<br>confirmation: refuted |", "; the limit: at night; confirmation: refuted. Each cell"} {
+	for _, want := range []string{"<p>Confirmation: refuted, with data of another seed.</p>", " Confirmation: refuted.</p>", "| **holds with a limit**<br>confirmation: refuted |", "| **holds with a limit**: at night<br>confirmation: refuted |"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q", want)
 		}

@@ -11,19 +11,20 @@ import (
 	"raftzab/results"
 )
 
-// Markdown returns CLAIMS.md for the folder of the results: what came of each claim, by
-// which data, and how one has them again.
+// Markdown returns CLAIMS.md for the folder of the results. It has the verdict of each claim and of each rule.
+// The expressions, numbers and figures of the rules are only in report.html.
 func (r *Report) Markdown() []byte { return r.markdown(r.dir) }
 
 // markdown returns CLAIMS.md with links that are right in the folder out.
 func (r *Report) markdown(out string) []byte {
 	scenarios := link(out, r.files)
+	verdicts := link(out, filepath.Dir(r.files)) + "docs/verdicts.md"
 	var b strings.Builder
 	b.WriteString(`# Claims
 
-Textbooks, blogs and introductions to Raft make these statements about Raft and Zab. One rule decides about each ([how](` + scenarios + `README.md#verdicts)).
+Textbooks, blogs and introductions to Raft make these statements about Raft and Zab. One rule decides about each ([how](` + verdicts + `)).
 *Undecided* means that chance could explain the data. Numbers have their 95 % interval.
-The *confirmation* is the verdict of the same rules on data of another seed ([how](` + link(out, filepath.Dir(r.files)) + `docs/verdicts.md#confirmation)).
+The *confirmation* is the verdict of the same rules on data of another seed ([how](` + verdicts + `#confirmation)).
 ` + r.products() + `
 | claim | verdict | deciding number | scenario | limit |
 |---|---|---|---|---|
@@ -39,44 +40,34 @@ The *confirmation* is the verdict of the same rules on data of another seed ([ho
 		fmt.Fprintf(&b, "| [%s](#%s) %s | %s | %s | %s | %s |\n", c.ID, strings.ToLower(c.ID), escaped(says), bold(c.Verdict)+confirmation("<br>", c.Confirmation()), escaped(number), scenario, escaped(cell(c.But)))
 	}
 	b.WriteString(`
-Below are all rules of each claim, and the scenarios. The *tolerance* says how much the numbers of another run may differ: not at all if they are reproducible byte for byte, otherwise by the intervals.
-` + "`raftzab report`" + ` writes this page, and report.html with all figures.
+Below are the verdicts of all rules, with their confirmation where it differs.
+[report.html](report.html) adds their expressions, numbers and figures, and the commands that repeat them.
+` + "`raftzab report`" + ` writes this page and report.html.
 `)
 	for _, c := range r.Claims {
 		fmt.Fprintf(&b, "\n## %s\n\n%s **%s.**", c.ID, c.Says, sentence(c.Verdict))
 		if story := c.Story(); story != "" {
 			fmt.Fprintf(&b, " See it happen: `raftzab lab --story %s`.", story)
 		}
-		b.WriteString("\n\n| scenario | figures | command | takes | tolerance |\n|---|---|---|---|---|\n")
-		for _, s := range c.By {
-			var figures []string
-			for _, f := range s.Figures {
-				figures = append(figures, fmt.Sprintf("[%s](%sfigures/%s)", f.Name, link(out, s.dir), f.File()))
-			}
-			fmt.Fprintf(&b, "| [%s](%s%[1]s.toml) | %[3]s | `%[4]s` | %[5]s | %[6]s |\n", s.Name, scenarios, cell(figures), s.Command(), s.Took(), s.Tolerance())
+		b.WriteString("\n")
+		if len(c.Parts) > 0 {
+			b.WriteString("\n| rule | verdict | scenario |\n|---|---|---|\n")
 		}
 		for _, p := range c.Parts {
-			main := ""
+			says, verdict := p.Says, bold(p.Verdict.Verdict)
 			if p.Main {
-				main = "Main rule: "
-			}
-			fmt.Fprintf(&b, "\n* %s%s **%s** in %s, by `%s`", main, p.Says, p.Verdict.Verdict, p.Scenario, oneLine(p.Rule))
-			if p.Limited != "" {
-				fmt.Fprintf(&b, "; with a limit by `%s`", oneLine(p.Limited))
-			}
-			if p.RefutedBy != "" {
-				fmt.Fprintf(&b, "; refuted by `%s`", oneLine(p.RefutedBy))
+				says = "Main rule: " + says
 			}
 			if p.Limit != "" {
-				fmt.Fprintf(&b, "; the limit: %s", p.Limit)
+				verdict += ": " + p.Limit
 			}
 			if p.Reason != "" {
-				fmt.Fprintf(&b, "; because %s", p.Reason)
+				verdict += ", because " + p.Reason
 			}
-			fmt.Fprintf(&b, "%s. Each cell has %d trials or more.\n", confirmation("; ", c.Confirmed(p)), p.N)
-			for _, n := range p.Numbers {
-				fmt.Fprintf(&b, "  * `%s` = %s\n", n.Of, value(n))
+			if confirmed := c.Confirmed(p); confirmed != p.Verdict.Verdict {
+				verdict += confirmation("<br>", confirmed)
 			}
+			fmt.Fprintf(&b, "| %s | %s | [%s](%s%[3]s.toml) |\n", escaped(says), escaped(verdict), p.Scenario, scenarios)
 		}
 	}
 	return []byte(b.String())
@@ -138,17 +129,6 @@ func cell(list []string) string { return strings.Join(list, "<br>") }
 func escaped(s string) string { return strings.ReplaceAll(s, "|", `\|`) }
 
 func sentence(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
-
-func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
-
-// value writes a number that decided, with interval and n.
-func value(n results.Deciding) string {
-	text := decided(n.Value, "censored")
-	if n.Interval != nil {
-		text += fmt.Sprintf(" [%s, %s]", decided(n.Interval[0], "no bound"), decided(n.Interval[1], "no bound"))
-	}
-	return fmt.Sprintf("%s (n = %d)", text, n.N)
-}
 
 func decided(x results.Number, none string) string {
 	if f := float64(x); math.IsNaN(f) || math.IsInf(f, 0) {

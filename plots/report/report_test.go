@@ -170,8 +170,7 @@ func TestThePageHasWhatTheResultsSay(t *testing.T) {
 	for _, want := range []string{
 		"one round may not be enough. | **holds with a limit** |  |  | With a limit: Zab is slow. (small: at night)<br>Not run: other. |\n",
 		"| [R3](#r3) Somebody leads. | **refuted** | share of trials: **0.25** [0.1235, 0.5] | [small](",
-		"| [fig](small/figures/fig.svg) | `raftzab run experiments/small.toml --trials 5` | 2 min | none |\n",
-		"by `zab > raft && 1 < 2`; with a limit by `x`; the limit: at night. Each cell has 5 trials or more.\n  * `median(zab.elect_ms)` = 20 [10, no bound] (n = 4)\n",
+		"| Zab is slow. | **holds with a limit**: at night | [small](",
 	} {
 		if !strings.Contains(claims, want) {
 			t.Errorf("CLAIMS.md lacks %q:\n%s", want, claims)
@@ -349,7 +348,7 @@ func TestLinksOfTheClaimsAreRightWhereverTheyAreWritten(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		links := regexp.MustCompile(`\]\(([^)#]+\.(?:svg|toml))\)`).FindAllSubmatch(claims, -1)
+		links := regexp.MustCompile(`\]\(([^)#]+\.(?:html|toml))\)`).FindAllSubmatch(claims, -1)
 		if len(links) < 2 {
 			t.Errorf("%q are all links of\n%s", links, claims)
 		}
