@@ -9,7 +9,7 @@ import (
 )
 
 // Canonical returns one text of all rules, from which the seed of a confirmation follows. It has
-// what decides a verdict, and neither wording nor layout: docs/verdicts.md describes it.
+// what decides a verdict, and neither wording nor layout: docs/reference/manifest.md describes it.
 func Canonical(rules []*Rule) string {
 	var all []string
 	for _, r := range rules {

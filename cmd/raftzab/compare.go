@@ -54,7 +54,7 @@ cells that are in both folders: the same mode, case, system and swept values. Fo
 			for _, m := range measures {
 				row := results.NewTrial()
 				if _, ok := row.Value(m).(results.Number); !ok || m == "trial" || m == "seed" {
-					return fail(exitUsage, "--measures: %q is not a column with numbers; results/README.md lists all columns", m)
+					return fail(exitUsage, "--measures: %q is not a column with numbers; docs/reference/columns.md lists all columns", m)
 				}
 			}
 			if err := haveManifests("compare", args); err != nil {

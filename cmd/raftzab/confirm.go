@@ -29,7 +29,7 @@ func confirmCommand() *cobra.Command {
 		Use:   "confirm [SCENARIO...]",
 		Short: "Test the claims with new simulated data, whose seed follows from the rules (default: of all results)",
 		Long: `Run the simulated trials of results again with another seed, and judge the new data by the same rules. Nobody can choose
-this seed, because it is computed from the SHA-256 of the rules. docs/verdicts.md explains how.
+this seed, because it is computed from the SHA-256 of the rules. docs/reference/manifest.md explains how.
 
 SCENARIO is a results folder, or a scenario as for run. Then your own results of it are used, or the reference results if
 there are none. Scenario, rules and flags are those of the results. Without SCENARIO it uses your own results, results/*,

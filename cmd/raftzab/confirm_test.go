@@ -62,10 +62,10 @@ func TestConfirmJudgesNewDataAndWritesOneFile(t *testing.T) {
 	}
 }
 
-// docs/verdicts.md shows the text of its first rule, and the seed.
+// docs/reference/manifest.md shows the canonical text and the seed of the first rule in docs/verdicts.md.
 func TestTheSeedIsTheOneThatThePageShows(t *testing.T) {
-	page := string(read(t, filepath.Join(root(t), "docs", "verdicts.md")))
-	_, rule, _ := strings.Cut(page, "```\n")
+	page := string(read(t, filepath.Join(root(t), "docs", "reference", "manifest.md")))
+	_, rule, _ := strings.Cut(string(read(t, filepath.Join(root(t), "docs", "verdicts.md"))), "```\n")
 	rule, _, _ = strings.Cut(rule, "```\n")
 	smallFile(t, "claims = [\"E4\"]\n"+small+rule)
 	held(t, "run", "small.toml", "--trials", "1")
@@ -73,7 +73,7 @@ func TestTheSeedIsTheOneThatThePageShows(t *testing.T) {
 	c := confirmationOf(t, filepath.Join(ownResults, "small"))
 	for _, want := range []string{"```\n" + c.Rules + "```\n", "`" + c.SHA256[:12] + "`", fmt.Sprintf("`%d`", c.Seed)} {
 		if !strings.Contains(page, want) {
-			t.Errorf("docs/verdicts.md does not show %s", want)
+			t.Errorf("docs/reference/manifest.md does not show %s", want)
 		}
 	}
 }

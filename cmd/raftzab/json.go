@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// jsonFlag adds --json to a command. docs/data.md describes the documents.
+// jsonFlag adds --json to a command. docs/reference/json.md describes the documents.
 func jsonFlag(cmd *cobra.Command) *bool {
-	return cmd.Flags().Bool("json", false, "print one JSON document, for scripts; docs/data.md describes it")
+	return cmd.Flags().Bool("json", false, "print one JSON document, for scripts; docs/reference/json.md describes it")
 }
 
 func printJSON(out io.Writer, document any) error {

@@ -54,10 +54,10 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	page := string(read(t, filepath.Join(root(t), "docs", "data.md")))
+	page := string(read(t, filepath.Join(root(t), "docs", "reference", "json.md")))
 	rows := regexp.MustCompile("(?m)^\\| `([a-z]+)` \\| `([a-z.]+)` \\| (.*) \\|$").FindAllStringSubmatch(page, -1)
 	if len(rows) < 6 {
-		t.Fatalf("docs/data.md lists the fields of %d lists only", len(rows))
+		t.Fatalf("docs/reference/json.md lists the fields of %d lists only", len(rows))
 	}
 	smallFile(t, "claims = [\"R3\"]\n"+skipping+"[[verdict]]\nclaim = \"R3\"\nsays = \"Somebody is elected.\"\nn = 1\nholds = 'share(raft.outcome == \"ok\") == 1'\n")
 	documents := map[string]map[string]any{}
@@ -76,7 +76,7 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 		listed := strings.Split(strings.Trim(row[3], "`"), "`, `")
 		slices.Sort(listed)
 		if got := fieldsAt(documents[row[1]], row[2]); !slices.Equal(got, listed) {
-			t.Errorf("%s --json: %s has the fields\n%q, docs/data.md lists\n%q", row[1], row[2], got, listed)
+			t.Errorf("%s --json: %s has the fields\n%q, docs/reference/json.md lists\n%q", row[1], row[2], got, listed)
 		}
 	}
 	for _, row := range rows {
@@ -86,13 +86,13 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 		delete(rest, "a") // the folders of compare
 		delete(rest, "b")
 		if len(rest) > 0 {
-			t.Errorf("docs/data.md does not list %q of %s --json", slices.Sorted(maps.Keys(rest)), command)
+			t.Errorf("docs/reference/json.md does not list %q of %s --json", slices.Sorted(maps.Keys(rest)), command)
 		}
 	}
 }
 
 func TestThePageShowsACellAsJSON(t *testing.T) {
-	page := read(t, filepath.Join(root(t), "docs", "data.md"))
+	page := read(t, filepath.Join(root(t), "docs", "reference", "json.md"))
 	smallFile(t, "")
 	held(t, "init", "my.toml")
 	var document struct {
@@ -104,7 +104,7 @@ func TestThePageShowsACellAsJSON(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !bytes.Contains(page, append([]byte("```json\n"), line.Bytes()...)) {
-		t.Errorf("docs/data.md does not show\n%s", line.Bytes())
+		t.Errorf("docs/reference/json.md does not show\n%s", line.Bytes())
 	}
 }
 

@@ -38,9 +38,11 @@ func TestEveryCommandThatAPageShowsIsOne(t *testing.T) {
 	}
 	t.Chdir(root(t))
 	pages, _ := filepath.Glob("docs/*.md")
-	if len(pages) == 0 {
+	below, _ := filepath.Glob("docs/*/*.md")
+	if len(pages) == 0 || len(below) == 0 {
 		t.Error("docs has no page")
 	}
+	pages = append(pages, below...)
 	total := 0
 	for _, page := range append(pages, "README.md", "ARCHITECTURE.md", "experiments/README.md", "results/README.md") {
 		text := read(t, filepath.FromSlash(page))

@@ -46,7 +46,7 @@ the end of the trial:
   html      an interactive space-time diagram in one HTML page, which works offline. Several systems are shown one below
             the other on the same time axis. By default it shows the election, from 300 ms before the fault until 300 ms
             after the new leader is active; --from and --to change this
-  json      one JSON object per line; results/README.md explains the fields
+  json      one JSON object per line; docs/reference/traces.md explains the fields
   perfetto  Chrome's trace-event JSON for ui.perfetto.dev; can have several systems
   shiviz    a log with vector clocks, for ShiViz
   lab       the page of raftzab lab, on which the trial runs again and can be changed; for raft and zab
