@@ -13,8 +13,8 @@ import (
 	"raftzab/results"
 )
 
-// trialsOf runs a scenario, or its cells with these swept values, with few trials and
-// gathers its rows by a name that the test gives each cell.
+// trialsOf runs a scenario, or only its cells with the given swept values. It groups the rows by the name
+// that the test gives each cell.
 func trialsOf(t *testing.T, file string, o scenario.Options, name func(c *run.Cell) string, swept ...string) map[string][]results.Trial {
 	t.Helper()
 	all := map[string][]results.Trial{}
@@ -30,7 +30,7 @@ func trialsOf(t *testing.T, file string, o scenario.Options, name func(c *run.Ce
 	return all
 }
 
-// median is that of the trials with or without clients.
+// median returns the median of a column over the trials with or without probing clients.
 func median(trials []results.Trial, probed bool, of func(r *results.Trial) results.Number) float64 {
 	var values []float64
 	for i := range trials {
@@ -41,8 +41,8 @@ func median(trials []results.Trial, probed bool, of func(r *results.Trial) resul
 	return metric.NewSample(values).Median()
 }
 
-// "Zab's votes are one-way and mesh-like": they grow faster than the ensemble. In
-// Raft each server that is left votes once, and a message goes to each and back.
+// In Zab every server sends its votes to all others, so the messages grow faster than the ensemble. In Raft
+// each remaining server votes once, and gets and answers one request.
 func TestVotesAndMessagesGrowAsMessageComplexitySays(t *testing.T) {
 	all := map[string][]results.Trial{}
 	votes := func(r *results.Trial) results.Number { return r.Votes }
@@ -54,14 +54,14 @@ func TestVotesAndMessagesGrowAsMessageComplexitySays(t *testing.T) {
 			if got := median(all[system+" "+n], false, votes); got != left {
 				t.Errorf("%s, %s servers: %v votes, want one of each of the %v that are left", system, n, got, left)
 			}
-			// RequestVote and AppendEntries to the left - 1 others, and the answers to both; etcd
-			// tells followers of the commit at once.
+			// The winner sends RequestVote and AppendEntries to the other left - 1 servers, which answer
+			// both. etcd also announces the commit at once.
 			if got := median(all[system+" "+n], false, messages); system == "raft" && got != 4*(left-1) || got < 4*(left-1) || got > 5*(left-1)+1 {
 				t.Errorf("%s, %s servers: %v messages", system, n, got)
 			}
 		}
 		zab := all["zab "+n]
-		// Each tells all the others of each of its votes: what is above that is discovery and
+		// Each server sends each of its votes to all others. The remaining messages are for discovery and
 		// synchronisation.
 		v, m := median(zab, false, votes), median(zab, false, messages)
 		if v <= left || m < v*(left-1) || m > v*(left-1)+8*left {
@@ -79,9 +79,9 @@ func TestVotesAndMessagesGrowAsMessageComplexitySays(t *testing.T) {
 	}
 }
 
-// What is lost where a vote may come before the news of the crash: with one other
-// server left, who does not count it, a round of 200 ms; never the election.
-func TestAVoteThatComesTooEarlyCostsTimeAndSeldomTheOffice(t *testing.T) {
+// A vote can arrive before its receiver has noticed the crash, and is then ignored. With three servers this
+// costs 200 ms, but the best server still wins.
+func TestAnEarlyVoteCostsTimeButSeldomTheLeadership(t *testing.T) {
 	all := trialsOf(t, "message-complexity", scenario.Options{Trials: 300, Case: "delay-0-10ms", Systems: []string{"zab"}}, func(c *run.Cell) string {
 		return c.Swept[0].Value
 	})
@@ -91,7 +91,8 @@ func TestAVoteThatComesTooEarlyCostsTimeAndSeldomTheOffice(t *testing.T) {
 			if r.Rounds != 1 {
 				t.Errorf("%s servers, trial %d: %v rounds", n, r.Trial, r.Rounds)
 			}
-			if best += int(r.BestLeader); r.VotesUnheard > 0 {
+			best += int(r.BestLeader)
+			if r.VotesUnheard > 0 {
 				unheard++
 			}
 			if n == "3" && (r.VoteMS > 350) != (r.VotesUnheard > 0) {
@@ -104,7 +105,7 @@ func TestAVoteThatComesTooEarlyCostsTimeAndSeldomTheOffice(t *testing.T) {
 	}
 }
 
-// Votes repeated within finalizeWait reach those who did not count them in time.
+// If a vote is repeated within finalizeWait, it arrives in time at the servers that ignored it.
 func TestRepeatedWithinTheWaitEveryVoteCounts(t *testing.T) {
 	all := trialsOf(t, "message-complexity", scenario.Options{Trials: 300, Case: "delay-0-10ms-repeat-100ms"}, func(c *run.Cell) string {
 		return c.System + " " + c.Swept[0].Value
@@ -125,8 +126,8 @@ func TestRepeatedWithinTheWaitEveryVoteCounts(t *testing.T) {
 	}
 }
 
-// Without a wait jitter lets another win, or sends a server round again; a wait
-// beyond the repetition of votes lets the best win always.
+// Without finalizeWait, jitter lets another server win or causes a second round. If the wait is longer than
+// the repetition interval of votes, the best server always wins.
 func TestFinalizeWaitIsPaidInFullAndKeepsTheBest(t *testing.T) {
 	all := trialsOf(t, "finalize-wait", scenario.Options{Trials: 300}, func(c *run.Cell) string { return c.Case + " " + c.Swept[0].Value })
 	vote := func(r *results.Trial) results.Number { return r.VoteMS }
@@ -165,8 +166,8 @@ func TestFinalizeWaitIsPaidInFullAndKeepsTheBest(t *testing.T) {
 	}
 }
 
-// A deposed Zab leader stays for a tick at most when its first follower has left,
-// and syncLimit has no part in it.
+// A deposed Zab leader stays for at most one tick after its first follower has left. syncLimit has no effect
+// on this.
 func TestTheOverlapOfTwoLeadersIsBoundedByTheTick(t *testing.T) {
 	all := trialsOf(t, "stale-leader", scenario.Options{Trials: 30}, func(c *run.Cell) string {
 		s := &c.Settings
@@ -196,7 +197,7 @@ func TestTheOverlapOfTwoLeadersIsBoundedByTheTick(t *testing.T) {
 		two, five := all[tick+" 2"], all[tick+" 5"]
 		for i, r := range two {
 			stay := float64(r.OverlapMS + r.VoteMS + r.ActivateMS)
-			if r.Outcome != results.OK || stay > ms+12 || stay < -12 { // a delay there, a delay back
+			if r.Outcome != results.OK || stay > ms+12 || stay < -12 { // one round trip of tolerance
 				t.Errorf("tick %s, trial %d: %v, it stayed for %.1f ms", tick, r.Trial, r.Outcome, stay)
 			}
 			if !r.Probed && math.Abs(float64(r.OverlapMS-five[i].OverlapMS)) > 1e-6 {
@@ -218,8 +219,9 @@ func TestTheOverlapOfTwoLeadersIsBoundedByTheTick(t *testing.T) {
 	}
 }
 
-// The simulated side of zab-phases.toml: steps of 200 ms and of 100.
-func TestPhasesOfTheSimulatedZabComeInTheStepsOfItsHindrances(t *testing.T) {
+// In the simulated cells of zab-phases.toml, an ignored vote adds 200 ms and a refused connection adds 100
+// ms.
+func TestRetriesAddFixedStepsToThePhasesOfZab(t *testing.T) {
 	all := trialsOf(t, "zab-phases", scenario.Options{Trials: 300, Systems: []string{"zab"}}, func(c *run.Cell) string { return c.System })
 	retried, unheard := 0, 0
 	for _, r := range all["zab"] {

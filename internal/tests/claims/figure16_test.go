@@ -18,8 +18,8 @@ import (
 	"raftzab/protocols"
 )
 
-// fit is how long the hardware profile of raft-figure16.toml is fitted again.
-// What comes of it is printed; the file is edited by hand.
+// fit is the time that TestFitOfFigure16 searches for a better hardware profile for raft-figure16.toml. The
+// test only prints the result and does not change the file.
 var fit = flag.Duration("fit", 0, "fit the hardware profile of raft-figure16.toml for so long, and print how sensitive it is")
 
 // figure16 returns the cells of raft-figure16.toml by election timeout.
@@ -41,7 +41,7 @@ func figure16(t *testing.T, o scenario.Options) map[string]*run.Cell {
 func paper(t *testing.T, cell *run.Cell) metric.Sample {
 	t.Helper()
 	var values []float64
-	sum, err := run.Run(context.Background(), cell, run.Options{Ended: func(_ int, t *run.Told) {
+	sum, err := run.Run(context.Background(), cell, run.Options{Ended: func(_ int, t *run.TrialResult) {
 		for _, r := range t.Rows {
 			if x := float64(r.PaperMS); math.IsNaN(x) {
 				values = append(values, math.Inf(1))
@@ -59,8 +59,8 @@ func paper(t *testing.T, cell *run.Cell) metric.Sample {
 	return metric.NewSample(values)
 }
 
-// 8 % on average over p10, p25, p50, p75, p90, p95 and p99 of each of
-// the three curves that are known, with one hardware profile.
+// With one hardware profile, each of the three published curves must be matched within 8 %. This is the mean
+// difference over p10, p25, p50, p75, p90, p95 and p99.
 func TestQuantilesAreThoseOfThePapersFigure16(t *testing.T) {
 	cells := figure16(t, scenario.Options{})
 	for _, p := range plots.Figure16() {
@@ -84,7 +84,7 @@ func percent(shares []float64) string {
 	return strings.Join(parts, " ")
 }
 
-// "In the absence of randomness, leader election consistently took longer than 10
+// The Raft paper says: "In the absence of randomness, leader election consistently took longer than 10
 // seconds in our tests due to many split votes."
 func TestWithoutRandomnessNobodyWinsWithinTenSeconds(t *testing.T) {
 	cell := figure16(t, scenario.Options{Trials: 100})["150ms-150ms"]
@@ -93,7 +93,8 @@ func TestWithoutRandomnessNobodyWinsWithinTenSeconds(t *testing.T) {
 	}
 }
 
-// A profile is what of a cell is fitted: its numbers that are not zero.
+// A profile lists the settings that are fitted: the nonzero parameters of the delay, fsync and timer
+// distributions.
 type profile struct {
 	names   []string
 	numbers []func(s *run.Settings) (*protocols.Time, *float64)
@@ -143,9 +144,9 @@ func (p *profile) scaled(s run.Settings, by []float64) run.Settings {
 	return s
 }
 
-// TestFitOfFigure16 looks for a better profile near that of the file, by steps of
-// chance that grow smaller, and says what a fifth more or less of each number does.
-// One seed makes it easy to fit chance: it averages over a few.
+// TestFitOfFigure16 searches for a better profile near that of the file, with random steps that grow smaller.
+// It also prints the effect of changing each parameter by 20 %. It averages over several seeds to avoid
+// fitting noise.
 func TestFitOfFigure16(t *testing.T) {
 	if *fit == 0 {
 		t.Skip("fits for as long as -fit says")
@@ -163,7 +164,7 @@ func TestFitOfFigure16(t *testing.T) {
 			}
 			means, score = append(means, mean), score+mean/float64(2*len(published))
 		}
-		return means, score + slices.Max(means)/2 // the worst curve counts for half
+		return means, score + slices.Max(means)/2 // the worst curve has half of the weight
 	}
 	const seeds = 4
 	best := slices.Repeat([]float64{1}, len(p.names))

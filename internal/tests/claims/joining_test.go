@@ -9,8 +9,8 @@ import (
 	"raftzab/results"
 )
 
-// A server of Raft waits for a heartbeat, half an interval on average, and after a
-// power-off for one more; one of Zab asks, whatever it was before.
+// A joining Raft server waits for a heartbeat, half an interval on average. After a power-off it waits for
+// one more. A Zab server asks for the leader, so its time is the same after every fault.
 func TestJoiningRaftWaitsForAHeartbeatAndZabAsks(t *testing.T) {
 	all := trialsOf(t, "late-joiner", scenario.Options{Trials: 200}, func(c *run.Cell) string { return c.System + " " + c.Case })
 	if len(all) != 9 {
@@ -30,7 +30,7 @@ func TestJoiningRaftWaitsForAHeartbeatAndZabAsks(t *testing.T) {
 		return median(all[name], true, func(r *results.Trial) results.Number { return r.JoinMS })
 	}
 	for _, which := range []string{"late", "crash", "power-off"} {
-		if zab := join("zab " + which); zab < 41 || zab > 46 { // 8 messages of 5 ms, and a write of 1
+		if zab := join("zab " + which); zab < 41 || zab > 46 { // 8 messages of 5 ms and a write of 1 ms
 			t.Errorf("zab %s: %.1f ms", which, zab)
 		}
 	}

@@ -10,8 +10,7 @@ import (
 	"raftzab/results"
 )
 
-// watched is how many trials a cell of the tests below has; the scenarios ask for
-// more.
+// watched is the number of trials per cell in the tests of this file. The scenarios have more.
 var watched = flag.Int("watched", 10, "trials in each cell of the tests of what comes of a fault in the long run")
 
 // outcomes runs a scenario and gathers its rows by case, system and options:
@@ -43,8 +42,8 @@ func outcomes(t *testing.T, file string) map[string][]results.Trial {
 	return all
 }
 
-// "With the Pre-Vote extension, a server that was partitioned does not disrupt the
-// cluster when it rejoins" (dissertation 9.6); without it, its term does.
+// "With the Pre-Vote extension, a server that was partitioned does not disrupt the cluster when it rejoins"
+// (dissertation 9.6). Without Pre-Vote, its higher term deposes the leader.
 func TestAReturningServerCausesANewTermUnlessItAsksBefore(t *testing.T) {
 	all := outcomes(t, "prevote-rejoin")
 	for _, system := range []string{"raft", "etcd"} {
@@ -56,7 +55,7 @@ func TestAReturningServerCausesANewTermUnlessItAsksBefore(t *testing.T) {
 			for _, r := range ran {
 				if asks := options == " prevote" || options == " check_quorum prevote"; asks && (r.Terms != 0 || r.LeaderChanges != 0 || r.DownMS != 0) {
 					t.Errorf("%s%s, trial %d: %v terms, %v new leaders, %v ms without service", system, options, r.Trial, r.Terms, r.LeaderChanges, r.DownMS)
-				} else if !asks && (r.Terms < 50 || r.LeaderChanges < 1 || r.DownMS <= 0) { // 30 s of elections in vain
+				} else if !asks && (r.Terms < 50 || r.LeaderChanges < 1 || r.DownMS <= 0) { // 30 s of failed elections
 					t.Errorf("%s%s, trial %d: %v terms, %v new leaders, %v ms without service", system, options, r.Trial, r.Terms, r.LeaderChanges, r.DownMS)
 				}
 				if r.Settled != results.Stable {
@@ -67,8 +66,8 @@ func TestAReturningServerCausesANewTermUnlessItAsksBefore(t *testing.T) {
 	}
 }
 
-// What becomes of Omni-Paxos's three partial partitions; partial-partitions.toml
-// says why.
+// This test checks the outcomes of the three partial partitions of the Omni-Paxos paper.
+// partial-partitions.toml explains them.
 func TestPartialPartitionsEndAsTheoryHasIt(t *testing.T) {
 	all := outcomes(t, "partial-partitions")
 	cells := 0

@@ -8,8 +8,8 @@ import (
 	"raftzab/results"
 )
 
-// Two of the four remaining servers have shorter logs. In half of the elections one of them is the
-// first candidate, and is refused. Only if a second timer ends within a few milliseconds are the votes split.
+// Two of the four remaining servers have shorter logs. In half of the elections one of them is the first
+// candidate, and is refused. The votes split only if a second timer ends within a few milliseconds.
 func TestARefusedCandidateIsNoSplitVote(t *testing.T) {
 	var n, lost, split, refused float64
 	rows(t, "raft-figure16", scenario.Options{}, func(_ *run.Cell, r results.Trial) {

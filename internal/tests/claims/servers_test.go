@@ -8,7 +8,7 @@ import (
 	"raftzab/results"
 )
 
-// shareWon is the share of trials that a server wins.
+// shareWon returns the share of trials that a server wins.
 func shareWon(trials []results.Trial, server results.Number) float64 {
 	won := 0
 	for i := range trials {
@@ -19,8 +19,8 @@ func shareWon(trials []results.Trial, server results.Number) float64 {
 	return float64(won) / float64(len(trials))
 }
 
-// In Raft who stands first wins; in Zab the best does, whenever it notices, and that costs
-// time where it is not the time of the others.
+// In Raft the first candidate wins. In Zab the best server wins, but the election takes longer if that server
+// notices the failure earlier or later than the others.
 func TestClocksAndTimeoutsDecideWhoLeadsInRaftAndHowLongItTakesInZab(t *testing.T) {
 	all := trialsOf(t, "election-servers", scenario.Options{Trials: 300}, func(c *run.Cell) string { return c.System + " " + c.Case })
 	if len(all) != 13 {
@@ -48,8 +48,8 @@ func TestClocksAndTimeoutsDecideWhoLeadsInRaftAndHowLongItTakesInZab(t *testing.
 	}
 }
 
-// A server that is ahead costs Raft a round, and etcd a leader that does not last; where a majority
-// is ahead the two are alike.
+// One server with a later term costs Raft an extra round, and costs etcd a short-lived leader. If a majority
+// has the later term, both behave alike.
 func TestTermsThatDifferCostRounds(t *testing.T) {
 	all := trialsOf(t, "initial-terms", scenario.Options{Trials: 300}, func(c *run.Cell) string { return c.System + " " + c.Case })
 	elect := func(r *results.Trial) results.Number { return r.ElectMS }
@@ -67,7 +67,7 @@ func TestTermsThatDifferCostRounds(t *testing.T) {
 	}
 }
 
-// At the leader a write costs two, three or four messages for each of the others.
+// A write costs two, three or four messages per follower, depending on the system.
 func TestMessagesOfACommitGrowWithTheServers(t *testing.T) {
 	all := trialsOf(t, "commit-messages", scenario.Options{Trials: 2}, func(c *run.Cell) string { return c.System + " " + c.Case + " " + c.Swept[0].Value })
 	for n, voters := range map[string]float64{"3": 3, "9": 9, "15": 15} {

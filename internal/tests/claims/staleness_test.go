@@ -12,8 +12,8 @@ import (
 	"raftzab/results"
 )
 
-// What commit-notice.toml says that theory says: a delay d for Zab, etcd and a Raft that
-// tells at once, and up to a heartbeat more for one that does not.
+// commit-notice.toml derives the expected lags. The lag is one delay for Zab, etcd and a Raft that announces
+// commits at once. Otherwise it is up to one heartbeat interval longer.
 func TestFollowersLagAsCommitNoticeSays(t *testing.T) {
 	lags := map[string][]float64{}
 	rows(t, "commit-notice", scenario.Options{Trials: 3, Case: "leader"}, func(c *run.Cell, r results.Trial) {
@@ -41,10 +41,10 @@ func TestFollowersLagAsCommitNoticeSays(t *testing.T) {
 	}
 }
 
-// waits are the heartbeats of the scenario, in ms.
+// waits maps the heartbeat intervals of the scenario to milliseconds.
 var waits = map[string]float64{"50ms": 50, "100ms": 100, "200ms": 200}
 
-// A leader that was cut off or stopped answers sync, unless it asks a quorum.
+// A leader that was cut off or paused answers a sync with old state, unless it asks a quorum.
 func TestSyncIsStaleOnlyAtALeaderThatIsLeftBehind(t *testing.T) {
 	all := trialsOf(t, "sync-limits", scenario.Options{Trials: 6, Mode: "sim"}, func(c *run.Cell) string { return c.Case })
 	for name, trials := range all {
@@ -82,13 +82,14 @@ func TestOldLeadersWithoutACheckReturnOldValues(t *testing.T) {
 	}
 }
 
-// Reads at followers are stale, those that promise not to be are not, and where
-// nobody is left behind neither are the leader's.
+// Local reads at followers and observers are stale. Without a fault, reads in all other modes are fresh,
+// including those at the leader.
 func TestModesOfReadingKeepTheirWord(t *testing.T) {
 	stale, reads := map[string]int{}, map[string]int{}
 	rows(t, "read-staleness", scenario.Options{Trials: 2}, func(c *run.Cell, r results.Trial) {
 		name := c.System + " " + c.Case
-		if reads[name]++; r.Stale > 0 {
+		reads[name]++
+		if r.Stale > 0 {
 			stale[name]++
 		}
 		if r.Outcome != results.OK {

@@ -18,11 +18,11 @@ import (
 	"raftzab/results"
 )
 
-// elections is how many a cell of the tests below measures. `make verify` asks
-// for 20000 and 10000.
+// elections is the number of elections per cell in the tests of this file. `make theory` sets it to 20000 and
+// 10000.
 var elections = flag.Int("elections", 1000, "elections in each cell of the tests against theory and control")
 
-// rows measures all cells of a scenario, or those with these swept values, and hands each row over.
+// rows runs all cells of a scenario, or only those with the given swept values, and calls row for each row.
 func rows(t *testing.T, file string, o scenario.Options, row func(*run.Cell, results.Trial), swept ...string) {
 	t.Helper()
 	if testing.Short() {
@@ -39,7 +39,7 @@ func rows(t *testing.T, file string, o scenario.Options, row func(*run.Cell, res
 		}) {
 			continue
 		}
-		sum, err := run.Run(context.Background(), cell, run.Options{Ended: func(_ int, t *run.Told) {
+		sum, err := run.Run(context.Background(), cell, run.Options{Ended: func(_ int, t *run.TrialResult) {
 			for _, r := range t.Rows {
 				row(cell, r)
 			}
@@ -53,11 +53,10 @@ func rows(t *testing.T, file string, o scenario.Options, row func(*run.Cell, res
 	}
 }
 
-// split is the chance that the first round of an election elects nobody
-// (Ongaro's dissertation, chapter 9): s servers of n are left, their timers
-// start together and run out uniformly on [T,2T), and what one of them sends
-// arrives a constant l (in units of T) later. A split needs c of them to stand
-// within l of the first, so that too few are left to make a majority.
+// split returns the probability that the first round of an election has no winner (Ongaro's dissertation,
+// chapter 9). Of n servers, s remain. Their timers start together and end uniformly in [T,2T). Each message
+// takes the constant time l, in units of T. The vote splits if c servers become candidates within l of the
+// first, because too few voters then remain for a majority.
 func split(n int, l float64) float64 {
 	s := n - 1
 	c := s - n/2 + 1
@@ -84,7 +83,7 @@ func TestPredictionIsThatOfTheDissertation(t *testing.T) {
 	}
 }
 
-// The simulated Raft splits its vote as often as theory says.
+// The simulated Raft has split votes as often as theory predicts.
 func TestSplitVotesAreAsFrequentAsPredicted(t *testing.T) {
 	type count struct{ split, n int }
 	counts := map[*run.Cell]*count{}
@@ -123,14 +122,14 @@ func TestSplitVotesAreAsFrequentAsPredicted(t *testing.T) {
 	t.Logf("\n%s", &table)
 }
 
-// Without loss and with delays up to 10 ms, far below finalizeWait, Zab needs
-// one round, and the best server wins, as long as no message can overtake the
-// news of the crash: with the least delay half the greatest, every server is
-// LOOKING when the first vote comes. Where the least delay is 0 the best server
-// may notice first, send its vote to servers that still follow the dead leader,
-// which drop it (FastLeaderElection's receiver), and repeat it 200 ms later, when
-// they have decided. If it comes just before some of them decide, the first winner
-// has no majority of followers, and a second round follows.
+// Without loss and with delays far below finalizeWait, the best Zab server wins in one round. This requires
+// that no vote arrives before its receiver has noticed the crash. If the shortest delay is half the longest,
+// every server is LOOKING when the first vote arrives.
+//
+// If the shortest delay is 0, the best server may notice the crash first. Servers that still follow the dead
+// leader drop its vote (FastLeaderElection's receiver). It repeats the vote 200 ms later, when they have
+// decided. If the vote arrives just before some of them decide, the first winner has no majority of
+// followers, and a second round follows.
 func TestZabElectsTheBestInOneRound(t *testing.T) {
 	for delay, least := range map[string]struct{ best, once float64 }{"uniform(5ms, 10ms)": {1, 1}, "uniform(0ms, 10ms)": {0.97, 0.99}} {
 		var mu sync.Mutex
@@ -139,14 +138,16 @@ func TestZabElectsTheBestInOneRound(t *testing.T) {
 			Set: []string{"network.delay=" + delay}}, func(c *run.Cell, r results.Trial) {
 			mu.Lock()
 			defer mu.Unlock()
-			if n++; r.Outcome != results.OK || r.Rounds != 1 && r.VoteMS < 500 {
+			n++
+			if r.Outcome != results.OK || r.Rounds != 1 && r.VoteMS < 500 {
 				t.Errorf("%s, trial %d, probed %t: %v, rounds %v in %v ms", delay, r.Trial, r.Probed, r.Outcome, r.Rounds, r.VoteMS)
 			}
 			if r.Rounds == 1 {
 				once++
 			}
 			won += float64(r.BestLeader)
-			if restarts += float64(r.WaitRestarts); r.WaitRestarts > 0 {
+			restarts += float64(r.WaitRestarts)
+			if r.WaitRestarts > 0 {
 				restarted++
 			}
 		})
@@ -157,7 +158,7 @@ func TestZabElectsTheBestInOneRound(t *testing.T) {
 	}
 }
 
-// Our Raft and etcd's, under the same settings and seeds, take as long to elect.
+// With the same settings and seeds, our Raft and etcd/raft need the same time for an election.
 func TestRaftAgreesWithEtcd(t *testing.T) {
 	var mu sync.Mutex
 	elect := map[string][]float64{}
@@ -173,7 +174,7 @@ func TestRaftAgreesWithEtcd(t *testing.T) {
 	d, critical := metric.KS(a, b), metric.KSCritical(0.001, len(a), len(b))
 	t.Logf("n = %d and %d: KS distance %.4f, critical at 0.1 %% %.4f, at 5 %% %.4f; medians %.2f and %.2f ms, p90 %.2f and %.2f, p99 %.2f and %.2f",
 		len(a), len(b), d, critical, metric.KSCritical(0.05, len(a), len(b)), a.Median(), b.Median(), a.Quantile(0.9), b.Quantile(0.9), a.Quantile(0.99), b.Quantile(0.99))
-	if d > critical+0.02 { // the shapes agree; what remains has reasons that doc.go of etcdraft gives
+	if d > critical+0.02 { // etcdraft/doc.go explains the small remaining difference
 		t.Errorf("KS distance %v", d)
 	}
 }
