@@ -3,6 +3,8 @@ package results
 import (
 	"encoding/json"
 	"runtime/debug"
+
+	"raftzab/internal/catalog"
 )
 
 // Schema is the version of the files' form. It grows when a reader of the old
@@ -66,10 +68,10 @@ const (
 
 // RepeatOf returns how much of the file of a system in a mode comes again.
 func RepeatOf(mode, system string) Repeat {
-	switch {
+	switch sim := catalog.Of(system).Sim; {
 	case mode == "live":
 		return Nothing
-	case system == "hashicorp":
+	case sim != nil && sim.Goroutines:
 		return Distribution
 	}
 	return Bytes

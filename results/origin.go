@@ -3,8 +3,9 @@ package results
 import (
 	"fmt"
 	"regexp"
-	"strings"
 	"time"
+
+	"raftzab/internal/catalog"
 )
 
 // An Origin says how the trials of a cell were measured, if they cannot be reproduced. A later run can
@@ -50,14 +51,15 @@ func (d *Data) OriginOf(c *CellRun) Origin {
 			o.Versions[product] = version
 		}
 	}
-	switch product := strings.TrimSuffix(c.System, "-server"); c.System {
-	case "zookeeper", "mixed":
+	switch product := catalog.Of(c.System).Product; {
+	case product == nil:
+	case product.Name == "zookeeper":
 		add("java", r.Java)
-		add("zookeeper", r.ZooKeeper)
-	case "hashicorp":
-		add(product, d.Manifest.Versions["github.com/hashicorp/raft"])
-	default:
-		add(product, r.Servers[product])
+		add(product.Name, r.ZooKeeper)
+	case product.Library != "":
+		add(product.Name, d.Manifest.Versions[product.Library])
+	case c.Mode == "live":
+		add(product.Name, r.Servers[product.Name])
 	}
 	return o
 }

@@ -3,7 +3,7 @@ package run
 import (
 	"fmt"
 
-	"raftzab/internal/forwarding"
+	"raftzab/internal/catalog"
 	"raftzab/raft"
 )
 
@@ -14,7 +14,7 @@ func Effective(c *Cell) string {
 	text := fmt.Sprintln(c.System, c.Mode, s.Warmup, s.Limit, s.Observe, s.Columns, s.Probe, s.Cluster.Behind, s.Cluster.Regions, s.clockFaults())
 	if w := s.Workload; w.Clients > 0 {
 		p := s.workloadConfig(protocolOf(c))
-		if forwarding.By(c.System) {
+		if catalog.Of(c.System).Forwards {
 			text += fmt.Sprintln(*p.Writers)
 		}
 		p.Writers = nil

@@ -12,7 +12,7 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/metric"
 	"raftzab/bench/workload"
-	"raftzab/internal/forwarding"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -78,7 +78,7 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 	m.resumed = make([]Time, s.Workload.Clients)
 	m.system = h.sys
 	population := s.workloadConfig(h.failover.protocol)
-	population.Forwards = forwarding.By(h.cell.System)
+	population.Forwards = catalog.Of(h.cell.System).Forwards
 	m.clients = workload.New(population, clientAPI{h}, m)
 	return m
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/expr-lang/expr/file"
 	"github.com/expr-lang/expr/types"
 
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 
@@ -64,19 +65,6 @@ type Condition struct {
 	reads  bool   // then: that is the reads file
 }
 
-// Columns that not all systems have, and the words that say whose they are.
-var owners = map[string][]string{
-	"finalize_restarts": {"zab"},
-	"connect_retries":   {"zab", "zookeeper", "mixed"},
-	"votes_unheard":     {"zab", "zookeeper", "mixed"},
-	"writes_lost":       {"zookeeper", "mixed"},
-	"paper_ms":          {"raft", "etcd", "hashicorp"},
-	"votes_refused":     {"raft", "etcd"},
-	"winner_votes":      {"raft", "etcd"},
-	"timer_min_ms":      {"raft"},
-	"timer_max_ms":      {"raft"},
-}
-
 // environment returns all names, for an expression to be evaluated by e.
 func environment(s Scope, e *evaluation) map[string]any {
 	env := map[string]any{}
@@ -97,7 +85,7 @@ func environment(s Scope, e *evaluation) map[string]any {
 		system := inner(env, inRules(c.System))
 		for _, of := range results.Columns {
 			name := of.Name
-			if !slices.Contains(header, name) || of.Key || owners[name] != nil && !slices.Contains(owners[name], c.System) || s.Watched && !of.Observed {
+			if !slices.Contains(header, name) || of.Key || !catalog.Of(c.System).Measures(name) || s.Watched && !of.Observed {
 				continue
 			}
 			system[name] = column(rows{e: e, system: c.System, text: c.System + "." + name, outages: of.Probes}, name, trial)

@@ -7,9 +7,9 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/experiments"
+	"raftzab/internal/catalog"
 	"raftzab/internal/fingerprint"
 	"raftzab/internal/owned"
-	"raftzab/internal/revision"
 	"raftzab/results"
 )
 
@@ -72,7 +72,7 @@ func superseded(cell *run.Cell, origin results.Origin) (why string) {
 }
 
 func revisionOf(cell *run.Cell) int {
-	return revision.Of(string(cell.Mode), cell.System, len(cell.Settings.Faults) > 0)
+	return catalog.Of(cell.System).Revision(cell.Mode == run.Live, len(cell.Settings.Faults) > 0)
 }
 
 // installed returns the versions that a cell would run here, of its product and of Java.

@@ -10,8 +10,8 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/experiments"
+	"raftzab/internal/catalog"
 	"raftzab/internal/glob"
-	"raftzab/internal/revision"
 	"raftzab/plots/report"
 	"raftzab/results"
 )
@@ -61,7 +61,7 @@ func reference(t *testing.T) (dir string, makeReference func() (said string)) {
 	for i := range d.Run.Cells { // of today's revision, so that no live trial runs
 		c := &d.Run.Cells[i]
 		origin := d.OriginOf(c)
-		origin.Revision = revision.Of(c.Mode, c.System, true)
+		origin.Revision = catalog.Of(c.System).Revision(c.Mode == "live", true)
 		c.Origin = &origin
 	}
 	if err := d.Rewrite(dir); err != nil {

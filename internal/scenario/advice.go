@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench/random"
 	"raftzab/bench/run"
+	"raftzab/internal/catalog"
 	"raftzab/internal/effective"
 	"raftzab/protocols"
 )
@@ -17,17 +18,17 @@ func (s *Scenario) Advice() Problems { return s.advice }
 
 // advise compares the timeout of a cell with the time that its messages take.
 func (v *validation) advise(system string) {
-	s := v.s
-	if asked := s.Raft.ElectionTimeout; system == "etcd-server" && len(v.d.bad) == 0 {
+	s, rule := v.s, catalog.Of(system).Heartbeat
+	if asked := s.Raft.ElectionTimeout; rule == catalog.HeartbeatTicks && len(v.d.bad) == 0 {
 		if least, most := effective.EtcdTimeout(time.Duration(asked.Min), time.Duration(s.Raft.Heartbeat)); least != time.Duration(asked.Min) {
-			v.r.once(&v.r.advised, v.at("raft.election_timeout"), fmt.Sprintf("etcd-server counts in heartbeats of %v, so its timeout is %v-%v, not %v; for that minimum, write a heartbeat that divides it", s.Raft.Heartbeat, least, most, asked))
+			v.r.once(&v.r.advised, v.at("raft.election_timeout"), fmt.Sprintf("%s counts in heartbeats of %v, so its timeout is %v-%v, not %v; for that minimum, write a heartbeat that divides it", system, s.Raft.Heartbeat, least, most, asked))
 		}
 	}
 	if len(v.d.bad) > 0 || v.world.Loopback || s.Cluster.Voters < 2 {
 		return
 	}
 	key, timeout, beat := "raft.election_timeout", s.Raft.ElectionTimeout.Min.Time(), s.Raft.Heartbeat.Time()
-	if system == "hashicorp" {
+	if rule == catalog.HeartbeatDerived {
 		beat = timeout / 5 // at most
 	}
 	if v.protocol == "zab" {

@@ -63,6 +63,9 @@ func (d *decoder) section(n *node, v reflect.Value, section, path string) {
 	}
 	for _, f := range fields(v.Type()) {
 		here, target := join(path, f.name), v.FieldByIndex(f.index)
+		if f.index == nil { // a product's section is only checked here; node.merge applies it
+			target = reflect.New(f.typ).Elem()
+		}
 		if child := t.get(f.name); child != nil {
 			d.value(child, target, f, join(section, f.name), here)
 			continue

@@ -43,7 +43,7 @@ func checkGenerated(t *testing.T, page, part, of, want string) {
 }
 
 func TestEveryKeySaysWhatItIs(t *testing.T) {
-	for _, k := range every {
+	for _, k := range allKeys() {
 		if !strings.Contains(Reference(), "`"+k.name+"`") && !strings.Contains(Reference(), "["+k.name+"]") {
 			t.Errorf("%s is not in the reference", join(k.section, k.name))
 		}

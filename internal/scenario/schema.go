@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -31,21 +32,14 @@ type document struct {
 	Sweep    *node           `toml:"sweep" doc:"lists of values for any keys, such as \"cluster.voters\" = [3, 5]. All combinations run. A system runs with the swept keys that it uses, and once if it uses none"`
 }
 
-// settings are what cases, sweeps and flags may vary.
-type settings struct {
-	run.Settings
-	Etcd         run.Raft `toml:"etcd" doc:"keys of [raft], for etcd only"`
-	Hashicorp    run.Raft `toml:"hashicorp" doc:"keys of [raft], for hashicorp only"`
-	EtcdServer   run.Raft `toml:"etcd-server" doc:"keys of [raft], for etcd-server only"`
-	ConsulServer run.Raft `toml:"consul-server" doc:"keys of [raft], for consul-server only"`
-	Zookeeper    run.Zab  `toml:"zookeeper" doc:"keys of [zab], for zookeeper only"`
-	Mixed        run.Zab  `toml:"mixed" doc:"keys of [zab], for mixed only"`
-}
+// settings are the keys that cases, sweeps and flags can vary. The function fields adds one section for
+// each product.
+type settings struct{ run.Settings }
 
 // An entry is one [[run]].
 type entry struct {
 	Mode        string   `toml:"mode" required:"true" oneof:"sim,live,conversation" doc:"\"sim\": simulated time. \"live\": real processes. \"conversation\": the scripts in raft/testdata or zab/testdata; other sections do not affect them."`
-	Systems     []string `toml:"systems" required:"true" example:"[\"raft\", \"zab\"]" doc:"raft, zab and hashicorp (sim or live), etcd (sim), etcd-server, consul-server, zookeeper and mixed (live); mixed is ZooKeeper with some servers of this project"`
+	Systems     []string `toml:"systems" required:"true" example:"[\"raft\", \"zab\"]" doc:"systems to run; mixed is ZooKeeper with some servers of this project"`
 	Trials      int      `toml:"trials" required:"true" example:"1000" least:"1" doc:"number of trials per cell (a combination of mode, system, case and swept values); 1 for conversations"`
 	Quick       *int     `toml:"quick" least:"0" doc:"number of trials per cell in the quick tier (raftzab run --tier quick); 0: only the full tier has this run; default: as trials"`
 	Cases       []string `toml:"cases" example:"[\"crash\"]" doc:"names of the cases to run; for conversations, names of the files without .txt; default: all"`
@@ -78,7 +72,7 @@ type stated struct {
 // A field is one key of the schema.
 type field struct {
 	name     string
-	index    []int
+	index    []int // nil for the section of a product, which is no field of a struct
 	typ      reflect.Type
 	doc      string
 	standard string // the default, as text
@@ -90,14 +84,13 @@ type field struct {
 	required bool
 }
 
-// fieldsOf has the fields of each type that was asked for: to read all tags anew for each key
-// takes most of the time in which scenarios are loaded.
-var fieldsOf sync.Map
+// fieldCache caches the results of fields. Without it, reading tags takes most of the time of Load.
+var fieldCache sync.Map
 
-// fields lists the keys of a section in the order of its type, those of embedded
-// types where they stand.
+// fields returns the keys of a section in the order of its struct, including those of embedded structs.
 func fields(t reflect.Type) []field {
-	if all, ok := fieldsOf.Load(t); ok {
+	key := [2]any{t, len(catalog.All())} // a new system can add a section
+	if all, ok := fieldCache.Load(key); ok {
 		return all.([]field)
 	}
 	var out []field
@@ -109,18 +102,26 @@ func fields(t reflect.Type) []field {
 		name, _, _ = strings.Cut(name, ",")
 		x := field{name: name, index: f.Index, typ: f.Type, doc: f.Tag.Get("doc"), standard: f.Tag.Get("default"), unit: f.Tag.Get("unit"),
 			example: f.Tag.Get("example"), least: f.Tag.Get("least"), most: f.Tag.Get("most"), required: f.Tag.Get("required") != ""}
-		if t == figureType {
-			x.doc = figure.Docs[name]
-		}
 		if s := f.Tag.Get("oneof"); s != "" {
 			x.oneof = strings.Split(s, ",")
 		}
-		if name == "columns" && t != figureType {
+		switch {
+		case t == figureType:
+			x.doc = figure.Docs[name]
+		case t == entryType && name == "systems":
+			x.doc += ". The systems are " + systemsAndModes()
+		case name == "columns":
 			x.oneof = results.ColumnsIn("columns")
 		}
 		out = append(out, x)
 	}
-	fieldsOf.Store(t, out)
+	switch t {
+	case settingsType:
+		out = append(out, productSections()...)
+	case documentType:
+		out = slices.Insert(out, slices.IndexFunc(out, func(f field) bool { return f.name == "case" }), productSections()...)
+	}
+	fieldCache.Store(key, out)
 	return out
 }
 
@@ -192,8 +193,8 @@ func firstKey(t reflect.Type) string { return "." + fields(t)[0].name }
 // A known is a key that exists.
 type known struct{ section, name string }
 
-// every key of the schema, sections included, in its order.
-var every = func() (out []known) {
+// allKeys returns all keys and sections, in the order of the schema.
+func allKeys() (out []known) {
 	var walk func(t reflect.Type, section string)
 	walk = func(t reflect.Type, section string) {
 		for _, f := range fields(t) {
@@ -207,7 +208,7 @@ var every = func() (out []known) {
 	}
 	walk(documentType, "")
 	return out
-}()
+}
 
 // Keys lists all keys that a flag can set, in the order of the schema. Of a list of sections it has the
 // keys of the first: fault[0].kind.
@@ -243,7 +244,7 @@ func suggest(section, said, name string) string {
 		return fmt.Sprintf(text, said)
 	}
 	best, least := known{}, -1
-	for _, k := range every {
+	for _, k := range allKeys() {
 		d := distance(name, k.name)
 		switch {
 		case k.section == section && d <= (len(name)+2)/3:
@@ -272,7 +273,7 @@ func suggest(section, said, name string) string {
 
 // keysOf lists the keys of a section.
 func keysOf(section string) (names []string) {
-	for _, k := range every {
+	for _, k := range allKeys() {
 		if k.section == section {
 			names = append(names, k.name)
 		}

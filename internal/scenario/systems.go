@@ -2,11 +2,12 @@ package scenario
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
 	"raftzab/bench/run"
-	"raftzab/internal/forwarding"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 
@@ -27,6 +28,26 @@ func systemNames() (names []string) {
 	return names
 }
 
+// systemsAndModes lists the systems with their modes, for the reference.
+func systemsAndModes() string {
+	var all []string
+	for _, s := range run.Systems {
+		all = append(all, s.Name+" ("+strings.ReplaceAll(strings.Trim(fmt.Sprint(s.Modes), "[]"), " ", ", ")+")")
+	}
+	return strings.Join(all, ", ")
+}
+
+// productSections returns the sections that override [raft] or [zab] for one system.
+func productSections() (all []field) {
+	types := map[string]reflect.Type{"raft": reflect.TypeFor[run.Raft](), "zab": reflect.TypeFor[run.Zab]()}
+	for _, s := range catalog.All() {
+		if s.Product != nil {
+			all = append(all, field{name: s.Name, typ: types[s.Protocol], doc: fmt.Sprintf("keys of [%s], for %s only", s.Protocol, s.Name)})
+		}
+	}
+	return all
+}
+
 // simulated are keys of [network] that say nothing about a real one.
 var simulated = []string{"network.channel", "network.rto_min", "network.rto_max"}
 
@@ -39,14 +60,15 @@ func governs(path string, s *run.System, e *entry) bool {
 	if run.Mode(e.Mode) == run.Conversation {
 		return false // it says itself what happens
 	}
+	if catalog.Of(section).Product != nil {
+		return s.Name == section
+	}
 	live := run.Mode(e.Mode) == run.Live
 	switch section {
 	case "raft":
 		return s.Protocol == section && (path != "raft.commit_notice" || s.Product == "")
 	case "zab":
 		return s.Protocol == section
-	case "etcd", "hashicorp", "etcd-server", "consul-server", "zookeeper", "mixed":
-		return s.Product == section
 	case "network", "link", "clients":
 		return !(live && (e.Loopback || slices.Contains(simulated, path)))
 	case "writers", "readers":
@@ -90,7 +112,7 @@ func (v *validation) ignored(s *run.System, swept []results.Setting, kept bool) 
 
 // unforwarded notes writers that cannot be where the scenario wants them.
 func (v *validation) unforwarded(system string) {
-	if place := v.s.Writers.Attach; place != "" && place != "leader" && !forwarding.By(system) {
+	if place := v.s.Writers.Attach; place != "" && place != "leader" && !catalog.Of(system).Forwards {
 		v.note("writers.attach", "has no effect on "+system+": it does not forward writes, so its writers connect to the leader")
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/run"
 	"raftzab/bench/workload"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 )
 
@@ -49,22 +50,6 @@ func (v *validation) given(path string) bool {
 	return ok
 }
 
-// Timeouts that a product has by itself, for timeouts = "defaults". The
-// heartbeat of hashicorp/raft follows from its timeout.
-var defaults = map[string]struct {
-	raft run.Raft
-	zab  run.Zab
-}{
-	"raft":          {raft: run.Raft{ElectionTimeout: run.Range{Min: 150 * millisecond, Max: 300 * millisecond}, Heartbeat: 75 * millisecond}},    // the paper's
-	"etcd":          {raft: run.Raft{ElectionTimeout: run.Range{Min: 1000 * millisecond, Max: 2000 * millisecond}, Heartbeat: 100 * millisecond}}, // --election-timeout, --heartbeat-interval
-	"consul-server": {raft: run.Raft{ElectionTimeout: run.Range{Min: 5000 * millisecond, Max: 10_000 * millisecond}}},                             // raft_multiplier = 5
-	"etcd-server":   {raft: run.Raft{ElectionTimeout: run.Range{Min: 1000 * millisecond, Max: 2000 * millisecond}, Heartbeat: 100 * millisecond}},
-	"hashicorp":     {raft: run.Raft{ElectionTimeout: run.Range{Min: 1000 * millisecond, Max: 2000 * millisecond}}},         // DefaultConfig
-	"zab":           {zab: run.Zab{Tick: 2000 * millisecond, InitLimit: 10, SyncLimit: 5, FinalizeWait: 200 * millisecond}}, // zoo_sample.cfg
-	"mixed":         {zab: run.Zab{Tick: 2000 * millisecond, InitLimit: 10, SyncLimit: 5, FinalizeWait: 200 * millisecond}},
-	"zookeeper":     {zab: run.Zab{Tick: 2000 * millisecond, InitLimit: 10, SyncLimit: 5, FinalizeWait: 200 * millisecond}},
-}
-
 const millisecond = run.Duration(1_000_000)
 
 // resolve gives the timeouts their final values. What the section of the
@@ -74,27 +59,30 @@ func (v *validation) resolve(system string) {
 	if !v.d.good("raft") || !v.d.good("zab") || !v.d.good("timeouts") {
 		return
 	}
-	switch own := defaults[system]; s.Timeouts {
+	facts := catalog.Of(system)
+	switch own := facts.Defaults; s.Timeouts {
 	case "matched":
 		t := s.Raft.ElectionTimeout
 		derive(v, "zab.tick", &s.Zab.Tick, (t.Min+t.Max)/2/run.Duration(s.Zab.SyncLimit))
 	case "defaults":
-		if own.raft != (run.Raft{}) {
-			derive(v, "raft.election_timeout", &s.Raft.ElectionTimeout, own.raft.ElectionTimeout)
-			derive(v, "raft.heartbeat", &s.Raft.Heartbeat, own.raft.Heartbeat)
-		} else {
-			derive(v, "zab.tick", &s.Zab.Tick, own.zab.Tick)
-			derive(v, "zab.init_limit", &s.Zab.InitLimit, own.zab.InitLimit)
-			derive(v, "zab.sync_limit", &s.Zab.SyncLimit, own.zab.SyncLimit)
-			derive(v, "zab.finalize_wait", &s.Zab.FinalizeWait, own.zab.FinalizeWait)
+		if own.ElectionMin > 0 {
+			derive(v, "raft.election_timeout", &s.Raft.ElectionTimeout, run.Range{Min: run.Duration(own.ElectionMin), Max: run.Duration(own.ElectionMax)})
+			derive(v, "raft.heartbeat", &s.Raft.Heartbeat, run.Duration(own.Heartbeat))
+		}
+		if own.Tick > 0 {
+			derive(v, "zab.tick", &s.Zab.Tick, run.Duration(own.Tick))
+			derive(v, "zab.init_limit", &s.Zab.InitLimit, own.InitLimit)
+			derive(v, "zab.sync_limit", &s.Zab.SyncLimit, own.SyncLimit)
+			derive(v, "zab.finalize_wait", &s.Zab.FinalizeWait, run.Duration(own.FinalizeWait))
 		}
 	}
 	switch {
-	case system == "hashicorp", system == "consul-server":
-		s.Raft.Heartbeat = 0 // it has a rule of its own
-	case s.Raft.Heartbeat == 0 && system == "etcd-server": // it needs more of them
+	case facts.Heartbeat == catalog.HeartbeatDerived:
+		s.Raft.Heartbeat = 0
+	case s.Raft.Heartbeat > 0:
+	case facts.Heartbeat == catalog.HeartbeatTicks: // etcd needs at least five heartbeats in a timeout
 		s.Raft.Heartbeat = max(millisecond, s.Raft.ElectionTimeout.Min/10/millisecond*millisecond)
-	case s.Raft.Heartbeat == 0:
+	default:
 		s.Raft.Heartbeat = s.Raft.ElectionTimeout.Min / 2
 	}
 }

@@ -22,9 +22,12 @@ import (
 
 // floors lists the packages from the ground up. A package imports lower floors only.
 var floors = [][]string{
-	{"protocols", ".", "internal/forwarding", "internal/glob", "internal/headline", "internal/owned", "internal/revision", "internal/sourcesum"},
+	{"protocols", ".", "internal/glob", "internal/headline", "internal/owned", "internal/sourcesum"},
 	{"bench/random", "internal/ballot", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
-	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "results"},
+	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric"},
+	{"internal/catalog"},
+	{"results"},
+	{"internal/analysis"},
 	{"bench", "bench/verdict", "bench/trace"},
 	{"plots/figure", "plots/summary", "bench/node", "bench/workload", "bench/live/lan", "bench/live/wal", "bench/live/wire"},
 	{"internal/store", "bench/sim", "bench/check", "bench/protocoltest", "bench/live", "bench/live/host", "bench/live/guest", "bench/load", "bench/baseline/hashicorp"},
@@ -41,13 +44,13 @@ var only = map[string][]string{
 	"raft":            {"protocols"},
 	"zab":             {"protocols"},
 	"plots":           {".", "results", "bench/metric", "plots/marks"},
-	"plots/marks":     {"results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary", "internal/store"},
-	"plots/summary":   {"results", "bench/metric"},
-	"plots/figure":    {"internal/effective", "internal/forwarding", "results", "bench/metric", "bench/verdict"},
+	"plots/marks":     {"results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary", "internal/catalog", "internal/store"},
+	"plots/summary":   {"results", "bench/metric", "internal/analysis"},
+	"plots/figure":    {"internal/effective", "internal/catalog", "results", "bench/metric", "bench/verdict"},
 	"plots/browser":   {},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},
-	"plots/paper":     {"plots", "results", "bench/metric", "internal/glob", "internal/owned", "internal/store"},
+	"plots/paper":     {"plots", "results", "bench/metric", "internal/analysis", "internal/glob", "internal/owned", "internal/store"},
 }
 
 // never says what a package imports nothing of: whoever drives a replica knows

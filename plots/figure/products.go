@@ -8,15 +8,13 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/internal/catalog"
 	"raftzab/internal/effective"
 	"raftzab/results"
 )
 
 // What a reader must know about the products in a figure: their versions, and where they did not get
 // the same treatment.
-
-// productNames are what readers call the products of results.Origin.
-var productNames = map[string]string{"hashicorp": "hashicorp/raft", "etcd": "etcd", "consul": "Consul", "zookeeper": "ZooKeeper"}
 
 // A Measured is a live system with the version of its product, and the day of its trials.
 type Measured struct {
@@ -37,15 +35,15 @@ func MeasuredIn(d *results.Data, cells []Placed) (all []Measured) {
 		origin := d.OriginOf(c)
 		m := Measured{System: c.System, Day: origin.Date.UTC().Format(time.DateOnly)}
 		for product, version := range origin.Versions {
-			if name := productNames[product]; name != "" {
-				m.Product, m.Version = name, strings.TrimPrefix(version, "v")
+			if p := catalog.ProductOf(product); p != nil {
+				m.Product, m.Version = p.Title, strings.TrimPrefix(version, "v")
 			}
 		}
 		if !slices.Contains(all, m) {
 			all = append(all, m)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Measured) int { return rank(a.System) - rank(b.System) })
+	slices.SortStableFunc(all, func(a, b Measured) int { return catalog.Rank(a.System) - catalog.Rank(b.System) })
 	return all
 }
 
@@ -89,15 +87,11 @@ func SpeedNote(measures []string, all []Measured) string {
 	var own []string
 	others, inGo := false, false
 	for _, m := range all {
-		switch name := SystemName(m.System); m.System {
-		case "raft", "zab", "hashicorp":
-			if !slices.Contains(own, name) {
-				own = append(own, name)
-			}
-		case "etcd-server", "consul-server":
-			others, inGo = true, true
-		default:
-			others = true
+		switch s := catalog.Of(m.System); {
+		case s.Live == nil || s.Live.Runtime != catalog.OwnProgram:
+			others, inGo = true, inGo || s.Live != nil && s.Live.Runtime == catalog.GoProgram
+		case !slices.Contains(own, s.Title):
+			own = append(own, s.Title)
 		}
 	}
 	if own == nil || !others || !slices.ContainsFunc(measures, ofSpeed.MatchString) {
@@ -125,7 +119,7 @@ func etcdTimeout(system string, settings json.RawMessage) string {
 	var s struct {
 		Raft struct{ ElectionTimeout, Heartbeat string }
 	}
-	if system != "etcd-server" || json.Unmarshal(settings, &s) != nil {
+	if catalog.Of(system).Heartbeat != catalog.HeartbeatTicks || json.Unmarshal(settings, &s) != nil {
 		return ""
 	}
 	low, _, _ := strings.Cut(s.Raft.ElectionTimeout, "-")

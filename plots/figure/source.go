@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 
@@ -95,9 +96,6 @@ type Point struct {
 	Expected *float64  `json:",omitempty"` // what theory says
 	Trials   []float64 `json:",omitempty"` // of lines and dots with few trials: their values, without the censored
 }
-
-// systems are all systems in the order of legends.
-var systems = []string{"raft", "etcd", "hashicorp", "etcd-server", "consul-server", "zab", "mixed", "zookeeper"}
 
 // A layout says which dimensions of the cells stand where.
 type layout struct {
@@ -259,7 +257,7 @@ func (s *Source) Panels(f *Figure) (panels []Panel, err error) {
 	l := f.layoutOf(cells, keysOf(s.scope))
 	places := s.places(cells, l)
 	if l.x == "system" {
-		slices.SortStableFunc(places, func(a, b place) int { return rank(a.of.System) - rank(b.of.System) })
+		slices.SortStableFunc(places, func(a, b place) int { return catalog.Rank(a.of.System) - catalog.Rank(b.of.System) })
 	}
 	groups := [][]string{f.measures()} // of expressions that a panel has
 	if f.Mark == Line || f.Mark == Dots || f.Mark == CDF {
@@ -305,7 +303,7 @@ func (s *Source) Placed(f *Figure) (all []Placed, err error) {
 			all = append(all, Placed{cell, s.panelTitle(l, p, nil, f), series})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Placed) int { return rank(a.Cell.System) - rank(b.Cell.System) })
+	slices.SortStableFunc(all, func(a, b Placed) int { return catalog.Rank(a.Cell.System) - catalog.Rank(b.Cell.System) })
 	return all, nil
 }
 
@@ -398,7 +396,7 @@ func arrange(panels []Panel) {
 	keys := map[string][]string{}
 	for _, p := range panels {
 		slices.SortStableFunc(p.Series, func(a, b Series) int {
-			return cmp.Or(rank(a.System)-rank(b.System), cmp.Compare(b.Mode, a.Mode)) // sim before live
+			return cmp.Or(catalog.Rank(a.System)-catalog.Rank(b.System), cmp.Compare(b.Mode, a.Mode)) // sim before live
 		})
 		for i := range p.Series {
 			x := &p.Series[i]
@@ -409,13 +407,6 @@ func arrange(panels []Panel) {
 			slices.SortStableFunc(x.Points, func(a, b Point) int { return cmp.Compare(a.X, b.X) })
 		}
 	}
-}
-
-func rank(system string) int {
-	if i := slices.Index(systems, system); i >= 0 {
-		return i
-	}
-	return len(systems)
 }
 
 // key is what tells series of one system and mode apart.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 
@@ -40,24 +41,13 @@ var keyNames = map[string]keyName{
 	"fault[0].for":          {"length of the fault (ms)", "%s long"},
 }
 
-// systemNames are what readers call the systems.
-var systemNames = map[string]string{
-	"raft": "Raft", "zab": "Zab", "etcd": "etcd/raft", "hashicorp": "hashicorp/raft", "etcd-server": "etcd", "consul-server": "Consul", "zookeeper": "ZooKeeper", "mixed": "ZooKeeper with our Zab",
-}
+// SystemName returns the name of a system in figures.
+func SystemName(system string) string { return catalog.Of(system).Title }
 
-// SystemName is what readers call a system.
-func SystemName(system string) string {
-	if name := systemNames[system]; name != "" {
-		return name
-	}
-	return system
-}
-
-// Governs reports whether a section is about a system.
+// Governs reports whether a key applies to a system. Keys of [raft] and [zab] apply only to that protocol.
 func Governs(key, system string) bool {
-	ofZab := system == "zab" || system == "zookeeper" || system == "mixed"
-	return !strings.HasPrefix(key, "raft.") && !strings.HasPrefix(key, "zab.") ||
-		strings.HasPrefix(key, "zab.") == ofZab
+	section, _, _ := strings.Cut(key, ".")
+	return section != "raft" && section != "zab" || section == catalog.Of(system).Protocol
 }
 
 var simple = regexp.MustCompile(`^(?:[a-z]+\()?([a-z0-9_]+)(?:\))?$`)

@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"slices"
 
-	"raftzab/internal/forwarding"
+	"raftzab/internal/catalog"
 )
 
 // A write is acknowledged later if a follower forwards it, and fewer reads are then stale. So figures
@@ -26,7 +26,7 @@ func writersOf(settings json.RawMessage) (elsewhere, explicit bool) {
 // unforwarded reports whether [writers] has no effect on a system.
 func unforwarded(system string, settings json.RawMessage) bool {
 	_, explicit := writersOf(settings)
-	return explicit && !forwarding.By(system)
+	return explicit && !catalog.Of(system).Forwards
 }
 
 var ofStaleness = regexp.MustCompile(`\b(stale|k_max|k_p99|t_max_ms|t_p99_ms|apply_lag_\w+|visible_\w+)\b`)
@@ -39,7 +39,7 @@ func (f *Figure) WritersNote(cells []Placed) string {
 		elsewhere, explicit := writersOf(p.Cell.Settings)
 		switch name := SystemName(p.Cell.System); {
 		case !elsewhere:
-		case forwarding.By(p.Cell.System):
+		case catalog.Of(p.Cell.System).Forwards:
 			compared = true
 		default:
 			asked = asked || explicit

@@ -8,6 +8,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 )
 
@@ -98,7 +99,7 @@ func (l lines) legend() []entry {
 	pale := false
 	l.each(func(s *figure.Series) { pale = pale || s.Unforwarded })
 	if pale {
-		entries = append(entries, entry{"pale: cannot forward, so writer still at leader", 22, stroke(draw.LineStyle{Color: tint(blue, 0.6), Width: 1.4})})
+		entries = append(entries, entry{"pale: cannot forward, so writer still at leader", 22, stroke(draw.LineStyle{Color: tint(catalog.Blue, 0.6), Width: 1.4})})
 	}
 	return entries
 }

@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 )
 
@@ -36,7 +37,7 @@ func drawDots(p *picture) drawing {
 }
 
 // fills are those of phases: light, middle and dark, so that a grey print is enough.
-var fills = []color.Color{lightGrey, orange, darkGrey, skyBlue, black}
+var fills = []color.Color{lightGrey, catalog.Orange, darkGrey, catalog.SkyBlue, black}
 
 // drawPhases draws a bar for each row and series, whose parts add up.
 func drawPhases(p *picture) drawing {

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/catalog"
+
 	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -115,10 +117,10 @@ func TestCrowdedTextAndLookAlikesAreSeen(t *testing.T) {
 			on.StrokeLine2(draw.LineStyle{Color: c, Width: 1, Dashes: dashes}, left, y, right, y)
 		}}
 	}
-	if len(alike([]entry{line(blue), line(color.RGBA{0x00, 0x70, 0xB6, 0xFF})})) != 1 {
+	if len(alike([]entry{line(catalog.Blue), line(color.RGBA{0x00, 0x70, 0xB6, 0xFF})})) != 1 {
 		t.Error("two blues are told apart in grey")
 	}
-	if wrong := alike([]entry{line(blue), line(blue, 2, 2), line(orange)}); len(wrong) > 0 {
+	if wrong := alike([]entry{line(catalog.Blue), line(catalog.Blue, 2, 2), line(catalog.Orange)}); len(wrong) > 0 {
 		t.Error(wrong)
 	}
 	s := &seen{width: 100, height: 20}

@@ -13,6 +13,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 )
 
@@ -24,18 +25,11 @@ const (
 	normal    = font.Length(8)
 )
 
-// The colours of Okabe and Ito (2008), which the colour-blind can tell apart.
+// Colours that do not stand for a system.
 var (
-	orange        = color.RGBA{0xE6, 0x9F, 0x00, 0xFF}
-	skyBlue       = color.RGBA{0x56, 0xB4, 0xE9, 0xFF}
-	bluishGreen   = color.RGBA{0x00, 0x9E, 0x73, 0xFF}
-	blue          = color.RGBA{0x00, 0x72, 0xB2, 0xFF}
-	vermilion     = color.RGBA{0xD5, 0x5E, 0x00, 0xFF}
-	reddishPurple = color.RGBA{0xCC, 0x79, 0xA7, 0xFF}
-	black         = color.RGBA{0x00, 0x00, 0x00, 0xFF}
-	white         = color.RGBA{0xFF, 0xFF, 0xFF, 0xFF}
-
-	darkGrey  = color.RGBA{0x55, 0x55, 0x55, 0xFF}
+	black     = catalog.Black
+	white     = color.RGBA{0xFF, 0xFF, 0xFF, 0xFF}
+	darkGrey  = catalog.DarkGrey
 	lightGrey = color.RGBA{0xD9, 0xD9, 0xD9, 0xFF}
 	gridGrey  = color.RGBA{0xE8, 0xE8, 0xE8, 0xFF}
 )
@@ -47,58 +41,43 @@ type look struct {
 	marker marker
 }
 
-// looks are those of the systems in every figure. The family of Raft is blue and green,
-// that of Zab red.
-var looks = map[string]look{
-	"raft": {draw.LineStyle{Color: blue, Width: 1.4}, marker{blue, circle, false}},
-	"etcd": {
-		draw.LineStyle{Color: skyBlue, Width: 1.2, Dashes: []vg.Length{3, 2}},
-		marker{skyBlue, triangleDown, false},
-	},
-	"hashicorp": {
-		draw.LineStyle{Color: bluishGreen, Width: 1.2, Dashes: []vg.Length{6, 1.5, 1, 1.5}},
-		marker{bluishGreen, triangleUp, false},
-	},
-	"etcd-server": {
-		draw.LineStyle{Color: darkGrey, Width: 1.2, Dashes: []vg.Length{4, 1.5, 1, 1.5}},
-		marker{darkGrey, triangleDown, false},
-	},
-	"consul-server": {
-		draw.LineStyle{Color: orange, Width: 1.2, Dashes: []vg.Length{6, 1.5, 1, 1.5}},
-		marker{orange, triangleUp, false},
-	},
-	"zab": {
-		draw.LineStyle{Color: vermilion, Width: 1.4, Dashes: []vg.Length{8, 1.5}},
-		marker{vermilion, square, false},
-	},
-	"mixed": {draw.LineStyle{Color: black, Width: 1.2, Dashes: []vg.Length{6, 2}}, marker{black, triangleUp, false}},
-	"zookeeper": {
-		draw.LineStyle{Color: reddishPurple, Width: 1.2, Dashes: []vg.Length{1.2, 1.2}},
-		marker{reddishPurple, diamond, false},
-	},
+// systemLook returns the look that a system has in every figure. It reports false if the system has none.
+func systemLook(system string) (look, bool) {
+	of := catalog.Of(system).Look
+	l := look{draw.LineStyle{Color: of.Color, Width: vg.Length(of.Width)}, marker{of.Color, shape(of.Marker), false}}
+	for _, d := range of.Dashes {
+		l.line.Dashes = append(l.line.Dashes, vg.Length(d))
+	}
+	return l, of.Marker != ""
 }
 
 // dashes are those of the systems, in the order of shapes.
 var dashes = [][]vg.Length{nil, {8, 1.5}, {6, 1.5, 1, 1.5}, {1.2, 1.2}, {3, 2}}
 
-// others are the looks of further series of one system: first those that stand for no system.
-var others = []look{
-	{draw.LineStyle{Color: black, Width: 1, Dashes: []vg.Length{2, 1}}, marker{black, triangleUp, false}},
-	{draw.LineStyle{Color: orange, Width: 1.2, Dashes: []vg.Length{5, 2}}, marker{orange, circle, false}},
-	{draw.LineStyle{Color: darkGrey, Width: 0.8}, marker{darkGrey, diamond, false}},
-	looks["hashicorp"], looks["zookeeper"], looks["etcd"], looks["zab"], looks["raft"],
-}
+// others are the looks of further series of one system. The first ones stand for no system.
+var others = func() []look {
+	all := []look{
+		{draw.LineStyle{Color: black, Width: 1, Dashes: []vg.Length{2, 1}}, marker{black, triangleUp, false}},
+		{draw.LineStyle{Color: catalog.Orange, Width: 1.2, Dashes: []vg.Length{5, 2}}, marker{catalog.Orange, circle, false}},
+		{draw.LineStyle{Color: darkGrey, Width: 0.8}, marker{darkGrey, diamond, false}},
+	}
+	for _, system := range []string{"hashicorp", "zookeeper", "etcd", "zab", "raft"} {
+		l, _ := systemLook(system)
+		all = append(all, l)
+	}
+	return all
+}()
 
 // lookOf returns how a series is drawn in a figure with these systems. If all series are of
 // one system, colours are free to tell them apart.
 func lookOf(s *figure.Series, systems []string) look {
-	l, known := looks[s.System]
+	l, known := systemLook(s.System)
 	if !known || len(systems) == 1 && s.Variant > 0 {
 		l = others[(s.Variant+len(others)-1)%len(others)]
 	} else if s.Variant > 0 { // the same colour, lighter or darker, with dashes and a marker that no system here has
 		var free []int
 		for i, shape := range shapes {
-			if !slices.ContainsFunc(systems, func(o string) bool { return looks[o].marker.shape == shape }) {
+			if !slices.ContainsFunc(systems, func(o string) bool { return catalog.Of(o).Look.Marker == string(shape) }) {
 				free = append(free, i)
 			}
 		}

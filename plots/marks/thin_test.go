@@ -12,6 +12,7 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 )
 
@@ -75,7 +76,7 @@ func TestPNGKeepsItsColoursAndIsSmall(t *testing.T) {
 	if !ok || len(palette) > 256 {
 		t.Fatalf("%T of %d", m.ColorModel(), len(palette))
 	}
-	for _, c := range []color.RGBA{white, black, blue, vermilion, skyBlue, bluishGreen, reddishPurple} {
+	for _, c := range []color.RGBA{white, black, catalog.Blue, catalog.Vermilion, catalog.SkyBlue, catalog.BluishGreen, catalog.ReddishPurple} {
 		if !slices.Contains(palette, color.Color(c)) {
 			t.Errorf("%v is not among the colours", c)
 		}

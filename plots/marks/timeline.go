@@ -15,6 +15,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -211,7 +212,7 @@ var (
 	underNew   = color.RGBA{0xA6, 0xD8, 0xF5, 0xFF}
 	leads      = draw.LineStyle{Color: black, Width: 0.9}
 	fateNames  = [4]string{"acknowledged", "refused", "unknown", "not answered"}
-	fateColors = [4]color.Color{bluishGreen, lightGrey, orange, black}
+	fateColors = [4]color.Color{catalog.BluishGreen, lightGrey, catalog.Orange, black}
 )
 
 // gapHeight is what lies between the two sides, in rows.

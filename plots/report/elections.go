@@ -11,6 +11,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/trace"
+	"raftzab/internal/catalog"
 	"raftzab/internal/scenario"
 	"raftzab/plots/spacetime"
 )
@@ -63,7 +64,7 @@ func (r *Report) Replay(files string) error {
 				from = begin
 			}
 			to = max(to, end)
-			titles, traces = append(titles, names[cells[i].System]), append(traces, t)
+			titles, traces = append(titles, catalog.Of(cells[i].System).Title), append(traces, t)
 		}
 		for i, t := range traces {
 			traces[i] = t.Cut(from, to)
@@ -77,5 +78,3 @@ func (r *Report) Replay(files string) error {
 	}
 	return nil
 }
-
-var names = map[string]string{"raft": "Raft", "zab": "Zab"}

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -246,7 +247,7 @@ func applies(of string, c *results.Cell, settings map[string]any) bool {
 	case "sim":
 		return c.Mode != "live"
 	case "raft", "zab":
-		return (of == "zab") == slices.Contains([]string{"zab", "zookeeper", "mixed"}, c.System)
+		return of == catalog.Of(c.System).Protocol
 	case "reads":
 		return told(settings, "Workload.Reads") != ""
 	}

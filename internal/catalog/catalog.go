@@ -1,0 +1,185 @@
+// Package catalog is the table of systems. It has the facts that scenarios, results, rules and figures
+// need about a system. The code that runs a system is in bench/run.
+//
+// Other packages look facts up when they need them, and keep no copies. So a system that a program adds
+// with Add is treated like the built-in ones.
+package catalog
+
+import (
+	"fmt"
+	"image/color"
+	"regexp"
+	"slices"
+	"time"
+
+	"raftzab/bench/fault"
+	"raftzab/protocols"
+)
+
+// A System is one row of the table.
+type System struct {
+	Name     string // name in scenarios and results
+	Title    string // name in figures
+	Protocol string // scenario section with its settings: "raft" or "zab"
+
+	// Product is the software of another project that the system runs. It is nil for this project's
+	// protocols. A system with a product has a scenario section of its own name, which overrides Protocol's.
+	Product *Product
+
+	Sim           *Simulated // nil if the system has no simulated mode
+	Live          *Live      // nil if the system has no live mode
+	Conversations bool       // the system has conversations
+
+	Defaults  Timeouts  // values for timeouts = "defaults"
+	Heartbeat Heartbeat // how a Raft system gets its heartbeat interval
+	Forwards  bool      // any server accepts a write and forwards it to the leader
+	Columns   []string  // columns of this system that some other systems lack
+	Look      Look
+}
+
+// A Product is software of another project.
+type Product struct {
+	Name    string // key of its version in results
+	Title   string // name in figures, before the version
+	Library string // its Go module, if it is linked into this program
+}
+
+// Simulated describes a system in simulated time.
+type Simulated struct {
+	Reads  []protocols.ReadMode
+	Faults []fault.Kind // nil means all kinds
+
+	// Goroutines is true if the Go scheduler orders the events. A seed then reproduces only the
+	// distribution of the results, and Revision counts the corrections as in Live.
+	Goroutines bool
+	Revision   int
+}
+
+// Live describes a system as real processes.
+type Live struct {
+	Reads      []protocols.ReadMode
+	Faults     []fault.Kind // process faults; all live systems also have the network faults
+	Runtime    Runtime
+	Simulation string // simulated system to compare it with; empty means the system itself
+
+	// Revision counts the corrections to the measurement. Raise it after a change that makes stored
+	// trials wrong. Then make reference measures the cells of this system again.
+	Revision int
+	// FaultRevision counts further corrections that affect only cells with faults.
+	FaultRevision int
+}
+
+// A Runtime is the kind of program that runs a live server.
+type Runtime int
+
+const (
+	OwnProgram Runtime = iota // raftzab node, which keeps no values in memory
+	GoProgram                 // a product's server in Go
+	JVM                       // a product's server in Java
+)
+
+// Timeouts are the default timeouts of a system. A system has those of its protocol only.
+type Timeouts struct {
+	ElectionMin, ElectionMax, Heartbeat time.Duration // Raft
+
+	Tick, FinalizeWait   time.Duration // Zab
+	InitLimit, SyncLimit int
+}
+
+// A Heartbeat is a rule for the heartbeat interval of a Raft system.
+type Heartbeat int
+
+const (
+	HeartbeatSet     Heartbeat = iota // the scenario sets it; the default is half the minimum timeout
+	HeartbeatDerived                  // the system derives it from the timeout: at most a fifth
+	HeartbeatTicks                    // the scenario sets it, and the system counts its timeout in heartbeats
+)
+
+// A Look is how figures draw a system. Dashes and marker must identify the system in a grey print.
+type Look struct {
+	Color  color.RGBA
+	Width  float64   // line width in points
+	Dashes []float64 // lengths of dashes and gaps in points; nil is a solid line
+	Marker string    // "circle", "square", "diamond", "triangle up" or "triangle down"
+}
+
+// All returns all systems, in the order in which they were added.
+func All() []*System { return systems }
+
+// Of returns the system with a name. Results can name a system that this program lacks. For such a
+// name, Of returns a row that has only Name, Title and the protocol "raft".
+func Of(name string) *System {
+	if i := index(name); i >= 0 {
+		return systems[i]
+	}
+	return &System{Name: name, Title: name, Protocol: "raft"}
+}
+
+func index(name string) int {
+	return slices.IndexFunc(systems, func(s *System) bool { return s.Name == name })
+}
+
+// validName matches the names that can be part of a file name, a TOML key and a rule.
+var validName = regexp.MustCompile(`^[a-z][a-z0-9]*(-[a-z0-9]+)*$`)
+
+// Add adds a system. Call it before any scenario is loaded. It is not safe for concurrent use.
+func Add(s System) error {
+	switch {
+	case !validName.MatchString(s.Name):
+		return fmt.Errorf("%q is not a valid name for a system; use lower-case letters, digits and hyphens", s.Name)
+	case index(s.Name) >= 0:
+		return fmt.Errorf("the system %s already exists; choose another name", s.Name)
+	case s.Protocol != "raft" && s.Protocol != "zab":
+		return fmt.Errorf("the system %s has the protocol %q; write raft or zab", s.Name, s.Protocol)
+	case s.Sim == nil && s.Live == nil:
+		return fmt.Errorf("the system %s has no mode; set Sim or Live", s.Name)
+	}
+	if s.Title == "" {
+		s.Title = s.Name
+	}
+	systems = append(systems, &s)
+	return nil
+}
+
+// Rank returns the position of a system in legends: first the Raft systems, then the Zab systems, then
+// unknown ones.
+func Rank(name string) int {
+	switch i := index(name); {
+	case i < 0:
+		return 2 * len(systems)
+	case systems[i].Protocol == "zab":
+		return len(systems) + i
+	default:
+		return i
+	}
+}
+
+// Measures reports whether the system can have values in a column. A column that no row lists belongs
+// to all systems.
+func (s *System) Measures(column string) bool {
+	lists := func(o *System) bool { return slices.Contains(o.Columns, column) }
+	return lists(s) || !slices.ContainsFunc(systems, lists)
+}
+
+// Revision returns the number of corrections to the measurement of a cell that is not reproducible.
+func (s *System) Revision(live, faults bool) int {
+	switch {
+	case live && s.Live != nil && faults:
+		return s.Live.Revision + s.Live.FaultRevision
+	case live && s.Live != nil:
+		return s.Live.Revision
+	case !live && s.Sim != nil:
+		return s.Sim.Revision
+	}
+	return 0
+}
+
+// ProductOf returns the product with a name, or nil.
+func ProductOf(name string) *Product {
+	for _, s := range systems {
+		if s.Product != nil && s.Product.Name == name {
+			return s.Product
+		}
+	}
+	return nil
+}

@@ -1,0 +1,124 @@
+package catalog
+
+import (
+	"image/color"
+	"slices"
+	"time"
+
+	"raftzab/bench/fault"
+	"raftzab/protocols"
+)
+
+// systems is the table. Each row needs a file bench/run/system_NAME.go.
+var systems = []*System{
+	{
+		Name: "raft", Title: "Raft", Protocol: "raft", Conversations: true,
+		Sim:      &Simulated{Reads: reads{local, leader, readIndex, lease}},
+		Live:     &Live{Reads: reads{local, leader, readIndex, lease}, Faults: processAnd(fault.Transfer, fault.Disk, fault.Clock)},
+		Defaults: Timeouts{ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 75 * ms}, // the Raft paper
+		Columns:  []string{"paper_ms", "votes_refused", "winner_votes", "timer_min_ms", "timer_max_ms"},
+		Look:     Look{Blue, 1.4, nil, "circle"},
+	},
+	{
+		Name: "zab", Title: "Zab", Protocol: "zab", Conversations: true,
+		Sim:      &Simulated{Reads: reads{local, leader, sync}, Faults: allBut(fault.Transfer)},
+		Live:     &Live{Reads: reads{local, leader, sync}, Faults: processAnd(fault.Disk, fault.Clock)},
+		Defaults: zooSampleCfg, Forwards: true,
+		Columns: []string{"finalize_restarts", "connect_retries", "votes_unheard"},
+		Look:    Look{Vermilion, 1.4, []float64{8, 1.5}, "square"},
+	},
+	{
+		Name: "etcd", Title: "etcd/raft", Protocol: "raft", Product: etcd,
+		Sim:      &Simulated{Reads: reads{local, leader}},
+		Defaults: etcdFlags,
+		Columns:  []string{"paper_ms", "votes_refused", "winner_votes"},
+		Look:     Look{SkyBlue, 1.2, []float64{3, 2}, "triangle down"},
+	},
+	{
+		Name: "hashicorp", Title: "hashicorp/raft", Protocol: "raft",
+		Product: &Product{Name: "hashicorp", Title: "hashicorp/raft", Library: "github.com/hashicorp/raft"},
+		Sim: &Simulated{Reads: reads{local, leader}, Goroutines: true, Faults: []fault.Kind{
+			fault.Crash, fault.PowerOff, fault.Restart, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Disk, fault.Transfer,
+		}},
+		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: processAnd(fault.Transfer)},
+		Defaults:  Timeouts{ElectionMin: 1000 * ms, ElectionMax: 2000 * ms}, // DefaultConfig
+		Heartbeat: HeartbeatDerived,
+		Columns:   []string{"paper_ms"},
+		Look:      Look{BluishGreen, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
+	},
+	{
+		Name: "etcd-server", Title: "etcd", Protocol: "raft", Product: etcd,
+		Live:     &Live{Reads: reads{local, readIndex}, Faults: processAnd(fault.Transfer), Runtime: GoProgram},
+		Defaults: etcdFlags, Heartbeat: HeartbeatTicks, Forwards: true,
+		Look: Look{DarkGrey, 1.2, []float64{4, 1.5, 1, 1.5}, "triangle down"},
+	},
+	{
+		Name: "consul-server", Title: "Consul", Protocol: "raft", Product: &Product{Name: "consul", Title: "Consul"},
+		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: processAnd(), Runtime: GoProgram, FaultRevision: 1},
+		Defaults:  Timeouts{ElectionMin: 5000 * ms, ElectionMax: 10_000 * ms}, // raft_multiplier = 5
+		Heartbeat: HeartbeatDerived, Forwards: true,
+		Look: Look{Orange, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
+	},
+	{
+		Name: "mixed", Title: "ZooKeeper with our Zab", Protocol: "zab", Product: zooKeeper,
+		Live:     &Live{Reads: reads{local, sync}, Faults: processAnd(), Runtime: JVM, Simulation: "zab"},
+		Defaults: zooSampleCfg, Forwards: true,
+		Columns: []string{"connect_retries", "votes_unheard", "writes_lost"},
+		Look:    Look{Black, 1.2, []float64{6, 2}, "triangle up"},
+	},
+	{
+		Name: "zookeeper", Title: "ZooKeeper", Protocol: "zab", Product: zooKeeper,
+		Live:     &Live{Reads: reads{local, sync}, Faults: processAnd(), Runtime: JVM, Simulation: "zab"},
+		Defaults: zooSampleCfg, Forwards: true,
+		Columns: []string{"connect_retries", "votes_unheard", "writes_lost"},
+		Look:    Look{ReddishPurple, 1.2, []float64{1.2, 1.2}, "diamond"},
+	},
+}
+
+// Facts that several rows share.
+var (
+	etcd      = &Product{Name: "etcd", Title: "etcd"}
+	zooKeeper = &Product{Name: "zookeeper", Title: "ZooKeeper"}
+
+	etcdFlags    = Timeouts{ElectionMin: 1000 * ms, ElectionMax: 2000 * ms, Heartbeat: 100 * ms} // --election-timeout, --heartbeat-interval
+	zooSampleCfg = Timeouts{Tick: 2000 * ms, InitLimit: 10, SyncLimit: 5, FinalizeWait: 200 * ms}
+)
+
+// The palette of Okabe and Ito (2008), which suits colour-blind readers, and a grey.
+var (
+	Orange        = color.RGBA{0xE6, 0x9F, 0x00, 0xFF}
+	SkyBlue       = color.RGBA{0x56, 0xB4, 0xE9, 0xFF}
+	BluishGreen   = color.RGBA{0x00, 0x9E, 0x73, 0xFF}
+	Blue          = color.RGBA{0x00, 0x72, 0xB2, 0xFF}
+	Vermilion     = color.RGBA{0xD5, 0x5E, 0x00, 0xFF}
+	ReddishPurple = color.RGBA{0xCC, 0x79, 0xA7, 0xFF}
+	Black         = color.RGBA{0x00, 0x00, 0x00, 0xFF}
+	DarkGrey      = color.RGBA{0x55, 0x55, 0x55, 0xFF}
+)
+
+type reads = []protocols.ReadMode
+
+const (
+	ms = time.Millisecond
+
+	local     = protocols.ReadLocal
+	leader    = protocols.ReadLeader
+	readIndex = protocols.ReadIndex
+	lease     = protocols.ReadLease
+	sync      = protocols.ReadSync
+)
+
+// processAnd returns the given faults, and the faults that any process can have.
+func processAnd(kinds ...fault.Kind) []fault.Kind {
+	return slices.Concat(kinds, []fault.Kind{fault.Crash, fault.Restart, fault.Pause, fault.Resume})
+}
+
+// allBut returns all kinds of fault except one.
+func allBut(excluded fault.Kind) (kinds []fault.Kind) {
+	for k := range fault.Kinds {
+		if k != excluded {
+			kinds = append(kinds, k)
+		}
+	}
+	return kinds
+}
