@@ -24,7 +24,7 @@ type Summary struct {
 	System   string    `csv:"system" json:"system"`
 	Swept    []Setting `csv:"*" json:"swept,omitempty" doc:"one column per swept key"`
 	Measure  string    `csv:"measure" json:"measure" doc:"a column of the trials files; the next columns have its unit"`
-	N        int       `csv:"n" json:"n" doc:"trials, including censored ones. If simulated cells ran without and with clients of [probe], those without count, except for measures that clients see"`
+	N        int       `csv:"n" json:"n" doc:"trials, including censored ones. If simulated cells ran without and with clients of [probe], those without count, except for columns that need these clients"`
 	Censored int       `csv:"censored" json:"censored" doc:"trials that reached the limit before the end of the measure; they count as greater than all others"`
 	Median   Number    `csv:"median" json:"median" doc:"empty if it falls among the censored trials, like the next columns"`
 	Low      Number    `csv:"median_low" json:"median_low" doc:"lower end of its 95 % interval (percentile bootstrap, 1000 resamples); empty below 6 trials"`

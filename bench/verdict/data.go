@@ -1,11 +1,11 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
-	"raftzab/bench/metric"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
@@ -25,37 +25,28 @@ func (c *Cell) row() *results.Trial {
 	return &results.Trial{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept}
 }
 
-func (c *Cell) String() string {
-	words := []string{c.System, c.Mode}
-	if c.Case != "" {
-		words = append(words, c.Case)
-	}
-	for _, s := range c.Swept {
-		if s.Value != "" {
-			words = append(words, s.Key+"="+s.Value)
-		}
-	}
-	return strings.Join(words, " ")
-}
+func (c *Cell) String() string { return analysis.ID(*c).String() }
 
 // Data are rows by their cells.
 type Data struct {
 	LeftOut []results.LeftOut // systems that could not run
 
-	rows  map[string][]*results.Trial
+	cells map[string]*analysis.Cell
 	reads map[string][]results.Reads
 }
 
 // Add takes in rows, in any order, and does not copy them. Those of failed trials hold no measurement.
 func (d *Data) Add(rows ...results.Trial) {
-	if d.rows == nil {
-		d.rows = map[string][]*results.Trial{}
+	if d.cells == nil {
+		d.cells = map[string]*analysis.Cell{}
 	}
 	for i := range rows {
-		if t := &rows[i]; t.Outcome != results.Failed {
-			id := (&Cell{t.Mode, t.Case, t.System, t.Swept}).String()
-			d.rows[id] = append(d.rows[id], t)
+		t := &rows[i]
+		id := (&Cell{t.Mode, t.Case, t.System, t.Swept}).String()
+		if d.cells[id] == nil {
+			d.cells[id] = &analysis.Cell{}
 		}
+		d.cells[id].Add(t)
 	}
 }
 
@@ -70,9 +61,8 @@ func (d *Data) AddReads(rows ...results.Reads) {
 	}
 }
 
-// of returns the rows of a cell of which a column speaks. Of a simulated trial that
-// ran with clients and without, one of the two rows counts: that without, but for
-// outages; both where a condition says which.
+// of returns the rows of a cell from which a column is read: one for each trial. If a condition names the
+// column probed, it returns both rows of a trial that ran twice.
 func (d *Data) of(c *Cell, r *rows) (of []row) {
 	if r.reads {
 		for i := range d.reads[c.String()] {
@@ -80,26 +70,19 @@ func (d *Data) of(c *Cell, r *rows) (of []row) {
 		}
 		return of
 	}
-	trials := d.rows[c.String()]
-	calm := slices.ContainsFunc(trials, func(t *results.Trial) bool { return !t.Probed })
-	busy := slices.ContainsFunc(trials, func(t *results.Trial) bool { return t.Probed })
-	said := slices.ContainsFunc(r.where, func(w Condition) bool { return w.probed })
+	cell := d.cell(c)
+	trials := cell.Rows
+	if !slices.ContainsFunc(r.where, func(w Condition) bool { return w.probed }) {
+		trials = cell.Select(r.probed)
+	}
 	for _, t := range trials {
-		if said || !calm || !busy || t.Probed == r.outages {
-			of = append(of, t)
-		}
+		of = append(of, t)
 	}
 	return of
 }
 
-// units say what is independent among the trials of a cell.
-func (d *Data) units(c *Cell) *metric.Units {
-	units := &metric.Units{}
-	for _, t := range d.rows[c.String()] {
-		units.Add(t.Trial, float64(t.Boot))
-	}
-	return units
-}
+// cell returns the trials of a cell.
+func (d *Data) cell(c *Cell) *analysis.Cell { return cmp.Or(d.cells[c.String()], &analysis.Cell{}) }
 
 // absent says why a cell has fewer trials than it should.
 func (d *Data) absent(c *Cell, n, least int) error {

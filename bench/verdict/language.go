@@ -29,12 +29,12 @@ import (
 
 // rows are the trials of a system that a column is about.
 type rows struct {
-	e       *evaluation
-	system  string
-	text    string // as an expression, without conditions
-	where   []Condition
-	outages bool // of a column that comes from trials with clients
-	reads   bool // of the reads file
+	e      *evaluation
+	system string
+	text   string // as an expression, without conditions
+	where  []Condition
+	probed bool // use the rows with probing clients, if trials ran twice
+	reads  bool // of the reads file
 }
 
 // A Column is a measure of a system's trials.
@@ -88,7 +88,7 @@ func environment(s Scope, e *evaluation) map[string]any {
 			if !slices.Contains(header, name) || of.Key || !catalog.Of(c.System).Measures(name) || s.Watched && !of.Observed {
 				continue
 			}
-			system[name] = column(rows{e: e, system: c.System, text: c.System + "." + name, outages: of.Probes}, name, trial)
+			system[name] = column(rows{e: e, system: c.System, text: c.System + "." + name, probed: of.Probes}, name, trial)
 		}
 		for _, name := range ofReads {
 			if !results.ColumnOf(name).Key {
@@ -309,7 +309,7 @@ func operand(text, sign string) string {
 
 // beside refuses to join what is not of the same trials.
 func (r rows) beside(o rows) error {
-	if r.system != o.system || r.outages != o.outages || r.reads != o.reads || conditions(r.where) != conditions(o.where) {
+	if r.system != o.system || r.probed != o.probed || r.reads != o.reads || conditions(r.where) != conditions(o.where) {
 		return fmt.Errorf("%s and %s are of other trials; join columns of one system, and write where around both", r, o)
 	}
 	return nil

@@ -129,7 +129,7 @@ func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
 		v.Censored = max(v.Censored, x.samples[i].Sample.Censored())
 	}
 	switch {
-	case x.pointed || x.n < leastForInterval || len(x.samples) == 0:
+	case x.pointed || x.n < results.LeastForInterval || len(x.samples) == 0:
 	case x.median && !x.samples[0].Repeats():
 		if m.medians[seed] == nil {
 			m.medians[seed] = metric.NewMedians(seed)
@@ -198,7 +198,7 @@ func (s *Series) put(env map[string]any, name string, x any, scope Scope, system
 		return
 	}
 	bare := func(r *rows) {
-		r.system, r.text, r.outages = s.System, name, r.outages || s.Probed
+		r.system, r.text, r.probed = s.System, name, r.probed || s.Probed
 		for _, set := range s.Settings {
 			inTrials, inReads := new(results.Trial).Value(set.Key) != nil, new(results.Reads).Value(set.Key) != nil
 			if !s.ofCells(set.Key, scope) && (r.reads && inReads || !r.reads && inTrials) {

@@ -10,6 +10,7 @@ import (
 	"github.com/expr-lang/expr"
 
 	"raftzab/bench/metric"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
@@ -51,21 +52,14 @@ type Statistic struct {
 	endOf    string           // the number whose interval ends here
 }
 
-// leastForInterval: the least and the greatest of 6 hold the median between them
-// with 97 %, of 5 with 94 %.
-const leastForInterval = 6
-
-// measured returns how a column of this name is read. What a censored trial did
-// not reach counts as larger than all. Where there is a new leader, a count or a
-// phase that is missing is one that the system cannot give.
+// measured returns the function that reads a numeric column from a row.
 func measured(name string) func(t row) float64 {
-	last := slices.Contains(results.Lasting, name)
+	column := results.ColumnOf(name)
 	return func(t row) float64 {
-		x := float64(t.Value(name).(results.Number))
-		if math.IsNaN(x) && t.Value("outcome") == string(results.Censored) && (last || math.IsNaN(float64(t.Value("elect_ms").(results.Number)))) {
-			return math.Inf(1)
+		if trial, ok := t.(*results.Trial); ok {
+			return analysis.Value(trial, &column)
 		}
-		return x
+		return float64(t.Value(name).(results.Number))
 	}
 }
 
@@ -107,7 +101,7 @@ func (e *evaluation) sample(r rows, of func(t row) float64) (metric.Paired, erro
 				values, trials = append(values, x), append(trials, trial)
 			}
 		}
-		for _, unit := range e.data.units(c).Of(trials) {
+		for _, unit := range e.data.cell(c).Units.Of(trials) {
 			if unit *= 2; c.Mode != "sim" {
 				unit++ // live trials are drawn by themselves
 			}
@@ -265,7 +259,7 @@ func (s Statistic) end(name string, i int) (Statistic, error) {
 	if s.e.dry {
 		return Statistic{e: s.e, text: text, value: 1, pointed: true}, nil
 	}
-	if s.n < leastForInterval {
+	if s.n < results.LeastForInterval {
 		return s, &missing{fmt.Sprintf("%s: %d trials are too few for an interval", s.text, s.n)}
 	}
 	interval := s.interval()

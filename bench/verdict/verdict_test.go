@@ -244,8 +244,10 @@ func TestPhasesThatASystemCannotGiveAreNotCensored(t *testing.T) {
 func TestOfATrialWithAndWithoutClientsOneRowCounts(t *testing.T) {
 	calm := rowsOf(40, nil)
 	busy := rowsOf(40, func(t *results.Trial) { t.Probed, t.ElectMS, t.OutageMS = true, 900, 950 })
-	for id, rows := range busy.rows {
-		calm.rows[id] = append(calm.rows[id], rows...)
+	for id, cell := range busy.cells {
+		for _, row := range cell.Rows {
+			calm.cells[id].Add(row)
+		}
 	}
 	for _, holds := range []string{
 		`max(raft.elect_ms) < 200 && n(raft.elect_ms) == 160`,
@@ -306,7 +308,7 @@ func TestReadsAreJudgedByRole(t *testing.T) {
 func TestWhatIsMissingIsNotMeasured(t *testing.T) {
 	few := rowsOf(19, nil)
 	gap := rowsOf(40, nil)
-	delete(gap.rows, "zab sim crash cluster.voters=5")
+	delete(gap.cells, "zab sim crash cluster.voters=5")
 	out := rowsOf(40, nil)
 	out.LeftOut = []results.LeftOut{{Mode: "live", System: "zookeeper", Reason: "there is no java"}}
 	for _, c := range []struct {
@@ -344,8 +346,8 @@ func TestAVerdictComesAgainAsItsDataDo(t *testing.T) {
 func TestRowsInAnyOrderAndFailedOnesGiveTheSameVerdict(t *testing.T) {
 	noisy := func(t *results.Trial) { t.ElectMS += results.Number(float64(t.Trial*t.Trial%13) / 3) }
 	d, mixed := rowsOf(40, noisy), rowsOf(40, noisy)
-	for _, rows := range mixed.rows {
-		slices.Reverse(rows)
+	for _, cell := range mixed.cells {
+		slices.Reverse(cell.Rows)
 	}
 	mixed.Add(results.Trial{Mode: "sim", Case: "crash", System: "zab", Swept: scope().Cells[0].Swept, Outcome: results.Failed, ElectMS: 1e9})
 	const rule = `low(mean(zab.elect_ms) / mean(raft.elect_ms)) > 1 && n(zab.elect_ms) == 160`

@@ -14,9 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"raftzab/bench/metric"
-	"raftzab/bench/run"
-	summaries "raftzab/plots/summary"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
@@ -79,9 +77,9 @@ cells that are in both folders: the same mode, case, system and swept values. Fo
 				return err
 			}
 			if *asJSON {
-				return printJSON(cmd.OutOrStdout(), map[string]any{"a": args[0], "b": args[1], "cells": documents(all)})
+				return printJSON(cmd.OutOrStdout(), map[string]any{"a": args[0], "b": args[1], "cells": all})
 			}
-			return write(cmd.OutOrStdout(), all, format, args)
+			return printRatios(cmd.OutOrStdout(), all, format, args)
 		},
 	}
 	asJSON = jsonFlag(cmd)
@@ -91,61 +89,33 @@ cells that are in both folders: the same mode, case, system and swept values. Fo
 	return cmd
 }
 
-// A pairing is one measure of one cell that both folders have.
-type pairing struct {
-	cell, measure string
-	of            results.Summary // names both
-	paired        bool
-	a, b          metric.Sample
-	ia, ib, ir    metric.Interval // of the medians and of their ratio
-	ratio         float64
-	ks, p         float64 // NaN: too few trials
-}
-
-// setSideBySide compares all cells that both folders have.
-func setSideBySide(errs io.Writer, dirs []string, sides [2]*results.Data, measures []string) (all []*pairing, err error) {
-	a, b := cellsOf(sides[0]), cellsOf(sides[1])
-	var alone []string
-	for _, x := range a.order {
-		y := b.of[x]
-		if y == nil {
-			alone = append(alone, fmt.Sprintf("only in %s: %s", dirs[0], a.of[x].name))
-			continue
-		}
-		paired := a.of[x].mode == string(run.Sim) && sides[0].Manifest.Seed == sides[1].Manifest.Seed
-		for _, m := range measures {
-			if p := pair(a.of[x], y, m, paired, sides[0].Manifest.Seed); p != nil {
-				all = append(all, p)
-			}
-		}
-	}
-	for _, y := range b.order {
-		if a.of[y] == nil {
-			alone = append(alone, fmt.Sprintf("only in %s: %s", dirs[1], b.of[y].name))
+// setSideBySide compares all cells that both folders have. It names the other cells, and disturbed ones.
+func setSideBySide(errs io.Writer, dirs []string, sides [2]*results.Data, measures []string) ([]analysis.Ratio, error) {
+	ratios, only := analysis.Compare(sides[0], sides[1], measures)
+	for i, cells := range only {
+		for _, id := range cells {
+			fmt.Fprintf(errs, "only in %s: %s\n", dirs[i], id)
 		}
 	}
 	for i, d := range sides {
 		for _, c := range d.Run.Cells {
 			if c.Live != nil && c.Live.Kept > 0 {
-				cell := run.Cell{Case: c.Case, Mode: run.Mode(c.Mode), System: c.System, Swept: c.Swept}
-				alone = append(alone, dirs[i]+": "+disturbed(newSample(&cell).name(), c.Live.Kept))
+				fmt.Fprintf(errs, "%s: %s: ! other work on this machine disturbed %s, also when repeated, so times can be too long\n",
+					dirs[i], analysis.ID{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept}, trials(c.Live.Kept))
 			}
 		}
 	}
-	for _, line := range alone {
-		fmt.Fprintln(errs, line)
-	}
-	if len(all) == 0 {
+	if len(ratios) == 0 {
 		return nil, fail(exitUsage, "compare: %s and %s have no measure of the same cell in common; choose other columns with --measures", dirs[0], dirs[1])
 	}
-	together(all)
-	return all, nil
+	return ratios, nil
 }
 
-func write(out io.Writer, all []*pairing, format string, dirs []string) error {
+// printRatios writes the comparison as a table in one of the formats.
+func printRatios(out io.Writer, all []analysis.Ratio, format string, dirs []string) error {
 	rows := [][]string{{"cell", "measure", "n A", "median A", "low A", "high A", "n B", "median B", "low B", "high B", "B / A", "low", "high", "trials pair", "KS distance", "p (Holm)"}}
-	for _, p := range all {
-		rows = append(rows, p.row())
+	for _, r := range all {
+		rows = append(rows, ratioRow(r))
 	}
 	switch format {
 	case "csv":
@@ -175,7 +145,7 @@ func write(out io.Writer, all []*pairing, format string, dirs []string) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(out, "Censored trials reached the time limit; they count as longer than all others. Intervals need n = %d, distances n = %d.\n", leastForInterval, leastForKS)
+	_, err := fmt.Fprintf(out, "Censored trials reached the time limit; they count as longer than all others. Intervals need n = %d, distances n = %d.\n", results.LeastForInterval, analysis.LeastForKS)
 	return err
 }
 
@@ -193,142 +163,20 @@ func dash(s string) string {
 	return s
 }
 
-// A side is a cell in one of the folders.
-type sideOf struct {
-	name, mode string
-	rows       []*results.Trial
-	units      metric.Units
-	twice      bool // each trial ran with clients and without
-}
-
-type cellsIn struct {
-	order []string
-	of    map[string]*sideOf
-}
-
-// cellsOf groups the rows of a folder by cell, in the order of the files.
-func cellsOf(d *results.Data) cellsIn {
-	c := cellsIn{of: map[string]*sideOf{}}
-	probed := map[string][2]bool{}
-	for i := range d.Trials {
-		r := &d.Trials[i]
-		key := cellKey(r.Mode, r.Case, r.System, r.Swept)
-		if c.of[key] == nil {
-			cell := run.Cell{Case: r.Case, Mode: run.Mode(r.Mode), System: r.System, Swept: r.Swept}
-			c.order, c.of[key] = append(c.order, key), &sideOf{name: newSample(&cell).name(), mode: r.Mode}
-		}
-		if r.Outcome != results.Failed {
-			c.of[key].rows = append(c.of[key].rows, r)
-			c.of[key].units.Add(r.Trial, float64(r.Boot))
-			was := probed[key]
-			probed[key] = [2]bool{was[0] || !r.Probed, was[1] || r.Probed}
-		}
+// ratioRow returns one row of the table. Missing values are empty.
+func ratioRow(r analysis.Ratio) []string {
+	row := []string{r.Cell.String(), r.A.Measure}
+	for _, s := range []results.Summary{r.A, r.B} {
+		row = append(row, fmt.Sprint(s.N), fiveDigits(float64(s.Median)), fiveDigits(float64(s.Low)), fiveDigits(float64(s.High)))
 	}
-	for key, p := range probed {
-		c.of[key].twice = p[0] && p[1]
+	paired, distance, p := "no", "", ""
+	if r.Paired {
+		paired = "yes"
 	}
-	return c
-}
-
-// values are a measure of each trial, and which unit it is of. Of trials that ran twice
-// that without clients counts, but for outages.
-func (s *sideOf) values(measure string) (values []float64, units []int) {
-	var trials []int
-	for _, r := range s.rows {
-		if s.twice && r.Probed != (measure == "outage_ms") {
-			continue
-		}
-		x := float64(r.Value(measure).(results.Number))
-		if math.IsNaN(x) && r.Outcome == results.Censored && strings.HasSuffix(measure, "_ms") {
-			x = math.Inf(1)
-		}
-		values, trials = append(values, x), append(trials, r.Trial)
+	if r.KS != nil {
+		distance, p = fiveDigits(r.KS.Distance), fiveDigits(r.KS.Adjusted)
 	}
-	return values, s.units.Of(trials)
-}
-
-// pair compares a measure; nil where one side has nothing of it.
-func pair(a, b *sideOf, measure string, paired bool, seed uint64) *pairing {
-	va, ua := a.values(measure)
-	vb, ub := b.values(measure)
-	there := func(x float64) bool { return !math.IsNaN(x) && !math.IsInf(x, 0) }
-	if !slices.ContainsFunc(va, there) || !slices.ContainsFunc(vb, there) {
-		return nil
-	}
-	if !paired { // units of other numbers are drawn by themselves
-		most := slices.Max(ua) + 1
-		for i := range ub {
-			ub[i] += most
-		}
-	}
-	x, y := metric.NewPaired(va, ua), metric.NewPaired(vb, ub)
-	none := metric.Interval{Low: math.NaN(), High: math.NaN()}
-	of := a.rows[0]
-	p := &pairing{cell: a.name, measure: measure, of: results.Summary{Mode: of.Mode, Case: of.Case, System: of.System, Swept: of.Swept, Measure: measure}, paired: paired, a: x.Sample, b: y.Sample, ia: none, ib: none, ir: none, ks: math.NaN(), p: math.NaN()}
-	ratio := func(s []metric.Sample) float64 { return s[1].Median() / s[0].Median() }
-	p.ratio = ratio([]metric.Sample{p.a, p.b})
-	if min(len(p.a), len(p.b)) >= leastForInterval {
-		p.ia, p.ib = x.MedianInterval(0.95, seed), y.MedianInterval(0.95, seed)
-		if !math.IsNaN(p.ratio) {
-			p.ir = metric.BootstrapPaired([]metric.Paired{x, y}, 0.95, seed, ratio)
-		}
-	}
-	if min(len(p.a), len(p.b)) >= leastForKS && !x.Repeats() && !y.Repeats() {
-		p.ks = metric.KS(p.a, p.b)
-		p.p = metric.KSP(p.ks, len(p.a), len(p.b))
-	}
-	return p
-}
-
-// together makes the p-values those of comparisons that are made at once.
-func together(all []*pairing) {
-	var p []float64
-	for _, x := range all {
-		if !math.IsNaN(x.p) {
-			p = append(p, x.p)
-		}
-	}
-	p = metric.Holm(p)
-	for _, x := range all {
-		if !math.IsNaN(x.p) {
-			x.p, p = p[0], p[1:]
-		}
-	}
-}
-
-// row is a line of the table; what is not there is empty.
-func (p *pairing) row() []string {
-	pairs := "no"
-	if p.paired {
-		pairs = "yes"
-	}
-	return []string{p.cell, p.measure,
-		fmt.Sprint(len(p.a)), fiveDigits(p.a.Median()), fiveDigits(p.ia.Low), fiveDigits(p.ia.High),
-		fmt.Sprint(len(p.b)), fiveDigits(p.b.Median()), fiveDigits(p.ib.Low), fiveDigits(p.ib.High),
-		fiveDigits(p.ratio), end(p.ir.Low), end(p.ir.High), pairs, fiveDigits(p.ks), fiveDigits(p.p)}
-}
-
-// A comparison is a line of the table as JSON.
-type comparison struct {
-	A      results.Summary `json:"a"`
-	B      results.Summary `json:"b"`
-	Ratio  results.Number  `json:"ratio"` // of the medians, B / A
-	Low    results.Number  `json:"ratio_low"`
-	High   results.Number  `json:"ratio_high"`
-	Paired bool            `json:"paired"`
-	KS     *results.KS     `json:"ks"`
-}
-
-func documents(all []*pairing) (lines []comparison) {
-	for _, p := range all {
-		c := comparison{A: summaries.Complete(p.of, p.a, p.ia), B: summaries.Complete(p.of, p.b, p.ib), Ratio: results.Number(p.ratio),
-			Low: results.Number(p.ir.Low), High: results.Number(p.ir.High), Paired: p.paired}
-		if !math.IsNaN(p.ks) {
-			c.KS = &results.KS{Distance: p.ks, Critical: metric.KSCritical(0.05, len(p.a), len(p.b)), Adjusted: p.p}
-		}
-		lines = append(lines, c)
-	}
-	return lines
+	return append(row, fiveDigits(float64(r.Ratio)), end(float64(r.Low)), end(float64(r.High)), paired, distance, p)
 }
 
 // fiveDigits writes a number to five digits.

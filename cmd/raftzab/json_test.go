@@ -11,6 +11,7 @@ import (
 	"strings"
 	"testing"
 
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
@@ -157,7 +158,7 @@ func TestJSONHasTheMeasuresThatNoTrialReached(t *testing.T) {
 	found := 0
 	for _, c := range document.Scenarios[0].Cells {
 		if c.Measure == "elect_ms" || c.Measure == "outage_ms" {
-			if found++; c.N != 3 || c.Censored != 3 || finite(c.Median) {
+			if found++; c.N != 3 || c.Censored != 3 || analysis.Finite(c.Median) {
 				t.Errorf("%+v", c)
 			}
 		}
@@ -218,7 +219,7 @@ func TestCompareSaysTheSameAsJSON(t *testing.T) {
 	held(t, "run", "small.toml", "--out", "a")
 	held(t, "run", "small.toml", "--out", "b", "--seed", "8")
 	lines := strings.Split(strings.TrimSpace(held(t, "compare", "a/small", "b/small", "--format", "csv")), "\n")[1:]
-	var document struct{ Cells []comparison }
+	var document struct{ Cells []analysis.Ratio }
 	parsed(t, &document, "compare", "a/small", "b/small")
 	if len(document.Cells) != len(lines) {
 		t.Fatalf("%d cells and %d lines", len(document.Cells), len(lines))

@@ -7,9 +7,9 @@ import (
 	"path/filepath"
 	"slices"
 
-	"raftzab/bench/metric"
+	"raftzab/bench/run"
 	"raftzab/experiments"
-	summaries "raftzab/plots/summary"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
@@ -62,34 +62,16 @@ func outcomeOf(s *experiments.Scenario, dir string) (o outcome, err error) {
 
 // unreached summarizes the measures that no trial of a cell reached: summary.csv.gz has no row of these.
 func unreached(s *experiments.Scenario, d *results.Data) (all []results.Summary) {
-	samples := map[string]*sample{}
+	settings := map[string]*run.Settings{}
 	for i := range s.Cells {
-		c := &s.Cells[i]
-		samples[cellKey(string(c.Mode), c.Case, c.System, c.Swept)] = newSample(c)
+		settings[keyOf(&s.Cells[i])] = &s.Cells[i].Settings
 	}
-	for rows := d.Trials; len(rows) > 0; {
-		first, n := &rows[0], 1
-		if len(rows) > 1 && rows[1].Trial == first.Trial && rows[1].Mode == first.Mode && rows[1].Probed != first.Probed {
-			n = 2 // the same trial with clients
-		}
-		if of := samples[cellKey(first.Mode, first.Case, first.System, first.Swept)]; of != nil {
-			of.add(rows[:n])
-		}
-		rows = rows[n:]
-	}
-	for i := range s.Cells {
-		c := &s.Cells[i]
-		of := samples[cellKey(string(c.Mode), c.Case, c.System, c.Swept)]
-		if c.Settings.Observe > 0 { // such trials do not end with an election
-			of.elect, of.outage = series{}, series{}
-		}
-		for _, m := range []struct {
-			name   string
-			values series
-		}{{"elect_ms", of.elect}, {"outage_ms", of.outage}, {"join_ms", of.join}} {
-			if x := metric.NewSample(m.values.values); len(x) > 0 && x.Censored() == len(x) {
-				none := metric.Interval{Low: float64(results.None), High: float64(results.None)}
-				all = append(all, summaries.Complete(results.Summary{Mode: string(c.Mode), Case: c.Case, System: c.System, Swept: c.Swept, Measure: m.name}, x, none))
+	for _, cell := range analysis.Cells(d) {
+		x := settings[cell.Key()]
+		for _, column := range []string{"elect_ms", "outage_ms", "join_ms"} {
+			measured := x != nil && (column == "join_ms" && slices.Contains(x.Columns, column) || column != "join_ms" && x.Observe == 0)
+			if values := cell.Sample(column).Sample; measured && len(values) > 0 && values.Censored() == len(values) {
+				all = append(all, cell.Summary(column, values, analysis.NoInterval))
 			}
 		}
 	}

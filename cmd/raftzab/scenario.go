@@ -13,6 +13,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/experiments"
+	"raftzab/internal/analysis"
 	"raftzab/internal/fingerprint"
 	"raftzab/internal/headline"
 	"raftzab/internal/store"
@@ -89,7 +90,11 @@ func (m *measuring) whole(home *store.Run) (err error) {
 		m.folder.Abandon()
 		return err
 	}
-	m.world.Compared = m.table.compare(m.s.Seed)
+	var cells []*analysis.Cell
+	for _, r := range m.table.rows {
+		cells = append(cells, r.Cell)
+	}
+	m.world.Compared = analysis.LiveVsSimulated(cells, m.s.Seed)
 	columns := m.table.columns(m.s, &m.data, m.verbose)
 	m.data.LeftOut = m.world.LeftOut
 	verdicts := judge(m.s.Rules, &m.data, m.s.Seed)
@@ -244,7 +249,7 @@ func (m *measuring) batch(numbers []int) error {
 		}
 		t.kept.absorb(sums[i])
 		if live := sums[i].Live; live != nil {
-			t.sample.disturbed = live.Kept
+			t.sample.Disturbed = live.Kept
 		}
 		m.world.Violated += sums[i].Counts[results.Violated]
 		m.table.add(t.sample)
@@ -298,7 +303,9 @@ func (m *measuring) begin(number int) (*turn, error) {
 
 // take takes in what the i-th of this process's trials of a cell has to say.
 func (m *measuring) take(t *turn, i int, told *run.Told) (err error) {
-	t.sample.add(told.Rows)
+	for i := range told.Rows {
+		t.sample.Add(&told.Rows[i])
+	}
 	m.data.Add(told.Rows...)
 	m.data.AddReads(told.Reads...)
 	for _, f := range t.to.files {

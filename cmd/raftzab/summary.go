@@ -9,89 +9,23 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"raftzab/bench/metric"
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/experiments"
+	"raftzab/internal/analysis"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
-// A sample gathers the trials of one cell. Elections come from trials without probes
-// where there are such, and outages from trials with them.
+// A sample is a cell with its trials.
 type sample struct {
-	cell             *run.Cell
-	units            metric.Units // of its trials
-	elect, outage    series
-	calm, busy       phases // of trials without clients, and with
-	join             series // of trials with clients, where the scenario asks for it
-	violated, failed int    // trials: the first are measured like any other, the last hold nothing
-	leaderless       int    // trials without a leader for the fault
-	outside          int    // trials in which a server stayed outside the cluster
-	disturbed        int    // live trials that were kept although something else kept the cores busy
+	cell *run.Cell
+	*analysis.Cell
 }
 
-func newSample(cell *run.Cell) *sample { return &sample{cell: cell} }
-
-// add takes in the rows of one trial: one a pass.
-func (s *sample) add(rows []results.Trial) {
-	violated, failed, leaderless := 0, 0, 0
-	for i := range rows {
-		r := &rows[i]
-		s.units.Add(r.Trial, float64(r.Boot))
-		switch r.Outcome {
-		case results.Failed:
-			failed = 1
-			continue
-		case results.Violated:
-			violated = 1
-		}
-		if r.Outside > 0 { // such trials have one row
-			s.outside++
-		}
-		if r.Leader == 0 {
-			leaderless = 1
-		}
-		if !r.Probed || len(rows) == 1 {
-			s.elect.add(r, r.ElectMS, r.Outcome)
-		}
-		if r.Probed {
-			s.outage.add(r, r.OutageMS, r.Outcome)
-			s.busy.add(r)
-			if slices.Contains(s.cell.Settings.Columns, "join_ms") {
-				s.join.add(r, r.JoinMS, r.Outcome)
-			}
-		} else {
-			s.calm.add(r)
-		}
-	}
-	s.violated += violated
-	s.failed += failed
-	s.leaderless += leaderless
+func newSample(cell *run.Cell) *sample {
+	return &sample{cell, &analysis.Cell{ID: analysis.ID{Mode: string(cell.Mode), Case: cell.Case, System: cell.System, Swept: cell.Swept}}}
 }
-
-// A series is what trials have measured, and which these are.
-type series struct {
-	values []float64
-	trials []int
-}
-
-// add adds a value of a trial. One that a censored trial did not reach counts as
-// larger than all; any other that is missing was not there to be measured.
-func (s *series) add(r *results.Trial, x results.Number, outcome results.Outcome) {
-	switch {
-	case !math.IsNaN(float64(x)):
-		s.values = append(s.values, float64(x))
-	case outcome == results.Censored:
-		s.values = append(s.values, math.Inf(1))
-	default:
-		return
-	}
-	s.trials = append(s.trials, r.Trial)
-}
-
-// of is the sample that a series of the cell makes.
-func (s *sample) of(x series) metric.Paired { return metric.NewPaired(x.values, s.units.Of(x.trials)) }
 
 // A summary is the cells of a scenario, as they are printed at the end of a run.
 type summary struct{ rows []*sample }
@@ -138,7 +72,7 @@ func numbersOf(s *experiments.Scenario) (all []string) {
 func (t *summary) columns(s *experiments.Scenario, data *verdict.Data, verbose bool) (all []column) {
 	scope := verdict.Scope{Columns: s.Asked(), Reads: s.Reads(), Watched: len(t.rows) > 0}
 	for _, r := range t.rows {
-		scope.Cells = append(scope.Cells, r.id())
+		scope.Cells = append(scope.Cells, verdict.Cell(r.ID))
 		scope.Watched = scope.Watched && r.cell.Settings.Observe > 0
 	}
 	watched := scope
@@ -172,10 +106,13 @@ func (t *summary) columns(s *experiments.Scenario, data *verdict.Data, verbose b
 	}
 	counts := []column{{head: "n"}, {head: "censored"}, {head: "no leader"}, {head: "outside"}, {head: "violated"}, {head: "failed"}}
 	for i, r := range t.rows {
-		for j, count := range []int{n[i], censored[i], r.leaderless, r.outside, r.violated, r.failed} {
+		leaderless := r.Count(func(t *results.Trial) bool { return t.Leader == 0 })
+		outside := r.Count(func(t *results.Trial) bool { return t.Outside > 0 })
+		violated := r.Count(func(t *results.Trial) bool { return t.Outcome == results.Violated })
+		for j, count := range []int{n[i], censored[i], leaderless, outside, violated, r.Failed} {
 			text := ""
 			if count > 0 && j == 0 {
-				text = marked(count, r.disturbed)
+				text = marked(count, r.Disturbed)
 			} else if count > 0 {
 				text = fmt.Sprint(count)
 			}
@@ -225,7 +162,7 @@ func (t *summary) print(out io.Writer, s *experiments.Scenario, data []column, v
 	if strings.Contains(table.String(), " [") {
 		fmt.Fprintln(out, "in brackets: 95 % intervals")
 	}
-	if slices.ContainsFunc(t.rows, func(r *sample) bool { return r.disturbed > 0 }) {
+	if slices.ContainsFunc(t.rows, func(r *sample) bool { return r.Disturbed > 0 }) {
 		fmt.Fprintln(out, "!: other work on this machine disturbed trials, also when repeated, so times can be too long")
 	}
 	var names []string // of columns in the data files
@@ -312,16 +249,6 @@ func (t *summary) inOneLine(s *experiments.Scenario, data []column, verdicts []r
 	return line + end
 }
 
-// id names the cell as rules do.
-func (s *sample) id() verdict.Cell {
-	return verdict.Cell{Mode: string(s.cell.Mode), Case: s.cell.Case, System: s.cell.System, Swept: s.cell.Swept}
-}
-
-func (s *sample) name() string {
-	id := s.id()
-	return id.String()
-}
-
 // marked is a number of trials, with a mark if some of them were disturbed.
 func marked(n, disturbed int) string {
 	if disturbed > 0 {
@@ -330,18 +257,9 @@ func marked(n, disturbed int) string {
 	return fmt.Sprint(n)
 }
 
-// disturbed explains the mark.
-func disturbed(cell string, n int) string {
-	return fmt.Sprintf("%s: ! other work on this machine disturbed %s, also when repeated, so times can be too long", cell, trials(n))
-}
-
 func trials(n int) string {
 	if n == 1 {
 		return "1 trial"
 	}
 	return fmt.Sprintf("%d trials", n)
 }
-
-// leastForInterval is from which size on a sample says something of where its median lies:
-// the least and the greatest of 6 hold the median between them with 97 %, of 5 with 94 %.
-const leastForInterval = 6

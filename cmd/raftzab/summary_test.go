@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"encoding/json"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -12,6 +13,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/experiments"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
@@ -25,13 +27,13 @@ func pass(outcome results.Outcome, probed bool, elect, outage, rounds results.Nu
 // printed is what is printed of one cell, with columns two spaces apart.
 func printed(cell run.Cell, disturbed int, trials ...[]results.Trial) string {
 	of, data := newSample(&cell), verdict.Data{}
-	of.disturbed = disturbed
+	of.Disturbed = disturbed
 	for i, rows := range trials {
 		rows = slices.Clone(rows)
 		for j := range rows {
 			rows[j].Trial, rows[j].System, rows[j].Mode, rows[j].Case = i, cell.System, string(cell.Mode), cell.Case
+			of.Add(&rows[j])
 		}
-		of.add(rows)
 		data.Add(rows...)
 	}
 	t, s := summary{rows: []*sample{of}}, &experiments.Scenario{Name: "test", Seed: 1, Cells: []run.Cell{cell}}
@@ -158,5 +160,32 @@ func TestTheOutputOfARunFits(t *testing.T) {
 	}
 	if lines := strings.Split(both, "\n"); len(lines) != 5 || !strings.HasPrefix(lines[0], "small ") || !strings.HasPrefix(lines[1], "other ") {
 		t.Errorf("want a line for each scenario, and two that say where to look:\n%s", both)
+	}
+}
+
+// The terminal, the summary, a comparison and the paper show the same median of a column.
+func TestOneRunHasOneMedianForAColumn(t *testing.T) {
+	t.Chdir(t.TempDir())
+	out := held(t, "run", "returning-leader", "--mode", "sim", "--systems", "raft", "--case", "crash", "--trials", "21", "--verbose")
+	dir := filepath.Join("results", "returning-leader")
+	summaries, err := results.ReadSummaries(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	i := slices.IndexFunc(summaries, func(s results.Summary) bool { return s.Measure == "follow_ms" })
+	median := fourDigits(float64(summaries[i].Median))
+	held(t, "paper", "results")
+	var compared struct{ Cells []analysis.Ratio }
+	if err := json.Unmarshal([]byte(held(t, "compare", dir, dir, "--measures", "follow_ms", "--json")), &compared); err != nil {
+		t.Fatal(err)
+	}
+	for where, text := range map[string]string{
+		"terminal":   out,
+		"comparison": fourDigits(float64(compared.Cells[0].A.Median)),
+		"paper":      regexp.MustCompile(`follow_ms/median\}.*`).FindString(string(read(t, "results/paper/numbers/returning-leader.tex"))),
+	} {
+		if !strings.Contains(text, median) {
+			t.Errorf("the summary has the median %s, but the %s has\n%s", median, where, text)
+		}
 	}
 }

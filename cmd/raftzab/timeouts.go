@@ -20,7 +20,7 @@ func timeoutsOf(rows []*sample, verbose bool) string {
 	var least, most time.Duration
 	for _, r := range rows {
 		s := &r.cell.Settings
-		if len(r.elect.values) == 0 || s.Observe > 0 { // no election was measured
+		if len(r.Sample("elect_ms").Sample) == 0 || s.Observe > 0 { // no election was measured
 			continue
 		}
 		low, high := s.Raft.ElectionTimeout.Min, s.Raft.ElectionTimeout.Max

@@ -14,6 +14,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/experiments"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
@@ -166,7 +167,7 @@ func printVerdicts(out io.Writer, all []results.Verdict) {
 }
 
 func decided(x results.Number, none string) string {
-	if !finite(x) {
+	if !analysis.Finite(x) {
 		return none
 	}
 	return fmt.Sprintf("%.5g", float64(x))

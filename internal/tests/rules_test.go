@@ -50,7 +50,7 @@ var only = map[string][]string{
 	"plots/browser":   {},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},
-	"plots/paper":     {"plots", "results", "bench/metric", "internal/analysis", "internal/glob", "internal/owned", "internal/store"},
+	"plots/paper":     {"plots", "results", "bench/metric", "internal/analysis", "internal/catalog", "internal/glob", "internal/owned", "internal/store"},
 }
 
 // never says what a package imports nothing of: whoever drives a replica knows

@@ -10,6 +10,8 @@ import (
 	"sync"
 
 	"raftzab/bench/metric"
+	"raftzab/internal/analysis"
+	"raftzab/internal/catalog"
 	"raftzab/plots"
 	"raftzab/results"
 )
@@ -36,9 +38,6 @@ others. Elections of simulated systems are of trials without probing clients, bu
 var tabled = []string{"elect_ms", "outage_ms", "paper_ms", "overlap_ms", "down_ms", "join_ms", "resume_p50_ms", "resume_max_ms", "votes", "messages",
 	"commit_p50_ms", "read_p50_ms", "throughput_ops_s", "stale", "apply_lag_p50_ms", "read_hops", "write_hops"}
 
-// censorable are the measures that a censored trial did not live to see.
-var censorable = []string{"elect_ms", "outage_ms", "paper_ms", "overlap_ms", "join_ms", "resume_p50_ms", "resume_max_ms"}
-
 // A stat is one measure of one cell.
 type stat struct {
 	measure  string
@@ -46,20 +45,15 @@ type stat struct {
 	interval metric.Interval
 }
 
-// From so many trials on, a median has an interval, and a sample tails.
-const (
-	leastForInterval = 6
-	leastForTails    = 20
-)
-
 // measures adds the numbers of a scenario.
 func (w *writer) measures(scenario string, d *results.Data) error {
 	var macros bytes.Buffer
 	columns := columnsOf(d)
 	stats := make([][]stat, len(d.Manifest.Cells))
 	var wait sync.WaitGroup
-	for i := range d.Manifest.Cells {
-		wait.Go(func() { stats[i] = statsOf(d, &d.Manifest.Cells[i], columns) })
+	probed := !plots.Electing(d)(&results.Trial{Mode: "sim"})
+	for i, cell := range analysis.Cells(d) {
+		wait.Go(func() { stats[i] = statsOf(cell, columns, probed, d.Manifest.Seed) })
 	}
 	wait.Wait()
 	begun := false
@@ -138,59 +132,25 @@ func columnsOf(d *results.Data) (columns []string) {
 	return columns
 }
 
-// statsOf measures a cell as the figures do.
-func statsOf(d *results.Data, c *results.Cell, columns []string) (stats []stat) {
-	var rows [2][]*results.Trial // the trials that figures of elections show, and the others
-	elects := plots.Electing(d)
-	var units metric.Units
-	for i := range d.Trials {
-		t := &d.Trials[i]
-		switch {
-		case t.Mode != c.Mode || t.System != c.System || t.Case != c.Case || !slices.Equal(t.Swept, c.Swept) || t.Outcome == results.Failed:
-		case elects(t):
-			rows[0] = append(rows[0], t)
-		default:
-			rows[1] = append(rows[1], t)
-		}
-	}
-	for _, t := range slices.Concat(rows[0], rows[1]) {
-		units.Add(t.Trial, float64(t.Boot))
+// statsOf returns the samples of a cell. With probed, it prefers the trials with probing clients.
+func statsOf(cell *analysis.Cell, columns []string, probed bool, seed uint64) (stats []stat) {
+	sample := cell.Sample
+	if probed {
+		sample = cell.ProbedSample
 	}
 	for _, column := range columns {
-		values, trials := valuesOf(rows[0], column)
-		if len(values) == 0 {
-			values, trials = valuesOf(rows[1], column)
-		}
-		sample := metric.NewSample(values)
-		if len(sample) == 0 {
+		x := sample(column)
+		timed := column == "elect_ms" || results.ColumnOf(column).Lasting && catalog.Of(cell.System).Measures(column)
+		if len(x.Sample) == 0 || x.Censored() == len(x.Sample) && !timed { // the system may not report the column at all
 			continue
 		}
-		s := stat{measure: column, sample: sample}
-		if slices.Contains(tabled, column) && len(sample) >= leastForInterval {
-			s.interval = metric.NewPaired(values, units.Of(trials)).MedianInterval(0.95, d.Manifest.Seed)
+		s := stat{measure: column, sample: x.Sample}
+		if slices.Contains(tabled, column) && len(x.Sample) >= results.LeastForInterval {
+			s.interval = x.MedianInterval(0.95, seed)
 		}
 		stats = append(stats, s)
 	}
 	return stats
-}
-
-// valuesOf are the values of a column in trials that tell it, and those that were
-// censored before they could, as larger than all; and which trials these are.
-func valuesOf(rows []*results.Trial, column string) (values []float64, trials []int) {
-	endless := slices.Contains(censorable, column)
-	for _, t := range rows {
-		if column == "outage_ms" && !t.Probed {
-			continue
-		}
-		v := float64(t.Value(column).(results.Number))
-		if math.IsNaN(v) && t.Outcome == results.Censored && endless {
-			v = math.Inf(1)
-		}
-		if !math.IsNaN(v) {
-			values, trials = append(values, v), append(trials, t.Trial)
-		}
-	}
-	return values, trials
 }
 
 type named struct{ name, text string }
@@ -202,7 +162,7 @@ func (s *stat) numbers() []named {
 	if s.interval != (metric.Interval{}) {
 		list = append(list, named{"low", number(s.interval.Low, "censored")}, named{"high", number(s.interval.High, "censored")})
 	}
-	if n >= leastForTails {
+	if n >= results.LeastForTails {
 		list = append(list, named{"p5", number(s.sample.Quantile(0.05), "censored")}, named{"p95", number(s.sample.Quantile(0.95), "censored")})
 	}
 	if metric.Supports(n, 0.99) {
@@ -218,7 +178,7 @@ func (s *stat) row() string {
 	if s.interval != (metric.Interval{}) {
 		median += fmt.Sprintf(" [%s, %s]", number(s.interval.Low, "censored"), number(s.interval.High, "censored"))
 	}
-	if n >= leastForTails {
+	if n >= results.LeastForTails {
 		tails = number(s.sample.Quantile(0.05), "censored") + " & " + number(s.sample.Quantile(0.95), "censored")
 	}
 	return fmt.Sprintf("%d & %d & %s & %s", n, s.sample.Censored(), median, tails)

@@ -1,0 +1,152 @@
+// Package analysis turns the rows of trials into samples, and compares samples.
+//
+// The terminal, summaries, figures, verdicts, comparisons and the paper all get their samples here. Two
+// rules apply:
+//
+//  1. A simulated trial can run twice, with and without probing clients. A column that needs probes comes
+//     from the row with probes. Every other column comes from the row without them. See Cell.Select.
+//  2. A value that a censored trial did not reach counts as larger than all others. See Value.
+package analysis
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"raftzab/bench/metric"
+	"raftzab/results"
+)
+
+// An ID identifies a cell within a scenario.
+type ID struct {
+	Mode, Case, System string
+	Swept              []results.Setting
+}
+
+// Key returns the ID in a form that can index a map.
+func (id ID) Key() string {
+	return fmt.Sprint(id.Mode, "\x00", id.Case, "\x00", id.System, "\x00", id.Swept)
+}
+
+// A Cell collects the rows of one cell.
+type Cell struct {
+	ID
+	Rows      []*results.Trial // without failed trials
+	Units     metric.Units     // the independent units, which intervals resample
+	Failed    int              // number of failed trials
+	Disturbed int              // number of live trials that other work on the machine disturbed
+
+	probed, unprobed bool // kinds of rows that the cell has
+}
+
+// Add adds a row. The cell keeps the pointer.
+func (c *Cell) Add(row *results.Trial) {
+	if row.Outcome == results.Failed {
+		c.Failed++
+		return
+	}
+	c.Rows = append(c.Rows, row)
+	c.Units.Add(row.Trial, float64(row.Boot))
+	c.probed, c.unprobed = c.probed || row.Probed, c.unprobed || !row.Probed
+}
+
+// Select returns one row for each trial. If the trials ran twice, probed says which row that is.
+func (c *Cell) Select(probed bool) (rows []*results.Trial) {
+	if !c.probed || !c.unprobed {
+		return c.Rows
+	}
+	for _, row := range c.Rows {
+		if row.Probed == probed {
+			rows = append(rows, row)
+		}
+	}
+	return rows
+}
+
+// Value returns the value of a numeric column in a row. It returns +Inf if the trial was censored before
+// the value was complete, and NaN if the trial does not measure it.
+func Value(row *results.Trial, column *results.Column) float64 {
+	x := float64(row.Value(column.Name).(results.Number))
+	if !math.IsNaN(x) || row.Outcome != results.Censored || column.Probes && !row.Probed {
+		return x
+	}
+	if column.Lasting || math.IsNaN(float64(row.ElectMS)) {
+		return math.Inf(1)
+	}
+	return x // the election ended, so the system does not report this column
+}
+
+// Sample returns the values of a numeric column, one for each trial that measures it.
+func (c *Cell) Sample(column string) metric.Paired { return c.sample(column, false) }
+
+// ProbedSample is like Sample, but prefers the rows with probing clients for every column. It is for
+// comparisons with live trials, which run only with the clients.
+func (c *Cell) ProbedSample(column string) metric.Paired { return c.sample(column, true) }
+
+func (c *Cell) sample(name string, probed bool) metric.Paired {
+	column := results.ColumnOf(name)
+	var values []float64
+	var trials []int
+	for _, row := range c.Select(probed || column.Probes) {
+		if x := Value(row, &column); !math.IsNaN(x) {
+			values, trials = append(values, x), append(trials, row.Trial)
+		}
+	}
+	return metric.NewPaired(values, c.Units.Of(trials))
+}
+
+// Count returns the number of trials that have a row for which match is true.
+func (c *Cell) Count(match func(*results.Trial) bool) int {
+	trials := map[int]bool{}
+	for _, row := range c.Rows {
+		if match(row) {
+			trials[row.Trial] = true
+		}
+	}
+	return len(trials)
+}
+
+// Cells groups the rows of results by cell. It returns one Cell for each cell of the manifest, in that order.
+func Cells(d *results.Data) []*Cell {
+	var cells []*Cell
+	byKey := map[string]*Cell{}
+	for _, c := range d.Manifest.Cells {
+		cell := &Cell{ID: ID{c.Mode, c.Case, c.System, c.Swept}}
+		cells, byKey[cell.Key()] = append(cells, cell), cell
+	}
+	var cell *Cell
+	for i := range d.Trials {
+		row := &d.Trials[i]
+		if id := (ID{row.Mode, row.Case, row.System, row.Swept}); cell == nil || !cell.is(id) { // the rows of a cell are adjacent
+			cell = byKey[id.Key()]
+		}
+		if cell != nil {
+			cell.Add(row)
+		}
+	}
+	for _, c := range d.Run.Cells {
+		if cell := byKey[ID{c.Mode, c.Case, c.System, c.Swept}.Key()]; cell != nil && c.Live != nil {
+			cell.Disturbed = c.Live.Kept
+		}
+	}
+	return cells
+}
+
+func (id ID) is(o ID) bool {
+	return id.Mode == o.Mode && id.Case == o.Case && id.System == o.System && slices.Equal(id.Swept, o.Swept)
+}
+
+// String names the cell for readers, as in "raft sim crash cluster.voters=5".
+func (id ID) String() string {
+	words := []string{id.System, id.Mode}
+	if id.Case != "" {
+		words = append(words, id.Case)
+	}
+	for _, s := range id.Swept {
+		if s.Value != "" {
+			words = append(words, s.Key+"="+s.Value)
+		}
+	}
+	return strings.Join(words, " ")
+}

@@ -1,0 +1,95 @@
+package analysis
+
+import (
+	"math"
+	"slices"
+
+	"raftzab/bench/metric"
+	"raftzab/results"
+)
+
+// A Ratio compares one column of a cell in two results, A and B.
+type Ratio struct {
+	Cell   ID              `json:"-"`
+	A      results.Summary `json:"a"`
+	B      results.Summary `json:"b"`
+	Ratio  results.Number  `json:"ratio"` // median of B / median of A
+	Low    results.Number  `json:"ratio_low"`
+	High   results.Number  `json:"ratio_high"`
+	Paired bool            `json:"paired"` // trials with the same seed were resampled in pairs
+	KS     *results.KS     `json:"ks"`
+}
+
+// Compare compares some numeric columns of all cells that two results have in common. It also returns the
+// cells that only a has, and those that only b has.
+func Compare(a, b *results.Data, columns []string) (ratios []Ratio, only [2][]ID) {
+	empty := func(c *Cell) bool { return len(c.Rows)+c.Failed == 0 }
+	cellsA, cellsB := slices.DeleteFunc(Cells(a), empty), slices.DeleteFunc(Cells(b), empty)
+	for _, x := range cellsA {
+		i := slices.IndexFunc(cellsB, func(y *Cell) bool { return y.is(x.ID) })
+		if i < 0 {
+			only[0] = append(only[0], x.ID)
+			continue
+		}
+		paired := x.Mode == "sim" && a.Manifest.Seed == b.Manifest.Seed
+		for _, column := range columns {
+			if r, ok := ratio(x, cellsB[i], column, paired, a.Manifest.Seed); ok {
+				ratios = append(ratios, r)
+			}
+		}
+		cellsB = slices.Delete(cellsB, i, i+1)
+	}
+	for _, y := range cellsB {
+		only[1] = append(only[1], y.ID)
+	}
+	var distances []*results.KS
+	for _, r := range ratios {
+		distances = append(distances, r.KS)
+	}
+	adjust(distances)
+	return ratios, only
+}
+
+// ratio compares one column of two cells. It reports false if a cell has only censored values, or none.
+func ratio(a, b *Cell, column string, paired bool, seed uint64) (Ratio, bool) {
+	x, y := a.Sample(column), b.Sample(column)
+	if x.Censored() == len(x.Sample) || y.Censored() == len(y.Sample) {
+		return Ratio{}, false
+	}
+	if !paired { // units with different numbers are resampled independently
+		offset := slices.Max(x.Units) + 1
+		for i := range y.Units {
+			y.Units[i] += offset
+		}
+	}
+	ofMedians := func(s []metric.Sample) float64 { return s[1].Median() / s[0].Median() }
+	value := ofMedians([]metric.Sample{x.Sample, y.Sample})
+	ofA, ofB, ofRatio := NoInterval, NoInterval, NoInterval
+	if min(len(x.Sample), len(y.Sample)) >= results.LeastForInterval {
+		ofA, ofB = x.MedianInterval(0.95, seed), y.MedianInterval(0.95, seed)
+		if !math.IsNaN(value) {
+			ofRatio = metric.BootstrapPaired([]metric.Paired{x, y}, 0.95, seed, ofMedians)
+		}
+	}
+	return Ratio{
+		Cell: a.ID, A: a.Summary(column, x.Sample, ofA), B: b.Summary(column, y.Sample, ofB),
+		Ratio: results.Number(value), Low: results.Number(ofRatio.Low), High: results.Number(ofRatio.High),
+		Paired: paired, KS: distance(x, y),
+	}, true
+}
+
+// NoInterval stands for the interval of a sample that is too small to have one.
+var NoInterval = metric.Interval{Low: math.NaN(), High: math.NaN()}
+
+// Summary describes a sample of one column of the cell. The argument median is the interval of its median.
+func (id ID) Summary(column string, x metric.Sample, median metric.Interval) results.Summary {
+	s := results.Summary{
+		Mode: id.Mode, Case: id.Case, System: id.System, Swept: id.Swept, Measure: column,
+		N: len(x), Censored: x.Censored(), Median: results.Number(x.Median()),
+		Low: results.Number(median.Low), High: results.Number(median.High), P5: results.None, P95: results.None,
+	}
+	if len(x) >= results.LeastForTails {
+		s.P5, s.P95 = results.Number(x.Quantile(0.05)), results.Number(x.Quantile(0.95))
+	}
+	return s
+}
