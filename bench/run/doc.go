@@ -8,7 +8,7 @@
 //	run.go, estimate.go    Run, which shares the trials among workers, and its expected duration
 //	trial*.go              one trial on any system, and its result
 //	requests.go            the single reads and writes of a scenario
-//	systems*.go            the table of systems, and the check of settings against a system
+//	systems*.go            the list of systems, and the check of settings against a system
 //	system_NAME.go         the code that is specific to one system
 //	driver_*.go            workers that run trials: simulated, live or as a conversation
 //	fault_*.go             scheduling, injection and repair of faults

@@ -16,9 +16,8 @@ import (
 	"raftzab/bench/live/host"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/random"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
-	"raftzab/raft"
-	"raftzab/zab"
 )
 
 // A Process describes one incarnation of a node that runs as its own process. The controller passes it to
@@ -46,8 +45,8 @@ const (
 func bootNodes(ctx context.Context, system *System, cell *Cell) (worker, error) {
 	w := &processWorker{system: system}
 	err := w.boot(ctx, cell, system, func() (liveCluster, string, error) {
-		if isElectionMessage := electionKinds[system.Name]; isElectionMessage != nil {
-			w.seesMessages, w.handler.failover.isElectionMessage = true, isElectionMessage
+		if system.isElectionMessage != nil {
+			w.seesMessages, w.handler.failover.isElectionMessage = true, system.isElectionMessage
 		}
 		cfg, err := liveConfig(system, cell, &w.liveWorker)
 		if err != nil {
@@ -89,7 +88,7 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 		return cfg, err
 	}
 	cfg.Network, cfg.Nodes, cfg.Absent, cfg.Port = w.network, cell.Settings.members(), cell.Settings.Cluster.Absent, clientPort
-	cfg.Faults, cfg.Reads = slices.Concat(system.liveFaults, networkFaults), readModesOf(system.Name, Live)
+	cfg.Faults, cfg.Reads = slices.Concat(catalog.Of(system.Name).Live.Faults, networkFaults), readModesOf(system.Name, Live)
 	if w.seesMessages {
 		cfg.Sent = func(now Time, from, to NodeID, kind uint8, size int) {
 			w.handler.sent(from, to, kind, size)
@@ -124,10 +123,6 @@ func newProcess(system string, cell *Cell, network lan.Network) Process {
 	}
 	return p
 }
-
-// electionKinds has a function that recognizes election messages for each system whose nodes report their
-// messages.
-var electionKinds = map[string]func(kind uint8) bool{"raft": raft.ElectionKind, "zab": zab.ElectionKind, "hashicorp": nil}
 
 // Serve runs a node in a process that the controller has started. text is a [Process] as JSON.
 func Serve(text string) error {

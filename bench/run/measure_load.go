@@ -69,7 +69,7 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 	}
 	m := &loadMeter{width: s.Workload.Window.Time(), stale: check.NewStaleness()}
 	m.stale.Strict = check.ModesOf(s.strictReadModes()...)
-	if h.cell.System == "hashicorp" || h.cell.System == "consul-server" { // VerifyLeader does not guarantee fresh reads
+	if catalog.Of(h.cell.System).StaleReadIndex {
 		m.stale.Strict = check.ModesOf()
 	}
 	if h.checks != nil {

@@ -21,7 +21,7 @@ type Settings struct {
 	Warmup   Duration    `toml:"warmup" default:"1s" doc:"time at the start of a trial without faults and measurements"`
 	Limit    Duration    `toml:"limit" default:"60s" least:"1ms" doc:"time limit of a trial, in simulated or real time; a trial that reaches it ends there, and counts as longer than this (censored)"`
 	Observe  Duration    `toml:"observe" json:",omitzero" least:"1ms" doc:"each trial lasts this long after the first fault, or after the warm-up if there is no fault, and is measured until then (columns terms, leader_changes, down_ms, up, settled, outside). Default: a trial ends when there is a new leader."`
-	Columns  []string    `toml:"columns" json:",omitzero" oneof:"overlap_ms,connect_retries,votes_unheard,votes_refused,winner_votes,join_ms,timer_min_ms,timer_max_ms,level,minority_write,minority_write_ms,majority_write_ms,minority_kept,level_ms,minority_acknowledged,minority_refused,minority_unknown,minority_unanswered,follow_ms,recover_ms,follow_votes,follow_messages,read_hops,read_messages,write_hops,write_messages,resume_p50_ms,resume_max_ms,writes_lost" example:"[\"overlap_ms\"]" doc:"additional columns to measure; [Columns](columns.md) describes them. Some of them make trials longer, or work only with some systems."`
+	Columns  []string    `toml:"columns" json:",omitzero" example:"[\"overlap_ms\"]" doc:"additional columns to measure; [Columns](columns.md) describes them. Some of them make trials longer, or work only with some systems."`
 	Cluster  Cluster     `toml:"cluster"`
 	Network  Network     `toml:"network"`
 	Links    []Link      `toml:"link" doc:"settings for some directed links between servers, instead of [network]"`

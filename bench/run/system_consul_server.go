@@ -9,10 +9,12 @@ import (
 
 // consulServerSystem is a cluster of real Consul servers.
 var consulServerSystem = &System{
-	Name: "consul-server", Protocol: "raft", Product: "consul-server", Modes: []Mode{Live}, Notes: consulServerNotes,
-	liveFaults: processFaults, lacks: consulServerLacks, ignores: hashicorpIgnores, check: checkConsulServer, complete: completeConsulServer,
-	liveSupport: liveSupport{product: consulServer, missing: consulServer.missing, boot: bootNodes, wantSettings: consulWantSettings},
+	Notes: consulServerNotes,
+	lacks: consulServerLacks, ignores: hashicorpIgnores, check: checkConsulServer, complete: completeConsulServer,
+	liveSupport: liveSupport{product: consulServer, missing: consulServer.missing, versions: consulServer.versions, boot: bootNodes, wantSettings: consulWantSettings},
 }
+
+func init() { register("consul-server", consulServerSystem) }
 
 var consulServer = &product{"raftzab-consul-server", "github.com/hashicorp/consul", "consul"}
 

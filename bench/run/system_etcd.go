@@ -12,7 +12,7 @@ import (
 
 // etcdSystem is the library go.etcd.io/raft in the simulator.
 var etcdSystem = &System{
-	Name: "etcd", Protocol: "raft", Product: "etcd", Modes: []Mode{Sim}, Reproducible: true, lacks: etcdLacks, ignores: etcdIgnores,
+	lacks: etcdLacks, ignores: etcdIgnores,
 	notes: etcdNotes,
 	check: checkHeartbeat, complete: completeEtcd,
 	open: simOpener("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[etcdraft.Message] {
@@ -23,6 +23,8 @@ var etcdSystem = &System{
 		}
 	}, etcdraft.ElectionKind, etcdraft.KindName, nil, nil),
 }
+
+func init() { register("etcd", etcdSystem) }
 
 var etcdLacks = map[string]string{
 	"cluster.snapshot_entries": noSnapshots,

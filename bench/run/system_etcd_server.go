@@ -4,18 +4,20 @@ package run
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
-	"raftzab/bench/fault"
 	"raftzab/internal/effective"
 )
 
 // etcdServerSystem is a cluster of real etcd servers.
 var etcdServerSystem = &System{
-	Name: "etcd-server", Protocol: "raft", Product: "etcd-server", Modes: []Mode{Live}, Notes: etcdServerNotes,
-	liveFaults: append([]fault.Kind{fault.Transfer}, processFaults...), lacks: etcdServerLacks, ignores: etcdIgnores, check: checkEtcdServer, complete: completeEtcdServer,
-	liveSupport: liveSupport{product: etcdServer, missing: etcdServer.missing, boot: bootNodes, wantSettings: etcdWantSettings},
+	Notes: etcdServerNotes,
+	lacks: etcdServerLacks, ignores: etcdIgnores, check: checkEtcdServer, complete: completeEtcdServer,
+	liveSupport: liveSupport{product: etcdServer, missing: etcdServer.missing, versions: etcdServer.versions, boot: bootNodes, liveNotes: etcdServerLiveNotes, wantSettings: etcdWantSettings},
 }
+
+func init() { register("etcd-server", etcdServerSystem) }
 
 var etcdServer = &product{"raftzab-etcd-server", "go.etcd.io/etcd/server/v3", "etcd"}
 
@@ -73,4 +75,9 @@ func completeEtcdServer(x *Settings) {
 
 func etcdWantSettings(s *Settings) map[string]string {
 	return map[string]string{"election-timeout": etcdRange(s).Min.String(), "heartbeat-interval": s.Raft.Heartbeat.String(), "pre-vote": fmt.Sprint(isTrue(s.Raft.PreVote))}
+}
+
+// etcdServerLiveNotes adds the real election timeout to the notes.
+func etcdServerLiveNotes(s *Settings) []string {
+	return append(slices.Clip(etcdServerNotes), fmt.Sprintf("it counts in heartbeat intervals, so its election timeout of %v is %v", s.Raft.ElectionTimeout, etcdRange(s)))
 }

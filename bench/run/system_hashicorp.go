@@ -14,18 +14,19 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/baseline/hashicorp"
 	"raftzab/bench/baseline/hashicorpnode"
-	"raftzab/bench/fault"
 	"raftzab/bench/trace"
 	"raftzab/results"
 )
 
 // hashicorpSystem is the library hashicorp/raft, simulated or live.
 var hashicorpSystem = &System{
-	Name: "hashicorp", Protocol: "raft", Product: "hashicorp", Modes: []Mode{Sim, Live}, notes: hashicorpNotes,
-	liveFaults: append([]fault.Kind{fault.Transfer}, processFaults...), liveSupport: liveSupport{boot: bootNodes, serve: serveHashicorp, wantSettings: hashicorpWantSettings},
-	simFaults: []fault.Kind{fault.Crash, fault.PowerOff, fault.Restart, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Disk, fault.Transfer},
-	lacks:     hashicorpLacks, ignores: hashicorpIgnores, check: checkHashicorp, complete: completeHashicorp, open: newHashicorpWorker,
+	notes: hashicorpNotes,
+	liveSupport: liveSupport{boot: bootNodes, serve: serveHashicorp, wantSettings: hashicorpWantSettings,
+		liveNotes: func(s *Settings) []string { return withPreVoteNote(s, hashicorpnode.Notes) }},
+	lacks: hashicorpLacks, ignores: hashicorpIgnores, check: checkHashicorp, complete: completeHashicorp, open: newHashicorpWorker,
 }
+
+func init() { register("hashicorp", hashicorpSystem) }
 
 var hashicorpLacks = map[string]string{
 	"cluster.observers":        noObservers,

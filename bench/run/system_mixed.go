@@ -20,9 +20,12 @@ import (
 // mixedSystem is a real ZooKeeper ensemble in which some servers run this project's Zab. These
 // are the voters with the highest IDs. If all logs are equal, one of them becomes the leader.
 var mixedSystem = &System{
-	Name: "mixed", Protocol: "zab", Product: "mixed", Modes: []Mode{Live}, notes: mixedNotes,
-	liveFaults: processFaults, lacks: mixedLacks, check: checkMixed, complete: completeMixed, liveSupport: liveSupport{missing: zookeeperMissing, boot: bootZooKeeper, wantSettings: zookeeperWantSettings, serve: serveMember},
+	notes: mixedNotes,
+	lacks: mixedLacks, check: checkMixed, complete: completeMixed,
+	liveSupport: liveSupport{missing: zookeeperMissing, versions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings, serve: serveMember},
 }
+
+func init() { register("mixed", mixedSystem) }
 
 var mixedLacks = func() map[string]string {
 	all := maps.Clone(zookeeperLacks)

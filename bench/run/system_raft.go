@@ -5,15 +5,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 
-	"raftzab/bench/fault"
 	"raftzab/protocols"
 	"raftzab/raft"
 )
 
 // raftSystem is this project's Raft.
 var raftSystem = &System{
-	Name: "raft", Protocol: "raft", Modes: []Mode{Sim, Live, Conversation}, Reproducible: true, Notes: []string{noSockets},
-	liveFaults: append([]fault.Kind{fault.Transfer}, nodeFaults...),
+	Notes: []string{noSockets},
 	check: func(mode Mode, s *Settings) []Unsupported {
 		return append(checkHeartbeat(mode, s), checkLeases(s)...)
 	}, complete: completeRaft,
@@ -27,6 +25,8 @@ var raftSystem = &System{
 		return m.Term, m.Type == raft.AppendEntries || m.Type == raft.InstallSnapshot
 	}, (*raft.Message).Summary),
 }
+
+func init() { register("raft", raftSystem) }
 
 // raftConfig returns the configuration of this project's Raft, without the members.
 func raftConfig(s *Settings) raft.Config {

@@ -9,6 +9,10 @@ import (
 	"raftzab/raft"
 )
 
+func init() {
+	raftSystem.liveSupport = liveSupport{boot: bootNodes, serve: serveRaft, isElectionMessage: raft.ElectionKind}
+}
+
 func serveRaft(p *Process) error {
 	cfg := raftConfig(&p.Scenario)
 	cfg.ID = p.ID

@@ -10,7 +10,7 @@ import (
 
 // zabSystem is this project's Zab.
 var zabSystem = &System{
-	Name: "zab", Protocol: "zab", Modes: []Mode{Sim, Live, Conversation}, Reproducible: true, liveFaults: nodeFaults, simFaults: allButTransfer, lacks: zabLacks, complete: completeZab, Notes: []string{
+	lacks: zabLacks, complete: completeZab, Notes: []string{
 		"a learner's connection opens without TCP's handshake, so activation is one round trip shorter than over new connections",
 		"history and currentEpoch share one fsync at NEWLEADER, where ZooKeeper has two in a row"},
 	open: simOpener("zab", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[zab.Message] {
@@ -23,6 +23,8 @@ var zabSystem = &System{
 		}
 	}, zab.ElectionKind, zab.KindName, nil, (*zab.Message).Summary),
 }
+
+func init() { register("zab", zabSystem) }
 
 var zabLacks = map[string]string{
 	"zab.jvm":               "it does not run in a JVM",

@@ -9,6 +9,10 @@ import (
 	"raftzab/zab"
 )
 
+func init() {
+	zabSystem.liveSupport = liveSupport{boot: bootNodes, serve: serveZab, isElectionMessage: zab.ElectionKind}
+}
+
 func serveZab(p *Process) error {
 	cfg := zabConfig(&p.Scenario)
 	cfg.ID = p.ID

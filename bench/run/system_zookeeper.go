@@ -18,11 +18,15 @@ import (
 
 // zookeeperSystem is an ensemble of real ZooKeeper servers.
 var zookeeperSystem = &System{
-	Name: "zookeeper", Protocol: "zab", Product: "zookeeper", Modes: []Mode{Live}, notes: zookeeperNotes,
-	liveFaults: processFaults, lacks: zookeeperLacks, check: checkZooKeeper, liveSupport: liveSupport{missing: zookeeperMissing, boot: bootZooKeeper, wantSettings: zookeeperWantSettings},
+	notes: zookeeperNotes,
+	lacks: zookeeperLacks, check: checkZooKeeper,
+	liveSupport: liveSupport{missing: zookeeperMissing, versions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings},
 }
 
+func init() { register("zookeeper", zookeeperSystem) }
+
 var zookeeperLacks = map[string]string{
+	"workload.monotonic":       "its clients have a separate connection to each server here",
 	"cluster.snapshot_entries": "it uses the product's own settings for snapshots",
 	"zab.committed_log":        "it uses the product's own setting for the committed log",
 	"zab.sync":                 "it has one kind of sync",
@@ -233,4 +237,13 @@ func (w *zookeeperWorker) takeNotes() []string {
 		return notes
 	}
 	return append(notes, fmt.Sprintf("%s: medians of steps, by the logs: %s", w.handler.cell, strings.Join(parts, ", ")))
+}
+
+// zookeeperVersions returns the versions of the installed Java and ZooKeeper, or nil.
+func zookeeperVersions() []Version {
+	inst, err := findZooKeeper()
+	if err != nil {
+		return nil
+	}
+	return versionsOf(inst)
 }

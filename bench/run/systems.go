@@ -8,10 +8,12 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/trace"
+	"raftzab/internal/catalog"
 	"raftzab/protocols"
 )
 
 // A System is an implementation that can be measured. Scenarios refer to it by Name.
+// Its facts are in internal/catalog; register copies some of them into the exported fields.
 type System struct {
 	Name     string
 	Protocol string   // scenario section that configures the system: raft or zab
@@ -22,33 +24,49 @@ type System struct {
 	// Reproducible is true if the same seed gives the same results, byte for byte.
 	Reproducible bool
 
-	notes      func(s *Settings) []string // replaces Notes if the notes depend on the settings
-	simFaults  []fault.Kind               // faults supported in simulation; nil means all
-	liveFaults []fault.Kind               // faults supported live, besides networkFaults
-	lacks      map[string]string          // features that the system lacks, with reasons
-	ignores    map[string]string          // keys of its protocol that have no effect on it, with reasons
-	check      func(mode Mode, s *Settings) []Unsupported
-	complete   func(s *Settings)
-	open       func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error)
+	notes    func(s *Settings) []string // replaces Notes if the notes depend on the settings
+	lacks    map[string]string          // features that the system lacks, with reasons
+	ignores  map[string]string          // keys of its protocol that have no effect on it, with reasons
+	check    func(mode Mode, s *Settings) []Unsupported
+	complete func(s *Settings)
+	open     func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error)
 	liveSupport
 }
 
 // noSockets is the note for systems that cannot distinguish a crash from a power-off.
 const noSockets = "it does not look at connections: with the same seeds a crash and a power-off of the leader are the same trials"
 
-// allButTransfer lists the faults of a system without leadership transfer.
-var allButTransfer = slices.DeleteFunc(allFaultKinds(), func(k fault.Kind) bool { return k == fault.Transfer })
+// Systems lists the systems that this program can run, in the order of the catalog. A browser has only
+// raft and zab.
+var Systems []*System
 
-func allFaultKinds() (kinds []fault.Kind) {
-	for k := range fault.Kinds {
-		kinds = append(kinds, k)
+// register adds the implementation of a system to Systems. The catalog must have a row with the name.
+func register(name string, s *System) {
+	position := func(s *System) int { return slices.Index(catalog.All(), catalog.Of(s.Name)) }
+	facts := catalog.Of(name)
+	s.Name, s.Protocol = name, facts.Protocol
+	if position(s) < 0 {
+		panic("run: the system " + name + " has no row in internal/catalog/systems.go")
 	}
-	return kinds
+	if facts.Product != nil {
+		s.Product = name
+	}
+	if facts.Sim != nil {
+		s.Modes, s.Reproducible = append(s.Modes, Sim), !facts.Sim.Goroutines
+	}
+	if facts.Live != nil {
+		s.Modes = append(s.Modes, Live)
+	}
+	if facts.Conversations {
+		s.Modes = append(s.Modes, Conversation)
+	}
+	Systems = append(Systems, s)
+	slices.SortFunc(Systems, func(a, b *System) int { return position(a) - position(b) })
 }
 
 // Supports reports whether the system supports a kind of fault in a world.
 func (s *System) Supports(w World, k fault.Kind) bool {
-	switch {
+	switch facts := catalog.Of(s.Name); {
 	case k == fault.Chaotic, k == fault.Start: // chaos draws only supported faults; every system supports start
 		return true
 	case k == fault.Flapping:
@@ -56,22 +74,16 @@ func (s *System) Supports(w World, k fault.Kind) bool {
 	case k == fault.Stalling:
 		return s.Supports(w, fault.Pause)
 	case w.Mode == Sim:
-		return s.simFaults == nil || slices.Contains(s.simFaults, k)
+		return facts.Sim == nil || facts.Sim.Faults == nil || slices.Contains(facts.Sim.Faults, k)
 	case slices.Contains(networkFaults, k):
 		return !w.Loopback
+	default:
+		return facts.Live != nil && slices.Contains(facts.Live.Faults, k)
 	}
-	return slices.Contains(s.liveFaults, k)
 }
 
 // networkFaults are the faults that a live network provides, except on loopback.
 var networkFaults = []fault.Kind{fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link}
-
-// processFaults are the faults that work on any process. nodeFaults adds those that need this project's disk
-// and clock.
-var (
-	processFaults = []fault.Kind{fault.Crash, fault.Restart, fault.Pause, fault.Resume}
-	nodeFaults    = append([]fault.Kind{fault.Disk, fault.Clock}, processFaults...)
-)
 
 // Ignores returns why a key of the protocol's section has no effect on this system. It returns "" if the key
 // has an effect.
@@ -123,20 +135,11 @@ func (s *System) Complete(x *Settings) {
 
 // readModesOf returns the read modes that a system supports in a mode.
 func readModesOf(system string, mode Mode) []protocols.ReadMode {
-	modes := []protocols.ReadMode{protocols.ReadLocal, protocols.ReadLeader}
-	switch {
-	case system == "raft":
-		return append(modes, protocols.ReadIndex, protocols.ReadLease)
-	case system == "zab":
-		return append(modes, protocols.ReadSync)
-	case system == "zookeeper", system == "mixed":
-		return []protocols.ReadMode{protocols.ReadLocal, protocols.ReadSync}
-	case system == "consul-server":
-		return append(modes, protocols.ReadIndex)
-	case system == "etcd-server":
-		return []protocols.ReadMode{protocols.ReadLocal, protocols.ReadIndex}
-	case system == "hashicorp" && mode == Live:
-		return append(modes, protocols.ReadIndex)
+	switch facts := catalog.Of(system); {
+	case mode == Live && facts.Live != nil:
+		return facts.Live.Reads
+	case facts.Sim != nil:
+		return facts.Sim.Reads
 	}
-	return modes
+	return nil
 }

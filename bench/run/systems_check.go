@@ -47,6 +47,7 @@ func (x *Settings) features(mode Mode) (list []featureUse) {
 		{"raft.max_entries", r.MaxEntries > 0},
 		{"raft.chunk_size", r.ChunkSize > 0},
 		{"raft.trailing", r.Trailing != nil},
+		{"workload.monotonic", x.Workload.Clients > 0 && isTrue(x.Workload.Monotonic)},
 		{"zab.committed_log", x.Zab.CommittedLog != nil},
 		{"zab.jvm", x.Zab.JVM != nil},
 		{"zab.jvm_warmup", x.Zab.JVMWarmup > 0},
@@ -105,7 +106,7 @@ const (
 // simulated CPU does not work with hashicorp/raft. The setup of figure 16 and initial terms work only with
 // simulated raft and etcd.
 func (s *System) checkStaging(mode Mode, x *Settings) (unsupported []Unsupported) {
-	ours := mode == Sim && s.Product != "hashicorp"
+	ours := mode == Sim && s.Reproducible
 	if mode == Sim && !ours && x.CPU.Timer != (random.Distribution{}) {
 		unsupported = append(unsupported, Unsupported{"cpu.timer", "it uses the timers of the Go runtime; remove it, or remove " + s.Name + " from systems"})
 	}
@@ -142,9 +143,6 @@ func (s *System) checkWorkload(mode Mode, x *Settings) (unsupported []Unsupporte
 	}
 	if w.ReadMode == "lease" && x.Raft.ClockDrift == 0 {
 		unsupported = append(unsupported, Unsupported{"workload.read_mode", "a lease needs a bound on the clocks' drift; write clock_drift = 0.01 and check_quorum = true in [raft]"})
-	}
-	if (s.Name == "zookeeper" || s.Name == "mixed") && isTrue(w.Monotonic) {
-		unsupported = append(unsupported, Unsupported{"workload.monotonic", "its clients have a separate connection to each server here; remove it, or remove " + s.Name + " from systems"})
 	}
 	return unsupported
 }

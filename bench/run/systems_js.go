@@ -5,9 +5,6 @@ import "context"
 // liveSupport is empty, because a browser has no processes.
 type liveSupport struct{}
 
-// Systems lists the systems that run in a browser. It omits those of other projects.
-var Systems = []*System{raftSystem, zabSystem}
-
 // worker opens a worker for the trials of a cell.
 func (s *System) worker(ctx context.Context, cell *Cell) (worker, error) {
 	return s.open(ctx, cell, nil)

@@ -4,11 +4,10 @@ package run
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
-	"raftzab/bench/baseline/hashicorpnode"
 	"raftzab/bench/live/lan"
+	"raftzab/internal/catalog"
 )
 
 // This file has the parts of the system table that a browser cannot run. See systems_js.go.
@@ -20,24 +19,10 @@ type liveSupport struct {
 	serve   func(p *Process) error // runs one node in this process; nil if the nodes are external
 	product *product               // program that the nodes run; nil means this program
 
-	wantSettings func(*Settings) map[string]string // settings that the servers must report; nil for raft and zab
-}
-
-func (s *System) withLive(m liveSupport) *System {
-	s.liveSupport = m
-	return s
-}
-
-// Systems lists all systems, in the order in which figures show them.
-var Systems = []*System{
-	raftSystem.withLive(liveSupport{boot: bootNodes, serve: serveRaft}),
-	zabSystem.withLive(liveSupport{boot: bootNodes, serve: serveZab}),
-	etcdSystem,
-	hashicorpSystem,
-	etcdServerSystem,
-	consulServerSystem,
-	zookeeperSystem,
-	mixedSystem,
+	versions          func() []Version                  // returns the versions of the external programs; can be nil
+	isElectionMessage func(kind uint8) bool             // nil if the nodes do not report their messages
+	wantSettings      func(*Settings) map[string]string // settings that the servers must report; nil for raft and zab
+	liveNotes         func(*Settings) []string          // replaces the system's notes in live cells; can be nil
 }
 
 // Missing returns why the system cannot run on this machine, or "" if it can.
@@ -75,14 +60,11 @@ const lightNodeNote = "it keeps no values in memory, and collects garbage less o
 // NotesOf returns the system's notes for a cell, followed by the settings that have no effect.
 func (s *System) NotesOf(c *Cell) []string {
 	notes := s.NotesOn(&c.Settings)
-	if c.Mode == Live && s.Name == "hashicorp" {
-		notes = withPreVoteNote(&c.Settings, hashicorpnode.Notes)
+	if c.Mode == Live && s.liveNotes != nil {
+		notes = s.liveNotes(&c.Settings)
 	}
-	if c.Mode == Live && s.serve != nil && s.Name != "mixed" && c.Settings.Workload.Clients > 0 {
+	if live := catalog.Of(s.Name).Live; c.Mode == Live && live != nil && live.Runtime == catalog.OwnProgram && c.Settings.Workload.Clients > 0 {
 		notes = append(slices.Clip(notes), lightNodeNote)
-	}
-	if s.Name == "etcd-server" {
-		notes = append(slices.Clip(notes), fmt.Sprintf("it counts in heartbeat intervals, so its election timeout of %v is %v", c.Settings.Raft.ElectionTimeout, etcdRange(&c.Settings)))
 	}
 	return slices.Concat(notes, c.Ignored)
 }
@@ -90,15 +72,8 @@ func (s *System) NotesOf(c *Cell) []string {
 // Installed returns the versions of the external programs that a live system would start on this machine. It
 // returns nil if the system needs none, or if they are not installed.
 func Installed(system string) []Version {
-	if s, err := Lookup(system); err == nil && s.product != nil {
-		return s.product.versions()
+	if s, err := Lookup(system); err == nil && s.versions != nil {
+		return s.versions()
 	}
-	if system != "zookeeper" && system != "mixed" {
-		return nil
-	}
-	inst, err := findZooKeeper()
-	if err != nil {
-		return nil
-	}
-	return versionsOf(inst)
+	return nil
 }

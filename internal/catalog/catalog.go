@@ -35,6 +35,10 @@ type System struct {
 	Forwards  bool      // any server accepts a write and forwards it to the leader
 	Columns   []string  // columns of this system that some other systems lack
 	Look      Look
+
+	// StaleReadIndex is true if reads of mode readindex can be stale, as with VerifyLeader of hashicorp/raft.
+	// Such reads are then measured, and are not a violation.
+	StaleReadIndex bool
 }
 
 // A Product is software of another project.

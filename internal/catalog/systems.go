@@ -42,9 +42,9 @@ var systems = []*System{
 		}},
 		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: processAnd(fault.Transfer)},
 		Defaults:  Timeouts{ElectionMin: 1000 * ms, ElectionMax: 2000 * ms}, // DefaultConfig
-		Heartbeat: HeartbeatDerived,
-		Columns:   []string{"paper_ms"},
-		Look:      Look{BluishGreen, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
+		Heartbeat: HeartbeatDerived, StaleReadIndex: true,
+		Columns: []string{"paper_ms"},
+		Look:    Look{BluishGreen, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
 	},
 	{
 		Name: "etcd-server", Title: "etcd", Protocol: "raft", Product: etcd,
@@ -56,7 +56,7 @@ var systems = []*System{
 		Name: "consul-server", Title: "Consul", Protocol: "raft", Product: &Product{Name: "consul", Title: "Consul"},
 		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: processAnd(), Runtime: GoProgram, FaultRevision: 1},
 		Defaults:  Timeouts{ElectionMin: 5000 * ms, ElectionMax: 10_000 * ms}, // raft_multiplier = 5
-		Heartbeat: HeartbeatDerived, Forwards: true,
+		Heartbeat: HeartbeatDerived, StaleReadIndex: true, Forwards: true,
 		Look: Look{Orange, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
 	},
 	{
