@@ -60,7 +60,7 @@ func Open(dir string) (*Folder, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return nil, &UnwritableError{dir, err}
 	}
-	lock, err := Hold(dir)
+	lock, err := LockDir(dir)
 	if err != nil {
 		return nil, err
 	}
@@ -184,7 +184,7 @@ func (f *Folder) Place(m Manifest, r Run) error {
 // Rewrite writes the manifest and the run of a folder again, for instance after a change of
 // wording. Data files stay as they are.
 func (d *Data) Rewrite(dir string) error {
-	lock, err := Hold(dir)
+	lock, err := LockDir(dir)
 	if err != nil {
 		return err
 	}

@@ -29,7 +29,7 @@ type Journal struct {
 }
 
 // A Kept is a trial that has ended.
-type Kept struct {
+type JournalTrial struct {
 	Index    int      `json:"index"`                    // among the trials of this process
 	Checksum uint64   `json:"checksum,string,omitzero"` // over its events
 	Rows     []string `json:"rows"`                     // by file
@@ -53,23 +53,23 @@ type Session struct {
 }
 
 // Earlier is what a journal has of a cell.
-type Earlier struct {
-	Kept     []Kept
+type JournalCell struct {
+	Kept     []JournalTrial
 	Sessions []Session
 }
 
 // line is one of a journal's.
 type line struct {
-	Cell    int      `json:"cell"`
-	Kept    *Kept    `json:"kept,omitempty"`
-	Session *Session `json:"session,omitempty"`
+	Cell    int           `json:"cell"`
+	Kept    *JournalTrial `json:"kept,omitempty"`
+	Session *Session      `json:"session,omitempty"`
 }
 
 // Journal opens the journal of the folder, and returns what an interrupted run has
 // left in it, by cell. Of names the run: where the journal is of another one it begins
 // anew, and other is true; with anew it does so anyway. A line that was not written whole
 // ends it.
-func (f *Folder) Journal(of any, anew bool) (earlier map[int]*Earlier, other bool, err error) {
+func (f *Folder) Journal(of any, anew bool) (earlier map[int]*JournalCell, other bool, err error) {
 	head, err := json.Marshal(of)
 	if err != nil {
 		return nil, false, fmt.Errorf("cannot create the journal: %w", err)
@@ -106,15 +106,15 @@ func (f *Folder) Journal(of any, anew bool) (earlier map[int]*Earlier, other boo
 }
 
 // Begun reports whether a run into a folder has left its journal, so that it has not ended.
-func Begun(dir string) bool {
+func HasJournal(dir string) bool {
 	_, err := os.Stat(filepath.Join(dir, journalName))
 	return err == nil
 }
 
 // recall reads a journal, as far as it was written, and returns how far that is; 0
 // where it is not of this run.
-func recall(text, head []byte) (earlier map[int]*Earlier, size int) {
-	earlier = map[int]*Earlier{}
+func recall(text, head []byte) (earlier map[int]*JournalCell, size int) {
+	earlier = map[int]*JournalCell{}
 	rest, ok := bytes.CutPrefix(text, head)
 	if !ok {
 		return earlier, 0
@@ -128,7 +128,7 @@ func recall(text, head []byte) (earlier map[int]*Earlier, size int) {
 		}
 		of := earlier[l.Cell]
 		if of == nil {
-			of = &Earlier{}
+			of = &JournalCell{}
 			earlier[l.Cell] = of
 		}
 		switch {
@@ -142,7 +142,9 @@ func recall(text, head []byte) (earlier map[int]*Earlier, size int) {
 }
 
 // Keep notes a trial of a cell that has ended.
-func (f *Folder) Keep(cell int, k Kept) error { return f.journal.write(line{Cell: cell, Kept: &k}) }
+func (f *Folder) Keep(cell int, k JournalTrial) error {
+	return f.journal.write(line{Cell: cell, Kept: &k})
+}
 
 // Note notes what is said of a cell at its end.
 func (f *Folder) Note(cell int, s Session) error {

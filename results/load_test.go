@@ -88,7 +88,7 @@ func TestAFolderHasOneWriter(t *testing.T) {
 	if err := f.Finish(Manifest{}, Run{}); err != nil {
 		t.Fatal(err)
 	}
-	lock, err := Hold(dir)
+	lock, err := LockDir(dir)
 	if err != nil {
 		t.Fatal(err)
 	}

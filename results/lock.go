@@ -18,7 +18,7 @@ type Lock struct{ folder *os.File }
 
 // Hold takes a folder for this process. The error is an *UnwritableError; where another
 // process has the folder, it says which. Systems without flock have no locks.
-func Hold(dir string) (*Lock, error) {
+func LockDir(dir string) (*Lock, error) {
 	folder, err := os.Open(dir)
 	if err != nil {
 		return nil, &UnwritableError{dir, err}

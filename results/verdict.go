@@ -22,12 +22,12 @@ type Verdict struct {
 	RefutedBy string     `json:"refuted_by,omitempty"` // what refutes it; empty: that neither of the two can be true
 	N         int        `json:"n"`                    // trials that each cell must have
 	Number    string     `json:"number,omitempty"`     // the first of Numbers in words
-	Numbers   []Deciding `json:"numbers,omitempty"`    // the numbers that decided; of a main rule, the first one decided most
+	Numbers   []Evidence `json:"numbers,omitempty"`    // the numbers that decided; of a main rule, the first one decided most
 	Repeat    Repeat     `json:"reproducible"`         // as the data that it is made of
 }
 
 // A Deciding is a number that a verdict was made of.
-type Deciding struct {
+type Evidence struct {
 	Of       string     `json:"of"`                 // as an expression
 	Value    Number     `json:"value"`              // rounded to six digits; null: among the censored
 	N        int        `json:"n"`                  // trials of the smallest sample in it

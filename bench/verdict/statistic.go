@@ -28,7 +28,7 @@ type evaluation struct {
 	open     *evaluation       // a dry one, for columns that no seed decides; nil: all columns are read
 	no       bool              // a dry comparison is false, not true
 
-	numbers []results.Deciding
+	numbers []results.Evidence
 	first   string         // the number in the first comparison, without its combination
 	decides string         // that in the first comparison that fails, or else in the first
 	inWords bool           // both are the same number: the rule's Number describes it
@@ -138,11 +138,11 @@ func (e *evaluation) note(s Statistic, interval *metric.Interval) {
 	if e.dry {
 		return
 	}
-	d := results.Deciding{Of: e.named(s.text), Value: rounded(s.value), N: s.n}
+	d := results.Evidence{Of: e.named(s.text), Value: rounded(s.value), N: s.n}
 	if interval != nil {
 		d.Interval = &[2]results.Number{rounded(interval.Low), rounded(interval.High)}
 	}
-	i := slices.IndexFunc(e.numbers, func(o results.Deciding) bool { return o.Of == d.Of })
+	i := slices.IndexFunc(e.numbers, func(o results.Evidence) bool { return o.Of == d.Of })
 	switch {
 	case i < 0:
 		e.numbers = append(e.numbers, d)

@@ -115,7 +115,7 @@ func (r *Rule) judge(d *Data, seed uint64, open *evaluation) results.Verdict {
 	default:
 		v.Verdict, v.Reason = results.Undecided, undecided
 	}
-	if i := slices.IndexFunc(e.numbers, func(d results.Deciding) bool { return d.Of == e.decides }); r.Main && i > 0 {
+	if i := slices.IndexFunc(e.numbers, func(d results.Evidence) bool { return d.Of == e.decides }); r.Main && i > 0 {
 		first := e.numbers[i]
 		copy(e.numbers[1:], e.numbers[:i])
 		e.numbers[0] = first

@@ -103,7 +103,7 @@ func (j *job) confirm(dirs []string) (done []*confirmed, err error) {
 		if c == nil {
 			continue
 		}
-		lock, err := results.Hold(dir)
+		lock, err := results.LockDir(dir)
 		if err != nil {
 			return nil, err
 		}

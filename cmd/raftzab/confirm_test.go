@@ -111,7 +111,7 @@ func TestAnInterruptedConfirmationKeepsFinishedScenarios(t *testing.T) {
 	if names := filesIn(t, filepath.Join(ownResults, "tiny")); names["confirmation.json"] != "" {
 		t.Error("the interrupted one is written")
 	}
-	if slices.ContainsFunc(foldersIn(ownResults), results.Begun) {
+	if slices.ContainsFunc(foldersIn(ownResults), results.HasJournal) {
 		t.Error("a journal is left")
 	}
 }

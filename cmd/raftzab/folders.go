@@ -66,7 +66,7 @@ func resultsFolders(command string, args []string, errs io.Writer) (dirs []strin
 // haveManifests refuses folders that do not hold the results of a scenario.
 func haveManifests(command string, dirs []string) error {
 	for _, dir := range dirs {
-		if !hasManifest(dir) && results.Begun(dir) {
+		if !hasManifest(dir) && results.HasJournal(dir) {
 			return fail(exitUsage, "%s: %s has no manifest.json, because its run was stopped; to continue it, run the same raftzab run command again", command, dir)
 		}
 		if !hasManifest(dir) {
@@ -82,7 +82,7 @@ func draw(r marks.Request) (written []string, err error) {
 	if err := os.MkdirAll(into, 0o777); err != nil {
 		return nil, &results.UnwritableError{Dir: into, Err: err}
 	}
-	lock, err := results.Hold(into)
+	lock, err := results.LockDir(into)
 	if err != nil {
 		return nil, err
 	}

@@ -70,7 +70,7 @@ func (j *job) keptTrials(old *stored, s *experiments.Scenario) (map[string]*kept
 	trials := map[string]*kept{}
 	for _, cell := range cells {
 		if k := all[keyOf(cell)]; k != nil {
-			maps.DeleteFunc(k.trials, func(i int, t *run.Told) bool { return i >= cell.Trials || failed(t) }) // fewer may be asked for now
+			maps.DeleteFunc(k.trials, func(i int, t *run.TrialResult) bool { return i >= cell.Trials || failed(t) }) // fewer may be asked for now
 			if len(k.trials) == cell.Trials {
 				trials[keyOf(cell)] = k
 			}
@@ -80,7 +80,7 @@ func (j *job) keptTrials(old *stored, s *experiments.Scenario) (map[string]*kept
 }
 
 // reuse makes a run take some cells from stored results. Trials in its own journal come first.
-func (m *measuring) reuse(old *stored, trials map[string]*kept, journaled map[int]*results.Earlier) {
+func (m *measuring) reuse(old *stored, trials map[string]*kept, journaled map[int]*results.JournalCell) {
 	var live []string // names of kept cells
 	runs := 0
 	for i := range m.s.Cells {

@@ -163,14 +163,14 @@ func keyOf(c *run.Cell) string { return cellKey(string(c.Mode), c.Case, c.System
 func gather(shards []shard) (cells map[string]*kept, err error) {
 	cells = map[string]*kept{}
 	for _, s := range shards {
-		told := func(mode, kase, system string, swept []results.Setting, trial int) *run.Told {
+		told := func(mode, kase, system string, swept []results.Setting, trial int) *run.TrialResult {
 			key := cellKey(mode, kase, system, swept)
 			if cells[key] == nil {
-				cells[key] = &kept{trials: map[int]*run.Told{}}
+				cells[key] = &kept{trials: map[int]*run.TrialResult{}}
 			}
 			t := cells[key].trials[trial]
 			if t == nil {
-				t = &run.Told{}
+				t = &run.TrialResult{}
 				cells[key].trials[trial] = t
 			}
 			return t

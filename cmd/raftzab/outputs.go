@@ -16,28 +16,28 @@ type outputs struct {
 
 // An output is a data file: what trials have to say of one kind of rows.
 type output interface {
-	put(position int, told *run.Told) error
-	format(told *run.Told) string
-	parse(text string, told *run.Told) error
+	put(position int, told *run.TrialResult) error
+	format(told *run.TrialResult) string
+	parse(text string, told *run.TrialResult) error
 }
 
 // rowsOf is an output.
 type rowsOf[T any] struct {
 	to    *results.Writer[T]
-	rows  func(told *run.Told) *[]T
+	rows  func(told *run.TrialResult) *[]T
 	whole bool // these rows add up over all trials of a cell, and are written then
 }
 
-func (o rowsOf[T]) put(position int, told *run.Told) error {
+func (o rowsOf[T]) put(position int, told *run.TrialResult) error {
 	if o.whole {
 		return nil
 	}
 	return o.to.Put(position, *o.rows(told)...)
 }
 
-func (o rowsOf[T]) format(told *run.Told) string { return o.to.Format(*o.rows(told)...) }
+func (o rowsOf[T]) format(told *run.TrialResult) string { return o.to.Format(*o.rows(told)...) }
 
-func (o rowsOf[T]) parse(text string, told *run.Told) (err error) {
+func (o rowsOf[T]) parse(text string, told *run.TrialResult) (err error) {
 	*o.rows(told), err = o.to.Parse(text)
 	return err
 }
@@ -70,33 +70,33 @@ func open(folder *results.Folder, s *experiments.Scenario, cell *run.Cell) (*out
 	if err != nil {
 		return nil, err
 	}
-	w := &outputs{files: []output{rowsOf[results.Trial]{to: trials, rows: func(t *run.Told) *[]results.Trial { return &t.Rows }}}}
+	w := &outputs{files: []output{rowsOf[results.Trial]{to: trials, rows: func(t *run.TrialResult) *[]results.Trial { return &t.Rows }}}}
 	if s.Reads() {
 		to, err := folder.Reads(mode, system, keys)
 		if err != nil {
 			return nil, err
 		}
-		w.files = append(w.files, rowsOf[results.Reads]{to: to, rows: func(t *run.Told) *[]results.Reads { return &t.Reads }})
+		w.files = append(w.files, rowsOf[results.Reads]{to: to, rows: func(t *run.TrialResult) *[]results.Reads { return &t.Reads }})
 	}
 	if s.Windows() {
 		to, err := folder.Windows(mode, system, keys)
 		if err != nil {
 			return nil, err
 		}
-		w.files = append(w.files, rowsOf[results.Window]{to: to, rows: func(t *run.Told) *[]results.Window { return &t.Windows }})
+		w.files = append(w.files, rowsOf[results.Window]{to: to, rows: func(t *run.TrialResult) *[]results.Window { return &t.Windows }})
 	}
 	if s.Timeline() {
 		to, err := folder.Timeline(mode, system, keys)
 		if err != nil {
 			return nil, err
 		}
-		w.files = append(w.files, rowsOf[results.Moment]{to: to, rows: func(t *run.Told) *[]results.Moment { return &t.Moments }})
+		w.files = append(w.files, rowsOf[results.Moment]{to: to, rows: func(t *run.TrialResult) *[]results.Moment { return &t.Moments }})
 	}
 	if s.Histograms() {
 		if w.visible, err = folder.Histograms(mode, system, keys); err != nil {
 			return nil, err
 		}
-		w.files = append(w.files, rowsOf[results.Visibility]{to: w.visible, rows: func(t *run.Told) *[]results.Visibility { return &t.Visible }, whole: true})
+		w.files = append(w.files, rowsOf[results.Visibility]{to: w.visible, rows: func(t *run.TrialResult) *[]results.Visibility { return &t.Visible }, whole: true})
 	}
 	return w, nil
 }

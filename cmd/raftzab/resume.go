@@ -13,12 +13,12 @@ import (
 // kept is what of a cell has ended before: trials by their place among this process's,
 // and what was said of the cell.
 type kept struct {
-	trials   map[int]*run.Told
+	trials   map[int]*run.TrialResult
 	sessions []results.Session
 }
 
 // resume takes over what an interrupted run of the same kind has left.
-func (m *measuring) resume(home *store.Run, earlier map[int]*results.Earlier) {
+func (m *measuring) resume(home *store.Run, earlier map[int]*results.JournalCell) {
 	n := 0
 	for number, e := range earlier {
 		n += len(e.Kept)
@@ -32,8 +32,8 @@ func (m *measuring) resume(home *store.Run, earlier map[int]*results.Earlier) {
 }
 
 // keep writes a trial as a journal has it.
-func (w *outputs) keep(i int, told *run.Told) results.Kept {
-	k := results.Kept{Index: i, Checksum: told.Checksum}
+func (w *outputs) keep(i int, told *run.TrialResult) results.JournalTrial {
+	k := results.JournalTrial{Index: i, Checksum: told.Checksum}
 	for _, f := range w.files {
 		k.Rows = append(k.Rows, f.format(told))
 	}
@@ -44,14 +44,14 @@ func (w *outputs) keep(i int, told *run.Told) results.Kept {
 }
 
 // recall reads what a journal has of a cell.
-func (w *outputs) recall(cell *run.Cell, e *results.Earlier) (*kept, error) {
-	k := &kept{trials: map[int]*run.Told{}}
+func (w *outputs) recall(cell *run.Cell, e *results.JournalCell) (*kept, error) {
+	k := &kept{trials: map[int]*run.TrialResult{}}
 	if e == nil {
 		return k, nil
 	}
 	k.sessions = e.Sessions
 	for _, one := range e.Kept {
-		told := &run.Told{Checksum: one.Checksum}
+		told := &run.TrialResult{Checksum: one.Checksum}
 		for i, f := range w.files {
 			if i >= len(one.Rows) {
 				return nil, fmt.Errorf("the journal of the interrupted run has a trial of %s without data; use --force to start from the beginning", cell)
@@ -61,7 +61,7 @@ func (w *outputs) recall(cell *run.Cell, e *results.Earlier) (*kept, error) {
 			}
 		}
 		for _, b := range one.Breaches {
-			told.Breaches = append(told.Breaches, &run.Breach{Cell: cell, Trial: b.Trial, Probed: b.Probed, What: b.What})
+			told.Breaches = append(told.Breaches, &run.Violation{Cell: cell, Trial: b.Trial, Probed: b.Probed, What: b.What})
 		}
 		k.trials[one.Index] = told
 	}
@@ -109,6 +109,6 @@ func session(sum *run.Summary, origin *results.Origin) results.Session {
 }
 
 // failed reports whether the world has failed a trial, so that it is to be run again.
-func failed(told *run.Told) bool {
+func failed(told *run.TrialResult) bool {
 	return slices.ContainsFunc(told.Rows, func(row results.Trial) bool { return row.Outcome == results.Failed })
 }

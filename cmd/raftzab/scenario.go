@@ -40,7 +40,7 @@ type measuring struct {
 	used     map[string]int // positions of each file
 	table    summary
 	data     verdict.Data
-	broken   []*run.Breach
+	broken   []*run.Violation
 	failed   error // what the world has failed
 	stranded bool  // the journal has trials of a system that cannot run here now
 }
@@ -212,7 +212,7 @@ func (m *measuring) batch(numbers []int) error {
 		}
 		turns, cells = append(turns, t), append(cells, t.cell)
 		options = append(options, run.Options{Jobs: m.jobs, Shard: m.shard, Kept: t.kept.trials,
-			Ended: func(i int, told *run.Told) {
+			Ended: func(i int, told *run.TrialResult) {
 				wrote(m.take(t, i, told))
 				if m.journal != nil && !failed(told) {
 					wrote(m.journal.Keep(t.number, t.to.keep(i, told)))
@@ -302,7 +302,7 @@ func (m *measuring) begin(number int) (*turn, error) {
 }
 
 // take takes in what the i-th of this process's trials of a cell has to say.
-func (m *measuring) take(t *turn, i int, told *run.Told) (err error) {
+func (m *measuring) take(t *turn, i int, told *run.TrialResult) (err error) {
 	for i := range told.Rows {
 		t.sample.Add(&told.Rows[i])
 	}

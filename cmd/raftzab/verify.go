@@ -299,7 +299,7 @@ func (v *verifying) verdicts(r *repeatable, now []results.Verdict) {
 }
 
 // number is the i-th number that decided, as the manifest has it.
-func number(all []results.Deciding, i int) string {
+func number(all []results.Evidence, i int) string {
 	if i >= len(all) {
 		return ""
 	}

@@ -28,7 +28,7 @@ func Of(ctx context.Context, s *scenario.Scenario) (string, error) {
 		return "", nil
 	}
 	h, asked := sha256.New(), s.Asked()
-	write := func(_ int, t *run.Told) {
+	write := func(_ int, t *run.TrialResult) {
 		fmt.Fprintln(h, t.Checksum)
 		for _, rows := range []any{t.Rows, t.Reads, t.Windows, t.Moments, t.Visible} {
 			writeRows(h, reflect.ValueOf(rows), asked)

@@ -142,7 +142,7 @@ var (
 	statedType      = reflect.TypeFor[stated]()
 	figureType      = reflect.TypeFor[figure.Figure]()
 	nodeType        = reflect.TypeFor[*node]()
-	plannedType     = reflect.TypeFor[run.Planned]()
+	plannedType     = reflect.TypeFor[run.FaultSpec]()
 )
 
 func isText(t reflect.Type) bool { return reflect.PointerTo(t).Implements(textUnmarshaler) }

@@ -240,7 +240,7 @@ func (v *validation) columns() {
 	if !slices.Contains(s.Columns, "overlap_ms") {
 		return
 	}
-	if v.d.good("fault") && !slices.ContainsFunc(s.Faults, func(p run.Planned) bool { return slices.Contains(sparing, p.Kind) }) {
+	if v.d.good("fault") && !slices.ContainsFunc(s.Faults, func(p run.FaultSpec) bool { return slices.Contains(sparing, p.Kind) }) {
 		v.fail("columns", "overlap_ms needs an old leader that keeps running; add a fault of kind isolate, partition, cut or pause, or remove the column")
 	}
 	if s.Observe > 0 && v.d.good("observe") {
@@ -249,7 +249,7 @@ func (v *validation) columns() {
 }
 
 // starts reports whether a fault starts a server in the end.
-func starts(p run.Planned) bool {
+func starts(p run.FaultSpec) bool {
 	return p.Kind == fault.Start || p.Kind == fault.Restart || p.For > 0 && (p.Kind == fault.Crash || p.Kind == fault.PowerOff)
 }
 
@@ -257,8 +257,8 @@ func starts(p run.Planned) bool {
 var sparing = []fault.Kind{fault.Isolate, fault.Partition, fault.Cut, fault.Pause, fault.Transfer, fault.Flapping, fault.Stalling}
 
 // first reports whether no fault is sure to come before the i-th.
-func first(faults []run.Planned, i int) bool {
-	return !slices.ContainsFunc(faults, func(p run.Planned) bool {
+func first(faults []run.FaultSpec, i int) bool {
+	return !slices.ContainsFunc(faults, func(p run.FaultSpec) bool {
 		most, bounded := p.At.Most()
 		return bounded && most < faults[i].At.Least()
 	})

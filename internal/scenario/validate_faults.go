@@ -38,7 +38,7 @@ var parameters = [fault.PlanKinds]struct{ need, may, any []string }{
 // A planned is a fault of the schedule with when it may begin and end.
 type planned struct {
 	path         string
-	p            *run.Planned
+	p            *run.FaultSpec
 	first, last  protocols.Time // it begins
 	until, ended protocols.Time // it is undone; past all times: never
 }
@@ -73,7 +73,7 @@ func (v *validation) faults() {
 	v.complete(plan)
 }
 
-func (v *validation) parameters(path string, p *run.Planned) {
+func (v *validation) parameters(path string, p *run.FaultSpec) {
 	can := parameters[p.Kind]
 	for _, name := range can.need {
 		if !v.given(join(path, name)) {
@@ -141,7 +141,7 @@ func (v *validation) lasting(path string, x *random.Distribution, what string) {
 }
 
 // disk checks that a fault of a disk is one thing: a slow disk, or one failure.
-func (v *validation) disk(path string, p *run.Planned) {
+func (v *validation) disk(path string, p *run.FaultSpec) {
 	switch {
 	case p.Fail && p.Fsync != nil:
 		v.fail(join(path, "fail"), "cannot be combined with fsync; remove one of them")
@@ -152,7 +152,7 @@ func (v *validation) disk(path string, p *run.Planned) {
 	}
 }
 
-func (v *validation) clock(path string, p *run.Planned) {
+func (v *validation) clock(path string, p *run.FaultSpec) {
 	v.drift(join(path, "drift"), p.Drift)
 	switch {
 	case !v.d.good(join(path, "skew")) || !v.d.good(join(path, "drift")) || !v.d.good(join(path, "back")):
@@ -169,7 +169,7 @@ func (v *validation) clock(path string, p *run.Planned) {
 }
 
 // targets checks that there can be whom a fault concerns.
-func (v *validation) targets(path string, p *run.Planned) {
+func (v *validation) targets(path string, p *run.FaultSpec) {
 	n, watching := v.s.Cluster.Voters, v.s.Cluster.Observers
 	for _, t := range []struct {
 		name string
@@ -228,7 +228,7 @@ func whole(groups [][]protocols.NodeID, n int) bool {
 }
 
 // when returns the least and the greatest time at which a fault may fire.
-func (v *validation) when(path string, p *run.Planned) (first, last protocols.Time, ok bool) {
+func (v *validation) when(path string, p *run.FaultSpec) (first, last protocols.Time, ok bool) {
 	at, warmup, limit := p.At, v.s.Warmup, v.s.Limit
 	first = at.Least()
 	last, bounded := at.Most()
@@ -393,13 +393,13 @@ func (v *validation) complete(plan []planned) {
 }
 
 // apart reports whether two faults of links name servers, and have no link in common.
-func apart(x, y *run.Planned) bool {
+func apart(x, y *run.FaultSpec) bool {
 	a, b := directions(x), directions(y)
 	return a != nil && b != nil && !slices.ContainsFunc(a, func(d [2]protocols.NodeID) bool { return slices.Contains(b, d) })
 }
 
 // directions are those from one server to another that a fault names; nil: it does not name them all.
-func directions(p *run.Planned) (all [][2]protocols.NodeID) {
+func directions(p *run.FaultSpec) (all [][2]protocols.NodeID) {
 	from := p.From.Named()
 	if p.Kind == fault.Cut && from == nil {
 		from = p.Target.Named()

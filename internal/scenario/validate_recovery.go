@@ -43,11 +43,11 @@ func (v *validation) together() {
 }
 
 // mends reports whether a fault undoes another, or is undone.
-func mends(p run.Planned) bool {
+func mends(p run.FaultSpec) bool {
 	return slices.Contains([]fault.Kind{fault.Heal, fault.Restart, fault.Resume, fault.Start}, p.Kind) || p.For > 0
 }
 
 // splits reports whether a fault cuts off servers and lets them come back.
-func splits(p run.Planned) bool {
+func splits(p run.FaultSpec) bool {
 	return (p.Kind == fault.Partition || p.Kind == fault.Isolate) && p.For > 0
 }

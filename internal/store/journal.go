@@ -45,7 +45,7 @@ func readHead(path string) (head []byte, more bool, err error) {
 
 // Resume opens the journal of a run and returns its finished trials by cell. It also searches the earlier
 // runs for the journal. If anew is true, the run starts from the beginning.
-func (r *Run) Resume(identity any, anew bool) (map[int]*results.Earlier, error) {
+func (r *Run) Resume(identity any, anew bool) (map[int]*results.JournalCell, error) {
 	if anew || !HasJournal(r.Dir, identity) {
 		if err := r.SetAside(); err != nil {
 			return nil, err
@@ -129,7 +129,7 @@ func isInterrupted(dir string) bool {
 }
 
 // Keep adds a finished trial to the journal.
-func (r *Run) Keep(cell int, k results.Kept) error { return r.folder.Keep(cell, k) }
+func (r *Run) Keep(cell int, k results.JournalTrial) error { return r.folder.Keep(cell, k) }
 
 // Note adds the end of a cell to the journal.
 func (r *Run) Note(cell int, s results.Session) error { return r.folder.Note(cell, s) }

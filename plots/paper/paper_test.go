@@ -23,7 +23,7 @@ func folder(t *testing.T, name string) string {
 	}
 	m := results.Manifest{Scenario: name, Text: "title = \"50 % of #1 & more\"\nquestion = \"How {long}, in $?\"", Seed: 1, Commit: "0123456789abcdef"}
 	m.Verdicts = []results.Verdict{{Claim: "E4", Says: "a_b is < 5 %", Verdict: results.Limited, Limit: "only with check_quorum", Rule: "median(elect_ms, system = \"zab\") > 1",
-		Numbers: []results.Deciding{{Of: "median(elect_ms)", Value: 40, N: 6, Interval: &[2]results.Number{10, results.None}}}, Repeat: results.Bytes}}
+		Numbers: []results.Evidence{{Of: "median(elect_ms)", Value: 40, N: 6, Interval: &[2]results.Number{10, results.None}}}, Repeat: results.Bytes}}
 	swept := []string{"raft.check_quorum"}
 	w, err := f.Trials("sim", "raft", swept)
 	if err != nil {

@@ -67,9 +67,9 @@ func made(t *testing.T) (dir, files string) {
 	err = folder.Finish(results.Manifest{Scenario: "small", Text: testScenario, Seed: 1, Commit: "0123456789abcdef", Flags: []string{"--trials 5"}, Cells: []results.Cell{cell("raft"), cell("zab")},
 		Verdicts: []results.Verdict{
 			{Claim: "E4", Verdict: results.Limited, Says: "Zab is slow.", Rule: "zab > raft && 1 < 2", Limited: "x", Limit: "at night", N: 5, Repeat: results.Bytes,
-				Numbers: []results.Deciding{{Of: "median(zab.elect_ms)", Value: 20, N: 4, Interval: &[2]results.Number{10, results.None}}}},
+				Numbers: []results.Evidence{{Of: "median(zab.elect_ms)", Value: 20, N: 4, Interval: &[2]results.Number{10, results.None}}}},
 			{Claim: "R3", Main: true, Verdict: results.Refuted, Says: "Somebody leads.", Number: "share of trials", Rule: "y", N: 5, Repeat: results.Bytes,
-				Numbers: []results.Deciding{{Of: "share(z)", Value: 0.25, N: 4, Interval: &[2]results.Number{0.123456, 0.5}}}}}},
+				Numbers: []results.Evidence{{Of: "share(z)", Value: 0.25, N: 4, Interval: &[2]results.Number{0.123456, 0.5}}}}}},
 		results.Run{Started: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC), Ended: time.Date(2026, 1, 2, 3, 6, 5, 0, time.UTC),
 			Cells: []results.CellRun{{Mode: "sim", System: "raft", Rows: 5, Seconds: 90}, {Mode: "live", System: "raft", Rows: 5, Seconds: 30}}})
 	if err != nil {
