@@ -1,5 +1,5 @@
-// Package plots draws figures of results. It has the functions for other programs. Package
-// figure collects the numbers, and package marks draws them.
+// Package plots draws figures from results. It is the entry point for other programs. Package figure computes
+// the numbers, and package marks draws them.
 package plots
 
 import (
@@ -7,22 +7,23 @@ import (
 	"raftzab/results"
 )
 
-// DPI is the resolution of PNG, which is for screens.
+// DPI is the resolution of PNG figures, which are meant for screens.
 const DPI = marks.DPI
 
-// All draws the figures of the scenario whose results are in dir into
-// dir/figures, each in all formats with its caption beside it as text and
-// its numbers as CSV, puts the summary of all cells beside the data, and returns
-// the paths of what it wrote. The same data give the same bytes; where some are not there,
-// everything stays as it is.
+// All draws the figures of the results in dir into dir/figures and returns the paths of the written files.
+// Each figure is written in all formats, with its caption as text and its numbers as CSV. All also writes the
+// summary of all cells into dir.
+//
+// The same data give the same bytes. If data files are missing, All changes nothing.
 func All(dir string) (written []string, err error) { return marks.Draw(marks.Request{Dir: dir}) }
 
-// EscapeTeX returns text as LaTeX shows it, letter by letter.
+// EscapeTeX escapes s so that LaTeX prints every character literally.
 func EscapeTeX(s string) string { return marks.EscapeTeX(s) }
 
-// Electing picks the trials whose elections are shown: of live ones all, and of
-// simulated ones those without probing clients, as nobody's writes move them; but
-// where a system is both live and simulated those with, like with like.
+// Electing returns a filter for the trials whose elections are reported. The filter accepts all live trials.
+// It normally accepts simulated trials without probing clients, because no writes affect their elections. If
+// a system has both live trials and probed simulated trials, the filter accepts the probed ones instead, so
+// that the conditions match.
 func Electing(d *results.Data) func(t *results.Trial) bool {
 	live, sim := map[string]bool{}, map[string]bool{}
 	for i := range d.Trials {

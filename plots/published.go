@@ -13,15 +13,15 @@ import (
 	"raftzab/bench/metric"
 )
 
-// A Published is a curve of the Raft paper's figure 16, as far as it is known:
-// milliseconds from the leader's crash until the others have heard from the next.
+// A Published holds the known points of one curve in figure 16 of the Raft paper. Values are milliseconds
+// from the leader's crash until the other servers have heard from the new leader.
 type Published struct {
-	ElectionTimeout  string // as a scenario has it
+	ElectionTimeout  string // the timeout range, in the syntax of a scenario file
 	P, MS            []float64
 	Min, Mean, MaxMS float64
 }
 
-// Figure16 returns the curves that are known.
+// Figure16 returns the published curves from raft-figure16.csv.
 func Figure16() (curves []Published) {
 	text, err := fs.ReadFile(raftzab.Scenarios, "raft-figure16.csv")
 	if err != nil {
@@ -60,9 +60,8 @@ func Figure16() (curves []Published) {
 	return curves
 }
 
-// Distances returns how far each quantile of s is from the published one, as a
-// share of the latter, and the mean of their sizes. A quantile that falls among
-// the censored is infinitely far.
+// Distances returns the relative error of each quantile of s against the published quantile. It also returns
+// the mean of the absolute errors. A censored quantile has an infinite error.
 func (c *Published) Distances(s metric.Sample) (each []float64, mean float64) {
 	for i, p := range c.P {
 		d := s.Quantile(p)/c.MS[i] - 1

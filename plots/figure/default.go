@@ -8,14 +8,14 @@ import (
 	"raftzab/results"
 )
 
-// Facts are what a scenario has besides its cells.
+// Facts describes the features of a scenario that select its default figures.
 type Facts struct {
-	Probed  bool // clients write all the while: [probe]
-	Clients bool // and others read and write: [workload]
-	Regions bool // servers have names
+	Probed  bool // Probing clients write continuously ([probe]).
+	Clients bool // Workload clients read and write ([workload]).
+	Regions bool // The servers are placed in named regions.
 }
 
-// FactsOf are those of data.
+// FactsOf returns the facts of the scenario that produced d.
 func FactsOf(d *results.Data) (f Facts) {
 	for _, c := range d.Manifest.Cells {
 		var s struct {
@@ -31,11 +31,11 @@ func FactsOf(d *results.Data) (f Facts) {
 	return f
 }
 
-// Default returns the figures of a scenario that names none: a sweep is a line over the
-// swept key, cases are rows of dots, and a single cell is a distribution.
+// Default returns the figures for a scenario that declares none. A sweep becomes a line over the swept key,
+// cases become rows of dots, and a single cell becomes a distribution.
 func Default(s verdict.Scope, facts Facts) (all []Figure) {
 	add := func(name, title, column string) {
-		all = append(all, shaped(s, Figure{Name: name, Title: title}, column))
+		all = append(all, withDefaultMark(s, Figure{Name: name, Title: title}, column))
 	}
 	switch {
 	case facts.Clients:
@@ -49,7 +49,7 @@ func Default(s verdict.Scope, facts Facts) (all []Figure) {
 		add("leader-changes", "Changes of leader", "leader_changes")
 	default:
 		add("election-latency", "Time to replace a leader", "elect_ms")
-		phases := shaped(s, Figure{Name: "election-phases", Title: "Phases of an election"}, "elect_ms")
+		phases := withDefaultMark(s, Figure{Name: "election-phases", Title: "Phases of an election"}, "elect_ms")
 		phases.Mark, phases.Y, phases.Measures = Phases, "", []string{"detect_ms", "vote_ms", "activate_ms"}
 		all = append(all, phases)
 		if facts.Regions {
@@ -62,18 +62,19 @@ func Default(s verdict.Scope, facts Facts) (all []Figure) {
 	return all
 }
 
-// shaped gives a figure of one column the form that fits what the scenario varies.
-func shaped(s verdict.Scope, f Figure, column string) Figure {
+// withDefaultMark returns f as a figure of one column, with the mark and axes that fit what the scenario
+// varies.
+func withDefaultMark(s verdict.Scope, f Figure, column string) Figure {
 	var cells []*verdict.Cell
 	for i := range s.Cells {
 		cells = append(cells, &s.Cells[i])
 	}
-	keys := keysOf(s)
-	dimensions := varied(cells, keys)
+	keys := sweptKeys(s)
+	dimensions := varyingDimensions(cells, keys)
 	count := func(key string) (n int) {
 		var seen []string
 		for _, c := range cells {
-			if v := value(c, key); v != "" && !slices.Contains(seen, v) {
+			if v := dimensionValue(c, key); v != "" && !slices.Contains(seen, v) {
 				seen = append(seen, v)
 			}
 		}
@@ -81,7 +82,7 @@ func shaped(s verdict.Scope, f Figure, column string) Figure {
 	}
 	f.Mark, f.Y = CDF, column
 	for _, key := range keys {
-		if slices.Contains(dimensions, key) && sized(cells, key) && (f.X == "" || count(key) > count(f.X)) {
+		if slices.Contains(dimensions, key) && isNumericKey(cells, key) && (f.X == "" || count(key) > count(f.X)) {
 			f.Mark, f.X, f.Y = Line, key, "median("+column+")"
 		}
 	}
@@ -89,10 +90,10 @@ func shaped(s verdict.Scope, f Figure, column string) Figure {
 		!slices.Equal(dimensions, []string{"system", "mode"}) {
 		f.Mark, f.Y = Dots, "median("+column+")"
 	}
-	if f.Mark != CDF && slices.Contains([]string{"up", "stale", "leader_changes"}, column) { // mostly 0 or 1
+	if f.Mark != CDF && slices.Contains([]string{"up", "stale", "leader_changes"}, column) { // The median would mostly be 0 or 1.
 		f.Y = "mean(" + column + ")"
 	}
-	for _, key := range append([]string{"case"}, keys...) { // else there are too many series to tell apart
+	for _, key := range append([]string{"case"}, keys...) { // Use panels to limit the series per plot.
 		if f.Mark == Line && f.Panel == "" && key != f.X && slices.Contains(dimensions, key) && count(key) <= 9 {
 			f.Panel = key
 		}
@@ -100,10 +101,10 @@ func shaped(s verdict.Scope, f Figure, column string) Figure {
 	return f
 }
 
-// sized reports whether a key's values are sizes, so that they have a place on an axis.
-func sized(cells []*verdict.Cell, key string) bool {
+// isNumericKey reports whether all values of key are numbers that can be placed on an axis.
+func isNumericKey(cells []*verdict.Cell, key string) bool {
 	return !slices.ContainsFunc(cells, func(c *verdict.Cell) bool {
-		v := value(c, key)
+		v := dimensionValue(c, key)
 		return v != "" && Size(v) != Size(v)
 	})
 }

@@ -7,8 +7,8 @@ import (
 	"raftzab/results"
 )
 
-// Delays are the one-way delays between the servers of a cell as its scenario has them,
-// each once: those of [network], except on the links that have their own.
+// Delays returns the distinct one-way delays between the servers of a cell, in the syntax of a scenario file.
+// A link has the delay of [network] unless the link sets its own.
 func Delays(c *results.Cell) (all []string) {
 	var s struct {
 		Cluster struct{ Voters, Observers int }
@@ -30,7 +30,8 @@ func Delays(c *results.Cell) (all []string) {
 			delay := s.Network.Delay
 			for _, l := range s.Links {
 				if slices.Contains(l.From, from) && slices.Contains(l.To, to) {
-					if delay = s.Network.Delay; l.Delay != "" {
+					delay = s.Network.Delay
+					if l.Delay != "" {
 						delay = l.Delay
 					}
 				}

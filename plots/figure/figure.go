@@ -1,9 +1,8 @@
-// Package figure reads the figures that a scenario declares, and collects their numbers.
+// Package figure reads the figures that a scenario declares and computes their numbers.
 //
-// A section [[figure]] of a scenario file has a mark (the type of the figure), the axes and
-// the series. Numbers are expressions of package verdict. A scenario without [[figure]] gets
-// figures that fit what it varies (Default). Package plots draws the panels that Panels
-// returns.
+// A [[figure]] section of a scenario file defines the mark (the type of the figure), the axes and the series.
+// Numbers are expressions of package verdict. For a scenario without [[figure]], Default chooses figures that
+// fit what the scenario varies. Package marks draws the panels that Source.Panels returns.
 package figure
 
 import (
@@ -18,7 +17,7 @@ import (
 	"raftzab/bench/verdict"
 )
 
-// Marks.
+// These are the marks, or types of figures.
 const (
 	Line       = "line"
 	Dots       = "dots"
@@ -30,7 +29,7 @@ const (
 	Visibility = "visibility"
 )
 
-// A Figure is one [[figure]]. Docs says what its keys mean.
+// A Figure is one [[figure]] section of a scenario. Docs describes its keys.
 type Figure struct {
 	Name      string   `toml:"name" required:"true" example:"\"failover\""`
 	Title     string   `toml:"title,omitempty" example:"\"Time to replace a leader\""`
@@ -76,19 +75,19 @@ var Docs = map[string]string{
 	"names": "names of the servers, in the order of their numbers, if x or by is leader",
 }
 
-// A File is what a scenario says of figures.
+// A File holds the parts of a scenario file that concern figures.
 type File struct {
-	Figures []Figure `toml:"figure"` // none: Default
+	Figures []Figure `toml:"figure"` // If empty, Default chooses the figures.
 	Cases   []Case   `toml:"case"`
 }
 
-// A Case has the name that figures use instead of its own.
+// A Case maps the name of a case to the label that figures show.
 type Case struct {
 	Name  string `toml:"name"`
 	Label string `toml:"label,omitempty"`
 }
 
-// Read takes the figures and labels from the text of a scenario.
+// Read parses the figures and case labels from the text of a scenario.
 func Read(text string) (f File, err error) {
 	if _, err := toml.Decode(text, &f); err != nil {
 		return File{}, fmt.Errorf("cannot read the scenario: %w", err)
@@ -96,8 +95,8 @@ func Read(text string) (f File, err error) {
 	return f, nil
 }
 
-// Strip removes figures and texts from the tree of a scenario, because they do not change what
-// runs and how it is judged.
+// Strip removes figures and descriptive texts from a parsed scenario. They affect neither the run nor its
+// verdicts.
 func Strip(tree map[string]any) {
 	delete(tree, "figure")
 	delete(tree, "title")
@@ -114,48 +113,49 @@ func Strip(tree map[string]any) {
 	}
 }
 
-// Without returns a scenario without figures, texts, comments and layout. If it is equal for two
-// scenarios, they run the same. A text that is no TOML stays as it is.
+// Without returns a canonical form of a scenario, without figures, descriptive texts, comments and layout.
+// Two scenarios with the same canonical form run the same trials. Invalid TOML is returned unchanged.
 func Without(text string) string {
 	var tree map[string]any
 	if _, err := toml.Decode(text, &tree); err != nil {
 		return text
 	}
 	Strip(tree)
-	canonical, err := json.Marshal(tree) // in the order of keys
+	canonical, err := json.Marshal(tree) // Marshal sorts the keys.
 	if err != nil {
 		return text
 	}
 	return string(canonical)
 }
 
-// longestCaption is how many words a scenario may add to a caption, so that the whole stays short.
-const longestCaption = 60
+// maxCaptionWords limits the words in a figure's title and caption, so that the generated caption stays
+// short.
+const maxCaptionWords = 60
 
-// A Problem is one thing wrong with a figure: its key, and what to write instead.
+// A Problem is an error in a figure. It holds the invalid key and a message that says how to correct it.
 type Problem struct{ Key, Text string }
 
 var fileName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9-]*$`)
 
-// Check finds what does not fit the mark or the scenario.
+// Check returns the settings of f that do not fit its mark or the scenario.
 func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
-	wrong := func(key, format string, args ...any) {
+	addProblem := func(key, format string, args ...any) {
 		problems = append(problems, Problem{key, fmt.Sprintf(format, args...)})
 	}
 	if !fileName.MatchString(f.Name) {
-		wrong("name", "%q is not a valid file name; write letters, digits and hyphens", f.Name)
+		addProblem("name", "%q is not a valid file name; write letters, digits and hyphens", f.Name)
 	}
-	if n := len(strings.Fields(f.Title + " " + f.Caption)); n > longestCaption {
-		wrong("caption", "has %d words with the title; write at most %d", n, longestCaption)
+	if n := len(strings.Fields(f.Title + " " + f.Caption)); n > maxCaptionWords {
+		addProblem("caption", "has %d words with the title; write at most %d", n, maxCaptionWords)
 	}
-	if f.ownFile() {
+	if f.hasOwnData() {
 		if f.X != "" || f.Y != "" || f.Measures != nil {
-			wrong("mark", "%s needs no numbers; remove x, y and measures", f.Mark)
+			addProblem("mark", "%s needs no numbers; remove x, y and measures", f.Mark)
 		}
 	} else if (f.Y == "") == (f.Measures == nil) {
-		wrong("y", `needs either y or measures; write for instance y = "median(elect_ms)", or measures for several numbers`)
+		addProblem("y", `needs either y or measures; write for instance y = "median(elect_ms)", or measures for several numbers`)
 	}
-	varied := append([]string{"system", "mode", "case", "leader", "role"}, keysOf(s)...)
+	varied := append([]string{"system", "mode", "case", "leader", "role"}, sweptKeys(s)...)
 	for _, d := range slices.Concat([]string{f.X, f.Panel}, f.By) {
 		if d != "" && !slices.Contains(varied, d) {
 			key := "by"
@@ -164,7 +164,7 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 			} else if d == f.Panel {
 				key = "panel"
 			}
-			wrong(key, "%q does not vary in this scenario; write one of %s", d, strings.Join(varied, ", "))
+			addProblem(key, "%q does not vary in this scenario; write one of %s", d, strings.Join(varied, ", "))
 		}
 	}
 	for i, text := range f.measures() {
@@ -177,29 +177,31 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 			err = m.Fits(f.Mark == CDF || f.Mark == Phases)
 		}
 		if err != nil {
-			wrong(key, "%v", err)
+			addProblem(key, "%v", err)
 		}
 	}
 	if f.Expected != "" {
 		if _, err := verdict.CompileMeasure(f.Expected, s); err != nil {
-			wrong("expected", "%v", err)
+			addProblem("expected", "%v", err)
 		}
 	}
 	if f.Where != "" {
 		if _, err := verdict.CompileFilter(f.Where, s); err != nil {
-			wrong("where", "%v", err)
+			addProblem("where", "%v", err)
 		}
 	}
 	if f.Labels != nil && len(f.Labels) != len(f.measures()) {
-		wrong("labels", "has %d names for %d numbers; write one for each number", len(f.Labels), len(f.measures()))
+		addProblem("labels", "has %d names for %d numbers; write one for each number", len(f.Labels), len(f.measures()))
 	}
 	return problems
 }
 
-// ownFile reports whether the mark draws a file of its own, and not trials.
-func (f *Figure) ownFile() bool { return f.Mark == Timeline || f.Mark == Rate || f.Mark == Visibility }
+// hasOwnData reports whether the mark draws from its own data file instead of the trial rows.
+func (f *Figure) hasOwnData() bool {
+	return f.Mark == Timeline || f.Mark == Rate || f.Mark == Visibility
+}
 
-// measures are all expressions of the figure.
+// measures returns the expressions that the figure plots.
 func (f *Figure) measures() []string {
 	if f.Y != "" {
 		return []string{f.Y}
@@ -207,8 +209,8 @@ func (f *Figure) measures() []string {
 	return f.Measures
 }
 
-// keysOf are the swept keys.
-func keysOf(s verdict.Scope) (keys []string) {
+// sweptKeys returns the keys that the scenario sweeps.
+func sweptKeys(s verdict.Scope) (keys []string) {
 	if len(s.Cells) > 0 {
 		for _, k := range s.Cells[0].Swept {
 			keys = append(keys, k.Key)

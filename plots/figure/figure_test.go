@@ -10,14 +10,14 @@ import (
 	"raftzab/results"
 )
 
-// A sketch is a cell with the times of its trials; censored ones are infinite.
-type sketch struct {
+// A testCell is a cell with the election times of its trials. Censored times are infinite.
+type testCell struct {
 	mode, kind, system, swept string
 	elect                     []float64
 }
 
-// made are results of cells that sweep the election timeout.
-func made(cells ...sketch) *results.Data {
+// testData returns results for cells that sweep the election timeout.
+func testData(cells ...testCell) *results.Data {
 	d := &results.Data{}
 	for _, c := range cells {
 		swept := []results.Setting{{Key: "raft.election_timeout", Value: c.swept}}
@@ -26,7 +26,8 @@ func made(cells ...sketch) *results.Data {
 			t := results.NewTrial()
 			t.Mode, t.Case, t.System, t.Swept, t.Trial, t.Outcome, t.ElectMS = c.mode, c.kind, c.system, swept, i, results.OK, results.Number(x)
 			t.DetectMS, t.VoteMS, t.ActivateMS = t.ElectMS/2, t.ElectMS/4, t.ElectMS/4
-			if t.Leader = results.Number(1 + i%2); math.IsInf(x, 1) {
+			t.Leader = results.Number(1 + i%2)
+			if math.IsInf(x, 1) {
 				t.Outcome, t.ElectMS, t.VoteMS, t.ActivateMS = results.Censored, results.None, results.None, results.None
 			}
 			d.Trials = append(d.Trials, t)
@@ -50,11 +51,11 @@ func panels(t *testing.T, d *results.Data, f Figure) []Panel {
 var inf = math.Inf(1)
 
 func TestALineHasTheMediansOfEachSeriesToScale(t *testing.T) {
-	d := made(
-		sketch{"sim", "crash", "zab", "", []float64{240, 250, 245}},
-		sketch{"sim", "crash", "raft", "300ms-600ms", []float64{300, 320, inf}},
-		sketch{"sim", "crash", "raft", "150ms-300ms", []float64{100, 200, 170}},
-		sketch{"sim", "off", "raft", "150ms-300ms", []float64{7, 7, 7}},
+	d := testData(
+		testCell{"sim", "crash", "zab", "", []float64{240, 250, 245}},
+		testCell{"sim", "crash", "raft", "300ms-600ms", []float64{300, 320, inf}},
+		testCell{"sim", "crash", "raft", "150ms-300ms", []float64{100, 200, 170}},
+		testCell{"sim", "off", "raft", "150ms-300ms", []float64{7, 7, 7}},
 	)
 	p := panels(t, d, Figure{Name: "x", Mark: Line, X: "raft.election_timeout", Y: "median(elect_ms)", Where: `case == "crash"`})
 	if len(p) != 1 || len(p[0].Series) != 2 {
@@ -99,7 +100,7 @@ func TestValuesAreSizedAndWrittenAsInAPaper(t *testing.T) {
 	}
 }
 
-// A link without a delay of its own has that of the network, even if an earlier one had another.
+// A link without its own delay uses the network's delay, even if an earlier link set another.
 func TestDelaysAreThoseThatServersHad(t *testing.T) {
 	for links, want := range map[string][]string{
 		``: {"constant(1ms)"},
@@ -112,7 +113,8 @@ func TestDelaysAreThoseThatServersHad(t *testing.T) {
 		if got := Delays(&c); !slices.Equal(got, want) {
 			t.Errorf("%s: %q, want %q", links, got, want)
 		}
-		if c.Mode = "live"; Delays(&c) != nil {
+		c.Mode = "live"
+		if Delays(&c) != nil {
 			t.Errorf("%s: there are delays on loopback", links)
 		}
 	}
@@ -129,10 +131,9 @@ func TestOneOfSomethingIsNamedInTheSingular(t *testing.T) {
 	}
 }
 
-// Live trials have clients that write, so simulated elections beside them are those with
-// clients.
+// Live trials have probing clients, so they are compared with the simulated trials that have them too.
 func TestSimulatedTrialsBesideLiveOnesAreLoadedAsThese(t *testing.T) {
-	d := made(sketch{"sim", "", "raft", "1s", []float64{100}}, sketch{"live", "", "raft", "1s", []float64{130}})
+	d := testData(testCell{"sim", "", "raft", "1s", []float64{100}}, testCell{"live", "", "raft", "1s", []float64{130}})
 	d.Trials[1].Probed = true
 	busy := d.Trials[0]
 	busy.Probed, busy.ElectMS = true, 110
@@ -144,7 +145,7 @@ func TestSimulatedTrialsBesideLiveOnesAreLoadedAsThese(t *testing.T) {
 }
 
 func TestPhasesAddUpToTheMeanOfFinishedElections(t *testing.T) {
-	d := made(sketch{"sim", "", "raft", "1s", []float64{100, 300, inf}})
+	d := testData(testCell{"sim", "", "raft", "1s", []float64{100, 300, inf}})
 	p := panels(t, d, Figure{Name: "x", Mark: Phases, Measures: []string{"detect_ms", "vote_ms", "activate_ms"}})
 	var got []float64
 	for _, v := range p[0].Series[0].Points[0].Values {
@@ -156,7 +157,7 @@ func TestPhasesAddUpToTheMeanOfFinishedElections(t *testing.T) {
 }
 
 func TestTrialsCanBeToldApartByTheirLeader(t *testing.T) {
-	d := made(sketch{"sim", "", "raft", "1s", []float64{100, 300, 110, 310}})
+	d := testData(testCell{"sim", "", "raft", "1s", []float64{100, 300, 110, 310}})
 	p := panels(t, d, Figure{Name: "x", Mark: Dots, X: "leader", Y: "median(elect_ms)", Names: []string{"Oslo"}})
 	points := p[0].Series[0].Points
 	if !slices.Equal(p[0].Rows, []string{"Oslo", "server 2"}) || points[0].Values[0].X != 105 || points[1].Values[0].X != 305 {
@@ -165,7 +166,7 @@ func TestTrialsCanBeToldApartByTheirLeader(t *testing.T) {
 }
 
 func TestAnExpressionMayNameOtherSystems(t *testing.T) {
-	d := made(sketch{"sim", "", "raft", "1s", []float64{100}}, sketch{"sim", "", "zab", "1s", []float64{250}})
+	d := testData(testCell{"sim", "", "raft", "1s", []float64{100}}, testCell{"sim", "", "zab", "1s", []float64{250}})
 	p := panels(t, d, Figure{Name: "x", Mark: Dots, X: "system", Y: "median(elect_ms) / median(raft.elect_ms)"})
 	if got := p[0].Series[1].Points[0].Values[0].X; got != 2.5 {
 		t.Errorf("Zab takes %v times as long", got)
@@ -208,7 +209,7 @@ func TestWhatVariesDecidesOverTheDefault(t *testing.T) {
 }
 
 func TestWrongFiguresAreRefusedWithTheirKey(t *testing.T) {
-	scope := ScopeOf(made(sketch{"sim", "crash", "raft", "1s", nil}))
+	scope := ScopeOf(testData(testCell{"sim", "crash", "raft", "1s", nil}))
 	for _, c := range []struct {
 		f         Figure
 		key, says string
@@ -247,13 +248,13 @@ func TestFiguresAndTextsHaveNoPartInWhatRuns(t *testing.T) {
 	}
 }
 
-// Zab's matched timeout follows from Raft's, but it is not the same.
+// Zab's matched timeout is derived from Raft's, but the two are not equal.
 func TestALegendDoesNotGiveZabTheTimeoutOfRaft(t *testing.T) {
-	var cells []sketch
+	var cells []testCell
 	for _, system := range []string{"raft", "zab"} {
-		cells = append(cells, sketch{"sim", "crash", system, "1s-2s", []float64{1}}, sketch{"sim", "crash", system, "2s-4s", []float64{2}})
+		cells = append(cells, testCell{"sim", "crash", system, "1s-2s", []float64{1}}, testCell{"sim", "crash", system, "2s-4s", []float64{2}})
 	}
-	series := panels(t, made(cells...), Figure{Name: "x", Mark: CDF, Y: "elect_ms"})[0].Series
+	series := panels(t, testData(cells...), Figure{Name: "x", Mark: CDF, Y: "elect_ms"})[0].Series
 	if raft, zab := series[0].Label, series[2].Label; raft != "Raft, timeout 1-2 s" || zab != "Zab, matched to timeout 1-2 s" {
 		t.Errorf("%q, %q", raft, zab)
 	}

@@ -10,35 +10,38 @@ import (
 	"raftzab/bench/verdict"
 )
 
-// A measurer takes the numbers of a panel.
+// A measurer evaluates the expressions of a panel.
 type measurer struct {
 	s        *Source
 	measures []*verdict.Measure
-	expected *verdict.Measure // nil: theory says nothing
+	expected *verdict.Measure // theoretical value, or nil
 	phases   bool
 }
 
 func (s *Source) measurer(f *Figure, texts []string) (m *measurer, err error) {
 	if f.Mark == Phases {
-		texts = phases(texts)
+		texts = phaseMeasures(texts)
 	}
 	m = &measurer{s: s, measures: make([]*verdict.Measure, len(texts)), phases: f.Mark == Phases}
 	for i, text := range texts {
-		if m.measures[i], err = verdict.CompileMeasure(text, s.scope); err != nil {
+		m.measures[i], err = verdict.CompileMeasure(text, s.scope)
+		if err != nil {
 			return nil, fmt.Errorf("figure %s: %s: %w", f.Name, text, err)
 		}
 	}
 	if f.Expected != "" {
-		if m.expected, err = verdict.CompileMeasure(f.Expected, s.scope); err != nil {
+		m.expected, err = verdict.CompileMeasure(f.Expected, s.scope)
+		if err != nil {
 			return nil, fmt.Errorf("figure %s: expected: %w", f.Name, err)
 		}
 	}
 	return m, nil
 }
 
-// phases are means of columns that add up, the mean of their sum, which has the interval, and
-// the number of all trials. Those in which one of the columns was not reached are in no mean.
-func phases(columns []string) (means []string) {
+// phaseMeasures returns the expressions of a phases figure. They are, in order, the mean of each column, the
+// mean of the sum, and the number of all trials. The figure shows the interval of the sum. A trial that is
+// censored in any column is excluded from all means.
+func phaseMeasures(columns []string) (means []string) {
 	total := strings.Join(columns, " + ")
 	for _, c := range append(columns[:len(columns):len(columns)], total) {
 		means = append(means, fmt.Sprintf("mean(where(%s, %s < 1e300))", c, total))
@@ -46,12 +49,12 @@ func phases(columns []string) (means []string) {
 	return append(means, fmt.Sprintf("n(%s)", total))
 }
 
-// values are the numbers of a point; NaN where one was not measured. Where none was, the
-// error is verdict.ErrAbsent.
-func (m *measurer) values(of *verdict.Series) (all []verdict.Value, expected *float64, err error) {
+// values returns the numbers of a point. A number that was not measured is NaN. If no number was measured,
+// values returns verdict.ErrAbsent.
+func (m *measurer) values(series *verdict.Series) (all []verdict.Value, expected *float64, err error) {
 	some := false
 	for i, x := range m.measures {
-		v, err := x.Value(&m.s.rows, of, m.s.Data.Manifest.Seed)
+		v, err := x.Value(&m.s.rows, series, m.s.Data.Manifest.Seed)
 		switch {
 		case errors.Is(err, verdict.ErrAbsent):
 			v.X = math.NaN()
@@ -71,25 +74,26 @@ func (m *measurer) values(of *verdict.Series) (all []verdict.Value, expected *fl
 		all = all[:last]
 	}
 	if m.expected != nil {
-		if v, err := m.expected.Value(&m.s.rows, of, 0); err == nil {
+		if v, err := m.expected.Value(&m.s.rows, series, 0); err == nil {
 			expected = &v.X
 		}
 	}
 	return all, expected, nil
 }
 
-// FewTrials is the number of trials below which a figure shows them singly.
+// FewTrials is the number of trials below which a figure also shows each trial.
 const FewTrials = 10
 
-// trials are the values of the n trials of a point, if these are few.
-func (m *measurer) trials(of *verdict.Series, n int) []float64 {
+// trials returns the uncensored values of a point with n trials. It returns nil if n is below 2 or at least
+// FewTrials.
+func (m *measurer) trials(series *verdict.Series, n int) []float64 {
 	if n < 2 || n >= FewTrials {
 		return nil
 	}
-	sample := m.measures[0].Trials(&m.s.rows, of)
+	sample := m.measures[0].Trials(&m.s.rows, series)
 	return sample[:len(sample)-sample.Censored()]
 }
 
-func (m *measurer) sample(of *verdict.Series) (metric.Sample, error) {
-	return m.measures[0].Sample(&m.s.rows, of)
+func (m *measurer) sample(series *verdict.Series) (metric.Sample, error) {
+	return m.measures[0].Sample(&m.s.rows, series)
 }

@@ -13,16 +13,16 @@ import (
 	"raftzab/results"
 )
 
-// What a reader must know about the products in a figure: their versions, and where they did not get
-// the same treatment.
+// This file builds the caption notes about the products in a figure. The notes state versions and differences
+// in treatment.
 
-// A Measured is a live system with the version of its product, and the day of its trials.
+// A Measured describes a live system: the version of its product and the day of its trials.
 type Measured struct {
 	System, Day      string
 	Product, Version string // empty for this project's systems
 }
 
-// MeasuredIn returns the live systems of cells, in the order of legends; for nil, those of all cells.
+// MeasuredIn returns the live systems of the given cells, in legend order. A nil slice selects all cells.
 func MeasuredIn(d *results.Data, cells []Placed) (all []Measured) {
 	for i := range d.Run.Cells {
 		c := &d.Run.Cells[i]
@@ -57,7 +57,8 @@ func Products(all []Measured) (names []string) {
 	return names
 }
 
-// Versions is Products as a text. If trials are of several days, it has all systems, day by day.
+// Versions joins the result of Products into one string. If the trials ran on several days, Versions lists
+// all systems, grouped by day.
 func Versions(all []Measured) string {
 	days := map[string][]Measured{}
 	for _, m := range all {
@@ -79,10 +80,10 @@ func Versions(all []Measured) string {
 	return strings.Join(parts, "; ")
 }
 
-var ofSpeed = regexp.MustCompile(`\b(throughput_ops_s|(commit|read)_p\d+_ms)\b`)
+var speedColumns = regexp.MustCompile(`\b(throughput_ops_s|(commit|read)_p\d+_ms)\b`)
 
-// SpeedNote is the sentence for numbers of speed that compare processes of this project with the
-// servers of products; "" for other numbers.
+// SpeedNote returns the caption note for latency or throughput measures that compare this project's servers
+// with products. It returns "" in all other cases.
 func SpeedNote(measures []string, all []Measured) string {
 	var own []string
 	others, inGo := false, false
@@ -94,18 +95,18 @@ func SpeedNote(measures []string, all []Measured) string {
 			own = append(own, s.Title)
 		}
 	}
-	if own == nil || !others || !slices.ContainsFunc(measures, ofSpeed.MatchString) {
+	if own == nil || !others || !slices.ContainsFunc(measures, speedColumns.MatchString) {
 		return ""
 	}
-	text := "The servers of " + listed(own) + " do less work: they keep no values in memory"
+	text := "The servers of " + joinNames(own) + " do less work: they keep no values in memory"
 	if inGo {
 		text += ", and run with GOGC=400 instead of 100"
 	}
 	return text
 }
 
-// listed joins names as a sentence does.
-func listed(names []string) string {
+// joinNames joins names as in "a, b and c".
+func joinNames(names []string) string {
 	last := len(names) - 1
 	if last == 0 {
 		return names[0]
@@ -113,8 +114,8 @@ func listed(names []string) string {
 	return strings.Join(names[:last], ", ") + " and " + names[last]
 }
 
-// etcdTimeout returns the range that the etcd server makes of the election timeout of a cell; "" for
-// other systems.
+// etcdTimeout returns the effective range of the etcd server's election timeout for the given settings. It
+// returns "" for other systems.
 func etcdTimeout(system string, settings json.RawMessage) string {
 	var s struct {
 		Raft struct{ ElectionTimeout, Heartbeat string }
@@ -132,7 +133,8 @@ func etcdTimeout(system string, settings json.RawMessage) string {
 	return least.String() + "-" + most.String()
 }
 
-// EtcdNote is the sentence about the real timeouts of the etcd server in these cells; "" if it is in none.
+// EtcdNote returns the caption note about the effective timeouts of the etcd server. It returns "" if no cell
+// runs that server.
 func EtcdNote(cells []Placed) string {
 	var all []string
 	for _, p := range cells {

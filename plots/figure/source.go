@@ -14,7 +14,7 @@ import (
 	"raftzab/results"
 )
 
-// A Source is the data of a scenario, from which figures take their numbers.
+// A Source provides the numbers of figures from the data of a scenario.
 type Source struct {
 	Data  *results.Data
 	file  File
@@ -22,16 +22,17 @@ type Source struct {
 	rows  verdict.Data
 }
 
-// NewSource makes a source of data; file has the labels.
+// NewSource returns a Source for d. The file provides the case labels.
 func NewSource(d *results.Data, file File) *Source {
 	s := &Source{Data: d, file: file, scope: ScopeOf(d)}
-	s.scope.Watched = false // flags may have left out the cells that some figures are about
+	s.scope.Watched = false // Flags may have excluded the cells that some figures need.
 	s.rows.Add(d.Trials...)
 	s.rows.AddReads(d.Reads...)
 	return s
 }
 
-// ScopeOf is what expressions about data may name: whatever a scenario can ask for.
+// ScopeOf returns the scope for expressions about d. The scope allows every column that a scenario can
+// request.
 func ScopeOf(d *results.Data) verdict.Scope {
 	s := verdict.Scope{Columns: []string{"*"}, Reads: len(d.Reads) > 0, Watched: len(d.Manifest.Cells) > 0}
 	for i := range d.Manifest.Cells {
@@ -43,8 +44,8 @@ func ScopeOf(d *results.Data) verdict.Scope {
 	return s
 }
 
-// Regions names the servers of a scenario by their regions, in the order of their numbers. Where
-// several are in one region it adds the number. It is nil if there are none, or cells differ.
+// Regions returns the region of each server, in the order of server IDs. If servers share a region, their
+// names include the ID. Regions returns nil if there are no regions or if the cells have different ones.
 func Regions(d *results.Data) (names []string) {
 	for i := range d.Manifest.Cells {
 		var settings struct{ Cluster struct{ Regions []string } }
@@ -52,59 +53,59 @@ func Regions(d *results.Data) (names []string) {
 			return nil
 		}
 		all := settings.Cluster.Regions
-		var its []string
+		var cellNames []string
 		for id, r := range all {
 			if slices.Index(all, r) != id || slices.Contains(all[id+1:], r) {
 				r = fmt.Sprintf("%s (%d)", r, id+1)
 			}
-			its = append(its, r)
+			cellNames = append(cellNames, r)
 		}
-		if i > 0 && !slices.Equal(its, names) {
+		if i > 0 && !slices.Equal(cellNames, names) {
 			return nil
 		}
-		names = its
+		names = cellNames
 	}
 	return names
 }
 
-// A Panel is series that share their axes.
+// A Panel is a set of series that share their axes.
 type Panel struct {
 	Title  string   `json:",omitempty"`
-	Axis   string   // what the numbers are
-	XAxis  string   `json:",omitempty"` // of a line: what is varied
-	Rows   []string `json:",omitempty"` // else: what a point's X is a place in
-	Parts  []string `json:",omitempty"` // of phases and tables: what the values of a point are
+	Axis   string   // label of the value axis
+	XAxis  string   `json:",omitempty"` // label of the horizontal axis of a line figure
+	Rows   []string `json:",omitempty"` // row labels, indexed by Point.X; nil for line and cdf figures
+	Parts  []string `json:",omitempty"` // labels of Point.Values in phases figures and tables
 	Series []Series
 }
 
-// A Series is points that share a look.
+// A Series is a set of points that are drawn in the same style.
 type Series struct {
 	System, Mode string
 	Label        string
-	Variant      int           `json:",omitempty"` // among the series of its system and mode
-	Constant     bool          `json:",omitempty"` // what the horizontal axis varies does not govern it
-	Unforwarded  bool          `json:",omitempty"` // its writers are at the leader, although [writers] puts them elsewhere
+	Variant      int           `json:",omitempty"` // index among the distinct Keys of the same system
+	Constant     bool          `json:",omitempty"` // The key on the horizontal axis does not apply to the series.
+	Unforwarded  bool          `json:",omitempty"` // The writers use the leader, although [writers] puts them elsewhere.
 	Points       []Point       `json:",omitempty"`
-	Sample       metric.Sample `json:"-"`          // of a cdf
-	Key          string        `json:",omitempty"` // values of what tells the series apart, as the scenario has them
+	Sample       metric.Sample `json:"-"`          // values of a cdf figure
+	Key          string        `json:",omitempty"` // raw scenario values that distinguish the series
 }
 
-// A Point is a row, or a place on the horizontal axis.
+// A Point holds the values of a series in one row or at one position on the horizontal axis.
 type Point struct {
 	X        float64
 	Values   []verdict.Value
-	Expected *float64  `json:",omitempty"` // what theory says
-	Trials   []float64 `json:",omitempty"` // of lines and dots with few trials: their values, without the censored
+	Expected *float64  `json:",omitempty"` // theoretical value
+	Trials   []float64 `json:",omitempty"` // uncensored values of single trials, if there are few (line and dots)
 }
 
-// A layout says which dimensions of the cells stand where.
+// A layout assigns the dimensions of the cells to panels, the horizontal axis and series.
 type layout struct {
 	panel, x string
 	by       []string
 }
 
-// value is what a cell has in a dimension.
-func value(c *verdict.Cell, key string) string {
+// dimensionValue returns the system, mode, case or swept value of c that key names.
+func dimensionValue(c *verdict.Cell, key string) string {
 	switch key {
 	case "system":
 		return c.System
@@ -120,12 +121,12 @@ func value(c *verdict.Cell, key string) string {
 	return c.Swept[i].Value
 }
 
-// varied are the dimensions in which cells differ.
-func varied(cells []*verdict.Cell, keys []string) (dimensions []string) {
+// varyingDimensions returns the dimensions in which the cells differ.
+func varyingDimensions(cells []*verdict.Cell, keys []string) (dimensions []string) {
 	for _, key := range append([]string{"system", "mode", "case"}, keys...) {
 		var seen []string
 		for _, c := range cells {
-			if v := value(c, key); v != "" && !slices.Contains(seen, v) {
+			if v := dimensionValue(c, key); v != "" && !slices.Contains(seen, v) {
 				seen = append(seen, v)
 			}
 		}
@@ -136,12 +137,12 @@ func varied(cells []*verdict.Cell, keys []string) (dimensions []string) {
 	return dimensions
 }
 
-// layoutOf completes what a figure leaves open.
+// layoutOf returns the layout of f, with defaults for the keys that f does not set.
 func (f *Figure) layoutOf(cells []*verdict.Cell, keys []string) layout {
 	l := layout{f.Panel, f.X, nil}
-	dimensions := varied(cells, keys)
+	dimensions := varyingDimensions(cells, keys)
 	free := func(key string) bool { return key != l.panel && key != l.x && !slices.Contains(f.By, key) }
-	if l.x == "" && f.Mark != CDF && !f.ownFile() {
+	if l.x == "" && f.Mark != CDF && !f.hasOwnData() {
 		order := slices.Concat([]string{"case"}, keys, []string{"system"})
 		if f.Mark == Line {
 			order = keys
@@ -165,7 +166,7 @@ func (f *Figure) layoutOf(cells []*verdict.Cell, keys []string) layout {
 	return l
 }
 
-// valuesOf are those of a dimension in the trials of a cell.
+// valuesOf returns the distinct values of a dimension in the trials of a cell.
 func (s *Source) valuesOf(c *verdict.Cell, key string) (all []string) {
 	switch key {
 	case "leader":
@@ -173,25 +174,25 @@ func (s *Source) valuesOf(c *verdict.Cell, key string) (all []string) {
 	case "role":
 		return s.rows.Distinct(c, key, true)
 	}
-	return []string{value(c, key)}
+	return []string{dimensionValue(c, key)}
 }
 
-// A place is where the trials of some cells go in a figure.
-type place struct {
+// A placement is the panel, series and point to which the trials of some cells belong.
+type placement struct {
 	panel, x string
 	by       []string
 	mode     string
-	of       *verdict.Series
+	series   *verdict.Series
 }
 
-// places sorts cells into panels, series and points, in their order.
-func (s *Source) places(cells []*verdict.Cell, l layout) (all []place) {
+// placements assigns cells to panels, series and points. The result is in cell order.
+func (s *Source) placements(cells []*verdict.Cell, l layout) (all []placement) {
 	seen := map[string]bool{}
 	shown := func(c *verdict.Cell) bool { return slices.Contains(cells, c) }
 	for _, c := range cells {
 		settings := s.settingsOf(c)
-		var expand func(p place, keys []string)
-		expand = func(p place, keys []string) {
+		var expand func(p placement, keys []string)
+		expand = func(p placement, keys []string) {
 			if len(keys) == 0 {
 				id := strings.Join(append([]string{c.System, p.panel, p.x}, p.by...), "\x00")
 				if !seen[id] {
@@ -201,11 +202,11 @@ func (s *Source) places(cells []*verdict.Cell, l layout) (all []place) {
 				return
 			}
 			for _, v := range s.valuesOf(c, keys[0]) {
-				q, of := p, *p.of
+				q, series := p, *p.series
 				if keys[0] != "system" {
-					of.Settings = append(slices.Clone(of.Settings), results.Setting{Key: keys[0], Value: v})
+					series.Settings = append(slices.Clone(series.Settings), results.Setting{Key: keys[0], Value: v})
 				}
-				q.of = &of
+				q.series = &series
 				switch keys[0] {
 				case l.panel:
 					q.panel = v
@@ -219,9 +220,9 @@ func (s *Source) places(cells []*verdict.Cell, l layout) (all []place) {
 		}
 		keys := slices.DeleteFunc(slices.Concat([]string{l.panel, l.x}, l.by), func(k string) bool { return k == "" })
 		expand(
-			place{
-				mode: c.Mode,
-				of:   &verdict.Series{System: c.System, Where: shown, Probed: s.probed(c.System), Cell: settings},
+			placement{
+				mode:   c.Mode,
+				series: &verdict.Series{System: c.System, Where: shown, Probed: s.probed(c.System), Cell: settings},
 			},
 			keys,
 		)
@@ -238,8 +239,8 @@ func (s *Source) settingsOf(c *verdict.Cell) json.RawMessage {
 	return nil
 }
 
-// probed reports whether a system is both live and simulated: live trials all have
-// probing clients, so simulated ones with clients are compared with them.
+// probed reports whether a system has both live and simulated cells. Live trials always have probing clients,
+// so they are compared with the simulated trials that have them too.
 func (s *Source) probed(system string) bool {
 	var live, sim bool
 	for _, c := range s.scope.Cells {
@@ -254,52 +255,54 @@ func (s *Source) Panels(f *Figure) (panels []Panel, err error) {
 	if err != nil {
 		return nil, err
 	}
-	l := f.layoutOf(cells, keysOf(s.scope))
-	places := s.places(cells, l)
+	l := f.layoutOf(cells, sweptKeys(s.scope))
+	placements := s.placements(cells, l)
 	if l.x == "system" {
-		slices.SortStableFunc(places, func(a, b place) int { return catalog.Rank(a.of.System) - catalog.Rank(b.of.System) })
+		slices.SortStableFunc(placements, func(a, b placement) int { return catalog.Rank(a.series.System) - catalog.Rank(b.series.System) })
 	}
-	groups := [][]string{f.measures()} // of expressions that a panel has
+	groups := [][]string{f.measures()} // one group of expressions per panel
 	if f.Mark == Line || f.Mark == Dots || f.Mark == CDF {
 		groups = slices.Collect(slices.Chunk(f.measures(), 1))
 	}
 	for i, group := range groups {
 		labels := make([]string, len(group))
 		for j, text := range group {
-			if labels[j] = axisOf(text); f.Labels != nil {
+			labels[j] = axisLabel(text)
+			if f.Labels != nil {
 				labels[j] = f.Labels[i+j]
 			}
 		}
-		some, err := s.measured(f, l, places, group, labels)
+		some, err := s.buildPanels(f, l, placements, group, labels)
 		if err != nil {
 			return nil, err
 		}
 		panels = append(panels, some...)
 	}
-	arrange(panels)
+	sortSeries(panels)
 	return panels, nil
 }
 
-// A Placed is a cell of a figure whose mark reads a file of its own.
+// A Placed is a cell together with its panel and series in a figure. Captions use it, and so do marks that
+// read their own data file.
 type Placed struct {
 	Cell   *results.Cell
 	Panel  string
 	Series Series
 }
 
-// Placed returns the cells of a figure, panel by panel.
+// Placed returns the cells of a figure, with their systems in legend order.
 func (s *Source) Placed(f *Figure) (all []Placed, err error) {
 	cells, err := s.cells(f)
 	if err != nil {
 		return nil, err
 	}
-	l := f.layoutOf(cells, keysOf(s.scope))
-	places := s.places(cells, l)
+	l := f.layoutOf(cells, sweptKeys(s.scope))
+	placements := s.placements(cells, l)
 	for _, c := range cells {
 		at := slices.IndexFunc(s.scope.Cells, func(o verdict.Cell) bool { return o.String() == c.String() })
 		cell := &s.Data.Manifest.Cells[at]
-		for _, p := range s.places([]*verdict.Cell{c}, l) {
-			series := Series{System: c.System, Mode: c.Mode, Label: s.label(f, l, p, places), Key: p.key(l)}
+		for _, p := range s.placements([]*verdict.Cell{c}, l) {
+			series := Series{System: c.System, Mode: c.Mode, Label: s.label(f, l, p, placements), Key: p.key(l)}
 			all = append(all, Placed{cell, s.panelTitle(l, p, nil, f), series})
 		}
 	}
@@ -307,11 +310,12 @@ func (s *Source) Placed(f *Figure) (all []Placed, err error) {
 	return all, nil
 }
 
-// cells are those that the figure shows.
+// cells returns the cells that the figure shows.
 func (s *Source) cells(f *Figure) (cells []*verdict.Cell, err error) {
 	all := func(*verdict.Cell) bool { return true }
 	if f.Where != "" {
-		if all, err = verdict.CompileFilter(f.Where, s.scope); err != nil {
+		all, err = verdict.CompileFilter(f.Where, s.scope)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -323,30 +327,30 @@ func (s *Source) cells(f *Figure) (cells []*verdict.Cell, err error) {
 	return cells, nil
 }
 
-// measured makes the panels of some expressions.
-func (s *Source) measured(f *Figure, l layout, places []place, texts, labels []string) (panels []Panel, err error) {
+// buildPanels evaluates the expressions in texts and returns their panels.
+func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts, labels []string) (panels []Panel, err error) {
 	m, err := s.measurer(f, texts)
 	if err != nil {
 		return nil, err
 	}
-	var names []string // of what is varied along a line
-	for _, p := range places {
+	var names []string // distinct values on the horizontal axis
+	for _, p := range placements {
 		if p.x != "" && !slices.Contains(names, p.x) {
 			names = append(names, p.x)
 		}
 	}
-	along := axisOfKey(l.x, names)
+	xAxis := axisOfKey(l.x, names)
 	titles := map[string]int{}
-	for _, p := range places {
-		x := Series{System: p.of.System, Mode: p.mode, Key: p.key(l), Constant: f.Mark == Line && p.x == "", Unforwarded: f.Mark == Line && unforwarded(p.of.System, p.of.Cell)}
-		point := Point{X: along.place(p.x)}
-		if real := etcdTimeout(p.of.System, p.of.Cell); real != "" && p.x != "" && lastPart(l.x) == "election_timeout" {
-			point.X = along.place(real)
+	for _, p := range placements {
+		x := Series{System: p.series.System, Mode: p.mode, Key: p.key(l), Constant: f.Mark == Line && p.x == "", Unforwarded: f.Mark == Line && unforwarded(p.series.System, p.series.Cell)}
+		point := Point{X: xAxis.place(p.x)}
+		if real := etcdTimeout(p.series.System, p.series.Cell); real != "" && p.x != "" && lastPart(l.x) == "election_timeout" {
+			point.X = xAxis.place(real)
 		}
 		if f.Mark == CDF {
-			x.Sample, err = m.sample(p.of)
+			x.Sample, err = m.sample(p.series)
 		} else {
-			point.Values, point.Expected, err = m.values(p.of)
+			point.Values, point.Expected, err = m.values(p.series)
 		}
 		if errors.Is(err, verdict.ErrAbsent) {
 			continue
@@ -355,13 +359,13 @@ func (s *Source) measured(f *Figure, l layout, places []place, texts, labels []s
 			return nil, err
 		}
 		if f.Mark == Line || f.Mark == Dots {
-			point.Trials = m.trials(p.of, point.Values[0].N)
+			point.Trials = m.trials(p.series, point.Values[0].N)
 		}
 		at, ok := titles[p.panel]
 		if !ok {
 			at = len(panels)
 			titles[p.panel] = at
-			panels = append(panels, Panel{Title: s.panelTitle(l, p, labels, f), Axis: labels[0], XAxis: along.name})
+			panels = append(panels, Panel{Title: s.panelTitle(l, p, labels, f), Axis: labels[0], XAxis: xAxis.name})
 		}
 		panel := &panels[at]
 		if f.Mark != Line && f.Mark != CDF {
@@ -380,7 +384,7 @@ func (s *Source) measured(f *Figure, l layout, places []place, texts, labels []s
 			func(o Series) bool { return o.System == x.System && o.Mode == x.Mode && o.Key == x.Key },
 		)
 		if i < 0 {
-			i, x.Label = len(panel.Series), s.label(f, l, p, places)
+			i, x.Label = len(panel.Series), s.label(f, l, p, placements)
 			panel.Series = append(panel.Series, x)
 		}
 		if f.Mark != CDF {
@@ -390,9 +394,9 @@ func (s *Source) measured(f *Figure, l layout, places []place, texts, labels []s
 	return panels, nil
 }
 
-// arrange puts series in the order of legends, and numbers those of one system, so that
-// they look the same in all panels.
-func arrange(panels []Panel) {
+// sortSeries sorts series into legend order and their points by X. It also sets Variant, so that a series has
+// the same style in all panels.
+func sortSeries(panels []Panel) {
 	keys := map[string][]string{}
 	for _, p := range panels {
 		slices.SortStableFunc(p.Series, func(a, b Series) int {
@@ -400,7 +404,8 @@ func arrange(panels []Panel) {
 		})
 		for i := range p.Series {
 			x := &p.Series[i]
-			if x.Variant = slices.Index(keys[x.System], x.Key); x.Variant < 0 {
+			x.Variant = slices.Index(keys[x.System], x.Key)
+			if x.Variant < 0 {
 				x.Variant = len(keys[x.System])
 				keys[x.System] = append(keys[x.System], x.Key)
 			}
@@ -409,8 +414,8 @@ func arrange(panels []Panel) {
 	}
 }
 
-// key is what tells series of one system and mode apart.
-func (p *place) key(l layout) string {
+// key returns the values that distinguish series of the same system and mode.
+func (p *placement) key(l layout) string {
 	var parts []string
 	for i, key := range l.by {
 		if key != "system" && key != "mode" {
@@ -420,7 +425,7 @@ func (p *place) key(l layout) string {
 	return strings.Join(parts, ", ")
 }
 
-// name is what a row or a series calls a value.
+// name returns the label of a value in a row or a legend.
 func (s *Source) name(f *Figure, key, value string) string {
 	if key == "leader" {
 		names := f.Names
@@ -438,28 +443,29 @@ func (s *Source) name(f *Figure, key, value string) string {
 	return s.valueName(key, value)
 }
 
-// label names a series by what tells it apart from others of its system.
-func (s *Source) label(f *Figure, l layout, p place, among []place) string {
+// label returns the legend text of a series. The text names what distinguishes the series from others of its
+// system.
+func (s *Source) label(f *Figure, l layout, p placement, among []placement) string {
 	var parts []string
 	for i, key := range l.by {
-		differs := func(o place) bool { return o.of.System == p.of.System && o.by[i] != p.by[i] }
-		lone := key != "system" && (key != "mode" || l.x != "system") && !slices.ContainsFunc(among, differs)
-		if p.by[i] != "" && !lone && (key != "mode" || p.by[i] != "sim" || l.x == "system") {
+		differs := func(o placement) bool { return o.series.System == p.series.System && o.by[i] != p.by[i] }
+		uniform := key != "system" && (key != "mode" || l.x != "system") && !slices.ContainsFunc(among, differs)
+		if p.by[i] != "" && !uniform && (key != "mode" || p.by[i] != "sim" || l.x == "system") {
 			name := s.name(f, key, p.by[i])
-			if key == "raft.election_timeout" && !Governs(key, p.of.System) {
+			if key == "raft.election_timeout" && !Governs(key, p.series.System) {
 				name = "matched to " + name
 			}
 			parts = append(parts, name)
 		}
 	}
 	if len(parts) == 0 {
-		return s.valueName("system", p.of.System)
+		return s.valueName("system", p.series.System)
 	}
 	return strings.Join(parts, ", ")
 }
 
-// panelTitle says what a panel has for itself.
-func (s *Source) panelTitle(l layout, p place, labels []string, f *Figure) string {
+// panelTitle returns the title of a panel. The title names what distinguishes the panel from the others.
+func (s *Source) panelTitle(l layout, p placement, labels []string, f *Figure) string {
 	var parts []string
 	if l.panel != "" && p.panel != "" {
 		parts = append(parts, s.name(f, l.panel, p.panel))

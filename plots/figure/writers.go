@@ -9,12 +9,12 @@ import (
 	"raftzab/internal/catalog"
 )
 
-// A write is acknowledged later if a follower forwards it, and fewer reads are then stale. So figures
-// say which systems have their writers at the leader although the scenario puts them elsewhere.
+// A write is acknowledged later if a follower forwards it, so fewer reads are stale. Figures therefore name
+// the systems whose writers use the leader although the scenario puts them elsewhere.
 
-// writersOf reports whether the settings of a cell put writers at other servers than the leader, and
-// whether [writers] says so.
-func writersOf(settings json.RawMessage) (elsewhere, explicit bool) {
+// writerPlacement reports whether the settings attach writers to servers other than the leader. The result
+// explicit is true if the [writers] section requests this.
+func writerPlacement(settings json.RawMessage) (elsewhere, explicit bool) {
 	var s struct{ Workload, Writers struct{ Attach string } }
 	if json.Unmarshal(settings, &s) != nil {
 		return false, false
@@ -25,18 +25,19 @@ func writersOf(settings json.RawMessage) (elsewhere, explicit bool) {
 
 // unforwarded reports whether [writers] has no effect on a system.
 func unforwarded(system string, settings json.RawMessage) bool {
-	_, explicit := writersOf(settings)
+	_, explicit := writerPlacement(settings)
 	return explicit && !catalog.Of(system).Forwards
 }
 
-var ofStaleness = regexp.MustCompile(`\b(stale|k_max|k_p99|t_max_ms|t_p99_ms|apply_lag_\w+|visible_\w+)\b`)
+var stalenessColumns = regexp.MustCompile(`\b(stale|k_max|k_p99|t_max_ms|t_p99_ms|apply_lag_\w+|visible_\w+)\b`)
 
-// WritersNote is the sentence for the caption of a figure with these cells; "" if it needs none.
+// WritersNote returns the caption note about systems that do not forward writes. It returns "" if the figure
+// needs no such note.
 func (f *Figure) WritersNote(cells []Placed) string {
 	var names []string
 	asked, compared := false, false
 	for _, p := range cells {
-		elsewhere, explicit := writersOf(p.Cell.Settings)
+		elsewhere, explicit := writerPlacement(p.Cell.Settings)
 		switch name := SystemName(p.Cell.System); {
 		case !elsewhere:
 		case catalog.Of(p.Cell.System).Forwards:
@@ -49,12 +50,12 @@ func (f *Figure) WritersNote(cells []Placed) string {
 		}
 	}
 	live := slices.ContainsFunc(cells, func(p Placed) bool { return p.Cell.Mode == "live" })
-	matters := f.Mark == Visibility || slices.ContainsFunc(f.measures(), func(m string) bool { return ofStaleness.MatchString(m) || live && ofSpeed.MatchString(m) })
+	matters := f.Mark == Visibility || slices.ContainsFunc(f.measures(), func(m string) bool { return stalenessColumns.MatchString(m) || live && speedColumns.MatchString(m) })
 	if names == nil || !asked && !(compared && matters) {
 		return ""
 	}
 	if len(names) == 1 {
 		return names[0] + " does not forward writes, so its writers are at the leader"
 	}
-	return listed(names) + " do not forward writes, so their writers are at the leader"
+	return joinNames(names) + " do not forward writes, so their writers are at the leader"
 }

@@ -1,5 +1,5 @@
-// Package summary reduces the trials of a run to one table: a median for each measure of
-// each cell.
+// Package summary reduces the trials of a run to one table. The table has a median for each measure of each
+// cell.
 package summary
 
 import (
@@ -27,14 +27,14 @@ func Of(d *results.Data) (all []results.Summary) {
 			interval := analysis.NoInterval
 			switch {
 			case len(x.Sample) < results.LeastForInterval:
-			case cell.Mode == "live": // trials can depend on each other
+			case cell.Mode == "live": // Live trials can depend on each other.
 				interval = x.MedianInterval(0.95, d.Manifest.Seed)
 			default:
 				interval = medians.Interval(x.Sample, 0.95)
 			}
 			s := cell.Summary(column.Name, x.Sample, interval)
 			for _, n := range []*results.Number{&s.Median, &s.Low, &s.High, &s.P5, &s.P95} {
-				*n = shortened(float64(*n))
+				*n = round(float64(*n))
 			}
 			all = append(all, s)
 		}
@@ -42,13 +42,14 @@ func Of(d *results.Data) (all []results.Summary) {
 	return all
 }
 
-// Complete returns the summary of a sample, for the cell and the measure that s names.
+// Complete returns the summary of sample x for the cell and the measure that s names.
 func Complete(s results.Summary, x metric.Sample, median metric.Interval) results.Summary {
 	return analysis.ID{Mode: s.Mode, Case: s.Case, System: s.System, Swept: s.Swept}.Summary(s.Measure, x, median)
 }
 
-// shortened leaves the digits that matter; nothing of what is beyond all that was measured.
-func shortened(x float64) results.Number {
+// round rounds x to four significant digits, or to one decimal place from 100 on. An infinite (censored)
+// value becomes results.None.
+func round(x float64) results.Number {
 	if math.IsInf(x, 0) {
 		return results.None
 	}
@@ -58,7 +59,7 @@ func shortened(x float64) results.Number {
 	}
 	short, err := strconv.ParseFloat(text, 64)
 	if err != nil {
-		panic(err) // it was written just now
+		panic(err) // The output of FormatFloat always parses.
 	}
 	return results.Number(short)
 }

@@ -13,10 +13,10 @@ import (
 	"raftzab/results"
 )
 
-// A keyName says what a swept key is called on an axis, and how a value of it is named.
+// A keyName holds the axis label of a swept key and the format string for its values.
 type keyName struct{ axis, value string }
 
-// keyNames are those of the usual keys; others are called by their last part.
+// keyNames holds the labels of common keys. Any other key is labelled with the part after its last dot.
 var keyNames = map[string]keyName{
 	"cluster.voters":        {"servers", "%s servers"},
 	"cluster.observers":     {"observers", "%s observers"},
@@ -50,11 +50,11 @@ func Governs(key, system string) bool {
 	return section != "raft" && section != "zab" || section == catalog.Of(system).Protocol
 }
 
-var simple = regexp.MustCompile(`^(?:[a-z]+\()?([a-z0-9_]+)(?:\))?$`)
+var singleColumn = regexp.MustCompile(`^(?:[a-z]+\()?([a-z0-9_]+)(?:\))?$`)
 
-// axisOf is what the numbers of an expression are called.
-func axisOf(expression string) string {
-	if m := simple.FindStringSubmatch(expression); m != nil {
+// axisLabel returns the axis label for an expression.
+func axisLabel(expression string) string {
+	if m := singleColumn.FindStringSubmatch(expression); m != nil {
 		if name := results.ColumnOf(m[1]).Label; name != "" {
 			return name
 		}
@@ -62,7 +62,7 @@ func axisOf(expression string) string {
 	return expression
 }
 
-// valueName names a value of a dimension, as a legend, a row or a panel does.
+// valueName returns the label of a dimension's value for a legend, a row or a panel title.
 func (s *Source) valueName(key, value string) string {
 	switch key {
 	case "system":
@@ -84,7 +84,7 @@ func (s *Source) valueName(key, value string) string {
 	if !ok {
 		name.value = strings.ReplaceAll(lastPart(key), "_", " ") + " %s"
 	}
-	if value == "1" && !strings.HasSuffix(name.value, "%s") { // one observer, and not observers
+	if value == "1" && !strings.HasSuffix(name.value, "%s") { // Use the singular: "1 observer".
 		name.value = strings.TrimSuffix(name.value, "s")
 	}
 	return fmt.Sprintf(name.value, Plain(value))
@@ -92,9 +92,9 @@ func (s *Source) valueName(key, value string) string {
 
 func lastPart(key string) string { return key[strings.LastIndexByte(key, '.')+1:] }
 
-// An axis places the values of a swept key by their size: a duration in milliseconds, a
-// distribution at its mean or median, a range at its minimum, or at its width where all
-// ranges have one minimum.
+// An axis maps the values of a swept key to positions. A duration is placed in milliseconds, and a
+// distribution at its mean or median. A range is placed at its minimum, or at its width if all ranges have
+// the same minimum.
 type axis struct {
 	name  string
 	place func(value string) float64
@@ -104,30 +104,30 @@ func axisOfKey(key string, values []string) axis {
 	a := axis{keyNames[key].axis, Size}
 	if a.name == "" {
 		a.name = strings.ReplaceAll(lastPart(key), "_", " ")
-		lasts := func(v string) bool { _, err := time.ParseDuration(v); return err == nil && v != "0" }
-		if slices.ContainsFunc(values, lasts) {
+		isDuration := func(v string) bool { _, err := time.ParseDuration(v); return err == nil && v != "0" }
+		if slices.ContainsFunc(values, isDuration) {
 			a.name += " (ms)"
 		}
 	}
 	minima := map[float64]bool{}
 	ranges := 0
 	for _, v := range values {
-		if low, high := ends(v); high > low {
+		if low, high := rangeBounds(v); high > low {
 			ranges++
 			minima[low] = true
 		}
 	}
 	if ranges > 1 && len(minima) == 1 {
 		a.name = strings.Replace(a.name, "minimum", "width of its range", 1)
-		a.place = func(value string) float64 { low, high := ends(value); return high - low }
+		a.place = func(value string) float64 { low, high := rangeBounds(value); return high - low }
 	}
 	return a
 }
 
-var call = regexp.MustCompile(`^([a-z]+)\((.*)\)$`)
+var distributionCall = regexp.MustCompile(`^([a-z]+)\((.*)\)$`)
 
-// ends are the bounds of a range of durations, in milliseconds.
-func ends(value string) (low, high float64) {
+// rangeBounds returns the bounds of a range of durations, in milliseconds.
+func rangeBounds(value string) (low, high float64) {
 	a, b, ok := strings.Cut(value, "-")
 	if !ok || strings.Contains(value, "(") {
 		x := milliseconds(value)
@@ -136,27 +136,27 @@ func ends(value string) (low, high float64) {
 	return milliseconds(a), milliseconds(b)
 }
 
-// Size is the number that a value of a key stands for: a duration in milliseconds; NaN
-// for what is none.
+// Size returns the number that represents a value of a swept key. Durations are in milliseconds. Size returns
+// NaN if the value is not numeric.
 func Size(value string) float64 {
-	if m := call.FindStringSubmatch(value); m != nil {
+	if m := distributionCall.FindStringSubmatch(value); m != nil {
 		args := strings.Split(m[2], ",")
 		x := milliseconds(strings.TrimSpace(args[0]))
 		switch {
 		case m[1] == "uniform" && len(args) == 2:
 			return (x + milliseconds(strings.TrimSpace(args[1]))) / 2
-		case m[1] == "normal" && len(args) == 2: // negative draws are 0
+		case m[1] == "normal" && len(args) == 2: // Negative draws count as 0.
 			if b := milliseconds(strings.TrimSpace(args[1])); b > 0 {
 				return x*math.Erfc(-x/b/math.Sqrt2)/2 + b*math.Exp(-x*x/b/b/2)/math.Sqrt(2*math.Pi)
 			}
-		case m[1] == "pareto" && len(args) == 2: // the mean, where there is one
+		case m[1] == "pareto" && len(args) == 2: // The mean exists only if alpha > 1.
 			if alpha, err := strconv.ParseFloat(strings.TrimSpace(args[1]), 64); err == nil && alpha > 1 {
 				return x * alpha / (alpha - 1)
 			}
 		}
 		return x
 	}
-	low, _ := ends(value)
+	low, _ := rangeBounds(value)
 	return low
 }
 
@@ -171,22 +171,22 @@ func milliseconds(s string) float64 {
 	return float64(d) / float64(time.Millisecond)
 }
 
-// Plain writes a value of a scenario as a paper would: "uniform(4ms, 6ms)" is "4-6 ms".
+// Plain formats a scenario value for readers. For example, "uniform(4ms, 6ms)" becomes "4-6 ms".
 func Plain(value string) string {
 	switch value {
 	case "true":
 		return "on"
 	case "false":
 		return "off"
-	case "eager", "heartbeat": // of raft.commit_notice
+	case "eager", "heartbeat": // values of raft.commit_notice
 		return map[string]string{"eager": "immediate notice", "heartbeat": "delayed notice"}[value]
 	}
 	if low, high, ok := strings.Cut(value, "-"); ok && !strings.Contains(value, "(") {
-		return between(low, high)
+		return formatRange(low, high)
 	}
-	m := call.FindStringSubmatch(value)
+	m := distributionCall.FindStringSubmatch(value)
 	if m == nil {
-		return inUnits(value)
+		return formatDuration(value)
 	}
 	args := strings.Split(m[2], ",")
 	for i := range args {
@@ -194,23 +194,23 @@ func Plain(value string) string {
 	}
 	switch {
 	case m[1] == "constant":
-		return inUnits(args[0])
+		return formatDuration(args[0])
 	case m[1] == "uniform" && len(args) == 2:
-		return between(args[0], args[1])
+		return formatRange(args[0], args[1])
 	case m[1] == "normal" && len(args) == 2:
-		return strings.TrimSuffix(inUnits(args[0]), " ms") + " ± " + inUnits(args[1]) + ", never below 0"
+		return strings.TrimSuffix(formatDuration(args[0]), " ms") + " ± " + formatDuration(args[1]) + ", never below 0"
 	case m[1] == "exponential":
-		return "about " + inUnits(args[0])
+		return "about " + formatDuration(args[0])
 	case m[1] == "lognormal":
-		return inUnits(args[0]) + " in the median"
+		return formatDuration(args[0]) + " in the median"
 	case m[1] == "pareto":
-		return "at least " + inUnits(args[0])
+		return "at least " + formatDuration(args[0])
 	}
 	return value
 }
 
-func between(low, high string) string {
-	low, high = inUnits(low), inUnits(high)
+func formatRange(low, high string) string {
+	low, high = formatDuration(low), formatDuration(high)
 	if low == high {
 		return low
 	}
@@ -220,8 +220,9 @@ func between(low, high string) string {
 	return low + "-" + high
 }
 
-// inUnits writes a duration in milliseconds, and from a second on in seconds.
-func inUnits(s string) string {
+// formatDuration formats a duration in milliseconds, or in seconds if it is at least one second. Other text
+// is returned unchanged.
+func formatDuration(s string) string {
 	if _, err := time.ParseDuration(s); err != nil || s == "0" {
 		return s
 	}
