@@ -13,11 +13,11 @@ import (
 	"raftzab/results"
 )
 
-// A caption is short sentences: what the figure shows, the main conditions, n, and how
-// many trials were censored. Notes have the rest.
+// A caption is a list of short sentences. They state what the figure shows, the main conditions, n, and the
+// share of censored trials. Further details go to notes.csv.
 type caption struct{ sentences []string }
 
-func (c *caption) say(format string, args ...any) {
+func (c *caption) addf(format string, args ...any) {
 	s := strings.TrimSpace(fmt.Sprintf(format, args...))
 	if s == "" {
 		return
@@ -33,18 +33,18 @@ func (c *caption) say(format string, args ...any) {
 
 func (c *caption) String() string { return strings.Join(c.sentences, " ") + "\n" }
 
-// begin says what the scenario says of the figure, and where it took place.
-func (c *caption) begin(f *figure.Figure, placed []figure.Placed) {
+// addIntro adds the title and caption from the scenario, and the conditions that all cells share.
+func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 	var cells []results.Cell
 	for _, p := range placed {
 		cells = append(cells, *p.Cell)
 	}
-	c.say("%s", f.Title)
-	c.say("%s", f.Caption)
-	c.say("%s", f.WritersNote(placed))
+	c.addf("%s", f.Title)
+	c.addf("%s", f.Caption)
+	c.addf("%s", f.WritersNote(placed))
 	var where []string
 	add := func(format, key string) {
-		if value := shared(cells, key); value != "" {
+		if value := sharedSetting(cells, key); value != "" {
 			where = append(where, fmt.Sprintf(format, value))
 		}
 	}
@@ -58,27 +58,27 @@ func (c *caption) begin(f *figure.Figure, placed []figure.Placed) {
 	}
 	add("election timeout %s", "raft.election_timeout")
 	if zab := zabTimeout(cells); zab != "" {
-		if shared(cells, "raft.election_timeout") == "" {
+		if sharedSetting(cells, "raft.election_timeout") == "" {
 			zab = "timeout " + zab
 		}
 		where = append(where, "Zab's "+zab)
 	}
 	if len(where) > 0 {
-		c.say("%s", strings.Join(where, ", "))
+		c.addf("%s", strings.Join(where, ", "))
 	}
-	c.say("%s", figure.EtcdNote(placed))
+	c.addf("%s", figure.EtcdNote(placed))
 }
 
-// leftOut names the systems of the figure that could not run on the machine.
-func (c *caption) leftOut(d *results.Data, cells []figure.Placed) {
+// addLeftOut names the systems of the figure that could not run on the machine.
+func (c *caption) addLeftOut(d *results.Data, cells []figure.Placed) {
 	for _, l := range d.Run.LeftOut {
 		if slices.ContainsFunc(cells, func(p figure.Placed) bool { return p.Cell.System == l.System && p.Cell.Mode == l.Mode }) {
-			c.say("Not run here: real processes of %s", figure.SystemName(l.System))
+			c.addf("Not run here: real processes of %s", figure.SystemName(l.System))
 		}
 	}
 }
 
-// delayOf says how long messages take, if it is the same in all cells.
+// delayOf describes the one-way delay. It returns "" if the cells have different delays.
 func delayOf(cells []results.Cell) (delay string) {
 	for i := range cells {
 		is := ""
@@ -99,8 +99,8 @@ func delayOf(cells []results.Cell) (delay string) {
 	return delay
 }
 
-// zabTimeout is after how long Zab's servers give a silent leader up, if it is the same in all
-// cells.
+// zabTimeout returns how long Zab's servers wait for a silent leader. It returns "" if the cells have
+// different timeouts.
 func zabTimeout(cells []results.Cell) (timeout string) {
 	for i := range cells {
 		if figure.Governs("zab.", cells[i].System) {
@@ -123,7 +123,7 @@ var statistics = map[string]string{
 	"median": "medians", "mean": "means", "share": "shares", "max": "maxima", "min": "minima",
 }
 
-// A trialCount says how many trials there are of each mode: the least and the most of a series.
+// A trialCount holds the minimum and maximum number of trials per point or sample, by mode.
 type trialCount map[string][2]int
 
 func (t trialCount) add(mode string, n int) {
@@ -137,9 +137,9 @@ func (t trialCount) add(mode string, n int) {
 func (t trialCount) String() string {
 	text := func(mode string) string {
 		if n := t[mode]; n[0] < n[1] {
-			return count(n[0]) + " to " + count(n[1])
+			return formatCount(n[0]) + " to " + formatCount(n[1])
 		}
-		return count(t[mode][1])
+		return formatCount(t[mode][1])
 	}
 	if len(t) == 2 && t["sim"] != t["live"] {
 		return text("sim") + " simulated, " + text("live") + " real"
@@ -153,18 +153,18 @@ func (t trialCount) String() string {
 	return text("conversation")
 }
 
-// numbers says what stands on the axis, and how much is behind it.
-func (c *caption) numbers(p *picture) {
+// addStatistics names the plotted statistics, the number of trials and the share of censored trials.
+func (c *caption) addStatistics(p *chart) {
 	trials, censored, of, intervals, missing, arrows := trialCount{}, 0.0, []string(nil), false, false, false
-	add := func(s *figure.Series, n, beyond int) {
+	add := func(s *figure.Series, n, numCensored int) {
 		trials.add(s.Mode, n)
-		if beyond > 0 && !slices.Contains(of, s.Label) {
+		if numCensored > 0 && !slices.Contains(of, s.Label) {
 			of = append(of, s.Label)
 		}
-		if p.f.Mark == figure.Phases { // those beyond are not among n
-			n += beyond
+		if p.f.Mark == figure.Phases { // In a phases figure, n excludes censored trials.
+			n += numCensored
 		}
-		censored = max(censored, float64(beyond)/float64(max(n, 1)))
+		censored = max(censored, float64(numCensored)/float64(max(n, 1)))
 	}
 	series, singles := 0, false
 	p.each(func(s *figure.Series) {
@@ -197,43 +197,43 @@ func (c *caption) numbers(p *picture) {
 	switch {
 	case len(trials) == 0:
 	case p.f.Mark == figure.CDF:
-		c.say("Cumulative distributions, %s", n)
+		c.addf("Cumulative distributions, %s", n)
 	case p.f.Mark == figure.Phases:
-		c.say("Means of %s elections, with 95 %% intervals of the sum", trials)
+		c.addf("Means of %s elections, with 95 %% intervals of the sum", trials)
 	case intervals && missing && p.f.Mark != figure.Table:
-		c.say("%s, %s; with 95 %% intervals from %d trials on", words, n, results.LeastForInterval)
+		c.addf("%s, %s; with 95 %% intervals from %d trials on", words, n, results.LeastForInterval)
 	case intervals && p.f.Mark != figure.Table:
-		c.say("%s with 95 %% intervals, %s", words, n)
+		c.addf("%s with 95 %% intervals, %s", words, n)
 	case words == "":
-		c.say("%s", n)
+		c.addf("%s", n)
 	default:
-		c.say("%s, %s", words, n)
+		c.addf("%s, %s", words, n)
 	}
 	pictured := p.f.Mark != figure.Table && p.f.Mark != figure.Phases
 	if singles {
-		c.say("Small dots: single trials")
+		c.addf("Small dots: single trials")
 	}
 	if live && sim && p.f.Mark == figure.Line {
-		c.say("Lines: simulated; marks: real processes, moved sideways")
+		c.addf("Lines: simulated; marks: real processes, moved sideways")
 	} else if live && sim && pictured {
-		c.say("Filled marks: real processes; hollow: simulated")
+		c.addf("Filled marks: real processes; hollow: simulated")
 	} else if live && !sim && !strings.Contains(strings.ToLower(p.f.Title), "real") {
-		c.say("Real processes")
+		c.addf("Real processes")
 	}
 	if arrows && p.f.Mark == figure.Line {
-		c.say("Arrows: not reached within the time limit in most trials")
+		c.addf("Arrows: not reached within the time limit in most trials")
 	}
-	left, whose := "", ""
+	left, ofSeries := "", ""
 	if p.f.Mark == figure.Phases {
 		left = " and are left out"
 	}
 	if len(of) <= 2 && series > len(of) {
-		whose = " of " + strings.Join(of, " and ")
+		ofSeries = " of " + strings.Join(of, " and ")
 	}
 	switch {
 	case censored >= 0.005:
-		c.say("Up to %.0f %% of trials%s reached the time limit%s", 100*censored, whose, left)
+		c.addf("Up to %.0f %% of trials%s reached the time limit%s", 100*censored, ofSeries, left)
 	case censored > 0:
-		c.say("Some trials%s reached the time limit%s", whose, left)
+		c.addf("Some trials%s reached the time limit%s", ofSeries, left)
 	}
 }

@@ -11,15 +11,15 @@ import (
 	"raftzab/plots/figure"
 )
 
-// steps is how many of a distribution are drawn.
-const steps = 400
+// maxSteps is the maximum number of steps drawn for a distribution.
+const maxSteps = 400
 
-// few is up to how many values each has a marker.
-const few = 40
+// maxMarkedSteps is the largest number of steps for which every step gets a marker.
+const maxMarkedSteps = 40
 
-// drawCDFs draws the share of trials up to each value. A curve with censored trials goes
-// on at its height to the edge.
-func drawCDFs(p *picture, published []cross) drawing {
+// drawCDFs draws the cumulative distribution of each series. A curve with censored trials stays below 1 and
+// continues horizontally to the right edge.
+func drawCDFs(p *chart, published []cross) drawing {
 	var values []float64
 	p.each(func(s *figure.Series) {
 		values = append(values, s.Sample[0], s.Sample.Quantile(0.999))
@@ -30,8 +30,8 @@ func drawCDFs(p *picture, published []cross) drawing {
 	for _, r := range published {
 		values = append(values, r.x)
 	}
-	how := p.f.XScale
-	xs := scaleOf(values, how)
+	kind := p.f.XScale
+	xs := scaleOf(values, kind)
 	if xs.zero {
 		xs.low = xs.high / 1e4
 	}
@@ -45,11 +45,11 @@ func drawCDFs(p *picture, published []cross) drawing {
 		pl := newPanel()
 		xs.apply(&pl.X, g.tileWidth()-30)
 		ys.apply(&pl.Y, 0)
-		pl.Add(gridLines(true, true), painter(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(gridLines(true, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.at(a)), Y: y(b)} }
 			for j := range p.panels[i].Series {
-				p.curve(c, &p.panels[i].Series[j], at)
+				p.drawCDF(c, &p.panels[i].Series[j], at)
 			}
 			for _, r := range published {
 				r.draw(c, at(r.x, r.y))
@@ -59,11 +59,11 @@ func drawCDFs(p *picture, published []cross) drawing {
 	})
 }
 
-// curve draws one distribution in steps.
-func (p *picture) curve(c draw.Canvas, s *figure.Series, at func(x, y float64) vg.Point) {
-	style := lookOf(s, p.systems)
+// drawCDF draws one distribution as a step function.
+func (p *chart) drawCDF(c draw.Canvas, s *figure.Series, at func(x, y float64) vg.Point) {
+	style := styleOf(s, p.systems)
 	n, all := len(s.Sample)-s.Sample.Censored(), float64(len(s.Sample))
-	shown := min(n, steps)
+	shown := min(n, maxSteps)
 	var line, corners []vg.Point
 	before := 0.0
 	for i := range shown {
@@ -77,15 +77,15 @@ func (p *picture) curve(c draw.Canvas, s *figure.Series, at func(x, y float64) v
 	}
 	c.StrokeLines(style.line, line)
 	for i, corner := range corners {
-		if shown <= few || marked(i, shown, s.Variant+slices.Index(shapes, style.marker.shape)) {
+		if shown <= maxMarkedSteps || hasMarker(i, shown, s.Variant+slices.Index(shapes, style.marker.shape)) {
 			style.marker.draw(c, corner)
 		}
 	}
 }
 
-// marked reports whether a step of a large sample has a marker: three have, a little apart
-// from series to series.
-func marked(i, n, series int) bool {
+// hasMarker reports whether step i of n gets a marker in a large sample. Three steps get one. Their positions
+// differ slightly between series.
+func hasMarker(i, n, series int) bool {
 	for _, q := range []float64{0.2, 0.45, 0.7} {
 		if i == int((q+0.04*float64(series%5))*float64(n)) {
 			return true

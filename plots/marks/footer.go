@@ -12,8 +12,8 @@ const footerLine = 9
 
 var footerStyle = textStyle(small, darkGrey, text.XLeft, text.YBottom)
 
-// withFooter returns the drawing with a list in small type below it. It stays with a figure that is
-// copied without its caption. Lines break between the items of the list.
+// withFooter returns the drawing with a list in small type below it. The footer is part of the image, so it
+// remains if the figure is copied without its caption. Lines break between the items of the list.
 func (d drawing) withFooter(list string) drawing {
 	if d.draw == nil || list == "" {
 		return d
@@ -21,21 +21,21 @@ func (d drawing) withFooter(list string) drawing {
 	var lines []string
 	for _, group := range strings.Split(list, "; ") {
 		for i, item := range strings.SplitAfter(group, ", ") {
-			if last := len(lines) - 1; i > 0 && footerStyle.Width(lines[last]+item) <= d.width-2*edge {
+			if last := len(lines) - 1; i > 0 && footerStyle.Width(lines[last]+item) <= d.width-2*margin {
 				lines[last] += item
 			} else {
 				lines = append(lines, item)
 			}
 		}
 	}
-	room, above := vg.Length(len(lines))*footerLine+edge, d.draw
+	room, above := vg.Length(len(lines))*footerLine+margin, d.draw
 	d.height += room
 	d.draw = func(c draw.Canvas) {
 		c.SetColor(white)
 		c.Fill(c.Rectangle.Path())
 		above(draw.Crop(c, 0, 0, room, 0))
 		for i, line := range lines {
-			c.FillText(footerStyle, vg.Point{X: c.Min.X + edge, Y: c.Min.Y + room - vg.Length(i+1)*footerLine}, strings.TrimSpace(line))
+			c.FillText(footerStyle, vg.Point{X: c.Min.X + margin, Y: c.Min.Y + room - vg.Length(i+1)*footerLine}, strings.TrimSpace(line))
 		}
 	}
 	return d

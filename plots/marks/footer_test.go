@@ -12,7 +12,7 @@ import (
 	"raftzab/results"
 )
 
-// measuredOn gives the live cells versions and a date. Consul's are one day later.
+// measuredOn gives the live cells versions and a date. The date of Consul's cells is one day later.
 func measuredOn(d *results.Data) {
 	versions := map[string]map[string]string{"zookeeper": {"zookeeper": "3.9.3", "java": "17"}, "etcd-server": {"etcd": "v3.7.4"}, "consul-server": {"consul": "v1.15.4"}}
 	d.Run.Cells = nil
@@ -31,26 +31,26 @@ func TestFiguresShowTheVersionsAndDaysOfTheirLiveCells(t *testing.T) {
 		`system == "consul-server" || system == "hashicorp"`: {"2026-01-02: hashicorp/raft", "2026-01-03: Consul 1.15.4"},
 		`mode == "sim"`: nil,
 	} {
-		_, d, caption := ofBuiltIn(t, "timeouts", 6, func(data *results.Data, f *figure.Figure) {
+		_, d, caption := drawBuiltIn(t, "timeouts", 6, func(data *results.Data, f *figure.Figure) {
 			measuredOn(data)
 			f.Where = "(" + f.Where + ") && (" + where + ")"
 		})
-		if _, said, _ := strings.Cut(caption, "Measured: "); strings.TrimSuffix(said, ".\n") != strings.Join(want, "; ") {
+		if _, notes, _ := strings.Cut(caption, "Measured: "); strings.TrimSuffix(notes, ".\n") != strings.Join(want, "; ") {
 			t.Errorf("%s: %s", where, caption)
 		}
-		s := &seen{width: d.width, height: d.height}
+		s := &recordingCanvas{width: d.width, height: d.height}
 		d.draw(draw.New(s))
 		for _, line := range want {
-			if !slices.ContainsFunc(s.texts, func(x seenText) bool { return x.text == line }) {
+			if !slices.ContainsFunc(s.texts, func(x recordedText) bool { return x.text == line }) {
 				t.Errorf("%s: the picture lacks %q", where, line)
 			}
 		}
 	}
 }
 
-// With heartbeats every 20 ms, etcd makes 140-260 ms of 150-300 ms.
+// With heartbeats every 20 ms, etcd turns 150-300 ms into 140-260 ms.
 func TestEtcdStandsAtItsRealTimeout(t *testing.T) {
-	panels, _, caption := ofBuiltIn(t, "timeouts", 6, func(_ *results.Data, f *figure.Figure) {
+	panels, _, caption := drawBuiltIn(t, "timeouts", 6, func(_ *results.Data, f *figure.Figure) {
 		f.Mark, f.X, f.Where = figure.Line, "raft.election_timeout", `case == "silent" && mode == "live" && (raft.election_timeout == "150ms-300ms" || raft.election_timeout == "1s-2s")`
 	})
 	at := map[string]float64{}
@@ -63,7 +63,7 @@ func TestEtcdStandsAtItsRealTimeout(t *testing.T) {
 }
 
 func TestThroughputComesWithTheDifferencesInWork(t *testing.T) {
-	_, _, caption := ofBuiltIn(t, "read-share", 6, func(data *results.Data, f *figure.Figure) { measuredOn(data) })
+	_, _, caption := drawBuiltIn(t, "read-share", 6, func(data *results.Data, f *figure.Figure) { measuredOn(data) })
 	for _, want := range []string{"keep no values in memory", "GOGC=400", "writers are at the leader"} {
 		if !strings.Contains(caption, want) {
 			t.Errorf("the caption lacks %q: %s", want, caption)

@@ -10,36 +10,36 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 )
 
-// A grid lays panels out below one legend: up to two panels in one column of a page, one
-// below the other, three side by side over two columns of it, and more in two columns.
-// Nothing but data is inside the axes.
+// A grid lays out panels below one legend. One or two panels are stacked in one page column. Three panels are
+// placed side by side across the page. More panels are arranged in two columns. The area inside the axes
+// contains only data.
 type grid struct {
-	titles        []string // of the panels
-	legend        []entry
-	xName, yName  string // of the axes, which all panels share
+	titles        []string // panel titles
+	legend        []legendEntry
+	xName, yName  string // axis labels that all panels share
 	columns, rows int
-	width, row    vg.Length // of the whole; from axis to axis
+	width, row    vg.Length // total width, and height of one row of panels
 }
 
-// An entry of a legend is text behind a sample of a given width.
-type entry struct {
+// A legendEntry is a sample of a given width, followed by text.
+type legendEntry struct {
 	text   string
 	width  vg.Length
 	sample func(c draw.Canvas, left, right, y vg.Length)
 }
 
-// Space in points.
+// These are layout sizes, in points.
 const (
-	edge       = 3
-	between    = 12
+	margin     = 3
+	panelGap   = 12
 	titleLine  = 12
 	legendLine = 11
-	axisHeight = 27 // tick labels and the name of the axis
+	axisHeight = 27 // room for the tick labels and the axis label
 	rowHeight  = 13
-	page       = 8.5 * vg.Inch // of figure, so that a page has room for a short caption
+	maxHeight  = 8.5 * vg.Inch // maximum figure height, which leaves room for a short caption
 )
 
-func gridOf(titles []string, legend []entry, xName, yName string, row vg.Length) grid {
+func gridOf(titles []string, legend []legendEntry, xName, yName string, row vg.Length) grid {
 	g := grid{titles, legend, xName, yName, 2, (len(titles) + 1) / 2, twoColumn, row}
 	switch len(titles) {
 	case 1, 2:
@@ -52,10 +52,10 @@ func gridOf(titles []string, legend []entry, xName, yName string, row vg.Length)
 
 // tileWidth is the width of a panel, axis labels included.
 func (g *grid) tileWidth() vg.Length {
-	return (g.width - 2*edge - vg.Length(g.columns-1)*between) / vg.Length(g.columns)
+	return (g.width - 2*margin - vg.Length(g.columns-1)*panelGap) / vg.Length(g.columns)
 }
 
-// headHeight is what titles need.
+// headHeight returns the height that panel titles need.
 func (g *grid) headHeight() vg.Length {
 	if !slices.ContainsFunc(g.titles, func(t string) bool { return t != "" }) {
 		return 0
@@ -63,17 +63,17 @@ func (g *grid) headHeight() vg.Length {
 	return titleLine
 }
 
-// left and bottom report whether panel i names the axis that it shares with its
-// row or column.
+// left and bottom report whether panel i is the leftmost of its row or the lowest of its column. Only those
+// panels label the shared axes.
 func (g *grid) left(i int) bool   { return i%g.columns == 0 }
 func (g *grid) bottom(i int) bool { return i+g.columns >= len(g.titles) }
 
-// drawing returns the picture of all panels, each made by panel.
+// drawing returns the drawing of the whole grid. It calls panel to create each plot.
 func (g *grid) drawing(panel func(i int) *plot.Plot) drawing {
 	lines := g.legendLines()
-	top := vg.Length(len(lines))*legendLine + edge + g.headHeight()
-	heads := vg.Length(g.rows-1)*g.headHeight() + top + edge
-	g.row = min(g.row, (page-heads)/vg.Length(g.rows))
+	top := vg.Length(len(lines))*legendLine + margin + g.headHeight()
+	heads := vg.Length(g.rows-1)*g.headHeight() + top + margin
+	g.row = min(g.row, (maxHeight-heads)/vg.Length(g.rows))
 	height := vg.Length(g.rows)*g.row + heads
 	return drawing{g.width, height, g.legend, func(c draw.Canvas) {
 		c.SetColor(white)
@@ -84,7 +84,7 @@ func (g *grid) drawing(panel func(i int) *plot.Plot) drawing {
 			if i < len(g.titles) {
 				p = panel(i)
 				if g.left(i) && g.yName != "" {
-					p.Y.Label.Text = " " // only its place: see below
+					p.Y.Label.Text = " " // Reserve the space. The label is drawn below.
 				}
 				if g.bottom(i) && g.xName != "" {
 					p.X.Label.Text = " "
@@ -92,8 +92,8 @@ func (g *grid) drawing(panel func(i int) *plot.Plot) drawing {
 			}
 			plots[i/g.columns] = append(plots[i/g.columns], p)
 		}
-		tiles := draw.Tiles{Rows: g.rows, Cols: g.columns, PadTop: top, PadY: g.headHeight() + 4, PadX: between,
-			PadBottom: edge, PadLeft: edge, PadRight: edge}
+		tiles := draw.Tiles{Rows: g.rows, Cols: g.columns, PadTop: top, PadY: g.headHeight() + 4, PadX: panelGap,
+			PadBottom: margin, PadLeft: margin, PadRight: margin}
 		canvases := plot.Align(plots, tiles, c)
 		for i, title := range g.titles {
 			p, canvas := plots[i/g.columns][i%g.columns], canvases[i/g.columns][i%g.columns]
@@ -102,8 +102,8 @@ func (g *grid) drawing(panel func(i int) *plot.Plot) drawing {
 			at := vg.Point{X: data.Min.X, Y: data.Max.Y + 3}
 			c.FillText(textStyle(normal, black, text.XLeft, text.YBottom), at, title)
 			if g.bottom(i) {
-				// Plot would reserve room for the name as if a logarithmic axis
-				// were linear, and panels would no longer be of one width.
+				// Draw the axis label here. Package plot would reserve room for it as if a logarithmic axis
+				// were linear, and the panels would get different widths.
 				at := vg.Point{X: data.Center().X, Y: canvas.Min.Y}
 				c.FillText(textStyle(normal, black, text.XCenter, text.YBottom), at, g.xName)
 			}
@@ -112,26 +112,27 @@ func (g *grid) drawing(panel func(i int) *plot.Plot) drawing {
 		name := textStyle(normal, black, text.XCenter, text.YTop)
 		name.Rotation = math.Pi / 2
 		middle := (plots[0][0].DataCanvas(first).Max.Y + plots[g.rows-1][0].DataCanvas(last).Min.Y) / 2
-		c.FillText(name, vg.Point{X: first.Min.X, Y: middle}, g.yName) // once for all panels
+		c.FillText(name, vg.Point{X: first.Min.X, Y: middle}, g.yName) // All panels share this label.
 		drawLegend(c, lines)
 	}}
 }
 
 const (
-	sampleGap = 3  // from sample to text
-	entryGap  = 12 // from entry to entry
+	sampleGap = 3  // space between a sample and its text
+	entryGap  = 12 // space between two entries
 )
 
 var legendStyle = textStyle(small, black, text.XLeft, text.YCenter)
 
-func (e *entry) size() vg.Length { return e.width + sampleGap + legendStyle.Width(e.text) }
+func (e *legendEntry) size() vg.Length { return e.width + sampleGap + legendStyle.Width(e.text) }
 
-// legendLines breaks the legend into as few lines as it fits into, and fills
-// them evenly if they then still fit.
-func (g *grid) legendLines() (lines [][]entry) {
+// legendLines breaks the legend into as few lines as possible. It distributes the entries evenly if the lines
+// then still fit.
+func (g *grid) legendLines() (lines [][]legendEntry) {
 	var used vg.Length
 	for _, e := range g.legend {
-		if used += entryGap + e.size(); len(lines) == 0 || used > g.width-2*edge {
+		used += entryGap + e.size()
+		if len(lines) == 0 || used > g.width-2*margin {
 			lines, used = append(lines, nil), e.size()
 		}
 		lines[len(lines)-1] = append(lines[len(lines)-1], e)
@@ -141,14 +142,14 @@ func (g *grid) legendLines() (lines [][]entry) {
 	}
 	even := slices.Collect(slices.Chunk(g.legend, (len(g.legend)+len(lines)-1)/len(lines)))
 	for _, line := range even {
-		if lineWidth(line) > g.width-2*edge {
+		if lineWidth(line) > g.width-2*margin {
 			return lines
 		}
 	}
 	return even
 }
 
-func lineWidth(line []entry) vg.Length {
+func lineWidth(line []legendEntry) vg.Length {
 	width := vg.Length(-entryGap)
 	for i := range line {
 		width += entryGap + line[i].size()
@@ -156,9 +157,9 @@ func lineWidth(line []entry) vg.Length {
 	return width
 }
 
-// drawLegend centres each line at the top.
-func drawLegend(c draw.Canvas, lines [][]entry) {
-	y := c.Max.Y - edge - legendLine/2
+// drawLegend draws the lines of the legend, centred at the top of the canvas.
+func drawLegend(c draw.Canvas, lines [][]legendEntry) {
+	y := c.Max.Y - margin - legendLine/2
 	for _, line := range lines {
 		x := c.Center().X - lineWidth(line)/2
 		for _, e := range line {

@@ -12,32 +12,34 @@ import (
 	"raftzab/plots/figure"
 )
 
-// A lines is a picture whose series stand over what is varied, to scale. Series have lines and marks.
-// But where simulated and live series meet, the simulated ones are lines, and the live ones marks.
-// What theory expects is a line: that of the series, or a dotted one if other lines are data.
-type lines struct {
-	*picture
-	mixed       bool // it has simulated and live series
-	theoryApart bool
+// A lineChart plots series over a swept key. Series normally have both lines and markers. In a chart with
+// simulated and live series, simulated series are lines and live series are markers.
+//
+// The line of a series with theoretical values shows those values. If other lines show data, the theoretical
+// values get a separate dotted line instead.
+type lineChart struct {
+	*chart
+	mixed          bool // The chart has both simulated and live series.
+	separateTheory bool
 }
 
-func linesOf(p *picture) lines {
+func newLineChart(p *chart) lineChart {
 	var sim, live, with, without bool
 	p.each(func(s *figure.Series) {
 		sim, live = sim || s.Mode == "sim", live || s.Mode == "live"
 		with, without = with || hasTheory(s), without || !hasTheory(s)
 	})
-	return lines{p, sim && live, with && (without || sim && live)}
+	return lineChart{p, sim && live, with && (without || sim && live)}
 }
 
 func hasTheory(s *figure.Series) bool {
 	return slices.ContainsFunc(s.Points, func(x figure.Point) bool { return x.Expected != nil })
 }
 
-// A placer turns a pair of values into a point of the canvas.
-type placer func(x, y float64) vg.Point
+// A transform maps data coordinates to a point on the canvas.
+type transform func(x, y float64) vg.Point
 
-func drawLines(p *picture, published []cross) drawing {
+func drawLines(p *chart, published []cross) drawing {
 	var places []float64
 	p.each(func(s *figure.Series) {
 		for _, x := range s.Points {
@@ -46,7 +48,7 @@ func drawLines(p *picture, published []cross) drawing {
 			}
 		}
 	})
-	l := linesOf(p)
+	l := newLineChart(p)
 	g := gridOf(p.titles(), l.legend(), p.panels[0].XAxis, p.axisName(), p.height())
 	xs := scaleOf(places, p.f.XScale)
 	if !xs.log {
@@ -55,20 +57,20 @@ func drawLines(p *picture, published []cross) drawing {
 	xs = xs.padded(0.04, 0.04)
 	if !xs.zero {
 		slices.Sort(places)
-		xs.marks = slices.Compact(places)
+		xs.ticks = slices.Compact(places)
 	}
 	return g.drawing(func(i int) *plot.Plot {
 		pl := newPanel()
-		ys := scaleOf(p.numbers(i), p.f.YScale).padded(0, 0.06)
-		if ys.log || l.mixed { // so that the axis hides no mark
+		ys := scaleOf(p.axisValues(i), p.f.YScale).padded(0, 0.06)
+		if ys.log || l.mixed { // Keep the axis from hiding a marker.
 			ys = ys.padded(0.04, 0)
 		}
 		xs.apply(&pl.X, g.tileWidth()-30)
 		ys.apply(&pl.Y, 0)
-		pl.Add(gridLines(false, true), painter(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(gridLines(false, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.at(a)), Y: y(ys.at(b))} }
-			l.panel(c, p.panels[i].Series, at)
+			l.drawPanel(c, p.panels[i].Series, at)
 			for _, r := range published {
 				r.draw(c, at(r.x, r.y))
 			}
@@ -79,33 +81,34 @@ func drawLines(p *picture, published []cross) drawing {
 
 var theoryLine = draw.LineStyle{Color: black, Width: 0.9, Dashes: []vg.Length{1, 1.5}}
 
-// legend has the series, and what other lines mean.
-func (l lines) legend() []entry {
-	entries := l.picture.legend(func(s *figure.Series) (line, mark bool, mode string) {
+// legend returns the entries for the series, the theory line and the pale lines.
+func (l lineChart) legend() []legendEntry {
+	entries := l.chart.legend(func(s *figure.Series) (line, mark bool, mode string) {
 		switch {
 		case !l.mixed || s.Constant:
 			return true, !s.Constant, s.Mode
 		case s.Mode == "live" || len(s.Points) == 1:
 			return false, true, s.Mode
 		}
-		return true, l.twin(s, "live"), "live"
+		return true, l.hasCounterpart(s, "live"), "live"
 	})
 	stroke := func(style draw.LineStyle) func(c draw.Canvas, left, right, y vg.Length) {
 		return func(c draw.Canvas, left, right, y vg.Length) { c.StrokeLine2(style, left, y, right, y) }
 	}
-	if l.theoryApart {
-		entries = append(entries, entry{"theory" + l.theoryOf(), 22, stroke(theoryLine)})
+	if l.separateTheory {
+		entries = append(entries, legendEntry{"theory" + l.theoryOf(), 22, stroke(theoryLine)})
 	}
 	pale := false
 	l.each(func(s *figure.Series) { pale = pale || s.Unforwarded })
 	if pale {
-		entries = append(entries, entry{"pale: cannot forward, so writer still at leader", 22, stroke(draw.LineStyle{Color: tint(catalog.Blue, 0.6), Width: 1.4})})
+		entries = append(entries, legendEntry{"pale: cannot forward, so writer still at leader", 22, stroke(draw.LineStyle{Color: tint(catalog.Blue, 0.6), Width: 1.4})})
 	}
 	return entries
 }
 
-// theoryOf names the system that theory is about, if there is only one.
-func (l lines) theoryOf() string {
+// theoryOf returns " for " and the name of the system that has theoretical values. It returns "" if several
+// systems have them.
+func (l lineChart) theoryOf() string {
 	var systems []string
 	l.each(func(s *figure.Series) {
 		if hasTheory(s) && !slices.Contains(systems, s.System) {
@@ -118,58 +121,60 @@ func (l lines) theoryOf() string {
 	return " for " + figure.SystemName(systems[0])
 }
 
-// isBare reports whether a series is a line without marks.
-func (l lines) isBare(s *figure.Series) bool {
+// isLineOnly reports whether a series is drawn as a line without markers.
+func (l lineChart) isLineOnly(s *figure.Series) bool {
 	return l.mixed && s.Mode == "sim" && len(s.Points) > 1 && s.Points[0].Trials == nil
 }
 
-// panel draws series: first all that must not hide data, and last the marks.
-func (l lines) panel(c draw.Canvas, all []figure.Series, at placer) {
+// drawPanel draws the series of one panel. It draws bands first and markers last, so that nothing hides the
+// data.
+func (l lineChart) drawPanel(c draw.Canvas, all []figure.Series, at transform) {
 	for i := range all {
-		if l.isBare(&all[i]) {
-			l.band(c, &all[i], at)
+		if l.isLineOnly(&all[i]) {
+			l.drawBand(c, &all[i], at)
 		}
 	}
 	if !l.mixed {
 		for i := range all {
-			l.line(c, &all[i], at)
-			l.marks(c, &all[i], at, 0, widestLane)
+			l.drawLine(c, &all[i], at)
+			l.drawMarkers(c, &all[i], at, 0, widestLane)
 		}
-		l.theory(c, all, at)
+		l.drawTheory(c, all, at)
 		return
 	}
 	for i := range all {
-		l.line(c, &all[i], at)
+		l.drawLine(c, &all[i], at)
 	}
-	l.theory(c, all, at)
-	live, width := lanesOfLive(c, all, at)
+	l.drawTheory(c, all, at)
+	live, width := liveLanes(c, all, at)
 	for i := range all {
 		shift := vg.Length(0)
 		if k := slices.Index(live, i); k >= 0 {
 			shift = (vg.Length(k) - vg.Length(len(live)-1)/2) * width
 		}
-		l.marks(c, &all[i], at, shift, width)
+		l.drawMarkers(c, &all[i], at, shift, width)
 	}
 }
 
-// theory draws what theory expects, if that is not the line of the series.
-func (l lines) theory(c draw.Canvas, all []figure.Series, at placer) {
+// drawTheory draws the theoretical values if they have a separate dotted line.
+func (l lineChart) drawTheory(c draw.Canvas, all []figure.Series, at transform) {
 	for i := range all {
-		if s := &all[i]; l.theoryApart && hasTheory(s) && !l.twin(s, "sim") {
-			c.StrokeLines(theoryLine, expected(s, at))
+		if s := &all[i]; l.separateTheory && hasTheory(s) && !l.hasCounterpart(s, "sim") {
+			c.StrokeLines(theoryLine, theoryPoints(s, at))
 		}
 	}
 }
 
-// Widths of the lane in which a series has its mark at one value: alone, and with its single trials.
+// A lane is the horizontal space for the marker of one series at one x value. These are its widths without
+// and with single trials.
 const (
 	markLane   = 3.6
 	widestLane = 6.5
 )
 
-// lanesOfLive returns the indexes of the live series, and how far apart their marks stand at one value.
-// The marks of two values stay apart, and inside the panel.
-func lanesOfLive(c draw.Canvas, all []figure.Series, at placer) (live []int, width vg.Length) {
+// liveLanes returns the indexes of the live series and the distance between their markers at one x value. The
+// distance keeps all markers inside the panel and separates those of different x values.
+func liveLanes(c draw.Canvas, all []figure.Series, at transform) (live []int, width vg.Length) {
 	var places []vg.Length
 	width = markLane
 	for i := range all {
@@ -195,8 +200,8 @@ func lanesOfLive(c draw.Canvas, all []figure.Series, at placer) (live []int, wid
 	return live, width
 }
 
-// expected is the line of theory.
-func expected(s *figure.Series, at placer) (line []vg.Point) {
+// theoryPoints returns the theoretical values of a series as canvas points.
+func theoryPoints(s *figure.Series, at transform) (line []vg.Point) {
 	for _, x := range s.Points {
 		if x.Expected != nil {
 			line = append(line, at(x.X, *x.Expected))
@@ -205,60 +210,61 @@ func expected(s *figure.Series, at placer) (line []vg.Point) {
 	return line
 }
 
-// band draws the intervals of a line.
-func (l lines) band(c draw.Canvas, s *figure.Series, at placer) {
+// drawBand draws the confidence intervals of a series as a shaded band.
+func (l lineChart) drawBand(c draw.Canvas, s *figure.Series, at transform) {
 	var low, high []vg.Point
 	for _, x := range s.Points {
-		if v := x.Values[0]; known(v) && v.Interval != nil {
+		if v := x.Values[0]; isFinite(v) && v.Interval != nil {
 			low, high = append(low, at(x.X, v.Interval.Low)), append(high, at(x.X, v.Interval.High))
 		}
 	}
 	slices.Reverse(high)
-	c.FillPolygon(tint(lookOf(s, l.systems).line.Color, 0.85), append(low, high...))
+	c.FillPolygon(tint(styleOf(s, l.systems).line.Color, 0.85), append(low, high...))
 }
 
-// line draws the line of a series, if it has one.
-func (l lines) line(c draw.Canvas, s *figure.Series, at placer) {
-	style := lookOf(s, l.systems).line
+// drawLine draws the line of a series, if it has one.
+func (l lineChart) drawLine(c draw.Canvas, s *figure.Series, at transform) {
+	style := styleOf(s, l.systems).line
 	var line []vg.Point
 	for _, x := range s.Points {
-		if v := x.Values[0]; known(v) {
+		if v := x.Values[0]; isFinite(v) {
 			line = append(line, at(x.X, v.X))
 		}
 	}
 	switch {
 	case s.Constant && len(line) > 0:
 		c.StrokeLine2(style, c.Min.X, line[0].Y, c.Max.X, line[0].Y)
-	case hasTheory(s) && !l.theoryApart:
-		c.StrokeLines(style, expected(s, at))
+	case hasTheory(s) && !l.separateTheory:
+		c.StrokeLines(style, theoryPoints(s, at))
 	case !l.mixed || s.Mode == "sim":
 		c.StrokeLines(style, line)
 	}
 }
 
-// marks draws the marks of a series, moved sideways by shift. Single trials spread over a lane.
-func (l lines) marks(c draw.Canvas, s *figure.Series, at placer, shift, lane vg.Length) {
-	style := lookOf(s, l.systems)
+// drawMarkers draws the markers of a series, moved sideways by shift. Single trials are spread over the width
+// lane.
+func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, at transform, shift, lane vg.Length) {
+	style := styleOf(s, l.systems)
 	moved := func(x, y float64) vg.Point { return at(x, y).Add(vg.Point{X: shift}) }
 	for _, x := range s.Points {
 		v := x.Values[0]
-		if math.IsInf(v.X, 1) { // more than half of the trials are censored
+		if math.IsInf(v.X, 1) { // More than half of the trials are censored.
 			top := vg.Point{X: moved(x.X, 0).X, Y: c.Max.Y}
 			c.StrokeLine2(draw.LineStyle{Color: style.line.Color, Width: 1}, top.X, top.Y-7, top.X, top.Y)
 			marker{style.line.Color, triangleUp, true}.draw(c, vg.Point{X: top.X, Y: top.Y - 2})
 			continue
 		}
-		if s.Constant || l.isBare(s) || !known(v) {
+		if s.Constant || l.isLineOnly(s) || !isFinite(v) {
 			continue
 		}
 		if v.Interval != nil && !math.IsInf(v.Interval.High, 0) {
 			low, high := moved(x.X, v.Interval.Low), moved(x.X, v.Interval.High)
-			if high.Y-low.Y > 4 { // else the marker hides it
+			if high.Y-low.Y > 4 { // The marker would hide a shorter interval.
 				whisker(c, draw.LineStyle{Color: style.line.Color, Width: 0.6}, low, high)
 			}
 		}
 		for i, y := range x.Trials {
-			style.marker.trial(c, moved(x.X, y).Add(vg.Point{X: spread(i, len(x.Trials), 0.9*lane)}))
+			style.marker.drawTrial(c, moved(x.X, y).Add(vg.Point{X: jitter(i, len(x.Trials), 0.9*lane)}))
 		}
 		style.marker.draw(c, moved(x.X, v.X))
 	}

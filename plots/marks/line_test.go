@@ -11,12 +11,12 @@ import (
 	"raftzab/results"
 )
 
-// ofBuiltIn draws the figure of a built-in scenario, from invented trials.
-func ofBuiltIn(t *testing.T, name string, trials int, change func(*results.Data, *figure.Figure)) (panels []figure.Panel, d drawing, caption string) {
+// drawBuiltIn draws the figure of a built-in scenario from synthetic trials.
+func drawBuiltIn(t *testing.T, name string, trials int, change func(*results.Data, *figure.Figure)) (panels []figure.Panel, d drawing, caption string) {
 	t.Helper()
 	all := scenarios(t)
 	s := all[slices.IndexFunc(all, func(s *scenario) bool { return s.Name == name })]
-	data := invented(t, s, trials)
+	data := synthetic(t, s, trials)
 	file, err := figure.Read(string(s.Text))
 	if err != nil {
 		t.Fatal(err)
@@ -29,10 +29,12 @@ func ofBuiltIn(t *testing.T, name string, trials int, change func(*results.Data,
 		change(data, f)
 	}
 	source := figure.NewSource(data, file)
-	if panels, err = source.Panels(f); err != nil {
+	panels, err = source.Panels(f)
+	if err != nil {
 		t.Fatal(err)
 	}
-	if d, caption, _, err = new(Request).draws(source, f); err != nil {
+	d, caption, _, err = new(Request).build(source, f)
+	if err != nil {
 		t.Fatal(err)
 	}
 	return panels, d, caption
@@ -40,7 +42,7 @@ func ofBuiltIn(t *testing.T, name string, trials int, change func(*results.Data,
 
 // dotsOf counts the small dots of single trials.
 func dotsOf(d drawing) (n int) {
-	s := &seen{width: d.width, height: d.height}
+	s := &recordingCanvas{width: d.width, height: d.height}
 	d.draw(draw.New(s))
 	for _, path := range s.strokes {
 		if strings.HasPrefix(path, "area") && strings.Contains(path, "-0.8,0.0 0.8") {
@@ -58,12 +60,12 @@ func TestFewerThanTenTrialsAreDrawnSingly(t *testing.T) {
 	}{
 		{figure.Line, "median(outage_ms)", 3, 3 * points},
 		{figure.Dots, "mean(outage_ms)", 3, 3 * points},
-		{figure.Line, "median(outage_ms)", 9, 8 * points}, // one is censored
+		{figure.Line, "median(outage_ms)", 9, 8 * points}, // One trial is censored.
 		{figure.Line, "median(outage_ms)", 10, 0},
 		{figure.Line, "sum(outage_ms)", 3, 0},
 		{figure.Line, "median(outage_ms) / 1000", 3, 0},
 	} {
-		_, d, caption := ofBuiltIn(t, "failover", c.trials, func(_ *results.Data, f *figure.Figure) { f.Mark, f.Y = c.mark, c.y })
+		_, d, caption := drawBuiltIn(t, "failover", c.trials, func(_ *results.Data, f *figure.Figure) { f.Mark, f.Y = c.mark, c.y })
 		if got := dotsOf(d); got != c.want || strings.Contains(caption, "single trials") != (c.want > 0) {
 			t.Errorf("%+v: %d dots; %s", c, got, caption)
 		}
@@ -71,7 +73,7 @@ func TestFewerThanTenTrialsAreDrawnSingly(t *testing.T) {
 }
 
 func TestTheoryIsOnlyForTheRaftThatItDescribes(t *testing.T) {
-	panels, d, _ := ofBuiltIn(t, "election-rounds", 10, nil)
+	panels, d, _ := drawBuiltIn(t, "election-rounds", 10, nil)
 	for _, s := range panels[0].Series {
 		if hasTheory(&s) != (s.System == "raft") {
 			t.Errorf("%s, %s: theory: %t", s.System, s.Mode, hasTheory(&s))
@@ -88,14 +90,14 @@ func TestTheoryIsOnlyForTheRaftThatItDescribes(t *testing.T) {
 }
 
 func TestTheColumnAndTheFunctionSplitVotesGoTogether(t *testing.T) {
-	panels, _, _ := ofBuiltIn(t, "election-rounds", 10, func(_ *results.Data, f *figure.Figure) { f.Y = "share(split_votes > 0) - split_votes()" })
+	panels, _, _ := drawBuiltIn(t, "election-rounds", 10, func(_ *results.Data, f *figure.Figure) { f.Y = "share(split_votes > 0) - split_votes()" })
 	if len(panels) != 1 || slices.ContainsFunc(panels[0].Series, func(s figure.Series) bool { return s.System != "raft" }) {
 		t.Errorf("%+v", panels)
 	}
 }
 
 func TestWritersThatAreNotForwardedAreMarked(t *testing.T) {
-	panels, _, caption := ofBuiltIn(t, "stale-reads", 10, nil)
+	panels, _, caption := drawBuiltIn(t, "stale-reads", 10, nil)
 	for _, p := range panels {
 		for _, s := range p.Series {
 			if want := strings.Contains(p.Title, "follower") && (s.System == "raft" || s.System == "hashicorp"); s.Unforwarded != want {
@@ -107,7 +109,7 @@ func TestWritersThatAreNotForwardedAreMarked(t *testing.T) {
 		t.Error(caption)
 	}
 	for y, want := range map[string]bool{"mean(stale)": true, "median(read_p50_ms)": false} { // a scenario without [writers]
-		_, _, caption := ofBuiltIn(t, "follower-reads", 10, func(_ *results.Data, f *figure.Figure) { f.Mark, f.Y = figure.Dots, y })
+		_, _, caption := drawBuiltIn(t, "follower-reads", 10, func(_ *results.Data, f *figure.Figure) { f.Mark, f.Y = figure.Dots, y })
 		if strings.Contains(caption, "Raft does not forward writes") != want {
 			t.Errorf("%s: %s", y, caption)
 		}
@@ -115,7 +117,7 @@ func TestWritersThatAreNotForwardedAreMarked(t *testing.T) {
 }
 
 func TestACaptionNamesASystemThatCouldNotRun(t *testing.T) {
-	_, _, caption := ofBuiltIn(t, "failover", 10, func(d *results.Data, _ *figure.Figure) {
+	_, _, caption := drawBuiltIn(t, "failover", 10, func(d *results.Data, _ *figure.Figure) {
 		d.Trials = slices.DeleteFunc(d.Trials, func(r results.Trial) bool { return r.System == "zookeeper" })
 		d.Run.LeftOut = []results.LeftOut{{Mode: "live", System: "zookeeper", Reason: "no Java"}}
 	})

@@ -1,5 +1,5 @@
-// Package marks draws figures from the data of a scenario. Package figure makes the numbers;
-// here each mark turns such numbers into a picture, and each picture gets a caption.
+// Package marks draws figures from the data of a scenario. Package figure computes the numbers. Each mark
+// (type of figure) turns them into an image with a caption.
 package marks
 
 import (
@@ -22,19 +22,21 @@ import (
 	"raftzab/results"
 )
 
-// A Request says what to draw.
+// A Request specifies what to draw.
 type Request struct {
-	Dir      string            // the folder of a scenario's results
-	Into     string            // gets the folder figures and the summary; empty: Dir
-	Scenario []byte            // whose figures and labels are drawn; nil: those drawn last, or of the run
-	Beside   fs.FS             // the folder of this scenario, for its CSV files with published values
-	Warn     func(of []string) // gets what does not fit together in the data; nil: only the notes say so
+	Dir      string            // results folder of the scenario
+	Into     string            // folder that receives the summary and the figures folder; default Dir
+	Scenario []byte            // scenario text that declares the figures; nil uses those last drawn, or the run's
+	Beside   fs.FS             // folder of the scenario file, which has the CSV files of published values
+	Warn     func(of []string) // if not nil, receives the inconsistencies in the data; the notes list them too
 }
 
-// Draw draws the figures of a scenario into the folder figures, each in all formats with its
-// caption as text and its numbers as CSV, and returns the paths of what it wrote, the summary
-// of all cells first. The same data give the same bytes. If data files are missing, the error
-// is fs.ErrNotExist and everything stays as it is. Files of the user are never replaced or removed.
+// Draw draws the figures of a scenario into the figures folder. Each figure is written in all formats, with
+// its caption as text and its numbers as CSV. Draw returns the paths of the written files, starting with the
+// summary of all cells.
+//
+// The same data give the same bytes. If data files are missing, Draw changes nothing and the error is
+// fs.ErrNotExist. Draw never replaces or removes files of the user.
 func Draw(r Request) (written []string, err error) {
 	r.Into = cmp.Or(r.Into, r.Dir)
 	data, err := results.Load(r.Dir)
@@ -70,7 +72,7 @@ func Draw(r Request) (written []string, err error) {
 	return r.write(declared.Figures, files, summary.Of(data))
 }
 
-// write puts the summary and the files of figures in place, and removes the files of other figures.
+// write writes the summary and the figure files. It removes the files of all other figures.
 func (r *Request) write(figures []figure.Figure, files []file, summaries []results.Summary) (written []string, err error) {
 	list, texts := store.Files(r.Into, figures), map[string][]byte{}
 	if err := list.Check(store.Summary); err != nil {
@@ -81,7 +83,7 @@ func (r *Request) write(figures []figure.Figure, files []file, summaries []resul
 	for _, f := range files {
 		texts[f.name], written = f.text, append(written, list.Path(f.name))
 	}
-	for _, f := range figures { // with a copy of its published values, the folder can be drawn without the scenario
+	for _, f := range figures { // Copy the published values, so that redrawing does not need the scenario.
 		if text, err := r.published(&f); err == nil && r.Scenario != nil {
 			texts[filepath.Base(f.Published)] = text
 		}
@@ -113,12 +115,13 @@ func (r *Request) Drawn() bool {
 		return false
 	}
 	is, err1 := figure.Read(string(r.Scenario))
-	was, err2 := r.declared(d)
+	was, err2 := r.lastDeclared(d)
 	return err1 == nil && err2 == nil && reflect.DeepEqual(is, was)
 }
 
-// declared are the figures that the folder had last.
-func (r *Request) declared(d *results.Data) (figure.File, error) {
+// lastDeclared returns the figure declarations that were last drawn in the folder. The default is the
+// scenario in the manifest.
+func (r *Request) lastDeclared(d *results.Data) (figure.File, error) {
 	text, err := os.ReadFile(filepath.Join(r.Dir, store.Declared))
 	if errors.Is(err, fs.ErrNotExist) {
 		text, err = []byte(d.Manifest.Text), nil
@@ -129,14 +132,15 @@ func (r *Request) declared(d *results.Data) (figure.File, error) {
 	return figure.Read(string(text))
 }
 
-// figures are those of the scenario that was given, or that the folder had. Keep is what
-// the folder must keep of the first, since its manifest says something else.
+// figures returns the figure declarations of r.Scenario, or the folder's last ones if r.Scenario is nil. If
+// r.Scenario differs from the text in the manifest, keep holds the declarations to store in the folder.
 func (r *Request) figures(d *results.Data) (f figure.File, keep []byte, err error) {
 	if r.Scenario == nil {
-		f, err = r.declared(d)
+		f, err = r.lastDeclared(d)
 		return f, nil, err
 	}
-	if f, err = figure.Read(string(r.Scenario)); err != nil {
+	f, err = figure.Read(string(r.Scenario))
+	if err != nil {
 		return f, nil, err
 	}
 	if string(r.Scenario) == d.Manifest.Text {
@@ -147,8 +151,8 @@ func (r *Request) figures(d *results.Data) (f figure.File, keep []byte, err erro
 	return f, text.Bytes(), err
 }
 
-// published reads the published values of a figure: beside the scenario, or else the copy beside the
-// data. If there are none, the error is fs.ErrNotExist.
+// published reads the published values of a figure from the scenario's folder, or else from the copy in the
+// results folder. If there are none, the error is fs.ErrNotExist.
 func (r *Request) published(f *figure.Figure) ([]byte, error) {
 	if f.Published == "" {
 		return nil, fs.ErrNotExist
@@ -161,25 +165,25 @@ func (r *Request) published(f *figure.Figure) ([]byte, error) {
 	return os.ReadFile(filepath.Join(r.Dir, filepath.Base(f.Published)))
 }
 
-// A file is one of a figure's. Its name is relative to the results folder.
+// A file is an output file of a figure. Its name is relative to the results folder.
 type file struct {
 	name string
 	text []byte
 }
 
-// render makes the files of a figure; none where the data have nothing for it.
+// render returns the files of a figure. It returns none if there are no data for the figure.
 func (r *Request) render(s *figure.Source, f *figure.Figure) (files []file, err error) {
-	d, text, table, err := r.draws(s, f)
+	d, text, table, err := r.build(s, f)
 	if err != nil || text == "" {
 		return nil, err
 	}
 	if d.draw != nil {
 		for _, format := range formats {
-			picture, err := d.render(format)
+			encoded, err := d.render(format)
 			if err != nil {
 				return nil, err
 			}
-			files = append(files, file{store.Figures + f.Name + "." + format, picture})
+			files = append(files, file{store.Figures + f.Name + "." + format, encoded})
 		}
 	}
 	if table != nil {
@@ -188,43 +192,42 @@ func (r *Request) render(s *figure.Source, f *figure.Figure) (files []file, err 
 	return append(files, file{store.Figures + f.Name + ".txt", []byte(text)}), nil
 }
 
-// draws returns the drawing of a figure, unless it is a table, with its caption and its
-// numbers.
-func (r *Request) draws(s *figure.Source, f *figure.Figure) (d drawing, text string, table []byte, err error) {
+// build returns the drawing, the caption and the CSV numbers of a figure. The drawing of a table is empty.
+func (r *Request) build(s *figure.Source, f *figure.Figure) (d drawing, text string, table []byte, err error) {
 	cells, err := s.Placed(f)
 	if err != nil {
 		return d, "", nil, err
 	}
 	var c caption
-	c.begin(f, cells)
+	c.addIntro(f, cells)
 	live := figure.MeasuredIn(s.Data, cells)
-	c.say("%s", figure.SpeedNote(append([]string{f.Y}, f.Measures...), live))
+	c.addf("%s", figure.SpeedNote(append([]string{f.Y}, f.Measures...), live))
 	drawn := false
 	switch n := 0; f.Mark {
 	case figure.Timeline:
 		d, drawn = drawTimeline(s.Data, cells)
-		c.say("One trial each. Above: whose leadership a server accepts; below: the answers to its clients' writes")
-		c.say("A split cell had two answers")
+		c.addf("One trial each. Above: whose leadership a server accepts; below: the answers to its clients' writes")
+		c.addf("A split cell had two answers")
 	case figure.Rate:
 		trials := trialCount{}
 		d, drawn = drawRates(s.Data, cells, trials)
-		c.say("Means of %s trials", trials)
+		c.addf("Means of %s trials", trials)
 	case figure.Visibility:
-		d, n, drawn = drawVisible(s.Data, f, cells)
-		c.say("%s reads of followers; whiskers are 95 %% intervals", count(n))
+		d, n, drawn = drawVisibility(s.Data, f, cells)
+		c.addf("%s reads of followers; whiskers are 95 %% intervals", formatCount(n))
 	default:
 		panels, err := s.Panels(f)
 		if err != nil || len(panels) == 0 {
 			return d, "", nil, err
 		}
-		p := pictureOf(f, panels)
+		p := newChart(f, panels)
 		p.live = live
 		published, err := r.crosses(p, f)
 		if err != nil {
 			return d, "", nil, err
 		}
-		c.numbers(p)
-		drawn, table = true, p.table()
+		c.addStatistics(p)
+		drawn, table = true, p.longTable()
 		switch f.Mark {
 		case figure.Line:
 			d = drawLines(p, published)
@@ -235,16 +238,16 @@ func (r *Request) draws(s *figure.Source, f *figure.Figure) (d drawing, text str
 		case figure.Phases:
 			d = drawPhases(p)
 		case figure.Table:
-			table = p.wide()
+			table = p.wideTable()
 		}
 	}
 	if !drawn {
 		return d, "", nil, nil
 	}
-	c.leftOut(s.Data, cells)
+	c.addLeftOut(s.Data, cells)
 	versions := figure.Versions(live)
 	if versions != "" {
-		c.say("Measured: %s", versions)
+		c.addf("Measured: %s", versions)
 	}
 	return d.withFooter(versions), c.String(), table, nil
 }

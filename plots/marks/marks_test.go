@@ -18,8 +18,8 @@ import (
 	"raftzab/results"
 )
 
-// longest is how many words a caption may have.
-const longest = 120
+// maxWords is the maximum number of words in a caption.
+const maxWords = 120
 
 func TestCaptionsAreShortAndSayHowManyTrialsThereAre(t *testing.T) {
 	if testing.Short() {
@@ -27,7 +27,7 @@ func TestCaptionsAreShortAndSayHowManyTrialsThereAre(t *testing.T) {
 	}
 	n := regexp.MustCompile(`n = [1-9]|Means of [1-9]|reads of followers|One trial each`)
 	for _, f := range everyFigure(t) {
-		if words := len(strings.Fields(f.caption)); words > longest {
+		if words := len(strings.Fields(f.caption)); words > maxWords {
 			t.Errorf("the caption of %s has %d words: %s", f.name, words, f.caption)
 		}
 		if !n.MatchString(f.caption) {
@@ -36,13 +36,13 @@ func TestCaptionsAreShortAndSayHowManyTrialsThereAre(t *testing.T) {
 	}
 }
 
-// Of ten elections three reached no end.
+// Three of ten elections are censored.
 func TestCaptionsSayWhichTrialsAreMissingAndWhichAreSimulated(t *testing.T) {
 	for mark, v := range map[string]verdict.Value{figure.Phases: {N: 7, Censored: 3}, figure.Dots: {N: 10, Censored: 3}} {
 		point := figure.Point{Values: []verdict.Value{v}}
-		p := pictureOf(&figure.Figure{Mark: mark}, []figure.Panel{{Series: []figure.Series{{System: "raft", Mode: "sim", Points: []figure.Point{point}}}}})
+		p := newChart(&figure.Figure{Mark: mark}, []figure.Panel{{Series: []figure.Series{{System: "raft", Mode: "sim", Points: []figure.Point{point}}}}})
 		var c caption
-		c.numbers(p)
+		c.addStatistics(p)
 		for _, want := range []string{"Up to 30 % of trials reached the time limit", " simulated"} {
 			if !strings.Contains(c.String(), want) {
 				t.Errorf("%s: %q is not in %s", mark, want, c.String())
@@ -56,7 +56,7 @@ func TestNoTextLiesUponAnotherOrOverTheEdge(t *testing.T) {
 		if f.drawing.draw == nil {
 			continue // a table
 		}
-		s := &seen{width: f.drawing.width, height: f.drawing.height}
+		s := &recordingCanvas{width: f.drawing.width, height: f.drawing.height}
 		f.drawing.draw(draw.New(s))
 		for _, wrong := range s.crowded() {
 			t.Errorf("%s: %s", f.name, wrong)
@@ -64,8 +64,7 @@ func TestNoTextLiesUponAnotherOrOverTheEdge(t *testing.T) {
 	}
 }
 
-// Entries of a legend differ in lightness, dash or shape, so that colours are not
-// needed to tell them apart.
+// Legend entries differ in lightness, dashes or shape, so they are distinct without colour.
 func TestAGreyPrintTellsTheEntriesOfALegendApart(t *testing.T) {
 	for _, f := range everyFigure(t) {
 		for _, wrong := range alike(f.drawing.legend) {
@@ -78,7 +77,7 @@ func TestFiguresAreAsWideAsColumnsAndFitAPage(t *testing.T) {
 	single := map[string]bool{} // scenarios with a figure of one column, or a table
 	for _, f := range everyFigure(t) {
 		d := f.drawing
-		if d.draw != nil && d.width != oneColumn && d.width != twoColumn || d.height > page+1 {
+		if d.draw != nil && d.width != oneColumn && d.width != twoColumn || d.height > maxHeight+1 {
 			t.Errorf("%s is %.2f by %.2f inches", f.name, d.width/vg.Inch, d.height/vg.Inch)
 		}
 		scenario, _, _ := strings.Cut(f.name, "/")
@@ -94,17 +93,18 @@ func TestFiguresAreAsWideAsColumnsAndFitAPage(t *testing.T) {
 func TestDrawingTwiceGivesTheSameBytesAndNoDate(t *testing.T) {
 	all := scenarios(t)
 	s := all[slices.IndexFunc(all, func(s *scenario) bool { return s.Name == "election-latency" })]
-	dir := saved(t, invented(t, s, 12))
+	dir := saved(t, synthetic(t, s, 12))
 	written, err := Draw(Request{Dir: dir})
 	if err != nil {
 		t.Fatal(err)
 	}
 	before := map[string][]byte{}
 	for _, path := range written {
-		if before[path], err = os.ReadFile(path); err != nil || len(before[path]) == 0 {
+		before[path], err = os.ReadFile(path)
+		if err != nil || len(before[path]) == 0 {
 			t.Errorf("%s: %v", path, err)
 		}
-		for _, date := range []string{"/CreationDate", "/ModDate", "tIME"} { // how PDF and PNG call them
+		for _, date := range []string{"/CreationDate", "/ModDate", "tIME"} { // date keywords of PDF and PNG
 			if bytes.Contains(before[path], []byte(date)) {
 				t.Errorf("%s contains %s", path, date)
 			}
@@ -120,10 +120,10 @@ func TestDrawingTwiceGivesTheSameBytesAndNoDate(t *testing.T) {
 	}
 }
 
-// A scenario that is given after the run draws its own figures, takes away those that it does
-// not have any more, and is remembered.
+// A scenario that is passed after the run replaces the figures. Figures that it does not declare are removed.
+// The folder stores the new declarations.
 func TestAGivenScenarioDrawsItsFigures(t *testing.T) {
-	dir := saved(t, counted())
+	dir := saved(t, summaryData())
 	own := filepath.Join(dir, "figures", "mine.txt")
 	r := Request{Dir: dir}
 	if _, err := Draw(r); err != nil {
@@ -136,7 +136,7 @@ func TestAGivenScenarioDrawsItsFigures(t *testing.T) {
 	if r.Drawn() {
 		t.Error("a figure counts as drawn that is not")
 	}
-	for _, request := range []Request{r, {Dir: dir}} { // the second time as the folder remembers
+	for _, request := range []Request{r, {Dir: dir}} { // The second request uses the stored declarations.
 		os.Remove(own)
 		if _, err := Draw(request); err != nil {
 			t.Fatal(err)
@@ -154,7 +154,7 @@ func TestAGivenScenarioDrawsItsFigures(t *testing.T) {
 }
 
 func TestWhatIsMissingStandsInTheNotes(t *testing.T) {
-	d := counted()
+	d := summaryData()
 	d.Run.LeftOut = []results.LeftOut{{Mode: "live", System: "zookeeper", Reason: "no Java"}}
 	d.Manifest.Interrupted = true
 	d.Manifest.Cells[0].Notes = []string{"it does not look at connections"}
@@ -179,7 +179,7 @@ func TestEachSettingStandsOnceForAllThatShareIt(t *testing.T) {
 		{"setting", "all", "cluster.voters = 5"},
 		{"setting", "crash", "fault[0].kind = crash"}, {"setting", "off", "fault[0].kind = power-off"},
 		{"setting", "zab", "network.loss = 0.1"},
-		{"setting", "all", "raft.election_timeout = 1s-2s"}, // Zab does not have it
+		{"setting", "all", "raft.election_timeout = 1s-2s"}, // The key does not apply to Zab.
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("%q\nwant %q", got, want)
@@ -217,19 +217,19 @@ func TestTicksAreRoundAndLabelled(t *testing.T) {
 func TestAScaleIsLogarithmicWhereValuesSpanDecades(t *testing.T) {
 	for _, c := range []struct {
 		values []float64
-		how    string
+		kind   string
 		log    bool
 	}{
 		{[]float64{100, 1000}, "", false}, {[]float64{10, 1000}, "", true}, {[]float64{0, 10, 1000}, "", false}, {[]float64{0, 10, 1000}, "log", true},
 		{[]float64{10, 1000}, "linear", false}, {[]float64{0, 0}, "log", false},
 	} {
-		s := scaleOf(c.values, c.how)
+		s := scaleOf(c.values, c.kind)
 		if s.log != c.log {
-			t.Errorf("%v %s: %+v", c.values, c.how, s)
+			t.Errorf("%v %s: %+v", c.values, c.kind, s)
 		}
-		for _, v := range c.values { // each has its place on the axis
+		for _, v := range c.values { // Every value must fit on the axis.
 			if at := s.at(v); at < s.at(s.low) || at > s.at(s.high) {
-				t.Errorf("%v %s: %v stands at %v", c.values, c.how, v, at)
+				t.Errorf("%v %s: %v stands at %v", c.values, c.kind, v, at)
 			}
 		}
 	}

@@ -14,56 +14,57 @@ import (
 	"raftzab/results"
 )
 
-// A note is a row of figures/notes.csv: a setting, a difference in how a system was treated, or a fact
-// about the run that figures need not show.
+// A note is a row of figures/notes.csv. It records a setting, a difference in how a system was treated, or a
+// fact about the run that figures omit.
 type note struct{ topic, of, text string }
 
-// notesOf are the notes of a run.
+// notesOf returns the notes of a run.
 func notesOf(d *results.Data) (all []note) {
-	say := func(topic, of, text string) {
+	addNote := func(topic, of, text string) {
 		n := note{topic, of, strings.Join(strings.Fields(text), " ")}
 		if !slices.Contains(all, n) {
 			all = append(all, n)
 		}
 	}
 	m, r := &d.Manifest, &d.Run
-	say("run", "all", fmt.Sprintf("seed %d, commit %s", m.Seed, short(m.Commit)))
+	addNote("run", "all", fmt.Sprintf("seed %d, commit %s", m.Seed, shortCommit(m.Commit)))
 	if on := r.Machine; on.CPU != "" {
-		say("run", "all", fmt.Sprintf("%d cores, %s, %s %s", on.Cores, on.CPU, on.OS, on.Kernel))
+		addNote("run", "all", fmt.Sprintf("%d cores, %s, %s %s", on.Cores, on.CPU, on.OS, on.Kernel))
 	}
 	for _, c := range r.Cells {
 		if o := d.OriginOf(&c); c.Mode == "live" && !o.Date.Equal(r.Started) {
-			say("run", c.System, "live trials of an earlier run: "+o.String())
+			addNote("run", c.System, "live trials of an earlier run: "+o.String())
 		}
 	}
 	if r.ZooKeeper != "" {
-		say("run", "zookeeper", fmt.Sprintf("ZooKeeper %s, Java %s", r.ZooKeeper, r.Java))
+		addNote("run", "zookeeper", fmt.Sprintf("ZooKeeper %s, Java %s", r.ZooKeeper, r.Java))
 	}
 	if m.Interrupted {
-		say("run", "all", "interrupted: these are the trials that had ended")
+		addNote("run", "all", "interrupted: these are the trials that had ended")
 	}
 	for _, w := range d.Warnings {
-		say("warning", "all", w)
+		addNote("warning", "all", w)
 	}
 	for _, l := range r.LeftOut {
-		say("missing", l.System, l.Reason)
+		addNote("missing", l.System, l.Reason)
 	}
 	for _, k := range m.Skipped {
-		say("missing", strings.TrimSpace(k.System+" "+k.Case), k.Reason)
+		addNote("missing", strings.TrimSpace(k.System+" "+k.Case), k.Reason)
 	}
 	for _, c := range m.Cells {
 		for _, n := range c.Notes {
-			say("difference", c.System, n)
+			addNote("difference", c.System, n)
 		}
 	}
 	all = append(all, settingsNotes(m.Cells)...)
 	for _, o := range r.Observed {
-		say("observed", "live", o)
+		addNote("observed", "live", o)
 	}
 	return all
 }
 
-// settingsNotes says each setting once for all cells, systems or cases that share it.
+// settingsNotes lists each setting once per group of cells that share its value. It tries these groupings in
+// order: all cells, by system, by case, and by case, system and mode.
 func settingsNotes(cells []results.Cell) (all []note) {
 	flat := make([]map[string]string, len(cells))
 	var keys []string
@@ -87,8 +88,8 @@ func settingsNotes(cells []results.Cell) (all []note) {
 			func(c *results.Cell) string { return c.Case },
 			func(c *results.Cell) string { return strings.TrimSpace(c.Case + " " + c.System + " " + c.Mode) },
 		} {
-			if said, ok := decided(cells, flat, key, of); ok {
-				all = append(all, said...)
+			if notes, ok := groupedNotes(cells, flat, key, of); ok {
+				all = append(all, notes...)
 				break
 			}
 		}
@@ -96,8 +97,9 @@ func settingsNotes(cells []results.Cell) (all []note) {
 	return all
 }
 
-// decided are the notes of a setting, if who has which value is decided by of.
-func decided(
+// groupedNotes returns one note per group for the setting key. The function of returns the group of a cell.
+// The result ok is false if the value differs within a group.
+func groupedNotes(
 	cells []results.Cell,
 	flat []map[string]string,
 	key string,
@@ -118,8 +120,7 @@ func decided(
 	return slices.DeleteFunc(all, func(n note) bool { return strings.HasSuffix(n.text, "= ") }), true
 }
 
-// settingsOf are the settings of a cell by their keys, as a scenario has them, without
-// those that are zero or empty.
+// settingsOf returns the settings of a cell by their keys in a scenario file. It omits zero and empty values.
 func settingsOf(c *results.Cell) map[string]string {
 	flat := map[string]string{}
 	var tree any
@@ -153,7 +154,7 @@ func flatten(flat map[string]string, path string, v any) {
 	}
 }
 
-// keyOf writes the name of a field as a key: ElectionTimeout is election_timeout.
+// keyOf converts a field name to a scenario key. For example, ElectionTimeout becomes election_timeout.
 func keyOf(name string) string {
 	var b strings.Builder
 	for i, r := range name {
@@ -171,9 +172,9 @@ func keyOf(name string) string {
 	}
 }
 
-func short(commit string) string { return commit[:min(12, len(commit))] }
+func shortCommit(commit string) string { return commit[:min(12, len(commit))] }
 
-// notesTable writes the notes as CSV.
+// notesTable encodes the notes as CSV.
 func notesTable(all []note) []byte {
 	var b bytes.Buffer
 	w := csv.NewWriter(&b)
@@ -185,9 +186,9 @@ func notesTable(all []note) []byte {
 	return b.Bytes()
 }
 
-// shared is a setting that all these cells have in common, as readers write it; empty if
-// they differ, or have none. Cells that the setting does not govern do not count.
-func shared(cells []results.Cell, key string) (value string) {
+// sharedSetting returns the value of key that all cells share, formatted for readers. It returns "" if the
+// values differ or a cell has none. It ignores cells to which the key does not apply.
+func sharedSetting(cells []results.Cell, key string) (value string) {
 	for i := range cells {
 		v := settingsOf(&cells[i])[key]
 		switch {

@@ -7,13 +7,12 @@ import (
 	"slices"
 )
 
-// paletted returns the picture with at most 256 colours, for a PNG of a fifth of
-// the size. Those that fill it stay exact; of the many shades at the edges of
-// letters and lines, those are merged that nobody can tell apart.
+// paletted reduces an image to at most 256 colours, which shrinks the PNG to a fifth of its size. The most
+// frequent colours stay exact. Similar anti-aliasing shades at the edges of letters and lines are merged.
 func paletted(m *image.RGBA) *image.Paletted {
 	pixels := map[color.RGBA]int{}
 	b := m.Bounds()
-	last, run := m.RGBAAt(b.Min.X, b.Min.Y), 0 // neighbours are mostly alike, and looking a colour up takes long
+	last, run := m.RGBAAt(b.Min.X, b.Min.Y), 0 // Count runs of equal pixels, because map lookups are slow.
 	for y := b.Min.Y; y < b.Max.Y; y++ {
 		for x := b.Min.X; x < b.Max.X; x++ {
 			if c := m.RGBAAt(x, y); c != last {
@@ -39,8 +38,8 @@ func paletted(m *image.RGBA) *image.Paletted {
 	})
 	places := map[color.RGBA]uint8{}
 	var palette color.Palette
-	for apart := 16; palette == nil; apart += apart / 4 {
-		palette = apartFrom(colours, apart)
+	for minDistance := 16; palette == nil; minDistance += minDistance / 4 {
+		palette = pickPalette(colours, minDistance)
 	}
 	for _, c := range colours {
 		places[c] = uint8(palette.Index(c))
@@ -58,14 +57,14 @@ func paletted(m *image.RGBA) *image.Paletted {
 	return p
 }
 
-// apartFrom picks colours, the frequent ones first, that are so far apart, in
-// units of the channels; nil if there are more than a palette holds.
-func apartFrom(colours []color.RGBA, apart int) (palette color.Palette) {
+// pickPalette picks colours in order and skips those closer than minDistance to a picked one. The distance is
+// Euclidean over the RGBA channels. It returns nil if more than 256 colours are needed.
+func pickPalette(colours []color.RGBA, minDistance int) (palette color.Palette) {
 	square := func(a, b uint8) int { return (int(a) - int(b)) * (int(a) - int(b)) }
 	for _, c := range colours {
 		if slices.ContainsFunc(palette, func(o color.Color) bool {
 			k := o.(color.RGBA)
-			return square(c.R, k.R)+square(c.G, k.G)+square(c.B, k.B)+square(c.A, k.A) < apart*apart
+			return square(c.R, k.R)+square(c.G, k.G)+square(c.B, k.B)+square(c.A, k.A) < minDistance*minDistance
 		}) {
 			continue
 		}

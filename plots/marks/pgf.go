@@ -12,16 +12,15 @@ import (
 	"gonum.org/v1/plot/vg/vgtex"
 )
 
-// A latex canvas writes PGF, whose text is set in the fonts of the document that
-// takes it in. These have other widths than those that the figure was laid out
-// with, so each text is told to which side it belongs.
-type latex struct {
+// A pgfCanvas writes PGF. LaTeX sets its text in the fonts of the including document. Those fonts have
+// different widths than the fonts of the layout, so each text needs an explicit alignment.
+type pgfCanvas struct {
 	*vgtex.Canvas
-	align text.XAlignment // of the text to come
+	align text.XAlignment // alignment of the next text
 }
 
-// Stroke closes paths, which the canvas below leaves open.
-func (l *latex) Stroke(p vg.Path) {
+// Stroke closes paths explicitly, because vgtex leaves them open.
+func (l *pgfCanvas) Stroke(p vg.Path) {
 	for i, c := range p {
 		if c.Type == vg.CloseComp {
 			p[i] = vg.PathComp{Type: vg.LineComp, Pos: p[0].Pos}
@@ -30,8 +29,8 @@ func (l *latex) Stroke(p vg.Path) {
 	l.Canvas.Stroke(p)
 }
 
-// FillString sets text within the width that it was laid out with.
-func (l *latex) FillString(f font.Face, at vg.Point, s string) {
+// FillString sets text in a box of the width that the layout assumed.
+func (l *pgfCanvas) FillString(f font.Face, at vg.Point, s string) {
 	side := "l"
 	switch l.align {
 	case text.XCenter:
@@ -40,7 +39,7 @@ func (l *latex) FillString(f font.Face, at vg.Point, s string) {
 		side = "r"
 	}
 	tex := fmt.Sprintf(`\makebox[%.2fpt][%s]{%s}`, f.Width(s), side, EscapeTeX(s))
-	at.X += (f.Width(s) - f.Width(tex)) / 2 // the canvas below centres what it is given
+	at.X += (f.Width(s) - f.Width(tex)) / 2 // vgtex centres the text by the width of its source.
 	l.Canvas.FillString(f, roundedPoint(at), tex)
 }
 
@@ -75,31 +74,31 @@ var texEscapes = strings.NewReplacer(
 	`\textquotedbl{}`,
 )
 
-// EscapeTeX returns text as LaTeX shows it, letter by letter.
+// EscapeTeX escapes s so that LaTeX prints every character literally.
 func EscapeTeX(s string) string { return texEscapes.Replace(s) }
 
-// handler sets all text of figures, and tells a latex canvas how it is aligned.
-var handler text.Handler = aligning{plot.DefaultTextHandler}
+// handler draws all text in figures. It passes the alignment of each text to a pgfCanvas.
+var handler text.Handler = aligningHandler{plot.DefaultTextHandler}
 
-type aligning struct{ text.Handler }
+type aligningHandler struct{ text.Handler }
 
-func (a aligning) Draw(c vg.Canvas, s string, style text.Style, at vg.Point) {
-	if l := latexBelow(c); l != nil {
+func (a aligningHandler) Draw(c vg.Canvas, s string, style text.Style, at vg.Point) {
+	if l := findPGFCanvas(c); l != nil {
 		l.align = style.XAlign
 	}
 	a.Handler.Draw(c, s, style, at)
 }
 
-// latexBelow is the latex canvas under parts of parts of a canvas, or nil.
-func latexBelow(c vg.Canvas) *latex {
+// findPGFCanvas unwraps c and returns the underlying pgfCanvas, or nil.
+func findPGFCanvas(c vg.Canvas) *pgfCanvas {
 	switch c := c.(type) {
 	case *draw.Canvas:
-		return latexBelow(c.Canvas)
+		return findPGFCanvas(c.Canvas)
 	case draw.Canvas:
-		return latexBelow(c.Canvas)
-	case thinned:
-		return latexBelow(c.CanvasSizer)
-	case *latex:
+		return findPGFCanvas(c.Canvas)
+	case thinningCanvas:
+		return findPGFCanvas(c.CanvasSizer)
+	case *pgfCanvas:
 		return c
 	}
 	return nil

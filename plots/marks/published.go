@@ -28,12 +28,12 @@ func (x cross) draw(c draw.Canvas, at vg.Point) {
 	c.StrokeLine2(style, at.X-arm, at.Y+arm, at.X+arm, at.Y-arm)
 }
 
-// ofMean stands for y where a published value is a mean, which is no point of a curve.
-const ofMean = "mean"
+// meanKeyword replaces y in a row whose published value is a mean. Such a row is not a point of a curve.
+const meanKeyword = "mean"
 
-// crosses reads the published values of a figure from a CSV file: what tells the series
-// apart, then x and y. They have the colours of their series. Without the file there are none.
-func (r *Request) crosses(p *picture, f *figure.Figure) (all []cross, err error) {
+// crosses reads the published values of a figure from a CSV file. The columns are the series key, x and y.
+// Each cross has the colour of its series. A missing file yields no crosses.
+func (r *Request) crosses(p *chart, f *figure.Figure) (all []cross, err error) {
 	text, err := r.published(f)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
@@ -48,7 +48,7 @@ func (r *Request) crosses(p *picture, f *figure.Figure) (all []cross, err error)
 		return nil, fmt.Errorf("%s: %w; write three columns: the series, x and y", f.Published, err)
 	}
 	for i, row := range rows[min(1, len(rows)):] {
-		if row[2] == ofMean {
+		if row[2] == meanKeyword {
 			continue
 		}
 		x, err1 := strconv.ParseFloat(row[1], 64)
@@ -58,7 +58,7 @@ func (r *Request) crosses(p *picture, f *figure.Figure) (all []cross, err error)
 		}
 		p.each(func(s *figure.Series) {
 			if s.Key == row[0] || s.System == row[0] && s.Key == "" {
-				all = append(all, cross{x, y, lookOf(s, p.systems).line.Color})
+				all = append(all, cross{x, y, styleOf(s, p.systems).line.Color})
 			}
 		})
 	}

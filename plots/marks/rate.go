@@ -14,27 +14,27 @@ import (
 	"raftzab/results"
 )
 
-// A course is how many operations a second a cell served, over time.
-type course struct {
+// A rateSeries holds the operations per second of a cell over time.
+type rateSeries struct {
 	figure.Placed
 	trials int
-	step   float64   // s from value to value
+	step   float64   // seconds between two values
 	values []float64 // means over the trials
 	faults []faultMark
 }
 
-// least is the time, in seconds, over which operations are counted: in a shorter one there
-// are so few that their number jumps.
-const least = 0.05
+// minRateWindow is the target length of a counting window, in seconds. Shorter windows hold so few operations
+// that the curve is noisy.
+const minRateWindow = 0.05
 
-// courseOf counts the operations of a cell; false: there are none.
-func courseOf(d *results.Data, of figure.Placed) (c course, ok bool) {
+// rateSeriesOf computes the operation rate of a cell. The result ok is false if the cell has no data.
+func rateSeriesOf(d *results.Data, of figure.Placed) (c rateSeries, ok bool) {
 	width, err := time.ParseDuration(settingsOf(of.Cell)["workload.window"])
 	if err != nil {
 		return c, false
 	}
-	together := max(1, int(least/width.Seconds()+1e-9))
-	c = course{Placed: of, step: float64(together) * width.Seconds()}
+	perValue := max(1, int(minRateWindow/width.Seconds()+1e-9))
+	c = rateSeries{Placed: of, step: float64(perValue) * width.Seconds()}
 	last, i := -1, 0
 	for k := range d.Windows {
 		w := &d.Windows[k]
@@ -45,35 +45,35 @@ func courseOf(d *results.Data, of figure.Placed) (c course, ok bool) {
 		if w.Trial != last {
 			c.trials, last, i = c.trials+1, w.Trial, 0
 		}
-		if i/together == len(c.values) {
+		if i/perValue == len(c.values) {
 			c.values = append(c.values, 0)
 		}
-		c.values[i/together] += float64(w.Reads+w.Writes) / c.step
+		c.values[i/perValue] += float64(w.Reads+w.Writes) / c.step
 		i++
 		if c.trials == 1 && w.Faults != "" {
-			c.faults = append(c.faults, faultMark{float64(w.At) / 1000, several(w.Faults)})
+			c.faults = append(c.faults, faultMark{float64(w.At) / 1000, compactFaults(w.Faults)})
 		}
 	}
 	for i := range c.values {
 		c.values[i] /= float64(c.trials)
 	}
 	if len(c.values) > 1 {
-		c.values = c.values[:len(c.values)-1] // the last is cut short
+		c.values = c.values[:len(c.values)-1] // The last window is incomplete.
 	}
 	return c, c.trials > 0
 }
 
-// drawRates draws operations per second over time; live and simulated runs of a system
-// share a panel. Trials gets how many there are.
+// drawRates draws operations per second over time. Live and simulated runs of a system share a panel. The
+// function adds the numbers of trials to trials.
 func drawRates(d *results.Data, cells []figure.Placed, trials trialCount) (drawing, bool) {
-	var panels [][]course
+	var panels [][]rateSeries
 	top, end := 0.0, 0.0
 	for _, of := range cells {
-		c, ok := courseOf(d, of)
+		c, ok := rateSeriesOf(d, of)
 		if !ok {
 			continue
 		}
-		shares := func(p []course) bool { return p[0].Cell.System == c.Cell.System && p[0].Panel == c.Panel }
+		shares := func(p []rateSeries) bool { return p[0].Cell.System == c.Cell.System && p[0].Panel == c.Panel }
 		at := slices.IndexFunc(panels, shares)
 		if at < 0 {
 			at, panels = len(panels), append(panels, nil)
@@ -85,18 +85,18 @@ func drawRates(d *results.Data, cells []figure.Placed, trials trialCount) (drawi
 	if len(panels) == 0 {
 		return drawing{}, false
 	}
-	p := &picture{panels: make([]figure.Panel, len(panels))}
-	for i, courses := range panels {
-		p.panels[i].Title = figure.SystemName(courses[0].Cell.System)
+	p := &chart{panels: make([]figure.Panel, len(panels))}
+	for i, series := range panels {
+		p.panels[i].Title = figure.SystemName(series[0].Cell.System)
 	}
 	sample := func(live bool) func(draw.Canvas, vg.Length, vg.Length, vg.Length) {
 		return func(c draw.Canvas, left, right, y vg.Length) {
-			c.StrokeLine2(courseLine(darkGrey, live), left, y, right, y)
+			c.StrokeLine2(rateLineStyle(darkGrey, live), left, y, right, y)
 		}
 	}
-	var legend []entry
-	if len(trials) > 1 { // both modes
-		legend = []entry{{"real processes", 16, sample(true)}, {"simulated", 16, sample(false)}}
+	var legend []legendEntry
+	if len(trials) > 1 { // There are live and simulated trials.
+		legend = []legendEntry{{"real processes", 16, sample(true)}, {"simulated", 16, sample(false)}}
 	}
 	g := gridOf(p.titles(), legend, "time (s)", "operations per second", 1.35*vg.Inch)
 	xs, ys := scale{high: end}, scale{high: top}.padded(0, 0.15)
@@ -104,7 +104,7 @@ func drawRates(d *results.Data, cells []figure.Placed, trials trialCount) (drawi
 		pl := newPanel()
 		xs.apply(&pl.X, g.tileWidth()-30)
 		ys.apply(&pl.Y, 0)
-		pl.Add(gridLines(false, true), painter(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(gridLines(false, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			markFaults(c, x, panels[i][0].faults)
 			for _, o := range panels[i] {
@@ -112,14 +112,14 @@ func drawRates(d *results.Data, cells []figure.Placed, trials trialCount) (drawi
 				for k, v := range o.values {
 					line = append(line, vg.Point{X: x((float64(k) + 0.5) * o.step), Y: y(v)})
 				}
-				c.StrokeLines(courseLine(lookOf(&o.Series, nil).line.Color, o.Cell.Mode == "live"), line)
+				c.StrokeLines(rateLineStyle(styleOf(&o.Series, nil).line.Color, o.Cell.Mode == "live"), line)
 			}
 		}))
 		return pl
 	}), true
 }
 
-// markFaults draws a line where faults strike or end, with their names where these fit.
+// markFaults draws a vertical line wherever a fault starts or ends. It labels the line if the label fits.
 func markFaults(c draw.Canvas, x func(float64) vg.Length, faults []faultMark) {
 	label := textStyle(small, black, 0, -1)
 	free := c.Min.X
@@ -133,15 +133,15 @@ func markFaults(c draw.Canvas, x func(float64) vg.Length, faults []faultMark) {
 	}
 }
 
-// courseLine is thick where the data are live.
-func courseLine(c color.Color, live bool) draw.LineStyle {
+// rateLineStyle returns a thick solid line for live data and a thin dashed line for simulated data.
+func rateLineStyle(c color.Color, live bool) draw.LineStyle {
 	if live {
 		return draw.LineStyle{Color: c, Width: 1.2}
 	}
 	return draw.LineStyle{Color: c, Width: 0.8, Dashes: []vg.Length{3, 1.5}}
 }
 
-// several names each kind of fault once.
-func several(faults string) string {
+// compactFaults removes consecutive repetitions from a space-separated list of faults.
+func compactFaults(faults string) string {
 	return strings.Join(slices.Compact(strings.Fields(faults)), " ")
 }

@@ -21,60 +21,60 @@ import (
 	"gonum.org/v1/plot/vg/vgtex"
 )
 
-// formats of every figure, by the ending of the file.
+// formats lists the file extensions of the formats in which figures are written.
 var formats = []string{"svg", "png", "pdf", "pgf"}
 
-// DPI is the resolution of PNG, which is for screens.
+// DPI is the resolution of PNG figures, which are meant for screens.
 const DPI = 200
 
-// The most points of a line; those for LaTeX are slow to typeset.
+// These constants limit the number of points in a line. The limit for PGF is lower, because LaTeX is slow.
 const (
-	mostPoints    = 400
-	mostPointsPGF = 200
+	maxPoints    = 400
+	maxPointsPGF = 200
 )
 
-// A drawing is a picture of a size that can be drawn in any format.
+// A drawing is an image of a fixed size that can be rendered in any format.
 type drawing struct {
 	width, height vg.Length
-	legend        []entry
+	legend        []legendEntry
 	draw          func(c draw.Canvas)
 }
 
-// render returns the picture in a format. The bytes depend on nothing else:
-// neither date nor order of a map is in them.
+// render encodes the drawing in a format. The output is reproducible: it depends neither on the date nor on
+// map order.
 func (d drawing) render(format string) ([]byte, error) {
 	var text bytes.Buffer
 	var err error
 	switch format {
 	case "svg":
 		c := vgsvg.New(d.width, d.height)
-		d.draw(draw.New(thinned{c, mostPoints}))
+		d.draw(draw.New(thinningCanvas{c, maxPoints}))
 		_, err = c.WriteTo(&text)
 		return withFallbackFonts(text.Bytes()), err
 	case "png":
 		c := vgimg.NewWith(vgimg.UseWH(d.width, d.height), vgimg.UseDPI(DPI))
-		d.draw(draw.New(thinned{c, mostPoints}))
+		d.draw(draw.New(thinningCanvas{c, maxPoints}))
 		err = (&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&text, paletted(c.Image().(*image.RGBA)))
 		return text.Bytes(), err
 	case "pdf":
 		return d.pdf()
 	case "pgf":
-		c := &latex{Canvas: vgtex.New(d.width, d.height)}
-		d.draw(draw.New(thinned{c, mostPointsPGF}))
+		c := &pgfCanvas{Canvas: vgtex.New(d.width, d.height)}
+		d.draw(draw.New(thinningCanvas{c, maxPointsPGF}))
 		_, err = c.WriteTo(&text)
 		return text.Bytes(), err
 	}
 	return nil, fmt.Errorf("unknown format %q; write one of %s", format, strings.Join(formats, ", "))
 }
 
-// quiet guards the output of package log while a PDF is drawn.
-var quiet sync.Mutex
+// logMu guards the output setting of package log while a PDF is drawn.
+var logMu sync.Mutex
 
-// pdf returns the picture as PDF. The library converts fonts in the folder for temporary files. If it
-// cannot write there, it logs the error and panics.
+// pdf encodes the drawing as PDF. Package vgpdf converts fonts in the temporary directory. If vgpdf cannot
+// write there, it logs the error and panics. This method silences the log and returns the error.
 func (d drawing) pdf() (_ []byte, err error) {
-	quiet.Lock()
-	defer quiet.Unlock()
+	logMu.Lock()
+	defer logMu.Unlock()
 	defer log.SetOutput(log.Writer())
 	log.SetOutput(io.Discard)
 	defer func() {
@@ -86,28 +86,27 @@ func (d drawing) pdf() (_ []byte, err error) {
 		}
 	}()
 	c := vgpdf.New(d.width, d.height)
-	d.draw(draw.New(thinned{c, mostPoints}))
+	d.draw(draw.New(thinningCanvas{c, maxPoints}))
 	var text bytes.Buffer
 	_, err = c.WriteTo(&text)
 	return withoutDates(text.Bytes()), err
 }
 
 func init() {
-	// The PDF's list of fonts would else be in the order of a map.
+	// Without sorting, the fonts of a PDF would be listed in map order.
 	fpdf.SetDefaultCatalogSort(true)
 }
 
 var dates = regexp.MustCompile(`/(CreationDate|ModDate) \(D:[0-9]+\)`)
 
-// withoutDates blanks the dates of a PDF. Its table of contents counts bytes,
-// so the length stays.
+// withoutDates replaces the dates in a PDF with spaces. The length must not change, because the
+// cross-reference table holds byte offsets.
 func withoutDates(pdf []byte) []byte {
 	return dates.ReplaceAllFunc(pdf, func(date []byte) []byte { return bytes.Repeat([]byte(" "), len(date)) })
 }
 
-// withFallbackFonts says once, and not of each text, which font it is, and names
-// fonts of the same widths for machines that lack Liberation Sans, so that an SVG
-// needs no font inside.
+// withFallbackFonts moves the font declaration from each text element to the SVG root. It adds fallback fonts
+// with the same widths as Liberation Sans, so the SVG needs no embedded font.
 func withFallbackFonts(svg []byte) []byte {
 	const each = "font-family:Liberation Sans;font-variant:normal;font-weight:normal;font-style:normal;"
 	const once = `<svg font-family="'Liberation Sans',Arial,Helvetica,sans-serif" `

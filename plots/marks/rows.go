@@ -13,20 +13,19 @@ import (
 	"raftzab/plots/figure"
 )
 
-// drawDots draws a row for each case or value, with a dot for each series, one below the
-// other.
-func drawDots(p *picture) drawing {
-	return p.rows(
+// drawDots draws one row for each case or value. Within a row, the dots of the series are stacked vertically.
+func drawDots(p *chart) drawing {
+	return p.drawRows(
 		p.legend(onlyMark),
 		func(c draw.Canvas, s *figure.Series, x figure.Point, at func(float64) vg.Length, y vg.Length) {
-			style, v := lookOf(s, p.systems), x.Values[0]
-			if v.Interval != nil && at(v.Interval.High)-at(v.Interval.Low) > 4 { // else the dot hides it
+			style, v := styleOf(s, p.systems), x.Values[0]
+			if v.Interval != nil && at(v.Interval.High)-at(v.Interval.Low) > 4 { // The dot would hide a shorter interval.
 				low, high := vg.Point{X: at(v.Interval.Low), Y: y}, vg.Point{X: at(v.Interval.High), Y: y}
 				whisker(c, draw.LineStyle{Color: style.line.Color, Width: 0.8}, low, high)
 			}
-			if known(v) {
+			if isFinite(v) {
 				for i, value := range x.Trials {
-					style.marker.trial(c, vg.Point{X: at(value), Y: y + spread(i, len(x.Trials), 5)})
+					style.marker.drawTrial(c, vg.Point{X: at(value), Y: y + jitter(i, len(x.Trials), 5)})
 				}
 				style.marker.draw(c, vg.Point{X: at(v.X), Y: y})
 			} else if math.IsInf(v.X, 1) {
@@ -36,26 +35,26 @@ func drawDots(p *picture) drawing {
 	)
 }
 
-// fills are those of phases: light, middle and dark, so that a grey print is enough.
-var fills = []color.Color{lightGrey, catalog.Orange, darkGrey, catalog.SkyBlue, black}
+// phaseFills holds the colours of the phases. They differ in lightness, so they stay distinct in greyscale.
+var phaseFills = []color.Color{lightGrey, catalog.Orange, darkGrey, catalog.SkyBlue, black}
 
-// drawPhases draws a bar for each row and series, whose parts add up.
-func drawPhases(p *picture) drawing {
-	var legend []entry
+// drawPhases draws a stacked bar for each row and series.
+func drawPhases(p *chart) drawing {
+	var legend []legendEntry
 	for i, name := range p.panels[0].Parts {
-		sample := func(c draw.Canvas, left, right, y vg.Length) { fillBox(c, fills[i], left, right, y-3, y+3) }
-		legend = append(legend, entry{name, 8, sample})
+		sample := func(c draw.Canvas, left, right, y vg.Length) { fillBox(c, phaseFills[i], left, right, y-3, y+3) }
+		legend = append(legend, legendEntry{name, 8, sample})
 	}
-	return p.rows(
+	return p.drawRows(
 		legend,
 		func(c draw.Canvas, _ *figure.Series, x figure.Point, at func(float64) vg.Length, y vg.Length) {
 			const half = 3.2
 			from, sum := 0.0, x.Values[len(x.Values)-1]
 			for i, v := range x.Values[:len(x.Values)-1] {
-				fillBox(c, fills[i], at(from), at(from+v.X), y-half, y+half)
+				fillBox(c, phaseFills[i], at(from), at(from+v.X), y-half, y+half)
 				from += v.X
 			}
-			if sum.Interval != nil { // white around black is seen on dark and on light
+			if sum.Interval != nil { // Black with a white outline is visible on every fill.
 				low, high := vg.Point{X: at(sum.Interval.Low), Y: y}, vg.Point{X: at(sum.Interval.High), Y: y}
 				whisker(c, draw.LineStyle{Color: white, Width: 1.8}, low, high)
 				whisker(c, draw.LineStyle{Color: black, Width: 0.6}, low, high)
@@ -78,13 +77,13 @@ func fillBox(c draw.Canvas, fill color.Color, left, right, bottom, top vg.Length
 
 // A lane is one series in one row.
 type lane struct {
-	name string // left of it, where the row begins
+	name string // label on the left; empty if the lane continues a row
 	s    *figure.Series
 	x    figure.Point
 }
 
-// lanes are those of a panel, from top to bottom. Series of one row share a lane if they
-// are told apart by markers, and their names are then in the legend.
+// lanes returns the lanes of a panel from top to bottom. In a phases figure, every lane has a label.
+// Otherwise only the first lane of a row has one, and the legend names the series.
 func lanes(panel *figure.Panel, phases bool) (all []lane) {
 	for row, name := range panel.Rows {
 		for i := range panel.Series {
@@ -95,7 +94,8 @@ func lanes(panel *figure.Panel, phases bool) (all []lane) {
 				}
 				l := lane{name, s, x}
 				if phases && len(panel.Series) > 1 {
-					if l.name += ": " + s.Label; name == s.Label {
+					l.name += ": " + s.Label
+					if name == s.Label {
 						l.name = name
 					}
 				} else if len(all) > 0 && !phases && all[len(all)-1].x.X == x.X {
@@ -108,10 +108,10 @@ func lanes(panel *figure.Panel, phases bool) (all []lane) {
 	return all
 }
 
-// rows draws panels of lanes.
-func (p *picture) rows(
-	legend []entry,
-	draws func(c draw.Canvas, s *figure.Series, x figure.Point, at func(float64) vg.Length, y vg.Length),
+// drawRows draws panels that consist of lanes. It calls drawLane for each lane.
+func (p *chart) drawRows(
+	legend []legendEntry,
+	drawLane func(c draw.Canvas, s *figure.Series, x figure.Point, at func(float64) vg.Length, y vg.Length),
 ) drawing {
 	phases := p.f.Mark == figure.Phases
 	step := vg.Length(rowHeight)
@@ -132,11 +132,11 @@ func (p *picture) rows(
 		axis = "mean time since the fault (ms)"
 	}
 	g := gridOf(p.titles(), legend, axis, "", vg.Length(most)*step+axisHeight+6)
-	if names > g.tileWidth()/2 && g.columns > 1 { // no room for dots side by side
+	if names > g.tileWidth()/2 && g.columns > 1 { // The labels are too wide for panels side by side.
 		g.columns, g.rows = 1, len(p.panels)
 	}
 	return g.drawing(func(i int) *plot.Plot {
-		xs := scaleOf(p.numbers(i), p.f.YScale).padded(0.02, 0.05)
+		xs := scaleOf(p.axisValues(i), p.f.YScale).padded(0.02, 0.05)
 		if phases {
 			xs = scale{high: xs.high * 1.15}
 		} else if xs.log {
@@ -147,7 +147,7 @@ func (p *picture) rows(
 		pl.Y.Min, pl.Y.Max = -float64(most)+0.3, 0.7
 		var ticks []plot.Tick
 		for k, l := range of[i] {
-			if l.name != "" { // in the middle of its lanes
+			if l.name != "" { // Centre the label on the lanes of its row.
 				last := k
 				for last+1 < len(of[i]) && of[i][last+1].name == "" {
 					last++
@@ -156,14 +156,14 @@ func (p *picture) rows(
 			}
 		}
 		pl.Y.Tick.Marker, pl.Y.Tick.Length, pl.Y.LineStyle.Width = plot.ConstantTicks(ticks), 0, 0
-		pl.Add(gridLines(true, false), painter(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(gridLines(true, false), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			for k, l := range of[i] {
 				if l.name != "" && k > 0 && !phases {
 					above := y(-float64(k) + 0.5)
 					c.StrokeLine2(draw.LineStyle{Color: gridGrey, Width: 0.4}, c.Min.X, above, c.Max.X, above)
 				}
-				draws(c, l.s, l.x, func(v float64) vg.Length { return x(xs.at(v)) }, y(-float64(k)))
+				drawLane(c, l.s, l.x, func(v float64) vg.Length { return x(xs.at(v)) }, y(-float64(k)))
 			}
 		}))
 		return pl

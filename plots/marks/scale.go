@@ -9,22 +9,22 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// A scale places numbers on an axis, in proportion to them or to their logarithms. The
-// axis itself is linear: Plot reserves room for the labels of a logarithmic one as if it
-// were.
+// A scale maps numbers to positions on an axis, linearly or logarithmically. The underlying plot.Axis is
+// always linear, because package plot reserves label space for a logarithmic axis as if it were linear.
 type scale struct {
 	log       bool
-	low, high float64   // of the axis; a number below low, as 0 on a logarithmic one, stands there
-	zero      bool      // low stands for 0
-	marks     []float64 // where the ticks are; nil: at round numbers
+	low, high float64   // ends of the axis; numbers beyond them, such as 0 on a log scale, are clamped
+	zero      bool      // The low end represents 0.
+	ticks     []float64 // tick positions; nil selects round numbers
 }
 
-// spanned is by how much the values of an axis must differ for it to be logarithmic.
-const spanned = 30
+// logScaleRatio is the ratio of the largest to the smallest value from which an axis is logarithmic by
+// default.
+const logScaleRatio = 30
 
-// scaleOf fits an axis around values. How is "linear", "log" or "", which leaves it to
-// the values; a linear axis begins at 0.
-func scaleOf(values []float64, how string) scale {
+// scaleOf returns a scale that covers values. The kind is "linear", "log", or "" to choose by the values. A
+// linear axis includes 0.
+func scaleOf(values []float64, kind string) scale {
 	least, most, zero := math.Inf(1), 0.0, false
 	for _, v := range values {
 		switch {
@@ -37,7 +37,7 @@ func scaleOf(values []float64, how string) scale {
 		}
 	}
 	positive := slices.DeleteFunc(slices.Clone(values), func(v float64) bool { return !(v > 0) || math.IsInf(v, 0) })
-	if how == "linear" || how == "" && (zero || len(positive) == 0 || most < spanned*least) || len(positive) == 0 {
+	if kind == "linear" || kind == "" && (zero || len(positive) == 0 || most < logScaleRatio*least) || len(positive) == 0 {
 		if most == 0 && least >= 0 {
 			most = 1
 		}
@@ -50,7 +50,7 @@ func scaleOf(values []float64, how string) scale {
 	return scale{log: true, low: low, high: most}
 }
 
-// padded leaves room between the values and the ends of the axis, in shares of its length.
+// padded returns s with margins at both ends. The margins are fractions of the axis length.
 func (s scale) padded(below, above float64) scale {
 	from, to := s.at(s.low), s.at(s.high)
 	if to == from {
@@ -65,7 +65,7 @@ func (s scale) padded(below, above float64) scale {
 	return s
 }
 
-// at is where a number stands on the linear axis.
+// at returns the position of x on the underlying linear axis.
 func (s scale) at(x float64) float64 {
 	x = min(x, s.high)
 	if s.log {
@@ -74,13 +74,13 @@ func (s scale) at(x float64) float64 {
 	return max(x, s.low)
 }
 
-// apply gives the axis its ends and ticks. Length is about how long a horizontal one will
-// be, so that labels do not touch; 0 for a vertical one.
+// apply sets the range and the ticks of an axis. For a horizontal axis, length is its approximate length,
+// which keeps labels from overlapping. For a vertical axis, length is 0.
 func (s scale) apply(a *plot.Axis, length vg.Length) {
 	a.Min, a.Max = s.at(s.low), s.at(s.high)
 	parts := 4.0
 	if length > 0 && length < 1.6*vg.Inch {
-		parts = 2 // so that all labels fit
+		parts = 2 // A short axis has room for fewer labels.
 	}
 	ticks := roundTicks(s.low, s.high, parts)
 	if s.log {
@@ -90,9 +90,9 @@ func (s scale) apply(a *plot.Axis, length vg.Length) {
 			ticks = append([]plot.Tick{{Value: s.low, Label: "0"}}, ticks...)
 		}
 	}
-	if s.marks != nil {
+	if s.ticks != nil {
 		ticks = nil
-		for _, v := range s.marks {
+		for _, v := range s.ticks {
 			ticks = append(ticks, plot.Tick{Value: v, Label: tickText(v)})
 		}
 	}
@@ -100,12 +100,12 @@ func (s scale) apply(a *plot.Axis, length vg.Length) {
 		ticks[i].Value = s.at(ticks[i].Value)
 	}
 	if length > 0 {
-		spaced(ticks, s.marks == nil, func(v float64) vg.Length { return vg.Length((v-a.Min)/(a.Max-a.Min)) * length })
+		dropOverlappingLabels(ticks, s.ticks == nil, func(v float64) vg.Length { return vg.Length((v-a.Min)/(a.Max-a.Min)) * length })
 	}
 	a.Tick.Marker = plot.ConstantTicks(ticks)
 }
 
-// roundTicks marks a linear axis at round numbers that divide it into about so many parts.
+// roundTicks returns ticks at round numbers that divide a linear axis into about the given number of parts.
 func roundTicks(low, high, parts float64) (ticks []plot.Tick) {
 	step := math.Pow(10, math.Floor(math.Log10((high-low)/parts)))
 	for _, factor := range []float64{5, 2.5, 2} {
@@ -115,14 +115,14 @@ func roundTicks(low, high, parts float64) (ticks []plot.Tick) {
 		}
 	}
 	for i := math.Ceil(low/step - 1e-9); i*step <= high*(1+1e-9); i++ {
-		v := math.Round(i*step*1e9)/1e9 + 0 // no -0
+		v := math.Round(i*step*1e9)/1e9 + 0 // Adding 0 turns -0 into 0.
 		ticks = append(ticks, plot.Tick{Value: v, Label: tickText(v)})
 	}
 	return ticks
 }
 
-// logTicks marks every number with one digit, and labels as many as stay apart: 1, 2, 3
-// and 5 of each decade over one decade or two, else its beginning.
+// logTicks returns a tick at every number with one significant digit. It labels 1, 2, 3 and 5 in each decade
+// of a short axis. Above 1.5 decades it omits the 3, and above 3 decades it labels only powers of ten.
 func logTicks(low, high float64) (ticks []plot.Tick) {
 	labelled := []float64{1, 2, 3, 5}
 	switch decades := math.Log10(high / low); {
@@ -139,7 +139,8 @@ func logTicks(low, high float64) (ticks []plot.Tick) {
 			}
 			tick := plot.Tick{Value: v}
 			if slices.Contains(labelled, digit) {
-				if tick.Label = strconv.FormatFloat(v, 'f', max(0, int(-e)), 64); v > 9999 {
+				tick.Label = strconv.FormatFloat(v, 'f', max(0, int(-e)), 64)
+				if v > 9999 {
 					tick.Label = tickText(math.Round(v))
 				}
 			}
@@ -149,9 +150,9 @@ func logTicks(low, high float64) (ticks []plot.Tick) {
 	return ticks
 }
 
-// spaced takes labels away that would touch the one before; the first of a decade stays if
-// the ticks are at round numbers.
-func spaced(ticks []plot.Tick, round bool, at func(value float64) vg.Length) {
+// dropOverlappingLabels removes each label that would touch the previous one. If the ticks are at round
+// numbers, a label that starts with 1 stays and the previous label is removed.
+func dropOverlappingLabels(ticks []plot.Tick, round bool, at func(value float64) vg.Length) {
 	last := -1
 	for i := range ticks {
 		t := &ticks[i]
@@ -169,10 +170,10 @@ func spaced(ticks []plot.Tick, round bool, at func(value float64) vg.Length) {
 	}
 }
 
-// tickText writes what stands beside a tick.
+// tickText formats the label of a tick.
 func tickText(v float64) string {
 	if v >= 10000 {
-		return count(int(v))
+		return formatCount(int(v))
 	}
 	return strconv.FormatFloat(v, 'f', -1, 64)
 }

@@ -17,7 +17,7 @@ import (
 	"raftzab/plots/figure"
 )
 
-// The widths of one and of two columns of a page, and the sizes of type.
+// These are the widths of one and two page columns, and the font sizes.
 const (
 	oneColumn = 3.33 * vg.Inch
 	twoColumn = 7 * vg.Inch
@@ -25,7 +25,7 @@ const (
 	normal    = font.Length(8)
 )
 
-// Colours that do not stand for a system.
+// These colours do not represent a system.
 var (
 	black     = catalog.Black
 	white     = color.RGBA{0xFF, 0xFF, 0xFF, 0xFF}
@@ -34,47 +34,47 @@ var (
 	gridGrey  = color.RGBA{0xE8, 0xE8, 0xE8, 0xFF}
 )
 
-// A look is how a series is drawn: colour, dash and marker each tell it from the others,
-// so a grey print is enough.
-type look struct {
+// A seriesStyle defines how a series is drawn. Colour, dashes and marker each distinguish the series, so
+// figures are readable in greyscale.
+type seriesStyle struct {
 	line   draw.LineStyle
 	marker marker
 }
 
-// systemLook returns the look that a system has in every figure. It reports false if the system has none.
-func systemLook(system string) (look, bool) {
+// systemStyle returns the style that a system has in every figure. It reports false if the system has none.
+func systemStyle(system string) (seriesStyle, bool) {
 	of := catalog.Of(system).Look
-	l := look{draw.LineStyle{Color: of.Color, Width: vg.Length(of.Width)}, marker{of.Color, shape(of.Marker), false}}
+	l := seriesStyle{draw.LineStyle{Color: of.Color, Width: vg.Length(of.Width)}, marker{of.Color, shape(of.Marker), false}}
 	for _, d := range of.Dashes {
 		l.line.Dashes = append(l.line.Dashes, vg.Length(d))
 	}
 	return l, of.Marker != ""
 }
 
-// dashes are those of the systems, in the order of shapes.
+// dashes holds the dash pattern that goes with each element of shapes.
 var dashes = [][]vg.Length{nil, {8, 1.5}, {6, 1.5, 1, 1.5}, {1.2, 1.2}, {3, 2}}
 
-// others are the looks of further series of one system. The first ones stand for no system.
-var others = func() []look {
-	all := []look{
+// extraStyles holds the styles for additional series of one system. The first three belong to no system.
+var extraStyles = func() []seriesStyle {
+	all := []seriesStyle{
 		{draw.LineStyle{Color: black, Width: 1, Dashes: []vg.Length{2, 1}}, marker{black, triangleUp, false}},
 		{draw.LineStyle{Color: catalog.Orange, Width: 1.2, Dashes: []vg.Length{5, 2}}, marker{catalog.Orange, circle, false}},
 		{draw.LineStyle{Color: darkGrey, Width: 0.8}, marker{darkGrey, diamond, false}},
 	}
 	for _, system := range []string{"hashicorp", "zookeeper", "etcd", "zab", "raft"} {
-		l, _ := systemLook(system)
+		l, _ := systemStyle(system)
 		all = append(all, l)
 	}
 	return all
 }()
 
-// lookOf returns how a series is drawn in a figure with these systems. If all series are of
-// one system, colours are free to tell them apart.
-func lookOf(s *figure.Series, systems []string) look {
-	l, known := systemLook(s.System)
+// styleOf returns the style of a series in a figure with the given systems. If all series belong to one
+// system, they get different colours.
+func styleOf(s *figure.Series, systems []string) seriesStyle {
+	l, known := systemStyle(s.System)
 	if !known || len(systems) == 1 && s.Variant > 0 {
-		l = others[(s.Variant+len(others)-1)%len(others)]
-	} else if s.Variant > 0 { // the same colour, lighter or darker, with dashes and a marker that no system here has
+		l = extraStyles[(s.Variant+len(extraStyles)-1)%len(extraStyles)]
+	} else if s.Variant > 0 { // Shade the system's colour, and prefer dashes and a marker that are unused.
 		var free []int
 		for i, shape := range shapes {
 			if !slices.ContainsFunc(systems, func(o string) bool { return catalog.Of(o).Look.Marker == string(shape) }) {
@@ -96,24 +96,24 @@ func lookOf(s *figure.Series, systems []string) look {
 	return l
 }
 
-// shade makes every second variant of a colour lighter, and the others darker.
+// shade returns a lighter colour for odd variants and a darker colour for even ones.
 func shade(c color.RGBA, variant int) color.RGBA {
 	to, share := white, min(0.75, 0.25+0.15*float64(variant))
 	if variant%2 == 0 {
 		to = black
 	}
-	return mixed(c, to, share)
+	return blend(c, to, share)
 }
 
 // tint mixes a colour with a share of white.
-func tint(c color.Color, share float64) color.RGBA { return mixed(c.(color.RGBA), white, share) }
+func tint(c color.Color, share float64) color.RGBA { return blend(c.(color.RGBA), white, share) }
 
-func mixed(c, with color.RGBA, share float64) color.RGBA {
+func blend(c, with color.RGBA, share float64) color.RGBA {
 	mix := func(a, b uint8) uint8 { return uint8(float64(a)*(1-share) + float64(b)*share) }
 	return color.RGBA{mix(c.R, with.R), mix(c.G, with.G), mix(c.B, with.B), 0xFF}
 }
 
-// A shape is a polygon around a point, within a circle of radius 1.
+// A shape is the outline of a marker. Its radius is about 1.
 type shape string
 
 const (
@@ -133,14 +133,14 @@ var corners = map[shape][]vg.Point{
 	diamond:      {{X: -1.1, Y: 0}, {X: 0, Y: -1.1}, {X: 1.1, Y: 0}, {X: 0, Y: 1.1}},
 }
 
-// A marker is filled where the data are live, and hollow where they are simulated.
+// A marker is the symbol of a data point. It is filled for live data and hollow for simulated data.
 type marker struct {
 	color  color.Color
 	shape  shape
 	filled bool
 }
 
-// draw puts the marker on the canvas.
+// draw draws the marker at a point.
 func (m marker) draw(c draw.Canvas, at vg.Point) {
 	const radius = 2.1
 	var path vg.Path
@@ -158,7 +158,8 @@ func (m marker) draw(c draw.Canvas, at vg.Point) {
 		}
 	}
 	path.Close()
-	if c.SetColor(white); m.filled {
+	c.SetColor(white)
+	if m.filled {
 		c.SetColor(m.color)
 	}
 	c.Fill(path)
@@ -166,18 +167,18 @@ func (m marker) draw(c draw.Canvas, at vg.Point) {
 	c.Stroke(path)
 }
 
-// trial puts the small dot of a single trial on the canvas.
-func (m marker) trial(c draw.Canvas, at vg.Point) {
+// drawTrial draws the small dot of a single trial.
+func (m marker) drawTrial(c draw.Canvas, at vg.Point) {
 	const radius = 0.8
 	var path vg.Path
 	path.Move(vg.Point{X: at.X + radius, Y: at.Y})
 	path.Arc(at, radius, 0, 2*math.Pi)
 	path.Close()
-	c.SetColor(mixed(m.color.(color.RGBA), black, 0.3))
+	c.SetColor(blend(m.color.(color.RGBA), black, 0.3))
 	c.Fill(path)
 }
 
-// textStyle is the type of everything that is written in a figure.
+// textStyle returns a text style in the font that all figures use.
 func textStyle(size font.Length, c color.Color, x text.XAlignment, y text.YAlignment) text.Style {
 	return text.Style{
 		Color: c, Font: font.Font{Typeface: "Liberation", Variant: "Sans", Size: size},
@@ -185,7 +186,7 @@ func textStyle(size font.Length, c color.Color, x text.XAlignment, y text.YAlign
 	}
 }
 
-// newPanel returns an empty panel in our style.
+// newPanel returns an empty plot with the fonts and line widths that all figures use.
 func newPanel() *plot.Plot {
 	p := plot.New()
 	p.Legend = plot.NewLegend()
@@ -201,10 +202,10 @@ func newPanel() *plot.Plot {
 	return p
 }
 
-// rowStyle is the type of rows and ticks.
+// rowStyle is the text style of row and tick labels.
 var rowStyle = textStyle(small, black, text.XLeft, text.YCenter)
 
-// gridLines are behind the data.
+// gridLines returns the light grid that is drawn under the data.
 func gridLines(vertical, horizontal bool) *plotter.Grid {
 	line := draw.LineStyle{Color: gridGrey, Width: 0.4}
 	g := &plotter.Grid{}
@@ -217,8 +218,8 @@ func gridLines(vertical, horizontal bool) *plotter.Grid {
 	return g
 }
 
-// count writes a number of things with commas.
-func count(n int) string {
+// formatCount formats n with commas as thousands separators.
+func formatCount(n int) string {
 	s := strconv.Itoa(n)
 	for i := len(s) - 3; i > 0; i -= 3 {
 		s = s[:i] + "," + s[i:]

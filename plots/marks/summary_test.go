@@ -11,9 +11,9 @@ import (
 	"raftzab/results"
 )
 
-// counted are results of one cell of Raft and one of Zab. Each trial of Zab ran without clients,
-// and a second time with them.
-func counted() *results.Data {
+// summaryData returns results with one cell of Raft and one of Zab. Each trial of Zab ran once without
+// clients and once with them.
+func summaryData() *results.Data {
 	d := &results.Data{Manifest: results.Manifest{Scenario: "counted", Seed: 1, Cells: []results.Cell{{Mode: "sim", Case: "crash", System: "raft", Trials: 26}, {Mode: "sim", Case: "crash", System: "zab", Trials: 5}}}}
 	add := func(system string, probed bool, outcome results.Outcome, elect, outage float64) {
 		r := results.NewTrial()
@@ -41,7 +41,7 @@ func TestASummaryCountsTheCensoredAndNotTheFailed(t *testing.T) {
 		{Case: "crash", Mode: "sim", System: "zab", Measure: "elect_ms", N: 5, Median: 10, Low: none, High: none, P5: none, P95: none},
 		{Case: "crash", Mode: "sim", System: "zab", Measure: "outage_ms", N: 5, Median: 3, Low: none, High: none, P5: none, P95: none},
 	}
-	dir := saved(t, counted())
+	dir := saved(t, summaryData())
 	if _, err := Draw(Request{Dir: dir}); err != nil {
 		t.Fatal(err)
 	}
@@ -53,29 +53,29 @@ func TestASummaryCountsTheCensoredAndNotTheFailed(t *testing.T) {
 		t.Fatalf("got %v", got)
 	}
 	for i := range want {
-		if a, b := told(got[i]), told(want[i]); a != b {
+		if a, b := summaryText(got[i]), summaryText(want[i]); a != b {
 			t.Errorf("got  %s\nwant %s", a, b)
 		}
 	}
 }
 
-// told makes what is not there the same as itself.
-func told(s results.Summary) string {
+// summaryText formats a summary for comparison. As text, NaN values are equal.
+func summaryText(s results.Summary) string {
 	s.Swept = nil
 	return fmt.Sprintf("%+v", s)
 }
 
 func TestASummaryStaysWhereTheDataAreNot(t *testing.T) {
-	dir := saved(t, counted())
+	dir := saved(t, summaryData())
 	if _, err := Draw(Request{Dir: dir}); err != nil {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, "summary.csv.gz")
-	first := kept(t, path)
+	first := readFile(t, path)
 	if _, err := Draw(Request{Dir: dir}); err != nil {
 		t.Fatal(err)
 	}
-	if again := kept(t, path); !bytes.Equal(again, first) {
+	if again := readFile(t, path); !bytes.Equal(again, first) {
 		t.Error("the same data give other bytes")
 	}
 	if err := os.Remove(filepath.Join(dir, "trials-sim-zab.csv")); err != nil {
@@ -84,12 +84,12 @@ func TestASummaryStaysWhereTheDataAreNot(t *testing.T) {
 	if _, err := Draw(Request{Dir: dir}); err == nil {
 		t.Error("figures were drawn without data")
 	}
-	if now := kept(t, path); !bytes.Equal(now, first) {
+	if now := readFile(t, path); !bytes.Equal(now, first) {
 		t.Error("without data the summary is another one")
 	}
 }
 
-func kept(t *testing.T, path string) []byte {
+func readFile(t *testing.T, path string) []byte {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {

@@ -7,39 +7,37 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// A thinned canvas draws what the eye can see: lines lose the points that lie
-// upon the line without them, and places are rounded to a hundredth of a point.
-// So files stay small, and no coordinate is written as 1e-14.
-type thinned struct {
+// A thinningCanvas omits invisible detail. It removes the points of a line that barely change its shape, and
+// rounds coordinates to 0.01 pt. Files stay small, and no coordinate is written as 1e-14.
+type thinningCanvas struct {
 	vg.CanvasSizer
-	most int // points of a line
+	limit int // maximum number of points in a line
 }
 
-// unseen is how far a line may move, in points: about half a dot of a
-// screen with 200 of them an inch.
-const unseen = 0.2
+// thinTolerance is how far thinning may move a line, in points. This is about half a pixel at 200 dpi.
+const thinTolerance = 0.2
 
-// Stroke draws the path; a line with more points than may be moves a little
-// further than what cannot be seen.
-func (t thinned) Stroke(p vg.Path) {
-	short := thin(p, unseen)
-	for far := vg.Length(unseen); len(short) > t.most; short = thin(p, far) {
-		far *= 1.25
+// Stroke thins and draws the path. If too many points remain, Stroke raises the tolerance until the line fits
+// the limit.
+func (t thinningCanvas) Stroke(p vg.Path) {
+	short := thin(p, thinTolerance)
+	for tolerance := vg.Length(thinTolerance); len(short) > t.limit; short = thin(p, tolerance) {
+		tolerance *= 1.25
 	}
 	t.CanvasSizer.Stroke(roundedPath(short))
 }
 
-func (t thinned) Fill(p vg.Path) { t.CanvasSizer.Fill(roundedPath(p)) }
+func (t thinningCanvas) Fill(p vg.Path) { t.CanvasSizer.Fill(roundedPath(p)) }
 
-func (t thinned) FillString(f font.Face, at vg.Point, text string) {
+func (t thinningCanvas) FillString(f font.Face, at vg.Point, text string) {
 	t.CanvasSizer.FillString(f, roundedPoint(at), text)
 }
 
-func (t thinned) Translate(by vg.Point) { t.CanvasSizer.Translate(roundedPoint(by)) }
+func (t thinningCanvas) Translate(by vg.Point) { t.CanvasSizer.Translate(roundedPoint(by)) }
 
-// thin leaves out points of a line from which what is left is no further away
-// than far (Douglas and Peucker 1973). A path that is not one open line stays.
-func thin(p vg.Path, far vg.Length) vg.Path {
+// thin simplifies a line so that no removed point is farther than tolerance from the result (Douglas and
+// Peucker 1973). A path that is not a single open line is returned unchanged.
+func thin(p vg.Path, tolerance vg.Length) vg.Path {
 	for i := range p {
 		if (p[i].Type == vg.MoveComp) != (i == 0) || i > 0 && p[i].Type != vg.LineComp {
 			return p
@@ -51,9 +49,9 @@ func thin(p vg.Path, far vg.Length) vg.Path {
 	short := vg.Path{p[0]}
 	var keep func(from, to int)
 	keep = func(from, to int) {
-		worst, at := far, -1
+		worst, at := tolerance, -1
 		for i := from + 1; i < to; i++ {
-			if d := awayFrom(p[i].Pos, p[from].Pos, p[to].Pos); d > worst {
+			if d := segmentDistance(p[i].Pos, p[from].Pos, p[to].Pos); d > worst {
 				worst, at = d, i
 			}
 		}
@@ -68,11 +66,11 @@ func thin(p vg.Path, far vg.Length) vg.Path {
 	return short
 }
 
-// awayFrom is the distance of a point from the line between two others.
-func awayFrom(p, a, b vg.Point) vg.Length {
+// segmentDistance returns the distance from p to the line segment between a and b.
+func segmentDistance(p, a, b vg.Point) vg.Length {
 	along, to := b.Sub(a), p.Sub(a)
 	share := float64(along.Dot(to)) / float64(along.Dot(along))
-	if !(share > 0) { // a and b may be one
+	if !(share > 0) { // The share is NaN if a equals b.
 		share = 0
 	}
 	return vg.Length(
@@ -91,4 +89,4 @@ func roundedPath(p vg.Path) vg.Path {
 
 func roundedPoint(p vg.Point) vg.Point { return vg.Point{X: roundedLength(p.X), Y: roundedLength(p.Y)} }
 
-func roundedLength(x vg.Length) vg.Length { return vg.Length(math.Round(float64(x)*100)/100) + 0 } // no -0
+func roundedLength(x vg.Length) vg.Length { return vg.Length(math.Round(float64(x)*100)/100) + 0 } // Adding 0 turns -0 into 0.

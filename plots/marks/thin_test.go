@@ -30,7 +30,7 @@ func TestALineLosesWhatLiesUponItAndKeepsItsCorners(t *testing.T) {
 	if got := thin(p, 0.1); !slices.EqualFunc(got, want, func(a, b vg.PathComp) bool { return a.Pos == b.Pos && a.Type == b.Type }) {
 		t.Errorf("%v", got)
 	}
-	back := lineOf(vg.Point{}, vg.Point{X: 4}, vg.Point{}) // there and back: the ends are one
+	back := lineOf(vg.Point{}, vg.Point{X: 4}, vg.Point{}) // The line returns to its start.
 	if got := thin(back, 0.1); len(got) != 3 {
 		t.Errorf("there and back became %v", got)
 	}
@@ -47,16 +47,16 @@ func TestStepsOfALargeSampleStayWithinADotOfWhereTheyAre(t *testing.T) {
 		x, y := vg.Length(200*math.Sqrt(float64(i)/400)), vg.Length(i)*100/400
 		steps = append(steps, vg.Point{X: x, Y: steps[len(steps)-1].Y}, vg.Point{X: x, Y: y})
 	}
-	short := thin(lineOf(steps...), unseen)
+	short := thin(lineOf(steps...), thinTolerance)
 	if len(short) > 270 {
 		t.Errorf("%d points are left of %d", len(short), len(steps))
 	}
 	for _, p := range steps {
 		nearest := vg.Length(math.Inf(1))
 		for i := range short[1:] {
-			nearest = min(nearest, awayFrom(p, short[i].Pos, short[i+1].Pos))
+			nearest = min(nearest, segmentDistance(p, short[i].Pos, short[i+1].Pos))
 		}
-		if nearest > unseen {
+		if nearest > thinTolerance {
 			t.Errorf("%v is %v points from the line", p, nearest)
 		}
 	}
@@ -118,7 +118,7 @@ func TestTextOfPGFIsEscapedAndKnowsItsSide(t *testing.T) {
 	one := []figure.Point{{Values: []verdict.Value{{X: 3}}}}
 	panels := []figure.Panel{{Title: "50 % of #1", Axis: "time_ms", Rows: []string{"raft, check_quorum"},
 		Series: []figure.Series{{System: "raft", Label: "3 & more", Points: one}, {System: "zab", Label: "zab", Points: one}}}}
-	text, err := drawDots(pictureOf(&figure.Figure{Mark: figure.Dots}, panels)).render("pgf")
+	text, err := drawDots(newChart(&figure.Figure{Mark: figure.Dots}, panels)).render("pgf")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -129,7 +129,7 @@ func TestTextOfPGFIsEscapedAndKnowsItsSide(t *testing.T) {
 	}
 }
 
-// drawn is the i-th figure of a scenario.
+// drawn returns the i-th figure of a scenario.
 func drawn(t *testing.T, name string, i int) drawing {
 	t.Helper()
 	all := scenarios(t)
@@ -139,7 +139,7 @@ func drawn(t *testing.T, name string, i int) drawing {
 		t.Fatal(err)
 	}
 	r := Request{}
-	d, _, _, err := r.draws(figure.NewSource(invented(t, s, 50), file), &file.Figures[i])
+	d, _, _, err := r.build(figure.NewSource(synthetic(t, s, 50), file), &file.Figures[i])
 	if err != nil {
 		t.Fatal(err)
 	}

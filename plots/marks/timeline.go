@@ -20,19 +20,19 @@ import (
 	"raftzab/results"
 )
 
-// drawTimeline shows trial 0 of each cell as its servers and their clients saw it: who
-// leads in whose eyes, and what became of the writes. There is nothing to draw without a
-// fault.
+// drawTimeline draws trial 0 of each cell over time. It shows the leader that each server follows and the
+// outcomes of its clients' writes. It reports false if no cell has a fault.
 func drawTimeline(d *results.Data, cells []figure.Placed) (drawing, bool) {
-	var panels []momentPanel
+	var panels []timelinePanel
 	live := slices.ContainsFunc(d.Timeline, func(m results.Moment) bool { return m.Mode == "live" })
 	for _, c := range cells {
 		if live && c.Cell.Mode != "live" {
-			continue // one world is enough
+			continue // If there are live data, show only those.
 		}
-		p := momentPanel{Title: c.Series.Label, Mode: c.Cell.Mode, System: c.Cell.System, cell: c.Cell}
+		p := timelinePanel{Title: c.Series.Label, Mode: c.Cell.Mode, System: c.Cell.System, cell: c.Cell}
 		width, err := time.ParseDuration(settingsOf(c.Cell)["probe.timeline"])
-		if p.width = width.Seconds(); err == nil && p.fill(d) {
+		p.width = width.Seconds()
+		if err == nil && p.load(d) {
 			panels = append(panels, p)
 		}
 	}
@@ -44,38 +44,39 @@ func drawTimeline(d *results.Data, cells []figure.Placed) (drawing, bool) {
 			panels[i].Title = fmt.Sprintf("(%c) %s", 'a'+i, panels[i].Title)
 		}
 	}
-	return drawMoments(panels), true
+	return drawTimelinePanels(panels), true
 }
 
-// A momentPanel is one trial of a cell.
-type momentPanel struct {
+// A timelinePanel shows one trial of a cell.
+type timelinePanel struct {
 	Title, Mode, System string
-	Names               []string    // of all servers, by number
-	Old                 int         // the leader when the first fault struck
-	Servers             []int       // from top to bottom
-	Gap                 int         // there is one above Servers[Gap]; 0: none
-	Moments             [][]moment  // by server, as in Servers
-	From                float64     // when the first of them begins, in seconds from the first fault
-	Faults              []faultMark // in order
-	width               float64     // of a window, s
+	Names               []string         // server names, indexed by ID - 1
+	Old                 int              // ID of the leader just before the first fault
+	Servers             []int            // server IDs from top to bottom
+	Gap                 int              // A gap is drawn above Servers[Gap], unless Gap is 0.
+	Moments             [][]serverWindow // one row of windows for each element of Servers
+	From                float64          // start of the first window, in seconds from the first fault
+	Faults              []faultMark      // faults in time order
+	width               float64          // length of a window, in seconds
 	cell                *results.Cell
 }
 
-// A moment is a server in a window of time.
-type moment struct {
-	Leader int // 0: it serves under nobody
+// A serverWindow is the state of one server in one time window.
+type serverWindow struct {
+	Leader int // ID of the server's leader, or 0 if it has none
 	Leads  bool
-	Fates  [4]int // writes, by fate
+	Fates  [4]int // number of writes per outcome, in the order of outcomeNames
 }
 
-// A faultMark is when a fault struck, in seconds from the first.
+// A faultMark is the label and the time of a fault, in seconds on the time axis.
 type faultMark struct {
 	At    float64
 	Label string
 }
 
-// fill takes the rows of the cell in, and reports whether there is a fault among them.
-func (p *momentPanel) fill(d *results.Data) bool {
+// load fills the panel from the timeline rows of its cell. It reports whether a fault occurs after the first
+// window.
+func (p *timelinePanel) load(d *results.Data) bool {
 	byServer := map[int][]results.Moment{}
 	for _, m := range d.Timeline {
 		if m.Mode == p.Mode && m.System == p.System && m.Case == p.cell.Case && slices.Equal(m.Swept, p.cell.Swept) {
@@ -108,14 +109,14 @@ func (p *momentPanel) fill(d *results.Data) bool {
 	if len(side) < len(p.Servers) {
 		p.Gap = len(side)
 	}
-	const before = 0.3 // s that are shown
+	const before = 0.3 // seconds shown before the first fault
 	from := max(0, first-int(before/p.width+0.5))
 	zero := float64(byServer[1][first].At) / 1000
 	p.From = float64(byServer[1][from].At)/1000 - zero
 	for _, id := range p.Servers {
-		var row []moment
+		var row []serverWindow
 		for _, m := range byServer[id][from:] {
-			x := moment{Leads: m.Role == "leader", Fates: [4]int{m.Acknowledged, m.Refused, m.Unknown, m.Unanswered}}
+			x := serverWindow{Leads: m.Role == "leader", Fates: [4]int{m.Acknowledged, m.Refused, m.Unknown, m.Unanswered}}
 			if !math.IsNaN(float64(m.Leader)) {
 				x.Leader = int(m.Leader)
 			}
@@ -132,8 +133,8 @@ func (p *momentPanel) fill(d *results.Data) bool {
 
 var groupText = regexp.MustCompile(`\[([0-9 ]+)\]`)
 
-// sideOf reads from the text of a fault who is left on a server's side: those of its
-// group, or it alone.
+// sideOf parses the description of a fault and returns the servers in the same partition as server. If no
+// listed group contains server, the result is server alone.
 func sideOf(fault string, server int) (side []int) {
 	for _, g := range groupText.FindAllStringSubmatch(fault, -1) {
 		side = nil
@@ -148,13 +149,13 @@ func sideOf(fault string, server int) (side []int) {
 	return []int{server}
 }
 
-// drawMoments draws the panels.
-func drawMoments(panels []momentPanel) drawing {
+// drawTimelinePanels draws the panels with a shared time axis and legend.
+func drawTimelinePanels(panels []timelinePanel) drawing {
 	titles := make([]string, len(panels))
 	low, high, rows := 0.0, math.Inf(1), 0
 	for i, p := range panels {
 		titles[i] = p.Title
-		end := p.From + float64(len(p.Moments[0]))*p.width // the axis ends with the shortest trial
+		end := p.From + float64(len(p.Moments[0]))*p.width // The axis ends with the shortest trial.
 		low, high, rows = min(low, p.From), min(high, end), max(rows, len(p.Servers))
 	}
 	for i := range panels {
@@ -170,21 +171,21 @@ func drawMoments(panels []momentPanel) drawing {
 			c.SetColor(fill)
 			c.Fill(bar.Path())
 			if frame {
-				c.SetLineStyle(leads)
+				c.SetLineStyle(leaderOutline)
 				c.Stroke(bar.Path())
 			}
 		}
 	}
-	legend := []entry{
-		{"above: follows the old leader", 12, sample(underOld, false)},
-		{"follows a new leader", 12, sample(underNew, false)},
+	legend := []legendEntry{
+		{"above: follows the old leader", 12, sample(oldLeaderFill, false)},
+		{"follows a new leader", 12, sample(newLeaderFill, false)},
 		{"is leader", 12, sample(white, true)},
 	}
-	for i, name := range fateNames {
+	for i, name := range outcomeNames {
 		if i == 0 {
 			name = "below: writes " + name
 		}
-		legend = append(legend, entry{name, 6, sample(fateColors[i], false)})
+		legend = append(legend, legendEntry{name, 6, sample(outcomeColors[i], false)})
 	}
 	g := gridOf(titles, legend, "time from the first fault (s)", "", vg.Length(rows)*15+axisHeight+6)
 	return g.drawing(func(i int) *plot.Plot {
@@ -205,29 +206,29 @@ func drawMoments(panels []momentPanel) drawing {
 	})
 }
 
-// What the bars are filled with. Fates go from dark to light in a grey print: what a
-// client does not know stands out.
+// These are the styles and names of the bars. The outcome colours differ in lightness, so unknown outcomes
+// stand out in greyscale too.
 var (
-	underOld   = darkGrey
-	underNew   = color.RGBA{0xA6, 0xD8, 0xF5, 0xFF}
-	leads      = draw.LineStyle{Color: black, Width: 0.9}
-	fateNames  = [4]string{"acknowledged", "refused", "unknown", "not answered"}
-	fateColors = [4]color.Color{catalog.BluishGreen, lightGrey, catalog.Orange, black}
+	oldLeaderFill = darkGrey
+	newLeaderFill = color.RGBA{0xA6, 0xD8, 0xF5, 0xFF}
+	leaderOutline = draw.LineStyle{Color: black, Width: 0.9}
+	outcomeNames  = [4]string{"acknowledged", "refused", "unknown", "not answered"}
+	outcomeColors = [4]color.Color{catalog.BluishGreen, lightGrey, catalog.Orange, black}
 )
 
-// gapHeight is what lies between the two sides, in rows.
+// gapHeight is the space between the two sides of a partition, in rows.
 const gapHeight = 0.5
 
-// row is how far below the top a server's row begins.
-func (p *momentPanel) row(k int) float64 {
+// row returns the distance of row k from the top, in rows.
+func (p *timelinePanel) row(k int) float64 {
 	if p.Gap > 0 && k >= p.Gap {
 		return float64(k) + gapHeight
 	}
 	return float64(k)
 }
 
-// Plot draws the rows, and the faults upon them.
-func (p *momentPanel) Plot(c draw.Canvas, pl *plot.Plot) {
+// Plot draws the rows and then the fault lines.
+func (p *timelinePanel) Plot(c draw.Canvas, pl *plot.Plot) {
 	x, y := pl.Transforms(&c)
 	box := func(from, to, top, bottom float64) vg.Path {
 		return vg.Rectangle{Min: vg.Point{X: x(from), Y: y(bottom)}, Max: vg.Point{X: x(to), Y: y(top)}}.Path()
@@ -236,20 +237,20 @@ func (p *momentPanel) Plot(c draw.Canvas, pl *plot.Plot) {
 		top := -p.row(k)
 		at := func(w int) float64 { return p.From + float64(w)*p.width }
 		for from := 0; from < len(row); {
-			to := from // as long as nothing changes
+			to := from // Find the end of this run of windows with the same state.
 			for to < len(row) && row[to].Leader == row[from].Leader && row[to].Leads == row[from].Leads {
 				to++
 			}
 			path := box(at(from), at(to), top-0.08, top-0.46)
 			if m := row[from]; m.Leader != 0 {
-				c.SetColor(underNew)
+				c.SetColor(newLeaderFill)
 				if m.Leader == p.Old {
-					c.SetColor(underOld)
+					c.SetColor(oldLeaderFill)
 				}
 				c.Fill(path)
 			}
 			if row[from].Leads {
-				c.SetLineStyle(leads)
+				c.SetLineStyle(leaderOutline)
 				c.Stroke(path)
 			}
 			from = to
@@ -262,7 +263,7 @@ func (p *momentPanel) Plot(c draw.Canvas, pl *plot.Plot) {
 			for i, n := range m.Fates {
 				if n > 0 {
 					share := func(n int) float64 { return top - 0.88 + 0.36*float64(n)/float64(all) }
-					c.SetColor(fateColors[i])
+					c.SetColor(outcomeColors[i])
 					c.Fill(box(at(w), at(w+1), share(done+n), share(done)))
 					done += n
 				}

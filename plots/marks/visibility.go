@@ -14,77 +14,78 @@ import (
 	"raftzab/results"
 )
 
-// A visible is the chance that a read of a follower sees a write, by the time since the
-// write's acknowledgement.
-type visible struct {
+// A visibilityCurve is the probability that a read at a follower sees a write, by the time since the write
+// was acknowledged.
+type visibilityCurve struct {
 	figure.Placed
-	reads int
-	curve metric.Curve
-	drawn []metric.Curve // from resampled batches, for intervals
+	reads     int
+	curve     metric.Curve
+	resampled []metric.Curve // bootstrap curves from resampled batches, for intervals
 }
 
-// enough is how many reads must be in a range of times for a point of a curve.
-const enough = 100
+// minReads is the number of reads that a time range needs to become a point of a curve.
+const minReads = 100
 
-// A tally is what the rows of one range of times add up to, by batch of trials.
-type tally struct {
-	from, to  float64
-	seen, not []int
+// A readBin counts the reads in one time range that saw or missed the write, by batch of trials.
+type readBin struct {
+	from, to     float64
+	seen, missed []int
 }
 
-// sum adds batches up, each so many times.
-func (x *tally) sum(times []int) (seen, not int) {
+// sum adds up the batches. Batch i counts times[i] times.
+func (x *readBin) sum(times []int) (seen, missed int) {
 	for i, t := range times {
-		seen, not = seen+t*x.seen[i], not+t*x.not[i]
+		seen, missed = seen+t*x.seen[i], missed+t*x.missed[i]
 	}
-	return seen, not
+	return seen, missed
 }
 
-// visibleOf makes the curve of a cell from its rows; false: it has too few reads.
-func visibleOf(d *results.Data, of figure.Placed) (v visible, ok bool) {
+// visibilityCurveOf estimates the curve of a cell. The result ok is false if the cell has too few reads.
+func visibilityCurveOf(d *results.Data, of figure.Placed) (v visibilityCurve, ok bool) {
 	batches, err := strconv.Atoi(settingsOf(of.Cell)["workload.batches"])
 	if err != nil {
 		return v, false
 	}
-	var all []tally
+	var all []readBin
 	for i := range d.Visible {
 		r := &d.Visible[i]
 		if r.Role != "follower" || r.Source != "read" || r.Mode != of.Cell.Mode || r.System != of.Cell.System ||
 			r.Case != of.Cell.Case || !slices.Equal(r.Swept, of.Cell.Swept) {
 			continue
 		}
-		to := func(x tally, to float64) int { return cmp.Compare(x.to, to) }
+		to := func(x readBin, to float64) int { return cmp.Compare(x.to, to) }
 		at, found := slices.BinarySearchFunc(all, float64(r.To), to)
 		if !found {
-			row := tally{float64(r.From), float64(r.To), make([]int, batches), make([]int, batches)}
+			row := readBin{float64(r.From), float64(r.To), make([]int, batches), make([]int, batches)}
 			all = slices.Insert(all, at, row)
 		}
 		all[at].seen[r.Batch] += r.Visible
-		all[at].not[r.Batch] += r.Invisible
+		all[at].missed[r.Batch] += r.Invisible
 	}
-	v, once := visible{Placed: of}, slices.Repeat([]int{1}, batches)
-	all = pooled(all, once)
+	v, once := visibilityCurve{Placed: of}, slices.Repeat([]int{1}, batches)
+	all = mergeBins(all, once)
 	for _, x := range all {
-		seen, not := x.sum(once)
-		v.reads += seen + not
+		seen, missed := x.sum(once)
+		v.reads += seen + missed
 	}
-	if v.reads < enough {
+	if v.reads < minReads {
 		return v, false
 	}
 	v.curve = curveOf(all, once)
-	metric.Clusters(batches, d.Manifest.Seed, func(times []int) { v.drawn = append(v.drawn, curveOf(all, times)) })
+	metric.Clusters(batches, d.Manifest.Seed, func(times []int) { v.resampled = append(v.resampled, curveOf(all, times)) })
 	return v, true
 }
 
-// pooled joins ranges of times with the next ones until there are enough reads in each.
-func pooled(all []tally, once []int) (joined []tally) {
+// mergeBins merges adjacent time ranges until each has at least minReads reads. The last range is always
+// merged into the one before it.
+func mergeBins(all []readBin, once []int) (joined []readBin) {
 	for i, x := range all {
 		if last := len(joined) - 1; last >= 0 {
-			if seen, not := joined[last].sum(once); seen+not < enough || i == len(all)-1 {
+			if seen, missed := joined[last].sum(once); seen+missed < minReads || i == len(all)-1 {
 				joined[last].to = x.to
 				for b := range x.seen {
 					joined[last].seen[b] += x.seen[b]
-					joined[last].not[b] += x.not[b]
+					joined[last].missed[b] += x.missed[b]
 				}
 				continue
 			}
@@ -94,26 +95,26 @@ func pooled(all []tally, once []int) (joined []tally) {
 	return joined
 }
 
-// curveOf is the ascending curve of greatest likelihood: each read is one look whether the
-// write is there, in the middle of its range.
-func curveOf(all []tally, times []int) metric.Curve {
+// curveOf returns the non-decreasing curve with maximum likelihood. Each read counts as one observation at
+// the middle of its time range.
+func curveOf(all []readBin, times []int) metric.Curve {
 	var looks []metric.Look
 	for i := range all {
-		seen, not := all[i].sum(times)
-		looks = append(looks, metric.Look{At: (all[i].from + all[i].to) / 2, Over: seen, Of: seen + not})
+		seen, missed := all[i].sum(times)
+		looks = append(looks, metric.Look{At: (all[i].from + all[i].to) / 2, Over: seen, Of: seen + missed})
 	}
 	return metric.CurrentStatus(looks)
 }
 
-// soonest is what the left edge stands for, in ms: 0 is there.
-const soonest = 0.05
+// leftEdgeMS is the time at the left edge of the logarithmic axis, in milliseconds. Time 0 is drawn there.
+const leftEdgeMS = 0.05
 
-// drawVisible draws the curves of all cells; reads is how many are behind them.
-func drawVisible(d *results.Data, f *figure.Figure, cells []figure.Placed) (picture drawing, reads int, ok bool) {
-	var curves []visible
+// drawVisibility draws the curves of all cells. It also returns the total number of reads.
+func drawVisibility(d *results.Data, f *figure.Figure, cells []figure.Placed) (_ drawing, reads int, ok bool) {
+	var curves []visibilityCurve
 	last := 1.0
 	for _, of := range cells {
-		if v, ok := visibleOf(d, of); ok {
+		if v, ok := visibilityCurveOf(d, of); ok {
 			curves, reads = append(curves, v), reads+v.reads
 			for _, x := range v.curve {
 				if x.Share < 0.9995 {
@@ -129,28 +130,28 @@ func drawVisible(d *results.Data, f *figure.Figure, cells []figure.Placed) (pict
 	for _, v := range curves {
 		one.Series = append(one.Series, v.Series)
 	}
-	p := pictureOf(f, []figure.Panel{one})
-	xs, ys := scale{log: true, low: soonest, high: 1.3 * last, zero: true}, scale{high: 1.02}
+	p := newChart(f, []figure.Panel{one})
+	xs, ys := scale{log: true, low: leftEdgeMS, high: 1.3 * last, zero: true}, scale{high: 1.02}
 	const axis = "time from the acknowledgement to the read (ms)"
 	g := gridOf(p.titles(), p.legend(lineAndMark), axis, "reads that see the write", 1.85*vg.Inch)
 	return g.drawing(func(int) *plot.Plot {
 		pl := newPanel()
 		xs.apply(&pl.X, g.tileWidth()-30)
 		ys.apply(&pl.Y, 0)
-		pl.Add(gridLines(true, true), painter(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(gridLines(true, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			for i := range curves {
 				at := func(at, share float64) vg.Point { return vg.Point{X: x(xs.at(at)), Y: y(share)} }
-				curves[i].draw(c, lookOf(&curves[i].Series, p.systems), i, at)
+				curves[i].draw(c, styleOf(&curves[i].Series, p.systems), i, at)
 			}
 		}))
 		return pl
 	}), reads, true
 }
 
-// draw draws the steps; every third has a marker and its interval, those of different
-// curves apart.
-func (v *visible) draw(c draw.Canvas, style look, nth int, at func(x, share float64) vg.Point) {
+// draw draws the curve as a step function. Every third step gets a marker and an interval. The index nth
+// staggers the markers of different curves.
+func (v *visibilityCurve) draw(c draw.Canvas, style seriesStyle, nth int, at func(x, share float64) vg.Point) {
 	var line []vg.Point
 	for i, p := range v.curve {
 		if i > 0 {
@@ -161,7 +162,7 @@ func (v *visible) draw(c draw.Canvas, style look, nth int, at func(x, share floa
 	c.StrokeLines(style.line, append(line, vg.Point{X: c.Max.X, Y: line[len(line)-1].Y}))
 	for i := nth % 3; i < len(v.curve); i += 3 {
 		var values []float64
-		for _, o := range v.drawn {
+		for _, o := range v.resampled {
 			values = append(values, o.At(v.curve[i].At))
 		}
 		s := metric.NewSample(values)

@@ -18,7 +18,7 @@ import (
 
 type scenario = experiments.Scenario
 
-// scenarios are all of the project's, and some without figures of their own.
+// scenarios returns all built-in scenarios and some that declare no figures.
 func scenarios(t *testing.T) []*experiments.Scenario {
 	t.Helper()
 	files, err := filepath.Glob("../../experiments/*.toml")
@@ -54,7 +54,7 @@ kind = "power-off"
 target = "leader"
 `
 
-// plain are scenarios that people write first.
+// plain holds simple scenarios like those that a new user writes.
 var plain = map[string]string{
 	"timeout-sweep":   elections + "[sweep]\n\"raft.election_timeout\" = [\"150ms-300ms\", \"300ms-600ms\", \"1s-2s\"]\n",
 	"loss-sweep":      elections + "[sweep]\n\"network.loss\" = [0.0, 0.01, 0.1]\n",
@@ -70,8 +70,8 @@ var plain = map[string]string{
 	"follower-reads": "observe = \"2s\"\n" + elections + "[workload]\nclients = 10\nreads = 0.5\nattach = \"followers\"\n",
 }
 
-// invented are results such as a scenario could have: every column of each trial has a number.
-func invented(t *testing.T, s *experiments.Scenario, trials int) *results.Data {
+// synthetic returns plausible results for a scenario. Every column of each trial has a value.
+func synthetic(t *testing.T, s *experiments.Scenario, trials int) *results.Data {
 	t.Helper()
 	d := &results.Data{Manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Seed: 1, Commit: "0123456789abcdef"}}
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -95,19 +95,19 @@ func invented(t *testing.T, s *experiments.Scenario, trials int) *results.Data {
 				}
 				r.Leader, r.BestLeader, r.Up, r.Stale = results.Number(1+i%5), results.Number(i%2), results.Number(rng.Float64()), results.Number(rng.Float64()/10)
 				r.Level, r.SplitRounds, r.LeaderChanges = 5, results.Number(i%2), results.Number(i%2)
-				if i == 7 { // one in ten or so
+				if i == 7 { // about one trial in ten
 					r.Outcome, r.ElectMS, r.OutageMS, r.ActivateMS = results.Censored, results.None, results.None, results.None
 				}
 				d.Trials = append(d.Trials, r)
 			}
 		}
-		invent(d, s, &c, rng)
+		addSyntheticRows(d, s, &c, rng)
 	}
 	return d
 }
 
-// invent adds rows of the other files that a cell has.
-func invent(d *results.Data, s *experiments.Scenario, c *run.Cell, rng *rand.Rand) {
+// addSyntheticRows adds the rows of a cell's other data files.
+func addSyntheticRows(d *results.Data, s *experiments.Scenario, c *run.Cell, rng *rand.Rand) {
 	t := &d.Trials[len(d.Trials)-1]
 	if s.Windows() {
 		for i := range 100 {
@@ -124,7 +124,8 @@ func invent(d *results.Data, s *experiments.Scenario, c *run.Cell, rng *rand.Ran
 			for server := 1; server <= c.Settings.Cluster.Voters; server++ {
 				m := results.NewMoment(t)
 				m.At, m.Server, m.Leader, m.Acknowledged, m.Refused = results.Number(50*i), server, 1, 3, 1
-				if m.Role = "follower"; server == 1 {
+				m.Role = "follower"
+				if server == 1 {
 					m.Role = "leader"
 				}
 				if i == 10 {
@@ -144,15 +145,15 @@ func invent(d *results.Data, s *experiments.Scenario, c *run.Cell, rng *rand.Ran
 	}
 }
 
-// An inventedFigure is one of a scenario, drawn of invented results.
-type inventedFigure struct {
+// A syntheticFigure is a figure of a scenario, drawn from synthetic results.
+type syntheticFigure struct {
 	name    string // scenario/figure
 	drawing drawing
 	caption string
 }
 
-// everyFigure are all figures of all scenarios.
-func everyFigure(t *testing.T) []inventedFigure {
+// everyFigure returns all figures of all scenarios.
+func everyFigure(t *testing.T) []syntheticFigure {
 	t.Helper()
 	once.Do(func() { figures = drawAll(t) })
 	return figures
@@ -160,13 +161,13 @@ func everyFigure(t *testing.T) []inventedFigure {
 
 var (
 	once    sync.Once
-	figures []inventedFigure
+	figures []syntheticFigure
 )
 
-func drawAll(t *testing.T) (all []inventedFigure) {
+func drawAll(t *testing.T) (all []syntheticFigure) {
 	t.Helper()
 	for _, s := range scenarios(t) {
-		data := invented(t, s, 9)
+		data := synthetic(t, s, 9)
 		file, err := figure.Read(string(s.Text))
 		if err != nil {
 			t.Fatal(err)
@@ -180,18 +181,18 @@ func drawAll(t *testing.T) (all []inventedFigure) {
 		}
 		for i := range file.Figures {
 			name := s.Name + "/" + file.Figures[i].Name
-			d, caption, _, err := r.draws(source, &file.Figures[i])
+			d, caption, _, err := r.build(source, &file.Figures[i])
 			if err != nil || caption == "" {
 				t.Errorf("%s is not drawn: %v", name, err)
 				continue
 			}
-			all = append(all, inventedFigure{name, d, caption})
+			all = append(all, syntheticFigure{name, d, caption})
 		}
 	}
 	return all
 }
 
-// saved writes results as a run leaves them.
+// saved writes results into a folder as a run does, and returns the folder.
 func saved(t *testing.T, d *results.Data) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -209,7 +210,8 @@ func saved(t *testing.T, d *results.Data) string {
 	for _, r := range d.Trials {
 		name := results.TrialsName(r.Mode, r.System)
 		if writers[name] == nil {
-			if writers[name], err = folder.Trials(r.Mode, r.System, swept, slices.Clone(results.OfClients)...); err != nil {
+			writers[name], err = folder.Trials(r.Mode, r.System, swept, slices.Clone(results.OfClients)...)
+			if err != nil {
 				t.Fatal(err)
 			}
 		}

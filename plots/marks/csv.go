@@ -11,11 +11,11 @@ import (
 	"raftzab/plots/figure"
 )
 
-// quantiles are what a table has of a distribution.
+// quantiles lists the quantiles that a table reports for a distribution.
 var quantiles = []float64{0.05, 0.25, 0.5, 0.75, 0.95}
 
-// table has the numbers of a figure, a row each.
-func (p *picture) table() []byte {
+// longTable returns the numbers of a figure as CSV, with one row per number.
+func (p *chart) longTable() []byte {
 	var b bytes.Buffer
 	w := csv.NewWriter(&b)
 	w.Write(p.withVersion(nil, "panel", "series", "mode", "x", "measure", "value", "low", "high", "n", "censored"))
@@ -25,13 +25,13 @@ func (p *picture) table() []byte {
 			if s.Sample != nil {
 				for _, q := range quantiles {
 					w.Write(p.withVersion(s,
-						panel.Title, s.Label, s.Mode, panel.Axis, "p"+digits(100*q), digits(s.Sample.Quantile(q)), "", "",
+						panel.Title, s.Label, s.Mode, panel.Axis, "p"+formatNumber(100*q), formatNumber(s.Sample.Quantile(q)), "", "",
 						strconv.Itoa(len(s.Sample)), strconv.Itoa(s.Sample.Censored()),
 					))
 				}
 			}
 			for _, x := range s.Points {
-				at := digits(x.X)
+				at := formatNumber(x.X)
 				if panel.Rows != nil {
 					at = panel.Rows[int(x.X)]
 				}
@@ -44,10 +44,10 @@ func (p *picture) table() []byte {
 					}
 					low, high := "", ""
 					if v.Interval != nil {
-						low, high = digits(v.Interval.Low), digits(v.Interval.High)
+						low, high = formatNumber(v.Interval.Low), formatNumber(v.Interval.High)
 					}
 					w.Write(p.withVersion(s,
-						panel.Title, s.Label, s.Mode, at, name, digits(v.X), low, high, strconv.Itoa(v.N), strconv.Itoa(v.Censored),
+						panel.Title, s.Label, s.Mode, at, name, formatNumber(v.X), low, high, strconv.Itoa(v.N), strconv.Itoa(v.Censored),
 					))
 				}
 			}
@@ -57,9 +57,9 @@ func (p *picture) table() []byte {
 	return b.Bytes()
 }
 
-// withVersion ends the row of a series with the version of its product, if the picture has live products.
-// The header has no series.
-func (p *picture) withVersion(s *figure.Series, row ...string) []string {
+// withVersion appends the product version of series s to a row, if the chart has live products. For the
+// header row, s is nil.
+func (p *chart) withVersion(s *figure.Series, row ...string) []string {
 	switch {
 	case figure.Products(p.live) == nil:
 		return row
@@ -70,9 +70,9 @@ func (p *picture) withVersion(s *figure.Series, row ...string) []string {
 	return append(row, strings.Join(figure.Products(own), ", "))
 }
 
-// digits writes a number with four significant digits; nothing for what was not measured
-// or is beyond the limit.
-func digits(x float64) string {
+// formatNumber formats x with four significant digits and never rounds away digits of the integer part. It
+// returns "" for a missing or censored value.
+func formatNumber(x float64) string {
 	if math.IsNaN(x) || math.IsInf(x, 0) {
 		return ""
 	}
@@ -83,8 +83,9 @@ func digits(x float64) string {
 	return strconv.FormatFloat(text, 'f', -1, 64)
 }
 
-// wide is a table for readers: a row for each row and series, a column for each measure.
-func (p *picture) wide() []byte {
+// wideTable returns a CSV table for readers. It has one row per panel row and series, and one column per
+// measure.
+func (p *chart) wideTable() []byte {
 	var rows [][]string
 	titled, several := len(p.panels) > 1, false
 	for i := range p.panels {
@@ -92,7 +93,7 @@ func (p *picture) wide() []byte {
 			row := []string{p.panels[i].Title, p.panels[i].Rows[int(l.x.X)], l.s.Label}
 			several = several || row[1] != row[2] && len(p.panels[i].Series) > 1
 			for _, v := range l.x.Values {
-				if text := digits(v.X); math.IsInf(v.X, 1) {
+				if text := formatNumber(v.X); math.IsInf(v.X, 1) {
 					row = append(row, "> limit")
 				} else {
 					row = append(row, text)

@@ -1,0 +1,171 @@
+package marks
+
+import (
+	"fmt"
+	"math"
+	"slices"
+
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"raftzab/bench/verdict"
+	"raftzab/plots/figure"
+)
+
+// A chart holds the panels of a figure before they are drawn.
+type chart struct {
+	f       *figure.Figure
+	panels  []figure.Panel
+	systems []string
+	live    []figure.Measured
+}
+
+func newChart(f *figure.Figure, panels []figure.Panel) *chart {
+	p := &chart{f: f, panels: panels}
+	p.each(func(s *figure.Series) {
+		if !slices.Contains(p.systems, s.System) {
+			p.systems = append(p.systems, s.System)
+		}
+	})
+	return p
+}
+
+func (p *chart) each(visit func(s *figure.Series)) {
+	for i := range p.panels {
+		for j := range p.panels[i].Series {
+			visit(&p.panels[i].Series[j])
+		}
+	}
+}
+
+// titles returns the panel titles. If there are several panels, each title starts with a letter, as in "(a)".
+func (p *chart) titles() []string {
+	titles := make([]string, len(p.panels))
+	for i := range p.panels {
+		titles[i] = p.panels[i].Title
+		if len(p.panels) > 1 {
+			titles[i] = fmt.Sprintf("(%c) %s", 'a'+i, titles[i])
+		}
+	}
+	return titles
+}
+
+// hasCounterpart reports whether the chart also has series s in the given mode, which must differ from the
+// mode of s.
+func (p *chart) hasCounterpart(s *figure.Series, mode string) (is bool) {
+	p.each(func(o *figure.Series) {
+		is = is || s.Mode != mode && o.Mode == mode && o.System == s.System && o.Key == s.Key
+	})
+	return is
+}
+
+// A legendSampler chooses how the legend shows a series. It returns whether to draw a line and a marker, and
+// the mode whose marker to use.
+type legendSampler func(s *figure.Series) (line, mark bool, mode string)
+
+func lineAndMark(s *figure.Series) (line, mark bool, mode string) { return true, true, s.Mode }
+func onlyMark(s *figure.Series) (line, mark bool, mode string)    { return false, true, s.Mode }
+
+// legend returns one entry per series, or nil if there would be fewer than two. A live series shares the
+// entry of its simulated counterpart, and the caption explains which markers are live.
+func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
+	p.each(func(s *figure.Series) {
+		if p.hasCounterpart(s, "sim") && s.Label != "real" || slices.ContainsFunc(entries, func(e legendEntry) bool { return e.text == s.Label }) {
+			return
+		}
+		style := styleOf(s, p.systems)
+		line, mark, mode := sample(s)
+		style.marker.filled = mode == "live"
+		if s.Label == "real" || s.Label == "simulated" { // These labels name no system.
+			style.line.Color = darkGrey
+			style.marker = marker{darkGrey, circle, s.Mode == "live"}
+		}
+		width := vg.Length(8)
+		if line {
+			width = 22
+		}
+		entries = append(entries, legendEntry{s.Label, width, func(c draw.Canvas, left, right, y vg.Length) {
+			if line {
+				c.StrokeLine2(style.line, left, y, right, y)
+			}
+			if mark {
+				style.marker.draw(c, vg.Point{X: (left + right) / 2, Y: y})
+			}
+		}})
+	})
+	if len(entries) < 2 {
+		return nil
+	}
+	return entries
+}
+
+// height returns the height of a panel with curves. Two stacked panels get less height each.
+func (p *chart) height() vg.Length {
+	if len(p.panels) == 2 {
+		return 1.5 * vg.Inch
+	}
+	return 1.85 * vg.Inch
+}
+
+// axisName returns the value axis label that all panels share. It returns "" if the panels measure different
+// things. Their titles then name the measures.
+func (p *chart) axisName() string {
+	for _, o := range p.panels {
+		if o.Axis != p.panels[0].Axis {
+			return ""
+		}
+	}
+	return p.panels[0].Axis
+}
+
+// axisValues returns the values that the axis of panel i must cover. It includes all panels with the same
+// measure, so that they have the same scale.
+func (p *chart) axisValues(i int) (all []float64) {
+	for _, o := range p.panels {
+		if o.Axis != p.panels[i].Axis {
+			continue
+		}
+		for _, s := range o.Series {
+			for _, x := range s.Points {
+				v := x.Values[len(x.Values)-1] // In a phases figure, the last value is the sum.
+				all = append(append(all, v.X), x.Trials...)
+				if v.Interval != nil {
+					all = append(all, v.Interval.Low, v.Interval.High)
+				}
+				if x.Expected != nil {
+					all = append(all, *x.Expected)
+				}
+			}
+		}
+	}
+	return all
+}
+
+// whisker draws an error bar with caps between two points.
+func whisker(c draw.Canvas, style draw.LineStyle, from, to vg.Point) {
+	const tip = 1.8
+	c.StrokeLine2(style, from.X, from.Y, to.X, to.Y)
+	for _, at := range []vg.Point{from, to} {
+		if from.Y == to.Y {
+			c.StrokeLine2(style, at.X, at.Y-tip, at.X, at.Y+tip)
+		} else {
+			c.StrokeLine2(style, at.X-tip, at.Y, at.X+tip, at.Y)
+		}
+	}
+}
+
+// jitter returns the offset of the i-th of n single trials from the middle of a lane. Trials are in ascending
+// order, so neighbours are placed on opposite sides.
+func jitter(i, n int, lane vg.Length) vg.Length {
+	side := vg.Length(1 - 2*(i%2))
+	return side * lane / 2 * vg.Length(i/2+1) / vg.Length((n+1)/2)
+}
+
+// isFinite reports whether v can be placed on an axis. Missing and censored values cannot.
+func isFinite(v verdict.Value) bool { return !math.IsNaN(v.X) && !math.IsInf(v.X, 0) }
+
+// A plotterFunc adapts a function to the plot.Plotter interface.
+type plotterFunc func(c draw.Canvas, p *plot.Plot)
+
+func (f plotterFunc) Plot(c draw.Canvas, p *plot.Plot) { f(c, p) }
