@@ -16,9 +16,9 @@ import (
 	"raftzab/results"
 )
 
-// access is how a text gets at the numbers: those of a scenario are read when the first
-// of them is asked for, for TeX has no room for all.
-const access = `% Numbers of the results, which are in the folder numbers. Written by raftzab paper.
+// macroDefinitions defines the \raftzab macro, which looks up a number. The macro loads the numbers of a
+// scenario on first use, because TeX has too little memory for all of them.
+const macroDefinitions = `% Numbers of the results, which are in the folder numbers. Written by raftzab paper.
 \def\raftzabset#1#2{\expandafter\gdef\csname raftzab/#1\endcsname{#2}}
 \DeclareRobustCommand{\raftzab}[5]{%
   \ifcsname raftzab/#1\endcsname\else
@@ -29,13 +29,13 @@ const access = `% Numbers of the results, which are in the folder numbers. Writt
   \errmessage{There is no number raftzab/#1/#2/#3/#4/#5; numbers/#1.tex has all}\fi}
 `
 
-const explained = `Medians over trials, with 95\,\% bootstrap intervals where there are six trials or more; p5 and p95 where there are twenty. Censored trials are in n, above all
+const mediansIntro = `Medians over trials, with 95\,\% bootstrap intervals where there are six trials or more; p5 and p95 where there are twenty. Censored trials are in n, above all
 others. Elections of simulated systems are of trials without probing clients, but of those with them where the scenario runs the same system live; outages are of trials with them.
 
 `
 
-// tabled are the measures of the tables, and those with intervals.
-var tabled = []string{"elect_ms", "outage_ms", "paper_ms", "overlap_ms", "down_ms", "join_ms", "resume_p50_ms", "resume_max_ms", "votes", "messages",
+// tableMeasures lists the measures that appear in the tables. Only these measures get confidence intervals.
+var tableMeasures = []string{"elect_ms", "outage_ms", "paper_ms", "overlap_ms", "down_ms", "join_ms", "resume_p50_ms", "resume_max_ms", "votes", "messages",
 	"commit_p50_ms", "read_p50_ms", "throughput_ops_s", "stale", "apply_lag_p50_ms", "read_hops", "write_hops"}
 
 // A stat is one measure of one cell.
@@ -45,8 +45,8 @@ type stat struct {
 	interval metric.Interval
 }
 
-// measures adds the numbers of a scenario.
-func (w *writer) measures(scenario string, d *results.Data) error {
+// addNumbers adds the macros and the table of medians for a scenario.
+func (w *writer) addNumbers(scenario string, d *results.Data) error {
 	var macros bytes.Buffer
 	columns := columnsOf(d)
 	stats := make([][]stat, len(d.Manifest.Cells))
@@ -56,39 +56,39 @@ func (w *writer) measures(scenario string, d *results.Data) error {
 		wait.Go(func() { stats[i] = statsOf(cell, columns, probed, d.Manifest.Seed) })
 	}
 	wait.Wait()
-	begun := false
+	tableStarted := false
 	for i := range d.Manifest.Cells {
 		c := &d.Manifest.Cells[i]
-		headed := false
+		hasHeading := false
 		for _, s := range stats[i] {
-			key := strings.Join([]string{scenario, name(c), system(c), s.measure}, "/")
+			key := strings.Join([]string{scenario, cellName(c), systemName(c), s.measure}, "/")
 			for _, x := range s.numbers() {
-				fmt.Fprintf(&macros, "\\raftzabset{%s/%s}{%s}\n", plain(key), x.name, x.text)
+				fmt.Fprintf(&macros, "\\raftzabset{%s/%s}{%s}\n", macroName(key), x.name, x.text)
 			}
-			if !slices.Contains(tabled, s.measure) {
+			if !slices.Contains(tableMeasures, s.measure) {
 				continue
 			}
-			if !begun {
+			if !tableStarted {
 				fmt.Fprintf(&w.medians, "\\subsection*{%s}\nSeed %d; commit %.12s.\n\n{\\footnotesize\\begin{longtable}{@{}p{2.4in}rrrrr@{}}\nmeasure & n & censored & median [95\\,\\%%] & p5 & p95 \\\\ \\hline\n\\endhead\n",
 					plots.EscapeTeX(scenario), d.Manifest.Seed, plots.EscapeTeX(d.Manifest.Commit))
-				begun = true
+				tableStarted = true
 			}
-			if !headed { // the cell has a line of its own, from which no page may part its measures
-				fmt.Fprintf(&w.medians, "\\multicolumn{6}{@{}p{5.5in}@{}}{\\raggedright\\rule{0pt}{11pt}\\textbf{%s} %s} \\\\*\n", plots.EscapeTeX(system(c)), code(name(c)))
-				headed = true
+			if !hasHeading { // Write a heading row for the cell, and forbid a page break after it.
+				fmt.Fprintf(&w.medians, "\\multicolumn{6}{@{}p{5.5in}@{}}{\\raggedright\\rule{0pt}{11pt}\\textbf{%s} %s} \\\\*\n", plots.EscapeTeX(systemName(c)), breakableCode(cellName(c)))
+				hasHeading = true
 			}
 			fmt.Fprintf(&w.medians, "%s & %s \\\\\n", plots.EscapeTeX(s.measure), s.row())
 		}
 	}
-	if begun {
+	if tableStarted {
 		w.medians.WriteString("\\end{longtable}}\n\n")
 	}
 	w.files["numbers/"+scenario+".tex"] = macros.Bytes()
 	return nil
 }
 
-// name is the case of a cell and what it gives the swept keys that govern it.
-func name(c *results.Cell) string {
+// cellName returns the case of a cell and the values of the swept keys that apply to it.
+func cellName(c *results.Cell) string {
 	var parts []string
 	if c.Case != "" {
 		parts = append(parts, c.Case)
@@ -101,15 +101,15 @@ func name(c *results.Cell) string {
 	return strings.Join(parts, ", ")
 }
 
-func system(c *results.Cell) string {
+func systemName(c *results.Cell) string {
 	if c.Mode == "live" {
 		return "live " + c.System
 	}
 	return c.System
 }
 
-// plain leaves the letters that may stand in the name of a macro.
-func plain(s string) string {
+// macroName replaces the characters that are not allowed in a macro name with hyphens.
+func macroName(s string) string {
 	return strings.Map(func(r rune) rune {
 		if strings.ContainsRune(`\{}%#~^$&`, r) {
 			return '-'
@@ -118,7 +118,7 @@ func plain(s string) string {
 	}, s)
 }
 
-// columnsOf are the measures of which the scenario has a value.
+// columnsOf returns the numeric columns that have a value in at least one trial.
 func columnsOf(d *results.Data) (columns []string) {
 	for _, c := range results.Columns {
 		column := c.Name
@@ -141,11 +141,11 @@ func statsOf(cell *analysis.Cell, columns []string, probed bool, seed uint64) (s
 	for _, column := range columns {
 		x := sample(column)
 		timed := column == "elect_ms" || results.ColumnOf(column).Lasting && catalog.Of(cell.System).Measures(column)
-		if len(x.Sample) == 0 || x.Censored() == len(x.Sample) && !timed { // the system may not report the column at all
+		if len(x.Sample) == 0 || x.Censored() == len(x.Sample) && !timed { // The system may not report the column at all.
 			continue
 		}
 		s := stat{measure: column, sample: x.Sample}
-		if slices.Contains(tabled, column) && len(x.Sample) >= results.LeastForInterval {
+		if slices.Contains(tableMeasures, column) && len(x.Sample) >= results.LeastForInterval {
 			s.interval = x.MedianInterval(0.95, seed)
 		}
 		stats = append(stats, s)
@@ -153,40 +153,40 @@ func statsOf(cell *analysis.Cell, columns []string, probed bool, seed uint64) (s
 	return stats
 }
 
-type named struct{ name, text string }
+type macroValue struct{ name, text string }
 
-// numbers are those of the macros.
-func (s *stat) numbers() []named {
+// numbers returns the statistics of s that become macros.
+func (s *stat) numbers() []macroValue {
 	n := len(s.sample)
-	list := []named{{"n", strconv.Itoa(n)}, {"censored", strconv.Itoa(s.sample.Censored())}, {"median", number(s.sample.Median(), "censored")}, {"mean", number(s.sample.Mean(), "censored")}}
+	list := []macroValue{{"n", strconv.Itoa(n)}, {"censored", strconv.Itoa(s.sample.Censored())}, {"median", formatNumber(s.sample.Median(), "censored")}, {"mean", formatNumber(s.sample.Mean(), "censored")}}
 	if s.interval != (metric.Interval{}) {
-		list = append(list, named{"low", number(s.interval.Low, "censored")}, named{"high", number(s.interval.High, "censored")})
+		list = append(list, macroValue{"low", formatNumber(s.interval.Low, "censored")}, macroValue{"high", formatNumber(s.interval.High, "censored")})
 	}
 	if n >= results.LeastForTails {
-		list = append(list, named{"p5", number(s.sample.Quantile(0.05), "censored")}, named{"p95", number(s.sample.Quantile(0.95), "censored")})
+		list = append(list, macroValue{"p5", formatNumber(s.sample.Quantile(0.05), "censored")}, macroValue{"p95", formatNumber(s.sample.Quantile(0.95), "censored")})
 	}
 	if metric.Supports(n, 0.99) {
-		list = append(list, named{"p99", number(s.sample.Quantile(0.99), "censored")})
+		list = append(list, macroValue{"p99", formatNumber(s.sample.Quantile(0.99), "censored")})
 	}
 	return list
 }
 
-// row is the same in a table.
+// row formats the statistics of s as a table row.
 func (s *stat) row() string {
 	n := len(s.sample)
-	median, tails := number(s.sample.Median(), "censored"), "& "
+	median, tails := formatNumber(s.sample.Median(), "censored"), "& "
 	if s.interval != (metric.Interval{}) {
-		median += fmt.Sprintf(" [%s, %s]", number(s.interval.Low, "censored"), number(s.interval.High, "censored"))
+		median += fmt.Sprintf(" [%s, %s]", formatNumber(s.interval.Low, "censored"), formatNumber(s.interval.High, "censored"))
 	}
 	if n >= results.LeastForTails {
-		tails = number(s.sample.Quantile(0.05), "censored") + " & " + number(s.sample.Quantile(0.95), "censored")
+		tails = formatNumber(s.sample.Quantile(0.05), "censored") + " & " + formatNumber(s.sample.Quantile(0.95), "censored")
 	}
 	return fmt.Sprintf("%d & %d & %s & %s", n, s.sample.Censored(), median, tails)
 }
 
-// number writes four digits that count; none is for what is beyond all that was
-// measured.
-func number(x float64, none string) string {
+// formatNumber formats x with four significant digits and never rounds the integer part. It returns none if x
+// is infinite or NaN.
+func formatNumber(x float64, none string) string {
 	if math.IsInf(x, 0) || math.IsNaN(x) {
 		return none
 	}

@@ -1,6 +1,6 @@
-// Package paper answers how results look in print: it makes a LaTeX document of
-// all figures with their captions, of what the data say of each claim, and of the
-// medians; and the numbers as macros, so that a text need not repeat them by hand.
+// Package paper writes results as a LaTeX document. The document has all figures with their captions, the
+// verdicts on the claims, and the medians. The numbers are also available as macros, so authors need not copy
+// them by hand.
 package paper
 
 import (
@@ -24,7 +24,7 @@ import (
 	"raftzab/results"
 )
 
-// Document is the name of the file that LaTeX is to be given.
+// Document is the name of the main LaTeX file.
 const Document = "raftzab.tex"
 
 //go:embed paper.tex
@@ -33,67 +33,67 @@ var document []byte
 //go:embed references.bib
 var references []byte
 
-// Write writes the document of some folders of results into out, and says what
-// it had to go without. The same folders give the same bytes. If a file of the user is in the
-// way, nothing is written.
-func Write(dirs []string, out string) (without []string, err error) {
+// Write writes the document for the results folders dirs into out. It returns descriptions of the parts that
+// it omitted because data were missing. The same folders give the same bytes. If a file of the user would be
+// overwritten, Write writes nothing.
+func Write(dirs []string, out string) (omitted []string, err error) {
 	w := writer{files: map[string][]byte{}}
-	w.medians.WriteString(explained)
+	w.medians.WriteString(mediansIntro)
 	w.claims.WriteString("\\begin{longtable}{@{}ll>{\\raggedright\\arraybackslash}p{5.1in}@{}}\nclaim & scenario & what the data say \\\\ \\hline\n\\endhead\n")
 	for _, dir := range dirs {
-		if err := w.scenario(dir); err != nil {
+		if err := w.addScenario(dir); err != nil {
 			return nil, err
 		}
 	}
 	w.claims.WriteString("\\end{longtable}\n")
-	maps.Copy(w.files, map[string][]byte{Document: document, bibliography: references, "numbers.tex": []byte(access), "figures.tex": w.figures.Bytes(),
+	maps.Copy(w.files, map[string][]byte{Document: document, bibliography: references, "numbers.tex": []byte(macroDefinitions), "figures.tex": w.figures.Bytes(),
 		"claims.tex": w.claims.Bytes(), "medians.tex": w.medians.Bytes(), "notes.tex": w.notes.Bytes()})
 	if err := save(out, w.files); err != nil {
 		return nil, fmt.Errorf("cannot write the paper: %w", err)
 	}
-	return w.without, nil
+	return w.omitted, nil
 }
 
-// A writer gathers the parts of the document.
+// A writer collects the parts of the document.
 type writer struct {
-	files                           map[string][]byte // by name
+	files                           map[string][]byte // contents by file name
 	figures, claims, medians, notes bytes.Buffer
-	without                         []string
+	omitted                         []string
 }
 
-// scenario adds what a folder has: its figures as they lie there, drawn before,
-// and its numbers, if the data they are made of are there.
-func (w *writer) scenario(dir string) error {
+// addScenario adds the figures and verdicts that are stored in a results folder. It also adds the numbers if
+// the trial data are present.
+func (w *writer) addScenario(dir string) error {
 	d, err := results.Load(dir)
 	missing := errors.Is(err, fs.ErrNotExist) && d != nil
 	if err != nil && !missing {
 		return err
 	}
 	name := filepath.Base(dir)
-	var said struct{ Title, Question string }
-	if _, err := toml.Decode(d.Manifest.Text, &said); err != nil || said.Title == "" {
-		said.Title = name
+	var header struct{ Title, Question string }
+	if _, err := toml.Decode(d.Manifest.Text, &header); err != nil || header.Title == "" {
+		header.Title = name
 	}
-	fmt.Fprintf(&w.figures, "\\section{%s}\n%s\n\n", plots.EscapeTeX(said.Title), plots.EscapeTeX(said.Question))
-	if err := w.pictures(name, dir); err != nil {
+	fmt.Fprintf(&w.figures, "\\section{%s}\n%s\n\n", plots.EscapeTeX(header.Title), plots.EscapeTeX(header.Question))
+	if err := w.addFigures(name, dir); err != nil {
 		return err
 	}
 	for _, v := range append(slices.Clone(d.Manifest.Verdicts), d.Run.Verdicts...) {
-		w.verdict(name, &v)
+		w.addVerdict(name, &v)
 	}
 	if missing {
-		w.without = append(w.without, fmt.Sprintf("the numbers of %s, and its figures as PGF unless they were drawn before: %v", name, err))
+		w.omitted = append(w.omitted, fmt.Sprintf("the numbers of %s, and its figures as PGF unless they were drawn before: %v", name, err))
 		return nil
 	}
-	return w.measures(name, d)
+	return w.addNumbers(name, d)
 }
 
-// pictures takes in the figures of a folder, each with its caption: as PGF, or as PNG where
-// that is all there is, and those that are tables as such. Notes go to the appendix.
-func (w *writer) pictures(scenario, dir string) error {
+// addFigures adds the figures of a folder with their captions. It prefers PGF to PNG, and typesets a figure
+// without an image as a table. The notes go to the appendix.
+func (w *writer) addFigures(scenario, dir string) error {
 	captions := store.Captions(dir, "png")
 	if len(captions) > 0 {
-		w.figures.WriteString("\\nopagebreak\n\n") // what was asked stands above the first answer
+		w.figures.WriteString("\\nopagebreak\n\n") // Keep the question on the page of the first figure.
 	}
 	for _, path := range captions {
 		base := strings.TrimSuffix(path, ".txt")
@@ -102,21 +102,21 @@ func (w *writer) pictures(scenario, dir string) error {
 		if err != nil {
 			return fmt.Errorf("reading figures: %w", err)
 		}
-		show, err := w.picture(name, base)
+		tex, err := w.addImage(name, base)
 		if errors.Is(err, fs.ErrNotExist) {
-			show, err = table(base + ".csv")
+			tex, err = csvTable(base + ".csv")
 		}
 		if err != nil {
 			return fmt.Errorf("reading figures: %w", err)
 		}
 		text := plots.EscapeTeX(strings.TrimSpace(string(caption)))
-		fmt.Fprintf(&w.figures, "\\begin{figure}\n\\centering\n%s\n\\caption{%s}\\label{fig:%s}\n\\end{figure}\n\n", show, text, name)
+		fmt.Fprintf(&w.figures, "\\begin{figure}\n\\centering\n%s\n\\caption{%s}\\label{fig:%s}\n\\end{figure}\n\n", tex, text, name)
 	}
-	return w.remarks(scenario, filepath.Join(dir, "figures", "notes.csv"))
+	return w.addNotes(scenario, filepath.Join(dir, "figures", "notes.csv"))
 }
 
-// picture takes in the picture of a figure, and returns what shows it.
-func (w *writer) picture(name, base string) (show string, err error) {
+// addImage adds the image file of a figure and returns the LaTeX code that includes it.
+func (w *writer) addImage(name, base string) (tex string, err error) {
 	picture, err := os.ReadFile(base + ".png")
 	if err != nil {
 		return "", err
@@ -125,17 +125,17 @@ func (w *writer) picture(name, base string) (show string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("%s.png: %w", base, err)
 	}
-	ending := ".png"
-	show = fmt.Sprintf(`\includegraphics[width=%.2fin]{figures/%s.png}`, float64(size.Width)/plots.DPI, name)
+	ext := ".png"
+	tex = fmt.Sprintf(`\includegraphics[width=%.2fin]{figures/%s.png}`, float64(size.Width)/plots.DPI, name)
 	if pgf, err := os.ReadFile(base + ".pgf"); err == nil {
-		picture, ending, show = pgf, ".pgf", fmt.Sprintf(`{\figurefont\input{figures/%s.pgf}}`, name)
+		picture, ext, tex = pgf, ".pgf", fmt.Sprintf(`{\figurefont\input{figures/%s.pgf}}`, name)
 	}
-	w.files["figures/"+name+ending] = picture
-	return show, nil
+	w.files["figures/"+name+ext] = picture
+	return tex, nil
 }
 
-// table sets a CSV file, whose first column are names.
-func table(path string) (string, error) {
+// csvTable typesets a CSV file as a table. The first row is the header.
+func csvTable(path string) (string, error) {
 	rows, err := readCSV(path)
 	if err != nil || len(rows) == 0 {
 		return "", err
@@ -155,8 +155,8 @@ func table(path string) (string, error) {
 	return b.String() + "\\end{tabular}", nil
 }
 
-// remarks adds what the notes of a scenario say beyond its settings.
-func (w *writer) remarks(scenario, path string) error {
+// addNotes adds the notes of a scenario, except those that list settings.
+func (w *writer) addNotes(scenario, path string) error {
 	rows, err := readCSV(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -182,27 +182,28 @@ func readCSV(path string) ([][]string, error) {
 	return csv.NewReader(bytes.NewReader(text)).ReadAll()
 }
 
-// verdict adds a row to the table of claims.
-func (w *writer) verdict(scenario string, v *results.Verdict) {
+// addVerdict adds a row to the table of claims.
+func (w *writer) addVerdict(scenario string, v *results.Verdict) {
 	fmt.Fprintf(&w.claims, `%s & %s & %s \textbf{%s}`, plots.EscapeTeX(v.Claim), plots.EscapeTeX(scenario), plots.EscapeTeX(v.Says), plots.EscapeTeX(v.Verdict))
 	for _, s := range []string{v.Limit, v.Reason} {
 		if s != "" {
 			w.claims.WriteString(": " + plots.EscapeTeX(s))
 		}
 	}
-	fmt.Fprintf(&w.claims, `.\newline\footnotesize Rule: \texttt{%s}.`, code(v.Rule))
-	for _, n := range v.Numbers { // each in a row, between which a page may end
-		fmt.Fprintf(&w.claims, " \\\\\n& & \\footnotesize \\texttt{%s} = %s", code(n.Of), number(float64(n.Value), "censored"))
+	fmt.Fprintf(&w.claims, `.\newline\footnotesize Rule: \texttt{%s}.`, breakableCode(v.Rule))
+	for _, n := range v.Numbers { // Each number has its own row, so a page can break between them.
+		fmt.Fprintf(&w.claims, " \\\\\n& & \\footnotesize \\texttt{%s} = %s", breakableCode(n.Of), formatNumber(float64(n.Value), "censored"))
 		if n.Interval != nil {
-			fmt.Fprintf(&w.claims, " [%s, %s]", number(float64(n.Interval[0]), "no bound"), number(float64(n.Interval[1]), "no bound"))
+			fmt.Fprintf(&w.claims, " [%s, %s]", formatNumber(float64(n.Interval[0]), "no bound"), formatNumber(float64(n.Interval[1]), "no bound"))
 		}
 		fmt.Fprintf(&w.claims, " (n = %d)", n.N)
 	}
 	w.claims.WriteString(" \\\\[3pt]\n")
 }
 
-// code is an expression that may break at its operators and commas.
-func code(s string) string {
+// breakableCode escapes an expression and allows line breaks after underscores, opening parentheses, commas
+// and slashes.
+func breakableCode(s string) string {
 	s = plots.EscapeTeX(strings.Join(strings.Fields(s), " "))
 	return strings.NewReplacer(`\_`, `\_\allowbreak{}`, "(", `(\allowbreak{}`, ",", `,\allowbreak{}`, "/", `/\allowbreak{}`).Replace(s)
 }

@@ -12,8 +12,8 @@ import (
 	"raftzab/results"
 )
 
-// folder leaves invented results of elections with a cell whose times are known,
-// and names that LaTeX would misread.
+// folder writes synthetic election results with known times. Their names contain characters that are special
+// in LaTeX.
 func folder(t *testing.T, name string) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), name)
@@ -38,7 +38,8 @@ func folder(t *testing.T, name string) string {
 			for _, probed := range []bool{false, true} {
 				row := results.NewTrial()
 				row.Scenario, row.Case, row.Mode, row.System, row.Swept, row.Trial, row.Seed, row.Probed, row.Outcome = name, c.Case, "sim", "raft", c.Swept, i, 1, probed, results.OK
-				if row.ElectMS = ms; i == 6 {
+				row.ElectMS = ms
+				if i == 6 {
 					row.Outcome = results.Censored
 				}
 				if probed {
@@ -57,7 +58,7 @@ func folder(t *testing.T, name string) string {
 	return dir
 }
 
-// figure leaves a figure in a folder, in these formats.
+// figure writes a figure into a folder, in the given formats.
 func figure(t *testing.T, dir, name, caption string, files ...string) {
 	t.Helper()
 	into := filepath.Join(dir, "figures")
@@ -67,14 +68,14 @@ func figure(t *testing.T, dir, name, caption string, files ...string) {
 	if err := os.WriteFile(filepath.Join(into, name+".txt"), []byte(caption), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	for _, ending := range files {
-		if err := os.WriteFile(filepath.Join(into, name+"."+ending), drawn(t, ending), 0o666); err != nil {
+	for _, ext := range files {
+		if err := os.WriteFile(filepath.Join(into, name+"."+ext), drawn(t, ext), 0o666); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// drawn is a figure of other invented results, in a format.
+// drawn returns a figure of other synthetic results in the given format.
 func drawn(t *testing.T, format string) []byte {
 	t.Helper()
 	dir := unswept(t)
@@ -88,7 +89,7 @@ func drawn(t *testing.T, format string) []byte {
 	return text
 }
 
-// unswept leaves results that have distributions.
+// unswept writes results without a sweep, whose default figures are distributions.
 func unswept(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -132,12 +133,12 @@ func contains(t *testing.T, text string, parts ...string) {
 	}
 }
 
-// Six elections of 10 to 60 ms and one without end: the median is 40, whatever
-// clients saw in other trials.
+// Six elections take 10 to 60 ms and one is censored, so the median is 40. Trials with probing clients do not
+// count.
 func TestNumbersAreThoseOfTheTrials(t *testing.T) {
 	dir, out := folder(t, "some"), t.TempDir()
-	if without, err := Write([]string{dir}, out); err != nil || len(without) > 0 {
-		t.Fatal(without, err)
+	if omitted, err := Write([]string{dir}, out); err != nil || len(omitted) > 0 {
+		t.Fatal(omitted, err)
 	}
 	const cell = `\raftzabset{some/crash - burn, raft.check_quorum=true/raft/`
 	contains(t, read(t, out, "numbers", "some.tex"), cell+`elect_ms/n}{7}`, cell+`elect_ms/censored}{1}`, cell+`elect_ms/median}{40}`, cell+`elect_ms/mean}{censored}`,
@@ -179,16 +180,16 @@ func TestDataThatAreNotKeptAreSaidToBeMissing(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, results.TrialsName("sim", "raft"))); err != nil {
 		t.Fatal(err)
 	}
-	without, err := Write([]string{dir}, out)
-	if err != nil || len(without) != 1 || !strings.Contains(without[0], "the numbers of some") {
-		t.Fatal(without, err)
+	omitted, err := Write([]string{dir}, out)
+	if err != nil || len(omitted) != 1 || !strings.Contains(omitted[0], "the numbers of some") {
+		t.Fatal(omitted, err)
 	}
 	contains(t, read(t, out, "claims.tex"), "E4 & some")
 }
 
 func TestNumbersHaveFourDigitsThatCount(t *testing.T) {
 	for x, want := range map[float64]string{169.94: "169.9", 12345.6: "12346", 0.0041234: "0.004123", 2: "2", 0: "0", 100: "100", 0.5: "0.5"} {
-		if got := number(x, "-"); got != want {
+		if got := formatNumber(x, "-"); got != want {
 			t.Errorf("%v is written %s, not %s", x, got, want)
 		}
 	}
@@ -207,19 +208,19 @@ func TestTheDocumentIsTypeset(t *testing.T) {
 	typeset := func() (string, error) {
 		c := exec.Command("pdflatex", "-interaction=nonstopmode", "-halt-on-error", Document)
 		c.Dir = out
-		said, err := c.CombinedOutput()
-		return string(said), err
+		header, err := c.CombinedOutput()
+		return string(header), err
 	}
-	if said, err := typeset(); err != nil || !strings.Contains(said, "Output written on raftzab.pdf") {
-		t.Fatalf("%v\n%s", err, said)
+	if header, err := typeset(); err != nil || !strings.Contains(header, "Output written on raftzab.pdf") {
+		t.Fatalf("%v\n%s", err, header)
 	}
 	uses := strings.Replace(read(t, out, Document), `\input{figures}`, `Raft needs \raftzab{some}{crash - burn, raft.check_quorum=true}{raft}{elect_ms}{median} ms.`, 1)
 	for text, want := range map[string]bool{uses: true, strings.Replace(uses, "{median} ms.", "{medium} ms.", 1): false} {
 		if err := os.WriteFile(filepath.Join(out, Document), []byte(text), 0o666); err != nil {
 			t.Fatal(err)
 		}
-		if said, err := typeset(); (err == nil) != want || !want && !strings.Contains(said, "There is no number") {
-			t.Errorf("typeset %v\n%s", err, said)
+		if header, err := typeset(); (err == nil) != want || !want && !strings.Contains(header, "There is no number") {
+			t.Errorf("typeset %v\n%s", err, header)
 		}
 	}
 }

@@ -9,21 +9,21 @@ import (
 	"raftzab/plots/browser"
 )
 
-// toggled waits until the page has handled the toggle events so far, in which it loads pictures and builds tables.
-// The browser delivers these events in order.
-func toggled(b *browser.Page) {
+// awaitToggles waits until the page has handled all earlier toggle events, which load images and build
+// tables. The browser delivers these events in order.
+func awaitToggles(b *browser.Page) {
 	b.Helper()
 	browser.Await[bool](b, `const d = document.createElement("details"); await new Promise(done => { d.ontoggle = done; d.open = true }); return true`)
 }
 
-// to goes where a link of the page leads.
-func to(b *browser.Page, id string) {
+// followLink follows a link within the page.
+func followLink(b *browser.Page, id string) {
 	b.Helper()
 	if top := browser.Evaluate[float64](b, `document.documentElement.style.scrollBehavior = "auto";
 		document.querySelector('a[href="#`+id+`"]').click(); return document.getElementById("`+id+`").getBoundingClientRect().top`); top < -1 || top > 1000 {
 		b.Errorf("after a click on a link to #%s it is %v pixels from the top", id, top)
 	}
-	toggled(b)
+	awaitToggles(b)
 	b.Screenshot(id)
 }
 
@@ -32,7 +32,7 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 		t.Skip("needs a browser")
 	}
 	r, text := committed(t)
-	page, err := packed([]byte(text))
+	page, err := pack([]byte(text))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,25 +42,25 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 		t.Errorf("the page has %d elements before anything is opened", n)
 	}
 
-	// To a claim, and from there to its scenario, which opens.
+	// Go to a claim and then to its scenario, which opens.
 	judged := r.Claims[slices.IndexFunc(r.Claims, func(c *Claim) bool { return len(c.Parts) > 0 })]
-	to(b, judged.ID)
+	followLink(b, judged.ID)
 	with := r.Scenarios[slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return len(s.Figures) > 0 && s.tests(judged.ID) })]
-	to(b, with.Name)
-	to(b, "election-latency") // which has pictures
-	broken := browser.Evaluate[int](b, `const shown = [...document.images].filter(i => i.src);
+	followLink(b, with.Name)
+	followLink(b, "election-latency") // This scenario has images.
+	violation := browser.Evaluate[int](b, `const shown = [...document.images].filter(i => i.src);
 		await Promise.allSettled(shown.map(i => { i.loading = "eager"; return i.decode() }));
 		return shown.length < 2 ? -1 : shown.filter(i => !i.naturalWidth).length`)
-	if broken != 0 {
-		t.Errorf("%d pictures are broken; -1: that of the scenario is not loaded", broken)
+	if violation != 0 {
+		t.Errorf("%d pictures are broken; -1: that of the scenario is not loaded", violation)
 	}
 
-	// Cells by wall time, up and down.
+	// Sort the cells by wall time, in both directions.
 	inCells := `const details = [...document.querySelectorAll("#` + with.Name + ` details")].find(d => d.textContent.startsWith("Cells"));`
 	if built := browser.Evaluate[bool](b, inCells+`details.open = true; return !!details.querySelector("table")`); built {
 		t.Error("a table is there before it is opened")
 	}
-	toggled(b)
+	awaitToggles(b)
 	for _, c := range []struct{ name, order string }{{"sorted", "ascending"}, {"sorted-again", "descending"}} {
 		wrong := browser.Evaluate[string](b, inCells+`const table = details.querySelector("table"), heads = [...table.tHead.rows[0].cells];
 			const column = heads.findIndex(c => c.textContent === "seconds"), head = heads[column];
@@ -81,8 +81,8 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 		t.Errorf("filtered, %d of %d rows are left", left[1], left[0])
 	}
 
-	// Through an election, until Raft and Zab have a new leader each.
-	to(b, "elections")
+	// Step through an election until Raft and Zab each have a new leader.
+	followLink(b, "elections")
 	browser.Evaluate[bool](b, `for (let i = 0; i < 400; i++) document.querySelector("section.spacetime button[name=next]").click(); return true`)
 	leaders := browser.Evaluate[[]string](b, `return [...document.querySelector("section.spacetime").querySelectorAll("svg.plot")].map(p => [...p.querySelectorAll("g.node[data-role=leader][data-active=true]")].map(g => g.dataset.epoch).join())`)
 	if !slices.Equal(leaders, []string{"2", "2"}) {

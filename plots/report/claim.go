@@ -10,27 +10,27 @@ import (
 	"raftzab/results"
 )
 
-// A Claim is what all results together say of one.
+// A Claim is a claim together with the verdict of all results on it.
 type Claim struct {
 	scenario.Claim
 	Verdict string      // holds, holds with a limit, refuted, undecided or not measured
-	But     []string    // what limits it, and what is missing
-	Parts   []Part      // in the order of scenarios
-	By      []*Scenario // those that test it, with results or without
+	But     []string    // limits of the verdict, and missing results
+	Parts   []Part      // the main part first, then in scenario order
+	By      []*Scenario // scenarios that test the claim, with or without results
 }
 
-// A Part of a claim is what one rule of one scenario says of it.
+// A Part is the verdict of one rule of one scenario on a claim.
 type Part struct {
 	Scenario string
 	results.Verdict
 }
 
-// Overall returns the verdict on a claim. Its main rule decides alone. but has its limit, or the
-// reason why it did not decide, and the other rules that are refuted.
+// Overall returns the verdict on a claim. If there is a main rule, it decides alone. The result but then
+// holds the rule's limit or its reason for not deciding, and the other rules that are refuted.
 //
-// Without a main rule all parts decide. The claim holds if all of them do. It is refuted if
-// none does, even with a limit, and one is refuted. If some do and others do not, it holds with
-// a limit. but names all parts that do not plainly hold.
+// Without a main rule, all parts decide. The claim holds if all parts hold. It holds with a limit if only
+// some parts hold, or if any part holds with a limit. Otherwise it is refuted if any part is refuted. The
+// result but names every part whose verdict is not "holds".
 func Overall(parts []Part) (verdict string, but []string) {
 	main := slices.ContainsFunc(parts, func(p Part) bool { return p.Main })
 	of, deciding := map[string]int{}, 0
@@ -42,7 +42,7 @@ func Overall(parts []Part) (verdict string, but []string) {
 		switch {
 		case p.Main:
 			if reason := cmp.Or(p.Limit, p.Reason); reason != "" {
-				but = append(but, sentence(reason)+".")
+				but = append(but, capitalize(reason)+".")
 			}
 			continue
 		case main && p.Verdict.Verdict != results.Refuted:
@@ -72,16 +72,16 @@ func Overall(parts []Part) (verdict string, but []string) {
 	return results.NotMeasured, but
 }
 
-// stories are those of raftzab lab that show what a claim says.
+// stories maps claim IDs to the stories of raftzab lab that demonstrate them.
 var stories = map[string]string{
 	"R3": "old-leader", "R4": "split-vote", "R7": "partition", "R10": "figure-8", "R11": "split-vote",
 	"D2": "stale-read", "D3": "stale-read", "D4": "observer", "E1": "better-vote", "E3": "finalize-wait", "E6": "split-vote",
 }
 
-// Story returns the story of raftzab lab that shows what the claim says; empty: none does.
+// Story returns the story of raftzab lab that demonstrates the claim, or "" if there is none.
 func (c *Claim) Story() string { return stories[c.ID] }
 
-// Main returns the part that decides, or nil.
+// Main returns the part of the main rule, or nil.
 func (c *Claim) Main() *Part {
 	i := slices.IndexFunc(c.Parts, func(p Part) bool { return p.Main })
 	if i < 0 {
@@ -90,7 +90,7 @@ func (c *Claim) Main() *Part {
 	return &c.Parts[i]
 }
 
-// claims gathers the parts of each claim from the scenarios.
+// claims collects the parts of each claim from the scenarios.
 func claims(scenarios []*Scenario) (all []*Claim) {
 	for _, c := range scenario.Claims {
 		claim := &Claim{Claim: c}
@@ -105,7 +105,7 @@ func claims(scenarios []*Scenario) (all []*Claim) {
 				}
 			}
 		}
-		slices.SortStableFunc(claim.Parts, func(a, b Part) int { // the main one first
+		slices.SortStableFunc(claim.Parts, func(a, b Part) int { // The main part comes first.
 			switch {
 			case a.Main && !b.Main:
 				return -1
@@ -115,14 +115,14 @@ func claims(scenarios []*Scenario) (all []*Claim) {
 			return 0
 		})
 		claim.Verdict, claim.But = Overall(claim.Parts)
-		claim.But = append(claim.But, claim.lacks()...)
+		claim.But = append(claim.But, claim.missingResults()...)
 		all = append(all, claim)
 	}
 	return all
 }
 
-// lacks says what is missing beside the parts.
-func (c *Claim) lacks() (but []string) {
+// missingResults returns notes on results that are missing or stale.
+func (c *Claim) missingResults() (but []string) {
 	var notRun, stale []string
 	for _, s := range c.By {
 		if s.Data == nil {

@@ -14,7 +14,7 @@ func TestAClaimIsWhatItsPartsComeTo(t *testing.T) {
 	for _, c := range []struct {
 		parts []string
 		want  string
-		but   []string // how what stands against it begins
+		but   []string // prefixes of the expected caveats
 	}{
 		{[]string{}, not, nil},
 		{[]string{holds}, holds, nil},
@@ -70,7 +70,7 @@ func TestTheMainRuleDecidesAlone(t *testing.T) {
 	}
 }
 
-// notYet are the claims of which the committed results say nothing. It only ever shrinks.
+// notYet lists the claims that have no verdict in the committed results. Do not add to this list.
 var notYet []string
 
 func TestEveryClaimHasAVerdictOfTheScenariosAsTheyAre(t *testing.T) {
@@ -102,7 +102,8 @@ func TestAMissingVerdictAndALateOneAreSeen(t *testing.T) {
 	}
 }
 
-// unjudged tells which claims have no verdict and should have one, and which have one in spite of what late says.
+// unjudged reports the claims that lack a verdict and are not in late. It also reports the claims in late
+// that have a verdict.
 func unjudged(r *Report, late []string) (wrong []string) {
 	for _, c := range r.Claims {
 		switch yes := len(c.Parts) > 0; {

@@ -2,8 +2,8 @@ package report
 
 import "raftzab/results"
 
-// Confirmed returns the verdict on a part of the claim by data of another seed; empty if it was not
-// confirmed yet.
+// Confirmed returns the verdict on part p in the confirmation run, which uses another seed. It returns "" if
+// p has no such verdict.
 func (c *Claim) Confirmed(p Part) string {
 	for _, s := range c.By {
 		if s.Name != p.Scenario || s.Confirmation == nil {
@@ -18,8 +18,8 @@ func (c *Claim) Confirmed(p Part) string {
 	return ""
 }
 
-// Confirmation returns what these verdicts come to, as Overall does. Without a main rule, parts that
-// were not confirmed do not count.
+// Confirmation combines the verdicts of the confirmation runs as Overall does. Without a main rule, it
+// ignores parts that have no such verdict.
 func (c *Claim) Confirmation() (verdict string) {
 	var parts []Part
 	for _, p := range c.Parts {

@@ -9,7 +9,7 @@ import (
 )
 
 func TestTheReportHasBothVerdicts(t *testing.T) {
-	dir, files := made(t)
+	dir, files := writeResults(t)
 	if r := read(t, dir, files); strings.Contains(html(t, r), "onfirmation: ") || strings.Contains(string(r.Markdown()), "confirmation: ") {
 		t.Error("it has a confirmation, and there is none")
 	}
@@ -49,7 +49,8 @@ func TestTheMainRuleDecidesTheConfirmation(t *testing.T) {
 		for i, is := range c.verdicts {
 			v := results.Verdict{Rule: string(rune('a' + i)), Main: i == c.main, Verdict: holds}
 			claim.Parts = append(claim.Parts, Part{"small", v})
-			if v.Verdict = is; is != "" {
+			v.Verdict = is
+			if is != "" {
 				s.Confirmation.Verdicts = append(s.Confirmation.Verdicts, results.Confirmed{Verdict: v})
 			}
 		}

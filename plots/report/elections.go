@@ -16,22 +16,22 @@ import (
 	"raftzab/plots/spacetime"
 )
 
-// An Election is one trial of Raft and the same of Zab, to walk through.
+// An Election is an interactive diagram of the same trial in Raft and in Zab.
 type Election struct {
 	Title, Says, Command string
 	Diagram              template.HTML
 }
 
-// shown is the trial of election-latency whose elections the page shows, and how much of it
-// before the fault and after the new leader is active.
+// The page shows trial shownTrial of election-latency. The diagram starts marginBefore nanoseconds before the
+// fault. It ends marginAfter nanoseconds after the new leader is active.
 const (
-	shown  = 12
-	before = 5 * 1_000_000
-	after  = 25 * 1_000_000
+	shownTrial   = 12
+	marginBefore = 5 * 1_000_000
+	marginAfter  = 25 * 1_000_000
 )
 
-// Replay makes the elections that the page shows: the same trial of Raft and of Zab, of
-// the scenario election-latency in files. Without that file there are none.
+// Replay simulates the elections that the page shows. It runs the same trial of election-latency.toml for
+// Raft and for Zab. If the folder files lacks that scenario, Replay does nothing.
 func (r *Report) Replay(files string) error {
 	path := filepath.Join(files, "election-latency.toml")
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
@@ -46,19 +46,19 @@ func (r *Report) Replay(files string) error {
 		if err != nil {
 			return err
 		}
-		e.Command = fmt.Sprintf("raftzab replay experiments/election-latency.toml --system raft,zab --case %s --trial %d --trace html --out election.html", shows.of, shown)
+		e.Command = fmt.Sprintf("raftzab replay experiments/election-latency.toml --system raft,zab --case %s --trial %d --trace html --out election.html", shows.of, shownTrial)
 		var titles []string
 		var traces []*trace.Trace
 		var from, to trace.Time
 		cells := scenarios[0].Cells
 		for i := range cells {
-			t, broken, err := run.Record(&cells[i], shown, false)
+			t, violation, err := run.Record(&cells[i], shownTrial, false)
 			if err != nil {
 				return err
 			}
-			begin, end, ok := t.Election(before, after)
-			if broken != nil || !ok {
-				return fmt.Errorf("%s has no election to show in trial %d; see it with: %s", &cells[i], shown, e.Command)
+			begin, end, ok := t.Election(marginBefore, marginAfter)
+			if violation != nil || !ok {
+				return fmt.Errorf("%s has no election to show in trial %d; see it with: %s", &cells[i], shownTrial, e.Command)
 			}
 			if i == 0 || begin < from {
 				from = begin

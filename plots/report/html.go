@@ -27,30 +27,30 @@ var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 	"style":       func() template.CSS { return template.CSS(style) },
 	"script":      func() template.JS { return template.JS(script) },
 	"slug":        func(verdict string) string { return strings.ReplaceAll(verdict, " ", "-") },
-	"mark":        func(verdict string) string { return marks[verdict] },
+	"mark":        func(verdict string) string { return verdictSymbols[verdict] },
 	"trim":        strings.TrimSpace,
-	"picture":     picture,
+	"picture":     svgDataURL,
 	"liveOrigins": liveOrigins,
 	"questions":   questionsOf,
 }).Parse(page))
 
-// marks tell verdicts apart where there are no colours.
-var marks = map[string]string{results.Holds: "✓", results.Limited: "◐", results.Refuted: "✗", results.Undecided: "?", results.NotMeasured: "○"}
+// verdictSymbols distinguishes verdicts without colour.
+var verdictSymbols = map[string]string{results.Holds: "✓", results.Limited: "◐", results.Refuted: "✗", results.Undecided: "?", results.NotMeasured: "○"}
 
-// picture keeps an SVG apart from the page, so that names within it cannot meet
-// those of another.
-func picture(svg []byte) template.URL {
+// svgDataURL returns an SVG image as a data URL. Unlike inline SVG, a data URL keeps the IDs of different
+// images from colliding.
+func svgDataURL(svg []byte) template.URL {
 	return template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg))
 }
 
-// HTML returns the page, with all that it needs in it.
+// HTML returns the report as a self-contained page.
 func (r *Report) HTML() ([]byte, error) {
 	var b bytes.Buffer
 	err := pageTemplate.Execute(&b, r)
 	return b.Bytes(), err
 }
 
-// A Tally is how many claims have a verdict.
+// A Tally is the number of claims that have one verdict.
 type Tally struct {
 	Verdict string
 	N       int
@@ -70,13 +70,13 @@ func (r *Report) Tallies() (all []Tally) {
 	return all
 }
 
-// A Group is the claims about one thing.
+// A Group is a set of claims on one topic.
 type Group struct {
 	Title  string
 	Claims []*Claim
 }
 
-// Groups puts claims of a group together.
+// Groups returns the claims, grouped by topic.
 func (r *Report) Groups() (all []Group) {
 	for _, c := range r.Claims {
 		if n := len(all); n == 0 || all[n-1].Title != c.Group() {
@@ -88,29 +88,29 @@ func (r *Report) Groups() (all []Group) {
 	return all
 }
 
-// Ran are the scenarios that have results.
+// Ran returns the scenarios that have results.
 func (r *Report) Ran() []*Scenario {
 	return slices.DeleteFunc(slices.Clone(r.Scenarios), func(s *Scenario) bool { return s.Data == nil })
 }
 
-// NotRun are those that have none.
+// NotRun returns the scenarios that have no results.
 func (r *Report) NotRun() []*Scenario {
 	return slices.DeleteFunc(slices.Clone(r.Scenarios), func(s *Scenario) bool { return s.Data != nil })
 }
 
-// Machine is what the scenario ran on.
+// Machine describes the machine on which the scenario ran.
 func (s *Scenario) Machine() string {
 	m := s.Data.Run.Machine
 	return fmt.Sprintf("%s, %d cores, %s/%s, kernel %s", m.CPU, m.Cores, m.OS, m.Arch, m.Kernel)
 }
 
-// Day is when the run began.
+// Day returns the date and time at which the run started.
 func (s *Scenario) Day() string { return s.Data.Run.Started.UTC().Format("2006-01-02 15:04 UTC") }
 
 // liveOrigins returns a line for each group of live cells with the same commit, date and machine.
 func liveOrigins(s *Scenario) (lines []string) {
 	var origins []string
-	cells, total := map[string]map[string][]string{}, map[string]int{} // by origin and system; by system
+	cells, total := map[string]map[string][]string{}, map[string]int{} // cell names by origin and system; cell counts by system
 	for _, c := range s.Data.Run.Cells {
 		if c.Mode != "live" {
 			continue
@@ -139,7 +139,7 @@ func liveOrigins(s *Scenario) (lines []string) {
 	return lines
 }
 
-// Versions are those of the libraries, and of what live systems ran on.
+// Versions returns the versions of Go, Java, the live products and the libraries.
 func (s *Scenario) Versions() (all []string) {
 	all = append(all, s.Data.Run.Go)
 	if java := s.Data.Run.Java; java != "" {
@@ -152,10 +152,10 @@ func (s *Scenario) Versions() (all []string) {
 	return all
 }
 
-// Files are the data files of the run, those too that are not here.
+// Files returns the data files of the run, including those that are missing from the folder.
 func (s *Scenario) Files() []results.File { return s.Data.Files() }
 
-// Notes say where a system was treated differently from the others.
+// Notes lists how systems were treated differently from the others.
 func (s *Scenario) Notes() (all []string) {
 	for _, c := range s.Data.Manifest.Cells {
 		for _, n := range c.Notes {
@@ -167,14 +167,15 @@ func (s *Scenario) Notes() (all []string) {
 	return all
 }
 
-// A Block is a paragraph of the comment at the head of a scenario, or lines that
-// stand as they are.
+// A Block is a paragraph of the comment at the top of a scenario file. If As is true, the text is
+// preformatted.
 type Block struct {
 	As   bool
 	Text string
 }
 
-// About is what the file says at its head of what it asks and expects.
+// About returns the comment at the top of the scenario file, which states the question and the expected
+// result.
 func (s *Scenario) About() (all []Block) {
 	open := false
 	for line := range strings.Lines(s.Text) {
@@ -183,18 +184,18 @@ func (s *Scenario) About() (all []Block) {
 			break
 		}
 		text = strings.TrimPrefix(text, " ")
-		as := strings.HasPrefix(text, "  ")
+		preformatted := strings.HasPrefix(text, "  ")
 		switch {
 		case strings.TrimSpace(text) == "":
 			open = false
-		case open && all[len(all)-1].As == as:
+		case open && all[len(all)-1].As == preformatted:
 			separator := " "
-			if as {
+			if preformatted {
 				separator = "\n"
 			}
 			all[len(all)-1].Text += separator + text
 		default:
-			all, open = append(all, Block{as, text}), true
+			all, open = append(all, Block{preformatted, text}), true
 		}
 	}
 	return all

@@ -15,10 +15,10 @@ import (
 // The expressions, numbers and figures of the rules are only in report.html.
 func (r *Report) Markdown() []byte { return r.markdown(r.dir) }
 
-// markdown returns CLAIMS.md with links that are right in the folder out.
+// markdown returns CLAIMS.md with links relative to the folder out.
 func (r *Report) markdown(out string) []byte {
-	scenarios := link(out, r.files)
-	verdicts := link(out, filepath.Dir(r.files)) + "docs/verdicts.md"
+	scenarios := linkPrefix(out, r.files)
+	verdicts := linkPrefix(out, filepath.Dir(r.files)) + "docs/verdicts.md"
 	var b strings.Builder
 	b.WriteString(`# Claims
 
@@ -34,10 +34,10 @@ The *confirmation* is the verdict of the same rules on data of another seed ([ho
 		if m := c.Main(); m != nil {
 			says, scenario = m.Says, fmt.Sprintf("[%s](%s%[1]s.toml)", m.Scenario, scenarios)
 			if len(m.Numbers) > 0 {
-				number = decisive(m)
+				number = decidingNumber(m)
 			}
 		}
-		fmt.Fprintf(&b, "| [%s](#%s) %s | %s | %s | %s | %s |\n", c.ID, strings.ToLower(c.ID), escaped(says), bold(c.Verdict)+confirmation("<br>", c.Confirmation()), escaped(number), scenario, escaped(cell(c.But)))
+		fmt.Fprintf(&b, "| [%s](#%s) %s | %s | %s | %s | %s |\n", c.ID, strings.ToLower(c.ID), escapePipes(says), bold(c.Verdict)+confirmationSuffix("<br>", c.Confirmation()), escapePipes(number), scenario, escapePipes(tableCell(c.But)))
 	}
 	b.WriteString(`
 Below are the verdicts of all rules, with their confirmation where it differs.
@@ -45,7 +45,7 @@ Below are the verdicts of all rules, with their confirmation where it differs.
 ` + "`raftzab report`" + ` writes this page and report.html.
 `)
 	for _, c := range r.Claims {
-		fmt.Fprintf(&b, "\n## %s\n\n%s **%s.**", c.ID, c.Says, sentence(c.Verdict))
+		fmt.Fprintf(&b, "\n## %s\n\n%s **%s.**", c.ID, c.Says, capitalize(c.Verdict))
 		if story := c.Story(); story != "" {
 			fmt.Fprintf(&b, " See it happen: `raftzab lab --story %s`.", story)
 		}
@@ -65,16 +65,16 @@ Below are the verdicts of all rules, with their confirmation where it differs.
 				verdict += ", because " + p.Reason
 			}
 			if confirmed := c.Confirmed(p); confirmed != p.Verdict.Verdict {
-				verdict += confirmation("<br>", confirmed)
+				verdict += confirmationSuffix("<br>", confirmed)
 			}
-			fmt.Fprintf(&b, "| %s | %s | [%s](%s%[3]s.toml) |\n", escaped(says), escaped(verdict), p.Scenario, scenarios)
+			fmt.Fprintf(&b, "| %s | %s | [%s](%s%[3]s.toml) |\n", escapePipes(says), escapePipes(verdict), p.Scenario, scenarios)
 		}
 	}
 	return []byte(b.String())
 }
 
-// decisive writes the number that decided most, in words or as an expression.
-func decisive(m *Part) string {
+// decidingNumber formats the first number of a part, with its description or else its expression.
+func decidingNumber(m *Part) string {
 	n := m.Numbers[0]
 	of := m.Number
 	if of == "" {
@@ -93,19 +93,18 @@ func decisive(m *Part) string {
 	return text
 }
 
-// link returns what a link in a file of the folder from begins with that leads into the
-// folder to.
-func link(from, to string) string {
+// linkPrefix returns the path from the folder from to the folder to, for use at the start of a link.
+func linkPrefix(from, to string) string {
 	a, err1 := filepath.Abs(from)
 	b, err2 := filepath.Abs(to)
-	way, err3 := filepath.Rel(a, b)
+	rel, err3 := filepath.Rel(a, b)
 	switch {
-	case errors.Join(err1, err2, err3) != nil: // as on another drive
-		way = b
-	case way == ".":
+	case errors.Join(err1, err2, err3) != nil: // For example, the folders are on different drives.
+		rel = b
+	case rel == ".":
 		return ""
 	}
-	return filepath.ToSlash(way) + "/"
+	return filepath.ToSlash(rel) + "/"
 }
 
 func bold(verdict string) string {
@@ -115,22 +114,23 @@ func bold(verdict string) string {
 	return "**" + verdict + "**"
 }
 
-// confirmation follows a verdict if there is one.
-func confirmation(separator, verdict string) string {
+// confirmationSuffix returns the text that follows a verdict in a table. It returns "" if there is no
+// confirmation verdict.
+func confirmationSuffix(separator, verdict string) string {
 	if verdict == "" {
 		return ""
 	}
 	return separator + "confirmation: " + verdict
 }
 
-// cell puts several things into a cell of a table.
-func cell(list []string) string { return strings.Join(list, "<br>") }
+// tableCell joins several lines into one Markdown table cell.
+func tableCell(list []string) string { return strings.Join(list, "<br>") }
 
-func escaped(s string) string { return strings.ReplaceAll(s, "|", `\|`) }
+func escapePipes(s string) string { return strings.ReplaceAll(s, "|", `\|`) }
 
-func sentence(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
+func capitalize(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
-func decided(x results.Number, none string) string {
+func formatEvidence(x results.Number, none string) string {
 	if f := float64(x); math.IsNaN(f) || math.IsInf(f, 0) {
 		return none
 	}

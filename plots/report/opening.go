@@ -9,32 +9,33 @@ import (
 	"raftzab"
 )
 
-// Headline returns the figure that says most about Raft and Zab, failover time by election
-// timeout, or nil.
+// Headline returns the main comparison of Raft and Zab, the figure of failover time by election timeout. It
+// returns nil if the results lack that figure.
 func (r *Report) Headline() *Figure {
 	_, f := r.figureOf("failover")
-	if f == nil { // results of version 1.0
+	if f == nil { // Results of version 1.0 call the figure "timeouts".
 		_, f = r.figureOf("timeouts")
 	}
 	return f
 }
 
-// Answers are the user's own scenarios, which the page opens with. Results without the headline are
-// all the user's, except those of the three main questions.
+// Answers returns the user's own scenarios, which the page shows first. If the results lack the headline
+// figure, built-in scenarios count as the user's too. The scenarios of the three main questions are always
+// excluded.
 func (r *Report) Answers() []*Scenario {
-	ours, questions := raftzab.ScenarioNames(), questionsOf(r)
+	builtIn, questions := raftzab.ScenarioNames(), questionsOf(r)
 	return slices.DeleteFunc(r.Ran(), func(s *Scenario) bool {
-		return r.Headline() != nil && slices.Contains(ours, s.Name) || slices.ContainsFunc(questions, func(q question) bool { return q.Scenario == s })
+		return r.Headline() != nil && slices.Contains(builtIn, s.Name) || slices.ContainsFunc(questions, func(q question) bool { return q.Scenario == s })
 	})
 }
 
-// A Difference is a measure that tells Raft from Zab.
+// A Difference is a measure in which Raft and Zab differ.
 type Difference struct {
 	Measured, Reason, Scenario string
 	Raft, Zab                  string // medians
 }
 
-// Differences returns those that the results have numbers of.
+// Differences returns the differences for which the results have medians.
 func (r *Report) Differences() (all []Difference) {
 	for _, d := range []struct{ scenario, of, measure, unit, measured, reason string }{
 		{"election-latency", "crash", "detect_ms", " ms", "Time to notice a crashed leader", "Raft waits for its election timeout. Zab watches connections."},
@@ -47,7 +48,7 @@ func (r *Report) Differences() (all []Difference) {
 					if s.Name != d.scenario || m.Case != d.of || m.Mode != "sim" || m.System != system || m.Measure != d.measure || math.IsNaN(float64(m.Median)) {
 						continue
 					}
-					rounded, _ := strconv.ParseFloat(fmt.Sprintf("%.3g", float64(m.Median)), 64) // without an exponent
+					rounded, _ := strconv.ParseFloat(fmt.Sprintf("%.3g", float64(m.Median)), 64) // Parsing again avoids an exponent.
 					return fmt.Sprint(rounded) + d.unit
 				}
 			}

@@ -9,7 +9,7 @@ import (
 )
 
 func TestThePageOpensWithTheUsersAnswers(t *testing.T) {
-	dir, files := made(t)
+	dir, files := writeResults(t)
 	page := html(t, read(t, dir, files))
 	opening, _, _ := strings.Cut(page, `<section id="claims">`)
 	for _, want := range []string{"<h2>Who leads?</h2>", "Somebody leads.", "What it shows.", `<a href="#small">`} {

@@ -10,11 +10,11 @@ import (
 )
 
 //go:embed pack.html
-var unpacking []byte
+var unpackerPage []byte
 
-// packed returns a page that unpacks itself into the given one. That of the reference results
-// is less than a fifth of its size.
-func packed(page []byte) ([]byte, error) {
+// pack returns a compressed page that unpacks itself into page in the browser. For the reference results, the
+// compressed page has less than a fifth of the original size.
+func pack(page []byte) ([]byte, error) {
 	var text bytes.Buffer
 	z, err := gzip.NewWriterLevel(&text, gzip.BestCompression)
 	if err == nil {
@@ -26,11 +26,11 @@ func packed(page []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot pack the page: %w", err)
 	}
-	return bytes.Replace(unpacking, []byte("PAGE"), []byte(base64.StdEncoding.EncodeToString(text.Bytes())), 1), nil
+	return bytes.Replace(unpackerPage, []byte("PAGE"), []byte(base64.StdEncoding.EncodeToString(text.Bytes())), 1), nil
 }
 
-// Unpacked returns what a page that Write has left unpacks itself into. Other versions of Go
-// may pack the same page into other bytes.
+// Unpacked returns the HTML inside a compressed page from Write. Other versions of Go may compress the same
+// HTML into different bytes.
 func Unpacked(page []byte) ([]byte, error) {
 	_, text, _ := bytes.Cut(page, []byte(`id="packed">`))
 	text, _, _ = bytes.Cut(text, []byte("<"))

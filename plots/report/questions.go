@@ -13,18 +13,19 @@ import (
 	"raftzab/internal/scenario"
 )
 
-// A question is one of the three that the page opens with.
+// A question is one of the three main questions at the top of the page.
 type question struct {
 	Scenario *Scenario
 	Figure   *Figure
-	Answer   string // in general; empty if the results are of other settings than the project's
-	Range    string // in which the answer holds, with numbers of these results
+	Answer   string // general answer; empty if the results do not use the built-in settings
+	Range    string // conditions under which the answer holds, with numbers from these results
 }
 
-// answers has the answer to each question, as README.md has it, and how to state its range.
+// answers holds the answer to each question, worded as in README.md. Each answer has a function that
+// describes its range of validity.
 var answers = map[string]struct {
 	text  string
-	where func(numbers) string
+	where func(figureRows) string
 }{
 	"failover": {"After a crash, Zab and ZooKeeper need the same time at any timeout, because they notice closed connections. " +
 		"Raft waits for its timeout: it is faster if that is short, and after a silent failure.", failoverRange},
@@ -43,14 +44,15 @@ func questionsOf(r *Report) (all []question) {
 		}
 		q := question{Scenario: s, Figure: f}
 		if s.isBuiltIn() {
-			q.Answer, q.Range = answers[name].text, answers[name].where(numbers(f.Table.Rows))
+			q.Answer, q.Range = answers[name].text, answers[name].where(figureRows(f.Table.Rows))
 		}
 		all = append(all, q)
 	}
 	return all
 }
 
-// figureOf returns a scenario and its figure of the same name; nil if there is none.
+// figureOf returns the named scenario and its figure of the same name. Both are nil if there is no such
+// figure.
 func (r *Report) figureOf(name string) (*Scenario, *Figure) {
 	for _, s := range r.Scenarios {
 		for i := range s.Figures {
@@ -69,11 +71,12 @@ func (s *Scenario) isBuiltIn() bool {
 	return err == nil && !changed && scenario.Alike([]byte(s.Text), text)
 }
 
-// numbers are the rows of a figure's CSV file: panel, series, mode, x, measure, value and more.
-type numbers [][]string
+// figureRows holds the rows of a figure's CSV file. The first columns are panel, series, mode, x, measure and
+// value.
+type figureRows [][]string
 
-// line returns the points of a series in the panel whose title has all of some words.
-func (n numbers) line(series, mode string, words ...string) (xs, ys []float64) {
+// line returns the points of a series in the panel whose title contains all the given words.
+func (n figureRows) line(series, mode string, words ...string) (xs, ys []float64) {
 	for _, row := range n {
 		if len(row) < 6 || strings.TrimSuffix(row[1], ", real") != series || row[2] != mode ||
 			slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(row[0], w) }) {
@@ -88,9 +91,9 @@ func (n numbers) line(series, mode string, words ...string) (xs, ys []float64) {
 	return xs, ys
 }
 
-// crossover returns the timeout from which a system of Zab is faster than one of Raft in a panel. It
-// interpolates between the measured timeouts, to 10 ms.
-func (n numbers) crossover(zab, raft, mode, panel string) (timeout float64, ok bool) {
+// crossover returns the timeout above which the system zab is faster than the system raft in a panel. It
+// interpolates between the measured timeouts and rounds to 10 ms.
+func (n figureRows) crossover(zab, raft, mode, panel string) (timeout float64, ok bool) {
 	xs, ofZab := n.line(zab, mode, panel)
 	others, ofRaft := n.line(raft, mode, panel)
 	if !slices.Equal(xs, others) {
@@ -104,7 +107,7 @@ func (n numbers) crossover(zab, raft, mode, panel string) (timeout float64, ok b
 	return 0, false
 }
 
-func failoverRange(n numbers) string {
+func failoverRange(n figureRows) string {
 	text := "Three servers, 5 ms apart."
 	if timeout, ok := n.crossover("Zab", "Raft", "sim", "crashes"); ok {
 		text += fmt.Sprintf(" After a crash, Zab overtakes Raft at a minimum timeout of about %g ms.", timeout)
@@ -115,7 +118,7 @@ func failoverRange(n numbers) string {
 	return text
 }
 
-func roundsRange(n numbers) string {
+func roundsRange(n figureRows) string {
 	text := "Three servers with equal logs, no packet loss, timeouts of 300-600 ms."
 	if xs, ys := n.line("Raft", "sim"); len(xs) > 1 {
 		last := len(xs) - 1
@@ -124,7 +127,7 @@ func roundsRange(n numbers) string {
 	return text
 }
 
-func stalenessRange(n numbers) string {
+func stalenessRange(n figureRows) string {
 	text := "Three servers, clients 0.2 ms from their server, 50 writes per key and second."
 	xs, ofRaft := n.line("Raft", "sim", "leader", "share")
 	others, ofZab := n.line("Zab", "sim", "leader", "share")

@@ -31,7 +31,7 @@ func TestTheAnswersAgreeWithTheReferenceResults(t *testing.T) {
 	r, _ := committed(t)
 	live := func(scenario, system string, panel ...string) []float64 {
 		_, f := r.figureOf(scenario)
-		_, values := numbers(f.Table.Rows).line(system, "live", panel...)
+		_, values := figureRows(f.Table.Rows).line(system, "live", panel...)
 		if len(values) != 3 {
 			t.Fatalf("%s: %s has %d marks in %q", scenario, system, len(values), panel)
 		}
@@ -67,7 +67,7 @@ func TestResultsWithOtherSettingsGetNoAnswer(t *testing.T) {
 
 func TestACrossoverLiesBetweenTheMeasuredTimeouts(t *testing.T) {
 	row := func(series, x, y string) []string { return []string{"it crashes", series, "sim", x, "", y} }
-	n := numbers{row("Zab", "100", "300"), row("Zab", "300", "300"), row("Raft", "100", "150"), row("Raft", "300", "350")}
+	n := figureRows{row("Zab", "100", "300"), row("Zab", "300", "300"), row("Raft", "100", "150"), row("Raft", "300", "350")}
 	if timeout, ok := n.crossover("Zab", "Raft", "sim", "crashes"); !ok || timeout != 250 {
 		t.Errorf("%v ms, %t", timeout, ok)
 	}
@@ -76,12 +76,12 @@ func TestACrossoverLiesBetweenTheMeasuredTimeouts(t *testing.T) {
 	}
 }
 
-// README.md and docs/findings/failover.md state these.
+// README.md and docs/findings/failover.md state these results.
 func TestTheCrossoverDependsOnOtherSettings(t *testing.T) {
 	r, _ := committed(t)
 	_, f := r.figureOf("crossover")
 	for panel, want := range map[string]float64{"five servers": 230, "three servers": 200, "heartbeats": 190} {
-		if got, _ := numbers(f.Table.Rows).crossover("Zab", "Raft", "sim", panel); got != want {
+		if got, _ := figureRows(f.Table.Rows).crossover("Zab", "Raft", "sim", panel); got != want {
 			t.Errorf("%s: %v ms, and the pages say %v", panel, got, want)
 		}
 	}

@@ -1,6 +1,6 @@
-// Package report answers what all results together say: of each claim, in
-// CLAIMS.md, and on one page with everything that the results hold, report.html. Both
-// are made of results folders alone, and the same folders give the same bytes.
+// Package report summarizes all results in two files. CLAIMS.md has the verdict on each claim, and
+// report.html shows all results on one page. Both are built from results folders and scenario files. The same
+// input gives the same bytes.
 package report
 
 import (
@@ -23,38 +23,38 @@ import (
 	"raftzab/results"
 )
 
-// A Report is what the page tells.
+// A Report holds the contents of report.html and CLAIMS.md.
 type Report struct {
 	Claims    []*Claim
-	Scenarios []*Scenario // by name
-	Elections []Election  // to walk through
+	Scenarios []*Scenario // sorted by name
+	Elections []Election  // interactive diagrams, set by Replay
 
-	dir, files string // where the results and the scenario files are
+	dir, files string // folders of the results and of the scenario files
 }
 
 // A Scenario is a scenario file, its results, or both.
 type Scenario struct {
 	Name, Title, Question string
 	Claims                []string
-	Minutes               float64       // by the file
-	Text                  string        // of the file; of the run if they differ in more than wording
-	Stale                 bool          // the scenario file has changed since the run
-	Data                  *results.Data // without rows; nil: it has not been run
+	Minutes               float64       // run time that the scenario file estimates
+	Text                  string        // text of the scenario file; if Stale, the text that ran
+	Stale                 bool          // The scenario file has changed since the run.
+	Data                  *results.Data // results without rows; nil if the scenario has not run
 	Summaries             []results.Summary
 	Figures               []Figure
-	Confirmation          *results.Confirmation // nil: not confirmed yet
+	Confirmation          *results.Confirmation // nil if there was no confirmation run
 
-	dir string // of its results
+	dir string // results folder
 }
 
-// A Figure is a picture, or a table, with its caption.
+// A Figure is an image or a table, with its caption.
 type Figure struct {
 	Name, Caption string
-	SVG           []byte // nil: it is a table
-	Table         *Table // its numbers, or nil
+	SVG           []byte // nil if the figure is a table
+	Table         *Table // numbers of the figure, or nil
 }
 
-// File is the name of the file that shows it.
+// File returns the name of the figure's SVG file, or of its CSV file if the figure is a table.
 func (f *Figure) File() string {
 	if f.SVG == nil {
 		return f.Name + ".csv"
@@ -62,11 +62,11 @@ func (f *Figure) File() string {
 	return f.Name + ".svg"
 }
 
-// Read reads the results in the folders of dir, or those in dir itself, and the scenario files that
-// there are in files.
+// Read reads the results in the subfolders of dir, or else those in dir itself. It also reads the scenario
+// files in the folder files.
 func Read(dir, files string) (*Report, error) {
 	manifests := glob.In(dir, "*/"+store.Manifest)
-	if _, err := results.Describe(dir); err == nil && !slices.ContainsFunc(manifests, isOfScenario) {
+	if _, err := results.Describe(dir); err == nil && !slices.ContainsFunc(manifests, isScenarioManifest) {
 		manifests = []string{filepath.Join(dir, store.Manifest)}
 	}
 	if len(manifests) == 0 {
@@ -74,7 +74,7 @@ func Read(dir, files string) (*Report, error) {
 	}
 	r := &Report{dir: dir, files: files}
 	for _, m := range manifests {
-		s, err := withResults(filepath.Dir(m))
+		s, err := readScenario(filepath.Dir(m))
 		if err != nil {
 			return nil, err
 		}
@@ -85,22 +85,23 @@ func Read(dir, files string) (*Report, error) {
 		if err != nil {
 			return nil, fmt.Errorf("reading scenarios: %w", err)
 		}
-		now := &Scenario{Name: strings.TrimSuffix(filepath.Base(path), ".toml"), Text: string(text)}
-		if err := now.head(path); err != nil {
+		current := &Scenario{Name: strings.TrimSuffix(filepath.Base(path), ".toml"), Text: string(text)}
+		if err := current.parseHeader(path); err != nil {
 			return nil, err
 		}
-		i := slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return s.Name == now.Name })
+		i := slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return s.Name == current.Name })
 		if i < 0 {
-			r.Scenarios = append(r.Scenarios, now)
+			r.Scenarios = append(r.Scenarios, current)
 			continue
 		}
 		s := r.Scenarios[i]
-		s.Minutes, s.Claims = now.Minutes, now.Claims
-		if s.Stale = !scenario.Alike([]byte(s.Text), text); !s.Stale {
+		s.Minutes, s.Claims = current.Minutes, current.Claims
+		s.Stale = !scenario.Alike([]byte(s.Text), text)
+		if !s.Stale {
 			if err := scenario.Reword(s.Data, text); err != nil {
 				return nil, fmt.Errorf("%s: %w", path, err)
 			}
-			s.Title, s.Question, s.Text = now.Title, now.Question, now.Text
+			s.Title, s.Question, s.Text = current.Title, current.Question, current.Text
 		}
 	}
 	slices.SortFunc(r.Scenarios, func(a, b *Scenario) int { return strings.Compare(a.Name, b.Name) })
@@ -108,28 +109,30 @@ func Read(dir, files string) (*Report, error) {
 	return r, nil
 }
 
-func isOfScenario(manifest string) bool {
+func isScenarioManifest(manifest string) bool {
 	return filepath.Base(filepath.Dir(manifest)) != store.Unfinished
 }
 
-// withResults reads the results of one scenario, without its trials, which are many and
-// need not be there.
-func withResults(dir string) (*Scenario, error) {
+// readScenario reads the results of one scenario. It skips the trial rows, which are large and may be
+// missing.
+func readScenario(dir string) (*Scenario, error) {
 	d, err := results.Describe(dir)
 	if err != nil {
 		return nil, err
 	}
 	d.Warnings = d.Changed(dir)
 	s := &Scenario{Name: d.Manifest.Scenario, Text: d.Manifest.Text, Data: d, dir: dir}
-	if s.Summaries, err = results.ReadSummaries(dir); errors.Is(err, fs.ErrNotExist) {
+	s.Summaries, err = results.ReadSummaries(dir)
+	if errors.Is(err, fs.ErrNotExist) {
 		d.Warnings = append(d.Warnings, "the table of what was measured is not here; where the data are, raftzab plot "+filepath.ToSlash(dir)+" makes it")
 	} else if err != nil {
 		return nil, err
 	}
-	if s.Confirmation, err = results.ReadConfirmation(dir); err != nil {
+	s.Confirmation, err = results.ReadConfirmation(dir)
+	if err != nil {
 		return nil, err
 	}
-	if err := s.head(filepath.Join(dir, "manifest.json")); err != nil {
+	if err := s.parseHeader(filepath.Join(dir, "manifest.json")); err != nil {
 		return nil, err
 	}
 	for _, path := range store.Captions(dir, "svg") {
@@ -140,7 +143,8 @@ func withResults(dir string) (*Scenario, error) {
 			return nil, fmt.Errorf("reading figures: %w", err)
 		}
 		f.Caption = strings.TrimSpace(string(caption))
-		if f.SVG, err = os.ReadFile(stem + ".svg"); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		f.SVG, err = os.ReadFile(stem + ".svg")
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, fmt.Errorf("reading figures: %w", err)
 		}
 		numbers, err := os.ReadFile(stem + ".csv")
@@ -155,9 +159,9 @@ func withResults(dir string) (*Scenario, error) {
 	return s, nil
 }
 
-// head takes from the text what a reader is told of a scenario. It is not strict:
-// older texts may have keys that there are no more.
-func (s *Scenario) head(path string) error {
+// parseHeader sets the title, question, claims and minutes from s.Text. It ignores unknown keys, because
+// older scenario files may have obsolete ones.
+func (s *Scenario) parseHeader(path string) error {
 	var head struct {
 		Title, Question string
 		Claims          []string
@@ -172,7 +176,7 @@ func (s *Scenario) head(path string) error {
 
 func (s *Scenario) tests(claim string) bool { return slices.Contains(s.Claims, claim) }
 
-// Verdicts are what the run says of its claims.
+// Verdicts returns the verdicts of the run on the scenario's claims.
 func (s *Scenario) Verdicts() []results.Verdict {
 	if s.Data == nil {
 		return nil
@@ -180,7 +184,7 @@ func (s *Scenario) Verdicts() []results.Verdict {
 	return slices.Concat(s.Data.Manifest.Verdicts, s.Data.Run.Verdicts)
 }
 
-// Command is what runs the scenario as it was run.
+// Command returns the command line that repeats the run.
 func (s *Scenario) Command() string {
 	command := "raftzab run experiments/" + s.Name + ".toml"
 	if s.Data != nil {
@@ -194,11 +198,11 @@ func (s *Scenario) Command() string {
 	return command
 }
 
-// Took says how long the run took, or will take by what the file says; of a run that was
-// interrupted nobody knows.
+// Took returns the duration of the run as text. If the run is missing or was interrupted, Took returns the
+// estimate from the scenario file.
 func (s *Scenario) Took() string {
 	if s.Data != nil && !s.Data.Run.Ended.IsZero() && s.Data.Run.Resumed == nil {
-		seconds := 0.0 // also of live trials that were taken over from an earlier run
+		seconds := 0.0 // The sum includes live trials that were reused from an earlier run.
 		for _, c := range s.Data.Run.Cells {
 			seconds += c.Seconds
 		}
@@ -210,7 +214,7 @@ func (s *Scenario) Took() string {
 	return ""
 }
 
-// Tolerance says how far another run's numbers may be from these.
+// Tolerance returns how far the numbers of another run may differ: "none", "intervals" or "not run".
 func (s *Scenario) Tolerance() string {
 	switch {
 	case s.Data == nil:
@@ -228,12 +232,12 @@ func minutes(m float64) string {
 	return fmt.Sprintf("%.0f min", m)
 }
 
-// Write leaves report.html and CLAIMS.md in dir. If a file of the user has one of these names, nothing
-// is written.
+// Write writes report.html and CLAIMS.md into dir. If a file of the user has one of these names, Write writes
+// nothing.
 func (r *Report) Write(dir string) error {
 	page, err := r.HTML()
 	if err == nil {
-		page, err = packed(page)
+		page, err = pack(page)
 	}
 	if err != nil {
 		return err
@@ -250,7 +254,7 @@ func (r *Report) Write(dir string) error {
 	return nil
 }
 
-// signatures recognize a report in a folder that has no list of raftzab's files.
+// signatures holds patterns that recognize the files of a report in a folder without a list of owned files.
 var signatures = map[string]*regexp.Regexp{
 	"report.html": regexp.MustCompile(`(?s)^<!doctype html>.{0,200}<title>Raft and Zab, measured</title>.{0,200}id="packed">`),
 	"CLAIMS.md":   regexp.MustCompile("(?s)^# Claims\\s.*`raftzab report` (writes|has written) this page"),

@@ -29,8 +29,8 @@ minutes  = 2
 seed     = 1
 `
 
-// made leaves results of the scenario in a folder, with files beside, and returns both folders.
-func made(t *testing.T) (dir, files string) {
+// writeResults writes results of the test scenario and a folder of scenario files. It returns both folders.
+func writeResults(t *testing.T) (dir, files string) {
 	t.Helper()
 	dir, files = t.TempDir(), t.TempDir()
 	write(t, filepath.Join(files, "small.toml"), testScenario)
@@ -44,7 +44,7 @@ func made(t *testing.T) (dir, files string) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// Three trials took 10, 20 and 30 ms, and a fourth did not end; a fifth was spoilt.
+		// Three trials took 10, 20 and 30 ms. A fourth is censored, and a fifth failed.
 		for i, ms := range []results.Number{30, 10, results.None, 20, 99} {
 			r := results.NewTrial()
 			r.Scenario, r.Mode, r.System, r.Trial, r.Outcome, r.ElectMS = "small", "sim", system, i, results.OK, ms
@@ -117,8 +117,7 @@ func html(t *testing.T, r *Report) string {
 	return string(text)
 }
 
-// committed is the report on the committed results, with elections to walk through, and
-// its page.
+// committed returns the report on the committed results, including the election diagrams, and its page.
 func committed(t *testing.T) (r *Report, page string) {
 	t.Helper()
 	made := ofCommitted()
@@ -147,7 +146,7 @@ var ofCommitted = sync.OnceValue(func() written {
 })
 
 func TestThePageHasWhatTheResultsSay(t *testing.T) {
-	dir, files := made(t)
+	dir, files := writeResults(t)
 	r := read(t, dir, files)
 	page := html(t, r)
 	for _, want := range []string{
@@ -179,13 +178,13 @@ func TestThePageHasWhatTheResultsSay(t *testing.T) {
 }
 
 func TestMeasuresAreThoseOfTheSummaryWhereTheDataAreNot(t *testing.T) {
-	dir, files := made(t)
+	dir, files := writeResults(t)
 	if err := os.Remove(filepath.Join(dir, "small", "trials-sim-raft.csv")); err != nil {
 		t.Fatal(err)
 	}
 	r := read(t, dir, files)
 	want := [][]string{{"raft", "sim", "", "3", "elect_ms", "40", "1234.5", "25", "30.25", "9", "censored", "10"}, {"zab", "sim", "", "3", "elect_ms", "5", "0.125", "", "", "", "", "0"}}
-	if got := byName(r, "small").measures().Rows; !reflect.DeepEqual(got, want) {
+	if got := byName(r, "small").measuresTable().Rows; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	if page := html(t, r); strings.Contains(page, "does not fit") {
@@ -194,7 +193,7 @@ func TestMeasuresAreThoseOfTheSummaryWhereTheDataAreNot(t *testing.T) {
 }
 
 func TestThePageSaysWhatDoesNotFit(t *testing.T) {
-	dir, files := made(t)
+	dir, files := writeResults(t)
 	write(t, filepath.Join(dir, "small", "trials-sim-zab.csv"), "")
 	if err := os.Remove(filepath.Join(dir, "small", "summary.csv.gz")); err != nil {
 		t.Fatal(err)
@@ -234,7 +233,7 @@ func TestTheSummariesOfTheCommittedResultsAreOfTheirCells(t *testing.T) {
 }
 
 func TestAScenarioThatHasChangedIsStale(t *testing.T) {
-	dir, files := made(t)
+	dir, files := writeResults(t)
 	for _, c := range []struct {
 		old, new string
 		stale    bool
@@ -256,9 +255,9 @@ func TestAScenarioThatHasChangedIsStale(t *testing.T) {
 	}
 }
 
-// A better wording needs no new run.
+// Rewording a scenario does not require a new run.
 func TestTheReportHasTheWordsOfTheScenarioFile(t *testing.T) {
-	dir, files := made(t)
+	dir, files := writeResults(t)
 	const rule = "[[verdict]]\nclaim = \"E4\"\nsays = \"Zab is slow.\"\nholds = \"zab > raft && 1 < 2\"\nlimited = \"x\"\nlimit = \"at night\"\n"
 	d, err := results.Describe(filepath.Join(dir, "small"))
 	if err != nil {
@@ -289,7 +288,7 @@ func TestTheReportHasTheWordsOfTheScenarioFile(t *testing.T) {
 }
 
 func TestTheSameResultsGiveTheSameBytes(t *testing.T) {
-	dir, files := made(t)
+	dir, files := writeResults(t)
 	var again [2]string
 	for i := range again {
 		r := read(t, dir, files)
@@ -339,7 +338,7 @@ func byName(r *Report, name string) *Scenario {
 }
 
 func TestLinksOfTheClaimsAreRightWhereverTheyAreWritten(t *testing.T) {
-	dir, files := made(t)
+	dir, files := writeResults(t)
 	for _, out := range []string{dir, filepath.Join(dir, "pages"), t.TempDir()} {
 		if err := read(t, dir, files).Write(out); err != nil {
 			t.Fatal(err)

@@ -16,17 +16,17 @@ import (
 	"raftzab/results"
 )
 
-// A Table is one that a reader can sort. The page has it as data, and builds it when it is opened.
+// A Table is a sortable table. The page stores it as JSON and renders it when the reader opens it.
 type Table struct {
 	Caption string
 	Head    []string
 	Rows    [][]string
 }
 
-// Tables are the numbers of a scenario that has results: its cells, what was measured in each,
-// and live beside simulated.
+// Tables returns the non-empty tables of a scenario that has results. They list the cells, the measures of
+// each cell, and the comparison of live and simulated systems.
 func (s *Scenario) Tables() (all []*Table) {
-	for _, t := range []*Table{s.cells(), s.measures(), s.compared()} {
+	for _, t := range []*Table{s.cellsTable(), s.measuresTable(), s.comparisonTable()} {
 		if len(t.Rows) > 0 {
 			all = append(all, t)
 		}
@@ -34,20 +34,20 @@ func (s *Scenario) Tables() (all []*Table) {
 	return all
 }
 
-// Table returns the numbers that decided about the part.
+// Table returns the numbers on which the verdict of the part is based.
 func (p *Part) Table() *Table {
 	t := &Table{Caption: "Numbers that decided", Head: []string{"number", "is", "95 % from", "to", "n"}}
 	for _, n := range p.Numbers {
-		row := []string{n.Of, decided(n.Value, "censored"), "", "", strconv.Itoa(n.N)}
+		row := []string{n.Of, formatEvidence(n.Value, "censored"), "", "", strconv.Itoa(n.N)}
 		if n.Interval != nil {
-			row[2], row[3] = decided(n.Interval[0], "no bound"), decided(n.Interval[1], "no bound")
+			row[2], row[3] = formatEvidence(n.Interval[0], "no bound"), formatEvidence(n.Interval[1], "no bound")
 		}
 		t.Rows = append(t.Rows, row)
 	}
 	return t
 }
 
-// tableOf is a table that stands in a CSV file.
+// tableOf parses CSV text into a table.
 func tableOf(caption string, text []byte) (*Table, error) {
 	rows, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
 	if err == nil && len(rows) == 0 {
@@ -59,7 +59,7 @@ func tableOf(caption string, text []byte) (*Table, error) {
 	return &Table{caption, rows[0], rows[1:]}, nil
 }
 
-// sweptKeys are the swept keys of a scenario, in its order.
+// sweptKeys returns the swept keys in the order of the scenario.
 func (s *Scenario) sweptKeys() (keys []string) {
 	for _, c := range s.Data.Manifest.Cells {
 		for _, x := range c.Swept {
@@ -71,8 +71,8 @@ func (s *Scenario) sweptKeys() (keys []string) {
 	return keys
 }
 
-// place names a cell, in as many columns as it takes.
-func place(system, mode, of string, swept []results.Setting, keys []string) []string {
+// cellColumns returns the leading columns of a row, which identify a cell.
+func cellColumns(system, mode, of string, swept []results.Setting, keys []string) []string {
 	row := []string{system, mode, of}
 	for _, key := range keys {
 		value := ""
@@ -86,7 +86,7 @@ func place(system, mode, of string, swept []results.Setting, keys []string) []st
 	return row
 }
 
-func (s *Scenario) cells() *Table {
+func (s *Scenario) cellsTable() *Table {
 	keys := s.sweptKeys()
 	t := &Table{Caption: "Cells", Head: slices.Concat([]string{"system", "mode", "case"}, keys, []string{"trials", "rows", "seconds", "event checksum"})}
 	for _, c := range s.Data.Manifest.Cells {
@@ -96,33 +96,34 @@ func (s *Scenario) cells() *Table {
 				rows, seconds = strconv.Itoa(r.Rows), fmt.Sprintf("%.1f", r.Seconds)
 			}
 		}
-		t.Rows = append(t.Rows, append(place(c.System, c.Mode, c.Case, c.Swept, keys), strconv.Itoa(c.Trials), rows, seconds, c.Checksum))
+		t.Rows = append(t.Rows, append(cellColumns(c.System, c.Mode, c.Case, c.Swept, keys), strconv.Itoa(c.Trials), rows, seconds, c.Checksum))
 	}
 	return t
 }
 
-// measures tells what the summaries say of each cell.
-func (s *Scenario) measures() *Table {
+// measuresTable returns the table of the summaries of each cell.
+func (s *Scenario) measuresTable() *Table {
 	keys := s.sweptKeys()
 	t := &Table{Caption: "Measured, by cell", Head: slices.Concat([]string{"system", "mode", "case"}, keys, []string{"measure", "n", "median", "from", "to", "5th percentile", "95th percentile", "censored"})}
 	for _, m := range s.Summaries {
-		told := func(x results.Number, least int) string {
+		format := func(x results.Number, least int) string {
 			switch {
 			case m.N < least:
 				return ""
 			case math.IsNaN(float64(x)):
 				return "censored"
 			}
-			return number(float64(x))
+			return formatNumber(float64(x))
 		}
-		t.Rows = append(t.Rows, append(place(m.System, m.Mode, m.Case, m.Swept, keys), m.Measure, strconv.Itoa(m.N), told(m.Median, 1), told(m.Low, results.LeastForInterval), told(m.High, results.LeastForInterval),
-			told(m.P5, results.LeastForTails), told(m.P95, results.LeastForTails), strconv.Itoa(m.Censored)))
+		t.Rows = append(t.Rows, append(cellColumns(m.System, m.Mode, m.Case, m.Swept, keys), m.Measure, strconv.Itoa(m.N), format(m.Median, 1), format(m.Low, results.LeastForInterval), format(m.High, results.LeastForInterval),
+			format(m.P5, results.LeastForTails), format(m.P95, results.LeastForTails), strconv.Itoa(m.Censored)))
 	}
 	return t
 }
 
-// number writes a measured number with the digits that matter; none among the censored.
-func number(x float64) string {
+// formatNumber formats a measured number for a table. Positive infinity becomes "censored", and NaN becomes
+// "".
+func formatNumber(x float64) string {
 	switch {
 	case math.IsInf(x, 1):
 		return "censored"
@@ -136,17 +137,17 @@ func number(x float64) string {
 	return strconv.FormatFloat(x, 'g', 4, 64)
 }
 
-func (s *Scenario) compared() *Table {
+func (s *Scenario) comparisonTable() *Table {
 	keys := s.sweptKeys()
 	t := &Table{Caption: "Live beside simulated, both with clients that write where the last column says so",
 		Head: slices.Concat([]string{"live", "simulated", "case"}, keys, []string{"measure", "n live", "n simulated", "median live, ms", "median simulated, ms", "difference, ms", "from", "to", "Kolmogorov-Smirnov distance", "critical at 5 %", "clients wrote in the simulation"})}
 	for _, c := range s.Data.Run.Compared {
 		for _, m := range c.Measures {
-			row := append(place(c.Live, c.Simulated, c.Case, c.Swept, keys), m.Measure, strconv.Itoa(m.Live.N), strconv.Itoa(m.Simulated.N),
-				number(float64(m.Live.Median)), number(float64(m.Simulated.Median)), number(float64(m.Difference)))
+			row := append(cellColumns(c.Live, c.Simulated, c.Case, c.Swept, keys), m.Measure, strconv.Itoa(m.Live.N), strconv.Itoa(m.Simulated.N),
+				formatNumber(float64(m.Live.Median)), formatNumber(float64(m.Simulated.Median)), formatNumber(float64(m.Difference)))
 			low, high, distance, critical := "", "", "", ""
 			if m.Interval != nil {
-				low, high = number(float64(m.Interval[0])), number(float64(m.Interval[1]))
+				low, high = formatNumber(float64(m.Interval[0])), formatNumber(float64(m.Interval[1]))
 			}
 			if m.KS != nil {
 				distance, critical = fmt.Sprintf("%.3f", m.KS.Distance), fmt.Sprintf("%.3f", m.KS.Critical)
@@ -161,11 +162,11 @@ func (s *Scenario) compared() *Table {
 	return t
 }
 
-// A Condition is a setting and the values that cells have of it.
+// A Condition is a setting and the values that it has in the cells.
 type Condition struct{ What, Is string }
 
-// conditions are the settings that a page tells, by where the manifest has them and
-// whose they are.
+// conditions lists the settings that the page shows. Each entry has a path in the manifest, a label, and a
+// scope for the function applies.
 var conditions = []struct{ path, what, of string }{
 	{"Cluster.Voters", "voters", ""}, {"Cluster.Observers", "observers", ""},
 	{"Network.Delay", "delay, one way", "network"}, {"Network.Loss", "loss", "network"}, {"Network.Channel", "channels", "sim"},
@@ -176,8 +177,8 @@ var conditions = []struct{ path, what, of string }{
 	{"Workload.Reads", "share of reads", ""}, {"Workload.ReadMode", "reads are", "reads"}, {"Observe", "watched for", ""}, {"Limit", "censored after", ""},
 }
 
-// Conditions tells under what conditions a scenario ran: what its cells have in
-// common, and the values of what differs.
+// Conditions returns the settings under which a scenario ran. A setting that differs between cells lists its
+// values.
 func (s *Scenario) Conditions() (all []Condition) {
 	if s.Data == nil {
 		return nil
@@ -188,11 +189,11 @@ func (s *Scenario) Conditions() (all []Condition) {
 		c := &s.Data.Manifest.Cells[i]
 		var settings map[string]any
 		if c.Mode == "conversation" || json.Unmarshal(c.Settings, &settings) != nil {
-			continue // the text has its own; and of a form that this version does not know nothing is told
+			continue // A conversation states its own conditions. Unknown formats are skipped.
 		}
 		for j, k := range conditions {
-			texts := []string{told(settings, k.path)}
-			if k.path == "Network.Delay" { // links can have their own
+			texts := []string{settingText(settings, k.path)}
+			if k.path == "Network.Delay" { // Links can have their own delays.
 				texts = figure.Delays(c)
 			}
 			for _, text := range texts {
@@ -201,31 +202,31 @@ func (s *Scenario) Conditions() (all []Condition) {
 				}
 			}
 		}
-		if text := struck(settings); !slices.Contains(faults, text) {
+		if text := describeFaults(settings); !slices.Contains(faults, text) {
 			faults = append(faults, text)
 		}
 	}
 	for j, k := range conditions {
 		if len(values[j]) > 0 {
-			all = append(all, Condition{k.what, some(values[j])})
+			all = append(all, Condition{k.what, joinValues(values[j])})
 		}
 	}
 	if len(faults) > 0 {
-		all = append(all, Condition{"faults", some(faults)})
+		all = append(all, Condition{"faults", joinValues(faults)})
 	}
 	return all
 }
 
-// some lists values, and of many the first.
-func some(values []string) string {
+// joinValues joins values with semicolons. If there are more than nine, it lists only the first eight.
+func joinValues(values []string) string {
 	if n := len(values); n > 9 {
 		values = append(slices.Clone(values[:8]), fmt.Sprintf("and %d more", n-8))
 	}
 	return strings.Join(values, "; ")
 }
 
-// told is a setting as text; empty where it is not there or says nothing.
-func told(settings map[string]any, path string) string {
+// settingText returns the setting at a dotted path as text. It returns "" if the setting is missing or zero.
+func settingText(settings map[string]any, path string) string {
 	var x any = settings
 	for part := range strings.SplitSeq(path, ".") {
 		section, _ := x.(map[string]any)
@@ -239,7 +240,7 @@ func told(settings map[string]any, path string) string {
 	}
 }
 
-// applies reports whether a cell has a use for a setting.
+// applies reports whether settings of the given scope affect cell c.
 func applies(of string, c *results.Cell, settings map[string]any) bool {
 	switch of {
 	case "network":
@@ -249,20 +250,20 @@ func applies(of string, c *results.Cell, settings map[string]any) bool {
 	case "raft", "zab":
 		return of == catalog.Of(c.System).Protocol
 	case "reads":
-		return told(settings, "Workload.Reads") != ""
+		return settingText(settings, "Workload.Reads") != ""
 	}
 	return true
 }
 
-// struck says what goes wrong in a cell, one fault after the other.
-func struck(settings map[string]any) string {
+// describeFaults lists the faults of a cell in order.
+func describeFaults(settings map[string]any) string {
 	list, _ := settings["Faults"].([]any)
 	var faults []string
 	for _, x := range list {
 		fault, _ := x.(map[string]any)
-		text := told(fault, "Kind")
+		text := settingText(fault, "Kind")
 		for _, k := range []struct{ key, before string }{{"Target", "of "}, {"From", "from "}, {"To", "to "}, {"At", "at "}, {"For", "for "}} {
-			if v := told(fault, k.key); v != "" {
+			if v := settingText(fault, k.key); v != "" {
 				text += " " + k.before + v
 			}
 		}
