@@ -61,11 +61,11 @@ zookeeper: $(BIN) ## for maintainers: measure the ZooKeeper in ZOOKEEPER_HOME, i
 SLOW := bench/live(/host|/lan)?|bench/baseline/(zookeeper.*|hashicorpnode)|bench/load/compare|plots/(lab|spacetime)
 
 quick: ## the tests for each change: no live systems, browsers or long simulations; one minute
-	@GOGC=400 $(GO) test -vet=off -short ./cmd/raftzab $$($(GO) list ./... | grep -vE '^raftzab/($(SLOW))$$')
+	@GOGC=400 $(GO) test -vet=off -short ./cmd/cli $$($(GO) list ./... | grep -vE '^raftzab/($(SLOW))$$')
 
 # The slowest packages come first: otherwise one of them runs alone at the end. make lint runs go vet.
 test: setup ## run all tests
-	@$(GO) test -vet=off ./cmd/raftzab ./bench/run ./internal/tests/claims ./...
+	@$(GO) test -vet=off ./cmd/cli ./bench/run ./internal/tests/claims ./...
 
 data: $(BIN) ## make the large simulated files again that git does not keep of the reference results, half an hour
 	@$(BIN) data
@@ -112,7 +112,7 @@ live: setup ## the live systems in full: kills, measurements of the switch
 	$(GO) test ./bench/run -run NothingIsLostToKills -kills 200 -v -timeout 30m
 
 race: ## tests of all that has goroutines, with the race detector
-	$(GO) test -race ./bench/live/... ./bench/run ./bench/baseline/... ./results ./cmd/raftzab -timeout 30m
+	$(GO) test -race ./bench/live/... ./bench/run ./bench/baseline/... ./results ./cmd/cli -timeout 30m
 
 fuzz: ## every fuzz target for FUZZTIME=20s
 	@$(GO) list -f '{{.Dir}}' ./... | xargs grep -Hso '^func Fuzz[A-Za-z0-9_]*' --include='*_test.go' -r | sort -u | \
@@ -120,7 +120,7 @@ fuzz: ## every fuzz target for FUZZTIME=20s
 		$(GO) test "$$(dirname "$$file")" -run '^$$' -fuzz "^$${name#func }$$" -fuzztime $(FUZZTIME) || exit 1; done
 
 compat: ## whatever worked with a release works: commands, scenarios, results, exported names, addresses of the lab
-	@$(GO) test ./cmd/raftzab -run Released -api -count 1
+	@$(GO) test ./cmd/cli -run Released -api -count 1
 	@$(GO) test ./plots/lab -run Released -count 1
 
 lint: ## gofmt, vet for Linux, macOS and Windows, staticcheck

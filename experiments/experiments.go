@@ -3,7 +3,19 @@
 package experiments
 
 import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
 	"raftzab/bench/verdict"
+	"raftzab/internal/exit"
+	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
 	"raftzab/results"
 )
@@ -32,6 +44,81 @@ const (
 	Full  = scenario.Full
 	Quick = scenario.Quick
 )
+
+// RunOptions are the options of Run. They match the flags of raftzab run.
+type RunOptions struct {
+	Options
+
+	Out      string    // the results go to the folder Out/NAME; the default is "results"
+	Jobs     int       // simulated trials in parallel; the default is one per core
+	Shard    string    // "i/n" runs only part i of n; raftzab merge combines the parts
+	Force    bool      // run even if the folder has these results already
+	KeepLive bool      // keep stored live trials that have the same settings
+	Log      io.Writer // receives progress and warnings; the default is os.Stderr
+}
+
+// A Result describes the results folder of a scenario. results.Load reads its rows.
+type Result struct {
+	Dir       string
+	Figures   []string          // paths of the figures as PDF; other formats are beside them
+	Summaries []results.Summary // one for each cell and measure
+	Verdicts  []results.Verdict
+}
+
+// Run runs a scenario into a folder as raftzab run does, with data, manifest, summary and figures.
+//
+// It runs no trials if the folder already has these results. If ctx is canceled, the error is
+// run.ErrInterrupted, and the next call continues from the journal. After an error such as a violated
+// invariant, Run also returns the results that it has written.
+//
+// Live servers are new processes of the calling program, which never reach its main function. For a
+// live network, a user other than root needs namespaces, so the calling program starts again inside them.
+func Run(ctx context.Context, path string, o RunOptions) (*Result, error) {
+	scenarios, err := Load([]string{path}, o.Options)
+	if err != nil {
+		return nil, err
+	}
+	s, log := scenarios[0], cmp.Or[io.Writer](o.Log, os.Stderr)
+	for _, w := range s.Warnings() {
+		fmt.Fprintf(log, "warning: %v\n", w)
+	}
+	dirs, err := runner.Run(ctx, scenarios, runner.Config{
+		Out: cmp.Or(o.Out, runner.OwnResults), Jobs: o.Jobs, Shard: o.Shard, Options: o.Options, Force: o.Force, KeepLive: o.KeepLive, Log: log,
+	})
+	dir, written := dirs[s.Name]
+	if !written {
+		return nil, cmp.Or(err, fmt.Errorf("%s has nothing to run with these options", s.Name))
+	}
+	r, unread := readResult(s, dir)
+	return r, errors.Join(err, unread)
+}
+
+func readResult(s *Scenario, dir string) (*Result, error) {
+	d, err := results.Describe(dir)
+	if err != nil {
+		return nil, err
+	}
+	r := &Result{Dir: dir, Verdicts: slices.Concat(d.Manifest.Verdicts, d.Run.Verdicts)}
+	for _, f := range runner.Drawn(s, dir) {
+		r.Figures = append(r.Figures, filepath.Join(dir, "figures", f.Name+".pdf"))
+	}
+	r.Summaries, err = results.ReadSummaries(dir)
+	return r, err
+}
+
+// A live run starts its servers as "PROGRAM node SETTINGS". In a program that calls Run, such a process
+// must not reach main, which would start another run.
+func init() {
+	if len(os.Args) != 3 || os.Args[1] != "node" || !strings.HasPrefix(os.Args[2], `{"System":`) {
+		return
+	}
+	runner.TuneGC()
+	if err := runner.ServeNode(os.Args[2]); err != nil {
+		fmt.Fprintln(os.Stderr, err)
+		os.Exit(exit.Code(err))
+	}
+	os.Exit(exit.OK)
+}
 
 // Load reads scenarios and expands them into cells. The error is of type Problems, and lists all errors
 // in all files and options.

@@ -11,16 +11,16 @@ go=${GO:-go}
 flags='-trimpath -buildvcs=false -pgo=packaging/simulator.pgo' # make profile writes this file
 
 # The page of raftzab lab contains the simulation as WebAssembly. Without inlining it is smaller.
-lab=cmd/raftzab/lab
+lab=cmd/cli/lab
 (GOOS=js GOARCH=wasm && export GOOS GOARCH && $go build -trimpath -buildvcs=false -gcflags=all=-l -ldflags='-s -w' -o $lab/.lab.wasm ./bench/lab/wasm)
 gzip -9 -n -c $lab/.lab.wasm >$lab/lab.wasm.gz
 cp "$($go env GOROOT)/lib/wasm/wasm_exec.js" $lab
 rm $lab/.lab.wasm
 
 code=$(GOOS= GOARCH= $go run ./internal/sourcesum)
-stamp="-X main.stampedCode=$code"
+stamp="-X raftzab/internal/stamp.sourceSum=$code"
 if commit=$(git rev-parse --verify --quiet HEAD && git cat-file -e HEAD:./cmd/raftzab/main.go) 2>/dev/null; then
 	changed=$(git status --porcelain --untracked-files=no -- :/ ':(top,exclude)results/reference') # runs write there
-	stamp="$stamp -X main.stampedCommit=$commit -X main.stampedChanges=${changed:+yes}"
+	stamp="$stamp -X raftzab/internal/stamp.commit=$commit -X raftzab/internal/stamp.changes=${changed:+yes}"
 fi
 $go build $flags -ldflags "$LDFLAGS $stamp" -o "$1" ./cmd/raftzab

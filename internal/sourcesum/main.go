@@ -32,7 +32,7 @@ func main() {
 
 func sumOf(root fs.FS) ([]byte, error) {
 	h := sha256.New()
-	packages := []string{"bench/run", "internal/scenario", "results"}
+	packages := []string{"internal/runner"}
 	for i := 0; i < len(packages); i++ {
 		names, _ := fs.Glob(root, packages[i]+"/*.go")
 		if len(names) == 0 {
@@ -47,7 +47,7 @@ func sumOf(root fs.FS) ([]byte, error) {
 				return nil, err
 			}
 			for _, p := range imports {
-				if !slices.Contains(packages, p) && !strings.HasPrefix(p, "plots/") {
+				if !slices.Contains(packages, p) && !strings.HasPrefix(p, "plots/") && p != "internal/progress" {
 					packages = append(packages, p)
 				}
 			}

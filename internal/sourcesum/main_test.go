@@ -12,6 +12,7 @@ func TestOnlyCodeThatDecidesResultsChangesTheSum(t *testing.T) {
 		tree := fstest.MapFS{}
 		for file, text := range map[string]string{
 			"go.mod":                 "module raftzab\nrequire x v1\n",
+			"internal/runner/a.go":   "package runner\nimport (\n\"raftzab/bench/run\"\n\"raftzab/internal/scenario\"\n\"raftzab/results\"\n)\n",
 			"bench/run/a.go":         "package run\nimport \"raftzab/raft\"\nvar x = raft.N\n",
 			"internal/scenario/a.go": "package scenario\nimport \"raftzab/plots/figure\"\n",
 			"results/a.go":           "package results\ntype T struct{ A int `csv:\"a\" doc:\"an \\\"A\\\"\"` }\n",

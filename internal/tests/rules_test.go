@@ -27,14 +27,16 @@ var floors = [][]string{
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric"},
 	{"internal/catalog"},
 	{"results"},
-	{"internal/analysis"},
+	{"internal/analysis", "internal/stamp"},
 	{"bench", "bench/verdict", "bench/trace"},
 	{"plots/figure", "plots/summary", "bench/node", "bench/workload", "bench/live/lan", "bench/live/wal", "bench/live/wire"},
 	{"internal/store", "bench/sim", "bench/check", "bench/protocoltest", "bench/live", "bench/live/host", "bench/live/guest", "bench/load", "bench/baseline/hashicorp"},
 	{"plots/marks", "bench/conversation", "bench/baseline/etcdraft", "bench/baseline/hashicorpnode", "bench/baseline/zookeeper", "bench/baseline/zookeepermember"},
 	{"bench/run", "bench/swarm"},
 	{"internal/scenario", "plots", "plots/spacetime", "bench/swarm/bugs", "bench/load/compare", "bench/lab"},
-	{"experiments", "internal/fingerprint", "plots/report", "plots/paper", "plots/lab", "bench/lab/wasm"},
+	{"internal/exit", "internal/progress", "internal/fingerprint", "plots/report", "plots/paper", "plots/lab", "bench/lab/wasm"},
+	{"internal/runner"},
+	{"experiments", "cmd/cli"},
 	{"cmd/raftzab"},
 }
 

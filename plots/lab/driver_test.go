@@ -65,7 +65,7 @@ func compile(t *testing.T) lab.Parts {
 // systems.
 func page(t *testing.T, change func(*run.Settings)) []byte {
 	t.Helper()
-	scenarios, err := experiments.Load([]string{filepath.FromSlash("../../cmd/raftzab/lab/lab.toml")}, experiments.Options{})
+	scenarios, err := experiments.Load([]string{filepath.FromSlash("../../cmd/cli/lab/lab.toml")}, experiments.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}

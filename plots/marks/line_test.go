@@ -7,6 +7,7 @@ import (
 
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/internal/scenario"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -15,7 +16,7 @@ import (
 func drawBuiltIn(t *testing.T, name string, trials int, change func(*results.Data, *figure.Figure)) (panels []figure.Panel, d drawing, caption string) {
 	t.Helper()
 	all := scenarios(t)
-	s := all[slices.IndexFunc(all, func(s *scenario) bool { return s.Name == name })]
+	s := all[slices.IndexFunc(all, func(s *scenario.Scenario) bool { return s.Name == name })]
 	data := synthetic(t, s, trials)
 	file, err := figure.Read(string(s.Text))
 	if err != nil {

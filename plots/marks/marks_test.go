@@ -14,6 +14,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/scenario"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -92,7 +93,7 @@ func TestFiguresAreAsWideAsColumnsAndFitAPage(t *testing.T) {
 
 func TestDrawingTwiceGivesTheSameBytesAndNoDate(t *testing.T) {
 	all := scenarios(t)
-	s := all[slices.IndexFunc(all, func(s *scenario) bool { return s.Name == "election-latency" })]
+	s := all[slices.IndexFunc(all, func(s *scenario.Scenario) bool { return s.Name == "election-latency" })]
 	dir := saved(t, synthetic(t, s, 12))
 	written, err := Draw(Request{Dir: dir})
 	if err != nil {

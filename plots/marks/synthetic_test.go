@@ -11,26 +11,24 @@ import (
 	"testing"
 
 	"raftzab/bench/run"
-	"raftzab/experiments"
+	"raftzab/internal/scenario"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
 
-type scenario = experiments.Scenario
-
 // scenarios returns all built-in scenarios and some that declare no figures.
-func scenarios(t *testing.T) []*experiments.Scenario {
+func scenarios(t *testing.T) []*scenario.Scenario {
 	t.Helper()
 	files, err := filepath.Glob("../../experiments/*.toml")
 	if err != nil || len(files) == 0 {
 		t.Fatal(files, err)
 	}
-	all, err := experiments.Load(files, experiments.Options{})
+	all, err := scenario.Load(files, scenario.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, text := range plain {
-		s, err := experiments.LoadText(name+".toml", []byte(opening+text), experiments.Options{})
+		s, err := scenario.LoadText(name+".toml", []byte(opening+text), scenario.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -71,7 +69,7 @@ var plain = map[string]string{
 }
 
 // synthetic returns plausible results for a scenario. Every column of each trial has a value.
-func synthetic(t *testing.T, s *experiments.Scenario, trials int) *results.Data {
+func synthetic(t *testing.T, s *scenario.Scenario, trials int) *results.Data {
 	t.Helper()
 	d := &results.Data{Manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Seed: 1, Commit: "0123456789abcdef"}}
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -107,7 +105,7 @@ func synthetic(t *testing.T, s *experiments.Scenario, trials int) *results.Data 
 }
 
 // addSyntheticRows adds the rows of a cell's other data files.
-func addSyntheticRows(d *results.Data, s *experiments.Scenario, c *run.Cell, rng *rand.Rand) {
+func addSyntheticRows(d *results.Data, s *scenario.Scenario, c *run.Cell, rng *rand.Rand) {
 	t := &d.Trials[len(d.Trials)-1]
 	if s.Windows() {
 		for i := range 100 {

@@ -13,6 +13,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/catalog"
+	"raftzab/internal/scenario"
 	"raftzab/plots/figure"
 )
 
@@ -133,7 +134,7 @@ func TestTextOfPGFIsEscapedAndKnowsItsSide(t *testing.T) {
 func drawn(t *testing.T, name string, i int) drawing {
 	t.Helper()
 	all := scenarios(t)
-	s := all[slices.IndexFunc(all, func(s *scenario) bool { return s.Name == name })]
+	s := all[slices.IndexFunc(all, func(s *scenario.Scenario) bool { return s.Name == name })]
 	file, err := figure.Read(string(s.Text))
 	if err != nil {
 		t.Fatal(err)

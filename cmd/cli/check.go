@@ -1,0 +1,167 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"raftzab/bench/run"
+	"raftzab/internal/runner"
+	"raftzab/internal/scenario"
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+func checkCommand() *cobra.Command {
+	var c choice
+	var asJSON *bool
+	cmd := &cobra.Command{
+		Use:   "check FILE...",
+		Short: "Validate scenarios; show cells, trials and expected time",
+		Long: `Validate scenarios and show what each would run: its cells, the number of trials, and the expected time on this
+machine, which is measured with a few trials of each cell. A cell is one system in one mode and case, with one value of
+each swept key. All errors in all files are reported at once.
+
+  raftzab check experiments/election-latency.toml
+  raftzab check experiments/election-latency.toml --set network.loss=0.05 --systems raft,zab
+  raftzab check --tier quick experiments/election-latency.toml experiments/hops.toml`,
+		Args:              cobra.MinimumNArgs(1),
+		ValidArgsFunction: completeScenarios,
+		RunE: func(cmd *cobra.Command, files []string) error {
+			scenarios, err := c.load(cmd, files)
+			if err == nil {
+				err = runner.ReserveMemory(scenarios, 0)
+			}
+			plans := []plan{}
+			if err == nil {
+				for _, s := range scenarios {
+					plans = append(plans, planOf(s))
+					for _, p := range s.Advice() {
+						fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s\n", p)
+					}
+				}
+			}
+			switch {
+			case *asJSON:
+				return errors.Join(err, printJSON(cmd.OutOrStdout(), map[string]any{"scenarios": plans, "errors": problemsIn(err)}))
+			case err != nil:
+				return err
+			}
+			return printPlans(cmd.OutOrStdout(), plans)
+		},
+	}
+	asJSON = jsonFlag(cmd)
+	c.bind(cmd)
+	c.bindCells(cmd)
+	return cmd
+}
+
+// A plan is what a scenario would run.
+type plan struct {
+	Name     string            `json:"name"`
+	File     string            `json:"file"` // or the name of a built-in scenario
+	Title    string            `json:"title"`
+	Question string            `json:"question"`
+	Seconds  float64           `json:"seconds"` // expected
+	Cells    []plannedCell     `json:"cells"`
+	Skipped  []results.Skipped `json:"skipped"`
+	Figures  []plannedFigure   `json:"figures"`
+	Warnings []problem         `json:"warnings"`
+}
+
+type plannedCell struct {
+	Mode    run.Mode          `json:"mode"`
+	Case    string            `json:"case"`
+	System  string            `json:"system"`
+	Swept   []results.Setting `json:"swept,omitempty"`
+	Trials  int               `json:"trials"`
+	Boots   int               `json:"boots"`   // of live servers; 0 if simulated
+	Seconds float64           `json:"seconds"` // expected
+	name    string
+}
+
+type plannedFigure struct {
+	Name  string `json:"name"`
+	Title string `json:"title"`
+	Mark  string `json:"mark"`
+}
+
+// A problem is an error or a warning in a scenario file or a flag.
+type problem struct {
+	File    string `json:"file"` // or the flag
+	Line    *int   `json:"line"` // nil: the whole file, or a flag
+	Key     string `json:"key"`
+	Message string `json:"message"`
+}
+
+func planOf(s *scenario.Scenario) plan {
+	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{}, Skipped: list(s.Skipped()), Figures: figuresOf(runner.Figures(s)), Warnings: problemsIn(slices.Concat(s.Warnings(), s.Advice()))}
+	for i := range s.Cells {
+		cell := &s.Cells[i]
+		cost := run.Estimate(cell).Seconds()
+		p.Seconds += cost
+		p.Cells = append(p.Cells, plannedCell{cell.Mode, cell.Case, cell.System, cell.Swept, cell.Trials, cell.Boots, cost, cell.String()})
+	}
+	return p
+}
+
+// problemsIn lists what is wrong. An error that is not about a place in a file has only a message.
+func problemsIn(err error) []problem {
+	all := []problem{}
+	var found scenario.Problems
+	if !errors.As(err, &found) && err != nil {
+		return append(all, problem{Message: err.Error()})
+	}
+	for _, p := range found {
+		x := problem{File: p.File, Key: p.Key, Message: p.Text}
+		if p.Line > 0 {
+			x.Line = &p.Line
+		}
+		all = append(all, x)
+	}
+	return all
+}
+
+func printPlans(out io.Writer, plans []plan) error {
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	whole := 0.0
+	for _, p := range plans {
+		fmt.Fprintf(w, "%s: %s\n", p.File, p.Title)
+		for _, c := range p.Cells {
+			boots := ""
+			if c.Boots > 1 {
+				boots = fmt.Sprintf(", %d boots", c.Boots)
+			}
+			fmt.Fprintf(w, "  %s\t%d trials%s\tabout %v\n", c.name, c.Trials, boots, rounded(c.Seconds, 100*time.Millisecond))
+		}
+		for _, k := range p.Skipped {
+			fmt.Fprintf(w, "  %s %s %s\tskipped\t%s\n", k.Mode, k.System, k.Case, k.Reason)
+		}
+		fmt.Fprintf(w, "  %d cells, about %v with %d trials in parallel\n", len(p.Cells), rounded(p.Seconds, time.Second), run.Jobs())
+		for _, f := range p.Figures {
+			fmt.Fprintf(w, "  figure %s: %s (%s)\n", f.Name, f.Title, f.Mark)
+		}
+		whole += p.Seconds
+	}
+	if len(plans) > 1 {
+		fmt.Fprintf(w, "%d scenarios, about %v in total\n", len(plans), rounded(whole, time.Second))
+	}
+	return w.Flush()
+}
+
+func rounded(seconds float64, to time.Duration) time.Duration {
+	return time.Duration(seconds * float64(time.Second)).Round(to)
+}
+
+func figuresOf(figures []figure.Figure) []plannedFigure {
+	all := []plannedFigure{}
+	for _, x := range figures {
+		all = append(all, plannedFigure{x.Name, x.Title, x.Mark})
+	}
+	return all
+}

@@ -1,0 +1,135 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A jsonCommand is a command whose output with --json is stored in json/NAME.json. It runs in a
+// copy of the release's folder, after the commands above it.
+type jsonCommand struct {
+	name string
+	exit int
+	args string
+}
+
+var jsonCommands = []jsonCommand{
+	{"list", 0, "list"},
+	{"doctor", 0, "doctor --out ."},
+	{"check", 0, "check scenarios/confirmed.toml scenarios/skipped.toml"},
+	{"check-error", 2, "check wrong.toml"},
+	{"compare", 0, "compare results/confirmed results/confirmed --measures elect_ms"},
+	{"run-tails", 0, "run scenarios/shards.toml"},
+	{"compare-ks", 0, "compare results/shards results/shards --measures elect_ms"},
+	{"verdicts", 0, "verdicts results/confirmed"},
+	{"confirm", 0, "confirm results/confirmed"},
+	{"run", 0, "run scenarios/confirmed.toml --force"},
+	{"run-live", 0, "run scenarios/live.toml --keep-live --force"},
+}
+
+// Scripts find every field with its type. Values may change.
+func TestReleasedJSONHasTheSameFields(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
+	eachRelease(t, func(t *testing.T, r release) {
+		if len(r.commands) == 0 {
+			return
+		}
+		t.Chdir(r.copy(t, "."))
+		t.Setenv("PATH", "/bin:/usr/bin") // without Consul, so every machine has a missing system
+		t.Setenv("RAFTZAB_SERVERS", "")
+		for _, c := range r.commands {
+			code, out, errs := raftzab(append(strings.Fields(c.args), "--json")...)
+			if code != c.exit || !json.Valid([]byte(out)) {
+				r.broken(t, "raftzab %s --json: exit %d, was %d\n%s%s", c.args, code, c.exit, out, strings.TrimSpace(errs))
+				continue
+			}
+			before, now := fieldTypes{}, fieldTypes{}
+			before.add("", treeOfJSON(t, read(t, filepath.Join("json", c.name+".json"))))
+			now.add("", treeOfJSON(t, []byte(out)))
+			r.hasFields(t, "raftzab "+c.args+" --json", before, now)
+		}
+	})
+}
+
+// Programs that read traces of version 1 find every kind of line with its fields. The new trace
+// goes to the end of the trial, so the time of an event does not matter. A stored trace may have
+// only the lines that add a field.
+func TestReleasedTracesHaveTheSameFields(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) {
+		for _, system := range []string{"raft", "zab"} {
+			args := append([]string{"replay", r.path(t, "scenarios/"+r.traced[0]), "--system", system, "--trace", "json"}, r.traced[1:]...)
+			before := traceFields(t, string(read(t, r.path(t, "traces/"+system+".jsonl"))))
+			if len(before) < 20 {
+				t.Errorf("%s: %d fields only", system, len(before))
+			}
+			r.hasFields(t, "the trace of "+system, before, traceFields(t, r.keeps(t, args...)))
+		}
+	})
+}
+
+// traceFields returns the fields of a trace by kind of line. The version is part of the header's kind.
+func traceFields(t *testing.T, trace string) fieldTypes {
+	t.Helper()
+	all := fieldTypes{}
+	for line := range strings.Lines(trace) {
+		fields, _ := treeOfJSON(t, []byte(line)).(map[string]any)
+		kind := fmt.Sprint(fields["kind"])
+		if fields["version"] != nil {
+			kind += fmt.Sprintf("(version %v)", fields["version"])
+		}
+		all.add(kind, fields)
+	}
+	return all
+}
+
+// fieldTypes has the type of each field of JSON documents, by a path such as ".cells[].median".
+// The type is empty if the field was always null.
+type fieldTypes map[string]string
+
+func (f fieldTypes) add(path string, value any) {
+	switch value := value.(type) {
+	case nil:
+		f[path] += ""
+	case map[string]any:
+		f[path] = "object"
+		for name, field := range value {
+			f.add(path+"."+name, field)
+		}
+	case []any:
+		f[path] = "list"
+		for _, element := range value {
+			f.add(path+"[]", element)
+		}
+	default:
+		f[path] = fmt.Sprintf("%T", value)
+	}
+}
+
+// hasFields reports each field that is gone or has another type.
+func (r release) hasFields(t *testing.T, what string, before, now fieldTypes) {
+	t.Helper()
+	for _, path := range slices.Sorted(maps.Keys(before)) {
+		is, ok := now[path]
+		switch {
+		case !ok:
+			r.broken(t, "%s has no field %s", what, path)
+		case is != before[path] && before[path] != "":
+			r.broken(t, "%s: the type of %s was %q and is %q", what, path, before[path], is)
+		}
+	}
+}
+
+func treeOfJSON(t *testing.T, text []byte) (tree any) {
+	t.Helper()
+	if err := json.Unmarshal(text, &tree); err != nil {
+		t.Fatalf("%v: %s", err, text)
+	}
+	return tree
+}

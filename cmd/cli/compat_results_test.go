@@ -1,0 +1,288 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/csv"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftzab/bench/run"
+	"raftzab/internal/runner"
+	"raftzab/results"
+)
+
+func TestReleasedResultsOpenWhole(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
+	eachRelease(t, func(t *testing.T, r release) {
+		dir := r.copy(t, "results")
+		stored := r.matches(t, "results/*")
+		if len(stored) != r.folders {
+			t.Fatalf("%d folders of results, want %d", len(stored), r.folders)
+		}
+		for _, original := range stored {
+			name := filepath.Base(original)
+			t.Run(name, func(t *testing.T) {
+				folder := filepath.Join(dir, name)
+				if r.opens(t, folder) == nil {
+					return
+				}
+				r.sameConfirmation(t, folder)
+				r.drawsAgain(t, folder, r.matches(t, "results/"+name+"/figures/*"))
+				r.sameRatios(t, r.keeps(t, "compare", folder, folder, "--format", "csv"))
+				r.keeps(t, "verdicts", folder)
+			})
+		}
+		t.Chdir(t.TempDir())
+		r.keeps(t, "report", dir, "--out", ".")
+		claims := string(read(t, "CLAIMS.md"))
+		if !strings.Contains(claims, "Another server always leads after the fault.") {
+			r.broken(t, "the report lacks a claim that the results judge:\n%s", claims)
+		}
+	})
+}
+
+// opens loads a folder with all its rows and settings. It returns nil if the folder does not load.
+func (r release) opens(t *testing.T, folder string) *results.Data {
+	t.Helper()
+	d, err := results.Load(folder)
+	if err != nil {
+		r.broken(t, "%v", err)
+		return nil
+	}
+	rows := 0
+	for _, f := range d.Files() {
+		rows += f.Rows
+		if strings.HasPrefix(f.Name, "trials-") {
+			sameValues(t, read(t, filepath.Join(folder, f.Name)), d.Trials)
+		}
+	}
+	got := len(d.Trials) + len(d.Reads) + len(d.Windows) + len(d.Timeline) + len(d.Visible)
+	if got != rows || rows == 0 || len(d.Warnings) > 0 {
+		r.broken(t, "%d rows of %d, warnings %q", got, rows, d.Warnings)
+	}
+	r.sameFields(t, filepath.Join(folder, "manifest.json"), d.Manifest)
+	r.sameFields(t, filepath.Join(folder, "run.json"), d.Run)
+	r.sameSettings(t, folder, &d.Manifest)
+	return d
+}
+
+// sameFields compares a JSON file with what was loaded from it.
+func (r release) sameFields(t *testing.T, path string, loaded any) {
+	t.Helper()
+	text, err := json.Marshal(loaded)
+	if err != nil {
+		t.Fatal(err)
+	}
+	change := changed("", treeOfJSON(t, read(t, path)), treeOfJSON(t, text))
+	if change != "" {
+		r.broken(t, "%s: %s", filepath.Base(path), change)
+	}
+}
+
+// sameConfirmation loads confirmation.json, if the folder has one.
+func (r release) sameConfirmation(t *testing.T, folder string) {
+	t.Helper()
+	path := filepath.Join(folder, "confirmation.json")
+	_, err := os.Stat(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		return
+	}
+	c, err := results.ReadConfirmation(folder)
+	if err != nil {
+		r.broken(t, "%v", err)
+		return
+	}
+	r.sameFields(t, path, c)
+}
+
+// drawsAgain runs plot. It must write the stored figures and the rows of the summary again.
+func (r release) drawsAgain(t *testing.T, folder string, figures []string) {
+	t.Helper()
+	before, err := results.ReadSummaries(folder)
+	if err != nil {
+		r.broken(t, "%v", err)
+	}
+	written := strings.Split(r.keeps(t, "plot", folder), "\n")
+	for _, stored := range figures {
+		path := filepath.Join(folder, "figures", filepath.Base(stored))
+		switch {
+		case filepath.Base(stored) == "figures.toml": // plot --scenario wrote it, and plot reads it
+			if !bytes.Equal(read(t, path), read(t, stored)) {
+				r.broken(t, "plot has changed %s", path)
+			}
+		case !slices.Contains(written, path):
+			r.broken(t, "plot does not write %s", path)
+		}
+	}
+	after, err := results.ReadSummaries(folder)
+	if err != nil {
+		t.Error(err)
+	}
+	for _, b := range before {
+		if !slices.ContainsFunc(after, func(a results.Summary) bool {
+			return a.Case == b.Case && a.Mode == b.Mode && a.System == b.System && a.Measure == b.Measure && slices.Equal(a.Swept, b.Swept)
+		}) {
+			r.broken(t, "the summary has no %s of %s %s %s %v", b.Measure, b.Mode, b.System, b.Case, b.Swept)
+		}
+	}
+}
+
+// sameValues compares each field of a file that a release wrote with what its row holds.
+func sameValues(t *testing.T, text []byte, trials []results.Trial) {
+	t.Helper()
+	lines, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	column := func(name string) int { return slices.Index(lines[0], name) }
+	i := slices.IndexFunc(trials, func(r results.Trial) bool { // files are read one after the other
+		return r.Mode == lines[1][column("mode")] && r.System == lines[1][column("system")]
+	})
+	for n, line := range lines[1:] {
+		for j, name := range lines[0] {
+			got := fmt.Sprint(trials[i+n].Value(name))
+			var x results.Number
+			number, ok := trials[i+n].Value(name).(results.Number)
+			if ok && json.Unmarshal([]byte(line[j]), &x) == nil && x == number || got == line[j] || got == "NaN" && line[j] == "" {
+				continue
+			}
+			t.Errorf("line %d: %s was %q and is %s", n+2, name, line[j], got)
+			return
+		}
+	}
+}
+
+// sameSettings expands the scenario of a manifest again. Its cells must get the same settings,
+// defaults included.
+func (r release) sameSettings(t *testing.T, folder string, m *results.Manifest) {
+	t.Helper()
+	s, _, err := runner.ScenarioFromManifest(folder, m)
+	if err != nil {
+		r.broken(t, "%v", err)
+		return
+	}
+	for _, was := range m.Cells {
+		i := slices.IndexFunc(s.Cells, func(c run.Cell) bool {
+			return string(c.Mode) == was.Mode && c.Case == was.Case && c.System == was.System && slices.Equal(c.Swept, was.Swept)
+		})
+		if i < 0 {
+			r.broken(t, "the scenario has no cell %s %s %s %v", was.Mode, was.System, was.Case, was.Swept)
+			continue
+		}
+		text, err := json.Marshal(s.Cells[i].Settings)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var before, now any
+		if err := errors.Join(json.Unmarshal(was.Settings, &before), json.Unmarshal(text, &now)); err != nil {
+			t.Fatal(err)
+		}
+		change := changed("", before, now)
+		if change != "" {
+			r.broken(t, "settings of %s: %s", &s.Cells[i], change)
+		}
+	}
+}
+
+// changed names the first value that is not what it was. New fields are no change.
+func changed(at string, before, now any) string {
+	if old, ok := before.(map[string]any); ok {
+		fields, _ := now.(map[string]any)
+		for _, name := range slices.Sorted(maps.Keys(old)) {
+			change := changed(at+"."+name, old[name], fields[name])
+			if change != "" {
+				return change
+			}
+		}
+		return ""
+	}
+	if old, ok := before.([]any); ok {
+		list, _ := now.([]any)
+		if len(list) == len(old) {
+			for i := range old {
+				change := changed(fmt.Sprintf("%s[%d]", at, i), old[i], list[i])
+				if change != "" {
+					return change
+				}
+			}
+			return ""
+		}
+	}
+	a, b := fmt.Sprint(before), fmt.Sprint(now)
+	if a != b {
+		return fmt.Sprintf("%s was %s and is %s", strings.TrimPrefix(at, "."), a, b)
+	}
+	return ""
+}
+
+// sameRatios checks a comparison of a folder with itself.
+func (r release) sameRatios(t *testing.T, table string) {
+	t.Helper()
+	lines, err := csv.NewReader(strings.NewReader(table)).ReadAll()
+	if err != nil || len(lines) < 2 {
+		r.broken(t, "compare prints\n%s", table)
+		return
+	}
+	ratio := slices.Index(lines[0], "B / A")
+	for _, line := range lines[1:] {
+		if ratio < 0 || line[ratio] != "1" && line[ratio] != "" { // empty: both medians are 0
+			r.broken(t, "compared with itself: %q", line)
+		}
+	}
+}
+
+// A run that the release left unfinished is run again to its end. All releases ran the same scenario.
+func TestReleasedInterruptedRunIsCompleted(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) {
+		dir := r.copy(t, "results")
+		read(t, filepath.Join(dir, "interrupted", "journal.jsonl"))
+		r.keeps(t, "run", oldest.path(t, "scenarios/interrupted.toml"), "--out", dir)
+		d := load(t, filepath.Join(dir, "interrupted"))
+		if len(d.Trials) != 200 || d.Manifest.Interrupted {
+			r.broken(t, "%d trials of 200, interrupted %t", len(d.Trials), d.Manifest.Interrupted)
+		}
+	})
+}
+
+// Merging runs no trial, so the merged folder has exactly the stored rows.
+func TestReleasedShardsAreMerged(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) {
+		if !r.shards {
+			return
+		}
+		dir, out := r.copy(t, "shards"), t.TempDir()
+		shards := []string{filepath.Join(dir, "1"), filepath.Join(dir, "2")}
+		var want []string
+		for _, shard := range shards {
+			d := r.opens(t, shard)
+			if d == nil {
+				return
+			}
+			want = append(want, describeTrials(d.Trials)...)
+		}
+		r.keeps(t, "merge", shards[0], shards[1], "--out", out)
+		got := describeTrials(load(t, filepath.Join(out, "shards")).Trials)
+		slices.Sort(want)
+		slices.Sort(got)
+		if !slices.Equal(got, want) {
+			r.broken(t, "the %d merged trials are not the %d trials of the shards", len(got), len(want))
+		}
+	})
+}
+
+func describeTrials(trials []results.Trial) (rows []string) {
+	for _, trial := range trials {
+		rows = append(rows, fmt.Sprintf("%+v", trial))
+	}
+	return rows
+}

@@ -1,0 +1,304 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/BurntSushi/toml"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"raftzab/bench/swarm"
+	"raftzab/results"
+)
+
+// Whatever worked with a release must work with every later version. The files compat*_test.go
+// test this with what each release read or wrote, which is in testdata/COMMIT. The folder of a release
+// does not repeat what an earlier folder has. `make compat` runs these tests with -api.
+//
+// No test expects the numbers of a stored simulated trial from a new run, because a correction
+// of the simulator may change them.
+//
+// A failure is a break for users, unless the release was wrong there. Only then change what is
+// stored.
+
+// A release is a commit that users have. The numbers say how much its folder holds, so a lost
+// file or line fails a test.
+type release struct {
+	commit   string
+	lines    map[string]int // of each list
+	folders  int            // in results
+	stories  int
+	traced   []string // the scenario and the flags of the stored traces
+	shards   bool     // it has shards/1 and shards/2
+	commands []jsonCommand
+}
+
+var releases = []release{
+	{
+		commit:  "506c419",
+		lines:   map[string]int{"commands.txt": 61, "keys.txt": 139, "columns.txt": 149},
+		folders: 5,
+		stories: 1,
+		traced:  []string{"elections.toml", "--case", "crash", "--set", "cluster.voters=3", "--trial", "1", "--from", "500ms"},
+	},
+	{
+		commit:   "34056ce",
+		lines:    map[string]int{"commands.txt": 20, "keys.txt": 93, "columns.txt": 2, "scenarios.txt": 53},
+		folders:  5,
+		stories:  7,
+		traced:   []string{"requests.toml", "--from", "1s"},
+		shards:   true,
+		commands: jsonCommands,
+	},
+}
+
+// Tests use the files of the oldest release where a later one has none of its own.
+var oldest = releases[0]
+
+// eachRelease runs a test once for each release.
+func eachRelease(t *testing.T, test func(*testing.T, release)) {
+	for _, r := range releases {
+		t.Run(r.commit, func(t *testing.T) { test(t, r) })
+	}
+}
+
+// broken reports something that worked with the release.
+func (r release) broken(t *testing.T, format string, args ...any) {
+	t.Helper()
+	t.Errorf("%s\nThis worked with release %s and must keep working: restore it, and put the new form beside it.", fmt.Sprintf(format, args...), r.commit)
+}
+
+// path returns the path of a file or folder that the release wrote. Call it before t.Chdir.
+func (r release) path(t *testing.T, name string) string {
+	t.Helper()
+	return filepath.Join(root(t), "cmd", "cli", "testdata", r.commit, name)
+}
+
+// matches returns the stored files that match a pattern.
+func (r release) matches(t *testing.T, pattern string) []string {
+	t.Helper()
+	paths, err := filepath.Glob(r.path(t, pattern))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return paths
+}
+
+// copy returns a copy of a folder that the release wrote.
+func (r release) copy(t *testing.T, name string) string {
+	t.Helper()
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS(r.path(t, name))); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// copied returns a copy of the results that the oldest release wrote.
+func copied(t *testing.T) string {
+	t.Helper()
+	return oldest.copy(t, "results")
+}
+
+// keeps runs a command that succeeded with the release.
+func (r release) keeps(t *testing.T, args ...string) string {
+	t.Helper()
+	code, out, errs := raftzab(args...)
+	if code != 0 {
+		r.broken(t, "raftzab %s: exit %d\n%s", strings.Join(args, " "), code, strings.TrimSpace(errs))
+	}
+	return out
+}
+
+// has reports each line of a stored list that today's list lacks.
+func (r release) has(t *testing.T, name string, today []string) {
+	t.Helper()
+	if r.lines[name] == 0 {
+		return
+	}
+	lines := strings.Split(strings.TrimSpace(string(read(t, r.path(t, name)))), "\n")
+	for _, line := range lines {
+		if !slices.Contains(today, line) {
+			r.broken(t, "%q is gone or has changed", line)
+		}
+	}
+	if len(lines) != r.lines[name] {
+		t.Errorf("%s has %d lines, want %d", name, len(lines), r.lines[name])
+	}
+}
+
+func TestReleasedCommandsAndFlagsAreThere(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) { r.has(t, "commands.txt", commandsOf(command())) })
+}
+
+// commandsOf lists commands, and their flags with type, short form and default. Defaults that
+// are lists may grow, and the folder for temporary files depends on the machine.
+func commandsOf(c *cobra.Command) (lines []string) {
+	if c.Hidden {
+		return nil
+	}
+	lines = append(lines, c.CommandPath())
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		line := fmt.Sprintf("%s --%s %s", c.CommandPath(), f.Name, f.Value.Type())
+		if f.Shorthand != "" {
+			line += " -" + f.Shorthand
+		}
+		_, list := f.Value.(pflag.SliceValue)
+		if !list && f.DefValue != os.TempDir() {
+			line += fmt.Sprintf(" %q", f.DefValue)
+		}
+		lines = append(lines, line)
+	})
+	for _, sub := range c.Commands() {
+		lines = append(lines, commandsOf(sub)...)
+	}
+	return lines
+}
+
+// All releases have these exit codes.
+func TestReleasedExitCodesAreTheSame(t *testing.T) {
+	scenario, story := oldest.path(t, "scenarios/conversations.toml"), oldest.path(t, "story.toml")
+	t.Chdir(t.TempDir())
+	file(t, "file", "")
+	interrupted, cancel := context.WithCancel(t.Context())
+	cancel()
+	for _, c := range []struct {
+		ctx  context.Context
+		code int
+		args []string
+	}{
+		{t.Context(), 0, []string{"run", scenario, "--out", "out"}},
+		{t.Context(), 1, []string{"replay", story}}, // written by the swarm: it breaks an invariant
+		{t.Context(), 2, []string{"run", scenario, "--no-such-flag"}},
+		{t.Context(), 2, []string{"check", "no-such-file.toml"}},
+		{t.Context(), 3, []string{"run", scenario, "--out", "file"}}, // cannot be written
+		{interrupted, 130, []string{"run", scenario, "--out", "interrupted"}},
+	} {
+		var out, errs bytes.Buffer
+		code := execute(c.ctx, c.args, &out, &errs)
+		if code != c.code {
+			oldest.broken(t, "raftzab %s: exit %d, was %d\n%s", strings.Join(c.args, " "), code, c.code, strings.TrimSpace(errs.String()))
+		}
+	}
+}
+
+// Outside a checkout, the name of a scenario means the built-in one.
+func TestReleasedBuiltInScenariosAreThere(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) {
+		if r.lines["scenarios.txt"] == 0 {
+			return
+		}
+		cmd := process(t, "list", "--json")
+		cmd.Dir = t.TempDir()
+		out, err := cmd.Output()
+		if err != nil {
+			t.Fatalf("raftzab list --json: %v", err)
+		}
+		var list struct{ Scenarios []struct{ Name string } }
+		if err := json.Unmarshal(out, &list); err != nil {
+			t.Fatal(err)
+		}
+		var today []string
+		for _, s := range list.Scenarios {
+			today = append(today, s.Name)
+		}
+		r.has(t, "scenarios.txt", today)
+	})
+}
+
+// The scenario files use every key that the release knew.
+func TestReleasedScenariosLoad(t *testing.T) {
+	index := regexp.MustCompile(`\[\d+\]`)
+	eachRelease(t, func(t *testing.T, r release) {
+		var used []string
+		for _, path := range r.matches(t, "scenarios/*.toml") {
+			r.keeps(t, "check", path)
+			var tree map[string]any
+			meta, err := toml.DecodeFile(path, &tree)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, key := range meta.Keys() {
+				used = append(used, strings.Join(key, "."))
+				if len(key) > 1 && slices.Contains([]string{"case", "sweep", "quick"}, key[0]) {
+					used = append(used, index.ReplaceAllString(strings.Join(key[1:], "."), "")) // a key of another section, as "fault[0].kind"
+				}
+			}
+		}
+		r.has(t, "keys.txt", used)
+	})
+}
+
+func TestReleasedColumnsAreThere(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) { r.has(t, "columns.txt", documentedColumns(t)) })
+}
+
+// documentedColumns lists the columns of each kind of file, with their units.
+func documentedColumns(t *testing.T) (today []string) {
+	t.Helper()
+	kinds := []string{"trials", "reads", "windows", "timeline", "histograms", "summary"}
+	tables := strings.Split(results.Dictionary(), "|---|---|---|\n")[1:]
+	if len(tables) < len(kinds) {
+		t.Fatalf("the dictionary has %d tables", len(tables))
+	}
+	for i, kind := range kinds {
+		for row := range strings.Lines(tables[i]) {
+			cells := strings.Split(row, "|")
+			if len(cells) > 3 && strings.HasPrefix(cells[1], " `") {
+				today = append(today, strings.TrimSpace(kind+" "+strings.Trim(cells[1], " `")+" "+strings.TrimSpace(cells[2])))
+			}
+		}
+	}
+	return today
+}
+
+// A story is a file that the swarm writes. Each of its values must survive reading and writing.
+// Whether its replay violates an invariant depends on the simulator.
+func TestReleasedStoriesAreReplayed(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) {
+		paths := r.matches(t, "story*.toml")
+		if len(paths) != r.stories {
+			t.Errorf("%d stories, want %d", len(paths), r.stories)
+		}
+		for _, path := range paths {
+			code, out, errs := raftzab("replay", path)
+			if code > 1 || out == "" {
+				r.broken(t, "raftzab replay %s: exit %d\n%s", path, code, strings.TrimSpace(errs))
+				continue
+			}
+			text := read(t, path)
+			story, err := swarm.Decode(path, text)
+			if err != nil {
+				r.broken(t, "%v", err)
+				continue
+			}
+			change := changed("", treeOfTOML(t, text), treeOfTOML(t, story.Encode("")))
+			if change != "" {
+				r.broken(t, "%s: %s", path, change)
+			}
+		}
+	})
+}
+
+// treeOfTOML returns the values of a TOML file, with the types that JSON has.
+func treeOfTOML(t *testing.T, text []byte) any {
+	t.Helper()
+	var tree map[string]any
+	if err := toml.Unmarshal(text, &tree); err != nil {
+		t.Fatal(err)
+	}
+	text, err := json.Marshal(tree)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return treeOfJSON(t, text)
+}

@@ -1,0 +1,96 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	"raftzab/internal/runner"
+	"raftzab/results"
+)
+
+func confirmCommand() *cobra.Command {
+	var jobs int
+	var asJSON *bool
+	cmd := &cobra.Command{
+		Use:   "confirm [SCENARIO...]",
+		Short: "Test the claims with new simulated data, whose seed follows from the rules (default: of all results)",
+		Long: `Run the simulated trials of results again with another seed, and judge the new data by the same rules. Nobody can choose
+this seed, because it is computed from the SHA-256 of the rules. docs/reference/manifest.md explains how.
+
+SCENARIO is a results folder, or a scenario as for run. Then your own results of it are used, or the reference results if
+there are none. Scenario, rules and flags are those of the results. Without SCENARIO it uses your own results, results/*,
+or the reference results if there are none.
+
+The verdicts are written to confirmation.json in the results folder. No other file is changed. The exit code does not
+depend on the verdicts. If you press Ctrl-C, the scenarios that were finished keep their verdicts.
+
+  raftzab confirm hops
+  raftzab confirm results/reference`,
+		ValidArgsFunction: completeScenarios,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			folders := slices.Clone(args)
+			for i := range folders {
+				folders[i] = resultsOf(folders[i])
+			}
+			dirs, err := resultsFolders("confirm", folders, cmd.ErrOrStderr())
+			if err := errors.Join(err, validJobs(cmd, jobs)); err != nil {
+				return err
+			}
+			all, err := runner.Confirm(cmd.Context(), dirs, runner.Config{Jobs: jobs, Log: cmd.ErrOrStderr()})
+			switch {
+			case len(all) == 0 && err != nil:
+				return err
+			case *asJSON:
+				return errors.Join(err, printJSON(cmd.OutOrStdout(), map[string]any{"scenarios": all}))
+			}
+			return errors.Join(err, printConfirmed(cmd.OutOrStdout(), all))
+		},
+	}
+	asJSON = jsonFlag(cmd)
+	cmd.Flags().IntVar(&jobs, "jobs", 0, "number of trials that run in parallel (default: the number of cores)")
+	return cmd
+}
+
+// resultsOf returns the folder with the results of a scenario that is named as for run. Any other
+// argument is a folder already.
+func resultsOf(argument string) string {
+	name := strings.TrimSuffix(filepath.Base(argument), ".toml")
+	if runner.HasManifest(argument) || name != argument && name+".toml" != filepath.Base(argument) {
+		return argument
+	}
+	for _, dir := range []string{runner.OwnResults, runner.ReferenceResults} {
+		if of := filepath.Join(dir, name); runner.HasManifest(of) {
+			return of
+		}
+	}
+	return argument
+}
+
+// printConfirmed writes both verdicts on each rule.
+func printConfirmed(out io.Writer, all []*runner.Confirmed) error {
+	same, different, open := 0, 0, 0
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "scenario\tclaim\tresults\tconfirmation\trule")
+	for _, c := range all {
+		for _, v := range c.Verdicts {
+			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", c.Name, v.Claim, v.Was, v.Verdict.Verdict, v.Says)
+			switch v.Verdict.Verdict {
+			case results.Unconfirmable:
+				open++
+			case v.Was:
+				same++
+			default:
+				different++
+			}
+		}
+	}
+	fmt.Fprintf(w, "\n%d of %d verdicts are the same. Not confirmable by seed: %d\n", same, same+different, open)
+	return w.Flush()
+}

@@ -1,0 +1,41 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+
+	"raftzab/internal/runner"
+
+	"github.com/spf13/cobra"
+)
+
+func dataCommand() *cobra.Command {
+	var jobs int
+	cmd := &cobra.Command{
+		Use:   "data [DIR...]",
+		Short: "Create missing simulated data files again (default: of the reference results)",
+		Long: `Create the simulated data files that are missing in a results folder. Large files of the reference results are not in
+Git, because scenario and seed reproduce them byte for byte. A new file is accepted only if its SHA-256 is that of the
+original file. Files of hashicorp/raft are an exception: they are a new sample of the same distribution. Files that exist
+are not created again.
+
+Old and new data are never mixed. If results no longer reproduce, because the simulation model was corrected after the
+run, no file is added to their folder, and the exit code is 1.
+
+  raftzab data
+  raftzab data results/reference/split-votes`,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				args = []string{runner.ReferenceResults}
+			}
+			dirs, err := resultsFolders("data", args, cmd.ErrOrStderr())
+			if err := errors.Join(err, validJobs(cmd, jobs)); err != nil {
+				return err
+			}
+			created := func(path string) { fmt.Fprintln(cmd.OutOrStdout(), path) }
+			return runner.Restore(cmd.Context(), dirs, created, runner.Config{Jobs: jobs, Log: cmd.ErrOrStderr()})
+		},
+	}
+	cmd.Flags().IntVar(&jobs, "jobs", 0, "number of trials that run in parallel (default: the number of cores)")
+	return cmd
+}

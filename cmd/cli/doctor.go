@@ -1,0 +1,163 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"runtime"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"raftzab/bench/baseline/zookeeper"
+	"raftzab/bench/live/lan"
+	"raftzab/bench/run"
+	"raftzab/internal/runner"
+	"raftzab/internal/stamp"
+)
+
+func doctorCommand() *cobra.Command {
+	var out string
+	var asJSON *bool
+	cmd := &cobra.Command{
+		Use:   "doctor",
+		Short: "Check this machine: which systems run here, and how to fix what is missing",
+		Long: `Check this machine: which systems run here, and how to fix what is missing. The checks are the faulty network, the
+versions of Java and ZooKeeper, the load of the cores, the time of an fsync, and the accuracy of timers. Live results
+depend on all of these. Simulated results depend on none of them.
+
+Each line shows a result and what it affects. If something should be changed, the next line says how.`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			facts := examine(out)
+			if *asJSON {
+				return printJSON(cmd.OutOrStdout(), map[string]any{"checks": facts})
+			}
+			return prescribe(cmd.OutOrStdout(), facts)
+		},
+	}
+	asJSON = jsonFlag(cmd)
+	cmd.Flags().StringVar(&out, "out", os.TempDir(), "`folder` whose disk is measured; live servers write to TMPDIR")
+	return cmd
+}
+
+// examine finds out about this machine, which takes two seconds.
+func examine(dir string) []lan.Fact {
+	facts := []lan.Fact{{Name: "program", State: fmt.Sprintf("%s/%s, %s, commit %v", runtime.GOOS, runtime.GOARCH, runtime.Version(), stamp.Source()),
+		Meaning: "recorded in the manifest of each run"}}
+	for _, s := range run.Systems {
+		facts = append(facts, systemFact(s.Name, s.Worlds(), s.Missing))
+	}
+	facts = append(facts, zookeeper.Facts()...)
+	facts = append(facts, coresFact(runtime.NumCPU()), pressureFact(runner.CPUPressure()))
+	facts = append(facts, fsyncFact(dir), spaceFact(dir), loopbackFact())
+	return append(facts, lan.Facts()...)
+}
+
+// prescribe writes what was found.
+func prescribe(out io.Writer, facts []lan.Fact) error {
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	for _, f := range facts {
+		fmt.Fprintf(w, "%s\t%s; %s\n", f.Name, f.State, f.Meaning)
+		for i, line := range strings.Split(f.Remedy, "\n") {
+			switch {
+			case f.Remedy == "":
+			case i == 0:
+				fmt.Fprintf(w, "\tto fix it: %s\n", line)
+			default:
+				fmt.Fprintf(w, "\t           %s\n", line)
+			}
+		}
+	}
+	return w.Flush()
+}
+
+// systemFact says where a system runs, and what is missing elsewhere.
+func systemFact(name string, worlds []run.World, missing func(run.World) string) lan.Fact {
+	f := lan.Fact{Name: name, Meaning: "system under test"}
+	var here, not []string
+	for _, x := range worlds {
+		if why := missing(x); why != "" {
+			not = append(not, fmt.Sprint(x))
+			f.Remedy = why
+		} else {
+			here = append(here, fmt.Sprint(x))
+		}
+	}
+	switch {
+	case len(not) == 0:
+		f.State = "runs " + strings.Join(here, ", ")
+	case len(here) == 0:
+		f.State = "cannot run " + strings.Join(not, ", ")
+	default:
+		f.State = "runs " + strings.Join(here, ", ") + ", cannot run " + strings.Join(not, ", ")
+	}
+	return f
+}
+
+func coresFact(n int) lan.Fact {
+	f := lan.Fact{Name: "cores", State: fmt.Sprint(n), Meaning: "in a live run, servers, clients and network share them; simulated trials run in parallel on all of them"}
+	if n < 2 {
+		f.Remedy = "for live runs use a machine with 2 or more, or leave ZooKeeper out: --systems raft,zab,hashicorp"
+	}
+	return f
+}
+
+func pressureFact(share float64, counted bool) lan.Fact {
+	f := lan.Fact{Name: "CPU pressure", State: fmt.Sprintf("processes waited for a core during %.0f %% of %v", 100*share, runner.PressureWindow),
+		Meaning: "other programs make live trials slower; trials that are disturbed too much run again"}
+	switch {
+	case !counted:
+		f.State, f.Remedy = "not available", "on Linux, boot with psi=1; otherwise make sure that no other program uses the machine"
+	case share > runner.MaxPressure:
+		f.Remedy = "stop other programs before a live run"
+	}
+	return f
+}
+
+func fsyncFact(dir string) lan.Fact {
+	f := lan.Fact{Name: "fsync in " + dir, Meaning: "live servers wait for it; a simulated disk has the time set in the scenario"}
+	l, err := run.FsyncLatency(dir)
+	if f.State = l.String(); err != nil {
+		f.State, f.Remedy = fmt.Sprintf("cannot be measured: %v", err), "choose another folder with --out"
+		return f
+	}
+	f.Remedy = paceRemedy(l.Median)
+	return f
+}
+
+// paceRemedy says what to do about a disk that is none, or a slow one.
+func paceRemedy(median time.Duration) string {
+	switch {
+	case median < 20*time.Microsecond:
+		return "this is too fast for a disk, so durable writes cost nothing: set TMPDIR to a folder on a real disk"
+	case median > 10*time.Millisecond:
+		return "set TMPDIR to a folder on a faster disk, or use timeouts that are many times longer"
+	}
+	return ""
+}
+
+// wanted is what five servers with their logs, and the data of a long run, may take.
+const wanted = 2 << 30
+
+func spaceFact(dir string) lan.Fact {
+	f := lan.Fact{Name: "free space in " + dir, Meaning: "for the logs of live servers; their files have 1 MB at first and later 64 MB"}
+	free, err := room(dir)
+	if f.State = fmt.Sprintf("%.1f GB", float64(free)/1e9); err != nil {
+		f.State, f.Remedy = fmt.Sprintf("unknown: %v", err), "make sure that there are 2 GB"
+	} else if free < wanted {
+		f.Remedy = "free 2 GB there, or set TMPDIR to a folder with more space"
+	}
+	return f
+}
+
+func loopbackFact() lan.Fact {
+	f := lan.Fact{Name: "loopback", Meaning: "network of live runs with loopback = true; a simulated network has the delay set in the scenario"}
+	l, err := run.LoopbackDelay()
+	if f.State = fmt.Sprintf("one-way delay %v", l); err != nil {
+		f.State, f.Remedy = err.Error(), "enable the interface: sudo ip link set lo up"
+	}
+	return f
+}

@@ -1,0 +1,65 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"raftzab/internal/exit"
+	"raftzab/internal/runner"
+	"raftzab/results"
+)
+
+// defaultResults returns the folder that a command reads when it is given none: the user's
+// own results, or the reference results if there are none.
+func defaultResults(errs io.Writer) string {
+	if len(foldersIn(runner.OwnResults)) == 0 && len(foldersIn(runner.ReferenceResults)) > 0 {
+		fmt.Fprintf(errs, "%s has no results of your own; using the reference results in %s\n", runner.OwnResults, runner.ReferenceResults)
+		return runner.ReferenceResults
+	}
+	return runner.OwnResults
+}
+
+// foldersIn returns the folders in dir that hold the results of a scenario.
+func foldersIn(dir string) (dirs []string) {
+	entries, _ := os.ReadDir(dir) // a folder that cannot be read has no results
+	for _, e := range entries {
+		if sub := filepath.Join(dir, e.Name()); runner.HasManifest(sub) {
+			dirs = append(dirs, sub)
+		}
+	}
+	return dirs
+}
+
+// resultsFolders returns the folders of scenarios that a command reads. Each argument is such
+// a folder, or a folder of them. Without arguments they are those of defaultResults.
+func resultsFolders(command string, args []string, errs io.Writer) (dirs []string, err error) {
+	if len(args) == 0 {
+		if dirs = foldersIn(defaultResults(errs)); len(dirs) == 0 {
+			return nil, exit.Errorf(exit.Usage, "%s: there is no results/*/manifest.json here; run a scenario first: make experiments", command)
+		}
+		return dirs, nil
+	}
+	for _, dir := range args {
+		if several := foldersIn(dir); len(several) > 0 && !runner.HasManifest(dir) {
+			dirs = append(dirs, several...)
+		} else {
+			dirs = append(dirs, dir)
+		}
+	}
+	return dirs, haveManifests(command, dirs)
+}
+
+// haveManifests refuses folders that do not hold the results of a scenario.
+func haveManifests(command string, dirs []string) error {
+	for _, dir := range dirs {
+		if !runner.HasManifest(dir) && results.HasJournal(dir) {
+			return exit.Errorf(exit.Usage, "%s: %s has no manifest.json, because its run was stopped; to continue it, run the same raftzab run command again", command, dir)
+		}
+		if !runner.HasManifest(dir) {
+			return exit.Errorf(exit.Usage, "%s: %s has no manifest.json; name the folder of one scenario's results", command, dir)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,153 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"raftzab/internal/exit"
+	"raftzab/internal/owned"
+	"raftzab/internal/runner"
+)
+
+// Each of these is called without a folder.
+var withoutFolder = [][]string{{"plot"}, {"report"}, {"verdicts"}, {"paper"}, {"verify", "--all"}}
+
+func TestWithoutOwnResultsCommandsReadTheReferenceAndLeaveItAlone(t *testing.T) {
+	smallFile(t, judging)
+	held(t, "run", "small.toml", "--out", runner.ReferenceResults)
+	want := filesIn(t, runner.ReferenceResults)
+	for _, args := range withoutFolder {
+		code, out, errs := raftzab(args...)
+		if code != exit.OK || out == "" || strings.Count(errs, "using the reference results in "+runner.ReferenceResults+"\n") != 1 {
+			t.Errorf("%q: exit %d, %q and\n%s", args, code, out, errs)
+		}
+		sameFiles(t, filesIn(t, runner.ReferenceResults), want)
+	}
+	for _, name := range []string{"report.html", "CLAIMS.md", "paper/raftzab.tex"} {
+		if _, err := os.Stat(filepath.Join(runner.OwnResults, name)); err != nil {
+			t.Error(err)
+		}
+	}
+	drawn := filesIn(t, filepath.Join(runner.OwnResults, "small"))
+	if len(drawn) == 0 {
+		t.Error("plot has drawn nothing")
+	}
+	for name, text := range drawn {
+		if text != want[filepath.Join("small", name)] && name != owned.ListName {
+			t.Errorf("%s is another one than in the reference", name)
+		}
+	}
+}
+
+func TestWithOwnResultsCommandsDoNotReadTheReference(t *testing.T) {
+	smallFile(t, judging)
+	held(t, "run", "small.toml", "--out", runner.ReferenceResults)
+	file(t, "mine.toml", strings.Replace(judging, "trials = 3", "trials = 4", 1))
+	held(t, "run", "mine.toml")
+	want := filesIn(t, runner.ReferenceResults)
+	for _, args := range withoutFolder {
+		code, out, errs := raftzab(args...)
+		if code != exit.OK || strings.Contains(out+errs, "reference") {
+			t.Errorf("%q: exit %d, %q and\n%s", args, code, out, errs)
+		}
+	}
+	if claims := read(t, filepath.Join(runner.OwnResults, "CLAIMS.md")); !bytes.Contains(claims, []byte("mine.toml")) || bytes.Contains(claims, []byte("small.toml")) {
+		t.Errorf("the report is not of the own results alone:\n%s", claims)
+	}
+	sameFiles(t, filesIn(t, runner.ReferenceResults), want)
+}
+
+// A clone lacks the large simulated files of the reference results, and the figures for print.
+func TestTheReferenceOfAFreshCloneIsNotOutdated(t *testing.T) {
+	smallFile(t, judging)
+	args := []string{"run", "small.toml", "--out", runner.ReferenceResults}
+	held(t, args...)
+	dir := filepath.Join(runner.ReferenceResults, "small")
+	for name := range filesIn(t, dir) {
+		if name == "trials-sim-zab.csv" || strings.HasSuffix(name, ".pdf") || strings.HasSuffix(name, ".pgf") {
+			if err := os.Remove(filepath.Join(dir, name)); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	want := filesIn(t, dir)
+	if code, _, errs := raftzab(args...); code != exit.OK || !strings.Contains(errs, "already has the results") || strings.Count(errs, "\n") != 1 {
+		t.Errorf("exit %d\n%s", code, errs)
+	}
+	sameFiles(t, filesIn(t, dir), want)
+
+	file(t, filepath.Join(dir, "trials-sim-raft.csv"), "x")
+	if code, _, errs := raftzab(args...); code != exit.OK || !strings.Contains(errs, "data files are missing or changed") {
+		t.Errorf("with a changed file: exit %d\n%s", code, errs)
+	}
+}
+
+func TestAFolderOfResultsFoldersStandsForAll(t *testing.T) {
+	smallFile(t, small)
+	file(t, "other.toml", small)
+	held(t, "run", "small.toml", "other.toml", "--trials", "1", "--out", "all")
+	out := held(t, "plot", "all")
+	for _, want := range []string{filepath.Join("all", "small", "summary.csv.gz"), filepath.Join("all", "other", "summary.csv.gz")} {
+		if !strings.Contains(out, want) {
+			t.Errorf("plot does not write %s:\n%s", want, out)
+		}
+	}
+	if code, _, errs := raftzab("compare", "all", filepath.Join("all", "small")); code != exit.Usage || !strings.Contains(errs, "all has no manifest.json") {
+		t.Errorf("compare: exit %d\n%s", code, errs)
+	}
+}
+
+func TestTheQuickTierDoesNotReplaceTheFullOne(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
+	smallFile(t, strings.Replace(small, "trials = 3", "trials = 40\nquick = 2", 1))
+	full, quick := []string{"run", "small.toml"}, []string{"run", "small.toml", "--tier", "quick"}
+	dir := filepath.Join(runner.OwnResults, "small")
+	kept := func(what string) {
+		t.Helper()
+		want := filesIn(t, dir)
+		code, _, errs := raftzab(quick...)
+		if code != exit.OK || !strings.Contains(errs, dir+" has results of the full tier, and --tier quick does not replace them; use --force to replace them") {
+			t.Errorf("%s: exit %d\n%s", what, code, errs)
+		}
+		sameFiles(t, filesIn(t, dir), want)
+	}
+
+	ctx, stop := context.WithCancel(t.Context())
+	s := &stopper{stop: stop}
+	s.after.Store(2)
+	if code := execute(ctx, append(full, "--verbose"), &bytes.Buffer{}, s); code != exit.Interrupted {
+		t.Fatalf("exit %d", code)
+	}
+	kept("interrupted")
+	manifest := filepath.Join(dir, "manifest.json")
+	text := read(t, manifest)
+	if err := os.Remove(manifest); err != nil {
+		t.Fatal(err)
+	}
+	kept("killed") // only the journal says what ran
+	file(t, manifest, string(text))
+	held(t, full...)
+	kept("finished")
+
+	rows := func() int { return len(load(t, dir).Trials) }
+	most := rows()
+	held(t, append(quick, "--force")...)
+	least := rows()
+	if least*20 != most {
+		t.Errorf("the quick tier has %d rows, the full one %d", least, most)
+	}
+	held(t, full...)
+	if rows() != most {
+		t.Error("the full tier has not replaced the quick one")
+	}
+	held(t, append(quick, "--seed", "8")...)
+	if rows() != least {
+		t.Error("the quick tier with another seed was not run")
+	}
+}

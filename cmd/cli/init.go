@@ -1,0 +1,98 @@
+package cli
+
+import (
+	_ "embed"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	texts "raftzab"
+	"raftzab/internal/exit"
+	"raftzab/internal/runner"
+	"raftzab/internal/scenario"
+)
+
+//go:embed start.toml
+var starter []byte
+
+func initCommand() *cobra.Command {
+	var from string
+	cmd := &cobra.Command{
+		Use:   "init FILE",
+		Short: "Write a scenario to start from",
+		Long: `Write a small scenario with comments to start from. It runs in seconds and draws a figure. With --from it is a copy
+of a built-in scenario, with the tables that it uses. An existing file is not overwritten.
+
+  raftzab init my.toml
+  raftzab init my-timeout.toml --from choose-timeout`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			name := args[0]
+			files, err := startFrom(from)
+			if err != nil {
+				return err
+			}
+			for beside, text := range files {
+				path := name
+				if beside != "" {
+					path = filepath.Join(filepath.Dir(name), beside)
+				}
+				if err := create(path, text); err != nil {
+					return err
+				}
+			}
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is written; to run it: raftzab run %[1]s\n", name)
+			return err
+		},
+	}
+	cmd.Flags().StringVar(&from, "from", "", "copy this built-in `scenario`; raftzab list shows all")
+	complete(cmd, "from", cobra.FixedCompletions(texts.ScenarioNames(), cobra.ShellCompDirectiveNoFileComp))
+	return cmd
+}
+
+// startFrom returns the text of a scenario, by the name "", and its tables by theirs.
+func startFrom(name string) (map[string]string, error) {
+	if name == "" {
+		return map[string]string{"": string(starter)}, nil
+	}
+	if texts.BuiltIn(name) == "" {
+		return nil, exit.Errorf(exit.Usage, "--from: there is no built-in scenario %q; raftzab list shows all", name)
+	}
+	all, err := scenario.Load([]string{name}, scenario.Options{})
+	if err != nil {
+		return nil, err
+	}
+	files := map[string]string{"": string(all[0].Text)}
+	maps.Copy(files, all[0].Tables)
+	for _, f := range runner.Figures(all[0]) {
+		if f.Published != "" {
+			text, err := fs.ReadFile(texts.Scenarios, f.Published)
+			if err != nil {
+				return nil, err
+			}
+			files[f.Published] = string(text)
+		}
+	}
+	return files, nil
+}
+
+// create writes a file that does not exist.
+func create(name, text string) error {
+	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
+	if errors.Is(err, fs.ErrExist) {
+		return exit.Errorf(exit.Usage, "init: %s exists already; name another file", name)
+	}
+	if err == nil {
+		_, err = file.WriteString(text)
+		err = errors.Join(err, file.Close())
+	}
+	if err != nil {
+		return exit.Errorf(exit.Environment, "init: %w", err)
+	}
+	return nil
+}

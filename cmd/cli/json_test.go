@@ -1,0 +1,268 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftzab/internal/analysis"
+	"raftzab/internal/exit"
+	"raftzab/results"
+)
+
+// parsed runs a command with --json and reads the document that it prints.
+func parsed(t *testing.T, into any, args ...string) {
+	t.Helper()
+	text := held(t, append(args, "--json")...)
+	d := json.NewDecoder(strings.NewReader(text))
+	if err := d.Decode(into); err != nil {
+		t.Fatalf("%q prints no JSON: %v\n%s", args, err, text)
+	}
+	if d.More() {
+		t.Errorf("%q prints more than one document:\n%s", args, text)
+	}
+}
+
+// fieldsAt lists the fields that the elements of a list have, all together. The path has a dot between lists.
+func fieldsAt(document any, path string) (names []string) {
+	name, rest, _ := strings.Cut(path, ".")
+	inner, _ := document.(map[string]any)
+	elements, _ := inner[name].([]any)
+	all := map[string]bool{}
+	for _, e := range elements {
+		if rest != "" {
+			for _, field := range fieldsAt(e, rest) {
+				all[field] = true
+			}
+			continue
+		}
+		for field := range e.(map[string]any) {
+			all[field] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(all))
+}
+
+// skipping leaves out the cells of hashicorp.
+var skipping = strings.NewReplacer(`"etcd"`, `"hashicorp"`, "trials = 3\n", "trials = 3\nunsupported = \"skip\"\n").Replace(swept) + "[raft]\ncheck_quorum = false\n"
+
+func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
+	page := string(read(t, filepath.Join(root(t), "docs", "reference", "json.md")))
+	rows := regexp.MustCompile("(?m)^\\| `([a-z]+)` \\| `([a-z.]+)` \\| (.*) \\|$").FindAllStringSubmatch(page, -1)
+	if len(rows) < 6 {
+		t.Fatalf("docs/reference/json.md lists the fields of %d lists only", len(rows))
+	}
+	smallFile(t, "claims = [\"R3\"]\n"+skipping+"[[verdict]]\nclaim = \"R3\"\nsays = \"Somebody is elected.\"\nn = 1\nholds = 'share(raft.outcome == \"ok\") == 1'\n")
+	documents := map[string]map[string]any{}
+	for _, args := range [][]string{{"run", "small.toml"}, {"check", "small.toml"}, {"list"}, {"doctor"}, {"compare", "results/small", "results/small"}, {"verdicts"}, {"confirm"}} {
+		var document map[string]any
+		parsed(t, &document, args...)
+		documents[args[0]] = document
+	}
+	_, text, _ := raftzab("check", "small.toml", "--json", "--trials", "-1")
+	var wrong map[string]any
+	if err := json.Unmarshal([]byte(text), &wrong); err != nil {
+		t.Fatal(err)
+	}
+	documents["check"]["errors"] = wrong["errors"]
+	for _, row := range rows {
+		listed := strings.Split(strings.Trim(row[3], "`"), "`, `")
+		slices.Sort(listed)
+		if got := fieldsAt(documents[row[1]], row[2]); !slices.Equal(got, listed) {
+			t.Errorf("%s --json: %s has the fields\n%q, docs/reference/json.md lists\n%q", row[1], row[2], got, listed)
+		}
+	}
+	for _, row := range rows {
+		delete(documents[row[1]], row[2])
+	}
+	for command, rest := range documents {
+		delete(rest, "a") // the folders of compare
+		delete(rest, "b")
+		if len(rest) > 0 {
+			t.Errorf("docs/reference/json.md does not list %q of %s --json", slices.Sorted(maps.Keys(rest)), command)
+		}
+	}
+}
+
+func TestThePageShowsACellAsJSON(t *testing.T) {
+	page := read(t, filepath.Join(root(t), "docs", "reference", "json.md"))
+	smallFile(t, "")
+	held(t, "init", "my.toml")
+	var document struct {
+		Scenarios []struct{ Cells []json.RawMessage }
+	}
+	parsed(t, &document, "run", "my.toml")
+	var line bytes.Buffer
+	if err := json.Compact(&line, document.Scenarios[0].Cells[0]); err != nil {
+		t.Fatal(err)
+	}
+	if !bytes.Contains(page, append([]byte("```json\n"), line.Bytes()...)) {
+		t.Errorf("docs/reference/json.md does not show\n%s", line.Bytes())
+	}
+}
+
+func TestRunSaysTheSameAsJSON(t *testing.T) {
+	smallFile(t, strings.Replace(judging, "trials = 3", "trials = 8", 1))
+	text := regexp.MustCompile(` {2,}`).ReplaceAllString(held(t, "run", "small.toml"), "  ")
+	var document struct{ Scenarios []outcome }
+	parsed(t, &document, "run", "small.toml") // has the results already
+	again := document
+	parsed(t, &again, "run", "small.toml", "--force")
+	if fmt.Sprint(again) != fmt.Sprint(document) {
+		t.Errorf("a new run says\n%+v, and without a new run it is\n%+v", again, document)
+	}
+	s := document.Scenarios[0]
+	if s.Name != "small" || s.Folder != filepath.Join("results", "small") || !strings.Contains(text, "small: "+s.Question) || len(s.Figures) == 0 {
+		t.Errorf("%+v", s)
+	}
+	elections := 0
+	for _, c := range s.Cells {
+		if c.Measure == "elect_ms" {
+			elections++
+			line := fmt.Sprintf("\n%s  %s  %d  %s [", c.System, c.Case, c.N, fourDigits(float64(c.Median)))
+			if !strings.Contains(text, line) {
+				t.Errorf("no line %q in\n%s", line, text)
+			}
+		}
+	}
+	if elections != 6 {
+		t.Errorf("%d cells have elections, want 6", elections)
+	}
+	if len(s.Verdicts) != 3 {
+		t.Errorf("%d verdicts, want 3", len(s.Verdicts))
+	}
+	for _, v := range s.Verdicts {
+		if v.Verdict != results.NotMeasured {
+			wants(t, text, fmt.Sprintf("%s %s: %s", v.Claim, v.Verdict, v.Says))
+		}
+	}
+	var verdicts struct{ Scenarios []judged }
+	if parsed(t, &verdicts, "verdicts"); fmt.Sprint(verdicts.Scenarios) != fmt.Sprint([]judged{s.judged}) {
+		t.Errorf("verdicts says %+v, and run %+v", verdicts, s.judged)
+	}
+}
+
+// Two of three servers crash, so no trial ends with a new leader.
+func TestJSONHasTheMeasuresThatNoTrialReached(t *testing.T) {
+	smallFile(t, strings.Replace(small, "seed = 7\n", "seed = 7\nlimit = \"4s\"\n", 1)+"[[fault]]\nat = \"1s\"\nkind = \"crash\"\ntarget = \"follower\"\n")
+	var document struct{ Scenarios []outcome }
+	parsed(t, &document, "run", "small.toml")
+	found := 0
+	for _, c := range document.Scenarios[0].Cells {
+		if c.Measure == "elect_ms" || c.Measure == "outage_ms" {
+			if found++; c.N != 3 || c.Censored != 3 || analysis.Finite(c.Median) {
+				t.Errorf("%+v", c)
+			}
+		}
+	}
+	if found != 12 {
+		t.Errorf("%d measures, want 12", found)
+	}
+}
+
+func TestCheckSaysTheSameAsJSON(t *testing.T) {
+	smallFile(t, skipping)
+	text := held(t, "check", "small.toml")
+	var document struct {
+		Scenarios []plan
+		Errors    []problem
+	}
+	parsed(t, &document, "check", "small.toml")
+	s := document.Scenarios[0]
+	if len(document.Errors) > 0 || s.Seconds <= 0 || len(s.Cells) == 0 || len(s.Skipped) == 0 || len(s.Figures) == 0 ||
+		!strings.Contains(text, fmt.Sprintf("  %d cells, about ", len(s.Cells))) || strings.Count(text, fmt.Sprintf(" %d trials  about ", s.Cells[0].Trials)) != len(s.Cells) {
+		t.Errorf("%+v\n%s", document, text)
+	}
+	for _, k := range s.Skipped {
+		wants(t, text, k.Reason)
+	}
+	for _, f := range s.Figures {
+		wants(t, text, fmt.Sprintf("  figure %s: %s (%s)", f.Name, f.Title, f.Mark))
+	}
+}
+
+func TestCheckListsErrorsAsJSON(t *testing.T) {
+	smallFile(t, strings.Replace(small, "voters = 3", "voters = \"x\"\nvotes = 3", 1))
+	code, out, errs := raftzab("check", "small.toml", "--json", "--tier", "half")
+	var document struct{ Errors []problem }
+	if err := json.Unmarshal([]byte(out), &document); err != nil || code != exit.Usage || len(document.Errors) != 3 {
+		t.Fatalf("exit %d, %v\n%s", code, err, out)
+	}
+	for i, line := range strings.Split(strings.TrimSpace(errs), "\n") {
+		e := document.Errors[i]
+		where := e.File
+		if e.Line != nil {
+			where += fmt.Sprintf(":%d", *e.Line)
+		}
+		if e.Key != "" {
+			where += ": " + e.Key
+		}
+		if got := where + ": " + e.Message; got != line {
+			t.Errorf("JSON has %q, standard error %q", got, line)
+		}
+	}
+	if code, out, _ := raftzab("run", "small.toml", "--json"); code != exit.Usage || out != "" {
+		t.Errorf("run: exit %d and %q", code, out)
+	}
+}
+
+func TestCompareSaysTheSameAsJSON(t *testing.T) {
+	smallFile(t, strings.Replace(small, "trials = 3", "trials = 8", 1))
+	held(t, "run", "small.toml", "--out", "a")
+	held(t, "run", "small.toml", "--out", "b", "--seed", "8")
+	lines := strings.Split(strings.TrimSpace(held(t, "compare", "a/small", "b/small", "--format", "csv")), "\n")[1:]
+	var document struct{ Cells []analysis.Ratio }
+	parsed(t, &document, "compare", "a/small", "b/small")
+	if len(document.Cells) != len(lines) {
+		t.Fatalf("%d cells and %d lines", len(document.Cells), len(lines))
+	}
+	number := func(x results.Number) string { return fiveDigits(float64(x)) }
+	for i, c := range document.Cells {
+		fields := []string{c.A.System + " " + c.A.Mode + " " + c.A.Case, c.A.Measure}
+		for _, s := range []results.Summary{c.A, c.B} {
+			fields = append(fields, fmt.Sprint(s.N), number(s.Median), number(s.Low), number(s.High))
+		}
+		fields = append(fields, number(c.Ratio), number(c.Low), number(c.High), map[bool]string{true: "yes", false: "no"}[c.Paired], "", "")
+		if got := strings.Join(fields, ","); got != lines[i] {
+			t.Errorf("JSON has\n%s, CSV\n%s", got, lines[i])
+		}
+	}
+}
+
+func TestListAndDoctorSayTheSameAsJSON(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
+	t.Chdir(t.TempDir())
+	text := held(t, "list")
+	var all catalogue
+	parsed(t, &all, "list")
+	if len(all.Systems)+len(all.Scenarios)+4-1 != strings.Count(text, "\n") { // two headings and an empty line
+		t.Errorf("%d systems and %d scenarios in JSON, and as text\n%s", len(all.Systems), len(all.Scenarios), text)
+	}
+	for _, s := range all.Scenarios {
+		wants(t, text, s.Title)
+	}
+	text = held(t, "doctor")
+	var document struct {
+		Checks []struct{ Name, State, Meaning, Remedy string }
+	}
+	parsed(t, &document, "doctor")
+	for _, c := range document.Checks { // states such as the load change
+		if c.State == "" || !strings.Contains(text, "; "+c.Meaning+"\n") || !strings.Contains("\n"+text, "\n"+c.Name+" ") {
+			t.Errorf("%+v is not in\n%s", c, text)
+		}
+	}
+	if want := strings.Count(text, "; "); len(document.Checks) == 0 || len(document.Checks) > want {
+		t.Errorf("%d checks", len(document.Checks))
+	}
+}

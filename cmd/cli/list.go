@@ -1,0 +1,120 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/spf13/cobra"
+
+	texts "raftzab"
+	"raftzab/bench/run"
+	"raftzab/internal/glob"
+	"raftzab/internal/headline"
+	"raftzab/internal/scenario"
+)
+
+func listCommand() *cobra.Command {
+	var asJSON *bool
+	cmd := &cobra.Command{
+		Use:   "list",
+		Short: "List the systems and scenarios",
+		Long: `List the systems: the sections of a scenario with their settings, their modes, and whether they run on this
+machine. Then list the built-in scenarios, and your own in the folder experiments, if there is one. The first
+three answer the main questions.`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			all, err := listing()
+			switch {
+			case err != nil:
+				return err
+			case *asJSON:
+				return printJSON(cmd.OutOrStdout(), all)
+			}
+			return all.print(cmd.OutOrStdout())
+		},
+	}
+	asJSON = jsonFlag(cmd)
+	return cmd
+}
+
+// A catalogue is what can be run.
+type catalogue struct {
+	Systems   []listedSystem   `json:"systems"`
+	Scenarios []listedScenario `json:"scenarios"`
+}
+
+type listedSystem struct {
+	System   string     `json:"system"`
+	Settings []string   `json:"settings"` // sections of a scenario
+	Modes    []run.Mode `json:"modes"`
+	Missing  []missing  `json:"missing"` // empty: it runs here in all modes
+}
+
+// missing says why a system cannot run in a mode on this machine.
+type missing struct {
+	Mode     run.Mode `json:"mode"`
+	Loopback bool     `json:"loopback"`
+	Reason   string   `json:"reason"`
+}
+
+type listedScenario struct {
+	Name     string `json:"name"`
+	File     string `json:"file"` // or the name of a built-in scenario
+	Title    string `json:"title"`
+	Question string `json:"question"`
+}
+
+func listing() (*catalogue, error) {
+	all := &catalogue{Scenarios: []listedScenario{}}
+	for _, s := range run.Systems {
+		x := listedSystem{System: s.Name, Settings: []string{s.Protocol}, Modes: s.Modes, Missing: []missing{}}
+		if s.Product != "" {
+			x.Settings = append(x.Settings, s.Product)
+		}
+		for _, w := range s.Worlds() {
+			if why := s.Missing(w); why != "" {
+				x.Missing = append(x.Missing, missing{w.Mode, w.Loopback, why})
+			}
+		}
+		all.Systems = append(all.Systems, x)
+	}
+	names := texts.ScenarioNames()
+	for _, file := range glob.In("experiments", "*.toml") {
+		if i := slices.Index(names, strings.TrimSuffix(filepath.Base(file), ".toml")); i >= 0 {
+			names[i] = file // a checkout's own comes first
+		} else {
+			names = append(names, file)
+		}
+	}
+	scenarios, err := scenario.Load(names, scenario.Options{})
+	if err != nil {
+		return nil, err
+	}
+	slices.SortStableFunc(scenarios, func(a, b *scenario.Scenario) int { return headline.Compare(a.Name, b.Name) })
+	for _, s := range scenarios {
+		all.Scenarios = append(all.Scenarios, listedScenario{s.Name, s.Path, s.Title, s.Question})
+	}
+	return all, nil
+}
+
+func (c *catalogue) print(out io.Writer) error {
+	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(w, "SYSTEM\tSETTINGS IN\tMODES\tRUNS HERE")
+	for _, s := range c.Systems {
+		here := "yes"
+		for _, m := range s.Missing {
+			why, _, _ := strings.Cut(m.Reason, "\n") // doctor has the remedy
+			here = fmt.Sprintf("not %v: %s", run.World{Mode: m.Mode, Loopback: m.Loopback}, why)
+		}
+		fmt.Fprintf(w, "%s\t[%s]\t%v\t%s\n", s.System, strings.Join(s.Settings, "] ["), s.Modes, here)
+	}
+	fmt.Fprintln(w, "\nSCENARIO\tTITLE")
+	for _, s := range c.Scenarios {
+		fmt.Fprintf(w, "%s\t%s\n", s.File, s.Title)
+	}
+	return w.Flush()
+}

@@ -1,0 +1,71 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"raftzab/bench/run"
+	"raftzab/internal/analysis"
+	"raftzab/results"
+)
+
+// printCompared writes the comparisons as a table.
+func printCompared(out io.Writer, all []results.Comparison) {
+	var cells []*run.Cell
+	columns := []column{{head: "measure"}, {head: "live ms"}, {head: "simulated ms"}, {head: "difference [95 %]"}, {head: "relative"}, {head: "KS distance (5 %)"}, {head: "n live"}, {head: "n simulated"}}
+	for i := range all {
+		c := &all[i]
+		for _, m := range c.Measures {
+			cells = append(cells, &run.Cell{System: c.Live, Case: c.Case, Swept: c.Swept})
+			texts := append([]string{m.Measure, fourDigits(float64(m.Live.Median)), fourDigits(float64(m.Simulated.Median))}, apart(&m)...)
+			for j, text := range append(texts, marked(m.Live.N, m.Live.Kept), fmt.Sprint(m.Simulated.N)) {
+				columns[j].texts = append(columns[j].texts, text)
+			}
+		}
+	}
+	if len(cells) == 0 {
+		return
+	}
+	fmt.Fprintln(out)
+	printTable(out, append(cellNames(cells, true), columns[0]), columns[1:], true)
+	if slices.ContainsFunc(all, func(c results.Comparison) bool {
+		return slices.ContainsFunc(c.Measures, func(m results.Compared) bool { return m.Measure != "outage_ms" && m.Live.Probed })
+	}) {
+		printWrapped(out, "Both sides are trials with probing clients, so elect_ms differs from the first table.")
+	} else {
+		printWrapped(out, "Neither side has probing clients. If the scenario has [workload], both sides have its clients.")
+	}
+	printWrapped(out, `Live zookeeper is compared with simulated zab.
+KS distance: Kolmogorov-Smirnov distance; in brackets the critical value at the 5 % level for one comparison. * marks distances that are
+significant at the 5 % level after correction for all comparisons in the table (Holm). Intervals need n = 6, distances n = 100.`)
+}
+
+// apart is difference, relative difference and distance, as three columns.
+func apart(m *results.Compared) []string {
+	difference, relative, distance := "", "", ""
+	if analysis.Finite(m.Difference) {
+		difference = fmt.Sprintf("%+.1f", m.Difference)
+	}
+	if m.Interval != nil {
+		difference += fmt.Sprintf(" [%s, %s]", bound(m.Interval[0]), bound(m.Interval[1]))
+	}
+	if analysis.Finite(m.Relative) {
+		relative = fmt.Sprintf("%+.1f %%", 100*m.Relative)
+	}
+	if m.KS != nil {
+		distance = fmt.Sprintf("%.3f (%.3f)", m.KS.Distance, m.KS.Critical)
+		if m.KS.Adjusted <= 0.05 {
+			distance += " *"
+		}
+	}
+	return []string{difference, relative, distance}
+}
+
+// bound writes an end of an interval.
+func bound(x results.Number) string {
+	if !analysis.Finite(x) {
+		return "no bound"
+	}
+	return fmt.Sprintf("%+.1f", x)
+}

@@ -1,0 +1,187 @@
+package cli
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"flag"
+	"fmt"
+	"io/fs"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"raftzab/internal/exit"
+	"raftzab/plots/marks"
+)
+
+// limited is the command as a process in dir, whose files cannot grow over so many blocks of 512 bytes.
+func limited(t *testing.T, self, dir, blocks string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", "ulimit -f " + blocks + `; exec "$@"`, "sh", self}, args...)...)
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), asCommand+"=1")
+	return cmd
+}
+
+// checkFigures draws the data of a folder again, and compares that with the figures beside them.
+func checkFigures(t *testing.T, dir, after string) {
+	t.Helper()
+	fresh := t.TempDir()
+	if _, err := marks.Draw(marks.Request{Dir: dir, Into: fresh}); err != nil {
+		t.Fatalf("after %s, %s cannot be drawn: %v", after, dir, err)
+	}
+	for _, name := range []string{"summary.csv.gz", "figures/failover.csv", "figures/failover.svg", "figures/failover.txt"} {
+		want, _ := os.ReadFile(filepath.Join(fresh, name))
+		if got, err := os.ReadFile(filepath.Join(dir, name)); err == nil && !bytes.Equal(got, want) {
+			t.Fatalf("after %s, %s of %s does not belong to the data", after, name, dir)
+		}
+	}
+}
+
+func TestFiguresThatCannotBeWrittenAreDrawnByTheNextRun(t *testing.T) {
+	self := process(t).Path
+	smallFile(t, plain)
+	held(t, "run", "small.toml")
+	file(t, "small.toml", plain+"[network]\ndelay = \"40ms\"\n")
+	full := limited(t, self, ".", "100", "run", "small.toml")
+	said, _ := full.CombinedOutput()
+	if full.ProcessState.ExitCode() != exit.Environment || !bytes.Contains(said, []byte("file too large")) || bytes.Count(said, []byte("\n")) > 6 {
+		t.Errorf("exit %d\n%.600s", full.ProcessState.ExitCode(), said)
+	}
+	checkFigures(t, plainDir, "a write error")
+	if _, _, errs := raftzab("run", "small.toml"); !strings.Contains(errs, "16 trials already finished") {
+		t.Errorf("the next run says\n%s", errs)
+	}
+	checkFigures(t, plainDir, "the next run")
+	if d := load(t, plainDir); !strings.Contains(d.Manifest.Text, "40ms") || len(read(t, filepath.Join(plainDir, "figures", "failover.pdf"))) == 0 {
+		t.Error("the folder does not have the new results")
+	}
+}
+
+var sequences = flag.Int("sequences", 2, "random sequences of commands in TestNoSequenceOfCommandsLosesWork")
+
+// withLive is plain with a live cell, whose trials take about half a second.
+var withLive = strings.Replace(strings.ReplaceAll(plain, "500ms", "200ms"), "[cluster]", `[[run]]
+mode = "live"
+systems = ["raft"]
+trials = 2
+loopback = true
+[raft]
+election_timeout = "50ms-100ms"
+[cluster]`, 1)
+
+// Random commands run in a folder that also has files of the user. Some are interrupted or killed, or
+// cannot write.
+func TestNoSequenceOfCommandsLosesWork(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
+	for seed := range uint64(*sequences) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			s := &sequence{t: t, self: process(t).Path, rng: rand.New(rand.NewPCG(seed, 43)), finished: map[string]bool{}, checked: map[[32]byte]bool{}}
+			smallFile(t, withLive)
+			held(t, "run", "small.toml", "--mode", "sim", "--out", "one", "--shard", "1/2")
+			held(t, "run", "small.toml", "--mode", "sim", "--out", "two", "--shard", "2/2")
+			checks := []func(string){plant(t, plainDir, lookalikes...), plant(t, "results", "notes.md", "paper/thesis.tex", "paper/figures/photo.png")}
+			held(t, "run", "small.toml")
+			s.check("the first run")
+			for range 16 {
+				step := s.step()
+				for _, check := range append(checks, s.check) {
+					check(step)
+				}
+			}
+			held(t, "run", "small.toml", "--mode", "sim") // no state blocks the next run
+			s.check("the last run")
+		})
+	}
+}
+
+type sequence struct {
+	t        *testing.T
+	self     string
+	rng      *rand.Rand
+	finished map[string]bool   // rows that must survive
+	checked  map[[32]byte]bool // states of a folder whose figures were checked
+}
+
+func (s *sequence) pick(choices ...string) string { return choices[s.rng.IntN(len(choices))] }
+
+// step runs one command, and describes it.
+func (s *sequence) step() string {
+	command := s.pick("plot", "report", "paper", "merge one/small two/small", "", "", "", "", "", "")
+	if command == "" {
+		command = strings.Join([]string{"run small.toml",
+			s.pick("", "", "--trials 1", "--systems zab", "--mode sim", "--mode sim --trials 3000", "--mode sim --seed 2", "--shard 1/2", "--shard 2/2"),
+			s.pick("", "", "--force", "--keep-live")}, " ")
+	}
+	fate, blocks, delay := s.pick("ends", "ends", "Ctrl-C", "kill -9", "write error"), "unlimited", time.Duration(s.rng.IntN(30)*s.rng.IntN(30))*time.Millisecond
+	if fate == "write error" {
+		blocks = s.pick("0", "2", "12", "100")
+	}
+	cmd := limited(s.t, s.self, ".", blocks, strings.Fields(command)...)
+	var said bytes.Buffer
+	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &said, &said, time.Second
+	if err := cmd.Start(); err != nil {
+		s.t.Fatal(err)
+	}
+	if signal, ok := map[string]syscall.Signal{"Ctrl-C": syscall.SIGINT, "kill -9": syscall.SIGKILL}[fate]; ok {
+		defer time.AfterFunc(delay, func() { cmd.Process.Signal(signal) }).Stop()
+	}
+	cmd.Wait()
+	step, code := fmt.Sprintf("%q (%s, %v, ulimit -f %s)", command, fate, delay, blocks), cmd.ProcessState.ExitCode()
+	s.t.Logf("%s: exit %d", step, code)
+	stopped := code == exit.Usage && strings.Contains(said.String(), "manifest.json") // kill -9 hit a run while it moved files
+	if strings.Contains(said.String(), "panic") || fate == "ends" && code != exit.OK && !stopped {
+		s.t.Fatalf("%s: exit %d\n%.2000s", step, code, said.String())
+	}
+	return step
+}
+
+// check verifies that all rows of finished runs and all finished live trials still exist, and that all
+// figures belong to their data.
+func (s *sequence) check(after string) {
+	s.t.Helper()
+	rows := map[string]bool{}
+	filepath.WalkDir(plainDir, func(path string, d fs.DirEntry, _ error) error {
+		dir := filepath.Dir(path)
+		switch name := d.Name(); {
+		case name == "manifest.json":
+			state := sha256.Sum256(fmt.Append(nil, filesOf(dir, "*.json"), filesOf(dir, "*.csv*"), filesOf(dir, "figures/*")))
+			if !s.checked[state] {
+				checkFigures(s.t, dir, after)
+			}
+			s.checked[state] = true
+		case name == "journal.jsonl", strings.HasPrefix(name, "trials-") && strings.HasSuffix(name, ".csv"):
+			manifest, err := os.ReadFile(filepath.Join(dir, "manifest.json"))
+			whole := err == nil && name != "journal.jsonl" && !bytes.Contains(manifest, []byte(`"interrupted"`))
+			for _, row := range trialRow.FindAllString(string(read(s.t, path)), -1) {
+				rows[row] = true
+				if whole || strings.Contains(row, ",live,") {
+					s.finished[row] = true
+				}
+			}
+		}
+		return nil
+	})
+	for row := range s.finished {
+		if !rows[row] {
+			s.t.Fatalf("after %s, this trial is lost: %s", after, row)
+		}
+	}
+}
+
+// trialRow matches the beginning of a finished trial's row, up to elect_ms, in a data file or a journal.
+var trialRow = regexp.MustCompile(`small,,(sim|live),\w+,\d+,\d+,(ok|censored),\w+(,[\d.]*){4},`)
+
+func filesOf(dir, pattern string) (texts []string) {
+	for _, path := range matches(filepath.Join(dir, pattern)) {
+		text, _ := os.ReadFile(path)
+		texts = append(texts, string(text))
+	}
+	return texts
+}

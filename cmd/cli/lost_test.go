@@ -1,0 +1,271 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"raftzab/internal/exit"
+	"raftzab/internal/runner"
+)
+
+// plain is a scenario of two simulated cells and one figure.
+const plain = `title = "Plain"
+question = "How long?"
+seed = 1
+warmup = "500ms"
+[[run]]
+mode = "sim"
+systems = ["raft", "zab"]
+trials = 8
+[cluster]
+voters = 3
+[[fault]]
+at = "500ms"
+kind = "crash"
+target = "leader"
+[[figure]]
+name = "failover"
+title = "Failover"
+mark = "cdf"
+y = "elect_ms"
+`
+
+const mine = "my own text\n"
+
+var plainDir = filepath.Join("results", "small")
+
+// plant writes files of the user, and returns a function that checks that they are unchanged.
+func plant(t *testing.T, dir string, names ...string) (check func(after string)) {
+	t.Helper()
+	for _, name := range names {
+		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o777); err != nil {
+			t.Fatal(err)
+		}
+		file(t, filepath.Join(dir, name), mine)
+	}
+	return func(after string) {
+		t.Helper()
+		for _, name := range names {
+			if text, err := os.ReadFile(filepath.Join(dir, name)); string(text) != mine {
+				t.Errorf("after %s, the user's %s has %.20q (%v)", after, name, text, err)
+			}
+		}
+	}
+}
+
+// lookalikes are names that match the patterns of raftzab's own files.
+var lookalikes = []string{"trials-all.csv", "trials-sim-mine.csv", "reads-2024.csv", "download.partial", "figures/README.txt",
+	"figures/README.png", "figures/outage.txt", "figures/outage.svg", "earlier/notes.txt", "unfinished/draft.txt"}
+
+func TestFilesOfTheUserInAResultsFolderStay(t *testing.T) {
+	for name, prepare := range map[string]func(){"with a list": func() {}, "of version 1.0": func() { os.Remove(filepath.Join(plainDir, ".raftzab-files")) }} {
+		t.Run(name, func(t *testing.T) {
+			smallFile(t, plain)
+			held(t, "run", "small.toml")
+			check := plant(t, plainDir, lookalikes...)
+			file(t, "renamed.toml", strings.Replace(plain, `"failover"`, `"renamed"`, 1))
+			for _, args := range [][]string{{"plot"}, {"report"}, {"paper"}, {"run", "small.toml", "--force"}, {"run", "small.toml", "--systems", "zab"}, {"plot", plainDir, "--scenario", "renamed.toml"}} {
+				prepare()
+				held(t, args...)
+				check(strings.Join(args, " "))
+			}
+			for _, name := range []string{"figures/failover.svg", "trials-sim-raft.csv"} {
+				if _, err := os.Stat(filepath.Join(plainDir, name)); err == nil {
+					t.Errorf("%s of an earlier run is still there", name)
+				}
+			}
+		})
+	}
+}
+
+var movedTo = regexp.MustCompile(`moved to (\S+?);?\s`)
+
+func TestFinishedResultsSurviveAnotherRun(t *testing.T) {
+	smallFile(t, plain)
+	held(t, "run", "small.toml", "--out", "one", "--shard", "1/2", "--seed", "5")
+	held(t, "run", "small.toml", "--out", "two", "--shard", "2/2", "--seed", "5")
+	if err := os.Mkdir("other", 0o777); err != nil {
+		t.Fatal(err)
+	}
+	file(t, "other/small.toml", strings.Replace(plain, "voters = 3", "voters = 5", 1))
+	held(t, "run", "small.toml")
+	for _, args := range [][]string{
+		{"run", "small.toml", "--trials", "3"}, {"run", "small.toml", "--systems", "zab"}, {"run", "other/small.toml"},
+		{"merge", "one/small", "two/small"}, {"run", "small.toml", "--shard", "1/2"}, {"run", "small.toml", "--shard", "2/2"},
+	} {
+		want := filesIn(t, plainDir)
+		code, _, errs := raftzab(args...)
+		where := movedTo.FindStringSubmatch(errs)
+		if code != exit.OK || where == nil {
+			t.Fatalf("%q: exit %d, and no line names the earlier results:\n%s", args, code, errs)
+		}
+		sameFiles(t, filesIn(t, where[1]), want)
+	}
+	earlier := filepath.Join(plainDir, "earlier", "small-1")
+	for _, args := range [][]string{{"plot", earlier}, {"plot", earlier, "--scenario", "."}, {"report", earlier}, {"paper", earlier}, {"verdicts", earlier},
+		{"verify", "--all", earlier}, {"data", earlier}, {"compare", earlier, plainDir}, {"merge", plainDir, filepath.Join(plainDir, "earlier", "small-6")}} {
+		held(t, args...)
+	}
+	if !bytes.Equal(read(t, filepath.Join(plainDir, "trials-sim-zab.csv")), read(t, filepath.Join(earlier, "trials-sim-zab.csv"))) {
+		t.Error("two shards that ran into one folder do not merge into the whole run")
+	}
+}
+
+func TestTheSameResultsAreNotKeptTwice(t *testing.T) {
+	smallFile(t, plain)
+	held(t, "run", "small.toml")
+	held(t, "run", "small.toml", "--force")
+	for _, name := range []string{"earlier", "unfinished", "journal.jsonl"} {
+		if _, err := os.Stat(filepath.Join(plainDir, name)); err == nil {
+			t.Errorf("there is %s", name)
+		}
+	}
+}
+
+// interrupt runs a command, and stops it after its first cell.
+func interrupt(t *testing.T, args ...string) {
+	t.Helper()
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	s := &stopper{stop: stop}
+	s.after.Store(1)
+	if code := execute(ctx, append(args, "--verbose"), &bytes.Buffer{}, s); code != exit.Interrupted {
+		t.Fatalf("%q: exit %d", args, code)
+	}
+}
+
+func TestAnInterruptedRunNeitherLosesNorIsLost(t *testing.T) {
+	smallFile(t, plain)
+	held(t, "run", "small.toml")
+	want := filesIn(t, plainDir)
+	long := []string{"run", "small.toml", "--trials", "50"}
+	interrupt(t, long...)
+	for name, text := range want {
+		if string(read(t, filepath.Join(plainDir, name))) != text {
+			t.Errorf("an interrupted run has replaced %s", name)
+		}
+	}
+	if _, _, errs := raftzab("run", "small.toml"); !strings.Contains(errs, "already has the results") {
+		t.Errorf("the finished run is repeated:\n%s", errs)
+	}
+	_, _, errs := raftzab("run", "small.toml", "--trials", "3")
+	if where := movedTo.FindStringSubmatch(errs); where == nil || len(load(t, where[1]).Trials) != 50 {
+		t.Errorf("no line names the trials of the interrupted run:\n%s", errs)
+	}
+	if _, _, errs := raftzab(long...); !strings.Contains(errs, "continuing an interrupted run: 50 trials already finished") {
+		t.Errorf("the interrupted run starts again:\n%s", errs)
+	}
+}
+
+func TestKeepLiveKeepsTheTrialsThatFlagsLeaveOut(t *testing.T) {
+	for _, flags := range [][]string{{"--mode", "sim"}, {"--systems", "raft"}} {
+		results := copied(t)
+		dir, scenario := filepath.Join(results, "live"), filepath.Join(t.TempDir(), "live.toml")
+		file(t, scenario, load(t, dir).Manifest.Text)
+		live := read(t, filepath.Join(dir, "trials-live-zab.csv"))
+		args := append([]string{"run", scenario, "--keep-live", "--out", results}, flags...)
+		held(t, args...)
+		if _, err := os.Stat(filepath.Join(dir, "trials-live-zab.csv")); err != nil {
+			t.Fatalf("%q: %v", flags, err)
+		}
+		sameValues(t, live, load(t, dir).Trials)
+		held(t, "verify", "--all", dir)
+		if _, _, errs := raftzab(args...); !strings.Contains(errs, "already has the results") {
+			t.Errorf("%q runs again:\n%s", flags, errs)
+		}
+	}
+}
+
+func TestLiveTrialsStayWhereTheirSystemCannotRun(t *testing.T) {
+	const name = "zookeeper-lost-writes"
+	out := t.TempDir()
+	dir := filepath.Join(out, name)
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join(root(t), runner.ReferenceResults, name))); err != nil {
+		t.Fatal(err)
+	}
+	live := read(t, filepath.Join(dir, "trials-live-zookeeper.csv"))
+	for _, flags := range [][]string{nil, {"--force"}, {"--seed", "99"}} {
+		cmd := process(t, append([]string{"run", name, "--out", out}, flags...)...)
+		cmd.Env = append(cmd.Env, "ZOOKEEPER_HOME="+t.TempDir())
+		if said, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%q: %v\n%s", flags, err, said)
+		}
+		if _, err := os.Stat(filepath.Join(dir, "trials-live-zookeeper.csv")); err != nil {
+			t.Fatalf("%q: %v", flags, err)
+		}
+		sameValues(t, live, load(t, dir).Trials)
+	}
+}
+
+func TestNoOutputReplacesAFileOfTheUser(t *testing.T) {
+	t.Chdir(t.TempDir())
+	file(t, "small.toml", "claims = [\"R3\"]\n"+plain+"[[verdict]]\nclaim = \"R3\"\nsays = \"Fast.\"\nn = 3\nholds = \"median(raft.elect_ms) < 999\"\n")
+	held(t, "run", "small.toml")
+	file(t, "renamed.toml", strings.Replace(plain, `"failover"`, `"renamed"`, 1))
+	for _, c := range []struct{ name, command string }{
+		{"a/references.bib", "paper --out a"}, {"b/numbers.tex", "paper --out b"}, {"c/raftzab.pdf", "paper --out c"},
+		{"d/CLAIMS.md", "report --out d"}, {"e/report.html", "report --out e"}, {"trace.txt", "replay small.toml --out trace.txt"},
+		{"f/small/manifest.json", "run small.toml --out f"}, {"g/small/figures/failover.png", "run small.toml --out g"},
+		{"h/small/trials-sim-zab.csv", "run small.toml --out h"}, {"i/small/journal.jsonl", "run small.toml --out i"},
+		{"results/small/figures/renamed.svg", "plot results/small --scenario renamed.toml"}, {"results/small/confirmation.json", "confirm small"},
+		{"results/small/figures/failover.txt", "plot"}, // raftzab wrote it, and the user has edited it
+	} {
+		check := plant(t, ".", c.name)
+		before := filesIn(t, ".")
+		code, _, errs := raftzab(strings.Fields(c.command)...)
+		if code != exit.Environment || !strings.Contains(errs, filepath.FromSlash(c.name)+" is not replaced") {
+			t.Errorf("%s, with %s: exit %d\n%s", c.command, c.name, code, errs)
+		}
+		check(c.command)
+		sameFiles(t, filesIn(t, "."), before)
+	}
+	held(t, "run", "small.toml", "--force")
+	if text := read(t, "results/small/earlier/small-1/figures/failover.txt"); string(text) != mine {
+		t.Errorf("the edited caption is not with its results: %q", text)
+	}
+}
+
+func TestOutputsReplaceEarlierOutputs(t *testing.T) {
+	smallFile(t, plain)
+	for _, format := range []string{"text", "json", "html", "perfetto", "shiviz", "text"} {
+		held(t, "replay", "small.toml", "--trace", format, "--out", "trace")
+		if isTrace(append(read(t, "trace"), mine...)) {
+			t.Errorf("%s with a note of the user counts as a trace", format)
+		}
+	}
+	held(t, "replay", "--swarm", "1", "--out", "trace")
+	held(t, "replay", "small.toml", "--out", "trace")
+	held(t, "replay", "small.toml", "--out", os.DevNull)
+	for _, seed := range []string{"1", "2", "3"} {
+		held(t, "run", "small.toml", "--seed", seed)
+		held(t, "report")
+		held(t, "paper")
+		if seed != "2" {
+			continue
+		}
+		filepath.WalkDir(".", func(path string, d fs.DirEntry, _ error) error { // as version 1.0 leaves them
+			if d.Name() == ".raftzab-files" {
+				return os.Remove(path)
+			}
+			return nil
+		})
+	}
+}
+
+func TestAPathIsNotAPattern(t *testing.T) {
+	smallFile(t, plain)
+	for _, out := range []string{"a [1]", "b[", `c*\`} {
+		held(t, "run", "small.toml", "--out", out)
+		held(t, "report", out)
+		held(t, "paper", out, "--out", filepath.Join(out, "paper"))
+		if !bytes.Contains(read(t, filepath.Join(out, "paper", "figures.tex")), []byte("small-failover")) {
+			t.Errorf("the paper of %s has no figure", out)
+		}
+	}
+}

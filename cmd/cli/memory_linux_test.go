@@ -1,0 +1,80 @@
+package cli
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"runtime/debug"
+	"runtime/metrics"
+	"sync"
+	"testing"
+	"time"
+
+	"raftzab/bench/baseline/zookeeper"
+	"raftzab/internal/runner"
+)
+
+// The buffers of these clients are larger than the usual limit of the heap.
+const manyClients = `title    = "Many clients"
+question = "How many reads does ZooKeeper serve?"
+seed     = 1
+warmup   = "1s"
+observe  = "2s"
+limit    = "60s"
+
+[[run]]
+mode     = "live"
+systems  = ["zookeeper"]
+trials   = 1
+loopback = true
+
+[cluster]
+voters = 3
+
+[workload]
+clients = 400
+reads   = 1.0
+rate    = 1000.0
+`
+
+func TestTheHeapHasRoomBesideTheBuffersOfZooKeepersClients(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs real processes")
+	}
+	if _, err := zookeeper.Find(); err != nil {
+		t.Skip(err)
+	}
+	// A process looks for ZooKeeper only once, and other tests hide it. So this test gets its own.
+	const alone = "RAFTZAB_TEST_ALONE"
+	if os.Getenv(alone) == "" {
+		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd.Env = append(os.Environ(), alone+"=1")
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Errorf("%v\n%s", err, out)
+		}
+		return
+	}
+	smallFile(t, manyClients)
+	const heap = runner.HeapLimit
+	debug.SetMemoryLimit(heap) // as in Main
+
+	var inUse, limit int64 // the greatest of each
+	var sampler sync.WaitGroup
+	ctx, stop := context.WithCancel(t.Context())
+	sampler.Go(func() {
+		for ; ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+			live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+			metrics.Read(live)
+			inUse, limit = max(inUse, int64(live[0].Value.Uint64())), max(limit, debug.SetMemoryLimit(-1))
+		}
+	})
+	held(t, "run", "small.toml")
+	stop()
+	sampler.Wait()
+	if inUse < heap || limit < inUse+heap/4 {
+		t.Errorf("%d MiB were in use, with a limit of %d MiB", inUse>>20, limit>>20)
+	}
+	if after := debug.SetMemoryLimit(-1); after != heap {
+		t.Errorf("the limit stays at %d MiB", after>>20)
+	}
+}

@@ -1,0 +1,20 @@
+package cli
+
+import (
+	"github.com/spf13/cobra"
+
+	"raftzab/internal/runner"
+)
+
+func nodeCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:    "node SETTINGS",
+		Hidden: true, // it wants pipes and addresses that only a live run has
+		Short:  "One node of a live run",
+		Long: `Run one node of a live run: a process with one server of raft, zab or hashicorp. Only live runs start this command.
+SETTINGS is JSON with the system, the number of the server, the addresses of the others and the folder of its disk. The
+node reads commands from file descriptor 3 and writes events to file descriptor 4. Clients and peers connect over TCP.`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(_ *cobra.Command, args []string) error { return runner.ServeNode(args[0]) },
+	}
+}

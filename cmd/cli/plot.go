@@ -1,0 +1,108 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	texts "raftzab"
+	"raftzab/internal/exit"
+	"raftzab/internal/runner"
+	"raftzab/internal/scenario"
+	"raftzab/plots/marks"
+	"raftzab/results"
+)
+
+func plotCommand() *cobra.Command {
+	var scenario string
+	cmd := &cobra.Command{
+		Use:   "plot [DIR]",
+		Short: "Draw figures again from data, and write the summaries (default: of every folder in results)",
+		Long: `Draw the figures of a results folder again from its data, write summary.csv.gz, and print the names of the files.
+DIR is the folder of a scenario or a folder of such folders. If data files are missing, figures and summary
+stay as they are. A figure that you have edited is not replaced: rename or delete it first.
+
+With --scenario it draws the figures that a scenario file has now. So you can change [[figure]] sections and labels
+without running anything again. Later calls of plot draw the same figures.
+
+Without DIR it draws your own results, results/*. If there are none, it reads the reference results and writes
+their figures into results/NAME/figures; results/reference does not change.
+
+  raftzab plot results/election-latency
+  raftzab plot results/election-latency --scenario experiments/election-latency.toml
+  raftzab plot results/reference --scenario experiments     # of each folder the scenario of its name`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			dirs, err := resultsFolders("plot", args, cmd.ErrOrStderr())
+			if err != nil {
+				return err
+			}
+			incomplete := 0
+			for _, dir := range dirs {
+				r := marks.Request{Dir: dir, Warn: func(of []string) {
+					for _, what := range of {
+						fmt.Fprintf(cmd.ErrOrStderr(), "%s: %s\n", dir, what)
+					}
+				}}
+				if len(args) == 0 {
+					r.Into = filepath.Join(runner.OwnResults, filepath.Base(dir))
+				}
+				if err := declare(&r, scenario, len(dirs) > 1); err != nil {
+					return err
+				}
+				written, err := runner.Draw(r)
+				switch {
+				case errors.Is(err, fs.ErrNotExist) && !slices.Contains(args, dir):
+					incomplete++
+					continue
+				case errors.Is(err, fs.ErrNotExist):
+					return exit.Errorf(exit.Environment, "%s: data files are missing: %w. To create simulated ones: raftzab data %s; for live ones, run the scenario again", dir, err, dir)
+				case err != nil:
+					return exit.Errorf(exit.Environment, "plot: %s: %w", dir, err)
+				}
+				for _, path := range written {
+					fmt.Fprintln(cmd.OutOrStdout(), path)
+				}
+			}
+			if incomplete > 0 {
+				fmt.Fprintf(cmd.ErrOrStderr(), "%d of %d folders were not drawn again, because some of their data files are missing. To create simulated ones: raftzab data\n", incomplete, len(dirs))
+			}
+			return nil
+		},
+	}
+	cmd.Flags().StringVar(&scenario, "scenario", "", "scenario `file` whose figures and labels are drawn; or a folder of scenarios")
+	return cmd
+}
+
+// declare takes the figures from a scenario file, or from that of the same name in a folder;
+// where the folder has none, they stay as they are.
+func declare(r *marks.Request, path string, several bool) error {
+	if path == "" {
+		return nil
+	}
+	if info, err := os.Stat(path); err == nil && info.IsDir() && texts.BuiltIn(path) == "" {
+		folder := path
+		path = filepath.Join(folder, filepath.Base(r.Dir)+".toml")
+		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) { // the folder of an earlier run has another name
+			if d, err := results.Describe(r.Dir); err == nil {
+				path = filepath.Join(folder, d.Manifest.Scenario+".toml")
+			}
+		}
+		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+	} else if several {
+		return exit.Errorf(exit.Usage, "--scenario: %s is one scenario, and there are several folders of results; name one of these, or a folder of scenarios", path)
+	}
+	scenarios, err := scenario.Load([]string{path}, scenario.Options{})
+	if err != nil {
+		return err
+	}
+	r.Scenario, r.Beside = scenarios[0].Text, texts.Beside(path)
+	return nil
+}

@@ -1,0 +1,119 @@
+package cli
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"raftzab/internal/catalog"
+	"raftzab/internal/exit"
+	"raftzab/internal/glob"
+	"raftzab/internal/runner"
+	"raftzab/plots/report"
+)
+
+// reference makes a folder results/reference with simulated and live trials of a release, and returns
+// the scenario's folder and a function that runs it as make reference does.
+func reference(t *testing.T) (dir string, makeReference func() (said string)) {
+	stored := filepath.Join(copied(t), "live")
+	t.Chdir(t.TempDir())
+	dir = filepath.Join(runner.ReferenceResults, "live")
+	if err := os.CopyFS(dir, os.DirFS(stored)); err != nil {
+		t.Fatal(err)
+	}
+	file(t, "live.toml", load(t, dir).Manifest.Text)
+	d := load(t, dir)
+	for i := range d.Run.Cells { // of today's revision, so that no live trial runs
+		c := &d.Run.Cells[i]
+		origin := d.OriginOf(c)
+		origin.Revision = catalog.Of(c.System).Revision(c.Mode == "live", true)
+		c.Origin = &origin
+	}
+	if err := d.Rewrite(dir); err != nil {
+		t.Fatal(err)
+	}
+	return dir, func() string {
+		t.Helper()
+		code, _, errs := raftzab("run", "--out", runner.ReferenceResults, "live.toml")
+		if code != exit.OK {
+			t.Fatalf("exit %d\n%s", code, errs)
+		}
+		return errs
+	}
+}
+
+func TestTheReferenceFollowsTheFingerprintAndKeepsLiveTrials(t *testing.T) {
+	dir, makeReference := reference(t)
+	does(t, ".", "git", "init", "--quiet")
+	commitAll(t, ".")
+	live, before := read(t, filepath.Join(dir, "trials-live-zab.csv")), load(t, dir)
+	makeReference()
+	edit(t, dir, "run.json", `"program": "`, `"program": "0`)
+	edit(t, ".", "live.toml", "\"300ms-600ms\"\n", "\"300ms-600ms\"\nheartbeat = \"150ms\" # the default\n")
+	if said := makeReference(); !strings.Contains(said, "already has the results") {
+		t.Errorf("another program and a key at its default have outdated the results:\n%s", said)
+	}
+	edit(t, dir, "manifest.json", `"fingerprint": "`, `"fingerprint": "0`)
+	if said := makeReference(); !strings.Contains(said, "the simulation gives other results") || !strings.Contains(said, "2 are kept from the stored results, 0 run") {
+		t.Errorf("with another fingerprint it says\n%s", said)
+	}
+	after := load(t, dir)
+	sameValues(t, live, after.Trials)
+	for _, c := range after.Run.Cells {
+		if o := after.OriginOf(&c); c.Mode == "live" && o.String() != before.OriginOf(&before.Run.Cells[0]).String() {
+			t.Errorf("the live trials of %s are said to be of %v", c.System, o)
+		}
+	}
+	if left := glob.In(dir, "[eu.]*"); len(left) > 0 {
+		t.Errorf("the reference has %v", left)
+	}
+	held(t, "report", runner.ReferenceResults)
+	page, err := report.Unpacked(read(t, filepath.Join(runner.ReferenceResults, "report.html")))
+	if want := "Live trials of raft, zab: commit " + before.Manifest.Commit[:12]; err != nil || !strings.Contains(string(page), want) {
+		t.Errorf("the report lacks %q (%v)", want, err)
+	}
+}
+
+func TestTheReferenceKeepsLiveTrialsThatGitDoesNotHave(t *testing.T) {
+	for _, committed := range []bool{false, true} {
+		t.Run(fmt.Sprint("committed ", committed), func(t *testing.T) {
+			dir, makeReference := reference(t)
+			does(t, ".", "git", "init", "--quiet")
+			if committed {
+				commitAll(t, ".")
+			}
+			edit(t, ".", "live.toml", `systems  = ["raft", "zab"]`, `systems  = ["raft"]`)
+			makeReference()
+			if kept := len(glob.In(dir, "earlier/*/trials-live-zab.csv")) > 0; kept == committed {
+				t.Errorf("kept is %t", kept)
+			}
+		})
+	}
+}
+
+// The results stand for those of an earlier model: their scenario is another one than the one that ran.
+func TestResultsOfAnEarlierModelAreNamedAndNotMixed(t *testing.T) {
+	smallFile(t, strings.Replace(plain, `"zab"]`, `"zab", "hashicorp"]`, 1)+"[network]\ndelay = \"5ms\"\n")
+	held(t, "run", "small.toml")
+	d := load(t, plainDir)
+	d.Manifest.Text, d.Run.Program = strings.Replace(d.Manifest.Text, `"5ms"`, `"6ms"`, 1), "earlier"
+	if err := d.Rewrite(plainDir); err != nil {
+		t.Fatal(err)
+	}
+	const says = "are intact, but they no longer reproduce, because the simulation model was corrected"
+	if code, _, errs := raftzab("verify", "--all"); code != exit.Violated || !strings.Contains(errs, says) || strings.Contains(errs, "files were changed") {
+		t.Errorf("verify: exit %d\n%s", code, errs)
+	}
+	for _, name := range []string{"trials-sim-hashicorp.csv", "trials-sim-raft.csv"} {
+		if err := os.Remove(filepath.Join(plainDir, name)); err != nil {
+			t.Fatal(err)
+		}
+		want := filesIn(t, plainDir)
+		if code, _, errs := raftzab("data", plainDir); code != exit.Violated || !strings.Contains(errs, says) {
+			t.Errorf("data, without %s: exit %d\n%s", name, code, errs)
+		}
+		sameFiles(t, filesIn(t, plainDir), want)
+	}
+}

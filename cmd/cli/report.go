@@ -1,0 +1,53 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+
+	"github.com/spf13/cobra"
+
+	"raftzab/internal/exit"
+	"raftzab/internal/runner"
+	"raftzab/plots/report"
+)
+
+func reportCommand() *cobra.Command {
+	var out string
+	cmd := &cobra.Command{
+		Use:   "report [DIR]",
+		Short: "Write report.html with all results, and CLAIMS.md with the verdicts",
+		Long: `Write report.html and CLAIMS.md from the results in DIR. CLAIMS.md has the verdict on each claim. report.html
+opens with the answers of your own scenarios, or with how Raft and Zab differ. It also has all figures and tables, the
+settings of each run, and interactive diagrams of elections. These diagrams are made by replaying trials, so they need the
+folder experiments. The page is a single file and works offline. The same results give the same file.
+
+DIR is a folder of results folders, or one of these.
+Without DIR it uses your own results, results/*, or the reference results if there are none, and writes into results.
+
+  raftzab report
+  raftzab report /tmp/mine --out /tmp`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				args, out = []string{defaultResults(cmd.ErrOrStderr())}, cmp.Or(out, runner.OwnResults)
+			}
+			dir := args[0]
+			out = cmp.Or(out, dir)
+			r, err := report.Read(dir, "experiments")
+			if err != nil {
+				return exit.Errorf(exit.Usage, "report: %w", err)
+			}
+			if err := r.Replay("experiments"); err != nil {
+				return err
+			}
+			if err := r.Write(out); err != nil {
+				return err
+			}
+			fmt.Fprintf(cmd.OutOrStdout(), "%s\n%s\n", filepath.Join(out, "report.html"), filepath.Join(out, "CLAIMS.md"))
+			return nil
+		},
+	}
+	cmd.Flags().StringVar(&out, "out", "", "`folder` for the two files (default: DIR, or results)")
+	return cmd
+}

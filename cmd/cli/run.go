@@ -1,0 +1,87 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+
+	"raftzab/internal/exit"
+	"raftzab/internal/runner"
+
+	"github.com/spf13/cobra"
+)
+
+func runCommand() *cobra.Command {
+	var c choice
+	var out, shard string
+	var jobs int
+	var force, keepLive, verbose bool
+	var asJSON *bool
+	cmd := &cobra.Command{
+		Use:   "run FILE...",
+		Short: "Run scenarios; write data, a summary and figures",
+		Long: `Run scenarios. Data are written to OUT/<scenario>/, figures to OUT/<scenario>/figures/. All scenario files and
+folders are checked before the first trial runs. Only one process at a time can write into a folder.
+
+A new run replaces finished results only when it is complete. The earlier results then move to
+OUT/<scenario>/earlier/<scenario>-N, where every command can open them. raftzab never deletes them, and never replaces a
+file that it did not write.
+
+To stop a run, press Ctrl-C. Finished trials are kept. After kill -9 or a power failure, at most the trials of the last
+second are lost. To continue, run the same command again: the result files are the same as without the interruption.
+
+A scenario does not run again if the folder already has its results from the same flags, seed and program. For live
+trials the machine must also be the same, and so must Java and ZooKeeper if they are used. Live trials that --keep-live
+has kept from another program run again without this flag. --tier quick does not replace results of the full tier. In all
+these cases --force runs the scenario anyway. Stored live trials of a system that cannot run here stay in the results.
+
+If only texts or figures of a scenario have changed, they are updated in the results without a new run.
+
+The output has the most important numbers of each cell, or one line for each of several scenarios. --verbose prints all.
+
+  raftzab run experiments/election-latency.toml
+  raftzab run --tier quick --out /tmp/quick experiments/election-latency.toml experiments/hops.toml
+  raftzab run experiments/split-votes.toml --shard 1/2 --out /tmp/one     # see raftzab merge --help`,
+		Args:              cobra.MinimumNArgs(1),
+		ValidArgsFunction: completeScenarios,
+		RunE: func(cmd *cobra.Command, files []string) error {
+			scenarios, err := c.load(cmd, files)
+			if err != nil {
+				return err
+			}
+			if err := validJobs(cmd, jobs); err != nil {
+				return err
+			}
+			if out == "" {
+				return exit.Errorf(exit.Usage, "--out is empty; name a folder, for instance --out results")
+			}
+			config := runner.Config{Out: out, Jobs: jobs, Shard: shard, Options: c.options, Force: force, KeepLive: keepLive, Log: cmd.ErrOrStderr(), Verbose: verbose}
+			if *asJSON {
+				dirs, err := runner.Run(cmd.Context(), scenarios, config)
+				if dirs == nil { // a flag is wrong
+					return err
+				}
+				outcomes, unread := outcomesOf(scenarios, dirs)
+				return errors.Join(err, unread, printJSON(cmd.OutOrStdout(), map[string]any{"scenarios": outcomes}))
+			}
+			p := &resultPrinter{out: cmd.OutOrStdout(), verbose: verbose}
+			config.Listener = p
+			_, err = runner.Run(cmd.Context(), scenarios, config)
+			if p.several {
+				fmt.Fprintf(p.out, "figures: %s\nfor one page with all results: raftzab report %s\n", filepath.Join(out, "NAME", "figures"), out)
+			}
+			return err
+		},
+	}
+	asJSON = jsonFlag(cmd)
+	c.bind(cmd)
+	c.bindCells(cmd)
+	f := cmd.Flags()
+	f.StringVar(&out, "out", runner.OwnResults, "`folder` for the results")
+	f.IntVar(&jobs, "jobs", 0, "number of simulated trials that run in parallel (default: the number of cores); does not change the results")
+	f.BoolVar(&force, "force", false, "run scenarios again that have not changed, and restart interrupted runs from the beginning")
+	f.BoolVar(&keepLive, "keep-live", false, "keep the live trials that the folder has of cells with the same settings, also if --mode, --systems or --case leave them out")
+	f.BoolVar(&verbose, "verbose", false, "print all numbers and what they mean, the rules of verdicts, and a line when a cell ends")
+	f.StringVar(&shard, "shard", "", "`i/n`: run only part i of n parts, to use several machines; see raftzab merge --help")
+	return cmd
+}

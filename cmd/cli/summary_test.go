@@ -1,0 +1,192 @@
+package cli
+
+import (
+	"bytes"
+	"encoding/json"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"raftzab/bench/run"
+	"raftzab/bench/verdict"
+	"raftzab/experiments"
+	"raftzab/internal/analysis"
+	"raftzab/internal/runner"
+	"raftzab/results"
+)
+
+// pass is a row of one pass of a trial.
+func pass(outcome results.Outcome, probed bool, elect, outage, rounds results.Number) results.Trial {
+	t := results.NewTrial()
+	t.Outcome, t.Probed, t.ElectMS, t.OutageMS, t.Rounds = outcome, probed, elect, outage, rounds
+	return t
+}
+
+// printed is what is printed of one cell, with columns two spaces apart.
+func printed(cell run.Cell, disturbed int, trials ...[]results.Trial) string {
+	of, data := runner.Cell{Spec: &cell, Cell: &analysis.Cell{ID: runner.IDOf(&cell)}}, verdict.Data{}
+	of.Disturbed = disturbed
+	for i, rows := range trials {
+		rows = slices.Clone(rows)
+		for j := range rows {
+			rows[j].Trial, rows[j].System, rows[j].Mode, rows[j].Case = i, cell.System, string(cell.Mode), cell.Case
+			of.Add(&rows[j])
+		}
+		data.Add(rows...)
+	}
+	t, s := summary{rows: []runner.Cell{of}}, &experiments.Scenario{Name: "test", Seed: 1, Cells: []run.Cell{cell}}
+	columns := t.columns(s, &data, false)
+	var out bytes.Buffer
+	t.print(&out, s, columns, false)
+	return regexp.MustCompile(` {2,}`).ReplaceAllString(out.String(), "  ")
+}
+
+func table(trials ...[]results.Trial) string {
+	return printed(run.Cell{System: "raft", Mode: run.Sim, Case: "crash"}, 0, trials...)
+}
+
+func wants(t *testing.T, text string, lines ...string) {
+	t.Helper()
+	for _, line := range lines {
+		if !strings.Contains(text, line+"\n") {
+			t.Errorf("no line %q in\n%s", line, text)
+		}
+	}
+}
+
+func TestSummaryCountsEachColumnOverThePassThatItComesFrom(t *testing.T) {
+	none := results.None
+	ok := []results.Trial{pass(results.OK, false, 100, none, 1), pass(results.OK, true, 900, 110, 5)}
+	late := []results.Trial{pass(results.OK, false, 100, none, 2), pass(results.Censored, true, 900, none, 5)}
+	never := []results.Trial{pass(results.Censored, false, none, none, none), pass(results.OK, true, 900, 110, 5)}
+	wants(t, table(ok, ok, late), "system  n  censored  median(elect_ms)  median(outage_ms)  share(rounds > 1)", "raft  3  1  100  110  0.3333",
+		"censored: trials that reached the time limit; they count as longer than all others")
+	wants(t, table(ok, ok, never), "raft  3  1  100  censored  censored  censored") // no phase was told of the others
+	live := []results.Trial{pass(results.OK, true, 400, 410, 1)}
+	wants(t, table(live, live), "system  n  median(elect_ms)  median(outage_ms)  share(rounds > 1)", "raft  2  400  410  0")
+	unprobed := []results.Trial{pass(results.OK, false, 400, none, none)}
+	wants(t, table(unprobed), "system  n  median(elect_ms)", "raft  1  400")
+}
+
+func TestSummaryDropsNoTrialSilently(t *testing.T) {
+	none := results.None
+	bad := []results.Trial{pass(results.Violated, false, 100, none, 1), pass(results.Violated, true, none, none, none)}
+	failed := []results.Trial{pass(results.Failed, true, none, none, none)}
+	spared := []results.Trial{pass(results.OK, false, none, none, none)} // no fault struck the leader
+	wants(t, table(bad, bad, failed, spared), "system  n  violated  failed  median(elect_ms)  share(rounds > 1)", "raft  2  2  1  100  0",
+		"violated: trials in which an invariant was violated; they are included in n if they were measured",
+		"failed: trials that failed because of this machine or its servers; they are not included in n")
+	wants(t, table(failed), "system  failed", "raft  1")
+}
+
+// Where no server led when the fault was due, no election took too long.
+func TestSummarySaysThatThereWasNoLeader(t *testing.T) {
+	idle := []results.Trial{pass(results.Censored, false, results.None, results.None, results.None)}
+	idle[0].Leader = 0
+	wants(t, table(idle, idle), "no leader: trials without a leader before the fault, so no election was measured")
+}
+
+func TestSummaryMarksDisturbedTrials(t *testing.T) {
+	row := []results.Trial{pass(results.OK, true, 100, 110, 1)}
+	wants(t, printed(run.Cell{System: "raft", Mode: run.Live}, 1, row, row), "raft  2!  100  110  0",
+		"!: other work on this machine disturbed trials, also when repeated, so times can be too long")
+}
+
+// What a figure of the scenario shows is in the table, before all other numbers.
+func TestTheNumbersOfTheFiguresComeFirst(t *testing.T) {
+	text := "[[figure]]\nname = \"a\"\nmark = \"cdf\"\ny = \"votes\"\n[[figure]]\nname = \"b\"\nmark = \"line\"\nmeasures = [\"share(leader == 5)\", \"24 * mean(terms)\", \"median(votes) / median(messages)\"]\n"
+	got := numbersOf(&experiments.Scenario{Text: []byte(text)})
+	if want := []string{"median(votes)", "share(leader == 5)", "24 * mean(terms)", "median(elect_ms)"}; !slices.Equal(got[:4], want) || len(slices.Compact(slices.Sorted(slices.Values(got)))) != len(got) {
+		t.Errorf("%q", got)
+	}
+}
+
+// A number that cannot be computed is left out of the table, so a wrong one would not be seen.
+func TestTheUsualNumbersAreThoseOfSomeScenario(t *testing.T) {
+	for _, text := range usual {
+		scope := verdict.Scope{Cells: []verdict.Cell{{Mode: "sim", System: "zab"}}, Columns: []string{"*"}}
+		_, ended := verdict.CompileMeasure(text, scope)
+		scope.Watched = true
+		if _, err := verdict.CompileMeasure(text, scope); err != nil && ended != nil {
+			t.Error(err)
+		}
+	}
+}
+
+func TestTheSummaryWarnsIfTimeoutsDiffer(t *testing.T) {
+	dir := t.TempDir()
+	text := least + "[[fault]]\nat = \"2s\"\nkind = \"power-off\"\ntarget = \"leader\"\n"
+	for name, c := range map[string]struct {
+		text  string
+		warns bool
+	}{"given": {text, true}, "matched": {"timeouts = \"matched\"\n" + text, false}} {
+		path := filepath.Join(dir, name+".toml")
+		file(t, path, c.text)
+		if out := held(t, "run", path, "--out", dir); strings.Contains(out, "timeouts differ: raft 150ms-300ms, zab 10s.") != c.warns {
+			t.Errorf("%s:\n%s", name, out)
+		}
+	}
+}
+
+// The answer of a run fits into a terminal, and has no column without a value.
+func TestTheOutputOfARunFits(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
+	smallFile(t, strings.Replace(judging, "trials = 3", "trials = 8", 1)+"[sweep]\n\"network.loss\" = [0, 0.1]\n")
+	file(t, "other.toml", small)
+	one, both := held(t, "run", "small.toml"), held(t, "run", "small.toml", "other.toml", "--force")
+	for line := range strings.Lines(one + both) {
+		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > 100 {
+			t.Errorf("%d characters: %s", n, line)
+		}
+	}
+	_, table, _ := strings.Cut(one, "\nsystem ")
+	var rows [][]string
+	for line := range strings.Lines("system " + table) {
+		if row := regexp.MustCompile(` {2,}`).Split(strings.TrimSpace(line), -1); rows == nil || len(row) == len(rows[0]) {
+			rows = append(rows, row)
+		}
+	}
+	if len(rows) != 1+12 || len(rows[0]) < 6 {
+		t.Fatalf("no table of 12 cells in\n%s", one)
+	}
+	for i, head := range rows[0] {
+		if !slices.ContainsFunc(rows[1:], func(row []string) bool { return row[i] != "-" }) {
+			t.Errorf("the column %s is empty in\n%s", head, one)
+		}
+	}
+	if lines := strings.Split(both, "\n"); len(lines) != 5 || !strings.HasPrefix(lines[0], "small ") || !strings.HasPrefix(lines[1], "other ") {
+		t.Errorf("want a line for each scenario, and two that say where to look:\n%s", both)
+	}
+}
+
+// The terminal, the summary, a comparison and the paper show the same median of a column.
+func TestOneRunHasOneMedianForAColumn(t *testing.T) {
+	t.Chdir(t.TempDir())
+	out := held(t, "run", "returning-leader", "--mode", "sim", "--systems", "raft", "--case", "crash", "--trials", "21", "--verbose")
+	dir := filepath.Join("results", "returning-leader")
+	summaries, err := results.ReadSummaries(dir)
+	if err != nil {
+		t.Fatal(err)
+	}
+	i := slices.IndexFunc(summaries, func(s results.Summary) bool { return s.Measure == "follow_ms" })
+	median := fourDigits(float64(summaries[i].Median))
+	held(t, "paper", "results")
+	var compared struct{ Cells []analysis.Ratio }
+	if err := json.Unmarshal([]byte(held(t, "compare", dir, dir, "--measures", "follow_ms", "--json")), &compared); err != nil {
+		t.Fatal(err)
+	}
+	for where, text := range map[string]string{
+		"terminal":   out,
+		"comparison": fourDigits(float64(compared.Cells[0].A.Median)),
+		"paper":      regexp.MustCompile(`follow_ms/median\}.*`).FindString(string(read(t, "results/paper/numbers/returning-leader.tex"))),
+	} {
+		if !strings.Contains(text, median) {
+			t.Errorf("the summary has the median %s, but the %s has\n%s", median, where, text)
+		}
+	}
+}

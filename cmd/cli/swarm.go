@@ -1,0 +1,152 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"raftzab/bench/run"
+	"raftzab/bench/swarm"
+	"raftzab/internal/exit"
+	"raftzab/internal/owned"
+)
+
+func swarmCommand() *cobra.Command {
+	var n, seed uint64
+	var systems []string
+	var jobs int
+	var keep, shrink bool
+	var out string
+	cmd := &cobra.Command{
+		Use:   "swarm",
+		Short: "Test the protocols with random faults until an invariant is violated",
+		Long: `Run random simulations, one per seed. Number of servers, delays and timeouts are random. Clients write, and faults of
+all kinds occur. All invariants are checked during the run. While a majority of the servers is connected, it must keep a
+leader and acknowledge writes. Then all faults end, and a new write must reach every node within 10 s of simulated time
+(30 s if Raft repairs logs slowly, or Zab has long ticks).
+
+The command stops at the first violation and prints how to replay it. It also shrinks this run: it removes faults, servers
+and requests as long as the same invariant is still violated. The result is written to swarm-SYSTEM-SEED.toml, which
+raftzab replay can show.`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if n == 0 {
+				return tooFew("number", 0)
+			}
+			if err := validJobs(cmd, jobs); err != nil {
+				return err
+			}
+			for _, s := range systems {
+				if !slices.Contains(swarm.Systems, s) {
+					return exit.Errorf(exit.Usage, "swarm: unknown system %q; write one of %v", s, swarm.Systems)
+				}
+			}
+			for _, s := range systems {
+				total, err := runSwarm(cmd, s, seed, n, jobs, keep)
+				if total.Broken > 0 && shrink {
+					shrinkFirst(cmd, total, out)
+				}
+				if err != nil {
+					return err
+				}
+			}
+			return nil
+		},
+	}
+	f := cmd.Flags()
+	f.Uint64VarP(&n, "number", "n", 1000, "number of seeds")
+	f.Uint64Var(&seed, "seed", 1, "first seed")
+	f.StringSliceVar(&systems, "system", swarm.Systems, "protocols to test")
+	f.IntVar(&jobs, "jobs", 0, "number of runs in parallel (default: the number of cores)")
+	f.BoolVar(&keep, "keep-going", false, "do not stop at the first violation, but count them")
+	f.BoolVar(&shrink, "shrink", true, "shrink the first violation to a small run")
+	f.StringVar(&out, "out", ".", "`folder` for the file with the small run")
+	complete(cmd, "system", completeSystems(swarm.Systems))
+	return cmd
+}
+
+func runSwarm(cmd *cobra.Command, system string, first, n uint64, jobs int, keep bool) (*swarm.Tally, error) {
+	if jobs < 1 {
+		jobs = runtime.GOMAXPROCS(0)
+	}
+	start := time.Now()
+	var next atomic.Uint64
+	var mu sync.Mutex
+	var total swarm.Tally
+	var wg sync.WaitGroup
+	for range jobs {
+		wg.Go(func() {
+			for cmd.Context().Err() == nil {
+				i := next.Add(1) - 1
+				if i >= n {
+					return
+				}
+				r := swarm.Run(system, first+i, nil)
+				mu.Lock()
+				total.Add(r)
+				if r.Violation != "" && !keep {
+					next.Store(n)
+				}
+				if total.Runs%5000 == 0 {
+					fmt.Fprintf(cmd.ErrOrStderr(), "%s: %d of %d seeds in %v\n", system, total.Runs, n, time.Since(start).Round(time.Second))
+				}
+				mu.Unlock()
+			}
+		})
+	}
+	wg.Wait()
+	fmt.Fprintf(cmd.OutOrStdout(), "%s, seeds %d to %d, in %v: %v\n", system, first, first+n-1, time.Since(start).Round(100*time.Millisecond), &total)
+	for _, r := range total.Violations {
+		fmt.Fprintf(cmd.OutOrStdout(), "seed %d: %s\nto replay it: %s\n", r.Seed, r.Violation, r.Replay())
+	}
+	switch {
+	case total.Broken > 0:
+		return &total, exit.Errorf(exit.Violated, "swarm: %d of %d runs violated an invariant", total.Broken, total.Runs)
+	case cmd.Context().Err() != nil:
+		return &total, run.ErrInterrupted
+	}
+	return &total, nil
+}
+
+// shrinkFirst reduces the violation of the least seed and leaves the story.
+func shrinkFirst(cmd *cobra.Command, total *swarm.Tally, dir string) {
+	first := slices.MinFunc(total.Violations, func(a, b *swarm.Report) int { return cmp.Compare(a.Seed, b.Seed) })
+	story, _ := swarm.Record(first.System, first.Seed)
+	x := swarm.Shrink(story, swarm.DefaultWork, func(done string, size swarm.Size, runs int) {
+		fmt.Fprintf(cmd.ErrOrStderr(), "shrinking, %s: %v, after %d runs\n", done, size, runs)
+	})
+	replay, err := writeStory(dir, fmt.Sprintf("swarm-%s-%d", first.System, first.Seed), func(replay string) []byte {
+		return x.Story.Encode(x.Comment(first.Seed, replay))
+	})
+	if err != nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "cannot write the small run: %v\n", err)
+		return
+	}
+	fmt.Fprintf(cmd.OutOrStdout(), "shrunk %v\nto replay the small run: %s\n", x, replay)
+}
+
+// writeStory writes a story as NAME.toml, or as NAME-2.toml and so on if another file has this name. It
+// returns the command that replays the story.
+func writeStory(dir, name string, encode func(replay string) []byte) (replay string, err error) {
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		return "", err
+	}
+	file := filepath.Join(dir, name+".toml")
+	for n := 2; ; n++ {
+		replay = "raftzab replay " + file
+		err = owned.WriteFile(file, encode(replay), func([]byte) bool { return false })
+		if _, taken := errors.AsType[*owned.ConflictError](err); !taken {
+			return replay, err
+		}
+		file = filepath.Join(dir, fmt.Sprintf("%s-%d.toml", name, n))
+	}
+}

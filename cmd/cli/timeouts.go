@@ -1,0 +1,63 @@
+package cli
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"raftzab/bench/run"
+	"raftzab/internal/catalog"
+	"raftzab/internal/effective"
+	"raftzab/internal/runner"
+)
+
+// multiple is by what factor timeouts must differ before a comparison is about them and not
+// about the protocols.
+const multiple = 2
+
+// timeoutsOf says after which silence the servers of each system give up their leader. Without
+// verbose, it says so only if the table compares these timeouts rather than the protocols.
+func timeoutsOf(rows []runner.Cell, verbose bool) string {
+	var all []string
+	var least, most time.Duration
+	for _, r := range rows {
+		s := &r.Spec.Settings
+		if len(r.Sample("elect_ms").Sample) == 0 || s.Observe > 0 { // no election was measured
+			continue
+		}
+		low, high := s.Raft.ElectionTimeout.Min, s.Raft.ElectionTimeout.Max
+		if system, err := run.Lookup(r.Spec.System); err != nil || r.Spec.Mode == run.Conversation {
+			return ""
+		} else if system.Protocol == "zab" {
+			low = s.Zab.Tick * run.Duration(s.Zab.SyncLimit)
+			high = low
+		}
+		if catalog.Of(r.System).Heartbeat == catalog.HeartbeatTicks {
+			least, most := effective.EtcdTimeout(time.Duration(low), time.Duration(s.Raft.Heartbeat))
+			low, high = run.Duration(least), run.Duration(most)
+		}
+		text := r.Spec.System + " " + low.String()
+		if high != low {
+			text += "-" + high.String()
+		}
+		if slices.Contains(all, text) {
+			continue
+		}
+		if slices.ContainsFunc(all, func(other string) bool { return strings.HasPrefix(other, r.Spec.System+" ") }) {
+			return "" // it varies, and the cells' names say how
+		}
+		mean := time.Duration(low+high) / 2
+		if all = append(all, text); least == 0 || mean < least {
+			least = mean
+		}
+		most = max(most, mean)
+	}
+	text := strings.Join(all, ", ")
+	switch {
+	case most >= multiple*least && len(all) > 1:
+		return "timeouts differ: " + text + `. To compare protocols, set timeouts = "matched"`
+	case verbose && text != "":
+		return "timeouts: " + text
+	}
+	return ""
+}

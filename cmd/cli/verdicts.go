@@ -1,0 +1,171 @@
+package cli
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
+	"raftzab/internal/exit"
+	"raftzab/internal/runner"
+	"raftzab/internal/scenario"
+	"raftzab/results"
+)
+
+func verdictsCommand() *cobra.Command {
+	var file string
+	var asJSON *bool
+	cmd := &cobra.Command{
+		Use:   "verdicts [DIR]",
+		Short: "Evaluate the claims again from the data of a results folder (default: of all results)",
+		Long: `Evaluate the claims of a scenario again, from the data in its results folder. The rules are those that the scenario had
+when it ran. To try other rules, name a file with --rules. No file is changed.
+
+If data files are missing, the verdicts of the run are printed.
+
+Without DIR it uses your own results, results/*, or the reference results if there are none.
+
+  raftzab verdicts results/election-latency
+  raftzab verdicts results/election-latency --rules experiments/election-latency.toml`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			dirs, err := resultsFolders("verdicts", args, cmd.ErrOrStderr())
+			if err != nil {
+				return err
+			}
+			if file != "" && len(dirs) != 1 {
+				return exit.Errorf(exit.Usage, "--rules needs exactly one results folder; name it")
+			}
+			all := []judged{}
+			for _, dir := range dirs {
+				verdicts, err := judgeFolder(dir, file, cmd.ErrOrStderr())
+				if err != nil {
+					return err
+				}
+				if *asJSON {
+					all = append(all, judged{dir, list(verdicts)})
+					continue
+				}
+				if len(verdicts) > 0 {
+					fmt.Fprintf(cmd.OutOrStdout(), "\n%s\n", dir)
+				}
+				printVerdicts(cmd.OutOrStdout(), verdicts)
+			}
+			if *asJSON {
+				return printJSON(cmd.OutOrStdout(), map[string]any{"scenarios": all})
+			}
+			return nil
+		},
+	}
+	asJSON = jsonFlag(cmd)
+	cmd.Flags().StringVar(&file, "rules", "", "scenario `file` whose rules are used instead of those of the run")
+	return cmd
+}
+
+// judged are the claims of a scenario, by the results in a folder.
+type judged struct {
+	Folder   string            `json:"folder"`
+	Verdicts []results.Verdict `json:"verdicts"`
+}
+
+// judgeFolder judges the data of a folder; without a file by the rules that the
+// scenario had when it ran.
+func judgeFolder(dir, file string, errs io.Writer) ([]results.Verdict, error) {
+	d, err := results.Load(dir)
+	if errors.Is(err, fs.ErrNotExist) && d != nil {
+		fmt.Fprintf(errs, "%s: data files are missing (%v), so these are the verdicts of the run. To create the data: raftzab run experiments/%s.toml\n", dir, err, d.Manifest.Scenario)
+		return append(d.Manifest.Verdicts, d.Run.Verdicts...), nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	for _, w := range d.Warnings {
+		fmt.Fprintf(errs, "%s: %s\n", dir, w)
+	}
+	path, text := filepath.Join(dir, "manifest.json"), []byte(d.Manifest.Text)
+	if file != "" {
+		path = file
+		if text, err = os.ReadFile(file); err != nil {
+			return nil, exit.Errorf(exit.Usage, "--rules: %w", err)
+		}
+	}
+	rules, err := scenario.Rules(path, text)
+	if err != nil {
+		return nil, err
+	}
+	if len(rules) == 0 {
+		fmt.Fprintf(errs, "%s: the scenario had no rules when it ran; name a file with rules: --rules FILE\n", dir)
+	}
+	data := verdict.Data{LeftOut: d.Run.LeftOut}
+	data.Add(d.Trials...)
+	data.AddReads(d.Reads...)
+	return runner.Judge(rules, &data, d.Manifest.Seed), nil
+}
+
+// printBriefly writes a line for each verdict, and one for all claims that need more trials.
+func printBriefly(out io.Writer, all []results.Verdict) {
+	var open []string
+	for _, v := range all {
+		text := fmt.Sprintf("%s %s: %s", v.Claim, v.Verdict, v.Says)
+		switch {
+		case strings.Contains(v.Reason, "the rule asks for"):
+			if !slices.Contains(open, v.Claim) {
+				open = append(open, v.Claim)
+			}
+			continue
+		case v.Limit != "":
+			text += " Limit: " + v.Limit
+		case v.Verdict == results.NotMeasured:
+			text += " Reason: " + v.Reason
+		}
+		printWrapped(out, text)
+	}
+	if open != nil {
+		printWrapped(out, "not measured, because the rules ask for more trials: "+strings.Join(open, ", "))
+	}
+}
+
+// printVerdicts writes what the data say of each claim, by what rule, and the
+// numbers that decided.
+func printVerdicts(out io.Writer, all []results.Verdict) {
+	for _, v := range all {
+		fmt.Fprintf(out, "\n%s %s: %s", v.Claim, v.Verdict, v.Says)
+		if v.Limit != "" {
+			fmt.Fprintf(out, "\n  limit: %s", v.Limit)
+		}
+		if v.Reason != "" {
+			fmt.Fprintf(out, "\n  because %s", v.Reason)
+		}
+		fmt.Fprintf(out, "\n  rule: %s\n", oneLine(v.Rule))
+		if v.Verdict == results.Limited || v.Verdict != results.Holds && v.Limited != "" {
+			fmt.Fprintf(out, "  limited: %s\n", oneLine(v.Limited))
+		}
+		if v.Verdict != results.Holds && v.Verdict != results.Limited && v.RefutedBy != "" {
+			fmt.Fprintf(out, "  refuted: %s\n", oneLine(v.RefutedBy))
+		}
+		for _, n := range v.Numbers {
+			fmt.Fprintf(out, "  %s = %s", n.Of, decided(n.Value, "censored"))
+			if n.Interval != nil {
+				fmt.Fprintf(out, " [%s, %s]", decided(n.Interval[0], "no bound"), decided(n.Interval[1], "no bound"))
+			}
+			fmt.Fprintf(out, " (n = %d)\n", n.N)
+		}
+	}
+}
+
+func decided(x results.Number, none string) string {
+	if !analysis.Finite(x) {
+		return none
+	}
+	return fmt.Sprintf("%.5g", float64(x))
+}
+
+func oneLine(rule string) string { return strings.Join(strings.Fields(rule), " ") }

@@ -1,0 +1,62 @@
+package cli
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"raftzab/internal/exit"
+)
+
+func TestVerifyTellsWhatIsDifferent(t *testing.T) {
+	smallFile(t, busy)
+	held(t, "run", "small.toml", "--out", "results", "--trials", "5", "--set", "network.delay=uniform(1ms, 6ms)")
+	out := held(t, "verify")
+	if strings.Count(out, "same  results/small/") != 9 || strings.Count(out, "same  verdict on R3 in results/small: Reads are answered.") != 1 || strings.Contains(out, "different") {
+		t.Errorf("it says\n%s", out)
+	}
+	dir := filepath.Join("results", "small")
+	for what, c := range map[string]struct{ name, from, to, says string }{
+		"a row":         {"trials-sim-raft.csv", "power-off", "power-on", "different  results/small  trials-sim-raft.csv was changed after the run"},
+		"the text":      {"manifest.json", `"sha256": "`, `"sha256": "0`, "different  results/small/manifest.json, the scenario's text"},
+		"a sum":         {"manifest.json", `"reproducible":"bytes","sha256":"`, `"reproducible":"bytes","sha256":"0`, "different  results/small/trials-sim-raft.csv"},
+		"a checksum":    {"manifest.json", `"checksum":"`, `"checksum":"0`, "different  events of small sim raft crash"},
+		"rows":          {"manifest.json", `"rows":5`, `"rows":6`, "different  events of small sim raft crash"},
+		"the seed":      {"manifest.json", `"seed": 7`, `"seed": 8`, "different  results/small/manifest.json, the seed  8 in the manifest"},
+		"a text of old": {"manifest.json", `title = \"Small\"`, `titel = \"Small\"`, "different  results/small  this program rejects the scenario: the scenario in results/small/manifest.json: "},
+		"a cell":        {"manifest.json", `"case":"crash"`, `"case":"cash"`, "different  results/small/manifest.json, small sim raft cash"},
+		"a verdict":     {"manifest.json", `"verdict":"refuted"`, `"verdict":"holds"`, "Reads are answered.  holds in the manifest, of commit"},
+		"a number":      {"manifest.json", `"value":`, `"value":1`, `now {"of":"case = crash: median(raft.reads)","value":6,"n":5}`},
+	} {
+		before := read(t, filepath.Join(dir, c.name))
+		edit(t, dir, c.name, c.from, c.to)
+		code, out, errs := raftzab("verify", "--seed", "3", dir)
+		if code != exit.Violated || !strings.Contains(out, c.says) || !strings.Contains(errs, "check out the commit and run there: raftzab verify --seed 3 --budget 4m0s results/small") {
+			t.Errorf("%s: exit %d\n%s%s", what, code, out, errs)
+		}
+		file(t, filepath.Join(dir, c.name), string(before))
+	}
+}
+
+// A budget for next to nothing has one cell, another one with another seed, and the first
+// line is the command that has the same again.
+func TestASampleComesAgainBySeed(t *testing.T) {
+	smallFile(t, small)
+	held(t, "run", "small.toml", "--out", "results")
+	seen := map[string]bool{}
+	for seed := range 20 {
+		code, out, errs := raftzab("verify", "--budget", "1ns", "--seed", fmt.Sprint(seed))
+		if code != exit.OK || strings.Count(out, "\n") != 1 || !strings.HasPrefix(out, "same  events of small sim ") {
+			t.Fatalf("exit %d\n%s%s", code, out, errs)
+		}
+		first, _, _ := strings.Cut(errs, ": ")
+		if again := held(t, strings.Fields(first)[1:]...); again != out {
+			t.Errorf("%s\nhas\n%s, and the first time it was\n%s", first, again, out)
+		}
+		seen[out] = true
+	}
+	if len(seen) < 4 {
+		t.Errorf("20 seeds have drawn %v only", seen)
+	}
+}

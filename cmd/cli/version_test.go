@@ -1,0 +1,132 @@
+package cli
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	texts "raftzab"
+	"raftzab/results"
+)
+
+// checkout copies the project into a repository of its own, with one commit.
+func checkout(t *testing.T) (dir string) {
+	t.Helper()
+	list := exec.Command("git", "ls-files", "--cached", "--others", "--exclude-standard", "--", ".", ":!results/reference")
+	list.Dir = root(t)
+	names, err := list.Output()
+	if err != nil {
+		t.Skip("this is no checkout: ", err)
+	}
+	dir = t.TempDir()
+	for name := range strings.Lines(string(names)) {
+		name = strings.TrimSpace(name)
+		text, err := os.ReadFile(filepath.Join(root(t), name))
+		if os.IsNotExist(err) {
+			continue // deleted, but still in the index
+		}
+		info, _ := os.Stat(filepath.Join(root(t), name))
+		if err != nil || os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o777) != nil || os.WriteFile(filepath.Join(dir, name), text, info.Mode()) != nil {
+			t.Fatalf("copying %s: %v", name, err)
+		}
+	}
+	does(t, dir, "git", "init", "--quiet")
+	commitAll(t, dir)
+	return dir
+}
+
+func commitAll(t *testing.T, dir string) (commit string) {
+	t.Helper()
+	does(t, dir, "git", "add", "--all")
+	does(t, dir, "git", "-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "--quiet", "--message", "test")
+	return strings.TrimSpace(does(t, dir, "git", "rev-parse", "HEAD"))
+}
+
+// does runs a command that must succeed. Go builds as in packaging/build.sh, to share its cache.
+func does(t *testing.T, dir, name string, args ...string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), name, args...)
+	cmd.Dir = dir
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-trimpath -buildvcs=auto", "GOBIN="+filepath.Join(dir, "gobin"))
+	var errs strings.Builder
+	cmd.Stderr = &errs
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("%s %s: %v\n%s%s", name, strings.Join(args, " "), err, out, errs.String())
+	}
+	return string(out)
+}
+
+func change(t *testing.T, name, before, after string) {
+	t.Helper()
+	text := string(read(t, name))
+	if !strings.Contains(text, before) {
+		t.Fatalf("%s has no %q", name, before)
+	}
+	file(t, name, strings.Replace(text, before, after, 1))
+}
+
+func TestEveryBuildNamesItsCommitAndOnlyCodeMakesResultsOld(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a program")
+	}
+	dir, elsewhere := checkout(t), t.TempDir()
+	installed := filepath.Join(dir, "prefix", "bin", "raftzab")
+	ran := func() (again bool, d *results.Data) {
+		t.Helper()
+		out, err := exec.CommandContext(t.Context(), installed, "run", "hops", "--trials", "1", "--out", elsewhere).CombinedOutput()
+		if err != nil {
+			t.Fatalf("%v\n%s", err, out)
+		}
+		if d, err = results.Describe(filepath.Join(elsewhere, "hops")); err != nil {
+			t.Fatal(err)
+		}
+		return !strings.Contains(string(out), "to run it again"), d
+	}
+	install := func() { t.Helper(); does(t, dir, "make", "install", "PREFIX="+filepath.Join(dir, "prefix")) }
+
+	first := strings.TrimSpace(does(t, dir, "git", "rev-parse", "HEAD"))
+	install()
+	if again, d := ran(); !again || d.Manifest.Commit != first || d.Run.Dirty {
+		t.Errorf("the manifest names commit %s, changed: %t; want %s", d.Manifest.Commit, d.Run.Dirty, first)
+	}
+	if _, d := ran(); d.Run.Program+"\n" != does(t, dir, "go", "run", "./internal/sourcesum") {
+		t.Errorf("the program is %s, which is not the sum of its source text", d.Run.Program)
+	}
+	does(t, dir, "go", "install", "./cmd/raftzab")
+	for how, says := range map[string]string{
+		"make install": does(t, elsewhere, installed, "version"),
+		"go install":   does(t, elsewhere, filepath.Join(dir, "gobin", "raftzab"), "version"),
+	} {
+		if !strings.HasPrefix(says, "raftzab v"+texts.Version+"\ncommit "+first) {
+			t.Errorf("built with %s, raftzab version prints\n%s", how, says)
+		}
+	}
+	if says := does(t, dir, "go", "run", "./cmd/raftzab", "version"); !strings.Contains(says, "\ncommit "+first+"\n") {
+		t.Errorf("go run ./cmd/raftzab version prints\n%s", says)
+	}
+
+	change(t, filepath.Join(dir, "README.md"), "# ", "# Another ")
+	change(t, filepath.Join(dir, "CITATION.cff"), "\nversion: "+texts.Version, "\nversion: 4.5.6")
+	change(t, filepath.Join(dir, "experiments", "timeouts.toml"), "title", "# a comment\ntitle")
+	change(t, filepath.Join(dir, "raft", "election.go"), "\nfunc ", "\n// Another comment.\n\nfunc ")
+	second := commitAll(t, dir)
+	install()
+	if says := does(t, elsewhere, installed, "version"); !strings.HasPrefix(says, "raftzab v4.5.6\ncommit "+second+"\n") {
+		t.Errorf("at commit %s raftzab version prints\n%s", second, says)
+	}
+	if again, _ := ran(); again {
+		t.Error("only texts have changed, and a scenario ran again")
+	}
+
+	change(t, filepath.Join(dir, "raft", "election.go"), "\nfunc ", "\nfunc init() { println() }\n\nfunc ")
+	install()
+	if says := does(t, elsewhere, installed, "version"); !strings.Contains(says, second+", with changes") {
+		t.Errorf("with changes that are not committed raftzab version prints\n%s", says)
+	}
+	if again, d := ran(); !again || !d.Run.Dirty {
+		t.Errorf("code has changed; the scenario ran again: %t, the results say so: %t", again, d.Run.Dirty)
+	}
+}

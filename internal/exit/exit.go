@@ -1,0 +1,53 @@
+// Package exit maps errors to the exit codes of the command.
+package exit
+
+import (
+	"errors"
+	"fmt"
+
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
+	"raftzab/results"
+)
+
+// The exit codes, as the help lists them.
+const (
+	OK          = 0   // all invariants held
+	Violated    = 1   // an invariant was violated, or results differ
+	Usage       = 2   // a flag or a scenario is wrong
+	Environment = 3   // this machine lacks something, or results cannot be written
+	Interrupted = 130 // the user pressed Ctrl-C; finished trials are kept
+)
+
+// A codedError is an error with an exit code.
+type codedError struct {
+	code int
+	err  error
+}
+
+func (e *codedError) Error() string { return e.err.Error() }
+func (e *codedError) Unwrap() error { return e.err }
+
+// Errorf is like fmt.Errorf, and attaches an exit code to the error.
+func Errorf(code int, format string, args ...any) error {
+	return &codedError{code, fmt.Errorf(format, args...)}
+}
+
+// Code returns the exit code for an error. Errors without a known cause, such as a file that cannot be
+// read, count as errors of the environment.
+func Code(err error) int {
+	var coded *codedError
+	var unwritable *results.UnwritableError
+	var problems scenario.Problems
+	switch {
+	case errors.As(err, &coded):
+		return coded.code
+	case errors.As(err, &unwritable):
+		return Environment
+	case errors.As(err, &problems):
+		return Usage
+	case errors.Is(err, run.ErrInterrupted):
+		return Interrupted
+	}
+	return Environment
+}

@@ -1,0 +1,207 @@
+// Package runner runs scenarios into results folders. It keeps the journal, reuses earlier results, and
+// writes manifest, summary and figures. It also merges shards, and verifies, restores and confirms results.
+//
+// Start with Run in runner.go. scenario_run.go runs one scenario, and batch.go runs its cells.
+package runner
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"raftzab/bench/run"
+	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
+	"raftzab/internal/progress"
+	"raftzab/internal/scenario"
+	"raftzab/internal/store"
+	"raftzab/results"
+)
+
+// The default folders for results, relative to the current folder.
+var (
+	OwnResults       = "results"                              // runs write here by default
+	ReferenceResults = filepath.Join(OwnResults, "reference") // the project's committed results
+)
+
+// A Config says how scenarios run. Its fields match the flags of raftzab run.
+type Config struct {
+	Out      string           // each scenario gets a folder of its name in Out
+	Jobs     int              // simulated trials in parallel; 0 means one per core
+	Shard    string           // "i/n" runs only part i of n
+	Options  scenario.Options // options with which the scenarios were loaded; the manifest records them
+	Force    bool             // run scenarios even if their results are up to date
+	KeepLive bool             // keep stored live trials that have the same settings
+
+	Log      io.Writer // receives progress and warnings; can be nil
+	Verbose  bool      // log a line when a cell ends
+	Listener Listener  // can be nil
+}
+
+// A Listener receives the results of each scenario that runs.
+type Listener interface {
+	// Measured is called after the last trial. It must not keep the rows, because drawing needs their memory.
+	Measured(*Measurement)
+	// Written is called when the files of the same scenario are in place.
+	Written(dir string, hasFigures bool)
+}
+
+// A Measurement holds the results of a scenario before they are written.
+type Measurement struct {
+	Scenario *scenario.Scenario
+	Several  bool // other scenarios run in the same call
+	Cells    []Cell
+	Data     *verdict.Data // the same rows as in Cells, for expressions
+	Verdicts []results.Verdict
+	Compared []results.Comparison
+}
+
+// A Cell is a measured cell: its settings and its rows.
+type Cell struct {
+	Spec *run.Cell
+	*analysis.Cell
+}
+
+// A job is one call of Run, Merge, Verify, Restore or Confirm.
+type job struct {
+	Config
+	ctx      context.Context
+	shard    [2]int              // Config.Shard in the form of run.Options
+	flags    []string            // Config.Options in the form of the manifest
+	several  bool                // more than one scenario runs
+	reasons  map[string][]string // names of the scenarios that run, by reason
+	skipped  []results.LeftOut   // systems that were already logged as skipped
+	progress *progress.Display
+	written  map[string]string   // folder with the results, by scenario
+	added    map[string][]string // kept live cells that the options leave out, by scenario
+}
+
+func newJob(ctx context.Context, c Config) *job {
+	if c.Log == nil {
+		c.Log = io.Discard
+	}
+	return &job{Config: c, ctx: ctx, flags: flagsOf(c.Options), reasons: map[string][]string{}, written: map[string]string{}, added: map[string][]string{}}
+}
+
+// Run runs the scenarios whose results are outdated, one after the other. It returns the folder of each
+// scenario that has results, by name, also after an error. The map is nil only if c.Shard is invalid.
+func Run(ctx context.Context, scenarios []*scenario.Scenario, c Config) (dirs map[string]string, err error) {
+	j := newJob(ctx, c)
+	j.shard, err = parseShard(c.Shard)
+	if err != nil {
+		return nil, err
+	}
+	return j.written, j.run(scenarios)
+}
+
+func (j *job) run(scenarios []*scenario.Scenario) error {
+	if err := j.missing(scenarios); err != nil {
+		return err
+	}
+	var broken error
+	var outdated []*scenario.Scenario
+	for _, s := range scenarios {
+		j.addKeptCells(s)
+		switch {
+		case !j.upToDate(s):
+			outdated = append(outdated, s)
+		case len(s.Cells) > 0:
+			broken = errors.Join(broken, j.refreshOutputs(s))
+		}
+	}
+	if len(outdated) == 0 {
+		return broken
+	}
+	return errors.Join(broken, j.runAll(outdated))
+}
+
+// runAll locks the folders of all scenarios, and then runs these.
+func (j *job) runAll(scenarios []*scenario.Scenario) (err error) {
+	if err := ReserveMemory(scenarios, j.Jobs); err != nil {
+		return err
+	}
+	done, err := settle(scenarios)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, done()) }()
+	var folders []*store.Run
+	defer func() { // those whose turn has not come
+		for _, folder := range folders {
+			folder.Close()
+		}
+	}()
+	for _, s := range scenarios {
+		folder, err := j.lock(s)
+		if err != nil {
+			return err
+		}
+		folders = append(folders, folder)
+	}
+	j.several = len(scenarios) > 1
+	j.startProgress(j.Out, scenarios)
+	j.progress.Quiet = !j.Verbose
+	j.announce(scenarios)
+	var broken error
+	for _, s := range scenarios {
+		j.progress.StartScenario(s)
+		err := j.scenario(s, folders[0])
+		err = cmp.Or(err, folders[0].Close()) // on a full disk, both are the same error
+		folders = folders[1:]
+		if broken = errors.Join(broken, err); errors.Is(err, run.ErrInterrupted) {
+			how := "to continue, run the same command again"
+			if j.Force {
+				how += " without --force"
+			}
+			fmt.Fprintln(j.Log, how)
+			break
+		}
+	}
+	return broken
+}
+
+// dirOf returns the folder for the results of a scenario.
+func (j *job) dirOf(s *scenario.Scenario) string { return filepath.Join(j.Out, s.Name) }
+
+// lock takes the folder of a scenario, if no file of the user is in the way.
+func (j *job) lock(s *scenario.Scenario) (*store.Run, error) {
+	return store.Begin(j.dirOf(s), dataFiles(s), Figures(s), func(line string) { fmt.Fprintf(j.Log, "%s: %s\n", s.Name, line) })
+}
+
+// announce says why scenarios run, and how long it takes. It warns if other programs would disturb live
+// trials.
+func (j *job) announce(scenarios []*scenario.Scenario) {
+	kept, live := map[*run.Cell]bool{}, false
+	for _, s := range scenarios {
+		old := readStored(j.dirOf(s))
+		for i := range s.Cells {
+			cell := &s.Cells[i]
+			kept[cell] = j.keeps(old, s, cell)
+			live = live || cell.Mode == run.Live && !kept[cell]
+		}
+	}
+	j.progress.Skip(func(cell *run.Cell) bool { return kept[cell] })
+	j.progress.Announce()
+	for _, why := range slices.Sorted(maps.Keys(j.reasons)) {
+		if j.several || why != noResults {
+			fmt.Fprintf(j.Log, "%s: %s\n", why, strings.Join(j.reasons[why], ", "))
+		}
+	}
+	if !live {
+		return
+	}
+	if share, _ := CPUPressure(); share > MaxPressure {
+		fmt.Fprintln(j.Log, "warning: other programs use the cores, which makes live trials slower; stop these programs")
+	}
+}
+
+// startProgress creates the display. Earlier results in out give its estimate of the time.
+func (j *job) startProgress(out string, scenarios []*scenario.Scenario) {
+	j.progress = progress.New(j.Log, scenarios, j.shard, out, OwnResults, ReferenceResults)
+}

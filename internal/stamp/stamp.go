@@ -1,0 +1,111 @@
+// Package stamp identifies the code of the running program, for results and for raftzab version.
+package stamp
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime/debug"
+	"strings"
+	"sync"
+
+	"raftzab/results"
+)
+
+// packaging/build.sh sets these variables. Other builds leave them empty.
+var (
+	commit    string
+	changes   string // "yes" if the checkout had uncommitted changes
+	sourceSum string // output of internal/sourcesum
+)
+
+// A Checkout is the state of raftzab's repository from which this program was built.
+type Checkout struct {
+	Commit  string
+	Changed bool // there were uncommitted changes
+}
+
+func (c Checkout) String() string {
+	if c.Changed {
+		return c.Commit + ", with changes that are not committed"
+	}
+	return c.Commit
+}
+
+// Source returns the checkout from which this program was built. If the build has not recorded it, Source
+// asks Git. The commit is "unknown" if that fails too.
+var Source = sync.OnceValue(func() Checkout {
+	if commit != "" {
+		return Checkout{commit, changes != ""}
+	}
+	if c := recorded(); c.Commit != "" {
+		return c
+	}
+	for _, dir := range likelyCheckouts() {
+		git := func(args ...string) ([]byte, error) {
+			return exec.Command("git", append([]string{"-C", dir}, args...)...).Output()
+		}
+		if _, err := git("cat-file", "-e", "HEAD:cmd/raftzab/main.go"); err != nil {
+			continue // not a checkout of raftzab
+		}
+		if head, err := git("rev-parse", "HEAD"); err == nil {
+			status, err := git("status", "--porcelain", "--untracked-files=no", "--", ":/", ":(top,exclude)results/reference") // runs write there
+			return Checkout{strings.TrimSpace(string(head)), err != nil || len(status) > 0}
+		}
+	}
+	return Checkout{Commit: "unknown"}
+})
+
+// likelyCheckouts returns the folders that can be in raftzab's checkout, the most likely one first.
+func likelyCheckouts() (dirs []string) {
+	if info, ok := debug.ReadBuildInfo(); ok {
+		for _, m := range info.Deps {
+			if m.Path == module && m.Replace != nil { // another program imports raftzab
+				dirs = append(dirs, m.Replace.Path)
+			}
+		}
+	}
+	path, _ := os.Executable() // after an error, the current folder is listed twice
+	return append(dirs, filepath.Dir(path), ".")
+}
+
+const module = "raftzab"
+
+// recorded returns the checkout that the go command has recorded. It is empty after go run. It is also empty
+// in a program that imports raftzab, because the recorded commit is then that of another repository.
+func recorded() (c Checkout) {
+	info, ok := debug.ReadBuildInfo()
+	if !ok || info.Main.Path != module {
+		return c
+	}
+	for _, setting := range info.Settings {
+		switch setting.Key {
+		case "vcs.revision":
+			c.Commit = setting.Value
+		case "vcs.modified":
+			c.Changed = setting.Value == "true"
+		}
+	}
+	return c
+}
+
+// Program returns a text that changes when the code of this program changes. It is the sum of the source
+// text if the build has recorded one. Otherwise it is the commit or the SHA-256 of the executable, which
+// also change for edits that do not affect results. It is empty if the executable cannot be read.
+var Program = sync.OnceValue(func() string {
+	if sourceSum != "" {
+		return sourceSum
+	}
+	if c := recorded(); c.Commit != "" && !c.Changed {
+		return "commit " + c.Commit
+	}
+	path, err := os.Executable()
+	if err != nil {
+		return ""
+	}
+	sum, err := results.SumOf(path)
+	if err != nil {
+		return ""
+	}
+	return sum
+})
