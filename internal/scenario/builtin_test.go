@@ -9,24 +9,17 @@ import (
 	"raftzab"
 )
 
-// A scenario that is run by name must give the same results as its file: name and text decide
-// whether something has changed.
+// A built-in scenario must give the same results as its file. The name and the text decide whether results
+// are up to date.
 func TestBuiltInScenariosAreThoseOfTheProject(t *testing.T) {
-	files, err := filepath.Glob("*.toml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	fromFiles, err := Load(files, Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	fromFiles := loadProject(t, Options{})
 	t.Chdir(t.TempDir())
 	builtIn, err := Load(raftzab.ScenarioNames(), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(builtIn) != len(files) || len(files) < 40 {
-		t.Fatalf("%d built-in scenarios, %d files", len(builtIn), len(files))
+	if len(builtIn) != len(fromFiles) || len(fromFiles) < 40 {
+		t.Fatalf("%d built-in scenarios, %d files", len(builtIn), len(fromFiles))
 	}
 	for i, s := range builtIn {
 		if file := fromFiles[i]; s.Name != file.Name || string(s.Text) != string(file.Text) || len(s.Cells) != len(file.Cells) {
@@ -36,7 +29,7 @@ func TestBuiltInScenariosAreThoseOfTheProject(t *testing.T) {
 }
 
 func TestAFileWinsOverABuiltInScenario(t *testing.T) {
-	write(t, least)
+	write(t, minimal)
 	text := func(path string) string {
 		t.Helper()
 		s, err := Load([]string{path}, Options{})
@@ -45,11 +38,11 @@ func TestAFileWinsOverABuiltInScenario(t *testing.T) {
 		}
 		return string(s[0].Text)
 	}
-	if err := os.Mkdir("hops", 0o755); err != nil { // as results have it
+	if err := os.Mkdir("hops", 0o755); err != nil { // like a results folder
 		t.Fatal(err)
 	}
 	for _, name := range []string{"hops", "experiments/hops.toml"} {
-		if text(name) == least {
+		if text(name) == minimal {
 			t.Errorf("%s is read from a file that is not there", name)
 		}
 	}
@@ -57,17 +50,17 @@ func TestAFileWinsOverABuiltInScenario(t *testing.T) {
 		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(name, []byte(least), 0o644); err != nil {
+		if err := os.WriteFile(name, []byte(minimal), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if text(name) != least {
+		if text(name) != minimal {
 			t.Errorf("%s is there, and not read", name)
 		}
 	}
 }
 
 func TestAWrongNameGetsTheNearest(t *testing.T) {
-	write(t, least) // x.toml
+	write(t, minimal) // x.toml
 	for name, want := range map[string]string{
 		"election-latncy": "there is no such file or built-in scenario; the nearest is election-latency",
 		"x.tom":           "there is no such file; the nearest there is x.toml",

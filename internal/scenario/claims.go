@@ -2,15 +2,14 @@ package scenario
 
 import "slices"
 
-// A Claim is a statement about Raft and Zab that experiments put to the test. They are
-// those of an introduction to Raft that goes on to list how Raft and Zab differ;
-// textbooks and blogs repeat them.
+// A Claim is a statement about Raft and Zab that experiments test. The claims come from an introduction to
+// Raft that also lists how Raft and Zab differ. Textbooks and blogs repeat them.
 type Claim struct {
-	ID   string // stable: scenarios, results and pages name it
+	ID   string // stable identifier, used by scenarios, results and pages
 	Says string
 }
 
-// Group returns what the claim is about.
+// Group returns the heading of the claim's group.
 func (c *Claim) Group() string {
 	switch c.ID[0] {
 	case 'R':
@@ -22,7 +21,7 @@ func (c *Claim) Group() string {
 	}
 }
 
-// Claims are all there are, those of a group side by side.
+// Claims lists all claims, ordered by group.
 var Claims = []Claim{
 	{"R1", "A server is a follower, a candidate or the leader. A follower becomes a candidate when its election timeout ends, which is random from 150 to 300 ms. A granted vote and a message from the leader restart the timer."},
 	{"R2", "A candidate with more than half of the votes, 3 of 5, becomes leader. Its heartbeats keep it leader."},
@@ -48,7 +47,7 @@ var Claims = []Claim{
 	{"E6", "Raft's random timeouts make split votes rarer."},
 }
 
-// ClaimOf returns the claim of this id, or nil.
+// ClaimOf returns the claim with the given ID, or nil.
 func ClaimOf(id string) *Claim {
 	i := slices.IndexFunc(Claims, func(c Claim) bool { return c.ID == id })
 	if i < 0 {

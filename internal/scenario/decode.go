@@ -16,32 +16,31 @@ import (
 	"raftzab/protocols"
 )
 
-// A decoder reads nodes into the types of the schema and reports all that does
-// not fit, each with its line.
+// A decoder decodes nodes into the types of the schema. It reports every invalid value with its line.
 type decoder struct {
 	r *report
 
-	// part: what is read is a part of a cell, to which cases and sweeps may add,
-	// so that keys may be missing, and has no defaults.
-	part bool
-	bad  []string // paths that did not decode
+	// partial is true if the input is only a part of a cell, which cases and sweeps can extend. Required
+	// settings may then be missing, and defaults are not applied.
+	partial bool
+	invalid []string // paths that failed to decode
 
-	from    *source  // whose folder has files with samples; nil: they are not read
-	regions []string // of the servers
+	source  *source  // scenario whose folder has the delay tables; if nil, tables are not read
+	regions []string // region of each server
 }
 
-// longest is the longest duration that a scenario may give: sums of a few stay
-// far inside a Time.
-const longest = 24 * time.Hour
+// maxDuration is the longest duration that a scenario may specify. The sum of a few such durations cannot
+// overflow a protocols.Time.
+const maxDuration = 24 * time.Hour
 
 func (d *decoder) fail(n *node, path, format string, args ...any) {
 	d.r.add(n.at, format, args...)
-	d.bad = append(d.bad, path)
+	d.invalid = append(d.invalid, path)
 }
 
-// good reports whether all of a path decoded.
-func (d *decoder) good(path string) bool {
-	for _, b := range d.bad {
+// valid reports whether path and everything below it decoded without error.
+func (d *decoder) valid(path string) bool {
+	for _, b := range d.invalid {
 		if b == path || strings.HasPrefix(b, path) && strings.ContainsAny(b[len(path):][:1], ".[") {
 			return false
 		}
@@ -49,16 +48,16 @@ func (d *decoder) good(path string) bool {
 	return true
 }
 
-// section reads a table into a struct. section is its path without places in lists.
+// section decodes a table into a struct. The argument section is path without list indexes.
 func (d *decoder) section(n *node, v reflect.Value, section, path string) {
 	t, ok := n.value.(*table)
 	if !ok {
-		d.fail(n, path, "%s is not a section; write [%s] and its keys below it", n.what(), path)
+		d.fail(n, path, "%s is not a section; write [%s] and its keys below it", n.describe(), path)
 		return
 	}
 	for _, name := range t.names {
 		if _, ok := lookup(v.Type(), name); !ok {
-			d.fail(t.of[name], join(path, name), "unknown key; %s", suggest(section, path, name))
+			d.fail(t.nodes[name], join(path, name), "unknown key; %s", suggest(section, path, name))
 		}
 	}
 	for _, f := range fields(v.Type()) {
@@ -70,13 +69,13 @@ func (d *decoder) section(n *node, v reflect.Value, section, path string) {
 			d.value(child, target, f, join(section, f.name), here)
 			continue
 		}
-		own := v.Type() == documentType || v.Type() == entryType || v.Type() == statedType || v.Type() == figureType
+		fileLevel := v.Type() == documentType || v.Type() == runSpecType || v.Type() == verdictSpecType || v.Type() == figureType
 		switch {
-		case f.required && (own || !d.part):
+		case f.required && (fileLevel || !d.partial):
 			d.fail(&node{at: origin{n.at.file, n.at.line, here}}, here, "is missing; write %s", example(f))
-		case d.part:
-		case f.standard != "":
-			if err := standard(f, target); err != nil {
+		case d.partial:
+		case f.defaultText != "":
+			if err := setDefault(f, target); err != nil {
 				panic(fmt.Sprintf("scenario: default of %s: %v", here, err))
 			}
 		case isSection(f.typ):
@@ -85,7 +84,7 @@ func (d *decoder) section(n *node, v reflect.Value, section, path string) {
 	}
 }
 
-// value reads one key.
+// value decodes the value of one key.
 func (d *decoder) value(n *node, v reflect.Value, f field, section, path string) {
 	switch {
 	case v.Type() == nodeType:
@@ -101,11 +100,11 @@ func (d *decoder) value(n *node, v reflect.Value, f field, section, path string)
 	case v.Kind() == reflect.Slice:
 		list, ok := n.value.([]*node)
 		if !ok && isList(v.Type()) {
-			d.fail(n, path, "%s is not a list of sections; write [[%s]] and its keys below it", n.what(), path)
+			d.fail(n, path, "%s is not a list of sections; write [[%s]] and its keys below it", n.describe(), path)
 			return
 		}
 		if !ok {
-			d.fail(n, path, "%s is not a list; %s", n.what(), remedy(n, v, f))
+			d.fail(n, path, "%s is not a list; %s", n.describe(), suggestFix(n, v, f))
 			return
 		}
 		v.Set(reflect.MakeSlice(v.Type(), len(list), len(list)))
@@ -117,7 +116,7 @@ func (d *decoder) value(n *node, v reflect.Value, f field, section, path string)
 	}
 }
 
-// text reads a value that is written in quotes.
+// text decodes a quoted value into a type that implements encoding.TextUnmarshaler.
 func (d *decoder) text(n *node, v reflect.Value, f field, path string) {
 	s, ok := n.value.(string)
 	if !ok {
@@ -128,11 +127,11 @@ func (d *decoder) text(n *node, v reflect.Value, f field, path string) {
 				return
 			}
 		}
-		d.fail(n, path, "%s has the wrong type; %s", n.what(), remedy(n, v, f))
+		d.fail(n, path, "%s has the wrong type; %s", n.describe(), suggestFix(n, v, f))
 		return
 	}
 	if v.Type() == reflect.TypeFor[random.Distribution]() {
-		if x, is, err := d.from.samples(s); err != nil {
+		if x, is, err := d.source.parseSamples(s); err != nil {
 			d.fail(n, path, "%v", err)
 			return
 		} else if is {
@@ -150,17 +149,17 @@ func (d *decoder) text(n *node, v reflect.Value, f field, path string) {
 		return
 	}
 	n.value = spelling
-	low, high := extent(v.Interface())
-	if high > longest {
+	low, high := durationBounds(v.Interface())
+	if high > maxDuration {
 		d.fail(n, path, "%q is longer than a day; write a shorter time", s)
 	}
-	if least, err := time.ParseDuration(f.least); err == nil && low < least {
-		d.fail(n, path, "%q is below the minimum of %s; write a longer time", s, f.least)
+	if minimum, err := time.ParseDuration(f.minimum); err == nil && low < minimum {
+		d.fail(n, path, "%q is below the minimum of %s; write a longer time", s, f.minimum)
 	}
 }
 
-// extent returns the least and the greatest duration that x names.
-func extent(x any) (low, high time.Duration) {
+// durationBounds returns the shortest and the longest duration in x.
+func durationBounds(x any) (low, high time.Duration) {
 	switch x := x.(type) {
 	case run.Duration:
 		return time.Duration(x), time.Duration(x)
@@ -172,7 +171,7 @@ func extent(x any) (low, high time.Duration) {
 	return 0, 0
 }
 
-// choices lists what a kind of fault or a target may be.
+// choices lists the valid values of t, which is fault.Kind or fault.Target.
 func choices(t reflect.Type) (names []string) {
 	if t == reflect.TypeFor[fault.Kind]() {
 		for k := range fault.PlanKinds {
@@ -186,14 +185,14 @@ func choices(t reflect.Type) (names []string) {
 	return append(names, fault.Target{Who: fault.Fixed, Node: 1}.String())
 }
 
-// scalar reads a number, a truth or a plain text.
+// scalar decodes a number, a boolean or a string.
 func (d *decoder) scalar(n *node, v reflect.Value, f field, path string) {
 	switch v.Kind() {
 	case reflect.String:
 		s, ok := n.value.(string)
 		switch {
 		case !ok:
-			d.fail(n, path, "%s is not a text; %s", n.what(), remedy(n, v, f))
+			d.fail(n, path, "%s is not a text; %s", n.describe(), suggestFix(n, v, f))
 		case f.oneof != nil:
 			for _, o := range f.oneof {
 				if s == o {
@@ -209,10 +208,10 @@ func (d *decoder) scalar(n *node, v reflect.Value, f field, path string) {
 		}
 	case reflect.Bool:
 		b, ok := n.value.(bool)
-		if !ok && meant(n, v.Type()) != "" {
-			d.fail(n, path, "%s is text; %s", n.what(), remedy(n, v, f))
+		if !ok && intendedValue(n, v.Type()) != "" {
+			d.fail(n, path, "%s is text; %s", n.describe(), suggestFix(n, v, f))
 		} else if !ok {
-			d.fail(n, path, "%s is neither true nor false; write true or false", n.what())
+			d.fail(n, path, "%s is neither true nor false; write true or false", n.describe())
 		}
 		v.SetBool(b)
 	case reflect.Float64:
@@ -222,20 +221,20 @@ func (d *decoder) scalar(n *node, v reflect.Value, f field, path string) {
 		}
 		switch {
 		case !ok || math.IsNaN(x):
-			d.fail(n, path, "%s is %snot a number; %s", n.what(), quoted(n), remedy(n, v, f))
+			d.fail(n, path, "%s is %snot a number; %s", n.describe(), quoted(n), suggestFix(n, v, f))
 		case f.unit == "probability" && (x < 0 || x > 1):
 			d.fail(n, path, "%s is not a probability; write a number from 0 to 1, for instance 0.05", n.text())
 		default:
 			v.SetFloat(x)
 		}
 	case reflect.Int, reflect.Uint16, reflect.Uint64:
-		d.whole(n, v, f, path)
+		d.integer(n, v, f, path)
 	default:
 		panic(fmt.Sprintf("scenario: %s has type %v", path, v.Type()))
 	}
 }
 
-// quoted names the cause if a number is in quotes.
+// quoted returns "text, " if n is a string. Error messages use it for a number in quotes.
 func quoted(n *node) string {
 	if _, ok := n.value.(string); ok {
 		return "text, "
@@ -243,14 +242,14 @@ func quoted(n *node) string {
 	return ""
 }
 
-func (d *decoder) whole(n *node, v reflect.Value, f field, path string) {
+func (d *decoder) integer(n *node, v reflect.Value, f field, path string) {
 	i, ok := n.value.(int64)
 	if !ok {
 		if x, decimal := n.value.(float64); decimal && x == math.Trunc(x) && !math.IsInf(x, 0) {
-			d.fail(n, path, "%s has a decimal point, but must be a whole number; %s", n.what(), remedy(n, v, f))
+			d.fail(n, path, "%s has a decimal point, but must be a whole number; %s", n.describe(), suggestFix(n, v, f))
 			return
 		}
-		d.fail(n, path, "%s is %snot a whole number; %s", n.what(), quoted(n), remedy(n, v, f))
+		d.fail(n, path, "%s is %snot a whole number; %s", n.describe(), quoted(n), suggestFix(n, v, f))
 		return
 	}
 	if v.Type() == reflect.TypeFor[protocols.NodeID]() {
@@ -261,12 +260,12 @@ func (d *decoder) whole(n *node, v reflect.Value, f field, path string) {
 		v.SetUint(uint64(i))
 		return
 	}
-	if least, err := strconv.ParseInt(f.least, 10, 64); err == nil && i < least || i < 0 {
-		d.fail(n, path, "%d is too small; write %d or more", i, max(least, 0))
+	if minimum, err := strconv.ParseInt(f.minimum, 10, 64); err == nil && i < minimum || i < 0 {
+		d.fail(n, path, "%d is too small; write %d or more", i, max(minimum, 0))
 		return
 	}
-	if most, err := strconv.ParseInt(f.most, 10, 64); err == nil && i > most {
-		d.fail(n, path, "%d is too large; write at most %d", i, most)
+	if maximum, err := strconv.ParseInt(f.maximum, 10, 64); err == nil && i > maximum {
+		d.fail(n, path, "%d is too large; write at most %d", i, maximum)
 		return
 	}
 	if v.Kind() == reflect.Int {
@@ -276,15 +275,15 @@ func (d *decoder) whole(n *node, v reflect.Value, f field, path string) {
 	}
 }
 
-// standard sets v to the default of its key.
-func standard(f field, v reflect.Value) error {
+// setDefault sets v to the default value of f.
+func setDefault(f field, v reflect.Value) error {
 	switch {
 	case isText(v.Type()):
-		return v.Addr().Interface().(encoding.TextUnmarshaler).UnmarshalText([]byte(f.standard))
+		return v.Addr().Interface().(encoding.TextUnmarshaler).UnmarshalText([]byte(f.defaultText))
 	case v.Kind() == reflect.String:
-		v.SetString(f.standard)
+		v.SetString(f.defaultText)
 	case v.Kind() == reflect.Int:
-		i, err := strconv.Atoi(f.standard)
+		i, err := strconv.Atoi(f.defaultText)
 		v.SetInt(int64(i))
 		return err
 	default:
@@ -293,13 +292,13 @@ func standard(f field, v reflect.Value) error {
 	return nil
 }
 
-// example says how a key is written.
+// example returns an example of a key with a value, in TOML.
 func example(f field) string {
 	t := f.typ
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
-	value := cmp.Or(f.example, f.standard)
+	value := cmp.Or(f.example, f.defaultText)
 	switch {
 	case value != "" && (f.example != "" || t.Kind() == reflect.Int):
 	case value != "":

@@ -17,25 +17,25 @@ import (
 	"raftzab/protocols"
 )
 
-// Tables with measured delays are files in the folder of a scenario. What was read of them is kept
-// with the scenario, and so with its results, which can then be repeated without the folder.
+// A delay table is a file with measured delays in the folder of a scenario. Its text is stored with the
+// scenario and with the results. The run can therefore be repeated without the folder.
 
-// errUnread is for those who want the rules of a text and no cells: its tables do not matter.
-var errUnread = errors.New("not read")
+// errTableSkipped means that a table was not read, because the caller needs no cells.
+var errTableSkipped = errors.New("not read")
 
-// table returns the text of a file beside the scenario.
-func (f *source) table(name string) (string, error) {
+// readTable returns the text of a file in the scenario's folder.
+func (f *source) readTable(name string) (string, error) {
 	if f == nil || f.rulesOnly {
-		return "", errUnread
+		return "", errTableSkipped
 	}
 	if text, ok := f.tables[name]; ok {
 		return text, nil
 	}
-	if f.kept {
+	if f.fromManifest {
 		return "", fmt.Errorf("the results lack the file %s; run the scenario again", name)
 	}
 	text, err := fs.ReadFile(raftzab.Beside(f.path), name)
-	if err != nil && raftzab.BuiltIn(f.path) != "" { // its own files are in this program, and the user's are here
+	if err != nil && raftzab.BuiltIn(f.path) != "" { // a built-in scenario also finds tables in the working directory
 		text, err = os.ReadFile(name)
 	}
 	switch {
@@ -43,7 +43,7 @@ func (f *source) table(name string) (string, error) {
 		return "", fmt.Errorf("the file %s does not exist; put it into the scenario's folder", name)
 	case err != nil:
 		return "", fmt.Errorf("the file %s cannot be read (%w); check its permissions", name, err)
-	case len(text) > largest:
+	case len(text) > maxFileSize:
 		return "", fmt.Errorf("the file %s is larger than 1 MiB; remove rows, or replace equal values by their number in a second column", name)
 	}
 	if f.tables == nil {
@@ -53,21 +53,22 @@ func (f *source) table(name string) (string, error) {
 	return string(text), nil
 }
 
-// A line of a table.
-type line struct {
+// A tableRow is one line of a table.
+type tableRow struct {
 	number int
 	cells  []string
 }
 
-// lines reads a table: CSV as spreadsheets save it, or the tables of a Markdown page. Empty lines
-// are left out. comma reports whether numbers can have a decimal comma.
-func lines(name, text string) (all []line, comma bool, err error) {
+// parseTable parses a CSV file from a spreadsheet, or the tables of a Markdown page. It omits empty lines.
+// The result comma reports whether numbers can have a decimal comma.
+func parseTable(name, text string) (all []tableRow, comma bool, err error) {
 	if strings.Contains("\n"+text, "\n|") {
 		number := 0
 		for s := range strings.Lines(text) {
 			number++
-			if s = strings.TrimSpace(s); strings.HasPrefix(s, "|") {
-				all = append(all, line{number, strings.Split(strings.Trim(s, "|"), "|")})
+			s = strings.TrimSpace(s)
+			if strings.HasPrefix(s, "|") {
+				all = append(all, tableRow{number, strings.Split(strings.Trim(s, "|"), "|")})
 			}
 		}
 	} else {
@@ -77,7 +78,7 @@ func lines(name, text string) (all []line, comma bool, err error) {
 			return nil, false, fmt.Errorf("%s is not a table: %w; write for instance a CSV file", name, err)
 		}
 		for i, row := range rows {
-			all = append(all, line{i + 1, slices.Clone(row)})
+			all = append(all, tableRow{i + 1, slices.Clone(row)})
 		}
 		comma = decimal
 	}
@@ -89,21 +90,21 @@ func lines(name, text string) (all []line, comma bool, err error) {
 			l.cells[i] = strings.Trim(s, " \t\u00a0*`")
 		}
 	}
-	return slices.DeleteFunc(all, func(l line) bool { return strings.Join(l.cells, "") == "" }), comma, nil
+	return slices.DeleteFunc(all, func(l tableRow) bool { return strings.Join(l.cells, "") == "" }), comma, nil
 }
 
-// units are what times can have behind them, and headers within.
+// units lists the time units that can follow a number or occur in a column header.
 var units = []struct {
-	name string
-	is   time.Duration
+	name  string
+	value time.Duration
 }{{"ms", time.Millisecond}, {"us", time.Microsecond}, {"µs", time.Microsecond}, {"μs", time.Microsecond}, {"ns", time.Nanosecond}, {"s", time.Second}}
 
-// timeOf reads a time, in unit unless it has its own.
-func timeOf(s string, unit time.Duration, comma bool) (protocols.Time, error) {
+// parseTime parses a time. If s has no unit, the argument unit applies.
+func parseTime(s string, unit time.Duration, comma bool) (protocols.Time, error) {
 	number := s
 	for _, u := range units {
 		if rest, ok := strings.CutSuffix(number, u.name); ok {
-			number, unit = strings.TrimSpace(rest), u.is
+			number, unit = strings.TrimSpace(rest), u.value
 			break
 		}
 	}
@@ -116,18 +117,19 @@ func timeOf(s string, unit time.Duration, comma bool) (protocols.Time, error) {
 		return 0, fmt.Errorf("%q is not a time; write for instance 12.5", s)
 	case unit == 0:
 		return 0, fmt.Errorf("%q has no unit; write one into the header, for instance delay_ms", s)
-	case d < 0 || d > float64(longest):
+	case d < 0 || d > float64(maxDuration):
 		return 0, fmt.Errorf("%q is not a time between 0 and a day", s)
 	default:
 		return protocols.Time(d), nil
 	}
 }
 
-// roundTrips reads the round-trip times between regions, in ms. Rows begin with a region, and the
-// others are in the last row above that names some. Empty cells are left out. If a page has several
-// tables of the same regions, the first one counts, because providers put the newest on top.
-func roundTrips(name, text string, regions []string) (map[[2]string]protocols.Time, error) {
-	all, comma, err := lines(name, text)
+// parseRoundTrips parses a table of round-trip times between regions, in milliseconds. A row starts with the
+// source region. The destination regions are in the nearest header row above it. Empty cells are ignored. If
+// several tables have the same pair of regions, the first table wins, because cloud providers put the newest
+// data on top.
+func parseRoundTrips(name, text string, regions []string) (map[[2]string]protocols.Time, error) {
+	all, comma, err := parseTable(name, text)
 	if err != nil {
 		return nil, err
 	}
@@ -155,7 +157,8 @@ func roundTrips(name, text string, regions []string) (map[[2]string]protocols.Ti
 			if _, ok := trips[pair]; ok || to == "" || strings.Trim(s, "-–—") == "" {
 				continue
 			}
-			if trips[pair], err = timeOf(s, time.Millisecond, comma); err != nil {
+			trips[pair], err = parseTime(s, time.Millisecond, comma)
+			if err != nil {
 				return nil, fmt.Errorf("%s, line %d: %w", name, l.number, err)
 			}
 		}
@@ -179,12 +182,14 @@ func roundTrips(name, text string, regions []string) (map[[2]string]protocols.Ti
 	return trips, nil
 }
 
-// samples reads the distribution that a text such as "samples(pings.csv, rtt_ms, count)/2" names;
-// false: it is none of these. The second name is the column with the times, the third the one that says
-// how often each occurred. Without them the file has one column, or a second one called count.
-func (f *source) samples(s string) (d random.Distribution, is bool, err error) {
-	inner, is := strings.CutPrefix(strings.TrimSpace(s), "samples(")
-	if !is {
+// parseSamples returns the distribution for a text such as "samples(pings.csv, rtt_ms, count)/2". The second
+// result is false if s does not start with "samples(".
+//
+// The names in parentheses are the file, the column of times and the column of counts. If the text names no
+// columns, the file must have one column, or a second column called count.
+func (f *source) parseSamples(s string) (d random.Distribution, ok bool, err error) {
+	inner, ok := strings.CutPrefix(strings.TrimSpace(s), "samples(")
+	if !ok {
 		return d, false, nil
 	}
 	inner, half := strings.CutSuffix(strings.ReplaceAll(inner, " /", "/"), "/2")
@@ -196,14 +201,14 @@ func (f *source) samples(s string) (d random.Distribution, is bool, err error) {
 	if !closed || len(names) > 3 || slices.Contains(names, "") {
 		return d, true, fmt.Errorf(`%q does not name a file; write for instance "samples(delays.csv)", or "samples(pings.csv, rtt_ms)/2" for half of a column`, s)
 	}
-	text, err := f.table(names[0])
-	if errors.Is(err, errUnread) {
-		return random.NewMeasured(s, []protocols.Time{protocols.Time(time.Second)}, nil), true, nil // which is right everywhere
+	text, err := f.readTable(names[0])
+	if errors.Is(err, errTableSkipped) {
+		return random.NewMeasured(s, []protocols.Time{protocols.Time(time.Second)}, nil), true, nil // a placeholder that is valid for every key
 	}
 	if err != nil {
 		return d, true, err
 	}
-	times, counts, err := measured(names, text)
+	times, counts, err := parseDelays(names, text)
 	if err != nil {
 		return d, true, err
 	}
@@ -215,36 +220,37 @@ func (f *source) samples(s string) (d random.Distribution, is bool, err error) {
 	return random.NewMeasured(s, times, counts), true, nil
 }
 
-// measured reads the times in a table, and how often each occurred; nil: once. names are those of
-// samples.
-func measured(names []string, text string) (times []protocols.Time, counts []int64, err error) {
-	all, comma, err := lines(names[0], text)
+// parseDelays returns the times in a table and how often each time occurred. If counts is nil, each time
+// occurred once. The argument names is as described at parseSamples.
+func parseDelays(names []string, text string) (times []protocols.Time, counts []int64, err error) {
+	all, comma, err := parseTable(names[0], text)
 	if err != nil {
 		return nil, nil, err
 	}
 	if len(all) == 0 {
 		return nil, nil, fmt.Errorf("%s is empty; write one time in each line", names[0])
 	}
-	at, of, unit := 0, -1, time.Duration(0)
-	if _, err := timeOf(all[0].cells[0], time.Second, comma); err != nil || len(names) > 1 { // a header
-		if at, of, err = columns(names, all[0].cells); err != nil {
+	timeColumn, countColumn, unit := 0, -1, time.Duration(0)
+	if _, err := parseTime(all[0].cells[0], time.Second, comma); err != nil || len(names) > 1 { // the first row is a header
+		timeColumn, countColumn, err = findColumns(names, all[0].cells)
+		if err != nil {
 			return nil, nil, err
 		}
-		unit, all = unitOf(all[0].cells[at]), all[1:]
+		unit, all = unitOf(all[0].cells[timeColumn]), all[1:]
 	}
 	for _, l := range all {
-		if max(at, of) >= len(l.cells) {
-			return nil, nil, fmt.Errorf("%s, line %d: has %d columns instead of %d or more; add the others", names[0], l.number, len(l.cells), max(at, of)+1)
+		if max(timeColumn, countColumn) >= len(l.cells) {
+			return nil, nil, fmt.Errorf("%s, line %d: has %d columns instead of %d or more; add the others", names[0], l.number, len(l.cells), max(timeColumn, countColumn)+1)
 		}
-		t, err := timeOf(l.cells[at], unit, comma)
+		t, err := parseTime(l.cells[timeColumn], unit, comma)
 		if err != nil {
 			return nil, nil, fmt.Errorf("%s, line %d: %w", names[0], l.number, err)
 		}
 		times = append(times, t)
-		if of >= 0 {
-			n, err := strconv.ParseInt(l.cells[of], 10, 32)
+		if countColumn >= 0 {
+			n, err := strconv.ParseInt(l.cells[countColumn], 10, 32)
 			if err != nil || n < 0 {
-				return nil, nil, fmt.Errorf("%s, line %d: %q does not say how often the time occurred; write a whole number", names[0], l.number, l.cells[of])
+				return nil, nil, fmt.Errorf("%s, line %d: %q does not say how often the time occurred; write a whole number", names[0], l.number, l.cells[countColumn])
 			}
 			counts = append(counts, n)
 		}
@@ -255,29 +261,31 @@ func measured(names []string, text string) (times []protocols.Time, counts []int
 	return times, counts, nil
 }
 
-// columns finds the column with the times, and the one that says how often each occurred; -1: none.
-func columns(names, head []string) (at, of int, err error) {
+// findColumns returns the indexes of the column of times and the column of counts. The second index is -1 if
+// the table has no counts.
+func findColumns(names, header []string) (timeColumn, countColumn int, err error) {
 	switch {
-	case len(names) == 1 && len(head) == 2 && strings.EqualFold(head[1], "count"):
+	case len(names) == 1 && len(header) == 2 && strings.EqualFold(header[1], "count"):
 		return 0, 1, nil
-	case len(names) == 1 && len(head) > 1:
-		return 0, -1, fmt.Errorf(`%s has several columns; name one, for instance "samples(%[1]s, %s)"`, names[0], head[len(head)-1])
+	case len(names) == 1 && len(header) > 1:
+		return 0, -1, fmt.Errorf(`%s has several columns; name one, for instance "samples(%[1]s, %s)"`, names[0], header[len(header)-1])
 	}
 	found := [2]int{0, -1}
 	for i, name := range names[1:] {
-		if found[i] = slices.Index(head, name); found[i] < 0 {
-			return 0, -1, fmt.Errorf("%s has no column %q; the nearest is %s", names[0], name, nearest(name, head))
+		found[i] = slices.Index(header, name)
+		if found[i] < 0 {
+			return 0, -1, fmt.Errorf("%s has no column %q; the nearest is %s", names[0], name, nearest(name, header))
 		}
 	}
 	return found[0], found[1], nil
 }
 
-// unitOf returns the unit that a header such as delay_ms names; 0: none.
+// unitOf returns the unit in a header such as delay_ms, or 0 if the header has no unit.
 func unitOf(header string) time.Duration {
 	words := strings.FieldsFunc(strings.ToLower(header), func(r rune) bool { return strings.ContainsRune("_ ()[]-", r) })
 	for _, u := range units {
 		if slices.Contains(words, u.name) {
-			return u.is
+			return u.value
 		}
 	}
 	return 0

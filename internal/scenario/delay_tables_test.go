@@ -25,7 +25,7 @@ delay = "1ms"
 rtt = "table"
 `
 
-// delays are those of the links in a cell, in ms; a missing one is as in [network].
+// delays returns the delay of each link in a cell, in ms. A link without an entry uses [network].
 func delays(s *run.Settings) (ms [5][5]float64) {
 	for _, l := range s.Links {
 		for _, a := range l.From {
@@ -74,8 +74,8 @@ func TestTablesOfRoundTripsAreReadAsTheyArePublished(t *testing.T) {
 		if all[0].Tables["table"] != text {
 			t.Errorf("%s: the scenario keeps %q", name, all[0].Tables)
 		}
-		again, err := LoadText("x.toml", all[0].Text, Options{Tables: all[0].Tables})
-		if err != nil || delays(&again.Cells[0].Settings) != got {
+		duplicate, err := LoadText("x.toml", all[0].Text, Options{Tables: all[0].Tables})
+		if err != nil || delays(&duplicate.Cells[0].Settings) != got {
 			t.Errorf("%s: from the results: %v", name, err)
 		}
 	}
@@ -89,7 +89,7 @@ func TestMeasurementsAreDrawnAsOftenAsTheyOccurred(t *testing.T) {
 		{"a column", "host,rtt_ms\na,4\na,8\nb,8\nb,12\n", "samples(x.csv, rtt_ms)/2"},
 		{"two columns", "n,us\n1,2000\n2,4000\n1,6000\n", "samples(x.csv, us, n)"},
 	} {
-		path := write(t, least+"[network]\ndelay = \""+c.samples+"\"\n")
+		path := write(t, minimal+"[network]\ndelay = \""+c.samples+"\"\n")
 		if err := os.WriteFile("x.csv", []byte(c.text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -116,7 +116,7 @@ func TestWhatIsWrongWithATableIsSaid(t *testing.T) {
 		{"an empty file", "\n", "samples(x.csv)", "x.toml:11: network.delay: x.csv is empty; write one time in each line"},
 		{"a large file", strings.Repeat("1ms\n", 1<<18+1), "samples(x.csv)", "x.toml:11: network.delay: the file x.csv is larger than 1 MiB; remove rows, or replace equal values by their number in a second column"},
 	} {
-		path := write(t, least+"[network]\ndelay = \""+c.value+"\"\n")
+		path := write(t, minimal+"[network]\ndelay = \""+c.value+"\"\n")
 		if err := os.WriteFile("x.csv", []byte(c.text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -143,15 +143,15 @@ func FuzzTables(f *testing.F) {
 	f.Add("\n| x | us |\n|---|---|\n| **eu** | 3 ms |\n", "us,eu")
 	f.Add("delay_ms;count\n2,0;1\n", "delay_ms, count")
 	f.Fuzz(func(t *testing.T, text, names string) {
-		if trips, err := roundTrips("x", text, strings.Split(names, ",")); err == nil {
+		if trips, err := parseRoundTrips("x", text, strings.Split(names, ",")); err == nil {
 			for pair, at := range trips {
-				if at < 0 || at > protocols.Time(longest) {
+				if at < 0 || at > protocols.Time(maxDuration) {
 					t.Errorf("%v take %v", pair, at)
 				}
 			}
 		}
-		d, is, err := (&source{tables: map[string]string{"x": text}}).samples("samples(x, " + names + ")")
-		if most, _ := d.Most(); is && err == nil && (d.Least() < 0 || most > protocols.Time(longest) || d.Mean() < d.Least() || d.Mean() > most) {
+		d, is, err := (&source{tables: map[string]string{"x": text}}).parseSamples("samples(x, " + names + ")")
+		if most, _ := d.Most(); is && err == nil && (d.Least() < 0 || most > protocols.Time(maxDuration) || d.Mean() < d.Least() || d.Mean() > most) {
 			t.Errorf("%v to %v, mean %v", d.Least(), most, d.Mean())
 		}
 	})

@@ -11,70 +11,72 @@ import (
 	"raftzab/results"
 )
 
-// most is how many cells one file may expand to.
-const most = 10_000
+// maxCells is the maximum number of cells that one [[run]] may expand to.
+const maxCells = 10_000
 
-// An expansion makes the cells of one file.
+// An expansion builds the cells of one file.
 type expansion struct {
-	f     *source
-	o     Options
-	doc   document
-	base  *node // what cells share: the settings of the file
-	sets  []assignment
-	cases []oneCase
-	sweep []swept
-	quick selection       // of cases and swept values
-	made  map[string]int  // the run that made a cell
-	used  map[string]bool // settings of the file that some system uses
-	all   []verdict.Cell  // also those that flags leave out
+	f        *source
+	o        Options
+	doc      document
+	base     *node // settings of the file, shared by all cells
+	flagSets []assignment
+	cases    []caseSpec
+	sweep    []sweepSpec
+	quick    selection       // cases and swept values of the quick tier
+	runOf    map[string]int  // index of the [[run]] that defines each cell
+	used     map[string]bool // settings and cases that at least one system uses
+	allCells []verdict.Cell  // all cells, including those that flags exclude
 }
 
-type oneCase struct {
+// A caseSpec is one [[case]] section.
+type caseSpec struct {
 	name string
 	at   origin
 	sets []assignment
 }
 
-type swept struct {
+// A sweepSpec is one key of [sweep] with its values.
+type sweepSpec struct {
 	path   string
 	at     origin
 	values []*node
 }
 
-// read decodes the document and expands it.
-func (f *source) read(sets []assignment, o Options) {
-	x := &expansion{f: f, o: o, made: map[string]int{}, used: map[string]bool{}}
+// expand decodes the file and builds its cells.
+func (f *source) expand(sets []assignment, o Options) {
+	x := &expansion{f: f, o: o, runOf: map[string]int{}, used: map[string]bool{}}
 	root := f.root.value.(*table)
 	x.base = &node{at: f.root.at, value: newTable()}
 	for _, s := range sets {
-		if st, _ := steps(s.path); isSetting(st[0].name) {
-			x.sets = append(x.sets, s)
+		if st, _ := parsePath(s.path); isSetting(st[0].name) {
+			x.flagSets = append(x.flagSets, s)
 		} else if err := f.root.assign(st, s.value, f.path); err != nil {
 			f.r.add(s.value.at, "%v", err)
 		}
 	}
 	for _, name := range root.names {
 		if isSetting(name) {
-			x.base.value.(*table).set(name, root.of[name])
+			x.base.value.(*table).set(name, root.nodes[name])
 		}
 	}
-	d := &decoder{r: f.r, part: true, from: f, regions: regionsOf(f.root)}
+	d := &decoder{r: f.r, partial: true, source: f, regions: regionsOf(f.root)}
 	d.section(f.root, reflect.ValueOf(&x.doc).Elem(), "", "")
-	if len(x.doc.Runs) == 0 && d.good("run") {
+	if len(x.doc.Runs) == 0 && d.valid("run") {
 		f.r.add(origin{f.path, f.root.at.line, "run"}, "is missing; write [[run]] with mode, systems and trials")
 	}
 	for i, c := range x.doc.Claims {
 		if ClaimOf(c) == nil {
-			f.r.add(x.where("claims", i), "%q is not a claim; the nearest is %s", c, nearest(c, claimIDs()))
+			f.r.add(x.originOf("claims", i), "%q is not a claim; the nearest is %s", c, nearest(c, claimIDs()))
 		} else if slices.Contains(x.doc.Claims[:i], c) {
-			f.r.add(x.where("claims", i), "%q is listed twice; remove one", c)
+			f.r.add(x.originOf("claims", i), "%q is listed twice; remove one", c)
 		}
 	}
 	if x.doc.Minutes < 0 {
-		f.r.add(x.where("minutes", -1), "%g is not a time; write the total duration in minutes, for instance 2.5", x.doc.Minutes)
+		f.r.add(x.originOf("minutes", -1), "%g is not a time; write the total duration in minutes, for instance 2.5", x.doc.Minutes)
 	}
-	for _, s := range x.sets { // does the place in a list exist?
-		x.fits(s)
+	for _, s := range x.flagSets { // a flag can name a list index that the file lacks
+		x.checkAssignment(s)
 	}
 	x.readCases()
 	x.readSweep()
@@ -87,37 +89,37 @@ func (f *source) read(sets []assignment, o Options) {
 	}
 	x.quick = x.readSelection(x.doc.Quick, true)
 	for i := range x.doc.Runs {
-		x.readTables(&x.doc.Runs[i])
+		x.readRunTables(&x.doc.Runs[i])
 	}
 	ran := false
 	for i := range x.doc.Runs {
 		switch path := element("run", i); {
-		case d.good(path):
-			ran = x.run(i) || ran
-		case d.good(path + ".systems"):
-			x.chosen(&x.doc.Runs[i], path) // for what is wrong with them
+		case d.valid(path):
+			ran = x.expandRun(i) || ran
+		case d.valid(path + ".systems"):
+			x.systemsOf(&x.doc.Runs[i], path) // report invalid system names too
 		}
 	}
 	f.expansion = x
 	if len(x.doc.Runs) > 0 {
-		x.idle()
-		x.unused()
+		x.checkConversationsOnly()
+		x.warnUnused()
 	}
-	if !ran { // nothing has asked for the required settings
-		d := &decoder{r: f.r, from: f, regions: regionsOf(x.base)}
+	if !ran { // no cell was decoded, so check the required settings here
+		d := &decoder{r: f.r, source: f, regions: regionsOf(x.base)}
 		d.section(x.base.clone(), reflect.ValueOf(new(settings)).Elem(), "", "")
 	}
 }
 
-// isSetting reports whether a key of the top level is part of a cell.
+// isSetting reports whether a top-level key belongs to the settings of a cell.
 func isSetting(name string) bool {
 	_, ok := lookup(settingsType, name)
 	return ok
 }
 
-// where is the origin of a key of the file, or of its place i where that is not negative.
-func (x *expansion) where(path string, i int) origin {
-	st, _ := steps(path)
+// originOf returns the origin of a key in the file. If i >= 0, it returns the origin of list element i.
+func (x *expansion) originOf(path string, i int) origin {
+	st, _ := parsePath(path)
 	n, ok := x.f.root.find(st)
 	if list, is := n.value.([]*node); ok && is && i >= 0 && i < len(list) {
 		n = list[i]
@@ -128,15 +130,15 @@ func (x *expansion) where(path string, i int) origin {
 	return n.at
 }
 
-// fits checks a value that a case, a sweep or a flag gives to a key: the key
-// exists, and can have the value.
-func (x *expansion) fits(a assignment) bool {
-	st, err := steps(a.path)
+// checkAssignment reports whether an assignment from a case, a sweep or a flag is valid. The key must exist
+// and must accept the value. Otherwise checkAssignment records a problem.
+func (x *expansion) checkAssignment(a assignment) bool {
+	st, err := parsePath(a.path)
 	if err != nil {
 		x.f.r.add(a.value.at, "%v", err)
 		return false
 	}
-	f, err := at(settingsType, st)
+	f, err := fieldAt(settingsType, st)
 	if err != nil {
 		if _, known := lookup(documentType, st[0].name); known && !isSetting(st[0].name) {
 			err = fmt.Errorf("is the same for all cells and cannot be varied; remove it")
@@ -148,29 +150,29 @@ func (x *expansion) fits(a assignment) bool {
 		x.f.r.add(a.value.at, "%v", err)
 		return false
 	}
-	d := &decoder{r: x.f.r, part: true, from: x.f, regions: regionsOf(x.base)}
-	return d.fits(a.value, f)
+	d := &decoder{r: x.f.r, partial: true, source: x.f, regions: regionsOf(x.base)}
+	return d.accepts(a.value, f)
 }
 
-// knows reports whether cells have a key.
-func (x *expansion) knows(path string) bool {
-	st, err := steps(path)
+// isCellKey reports whether path names a setting of a cell.
+func (x *expansion) isCellKey(path string) bool {
+	st, err := parsePath(path)
 	if err == nil {
-		_, err = at(settingsType, st)
+		_, err = fieldAt(settingsType, st)
 	}
 	return err == nil
 }
 
-// fits reports whether n can be the value of f, and says why not.
-func (d *decoder) fits(n *node, f field) bool {
+// accepts reports whether n is a valid value of f. If not, it records the problem.
+func (d *decoder) accepts(n *node, f field) bool {
 	d.value(n, reflect.New(f.typ).Elem(), f, f.name, f.name)
-	return len(d.bad) == 0
+	return len(d.invalid) == 0
 }
 
 func (x *expansion) readCases() {
 	defer func() {
 		if x.cases == nil {
-			x.cases = []oneCase{{}}
+			x.cases = []caseSpec{{}}
 		}
 	}()
 	if x.doc.Cases == nil {
@@ -178,24 +180,24 @@ func (x *expansion) readCases() {
 	}
 	list, ok := x.doc.Cases.value.([]*node)
 	if !ok {
-		x.f.r.add(x.doc.Cases.at, "%s is not a list of sections; write [[case]] and its keys below it", x.doc.Cases.what())
+		x.f.r.add(x.doc.Cases.at, "%s is not a list of sections; write [[case]] and its keys below it", x.doc.Cases.describe())
 		return
 	}
 	for _, n := range list {
 		t, ok := n.value.(*table)
 		if !ok {
-			x.f.r.add(n.at, "%s is not a section; write [[case]] and its keys below it", n.what())
+			x.f.r.add(n.at, "%s is not a section; write [[case]] and its keys below it", n.describe())
 			continue
 		}
-		c, named := oneCase{at: n.at}, false
+		c, named := caseSpec{at: n.at}, false
 		if name := t.get("name"); name == nil {
 			x.f.r.add(origin{n.at.file, n.at.line, join(n.at.key, "name")}, `is missing; write name = "crash"`)
 		} else {
 			c.name, _ = name.value.(string)
 			switch {
 			case c.name == "" || strings.Trim(c.name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.") != "":
-				x.f.r.add(name.at, `%s is not a valid name for a case; write letters, digits and hyphens, for instance "power-off"`, name.what())
-			case slices.ContainsFunc(x.cases, func(o oneCase) bool { return o.name == c.name }):
+				x.f.r.add(name.at, `%s is not a valid name for a case; write letters, digits and hyphens, for instance "power-off"`, name.describe())
+			case slices.ContainsFunc(x.cases, func(o caseSpec) bool { return o.name == c.name }):
 				x.f.r.add(name.at, "%q is listed twice; give each case its own name", c.name)
 			default:
 				named = true
@@ -203,16 +205,16 @@ func (x *expansion) readCases() {
 		}
 		if label := t.get("label"); label != nil {
 			if text, _ := label.value.(string); strings.TrimSpace(text) == "" {
-				x.f.r.add(label.at, `%s is not a label; write for instance label = "new server, empty disk"`, label.what())
+				x.f.r.add(label.at, `%s is not a label; write for instance label = "new server, empty disk"`, label.describe())
 			}
 		}
 		for _, a := range flatten(t, "") {
 			switch {
 			case a.path == "name" || a.path == "label":
-			case x.fits(a):
-				a.value = a.value.from(a.value.at)
+			case x.checkAssignment(a):
+				a.value = a.value.withOrigin(a.value.at)
 				c.sets = append(c.sets, a)
-			case x.knows(a.path): // without it cells would lack a key
+			case x.isCellKey(a.path): // keep the invalid value, or the key would also be reported as missing
 				c.sets = append(c.sets, a)
 			}
 		}
@@ -237,16 +239,16 @@ func (x *expansion) readSweep() {
 			x.f.r.add(a.value.at, "has no values; write a list, for instance [3, 5]")
 			continue
 		}
-		s := swept{path: a.path, at: a.value.at}
+		s := sweepSpec{path: a.path, at: a.value.at}
 		for i, v := range list {
-			if !x.fits(assignment{a.path, v}) {
+			if !x.checkAssignment(assignment{a.path, v}) {
 				continue
 			}
 			if j := slices.IndexFunc(s.values, func(o *node) bool { return o.text() == v.text() }); j >= 0 {
 				x.f.r.add(v.at, "%s is listed twice; remove one", list[i].text())
 				continue
 			}
-			s.values = append(s.values, v.from(v.at))
+			s.values = append(s.values, v.withOrigin(v.at))
 		}
 		for _, c := range x.cases {
 			for _, b := range c.sets {
@@ -255,7 +257,7 @@ func (x *expansion) readSweep() {
 				}
 			}
 		}
-		for _, set := range x.sets {
+		for _, set := range x.flagSets {
 			if set.path == s.path {
 				s.values = []*node{set.value}
 			}
@@ -266,43 +268,43 @@ func (x *expansion) readSweep() {
 	}
 }
 
-// run makes the cells of one [[run]], and reports whether it has any.
-func (x *expansion) run(i int) bool {
+// expandRun builds the cells of one [[run]], and reports whether there are any.
+func (x *expansion) expandRun(i int) bool {
 	e, path := &x.doc.Runs[i], element("run", i)
 	mode := run.Mode(e.Mode)
 	r := x.f.r
 	if mode == run.Conversation {
-		return x.conversations(i)
+		return x.expandConversations(i)
 	}
 	if mode == run.Sim && e.Loopback {
-		r.add(x.where(path+".loopback", -1), `simulated runs have no loopback; remove it, or set network.delay = "constant(10us)"`)
+		r.add(x.originOf(path+".loopback", -1), `simulated runs have no loopback; remove it, or set network.delay = "constant(10us)"`)
 	}
 	if mode == run.Sim && e.Turns {
-		r.add(x.where(path+".turns", -1), "has no effect on simulated trials; remove it")
+		r.add(x.originOf(path+".turns", -1), "has no effect on simulated trials; remove it")
 	}
 	if mode == run.Sim && e.Boots != nil {
-		r.add(x.where(path+".boots", -1), "has no effect on simulated trials; remove it")
+		r.add(x.originOf(path+".boots", -1), "has no effect on simulated trials; remove it")
 	} else if e.Boots != nil && *e.Boots > e.Trials && e.Trials > 0 {
-		r.add(x.where(path+".boots", -1), "%d is more than trials (%d); write less, or increase trials", *e.Boots, e.Trials)
+		r.add(x.originOf(path+".boots", -1), "%d is more than trials (%d); write less, or increase trials", *e.Boots, e.Trials)
 	}
 	if e.Quick != nil && *e.Quick > e.Trials && e.Trials > 0 {
-		r.add(x.where(path+".quick", -1), "%d is more than trials (%d); write less, or increase trials", *e.Quick, e.Trials)
+		r.add(x.originOf(path+".quick", -1), "%d is more than trials (%d); write less, or increase trials", *e.Quick, e.Trials)
 	}
-	chosen, cases := x.chosen(e, path), x.cases
+	chosen, cases := x.systemsOf(e, path), x.cases
 	if e.Cases != nil {
-		cases = x.named(e, path)
+		cases = x.casesOf(e, path)
 	}
 	x.f.systems, x.f.modes = append(x.f.systems, e.Systems...), append(x.f.modes, e.Mode)
 	points := 1
 	for _, s := range x.sweep {
 		points *= len(s.values)
-		if points*max(1, len(cases))*max(1, len(chosen)) > most {
-			r.add(x.where("sweep", -1), "gives more than %d cells; write fewer values, or divide them into several files", most)
+		if points*max(1, len(cases))*max(1, len(chosen)) > maxCells {
+			r.add(x.originOf("sweep", -1), "gives more than %d cells; write fewer values, or divide them into several files", maxCells)
 			return true
 		}
 	}
 	for _, s := range chosen {
-		x.uses(s, e, cases)
+		x.markUsed(s, e, cases)
 	}
 	made := false
 	for _, c := range cases {
@@ -311,7 +313,7 @@ func (x *expansion) run(i int) bool {
 		}
 		for point := range points {
 			for _, s := range chosen {
-				if x.cell(i, c, point, s) {
+				if x.addCell(i, c, point, s) {
 					made, x.used[c.at.key] = true, true
 				}
 			}
@@ -320,19 +322,19 @@ func (x *expansion) run(i int) bool {
 	return made
 }
 
-// chosen returns the systems that a run names.
-func (x *expansion) chosen(e *entry, path string) (out []*run.System) {
+// systemsOf returns the systems that a [[run]] names, and reports invalid names.
+func (x *expansion) systemsOf(e *runSpec, path string) (out []*run.System) {
 	if len(e.Systems) == 0 {
-		x.f.r.add(x.where(path+".systems", -1), `is empty; write for instance systems = ["raft", "zab"]`)
+		x.f.r.add(x.originOf(path+".systems", -1), `is empty; write for instance systems = ["raft", "zab"]`)
 	}
 	for j, name := range e.Systems {
-		s, where := lookupSystem(name), x.where(path+".systems", j)
+		s, where := lookupSystem(name), x.originOf(path+".systems", j)
 		switch {
 		case s == nil:
 			x.f.r.add(where, "unknown system %q; the nearest is %s", name, nearest(name, systemNames()))
 		case slices.Contains(e.Systems[:j], name):
 			x.f.r.add(where, "%q is listed twice; remove one", name)
-		case e.Mode == "": // did not decode
+		case e.Mode == "": // the mode failed to decode
 		case !slices.Contains(s.Modes, run.Mode(e.Mode)):
 			x.f.r.add(where, "%s does not run in mode %q; write %q, or remove it", name, e.Mode, s.Modes[0])
 		default:
@@ -342,8 +344,8 @@ func (x *expansion) chosen(e *entry, path string) (out []*run.System) {
 	return out
 }
 
-// named returns the cases that a run names.
-func (x *expansion) named(e *entry, path string) (out []oneCase) {
+// casesOf returns the cases that a [[run]] names, and reports invalid names.
+func (x *expansion) casesOf(e *runSpec, path string) (out []caseSpec) {
 	var names []string
 	for _, c := range x.cases {
 		if c.name != "" {
@@ -351,10 +353,10 @@ func (x *expansion) named(e *entry, path string) (out []oneCase) {
 		}
 	}
 	if len(e.Cases) == 0 {
-		x.f.r.add(x.where(path+".cases", -1), "is empty; name a case, or remove it to run all")
+		x.f.r.add(x.originOf(path+".cases", -1), "is empty; name a case, or remove it to run all")
 	}
 	for j, name := range e.Cases {
-		k, where := slices.IndexFunc(x.cases, func(c oneCase) bool { return c.name == name && name != "" }), x.where(path+".cases", j)
+		k, where := slices.IndexFunc(x.cases, func(c caseSpec) bool { return c.name == name && name != "" }), x.originOf(path+".cases", j)
 		switch {
 		case len(names) == 0:
 			x.f.r.add(where, "unknown case %q; write a [[case]] with this name", name)

@@ -3,7 +3,6 @@ package scenario
 import (
 	"bytes"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -12,7 +11,7 @@ import (
 	"raftzab/bench/run"
 )
 
-// cells lists what a scenario expands to, one cell a line.
+// cells lists the cells of a scenario, one per line.
 func cells(s *Scenario) string {
 	var b strings.Builder
 	for _, c := range s.Cells {
@@ -25,7 +24,7 @@ func cells(s *Scenario) string {
 	return b.String()
 }
 
-func same(t *testing.T, got, want string) {
+func checkEqual(t *testing.T, got, want string) {
 	t.Helper()
 	if got != want {
 		t.Errorf("got\n%swant\n%s", got, want)
@@ -33,15 +32,7 @@ func same(t *testing.T, got, want string) {
 }
 
 func TestEveryScenarioHereIsRight(t *testing.T) {
-	paths, err := filepath.Glob("*.toml")
-	if err != nil || len(paths) < 2 {
-		t.Fatal(paths, err)
-	}
-	scenarios, err := Load(paths, Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, s := range scenarios {
+	for _, s := range loadProject(t, Options{}) {
 		if len(s.Cells) == 0 || len(s.Skipped()) > 0 && !bytes.Contains(s.Text, []byte(`unsupported = "skip"`)) {
 			t.Errorf("%s: %d cells, %d left out", s.Path, len(s.Cells), len(s.Skipped()))
 		}
@@ -49,11 +40,12 @@ func TestEveryScenarioHereIsRight(t *testing.T) {
 }
 
 func TestElectionLatencyAsksEverySystem(t *testing.T) {
+	t.Chdir(repoRoot + "experiments")
 	ss, err := Load([]string{"election-latency.toml"}, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	same(t, cells(ss[0]), `sim raft crash 10000
+	checkEqual(t, cells(ss[0]), `sim raft crash 10000
 sim zab crash 10000
 sim etcd crash 10000
 sim raft power-off 10000
@@ -94,11 +86,11 @@ sim hashicorp loopback-5 200
 }
 
 func TestASweptKeyMultipliesOnlyWhatItGoverns(t *testing.T) {
-	s := load(t, strings.Replace(least, `["raft"]`, `["raft", "zab", "etcd"]`, 1)+`[sweep]
+	s := load(t, strings.Replace(minimal, `["raft"]`, `["raft", "zab", "etcd"]`, 1)+`[sweep]
 "raft.heartbeat" = ["10ms", "20ms"]
 "etcd.election_timeout" = ["150ms-300ms", "300ms-600ms"]
 `, Options{})
-	same(t, cells(s), `sim raft  10 raft.heartbeat=10ms etcd.election_timeout=
+	checkEqual(t, cells(s), `sim raft  10 raft.heartbeat=10ms etcd.election_timeout=
 sim zab  10 raft.heartbeat= etcd.election_timeout=
 sim etcd  10 raft.heartbeat=10ms etcd.election_timeout=150ms-300ms
 sim etcd  10 raft.heartbeat=10ms etcd.election_timeout=300ms-600ms
@@ -115,8 +107,8 @@ sim etcd  10 raft.heartbeat=20ms etcd.election_timeout=300ms-600ms
 	}
 }
 
-func TestTheNetworkDoesNotMultiplyLoopbackNorTheDiskLife(t *testing.T) {
-	s := load(t, least+`[[run]]
+func TestSweepsWithoutEffectAddNoLiveCells(t *testing.T) {
+	s := load(t, minimal+`[[run]]
 mode = "live"
 systems = ["zookeeper"]
 trials = 3
@@ -126,13 +118,13 @@ loopback = true
 "disk.fsync" = ["0s", "1ms"]
 "cluster.voters" = [3, 5]
 `, Options{Mode: "live"})
-	same(t, cells(s), `live zookeeper  3 network.loss= disk.fsync= cluster.voters=3
+	checkEqual(t, cells(s), `live zookeeper  3 network.loss= disk.fsync= cluster.voters=3
 live zookeeper  3 network.loss= disk.fsync= cluster.voters=5
 `)
 }
 
 func TestACaseRunsForWhatItsKeysGovern(t *testing.T) {
-	s := load(t, strings.Replace(least, `["raft"]`, `["raft", "zab", "etcd"]`, 1)+`[[case]]
+	s := load(t, strings.Replace(minimal, `["raft"]`, `["raft", "zab", "etcd"]`, 1)+`[[case]]
 name = "plain"
 [[case]]
 name = "slow-ticks"
@@ -145,7 +137,7 @@ zab.tick = "1s"
 name = "loss"
 network.loss = 0.1
 `, Options{})
-	same(t, cells(s), `sim raft plain 10
+	checkEqual(t, cells(s), `sim raft plain 10
 sim zab plain 10
 sim etcd plain 10
 sim zab slow-ticks 10
@@ -163,8 +155,8 @@ sim etcd loss 10
 	}
 }
 
-func TestWhoHasTheLastWord(t *testing.T) {
-	text := strings.Replace(least, `["raft"]`, `["raft", "etcd"]`, 1) + `[raft]
+func TestPrecedenceOfSettings(t *testing.T) {
+	text := strings.Replace(minimal, `["raft"]`, `["raft", "etcd"]`, 1) + `[raft]
 heartbeat = "1ms"
 [etcd]
 heartbeat = "5ms"
@@ -181,7 +173,7 @@ name = "a"
 	}
 	seed := uint64(7)
 	s = load(t, text, Options{Set: []string{"raft.heartbeat=3ms", "network.loss=0.3", "disk.fsync=uniform(1ms, 2ms)", `title="other"`, "run[0].systems=[\"raft\"]"}, Trials: 4, Seed: &seed})
-	same(t, cells(s), "sim raft a 4 disk.fsync=uniform(1ms, 2ms)\n") // a flag makes one value of a sweep
+	checkEqual(t, cells(s), "sim raft a 4 disk.fsync=uniform(1ms, 2ms)\n") // a flag reduces a sweep to one value
 	c := s.Cells[0]
 	if x := c.Settings; x.Raft.Heartbeat.String() != "3ms" || x.Network.Loss != 0.3 || x.Disk.Fsync.String() != "uniform(1ms, 2ms)" || c.Seed != 7 || s.Title != "other" {
 		t.Errorf("seed %d, %q, %+v", c.Seed, s.Title, x)
@@ -189,7 +181,7 @@ name = "a"
 }
 
 func TestTimeouts(t *testing.T) {
-	text := strings.Replace(least, `["raft"]`, `["raft", "zab", "etcd", "hashicorp"]`, 1) + `[[run]]
+	text := strings.Replace(minimal, `["raft"]`, `["raft", "zab", "etcd", "hashicorp"]`, 1) + `[[run]]
 mode = "live"
 systems = ["zookeeper"]
 trials = 1
@@ -230,16 +222,16 @@ zookeeper 2s 20 5
 				fmt.Fprintf(&b, "%s %v %v\n", c.System, s.Raft.ElectionTimeout, s.Raft.Heartbeat)
 			}
 		}
-		same(t, b.String(), want)
+		checkEqual(t, b.String(), want)
 	}
 }
 
 func TestUnsupportedCellsAreLeftOutWhereTheRunAllowsIt(t *testing.T) {
-	s := load(t, strings.Replace(least, `["raft"]`, `["raft", "hashicorp"]
+	s := load(t, strings.Replace(minimal, `["raft"]`, `["raft", "hashicorp"]
 unsupported = "skip"`, 1)+`[sweep]
 "raft.election_timeout" = ["150ms-300ms", "150ms-200ms"]
 `, Options{})
-	same(t, cells(s), `sim raft  10 raft.election_timeout=150ms-300ms
+	checkEqual(t, cells(s), `sim raft  10 raft.election_timeout=150ms-300ms
 sim hashicorp  10 raft.election_timeout=150ms-300ms
 sim raft  10 raft.election_timeout=150ms-200ms
 `)
@@ -248,8 +240,8 @@ sim raft  10 raft.election_timeout=150ms-200ms
 	}
 }
 
-func TestWhatTheFlagsLeaveOutIsNotJudged(t *testing.T) {
-	text := strings.Replace(least, `["raft"]`, `["raft", "hashicorp"]`, 1) + "[raft]\nelection_timeout = \"150ms-200ms\"\n"
+func TestCellsThatFlagsExcludeAreNotValidated(t *testing.T) {
+	text := strings.Replace(minimal, `["raft"]`, `["raft", "hashicorp"]`, 1) + "[raft]\nelection_timeout = \"150ms-200ms\"\n"
 	if s := load(t, text, Options{Systems: []string{"raft"}}); len(s.Cells) != 1 {
 		t.Errorf("%d cells", len(s.Cells))
 	}
@@ -259,7 +251,7 @@ func TestWhatTheFlagsLeaveOutIsNotJudged(t *testing.T) {
 }
 
 func TestFaultsThatFollowEachOtherAreRight(t *testing.T) {
-	load(t, least+`[[fault]]
+	load(t, minimal+`[[fault]]
 at = "uniform(2s, 3s)"
 kind = "crash"
 target = "node:1"

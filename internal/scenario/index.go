@@ -36,7 +36,7 @@ func Index(scenarios []*Scenario, figures func(name string) []string) string {
 	return b.String()
 }
 
-// firstClaim is the place of the first of a scenario's claims; last where it has none.
+// firstClaim returns the lowest index in Claims of a scenario's claims, or len(Claims) if it has no claims.
 func firstClaim(s *Scenario) int {
 	if len(s.Claims) == 0 {
 		return len(Claims)

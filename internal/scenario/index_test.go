@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -10,11 +9,11 @@ import (
 )
 
 func TestReadmeHasTheIndexOfAllScenarios(t *testing.T) {
-	checkGenerated(t, "experiments/README.md", "index", "the scenario files", Index(all(t), nil))
+	checkGenerated(t, "experiments/README.md", "index", "the scenario files", Index(loadProject(t, Options{}), nil))
 }
 
 func TestEveryScenarioSaysHowLongItTakes(t *testing.T) {
-	for _, s := range all(t) {
+	for _, s := range loadProject(t, Options{}) {
 		if s.Minutes == 0 {
 			t.Errorf("%s has no minutes; write how long it took, by run.json of a run on two cores, or about how long it will, by raftzab check", s.Path)
 		}
@@ -34,19 +33,9 @@ func TestTheIndexHasWhatAScenarioSays(t *testing.T) {
 	}
 }
 
-func all(t *testing.T) []*Scenario {
-	t.Helper()
-	paths, _ := filepath.Glob("*.toml")
-	scenarios, err := Load(paths, Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
-	return scenarios
-}
-
-// The page has an example of each mark; a reader copies them.
+// docs/figures.md has an example of each mark. Readers copy these examples, so they must be valid.
 func TestTheExamplesOfFiguresAreRight(t *testing.T) {
-	page, err := os.ReadFile("../docs/figures.md")
+	page, err := os.ReadFile(repoRoot + "docs/figures.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// A file with conversations only needs no cluster, and may have nothing that would be without effect.
+// A file that runs only conversations needs no cluster, and must not have settings without effect.
 func TestConversationsAreRuns(t *testing.T) {
 	const head = "title = \"T\"\nquestion = \"Q?\"\nseed = 1\n"
 	const play = "[[run]]\nmode = \"conversation\"\nsystems = [\"raft\"]\ntrials = 1\n"

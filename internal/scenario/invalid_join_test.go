@@ -1,7 +1,7 @@
 package scenario
 
-// Who comes late, and what comes and goes.
-var badComing = []wrong{
+// badJoins has mistakes with servers that start late and with flapping links.
+var badJoins = []invalidCase{
 	// Absent servers.
 	{`servers that are nobody, twice`, `absent = [6, 4, 4]
 `,

@@ -2,12 +2,12 @@ package scenario
 
 import "strings"
 
-// onlyFor runs the scenario for one system more.
+// onlyFor returns a [[run]] section for one more system.
 func onlyFor(system string) string {
 	return "[[run]]\nmode = \"sim\"\nsystems = [\"" + system + "\"]\ntrials = 10\n"
 }
 
-var badOptions = []wrong{
+var badOptions = []invalidCase{
 	// Options of Raft.
 	{`an option that is no truth`, `[raft]
 prevote = "yes"
@@ -84,7 +84,7 @@ jvm = ["-Xmx512m"]
 jvm = "-Xmx512m"
 `,
 		`x.toml:11: zookeeper.jvm: "-Xmx512m" is not a list; write jvm = ["-Xmx512m"]`},
-	// Who takes part.
+	// Cluster membership.
 	{`observers where there are none`, `observers = 1
 ` + onlyFor("hashicorp"),
 		`x.toml:10: cluster.observers: not supported by hashicorp: it has no observers here; remove it, or remove hashicorp from systems`},
@@ -293,7 +293,7 @@ last_counter = 0
 `,
 		`x.toml:11: zab.sync: "leader" is not a valid value; write "zookeeper" or "quorum"
 x.toml:12: zab.last_counter: 0 is too small; write 1 or more`},
-	// The time watched.
+	// Observation time.
 	{`nothing to watch`, `[[case]]
 name = "a"
 observe = "5s"
@@ -322,7 +322,7 @@ kind = "isolate"
 target = "leader"
 `,
 		`x.toml:19: fault[1].at: occurs at 8s, after the end of the trial by observe (5s); write less, or increase observe`},
-	// Columns that must be asked for.
+	// Optional columns.
 	{`columns that are none, or stand twice`, `[[case]]
 name = "a"
 columns = ["overlap", "votes_unheard", "votes_unheard"]

@@ -1,7 +1,7 @@
 package scenario
 
-var badPlans = []wrong{
-	// What figure 16 wants.
+var badPlans = []invalidCase{
+	// The setup of figure 16.
 	{`more servers behind than a commit can miss`, `behind = 3
 `,
 		`x.toml:10: cluster.behind: 3 are too many: the entries that they lack must be on a majority of 5 voters to be committed; write at most 2`},

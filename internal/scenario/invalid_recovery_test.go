@@ -1,6 +1,6 @@
 package scenario
 
-var badTogether = []wrong{
+var badRecovery = []invalidCase{
 	{`a fault that nothing mends`, `[[fault]]
 at = "2s"
 kind = "isolate"

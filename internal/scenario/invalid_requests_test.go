@@ -1,6 +1,6 @@
 package scenario
 
-var badRequests = []wrong{
+var badRequests = []invalidCase{
 	{`a request in a trial without end`, `[[request]]
 at = "2s"
 to = "leader"
@@ -10,19 +10,19 @@ write = 1
 	{`a request that does nothing`, `[[request]]
 at = "2s"
 to = "leader"
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:10: request[0]: is either a write or a read; give it one of the keys write and read`},
 	{`a request to many`, `[[request]]
 at = "2s"
 to = "majority"
 read = "local"
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:12: request[0].to: "majority" is not one server; write leader, or for instance node:3`},
 	{`a request to a server that there is not`, `[[request]]
 at = "2s"
 to = "node:9"
 read = "local"
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:12: request[0].to: there is no server 9, because cluster.voters is 5; name one from 1 to 5`},
 	{`two writes of one value`, `[[request]]
 at = "2s"
@@ -32,18 +32,18 @@ write = 1
 at = "3s"
 to = "leader"
 write = 1
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:17: request[1].write: 1 is what request[0] writes too; write another value, so that reads tell them apart`},
 	{`a request after the end`, `[[request]]
 at = "20s"
 to = "leader"
 write = 1
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:11: request[0].at: 20s is after the end of the trial by observe (5s); write less, or increase observe`},
 	{`a read that a system cannot have`, `[[request]]
 at = "2s"
 to = "leader"
 read = "sync"
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:13: request[0].read: not supported by raft: no reads of mode "sync" when simulated; write "local" or "leader" or "readindex" or "lease", or remove raft from systems`},
 }

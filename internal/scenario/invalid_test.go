@@ -5,11 +5,11 @@ import (
 	"testing"
 )
 
-// A wrong is a way to get a scenario wrong, and the words that say so. The text
-// is added to least, which has nine lines.
-type wrong struct{ name, add, want string }
+// An invalidCase is a mistake in a scenario and the expected error message. The text in add is appended to
+// minimal, which has nine lines.
+type invalidCase struct{ name, add, want string }
 
-var badSettings = []wrong{
+var badSettings = []invalidCase{
 	// Keys.
 	{`a key that does not exist`, `[raft]
 hartbeat = "5ms"
@@ -182,9 +182,9 @@ voters = 3
 }
 
 func TestBadInputIsNamedWithLineKeyAndRemedy(t *testing.T) {
-	for _, c := range slices.Concat(badSettings, badPlans, badComing, badOptions, badWorkloads, badTogether, badSpellings, badRequests) {
+	for _, c := range slices.Concat(badSettings, badPlans, badJoins, badOptions, badWorkloads, badRecovery, badSpellings, badRequests) {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := Load([]string{write(t, least+c.add)}, Options{})
+			_, err := Load([]string{write(t, minimal+c.add)}, Options{})
 			if err == nil {
 				t.Fatal("no error")
 			}

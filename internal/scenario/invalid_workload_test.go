@@ -1,11 +1,11 @@
 package scenario
 
-const watchedFor5s = `[[case]]
+const observedFor5s = `[[case]]
 name = "a"
 observe = "5s"
 `
 
-var badWorkloads = []wrong{
+var badWorkloads = []invalidCase{
 	{`a workload of nobody`, `[workload]
 rate = 100
 `,
@@ -25,29 +25,29 @@ observe = "57s"
 	{`a share above one`, `[workload]
 clients = 10
 reads = 90
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:12: workload.reads: 90 is not a probability; write a number from 0 to 1, for instance 0.05`},
 	{`rates and exponents out of range`, `[workload]
 clients = 10
 rate = 2e6
 skew = -1
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:12: workload.rate: 2e+06 is not a valid rate; write operations per second, up to 1e+06, or remove it for a closed loop
 x.toml:13: workload.skew: -1 is not a valid Zipf exponent; write a number from 0 to 10`},
 	{`visibility that nobody looks for`, `[workload]
 clients = 10
 visibility_batches = 20
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:12: workload.visibility_batches: needs reads; write for instance reads = 0.5, or remove it`},
 	{`arrivals in a closed loop`, `[workload]
 clients = 10
 arrivals = "constant"
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:12: workload.arrivals: is only for an open loop; write rate, or remove it`},
 	{`a mode that there is not`, `[workload]
 clients = 10
 read_mode = "linearizable"
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:12: workload.read_mode: "linearizable" is not a valid value; write "local" or "leader" or "lease" or "readindex" or "sync"`},
 	{`modes that systems cannot have`, `[workload]
 clients = 10
@@ -72,23 +72,23 @@ x.toml:19: case[1]."workload.read_mode": not supported by hashicorp: no reads of
 	{`a lease without a bound`, `[workload]
 clients = 10
 read_mode = "lease"
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:12: workload.read_mode: not supported by raft: a lease needs a bound on the clocks' drift; write clock_drift = 0.01 and check_quorum = true in [raft]`},
 	{`the leader's reads elsewhere`, `[workload]
 clients = 10
 read_mode = "readindex"
 attach = "followers"
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:13: workload.attach: reads of mode "readindex" are served only by the leader; write "leader", or remove it`},
 	{`observers that there are not`, `[workload]
 clients = 10
 attach = "observers"
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:12: workload.attach: there are no observers; set cluster.observers, or write "any"`},
 	{`clients that level the logs`, `behind = 1
 [workload]
 clients = 10
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:12: workload.clients: cannot be combined with cluster.behind or phase, because clients would make the logs equal; remove one of them`},
 	{`what ZooKeeper's clients do not tell each other`, `[[run]]
 mode = "live"
@@ -99,6 +99,6 @@ tick = "45ms"
 [workload]
 clients = 10
 monotonic = true
-` + watchedFor5s,
+` + observedFor5s,
 		`x.toml:18: workload.monotonic: not supported by zookeeper: its clients have a separate connection to each server here; remove it, or remove zookeeper from systems`},
 }

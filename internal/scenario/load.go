@@ -16,11 +16,11 @@ import (
 	"raftzab/internal/glob"
 )
 
-// largest is the size in bytes from which on a file is no scenario.
-const largest = 1 << 20
+// maxFileSize is the maximum size of a scenario file or a delay table, in bytes.
+const maxFileSize = 1 << 20
 
-// Load reads and expands scenarios: files, or built-in ones by name. An error is of type
-// Problems: all that is wrong with all files and flags.
+// Load reads and expands scenarios. Each path is a file or the name of a built-in scenario. A non-nil error
+// has type Problems, and lists the problems of all files and flags.
 func Load(paths []string, o Options) ([]*Scenario, error) {
 	var files []*source
 	for _, path := range paths {
@@ -29,12 +29,11 @@ func Load(paths []string, o Options) ([]*Scenario, error) {
 	return loadAll(files, o)
 }
 
-// LoadText is Load of a text, as a manifest keeps it; path is what errors call it and
-// what its cells are from, and names the scenario. A claim in it may lack a verdict, as in
-// the files of earlier versions.
+// LoadText is like Load for the scenario text that is stored in a manifest. The path gives the scenario its
+// name, and appears in errors and cells. A claim may lack a verdict, as in the files of earlier versions.
 func LoadText(path string, text []byte, o Options) (*Scenario, error) {
-	f := &source{path: path, name: nameOf(path), kept: true, tables: o.Tables, r: &report{}}
-	f.plant(text)
+	f := &source{path: path, name: nameOf(path), fromManifest: true, tables: o.Tables, r: &report{}}
+	f.parseTree(text)
 	all, err := loadAll([]*source{f}, o)
 	if err != nil {
 		return nil, err
@@ -59,12 +58,12 @@ func loadAll(files []*source, o Options) ([]*Scenario, error) {
 			}
 		}
 		if f.root != nil {
-			f.read(sets, o)
-			f.judge(o)
+			f.expand(sets, o)
+			f.compileRules(o)
 		}
 	}
-	choose(files, o, flags)
-	all = append(all, flags.found...)
+	checkFilters(files, o, flags)
+	all = append(all, flags.errors...)
 	var out []*Scenario
 	for _, f := range files {
 		for _, p := range f.r.sorted() {
@@ -73,8 +72,8 @@ func loadAll(files []*source, o Options) ([]*Scenario, error) {
 			}
 		}
 		if f.scenario != nil {
-			f.scenario.warnings, f.scenario.Tables = f.r.warned.sorted(), f.tables
-			f.scenario.advice = f.r.advised.sorted()
+			f.scenario.warnings, f.scenario.Tables = f.r.warnings.sorted(), f.tables
+			f.scenario.advice = f.r.advice.sorted()
 		}
 		out = append(out, f.scenario)
 	}
@@ -84,83 +83,83 @@ func loadAll(files []*source, o Options) ([]*Scenario, error) {
 	return out, nil
 }
 
-// A source is a file on its way to a scenario.
+// A source is a scenario file that is being loaded.
 type source struct {
-	path, name string
-	kept       bool // in a manifest: a file of an earlier version
-	rulesOnly  bool // cells do not matter
-	tables     map[string]string
-	text       []byte
-	root       *node // nil: not read, or no TOML
-	r          *report
-	scenario   *Scenario
-	expansion  *expansion
+	path, name   string
+	fromManifest bool // the text comes from a manifest, perhaps of an earlier version
+	rulesOnly    bool // the caller needs only the rules, so delay tables are not read
+	tables       map[string]string
+	text         []byte
+	root         *node // nil if the file is unreadable or is not valid TOML
+	r            *report
+	scenario     *Scenario
+	expansion    *expansion
 
-	systems, modes, cases []string // what it names, for flags to choose from
+	systems, modes, cases []string // names in the file that flags can select
 }
 
 func nameOf(path string) string { return strings.TrimSuffix(filepath.Base(path), ".toml") }
 
-// open reads a file as far as its tree.
+// open reads a scenario file and parses it into a tree.
 func open(path string) *source {
 	f := &source{path: path, name: nameOf(path), r: &report{}}
-	whole := origin{file: path}
+	wholeFile := origin{file: path}
 	if name := raftzab.BuiltIn(path); name != "" {
 		text, err := fs.ReadFile(raftzab.Scenarios, name+".toml")
 		if err != nil {
-			panic(err) // it is part of this program
+			panic(err) // the file is embedded in the program
 		}
 		f.path = name
-		f.plant(text)
+		f.parseTree(text)
 		return f
 	}
 	text, err := readLimited(path)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
-		f.r.add(whole, "there is no such file%s", neighbour(path))
+		f.r.add(wholeFile, "there is no such file%s", suggestFile(path))
 		return f
 	case errors.Is(err, errFolder):
-		f.r.add(whole, "is a folder; name a scenario file, for instance %s", filepath.Join(path, "election-latency.toml"))
+		f.r.add(wholeFile, "is a folder; name a scenario file, for instance %s", filepath.Join(path, "election-latency.toml"))
 		return f
 	case errors.Is(err, errLarge):
-		f.r.add(whole, "is larger than 1 MiB, so it is not a scenario; name a scenario file")
+		f.r.add(wholeFile, "is larger than 1 MiB, so it is not a scenario; name a scenario file")
 		return f
 	case err != nil:
-		f.r.add(whole, "cannot be read (%v); check the name and its permissions", err)
+		f.r.add(wholeFile, "cannot be read (%v); check the name and its permissions", err)
 		return f
 	}
-	f.plant(text)
+	f.parseTree(text)
 	return f
 }
 
-// plant makes the tree of a text.
-func (f *source) plant(text []byte) {
-	path, whole := f.path, origin{file: f.path}
+// parseTree parses text into f.root. After a syntax error, f.root stays nil.
+func (f *source) parseTree(text []byte) {
+	path, wholeFile := f.path, origin{file: f.path}
 	f.text = text
 	s := scan(string(text))
 	if s.tooDeep > 0 {
-		f.r.add(origin{path, s.tooDeep, ""}, "has more than %d nested brackets; remove some", deepest)
+		f.r.add(origin{path, s.tooDeep, ""}, "has more than %d nested brackets; remove some", maxNesting)
 		return
 	}
 	tree, keys, err := parse(string(text))
 	if err != nil {
 		var syntax toml.ParseError
 		if !errors.As(err, &syntax) {
-			f.r.add(whole, "is not valid TOML: %v; see the other scenarios for the format", err)
+			f.r.add(wholeFile, "is not valid TOML: %v; see the other scenarios for the format", err)
 			return
 		}
 		remedy := `text and durations need quotes (warmup = "1s"), and each key may occur only once in its section`
 		if slices.ContainsFunc([]string{"UTF", "0x0d", `\u00a0`}, func(sign string) bool { return strings.Contains(syntax.Message, sign) }) {
 			remedy = "the file has characters that look like others or another encoding; save it as UTF-8 text"
 		}
-		f.r.add(s.on(path, max(1, syntax.Position.Line)), "is not valid TOML: %s; %s", strings.TrimSuffix(syntax.Message, "."), remedy)
+		f.r.add(s.originOfLine(path, max(1, syntax.Position.Line)), "is not valid TOML: %s; %s", strings.TrimSuffix(syntax.Message, "."), remedy)
 		return
 	}
-	f.root = locate(path, tree, keys, s)
+	f.root = buildTree(path, tree, keys, s)
 	f.root.at.line = 1
 }
 
-// parse lets the library read text. It panics where it meets a bug of its own.
+// parse decodes text with the TOML library. It turns a panic of the library into an error.
 func parse(text string) (tree map[string]any, keys []toml.Key, err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -176,7 +175,7 @@ var (
 	errLarge  = errors.New("too large")
 )
 
-// readLimited reads a file that is not too large; of one that is, nothing.
+// readLimited reads a file. It returns errLarge if the file is larger than maxFileSize.
 func readLimited(path string) ([]byte, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -189,18 +188,19 @@ func readLimited(path string) ([]byte, error) {
 		return nil, err
 	case info.IsDir():
 		return nil, errFolder
-	case info.Size() > largest:
+	case info.Size() > maxFileSize:
 		return nil, errLarge
 	}
-	text, err := io.ReadAll(io.LimitReader(file, largest+1)) // a device says that it is empty
-	if len(text) > largest {
+	text, err := io.ReadAll(io.LimitReader(file, maxFileSize+1)) // a device file has size 0 but can be endless
+	if len(text) > maxFileSize {
 		return nil, errLarge
 	}
 	return text, err
 }
 
-// neighbour names the scenario that is probably meant: of the same folder, or a built-in one.
-func neighbour(path string) string {
+// suggestFile returns a hint for a missing file. The hint names a similar file in the same folder, or a
+// built-in scenario.
+func suggestFile(path string) string {
 	files := glob.In(filepath.Dir(path), "*.toml")
 	switch name := raftzab.BuiltIn(nameOf(path)); {
 	case name != "":

@@ -10,8 +10,8 @@ import (
 	"raftzab/bench/run"
 )
 
-// least is the smallest scenario; tests add to it and take from it.
-const least = `title = "t"
+// minimal is the smallest valid scenario. Tests add and remove lines.
+const minimal = `title = "t"
 question = "q?"
 seed = 1
 [[run]]
@@ -22,8 +22,8 @@ trials = 10
 voters = 5
 `
 
-// write puts a scenario into a folder of its own and goes there, so that
-// messages have short names.
+// write writes a scenario into a temporary folder and changes to that folder. This keeps the paths in
+// messages short.
 func write(t *testing.T, text string) string {
 	t.Helper()
 	t.Chdir(t.TempDir())
@@ -54,10 +54,9 @@ x.toml:1: cluster.voters: is missing; write voters = 5`
 	}
 }
 
-// Below TCP there are packets to double, to hold back and to queue; not where there
-// is no switch.
+// Live runs can duplicate, reorder and queue packets below TCP, but only if they use the switch.
 func TestPacketsOfLiveCellsAreDoubledHeldBackAndQueued(t *testing.T) {
-	live := strings.Replace(least, `"sim"`, `"live"`, 1)
+	live := strings.Replace(minimal, `"sim"`, `"live"`, 1)
 	text := live + `[network]
 duplicate = 0.1
 reorder = 0.2
@@ -90,20 +89,21 @@ bandwidth = 1e6
 		t.Errorf("on loopback %+v", n)
 	}
 	mixed := onlyFor("zab") + "unsupported = \"skip\"\n[sweep]\n\"network.bandwidth\" = [0, 1e6]\n"
-	if s = load(t, live+mixed, Options{}); len(s.Cells) != 4 || len(s.Skipped()) != 0 {
+	s = load(t, live+mixed, Options{})
+	if len(s.Cells) != 4 || len(s.Skipped()) != 0 {
 		t.Errorf("%d cells, skipped %v", len(s.Cells), s.Skipped())
 	}
 }
 
 func TestChaosSaysInTheManifestHowOftenItStrikes(t *testing.T) {
-	s := load(t, least+"[[fault]]\nat = \"2s\"\nkind = \"chaos\"\nfor = \"5s\"\n", Options{})
+	s := load(t, minimal+"[[fault]]\nat = \"2s\"\nkind = \"chaos\"\nfor = \"5s\"\n", Options{})
 	if f := s.Cells[0].Settings.Faults[0]; f.Kind != fault.Chaotic || f.Every == nil || f.Every.String() != "uniform(200ms, 900ms)" {
 		t.Errorf("%+v", f)
 	}
 }
 
 func TestWhatIsNoScenarioFileIsRefused(t *testing.T) {
-	write(t, least)
+	write(t, minimal)
 	if err := os.Mkdir("d", 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +118,7 @@ func TestWhatIsNoScenarioFileIsRefused(t *testing.T) {
 	if err := os.Mkdir("other", 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile("other/x.toml", []byte(least), 0o644); err != nil {
+	if err := os.WriteFile("other/x.toml", []byte(minimal), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	_, err = Load([]string{"d", "large.toml", "y.toml", "nowhere/y.toml", "x.toml", "other/x.toml"}, Options{})
@@ -147,7 +147,7 @@ func TestALargeFileIsNotRead(t *testing.T) {
 }
 
 func TestBadFlags(t *testing.T) {
-	path := write(t, least+"[[case]]\nname = \"crash\"\n")
+	path := write(t, minimal+"[[case]]\nname = \"crash\"\n")
 	for _, c := range []struct {
 		o    Options
 		want string
@@ -174,8 +174,8 @@ func TestBadFlags(t *testing.T) {
 }
 
 func TestProblemsOfAllFilesComeAtOnceInTheOrderOfLines(t *testing.T) {
-	write(t, least+"[raft]\nheartbeet = \"1ms\"\n[network]\nloss = 2\n[zap]\n")
-	if err := os.WriteFile("y.toml", []byte(least+"[disk]\nfsync = \"1\"\n"), 0o644); err != nil {
+	write(t, minimal+"[raft]\nheartbeet = \"1ms\"\n[network]\nloss = 2\n[zap]\n")
+	if err := os.WriteFile("y.toml", []byte(minimal+"[disk]\nfsync = \"1\"\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	_, err := Load([]string{"y.toml", "x.toml"}, Options{})

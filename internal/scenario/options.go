@@ -10,21 +10,20 @@ import (
 	"raftzab/bench/run"
 )
 
-// Options are the flags of the command that change what runs. Zero values leave
-// all as the files have it.
+// Options holds the command-line flags that change what runs. A zero value leaves the scenario unchanged.
 type Options struct {
 	Set     []string // key=value, for any key of a scenario
-	Trials  int      // of every cell
+	Trials  int      // number of trials in every cell
 	Seed    *uint64
-	Systems []string // only these
-	Mode    string   // only this
-	Case    string   // only this
-	Tier    string   // Quick or Full; empty: Full
+	Systems []string // run only these systems
+	Mode    string   // run only this mode
+	Case    string   // run only this case
+	Tier    string   // Quick or Full; empty means Full
 
-	Tables map[string]string // for LoadText: what the Scenario had
+	Tables map[string]string // for LoadText: the stored Scenario.Tables
 }
 
-// parseSets reads the flags --set key=value. A value is TOML; what is no TOML is text.
+// parseSets parses the flags --set key=value. A value that is not valid TOML is taken as a string.
 func parseSets(flags []string, r *report) (out []assignment) {
 	for _, s := range flags {
 		path, text, ok := strings.Cut(s, "=")
@@ -34,12 +33,12 @@ func parseSets(flags []string, r *report) (out []assignment) {
 			r.add(origin{file: "--set"}, "%q is not of the form key=value; write for instance --set network.loss=0.1", s)
 			continue
 		}
-		st, err := steps(path)
+		st, err := parsePath(path)
 		if err != nil {
 			r.add(where, "%v", err)
 			continue
 		}
-		f, err := at(documentType, st)
+		f, err := fieldAt(documentType, st)
 		if err != nil {
 			r.add(where, "%v", err)
 			continue
@@ -48,8 +47,8 @@ func parseSets(flags []string, r *report) (out []assignment) {
 		if _, err := toml.Decode("Value = "+text, &tree); err != nil || strings.Contains(text, "\n") {
 			tree.Value = strings.TrimSpace(text)
 		}
-		n := convert("--set", "", tree.Value, &scanner{}).from(where)
-		if scratch := (&decoder{r: r, part: true}); !scratch.fits(n, f) {
+		n := convert("--set", "", tree.Value, &scanner{}).withOrigin(where)
+		if scratch := (&decoder{r: r, partial: true}); !scratch.accepts(n, f) {
 			continue
 		}
 		if i := slices.IndexFunc(out, func(a assignment) bool { return a.path == path }); i >= 0 {
@@ -61,9 +60,9 @@ func parseSets(flags []string, r *report) (out []assignment) {
 	return out
 }
 
-// choose keeps the cells that the flags ask for. A name that no file has is a
-// problem; that a file has none of the cells is one if no file has any.
-func choose(files []*source, o Options, r *report) {
+// checkFilters checks the flags --systems, --mode and --case. Each name must occur in some file, and at least
+// one cell must remain.
+func checkFilters(files []*source, o Options, r *report) {
 	check := func(flag, name string, names func(*source) []string, all []string) bool {
 		for _, f := range files {
 			if f.root == nil || slices.Contains(names(f), name) {
@@ -72,8 +71,8 @@ func choose(files []*source, o Options, r *report) {
 			all = append(all, names(f)...)
 		}
 		if len(all) == 0 {
-			if slices.ContainsFunc(files, func(f *source) bool { return len(f.r.found) > 0 }) {
-				return false // the file has worse problems
+			if slices.ContainsFunc(files, func(f *source) bool { return len(f.r.errors) > 0 }) {
+				return false // the file's own problems are reported instead
 			}
 			r.add(origin{file: flag}, "%q: these files have none; remove the flag", name)
 			return false
@@ -96,7 +95,7 @@ func choose(files []*source, o Options, r *report) {
 		return
 	}
 	for _, f := range files {
-		if f.scenario == nil || len(f.scenario.Cells)+len(f.scenario.skipped) > 0 || len(f.r.found) > 0 {
+		if f.scenario == nil || len(f.scenario.Cells)+len(f.scenario.skipped) > 0 || len(f.r.errors) > 0 {
 			return
 		}
 	}
@@ -110,7 +109,7 @@ func flagOf(value, flag string) string {
 	return flag
 }
 
-// wanted reports whether the flags let a cell through.
-func (o *Options) wanted(mode run.Mode, cases, system string) bool {
-	return (o.Mode == "" || o.Mode == string(mode)) && (o.Case == "" || o.Case == cases) && (len(o.Systems) == 0 || slices.Contains(o.Systems, system))
+// selects reports whether the flags select a cell.
+func (o *Options) selects(mode run.Mode, caseName, system string) bool {
+	return (o.Mode == "" || o.Mode == string(mode)) && (o.Case == "" || o.Case == caseName) && (len(o.Systems) == 0 || slices.Contains(o.Systems, system))
 }

@@ -7,12 +7,11 @@ import (
 	"strings"
 )
 
-// A Problem is one thing that a user can put right: where it is, and what to
-// write instead.
+// A Problem is one mistake that a user can correct. It has a position and says what to write instead.
 type Problem struct {
-	File string // as given on the command line, or the flag at fault
-	Line int    // from 1; 0: the whole file, or a flag
-	Key  string // as the file has it; empty: none in particular
+	File string // file as given on the command line, or the name of the invalid flag
+	Line int    // line number, from 1; 0 for the whole file or a flag
+	Key  string // key as written in the file; empty if no key is concerned
 	Text string
 }
 
@@ -28,10 +27,10 @@ func (p Problem) String() string {
 	return b.String() + ": " + p.Text
 }
 
-// Problems are all that is wrong with some files.
+// Problems is a list of problems in one or more files.
 type Problems []Problem
 
-// Error puts one problem on a line.
+// Error returns one line for each problem.
 func (ps Problems) Error() string {
 	lines := make([]string, len(ps))
 	for i, p := range ps {
@@ -40,24 +39,24 @@ func (ps Problems) Error() string {
 	return strings.Join(lines, "\n")
 }
 
-// A report gathers the problems of one file. The cells of a scenario share most
-// of their settings, so the same problem may come many times: it counts once.
+// A report collects the problems of one file. Cells share most of their settings, so many cells can have the
+// same problem. The report records each problem once.
 type report struct {
-	found  Problems
-	warned Problems // they keep nothing from running
+	errors   Problems
+	warnings Problems // problems that do not prevent a run
 
-	advised Problems // what check has to say
-	seen    map[Problem]bool
+	advice Problems // remarks that raftzab check prints
+	seen   map[Problem]bool
 }
 
 func (r *report) add(at origin, format string, args ...any) {
-	r.once(&r.found, at, fmt.Sprintf(format, args...))
+	r.addOnce(&r.errors, at, fmt.Sprintf(format, args...))
 }
 
-func (r *report) warn(at origin, text string) { r.once(&r.warned, at, text) }
+func (r *report) warn(at origin, text string) { r.addOnce(&r.warnings, at, text) }
 
-func (r *report) once(list *Problems, at origin, text string) {
-	p := Problem{File: at.file, Line: at.line, Key: clip(at.key, 120), Text: clip(text, 400)}
+func (r *report) addOnce(list *Problems, at origin, text string) {
+	p := Problem{File: at.file, Line: at.line, Key: truncate(at.key, 120), Text: truncate(text, 400)}
 	if r.seen[p] {
 		return
 	}
@@ -68,36 +67,35 @@ func (r *report) once(list *Problems, at origin, text string) {
 	*list = append(*list, p)
 }
 
-// sorted returns the problems in the order of lines.
-func (r *report) sorted() Problems { return r.found.sorted() }
+// sorted returns the errors, ordered by line.
+func (r *report) sorted() Problems { return r.errors.sorted() }
 
 func (ps Problems) sorted() Problems {
 	slices.SortStableFunc(ps, func(a, b Problem) int { return cmp.Compare(a.Line, b.Line) })
 	return ps
 }
 
-// clip keeps a value of a megabyte out of a message.
-func clip(s string, n int) string {
+// truncate shortens s to n bytes and an ellipsis, so that a huge value does not fill a message.
+func truncate(s string, n int) string {
 	if len(s) <= n {
 		return s
 	}
 	return strings.ToValidUTF8(s[:n], "") + "…"
 }
 
-// nearest returns the known name with the least edit distance from name; of
-// several, the first.
+// nearest returns the known name with the smallest edit distance from name. The first name wins a tie.
 func nearest(name string, known []string) string {
-	best, least := "", 0
+	best, bestDistance := "", 0
 	for _, k := range known {
-		if d := distance(name, k); best == "" || d < least {
-			best, least = k, d
+		if d := editDistance(name, k); best == "" || d < bestDistance {
+			best, bestDistance = k, d
 		}
 	}
 	return best
 }
 
-// distance is Levenshtein's, of names cut to a length no key has.
-func distance(a, b string) int {
+// editDistance returns the Levenshtein distance of the first 64 bytes of a and b. No key is longer.
+func editDistance(a, b string) int {
 	a, b = a[:min(len(a), 64)], b[:min(len(b), 64)]
 	row := make([]int, len(b)+1)
 	for j := range row {

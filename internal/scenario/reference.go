@@ -12,16 +12,16 @@ import (
 	"raftzab/protocols"
 )
 
-// Reference returns all keys of a scenario file as Markdown, from the schema.
+// Reference returns a description of all scenario keys in Markdown. It is generated from the schema.
 func Reference() string {
 	var b strings.Builder
-	reference(&b, documentType, "At the top, above the first section", "")
+	writeSection(&b, documentType, "At the top, above the first section", "")
 	return b.String()
 }
 
-// reference writes a table for the keys of t, and then one for each section in it.
-func reference(b *strings.Builder, t reflect.Type, title, doc string) {
-	paragraph(b, title, doc)
+// writeSection writes a table of the keys of t, and then a table for each section in t.
+func writeSection(b *strings.Builder, t reflect.Type, title, doc string) {
+	writeHeading(b, title, doc)
 	var inner []field
 	head := "| key | value | default | meaning |\n|---|---|---|---|\n"
 	for _, f := range fields(t) {
@@ -29,36 +29,36 @@ func reference(b *strings.Builder, t reflect.Type, title, doc string) {
 			inner = append(inner, f)
 			continue
 		}
-		meaning, standard := meaning(f)
-		fmt.Fprintf(b, "%s| `%s` | %s | %s | %s |\n", head, f.name, shape(f), standard, meaning)
+		meaning, defaultText := splitDoc(f)
+		fmt.Fprintf(b, "%s| `%s` | %s | %s | %s |\n", head, f.name, valueType(f), defaultText, meaning)
 		head = ""
 	}
 	b.WriteString("\n")
 	for _, f := range inner {
 		switch {
 		case f.typ == nodeType && f.name == "case":
-			paragraph(b, "`[[case]]`", f.doc)
+			writeHeading(b, "`[[case]]`", f.doc)
 		case f.typ == nodeType:
-			paragraph(b, "`["+f.name+"]`", f.doc)
+			writeHeading(b, "`["+f.name+"]`", f.doc)
 		case isList(f.typ):
-			reference(b, f.typ.Elem(), "`[["+f.name+"]]`", f.doc)
-		case strings.HasSuffix(f.doc, " only"): // a product's section has the keys of its protocol's
-			paragraph(b, "`["+f.name+"]`", f.doc)
+			writeSection(b, f.typ.Elem(), "`[["+f.name+"]]`", f.doc)
+		case strings.HasSuffix(f.doc, " only"): // a product's section has the same keys as its protocol's section
+			writeHeading(b, "`["+f.name+"]`", f.doc)
 		default:
-			reference(b, f.typ, "`["+f.name+"]`", f.doc)
+			writeSection(b, f.typ, "`["+f.name+"]`", f.doc)
 		}
 	}
 }
 
-func paragraph(b *strings.Builder, title, doc string) {
+func writeHeading(b *strings.Builder, title, doc string) {
 	fmt.Fprintf(b, "## %s\n\n", title)
 	if doc != "" {
 		fmt.Fprintf(b, "%s.\n\n", strings.ToUpper(doc[:1])+strings.TrimSuffix(doc[1:], "."))
 	}
 }
 
-// shape says what the value of a key looks like.
-func shape(f field) string {
+// valueType describes the values that a key accepts.
+func valueType(f field) string {
 	t := f.typ
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
@@ -94,35 +94,35 @@ func shape(f field) string {
 		return "`true` or `false`"
 	case t.Kind() == reflect.String:
 		return "text"
-	case f.most != "":
-		return "whole number from " + f.least + " to " + f.most
-	case f.least != "":
-		return "whole number from " + f.least
+	case f.maximum != "":
+		return "whole number from " + f.minimum + " to " + f.maximum
+	case f.minimum != "":
+		return "whole number from " + f.minimum
 	}
 	return "whole number from 0"
 }
 
-// defaultAtEnd is how a doc ends if the default is not a value of the key, but needs words.
+// defaultAtEnd matches the end of a doc tag that describes the default in words.
 var defaultAtEnd = regexp.MustCompile(`[;.] [dD]efault: (.*?)\.?$`)
 
-// meaning returns what a key means, and its default.
-func meaning(f field) (meaning, standard string) {
+// splitDoc returns the meaning of a key and its default.
+func splitDoc(f field) (splitDoc, defaultText string) {
 	if at := defaultAtEnd.FindStringSubmatchIndex(f.doc); at != nil {
-		meaning, standard = f.doc[:at[0]], f.doc[at[2]:at[3]]
-		if strings.Contains(meaning, ". ") {
-			meaning += "."
+		splitDoc, defaultText = f.doc[:at[0]], f.doc[at[2]:at[3]]
+		if strings.Contains(splitDoc, ". ") {
+			splitDoc += "."
 		}
-		return meaning, standard
+		return splitDoc, defaultText
 	}
-	return f.doc, absent(f)
+	return f.doc, defaultOf(f)
 }
 
-func absent(f field) string {
+func defaultOf(f field) string {
 	switch {
 	case f.required:
 		return "required"
-	case f.standard != "":
-		return "`" + strings.TrimPrefix(example(field{name: f.name, typ: f.typ, standard: f.standard}), f.name+" = ") + "`"
+	case f.defaultText != "":
+		return "`" + strings.TrimPrefix(example(field{name: f.name, typ: f.typ, defaultText: f.defaultText}), f.name+" = ") + "`"
 	case f.typ.Kind() == reflect.Float64:
 		return "`0`"
 	case f.typ.Kind() == reflect.Bool:

@@ -21,7 +21,7 @@ func checkGenerated(t *testing.T, page, part, of, want string) {
 	t.Helper()
 	begin := fmt.Sprintf("<!-- %s: made from %s by `go test ./internal/scenario -update` -->\n", part, of)
 	end := fmt.Sprintf("<!-- end of %s -->\n", part)
-	text, err := os.ReadFile("../" + page)
+	text, err := os.ReadFile(repoRoot + page)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -32,7 +32,7 @@ func checkGenerated(t *testing.T, page, part, of, want string) {
 	}
 	want = "\n" + want
 	if *update {
-		if err := os.WriteFile("../"+page, []byte(before+begin+want+end+after), 0o644); err != nil {
+		if err := os.WriteFile(repoRoot+page, []byte(before+begin+want+end+after), 0o644); err != nil {
 			t.Fatal(err)
 		}
 		return
@@ -57,8 +57,8 @@ func TestEveryKeySaysWhatItIs(t *testing.T) {
 
 func TestTheScenariosInPagesAreRight(t *testing.T) {
 	var examples [][]string
-	for _, page := range []string{"../README.md", "../docs/scenarios.md"} {
-		text, err := os.ReadFile(page)
+	for _, page := range []string{"README.md", "docs/scenarios.md"} {
+		text, err := os.ReadFile(repoRoot + page)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,7 +10,7 @@ import (
 	"raftzab/protocols"
 )
 
-// regionsOf are the regions of the servers in a tree, in the order of their numbers.
+// regionsOf returns the region of each server in a tree, ordered by server ID.
 func regionsOf(tree *node) (names []string) {
 	n, ok := tree.find([]step{{name: "cluster"}, {name: "regions"}})
 	if list, is := n.value.([]*node); ok && is {
@@ -21,8 +21,8 @@ func regionsOf(tree *node) (names []string) {
 	return names
 }
 
-// in are the servers of a region.
-func (d *decoder) in(region string) (ids []protocols.NodeID) {
+// serversIn returns the servers in a region.
+func (d *decoder) serversIn(region string) (ids []protocols.NodeID) {
 	for i, r := range d.regions {
 		if r == region {
 			ids = append(ids, protocols.NodeID(i+1))
@@ -31,8 +31,8 @@ func (d *decoder) in(region string) (ids []protocols.NodeID) {
 	return ids
 }
 
-// servers reads a list of servers, which may name regions; false: it names none, and is read as any
-// other value.
+// servers decodes a list of servers that can contain region names. It returns false if n is not such a list.
+// The caller then decodes n like any other value.
 func (d *decoder) servers(n *node, v reflect.Value) bool {
 	list, ok := n.value.([]*node)
 	if !ok {
@@ -43,7 +43,7 @@ func (d *decoder) servers(n *node, v reflect.Value) bool {
 	for _, one := range list {
 		switch x := one.value.(type) {
 		case string:
-			in := d.in(x)
+			in := d.serversIn(x)
 			if in == nil {
 				return false
 			}
@@ -69,11 +69,11 @@ func (d *decoder) servers(n *node, v reflect.Value) bool {
 	return true
 }
 
-// regions checks what concerns the regions of a cell, and adds the links of network.rtt.
-func (v *validation) regions(f *source) {
+// checkRegions checks the regions of a cell, and adds the links that network.rtt defines.
+func (v *validator) checkRegions(f *source) {
 	s, members := v.s, v.s.Cluster.Voters+v.s.Cluster.Observers
 	names := s.Cluster.Regions
-	if !v.d.good("cluster") || !v.d.good("clients") || !v.d.good("network") {
+	if !v.d.valid("cluster") || !v.d.valid("clients") || !v.d.valid("network") {
 		return
 	}
 	switch {
@@ -84,19 +84,19 @@ func (v *validation) regions(f *source) {
 		v.fail("network.rtt", `needs the regions of the servers; write for instance regions = ["us", "us", "eu"] in [cluster]`)
 		return
 	}
-	v.distance("clients", s.Clients.Region, s.Clients.Delay)
-	v.distance("writers", s.Writers.Region, s.Writers.Delay)
-	v.distance("readers", s.Readers.Region, s.Readers.Delay)
+	v.checkClientRegion("clients", s.Clients.Region, s.Clients.Delay)
+	v.checkClientRegion("writers", s.Writers.Region, s.Writers.Delay)
+	v.checkClientRegion("readers", s.Readers.Region, s.Readers.Delay)
 	if s.Network.RTT == "" {
 		return
 	}
-	text, err := f.table(s.Network.RTT)
-	if err == errUnread {
+	text, err := f.readTable(s.Network.RTT)
+	if err == errTableSkipped {
 		return
 	}
 	var trips map[[2]string]protocols.Time
 	if err == nil {
-		trips, err = roundTrips(s.Network.RTT, text, names)
+		trips, err = parseRoundTrips(s.Network.RTT, text, names)
 	}
 	if err != nil {
 		v.fail("network.rtt", "%v", err)
@@ -114,13 +114,13 @@ func (v *validation) regions(f *source) {
 			}
 		}
 	}
-	s.Links = append(links, s.Links...) // what a [[link]] says counts
+	s.Links = append(links, s.Links...) // a [[link]] overrides the table, because later links win
 }
 
-// distance checks the region of a section that describes clients.
-func (v *validation) distance(section, region string, delay *random.Distribution) {
+// checkClientRegion checks the region in the section clients, writers or readers.
+func (v *validator) checkClientRegion(section, region string, delay *random.Distribution) {
 	switch names := v.s.Cluster.Regions; {
-	case region == "" || !v.d.good(section):
+	case region == "" || !v.d.valid(section):
 	case delay != nil:
 		v.fail(section+".region", "cannot be combined with delay, because both say how far the clients are; remove one of them")
 	case names == nil:

@@ -88,15 +88,15 @@ func TestTimeoutsThatAreTooShortAreNamed(t *testing.T) {
 		{"loss of datagrams", "[network]\nloss = 0.01\nchannel = \"datagram\"\n", ""},
 		{"a long timeout", "[network]\ndelay = \"100ms\"\nloss = 0.01\n[raft]\nelection_timeout = \"1s-2s\"\n", ""},
 	} {
-		if got := load(t, least+c.add, Options{}).Advice().Error(); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+		if got := load(t, minimal+c.add, Options{}).Advice().Error(); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%s\ngot  %s\nwant %s", c.name, got, c.want)
 		}
 	}
 }
 
-// A case that takes its measurements from a file is right whatever flags choose.
+// A case that reads its delays from a file is valid regardless of which cells the flags select.
 func TestFlagsDoNotHideATable(t *testing.T) {
-	path := write(t, least+"[[case]]\nname = \"a\"\n\"disk.fsync\" = \"samples(x.csv)\"\n[[case]]\nname = \"b\"\n[[figure]]\nname = \"f\"\nmark = \"cdf\"\ny = \"elect_ms\"\n")
+	path := write(t, minimal+"[[case]]\nname = \"a\"\n\"disk.fsync\" = \"samples(x.csv)\"\n[[case]]\nname = \"b\"\n[[figure]]\nname = \"f\"\nmark = \"cdf\"\ny = \"elect_ms\"\n")
 	if err := os.WriteFile("x.csv", []byte("5ms\n6ms\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}

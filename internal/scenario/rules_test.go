@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -10,9 +9,9 @@ import (
 	"raftzab/results"
 )
 
-// claiming is a scenario that claims and judges.
-const claiming = `claims = ["E4", "R3"]
-` + least + `[sweep]
+// withClaims is a scenario with claims and rules.
+const withClaims = `claims = ["E4", "R3"]
+` + minimal + `[sweep]
 "cluster.voters" = [3, 5]
 [[verdict]]
 claim = "E4"
@@ -31,15 +30,15 @@ main = true
 `
 
 func TestAScenarioHasTheRulesOfItsFileWhateverFlagsChoose(t *testing.T) {
-	set := "cluster.voters=7" // no rule could name 5 then
+	set := "cluster.voters=7" // with this flag, no cell has the 5 voters that a rule names
 	seed := uint64(3)
 	for _, o := range []Options{{}, {Mode: "sim"}, {Systems: []string{"raft"}}, {Set: []string{set}}, {Seed: &seed, Trials: 2}} {
-		rules := load(t, claiming, o).Rules
+		rules := load(t, withClaims, o).Rules
 		if len(rules) != 2 || rules[0].Claim != "E4" || rules[0].Main || !rules[1].Main || rules[0].Limit != "or it is" || rules[1].N != 10 {
 			t.Errorf("%+v: %v", o, rules)
 		}
 	}
-	rules, err := Rules("manifest.json", []byte(claiming))
+	rules, err := Rules("manifest.json", []byte(withClaims))
 	if err != nil || len(rules) != 2 {
 		t.Fatalf("%v, %v", rules, err)
 	}
@@ -52,7 +51,7 @@ func TestAScenarioHasTheRulesOfItsFileWhateverFlagsChoose(t *testing.T) {
 // Only live trials have late_ms, and the flag leaves them out.
 func TestARuleMayNameColumnsThatFlagsLeaveOut(t *testing.T) {
 	text := `claims = ["R3"]
-` + least + `[[run]]
+` + minimal + `[[run]]
 mode = "live"
 systems = ["raft"]
 trials = 1
@@ -90,7 +89,7 @@ each`, `x.toml:16: verdict[0].n: 0 is too small; write 1 or more`},
 `, ``, `x.toml:21: verdict[1].says: is missing; write says = "One round of Zab always elects a leader."`},
 		{`holds = "share`, `hold = "share`, `x.toml:18: verdict[0].hold: unknown key; the nearest is verdict[0].holds`},
 	} {
-		_, err := Load([]string{write(t, strings.Replace(claiming, c.old, c.new, 1))}, Options{})
+		_, err := Load([]string{write(t, strings.Replace(withClaims, c.old, c.new, 1))}, Options{})
 		if err == nil {
 			t.Errorf("%s passes", c.new)
 			continue
@@ -103,21 +102,21 @@ each`, `x.toml:16: verdict[0].n: 0 is too small; write 1 or more`},
 	}
 }
 
-// A claim without a rule would stay without a verdict.
+// A claim without a rule would never get a verdict.
 func TestEveryClaimHasAVerdict(t *testing.T) {
-	_, err := Load([]string{write(t, "claims = [\"E4\"]\n"+least)}, Options{})
+	_, err := Load([]string{write(t, "claims = [\"E4\"]\n"+minimal)}, Options{})
 	if want := `x.toml:1: claims[0]: E4 has no verdict; add a [[verdict]] with claim = "E4", or remove it`; err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}
-	if _, err := LoadText("x.toml", []byte("claims = [\"E4\"]\n"+least), Options{}); err != nil {
+	if _, err := LoadText("x.toml", []byte("claims = [\"E4\"]\n"+minimal), Options{}); err != nil {
 		t.Errorf("in a manifest: %v", err)
 	}
 }
 
-// Cells that a system may leave out are not asked for.
+// Rules do not require cells that a system may skip.
 func TestRulesDoNotWaitForCellsThatAreSkipped(t *testing.T) {
 	text := `claims = ["R3"]
-` + strings.Replace(least, `["raft"]`, `["raft", "hashicorp"]
+` + strings.Replace(minimal, `["raft"]`, `["raft", "hashicorp"]
 unsupported = "skip"`, 1) + `[sweep]
 "cluster.observers" = [0, 1]
 [[verdict]]
@@ -140,11 +139,7 @@ holds = "n(hashicorp.elect_ms) == 1"
 }
 
 func TestClaimsOfTheExperimentsAreJudged(t *testing.T) {
-	files, _ := filepath.Glob("*.toml")
-	scenarios, err := Load(files, Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	scenarios := loadProject(t, Options{})
 	for _, s := range scenarios {
 		if len(s.Claims) > 0 && !slices.ContainsFunc(s.Rules, func(r *verdict.Rule) bool { return r.Claim == s.Claims[0] }) {
 			t.Errorf("%s judges no claim", s.Path)
@@ -152,13 +147,10 @@ func TestClaimsOfTheExperimentsAreJudged(t *testing.T) {
 	}
 }
 
-// One rule decides about a claim. Its data could contradict it, which one conversation cannot.
+// Exactly one rule decides each claim. Its data must be able to refute the claim, which a single conversation
+// cannot do.
 func TestEveryClaimHasOneMainRule(t *testing.T) {
-	files, _ := filepath.Glob("*.toml")
-	scenarios, err := Load(files, Options{})
-	if err != nil {
-		t.Fatal(err)
-	}
+	scenarios := loadProject(t, Options{})
 	main := map[string][]string{}
 	for _, s := range scenarios {
 		for _, r := range s.Rules {
@@ -178,7 +170,7 @@ func TestEveryClaimHasOneMainRule(t *testing.T) {
 	}
 }
 
-// What the quick tier leaves out changes nothing of what the full one asks for.
+// The keys of the quick tier do not change the runs of the full tier.
 func TestTextsThatDifferInTheQuickTierAreAlike(t *testing.T) {
 	const full = "[[run]]\nmode = \"sim\"\ntrials = 100\n"
 	quick := full + "quick = 10\n\n[quick]\ncases = [\"crash\"]\n"

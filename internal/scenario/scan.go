@@ -7,125 +7,124 @@ import (
 	"github.com/BurntSushi/toml"
 )
 
-// The TOML library gives a line to mistakes of syntax only. This file finds the
-// line of every key of a text that is known to be TOML: it reads keys, and skips
-// over values. That it finds the same keys in the same order as the library is
-// checked on every file (locate) and by a fuzz test.
+// The TOML library reports line numbers only for syntax errors. The scanner in this file finds the line of
+// every key. It reads keys and skips values. It must find the same keys in the same order as the library. The
+// function buildTree checks this for every file, and so does a fuzz test.
 
-// deepest is how far arrays and inline tables may nest. No key needs more than
-// three; the library would take seconds to read a megabyte of brackets.
-const deepest = 32
+// maxNesting is the maximum depth of nested arrays and inline tables. No key needs more than three levels.
+// The library would take seconds to parse a megabyte of brackets.
+const maxNesting = 32
 
-// A located is a key as the text has it.
-type located struct {
-	key  []string // with the tables it stands in, without places in arrays
-	path string   // with them: fault[0].kind
+// A keyPosition is a key and its position in the text.
+type keyPosition struct {
+	key  []string // enclosing tables and name of the key, without array indexes
+	path string   // full path with array indexes, such as fault[0].kind
 	line int
 }
 
-// A scanner walks over a text once. On what is no TOML it ends somewhere with
-// something: the library then says what is wrong.
+// A scanner makes one pass over a text. On invalid TOML it terminates with an arbitrary result, and the
+// library reports the error.
 type scanner struct {
 	text    string
 	pos     int
 	line    int
-	keys    []located
-	values  map[string]int // line of each path, elements of arrays included
-	order   map[string]int // in which order the paths came
-	tables  map[string]int // how many [[headers]] of this path there were
-	tooDeep int            // line where nesting passed deepest; 0: nowhere
+	keys    []keyPosition
+	lines   map[string]int // line of each path, including array elements
+	order   map[string]int // position of each path in the order of appearance
+	tables  map[string]int // number of [[headers]] seen for each path
+	tooDeep int            // line where nesting exceeded maxNesting, or 0
 }
 
 // scan finds the keys of text.
 func scan(text string) *scanner {
-	s := &scanner{text: strings.TrimPrefix(text, "\xef\xbb\xbf"), line: 1, values: map[string]int{}, order: map[string]int{}, tables: map[string]int{}}
+	s := &scanner{text: strings.TrimPrefix(text, "\xef\xbb\xbf"), line: 1, lines: map[string]int{}, order: map[string]int{}, tables: map[string]int{}}
 	var header []string
-	for s.blank(true); s.pos < len(s.text) && s.tooDeep == 0; s.blank(true) {
+	for s.skipSpace(true); s.pos < len(s.text) && s.tooDeep == 0; s.skipSpace(true) {
 		line := s.line
-		if s.take('[') {
-			array := s.take('[')
-			header = s.name()
+		if s.accept('[') {
+			array := s.accept('[')
+			header = s.scanKey()
 			path := s.resolve(header[:max(0, len(header)-1)], "")
 			if len(header) > 0 {
 				path = join(path, header[len(header)-1])
 			}
 			if array {
-				s.note(path, line)
+				s.recordLine(path, line)
 				s.tables[path]++
 				path = element(path, s.tables[path]-1)
 			}
-			s.found(header, path, line)
-			s.rest()
+			s.addKey(header, path, line)
+			s.skipLine()
 			continue
 		}
-		if !s.pair(header, s.resolve(header, ""), 0) {
-			s.rest() // no TOML
+		if !s.scanPair(header, s.resolve(header, ""), 0) {
+			s.skipLine() // invalid TOML
 		}
-		s.rest()
+		s.skipLine()
 	}
 	return s
 }
 
-// pair reads key = value inside the table called outer.
-func (s *scanner) pair(outer []string, path string, depth int) bool {
+// scanPair scans key = value in the table outer, and reports whether it found such a pair.
+func (s *scanner) scanPair(outer []string, path string, depth int) bool {
 	line, start := s.line, s.pos
-	name := s.name()
-	if !s.take('=') || len(name) == 0 {
+	name := s.scanKey()
+	if !s.accept('=') || len(name) == 0 {
 		return false
 	}
 	key := append(append([]string(nil), outer...), name...)
 	path = join(s.resolve(name[:len(name)-1], path), name[len(name)-1])
-	s.found(key, path, line)
-	s.blank(false)
-	s.value(key, path, depth)
+	s.addKey(key, path, line)
+	s.skipSpace(false)
+	s.skipValue(key, path, depth)
 	return s.pos > start
 }
 
-// value skips over a value; keys of inline tables in it are found.
-func (s *scanner) value(key []string, path string, depth int) {
-	if depth > deepest {
+// skipValue skips a value, but records the keys of inline tables in it.
+func (s *scanner) skipValue(key []string, path string, depth int) {
+	if depth > maxNesting {
 		s.tooDeep, s.pos = s.line, len(s.text)
 		return
 	}
 	switch {
-	case s.take('['):
+	case s.accept('['):
 		for i := 0; ; i++ {
-			for s.blank(true); s.take(','); s.blank(true) {
+			for s.skipSpace(true); s.accept(','); s.skipSpace(true) {
 			}
-			if s.pos == len(s.text) || s.take(']') {
+			if s.pos == len(s.text) || s.accept(']') {
 				return
 			}
 			start := s.pos
-			s.note(element(path, i), s.line)
-			s.value(key, element(path, i), depth+1)
+			s.recordLine(element(path, i), s.line)
+			s.skipValue(key, element(path, i), depth+1)
 			if s.pos == start {
-				s.pos++ // no TOML
+				s.pos++ // invalid TOML
 			}
 		}
-	case s.take('{'):
+	case s.accept('{'):
 		for {
-			for s.blank(true); s.take(','); s.blank(true) {
+			for s.skipSpace(true); s.accept(','); s.skipSpace(true) {
 			}
-			if s.pos == len(s.text) || s.take('}') {
+			if s.pos == len(s.text) || s.accept('}') {
 				return
 			}
-			if start := s.pos; !s.pair(key, path, depth+1) && s.pos == start {
-				s.pos++ // no TOML
+			if start := s.pos; !s.scanPair(key, path, depth+1) && s.pos == start {
+				s.pos++ // invalid TOML
 			}
 		}
 	case strings.HasPrefix(s.text[s.pos:], `"""`), strings.HasPrefix(s.text[s.pos:], `'''`):
-		s.long()
+		s.skipMultilineString()
 	case s.peek() == '"', s.peek() == '\'':
-		s.short()
-	default: // a number, a truth or a date: dates may hold a blank
+		s.skipString()
+	default: // a number, a boolean or a date; a date can contain a space
 		for s.pos < len(s.text) && !strings.ContainsRune(",]}#\n", rune(s.text[s.pos])) {
 			s.pos++
 		}
 	}
 }
 
-// on is the origin of the first key of a line, of the line itself if it has none.
-func (s *scanner) on(file string, line int) origin {
+// originOfLine returns the origin of the first key on a line. If the line has no key, the origin has none.
+func (s *scanner) originOfLine(file string, line int) origin {
 	for _, k := range s.keys {
 		if k.line == line {
 			return origin{file, line, k.path}
@@ -134,16 +133,16 @@ func (s *scanner) on(file string, line int) origin {
 	return origin{file, line, ""}
 }
 
-// name reads a dotted key, and the bracket that ends a header.
-func (s *scanner) name() (parts []string) {
+// scanKey scans a dotted key and returns its parts.
+func (s *scanner) scanKey() (parts []string) {
 	for {
-		s.blank(false)
+		s.skipSpace(false)
 		switch c := s.peek(); {
 		case c == '"' || c == '\'':
-			parts = append(parts, unquote(s.short()))
+			parts = append(parts, unquote(s.skipString()))
 		default:
 			start := s.pos
-			for bare(s.peek()) {
+			for isBareKeyChar(s.peek()) {
 				s.pos++
 			}
 			if start == s.pos {
@@ -151,34 +150,34 @@ func (s *scanner) name() (parts []string) {
 			}
 			parts = append(parts, s.text[start:s.pos])
 		}
-		s.blank(false)
-		if !s.take('.') {
+		s.skipSpace(false)
+		if !s.accept('.') {
 			return parts
 		}
 	}
 }
 
-// short skips over a string of one line and returns it with its quotes.
-func (s *scanner) short() string {
+// skipString skips a single-line string and returns it with its quotes.
+func (s *scanner) skipString() string {
 	start, quote := s.pos, s.text[s.pos]
 	for s.pos++; s.pos < len(s.text) && s.text[s.pos] != quote && s.text[s.pos] != '\n'; s.pos++ {
 		if s.text[s.pos] == '\\' && quote == '"' && s.pos+1 < len(s.text) && s.text[s.pos+1] != '\n' {
 			s.pos++
 		}
 	}
-	s.take(quote)
+	s.accept(quote)
 	return s.text[start:s.pos]
 }
 
-// long skips over a string of many lines. It may end in up to two quotes of its own.
-func (s *scanner) long() {
+// skipMultilineString skips a multi-line string. Its content can end with up to two quotes.
+func (s *scanner) skipMultilineString() {
 	quote := s.text[s.pos]
 	end := strings.Repeat(string(quote), 3)
 	for s.pos += 3; s.pos < len(s.text); s.pos++ {
 		if strings.HasPrefix(s.text[s.pos:], end) {
 			s.pos += 3
 			for range 2 {
-				s.take(quote)
+				s.accept(quote)
 			}
 			return
 		}
@@ -191,8 +190,8 @@ func (s *scanner) long() {
 	}
 }
 
-// blank skips over blanks; with lines, over comments and ends of lines too.
-func (s *scanner) blank(lines bool) {
+// skipSpace skips white space. If lines is true, it also skips comments and line breaks.
+func (s *scanner) skipSpace(lines bool) {
 	for ; s.pos < len(s.text); s.pos++ {
 		switch c := s.text[s.pos]; {
 		case c == ' ' || c == '\t' || c == '\r':
@@ -208,8 +207,8 @@ func (s *scanner) blank(lines bool) {
 	}
 }
 
-// rest skips to the end of the line.
-func (s *scanner) rest() {
+// skipLine skips to the end of the line.
+func (s *scanner) skipLine() {
 	for s.pos < len(s.text) && s.text[s.pos] != '\n' {
 		s.pos++
 	}
@@ -222,7 +221,7 @@ func (s *scanner) peek() byte {
 	return 0
 }
 
-func (s *scanner) take(c byte) bool {
+func (s *scanner) accept(c byte) bool {
 	if s.peek() != c || s.pos == len(s.text) {
 		return false
 	}
@@ -230,35 +229,34 @@ func (s *scanner) take(c byte) bool {
 	return true
 }
 
-func (s *scanner) found(key []string, path string, line int) {
-	s.keys = append(s.keys, located{key, path, line})
-	s.note(path, line)
+func (s *scanner) addKey(key []string, path string, line int) {
+	s.keys = append(s.keys, keyPosition{key, path, line})
+	s.recordLine(path, line)
 }
 
-// note remembers the first line of a path.
-func (s *scanner) note(path string, line int) {
-	if _, ok := s.values[path]; !ok {
-		s.values[path], s.order[path] = line, len(s.order)
+// recordLine records the line on which a path first appears.
+func (s *scanner) recordLine(path string, line int) {
+	if _, ok := s.lines[path]; !ok {
+		s.lines[path], s.order[path] = line, len(s.order)
 	}
 }
 
-// resolve appends names to a path. A name that is an array of tables means its
-// last element.
+// resolve appends names to a path. The name of an array of tables refers to the array's last element.
 func (s *scanner) resolve(names []string, path string) string {
 	for _, name := range names {
 		path = join(path, name)
 		if n := s.tables[path]; n > 0 {
 			path = element(path, n-1)
 		}
-		s.note(path, s.line)
+		s.recordLine(path, s.line)
 	}
 	return path
 }
 
-// join appends a name to a path, quoted if TOML wants it so.
+// join appends a name to a path. It quotes the name if TOML requires that.
 func join(path, name string) string {
 	for i := range len(name) {
-		if !bare(name[i]) {
+		if !isBareKeyChar(name[i]) {
 			name = strconv.Quote(name)
 			break
 		}
@@ -274,11 +272,11 @@ func join(path, name string) string {
 
 func element(path string, i int) string { return path + "[" + strconv.Itoa(i) + "]" }
 
-func bare(c byte) bool {
+func isBareKeyChar(c byte) bool {
 	return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_' || c == '-'
 }
 
-// unquote returns what a quoted key means; the library knows the escapes.
+// unquote returns the name in a quoted key. The TOML library decodes escape sequences.
 func unquote(s string) string {
 	if !strings.Contains(s, `\`) || s[0] == '\'' {
 		return strings.Trim(s, s[:1])

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 
@@ -27,8 +26,8 @@ n = 8
 p = 9
 `)
 	for path, line := range map[string]int{"a": 1, `"c.d"`: 2, "f": 5, "f.g.h.i": 6, "f.g.h.j[1].l": 8, "m": 10, "m[0].n": 11, "m[1].n": 13, "m[1].o.p": 15} {
-		if s.values[path] != line {
-			t.Errorf("%s is on line %d, found on %d", path, line, s.values[path])
+		if s.lines[path] != line {
+			t.Errorf("%s is on line %d, found on %d", path, line, s.lines[path])
 		}
 	}
 	for _, k := range s.keys {
@@ -39,8 +38,7 @@ p = 9
 }
 
 func FuzzScanAgreesWithTheLibraryAboutKeys(f *testing.F) {
-	files, _ := filepath.Glob("*.toml")
-	for _, file := range files {
+	for _, file := range projectFiles(f) {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			f.Fatal(err)
@@ -54,7 +52,7 @@ func FuzzScanAgreesWithTheLibraryAboutKeys(f *testing.F) {
 		f.Add(text)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		s := scan(text) // must end, whatever the text is
+		s := scan(text) // must terminate on any text
 		if s.tooDeep > 0 {
 			return
 		}

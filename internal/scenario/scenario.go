@@ -1,14 +1,13 @@
-// Package scenario reads scenario files. It reports all errors at once, each with its
-// line and what to write instead, and expands a scenario into cells, which package run
-// measures.
+// Package scenario reads scenario files and expands them into cells, which package run measures. It reports
+// all errors at once. Each error has a line number and says what to write instead.
 //
 // A file is processed in these steps:
 //
-//	scan      find the line of each key
-//	locate    build a tree of values that know their lines
-//	decode    read the tree into the types document and run.Settings
-//	expand    build one tree per cell: the base, then case, sweep value and flags, then overrides for one product
-//	validate  check each cell
+//	scan       find the line of each key
+//	buildTree  build a tree of values with their lines
+//	decode     decode the tree into the types document and run.Settings
+//	expand     build one tree per cell: the base, then case, sweep value and flags, then overrides for one product
+//	validate   check each cell
 package scenario
 
 import (
@@ -19,28 +18,28 @@ import (
 	"raftzab/results"
 )
 
-// A Scenario is a file, read and expanded.
+// A Scenario is a scenario file that has been read and expanded into cells.
 type Scenario struct {
-	Name      string // of the file, without .toml: names its folder of results
+	Name      string // file name without .toml; also the name of the results folder
 	Path      string
 	Title     string
 	Question  string
 	Claims    []string
-	Minutes   float64 // that all of it takes on two cores; 0: the file does not say
+	Minutes   float64 // duration of a full run on two cores; 0 if not specified
 	Seed      uint64
-	Text      []byte            // as read
-	Tables    map[string]string // by name: files with measured delays in its folder that it uses
-	SweptKeys []string          // in the order of the file
-	Added     []string          // those of results.Added that it writes: all, unless it repeats the run of an earlier version
+	Text      []byte            // content of the file
+	Tables    map[string]string // delay tables that the scenario uses, by file name
+	SweptKeys []string          // keys of [sweep], in file order
+	Added     []string          // columns of results.Added to write; all, unless an old run is repeated
 	Cells     []run.Cell
-	Rules     []*verdict.Rule // by which its claims are judged: those of the file, whatever flags say
+	Rules     []*verdict.Rule // rules that evaluate the claims; flags do not change them
 
 	skipped  []results.Skipped
 	warnings Problems
 	advice   Problems
 }
 
-// Skipped returns the cells that unsupported = "skip" leaves out, and why.
+// Skipped returns the cells that unsupported = "skip" excludes, with the reasons.
 func (s *Scenario) Skipped() []results.Skipped { return s.skipped }
 
 // Warnings returns settings of the file that have no effect, each with its line.
@@ -52,15 +51,15 @@ func (s *Scenario) Asked() (names []string) {
 		if c.Name == "boot" || c.Added && !slices.Contains(s.Added, c.Name) { // boot is only in live files
 			continue
 		}
-		if c.Group == "added" || slices.ContainsFunc(s.Cells, func(cell run.Cell) bool { return asks(&cell, &c) }) {
+		if c.Group == "added" || slices.ContainsFunc(s.Cells, func(cell run.Cell) bool { return needsColumn(&cell, &c) }) {
 			names = append(names, c.Name)
 		}
 	}
 	return names
 }
 
-// asks reports whether a cell needs an optional column.
-func asks(cell *run.Cell, c *results.Column) bool {
+// needsColumn reports whether a cell needs an optional column.
+func needsColumn(cell *run.Cell, c *results.Column) bool {
 	switch s := &cell.Settings; c.Group {
 	case "phase":
 		return s.Staged()
@@ -76,23 +75,23 @@ func asks(cell *run.Cell, c *results.Column) bool {
 	return false
 }
 
-// Reads reports whether some cell has clients that read: there is a reads file then.
+// Reads reports whether some cell has clients that read. If so, the results have a reads file.
 func (s *Scenario) Reads() bool {
 	return slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Workload.Reads > 0 })
 }
 
-// Windows reports whether some cell has a time series: there is a windows file then.
+// Windows reports whether some cell records a time series. If so, the results have a windows file.
 func (s *Scenario) Windows() bool {
 	return slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Workload.Window > 0 })
 }
 
-// Timeline reports whether some cell has a timeline: there is a timeline file then.
+// Timeline reports whether some cell records a timeline. If so, the results have a timeline file.
 func (s *Scenario) Timeline() bool {
 	return slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Probe.Timeline > 0 })
 }
 
-// Histograms reports whether some cell tells how soon writes are visible: there is a
-// histograms file then.
+// Histograms reports whether some cell measures how soon writes become visible. If so, the results have a
+// histograms file.
 func (s *Scenario) Histograms() bool {
 	return slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Workload.Batches > 0 })
 }

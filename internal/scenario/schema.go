@@ -14,20 +14,19 @@ import (
 	"raftzab/results"
 )
 
-// A document is a scenario file. What it says about cells is run.Settings, and
-// the tags there and here are the whole schema: the decoder reads by them,
-// and Reference is made of them.
+// A document is a decoded scenario file. The struct tags of document and run.Settings form the whole schema.
+// Both the decoder and Reference use these tags.
 type document struct {
-	Title    string   `toml:"title" required:"true" example:"\"Split votes\"" doc:"title of the experiment; figures without a title of their own use it"`
-	Question string   `toml:"question" required:"true" example:"\"How often are votes shared out?\"" doc:"question that the experiment answers"`
-	Claims   []string `toml:"claims" example:"[\"R3\"]" doc:"claims that the experiment tests: R1-R11, D1-D5, E1-E6"`
-	Minutes  float64  `toml:"minutes" doc:"approximate duration in minutes on two cores; for information only"`
-	Seed     uint64   `toml:"seed" required:"true" doc:"seed of all random numbers of all trials"`
-	Runs     []entry  `toml:"run" doc:"systems to run; at least one section"`
+	Title    string    `toml:"title" required:"true" example:"\"Split votes\"" doc:"title of the experiment; figures without a title of their own use it"`
+	Question string    `toml:"question" required:"true" example:"\"How often are votes shared out?\"" doc:"question that the experiment answers"`
+	Claims   []string  `toml:"claims" example:"[\"R3\"]" doc:"claims that the experiment tests: R1-R11, D1-D5, E1-E6"`
+	Minutes  float64   `toml:"minutes" doc:"approximate duration in minutes on two cores; for information only"`
+	Seed     uint64    `toml:"seed" required:"true" doc:"seed of all random numbers of all trials"`
+	Runs     []runSpec `toml:"run" doc:"systems to run; at least one section"`
 	settings
 	Cases    *node           `toml:"case" doc:"settings that belong together: a name, an optional label for figures, and any keys, written as \"network.loss\" or \"fault[0].kind\". Each case runs with all systems that use at least one of its keys; one without keys runs with all"`
 	Figures  []figure.Figure `toml:"figure" doc:"a figure of the results; changing it does not change the run. Default: figures that fit the scenario. See [Figures](../figures.md)"`
-	Verdicts []stated        `toml:"verdict" doc:"a rule that evaluates a part of a claim with the data; each claim in claims needs at least one. See [Verdicts](../verdicts.md)"`
+	Verdicts []verdictSpec   `toml:"verdict" doc:"a rule that evaluates a part of a claim with the data; each claim in claims needs at least one. See [Verdicts](../verdicts.md)"`
 	Quick    *node           `toml:"quick" doc:"cases and swept values of the quick tier: cases = [names], and lists of values for swept keys, such as \"cluster.voters\" = [3]. Default: all"`
 	Sweep    *node           `toml:"sweep" doc:"lists of values for any keys, such as \"cluster.voters\" = [3, 5]. All combinations run. A system runs with the swept keys that it uses, and once if it uses none"`
 }
@@ -36,8 +35,8 @@ type document struct {
 // each product.
 type settings struct{ run.Settings }
 
-// An entry is one [[run]].
-type entry struct {
+// A runSpec is one [[run]] section.
+type runSpec struct {
 	Mode        string   `toml:"mode" required:"true" oneof:"sim,live,conversation" doc:"\"sim\": simulated time. \"live\": real processes. \"conversation\": the scripts in raft/testdata or zab/testdata; other sections do not affect them."`
 	Systems     []string `toml:"systems" required:"true" example:"[\"raft\", \"zab\"]" doc:"systems to run; mixed is ZooKeeper with some servers of this project"`
 	Trials      int      `toml:"trials" required:"true" example:"1000" least:"1" doc:"number of trials per cell (a combination of mode, system, case and swept values); 1 for conversations"`
@@ -51,12 +50,12 @@ type entry struct {
 	QuickSweep  *node    `toml:"quick_sweep" doc:"of these, the values that this run keeps in the quick tier; default: all"`
 	Set         *node    `toml:"set" doc:"settings of this run alone, such as { warmup = \"5s\" }. They are not in the data files, only in the manifest. So use a case for what figures should compare. Default: none"`
 
-	sweep, quickSweep selection // Sweep, QuickSweep and Set, once they are read
+	sweep, quickSweep selection // decoded forms of Sweep and QuickSweep
 	sets              []assignment
 }
 
-// A stated is one [[verdict]]: verdict.Rule as a file has it.
-type stated struct {
+// A verdictSpec is one [[verdict]] section. It is compiled into a verdict.Rule.
+type verdictSpec struct {
 	Claim   string   `toml:"claim" required:"true" example:"\"E4\"" doc:"one of claims"`
 	Main    bool     `toml:"main" doc:"this rule alone decides the claim; the claim's other rules are listed below it. One rule of a claim can have it, in one scenario. Default: the claim is made of all its rules"`
 	Says    string   `toml:"says" required:"true" example:"\"One round of Zab always elects a leader.\"" doc:"the part of the claim that is tested, as a sentence"`
@@ -71,17 +70,17 @@ type stated struct {
 
 // A field is one key of the schema.
 type field struct {
-	name     string
-	index    []int // nil for the section of a product, which is no field of a struct
-	typ      reflect.Type
-	doc      string
-	standard string // the default, as text
-	unit     string
-	example  string
-	least    string
-	most     string
-	oneof    []string
-	required bool
+	name        string
+	index       []int // nil for the section of a product, which is not a struct field
+	typ         reflect.Type
+	doc         string
+	defaultText string // default value, as text
+	unit        string
+	example     string
+	minimum     string
+	maximum     string
+	oneof       []string
+	required    bool
 }
 
 // fieldCache caches the results of fields. Without it, reading tags takes most of the time of Load.
@@ -100,15 +99,15 @@ func fields(t reflect.Type) []field {
 			continue
 		}
 		name, _, _ = strings.Cut(name, ",")
-		x := field{name: name, index: f.Index, typ: f.Type, doc: f.Tag.Get("doc"), standard: f.Tag.Get("default"), unit: f.Tag.Get("unit"),
-			example: f.Tag.Get("example"), least: f.Tag.Get("least"), most: f.Tag.Get("most"), required: f.Tag.Get("required") != ""}
+		x := field{name: name, index: f.Index, typ: f.Type, doc: f.Tag.Get("doc"), defaultText: f.Tag.Get("default"), unit: f.Tag.Get("unit"),
+			example: f.Tag.Get("example"), minimum: f.Tag.Get("least"), maximum: f.Tag.Get("most"), required: f.Tag.Get("required") != ""}
 		if s := f.Tag.Get("oneof"); s != "" {
 			x.oneof = strings.Split(s, ",")
 		}
 		switch {
 		case t == figureType:
 			x.doc = figure.Docs[name]
-		case t == entryType && name == "systems":
+		case t == runSpecType && name == "systems":
 			x.doc += ". The systems are " + systemsAndModes()
 		case name == "columns":
 			x.oneof = results.ColumnsIn("columns")
@@ -138,37 +137,36 @@ var (
 	textUnmarshaler = reflect.TypeFor[encoding.TextUnmarshaler]()
 	documentType    = reflect.TypeFor[document]()
 	settingsType    = reflect.TypeFor[settings]()
-	entryType       = reflect.TypeFor[entry]()
-	statedType      = reflect.TypeFor[stated]()
+	runSpecType     = reflect.TypeFor[runSpec]()
+	verdictSpecType = reflect.TypeFor[verdictSpec]()
 	figureType      = reflect.TypeFor[figure.Figure]()
 	nodeType        = reflect.TypeFor[*node]()
-	plannedType     = reflect.TypeFor[run.FaultSpec]()
+	faultSpecType   = reflect.TypeFor[run.FaultSpec]()
 )
 
 func isText(t reflect.Type) bool { return reflect.PointerTo(t).Implements(textUnmarshaler) }
 
-// isSection reports whether t is a [section]; isList, whether it is an array of them.
+// isSection reports whether t is a [section]. isList reports whether t is an array of sections.
 func isSection(t reflect.Type) bool { return t.Kind() == reflect.Struct && !isText(t) }
 func isList(t reflect.Type) bool    { return t.Kind() == reflect.Slice && isSection(t.Elem()) }
 
-// at returns the field that a path names under t, which is a single setting and
-// no section.
-func at(t reflect.Type, path []step) (field, error) {
-	section, said := "", ""
+// fieldAt returns the field that path names in t. The path must name a single key, not a section.
+func fieldAt(t reflect.Type, path []step) (field, error) {
+	section, sectionPath := "", ""
 	for i, st := range path {
 		f, ok := lookup(t, st.name)
 		if !ok {
-			return f, fmt.Errorf("unknown key; %s", suggest(section, said, st.name))
+			return f, fmt.Errorf("unknown key; %s", suggest(section, sectionPath, st.name))
 		}
 		last := i == len(path)-1
-		section, said = join(section, st.name), join(said, st.name)
+		section, sectionPath = join(section, st.name), join(sectionPath, st.name)
 		switch {
-		case isList(f.typ) && len(st.places) != 1:
+		case isList(f.typ) && len(st.indexes) != 1:
 			return f, fmt.Errorf("%s is a list of sections; write for instance %s[0]%s", st.name, st.name, firstKey(f.typ.Elem()))
-		case !isList(f.typ) && st.places != nil:
-			return f, fmt.Errorf("%s can only be set as a whole; write it without [%d]", st.name, st.places[0])
+		case !isList(f.typ) && st.indexes != nil:
+			return f, fmt.Errorf("%s can only be set as a whole; write it without [%d]", st.name, st.indexes[0])
 		case isList(f.typ) && !last:
-			t, said = f.typ.Elem(), element(said, st.places[0])
+			t, sectionPath = f.typ.Elem(), element(sectionPath, st.indexes[0])
 		case isSection(f.typ) && !last:
 			t = f.typ
 		case isList(f.typ) || isSection(f.typ):
@@ -190,15 +188,15 @@ func at(t reflect.Type, path []step) (field, error) {
 
 func firstKey(t reflect.Type) string { return "." + fields(t)[0].name }
 
-// A known is a key that exists.
-type known struct{ section, name string }
+// A schemaKey identifies a key of the schema.
+type schemaKey struct{ section, name string }
 
 // allKeys returns all keys and sections, in the order of the schema.
-func allKeys() (out []known) {
+func allKeys() (out []schemaKey) {
 	var walk func(t reflect.Type, section string)
 	walk = func(t reflect.Type, section string) {
 		for _, f := range fields(t) {
-			out = append(out, known{section, f.name})
+			out = append(out, schemaKey{section, f.name})
 			if isSection(f.typ) {
 				walk(f.typ, join(section, f.name))
 			} else if isList(f.typ) {
@@ -210,8 +208,8 @@ func allKeys() (out []known) {
 	return out
 }
 
-// Keys lists all keys that a flag can set, in the order of the schema. Of a list of sections it has the
-// keys of the first: fault[0].kind.
+// Keys lists all keys that a flag can set, in the order of the schema. For an array of sections it lists the
+// keys of the first element, such as fault[0].kind.
 func Keys() (keys []string) {
 	var walk func(t reflect.Type, section string)
 	walk = func(t reflect.Type, section string) {
@@ -230,22 +228,22 @@ func Keys() (keys []string) {
 	return keys
 }
 
-// instead has what to write for keys that other programs have.
-var instead = map[string]string{
+// foreignKeyHints says what to write instead of keys that users know from other programs.
+var foreignKeyHints = map[string]string{
 	"jitter": `write the jitter into %s.delay, for instance delay = "uniform(4ms, 6ms)"`,
 }
 
-// suggest names the known key that is probably meant by name in section: one that differs
-// in few letters, or has the right name and is in another section. If there is none, it
-// lists the keys of the section. said is the section with places in lists.
-func suggest(section, said, name string) string {
-	own := keysOf(section)
-	if text, ok := instead[name]; ok && slices.Contains(own, "delay") {
-		return fmt.Sprintf(text, said)
+// suggest returns a hint for an unknown key in a section. The hint names a key with a similar spelling, in
+// this section or another. If no key is similar, the hint lists the section's keys or points to the
+// reference. The argument sectionPath is the section with its list indexes.
+func suggest(section, sectionPath, name string) string {
+	sectionKeys := keysOf(section)
+	if text, ok := foreignKeyHints[name]; ok && slices.Contains(sectionKeys, "delay") {
+		return fmt.Sprintf(text, sectionPath)
 	}
-	best, least := known{}, -1
+	best, bestDistance := schemaKey{}, -1
 	for _, k := range allKeys() {
-		d := distance(name, k.name)
+		d := editDistance(name, k.name)
 		switch {
 		case k.section == section && d <= (len(name)+2)/3:
 			d *= 2
@@ -254,17 +252,17 @@ func suggest(section, said, name string) string {
 		default:
 			continue
 		}
-		if least < 0 || d < least {
-			best, least = k, d
+		if bestDistance < 0 || d < bestDistance {
+			best, bestDistance = k, d
 		}
 	}
 	switch {
-	case least < 0 && section != "" && len(own) <= 12:
-		return fmt.Sprintf("[%s] has the keys %s", section, strings.Join(own, ", "))
-	case least < 0:
+	case bestDistance < 0 && section != "" && len(sectionKeys) <= 12:
+		return fmt.Sprintf("[%s] has the keys %s", section, strings.Join(sectionKeys, ", "))
+	case bestDistance < 0:
 		return "docs/reference/keys.md describes all keys"
 	case best.section == section:
-		return "the nearest is " + join(said, best.name)
+		return "the nearest is " + join(sectionPath, best.name)
 	case best.section == "":
 		return "the nearest is " + best.name + ", which stands above the first [section]"
 	}

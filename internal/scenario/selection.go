@@ -7,18 +7,20 @@ import (
 	"raftzab/results"
 )
 
-// A selection keeps some values of swept keys, as text. It keeps all values of the keys that it lacks.
+// A selection maps swept keys to the values that are selected, as text. A key that is not in the map has all
+// its values selected.
 type selection map[string][]string
 
-// keeps reports whether the selection has the swept values of a cell.
+// keeps reports whether the selection includes all swept values of a cell.
 func (s selection) keeps(swept []results.Setting) bool {
 	return !slices.ContainsFunc(swept, func(w results.Setting) bool {
-		kept, ok := s[w.Key]
-		return ok && w.Value != "" && !slices.Contains(kept, w.Value)
+		values, ok := s[w.Key]
+		return ok && w.Value != "" && !slices.Contains(values, w.Value)
 	})
 }
 
-// readSelection reads a table with lists of swept values, and of cases if withCases is true.
+// readSelection reads a table with lists of swept values. If withCases is true, the table can also list
+// cases.
 func (x *expansion) readSelection(n *node, withCases bool) selection {
 	if n == nil {
 		return nil
@@ -42,32 +44,33 @@ func (x *expansion) readSelection(n *node, withCases bool) selection {
 		switch {
 		case !slices.Contains(keys, a.path):
 			x.f.r.add(a.value.at, "%s; the nearest is %s", unknown, nearest(a.path, keys))
-		case x.isSet(a.path): // a flag has replaced all values
+		case x.isSetByFlag(a.path): // a flag has replaced all values
 		case !ok || len(list) == 0:
 			x.f.r.add(a.value.at, "has no values; write a list")
 		default:
-			s[a.path] = x.among(list, x.choices(a.path))
+			s[a.path] = x.selectValues(list, x.choices(a.path))
 		}
 	}
 	return s
 }
 
-// among returns the values of a list as the file has them elsewhere.
-func (x *expansion) among(list []*node, choices []string) (kept []string) {
+// selectValues returns the values of a list in the spelling that choices has. It reports values that are not
+// in choices.
+func (x *expansion) selectValues(list []*node, choices []string) (selected []string) {
 	for _, v := range list {
 		switch text := v.text(); {
 		case slices.Contains(choices, text):
-			kept = append(kept, text)
-		case slices.Contains(choices, plain(text)):
-			kept = append(kept, plain(text))
+			selected = append(selected, text)
+		case slices.Contains(choices, normalizeTime(text)):
+			selected = append(selected, normalizeTime(text))
 		default:
 			x.f.r.add(v.at, "%s is not a value in this file; the nearest is %s", text, nearest(text, choices))
 		}
 	}
-	return kept
+	return selected
 }
 
-// choices are the names of the cases, or the values of a swept key.
+// choices returns the case names if path is "cases", and otherwise the values of the swept key.
 func (x *expansion) choices(path string) (texts []string) {
 	if path == "cases" {
 		for _, c := range x.cases {
@@ -84,13 +87,13 @@ func (x *expansion) choices(path string) (texts []string) {
 	return texts
 }
 
-// isSet reports whether a flag gives a key its value.
-func (x *expansion) isSet(path string) bool {
-	return slices.ContainsFunc(x.sets, func(a assignment) bool { return a.path == path })
+// isSetByFlag reports whether --set assigns a value to a key.
+func (x *expansion) isSetByFlag(path string) bool {
+	return slices.ContainsFunc(x.flagSets, func(a assignment) bool { return a.path == path })
 }
 
-// readTables reads the tables sweep, quick_sweep and set of a [[run]].
-func (x *expansion) readTables(e *entry) {
+// readRunTables reads the tables sweep, quick_sweep and set of a [[run]].
+func (x *expansion) readRunTables(e *runSpec) {
 	for _, n := range []*node{e.Sweep, e.QuickSweep, e.Set} {
 		if n != nil && run.Mode(e.Mode) == run.Conversation {
 			x.f.r.add(n.at, "has no effect on conversations; remove it")
@@ -114,14 +117,14 @@ func (x *expansion) readTables(e *entry) {
 		return
 	}
 	for _, a := range flatten(t, "") {
-		inCase := func(c oneCase) bool {
+		inCase := func(c caseSpec) bool {
 			return slices.ContainsFunc(c.sets, func(b assignment) bool { return b.path == a.path })
 		}
 		switch {
 		case slices.Contains(x.f.scenario.SweptKeys, a.path) || slices.ContainsFunc(x.cases, inCase):
 			x.f.r.add(a.value.at, "is also set by a case or by [sweep]; remove it from one of them")
-		case x.fits(a):
-			e.sets = append(e.sets, assignment{a.path, a.value.from(a.value.at)})
+		case x.checkAssignment(a):
+			e.sets = append(e.sets, assignment{a.path, a.value.withOrigin(a.value.at)})
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"raftzab/results"
 )
 
-// lookupSystem returns the system of a name; nil if there is none.
+// lookupSystem returns the system with the given name, or nil.
 func lookupSystem(name string) *run.System {
 	for _, s := range run.Systems {
 		if s.Name == name {
@@ -48,17 +48,17 @@ func productSections() (all []field) {
 	return all
 }
 
-// simulated are keys of [network] that say nothing about a real one.
-var simulated = []string{"network.channel", "network.rto_min", "network.rto_max"}
+// simOnlyKeys lists the keys of [network] that do not apply to a real network.
+var simOnlyKeys = []string{"network.channel", "network.rto_min", "network.rto_max"}
 
-// governs reports whether a key says anything about a system where it runs. The
-// sections of a protocol and of a product do for their own; the network does not
-// on the loopback interface, nor do the simulated disk and processor in life.
-func governs(path string, s *run.System, e *entry) bool {
+// affects reports whether a key affects a system in a [[run]]. The section of a protocol or product affects
+// only that protocol or product. Network settings have no effect on the loopback interface. The simulated
+// disk and CPU have no effect on live runs.
+func affects(path string, s *run.System, e *runSpec) bool {
 	section, _, _ := strings.Cut(path, ".")
 	section, _, _ = strings.Cut(section, "[")
 	if run.Mode(e.Mode) == run.Conversation {
-		return false // it says itself what happens
+		return false // a conversation defines all its events itself
 	}
 	if catalog.Of(section).Product != nil {
 		return s.Name == section
@@ -70,7 +70,7 @@ func governs(path string, s *run.System, e *entry) bool {
 	case "zab":
 		return s.Protocol == section
 	case "network", "link", "clients":
-		return !(live && (e.Loopback || slices.Contains(simulated, path)))
+		return !(live && (e.Loopback || slices.Contains(simOnlyKeys, path)))
 	case "writers", "readers":
 		return !(live && e.Loopback) || strings.HasSuffix(path, ".attach")
 	case "disk":
@@ -83,10 +83,10 @@ func governs(path string, s *run.System, e *entry) bool {
 	return true
 }
 
-// ignored notes the keys of the protocol's section that have no effect on a system. They
-// are errors if they are for this system alone, or if it would run once for each of their
-// values, but not in results of earlier versions, which must stay readable.
-func (v *validation) ignored(s *run.System, swept []results.Setting, kept bool) (lost []run.Unsupported) {
+// checkIgnoredKeys warns about keys in the protocol's section that have no effect on a system. Such a key is
+// unsupported instead if it is set for this system alone, or if it is swept. A text from a manifest gets only
+// warnings, because results of earlier versions must stay readable.
+func (v *validator) checkIgnoredKeys(s *run.System, swept []results.Setting, fromManifest bool) (unsupported []run.Unsupported) {
 	n := v.tree.value.(*table).get(s.Protocol)
 	if n == nil {
 		return nil
@@ -96,36 +96,36 @@ func (v *validation) ignored(s *run.System, swept []results.Setting, kept bool) 
 		return nil
 	}
 	for _, name := range section.names {
-		key, n := join(s.Protocol, name), section.of[name]
+		key, n := join(s.Protocol, name), section.nodes[name]
 		why := s.Ignores(key)
 		varies := slices.ContainsFunc(swept, func(w results.Setting) bool { return w.Key == key && w.Value != "" && n.at.file != "--set" })
 		switch {
 		case why == "":
-		case (n.product || varies) && !kept:
-			lost = append(lost, run.Unsupported{Key: key, Reason: why + "; remove it, or remove " + s.Name + " from systems"})
+		case (n.product || varies) && !fromManifest:
+			unsupported = append(unsupported, run.Unsupported{Key: key, Reason: why + "; remove it, or remove " + s.Name + " from systems"})
 		default:
-			v.note(key, "has no effect on "+s.Name+": "+why)
+			v.warnIgnored(key, "has no effect on "+s.Name+": "+why)
 		}
 	}
-	return lost
+	return unsupported
 }
 
-// unforwarded notes writers that cannot be where the scenario wants them.
-func (v *validation) unforwarded(system string) {
+// checkForwarding warns if writers are attached to servers that cannot forward writes to the leader.
+func (v *validator) checkForwarding(system string) {
 	if place := v.s.Writers.Attach; place != "" && place != "leader" && !catalog.Of(system).Forwards {
-		v.note("writers.attach", "has no effect on "+system+": it does not forward writes, so its writers connect to the leader")
+		v.warnIgnored("writers.attach", "has no effect on "+system+": it does not forward writes, so its writers connect to the leader")
 	}
 }
 
-// note warns that a key has no effect on the cell.
-func (v *validation) note(key, why string) {
-	v.notes = append(v.notes, key+" "+why)
-	v.r.warn(v.at(key), why)
+// warnIgnored warns that a key has no effect on the cell.
+func (v *validator) warnIgnored(key, why string) {
+	v.ignoredKeys = append(v.ignoredKeys, key+" "+why)
+	v.r.warn(v.originOf(key), why)
 }
 
-// written are all settings of the file and the flags, also those of cases and sweeps.
-func (x *expansion) written() []assignment {
-	all := slices.Concat(flatten(x.base.value.(*table), ""), x.sets)
+// allAssignments returns all settings from the file and the flags, including those of cases, runs and sweeps.
+func (x *expansion) allAssignments() []assignment {
+	all := slices.Concat(flatten(x.base.value.(*table), ""), x.flagSets)
 	for _, c := range x.cases {
 		all = append(all, c.sets...)
 	}
@@ -138,18 +138,18 @@ func (x *expansion) written() []assignment {
 	return all
 }
 
-// uses notes which settings a system uses.
-func (x *expansion) uses(s *run.System, e *entry, cases []oneCase) {
-	for _, a := range x.written() {
+// markUsed records which settings a system uses.
+func (x *expansion) markUsed(s *run.System, e *runSpec, cases []caseSpec) {
+	for _, a := range x.allAssignments() {
 		for _, c := range cases {
-			x.used[a.path] = x.used[a.path] || x.governs(a.path, c, s, e)
+			x.used[a.path] = x.used[a.path] || x.affects(a.path, c, s, e)
 		}
 	}
 }
 
-// unused warns of settings and cases that no system uses.
-func (x *expansion) unused() {
-	for _, a := range x.written() {
+// warnUnused warns about settings and cases that no system uses.
+func (x *expansion) warnUnused() {
+	for _, a := range x.allAssignments() {
 		if !x.used[a.path] {
 			x.f.r.warn(a.value.at, fmt.Sprintf("has no effect: no system uses %s in the modes of %s", a.path, x.f.name))
 		}

@@ -5,15 +5,16 @@ import (
 	"raftzab/results"
 )
 
-// Tiers say how much of each scenario runs: all of it, or what somebody waits for.
+// A tier selects how much of a scenario runs. Full runs everything. Quick runs the short subset that the
+// scenario defines.
 const (
 	Full  = "full"
 	Quick = "quick"
 )
 
-// trials is how many trials a cell has, 0 where its tier leaves it out. A flag has the
-// last word of how many, but not of whether.
-func (x *expansion) trials(e *entry, cell *run.Cell) int {
+// trials returns the number of trials in a cell, or 0 if the tier excludes the cell. The flag --trials
+// overrides the number, but cannot bring back an excluded cell.
+func (x *expansion) trials(e *runSpec, cell *run.Cell) int {
 	n := e.Trials
 	if x.o.Tier == Quick {
 		if e.Quick != nil {
@@ -30,9 +31,9 @@ func (x *expansion) trials(e *entry, cell *run.Cell) int {
 	return n
 }
 
-// boots is how often the servers of a live cell start for so many trials: as often as an
-// interval needs, if there can be one.
-func (e *entry) boots(trials int) int {
+// boots returns how many times the servers of a live cell start. The default is the minimum for a confidence
+// interval, or 1 if the cell has too few trials for an interval.
+func (e *runSpec) boots(trials int) int {
 	switch {
 	case e.Boots != nil:
 		return min(*e.Boots, trials)

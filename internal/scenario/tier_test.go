@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -66,7 +65,7 @@ func TestTheQuickTierHasWhatTheFileKeepsForIt(t *testing.T) {
 	}
 }
 
-func TestWhatAQuickTierCannotHaveIsTold(t *testing.T) {
+func TestMistakesInTheQuickTierAreReported(t *testing.T) {
 	for _, c := range []struct{ from, to, says string }{
 		{"quick = 5", "quick = 51", "run[0].quick: 51 is more than trials (50); write less, or increase trials"},
 		{"quick = 5", "quick = -1", "run[0].quick: -1 is too small; write 0 or more"},
@@ -80,8 +79,8 @@ func TestWhatAQuickTierCannotHaveIsTold(t *testing.T) {
 			t.Fatal(c.from)
 		}
 		text := strings.Replace(tiered, c.from, c.to, 1)
-		if said := problems(t, text); !strings.Contains(said, c.says) {
-			t.Errorf("%s: %s", c.to, said)
+		if sectionPath := problems(t, text); !strings.Contains(sectionPath, c.says) {
+			t.Errorf("%s: %s", c.to, sectionPath)
 		}
 	}
 	if _, err := Load(nil, Options{Tier: "fast"}); err == nil || !strings.Contains(err.Error(), `--tier: "fast" is not a tier; write quick or full`) {
@@ -98,17 +97,10 @@ func problems(t *testing.T, text string) string {
 	return err.Error()
 }
 
-// D2 takes a quarter of an hour of simulated clients.
-// Conservative: all cells of the systems that a rule names must have its n trials.
+// The exception is D2, which needs a quarter of an hour of simulated clients. The test is conservative: it
+// requires n trials in all cells of the systems that a rule names.
 func TestTheQuickTierStillMeasuresAllClaimsButOne(t *testing.T) {
-	files, err := filepath.Glob("*.toml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	quick, err := Load(files, Options{Tier: Quick})
-	if err != nil {
-		t.Fatal(err)
-	}
+	quick := loadProject(t, Options{Tier: Quick})
 	tested, measured := map[string]bool{}, map[string]bool{}
 	for _, s := range quick {
 		for _, r := range s.Rules {
@@ -133,7 +125,7 @@ func TestTheQuickTierStillMeasuresAllClaimsButOne(t *testing.T) {
 func TestLiveCellsBootAsOftenAsAnIntervalNeeds(t *testing.T) {
 	for _, c := range []struct {
 		boots  string
-		trials int // by flag; 0: the file's 50
+		trials int // value of --trials; 0 means the 50 trials of the file
 		want   int
 	}{{"", 0, 6}, {"", 6, 6}, {"", 5, 1}, {"boots = 1\n", 0, 1}, {"boots = 20\n", 0, 20}, {"boots = 20\n", 8, 8}} {
 		text := strings.Replace(tiered, "mode = \"sim\"\n", "mode = \"live\"\n"+c.boots, 1)

@@ -11,51 +11,50 @@ import (
 	"github.com/BurntSushi/toml"
 )
 
-// An origin is where something was written.
+// An origin is the position at which a value was written.
 type origin struct {
 	file string
 	line int
 	key  string
 }
 
-// A node is a value of a scenario and where it was written. Cases, sweeps and
-// flags are applied to trees of nodes, so that whatever turns out to be wrong
-// with a cell is traced to the line that says so.
+// A node is a value of a scenario with its origin. Cases, sweeps and flags are applied to trees of nodes.
+// Each problem of a cell can therefore be traced to the line that causes it.
 type node struct {
 	at      origin
-	varied  bool // by a case, a sweep or a flag
-	product bool // by the section of one product
+	varied  bool // the value comes from a case, a sweep or a flag
+	product bool // the value comes from the section of a product
 	value   any  // string, int64, float64, bool, time.Time, []*node or *table
 }
 
-// A table keeps the order of the file.
+// A table is a TOML table that keeps its keys in file order.
 type table struct {
 	names []string
-	of    map[string]*node
+	nodes map[string]*node
 }
 
-func newTable() *table { return &table{of: map[string]*node{}} }
+func newTable() *table { return &table{nodes: map[string]*node{}} }
 
-func (t *table) get(name string) *node { return t.of[name] }
+func (t *table) get(name string) *node { return t.nodes[name] }
 
 func (t *table) set(name string, n *node) {
-	if _, ok := t.of[name]; !ok {
+	if _, ok := t.nodes[name]; !ok {
 		t.names = append(t.names, name)
 	}
-	t.of[name] = n
+	t.nodes[name] = n
 }
 
-// locate makes the tree of a decoded text, with the lines that scan found. If
-// scan and the library disagree about the keys, no line is better than a wrong one.
-func locate(file string, decoded map[string]any, keys []toml.Key, s *scanner) *node {
-	if !slices.EqualFunc(keys, s.keys, func(a toml.Key, b located) bool { return slices.Equal(a, b.key) }) {
+// buildTree builds the tree of a decoded text, with the lines that the scanner found. If the scanner and the
+// library disagree about the keys, it omits all lines, because they could be wrong.
+func buildTree(file string, decoded map[string]any, keys []toml.Key, s *scanner) *node {
+	if !slices.EqualFunc(keys, s.keys, func(a toml.Key, b keyPosition) bool { return slices.Equal(a, b.key) }) {
 		s = &scanner{}
 	}
 	return convert(file, "", decoded, s)
 }
 
 func convert(file, path string, v any, s *scanner) *node {
-	n := &node{at: origin{file, s.values[path], path}, value: v}
+	n := &node{at: origin{file, s.lines[path], path}, value: v}
 	switch v := v.(type) {
 	case map[string]any:
 		t := newTable()
@@ -84,14 +83,14 @@ func convert(file, path string, v any, s *scanner) *node {
 	return n
 }
 
-// clone copies a tree, so that one cell's values do not reach another's.
+// clone returns a deep copy of a tree, so that cells share no values.
 func (n *node) clone() *node {
 	c := *n
 	switch v := n.value.(type) {
 	case *table:
 		t := newTable()
 		for _, name := range v.names {
-			t.set(name, v.of[name].clone())
+			t.set(name, v.nodes[name].clone())
 		}
 		c.value = t
 	case []*node:
@@ -104,35 +103,35 @@ func (n *node) clone() *node {
 	return &c
 }
 
-// from copies a tree as written elsewhere.
-func (n *node) from(at origin) *node {
+// withOrigin returns a copy of a tree in which all nodes have the given origin and are marked as varied.
+func (n *node) withOrigin(at origin) *node {
 	c := n.clone()
-	c.mark(func(n *node) { n.at, n.varied = at, true })
+	c.walk(func(n *node) { n.at, n.varied = at, true })
 	return c
 }
 
-func (n *node) mark(f func(*node)) {
+func (n *node) walk(f func(*node)) {
 	f(n)
 	switch v := n.value.(type) {
 	case *table:
-		for _, c := range v.of {
-			c.mark(f)
+		for _, c := range v.nodes {
+			c.walk(f)
 		}
 	case []*node:
 		for _, c := range v {
-			c.mark(f)
+			c.walk(f)
 		}
 	}
 }
 
-// A step of a path is a name, with the place in a list, or in lists of lists.
+// A step is one element of a path: a name with optional list indexes.
 type step struct {
-	name   string
-	places []int
+	name    string
+	indexes []int
 }
 
-// steps reads a dotted path: fault[0].kind.
-func steps(path string) ([]step, error) {
+// parsePath parses a dotted path such as fault[0].kind.
+func parsePath(path string) ([]step, error) {
 	var out []step
 	for part := range strings.SplitSeq(path, ".") {
 		name, rest, indexed := strings.Cut(part, "[")
@@ -142,20 +141,21 @@ func steps(path string) ([]step, error) {
 			place, rest, _ = strings.Cut(rest, "]")
 			i, err := strconv.Atoi(place)
 			if err != nil || i < 0 || rest != "" && rest[0] != '[' || !strings.HasSuffix(part, "]") {
-				return nil, fmt.Errorf("%q is not an index of a list; write for instance fault[0].kind", clip(part, 60))
+				return nil, fmt.Errorf("%q is not an index of a list; write for instance fault[0].kind", truncate(part, 60))
 			}
-			st.places = append(st.places, i)
+			st.indexes = append(st.indexes, i)
 			rest, indexed = strings.CutPrefix(rest, "[")
 		}
 		if st.name == "" {
-			return nil, fmt.Errorf("%q is not a key; write for instance network.loss", clip(path, 60))
+			return nil, fmt.Errorf("%q is not a key; write for instance network.loss", truncate(path, 60))
 		}
 		out = append(out, st)
 	}
 	return out, nil
 }
 
-// find returns the node at path; failing that, the deepest one on the way.
+// find returns the node at path and true. If the path does not exist, it returns the deepest node on the path
+// and false.
 func (n *node) find(path []step) (*node, bool) {
 	for _, st := range path {
 		t, ok := n.value.(*table)
@@ -163,7 +163,7 @@ func (n *node) find(path []step) (*node, bool) {
 			return n, false
 		}
 		n = t.get(st.name)
-		for _, i := range st.places {
+		for _, i := range st.indexes {
 			list, ok := n.value.([]*node)
 			if !ok || i >= len(list) {
 				return n, false
@@ -174,9 +174,8 @@ func (n *node) find(path []step) (*node, bool) {
 	return n, true
 }
 
-// assign puts v at path, with tables on the way where there are none. The path is
-// one that the schema has (at): the last step has no place. An error says which
-// list has no such place, and file is what it should have been in.
+// assign stores v at path, and creates missing tables on the way. The path must be valid according to
+// fieldAt, so its last step has no index. If a list is too short, assign returns an error that names file.
 func (n *node) assign(path []step, v *node, file string) error {
 	for i, st := range path {
 		t, ok := n.value.(*table)
@@ -188,7 +187,7 @@ func (n *node) assign(path []step, v *node, file string) error {
 			t.set(st.name, v)
 			return nil
 		}
-		if st.places == nil {
+		if st.indexes == nil {
 			if child == nil {
 				child = &node{at: v.at, varied: v.varied, value: newTable()}
 				t.set(st.name, child)
@@ -200,22 +199,22 @@ func (n *node) assign(path []step, v *node, file string) error {
 		if child != nil {
 			list, _ = child.value.([]*node)
 		}
-		if st.places[0] >= len(list) {
+		if st.indexes[0] >= len(list) {
 			return fmt.Errorf("there is no %s, because %s has %s; add it there, or name another one", st, file, count(len(list), "[["+st.name+"]]"))
 		}
-		n = list[st.places[0]]
+		n = list[st.indexes[0]]
 	}
 	return nil
 }
 
 func (s step) String() string {
-	for _, i := range s.places {
+	for _, i := range s.indexes {
 		s.name = element(s.name, i)
 	}
 	return s.name
 }
 
-// merge puts what one product overrides over the section of its protocol.
+// merge applies the section of a product to the section of its protocol. The product's values win.
 func (n *node) merge(section string, over *node) {
 	root, ok := n.value.(*table)
 	if !ok || over == nil {
@@ -233,23 +232,23 @@ func (n *node) merge(section string, over *node) {
 		return
 	}
 	for _, name := range o.names {
-		c := o.of[name].clone()
-		c.mark(func(n *node) { n.product = true })
+		c := o.nodes[name].clone()
+		c.walk(func(n *node) { n.product = true })
 		t.set(name, c)
 	}
 }
 
-// An assignment is a path and the value it gets.
+// An assignment sets the key at path to a value.
 type assignment struct {
 	path  string
 	value *node
 }
 
-// flatten turns a table of dotted keys into assignments. An unquoted dotted key
-// is a table in TOML and means the same.
+// flatten turns a table of dotted keys into assignments. TOML parses an unquoted dotted key as nested tables,
+// and flatten treats both forms alike.
 func flatten(t *table, prefix string) (out []assignment) {
 	for _, name := range t.names {
-		n, path := t.of[name], name
+		n, path := t.nodes[name], name
 		if prefix != "" {
 			path = prefix + "." + name
 		}
@@ -262,7 +261,7 @@ func flatten(t *table, prefix string) (out []assignment) {
 	return out
 }
 
-// text writes a value as a column of results has it: strings without quotes.
+// text formats a value for a column of the results. Strings have no quotes.
 func (n *node) text() string {
 	switch v := n.value.(type) {
 	case string:
@@ -285,11 +284,11 @@ func (n *node) text() string {
 	return "a section"
 }
 
-// what names the kind of a value.
-func (n *node) what() string {
+// describe formats a value for an error message.
+func (n *node) describe() string {
 	switch n.value.(type) {
 	case string:
-		return fmt.Sprintf("%q", clip(n.text(), 60))
+		return fmt.Sprintf("%q", truncate(n.text(), 60))
 	case *table:
 		return "a section"
 	case []*node:

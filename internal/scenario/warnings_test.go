@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// What was accepted before and has no effect still runs, and the user is told.
+// A setting without effect causes a warning, and the scenario still runs.
 func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 	for _, c := range []struct{ name, add, want, note string }{
 		{"a heartbeat for hashicorp and others", onlyFor("hashicorp") + "[raft]\nheartbeat = \"50ms\"\n",
@@ -21,7 +21,7 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 			`x.toml:15: zab.tick: has no effect: timeouts = "matched" sets it to 45ms`, `zab.tick has no effect: timeouts = "matched" sets it to 45ms`},
 		{"settings that all have an effect", "[raft]\nheartbeat = \"50ms\"\n", "", ""},
 	} {
-		all, err := Load([]string{write(t, least+c.add)}, Options{})
+		all, err := Load([]string{write(t, minimal+c.add)}, Options{})
 		if err != nil {
 			t.Errorf("%s: %v", c.name, err)
 			continue
@@ -41,8 +41,8 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 
 // Each value of a swept CPU limit has a cell in live runs, and a simulation runs once.
 func TestASweptQuotaIsForLiveRuns(t *testing.T) {
-	for mode, want := range map[string]int{"sim": 2, "live": 3} { // one is that of least
-		text := least + strings.Replace(onlyFor("zab"), "sim", mode, 1) + "[sweep]\n\"cpu.quota\" = [0.2, 0.5]\n"
+	for mode, want := range map[string]int{"sim": 2, "live": 3} { // one cell comes from minimal
+		text := minimal + strings.Replace(onlyFor("zab"), "sim", mode, 1) + "[sweep]\n\"cpu.quota\" = [0.2, 0.5]\n"
 		all, err := Load([]string{write(t, text)}, Options{})
 		if err != nil || len(all[0].Cells) != want {
 			t.Errorf("%s: %d cells, %v", mode, len(all[0].Cells), err)
@@ -51,7 +51,7 @@ func TestASweptQuotaIsForLiveRuns(t *testing.T) {
 }
 
 func TestAFlagWithoutEffectIsNamed(t *testing.T) {
-	all, err := Load([]string{write(t, least)}, Options{Set: []string{"zab.tick=1s", "raft.heartbeat=50ms"}})
+	all, err := Load([]string{write(t, minimal)}, Options{Set: []string{"zab.tick=1s", "raft.heartbeat=50ms"}})
 	if err != nil {
 		t.Fatal(err)
 	}

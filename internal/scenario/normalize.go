@@ -14,19 +14,19 @@ import (
 	"raftzab/bench/run"
 )
 
-// timed reports whether a type is written with units of time.
-func timed(t reflect.Type) bool {
+// hasTimeUnit reports whether values of t are written with a time unit.
+func hasTimeUnit(t reflect.Type) bool {
 	return t == reflect.TypeFor[run.Duration]() || t == reflect.TypeFor[run.Range]() || t == reflect.TypeFor[random.Distribution]()
 }
 
 var (
-	blankUnit  = regexp.MustCompile(`([0-9.]) +([a-zµμ])`)
-	sharedUnit = regexp.MustCompile(`^([0-9.]+) *- *([0-9.]+)([a-zµμ]+)$`)
+	spaceBeforeUnit = regexp.MustCompile(`([0-9.]) +([a-zµμ])`)
+	sharedUnit      = regexp.MustCompile(`^([0-9.]+) *- *([0-9.]+)([a-zµμ]+)$`)
 )
 
-// plain writes a time as the program does: "150 ms – 300 ms" and "150–300 ms" become
-// "150ms-300ms".
-func plain(s string) string {
+// normalizeTime returns the canonical spelling of a time. For example, "150 ms – 300 ms" and "150–300 ms"
+// become "150ms-300ms".
+func normalizeTime(s string) string {
 	s = strings.Map(func(r rune) rune {
 		switch {
 		case unicode.IsSpace(r):
@@ -36,35 +36,35 @@ func plain(s string) string {
 		}
 		return r
 	}, s)
-	s = blankUnit.ReplaceAllString(strings.TrimSpace(s), "$1$2")
+	s = spaceBeforeUnit.ReplaceAllString(strings.TrimSpace(s), "$1$2")
 	if low, high, ok := strings.Cut(sharedUnit.ReplaceAllString(s, "$1$3-$2$3"), "-"); ok {
 		s = strings.TrimSpace(low) + "-" + strings.TrimSpace(high)
 	}
 	return s
 }
 
-// unmarshal reads a text into v and returns its spelling: s itself wherever that can be
-// read, because the results of earlier versions have it in a column.
+// unmarshal decodes s into v and returns the spelling to store. If s is valid as written, the spelling is s,
+// because the results of earlier versions contain it. Otherwise the spelling is normalized.
 func unmarshal(s string, v reflect.Value) (string, error) {
 	read := v.Addr().Interface().(encoding.TextUnmarshaler).UnmarshalText
 	err := read([]byte(s))
-	if err == nil || !timed(v.Type()) {
+	if err == nil || !hasTimeUnit(v.Type()) {
 		return s, err
 	}
-	p := plain(s)
+	p := normalizeTime(s)
 	if p == s {
 		return s, err
 	}
 	if err := read([]byte(p)); err != nil {
-		return s, errors.New(strings.Replace(err.Error(), strconv.Quote(p), strconv.Quote(s), 1)) // as the user wrote it
+		return s, errors.New(strings.Replace(err.Error(), strconv.Quote(p), strconv.Quote(s), 1)) // quote the user's own spelling
 	}
 	return p, nil
 }
 
-// remedy says what to write in place of a value of the wrong type: the same value where it
-// has one meaning, otherwise an example. v is the field f, or an element of it.
-func remedy(n *node, v reflect.Value, f field) string {
-	m := meant(n, v.Type())
+// suggestFix says what to write instead of a value of the wrong type. It suggests the same value in the right
+// type if that is unambiguous, and otherwise an example. The value v is the field f or an element of f.
+func suggestFix(n *node, v reflect.Value, f field) string {
+	m := intendedValue(n, v.Type())
 	switch {
 	case m == "":
 		return "write for instance " + example(f)
@@ -74,18 +74,19 @@ func remedy(n *node, v reflect.Value, f field) string {
 	return "write " + f.name + " = " + m
 }
 
-// meant writes in TOML what a value of another type means as a t; empty: nothing certain.
-func meant(n *node, t reflect.Type) string {
+// intendedValue converts n to type t and returns the result in TOML. It returns "" if the meaning of n is
+// unclear.
+func intendedValue(n *node, t reflect.Type) string {
 	list, isList := n.value.([]*node)
 	s, isString := n.value.(string)
 	switch {
 	case t.Kind() == reflect.Slice && !isList:
-		if m := meant(n, t.Elem()); m != "" {
+		if m := intendedValue(n, t.Elem()); m != "" {
 			return "[" + m + "]"
 		}
 		return ""
 	case isList && len(list) == 1:
-		return meant(list[0], t)
+		return intendedValue(list[0], t)
 	case isText(t) || t.Kind() == reflect.String:
 		if isString || t.Kind() == reflect.String && isNumber(n) {
 			return strconv.Quote(n.text())
@@ -97,7 +98,7 @@ func meant(n *node, t reflect.Type) string {
 		}
 		return ""
 	}
-	x, ok := number(n)
+	x, ok := parseNumber(n)
 	if !ok || t.Kind() != reflect.Float64 && (x != math.Trunc(x) || strings.Contains(s, "%")) {
 		return ""
 	}
@@ -112,8 +113,8 @@ func isNumber(n *node) bool {
 	return false
 }
 
-// number reads a number, also from a text: "0.01", "1 %" and "0,01" are the same.
-func number(n *node) (float64, bool) {
+// parseNumber returns the number in n, which can also be a string. "0.01", "1 %" and "0,01" are equal.
+func parseNumber(n *node) (float64, bool) {
 	if !isNumber(n) {
 		if _, ok := n.value.(string); !ok {
 			return 0, false
@@ -125,7 +126,7 @@ func number(n *node) (float64, bool) {
 	}
 	x, err := strconv.ParseFloat(strings.TrimSpace(s), 64)
 	if percent {
-		x, _ = strconv.ParseFloat(strconv.FormatFloat(x/100, 'g', 12, 64), 64) // 0.7 / 100 is not 0.007
+		x, _ = strconv.ParseFloat(strconv.FormatFloat(x/100, 'g', 12, 64), 64) // round, because 0.7 / 100 is not exactly 0.007
 	}
 	return x, err == nil && !math.IsNaN(x) && !math.IsInf(x, 0)
 }
