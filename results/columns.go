@@ -19,10 +19,10 @@ type Column struct {
 	Group string
 
 	Key      bool // the column identifies a row and is not a measure
-	Probes   bool // only trials with probing clients measure it
-	Lasting  bool // its measurement can end after the new leader is active
-	Observed bool // it has a meaning in trials of a fixed length (observe)
-	Added    bool // results of earlier versions can lack it
+	Probes   bool // only trials with probing clients measure the column
+	Lasting  bool // the measurement can end after the new leader is active
+	Observed bool // the column is meaningful in trials of a fixed length (observe)
+	Added    bool // results of earlier versions can lack the column
 }
 
 // Columns lists the columns of trials files in file order, without the swept keys.

@@ -9,29 +9,29 @@ import (
 
 const confirmationName = "confirmation.json"
 
-// Unconfirmable is the verdict of a confirmation on a rule whose data no seed decides.
+// Unconfirmable is the verdict of a confirmation if the rule needs data that do not depend on the seed.
 const Unconfirmable = "not confirmable by seed"
 
-// A Confirmation has the verdicts of a scenario's rules on data of another seed, which follows from
-// the rules themselves.
+// A Confirmation holds the verdicts of a scenario's rules on data from a second seed. That seed is derived
+// from the rules.
 type Confirmation struct {
-	Schema   int         `json:"schema"` // as in a Manifest
-	Commit   string      `json:"commit"` // of the program that made the data
-	Dirty    bool        `json:"dirty"`  // the checkout had changes that no commit holds
-	Rules    string      `json:"rules"`  // canonical text
-	SHA256   string      `json:"sha256"` // of this text
+	Schema   int         `json:"schema"` // see Manifest.Schema
+	Commit   string      `json:"commit"` // commit of the program that produced the data
+	Dirty    bool        `json:"dirty"`  // the checkout had uncommitted changes
+	Rules    string      `json:"rules"`  // canonical text of the rules
+	SHA256   string      `json:"sha256"` // hash of Rules
 	Seed     uint64      `json:"seed"`   // the first 12 hexadecimal digits of the SHA-256
 	Verdicts []Confirmed `json:"verdicts"`
 }
 
-// Confirmed is the verdict on the new data, next to that on the results in the folder.
+// Confirmed is the verdict on the new data. Was is the verdict on the original results.
 type Confirmed struct {
 	Was string `json:"was"`
 	Verdict
 }
 
-// ReadConfirmation reads the confirmation of the results in a folder. It is nil if they were not
-// confirmed yet.
+// ReadConfirmation reads the confirmation in a results folder. It returns nil if the results have not been
+// confirmed.
 func ReadConfirmation(dir string) (*Confirmation, error) {
 	c := &Confirmation{}
 	err := readJSON(dir, confirmationName, c)
@@ -47,7 +47,7 @@ func ReadConfirmation(dir string) (*Confirmation, error) {
 	return c, nil
 }
 
-// Write puts the confirmation into the folder of the results. The caller holds the folder.
+// Write writes the confirmation into a results folder. The caller must hold the folder's lock.
 func (c *Confirmation) Write(dir string) error {
 	c.Schema = Schema
 	return (&Folder{dir: dir}).writeJSON(confirmationName, c)

@@ -17,49 +17,48 @@ import (
 	"raftzab/bench/spreadsheet"
 )
 
-// A Writer writes one file, row by row, beside its final place; the
-// Folder puts it there when the run is over. Rows may come from several
-// goroutines and in any order: they are written in the order of their
-// positions, so the bytes do not depend on who finished first.
+// A Writer writes one CSV file, row by row, under a temporary name. Folder.Place renames the file when the
+// run ends. Several goroutines can add rows, in any order. The rows are written in the order of their
+// positions, so the content does not depend on scheduling.
 type Writer[T any] struct {
 	mu      sync.Mutex
 	name    string // final name, without folder
 	file    *os.File
 	buffer  *bufio.Writer
 	hash    hash.Hash
-	row     T        // the row being encoded,
-	columns []column // bound to it
+	row     T        // the row being encoded
+	columns []column // columns that point into row
 	swept   []string
 	header  []string
-	decoder *decoder[T]    // of what Format has written; nil: none was asked for
-	text    []byte         // scratch
-	waiting map[int]parcel // what came before its turn
-	next    int            // the position whose turn it is
+	decoder *decoder[T]         // decoder for Parse; nil until first use
+	text    []byte              // scratch buffer
+	pending map[int]encodedRows // rows that wait for earlier positions
+	next    int                 // next position to write
 	rows    int
 	closed  bool
 	err     error
 }
 
-// A parcel is what stands at one position: encoded rows.
-type parcel struct {
+// encodedRows holds the encoded rows of one position.
+type encodedRows struct {
 	text []byte
 	rows int
 }
 
-func create[T any](path, name string, swept []string, asked ...string) (*Writer[T], error) {
+func create[T any](path, name string, swept []string, requested ...string) (*Writer[T], error) {
 	file, err := os.Create(path)
 	if err != nil {
 		return nil, fmt.Errorf("cannot write results: %w", err)
 	}
-	w := &Writer[T]{name: name, file: file, hash: sha256.New(), swept: slices.Clone(swept), header: names[T](swept, asked...), waiting: map[int]parcel{}}
-	w.columns = columnsOf(&w.row, asked...)
+	w := &Writer[T]{name: name, file: file, hash: sha256.New(), swept: slices.Clone(swept), header: headerOf[T](swept, requested...), pending: map[int]encodedRows{}}
+	w.columns = columnsOf(&w.row, requested...)
 	w.buffer = bufio.NewWriterSize(io.MultiWriter(file, w.hash), 1<<16)
-	w.write(parcel{text: w.head()})
+	w.write(encodedRows{text: w.headerLine()})
 	return w, w.err
 }
 
-// head is the file's first line.
-func (w *Writer[T]) head() (line []byte) {
+// headerLine returns the first line of the file.
+func (w *Writer[T]) headerLine() (line []byte) {
 	for i, name := range w.header {
 		if i > 0 {
 			line = append(line, ',')
@@ -69,13 +68,13 @@ func (w *Writer[T]) head() (line []byte) {
 	return append(line, '\n')
 }
 
-// Put gives the rows of a finished trial their place: position counts the
-// trials of the file from 0, over all its cells, and is used once. Positions
-// that never come are left out at the end, as those of an interrupted run are.
+// Put adds the rows of a finished trial. The position numbers the trials of the file from 0, across all
+// cells. Each position can be used only once. Unused positions, as in an interrupted run, are skipped when
+// the file is closed.
 func (w *Writer[T]) Put(position int, rows ...T) error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if _, twice := w.waiting[position]; twice || position < w.next || w.closed {
+	if _, twice := w.pending[position]; twice || position < w.next || w.closed {
 		panic(fmt.Sprintf("results: %s: position %d came twice, or after the end", w.name, position))
 	}
 	w.text = w.text[:0]
@@ -83,16 +82,16 @@ func (w *Writer[T]) Put(position int, rows ...T) error {
 		w.encode(&rows[i])
 	}
 	if position > w.next {
-		w.waiting[position] = parcel{slices.Clone(w.text), len(rows)}
+		w.pending[position] = encodedRows{slices.Clone(w.text), len(rows)}
 		return w.err
 	}
-	w.write(parcel{w.text, len(rows)})
+	w.write(encodedRows{w.text, len(rows)})
 	for w.next++; ; w.next++ {
-		p, ok := w.waiting[w.next]
+		p, ok := w.pending[w.next]
 		if !ok {
 			return w.err
 		}
-		delete(w.waiting, w.next)
+		delete(w.pending, w.next)
 		w.write(p)
 	}
 }
@@ -116,24 +115,24 @@ func (w *Writer[T]) encode(row *T) {
 	w.text = append(w.text, '\n')
 }
 
-func (w *Writer[T]) write(p parcel) {
+func (w *Writer[T]) write(p encodedRows) {
 	w.rows += p.rows
 	if _, err := w.buffer.Write(p.text); err != nil && w.err == nil {
 		w.err = fmt.Errorf("writing %s: %w", w.name, err)
 	}
 }
 
-// close writes what still waits and returns what the file came to.
+// close writes the pending rows, closes the file and returns its description.
 func (w *Writer[T]) close() (File, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	var positions []int
-	for p := range w.waiting {
+	for p := range w.pending {
 		positions = append(positions, p)
 	}
 	slices.Sort(positions)
 	for _, p := range positions {
-		w.write(w.waiting[p])
+		w.write(w.pending[p])
 	}
 	w.closed = true
 	for _, step := range []func() error{w.buffer.Flush, w.file.Sync, w.file.Close} {
@@ -144,37 +143,36 @@ func (w *Writer[T]) close() (File, error) {
 	return File{Name: w.name, Rows: w.rows, SHA256: hex.EncodeToString(w.hash.Sum(nil))}, w.err
 }
 
-// final is the name that the file will have.
-func (w *Writer[T]) final() string { return w.name }
+// finalName returns the name that the file gets when the run ends.
+func (w *Writer[T]) finalName() string { return w.name }
 
-// ReadTrials reads a trials file; name is what errors call it. Columns are those
-// of the schema, in order, with the swept keys in their place, and every field must
-// be what its column holds. Columns that the file lacks since they came later are empty.
+// ReadTrials parses a trials file. Errors use name as the file name. The columns must be in the order of the
+// schema, and each field must have its column's type. Columns that are newer than the file stay empty.
 func ReadTrials(name string, text []byte) ([]Trial, error) { return read[Trial](name, text) }
 
 func read[T any](name string, text []byte) (rows []T, err error) {
-	err = extend(&rows, name, text)
+	err = appendRows(&rows, name, text)
 	return rows, err
 }
 
-// extend adds the rows of a file. A row has all columns that there are, so a million of
-// them need most of a gigabyte: there is never a second copy.
-func extend[T any](rows *[]T, name string, text []byte) error {
+// appendRows appends the rows of a file to rows. It makes no second copy, because a million rows need almost
+// a gigabyte.
+func appendRows[T any](rows *[]T, name string, text []byte) error {
 	r, comma := spreadsheet.Reader(text)
 	header, err := r.Read()
 	if err != nil {
 		return fmt.Errorf("%s: no header: %w", name, err)
 	}
-	d := decoder[T]{row: blank[T](), known: map[string]string{}, comma: comma}
+	d := decoder[T]{row: blank[T](), interned: map[string]string{}, comma: comma}
 	if err := d.bind(spreadsheet.Headed(header)); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	*rows = slices.Grow(*rows, bytes.Count(text, []byte{'\n'}))
-	return d.rows(name, r, rows)
+	return d.decodeAll(name, r, rows)
 }
 
-// rows decodes all that is left.
-func (d *decoder[T]) rows(name string, r *csv.Reader, rows *[]T) error {
+// decodeAll decodes the remaining records of r and appends them to rows.
+func (d *decoder[T]) decodeAll(name string, r *csv.Reader, decodeAll *[]T) error {
 	for {
 		fields, err := r.Read()
 		if err == io.EOF {
@@ -184,7 +182,8 @@ func (d *decoder[T]) rows(name string, r *csv.Reader, rows *[]T) error {
 			return fmt.Errorf("%s: %w", name, err)
 		}
 		line, _ := r.FieldPos(0)
-		if fields = spreadsheet.Filled(fields, d.width); fields == nil {
+		fields = spreadsheet.Filled(fields, d.width)
+		if fields == nil {
 			continue
 		}
 		if len(fields) != d.width {
@@ -193,26 +192,25 @@ func (d *decoder[T]) rows(name string, r *csv.Reader, rows *[]T) error {
 		if column, err := d.decode(fields); err != nil {
 			return fmt.Errorf("%s:%d: %s: %w", name, line, column, err)
 		}
-		*rows = append(*rows, d.row)
+		*decodeAll = append(*decodeAll, d.row)
 	}
 }
 
-// A decoder turns fields into its row.
+// A decoder decodes CSV records into its field row.
 type decoder[T any] struct {
-	row     T
-	columns []column // bound to row
-	swept   []string
-	known   map[string]string // one copy of each text, since the same few come in every row
-	comma   bool              // numbers may have a decimal comma
-	width   int               // fields of a row
+	row      T
+	columns  []column // columns that point into row
+	swept    []string
+	interned map[string]string // one copy of each string, because rows repeat the same few strings
+	comma    bool              // numbers may have a decimal comma
+	width    int               // number of fields in a record
 }
 
-// bind matches a header with the schema. An earlier version's file lacks the columns that
-// came later: they stay empty. The swept keys are what stands where the schema has its one
-// column for all of them.
+// bind matches a header with the schema. Columns that a file of an earlier version lacks stay empty. The
+// unknown names at the position of the column "*" are the swept keys.
 func (d *decoder[T]) bind(header []string) error {
 	schema := columnsOf(&d.row, "*")
-	rest, identified := header, false // past the swept keys
+	rest, identified := header, false // identified becomes true after the swept keys
 	d.width = len(header)
 	for _, c := range schema {
 		if _, ok := c.field.(*[]Setting); ok {
@@ -239,13 +237,13 @@ func (d *decoder[T]) bind(header []string) error {
 	return nil
 }
 
-// decode fills the row; on an error it names the column.
+// decode decodes fields into d.row. On an error it also returns the name of the column.
 func (d *decoder[T]) decode(fields []string) (string, error) {
 	for i := range d.columns {
 		c := &d.columns[i]
 		if p, ok := c.field.(*[]Setting); ok {
 			if !slices.EqualFunc(*p, fields[:len(d.swept)], func(s Setting, v string) bool { return s.Value == v }) {
-				*p = make([]Setting, len(d.swept)) // rows of one cell share theirs
+				*p = make([]Setting, len(d.swept)) // the rows of one cell share this slice
 				for j, key := range d.swept {
 					(*p)[j] = Setting{key, d.intern(fields[j])}
 				}
@@ -271,9 +269,9 @@ func (d *decoder[T]) decode(fields []string) (string, error) {
 }
 
 func (d *decoder[T]) intern(s string) string {
-	if _, ok := d.known[s]; !ok {
+	if _, ok := d.interned[s]; !ok {
 		s = string([]byte(s))
-		d.known[s] = s
+		d.interned[s] = s
 	}
-	return d.known[s]
+	return d.interned[s]
 }

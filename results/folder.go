@@ -20,12 +20,12 @@ import (
 )
 
 const (
-	manifestName = "manifest.json"
-	runName      = "run.json"
-	besides      = owned.Partial
+	manifestName  = "manifest.json"
+	runName       = "run.json"
+	partialSuffix = owned.Partial
 )
 
-// An UnwritableError says that results cannot be written where they should go.
+// An UnwritableError reports that a results folder cannot be written.
 type UnwritableError struct {
 	Dir string
 	Err error
@@ -37,25 +37,25 @@ func (e *UnwritableError) Error() string {
 
 func (e *UnwritableError) Unwrap() error { return e.Err }
 
-// A Folder is a scenario's results while they are being written. Nothing that
-// an earlier run left is touched before Place, which puts all files in place.
+// A Folder is a results folder that is being written. The results of an earlier run stay unchanged until
+// Place is called.
 type Folder struct {
-	dir     string
-	lock    *Lock
-	writers []file
-	repeats []Repeat
-	journal *Journal // nil: none is kept
-	ended   bool     // all files of a whole run are in place
+	dir      string
+	lock     *Lock
+	writers  []dataWriter
+	repeats  []Repeat
+	journal  *Journal // nil if the run has no journal
+	complete bool     // Place has finished, and the run was not interrupted
 }
 
-// A file is a Writer of whatever rows.
-type file interface {
+// A dataWriter is a Writer of any row type.
+type dataWriter interface {
 	close() (File, error)
-	final() string
+	finalName() string
 }
 
-// Open makes the folder and finds out, before anything runs, whether it can be
-// written, and whether nobody else does so: the error is then an *UnwritableError.
+// Open creates and locks a results folder. If the folder is not writable or another process has locked it,
+// Open returns an *UnwritableError. A run thus fails before its first trial.
 func Open(dir string) (*Folder, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return nil, &UnwritableError{dir, err}
@@ -64,8 +64,8 @@ func Open(dir string) (*Folder, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, path := range glob.In(dir, "*"+besides) {
-		if leftover.MatchString(filepath.Base(path)) {
+	for _, path := range glob.In(dir, "*"+partialSuffix) {
+		if tempFileName.MatchString(filepath.Base(path)) {
 			err = errors.Join(err, os.Remove(path))
 		}
 	}
@@ -76,40 +76,40 @@ func Open(dir string) (*Folder, error) {
 	return &Folder{dir: dir, lock: lock}, nil
 }
 
-// leftover matches the temporary files of a run that was killed.
-var leftover = regexp.MustCompile(`^((trials|reads|windows|timeline|histograms)-(sim|live|conversation)-.+\.csv|manifest\.json|run\.json)\.partial$`)
+// tempFileName matches the temporary files that a killed run leaves.
+var tempFileName = regexp.MustCompile(`^((trials|reads|windows|timeline|histograms)-(sim|live|conversation)-.+\.csv|manifest\.json|run\.json)\.partial$`)
 
-// TrialsName is the name of the file with the trials of a system in a mode.
-func TrialsName(mode, system string) string { return ofTrials + mode + "-" + system + ".csv" }
+// TrialsName returns the name of the trials file of a system in a mode.
+func TrialsName(mode, system string) string { return trialsPrefix + mode + "-" + system + ".csv" }
 
-// Trials begins the file with the trials of a system in a mode, with the columns
-// that the scenario asks for.
-func (f *Folder) Trials(mode, system string, swept []string, asked ...string) (*Writer[Trial], error) {
-	return begin[Trial](f, TrialsName(mode, system), mode, system, swept, asked...)
+// Trials creates the trials file of a system in a mode. The file has the requested optional columns.
+func (f *Folder) Trials(mode, system string, swept []string, requested ...string) (*Writer[Trial], error) {
+	return addWriter[Trial](f, TrialsName(mode, system), mode, system, swept, requested...)
 }
 
-// Reads begins the file that says how the reads of a system in a mode fared.
+// Reads creates the reads file of a system in a mode.
 func (f *Folder) Reads(mode, system string, swept []string) (*Writer[Reads], error) {
-	return begin[Reads](f, ofReads+mode+"-"+system+".csv", mode, system, swept)
+	return addWriter[Reads](f, readsPrefix+mode+"-"+system+".csv", mode, system, swept)
 }
 
-// Windows begins the file with the time series of a system in a mode.
+// Windows creates the windows file (a time series) of a system in a mode.
 func (f *Folder) Windows(mode, system string, swept []string) (*Writer[Window], error) {
-	return begin[Window](f, ofWindows+mode+"-"+system+".csv", mode, system, swept)
+	return addWriter[Window](f, windowsPrefix+mode+"-"+system+".csv", mode, system, swept)
 }
 
-// Timeline begins the file with the timelines of a system in a mode.
+// Timeline creates the timeline file of a system in a mode.
 func (f *Folder) Timeline(mode, system string, swept []string) (*Writer[Moment], error) {
-	return begin[Moment](f, ofTimeline+mode+"-"+system+".csv", mode, system, swept)
+	return addWriter[Moment](f, timelinePrefix+mode+"-"+system+".csv", mode, system, swept)
 }
 
-// Histograms begins the file that says how soon the writes of a system in a mode are visible.
+// Histograms creates the histograms file of a system in a mode. The file records how soon writes become
+// visible.
 func (f *Folder) Histograms(mode, system string, swept []string) (*Writer[Visibility], error) {
-	return begin[Visibility](f, ofHistograms+mode+"-"+system+".csv", mode, system, swept)
+	return addWriter[Visibility](f, histogramsPrefix+mode+"-"+system+".csv", mode, system, swept)
 }
 
-func begin[T any](f *Folder, name, mode, system string, swept []string, asked ...string) (*Writer[T], error) {
-	w, err := create[T](f.path(name+besides), name, swept, asked...)
+func addWriter[T any](f *Folder, name, mode, system string, swept []string, requested ...string) (*Writer[T], error) {
+	w, err := create[T](f.path(name+partialSuffix), name, swept, requested...)
 	if err != nil {
 		return nil, err
 	}
@@ -117,23 +117,24 @@ func begin[T any](f *Folder, name, mode, system string, swept []string, asked ..
 	return w, nil
 }
 
-// Finish puts the results in place and lets go of the folder.
+// Finish calls Place and then Close.
 func (f *Folder) Finish(m Manifest, r Run) error {
 	return errors.Join(f.Place(m, r), f.Close())
 }
 
-// Close lets go of the folder, and removes a journal where a whole run is in place. What
-// is made of the data goes between Place and Close: a run that is killed there then goes on.
+// Close unlocks the folder. If Place has stored a complete run, Close also removes the journal. Callers
+// should write derived files, such as figures, between Place and Close. A run that is killed at that point
+// can then resume.
 func (f *Folder) Close() error {
 	defer f.lock.Release()
-	return f.closeJournal(f.ended)
+	return f.closeJournal(f.complete)
 }
 
-// Place completes all files, fills in what the manifest and the run say of
-// them, and puts everything in place, the manifest last. Data files that the
-// earlier manifest lists and this run did not write are removed: a folder holds one run.
-// An interrupted run has its place too, with Interrupted set; its files then hold
-// the trials that had ended, and its journal stays.
+// Place closes all data files, lists them in m and r, and gives them their final names. It writes the
+// manifest last. A folder holds one run, so Place removes the other data files of the earlier run.
+//
+// Place also stores an interrupted run, for which m.Interrupted is set. The files then hold the finished
+// trials, and the journal is kept.
 func (f *Folder) Place(m Manifest, r Run) error {
 	m.Schema, m.Files, r.Files = Schema, []File{}, nil
 	sum := sha256.Sum256([]byte(m.Text))
@@ -142,7 +143,7 @@ func (f *Folder) Place(m Manifest, r Run) error {
 		r.Ended = time.Now().UTC().Round(time.Millisecond)
 	}
 	var names []string
-	earlier, _ := Describe(f.dir) // nil: there is no earlier run
+	earlier, _ := Describe(f.dir) // nil if there is no earlier run
 	for i, w := range f.writers {
 		file, err := w.close()
 		if err != nil {
@@ -158,16 +159,16 @@ func (f *Folder) Place(m Manifest, r Run) error {
 		}
 		names = append(names, file.Name)
 	}
-	// Of data that are about to go, nothing is to be told any more.
+	// The summary and the confirmation describe the data that are about to be replaced.
 	for _, name := range []string{summaryName, confirmationName} {
 		if err := os.Remove(f.path(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("cannot remove %s of an earlier run: %w", name, err)
 		}
 	}
-	// A renamed file may meet the old manifest if the machine stops right here:
-	// Load compares sums and would say so.
+	// After a crash at this point, new files can stand beside the old manifest. Load detects that by the
+	// checksums.
 	for _, name := range names {
-		if err := os.Rename(f.path(name+besides), f.path(name)); err != nil {
+		if err := os.Rename(f.path(name+partialSuffix), f.path(name)); err != nil {
 			return fmt.Errorf("cannot move the results into place: %w", err)
 		}
 	}
@@ -177,7 +178,7 @@ func (f *Folder) Place(m Manifest, r Run) error {
 	if err := f.writeJSON(manifestName, m); err != nil {
 		return err
 	}
-	f.ended = !m.Interrupted
+	f.complete = !m.Interrupted
 	return f.removeOthers(earlier, names)
 }
 
@@ -195,7 +196,7 @@ func (d *Data) Rewrite(dir string) error {
 	return errors.Join(f.writeJSON(runName, d.Run), f.writeJSON(manifestName, d.Manifest))
 }
 
-// removeOthers removes the data files of an earlier run, except those with these names.
+// removeOthers removes the data files of an earlier run that are not in names.
 func (f *Folder) removeOthers(earlier *Data, names []string) error {
 	if earlier == nil {
 		return nil
@@ -211,21 +212,21 @@ func (f *Folder) removeOthers(earlier *Data, names []string) error {
 	return nil
 }
 
-// kinds of data files, by how their names begin.
+// Name prefixes of the data files.
 const (
-	ofTrials     = "trials-"
-	ofReads      = "reads-"
-	ofWindows    = "windows-"
-	ofTimeline   = "timeline-"
-	ofHistograms = "histograms-"
+	trialsPrefix     = "trials-"
+	readsPrefix      = "reads-"
+	windowsPrefix    = "windows-"
+	timelinePrefix   = "timeline-"
+	histogramsPrefix = "histograms-"
 )
 
-// Abandon removes what was written but for the journal, leaves what an earlier run
-// had left, and lets go of the folder.
+// Abandon removes the temporary files and unlocks the folder. The journal and the results of an earlier run
+// remain.
 func (f *Folder) Abandon() {
 	for _, w := range f.writers {
 		w.close()
-		os.Remove(f.path(w.final() + besides))
+		os.Remove(f.path(w.finalName() + partialSuffix))
 	}
 	f.Close()
 }
@@ -245,10 +246,10 @@ func (f *Folder) writeJSON(name string, v any) error {
 	return nil
 }
 
-// deepest is how deep values are that still get lines of their own: a cell is one line.
-const deepest = 2
+// maxIndentDepth is the deepest level at which JSON values get their own lines. A cell thus takes one line.
+const maxIndentDepth = 2
 
-// indented breaks compact JSON into lines.
+// indented breaks compact JSON into indented lines.
 func indented(compact []byte) []byte {
 	var text bytes.Buffer
 	depth, quoted, escaped := 0, false, false
@@ -262,7 +263,8 @@ func indented(compact []byte) []byte {
 		case c == '"':
 			quoted = true
 		case c == '}' || c == ']':
-			if depth--; depth < deepest && compact[i-1] != c-2 { // the bracket that opened it
+			depth--
+			if depth < maxIndentDepth && compact[i-1] != c-2 { // c-2 is the matching opening bracket
 				newline()
 			}
 		}
@@ -270,12 +272,13 @@ func indented(compact []byte) []byte {
 		switch {
 		case quoted:
 		case c == '{' || c == '[':
-			if depth++; depth <= deepest && compact[i+1] != c+2 {
+			depth++
+			if depth <= maxIndentDepth && compact[i+1] != c+2 {
 				newline()
 			}
-		case c == ',' && depth <= deepest:
+		case c == ',' && depth <= maxIndentDepth:
 			newline()
-		case c == ':' && depth <= deepest:
+		case c == ':' && depth <= maxIndentDepth:
 			text.WriteByte(' ')
 		}
 	}

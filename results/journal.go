@@ -15,62 +15,61 @@ import (
 	"time"
 )
 
-// journalName is the file in which a run that lasts keeps what has ended.
+// journalName is the file in which a long run records its finished trials.
 const journalName = "journal.jsonl"
 
-// A Journal keeps what the trials of a run have said as they end, so that a run that
-// was interrupted, be it by kill -9, can go on: a line of JSON each, behind one that
-// says of which run they are. Close removes it, unless the run was interrupted.
+// A Journal records finished trials, so that a run can resume after an interruption, even after kill -9. Each
+// line is a JSON value, and the first line identifies the run. Folder.Close removes the journal unless the
+// run was interrupted.
 type Journal struct {
 	file    *os.File
 	buffer  *bufio.Writer
 	flushed time.Time
-	written time.Time // of the last line
+	written time.Time // time at which the last line was written
 }
 
-// A Kept is a trial that has ended.
+// A JournalTrial is the journal's record of a finished trial.
 type JournalTrial struct {
-	Index    int      `json:"index"`                    // among the trials of this process
-	Checksum uint64   `json:"checksum,string,omitzero"` // over its events
-	Rows     []string `json:"rows"`                     // by file
+	Index    int      `json:"index"`                    // index among the trials of this process
+	Checksum uint64   `json:"checksum,string,omitzero"` // checksum of the trial's events
+	Rows     []string `json:"rows"`                     // encoded rows, one string for each data file
 	Breaches []Breach `json:"breaches,omitempty"`
 }
 
-// A Breach is a broken invariant.
+// A Breach is a violation of an invariant.
 type Breach struct {
 	Trial  int    `json:"trial"`
 	Probed bool   `json:"probed"`
 	What   string `json:"what"`
 }
 
-// A Session is what a run says of a cell when it has ended, or was interrupted.
+// A Session describes one execution of a cell, until the cell ended or was interrupted.
 type Session struct {
 	Seconds  float64     `json:"seconds"`
 	Live     *LiveRun    `json:"live,omitempty"`
-	Versions [][2]string `json:"versions,omitempty"` // of what, and which
+	Versions [][2]string `json:"versions,omitempty"` // pairs of product name and version
 	Observed []string    `json:"observed,omitempty"`
 	Origin   *Origin     `json:"origin,omitempty"`
 }
 
-// Earlier is what a journal has of a cell.
+// A JournalCell holds the journal's records of one cell: its finished trials and its sessions.
 type JournalCell struct {
 	Kept     []JournalTrial
 	Sessions []Session
 }
 
-// line is one of a journal's.
-type line struct {
+// A journalEntry is one line of a journal.
+type journalEntry struct {
 	Cell    int           `json:"cell"`
 	Kept    *JournalTrial `json:"kept,omitempty"`
 	Session *Session      `json:"session,omitempty"`
 }
 
-// Journal opens the journal of the folder, and returns what an interrupted run has
-// left in it, by cell. Of names the run: where the journal is of another one it begins
-// anew, and other is true; with anew it does so anyway. A line that was not written whole
-// ends it.
-func (f *Folder) Journal(of any, anew bool) (earlier map[int]*JournalCell, other bool, err error) {
-	head, err := json.Marshal(of)
+// Journal opens the folder's journal and returns the records of an interrupted run, by cell. The argument id
+// identifies the run. If the journal belongs to a different run, Journal starts a new one and sets other. If
+// discard is true, Journal always starts a new one. Reading stops at the first incomplete line.
+func (f *Folder) Journal(id any, discard bool) (earlier map[int]*JournalCell, other bool, err error) {
+	head, err := json.Marshal(id)
 	if err != nil {
 		return nil, false, fmt.Errorf("cannot create the journal: %w", err)
 	}
@@ -79,10 +78,10 @@ func (f *Folder) Journal(of any, anew bool) (earlier map[int]*JournalCell, other
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, false, &UnwritableError{f.dir, err}
 	}
-	if anew {
+	if discard {
 		text = nil
 	}
-	earlier, size := recall(text, head)
+	earlier, size := parseJournal(text, head)
 	if size == 0 {
 		other = len(text) > 0
 	}
@@ -105,15 +104,15 @@ func (f *Folder) Journal(of any, anew bool) (earlier map[int]*JournalCell, other
 	return earlier, other, nil
 }
 
-// Begun reports whether a run into a folder has left its journal, so that it has not ended.
+// HasJournal reports whether a folder has a journal, which means that its run is unfinished.
 func HasJournal(dir string) bool {
 	_, err := os.Stat(filepath.Join(dir, journalName))
 	return err == nil
 }
 
-// recall reads a journal, as far as it was written, and returns how far that is; 0
-// where it is not of this run.
-func recall(text, head []byte) (earlier map[int]*JournalCell, size int) {
+// parseJournal returns the complete entries of a journal and their end offset. The offset is 0 if the journal
+// does not start with head, and so belongs to a different run.
+func parseJournal(text, head []byte) (earlier map[int]*JournalCell, size int) {
 	earlier = map[int]*JournalCell{}
 	rest, ok := bytes.CutPrefix(text, head)
 	if !ok {
@@ -122,40 +121,39 @@ func recall(text, head []byte) (earlier map[int]*JournalCell, size int) {
 	size = len(head)
 	for {
 		end := bytes.IndexByte(rest, '\n')
-		var l line
+		var l journalEntry
 		if end < 0 || json.Unmarshal(rest[:end], &l) != nil {
 			return earlier, size
 		}
-		of := earlier[l.Cell]
-		if of == nil {
-			of = &JournalCell{}
-			earlier[l.Cell] = of
+		cell := earlier[l.Cell]
+		if cell == nil {
+			cell = &JournalCell{}
+			earlier[l.Cell] = cell
 		}
 		switch {
 		case l.Kept != nil:
-			of.Kept = append(of.Kept, *l.Kept)
+			cell.Kept = append(cell.Kept, *l.Kept)
 		case l.Session != nil:
-			of.Sessions = append(of.Sessions, *l.Session)
+			cell.Sessions = append(cell.Sessions, *l.Session)
 		}
 		rest, size = rest[end+1:], size+end+1
 	}
 }
 
-// Keep notes a trial of a cell that has ended.
+// Keep records a finished trial of a cell in the journal.
 func (f *Folder) Keep(cell int, k JournalTrial) error {
-	return f.journal.write(line{Cell: cell, Kept: &k})
+	return f.journal.write(journalEntry{Cell: cell, Kept: &k})
 }
 
-// Note notes what is said of a cell at its end.
+// Note records the end of a cell's session, and syncs the journal.
 func (f *Folder) Note(cell int, s Session) error {
-	return errors.Join(f.journal.write(line{Cell: cell, Session: &s}), f.journal.sync())
+	return errors.Join(f.journal.write(journalEntry{Cell: cell, Session: &s}), f.journal.sync())
 }
 
-// often is how often a journal is written out, so that a run loses no more by kill -9
-// or for lack of power.
-const often = time.Second
+// syncInterval is how often a journal is synced. It limits the work that kill -9 or a power failure can lose.
+const syncInterval = time.Second
 
-func (j *Journal) write(l line) error {
+func (j *Journal) write(l journalEntry) error {
 	text, err := json.Marshal(l)
 	if err == nil {
 		_, err = j.buffer.Write(append(text, '\n'))
@@ -163,9 +161,9 @@ func (j *Journal) write(l line) error {
 	if err != nil {
 		return fmt.Errorf("cannot write the journal: %w", err)
 	}
-	slow := time.Since(j.written) > often/20 // the next line may be as late, so this one does not wait for it
+	slow := time.Since(j.written) > syncInterval/20 // if trials are slow, the next line is far off, so sync now
 	j.written = time.Now()
-	if slow || time.Since(j.flushed) > often {
+	if slow || time.Since(j.flushed) > syncInterval {
 		return j.sync()
 	}
 	return nil
@@ -179,21 +177,21 @@ func (j *Journal) sync() error {
 	return nil
 }
 
-// closeJournal ends the journal, and removes it where the run is over.
-func (f *Folder) closeJournal(over bool) (err error) {
+// closeJournal closes the journal. If remove is true, it also removes the file.
+func (f *Folder) closeJournal(remove bool) (err error) {
 	if j := f.journal; j != nil {
 		f.journal = nil
 		err = errors.Join(j.sync(), j.file.Close())
 	}
-	if over {
-		if gone := os.Remove(f.path(journalName)); !errors.Is(gone, fs.ErrNotExist) {
-			err = errors.Join(err, gone)
+	if remove {
+		if removeErr := os.Remove(f.path(journalName)); !errors.Is(removeErr, fs.ErrNotExist) {
+			err = errors.Join(err, removeErr)
 		}
 	}
 	return err
 }
 
-// Format writes rows as they stand in the file.
+// Format returns rows in the encoding of the file.
 func (w *Writer[T]) Format(rows ...T) string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -204,10 +202,10 @@ func (w *Writer[T]) Format(rows ...T) string {
 	return string(w.text)
 }
 
-// Parse reads what Format has written.
+// Parse decodes rows that Format has encoded.
 func (w *Writer[T]) Parse(text string) (rows []T, err error) {
 	if w.decoder == nil {
-		d := &decoder[T]{row: blank[T](), known: map[string]string{}}
+		d := &decoder[T]{row: blank[T](), interned: map[string]string{}}
 		if err := d.bind(slices.Clone(w.header)); err != nil {
 			return nil, fmt.Errorf("%s: %w", w.name, err)
 		}
@@ -215,6 +213,6 @@ func (w *Writer[T]) Parse(text string) (rows []T, err error) {
 	}
 	r := csv.NewReader(bytes.NewReader([]byte(text)))
 	r.ReuseRecord = true
-	err = w.decoder.rows(w.name, r, &rows)
+	err = w.decoder.decodeAll(w.name, r, &rows)
 	return rows, err
 }

@@ -20,7 +20,7 @@ func TestJSONHasALineForEachCell(t *testing.T) {
 	}
 }
 
-// Whatever its lines, it is the same JSON.
+// Indentation does not change the meaning of the JSON.
 func TestJSONIsTheSameWhateverItsLines(t *testing.T) {
 	files, err := filepath.Glob("reference/*/*.json")
 	if err != nil || len(files) == 0 {

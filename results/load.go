@@ -15,20 +15,20 @@ import (
 	"strings"
 )
 
-// Data is everything that a scenario's folder holds.
+// Data holds the contents of a results folder.
 type Data struct {
 	Manifest Manifest
 	Run      Run
-	Trials   []Trial      // of all files, in the manifest's order, then run.json's
-	Reads    []Reads      // likewise
-	Windows  []Window     // likewise
-	Timeline []Moment     // likewise
-	Visible  []Visibility // likewise
-	Missing  []string     // files that are not there
-	Warnings []string     // what does not fit together
+	Trials   []Trial      // rows of the files in the manifest, then of the files in run.json
+	Reads    []Reads      // ordered like Trials
+	Windows  []Window     // ordered like Trials
+	Timeline []Moment     // ordered like Trials
+	Visible  []Visibility // ordered like Trials
+	Missing  []string     // data files that are listed but do not exist
+	Warnings []string     // inconsistencies, such as changed files
 }
 
-// Describe reads what is said of the results of a scenario in its folder, without the data.
+// Describe reads manifest.json and run.json of a results folder, but no data files.
 func Describe(dir string) (*Data, error) {
 	d := &Data{}
 	if err := readJSON(dir, manifestName, &d.Manifest); err != nil {
@@ -38,14 +38,14 @@ func Describe(dir string) (*Data, error) {
 		return nil, fmt.Errorf("%s has schema %d, but this version of raftzab can read only schema %d: use the version that wrote it (commit %s), or run the scenario again",
 			filepath.Join(dir, manifestName), m.Schema, Schema, cmp.Or(m.Commit, "unknown"))
 	}
-	// Data of others may come without run.json: it has no bearing on the numbers.
+	// Results from other people can lack run.json. The numbers do not depend on it.
 	if err := readJSON(dir, runName, &d.Run); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	return d, nil
 }
 
-// Intact reports whether the folder has all data files that the run wrote, as it wrote them.
+// Intact reports whether all data files of the run exist and are unchanged.
 func (d *Data) Intact(dir string) bool {
 	for _, file := range d.Files() {
 		if sum, err := SumOf(filepath.Join(dir, file.Name)); err != nil || sum != file.SHA256 {
@@ -55,25 +55,24 @@ func (d *Data) Intact(dir string) bool {
 	return true
 }
 
-// Changed says of each data file that is in the folder and is not as the run wrote it that
-// this is so.
+// Changed returns a warning for each data file that was changed after the run. It ignores missing files.
 func (d *Data) Changed(dir string) (warnings []string) {
 	for _, file := range d.Files() {
 		if sum, err := SumOf(filepath.Join(dir, file.Name)); err == nil {
-			warnings = append(warnings, changed(file, sum)...)
+			warnings = append(warnings, changeWarning(file, sum)...)
 		}
 	}
 	return warnings
 }
 
-func changed(file File, sum string) (warnings []string) {
+func changeWarning(file File, sum string) (warnings []string) {
 	if file.SHA256 != "" && file.SHA256 != sum {
 		warnings = append(warnings, fmt.Sprintf("%s was changed after the run: its SHA-256 is now %s", file.Name, sum))
 	}
 	return warnings
 }
 
-// SumOf returns the SHA-256 of a file, hexadecimal.
+// SumOf returns the SHA-256 of a file, in hexadecimal.
 func SumOf(path string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {
@@ -85,23 +84,24 @@ func SumOf(path string) (string, error) {
 	return hex.EncodeToString(h.Sum(nil)), err
 }
 
-// Load reads the results of a scenario from its folder. If files with data are not
-// there, the error is fs.ErrNotExist and the rest is returned with it.
+// Load reads a results folder. If data files are missing, it returns the remaining data and an error that
+// wraps fs.ErrNotExist.
 func Load(dir string) (*Data, error) {
 	d, err := Describe(dir)
 	if err != nil {
 		return nil, err
 	}
-	if err = d.Read(dir, d.Files()); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	err = d.Read(dir, d.Files())
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	return d, err
 }
 
-// Read adds the rows of some data files of a folder to what Describe has returned. If files are not there,
-// the error is fs.ErrNotExist and the others are read.
+// Read adds the rows of the given data files to d, which comes from Describe. If files are missing, it reads
+// the others and returns an error that wraps fs.ErrNotExist.
 func (d *Data) Read(dir string, files []File) error {
-	var missing error // the first
+	var missing error // error of the first missing file
 	for _, file := range files {
 		path := filepath.Join(dir, file.Name)
 		text, err := os.ReadFile(path)
@@ -114,43 +114,43 @@ func (d *Data) Read(dir string, files []File) error {
 			return fmt.Errorf("reading results: %w", err)
 		}
 		switch {
-		case strings.HasPrefix(file.Name, ofReads):
-			err = extend(&d.Reads, path, text)
-		case strings.HasPrefix(file.Name, ofWindows):
-			err = extend(&d.Windows, path, text)
-		case strings.HasPrefix(file.Name, ofTimeline):
-			err = extend(&d.Timeline, path, text)
-		case strings.HasPrefix(file.Name, ofHistograms):
-			err = extend(&d.Visible, path, text)
+		case strings.HasPrefix(file.Name, readsPrefix):
+			err = appendRows(&d.Reads, path, text)
+		case strings.HasPrefix(file.Name, windowsPrefix):
+			err = appendRows(&d.Windows, path, text)
+		case strings.HasPrefix(file.Name, timelinePrefix):
+			err = appendRows(&d.Timeline, path, text)
+		case strings.HasPrefix(file.Name, histogramsPrefix):
+			err = appendRows(&d.Visible, path, text)
 		default:
-			err = extend(&d.Trials, path, text)
+			err = appendRows(&d.Trials, path, text)
 		}
 		if err != nil {
 			return err
 		}
 		sum := sha256.Sum256(text)
-		d.Warnings = append(d.Warnings, changed(file, hex.EncodeToString(sum[:]))...)
+		d.Warnings = append(d.Warnings, changeWarning(file, hex.EncodeToString(sum[:]))...)
 	}
-	d.strangers()
+	d.warnUnknownCells()
 	return missing
 }
 
-// strangers warns of trials that belong to no cell of the run, such as those whose mode was
-// changed to "SIM": neither figures nor verdicts have them.
-func (d *Data) strangers() {
+// warnUnknownCells warns about trials that belong to no cell of the run, for example after a spreadsheet
+// changed the mode to "SIM". Figures and verdicts ignore such trials.
+func (d *Data) warnUnknownCells() {
 	id := func(mode, system, name string, swept []Setting) string {
 		return fmt.Sprint(strings.TrimSpace(system+" "+mode+" "+name), swept)
 	}
-	known, n, first, is := map[string]bool{}, 0, "", ""
+	known, n, first, current := map[string]bool{}, 0, "", ""
 	for _, c := range d.Manifest.Cells {
 		known[id(c.Mode, c.System, c.Case, c.Swept)] = true
 	}
 	for i := range d.Trials {
 		t, last := &d.Trials[i], &d.Trials[max(0, i-1)]
 		if i == 0 || t.Mode != last.Mode || t.System != last.System || t.Case != last.Case || !slices.Equal(t.Swept, last.Swept) {
-			is = id(t.Mode, t.System, t.Case, t.Swept)
+			current = id(t.Mode, t.System, t.Case, t.Swept)
 		}
-		if !known[is] && t.Mode != "conversation" {
+		if !known[current] && t.Mode != "conversation" {
 			n, first = n+1, cmp.Or(first, strings.TrimSpace(t.System+" "+t.Mode+" "+t.Case))
 		}
 	}
@@ -159,8 +159,8 @@ func (d *Data) strangers() {
 	}
 }
 
-// Files returns the files of manifest.json and run.json, each once, with its
-// sum where one of the two has it.
+// Files returns the files that manifest.json and run.json list, without duplicates. Each file has its
+// checksum if either list has it.
 func (d *Data) Files() []File {
 	files := slices.Clone(d.Manifest.Files)
 	for _, f := range d.Run.Files {

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-func TestWhatIsThereIsLoadedBesideWhatIsNot(t *testing.T) {
+func TestLoadReturnsTheOtherFilesIfOneIsMissing(t *testing.T) {
 	dir := t.TempDir()
 	f, err := Open(dir)
 	if err != nil {
@@ -74,7 +74,7 @@ func TestAFolderHasOneWriter(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for range 2 { // whom it was refused to does not break it
+	for range 2 { // a refused Open must not release the lock
 		_, err := Open(dir)
 		var unwritable *UnwritableError
 		if want := fmt.Sprintf("cannot write results into %s: process %d (", dir, os.Getpid()); !errors.As(err, &unwritable) || !strings.HasPrefix(err.Error(), want) {
@@ -82,7 +82,8 @@ func TestAFolderHasOneWriter(t *testing.T) {
 		}
 	}
 	f.Abandon()
-	if f, err = Open(dir); err != nil {
+	f, err = Open(dir)
+	if err != nil {
 		t.Fatal(err)
 	}
 	if err := f.Finish(Manifest{}, Run{}); err != nil {
@@ -93,12 +94,12 @@ func TestAFolderHasOneWriter(t *testing.T) {
 		t.Fatal(err)
 	}
 	lock.Release()
-	if left, _ := filepath.Glob(filepath.Join(dir, "*"+besides)); len(left) > 0 {
+	if left, _ := filepath.Glob(filepath.Join(dir, "*"+partialSuffix)); len(left) > 0 {
 		t.Errorf("left behind: %v", left)
 	}
 }
 
-// cut takes a column out of a file.
+// cut removes a column from a file.
 func cut(text, column string) string {
 	var out strings.Builder
 	at := -1
@@ -112,7 +113,7 @@ func cut(text, column string) string {
 	return out.String()
 }
 
-// A file of an earlier version lacks the columns that came later.
+// A file of an earlier version lacks the newer columns.
 func TestColumnsThatAFileLacksAreEmpty(t *testing.T) {
 	const row = "test,crash,sim,raft,0,1ms,7,1,ok,false,150,0,1,151,,2,,,,,3,,\n"
 	for _, column := range []string{"vote_ms", "detect_ms", "finalize_restarts"} {
@@ -140,7 +141,7 @@ func TestColumnsThatAFileLacksAreEmpty(t *testing.T) {
 	if err != nil || rows[0].VisibleP50 == rows[0].VisibleP50 || rows[0].Visible != 4 {
 		t.Errorf("reads without visible_p50_ms: %+v, %v", rows, err)
 	}
-	for _, column := range []string{"system", "trial", "outcome"} { // without these a row says nothing
+	for _, column := range []string{"system", "trial", "outcome"} { // these columns are required
 		if _, err := ReadTrials("f", []byte(cut(header+row, column))); err == nil || !strings.Contains(err.Error(), fmt.Sprintf("is not %q", column)) {
 			t.Errorf("without %s: %v", column, err)
 		}
@@ -166,7 +167,7 @@ func TestAnUnknownSchemaIsRefusedWithWhatToDo(t *testing.T) {
 
 func TestRowsOfNoCellAreReported(t *testing.T) {
 	d := Data{Manifest: Manifest{Cells: []Cell{{Mode: "sim", System: "zab"}}}, Trials: []Trial{{Mode: "sim", System: "zab"}, {Mode: "SIM", System: "zab"}, {Mode: "SIM", System: "zab"}}}
-	d.strangers()
+	d.warnUnknownCells()
 	if len(d.Warnings) != 1 || !strings.Contains(d.Warnings[0], "2 rows") || !strings.Contains(d.Warnings[0], "zab SIM") {
 		t.Errorf("%q", d.Warnings)
 	}

@@ -9,36 +9,37 @@ import (
 	"time"
 )
 
-// holderName is a file that says who writes into a folder, while somebody does.
-const holderName = "process" + besides
+// lockOwnerName is the file that names the process that holds the lock. It exists only while the folder is
+// locked.
+const lockOwnerName = "process" + partialSuffix
 
-// A Lock keeps other processes from writing into a folder. It ends with its process at the
-// latest, however that ends.
+// A Lock keeps other processes from writing into a folder. The operating system releases the lock when the
+// process ends, even after a crash.
 type Lock struct{ folder *os.File }
 
-// Hold takes a folder for this process. The error is an *UnwritableError; where another
-// process has the folder, it says which. Systems without flock have no locks.
+// LockDir locks a folder for this process. A non-nil error is an *UnwritableError. If another process holds
+// the lock, the error names that process. On systems without flock, locking has no effect.
 func LockDir(dir string) (*Lock, error) {
 	folder, err := os.Open(dir)
 	if err != nil {
 		return nil, &UnwritableError{dir, err}
 	}
-	if taken(folder) {
+	if lockedByOther(folder) {
 		folder.Close()
-		who, _ := os.ReadFile(filepath.Join(dir, holderName)) // not there for an instant at the beginning and the end
-		return nil, &UnwritableError{dir, fmt.Errorf("%s is writing into it; wait until it ends, or choose another folder with --out", cmp.Or(strings.TrimSpace(string(who)), "another process"))}
+		owner, _ := os.ReadFile(filepath.Join(dir, lockOwnerName)) // the file is briefly missing during locking and unlocking
+		return nil, &UnwritableError{dir, fmt.Errorf("%s is writing into it; wait until it ends, or choose another folder with --out", cmp.Or(strings.TrimSpace(string(owner)), "another process"))}
 	}
 	l := &Lock{folder}
-	who := fmt.Sprintf("process %d (%s), since %s,\n", os.Getpid(), strings.Join(os.Args, " "), time.Now().Format(time.DateTime))
-	if err := os.WriteFile(filepath.Join(dir, holderName), []byte(who), 0o666); err != nil {
+	owner := fmt.Sprintf("process %d (%s), since %s,\n", os.Getpid(), strings.Join(os.Args, " "), time.Now().Format(time.DateTime))
+	if err := os.WriteFile(filepath.Join(dir, lockOwnerName), []byte(owner), 0o666); err != nil {
 		l.Release()
 		return nil, &UnwritableError{dir, err}
 	}
 	return l, nil
 }
 
-// Release lets others write.
+// Release unlocks the folder.
 func (l *Lock) Release() {
-	os.Remove(filepath.Join(l.folder.Name(), holderName))
+	os.Remove(filepath.Join(l.folder.Name(), lockOwnerName))
 	l.folder.Close()
 }

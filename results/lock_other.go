@@ -4,4 +4,4 @@ package results
 
 import "os"
 
-func taken(*os.File) bool { return false }
+func lockedByOther(*os.File) bool { return false }

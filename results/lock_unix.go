@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// taken locks a folder, and reports whether somebody else has it. A file system that
-// cannot lock has nobody.
-func taken(folder *os.File) bool {
+// lockedByOther tries to lock a folder, and reports whether another process holds the lock. It returns false
+// on a file system without locks.
+func lockedByOther(folder *os.File) bool {
 	return errors.Is(unix.Flock(int(folder.Fd()), unix.LOCK_EX|unix.LOCK_NB), unix.EWOULDBLOCK)
 }

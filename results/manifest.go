@@ -7,49 +7,48 @@ import (
 	"raftzab/internal/catalog"
 )
 
-// Schema is the version of the files' form. It grows when a reader of the old
-// form would misread the new one.
+// Schema is the version of the file format. It increases when a reader of the old format would misread the
+// new format.
 const Schema = 1
 
-// A Manifest says what was run and what came of it, as far as the same commit
-// and the same seed give the same again anywhere. What the machine decides is
-// in Run.
+// A Manifest describes the reproducible part of a run: what ran, and its results. The same commit and seed
+// give the same manifest on any machine. Run holds the part that depends on the machine.
 type Manifest struct {
 	Schema      int               `json:"schema"`
 	Scenario    string            `json:"scenario"`
-	Text        string            `json:"text"` // of the scenario file
+	Text        string            `json:"text"` // content of the scenario file
 	SHA256      string            `json:"sha256"`
 	Tables      map[string]string `json:"tables,omitempty"` // files with measured delays that the scenario uses, by name
 	Commit      string            `json:"commit"`
-	Versions    map[string]string `json:"versions"` // of the libraries, by module
+	Versions    map[string]string `json:"versions"` // library versions, by module path
 	Seed        uint64            `json:"seed"`
-	Flags       []string          `json:"flags,omitempty"`         // the command line's: what it set or chose otherwise than the scenario
-	Shard       string            `json:"shard,omitempty"`         // i/n: only each n-th trial, from the i-th
+	Flags       []string          `json:"flags,omitempty"`         // command-line flags that changed the scenario or selected cells
+	Shard       string            `json:"shard,omitempty"`         // "i/n" if only every n-th trial ran, starting with the i-th
 	Interrupted bool              `json:"interrupted,omitempty"`   // some cells have fewer rows than they should
-	Fingerprint string            `json:"fingerprint,omitempty"`   // of reference results: a hash of the first trials of each reproducible cell
-	Added       []string          `json:"added_columns,omitempty"` // those of Added that the trials files have
+	Fingerprint string            `json:"fingerprint,omitempty"`   // in reference results, a hash of the first trials of each reproducible cell
+	Added       []string          `json:"added_columns,omitempty"` // the columns of Added that the trials files have
 	Cells       []Cell            `json:"cells"`
 	Skipped     []Skipped         `json:"skipped,omitempty"`
 	Files       []File            `json:"files"`
-	Verdicts    []Verdict         `json:"verdicts,omitempty"` // of data that come again byte by byte
+	Verdicts    []Verdict         `json:"verdicts,omitempty"` // verdicts on data that are reproducible byte for byte
 }
 
-// A Cell is one point of the experiment: run x case x sweep point x system.
+// A Cell is one point of an experiment: a combination of run, case, sweep point and system.
 type Cell struct {
 	Mode     string          `json:"mode"`
 	Case     string          `json:"case"`
 	System   string          `json:"system"`
 	Swept    []Setting       `json:"swept,omitempty"`
-	Switch   bool            `json:"switch,omitempty"`   // live: a machine for each server, and a switch between them to which [network] applies; else loopback
-	Trials   int             `json:"trials"`             // asked for
-	Rows     *int            `json:"rows,omitempty"`     // written; of simulated cells: a live cell's are in run.json
-	Checksum string          `json:"checksum,omitempty"` // over all events, hexadecimal
-	Settings json.RawMessage `json:"settings"`           // everything the system was told
-	Notes    []string        `json:"notes,omitempty"`    // where it was treated differently from the others
+	Switch   bool            `json:"switch,omitempty"`   // live servers use a switch that applies [network], not loopback
+	Trials   int             `json:"trials"`             // number of trials requested
+	Rows     *int            `json:"rows,omitempty"`     // rows written; for a live cell, run.json has this number
+	Checksum string          `json:"checksum,omitempty"` // checksum of all events, in hexadecimal
+	Settings json.RawMessage `json:"settings"`           // all settings that the system ran with
+	Notes    []string        `json:"notes,omitempty"`    // how the cell was treated differently from the others
 }
 
-// Skipped is a cell that the scenario allows a system to leave out, since the
-// system cannot have one of the settings.
+// Skipped describes a cell that did not run because its system does not support a setting. The scenario must
+// allow this.
 type Skipped struct {
 	Mode   string `json:"mode"`
 	Case   string `json:"case"`
@@ -57,16 +56,16 @@ type Skipped struct {
 	Reason string `json:"reason"`
 }
 
-// A Repeat says how much of a file comes again from the same commit and seed.
+// A Repeat says how reproducible a file is, given the same commit and seed.
 type Repeat string
 
 const (
-	Bytes        Repeat = "bytes"        // every byte, everywhere: raft, zab, etcd in virtual time, and conversations
-	Distribution Repeat = "distribution" // the distribution only: hashicorp in virtual time, whose goroutines draw on the runtime's chance
-	Nothing      Repeat = "no"           // live: real time
+	Bytes        Repeat = "bytes"        // identical on every machine: simulated raft, zab and etcd, and conversations
+	Distribution Repeat = "distribution" // same distribution: simulated hashicorp, which depends on the Go scheduler
+	Nothing      Repeat = "no"           // not reproducible: live runs
 )
 
-// RepeatOf returns how much of the file of a system in a mode comes again.
+// RepeatOf returns how reproducible the files of a system in a mode are.
 func RepeatOf(mode, system string) Repeat {
 	switch sim := catalog.Of(system).Sim; {
 	case mode == "live":
@@ -77,8 +76,8 @@ func RepeatOf(mode, system string) Repeat {
 	return Bytes
 }
 
-// A File is a trials file. The sums of reproducible files are in the manifest,
-// those of the others in run.json.
+// A File describes a data file. The manifest has the checksums of files that are reproducible byte for byte,
+// and run.json has the others.
 type File struct {
 	Name   string `json:"name"`
 	Rows   int    `json:"rows"`
@@ -86,7 +85,7 @@ type File struct {
 	SHA256 string `json:"sha256,omitempty"`
 }
 
-// Versions returns the modules that this program was built from.
+// Versions returns the versions of the modules that this program was built from.
 func Versions() map[string]string {
 	versions := map[string]string{}
 	info, ok := debug.ReadBuildInfo()

@@ -16,11 +16,11 @@ type Origin struct {
 	Program  string            `json:"program,omitempty"`
 	Date     time.Time         `json:"date"` // start of the run
 	Machine  Machine           `json:"machine"`
-	Versions map[string]string `json:"versions,omitempty"` // of the measured product, and of Java
+	Versions map[string]string `json:"versions,omitempty"` // versions of the measured product and of Java
 	Revision int               `json:"revision"`           // number of corrections to how raftzab measures the system
 }
 
-// String returns commit, date and machine.
+// String returns the commit, the date and the machine.
 func (o Origin) String() string {
 	commit, m := fmt.Sprintf("commit %.12s", o.Commit), o.Machine
 	if o.Dirty {
@@ -29,11 +29,11 @@ func (o Origin) String() string {
 	return fmt.Sprintf("%s, %s, %s, %d cores, %s/%s, kernel %s", commit, o.Date.UTC().Format(time.DateOnly), m.CPU, m.Cores, m.OS, m.Arch, m.Kernel)
 }
 
-// keptNote is how version 1.0 recorded that the live trials are of an earlier run.
+// keptNote matches the note with which version 1.0 marked live trials from an earlier run.
 var keptNote = regexp.MustCompile(`^live trials were kept: commit (\S+), (\d{4}-\d\d-\d\d),`)
 
-// OriginOf returns the origin of one of d.Run.Cells. If the cell has none, as in results of version 1.0,
-// it is that of the whole run.
+// OriginOf returns the origin of a cell in d.Run.Cells. If the cell has no origin, as in results of version
+// 1.0, OriginOf returns the origin of the whole run.
 func (d *Data) OriginOf(c *CellRun) Origin {
 	if c.Origin != nil {
 		return *c.Origin

@@ -22,7 +22,7 @@ const header = "scenario,case,mode,system,network.loss,network.delay,trial,seed,
 
 var swept = []string{"network.loss", "network.delay"}
 
-// example returns the trial of a number, with something of everything.
+// example returns trial n, with values of every type.
 func example(n int) Trial {
 	t := NewTrial()
 	t.Scenario, t.Case, t.Mode, t.System = "test", `a "crash", twice`, "sim", "raft"
@@ -86,8 +86,7 @@ func TestWhatIsWrittenIsReadBack(t *testing.T) {
 	}
 }
 
-// A scenario that does not ask for a column has the bytes that it had before the
-// column came to be.
+// Adding an optional column does not change the files of scenarios that do not request it.
 func TestColumnsThatMustBeAskedForAreOnlyWhereTheyAre(t *testing.T) {
 	if got, want := strings.Join(Header(swept, "paper_ms"), ",")+"\n", strings.TrimSuffix(header, "\n")+",paper_ms\n"; got != want {
 		t.Errorf("got %swant %s", got, want)
@@ -275,7 +274,7 @@ func TestFolderIsLoadedAsItWasWritten(t *testing.T) {
 	if !reflect.DeepEqual(got, want) {
 		t.Errorf("files\n%s", strings.Join(got, "\n"))
 	}
-	if files, _ := filepath.Glob(filepath.Join(dir, "*"+besides)); len(files) > 0 {
+	if files, _ := filepath.Glob(filepath.Join(dir, "*"+partialSuffix)); len(files) > 0 {
 		t.Errorf("left behind: %v", files)
 	}
 }
@@ -328,7 +327,7 @@ func TestAbandonedRunLeavesTheEarlierOne(t *testing.T) {
 	if err != nil || len(d.Trials) != 1 || len(d.Warnings) != 0 {
 		t.Errorf("%v, %+v", err, d)
 	}
-	if files, _ := filepath.Glob(filepath.Join(dir, "*"+besides)); len(files) > 0 {
+	if files, _ := filepath.Glob(filepath.Join(dir, "*"+partialSuffix)); len(files) > 0 {
 		t.Errorf("left behind: %v", files)
 	}
 }
@@ -393,8 +392,8 @@ func TestEveryColumnIsInTheDictionary(t *testing.T) {
 	}
 }
 
-// The other files of a scenario with clients are written, read back and removed with
-// the trials.
+// The other data files of a scenario with clients are written, read and removed together with the trials
+// file.
 func TestReadsAndWindowsAreReadBack(t *testing.T) {
 	dir := t.TempDir()
 	row := example(3)

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// A Run says what the machine had its hand in: another one, or another day,
-// gives another run.json beside the same manifest.json.
+// A Run describes the part of a run that depends on the machine. It is stored in run.json. Another machine or
+// another day gives a different Run, but the same Manifest.
 type Run struct {
 	Machine   Machine `json:"machine"`
 	Go        string  `json:"go"`
@@ -19,23 +19,23 @@ type Run struct {
 	ZooKeeper string  `json:"zookeeper,omitempty"`
 
 	Servers  map[string]string `json:"servers,omitempty"` // versions of other products
-	Dirty    bool              `json:"dirty"`             // the checkout had changes that no commit holds
+	Dirty    bool              `json:"dirty"`             // the checkout had uncommitted changes
 	Program  string            `json:"program,omitempty"` // identifies the code of the program
-	Resumed  []time.Time       `json:"resumed,omitempty"` // when it went on after its last interruption; Started is the same
+	Resumed  []time.Time       `json:"resumed,omitempty"` // when the run resumed after its last interruption; equal to Started
 	Started  time.Time         `json:"started"`
 	Ended    time.Time         `json:"ended"`
 	Load     string            `json:"load,omitempty"` // load averages at the start
 	Cells    []CellRun         `json:"cells"`
-	Files    []File            `json:"files,omitempty"`    // those that do not come again byte by byte
-	LeftOut  []LeftOut         `json:"left_out,omitempty"` // what could not run here
-	Compared []Comparison      `json:"compared,omitempty"` // live cells with the simulated ones of the same case and swept values
-	Observed []string          `json:"observed,omitempty"` // what live cells measured of the machine and asked of their system, a sentence each
-	Verdicts []Verdict         `json:"verdicts,omitempty"` // of data some of which do not come again byte by byte
-	Violated int               `json:"violated,omitempty"` // trials in which an invariant was broken
+	Files    []File            `json:"files,omitempty"`    // files that are not reproducible byte for byte
+	LeftOut  []LeftOut         `json:"left_out,omitempty"` // systems that could not run on this machine
+	Compared []Comparison      `json:"compared,omitempty"` // comparisons of live cells with their simulated counterparts
+	Observed []string          `json:"observed,omitempty"` // notes of live cells on the machine and the system, one sentence each
+	Verdicts []Verdict         `json:"verdicts,omitempty"` // verdicts that use data that are not reproducible byte for byte
+	Violated int               `json:"violated,omitempty"` // number of trials that violated an invariant
 	Warnings []string          `json:"warnings,omitempty"`
 }
 
-// A Machine is what the run ran on.
+// A Machine describes the computer on which a run took place.
 type Machine struct {
 	CPU    string `json:"cpu"`
 	Cores  int    `json:"cores"`
@@ -44,7 +44,7 @@ type Machine struct {
 	Kernel string `json:"kernel"`
 }
 
-// A CellRun is a cell's share of the run.
+// A CellRun describes the execution of one cell.
 type CellRun struct {
 	Mode    string    `json:"mode"`
 	Case    string    `json:"case"`
@@ -53,34 +53,34 @@ type CellRun struct {
 	Rows    int       `json:"rows"`
 	Seconds float64   `json:"seconds"` // wall time
 	Live    *LiveRun  `json:"live,omitempty"`
-	Origin  *Origin   `json:"origin,omitempty"` // of trials that cannot be reproduced; see Data.OriginOf
+	Origin  *Origin   `json:"origin,omitempty"` // set if the trials are not reproducible; see Data.OriginOf
 }
 
-// A LiveRun says of a live cell what the machine did to it.
+// A LiveRun describes how the machine disturbed a live cell.
 type LiveRun struct {
-	Spoilt   int       `json:"spoilt"`             // trials that were run again since the cores were too busy
-	Kept     int       `json:"kept"`               // trials that were as bad each time and taken as they were
-	Lateness *Lateness `json:"lateness,omitempty"` // of the switch, in all trials, those run again included; nil: no switch, or nothing was delayed
+	Spoilt   int       `json:"spoilt"`             // trials that were repeated because the CPU was too busy
+	Kept     int       `json:"kept"`               // trials that were disturbed in every attempt, and accepted anyway
+	Lateness *Lateness `json:"lateness,omitempty"` // includes repeated trials; nil if no switch delayed a packet
 }
 
-// A Lateness says how long after the instant that its delay asked for the switch
-// released a packet. P50 and P99 are upper bounds of buckets.
+// A Lateness describes how much later than scheduled the switch released delayed packets. P50 and P99 are
+// upper bounds of histogram buckets.
 type Lateness struct {
-	Count   int64    `json:"count"` // packets with a delay
+	Count   int64    `json:"count"` // number of delayed packets
 	P50     float64  `json:"p50_ms"`
 	P99     float64  `json:"p99_ms"`
 	Max     float64  `json:"max_ms"`
-	Buckets []Bucket `json:"buckets"` // ascending, without empty ones
+	Buckets []Bucket `json:"buckets"` // nonempty buckets in ascending order
 }
 
-// A Bucket counts what was late by less than Below, and not by less than the
-// bucket before.
+// A Bucket counts the packets whose lateness is less than Below, and at least the Below of the previous
+// bucket.
 type Bucket struct {
 	Below float64 `json:"below_ms"`
 	Count int64   `json:"count"`
 }
 
-// Plus is what the machine did in both; either may be nil.
+// Plus returns the sum of l and o. Either may be nil.
 func (l *LiveRun) Plus(o *LiveRun) *LiveRun {
 	if l == nil || o == nil {
 		return cmp.Or(l, o)
@@ -100,44 +100,44 @@ func (l *Lateness) plus(o *Lateness) *Lateness {
 		}
 		sum.Buckets[i].Count += b.Count
 	}
-	sum.P50, sum.P99 = sum.below(0.5), sum.below(0.99)
+	sum.P50, sum.P99 = sum.quantile(0.5), sum.quantile(0.99)
 	return sum
 }
 
-// below is the end of the bucket in which the p-quantile falls, or the greatest.
-func (l *Lateness) below(p float64) float64 {
+// quantile returns the upper bound of the bucket that contains the p-quantile, but at most l.Max.
+func (l *Lateness) quantile(p float64) float64 {
 	n := int64(0)
 	for _, b := range l.Buckets {
-		if n += b.Count; float64(n) >= p*float64(l.Count) {
+		n += b.Count
+		if float64(n) >= p*float64(l.Count) {
 			return min(b.Below, l.Max)
 		}
 	}
 	return l.Max
 }
 
-// LeftOut is a system that could not run here.
+// LeftOut describes a system that could not run on this machine.
 type LeftOut struct {
 	Mode   string `json:"mode"`
 	System string `json:"system"`
 	Reason string `json:"reason"`
 }
 
-// NewRun returns a run that begins now on this machine.
+// NewRun returns a Run that starts now on this machine.
 func NewRun() Run {
 	return Run{
-		Machine: Machine{CPU: cpu(), Cores: runtime.NumCPU(), OS: runtime.GOOS, Arch: runtime.GOARCH, Kernel: kernel()},
+		Machine: Machine{CPU: cpuModel(), Cores: runtime.NumCPU(), OS: runtime.GOOS, Arch: runtime.GOARCH, Kernel: kernelVersion()},
 		Go:      runtime.Version(),
 		Started: time.Now().UTC().Round(time.Millisecond),
 		Load:    strings.Join(firstFields("/proc/loadavg", 3), " "),
 	}
 }
 
-// cpu returns the model of the processor; empty where the system does not tell
-// in one of these ways.
-func cpu() string {
+// cpuModel returns the processor model, or "" if it is unknown.
+func cpuModel() string {
 	switch runtime.GOOS {
 	case "darwin":
-		return output("sysctl", "-n", "machdep.cpu.brand_string")
+		return commandOutput("sysctl", "-n", "machdep.cpu.brand_string")
 	case "windows":
 		return os.Getenv("PROCESSOR_IDENTIFIER")
 	}
@@ -150,14 +150,14 @@ func cpu() string {
 	return ""
 }
 
-func kernel() string {
+func kernelVersion() string {
 	if runtime.GOOS == "windows" {
-		return output("cmd", "/c", "ver")
+		return commandOutput("cmd", "/c", "ver")
 	}
-	return output("uname", "-r")
+	return commandOutput("uname", "-r")
 }
 
-func output(name string, args ...string) string {
+func commandOutput(name string, args ...string) string {
 	text, err := exec.Command(name, args...).Output()
 	if err != nil {
 		return ""

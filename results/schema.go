@@ -9,12 +9,11 @@ import (
 	"strings"
 )
 
-// A column is one column of a file, bound to a field of the one row that an
-// encoder or a decoder works on. So the tags are read once and a row costs no
-// reflection.
+// A column is one column of a file. It points to a field of the row that a Writer or a decoder reuses. The
+// struct tags are therefore read only once, and rows need no reflection.
 type column struct {
 	name, unit, doc string
-	asked           string // which scenarios have it, by optional; empty: all
+	group           string // group of an optional column; empty if all files have the column
 	field           any    // *string, *Outcome, *int, *uint64, *bool, *Number or *[]Setting
 }
 
@@ -28,31 +27,32 @@ func (c *column) mayBeEmpty() bool {
 	return false
 }
 
-// columnsOf returns the columns of a row, in the order of its fields; of those that
-// must be asked for, the ones that asked names, or every one if it names "*".
-func columnsOf[T any](row *T, asked ...string) []column {
+// columnsOf returns the columns of a row in field order. It includes an optional column only if requested
+// contains its name or "*".
+func columnsOf[T any](row *T, requested ...string) []column {
 	v := reflect.ValueOf(row).Elem()
 	var columns []column
 	for i := range v.NumField() {
 		tag := v.Type().Field(i).Tag
 		c := column{tag.Get("csv"), tag.Get("unit"), tag.Get("doc"), tag.Get("asked"), v.Field(i).Addr().Interface()}
-		if c.asked == "" || slices.Contains(asked, c.name) || slices.Contains(asked, "*") {
+		if c.group == "" || slices.Contains(requested, c.name) || slices.Contains(requested, "*") {
 			columns = append(columns, c)
 		}
 	}
 	return columns
 }
 
-// Header returns the names of the columns of a trials file with these swept
-// keys, and with these columns that must be asked for.
-func Header(swept []string, asked ...string) []string { return names[Trial](swept, asked...) }
+// Header returns the column names of a trials file with the given swept keys and optional columns.
+func Header(swept []string, requested ...string) []string {
+	return headerOf[Trial](swept, requested...)
+}
 
-// ReadsHeader is Header of a reads file, without swept keys.
-func ReadsHeader() []string { return names[Reads](nil) }
+// ReadsHeader returns the column names of a reads file without swept keys.
+func ReadsHeader() []string { return headerOf[Reads](nil) }
 
-func names[T any](swept []string, asked ...string) []string {
+func headerOf[T any](swept []string, requested ...string) []string {
 	var list []string
-	for _, c := range columnsOf(new(T), asked...) {
+	for _, c := range columnsOf(new(T), requested...) {
 		if _, ok := c.field.(*[]Setting); ok {
 			list = append(list, swept...)
 		} else {
@@ -62,17 +62,16 @@ func names[T any](swept []string, asked ...string) []string {
 	return list
 }
 
-// Dictionary returns a description of all columns, as tables in Markdown: for trials
-// files, reads files, windows files, timeline files, histograms files and summaries.
+// Dictionary returns Markdown tables that describe the columns of all data files and of summaries.
 func Dictionary() string {
 	return dictionary[Trial]() + "\nColumns of `reads-…` files:\n\n" + dictionary[Reads]() + "\nColumns of `windows-…` files:\n\n" + dictionary[Window]() +
 		"\nColumns of `timeline-…` files:\n\n" + dictionary[Moment]() + "\nColumns of `histograms-…` files:\n\n" + dictionary[Visibility]() +
 		"\nColumns of `summary.csv.gz`:\n\n" + dictionary[Summary]()
 }
 
-// optional says when a file has the columns of a group. The groups are in this order in the
-// dictionary, after the columns that all files have.
-var optional = []struct{ group, when string }{
+// optionalGroups says when a file has each group of optional columns. The dictionary lists the groups in this
+// order, after the columns that all files have.
+var optionalGroups = []struct{ group, when string }{
 	{"added", "In all files, as the last columns, unless they are from version 1.0"},
 	{"phase", "Only with `cluster.behind`, or with `phase` in a fault"},
 	{"columns", "Only if the scenario names them in `columns`"},
@@ -91,14 +90,14 @@ func dictionary[T any]() string {
 			if _, ok := c.field.(*[]Setting); ok {
 				name = "*one per swept key*"
 			}
-			if c.asked == group {
+			if c.group == group {
 				fmt.Fprintf(&b, "| %s | %s | %s |\n", name, c.unit, c.doc)
 			}
 		}
 	}
 	list("")
-	for _, o := range optional {
-		if slices.ContainsFunc(all, func(c column) bool { return c.asked == o.group }) {
+	for _, o := range optionalGroups {
+		if slices.ContainsFunc(all, func(c column) bool { return c.group == o.group }) {
 			fmt.Fprintf(&b, "| **%s:** | | |\n", o.when)
 			list(o.group)
 		}
@@ -106,16 +105,15 @@ func dictionary[T any]() string {
 	return b.String()
 }
 
-// Value returns what a row holds in the column of this name: a string, bool or
-// Number; nil if there is no such column. Whole numbers are Numbers too. The
-// value of a swept key is its text.
-func (t *Trial) Value(name string) any { return value(t, placesOfTrial, t.Swept, name) }
+// Value returns the value in the named column as a string, bool or Number. It returns nil if the column does
+// not exist. Integers are returned as Numbers, and the values of swept keys as strings.
+func (t *Trial) Value(name string) any { return value(t, trialFields, t.Swept, name) }
 
-// Value is as that of a Trial.
-func (r *Reads) Value(name string) any { return value(r, placesOfReads, r.Swept, name) }
+// Value is like [Trial.Value].
+func (r *Reads) Value(name string) any { return value(r, readsFields, r.Swept, name) }
 
-func value[T any](row *T, places map[string]int, swept []Setting, name string) any {
-	i, ok := places[name]
+func value[T any](row *T, indexes map[string]int, swept []Setting, name string) any {
+	i, ok := indexes[name]
 	if !ok {
 		for _, s := range swept {
 			if s.Key == name {
@@ -136,20 +134,20 @@ func value[T any](row *T, places map[string]int, swept []Setting, name string) a
 	}
 }
 
-var placesOfTrial, placesOfReads = places[Trial](), places[Reads]()
+var trialFields, readsFields = fieldIndexes[Trial](), fieldIndexes[Reads]()
 
-// places are the fields of a row by the names of their columns.
-func places[T any]() map[string]int {
-	places := map[string]int{}
+// fieldIndexes maps the column names of row type T to field indexes.
+func fieldIndexes[T any]() map[string]int {
+	indexes := map[string]int{}
 	for i, c := range columnsOf(new(T), "*") {
 		if _, swept := c.field.(*[]Setting); !swept {
-			places[c.name] = i
+			indexes[c.name] = i
 		}
 	}
-	return places
+	return indexes
 }
 
-// append writes the value of the column to the end of a row.
+// append appends the encoded value of the column to row.
 func (c *column) append(row []byte) []byte {
 	switch p := c.field.(type) {
 	case *string:
@@ -183,7 +181,7 @@ func (c *column) append(row []byte) []byte {
 	panic(fmt.Sprintf("results: no encoding for column %s", c.name))
 }
 
-// appendText quotes what RFC 4180 wants quoted.
+// appendText appends s to row, with quotes if RFC 4180 requires them.
 func appendText(row []byte, s string) []byte {
 	if !strings.ContainsAny(s, ",\"\r\n") {
 		return append(row, s...)
@@ -198,32 +196,36 @@ func appendText(row []byte, s string) []byte {
 	return append(row, '"')
 }
 
-// parse reads one field; a column of settings is not parsed here.
+// parse decodes s into the column's field. It does not handle the swept keys.
 func (c *column) parse(s string) (err error) {
 	switch p := c.field.(type) {
 	case *string:
 		*p = s
 	case *Outcome:
-		switch *p = Outcome(s); *p {
+		*p = Outcome(s)
+		switch *p {
 		case OK, Censored, Violated, Failed:
 		default:
 			return fmt.Errorf("%q is not one of ok, censored, violated, failed", s)
 		}
 	case *int:
-		if *p, err = strconv.Atoi(s); err != nil { // spreadsheets may write 0E+00 or 3.0
-			x, wrong := strconv.ParseFloat(s, 64)
-			if wrong == nil && x == math.Trunc(x) && math.Abs(x) < 1<<53 {
+		*p, err = strconv.Atoi(s)
+		if err != nil { // spreadsheets may write 0E+00 or 3.0
+			x, floatErr := strconv.ParseFloat(s, 64)
+			if floatErr == nil && x == math.Trunc(x) && math.Abs(x) < 1<<53 {
 				*p, err = int(x), nil
 			}
 		}
 	case *uint64:
 		*p, err = strconv.ParseUint(s, 10, 64)
 	case *bool:
-		if *p = strings.EqualFold(s, "true"); !*p && !strings.EqualFold(s, "false") { // spreadsheets write capitals
+		*p = strings.EqualFold(s, "true")
+		if !*p && !strings.EqualFold(s, "false") { // spreadsheets write TRUE and FALSE
 			return fmt.Errorf("%q is neither true nor false", s)
 		}
 	case *Number:
-		if *p = None; s == "" {
+		*p = None
+		if s == "" {
 			return nil
 		}
 		x, err := strconv.ParseFloat(s, 64)

@@ -12,12 +12,12 @@ import (
 	"raftzab/internal/owned"
 )
 
-// summaryName is the file of summaries. It is compressed, so that it can be kept where
-// the data are too large to be.
+// summaryName is the file of summaries. It is compressed, so that it can be stored where the data files are
+// too large.
 const summaryName = "summary.csv.gz"
 
-// A Summary is what all trials of a cell say of one measure, rounded to a tenth from 100
-// on and to four digits below.
+// A Summary holds the statistics of one measure over all trials of a cell. Values of 100 or more are rounded
+// to one decimal place, and smaller values to four digits.
 type Summary struct {
 	Case     string    `csv:"case" json:"case" doc:"as in the trials file, like the columns up to the swept keys"`
 	Mode     string    `csv:"mode" json:"mode"`
@@ -33,14 +33,14 @@ type Summary struct {
 	P95      Number    `csv:"p95" json:"p95" doc:"95th percentile"`
 }
 
-// From so many trials on a median has an interval, and a sample tails.
+// Minimum numbers of trials for the confidence interval of a median, and for the 5th and 95th percentiles.
 const (
 	LeastForInterval = 6
 	LeastForTails    = 20
 )
 
-// WriteSummaries puts the summaries of a folder's data beside them, and returns the path of
-// the file. The same summaries give the same bytes.
+// WriteSummaries writes the summary file into a results folder and returns its path. The same summaries give
+// the same bytes.
 func WriteSummaries(dir string, rows []Summary) (path string, err error) {
 	w := &Writer[Summary]{name: summaryName}
 	if len(rows) > 0 {
@@ -48,11 +48,11 @@ func WriteSummaries(dir string, rows []Summary) (path string, err error) {
 			w.swept = append(w.swept, s.Key)
 		}
 	}
-	w.header, w.columns = names[Summary](w.swept), columnsOf(&w.row)
+	w.header, w.columns = headerOf[Summary](w.swept), columnsOf(&w.row)
 	var text bytes.Buffer
 	z, err := gzip.NewWriterLevel(&text, gzip.BestCompression)
 	if err == nil {
-		_, err = z.Write(append(w.head(), w.Format(rows...)...))
+		_, err = z.Write(append(w.headerLine(), w.Format(rows...)...))
 	}
 	if err == nil {
 		err = z.Close()
@@ -67,8 +67,8 @@ func WriteSummaries(dir string, rows []Summary) (path string, err error) {
 	return path, nil
 }
 
-// ReadSummaries reads what WriteSummaries has left in a folder. Where there is none, the error
-// is fs.ErrNotExist.
+// ReadSummaries reads the summary file of a results folder. If the file does not exist, the error wraps
+// fs.ErrNotExist.
 func ReadSummaries(dir string) ([]Summary, error) {
 	path := filepath.Join(dir, summaryName)
 	packed, err := os.ReadFile(path)

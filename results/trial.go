@@ -7,8 +7,8 @@ import (
 	"reflect"
 )
 
-// A Setting is a swept key and the value that a cell gives it, as text without
-// quotes; empty where the key does not govern the cell's system.
+// A Setting is a swept key and its value in a cell, as text without quotes. The value is empty if the key
+// does not affect the cell's system.
 type Setting struct {
 	Key   string `json:"key"`
 	Value string `json:"value"`
@@ -19,31 +19,31 @@ type Outcome string
 
 const (
 	OK       Outcome = "ok"
-	Censored Outcome = "censored" // the time limit was reached first: missing values are empty
+	Censored Outcome = "censored" // the trial reached its time limit; unfinished measures are empty
 	Violated Outcome = "violated" // an invariant was violated
 	Failed   Outcome = "failed"   // the machine failed, not the system: there is no measurement
 )
 
-// How things stood when a trial that was watched for a stated time ended.
+// Values of the column settled, which describes the cluster at the end of an observation.
 const (
 	Stable   = "stable"
 	Livelock = "livelock"
 	Deadlock = "deadlock"
 )
 
-// What a client was told of a write.
+// Results of a write, as its client sees them.
 const (
 	Acknowledged = "acknowledged"
 	Refused      = "refused"
-	Unknown      = "unknown" // perhaps it has had its effect, or will have
+	Unknown      = "unknown" // the write may have taken effect, or may take effect later
 	Unanswered   = "unanswered"
 )
 
-// A Number is a measured value; NaN is one that the system cannot give, or that
-// was not reached, and an empty field in a file.
+// A Number is a measured value. It is NaN if the system cannot provide the value or the trial ended too
+// early. NaN is an empty field in a file.
 type Number float64
 
-// None is the Number that is not there.
+// None is the missing Number. It is NaN, so it is not equal to itself.
 var None = Number(math.NaN())
 
 // A Trial is one row of a trials file. Durations are in milliseconds.
@@ -140,12 +140,12 @@ type Trial struct {
 	Outside        Number    `csv:"outside" asked:"observe" is:"added" doc:"servers that ran during the whole last third of that time but never served, for instance after a restart or in a minority. Results of version 1.0 lack it"`
 }
 
-// NewTrial returns a row with nothing measured.
+// NewTrial returns a row without measurements.
 func NewTrial() Trial { return blankTrial }
 
 var blankTrial = blank[Trial]()
 
-// blank returns a row in which no number is there.
+// blank returns a row in which every Number is None.
 func blank[T any]() (row T) {
 	v := reflect.ValueOf(&row).Elem()
 	for i := range v.NumField() {

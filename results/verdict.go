@@ -1,6 +1,6 @@
 package results
 
-// What the data say of a claim.
+// Possible verdicts on a claim.
 const (
 	Holds       = "holds"
 	Limited     = "holds with a limit"
@@ -9,37 +9,37 @@ const (
 	NotMeasured = "not measured"
 )
 
-// A Verdict is what the data say of a claim, by a rule that the scenario states.
+// A Verdict is the result of evaluating one rule of a scenario with the data.
 type Verdict struct {
-	Claim     string     `json:"claim"`                // its id
+	Claim     string     `json:"claim"`                // ID of the claim
 	Main      bool       `json:"main,omitempty"`       // this rule alone decides the claim
-	Says      string     `json:"says"`                 // what of it the rule tests
+	Says      string     `json:"says"`                 // the part of the claim that the rule tests
 	Verdict   string     `json:"verdict"`              // holds, holds with a limit, refuted, undecided or not measured
-	Limit     string     `json:"limit,omitempty"`      // in words
-	Reason    string     `json:"reason,omitempty"`     // why it is undecided or not measured
-	Rule      string     `json:"rule"`                 // by which it holds
-	Limited   string     `json:"limited,omitempty"`    // by which it holds with the limit
-	RefutedBy string     `json:"refuted_by,omitempty"` // what refutes it; empty: that neither of the two can be true
-	N         int        `json:"n"`                    // trials that each cell must have
-	Number    string     `json:"number,omitempty"`     // the first of Numbers in words
-	Numbers   []Evidence `json:"numbers,omitempty"`    // the numbers that decided; of a main rule, the first one decided most
-	Repeat    Repeat     `json:"reproducible"`         // as the data that it is made of
+	Limit     string     `json:"limit,omitempty"`      // description of the limit
+	Reason    string     `json:"reason,omitempty"`     // why the verdict is undecided or not measured
+	Rule      string     `json:"rule"`                 // expression that is true if the claim holds
+	Limited   string     `json:"limited,omitempty"`    // expression that is true if the claim holds with the limit
+	RefutedBy string     `json:"refuted_by,omitempty"` // expression that refutes the claim; optional
+	N         int        `json:"n"`                    // minimum number of trials in each cell
+	Number    string     `json:"number,omitempty"`     // description of Numbers[0]
+	Numbers   []Evidence `json:"numbers,omitempty"`    // the numbers that the rule used; a main rule has the deciding one first
+	Repeat    Repeat     `json:"reproducible"`         // reproducibility of the data that the rule used
 }
 
-// A Deciding is a number that a verdict was made of.
+// Evidence is a number on which a verdict is based.
 type Evidence struct {
-	Of       string     `json:"of"`                 // as an expression
-	Value    Number     `json:"value"`              // rounded to six digits; null: among the censored
-	N        int        `json:"n"`                  // trials of the smallest sample in it
-	Interval *[2]Number `json:"interval,omitempty"` // 95 %, where the rule asks for it; null: without bound on that side
+	Of       string     `json:"of"`                 // expression that gives the number
+	Value    Number     `json:"value"`              // rounded to six digits; null if it falls among the censored trials
+	N        int        `json:"n"`                  // number of trials in the smallest sample of the expression
+	Interval *[2]Number `json:"interval,omitempty"` // 95 % interval, if the rule uses it; a null end is unbounded
 }
 
-// Worse returns the repeat of what is made of both.
+// Worse returns the less reproducible of r and o.
 func (r Repeat) Worse(o Repeat) Repeat {
-	if order[o] > order[r] {
+	if repeatOrder[o] > repeatOrder[r] {
 		return o
 	}
 	return r
 }
 
-var order = map[Repeat]int{Bytes: 1, Distribution: 2, Nothing: 3}
+var repeatOrder = map[Repeat]int{Bytes: 1, Distribution: 2, Nothing: 3}

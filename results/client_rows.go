@@ -1,7 +1,6 @@
 package results
 
-// A Reads is one row of a reads file: how the reads of a trial fared that servers
-// in one role answered.
+// A Reads is one row of a reads file. It describes the reads of one trial that servers in one role answered.
 type Reads struct {
 	Scenario     string    `csv:"scenario" doc:"as in the trials file, like the columns up to seed"`
 	Case         string    `csv:"case"`
@@ -31,7 +30,7 @@ type Reads struct {
 	VisibleP99   Number    `csv:"visible_p99_ms" unit:"ms" doc:"99th percentile of the same"`
 }
 
-// A Window is one row of a windows file: what ended in one window of a trial.
+// A Window is one row of a windows file. It counts the operations that ended in one time window of a trial.
 type Window struct {
 	Scenario string    `csv:"scenario" doc:"as in the trials file, like the columns up to seed"`
 	Case     string    `csv:"case"`
@@ -47,7 +46,7 @@ type Window struct {
 	Faults   string    `csv:"faults" doc:"kinds of the faults that began or ended in the window, separated by spaces"`
 }
 
-// A Moment is one row of a timeline file: a server in one window of a trial.
+// A Moment is one row of a timeline file. It describes one server in one time window of a trial.
 type Moment struct {
 	Scenario     string    `csv:"scenario" doc:"as in the trials file, like the columns up to seed"`
 	Case         string    `csv:"case"`
@@ -68,9 +67,8 @@ type Moment struct {
 	Faults       string    `csv:"faults" doc:"faults that began or ended in the window, with their servers, separated by semicolons"`
 }
 
-// A Visibility is one row of a histograms file: how many writes became visible at
-// servers in a role within a range of times, over a batch of trials. Rows that differ
-// in nothing but their counts add up.
+// A Visibility is one row of a histograms file. It counts the writes that became visible within a time range,
+// for one server role and one batch of trials. Rows that differ only in their counts can be added.
 type Visibility struct {
 	Scenario  string    `csv:"scenario" doc:"as in the trials file, like the columns up to the swept keys"`
 	Case      string    `csv:"case"`
@@ -87,28 +85,28 @@ type Visibility struct {
 	Invisible int       `csv:"invisible" doc:"read: reads that did not. applied: writes that were not applied after this time, when the trial ended (censored)"`
 }
 
-// NewReads returns a row of the trial that t reports, with nothing measured.
+// NewReads returns a row for trial t without measurements.
 func NewReads(t *Trial) Reads {
 	r := blank[Reads]()
 	r.Scenario, r.Case, r.Mode, r.System, r.Swept, r.Trial, r.Seed = t.Scenario, t.Case, t.Mode, t.System, t.Swept, t.Trial, t.Seed
 	return r
 }
 
-// NewVisibility returns a row of the trial that t reports, with nothing measured.
+// NewVisibility returns a row for the cell of trial t without measurements.
 func NewVisibility(t *Trial) Visibility {
 	r := blank[Visibility]()
 	r.Scenario, r.Case, r.Mode, r.System, r.Swept, r.Seed = t.Scenario, t.Case, t.Mode, t.System, t.Swept, t.Seed
 	return r
 }
 
-// NewWindow returns a row of the trial that t reports, with nothing measured.
+// NewWindow returns a row for trial t without measurements.
 func NewWindow(t *Trial) Window {
 	r := blank[Window]()
 	r.Scenario, r.Case, r.Mode, r.System, r.Swept, r.Trial, r.Seed = t.Scenario, t.Case, t.Mode, t.System, t.Swept, t.Trial, t.Seed
 	return r
 }
 
-// NewMoment returns a row of the trial that t reports, with nothing measured.
+// NewMoment returns a row for trial t without measurements.
 func NewMoment(t *Trial) Moment {
 	m := blank[Moment]()
 	m.Scenario, m.Case, m.Mode, m.System, m.Swept, m.Trial, m.Seed = t.Scenario, t.Case, t.Mode, t.System, t.Swept, t.Trial, t.Seed
