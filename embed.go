@@ -67,7 +67,7 @@ func BuiltIn(argument string) string {
 	return name
 }
 
-// Beside returns the folder of a scenario, which also has the CSV files that the scenario refers to.
+// Beside returns the folder that contains a scenario and the CSV files that it refers to.
 func Beside(scenario string) fs.FS {
 	if BuiltIn(scenario) != "" {
 		return Scenarios

@@ -8,8 +8,8 @@ import (
 	"raftzab/results"
 )
 
-// Canonical returns one text of all rules, from which the seed of a confirmation follows. It has
-// what decides a verdict, and neither wording nor layout: docs/reference/manifest.md describes it.
+// Canonical returns the canonical text of rules, from which the seed of a confirmation is derived. The text
+// has everything that decides a verdict, but no wording or layout. See docs/reference/manifest.md.
 func Canonical(rules []*Rule) string {
 	var all []string
 	for _, r := range rules {
@@ -31,36 +31,39 @@ func Canonical(rules []*Rule) string {
 	return strings.Join(all, "")
 }
 
-// Confirm judges data of the simulated cells alone. The verdict is results.Unconfirmable if it depends on
-// other cells, which a seed does not decide. Seed is that of the data.
+// Confirm evaluates the rule with the data of simulated cells only. The verdict is results.Unconfirmable if
+// it depends on other cells, because the seed does not determine their data. The argument seed is the seed of
+// d.
 func (r *Rule) Confirm(d *Data, seed uint64) results.Verdict {
-	open := &evaluation{dry: true, scope: r.scope}
-	v := r.judge(d, seed, open)
-	if open.repeat == "" {
+	unseeded := &evaluation{dry: true, scope: r.scope}
+	v := r.judge(d, seed, unseeded)
+	if unseeded.repeat == "" {
 		return v // the rule reads no other cells
 	}
-	// The language of rules has no negation (docs/verdicts.md). So the other cells do not matter if the verdict is the same whether all
-	// comparisons with their data are true or all are false.
-	open.no = true
-	if r.judge(d, seed, open).Verdict != v.Verdict {
-		v.Verdict, v.Limit, v.Number, v.Numbers, v.Repeat = results.Unconfirmable, "", "", nil, open.repeat
+	// The rule language has no negation (see docs/verdicts.md). It is therefore enough to make all
+	// comparisons on other cells true, and then all false. If both verdicts agree, the other cells do not
+	// matter.
+	unseeded.dryFalse = true
+	if r.judge(d, seed, unseeded).Verdict != v.Verdict {
+		v.Verdict, v.Limit, v.Number, v.Numbers, v.Repeat = results.Unconfirmable, "", "", nil, unseeded.repeat
 		v.Reason = "live trials depend on the machine"
-		if open.repeat == results.Bytes {
+		if unseeded.repeat == results.Bytes {
 			v.Reason = "conversations have no random numbers"
 		}
 	}
 	return v
 }
 
-// decided returns the evaluation for a column: the open one if that is set and a seed does not decide all data of the column.
-func (e *evaluation) decided(r rows) *evaluation {
-	if e.open == nil {
+// forColumn returns the evaluation to use for a column. That is e.unseeded if it is set and the column
+// includes a cell that is not simulated. Otherwise it is e.
+func (e *evaluation) forColumn(r rows) *evaluation {
+	if e.unseeded == nil {
 		return e
 	}
 	for _, c := range e.cells(r) {
 		if c.Mode != "sim" {
-			e.open.repeat = e.open.repeat.Worse(results.RepeatOf(c.Mode, c.System))
-			return e.open
+			e.unseeded.repeat = e.unseeded.repeat.Worse(results.RepeatOf(c.Mode, c.System))
+			return e.unseeded
 		}
 	}
 	return e

@@ -30,7 +30,7 @@ func TestTheCanonicalTextHasWhatDecidesAndNothingElse(t *testing.T) {
 	}
 }
 
-// The scope has ZooKeeper live, and a conversation.
+// The scope includes a live ZooKeeper cell and a conversation.
 func TestOnlyWhatSimulatedTrialsDecideIsConfirmed(t *testing.T) {
 	s, d := scope(), rowsOf(40, nil)
 	s.Cells = append(s.Cells, Cell{Mode: "conversation", System: "etcd", Swept: s.Cells[0].Swept})

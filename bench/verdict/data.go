@@ -15,19 +15,19 @@ type Cell struct {
 	Swept              []results.Setting
 }
 
-// A row is one of a trials file or of a reads file.
+// A row is a row of a trials file or a reads file.
 type row interface {
-	Value(column string) any // results.Trial has what it returns
+	Value(column string) any // see results.Trial.Value
 }
 
-// row is a row as all those of the cell are, for conditions that tell cells apart.
+// row returns a row with only the cell's identifying columns. Conditions on cells are tested with it.
 func (c *Cell) row() *results.Trial {
 	return &results.Trial{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept}
 }
 
 func (c *Cell) String() string { return analysis.ID(*c).String() }
 
-// Data are rows by their cells.
+// Data holds rows, grouped by cell.
 type Data struct {
 	LeftOut []results.LeftOut // systems that could not run
 
@@ -35,7 +35,7 @@ type Data struct {
 	reads map[string][]results.Reads
 }
 
-// Add takes in rows, in any order, and does not copy them. Those of failed trials hold no measurement.
+// Add adds rows in any order, without copying them. Rows of failed trials have no measurements.
 func (d *Data) Add(rows ...results.Trial) {
 	if d.cells == nil {
 		d.cells = map[string]*analysis.Cell{}
@@ -50,7 +50,7 @@ func (d *Data) Add(rows ...results.Trial) {
 	}
 }
 
-// AddReads takes in rows of reads files, in any order.
+// AddReads adds rows of reads files in any order.
 func (d *Data) AddReads(rows ...results.Reads) {
 	if d.reads == nil {
 		d.reads = map[string][]results.Reads{}
@@ -61,14 +61,14 @@ func (d *Data) AddReads(rows ...results.Reads) {
 	}
 }
 
-// of returns the rows of a cell from which a column is read: one for each trial. If a condition names the
-// column probed, it returns both rows of a trial that ran twice.
-func (d *Data) of(c *Cell, r *rows) (of []row) {
+// rowsOf returns the rows of a cell from which a column is read, normally one for each trial. If a condition
+// names the column probed, it returns both rows of a trial that ran twice.
+func (d *Data) rowsOf(c *Cell, r *rows) (rowsOf []row) {
 	if r.reads {
 		for i := range d.reads[c.String()] {
-			of = append(of, &d.reads[c.String()][i])
+			rowsOf = append(rowsOf, &d.reads[c.String()][i])
 		}
-		return of
+		return rowsOf
 	}
 	cell := d.cell(c)
 	trials := cell.Rows
@@ -76,25 +76,25 @@ func (d *Data) of(c *Cell, r *rows) (of []row) {
 		trials = cell.Select(r.probed)
 	}
 	for _, t := range trials {
-		of = append(of, t)
+		rowsOf = append(rowsOf, t)
 	}
-	return of
+	return rowsOf
 }
 
 // cell returns the trials of a cell.
 func (d *Data) cell(c *Cell) *analysis.Cell { return cmp.Or(d.cells[c.String()], &analysis.Cell{}) }
 
-// absent says why a cell has fewer trials than it should.
-func (d *Data) absent(c *Cell, n, least int) error {
+// tooFewTrials returns an error that explains why a cell has fewer trials than the rule needs.
+func (d *Data) tooFewTrials(c *Cell, n, want int) error {
 	for _, l := range d.LeftOut {
 		if l.Mode == c.Mode && l.System == c.System {
-			return &missing{fmt.Sprintf("%s is left out: %s", c.System, l.Reason)}
+			return &missingError{fmt.Sprintf("%s is left out: %s", c.System, l.Reason)}
 		}
 	}
-	return &missing{fmt.Sprintf("%s has %d trials, and the rule asks for %d", c, n, least)}
+	return &missingError{fmt.Sprintf("%s has %d trials, and the rule asks for %d", c, n, want)}
 }
 
-// dimensions are what tells the cells of one system and mode apart.
+// dimensions returns the keys that distinguish the cells of one system: mode, case and the swept keys.
 func (s *Scope) dimensions() []string {
 	names := []string{"mode", "case"}
 	if len(s.Cells) > 0 {
@@ -105,8 +105,8 @@ func (s *Scope) dimensions() []string {
 	return names
 }
 
-// combinations returns one setting for each of keys, in all combinations that
-// cells have, in their order; one of nothing without keys.
+// combinations returns the distinct combinations of values that the cells have for keys, in cell order.
+// Without keys it returns one empty combination.
 func (s *Scope) combinations(keys []string) (all [][]results.Setting) {
 	seen := map[string]bool{}
 	for i := range s.Cells {
@@ -125,19 +125,19 @@ func (s *Scope) combinations(keys []string) (all [][]results.Setting) {
 	return all
 }
 
-// admits reports whether a cell is one of a combination: it has its values, where
-// it is governed by them.
-func admits(combination []results.Setting, row row) bool {
+// matches reports whether a row has the values of a combination. It ignores keys that do not affect the row's
+// system.
+func matches(combination []results.Setting, row row) bool {
 	return !slices.ContainsFunc(combination, func(s results.Setting) bool {
 		value, _ := row.Value(s.Key).(string)
 		return value != "" && value != s.Value
 	})
 }
 
-// Distinct returns the values that a column of trials, or of reads, has in a cell, in
-// ascending order of their texts.
+// Distinct returns the distinct values of a column in a cell, sorted as text. If reads is true, the column
+// belongs to the reads file.
 func (d *Data) Distinct(c *Cell, column string, reads bool) (values []string) {
-	for _, t := range d.of(c, &rows{reads: reads}) {
+	for _, t := range d.rowsOf(c, &rows{reads: reads}) {
 		v := t.Value(column)
 		if x, ok := v.(results.Number); ok && x != x {
 			continue

@@ -17,36 +17,37 @@ import (
 	"raftzab/results"
 )
 
-// What a rule may name:
+// The rule language has these values:
 //
-//   - A system, with its columns: zab.rounds is a Column, raft.settled, which holds
-//     words, a Words; zab.by_role.stale is of the reads file. Compared with a number or a text both become a Truth.
-//   - Columns and swept keys by themselves, in conditions: case == "crash", rounds > 1,
-//     cluster.voters == 5. They are Fields, and compared they become a Condition.
-//   - where narrows a Column, Words or Truth by conditions; functions of statistics make
-//     a Statistic of a Column or a Truth. Statistics and numbers add up, and compared
-//     they give true or false.
+//   - A system's columns. zab.rounds is a Column, and the text column raft.settled is a Words.
+//     zab.by_role.stale comes from the reads file. Comparing a column with a constant gives a Truth.
+//   - Columns and swept keys without a system, as in case == "crash" or cluster.voters == 5. Each is a Field.
+//     Comparing a Field with a constant gives a Condition.
+//   - Statistics. A function such as median turns a Column or a Truth into a Statistic. Statistics and
+//     numbers support arithmetic, and comparing them gives true or false.
+//
+// The function where filters a Column, Words or Truth by conditions.
 
-// rows are the trials of a system that a column is about.
+// rows selects the rows of one system from which a column is read.
 type rows struct {
 	e      *evaluation
 	system string
-	text   string // as an expression, without conditions
+	text   string // the expression, without its conditions
 	where  []Condition
 	probed bool // use the rows with probing clients, if trials ran twice
-	reads  bool // of the reads file
+	reads  bool // use the reads file, not the trials file
 }
 
-// A Column is a measure of a system's trials.
+// A Column is a numeric measure of a system's trials.
 type Column struct {
 	rows
-	of func(t row) float64 // NaN: not there
+	value func(t row) float64 // returns NaN if the row lacks the value
 }
 
-// A Truth says of a system's trials whether something holds: 1 or 0, or NaN.
+// A Truth is a boolean column. Its value for a trial is 1 (true), 0 (false) or NaN (missing).
 type Truth Column
 
-// Words are what a system's trials have in a column of words.
+// Words is a text column of a system's trials.
 type Words struct {
 	rows
 	name string
@@ -55,78 +56,79 @@ type Words struct {
 // A Field is a column or a swept key in a condition.
 type Field string
 
-// A Condition tells rows apart.
+// A Condition selects rows.
 type Condition struct {
-	text   string
-	of     func(t row) bool
-	trials bool   // it tells trials of one cell apart, and not only cells
-	probed bool   // it says of which of a trial's two rows it speaks
-	only   string // the column that it is about, if only one of the files has it
-	reads  bool   // then: that is the reads file
+	text      string
+	test      func(t row) bool
+	perTrial  bool   // the condition can differ between trials of one cell
+	probed    bool   // the condition names the column probed
+	exclusive string // a column of the condition that only one of the two files has
+	reads     bool   // that exclusive column is in the reads file
 }
 
-// environment returns all names, for an expression to be evaluated by e.
+// environment returns all names that an expression can use. Their values are bound to the evaluation e.
 func environment(s Scope, e *evaluation) map[string]any {
 	env := map[string]any{}
-	header, ofReads := results.Header(nil, s.Columns...), []string(nil)
+	header, readsHeader := results.Header(nil, s.Columns...), []string(nil)
 	if s.Reads {
-		ofReads = results.ReadsHeader()
+		readsHeader = results.ReadsHeader()
 	}
-	for _, name := range slices.Concat(header, ofReads) {
+	for _, name := range slices.Concat(header, readsHeader) {
 		env[name] = Field(name)
 	}
 	for _, c := range s.Cells {
 		for _, k := range c.Swept {
-			place(env, strings.Split(k.Key, "."), Field(k.Key))
+			addSweptKey(env, strings.Split(k.Key, "."), Field(k.Key))
 		}
 	}
-	trial, ofRole := &results.Trial{}, &results.Reads{}
+	trial, readsRow := &results.Trial{}, &results.Reads{}
 	for _, c := range s.Cells {
-		system := inner(env, inRules(c.System))
-		for _, of := range results.Columns {
-			name := of.Name
-			if !slices.Contains(header, name) || of.Key || !catalog.Of(c.System).Measures(name) || s.Watched && !of.Observed {
+		system := subMap(env, identifier(c.System))
+		for _, col := range results.Columns {
+			name := col.Name
+			if !slices.Contains(header, name) || col.Key || !catalog.Of(c.System).Measures(name) || s.Watched && !col.Observed {
 				continue
 			}
-			system[name] = column(rows{e: e, system: c.System, text: c.System + "." + name, probed: of.Probes}, name, trial)
+			system[name] = column(rows{e: e, system: c.System, text: c.System + "." + name, probed: col.Probes}, name, trial)
 		}
-		for _, name := range ofReads {
+		for _, name := range readsHeader {
 			if !results.ColumnOf(name).Key {
-				inner(system, "by_role")[name] = column(rows{e: e, system: c.System, text: c.System + ".by_role." + name, reads: true}, name, ofRole)
+				subMap(system, "by_role")[name] = column(rows{e: e, system: c.System, text: c.System + ".by_role." + name, reads: true}, name, readsRow)
 			}
 		}
 	}
 	if e != nil && e.series != nil {
-		e.series.own(env, s, e)
+		e.series.addColumns(env, s, e)
 	}
 	return env
 }
 
-// inRules is what rules call a system: a hyphen would subtract.
-func inRules(system string) string { return strings.ReplaceAll(system, "-", "_") }
+// identifier returns the name of a system in rules. It replaces hyphens, which would mean subtraction.
+func identifier(system string) string { return strings.ReplaceAll(system, "-", "_") }
 
-// column is a Column, or a Words if a row as sample has words there.
+// column returns a Column if the named column is numeric in the row sample, and a Words otherwise.
 func column(of rows, name string, sample row) any {
 	if _, number := sample.Value(name).(results.Number); number {
-		return Column{of, measured(name)}
+		return Column{of, columnReader(name)}
 	}
 	return Words{of, name}
 }
 
-// place puts a swept key where its dotted name says. Places in lists are part of a
-// name: fault[0].kind is fault["0"].kind within.
-func place(env map[string]any, path []string, f Field) {
+// addSweptKey adds a swept key to env, with one nested map for each part of its path. A list index is also a
+// part: fault[0].kind is stored as fault["0"].kind.
+func addSweptKey(env map[string]any, path []string, f Field) {
 	for len(path) > 1 {
 		name, index, indexed := strings.Cut(strings.TrimSuffix(path[0], "]"), "[")
-		if env = inner(env, name); indexed {
-			env = inner(env, index)
+		env = subMap(env, name)
+		if indexed {
+			env = subMap(env, index)
 		}
 		path = path[1:]
 	}
 	env[path[0]] = f
 }
 
-func inner(env map[string]any, name string) map[string]any {
+func subMap(env map[string]any, name string) map[string]any {
 	m, ok := env[name].(map[string]any)
 	if !ok {
 		m = map[string]any{}
@@ -135,12 +137,12 @@ func inner(env map[string]any, name string) map[string]any {
 	return m
 }
 
-// typed returns the types of an environment.
-func typed(env map[string]any) types.Map {
+// typesOf returns the types of the names in an environment.
+func typesOf(env map[string]any) types.Map {
 	m := types.Map{}
 	for name, v := range env {
 		if in, ok := v.(map[string]any); ok {
-			m[name] = typed(in)
+			m[name] = typesOf(in)
 		} else {
 			m[name] = types.TypeOf(v)
 		}
@@ -148,7 +150,7 @@ func typed(env map[string]any) types.Map {
 	return m
 }
 
-// comparison is an operator that makes truths, conditions and booleans.
+// A comparison is a comparison operator. Depending on its operands, it gives a Truth, a Condition or a bool.
 type comparison struct {
 	sign, name string
 	holds      func(a, b float64) bool
@@ -163,11 +165,11 @@ var comparisons = []comparison{
 	{"!=", "different", func(a, b float64) bool { return a != b }},
 }
 
-// options are the language, for expr, with the names of an environment.
+// options returns the expr options that define the rule language with the names in env.
 func options(env map[string]any) []expr.Option {
-	o := []expr.Option{expr.Env(typed(env)),
-		expr.DisableAllBuiltins(),  // of lists and texts; there are none
-		expr.DisableShortCircuit(), // so that all numbers are told, and all names tried
+	o := []expr.Option{expr.Env(typesOf(env)),
+		expr.DisableAllBuiltins(),  // they work on lists and strings, which rules do not use
+		expr.DisableShortCircuit(), // record all numbers and check all names
 	}
 	define := func(sign, name string, f func(...any) (any, error), types ...any) {
 		o = append(o, expr.Function(name, f, types...))
@@ -191,34 +193,34 @@ func options(env map[string]any) []expr.Option {
 	}
 	define("", "where", where, new(func(Words, ...any) Words), new(func(Truth, ...any) Truth), new(func(Column, ...any) Column))
 	o = append(o, statistics()...)
-	return append(o, expr.Patch(theoryCalls{}), expr.Patch(forget{}))
+	return append(o, expr.Patch(theoryCalls{}), expr.Patch(clearCallTypes{}))
 }
 
-// forget takes the types of calls away, so that the library checks each call again
-// when operators in its arguments have got their meaning. It would keep the first.
-type forget struct{}
+// clearCallTypes clears the cached type of each call. The library then checks the call again after it has
+// resolved the overloaded operators in the arguments.
+type clearCallTypes struct{}
 
-func (forget) Visit(node *ast.Node) {
+func (clearCallTypes) Visit(node *ast.Node) {
 	if call, ok := (*node).(*ast.CallNode); ok {
 		call.SetType(nil)
 	}
 }
 
-// Reset and ShouldRepeat have it run as often as the library's own visitors of operators.
-func (forget) Reset()             {}
-func (forget) ShouldRepeat() bool { return false }
+// Reset and ShouldRepeat make the library run this visitor as often as its own operator visitors.
+func (clearCallTypes) Reset()             {}
+func (clearCallTypes) ShouldRepeat() bool { return false }
 
-// apply compares what is not text.
+// apply evaluates a numeric comparison.
 func (c *comparison) apply(p ...any) (any, error) {
 	switch a := p[0].(type) {
 	case Column:
-		b, of := number(p[1]), a.of
-		a.text += " " + c.sign + " " + digits(b)
-		a.of = func(t row) float64 { return truth(of(t), func(x float64) bool { return c.holds(x, b) }) }
+		b, of := number(p[1]), a.value
+		a.text += " " + c.sign + " " + formatNumber(b)
+		a.value = func(t row) float64 { return truth(of(t), func(x float64) bool { return c.holds(x, b) }) }
 		return Truth(a), nil
 	case Field:
 		b := number(p[1])
-		return a.condition(c.sign, digits(b), func(v any) bool {
+		return a.condition(c.sign, formatNumber(b), func(v any) bool {
 			switch v := v.(type) {
 			case results.Number:
 				return c.holds(float64(v), b)
@@ -254,15 +256,15 @@ func (c *comparison) applyText(p ...any) (any, error) {
 func (f Field) condition(sign, value string, of func(v any) bool) Condition {
 	name := string(f)
 	inTrials, inReads := new(results.Trial).Value(name) != nil, new(results.Reads).Value(name) != nil
-	c := Condition{text: name + " " + sign + " " + value, of: func(t row) bool { return of(t.Value(name)) },
-		trials: (inTrials || inReads) && name != "case" && name != "mode" && name != "system", probed: name == "probed"}
+	c := Condition{text: name + " " + sign + " " + value, test: func(t row) bool { return of(t.Value(name)) },
+		perTrial: (inTrials || inReads) && name != "case" && name != "mode" && name != "system", probed: name == "probed"}
 	if inTrials != inReads {
-		c.only, c.reads = name, inReads
+		c.exclusive, c.reads = name, inReads
 	}
 	return c
 }
 
-// truth is 1 or 0 for what is there.
+// truth returns 1 if holds(x) is true, and 0 if it is false. It returns NaN if x is NaN.
 func truth(x float64, holds func(float64) bool) float64 {
 	switch {
 	case x != x:
@@ -273,25 +275,25 @@ func truth(x float64, holds func(float64) bool) float64 {
 	return 0
 }
 
-// join makes one condition or truth of two.
+// join combines two Conditions or two Truths with && or ||.
 func join(a, b any, sign string, both func(a, b bool) bool) (any, error) {
 	switch a := a.(type) {
 	case Condition:
-		b, of := b.(Condition), a.of
-		if b.only != "" {
-			a.only, a.reads = b.only, b.reads
+		b, of := b.(Condition), a.test
+		if b.exclusive != "" {
+			a.exclusive, a.reads = b.exclusive, b.reads
 		}
-		a.text, a.trials, a.probed = "("+a.text+" "+sign+" "+b.text+")", a.trials || b.trials, a.probed || b.probed
-		a.of = func(t row) bool { return both(of(t), b.of(t)) }
+		a.text, a.perTrial, a.probed = "("+a.text+" "+sign+" "+b.text+")", a.perTrial || b.perTrial, a.probed || b.probed
+		a.test = func(t row) bool { return both(of(t), b.test(t)) }
 		return a, nil
 	case Truth:
-		b, of := b.(Truth), a.of
-		if err := a.beside(b.rows); err != nil {
+		b, of := b.(Truth), a.value
+		if err := a.checkSameTrials(b.rows); err != nil {
 			return nil, err
 		}
 		a.text = operand(a.text, sign) + " " + sign + " " + operand(b.text, sign)
-		a.of = func(t row) float64 {
-			x, y := of(t), b.of(t)
+		a.value = func(t row) float64 {
+			x, y := of(t), b.value(t)
 			return truth(x+y, func(float64) bool { return both(x == 1, y == 1) })
 		}
 		return a, nil
@@ -299,7 +301,7 @@ func join(a, b any, sign string, both func(a, b bool) bool) (any, error) {
 	panic(fmt.Sprintf("verdict: %T %s", a, sign))
 }
 
-// operand keeps the parentheses that || needs inside &&.
+// operand puts text in parentheses if it contains || and is an operand of &&.
 func operand(text, sign string) string {
 	if sign == "&&" && strings.Contains(text, " || ") {
 		return "(" + text + ")"
@@ -307,15 +309,15 @@ func operand(text, sign string) string {
 	return text
 }
 
-// beside refuses to join what is not of the same trials.
-func (r rows) beside(o rows) error {
+// checkSameTrials returns an error unless r and o select the same rows.
+func (r rows) checkSameTrials(o rows) error {
 	if r.system != o.system || r.probed != o.probed || r.reads != o.reads || conditions(r.where) != conditions(o.where) {
 		return fmt.Errorf("%s and %s are of other trials; join columns of one system, and write where around both", r, o)
 	}
 	return nil
 }
 
-// where narrows.
+// where implements the function where. It filters p[0] by the conditions in p[1:].
 func where(p ...any) (any, error) {
 	narrow := func(r *rows) error {
 		r.where = slices.Clone(r.where)
@@ -324,8 +326,8 @@ func where(p ...any) (any, error) {
 			if err != nil {
 				return err
 			}
-			if c.only != "" && c.reads != r.reads {
-				return fmt.Errorf("%s has no %s; %s", r.text, c.only, map[bool]string{true: "columns of by_role have it", false: "columns without by_role have it"}[c.reads])
+			if c.exclusive != "" && c.reads != r.reads {
+				return fmt.Errorf("%s has no %s; %s", r.text, c.exclusive, map[bool]string{true: "columns of by_role have it", false: "columns without by_role have it"}[c.reads])
 			}
 			r.where = append(r.where, c)
 		}
@@ -345,7 +347,8 @@ func where(p ...any) (any, error) {
 	panic(fmt.Sprintf("verdict: where of %T", p[0]))
 }
 
-// condition is what where is given: a Condition, or a Truth of the same trials.
+// condition converts an argument of where to a Condition. The argument must be a Condition, or a Truth of the
+// same system and file.
 func (r *rows) condition(x any) (Condition, error) {
 	switch x := x.(type) {
 	case Condition:
@@ -354,7 +357,7 @@ func (r *rows) condition(x any) (Condition, error) {
 		if x.system != r.system || x.reads != r.reads {
 			return Condition{}, fmt.Errorf("%s and %s are of other trials; join columns of one system and one file", r, x.rows)
 		}
-		return Condition{text: x.text, of: func(t row) bool { return x.of(t) == 1 }, trials: true}, nil
+		return Condition{text: x.text, test: func(t row) bool { return x.value(t) == 1 }, perTrial: true}, nil
 	}
 	return Condition{}, fmt.Errorf("where takes conditions, for instance rounds > 1, and not a %T", x)
 }
@@ -367,7 +370,7 @@ func conditions(all []Condition) string {
 	return strings.Join(texts, ", ")
 }
 
-// String is the column as an expression.
+// String returns the column as an expression.
 func (r rows) String() string {
 	if len(r.where) == 0 {
 		return r.text
@@ -382,19 +385,19 @@ func number(x any) float64 {
 	return x.(float64)
 }
 
-// digits writes a number with at most six significant digits.
-func digits(x float64) string { return strconv.FormatFloat(x, 'g', 6, 64) }
+// formatNumber formats x with at most six significant digits.
+func formatNumber(x float64) string { return strconv.FormatFloat(x, 'g', 6, 64) }
 
-// explain says what is wrong with an expression, where in it, and what to write.
+// explain turns an error in an expression into a message with the position and a hint.
 func explain(err error, text string, s Scope) string {
 	var at *file.Error
 	if !errors.As(err, &at) {
 		return err.Error()
 	}
 	message := strings.ReplaceAll(at.Message, "verdict.", "")
-	var own *missing
-	if errors.As(err, &own) {
-		message = own.reason
+	var missing *missingError
+	if errors.As(err, &missing) {
+		message = missing.reason
 	}
 	if runes := []rune(text); at.From < len(runes) {
 		rest := strings.Join(strings.Fields(string(runes[at.From:min(len(runes), at.From+40)])), " ")
@@ -408,7 +411,7 @@ func explain(err error, text string, s Scope) string {
 		before := strings.TrimRight(string([]rune(text)[:at.From]), ". ")
 		section := before[strings.LastIndexAny(before, " (&|<>=!+-*/,\n")+1:]
 		for part := range strings.SplitSeq(section, ".") {
-			env = inner(env, part)
+			env = subMap(env, part)
 		}
 		return fmt.Sprintf("%s; in %s there are %s", message, section, strings.Join(slices.Sorted(maps.Keys(env)), ", "))
 	}

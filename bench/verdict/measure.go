@@ -14,8 +14,8 @@ import (
 	"raftzab/results"
 )
 
-// A Measure is an expression that gives a number, or a sample, for each series of a
-// figure. A column without a system is that of the series:
+// A Measure is an expression that gives a number or a sample for each series of a figure. A column without a
+// system refers to the system of the series:
 //
 //	median(elect_ms)
 //	share(rounds > 1)
@@ -24,34 +24,33 @@ type Measure struct {
 	text    string
 	scope   Scope
 	program *vm.Program
-	kind    any                        // what it gives, as an example
-	medians map[uint64]*metric.Medians // by seed: what they draw serves all series
+	kind    any                        // result of a dry run; only its type matters
+	medians map[uint64]*metric.Medians // bootstrap resamples by seed, shared by all series
 }
 
-// A Series is the trials that a measure is taken of: those of one system in all cells
-// that have these settings.
+// A Series selects the trials for a measure: the trials of one system that match the settings.
 type Series struct {
 	System string
-	// Settings are values of "mode", "case" and swept keys, which choose cells, and of
-	// columns such as "leader" and "role", which choose trials.
+	// Settings holds the values to match. The keys "mode" and "case" and swept keys select cells. Columns
+	// such as "leader" and "role" select trials.
 	Settings []results.Setting
-	Where    Filter          // the cells that count; nil: all
-	Probed   bool            // of simulated trials with and without probing clients, those with them count
-	Cell     json.RawMessage // all settings of its first cell, for what theory computes
+	Where    Filter          // selects cells; nil selects all
+	Probed   bool            // use the rows with probing clients if trials ran twice
+	Cell     json.RawMessage // settings of the first cell, used by split_votes()
 }
 
 // A Value is a number with its 95 % interval.
 type Value struct {
-	X        float64 // +Inf: it falls among the censored trials
+	X        float64 // +Inf if the number falls among the censored trials
 	Interval *metric.Interval
-	N        int // trials of the smallest sample in it
-	Censored int // of these
+	N        int // number of trials in the smallest sample of the expression
+	Censored int // largest number of censored trials in a sample
 }
 
-// ErrAbsent says that a series has no trial with what is measured.
+// ErrAbsent means that no trial of a series has the measured value.
 var ErrAbsent = errors.New("not measured")
 
-// CompileMeasure makes an expression ready. It finds names that the scenario does not have.
+// CompileMeasure compiles an expression. It rejects names that the scenario does not have.
 func CompileMeasure(text string, s Scope) (*Measure, error) {
 	systems := systemsOf(s)
 	if len(systems) == 0 {
@@ -78,7 +77,8 @@ func systemsOf(s Scope) (names []string) {
 	return names
 }
 
-// Fits reports what is wrong if the measure should be a column, or else a number.
+// Fits returns an error if the measure has the wrong type. The measure must be a column if column is true,
+// and a number otherwise.
 func (m *Measure) Fits(column bool) error {
 	switch m.kind.(type) {
 	case Column:
@@ -99,12 +99,12 @@ func (m *Measure) Fits(column bool) error {
 func (m *Measure) run(d *Data, s *Series, seed uint64) (any, error) {
 	e := &evaluation{scope: m.scope, data: d, seed: seed, repeat: results.Bytes, series: s}
 	for _, x := range s.Settings {
-		if s.ofCells(x.Key, m.scope) {
-			e.narrowed = append(e.narrowed, x)
+		if s.isCellKey(x.Key, m.scope) {
+			e.combination = append(e.combination, x)
 		}
 	}
 	got, err := expr.Run(m.program, environment(m.scope, e))
-	var absent *missing
+	var absent *missingError
 	if errors.As(err, &absent) {
 		return nil, fmt.Errorf("%w: %s", ErrAbsent, absent.reason)
 	}
@@ -129,7 +129,7 @@ func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
 		v.Censored = max(v.Censored, x.samples[i].Sample.Censored())
 	}
 	switch {
-	case x.pointed || x.n < results.LeastForInterval || len(x.samples) == 0:
+	case x.noInterval || x.n < results.LeastForInterval || len(x.samples) == 0:
 	case x.median && !x.samples[0].Repeats():
 		if m.medians[seed] == nil {
 			m.medians[seed] = metric.NewMedians(seed)
@@ -151,8 +151,7 @@ func (m *Measure) Trials(d *Data, s *Series) metric.Sample {
 	return nil
 }
 
-// Sample returns the values that the expression, which names columns alone, has in the
-// trials of a series.
+// Sample returns the value of the expression in each trial of a series. The expression must be a column.
 func (m *Measure) Sample(d *Data, s *Series) (metric.Sample, error) {
 	got, err := m.run(d, s, 0)
 	if err != nil {
@@ -162,38 +161,38 @@ func (m *Measure) Sample(d *Data, s *Series) (metric.Sample, error) {
 		return nil, err
 	}
 	c := got.(Column)
-	p, err := c.e.sample(c.rows, c.of)
+	p, err := c.e.sample(c.rows, c.value)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v", ErrAbsent, err)
 	}
 	return p.Sample, nil
 }
 
-// ofCells reports whether a key tells cells apart, and not trials of one.
-func (s *Series) ofCells(key string, scope Scope) bool {
+// isCellKey reports whether a key selects cells, rather than trials within a cell.
+func (s *Series) isCellKey(key string, scope Scope) bool {
 	return slices.Contains(scope.dimensions(), key)
 }
 
-// own adds the columns of the series to an environment, by their bare names. While an
-// expression is compiled there are those of all systems; later a system that lacks a
-// column has no trial with it.
-func (s *Series) own(env map[string]any, scope Scope, e *evaluation) {
+// addColumns adds the columns of the series to an environment, without a system prefix. It adds the columns
+// of all systems, so that one compiled expression serves every series. A system that lacks a column has no
+// trials with a value in it.
+func (s *Series) addColumns(env map[string]any, scope Scope, e *evaluation) {
 	for _, system := range systemsOf(scope) {
-		of := inner(env, inRules(system))
-		for _, name := range slices.Sorted(maps.Keys(of)) {
-			if byRole, ok := of[name].(map[string]any); ok {
+		columns := subMap(env, identifier(system))
+		for _, name := range slices.Sorted(maps.Keys(columns)) {
+			if byRole, ok := columns[name].(map[string]any); ok {
 				for column, x := range byRole {
-					s.put(inner(env, name), column, x, scope, system)
+					s.addColumn(subMap(env, name), column, x, scope, system)
 				}
 				continue
 			}
-			s.put(env, name, of[name], scope, system)
+			s.addColumn(env, name, columns[name], scope, system)
 		}
 	}
 	env[theoryName] = func() (Statistic, error) { return splitVotes(s, e) }
 }
 
-func (s *Series) put(env map[string]any, name string, x any, scope Scope, system string) {
+func (s *Series) addColumn(env map[string]any, name string, x any, scope Scope, system string) {
 	if _, taken := env[name].(Column); taken && system != s.System {
 		return
 	}
@@ -201,7 +200,7 @@ func (s *Series) put(env map[string]any, name string, x any, scope Scope, system
 		r.system, r.text, r.probed = s.System, name, r.probed || s.Probed
 		for _, set := range s.Settings {
 			inTrials, inReads := new(results.Trial).Value(set.Key) != nil, new(results.Reads).Value(set.Key) != nil
-			if !s.ofCells(set.Key, scope) && (r.reads && inReads || !r.reads && inTrials) {
+			if !s.isCellKey(set.Key, scope) && (r.reads && inReads || !r.reads && inTrials) {
 				r.where = append(
 					r.where,
 					Field(set.Key).condition("==", set.Value, func(v any) bool { return fmt.Sprint(v) == set.Value }),
@@ -219,10 +218,10 @@ func (s *Series) put(env map[string]any, name string, x any, scope Scope, system
 	}
 }
 
-// A Filter chooses cells.
+// A Filter selects cells.
 type Filter func(c *Cell) bool
 
-// CompileFilter makes a condition on cells ready: case == "crash" && cluster.voters > 3.
+// CompileFilter compiles a condition on cells, such as case == "crash" && cluster.voters > 3.
 func CompileFilter(text string, s Scope) (Filter, error) {
 	env := environment(s, &evaluation{scope: s, dry: true})
 	program, err := expr.Compile(text, options(env)...)
@@ -234,10 +233,10 @@ func CompileFilter(text string, s Scope) (Filter, error) {
 		return nil, errors.New(explain(err, text, s))
 	}
 	c, ok := got.(Condition)
-	if !ok || c.trials {
+	if !ok || c.perTrial {
 		return nil, fmt.Errorf(
 			`chooses cells, by system, mode, case or a swept key; write for instance case == "crash"`,
 		)
 	}
-	return func(cell *Cell) bool { return c.of(cell.row()) }, nil
+	return func(cell *Cell) bool { return c.test(cell.row()) }, nil
 }

@@ -9,10 +9,10 @@ import (
 	"github.com/expr-lang/expr/ast"
 )
 
-// theoryName is the name of split_votes() in an environment, where split_votes is a column.
+// theoryName is the name of the function split_votes in an environment. The plain name belongs to a column.
 const theoryName = "split_votes()"
 
-// theoryCalls tells calls of the function split_votes from uses of the column.
+// theoryCalls renames calls of split_votes to theoryName, to distinguish them from the column.
 type theoryCalls struct{}
 
 func (theoryCalls) Visit(node *ast.Node) {
@@ -25,12 +25,12 @@ func (theoryCalls) Visit(node *ast.Node) {
 	}
 }
 
-// splitVotes is how often theory expects votes to be split when a leader has gone: no
-// candidate gets a majority, since too many timers end before the first RequestVote
-// arrives. It holds for Raft without pre-vote, with constant delays and without loss.
-func splitVotes(of *Series, e *evaluation) (Statistic, error) {
+// splitVotes returns the theoretical probability of a split vote after the leader fails. Votes split if too
+// many election timers expire before the first RequestVote arrives. The model holds for Raft without
+// pre-vote, with constant delays and without loss.
+func splitVotes(series *Series, e *evaluation) (Statistic, error) {
 	if e.dry {
-		return Statistic{e: e, value: 1, pointed: true}, nil
+		return Statistic{e: e, value: 1, noInterval: true}, nil
 	}
 	var s struct {
 		Cluster struct{ Voters int }
@@ -41,26 +41,26 @@ func splitVotes(of *Series, e *evaluation) (Statistic, error) {
 			PreVote         bool
 		}
 	}
-	if err := json.Unmarshal(of.Cell, &s); err != nil {
-		return Statistic{}, &missing{"the settings of the cell are unknown"}
+	if err := json.Unmarshal(series.Cell, &s); err != nil {
+		return Statistic{}, &missingError{"the settings of the cell are unknown"}
 	}
-	if of.System != "raft" && of.System != "etcd" || s.Raft.PreVote {
-		return Statistic{}, &missing{"theory is about raft and etcd without prevote"}
+	if series.System != "raft" && series.System != "etcd" || s.Raft.PreVote {
+		return Statistic{}, &missingError{"theory is about raft and etcd without prevote"}
 	}
 	delay, err1 := time.ParseDuration(strings.TrimSuffix(strings.TrimPrefix(s.Network.Delay, "constant("), ")"))
 	low, high, _ := strings.Cut(s.Raft.ElectionTimeout, "-")
-	least, err2 := time.ParseDuration(low)
-	most, err3 := time.ParseDuration(high)
-	if err1 != nil || err2 != nil || err3 != nil || most <= least || len(s.Links) > 0 {
-		return Statistic{}, &missing{"theory needs one constant delay for all links and a range of election timeouts"}
+	minTimeout, err2 := time.ParseDuration(low)
+	maxTimeout, err3 := time.ParseDuration(high)
+	if err1 != nil || err2 != nil || err3 != nil || maxTimeout <= minTimeout || len(s.Links) > 0 {
+		return Statistic{}, &missingError{"theory needs one constant delay for all links and a range of election timeouts"}
 	}
-	p := splitChance(s.Cluster.Voters, float64(delay)/float64(most-least))
-	return Statistic{e: e, text: "split_votes()", value: p, n: math.MaxInt, pointed: true}, nil
+	p := splitProbability(s.Cluster.Voters, float64(delay)/float64(maxTimeout-minTimeout))
+	return Statistic{e: e, text: "split_votes()", value: p, n: math.MaxInt, noInterval: true}, nil
 }
 
-// splitChance is the chance of a split vote when the leader of n servers is gone and a
-// message takes this share of the range of timeouts.
-func splitChance(n int, share float64) (p float64) {
+// splitProbability returns the probability of a split vote after the leader of n servers fails. The argument
+// share is the message delay divided by the width of the timeout range.
+func splitProbability(n int, share float64) (p float64) {
 	if share >= 1 {
 		return 1
 	}

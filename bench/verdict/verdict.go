@@ -25,37 +25,35 @@ import (
 	"raftzab/results"
 )
 
-// A Rule decides what data say of a part of a claim.
+// A Rule evaluates a part of a claim with the data.
 type Rule struct {
-	Claim   string   // its id
-	Main    bool     // it decides the claim, and the claim's other rules support it
-	Says    string   // what of the claim is tested, as a sentence
-	Number  string   // optional: the number in the first comparison of Holds, in words
-	N       int      // trials that each cell has, at least, of which the rule reads; else not measured
+	Claim   string   // ID of the claim
+	Main    bool     // this rule decides the claim; the other rules support it
+	Says    string   // the tested part of the claim, as a sentence
+	Number  string   // optional description of the number in the first comparison of Holds
+	N       int      // minimum trials in each cell used; with fewer, the verdict is "not measured"
 	Each    []string // "mode", "case" or swept keys: the rule must hold for every combination of their values
-	Holds   string   // an expression: the claim holds
-	Limited string   // optional, an expression: it holds with a limit
-	Limit   string   // the limit, in words
-	Refuted string   // optional, an expression: what must be true beyond that for the claim to be refuted; else it is undecided
+	Holds   string   // expression that is true if the claim holds
+	Limited string   // optional expression that is true if the claim holds with a limit
+	Limit   string   // description of the limit
+	Refuted string   // optional expression that must be true to refute the claim
 
 	scope                   Scope
 	holds, limited, refuted *vm.Program
 }
 
-// A Scope is what a scenario will have: what a rule may name.
+// A Scope describes the data that a scenario will produce. A rule can name only what is in its scope.
 type Scope struct {
 	Cells   []Cell
-	Columns []string // that it asks for, beyond those of all scenarios
-	Reads   bool     // it has clients that read: there is a reads file
-	Watched bool     // all trials last a stated time, leader or not (observe)
+	Columns []string // optional columns of the scenario
+	Reads   bool     // the scenario has a reads file
+	Watched bool     // all trials have a fixed length (observe)
 }
 
-// A Problem is one thing wrong with a rule: the key of the scenario file, and what
-// to write instead.
+// A Problem is a mistake in a rule. Key is the key in the scenario file, and Text says what to write instead.
 type Problem struct{ Key, Text string }
 
-// Compile makes a rule ready to judge. It finds names that the scenario does not
-// have, statistics of nothing, and whatever does not fit together.
+// Compile compiles a rule. It reports unknown names, statistics that select no cell, and type errors.
 func Compile(r Rule, s Scope) (*Rule, []Problem) {
 	r.scope = s
 	var problems []Problem
@@ -89,19 +87,19 @@ func Compile(r Rule, s Scope) (*Rule, []Problem) {
 	return &r, nil
 }
 
-// Judge returns what the data say. Seed is the scenario's: it decides the resamples.
+// Judge evaluates the rule with the data. The seed is the scenario's seed, and determines the resamples.
 func (r *Rule) Judge(d *Data, seed uint64) results.Verdict { return r.judge(d, seed, nil) }
 
-func (r *Rule) judge(d *Data, seed uint64, open *evaluation) results.Verdict {
+func (r *Rule) judge(d *Data, seed uint64, unseeded *evaluation) results.Verdict {
 	v := results.Verdict{Claim: r.Claim, Main: r.Main, Says: r.Says, Rule: r.Holds, Limited: r.Limited, RefutedBy: r.Refuted, N: r.N}
-	e := &evaluation{scope: r.scope, data: d, least: r.N, seed: seed, repeat: results.Bytes, open: open}
+	e := &evaluation{scope: r.scope, data: d, minTrials: r.N, seed: seed, repeat: results.Bytes, unseeded: unseeded}
 	holds, err := r.evaluate(r.holds, e)
 	limited, refuted := false, true
 	if err == nil && !holds && r.limited != nil {
 		limited, err = r.evaluate(r.limited, e)
 	}
 	if err == nil && !holds && !limited {
-		refuted, err = r.excluded(e)
+		refuted, err = r.isRefuted(e)
 	}
 	switch {
 	case err != nil:
@@ -115,12 +113,12 @@ func (r *Rule) judge(d *Data, seed uint64, open *evaluation) results.Verdict {
 	default:
 		v.Verdict, v.Reason = results.Undecided, undecided
 	}
-	if i := slices.IndexFunc(e.numbers, func(d results.Evidence) bool { return d.Of == e.decides }); r.Main && i > 0 {
+	if i := slices.IndexFunc(e.numbers, func(d results.Evidence) bool { return d.Of == e.decidingNumber }); r.Main && i > 0 {
 		first := e.numbers[i]
 		copy(e.numbers[1:], e.numbers[:i])
 		e.numbers[0] = first
 	}
-	if e.inWords {
+	if e.firstDecides {
 		v.Number = r.Number
 	}
 	v.Numbers, v.Repeat = e.numbers, e.repeat
@@ -129,14 +127,13 @@ func (r *Rule) judge(d *Data, seed uint64, open *evaluation) results.Verdict {
 
 const undecided = "the data show neither that it is true nor that it is false"
 
-// excluded reports whether the data show that a rule is false, and not only that they do
-// not show it to be true. Without a condition for this, it is false at both ends of each
-// interval.
-func (r *Rule) excluded(e *evaluation) (bool, error) {
+// isRefuted reports whether the data show that a rule is false, rather than merely fail to confirm it.
+// Without a Refuted expression, the rule must also be false with the ends of each interval swapped.
+func (r *Rule) isRefuted(e *evaluation) (bool, error) {
 	if r.refuted != nil {
 		return r.evaluate(r.refuted, e)
 	}
-	e.opposite = true
+	e.swapEnds = true
 	possible, err := r.evaluate(r.holds, e)
 	if err == nil && !possible && r.limited != nil {
 		possible, err = r.evaluate(r.limited, e)
@@ -144,26 +141,26 @@ func (r *Rule) excluded(e *evaluation) (bool, error) {
 	return !possible, err
 }
 
-// A missing error says why a rule cannot be decided by the data.
-type missing struct{ reason string }
+// A missingError explains why the data cannot decide a rule.
+type missingError struct{ reason string }
 
-func (m *missing) Error() string { return m.reason }
+func (m *missingError) Error() string { return m.reason }
 
-// reason says why a rule was not decided. Whatever else goes wrong while a rule is
-// evaluated was not foreseen when it was compiled.
+// reason returns the explanation of a "not measured" verdict. Any error other than a missingError is one that
+// Compile did not detect.
 func reason(err error) string {
-	var m *missing
+	var m *missingError
 	if errors.As(err, &m) {
 		return m.reason
 	}
 	return "the rule cannot be evaluated: " + err.Error()
 }
 
-// evaluate runs a program for each combination of the values of Each, all of them,
-// so that all numbers are told, and reports whether it is true for every one.
+// evaluate reports whether a program is true for every combination of the values of Each. It does not stop at
+// a false result, so that all numbers are recorded.
 func (r *Rule) evaluate(program *vm.Program, e *evaluation) (bool, error) {
 	all := true
-	for _, e.narrowed = range r.scope.combinations(r.Each) {
+	for _, e.combination = range r.scope.combinations(r.Each) {
 		got, err := expr.Run(program, environment(r.scope, e))
 		if err != nil {
 			return false, err

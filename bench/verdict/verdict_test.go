@@ -10,7 +10,7 @@ import (
 	"raftzab/results"
 )
 
-// scope is a scenario with two systems, two cases, and voters swept.
+// scope returns a scenario with two systems, two cases and a sweep of voters.
 func scope() Scope {
 	var s Scope
 	for _, c := range []string{"crash", "power-off"} {
@@ -24,7 +24,7 @@ func scope() Scope {
 	return s
 }
 
-// rowsOf makes n trials of each simulated cell, with what change says.
+// rowsOf returns n trials for each simulated cell. It calls change on each trial.
 func rowsOf(n int, change func(*results.Trial)) *Data {
 	d := &Data{}
 	for _, c := range scope().Cells {
@@ -92,7 +92,7 @@ func TestRulesSayWhatTheyMean(t *testing.T) {
 		{`median(zab.elect_ms) - median(raft.elect_ms) == 50`, results.Holds},
 		{`low(median(zab.elect_ms) - median(raft.elect_ms)) == 50`, results.Holds}, // paired: no noise is left
 		{`low(median(zab.elect_ms) / median(raft.elect_ms)) > 1`, results.Holds},
-		{`high(share(zab.rounds > 1)) > 0`, results.Holds}, // none of 160 does not say never
+		{`high(share(zab.rounds > 1)) > 0`, results.Holds}, // 0 out of 160 does not prove a probability of 0
 		{`share(raft.rounds == 1 && raft.elect_ms > 1000) == 0.45`, results.Holds},
 		{`share(raft.outcome == "ok") == 1`, results.Holds},
 		{`share(raft.rounds > 1) > 0.5 || share(zab.rounds == 1) == 1`, results.Holds},
@@ -196,7 +196,7 @@ func TestCensoredTrialsCountAsLongerThanAll(t *testing.T) {
 		`median(zab.elect_ms) > 1000000`:                     results.Holds,
 		`share(zab.rounds == 1) == 0.25`:                     results.Holds,
 		`median(zab.elect_ms) > median(raft.elect_ms)`:       results.Holds,
-		`median(zab.elect_ms) > quantile(zab.elect_ms, 0.9)`: results.NotMeasured, // nobody knows
+		`median(zab.elect_ms) > quantile(zab.elect_ms, 0.9)`: results.NotMeasured, // both values are censored
 	} {
 		v := judged(t, holds, d)
 		if v.Verdict != want {
@@ -211,10 +211,11 @@ func TestCensoredTrialsCountAsLongerThanAll(t *testing.T) {
 	}
 }
 
-// Ten of forty servers did not come back before the limit, although there was a new leader.
+// Ten of forty trials elected a new leader, but reached the limit before all servers followed it.
 func TestWhatEndsAfterTheElectionCanBeCensoredByItself(t *testing.T) {
 	d := rowsOf(40, func(t *results.Trial) {
-		if t.FollowMS = 50; t.Trial >= 30 {
+		t.FollowMS = 50
+		if t.Trial >= 30 {
 			t.Outcome, t.FollowMS = results.Censored, results.None
 		}
 	})
@@ -231,7 +232,8 @@ func TestWhatEndsAfterTheElectionCanBeCensoredByItself(t *testing.T) {
 
 func TestPhasesThatASystemCannotGiveAreNotCensored(t *testing.T) {
 	d := rowsOf(40, func(t *results.Trial) {
-		if t.Outcome = results.Censored; t.Trial%2 == 0 { // a leader, and no detection told
+		t.Outcome = results.Censored
+		if t.Trial%2 == 0 { // a leader was elected, but the system reports no detection time
 			return
 		}
 		t.ElectMS = results.None
@@ -333,7 +335,7 @@ func TestWhatIsMissingIsNotMeasured(t *testing.T) {
 	}
 }
 
-func TestAVerdictComesAgainAsItsDataDo(t *testing.T) {
+func TestAVerdictIsAsReproducibleAsItsData(t *testing.T) {
 	d := rowsOf(40, nil)
 	if v := judged(t, `median(zab.elect_ms) > 1`, d); v.Repeat != results.Bytes {
 		t.Errorf("of simulated data: %q", v.Repeat)
@@ -357,7 +359,7 @@ func TestRowsInAnyOrderAndFailedOnesGiveTheSameVerdict(t *testing.T) {
 	}
 }
 
-func TestNumbersThatDecidedAreToldWithTheirIntervals(t *testing.T) {
+func TestEvidenceIsReportedWithIntervals(t *testing.T) {
 	v := judged(t, `low(median(zab.elect_ms) - median(raft.elect_ms)) > 40 && share(zab.rounds == 1) == 1`, rowsOf(40, nil))
 	var of []string
 	for _, n := range v.Numbers {
@@ -393,7 +395,7 @@ func TestTheNumberThatDecidedAMainRuleIsTheFirst(t *testing.T) {
 	}
 }
 
-// Four cells in which the same trials have two rounds say no more than one.
+// Four cells in which the same trials have two rounds give no more evidence than one cell.
 func TestTrialsThatAreInSeveralCellsCountOnceInTheIntervalOfAShare(t *testing.T) {
 	d := rowsOf(40, func(t *results.Trial) {
 		if t.Trial%4 == 0 {
@@ -456,7 +458,7 @@ func TestWrongRulesAreRefused(t *testing.T) {
 	}
 }
 
-// Four boots of ten trials each: the trials on one are alike, and boots are not.
+// There are four boots of ten trials each. Trials of one boot are similar, and boots differ.
 func TestIntervalsOfLiveTrialsDrawBoots(t *testing.T) {
 	width := func(rule string, boots bool) results.Number {
 		d := &Data{}

@@ -1,5 +1,5 @@
-// Package effective describes the configuration that a product really runs with. It can differ from
-// that of the scenario: a product may round a timeout, or change its own membership.
+// Package effective describes the configuration that a product really runs with. It can differ from the
+// scenario, because a product may round a timeout or change its own membership.
 package effective
 
 import (
@@ -12,13 +12,13 @@ import (
 	"raftzab/protocols"
 )
 
-// A Config is what one server reports. Without voters it is unknown.
+// A Config is the configuration that one server reports. A Config without voters is unknown.
 type Config struct {
-	Voters, Observers []protocols.NodeID // protocols.None: a server that is not in the scenario
-	Settings          map[string]string  // by the product's own names
+	Voters, Observers []protocols.NodeID // protocols.None stands for a server that is not in the scenario
+	Settings          map[string]string  // settings under the product's own names
 }
 
-// Add adds a member.
+// Add adds a voter if votes is true, and an observer otherwise.
 func (c *Config) Add(id protocols.NodeID, votes bool) {
 	if votes {
 		c.Voters = append(c.Voters, id)
@@ -27,18 +27,18 @@ func (c *Config) Add(id protocols.NodeID, votes bool) {
 	}
 }
 
-// Differences lists how c differs from want. Settings count only if both have them.
+// Differences lists how c differs from want. It compares only settings that both have.
 func (c Config) Differences(want Config) (all []string) {
-	differ := func(name, is, should string) {
-		if is != should {
-			all = append(all, fmt.Sprintf("%s %s instead of %s", name, is, should))
+	differ := func(name, got, wanted string) {
+		if got != wanted {
+			all = append(all, fmt.Sprintf("%s %s instead of %s", name, got, wanted))
 		}
 	}
 	differ("voters", list(c.Voters), list(want.Voters))
 	differ("observers", list(c.Observers), list(want.Observers))
 	for _, name := range slices.Sorted(maps.Keys(c.Settings)) {
-		if should, ok := want.Settings[name]; ok {
-			differ(name, c.Settings[name], should)
+		if wanted, ok := want.Settings[name]; ok {
+			differ(name, c.Settings[name], wanted)
 		}
 	}
 	return all
@@ -57,9 +57,9 @@ func (c Config) String() string {
 
 func list(ids []protocols.NodeID) string { return fmt.Sprint(slices.Sorted(slices.Values(ids))) }
 
-// EtcdTimeout returns the range of etcd's election timeout. etcd divides its setting by the heartbeat
-// interval, which gives n, and draws from n to 2n - 1 intervals.
-func EtcdTimeout(setting, heartbeat time.Duration) (least, most time.Duration) {
-	least = setting.Truncate(heartbeat)
-	return least, 2*least - heartbeat
+// EtcdTimeout returns the range of etcd's election timeout. Let n be the setting divided by the heartbeat
+// interval, rounded down. etcd draws a timeout of n to 2n - 1 intervals.
+func EtcdTimeout(setting, heartbeat time.Duration) (low, high time.Duration) {
+	low = setting.Truncate(heartbeat)
+	return low, 2*low - heartbeat
 }

@@ -4,10 +4,10 @@ package headline
 
 import "slices"
 
-// Scenarios are these scenarios, in order. Each has one figure, with the same name.
+// Scenarios lists the main scenarios in order. Each has one figure with the same name.
 var Scenarios = []string{"failover", "election-rounds", "stale-reads"}
 
-// Compare orders scenarios by name so that these come first. All others are equal.
+// Compare orders scenario names so that the main scenarios come first. All other names compare equal.
 func Compare(a, b string) int { return rank(a) - rank(b) }
 
 func rank(name string) int {
