@@ -54,9 +54,18 @@ const apidiff = "golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f
 // the simulator may change these values, but the constants must stay.
 var modelledSize = regexp.MustCompile(`(?m)^- \./(protocols\.(Command|Entry)|bench/network\.(Request|Reply))Size: value changed from .*\n`)
 
-// movedType matches apidiff's report that a type of package experiments is an alias for the type of the
-// same name in internal/scenario. Programs still compile, as TestAliasesKeepTheirFieldsAndMethods shows.
-var movedType = regexp.MustCompile(`XXX`)
+// withoutAliases removes apidiff's reports about types that became aliases, because programs still compile.
+// TestAliasesKeepTheirFieldsAndMethods in package experiments checks the members of the moved types.
+func withoutAliases(report string) (rest string) {
+	aliases := strings.NewReplacer("raftzab/internal/scenario.", "", "raftzab/experiments.", "", "results.Evidence", "results.Deciding")
+	for line := range strings.Lines(report) {
+		_, change, _ := strings.Cut(aliases.Replace(strings.TrimSpace(line)), ": changed from ")
+		if from, to, _ := strings.Cut(change, " to "); from != to || !regexp.MustCompile(`^- \./(experiments|plots/report)\.`).MatchString(line) || change == "" {
+			rest += line
+		}
+	}
+	return rest
+}
 
 // testdata/COMMIT/api.zip has the exported names of a release; that of 506c419 has eight packages only.
 // To write such a file, run this on Linux in a checkout of the release:
@@ -88,7 +97,7 @@ func TestReleasedNamesAreExported(t *testing.T) {
 		if err != nil {
 			t.Fatalf("apidiff cannot compare: %v", err)
 		}
-		out = strings.TrimSpace(modelledSize.ReplaceAllString(out, ""))
+		out = strings.TrimSpace(withoutAliases(modelledSize.ReplaceAllString(out, "")))
 		if out != "" {
 			r.broken(t, "programs that import raftzab may not compile any more:\n%s", out)
 		}

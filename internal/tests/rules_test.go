@@ -250,7 +250,8 @@ func TestEveryTargetThatAPageShowsIsInTheMakefile(t *testing.T) {
 			continue
 		}
 		for _, m := range shownTarget.FindAllStringSubmatch(string(read(t, name)), -1) {
-			if shown++; !made[m[1]] {
+			shown++
+			if !made[m[1]] {
 				t.Errorf("%s shows make %s; the Makefile has no such target", name, m[1])
 			}
 		}
