@@ -18,7 +18,7 @@ import (
 )
 
 func checkCommand() *cobra.Command {
-	var c choice
+	var flags scenarioFlags
 	var asJSON *bool
 	cmd := &cobra.Command{
 		Use:   "check FILE...",
@@ -33,7 +33,7 @@ each swept key. All errors in all files are reported at once.
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeScenarios,
 		RunE: func(cmd *cobra.Command, files []string) error {
-			scenarios, err := c.load(cmd, files)
+			scenarios, err := flags.load(cmd, files)
 			if err == nil {
 				err = runner.ReserveMemory(scenarios, 0)
 			}
@@ -56,18 +56,18 @@ each swept key. All errors in all files are reported at once.
 		},
 	}
 	asJSON = jsonFlag(cmd)
-	c.bind(cmd)
-	c.bindCells(cmd)
+	flags.bind(cmd)
+	flags.bindCells(cmd)
 	return cmd
 }
 
-// A plan is what a scenario would run.
+// A plan describes what a scenario would run.
 type plan struct {
 	Name     string            `json:"name"`
-	File     string            `json:"file"` // or the name of a built-in scenario
+	File     string            `json:"file"` // path, or name of a built-in scenario
 	Title    string            `json:"title"`
 	Question string            `json:"question"`
-	Seconds  float64           `json:"seconds"` // expected
+	Seconds  float64           `json:"seconds"` // expected run time
 	Cells    []plannedCell     `json:"cells"`
 	Skipped  []results.Skipped `json:"skipped"`
 	Figures  []plannedFigure   `json:"figures"`
@@ -80,8 +80,8 @@ type plannedCell struct {
 	System  string            `json:"system"`
 	Swept   []results.Setting `json:"swept,omitempty"`
 	Trials  int               `json:"trials"`
-	Boots   int               `json:"boots"`   // of live servers; 0 if simulated
-	Seconds float64           `json:"seconds"` // expected
+	Boots   int               `json:"boots"`   // number of starts of live servers; 0 if simulated
+	Seconds float64           `json:"seconds"` // expected run time
 	name    string
 }
 
@@ -93,14 +93,14 @@ type plannedFigure struct {
 
 // A problem is an error or a warning in a scenario file or a flag.
 type problem struct {
-	File    string `json:"file"` // or the flag
-	Line    *int   `json:"line"` // nil: the whole file, or a flag
+	File    string `json:"file"` // name of the file or the flag
+	Line    *int   `json:"line"` // nil if the problem concerns the whole file or a flag
 	Key     string `json:"key"`
 	Message string `json:"message"`
 }
 
 func planOf(s *scenario.Scenario) plan {
-	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{}, Skipped: list(s.Skipped()), Figures: figuresOf(runner.Figures(s)), Warnings: problemsIn(slices.Concat(s.Warnings(), s.Advice()))}
+	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{}, Skipped: nonNil(s.Skipped()), Figures: describeFigures(runner.Figures(s)), Warnings: problemsIn(slices.Concat(s.Warnings(), s.Advice()))}
 	for i := range s.Cells {
 		cell := &s.Cells[i]
 		cost := run.Estimate(cell).Seconds()
@@ -110,7 +110,8 @@ func planOf(s *scenario.Scenario) plan {
 	return p
 }
 
-// problemsIn lists what is wrong. An error that is not about a place in a file has only a message.
+// problemsIn converts an error to a list of problems. An error without a position in a file has only a
+// message.
 func problemsIn(err error) []problem {
 	all := []problem{}
 	var found scenario.Problems
@@ -129,7 +130,7 @@ func problemsIn(err error) []problem {
 
 func printPlans(out io.Writer, plans []plan) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	whole := 0.0
+	total := 0.0
 	for _, p := range plans {
 		fmt.Fprintf(w, "%s: %s\n", p.File, p.Title)
 		for _, c := range p.Cells {
@@ -137,28 +138,28 @@ func printPlans(out io.Writer, plans []plan) error {
 			if c.Boots > 1 {
 				boots = fmt.Sprintf(", %d boots", c.Boots)
 			}
-			fmt.Fprintf(w, "  %s\t%d trials%s\tabout %v\n", c.name, c.Trials, boots, rounded(c.Seconds, 100*time.Millisecond))
+			fmt.Fprintf(w, "  %s\t%d trials%s\tabout %v\n", c.name, c.Trials, boots, roundSeconds(c.Seconds, 100*time.Millisecond))
 		}
 		for _, k := range p.Skipped {
 			fmt.Fprintf(w, "  %s %s %s\tskipped\t%s\n", k.Mode, k.System, k.Case, k.Reason)
 		}
-		fmt.Fprintf(w, "  %d cells, about %v with %d trials in parallel\n", len(p.Cells), rounded(p.Seconds, time.Second), run.Jobs())
+		fmt.Fprintf(w, "  %d cells, about %v with %d trials in parallel\n", len(p.Cells), roundSeconds(p.Seconds, time.Second), run.Jobs())
 		for _, f := range p.Figures {
 			fmt.Fprintf(w, "  figure %s: %s (%s)\n", f.Name, f.Title, f.Mark)
 		}
-		whole += p.Seconds
+		total += p.Seconds
 	}
 	if len(plans) > 1 {
-		fmt.Fprintf(w, "%d scenarios, about %v in total\n", len(plans), rounded(whole, time.Second))
+		fmt.Fprintf(w, "%d scenarios, about %v in total\n", len(plans), roundSeconds(total, time.Second))
 	}
 	return w.Flush()
 }
 
-func rounded(seconds float64, to time.Duration) time.Duration {
+func roundSeconds(seconds float64, to time.Duration) time.Duration {
 	return time.Duration(seconds * float64(time.Second)).Round(to)
 }
 
-func figuresOf(figures []figure.Figure) []plannedFigure {
+func describeFigures(figures []figure.Figure) []plannedFigure {
 	all := []plannedFigure{}
 	for _, x := range figures {
 		all = append(all, plannedFigure{x.Name, x.Title, x.Mark})

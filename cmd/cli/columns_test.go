@@ -11,13 +11,13 @@ import (
 // Results without the columns that came later are still reproduced byte for byte.
 func TestEarlierResultsKeepTheirColumns(t *testing.T) {
 	t.Chdir(t.TempDir())
-	file(t, "small.toml", least)
+	file(t, "small.toml", minimalScenario)
 	added := results.Added
 	t.Cleanup(func() { results.Added = added })
 	results.Added = nil // as in version 1.0
-	held(t, "run", "small.toml", "--out", "old")
+	mustRun(t, "run", "small.toml", "--out", "old")
 	results.Added = added
-	held(t, "run", "small.toml", "--out", "new")
+	mustRun(t, "run", "small.toml", "--out", "new")
 
 	const trials = "/small/trials-sim-raft.csv"
 	before := string(read(t, "old"+trials))
@@ -25,11 +25,12 @@ func TestEarlierResultsKeepTheirColumns(t *testing.T) {
 	if !strings.HasPrefix(string(read(t, "new"+trials)), header+",split_votes,refused_rounds\n") {
 		t.Error("the new columns do not follow the old ones")
 	}
-	held(t, "verify", "--all", "old/small")
+	mustRun(t, "verify", "--all", "old/small")
 	if err := os.Remove("old" + trials); err != nil {
 		t.Fatal(err)
 	}
-	if held(t, "data", "old/small"); string(read(t, "old"+trials)) != before {
+	mustRun(t, "data", "old/small")
+	if string(read(t, "old"+trials)) != before {
 		t.Error("the file has other bytes than before")
 	}
 }

@@ -20,13 +20,13 @@ import (
 	"raftzab/results"
 )
 
-// compared are the columns that are set side by side unless others are asked for.
-var compared = []string{"elect_ms", "outage_ms", "join_ms", "overlap_ms", "paper_ms", "rounds", "messages", "down_ms", "throughput_ops_s", "read_p50_ms", "commit_p50_ms", "stale"}
+// defaultMeasures are the columns that compare uses without --measures.
+var defaultMeasures = []string{"elect_ms", "outage_ms", "join_ms", "overlap_ms", "paper_ms", "rounds", "messages", "down_ms", "throughput_ops_s", "read_p50_ms", "commit_p50_ms", "stale"}
 
 func compareCommand() *cobra.Command {
 	var format string
 	var asJSON *bool
-	measures := compared
+	measures := defaultMeasures
 	cmd := &cobra.Command{
 		Use:   "compare A B",
 		Short: "Compare two results folders",
@@ -57,7 +57,7 @@ cells that are in both folders: the same mode, case, system and swept values. Fo
 					return exit.Errorf(exit.Usage, "--measures: %q is not a column with numbers; docs/reference/columns.md lists all columns", m)
 				}
 			}
-			if err := haveManifests("compare", args); err != nil {
+			if err := requireManifests("compare", args); err != nil {
 				return err
 			}
 			var sides [2]*results.Data
@@ -74,7 +74,7 @@ cells that are in both folders: the same mode, case, system and swept values. Fo
 				}
 				sides[i] = d
 			}
-			all, err := setSideBySide(cmd.ErrOrStderr(), args, sides, measures)
+			all, err := compareFolders(cmd.ErrOrStderr(), args, sides, measures)
 			if err != nil {
 				return err
 			}
@@ -87,12 +87,13 @@ cells that are in both folders: the same mode, case, system and swept values. Fo
 	asJSON = jsonFlag(cmd)
 	f := cmd.Flags()
 	f.StringVar(&format, "format", "text", "output format: `text`, csv or md")
-	f.StringSliceVar(&measures, "measures", compared, "columns to compare")
+	f.StringSliceVar(&measures, "measures", defaultMeasures, "columns to compare")
 	return cmd
 }
 
-// setSideBySide compares all cells that both folders have. It names the other cells, and disturbed ones.
-func setSideBySide(errs io.Writer, dirs []string, sides [2]*results.Data, measures []string) ([]analysis.Ratio, error) {
+// compareFolders compares the cells that both folders have. It warns about cells that only one folder has,
+// and about disturbed cells.
+func compareFolders(errs io.Writer, dirs []string, sides [2]*results.Data, measures []string) ([]analysis.Ratio, error) {
 	ratios, only := analysis.Compare(sides[0], sides[1], measures)
 	for i, cells := range only {
 		for _, id := range cells {
@@ -103,7 +104,7 @@ func setSideBySide(errs io.Writer, dirs []string, sides [2]*results.Data, measur
 		for _, c := range d.Run.Cells {
 			if c.Live != nil && c.Live.Kept > 0 {
 				fmt.Fprintf(errs, "%s: %s: ! other work on this machine disturbed %s, also when repeated, so times can be too long\n",
-					dirs[i], analysis.ID{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept}, runner.Trials(c.Live.Kept))
+					dirs[i], analysis.ID{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept}, runner.FormatTrials(c.Live.Kept))
 			}
 		}
 	}
@@ -113,7 +114,7 @@ func setSideBySide(errs io.Writer, dirs []string, sides [2]*results.Data, measur
 	return ratios, nil
 }
 
-// printRatios writes the comparison as a table in one of the formats.
+// printRatios prints the comparison as a table in the format text, csv or md.
 func printRatios(out io.Writer, all []analysis.Ratio, format string, dirs []string) error {
 	rows := [][]string{{"cell", "measure", "n A", "median A", "low A", "high A", "n B", "median B", "low B", "high B", "B / A", "low", "high", "trials pair", "KS distance", "p (Holm)"}}
 	for _, r := range all {
@@ -142,7 +143,7 @@ func printRatios(out io.Writer, all []analysis.Ratio, format string, dirs []stri
 			name = ""
 		}
 		last = r[0]
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", name, r[1], r[2], within(r[3:6]), r[6], within(r[7:10]), within(r[10:13]), r[13], dash(r[14]), dash(r[15]))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", name, r[1], r[2], formatInterval(r[3:6]), r[6], formatInterval(r[7:10]), formatInterval(r[10:13]), r[13], orDash(r[14]), orDash(r[15]))
 	}
 	if err := w.Flush(); err != nil {
 		return err
@@ -151,14 +152,14 @@ func printRatios(out io.Writer, all []analysis.Ratio, format string, dirs []stri
 	return err
 }
 
-func within(r []string) string {
+func formatInterval(r []string) string {
 	if r[1] == "" && r[2] == "" {
-		return dash(r[0])
+		return orDash(r[0])
 	}
-	return fmt.Sprintf("%s [%s, %s]", dash(r[0]), dash(r[1]), dash(r[2]))
+	return fmt.Sprintf("%s [%s, %s]", orDash(r[0]), orDash(r[1]), orDash(r[2]))
 }
 
-func dash(s string) string {
+func orDash(s string) string {
 	if s == "" {
 		return "-"
 	}
@@ -178,10 +179,10 @@ func ratioRow(r analysis.Ratio) []string {
 	if r.KS != nil {
 		distance, p = fiveDigits(r.KS.Distance), fiveDigits(r.KS.Adjusted)
 	}
-	return append(row, fiveDigits(float64(r.Ratio)), end(float64(r.Low)), end(float64(r.High)), paired, distance, p)
+	return append(row, fiveDigits(float64(r.Ratio)), formatRatioBound(float64(r.Low)), formatRatioBound(float64(r.High)), paired, distance, p)
 }
 
-// fiveDigits writes a number to five digits.
+// fiveDigits formats a number with five significant digits.
 func fiveDigits(x float64) string {
 	switch {
 	case math.IsNaN(x):
@@ -192,8 +193,8 @@ func fiveDigits(x float64) string {
 	return fmt.Sprintf("%.5g", x)
 }
 
-// end writes an end of a ratio's interval.
-func end(x float64) string {
+// formatRatioBound formats one bound of a ratio's confidence interval.
+func formatRatioBound(x float64) string {
 	if math.IsInf(x, 0) {
 		return "no bound"
 	}

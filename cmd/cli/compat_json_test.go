@@ -69,7 +69,7 @@ func TestReleasedTracesHaveTheSameFields(t *testing.T) {
 			if len(before) < 20 {
 				t.Errorf("%s: %d fields only", system, len(before))
 			}
-			r.hasFields(t, "the trace of "+system, before, traceFields(t, r.keeps(t, args...)))
+			r.hasFields(t, "the trace of "+system, before, traceFields(t, r.mustStillRun(t, args...)))
 		}
 	})
 }
@@ -112,7 +112,7 @@ func (f fieldTypes) add(path string, value any) {
 	}
 }
 
-// hasFields reports each field that is gone or has another type.
+// hasFields reports each field that is missing or has another type.
 func (r release) hasFields(t *testing.T, what string, before, now fieldTypes) {
 	t.Helper()
 	for _, path := range slices.Sorted(maps.Keys(before)) {

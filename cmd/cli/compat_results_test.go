@@ -33,17 +33,17 @@ func TestReleasedResultsOpenWhole(t *testing.T) {
 			name := filepath.Base(original)
 			t.Run(name, func(t *testing.T) {
 				folder := filepath.Join(dir, name)
-				if r.opens(t, folder) == nil {
+				if r.loadFolder(t, folder) == nil {
 					return
 				}
 				r.sameConfirmation(t, folder)
 				r.drawsAgain(t, folder, r.matches(t, "results/"+name+"/figures/*"))
-				r.sameRatios(t, r.keeps(t, "compare", folder, folder, "--format", "csv"))
-				r.keeps(t, "verdicts", folder)
+				r.sameRatios(t, r.mustStillRun(t, "compare", folder, folder, "--format", "csv"))
+				r.mustStillRun(t, "verdicts", folder)
 			})
 		}
 		t.Chdir(t.TempDir())
-		r.keeps(t, "report", dir, "--out", ".")
+		r.mustStillRun(t, "report", dir, "--out", ".")
 		claims := string(read(t, "CLAIMS.md"))
 		if !strings.Contains(claims, "Another server always leads after the fault.") {
 			r.broken(t, "the report lacks a claim that the results judge:\n%s", claims)
@@ -51,8 +51,8 @@ func TestReleasedResultsOpenWhole(t *testing.T) {
 	})
 }
 
-// opens loads a folder with all its rows and settings. It returns nil if the folder does not load.
-func (r release) opens(t *testing.T, folder string) *results.Data {
+// loadFolder loads a folder with all its rows and settings. It returns nil if the folder does not load.
+func (r release) loadFolder(t *testing.T, folder string) *results.Data {
 	t.Helper()
 	d, err := results.Load(folder)
 	if err != nil {
@@ -83,7 +83,7 @@ func (r release) sameFields(t *testing.T, path string, loaded any) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	change := changed("", treeOfJSON(t, read(t, path)), treeOfJSON(t, text))
+	change := firstDifference("", treeOfJSON(t, read(t, path)), treeOfJSON(t, text))
 	if change != "" {
 		r.broken(t, "%s: %s", filepath.Base(path), change)
 	}
@@ -112,7 +112,7 @@ func (r release) drawsAgain(t *testing.T, folder string, figures []string) {
 	if err != nil {
 		r.broken(t, "%v", err)
 	}
-	written := strings.Split(r.keeps(t, "plot", folder), "\n")
+	written := strings.Split(r.mustStillRun(t, "plot", folder), "\n")
 	for _, stored := range figures {
 		path := filepath.Join(folder, "figures", filepath.Base(stored))
 		switch {
@@ -187,19 +187,19 @@ func (r release) sameSettings(t *testing.T, folder string, m *results.Manifest) 
 		if err := errors.Join(json.Unmarshal(was.Settings, &before), json.Unmarshal(text, &now)); err != nil {
 			t.Fatal(err)
 		}
-		change := changed("", before, now)
+		change := firstDifference("", before, now)
 		if change != "" {
 			r.broken(t, "settings of %s: %s", &s.Cells[i], change)
 		}
 	}
 }
 
-// changed names the first value that is not what it was. New fields are no change.
-func changed(at string, before, now any) string {
+// firstDifference names the first value that differs between before and now. It ignores new fields.
+func firstDifference(at string, before, now any) string {
 	if old, ok := before.(map[string]any); ok {
 		fields, _ := now.(map[string]any)
 		for _, name := range slices.Sorted(maps.Keys(old)) {
-			change := changed(at+"."+name, old[name], fields[name])
+			change := firstDifference(at+"."+name, old[name], fields[name])
 			if change != "" {
 				return change
 			}
@@ -210,7 +210,7 @@ func changed(at string, before, now any) string {
 		list, _ := now.([]any)
 		if len(list) == len(old) {
 			for i := range old {
-				change := changed(fmt.Sprintf("%s[%d]", at, i), old[i], list[i])
+				change := firstDifference(fmt.Sprintf("%s[%d]", at, i), old[i], list[i])
 				if change != "" {
 					return change
 				}
@@ -246,7 +246,7 @@ func TestReleasedInterruptedRunIsCompleted(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		dir := r.copy(t, "results")
 		read(t, filepath.Join(dir, "interrupted", "journal.jsonl"))
-		r.keeps(t, "run", oldest.path(t, "scenarios/interrupted.toml"), "--out", dir)
+		r.mustStillRun(t, "run", oldest.path(t, "scenarios/interrupted.toml"), "--out", dir)
 		d := load(t, filepath.Join(dir, "interrupted"))
 		if len(d.Trials) != 200 || d.Manifest.Interrupted {
 			r.broken(t, "%d trials of 200, interrupted %t", len(d.Trials), d.Manifest.Interrupted)
@@ -264,13 +264,13 @@ func TestReleasedShardsAreMerged(t *testing.T) {
 		shards := []string{filepath.Join(dir, "1"), filepath.Join(dir, "2")}
 		var want []string
 		for _, shard := range shards {
-			d := r.opens(t, shard)
+			d := r.loadFolder(t, shard)
 			if d == nil {
 				return
 			}
 			want = append(want, describeTrials(d.Trials)...)
 		}
-		r.keeps(t, "merge", shards[0], shards[1], "--out", out)
+		r.mustStillRun(t, "merge", shards[0], shards[1], "--out", out)
 		got := describeTrials(load(t, filepath.Join(out, "shards")).Trials)
 		slices.Sort(want)
 		slices.Sort(got)

@@ -20,25 +20,17 @@ import (
 	"raftzab/results"
 )
 
-// Whatever worked with a release must work with every later version. The files compat*_test.go
-// test this with what each release read or wrote, which is in testdata/COMMIT. The folder of a release
-// does not repeat what an earlier folder has. `make compat` runs these tests with -api.
-//
-// No test expects the numbers of a stored simulated trial from a new run, because a correction
-// of the simulator may change them.
-//
-// A failure is a break for users, unless the release was wrong there. Only then change what is
-// stored.
+// A failure means that the change breaks something for users. Change the stored files only if the release
+// itself was wrong.
 
-// A release is a commit that users have. The numbers say how much its folder holds, so a lost
-// file or line fails a test.
+// A release is a commit that users have. The counts describe its folder, so a lost file or line fails a test.
 type release struct {
 	commit   string
-	lines    map[string]int // of each list
-	folders  int            // in results
+	lines    map[string]int // number of lines in each stored list
+	folders  int            // number of folders in results
 	stories  int
 	traced   []string // the scenario and the flags of the stored traces
-	shards   bool     // it has shards/1 and shards/2
+	shards   bool     // the folder has shards/1 and shards/2
 	commands []jsonCommand
 }
 
@@ -109,8 +101,8 @@ func copied(t *testing.T) string {
 	return oldest.copy(t, "results")
 }
 
-// keeps runs a command that succeeded with the release.
-func (r release) keeps(t *testing.T, args ...string) string {
+// mustStillRun runs a command that succeeded with the release.
+func (r release) mustStillRun(t *testing.T, args ...string) string {
 	t.Helper()
 	code, out, errs := raftzab(args...)
 	if code != 0 {
@@ -137,7 +129,7 @@ func (r release) has(t *testing.T, name string, today []string) {
 }
 
 func TestReleasedCommandsAndFlagsAreThere(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) { r.has(t, "commands.txt", commandsOf(command())) })
+	eachRelease(t, func(t *testing.T, r release) { r.has(t, "commands.txt", commandsOf(rootCommand())) })
 }
 
 // commandsOf lists commands, and their flags with type, short form and default. Defaults that
@@ -221,7 +213,7 @@ func TestReleasedScenariosLoad(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		var used []string
 		for _, path := range r.matches(t, "scenarios/*.toml") {
-			r.keeps(t, "check", path)
+			r.mustStillRun(t, "check", path)
 			var tree map[string]any
 			meta, err := toml.DecodeFile(path, &tree)
 			if err != nil {
@@ -281,7 +273,7 @@ func TestReleasedStoriesAreReplayed(t *testing.T) {
 				r.broken(t, "%v", err)
 				continue
 			}
-			change := changed("", treeOfTOML(t, text), treeOfTOML(t, story.Encode("")))
+			change := firstDifference("", treeOfTOML(t, text), treeOfTOML(t, story.Encode("")))
 			if change != "" {
 				r.broken(t, "%s: %s", path, change)
 			}

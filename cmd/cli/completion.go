@@ -13,17 +13,17 @@ import (
 	"raftzab/internal/scenario"
 )
 
-// complete tells the shell the values of a flag, if the command has it.
-func complete(cmd *cobra.Command, flag string, values cobra.CompletionFunc) {
+// registerCompletion sets the shell completion of a flag. It panics if the command lacks the flag.
+func registerCompletion(cmd *cobra.Command, flag string, values cobra.CompletionFunc) {
 	if err := cmd.RegisterFlagCompletionFunc(flag, values); err != nil {
-		panic(err) // the command has no such flag, or this is the second call
+		panic(err) // the flag is missing or already has a completion
 	}
 }
 
-// completeScenarios knows the built-in scenarios, and the files and the folders with files that begin
-// like the argument.
-func completeScenarios(_ *cobra.Command, _ []string, begun string) ([]string, cobra.ShellCompDirective) {
-	dir, _ := filepath.Split(begun)
+// completeScenarios completes the names of built-in scenarios, scenario files, and folders with scenario
+// files.
+func completeScenarios(_ *cobra.Command, _ []string, prefix string) ([]string, cobra.ShellCompDirective) {
+	dir, _ := filepath.Split(prefix)
 	var names []string
 	for _, file := range glob.In(dir, "*.toml") {
 		names = append(names, dir+filepath.Base(file))
@@ -31,7 +31,7 @@ func completeScenarios(_ *cobra.Command, _ []string, begun string) ([]string, co
 	for _, file := range glob.In(dir, "*/*.toml") {
 		names = append(names, dir+filepath.Base(filepath.Dir(file))+string(filepath.Separator))
 	}
-	names = slices.Compact(beginning(append(names, texts.ScenarioNames()...), begun))
+	names = slices.Compact(withPrefix(append(names, texts.ScenarioNames()...), prefix))
 	switch {
 	case len(names) == 0:
 		return []string{"toml"}, cobra.ShellCompDirectiveFilterFileExt
@@ -41,16 +41,16 @@ func completeScenarios(_ *cobra.Command, _ []string, begun string) ([]string, co
 	return names, cobra.ShellCompDirectiveNoFileComp
 }
 
-// completeSystems knows a list of systems with commas.
+// completeSystems returns a completion for a comma-separated list of systems.
 func completeSystems(systems []string) cobra.CompletionFunc {
-	return func(_ *cobra.Command, _ []string, begun string) (lists []string, _ cobra.ShellCompDirective) {
-		there := begun[:strings.LastIndex(begun, ",")+1]
+	return func(_ *cobra.Command, _ []string, prefix string) (lists []string, _ cobra.ShellCompDirective) {
+		typed := prefix[:strings.LastIndex(prefix, ",")+1]
 		for _, name := range systems {
-			if !slices.Contains(strings.Split(there, ","), name) {
-				lists = append(lists, there+name)
+			if !slices.Contains(strings.Split(typed, ","), name) {
+				lists = append(lists, typed+name)
 			}
 		}
-		return beginning(lists, begun), cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
+		return withPrefix(lists, prefix), cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 	}
 }
 
@@ -61,8 +61,8 @@ func systemNames() (names []string) {
 	return names
 }
 
-// completeCases knows the cases of the scenarios that the line already has.
-func completeCases(_ *cobra.Command, files []string, begun string) (names []string, _ cobra.ShellCompDirective) {
+// completeCases completes the case names of the scenarios on the command line.
+func completeCases(_ *cobra.Command, files []string, prefix string) (names []string, _ cobra.ShellCompDirective) {
 	scenarios, _ := scenario.Load(files, scenario.Options{}) // a scenario with errors has no cases
 	for _, s := range scenarios {
 		for _, c := range s.Cells {
@@ -71,17 +71,17 @@ func completeCases(_ *cobra.Command, files []string, begun string) (names []stri
 			}
 		}
 	}
-	return beginning(names, begun), cobra.ShellCompDirectiveNoFileComp
+	return withPrefix(names, prefix), cobra.ShellCompDirectiveNoFileComp
 }
 
-// completeKeys knows the keys of a scenario. The value follows at once.
-func completeKeys(_ *cobra.Command, _ []string, begun string) (keys []string, _ cobra.ShellCompDirective) {
+// completeKeys completes a scenario key and "=". It adds no space, because the value follows directly.
+func completeKeys(_ *cobra.Command, _ []string, prefix string) (keys []string, _ cobra.ShellCompDirective) {
 	for _, key := range scenario.Keys() {
 		keys = append(keys, key+"=")
 	}
-	return beginning(keys, begun), cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
+	return withPrefix(keys, prefix), cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 }
 
-func beginning(names []string, begun string) []string {
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.HasPrefix(name, begun) })
+func withPrefix(names []string, prefix string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.HasPrefix(name, prefix) })
 }

@@ -24,7 +24,7 @@ func TestTheShellCompletesNamesOfAScenario(t *testing.T) {
 		{[]string{"run", "--set", "network.l"}, "network.loss="},
 		{[]string{"run", "--set", "fault[0].k"}, "fault[0].kind="},
 	} {
-		lines := strings.Split(held(t, append([]string{"__complete"}, c.args...)...), "\n")
+		lines := strings.Split(mustRun(t, append([]string{"__complete"}, c.args...)...), "\n")
 		lines = lines[:slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, ":") })]
 		if got := strings.Join(lines, " "); got != c.want {
 			t.Errorf("%q is completed to %q, want %q", c.args, got, c.want)

@@ -37,10 +37,10 @@ depend on the verdicts. If you press Ctrl-C, the scenarios that were finished ke
 		RunE: func(cmd *cobra.Command, args []string) error {
 			folders := slices.Clone(args)
 			for i := range folders {
-				folders[i] = resultsOf(folders[i])
+				folders[i] = resolveResultsDir(folders[i])
 			}
 			dirs, err := resultsFolders("confirm", folders, cmd.ErrOrStderr())
-			if err := errors.Join(err, validJobs(cmd, jobs)); err != nil {
+			if err := errors.Join(err, checkJobs(cmd, jobs)); err != nil {
 				return err
 			}
 			all, err := runner.Confirm(cmd.Context(), dirs, runner.Config{Jobs: jobs, Log: cmd.ErrOrStderr()})
@@ -58,24 +58,24 @@ depend on the verdicts. If you press Ctrl-C, the scenarios that were finished ke
 	return cmd
 }
 
-// resultsOf returns the folder with the results of a scenario that is named as for run. Any other
-// argument is a folder already.
-func resultsOf(argument string) string {
+// resolveResultsDir returns the results folder of a scenario, given its name or file. It returns any other
+// argument unchanged.
+func resolveResultsDir(argument string) string {
 	name := strings.TrimSuffix(filepath.Base(argument), ".toml")
 	if runner.HasManifest(argument) || name != argument && name+".toml" != filepath.Base(argument) {
 		return argument
 	}
 	for _, dir := range []string{runner.OwnResults, runner.ReferenceResults} {
-		if of := filepath.Join(dir, name); runner.HasManifest(of) {
-			return of
+		if path := filepath.Join(dir, name); runner.HasManifest(path) {
+			return path
 		}
 	}
 	return argument
 }
 
-// printConfirmed writes both verdicts on each rule.
+// printConfirmed prints the stored and the new verdict of each rule.
 func printConfirmed(out io.Writer, all []*runner.Confirmed) error {
-	same, different, open := 0, 0, 0
+	same, different, unconfirmable := 0, 0, 0
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "scenario\tclaim\tresults\tconfirmation\trule")
 	for _, c := range all {
@@ -83,7 +83,7 @@ func printConfirmed(out io.Writer, all []*runner.Confirmed) error {
 			fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", c.Name, v.Claim, v.Was, v.Verdict.Verdict, v.Says)
 			switch v.Verdict.Verdict {
 			case results.Unconfirmable:
-				open++
+				unconfirmable++
 			case v.Was:
 				same++
 			default:
@@ -91,6 +91,6 @@ func printConfirmed(out io.Writer, all []*runner.Confirmed) error {
 			}
 		}
 	}
-	fmt.Fprintf(w, "\n%d of %d verdicts are the same. Not confirmable by seed: %d\n", same, same+different, open)
+	fmt.Fprintf(w, "\n%d of %d verdicts are the same. Not confirmable by seed: %d\n", same, same+different, unconfirmable)
 	return w.Flush()
 }

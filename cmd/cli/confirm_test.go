@@ -27,12 +27,12 @@ func TestConfirmJudgesNewDataAndWritesOneFile(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	smallFile(t, judging)
-	held(t, "run", "small.toml", "--trials", "40", "--seed", "9")
+	smallFile(t, withClaims)
+	mustRun(t, "run", "small.toml", "--trials", "40", "--seed", "9")
 	dir := filepath.Join(runner.OwnResults, "small")
 	before, run := filesIn(t, dir), read(t, filepath.Join(dir, "run.json"))
-	out := held(t, "confirm")
-	wants(t, out, "small     E4     refuted       refuted       Zab is quicker than light.", "3 of 3 verdicts are the same. Not confirmable by seed: 0")
+	out := mustRun(t, "confirm")
+	wantLines(t, out, "small     E4     refuted       refuted       Zab is quicker than light.", "3 of 3 verdicts are the same. Not confirmable by seed: 0")
 	c, was := confirmationOf(t, dir), load(t, dir).Manifest.Verdicts
 	after := filesIn(t, dir)
 	delete(after, "confirmation.json")
@@ -50,15 +50,15 @@ func TestConfirmJudgesNewDataAndWritesOneFile(t *testing.T) {
 	}
 
 	// A run with the seed gives the same data.
-	held(t, "run", "small.toml", "--trials", "40", "--seed", fmt.Sprint(c.Seed), "--out", "again")
+	mustRun(t, "run", "small.toml", "--trials", "40", "--seed", fmt.Sprint(c.Seed), "--out", "again")
 	for i, v := range load(t, filepath.Join("again", "small")).Manifest.Verdicts {
 		if fmt.Sprint(v) != fmt.Sprint(c.Verdicts[i].Verdict) {
 			t.Errorf("a run with this seed says %+v, and the confirmation %+v", v, c.Verdicts[i].Verdict)
 		}
 	}
 
-	// It is about these results only.
-	held(t, "run", "small.toml")
+	// The confirmation applies only to these results.
+	mustRun(t, "run", "small.toml")
 	if c, err := results.ReadConfirmation(dir); c != nil || err != nil {
 		t.Errorf("after another run there is %+v (%v)", c, err)
 	}
@@ -70,8 +70,8 @@ func TestTheSeedIsTheOneThatThePageShows(t *testing.T) {
 	_, rule, _ := strings.Cut(string(read(t, filepath.Join(root(t), "docs", "verdicts.md"))), "```\n")
 	rule, _, _ = strings.Cut(rule, "```\n")
 	smallFile(t, "claims = [\"E4\"]\n"+small+rule)
-	held(t, "run", "small.toml", "--trials", "1")
-	held(t, "confirm", "small.toml")
+	mustRun(t, "run", "small.toml", "--trials", "1")
+	mustRun(t, "confirm", "small.toml")
 	c := confirmationOf(t, filepath.Join(runner.OwnResults, "small"))
 	for _, want := range []string{"```\n" + c.Rules + "```\n", "`" + c.SHA256[:12] + "`", fmt.Sprintf("`%d`", c.Seed)} {
 		if !strings.Contains(page, want) {
@@ -81,13 +81,14 @@ func TestTheSeedIsTheOneThatThePageShows(t *testing.T) {
 }
 
 func TestConfirmTakesScenariosAndFolders(t *testing.T) {
-	smallFile(t, judging)
+	smallFile(t, withClaims)
 	file(t, "plain.toml", small)
-	held(t, "run", "small.toml", "plain.toml", "--trials", "1", "--out", runner.ReferenceResults)
-	held(t, "run", "small.toml", "--trials", "1", "--out", "other")
+	mustRun(t, "run", "small.toml", "plain.toml", "--trials", "1", "--out", runner.ReferenceResults)
+	mustRun(t, "run", "small.toml", "--trials", "1", "--out", "other")
 	var document struct{ Scenarios []runner.Confirmed }
 	for argument, dir := range map[string]string{"small": runner.ReferenceResults, "small.toml": runner.ReferenceResults, runner.ReferenceResults: runner.ReferenceResults, "other": "other", filepath.Join("other", "small"): "other"} {
-		if parsed(t, &document, "confirm", argument); len(document.Scenarios) != 1 || document.Scenarios[0].Folder != filepath.Join(dir, "small") {
+		runJSON(t, &document, "confirm", argument)
+		if len(document.Scenarios) != 1 || document.Scenarios[0].Folder != filepath.Join(dir, "small") {
 			t.Errorf("%s: %+v", argument, document.Scenarios)
 		}
 	}
@@ -99,9 +100,9 @@ func TestConfirmTakesScenariosAndFolders(t *testing.T) {
 }
 
 func TestAnInterruptedConfirmationKeepsFinishedScenarios(t *testing.T) {
-	smallFile(t, judging)
-	file(t, "tiny.toml", judging)
-	held(t, "run", "small.toml", "tiny.toml")
+	smallFile(t, withClaims)
+	file(t, "tiny.toml", withClaims)
+	mustRun(t, "run", "small.toml", "tiny.toml")
 	ctx, stop := context.WithCancel(t.Context())
 	s := &stopper{stop: stop}
 	s.after.Store(8) // small has 6 cells

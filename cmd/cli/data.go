@@ -29,7 +29,7 @@ run, no file is added to their folder, and the exit code is 1.
 				args = []string{runner.ReferenceResults}
 			}
 			dirs, err := resultsFolders("data", args, cmd.ErrOrStderr())
-			if err := errors.Join(err, validJobs(cmd, jobs)); err != nil {
+			if err := errors.Join(err, checkJobs(cmd, jobs)); err != nil {
 				return err
 			}
 			created := func(path string) { fmt.Fprintln(cmd.OutOrStdout(), path) }

@@ -31,11 +31,11 @@ depend on all of these. Simulated results depend on none of them.
 Each line shows a result and what it affects. If something should be changed, the next line says how.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			facts := examine(out)
+			facts := checkMachine(out)
 			if *asJSON {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"checks": facts})
 			}
-			return prescribe(cmd.OutOrStdout(), facts)
+			return printFacts(cmd.OutOrStdout(), facts)
 		},
 	}
 	asJSON = jsonFlag(cmd)
@@ -43,8 +43,8 @@ Each line shows a result and what it affects. If something should be changed, th
 	return cmd
 }
 
-// examine finds out about this machine, which takes two seconds.
-func examine(dir string) []lan.Fact {
+// checkMachine runs all checks of this machine. It takes two seconds.
+func checkMachine(dir string) []lan.Fact {
 	facts := []lan.Fact{{Name: "program", State: fmt.Sprintf("%s/%s, %s, commit %v", runtime.GOOS, runtime.GOARCH, runtime.Version(), stamp.Source()),
 		Meaning: "recorded in the manifest of each run"}}
 	for _, s := range run.Systems {
@@ -56,8 +56,8 @@ func examine(dir string) []lan.Fact {
 	return append(facts, lan.Facts()...)
 }
 
-// prescribe writes what was found.
-func prescribe(out io.Writer, facts []lan.Fact) error {
+// printFacts prints the result of each check, followed by its remedy.
+func printFacts(out io.Writer, facts []lan.Fact) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	for _, f := range facts {
 		fmt.Fprintf(w, "%s\t%s; %s\n", f.Name, f.State, f.Meaning)
@@ -74,25 +74,25 @@ func prescribe(out io.Writer, facts []lan.Fact) error {
 	return w.Flush()
 }
 
-// systemFact says where a system runs, and what is missing elsewhere.
+// systemFact reports in which modes a system can run here, and what is missing for the other modes.
 func systemFact(name string, worlds []run.World, missing func(run.World) string) lan.Fact {
 	f := lan.Fact{Name: name, Meaning: "system under test"}
-	var here, not []string
+	var available, unavailable []string
 	for _, x := range worlds {
 		if why := missing(x); why != "" {
-			not = append(not, fmt.Sprint(x))
+			unavailable = append(unavailable, fmt.Sprint(x))
 			f.Remedy = why
 		} else {
-			here = append(here, fmt.Sprint(x))
+			available = append(available, fmt.Sprint(x))
 		}
 	}
 	switch {
-	case len(not) == 0:
-		f.State = "runs " + strings.Join(here, ", ")
-	case len(here) == 0:
-		f.State = "cannot run " + strings.Join(not, ", ")
+	case len(unavailable) == 0:
+		f.State = "runs " + strings.Join(available, ", ")
+	case len(available) == 0:
+		f.State = "cannot run " + strings.Join(unavailable, ", ")
 	default:
-		f.State = "runs " + strings.Join(here, ", ") + ", cannot run " + strings.Join(not, ", ")
+		f.State = "runs " + strings.Join(available, ", ") + ", cannot run " + strings.Join(unavailable, ", ")
 	}
 	return f
 }
@@ -120,16 +120,17 @@ func pressureFact(share float64, counted bool) lan.Fact {
 func fsyncFact(dir string) lan.Fact {
 	f := lan.Fact{Name: "fsync in " + dir, Meaning: "live servers wait for it; a simulated disk has the time set in the scenario"}
 	l, err := run.FsyncLatency(dir)
-	if f.State = l.String(); err != nil {
+	f.State = l.String()
+	if err != nil {
 		f.State, f.Remedy = fmt.Sprintf("cannot be measured: %v", err), "choose another folder with --out"
 		return f
 	}
-	f.Remedy = paceRemedy(l.Median)
+	f.Remedy = fsyncRemedy(l.Median)
 	return f
 }
 
-// paceRemedy says what to do about a disk that is none, or a slow one.
-func paceRemedy(median time.Duration) string {
+// fsyncRemedy returns advice if the median fsync time is too short for a real disk, or too long.
+func fsyncRemedy(median time.Duration) string {
 	switch {
 	case median < 20*time.Microsecond:
 		return "this is too fast for a disk, so durable writes cost nothing: set TMPDIR to a folder on a real disk"
@@ -139,15 +140,16 @@ func paceRemedy(median time.Duration) string {
 	return ""
 }
 
-// wanted is what five servers with their logs, and the data of a long run, may take.
-const wanted = 2 << 30
+// minFreeSpace is the disk space in bytes for the logs of five servers and the data of a long run.
+const minFreeSpace = 2 << 30
 
 func spaceFact(dir string) lan.Fact {
 	f := lan.Fact{Name: "free space in " + dir, Meaning: "for the logs of live servers; their files have 1 MB at first and later 64 MB"}
-	free, err := room(dir)
-	if f.State = fmt.Sprintf("%.1f GB", float64(free)/1e9); err != nil {
+	free, err := freeSpace(dir)
+	f.State = fmt.Sprintf("%.1f GB", float64(free)/1e9)
+	if err != nil {
 		f.State, f.Remedy = fmt.Sprintf("unknown: %v", err), "make sure that there are 2 GB"
-	} else if free < wanted {
+	} else if free < minFreeSpace {
 		f.Remedy = "free 2 GB there, or set TMPDIR to a folder with more space"
 	}
 	return f
@@ -156,7 +158,8 @@ func spaceFact(dir string) lan.Fact {
 func loopbackFact() lan.Fact {
 	f := lan.Fact{Name: "loopback", Meaning: "network of live runs with loopback = true; a simulated network has the delay set in the scenario"}
 	l, err := run.LoopbackDelay()
-	if f.State = fmt.Sprintf("one-way delay %v", l); err != nil {
+	f.State = fmt.Sprintf("one-way delay %v", l)
+	if err != nil {
 		f.State, f.Remedy = err.Error(), "enable the interface: sudo ip link set lo up"
 	}
 	return f

@@ -15,7 +15,7 @@ func TestEachLineOfTheDoctorSaysWhatItMeans(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	facts := examine(t.TempDir())
+	facts := checkMachine(t.TempDir())
 	names := map[string]bool{}
 	for _, f := range facts {
 		names[f.Name] = true
@@ -40,7 +40,7 @@ func TestEachLineOfTheDoctorSaysWhatItMeans(t *testing.T) {
 
 func TestTheDoctorAlignsStatesAndPutsRemediesBelow(t *testing.T) {
 	var out bytes.Buffer
-	if err := prescribe(&out, []lan.Fact{{Name: "wheels", State: "two", Meaning: "it rolls"}, {Name: "a motor", State: "none", Meaning: "it hums", Remedy: "buy one\nor pedal"}}); err != nil {
+	if err := printFacts(&out, []lan.Fact{{Name: "wheels", State: "two", Meaning: "it rolls"}, {Name: "a motor", State: "none", Meaning: "it hums", Remedy: "buy one\nor pedal"}}); err != nil {
 		t.Fatal(err)
 	}
 	const want = `wheels   two; it rolls
@@ -87,7 +87,7 @@ func TestWhatIsWrongHasARemedyAndWhatIsNotHasNone(t *testing.T) {
 		}
 	}
 	for median, wrong := range map[time.Duration]bool{time.Microsecond: true, 200 * time.Microsecond: false, 30 * time.Millisecond: true} {
-		if got := paceRemedy(median); (got != "") != wrong {
+		if got := fsyncRemedy(median); (got != "") != wrong {
 			t.Errorf("an fsync of %v: %q", median, got)
 		}
 	}

@@ -10,8 +10,7 @@ import (
 	"raftzab/results"
 )
 
-// A sweep of a user's own has a figure, check says which, and a change of what is drawn runs
-// nothing again.
+// A user's sweep gets a default figure, which check names. Changing the figures does not run any trial again.
 func TestFiguresFollowTheScenarioWithoutAnotherRun(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const sweep = `title = "Mine"
@@ -36,10 +35,10 @@ target = "leader"
 		}
 	}
 	save(sweep)
-	if out := held(t, "check", "mine.toml"); !strings.Contains(out, "figure election-latency: Time to replace a leader (line)") {
+	if out := mustRun(t, "check", "mine.toml"); !strings.Contains(out, "figure election-latency: Time to replace a leader (line)") {
 		t.Errorf("check does not say what will be drawn:\n%s", out)
 	}
-	held(t, "run", "mine.toml")
+	mustRun(t, "run", "mine.toml")
 	exists := func(name string) bool {
 		_, err := os.Stat(filepath.Join("results", "mine", "figures", name))
 		return err == nil
@@ -62,18 +61,19 @@ target = "leader"
 		t.Errorf("with the new title the results are no longer reproducible:\n%s%s", out, errs)
 	}
 	save(sweep + "[[figure]]\nname = \"votes\"\nmark = \"line\"\ny = \"mean(votes)\"\n")
-	held(t, "plot", "results/mine", "--scenario", "mine.toml")
+	mustRun(t, "plot", "results/mine", "--scenario", "mine.toml")
 	if !exists("votes.png") || exists("rounds.png") {
 		t.Error("plot --scenario did not draw what the scenario asks for now")
 	}
-	if held(t, "plot"); !exists("votes.png") {
+	mustRun(t, "plot")
+	if !exists("votes.png") {
 		t.Error("plot has forgotten which figures there are")
 	}
 }
 
 func TestMissingDataAreMadeAgain(t *testing.T) {
 	smallFile(t, small)
-	held(t, "run", "small.toml", "--trials", "5")
+	mustRun(t, "run", "small.toml", "--trials", "5")
 	path := filepath.Join("results", "small", "trials-sim-raft.csv")
 	was, err := os.ReadFile(path)
 	if err != nil {
@@ -82,7 +82,7 @@ func TestMissingDataAreMadeAgain(t *testing.T) {
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
-	if out := held(t, "data", "results/small"); strings.TrimSpace(out) != path {
+	if out := mustRun(t, "data", "results/small"); strings.TrimSpace(out) != path {
 		t.Errorf("made again: %s", out)
 	}
 	if is, _ := os.ReadFile(path); string(is) != string(was) {

@@ -9,37 +9,37 @@ import (
 	"raftzab/internal/scenario"
 )
 
-// choice is the flags that run, check and replay share.
-type choice struct {
+// scenarioFlags holds the flags that run, check and replay share.
+type scenarioFlags struct {
 	options scenario.Options
 	seed    uint64
 }
 
-func (c *choice) bind(cmd *cobra.Command) {
+func (c *scenarioFlags) bind(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringArrayVar(&c.options.Set, "set", nil, "`key=value`: change any key of the scenario, for instance network.loss=0.1; can be repeated")
 	f.StringVar(&c.options.Case, "case", "", "use only the case with this `name`")
 	f.Uint64Var(&c.seed, "seed", 0, "seed that replaces the scenario's")
-	complete(cmd, "set", completeKeys)
-	complete(cmd, "case", completeCases)
+	registerCompletion(cmd, "set", completeKeys)
+	registerCompletion(cmd, "case", completeCases)
 }
 
-// bindCells adds the flags that choose among cells.
-func (c *choice) bindCells(cmd *cobra.Command) {
+// bindCells adds the flags that select cells and the number of trials.
+func (c *scenarioFlags) bindCells(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.IntVar(&c.options.Trials, "trials", 0, "number of trials per cell; replaces the scenario's")
 	f.StringSliceVar(&c.options.Systems, "systems", nil, "use only these systems, for instance raft,zab")
 	f.StringVar(&c.options.Tier, "tier", "", "`quick`: a few trials per cell, as set in the scenario; full: all trials (the default)")
 	f.StringVar(&c.options.Mode, "mode", "", "use only cells of mode `sim` or live")
-	complete(cmd, "systems", completeSystems(systemNames()))
+	registerCompletion(cmd, "systems", completeSystems(systemNames()))
 }
 
-func (c *choice) load(cmd *cobra.Command, files []string) ([]*scenario.Scenario, error) {
+func (c *scenarioFlags) load(cmd *cobra.Command, files []string) ([]*scenario.Scenario, error) {
 	if cmd.Flags().Changed("seed") {
 		c.options.Seed = &c.seed
 	}
 	if f := cmd.Flags().Lookup("trials"); f != nil && f.Changed && c.options.Trials == 0 {
-		return nil, tooFew("trials", 0)
+		return nil, tooSmallError("trials", 0)
 	}
 	scenarios, err := scenario.Load(files, c.options)
 	for _, s := range scenarios {
@@ -50,13 +50,13 @@ func (c *choice) load(cmd *cobra.Command, files []string) ([]*scenario.Scenario,
 	return scenarios, err
 }
 
-func validJobs(cmd *cobra.Command, jobs int) error {
+func checkJobs(cmd *cobra.Command, jobs int) error {
 	if cmd.Flags().Changed("jobs") && jobs < 1 {
-		return tooFew("jobs", jobs)
+		return tooSmallError("jobs", jobs)
 	}
 	return nil
 }
 
-func tooFew(flag string, n int) error {
+func tooSmallError(flag string, n int) error {
 	return exit.Errorf(exit.Usage, "--%s: %d is too small; write 1 or more", flag, n)
 }

@@ -32,11 +32,13 @@ func foldersIn(dir string) (dirs []string) {
 	return dirs
 }
 
-// resultsFolders returns the folders of scenarios that a command reads. Each argument is such
-// a folder, or a folder of them. Without arguments they are those of defaultResults.
+// resultsFolders returns the results folders that a command reads. Each argument is the results folder of a
+// scenario, or a parent of such folders. Without arguments, it looks in the folder that defaultResults
+// returns.
 func resultsFolders(command string, args []string, errs io.Writer) (dirs []string, err error) {
 	if len(args) == 0 {
-		if dirs = foldersIn(defaultResults(errs)); len(dirs) == 0 {
+		dirs = foldersIn(defaultResults(errs))
+		if len(dirs) == 0 {
 			return nil, exit.Errorf(exit.Usage, "%s: there is no results/*/manifest.json here; run a scenario first: make experiments", command)
 		}
 		return dirs, nil
@@ -48,11 +50,11 @@ func resultsFolders(command string, args []string, errs io.Writer) (dirs []strin
 			dirs = append(dirs, dir)
 		}
 	}
-	return dirs, haveManifests(command, dirs)
+	return dirs, requireManifests(command, dirs)
 }
 
-// haveManifests refuses folders that do not hold the results of a scenario.
-func haveManifests(command string, dirs []string) error {
+// requireManifests returns an error if a folder does not hold the results of a scenario.
+func requireManifests(command string, dirs []string) error {
 	for _, dir := range dirs {
 		if !runner.HasManifest(dir) && results.HasJournal(dir) {
 			return exit.Errorf(exit.Usage, "%s: %s has no manifest.json, because its run was stopped; to continue it, run the same raftzab run command again", command, dir)

@@ -13,12 +13,12 @@ import (
 	"raftzab/internal/runner"
 )
 
-// Each of these is called without a folder.
+// withoutFolder lists commands that the tests call without a folder argument.
 var withoutFolder = [][]string{{"plot"}, {"report"}, {"verdicts"}, {"paper"}, {"verify", "--all"}}
 
 func TestWithoutOwnResultsCommandsReadTheReferenceAndLeaveItAlone(t *testing.T) {
-	smallFile(t, judging)
-	held(t, "run", "small.toml", "--out", runner.ReferenceResults)
+	smallFile(t, withClaims)
+	mustRun(t, "run", "small.toml", "--out", runner.ReferenceResults)
 	want := filesIn(t, runner.ReferenceResults)
 	for _, args := range withoutFolder {
 		code, out, errs := raftzab(args...)
@@ -44,10 +44,10 @@ func TestWithoutOwnResultsCommandsReadTheReferenceAndLeaveItAlone(t *testing.T) 
 }
 
 func TestWithOwnResultsCommandsDoNotReadTheReference(t *testing.T) {
-	smallFile(t, judging)
-	held(t, "run", "small.toml", "--out", runner.ReferenceResults)
-	file(t, "mine.toml", strings.Replace(judging, "trials = 3", "trials = 4", 1))
-	held(t, "run", "mine.toml")
+	smallFile(t, withClaims)
+	mustRun(t, "run", "small.toml", "--out", runner.ReferenceResults)
+	file(t, "mine.toml", strings.Replace(withClaims, "trials = 3", "trials = 4", 1))
+	mustRun(t, "run", "mine.toml")
 	want := filesIn(t, runner.ReferenceResults)
 	for _, args := range withoutFolder {
 		code, out, errs := raftzab(args...)
@@ -63,9 +63,9 @@ func TestWithOwnResultsCommandsDoNotReadTheReference(t *testing.T) {
 
 // A clone lacks the large simulated files of the reference results, and the figures for print.
 func TestTheReferenceOfAFreshCloneIsNotOutdated(t *testing.T) {
-	smallFile(t, judging)
+	smallFile(t, withClaims)
 	args := []string{"run", "small.toml", "--out", runner.ReferenceResults}
-	held(t, args...)
+	mustRun(t, args...)
 	dir := filepath.Join(runner.ReferenceResults, "small")
 	for name := range filesIn(t, dir) {
 		if name == "trials-sim-zab.csv" || strings.HasSuffix(name, ".pdf") || strings.HasSuffix(name, ".pgf") {
@@ -89,8 +89,8 @@ func TestTheReferenceOfAFreshCloneIsNotOutdated(t *testing.T) {
 func TestAFolderOfResultsFoldersStandsForAll(t *testing.T) {
 	smallFile(t, small)
 	file(t, "other.toml", small)
-	held(t, "run", "small.toml", "other.toml", "--trials", "1", "--out", "all")
-	out := held(t, "plot", "all")
+	mustRun(t, "run", "small.toml", "other.toml", "--trials", "1", "--out", "all")
+	out := mustRun(t, "plot", "all")
 	for _, want := range []string{filepath.Join("all", "small", "summary.csv.gz"), filepath.Join("all", "other", "summary.csv.gz")} {
 		if !strings.Contains(out, want) {
 			t.Errorf("plot does not write %s:\n%s", want, out)
@@ -132,21 +132,21 @@ func TestTheQuickTierDoesNotReplaceTheFullOne(t *testing.T) {
 	}
 	kept("killed") // only the journal says what ran
 	file(t, manifest, string(text))
-	held(t, full...)
+	mustRun(t, full...)
 	kept("finished")
 
 	rows := func() int { return len(load(t, dir).Trials) }
 	most := rows()
-	held(t, append(quick, "--force")...)
+	mustRun(t, append(quick, "--force")...)
 	least := rows()
 	if least*20 != most {
 		t.Errorf("the quick tier has %d rows, the full one %d", least, most)
 	}
-	held(t, full...)
+	mustRun(t, full...)
 	if rows() != most {
 		t.Error("the full tier has not replaced the quick one")
 	}
-	held(t, append(quick, "--seed", "8")...)
+	mustRun(t, append(quick, "--seed", "8")...)
 	if rows() != least {
 		t.Error("the quick tier with another seed was not run")
 	}

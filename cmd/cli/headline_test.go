@@ -15,14 +15,14 @@ func TestTheThreeMainScenariosComeFirst(t *testing.T) {
 		t.Error("make experiments does not begin with them")
 	}
 	t.Chdir(t.TempDir())
-	_, listed, _ := strings.Cut(held(t, "list"), "TITLE\n")
+	_, listed, _ := strings.Cut(mustRun(t, "list"), "TITLE\n")
 	lines := strings.Split(listed, "\n")
 	for i, name := range headline.Scenarios {
 		if !strings.HasPrefix(lines[i], name+" ") {
 			t.Errorf("line %d of the scenarios: %s", i+1, lines[i])
 		}
 	}
-	out := held(t, "run", "election-rounds", "crossover", "--mode", "sim", "--systems", "raft", "--trials", "2")
+	out := mustRun(t, "run", "election-rounds", "crossover", "--mode", "sim", "--systems", "raft", "--trials", "2")
 	before, _, _ := strings.Cut(out, "\ncrossover ")
 	if !strings.Contains(before, "figures: "+filepath.Join("results", "election-rounds", "figures")) {
 		t.Errorf("the figure is not named before the next scenario ends:\n%s", out)

@@ -18,7 +18,7 @@ import (
 )
 
 //go:embed start.toml
-var starter []byte
+var starterScenario []byte
 
 func initCommand() *cobra.Command {
 	var from string
@@ -33,16 +33,16 @@ of a built-in scenario, with the tables that it uses. An existing file is not ov
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name := args[0]
-			files, err := startFrom(from)
+			files, err := starterFiles(from)
 			if err != nil {
 				return err
 			}
-			for beside, text := range files {
+			for file, text := range files {
 				path := name
-				if beside != "" {
-					path = filepath.Join(filepath.Dir(name), beside)
+				if file != "" {
+					path = filepath.Join(filepath.Dir(name), file)
 				}
-				if err := create(path, text); err != nil {
+				if err := createFile(path, text); err != nil {
 					return err
 				}
 			}
@@ -51,14 +51,15 @@ of a built-in scenario, with the tables that it uses. An existing file is not ov
 		},
 	}
 	cmd.Flags().StringVar(&from, "from", "", "copy this built-in `scenario`; raftzab list shows all")
-	complete(cmd, "from", cobra.FixedCompletions(texts.ScenarioNames(), cobra.ShellCompDirectiveNoFileComp))
+	registerCompletion(cmd, "from", cobra.FixedCompletions(texts.ScenarioNames(), cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
 
-// startFrom returns the text of a scenario, by the name "", and its tables by theirs.
-func startFrom(name string) (map[string]string, error) {
+// starterFiles returns the files that init writes, by name. The scenario has the name "". The other files are
+// its tables and published values.
+func starterFiles(name string) (map[string]string, error) {
 	if name == "" {
-		return map[string]string{"": string(starter)}, nil
+		return map[string]string{"": string(starterScenario)}, nil
 	}
 	if texts.BuiltIn(name) == "" {
 		return nil, exit.Errorf(exit.Usage, "--from: there is no built-in scenario %q; raftzab list shows all", name)
@@ -81,8 +82,8 @@ func startFrom(name string) (map[string]string, error) {
 	return files, nil
 }
 
-// create writes a file that does not exist.
-func create(name, text string) error {
+// createFile writes a new file. It fails if the file exists.
+func createFile(name, text string) error {
 	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666)
 	if errors.Is(err, fs.ErrExist) {
 		return exit.Errorf(exit.Usage, "init: %s exists already; name another file", name)

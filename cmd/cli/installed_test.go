@@ -13,12 +13,12 @@ import (
 func TestScenariosRunByNameInAnyFolder(t *testing.T) {
 	file := filepath.Join(root(t), "experiments", "raft-figure16.toml")
 	t.Chdir(t.TempDir())
-	held(t, "check", "raft-figure16")
-	if list := held(t, "list"); !strings.Contains(list, "\nraft-figure16 ") || !strings.Contains(list, "\nhops ") {
+	mustRun(t, "check", "raft-figure16")
+	if list := mustRun(t, "list"); !strings.Contains(list, "\nraft-figure16 ") || !strings.Contains(list, "\nhops ") {
 		t.Errorf("the list lacks scenarios:\n%s", list)
 	}
 	few := []string{"--trials", "2"}
-	held(t, append([]string{"run", "raft-figure16"}, few...)...)
+	mustRun(t, append([]string{"run", "raft-figure16"}, few...)...)
 	drawn := string(read(t, "results/raft-figure16/figures/randomness.svg"))
 	if _, err := os.Stat("results/raft-figure16/raft-figure16.csv"); err != nil {
 		t.Errorf("the published values of the figure were not taken along: %v", err)
@@ -30,18 +30,18 @@ func TestScenariosRunByNameInAnyFolder(t *testing.T) {
 			t.Errorf("run %s after the same scenario:\n%s", same, errs)
 		}
 	}
-	held(t, "plot", "results/raft-figure16", "--scenario", "raft-figure16")
+	mustRun(t, "plot", "results/raft-figure16", "--scenario", "raft-figure16")
 	if string(read(t, "results/raft-figure16/figures/randomness.svg")) != drawn {
 		t.Error("plot --scenario raft-figure16 draws another figure than the run")
 	}
-	held(t, "replay", "hops", "--system", "zab", "--case", "leader", "--trial", "1")
+	mustRun(t, "replay", "hops", "--system", "zab", "--case", "leader", "--trial", "1")
 }
 
 func TestInitWritesAScenarioThatRuns(t *testing.T) {
 	t.Chdir(t.TempDir())
-	held(t, "init", "my.toml")
-	held(t, "check", "my.toml")
-	held(t, "run", "my.toml")
+	mustRun(t, "init", "my.toml")
+	mustRun(t, "check", "my.toml")
+	mustRun(t, "run", "my.toml")
 	if data := read(t, "results/my/figures/failover.csv"); strings.Count(string(data), "\n") != 1+2*4 {
 		t.Errorf("want a number for each of two systems and four delays:\n%s", data)
 	}

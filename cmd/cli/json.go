@@ -19,5 +19,5 @@ func printJSON(out io.Writer, document any) error {
 	return e.Encode(document)
 }
 
-// list returns all; an empty list is [] in JSON, not null.
-func list[T any](all []T) []T { return append([]T{}, all...) }
+// nonNil returns a copy of all that is never nil. JSON then shows an empty list as [], not as null.
+func nonNil[T any](all []T) []T { return append([]T{}, all...) }

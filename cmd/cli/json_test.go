@@ -16,10 +16,10 @@ import (
 	"raftzab/results"
 )
 
-// parsed runs a command with --json and reads the document that it prints.
-func parsed(t *testing.T, into any, args ...string) {
+// runJSON runs a command with --json and decodes the document that it prints.
+func runJSON(t *testing.T, into any, args ...string) {
 	t.Helper()
-	text := held(t, append(args, "--json")...)
+	text := mustRun(t, append(args, "--json")...)
 	d := json.NewDecoder(strings.NewReader(text))
 	if err := d.Decode(into); err != nil {
 		t.Fatalf("%q prints no JSON: %v\n%s", args, err, text)
@@ -29,7 +29,7 @@ func parsed(t *testing.T, into any, args ...string) {
 	}
 }
 
-// fieldsAt lists the fields that the elements of a list have, all together. The path has a dot between lists.
+// fieldsAt returns the union of the fields of a list's elements. Dots separate the nested lists in path.
 func fieldsAt(document any, path string) (names []string) {
 	name, rest, _ := strings.Cut(path, ".")
 	inner, _ := document.(map[string]any)
@@ -49,7 +49,7 @@ func fieldsAt(document any, path string) (names []string) {
 	return slices.Sorted(maps.Keys(all))
 }
 
-// skipping leaves out the cells of hashicorp.
+// skipping is a scenario whose hashicorp cells are skipped.
 var skipping = strings.NewReplacer(`"etcd"`, `"hashicorp"`, "trials = 3\n", "trials = 3\nunsupported = \"skip\"\n").Replace(swept) + "[raft]\ncheck_quorum = false\n"
 
 func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
@@ -65,7 +65,7 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 	documents := map[string]map[string]any{}
 	for _, args := range [][]string{{"run", "small.toml"}, {"check", "small.toml"}, {"list"}, {"doctor"}, {"compare", "results/small", "results/small"}, {"verdicts"}, {"confirm"}} {
 		var document map[string]any
-		parsed(t, &document, args...)
+		runJSON(t, &document, args...)
 		documents[args[0]] = document
 	}
 	_, text, _ := raftzab("check", "small.toml", "--json", "--trials", "-1")
@@ -96,11 +96,11 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 func TestThePageShowsACellAsJSON(t *testing.T) {
 	page := read(t, filepath.Join(root(t), "docs", "reference", "json.md"))
 	smallFile(t, "")
-	held(t, "init", "my.toml")
+	mustRun(t, "init", "my.toml")
 	var document struct {
 		Scenarios []struct{ Cells []json.RawMessage }
 	}
-	parsed(t, &document, "run", "my.toml")
+	runJSON(t, &document, "run", "my.toml")
 	var line bytes.Buffer
 	if err := json.Compact(&line, document.Scenarios[0].Cells[0]); err != nil {
 		t.Fatal(err)
@@ -111,12 +111,12 @@ func TestThePageShowsACellAsJSON(t *testing.T) {
 }
 
 func TestRunSaysTheSameAsJSON(t *testing.T) {
-	smallFile(t, strings.Replace(judging, "trials = 3", "trials = 8", 1))
-	text := regexp.MustCompile(` {2,}`).ReplaceAllString(held(t, "run", "small.toml"), "  ")
-	var document struct{ Scenarios []outcome }
-	parsed(t, &document, "run", "small.toml") // has the results already
+	smallFile(t, strings.Replace(withClaims, "trials = 3", "trials = 8", 1))
+	text := regexp.MustCompile(` {2,}`).ReplaceAllString(mustRun(t, "run", "small.toml"), "  ")
+	var document struct{ Scenarios []scenarioResult }
+	runJSON(t, &document, "run", "small.toml") // has the results already
 	again := document
-	parsed(t, &again, "run", "small.toml", "--force")
+	runJSON(t, &again, "run", "small.toml", "--force")
 	if fmt.Sprint(again) != fmt.Sprint(document) {
 		t.Errorf("a new run says\n%+v, and without a new run it is\n%+v", again, document)
 	}
@@ -142,24 +142,26 @@ func TestRunSaysTheSameAsJSON(t *testing.T) {
 	}
 	for _, v := range s.Verdicts {
 		if v.Verdict != results.NotMeasured {
-			wants(t, text, fmt.Sprintf("%s %s: %s", v.Claim, v.Verdict, v.Says))
+			wantLines(t, text, fmt.Sprintf("%s %s: %s", v.Claim, v.Verdict, v.Says))
 		}
 	}
-	var verdicts struct{ Scenarios []judged }
-	if parsed(t, &verdicts, "verdicts"); fmt.Sprint(verdicts.Scenarios) != fmt.Sprint([]judged{s.judged}) {
-		t.Errorf("verdicts says %+v, and run %+v", verdicts, s.judged)
+	var verdicts struct{ Scenarios []folderVerdicts }
+	runJSON(t, &verdicts, "verdicts")
+	if fmt.Sprint(verdicts.Scenarios) != fmt.Sprint([]folderVerdicts{s.folderVerdicts}) {
+		t.Errorf("verdicts says %+v, and run %+v", verdicts, s.folderVerdicts)
 	}
 }
 
 // Two of three servers crash, so no trial ends with a new leader.
 func TestJSONHasTheMeasuresThatNoTrialReached(t *testing.T) {
 	smallFile(t, strings.Replace(small, "seed = 7\n", "seed = 7\nlimit = \"4s\"\n", 1)+"[[fault]]\nat = \"1s\"\nkind = \"crash\"\ntarget = \"follower\"\n")
-	var document struct{ Scenarios []outcome }
-	parsed(t, &document, "run", "small.toml")
+	var document struct{ Scenarios []scenarioResult }
+	runJSON(t, &document, "run", "small.toml")
 	found := 0
 	for _, c := range document.Scenarios[0].Cells {
 		if c.Measure == "elect_ms" || c.Measure == "outage_ms" {
-			if found++; c.N != 3 || c.Censored != 3 || analysis.Finite(c.Median) {
+			found++
+			if c.N != 3 || c.Censored != 3 || analysis.Finite(c.Median) {
 				t.Errorf("%+v", c)
 			}
 		}
@@ -171,22 +173,22 @@ func TestJSONHasTheMeasuresThatNoTrialReached(t *testing.T) {
 
 func TestCheckSaysTheSameAsJSON(t *testing.T) {
 	smallFile(t, skipping)
-	text := held(t, "check", "small.toml")
+	text := mustRun(t, "check", "small.toml")
 	var document struct {
 		Scenarios []plan
 		Errors    []problem
 	}
-	parsed(t, &document, "check", "small.toml")
+	runJSON(t, &document, "check", "small.toml")
 	s := document.Scenarios[0]
 	if len(document.Errors) > 0 || s.Seconds <= 0 || len(s.Cells) == 0 || len(s.Skipped) == 0 || len(s.Figures) == 0 ||
 		!strings.Contains(text, fmt.Sprintf("  %d cells, about ", len(s.Cells))) || strings.Count(text, fmt.Sprintf(" %d trials  about ", s.Cells[0].Trials)) != len(s.Cells) {
 		t.Errorf("%+v\n%s", document, text)
 	}
 	for _, k := range s.Skipped {
-		wants(t, text, k.Reason)
+		wantLines(t, text, k.Reason)
 	}
 	for _, f := range s.Figures {
-		wants(t, text, fmt.Sprintf("  figure %s: %s (%s)", f.Name, f.Title, f.Mark))
+		wantLines(t, text, fmt.Sprintf("  figure %s: %s (%s)", f.Name, f.Title, f.Mark))
 	}
 }
 
@@ -217,11 +219,11 @@ func TestCheckListsErrorsAsJSON(t *testing.T) {
 
 func TestCompareSaysTheSameAsJSON(t *testing.T) {
 	smallFile(t, strings.Replace(small, "trials = 3", "trials = 8", 1))
-	held(t, "run", "small.toml", "--out", "a")
-	held(t, "run", "small.toml", "--out", "b", "--seed", "8")
-	lines := strings.Split(strings.TrimSpace(held(t, "compare", "a/small", "b/small", "--format", "csv")), "\n")[1:]
+	mustRun(t, "run", "small.toml", "--out", "a")
+	mustRun(t, "run", "small.toml", "--out", "b", "--seed", "8")
+	lines := strings.Split(strings.TrimSpace(mustRun(t, "compare", "a/small", "b/small", "--format", "csv")), "\n")[1:]
 	var document struct{ Cells []analysis.Ratio }
-	parsed(t, &document, "compare", "a/small", "b/small")
+	runJSON(t, &document, "compare", "a/small", "b/small")
 	if len(document.Cells) != len(lines) {
 		t.Fatalf("%d cells and %d lines", len(document.Cells), len(lines))
 	}
@@ -243,20 +245,20 @@ func TestListAndDoctorSayTheSameAsJSON(t *testing.T) {
 		t.Skip("runs real processes")
 	}
 	t.Chdir(t.TempDir())
-	text := held(t, "list")
-	var all catalogue
-	parsed(t, &all, "list")
+	text := mustRun(t, "list")
+	var all inventory
+	runJSON(t, &all, "list")
 	if len(all.Systems)+len(all.Scenarios)+4-1 != strings.Count(text, "\n") { // two headings and an empty line
 		t.Errorf("%d systems and %d scenarios in JSON, and as text\n%s", len(all.Systems), len(all.Scenarios), text)
 	}
 	for _, s := range all.Scenarios {
-		wants(t, text, s.Title)
+		wantLines(t, text, s.Title)
 	}
-	text = held(t, "doctor")
+	text = mustRun(t, "doctor")
 	var document struct {
 		Checks []struct{ Name, State, Meaning, Remedy string }
 	}
-	parsed(t, &document, "doctor")
+	runJSON(t, &document, "doctor")
 	for _, c := range document.Checks { // states such as the load change
 		if c.State == "" || !strings.Contains(text, "; "+c.Meaning+"\n") || !strings.Contains("\n"+text, "\n"+c.Name+" ") {
 			t.Errorf("%+v is not in\n%s", c, text)

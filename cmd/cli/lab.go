@@ -30,7 +30,7 @@ import (
 // simulation as WebAssembly, and what Go needs to run it in a browser.
 //
 //go:embed lab
-var laboratory embed.FS
+var labFiles embed.FS
 
 func labCommand() *cobra.Command {
 	var out, story string
@@ -72,7 +72,7 @@ raftzab replay FILE --trace lab shows a trial of a scenario on this page.`,
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), address)
 			if out == "" {
-				if err := browse(address); err != nil {
+				if err := openBrowser(address); err != nil {
 					fmt.Fprintf(cmd.ErrOrStderr(), "no browser could be opened (%v): open the file in one\n", err)
 				}
 			}
@@ -81,11 +81,12 @@ raftzab replay FILE --trace lab shows a trial of a scenario on this page.`,
 	}
 	cmd.Flags().StringVar(&out, "out", "", "write the page to this `file`, and do not open it")
 	cmd.Flags().StringVar(&story, "story", "", "begin with this `story`: "+fmt.Sprint(page.Stories()))
-	complete(cmd, "story", cobra.FixedCompletions(page.Stories(), cobra.ShellCompDirectiveNoFileComp))
+	registerCompletion(cmd, "story", cobra.FixedCompletions(page.Stories(), cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
 
-// labAddress returns what a browser must open to begin with a story, which may be empty.
+// labAddress returns the address that opens the page at the given story. Without a story it returns the file
+// name.
 func labAddress(file, story string) (string, error) {
 	if story == "" {
 		return file, nil
@@ -95,33 +96,36 @@ func labAddress(file, story string) (string, error) {
 	return address.String(), err
 }
 
-// writeLab writes the page of the lab. It begins with these trials by system, or with what
-// lab.toml says.
-func writeLab(w io.Writer, worlds map[string]lab.Setup) error {
+// writeLab writes the lab page. The page starts with the given setup of each system. If setups is nil, it
+// starts with the setups from lab.toml.
+func writeLab(w io.Writer, setups map[string]lab.Setup) error {
 	p := page.Parts{}
 	var exec []byte
 	var err error
-	if p.Wasm, err = laboratory.ReadFile("lab/lab.wasm.gz"); err == nil {
-		exec, err = laboratory.ReadFile("lab/wasm_exec.js")
+	p.Wasm, err = labFiles.ReadFile("lab/lab.wasm.gz")
+	if err == nil {
+		exec, err = labFiles.ReadFile("lab/wasm_exec.js")
 	}
 	if err != nil {
 		return exit.Errorf(exit.Environment, "lab: this program was built without the simulation for the browser; run make install in the source folder, or use a release")
 	}
 	p.Exec = string(exec)
-	if worlds == nil {
-		if worlds, err = begin(); err != nil {
+	if setups == nil {
+		setups, err = defaultLabSetups()
+		if err != nil {
 			return err
 		}
 	}
-	if p.Worlds, err = json.Marshal(worlds); err != nil {
+	p.Worlds, err = json.Marshal(setups)
+	if err != nil {
 		return err
 	}
 	return page.Page(w, p)
 }
 
-// begin returns the trials of lab.toml.
-func begin() (map[string]lab.Setup, error) {
-	text, err := laboratory.ReadFile("lab/lab.toml")
+// defaultLabSetups returns the setups from lab.toml, by system.
+func defaultLabSetups() (map[string]lab.Setup, error) {
+	text, err := labFiles.ReadFile("lab/lab.toml")
 	if err != nil {
 		return nil, err
 	}
@@ -129,15 +133,15 @@ func begin() (map[string]lab.Setup, error) {
 	if err != nil {
 		return nil, err
 	}
-	worlds := map[string]lab.Setup{}
+	setups := map[string]lab.Setup{}
 	for i := range s.Cells {
-		worlds[s.Cells[i].System] = lab.Of(&s.Cells[i], 0, false)
+		setups[s.Cells[i].System] = lab.Of(&s.Cells[i], 0, false)
 	}
-	return worlds, nil
+	return setups, nil
 }
 
-// browse opens a file or an address in the user's browser.
-func browse(address string) error {
+// openBrowser opens a file or an address in the user's browser.
+func openBrowser(address string) error {
 	commands := map[string][]string{"darwin": {"open"}, "windows": {"rundll32", "url.dll,FileProtocolHandler"}}
 	command, ok := commands[runtime.GOOS]
 	if !ok {
@@ -149,14 +153,14 @@ func browse(address string) error {
 	return exec.Command(command[0], append(command[1:], address)...).Start()
 }
 
-// inLab writes a page that shows a trial of each cell.
-func inLab(w io.Writer, cells []run.Cell, trial int, probed bool) error {
-	worlds := map[string]lab.Setup{}
+// writeLabTrials writes a lab page that shows one trial of each cell.
+func writeLabTrials(w io.Writer, cells []run.Cell, trial int, probed bool) error {
+	setups := map[string]lab.Setup{}
 	for i := range cells {
 		if name := cells[i].System; name != "raft" && name != "zab" {
 			return exit.Errorf(exit.Usage, "--system: the lab has raft and zab, and not %s", name)
 		}
-		worlds[cells[i].System] = lab.Of(&cells[i], trial, probed)
+		setups[cells[i].System] = lab.Of(&cells[i], trial, probed)
 	}
-	return writeLab(w, worlds)
+	return writeLab(w, setups)
 }

@@ -27,7 +27,7 @@ machine. Then list the built-in scenarios, and your own in the folder experiment
 three answer the main questions.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			all, err := listing()
+			all, err := loadInventory()
 			switch {
 			case err != nil:
 				return err
@@ -41,21 +41,21 @@ three answer the main questions.`,
 	return cmd
 }
 
-// A catalogue is what can be run.
-type catalogue struct {
+// An inventory lists the available systems and scenarios.
+type inventory struct {
 	Systems   []listedSystem   `json:"systems"`
 	Scenarios []listedScenario `json:"scenarios"`
 }
 
 type listedSystem struct {
-	System   string     `json:"system"`
-	Settings []string   `json:"settings"` // sections of a scenario
-	Modes    []run.Mode `json:"modes"`
-	Missing  []missing  `json:"missing"` // empty: it runs here in all modes
+	System   string            `json:"system"`
+	Settings []string          `json:"settings"` // scenario sections that configure the system
+	Modes    []run.Mode        `json:"modes"`
+	Missing  []unavailableMode `json:"missing"` // empty if the system runs here in all modes
 }
 
-// missing says why a system cannot run in a mode on this machine.
-type missing struct {
+// An unavailableMode is a mode in which a system cannot run on this machine, with the reason.
+type unavailableMode struct {
 	Mode     run.Mode `json:"mode"`
 	Loopback bool     `json:"loopback"`
 	Reason   string   `json:"reason"`
@@ -63,21 +63,21 @@ type missing struct {
 
 type listedScenario struct {
 	Name     string `json:"name"`
-	File     string `json:"file"` // or the name of a built-in scenario
+	File     string `json:"file"` // path, or name of a built-in scenario
 	Title    string `json:"title"`
 	Question string `json:"question"`
 }
 
-func listing() (*catalogue, error) {
-	all := &catalogue{Scenarios: []listedScenario{}}
+func loadInventory() (*inventory, error) {
+	all := &inventory{Scenarios: []listedScenario{}}
 	for _, s := range run.Systems {
-		x := listedSystem{System: s.Name, Settings: []string{s.Protocol}, Modes: s.Modes, Missing: []missing{}}
+		x := listedSystem{System: s.Name, Settings: []string{s.Protocol}, Modes: s.Modes, Missing: []unavailableMode{}}
 		if s.Product != "" {
 			x.Settings = append(x.Settings, s.Product)
 		}
 		for _, w := range s.Worlds() {
 			if why := s.Missing(w); why != "" {
-				x.Missing = append(x.Missing, missing{w.Mode, w.Loopback, why})
+				x.Missing = append(x.Missing, unavailableMode{w.Mode, w.Loopback, why})
 			}
 		}
 		all.Systems = append(all.Systems, x)
@@ -85,7 +85,7 @@ func listing() (*catalogue, error) {
 	names := texts.ScenarioNames()
 	for _, file := range glob.In("experiments", "*.toml") {
 		if i := slices.Index(names, strings.TrimSuffix(filepath.Base(file), ".toml")); i >= 0 {
-			names[i] = file // a checkout's own comes first
+			names[i] = file // a local file overrides the built-in scenario
 		} else {
 			names = append(names, file)
 		}
@@ -101,13 +101,13 @@ func listing() (*catalogue, error) {
 	return all, nil
 }
 
-func (c *catalogue) print(out io.Writer) error {
+func (c *inventory) print(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "SYSTEM\tSETTINGS IN\tMODES\tRUNS HERE")
 	for _, s := range c.Systems {
 		here := "yes"
 		for _, m := range s.Missing {
-			why, _, _ := strings.Cut(m.Reason, "\n") // doctor has the remedy
+			why, _, _ := strings.Cut(m.Reason, "\n") // omit the remedy, which doctor prints
 			here = fmt.Sprintf("not %v: %s", run.World{Mode: m.Mode, Loopback: m.Loopback}, why)
 		}
 		fmt.Fprintf(w, "%s\t[%s]\t%v\t%s\n", s.System, strings.Join(s.Settings, "] ["), s.Modes, here)

@@ -22,12 +22,12 @@ import (
 	"raftzab/internal/exit"
 )
 
-// asUser in the environment of a root's process makes it the user of that number,
-// for whom /dev/net/tun is open, before it becomes the command.
+// asUser is an environment variable with a user ID. If it is set, a root process switches to that user before
+// it runs the command. The user can open /dev/net/tun.
 const asUser = "RAFTZAB_TEST_AS_USER"
 
-// somebody is the user that root becomes: nobody, in most systems.
-const somebody = 65534
+// nobodyUID is the user ID to which root switches. On most systems it is the user "nobody".
+const nobodyUID = 65534
 
 func init() {
 	id := os.Getenv(asUser)
@@ -35,19 +35,19 @@ func init() {
 		return
 	}
 	os.Unsetenv(asUser)
-	if err := become(id); err != nil {
+	if err := switchUser(id); err != nil {
 		fmt.Fprintln(os.Stderr, "cannot become another user:", err)
-		os.Exit(nobodyHere)
+		os.Exit(exitNoUser)
 	}
 }
 
-const nobodyHere = 99 // an exit code
+const exitNoUser = 99 // exit code if the process cannot switch users
 
-const tun = 10<<8 | 200 // the number of /dev/net/tun
+const tun = 10<<8 | 200 // device number of /dev/net/tun
 
-// become hides /dev/net/tun behind one that anybody may open, in this process's own
-// namespace of mounts, and goes on as the user.
-func become(id string) error {
+// switchUser mounts a world-writable device over /dev/net/tun, in this process's own mount namespace. Then it
+// executes the program again as the given user.
+func switchUser(id string) error {
 	user, err := strconv.Atoi(id)
 	if err != nil {
 		return err
@@ -74,28 +74,27 @@ func become(id string) error {
 	return syscall.Exec(self, os.Args, os.Environ())
 }
 
-// A liveRun is a process of the command with a live scenario, in a folder of its own
-// that has all that it needs and leaves.
+// A liveRun is a raftzab process that runs a live scenario. One folder holds all its input and output.
 type liveRun struct {
 	*testing.T
 	cmd  *exec.Cmd
 	dir  string
-	mark string // is in the environment of all processes that come of it
+	mark string // environment entry that marks the process and its descendants
 }
 
-// start starts it: a million trials, unless filling says less.
-func start(t *testing.T, user bool, filling ...string) *liveRun {
+// startLiveRun starts a live run. It has a million trials, unless replacements sets another number.
+func startLiveRun(t *testing.T, user bool, replacements ...string) *liveRun {
 	t.Helper()
 	if err := lan.Possible(); err != nil {
 		t.Skip(err)
 	}
-	dir, err := os.MkdirTemp("", "raftzab-test-") // T.TempDir's are closed to other users
+	dir, err := os.MkdirTemp("", "raftzab-test-") // other users cannot enter the folders of T.TempDir
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	r := &liveRun{T: t, dir: dir, mark: "RAFTZAB_TEST_MARK=" + dir}
-	r.cmd = process(t, liveIn(t, dir, append(filling, "QUOTA", "0.0", "TRIALS", "1000000", "LOOPBACK", "false", "KIND", "power-off")...)...)
+	r.cmd = process(t, writeLiveScenario(t, dir, append(replacements, "QUOTA", "0.0", "TRIALS", "1000000", "LOOPBACK", "false", "KIND", "power-off")...)...)
 	r.cmd.Dir = dir
 	r.cmd.Env = append(r.cmd.Env, r.mark, "TMPDIR="+r.path("tmp"))
 	said, err := os.Create(r.path("said"))
@@ -105,11 +104,11 @@ func start(t *testing.T, user bool, filling ...string) *liveRun {
 		err = errors.Join(os.Mkdir(r.path("tmp"), 0o755), os.Mkdir(r.path("out"), 0o755), os.Chmod(dir, 0o755))
 	}
 	if user && os.Getuid() == 0 {
-		r.cmd.Env = append(r.cmd.Env, fmt.Sprintf("%s=%d", asUser, somebody))
+		r.cmd.Env = append(r.cmd.Env, fmt.Sprintf("%s=%d", asUser, nobodyUID))
 		r.cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWNS}
-		program := r.cmd.Path // where it is built, only its owner may look
+		program := r.cmd.Path // only the owner can enter the build folder
 		r.cmd.Path = r.path("raftzab")
-		err = errors.Join(err, copyProgram(r.cmd.Path, program), os.Chown(r.path("tmp"), somebody, somebody), os.Chown(r.path("out"), somebody, somebody))
+		err = errors.Join(err, copyProgram(r.cmd.Path, program), os.Chown(r.path("tmp"), nobodyUID, nobodyUID), os.Chown(r.path("out"), nobodyUID, nobodyUID))
 	}
 	if err == nil {
 		err = r.cmd.Start()
@@ -117,10 +116,10 @@ func start(t *testing.T, user bool, filling ...string) *liveRun {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { // whatever the test has found
+	t.Cleanup(func() { // kill all processes of the run, even if the test failed
 		r.cmd.Process.Kill()
 		r.cmd.Wait()
-		for _, pid := range r.look().all {
+		for _, pid := range r.resources().all {
 			syscall.Kill(pid, syscall.SIGKILL)
 		}
 	})
@@ -137,25 +136,25 @@ func copyProgram(to, from string) error {
 
 func (r *liveRun) path(name string) string { return filepath.Join(r.dir, name) }
 
-func (r *liveRun) said() string {
+func (r *liveRun) stderr() string {
 	text, _ := os.ReadFile(r.path("said"))
 	return string(text)
 }
 
-// A sight is what there is of a run, at one moment.
-type sight struct {
-	all      []int           // processes
-	servers  []int           // of them
-	networks map[string]bool // namespaces that a thread of theirs is in, without the tests' own
-	cables   int             // open /dev/net/tun
+// A runResources lists the processes and network resources of a run at one moment.
+type runResources struct {
+	all        []int           // IDs of all processes
+	servers    []int           // IDs of the server processes
+	networks   map[string]bool // network namespaces of their threads, except the test's own
+	tunDevices int             // number of open descriptors of /dev/net/tun
 }
 
-func (r *liveRun) look() sight {
-	s := sight{networks: map[string]bool{}}
+func (r *liveRun) resources() runResources {
+	s := runResources{networks: map[string]bool{}}
 	ours, _ := os.Readlink("/proc/self/ns/net")
 	for _, pid := range pids() {
 		proc := fmt.Sprintf("/proc/%d/", pid)
-		environment, _ := os.ReadFile(proc + "environ") // empty: it is over
+		environment, _ := os.ReadFile(proc + "environ") // empty if the process has exited
 		if !slices.Contains(strings.Split(string(environment), "\x00"), r.mark) {
 			continue
 		}
@@ -172,7 +171,7 @@ func (r *liveRun) look() sight {
 		for _, name := range matches(proc + "fd/*") {
 			var f unix.Stat_t
 			if err := unix.Stat(name, &f); err == nil && f.Mode&unix.S_IFMT == unix.S_IFCHR && f.Rdev == tun {
-				s.cables++
+				s.tunDevices++
 			}
 		}
 	}
@@ -193,20 +192,20 @@ func matches(pattern string) []string {
 	return names
 }
 
-// foreign returns who else holds one of the namespaces, by a thread or a file. What
-// the run has started since s is its own; until that has become the program that it
-// will be, it looks like a stranger, so a stranger is who stays one.
-func (r *liveRun) foreign(s sight) (holders []string) {
+// lastingForeignHolders returns the threads and descriptors of other processes that hold a namespace of the
+// run. A new process of the run looks foreign until its exec, so the function retries until processTimeout.
+func (r *liveRun) lastingForeignHolders(s runResources) (holders []string) {
 	for begun := time.Now(); ; time.Sleep(50 * time.Millisecond) {
-		if holders = r.strangers(s); len(holders) == 0 || time.Since(begun) > patience {
+		holders = r.foreignHolders(s)
+		if len(holders) == 0 || time.Since(begun) > processTimeout {
 			return holders
 		}
 	}
 }
 
-func (r *liveRun) strangers(s sight) (holders []string) {
+func (r *liveRun) foreignHolders(s runResources) (holders []string) {
 	running := pids()
-	own := append(r.look().all, s.all...)
+	own := append(r.resources().all, s.all...)
 	for _, pid := range running {
 		if slices.Contains(own, pid) {
 			continue
@@ -220,48 +219,47 @@ func (r *liveRun) strangers(s sight) (holders []string) {
 	return holders
 }
 
-// middle waits until so many trials have ended, the one that does not count included,
-// and the next one is in the time without a leader: of three servers, and those that
-// have taken a fallen one's place, one has fallen. Each of them and the clients have a
-// machine, though none may be seen while it is replaced.
-func (r *liveRun) middle(trials int) sight {
+// waitForOutage waits until the given number of trials have ended, including the warm-up trial, and the next
+// trial has no leader. Two of the three servers then run. It also waits for the namespaces of all servers and
+// the clients, because a namespace is invisible while it is replaced.
+func (r *liveRun) waitForOutage(trials int) runResources {
 	r.Helper()
 	seen := map[int]bool{}
 	for begun := time.Now(); ; time.Sleep(50 * time.Millisecond) {
-		s := r.look()
+		s := r.resources()
 		for _, pid := range s.servers {
 			seen[pid] = true
 		}
-		if len(seen) >= 3+trials && len(s.servers) == 2 && len(s.networks) >= 4 && s.cables >= 4 {
+		if len(seen) >= 3+trials && len(s.servers) == 2 && len(s.networks) >= 4 && s.tunDevices >= 4 {
 			return s
 		}
-		if over(r.cmd.Process.Pid) || time.Since(begun) > patience {
-			r.Fatalf("%d servers were seen, and not so many trials, or of their networks %d and of devices %d only\n%s", len(seen), len(s.networks), s.cables, r.said())
+		if exited(r.cmd.Process.Pid) || time.Since(begun) > processTimeout {
+			r.Fatalf("%d servers were seen, and not so many trials, or of their networks %d and of devices %d only\n%s", len(seen), len(s.networks), s.tunDevices, r.stderr())
 		}
 	}
 }
 
-// gone waits until nothing is left.
-func (r *liveRun) gone() {
+// waitForCleanup waits until the run has no processes and no temporary files left.
+func (r *liveRun) waitForCleanup() {
 	r.Helper()
 	for begun := time.Now(); ; time.Sleep(50 * time.Millisecond) {
-		s := r.look()
+		s := r.resources()
 		files, err := os.ReadDir(r.path("tmp"))
 		if len(s.all) == 0 && len(files) == 0 && err == nil {
 			return
 		}
-		if time.Since(begun) > patience {
+		if time.Since(begun) > processTimeout {
 			for _, pid := range s.all {
 				command, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
 				r.Errorf("process %d is left: %q", pid, command)
 			}
-			r.Errorf("%d network namespaces and %d devices are left, and the files %v (%v)", len(s.networks), s.cables, files, err)
+			r.Errorf("%d network namespaces and %d devices are left, and the files %v (%v)", len(s.networks), s.tunDevices, files, err)
 			return
 		}
 	}
 }
 
-// existing are those of some folders that are there.
+// existing returns the folders that exist.
 func existing(folders []string) []string {
 	return slices.DeleteFunc(folders, func(dir string) bool { _, err := os.Stat(dir); return err != nil })
 }
@@ -277,11 +275,9 @@ func interfaces(t *testing.T) (names []string) {
 	return names
 }
 
-// A run is ended in the middle of a trial. The switch is part of the process of the
-// command: what crashes the switch crashes that, as a panic or SIGQUIT does, and
-// kill -9 leaves it no time for anything. The kernel then kills the servers, the
-// namespaces go with their last process, the devices with the switch, and the reaper
-// removes the files.
+// A run is stopped in the middle of a trial. The switch is part of the command's process, so a crash of the
+// switch crashes the command, as a panic or SIGQUIT does. After kill -9 the command cannot clean up either.
+// The kernel then kills the servers and removes the namespaces and devices. The reaper removes the files.
 func TestNothingIsLeftOfALiveRun(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
@@ -298,7 +294,7 @@ func TestNothingIsLeftOfALiveRun(t *testing.T) {
 		quota        string
 	}{
 		{"Ctrl-C", "raft", false, syscall.SIGINT, exit.Interrupted, quota},
-		{"a crash of the switch", "raft", false, syscall.SIGQUIT, 2, "0.0"}, // Go's, after a panic
+		{"a crash of the switch", "raft", false, syscall.SIGQUIT, 2, "0.0"}, // Go's exit code after a panic
 		{"kill -9", "raft", false, syscall.SIGKILL, -1, quota},
 		{"kill -9 of a user's", "raft", true, syscall.SIGKILL, -1, "0.0"},
 		{"kill -9 beside JVMs", "zookeeper", false, syscall.SIGKILL, -1, "0.0"},
@@ -309,14 +305,14 @@ func TestNothingIsLeftOfALiveRun(t *testing.T) {
 				t.Skip(err)
 			}
 			before := interfaces(t)
-			r := start(t, c.user, "SYSTEMS", strconv.Quote(c.system), "QUOTA", c.quota)
-			r.skipIfNobody(c.user)
+			r := startLiveRun(t, c.user, "SYSTEMS", strconv.Quote(c.system), "QUOTA", c.quota)
+			r.skipWithoutUser(c.user)
 			trials := 1
 			if c.code == exit.Interrupted {
-				trials += 3 // on a busy machine a trial is run as often before there is a row
+				trials += 3 // a busy machine repeats a trial this often before it writes a row
 			}
-			s := r.middle(trials)
-			for _, h := range r.foreign(s) {
+			s := r.waitForOutage(trials)
+			for _, h := range r.lastingForeignHolders(s) {
 				t.Errorf("%s holds a namespace of the run", h)
 			}
 			files, err := os.ReadDir(r.path("tmp"))
@@ -331,16 +327,16 @@ func TestNothingIsLeftOfALiveRun(t *testing.T) {
 			}
 			r.cmd.Wait()
 			if code := r.cmd.ProcessState.ExitCode(); code != c.code {
-				t.Errorf("it ends with %v, want %d\n%s", r.cmd.ProcessState, c.code, r.said())
+				t.Errorf("it ends with %v, want %d\n%s", r.cmd.ProcessState, c.code, r.stderr())
 			}
-			r.gone()
+			r.waitForCleanup()
 			for begun := time.Now(); len(existing(lan.GroupFolders(files[0].Name()))) > 0; time.Sleep(50 * time.Millisecond) {
-				if time.Since(begun) > patience {
+				if time.Since(begun) > processTimeout {
 					t.Fatalf("groups of processes are left: %v", existing(lan.GroupFolders(files[0].Name())))
 				}
 			}
 			if c.code == exit.Interrupted {
-				r.kept()
+				r.checkFinishedTrials()
 			}
 			for _, name := range interfaces(t) {
 				if !slices.Contains(before, name) {
@@ -351,8 +347,8 @@ func TestNothingIsLeftOfALiveRun(t *testing.T) {
 	}
 }
 
-// kept looks for the trials that had ended, and for no other.
-func (r *liveRun) kept() {
+// checkFinishedTrials checks that the results have the finished trials and no others.
+func (r *liveRun) checkFinishedTrials() {
 	r.Helper()
 	dir := filepath.Join(r.path("out"), "live")
 	data := load(r.T, dir)
@@ -360,7 +356,7 @@ func (r *liveRun) kept() {
 		r.Errorf("%d rows are kept; the manifest says that it was interrupted: %t", len(data.Trials), data.Manifest.Interrupted)
 	}
 	for _, row := range data.Trials {
-		if !replaced(&row) {
+		if !leaderReplaced(&row) {
 			r.Errorf("the row of a trial that had not ended: %+v", row)
 		}
 	}
@@ -369,13 +365,12 @@ func (r *liveRun) kept() {
 	}
 }
 
-// skipIfNobody skips where there is no other user to be, or none that may have
-// namespaces.
-func (r *liveRun) skipIfNobody(user bool) {
+// skipWithoutUser skips the test if the process cannot switch users, or the user cannot create namespaces.
+func (r *liveRun) skipWithoutUser(user bool) {
 	r.Helper()
-	for begun := time.Now(); user && time.Since(begun) < patience; time.Sleep(50 * time.Millisecond) {
-		begins := len(r.look().servers) > 0 || over(r.cmd.Process.Pid)
-		if said := r.said(); strings.Contains(said, "cannot become another user") || strings.Contains(said, "is skipped") {
+	for begun := time.Now(); user && time.Since(begun) < processTimeout; time.Sleep(50 * time.Millisecond) {
+		begins := len(r.resources().servers) > 0 || exited(r.cmd.Process.Pid)
+		if said := r.stderr(); strings.Contains(said, "cannot become another user") || strings.Contains(said, "is skipped") {
 			r.Skip(strings.TrimSpace(said))
 		}
 		if begins {
@@ -384,34 +379,33 @@ func (r *liveRun) skipIfNobody(user bool) {
 	}
 }
 
-// over reports whether a process has ended, and waits to be reaped.
-func over(pid int) bool {
+// exited reports whether a process has exited, even if it is not reaped yet.
+func exited(pid int) bool {
 	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	_, rest, _ := strings.Cut(string(text), ") ")
 	return rest == "" || rest[0] == 'Z'
 }
 
-// A user's run makes its machines in namespaces of the user's own, and what it
-// leaves is the user's.
+// An unprivileged run creates its network in user namespaces. Its files belong to the user.
 func TestAUserRunsLiveCellsOverTheSwitch(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
 	t.Parallel()
-	r := start(t, true, "SYSTEMS", `"raft"`, "TRIALS", "1")
-	r.skipIfNobody(true)
+	r := startLiveRun(t, true, "SYSTEMS", `"raft"`, "TRIALS", "1")
+	r.skipWithoutUser(true)
 	r.cmd.Wait()
 	if code := r.cmd.ProcessState.ExitCode(); code != exit.OK {
-		t.Fatalf("it ends with %v\n%s", r.cmd.ProcessState, r.said())
+		t.Fatalf("it ends with %v\n%s", r.cmd.ProcessState, r.stderr())
 	}
 	data := load(t, filepath.Join(r.path("out"), "live"))
-	if len(data.Trials) != 1 || !replaced(&data.Trials[0]) {
-		t.Errorf("rows %+v\n%s", data.Trials, r.said())
+	if len(data.Trials) != 1 || !leaderReplaced(&data.Trials[0]) {
+		t.Errorf("rows %+v\n%s", data.Trials, r.stderr())
 	}
-	r.gone()
+	r.waitForCleanup()
 	owner := os.Getuid()
 	if owner == 0 {
-		owner = somebody
+		owner = nobodyUID
 	}
 	files := 0
 	err := filepath.WalkDir(r.path("out"), func(name string, d fs.DirEntry, err error) error {

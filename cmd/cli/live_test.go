@@ -10,7 +10,7 @@ import (
 	"raftzab/results"
 )
 
-// liveScenario is one of processes whose leader is lost, to be filled in.
+// liveScenario is the template of a live scenario in which the leader fails.
 const liveScenario = `title = "Live"
 question = "Does it run here?"
 seed = 1
@@ -39,16 +39,15 @@ target = "leader"
 for = "700ms"
 `
 
-// liveIn puts the scenario into a folder, and returns the arguments that run it:
-// results go to out beside it.
-func liveIn(t *testing.T, dir string, filling ...string) []string {
+// writeLiveScenario writes the scenario to dir and returns the arguments that run it. Results go to dir/out.
+func writeLiveScenario(t *testing.T, dir string, replacements ...string) []string {
 	t.Helper()
-	file(t, filepath.Join(dir, "live.toml"), strings.NewReplacer(filling...).Replace(liveScenario))
+	file(t, filepath.Join(dir, "live.toml"), strings.NewReplacer(replacements...).Replace(liveScenario))
 	return []string{"run", filepath.Join(dir, "live.toml"), "--out", filepath.Join(dir, "out")}
 }
 
-// Every system that is run as processes loses its leader twice and gets another, the
-// first time in the trial that is not counted, over a switch where one can be made.
+// Every live system loses its leader twice and elects a new one. The first time is the warm-up trial. The
+// test uses a switch if this machine can create one.
 func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
@@ -65,7 +64,7 @@ func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 		where, kind = "true", "crash"
 	}
 	dir := t.TempDir()
-	text, err := process(t, liveIn(t, dir, "SYSTEMS", `"raft", "zab", "hashicorp", "zookeeper"`, "TRIALS", "1", "QUOTA", "0.0", "LOOPBACK", where, "KIND", kind)...).CombinedOutput()
+	text, err := process(t, writeLiveScenario(t, dir, "SYSTEMS", `"raft", "zab", "hashicorp", "zookeeper"`, "TRIALS", "1", "QUOTA", "0.0", "LOOPBACK", where, "KIND", kind)...).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}
@@ -73,7 +72,7 @@ func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 	rows := map[string]int{}
 	for _, row := range data.Trials {
 		rows[row.System]++
-		if !replaced(&row) || row.Boot != 0 {
+		if !leaderReplaced(&row) || row.Boot != 0 {
 			t.Errorf("of %s: %+v", row.System, row)
 		}
 	}
@@ -91,8 +90,7 @@ func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 	}
 }
 
-// replaced reports whether a trial ended with a new leader under which a write went
-// through.
-func replaced(row *results.Trial) bool {
+// leaderReplaced reports whether a trial ended with a new leader that completed a write.
+func leaderReplaced(row *results.Trial) bool {
 	return row.Outcome == results.OK && !math.IsNaN(float64(row.ElectMS)) && !math.IsNaN(float64(row.OutageMS))
 }

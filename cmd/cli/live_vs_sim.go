@@ -10,16 +10,16 @@ import (
 	"raftzab/results"
 )
 
-// printCompared writes the comparisons as a table.
-func printCompared(out io.Writer, all []results.Comparison) {
+// printLiveVsSim prints a table that compares live with simulated cells.
+func printLiveVsSim(out io.Writer, all []results.Comparison) {
 	var cells []*run.Cell
-	columns := []column{{head: "measure"}, {head: "live ms"}, {head: "simulated ms"}, {head: "difference [95 %]"}, {head: "relative"}, {head: "KS distance (5 %)"}, {head: "n live"}, {head: "n simulated"}}
+	columns := []column{{header: "measure"}, {header: "live ms"}, {header: "simulated ms"}, {header: "difference [95 %]"}, {header: "relative"}, {header: "KS distance (5 %)"}, {header: "n live"}, {header: "n simulated"}}
 	for i := range all {
 		c := &all[i]
 		for _, m := range c.Measures {
 			cells = append(cells, &run.Cell{System: c.Live, Case: c.Case, Swept: c.Swept})
-			texts := append([]string{m.Measure, fourDigits(float64(m.Live.Median)), fourDigits(float64(m.Simulated.Median))}, apart(&m)...)
-			for j, text := range append(texts, marked(m.Live.N, m.Live.Kept), fmt.Sprint(m.Simulated.N)) {
+			texts := append([]string{m.Measure, fourDigits(float64(m.Live.Median)), fourDigits(float64(m.Simulated.Median))}, differenceColumns(&m)...)
+			for j, text := range append(texts, formatTrialCount(m.Live.N, m.Live.Kept), fmt.Sprint(m.Simulated.N)) {
 				columns[j].texts = append(columns[j].texts, text)
 			}
 		}
@@ -28,7 +28,7 @@ func printCompared(out io.Writer, all []results.Comparison) {
 		return
 	}
 	fmt.Fprintln(out)
-	printTable(out, append(cellNames(cells, true), columns[0]), columns[1:], true)
+	printTable(out, append(cellColumns(cells, true), columns[0]), columns[1:], true)
 	if slices.ContainsFunc(all, func(c results.Comparison) bool {
 		return slices.ContainsFunc(c.Measures, func(m results.Compared) bool { return m.Measure != "outage_ms" && m.Live.Probed })
 	}) {
@@ -41,14 +41,14 @@ KS distance: Kolmogorov-Smirnov distance; in brackets the critical value at the 
 significant at the 5 % level after correction for all comparisons in the table (Holm). Intervals need n = 6, distances n = 100.`)
 }
 
-// apart is difference, relative difference and distance, as three columns.
-func apart(m *results.Compared) []string {
+// differenceColumns formats the difference, the relative difference and the Kolmogorov-Smirnov distance.
+func differenceColumns(m *results.Compared) []string {
 	difference, relative, distance := "", "", ""
 	if analysis.Finite(m.Difference) {
 		difference = fmt.Sprintf("%+.1f", m.Difference)
 	}
 	if m.Interval != nil {
-		difference += fmt.Sprintf(" [%s, %s]", bound(m.Interval[0]), bound(m.Interval[1]))
+		difference += fmt.Sprintf(" [%s, %s]", formatDifferenceBound(m.Interval[0]), formatDifferenceBound(m.Interval[1]))
 	}
 	if analysis.Finite(m.Relative) {
 		relative = fmt.Sprintf("%+.1f %%", 100*m.Relative)
@@ -62,8 +62,8 @@ func apart(m *results.Compared) []string {
 	return []string{difference, relative, distance}
 }
 
-// bound writes an end of an interval.
-func bound(x results.Number) string {
+// formatDifferenceBound formats one bound of a difference's confidence interval.
+func formatDifferenceBound(x results.Number) string {
 	if !analysis.Finite(x) {
 		return "no bound"
 	}

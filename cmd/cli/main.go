@@ -1,5 +1,5 @@
-// Package cli is the command raftzab: its flags and its output. Each command has a file of its name.
-// Package internal/runner does the work.
+// Package cli implements the flags and the output of the raftzab command. Each subcommand is in the file of
+// the same name. Package internal/runner does the work.
 package cli
 
 import (
@@ -19,7 +19,7 @@ import (
 // Main runs the command that os.Args names, and exits.
 func Main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	go func() { // a second Ctrl-C ends at once
+	go func() { // restore the default handler, so a second Ctrl-C exits at once
 		<-ctx.Done()
 		stop()
 	}()
@@ -29,25 +29,25 @@ func Main() {
 
 // execute runs one command and returns the exit code.
 func execute(ctx context.Context, args []string, out, errs io.Writer) int {
-	root := command()
+	root := rootCommand()
 	root.SetArgs(args)
 	root.SetOut(out)
 	root.SetErr(errs)
-	understood := false
-	root.PersistentPreRun = func(*cobra.Command, []string) { understood = true }
+	parsed := false
+	root.PersistentPreRun = func(*cobra.Command, []string) { parsed = true }
 	cmd, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return exit.OK
 	}
 	fmt.Fprintln(errs, err)
-	if !understood {
+	if !parsed {
 		fmt.Fprintf(errs, "for help: %s --help\n", cmd.CommandPath())
 		return exit.Usage
 	}
 	return exit.Code(err)
 }
 
-func command() *cobra.Command {
+func rootCommand() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "raftzab",
 		Short: "Measure how Raft and Zab differ",

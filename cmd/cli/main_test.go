@@ -15,8 +15,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// asCommand in the environment makes the test binary the command itself, so
-// that tests can look at processes of their own.
+// asCommand is an environment variable that makes the test binary act as raftzab. Tests use it to run the
+// command in a separate process.
 const asCommand = "RAFTZAB_TEST_AS_COMMAND"
 
 func TestMain(m *testing.M) {
@@ -26,11 +26,10 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// patience is how long what processes must do may take: only a hang takes so long, on a
-// busy machine too.
-const patience = 2 * time.Minute
+// processTimeout limits every wait for a process. Only a hang takes this long, even on a busy machine.
+const processTimeout = 2 * time.Minute
 
-// process is the command as a process, in the repository's root.
+// process returns a raftzab process that runs in the root of the repository.
 func process(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
 	self, err := os.Executable()
@@ -43,7 +42,7 @@ func process(t *testing.T, args ...string) *exec.Cmd {
 	return cmd
 }
 
-// root is the folder of the repository.
+// root returns the folder of the repository.
 func root(t *testing.T) string {
 	t.Helper()
 	dir, err := filepath.Abs("../..")
@@ -60,8 +59,8 @@ func raftzab(args ...string) (code int, out, errs string) {
 	return code, o.String(), e.String()
 }
 
-// held runs a command that must succeed, and returns what it prints.
-func held(t *testing.T, args ...string) string {
+// mustRun runs a command that must succeed, and returns its output.
+func mustRun(t *testing.T, args ...string) string {
 	t.Helper()
 	code, out, errs := raftzab(args...)
 	if code != exit.OK {
@@ -75,7 +74,7 @@ func TestWrongUsageExits2AndSaysWhatToDo(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, c := range []struct {
 		args []string
-		want []string // parts of what is said
+		want []string // expected parts of the output
 	}{
 		{[]string{"bogus"}, []string{`unknown command "bogus"`, "raftzab --help"}},
 		{[]string{"rum", scenario}, []string{`unknown command "rum"`, "Did you mean this?\n\trun"}},
@@ -137,18 +136,18 @@ func TestEveryCommandExplainsItself(t *testing.T) {
 		if len(c.Long) <= len(c.Short) || c.Short == "" && c.HasParent() {
 			t.Errorf("%q: its help is no longer than its line in the list", path)
 		}
-		if help := held(t, append(path, "--help")...); !strings.Contains(help, c.Long) || !strings.Contains(help, "Usage:") {
+		if help := mustRun(t, append(path, "--help")...); !strings.Contains(help, c.Long) || !strings.Contains(help, "Usage:") {
 			t.Errorf("raftzab %s --help prints\n%s", strings.Join(path, " "), help)
 		}
 		for _, sub := range c.Commands() {
 			walk(sub, append(path[:len(path):len(path)], sub.Name()))
 		}
 	}
-	walk(command(), nil)
+	walk(rootCommand(), nil)
 }
 
 func TestTheHelpListsAllExitCodes(t *testing.T) {
-	help := held(t, "--help")
+	help := mustRun(t, "--help")
 	for _, part := range []string{"\n  0 ", "\n  1 ", "\n  2 ", "\n  3 ", "\n  130 "} {
 		if !strings.Contains(help, part) {
 			t.Errorf("the help does not say %q", part)
@@ -161,17 +160,17 @@ func TestListAndDoctorNameEverySystem(t *testing.T) {
 		t.Skip("runs real processes")
 	}
 	t.Chdir(root(t))
-	for _, text := range []string{held(t, "list"), held(t, "doctor", "--out", t.TempDir())} {
+	for _, text := range []string{mustRun(t, "list"), mustRun(t, "doctor", "--out", t.TempDir())} {
 		for _, name := range []string{"raft", "zab", "etcd", "hashicorp", "zookeeper"} {
 			if !strings.Contains(text, "\n"+name+" ") {
 				t.Errorf("no line of %s in\n%s", name, text)
 			}
 		}
 	}
-	if text := held(t, "list"); !strings.Contains(text, filepath.Join("experiments", "election-latency.toml")) {
+	if text := mustRun(t, "list"); !strings.Contains(text, filepath.Join("experiments", "election-latency.toml")) {
 		t.Errorf("no scenario in\n%s", text)
 	}
-	if text := held(t, "doctor", "--out", "nowhere"); !strings.Contains(text, "cannot be measured") {
+	if text := mustRun(t, "doctor", "--out", "nowhere"); !strings.Contains(text, "cannot be measured") {
 		t.Errorf("nothing of the folder that is not there in\n%s", text)
 	}
 }

@@ -58,7 +58,7 @@ func TestTheHeapHasRoomBesideTheBuffersOfZooKeepersClients(t *testing.T) {
 	const heap = runner.HeapLimit
 	debug.SetMemoryLimit(heap) // as in Main
 
-	var inUse, limit int64 // the greatest of each
+	var inUse, limit int64 // maximum values seen
 	var sampler sync.WaitGroup
 	ctx, stop := context.WithCancel(t.Context())
 	sampler.Go(func() {
@@ -68,7 +68,7 @@ func TestTheHeapHasRoomBesideTheBuffersOfZooKeepersClients(t *testing.T) {
 			inUse, limit = max(inUse, int64(live[0].Value.Uint64())), max(limit, debug.SetMemoryLimit(-1))
 		}
 	})
-	held(t, "run", "small.toml")
+	mustRun(t, "run", "small.toml")
 	stop()
 	sampler.Wait()
 	if inUse < heap || limit < inUse+heap/4 {

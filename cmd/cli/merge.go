@@ -24,7 +24,7 @@ manifest are the same byte for byte. Earlier results in that folder move to its 
 			if out == "" {
 				return exit.Errorf(exit.Usage, "--out is empty; name a folder, for instance --out results")
 			}
-			if err := haveManifests("merge", dirs); err != nil {
+			if err := requireManifests("merge", dirs); err != nil {
 				return err
 			}
 			return runner.Merge(cmd.Context(), dirs, runner.Config{Out: out, Log: cmd.ErrOrStderr(), Listener: &resultPrinter{out: cmd.OutOrStdout()}})

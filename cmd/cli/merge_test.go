@@ -11,11 +11,11 @@ import (
 
 func TestMergedShardsAreTheUnshardedRun(t *testing.T) {
 	smallFile(t, busy)
-	held(t, "run", "small.toml", "--out", "whole", "--trials", "7")
+	mustRun(t, "run", "small.toml", "--out", "whole", "--trials", "7")
 	for _, part := range []string{"1/3", "2/3", "3/3"} {
-		held(t, "run", "small.toml", "--out", strings.ReplaceAll(part, "/", "-"), "--trials", "7", "--shard", part)
+		mustRun(t, "run", "small.toml", "--out", strings.ReplaceAll(part, "/", "-"), "--trials", "7", "--shard", part)
 	}
-	held(t, "merge", filepath.Join("3-3", "small"), filepath.Join("1-3", "small"), filepath.Join("2-3", "small"), "--out", "merged")
+	mustRun(t, "merge", filepath.Join("3-3", "small"), filepath.Join("1-3", "small"), filepath.Join("2-3", "small"), "--out", "merged")
 	sameFiles(t, filesIn(t, "merged"), filesIn(t, "whole"))
 	if d := load(t, filepath.Join("merged", "small")); len(d.Run.Cells) != 6 || d.Run.Cells[0].Rows != 7 || d.Run.Cells[0].Seconds == 0 {
 		t.Errorf("run.json has the cells %+v", d.Run.Cells)
@@ -31,7 +31,7 @@ func TestShardsThatDoNotBelongTogetherAreNotMerged(t *testing.T) {
 	}
 	smallFile(t, small)
 	for out, args := range map[string]string{"one": "--shard 1/2", "two": "--shard 2/2", "third": "--shard 1/3", "whole": "", "seed": "--shard 2/2 --seed 8", "fewer": "--shard 2/2 --trials 2", "gone": "--shard 2/2", "edited": "--shard 2/2", "less": "--shard 2/2", "stopped": "--shard 2/2"} {
-		held(t, append([]string{"run", "small.toml", "--out", out}, strings.Fields(args)...)...)
+		mustRun(t, append([]string{"run", "small.toml", "--out", out}, strings.Fields(args)...)...)
 	}
 	os.Remove(filepath.Join("gone", "small", "trials-sim-zab.csv"))
 	edit(t, filepath.Join("edited", "small"), "trials-sim-zab.csv", "power-off", "power-on")
@@ -67,10 +67,10 @@ func TestCompareSetsCellsSideBySide(t *testing.T) {
 		t.Skip("takes seconds")
 	}
 	smallFile(t, small)
-	held(t, "run", "small.toml", "--out", "a", "--trials", "120")
-	held(t, "run", "small.toml", "--out", "b", "--trials", "120", "--set", "raft.election_timeout=300ms-600ms", "--systems", "raft,zab")
+	mustRun(t, "run", "small.toml", "--out", "a", "--trials", "120")
+	mustRun(t, "run", "small.toml", "--out", "b", "--trials", "120", "--set", "raft.election_timeout=300ms-600ms", "--systems", "raft,zab")
 	a, b := filepath.Join("a", "small"), filepath.Join("b", "small")
-	lines := strings.Split(held(t, "compare", a, b, "--format", "csv", "--measures", "elect_ms"), "\n")
+	lines := strings.Split(mustRun(t, "compare", a, b, "--format", "csv", "--measures", "elect_ms"), "\n")
 	if len(lines) != 6 || !strings.HasPrefix(lines[0], "cell,measure,n A,median A") {
 		t.Fatalf("it says\n%q", lines)
 	}
@@ -90,8 +90,8 @@ func TestCompareSetsCellsSideBySide(t *testing.T) {
 	if !strings.Contains(errs, "only in a/small: etcd sim crash") {
 		t.Errorf("it says\n%s", errs)
 	}
-	held(t, "run", "small.toml", "--out", "c", "--trials", "120", "--seed", "8")
-	text := held(t, "compare", a, filepath.Join("c", "small"), "--format", "md", "--measures", "elect_ms,outage_ms")
+	mustRun(t, "run", "small.toml", "--out", "c", "--trials", "120", "--seed", "8")
+	text := mustRun(t, "compare", a, filepath.Join("c", "small"), "--format", "md", "--measures", "elect_ms,outage_ms")
 	if strings.Count(text, " no |") != 12 || !strings.HasPrefix(text, "| cell | measure |") {
 		t.Errorf("it says\n%s", text)
 	}

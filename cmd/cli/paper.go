@@ -35,20 +35,23 @@ Without DIR it uses your own results, results/*, or the reference results if the
 			if err != nil {
 				return err
 			}
-			without, err := paper.Write(dirs, out)
+			omitted, err := paper.Write(dirs, out)
 			if err != nil {
 				return exit.Errorf(exit.Environment, "paper: %w", err)
 			}
-			for _, what := range without {
+			for _, what := range omitted {
 				fmt.Fprintf(cmd.ErrOrStderr(), "without %s\n", what)
 			}
-			made := filepath.Join(out, paper.Document)
+			path := filepath.Join(out, paper.Document)
 			if _, err := exec.LookPath("pdflatex"); err != nil {
 				fmt.Fprintln(cmd.ErrOrStderr(), "no PDF was made, because pdflatex is not installed; on Debian or Ubuntu: apt-get install --no-install-recommends texlive-latex-recommended texlive-pictures texlive-fonts-recommended")
-			} else if made, err = typeset(out); err != nil {
-				return exit.Errorf(exit.Environment, "paper: %w", err)
+			} else {
+				path, err = typeset(out)
+				if err != nil {
+					return exit.Errorf(exit.Environment, "paper: %w", err)
+				}
 			}
-			fmt.Fprintln(cmd.OutOrStdout(), made)
+			fmt.Fprintln(cmd.OutOrStdout(), path)
 			return nil
 		},
 	}
@@ -56,17 +59,17 @@ Without DIR it uses your own results, results/*, or the reference results if the
 	return cmd
 }
 
-// typeset makes a PDF of the document in dir, and returns its path.
+// typeset makes a PDF of the document in dir and returns the path of the PDF.
 func typeset(dir string) (string, error) {
 	name := strings.TrimSuffix(paper.Document, ".tex")
 	latex := []string{"pdflatex", "-interaction=nonstopmode", "-halt-on-error", name}
 	for _, args := range [][]string{latex, {"bibtex", name}, latex, latex} {
 		c := exec.Command(args[0], args[1:]...)
 		c.Dir, c.Env = dir, append(os.Environ(), "SOURCE_DATE_EPOCH=0", "FORCE_SOURCE_DATE=1")
-		if said, err := c.CombinedOutput(); err != nil {
-			lines := bytes.Split(bytes.TrimSpace(said), []byte("\n"))
-			if wrong := slices.IndexFunc(lines, func(line []byte) bool { return bytes.HasPrefix(line, []byte("!")) }); wrong >= 0 {
-				lines = lines[wrong:]
+		if output, err := c.CombinedOutput(); err != nil {
+			lines := bytes.Split(bytes.TrimSpace(output), []byte("\n"))
+			if firstError := slices.IndexFunc(lines, func(line []byte) bool { return bytes.HasPrefix(line, []byte("!")) }); firstError >= 0 {
+				lines = lines[firstError:]
 			}
 			return "", fmt.Errorf("%s in %s: %w\n%s", strings.Join(args, " "), dir, err, bytes.Join(lines[:min(len(lines), 8)], []byte("\n")))
 		}

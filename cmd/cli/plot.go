@@ -44,15 +44,15 @@ their figures into results/NAME/figures; results/reference does not change.
 			}
 			incomplete := 0
 			for _, dir := range dirs {
-				r := marks.Request{Dir: dir, Warn: func(of []string) {
-					for _, what := range of {
+				r := marks.Request{Dir: dir, Warn: func(warnings []string) {
+					for _, what := range warnings {
 						fmt.Fprintf(cmd.ErrOrStderr(), "%s: %s\n", dir, what)
 					}
 				}}
 				if len(args) == 0 {
 					r.Into = filepath.Join(runner.OwnResults, filepath.Base(dir))
 				}
-				if err := declare(&r, scenario, len(dirs) > 1); err != nil {
+				if err := useScenarioFigures(&r, scenario, len(dirs) > 1); err != nil {
 					return err
 				}
 				written, err := runner.Draw(r)
@@ -79,16 +79,16 @@ their figures into results/NAME/figures; results/reference does not change.
 	return cmd
 }
 
-// declare takes the figures from a scenario file, or from that of the same name in a folder;
-// where the folder has none, they stay as they are.
-func declare(r *marks.Request, path string, several bool) error {
+// useScenarioFigures makes r draw the figures of the scenario at path. If path is a folder, it uses the
+// scenario with the same name as the results. If the folder has no such scenario, r stays unchanged.
+func useScenarioFigures(r *marks.Request, path string, several bool) error {
 	if path == "" {
 		return nil
 	}
 	if info, err := os.Stat(path); err == nil && info.IsDir() && texts.BuiltIn(path) == "" {
 		folder := path
 		path = filepath.Join(folder, filepath.Base(r.Dir)+".toml")
-		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) { // the folder of an earlier run has another name
+		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) { // folders of earlier runs have a number in their name
 			if d, err := results.Describe(r.Dir); err == nil {
 				path = filepath.Join(folder, d.Manifest.Scenario+".toml")
 			}

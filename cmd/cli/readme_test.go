@@ -19,8 +19,8 @@ import (
 	"raftzab/experiments"
 )
 
-// Pages show commands in fences, and between backquotes, and scenarios to save
-// under a name; the help shows commands indented; the Makefile calls $(BIN).
+// Pages show commands in code fences and between backquotes, and scenarios to save under a name. Help texts
+// indent their commands. The Makefile calls $(BIN).
 var (
 	fence    = regexp.MustCompile("(?ms)^```[a-z]*\n(.*?)^```")
 	fenced   = regexp.MustCompile(`(?m)^(?:\$ )?(?:(?:\./)?bin/|go run \./cmd/)?(raftzab .*)$`)
@@ -53,31 +53,31 @@ func TestEveryCommandThatAPageShowsIsOne(t *testing.T) {
 		for _, block := range fence.FindAllSubmatch(text, -1) {
 			for _, m := range fenced.FindAllSubmatch(block[1], -1) {
 				total++
-				understand(t, page, string(m[1]), folder)
+				checkCommandLine(t, page, string(m[1]), folder)
 			}
 		}
 		for _, m := range quoted.FindAllSubmatch(text, -1) {
 			total++
-			if words := strings.Fields(string(m[1])); len(words) == 2 { // what a command is called, without arguments
-				all := command()
+			if words := strings.Fields(string(m[1])); len(words) == 2 { // only the name of a command, without arguments
+				all := rootCommand()
 				all.InitDefaultHelpCmd()
 				if c, _, err := all.Find(words[1:]); err != nil || !c.HasParent() {
 					t.Errorf("%s: `%s`: there is no such command", page, m[1])
 				}
 			} else {
-				understand(t, page, string(m[1]), folder)
+				checkCommandLine(t, page, string(m[1]), folder)
 			}
 		}
 	}
-	for _, c := range append(command().Commands(), command()) {
+	for _, c := range append(rootCommand().Commands(), rootCommand()) {
 		for _, m := range helped.FindAllStringSubmatch(c.Long, -1) {
 			total++
-			understand(t, c.CommandPath()+" --help", m[1], "")
+			checkCommandLine(t, c.CommandPath()+" --help", m[1], "")
 		}
 	}
 	for _, m := range made.FindAllSubmatch(read(t, "Makefile"), -1) {
 		total++
-		understand(t, "Makefile", "raftzab "+strings.NewReplacer("$(SEEDS)", "1", "$(TIER)", "quick", "$(OUT)", "results").Replace(string(m[1])), "")
+		checkCommandLine(t, "Makefile", "raftzab "+strings.NewReplacer("$(SEEDS)", "1", "$(TIER)", "quick", "$(OUT)", "results").Replace(string(m[1])), "")
 	}
 	if total < 10 {
 		t.Errorf("found %d commands only: the patterns are wrong", total)
@@ -93,7 +93,7 @@ func TestReadmeHasTheFigureOfItsScenario(t *testing.T) {
 	}
 	t.Chdir(t.TempDir())
 	file(t, string(m[1]), string(m[2]))
-	held(t, "run", string(m[1]))
+	mustRun(t, "run", string(m[1]))
 	drawn, err := filepath.Glob("results/mine/figures/*.png")
 	if err != nil || len(drawn) == 0 {
 		t.Fatalf("%s draws no figure (%v)", m[1], err)
@@ -103,7 +103,7 @@ func TestReadmeHasTheFigureOfItsScenario(t *testing.T) {
 	}
 }
 
-// samePixels compares pictures without what is written about them.
+// samePixels compares two pictures and ignores their metadata.
 func samePixels(t *testing.T, a, b []byte) bool {
 	t.Helper()
 	x, err1 := png.Decode(bytes.NewReader(a))
@@ -114,24 +114,23 @@ func samePixels(t *testing.T, a, b []byte) bool {
 	return reflect.DeepEqual(x, y)
 }
 
-func understand(t *testing.T, where, line, folder string) {
+func checkCommandLine(t *testing.T, where, line, folder string) {
 	t.Helper()
-	if err := understood(line, folder); err != nil {
+	if err := validateCommandLine(line, folder); err != nil {
 		t.Errorf("%s: %s: %v", where, line, err)
 	}
 }
 
-// understood goes as far as a command goes before it runs anything: its name,
-// flags and number of arguments, and its scenarios with what flags do to them.
-// FILE stands for a scenario and DIR for a folder; what the page lets the reader
-// save is in folder.
-func understood(line, folder string) error {
+// validateCommandLine checks a command line without running it. It checks the name, the flags and the number
+// of arguments, and loads the scenarios with the flags. FILE stands for a scenario and DIR for a folder. The
+// files that a page asks the reader to save are in folder.
+func validateCommandLine(line, folder string) error {
 	line = behind.ReplaceAllString(line, "")
 	var words []string
 	for _, word := range argument.FindAllString(line, -1)[1:] {
 		words = append(words, strings.Trim(word, `'"`))
 	}
-	root := command()
+	root := rootCommand()
 	root.InitDefaultHelpFlag()
 	root.InitDefaultHelpCmd()
 	root.InitDefaultCompletionCmd(words...)
@@ -151,7 +150,7 @@ func understood(line, folder string) error {
 		if folder == "" {
 			return nil
 		}
-		return os.WriteFile(filepath.Join(folder, args[0]), starter, 0o666)
+		return os.WriteFile(filepath.Join(folder, args[0]), starterScenario, 0o666)
 	}
 	files := slices.DeleteFunc(slices.Clone(args), func(name string) bool { return path.Ext(name) != ".toml" })
 	if slices.Contains(args, "FILE") || c.Name() != "run" && c.Name() != "check" && c.Name() != "replay" {
@@ -160,7 +159,7 @@ func understood(line, folder string) error {
 	if len(files) == 0 {
 		return nil
 	}
-	if all, err := filepath.Glob(files[0]); err == nil && len(all) > 1 { // the shell does so
+	if all, err := filepath.Glob(files[0]); err == nil && len(all) > 1 { // expand the pattern as the shell would
 		files = all
 	}
 	for i, name := range files {
@@ -203,7 +202,7 @@ func TestACommandThatIsNoneIsSeen(t *testing.T) {
 		fmt.Sprintf("raftzab check %s --set 'network.loss=2'", scenario):  false,
 		fmt.Sprintf("raftzab swarm -n many # %s is not looked at", "all"): false,
 	} {
-		if err := understood(line, ""); (err == nil) != ok {
+		if err := validateCommandLine(line, ""); (err == nil) != ok {
 			t.Errorf("%s: %v", line, err)
 		}
 	}

@@ -25,7 +25,7 @@ func reference(t *testing.T) (dir string, makeReference func() (said string)) {
 	}
 	file(t, "live.toml", load(t, dir).Manifest.Text)
 	d := load(t, dir)
-	for i := range d.Run.Cells { // of today's revision, so that no live trial runs
+	for i := range d.Run.Cells { // set the current revision, so no live trial runs
 		c := &d.Run.Cells[i]
 		origin := d.OriginOf(c)
 		origin.Revision = catalog.Of(c.System).Revision(c.Mode == "live", true)
@@ -69,7 +69,7 @@ func TestTheReferenceFollowsTheFingerprintAndKeepsLiveTrials(t *testing.T) {
 	if left := glob.In(dir, "[eu.]*"); len(left) > 0 {
 		t.Errorf("the reference has %v", left)
 	}
-	held(t, "report", runner.ReferenceResults)
+	mustRun(t, "report", runner.ReferenceResults)
 	page, err := report.Unpacked(read(t, filepath.Join(runner.ReferenceResults, "report.html")))
 	if want := "Live trials of raft, zab: commit " + before.Manifest.Commit[:12]; err != nil || !strings.Contains(string(page), want) {
 		t.Errorf("the report lacks %q (%v)", want, err)
@@ -93,10 +93,10 @@ func TestTheReferenceKeepsLiveTrialsThatGitDoesNotHave(t *testing.T) {
 	}
 }
 
-// The results stand for those of an earlier model: their scenario is another one than the one that ran.
+// The test imitates results of an earlier model: their stored scenario differs from the one that ran.
 func TestResultsOfAnEarlierModelAreNamedAndNotMixed(t *testing.T) {
 	smallFile(t, strings.Replace(plain, `"zab"]`, `"zab", "hashicorp"]`, 1)+"[network]\ndelay = \"5ms\"\n")
-	held(t, "run", "small.toml")
+	mustRun(t, "run", "small.toml")
 	d := load(t, plainDir)
 	d.Manifest.Text, d.Run.Program = strings.Replace(d.Manifest.Text, `"5ms"`, `"6ms"`, 1), "earlier"
 	if err := d.Rewrite(plainDir); err != nil {

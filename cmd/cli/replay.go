@@ -28,7 +28,7 @@ import (
 )
 
 func replayCommand() *cobra.Command {
-	var r replaying
+	var r replayer
 	var seed uint64
 	cmd := &cobra.Command{
 		Use:   "replay (FILE | --swarm SEED)",
@@ -67,21 +67,21 @@ the end of the trial:
 			case r.trial < 0:
 				return exit.Errorf(exit.Usage, "--trial: %d is not a trial; trials are numbered from 0", r.trial)
 			}
-			if err := r.check(cmd); err != nil {
+			if err := r.checkFlags(cmd); err != nil {
 				return err
 			}
-			return r.into(cmd.OutOrStdout(), func(out io.Writer) error {
+			return r.withOutput(cmd.OutOrStdout(), func(out io.Writer) error {
 				switch {
 				case ofSwarm:
-					return r.swarm(out, seed)
+					return r.replaySeed(out, seed)
 				case isStory(files[0]):
-					return r.story(cmd, out, files[0])
+					return r.replayStory(cmd, out, files[0])
 				}
-				return r.scenario(cmd, out, files)
+				return r.replayScenario(cmd, out, files)
 			})
 		},
 	}
-	r.c.bind(cmd)
+	r.flags.bind(cmd)
 	f := cmd.Flags()
 	f.StringVar(&r.system, "system", "raft", "system: `raft`, zab or etcd; with --trace html, perfetto or lab also several, for instance raft,zab")
 	f.IntVar(&r.trial, "trial", 0, "number of the trial")
@@ -91,32 +91,32 @@ the end of the trial:
 	f.DurationVar(&r.from, "from", 0, "start at this `time` of the run, for instance 3.1s; not for text")
 	f.DurationVar(&r.to, "to", 0, "end at this `time` of the run; not for text")
 	f.StringVar(&r.file, "out", "", "write to this `file` instead of standard output; it replaces only an earlier trace")
-	complete(cmd, "system", completeSystems([]string{"raft", "zab", "etcd"}))
+	registerCompletion(cmd, "system", completeSystems([]string{"raft", "zab", "etcd"}))
 	return cmd
 }
 
-// replaying is what is to be shown again, and how.
-type replaying struct {
-	c        choice
+// A replayer holds the flags of replay, which select a trial and the output format.
+type replayer struct {
+	flags    scenarioFlags
 	system   string
 	trial    int
 	probed   bool
 	format   string
-	from, to time.Duration // of the trace
-	windowed bool          // they were asked for
+	from, to time.Duration // time range of the trace
+	hasRange bool          // --from or --to was given
 	file     string
 }
 
-// formats are those of --trace; the ones that take several systems say so.
+// formats lists the values of --trace, and whether each format can show several systems.
 var formats = map[string]struct{ several bool }{"text": {}, "json": {}, "html": {several: true}, "perfetto": {several: true}, "shiviz": {}, "lab": {several: true}}
 
-func (r *replaying) check(cmd *cobra.Command) error {
+func (r *replayer) checkFlags(cmd *cobra.Command) error {
 	format, ok := formats[r.format]
-	r.windowed = cmd.Flags().Changed("from") || cmd.Flags().Changed("to")
+	r.hasRange = cmd.Flags().Changed("from") || cmd.Flags().Changed("to")
 	switch {
 	case !ok:
 		return exit.Errorf(exit.Usage, "--trace: unknown format %q; write text, json, html, perfetto, shiviz or lab", r.format)
-	case r.windowed && r.format == "text":
+	case r.hasRange && r.format == "text":
 		return exit.Errorf(exit.Usage, "--from, --to: the text format always has the whole run; choose another format with --trace")
 	case r.from < 0 || cmd.Flags().Changed("to") && r.to <= r.from:
 		return exit.Errorf(exit.Usage, "--from, --to: the range from %v to %v is empty; --to must be later than --from", r.from, r.to)
@@ -126,11 +126,11 @@ func (r *replaying) check(cmd *cobra.Command) error {
 	return nil
 }
 
-// into calls write for the screen, or for the file that --out names. If write fails without any
-// output, the file stays as it is.
-func (r *replaying) into(screen io.Writer, write func(io.Writer) error) error {
+// withOutput calls write with standard output, or with the file that --out names. If write produces no
+// output, the file stays unchanged.
+func (r *replayer) withOutput(stdout io.Writer, write func(io.Writer) error) error {
 	if r.file == "" {
-		out := bufio.NewWriter(screen)
+		out := bufio.NewWriter(stdout)
 		err := write(out)
 		return errors.Join(err, out.Flush())
 	}
@@ -139,13 +139,13 @@ func (r *replaying) into(screen io.Writer, write func(io.Writer) error) error {
 	if text.Len() == 0 {
 		return err
 	}
-	if failed := owned.WriteFile(r.file, text.Bytes(), isTrace); failed != nil {
-		return errors.Join(err, exit.Errorf(exit.Environment, "%w", failed))
+	if writeErr := owned.WriteFile(r.file, text.Bytes(), isTrace); writeErr != nil {
+		return errors.Join(err, exit.Errorf(exit.Environment, "%w", writeErr))
 	}
 	return err
 }
 
-func printer(out io.Writer) func(e *trace.Event) {
+func eventPrinter(out io.Writer) func(e *trace.Event) {
 	return func(e *trace.Event) {
 		if !e.Quiet {
 			fmt.Fprintf(out, "%12.6f  %s\n", float64(e.At)/1e6, e)
@@ -153,22 +153,22 @@ func printer(out io.Writer) func(e *trace.Event) {
 	}
 }
 
-// scenario replays a trial of a scenario.
-func (r *replaying) scenario(cmd *cobra.Command, out io.Writer, files []string) error {
-	r.c.options.Mode = string(run.Sim)
-	if !cmd.Flags().Changed("system") { // a scenario without the default system shows its first one
-		if all, err := scenario.Load(files, r.c.options); err == nil && len(all[0].Cells) > 0 && matching(all[0].Cells, r.system) == 0 {
+// replayScenario replays a trial of a scenario.
+func (r *replayer) replayScenario(cmd *cobra.Command, out io.Writer, files []string) error {
+	r.flags.options.Mode = string(run.Sim)
+	if !cmd.Flags().Changed("system") { // use the scenario's first system if it lacks the default one
+		if all, err := scenario.Load(files, r.flags.options); err == nil && len(all[0].Cells) > 0 && countCells(all[0].Cells, r.system) == 0 {
 			r.system = all[0].Cells[0].System
 		}
 	}
 	systems := strings.Split(r.system, ",")
-	r.c.options.Systems = systems
-	scenarios, err := r.c.load(cmd, files)
+	r.flags.options.Systems = systems
+	scenarios, err := r.flags.load(cmd, files)
 	if err != nil {
 		return err
 	}
 	cells := scenarios[0].Cells
-	if slices.ContainsFunc(systems, func(name string) bool { return matching(cells, name) != 1 }) {
+	if slices.ContainsFunc(systems, func(name string) bool { return countCells(cells, name) != 1 }) {
 		names := ""
 		for i := range cells {
 			names += "\n  " + cells[i].String()
@@ -182,30 +182,30 @@ func (r *replaying) scenario(cmd *cobra.Command, out io.Writer, files []string) 
 	}
 	switch r.format {
 	case "text":
-		return r.text(out, &cells[0])
+		return r.replayAsText(out, &cells[0])
 	case "lab":
-		return inLab(out, cells, r.trial, r.probed)
+		return writeLabTrials(out, cells, r.trial, r.probed)
 	}
 	var traces []*trace.Trace
 	var violated error
 	for i := range cells {
-		t, broken, err := run.Record(&cells[i], r.trial, r.probed)
+		t, violation, err := run.Record(&cells[i], r.trial, r.probed)
 		if err != nil {
 			return err
 		}
 		traces = append(traces, t)
-		if broken != nil {
-			violated = exit.Errorf(exit.Violated, "%s", broken.What)
+		if violation != nil {
+			violated = exit.Errorf(exit.Violated, "%s", violation.What)
 		}
 	}
-	if err := r.write(out, scenarios[0].Title, traces); err != nil {
+	if err := r.writeTraces(out, scenarios[0].Title, traces); err != nil {
 		return err
 	}
 	return violated
 }
 
-// matching counts the cells of a system.
-func matching(cells []run.Cell, system string) (n int) {
+// countCells returns the number of cells of a system.
+func countCells(cells []run.Cell, system string) (n int) {
 	for i := range cells {
 		if cells[i].System == system {
 			n++
@@ -214,40 +214,40 @@ func matching(cells []run.Cell, system string) (n int) {
 	return n
 }
 
-func (r *replaying) text(out io.Writer, cell *run.Cell) error {
-	row, checksum, broken, err := run.Replay(cell, r.trial, r.probed, printer(out))
+func (r *replayer) replayAsText(out io.Writer, cell *run.Cell) error {
+	row, checksum, violation, err := run.Replay(cell, r.trial, r.probed, eventPrinter(out))
 	if err != nil {
 		return err
 	}
 	fmt.Fprintf(out, "%s, trial %d, seed %d: %s; detect %v ms, vote %v ms, activate %v ms, elect %v ms, outage %v ms; leader %v; checksum %016x\n",
-		cell, r.trial, cell.Seed, row.Outcome, given(row.DetectMS), given(row.VoteMS), given(row.ActivateMS), given(row.ElectMS), given(row.OutageMS), given(row.Leader), checksum)
-	if broken != nil {
-		return exit.Errorf(exit.Violated, "%s", broken.What)
+		cell, r.trial, cell.Seed, row.Outcome, formatNumber(row.DetectMS), formatNumber(row.VoteMS), formatNumber(row.ActivateMS), formatNumber(row.ElectMS), formatNumber(row.OutageMS), formatNumber(row.Leader), checksum)
+	if violation != nil {
+		return exit.Errorf(exit.Violated, "%s", violation.What)
 	}
 	return nil
 }
 
-// given is a number as the trials files have it, and "-" where they have none.
-func given(x results.Number) string {
+// formatNumber formats a number as in the trials files. It returns "-" for a missing value.
+func formatNumber(x results.Number) string {
 	if math.IsNaN(float64(x)) {
 		return "-"
 	}
 	return strconv.FormatFloat(float64(x), 'f', -1, 64)
 }
 
-// swarm replays the swarm's run of a seed.
-func (r *replaying) swarm(out io.Writer, seed uint64) error {
+// replaySeed replays the swarm run with the given seed.
+func (r *replayer) replaySeed(out io.Writer, seed uint64) error {
 	if !slices.Contains(swarm.Systems, r.system) {
 		return exit.Errorf(exit.Usage, "replay: unknown system %q; with --swarm there are %v", r.system, swarm.Systems)
 	}
-	return r.told(out, func(tell func(*trace.Event)) *swarm.Report { return swarm.Run(r.system, seed, tell) })
+	return r.playSwarm(out, func(emit func(*trace.Event)) *swarm.Report { return swarm.Run(r.system, seed, emit) })
 }
 
-// told replays a run of the swarm, and ends a trace of text with what came of it.
-func (r *replaying) told(out io.Writer, play func(func(*trace.Event)) *swarm.Report) error {
+// playSwarm replays a swarm run with play and writes the trace. A text trace ends with a summary line.
+func (r *replayer) playSwarm(out io.Writer, play func(func(*trace.Event)) *swarm.Report) error {
 	var report *swarm.Report
 	if r.format == "text" {
-		report = play(printer(out))
+		report = play(eventPrinter(out))
 		fmt.Fprintf(out, "swarm %s, seed %d, %d voters: %d leader changes, %d commits, %d truncations, checksum %016x\n",
 			report.System, report.Seed, report.Voters, report.LeaderChanges, report.Commits, report.Truncations, report.Checksum)
 	} else {
@@ -255,7 +255,7 @@ func (r *replaying) told(out io.Writer, play func(func(*trace.Event)) *swarm.Rep
 		report = play(t.Add)
 		t.Header.Name = fmt.Sprintf("swarm %s, seed %d", report.System, report.Seed)
 		t.System, t.Protocol, t.Seed, t.Voters, t.Observers = report.System, report.System, report.Seed, report.Voters, report.Learners
-		if err := r.write(out, t.Name, []*trace.Trace{t}); err != nil {
+		if err := r.writeTraces(out, t.Name, []*trace.Trace{t}); err != nil {
 			return err
 		}
 	}
@@ -265,13 +265,14 @@ func (r *replaying) told(out io.Writer, play func(func(*trace.Event)) *swarm.Rep
 	return nil
 }
 
-// around is how much of a trial a diagram shows before its fault and behind its election.
-const around = protocols.Time(300 * time.Millisecond)
+// diagramMargin is the time that a diagram shows before the fault and after the election.
+const diagramMargin = protocols.Time(300 * time.Millisecond)
 
-// write writes traces, or of each the window that was asked for.
-func (r *replaying) write(out io.Writer, title string, traces []*trace.Trace) error {
+// writeTraces writes traces in the chosen format, cut to the range of --from and --to. Without these flags,
+// an HTML diagram shows only the election.
+func (r *replayer) writeTraces(out io.Writer, title string, traces []*trace.Trace) error {
 	switch {
-	case r.windowed:
+	case r.hasRange:
 		for i, t := range traces {
 			to := t.To
 			if r.to > 0 {
@@ -280,7 +281,7 @@ func (r *replaying) write(out io.Writer, title string, traces []*trace.Trace) er
 			traces[i] = t.Cut(protocols.Time(r.from), to)
 		}
 	case r.format == "html":
-		traces = trace.CutElections(around, around, traces...)
+		traces = trace.CutElections(diagramMargin, diagramMargin, traces...)
 	}
 	switch r.format {
 	case "html":
@@ -297,22 +298,22 @@ func (r *replaying) write(out io.Writer, title string, traces []*trace.Trace) er
 	return trace.WriteJSON(out, traces[0])
 }
 
-// isStory reports whether a file holds a story of the swarm. One that cannot be
-// read is left to whoever reads scenarios.
+// isStory reports whether a file holds a run written by the swarm. It returns false for an unreadable file,
+// so the scenario loader reports the error.
 func isStory(file string) bool {
 	text, err := os.ReadFile(file)
 	return err == nil && swarm.IsStory(text)
 }
 
-func (r *replaying) story(cmd *cobra.Command, out io.Writer, file string) error {
-	var wrong []string
+func (r *replayer) replayStory(cmd *cobra.Command, out io.Writer, file string) error {
+	var extra []string
 	cmd.Flags().Visit(func(f *pflag.Flag) {
 		if !slices.Contains([]string{"trace", "from", "to", "out"}, f.Name) {
-			wrong = append(wrong, "--"+f.Name)
+			extra = append(extra, "--"+f.Name)
 		}
 	})
-	if len(wrong) > 0 {
-		return exit.Errorf(exit.Usage, "replay: %s describes one run completely; remove %s", file, strings.Join(wrong, ", "))
+	if len(extra) > 0 {
+		return exit.Errorf(exit.Usage, "replay: %s describes one run completely; remove %s", file, strings.Join(extra, ", "))
 	}
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -322,5 +323,5 @@ func (r *replaying) story(cmd *cobra.Command, out io.Writer, file string) error 
 	if err != nil {
 		return exit.Errorf(exit.Usage, "%w", err)
 	}
-	return r.told(out, story.Play)
+	return r.playSwarm(out, story.Play)
 }

@@ -12,7 +12,7 @@ import (
 	"raftzab/internal/exit"
 )
 
-// What replay writes for other programs, of trials and of runs of the swarm.
+// replay writes trials and swarm runs in the formats of other programs.
 func TestReplayWritesTraces(t *testing.T) {
 	smallFile(t, swept)
 	trial := []string{"replay", "small.toml", "--case", "crash", "--set", "network.loss=0"}
@@ -32,7 +32,7 @@ func TestReplayWritesTraces(t *testing.T) {
 		{random, "--trace shiviz --system zab", `(?<at>`, []string{"NOTIFICATION"}},
 	} {
 		args := append(append([]string{}, c.of...), strings.Fields(c.flags)...)
-		got := held(t, args...)
+		got := mustRun(t, args...)
 		if !strings.HasPrefix(got, c.begin) {
 			t.Errorf("%q begins with %.200s", args, got)
 		}
@@ -45,7 +45,7 @@ func TestReplayWritesTraces(t *testing.T) {
 			t.Errorf("%q: %d bytes", args, len(got))
 		}
 		file := filepath.Join(t.TempDir(), "trace")
-		if printed := held(t, append(args, "--out", file)...); printed != "" {
+		if printed := mustRun(t, append(args, "--out", file)...); printed != "" {
 			t.Errorf("%q prints %.100s", args, printed)
 		}
 		if kept, err := os.ReadFile(file); err != nil || string(kept) != got {
@@ -54,7 +54,7 @@ func TestReplayWritesTraces(t *testing.T) {
 	}
 }
 
-// A story that breaks something is traced up to there, and the exit code says it.
+// A story that violates an invariant is traced up to the violation, and the exit code reports it.
 func TestABrokenStoryIsTraced(t *testing.T) {
 	storyFile(t, func(s *swarm.Story) { s.End = s.Heal + 1000 })
 	code, out, errs := raftzab("replay", "story.toml", "--trace", "json")
@@ -82,7 +82,7 @@ func TestAFailedReplayLeavesTheFileAsItIs(t *testing.T) {
 // The lab saves such scenarios.
 func TestAScenarioWithoutRaftIsReplayedWithItsOwnSystem(t *testing.T) {
 	smallFile(t, strings.Replace(small, `["raft", "zab", "etcd"]`, `["zab"]`, 1))
-	if got := held(t, "replay", "small.toml", "--case", "crash"); !strings.Contains(got, "small sim zab crash, trial 0") {
+	if got := mustRun(t, "replay", "small.toml", "--case", "crash"); !strings.Contains(got, "small sim zab crash, trial 0") {
 		t.Errorf("got %.200s", got)
 	}
 }

@@ -10,9 +10,9 @@ import (
 )
 
 func TestReportWritesOnePageOfAllResults(t *testing.T) {
-	smallFile(t, judging)
-	held(t, "run", "small.toml", "--out", "out")
-	if out := held(t, "report", "out", "--out", "pages"); out != "pages/report.html\npages/CLAIMS.md\n" {
+	smallFile(t, withClaims)
+	mustRun(t, "run", "small.toml", "--out", "out")
+	if out := mustRun(t, "report", "out", "--out", "pages"); out != "pages/report.html\npages/CLAIMS.md\n" {
 		t.Errorf("it has printed %q", out)
 	}
 	page, err := os.ReadFile("pages/report.html")
@@ -23,7 +23,8 @@ func TestReportWritesOnePageOfAllResults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if page, err = report.Unpacked(page); err != nil {
+	page, err = report.Unpacked(page)
+	if err != nil {
 		t.Fatal(err)
 	}
 	for text, want := range map[string]string{string(page): `id="small"`, string(claims): "steps down by itself. | **holds** |"} {

@@ -19,7 +19,7 @@ import (
 	"raftzab/internal/runner"
 )
 
-// filesIn returns what a folder holds, except earlier runs and run.json, which is the machine's.
+// filesIn returns the files of a folder, except earlier runs and the machine-dependent run.json.
 func filesIn(t *testing.T, dir string) map[string]string {
 	t.Helper()
 	files := map[string]string{}
@@ -53,7 +53,7 @@ func sameFiles(t *testing.T, got, want map[string]string) {
 	}
 }
 
-// A stopper is stderr that ends a run when so many cells have been told of.
+// A stopper is a replacement for stderr that cancels a run after a number of cells have been logged.
 type stopper struct {
 	after atomic.Int32
 	stop  context.CancelFunc
@@ -85,7 +85,7 @@ func TestAnInterruptedRunGoesOnAndLeavesWhatAnUninterruptedOneDoes(t *testing.T)
 	}
 	smallFile(t, busy)
 	args := []string{"run", "small.toml", "--jobs", "2", "--out"}
-	held(t, append(args, "whole")...)
+	mustRun(t, append(args, "whole")...)
 	want := filesIn(t, "whole")
 	rng := rand.New(rand.NewPCG(1, 1))
 	journal := filepath.Join("parts", "small", "journal.jsonl")
@@ -95,7 +95,7 @@ func TestAnInterruptedRunGoesOnAndLeavesWhatAnUninterruptedOneDoes(t *testing.T)
 		for _, interrupted := range []bool{true, true, false} {
 			ctx, stop := context.WithCancel(t.Context())
 			if interrupted {
-				go grown(ctx, journal, 1000+rng.Int64N(40_000), stop)
+				go onJournalGrowth(ctx, journal, 1000+rng.Int64N(40_000), stop)
 			}
 			var out, errs bytes.Buffer
 			code := execute(ctx, append(args, "parts"), &out, &errs)
@@ -117,8 +117,8 @@ func TestAnInterruptedRunGoesOnAndLeavesWhatAnUninterruptedOneDoes(t *testing.T)
 	}
 }
 
-// grown does something when a journal has grown by so many bytes.
-func grown(ctx context.Context, journal string, by int64, what func()) {
+// onJournalGrowth calls a function when the journal has grown by the given number of bytes.
+func onJournalGrowth(ctx context.Context, journal string, by int64, what func()) {
 	size := func() int64 {
 		if info, err := os.Stat(journal); err == nil {
 			return info.Size()
@@ -133,7 +133,7 @@ func grown(ctx context.Context, journal string, by int64, what func()) {
 	}
 }
 
-// Real processes: Ctrl-C, Ctrl-C and kill -9 at random moments.
+// Real processes get Ctrl-C twice and then kill -9, at random moments.
 func TestAKilledProcessLosesNoMoreThanItsLastSecond(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
@@ -150,7 +150,7 @@ func TestAKilledProcessLosesNoMoreThanItsLastSecond(t *testing.T) {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
 		if how != 0 {
-			go grown(ctx, filepath.Join(dir, out, "election-latency", "journal.jsonl"), by, func() { cmd.Process.Signal(how) })
+			go onJournalGrowth(ctx, filepath.Join(dir, out, "election-latency", "journal.jsonl"), by, func() { cmd.Process.Signal(how) })
 		}
 		cmd.Wait()
 		return errs.String()
@@ -174,7 +174,7 @@ func TestAJournalOfAnotherRunIsNotTakenOver(t *testing.T) {
 		t.Skip("takes seconds")
 	}
 	smallFile(t, small)
-	held(t, "run", "small.toml", "--out", "out", "--trials", "2")
+	mustRun(t, "run", "small.toml", "--out", "out", "--trials", "2")
 	want := filesIn(t, "out")
 	for _, other := range [][]string{{"--trials", "40"}, {"--trials", "2", "--seed", "8"}, {"--trials", "2", "--shard", "1/2"}} {
 		ctx, stop := context.WithCancel(t.Context())
@@ -197,7 +197,7 @@ func TestATornJournalIsReadAsFarAsItIsWhole(t *testing.T) {
 		t.Skip("takes seconds")
 	}
 	smallFile(t, small)
-	held(t, "run", "small.toml", "--out", "whole", "--trials", "40")
+	mustRun(t, "run", "small.toml", "--out", "whole", "--trials", "40")
 	want := filesIn(t, "whole")
 	ctx, stop := context.WithCancel(t.Context())
 	s := &stopper{stop: stop}
@@ -207,9 +207,9 @@ func TestATornJournalIsReadAsFarAsItIsWhole(t *testing.T) {
 	text := read(t, journal)
 	for _, torn := range [][]byte{text[:len(text)/2], append(slices.Clone(text[:len(text)/3]), make([]byte, 4096)...), text[:10], nil} {
 		file(t, journal, string(torn))
-		held(t, "run", "small.toml", "--out", "out", "--trials", "40")
+		mustRun(t, "run", "small.toml", "--out", "out", "--trials", "40")
 		sameFiles(t, filesIn(t, "out"), want)
-		held(t, "run", "small.toml", "--out", "out", "--trials", "1")
+		mustRun(t, "run", "small.toml", "--out", "out", "--trials", "1")
 	}
 }
 
@@ -219,7 +219,7 @@ func TestWhatHasNotChangedIsNotRunAgain(t *testing.T) {
 	}
 	smallFile(t, small)
 	args := []string{"run", "small.toml", "--out", "out"}
-	held(t, args...)
+	mustRun(t, args...)
 	dir := filepath.Join("out", "small")
 	first := read(t, filepath.Join(dir, "run.json"))
 	again := func(args ...string) (ran bool) {
@@ -243,10 +243,10 @@ func TestWhatHasNotChangedIsNotRunAgain(t *testing.T) {
 		"a file less":     func() { os.Remove(filepath.Join(dir, "trials-sim-zab.csv")) },
 		"another file":    func() { file(t, filepath.Join(dir, "trials-sim-raft.csv"), "x") },
 		"another delay":   func() { file(t, "small.toml", strings.Replace(small, "5ms)", "6ms)", 1)) },
-		"another flag":    func() { held(t, append(args, "--trials", "2")...) },
-		"a shard":         func() { held(t, append(args, "--shard", "1/2")...) },
-		"another seed":    func() { held(t, append(args, "--seed", "8")...) },
-		"one system":      func() { held(t, append(args, "--systems", "raft")...) },
+		"another flag":    func() { mustRun(t, append(args, "--trials", "2")...) },
+		"a shard":         func() { mustRun(t, append(args, "--shard", "1/2")...) },
+		"another seed":    func() { mustRun(t, append(args, "--seed", "8")...) },
+		"one system":      func() { mustRun(t, append(args, "--systems", "raft")...) },
 		"interrupted":     func() { edit(t, dir, "manifest.json", `"seed"`, `"interrupted": true, "seed"`) },
 		"another program": func() { edit(t, dir, "run.json", `"program": "`, `"program": "0`) },
 		"a row less":      func() { edit(t, dir, "run.json", `"rows":6`, `"rows":5`) },
@@ -265,7 +265,7 @@ func TestWhatHasNotChangedIsNotRunAgain(t *testing.T) {
 
 func TestANewEstimateOfTheDurationDoesNotRunAScenarioAgain(t *testing.T) {
 	smallFile(t, "minutes = 1\n"+small)
-	held(t, "run", "small.toml")
+	mustRun(t, "run", "small.toml")
 	file(t, "small.toml", "minutes = 2\n"+small)
 	if code, _, errs := raftzab("run", "small.toml"); code != exit.OK || !strings.Contains(errs, "already has the results") {
 		t.Errorf("exit %d\n%s", code, errs)
@@ -295,7 +295,7 @@ func TestTwoProcessesDoNotWriteIntoOneFolder(t *testing.T) {
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
-	grown(ctx, filepath.Join(out, "journal.jsonl"), 1000, func() {})
+	onJournalGrowth(ctx, filepath.Join(out, "journal.jsonl"), 1000, func() {})
 	second := process(t, args...)
 	said, err := second.CombinedOutput()
 	for _, want := range []string{fmt.Sprintf("cannot write results into %s: process %d (", out, first.Process.Pid), "wait until it ends, or choose another folder with --out"} {

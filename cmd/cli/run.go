@@ -12,7 +12,7 @@ import (
 )
 
 func runCommand() *cobra.Command {
-	var c choice
+	var flags scenarioFlags
 	var out, shard string
 	var jobs int
 	var force, keepLive, verbose bool
@@ -45,24 +45,24 @@ The output has the most important numbers of each cell, or one line for each of 
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeScenarios,
 		RunE: func(cmd *cobra.Command, files []string) error {
-			scenarios, err := c.load(cmd, files)
+			scenarios, err := flags.load(cmd, files)
 			if err != nil {
 				return err
 			}
-			if err := validJobs(cmd, jobs); err != nil {
+			if err := checkJobs(cmd, jobs); err != nil {
 				return err
 			}
 			if out == "" {
 				return exit.Errorf(exit.Usage, "--out is empty; name a folder, for instance --out results")
 			}
-			config := runner.Config{Out: out, Jobs: jobs, Shard: shard, Options: c.options, Force: force, KeepLive: keepLive, Log: cmd.ErrOrStderr(), Verbose: verbose}
+			config := runner.Config{Out: out, Jobs: jobs, Shard: shard, Options: flags.options, Force: force, KeepLive: keepLive, Log: cmd.ErrOrStderr(), Verbose: verbose}
 			if *asJSON {
 				dirs, err := runner.Run(cmd.Context(), scenarios, config)
-				if dirs == nil { // a flag is wrong
+				if dirs == nil { // --shard is invalid
 					return err
 				}
-				outcomes, unread := outcomesOf(scenarios, dirs)
-				return errors.Join(err, unread, printJSON(cmd.OutOrStdout(), map[string]any{"scenarios": outcomes}))
+				outcomes, readErr := readScenarioResults(scenarios, dirs)
+				return errors.Join(err, readErr, printJSON(cmd.OutOrStdout(), map[string]any{"scenarios": outcomes}))
 			}
 			p := &resultPrinter{out: cmd.OutOrStdout(), verbose: verbose}
 			config.Listener = p
@@ -74,8 +74,8 @@ The output has the most important numbers of each cell, or one line for each of 
 		},
 	}
 	asJSON = jsonFlag(cmd)
-	c.bind(cmd)
-	c.bindCells(cmd)
+	flags.bind(cmd)
+	flags.bindCells(cmd)
 	f := cmd.Flags()
 	f.StringVar(&out, "out", runner.OwnResults, "`folder` for the results")
 	f.IntVar(&jobs, "jobs", 0, "number of simulated trials that run in parallel (default: the number of cores); does not change the results")

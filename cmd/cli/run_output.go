@@ -18,9 +18,9 @@ type resultPrinter struct {
 
 	several bool         // more than one scenario runs
 	name    string       // name of the current scenario
-	columns []column     // its table
-	before  bytes.Buffer // its output before the versions of products
-	after   bytes.Buffer // its output after these versions
+	columns []column     // columns of the current scenario's table
+	before  bytes.Buffer // output that precedes the product versions
+	after   bytes.Buffer // output that follows the product versions
 }
 
 // brief reports whether each scenario gets only one line.
@@ -28,28 +28,28 @@ func (p *resultPrinter) brief() bool { return p.several && !p.verbose }
 
 // Measured formats the results. They are printed when the files are in place.
 func (p *resultPrinter) Measured(m *runner.Measurement) {
-	table := summary{m.Cells}
+	table := summaryTable{m.Cells}
 	p.several, p.name, p.columns = m.Several, m.Scenario.Name, table.columns(m.Scenario, m.Data, p.verbose)
 	p.before.Reset()
 	p.after.Reset()
 	if p.brief() {
-		fmt.Fprintln(&p.before, table.inOneLine(m.Scenario, p.columns, m.Verdicts))
+		fmt.Fprintln(&p.before, table.formatOneLine(m.Scenario, p.columns, m.Verdicts))
 		return
 	}
 	table.print(&p.before, m.Scenario, p.columns, p.verbose)
 	if p.verbose {
-		printCompared(&p.after, m.Compared)
+		printLiveVsSim(&p.after, m.Compared)
 		printVerdicts(&p.after, m.Verdicts)
 	} else {
-		printBriefly(&p.after, m.Verdicts)
+		printBriefVerdicts(&p.after, m.Verdicts)
 	}
 }
 
-// Written prints the results, and where they are.
+// Written prints the formatted results and the path of the figures or data.
 func (p *resultPrinter) Written(dir string, hasFigures bool) {
 	fmt.Fprint(p.out, p.before.String())
 	if p.brief() && !(hasFigures && slices.Contains(headline.Scenarios, p.name)) {
-		return // only the main scenarios name their figures at once, because the others take much longer
+		return // only the main scenarios print their path, so users can look while the slower ones run
 	}
 	if !p.brief() {
 		printProducts(p.out, dir, p.columns)

@@ -20,8 +20,8 @@ import (
 	"raftzab/results"
 )
 
-// small is a scenario of six cells, swept of twelve. Each trial draws delays, so
-// that no two have the same events.
+// small is a scenario of six cells, and swept has twelve. Each trial draws random delays, so no two trials
+// have the same events.
 const (
 	small = `title = "Small"
 question = "How long?"
@@ -51,7 +51,7 @@ name = "power-off"
 `
 )
 
-// smallFile goes to a new folder and puts a text there as small.toml.
+// smallFile changes to a new folder and writes text to small.toml there.
 func smallFile(t *testing.T, text string) {
 	t.Helper()
 	t.Chdir(t.TempDir())
@@ -72,7 +72,7 @@ func load(t *testing.T, dir string) *results.Data {
 
 func TestRunLeavesTheFilesThatThePagesPromise(t *testing.T) {
 	smallFile(t, swept)
-	summary := held(t, "run", "small.toml", "--out", "out")
+	summary := mustRun(t, "run", "small.toml", "--out", "out")
 	dir := filepath.Join("out", "small")
 	for _, name := range []string{"manifest.json", "run.json", "trials-sim-raft.csv", "trials-sim-zab.csv", "trials-sim-etcd.csv"} {
 		if info, err := os.Stat(filepath.Join(dir, name)); err != nil || info.Size() == 0 {
@@ -99,7 +99,7 @@ func TestRunLeavesTheFilesThatThePagesPromise(t *testing.T) {
 
 func TestPlotDrawsTheFiguresOfRunAgain(t *testing.T) {
 	smallFile(t, small)
-	held(t, "run", "small.toml", "--out", "results")
+	mustRun(t, "run", "small.toml", "--out", "results")
 	dir := filepath.Join("results", "small", "figures")
 	summary := filepath.Join("results", "small", "summary.csv.gz")
 	before := map[string][]byte{summary: read(t, summary)}
@@ -116,7 +116,7 @@ func TestPlotDrawsTheFiguresOfRunAgain(t *testing.T) {
 		if err := errors.Join(os.RemoveAll(dir), os.Remove(summary)); err != nil {
 			t.Fatal(err)
 		}
-		names := strings.Fields(held(t, args...))
+		names := strings.Fields(mustRun(t, args...))
 		if len(names) != len(before) {
 			t.Errorf("%q drew %q; run had drawn %d", args, names, len(before))
 		}
@@ -128,10 +128,10 @@ func TestPlotDrawsTheFiguresOfRunAgain(t *testing.T) {
 	}
 }
 
-// Whether or not it can be typeset here, the document is there.
+// The document is written even if LaTeX is not installed.
 func TestPaperHasFiguresAndNumbersOfARun(t *testing.T) {
 	smallFile(t, small)
-	held(t, "run", "small.toml", "--out", "results")
+	mustRun(t, "run", "small.toml", "--out", "results")
 	code, out, errs := raftzab("paper", "--out", "paper")
 	if _, err := exec.LookPath("pdflatex"); code != exit.OK || err == nil && out != filepath.Join("paper", "raftzab.pdf")+"\n" ||
 		err != nil && (out != filepath.Join("paper", "raftzab.tex")+"\n" || !strings.Contains(errs, "apt-get install")) {
@@ -146,7 +146,7 @@ func TestPaperHasFiguresAndNumbersOfARun(t *testing.T) {
 
 func TestFiguresWhoseDataAreNotKeptStayAsTheyAre(t *testing.T) {
 	smallFile(t, small)
-	held(t, "run", "small.toml", "--out", "results")
+	mustRun(t, "run", "small.toml", "--out", "results")
 	dir := filepath.Join("results", "small")
 	before, _ := os.ReadDir(filepath.Join(dir, "figures"))
 	if err := os.Remove(filepath.Join(dir, results.TrialsName("sim", "raft"))); err != nil {
@@ -176,18 +176,18 @@ func read(t *testing.T, name string) []byte {
 	return text
 }
 
-// Each row must be found again from what stands in it.
+// The fields of a row must be enough to replay its trial.
 func TestReplayOfARowGivesItsNumbers(t *testing.T) {
 	smallFile(t, swept)
-	held(t, "run", "small.toml", "--out", "out")
+	mustRun(t, "run", "small.toml", "--out", "out")
 	sums := map[string]string{}
 	for _, row := range load(t, filepath.Join("out", "small")).Trials {
 		args := []string{"replay", "small.toml", "--system", row.System, "--case", row.Case, "--set", "network.loss=" + row.Swept[0].Value,
 			"--seed", strconv.FormatUint(row.Seed, 10), "--trial", strconv.Itoa(row.Trial), "--probed=" + strconv.FormatBool(row.Probed)}
-		trace := strings.Split(strings.TrimSuffix(held(t, args...), "\n"), "\n")
+		trace := strings.Split(strings.TrimSuffix(mustRun(t, args...), "\n"), "\n")
 		last := trace[len(trace)-1]
 		want := fmt.Sprintf(" trial %d, seed 7: %s; detect %s ms, vote %s ms, activate %s ms, elect %s ms, outage %s ms; leader %s; checksum ", row.Trial, row.Outcome,
-			given(row.DetectMS), given(row.VoteMS), given(row.ActivateMS), given(row.ElectMS), given(row.OutageMS), given(row.Leader))
+			formatNumber(row.DetectMS), formatNumber(row.VoteMS), formatNumber(row.ActivateMS), formatNumber(row.ElectMS), formatNumber(row.OutageMS), formatNumber(row.Leader))
 		before, sum, ok := strings.Cut(last, want)
 		if !ok || before != fmt.Sprintf("small sim %s %s network.loss=%s,", row.System, row.Case, row.Swept[0].Value) {
 			t.Errorf("%q: the row has\n%s\nthe replay\n%s", args, want, last)
@@ -212,7 +212,7 @@ func TestReplayPrintsALineAnEventInTheirOrder(t *testing.T) {
 		{"replay", "--swarm", "4711", "--system", "raft"},
 		{"replay", "--swarm", "4711", "--system", "zab"},
 	} {
-		trace := held(t, args...)
+		trace := mustRun(t, args...)
 		lines := strings.Split(strings.TrimSuffix(trace, "\n"), "\n")
 		now := -1.0
 		for _, line := range lines[:len(lines)-1] {
@@ -229,14 +229,14 @@ func TestReplayPrintsALineAnEventInTheirOrder(t *testing.T) {
 		if len(lines) < 50 || !regexp.MustCompile(`checksum [0-9a-f]{16}$`).MatchString(lines[len(lines)-1]) {
 			t.Errorf("%q prints %d lines, the last: %s", args, len(lines), lines[len(lines)-1])
 		}
-		if held(t, args...) != trace {
+		if mustRun(t, args...) != trace {
 			t.Errorf("%q prints something else the second time", args)
 		}
 	}
 }
 
 func TestSwarmRunsEachSeedOfEachSystem(t *testing.T) {
-	out := held(t, "swarm", "-n", "3", "--seed", "5", "--jobs", "2")
+	out := mustRun(t, "swarm", "-n", "3", "--seed", "5", "--jobs", "2")
 	for _, system := range []string{"raft", "zab"} {
 		if !regexp.MustCompile(`(?m)^` + system + `, seeds 5 to 7, in \S+: 3 runs, 0 violations`).MatchString(out) {
 			t.Errorf("nothing of %s in\n%s", system, out)
@@ -249,9 +249,9 @@ func TestTwoShardsHoldTheRowsAndTheEventsOfTheWhole(t *testing.T) {
 		t.Skip("takes seconds")
 	}
 	smallFile(t, swept)
-	held(t, "run", "small.toml", "--out", "whole")
-	held(t, "run", "small.toml", "--out", "one", "--shard", "1/2")
-	held(t, "run", "small.toml", "--out", "two", "--shard", "2/2")
+	mustRun(t, "run", "small.toml", "--out", "whole")
+	mustRun(t, "run", "small.toml", "--out", "one", "--shard", "1/2")
+	mustRun(t, "run", "small.toml", "--out", "two", "--shard", "2/2")
 	rows := func(dirs ...string) (rows []string) {
 		for _, dir := range dirs {
 			for _, system := range []string{"raft", "zab", "etcd"} {
@@ -286,12 +286,12 @@ func TestTwoShardsHoldTheRowsAndTheEventsOfTheWhole(t *testing.T) {
 	}
 }
 
-// A user's Ctrl-C, in the middle of a cell.
+// The user presses Ctrl-C in the middle of a cell.
 func TestCtrlCKeepsTheTrialsThatHadEnded(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("a process cannot send another one an interrupt there")
 	}
-	const trials = 1_000_000 // minutes
+	const trials = 1_000_000 // enough to run for minutes
 	out := t.TempDir()
 	dir := filepath.Join(out, "election-latency")
 	cmd := process(t, "run", "experiments/election-latency.toml", "--systems", "raft,zab", "--mode", "sim", "--case", "crash", "--trials", strconv.Itoa(trials), "--out", out)
@@ -304,7 +304,7 @@ func TestCtrlCKeepsTheTrialsThatHadEnded(t *testing.T) {
 		if info, err := os.Stat(filepath.Join(dir, "unfinished", "trials-sim-raft.csv.partial")); err == nil && info.Size() > 0 {
 			break
 		}
-		if time.Since(start) > patience {
+		if time.Since(start) > processTimeout {
 			cmd.Process.Kill()
 			cmd.Wait()
 			t.Fatalf("no trial was written\n%s", errs.String())

@@ -24,7 +24,7 @@ func swarmCommand() *cobra.Command {
 	var n, seed uint64
 	var systems []string
 	var jobs int
-	var keep, shrink bool
+	var keepGoing, shrink bool
 	var out string
 	cmd := &cobra.Command{
 		Use:   "swarm",
@@ -40,9 +40,9 @@ raftzab replay can show.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if n == 0 {
-				return tooFew("number", 0)
+				return tooSmallError("number", 0)
 			}
-			if err := validJobs(cmd, jobs); err != nil {
+			if err := checkJobs(cmd, jobs); err != nil {
 				return err
 			}
 			for _, s := range systems {
@@ -51,7 +51,7 @@ raftzab replay can show.`,
 				}
 			}
 			for _, s := range systems {
-				total, err := runSwarm(cmd, s, seed, n, jobs, keep)
+				total, err := runSwarm(cmd, s, seed, n, jobs, keepGoing)
 				if total.Broken > 0 && shrink {
 					shrinkFirst(cmd, total, out)
 				}
@@ -67,14 +67,14 @@ raftzab replay can show.`,
 	f.Uint64Var(&seed, "seed", 1, "first seed")
 	f.StringSliceVar(&systems, "system", swarm.Systems, "protocols to test")
 	f.IntVar(&jobs, "jobs", 0, "number of runs in parallel (default: the number of cores)")
-	f.BoolVar(&keep, "keep-going", false, "do not stop at the first violation, but count them")
+	f.BoolVar(&keepGoing, "keep-going", false, "do not stop at the first violation, but count them")
 	f.BoolVar(&shrink, "shrink", true, "shrink the first violation to a small run")
 	f.StringVar(&out, "out", ".", "`folder` for the file with the small run")
-	complete(cmd, "system", completeSystems(swarm.Systems))
+	registerCompletion(cmd, "system", completeSystems(swarm.Systems))
 	return cmd
 }
 
-func runSwarm(cmd *cobra.Command, system string, first, n uint64, jobs int, keep bool) (*swarm.Tally, error) {
+func runSwarm(cmd *cobra.Command, system string, first, n uint64, jobs int, keepGoing bool) (*swarm.Tally, error) {
 	if jobs < 1 {
 		jobs = runtime.GOMAXPROCS(0)
 	}
@@ -93,7 +93,7 @@ func runSwarm(cmd *cobra.Command, system string, first, n uint64, jobs int, keep
 				r := swarm.Run(system, first+i, nil)
 				mu.Lock()
 				total.Add(r)
-				if r.Violation != "" && !keep {
+				if r.Violation != "" && !keepGoing {
 					next.Store(n)
 				}
 				if total.Runs%5000 == 0 {
@@ -117,7 +117,7 @@ func runSwarm(cmd *cobra.Command, system string, first, n uint64, jobs int, keep
 	return &total, nil
 }
 
-// shrinkFirst reduces the violation of the least seed and leaves the story.
+// shrinkFirst shrinks the violating run with the lowest seed and writes the small run to a file in dir.
 func shrinkFirst(cmd *cobra.Command, total *swarm.Tally, dir string) {
 	first := slices.MinFunc(total.Violations, func(a, b *swarm.Report) int { return cmp.Compare(a.Seed, b.Seed) })
 	story, _ := swarm.Record(first.System, first.Seed)
@@ -134,8 +134,8 @@ func shrinkFirst(cmd *cobra.Command, total *swarm.Tally, dir string) {
 	fmt.Fprintf(cmd.OutOrStdout(), "shrunk %v\nto replay the small run: %s\n", x, replay)
 }
 
-// writeStory writes a story as NAME.toml, or as NAME-2.toml and so on if another file has this name. It
-// returns the command that replays the story.
+// writeStory writes a swarm run to NAME.toml, or to NAME-2.toml and so on if that name is taken. It returns
+// the command that replays the run.
 func writeStory(dir, name string, encode func(replay string) []byte) (replay string, err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return "", err

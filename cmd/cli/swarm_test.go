@@ -13,7 +13,7 @@ import (
 	"raftzab/internal/exit"
 )
 
-// storyFile leaves the story of a seed, up to its end at most, in a new folder.
+// storyFile writes the story of a seed to a new folder, after applying change.
 func storyFile(t *testing.T, change func(*swarm.Story)) {
 	t.Helper()
 	t.Chdir(t.TempDir())
@@ -24,7 +24,7 @@ func storyFile(t *testing.T, change func(*swarm.Story)) {
 
 func TestReplayOfAStoryShowsTheEventsOfItsSeed(t *testing.T) {
 	storyFile(t, func(*swarm.Story) {})
-	if held(t, "replay", "story.toml") != held(t, "replay", "--swarm", "5", "--system", "raft") {
+	if mustRun(t, "replay", "story.toml") != mustRun(t, "replay", "--swarm", "5", "--system", "raft") {
 		t.Error("other events")
 	}
 }
@@ -56,8 +56,8 @@ func TestReplayOfAStoryThatIsNoneSaysWhereAndExits2(t *testing.T) {
 	}
 }
 
-// In a program with a bug of the zoo, the swarm finds it, shrinks what it found,
-// and leaves a file that replays it, in that program and not in this one.
+// The swarm finds a known bug that is built into the program, shrinks the run and writes it to a file. The
+// file reproduces the violation only in the program with the bug.
 func TestSwarmLeavesAShrunkStoryOfWhatItFinds(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds the program again")
@@ -90,7 +90,7 @@ func TestSwarmLeavesAShrunkStoryOfWhatItFinds(t *testing.T) {
 	if err == nil || !strings.Contains(string(again), strings.TrimPrefix(broken, "panic: ")) { // a panic ends with its stack
 		t.Errorf("%v: the replay of %q ends with\n%s", err, broken, again[max(0, len(again)-500):])
 	}
-	held(t, "replay", m[5])
+	mustRun(t, "replay", m[5])
 	for _, args := range [][]string{{"swarm", "--shrink=false"}, {"swarm", "--out", "other"}} {
 		os.Remove(m[5])
 		exec.CommandContext(t.Context(), program, append(args, "--system", "raft", "-n", "100")...).Run()

@@ -11,48 +11,48 @@ import (
 	"raftzab/bench/run"
 )
 
-// width is how many characters a line of a run's output has at most.
-const width = 100
+// lineWidth is the maximum number of characters in a line of a run's output.
+const lineWidth = 100
 
-// A column of a table has one text for each row; an empty text means that there is no value.
+// A column is a table column with one text per row. An empty text means that there is no value.
 type column struct {
-	head    string
+	header  string
 	texts   []string
-	numbers map[string][]float64 // by system, if the texts are numbers of cells
+	numbers map[string][]float64 // values by system; set only for columns of measures
 }
 
 func (c column) empty() bool {
 	return !slices.ContainsFunc(c.texts, func(text string) bool { return text != "" })
 }
 
-// size is the width of a column with the space after it.
-func (c column) size() int {
-	size := utf8.RuneCountInString(c.head)
+// width returns the width of a column, including the two spaces after it.
+func (c column) width() int {
+	size := utf8.RuneCountInString(c.header)
 	for _, text := range c.texts {
 		size = max(size, utf8.RuneCountInString(text))
 	}
 	return size + 2
 }
 
-func sizeOf(columns []column) (size int) {
+func tableWidth(columns []column) (size int) {
 	for _, c := range columns {
 		if !c.empty() {
-			size += c.size()
+			size += c.width()
 		}
 	}
 	return size
 }
 
-// cellNames returns the columns that tell cells apart: the system, and whatever is not the same in
-// all cells. With all, it also returns the others.
-func cellNames(cells []*run.Cell, all bool) (names []column) {
-	add := func(head string, of func(c *run.Cell) string) {
-		name := column{head: head}
+// cellColumns returns the columns that identify cells: the system, and each property that differs between
+// cells. If all is true, it also returns the other properties that have a value.
+func cellColumns(cells []*run.Cell, all bool) (names []column) {
+	add := func(header string, value func(c *run.Cell) string) {
+		name := column{header: header}
 		for _, c := range cells {
-			name.texts = append(name.texts, of(c))
+			name.texts = append(name.texts, value(c))
 		}
 		differs := slices.ContainsFunc(name.texts, func(text string) bool { return text != name.texts[0] })
-		if head == "system" || differs || all && !name.empty() {
+		if header == "system" || differs || all && !name.empty() {
 			names = append(names, name)
 		}
 	}
@@ -65,47 +65,48 @@ func cellNames(cells []*run.Cell, all bool) (names []column) {
 	return names
 }
 
-// printTable writes the names of the rows and as many columns of data as fit, the first ones first.
-// With all, the other columns follow in further tables.
+// printTable prints the name columns and the data columns that fit in a line. Earlier data columns have
+// priority. If all is true, the remaining columns follow in further tables.
 func printTable(out io.Writer, names, data []column, all bool) {
 	data = slices.DeleteFunc(slices.Clone(data), column.empty)
 	for len(data) > 0 {
-		shown, rest, room := slices.Clone(names), []column(nil), width+2-sizeOf(names)
+		shown, rest, free := slices.Clone(names), []column(nil), lineWidth+2-tableWidth(names)
 		for _, c := range data {
-			if size := c.size(); size <= room {
-				shown, room = append(shown, c), room-size
+			if size := c.width(); size <= free {
+				shown, free = append(shown, c), free-size
 			} else {
 				rest = append(rest, c)
 			}
 		}
-		if len(rest) == len(data) { // each of them is too wide
+		if len(rest) == len(data) { // no column fits, so print the first one anyway
 			shown, rest = append(shown, data[0]), data[1:]
 		}
 		lines := make([]string, 1+len(data[0].texts))
 		for _, c := range shown {
-			size := c.size()
-			for i, text := range append([]string{c.head}, c.texts...) {
+			size := c.width()
+			for i, text := range append([]string{c.header}, c.texts...) {
 				lines[i] += fmt.Sprintf("%-*s", size, cmp.Or(text, "-"))
 			}
 		}
 		for _, line := range lines {
 			fmt.Fprintln(out, strings.TrimRight(line, " "))
 		}
-		if data = rest; !all {
+		data = rest
+		if !all {
 			return
 		}
 		fmt.Fprintln(out)
 	}
 }
 
-// printWrapped writes a text in lines that fit.
+// printWrapped prints a text, wrapped at lineWidth.
 func printWrapped(out io.Writer, text string) {
 	line := ""
 	for i, word := range strings.Fields(text) {
 		switch {
 		case i == 0:
 			line = word
-		case utf8.RuneCountInString(line+" "+word) > width:
+		case utf8.RuneCountInString(line+" "+word) > lineWidth:
 			fmt.Fprintln(out, line)
 			line = "  " + word
 		default:

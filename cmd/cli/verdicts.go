@@ -44,14 +44,14 @@ Without DIR it uses your own results, results/*, or the reference results if the
 			if file != "" && len(dirs) != 1 {
 				return exit.Errorf(exit.Usage, "--rules needs exactly one results folder; name it")
 			}
-			all := []judged{}
+			all := []folderVerdicts{}
 			for _, dir := range dirs {
 				verdicts, err := judgeFolder(dir, file, cmd.ErrOrStderr())
 				if err != nil {
 					return err
 				}
 				if *asJSON {
-					all = append(all, judged{dir, list(verdicts)})
+					all = append(all, folderVerdicts{dir, nonNil(verdicts)})
 					continue
 				}
 				if len(verdicts) > 0 {
@@ -70,13 +70,13 @@ Without DIR it uses your own results, results/*, or the reference results if the
 	return cmd
 }
 
-// judged are the claims of a scenario, by the results in a folder.
-type judged struct {
+// folderVerdicts holds the verdicts for the results in one folder.
+type folderVerdicts struct {
 	Folder   string            `json:"folder"`
 	Verdicts []results.Verdict `json:"verdicts"`
 }
 
-// judgeFolder judges the data of a folder; without a file by the rules that the
+// judgeFolder judges the data of a folder by the rules in file. If file is "", it uses the rules that the
 // scenario had when it ran.
 func judgeFolder(dir, file string, errs io.Writer) ([]results.Verdict, error) {
 	d, err := results.Load(dir)
@@ -93,7 +93,8 @@ func judgeFolder(dir, file string, errs io.Writer) ([]results.Verdict, error) {
 	path, text := filepath.Join(dir, "manifest.json"), []byte(d.Manifest.Text)
 	if file != "" {
 		path = file
-		if text, err = os.ReadFile(file); err != nil {
+		text, err = os.ReadFile(file)
+		if err != nil {
 			return nil, exit.Errorf(exit.Usage, "--rules: %w", err)
 		}
 	}
@@ -110,15 +111,15 @@ func judgeFolder(dir, file string, errs io.Writer) ([]results.Verdict, error) {
 	return runner.Judge(rules, &data, d.Manifest.Seed), nil
 }
 
-// printBriefly writes a line for each verdict, and one for all claims that need more trials.
-func printBriefly(out io.Writer, all []results.Verdict) {
-	var open []string
+// printBriefVerdicts prints one line per verdict. All claims that need more trials share one line.
+func printBriefVerdicts(out io.Writer, all []results.Verdict) {
+	var needTrials []string
 	for _, v := range all {
 		text := fmt.Sprintf("%s %s: %s", v.Claim, v.Verdict, v.Says)
 		switch {
 		case strings.Contains(v.Reason, "the rule asks for"):
-			if !slices.Contains(open, v.Claim) {
-				open = append(open, v.Claim)
+			if !slices.Contains(needTrials, v.Claim) {
+				needTrials = append(needTrials, v.Claim)
 			}
 			continue
 		case v.Limit != "":
@@ -128,13 +129,12 @@ func printBriefly(out io.Writer, all []results.Verdict) {
 		}
 		printWrapped(out, text)
 	}
-	if open != nil {
-		printWrapped(out, "not measured, because the rules ask for more trials: "+strings.Join(open, ", "))
+	if needTrials != nil {
+		printWrapped(out, "not measured, because the rules ask for more trials: "+strings.Join(needTrials, ", "))
 	}
 }
 
-// printVerdicts writes what the data say of each claim, by what rule, and the
-// numbers that decided.
+// printVerdicts prints each verdict with its rule and the numbers that it is based on.
 func printVerdicts(out io.Writer, all []results.Verdict) {
 	for _, v := range all {
 		fmt.Fprintf(out, "\n%s %s: %s", v.Claim, v.Verdict, v.Says)
@@ -152,16 +152,16 @@ func printVerdicts(out io.Writer, all []results.Verdict) {
 			fmt.Fprintf(out, "  refuted: %s\n", oneLine(v.RefutedBy))
 		}
 		for _, n := range v.Numbers {
-			fmt.Fprintf(out, "  %s = %s", n.Of, decided(n.Value, "censored"))
+			fmt.Fprintf(out, "  %s = %s", n.Of, formatFinite(n.Value, "censored"))
 			if n.Interval != nil {
-				fmt.Fprintf(out, " [%s, %s]", decided(n.Interval[0], "no bound"), decided(n.Interval[1], "no bound"))
+				fmt.Fprintf(out, " [%s, %s]", formatFinite(n.Interval[0], "no bound"), formatFinite(n.Interval[1], "no bound"))
 			}
 			fmt.Fprintf(out, " (n = %d)\n", n.N)
 		}
 	}
 }
 
-func decided(x results.Number, none string) string {
+func formatFinite(x results.Number, none string) string {
 	if !analysis.Finite(x) {
 		return none
 	}

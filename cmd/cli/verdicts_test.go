@@ -9,8 +9,8 @@ import (
 	"raftzab/results"
 )
 
-// judging is small with claims: one that holds, one that does not, one of too few trials.
-const judging = `claims = ["R3", "E4", "E3"]
+// withClaims is small with three claims: one holds, one does not, and one has too few trials.
+const withClaims = `claims = ["R3", "E4", "E3"]
 ` + small + `[[verdict]]
 claim = "R3"
 says = "Somebody is elected."
@@ -30,8 +30,8 @@ holds = "min(zab.vote_ms) >= 200"
 `
 
 func TestRunJudgesItsClaims(t *testing.T) {
-	smallFile(t, judging)
-	summary := held(t, "run", "small.toml", "--out", "out", "--verbose")
+	smallFile(t, withClaims)
+	summary := mustRun(t, "run", "small.toml", "--out", "out", "--verbose")
 	data := load(t, filepath.Join("out", "small"))
 	var got []string
 	for _, v := range data.Manifest.Verdicts {
@@ -53,36 +53,36 @@ func TestRunJudgesItsClaims(t *testing.T) {
 		}
 	}
 
-	// Judged again from the files, the same.
-	again := held(t, "verdicts", filepath.Join("out", "small"))
+	// Judging the files again gives the same verdicts.
+	again := mustRun(t, "verdicts", filepath.Join("out", "small"))
 	if _, printed, _ := strings.Cut(again, "\n\n"); printed == "" || !strings.Contains(summary, printed) {
 		t.Errorf("judged again:\n%s\nby the run:\n%s", again, summary)
 	}
 
-	// In short.
+	// Check the brief output.
 	short := "R3 holds: Somebody is elected.\nE4 refuted: Zab is quicker than light.\nnot measured, because the rules ask for more trials: E3\nfigures: out/small/figures\n"
-	if out := held(t, "run", "small.toml", "--out", "out", "--force"); !strings.HasSuffix(filepath.ToSlash(out), short) {
+	if out := mustRun(t, "run", "small.toml", "--out", "out", "--force"); !strings.HasSuffix(filepath.ToSlash(out), short) {
 		t.Errorf("want\n%s at the end of\n%s", short, out)
 	}
 
-	// By other rules.
-	file(t, "other.toml", strings.Replace(judging, "< 0", "> 0", 1))
-	if out := held(t, "verdicts", filepath.Join("out", "small"), "--rules", "other.toml"); !strings.Contains(out, "E4 holds") {
+	// Judge by other rules.
+	file(t, "other.toml", strings.Replace(withClaims, "< 0", "> 0", 1))
+	if out := mustRun(t, "verdicts", filepath.Join("out", "small"), "--rules", "other.toml"); !strings.Contains(out, "E4 holds") {
 		t.Errorf("by other rules:\n%s", out)
 	}
 
-	// Without the data, those of the run.
+	// Without data files, the command prints the verdicts of the run.
 	if err := os.Remove(filepath.Join("out", "small", "trials-sim-zab.csv")); err != nil {
 		t.Fatal(err)
 	}
-	if out := held(t, "verdicts", filepath.Join("out", "small")); out != again {
+	if out := mustRun(t, "verdicts", filepath.Join("out", "small")); out != again {
 		t.Errorf("without data:\n%s\nwith:\n%s", out, again)
 	}
 }
 
 func TestVerdictsOfDataThatDoNotComeAgainAreInTheRun(t *testing.T) {
-	smallFile(t, strings.ReplaceAll(strings.Replace(judging, `"etcd"`, `"hashicorp"`, 1), "max(zab.elect_ms) < 0", "max(hashicorp.elect_ms) < 0"))
-	held(t, "run", "small.toml", "--out", "out")
+	smallFile(t, strings.ReplaceAll(strings.Replace(withClaims, `"etcd"`, `"hashicorp"`, 1), "max(zab.elect_ms) < 0", "max(hashicorp.elect_ms) < 0"))
+	mustRun(t, "run", "small.toml", "--out", "out")
 	data := load(t, filepath.Join("out", "small"))
 	if v := data.Run.Verdicts; len(v) != 1 || v[0].Claim != "E4" || v[0].Verdict != results.Refuted || v[0].Repeat != results.Distribution {
 		t.Errorf("run.json has %+v", v)

@@ -44,7 +44,7 @@ Without DIR it uses your own results, results/*, or the reference results if the
   raftzab verify --all results/election-latency`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dirs, err := resultsFolders("verify", args, cmd.ErrOrStderr())
-			if err := errors.Join(err, validJobs(cmd, jobs)); err != nil {
+			if err := errors.Join(err, checkJobs(cmd, jobs)); err != nil {
 				return err
 			}
 			flags := "--all"

@@ -11,8 +11,8 @@ import (
 
 func TestVerifyTellsWhatIsDifferent(t *testing.T) {
 	smallFile(t, busy)
-	held(t, "run", "small.toml", "--out", "results", "--trials", "5", "--set", "network.delay=uniform(1ms, 6ms)")
-	out := held(t, "verify")
+	mustRun(t, "run", "small.toml", "--out", "results", "--trials", "5", "--set", "network.delay=uniform(1ms, 6ms)")
+	out := mustRun(t, "verify")
 	if strings.Count(out, "same  results/small/") != 9 || strings.Count(out, "same  verdict on R3 in results/small: Reads are answered.") != 1 || strings.Contains(out, "different") {
 		t.Errorf("it says\n%s", out)
 	}
@@ -39,11 +39,11 @@ func TestVerifyTellsWhatIsDifferent(t *testing.T) {
 	}
 }
 
-// A budget for next to nothing has one cell, another one with another seed, and the first
-// line is the command that has the same again.
+// A tiny budget checks one cell, which depends on the seed. The first line of output is the command that
+// repeats the sample.
 func TestASampleComesAgainBySeed(t *testing.T) {
 	smallFile(t, small)
-	held(t, "run", "small.toml", "--out", "results")
+	mustRun(t, "run", "small.toml", "--out", "results")
 	seen := map[string]bool{}
 	for seed := range 20 {
 		code, out, errs := raftzab("verify", "--budget", "1ns", "--seed", fmt.Sprint(seed))
@@ -51,7 +51,7 @@ func TestASampleComesAgainBySeed(t *testing.T) {
 			t.Fatalf("exit %d\n%s%s", code, out, errs)
 		}
 		first, _, _ := strings.Cut(errs, ": ")
-		if again := held(t, strings.Fields(first)[1:]...); again != out {
+		if again := mustRun(t, strings.Fields(first)[1:]...); again != out {
 			t.Errorf("%s\nhas\n%s, and the first time it was\n%s", first, again, out)
 		}
 		seen[out] = true

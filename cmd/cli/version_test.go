@@ -80,7 +80,8 @@ func TestEveryBuildNamesItsCommitAndOnlyCodeMakesResultsOld(t *testing.T) {
 		if err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
-		if d, err = results.Describe(filepath.Join(elsewhere, "hops")); err != nil {
+		d, err = results.Describe(filepath.Join(elsewhere, "hops"))
+		if err != nil {
 			t.Fatal(err)
 		}
 		return !strings.Contains(string(out), "to run it again"), d

@@ -1,4 +1,4 @@
-// Package fingerprint finds out in a short time whether this program still reproduces simulated results.
+// Package fingerprint quickly checks whether this program still reproduces simulated results.
 package fingerprint
 
 import (
@@ -16,12 +16,12 @@ import (
 	"raftzab/results"
 )
 
-// sample is the least number of trials in the fingerprint of a scenario with short trials. A few single
-// trials can all lack an event, such as a heartbeat between writes.
-const sample = 32
+// minTrials is the minimum number of trials in the fingerprint of a scenario with short trials. With fewer,
+// all trials could miss an event, such as a heartbeat between writes.
+const minTrials = 32
 
-// Of returns a hash of the events and rows of the first trials of every reproducible cell of a scenario.
-// It is empty if there are no such cells.
+// Of returns a hash of the events and rows of the first trials of every reproducible cell of a scenario. The
+// hash is empty if there are no such cells.
 func Of(ctx context.Context, s *scenario.Scenario) (string, error) {
 	cells := slices.DeleteFunc(slices.Clone(s.Cells), func(c run.Cell) bool { return results.RepeatOf(string(c.Mode), c.System) != results.Bytes })
 	if len(cells) == 0 {
@@ -35,8 +35,8 @@ func Of(ctx context.Context, s *scenario.Scenario) (string, error) {
 		}
 	}
 	for _, cell := range cells {
-		trials := min(cell.Trials, (sample+len(cells)-1)/len(cells))
-		if cell.Settings.Observe > 0 { // such a trial is long
+		trials := min(cell.Trials, (minTrials+len(cells)-1)/len(cells))
+		if cell.Settings.Observe > 0 { // trials with an observation period are long
 			trials = 1
 		}
 		for trial := range trials {
@@ -48,8 +48,8 @@ func Of(ctx context.Context, s *scenario.Scenario) (string, error) {
 	return hex.EncodeToString(h.Sum(nil)[:16]), nil
 }
 
-// writeRows writes the fields that a data file has of some rows. It leaves out empty ones, so that a new
-// column changes only the fingerprints of scenarios that fill it.
+// writeRows writes the fields of rows that a data file would contain. It omits empty fields, so a new column
+// changes only the fingerprints of scenarios that fill it.
 func writeRows(w io.Writer, rows reflect.Value, asked []string) {
 	for _, row := range rows.Seq2() {
 		for i := range row.NumField() {

@@ -11,19 +11,21 @@ import (
 	"raftzab/results"
 )
 
-// A pace reckons how long a run takes: what cells took the last time, by as much as those
-// that have ended were quicker or slower this time.
-type pace struct {
-	expected map[*run.Cell]time.Duration // of those that have not ended
-	asked    [2]time.Duration            // expected of those that have: simulated, live
-	spent    [2]time.Duration            // and what they took
+// An estimator predicts the remaining time of a run. It starts from the times that the cells took in an
+// earlier run. It scales these by the ratio of actual to expected time of the finished cells. Simulated and
+// live cells have separate ratios.
+type estimator struct {
+	expected  map[*run.Cell]time.Duration // expected time of each unfinished cell
+	predicted [2]time.Duration            // expected time of the finished cells, by modeIndex
+	actual    [2]time.Duration            // actual time of the finished cells, by modeIndex
 }
 
-// guess is what a simulated trial takes of which nothing is known.
-const guess = 5 * time.Millisecond
+// defaultTrialTime is the assumed time of a simulated trial if there is no earlier run.
+const defaultTrialTime = 5 * time.Millisecond
 
-// expect reckons with a scenario, by the first of the folders that holds a run of it.
-func (p *pace) expect(s *scenario.Scenario, shard [2]int, folders []string) {
+// addScenario adds the cells of a scenario to the estimate. It uses the first folder that holds a run of the
+// scenario.
+func (p *estimator) addScenario(s *scenario.Scenario, shard [2]int, folders []string) {
 	var known []results.CellRun
 	for _, dir := range folders {
 		if d, err := results.Describe(filepath.Join(dir, s.Name)); err == nil && len(d.Run.Cells) > 0 {
@@ -31,23 +33,24 @@ func (p *pace) expect(s *scenario.Scenario, shard [2]int, folders []string) {
 			break
 		}
 	}
-	share := run.Options{Shard: shard}
+	shardOptions := run.Options{Shard: shard}
 	for i := range s.Cells {
 		cell := &s.Cells[i]
-		p.expected[cell] = Cost(cell, share.Trials(cell), known)
+		p.expected[cell] = EstimateCell(cell, shardOptions.Trials(cell), known)
 	}
 }
 
-// Cost is what so many trials of a cell took the last time.
-func Cost(cell *run.Cell, trials int, known []results.CellRun) time.Duration {
-	reckoned := time.Duration(trials) * guess
+// EstimateCell returns the expected time for the given number of trials of a cell. It scales the cell's time
+// in known, the cells of an earlier run. If known lacks the cell, it uses a default estimate.
+func EstimateCell(cell *run.Cell, trials int, known []results.CellRun) time.Duration {
+	fallback := time.Duration(trials) * defaultTrialTime
 	if cell.Mode == run.Live {
-		reckoned = run.Estimate(cell)
+		fallback = run.Estimate(cell)
 	}
 	for _, c := range known {
 		if c.Rows > 0 && c.Mode == string(cell.Mode) && c.Case == cell.Case && c.System == cell.System && slices.Equal(c.Swept, cell.Swept) {
 			rows, all := trials*len(cell.Passes()), time.Duration(c.Seconds*float64(time.Second))
-			if cell.Mode == run.Live && !cell.Turns { // each time it boots it runs one trial that is not counted
+			if cell.Mode == run.Live && !cell.Turns { // each boot runs one warm-up trial that is not counted
 				boots := max(1, cell.Boots)
 				boot := min(time.Duration(boots)*run.Boot, all/2)
 				return boot + (all-boot)*time.Duration(rows+boots)/time.Duration(c.Rows+boots)
@@ -55,44 +58,46 @@ func Cost(cell *run.Cell, trials int, known []results.CellRun) time.Duration {
 			return all * time.Duration(rows) / time.Duration(c.Rows)
 		}
 	}
-	return reckoned
+	return fallback
 }
 
-// left is how long all takes that has not ended, when a part of these cells has.
-func (p *pace) left(part float64, now ...*run.Cell) (left time.Duration) {
+// remaining returns the expected time of all unfinished cells. part is the fraction of the running cells'
+// trials that are already done.
+func (p *estimator) remaining(part float64, running ...*run.Cell) (remaining time.Duration) {
 	factor := [2]float64{1, 1}
 	for i := range factor {
-		if p.asked[i] > 0 {
-			factor[i] = float64(p.spent[i]) / float64(p.asked[i])
+		if p.predicted[i] > 0 {
+			factor[i] = float64(p.actual[i]) / float64(p.predicted[i])
 		}
 	}
 	for cell, d := range p.expected {
-		left += time.Duration(float64(d) * factor[kind(cell)])
+		remaining += time.Duration(float64(d) * factor[modeIndex(cell)])
 	}
-	for _, cell := range now {
-		left -= time.Duration(float64(p.expected[cell]) * part * factor[kind(cell)])
+	for _, cell := range running {
+		remaining -= time.Duration(float64(p.expected[cell]) * part * factor[modeIndex(cell)])
 	}
-	return left
+	return remaining
 }
 
-// took learns what a part of cells took that have ended.
-func (p *pace) took(d time.Duration, part float64, cells ...*run.Cell) {
+// recordFinished records that cells have ended after the time d. part is the fraction of their trials that
+// this process ran.
+func (p *estimator) recordFinished(d time.Duration, part float64, cells ...*run.Cell) {
 	for _, cell := range cells {
-		p.asked[kind(cell)] += time.Duration(float64(p.expected[cell]) * part)
+		p.predicted[modeIndex(cell)] += time.Duration(float64(p.expected[cell]) * part)
 		delete(p.expected, cell)
 	}
-	p.spent[kind(cells[0])] += d
+	p.actual[modeIndex(cells[0])] += d
 }
 
-func kind(cell *run.Cell) int {
+func modeIndex(cell *run.Cell) int {
 	if cell.Mode == run.Live {
 		return 1
 	}
 	return 0
 }
 
-// Rough rounds to what an estimate is worth.
-func Rough(d time.Duration) string {
+// FormatEstimate formats an estimated duration with suitably low precision.
+func FormatEstimate(d time.Duration) string {
 	switch {
 	case d >= 10*time.Minute:
 		return fmt.Sprintf("%.0f min", d.Minutes())

@@ -1,4 +1,4 @@
-// Package progress shows how far a run is, and estimates the remaining time.
+// Package progress shows the progress of a run and estimates the remaining time.
 package progress
 
 import (
@@ -21,75 +21,78 @@ import (
 type Display struct {
 	Quiet bool // print no line when a cell ends
 
-	out       io.Writer
-	watching  bool
-	scenarios int
-	number    int // of the present one, from 1
-	pace      pace
+	out        io.Writer
+	isTerminal bool
+	scenarios  int
+	number     int // number of the current scenario, from 1
+	estimate   estimator
 
-	all   *mpb.Progress // of the present cells
-	bar   *mpb.Bar
-	total int // their trials
-	ran   int // of these, in this process
-	cells []*run.Cell
-	began time.Time
+	bars    *mpb.Progress // container of the current bar
+	bar     *mpb.Bar
+	total   int // number of trials of the current cells
+	ran     int // number of those trials that this process has run
+	cells   []*run.Cell
+	started time.Time
 }
 
 // New returns a Display that writes to w. It estimates the time of a scenario from the first of the results
 // folders that has a run of it.
 func New(w io.Writer, scenarios []*scenario.Scenario, shard [2]int, folders ...string) *Display {
-	p := &Display{out: w, watching: terminal(w), scenarios: len(scenarios), pace: pace{expected: map[*run.Cell]time.Duration{}}}
+	p := &Display{out: w, isTerminal: isTerminal(w), scenarios: len(scenarios), estimate: estimator{expected: map[*run.Cell]time.Duration{}}}
 	for _, s := range scenarios {
-		p.pace.expect(s, shard, folders)
+		p.estimate.addScenario(s, shard, folders)
 	}
 	return p
 }
 
 // Skip removes cells that will not run from the estimate.
 func (p *Display) Skip(skipped func(*run.Cell) bool) {
-	maps.DeleteFunc(p.pace.expected, func(cell *run.Cell, _ time.Duration) bool { return skipped(cell) })
+	maps.DeleteFunc(p.estimate.expected, func(cell *run.Cell, _ time.Duration) bool { return skipped(cell) })
 }
 
-// Announce says how many scenarios run, and how long this takes.
+// Announce prints the number of scenarios and the expected time, if there are several scenarios.
 func (p *Display) Announce() {
 	if p.scenarios > 1 {
-		fmt.Fprintf(p.out, "%d scenarios, about %s\n", p.scenarios, Rough(p.pace.left(0)))
+		fmt.Fprintf(p.out, "%d scenarios, about %s\n", p.scenarios, FormatEstimate(p.estimate.remaining(0)))
 	}
 }
 
 // StartScenario begins the next scenario.
 func (p *Display) StartScenario(s *scenario.Scenario) {
-	if p.number++; !p.Quiet || p.scenarios == 1 {
-		fmt.Fprintf(p.out, "%s%s: %s, about %s left\n", p.where(), s.Name, s.Title, Rough(p.pace.left(0)))
+	p.number++
+	if !p.Quiet || p.scenarios == 1 {
+		fmt.Fprintf(p.out, "%s%s: %s, about %s left\n", p.prefix(), s.Name, s.Title, FormatEstimate(p.estimate.remaining(0)))
 	}
 }
 
-// where says which scenario this is, where there are several.
-func (p *Display) where() string {
+// prefix returns the position of the current scenario, such as "2/5 ". It returns "" if only one scenario
+// runs.
+func (p *Display) prefix() string {
 	if p.scenarios < 2 {
 		return ""
 	}
 	return fmt.Sprintf("%d/%d ", p.number, p.scenarios)
 }
 
-// StartCells begins one cell, or several that take turns. Of their total trials, some are already finished.
+// StartCells begins a batch of cells. total is the number of their trials, including the finished ones from
+// earlier runs.
 func (p *Display) StartCells(cells []*run.Cell, total, finished int) {
 	if p == nil {
 		return
 	}
-	p.total, p.ran, p.cells, p.began = total, 0, cells, time.Now()
-	if !p.watching || finished == p.total {
+	p.total, p.ran, p.cells, p.started = total, 0, cells, time.Now()
+	if !p.isTerminal || finished == p.total {
 		return
 	}
 	name := cells[0].String()
 	if len(cells) > 1 {
 		name = fmt.Sprintf("%s: %d cells in turns", cells[0].Scenario, len(cells))
 	}
-	p.all = mpb.New(mpb.WithOutput(p.out), mpb.WithAutoRefresh())
-	p.bar = p.all.AddBar(int64(p.total), mpb.BarRemoveOnComplete(),
-		mpb.PrependDecorators(decor.Name(p.where()+name+" "), decor.CountersNoUnit("%d / %d trials")),
+	p.bars = mpb.New(mpb.WithOutput(p.out), mpb.WithAutoRefresh())
+	p.bar = p.bars.AddBar(int64(p.total), mpb.BarRemoveOnComplete(),
+		mpb.PrependDecorators(decor.Name(p.prefix()+name+" "), decor.CountersNoUnit("%d / %d trials")),
 		mpb.AppendDecorators(decor.AverageSpeed(0, "%.0f/s "), decor.Any(func(s decor.Statistics) string {
-			return Rough(p.pace.left(float64(s.Current)/float64(s.Total), p.cells...)) + " left"
+			return FormatEstimate(p.estimate.remaining(float64(s.Current)/float64(s.Total), p.cells...)) + " left"
 		})))
 	p.bar.SetRefill(int64(finished))
 	p.bar.SetCurrent(int64(finished))
@@ -115,28 +118,28 @@ func (p *Display) EndCells(sums []*run.Summary) {
 		if !p.bar.Completed() {
 			p.bar.Abort(true)
 		}
-		p.all.Wait()
+		p.bars.Wait()
 		p.bar = nil
 	}
-	p.pace.took(time.Since(p.began), float64(p.ran)/float64(max(1, p.total)), p.cells...)
+	p.estimate.recordFinished(time.Since(p.started), float64(p.ran)/float64(max(1, p.total)), p.cells...)
 	if p.Quiet {
 		return
 	}
 	for i, s := range sums {
-		fmt.Fprintf(p.out, "%s%s: %d rows in %v", p.where(), s.Cell, s.Rows, s.Wall.Round(10*time.Millisecond))
+		fmt.Fprintf(p.out, "%s%s: %d rows in %v", p.prefix(), s.Cell, s.Rows, s.Wall.Round(10*time.Millisecond))
 		for _, o := range []results.Outcome{results.Censored, results.Violated, results.Failed} {
 			if n := s.Counts[o]; n > 0 {
 				fmt.Fprintf(p.out, ", %d %s", n, o)
 			}
 		}
-		if left := p.pace.left(0); i == len(sums)-1 && !p.watching && left >= time.Second {
-			fmt.Fprintf(p.out, "; about %s left", Rough(left))
+		if left := p.estimate.remaining(0); i == len(sums)-1 && !p.isTerminal && left >= time.Second {
+			fmt.Fprintf(p.out, "; about %s left", FormatEstimate(left))
 		}
 		fmt.Fprintln(p.out)
 	}
 }
 
-func terminal(w io.Writer) bool {
+func isTerminal(w io.Writer) bool {
 	f, ok := w.(*os.File)
 	if !ok {
 		return false

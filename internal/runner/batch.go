@@ -11,173 +11,178 @@ import (
 	"raftzab/results"
 )
 
-// cells measures all cells, batch by batch, until one is interrupted.
-func (m *measuring) cells() error {
-	for _, batch := range batches(m.s.Cells) {
-		if err := m.batch(batch); err != nil {
+// runCells runs all cells, batch by batch. It stops after an error or an interrupted batch.
+func (sr *scenarioRun) runCells() error {
+	for _, batch := range batches(sr.s.Cells) {
+		if err := sr.runBatch(batch); err != nil {
 			return err
 		}
-		if m.manifest.Interrupted {
+		if sr.manifest.Interrupted {
 			break
 		}
 	}
 	return nil
 }
 
-// A turn is a cell that is measured, alone or in turns with others.
-type turn struct {
-	cell   *run.Cell
-	number int // in the scenario
-	system *run.System
-	rows   *analysis.Cell
-	kept   *kept
-	to     *outputs
-	base   int // position of its first trial in the files
-	total  int // trials of this process
+// A cellRun is the state of one cell while its trials run.
+type cellRun struct {
+	cell     *run.Cell
+	index    int // index of the cell in the scenario
+	system   *run.System
+	rows     *analysis.Cell
+	finished *finishedTrials
+	outputs  *outputs
+	base     int // position of the cell's first trial in the data files
+	total    int // number of trials that belong to this process
 }
 
-// batch measures one cell, or several that take turns.
-func (m *measuring) batch(numbers []int) error {
-	var turns []*turn
+// runBatch runs the cells with the given indexes: one cell, or several live cells that share a batch.
+func (sr *scenarioRun) runBatch(indexes []int) error {
+	var runs []*cellRun
 	var cells []*run.Cell
 	var options []run.Options
-	total, finished := 0, 0 // trials
-	ctx, stop := context.WithCancel(m.ctx)
+	total, finished := 0, 0 // numbers of trials in the batch
+	ctx, stop := context.WithCancel(sr.ctx)
 	defer stop()
-	var writing error // the first error; on a full disk each trial would have its own
-	wrote := func(err error) {
-		if err != nil && writing == nil {
-			writing = err
+	var writeErr error // only the first error, because a full disk fails every write
+	checkWrite := func(err error) {
+		if err != nil && writeErr == nil {
+			writeErr = err
 			stop()
 		}
 	}
-	for _, number := range numbers {
-		t, err := m.begin(number)
+	for _, index := range indexes {
+		c, err := sr.startCell(index)
 		if err != nil {
 			return err
 		}
-		if t == nil {
+		if c == nil {
 			continue
 		}
-		turns, cells = append(turns, t), append(cells, t.cell)
-		total, finished = total+t.total, finished+len(t.kept.trials)
-		options = append(options, run.Options{Jobs: m.Jobs, Shard: m.shard, Kept: t.kept.trials,
-			Ended: func(i int, told *run.TrialResult) {
-				wrote(m.take(t, i, told))
-				if m.journal != nil && !failed(told) {
-					wrote(m.journal.Keep(t.number, t.to.keep(i, told)))
+		runs, cells = append(runs, c), append(cells, c.cell)
+		total, finished = total+c.total, finished+len(c.finished.trials)
+		options = append(options, run.Options{Jobs: sr.Jobs, Shard: sr.shard, Kept: c.finished.trials,
+			Ended: func(i int, result *run.TrialResult) {
+				checkWrite(sr.recordTrial(c, i, result))
+				if sr.journal != nil && !trialFailed(result) {
+					checkWrite(sr.journal.Keep(c.index, c.outputs.toJournal(i, result)))
 				}
-				m.progress.TrialDone()
+				sr.progress.TrialDone()
 			}, Visible: func(rows []results.Visibility) {
-				if w := t.to.visible; w != nil {
-					wrote(w.Put(t.base, rows...))
+				if w := c.outputs.visible; w != nil {
+					checkWrite(w.Put(c.base, rows...))
 				}
 			}})
 	}
-	if len(turns) == 0 {
+	if len(runs) == 0 {
 		return nil
 	}
 	if cells[0].Mode == run.Live {
-		defer keepRoom()()
+		defer raiseMemoryLimit()()
 	}
-	m.progress.StartCells(cells, total, finished)
-	sums, err := measure(ctx, cells, options)
-	if writing != nil {
-		return writeFailure(writing)
+	sr.progress.StartCells(cells, total, finished)
+	sums, err := runTrials(ctx, cells, options)
+	if writeErr != nil {
+		return writeFailure(writeErr)
 	}
-	if m.failed = errors.Join(m.failed, err); err != nil {
-		m.manifest.Interrupted = errors.Is(err, run.ErrInterrupted)
-		if !m.manifest.Interrupted {
-			m.world.Warnings = append(m.world.Warnings, err.Error())
-			fmt.Fprintln(m.Log, err)
+	sr.trialErr = errors.Join(sr.trialErr, err)
+	if err != nil {
+		sr.manifest.Interrupted = errors.Is(err, run.ErrInterrupted)
+		if !sr.manifest.Interrupted {
+			sr.runInfo.Warnings = append(sr.runInfo.Warnings, err.Error())
+			fmt.Fprintln(sr.Log, err)
 		}
 	}
-	for i, t := range turns {
-		origin := m.originOf(t, sums[i])
-		if m.journal != nil && len(t.kept.trials) < t.total {
-			wrote(m.journal.Note(t.number, session(sums[i], origin)))
+	for i, c := range runs {
+		origin := sr.originOf(c, sums[i])
+		if sr.journal != nil && len(c.finished.trials) < c.total {
+			checkWrite(sr.journal.Note(c.index, newSession(sums[i], origin)))
 		}
-		t.kept.absorb(sums[i])
+		c.finished.addToSummary(sums[i])
 		if live := sums[i].Live; live != nil {
-			t.rows.Disturbed = live.Kept
+			c.rows.Disturbed = live.Kept
 		}
-		m.world.Violated += sums[i].Counts[results.Violated]
-		m.measured = append(m.measured, Cell{t.cell, t.rows})
-		m.broken = append(m.broken, sums[i].Breaches...)
-		wrote(note(&m.manifest, &m.world, t.system, t.cell, sums[i], origin))
+		sr.runInfo.Violated += sums[i].Counts[results.Violated]
+		sr.measured = append(sr.measured, Cell{c.cell, c.rows})
+		sr.violations = append(sr.violations, sums[i].Breaches...)
+		checkWrite(recordCell(&sr.manifest, &sr.runInfo, c.system, c.cell, sums[i], origin))
 	}
-	m.progress.EndCells(sums)
-	if writing != nil {
-		return writeFailure(writing)
+	sr.progress.EndCells(sums)
+	if writeErr != nil {
+		return writeFailure(writeErr)
 	}
 	return nil
 }
 
-// begin makes ready to measure a cell, and takes over what has ended before; nil where
-// the cell is not to be measured.
-func (m *measuring) begin(number int) (*turn, error) {
-	cell := &m.s.Cells[number]
-	if m.only != nil && !m.only(cell) {
+// startCell opens the data files of a cell and records the trials that are already finished. It returns nil
+// if the cell is not selected or cannot run here.
+func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
+	cell := &sr.s.Cells[index]
+	if sr.selected != nil && !sr.selected(cell) {
 		return nil, nil
 	}
 	system, err := run.Lookup(cell.System)
 	if err != nil {
 		return nil, err
 	}
-	t := &turn{cell: cell, number: number, system: system, rows: &analysis.Cell{ID: IDOf(cell)}, kept: &kept{}}
-	share := run.Options{Shard: m.shard}
-	t.total = share.Trials(cell)
+	c := &cellRun{cell: cell, index: index, system: system, rows: &analysis.Cell{ID: IDOf(cell)}, finished: &finishedTrials{}}
+	shardOptions := run.Options{Shard: sr.shard}
+	c.total = shardOptions.Trials(cell)
 	file := results.TrialsName(string(cell.Mode), cell.System)
-	if why := m.lacking(cell); why != "" {
-		return nil, m.leaveOut(cell, system, why)
+	if why := sr.skipReason(cell); why != "" {
+		return nil, sr.skipCell(cell, system, why)
 	}
-	t.base, m.used[file] = m.used[file], m.used[file]+max(1, t.total)
-	if t.to = m.writers[file]; t.to == nil {
-		if t.to, err = open(m.folder, m.s, cell); err != nil {
+	c.base, sr.nextPosition[file] = sr.nextPosition[file], sr.nextPosition[file]+max(1, c.total)
+	c.outputs = sr.writers[file]
+	if c.outputs == nil {
+		c.outputs, err = openOutputs(sr.folder, sr.s, cell)
+		if err != nil {
 			return nil, err
 		}
-		m.writers[file] = t.to
+		sr.writers[file] = c.outputs
 	}
-	if m.earlier != nil {
-		if t.kept, err = m.earlier(number, t.to); err != nil {
+	if sr.loadFinished != nil {
+		c.finished, err = sr.loadFinished(index, c.outputs)
+		if err != nil {
 			return nil, err
 		}
-		for i, told := range t.kept.trials {
-			if err := m.take(t, i, told); err != nil {
+		for i, result := range c.finished.trials {
+			if err := sr.recordTrial(c, i, result); err != nil {
 				return nil, err
 			}
 		}
 	}
-	return t, nil
+	return c, nil
 }
 
-// take takes in what the i-th of this process's trials of a cell has to say.
-func (m *measuring) take(t *turn, i int, told *run.TrialResult) (err error) {
-	for i := range told.Rows {
-		t.rows.Add(&told.Rows[i])
+// recordTrial adds the result of this process's i-th trial of a cell to the rows in memory and to the data
+// files.
+func (sr *scenarioRun) recordTrial(c *cellRun, i int, result *run.TrialResult) (err error) {
+	for i := range result.Rows {
+		c.rows.Add(&result.Rows[i])
 	}
-	m.data.Add(told.Rows...)
-	m.data.AddReads(told.Reads...)
-	for _, f := range t.to.files {
-		err = errors.Join(err, f.put(t.base+i, told))
+	sr.data.Add(result.Rows...)
+	sr.data.AddReads(result.Reads...)
+	for _, f := range c.outputs.files {
+		err = errors.Join(err, f.put(c.base+i, result))
 	}
 	return err
 }
 
-// leaveOut notes that a system cannot run here.
-func (m *measuring) leaveOut(cell *run.Cell, system *run.System, why string) error {
-	if left := (results.LeftOut{Mode: string(cell.Mode), System: cell.System, Reason: why}); !slices.Contains(m.world.LeftOut, left) {
-		m.world.LeftOut = append(m.world.LeftOut, left)
-		if !slices.Contains(m.skipped, left) {
-			m.skipped = append(m.skipped, left)
-			fmt.Fprintf(m.Log, "%s is skipped: %s\n", cell.System, why)
+// skipCell records that the system of a cell cannot run here. It logs each reason once per job.
+func (sr *scenarioRun) skipCell(cell *run.Cell, system *run.System, why string) error {
+	if left := (results.LeftOut{Mode: string(cell.Mode), System: cell.System, Reason: why}); !slices.Contains(sr.runInfo.LeftOut, left) {
+		sr.runInfo.LeftOut = append(sr.runInfo.LeftOut, left)
+		if !slices.Contains(sr.skipped, left) {
+			sr.skipped = append(sr.skipped, left)
+			fmt.Fprintf(sr.Log, "%s is skipped: %s\n", cell.System, why)
 		}
 	}
-	return note(&m.manifest, &m.world, system, cell, nil, nil)
+	return recordCell(&sr.manifest, &sr.runInfo, system, cell, nil, nil)
 }
 
-// batches puts the numbers of live cells together that follow each other and take turns in the
-// same way.
+// batches groups the indexes of cells. Consecutive live cells with the same value of Turns form one batch.
+// Every other cell is a batch of its own.
 func batches(cells []run.Cell) (all [][]int) {
 	for i := range cells {
 		if n := len(all); i > 0 && cells[i].Mode == run.Live && cells[i-1].Mode == run.Live && cells[i].Turns == cells[i-1].Turns {
@@ -189,8 +194,8 @@ func batches(cells []run.Cell) (all [][]int) {
 	return all
 }
 
-// measure runs one simulated cell, or live ones that take turns.
-func measure(ctx context.Context, cells []*run.Cell, options []run.Options) ([]*run.Summary, error) {
+// runTrials runs the trials of one batch and returns a summary for each cell.
+func runTrials(ctx context.Context, cells []*run.Cell, options []run.Options) ([]*run.Summary, error) {
 	if cells[0].Mode == run.Live {
 		return run.Turns(ctx, cells, options)
 	}

@@ -12,33 +12,34 @@ import (
 	"raftzab/results"
 )
 
-// commit writes manifest, summary and figures, and then replaces the results of the folder. It returns
-// where the new results are.
-func (m *measuring) commit(home *store.Run) (dir string, hasFigures bool, err error) {
-	if err := m.folder.Place(m.manifest, m.world); err != nil {
-		m.folder.Abandon()
+// commit writes the manifest, the summary and the figures, and then replaces the old results in the folder.
+// It returns the folder that holds the new results.
+func (sr *scenarioRun) commit(dest *store.Run) (dir string, hasFigures bool, err error) {
+	if err := sr.folder.Place(sr.manifest, sr.runInfo); err != nil {
+		sr.folder.Abandon()
 		return "", false, writeFailure(err)
 	}
-	written, undrawn := marks.Draw(marks.Request{Dir: home.Staged(), Scenario: m.s.Text, Beside: m.beside})
-	if undrawn != nil {
-		undrawn = exit.Errorf(exit.Environment, "%s: cannot draw the figures: %w\nthe trials are kept: correct this, then run the same command again", m.s.Name, undrawn)
+	written, drawErr := marks.Draw(marks.Request{Dir: dest.Staged(), Scenario: sr.s.Text, Beside: sr.scenarioFS})
+	if drawErr != nil {
+		drawErr = exit.Errorf(exit.Environment, "%s: cannot draw the figures: %w\nthe trials are kept: correct this, then run the same command again", sr.s.Name, drawErr)
 	}
-	if err := errors.Join(m.keepConfirmation(home), m.folder.Close()); err != nil {
-		return "", false, errors.Join(undrawn, writeFailure(err))
+	if err := errors.Join(sr.keepConfirmation(dest), sr.folder.Close()); err != nil {
+		return "", false, errors.Join(drawErr, writeFailure(err))
 	}
-	nothingRan := len(m.world.Cells) == 0 && store.Finished(home.Dir)
-	complete := undrawn == nil && m.failed == nil && !m.stranded && !nothingRan
-	if dir, err = home.Commit(complete); err != nil {
-		return "", false, errors.Join(undrawn, writeFailure(err))
+	nothingRan := len(sr.runInfo.Cells) == 0 && store.Finished(dest.Dir)
+	complete := drawErr == nil && sr.trialErr == nil && !sr.unresumable && !nothingRan
+	dir, err = dest.Commit(complete)
+	if err != nil {
+		return "", false, errors.Join(drawErr, writeFailure(err))
 	}
-	m.written[m.s.Name] = dir
-	if dir != home.Dir {
-		fmt.Fprintf(m.Log, "%s: this run is not complete, so the results in %s stay; its finished trials are in %s\n", m.s.Name, home.Dir, dir)
+	sr.written[sr.s.Name] = dir
+	if dir != dest.Dir {
+		fmt.Fprintf(sr.Log, "%s: this run is not complete, so the results in %s stay; its finished trials are in %s\n", sr.s.Name, dest.Dir, dir)
 	}
-	return dir, len(written) > 1, undrawn // the first file is the summary
+	return dir, len(written) > 1, drawErr // the first file is the summary
 }
 
-// writeFailure adds the remedy to an error in writing results.
+// writeFailure wraps an error from writing results with advice on how to continue.
 func writeFailure(err error) error {
 	return exit.Errorf(exit.Environment, "%w\nthe run has stopped, and finished trials are kept: make room on the disk or correct the error, then run the same command again", err)
 }
@@ -47,24 +48,24 @@ func writeFailure(err error) error {
 func (j *job) refreshOutputs(s *scenario.Scenario) error {
 	dir := j.dirOf(s)
 	j.written[s.Name] = dir
-	if r := figuresFor(s, dir); !r.Drawn() {
+	if r := drawRequest(s, dir); !r.Drawn() {
 		switch _, err := Draw(r); {
-		case errors.Is(err, fs.ErrNotExist) && !HasManifest(dir): // only a journal is there
+		case errors.Is(err, fs.ErrNotExist) && !HasManifest(dir): // the folder has only a journal
 			return nil
 		case err != nil:
 			return exit.Errorf(exit.Environment, "%s: the figures have changed, but cannot be drawn: %w", s.Name, err)
 		}
 		fmt.Fprintf(j.Log, "%s: the figures have changed and were drawn again\n", s.Name)
 	}
-	if err := reword(dir, s.Text); err != nil {
+	if err := updateTexts(dir, s.Text); err != nil {
 		return exit.Errorf(exit.Environment, "%s: the texts have changed, but cannot be written: %w", s.Name, err)
 	}
 	return nil
 }
 
-// reword writes the present text of a scenario into its results. After kill -9 there may be only a
-// journal, which has no texts.
-func reword(dir string, text []byte) error {
+// updateTexts writes the current text of a scenario into its stored results. After kill -9 the folder may
+// have only a journal, which has no texts to update.
+func updateTexts(dir string, text []byte) error {
 	d, err := results.Describe(dir)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && d.Manifest.Text == string(text) {
 		return nil

@@ -20,24 +20,25 @@ import (
 	"raftzab/results"
 )
 
-// Confirmed is the confirmation of the results in a folder.
+// A Confirmed holds the verdicts that a new seed gives for the results in one folder.
 type Confirmed struct {
 	Name   string `json:"-"` // name of the scenario
 	Folder string `json:"folder"`
 	results.Confirmation
 
-	was   []results.Verdict
-	s     *scenario.Scenario // with the new seed, and only the cells that this decides
-	shard [2]int
+	storedVerdicts []results.Verdict
+	s              *scenario.Scenario // scenario with the new seed and only the simulated cells
+	shard          [2]int
 }
 
-// Confirm runs the simulated cells of results with other seeds, and writes the verdicts into the folders.
+// Confirm runs the simulated cells of stored results again with new seeds. It writes the new verdicts into
+// the folders, and returns the confirmations that it finished.
 func Confirm(ctx context.Context, dirs []string, config Config) (done []*Confirmed, err error) {
 	j := newJob(ctx, config)
 	var all []*Confirmed
 	var scenarios []*scenario.Scenario
 	for _, dir := range dirs {
-		c, err := j.confirmable(dir)
+		c, err := j.prepareConfirm(dir)
 		if err != nil {
 			return nil, err
 		}
@@ -60,7 +61,8 @@ func Confirm(ctx context.Context, dirs []string, config Config) (done []*Confirm
 	if err := ReserveMemory(scenarios, j.Jobs); err != nil {
 		return nil, err
 	}
-	if j.Out, err = os.MkdirTemp("", "raftzab-confirm-"); err != nil {
+	j.Out, err = os.MkdirTemp("", "raftzab-confirm-")
+	if err != nil {
 		return nil, fmt.Errorf("cannot create a temporary folder: %w", err)
 	}
 	defer os.RemoveAll(j.Out)
@@ -68,19 +70,21 @@ func Confirm(ctx context.Context, dirs []string, config Config) (done []*Confirm
 	j.progress.Announce()
 	for _, c := range all {
 		j.progress.StartScenario(c.s)
-		one := j.confirm(c)
-		if err = errors.Join(err, one); errors.Is(one, run.ErrInterrupted) {
+		confirmErr := j.confirm(c)
+		err = errors.Join(err, confirmErr)
+		if errors.Is(confirmErr, run.ErrInterrupted) {
 			break
 		}
-		if one == nil {
+		if confirmErr == nil {
 			done = append(done, c)
 		}
 	}
 	return done, err
 }
 
-// confirmable reads the results in a folder; nil if there is nothing to confirm.
-func (j *job) confirmable(dir string) (*Confirmed, error) {
+// prepareConfirm reads the results in a folder and derives the new seed from their rules. It returns nil if
+// there is nothing to confirm.
+func (j *job) prepareConfirm(dir string) (*Confirmed, error) {
 	d, err := results.Describe(dir)
 	if err != nil {
 		return nil, err
@@ -97,12 +101,13 @@ func (j *job) confirmable(dir string) (*Confirmed, error) {
 		fmt.Fprintf(j.Log, "%s: skipped, because the scenario has no rules\n", dir)
 		return nil, nil
 	}
-	from := stamp.Source()
-	c := &Confirmed{Name: m.Scenario, Folder: dir, was: slices.Concat(m.Verdicts, d.Run.Verdicts), Confirmation: results.Confirmation{Commit: from.Commit, Dirty: from.Changed, Rules: verdict.Canonical(rules)}}
+	source := stamp.Source()
+	c := &Confirmed{Name: m.Scenario, Folder: dir, storedVerdicts: slices.Concat(m.Verdicts, d.Run.Verdicts), Confirmation: results.Confirmation{Commit: source.Commit, Dirty: source.Changed, Rules: verdict.Canonical(rules)}}
 	sum := sha256.Sum256([]byte(c.Rules))
 	c.SHA256, c.Seed = hex.EncodeToString(sum[:]), binary.BigEndian.Uint64(sum[:])>>16
-	m.Flags = append(slices.Clone(m.Flags), fmt.Sprintf("--seed %d", c.Seed)) // the last one counts
-	if c.s, c.shard, err = ScenarioFromManifest(dir, &m); err != nil {
+	m.Flags = append(slices.Clone(m.Flags), fmt.Sprintf("--seed %d", c.Seed)) // overrides an earlier --seed
+	c.s, c.shard, err = ScenarioFromManifest(dir, &m)
+	if err != nil {
 		return nil, err
 	}
 	c.s.Cells = slices.DeleteFunc(c.s.Cells, func(cell run.Cell) bool { return cell.Mode != run.Sim })
@@ -117,40 +122,40 @@ func (j *job) confirm(c *Confirmed) error {
 	}
 	defer folder.Abandon()
 	j.shard = c.shard
-	m := j.measure(c.s, folder)
-	if err := errors.Join(m.cells(), m.ended()); err != nil {
+	sr := j.newScenarioRun(c.s, folder)
+	if err := errors.Join(sr.runCells(), sr.reportOutcome()); err != nil {
 		return err
 	}
 	for _, r := range c.s.Rules {
-		is := results.Confirmed{Was: results.NotMeasured, Verdict: r.Confirm(&m.data, c.Seed)}
-		for _, was := range c.was {
-			if was.Claim == is.Claim && was.Rule == is.Rule {
-				is.Was = was.Verdict
+		v := results.Confirmed{Was: results.NotMeasured, Verdict: r.Confirm(&sr.data, c.Seed)}
+		for _, old := range c.storedVerdicts {
+			if old.Claim == v.Claim && old.Rule == v.Rule {
+				v.Was = old.Verdict
 			}
 		}
-		c.Verdicts = append(c.Verdicts, is)
+		c.Verdicts = append(c.Verdicts, v)
 	}
 	return c.Write(c.Folder)
 }
 
 // keepConfirmation copies the confirmation of the old results to the new ones, if the reproducible data,
 // the rules and the verdicts are the same.
-func (m *measuring) keepConfirmation(home *store.Run) error {
-	c, _ := results.ReadConfirmation(home.Dir) // one that cannot be read is not copied
-	if c == nil || c.Rules != verdict.Canonical(m.s.Rules) {
+func (sr *scenarioRun) keepConfirmation(dest *store.Run) error {
+	c, _ := results.ReadConfirmation(dest.Dir) // an unreadable confirmation is not copied
+	if c == nil || c.Rules != verdict.Canonical(sr.s.Rules) {
 		return nil
 	}
-	was, errWas := results.Describe(home.Dir)
-	is, errIs := results.Describe(home.Staged())
-	if errWas != nil || errIs != nil {
+	old, errOld := results.Describe(dest.Dir)
+	staged, errStaged := results.Describe(dest.Staged())
+	if errOld != nil || errStaged != nil {
 		return nil
 	}
 	sameVerdict := func(a, b results.Verdict) bool {
 		return a.Claim == b.Claim && a.Rule == b.Rule && a.Verdict == b.Verdict
 	}
-	if !slices.Equal(was.Manifest.Files, is.Manifest.Files) || !slices.Equal(was.Manifest.Flags, is.Manifest.Flags) ||
-		!slices.EqualFunc(slices.Concat(was.Manifest.Verdicts, was.Run.Verdicts), slices.Concat(is.Manifest.Verdicts, is.Run.Verdicts), sameVerdict) {
+	if !slices.Equal(old.Manifest.Files, staged.Manifest.Files) || !slices.Equal(old.Manifest.Flags, staged.Manifest.Flags) ||
+		!slices.EqualFunc(slices.Concat(old.Manifest.Verdicts, old.Run.Verdicts), slices.Concat(staged.Manifest.Verdicts, staged.Run.Verdicts), sameVerdict) {
 		return nil
 	}
-	return c.Write(home.Staged())
+	return c.Write(dest.Staged())
 }

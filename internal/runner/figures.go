@@ -14,7 +14,7 @@ import (
 	"raftzab/results"
 )
 
-// Figures returns the figures that a scenario will get.
+// Figures returns the figures that a scenario declares, or the default figures if it declares none.
 func Figures(s *scenario.Scenario) []figure.Figure {
 	f, err := figure.Read(string(s.Text))
 	if err != nil || f.Figures == nil {
@@ -30,12 +30,12 @@ func Figures(s *scenario.Scenario) []figure.Figure {
 	return f.Figures
 }
 
-// figuresFor asks for the figures of a scenario, of its results in dir.
-func figuresFor(s *scenario.Scenario, dir string) marks.Request {
+// drawRequest returns the request to draw the figures of a scenario from the results in dir.
+func drawRequest(s *scenario.Scenario, dir string) marks.Request {
 	return marks.Request{Dir: dir, Scenario: s.Text, Beside: texts.Beside(s.Path)}
 }
 
-// Draw draws the figures of a request, while nobody else writes into its folder.
+// Draw locks the output folder of a request and draws its figures.
 func Draw(r marks.Request) (written []string, err error) {
 	into := cmp.Or(r.Into, r.Dir)
 	if err := os.MkdirAll(into, 0o777); err != nil {
@@ -49,7 +49,7 @@ func Draw(r marks.Request) (written []string, err error) {
 	return marks.Draw(r)
 }
 
-// Drawn returns those figures of a scenario that its results folder has.
+// Drawn returns the figures of a scenario that exist in the results folder dir.
 func Drawn(s *scenario.Scenario, dir string) []figure.Figure {
 	return slices.DeleteFunc(Figures(s), func(f figure.Figure) bool {
 		_, err := os.Stat(filepath.Join(dir, "figures", f.Name+".txt"))

@@ -26,7 +26,7 @@ func flagsOf(o scenario.Options) (flags []string) {
 		add("set", set)
 	}
 	add("systems", strings.Join(o.Systems, ","))
-	if o.Tier != scenario.Full { // the default
+	if o.Tier != scenario.Full { // the default tier is not recorded
 		add("tier", o.Tier)
 	}
 	if o.Trials != 0 {

@@ -13,8 +13,8 @@ import (
 	"raftzab/results"
 )
 
-// An identity is all that decides what a run leaves. Of live trials that is the machine
-// too, as far as it can be told.
+// An identity holds all inputs that determine the results of a run. For live trials, these include the known
+// properties of the machine.
 type identity struct {
 	Program  string           `json:"program"`
 	Scenario string           `json:"scenario"`
@@ -22,15 +22,15 @@ type identity struct {
 	Seed     uint64           `json:"seed"`
 	Flags    []string         `json:"flags,omitempty"`
 	Shard    string           `json:"shard,omitempty"`
-	Machine  *results.Machine `json:"machine,omitempty"`  // of scenarios with live cells
-	Versions []run.Version    `json:"versions,omitempty"` // of the programs of others that they start, as far as these are here
+	Machine  *results.Machine `json:"machine,omitempty"`  // set only if the scenario has live cells
+	Versions []run.Version    `json:"versions,omitempty"` // installed programs that live cells start
 
 	Tables map[string]string `json:"tables,omitempty"`
-	Added  []string          `json:"added,omitempty"` // kept cells that the flags leave out; a journal refers to cells by number
+	Added  []string          `json:"added,omitempty"` // kept cells that the flags exclude; they shift the journal's cell indexes
 }
 
 func (j *job) identity(s *scenario.Scenario) identity {
-	id := identity{Program: stamp.Program(), Scenario: s.Name, Text: decisive(string(s.Text)), Seed: s.Seed, Flags: j.flags, Shard: j.Shard, Tables: s.Tables, Added: j.added[s.Name]}
+	id := identity{Program: stamp.Program(), Scenario: s.Name, Text: canonicalScenario(string(s.Text)), Seed: s.Seed, Flags: j.flags, Shard: j.Shard, Tables: s.Tables, Added: j.added[s.Name]}
 	for _, c := range s.Cells {
 		if c.Mode != run.Live {
 			continue
@@ -48,34 +48,35 @@ func (j *job) identity(s *scenario.Scenario) identity {
 	return id
 }
 
-// decisive returns the part of a scenario that decides its results: no figures, texts or minutes.
-func decisive(text string) string {
+// canonicalScenario returns the part of a scenario that determines its results. It omits figures, descriptive
+// texts and the key minutes.
+func canonicalScenario(text string) string {
 	text = figure.Without(text)
 	var tree map[string]json.RawMessage
 	if json.Unmarshal([]byte(text), &tree) != nil {
-		return text // it was no TOML
+		return text // the scenario is not valid TOML
 	}
 	delete(tree, "minutes")
-	rest, _ := json.Marshal(tree) // it was JSON before
+	rest, _ := json.Marshal(tree) // cannot fail, because the tree came from JSON
 	return string(rest)
 }
 
-// ran reports whether results are of the same program, scenario, seed, flags and shard.
-func (id identity) ran(d *results.Data) bool {
+// matches reports whether stored results have the same program, scenario, seed, flags and shard as id.
+func (id identity) matches(d *results.Data) bool {
 	m := &d.Manifest
-	return id.Program == d.Run.Program && id.Scenario == m.Scenario && id.Text == decisive(m.Text) && id.Seed == m.Seed && maps.Equal(id.Tables, m.Tables) && slices.Equal(id.Flags, m.Flags) && id.Shard == m.Shard
+	return id.Program == d.Run.Program && id.Scenario == m.Scenario && id.Text == canonicalScenario(m.Text) && id.Seed == m.Seed && maps.Equal(id.Tables, m.Tables) && slices.Equal(id.Flags, m.Flags) && id.Shard == m.Shard
 }
 
-// full reports whether this is a run of the quick tier and the folder holds one of the full
-// tier that is otherwise the same, finished or interrupted. It may have taken hours.
-func (j *job) full(s *scenario.Scenario, dir string) bool {
+// hasFullTier reports whether this run is of the quick tier and dir holds the same run of the full tier. That
+// run may be finished or interrupted. It may have taken hours, so a quick run must not replace it.
+func (j *job) hasFullTier(s *scenario.Scenario, dir string) bool {
 	tier := slices.Index(j.flags, "--tier "+scenario.Quick)
 	if tier < 0 {
 		return false
 	}
 	id := j.identity(s)
 	id.Flags = slices.Delete(slices.Clone(j.flags), tier, tier+1)
-	if d, err := results.Describe(dir); err == nil && id.ran(d) && intact(d, dir) {
+	if d, err := results.Describe(dir); err == nil && id.matches(d) && intact(d, dir) {
 		return true
 	}
 	return store.HasJournal(dir, id)

@@ -13,13 +13,14 @@ import (
 	"raftzab/internal/scenario"
 )
 
-// settle makes a place for live cells, if there are any that can run here: a folder
-// that goes with this process, and for machines and a switch the right to make them.
-// For lack of that a user's process runs itself again, in namespaces where it has it,
-// and ends with the exit code of the other, which comes by here too; so nothing may
-// have been written yet.
-func settle(scenarios []*scenario.Scenario) (done func() error, err error) {
-	var processes, machines bool
+// prepareLive prepares this process for the live cells that can run here. It creates a scratch folder, which
+// done removes.
+//
+// Cells with a private network need the privilege to create namespaces. An unprivileged process starts itself
+// again in a user namespace and exits with the exit code of that child. The child repeats everything up to
+// this call, so the caller must not have written any results yet.
+func prepareLive(scenarios []*scenario.Scenario) (done func() error, err error) {
+	var needScratch, needNamespaces bool
 	for _, s := range scenarios {
 		for i := range s.Cells {
 			c := &s.Cells[i]
@@ -31,17 +32,18 @@ func settle(scenarios []*scenario.Scenario) (done func() error, err error) {
 				return nil, err
 			}
 			if system.Missing(c.World()) == "" {
-				processes, machines = true, machines || !c.Loopback
+				needScratch, needNamespaces = true, needNamespaces || !c.Loopback
 			}
 		}
 	}
 	done = func() error { return nil }
-	if processes {
-		if done, err = live.Scratch(); err != nil {
+	if needScratch {
+		done, err = live.Scratch()
+		if err != nil {
 			return nil, err
 		}
 	}
-	if machines {
+	if needNamespaces {
 		if err := lan.Reexec(); err != nil {
 			return nil, errors.Join(err, done())
 		}
@@ -49,8 +51,8 @@ func settle(scenarios []*scenario.Scenario) (done func() error, err error) {
 	return done, nil
 }
 
-// missing refuses what a flag asks for and this machine cannot do.
-func (j *job) missing(scenarios []*scenario.Scenario) error {
+// checkSystems returns an error if --systems names a system that cannot run on this machine.
+func (j *job) checkSystems(scenarios []*scenario.Scenario) error {
 	for _, s := range scenarios {
 		for i := range s.Cells {
 			c := &s.Cells[i]
@@ -69,8 +71,8 @@ func (j *job) missing(scenarios []*scenario.Scenario) error {
 	return nil
 }
 
-// unavailable says why a cell cannot run on this machine; empty if it can.
-func unavailable(cell *run.Cell) string {
+// unavailableReason returns why a cell cannot run on this machine, or "" if it can run.
+func unavailableReason(cell *run.Cell) string {
 	system, err := run.Lookup(cell.System)
 	if err != nil {
 		return err.Error()
@@ -84,8 +86,8 @@ const PressureWindow = 500 * time.Millisecond
 // MaxPressure is the CPU pressure above which other programs disturb a live run.
 const MaxPressure = 0.3
 
-// CPUPressure measures the share of time in which some process waits for a core. It reports false if the
-// kernel does not count this.
+// CPUPressure measures the share of time in which some process waits for a core. The result ok is false if
+// the kernel does not provide this statistic.
 func CPUPressure() (share float64, ok bool) {
 	before, ok := live.ReadPressure()
 	if !ok {

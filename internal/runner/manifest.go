@@ -15,8 +15,8 @@ import (
 	"raftzab/results"
 )
 
-// ScenarioFromManifest loads the scenario of stored results, with the flags of their run. It also returns
-// their shard. The argument dir appears in errors.
+// ScenarioFromManifest loads the scenario of stored results, with the flags of their run. It also returns the
+// shard of the run. The argument dir is used only in error messages.
 func ScenarioFromManifest(dir string, m *results.Manifest) (s *scenario.Scenario, shard [2]int, err error) {
 	shard, errShard := parseShard(m.Shard)
 	options, err := optionsOf(m.Flags)
@@ -27,25 +27,26 @@ func ScenarioFromManifest(dir string, m *results.Manifest) (s *scenario.Scenario
 	load := func(o scenario.Options) (*scenario.Scenario, error) {
 		return scenario.LoadText(filepath.Join("experiments", m.Scenario+".toml"), []byte(m.Text), o)
 	}
-	if s, err = load(options); err != nil {
+	s, err = load(options)
+	if err != nil {
 		return nil, shard, fmt.Errorf("the scenario in %s: %w", filepath.Join(dir, "manifest.json"), err)
 	}
 	s.Added = m.Added
-	addCells(s, options, load, func(cell *run.Cell) bool { // those that --keep-live has kept
+	addCells(s, options, load, func(cell *run.Cell) bool { // restore the cells that --keep-live added
 		return slices.ContainsFunc(m.Cells, func(c results.Cell) bool { return cellKey(c.Mode, c.Case, c.System, c.Swept) == keyOf(cell) })
 	})
 	return s, shard, nil
 }
 
-// addCells adds to a scenario some of the live cells that --mode, --systems and --case have left out. It
-// returns their names.
+// addCells adds to a scenario the live cells that --mode, --systems or --case exclude and that wanted
+// accepts. It returns the names of the added cells.
 func addCells(s *scenario.Scenario, o scenario.Options, load func(scenario.Options) (*scenario.Scenario, error), wanted func(*run.Cell) bool) (added []string) {
 	if o.Mode == "" && o.Case == "" && len(o.Systems) == 0 {
 		return nil
 	}
 	o.Mode, o.Case, o.Systems = "", "", nil
-	whole, err := load(o)
-	if err != nil { // the flags leave out cells with errors
+	unfiltered, err := load(o)
+	if err != nil { // the excluded cells have errors
 		return nil
 	}
 	chosen := map[string]bool{}
@@ -53,7 +54,7 @@ func addCells(s *scenario.Scenario, o scenario.Options, load func(scenario.Optio
 		chosen[keyOf(&s.Cells[i])] = true
 	}
 	var cells []run.Cell
-	for _, c := range whole.Cells {
+	for _, c := range unfiltered.Cells {
 		if !chosen[keyOf(&c)] {
 			if c.Mode != run.Live || !wanted(&c) {
 				continue
@@ -63,7 +64,7 @@ func addCells(s *scenario.Scenario, o scenario.Options, load func(scenario.Optio
 		cells = append(cells, c)
 	}
 	if added != nil {
-		s.Cells, s.Tables = cells, whole.Tables
+		s.Cells, s.Tables = cells, unfiltered.Tables
 	}
 	return added
 }
@@ -80,8 +81,9 @@ func IDOf(c *run.Cell) analysis.ID {
 
 func keyOf(c *run.Cell) string { return IDOf(c).Key() }
 
-// note tells the manifest and the run of a cell.
-func note(m *results.Manifest, w *results.Run, system *run.System, cell *run.Cell, sum *run.Summary, origin *results.Origin) error {
+// recordCell adds a cell to the manifest and its summary to the run information. sum is nil for a skipped
+// cell.
+func recordCell(m *results.Manifest, info *results.Run, system *run.System, cell *run.Cell, sum *run.Summary, origin *results.Origin) error {
 	settings, err := json.Marshal(cell.Settings)
 	if err != nil {
 		return fmt.Errorf("describing %s: %w", cell, err)
@@ -94,22 +96,22 @@ func note(m *results.Manifest, w *results.Run, system *run.System, cell *run.Cel
 		if system.Reproducible && cell.Mode == run.Sim {
 			c.Checksum = fmt.Sprintf("%016x", sum.Checksum)
 		}
-		w.Cells = append(w.Cells, results.CellRun{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept, Rows: sum.Rows, Seconds: sum.Wall.Seconds(), Live: sum.Live, Origin: origin})
+		info.Cells = append(info.Cells, results.CellRun{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept, Rows: sum.Rows, Seconds: sum.Wall.Seconds(), Live: sum.Live, Origin: origin})
 		for _, v := range sum.Versions {
 			switch product := catalog.ProductOf(v.Of); {
 			case product != nil && product.Library != "": // the manifest has the versions of libraries
 			case v.Of == "java":
-				w.Java = v.Is
+				info.Java = v.Is
 			case v.Of == "zookeeper":
-				w.ZooKeeper = v.Is
+				info.ZooKeeper = v.Is
 			default:
-				if w.Servers == nil {
-					w.Servers = map[string]string{}
+				if info.Servers == nil {
+					info.Servers = map[string]string{}
 				}
-				w.Servers[v.Of] = v.Is
+				info.Servers[v.Of] = v.Is
 			}
 		}
-		w.Observed = append(w.Observed, sum.Observed...)
+		info.Observed = append(info.Observed, sum.Observed...)
 	}
 	m.Cells = append(m.Cells, c)
 	return nil

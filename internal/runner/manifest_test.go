@@ -22,7 +22,7 @@ func TestRunTellsOfEachLiveCellWhatTheMachineDid(t *testing.T) {
 		cell *run.Cell
 		live *results.LiveRun
 	}{{&run.Cell{Mode: run.Live, System: "raft"}, did}, {&run.Cell{Mode: run.Live, System: "raft", Loopback: true}, &results.LiveRun{}}, {&run.Cell{Mode: run.Sim, System: "raft"}, nil}} {
-		if err := note(&m, &w, system, c.cell, &run.Summary{Live: c.live}, nil); err != nil {
+		if err := recordCell(&m, &w, system, c.cell, &run.Summary{Live: c.live}, nil); err != nil {
 			t.Fatal(err)
 		}
 	}

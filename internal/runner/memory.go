@@ -13,16 +13,16 @@ import (
 	"raftzab/internal/scenario"
 )
 
-// What a simulated trial keeps of each operation until it ends, in bytes: most of a write
-// stands in the logs of all servers.
+// These are the bytes that a simulated trial holds per operation until the trial ends. Most of the memory of
+// a write is its entry in the log of each server.
 const (
-	perOperation = 200
-	perLogEntry  = 300
+	bytesPerOperation = 200
+	bytesPerLogEntry  = 300
 )
 
-// logsOf estimates the memory that one trial of a cell needs. Without a rate the number of
-// operations is not known before the trial, so nothing is refused.
-func logsOf(cell *run.Cell) float64 {
+// trialMemory estimates the bytes that one simulated trial of a cell needs. It returns 0 for a workload
+// without a rate, because the number of operations is then unknown.
+func trialMemory(cell *run.Cell) float64 {
 	s := &cell.Settings
 	w := &s.Workload
 	if cell.Mode != run.Sim {
@@ -32,23 +32,23 @@ func logsOf(cell *run.Cell) float64 {
 	if s.Cluster.SnapshotEntries == 0 {
 		servers *= float64(s.Cluster.Voters + s.Cluster.Observers)
 	}
-	return w.Rate * time.Duration(s.Observe).Seconds() * (perOperation + perLogEntry*servers)
+	return w.Rate * time.Duration(s.Observe).Seconds() * (bytesPerOperation + bytesPerLogEntry*servers)
 }
 
-// HeapLimit is how large the heap grows before it is collected more often: enough for a million
-// trials, and for their results.
+// HeapLimit is the heap size in bytes at which the garbage collector starts to run more often. It is enough
+// for a million trials and their results.
 const HeapLimit = 1 << 30
 
-// TuneGC sets the garbage collector for a process that only runs trials or a live server.
+// TuneGC configures the garbage collector for a process that only runs trials or a live server.
 func TuneGC() {
 	debug.SetGCPercent(400) // the heap is small and trials allocate little, so collect less often
 	debug.SetMemoryLimit(HeapLimit)
 }
 
-// ReserveMemory lets the heap grow by what the operations of a trial need, and refuses scenarios
-// for which that is more than there is.
+// ReserveMemory raises the heap limit by the memory that the parallel trials of the scenarios need. It
+// returns an error if they need more memory than is available.
 func ReserveMemory(scenarios []*scenario.Scenario, jobs int) error {
-	available, most := memory(), 0.0
+	available, maxNeed := availableMemory(), 0.0
 	if jobs == 0 {
 		jobs = run.Jobs()
 	}
@@ -56,25 +56,25 @@ func ReserveMemory(scenarios []*scenario.Scenario, jobs int) error {
 		for i := range s.Cells {
 			cell := &s.Cells[i]
 			n := min(jobs, cell.Trials)
-			need := logsOf(cell) * float64(n)
+			need := trialMemory(cell) * float64(n)
 			if available > 0 && need > available {
 				return exit.Errorf(exit.Environment, "%s: %s needs about %.0f GB of memory for the operations of %s at a time, and %.0f GB are available; reduce workload.rate or observe, set cluster.snapshot_entries, or use --jobs 1",
-					s.Path, cell, need/1e9, Trials(n), available/1e9)
+					s.Path, cell, need/1e9, FormatTrials(n), available/1e9)
 			}
-			most = max(most, need)
+			maxNeed = max(maxNeed, need)
 		}
 	}
-	debug.SetMemoryLimit(max(debug.SetMemoryLimit(-1), int64(HeapLimit+most))) // a program without a limit gets none
+	debug.SetMemoryLimit(max(debug.SetMemoryLimit(-1), int64(HeapLimit+maxNeed))) // never lowers the limit
 	return nil
 }
 
-// keepRoom holds the limit of the heap above what is in use, until stop is called. Live trials need
-// this: ZooKeeper's client library takes 3 MB for each session, and hardly touches them. At the limit
-// the collector would run all the time, and the clients would be too slow to measure a server.
-func keepRoom() (stop func()) {
+// raiseMemoryLimit keeps the heap limit above the memory in use until stop is called. Live trials need this,
+// because ZooKeeper's client library allocates 3 MB per session and rarely touches them. At the limit the
+// collector would run constantly, and the clients would be too slow to measure a server.
+func raiseMemoryLimit() (stop func()) {
 	before := debug.SetMemoryLimit(-1)
 	limit, live := before, []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	end := every(100*time.Millisecond, func() {
+	stopTicker := every(100*time.Millisecond, func() {
 		metrics.Read(live)
 		if inUse := int64(live[0].Value.Uint64()); limit-inUse < HeapLimit/2 {
 			limit = inUse + HeapLimit
@@ -82,12 +82,12 @@ func keepRoom() (stop func()) {
 		}
 	})
 	return func() {
-		end()
+		stopTicker()
 		debug.SetMemoryLimit(before)
 	}
 }
 
-// every calls f at an interval. When stop returns, the last call has ended.
+// every calls f at the given interval until stop is called. stop waits for a call in progress.
 func every(interval time.Duration, f func()) (stop func()) {
 	done := make(chan struct{})
 	go func() {
@@ -104,14 +104,14 @@ func every(interval time.Duration, f func()) (stop func()) {
 }
 
 var (
-	availableMemory = regexp.MustCompile(`MemAvailable: +(\d+) kB`)
-	addressLimit    = regexp.MustCompile(`Max address space +(\d+)`) // as set by ulimit -v
-	addressesInUse  = regexp.MustCompile(`VmSize:\s+(\d+) kB`)
+	memAvailable   = regexp.MustCompile(`MemAvailable: +(\d+) kB`)
+	addressLimit   = regexp.MustCompile(`Max address space +(\d+)`) // as set by ulimit -v
+	addressesInUse = regexp.MustCompile(`VmSize:\s+(\d+) kB`)
 )
 
-// memory is how many bytes this program can still use; 0: not known here.
-func memory() float64 {
-	available, _ := numberIn("/proc/meminfo", availableMemory)
+// availableMemory returns the number of bytes that this process can still allocate, or 0 if that is unknown.
+func availableMemory() float64 {
+	available, _ := numberIn("/proc/meminfo", memAvailable)
 	available *= 1024
 	if limit, ok := numberIn("/proc/self/limits", addressLimit); ok {
 		used, _ := numberIn("/proc/self/status", addressesInUse)

@@ -16,13 +16,13 @@ import (
 	"raftzab/results"
 )
 
-// A shard is the results of one.
+// A shard holds the results of one part of a run that was split with --shard.
 type shard struct {
 	*results.Data
 	dir string
 }
 
-// loadShards reads shards that belong together, and puts them in their order.
+// loadShards reads the shards in dirs, checks that they form one complete run, and sorts them by number.
 func loadShards(dirs []string) (shards []shard, err error) {
 	for _, dir := range dirs {
 		d, err := results.Load(dir)
@@ -42,28 +42,28 @@ func loadShards(dirs []string) (shards []shard, err error) {
 	}
 	first := &shards[0].Manifest
 	part, _ := parseShard(first.Shard)
-	there := map[string]string{}
+	dirOfShard := map[string]string{}
 	for _, s := range shards {
 		m := &s.Manifest
-		for _, of := range []struct{ what, a, b string }{
-			{"scenario", first.Scenario, m.Scenario}, {"text of the scenario", decisive(first.Text), decisive(m.Text)}, {"files with delays", fmt.Sprint(first.Tables), fmt.Sprint(m.Tables)}, {"seed", fmt.Sprint(first.Seed), fmt.Sprint(m.Seed)},
+		for _, field := range []struct{ what, a, b string }{
+			{"scenario", first.Scenario, m.Scenario}, {"text of the scenario", canonicalScenario(first.Text), canonicalScenario(m.Text)}, {"files with delays", fmt.Sprint(first.Tables), fmt.Sprint(m.Tables)}, {"seed", fmt.Sprint(first.Seed), fmt.Sprint(m.Seed)},
 			{"flags", fmt.Sprint(first.Flags), fmt.Sprint(m.Flags)}, {"commit", first.Commit, m.Commit},
 		} {
-			if of.a != of.b {
-				return nil, exit.Errorf(exit.Usage, "merge: %s and %s are not from the same run: they differ in the %s; name the shards of one run", shards[0].dir, s.dir, of.what)
+			if field.a != field.b {
+				return nil, exit.Errorf(exit.Usage, "merge: %s and %s are not from the same run: they differ in the %s; name the shards of one run", shards[0].dir, s.dir, field.what)
 			}
 		}
 		if other, err := parseShard(m.Shard); err != nil || other[1] != part[1] {
 			return nil, exit.Errorf(exit.Usage, "merge: %s is shard %s and %s is shard %s; name the shards of one run", shards[0].dir, first.Shard, s.dir, m.Shard)
 		}
-		if twin, ok := there[m.Shard]; ok {
-			return nil, exit.Errorf(exit.Usage, "merge: %s and %s are both shard %s; name only one of them", twin, s.dir, m.Shard)
+		if duplicate, ok := dirOfShard[m.Shard]; ok {
+			return nil, exit.Errorf(exit.Usage, "merge: %s and %s are both shard %s; name only one of them", duplicate, s.dir, m.Shard)
 		}
-		there[m.Shard] = s.dir
+		dirOfShard[m.Shard] = s.dir
 	}
 	var missing []string
 	for i := range part[1] {
-		if name := fmt.Sprintf("%d/%d", i+1, part[1]); there[name] == "" {
+		if name := fmt.Sprintf("%d/%d", i+1, part[1]); dirOfShard[name] == "" {
 			missing = append(missing, name)
 		}
 	}
@@ -90,54 +90,54 @@ func Merge(ctx context.Context, dirs []string, c Config) (err error) {
 	if err != nil {
 		return err
 	}
-	there, err := gather(shards)
+	finished, err := trialsByCell(shards)
 	if err != nil {
 		return err
 	}
-	home, err := j.lock(s)
+	dest, err := j.lock(s)
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, home.Close()) }()
-	if err := home.SetAside(); err != nil {
+	defer func() { err = errors.Join(err, dest.Close()) }()
+	if err := dest.SetAside(); err != nil {
 		return err
 	}
-	folder, err := home.Stage()
+	folder, err := dest.Stage()
 	if err != nil {
 		return err
 	}
 	j.flags = first.Flags
-	m := j.measure(s, folder)
-	m.manifest.Commit, m.manifest.Versions = first.Commit, first.Versions
-	m.beside = os.DirFS(shards[0].dir)
-	mergeRuns(&m.world, shards)
-	m.lacking = func(cell *run.Cell) string {
-		for _, l := range m.world.LeftOut {
-			if l.Mode == string(cell.Mode) && l.System == cell.System && there[keyOf(cell)] == nil {
+	sr := j.newScenarioRun(s, folder)
+	sr.manifest.Commit, sr.manifest.Versions = first.Commit, first.Versions
+	sr.scenarioFS = os.DirFS(shards[0].dir)
+	mergeRuns(&sr.runInfo, shards)
+	sr.skipReason = func(cell *run.Cell) string {
+		for _, l := range sr.runInfo.LeftOut {
+			if l.Mode == string(cell.Mode) && l.System == cell.System && finished[keyOf(cell)] == nil {
 				return l.Reason
 			}
 		}
 		return ""
 	}
-	m.earlier = func(number int, _ *outputs) (*kept, error) {
-		cell := &s.Cells[number]
-		k := there[keyOf(cell)]
+	sr.loadFinished = func(index int, _ *outputs) (*finishedTrials, error) {
+		cell := &s.Cells[index]
+		k := finished[keyOf(cell)]
 		if k == nil || len(k.trials) != cell.Trials {
 			return nil, exit.Errorf(exit.Usage, "merge: trials of %s are missing in the shards; see the warnings in their run.json, and run them again", cell)
 		}
 		return k, nil
 	}
-	return m.whole(home)
+	return sr.runAndCommit(dest)
 }
 
-// gather puts together what shards have of each cell.
-func gather(shards []shard) (cells map[string]*kept, err error) {
-	cells = map[string]*kept{}
+// trialsByCell collects the trials of all shards. The keys of the map come from cellKey.
+func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) {
+	cells = map[string]*finishedTrials{}
 	for _, s := range shards {
-		told := func(mode, kase, system string, swept []results.Setting, trial int) *run.TrialResult {
-			key := cellKey(mode, kase, system, swept)
+		resultOf := func(mode, caseName, system string, swept []results.Setting, trial int) *run.TrialResult {
+			key := cellKey(mode, caseName, system, swept)
 			if cells[key] == nil {
-				cells[key] = &kept{trials: map[int]*run.TrialResult{}}
+				cells[key] = &finishedTrials{trials: map[int]*run.TrialResult{}}
 			}
 			t := cells[key].trials[trial]
 			if t == nil {
@@ -147,30 +147,32 @@ func gather(shards []shard) (cells map[string]*kept, err error) {
 			return t
 		}
 		for _, r := range s.Trials {
-			t := told(r.Mode, r.Case, r.System, r.Swept, r.Trial)
+			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
 			t.Rows = append(t.Rows, r)
 		}
 		for _, r := range s.Reads {
-			t := told(r.Mode, r.Case, r.System, r.Swept, r.Trial)
+			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
 			t.Reads = append(t.Reads, r)
 		}
 		for _, r := range s.Windows {
-			t := told(r.Mode, r.Case, r.System, r.Swept, r.Trial)
+			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
 			t.Windows = append(t.Windows, r)
 		}
 		for _, r := range s.Timeline {
-			t := told(r.Mode, r.Case, r.System, r.Swept, r.Trial)
+			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
 			t.Moments = append(t.Moments, r)
 		}
-		// What is known of a cell alone goes to one of the shard's trials; it adds up.
+		// Histograms and checksums exist only per cell. They are sums over trials, so they can be assigned to
+		// the shard's first trial.
 		part, _ := parseShard(s.Manifest.Shard)
 		for _, r := range s.Visible {
-			t := told(r.Mode, r.Case, r.System, r.Swept, part[0])
+			t := resultOf(r.Mode, r.Case, r.System, r.Swept, part[0])
 			t.Visible = append(t.Visible, r)
 		}
 		for _, c := range s.Manifest.Cells {
 			if k := cells[cellKey(c.Mode, c.Case, c.System, c.Swept)]; k != nil && k.trials[part[0]] != nil && c.Checksum != "" {
-				if k.trials[part[0]].Checksum, err = strconv.ParseUint(c.Checksum, 16, 64); err != nil {
+				k.trials[part[0]].Checksum, err = strconv.ParseUint(c.Checksum, 16, 64)
+				if err != nil {
 					return nil, exit.Errorf(exit.Usage, "merge: %s: %q is not a checksum; run this shard again", filepath.Join(s.dir, "manifest.json"), c.Checksum)
 				}
 			}
@@ -189,29 +191,30 @@ func gather(shards []shard) (cells map[string]*kept, err error) {
 	return cells, nil
 }
 
-// mergeRuns says of the machines of all shards what a run says of its own.
-func mergeRuns(w *results.Run, shards []shard) {
+// mergeRuns combines the run information of all shards into info. It adds a warning for each shard that ran on
+// another machine than the first.
+func mergeRuns(info *results.Run, shards []shard) {
 	first := &shards[0].Run
-	w.Machine, w.Go, w.Java, w.ZooKeeper, w.Servers, w.Program, w.Started, w.Ended, w.Load, w.Dirty = first.Machine, first.Go, first.Java, first.ZooKeeper, first.Servers, first.Program, first.Started, first.Ended, first.Load, false
+	info.Machine, info.Go, info.Java, info.ZooKeeper, info.Servers, info.Program, info.Started, info.Ended, info.Load, info.Dirty = first.Machine, first.Go, first.Java, first.ZooKeeper, first.Servers, first.Program, first.Started, first.Ended, first.Load, false
 	for _, s := range shards {
 		r := &s.Run
-		if r.Started.Before(w.Started) {
-			w.Started = r.Started
+		if r.Started.Before(info.Started) {
+			info.Started = r.Started
 		}
-		if r.Ended.After(w.Ended) {
-			w.Ended = r.Ended
+		if r.Ended.After(info.Ended) {
+			info.Ended = r.Ended
 		}
-		if r.Program != w.Program {
-			w.Program = "" // of several
+		if r.Program != info.Program {
+			info.Program = "" // the shards come from different programs
 		}
-		if r.Machine != w.Machine {
-			w.Warnings = append(w.Warnings, fmt.Sprintf("shard %s ran on another machine: %+v", s.Manifest.Shard, r.Machine))
+		if r.Machine != info.Machine {
+			info.Warnings = append(info.Warnings, fmt.Sprintf("shard %s ran on another machine: %+v", s.Manifest.Shard, r.Machine))
 		}
-		w.Dirty = w.Dirty || r.Dirty
-		w.Resumed, w.Observed, w.Warnings = append(w.Resumed, r.Resumed...), append(w.Observed, r.Observed...), append(w.Warnings, r.Warnings...)
+		info.Dirty = info.Dirty || r.Dirty
+		info.Resumed, info.Observed, info.Warnings = append(info.Resumed, r.Resumed...), append(info.Observed, r.Observed...), append(info.Warnings, r.Warnings...)
 		for _, l := range r.LeftOut {
-			if !slices.Contains(w.LeftOut, l) {
-				w.LeftOut = append(w.LeftOut, l)
+			if !slices.Contains(info.LeftOut, l) {
+				info.LeftOut = append(info.LeftOut, l)
 			}
 		}
 	}

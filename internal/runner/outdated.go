@@ -17,18 +17,19 @@ import (
 
 const noResults = "no results yet"
 
-// upToDate reports whether a scenario need not run, and says so. Otherwise it notes the reason to run it.
+// upToDate reports whether a scenario need not run, and logs why. If the scenario must run, upToDate records
+// the reason in j.reasons.
 func (j *job) upToDate(s *scenario.Scenario) bool {
 	dir, why := j.dirOf(s), "--force"
 	if !j.Force {
-		why = j.outdated(s, dir)
+		why = j.outdatedReason(s, dir)
 	}
 	switch {
 	case len(s.Cells)+len(s.Skipped()) == 0:
 		fmt.Fprintf(j.Log, "%s has nothing to run with these flags; use --tier full\n", s.Name)
 	case why == "":
 		fmt.Fprintf(j.Log, "%s: %s already has the results of this scenario, flags and program; use --force to run it again\n", s.Name, dir)
-	case !j.Force && j.full(s, dir):
+	case !j.Force && j.hasFullTier(s, dir):
 		fmt.Fprintf(j.Log, "%s: %s has results of the full tier, and --tier quick does not replace them; use --force to replace them\n", s.Name, dir)
 	default:
 		j.reasons[why] = append(j.reasons[why], s.Name)
@@ -37,29 +38,29 @@ func (j *job) upToDate(s *scenario.Scenario) bool {
 	return true
 }
 
-// outdated says why a folder does not hold what running the scenario would write; "" if it does.
-func (j *job) outdated(s *scenario.Scenario, dir string) (why string) {
-	old, is := readStored(dir), j.identity(s)
+// outdatedReason returns why dir does not hold the results that a run would write, or "" if it holds them.
+func (j *job) outdatedReason(s *scenario.Scenario, dir string) (why string) {
+	old, id := readStored(dir), j.identity(s)
 	switch {
-	case store.HasJournal(dir, is), old != nil && old.Manifest.Interrupted:
+	case store.HasJournal(dir, id), old != nil && old.Manifest.Interrupted:
 		return "interrupted"
 	case old == nil:
 		return noResults
 	case j.isReference():
-		why = j.outdatedReference(s, old)
-	case old.Run.Program == "", old.Run.Program != is.Program:
+		why = j.referenceOutdatedReason(s, old)
+	case old.Run.Program == "", old.Run.Program != id.Program:
 		why = "made by another program"
-	case !is.ran(old.Data):
+	case !id.matches(old.Data):
 		why = "another scenario text, seed or flags"
 	case !j.KeepLive:
-		why = foreignLiveTrials(s, old, is)
+		why = liveMismatch(s, old, id)
 	}
 	switch {
 	case why != "":
 		return why
 	case old.Run.Violated > 0:
 		return "invariants were violated"
-	case slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return !j.ended(&c, old) }):
+	case slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return !j.cellComplete(&c, old) }):
 		return "trials are missing"
 	case !intact(old.Data, dir):
 		return "data files are missing or changed"
@@ -67,28 +68,29 @@ func (j *job) outdated(s *scenario.Scenario, dir string) (why string) {
 	return ""
 }
 
-// foreignLiveTrials says how stored live trials differ from those that would be measured here.
-func foreignLiveTrials(s *scenario.Scenario, old *stored, is identity) (why string) {
+// liveMismatch returns how the stored live trials differ from trials measured here: in program, machine or
+// server versions. It returns "" if they do not differ.
+func liveMismatch(s *scenario.Scenario, old *storedResults, id identity) (why string) {
 	for i := range s.Cells {
 		cell := &s.Cells[i]
-		ran := old.ran[keyOf(cell)]
-		if cell.Mode != run.Live || ran == nil || unavailable(cell) != "" {
+		ran := old.cellRuns[keyOf(cell)]
+		if cell.Mode != run.Live || ran == nil || unavailableReason(cell) != "" {
 			continue
 		}
 		switch origin := old.OriginOf(ran); {
-		case origin.Program != is.Program:
+		case origin.Program != id.Program:
 			return "live trials made by another program"
-		case origin.Machine != *is.Machine:
+		case origin.Machine != *id.Machine:
 			return "live trials made on another machine"
-		case !maps.Equal(origin.Versions, installed(cell)):
+		case !maps.Equal(origin.Versions, installedVersions(cell)):
 			return "live trials of other server versions"
 		}
 	}
 	return ""
 }
 
-// intact reports whether a folder has its data files as the run wrote them. The reference results may
-// lack reproducible files: Git does not keep the large ones, and raftzab data creates them again.
+// intact reports whether the data files in a folder are unchanged since the run. The reference results may
+// lack reproducible files, because Git does not store the large ones and raftzab data recreates them.
 func intact(d *results.Data, dir string) bool {
 	if !owned.IsReference(filepath.Dir(dir)) {
 		return d.Intact(dir)
@@ -102,12 +104,13 @@ func intact(d *results.Data, dir string) bool {
 	})
 }
 
-// ended reports whether all trials of a cell are in the data, or its system still cannot run here.
-func (j *job) ended(cell *run.Cell, old *stored) bool {
-	if ran := old.ran[keyOf(cell)]; ran != nil {
-		share := run.Options{Shard: j.shard}
-		return ran.Rows == share.Trials(cell)*len(cell.Passes())
+// cellComplete reports whether the stored results have all trials of a cell. A cell that was skipped is
+// complete if its system still cannot run here.
+func (j *job) cellComplete(cell *run.Cell, old *storedResults) bool {
+	if ran := old.cellRuns[keyOf(cell)]; ran != nil {
+		shardOptions := run.Options{Shard: j.shard}
+		return ran.Rows == shardOptions.Trials(cell)*len(cell.Passes())
 	}
-	return unavailable(cell) != "" &&
+	return unavailableReason(cell) != "" &&
 		slices.ContainsFunc(old.Run.LeftOut, func(l results.LeftOut) bool { return l.Mode == string(cell.Mode) && l.System == cell.System })
 }

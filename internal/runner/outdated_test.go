@@ -10,7 +10,7 @@ import (
 	"raftzab/results"
 )
 
-// A live run of ZooKeeper is another one under another Java or ZooKeeper.
+// Live results of ZooKeeper are outdated if the version of Java or ZooKeeper changes.
 func TestAnotherZooKeeperOrJavaIsSeen(t *testing.T) {
 	versions := run.Installed("zookeeper")
 	if versions == nil {
@@ -57,7 +57,7 @@ voters = 3
 		if err := folder.Finish(results.Manifest{Scenario: s.Name, Text: text, Seed: s.Seed}, r); err != nil {
 			t.Fatal(err)
 		}
-		if why := j.outdated(s, s.Name); (why == "") != c.unchanged {
+		if why := j.outdatedReason(s, s.Name); (why == "") != c.unchanged {
 			t.Errorf("%s: outdated because of %q", what, why)
 		}
 	}

@@ -8,37 +8,40 @@ import (
 	"raftzab/results"
 )
 
-// outputs are the data files of a system in a mode.
+// outputs holds the data files of one system in one mode.
 type outputs struct {
-	files   []output                            // trials first
-	visible *results.Writer[results.Visibility] // nil: no cell of the scenario tells how soon writes are visible
+	files   []output                            // the trials file comes first
+	visible *results.Writer[results.Visibility] // nil if the scenario has no visibility histograms
 }
 
-// An output is a data file: what trials have to say of one kind of rows.
+// An output is a data file for one kind of rows. put writes a trial's rows to the file. format and parse
+// convert these rows to and from the text in the journal.
 type output interface {
-	put(position int, told *run.TrialResult) error
-	format(told *run.TrialResult) string
-	parse(text string, told *run.TrialResult) error
+	put(position int, result *run.TrialResult) error
+	format(result *run.TrialResult) string
+	parse(text string, result *run.TrialResult) error
 }
 
-// rowsOf is an output.
-type rowsOf[T any] struct {
-	to    *results.Writer[T]
-	rows  func(told *run.TrialResult) *[]T
-	whole bool // these rows add up over all trials of a cell, and are written then
+// A rowFile is an output with rows of type T.
+type rowFile[T any] struct {
+	writer  *results.Writer[T]
+	rows    func(result *run.TrialResult) *[]T
+	perCell bool // the rows are summed over the cell's trials and written after the last one
 }
 
-func (o rowsOf[T]) put(position int, told *run.TrialResult) error {
-	if o.whole {
+func (o rowFile[T]) put(position int, result *run.TrialResult) error {
+	if o.perCell {
 		return nil
 	}
-	return o.to.Put(position, *o.rows(told)...)
+	return o.writer.Put(position, *o.rows(result)...)
 }
 
-func (o rowsOf[T]) format(told *run.TrialResult) string { return o.to.Format(*o.rows(told)...) }
+func (o rowFile[T]) format(result *run.TrialResult) string {
+	return o.writer.Format(*o.rows(result)...)
+}
 
-func (o rowsOf[T]) parse(text string, told *run.TrialResult) (err error) {
-	*o.rows(told), err = o.to.Parse(text)
+func (o rowFile[T]) parse(text string, result *run.TrialResult) (err error) {
+	*o.rows(result), err = o.writer.Parse(text)
 	return err
 }
 
@@ -56,11 +59,11 @@ func dataFiles(s *scenario.Scenario) (names []string) {
 	return names
 }
 
-// fileSuffix ends the names of the data files of a cell.
+// fileSuffix returns the common suffix of the names of a cell's data files.
 func fileSuffix(c *run.Cell) string { return "-" + string(c.Mode) + "-" + c.System + ".csv" }
 
-// open begins the files that the system of a cell has in this scenario.
-func open(folder *results.Folder, s *scenario.Scenario, cell *run.Cell) (*outputs, error) {
+// openOutputs creates the data files for the system and mode of a cell.
+func openOutputs(folder *results.Folder, s *scenario.Scenario, cell *run.Cell) (*outputs, error) {
 	mode, system, keys := string(cell.Mode), cell.System, s.SweptKeys
 	asked := s.Asked()
 	if cell.Mode == run.Live {
@@ -70,33 +73,34 @@ func open(folder *results.Folder, s *scenario.Scenario, cell *run.Cell) (*output
 	if err != nil {
 		return nil, err
 	}
-	w := &outputs{files: []output{rowsOf[results.Trial]{to: trials, rows: func(t *run.TrialResult) *[]results.Trial { return &t.Rows }}}}
+	w := &outputs{files: []output{rowFile[results.Trial]{writer: trials, rows: func(t *run.TrialResult) *[]results.Trial { return &t.Rows }}}}
 	if s.Reads() {
 		to, err := folder.Reads(mode, system, keys)
 		if err != nil {
 			return nil, err
 		}
-		w.files = append(w.files, rowsOf[results.Reads]{to: to, rows: func(t *run.TrialResult) *[]results.Reads { return &t.Reads }})
+		w.files = append(w.files, rowFile[results.Reads]{writer: to, rows: func(t *run.TrialResult) *[]results.Reads { return &t.Reads }})
 	}
 	if s.Windows() {
 		to, err := folder.Windows(mode, system, keys)
 		if err != nil {
 			return nil, err
 		}
-		w.files = append(w.files, rowsOf[results.Window]{to: to, rows: func(t *run.TrialResult) *[]results.Window { return &t.Windows }})
+		w.files = append(w.files, rowFile[results.Window]{writer: to, rows: func(t *run.TrialResult) *[]results.Window { return &t.Windows }})
 	}
 	if s.Timeline() {
 		to, err := folder.Timeline(mode, system, keys)
 		if err != nil {
 			return nil, err
 		}
-		w.files = append(w.files, rowsOf[results.Moment]{to: to, rows: func(t *run.TrialResult) *[]results.Moment { return &t.Moments }})
+		w.files = append(w.files, rowFile[results.Moment]{writer: to, rows: func(t *run.TrialResult) *[]results.Moment { return &t.Moments }})
 	}
 	if s.Histograms() {
-		if w.visible, err = folder.Histograms(mode, system, keys); err != nil {
+		w.visible, err = folder.Histograms(mode, system, keys)
+		if err != nil {
 			return nil, err
 		}
-		w.files = append(w.files, rowsOf[results.Visibility]{to: w.visible, rows: func(t *run.TrialResult) *[]results.Visibility { return &t.Visible }, whole: true})
+		w.files = append(w.files, rowFile[results.Visibility]{writer: w.visible, rows: func(t *run.TrialResult) *[]results.Visibility { return &t.Visible }, perCell: true})
 	}
 	return w, nil
 }

@@ -11,8 +11,8 @@ import (
 	"raftzab/results"
 )
 
-// This names the scenarios whose reference results a change has outdated. The versions of products
-// on this machine do not matter here.
+// This test names the scenarios whose reference results are outdated. It ignores the versions of the products
+// on this machine.
 func TestTheReferenceResultsAreCurrent(t *testing.T) {
 	if runtime.GOARCH != "amd64" {
 		t.Skip("the fingerprints are those of amd64")
@@ -35,7 +35,7 @@ func TestTheReferenceResultsAreCurrent(t *testing.T) {
 				t.Errorf("outdated: %s; if this is intended, run make reference", why)
 			}
 			for _, c := range s.Cells {
-				if ran := old.ran[keyOf(&c)]; ran != nil && old.OriginOf(ran).Revision != revisionOf(&c) {
+				if ran := old.cellRuns[keyOf(&c)]; ran != nil && old.OriginOf(ran).Revision != revisionOf(&c) {
 					t.Fatalf("outdated: %s %s is of another revision; run make reference", c.Mode, c.System)
 				}
 			}
@@ -53,16 +53,16 @@ func TestAnotherRevisionOrVersionOutdatesALiveCell(t *testing.T) {
 		}
 	}
 	for _, c := range s.Cells {
-		if want := c.Mode == "live" && (c.System == "raft" || unavailable(&c) != ""); j.keeps(old, s, &c) != want {
+		if want := c.Mode == "live" && (c.System == "raft" || unavailableReason(&c) != ""); j.keepsCell(old, s, &c) != want {
 			t.Errorf("%v: kept is %t", &c, !want)
 		}
 	}
 	zookeeper := &run.Cell{Mode: run.Live, System: "zookeeper"}
-	if now := installed(zookeeper); len(now) > 0 {
+	if now := installedVersions(zookeeper); len(now) > 0 {
 		origin := results.Origin{Revision: revisionOf(zookeeper), Versions: map[string]string{"java": "1", "zookeeper": now["zookeeper"]}}
-		ofOtherJava := superseded(zookeeper, origin)
+		ofOtherJava := supersededReason(zookeeper, origin)
 		origin.Versions["zookeeper"] = "0"
-		if why := superseded(zookeeper, origin); ofOtherJava != "" || why != "another version of zookeeper" {
+		if why := supersededReason(zookeeper, origin); ofOtherJava != "" || why != "another version of zookeeper" {
 			t.Errorf("another Java: %q; another ZooKeeper: %q", ofOtherJava, why)
 		}
 	}

@@ -10,66 +10,69 @@ import (
 	"raftzab/results"
 )
 
-// kept is what of a cell has ended before: trials by their place among this process's,
-// and what was said of the cell.
-type kept struct {
-	trials   map[int]*run.TrialResult
-	sessions []results.Session
+// finishedTrials holds the trials of a cell that need not run, because a journal, stored results or shards
+// have them.
+type finishedTrials struct {
+	trials   map[int]*run.TrialResult // by index among this process's trials
+	sessions []results.Session        // one record per earlier process that ran the cell
 }
 
-// resume takes over what an interrupted run of the same kind has left.
-func (m *measuring) resume(home *store.Run, earlier map[int]*results.JournalCell) {
+// resume makes the run continue from the journal of an interrupted run with the same identity.
+func (sr *scenarioRun) resume(dest *store.Run, journaled map[int]*results.JournalCell) {
 	n := 0
-	for number, e := range earlier {
+	for index, e := range journaled {
 		n += len(e.Kept)
-		m.stranded = m.stranded || len(e.Kept) > 0 && number < len(m.s.Cells) && unavailable(&m.s.Cells[number]) != ""
+		sr.unresumable = sr.unresumable || len(e.Kept) > 0 && index < len(sr.s.Cells) && unavailableReason(&sr.s.Cells[index]) != ""
 	}
 	if n > 0 {
-		fmt.Fprintf(m.Log, "continuing an interrupted run: %s already finished\n", Trials(n))
-		m.world.Resumed = append(m.world.Resumed, m.world.Started)
+		fmt.Fprintf(sr.Log, "continuing an interrupted run: %s already finished\n", FormatTrials(n))
+		sr.runInfo.Resumed = append(sr.runInfo.Resumed, sr.runInfo.Started)
 	}
-	m.journal, m.earlier = home, func(number int, w *outputs) (*kept, error) { return w.recall(&m.s.Cells[number], earlier[number]) }
+	sr.journal, sr.loadFinished = dest, func(index int, w *outputs) (*finishedTrials, error) {
+		return w.fromJournal(&sr.s.Cells[index], journaled[index])
+	}
 }
 
-// keep writes a trial as a journal has it.
-func (w *outputs) keep(i int, told *run.TrialResult) results.JournalTrial {
-	k := results.JournalTrial{Index: i, Checksum: told.Checksum}
+// toJournal converts the result of the i-th trial to a journal entry.
+func (w *outputs) toJournal(i int, result *run.TrialResult) results.JournalTrial {
+	k := results.JournalTrial{Index: i, Checksum: result.Checksum}
 	for _, f := range w.files {
-		k.Rows = append(k.Rows, f.format(told))
+		k.Rows = append(k.Rows, f.format(result))
 	}
-	for _, b := range told.Breaches {
+	for _, b := range result.Breaches {
 		k.Breaches = append(k.Breaches, results.Breach{Trial: b.Trial, Probed: b.Probed, What: b.What})
 	}
 	return k
 }
 
-// recall reads what a journal has of a cell.
-func (w *outputs) recall(cell *run.Cell, e *results.JournalCell) (*kept, error) {
-	k := &kept{trials: map[int]*run.TrialResult{}}
+// fromJournal parses the journal's trials of a cell. e is nil if the journal has none.
+func (w *outputs) fromJournal(cell *run.Cell, e *results.JournalCell) (*finishedTrials, error) {
+	k := &finishedTrials{trials: map[int]*run.TrialResult{}}
 	if e == nil {
 		return k, nil
 	}
 	k.sessions = e.Sessions
-	for _, one := range e.Kept {
-		told := &run.TrialResult{Checksum: one.Checksum}
+	for _, entry := range e.Kept {
+		result := &run.TrialResult{Checksum: entry.Checksum}
 		for i, f := range w.files {
-			if i >= len(one.Rows) {
+			if i >= len(entry.Rows) {
 				return nil, fmt.Errorf("the journal of the interrupted run has a trial of %s without data; use --force to start from the beginning", cell)
 			}
-			if err := f.parse(one.Rows[i], told); err != nil {
+			if err := f.parse(entry.Rows[i], result); err != nil {
 				return nil, fmt.Errorf("cannot read the journal of the interrupted run; use --force to start from the beginning: %w", err)
 			}
 		}
-		for _, b := range one.Breaches {
-			told.Breaches = append(told.Breaches, &run.Violation{Cell: cell, Trial: b.Trial, Probed: b.Probed, What: b.What})
+		for _, b := range entry.Breaches {
+			result.Breaches = append(result.Breaches, &run.Violation{Cell: cell, Trial: b.Trial, Probed: b.Probed, What: b.What})
 		}
-		k.trials[one.Index] = told
+		k.trials[entry.Index] = result
 	}
 	return k, nil
 }
 
-// absorb adds to the summary of a cell what was said of it before.
-func (k *kept) absorb(sum *run.Summary) {
+// addToSummary adds the durations, live statistics, notes and versions of earlier sessions to a cell's
+// summary.
+func (k *finishedTrials) addToSummary(sum *run.Summary) {
 	for _, s := range k.sessions {
 		sum.Wall += time.Duration(s.Seconds * float64(time.Second))
 		sum.Live = s.Live.Plus(sum.Live)
@@ -80,27 +83,27 @@ func (k *kept) absorb(sum *run.Summary) {
 	}
 }
 
-// originOf returns when and where the trials of a cell were measured, or nil if they are reproducible.
-// If they are of several sessions, the first one counts.
-func (m *measuring) originOf(t *turn, sum *run.Summary) *results.Origin {
-	if reproducible(t.cell) {
+// originOf returns when and where the trials of a cell were measured, or nil if they are reproducible. If the
+// trials come from several sessions, it returns the origin of the first.
+func (sr *scenarioRun) originOf(c *cellRun, sum *run.Summary) *results.Origin {
+	if reproducible(c.cell) {
 		return nil
 	}
-	for _, s := range t.kept.sessions {
+	for _, s := range c.finished.sessions {
 		if s.Origin != nil {
 			return s.Origin
 		}
 	}
-	origin := m.origin
-	origin.Revision, origin.Versions = revisionOf(t.cell), installed(t.cell)
+	origin := sr.origin
+	origin.Revision, origin.Versions = revisionOf(c.cell), installedVersions(c.cell)
 	for _, v := range sum.Versions {
 		origin.Versions[v.Of] = v.Is
 	}
 	return &origin
 }
 
-// session is what a journal has of a cell's end.
-func session(sum *run.Summary, origin *results.Origin) results.Session {
+// newSession converts the summary of a cell to the record that ends the cell in the journal.
+func newSession(sum *run.Summary, origin *results.Origin) results.Session {
 	s := results.Session{Seconds: sum.Wall.Seconds(), Live: sum.Live, Observed: sum.Observed, Origin: origin}
 	for _, v := range sum.Versions {
 		s.Versions = append(s.Versions, [2]string{v.Of, v.Is})
@@ -108,13 +111,14 @@ func session(sum *run.Summary, origin *results.Origin) results.Session {
 	return s
 }
 
-// failed reports whether the world has failed a trial, so that it is to be run again.
-func failed(told *run.TrialResult) bool {
-	return slices.ContainsFunc(told.Rows, func(row results.Trial) bool { return row.Outcome == results.Failed })
+// trialFailed reports whether a trial failed because of the machine or its servers. Such a trial must run
+// again.
+func trialFailed(result *run.TrialResult) bool {
+	return slices.ContainsFunc(result.Rows, func(row results.Trial) bool { return row.Outcome == results.Failed })
 }
 
-// Trials returns a number of trials in words.
-func Trials(n int) string {
+// FormatTrials formats a number of trials, as in "1 trial" or "3 trials".
+func FormatTrials(n int) string {
 	if n == 1 {
 		return "1 trial"
 	}

@@ -30,7 +30,7 @@ var (
 	ReferenceResults = filepath.Join(OwnResults, "reference") // the project's committed results
 )
 
-// A Config says how scenarios run. Its fields match the flags of raftzab run.
+// A Config controls how scenarios run. Its fields match the flags of raftzab run.
 type Config struct {
 	Out      string           // each scenario gets a folder of its name in Out
 	Jobs     int              // simulated trials in parallel; 0 means one per core
@@ -72,13 +72,13 @@ type Cell struct {
 type job struct {
 	Config
 	ctx      context.Context
-	shard    [2]int              // Config.Shard in the form of run.Options
-	flags    []string            // Config.Options in the form of the manifest
+	shard    [2]int              // Config.Shard, parsed for run.Options
+	flags    []string            // Config.Options as the flags that the manifest records
 	several  bool                // more than one scenario runs
 	reasons  map[string][]string // names of the scenarios that run, by reason
 	skipped  []results.LeftOut   // systems that were already logged as skipped
 	progress *progress.Display
-	written  map[string]string   // folder with the results, by scenario
+	written  map[string]string   // results folder of each scenario, by name
 	added    map[string][]string // kept live cells that the options leave out, by scenario
 }
 
@@ -89,8 +89,8 @@ func newJob(ctx context.Context, c Config) *job {
 	return &job{Config: c, ctx: ctx, flags: flagsOf(c.Options), reasons: map[string][]string{}, written: map[string]string{}, added: map[string][]string{}}
 }
 
-// Run runs the scenarios whose results are outdated, one after the other. It returns the folder of each
-// scenario that has results, by name, also after an error. The map is nil only if c.Shard is invalid.
+// Run runs the scenarios whose results are outdated, one after the other. It returns a map from scenario name
+// to results folder, even after an error. The map is nil only if c.Shard is invalid.
 func Run(ctx context.Context, scenarios []*scenario.Scenario, c Config) (dirs map[string]string, err error) {
 	j := newJob(ctx, c)
 	j.shard, err = parseShard(c.Shard)
@@ -101,10 +101,10 @@ func Run(ctx context.Context, scenarios []*scenario.Scenario, c Config) (dirs ma
 }
 
 func (j *job) run(scenarios []*scenario.Scenario) error {
-	if err := j.missing(scenarios); err != nil {
+	if err := j.checkSystems(scenarios); err != nil {
 		return err
 	}
-	var broken error
+	var errs error
 	var outdated []*scenario.Scenario
 	for _, s := range scenarios {
 		j.addKeptCells(s)
@@ -112,27 +112,27 @@ func (j *job) run(scenarios []*scenario.Scenario) error {
 		case !j.upToDate(s):
 			outdated = append(outdated, s)
 		case len(s.Cells) > 0:
-			broken = errors.Join(broken, j.refreshOutputs(s))
+			errs = errors.Join(errs, j.refreshOutputs(s))
 		}
 	}
 	if len(outdated) == 0 {
-		return broken
+		return errs
 	}
-	return errors.Join(broken, j.runAll(outdated))
+	return errors.Join(errs, j.runAll(outdated))
 }
 
-// runAll locks the folders of all scenarios, and then runs these.
+// runAll locks the folders of all scenarios and then runs the scenarios.
 func (j *job) runAll(scenarios []*scenario.Scenario) (err error) {
 	if err := ReserveMemory(scenarios, j.Jobs); err != nil {
 		return err
 	}
-	done, err := settle(scenarios)
+	done, err := prepareLive(scenarios)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, done()) }()
 	var folders []*store.Run
-	defer func() { // those whose turn has not come
+	defer func() { // unlock the folders of scenarios that did not start
 		for _, folder := range folders {
 			folder.Close()
 		}
@@ -148,13 +148,14 @@ func (j *job) runAll(scenarios []*scenario.Scenario) (err error) {
 	j.startProgress(j.Out, scenarios)
 	j.progress.Quiet = !j.Verbose
 	j.announce(scenarios)
-	var broken error
+	var errs error
 	for _, s := range scenarios {
 		j.progress.StartScenario(s)
-		err := j.scenario(s, folders[0])
+		err := j.runScenario(s, folders[0])
 		err = cmp.Or(err, folders[0].Close()) // on a full disk, both are the same error
 		folders = folders[1:]
-		if broken = errors.Join(broken, err); errors.Is(err, run.ErrInterrupted) {
+		errs = errors.Join(errs, err)
+		if errors.Is(err, run.ErrInterrupted) {
 			how := "to continue, run the same command again"
 			if j.Force {
 				how += " without --force"
@@ -163,26 +164,26 @@ func (j *job) runAll(scenarios []*scenario.Scenario) (err error) {
 			break
 		}
 	}
-	return broken
+	return errs
 }
 
 // dirOf returns the folder for the results of a scenario.
 func (j *job) dirOf(s *scenario.Scenario) string { return filepath.Join(j.Out, s.Name) }
 
-// lock takes the folder of a scenario, if no file of the user is in the way.
+// lock locks the results folder of a scenario. It fails if the run would overwrite a file of the user.
 func (j *job) lock(s *scenario.Scenario) (*store.Run, error) {
 	return store.Begin(j.dirOf(s), dataFiles(s), Figures(s), func(line string) { fmt.Fprintf(j.Log, "%s: %s\n", s.Name, line) })
 }
 
-// announce says why scenarios run, and how long it takes. It warns if other programs would disturb live
-// trials.
+// announce logs why the scenarios run and how long they will take. It warns if other programs would disturb
+// live trials.
 func (j *job) announce(scenarios []*scenario.Scenario) {
 	kept, live := map[*run.Cell]bool{}, false
 	for _, s := range scenarios {
 		old := readStored(j.dirOf(s))
 		for i := range s.Cells {
 			cell := &s.Cells[i]
-			kept[cell] = j.keeps(old, s, cell)
+			kept[cell] = j.keepsCell(old, s, cell)
 			live = live || cell.Mode == run.Live && !kept[cell]
 		}
 	}
@@ -201,7 +202,8 @@ func (j *job) announce(scenarios []*scenario.Scenario) {
 	}
 }
 
-// startProgress creates the display. Earlier results in out give its estimate of the time.
+// startProgress creates the progress display. The display estimates the remaining time from earlier results,
+// first from those in out.
 func (j *job) startProgress(out string, scenarios []*scenario.Scenario) {
 	j.progress = progress.New(j.Log, scenarios, j.shard, out, OwnResults, ReferenceResults)
 }

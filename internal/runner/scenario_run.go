@@ -16,107 +16,108 @@ import (
 	"raftzab/results"
 )
 
-// A measuring is one scenario on its way to its folder of results.
-type measuring struct {
+// A scenarioRun is the state of one scenario while it runs and writes its results.
+type scenarioRun struct {
 	*job
 	s      *scenario.Scenario
 	folder *results.Folder
 
-	lacking func(cell *run.Cell) string               // why a system cannot run here; empty: it can
-	earlier func(cell int, w *outputs) (*kept, error) // what of a cell need not run; nil: nothing
-	journal *store.Run                                // gets the finished trials; nil: there is no journal
-	only    func(cell *run.Cell) bool                 // nil: all cells
+	skipReason   func(cell *run.Cell) string                         // why a cell cannot run here, or ""
+	loadFinished func(cell int, w *outputs) (*finishedTrials, error) // trials that need not run; can be nil
+	journal      *store.Run                                          // receives finished trials; can be nil
+	selected     func(cell *run.Cell) bool                           // nil selects all cells
 
-	origin   results.Origin // of the trials that this process measures
-	beside   fs.FS          // has the published values of figures
-	manifest results.Manifest
-	world    results.Run
-	writers  map[string]*outputs
-	used     map[string]int // positions of each file
-	measured []Cell
-	data     verdict.Data
-	broken   []*run.Violation
-	failed   error // what the world has failed
-	stranded bool  // the journal has trials of a system that cannot run here now
+	origin       results.Origin // origin of the trials that this process measures
+	scenarioFS   fs.FS          // folder of the scenario, with published values for figures
+	manifest     results.Manifest
+	runInfo      results.Run
+	writers      map[string]*outputs
+	nextPosition map[string]int // next free position in each trials file
+	measured     []Cell
+	data         verdict.Data
+	violations   []*run.Violation
+	trialErr     error // failures of the machine or its servers, and interruptions
+	unresumable  bool  // the journal has trials of a system that cannot run here
 }
 
-// measure begins to measure a scenario.
-func (j *job) measure(s *scenario.Scenario, folder *results.Folder) *measuring {
-	from := stamp.Source()
-	m := &measuring{job: j, s: s, lacking: unavailable, folder: folder, world: results.NewRun(), writers: map[string]*outputs{}, used: map[string]int{},
-		manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Tables: s.Tables, Added: s.Added, Commit: from.Commit, Versions: results.Versions(), Seed: s.Seed, Skipped: s.Skipped(), Flags: j.flags, Shard: j.Shard}}
-	m.world.Dirty, m.world.Program = from.Changed, stamp.Program()
-	m.origin = results.Origin{Commit: from.Commit, Dirty: from.Changed, Program: stamp.Program(), Date: m.world.Started, Machine: m.world.Machine}
-	m.beside = texts.Beside(s.Path)
+// newScenarioRun returns a scenarioRun that writes to folder.
+func (j *job) newScenarioRun(s *scenario.Scenario, folder *results.Folder) *scenarioRun {
+	source := stamp.Source()
+	sr := &scenarioRun{job: j, s: s, skipReason: unavailableReason, folder: folder, runInfo: results.NewRun(), writers: map[string]*outputs{}, nextPosition: map[string]int{},
+		manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Tables: s.Tables, Added: s.Added, Commit: source.Commit, Versions: results.Versions(), Seed: s.Seed, Skipped: s.Skipped(), Flags: j.flags, Shard: j.Shard}}
+	sr.runInfo.Dirty, sr.runInfo.Program = source.Changed, stamp.Program()
+	sr.origin = results.Origin{Commit: source.Commit, Dirty: source.Changed, Program: stamp.Program(), Date: sr.runInfo.Started, Machine: sr.runInfo.Machine}
+	sr.scenarioFS = texts.Beside(s.Path)
 	for _, w := range s.Warnings() {
-		m.world.Observed = append(m.world.Observed, "warning: "+w.String())
+		sr.runInfo.Observed = append(sr.runInfo.Observed, "warning: "+w.String())
 	}
-	return m
+	return sr
 }
 
-// scenario runs the cells of one scenario, but for what an interrupted run has left,
-// and leaves its results.
-func (j *job) scenario(s *scenario.Scenario, home *store.Run) error {
-	old := readStored(home.Dir)
-	kept, err := j.keptTrials(old, s) // before the journal, whose opening can move these results
+// runScenario runs one scenario and writes its results. It skips the trials that the journal or the stored
+// results provide.
+func (j *job) runScenario(s *scenario.Scenario, dest *store.Run) error {
+	old := readStored(dest.Dir)
+	kept, err := j.keptTrials(old, s) // must precede Resume, which can move the stored results
 	if err != nil {
 		return err
 	}
-	journaled, err := home.Resume(j.identity(s), j.Force)
+	journaled, err := dest.Resume(j.identity(s), j.Force)
 	if err != nil {
 		return err
 	}
-	folder, err := home.Stage()
+	folder, err := dest.Stage()
 	if err != nil {
 		return err
 	}
-	m := j.measure(s, folder)
-	m.resume(home, journaled)
-	m.reuse(old, kept, journaled)
-	return m.whole(home)
+	sr := j.newScenarioRun(s, folder)
+	sr.resume(dest, journaled)
+	sr.reuseStored(old, kept, journaled)
+	return sr.runAndCommit(dest)
 }
 
-// whole measures all cells, and puts files, verdicts and figures in place.
-func (m *measuring) whole(home *store.Run) (err error) {
-	if err = m.cells(); err == nil && m.isReference() && !m.manifest.Interrupted {
-		m.manifest.Fingerprint, err = fingerprint.Of(m.ctx, m.s)
+// runAndCommit runs all cells, and then writes the data files, verdicts and figures.
+func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
+	err = sr.runCells()
+	if err == nil && sr.isReference() && !sr.manifest.Interrupted {
+		sr.manifest.Fingerprint, err = fingerprint.Of(sr.ctx, sr.s)
 	}
 	if err != nil {
-		m.folder.Abandon()
+		sr.folder.Abandon()
 		return err
 	}
-	verdicts := m.analyze()
+	verdicts := sr.analyze()
 	for _, v := range verdicts {
 		if v.Repeat == results.Bytes {
-			m.manifest.Verdicts = append(m.manifest.Verdicts, v)
+			sr.manifest.Verdicts = append(sr.manifest.Verdicts, v)
 		} else {
-			m.world.Verdicts = append(m.world.Verdicts, v)
+			sr.runInfo.Verdicts = append(sr.runInfo.Verdicts, v)
 		}
 	}
-	dir, hasFigures, err := m.commit(home)
+	dir, hasFigures, err := sr.commit(dest)
 	if err != nil {
 		return err
 	}
-	if m.Listener != nil {
-		m.Listener.Written(dir, hasFigures)
+	if sr.Listener != nil {
+		sr.Listener.Written(dir, hasFigures)
 	}
-	return m.ended()
+	return sr.reportOutcome()
 }
 
 // analyze compares live with simulated cells, judges the claims and calls the listener. Then it releases
 // the rows, because drawing reads them again from the files.
-func (m *measuring) analyze() []results.Verdict {
+func (sr *scenarioRun) analyze() []results.Verdict {
 	var cells []*analysis.Cell
-	for _, c := range m.measured {
+	for _, c := range sr.measured {
 		cells = append(cells, c.Cell)
 	}
-	m.world.Compared = analysis.LiveVsSimulated(cells, m.s.Seed)
-	m.data.LeftOut = m.world.LeftOut
-	verdicts := Judge(m.s.Rules, &m.data, m.s.Seed)
-	if m.Listener != nil {
-		m.Listener.Measured(&Measurement{Scenario: m.s, Several: m.several, Cells: m.measured, Data: &m.data, Verdicts: verdicts, Compared: m.world.Compared})
+	sr.runInfo.Compared = analysis.LiveVsSimulated(cells, sr.s.Seed)
+	sr.data.LeftOut = sr.runInfo.LeftOut
+	verdicts := Judge(sr.s.Rules, &sr.data, sr.s.Seed)
+	if sr.Listener != nil {
+		sr.Listener.Measured(&Measurement{Scenario: sr.s, Several: sr.several, Cells: sr.measured, Data: &sr.data, Verdicts: verdicts, Compared: sr.runInfo.Compared})
 	}
-	m.data, m.measured = verdict.Data{}, nil
+	sr.data, sr.measured = verdict.Data{}, nil
 	return verdicts
 }
 
@@ -128,18 +129,19 @@ func Judge(rules []*verdict.Rule, data *verdict.Data, seed uint64) (all []result
 	return all
 }
 
-// ended tells of violated invariants, and returns an error if not all went well.
-func (m *measuring) ended() error {
-	for _, b := range m.broken {
-		fmt.Fprintln(m.Log, b)
+// reportOutcome logs the violated invariants. It returns an error if the run was interrupted, an invariant
+// was violated, or a trial failed.
+func (sr *scenarioRun) reportOutcome() error {
+	for _, b := range sr.violations {
+		fmt.Fprintln(sr.Log, b)
 	}
 	switch {
-	case m.manifest.Interrupted:
+	case sr.manifest.Interrupted:
 		return run.ErrInterrupted
-	case len(m.broken) > 0:
-		return exit.Errorf(exit.Violated, "%s: invariants were violated, see above", m.s.Name)
-	case m.failed != nil:
-		return exit.Errorf(exit.Environment, "%s: %w", m.s.Name, m.failed)
+	case len(sr.violations) > 0:
+		return exit.Errorf(exit.Violated, "%s: invariants were violated, see above", sr.s.Name)
+	case sr.trialErr != nil:
+		return exit.Errorf(exit.Environment, "%s: %w", sr.s.Name, sr.trialErr)
 	}
 	return nil
 }

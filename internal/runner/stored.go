@@ -14,27 +14,28 @@ import (
 	"raftzab/results"
 )
 
-// stored describes the results that a folder has before a run, without their rows.
-type stored struct {
+// storedResults describes the results that a folder has before a run, without their rows.
+type storedResults struct {
 	*results.Data
 	dir      string
-	ran      map[string]*results.CellRun // by cellKey
-	settings map[string]json.RawMessage  // by cellKey
+	cellRuns map[string]*results.CellRun // run information of each cell, by cellKey
+	settings map[string]json.RawMessage  // recorded settings of each cell, by cellKey
 
-	scenario func() *scenario.Scenario   // expanded by this program; nil if it is rejected
-	cells    func() map[string]*run.Cell // of that scenario, by cellKey
-	damaged  func() []string             // files that are not reproducible, and missing or changed
+	scenario func() *scenario.Scenario   // stored scenario; nil if this program rejects it
+	cells    func() map[string]*run.Cell // cells of the stored scenario, by cellKey
+	damaged  func() []string             // non-reproducible files that are missing or changed
 }
 
-// readStored returns nil if a folder has no results that this program can read.
-func readStored(dir string) *stored {
+// readStored describes the results in dir. It returns nil if the folder has no results that this program can
+// read.
+func readStored(dir string) *storedResults {
 	d, err := results.Describe(dir)
 	if err != nil {
 		return nil
 	}
-	o := &stored{Data: d, dir: dir, ran: map[string]*results.CellRun{}, settings: map[string]json.RawMessage{}}
+	o := &storedResults{Data: d, dir: dir, cellRuns: map[string]*results.CellRun{}, settings: map[string]json.RawMessage{}}
 	for i, c := range d.Run.Cells {
-		o.ran[cellKey(c.Mode, c.Case, c.System, c.Swept)] = &d.Run.Cells[i]
+		o.cellRuns[cellKey(c.Mode, c.Case, c.System, c.Swept)] = &d.Run.Cells[i]
 	}
 	for _, c := range d.Manifest.Cells {
 		o.settings[cellKey(c.Mode, c.Case, c.System, c.Swept)] = c.Settings
@@ -63,9 +64,9 @@ func readStored(dir string) *stored {
 	return o
 }
 
-// sameSettings reports whether a cell has the settings of the stored one, however the two scenarios are
-// written. A key that is newer than the results must have its default.
-func (o *stored) sameSettings(s *scenario.Scenario, cell *run.Cell) bool {
+// sameSettings reports whether a cell has the same settings as the stored cell, even if the scenario texts
+// differ. A key that is newer than the results must have its default value.
+func (o *storedResults) sameSettings(s *scenario.Scenario, cell *run.Cell) bool {
 	was := o.cells()[keyOf(cell)]
 	if was == nil || was.Seed != cell.Seed || was.Loopback != cell.Loopback || was.Turns != cell.Turns || was.Trials == cell.Trials && was.Boots != cell.Boots {
 		return false
@@ -86,7 +87,7 @@ func jsonTree(v any) (tree any) {
 	return tree
 }
 
-// includes reports whether a JSON value has all fields of another, with the same values. It finds
+// includes reports whether the JSON value whole has all fields of part, with the same values. This detects
 // defaults that have changed since a run.
 func includes(whole, part any) bool {
 	switch part := part.(type) {
@@ -105,13 +106,14 @@ func includes(whole, part any) bool {
 	return whole == part
 }
 
-// has reports whether the folder has all trials of a cell that is not reproducible, with the same settings.
-func (o *stored) has(s *scenario.Scenario, cell *run.Cell) bool {
+// hasAllTrials reports whether the folder has all trials of a cell, intact and with the same settings. It is
+// false for reproducible cells.
+func (o *storedResults) hasAllTrials(s *scenario.Scenario, cell *run.Cell) bool {
 	if o == nil || reproducible(cell) || o.Manifest.Shard != "" {
 		return false
 	}
-	ran, rows := o.ran[keyOf(cell)], cell.Trials*len(cell.Passes())
-	if ran == nil || ran.Rows < rows || ran.Rows > rows && s.Histograms() { // a histogram cannot be divided by trials
+	ran, rows := o.cellRuns[keyOf(cell)], cell.Trials*len(cell.Passes())
+	if ran == nil || ran.Rows < rows || ran.Rows > rows && s.Histograms() { // a histogram cannot be reduced to fewer trials
 		return false
 	}
 	return o.sameSettings(s, cell) && !slices.ContainsFunc(o.damaged(), func(name string) bool { return strings.HasSuffix(name, fileSuffix(cell)) })

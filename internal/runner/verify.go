@@ -32,64 +32,64 @@ type Sample struct {
 type Verification struct {
 	Checks    []Check
 	Different int      // number of checks with a difference
-	Corrected []string // a message for each intact folder that an earlier simulation model produced
-	Explained int      // number of differences in those folders
+	Corrected []string // one message per intact folder that an older simulation model produced
+	Explained int      // number of differences in the folders of Corrected
 }
 
 // A Check is one comparison of stored with new results.
 type Check struct {
 	What       string
-	Difference string // empty if both are the same
+	Difference string // empty if the stored and new results are equal
 }
 
-// A verifying compares stored results with those of a new run.
-type verifying struct {
+// A verifier compares stored results with the results of a new run.
+type verifier struct {
 	*job
 	Verification
 }
 
-// Verify runs a sample of the reproducible cells of some results again, and compares them with the stored
-// ones. It changes no file. After an error, it returns the checks that were finished.
+// Verify reruns a sample of the reproducible cells in the results folders dirs, and compares the new results
+// with the stored ones. It changes no file. After an error, it returns the checks that were finished.
 func Verify(ctx context.Context, dirs []string, s Sample, c Config) (*Verification, error) {
-	v := &verifying{job: newJob(ctx, c)}
-	return &v.Verification, v.all(dirs, s)
+	v := &verifier{job: newJob(ctx, c)}
+	return &v.Verification, v.verifyAll(dirs, s)
 }
 
-func (v *verifying) all(dirs []string, s Sample) error {
-	var list []*repeatable
+func (v *verifier) verifyAll(dirs []string, s Sample) error {
+	var targets []*verifyTarget
 	for _, dir := range dirs {
-		r, err := v.look(dir)
+		t, err := v.inspect(dir)
 		if err != nil {
 			return err
 		}
-		if r != nil && len(r.cells) > 0 {
-			list = append(list, r)
+		if t != nil && len(t.cells) > 0 {
+			targets = append(targets, t)
 		}
 	}
-	if len(list) == 0 && v.Different == 0 {
+	if len(targets) == 0 && v.Different == 0 {
 		return exit.Errorf(exit.Usage, "verify: these folders have no reproducible results; simulated trials of raft, zab and etcd and conversations are reproducible")
 	}
-	choose(list, s.Budget, rand.New(rand.NewPCG(s.Seed, 0)))
-	var n, of int
-	var took, whole time.Duration
-	for _, r := range list {
-		for _, i := range r.cells {
-			of, whole = of+1, whole+r.cost[i]
-			if r.chosen[i] {
-				n, took = n+1, took+r.cost[i]
+	chooseSample(targets, s.Budget, rand.New(rand.NewPCG(s.Seed, 0)))
+	var chosenCells, allCells int
+	var chosenTime, allTime time.Duration
+	for _, t := range targets {
+		for _, i := range t.cells {
+			allCells, allTime = allCells+1, allTime+t.cost[i]
+			if t.chosen[i] {
+				chosenCells, chosenTime = chosenCells+1, chosenTime+t.cost[i]
 			}
 		}
 	}
-	fmt.Fprintf(v.Log, "%s: %d of %d cells, about %s; --all takes about %s\n", s.Name, n, of, progress.Rough(took), progress.Rough(whole))
+	fmt.Fprintf(v.Log, "%s: %d of %d cells, about %s; --all takes about %s\n", s.Name, chosenCells, allCells, progress.FormatEstimate(chosenTime), progress.FormatEstimate(allTime))
 	tmp, err := os.MkdirTemp("", "raftzab-verify-")
 	if err != nil {
 		return fmt.Errorf("cannot create a temporary folder: %w", err)
 	}
 	defer os.RemoveAll(tmp)
 	v.Out = tmp
-	for _, r := range list {
-		if len(r.chosen) > 0 {
-			if err := v.folder(r); err != nil {
+	for _, t := range targets {
+		if len(t.chosen) > 0 {
+			if err := v.rerun(t); err != nil {
 				return err
 			}
 		}
@@ -97,9 +97,9 @@ func (v *verifying) all(dirs []string, s Sample) error {
 	return nil
 }
 
-// look reads a folder, and tells what of it does not fit together as it is; nil where
-// there is nothing to compare.
-func (v *verifying) look(dir string) (*repeatable, error) {
+// inspect reads a results folder and records every inconsistency between its manifest, scenario and files. It
+// returns nil if the run was interrupted or this program rejects the scenario.
+func (v *verifier) inspect(dir string) (*verifyTarget, error) {
 	d, err := results.Describe(dir)
 	if err != nil {
 		return nil, err
@@ -109,183 +109,183 @@ func (v *verifying) look(dir string) (*repeatable, error) {
 		fmt.Fprintf(v.Log, "%s: skipped, because the run was interrupted\n", dir)
 		return nil, nil
 	}
-	r := &repeatable{dir: dir, was: d, cost: map[int]time.Duration{}, chosen: map[int]bool{}}
-	if r.s, r.shard, err = ScenarioFromManifest(dir, m); err != nil {
+	t := &verifyTarget{dir: dir, stored: d, cost: map[int]time.Duration{}, chosen: map[int]bool{}}
+	t.s, t.shard, err = ScenarioFromManifest(dir, m)
+	if err != nil {
 		v.addDifference(dir, "this program rejects the scenario: "+err.Error())
 		return nil, nil
 	}
 	before := v.Different
 	manifest := filepath.Join(dir, "manifest.json")
 	sum := sha256.Sum256([]byte(m.Text))
-	v.differs(manifest+", the scenario's text", m, "SHA-256 "+short(m.SHA256), "SHA-256 "+short(hex.EncodeToString(sum[:])))
-	v.differs(manifest+", the seed", m, fmt.Sprint(m.Seed), fmt.Sprint(r.s.Seed))
+	v.addIfDifferent(manifest+", the scenario's text", m, "SHA-256 "+shortHash(m.SHA256), "SHA-256 "+shortHash(hex.EncodeToString(sum[:])))
+	v.addIfDifferent(manifest+", the seed", m, fmt.Sprint(m.Seed), fmt.Sprint(t.s.Seed))
 	for _, warning := range d.Changed(dir) {
-		resampled := func(f results.File) bool { // Restore makes a new sample of such a file
+		resampled := func(f results.File) bool { // Restore replaces such a file with a new sample
 			return f.Repeat == results.Distribution && strings.HasPrefix(warning, f.Name) && (strings.HasPrefix(f.Name, "trials-") || strings.HasPrefix(f.Name, "histograms-"))
 		}
 		if !slices.ContainsFunc(m.Files, resampled) {
 			v.addDifference(dir, warning)
 		}
 	}
-	there := map[string]bool{}
-	share := run.Options{Shard: r.shard}
-	for i := range r.s.Cells {
-		c := &r.s.Cells[i]
-		there[keyOf(c)] = true
+	inScenario := map[string]bool{}
+	shardOptions := run.Options{Shard: t.shard}
+	for i := range t.s.Cells {
+		c := &t.s.Cells[i]
+		inScenario[keyOf(c)] = true
 		if reproducible(c) {
-			r.cells, r.cost[i] = append(r.cells, i), progress.Cost(c, share.Trials(c), d.Run.Cells)
+			t.cells, t.cost[i] = append(t.cells, i), progress.EstimateCell(c, shardOptions.Trials(c), d.Run.Cells)
 		}
 	}
 	for _, c := range m.Cells {
-		if !there[cellKey(c.Mode, c.Case, c.System, c.Swept)] {
-			v.differs(manifest+", "+nameOf(m, &c), m, "a cell", "not in the scenario")
+		if !inScenario[cellKey(c.Mode, c.Case, c.System, c.Swept)] {
+			v.addIfDifferent(manifest+", "+cellName(m, &c), m, "a cell", "not in the scenario")
 		}
 	}
-	r.damaged = v.Different > before
-	return r, nil
+	t.damaged = v.Different > before
+	return t, nil
 }
 
-// folder runs what is chosen of a folder again and compares.
-func (v *verifying) folder(r *repeatable) error {
-	folder, err := results.Open(filepath.Join(v.Out, r.s.Name))
+// rerun runs the chosen cells of a folder again and compares their results with the stored ones.
+func (v *verifier) rerun(t *verifyTarget) error {
+	folder, err := results.Open(filepath.Join(v.Out, t.s.Name))
 	if err != nil {
 		return err
 	}
-	v.shard, v.Shard, v.flags = r.shard, r.was.Manifest.Shard, r.was.Manifest.Flags
-	m := v.measure(r.s, folder)
+	v.shard, v.Shard, v.flags = t.shard, t.stored.Manifest.Shard, t.stored.Manifest.Flags
+	sr := v.newScenarioRun(t.s, folder)
 	chosen := map[string]bool{}
-	for i := range r.chosen {
-		chosen[keyOf(&r.s.Cells[i])] = true
+	for i := range t.chosen {
+		chosen[keyOf(&t.s.Cells[i])] = true
 	}
-	m.only = func(cell *run.Cell) bool { return chosen[keyOf(cell)] }
-	v.startProgress(filepath.Dir(r.dir), []*scenario.Scenario{r.s})
-	v.progress.Skip(func(cell *run.Cell) bool { return !m.only(cell) })
-	if err := m.cells(); err != nil {
+	sr.selected = func(cell *run.Cell) bool { return chosen[keyOf(cell)] }
+	v.startProgress(filepath.Dir(t.dir), []*scenario.Scenario{t.s})
+	v.progress.Skip(func(cell *run.Cell) bool { return !sr.selected(cell) })
+	if err := sr.runCells(); err != nil {
 		folder.Abandon()
 		return err
 	}
-	if m.manifest.Interrupted {
+	if sr.manifest.Interrupted {
 		folder.Abandon()
 		return run.ErrInterrupted
 	}
-	if err := folder.Finish(m.manifest, m.world); err != nil {
+	if err := folder.Finish(sr.manifest, sr.runInfo); err != nil {
 		return err
 	}
-	is, err := results.Describe(filepath.Join(v.Out, r.s.Name))
+	fresh, err := results.Describe(filepath.Join(v.Out, t.s.Name))
 	if err != nil {
 		return err
 	}
 	before := v.Different
-	v.compare(r, &is.Manifest)
-	r.differs = v.Different > before
-	if len(r.chosen) == len(r.cells) {
-		v.verdicts(r, Judge(r.s.Rules, &m.data, r.s.Seed))
+	v.compareData(t, &fresh.Manifest)
+	t.differs = v.Different > before
+	if len(t.chosen) == len(t.cells) {
+		v.compareVerdicts(t, Judge(t.s.Rules, &sr.data, t.s.Seed))
 	}
-	if r.differs && !r.damaged && r.ofAnotherProgram() {
-		v.Corrected, v.Explained = append(v.Corrected, r.modelCorrected()), v.Explained+v.Different-before
+	if t.differs && !t.damaged && t.fromOtherProgram() {
+		v.Corrected, v.Explained = append(v.Corrected, t.modelCorrectedMessage()), v.Explained+v.Different-before
 	}
 	return nil
 }
 
-// compare tells of files that came again whole, and of the events of other cells, whether
-// they are the same.
-func (v *verifying) compare(r *repeatable, is *results.Manifest) {
-	was := &r.was.Manifest
+// compareData compares the hash of each data file whose cells all ran again. It also compares the event
+// checksum of each cell. An equal checksum is listed only if the cell's file was not compared.
+func (v *verifier) compareData(t *verifyTarget, fresh *results.Manifest) {
+	stored := &t.stored.Manifest
 	sums := func(m *results.Manifest) map[string]string {
 		sums := map[string]string{}
 		for _, f := range m.Files {
-			sums[f.Name] = short(f.SHA256)
+			sums[f.Name] = shortHash(f.SHA256)
 		}
 		return sums
 	}
-	before, now := sums(was), sums(is)
-	var names []string // of the files that came again whole
-	for i := range r.chosen {
-		c := &r.s.Cells[i]
-		for _, f := range slices.Concat(was.Files, is.Files) {
-			if strings.HasSuffix(f.Name, fileSuffix(c)) && r.whole(i) && !slices.Contains(names, f.Name) {
+	before, now := sums(stored), sums(fresh)
+	var names []string // files whose cells all ran again
+	for i := range t.chosen {
+		c := &t.s.Cells[i]
+		for _, f := range slices.Concat(stored.Files, fresh.Files) {
+			if strings.HasSuffix(f.Name, fileSuffix(c)) && t.filesComplete(i) && !slices.Contains(names, f.Name) {
 				names = append(names, f.Name)
 			}
 		}
 	}
 	slices.Sort(names)
 	for _, name := range names {
-		v.tell(filepath.Join(r.dir, name), was, before[name], now[name])
+		v.addCheck(filepath.Join(t.dir, name), stored, before[name], now[name])
 	}
 	events := map[string]string{}
-	told := func(c *results.Cell) string {
+	describeEvents := func(c *results.Cell) string {
 		rows := 0
 		if c.Rows != nil {
 			rows = *c.Rows
 		}
 		return fmt.Sprintf("%s of %d rows", c.Checksum, rows)
 	}
-	for _, c := range was.Cells {
-		events[cellKey(c.Mode, c.Case, c.System, c.Swept)] = told(&c)
+	for _, c := range stored.Cells {
+		events[cellKey(c.Mode, c.Case, c.System, c.Swept)] = describeEvents(&c)
 	}
-	for _, c := range is.Cells {
-		a, b := events[cellKey(c.Mode, c.Case, c.System, c.Swept)], told(&c)
+	for _, c := range fresh.Cells {
+		a, b := events[cellKey(c.Mode, c.Case, c.System, c.Swept)], describeEvents(&c)
 		if a != b || !slices.Contains(names, results.TrialsName(c.Mode, c.System)) {
-			v.tell("events of "+nameOf(is, &c), was, a, b)
+			v.addCheck("events of "+cellName(fresh, &c), stored, a, b)
 		}
 	}
 }
 
-// verdicts tells of what the run said of claims by data that come again whether the data
-// say the same now.
-func (v *verifying) verdicts(r *repeatable, now []results.Verdict) {
-	for _, was := range r.was.Manifest.Verdicts {
-		what := fmt.Sprintf("verdict on %s in %s: %s", was.Claim, r.dir, was.Says)
-		i := slices.IndexFunc(now, func(is results.Verdict) bool { return is.Claim == was.Claim && is.Says == was.Says })
+// compareVerdicts compares the stored verdicts on reproducible data with newly computed ones.
+func (v *verifier) compareVerdicts(t *verifyTarget, fresh []results.Verdict) {
+	for _, stored := range t.stored.Manifest.Verdicts {
+		what := fmt.Sprintf("verdict on %s in %s: %s", stored.Claim, t.dir, stored.Says)
+		i := slices.IndexFunc(fresh, func(c results.Verdict) bool { return c.Claim == stored.Claim && c.Says == stored.Says })
 		if i < 0 {
-			v.tell(what, &r.was.Manifest, was.Verdict, "no such rule in the scenario")
+			v.addCheck(what, &t.stored.Manifest, stored.Verdict, "no such rule in the scenario")
 			continue
 		}
-		a, b := was.Verdict, now[i].Verdict
-		for j := range max(len(was.Numbers), len(now[i].Numbers)) {
-			if x, y := number(was.Numbers, j), number(now[i].Numbers, j); a == b && x != y {
+		a, b := stored.Verdict, fresh[i].Verdict
+		for j := range max(len(stored.Numbers), len(fresh[i].Numbers)) {
+			if x, y := evidenceJSON(stored.Numbers, j), evidenceJSON(fresh[i].Numbers, j); a == b && x != y {
 				a, b = x, y
 			}
 		}
-		v.tell(what, &r.was.Manifest, a, b)
+		v.addCheck(what, &t.stored.Manifest, a, b)
 	}
 }
 
-// number is the i-th number that decided, as the manifest has it.
-func number(all []results.Evidence, i int) string {
+// evidenceJSON returns the i-th piece of evidence in the form of the manifest, or "" if there is none.
+func evidenceJSON(all []results.Evidence, i int) string {
 	if i >= len(all) {
 		return ""
 	}
 	text, err := json.Marshal(all[i])
 	if err != nil {
-		panic(err) // it came from the same JSON
+		panic(err) // cannot happen, because the manifest encodes the same type
 	}
 	return string(text)
 }
 
-// tell says whether something is as its manifest has it.
-func (v *verifying) tell(what string, m *results.Manifest, a, b string) {
+// addCheck records the comparison of the manifest's value a with the new value b.
+func (v *verifier) addCheck(what string, m *results.Manifest, a, b string) {
 	if a == b {
 		v.Checks = append(v.Checks, Check{What: what})
 	}
-	v.differs(what, m, a, b)
+	v.addIfDifferent(what, m, a, b)
 }
 
-// differs tells it only if it is not.
-func (v *verifying) differs(what string, m *results.Manifest, a, b string) {
+// addIfDifferent is like addCheck, but records nothing if the values are equal.
+func (v *verifier) addIfDifferent(what string, m *results.Manifest, a, b string) {
 	if a == b {
 		return
 	}
 	v.addDifference(what, fmt.Sprintf("%s in the manifest, of commit %.12s; now %s", cmp.Or(a, "missing"), m.Commit, cmp.Or(b, "missing")))
 }
 
-func (v *verifying) addDifference(what, difference string) {
+func (v *verifier) addDifference(what, difference string) {
 	v.Checks = append(v.Checks, Check{what, difference})
 	v.Different++
 }
 
-func nameOf(m *results.Manifest, c *results.Cell) string {
+func cellName(m *results.Manifest, c *results.Cell) string {
 	return (&run.Cell{Scenario: m.Scenario, Mode: run.Mode(c.Mode), Case: c.Case, System: c.System, Swept: c.Swept}).String()
 }
 
-func short(sum string) string { return sum[:min(len(sum), 16)] }
+func shortHash(sum string) string { return sum[:min(len(sum), 16)] }

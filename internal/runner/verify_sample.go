@@ -12,81 +12,83 @@ import (
 	"raftzab/results"
 )
 
-// A repeatable is a folder with cells that should come again byte by byte.
-type repeatable struct {
+// A verifyTarget is a results folder whose cells can run again for comparison.
+type verifyTarget struct {
 	dir    string
-	was    *results.Data
+	stored *results.Data
 	s      *scenario.Scenario
 	shard  [2]int
-	cells  []int                 // their numbers in the scenario
-	cost   map[int]time.Duration // what each took
-	chosen map[int]bool
+	cells  []int                 // indexes of the reproducible cells in the scenario
+	cost   map[int]time.Duration // estimated run time, by cell index
+	chosen map[int]bool          // indexes of the cells that run again
 
 	damaged bool // files or manifest were changed after the run
-	differs bool // the chosen cells gave other data when they ran again
+	differs bool // the chosen cells gave different data when they ran again
 }
 
 func reproducible(c *run.Cell) bool {
 	return results.RepeatOf(string(c.Mode), c.System) == results.Bytes
 }
 
-// ofAnotherProgram reports whether the results may be of other code than this program's.
-func (r *repeatable) ofAnotherProgram() bool { return r.was.Run.Program != stamp.Program() }
+// fromOtherProgram reports whether another build of the program may have produced the results.
+func (t *verifyTarget) fromOtherProgram() bool { return t.stored.Run.Program != stamp.Program() }
 
-// modelCorrected explains why intact results are not reproduced.
-func (r *repeatable) modelCorrected() string {
+// modelCorrectedMessage explains why intact results are not reproduced.
+func (t *verifyTarget) modelCorrectedMessage() string {
 	return fmt.Sprintf("%s: these results of commit %.12s are intact, but they no longer reproduce, because the simulation model was corrected or extended since then; for results of today's model, run the scenario again",
-		r.dir, r.was.Manifest.Commit)
+		t.dir, t.stored.Manifest.Commit)
 }
 
-// choose draws what is run again, as long as the budget lasts; without one it is all.
-func choose(list []*repeatable, budget time.Duration, rng *rand.Rand) {
-	list = slices.Clone(list)
-	rng.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
-	var took time.Duration
-	take := func(r *repeatable, cells []int) bool {
-		cells = slices.DeleteFunc(slices.Clone(cells), func(i int) bool { return r.chosen[i] })
-		all := took
+// chooseSample randomly chooses the cells to run again, within the time budget. It first tries one cell per
+// folder, and then whole folders or whole files. A budget of 0 chooses all cells.
+func chooseSample(targets []*verifyTarget, budget time.Duration, rng *rand.Rand) {
+	targets = slices.Clone(targets)
+	rng.Shuffle(len(targets), func(i, j int) { targets[i], targets[j] = targets[j], targets[i] })
+	var used time.Duration
+	tryAdd := func(t *verifyTarget, cells []int) bool {
+		cells = slices.DeleteFunc(slices.Clone(cells), func(i int) bool { return t.chosen[i] })
+		total := used
 		for _, i := range cells {
-			all += r.cost[i]
+			total += t.cost[i]
 		}
-		if budget > 0 && took > 0 && all > budget {
+		if budget > 0 && used > 0 && total > budget {
 			return false
 		}
-		took = all
+		used = total
 		for _, i := range cells {
-			r.chosen[i] = true
+			t.chosen[i] = true
 		}
 		return true
 	}
-	for _, r := range list {
-		i := r.cells[rng.IntN(len(r.cells))]
-		if r.s.Cells[i].Mode == run.Conversation { // has no checksum of its own
-			take(r, r.of(i))
+	for _, t := range targets {
+		i := t.cells[rng.IntN(len(t.cells))]
+		if t.s.Cells[i].Mode == run.Conversation { // a conversation has no checksum, so compare whole files
+			tryAdd(t, t.cellsOfSameFiles(i))
 		} else {
-			take(r, []int{i})
+			tryAdd(t, []int{i})
 		}
 	}
-	for _, r := range list {
-		if !take(r, r.cells) {
-			for _, j := range rng.Perm(len(r.cells)) {
-				take(r, r.of(r.cells[j]))
+	for _, t := range targets {
+		if !tryAdd(t, t.cells) {
+			for _, j := range rng.Perm(len(t.cells)) {
+				tryAdd(t, t.cellsOfSameFiles(t.cells[j]))
 			}
 		}
 	}
 }
 
-// of are the cells of the same files as one of them.
-func (r *repeatable) of(cell int) (cells []int) {
-	for _, i := range r.cells {
-		if a, b := &r.s.Cells[i], &r.s.Cells[cell]; a.Mode == b.Mode && a.System == b.System {
+// cellsOfSameFiles returns the reproducible cells that write to the same data files as the given cell,
+// including that cell.
+func (t *verifyTarget) cellsOfSameFiles(cell int) (cells []int) {
+	for _, i := range t.cells {
+		if a, b := &t.s.Cells[i], &t.s.Cells[cell]; a.Mode == b.Mode && a.System == b.System {
 			cells = append(cells, i)
 		}
 	}
 	return cells
 }
 
-// whole reports whether all cells of the same files as one of them are chosen.
-func (r *repeatable) whole(cell int) bool {
-	return !slices.ContainsFunc(r.of(cell), func(i int) bool { return !r.chosen[i] })
+// filesComplete reports whether all cells that share data files with the given cell are chosen.
+func (t *verifyTarget) filesComplete(cell int) bool {
+	return !slices.ContainsFunc(t.cellsOfSameFiles(cell), func(i int) bool { return !t.chosen[i] })
 }

@@ -16,16 +16,16 @@ func TestSamplesKeepToTheBudgetAndLeaveNothingOutForEver(t *testing.T) {
 	drawn := map[string]int{}
 	for seed := range uint64(300) {
 		costs := rand.New(rand.NewPCG(1, 1))
-		var list []*repeatable
+		var list []*verifyTarget
 		for range folders {
-			r := &repeatable{s: &scenario.Scenario{}, cost: map[int]time.Duration{}, chosen: map[int]bool{}}
+			r := &verifyTarget{s: &scenario.Scenario{}, cost: map[int]time.Duration{}, chosen: map[int]bool{}}
 			for i := range 1 + costs.IntN(20) {
 				r.s.Cells = append(r.s.Cells, run.Cell{Mode: run.Sim, System: []string{"raft", "zab", "etcd"}[i%3]})
 				r.cells, r.cost[i] = append(r.cells, i), time.Duration(1+costs.IntN(4000))*time.Millisecond
 			}
 			list = append(list, r)
 		}
-		choose(list, budget, rand.New(rand.NewPCG(seed, 0)))
+		chooseSample(list, budget, rand.New(rand.NewPCG(seed, 0)))
 		var took time.Duration
 		for i, r := range list {
 			if len(r.chosen) == 0 {
@@ -52,7 +52,7 @@ func TestSamplesKeepToTheBudgetAndLeaveNothingOutForEver(t *testing.T) {
 				}
 			}
 		}
-		choose(list, 0, rand.New(rand.NewPCG(seed, 0)))
+		chooseSample(list, 0, rand.New(rand.NewPCG(seed, 0)))
 		for i, r := range list {
 			if len(r.chosen) != len(r.cells) {
 				t.Errorf("without a budget, folder %d has %d of %d cells", i, len(r.chosen), len(r.cells))

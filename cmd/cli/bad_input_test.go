@@ -12,8 +12,8 @@ import (
 	"raftzab/internal/exit"
 )
 
-// least is a scenario of nine lines that is right; what is wrong comes behind it.
-const least = `title = "t"
+// minimalScenario is a valid scenario of nine lines. Tests append an error to it.
+const minimalScenario = `title = "t"
 question = "q?"
 seed = 1
 [[run]]
@@ -24,15 +24,15 @@ trials = 2
 voters = 3
 `
 
-// A wrong is something that a user writes into bad.toml, and what they are told:
-// line and key of the place, a part of what is the matter, and of the remedy.
-type wrong struct {
+// An invalidInput is text that a test appends to bad.toml, with the expected error. The error has a line, a
+// key, a part of the description and a part of the remedy.
+type invalidInput struct {
 	name, add         string
 	line              int
 	key, what, remedy string
 }
 
-var wrongs = []wrong{
+var invalidInputs = []invalidInput{
 	{`an unknown key`, "[raft]\nhartbeat = \"5ms\"\n", 11, `raft.hartbeat`, `unknown key`, `nearest is raft.heartbeat`},
 	{`an unknown section`, "[netwrok]\nloss = 0.1\n", 10, `netwrok`, `unknown key`, `nearest is network`},
 	{`a bad duration`, "[probe]\ninterval = \"1 0ms\"\n", 11, `probe.interval`, `"1 0ms" is not a duration`, `write "10ms"`},
@@ -52,7 +52,7 @@ var wrongs = []wrong{
 	{`a timeout that hashicorp cannot have`, "[[run]]\nmode = \"sim\"\nsystems = [\"hashicorp\"]\ntrials = 1\n[hashicorp]\nelection_timeout = \"150ms-200ms\"\n",
 		15, `hashicorp.election_timeout`, `not supported by hashicorp`, `write for instance "150ms-300ms"`},
 	{`not TOML`, "x = = 1\n", 10, `cluster.x`, `is not valid TOML`, `need quotes`},
-	// The faults that contradict each other, or the trial.
+	// These faults contradict each other or the trial.
 	{`restart of a server that runs`, fault(`"2s"`, "restart", `target = "node:1"`), 10, `fault[0]`, `restarts node:1, which runs`, `crash it first, or remove this`},
 	{`crash of a server that is down`, fault(`"2s"`, "crash", `target = "node:1"`) + fault(`"3s"`, "crash", `target = "node:1"`), 14, `fault[1]`, `node:1, which is down since fault[0]`, `the first fault must end before`},
 	{`heal with nothing to heal`, "[[fault]]\nat = \"2s\"\nkind = \"heal\"\n", 10, `fault[0]`, `nothing to heal`, `partition`},
@@ -62,17 +62,17 @@ var wrongs = []wrong{
 	{`a fault past the limit`, fault(`"61s"`, "crash", `target = "leader"`), 11, `fault[0].at`, `after the end of the trial by limit (1m0s)`, `write "uniform(1s, 1.075s)"`},
 }
 
-// fault is four lines.
+// fault returns a fault section of four lines.
 func fault(at, kind, target string) string {
 	return fmt.Sprintf("[[fault]]\nat = %s\nkind = %q\n%s\n", at, kind, target)
 }
 
-func TestABadScenarioIsToldWithFileLineKeyAndRemedyAndNothingIsWritten(t *testing.T) {
+func TestABadScenarioIsReportedWithFileLineKeyAndRemedyAndNothingIsWritten(t *testing.T) {
 	t.Chdir(t.TempDir())
-	for _, c := range wrongs {
+	for _, c := range invalidInputs {
 		t.Run(c.name, func(t *testing.T) {
-			file(t, "bad.toml", least+c.add)
-			file(t, "good.toml", least)
+			file(t, "bad.toml", minimalScenario+c.add)
+			file(t, "good.toml", minimalScenario)
 			told := fmt.Sprintf("(?m)^bad\\.toml:%d: %s: [^\n]*%s[^\n]*%s", c.line, regexp.QuoteMeta(c.key), regexp.QuoteMeta(c.what), regexp.QuoteMeta(c.remedy))
 			for _, args := range [][]string{
 				{"run", "good.toml", "bad.toml", "--out", "out"},
@@ -89,8 +89,8 @@ func TestABadScenarioIsToldWithFileLineKeyAndRemedyAndNothingIsWritten(t *testin
 			nothingWritten(t, "bad.toml", "good.toml")
 		})
 	}
-	file(t, "good.toml", least)
-	held(t, "check", "good.toml") // what the wrong came behind was right
+	file(t, "good.toml", minimalScenario)
+	mustRun(t, "check", "good.toml") // the scenario is valid without the appended text
 }
 
 func TestWhatIsNoScenarioFileIsRefused(t *testing.T) {
@@ -98,7 +98,7 @@ func TestWhatIsNoScenarioFileIsRefused(t *testing.T) {
 	if err := os.Mkdir("folder", 0o755); err != nil {
 		t.Fatal(err)
 	}
-	file(t, "good.toml", least)
+	file(t, "good.toml", minimalScenario)
 	file(t, "large.toml", "")
 	if err := os.Truncate("large.toml", 100<<20); err != nil {
 		t.Fatal(err)
@@ -125,7 +125,7 @@ func TestWhatIsNoScenarioFileIsRefused(t *testing.T) {
 	nothingWritten(t, "folder", "good.toml", "large.toml", "picture.toml")
 }
 
-// A file in a folder's place cannot be written into by anybody, root included.
+// A file in place of the folder makes writing fail for every user, including root.
 func TestResultsThatCannotBeWrittenExit3BeforeAnythingRuns(t *testing.T) {
 	for _, c := range []struct{ name, inTheWay, out string }{
 		{`a file in place of the folder`, "out", "out"},
@@ -134,8 +134,8 @@ func TestResultsThatCannotBeWrittenExit3BeforeAnythingRuns(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
-			file(t, "first.toml", least)
-			file(t, "second.toml", least)
+			file(t, "first.toml", minimalScenario)
+			file(t, "second.toml", minimalScenario)
 			if err := os.MkdirAll(filepath.Dir(c.inTheWay), 0o755); err != nil {
 				t.Fatal(err)
 			}
@@ -154,11 +154,13 @@ func TestResultsThatCannotBeWrittenExit3BeforeAnythingRuns(t *testing.T) {
 	}
 }
 
+// A process looks for ZooKeeper only once, so this test must run before any test that finds it. Test files run
+// in alphabetical order.
 func TestWhatAFlagAsksForAndThisMachineLacksExits3(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv("ZOOKEEPER_HOME", filepath.Join(t.TempDir(), "nothing"))
 	t.Setenv("PATH", "")
-	file(t, "live.toml", strings.NewReplacer(`"sim"`, `"live"`, `["raft", "zab"]`, `["zookeeper"]`, "trials = 2", "trials = 2\nloopback = true").Replace(least))
+	file(t, "live.toml", strings.NewReplacer(`"sim"`, `"live"`, `["raft", "zab"]`, `["zookeeper"]`, "trials = 2", "trials = 2\nloopback = true").Replace(minimalScenario))
 	code, out, errs := raftzab("run", "live.toml", "--systems", "zookeeper", "--out", "out")
 	if code != exit.Environment || out != "" || !strings.Contains(errs, "zookeeper cannot run here: ") {
 		t.Errorf("asked for by flag: exit %d, stdout %q, and says\n%s", code, out, errs)
@@ -177,7 +179,7 @@ func file(t *testing.T, name, text string) {
 	}
 }
 
-// nothingWritten demands that this folder holds these files and nothing else.
+// nothingWritten checks that the current folder holds only the given files.
 func nothingWritten(t *testing.T, there ...string) {
 	t.Helper()
 	entries, err := os.ReadDir(".")

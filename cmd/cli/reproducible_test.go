@@ -10,9 +10,8 @@ import (
 	"testing"
 )
 
-// The same seed gives the same bytes of trials files, manifest (with the
-// checksums over all events) and figures in every process, however many
-// processors and jobs there are. Loss makes packets draw more often.
+// The same seed gives the same trials files, manifest and figures in every process, for any number of
+// processors and jobs. The manifest has the checksums of all events. Packet loss adds more random draws.
 func TestTheSameSeedGivesTheSameBytesInEveryProcess(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
@@ -47,8 +46,8 @@ func TestTheSameSeedGivesTheSameBytesInEveryProcess(t *testing.T) {
 	}
 }
 
-// folderOf runs the reference scenario in a process of its own and returns the
-// sums of the files that it leaves, run.json left out: that one is the machine's.
+// folderOf runs the reference scenario in a separate process and returns the hashes of its files. It omits
+// run.json, which depends on the machine.
 func folderOf(t *testing.T, processors, jobs, trials, seed int) map[string][32]byte {
 	t.Helper()
 	out := t.TempDir()

@@ -39,13 +39,13 @@ func TestKeptLiveTrialsOfAnotherProgramAreCurrentOnlyWithKeepLive(t *testing.T) 
 	dir := releasedLive(t, t.TempDir())
 	s := rerun(t, dir)
 	for keep, want := range map[bool]string{true: "", false: "live trials made by another program"} {
-		if why := newJob(t.Context(), Config{Out: filepath.Dir(dir), KeepLive: keep}).outdated(s, dir); why != want {
+		if why := newJob(t.Context(), Config{Out: filepath.Dir(dir), KeepLive: keep}).outdatedReason(s, dir); why != want {
 			t.Errorf("with KeepLive %t, the results are outdated because of %q; want %q", keep, why, want)
 		}
 	}
 }
 
-// Stored trials answer only the question for which they were measured.
+// Stored trials are kept only for the settings with which they were measured.
 func TestKeepLiveKeepsNoTrialsOfOtherSettings(t *testing.T) {
 	dir := releasedLive(t, t.TempDir())
 	old, seed := readStored(dir), uint64(99)
@@ -65,7 +65,7 @@ func TestKeepLiveKeepsNoTrialsOfOtherSettings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := newJob(t.Context(), Config{KeepLive: true}).keeps(old, s, &s.Cells[0]); got != c.keeps {
+		if got := newJob(t.Context(), Config{KeepLive: true}).keepsCell(old, s, &s.Cells[0]); got != c.keeps {
 			t.Errorf("%s: kept is %t", what, got)
 		}
 		if what != "the same" {
@@ -75,7 +75,7 @@ func TestKeepLiveKeepsNoTrialsOfOtherSettings(t *testing.T) {
 		if err := os.Truncate(filepath.Join(edited, "trials-live-raft.csv"), 500); err != nil {
 			t.Fatal(err)
 		}
-		if newJob(t.Context(), Config{KeepLive: true}).keeps(readStored(edited), s, &s.Cells[0]) {
+		if newJob(t.Context(), Config{KeepLive: true}).keepsCell(readStored(edited), s, &s.Cells[0]) {
 			t.Error("trials are kept from a file that was changed after the run")
 		}
 	}

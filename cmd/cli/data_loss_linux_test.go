@@ -20,14 +20,15 @@ import (
 	"raftzab/plots/marks"
 )
 
-// limited is the command as a process in dir, whose files cannot grow over so many blocks of 512 bytes.
-func limited(t *testing.T, self, dir, blocks string, args ...string) *exec.Cmd {
+// withFileLimit returns a raftzab process in dir whose files are limited to the given number of 512-byte
+// blocks.
+func withFileLimit(t *testing.T, self, dir, blocks string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", "ulimit -f " + blocks + `; exec "$@"`, "sh", self}, args...)...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), asCommand+"=1")
 	return cmd
 }
 
-// checkFigures draws the data of a folder again, and compares that with the figures beside them.
+// checkFigures draws the data of a folder again and compares the result with the stored figures.
 func checkFigures(t *testing.T, dir, after string) {
 	t.Helper()
 	fresh := t.TempDir()
@@ -45,9 +46,9 @@ func checkFigures(t *testing.T, dir, after string) {
 func TestFiguresThatCannotBeWrittenAreDrawnByTheNextRun(t *testing.T) {
 	self := process(t).Path
 	smallFile(t, plain)
-	held(t, "run", "small.toml")
+	mustRun(t, "run", "small.toml")
 	file(t, "small.toml", plain+"[network]\ndelay = \"40ms\"\n")
-	full := limited(t, self, ".", "100", "run", "small.toml")
+	full := withFileLimit(t, self, ".", "100", "run", "small.toml")
 	said, _ := full.CombinedOutput()
 	if full.ProcessState.ExitCode() != exit.Environment || !bytes.Contains(said, []byte("file too large")) || bytes.Count(said, []byte("\n")) > 6 {
 		t.Errorf("exit %d\n%.600s", full.ProcessState.ExitCode(), said)
@@ -84,10 +85,10 @@ func TestNoSequenceOfCommandsLosesWork(t *testing.T) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			s := &sequence{t: t, self: process(t).Path, rng: rand.New(rand.NewPCG(seed, 43)), finished: map[string]bool{}, checked: map[[32]byte]bool{}}
 			smallFile(t, withLive)
-			held(t, "run", "small.toml", "--mode", "sim", "--out", "one", "--shard", "1/2")
-			held(t, "run", "small.toml", "--mode", "sim", "--out", "two", "--shard", "2/2")
-			checks := []func(string){plant(t, plainDir, lookalikes...), plant(t, "results", "notes.md", "paper/thesis.tex", "paper/figures/photo.png")}
-			held(t, "run", "small.toml")
+			mustRun(t, "run", "small.toml", "--mode", "sim", "--out", "one", "--shard", "1/2")
+			mustRun(t, "run", "small.toml", "--mode", "sim", "--out", "two", "--shard", "2/2")
+			checks := []func(string){writeUserFiles(t, plainDir, lookalikes...), writeUserFiles(t, "results", "notes.md", "paper/thesis.tex", "paper/figures/photo.png")}
+			mustRun(t, "run", "small.toml")
 			s.check("the first run")
 			for range 16 {
 				step := s.step()
@@ -95,7 +96,7 @@ func TestNoSequenceOfCommandsLosesWork(t *testing.T) {
 					check(step)
 				}
 			}
-			held(t, "run", "small.toml", "--mode", "sim") // no state blocks the next run
+			mustRun(t, "run", "small.toml", "--mode", "sim") // no state blocks the next run
 			s.check("the last run")
 		})
 	}
@@ -123,7 +124,7 @@ func (s *sequence) step() string {
 	if fate == "write error" {
 		blocks = s.pick("0", "2", "12", "100")
 	}
-	cmd := limited(s.t, s.self, ".", blocks, strings.Fields(command)...)
+	cmd := withFileLimit(s.t, s.self, ".", blocks, strings.Fields(command)...)
 	var said bytes.Buffer
 	cmd.Stdout, cmd.Stderr, cmd.WaitDelay = &said, &said, time.Second
 	if err := cmd.Start(); err != nil {

@@ -11,13 +11,13 @@ import (
 	"raftzab/internal/runner"
 )
 
-// multiple is by what factor timeouts must differ before a comparison is about them and not
-// about the protocols.
-const multiple = 2
+// timeoutWarnFactor is the ratio between timeouts from which a comparison measures the timeouts rather than
+// the protocols.
+const timeoutWarnFactor = 2
 
-// timeoutsOf says after which silence the servers of each system give up their leader. Without
-// verbose, it says so only if the table compares these timeouts rather than the protocols.
-func timeoutsOf(rows []runner.Cell, verbose bool) string {
+// timeoutNote returns a note that lists each system's timeout for detecting a failed leader. Without verbose,
+// it returns "" unless the timeouts differ by timeoutWarnFactor or more.
+func timeoutNote(rows []runner.Cell, verbose bool) string {
 	var all []string
 	var least, most time.Duration
 	for _, r := range rows {
@@ -44,17 +44,18 @@ func timeoutsOf(rows []runner.Cell, verbose bool) string {
 			continue
 		}
 		if slices.ContainsFunc(all, func(other string) bool { return strings.HasPrefix(other, r.Spec.System+" ") }) {
-			return "" // it varies, and the cells' names say how
+			return "" // the timeout varies within a system, and the table shows how
 		}
 		mean := time.Duration(low+high) / 2
-		if all = append(all, text); least == 0 || mean < least {
+		all = append(all, text)
+		if least == 0 || mean < least {
 			least = mean
 		}
 		most = max(most, mean)
 	}
 	text := strings.Join(all, ", ")
 	switch {
-	case most >= multiple*least && len(all) > 1:
+	case most >= timeoutWarnFactor*least && len(all) > 1:
 		return "timeouts differ: " + text + `. To compare protocols, set timeouts = "matched"`
 	case verbose && text != "":
 		return "timeouts: " + text

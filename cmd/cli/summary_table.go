@@ -17,12 +17,12 @@ import (
 	"raftzab/results"
 )
 
-// A summary is the cells of a scenario, as they are printed at the end of a run.
-type summary struct{ rows []runner.Cell }
+// A summaryTable is the table that run prints after a scenario. It has one row per cell.
+type summaryTable struct{ rows []runner.Cell }
 
-// usual are the numbers that are printed after those of the scenario's figures, the most
-// important first. A table has those that its cells can have.
-var usual = []string{
+// defaultExpressions are the table columns that follow those from the scenario's figures, most important
+// first. A table omits the expressions for which its cells have no values.
+var defaultExpressions = []string{
 	"median(elect_ms)", "median(outage_ms)", "median(join_ms)", "median(throughput_ops_s)", "mean(stale)", "median(up)",
 	"median(leader_changes)", "median(overlap_ms)", "median(commit_p50_ms)", "median(read_p50_ms)",
 	"share(rounds > 1)", "median(votes)", "median(messages)", "share(best_leader == 1)",
@@ -34,24 +34,25 @@ var usual = []string{
 	"share(settled == 'stable')", "share(settled == 'livelock')", "share(settled == 'deadlock')",
 }
 
-// ofOne matches a column, and a number of one column other than n(), which all tables have.
-// The number may have a factor.
-var ofOne = regexp.MustCompile(`^(\w+)$|^(?:[\d.]+ ?\* ?)?\w{3,}\([^()]+\)$`)
+// singleColumnExpr matches a column name, or one function call with an optional factor. It does not match
+// n(), because every table has that column.
+var singleColumnExpr = regexp.MustCompile(`^(\w+)$|^(?:[\d.]+ ?\* ?)?\w{3,}\([^()]+\)$`)
 
-// numbersOf returns the expressions that are evaluated for each cell: first those of the scenario's figures.
-func numbersOf(s *scenario.Scenario) (all []string) {
+// tableExpressions returns the expressions that are evaluated for each cell. Expressions from the scenario's
+// figures come first.
+func tableExpressions(s *scenario.Scenario) (all []string) {
 	var texts []string
 	for _, f := range runner.Figures(s) {
 		texts = append(append(texts, f.Y), f.Measures...)
 	}
-	texts = append(texts, usual...)
-	for _, c := range results.Columns { // summarized columns that usual lacks come last
-		if c.Summary > 0 && !slices.ContainsFunc(usual, func(text string) bool { return slices.Contains(word.FindAllString(text, -1), c.Name) }) {
+	texts = append(texts, defaultExpressions...)
+	for _, c := range results.Columns { // add the summarized columns that defaultExpressions lacks
+		if c.Summary > 0 && !slices.ContainsFunc(defaultExpressions, func(text string) bool { return slices.Contains(wordPattern.FindAllString(text, -1), c.Name) }) {
 			texts = append(texts, c.Name)
 		}
 	}
 	for _, text := range texts {
-		m := ofOne.FindStringSubmatch(text)
+		m := singleColumnExpr.FindStringSubmatch(text)
 		if m != nil && m[1] != "" {
 			text = "median(" + text + ")"
 		}
@@ -62,8 +63,8 @@ func numbersOf(s *scenario.Scenario) (all []string) {
 	return all
 }
 
-// columns returns the data of the table; without verbose, only as much as can fit.
-func (t *summary) columns(s *scenario.Scenario, data *verdict.Data, verbose bool) (all []column) {
+// columns computes the data columns of the table. Without verbose, it stops when a line is full.
+func (t *summaryTable) columns(s *scenario.Scenario, data *verdict.Data, verbose bool) (all []column) {
 	scope := verdict.Scope{Columns: s.Asked(), Reads: s.Reads(), Watched: len(t.rows) > 0}
 	for _, r := range t.rows {
 		scope.Cells = append(scope.Cells, verdict.Cell(r.ID))
@@ -72,33 +73,35 @@ func (t *summary) columns(s *scenario.Scenario, data *verdict.Data, verbose bool
 	watched := scope
 	watched.Watched = true
 	n, censored := make([]int, len(t.rows)), make([]int, len(t.rows))
-	for _, text := range numbersOf(s) {
+	for _, text := range tableExpressions(s) {
 		m, err := verdict.CompileMeasure(text, scope)
 		if err != nil { // the scenario has no such column
 			continue
 		}
-		_, no := verdict.CompileMeasure(text, watched) // it says nothing of trials that last a stated time
-		c := column{head: text, texts: make([]string, len(t.rows)), numbers: map[string][]float64{}}
+		_, notObservable := verdict.CompileMeasure(text, watched) // non-nil if the measure is undefined for trials with observe
+		c := column{header: text, texts: make([]string, len(t.rows)), numbers: map[string][]float64{}}
 		for i := range t.rows {
 			cell := &scope.Cells[i]
-			if x := &t.rows[i].Spec.Settings; no != nil && x.Observe > 0 || x.Probe.Interval == 0 && strings.Contains(text, "settled") {
+			if x := &t.rows[i].Spec.Settings; notObservable != nil && x.Observe > 0 || x.Probe.Interval == 0 && strings.Contains(text, "settled") {
 				continue
 			}
 			v, err := m.Value(data, &verdict.Series{System: cell.System, Where: func(o *verdict.Cell) bool { return o == cell }}, s.Seed)
-			if err != nil || strings.HasPrefix(text, "quantile") && v.N < results.LeastForTails { // too few trials have it
+			if err != nil || strings.HasPrefix(text, "quantile") && v.N < results.LeastForTails { // too few trials have a value
 				continue
 			}
-			if c.texts[i] = fourDigits(v.X); v.Interval != nil {
+			c.texts[i] = fourDigits(v.X)
+			if v.Interval != nil {
 				c.texts[i] += fmt.Sprintf(" [%s, %s]", fourDigits(v.Interval.Low), fourDigits(v.Interval.High))
 			}
 			n[i], censored[i] = max(n[i], v.N), max(censored[i], v.Censored)
 			c.numbers[cell.System] = append(c.numbers[cell.System], v.X)
 		}
-		if all = append(all, c); !verbose && sizeOf(all) > width {
+		all = append(all, c)
+		if !verbose && tableWidth(all) > lineWidth {
 			break
 		}
 	}
-	counts := []column{{head: "n"}, {head: "censored"}, {head: "no leader"}, {head: "outside"}, {head: "violated"}, {head: "failed"}}
+	counts := []column{{header: "n"}, {header: "censored"}, {header: "no leader"}, {header: "outside"}, {header: "violated"}, {header: "failed"}}
 	for i, r := range t.rows {
 		leaderless := r.Count(func(t *results.Trial) bool { return t.Leader == 0 })
 		outside := r.Count(func(t *results.Trial) bool { return t.Outside > 0 })
@@ -106,7 +109,7 @@ func (t *summary) columns(s *scenario.Scenario, data *verdict.Data, verbose bool
 		for j, count := range []int{n[i], censored[i], leaderless, outside, violated, r.Failed} {
 			text := ""
 			if count > 0 && j == 0 {
-				text = marked(count, r.Disturbed)
+				text = formatTrialCount(count, r.Disturbed)
 			} else if count > 0 {
 				text = fmt.Sprint(count)
 			}
@@ -116,7 +119,7 @@ func (t *summary) columns(s *scenario.Scenario, data *verdict.Data, verbose bool
 	return append(counts, all...)
 }
 
-// fourDigits writes a number to four digits, or to a whole number.
+// fourDigits formats a number with four significant digits. From 1000 upwards it rounds to a whole number.
 func fourDigits(x float64) string {
 	switch {
 	case math.IsInf(x, 1):
@@ -127,10 +130,10 @@ func fourDigits(x float64) string {
 	return fmt.Sprintf("%.4g", x)
 }
 
-var word = regexp.MustCompile(`\w+`)
+var wordPattern = regexp.MustCompile(`\w+`)
 
-// warnings explain columns that only some tables have. A reader needs them, so they are always printed.
-var warnings = map[string]string{
+// columnNotes explain the columns that only some tables have. The notes are printed even without --verbose.
+var columnNotes = map[string]string{
 	"censored":  "trials that reached the time limit; they count as longer than all others",
 	"no leader": "trials without a leader before the fault, so no election was measured",
 	"outside":   "trials in which a running server did not serve during the last third of observe",
@@ -138,9 +141,9 @@ var warnings = map[string]string{
 	"failed":    "trials that failed because of this machine or its servers; they are not included in n",
 }
 
-// print writes the table, and below it what a reader of the table must know; with verbose, all that
-// is known of the cells, and what the columns mean.
-func (t *summary) print(out io.Writer, s *scenario.Scenario, data []column, verbose bool) {
+// print prints the table and the notes that are needed to read it. With verbose, it prints all columns and
+// their descriptions.
+func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column, verbose bool) {
 	fmt.Fprintln(out)
 	printWrapped(out, s.Name+": "+s.Question)
 	if len(t.rows) == 0 {
@@ -151,7 +154,7 @@ func (t *summary) print(out io.Writer, s *scenario.Scenario, data []column, verb
 		cells = append(cells, r.Spec)
 	}
 	var table strings.Builder
-	printTable(&table, cellNames(cells, verbose), data, verbose)
+	printTable(&table, cellColumns(cells, verbose), data, verbose)
 	io.WriteString(out, table.String())
 	if strings.Contains(table.String(), " [") {
 		fmt.Fprintln(out, "in brackets: 95 % intervals")
@@ -159,17 +162,17 @@ func (t *summary) print(out io.Writer, s *scenario.Scenario, data []column, verb
 	if slices.ContainsFunc(t.rows, func(r runner.Cell) bool { return r.Disturbed > 0 }) {
 		fmt.Fprintln(out, "!: other work on this machine disturbed trials, also when repeated, so times can be too long")
 	}
-	var names []string // of columns in the data files
+	var names []string // data file columns that the table uses
 	for _, c := range data {
-		switch text := warnings[c.head]; {
+		switch text := columnNotes[c.header]; {
 		case c.empty():
 		case text != "":
-			fmt.Fprintf(out, "%s: %s\n", c.head, text)
+			fmt.Fprintf(out, "%s: %s\n", c.header, text)
 		default:
-			names = append(names, word.FindAllString(c.head, -1)...)
+			names = append(names, wordPattern.FindAllString(c.header, -1)...)
 		}
 	}
-	if text := timeoutsOf(t.rows, verbose); text != "" {
+	if text := timeoutNote(t.rows, verbose); text != "" {
 		printWrapped(out, text)
 	}
 	for _, c := range results.Columns {
@@ -179,11 +182,11 @@ func (t *summary) print(out io.Writer, s *scenario.Scenario, data []column, verb
 	}
 }
 
-// printProducts writes the versions of the live products in a folder, and how they differ in their work.
+// printProducts prints the versions of the live products in a folder, and a note on how their work differs.
 func printProducts(out io.Writer, dir string, data []column) {
 	d, err := results.Describe(dir)
 	if err != nil {
-		return // the run has just written it
+		return // unlikely, because the run has just written the folder
 	}
 	live := figure.MeasuredIn(d, nil)
 	if text := figure.Versions(live); text != "" {
@@ -191,16 +194,17 @@ func printProducts(out io.Writer, dir string, data []column) {
 	}
 	var heads []string
 	for _, c := range data {
-		heads = append(heads, c.head)
+		heads = append(heads, c.header)
 	}
 	if text := figure.SpeedNote(heads, live); text != "" {
 		printWrapped(out, text)
 	}
 }
 
-// inOneLine is what of a scenario fits into one line: the first number, as its range for each system, and the verdicts.
-func (t *summary) inOneLine(s *scenario.Scenario, data []column, verdicts []results.Verdict) string {
-	end := ""
+// formatOneLine summarizes a scenario in one line. The line has the range of the first measure for each
+// system that fits, and the verdicts.
+func (t *summaryTable) formatOneLine(s *scenario.Scenario, data []column, verdicts []results.Verdict) string {
+	suffix := ""
 	for _, kind := range []string{results.Holds, results.Limited, results.Refuted, results.Undecided} {
 		var claims []string
 		for _, v := range verdicts {
@@ -209,16 +213,16 @@ func (t *summary) inOneLine(s *scenario.Scenario, data []column, verdicts []resu
 			}
 		}
 		if claims != nil {
-			end += "; " + kind + ": " + strings.Join(claims, " ")
+			suffix += "; " + kind + ": " + strings.Join(claims, " ")
 		}
 	}
 	line := fmt.Sprintf("%-21s", s.Name)
 	first := slices.IndexFunc(data, func(c column) bool { return len(c.numbers) > 0 })
 	if first < 0 {
-		return line + " no measurement" + end
+		return line + " no measurement" + suffix
 	}
 	name, fits := line, false
-	line += " " + data[first].head
+	line += " " + data[first].header
 	var systems []string
 	for _, r := range t.rows {
 		x := data[first].numbers[r.Spec.System]
@@ -233,18 +237,18 @@ func (t *summary) inOneLine(s *scenario.Scenario, data []column, verdicts []resu
 		if len(systems) > 1 {
 			text = "," + text
 		}
-		if utf8.RuneCountInString(line+text+end) <= width {
+		if utf8.RuneCountInString(line+text+suffix) <= lineWidth {
 			line, fits = line+text, true
 		}
 	}
 	if !fits {
-		return name + " " + strings.TrimPrefix(end, "; ")
+		return name + " " + strings.TrimPrefix(suffix, "; ")
 	}
-	return line + end
+	return line + suffix
 }
 
-// marked is a number of trials, with a mark if some of them were disturbed.
-func marked(n, disturbed int) string {
+// formatTrialCount formats a number of trials. It appends "!" if some trials were disturbed.
+func formatTrialCount(n, disturbed int) string {
 	if disturbed > 0 {
 		return fmt.Sprintf("%d!", n)
 	}

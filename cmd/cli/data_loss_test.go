@@ -40,8 +40,8 @@ const mine = "my own text\n"
 
 var plainDir = filepath.Join("results", "small")
 
-// plant writes files of the user, and returns a function that checks that they are unchanged.
-func plant(t *testing.T, dir string, names ...string) (check func(after string)) {
+// writeUserFiles writes files of the user, and returns a function that checks that they are unchanged.
+func writeUserFiles(t *testing.T, dir string, names ...string) (check func(after string)) {
 	t.Helper()
 	for _, name := range names {
 		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o777); err != nil {
@@ -67,12 +67,12 @@ func TestFilesOfTheUserInAResultsFolderStay(t *testing.T) {
 	for name, prepare := range map[string]func(){"with a list": func() {}, "of version 1.0": func() { os.Remove(filepath.Join(plainDir, ".raftzab-files")) }} {
 		t.Run(name, func(t *testing.T) {
 			smallFile(t, plain)
-			held(t, "run", "small.toml")
-			check := plant(t, plainDir, lookalikes...)
+			mustRun(t, "run", "small.toml")
+			check := writeUserFiles(t, plainDir, lookalikes...)
 			file(t, "renamed.toml", strings.Replace(plain, `"failover"`, `"renamed"`, 1))
 			for _, args := range [][]string{{"plot"}, {"report"}, {"paper"}, {"run", "small.toml", "--force"}, {"run", "small.toml", "--systems", "zab"}, {"plot", plainDir, "--scenario", "renamed.toml"}} {
 				prepare()
-				held(t, args...)
+				mustRun(t, args...)
 				check(strings.Join(args, " "))
 			}
 			for _, name := range []string{"figures/failover.svg", "trials-sim-raft.csv"} {
@@ -88,13 +88,13 @@ var movedTo = regexp.MustCompile(`moved to (\S+?);?\s`)
 
 func TestFinishedResultsSurviveAnotherRun(t *testing.T) {
 	smallFile(t, plain)
-	held(t, "run", "small.toml", "--out", "one", "--shard", "1/2", "--seed", "5")
-	held(t, "run", "small.toml", "--out", "two", "--shard", "2/2", "--seed", "5")
+	mustRun(t, "run", "small.toml", "--out", "one", "--shard", "1/2", "--seed", "5")
+	mustRun(t, "run", "small.toml", "--out", "two", "--shard", "2/2", "--seed", "5")
 	if err := os.Mkdir("other", 0o777); err != nil {
 		t.Fatal(err)
 	}
 	file(t, "other/small.toml", strings.Replace(plain, "voters = 3", "voters = 5", 1))
-	held(t, "run", "small.toml")
+	mustRun(t, "run", "small.toml")
 	for _, args := range [][]string{
 		{"run", "small.toml", "--trials", "3"}, {"run", "small.toml", "--systems", "zab"}, {"run", "other/small.toml"},
 		{"merge", "one/small", "two/small"}, {"run", "small.toml", "--shard", "1/2"}, {"run", "small.toml", "--shard", "2/2"},
@@ -110,7 +110,7 @@ func TestFinishedResultsSurviveAnotherRun(t *testing.T) {
 	earlier := filepath.Join(plainDir, "earlier", "small-1")
 	for _, args := range [][]string{{"plot", earlier}, {"plot", earlier, "--scenario", "."}, {"report", earlier}, {"paper", earlier}, {"verdicts", earlier},
 		{"verify", "--all", earlier}, {"data", earlier}, {"compare", earlier, plainDir}, {"merge", plainDir, filepath.Join(plainDir, "earlier", "small-6")}} {
-		held(t, args...)
+		mustRun(t, args...)
 	}
 	if !bytes.Equal(read(t, filepath.Join(plainDir, "trials-sim-zab.csv")), read(t, filepath.Join(earlier, "trials-sim-zab.csv"))) {
 		t.Error("two shards that ran into one folder do not merge into the whole run")
@@ -119,8 +119,8 @@ func TestFinishedResultsSurviveAnotherRun(t *testing.T) {
 
 func TestTheSameResultsAreNotKeptTwice(t *testing.T) {
 	smallFile(t, plain)
-	held(t, "run", "small.toml")
-	held(t, "run", "small.toml", "--force")
+	mustRun(t, "run", "small.toml")
+	mustRun(t, "run", "small.toml", "--force")
 	for _, name := range []string{"earlier", "unfinished", "journal.jsonl"} {
 		if _, err := os.Stat(filepath.Join(plainDir, name)); err == nil {
 			t.Errorf("there is %s", name)
@@ -142,7 +142,7 @@ func interrupt(t *testing.T, args ...string) {
 
 func TestAnInterruptedRunNeitherLosesNorIsLost(t *testing.T) {
 	smallFile(t, plain)
-	held(t, "run", "small.toml")
+	mustRun(t, "run", "small.toml")
 	want := filesIn(t, plainDir)
 	long := []string{"run", "small.toml", "--trials", "50"}
 	interrupt(t, long...)
@@ -170,12 +170,12 @@ func TestKeepLiveKeepsTheTrialsThatFlagsLeaveOut(t *testing.T) {
 		file(t, scenario, load(t, dir).Manifest.Text)
 		live := read(t, filepath.Join(dir, "trials-live-zab.csv"))
 		args := append([]string{"run", scenario, "--keep-live", "--out", results}, flags...)
-		held(t, args...)
+		mustRun(t, args...)
 		if _, err := os.Stat(filepath.Join(dir, "trials-live-zab.csv")); err != nil {
 			t.Fatalf("%q: %v", flags, err)
 		}
 		sameValues(t, live, load(t, dir).Trials)
-		held(t, "verify", "--all", dir)
+		mustRun(t, "verify", "--all", dir)
 		if _, _, errs := raftzab(args...); !strings.Contains(errs, "already has the results") {
 			t.Errorf("%q runs again:\n%s", flags, errs)
 		}
@@ -206,7 +206,7 @@ func TestLiveTrialsStayWhereTheirSystemCannotRun(t *testing.T) {
 func TestNoOutputReplacesAFileOfTheUser(t *testing.T) {
 	t.Chdir(t.TempDir())
 	file(t, "small.toml", "claims = [\"R3\"]\n"+plain+"[[verdict]]\nclaim = \"R3\"\nsays = \"Fast.\"\nn = 3\nholds = \"median(raft.elect_ms) < 999\"\n")
-	held(t, "run", "small.toml")
+	mustRun(t, "run", "small.toml")
 	file(t, "renamed.toml", strings.Replace(plain, `"failover"`, `"renamed"`, 1))
 	for _, c := range []struct{ name, command string }{
 		{"a/references.bib", "paper --out a"}, {"b/numbers.tex", "paper --out b"}, {"c/raftzab.pdf", "paper --out c"},
@@ -216,7 +216,7 @@ func TestNoOutputReplacesAFileOfTheUser(t *testing.T) {
 		{"results/small/figures/renamed.svg", "plot results/small --scenario renamed.toml"}, {"results/small/confirmation.json", "confirm small"},
 		{"results/small/figures/failover.txt", "plot"}, // raftzab wrote it, and the user has edited it
 	} {
-		check := plant(t, ".", c.name)
+		check := writeUserFiles(t, ".", c.name)
 		before := filesIn(t, ".")
 		code, _, errs := raftzab(strings.Fields(c.command)...)
 		if code != exit.Environment || !strings.Contains(errs, filepath.FromSlash(c.name)+" is not replaced") {
@@ -225,7 +225,7 @@ func TestNoOutputReplacesAFileOfTheUser(t *testing.T) {
 		check(c.command)
 		sameFiles(t, filesIn(t, "."), before)
 	}
-	held(t, "run", "small.toml", "--force")
+	mustRun(t, "run", "small.toml", "--force")
 	if text := read(t, "results/small/earlier/small-1/figures/failover.txt"); string(text) != mine {
 		t.Errorf("the edited caption is not with its results: %q", text)
 	}
@@ -234,22 +234,22 @@ func TestNoOutputReplacesAFileOfTheUser(t *testing.T) {
 func TestOutputsReplaceEarlierOutputs(t *testing.T) {
 	smallFile(t, plain)
 	for _, format := range []string{"text", "json", "html", "perfetto", "shiviz", "text"} {
-		held(t, "replay", "small.toml", "--trace", format, "--out", "trace")
+		mustRun(t, "replay", "small.toml", "--trace", format, "--out", "trace")
 		if isTrace(append(read(t, "trace"), mine...)) {
 			t.Errorf("%s with a note of the user counts as a trace", format)
 		}
 	}
-	held(t, "replay", "--swarm", "1", "--out", "trace")
-	held(t, "replay", "small.toml", "--out", "trace")
-	held(t, "replay", "small.toml", "--out", os.DevNull)
+	mustRun(t, "replay", "--swarm", "1", "--out", "trace")
+	mustRun(t, "replay", "small.toml", "--out", "trace")
+	mustRun(t, "replay", "small.toml", "--out", os.DevNull)
 	for _, seed := range []string{"1", "2", "3"} {
-		held(t, "run", "small.toml", "--seed", seed)
-		held(t, "report")
-		held(t, "paper")
+		mustRun(t, "run", "small.toml", "--seed", seed)
+		mustRun(t, "report")
+		mustRun(t, "paper")
 		if seed != "2" {
 			continue
 		}
-		filepath.WalkDir(".", func(path string, d fs.DirEntry, _ error) error { // as version 1.0 leaves them
+		filepath.WalkDir(".", func(path string, d fs.DirEntry, _ error) error { // make the files look like those of version 1.0
 			if d.Name() == ".raftzab-files" {
 				return os.Remove(path)
 			}
@@ -261,9 +261,9 @@ func TestOutputsReplaceEarlierOutputs(t *testing.T) {
 func TestAPathIsNotAPattern(t *testing.T) {
 	smallFile(t, plain)
 	for _, out := range []string{"a [1]", "b[", `c*\`} {
-		held(t, "run", "small.toml", "--out", out)
-		held(t, "report", out)
-		held(t, "paper", out, "--out", filepath.Join(out, "paper"))
+		mustRun(t, "run", "small.toml", "--out", out)
+		mustRun(t, "report", out)
+		mustRun(t, "paper", out, "--out", filepath.Join(out, "paper"))
 		if !bytes.Contains(read(t, filepath.Join(out, "paper", "figures.tex")), []byte("small-failover")) {
 			t.Errorf("the paper of %s has no figure", out)
 		}

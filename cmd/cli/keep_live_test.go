@@ -26,7 +26,7 @@ func TestKeepLiveRunsOnlySimulatedTrialsAgain(t *testing.T) {
 	if err := os.Remove(filepath.Join(dir, "trials-sim-raft.csv")); err != nil { // as in a clean clone
 		t.Fatal(err)
 	}
-	held(t, "run", "live.toml", "--keep-live", "--out", results)
+	mustRun(t, "run", "live.toml", "--keep-live", "--out", results)
 	after := load(t, dir)
 	sameValues(t, live, after.Trials)
 	if sim := read(t, filepath.Join(dir, "trials-sim-raft.csv")); bytes.Contains(sim, []byte("boot")) {
@@ -56,14 +56,14 @@ func TestKeepLiveDropsNotesWithTheirCell(t *testing.T) {
 	if err := os.WriteFile("live.toml", []byte(text), 0o666); err != nil {
 		t.Fatal(err)
 	}
-	held(t, "run", "live.toml", "--keep-live", "--out", results)
+	mustRun(t, "run", "live.toml", "--keep-live", "--out", results)
 	notes := strings.Join(load(t, dir).Run.Observed, "\n")
 	if !strings.Contains(notes, "live live raft") || strings.Contains(notes, "live live zab") {
 		t.Errorf("want notes on raft and none on zab:\n%s", notes)
 	}
 }
 
-// A scenario gets another live system. Those that it had need not run again.
+// A live system is added to a scenario. The other live systems need not run again.
 func TestKeepLiveKeepsCellsBesideNewOnes(t *testing.T) {
 	results := copied(t)
 	dir := filepath.Join(results, "live")
@@ -76,7 +76,7 @@ func TestKeepLiveKeepsCellsBesideNewOnes(t *testing.T) {
 		t.Fatal(err)
 	}
 	live := read(t, filepath.Join(dir, "trials-live-zab.csv"))
-	held(t, "run", "live.toml", "--keep-live", "--out", results)
+	mustRun(t, "run", "live.toml", "--keep-live", "--out", results)
 	after := load(t, dir)
 	sameValues(t, live, after.Trials)
 	if len(after.Run.LeftOut) != 1 || after.Run.LeftOut[0].System != "consul-server" {

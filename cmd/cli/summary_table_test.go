@@ -18,15 +18,15 @@ import (
 	"raftzab/results"
 )
 
-// pass is a row of one pass of a trial.
+// pass returns the row of one pass of a trial.
 func pass(outcome results.Outcome, probed bool, elect, outage, rounds results.Number) results.Trial {
 	t := results.NewTrial()
 	t.Outcome, t.Probed, t.ElectMS, t.OutageMS, t.Rounds = outcome, probed, elect, outage, rounds
 	return t
 }
 
-// printed is what is printed of one cell, with columns two spaces apart.
-func printed(cell run.Cell, disturbed int, trials ...[]results.Trial) string {
+// formatSummary returns the printed summary of one cell, with two spaces between columns.
+func formatSummary(cell run.Cell, disturbed int, trials ...[]results.Trial) string {
 	of, data := runner.Cell{Spec: &cell, Cell: &analysis.Cell{ID: runner.IDOf(&cell)}}, verdict.Data{}
 	of.Disturbed = disturbed
 	for i, rows := range trials {
@@ -37,7 +37,7 @@ func printed(cell run.Cell, disturbed int, trials ...[]results.Trial) string {
 		}
 		data.Add(rows...)
 	}
-	t, s := summary{rows: []runner.Cell{of}}, &experiments.Scenario{Name: "test", Seed: 1, Cells: []run.Cell{cell}}
+	t, s := summaryTable{rows: []runner.Cell{of}}, &experiments.Scenario{Name: "test", Seed: 1, Cells: []run.Cell{cell}}
 	columns := t.columns(s, &data, false)
 	var out bytes.Buffer
 	t.print(&out, s, columns, false)
@@ -45,10 +45,10 @@ func printed(cell run.Cell, disturbed int, trials ...[]results.Trial) string {
 }
 
 func table(trials ...[]results.Trial) string {
-	return printed(run.Cell{System: "raft", Mode: run.Sim, Case: "crash"}, 0, trials...)
+	return formatSummary(run.Cell{System: "raft", Mode: run.Sim, Case: "crash"}, 0, trials...)
 }
 
-func wants(t *testing.T, text string, lines ...string) {
+func wantLines(t *testing.T, text string, lines ...string) {
 	t.Helper()
 	for _, line := range lines {
 		if !strings.Contains(text, line+"\n") {
@@ -62,51 +62,51 @@ func TestSummaryCountsEachColumnOverThePassThatItComesFrom(t *testing.T) {
 	ok := []results.Trial{pass(results.OK, false, 100, none, 1), pass(results.OK, true, 900, 110, 5)}
 	late := []results.Trial{pass(results.OK, false, 100, none, 2), pass(results.Censored, true, 900, none, 5)}
 	never := []results.Trial{pass(results.Censored, false, none, none, none), pass(results.OK, true, 900, 110, 5)}
-	wants(t, table(ok, ok, late), "system  n  censored  median(elect_ms)  median(outage_ms)  share(rounds > 1)", "raft  3  1  100  110  0.3333",
+	wantLines(t, table(ok, ok, late), "system  n  censored  median(elect_ms)  median(outage_ms)  share(rounds > 1)", "raft  3  1  100  110  0.3333",
 		"censored: trials that reached the time limit; they count as longer than all others")
-	wants(t, table(ok, ok, never), "raft  3  1  100  censored  censored  censored") // no phase was told of the others
+	wantLines(t, table(ok, ok, never), "raft  3  1  100  censored  censored  censored") // the other trials report no phases
 	live := []results.Trial{pass(results.OK, true, 400, 410, 1)}
-	wants(t, table(live, live), "system  n  median(elect_ms)  median(outage_ms)  share(rounds > 1)", "raft  2  400  410  0")
+	wantLines(t, table(live, live), "system  n  median(elect_ms)  median(outage_ms)  share(rounds > 1)", "raft  2  400  410  0")
 	unprobed := []results.Trial{pass(results.OK, false, 400, none, none)}
-	wants(t, table(unprobed), "system  n  median(elect_ms)", "raft  1  400")
+	wantLines(t, table(unprobed), "system  n  median(elect_ms)", "raft  1  400")
 }
 
 func TestSummaryDropsNoTrialSilently(t *testing.T) {
 	none := results.None
 	bad := []results.Trial{pass(results.Violated, false, 100, none, 1), pass(results.Violated, true, none, none, none)}
 	failed := []results.Trial{pass(results.Failed, true, none, none, none)}
-	spared := []results.Trial{pass(results.OK, false, none, none, none)} // no fault struck the leader
-	wants(t, table(bad, bad, failed, spared), "system  n  violated  failed  median(elect_ms)  share(rounds > 1)", "raft  2  2  1  100  0",
+	spared := []results.Trial{pass(results.OK, false, none, none, none)} // no fault hit the leader
+	wantLines(t, table(bad, bad, failed, spared), "system  n  violated  failed  median(elect_ms)  share(rounds > 1)", "raft  2  2  1  100  0",
 		"violated: trials in which an invariant was violated; they are included in n if they were measured",
 		"failed: trials that failed because of this machine or its servers; they are not included in n")
-	wants(t, table(failed), "system  failed", "raft  1")
+	wantLines(t, table(failed), "system  failed", "raft  1")
 }
 
-// Where no server led when the fault was due, no election took too long.
+// A trial without a leader at the time of the fault does not count as censored.
 func TestSummarySaysThatThereWasNoLeader(t *testing.T) {
 	idle := []results.Trial{pass(results.Censored, false, results.None, results.None, results.None)}
 	idle[0].Leader = 0
-	wants(t, table(idle, idle), "no leader: trials without a leader before the fault, so no election was measured")
+	wantLines(t, table(idle, idle), "no leader: trials without a leader before the fault, so no election was measured")
 }
 
 func TestSummaryMarksDisturbedTrials(t *testing.T) {
 	row := []results.Trial{pass(results.OK, true, 100, 110, 1)}
-	wants(t, printed(run.Cell{System: "raft", Mode: run.Live}, 1, row, row), "raft  2!  100  110  0",
+	wantLines(t, formatSummary(run.Cell{System: "raft", Mode: run.Live}, 1, row, row), "raft  2!  100  110  0",
 		"!: other work on this machine disturbed trials, also when repeated, so times can be too long")
 }
 
 // What a figure of the scenario shows is in the table, before all other numbers.
 func TestTheNumbersOfTheFiguresComeFirst(t *testing.T) {
 	text := "[[figure]]\nname = \"a\"\nmark = \"cdf\"\ny = \"votes\"\n[[figure]]\nname = \"b\"\nmark = \"line\"\nmeasures = [\"share(leader == 5)\", \"24 * mean(terms)\", \"median(votes) / median(messages)\"]\n"
-	got := numbersOf(&experiments.Scenario{Text: []byte(text)})
+	got := tableExpressions(&experiments.Scenario{Text: []byte(text)})
 	if want := []string{"median(votes)", "share(leader == 5)", "24 * mean(terms)", "median(elect_ms)"}; !slices.Equal(got[:4], want) || len(slices.Compact(slices.Sorted(slices.Values(got)))) != len(got) {
 		t.Errorf("%q", got)
 	}
 }
 
-// A number that cannot be computed is left out of the table, so a wrong one would not be seen.
+// The table silently omits an expression that does not compile, so this test must find such mistakes.
 func TestTheUsualNumbersAreThoseOfSomeScenario(t *testing.T) {
-	for _, text := range usual {
+	for _, text := range defaultExpressions {
 		scope := verdict.Scope{Cells: []verdict.Cell{{Mode: "sim", System: "zab"}}, Columns: []string{"*"}}
 		_, ended := verdict.CompileMeasure(text, scope)
 		scope.Watched = true
@@ -118,14 +118,14 @@ func TestTheUsualNumbersAreThoseOfSomeScenario(t *testing.T) {
 
 func TestTheSummaryWarnsIfTimeoutsDiffer(t *testing.T) {
 	dir := t.TempDir()
-	text := least + "[[fault]]\nat = \"2s\"\nkind = \"power-off\"\ntarget = \"leader\"\n"
+	text := minimalScenario + "[[fault]]\nat = \"2s\"\nkind = \"power-off\"\ntarget = \"leader\"\n"
 	for name, c := range map[string]struct {
 		text  string
 		warns bool
 	}{"given": {text, true}, "matched": {"timeouts = \"matched\"\n" + text, false}} {
 		path := filepath.Join(dir, name+".toml")
 		file(t, path, c.text)
-		if out := held(t, "run", path, "--out", dir); strings.Contains(out, "timeouts differ: raft 150ms-300ms, zab 10s.") != c.warns {
+		if out := mustRun(t, "run", path, "--out", dir); strings.Contains(out, "timeouts differ: raft 150ms-300ms, zab 10s.") != c.warns {
 			t.Errorf("%s:\n%s", name, out)
 		}
 	}
@@ -136,9 +136,9 @@ func TestTheOutputOfARunFits(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	smallFile(t, strings.Replace(judging, "trials = 3", "trials = 8", 1)+"[sweep]\n\"network.loss\" = [0, 0.1]\n")
+	smallFile(t, strings.Replace(withClaims, "trials = 3", "trials = 8", 1)+"[sweep]\n\"network.loss\" = [0, 0.1]\n")
 	file(t, "other.toml", small)
-	one, both := held(t, "run", "small.toml"), held(t, "run", "small.toml", "other.toml", "--force")
+	one, both := mustRun(t, "run", "small.toml"), mustRun(t, "run", "small.toml", "other.toml", "--force")
 	for line := range strings.Lines(one + both) {
 		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > 100 {
 			t.Errorf("%d characters: %s", n, line)
@@ -167,7 +167,7 @@ func TestTheOutputOfARunFits(t *testing.T) {
 // The terminal, the summary, a comparison and the paper show the same median of a column.
 func TestOneRunHasOneMedianForAColumn(t *testing.T) {
 	t.Chdir(t.TempDir())
-	out := held(t, "run", "returning-leader", "--mode", "sim", "--systems", "raft", "--case", "crash", "--trials", "21", "--verbose")
+	out := mustRun(t, "run", "returning-leader", "--mode", "sim", "--systems", "raft", "--case", "crash", "--trials", "21", "--verbose")
 	dir := filepath.Join("results", "returning-leader")
 	summaries, err := results.ReadSummaries(dir)
 	if err != nil {
@@ -175,9 +175,9 @@ func TestOneRunHasOneMedianForAColumn(t *testing.T) {
 	}
 	i := slices.IndexFunc(summaries, func(s results.Summary) bool { return s.Measure == "follow_ms" })
 	median := fourDigits(float64(summaries[i].Median))
-	held(t, "paper", "results")
+	mustRun(t, "paper", "results")
 	var compared struct{ Cells []analysis.Ratio }
-	if err := json.Unmarshal([]byte(held(t, "compare", dir, dir, "--measures", "follow_ms", "--json")), &compared); err != nil {
+	if err := json.Unmarshal([]byte(mustRun(t, "compare", dir, dir, "--measures", "follow_ms", "--json")), &compared); err != nil {
 		t.Fatal(err)
 	}
 	for where, text := range map[string]string{

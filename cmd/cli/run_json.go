@@ -1,0 +1,77 @@
+package cli
+
+import (
+	"errors"
+	"io/fs"
+	"slices"
+
+	"raftzab/bench/run"
+	"raftzab/internal/analysis"
+	"raftzab/internal/runner"
+	"raftzab/internal/scenario"
+	"raftzab/results"
+)
+
+// A scenarioResult is the output of run --json for one scenario. All fields come from the scenario and its
+// results folder, so the output is the same whether or not the scenario ran again.
+type scenarioResult struct {
+	Name     string `json:"name"`
+	Question string `json:"question"`
+	folderVerdicts
+	Figures     []plannedFigure      `json:"figures"` // figures that were drawn
+	Interrupted bool                 `json:"interrupted"`
+	Violated    int                  `json:"violated"` // number of trials with a violation
+	Cells       []results.Summary    `json:"cells"`    // one summary per cell and measure
+	Compared    []results.Comparison `json:"compared"`
+	LeftOut     []results.LeftOut    `json:"left_out"`
+}
+
+// readScenarioResults reads the results of each scenario that has a folder in dirs.
+func readScenarioResults(scenarios []*scenario.Scenario, dirs map[string]string) (all []scenarioResult, err error) {
+	all = []scenarioResult{}
+	for _, s := range scenarios {
+		if dir, ok := dirs[s.Name]; ok {
+			o, readErr := readScenarioResult(s, dir)
+			err = errors.Join(err, readErr)
+			if readErr == nil {
+				all = append(all, o)
+			}
+		}
+	}
+	return all, err
+}
+
+func readScenarioResult(s *scenario.Scenario, dir string) (o scenarioResult, err error) {
+	d, err := results.Load(dir)
+	if d == nil || err != nil && !errors.Is(err, fs.ErrNotExist) { // summaries exist even if data files are missing
+		return o, err
+	}
+	cells, err := results.ReadSummaries(dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return o, err
+	}
+	o = scenarioResult{Name: s.Name, Question: s.Question, folderVerdicts: folderVerdicts{dir, nonNil(append(d.Manifest.Verdicts, d.Run.Verdicts...))},
+		Figures:     describeFigures(runner.Drawn(s, dir)),
+		Interrupted: d.Manifest.Interrupted, Violated: d.Run.Violated, Cells: append(nonNil(cells), censoredSummaries(s, d)...),
+		Compared: nonNil(d.Run.Compared), LeftOut: nonNil(d.Run.LeftOut)}
+	return o, nil
+}
+
+// censoredSummaries summarizes the measures for which all trials of a cell are censored. The file
+// summary.csv.gz has no rows for these measures.
+func censoredSummaries(s *scenario.Scenario, d *results.Data) (all []results.Summary) {
+	settings := map[string]*run.Settings{}
+	for i := range s.Cells {
+		settings[runner.IDOf(&s.Cells[i]).Key()] = &s.Cells[i].Settings
+	}
+	for _, cell := range analysis.Cells(d) {
+		x := settings[cell.Key()]
+		for _, column := range []string{"elect_ms", "outage_ms", "join_ms"} {
+			measured := x != nil && (column == "join_ms" && slices.Contains(x.Columns, column) || column != "join_ms" && x.Observe == 0)
+			if values := cell.Sample(column).Sample; measured && len(values) > 0 && values.Censored() == len(values) {
+				all = append(all, cell.Summary(column, values, analysis.NoInterval))
+			}
+		}
+	}
+	return all
+}

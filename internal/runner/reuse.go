@@ -1,0 +1,139 @@
+package runner
+
+import (
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
+	"raftzab/results"
+)
+
+// keepsCell reports whether the run takes the trials of a cell from the stored results.
+func (j *job) keepsCell(old *storedResults, s *scenario.Scenario, cell *run.Cell) bool {
+	switch {
+	case j.Shard != "" || !old.hasAllTrials(s, cell):
+		return false
+	case cell.Mode == run.Live && (j.KeepLive || unavailableReason(cell) != ""):
+		return true
+	}
+	return j.isReference() && !j.Force && supersededReason(cell, old.OriginOf(old.cellRuns[keyOf(cell)])) == ""
+}
+
+// addKeptCells adds to a scenario the stored live cells that the run keeps although the flags exclude them.
+func (j *job) addKeptCells(s *scenario.Scenario) {
+	if !j.KeepLive && !j.isReference() {
+		return
+	}
+	old := readStored(j.dirOf(s))
+	if old == nil || len(s.Cells) == 0 {
+		return
+	}
+	load := func(o scenario.Options) (*scenario.Scenario, error) {
+		all, err := scenario.Load([]string{s.Path}, o)
+		if err != nil {
+			return nil, err
+		}
+		return all[0], nil
+	}
+	j.added[s.Name] = addCells(s, j.Options, load, func(cell *run.Cell) bool { return j.keepsCell(old, s, cell) })
+}
+
+// keptTrials reads the stored trials that the run keeps. The keys of the map come from cellKey.
+func (j *job) keptTrials(old *storedResults, s *scenario.Scenario) (map[string]*finishedTrials, error) {
+	var cells []*run.Cell
+	for i := range s.Cells {
+		if j.keepsCell(old, s, &s.Cells[i]) {
+			cells = append(cells, &s.Cells[i])
+		}
+	}
+	if cells == nil {
+		return nil, nil
+	}
+	d := *old.Data
+	files := slices.DeleteFunc(d.Files(), func(f results.File) bool {
+		return !slices.ContainsFunc(cells, func(c *run.Cell) bool { return strings.HasSuffix(f.Name, fileSuffix(c)) })
+	})
+	if err := d.Read(old.dir, files); err != nil {
+		return nil, err
+	}
+	all, err := trialsByCell([]shard{{&d, old.dir}})
+	if err != nil {
+		return nil, err
+	}
+	trials := map[string]*finishedTrials{}
+	for _, cell := range cells {
+		if k := all[keyOf(cell)]; k != nil {
+			maps.DeleteFunc(k.trials, func(i int, t *run.TrialResult) bool { return i >= cell.Trials || trialFailed(t) }) // the scenario may ask for fewer trials
+			if len(k.trials) == cell.Trials {
+				trials[keyOf(cell)] = k
+			}
+		}
+	}
+	return trials, nil
+}
+
+// reuseStored makes the run take the given trials from stored results. Trials in the run's own journal have
+// priority.
+func (sr *scenarioRun) reuseStored(old *storedResults, trials map[string]*finishedTrials, journaled map[int]*results.JournalCell) {
+	var live []string // names of kept cells
+	runs := 0
+	for i := range sr.s.Cells {
+		cell := &sr.s.Cells[i]
+		if e := journaled[i]; e != nil && len(e.Kept) > 0 && unavailableReason(cell) == "" {
+			delete(trials, keyOf(cell))
+		}
+		switch k := trials[keyOf(cell)]; {
+		case cell.Mode != run.Live:
+		case k != nil:
+			live = append(live, cell.String())
+			if why := supersededReason(cell, *k.sessions[0].Origin); why != "" {
+				sr.warn(fmt.Sprintf("%s: its trials are kept, but they are outdated: %s", cell, why))
+			}
+		case unavailableReason(cell) == "":
+			runs++
+		}
+	}
+	skipReason, loadFinished := sr.skipReason, sr.loadFinished
+	sr.skipReason = func(cell *run.Cell) string {
+		if trials[keyOf(cell)] != nil {
+			return ""
+		}
+		return skipReason(cell)
+	}
+	sr.loadFinished = func(index int, w *outputs) (*finishedTrials, error) {
+		if k := trials[keyOf(&sr.s.Cells[index])]; k != nil {
+			return k, nil
+		}
+		return loadFinished(index, w)
+	}
+	if len(live) > 0 || runs > 0 && old != nil && (sr.KeepLive || sr.isReference()) {
+		fmt.Fprintf(sr.Log, "%s: live cells: %d are kept from the stored results, %d run\n", sr.s.Name, len(live), runs)
+	}
+	if len(live) == 0 {
+		return
+	}
+	if runs == 0 { // no live trial runs here, so record the machine of the kept trials
+		sr.runInfo.Machine, sr.runInfo.Load, sr.runInfo.Go = old.Run.Machine, old.Run.Load, old.Run.Go
+	}
+	for _, note := range old.Run.Observed {
+		subject, _, _ := strings.Cut(strings.TrimPrefix(note, "warning: "), ": ")
+		ofOtherCell := strings.HasPrefix(subject, sr.s.Name+" live ") && !slices.Contains(live, subject)
+		if !ofOtherCell && !unrelatedNote.MatchString(note) && !slices.Contains(sr.runInfo.Observed, note) {
+			sr.runInfo.Observed = append(sr.runInfo.Observed, note)
+		}
+	}
+}
+
+// unrelatedNote matches the notes of a stored run that are not copied with its trials. These are warnings
+// about a line of the scenario, and a note of version 1.0 that the origin of a cell replaces.
+var unrelatedNote = regexp.MustCompile(`^(warning: .*:\d+|live trials were kept): `)
+
+// warn prints a warning and stores it with the results.
+func (sr *scenarioRun) warn(text string) {
+	fmt.Fprintln(sr.Log, "warning: "+text)
+	sr.runInfo.Observed = append(sr.runInfo.Observed, "warning: "+text)
+}
