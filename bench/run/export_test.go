@@ -60,19 +60,20 @@ func protocolOf(c *Cell) string {
 	return s.Protocol
 }
 
-// server returns the configuration of one server.
+// server returns the configuration of one server. A system without a case has that of this project's protocol.
 func server(system string, s *Settings, id NodeID) any {
 	switch system {
-	case "raft":
-		return raftConfig(s.forNode(id))
 	case "etcd":
 		return etcdConfig(s.forNode(id))
-	case "zab":
-		return zabConfig(s)
 	case "hashicorp":
 		return hashicorpConfig(s, 1).Settings
 	case "etcd-server", "consul-server": // the settings that their processes read
 		return fmt.Sprint(s.Raft.ElectionTimeout, s.Raft.Heartbeat, isTrue(s.Raft.PreVote))
+	case "zookeeper", "mixed":
+		return fmt.Sprintf("%+v %v", zookeeperConfig(s), system == "mixed" && s.isOurs(id))
 	}
-	return fmt.Sprintf("%+v %v", zookeeperConfig(s), system == "mixed" && s.isOurs(id))
+	if catalog.Of(system).Protocol == "zab" {
+		return zabConfig(s)
+	}
+	return raftConfig(s.forNode(id))
 }
