@@ -180,7 +180,8 @@ func TestWithoutRandomnessThereIsALeaderToLoseAndNoneAfterIt(t *testing.T) {
 }
 
 func TestOnlySystemsWhoseHeartbeatsAreSeenCanBeStaged(t *testing.T) {
-	for _, system := range Systems {
+	for _, name := range []string{"raft", "etcd", "hashicorp", "etcd-server", "zab", "zookeeper"} {
+		system, _ := Lookup(name)
 		for _, mode := range system.Modes {
 			lost := system.Check(mode, &figure16(system.Name, 150*ms, 300*ms, 1).Settings)
 			var keys []string

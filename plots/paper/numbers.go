@@ -51,8 +51,8 @@ func (w *writer) addNumbers(scenario string, d *results.Data) error {
 	columns := columnsOf(d)
 	stats := make([][]stat, len(d.Manifest.Cells))
 	var wait sync.WaitGroup
-	probed := !plots.Electing(d)(&results.Trial{Mode: "sim"})
 	for i, cell := range analysis.Cells(d) {
+		probed := slices.ContainsFunc(d.Manifest.Cells, func(c results.Cell) bool { return c.Mode == "live" && c.System == cell.System }) // as in figures
 		wait.Go(func() { stats[i] = statsOf(cell, columns, probed, d.Manifest.Seed) })
 	}
 	wait.Wait()
