@@ -40,9 +40,9 @@ func TestReleasedProgramCompilesAndPrintsTheSame(t *testing.T) {
 	got, err := runInRoot(t, "go", "run", source, filepath.Join(copied(t), "elections"), oldest.path(t, "scenarios/elections.toml"))
 	switch {
 	case err != nil:
-		oldest.broken(t, "a program that was written for the release fails: %v", err)
+		oldest.reportBreak(t, "a program that was written for the release fails: %v", err)
 	case got != want:
-		oldest.broken(t, "a program that was written for the release prints\n%s\nIt printed\n%s", got, want)
+		oldest.reportBreak(t, "a program that was written for the release prints\n%s\nIt printed\n%s", got, want)
 	}
 }
 
@@ -99,7 +99,7 @@ func TestReleasedNamesAreExported(t *testing.T) {
 		}
 		out = strings.TrimSpace(withoutAliases(modelledSize.ReplaceAllString(out, "")))
 		if out != "" {
-			r.broken(t, "programs that import raftzab may not compile any more:\n%s", out)
+			r.reportBreak(t, "programs that import raftzab may not compile any more:\n%s", out)
 		}
 	})
 }

@@ -47,7 +47,7 @@ func TestReleasedJSONHasTheSameFields(t *testing.T) {
 		for _, c := range r.commands {
 			code, out, errs := raftzab(append(strings.Fields(c.args), "--json")...)
 			if code != c.exit || !json.Valid([]byte(out)) {
-				r.broken(t, "raftzab %s --json: exit %d, was %d\n%s%s", c.args, code, c.exit, out, strings.TrimSpace(errs))
+				r.reportBreak(t, "raftzab %s --json: exit %d, was %d\n%s%s", c.args, code, c.exit, out, strings.TrimSpace(errs))
 				continue
 			}
 			before, now := fieldTypes{}, fieldTypes{}
@@ -119,9 +119,9 @@ func (r release) hasFields(t *testing.T, what string, before, now fieldTypes) {
 		is, ok := now[path]
 		switch {
 		case !ok:
-			r.broken(t, "%s has no field %s", what, path)
+			r.reportBreak(t, "%s has no field %s", what, path)
 		case is != before[path] && before[path] != "":
-			r.broken(t, "%s: the type of %s was %q and is %q", what, path, before[path], is)
+			r.reportBreak(t, "%s: the type of %s was %q and is %q", what, path, before[path], is)
 		}
 	}
 }

@@ -46,7 +46,7 @@ func TestReleasedResultsOpenWhole(t *testing.T) {
 		r.mustStillRun(t, "report", dir, "--out", ".")
 		claims := string(read(t, "CLAIMS.md"))
 		if !strings.Contains(claims, "Another server always leads after the fault.") {
-			r.broken(t, "the report lacks a claim that the results judge:\n%s", claims)
+			r.reportBreak(t, "the report lacks a claim that the results judge:\n%s", claims)
 		}
 	})
 }
@@ -56,7 +56,7 @@ func (r release) loadFolder(t *testing.T, folder string) *results.Data {
 	t.Helper()
 	d, err := results.Load(folder)
 	if err != nil {
-		r.broken(t, "%v", err)
+		r.reportBreak(t, "%v", err)
 		return nil
 	}
 	rows := 0
@@ -68,7 +68,7 @@ func (r release) loadFolder(t *testing.T, folder string) *results.Data {
 	}
 	got := len(d.Trials) + len(d.Reads) + len(d.Windows) + len(d.Timeline) + len(d.Visible)
 	if got != rows || rows == 0 || len(d.Warnings) > 0 {
-		r.broken(t, "%d rows of %d, warnings %q", got, rows, d.Warnings)
+		r.reportBreak(t, "%d rows of %d, warnings %q", got, rows, d.Warnings)
 	}
 	r.sameFields(t, filepath.Join(folder, "manifest.json"), d.Manifest)
 	r.sameFields(t, filepath.Join(folder, "run.json"), d.Run)
@@ -85,7 +85,7 @@ func (r release) sameFields(t *testing.T, path string, loaded any) {
 	}
 	change := firstDifference("", treeOfJSON(t, read(t, path)), treeOfJSON(t, text))
 	if change != "" {
-		r.broken(t, "%s: %s", filepath.Base(path), change)
+		r.reportBreak(t, "%s: %s", filepath.Base(path), change)
 	}
 }
 
@@ -99,7 +99,7 @@ func (r release) sameConfirmation(t *testing.T, folder string) {
 	}
 	c, err := results.ReadConfirmation(folder)
 	if err != nil {
-		r.broken(t, "%v", err)
+		r.reportBreak(t, "%v", err)
 		return
 	}
 	r.sameFields(t, path, c)
@@ -110,7 +110,7 @@ func (r release) drawsAgain(t *testing.T, folder string, figures []string) {
 	t.Helper()
 	before, err := results.ReadSummaries(folder)
 	if err != nil {
-		r.broken(t, "%v", err)
+		r.reportBreak(t, "%v", err)
 	}
 	written := strings.Split(r.mustStillRun(t, "plot", folder), "\n")
 	for _, stored := range figures {
@@ -118,10 +118,10 @@ func (r release) drawsAgain(t *testing.T, folder string, figures []string) {
 		switch {
 		case filepath.Base(stored) == "figures.toml": // plot --scenario wrote it, and plot reads it
 			if !bytes.Equal(read(t, path), read(t, stored)) {
-				r.broken(t, "plot has changed %s", path)
+				r.reportBreak(t, "plot has changed %s", path)
 			}
 		case !slices.Contains(written, path):
-			r.broken(t, "plot does not write %s", path)
+			r.reportBreak(t, "plot does not write %s", path)
 		}
 	}
 	after, err := results.ReadSummaries(folder)
@@ -132,7 +132,7 @@ func (r release) drawsAgain(t *testing.T, folder string, figures []string) {
 		if !slices.ContainsFunc(after, func(a results.Summary) bool {
 			return a.Case == b.Case && a.Mode == b.Mode && a.System == b.System && a.Measure == b.Measure && slices.Equal(a.Swept, b.Swept)
 		}) {
-			r.broken(t, "the summary has no %s of %s %s %s %v", b.Measure, b.Mode, b.System, b.Case, b.Swept)
+			r.reportBreak(t, "the summary has no %s of %s %s %s %v", b.Measure, b.Mode, b.System, b.Case, b.Swept)
 		}
 	}
 }
@@ -168,7 +168,7 @@ func (r release) sameSettings(t *testing.T, folder string, m *results.Manifest) 
 	t.Helper()
 	s, _, err := runner.ScenarioFromManifest(folder, m)
 	if err != nil {
-		r.broken(t, "%v", err)
+		r.reportBreak(t, "%v", err)
 		return
 	}
 	for _, was := range m.Cells {
@@ -176,7 +176,7 @@ func (r release) sameSettings(t *testing.T, folder string, m *results.Manifest) 
 			return string(c.Mode) == was.Mode && c.Case == was.Case && c.System == was.System && slices.Equal(c.Swept, was.Swept)
 		})
 		if i < 0 {
-			r.broken(t, "the scenario has no cell %s %s %s %v", was.Mode, was.System, was.Case, was.Swept)
+			r.reportBreak(t, "the scenario has no cell %s %s %s %v", was.Mode, was.System, was.Case, was.Swept)
 			continue
 		}
 		text, err := json.Marshal(s.Cells[i].Settings)
@@ -189,7 +189,7 @@ func (r release) sameSettings(t *testing.T, folder string, m *results.Manifest) 
 		}
 		change := firstDifference("", before, now)
 		if change != "" {
-			r.broken(t, "settings of %s: %s", &s.Cells[i], change)
+			r.reportBreak(t, "settings of %s: %s", &s.Cells[i], change)
 		}
 	}
 }
@@ -230,13 +230,13 @@ func (r release) sameRatios(t *testing.T, table string) {
 	t.Helper()
 	lines, err := csv.NewReader(strings.NewReader(table)).ReadAll()
 	if err != nil || len(lines) < 2 {
-		r.broken(t, "compare prints\n%s", table)
+		r.reportBreak(t, "compare prints\n%s", table)
 		return
 	}
 	ratio := slices.Index(lines[0], "B / A")
 	for _, line := range lines[1:] {
 		if ratio < 0 || line[ratio] != "1" && line[ratio] != "" { // empty: both medians are 0
-			r.broken(t, "compared with itself: %q", line)
+			r.reportBreak(t, "compared with itself: %q", line)
 		}
 	}
 }
@@ -249,7 +249,7 @@ func TestReleasedInterruptedRunIsCompleted(t *testing.T) {
 		r.mustStillRun(t, "run", oldest.path(t, "scenarios/interrupted.toml"), "--out", dir)
 		d := load(t, filepath.Join(dir, "interrupted"))
 		if len(d.Trials) != 200 || d.Manifest.Interrupted {
-			r.broken(t, "%d trials of 200, interrupted %t", len(d.Trials), d.Manifest.Interrupted)
+			r.reportBreak(t, "%d trials of 200, interrupted %t", len(d.Trials), d.Manifest.Interrupted)
 		}
 	})
 }
@@ -275,7 +275,7 @@ func TestReleasedShardsAreMerged(t *testing.T) {
 		slices.Sort(want)
 		slices.Sort(got)
 		if !slices.Equal(got, want) {
-			r.broken(t, "the %d merged trials are not the %d trials of the shards", len(got), len(want))
+			r.reportBreak(t, "the %d merged trials are not the %d trials of the shards", len(got), len(want))
 		}
 	})
 }

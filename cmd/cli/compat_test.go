@@ -63,8 +63,8 @@ func eachRelease(t *testing.T, test func(*testing.T, release)) {
 	}
 }
 
-// broken reports something that worked with the release.
-func (r release) broken(t *testing.T, format string, args ...any) {
+// reportBreak reports something that worked with the release.
+func (r release) reportBreak(t *testing.T, format string, args ...any) {
 	t.Helper()
 	t.Errorf("%s\nThis worked with release %s and must keep working: restore it, and put the new form beside it.", fmt.Sprintf(format, args...), r.commit)
 }
@@ -106,7 +106,7 @@ func (r release) mustStillRun(t *testing.T, args ...string) string {
 	t.Helper()
 	code, out, errs := raftzab(args...)
 	if code != 0 {
-		r.broken(t, "raftzab %s: exit %d\n%s", strings.Join(args, " "), code, strings.TrimSpace(errs))
+		r.reportBreak(t, "raftzab %s: exit %d\n%s", strings.Join(args, " "), code, strings.TrimSpace(errs))
 	}
 	return out
 }
@@ -120,7 +120,7 @@ func (r release) has(t *testing.T, name string, today []string) {
 	lines := strings.Split(strings.TrimSpace(string(read(t, r.path(t, name)))), "\n")
 	for _, line := range lines {
 		if !slices.Contains(today, line) {
-			r.broken(t, "%q is gone or has changed", line)
+			r.reportBreak(t, "%q is gone or has changed", line)
 		}
 	}
 	if len(lines) != r.lines[name] {
@@ -178,7 +178,7 @@ func TestReleasedExitCodesAreTheSame(t *testing.T) {
 		var out, errs bytes.Buffer
 		code := execute(c.ctx, c.args, &out, &errs)
 		if code != c.code {
-			oldest.broken(t, "raftzab %s: exit %d, was %d\n%s", strings.Join(c.args, " "), code, c.code, strings.TrimSpace(errs.String()))
+			oldest.reportBreak(t, "raftzab %s: exit %d, was %d\n%s", strings.Join(c.args, " "), code, c.code, strings.TrimSpace(errs.String()))
 		}
 	}
 }
@@ -264,18 +264,18 @@ func TestReleasedStoriesAreReplayed(t *testing.T) {
 		for _, path := range paths {
 			code, out, errs := raftzab("replay", path)
 			if code > 1 || out == "" {
-				r.broken(t, "raftzab replay %s: exit %d\n%s", path, code, strings.TrimSpace(errs))
+				r.reportBreak(t, "raftzab replay %s: exit %d\n%s", path, code, strings.TrimSpace(errs))
 				continue
 			}
 			text := read(t, path)
 			story, err := swarm.Decode(path, text)
 			if err != nil {
-				r.broken(t, "%v", err)
+				r.reportBreak(t, "%v", err)
 				continue
 			}
 			change := firstDifference("", treeOfTOML(t, text), treeOfTOML(t, story.Encode("")))
 			if change != "" {
-				r.broken(t, "%s: %s", path, change)
+				r.reportBreak(t, "%s: %s", path, change)
 			}
 		}
 	})

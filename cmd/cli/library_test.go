@@ -21,9 +21,9 @@ func TestTheProgramOfTheLibraryPagePrintsWhatThePageSays(t *testing.T) {
 	file(t, filepath.Join(dir, "main.go"), string(parts[1]))
 	// go mod tidy would ask for modules that only tests of others need. The sums of raftzab are enough.
 	file(t, filepath.Join(dir, "go.sum"), string(read(t, filepath.Join(root(t), "go.sum"))))
-	does(t, dir, "go", "mod", "init", "example")
-	does(t, dir, "go", "mod", "edit", "-require", "raftzab@v0.0.0", "-replace", "raftzab="+root(t))
-	if got := does(t, dir, "go", "run", "-mod=mod", "."); got != string(parts[2]) {
+	mustExec(t, dir, "go", "mod", "init", "example")
+	mustExec(t, dir, "go", "mod", "edit", "-require", "raftzab@v0.0.0", "-replace", "raftzab="+root(t))
+	if got := mustExec(t, dir, "go", "run", "-mod=mod", "."); got != string(parts[2]) {
 		t.Errorf("the program prints\n%s\nand docs/library.md says\n%s", got, parts[2])
 	}
 }

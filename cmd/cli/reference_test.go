@@ -46,7 +46,7 @@ func reference(t *testing.T) (dir string, makeReference func() (said string)) {
 
 func TestTheReferenceFollowsTheFingerprintAndKeepsLiveTrials(t *testing.T) {
 	dir, makeReference := reference(t)
-	does(t, ".", "git", "init", "--quiet")
+	mustExec(t, ".", "git", "init", "--quiet")
 	commitAll(t, ".")
 	live, before := read(t, filepath.Join(dir, "trials-live-zab.csv")), load(t, dir)
 	makeReference()
@@ -80,7 +80,7 @@ func TestTheReferenceKeepsLiveTrialsThatGitDoesNotHave(t *testing.T) {
 	for _, committed := range []bool{false, true} {
 		t.Run(fmt.Sprint("committed ", committed), func(t *testing.T) {
 			dir, makeReference := reference(t)
-			does(t, ".", "git", "init", "--quiet")
+			mustExec(t, ".", "git", "init", "--quiet")
 			if committed {
 				commitAll(t, ".")
 			}

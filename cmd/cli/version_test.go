@@ -32,20 +32,20 @@ func checkout(t *testing.T) (dir string) {
 			t.Fatalf("copying %s: %v", name, err)
 		}
 	}
-	does(t, dir, "git", "init", "--quiet")
+	mustExec(t, dir, "git", "init", "--quiet")
 	commitAll(t, dir)
 	return dir
 }
 
 func commitAll(t *testing.T, dir string) (commit string) {
 	t.Helper()
-	does(t, dir, "git", "add", "--all")
-	does(t, dir, "git", "-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "--quiet", "--message", "test")
-	return strings.TrimSpace(does(t, dir, "git", "rev-parse", "HEAD"))
+	mustExec(t, dir, "git", "add", "--all")
+	mustExec(t, dir, "git", "-c", "user.name=test", "-c", "user.email=test@localhost", "commit", "--quiet", "--message", "test")
+	return strings.TrimSpace(mustExec(t, dir, "git", "rev-parse", "HEAD"))
 }
 
-// does runs a command that must succeed. Go builds as in packaging/build.sh, to share its cache.
-func does(t *testing.T, dir, name string, args ...string) string {
+// mustExec runs a command that must succeed. Go builds as in packaging/build.sh, to share its cache.
+func mustExec(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir = dir
@@ -86,26 +86,26 @@ func TestEveryBuildNamesItsCommitAndOnlyCodeMakesResultsOld(t *testing.T) {
 		}
 		return !strings.Contains(string(out), "to run it again"), d
 	}
-	install := func() { t.Helper(); does(t, dir, "make", "install", "PREFIX="+filepath.Join(dir, "prefix")) }
+	install := func() { t.Helper(); mustExec(t, dir, "make", "install", "PREFIX="+filepath.Join(dir, "prefix")) }
 
-	first := strings.TrimSpace(does(t, dir, "git", "rev-parse", "HEAD"))
+	first := strings.TrimSpace(mustExec(t, dir, "git", "rev-parse", "HEAD"))
 	install()
 	if again, d := ran(); !again || d.Manifest.Commit != first || d.Run.Dirty {
 		t.Errorf("the manifest names commit %s, changed: %t; want %s", d.Manifest.Commit, d.Run.Dirty, first)
 	}
-	if _, d := ran(); d.Run.Program+"\n" != does(t, dir, "go", "run", "./internal/sourcesum") {
+	if _, d := ran(); d.Run.Program+"\n" != mustExec(t, dir, "go", "run", "./internal/sourcesum") {
 		t.Errorf("the program is %s, which is not the sum of its source text", d.Run.Program)
 	}
-	does(t, dir, "go", "install", "./cmd/raftzab")
+	mustExec(t, dir, "go", "install", "./cmd/raftzab")
 	for how, says := range map[string]string{
-		"make install": does(t, elsewhere, installed, "version"),
-		"go install":   does(t, elsewhere, filepath.Join(dir, "gobin", "raftzab"), "version"),
+		"make install": mustExec(t, elsewhere, installed, "version"),
+		"go install":   mustExec(t, elsewhere, filepath.Join(dir, "gobin", "raftzab"), "version"),
 	} {
 		if !strings.HasPrefix(says, "raftzab v"+texts.Version+"\ncommit "+first) {
 			t.Errorf("built with %s, raftzab version prints\n%s", how, says)
 		}
 	}
-	if says := does(t, dir, "go", "run", "./cmd/raftzab", "version"); !strings.Contains(says, "\ncommit "+first+"\n") {
+	if says := mustExec(t, dir, "go", "run", "./cmd/raftzab", "version"); !strings.Contains(says, "\ncommit "+first+"\n") {
 		t.Errorf("go run ./cmd/raftzab version prints\n%s", says)
 	}
 
@@ -115,7 +115,7 @@ func TestEveryBuildNamesItsCommitAndOnlyCodeMakesResultsOld(t *testing.T) {
 	change(t, filepath.Join(dir, "raft", "election.go"), "\nfunc ", "\n// Another comment.\n\nfunc ")
 	second := commitAll(t, dir)
 	install()
-	if says := does(t, elsewhere, installed, "version"); !strings.HasPrefix(says, "raftzab v4.5.6\ncommit "+second+"\n") {
+	if says := mustExec(t, elsewhere, installed, "version"); !strings.HasPrefix(says, "raftzab v4.5.6\ncommit "+second+"\n") {
 		t.Errorf("at commit %s raftzab version prints\n%s", second, says)
 	}
 	if again, _ := ran(); again {
@@ -124,7 +124,7 @@ func TestEveryBuildNamesItsCommitAndOnlyCodeMakesResultsOld(t *testing.T) {
 
 	change(t, filepath.Join(dir, "raft", "election.go"), "\nfunc ", "\nfunc init() { println() }\n\nfunc ")
 	install()
-	if says := does(t, elsewhere, installed, "version"); !strings.Contains(says, second+", with changes") {
+	if says := mustExec(t, elsewhere, installed, "version"); !strings.Contains(says, second+", with changes") {
 		t.Errorf("with changes that are not committed raftzab version prints\n%s", says)
 	}
 	if again, d := ran(); !again || !d.Run.Dirty {
