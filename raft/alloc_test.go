@@ -6,20 +6,21 @@ import (
 	"raftzab/protocols"
 )
 
-// A pump is an ensemble led by server 1. It avoids the harness, which allocates.
-type pump struct {
+// A steadyEnsemble is an ensemble led by server 1. It does not use the normal test harness, because the
+// harness allocates memory.
+type steadyEnsemble struct {
 	servers []*Replica
 	outs    []Output
 	seqs    []uint64
-	letters []packet
+	packets []packet
 	taken   []packet
 	now     protocols.Time
 }
 
-func newPump(t testing.TB, n int, edit func(*Config)) *pump {
-	e := configured(t, n, edit)
+func newSteadyEnsemble(t testing.TB, n int, edit func(*Config)) *steadyEnsemble {
+	e := newEnsembleWith(t, n, edit)
 	e.elect(1)
-	p := &pump{now: e.now, outs: make([]Output, n)}
+	p := &steadyEnsemble{now: e.now, outs: make([]Output, n)}
 	for i, s := range e.servers {
 		p.servers, p.seqs = append(p.servers, s.Replica), append(p.seqs, s.seq)
 		p.outs[i].Listen = protocols.AllEvents
@@ -28,13 +29,13 @@ func newPump(t testing.TB, n int, edit func(*Config)) *pump {
 }
 
 // drain processes all outputs until none are left.
-func (p *pump) drain() {
+func (p *steadyEnsemble) drain() {
 	for busy := true; busy; {
 		busy = false
 		for i := range p.servers {
 			out := &p.outs[i]
 			for _, env := range out.Messages {
-				p.letters = append(p.letters, packet{p.servers[i].cfg.ID, env.To, env.Msg})
+				p.packets = append(p.packets, packet{p.servers[i].cfg.ID, env.To, env.Msg})
 			}
 			writes := len(out.Writes)
 			out.Reset()
@@ -44,7 +45,7 @@ func (p *pump) drain() {
 				p.servers[i].Persisted(p.now, p.seqs[i], out)
 			}
 		}
-		p.taken, p.letters = p.letters, p.taken[:0]
+		p.taken, p.packets = p.packets, p.taken[:0]
 		for _, l := range p.taken {
 			busy = true
 			p.servers[l.to-1].Receive(p.now, l.from, l.m, &p.outs[l.to-1])
@@ -52,25 +53,25 @@ func (p *pump) drain() {
 	}
 }
 
-func (p *pump) beat() {
+func (p *steadyEnsemble) fireHeartbeat() {
 	p.now += 75 * millisecond
 	p.servers[0].Wake(p.now, &p.outs[0])
 	p.drain()
 }
 
-func (p *pump) propose(commands []protocols.Command) {
+func (p *steadyEnsemble) propose(commands []protocols.Command) {
 	p.servers[0].Propose(p.now, commands, &p.outs[0])
 	p.drain()
 }
 
-func (p *pump) read(mode protocols.ReadMode) {
+func (p *steadyEnsemble) read(mode protocols.ReadMode) {
 	p.now++
 	p.servers[0].Read(p.now, protocols.RequestID{Session: 1, Seq: 1}, mode, &p.outs[0])
 	p.drain()
 }
 
-// burst proposes more than the window has room for, and then reads.
-func (p *pump) burst(commands []protocols.Command) {
+// proposeBurst proposes more commands than fit into the window, and then submits two reads.
+func (p *steadyEnsemble) proposeBurst(commands []protocols.Command) {
 	for range 5 {
 		p.servers[0].Propose(p.now, commands, &p.outs[0])
 	}
@@ -86,27 +87,28 @@ func TestSteadyStateAllocatesNothing(t *testing.T) {
 		servers int
 		edit    func(*Config)
 	}{
-		"default": {3, unchanged},
+		"default": {3, withDefaults},
 		"every option": {5, func(c *Config) {
 			withLearners(2)(c)
-			leases(c)
+			withLeases(c)
 			c.PreVote, c.CommitNotice, c.Window, c.MaxEntries = true, NoticeEager, 2, 2
 		}},
 	} {
-		p := newPump(t, c.servers, c.edit)
+		p := newSteadyEnsemble(t, c.servers, c.edit)
 		commands := []protocols.Command{{ID: protocols.RequestID{Session: 1, Seq: 1}, Op: 1}}
-		for range 5000 { // buffers grow, and the log gets room for what follows
-			p.burst(commands)
-			p.beat()
+		for range 5000 { // warm up, so that the buffers and the log have enough capacity
+			p.proposeBurst(commands)
+			p.fireHeartbeat()
 		}
 		for what, f := range map[string]func(){
-			"a round of heartbeats":                 p.beat,
+			"a round of heartbeats":                 p.fireHeartbeat,
 			"a committed write":                     func() { p.propose(commands) },
 			"a read by its own round":               func() { p.read(protocols.ReadIndex) },
 			"a read by lease":                       func() { p.read(protocols.ReadLease) },
-			"writes behind a full window and reads": func() { p.burst(commands) },
+			"writes behind a full window and reads": func() { p.proposeBurst(commands) },
 		} {
-			// AllocsPerRun rounds down, so 200 times are one run; the log may move to a larger array once or twice.
+			// AllocsPerRun rounds its average down, so one run makes 200 calls. Two allocations are allowed,
+			// because the log may move to a larger array.
 			if got := testing.AllocsPerRun(1, func() {
 				for range 200 {
 					f()
@@ -115,7 +117,7 @@ func TestSteadyStateAllocatesNothing(t *testing.T) {
 				t.Errorf("%s: %v allocations in 200 times %s", name, got, what)
 			}
 		}
-		p.beat()
+		p.fireHeartbeat()
 		last := p.servers[0].log.Last().Index
 		for _, s := range p.servers {
 			if s.log.Last().Index != last || last < 25000 || s.commitIndex != last {
@@ -126,15 +128,15 @@ func TestSteadyStateAllocatesNothing(t *testing.T) {
 }
 
 func BenchmarkHeartbeat(b *testing.B) {
-	p := newPump(b, 3, unchanged)
+	p := newSteadyEnsemble(b, 3, withDefaults)
 	b.ReportAllocs()
 	for b.Loop() {
-		p.beat()
+		p.fireHeartbeat()
 	}
 }
 
 func BenchmarkCommittedWrite(b *testing.B) {
-	p := newPump(b, 3, unchanged)
+	p := newSteadyEnsemble(b, 3, withDefaults)
 	commands := []protocols.Command{{ID: protocols.RequestID{Session: 1, Seq: 1}, Op: 1}}
 	b.ReportAllocs()
 	for b.Loop() {
@@ -143,7 +145,7 @@ func BenchmarkCommittedWrite(b *testing.B) {
 }
 
 func BenchmarkReadIndex(b *testing.B) {
-	p := newPump(b, 3, unchanged)
+	p := newSteadyEnsemble(b, 3, withDefaults)
 	b.ReportAllocs()
 	for b.Loop() {
 		p.read(protocols.ReadIndex)

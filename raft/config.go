@@ -10,9 +10,8 @@ import (
 
 const millisecond protocols.Time = 1_000_000
 
-// A Timeout is a range for random timeouts. Each timeout is drawn uniformly from
-// [Min, Max). If Max equals Min, the timeout is always Min: this is the paper's curve
-// without randomness (figure 16).
+// A Timeout is a range for random timeouts. Each timeout is drawn uniformly from [Min, Max). If Max equals
+// Min, the timeout is always Min. Figure 16 of the paper shows this case without randomness.
 type Timeout struct{ Min, Max protocols.Time }
 
 // A Config holds the settings of one server. Voters and Learners are the same for all
@@ -42,17 +41,18 @@ type Config struct {
 	// term (dissertation 9.6).
 	PreVote bool
 
-	// CheckQuorum has two effects. A leader steps down if it has not heard from a
-	// majority for ElectionTimeout.Max (dissertation 6.2). A server ignores RequestVote
-	// for ElectionTimeout.Min after it has heard from a leader or has started (4.2.3);
-	// leases depend on this.
+	// CheckQuorum has two effects:
+	//
+	//   - A leader steps down if it has not heard from a majority for ElectionTimeout.Max (dissertation 6.2).
+	//   - A server ignores RequestVote for ElectionTimeout.Min after it hears from a leader, and after it
+	//     starts (dissertation 4.2.3). Leases depend on this rule.
 	CheckQuorum bool
 
-	// ClockDrift is the largest error in the speed of any server's clock, as a share:
-	// 0.01 means 1 % too fast or too slow. Leases need this bound (dissertation 6.4.1).
-	// ReadLease works only if ClockDrift and CheckQuorum are set; otherwise it behaves
-	// like ReadIndex. A lease shorter than Heartbeat ends before the next round renews
-	// it.
+	// ClockDrift is the largest error in the speed of any server's clock. For example, 0.01 means 1 % too
+	// fast or too slow. Leases need this bound (dissertation 6.4.1).
+	//
+	// ReadLease works only if ClockDrift and CheckQuorum are set. Otherwise it behaves like ReadIndex. If the
+	// lease is shorter than Heartbeat, there is no lease for a part of each heartbeat interval.
 	ClockDrift float64
 
 	CommitNotice CommitNotice
@@ -61,7 +61,10 @@ type Config struct {
 	Window     int    // maximum number of AppendEntries with entries in flight to one server
 	MaxEntries int    // maximum number of entries in one AppendEntries
 	ChunkSize  uint64 // maximum number of snapshot bytes in one InstallSnapshot
-	Trailing   uint64 // entries before the snapshot that the log keeps for lagging followers
+
+	// Trailing is the number of entries from before the snapshot that the log keeps. The leader sends these
+	// entries to lagging followers.
+	Trailing uint64
 }
 
 // A CommitNotice selects when followers learn that an entry is committed.
@@ -93,8 +96,8 @@ func Default() Config {
 	}
 }
 
-// member returns the ID of the i-th member. Voters come before learners.
-func (c *Config) member(i int) protocols.NodeID {
+// memberID returns the ID of the i-th member. Voters come before learners.
+func (c *Config) memberID(i int) protocols.NodeID {
 	if i < len(c.Voters) {
 		return c.Voters[i]
 	}
@@ -112,12 +115,12 @@ func (c Config) Validate() error {
 		addProblem("there are no voters")
 	}
 	for i := range len(c.Voters) + len(c.Learners) {
-		if c.member(i) == protocols.None {
+		if c.memberID(i) == protocols.None {
 			addProblem("member %d has number 0; servers are numbered from 1", i)
 		}
 		for k := range i {
-			if c.member(i) == c.member(k) {
-				addProblem("server %d is listed twice", c.member(i))
+			if c.memberID(i) == c.memberID(k) {
+				addProblem("server %d is listed twice", c.memberID(i))
 			}
 		}
 	}

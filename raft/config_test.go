@@ -58,17 +58,17 @@ func TestValidateNamesEveryProblem(t *testing.T) {
 	}
 }
 
-// The simulator copies messages by value, through a slab.
+// A Message must stay small, because the simulator copies messages by value.
 func TestMessageStaysSmall(t *testing.T) {
 	if n := unsafe.Sizeof(Message{}); n > 144 {
 		t.Errorf("%d bytes", n)
 	}
 }
 
-// Messages of client commands and their answers have kinds of their own;
-// heartbeats, no-ops and their answers count as election.
-func TestKindsTellElectionFromLoad(t *testing.T) {
-	e := configured(t, 3, inChunks)
+// Messages with client commands and their responses have separate kinds. Heartbeats, no-op entries and their
+// responses count as election traffic.
+func TestKindsSeparateElectionFromClientTraffic(t *testing.T) {
+	e := newEnsembleWith(t, 3, withSmallChunks)
 	kinds := map[string]bool{}
 	note := func() {
 		for _, l := range e.packets {
@@ -92,9 +92,9 @@ func TestKindsTellElectionFromLoad(t *testing.T) {
 			}
 		}
 	}
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	run()
-	e.beat(1)
+	e.fireHeartbeat(1)
 	run()
 	if len(kinds) != 4 {
 		t.Errorf("an election without load has kinds %v", kinds)
@@ -110,7 +110,7 @@ func TestKindsTellElectionFromLoad(t *testing.T) {
 	e.markSilent(1, 3)
 	e.compact(1)
 	e.disconnect(1, 3)
-	e.beat(1)
+	e.fireHeartbeat(1)
 	run()
 	e.transfer(1, 2)
 	run()
@@ -118,7 +118,7 @@ func TestKindsTellElectionFromLoad(t *testing.T) {
 		s.Replica.cfg.PreVote = true
 	}
 	e.now += millisecond * 150
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	run()
 	if len(kinds) != int(Kinds) {
 		t.Errorf("with snapshots, a transfer and PreVote: %v", kinds)
@@ -149,7 +149,7 @@ func TestMessagesPrintTheirOwnFields(t *testing.T) {
 		{Message{Type: RequestVote, Term: 3, LastLog: at(2, 7), Transfer: true}, "RequestVote term=3 lastLog=2.7 transfer=true"},
 		{Message{Type: PreVote, Term: 3, LastLog: at(2, 7)}, "PreVote term=3 lastLog=2.7"},
 		{Message{Type: PreVoteResponse, Term: 3, VoteGranted: true}, "PreVoteResponse term=3 voteGranted=true"},
-		{chunk(3, at(2, 7), 80, 20), "InstallSnapshot term=3 lastIncluded=2.7 offset=80 length=20 done=true"},
+		{chunkMessage(3, at(2, 7), 80, 20), "InstallSnapshot term=3 lastIncluded=2.7 offset=80 length=20 done=true"},
 		{Message{Type: InstallSnapshotResponse, Term: 3, Snapshot: protocols.Chunk{At: at(2, 7), Offset: 80}}, "InstallSnapshotResponse term=3 success=false lastIncluded=2.7 offset=80"},
 		{Message{Type: InstallSnapshotResponse, Term: 3, Success: true, MatchIndex: 7}, "InstallSnapshotResponse term=3 success=true matchIndex=7"},
 		{Message{Type: TimeoutNow, Term: 3}, "TimeoutNow term=3"},

@@ -10,31 +10,31 @@ import (
 
 // A message that carries a term or a vote is sent only when both are durable. Otherwise a crash could undo
 // them, and the server could campaign twice in one term.
-func TestRequestVoteLeavesOnlyWhenItsTermIsDurable(t *testing.T) {
+func TestRequestVoteIsSentOnlyWhenItsTermIsDurable(t *testing.T) {
 	e := newEnsemble(t, 3)
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	if len(e.packets) != 0 {
 		t.Fatalf("sent before the write is durable: %v", e.packets)
 	}
 	e.crash(1, 0)
 	e.restart(1)
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	e.persist(1)
-	if ms := e.sent(1, RequestVote); len(ms) != 2 || ms[0].Term != 1 || e.at(1).disk.Registers[0] != 1 {
+	if ms := e.sentMessages(1, RequestVote); len(ms) != 2 || ms[0].Term != 1 || e.at(1).disk.Registers[0] != 1 {
 		t.Errorf("%v, on disk %v", ms, e.at(1).disk.Registers)
 	}
 }
 
-func TestVoteLeavesOnlyWhenItIsDurable(t *testing.T) {
+func TestVoteIsSentOnlyWhenItIsDurable(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.receive(1, 3, Message{Type: RequestVoteResponse, Term: 3})
-	e.persist(1) // the term; the vote is still to come
+	e.persist(1) // only the term is durable; the server has not voted yet
 	e.receive(1, 2, Message{Type: RequestVote, Term: 3})
 	if len(e.packets) != 0 || len(e.at(1).pending) != 1 {
 		t.Fatalf("sent %v, to write %v", e.packets, e.at(1).pending)
 	}
 	e.persist(1)
-	if ms := e.sent(1, RequestVoteResponse); len(ms) != 1 || !ms[0].VoteGranted || e.at(1).disk.Registers != (protocols.Registers{3, 2}) {
+	if ms := e.sentMessages(1, RequestVoteResponse); len(ms) != 1 || !ms[0].VoteGranted || e.at(1).disk.Registers != (protocols.Registers{3, 2}) {
 		t.Errorf("%v, on disk %v", ms, e.at(1).disk.Registers)
 	}
 }
@@ -42,7 +42,7 @@ func TestVoteLeavesOnlyWhenItIsDurable(t *testing.T) {
 // A candidate's own vote counts only when it is durable, like any other vote.
 func TestOwnVoteCountsOnlyWhenItIsDurable(t *testing.T) {
 	e := newEnsemble(t, 1)
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	if s := e.at(1); s.role != protocols.Candidate {
 		t.Fatalf("%v", s)
 	}
@@ -57,16 +57,16 @@ func TestFollowerAcknowledgesOnlyDurableEntries(t *testing.T) {
 	e.elect(1)
 	e.propose(1, 10)
 	e.deliver(nil)
-	if ms := e.sent(2, AppendEntriesResponse); len(ms) != 0 {
+	if ms := e.sentMessages(2, AppendEntriesResponse); len(ms) != 0 {
 		t.Fatalf("%v", ms)
 	}
-	e.beat(1) // a response without a write of its own also waits
+	e.fireHeartbeat(1) // the response to a heartbeat also waits for the earlier write
 	e.deliver(func(l packet) bool { return l.from == 1 })
-	if ms := e.sent(2, AppendEntriesResponse); len(ms) != 0 {
+	if ms := e.sentMessages(2, AppendEntriesResponse); len(ms) != 0 {
 		t.Fatalf("%v", ms)
 	}
 	e.persist(2)
-	if ms := e.sent(2, AppendEntriesResponse); len(ms) != 2 || ms[0].MatchIndex != 2 || ms[1].MatchIndex != 2 {
+	if ms := e.sentMessages(2, AppendEntriesResponse); len(ms) != 2 || ms[0].MatchIndex != 2 || ms[1].MatchIndex != 2 {
 		t.Errorf("%v", ms)
 	}
 }
@@ -84,7 +84,7 @@ func TestLeaderCountsItsOwnCopyOnlyWhenItIsDurable(t *testing.T) {
 	if s.commitIndex != 1 {
 		t.Fatalf("committed with one durable copy of three: %v", s)
 	}
-	e.propose(1, 11) // its write covers the one before, not the other way round
+	e.propose(1, 11) // only the first of the two writes becomes durable below
 	s.disk.Apply(s.pending[0])
 	s.Persisted(e.now, s.pending[0].Seq, &s.out)
 	s.pending = s.pending[1:]
@@ -109,7 +109,7 @@ func TestFollowersCommitWithoutTheLeadersDisk(t *testing.T) {
 }
 
 // One write holds a new term, the vote, a truncation and new entries.
-func TestAWriteStatesTermVoteAndLog(t *testing.T) {
+func TestOneWriteHoldsTermVoteAndLog(t *testing.T) {
 	e := newEnsemble(t, 3, []uint64{1, 2, 2})
 	entry := protocols.Entry{ID: protocols.EntryID{Epoch: 3, Index: 2}}
 	e.receive(1, 2, Message{Type: AppendEntries, Term: 4, PrevLog: protocols.EntryID{Epoch: 1, Index: 1}, Entries: []protocols.Entry{entry}})
@@ -119,14 +119,14 @@ func TestAWriteStatesTermVoteAndLog(t *testing.T) {
 	}
 	e.crash(1, 1)
 	e.restart(1)
-	if got := e.terms(1); got != "13" || e.at(1).currentTerm != 4 {
+	if got := e.logTerms(1); got != "13" || e.at(1).currentTerm != 4 {
 		t.Errorf("after restart: %v", e.at(1))
 	}
 }
 
 // A restarted server delivers its log again from the beginning, as far as it is known to be committed. It
 // delivers each entry once.
-func TestRestartDeliversEachEntryOnceALife(t *testing.T) {
+func TestRestartedServerDeliversEachEntryOnce(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
 	e.propose(1, 10)
@@ -137,7 +137,7 @@ func TestRestartDeliversEachEntryOnceALife(t *testing.T) {
 		t.Fatalf("%v", s)
 	}
 	for range 2 {
-		e.beat(1)
+		e.fireHeartbeat(1)
 		e.settle()
 	}
 	if c := e.at(3).committed; len(c) != 2 || c[0].ID.Index != 1 || c[1].Command.Value != 10 {
@@ -145,14 +145,14 @@ func TestRestartDeliversEachEntryOnceALife(t *testing.T) {
 	}
 }
 
-// A leader that steps down does not know what becomes of its proposals, and
-// must not call them refused.
+// A leader that steps down does not know whether its proposals will be committed. So it must not report them
+// as refused.
 func TestDeposedLeaderAbandonsItsProposals(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
-	e.propose(1, 66) // "bob"
+	e.propose(1, 66) // this proposal reaches no follower
 	e.drop(all)
-	e.timeout(2)
+	e.fireElectionTimer(2)
 	e.persist(2)
 	e.deliver(between(2, 3))
 	e.persist(3)
@@ -165,8 +165,8 @@ func TestDeposedLeaderAbandonsItsProposals(t *testing.T) {
 	if s.abandoned != 1 || len(s.refused) != 0 || s.role != protocols.Follower || s.leader != 2 {
 		t.Errorf("abandoned %d, refused %v, %v", s.abandoned, s.refused, s)
 	}
-	if e.terms(1) != "12" || len(s.saw(protocols.LogTruncated)) != 1 {
-		t.Errorf("log %s", e.terms(1))
+	if e.logTerms(1) != "12" || len(s.eventsOf(protocols.LogTruncated)) != 1 {
+		t.Errorf("log %s", e.logTerms(1))
 	}
 	for _, c := range s.committed {
 		if c.Command.Value == 66 {
@@ -179,7 +179,7 @@ func TestDeposedLeaderAbandonsItsProposals(t *testing.T) {
 	}
 }
 
-func TestOthersRefuseWithTheLeadersName(t *testing.T) {
+func TestFollowerRefusalNamesTheLeader(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.propose(2, 10)
 	e.elect(1)
@@ -199,7 +199,7 @@ func TestOthersRefuseWithTheLeadersName(t *testing.T) {
 // refuse all reads that need the leader.
 func TestReadsAreServedOrRefusedAtOnce(t *testing.T) {
 	e := newEnsemble(t, 3)
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	e.persist(1)
 	e.deliver(nil)
 	e.persist(2)
@@ -250,10 +250,10 @@ func TestSingleServerCommits(t *testing.T) {
 // A new term drops the held messages of the older term.
 func TestMessagesHeldInAnOlderTermAreDropped(t *testing.T) {
 	e := newEnsemble(t, 3)
-	e.timeout(1) // its RequestVotes are held
+	e.fireElectionTimer(1) // its RequestVotes are held
 	e.receive(1, 2, Message{Type: RequestVote, Term: 5})
 	e.persist(1)
-	if ms := e.sent(1, RequestVote); len(ms) != 0 {
+	if ms := e.sentMessages(1, RequestVote); len(ms) != 0 {
 		t.Errorf("%v", ms)
 	}
 	if s := e.at(1); s.role != protocols.Follower || s.votedFor != 2 {
@@ -261,8 +261,8 @@ func TestMessagesHeldInAnOlderTermAreDropped(t *testing.T) {
 	}
 }
 
-// Law 11: an entry that was acknowledged in an older term may have been removed. The acknowledgement does not
-// count in the current term.
+// An entry that was acknowledged in an older term may have been removed. The acknowledgement does not count
+// in the current term.
 func TestAcknowledgementsOfAnOlderTermDoNotCount(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
@@ -270,12 +270,12 @@ func TestAcknowledgementsOfAnOlderTermDoNotCount(t *testing.T) {
 	e.deliver(func(l packet) bool { return l.to == 2 })
 	e.persist(1)
 	e.persist(2)
-	late := e.packets // 2 acknowledges index 2 in term 1
+	late := e.packets // server 2 acknowledges index 2 in term 1
 	e.packets = nil
-	e.timeout(1)
-	e.receive(1, 3, Message{Type: RequestVoteResponse, Term: 5}) // and 1 steps down
+	e.fireElectionTimer(1)
+	e.receive(1, 3, Message{Type: RequestVoteResponse, Term: 5}) // server 1 steps down
 	for e.at(1).role != protocols.Leader {
-		e.timeout(1)
+		e.fireElectionTimer(1)
 		e.persist(1)
 		e.receive(1, 3, Message{Type: RequestVoteResponse, Term: e.at(1).currentTerm, VoteGranted: true})
 	}
@@ -304,13 +304,13 @@ func TestDeposedLeaderCountsNoCopies(t *testing.T) {
 	e.receive(1, 2, Message{Type: AppendEntries, Term: 2, PrevLog: protocols.EntryID{Epoch: 1, Index: 1}})
 	before := *e.at(1).self
 	e.persist(1)
-	if got := *e.at(1).self; !same(got, before) || e.at(1).commitIndex != 1 {
+	if got := *e.at(1).self; !equalProgress(got, before) || e.at(1).commitIndex != 1 {
 		t.Errorf("%+v became %+v", before, got)
 	}
 }
 
 // Every call sets the wake time, even if it does nothing else.
-func TestEveryCallLeavesTheNextDeadline(t *testing.T) {
+func TestEveryCallSetsTheWakeTime(t *testing.T) {
 	e := newEnsemble(t, 3)
 	s := e.at(1)
 	calls := map[string]func(){
@@ -348,7 +348,7 @@ func TestBrokenInvariantsPanicWithTheState(t *testing.T) {
 	committed := func() *ensemble {
 		e := newEnsemble(t, 3)
 		e.elect(1)
-		e.beat(1)
+		e.fireHeartbeat(1)
 		e.settle()
 		return e
 	}

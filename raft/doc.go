@@ -15,9 +15,9 @@
 // covers more.
 //
 // This comment assumes that you know figure 2 of the paper. In short: a candidate asks
-// for votes with RequestVote. The leader sends entries with AppendEntries; one without
-// entries is a heartbeat. A follower rejects entries if its log lacks the entry before
-// them.
+// for votes with RequestVote. The leader sends entries with AppendEntries. An
+// AppendEntries without entries is a heartbeat. A follower rejects entries if its log
+// lacks the entry before them.
 //
 // # Where to find each part of the paper
 //
@@ -36,7 +36,7 @@
 //	                    exactly-once writes                   bench/kv: the session table
 //	figures 2 and 13    RPCs                                  message.go
 //	dissertation 3.10   leadership transfer                   transfer.go
-//	             4.2.1  learners                              config.go, progress.go (voters)
+//	             4.2.1  learners                              config.go, progress.go (voterProgress)
 //	             4.2.3  disruptive servers                    replica.go (shouldIgnore)
 //	             6.2    a leader that has lost its quorum     replica.go (wakeLeader), read.go (quorumDeadline)
 //	             6.3    sessions                              bench/kv, bench/node
@@ -101,8 +101,8 @@
 //     rejection can skip a whole term, as the end of §5.3 suggests. With BacktrackOne
 //     each rejection skips one entry, until a first AppendEntries succeeds. After that
 //     the leader knows a place where the logs agree, and continues from there.
-//   - A rejection also returns the position that it rejects. Without it, late
-//     rejections on datagrams would start the same repair again and again.
+//   - A rejection also names the rejected position. Otherwise late rejections on
+//     datagrams would start the same repair again and again.
 //   - The log keeps some entries from before the snapshot (Config.Trailing), as
 //     etcd/raft and hashicorp/raft do. A follower that is only slightly lagging gets
 //     these entries instead of the snapshot.
@@ -116,7 +116,7 @@
 //     the next heartbeat arrives, the follower answers the new heartbeat at once. This
 //     answer confirms only that the follower follows this leader.
 //   - A candidate sends RequestVote only when its new term and its vote for itself are
-//     durable. RequestVote implies both, so a crash must not undo them.
+//     durable. A crash must not undo a term or a vote that other servers have seen.
 //
 // Elections and leadership:
 //
@@ -130,7 +130,7 @@
 //     counts too. Without the second rule, a leader that can send but not receive would
 //     stay leader, because its followers ignore all candidates.
 //   - With CheckQuorum, a restarted server behaves as if it had just heard from a
-//     leader, because it may have. Without this rule a restart could break a lease.
+//     leader. Otherwise it could vote while a lease from before its crash is still valid.
 //   - A lease depends on the first rule of CheckQuorum. A majority that has answered a
 //     round of heartbeats ignores candidates for the minimum election timeout. The lease
 //     lasts this long from the start of the round. It is shortened because the
@@ -141,8 +141,8 @@
 // Snapshots:
 //
 //   - InstallSnapshotResponse names the offset that the follower needs next. Chunks
-//     are pipelined: one at first, and more after each confirmation. They start with
-//     16 KiB and grow up to Config.ChunkSize if the link is fast.
+//     are pipelined: one at first, and more after each confirmation. The first chunk
+//     has 16 KiB. Later chunks grow up to Config.ChunkSize if the link is fast.
 //   - A chunk is sent again if the follower has answered a later heartbeat and does not
 //     have the chunk. This happens on datagrams only.
 //   - The leader changes to a newer snapshot only when no follower is installing the
@@ -178,6 +178,6 @@
 // comparison with Zab does not need it, because Zab's paper has none. It would also
 // change every quorum in the code and make the code harder to read.
 //
-// Requests are not forwarded. A server that is not the leader rejects writes, and reads
-// that need the leader, and names the leader. Every server answers local reads.
+// Requests are not forwarded. A server that is not the leader rejects all requests
+// except local reads. The rejection names the leader.
 package raft

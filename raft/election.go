@@ -37,7 +37,7 @@ func (r *Replica) startPreVote(now protocols.Time, out *Output) {
 	r.preCandidate = true
 	r.resetElectionTimer(now)
 	r.round++
-	voters := r.voters()
+	voters := r.voterProgress()
 	for i := range voters {
 		p := &voters[i]
 		p.granted = p == r.self
@@ -49,8 +49,10 @@ func (r *Replica) startPreVote(now protocols.Time, out *Output) {
 }
 
 // campaign starts an election (§5.2): "a follower increments its current term and transitions to candidate
-// state. It then votes for itself and issues RequestVote RPCs in parallel". The candidate sends its own vote
-// to itself as a message. That vote therefore counts only when it is durable, like every other vote.
+// state. It then votes for itself and issues RequestVote RPCs in parallel".
+//
+// The candidate sends its own vote to itself as a message. So its own vote counts only when it is durable,
+// like every other vote.
 func (r *Replica) campaign(now protocols.Time, transfer bool, out *Output) {
 	r.enterTerm(r.currentTerm + 1)
 	r.votedFor = r.cfg.ID
@@ -58,7 +60,7 @@ func (r *Replica) campaign(now protocols.Time, transfer bool, out *Output) {
 	r.resetElectionTimer(now)
 	out.Emit(protocols.Event{Kind: protocols.RoundBegan, Epoch: r.currentTerm})
 	out.Emit(protocols.Event{Kind: protocols.VoteCast, Peer: r.cfg.ID, Epoch: r.currentTerm})
-	voters := r.voters()
+	voters := r.voterProgress()
 	for i := range voters {
 		p := &voters[i]
 		p.granted = false
@@ -143,14 +145,14 @@ func (r *Replica) handlePreVoteResponse(now protocols.Time, p *progress, m *Mess
 // of the servers in the full cluster for the same term"). A majority of PreVotes only starts the real
 // election.
 func (r *Replica) tallyVotes(now protocols.Time, out *Output) {
-	votes, voters := 0, r.voters()
+	votes, voters := 0, r.voterProgress()
 	for i := range voters {
 		if voters[i].granted {
 			votes++
 		}
 	}
 	switch {
-	case votes < r.majority():
+	case votes < r.quorumSize():
 	case r.preCandidate:
 		r.campaign(now, false, out)
 	default:
@@ -158,8 +160,8 @@ func (r *Replica) tallyVotes(now protocols.Time, out *Output) {
 	}
 }
 
-// becomeLeader makes this server the leader and announces it with a no-op entry. A leader knows which entries
-// are committed only after it has committed an entry of its own term (§5.4.2, §8).
+// becomeLeader makes this server the leader, and appends a no-op entry. A leader knows which entries are
+// committed only after it has committed an entry of its own term (§5.4.2, §8).
 func (r *Replica) becomeLeader(now protocols.Time, out *Output) {
 	r.setRole(protocols.Leader, now, out)
 	r.leader = r.cfg.ID
@@ -170,7 +172,7 @@ func (r *Replica) becomeLeader(now protocols.Time, out *Output) {
 		r.members[i].reset(last)
 		r.members[i].heardAt = now
 	}
-	r.self.heardAt = forever
+	r.self.heardAt = maxTime
 	r.firstIndex = last + 1
 	r.confirmedRound, r.confirmedAt, r.leaseStarted, r.timedRound = r.round, now, false, 0
 	r.startRound(now)

@@ -15,7 +15,7 @@ import (
 type ensemble struct {
 	t       testing.TB
 	now     protocols.Time
-	servers []*server // by id - 1
+	servers []*server // indexed by ID - 1
 	packets []packet  // in flight, in the order in which they were sent
 	taken   []packet  // buffer for deliver
 }
@@ -26,7 +26,7 @@ type packet struct {
 }
 
 type server struct {
-	*Replica    // nil while it is down
+	*Replica    // nil while the server is down
 	cfg         Config
 	incarnation uint64
 	disk        protocols.Recovered
@@ -43,13 +43,13 @@ type server struct {
 // snapshotSize is the size of all snapshots in these tests.
 const snapshotSize = 100
 
-// newEnsemble starts n servers, the i-th with a log of the given terms and the
-// greatest of them as its term.
+// newEnsemble starts n servers. The i-th element of logs gives the terms of the i-th server's entries. A
+// server starts in the greatest term of its log.
 func newEnsemble(t testing.TB, n int, logs ...[]uint64) *ensemble {
-	return configured(t, n, func(*Config) {}, logs...)
+	return newEnsembleWith(t, n, func(*Config) {}, logs...)
 }
 
-// withLearners returns an option for configured that makes the last n servers learners.
+// withLearners returns an option for newEnsembleWith that makes the last n servers learners.
 func withLearners(n int) func(*Config) {
 	return func(c *Config) {
 		k := len(c.Voters) - n
@@ -57,8 +57,8 @@ func withLearners(n int) func(*Config) {
 	}
 }
 
-// configured starts an ensemble whose configuration is modified by edit.
-func configured(t testing.TB, n int, edit func(*Config), logs ...[]uint64) *ensemble {
+// newEnsembleWith is like newEnsemble, but calls edit on each server's configuration.
+func newEnsembleWith(t testing.TB, n int, edit func(*Config), logs ...[]uint64) *ensemble {
 	e := &ensemble{t: t}
 	var voters []protocols.NodeID
 	for i := range n {
@@ -85,8 +85,8 @@ func configured(t testing.TB, n int, edit func(*Config), logs ...[]uint64) *ense
 
 func (e *ensemble) at(id protocols.NodeID) *server { return e.servers[id-1] }
 
-// handleOutput collects the output of a call. It delivers a server's messages to itself at once, and queues
-// all others.
+// handleOutput collects the output of a call. A message that the server sends to itself is delivered at once.
+// All other messages are queued.
 func (e *ensemble) handleOutput(s *server) {
 	for i := 0; i < len(s.out.Messages); i++ {
 		if env := s.out.Messages[i]; env.To != s.cfg.ID {
@@ -106,7 +106,7 @@ func (e *ensemble) handleOutput(s *server) {
 	if s.out.Abandoned {
 		s.abandoned++
 	}
-	if s.out.Wake == 0 && s.Replica.canVote { // a learner without a leader waits for nothing
+	if s.out.Wake == 0 && s.Replica.canVote { // only a learner without a leader may have no deadline
 		e.t.Fatalf("no deadline: %v", s)
 	}
 	s.out.Reset()
@@ -121,7 +121,8 @@ func (e *ensemble) restart(id protocols.NodeID) {
 	e.handleOutput(s)
 }
 
-// crash stops a server. The first kept pending writes become durable, and the others are lost.
+// crash stops a server. The argument kept is the number of pending writes that become durable. The other
+// writes are lost.
 func (e *ensemble) crash(id protocols.NodeID, kept int) {
 	s := e.at(id)
 	for _, w := range s.pending[:kept] {
@@ -131,23 +132,23 @@ func (e *ensemble) crash(id protocols.NodeID, kept int) {
 	e.drop(func(l packet) bool { return l.to == id })
 }
 
-// timeout lets time pass until id's election timer runs out, for id alone.
-func (e *ensemble) timeout(id protocols.NodeID) {
+// fireElectionTimer advances the time to a server's election deadline, and wakes only that server.
+func (e *ensemble) fireElectionTimer(id protocols.NodeID) {
 	s := e.at(id)
 	e.now = max(e.now, s.electionAt)
 	s.Wake(e.now, &s.out)
 	e.handleOutput(s)
 }
 
-// beat lets time pass until the leader's next heartbeat.
-func (e *ensemble) beat(id protocols.NodeID) {
+// fireHeartbeat advances the time to the leader's next heartbeat, and wakes the leader.
+func (e *ensemble) fireHeartbeat(id protocols.NodeID) {
 	s := e.at(id)
 	e.now = max(e.now, s.heartbeatAt)
 	s.Wake(e.now, &s.out)
 	e.handleOutput(s)
 }
 
-// apply makes a write durable, and the snapshot that it names.
+// apply makes a write durable, together with the snapshot that the write names.
 func (s *server) apply(w protocols.Write) {
 	s.disk.Apply(w)
 	if s.disk.Snapshot.At != (protocols.EntryID{}) {
@@ -169,7 +170,8 @@ func (e *ensemble) persist(id protocols.NodeID) {
 	e.handleOutput(s)
 }
 
-// deliver delivers the packets in flight that match which, and keeps the rest.
+// deliver delivers the packets in flight that match the filter, and keeps the rest. A nil filter matches all
+// packets.
 func (e *ensemble) deliver(which func(packet) bool) (delivered int) {
 	e.taken = append(e.taken[:0], e.packets...)
 	e.packets = e.packets[:0]
@@ -207,7 +209,7 @@ func (e *ensemble) settle() {
 // elect makes id the leader.
 func (e *ensemble) elect(id protocols.NodeID) {
 	e.t.Helper()
-	e.timeout(id)
+	e.fireElectionTimer(id)
 	e.settle()
 	if e.at(id).role != protocols.Leader {
 		e.t.Fatalf("not elected: %v", e.at(id))
@@ -248,7 +250,7 @@ func (e *ensemble) compact(id protocols.NodeID) {
 // markSilent makes a leader believe that id has not responded for a long time.
 func (e *ensemble) markSilent(leader, id protocols.NodeID) {
 	s := e.at(leader)
-	s.member(id).heardAt = e.now - maxSilentHeartbeats*s.cfg.Heartbeat - 1
+	s.progressOf(id).heardAt = e.now - maxSilentHeartbeats*s.cfg.Heartbeat - 1
 }
 
 // disconnect breaks the stream between two servers.
@@ -269,8 +271,8 @@ func (e *ensemble) receive(id, from protocols.NodeID, m Message) {
 	e.handleOutput(s)
 }
 
-// sent returns the messages in flight that have the given sender and type.
-func (e *ensemble) sent(from protocols.NodeID, typ MessageType) (ms []Message) {
+// sentMessages returns the messages in flight that have the given sender and type.
+func (e *ensemble) sentMessages(from protocols.NodeID, typ MessageType) (ms []Message) {
 	for _, l := range e.packets {
 		if l.from == from && l.m.Type == typ {
 			ms = append(ms, l.m)
@@ -279,8 +281,8 @@ func (e *ensemble) sent(from protocols.NodeID, typ MessageType) (ms []Message) {
 	return ms
 }
 
-// terms returns the terms of a server's log as a string.
-func (e *ensemble) terms(id protocols.NodeID) string {
+// logTerms returns the terms of a server's log as a string.
+func (e *ensemble) logTerms(id protocols.NodeID) string {
 	var b strings.Builder
 	for i := range e.at(id).log.Len() {
 		fmt.Fprint(&b, e.at(id).log.At(i).ID.Epoch)
@@ -288,7 +290,7 @@ func (e *ensemble) terms(id protocols.NodeID) string {
 	return b.String()
 }
 
-func (s *server) saw(k protocols.EventKind) (es []protocols.Event) {
+func (s *server) eventsOf(k protocols.EventKind) (es []protocols.Event) {
 	for _, ev := range s.events {
 		if ev.Kind == k {
 			es = append(es, ev)
@@ -297,17 +299,17 @@ func (s *server) saw(k protocols.EventKind) (es []protocols.Event) {
 	return es
 }
 
-// between matches the packets between two servers.
+// The filter between matches the packets between two servers.
 func between(a, b protocols.NodeID) func(packet) bool {
 	return func(l packet) bool { return l.from == a && l.to == b || l.from == b && l.to == a }
 }
 
-// to and from match packets by receiver and by sender.
+// The filters to and from match packets by receiver and by sender.
 func to(id protocols.NodeID) func(packet) bool   { return func(l packet) bool { return l.to == id } }
 func from(id protocols.NodeID) func(packet) bool { return func(l packet) bool { return l.from == id } }
 
-// all matches every packet.
+// The filter all matches every packet.
 func all(packet) bool { return true }
 
-// at returns a log position.
+// The helper at returns a log position.
 func at(term, index uint64) protocols.EntryID { return protocols.EntryID{Epoch: term, Index: index} }

@@ -6,19 +6,18 @@ import (
 	"raftzab/protocols"
 )
 
-// These tests are about progress. They run an ensemble in time, with links and disks that
-// are slow but work.
+// These tests check that an ensemble makes progress with slow links and slow disks.
 
 // A timedEnsemble runs an ensemble in steps of one millisecond.
 type timedEnsemble struct {
 	*ensemble
-	delay func(packet) protocols.Time // returns the delay of a packet
-	fsync protocols.Time
-	each  func() // called at each step, if set
+	delay  func(packet) protocols.Time // returns the delay of a packet
+	fsync  protocols.Time
+	onStep func() // optional function that runs at each step
 
-	inflight []timedPacket // in order for each server
+	inflight []timedPacket // packets in flight, in the order in which they were sent
 	syncing  []sync
-	installs int // snapshots that began to be sent
+	installs int // number of snapshot transfers started
 }
 
 type timedPacket struct {
@@ -31,7 +30,7 @@ type sync struct {
 	due    protocols.Time
 }
 
-// run lets time pass.
+// run advances the time by d.
 func (p *timedEnsemble) run(d protocols.Time) {
 	if p.syncing == nil {
 		p.syncing = make([]sync, len(p.servers))
@@ -74,8 +73,8 @@ func (p *timedEnsemble) run(d protocols.Time) {
 				*x = sync{len(s.pending), p.now + p.fsync}
 			}
 		}
-		if p.each != nil {
-			p.each()
+		if p.onStep != nil {
+			p.onStep()
 		}
 	}
 }
@@ -91,14 +90,14 @@ func (p *timedEnsemble) send() {
 	p.packets = p.packets[:0]
 }
 
-// after gives all messages the same delay.
-func after(d protocols.Time) func(packet) protocols.Time {
+// constantDelay gives all messages the same delay.
+func constantDelay(d protocols.Time) func(packet) protocols.Time {
 	return func(packet) protocols.Time { return d }
 }
 
-// Dissertation 6.2: "a leader steps down if an election timeout elapses without a
-// successful round of heartbeats to a majority of its cluster". What counts is when the
-// members last answered, not when they were asked: they may be slow.
+// Dissertation 6.2: "a leader steps down if an election timeout elapses without a successful round of
+// heartbeats to a majority of its cluster". The timeout counts from the last response, not from the request,
+// because members may be slow.
 func TestLeaderKeepsItsQuorumWhileItAnswers(t *testing.T) {
 	for _, c := range []struct {
 		name          string
@@ -110,7 +109,7 @@ func TestLeaderKeepsItsQuorumWhileItAnswers(t *testing.T) {
 		{"disks need 100 ms", 5 * millisecond, 100 * millisecond, true},
 		{"disks need a second", 5 * millisecond, 1000 * millisecond, true},
 	} {
-		e := configured(t, 3, func(c *Config) { c.CheckQuorum = true })
+		e := newEnsembleWith(t, 3, func(c *Config) { c.CheckQuorum = true })
 		e.elect(1)
 		p := &timedEnsemble{ensemble: e, fsync: c.fsync, delay: func(l packet) protocols.Time {
 			if l.to == 1 {
@@ -119,12 +118,12 @@ func TestLeaderKeepsItsQuorumWhileItAnswers(t *testing.T) {
 			return 0
 		}}
 		if c.load {
-			p.each = func() { e.propose(1, 1) }
+			p.onStep = func() { e.propose(1, 1) }
 		}
-		if c.answer < 300*millisecond { // else the first answer comes too late
+		if c.answer < 300*millisecond { // a longer delay would make the first response too late
 			p.run(10_000 * millisecond)
 		} else {
-			for i := range protocols.Time(20) { // a link that becomes slow, by less than an election timeout at a time
+			for i := range protocols.Time(20) { // raise the delay in steps smaller than an election timeout
 				p.delay = func(l packet) protocols.Time {
 					if l.to == 1 {
 						return i * c.answer / 20
@@ -142,9 +141,9 @@ func TestLeaderKeepsItsQuorumWhileItAnswers(t *testing.T) {
 
 // A leader whose majority is silent still steps down, within an election timeout.
 func TestLeaderStepsDownWithoutAnswers(t *testing.T) {
-	e := configured(t, 5, func(c *Config) { c.CheckQuorum = true })
+	e := newEnsembleWith(t, 5, func(c *Config) { c.CheckQuorum = true })
 	e.elect(1)
-	p := &timedEnsemble{ensemble: e, delay: after(5 * millisecond)}
+	p := &timedEnsemble{ensemble: e, delay: constantDelay(5 * millisecond)}
 	p.run(1000 * millisecond)
 	for _, id := range []protocols.NodeID{2, 3, 4} {
 		e.crash(id, 0)
@@ -162,7 +161,7 @@ func TestLeaderStepsDownWithoutAnswers(t *testing.T) {
 // A single voter is its own majority. No other leader can be elected while it is paused.
 func TestSingleVoterStaysLeaderAfterAPause(t *testing.T) {
 	for _, learners := range []int{0, 2} {
-		e := configured(t, 1+learners, func(c *Config) { withLearners(learners)(c); c.CheckQuorum = true })
+		e := newEnsembleWith(t, 1+learners, func(c *Config) { withLearners(learners)(c); c.CheckQuorum = true })
 		e.elect(1)
 		e.now += 400 * millisecond
 		s := e.at(1)
@@ -176,14 +175,14 @@ func TestSingleVoterStaysLeaderAfterAPause(t *testing.T) {
 	}
 }
 
-// late is an ensemble under load, with snapshots every 50 entries, whose server 3 comes
-// back after two seconds.
-func late(t *testing.T, window int) *timedEnsemble {
-	e := configured(t, 3, func(c *Config) { c.Trailing, c.ChunkSize, c.Window, c.MaxEntries = 0, 10, window, 30 })
+// newLateFollowerEnsemble returns an ensemble under load that takes a snapshot every 50 entries. Server 3 has
+// just restarted after two seconds of downtime.
+func newLateFollowerEnsemble(t *testing.T, window int) *timedEnsemble {
+	e := newEnsembleWith(t, 3, func(c *Config) { c.Trailing, c.ChunkSize, c.Window, c.MaxEntries = 0, 10, window, 30 })
 	e.elect(1)
-	p := &timedEnsemble{ensemble: e, delay: after(5 * millisecond), fsync: millisecond}
+	p := &timedEnsemble{ensemble: e, delay: constantDelay(5 * millisecond), fsync: millisecond}
 	steps := 0
-	p.each = func() {
+	p.onStep = func() {
 		e.propose(1, 1)
 		steps++
 		if steps%50 == 0 {
@@ -198,7 +197,7 @@ func late(t *testing.T, window int) *timedEnsemble {
 		t.Fatalf("the log is kept from %d on for a server that is down", base)
 	}
 	e.restart(3)
-	p.installs = 0 // one began while the leader had not noticed
+	p.installs = 0 // ignore the transfer that started while server 3 was down
 	return p
 }
 
@@ -206,7 +205,7 @@ func late(t *testing.T, window int) *timedEnsemble {
 // holds while clients write and the state machine saves newer snapshots.
 func TestLateFollowerNeedsOneSnapshot(t *testing.T) {
 	for _, window := range []int{1, 64} {
-		p := late(t, window)
+		p := newLateFollowerEnsemble(t, window)
 		p.run(1000 * millisecond)
 		leader, f := p.at(1), p.at(3)
 		if p.installs != 1 || len(f.restored) != 1 || f.log.Last().Index+50 < leader.log.Last().Index {
@@ -218,9 +217,9 @@ func TestLateFollowerNeedsOneSnapshot(t *testing.T) {
 	}
 }
 
-// The same if the follower's disk needs three seconds for the snapshot.
+// A late follower needs only one snapshot, even if its disk takes three seconds to store the snapshot.
 func TestLateFollowerWithASlowDiskNeedsOneSnapshot(t *testing.T) {
-	p := late(t, 64)
+	p := newLateFollowerEnsemble(t, 64)
 	for p.at(3).restoreSeq == 0 {
 		p.run(millisecond)
 	}
@@ -247,7 +246,7 @@ func TestMessagesAreLimitedInBytes(t *testing.T) {
 		e.handleOutput(s)
 		for len(e.packets) > 0 {
 			inflight := 0
-			for _, m := range e.sent(1, AppendEntries) {
+			for _, m := range e.sentMessages(1, AppendEntries) {
 				inflight += m.Size()
 				if len(m.Entries) > 1 && m.Size() > 33_000 {
 					t.Fatalf("%d commands of %d bytes in one message", len(m.Entries), size)

@@ -6,19 +6,18 @@ import (
 	"raftzab/protocols"
 )
 
-// A pendingWrite is a write that is not yet durable. When the write seq is durable, so is the leader's own
-// log up to the index last.
+// A pendingWrite is a disk write that is not yet durable. It has the sequence number of the write, and the
+// index of the last entry in the write.
 type pendingWrite struct{ seq, last uint64 }
 
-// In Raft, an entry's index is its position in the log, from 1. Only the functions below rely on this. The
-// log holds the entries after its base. The entries up to the base are committed, and the snapshot contains
-// them.
+// In Raft, an entry's index is its position in the log, counted from 1. Only the functions below rely on this
+// numbering. The log's base is the last entry that compaction has removed. All entries up to the base are
+// committed, and the snapshot contains them.
 
 // countUpTo returns the number of entries in the log up to and including index.
 func (r *Replica) countUpTo(index uint64) int { return int(index - r.log.Base().Index) }
 
-// entryID returns the term and index of the entry at index. The index must be at least that of the log's
-// base.
+// entryID returns the term and index of the entry at index. The index must not be before the log's base.
 func (r *Replica) entryID(index uint64) protocols.EntryID {
 	if index == r.log.Base().Index {
 		return r.log.Base()
@@ -37,11 +36,11 @@ func (r *Replica) entriesAfter(index uint64) []protocols.Entry {
 	return r.log.Slice(r.countUpTo(index), r.log.Len())
 }
 
-// lastPossibleMatch returns the last position at which this log may agree with a log that ends at id. This is
-// the last position that is not greater than id, because terms never decrease along a log.
+// lastPossibleMatch returns the last position at which this log may agree with another log that ends at id.
+// Terms never decrease along a log. So the result is the last position that is not greater than id.
 //
-// If id is less than the base, the entries to compare are compacted. The other log cannot contain the base,
-// even if it is longer, so the result is before the base.
+// If id is before the base, compaction has removed the entries to compare. The other log cannot contain the
+// base entry, even if it is longer. So the result is before the base.
 func (r *Replica) lastPossibleMatch(id protocols.EntryID) protocols.EntryID {
 	if b := r.log.Base(); id.Less(b) {
 		return protocols.EntryID{Epoch: id.Epoch, Index: min(id.Index, b.Index-1)}
@@ -50,8 +49,8 @@ func (r *Replica) lastPossibleMatch(id protocols.EntryID) protocols.EntryID {
 	return r.entryID(r.log.Base().Index + uint64(n))
 }
 
-// write asks the driver to persist the registers, the snapshot and the log. The log on disk keeps its entries
-// up to after, and continues with es.
+// write asks the driver to persist the registers, the snapshot and the log. The argument after names the last
+// entry that the log on disk keeps. The entries es are appended there.
 func (r *Replica) write(after protocols.EntryID, es []protocols.Entry, out *Output) {
 	r.seq++
 	if r.unsaved {
@@ -74,8 +73,8 @@ func (r *Replica) saveRegisters(out *Output) {
 func (r *Replica) writeRegisters(out *Output) { r.write(r.log.Last(), nil, out) }
 
 // sendWhenDurable sends m as soon as the registers and all earlier writes are durable. Figure 2 requires that
-// persistent state is updated on stable storage before responding to RPCs. RequestVote also waits, because it
-// implies the candidate's vote for itself.
+// a server writes its persistent state to disk before it responds to an RPC. RequestVote also waits, because
+// it implies the candidate's vote for itself.
 func (r *Replica) sendWhenDurable(to protocols.NodeID, m Message, out *Output) {
 	r.saveRegisters(out)
 	if r.persisted == r.seq {

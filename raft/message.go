@@ -25,9 +25,9 @@ const (
 	messageTypes
 )
 
-// A message's kind is its type, with one exception. An AppendEntries with client commands has a separate
-// kind, and so has its response. These messages belong to the load, not to the election, and are counted
-// separately.
+// Messages are counted by kind. The kind usually equals the type. But an AppendEntries with client commands
+// has its own kind, and so has its response. This keeps client traffic out of the message counts of an
+// election.
 const (
 	AppendEntriesData         = uint8(AppendEntries) + 2 // AppendEntries with client commands
 	AppendEntriesDataResponse = uint8(AppendEntriesResponse) + 2
@@ -41,8 +41,8 @@ var kindNames = [Kinds]string{"RequestVote", "RequestVoteResponse", "AppendEntri
 // KindName returns the name of a kind, as used in message counts.
 func KindName(kind uint8) string { return kindNames[kind] }
 
-// ElectionKind reports whether messages of this kind belong to the election and
-// activation of a leader. These are all kinds except client commands and snapshots.
+// ElectionKind reports whether messages of this kind serve to elect and establish a leader. It returns false
+// only for client commands, snapshots and their responses.
 func ElectionKind(kind uint8) bool {
 	switch kind {
 	case AppendEntriesData, AppendEntriesDataResponse, uint8(InstallSnapshot), uint8(InstallSnapshotResponse):
@@ -53,28 +53,43 @@ func ElectionKind(kind uint8) bool {
 
 func (t MessageType) String() string { return kindNames[t] }
 
-// A Message is one of the paper's RPCs or a response, with the fields of figures 2
-// and 13. A pair (term, index) is one EntryID. There is no candidateId and no leaderId:
-// the sender of the message has this role.
+// A Message is one of the paper's RPCs or a response, with the fields of figures 2 and 13. One EntryID holds
+// a pair (term, index). The fields candidateId and leaderId are left out, because the receiver knows the
+// sender.
 type Message struct {
-	Type         MessageType
-	VoteGranted  bool              // RequestVoteResponse, PreVoteResponse
-	Success      bool              // AppendEntriesResponse; InstallSnapshotResponse: the follower has the whole state
-	Data         bool              // AppendEntries: Entries contain client commands; response: the request's Data
-	Transfer     bool              // RequestVote: part of a leadership transfer (dissertation 4.2.3)
-	Done         bool              // InstallSnapshot: this is the last chunk
-	Term         uint64            // the sender's currentTerm
-	Round        uint64            // AppendEntries, InstallSnapshot, PreVote: number of the sender's round; the response returns it
-	LastLog      protocols.EntryID // RequestVote, PreVote: lastLogTerm, lastLogIndex
-	PrevLog      protocols.EntryID // AppendEntries: prevLogTerm, prevLogIndex; a rejection returns them
-	LeaderCommit uint64            // AppendEntries
-	Entries      []protocols.Entry // AppendEntries; none in a heartbeat
-	MatchIndex   uint64            // if Success: the logs agree up to here, and the sender has these entries on disk
-	Conflict     protocols.EntryID // if not Success: the last position at which the logs may agree
+	Type        MessageType
+	VoteGranted bool // in RequestVoteResponse and PreVoteResponse: the vote is granted
 
-	// Snapshot in InstallSnapshot: lastIncludedTerm and lastIncludedIndex (At), offset,
-	// and the length of data[]. In the response: At, and the offset that the follower
-	// needs next.
+	// Success is set in an AppendEntriesResponse if the follower has accepted the entries. It is set in an
+	// InstallSnapshotResponse if the follower has everything in the snapshot.
+	Success bool
+
+	// Data is set in an AppendEntries that contains client commands, and in its response.
+	Data bool
+
+	// Transfer is set in a RequestVote that is part of a leadership transfer (dissertation 4.2.3).
+	Transfer bool
+
+	Done bool   // in InstallSnapshot: this is the last chunk
+	Term uint64 // the sender's currentTerm
+
+	// Round is the number of the sender's latest round of heartbeats or PreVotes. AppendEntries,
+	// InstallSnapshot and PreVote carry the number, and their responses repeat it.
+	Round uint64
+
+	LastLog      protocols.EntryID // in RequestVote and PreVote: lastLogTerm and lastLogIndex
+	PrevLog      protocols.EntryID // in AppendEntries and its rejection: prevLogTerm and prevLogIndex
+	LeaderCommit uint64            // in AppendEntries: the leader's commitIndex
+	Entries      []protocols.Entry // in AppendEntries: the entries to store; empty in a heartbeat
+
+	// MatchIndex is set in a successful response. Up to this index, the follower's log is durable and agrees
+	// with the leader's log.
+	MatchIndex uint64
+
+	Conflict protocols.EntryID // in a rejection: the last position at which the logs may agree
+
+	// Snapshot describes the chunk of an InstallSnapshot. Snapshot.At is the paper's lastIncludedTerm and
+	// lastIncludedIndex. In the response, Snapshot.Offset is the offset that the follower needs next.
 	Snapshot protocols.Chunk
 }
 
@@ -82,9 +97,9 @@ type Message struct {
 // key, size, value and operation.
 const entrySize = 16 + 8 + 4 + 4 + 8 + 1
 
-// sizes holds the size of each message type in bytes, without entries and chunks. Type and flags take four
-// bytes, and a length takes another four. All other fields count at their full width.
-var sizes = [messageTypes]int{
+// fixedSizes holds the size of each message type in bytes, without entries and chunks. Type and flags take
+// four bytes, and a length takes another four. All other fields count at their full width.
+var fixedSizes = [messageTypes]int{
 	RequestVote:             4 + 4 + 8 + 16,
 	RequestVoteResponse:     4 + 4 + 8,
 	AppendEntries:           4 + 4 + 8 + 8 + 16 + 8,
@@ -96,7 +111,7 @@ var sizes = [messageTypes]int{
 	TimeoutNow:              4 + 4 + 8,
 }
 
-// Kind returns the message's kind. It is the type, or a separate kind if Data is set.
+// Kind returns the kind under which the message is counted. The kind equals the type, unless Data is set.
 func (m Message) Kind() uint8 {
 	kind, _, _ := m.Summary()
 	return kind
@@ -120,7 +135,7 @@ func (m *Message) Summary() (kind uint8, size int, chunk protocols.Chunk) {
 	if m.Data {
 		kind += 2
 	}
-	size = sizes[m.Type]
+	size = fixedSizes[m.Type]
 	for i := range m.Entries {
 		size += entrySize + int(m.Entries[i].Command.Size)
 	}
@@ -130,7 +145,7 @@ func (m *Message) Summary() (kind uint8, size int, chunk protocols.Chunk) {
 	return kind, size, chunk
 }
 
-// String returns the fields that this type of message has.
+// String formats the message. It shows only the fields that the message's type uses.
 func (m Message) String() string {
 	s := fmt.Sprintf("%v term=%d", m.Type, m.Term)
 	switch m.Type {

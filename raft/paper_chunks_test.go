@@ -11,12 +11,12 @@ import (
 // order". The first chunk is sent alone. Each confirmed chunk allows more bytes in flight. The entries after
 // the snapshot follow.
 func TestLeaderSendsChunksInOrder(t *testing.T) {
-	e := lagging(t, unchanged)
+	e := newLaggingEnsemble(t, withDefaults)
 	part := func(offset, length uint64) protocols.Chunk {
 		return protocols.Chunk{At: at(1, 5), Offset: offset, Length: length}
 	}
 	for i, want := range [][]protocols.Chunk{{part(0, 40)}, {part(40, 40), part(80, 20)}} {
-		ms := e.sent(1, InstallSnapshot)
+		ms := e.sentMessages(1, InstallSnapshot)
 		if len(ms) != len(want) || len(e.packets) != len(want) {
 			t.Fatalf("%v", e.packets)
 		}
@@ -26,7 +26,7 @@ func TestLeaderSendsChunksInOrder(t *testing.T) {
 			}
 		}
 		e.deliver(nil)
-		for k, m := range e.sent(3, InstallSnapshotResponse) {
+		for k, m := range e.sentMessages(3, InstallSnapshotResponse) {
 			if m.Success || m.Snapshot != part(want[k].Offset+want[k].Length, 0) {
 				t.Fatalf("answers %v", m)
 			}
@@ -36,11 +36,11 @@ func TestLeaderSendsChunksInOrder(t *testing.T) {
 		}
 	}
 	e.persist(3)
-	if ms := e.sent(3, InstallSnapshotResponse); len(ms) != 2 || !ms[1].Success || ms[1].MatchIndex != 5 {
+	if ms := e.sentMessages(3, InstallSnapshotResponse); len(ms) != 2 || !ms[1].Success || ms[1].MatchIndex != 5 {
 		t.Fatalf("answers %v", ms)
 	}
 	e.deliver(nil)
-	if ms := e.sent(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog != at(1, 5) || len(ms[0].Entries) != 1 {
+	if ms := e.sentMessages(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog != at(1, 5) || len(ms[0].Entries) != 1 {
 		t.Fatalf("%v", ms)
 	}
 	e.settle()
@@ -49,14 +49,14 @@ func TestLeaderSendsChunksInOrder(t *testing.T) {
 	}
 }
 
-// On a stream nothing is lost while it lasts, so no chunk is sent twice, however long
-// the responses take: over 3 Mbit/s copies would leave no room for anything else.
+// A stream loses nothing until it breaks. So the leader sends no chunk twice, however late the responses are.
+// On a link of 3 Mbit/s, duplicates would use all the bandwidth.
 func TestLateChunksAreNotSentAgain(t *testing.T) {
-	for _, late := range []int{1, 2, 4} { // heartbeats until anything arrives
-		e := lagging(t, func(c *Config) { c.ChunkSize = 1 << 16 })
+	for _, late := range []int{1, 2, 4} { // delay of each packet, in heartbeat intervals
+		e := newLaggingEnsemble(t, func(c *Config) { c.ChunkSize = 1 << 16 })
 		e.drop(all)
 		s := e.at(1)
-		p := s.member(3)
+		p := s.progressOf(3)
 		s.snapshot.Size = 1 << 20
 		s.sendSnapshot(p, &s.out)
 		s.setWake(&s.out)
@@ -64,10 +64,10 @@ func TestLateChunksAreNotSentAgain(t *testing.T) {
 		var onTheWay [][]packet
 		next := uint64(0)
 		for p.isInstalling() {
-			e.beat(1)
+			e.fireHeartbeat(1)
 			e.deliver(to(2))
 			e.deliver(from(2))
-			for _, m := range e.sent(1, InstallSnapshot) {
+			for _, m := range e.sentMessages(1, InstallSnapshot) {
 				if m.Snapshot.Offset != next {
 					t.Fatalf("%d heartbeats late: sends %d.. after %d bytes", late, m.Snapshot.Offset, next)
 				}
@@ -103,16 +103,16 @@ func TestLateChunksAreNotSentAgain(t *testing.T) {
 // ignored. A follower that crashes loses its chunks, reports this, and receives the snapshot from the
 // beginning.
 func TestLostChunksAreSentAgain(t *testing.T) {
-	e := lagging(t, unchanged)
-	e.drop(all) // the first chunk
+	e := newLaggingEnsemble(t, withDefaults)
+	e.drop(all) // the first chunk is lost
 	for range 3 {
-		e.beat(1)
-		if ms := e.sent(1, InstallSnapshot); len(ms) != 0 {
+		e.fireHeartbeat(1)
+		if ms := e.sentMessages(1, InstallSnapshot); len(ms) != 0 {
 			t.Fatalf("before any answer: %v", ms)
 		}
 		e.deliver(to(3))
 		e.deliver(to(1))
-		if ms := e.sent(1, InstallSnapshot); len(ms) != 1 || ms[0].Snapshot.Offset != 0 {
+		if ms := e.sentMessages(1, InstallSnapshot); len(ms) != 1 || ms[0].Snapshot.Offset != 0 {
 			t.Fatalf("%v", ms)
 		}
 		e.drop(all)
@@ -121,27 +121,27 @@ func TestLostChunksAreSentAgain(t *testing.T) {
 	if len(e.packets) != 0 {
 		t.Fatalf("asked for a part of another snapshot, it sends %v", e.packets)
 	}
-	e.receive(3, 1, chunk(1, at(1, 5), 0, 40))
-	e.receive(3, 1, chunk(1, at(1, 5), 0, 40))
-	e.receive(3, 1, chunk(1, at(1, 5), 80, 20)) // not yet
-	for _, m := range e.sent(3, InstallSnapshotResponse) {
+	e.receive(3, 1, chunkMessage(1, at(1, 5), 0, 40))
+	e.receive(3, 1, chunkMessage(1, at(1, 5), 0, 40))
+	e.receive(3, 1, chunkMessage(1, at(1, 5), 80, 20)) // this chunk arrives too early
+	for _, m := range e.sentMessages(3, InstallSnapshotResponse) {
 		if m.Success || m.Snapshot.Offset != 40 {
 			t.Fatalf("%v", m)
 		}
 	}
 	e.deliver(to(1)) // the other two responses change nothing
-	if ms := e.sent(1, InstallSnapshot); len(ms) != 2 || ms[0].Snapshot.Offset != 40 || ms[1].Snapshot.Offset != 80 {
+	if ms := e.sentMessages(1, InstallSnapshot); len(ms) != 2 || ms[0].Snapshot.Offset != 40 || ms[1].Snapshot.Offset != 80 {
 		t.Fatalf("%v", ms)
 	}
 	e.drop(all)
 	e.crash(3, 0)
 	e.restart(3)
-	e.receive(3, 1, chunk(1, at(1, 5), 40, 40))
+	e.receive(3, 1, chunkMessage(1, at(1, 5), 40, 40))
 	e.deliver(to(1))
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.deliver(to(3))
 	e.deliver(to(1))
-	if ms := e.sent(1, InstallSnapshot); len(ms) == 0 || ms[0].Snapshot.Offset != 0 {
+	if ms := e.sentMessages(1, InstallSnapshot); len(ms) == 0 || ms[0].Snapshot.Offset != 0 {
 		t.Fatalf("after a crash: %v", ms)
 	}
 	e.settle()
@@ -154,32 +154,32 @@ func TestLostChunksAreSentAgain(t *testing.T) {
 // timer". Heartbeats continue meanwhile, and do not test the follower's log. Responses to both count for the
 // leader's quorum.
 func TestHeartbeatsGoOnDuringATransfer(t *testing.T) {
-	e := lagging(t, func(c *Config) { c.CheckQuorum = true })
+	e := newLaggingEnsemble(t, func(c *Config) { c.CheckQuorum = true })
 	s, f := e.at(1), e.at(3)
 	e.crash(2, 0)
 	for range 5 {
 		before := f.electionAt
-		e.beat(1)
-		if ms := e.sent(1, AppendEntries); len(ms) != 2 || ms[1].PrevLog != at(0, 0) || ms[1].LeaderCommit != 6 {
+		e.fireHeartbeat(1)
+		if ms := e.sentMessages(1, AppendEntries); len(ms) != 2 || ms[1].PrevLog != at(0, 0) || ms[1].LeaderCommit != 6 {
 			t.Fatalf("%v", ms)
 		}
 		e.drop(func(l packet) bool { return l.to == 2 || l.m.Type == InstallSnapshot })
 		e.deliver(to(3))
-		if ms := e.sent(3, AppendEntriesResponse); len(ms) != 1 || !ms[0].Success || ms[0].MatchIndex != 0 {
+		if ms := e.sentMessages(3, AppendEntriesResponse); len(ms) != 1 || !ms[0].Success || ms[0].MatchIndex != 0 {
 			t.Fatalf("%v", ms)
 		}
 		e.deliver(to(1))
-		if f.electionAt == before || f.commitIndex > 1 || !s.member(3).isInstalling() || s.confirmedAt != e.now {
+		if f.electionAt == before || f.commitIndex > 1 || !s.progressOf(3).isInstalling() || s.confirmedAt != e.now {
 			t.Fatalf("%v; heard of a majority at %d, now is %d", f, s.confirmedAt, e.now)
 		}
 	}
-	before, answered := f.electionAt, s.member(3).ackedRound
-	e.beat(1)
+	before, answered := f.electionAt, s.progressOf(3).ackedRound
+	e.fireHeartbeat(1)
 	e.deliver(to(3))
 	e.now += millisecond
-	e.deliver(to(1)) // it has not confirmed the chunk, which is sent once more
+	e.deliver(to(1)) // the chunk is unconfirmed, so the leader sends it again
 	e.deliver(nil)
-	if f.electionAt == before || s.member(3).ackedRound == answered {
+	if f.electionAt == before || s.progressOf(3).ackedRound == answered {
 		t.Errorf("a chunk is no sign of life: %v", f)
 	}
 }
@@ -187,26 +187,26 @@ func TestHeartbeatsGoOnDuringATransfer(t *testing.T) {
 // The leader does not replace a snapshot while it sends it. It gives up on a follower that does not respond
 // for ten heartbeats. That follower gets the newest snapshot when it returns.
 func TestSilentFollowerDoesNotHoldCompactionUp(t *testing.T) {
-	e := lagging(t, unchanged)
+	e := newLaggingEnsemble(t, withDefaults)
 	s := e.at(1)
 	e.propose(1, 20)
 	e.drop(to(3))
 	e.settle()
 	e.compact(1)
 	for i := range maxSilentHeartbeats {
-		e.beat(1)
+		e.fireHeartbeat(1)
 		e.drop(to(3))
 		e.settle()
-		if s.snapshot.At != at(1, 5) || s.log.Base() != at(1, 5) || !s.member(3).isInstalling() {
+		if s.snapshot.At != at(1, 5) || s.log.Base() != at(1, 5) || !s.progressOf(3).isInstalling() {
 			t.Fatalf("after %d heartbeats: %v", i+1, s)
 		}
 	}
-	e.beat(1)
-	if s.snapshot.At != at(1, 7) || s.log.Base() != at(1, 7) || s.member(3).isInstalling() {
+	e.fireHeartbeat(1)
+	if s.snapshot.At != at(1, 7) || s.log.Base() != at(1, 7) || s.progressOf(3).isInstalling() {
 		t.Fatalf("%v", s)
 	}
 	e.settle()
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.settle()
 	if f := e.at(3); len(f.restored) != 1 || f.restored[0] != at(1, 7) {
 		t.Errorf("%v", f)
@@ -220,7 +220,7 @@ func TestCompactionGoesOnAfterATransfer(t *testing.T) {
 		"all is taken in":   func(e *ensemble) { e.settle() },
 		"another leads":     func(e *ensemble) { e.receive(1, 2, Message{Type: AppendEntries, Term: 2}) },
 	} {
-		e := lagging(t, unchanged)
+		e := newLaggingEnsemble(t, withDefaults)
 		s := e.at(1)
 		e.compact(1)
 		if s.snapshot.At != at(1, 5) {
@@ -228,7 +228,7 @@ func TestCompactionGoesOnAfterATransfer(t *testing.T) {
 		}
 		end(e)
 		if s.role == protocols.Leader {
-			e.beat(1)
+			e.fireHeartbeat(1)
 		}
 		if s.snapshot.At != at(1, 6) {
 			t.Errorf("%s: %v", name, s)
@@ -236,9 +236,9 @@ func TestCompactionGoesOnAfterATransfer(t *testing.T) {
 		e.settle()
 		e.compact(2)
 		if s.role == protocols.Leader {
-			e.beat(1)
+			e.fireHeartbeat(1)
 			e.settle()
-			e.beat(1)
+			e.fireHeartbeat(1)
 		}
 		if s.log.Base() != at(1, 6) {
 			t.Errorf("%s: %v", name, s)
@@ -248,30 +248,30 @@ func TestCompactionGoesOnAfterATransfer(t *testing.T) {
 
 // A slow follower does not count as silent.
 func TestSlowTransferIsNotGivenUp(t *testing.T) {
-	e := lagging(t, func(c *Config) { c.ChunkSize = 10 })
+	e := newLaggingEnsemble(t, func(c *Config) { c.ChunkSize = 10 })
 	s := e.at(1)
 	for range 9 {
 		for range 5 {
-			e.beat(1)
+			e.fireHeartbeat(1)
 			e.drop(to(3))
 			e.settle()
 		}
-		if !s.member(3).isInstalling() {
-			t.Fatalf("given up at %d of %d bytes", s.member(3).received, snapshotSize)
+		if !s.progressOf(3).isInstalling() {
+			t.Fatalf("given up at %d of %d bytes", s.progressOf(3).received, snapshotSize)
 		}
-		e.receive(3, 1, chunk(1, at(1, 5), s.member(3).received, 10))
+		e.receive(3, 1, chunkMessage(1, at(1, 5), s.progressOf(3).received, 10))
 		e.deliver(to(1))
 		e.drop(all)
 	}
-	if s.member(3).received != 90 {
-		t.Errorf("%+v", s.member(3))
+	if s.progressOf(3).received != 90 {
+		t.Errorf("%+v", s.progressOf(3))
 	}
 }
 
 // Each read sends a heartbeat, so heartbeats can be frequent. Their number does not show how
 // long a follower has been silent. The leader must not send the chunk again because of them.
-func TestReadsDoNotHurryATransfer(t *testing.T) {
-	e := lagging(t, unchanged)
+func TestReadsDoNotResendChunks(t *testing.T) {
+	e := newLaggingEnsemble(t, withDefaults)
 	s, began := e.at(1), e.now
 	e.propose(1, 20)
 	e.drop(to(3))
@@ -280,11 +280,11 @@ func TestReadsDoNotHurryATransfer(t *testing.T) {
 	chunks := 0
 	for i := range uint32(2 * maxSilentHeartbeats) {
 		e.read(1, i, protocols.ReadIndex)
-		chunks += len(e.sent(1, InstallSnapshot))
+		chunks += len(e.sentMessages(1, InstallSnapshot))
 		e.drop(to(3))
 		e.settle()
 	}
-	if chunks > 0 || e.now != began || !s.member(3).isInstalling() || s.snapshot.At != at(1, 5) {
+	if chunks > 0 || e.now != began || !s.progressOf(3).isInstalling() || s.snapshot.At != at(1, 5) {
 		t.Errorf("%d chunks in %d ns: %v", chunks, e.now-began, s)
 	}
 	if len(s.reads) != 2*maxSilentHeartbeats {

@@ -14,40 +14,39 @@ func TestLeaderBeginsItsTermWithANoOp(t *testing.T) {
 	e := newEnsemble(t, 3, []uint64{1, 1}, []uint64{1, 1}, []uint64{1, 1})
 	e.elect(1)
 	s := e.at(1)
-	if len(s.committed) != 3 || s.committed[2].Command != (protocols.Command{}) || e.terms(2) != "112" {
+	if len(s.committed) != 3 || s.committed[2].Command != (protocols.Command{}) || e.logTerms(2) != "112" {
 		t.Errorf("committed %v", s.committed)
 	}
-	if ev := s.saw(protocols.Activated); len(ev) != 1 || ev[0].Epoch != 2 {
+	if ev := s.eventsOf(protocols.Activated); len(ev) != 1 || ev[0].Epoch != 2 {
 		t.Errorf("%v", ev)
 	}
-	if ev := s.saw(protocols.Proposed); len(ev) != 0 {
+	if ev := s.eventsOf(protocols.Proposed); len(ev) != 0 {
 		t.Errorf("nobody proposed: %v", ev)
 	}
 	e.propose(1, 5)
 	e.settle()
-	if ev := s.saw(protocols.Activated); len(ev) != 1 {
+	if ev := s.eventsOf(protocols.Activated); len(ev) != 1 {
 		t.Errorf("activated twice: %v", ev)
 	}
 }
 
-// Dissertation 6.2: "a leader in Raft steps down if an election timeout elapses without
-// a successful round of heartbeats to a majority of its cluster; this allows clients to
-// retry their requests with another server": with CheckQuorum. The time counts from
-// when the last round began that a majority has answered.
+// Dissertation 6.2: "a leader in Raft steps down if an election timeout elapses without a successful round of
+// heartbeats to a majority of its cluster; this allows clients to retry their requests with another server".
+// This rule applies only with CheckQuorum. The timeout counts from the last time that a majority responded.
 func TestLeaderStepsDownWithoutASuccessfulRoundOfHeartbeats(t *testing.T) {
 	for _, check := range []bool{false, true} {
-		e := configured(t, 5, func(c *Config) { c.CheckQuorum, c.Heartbeat = check, 70*millisecond })
+		e := newEnsembleWith(t, 5, func(c *Config) { c.CheckQuorum, c.Heartbeat = check, 70*millisecond })
 		e.elect(1)
 		s := e.at(1)
-		e.beat(1)
+		e.fireHeartbeat(1)
 		began := e.now
 		e.settle()
 		e.propose(1, 10)
 		silent := func(l packet) bool { return l.from != 1 && l.from != 2 }
-		for e.beat(1); e.now+s.cfg.Heartbeat < began+s.cfg.ElectionTimeout.Max; e.beat(1) {
+		for e.fireHeartbeat(1); e.now+s.cfg.Heartbeat < began+s.cfg.ElectionTimeout.Max; e.fireHeartbeat(1) {
 			e.deliver(from(1))
 			e.persist(2)
-			e.drop(silent) // one of four answers
+			e.drop(silent) // only one of the four followers answers
 			e.deliver(nil)
 		}
 		e.now = began + s.cfg.ElectionTimeout.Max - 1
@@ -71,14 +70,14 @@ func TestLeaderStepsDownWithoutASuccessfulRoundOfHeartbeats(t *testing.T) {
 	}
 }
 
-// A round trip may take longer than the time between two heartbeats: whichever round is
-// answered, the majority has followed this leader after it began.
+// A round trip may take longer than the time between two heartbeats. The leader stays, because a response to
+// an older round also counts.
 func TestLeaderStaysWhenAnswersTakeLongerThanAHeartbeat(t *testing.T) {
-	e := configured(t, 3, func(c *Config) { c.CheckQuorum = true })
+	e := newEnsembleWith(t, 3, func(c *Config) { c.CheckQuorum = true })
 	e.elect(1)
 	var answers []packet
 	for i := range 20 {
-		e.beat(1)
+		e.fireHeartbeat(1)
 		e.deliver(from(1))
 		late := answers
 		answers, e.packets = e.packets, nil
@@ -103,10 +102,10 @@ func TestLeaderStaysWhileAMajorityAnswers(t *testing.T) {
 		{[]protocols.NodeID{3}, true},
 		{[]protocols.NodeID{4, 5}, false}, // learners
 	} {
-		e := configured(t, 5, func(c *Config) { withLearners(2)(c); c.CheckQuorum = true })
+		e := newEnsembleWith(t, 5, func(c *Config) { withLearners(2)(c); c.CheckQuorum = true })
 		e.elect(1)
 		for range 10 {
-			e.beat(1)
+			e.fireHeartbeat(1)
 			for _, id := range c.answers {
 				e.deliver(between(1, id))
 				e.deliver(between(1, id))
@@ -129,14 +128,14 @@ func TestFollowersForgetTheLeaderWithItsTerm(t *testing.T) {
 		end     func(*ensemble)
 		leader  protocols.NodeID
 	}{
-		{"it stands", false, 2, func(e *ensemble) { e.timeout(2) }, protocols.None},
-		{"it asks whether to stand", true, 2, func(e *ensemble) { e.timeout(2) }, protocols.None},
+		{"it stands", false, 2, func(e *ensemble) { e.fireElectionTimer(2) }, protocols.None},
+		{"it asks whether to stand", true, 2, func(e *ensemble) { e.fireElectionTimer(2) }, protocols.None},
 		{"a candidate has a new term", false, 2, func(e *ensemble) { e.receive(2, 3, Message{Type: RequestVote, Term: 2}) }, protocols.None},
 		{"an answer has a new term", false, 2, func(e *ensemble) { e.receive(2, 3, Message{Type: PreVoteResponse, Term: 2}) }, protocols.None},
-		{"a learner's timer runs out", false, 4, func(e *ensemble) { e.timeout(4) }, protocols.None},
+		{"a learner's timer runs out", false, 4, func(e *ensemble) { e.fireElectionTimer(4) }, protocols.None},
 		{"a candidate has this term", false, 2, func(e *ensemble) { e.receive(2, 3, Message{Type: RequestVote, Term: 1}) }, 1},
 	} {
-		e := configured(t, 4, func(cfg *Config) { withLearners(1)(cfg); cfg.PreVote = c.prevote })
+		e := newEnsembleWith(t, 4, func(cfg *Config) { withLearners(1)(cfg); cfg.PreVote = c.prevote })
 		e.elect(1)
 		s := e.at(c.id)
 		if s.leader != 1 {
@@ -151,13 +150,13 @@ func TestFollowersForgetTheLeaderWithItsTerm(t *testing.T) {
 	}
 }
 
-// §8: "a leader must have the latest information on which entries are committed".
-// Dissertation 6.4, step 1: "If the leader has not yet marked an entry from its current
-// term committed, it waits until it has done so." Its readIndex is at least that entry.
+// §8: "a leader must have the latest information on which entries are committed". Dissertation 6.4, step 1:
+// "If the leader has not yet marked an entry from its current term committed, it waits until it has done so."
+// A read must see at least that entry.
 func TestLeaderReadsNothingBeforeAnEntryOfItsTermIsCommitted(t *testing.T) {
 	for _, mode := range []protocols.ReadMode{protocols.ReadIndex, protocols.ReadLease} {
-		e := configured(t, 3, leases, []uint64{1, 1}, []uint64{1, 1}, []uint64{1, 1})
-		e.timeout(1)
+		e := newEnsembleWith(t, 3, withLeases, []uint64{1, 1}, []uint64{1, 1}, []uint64{1, 1})
+		e.fireElectionTimer(1)
 		e.persist(1)
 		e.deliver(nil)
 		e.persist(2)
@@ -178,8 +177,8 @@ func TestLeaderReadsNothingBeforeAnEntryOfItsTermIsCommitted(t *testing.T) {
 	}
 }
 
-// 6.4, step 2: "The leader saves its current commit index in a local variable
-// readIndex": what is committed while it asks need not be waited for.
+// 6.4, step 2: "The leader saves its current commit index in a local variable readIndex". The read does not
+// wait for entries that are committed later.
 func TestReadIndexIsTheCommitIndexWhenTheReadCame(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
@@ -187,16 +186,16 @@ func TestReadIndexIsTheCommitIndexWhenTheReadCame(t *testing.T) {
 	e.settle()
 	e.read(1, 1, protocols.ReadIndex)
 	e.drop(all)
-	e.propose(1, 11) // its answer confirms the round as well
+	e.propose(1, 11) // the responses to this write also confirm the round
 	e.settle()
 	if s := e.at(1); s.commitIndex != 3 || len(s.reads) != 1 || s.reads[0].At != at(1, 2) {
 		t.Errorf("%v permits %v", s, s.reads)
 	}
 }
 
-// Where the log no longer has that entry, the first that it has will do.
-func TestReadOutlivesTheEntryOfItsReadIndex(t *testing.T) {
-	e := configured(t, 3, inChunks)
+// Compaction may remove the entry at a read's readIndex. The read then waits for the log's base instead.
+func TestReadSurvivesCompactionOfItsReadIndex(t *testing.T) {
+	e := newEnsembleWith(t, 3, withSmallChunks)
 	e.elect(1)
 	e.propose(1, 10)
 	e.settle()
@@ -205,7 +204,7 @@ func TestReadOutlivesTheEntryOfItsReadIndex(t *testing.T) {
 	e.persist(2)
 	e.persist(1)
 	e.read(1, 1, protocols.ReadIndex)
-	e.deliver(from(2)) // commits, and confirms an older round
+	e.deliver(from(2)) // this commits the write, but confirms only an older round
 	e.markSilent(1, 3)
 	e.compact(1)
 	if s := e.at(1); s.log.Base() != at(1, 3) || len(s.reads) != 0 {
@@ -217,10 +216,10 @@ func TestReadOutlivesTheEntryOfItsReadIndex(t *testing.T) {
 	}
 }
 
-// The leader's own disk may be what a read waits for.
+// A read may have to wait until the leader's own disk completes the first commit of the term.
 func TestReadIsPermittedWhenTheLeadersDiskCommitsItsFirstEntry(t *testing.T) {
 	e := newEnsemble(t, 3)
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	e.persist(1)
 	e.deliver(to(2))
 	e.persist(2)
@@ -241,14 +240,14 @@ func TestReadIsPermittedWhenTheLeadersDiskCommitsItsFirstEntry(t *testing.T) {
 	}
 }
 
-// 6.4, step 3: "It issues a new round of heartbeats and waits for their acknowledgments
-// from a majority of the cluster." New is a round that began after the read came:
-// answers to heartbeats that went out before it confirm nothing.
+// 6.4, step 3: "It issues a new round of heartbeats and waits for their acknowledgments from a majority of
+// the cluster." The round must start after the read has arrived. Responses to earlier heartbeats do not
+// confirm the read.
 func TestReadIndexWaitsForARoundThatBeganAfterIt(t *testing.T) {
-	e := configured(t, 5, withLearners(2))
+	e := newEnsembleWith(t, 5, withLearners(2))
 	e.elect(1)
 	e.read(1, 1, protocols.ReadIndex)
-	if ms := e.sent(1, AppendEntries); len(ms) != 4 {
+	if ms := e.sentMessages(1, AppendEntries); len(ms) != 4 {
 		t.Fatalf("%v", ms)
 	}
 	e.deliver(from(1)) // the answers to the first round are in flight
@@ -273,7 +272,7 @@ func TestReadIsConfirmedByALaterRound(t *testing.T) {
 	e.elect(1)
 	e.read(1, 1, protocols.ReadIndex)
 	e.drop(all)
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.settle()
 	if s := e.at(1); len(s.reads) != 1 {
 		t.Errorf("permits %v", s.reads)
@@ -288,12 +287,12 @@ func TestOneRoundServesAllReadsThatHaveAccumulated(t *testing.T) {
 	for seq := range uint32(10) {
 		e.read(1, 1+seq, protocols.ReadIndex)
 	}
-	if n := len(e.sent(1, AppendEntries)); n != 2 {
+	if n := len(e.sentMessages(1, AppendEntries)); n != 2 {
 		t.Fatalf("%d messages for the first of ten", n)
 	}
 	e.deliver(nil)
 	e.deliver(nil)
-	if n := len(e.sent(1, AppendEntries)); n != 2 || len(e.at(1).reads) != 1 {
+	if n := len(e.sentMessages(1, AppendEntries)); n != 2 || len(e.at(1).reads) != 1 {
 		t.Fatalf("%d messages for the other nine", n)
 	}
 	e.settle()
@@ -320,27 +319,27 @@ func TestDeposedLeaderConfirmsNoRead(t *testing.T) {
 	if s := e.at(1); len(s.reads) != 0 || s.abandoned != 1 {
 		t.Errorf("permitted %v, abandoned %d times", s.reads, s.abandoned)
 	}
-	e.elect(1) // and does not come back to them
-	e.beat(1)
+	e.elect(1) // the abandoned read must not be permitted in the new term
+	e.fireHeartbeat(1)
 	e.settle()
 	if s := e.at(1); len(s.reads) != 0 {
 		t.Errorf("permitted %v", s.reads)
 	}
 }
 
-// leases is an option for configured that enables leases.
-func leases(c *Config) { c.CheckQuorum, c.ClockDrift = true, 0.1 }
+// withLeases is an option for newEnsembleWith that enables leases.
+func withLeases(c *Config) { c.CheckQuorum, c.ClockDrift = true, 0.1 }
 
-// Dissertation 6.4.1, figure 6.3: "Once the leader's heartbeats were acknowledged by a
-// majority of the cluster, it would extend its lease to start + election timeout / clock
-// drift bound": from when it sent them, not from when they were answered. With two clocks
-// that may each be wrong by a share of d, the bound is (1+d)/(1-d).
+// Dissertation 6.4.1, figure 6.3: "Once the leader's heartbeats were acknowledged by a majority of the
+// cluster, it would extend its lease to start + election timeout / clock drift bound". The lease starts when
+// the heartbeats are sent, not when they are answered. If each of two clocks may drift by the fraction d, the
+// bound is (1+d)/(1-d).
 func TestLeaseLastsAMinimumTimeoutLessTheDrift(t *testing.T) {
 	for _, drift := range []float64{0.01, 0.1, 0.5} {
-		e := configured(t, 3, func(c *Config) { c.CheckQuorum, c.ClockDrift = true, drift })
+		e := newEnsembleWith(t, 3, func(c *Config) { c.CheckQuorum, c.ClockDrift = true, drift })
 		e.elect(1)
 		s := e.at(1)
-		e.beat(1)
+		e.fireHeartbeat(1)
 		began := e.now
 		e.now += 20 * millisecond
 		e.settle()
@@ -366,16 +365,16 @@ func TestLeaseLastsAMinimumTimeoutLessTheDrift(t *testing.T) {
 	}
 }
 
-// The leader "would assume that no other server will become leader for about an election
-// timeout": because voters ignore requests for so long (4.2.3), and clocks keep to a
-// bound. Where either is not given, there is no lease.
+// The leader "would assume that no other server will become leader for about an election timeout". This
+// assumption needs two conditions. Voters must ignore candidates for that time (4.2.3), and clock drift must
+// be bounded. If either condition is missing, there is no lease.
 func TestNoLeaseWithoutCheckQuorumOrABoundOnDrift(t *testing.T) {
 	for _, edit := range []func(*Config){
 		func(c *Config) { c.CheckQuorum = true },
 		func(c *Config) { c.ClockDrift = 0.1 },
-		unchanged,
+		withDefaults,
 	} {
-		e := configured(t, 3, edit)
+		e := newEnsembleWith(t, 3, edit)
 		e.elect(1)
 		e.read(1, 1, protocols.ReadLease)
 		if s := e.at(1); len(s.reads) != 0 {
@@ -388,10 +387,10 @@ func TestNoLeaseWithoutCheckQuorumOrABoundOnDrift(t *testing.T) {
 	}
 }
 
-// "A leader would need to expire its lease before transferring leadership", for good: the
-// message may come late. In a later term it has leases again.
+// "A leader would need to expire its lease before transferring leadership". The leader has no lease for the
+// rest of its term, because TimeoutNow may arrive late. In a later term it can have a lease again.
 func TestLeaseExpiresBeforeLeadershipIsTransferred(t *testing.T) {
-	e := configured(t, 3, leases)
+	e := newEnsembleWith(t, 3, withLeases)
 	e.elect(1)
 	s := e.at(1)
 	e.propose(1, 10)
@@ -399,19 +398,19 @@ func TestLeaseExpiresBeforeLeadershipIsTransferred(t *testing.T) {
 	e.propose(1, 11)
 	e.transfer(1, 2) // server 2 does not have the last entry yet
 	e.read(1, 1, protocols.ReadLease)
-	if len(e.sent(1, TimeoutNow)) != 0 || len(s.reads) != 1 {
+	if len(e.sentMessages(1, TimeoutNow)) != 0 || len(s.reads) != 1 {
 		t.Fatalf("it has not told anybody to stand, and serves %v", s.reads)
 	}
 	e.deliver(to(2))
 	e.persist(2)
 	e.deliver(to(1))
 	e.read(1, 2, protocols.ReadLease)
-	if len(e.sent(1, TimeoutNow)) != 1 || len(s.reads) != 1 {
-		t.Fatalf("it has told %v, and serves %v", e.sent(1, TimeoutNow), s.reads)
+	if len(e.sentMessages(1, TimeoutNow)) != 1 || len(s.reads) != 1 {
+		t.Fatalf("it has told %v, and serves %v", e.sentMessages(1, TimeoutNow), s.reads)
 	}
 	e.drop(func(l packet) bool { return l.m.Type == TimeoutNow })
-	for range 5 { // the transfer is given up
-		e.beat(1)
+	for range 5 { // wait until the leader aborts the transfer
+		e.fireHeartbeat(1)
 		e.settle()
 	}
 	e.propose(1, 12)
@@ -426,7 +425,7 @@ func TestLeaseExpiresBeforeLeadershipIsTransferred(t *testing.T) {
 	e.settle()
 	e.transfer(2, 1)
 	e.settle()
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.settle()
 	s.reads = nil
 	e.read(1, 4, protocols.ReadLease)

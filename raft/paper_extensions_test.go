@@ -12,10 +12,10 @@ import (
 // "The leader replicates log entries to it, but it is not yet counted towards majorities
 // for voting or commitment purposes."
 func TestLearnersAreNotCounted(t *testing.T) {
-	e := configured(t, 5, withLearners(3))
-	e.timeout(1)
+	e := newEnsembleWith(t, 5, withLearners(3))
+	e.fireElectionTimer(1)
 	e.persist(1)
-	if ms := e.sent(1, RequestVote); len(ms) != 1 {
+	if ms := e.sentMessages(1, RequestVote); len(ms) != 1 {
 		t.Fatalf("asks for the votes %v", ms)
 	}
 	e.drop(all)
@@ -33,13 +33,13 @@ func TestLearnersAreNotCounted(t *testing.T) {
 		t.Fatalf("commits with itself and learners: %v", s)
 	}
 	for id := protocols.NodeID(3); id <= 5; id++ {
-		if s := e.at(id); s.log.Last() != at(2, 2) || e.at(1).member(id).matchIndex != 2 {
+		if s := e.at(id); s.log.Last() != at(2, 2) || e.at(1).progressOf(id).matchIndex != 2 {
 			t.Errorf("%v", s)
 		}
 	}
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.settle()
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.settle()
 	for id := protocols.NodeID(3); id <= 5; id++ {
 		s := e.at(id)
@@ -51,8 +51,8 @@ func TestLearnersAreNotCounted(t *testing.T) {
 
 // A learner does not vote, campaign or answer requests for votes. It follows the elected leader, and waits
 // while there is none.
-func TestLearnersNeitherVoteNorStand(t *testing.T) {
-	e := configured(t, 4, func(c *Config) { withLearners(1)(c); c.PreVote = true })
+func TestLearnersNeitherVoteNorCampaign(t *testing.T) {
+	e := newEnsembleWith(t, 4, func(c *Config) { withLearners(1)(c); c.PreVote = true })
 	s := e.at(4)
 	if s.role != protocols.Observer || s.electionAt != 0 {
 		t.Fatalf("%v", s)
@@ -64,7 +64,7 @@ func TestLearnersNeitherVoteNorStand(t *testing.T) {
 	if len(s.pending)+len(e.packets) != 0 || s.currentTerm != 1 || s.role != protocols.Observer {
 		t.Errorf("%v, sent %v", s, e.packets)
 	}
-	e.timeout(4)
+	e.fireElectionTimer(4)
 	if s.leader != protocols.None || s.role != protocols.Observer || s.currentTerm != 1 || len(e.packets) != 0 || s.electionAt != 0 {
 		t.Errorf("%v, sent %v", s, e.packets)
 	}
@@ -75,8 +75,8 @@ func TestLearnersNeitherVoteNorStand(t *testing.T) {
 }
 
 // Learners catch up like voters, also through snapshots.
-func TestLearnersTakeSnapshots(t *testing.T) {
-	e := configured(t, 3, func(c *Config) { withLearners(1)(c); inChunks(c) })
+func TestLearnersInstallSnapshots(t *testing.T) {
+	e := newEnsembleWith(t, 3, func(c *Config) { withLearners(1)(c); withSmallChunks(c) })
 	e.elect(1)
 	for v := range uint64(4) {
 		e.propose(1, v)
@@ -87,7 +87,7 @@ func TestLearnersTakeSnapshots(t *testing.T) {
 	e.compact(1)
 	e.disconnect(1, 3)
 	for range 2 {
-		e.beat(1)
+		e.fireHeartbeat(1)
 		e.settle()
 	}
 	if s := e.at(3); len(s.restored) != 1 || s.restored[0] != at(1, 5) || s.commitIndex != 5 {
@@ -97,14 +97,14 @@ func TestLearnersTakeSnapshots(t *testing.T) {
 
 // --- disruptive servers (4.2.3)
 
-// "If a server receives a RequestVote request within the minimum election timeout of
-// hearing from a current leader, it does not update its term or grant its vote." A server
-// that starts again may have heard from one; a leader hears itself.
+// "If a server receives a RequestVote request within the minimum election timeout of hearing from a current
+// leader, it does not update its term or grant its vote." The rule also applies to the leader itself, and to
+// a server that has just restarted.
 func TestVoteRequestsAreIgnoredWhileALeaderIsHeardFrom(t *testing.T) {
 	request := Message{Type: RequestVote, Term: 9, LastLog: at(9, 9)}
 	allowed := request
 	allowed.Transfer = true
-	heard := func(e *ensemble) { e.beat(1); e.settle() }
+	heard := func(e *ensemble) { e.fireHeartbeat(1); e.settle() }
 	for _, c := range []struct {
 		name   string
 		check  bool
@@ -125,14 +125,14 @@ func TestVoteRequestsAreIgnoredWhileALeaderIsHeardFrom(t *testing.T) {
 		{"without CheckQuorum", false, heard, 3, 0, request, true},
 		{"the leader, without CheckQuorum", false, heard, 1, 0, request, true},
 	} {
-		e := configured(t, 3, func(cfg *Config) { cfg.CheckQuorum = c.check })
+		e := newEnsembleWith(t, 3, func(cfg *Config) { cfg.CheckQuorum = c.check })
 		e.elect(1)
 		c.before(e)
 		e.drop(all)
 		e.now += c.after
 		e.receive(c.id, 2, c.m)
 		e.persist(c.id)
-		s, answers := e.at(c.id), e.sent(c.id, RequestVoteResponse)
+		s, answers := e.at(c.id), e.sentMessages(c.id, RequestVoteResponse)
 		if c.votes && (s.currentTerm != 9 || s.votedFor != 2 || len(answers) != 1 || !answers[0].VoteGranted) || !c.votes && (s.currentTerm != 1 || len(answers) != 0) {
 			t.Errorf("%s: %v, answers %v", c.name, s, answers)
 		}
@@ -144,10 +144,10 @@ func TestVoteRequestsAreIgnoredWhileALeaderIsHeardFrom(t *testing.T) {
 // "A candidate only increments its term if it first learns from a majority of the cluster
 // that they would be willing to grant the candidate their votes."
 func TestCandidateIncrementsItsTermOnlyWhenAMajorityIsWilling(t *testing.T) {
-	e := configured(t, 5, func(c *Config) { c.PreVote = true }, []uint64{1, 1}, []uint64{1}, []uint64{1})
+	e := newEnsembleWith(t, 5, func(c *Config) { c.PreVote = true }, []uint64{1, 1}, []uint64{1}, []uint64{1})
 	s := e.at(1)
-	e.timeout(1)
-	ms := e.sent(1, PreVote)
+	e.fireElectionTimer(1)
+	ms := e.sentMessages(1, PreVote)
 	if s.role != protocols.Candidate || s.currentTerm != 1 || len(s.pending) != 0 || len(ms) != 4 || ms[0].Term != 1 || ms[0].LastLog != at(1, 2) {
 		t.Fatalf("%v asks %v", s, ms)
 	}
@@ -157,13 +157,13 @@ func TestCandidateIncrementsItsTermOnlyWhenAMajorityIsWilling(t *testing.T) {
 	if s.currentTerm != 1 || s.role != protocols.Candidate {
 		t.Fatalf("with its own word and one of four: %v", s)
 	}
-	e.receive(1, 2, Message{Type: PreVoteResponse, Term: 1, Round: s.round, VoteGranted: true}) // again
+	e.receive(1, 2, Message{Type: PreVoteResponse, Term: 1, Round: s.round, VoteGranted: true}) // a duplicate does not count
 	if s.currentTerm != 1 {
 		t.Fatalf("%v", s)
 	}
 	e.receive(1, 4, Message{Type: PreVoteResponse, Term: 0, Round: s.round, VoteGranted: true})
 	e.persist(1)
-	if s.currentTerm != 2 || s.votedFor != 1 || len(e.sent(1, RequestVote)) != 4 {
+	if s.currentTerm != 2 || s.votedFor != 1 || len(e.sentMessages(1, RequestVote)) != 4 {
 		t.Fatalf("%v", s)
 	}
 	e.receive(1, 3, Message{Type: PreVoteResponse, Term: 1, Round: s.round, VoteGranted: true})
@@ -177,9 +177,9 @@ func TestCandidateIncrementsItsTermOnlyWhenAMajorityIsWilling(t *testing.T) {
 	}
 }
 
-// They are willing "if the candidate's log is sufficiently up-to-date, and the voters have
-// not received heartbeats from a valid leader for at least a baseline election timeout".
-// To say so changes nothing: no term, no vote, no timer, no write.
+// Voters grant a PreVote "if the candidate's log is sufficiently up-to-date, and the voters have not received
+// heartbeats from a valid leader for at least a baseline election timeout". A PreVote does not change the
+// voter's term, vote or timer, and causes no write.
 func TestVotersAreWillingOnlyWithoutALeader(t *testing.T) {
 	for _, c := range []struct {
 		name    string
@@ -198,15 +198,15 @@ func TestVotersAreWillingOnlyWithoutALeader(t *testing.T) {
 		{"long ago, its term is", 2, 150 * millisecond, 0, at(1, 1), false},
 		{"the leader itself", 1, 150 * millisecond, 7, at(7, 7), false},
 	} {
-		e := configured(t, 3, func(c *Config) { c.PreVote = true })
+		e := newEnsembleWith(t, 3, func(c *Config) { c.PreVote = true })
 		e.elect(1)
-		e.beat(1)
+		e.fireHeartbeat(1)
 		e.settle()
 		e.now += c.after
 		s := e.at(c.id)
 		timer, leader := s.electionAt, s.leader
 		e.receive(c.id, 3, Message{Type: PreVote, Term: c.term, Round: 17, LastLog: c.last})
-		ms := e.sent(c.id, PreVoteResponse)
+		ms := e.sentMessages(c.id, PreVoteResponse)
 		if len(ms) != 1 || ms[0].VoteGranted != c.willing || ms[0].Term != 1 || ms[0].Round != 17 {
 			t.Errorf("%s: %v", c.name, ms)
 		}
@@ -218,18 +218,18 @@ func TestVotersAreWillingOnlyWithoutALeader(t *testing.T) {
 
 // A response to an earlier PreVote round is ignored, because it may be out of date. It does not count in an
 // election either.
-func TestAnswersToAnEarlierQuestionAreVoid(t *testing.T) {
-	e := configured(t, 5, func(c *Config) { c.PreVote = true }, []uint64{1})
+func TestResponsesToAnEarlierPreVoteAreIgnored(t *testing.T) {
+	e := newEnsembleWith(t, 5, func(c *Config) { c.PreVote = true }, []uint64{1})
 	s := e.at(1)
 	willing := func() Message {
 		return Message{Type: PreVoteResponse, Term: 1, Round: s.round, VoteGranted: true}
 	}
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	e.receive(1, 2, willing())
 	late := willing()
 	e.drop(all)
-	e.timeout(1)
-	if ms := e.sent(1, PreVote); len(ms) != 4 || ms[0].Round == late.Round {
+	e.fireElectionTimer(1)
+	if ms := e.sentMessages(1, PreVote); len(ms) != 4 || ms[0].Round == late.Round {
 		t.Fatalf("asks again %v", ms)
 	}
 	e.receive(1, 3, late)
@@ -246,14 +246,14 @@ func TestAnswersToAnEarlierQuestionAreVoid(t *testing.T) {
 
 // PreVotes do not count as votes, and votes of a finished election do not count as PreVotes.
 func TestVotesDoNotAnswerThePreVote(t *testing.T) {
-	e := configured(t, 5, func(c *Config) { c.PreVote = true })
+	e := newEnsembleWith(t, 5, func(c *Config) { c.PreVote = true })
 	s := e.at(1)
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	for _, id := range []protocols.NodeID{2, 3} {
 		e.receive(1, id, Message{Type: PreVoteResponse, Round: s.round, VoteGranted: true})
 	}
 	e.persist(1)
-	e.timeout(1) // no vote has arrived; a new PreVote round starts in the same term
+	e.fireElectionTimer(1) // no vote has arrived; a new PreVote round starts in the same term
 	if s.currentTerm != 1 || s.role != protocols.Candidate {
 		t.Fatalf("%v", s)
 	}
@@ -270,20 +270,20 @@ func TestVotesDoNotAnswerThePreVote(t *testing.T) {
 // Without PreVote it does.
 func TestServerThatRejoinsDisturbsNobody(t *testing.T) {
 	for _, prevote := range []bool{true, false} {
-		e := configured(t, 3, func(c *Config) { c.PreVote = prevote })
+		e := newEnsembleWith(t, 3, func(c *Config) { c.PreVote = prevote })
 		e.elect(1)
-		for range 10 { // 3 is cut off
-			e.timeout(3)
+		for range 10 { // server 3 is isolated
+			e.fireElectionTimer(3)
 			e.persist(3)
 			e.drop(all)
-			e.beat(1)
+			e.fireHeartbeat(1)
 			e.drop(func(l packet) bool { return l.to == 3 })
 			e.settle()
 		}
-		e.timeout(3)
-		e.beat(1)
+		e.fireElectionTimer(3)
+		e.fireHeartbeat(1)
 		e.settle()
-		e.beat(1)
+		e.fireHeartbeat(1)
 		e.settle()
 		undisturbed := e.at(1).role == protocols.Leader && e.at(1).currentTerm == 1 && e.at(3).role == protocols.Follower && e.at(3).leader == 1
 		if undisturbed != prevote {
@@ -294,12 +294,12 @@ func TestServerThatRejoinsDisturbsNobody(t *testing.T) {
 
 // A refusal carries the term. A server with an older term adopts it, and uses it in its next PreVote.
 func TestPreVoteIsAskedInTheTermThatTheOthersHave(t *testing.T) {
-	e := configured(t, 3, func(c *Config) { c.PreVote = true }, nil, []uint64{5})
-	e.at(1).disk.Entries = []protocols.Entry{{ID: at(5, 1)}} // it has the entry, from the leader of term 5, but not
-	e.at(1).disk.Registers[0] = 3                            // yet its term
+	e := newEnsembleWith(t, 3, func(c *Config) { c.PreVote = true }, nil, []uint64{5})
+	e.at(1).disk.Entries = []protocols.Entry{{ID: at(5, 1)}} // server 1 has an entry of term 5
+	e.at(1).disk.Registers[0] = 3                            // but its own term is older
 	e.restart(1)
 	e.drop(to(3))
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	e.drop(to(3))
 	e.settle()
 	if s := e.at(1); s.currentTerm != 5 || s.role != protocols.Follower {
@@ -317,14 +317,14 @@ func TestPreVoteIsAskedInTheTermThatTheOthersHave(t *testing.T) {
 // immediately after sending the previous entry, rather than waiting for the previous entry's acknowledgment".
 // Up to Window messages are in flight. Beyond that, leaders "send as many entries as are available between
 // the follower's next index and the end of the log", up to MaxEntries.
-func TestLeaderPipelinesUpToAWindowAndBatchesBehindIt(t *testing.T) {
-	e := configured(t, 2, func(c *Config) { c.Window, c.MaxEntries = 3, 4 })
+func TestLeaderPipelinesUpToAWindowAndThenBatches(t *testing.T) {
+	e := newEnsembleWith(t, 2, func(c *Config) { c.Window, c.MaxEntries = 3, 4 })
 	e.elect(1)
-	p := e.at(1).member(2)
+	p := e.at(1).progressOf(2)
 	check := func(want ...int) {
 		t.Helper()
 		var got []int
-		for _, m := range e.sent(1, AppendEntries) {
+		for _, m := range e.sentMessages(1, AppendEntries) {
 			got = append(got, len(m.Entries))
 		}
 		if !slices.Equal(got, want) {
@@ -338,21 +338,21 @@ func TestLeaderPipelinesUpToAWindowAndBatchesBehindIt(t *testing.T) {
 	if p.nextIndex != 5 || len(p.inflight) != 3 {
 		t.Fatalf("%+v", p)
 	}
-	e.beat(1)
-	check(1, 1, 1, 0) // a heartbeat needs no room
+	e.fireHeartbeat(1)
+	check(1, 1, 1, 0) // a heartbeat is sent even if the window is full
 	e.drop(func(l packet) bool { return len(l.m.Entries) == 0 })
 	e.deliver(nil)
 	e.persist(2)
 	answers := e.packets
 	e.packets = nil
-	for i, l := range answers { // each makes room for one
+	for i, l := range answers { // each response makes room for one more message
 		e.receive(l.to, l.from, l.m)
 		check([][]int{{4}, {4, 4}, {4, 4, 1}}[i]...)
 	}
 	e.drop(all)
 	e.propose(1, 13)
 	check()
-	e.beat(1) // the heartbeat reveals the loss, and the leader resends
+	e.fireHeartbeat(1) // the heartbeat reveals the loss, and the leader resends
 	e.settle()
 	if s := e.at(2); s.log.Last() != at(1, 14) || p.matchIndex != 14 || len(p.inflight) != 0 {
 		t.Errorf("%v; %+v", s, p)
@@ -361,9 +361,9 @@ func TestLeaderPipelinesUpToAWindowAndBatchesBehindIt(t *testing.T) {
 	check(4, 2)
 }
 
-// An acknowledgment of what came last stands for all before it.
+// An acknowledgement of the last message also acknowledges all earlier messages.
 func TestOneAcknowledgmentEmptiesTheWindow(t *testing.T) {
-	e := configured(t, 2, func(c *Config) { c.Window = 3 })
+	e := newEnsembleWith(t, 2, func(c *Config) { c.Window = 3 })
 	e.elect(1)
 	for v := range uint64(5) {
 		e.propose(1, v)
@@ -373,7 +373,7 @@ func TestOneAcknowledgmentEmptiesTheWindow(t *testing.T) {
 	last := e.packets[len(e.packets)-1]
 	e.drop(all)
 	e.receive(1, 2, last.m)
-	if ms := e.sent(1, AppendEntries); len(ms) != 1 || len(ms[0].Entries) != 2 || len(e.at(1).member(2).inflight) != 1 {
-		t.Errorf("%v, window %v", ms, e.at(1).member(2).inflight)
+	if ms := e.sentMessages(1, AppendEntries); len(ms) != 1 || len(ms[0].Entries) != 2 || len(e.at(1).progressOf(2).inflight) != 1 {
+		t.Errorf("%v, window %v", ms, e.at(1).progressOf(2).inflight)
 	}
 }

@@ -9,8 +9,8 @@ import (
 // Figure 13, step 1: "Reply immediately if term < currentTerm."
 func TestSnapshotOfADeposedLeaderIsNotTaken(t *testing.T) {
 	e := newEnsemble(t, 3, []uint64{5})
-	e.receive(1, 2, chunk(4, at(4, 9), 0, snapshotSize))
-	if ms := e.sent(1, InstallSnapshotResponse); len(ms) != 1 || ms[0].Success || ms[0].Term != 5 || ms[0].Snapshot != (protocols.Chunk{}) {
+	e.receive(1, 2, chunkMessage(4, at(4, 9), 0, snapshotSize))
+	if ms := e.sentMessages(1, InstallSnapshotResponse); len(ms) != 1 || ms[0].Success || ms[0].Term != 5 || ms[0].Snapshot != (protocols.Chunk{}) {
 		t.Errorf("%v", ms)
 	}
 	if s := e.at(1); s.snapshot.At != at(0, 0) || s.incoming != (protocols.Chunk{}) || s.leader != protocols.None {
@@ -27,56 +27,56 @@ func TestChunksOfTwoSnapshotsAreNotPutTogether(t *testing.T) {
 		m      Message
 		wanted uint64
 	}{
-		{chunk(1, at(1, 5), 0, 40), 40},
-		{chunk(1, at(1, 8), 40, 40), 0},
-		{chunk(1, at(1, 8), 0, 40), 40},
-		{chunk(1, at(1, 5), 40, 40), 0}, // late
-		{chunk(1, at(1, 8), 40, 40), 0},
-		{chunk(1, at(1, 8), 0, 40), 40},
-		{chunk(1, at(1, 8), 40, 40), 80},
+		{chunkMessage(1, at(1, 5), 0, 40), 40},
+		{chunkMessage(1, at(1, 8), 40, 40), 0},
+		{chunkMessage(1, at(1, 8), 0, 40), 40},
+		{chunkMessage(1, at(1, 5), 40, 40), 0}, // a late chunk of the first snapshot
+		{chunkMessage(1, at(1, 8), 40, 40), 0},
+		{chunkMessage(1, at(1, 8), 0, 40), 40},
+		{chunkMessage(1, at(1, 8), 40, 40), 80},
 	} {
 		e.drop(all)
 		e.receive(1, 2, c.m)
 		e.persist(1)
-		if ms := e.sent(1, InstallSnapshotResponse); len(ms) != 1 || ms[0].Success || ms[0].Snapshot != (protocols.Chunk{At: c.m.Snapshot.At, Offset: c.wanted}) {
+		if ms := e.sentMessages(1, InstallSnapshotResponse); len(ms) != 1 || ms[0].Success || ms[0].Snapshot != (protocols.Chunk{At: c.m.Snapshot.At, Offset: c.wanted}) {
 			t.Fatalf("after %v: %v", c.m, ms)
 		}
 	}
-	e.receive(1, 2, chunk(1, at(1, 8), 80, 20))
+	e.receive(1, 2, chunkMessage(1, at(1, 8), 80, 20))
 	e.persist(1)
 	if len(s.restored) != 1 || s.restored[0] != at(1, 8) {
 		t.Errorf("restored %v", s.restored)
 	}
 }
 
-// §7: "If instead the follower receives a snapshot that describes a prefix of its log
-// (due to retransmission or by mistake), then log entries covered by the snapshot are
-// deleted but entries following the snapshot are still valid and must be retained."
-// Here those covered are retained as well, and applied: they lead to the same state.
+// §7: "If instead the follower receives a snapshot that describes a prefix of its log (due to retransmission
+// or by mistake), then log entries covered by the snapshot are deleted but entries following the snapshot are
+// still valid and must be retained." This package also keeps the covered entries and applies them. They lead
+// to the same state as the snapshot.
 func TestEntriesFollowingASnapshotAreRetained(t *testing.T) {
 	e := newEnsemble(t, 3, []uint64{1, 1, 1, 2})
 	s := e.at(1)
-	for range 2 { // the second time it is behind what is committed
-		e.receive(1, 2, chunk(4, at(1, 2), 0, 40))
+	for range 2 { // in the second pass, the snapshot's entries are already committed
+		e.receive(1, 2, chunkMessage(4, at(1, 2), 0, 40))
 		e.persist(1)
-		if ms := e.sent(1, InstallSnapshotResponse); len(ms) != 1 || !ms[0].Success || ms[0].MatchIndex != 2 {
+		if ms := e.sentMessages(1, InstallSnapshotResponse); len(ms) != 1 || !ms[0].Success || ms[0].MatchIndex != 2 {
 			t.Fatalf("%v", ms)
 		}
 		e.drop(all)
-		if e.terms(1) != "1112" || s.snapshot.At != at(0, 0) || s.commitIndex != 2 || len(s.committed) != 2 || len(s.restored) != 0 {
+		if e.logTerms(1) != "1112" || s.snapshot.At != at(0, 0) || s.commitIndex != 2 || len(s.committed) != 2 || len(s.restored) != 0 {
 			t.Fatalf("%v, applied %v", s, s.committed)
 		}
 	}
 }
 
-// Figure 13, step 7, and §7: "Usually the snapshot will contain new information not already
-// in the recipient's log. In this case, the follower discards its entire log; it is all
-// superseded by the snapshot and may possibly have uncommitted entries that conflict
-// with the snapshot." One write says it all.
+// Figure 13, step 7, and §7: "Usually the snapshot will contain new information not already in the
+// recipient's log. In this case, the follower discards its entire log; it is all superseded by the snapshot
+// and may possibly have uncommitted entries that conflict with the snapshot." A single write makes the whole
+// change.
 func TestFollowerDiscardsItsEntireLogForASnapshot(t *testing.T) {
 	for _, log := range [][]uint64{nil, {1, 1}, {1, 1, 2}, {1, 1, 2, 2, 2}, {1, 1, 4, 4}} {
 		e := newEnsemble(t, 3, log)
-		e.receive(1, 2, chunk(5, at(3, 3), 0, snapshotSize))
+		e.receive(1, 2, chunkMessage(5, at(3, 3), 0, snapshotSize))
 		s := e.at(1)
 		w := s.pending[len(s.pending)-1]
 		if w.Snapshot != at(3, 3) || w.Base != at(3, 3) || w.After != at(3, 3) || w.Registers[0] != 5 || len(w.Entries) != 0 {
@@ -86,7 +86,7 @@ func TestFollowerDiscardsItsEntireLogForASnapshot(t *testing.T) {
 		if s.log.Last() != at(3, 3) || s.commitIndex != 3 || len(s.disk.Entries) != 0 {
 			t.Errorf("log %v: %v, on disk %v", log, s, s.disk)
 		}
-		if cut := s.saw(protocols.LogTruncated); len(log) < 4 && len(cut) > 0 || len(log) == 4 && len(cut) != 1 {
+		if cut := s.eventsOf(protocols.LogTruncated); len(log) < 4 && len(cut) > 0 || len(log) == 4 && len(cut) != 1 {
 			t.Errorf("log %v: %v", log, cut)
 		}
 		e.crash(1, 0)
@@ -105,7 +105,7 @@ func TestStateMachineIsResetWhenTheSnapshotIsDurable(t *testing.T) {
 	e.receive(1, 2, Message{Type: AppendEntries, Term: 4, PrevLog: at(1, 1), LeaderCommit: 1})
 	e.persist(1)
 	e.drop(all)
-	e.receive(1, 2, chunk(4, at(3, 3), 0, snapshotSize))
+	e.receive(1, 2, chunkMessage(4, at(3, 3), 0, snapshotSize))
 	e.receive(1, 2, Message{Type: AppendEntries, Term: 4, PrevLog: at(3, 3), Entries: []protocols.Entry{{ID: at(4, 4)}}, LeaderCommit: 4})
 	if len(e.packets) != 0 || len(s.restored) != 0 || len(s.committed) != 1 || s.commitIndex != 4 {
 		t.Fatalf("before it is durable: sent %v, applied %v, %v", e.packets, s.committed, s)
@@ -117,10 +117,10 @@ func TestStateMachineIsResetWhenTheSnapshotIsDurable(t *testing.T) {
 	}
 	s.pending = s.pending[1:]
 	e.handleOutput(s)
-	if ms := e.sent(1, InstallSnapshotResponse); len(ms) != 1 || !ms[0].Success {
+	if ms := e.sentMessages(1, InstallSnapshotResponse); len(ms) != 1 || !ms[0].Success {
 		t.Errorf("%v", ms)
 	}
-	e.receive(1, 2, chunk(4, at(4, 5), 0, snapshotSize)) // and a second one, on top
+	e.receive(1, 2, chunkMessage(4, at(4, 5), 0, snapshotSize)) // a second snapshot replaces the first
 	e.persist(1)
 	if len(s.restored) != 2 || s.restored[1] != at(4, 5) || len(s.committed) != 2 {
 		t.Errorf("restored %v, applied %v", s.restored, s.committed)

@@ -16,7 +16,7 @@ func TestCommandIsReplicatedCommittedAndLearned(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
 	e.propose(1, 10, 11)
-	if ms := e.sent(1, AppendEntries); len(ms) != 2 || len(ms[0].Entries) != 2 || ms[0].PrevLog != at(1, 1) {
+	if ms := e.sentMessages(1, AppendEntries); len(ms) != 2 || len(ms[0].Entries) != 2 || ms[0].PrevLog != at(1, 1) {
 		t.Fatalf("%v", ms)
 	}
 	e.settle()
@@ -26,27 +26,27 @@ func TestCommandIsReplicatedCommittedAndLearned(t *testing.T) {
 	if n := len(e.at(2).committed); n != 1 {
 		t.Errorf("a follower committed %d entries before it was told", n)
 	}
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.settle()
 	for id := protocols.NodeID(1); id <= 3; id++ {
 		if c := e.at(id).committed; len(c) != 3 || c[1].Command.Value != 10 || c[2].Command.Value != 11 {
 			t.Errorf("server %d committed %v", id, c)
 		}
 	}
-	if got := e.at(2).saw(protocols.CommitAdvanced); len(got) != 2 || got[0].At.Index != 1 || got[1].At.Index != 3 {
+	if got := e.at(2).eventsOf(protocols.CommitAdvanced); len(got) != 2 || got[0].At.Index != 1 || got[1].At.Index != 3 {
 		t.Errorf("%v", got)
 	}
-	if got := e.at(1).saw(protocols.Proposed); len(got) != 2 || got[1].ID.Seq != 11 || got[1].At.Index != 3 {
+	if got := e.at(1).eventsOf(protocols.Proposed); len(got) != 2 || got[1].ID.Seq != 11 || got[1].At.Index != 3 {
 		t.Errorf("%v", got)
 	}
 }
 
-// §5.3: the leader "includes that index in future AppendEntries RPCs (including
-// heartbeats) so that the other servers eventually find out". NoticeEager has one
-// sent for that alone: to each follower, once.
+// §5.3: the leader "includes that index in future AppendEntries RPCs (including heartbeats) so that the other
+// servers eventually find out". With NoticeEager, the leader sends each follower one extra AppendEntries for
+// this purpose.
 func TestFollowersEventuallyFindOutWhatIsCommitted(t *testing.T) {
 	for _, eager := range []bool{false, true} {
-		e := configured(t, 4, func(c *Config) {
+		e := newEnsembleWith(t, 4, func(c *Config) {
 			withLearners(1)(c)
 			if eager {
 				c.CommitNotice = NoticeEager
@@ -59,7 +59,7 @@ func TestFollowersEventuallyFindOutWhatIsCommitted(t *testing.T) {
 			e.persist(id)
 		}
 		e.deliver(to(1))
-		notices := e.sent(1, AppendEntries)
+		notices := e.sentMessages(1, AppendEntries)
 		if want := map[bool]int{false: 0, true: 3}[eager]; len(notices) != want {
 			t.Errorf("eager %t: %v", eager, notices)
 		}
@@ -74,7 +74,7 @@ func TestFollowersEventuallyFindOutWhatIsCommitted(t *testing.T) {
 				t.Errorf("eager %t: %v", eager, s)
 			}
 		}
-		e.beat(1)
+		e.fireHeartbeat(1)
 		e.settle()
 		if s := e.at(4); len(s.committed) != 2 {
 			t.Errorf("eager %t, after a heartbeat: %v", eager, s)
@@ -84,8 +84,8 @@ func TestFollowersEventuallyFindOutWhatIsCommitted(t *testing.T) {
 
 // Every advance of commitIndex causes a notice, also an advance through the leader's own disk. Only
 // responsive followers get the notice. A silent follower relies on heartbeats.
-func TestNoticesGoToThoseThatAnswer(t *testing.T) {
-	e := configured(t, 3, func(c *Config) { c.CommitNotice = NoticeEager })
+func TestCommitNoticesGoToResponsiveFollowers(t *testing.T) {
+	e := newEnsembleWith(t, 3, func(c *Config) { c.CommitNotice = NoticeEager })
 	e.elect(1)
 	e.disconnect(1, 3)
 	e.propose(1, 10)
@@ -115,12 +115,12 @@ func TestLeaderRetriesUntilAllFollowersStoreAllEntries(t *testing.T) {
 	e.at(1).Disconnected(e.now, 3, &e.at(1).out)
 	e.handleOutput(e.at(1))
 	for range 50 {
-		e.beat(1)
+		e.fireHeartbeat(1)
 		e.propose(1, 9)
 		if n := e.deliver(to(2)); n != 2 {
 			t.Fatalf("%d messages to the one that answers", n)
 		}
-		if ms := e.sent(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog.Index != 1 {
+		if ms := e.sentMessages(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog.Index != 1 {
 			t.Fatalf("to the one that does not: %v", ms)
 		}
 		e.drop(to(3))
@@ -129,9 +129,9 @@ func TestLeaderRetriesUntilAllFollowersStoreAllEntries(t *testing.T) {
 	if s := e.at(1); s.commitIndex != 54 {
 		t.Fatalf("%v", s)
 	}
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.settle()
-	if s := e.at(3); s.log.Last().Index != 54 || e.at(1).member(3).matchIndex != 54 {
+	if s := e.at(3); s.log.Last().Index != 54 || e.at(1).progressOf(3).matchIndex != 54 {
 		t.Errorf("%v", s)
 	}
 }
@@ -155,20 +155,20 @@ func TestConsistencyCheckRefusesWhatDoesNotFollow(t *testing.T) {
 		{"another term there, newer", []uint64{1, 3, 3}, at(2, 3), false, at(1, 1)},
 	} {
 		e := newEnsemble(t, 3, c.log)
-		before := e.terms(1)
+		before := e.logTerms(1)
 		e.receive(1, 2, Message{Type: AppendEntries, Term: 9, PrevLog: c.prev})
 		e.persist(1)
-		ms := e.sent(1, AppendEntriesResponse)
+		ms := e.sentMessages(1, AppendEntriesResponse)
 		if len(ms) != 1 || ms[0].Success != c.success || ms[0].Conflict != c.conflict || c.success && ms[0].MatchIndex != c.prev.Index {
 			t.Errorf("%s: %v", c.name, ms)
 		}
-		if e.terms(1) != before {
-			t.Errorf("%s: log %s became %s", c.name, before, e.terms(1))
+		if e.logTerms(1) != before {
+			t.Errorf("%s: log %s became %s", c.name, before, e.logTerms(1))
 		}
 	}
 }
 
-// figure7 is what the seven servers of the figure hold when the one at the top comes to power.
+// figure7 holds the logs of the seven servers in figure 7. The first server is the new leader.
 var figure7 = [][]uint64{
 	{1, 1, 1, 4, 4, 5, 5, 6, 6, 6},
 	{1, 1, 1, 4, 4, 5, 5, 6, 6},          // a
@@ -188,17 +188,17 @@ var figure7 = [][]uint64{
 func TestConflictingEntriesAreOverwrittenWithTheLeaders(t *testing.T) {
 	for _, c := range []struct {
 		backtrack Backtrack
-		refusals  []int // of a to f
+		refusals  []int // number of rejections by each of the followers a to f
 	}{
 		{BacktrackOne, []int{1, 6, 0, 0, 5, 7}},
 		{BacktrackTerm, []int{1, 1, 0, 0, 1, 1}},
 	} {
-		e := configured(t, 7, func(cfg *Config) { cfg.Backtrack = c.backtrack }, figure7...)
+		e := newEnsembleWith(t, 7, func(cfg *Config) { cfg.Backtrack = c.backtrack }, figure7...)
 		e.at(1).disk.Registers[0] = 7
 		e.restart(1)
-		e.timeout(1)
+		e.fireElectionTimer(1)
 		refusals, rounds := make([]int, 6), 0
-		for ; e.at(1).member(7).matchIndex < 11; rounds++ { // f needs the most
+		for ; e.at(1).progressOf(7).matchIndex < 11; rounds++ { // follower f is the last to catch up
 			for id := protocols.NodeID(1); id <= 7; id++ {
 				e.persist(id)
 			}
@@ -212,17 +212,17 @@ func TestConflictingEntriesAreOverwrittenWithTheLeaders(t *testing.T) {
 		if !slices.Equal(refusals, c.refusals) {
 			t.Errorf("backtrack %d: refused %v times, want %v", c.backtrack, refusals, c.refusals)
 		}
-		if want := 2 + 2*(c.refusals[5]+1); rounds != want { // the votes, and a round trip for each refusal and for the success
+		if want := 2 + 2*(c.refusals[5]+1); rounds != want { // one round trip for the votes, each rejection and the success
 			t.Errorf("backtrack %d: %d times the messages of all went one way, want %d", c.backtrack, rounds, want)
 		}
 		for id := protocols.NodeID(1); id <= 7; id++ {
-			if got := e.terms(id); got != "11144556668" {
+			if got := e.logTerms(id); got != "11144556668" {
 				t.Errorf("backtrack %d: server %d: log %s", c.backtrack, id, got)
 			}
 		}
 		cuts := map[protocols.NodeID]protocols.EntryID{4: at(6, 10), 5: at(6, 10), 6: at(4, 5), 7: at(1, 3)}
 		for id := protocols.NodeID(1); id <= 7; id++ {
-			got := e.at(id).saw(protocols.LogTruncated)
+			got := e.at(id).eventsOf(protocols.LogTruncated)
 			if want, ok := cuts[id]; len(got) > 1 || (len(got) == 1) != ok || ok && got[0].At != want {
 				t.Errorf("backtrack %d: server %d truncated %v, want to %v", c.backtrack, id, got, want)
 			}
@@ -230,15 +230,15 @@ func TestConflictingEntriesAreOverwrittenWithTheLeaders(t *testing.T) {
 	}
 }
 
-// §5.3: "The leader handles inconsistencies by forcing the followers' logs to
-// duplicate its own": for any two logs that earlier terms can have left behind, and
-// with at most one rejection for each of those terms, or for each entry of the longer log.
+// §5.3: "The leader handles inconsistencies by forcing the followers' logs to duplicate its own". This works
+// for any two logs that earlier terms can produce. BacktrackTerm needs at most one rejection per term.
+// BacktrackOne needs at most one rejection per entry of the longer log.
 func TestRepairEndsForAnyTwoLogs(t *testing.T) {
 	const terms = 6
 	for seed := range uint64(2000) {
 		rng := rand.New(rand.NewPCG(seed, 3))
 		logs := [][]uint64{nil}
-		for term := range uint64(terms) { // each term's leader goes on behind some part of an earlier log
+		for term := range uint64(terms) { // each term's leader extends a prefix of an earlier log
 			from := logs[rng.IntN(len(logs))]
 			log := slices.Clone(from[:rng.IntN(len(from)+1)])
 			for range rng.IntN(6) {
@@ -260,23 +260,23 @@ func TestRepairEndsForAnyTwoLogs(t *testing.T) {
 		if seed%2 == 1 {
 			backtrack, most = BacktrackOne, max(len(a), len(b))
 		}
-		e := configured(t, 2, func(c *Config) { c.Backtrack = backtrack }, a, b)
+		e := newEnsembleWith(t, 2, func(c *Config) { c.Backtrack = backtrack }, a, b)
 		e.at(1).disk.Registers[0] = terms
 		e.restart(1)
-		e.timeout(1)
+		e.fireElectionTimer(1)
 		refusals := 0
 		for range 100 {
 			e.persist(1)
 			e.persist(2)
-			for _, m := range e.sent(2, AppendEntriesResponse) {
+			for _, m := range e.sentMessages(2, AppendEntriesResponse) {
 				if !m.Success {
 					refusals++
 				}
 			}
 			e.deliver(nil)
 		}
-		if e.terms(1) != e.terms(2) || e.at(1).commitIndex != uint64(len(a)+1) || refusals > most {
-			t.Fatalf("leader %v, follower %v: after %d refusals %s and %s", a, b, refusals, e.terms(1), e.terms(2))
+		if e.logTerms(1) != e.logTerms(2) || e.at(1).commitIndex != uint64(len(a)+1) || refusals > most {
+			t.Fatalf("leader %v, follower %v: after %d refusals %s and %s", a, b, refusals, e.logTerms(1), e.logTerms(2))
 		}
 	}
 }
@@ -292,7 +292,7 @@ func TestLateRefusalsCauseNoRepair(t *testing.T) {
 		e.propose(1, 20+v)
 	}
 	e.deliver(nil)
-	late := e.sent(2, AppendEntriesResponse)
+	late := e.sentMessages(2, AppendEntriesResponse)
 	e.settle()
 	e.propose(1, 30)
 	for _, m := range late {
@@ -301,51 +301,51 @@ func TestLateRefusalsCauseNoRepair(t *testing.T) {
 		}
 		e.receive(1, 2, m)
 	}
-	if p := e.at(1).member(2); p.probing || len(e.packets) != 1 {
+	if p := e.at(1).progressOf(2); p.probing || len(e.packets) != 1 {
 		t.Errorf("%+v, under way %v", p, e.packets)
 	}
 }
 
-// With BacktrackOne as well, a gap behind a place that is known to agree takes one step.
+// If the leader knows an index at which the logs agree, it returns there in one step, even with BacktrackOne.
 func TestRepairGoesToWhereTheLogsAreKnownToAgree(t *testing.T) {
-	e := configured(t, 2, func(c *Config) { c.Backtrack = BacktrackOne })
+	e := newEnsembleWith(t, 2, func(c *Config) { c.Backtrack = BacktrackOne })
 	e.elect(1)
 	for v := range uint64(9) {
 		e.propose(1, v)
 	}
 	e.drop(all)
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.deliver(nil)
 	e.deliver(nil)
-	if ms := e.sent(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog != at(1, 1) || len(ms[0].Entries) != 9 {
+	if ms := e.sentMessages(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog != at(1, 1) || len(ms[0].Entries) != 9 {
 		t.Errorf("%v", ms)
 	}
 }
 
-// §5.3, figure 2: "If an existing entry conflicts with a new one (same index
-// but different terms), delete the existing entry and all that follow it": only
-// then. An AppendEntries that comes late shows less than the follower has.
+// §5.3, figure 2: "If an existing entry conflicts with a new one (same index but different terms), delete the
+// existing entry and all that follow it". Without a conflict, the follower deletes nothing. A late
+// AppendEntries may end before the follower's log does.
 func TestStaleAppendEntriesDoesNotTruncate(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
 	e.propose(1, 10)
-	old := e.sent(1, AppendEntries)[0]
+	old := e.sentMessages(1, AppendEntries)[0]
 	e.settle()
 	e.propose(1, 11)
 	e.settle()
 	for _, m := range []Message{old, {Type: AppendEntries, Term: 1, PrevLog: old.PrevLog}} {
 		e.receive(2, 1, m)
-		if got := e.terms(2); got != "111" {
+		if got := e.logTerms(2); got != "111" {
 			t.Fatalf("after %v the log is %s", m, got)
 		}
-		if ev := e.at(2).saw(protocols.LogTruncated); len(ev) != 0 {
+		if ev := e.at(2).eventsOf(protocols.LogTruncated); len(ev) != 0 {
 			t.Fatalf("%v", ev)
 		}
 	}
 }
 
-// Figure 2: "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit,
-// index of last new entry)": what lies behind that may not be the leader's.
+// Figure 2: "If leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)".
+// The follower's later entries may differ from the leader's.
 func TestFollowerCommitsOnlyWhatItKnowsToAgree(t *testing.T) {
 	e := newEnsemble(t, 3, []uint64{1, 1, 1})
 	e.receive(1, 2, Message{Type: AppendEntries, Term: 2, PrevLog: at(1, 1), LeaderCommit: 3})

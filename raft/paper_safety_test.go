@@ -22,29 +22,29 @@ func TestElectionRestriction(t *testing.T) {
 		{[]uint64{1}, at(0, 0), false},
 		{[]uint64{1, 2}, at(2, 2), true},
 		{[]uint64{1, 2}, at(2, 3), true},
-		{[]uint64{1, 2, 2}, at(2, 2), false},   // same term: the longer
-		{[]uint64{1, 1, 1, 1}, at(2, 2), true}, // the later term
+		{[]uint64{1, 2, 2}, at(2, 2), false},   // with equal terms, the longer log wins
+		{[]uint64{1, 1, 1, 1}, at(2, 2), true}, // the later term wins
 		{[]uint64{1, 3}, at(2, 9), false},
 	} {
 		for _, typ := range []MessageType{RequestVote, PreVote} {
 			e := newEnsemble(t, 3, c.log)
 			e.receive(1, 2, Message{Type: typ, Term: 9, LastLog: c.last})
 			e.persist(1)
-			if ms := e.sent(1, typ+1); len(ms) != 1 || ms[0].VoteGranted != c.want {
+			if ms := e.sentMessages(1, typ+1); len(ms) != 1 || ms[0].VoteGranted != c.want {
 				t.Errorf("log %v, candidate %v: %v", c.log, c.last, ms)
 			}
 		}
 	}
 }
 
-// figure8 is the figure's (c): S1 leads term 4 again and its entry of term 2 is
-// on a majority; S5 holds one of term 3 in the same place.
-func figure8(t *testing.T) *ensemble {
+// newFigure8 builds situation (c) of figure 8. S1 is leader again in term 4, and its entry of term 2 is on a
+// majority. S5 has an entry of term 3 at the same index.
+func newFigure8(t *testing.T) *ensemble {
 	e := newEnsemble(t, 5, []uint64{1, 2}, []uint64{1, 2}, []uint64{1}, []uint64{1}, []uint64{1, 3})
 	e.at(1).disk.Registers[0] = 3
 	e.restart(1)
 	e.crash(5, 0)
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	e.persist(1)
 	e.deliver(nil)
 	for id := protocols.NodeID(2); id <= 4; id++ {
@@ -60,7 +60,7 @@ func figure8(t *testing.T) *ensemble {
 	e.receive(2, 1, Message{Type: AppendEntries, Term: 4, PrevLog: second.ID})
 	e.persist(2)
 	e.persist(3)
-	if n := e.deliver(nil); n != 2 || e.at(1).member(2).matchIndex != 2 || e.at(1).member(3).matchIndex != 2 {
+	if n := e.deliver(nil); n != 2 || e.at(1).progressOf(2).matchIndex != 2 || e.at(1).progressOf(3).matchIndex != 2 {
 		t.Fatalf("%d answers; %+v", n, e.at(1).members)
 	}
 	return e
@@ -70,7 +70,7 @@ func figure8(t *testing.T) *ensemble {
 // servers, yet can still be overwritten by a future leader": so "Raft never
 // commits log entries from previous terms by counting replicas".
 func TestEarlierTermsAreNotCommittedByCountingReplicas(t *testing.T) {
-	e := figure8(t)
+	e := newFigure8(t)
 	if s := e.at(1); s.commitIndex != 0 || len(s.committed) != 0 {
 		t.Fatalf("committed by counting: %v", s)
 	}
@@ -80,7 +80,7 @@ func TestEarlierTermsAreNotCommittedByCountingReplicas(t *testing.T) {
 	e.restart(5)
 	e.elect(5)
 	for id := protocols.NodeID(2); id <= 5; id++ {
-		if got := e.terms(id); got != "135" {
+		if got := e.logTerms(id); got != "135" {
 			t.Errorf("server %d: log %s", id, got)
 		}
 	}
@@ -89,29 +89,29 @@ func TestEarlierTermsAreNotCommittedByCountingReplicas(t *testing.T) {
 // §5.4.2, figure 8 (e): "once an entry from the current term has been committed
 // in this way, then all prior entries are committed indirectly"; S5 cannot win.
 func TestEarlierTermsAreCommittedIndirectly(t *testing.T) {
-	e := figure8(t)
-	e.beat(1)
+	e := newFigure8(t)
+	e.fireHeartbeat(1)
 	e.settle()
 	s := e.at(1)
 	if s.commitIndex != 3 || len(s.committed) != 3 {
 		t.Fatalf("%v, committed %v", s, s.committed)
 	}
-	if ev := s.saw(protocols.Activated); len(ev) != 1 || ev[0].Epoch != 4 {
+	if ev := s.eventsOf(protocols.Activated); len(ev) != 1 || ev[0].Epoch != 4 {
 		t.Errorf("%v", ev)
 	}
 	e.restart(5)
-	e.timeout(5)
+	e.fireElectionTimer(5)
 	e.settle()
-	e.timeout(5)
+	e.fireElectionTimer(5)
 	e.settle()
 	if s := e.at(5); s.role == protocols.Leader {
 		t.Errorf("elected without a committed entry: %v", s)
 	}
 }
 
-// §5.5: "Raft handles these failures by retrying indefinitely; if the crashed server
-// restarts, then the RPC will complete successfully." It may have lost what its disk
-// had not done, and lies behind where the leader took it to be.
+// §5.5: "Raft handles these failures by retrying indefinitely; if the crashed server restarts, then the RPC
+// will complete successfully." The crash may lose writes that were not yet durable. The follower's log is
+// then shorter than the leader expects.
 func TestRestartedFollowerGetsWhatItMisses(t *testing.T) {
 	for kept := range 4 {
 		e := newEnsemble(t, 3)
@@ -124,9 +124,9 @@ func TestRestartedFollowerGetsWhatItMisses(t *testing.T) {
 		e.settle()
 		e.restart(3)
 		e.disconnect(1, 3)
-		e.beat(1)
+		e.fireHeartbeat(1)
 		e.settle()
-		if got := e.terms(3); got != "1111" || e.at(1).member(3).matchIndex != 4 {
+		if got := e.logTerms(3); got != "1111" || e.at(1).progressOf(3).matchIndex != 4 {
 			t.Errorf("%d of three writes were done: log %s", kept, got)
 		}
 	}
@@ -141,13 +141,13 @@ func TestRPCsRepeatedAndOutOfOrderCauseNoHarm(t *testing.T) {
 	restored, commits := 0, 0
 	for seed := range uint64(seeds) {
 		rng := rand.New(rand.NewPCG(seed, 5))
-		e := configured(t, 5, func(c *Config) {
+		e := newEnsembleWith(t, 5, func(c *Config) {
 			withLearners(int(seed % 3))(c)
 			c.PreVote, c.CheckQuorum = seed%2 == 0, seed%4 < 2
 			c.Trailing, c.ChunkSize, c.Window = seed%5, 30, 1+int(seed%3)
 			c.Backtrack = Backtrack(seed / 2 % 2)
 		})
-		l := &ledger{seed: seed, leaders: map[uint64]protocols.NodeID{}}
+		l := &safetyChecker{seed: seed, leaders: map[uint64]protocols.NodeID{}}
 		var old []packet
 		deliver := func() {
 			again := slices.Clone(e.packets)
@@ -166,7 +166,7 @@ func TestRPCsRepeatedAndOutOfOrderCauseNoHarm(t *testing.T) {
 			}
 			e.deliver(nil)
 		}
-		away := protocols.None // nothing reaches it for a while, so that it comes to need a snapshot
+		away := protocols.None // this server receives nothing for a while, so it needs a snapshot
 		for i := range uint64(500) {
 			id := protocols.NodeID(1 + rng.IntN(5))
 			for _, s := range e.servers {
@@ -180,7 +180,7 @@ func TestRPCsRepeatedAndOutOfOrderCauseNoHarm(t *testing.T) {
 				e.crash(id, rng.IntN(len(s.pending)+1))
 				e.restart(id)
 			case k < 4 && s.canVote && !leads:
-				e.timeout(id)
+				e.fireElectionTimer(id)
 			case k < 6:
 				away = protocols.NodeID(rng.IntN(6))
 			case k < 10:
@@ -188,7 +188,7 @@ func TestRPCsRepeatedAndOutOfOrderCauseNoHarm(t *testing.T) {
 			case k < 12 && leads:
 				e.transfer(id, protocols.NodeID(1+rng.IntN(5)))
 			case k < 30 && leads:
-				e.beat(id)
+				e.fireHeartbeat(id)
 			case k < 70 && leads:
 				e.propose(id, i)
 			case k < 120:
@@ -212,7 +212,7 @@ func TestRPCsRepeatedAndOutOfOrderCauseNoHarm(t *testing.T) {
 		}
 	}
 	for typ, n := range seen {
-		if sizes[typ] > 0 && n < 50 {
+		if fixedSizes[typ] > 0 && n < 50 {
 			t.Errorf("only %d of %v: the runs prove little", n, MessageType(typ))
 		}
 	}
@@ -241,7 +241,7 @@ func TestCommitIndexAdvancesAgainAfterAllHaveRestarted(t *testing.T) {
 		}
 	}
 	e.elect(2)
-	e.beat(2)
+	e.fireHeartbeat(2)
 	e.settle()
 	for _, s := range e.servers {
 		if s.commitIndex != 3 || len(s.committed) != 3 {

@@ -6,19 +6,19 @@ import (
 	"raftzab/protocols"
 )
 
-// inChunks cuts the snapshots here into three, of 40, 40 and 20 bytes, and keeps no
-// entries below them.
-func inChunks(c *Config) { c.ChunkSize, c.Trailing = 40, 0 }
+// withSmallChunks splits each snapshot into three chunks of 40, 40 and 20 bytes. It also makes the log keep
+// no entries from before the snapshot.
+func withSmallChunks(c *Config) { c.ChunkSize, c.Trailing = 40, 0 }
 
-// chunk is an InstallSnapshot of a part of the snapshot at id.
-func chunk(term uint64, id protocols.EntryID, offset, length uint64) Message {
+// chunkMessage returns an InstallSnapshot message with a part of the snapshot at id.
+func chunkMessage(term uint64, id protocols.EntryID, offset, length uint64) Message {
 	return Message{Type: InstallSnapshot, Term: term, Snapshot: protocols.Chunk{At: id, Offset: offset, Length: length}, Done: offset+length == snapshotSize}
 }
 
-// lagging returns an ensemble in which server 3 lacks entries that the leader, server 1, has compacted. The
-// leader has noticed this, and its first chunk is in flight. The leader's log holds 1.6.
-func lagging(t *testing.T, edit func(*Config)) *ensemble {
-	e := configured(t, 3, func(c *Config) { inChunks(c); edit(c) })
+// newLaggingEnsemble returns an ensemble in which server 3 lacks entries that the leader, server 1, has
+// compacted. The leader's first snapshot chunk is in flight. The leader's log holds only the entry 1.6.
+func newLaggingEnsemble(t *testing.T, edit func(*Config)) *ensemble {
+	e := newEnsembleWith(t, 3, func(c *Config) { withSmallChunks(c); edit(c) })
 	e.elect(1)
 	for v := range uint64(4) {
 		e.propose(1, v)
@@ -31,26 +31,26 @@ func lagging(t *testing.T, edit func(*Config)) *ensemble {
 	e.drop(to(3))
 	e.settle()
 	e.disconnect(1, 3)
-	e.beat(1)
+	e.fireHeartbeat(1)
 	for range 2 {
 		e.deliver(between(1, 2))
-		e.deliver(between(1, 3)) // the heartbeat, that asks nothing of the log
+		e.deliver(between(1, 3)) // this heartbeat does not test the follower's log
 	}
-	if ms := e.sent(1, InstallSnapshot); len(ms) != 1 || len(e.packets) != 1 || ms[0].Snapshot.At != at(1, 5) {
+	if ms := e.sentMessages(1, InstallSnapshot); len(ms) != 1 || len(e.packets) != 1 || ms[0].Snapshot.At != at(1, 5) {
 		t.Fatalf("under way: %v", e.packets)
 	}
 	return e
 }
 
-// unchanged is an option for configured that keeps the defaults.
-func unchanged(*Config) {}
+// withDefaults is an option for newEnsembleWith that keeps the defaults.
+func withDefaults(*Config) {}
 
-// §7: "Each server takes snapshots independently, covering just the committed entries
-// in its log." "Once a server completes writing a snapshot, it may delete all log
-// entries up through the last included index, as well as any prior snapshot." The log
-// begins behind it with the next write, and recovery starts from it.
+// §7: "Each server takes snapshots independently, covering just the committed entries in its log." "Once a
+// server completes writing a snapshot, it may delete all log entries up through the last included index, as
+// well as any prior snapshot." The next write removes these entries from the disk. Recovery then starts from
+// the snapshot.
 func TestSnapshotReplacesThePrefixOfTheLog(t *testing.T) {
-	e := configured(t, 3, inChunks)
+	e := newEnsembleWith(t, 3, withSmallChunks)
 	e.elect(1)
 	e.propose(1, 10, 11)
 	e.settle()
@@ -70,7 +70,7 @@ func TestSnapshotReplacesThePrefixOfTheLog(t *testing.T) {
 	e.crash(1, 0)
 	e.drop(all)
 	e.restart(1)
-	if s := e.at(1); s.snapshot.At != at(1, 4) || s.commitIndex != 4 || s.delivered != 4 || e.terms(1) != "1" || len(s.committed) != 0 {
+	if s := e.at(1); s.snapshot.At != at(1, 4) || s.commitIndex != 4 || s.delivered != 4 || e.logTerms(1) != "1" || len(s.committed) != 0 {
 		t.Fatalf("%v", s)
 	}
 	e.elect(1)
@@ -82,7 +82,7 @@ func TestSnapshotReplacesThePrefixOfTheLog(t *testing.T) {
 // Unlike in the paper, the log keeps some entries from before the snapshot. An older or repeated snapshot
 // discards no further entries.
 func TestLogKeepsATailBelowTheSnapshot(t *testing.T) {
-	e := configured(t, 3, func(c *Config) { c.Trailing = 3 })
+	e := newEnsembleWith(t, 3, func(c *Config) { c.Trailing = 3 })
 	e.elect(1)
 	s := e.at(1)
 	for _, c := range []struct{ proposals, base uint64 }{{1, 0}, {1, 0}, {1, 1}, {5, 6}} {
@@ -130,11 +130,11 @@ func TestConsistencyCheckAtTheBoundaryOfTheSnapshot(t *testing.T) {
 		{"a conflict behind", at(1, 3), entries(2, 4, 5), true, 5, "22"},
 		{"too far", at(1, 6), nil, false, 0, "1"},
 	} {
-		e := configured(t, 3, inChunks)
+		e := newEnsembleWith(t, 3, withSmallChunks)
 		e.elect(2)
 		e.propose(2, 10, 11)
 		e.settle()
-		e.beat(2)
+		e.fireHeartbeat(2)
 		e.settle()
 		e.compact(1)
 		e.propose(2, 12) // entry 4 is not committed
@@ -143,9 +143,9 @@ func TestConsistencyCheckAtTheBoundaryOfTheSnapshot(t *testing.T) {
 		e.drop(all)
 		e.receive(1, 2, Message{Type: AppendEntries, Term: 1, PrevLog: c.prev, Entries: c.entries})
 		e.persist(1)
-		ms := e.sent(1, AppendEntriesResponse)
-		if len(ms) != 1 || ms[0].Success != c.success || ms[0].MatchIndex != c.match || e.terms(1) != c.log {
-			t.Errorf("%s: %v, log %s", c.name, ms, e.terms(1))
+		ms := e.sentMessages(1, AppendEntriesResponse)
+		if len(ms) != 1 || ms[0].Success != c.success || ms[0].MatchIndex != c.match || e.logTerms(1) != c.log {
+			t.Errorf("%s: %v, log %s", c.name, ms, e.logTerms(1))
 		}
 	}
 }
@@ -154,7 +154,7 @@ func TestConsistencyCheckAtTheBoundaryOfTheSnapshot(t *testing.T) {
 // entry that it needs to send to a follower", and only then.
 func TestLeaderSendsASnapshotOnlyWhereTheLogNoLongerReaches(t *testing.T) {
 	for missed := range 6 {
-		e := configured(t, 3, func(c *Config) { c.Trailing = 2 })
+		e := newEnsembleWith(t, 3, func(c *Config) { c.Trailing = 2 })
 		e.elect(1)
 		for i := range 6 {
 			e.propose(1, 10)
@@ -167,27 +167,27 @@ func TestLeaderSendsASnapshotOnlyWhereTheLogNoLongerReaches(t *testing.T) {
 		e.compact(1) // entries 6 and 7 are kept
 		e.disconnect(1, 3)
 		sent := 0
-		e.beat(1)
+		e.fireHeartbeat(1)
 		for range 6 {
-			sent += len(e.sent(1, InstallSnapshot))
+			sent += len(e.sentMessages(1, InstallSnapshot))
 			e.deliver(nil)
 			e.persist(3)
 		}
 		if want := map[bool]int{true: 1}[missed > 2]; sent != want {
 			t.Errorf("%d of 7 entries missed, 2 kept: %d snapshots sent", missed, sent)
 		}
-		if s := e.at(3); s.log.Last() != at(1, 7) || e.at(1).member(3).matchIndex != 7 {
+		if s := e.at(3); s.log.Last() != at(1, 7) || e.at(1).progressOf(3).matchIndex != 7 {
 			t.Errorf("%d missed: %v", missed, s)
 		}
 	}
 }
 
-// The same where a new leader has to find out what the follower has: it goes back as far
-// as its log reaches, and then sends the snapshot.
+// A new leader does not know which entries a follower has. It searches back to the start of its own log, and
+// then sends the snapshot.
 func TestNewLeaderFindsThatOnlyASnapshotHelps(t *testing.T) {
 	for _, b := range []Backtrack{BacktrackTerm, BacktrackOne} {
 		for _, log := range [][]uint64{nil, {1, 1}, {1, 1, 1, 2, 2, 2}} {
-			e := configured(t, 3, func(c *Config) { c.Trailing, c.Backtrack = 2, b }, []uint64{1, 1, 1, 1, 1, 3, 3}, []uint64{1, 1, 1, 1, 1, 3, 3}, log)
+			e := newEnsembleWith(t, 3, func(c *Config) { c.Trailing, c.Backtrack = 2, b }, []uint64{1, 1, 1, 1, 1, 3, 3}, []uint64{1, 1, 1, 1, 1, 3, 3}, log)
 			e.crash(3, 0)
 			e.elect(1)
 			e.compact(1)
@@ -198,9 +198,9 @@ func TestNewLeaderFindsThatOnlyASnapshotHelps(t *testing.T) {
 				t.Fatalf("%v", s)
 			}
 			e.restart(3)
-			s.member(3).reset(s.log.Last().Index) // what a new leader assumes
+			s.progressOf(3).reset(s.log.Last().Index) // reset the progress, as a new leader does
 			for range 2 {
-				e.beat(1)
+				e.fireHeartbeat(1)
 				e.settle()
 			}
 			if f := e.at(3); len(f.restored) != 1 || f.restored[0] != at(4, 8) || f.log.Last() != at(4, 9) || f.commitIndex != 9 {
@@ -218,7 +218,7 @@ func TestFollowerThatWasAwayIsSentWhatItLacks(t *testing.T) {
 		log = append(log, 1)
 	}
 	for _, trailing := range []uint64{1000, 4} {
-		e := configured(t, 3, func(c *Config) { c.Trailing, c.MaxEntries = trailing, 4 }, log, log, log[:19])
+		e := newEnsembleWith(t, 3, func(c *Config) { c.Trailing, c.MaxEntries = trailing, 4 }, log, log, log[:19])
 		e.crash(3, 0)
 		e.elect(1)
 		e.disconnect(1, 3)
@@ -226,7 +226,7 @@ func TestFollowerThatWasAwayIsSentWhatItLacks(t *testing.T) {
 		e.settle()
 		e.compact(1)
 		e.restart(3)
-		e.beat(1)
+		e.fireHeartbeat(1)
 		entries := 0
 		for range 10 {
 			for _, l := range e.packets {

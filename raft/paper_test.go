@@ -6,9 +6,8 @@ import (
 	"raftzab/protocols"
 )
 
-// The tests in files called paper go through the two texts in their order: each is
-// named after a sentence that it quotes, or after what this package does in its
-// place.
+// The files paper*_test.go follow the Raft paper and the dissertation, section by section. Most tests quote
+// the sentence that they check.
 //
 //	paper_test.go               §5.1 terms, §5.2 leader election
 //	paper_replication_test.go   §5.3 log replication
@@ -19,17 +18,16 @@ import (
 //	paper_transfer_test.go      dissertation 3.10
 //	paper_extensions_test.go    dissertation 4.2.1, 4.2.3, 9.6, 10.2.2
 //
-// What concerns the disk (figure 2: "updated on stable storage before responding to
-// RPCs"; dissertation 10.2.1) is in contract_test.go, since it is the contract's law
-// as well; sessions (6.3) are in bench/kv and in testdata/exactly-once.txt.
+// The tests of durability (figure 2, dissertation 10.2.1) are in contract_test.go. The tests of sessions
+// (6.3) are in bench/kv and in testdata/exactly-once.txt.
 
 // §5.1: "Current terms are exchanged whenever servers communicate; if one server's current term is smaller
 // than the other's, then it updates its current term to the larger value." A PreVote is the exception: it
 // never changes the receiver's term (dissertation 9.6).
 func TestSmallerTermIsUpdatedToTheLargerValue(t *testing.T) {
 	for typ := RequestVote; typ < messageTypes; typ++ {
-		if sizes[typ] == 0 {
-			continue // a kind, not a type
+		if fixedSizes[typ] == 0 {
+			continue // this number is reserved and is not a message type
 		}
 		e := newEnsemble(t, 3, []uint64{5})
 		s := e.at(1)
@@ -55,7 +53,7 @@ func TestOutdatedLeaderRevertsToFollower(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
 	for range 10 {
-		e.beat(1)
+		e.fireHeartbeat(1)
 	}
 	e.receive(1, 2, Message{Type: AppendEntriesResponse, Term: 7})
 	s := e.at(1)
@@ -71,8 +69,8 @@ func TestOutdatedLeaderRevertsToFollower(t *testing.T) {
 	}
 }
 
-// §5.1: "If a server receives a request with a stale term number, it rejects
-// the request", and with its own term, so that the sender learns it.
+// §5.1: "If a server receives a request with a stale term number, it rejects the request". The rejection
+// carries the current term, so that the sender learns this term.
 func TestStaleRequestsAreRejectedWithTheCurrentTerm(t *testing.T) {
 	e := newEnsemble(t, 3, []uint64{5})
 	before := e.at(1).electionAt
@@ -94,15 +92,15 @@ func TestStaleRequestsAreRejectedWithTheCurrentTerm(t *testing.T) {
 // §5.2: "Leaders send periodic heartbeats (AppendEntries RPCs that carry no log
 // entries) to all followers in order to maintain their authority."
 func TestLeaderSendsPeriodicHeartbeats(t *testing.T) {
-	e := configured(t, 4, withLearners(1))
+	e := newEnsembleWith(t, 4, withLearners(1))
 	e.elect(1)
 	s := e.at(1)
 	for range 3 {
 		if s.heartbeatAt != e.now+s.cfg.Heartbeat {
 			t.Fatalf("now is %d, the next heartbeat at %d", e.now, s.heartbeatAt)
 		}
-		e.beat(1)
-		ms := e.sent(1, AppendEntries)
+		e.fireHeartbeat(1)
+		ms := e.sentMessages(1, AppendEntries)
 		if len(ms) != 3 || len(ms[0].Entries)+len(ms[1].Entries)+len(ms[2].Entries) != 0 {
 			t.Fatalf("%v", ms)
 		}
@@ -116,9 +114,8 @@ func TestLeaderSendsPeriodicHeartbeats(t *testing.T) {
 	}
 }
 
-// §5.2: "When servers start up, they begin as followers", and stand when they
-// hear nothing "over a period of time called the election timeout", drawn anew
-// each time.
+// §5.2: "When servers start up, they begin as followers". They start an election if they receive nothing
+// "over a period of time called the election timeout". Each timeout is a new random value.
 func TestElectionTimeoutsAreDrawnAnewFromTheInterval(t *testing.T) {
 	e := newEnsemble(t, 3)
 	s := e.at(1)
@@ -136,7 +133,7 @@ func TestElectionTimeoutsAreDrawnAnewFromTheInterval(t *testing.T) {
 			t.Fatalf("timeout of %d ns", timeout)
 		}
 		drawn[timeout] = true
-		e.timeout(1)
+		e.fireElectionTimer(1)
 		e.persist(1)
 	}
 	if len(drawn) < 190 {
@@ -144,18 +141,18 @@ func TestElectionTimeoutsAreDrawnAnewFromTheInterval(t *testing.T) {
 	}
 }
 
-// §5.2: "To begin an election, a follower increments its current term and
-// transitions to candidate state. It then votes for itself and issues
-// RequestVote RPCs in parallel to each of the other servers": once.
+// §5.2: "To begin an election, a follower increments its current term and transitions to candidate state. It
+// then votes for itself and issues RequestVote RPCs in parallel to each of the other servers". The candidate
+// sends these requests only once per term.
 func TestCandidateVotesForItselfAndAsksTheOthers(t *testing.T) {
 	e := newEnsemble(t, 3, []uint64{1, 2})
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	e.persist(1)
 	s := e.at(1)
 	if s.role != protocols.Candidate || s.currentTerm != 3 || s.disk.Registers != (protocols.Registers{3, 1}) {
 		t.Errorf("%v, disk %v", s, s.disk.Registers)
 	}
-	asked := e.sent(1, RequestVote)
+	asked := e.sentMessages(1, RequestVote)
 	if len(asked) != 2 || asked[0].Term != 3 || asked[0].LastLog != at(2, 2) || asked[0].Transfer {
 		t.Errorf("%v", asked)
 	}
@@ -165,24 +162,24 @@ func TestCandidateVotesForItselfAndAsksTheOthers(t *testing.T) {
 		t.Errorf("asks again within the term: %v", e.packets)
 	}
 	for _, k := range []protocols.EventKind{protocols.RoleChanged, protocols.RoundBegan, protocols.VoteCast} {
-		if got := s.saw(k); len(got) != 1 || got[0].Epoch != 3 {
+		if got := s.eventsOf(k); len(got) != 1 || got[0].Epoch != 3 {
 			t.Errorf("%v: %v", k, got)
 		}
 	}
 }
 
-// §5.2: "Each candidate restarts its randomized election timeout at the start of an
-// election", from a range of its own if one is given ("Raft Refloated", 4.1). A
-// follower never waits so short a time: leases rest on that.
+// §5.2: "Each candidate restarts its randomized election timeout at the start of an election". Candidates may
+// have a separate range of timeouts ("Raft Refloated", 4.1). Followers never use this range, because leases
+// depend on the normal minimum timeout.
 func TestCandidateRestartsItsTimeoutAtTheStartOfAnElection(t *testing.T) {
 	for _, prevote := range []bool{false, true} {
-		e := configured(t, 3, func(c *Config) {
+		e := newEnsembleWith(t, 3, func(c *Config) {
 			c.PreVote, c.CandidateTimeout = prevote, Timeout{Min: 20 * millisecond, Max: 30 * millisecond}
 		})
 		s := e.at(1)
 		for range 50 {
 			for range 2 {
-				e.timeout(1)
+				e.fireElectionTimer(1)
 				e.persist(1)
 				if waits := s.electionAt - e.now; s.role != protocols.Candidate || waits < 20*millisecond || waits >= 30*millisecond {
 					t.Fatalf("after %d ns: %v", waits, s)
@@ -196,32 +193,32 @@ func TestCandidateRestartsItsTimeoutAtTheStartOfAnElection(t *testing.T) {
 	}
 }
 
-// §5.2: "A candidate wins an election if it receives votes from a majority of
-// the servers in the full cluster for the same term." Each counts once.
+// §5.2: "A candidate wins an election if it receives votes from a majority of the servers in the full cluster
+// for the same term." Each server's vote counts once.
 func TestMajorityOfTheFullClusterWins(t *testing.T) {
 	vote := Message{Type: RequestVoteResponse, Term: 1, VoteGranted: true}
 	e := newEnsemble(t, 5)
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	e.persist(1)
 	e.receive(1, 2, vote)
 	e.receive(1, 2, vote)
 	e.receive(1, 3, Message{Type: RequestVoteResponse, Term: 1})
-	e.receive(1, 9, vote) // no member
+	e.receive(1, 9, vote) // server 9 is not a member
 	if s := e.at(1); s.role != protocols.Candidate {
 		t.Fatalf("two votes of five: %v", s)
 	}
 	e.receive(1, 4, vote)
-	if s := e.at(1); s.role != protocols.Leader || s.leader != 1 || len(s.saw(protocols.Elected)) != 1 {
+	if s := e.at(1); s.role != protocols.Leader || s.leader != 1 || len(s.eventsOf(protocols.Elected)) != 1 {
 		t.Errorf("three votes of five: %v", s)
 	}
 }
 
-// §5.2, "for the same term": what was said in an older election does not count.
+// §5.2: the votes must be "for the same term". Votes from an older election do not count.
 func TestVotesOfAnOlderTermDoNotCount(t *testing.T) {
 	e := newEnsemble(t, 3)
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	e.persist(1)
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	e.persist(1)
 	e.receive(1, 2, Message{Type: RequestVoteResponse, Term: 1, VoteGranted: true})
 	if s := e.at(1); s.role != protocols.Candidate || s.currentTerm != 2 {
@@ -229,15 +226,15 @@ func TestVotesOfAnOlderTermDoNotCount(t *testing.T) {
 	}
 }
 
-// §5.2: "Each server will vote for at most one candidate in a given term, on a
-// first-come-first-served basis": also across a restart.
+// §5.2: "Each server will vote for at most one candidate in a given term, on a first-come-first-served
+// basis". The rule also holds across a restart.
 func TestVotesForOneCandidateATermAcrossRestart(t *testing.T) {
 	e := newEnsemble(t, 3)
 	ask := func(from protocols.NodeID) bool {
 		e.drop(all)
 		e.receive(1, from, Message{Type: RequestVote, Term: 4})
 		e.persist(1)
-		answers := e.sent(1, RequestVoteResponse)
+		answers := e.sentMessages(1, RequestVoteResponse)
 		if len(answers) != 1 || answers[0].Term != 4 {
 			t.Fatalf("answers %v", answers)
 		}
@@ -246,7 +243,7 @@ func TestVotesForOneCandidateATermAcrossRestart(t *testing.T) {
 	if !ask(2) || ask(3) || !ask(2) {
 		t.Error("the first to come is not served, or not alone")
 	}
-	if s := e.at(1); len(s.saw(protocols.VoteCast)) != 1 || len(s.saw(protocols.VoteRefused)) != 1 {
+	if s := e.at(1); len(s.eventsOf(protocols.VoteCast)) != 1 || len(s.eventsOf(protocols.VoteRefused)) != 1 {
 		t.Errorf("events %v", s.events)
 	}
 	e.crash(1, 0)
@@ -256,9 +253,8 @@ func TestVotesForOneCandidateATermAcrossRestart(t *testing.T) {
 	}
 }
 
-// §5.2, figure 2: "If election timeout elapses without receiving AppendEntries
-// RPC from current leader or granting vote to candidate": only these two start
-// the timer again.
+// §5.2, figure 2: "If election timeout elapses without receiving AppendEntries RPC from current leader or
+// granting vote to candidate". Only these two events reset the timer.
 func TestOnlyGrantedVotesAndTheLeaderResetTheElectionTimer(t *testing.T) {
 	e := newEnsemble(t, 3, []uint64{1, 1})
 	s := e.at(1)
@@ -289,7 +285,7 @@ func TestOnlyGrantedVotesAndTheLeaderResetTheElectionTimer(t *testing.T) {
 // legitimate and returns to follower state."
 func TestCandidateRecognisesTheLeaderOfItsTerm(t *testing.T) {
 	e := newEnsemble(t, 3)
-	e.timeout(1)
+	e.fireElectionTimer(1)
 	e.persist(1)
 	e.receive(1, 2, Message{Type: AppendEntries, Term: 1})
 	if s := e.at(1); s.role != protocols.Follower || s.leader != 2 || s.votedFor != 1 {
@@ -302,7 +298,7 @@ func TestCandidateRecognisesTheLeaderOfItsTerm(t *testing.T) {
 func TestCandidateRejectsTheLeaderOfAnOlderTerm(t *testing.T) {
 	for _, typ := range []MessageType{AppendEntries, InstallSnapshot} {
 		e := newEnsemble(t, 3, []uint64{1})
-		e.timeout(1)
+		e.fireElectionTimer(1)
 		e.persist(1)
 		e.drop(all)
 		before := e.at(1).electionAt
@@ -310,7 +306,7 @@ func TestCandidateRejectsTheLeaderOfAnOlderTerm(t *testing.T) {
 		if s := e.at(1); s.role != protocols.Candidate || s.currentTerm != 2 || s.leader != protocols.None || s.electionAt != before {
 			t.Errorf("%v: %v", typ, s)
 		}
-		if ms := e.sent(1, typ+1); len(ms) != 1 || ms[0].Success || ms[0].Term != 2 {
+		if ms := e.sentMessages(1, typ+1); len(ms) != 1 || ms[0].Success || ms[0].Term != 2 {
 			t.Errorf("%v: %v", typ, ms)
 		}
 	}
@@ -321,8 +317,8 @@ func TestCandidateRejectsTheLeaderOfAnOlderTerm(t *testing.T) {
 // candidate will time out and start a new election by incrementing its term".
 func TestSplitVoteEndsInANewElection(t *testing.T) {
 	e := newEnsemble(t, 4)
-	e.timeout(1)
-	e.timeout(2)
+	e.fireElectionTimer(1)
+	e.fireElectionTimer(2)
 	e.persist(1)
 	e.persist(2)
 	e.drop(func(l packet) bool { return l.from == 1 && l.to == 4 || l.from == 2 && l.to == 3 })

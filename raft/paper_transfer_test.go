@@ -7,9 +7,9 @@ import (
 )
 
 // Dissertation 3.10. Step 1: "The prior leader stops accepting new client requests." Step 2: it "fully
-// updates the target server's log to match its own, using the normal log replication
-// mechanism". Step 3: it "sends a TimeoutNow request to the target server": then, and once.
-func TestPriorLeaderUpdatesTheTargetAndTellsItToStand(t *testing.T) {
+// updates the target server's log to match its own, using the normal log replication mechanism". Step 3: it
+// "sends a TimeoutNow request to the target server". The leader sends this request only once, after step 2.
+func TestPriorLeaderUpdatesTheTargetAndSendsTimeoutNow(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)
 	s := e.at(1)
@@ -23,23 +23,23 @@ func TestPriorLeaderUpdatesTheTargetAndTellsItToStand(t *testing.T) {
 	if len(s.refused) != 1 || s.refused[0].Leader != 2 || s.log.Last() != at(1, 4) {
 		t.Fatalf("%v refuses %v", s, s.refused)
 	}
-	e.beat(1)
-	for len(e.sent(1, TimeoutNow)) == 0 && e.deliver(nil) > 0 {
+	e.fireHeartbeat(1)
+	for len(e.sentMessages(1, TimeoutNow)) == 0 && e.deliver(nil) > 0 {
 		e.persist(2)
 		e.persist(3)
 	}
-	ms := e.sent(1, TimeoutNow)
+	ms := e.sentMessages(1, TimeoutNow)
 	if f := e.at(2); len(ms) != 1 || ms[0].Term != 1 || f.log.Last() != at(1, 4) || len(f.pending) != 0 || f.currentTerm != 1 {
 		t.Fatalf("sends %v to %v", ms, f)
 	}
-	e.drop(all) // it is lost
-	e.beat(1)
+	e.drop(all) // TimeoutNow is lost
+	e.fireHeartbeat(1)
 	e.settle()
 	e.transfer(1, 2) // TimeoutNow is sent only once
-	if ms := e.sent(1, TimeoutNow); len(ms) != 0 || s.role != protocols.Leader {
+	if ms := e.sentMessages(1, TimeoutNow); len(ms) != 0 || s.role != protocols.Leader {
 		t.Errorf("sends %v", ms)
 	}
-	e.read(1, 1, protocols.ReadIndex) // for reads it still leads
+	e.read(1, 1, protocols.ReadIndex) // the leader still serves reads
 	e.settle()
 	if len(s.reads) != 1 {
 		t.Errorf("permits %v", s.reads)
@@ -57,7 +57,7 @@ func TestPriorLeaderAbortsATransferThatDoesNotComplete(t *testing.T) {
 	e.transfer(1, 2)
 	end := e.now + s.cfg.ElectionTimeout.Max
 	for s.heartbeatAt < end {
-		e.beat(1)
+		e.fireHeartbeat(1)
 		e.settle()
 		e.propose(1, 66)
 		if len(s.refused) != 1 {
@@ -74,12 +74,12 @@ func TestPriorLeaderAbortsATransferThatDoesNotComplete(t *testing.T) {
 		t.Fatalf("%v refuses %v", s, s.refused)
 	}
 	e.restart(2) // the target returns and catches up, but gets no TimeoutNow
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.settle()
 	if s := e.at(2); s.log.Last() != at(1, 3) || s.role != protocols.Follower || s.currentTerm != 1 {
 		t.Errorf("%v", s)
 	}
-	e.transfer(1, 3) // another may be asked now
+	e.transfer(1, 3) // a transfer to another server is possible again
 	e.settle()
 	if s := e.at(3); s.role != protocols.Leader || s.currentTerm != 2 {
 		t.Errorf("%v", s)
@@ -87,12 +87,12 @@ func TestPriorLeaderAbortsATransferThatDoesNotComplete(t *testing.T) {
 }
 
 // A snapshot alone can bring the target up to date.
-func TestTargetIsToldToStandWhenItHasTheSnapshot(t *testing.T) {
-	e := lagging(t, unchanged)
+func TestTargetGetsTimeoutNowWhenItHasTheSnapshot(t *testing.T) {
+	e := newLaggingEnsemble(t, withDefaults)
 	e.compact(1)
 	e.disconnect(1, 3)
 	e.transfer(1, 3)
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.settle()
 	if s := e.at(3); s.role != protocols.Leader || s.currentTerm != 2 || len(s.restored) != 1 || s.restored[0] != at(1, 6) {
 		t.Errorf("%v", s)
@@ -113,15 +113,15 @@ func TestDeposedLeaderForgetsTheTransfer(t *testing.T) {
 	}
 }
 
-// The leader wakes in time to abort, also between two heartbeats.
+// The leader wakes in time to abort a transfer, even if the deadline lies between two heartbeats.
 func TestTransferHasADeadline(t *testing.T) {
-	e := configured(t, 3, func(c *Config) { c.ElectionTimeout.Max = c.ElectionTimeout.Min + 1 })
+	e := newEnsembleWith(t, 3, func(c *Config) { c.ElectionTimeout.Max = c.ElectionTimeout.Min + 1 })
 	e.elect(1)
 	s := e.at(1)
 	e.propose(1, 1)
 	e.transfer(1, 2)
 	for range 2 {
-		e.beat(1)
+		e.fireHeartbeat(1)
 		e.drop(all)
 	}
 	s.Wake(e.now, &s.out)
@@ -135,14 +135,14 @@ func TestTransferHasADeadline(t *testing.T) {
 // too: "I have permission to disrupt the leader---it told me to!" (4.2.3). "Its next message to the prior
 // leader will include its new term number, causing the prior leader to step down."
 func TestTimeoutNowStartsAnElectionAtOnce(t *testing.T) {
-	e := configured(t, 3, func(c *Config) { c.PreVote, c.CheckQuorum = true, true })
+	e := newEnsembleWith(t, 3, func(c *Config) { c.PreVote, c.CheckQuorum = true, true })
 	e.elect(1)
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.settle()
 	e.transfer(1, 2)
 	e.deliver(nil)
 	e.persist(2)
-	ms := e.sent(2, RequestVote)
+	ms := e.sentMessages(2, RequestVote)
 	if s := e.at(2); s.role != protocols.Candidate || s.currentTerm != 2 || len(ms) != 2 || !ms[0].Transfer || !ms[1].Transfer {
 		t.Fatalf("%v asks %v", s, ms)
 	}
@@ -151,11 +151,11 @@ func TestTimeoutNowStartsAnElectionAtOnce(t *testing.T) {
 		t.Fatalf("%v, %v", e.at(1), e.at(2))
 	}
 	e.drop(all)
-	e.timeout(3) // the permission is for this election alone
+	e.fireElectionTimer(3) // later elections must not have the Transfer flag
 	e.settle()
-	e.timeout(3)
+	e.fireElectionTimer(3)
 	e.persist(3)
-	for _, m := range append(e.sent(3, RequestVote), e.sent(3, PreVote)...) {
+	for _, m := range append(e.sentMessages(3, RequestVote), e.sentMessages(3, PreVote)...) {
 		if m.Transfer {
 			t.Errorf("%v", m)
 		}
@@ -172,7 +172,7 @@ func TestTimeoutNowOfAnotherTermDoesNothing(t *testing.T) {
 		"of an old term":       {func(e *ensemble) { e.elect(3) }, 1, 1},
 		"of an old term, by 3": {func(e *ensemble) { e.elect(3) }, 3, 1},
 		"not from the leader":  {func(e *ensemble) {}, 3, 1},
-		"to a candidate":       {func(e *ensemble) { e.timeout(2) }, 1, 2},
+		"to a candidate":       {func(e *ensemble) { e.fireElectionTimer(2) }, 1, 2},
 		"to who has given it up": {func(e *ensemble) {
 			e.receive(2, 3, Message{Type: RequestVoteResponse, Term: 2})
 		}, 1, 2},
@@ -187,7 +187,7 @@ func TestTimeoutNowOfAnotherTermDoesNothing(t *testing.T) {
 			t.Errorf("%s: %v", name, s)
 		}
 	}
-	e := newEnsemble(t, 3) // twice
+	e := newEnsemble(t, 3) // this ensemble receives TimeoutNow twice
 	e.elect(1)
 	for range 2 {
 		e.receive(2, 1, Message{Type: TimeoutNow, Term: 1})
@@ -199,7 +199,7 @@ func TestTimeoutNowOfAnotherTermDoesNothing(t *testing.T) {
 
 // Only a leader can transfer the leadership, and only to another voter.
 func TestOnlyALeaderTransfersAndOnlyToAnotherVoter(t *testing.T) {
-	e := configured(t, 4, withLearners(1))
+	e := newEnsembleWith(t, 4, withLearners(1))
 	e.elect(1)
 	for _, c := range [][2]protocols.NodeID{{1, 1}, {1, 4}, {1, 9}, {1, protocols.None}, {2, 3}, {4, 2}} {
 		e.transfer(c[0], c[1])
@@ -214,8 +214,8 @@ func TestOnlyALeaderTransfersAndOnlyToAnotherVoter(t *testing.T) {
 	}
 }
 
-// The second of two transfers counts: the first may be to a server that is down. As in
-// etcd, a transfer to the leader itself ends the one that is pending.
+// A second transfer replaces the first, because the first target may be down. As in etcd, a transfer to the
+// leader itself cancels the pending transfer.
 func TestSecondTransferReplacesTheFirst(t *testing.T) {
 	e := newEnsemble(t, 3)
 	e.elect(1)

@@ -12,24 +12,26 @@ type progress struct {
 	id      protocols.NodeID
 	granted bool // the member has granted its vote or PreVote in the current election
 
-	// matchIndex is the highest index up to which the member's durable log is known to match the leader's
-	// log. nextIndex is the index of the next entry to send. For a follower, matchIndex < nextIndex.
+	// matchIndex is the last index at which the member's durable log is known to match the leader's log.
+	// nextIndex is the index of the next entry to send. For a follower, matchIndex < nextIndex.
 	matchIndex uint64
 	nextIndex  uint64
 
-	// probing is set while the leader does not know where the two logs agree. nextIndex then stays unchanged
-	// until the member responds. This keeps the leader from sending the same entries with every proposal to a
-	// server that is down or lagging. Without probing, nextIndex advances as entries are sent, up to
-	// Config.Window messages.
+	// The field probing is true while the leader does not know where the two logs agree. During this time,
+	// nextIndex changes only when the member responds. So the leader does not resend the same entries with
+	// every proposal to a server that is down or lagging.
+	//
+	// When the field is false, nextIndex advances as entries are sent. Up to Config.Window messages can then
+	// be in flight.
 	probing       bool
 	inflight      []inflightMessage // unacknowledged messages, oldest first
-	inflightBytes int               // total size of the entries in these messages
+	inflightBytes int               // total size of the entries in flight
 
 	ackedRound uint64         // latest round that the member has answered
 	heardAt    protocols.Time // time of the member's latest response
 	sentCommit uint64         // latest commitIndex sent to the member
 
-	installing        protocols.Snapshot // the snapshot that the leader is sending; zero if none
+	installing        protocols.Snapshot // snapshot that the leader is sending to the member; zero if none
 	*snapshotProgress                    // nil until the leader first sends a snapshot
 }
 
@@ -41,8 +43,9 @@ type snapshotProgress struct {
 	window    uint64 // maximum number of bytes in flight
 	chunkSize uint64 // maximum size of the next chunk, in bytes
 
-	// checkRound is the round of a heartbeat that was sent after the chunks up to checkOffset, or 0 if there
-	// is none. The response to that heartbeat shows whether the chunks arrived; see resendLostChunks.
+	// These fields detect lost chunks; see resendLostChunks. The leader had sent checkOffset bytes of the
+	// snapshot when it sent the heartbeat of round checkRound. The response to that heartbeat shows whether
+	// those bytes have arrived. If no check is in progress, checkRound is 0.
 	checkRound, checkOffset uint64
 }
 
@@ -52,8 +55,9 @@ type inflightMessage struct {
 	bytes int
 }
 
-// reset initializes p for a new leader whose log ends at the index last. As in figure 2, matchIndex is 0 and
-// nextIndex is last+1. The leader's own matchIndex also stays 0 until its no-op is durable.
+// reset initializes p for a new leader. The argument last is the leader's last log index. As in figure 2,
+// matchIndex is 0 and nextIndex is last+1. The leader's own matchIndex also stays 0 until its no-op entry is
+// durable.
 func (p *progress) reset(last uint64) {
 	*p = progress{id: p.id, nextIndex: last + 1, inflight: p.inflight[:0]}
 }
@@ -63,7 +67,8 @@ func (p *progress) recordResponse(now protocols.Time, round uint64) {
 	p.heardAt, p.ackedRound = now, max(p.ackedRound, round)
 }
 
-// recordSent records that the entries up to the index last are in flight.
+// recordSent records that a message with entries is in flight. The argument last is the index of its last
+// entry.
 func (p *progress) recordSent(last uint64, bytes int) {
 	p.nextIndex = last + 1
 	p.inflight = append(p.inflight, inflightMessage{last, bytes})
@@ -90,9 +95,9 @@ func (p *progress) recordSuccess(index uint64) {
 		}
 		p.installing = protocols.Snapshot{}
 	}
-	// Probing ends when the member acknowledges the probed position; an older acknowledgement is not enough.
-	// Probing also ends with index 0, which answers a heartbeat that did not test the log (see
-	// sendAppendEntries).
+	// Probing ends when the member acknowledges the probed position. An older acknowledgement is not enough.
+	// Probing also ends if index is 0. The member has then answered a heartbeat that did not test its log
+	// (see sendAppendEntries).
 	if p.probing && (index+1 >= p.nextIndex || index == 0) || p.nextIndex <= p.matchIndex {
 		p.nextIndex, p.probing = p.matchIndex+1, false
 		p.clearInflight()
@@ -100,7 +105,7 @@ func (p *progress) recordSuccess(index uint64) {
 }
 
 // recordRejection records that the logs can agree at most up to index. It reports whether nextIndex has moved
-// back. After one rejection, the member also rejects all later messages in flight, and those rejections
+// back. A member that rejects one message also rejects all later messages in flight. These further rejections
 // change nothing.
 func (p *progress) recordRejection(index uint64) bool {
 	next := max(p.matchIndex, index) + 1
@@ -112,9 +117,9 @@ func (p *progress) recordRejection(index uint64) bool {
 	return true
 }
 
-// isStaleRejection reports whether a rejection of the entries after the index prev is out of date. While
-// probing, only the answer to the current probe counts. Otherwise a rejection is stale if the member has
-// acknowledged prev.
+// isStaleRejection reports whether a rejection is out of date. The argument prev is the prevLogIndex of the
+// rejected message. While the leader is probing, only the answer to the current probe counts. Otherwise a
+// rejection is stale if the member has already acknowledged the index prev.
 func (p *progress) isStaleRejection(prev uint64) bool {
 	if p.probing {
 		return prev+1 != p.nextIndex
@@ -134,8 +139,8 @@ func (p *progress) becomeProbe() {
 // isInstalling reports whether the leader is sending a snapshot to the member.
 func (p *progress) isInstalling() bool { return p.installing.At.Index != 0 }
 
-// member returns the progress of the server id, or nil if id is not a member.
-func (r *Replica) member(id protocols.NodeID) *progress {
+// progressOf returns the progress of the server id, or nil if id is not a member.
+func (r *Replica) progressOf(id protocols.NodeID) *progress {
 	if i := uint(id) - 1; i < uint(len(r.members)) && r.members[i].id == id { // fast path for IDs 1, 2, 3, …
 		return &r.members[i]
 	}
@@ -147,23 +152,24 @@ func (r *Replica) member(id protocols.NodeID) *progress {
 	return nil
 }
 
-// voters returns the members that count for a majority.
-func (r *Replica) voters() []progress { return r.members[:len(r.cfg.Voters)] }
+// voterProgress returns the progress of each voter. Only voters count for a majority.
+func (r *Replica) voterProgress() []progress { return r.members[:len(r.cfg.Voters)] }
 
 func (r *Replica) isVoter(id protocols.NodeID) bool { return slices.Contains(r.cfg.Voters, id) }
 
-// majority returns the smallest number of voters that is a majority.
-func (r *Replica) majority() int { return len(r.cfg.Voters)/2 + 1 }
+// quorumSize returns the smallest number of voters that is a majority.
+func (r *Replica) quorumSize() int { return len(r.cfg.Voters)/2 + 1 }
 
-// quorumValue returns the greatest x for which a majority of the voters have of(p) >= x.
-func (r *Replica) quorumValue(of func(*progress) uint64) uint64 {
-	voters := r.voters()
+// quorumValue returns the greatest value that a majority of the voters has reached. It calls the argument
+// valueOf to get the value of each voter.
+func (r *Replica) quorumValue(valueOf func(*progress) uint64) uint64 {
+	voters := r.voterProgress()
 	for i := range voters { // insertion sort, in descending order
-		x := of(&voters[i])
+		x := valueOf(&voters[i])
 		for ; i > 0 && r.scratch[i-1] < x; i-- {
 			r.scratch[i] = r.scratch[i-1]
 		}
 		r.scratch[i] = x
 	}
-	return r.scratch[r.majority()-1]
+	return r.scratch[r.quorumSize()-1]
 }

@@ -6,11 +6,11 @@ import (
 	"testing"
 )
 
-// These tests are about what a leader believes of its followers, when messages
-// get lost.
+// These tests check how a leader tracks its followers when messages are lost.
 
-// Messages in flight on a broken stream are lost. The leader waits until the next heartbeat to probe the
-// follower and send the rest. Each earlier message to a crashed peer would break another stream.
+// Messages in flight on a broken stream are lost. The leader waits until the next heartbeat, and then probes
+// the follower and sends the rest. If the peer has crashed, an earlier message would only break another
+// stream.
 func TestLeaderSendsAgainWhatABrokenStreamLost(t *testing.T) {
 	e := newEnsemble(t, 2)
 	e.elect(1)
@@ -24,13 +24,13 @@ func TestLeaderSendsAgainWhatABrokenStreamLost(t *testing.T) {
 	if len(e.packets) != 0 {
 		t.Fatalf("%v", e.packets)
 	}
-	e.beat(1)
-	if ms := e.sent(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog.Index != 1 || len(ms[0].Entries) != 0 {
+	e.fireHeartbeat(1)
+	if ms := e.sentMessages(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog.Index != 1 || len(ms[0].Entries) != 0 {
 		t.Fatalf("%v", ms)
 	}
 	e.settle()
-	if s.commitIndex != 4 || e.terms(2) != "1111" {
-		t.Errorf("%v; follower's log %s", s, e.terms(2))
+	if s.commitIndex != 4 || e.logTerms(2) != "1111" {
+		t.Errorf("%v; follower's log %s", s, e.logTerms(2))
 	}
 }
 
@@ -41,7 +41,7 @@ func TestHeartbeatFindsWhatWasLostUnnoticed(t *testing.T) {
 	e.elect(1)
 	e.propose(1, 10)
 	e.drop(all)
-	e.beat(1)
+	e.fireHeartbeat(1)
 	e.settle()
 	if s := e.at(1); s.commitIndex != 2 {
 		t.Errorf("%v", s)
@@ -59,16 +59,16 @@ func TestManyRefusalsOfOneGapMakeOneRepair(t *testing.T) {
 		e.propose(1, 20+v)
 	}
 	e.deliver(nil)
-	if ms := e.sent(2, AppendEntriesResponse); len(ms) != 5 {
+	if ms := e.sentMessages(2, AppendEntriesResponse); len(ms) != 5 {
 		t.Fatalf("%v", ms)
 	}
 	e.deliver(nil)
 	e.propose(1, 30)
-	if ms := e.sent(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog.Index != 1 || len(ms[0].Entries) != 6 {
+	if ms := e.sentMessages(1, AppendEntries); len(ms) != 1 || ms[0].PrevLog.Index != 1 || len(ms[0].Entries) != 6 {
 		t.Fatalf("%v", ms)
 	}
 	e.settle()
-	if got := e.terms(2); got != "11111111" {
+	if got := e.logTerms(2); got != "11111111" {
 		t.Errorf("follower's log %s", got)
 	}
 }
@@ -78,40 +78,40 @@ func TestManyRefusalsOfOneGapMakeOneRepair(t *testing.T) {
 func TestProgressOnlyGoesForward(t *testing.T) {
 	p := progress{id: 2, matchIndex: 3, nextIndex: 4, probing: true}
 	p.reset(9)
-	if !same(p, progress{id: 2, nextIndex: 10}) {
+	if !equalProgress(p, progress{id: 2, nextIndex: 10}) {
 		t.Fatalf("a new leader begins with %+v", p)
 	}
 	p.recordSuccess(6)
 	p.recordSuccess(4)
-	if !same(p, progress{id: 2, matchIndex: 6, nextIndex: 10}) {
+	if !equalProgress(p, progress{id: 2, matchIndex: 6, nextIndex: 10}) {
 		t.Fatalf("%+v", p)
 	}
-	if !p.recordRejection(2) || !same(p, progress{id: 2, matchIndex: 6, nextIndex: 7, probing: true}) {
+	if !p.recordRejection(2) || !equalProgress(p, progress{id: 2, matchIndex: 6, nextIndex: 7, probing: true}) {
 		t.Fatalf("%+v", p)
 	}
 	if p.recordRejection(8) || p.recordRejection(6) {
 		t.Fatalf("refusals of what lies behind are news: %+v", p)
 	}
 	p.recordSuccess(8)
-	if !same(p, progress{id: 2, matchIndex: 8, nextIndex: 9}) {
+	if !equalProgress(p, progress{id: 2, matchIndex: 8, nextIndex: 9}) {
 		t.Fatalf("%+v", p)
 	}
 	p.nextIndex = 12
-	if !p.recordRejection(9) || !same(p, progress{id: 2, matchIndex: 8, nextIndex: 10, probing: true}) {
+	if !p.recordRejection(9) || !equalProgress(p, progress{id: 2, matchIndex: 8, nextIndex: 10, probing: true}) {
 		t.Fatalf("%+v", p)
 	}
-	p.recordSuccess(5) // an older one; the probe behind 9 is still to be answered
-	if !same(p, progress{id: 2, matchIndex: 8, nextIndex: 10, probing: true}) {
+	p.recordSuccess(5) // an old acknowledgement does not answer the probe of index 9
+	if !equalProgress(p, progress{id: 2, matchIndex: 8, nextIndex: 10, probing: true}) {
 		t.Fatalf("%+v", p)
 	}
 	p.becomeProbe()
-	if !same(p, progress{id: 2, matchIndex: 8, nextIndex: 9, probing: true}) {
+	if !equalProgress(p, progress{id: 2, matchIndex: 8, nextIndex: 9, probing: true}) {
 		t.Fatalf("%+v", p)
 	}
 }
 
-// same compares two progress values and ignores the capacity of inflight.
-func same(a, b progress) bool {
+// equalProgress compares two progress values and ignores the capacity of inflight.
+func equalProgress(a, b progress) bool {
 	if !slices.Equal(a.inflight, b.inflight) {
 		return false
 	}
@@ -127,8 +127,8 @@ func TestLateRefusalsAreStale(t *testing.T) {
 		prev    uint64
 		want    bool
 	}{
-		{false, 5, true}, {false, 6, true}, {false, 7, false}, // it has acknowledged up to 6
-		{true, 8, true}, {true, 9, false}, {true, 10, true}, // the probe asks behind 9
+		{false, 5, true}, {false, 6, true}, {false, 7, false}, // the member has acknowledged up to index 6
+		{true, 8, true}, {true, 9, false}, {true, 10, true}, // the current probe tests index 9
 	} {
 		p := progress{matchIndex: 6, nextIndex: 10, probing: c.probing}
 		if got := p.isStaleRejection(c.prev); got != c.want {

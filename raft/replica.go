@@ -26,7 +26,7 @@ type Replica struct {
 	cfg Config
 	rng *rand.Rand
 
-	// Persistent state (figure 2). Registers are {currentTerm, votedFor}.
+	// Persistent state (figure 2). On disk, the two registers hold currentTerm and votedFor.
 	currentTerm uint64
 	votedFor    protocols.NodeID
 	log         protocols.Log
@@ -38,7 +38,7 @@ type Replica struct {
 	commitIndex uint64
 	delivered   uint64     // index of the last entry passed to the state machine
 	members     []progress // voters in the order of Config.Voters, then learners
-	self        *progress  // this server, in members
+	self        *progress  // this server's own element of members
 	canVote     bool       // this server is a voter
 	scratch     []uint64   // buffer for quorumValue
 	round       uint64     // number of the latest round of PreVotes or heartbeats
@@ -47,30 +47,49 @@ type Replica struct {
 	preCandidate bool // the server is collecting PreVotes and has not raised its term
 
 	// Follower state.
-	refuseVotesUntil protocols.Time     // the last leader counts as alive until this time
-	incoming         protocols.Chunk    // the snapshot being received; Length bytes have arrived
-	localSnapshot    protocols.Snapshot // latest snapshot that the local state machine has saved
-	restoreSeq       uint64             // pending write that installs a snapshot; 0 if none
-	heartbeatSeq     uint64             // write that the response to the latest heartbeat depends on
+
+	// Until refuseVotesUntil, the server assumes that its last leader is still running.
+	refuseVotesUntil protocols.Time
+
+	incoming      protocols.Chunk    // snapshot being received; Length is the number of bytes so far
+	localSnapshot protocols.Snapshot // latest snapshot that the local state machine has saved
+
+	// restoreSeq is the sequence number of the pending write that installs a snapshot, or 0.
+	restoreSeq uint64
+
+	// heartbeatSeq is the sequence number of a write. The response to the latest heartbeat waits until this
+	// write is durable.
+	heartbeatSeq uint64
 
 	// Leader state.
-	firstIndex        uint64           // index of the first entry of this term
-	confirmedRound    uint64           // latest round that a majority has answered
-	confirmedAt       protocols.Time   // start of the latest confirmed timedRound; at first, the election time
-	quorumHeardAt     protocols.Time   // a majority has responded at or after this time
-	leaseStarted      bool             // confirmedAt is the start of a round, not the election time
-	timedRound        uint64           // round whose confirmation advances confirmedAt; 0 if none
-	timedRoundAt      protocols.Time   // start of timedRound
-	reads             []pendingRead    // ordered by round
+	firstIndex     uint64 // index of the first entry of this term
+	confirmedRound uint64 // latest round that a majority has answered
+
+	// confirmedAt is the start time of a recent round that a majority has answered. The lease counts from
+	// this time. Before the first answered round, it is the time of the election.
+	confirmedAt protocols.Time
+
+	quorumHeardAt protocols.Time // a majority has responded at or after this time
+	leaseStarted  bool           // true if confirmedAt is the start of a round, not the election time
+
+	// timedRound is the unconfirmed round whose start time the leader has recorded, or 0. When a majority
+	// answers this round, its start time becomes confirmedAt.
+	timedRound uint64
+
+	timedRoundAt      protocols.Time   // start time of timedRound
+	reads             []pendingRead    // reads that wait for a round of heartbeats, oldest first
 	transferee        protocols.NodeID // target of the leadership transfer; None if there is none
 	timeoutNowPending bool             // TimeoutNow has not yet been sent to the transferee
 	timeoutNowSent    bool             // the leader has sent TimeoutNow in this term
 
 	// Disk writes. Each write has a sequence number.
-	seq           uint64                    // number of the latest write
-	persisted     uint64                    // number of the latest durable write
-	unsaved       bool                      // currentTerm or votedFor changed since the last write
-	registersSeq  uint64                    // write that stored the latest change of currentTerm or votedFor
+	seq       uint64 // number of the latest write
+	persisted uint64 // number of the latest durable write
+	unsaved   bool   // currentTerm or votedFor changed since the last write
+
+	// registersSeq is the number of the write that stored the latest change of currentTerm or votedFor.
+	registersSeq uint64
+
 	held          protocols.Outbox[Message] // messages that wait for a write
 	pendingWrites []pendingWrite            // the leader's appends that are not yet durable, oldest first
 
@@ -78,7 +97,7 @@ type Replica struct {
 	started          bool // Wake has been called
 	electionAt       protocols.Time
 	heartbeatAt      protocols.Time
-	transferDeadline protocols.Time // valid while there is a transferee
+	transferDeadline protocols.Time // time at which the leader aborts the leadership transfer
 }
 
 // New returns a server with the settings cfg and the recovered content of its disk. It
@@ -96,8 +115,8 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	return r
 }
 
-// Reset restarts r like New, with the same settings, and reuses the memory of r. The caller must no longer
-// use the entries in earlier outputs of r.
+// Reset restarts r like New, with the same settings, and reuses the memory of r. Entries that r has returned
+// before become invalid.
 func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	*r = Replica{cfg: r.cfg, rng: rng, log: r.log, held: r.held,
 		members: r.members, scratch: r.scratch, reads: r.reads[:0], pendingWrites: r.pendingWrites[:0]}
@@ -112,9 +131,9 @@ func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 		p := &r.members[i]
 		window := p.inflight[:0]
 		*p = progress{}
-		p.id, p.inflight = r.cfg.member(i), window
+		p.id, p.inflight = r.cfg.memberID(i), window
 	}
-	r.self = r.member(r.cfg.ID)
+	r.self = r.progressOf(r.cfg.ID)
 	r.canVote = r.isVoter(r.cfg.ID)
 	r.role = r.passiveRole()
 }
@@ -155,13 +174,13 @@ func (r *Replica) wakeLeader(now protocols.Time, out *Output) {
 		r.transferee = protocols.None
 	}
 	if now >= r.heartbeatAt {
-		r.heartbeat(now, out)
+		r.broadcastHeartbeat(now, out)
 	}
 }
 
 // Receive processes one message.
 func (r *Replica) Receive(now protocols.Time, from protocols.NodeID, m Message, out *Output) {
-	if p := r.member(from); p != nil && !r.shouldIgnore(now, &m) { // membership is fixed: drop messages of others
+	if p := r.progressOf(from); p != nil && !r.shouldIgnore(now, &m) { // drop messages from servers that are not members
 		// §5.1: "If one server's current term is smaller than the other's, then it updates its current term
 		// to the larger value. If a candidate or leader discovers that its term is out of date, it
 		// immediately reverts to follower state." A PreVote never changes the receiver's term.
@@ -210,19 +229,18 @@ func (r *Replica) shouldIgnore(now protocols.Time, m *Message) bool {
 	return false
 }
 
-// Disconnected makes a leader check again which entries the peer has. The leader sends
-// nothing before the next heartbeat, because a peer that has failed would break each new
-// stream at once.
+// Disconnected makes a leader check again which entries the peer has. The leader waits for the next heartbeat
+// before it sends anything. Otherwise it would open new streams to a crashed peer without a pause.
 func (r *Replica) Disconnected(now protocols.Time, peer protocols.NodeID, out *Output) {
-	if p := r.member(peer); p != nil && r.role == protocols.Leader {
+	if p := r.progressOf(peer); p != nil && r.role == protocols.Leader {
 		p.becomeProbe()
 		r.compact(now)
 	}
 	r.setWake(out)
 }
 
-// Propose appends the commands to the log if this server is the leader. It rejects them
-// at other servers, and during a leadership transfer.
+// Propose appends the commands to the log if this server is the leader. Other servers reject the commands.
+// The leader also rejects them during a leadership transfer.
 func (r *Replica) Propose(now protocols.Time, commands []protocols.Command, out *Output) {
 	if r.role == protocols.Leader && r.transferee == protocols.None {
 		r.propose(commands, out)
@@ -243,7 +261,8 @@ func (r *Replica) refuse(id protocols.RequestID, leader protocols.NodeID, out *O
 	out.Refused = append(out.Refused, protocols.Refusal{ID: id, Leader: leader})
 }
 
-// Persisted sends the messages that waited for the disk, and counts the leader's own copy.
+// Persisted sends the messages that waited for the disk. A leader also counts its own durable entries toward
+// a majority.
 func (r *Replica) Persisted(now protocols.Time, seq uint64, out *Output) {
 	if seq < r.persisted || seq > r.seq {
 		panic(fmt.Sprintf("raft: write %d persisted, of %d after %d: %v", seq, r.seq, r.persisted, r))
@@ -269,7 +288,7 @@ func (r *Replica) Persisted(now protocols.Time, seq uint64, out *Output) {
 func (r *Replica) Status() protocols.Status {
 	return protocols.Status{
 		Role:      r.role,
-		Active:    r.active(),
+		Active:    r.isActive(),
 		Leader:    r.leader,
 		Epoch:     r.currentTerm,
 		Last:      r.log.Last(),
@@ -283,13 +302,13 @@ func (r *Replica) String() string {
 		r.cfg.ID, r.role, r.currentTerm, r.votedFor, r.leader, r.log.Base(), r.log.Last(), r.snapshot.At, r.commitIndex, r.delivered, r.persisted, r.seq)
 }
 
-// active reports whether this server knows the leader, and knows that an entry of the current term is
+// isActive reports whether this server knows the leader, and knows that an entry of the current term is
 // committed.
-func (r *Replica) active() bool {
+func (r *Replica) isActive() bool {
 	return r.leader != protocols.None && r.entryID(r.commitIndex).Epoch == r.currentTerm
 }
 
-// setWake sets out.Wake to the earliest deadline. Every call from the driver ends with it.
+// setWake sets out.Wake to the earliest deadline. It is the last step of every call from the driver.
 func (r *Replica) setWake(out *Output) {
 	if r.role != protocols.Leader {
 		out.Wake = r.electionAt
@@ -322,8 +341,10 @@ func (r *Replica) passiveRole() protocols.Role {
 }
 
 // setRole changes the role. It resets the election timer only when a leader steps down, because a leader has
-// no such timer. If every change reset the timer, a candidate with an outdated log could keep the other
-// servers from ever starting an election.
+// no running election timer.
+//
+// Other changes of role must not reset the timer. Otherwise a candidate with an outdated log could prevent
+// all other servers from starting an election.
 func (r *Replica) setRole(role protocols.Role, now protocols.Time, out *Output) {
 	r.preCandidate = false
 	if role == r.role {

@@ -2,15 +2,15 @@ package raft
 
 import "raftzab/protocols"
 
-// These limits in bytes apply in addition to Config.MaxEntries and Config.Window. They matter if commands are
-// large or links are slow.
+// The leader limits the number of bytes that it sends, in addition to Config.MaxEntries and Config.Window.
+// The byte limits matter if commands are large or links are slow.
 //
 // A follower receives no heartbeat while a message occupies the link. So a message must take much less time
 // than an election timeout. A message of maxMessageBytes takes 0.3 ms at 1 Gbit/s, and 90 ms at 3 Mbit/s. A
-// single entry may exceed this limit.
+// message with a single entry may be larger than maxMessageBytes.
 const (
-	maxMessageBytes  = 32 << 10 // size of the entries in one AppendEntries
-	maxInflightBytes = 4 << 20  // with this much in flight to a server, the leader pauses
+	maxMessageBytes  = 32 << 10 // maximum size of the entries in one AppendEntries
+	maxInflightBytes = 4 << 20  // maximum number of bytes in flight to one server
 )
 
 // --- leader
@@ -36,8 +36,8 @@ func (r *Replica) propose(commands []protocols.Command, out *Output) {
 	}
 }
 
-// replicate sends p the entries from nextIndex on, as far as the window allows. Entries that accumulate while
-// the window is full are later sent as a batch.
+// replicate sends entries to the member p until the window of messages in flight is full. It starts at
+// p.nextIndex. Entries that accumulate while the window is full are later sent as a batch.
 func (r *Replica) replicate(p *progress, out *Output) {
 	for p != r.self && !p.probing && !p.isInstalling() && p.nextIndex <= r.log.Last().Index &&
 		(len(p.inflight) < r.cfg.Window && p.inflightBytes < maxInflightBytes || p.nextIndex <= r.log.Base().Index) {
@@ -47,8 +47,8 @@ func (r *Replica) replicate(p *progress, out *Output) {
 	}
 }
 
-// sendEntries sends one batch of entries from p's nextIndex on, and returns the batch and its size. If the
-// log no longer has these entries, sendEntries starts to send the snapshot (§7) and returns no entries.
+// sendEntries sends one batch of entries that starts at p.nextIndex. It returns the batch and its size. If
+// the log no longer has these entries, sendEntries starts to send the snapshot (§7) and returns no entries.
 func (r *Replica) sendEntries(p *progress, out *Output) (es []protocols.Entry, bytes int) {
 	if p.nextIndex <= r.log.Base().Index {
 		r.sendSnapshot(p, out)
@@ -68,10 +68,10 @@ func (r *Replica) sendEntries(p *progress, out *Output) (es []protocols.Entry, b
 	return es, bytes
 }
 
-// heartbeat sends every follower an AppendEntries without entries. The heartbeat maintains the leader's
-// authority (§5.2) and carries commitIndex. Its PrevLog is the last entry sent, so a rejection reveals lost
-// messages.
-func (r *Replica) heartbeat(now protocols.Time, out *Output) {
+// broadcastHeartbeat sends every follower an AppendEntries without entries. The heartbeat maintains the
+// leader's authority (§5.2) and carries commitIndex. Its PrevLog is the last entry sent. So a follower that
+// has missed a message rejects the heartbeat.
+func (r *Replica) broadcastHeartbeat(now protocols.Time, out *Output) {
 	r.heartbeatAt = now + r.cfg.Heartbeat
 	r.compact(now)
 	r.startRound(now)
@@ -86,8 +86,8 @@ func (r *Replica) heartbeat(now protocols.Time, out *Output) {
 	r.confirmRounds(now, out)
 }
 
-// sendAppendEntries sends es, which start at p's nextIndex. The message does not wait for the leader's disk,
-// because it does not claim that the entries are durable.
+// sendAppendEntries sends the entries es, which start at p.nextIndex. The message does not wait for the
+// leader's disk, because it does not claim that the entries are durable.
 //
 // If the follower needs a snapshot, PrevLog is zero. All logs agree at index 0, so the message does not test
 // the follower's log.
@@ -128,7 +128,7 @@ func (r *Replica) handleAppendEntriesResponse(now protocols.Time, p *progress, m
 		match := m.Conflict
 		if r.cfg.Backtrack == BacktrackTerm {
 			match = r.lastPossibleMatch(m.Conflict)
-		} else if p.matchIndex > 0 { // a match is known; later messages were lost or reordered
+		} else if p.matchIndex > 0 { // the logs agree up to matchIndex, so continue there
 			match.Index = p.matchIndex
 		}
 		if p.recordRejection(match.Index) {
@@ -142,8 +142,8 @@ func (r *Replica) handleAppendEntriesResponse(now protocols.Time, p *progress, m
 // tryToCommit advances commitIndex to the last entry that is durable on a majority. The caller passes the
 // member whose matchIndex has changed.
 //
-// §5.4.2: "only log entries from the leader's current term are committed by counting replicas". Committing
-// such an entry also commits all earlier entries.
+// §5.4.2: "only log entries from the leader's current term are committed by counting replicas". Committing an
+// entry of the current term also commits all earlier entries.
 func (r *Replica) tryToCommit(p *progress, out *Output) {
 	if p.matchIndex <= r.commitIndex {
 		return
@@ -152,7 +152,7 @@ func (r *Replica) tryToCommit(p *progress, out *Output) {
 	if index <= r.commitIndex || r.entryID(index).Epoch != r.currentTerm {
 		return
 	}
-	activated := !r.active()
+	activated := !r.isActive()
 	r.commit(index, out)
 	if activated {
 		out.Emit(protocols.Event{Kind: protocols.Activated, Epoch: r.currentTerm})
@@ -198,8 +198,8 @@ func (r *Replica) handleAppendEntries(now protocols.Time, from protocols.NodeID,
 		es = es[1:]
 	}
 	if len(es) > 0 {
-		// Truncate only at a conflicting entry. A message that ends before the log does may just be an old
-		// one.
+		// Truncate the log only if an entry conflicts. The log may be longer than the message just because
+		// the message was delayed.
 		before := r.entryID(es[0].ID.Index - 1)
 		if before != r.log.Last() {
 			r.truncate(before, out)
@@ -212,15 +212,16 @@ func (r *Replica) handleAppendEntries(now protocols.Time, from protocols.NodeID,
 	lastNew := m.PrevLog.Index + uint64(len(m.Entries))
 	r.sendWhenDurable(from, Message{Type: AppendEntriesResponse, Term: r.currentTerm, Success: true,
 		MatchIndex: lastNew, Round: m.Round, Data: m.Data}, out)
-	// The log after the message's last entry may differ from the leader's (figure 2).
+	// Do not commit beyond the message's last entry. The rest of the log may differ from the leader's log
+	// (figure 2).
 	r.commit(min(m.LeaderCommit, lastNew), out)
 }
 
 // ackHeartbeatEarly answers a heartbeat at once if the response to an earlier heartbeat still waits for the
 // disk. Otherwise the leader would treat a follower with a slow disk as failed.
 //
-// The answer rejects position 0, where all logs agree. So it says nothing about the log, and the leader
-// learns only that this server follows it.
+// The answer is a rejection of position 0. The leader ignores this rejection, because all logs agree at
+// position 0. The leader learns only that this server follows it.
 func (r *Replica) ackHeartbeatEarly(leader protocols.NodeID, m *Message, out *Output) {
 	r.saveRegisters(out)
 	if r.persisted < r.heartbeatSeq && r.registersSeq <= r.persisted {

@@ -21,7 +21,7 @@ func TestNothingCommittedIsEverLost(t *testing.T) {
 	for seed := range uint64(seeds) {
 		rng := rand.New(rand.NewPCG(seed, 7))
 		e := newEnsemble(t, 3+2*rng.IntN(2))
-		l := &ledger{seed: seed, leaders: map[uint64]protocols.NodeID{}}
+		l := &safetyChecker{seed: seed, leaders: map[uint64]protocols.NodeID{}}
 		for i := range uint64(1000) {
 			e.disturb(rng, seed%2 == 0, i)
 			l.check(e)
@@ -56,7 +56,7 @@ func (e *ensemble) disturb(rng *rand.Rand, streams bool, value uint64) {
 	}
 	switch leads := s.role == protocols.Leader; {
 	case k < 2:
-		e.timeout(id)
+		e.fireElectionTimer(id)
 	case k < 4:
 		e.crash(id, rng.IntN(len(s.pending)+1))
 		for i := range e.servers {
@@ -65,7 +65,7 @@ func (e *ensemble) disturb(rng *rand.Rand, streams bool, value uint64) {
 	case k < 6:
 		e.lose(id, other, streams)
 	case k < 40 && leads:
-		e.beat(id)
+		e.fireHeartbeat(id)
 	case k < 60 && leads:
 		e.propose(id, value)
 	case k < 90:
@@ -102,14 +102,14 @@ func (e *ensemble) lose(a, b protocols.NodeID, streams bool) {
 func (e *ensemble) checkProgress(seed uint64) {
 	for round := range 20 {
 		id := protocols.NodeID(1 + round%len(e.servers))
-		e.timeout(id)
+		e.fireElectionTimer(id)
 		e.settle()
 		s := e.at(id)
 		s.Propose(e.now, []protocols.Command{{Op: 1, Value: 1_000_000}}, &s.out)
 		e.handleOutput(s)
 		e.settle()
 		for range 2 { // the first heartbeat finds missing entries, the second carries the commit
-			e.beat(id)
+			e.fireHeartbeat(id)
 			e.settle()
 		}
 		if s.role != protocols.Leader { // another server has a later term
@@ -125,30 +125,30 @@ func (e *ensemble) checkProgress(seed uint64) {
 	e.t.Fatalf("seed %d: no leader", seed)
 }
 
-// A ledger has what every server must agree on (figure 3): election safety,
-// leader completeness, state machine safety.
-type ledger struct {
+// A safetyChecker records the facts on which all servers must agree. It checks election safety, leader
+// completeness and state machine safety (figure 3).
+type safetyChecker struct {
 	seed        uint64
-	committed   []protocols.Entry           // by index - 1
-	terms       []uint64                    // in which each was first seen committed
-	leaders     map[uint64]protocols.NodeID // by term
+	committed   []protocols.Entry           // committed entries, by index - 1
+	terms       []uint64                    // term in which each entry was first seen committed
+	leaders     map[uint64]protocols.NodeID // leader of each term
 	truncations int
 }
 
-func (l *ledger) check(e *ensemble) {
+func (l *safetyChecker) check(e *ensemble) {
 	for _, s := range e.servers {
-		for _, ev := range s.saw(protocols.Elected) {
+		for _, ev := range s.eventsOf(protocols.Elected) {
 			if other, ok := l.leaders[ev.Epoch]; ok {
 				e.t.Fatalf("seed %d: %d and %d elected in term %d", l.seed, other, s.cfg.ID, ev.Epoch)
 			}
 			l.leaders[ev.Epoch] = s.cfg.ID
-			for i, c := range l.committed { // a candidate of an older term may win late, and hold less
+			for i, c := range l.committed { // a late winner of an older term may lack newer entries
 				if l.terms[i] < ev.Epoch && !s.hasEntry(c.ID) {
 					e.t.Fatalf("seed %d: elected without %v, which is committed: %v", l.seed, c.ID, s)
 				}
 			}
 		}
-		l.truncations += len(s.saw(protocols.LogTruncated))
+		l.truncations += len(s.eventsOf(protocols.LogTruncated))
 		s.events = s.events[:0]
 		for _, c := range s.committed {
 			switch n := uint64(len(l.committed)); {

@@ -13,7 +13,7 @@ const maxRetainedEntries = 1 << 20
 // Compact records that the state machine has saved a snapshot (§7). The log keeps some entries from before
 // the snapshot. Sending them to a slightly lagging follower costs less than sending the snapshot.
 func (r *Replica) Compact(now protocols.Time, s protocols.Snapshot, out *Output) {
-	if r.snapshot.At.Less(s.At) { // a newer snapshot may have arrived from the leader
+	if r.snapshot.At.Less(s.At) { // ignore s if the leader has sent a newer snapshot
 		r.localSnapshot = s
 		r.compact(now)
 	}
@@ -21,7 +21,7 @@ func (r *Replica) Compact(now protocols.Time, s protocols.Snapshot, out *Output)
 }
 
 // compact switches to the state machine's latest snapshot, and discards the entries that are no longer
-// needed. It waits while a follower is receiving the current snapshot.
+// needed. It does nothing while a follower is receiving the current snapshot.
 func (r *Replica) compact(now protocols.Time) {
 	if r.role == protocols.Leader {
 		for i := range r.members {
@@ -44,9 +44,11 @@ func (r *Replica) compact(now protocols.Time) {
 	}
 }
 
-// compactionLimit returns the last index that may be discarded, which is at most index. A leader keeps the
-// entries that responsive followers lack, up to maxRetainedEntries. Otherwise, under constant load, a
-// follower would need a new snapshot as soon as it had installed the previous one.
+// compactionLimit returns the last log index that compaction may discard. The result is at most the argument
+// index.
+//
+// A leader keeps the entries that responsive followers lack, up to maxRetainedEntries. Otherwise, under
+// constant load, a follower would need a new snapshot as soon as it had installed the previous one.
 func (r *Replica) compactionLimit(now protocols.Time, index uint64) uint64 {
 	if r.role != protocols.Leader {
 		return index
@@ -83,7 +85,7 @@ func (r *Replica) sendSnapshot(p *progress, out *Output) {
 // unknown. At 1 Mbit/s, 16 KiB take 130 ms.
 func (r *Replica) firstChunkSize() uint64 { return min(16<<10, r.cfg.ChunkSize) }
 
-// sendChunks sends the snapshot from p's offset on, as far as the window allows.
+// sendChunks sends chunks of the snapshot until the window of bytes in flight is full. It starts at p.offset.
 func (r *Replica) sendChunks(p *progress, out *Output) {
 	for p.offset < p.installing.Size && p.offset-p.received < min(p.window, maxInflightBytes) {
 		left := p.installing.Size - p.offset
@@ -97,8 +99,8 @@ func (r *Replica) sendChunks(p *progress, out *Output) {
 // in TCP's slow start.
 //
 // Chunks grow up to Config.ChunkSize while the follower confirms them before the next heartbeat. They shrink
-// if a confirmation takes more than one heartbeat interval. On a slow link, a follower that waits for a large
-// chunk would start an election.
+// if a confirmation takes more than one heartbeat interval. On a slow link, a large chunk would delay the
+// heartbeats, and the follower would start an election.
 func (r *Replica) adaptChunks(p *progress, offset, round uint64) {
 	if offset > p.received {
 		p.window += offset - p.received
@@ -111,9 +113,9 @@ func (r *Replica) adaptChunks(p *progress, offset, round uint64) {
 	}
 }
 
-// resendLostChunks detects lost chunks and sends them again. The follower responds in order. So if it answers
-// a heartbeat without having confirmed an earlier chunk, then that chunk or its confirmation was lost. This
-// never happens on a stream.
+// resendLostChunks detects lost chunks and sends them again. The follower responds to messages in order.
+// Suppose that it answers a heartbeat but has not confirmed an earlier chunk. Then that chunk or its
+// confirmation was lost. Such a loss happens only with datagrams.
 func (r *Replica) resendLostChunks(p *progress, round uint64, out *Output) {
 	if !p.isInstalling() || p.checkRound == 0 || round < p.checkRound {
 		return
@@ -139,7 +141,7 @@ func (r *Replica) handleInstallSnapshotResponse(now protocols.Time, p *progress,
 		r.maybeSendTimeoutNow(out)
 	case p.isInstalling() && has.At == p.installing.At && has.Offset <= p.installing.Size:
 		r.adaptChunks(p, has.Offset, m.Round)
-		p.received, p.offset = has.Offset, max(p.offset, has.Offset) // received drops if the follower starts over
+		p.received, p.offset = has.Offset, max(p.offset, has.Offset) // p.received decreases if the follower starts over
 		r.sendChunks(p, out)
 	}
 	r.sendCommitNotices(out)
@@ -193,8 +195,8 @@ func (r *Replica) installSnapshot(s protocols.Snapshot, out *Output) {
 	out.Emit(protocols.Event{Kind: protocols.CommitAdvanced, At: s.At})
 }
 
-// restore passes an installed snapshot to the state machine once its write is durable. It then delivers the
-// committed entries after the snapshot.
+// restore passes an installed snapshot to the state machine once the snapshot is durable. It then delivers
+// the committed entries after the snapshot.
 func (r *Replica) restore(out *Output) {
 	if r.restoreSeq == 0 || r.restoreSeq > r.persisted {
 		return

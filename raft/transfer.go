@@ -5,11 +5,11 @@ import "raftzab/protocols"
 var _ protocols.Transferrer[Message] = (*Replica)(nil)
 
 // Transfer transfers the leadership to another voter (dissertation 3.10). The leader stops accepting
-// proposals, brings the target's log up to date, and sends TimeoutNow. If this takes longer than an election
-// timeout, the leader aborts the transfer.
+// proposals, brings the target's log up to date, and sends TimeoutNow. If the transfer takes longer than an
+// election timeout, the leader aborts it.
 //
-// A second call replaces the first, whose target may be down. A transfer to the leader itself only cancels
-// the pending transfer.
+// A new transfer replaces a pending one, because the first target may be down. A transfer to the leader
+// itself only cancels the pending transfer.
 func (r *Replica) Transfer(now protocols.Time, to protocols.NodeID, out *Output) {
 	switch {
 	case r.role != protocols.Leader || !r.isVoter(to) || to == r.transferee:
@@ -28,7 +28,7 @@ func (r *Replica) maybeSendTimeoutNow(out *Output) {
 	if r.transferee == protocols.None || !r.timeoutNowPending {
 		return
 	}
-	if p := r.member(r.transferee); p.matchIndex == r.log.Last().Index {
+	if p := r.progressOf(r.transferee); p.matchIndex == r.log.Last().Index {
 		r.timeoutNowPending, r.timeoutNowSent = false, true
 		out.Send(p.id, Message{Type: TimeoutNow, Term: r.currentTerm})
 	}

@@ -8,9 +8,9 @@ import (
 	"raftzab/protocols"
 )
 
-// An encoded message consists of its type, its flags, a bit set of the nonzero fields, and these fields in
-// order. So the encoding does not depend on which fields a type uses. The encoded length is close to
-// Message.Size.
+// An encoded message starts with its type and its flags. Next comes a bit set that says which fields are not
+// zero. Only these fields follow, in a fixed order. So all message types use the same encoding. The encoded
+// length is close to Message.Size.
 
 // Bits for the boolean fields.
 const (
@@ -107,7 +107,7 @@ func ParseMessage(b []byte) (Message, error) {
 	switch {
 	case s.Err() != nil:
 		return Message{}, fmt.Errorf("raft: a message %w", s.Err())
-	case m.Type >= messageTypes || sizes[m.Type] == 0:
+	case m.Type >= messageTypes || fixedSizes[m.Type] == 0:
 		return Message{}, errType
 	case flags >= flagsEnd || fields >= fieldsEnd:
 		return Message{}, errField

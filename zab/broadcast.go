@@ -10,8 +10,8 @@ import (
 // This file implements the broadcast phase. The leader sends proposals in zxid order over FIFO streams. A
 // follower acknowledges each proposal after its fsync. The leader sends the COMMITs in the same order.
 
-// Epoch and counter have 32 bits each. ZooKeeper's leader resigns instead of proposing a counter with all
-// bits set (Leader.propose). So the last counter is one less than that.
+// Epoch and counter have 32 bits each. ZooKeeper's leader never proposes a counter with all bits set, but
+// resigns instead (Leader.propose). So the last usable counter is 2^32-2.
 const (
 	lastEpoch   = 1<<32 - 1
 	lastCounter = 1<<32 - 2
@@ -22,8 +22,8 @@ const (
 // propose assigns zxids to the commands, and sends the proposals before they are durable on the leader's
 // disk. It returns the number of commands proposed.
 //
-// That number is less than len(commands) if the epoch runs out of counters. The caller must then resign, so
-// that a new epoch starts (ZOOKEEPER-1277).
+// If the epoch runs out of counters, propose leaves out the remaining commands. The caller must then resign,
+// so that a new epoch starts (ZOOKEEPER-1277).
 func (r *Replica) propose(now Time, commands []Command, out *Output) int {
 	ls := &r.leaderState
 	count := min(len(commands), int(r.cfg.LastCounter-ls.lastProposed.Index))
@@ -90,7 +90,7 @@ func (r *Replica) tryToCommit(out *Output) {
 	}
 	z := ls.acks[len(r.cfg.Voters)/2]
 	if !r.committed.Less(z) {
-		return // nothing new; this includes every z of an earlier epoch
+		return // z is already committed, as is every zxid of an earlier epoch
 	}
 	i, _ := r.history.UpTo(r.committed)
 	for ; i < r.history.Len() && !z.Less(r.history.At(i).ID); i++ {
@@ -111,8 +111,8 @@ func (r *Replica) tryToCommit(out *Output) {
 
 // --- learner: Follower.processPacket, Observer.processPacket
 
-// checkStream panics if m does not fit into the stream from the leader. Each transaction must directly follow
-// the zxid last.
+// checkStream panics if m is not valid at this point of the stream from the leader. The argument last is the
+// previous zxid. A transaction must be its direct successor.
 //
 // The argument live is true after NEWLEADER. From then on, an observer receives INFORM instead of PROPOSAL
 // and COMMIT. INFORM is invalid in all other cases.
@@ -120,7 +120,7 @@ func (r *Replica) checkStream(m *Message, last Zxid, live bool) {
 	wantInform := live && r.isObserver()
 	switch m.Type {
 	case Proposal, Inform:
-		if wantInform != (m.Type == Inform) || !follows(last, m.Zxid) {
+		if wantInform != (m.Type == Inform) || !isSuccessor(last, m.Zxid) {
 			r.panicUnexpected(r.leader, m)
 		}
 	case Commit:

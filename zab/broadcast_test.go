@@ -7,11 +7,11 @@ import (
 	"raftzab/protocols"
 )
 
-func TestProposalLeavesBeforeTheLeadersFsync(t *testing.T) {
-	s := established(t, protocols.Recovered{})
-	s.slow, s.writes = true, nil
+func TestProposalIsSentBeforeTheLeadersFsync(t *testing.T) {
+	s := newEstablishedLeader(t, protocols.Recovered{})
+	s.slowDisk, s.writes = true, nil
 	s.propose(1, 2)
-	s.expect("to the learner", "1: PROPOSAL 1.1 of 1.1", "1: PROPOSAL 1.2 of 1.2")
+	s.expectSent("to the learner", "1: PROPOSAL 1.1 of 1.1", "1: PROPOSAL 1.2 of 1.2")
 	if len(s.writes) != 1 || len(s.writes[0].Entries) != 2 {
 		t.Errorf("writes %+v, want one of both", s.writes)
 	}
@@ -22,9 +22,9 @@ func TestProposalLeavesBeforeTheLeadersFsync(t *testing.T) {
 	}
 	s.propose(3)
 	s.fromLearner(1, Message{Type: Ack, Zxid: zx(1, 2)}, Message{Type: Ack, Zxid: zx(1, 3)})
-	s.take()
+	s.takeSent()
 	s.persisted(s.r.seq - 1)
-	s.expect("with the first write durable", "1: COMMIT 1.1", "1: COMMIT 1.2")
+	s.expectSent("with the first write durable", "1: COMMIT 1.1", "1: COMMIT 1.2")
 	if s.r.committed != zx(1, 2) || len(s.done) != 2 {
 		t.Errorf("%v", s.r)
 	}
@@ -33,25 +33,25 @@ func TestProposalLeavesBeforeTheLeadersFsync(t *testing.T) {
 // The leader's disk need not be in the quorum: two learners of three servers are enough. Each proposal gets
 // one COMMIT, in order, even if one acknowledgement commits several proposals.
 func TestCommitNeedsAQuorumOfDisks(t *testing.T) {
-	s := established(t, protocols.Recovered{})
+	s := newEstablishedLeader(t, protocols.Recovered{})
 	s.fromLearner(2, Message{Type: FollowerInfo}, Message{Type: AckEpoch}, Message{Type: AckNewLeader})
-	s.slow = true
+	s.slowDisk = true
 	s.propose(1, 2, 3)
-	s.take()
+	s.takeSent()
 	s.fromLearner(1, Message{Type: Ack, Zxid: zx(1, 1)}, Message{Type: Ack, Zxid: zx(1, 2)}, Message{Type: Ack, Zxid: zx(1, 3)})
-	s.expect("one learner")
+	s.expectSent("one learner")
 	s.fromLearner(2, Message{Type: Ack, Zxid: zx(1, 2)})
-	s.expect("two", "1: COMMIT 1.1", "2: COMMIT 1.1", "1: COMMIT 1.2", "2: COMMIT 1.2")
+	s.expectSent("two", "1: COMMIT 1.1", "2: COMMIT 1.1", "1: COMMIT 1.2", "2: COMMIT 1.2")
 	if len(s.done) != 2 || s.done[0].ID != zx(1, 1) || s.r.committed != zx(1, 2) {
 		t.Errorf("delivered %v", s.done)
 	}
 }
 
-// Acknowledgements belong to a connection. What a learner acknowledged before it
-// lost the leader may have been cut from its log since.
+// Acknowledgements count only while their connection lasts. A learner that reconnects may have to truncate
+// the entries that it had acknowledged.
 func TestAcknowledgementsEndWithTheConnection(t *testing.T) {
-	s := established(t, protocols.Recovered{})
-	s.slow = true
+	s := newEstablishedLeader(t, protocols.Recovered{})
+	s.slowDisk = true
 	s.propose(1)
 	s.fromLearner(1, Message{Type: Ack, Zxid: zx(1, 1)})
 	s.call(func(r *Replica) { r.Disconnected(s.now, 1, &s.out) })
@@ -59,21 +59,21 @@ func TestAcknowledgementsEndWithTheConnection(t *testing.T) {
 	if s.r.committed != (Zxid{}) {
 		t.Fatalf("%v", s.r)
 	}
-	s.take()
+	s.takeSent()
 	s.fromLearner(1, Message{Type: FollowerInfo, Zxid: Zxid{Epoch: 1}}, Message{Type: AckEpoch, CurrentEpoch: NoEpoch, Zxid: zx(1, 1)})
-	s.expect("back", "1: LEADERINFO epoch 1", "1: TRUNC 0.0", "1: PROPOSAL 1.1 of 1.1", "1: NEWLEADER epoch 1")
+	s.expectSent("back", "1: LEADERINFO epoch 1", "1: TRUNC 0.0", "1: PROPOSAL 1.1 of 1.1", "1: NEWLEADER epoch 1")
 	s.fromLearner(1, Message{Type: AckNewLeader}, Message{Type: Ack, Zxid: zx(1, 1)})
-	s.expect("acknowledged again", "1: UPTODATE", "1: COMMIT 1.1")
+	s.expectSent("acknowledged again", "1: UPTODATE", "1: COMMIT 1.1")
 }
 
 func TestFollowerAcknowledgesOnlyWhatIsDurable(t *testing.T) {
-	s := served(t, protocols.Recovered{}, 1)
-	s.slow = true
+	s := newServingFollower(t, protocols.Recovered{}, 1)
+	s.slowDisk = true
 	s.fromLeader(Message{Type: Proposal, Zxid: zx(1, 1)}, Message{Type: Proposal, Zxid: zx(1, 2)}, Message{Type: Proposal, Zxid: zx(1, 3)})
-	s.expect("before the fsync")
+	s.expectSent("before the fsync")
 	s.persisted(s.r.seq - 1)
-	s.expect("after the second", "3: ACK 1.1", "3: ACK 1.2")
-	// COMMIT does not wait for our disk: it is durable elsewhere.
+	s.expectSent("after the second", "3: ACK 1.1", "3: ACK 1.2")
+	// The follower commits without waiting for its own disk, because the entry is durable on a quorum.
 	s.fromLeader(Message{Type: Commit, Zxid: zx(1, 1)}, Message{Type: Commit, Zxid: zx(1, 2)}, Message{Type: Commit, Zxid: zx(1, 3)})
 	if len(s.done) != 3 {
 		t.Errorf("delivered %v", s.done)
@@ -81,7 +81,7 @@ func TestFollowerAcknowledgesOnlyWhatIsDurable(t *testing.T) {
 }
 
 func TestCountersStartAgainWithEachEpoch(t *testing.T) {
-	w := ensemble(t, 3)
+	w := newStartedWorld(t, 3)
 	w.settle()
 	w.propose(3, 1, 2)
 	w.settle()
@@ -94,10 +94,10 @@ func TestCountersStartAgainWithEachEpoch(t *testing.T) {
 	}
 }
 
-// ZOOKEEPER-1277: the last counter of an epoch is used, and the next command
-// makes the leader resign. It is not proposed, and so refused for certain.
+// ZOOKEEPER-1277: after the last counter of an epoch is used, the next command makes the leader resign. The
+// leader does not propose this command, so it can safely refuse it.
 func TestCounterOverflowBeginsANewEpoch(t *testing.T) {
-	s := established(t, protocols.Recovered{})
+	s := newEstablishedLeader(t, protocols.Recovered{})
 	const last = 0xfffffffe
 	if got := Default().LastCounter; got != last {
 		t.Fatalf("the last counter is %#x", got)
@@ -110,7 +110,7 @@ func TestCounterOverflowBeginsANewEpoch(t *testing.T) {
 		t.Errorf("%v, %d refused", s.r, s.refused)
 	}
 
-	s = established(t, protocols.Recovered{})
+	s = newEstablishedLeader(t, protocols.Recovered{})
 	s.r.leaderState.lastProposed.Index = last
 	s.fromLearner(1, Message{Type: Request})
 	if s.r.role != protocols.Candidate || s.refused != 0 {
@@ -118,9 +118,9 @@ func TestCounterOverflowBeginsANewEpoch(t *testing.T) {
 	}
 }
 
-// REQUEST, PROPOSAL, fsync, ACK, COMMIT: four delays and the learner's disk.
+// A write at a learner takes four message delays (REQUEST, PROPOSAL, ACK, COMMIT) and one fsync.
 func TestWriteAtALearnerIsAnsweredThere(t *testing.T) {
-	w := ensemble(t, 3)
+	w := newStartedWorld(t, 3)
 	w.settle()
 	from := w.now
 	w.propose(1, 1)
@@ -130,11 +130,11 @@ func TestWriteAtALearnerIsAnsweredThere(t *testing.T) {
 	}
 }
 
-func TestWhoDoesNotServeRefuses(t *testing.T) {
+func TestServerThatIsNotServingRefusesRequests(t *testing.T) {
 	for name, s := range map[string]*solo{
-		"looking":      single(t, 1, 3, protocols.Recovered{}, nil),
-		"learner":      learner(t, protocols.Recovered{}),
-		"leader-elect": elect(t, 3, protocols.Recovered{}),
+		"looking":      newSolo(t, 1, 3, protocols.Recovered{}, nil),
+		"learner":      newLearner(t, protocols.Recovered{}),
+		"leader-elect": newLeaderElect(t, 3, protocols.Recovered{}),
 	} {
 		s.propose(1, 2)
 		s.call(func(r *Replica) { r.Read(s.now, command(3).ID, protocols.ReadLocal, &s.out) })
@@ -144,10 +144,10 @@ func TestWhoDoesNotServeRefuses(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		s              *solo
-		reads, refused int // a follower asks its leader for a sync
+		reads, refused int // a follower forwards a sync, so the sync is in neither count
 	}{
-		"follower": {served(t, protocols.Recovered{}, 1), 1, 3},
-		"leader":   {established(t, protocols.Recovered{}), 3, 2},
+		"follower": {newServingFollower(t, protocols.Recovered{}, 1), 1, 3},
+		"leader":   {newEstablishedLeader(t, protocols.Recovered{}), 3, 2},
 	} {
 		s := c.s
 		for mode := protocols.ReadLocal; mode <= protocols.ReadSync; mode++ {
@@ -159,10 +159,10 @@ func TestWhoDoesNotServeRefuses(t *testing.T) {
 	}
 }
 
-// "bob": if the leader is lost, a pending proposal is neither committed nor refused, whichever server
-// received it.
+// If the leader is lost, a pending proposal is neither committed nor refused. This holds for proposals at the
+// leader and at a follower.
 func TestLostLeaderAbandonsProposals(t *testing.T) {
-	w := ensemble(t, 3)
+	w := newStartedWorld(t, 3)
 	w.settle()
 	w.cutOff(3)
 	w.propose(3, 1)
@@ -178,9 +178,8 @@ func TestLostLeaderAbandonsProposals(t *testing.T) {
 	}
 }
 
-// In the steady state neither a write nor a sync costs an allocation anywhere,
-// beyond the windows of the log: with an observer, and with snapshots behind
-// which the log is given up.
+// In the steady state, writes and syncs allocate no memory, except when the log moves to a new array. The
+// test includes an observer, snapshots and log compaction.
 func TestSteadyBroadcastAllocatesNothing(t *testing.T) {
 	for _, mode := range []SyncMode{SyncZooKeeper, SyncQuorum} {
 		steadyBroadcast(t, mode)
@@ -188,7 +187,7 @@ func TestSteadyBroadcastAllocatesNothing(t *testing.T) {
 }
 
 func steadyBroadcast(t *testing.T, mode SyncMode) {
-	const n = 4 // the last observes
+	const n = 4 // server 4 is an observer
 	servers := make([]*Replica, n+1)
 	outs := make([]Output, n+1)
 	now := Time(1)
@@ -249,7 +248,7 @@ func steadyBroadcast(t *testing.T, mode SyncMode) {
 		round++
 		if round%10 == 0 {
 			now += servers[3].cfg.Tick / 2
-			wake() // pings
+			wake() // the leader sends pings
 		}
 		if round%100 == 0 {
 			for id := NodeID(1); id <= n; id++ {

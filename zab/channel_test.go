@@ -8,57 +8,57 @@ import (
 )
 
 func TestLastNotificationIsSentAgainOnceAfterABreak(t *testing.T) {
-	s := single(t, 1, 3, protocols.Recovered{}, nil)
-	s.take()
+	s := newSolo(t, 1, 3, protocols.Recovered{}, nil)
+	s.takeSent()
 	const vote = "2: NOTIFICATION round 1: LOOKING votes for 1 (epoch 0, zxid 0.0)"
 	broken := func() { s.call(func(r *Replica) { r.Disconnected(s.now, 2, &s.out) }) }
 	broken()
-	s.expect("after a break", vote)
+	s.expectSent("after a break", vote)
 	broken()
-	s.expect("after another with no word in between")
+	s.expectSent("after another with no word in between")
 	s.receive(2, looking(1, Vote{}))
-	s.expect("on the next connection", vote)
+	s.expectSent("on the next connection", vote)
 	broken()
-	s.expect("after a word and a break", vote)
+	s.expectSent("after a word and a break", vote)
 	s.advance(200 * millisecond)
-	s.take()
+	s.takeSent()
 	broken()
-	s.expect("after the back-off and a break", vote)
+	s.expectSent("after the back-off and a break", vote)
 }
 
-// QuorumCnxManager.SendWorker: a new connection begins with the last notification, in
-// every state, and then comes the answer.
+// As in QuorumCnxManager.SendWorker, a server first repeats its last notification on a new connection. It
+// does so in every state. Its answer to the peer follows.
 func TestNewConnectionBeginsWithTheLastNotification(t *testing.T) {
 	const own, elected = "1: NOTIFICATION round 1: LOOKING votes for 3 (epoch 0, zxid 0.0)", "1: NOTIFICATION round 1: LEADING votes for 3 (epoch %d, zxid 0.0)"
-	alone := single(t, 3, 3, protocols.Recovered{}, nil)
+	alone := newSolo(t, 3, 3, protocols.Recovered{}, nil)
 	for _, c := range []struct {
 		name string
 		s    *solo
 		want []string
 	}{
 		{"looking", alone, []string{own}},
-		{"elected", elect(t, 3, protocols.Recovered{}), []string{own, fmt.Sprintf(elected, 0)}},
-		{"established", established(t, protocols.Recovered{}), []string{own, fmt.Sprintf(elected, 1)}},
+		{"elected", newLeaderElect(t, 3, protocols.Recovered{}), []string{own, fmt.Sprintf(elected, 0)}},
+		{"established", newEstablishedLeader(t, protocols.Recovered{}), []string{own, fmt.Sprintf(elected, 1)}},
 	} {
-		c.s.take()
+		c.s.takeSent()
 		for range 3 { // the process is down, and refuses connections
 			c.s.call(func(r *Replica) { r.Disconnected(c.s.now, 1, &c.s.out) })
 		}
-		c.s.take()
+		c.s.takeSent()
 		c.s.receive(1, looking(1, Vote{Leader: 1}))
-		c.s.expect(c.name, c.want...)
+		c.s.expectSent(c.name, c.want...)
 		c.s.receive(1, looking(1, Vote{Leader: 1}))
-		c.s.expect(c.name+", on the same connection", c.want[1:]...)
+		c.s.expectSent(c.name+", on the same connection", c.want[1:]...)
 		c.s.call(func(r *Replica) { r.Disconnected(c.s.now, 1, &c.s.out) })
-		c.s.take()
+		c.s.takeSent()
 		if last := c.want[len(c.want)-1]; c.name != "looking" {
 			c.s.receive(1, looking(1, Vote{Leader: 1}))
-			c.s.expect(c.name+", on the next one", last, last)
+			c.s.expectSent(c.name+", on the next one", last, last)
 		}
 	}
 
 	// A follower also repeats its last notification, and so does a voter to an observer.
-	s := single(t, 1, 3, disk(1, 1), withObservers)
+	s := newSolo(t, 1, 3, newDisk(1, 1), withObservers)
 	s.receive(4, looking(1, Vote{}))
 	s.followAgain()
 	for _, peer := range []NodeID{2, 4} {
@@ -66,24 +66,24 @@ func TestNewConnectionBeginsWithTheLastNotification(t *testing.T) {
 		s.receive(peer, looking(1, Vote{}))
 	}
 	const looks, follows = "NOTIFICATION round 1: LOOKING votes for 1 (epoch 1, zxid 0.0)", "NOTIFICATION round 7: FOLLOWING votes for 3 (epoch 9, zxid 0.0)"
-	s.expect("follower", "3: FOLLOWERINFO epoch 1", "2: "+looks, "2: "+follows, "4: "+looks, "4: "+follows)
+	s.expectSent("follower", "3: FOLLOWERINFO epoch 1", "2: "+looks, "2: "+follows, "4: "+looks, "4: "+follows)
 }
 
-// What still waits for the disk when the connection comes is not sent before.
+// A notification that waits for the disk is not sent early on a new connection.
 func TestNewConnectionWaitsForTheDisk(t *testing.T) {
-	s := served(t, disk(1, 1), 2)
-	s.slow = true
+	s := newServingFollower(t, newDisk(1, 1), 2)
+	s.slowDisk = true
 	s.fromLeader(Message{Type: Proposal, Zxid: zx(2, 1)}, Message{Type: Close})
 	s.call(func(r *Replica) { r.Disconnected(s.now, 2, &s.out) })
 	s.receive(2, looking(1, Vote{Leader: 2}))
-	s.expect("before the fsync")
+	s.expectSent("before the fsync")
 	s.persisted(s.r.seq)
 	const vote = "NOTIFICATION round 8: LOOKING votes for 1 (epoch 2, zxid 2.1)"
-	s.expect("after it", "2: "+vote, "3: "+vote)
+	s.expectSent("after it", "2: "+vote, "3: "+vote)
 }
 
-// The server with the smaller ID restarts after it has accepted the epoch. No vote of this server beats the
-// restarted server's vote, and one LEADING is not a quorum.
+// The follower restarts after it has accepted the epoch. Its new vote is better than the leader's, and the
+// leader's LEADING alone is not a quorum. So the leader must resign.
 func TestNewLeaderResignsWhenItsOnlyFollowerLooksAgain(t *testing.T) {
 	for _, c := range []struct {
 		name  string
@@ -95,7 +95,7 @@ func TestNewLeaderResignsWhenItsOnlyFollowerLooksAgain(t *testing.T) {
 		{"it can elect us again", Vote{Leader: 1}, 0, true},
 		{"later, the leader looks at its quorum once a tick", Vote{Leader: 1, PeerEpoch: 1}, 50 * millisecond, true},
 	} {
-		s := established(t, protocols.Recovered{})
+		s := newEstablishedLeader(t, protocols.Recovered{})
 		s.advance(c.later)
 		s.call(func(r *Replica) { r.Disconnected(s.now, 1, &s.out) })
 		s.receive(1, looking(1, c.vote))
@@ -103,7 +103,7 @@ func TestNewLeaderResignsWhenItsOnlyFollowerLooksAgain(t *testing.T) {
 			t.Errorf("%s: %v", c.name, s.r)
 		}
 	}
-	s := established(t, protocols.Recovered{})
+	s := newEstablishedLeader(t, protocols.Recovered{})
 	s.receive(2, looking(1, Vote{Leader: 2, PeerEpoch: 1}))
 	if s.r.role != protocols.Leader {
 		t.Errorf("resigns although it has a quorum: %v", s.r)

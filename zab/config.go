@@ -13,18 +13,18 @@ const (
 	maxConnectAttempts = 5 // as in Learner.connectToLeader
 )
 
-// A Config holds the settings of one server. The limits are in ticks, as in zoo.cfg.
+// A Config holds the settings of one server. InitLimit and SyncLimit are in ticks, as in zoo.cfg.
 type Config struct {
 	ID        NodeID
 	Voters    []NodeID // servers with a vote
 	Observers []NodeID // servers without a vote; ID must be in Voters or in Observers
 
 	Tick      Time // ZooKeeper's tickTime; the leader pings twice per tick
-	InitLimit int  // ticks that a learner has to connect to a leader and get up to date
-	SyncLimit int  // ticks without a message after which leader or learner closes the connection
+	InitLimit int  // number of ticks in which a learner must connect and get up to date
+	SyncLimit int  // number of ticks without a message after which a connection is closed
 
-	// FinalizeWait ends an election: a server that has a quorum of votes decides when it
-	// has received no notification for this time. It may be 0.
+	// FinalizeWait is the wait at the end of an election. A server with a quorum of votes accepts the result
+	// after this time has passed without a notification. FinalizeWait may be 0.
 	FinalizeWait Time
 
 	// MinNotificationInterval is how long a server waits for a notification before it
@@ -34,8 +34,11 @@ type Config struct {
 	MinNotificationInterval Time
 	MaxNotificationInterval Time
 
-	ConnectRetry          Time // time between two attempts to connect to the leader
-	ObserverElectionDelay Time // maximum time that an observer waits after it has lost its leader, before it looks for a new one
+	ConnectRetry Time // time between two attempts to connect to the leader
+
+	// ObserverElectionDelay is the longest time that an observer waits between losing its leader and looking
+	// for a new leader.
+	ObserverElectionDelay Time
 
 	// CommittedLog is the minimum number of entries from before the newest snapshot that a server keeps. A
 	// leader uses them to bring learners up to date without the snapshot.
@@ -52,12 +55,11 @@ type Config struct {
 type SyncMode uint8
 
 const (
-	// SyncZooKeeper is ZooKeeper's sync. The leader answers when everything that it had
-	// proposed is committed. It does not check whether it is still the leader. A sync at
-	// the leader itself does nothing.
+	// SyncZooKeeper is ZooKeeper's sync. The leader answers when all its earlier proposals are committed. It
+	// does not check whether it is still the leader. A sync at the leader itself does nothing.
 	SyncZooKeeper SyncMode = iota
-	// SyncQuorum is the change proposed in ZOOKEEPER-1675. For each sync the leader
-	// proposes an empty transaction, and answers when it is committed.
+	// SyncQuorum is the change proposed in ZOOKEEPER-1675. For each sync the leader proposes an empty
+	// transaction. It answers when this transaction is committed.
 	SyncQuorum
 )
 

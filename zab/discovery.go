@@ -21,27 +21,35 @@ type link struct {
 	connectAt   Time   // time of the next attempt
 	giveUpAt    Time   // no retry starts at or after this time
 	timeout     Time   // read timeout
-	deadline    Time   // deadline for the next packet, or for connecting
+	deadline    Time   // deadline for connecting, or for the next packet
 
-	mode           protocols.Phase    // Diff, Trunc or Snap; Election until that header arrives
-	lastSeen       Zxid               // zxid that the next transaction must follow
-	snapshot       protocols.Snapshot // the leader's snapshot, if mode is Snap
-	notLogged      []Entry            // ZooKeeper's packetsNotLogged
-	commits        int                // number of committed entries at the start of notLogged
-	epochSeq       uint64             // write that stores currentEpoch; 0 before NEWLEADER
-	newLeaderAcked bool               // the learner has acknowledged NEWLEADER
+	// The field mode is the method of synchronization: Diff, Trunc or Snap. Its value is Election until the
+	// leader has sent the method.
+	mode protocols.Phase
+
+	lastSeen  Zxid               // zxid before the next expected transaction
+	snapshot  protocols.Snapshot // the leader's snapshot, if mode is Snap
+	notLogged []Entry            // received entries that are not in the log yet; ZooKeeper's packetsNotLogged
+	commits   int                // number of committed entries at the start of notLogged
+
+	// epochSeq is the sequence number of the write that stores currentEpoch. It is 0 before NEWLEADER.
+	epochSeq uint64
+
+	newLeaderAcked bool // the learner has acknowledged NEWLEADER
 
 	rejected      bool   // a running leader rejected the latest attempt
-	rejectedBy    NodeID // the leader that rejected it
-	rejectedRound uint64 // the round in which that leader was elected
+	rejectedBy    NodeID // the leader that rejected the attempt
+	rejectedRound uint64 // the election round in which rejectedBy was elected
 }
 
 // followLeader starts discovery at a learner. The learner normally connects at once.
 //
-// A leader rejects a learner that has accepted a later epoch, until the next election. Such a learner waits
-// one tick between two attempts. Otherwise it would repeat election and discovery as fast as messages travel.
-// The learner does not wait after a leader failure, a broken connection or a new election, even if the same
-// server has won again.
+// The exception is a learner that this leader has just rejected, for example because the learner has accepted
+// a later epoch. The leader will keep rejecting it until the next election. So the learner waits one tick
+// between two attempts. Otherwise it would repeat election and discovery without a pause.
+//
+// The learner does not wait after a leader failure or a broken connection. It does not wait after a new
+// election either, even if the same server has won again.
 func (r *Replica) followLeader(now Time, out *Output) {
 	l := &r.link
 	l.mode, l.commits, l.epochSeq, l.newLeaderAcked, l.notLogged = protocols.Election, 0, 0, false, l.notLogged[:0]
@@ -85,8 +93,9 @@ func (r *Replica) sendWhenDurable(m Message, out *Output) {
 }
 
 // retryConnect schedules another attempt after a failed connection, because the leader-elect may still be in
-// its finalizeWait. If no attempt is left, the learner returns to the election. A FOLLOWERINFO that waits for
-// the disk belongs to the failed connection and is dropped.
+// its finalizeWait. If no attempt is left, the learner returns to the election.
+//
+// A FOLLOWERINFO may still wait for the disk. It is dropped, because it belongs to the failed connection.
 func (r *Replica) retryConnect(now Time, out *Output) {
 	l := &r.link
 	l.up = false
@@ -98,8 +107,8 @@ func (r *Replica) retryConnect(now Time, out *Output) {
 	}
 }
 
-// handleLeaderDisconnect handles a broken stream to the leader. During discovery, this counts as a failed
-// attempt to connect.
+// handleLeaderDisconnect handles a broken stream to the leader. During discovery, the learner tries to
+// connect again. In later phases, it returns to the election.
 func (r *Replica) handleLeaderDisconnect(now Time, out *Output) {
 	if r.phase == protocols.Discovery {
 		r.retryConnect(now, out)
@@ -142,14 +151,14 @@ func (r *Replica) handleLeaderPacket(now Time, m *Message, out *Output) {
 	}
 }
 
-// panicUnexpected panics because m is not valid in the current state. Streams are FIFO and stale connections
-// are filtered by number, so only a bug can cause such a packet.
+// panicUnexpected panics because m is not valid in the current state. Only a bug can cause this situation,
+// because streams are FIFO and packets of old connections are dropped.
 func (r *Replica) panicUnexpected(from NodeID, m *Message) {
 	panic(fmt.Sprintf("server %d: %v from %d has no business here: %v", r.cfg.ID, *m, from, r))
 }
 
-// recordRejection records that the current leader has rejected this learner. The round distinguishes this
-// leadership from a later one of the same server.
+// recordRejection records that the current leader has rejected this learner. It also records the election
+// round, because the same server may be elected again later.
 func (r *Replica) recordRejection() {
 	l := &r.link
 	l.rejected, l.rejectedBy, l.rejectedRound = true, r.leader, r.logicalClock
@@ -177,15 +186,18 @@ func (r *Replica) handleLeaderInfo(now Time, epoch uint64, out *Output) {
 
 // A leaderState holds the state that only a leader has.
 type leaderState struct {
-	learners       []learnerHandler // indexed by NodeID; includes the leader itself
-	epoch          uint64           // the new epoch; it can grow until epochChosen is set
-	epochChosen    bool
-	epochDurable   bool          // the new epoch is durable as the leader's acceptedEpoch
-	epochSeq       uint64        // pending write of acceptedEpoch or currentEpoch; 0 if none
-	quorumDeadline Time          // the leader resigns if this phase has no quorum by then
+	learners     []learnerHandler // indexed by NodeID; includes the leader itself
+	epoch        uint64           // the new epoch; the leader may raise it until epochChosen is set
+	epochChosen  bool
+	epochDurable bool // the new epoch is durable as the leader's acceptedEpoch
+
+	// epochSeq is the sequence number of the pending write of acceptedEpoch or currentEpoch, or 0.
+	epochSeq uint64
+
+	quorumDeadline Time          // time at which the leader resigns if the current phase has no quorum
 	pingAt         Time          // time of the next ping
 	halfTick       bool          // toggles with each ping; two pings make a tick
-	tick           int           // ticks since activation
+	tick           int           // number of ticks since the broadcast phase started
 	lastProposed   Zxid          // zxid of the latest proposal
 	syncs          []pendingSync // syncs that wait for a commit, oldest first
 	acks           []Zxid        // buffer for tryToCommit
@@ -200,15 +212,23 @@ func (ls *leaderState) reset() {
 
 // A learnerHandler is the leader's end of a connection to a learner, like ZooKeeper's LearnerHandler.
 type learnerHandler struct {
-	conn           uint32 // connection number, chosen by the learner
-	stage          stage
-	last           Zxid // the learner's last zxid, from ACKEPOCH
-	counted        bool // the learner's ACKEPOCH counts for the quorum
-	acceptedBefore bool // the learner had already accepted the epoch, so it cannot count
-	acked          Zxid // latest proposal that the learner has acknowledged
-	deadline       Time // deadline for the next packet, or for a quorum to form
-	ackTick        int  // ZooKeeper's tickOfNextAckDeadline
-	check          syncLimitCheck
+	conn    uint32 // connection number, chosen by the learner
+	stage   stage
+	last    Zxid // the learner's last zxid, from ACKEPOCH
+	counted bool // the learner's ACKEPOCH counts for the quorum
+
+	// acceptedBefore is true if the learner had accepted the new epoch on an earlier connection. Its ACKEPOCH
+	// then does not count for the quorum.
+	acceptedBefore bool
+
+	acked    Zxid // latest proposal that the learner has acknowledged
+	deadline Time // deadline for the next packet, or for a quorum to form
+
+	// ackTick is the last tick in which the learner counts for the leader's quorum. It is ZooKeeper's
+	// tickOfNextAckDeadline.
+	ackTick int
+
+	check syncLimitCheck
 }
 
 // A stage is the last step that a learner has completed on its connection.
@@ -235,7 +255,7 @@ func (r *Replica) becomeLeader(now Time, out *Output) {
 	r.maybeChooseEpoch(now, out)
 }
 
-// raiseEpoch makes the new epoch greater than the acceptedEpoch of one server.
+// raiseEpoch makes sure that the new epoch is greater than one server's acceptedEpoch.
 func (r *Replica) raiseEpoch(accepted uint64) {
 	r.leaderState.epoch = max(r.leaderState.epoch, accepted+1)
 	if r.leaderState.epoch > lastEpoch {
@@ -254,8 +274,8 @@ func (r *Replica) quorumReached(s stage) bool {
 	return r.isQuorum(count) && r.leaderState.learners[r.cfg.ID].stage >= s
 }
 
-// epochQuorumPossible reports whether a quorum of the connected voters has acknowledged the new epoch or can
-// still do so.
+// epochQuorumPossible reports whether enough connected voters can acknowledge the new epoch to form a quorum.
+// Voters that have already acknowledged the epoch count too.
 func (r *Replica) epochQuorumPossible() bool {
 	count := 0
 	for _, id := range r.cfg.Voters {
@@ -266,13 +286,14 @@ func (r *Replica) epochQuorumPossible() bool {
 	return r.isQuorum(count)
 }
 
-// outvoted reports whether a new leader should resign because of v, the vote of a LOOKING server. This is the
-// case if the leader has lost its quorum, and v beats the vote that elected the leader. The sender has then
-// accepted the leader's epoch and restarted before it was counted. It cannot elect this leader again in this
-// round.
-func (r *Replica) outvoted(v Vote) bool {
+// isOutvoted reports whether a new leader should resign because of v, the vote of a LOOKING server. It
+// returns true if the leader has lost its quorum and v is better than the vote that elected the leader.
+//
+// In this situation the sender has accepted the leader's epoch, and has restarted before the leader counted
+// it. The sender cannot elect this leader again in the same round.
+func (r *Replica) isOutvoted(v Vote) bool {
 	ls := &r.leaderState
-	return ls.epochChosen && ls.tick == 0 && v.beats(r.proposedVote) && !r.quorumReached(connected)
+	return ls.epochChosen && ls.tick == 0 && v.isBetterThan(r.proposedVote) && !r.quorumReached(connected)
 }
 
 // closeLearners closes the connections to all learners and clears the leader's deadlines.
@@ -343,8 +364,8 @@ func (r *Replica) handleLearnerPacket(now Time, from NodeID, m *Message, out *Ou
 // handleLearnerInfo accepts a new connection. FOLLOWERINFO and OBSERVERINFO are the paper's CEPOCH. An
 // observer can raise the new epoch, but never counts for a quorum.
 //
-// The leader rejects a server that is missing from its configuration or has another role there. Such a server
-// would expect other packets than the leader sends.
+// The leader rejects a server that is not in its configuration. It also rejects a server that connects in the
+// wrong role, because followers and observers expect different packets.
 func (r *Replica) handleLearnerInfo(now Time, from NodeID, m *Message, out *Output) {
 	ls := &r.leaderState
 	if !r.isPeer(from) || r.isVoter(from) != (m.Type == FollowerInfo) {
@@ -367,7 +388,7 @@ func (r *Replica) handleLearnerInfo(now Time, from NodeID, m *Message, out *Outp
 	}
 }
 
-// maybeChooseEpoch fixes the new epoch once a quorum has reported its acceptedEpoch.
+// maybeChooseEpoch chooses the new epoch once a quorum has reported its acceptedEpoch.
 func (r *Replica) maybeChooseEpoch(now Time, out *Output) {
 	ls := &r.leaderState
 	if !r.quorumReached(connected) {
@@ -419,7 +440,7 @@ func (r *Replica) handleAckEpoch(now Time, from NodeID, m *Message, out *Output)
 		if r.quorumReached(connected) && !r.epochQuorumPossible() {
 			r.returnToElection(now, out)
 		}
-		return // the learner does not count, but is synchronized with the others
+		return // do not count the learner, but synchronize it later
 	}
 	if m.CurrentEpoch > r.currentEpoch || m.CurrentEpoch == r.currentEpoch && r.history.Last().Less(m.Zxid) {
 		if r.isVoter(from) {
@@ -434,7 +455,8 @@ func (r *Replica) handleAckEpoch(now Time, from NodeID, m *Message, out *Output)
 }
 
 // maybeFinishDiscovery starts synchronization once a quorum has acknowledged the new epoch. No server of this
-// quorum has a more recent history than the leader, and none will follow a leader of an earlier epoch.
+// quorum has a more recent history than the leader. These servers will never again follow a leader of an
+// earlier epoch.
 func (r *Replica) maybeFinishDiscovery(now Time, out *Output) {
 	if !r.quorumReached(ackedEpoch) {
 		return

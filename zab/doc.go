@@ -1,7 +1,7 @@
 // Package zab implements one server of Zab as Apache ZooKeeper runs it.
 //
-// Zab keeps a replicated log, which its papers call the history. The servers elect
-// the one with the most recent history. The new leader first brings the others up to
+// Zab keeps a replicated log, which its papers call the history. The server with the
+// most recent history is elected leader. The new leader first brings the others up to
 // date, and then orders all writes.
 //
 // A [Replica] implements protocols.Replica. It is a state machine: it has no clock, no
@@ -50,8 +50,8 @@
 // # How ZooKeeper differs from the paper
 //
 //   - The paper's leader collects the best history of a quorum. ZooKeeper's election
-//     finds the server that has it, and the leader rejects a follower with a more
-//     recent history than its own.
+//     instead finds the server with the best history. The leader then rejects any
+//     follower whose history is more recent.
 //   - In the paper a follower accepts NEWLEADER in one atomic step. In ZooKeeper it
 //     makes two writes: the history, then the epoch. Most of ZooKeeper's bugs in this
 //     protocol came from the order of these two writes and the acknowledgement (see
@@ -65,8 +65,8 @@
 //     for elections and the one for learners. A learner numbers its connections, and
 //     each packet has that number. Close stands for TCP's FIN. Refused stands for the
 //     RST of a port that is not open yet.
-//   - A stream opens without TCP's handshake. So activation is one round trip shorter
-//     than in ZooKeeper, where FOLLOWERINFO follows SYN and SYN-ACK.
+//   - A stream opens without TCP's handshake. So a leader is established one round trip
+//     sooner than in ZooKeeper, where FOLLOWERINFO follows SYN and SYN-ACK.
 //   - A refused connection is tried again as in ZooKeeper: 5 attempts, 100 ms apart,
 //     within initLimit. Here this includes a connection that breaks before LEADERINFO;
 //     ZooKeeper then returns to LOOKING. A stream without a handshake cannot
@@ -86,19 +86,19 @@
 //   - Notifications wait until the facts in them are durable. As in ZooKeeper, the queue
 //     for each peer holds one notification.
 //   - A new connection begins with the last notification to that server, in every state,
-//     as in ZooKeeper (QuorumCnxManager.SendWorker). After a break a server that is
-//     LOOKING opens the new connection at once, but only once until it receives something
-//     from the other server. ZooKeeper opens it with the next notification.
-//   - A voter that is LOOKING and has been silent for 16 MinNotificationIntervals repeats
-//     its vote soon when it receives a worse one of the same round. The sender does not
-//     know the better vote, because it had a leader when that vote arrived. In ZooKeeper
+//     as in ZooKeeper (QuorumCnxManager.SendWorker). When a connection breaks, a LOOKING
+//     server reconnects at once. It does not try again until the other server responds.
+//     ZooKeeper reconnects only when it sends the next notification.
+//   - A LOOKING voter may receive a worse vote of the same round. If the voter has been
+//     silent for 16 MinNotificationIntervals, it repeats its own vote soon. The sender has
+//     missed the better vote, because it had a leader when that vote arrived. In ZooKeeper
 //     the sender learns the better vote when the back-off ends, and each notification
 //     restarts the back-off. So a connected majority can be without a leader for more
 //     than a minute.
-//   - A new leader that has lost its quorum resigns if a voter looks for a leader and
-//     cannot elect it again, because this voter has accepted the leader's epoch. This is
-//     possible until the end of the leader's first tick. In ZooKeeper the leader waits
-//     until then, or for initLimit if it is not established yet.
+//   - A voter that has accepted a leader's epoch and is LOOKING again cannot elect the
+//     same leader again. If the leader has lost its quorum, it then resigns at once. This
+//     rule applies until the end of the leader's first tick. ZooKeeper's leader waits for
+//     the end of that tick, or for initLimit if it is not established yet.
 //   - An observer does not answer notifications. In ZooKeeper it does, and the voter answers
 //     in turn. This repeats while one of the two is LOOKING.
 //   - A vote names the last zxid of the log. In ZooKeeper a server that was present when
@@ -107,7 +107,7 @@
 //     wins. (e,0) is not on disk and is lost in a restart, so nothing may depend on it.
 //   - An empty disk belongs to a new server, with zxid 0.0. ZooKeeper can be configured
 //     to treat it as a lost disk, with zxid -1 and a vote that does not count. Only an
-//     operator can know which of the two it is.
+//     operator can know whether an empty disk is new or has lost its data.
 //   - Notifications have no version field. ZooKeeper stores election results of its own
 //     round without a version, and therefore compares them by leader only. Here leader
 //     and epoch are compared, as ZooKeeper does for results of other rounds.
@@ -131,8 +131,8 @@
 //
 // Synchronization:
 //
-//   - The initial history is applied at activation (leader) or at UPTODATE (learner),
-//     which is the paper's COMMIT-LD. It is never undone. ZooKeeper applies its whole log
+//   - The initial history is applied only when the broadcast phase starts (the paper's
+//     COMMIT-LD). It is never undone. ZooKeeper applies its whole log
 //     at boot, and repairs the data tree when the log is truncated.
 //   - SNAP sends the newest snapshot. The log after it follows as PROPOSAL and COMMIT.
 //     ZooKeeper sends its live data tree instead. A learner whose state is ahead of the
@@ -153,9 +153,9 @@
 //
 // Broadcast:
 //
-//   - Acknowledgements of a proposal also count only while the connection lasts. So a
-//     follower whose unacknowledged entries were truncated when it returned is not
-//     counted for them.
+//   - Acknowledgements of a proposal also count only while the connection lasts. A
+//     follower that reconnects may have to truncate its log, so its old acknowledgements
+//     are no longer valid.
 //   - A COMMIT that is not for the next proposal causes a panic, also before UPTODATE.
 //     Streams are FIFO, so this can only be a bug. In ZooKeeper the follower's process
 //     ends. Before UPTODATE it only logs a warning, or finds the difference at UPTODATE;
@@ -168,7 +168,7 @@
 //     the live stream an observer receives only INFORM, and followers never receive it.
 //     ZooKeeper accepts most such packets.
 //
-// # A weakness that it shares with ZooKeeper
+// # A weakness that this package shares with ZooKeeper
 //
 // An old notification can complete a false quorum. Suppose that servers 2 and 3 of five restart
 // together, and later servers 1 and 3, without a write in between. Server 2 repeats its last
@@ -186,7 +186,7 @@
 //   - Session features: creation and expiry as transactions, the session touches in PING, and
 //     REVALIDATE. A session here is a number that the client sends.
 //
-// None of them changes the guarantees of the protocol.
+// None of these features changes the guarantees of the protocol.
 //
 // # Use in an ensemble of real ZooKeeper servers
 //

@@ -3,17 +3,20 @@ package zab
 import "raftzab/protocols"
 
 // This file implements ZooKeeper's FastLeaderElection.lookForLeader as a state machine. ZooKeeper's thread
-// waits for the next notification in one of two loops. Here each loop is a deadline:
+// waits for the next notification in one of two loops. Here a deadline replaces each loop:
 //
-//   - notifyAt is the main loop. If no notification arrives during the back-off, the server repeats its vote.
-//   - finalizeAt is finalizeWait. If no notification arrives during this wait, the election ends.
+//   - notifyAt replaces the main loop. If no notification arrives by this deadline, the server repeats its
+//     vote.
+//   - finalizeAt replaces the finalizeWait loop. If no notification arrives by this deadline, the election
+//     ends.
 //
-// Exactly one of the two is set during a round. Every notification from a voter restarts the wait, whatever
-// its content.
+// Exactly one of the two deadlines is set during a round. Every notification from a voter restarts the wait,
+// whatever its content.
 
 // lookForLeader starts an election. The caller must already have closed the connections of the previous role.
-// An observer that has lost its leader first waits for a random time, which gives the voters time to elect
-// one (QuorumPeer.run, Observer.waitForObserverElectionDelay).
+//
+// An observer that has lost its leader first waits for a random time. This gives the voters time to elect a
+// new leader (QuorumPeer.run, Observer.waitForObserverElectionDelay).
 func (r *Replica) lookForLeader(now Time, out *Output) {
 	r.role, r.leader = protocols.Candidate, protocols.None
 	out.Emit(Event{Kind: protocols.RoleChanged, Role: r.role, Epoch: r.currentEpoch})
@@ -55,7 +58,7 @@ func (r *Replica) ownVote() Vote {
 }
 
 // castVote makes v the proposed vote and sends it to all voters, including this server. The server's own vote
-// counts when that message arrives, like any other vote. Observers also send their votes, but these are never
+// counts when that message arrives, like any other vote. Observers also send votes, but their votes are never
 // counted.
 func (r *Replica) castVote(now Time, v Vote, out *Output) {
 	r.proposedVote = v
@@ -78,11 +81,11 @@ func (r *Replica) broadcastVote(now Time, out *Output) {
 // zxid of the log, and a crash must not lose that entry.
 func (r *Replica) sendVote(to NodeID, out *Output) {
 	if r.persisted == r.seq {
-		r.sendNotification(to, r.notification(r.proposedVote), out)
+		r.sendNotification(to, r.newNotification(r.proposedVote), out)
 		return
 	}
 	c := &r.channels[to]
-	c.last, c.pending, r.notificationSeq = r.notification(r.proposedVote), true, r.seq
+	c.last, c.pending, r.notificationSeq = r.newNotification(r.proposedVote), true, r.seq
 }
 
 // A channel is the election connection to another server. It models the queue and lastMessageSent of
@@ -90,9 +93,9 @@ func (r *Replica) sendVote(to NodeID, out *Output) {
 // one.
 type channel struct {
 	last        Message // latest notification for the peer; its round is 0 if there is none
-	pending     bool    // last waits for the disk and has not been sent
-	needsResend bool    // the connection broke, and nothing has been sent since
-	reconnected bool    // reconnect has sent last, and nothing has arrived since
+	pending     bool    // true if the latest notification still waits for the disk
+	needsResend bool    // true if the connection broke and nothing has been sent since
+	reconnected bool    // true if the server has reconnected and the peer has not responded yet
 }
 
 // sendNotification sends m. It keeps a copy, because m may be lost with the connection.
@@ -110,10 +113,11 @@ func (r *Replica) resendNotification(to NodeID, out *Output) {
 }
 
 // resendOnNewConnection runs when a notification arrives. If the connection is new, the server first repeats
-// its last notification, in every state (SendWorker.run).
+// its last notification. It does so even if it is no longer LOOKING (SendWorker.run).
 //
-// The peer may have restarted during the election. It then needs this server's vote from that election,
-// because the leader's LEADING alone is not a quorum. The leader may be waiting for exactly this peer.
+// The reason is that the peer may have restarted during the election. The peer then needs this server's vote
+// again, because the leader's notification alone is not a quorum. The leader may be waiting for exactly this
+// peer.
 func (r *Replica) resendOnNewConnection(from NodeID, out *Output) {
 	c := &r.channels[from]
 	c.reconnected = false
@@ -122,8 +126,8 @@ func (r *Replica) resendOnNewConnection(from NodeID, out *Output) {
 	}
 }
 
-// reconnect opens a new connection after a break by repeating the last notification. It tries only once until
-// the peer responds, because every connection to a crashed server breaks at once.
+// reconnect opens a new connection after a connection broke. To do so, it repeats the last notification. It
+// does not try again until the peer responds, because every connection to a crashed server breaks at once.
 func (r *Replica) reconnect(to NodeID, out *Output) {
 	if c := &r.channels[to]; !c.reconnected {
 		r.resendNotification(to, out)
@@ -144,8 +148,8 @@ func (r *Replica) sendPendingNotifications(out *Output) {
 	}
 }
 
-// notification returns a notification with the vote v and this server's role and round.
-func (r *Replica) notification(v Vote) Message {
+// newNotification returns a notification with the vote v and this server's role and round.
+func (r *Replica) newNotification(v Vote) Message {
 	return Message{Type: Notification, State: r.role, Leader: v.Leader, Zxid: v.Zxid, PeerEpoch: v.PeerEpoch, ElectionEpoch: r.logicalClock}
 }
 
@@ -162,7 +166,7 @@ func (r *Replica) repeatVote(now Time, out *Output) {
 //
 // A server that is not in the configuration also gets an answer, but has no channel.
 func (r *Replica) answerNonVoter(from NodeID, out *Output) {
-	switch answer := r.notification(r.currentVote); {
+	switch answer := r.newNotification(r.currentVote); {
 	case r.isObserver():
 	case r.isPeer(from):
 		r.resendOnNewConnection(from, out)
@@ -176,16 +180,16 @@ func (r *Replica) answerNonVoter(from NodeID, out *Output) {
 // receiver thread (WorkerReceiver.run). A LOOKING server then processes the vote at once, so it needs no
 // receive queue.
 //
-// An observer never answers. A LOOKING voter would answer it in turn, and the two would exchange
-// notifications without a pause until a leader is found.
+// An observer never answers. Otherwise an observer and a LOOKING voter would answer each other without a
+// pause until a leader is found.
 func (r *Replica) handleNotification(now Time, from NodeID, m *Message, out *Output) {
 	n := m.ballot()
 	r.resendOnNewConnection(from, out)
 	if r.role != protocols.Candidate {
 		if n.state == protocols.Candidate && !r.isObserver() {
-			// The answer names the leader and depends on no write, so it does not wait.
-			r.sendNotification(from, r.notification(r.currentVote), out)
-			if r.role == protocols.Leader && r.outvoted(n.vote) {
+			// The answer only names the leader, so it need not wait for a disk write.
+			r.sendNotification(from, r.newNotification(r.currentVote), out)
+			if r.role == protocols.Leader && r.isOutvoted(n.vote) {
 				r.returnToElection(now, out)
 			}
 		}
@@ -199,7 +203,7 @@ func (r *Replica) handleNotification(now Time, from NodeID, m *Message, out *Out
 	}
 	if r.finalizeAt != 0 {
 		// Compare only (peerEpoch, zxid, leader). Sender and round do not matter.
-		if !n.vote.beats(r.proposedVote) {
+		if !n.vote.isBetterThan(r.proposedVote) {
 			r.finalizeAt = now + r.cfg.FinalizeWait
 			return
 		}
@@ -216,30 +220,31 @@ func (r *Replica) handleNotification(now Time, from NodeID, m *Message, out *Out
 	}
 }
 
-// longSilence is a time in units of MinNotificationInterval. A server that has not sent its vote for this
-// long resets its back-off when it receives a worse vote. With a smaller value, late messages would make
-// elections differ from ZooKeeper's.
+// longSilence is a time in units of MinNotificationInterval. After a server has sent no vote for this time, a
+// worse vote from another server resets its back-off. With a smaller value, late messages would reset the
+// back-off too, and elections would differ from ZooKeeper's.
 const longSilence = 16
 
 // handleVote processes the vote of a server that is also LOOKING.
 func (r *Replica) handleVote(now Time, from NodeID, n ballot, out *Output) {
 	switch {
 	case n.round > r.logicalClock:
-		// Discard the vote of the old round, and compare with the initial vote.
+		// A later round starts. Discard the proposed vote, and compare the received vote with the initial
+		// vote.
 		r.logicalClock = n.round
 		clear(r.recvset)
-		if n.vote.beats(r.initialVote) {
+		if n.vote.isBetterThan(r.initialVote) {
 			r.castVote(now, n.vote, out)
 		} else {
 			r.castVote(now, r.initialVote, out)
 		}
 	case n.round < r.logicalClock:
-		return // handleNotification has answered; the vote does not count
-	case n.vote.beats(r.proposedVote):
+		return // ignore the vote of an old round; handleNotification has answered it
+	case n.vote.isBetterThan(r.proposedVote):
 		r.castVote(now, n.vote, out)
-	case r.proposedVote.beats(n.vote) && now-r.voteSentAt > longSilence*r.cfg.MinNotificationInterval && !r.isObserver():
-		// The sender has not counted this server's vote, or it would have adopted the vote. It still had a
-		// leader when the vote arrived. So repeat the vote soon.
+	case r.proposedVote.isBetterThan(n.vote) && now-r.voteSentAt > longSilence*r.cfg.MinNotificationInterval && !r.isObserver():
+		// The sender has missed this server's better vote, because the sender still had a leader when that
+		// vote arrived. So repeat the vote soon.
 		r.backoff = r.cfg.MinNotificationInterval
 		r.notifyAt = now + r.backoff
 	}
@@ -273,16 +278,16 @@ func (r *Replica) handleResult(now Time, from NodeID, n ballot, out *Output) {
 func (r *Replica) hasQuorum(set []ballot, n ballot) bool {
 	count := 0
 	for _, id := range r.cfg.Voters {
-		if b := &set[id]; b.present && b.equals(&n) {
+		if b := &set[id]; b.present && b.isSameVote(&n) {
 			count++
 		}
 	}
 	return r.isQuorum(count)
 }
 
-// checkLeader reports whether the leader that n names is acceptable. Another server must itself have reported
-// LEADING, so that followers cannot elect a crashed leader again. This server accepts itself as leader only
-// in its current round.
+// checkLeader reports whether this server may accept the leader that n names. If that leader is another
+// server, it must have reported LEADING itself. This prevents followers from electing a crashed leader again.
+// If that leader is this server, n must belong to the current round.
 func (r *Replica) checkLeader(set []ballot, n ballot) bool {
 	if n.vote.Leader == r.cfg.ID {
 		return r.logicalClock == n.round

@@ -10,15 +10,15 @@ import (
 // two epochs. The state in memory changes at once, and the disk follows later. So a message that depends on a
 // write waits until that write is durable.
 
-// A pendingWrite is a write that is not yet durable. When the write seq is durable, so is the log up to the
-// zxid last.
+// A pendingWrite is a disk write that is not yet durable. It has the sequence number of the write, and the
+// last zxid of the log after the write.
 type pendingWrite struct {
 	seq  uint64
 	last Zxid
 }
 
-// write asks the driver to persist the registers, the snapshot and the log. The log on disk keeps its entries
-// up to after, and continues with entries.
+// write asks the driver to persist the registers, the snapshot and the log. The argument after names the last
+// entry that the log on disk keeps. The new entries are appended there.
 func (r *Replica) write(after Zxid, entries []Entry, out *Output) {
 	r.seq++
 	out.Writes = append(out.Writes, protocols.Write{})
@@ -43,8 +43,8 @@ func (r *Replica) logEntry(e Entry, out *Output) {
 	r.write(after, r.history.Append(e), out)
 }
 
-// truncate removes the entries after z from the history in memory. The caller must write the change to disk.
-// truncate panics instead of removing a delivered entry.
+// truncate removes the entries after z from the history in memory. It panics if one of these entries has been
+// delivered. The caller must write the change to disk.
 func (r *Replica) truncate(z Zxid, out *Output) {
 	if _, found := r.history.UpTo(z); !found || z.Less(r.committed) {
 		panic(fmt.Sprintf("server %d: told to cut its log after %v, which is not in it or behind what it delivered: %v", r.cfg.ID, z, r))
@@ -69,9 +69,9 @@ func (r *Replica) recordPersisted(seq uint64, out *Output) {
 	r.sendPendingNotifications(out)
 }
 
-// commit delivers the history up to z. A leader delivers nothing before activation, and a learner nothing
-// before UPTODATE (the paper's COMMIT-LD). Only then is the history certain to be in the log of every later
-// leader.
+// commit delivers the history up to z. A leader calls it only after a quorum has acknowledged NEWLEADER. A
+// learner calls it only after UPTODATE (the paper's COMMIT-LD). From that point on, every later leader is
+// certain to have this history.
 func (r *Replica) commit(z Zxid, out *Output) {
 	if !r.committed.Less(z) {
 		return
@@ -86,8 +86,8 @@ func (r *Replica) commit(z Zxid, out *Output) {
 	out.Committed = append(out.Committed, r.history.Slice(i, j)...)
 }
 
-// follows reports whether z can come directly after last. z must be the next zxid of the same epoch, or the
-// first zxid of a later epoch. ZooKeeper accepts any zxid of a later epoch (ZOOKEEPER-4925).
-func follows(last, z Zxid) bool {
+// isSuccessor reports whether z can directly follow the zxid last. The successor is the next zxid of the same
+// epoch, or the first zxid of a later epoch. ZooKeeper accepts any zxid of a later epoch (ZOOKEEPER-4925).
+func isSuccessor(last, z Zxid) bool {
 	return z.Epoch == last.Epoch && z.Index == last.Index+1 || z.Epoch > last.Epoch && z.Index == 1
 }

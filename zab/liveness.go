@@ -1,14 +1,14 @@
 package zab
 
-// This file implements failure detection. A learner has one read deadline, in link. A leader has a read
+// This file implements failure detection. A learner has one read deadline, link.deadline. A leader has a read
 // deadline for each learner, a deadline for the quorum of the current phase, and the time of the next ping.
 
 // nextLeaderDeadline returns the leader's earliest deadline.
 func (r *Replica) nextLeaderDeadline() Time {
 	ls := &r.leaderState
-	next := earlier(ls.quorumDeadline, ls.pingAt)
+	next := minDeadline(ls.quorumDeadline, ls.pingAt)
 	for _, id := range r.peers {
-		next = earlier(next, ls.learners[id].deadline)
+		next = minDeadline(next, ls.learners[id].deadline)
 	}
 	return next
 }
@@ -26,14 +26,14 @@ func (r *Replica) wakeLeader(now Time, out *Output) {
 		}
 	}
 	if ls.pingAt != 0 && now >= ls.pingAt {
-		r.ping(now, out)
+		r.pingLearners(now, out)
 	}
 }
 
-// ping is one iteration of the loop in Leader.lead, which runs twice per tick. In every second iteration, the
-// leader counts a tick and checks that it still has a quorum. So a leader can serve for up to one tick after
-// it has lost its followers.
-func (r *Replica) ping(now Time, out *Output) {
+// pingLearners is one iteration of the loop in Leader.lead, which runs twice per tick. In every second
+// iteration, the leader counts a tick and checks that it still has a quorum. So a leader can serve for up to
+// one tick after it has lost its followers.
+func (r *Replica) pingLearners(now Time, out *Output) {
 	ls := &r.leaderState
 	ls.pingAt = now + r.cfg.Tick/2
 	ls.halfTick = !ls.halfTick
@@ -55,7 +55,7 @@ func (r *Replica) ping(now Time, out *Output) {
 		if l.stage < syncing {
 			continue
 		}
-		if l.check.expired(now, r.ticks(r.cfg.SyncLimit)) {
+		if l.check.isExpired(now, r.ticks(r.cfg.SyncLimit)) {
 			r.closeLearner(id, out)
 			continue
 		}
@@ -74,8 +74,8 @@ func (l *learnerHandler) resetDeadline(r *Replica, now Time) {
 }
 
 // A syncLimitCheck detects a learner that answers pings but does not acknowledge proposals, like
-// LearnerHandler.SyncLimitCheck. It times one proposal, current. When that proposal is acknowledged, it
-// continues with next, the latest proposal sent since.
+// LearnerHandler.SyncLimitCheck. It measures how long one proposal waits for its acknowledgement. The field
+// current holds this proposal. The field next holds the latest proposal, which is measured afterwards.
 type syncLimitCheck struct {
 	started       bool
 	current, next timedProposal
@@ -102,7 +102,7 @@ func (c *syncLimitCheck) recordAck(z Zxid) {
 	}
 }
 
-// expired reports whether the timed proposal has waited for at least limit.
-func (c *syncLimitCheck) expired(now, limit Time) bool {
+// isExpired reports whether the current proposal has waited at least limit for its acknowledgement.
+func (c *syncLimitCheck) isExpired(now, limit Time) bool {
 	return c.current.zxid != (Zxid{}) && now-c.current.sent >= limit
 }

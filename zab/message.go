@@ -6,14 +6,13 @@ import (
 	"raftzab/protocols"
 )
 
-// A MessageType is one of ZooKeeper's packet types. There are these differences:
+// A MessageType is one of ZooKeeper's packet types, with these differences:
 //
-//   - AckNewLeader, the acknowledgement of NEWLEADER, is separate from Ack, the
-//     acknowledgement of a proposal. The first belongs to the election, the second to the
-//     load. ZooKeeper sends ACK for both; for NEWLEADER its counter is 0.
-//   - SyncRequest is separate from Request, which ZooKeeper uses for both.
-//   - Close and Refused replace what TCP does for ZooKeeper: the end of a connection, and
-//     a refused connection.
+//   - AckNewLeader acknowledges NEWLEADER, and Ack acknowledges a proposal. ZooKeeper sends ACK for both,
+//     with the counter 0 for NEWLEADER. Two types keep election traffic and client traffic apart in the
+//     counts.
+//   - SyncRequest is separate from Request. ZooKeeper uses REQUEST for both.
+//   - Close ends a connection, and Refused refuses a connection. ZooKeeper leaves both to TCP.
 type MessageType uint8
 
 // The message types, in the order in which an ensemble first uses them.
@@ -34,7 +33,7 @@ const (
 
 	Request     // learner -> leader: a client's write
 	SyncRequest // learner -> leader: a client's sync
-	Sync        // leader -> learner: answer to the oldest open SyncRequest; all earlier COMMITs have been sent
+	Sync        // leader -> learner: answers the oldest open SyncRequest, after the COMMITs that it waited for
 	Proposal    // leader -> follower
 	Ack         // follower -> leader: the proposal is on disk
 	Commit      // leader -> follower
@@ -42,7 +41,7 @@ const (
 
 	Ping    // in both directions
 	Close   // in both directions: the learner connection ends, as with TCP's FIN
-	Refused // the receiver of a FollowerInfo is not the leader, as with TCP's RST
+	Refused // the server does not lead and refuses the connection, as with TCP's RST
 
 	MessageTypes // the number of types
 )
@@ -55,37 +54,37 @@ func (t MessageType) String() string { return typeNames[t] }
 // KindName returns the name of a Message's Kind.
 func KindName(kind uint8) string { return typeNames[kind] }
 
-// ElectionKind reports whether messages of this kind belong to the election and
-// activation of a leader. These are notifications, discovery, the headers of
-// synchronization, NEWLEADER, UPTODATE and their acknowledgements. The history itself is
-// data.
+// ElectionKind reports whether messages of this kind serve to elect and establish a leader. It returns true
+// for all types from Notification to UpToDate. The entries of the history count as data, not as election
+// traffic.
 func ElectionKind(kind uint8) bool { return MessageType(kind) <= UpToDate }
 
-// Traffic reports whether messages of this kind are packets. Close and Refused are not
-// counted: they stand for flags in TCP's headers.
+// Traffic reports whether messages of this kind count as network traffic. Close and Refused do not count,
+// because they stand for flags in TCP's headers.
 func Traffic(kind uint8) bool { return MessageType(kind) < Close }
 
 // NoEpoch is the value −1 in ACKEPOCH. It means that the learner had already accepted this epoch. The learner
 // may follow the leader, but the packet does not count as an acknowledgement.
 const NoEpoch = ^uint64(0)
 
-// A Message is one packet. The fields have the names that they have in ZooKeeper. Fields
-// that a type does not use are zero.
+// A Message is one packet. The fields have the same names as in ZooKeeper. Fields that a type does not use
+// are zero.
 type Message struct {
 	Type  MessageType
-	State protocols.Role // Notification: the sender's role
+	State protocols.Role // in a Notification: the sender's role
 
 	// Learner and Conn identify the connection in all types except Notification. The learner chooses the
 	// number Conn.
 	Learner NodeID
 	Conn    uint32
 
-	// Notification: the vote. Zxid is the last zxid of the proposed leader.
+	// These fields hold the vote of a Notification. The vote also uses Zxid, for the last zxid of the
+	// proposed leader.
 	Leader        NodeID
 	ElectionEpoch uint64 // the sender's logicalclock
 	PeerEpoch     uint64 // the proposed leader's currentEpoch
 
-	CurrentEpoch uint64 // AckEpoch: the learner's currentEpoch, or NoEpoch
+	CurrentEpoch uint64 // in an AckEpoch: the learner's currentEpoch, or NoEpoch
 
 	// Zxid depends on the type:
 	//
@@ -99,8 +98,8 @@ type Message struct {
 	//	LeaderInfo, NewLeader, AckNewLeader  (epoch, 0)
 	//	Ping from the leader                 the last proposed entry
 	Zxid         Zxid
-	SnapshotSize uint64  // Snap: bytes of the snapshot, which is sent with the message
-	Command      Command // Request, Proposal, Inform
+	SnapshotSize uint64  // in a Snap: size of the attached snapshot in bytes
+	Command      Command // in a Request, Proposal or Inform: the client's command
 }
 
 // Kind returns the message's type.
@@ -116,9 +115,9 @@ func (m *Message) chunk() protocols.Chunk {
 	return protocols.Chunk{At: m.Zxid, Length: m.SnapshotSize}
 }
 
-// Size returns the number of bytes of the same packet in ZooKeeper. A notification has a
-// length and 40 bytes. Other packets are a QuorumPacket (type, zxid, two lengths) and its
-// data. The configuration in notifications and NEWLEADER is not counted.
+// Size returns the number of bytes that the same packet has in ZooKeeper. A notification is a length field
+// and 40 bytes. Other packets are a QuorumPacket (type, zxid, two lengths) and its data. ZooKeeper also sends
+// its configuration in notifications and NEWLEADER, but Size does not count it.
 func (m Message) Size() int { return m.size() }
 
 func (m *Message) size() int {

@@ -25,7 +25,7 @@ func (r *Replica) Read(now Time, id protocols.RequestID, mode protocols.ReadMode
 	r.setWake(out)
 }
 
-// A pendingSync is a sync that waits at the leader until the zxid at is committed.
+// A pendingSync is a sync that waits at the leader. The field at is the zxid that must be committed first.
 type pendingSync struct {
 	from NodeID
 	id   protocols.RequestID // set only for a sync of the leader's own client
@@ -35,8 +35,9 @@ type pendingSync struct {
 // processSync handles a sync at the leader.
 //
 // With SyncZooKeeper, the leader does not check that it still leads, and it answers its own clients at once.
-// With SyncQuorum, the leader proposes an empty transaction. It cannot use a proposal that is already in
-// flight, because its acknowledgements may be older than the sync.
+//
+// With SyncQuorum, the leader proposes an empty transaction. A proposal that is already in flight is not
+// enough, because followers may have acknowledged it before the sync arrived.
 func (r *Replica) processSync(now Time, s pendingSync, out *Output) {
 	s.at = r.history.Last()
 	if r.cfg.Sync == SyncQuorum {
@@ -67,7 +68,8 @@ func (r *Replica) answerSyncs(z Zxid, out *Output) {
 	r.leaderState.syncs = waiting[:copy(waiting, waiting[n:])]
 }
 
-// answerSync permits the leader's own read, or sends SYNC to the learner.
+// answerSync sends SYNC to the learner that asked. If the leader's own client asked, it permits the read
+// instead.
 func (r *Replica) answerSync(s pendingSync, out *Output) {
 	if s.from == r.cfg.ID {
 		out.Reads = append(out.Reads, protocols.ReadState{ID: s.id, At: s.at})

@@ -42,7 +42,7 @@ type Replica struct {
 	peers []NodeID // all other servers, voters first
 	voter []bool   // indexed by NodeID
 
-	// Persistent state. Registers are {acceptedEpoch, currentEpoch}.
+	// Persistent state. On disk, the two registers hold acceptedEpoch and currentEpoch.
 	acceptedEpoch uint64 // latest epoch promised in discovery; the paper's f.p
 	currentEpoch  uint64 // epoch of the latest NEWLEADER accepted; the paper's f.a
 	history       protocols.Log
@@ -61,19 +61,27 @@ type Replica struct {
 	serving    bool   // the server accepts client requests
 	leader     NodeID // None while LOOKING
 	committed  Zxid   // last zxid that is delivered or contained in the snapshot
-	restoreSeq uint64 // pending write that installs a snapshot; 0 if none
+	restoreSeq uint64 // sequence number of the pending write that installs a snapshot, or 0
 
 	// Fast leader election. In this package, a deadline of zero means none.
-	logicalClock              uint64    // the current round; ZooKeeper's logicalclock
-	initialVote, proposedVote Vote      // this server's first and current vote in this round
-	currentVote               Vote      // result of the latest election
-	recvset, outofelection    []ballot  // by sender: votes of this round, and results of any round
-	channels                  []channel // indexed by NodeID
-	notificationSeq           uint64    // write that pending notifications wait for; 0 if none
-	voteSentAt                Time      // time at which proposedVote was last sent to all voters
-	backoff                   Time      // current interval between repetitions of the vote
-	notifyAt, finalizeAt      Time      // see election.go
-	lookAt                    Time      // time at which an observer starts its next round
+	logicalClock              uint64 // the current round; ZooKeeper's logicalclock
+	initialVote, proposedVote Vote   // this server's first and current vote in this round
+	currentVote               Vote   // result of the latest election
+
+	// These slices hold the latest ballot of each sender. The slice recvset has the votes of the current
+	// round. The slice outofelection has the votes of servers that already have a leader.
+	recvset, outofelection []ballot
+
+	channels []channel // indexed by NodeID
+
+	// notificationSeq is the sequence number of a write, or 0. The pending notifications are sent when this
+	// write is durable.
+	notificationSeq uint64
+
+	voteSentAt           Time // time at which proposedVote was last sent to all voters
+	backoff              Time // current interval between repetitions of the vote
+	notifyAt, finalizeAt Time // deadlines for repeating the vote and for ending the election
+	lookAt               Time // time at which an observer starts its next round
 
 	link        link                  // a learner's connection to the leader
 	syncs       []protocols.RequestID // a learner's unanswered syncs, oldest first
@@ -81,12 +89,12 @@ type Replica struct {
 }
 
 // New returns a server with the settings cfg and the recovered content of its disk. It panics if cfg is not
-// valid, or if no server of this package can have written that content. Only an observer uses rng.
+// valid, or if the disk content violates an invariant. Only an observer uses rng.
 //
-// ZooKeeper also refuses to start if currentEpoch is less than the epoch of the last zxid. New accepts this
-// state. It occurs when a server that joins late crashes between writing the history and writing the epoch.
-// The state is safe. The server's vote only understates its history, and the quorum that committed in that
-// epoch has the epoch as its currentEpoch.
+// Unlike ZooKeeper, New accepts a currentEpoch that is less than the epoch of the last zxid. This state
+// occurs when a server joins late, and crashes between writing the history and writing the epoch. The state
+// is safe for two reasons. The server's vote only makes its history look older than it is. And the quorum
+// that committed entries in the later epoch has stored that epoch as its currentEpoch.
 func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	if err := cfg.Validate(); err != nil {
 		panic(fmt.Sprintf("server %d: %v", cfg.ID, err))
@@ -103,8 +111,8 @@ func New(cfg Config, recovered protocols.Recovered, rng *rand.Rand) *Replica {
 	return r
 }
 
-// Reset restarts r like New, with the same settings, and reuses the memory of r. The caller must no longer
-// use the entries in earlier outputs of r.
+// Reset restarts r like New, with the same settings, and reuses the memory of r. Entries that r has returned
+// before become invalid.
 func (r *Replica) Reset(recovered protocols.Recovered, rng *rand.Rand) {
 	r.leaderState.reset()
 	*r = Replica{cfg: r.cfg, rng: rng, peers: r.peers, voter: r.voter, history: r.history, pendingWrites: r.pendingWrites[:0], held: r.held,
@@ -184,8 +192,8 @@ func (r *Replica) Receive(now Time, from NodeID, m Message, out *Output) {
 	r.setWake(out)
 }
 
-// Disconnected ends the learner connection and the election connection with peer. The
-// next election connection begins with the last notification.
+// Disconnected ends the learner connection and the election connection with peer. On the next election
+// connection, the server first repeats its last notification.
 func (r *Replica) Disconnected(now Time, peer NodeID, out *Output) {
 	if !r.isPeer(peer) {
 		r.setWake(out)
@@ -250,8 +258,8 @@ func (r *Replica) Status() protocols.Status {
 }
 
 // returnToElection ends the role of leader or learner and starts an election. It closes the connections and
-// abandons all pending requests. The log does not change. The new vote waits until the whole log is durable
-// (ZOOKEEPER-4712, 2845).
+// abandons all pending requests. The log does not change. The server sends its new vote only when the whole
+// log is durable (ZOOKEEPER-4712, 2845).
 func (r *Replica) returnToElection(now Time, out *Output) {
 	if r.role == protocols.Leader {
 		r.closeLearners(out)
@@ -265,21 +273,21 @@ func (r *Replica) returnToElection(now Time, out *Output) {
 	r.lookForLeader(now, out)
 }
 
-// setWake sets out.Wake to the earliest deadline. Every call from the driver ends with it.
+// setWake sets out.Wake to the earliest deadline. It is the last step of every call from the driver.
 func (r *Replica) setWake(out *Output) {
 	out.Wake = 0
 	switch r.role {
 	case protocols.Candidate:
-		out.Wake = earlier(earlier(r.finalizeAt, r.notifyAt), r.lookAt)
+		out.Wake = minDeadline(minDeadline(r.finalizeAt, r.notifyAt), r.lookAt)
 	case protocols.Leader:
 		out.Wake = r.nextLeaderDeadline()
 	default:
-		out.Wake = earlier(r.link.deadline, r.link.connectAt)
+		out.Wake = minDeadline(r.link.deadline, r.link.connectAt)
 	}
 }
 
-// earlier returns the earlier of two deadlines. Zero means no deadline.
-func earlier(a, b Time) Time {
+// minDeadline returns the earlier of two deadlines. Zero means no deadline.
+func minDeadline(a, b Time) Time {
 	if a == 0 || b != 0 && b < a {
 		return b
 	}
@@ -319,7 +327,7 @@ func (r *Replica) checkDiskInvariants() string {
 	}
 	for i, last := 0, r.history.Base(); i < r.history.Len(); i++ {
 		z := r.history.At(i).ID
-		if !follows(last, z) {
+		if !isSuccessor(last, z) {
 			return fmt.Sprintf("2: %v behind %v", z, last)
 		}
 		last = z

@@ -24,14 +24,14 @@ type step struct {
 	node zab.NodeID
 }
 
-// A story is an experiment: steps, and the leaders that became active.
-type story struct {
+// A script is an experiment for the simulator. It runs the steps, and records when leaders become active.
+type script struct {
 	cluster *sim.Cluster[zab.Message]
 	steps   []step
 	active  []zab.Time
 }
 
-func (s *story) Wake(now zab.Time) zab.Time {
+func (s *script) Wake(now zab.Time) zab.Time {
 	for len(s.steps) > 0 && s.steps[0].at <= now {
 		if err := s.cluster.Inject(fault.Fault{Kind: s.steps[0].kind, Nodes: []zab.NodeID{s.steps[0].node}}); err != nil {
 			panic(err)
@@ -44,15 +44,15 @@ func (s *story) Wake(now zab.Time) zab.Time {
 	return s.steps[0].at
 }
 
-func (s *story) Reply(zab.Time, bench.Reply) {}
-func (s *story) Listen() protocols.EventSet  { return protocols.Events(protocols.Activated) }
-func (s *story) Observe(now zab.Time, _ zab.NodeID, _ protocols.Event) {
+func (s *script) Reply(zab.Time, bench.Reply) {}
+func (s *script) Listen() protocols.EventSet  { return protocols.Events(protocols.Activated) }
+func (s *script) Observe(now zab.Time, _ zab.NodeID, _ protocols.Event) {
 	s.active = append(s.active, now)
 }
 
 // play runs an ensemble with ZooKeeper's default settings. Absent servers do not start by
 // themselves.
-func play(t *testing.T, seed uint64, voters int, absent []zab.NodeID, until zab.Time, steps ...step) *story {
+func play(t *testing.T, seed uint64, voters int, absent []zab.NodeID, until zab.Time, steps ...step) *script {
 	t.Helper()
 	cfg := sim.Config[zab.Message]{
 		New: func(id zab.NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
@@ -67,15 +67,15 @@ func play(t *testing.T, seed uint64, voters int, absent []zab.NodeID, until zab.
 		Absent:  absent,
 		Fsync:   random.Distribution{Shape: random.Lognormal, A: ms, Sigma: 0.3},
 	}
-	s := &story{cluster: sim.New(cfg, seed, 0), steps: steps}
+	s := &script{cluster: sim.New(cfg, seed, 0), steps: steps}
 	if err := s.cluster.Run(s, until); err != nil {
 		t.Fatal(err)
 	}
 	return s
 }
 
-// The first server has repeated its vote less and less often. The second one must not
-// wait for the next repetition.
+// The first server has waited alone, so it repeats its vote only rarely. The election with the second server
+// must not wait for the next repetition.
 func TestAServerThatWaitedAloneElectsWithTheNextOne(t *testing.T) {
 	for _, c := range []struct {
 		first, second []zab.NodeID
@@ -105,9 +105,9 @@ func TestAServerThatWaitedAloneElectsWithTheNextOne(t *testing.T) {
 	}
 }
 
-// Two of three servers run. The lesser one restarts at some time of the election. In the
-// end both have found each other: a leader that became active and lost the other server
-// does not count.
+// Two of three servers run. The server with the smaller ID restarts at a random time during the election. The
+// test measures the time until the last leader becomes active, because an earlier leader may lose its
+// follower.
 func TestARestartDuringTheElectionCostsLittle(t *testing.T) {
 	const restarts = 400
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -130,8 +130,8 @@ func TestARestartDuringTheElectionCostsLittle(t *testing.T) {
 	}
 }
 
-// The leader restarts while it brings its followers up to date, and wins again. They
-// connect at once, and do not wait a tick of two seconds.
+// The leader restarts while it brings its followers up to date, and wins again. The followers connect at
+// once, and do not wait a tick of two seconds.
 func TestFollowersConnectAtOnceToALeaderThatWasElectedAgain(t *testing.T) {
 	undisturbed := play(t, 1, 3, nil, 1000*ms).active[0]
 	var took []zab.Time

@@ -6,14 +6,14 @@ import (
 	"raftzab/protocols"
 )
 
-// The state machine holds the content of a snapshot; this package knows only its last zxid and its size. Each
-// server takes its own snapshots, and then removes most of the log before them. A learner gets the leader's
-// snapshot if the leader's log cannot bring it up to date.
+// The state machine holds the content of a snapshot. This package knows only the snapshot's last zxid and its
+// size. Each server takes its own snapshots, and then removes most of the older log entries. The leader sends
+// its snapshot to a learner only if log entries are not enough to bring the learner up to date.
 
 // Compact records that the state machine has saved a snapshot. The log keeps Config.CommittedLog entries from
 // before the snapshot, like ZooKeeper's committedLog.
 func (r *Replica) Compact(now Time, s protocols.Snapshot, out *Output) {
-	if r.snapshot.At.Less(s.At) { // a newer snapshot may have arrived from the leader
+	if r.snapshot.At.Less(s.At) { // ignore s if the leader has sent a newer snapshot
 		r.snapshot = s
 		if n, _ := r.history.UpTo(s.At); n > r.cfg.CommittedLog {
 			r.history.Compact(r.history.At(n - 1 - r.cfg.CommittedLog).ID)
@@ -23,8 +23,8 @@ func (r *Replica) Compact(now Time, s protocols.Snapshot, out *Output) {
 }
 
 // installSnapshot replaces the log with the leader's snapshot and the history after it, in one write. The
-// state machine receives the snapshot when that write is durable (ZOOKEEPER-3642), and the history at
-// UPTODATE.
+// state machine receives the snapshot when that write is durable (ZOOKEEPER-3642). It receives the history
+// later, at UPTODATE.
 func (r *Replica) installSnapshot(s protocols.Snapshot, history []Entry, out *Output) {
 	if s.At.Less(r.history.Last()) {
 		out.Emit(Event{Kind: protocols.LogTruncated, At: s.At})
@@ -50,7 +50,7 @@ func (r *Replica) skipSnapshot(history []Entry, out *Output) {
 	r.write(r.committed, r.history.Append(history...), out)
 }
 
-// restore passes an installed snapshot to the state machine once its write is durable.
+// restore passes an installed snapshot to the state machine once the snapshot is durable.
 func (r *Replica) restore(out *Output) {
 	if r.restoreSeq == 0 || r.restoreSeq > r.persisted {
 		return

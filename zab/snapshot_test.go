@@ -7,15 +7,15 @@ import (
 	"raftzab/protocols"
 )
 
-// compacted is a disk with a snapshot at 1.4, of which the log goes on from 1.3.
-func compacted() protocols.Recovered {
-	d := disk(2, 2, zx(1, 6), zx(2, 2))
+// compactedDisk returns a disk with a snapshot at 1.4. Its log has the entries after 1.3.
+func compactedDisk() protocols.Recovered {
+	d := newDisk(2, 2, zx(1, 6), zx(2, 2))
 	d.Snapshot, d.Base, d.Entries = protocols.Snapshot{At: zx(1, 4), Size: 10}, zx(1, 3), d.Entries[3:]
 	return d
 }
 
-// The decision table again, where the log does not go back to the beginning: what
-// lies before it can only be had as a snapshot.
+// This test is like TestChooseSync, but the leader's log is compacted. A learner that lacks compacted entries
+// needs the snapshot.
 func TestChooseSyncAboveABase(t *testing.T) {
 	for _, c := range []struct {
 		p    Zxid
@@ -23,15 +23,15 @@ func TestChooseSyncAboveABase(t *testing.T) {
 	}{
 		{zx(2, 2), "Diff DIFF 2.2, then from 5"},
 		{zx(1, 4), "Diff DIFF 2.2, then from 1"},
-		{zx(1, 3), "Diff DIFF 2.2, then from 0"}, // the base itself
-		{zx(2, 0), "Diff DIFF 2.2, then from 3"}, // an idle epoch
+		{zx(1, 3), "Diff DIFF 2.2, then from 0"}, // the learner's log ends at the leader's base
+		{zx(2, 0), "Diff DIFF 2.2, then from 3"}, // the learner's epoch has no transaction
 		{zx(1, 2), "Snap SNAP 1.4, then from 1"},
 		{zx(0, 0), "Snap SNAP 1.4, then from 1"},
-		{zx(1, 0), "Snap SNAP 1.4, then from 1"}, // idle, and before the base
-		{zx(1, 9), "Snap SNAP 1.4, then from 1"}, // unknown, and the next is of another epoch
+		{zx(1, 0), "Snap SNAP 1.4, then from 1"}, // an epoch without transactions, before the base
+		{zx(1, 9), "Snap SNAP 1.4, then from 1"}, // the leader lacks 1.9, and its next entry is of a later epoch
 		{zx(2, 3), "Trunc TRUNC 2.2, then from 5"},
 	} {
-		s := single(t, 1, 3, compacted(), nil)
+		s := newSolo(t, 1, 3, compactedDisk(), nil)
 		how, header, from := s.r.chooseSync(c.p, 5)
 		if got := fmt.Sprintf("%v %v, then from %d", how, header, from); got != c.want {
 			t.Errorf("%v: %s, want %s", c.p, got, c.want)
@@ -42,20 +42,20 @@ func TestChooseSyncAboveABase(t *testing.T) {
 	}
 }
 
-// A server starts from its snapshot: what it contains is committed, and what is
-// behind it in the log is delivered as before.
+// A server starts from its snapshot. The snapshot's entries count as committed. The server delivers only the
+// later entries of its log.
 func TestRecoveryFromASnapshot(t *testing.T) {
-	s := served(t, compacted(), 3)
+	s := newServingFollower(t, compactedDisk(), 3)
 	if s.r.committed != zx(2, 2) || len(s.done) != 4 || s.done[0].ID != zx(1, 5) {
 		t.Errorf("delivered %v: %v", s.done, s.r)
 	}
 }
 
-// The log behind a snapshot is given up but for CommittedLog entries, with the
-// next write, whatever that is.
+// Compaction keeps CommittedLog entries from before the snapshot. The next write removes the older entries
+// from the disk.
 func TestCompactKeepsTheCommittedLog(t *testing.T) {
 	for keep, want := range map[int]Zxid{0: zx(2, 1), 1: zx(1, 6), 4: zx(1, 3), 6: zx(1, 1), 7: {}, 500: {}} {
-		s := single(t, 3, 3, disk(2, 2, zx(1, 6), zx(2, 2)), func(c *Config) { c.FinalizeWait, c.CommittedLog = 0, keep })
+		s := newSolo(t, 3, 3, newDisk(2, 2, zx(1, 6), zx(2, 2)), func(c *Config) { c.FinalizeWait, c.CommittedLog = 0, keep })
 		s.receive(1, looking(1, s.r.proposedVote))
 		s.fromLearner(1, Message{Type: FollowerInfo}, Message{Type: AckEpoch}, Message{Type: AckNewLeader})
 		s.writes = nil
@@ -68,19 +68,19 @@ func TestCompactKeepsTheCommittedLog(t *testing.T) {
 	}
 }
 
-// An earlier snapshot of its own does not replace one from the leader.
+// Compact ignores a snapshot that is not newer than the current snapshot.
 func TestCompactOnlyGoesForward(t *testing.T) {
-	s := served(t, compacted(), 3)
+	s := newServingFollower(t, compactedDisk(), 3)
 	s.call(func(r *Replica) { r.Compact(s.now, protocols.Snapshot{At: zx(1, 4), Size: 99}, &s.out) })
 	if s.r.snapshot.Size != 10 {
 		t.Errorf("%+v", s.r.snapshot)
 	}
 }
 
-// snapped returns a learner with 1.1 that is in the middle of a SNAP at 2.3, up to
-// and without NEWLEADER(4).
-func snapped(t *testing.T) *solo {
-	s := learner(t, disk(1, 1, zx(1, 1)))
+// newLearnerInSnap returns a learner whose log ends at 1.1. The learner has received a SNAP at 2.3 and the
+// later entries, but not yet NEWLEADER for epoch 4.
+func newLearnerInSnap(t *testing.T) *solo {
+	s := newLearner(t, newDisk(1, 1, zx(1, 1)))
 	s.fromLeader(Message{Type: LeaderInfo, Zxid: zx(4, 0)}, Message{Type: Snap, Zxid: zx(2, 3), SnapshotSize: 7})
 	for _, z := range []Zxid{zx(2, 4), zx(3, 1)} {
 		s.fromLeader(Message{Type: Proposal, Zxid: z, Command: command(9)}, Message{Type: Commit, Zxid: z})
@@ -89,12 +89,12 @@ func snapped(t *testing.T) *solo {
 	return s
 }
 
-// Learner.syncWithLeader, and doc.go on SNAP: a snapshot that is ahead of the state replaces the log, in the
-// one write that also brings what is behind it; the epoch comes after. The state
-// machine gets it when that is durable (ZOOKEEPER-3642), the rest at UPTODATE.
+// A snapshot that is newer than the learner's state replaces the log (Learner.syncWithLeader). One write
+// stores the snapshot and the later entries, and a second write stores the epoch. The state machine gets the
+// snapshot when it is durable (ZOOKEEPER-3642), and the entries at UPTODATE.
 func TestSnapReplacesAnOlderState(t *testing.T) {
-	s := snapped(t)
-	s.slow = true
+	s := newLearnerInSnap(t)
+	s.slowDisk = true
 	s.fromLeader(Message{Type: NewLeader, Zxid: zx(4, 0)})
 	if len(s.writes) != 2 {
 		t.Fatalf("writes %+v", s.writes)
@@ -108,42 +108,43 @@ func TestSnapReplacesAnOlderState(t *testing.T) {
 	if len(s.restored) != 0 || s.count(protocols.LogTruncated) != 0 {
 		t.Errorf("restored %v before it is durable", s.restored)
 	}
-	s.take()
+	s.takeSent()
 	s.persisted(s.writes[0].Seq - 1)
 	if len(s.restored) != 0 {
 		t.Errorf("restored %v with an earlier write", s.restored)
 	}
 	s.persisted(s.writes[0].Seq)
-	s.expect("the history alone is durable")
+	s.expectSent("the history alone is durable")
 	if fmt.Sprint(s.restored) != "[2.3]" || len(s.done) != 0 {
 		t.Errorf("restored %v, delivered %v", s.restored, s.done)
 	}
 	s.persisted(s.writes[1].Seq)
-	s.expect("all is durable", "3: ACK-NEWLEADER epoch 4")
-	s.slow = false
+	s.expectSent("all is durable", "3: ACK-NEWLEADER epoch 4")
+	s.slowDisk = false
 	s.fromLeader(Message{Type: UpToDate})
 	if len(s.done) != 2 || s.done[0].ID != zx(2, 4) || len(s.restored) != 1 {
 		t.Errorf("delivered %v, restored %v", s.done, s.restored)
 	}
 }
 
-// Learner.shutdown: broken off before NEWLEADER it has changed nothing; broken off after it,
-// the write goes on, and the vote waits for it and names what it brings.
+// If the connection closes before NEWLEADER, the SNAP changes nothing. If it closes after NEWLEADER, the
+// write continues. The learner's next vote waits for this write and names the new last zxid
+// (Learner.shutdown).
 func TestSnapBrokenOff(t *testing.T) {
-	s := snapped(t)
+	s := newLearnerInSnap(t)
 	s.fromLeader(Message{Type: Close})
 	if s.r.history.Last() != zx(1, 1) || len(s.restored) != 0 || len(s.writes) != 0 {
 		t.Errorf("before NEWLEADER: %v, writes %v", s.r, s.writes)
 	}
-	s = snapped(t)
-	s.slow = true
+	s = newLearnerInSnap(t)
+	s.slowDisk = true
 	s.fromLeader(Message{Type: NewLeader, Zxid: zx(4, 0)})
-	s.take()
+	s.takeSent()
 	s.fromLeader(Message{Type: Close})
-	s.expect("while it is under way")
-	s.slow = false
+	s.expectSent("while it is under way")
+	s.slowDisk = false
 	s.persisted(s.r.seq)
-	if sent := s.take(); len(sent) != 2 || sent[0] != "2: NOTIFICATION round 8: LOOKING votes for 1 (epoch 4, zxid 3.1)" {
+	if sent := s.takeSent(); len(sent) != 2 || sent[0] != "2: NOTIFICATION round 8: LOOKING votes for 1 (epoch 4, zxid 3.1)" {
 		t.Errorf("sent %q", sent)
 	}
 	if fmt.Sprint(s.restored) != "[2.3]" || len(s.done) != 0 {
@@ -151,10 +152,10 @@ func TestSnapBrokenOff(t *testing.T) {
 	}
 }
 
-// A snapshot behind the state brings entries that the own log no longer has: they are
-// in the own snapshot.
-func TestSnapBehindACompactedState(t *testing.T) {
-	s := served(t, compacted(), 3)
+// The leader's snapshot is older than the learner's state. The leader also sends entries that the learner has
+// compacted. The learner skips them, because its own snapshot contains them.
+func TestSnapOlderThanACompactedState(t *testing.T) {
+	s := newServingFollower(t, compactedDisk(), 3)
 	s.fromLeader(Message{Type: Close})
 	s.followAgain()
 	s.fromLeader(Message{Type: LeaderInfo, Zxid: zx(4, 0)}, Message{Type: Snap, Zxid: zx(1, 1), SnapshotSize: 7})
@@ -171,9 +172,9 @@ func TestSnapBehindACompactedState(t *testing.T) {
 	}
 }
 
-// A tail that the leader does not know goes with the old log.
-func TestSnapTellsOfTheLogThatItCuts(t *testing.T) {
-	s := learner(t, disk(3, 3, zx(1, 1), zx(3, 2)))
+// A snapshot replaces entries that the leader does not have. The learner then emits LogTruncated.
+func TestSnapEmitsLogTruncated(t *testing.T) {
+	s := newLearner(t, newDisk(3, 3, zx(1, 1), zx(3, 2)))
 	s.fromLeader(Message{Type: LeaderInfo, Zxid: zx(4, 0)}, Message{Type: Snap, Zxid: zx(2, 3), SnapshotSize: 7}, Message{Type: NewLeader, Zxid: zx(4, 0)})
 	if s.count(protocols.LogTruncated) != 1 || s.r.history.Last() != zx(2, 3) {
 		t.Errorf("%v", s.r)

@@ -8,10 +8,11 @@ import (
 	"raftzab/protocols"
 )
 
-// Whatever crashes, goes silent, is cut off or loses a stream, at whatever
-// moment: all servers deliver one sequence (the world checks it at each
-// delivery), nothing delivered is ever missing, and when the world is well again
-// every server that has not promised a later epoch serves, and orders a write.
+// The test injects crashes, power failures, partitions and broken streams at random times. All servers must
+// deliver the same sequence, and no delivered entry may be lost.
+//
+// After the faults end, each server must serve clients and commit a write. The exception is a server that has
+// accepted a later epoch than the leader's.
 func TestRandomFaultsKeepOneOrder(t *testing.T) {
 	const seeds = 300
 	var how [protocols.Snap + 1]int
@@ -40,7 +41,7 @@ func TestRandomFaultsKeepOneOrder(t *testing.T) {
 	}
 	t.Logf("%d seeds: %d commits, %d epochs, %d proposals abandoned, %d logs cut; DIFF %d, TRUNC %d, SNAP %d; %d left outside",
 		seeds, commits, epochs, abandoned, cuts, how[protocols.Diff], how[protocols.Trunc], how[protocols.Snap], outside)
-	// A soak that reaches none of the rare paths shows nothing.
+	// The test proves little unless the runs reach the rare cases.
 	if commits < 30*seeds || epochs < 3*seeds || cuts < seeds/10 || how[protocols.Trunc] == 0 || how[protocols.Snap] == 0 {
 		t.Errorf("too little happened")
 	}
@@ -50,7 +51,7 @@ func soak(t *testing.T, seed uint64) *world {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	n := 3 + 2*rng.IntN(2)
 	w := newWorld(t, n)
-	w.fsync = Time(1+rng.IntN(30)) * millisecond // long enough to crash in
+	w.fsync = Time(1+rng.IntN(30)) * millisecond // long enough that crashes occur during an fsync
 	w.startAll()
 	w.run(Time(rng.IntN(400)) * millisecond)
 	seq := uint32(0)
@@ -61,7 +62,7 @@ func soak(t *testing.T, seed uint64) *world {
 		}
 	}
 	anyone := func() NodeID { return NodeID(1 + rng.IntN(n)) }
-	fallen := func(id NodeID) {
+	crashOrRestart := func(id NodeID) {
 		switch s := w.servers[id]; {
 		case !s.up:
 			w.start(id)
@@ -75,10 +76,10 @@ func soak(t *testing.T, seed uint64) *world {
 		w.run(Time(rng.IntN(60)) * millisecond)
 		switch rng.IntN(24) {
 		case 0:
-			fallen(anyone())
+			crashOrRestart(anyone())
 		case 1:
 			if l := w.leader(); l != 0 {
-				fallen(l)
+				crashOrRestart(l)
 			}
 		case 2, 3, 4:
 			if s := w.servers[anyone()]; !s.up {
@@ -100,7 +101,7 @@ func soak(t *testing.T, seed uint64) *world {
 		case 7, 8, 9:
 			w.heal()
 		case 10:
-			if rng.IntN(5) == 0 { // the lights go out
+			if rng.IntN(5) == 0 { // all servers crash at once
 				for _, s := range w.servers[1:] {
 					if s.up {
 						w.crash(s.id, rng.IntN(5))
@@ -123,7 +124,7 @@ func soak(t *testing.T, seed uint64) *world {
 	inside := func(s *server) bool {
 		return s.r.acceptedEpoch <= w.servers[w.leader()].r.currentEpoch
 	}
-	w.run(second / 2) // what was on its way when the faults ended
+	w.run(second / 2) // let the messages in flight arrive
 	w.runUntil("all serve again", 10*second, func() bool {
 		l := w.leader()
 		if l == 0 {

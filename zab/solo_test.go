@@ -8,22 +8,21 @@ import (
 	"raftzab/protocols"
 )
 
-// A solo is one server of an ensemble of three or more; the test plays the
-// others, packet by packet. Its own notifications come back at once, unless
-// they are held, and so does the disk, unless it is slow.
+// A solo is a single server under test. The test plays the other servers of the ensemble, packet by packet.
+// By default, the server's notifications to itself arrive at once, and its writes are durable at once.
 type solo struct {
-	t      *testing.T
-	r      *Replica
-	now    Time
-	out    Output
-	sent   []string // what went to others, as "to: message"
-	held   []Message
-	hold   bool // keep own notifications
-	slow   bool // keep Persisted
-	writes []protocols.Write
-	events []Event
-	done   []Entry
-	wake   Time
+	t        *testing.T
+	r        *Replica
+	now      Time
+	out      Output
+	sent     []string // messages sent to other servers, as "to: message"
+	held     []Message
+	hold     bool // if set, notifications to the server itself wait in held
+	slowDisk bool // if set, writes are not durable until the test calls persisted
+	writes   []protocols.Write
+	events   []Event
+	done     []Entry
+	wake     Time
 
 	restored []Zxid
 
@@ -33,8 +32,8 @@ type solo struct {
 	permits   []protocols.ReadState
 }
 
-// single starts server id of n on the given disk.
-func single(t *testing.T, id NodeID, n int, disk protocols.Recovered, edit func(*Config)) *solo {
+// newSolo starts the server id from the given disk, in an ensemble of n voters.
+func newSolo(t *testing.T, id NodeID, n int, disk protocols.Recovered, edit func(*Config)) *solo {
 	c := testConfig(n)
 	c.ID = id
 	if edit != nil {
@@ -79,7 +78,7 @@ func (s *solo) call(input func(r *Replica)) {
 			s.r.Receive(s.now, s.r.cfg.ID, m, &s.out)
 		}
 		if len(local) == 0 {
-			if s.slow || s.r.persisted == s.r.seq {
+			if s.slowDisk || s.r.persisted == s.r.seq {
 				return
 			}
 			s.r.Persisted(s.now, s.r.seq, &s.out)
@@ -91,7 +90,7 @@ func (s *solo) receive(from NodeID, m Message) {
 	s.call(func(r *Replica) { r.Receive(s.now, from, m, &s.out) })
 }
 
-// fromLeader and fromLearner receive on the learner connection that is up.
+// fromLeader delivers messages from the leader on the current learner connection.
 func (s *solo) fromLeader(ms ...Message) {
 	for _, m := range ms {
 		m.Learner, m.Conn = s.r.cfg.ID, s.r.link.conn
@@ -99,8 +98,8 @@ func (s *solo) fromLeader(ms ...Message) {
 	}
 }
 
-// fromLearner takes ms as if from came with them on its first connection. An
-// AckNewLeader that names no epoch is of the leader's.
+// fromLearner delivers messages from a learner on its first connection. An AckNewLeader without an epoch gets
+// the leader's epoch.
 func (s *solo) fromLearner(from NodeID, ms ...Message) {
 	for _, m := range ms {
 		m.Learner, m.Conn = from, 1
@@ -133,17 +132,17 @@ func (s *solo) advance(d Time) {
 	s.now = until
 }
 
-// take returns what was sent since it was last called.
-func (s *solo) take() []string {
+// takeSent returns the messages that the server has sent since the last call.
+func (s *solo) takeSent() []string {
 	sent := s.sent
 	s.sent = nil
 	return sent
 }
 
-// expect compares it.
-func (s *solo) expect(what string, want ...string) {
+// expectSent checks the messages that the server has sent since the last call of takeSent or expectSent.
+func (s *solo) expectSent(what string, want ...string) {
 	s.t.Helper()
-	if got := s.take(); fmt.Sprint(got) != fmt.Sprint(want) {
+	if got := s.takeSent(); fmt.Sprint(got) != fmt.Sprint(want) {
 		s.t.Errorf("%s: sent %q, want %q", what, got, want)
 	}
 }
@@ -163,8 +162,9 @@ func command(seq uint32) Command {
 	return Command{ID: protocols.RequestID{Session: 1, Seq: seq}, Op: 1, Size: 16}
 }
 
-// disk is one with these epochs and a log up to the given zxids, each epoch from 1.
-func disk(accepted, current uint64, ends ...Zxid) protocols.Recovered {
+// newDisk returns a disk with the given acceptedEpoch and currentEpoch. Each element of ends is the last zxid
+// of one epoch in the log.
+func newDisk(accepted, current uint64, ends ...Zxid) protocols.Recovered {
 	d := protocols.Recovered{Registers: protocols.Registers{accepted, current}}
 	for _, end := range ends {
 		for i := uint64(1); i <= end.Index; i++ {
@@ -174,46 +174,46 @@ func disk(accepted, current uint64, ends ...Zxid) protocols.Recovered {
 	return d
 }
 
-// looking, following and leading are notifications.
-func looking(round uint64, v Vote) Message { return note(protocols.Candidate, round, v) }
+// The helpers looking, following and leading return a notification from a server in that state.
+func looking(round uint64, v Vote) Message { return notificationFrom(protocols.Candidate, round, v) }
 func following(round uint64, v Vote) Message {
-	return note(protocols.Follower, round, v)
+	return notificationFrom(protocols.Follower, round, v)
 }
-func leads(round uint64, v Vote) Message { return note(protocols.Leader, round, v) }
+func leading(round uint64, v Vote) Message { return notificationFrom(protocols.Leader, round, v) }
 
-func note(state protocols.Role, round uint64, v Vote) Message {
+func notificationFrom(state protocols.Role, round uint64, v Vote) Message {
 	return Message{Type: Notification, State: state, ElectionEpoch: round, Leader: v.Leader, Zxid: v.Zxid, PeerEpoch: v.PeerEpoch}
 }
 
-// learner returns server 1 of 3 that has just found 3 as its leader.
-func learner(t *testing.T, d protocols.Recovered) *solo {
-	s := single(t, 1, 3, d, nil)
+// newLearner returns server 1 of 3, which has just found that server 3 is the leader.
+func newLearner(t *testing.T, d protocols.Recovered) *solo {
+	s := newSolo(t, 1, 3, d, nil)
 	s.followAgain()
 	return s
 }
 
 func (s *solo) followAgain() {
-	s.take()
+	s.takeSent()
 	v := Vote{Leader: 3, PeerEpoch: 9}
 	s.receive(2, following(7, v))
-	s.receive(3, leads(7, v))
+	s.receive(3, leading(7, v))
 }
 
-// served returns server 1 of 3 that serves under 3 in the epoch.
-func served(t *testing.T, d protocols.Recovered, epoch uint64) *solo {
-	s := learner(t, d)
+// newServingFollower returns server 1 of 3, which serves under leader 3 in the given epoch.
+func newServingFollower(t *testing.T, d protocols.Recovered, epoch uint64) *solo {
+	s := newLearner(t, d)
 	e := Zxid{Epoch: epoch}
 	s.fromLeader(Message{Type: LeaderInfo, Zxid: e}, Message{Type: Diff}, Message{Type: NewLeader, Zxid: e}, Message{Type: UpToDate})
 	if !s.r.serving {
 		t.Fatalf("does not serve: %v", s.r)
 	}
-	s.take()
+	s.takeSent()
 	return s
 }
 
-// elect returns server 3 of 3 or 5 of 5, just elected by the lower half.
-func elect(t *testing.T, n int, d protocols.Recovered, edits ...func(*Config)) *solo {
-	s := single(t, NodeID(n), n, d, func(c *Config) {
+// newLeaderElect returns server n of n. The servers with the lowest IDs have just elected it.
+func newLeaderElect(t *testing.T, n int, d protocols.Recovered, edits ...func(*Config)) *solo {
+	s := newSolo(t, NodeID(n), n, d, func(c *Config) {
 		c.FinalizeWait = 0
 		for _, edit := range edits {
 			edit(c)
@@ -225,11 +225,11 @@ func elect(t *testing.T, n int, d protocols.Recovered, edits ...func(*Config)) *
 	if s.r.role != protocols.Leader {
 		t.Fatalf("is not elected: %v", s.r)
 	}
-	s.take()
+	s.takeSent()
 	return s
 }
 
-// read asks for a read, or a sync, of this number.
+// read submits a read or a sync with the given sequence number.
 func (s *solo) read(seq uint32, mode protocols.ReadMode) {
 	s.call(func(r *Replica) { r.Read(s.now, command(seq).ID, mode, &s.out) })
 }
@@ -237,13 +237,14 @@ func (s *solo) read(seq uint32, mode protocols.ReadMode) {
 // withObservers adds observers 4 and 5.
 func withObservers(c *Config) { c.Observers = []NodeID{4, 5} }
 
-// established returns server 3 of 3 that leads, with 1 level and 2 not there.
-func established(t *testing.T, d protocols.Recovered, edits ...func(*Config)) *solo {
-	s := elect(t, 3, d, edits...)
+// newEstablishedLeader returns server 3 of 3 as an established leader. Server 1 is up to date, and server 2
+// is not connected.
+func newEstablishedLeader(t *testing.T, d protocols.Recovered, edits ...func(*Config)) *solo {
+	s := newLeaderElect(t, 3, d, edits...)
 	s.fromLearner(1, Message{Type: FollowerInfo}, Message{Type: AckEpoch}, Message{Type: AckNewLeader})
 	if !s.r.serving {
 		t.Fatalf("does not serve: %v", s.r)
 	}
-	s.take()
+	s.takeSent()
 	return s
 }

@@ -12,8 +12,8 @@ import (
 // --- leader: LearnerHandler.syncFollower, Leader.startForwarding
 
 // synchronize brings a learner up to date. It sends a header (DIFF, TRUNC or SNAP), the entries that the
-// learner lacks, and NEWLEADER. Before activation, the leader's whole log counts as committed. An observer
-// receives only committed entries.
+// learner lacks, and NEWLEADER. Before the broadcast phase, the leader's whole log counts as committed. An
+// observer receives only committed entries.
 func (r *Replica) synchronize(now Time, to NodeID, out *Output) {
 	l := &r.leaderState.learners[to]
 	end := r.history.Len()
@@ -36,13 +36,14 @@ func (r *Replica) synchronize(now Time, to NodeID, out *Output) {
 	l.stage, l.deadline = syncing, now+r.ticks(r.cfg.InitLimit)
 }
 
-// chooseSync decides how to synchronize a learner whose last zxid is p. The first end entries of the leader's
-// log are committed. chooseSync returns the method, the header packet, and the position in the log of the
-// first entry to send.
+// chooseSync decides how to synchronize a learner whose last zxid is p. The argument end is the number of
+// committed entries in the leader's log. The results are the method, the header packet, and the log position
+// of the first entry to send.
 //
-// ZooKeeper searches its committedLog and then the log on disk. Here one log serves both purposes. If the
-// learner's log diverges at the end of an epoch, and the leader has committed later entries, the learner gets
-// SNAP instead of TRUNC.
+// ZooKeeper searches its committedLog and then the log on disk. Here one log serves both purposes.
+//
+// The learner's log may have extra entries at the end of an epoch. If the leader has committed entries of a
+// later epoch, this learner gets SNAP instead of TRUNC.
 func (r *Replica) chooseSync(p Zxid, end int) (how protocols.Phase, header Message, from int) {
 	last := r.history.Base()
 	if end > 0 {
@@ -60,12 +61,12 @@ func (r *Replica) chooseSync(p Zxid, end int) (how protocols.Phase, header Messa
 	case found || newEpoch && r.history.Base().Less(p):
 		return protocols.Diff, Message{Type: Diff, Zxid: last}, n
 	case n > 0 && r.history.At(n).ID.Epoch == p.Epoch:
-		// The leader's log has a gap at p. Invariant 2 rules this out, except for a history that a real
-		// ZooKeeper has written.
+		// The leader's log has a gap at p. This package never leaves a gap (invariant 2 of Replica), but a
+		// real ZooKeeper may have written the history.
 		return protocols.Trunc, Message{Type: Trunc, Zxid: r.history.At(n - 1).ID}, n
 	}
-	// Either p is before the leader's log, or p is unknown and no truncation within its epoch reaches a
-	// shared entry. If the leader has no snapshot yet, it sends the empty state.
+	// The learner needs a snapshot. Either p is older than the leader's log, or the leader lacks p and all
+	// later entries of that epoch. If the leader has no snapshot yet, it sends the empty state.
 	n, _ = r.history.UpTo(r.snapshot.At)
 	return protocols.Snap, Message{Type: Snap, Zxid: r.snapshot.At, SnapshotSize: r.snapshot.Size}, n
 }
@@ -143,7 +144,7 @@ func (r *Replica) handleSynchronization(m *Message, out *Output) {
 		r.truncate(m.Zxid, out)
 		r.write(m.Zxid, nil, out)
 	case m.Type == Snap && !gotHeader:
-		l.mode, l.lastSeen = protocols.Snap, m.Zxid // the log stays until NEWLEADER
+		l.mode, l.lastSeen = protocols.Snap, m.Zxid // keep the old log until NEWLEADER
 		l.snapshot = protocols.Snapshot{At: m.Zxid, Size: m.SnapshotSize}
 	case (m.Type == Proposal || m.Type == Inform) && gotHeader:
 		l.lastSeen = m.Zxid
@@ -169,7 +170,7 @@ func (r *Replica) handleSynchronization(m *Message, out *Output) {
 // handleNewLeader answers NEWLEADER. The order of the steps is essential:
 //
 //  1. Write the history.
-//  2. Write currentEpoch, which claims that the history is complete (ZOOKEEPER-4643, 4785).
+//  2. Write currentEpoch. The new epoch on disk means that the history is complete (ZOOKEEPER-4643, 4785).
 //  3. Acknowledge NEWLEADER when both writes are durable (ZOOKEEPER-3911, 4646).
 //
 // Uncommitted proposals stay in notLogged. The learner neither logs nor acknowledges them before UPTODATE

@@ -9,9 +9,9 @@ type Vote struct {
 	PeerEpoch uint64 // the currentEpoch of the proposed leader
 }
 
-// beats reports whether v is better than w, like ZooKeeper's totalOrderPredicate. It compares (peerEpoch,
-// zxid, leader) in this order, and ignores the election round. Equal votes do not beat each other.
-func (v Vote) beats(w Vote) bool {
+// isBetterThan reports whether v is a better vote than w, like ZooKeeper's totalOrderPredicate. It compares
+// (peerEpoch, zxid, leader) in this order, and ignores the election round. It returns false for equal votes.
+func (v Vote) isBetterThan(w Vote) bool {
 	if v.PeerEpoch != w.PeerEpoch {
 		return v.PeerEpoch > w.PeerEpoch
 	}
@@ -33,12 +33,12 @@ func (m *Message) ballot() ballot {
 	return ballot{Vote{m.Leader, m.Zxid, m.PeerEpoch}, m.ElectionEpoch, m.State, true}
 }
 
-// equals reports whether two ballots count as the same vote, like ZooKeeper's Vote.equals. If either sender
-// is LOOKING, the votes and the rounds must be equal.
+// isSameVote reports whether two ballots count as the same vote, like ZooKeeper's Vote.equals. If either
+// sender is LOOKING, the votes and the rounds must be equal.
 //
-// Otherwise only leader and epoch must be equal. A server that joined after the election does not know the
-// zxid and the round of that election (ZOOKEEPER-1805).
-func (b *ballot) equals(c *ballot) bool {
+// Otherwise only leader and epoch must be equal. The reason is that a server that joined after the election
+// does not know the zxid and the round of that election (ZOOKEEPER-1805).
+func (b *ballot) isSameVote(c *ballot) bool {
 	if b.state == protocols.Candidate || c.state == protocols.Candidate {
 		return b.vote == c.vote && b.round == c.round
 	}

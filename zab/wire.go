@@ -8,9 +8,11 @@ import (
 	"raftzab/protocols"
 )
 
-// An encoded message consists of its type, a bit set of the nonzero fields, and these fields in order. So the
-// encoding does not depend on which fields a type uses. A PROPOSAL is a few bytes longer than in ZooKeeper,
-// because it names its connection. In ZooKeeper, the socket identifies the connection.
+// An encoded message starts with its type. Next comes a bit set that says which fields are not zero. Only
+// these fields follow, in a fixed order. So all message types use the same encoding.
+//
+// A PROPOSAL is a few bytes longer than in ZooKeeper, because it contains a connection number. In ZooKeeper,
+// the socket identifies the connection.
 
 // Bits for the fields. A bit is set if the field is present.
 const (

@@ -27,14 +27,14 @@ func (m *Message) normalize(rng *rand.Rand) {
 }
 
 // Every field survives encoding. The test fails if a new field of Message is not encoded.
-func TestMessagesTravelWithEveryField(t *testing.T) {
+func TestEncodingKeepsEveryField(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	whole := 0
 	if err := quick.Check(func(m Message, all bool) bool {
 		if !all {
 			m.normalize(rng)
 		} else {
-			m.normalize(rand.New(ones{}))
+			m.normalize(rand.New(maxSource{}))
 			whole++
 		}
 		b, err := m.AppendBinary([]byte("before"))
@@ -56,14 +56,14 @@ func TestMessagesTravelWithEveryField(t *testing.T) {
 	}
 }
 
-// ones is a random source that never returns zero.
-type ones struct{}
+// A maxSource is a random source that always returns the greatest value.
+type maxSource struct{}
 
-func (ones) Uint64() uint64 { return ^uint64(0) }
+func (maxSource) Uint64() uint64 { return ^uint64(0) }
 
 // Truncated input, trailing bytes and encoded zero fields are errors. ParseMessage never returns a partial
 // message.
-func TestMessagesThatAreNoneAreRefused(t *testing.T) {
+func TestInvalidEncodingsAreRejected(t *testing.T) {
 	m := Message{Type: Proposal, Learner: 3, Conn: 2, Zxid: Zxid{Epoch: 2, Index: 8}, Command: Command{Size: 5, Op: 1}}
 	whole, _ := m.AppendBinary(nil)
 	for n := range whole {
@@ -100,7 +100,7 @@ func FuzzParseMessage(f *testing.F) {
 		if err != nil {
 			return
 		}
-		_, _, _ = m.String(), m.Kind(), m.Size() // a message that came in may be counted and traced
+		_, _, _ = m.String(), m.Kind(), m.Size() // these methods must not panic on a parsed message
 		again, _ := m.AppendBinary(nil)
 		if len(again) != len(b) {
 			t.Fatalf("%d bytes make %v, which takes %d", len(b), m, len(again))

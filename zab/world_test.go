@@ -16,21 +16,21 @@ type world struct {
 	t            *testing.T
 	now          Time
 	delay, fsync Time
-	servers      []*server // by NodeID
+	servers      []*server // indexed by NodeID
 	queue        events
 	ord          int
 	out          Output
-	cut          func(from, to NodeID) bool // packets that vanish
+	cut          func(from, to NodeID) bool // reports whether packets on a link are dropped
 	trace        func(from, to NodeID, m Message)
 
 	order       []Entry           // the entries that any server has delivered
-	established map[uint64]NodeID // by epoch
+	established map[uint64]NodeID // leader of each epoch
 	probes      []probe           // all events
-	done        map[uint32]Time   // proposals answered by Committed, by sequence number
-	refused     map[uint32]NodeID // by Refused, with the hint
-	open        map[uint32]NodeID // proposals without an answer, and where
-	abandoned   map[uint32]Time   // by Abandoned
-	sent        [MessageTypes]int // packets
+	done        map[uint32]Time   // commit time of each proposal, by sequence number
+	refused     map[uint32]NodeID // refused proposals, with the leader that the refusal names
+	open        map[uint32]NodeID // unanswered proposals, with the server that received them
+	abandoned   map[uint32]Time   // time at which each abandoned proposal was given up
+	sent        [MessageTypes]int // number of packets sent, by type
 	reads       []protocols.ReadState
 }
 
@@ -48,9 +48,9 @@ type server struct {
 	silent      bool // powered off; its peers are not notified
 	incarnation int
 	disk        protocols.Recovered
-	writes      []protocols.Write // not durable
+	writes      []protocols.Write // writes that are not yet durable
 	inSync      int               // number of writes in the current fsync
-	stream      []int             // by peer
+	stream      []int             // number of the current stream with each peer
 	delivered   int               // entries delivered since the last start
 	wakeAt      Time
 }
@@ -76,7 +76,8 @@ func (q *events) Pop() any {
 	return e
 }
 
-// testConfig has a tick of 50 ms: a learner is given up after 200.
+// testConfig returns settings for n voters with a tick of 50 ms. A silent learner is disconnected after 200
+// ms.
 func testConfig(n int) Config {
 	c := Default()
 	c.Tick, c.SyncLimit = 50*millisecond, 4
@@ -99,8 +100,8 @@ func newWorld(t *testing.T, n int) *world {
 	return w
 }
 
-// ensemble returns a world in which all servers have just started.
-func ensemble(t *testing.T, n int) *world {
+// newStartedWorld returns a world in which all servers have just started.
+func newStartedWorld(t *testing.T, n int) *world {
 	w := newWorld(t, n)
 	w.startAll()
 	return w
@@ -123,7 +124,7 @@ func (w *world) run(d Time) {
 	}
 }
 
-// runUntil stops as soon as ok holds, and fails after limit.
+// runUntil runs the world until the function ok returns true. The test fails if this takes longer than limit.
 func (w *world) runUntil(what string, limit Time, ok func() bool) {
 	w.t.Helper()
 	for until := w.now + limit; !ok(); {
@@ -249,7 +250,7 @@ func (w *world) send(s *server, to NodeID, m Message) {
 		switch {
 		case !target.up && target.silent:
 		case !target.up || stream < target.stream[from]:
-			w.broken(from, to, target.stream[from])
+			w.notifyBroken(from, to, target.stream[from])
 		default:
 			if stream > target.stream[from] {
 				w.disconnect(target, from, stream)
@@ -259,8 +260,8 @@ func (w *world) send(s *server, to NodeID, m Message) {
 	})
 }
 
-// broken notifies a server, after one delay, that its stream with peer broke.
-func (w *world) broken(id, peer NodeID, stream int) {
+// notifyBroken notifies a server, after one delay, that its stream with peer broke.
+func (w *world) notifyBroken(id, peer NodeID, stream int) {
 	s, incarnation := w.servers[id], w.servers[id].incarnation
 	w.at(w.now+w.delay, func() {
 		if s.up && s.incarnation == incarnation && s.stream[peer] < stream {
@@ -274,11 +275,11 @@ func (w *world) disconnect(s *server, peer NodeID, stream int) {
 	w.call(s, func(r *Replica) { r.Disconnected(w.now, peer, &w.out) })
 }
 
-// breakStream cuts the stream between two servers that go on.
+// breakStream breaks the stream between two running servers.
 func (w *world) breakStream(a, b NodeID) {
 	stream := max(w.servers[a].stream[b], w.servers[b].stream[a]) + 1
-	w.broken(a, b, stream)
-	w.broken(b, a, stream)
+	w.notifyBroken(a, b, stream)
+	w.notifyBroken(b, a, stream)
 }
 
 func (w *world) sync(s *server) {
@@ -309,12 +310,12 @@ func (w *world) start(id NodeID) {
 	w.call(s, func(r *Replica) { r.Wake(w.now, &w.out) })
 }
 
-// crash stops a server. The first keep pending writes become durable.
+// crash stops a server. The argument keep is the number of pending writes that become durable.
 func (w *world) crash(id NodeID, keep int) {
 	w.stop(id, keep)
 	for _, p := range w.servers[1:] {
 		if p.id != id {
-			w.broken(p.id, id, w.servers[id].stream[p.id])
+			w.notifyBroken(p.id, id, w.servers[id].stream[p.id])
 		}
 	}
 }
@@ -338,7 +339,7 @@ func (w *world) stop(id NodeID, keep int) {
 	w.abandon(s)
 }
 
-// propose submits writes, numbered from seq, to a server.
+// propose submits one write to a server for each sequence number in seqs.
 func (w *world) propose(id NodeID, seqs ...uint32) {
 	var cs []Command
 	for _, seq := range seqs {
@@ -377,8 +378,8 @@ func (w *world) settle() NodeID {
 	return w.leader()
 }
 
-// find returns the events of a kind since from.
-func (w *world) find(from Time, kind protocols.EventKind) (found []probe) {
+// findEvents returns the events of a kind that occurred at or after the given time.
+func (w *world) findEvents(from Time, kind protocols.EventKind) (found []probe) {
 	for _, p := range w.probes {
 		if p.at >= from && p.Kind == kind {
 			found = append(found, p)
