@@ -1,21 +1,21 @@
 package protocols
 
 // An EventKind identifies what happened in a replica. Measurements and checks use these events. The comment
-// on each kind names the fields of Event that it sets.
+// on each kind says which fields of Event are set.
 type EventKind uint8
 
 const (
-	RoleChanged    EventKind = iota // the node took the role Role in Epoch
+	RoleChanged    EventKind = iota // the node changed its role to Role in Epoch
 	RoundBegan                      // the node started an election; Epoch is Raft's term or Zab's logicalclock
 	VoteCast                        // the node voted for Peer in round Epoch; Zab emits each change of vote
 	VoteRefused                     // the node refused its vote to Peer in round Epoch
 	Elected                         // the node won the election of round Epoch
 	PhaseEntered                    // Zab: the node entered Phase in Epoch
 	Activated                       // the leader may commit new writes in Epoch
-	Proposed                        // the leader gave position At to request ID
-	CommitAdvanced                  // the log is committed up to At
-	LogTruncated                    // the entries after At were removed
-	SyncChosen                      // the leader brings Peer up to date from At; Phase is the method
+	Proposed                        // the leader assigned the log position At to the request ID
+	CommitAdvanced                  // the log is committed up to the position At
+	LogTruncated                    // the entries after the position At were removed
+	SyncChosen                      // the leader synchronizes Peer, whose log ends at At; Phase is the method
 	Applied                         // the state machine applied entry At of request ID; emitted by the node, not the replica
 	Restored                        // the state machine loaded the snapshot At; emitted by the node, not the replica
 	WaitRestarted                   // Zab: a better vote interrupted finalizeWait in round Epoch
@@ -42,7 +42,7 @@ func Events(kinds ...EventKind) EventSet {
 // AllEvents is the set of all kinds.
 const AllEvents EventSet = 1<<EventKinds - 1
 
-// A Phase is a phase of Zab, or (Diff, Trunc, Snap) the method that brings a learner up
+// A Phase is a phase of Zab. The values Diff, Trunc and Snap instead name the method that brings a learner up
 // to date.
 type Phase uint8
 
@@ -60,8 +60,8 @@ var phaseNames = [...]string{"Election", "Discovery", "Synchronization", "Broadc
 
 func (p Phase) String() string { return phaseNames[p] }
 
-// An Event reports something that happened in a replica. It has no time: the driver
-// adds the time, from one clock that it uses for all nodes.
+// An Event reports something that happened in a replica. It has no timestamp. The driver adds the time, and
+// uses one clock for all nodes.
 type Event struct {
 	Kind  EventKind
 	Role  Role
@@ -72,7 +72,7 @@ type Event struct {
 	At    EntryID
 }
 
-// Emit adds ev to Events if Listen includes its kind.
+// Emit adds ev to e.Events if its kind is in the set e.Listen.
 func (e *Effects) Emit(ev Event) {
 	if e.Listen&(1<<ev.Kind) != 0 {
 		e.Events = append(e.Events, ev)

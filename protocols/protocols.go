@@ -12,10 +12,9 @@ import (
 	"strconv"
 )
 
-// A Time is an instant on a node's own clock, in nanoseconds since the run
-// began. It never goes back while the node runs. Two nodes may have different
-// clocks, and so may one node before and after a restart. So a Time is never
-// written to disk and never sent.
+// A Time is an instant on a node's own clock, in nanoseconds since the run began. It never goes back while
+// the node runs. Clocks may differ between nodes, and a node's clock may change at a restart. So a Time is
+// never written to disk and never sent.
 type Time int64
 
 // A NodeID is the number of a member of the ensemble, from 1.
@@ -31,25 +30,24 @@ const None NodeID = 0
 // slice indexes.
 type RequestID struct{ Session, Seq uint32 }
 
-// A Command is one operation on the replicated state machine. Protocols copy
-// commands and do not read them. There is one exception: the zero Command does
-// nothing, and a protocol may add it to the log itself.
+// A Command is one operation on the replicated state machine. Protocols copy commands and do not read them.
+// There is one exception: the zero Command does nothing, and a protocol may add it to the log itself.
 //
-// A Command holds no pointer, so the garbage collector does not scan a log of ten
-// million entries. It has no payload either. Size is the payload's length, and
-// drivers model or generate the bytes.
+// A Command holds no pointer, so the garbage collector need not scan large logs. A Command does not hold its
+// payload either, only the payload's length. Drivers model or generate the bytes.
 type Command struct {
 	ID    RequestID
 	Key   uint32
-	Size  uint32 // bytes
+	Size  uint32 // length of the payload in bytes
 	Value uint64
-	Op    uint8 // 0 does nothing; the state machine defines the others
+	Op    uint8 // operation code; 0 is a no-op, and the state machine defines the rest
 }
 
-// An EntryID is a position in the replicated log: Raft's (term, index), or Zab's
-// zxid, which is (epoch, counter). Along a log the IDs strictly increase: first
-// by epoch, then by index. In Raft the index continues across terms. In Zab it
-// starts again at 1 in each epoch. So only the protocol may subtract two of them.
+// An EntryID is a position in the replicated log. It is Raft's (term, index), or Zab's zxid (epoch, counter).
+// IDs are ordered by epoch, then by index, and strictly increase along a log.
+//
+// In Raft the index continues across terms. In Zab it starts again at 1 in each epoch. So code outside a
+// protocol must not subtract indexes to count entries.
 type EntryID struct{ Epoch, Index uint64 }
 
 // Compare orders positions by epoch, then by index.
@@ -76,12 +74,12 @@ type Entry struct {
 	Command Command
 }
 
-// A Snapshot describes the state after all entries up to At. A replica has only this
-// description; the state machine has the content. At identifies the content, because
-// the committed log determines the state.
+// A Snapshot describes the state after all entries up to the position At. A replica has only this
+// description, and the state machine has the content. The position alone identifies the content, because the
+// committed log determines the state.
 type Snapshot struct {
 	At   EntryID
-	Size uint64 // in bytes; positive unless At is zero, which is the empty state
+	Size uint64 // size in bytes; 0 only for the empty state, where At is zero
 }
 
 // A Chunk is the part of a snapshot that is sent with a message.
@@ -94,18 +92,22 @@ type Chunk struct {
 // currentTerm and votedFor in Raft, acceptedEpoch and currentEpoch in Zab.
 type Registers [4]uint64
 
-// A Write is a change that the driver must make durable. It is used for a vote, an
-// append, a truncation, a compaction and an installed snapshot, because it always
-// describes the complete result. [Recovered.Apply] defines this result in code.
+// A Write is a change that the driver must make durable. It always describes the complete new state of the
+// disk. So the same type serves for a vote, an append, a truncation, a compaction and an installed snapshot.
+// [Recovered.Apply] defines the new state in code.
 //
 // A write is atomic. Writes become durable in the order of Seq.
 type Write struct {
 	Seq       uint64 // 1, 2, 3, …; starts again at 1 after a restart
 	Registers Registers
-	Snapshot  EntryID // recovery starts from this snapshot, which must be durable no later than this write
-	Base      EntryID // the log starts after Base; Base <= Snapshot
-	After     EntryID // entries up to After are kept, later ones are removed
-	Entries   []Entry // entries to append after After
+
+	// Snapshot names the snapshot from which recovery starts. The snapshot must become durable before this
+	// write or together with it.
+	Snapshot EntryID
+
+	Base    EntryID // position just before the first log entry; at most Snapshot
+	After   EntryID // last existing entry to keep; all later entries are removed
+	Entries []Entry // new entries to append to the kept entries
 }
 
 // Recovered is what a node finds on its disk when it starts. It is zero for an empty disk.
@@ -142,16 +144,15 @@ const (
 	ReadSync                   // ZooKeeper's sync; zab.Config.Sync selects its guarantee
 )
 
-// A ReadState permits the read ID as soon as all entries up to At are applied. If
-// At is zero, the read can be served at once.
+// A ReadState permits one read. The node may serve the read when it has applied all entries up to the
+// position At. If At is zero, the node may serve the read at once.
 type ReadState struct {
 	ID RequestID
 	At EntryID
 }
 
-// A Refusal rejects the proposal or read ID: it has had no effect and will have
-// none. The client can try again at Leader, which is None if the replica does not
-// know a leader.
+// A Refusal rejects one proposal or read. The request has had no effect and will have none. The field Leader
+// names the node that the client can try next. It is None if the replica knows no leader.
 type Refusal struct {
 	ID     RequestID
 	Leader NodeID
@@ -164,14 +165,17 @@ type Effects struct {
 
 	// Input for the state machine. The driver processes it after every call: first
 	// Restore, then Committed, then the rest.
-	Restore   EntryID // if not zero: replace the state with this durable snapshot
-	Committed []Entry // apply these in order
+	Restore   EntryID // if not zero, the durable snapshot that replaces the state
+	Committed []Entry // committed entries, to be applied in order
 	Reads     []ReadState
 	Refused   []Refusal
-	Abandoned bool // all unanswered proposals have an unknown result, and all unanswered reads fail
 
-	// Wake is the time of the next call to Replica.Wake; zero means never.
-	// Every call sets it again, so the driver keeps only the latest value.
+	// Abandoned is true if the replica gives up all unanswered requests. The result of the proposals is
+	// unknown, and the reads fail.
+	Abandoned bool
+
+	// Wake is the time at which the driver must next call Replica.Wake; zero means never. Every call to the
+	// replica sets this field, so the driver keeps only the latest value.
 	Wake Time
 
 	Events []Event
@@ -219,13 +223,13 @@ func (e *Effects) ResetDeliveries() {
 	e.Refused = e.Refused[:0]
 }
 
-// A Replica is one member of a replicated log, as a pure state machine. It never
-// waits and never reads a clock. The same calls in the same order produce the same
-// outputs. The function New of each protocol's package creates one from a
-// configuration, the Recovered content of its disk, and a source of randomness.
+// A Replica is one member of a replicated log, as a pure state machine. It never waits and never reads a
+// clock. The same calls in the same order produce the same outputs.
 //
-// A replica may use arguments only during the call. It copies the entries and
-// commands that it keeps.
+// Each protocol's package has a function New that creates a Replica. It takes a configuration, the Recovered
+// content of the disk, and a source of randomness.
+//
+// A replica may use arguments only during the call. It copies the entries and commands that it keeps.
 type Replica[M Message] interface {
 	// Wake is the first call after a start. Later calls come at or after the time in
 	// Effects.Wake. An early call is allowed: the replica checks its own deadlines.
@@ -245,8 +249,8 @@ type Replica[M Message] interface {
 	// even if another node is the leader.
 	Propose(now Time, commands []Command, out *Output[M])
 
-	// Read asks when this node may serve the read id. The result appears in Reads,
-	// Refused or Abandoned.
+	// Read asks for permission to serve a read on this node. The result appears in Reads, Refused or
+	// Abandoned.
 	Read(now Time, id RequestID, mode ReadMode, out *Output[M])
 
 	// Persisted reports that all writes up to seq are durable.
@@ -281,8 +285,12 @@ func (r Role) String() string { return roleNames[r] }
 
 // Status is a replica's public state.
 type Status struct {
-	Role      Role
-	Active    bool // a leader that may commit new writes, or a member that serves clients under such a leader
+	Role Role
+
+	// Active is true for a leader that may commit new writes. It is also true for a member that serves
+	// clients under an active leader.
+	Active bool
+
 	Leader    NodeID
 	Epoch     uint64  // Raft's currentTerm, Zab's currentEpoch
 	Last      EntryID // the last entry of the log

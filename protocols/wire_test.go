@@ -7,7 +7,7 @@ import (
 )
 
 // Every field survives encoding. The test fails if a new field of Command or Entry is not encoded.
-func TestEntriesTravelWithEveryField(t *testing.T) {
+func TestEncodingKeepsEveryField(t *testing.T) {
 	if err := quick.Check(func(e Entry, before, after uint8) bool {
 		e.Command.Size %= 500
 		b := AppendEntry([]byte{before}, &e)
@@ -22,7 +22,7 @@ func TestEntriesTravelWithEveryField(t *testing.T) {
 	}
 }
 
-// The payload is zero whatever the buffer held before.
+// The payload is all zeros, even if the buffer held other data before.
 func TestPayloadsAreZero(t *testing.T) {
 	buffer := make([]byte, 100)
 	for i := range buffer {
@@ -36,7 +36,7 @@ func TestPayloadsAreZero(t *testing.T) {
 	}
 }
 
-func TestScannerSaysWhatIsMissingAndWhatIsLeft(t *testing.T) {
+func TestScannerReportsShortAndTrailingInput(t *testing.T) {
 	whole := AppendEntry(nil, &Entry{EntryID{3, 4}, Command{Size: 5, Value: 6}})
 	for n := range whole {
 		s := Scan(whole[:n])

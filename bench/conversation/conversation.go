@@ -24,8 +24,8 @@ func Names(protocol string) (names []string) {
 	return names
 }
 
-// Play runs the named conversation of a protocol. problem describes an error, or where the output differs from
-// the expected text. It is empty if the two are identical.
+// Play runs the named conversation of a protocol. The result problem is empty if the output equals the
+// expected text. Otherwise it describes the error or the first difference.
 func Play(protocol, name string) (played protocoltest.Played, problem string) {
 	file := fmt.Sprintf("%s/testdata/%s.txt", protocol, name)
 	text, err := raftzab.Conversations.ReadFile(file)

@@ -8,7 +8,7 @@ import (
 	"raftzab"
 )
 
-func TestEveryConversationGoesAsWritten(t *testing.T) {
+func TestEveryConversationMatchesItsFile(t *testing.T) {
 	for _, protocol := range []string{"raft", "zab"} {
 		names := Names(protocol)
 		if len(names) < 15 || !slices.Contains(names, "elect") {
@@ -22,16 +22,16 @@ func TestEveryConversationGoesAsWritten(t *testing.T) {
 	}
 }
 
-// The story of R4 has three terms: one with a leader, one that is shared out two
-// and two, and one that the first timer decides.
-func TestWhatServersDoIsCounted(t *testing.T) {
+// The conversation for claim R4 has three terms. The first term elects a leader. In the second term, two
+// candidates get two votes each. In the third term, the first server that times out wins.
+func TestRoundsAndVotesAreCounted(t *testing.T) {
 	played, _ := Play("raft", "split-vote")
 	if played.Rounds != 3 || played.SplitRounds != 1 || played.Votes != 4+4+4 {
 		t.Errorf("%d rounds, %d of them split, %d votes", played.Rounds, played.SplitRounds, played.Votes)
 	}
 }
 
-func TestAConversationThatGoesOtherwiseIsSeen(t *testing.T) {
+func TestDifferentOutputIsReported(t *testing.T) {
 	text, err := raftzab.Conversations.ReadFile("raft/testdata/elect.txt")
 	if err != nil {
 		t.Fatal(err)

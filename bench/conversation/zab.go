@@ -41,7 +41,8 @@ var Zab = protocoltest.Protocol[zab.Message]{
 	},
 }
 
-// recoveredDisk returns the disk of a server in the given epoch. Its log has one entry for each element of epochs.
+// recoveredDisk returns the disk content of a server whose current epoch is the first argument. The second
+// argument gives the epoch of each log entry.
 func recoveredDisk(epoch uint64, epochs []uint64) protocols.Recovered {
 	r := protocols.Recovered{Registers: protocols.Registers{epoch, epoch}}
 	z := zab.Zxid{}

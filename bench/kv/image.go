@@ -90,7 +90,7 @@ func ParseImage(b []byte) (*Image, error) {
 	return &Image{s}, nil
 }
 
-// imageSum returns the CRC of an encoded Image, without the eight bytes of the CRC field.
+// imageSum returns the CRC of an encoded Image. It skips the eight bytes that store the CRC.
 func imageSum(image []byte) uint32 {
 	return crc32.Update(crc32.Checksum(image[:40], castagnoli), castagnoli, image[48:])
 }

@@ -10,8 +10,8 @@ import (
 	"raftzab/protocols"
 )
 
-// drawn returns the Image of a store after the given number of random writes.
-func drawn(rng *rand.Rand, writes int) *Image {
+// randomImage returns the Image of a store after the given number of random writes.
+func randomImage(rng *rand.Rand, writes int) *Image {
 	var s Store
 	for i := range writes {
 		s.Apply(put(uint64(i+1), uint32(1+rng.IntN(5)), uint32(i+1), uint32(rng.IntN(20)), rng.Uint64()))
@@ -19,10 +19,10 @@ func drawn(rng *rand.Rand, writes int) *Image {
 	return s.Image()
 }
 
-func TestImageGoesThroughBytes(t *testing.T) {
+func TestImageEncodingRoundTrip(t *testing.T) {
 	rng := rand.New(rand.NewPCG(3, 4))
 	for n := range 100 {
-		image := drawn(rng, n)
+		image := randomImage(rng, n)
 		before := []byte("before")
 		b := AppendImage(before, image)[len(before):]
 		if uint64(len(b)) != image.Snapshot().Size {
@@ -39,8 +39,8 @@ func TestImageGoesThroughBytes(t *testing.T) {
 }
 
 // ParseImage detects every changed byte and every wrong length.
-func TestImageThatChangedOnTheWayIsRefused(t *testing.T) {
-	b := AppendImage(nil, drawn(rand.New(rand.NewPCG(5, 6)), 12))
+func TestCorruptImageIsRejected(t *testing.T) {
+	b := AppendImage(nil, randomImage(rand.New(rand.NewPCG(5, 6)), 12))
 	for i := range b {
 		for _, flip := range []byte{1, 0x80, 0xff} {
 			changed := bytes.Clone(b)
@@ -61,8 +61,8 @@ func TestImageThatChangedOnTheWayIsRefused(t *testing.T) {
 }
 
 // ParseImage also rejects invalid content that has a correct CRC.
-func TestImageHasOneForm(t *testing.T) {
-	good := AppendImage(nil, drawn(rand.New(rand.NewPCG(7, 8)), 12))
+func TestImageHasOneEncoding(t *testing.T) {
+	good := AppendImage(nil, randomImage(rand.New(rand.NewPCG(7, 8)), 12))
 	for name, change := range map[string]func(b []byte){
 		"a header that goes on":       func(b []byte) { b[48] = 1 },
 		"a session that goes on":      func(b []byte) { b[len(b)-9] = 1 },
@@ -82,12 +82,12 @@ func TestImageHasOneForm(t *testing.T) {
 func FuzzParseImage(f *testing.F) {
 	rng := rand.New(rand.NewPCG(9, 10))
 	for _, n := range []int{0, 1, 7, 30} {
-		f.Add(AppendImage(nil, drawn(rng, n)), false)
+		f.Add(AppendImage(nil, randomImage(rng, n)), false)
 	}
 	f.Add([]byte(imageMark), true)
 	f.Add(make([]byte, imageHeader+3*imageCell), true)
 	f.Fuzz(func(t *testing.T, b []byte, sealed bool) {
-		if sealed && len(b) >= imageHeader { // let it come past the checks of mark and CRC
+		if sealed && len(b) >= imageHeader { // set a valid mark and CRC, to reach the later checks
 			copy(b, imageMark)
 			binary.BigEndian.PutUint64(b[40:], uint64(imageSum(b)))
 		}

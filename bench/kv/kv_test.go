@@ -11,7 +11,7 @@ func put(index uint64, session, seq, key uint32, value uint64) protocols.Entry {
 	return protocols.Entry{ID: protocols.EntryID{Epoch: 1, Index: index}, Command: protocols.Command{ID: protocols.RequestID{Session: session, Seq: seq}, Key: key, Value: value, Op: Put}}
 }
 
-func reads(t *testing.T, s *Store, key uint32, value, version uint64) {
+func expectRead(t *testing.T, s *Store, key uint32, value, version uint64) {
 	t.Helper()
 	if v, n := s.Read(key); v != value || n != version {
 		t.Errorf("key %d is %d, version %d; want %d, version %d", key, v, n, value, version)
@@ -20,7 +20,7 @@ func reads(t *testing.T, s *Store, key uint32, value, version uint64) {
 
 func TestVersionsCountTheWritesOfAKey(t *testing.T) {
 	var s Store
-	reads(t, &s, 7, 0, 0)
+	expectRead(t, &s, 7, 0, 0)
 	for i, c := range []struct {
 		key     uint32
 		version uint64
@@ -30,14 +30,14 @@ func TestVersionsCountTheWritesOfAKey(t *testing.T) {
 			t.Errorf("write %d makes version %d, want %d", n, got, c.version)
 		}
 	}
-	reads(t, &s, 7, 40, 3)
-	reads(t, &s, 3, 50, 2)
-	reads(t, &s, 5, 0, 0)
-	reads(t, &s, 1000, 0, 0)
+	expectRead(t, &s, 7, 40, 3)
+	expectRead(t, &s, 3, 50, 2)
+	expectRead(t, &s, 5, 0, 0)
+	expectRead(t, &s, 1000, 0, 0)
 }
 
-// A write that is in the log twice takes effect once, and is answered with its
-// first result as long as its session has not gone on.
+// A write that is in the log twice takes effect once. The duplicate returns the first result, unless the
+// session has made a later write.
 func TestWriteTakesEffectOnce(t *testing.T) {
 	var s Store
 	first := s.Apply(put(1, 1, 1, 7, 10))
@@ -45,17 +45,17 @@ func TestWriteTakesEffectOnce(t *testing.T) {
 	if again := s.Apply(put(3, 1, 1, 7, 10)); again != first || first != 1 {
 		t.Errorf("applied again: version %d, was %d", again, first)
 	}
-	reads(t, &s, 7, 20, 2)
-	s.Apply(put(4, 1, 3, 7, 30)) // 2 is lost, or late
+	expectRead(t, &s, 7, 20, 2)
+	s.Apply(put(4, 1, 3, 7, 30)) // write 2 is lost or late
 	for _, seq := range []uint32{1, 2} {
 		if v := s.Apply(put(uint64(4+seq), 1, seq, 7, 99)); v != 0 {
 			t.Errorf("write %d behind write 3: version %d; nobody can tell", seq, v)
 		}
 	}
-	reads(t, &s, 7, 30, 3)
+	expectRead(t, &s, 7, 30, 3)
 }
 
-func TestResultTellsWhatBecameOfAWrite(t *testing.T) {
+func TestResultReportsTheOutcomeOfAWrite(t *testing.T) {
 	var s Store
 	s.Apply(put(1, 2, 5, 7, 10))
 	for _, c := range []struct {
@@ -69,7 +69,7 @@ func TestResultTellsWhatBecameOfAWrite(t *testing.T) {
 	}
 }
 
-// The empty command moves the position on and nothing else.
+// The empty command only advances the store's position.
 func TestEmptyCommandDoesNothing(t *testing.T) {
 	var s Store
 	s.Apply(put(1, 1, 1, 0, 10))
@@ -82,21 +82,20 @@ func TestEmptyCommandDoesNothing(t *testing.T) {
 	if v := s.Apply(get); v != 0 {
 		t.Errorf("a read in the log makes version %d", v)
 	}
-	reads(t, &s, 0, 10, 1)
+	expectRead(t, &s, 0, 10, 1)
 	if v, done := s.Result(protocols.RequestID{Session: 1, Seq: 1}); v != 1 || !done {
 		t.Errorf("the session: version %d, done %t", v, done)
 	}
 }
 
-// An image stays as it was, whatever becomes of the store that it was made of
-// and of those that were loaded from it.
+// An Image does not change when its source store changes, or when a store that has loaded it changes.
 func TestImageNeverChanges(t *testing.T) {
 	var s Store
 	s.Apply(put(1, 1, 1, 7, 10))
 	image := s.Image()
 	snapshot := image.Snapshot()
 	var a, b Store
-	a.Apply(put(5, 3, 1, 9, 1)) // replaced
+	a.Apply(put(5, 3, 1, 9, 1)) // Load replaces this state
 	for i, store := range []*Store{&s, &a, &b} {
 		if i > 0 {
 			store.Load(image)
@@ -105,14 +104,14 @@ func TestImageNeverChanges(t *testing.T) {
 		store.Apply(put(3, 1, 3, 8, uint64(30+i)))
 	}
 	for i, store := range []*Store{&s, &a, &b} {
-		reads(t, store, 7, uint64(20+i), 2)
-		reads(t, store, 8, uint64(30+i), 1)
-		reads(t, store, 9, 0, 0)
+		expectRead(t, store, 7, uint64(20+i), 2)
+		expectRead(t, store, 8, uint64(30+i), 1)
+		expectRead(t, store, 9, 0, 0)
 	}
 	var late Store
 	late.Load(image)
-	reads(t, &late, 7, 10, 1)
-	reads(t, &late, 8, 0, 0)
+	expectRead(t, &late, 7, 10, 1)
+	expectRead(t, &late, 8, 0, 0)
 	if v, done := late.Result(protocols.RequestID{Session: 1, Seq: 2}); done {
 		t.Errorf("write 2 is done in the image: version %d", v)
 	}
@@ -121,12 +120,12 @@ func TestImageNeverChanges(t *testing.T) {
 	}
 }
 
-// A store that went through an image on the way, with duplicates in the log and
-// commands of no effect, ends like one that did not, and both like a map.
+// A store that is repeatedly restored from its own snapshots ends in the same state as a store that is not.
+// Both stores agree with a plain map. The log contains duplicates and no-ops.
 func TestStoreIsAFunctionOfTheLog(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 50 {
-		var plain, jumpy Store
+		var plain, restored Store
 		values, versions := map[uint32]uint64{}, map[uint32]uint64{}
 		latest := map[uint32]uint32{}
 		for i := range uint64(300) {
@@ -140,18 +139,18 @@ func TestStoreIsAFunctionOfTheLog(t *testing.T) {
 				values[c.Key] = c.Value
 				versions[c.Key]++
 			}
-			if a, b := plain.Apply(e), jumpy.Apply(e); a != b {
+			if a, b := plain.Apply(e), restored.Apply(e); a != b {
 				t.Fatalf("entry %d: version %d, %d", i, a, b)
 			}
 			if rng.IntN(20) == 0 {
-				image := jumpy.Image()
-				jumpy = Store{}
-				jumpy.Load(image)
+				image := restored.Image()
+				restored = Store{}
+				restored.Load(image)
 			}
 		}
 		for key := range uint32(6) {
-			reads(t, &plain, key, values[key], versions[key])
-			reads(t, &jumpy, key, values[key], versions[key])
+			expectRead(t, &plain, key, values[key], versions[key])
+			expectRead(t, &restored, key, values[key], versions[key])
 		}
 	}
 }

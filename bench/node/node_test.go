@@ -10,12 +10,12 @@ import (
 	"raftzab/protocols"
 )
 
-type nothing struct{}
+type emptyMessage struct{}
 
-func (nothing) Kind() uint8            { return 0 }
-func (nothing) Size() int              { return 0 }
-func (nothing) Chunk() protocols.Chunk { return protocols.Chunk{} }
-func (nothing) String() string         { return "nothing" }
+func (emptyMessage) Kind() uint8            { return 0 }
+func (emptyMessage) Size() int              { return 0 }
+func (emptyMessage) Chunk() protocols.Chunk { return protocols.Chunk{} }
+func (emptyMessage) String() string         { return "nothing" }
 
 // A fakeReplica records its calls and returns the effects that the test has set.
 type fakeReplica struct {
@@ -23,7 +23,7 @@ type fakeReplica struct {
 	next  protocols.Effects
 }
 
-func (p *fakeReplica) record(out *protocols.Output[nothing], format string, args ...any) {
+func (p *fakeReplica) record(out *protocols.Output[emptyMessage], format string, args ...any) {
 	p.calls = append(p.calls, fmt.Sprintf(format, args...))
 	out.Restore, out.Abandoned, out.Wake = p.next.Restore, p.next.Abandoned, p.next.Wake
 	out.Committed = append(out.Committed, p.next.Committed...)
@@ -32,46 +32,48 @@ func (p *fakeReplica) record(out *protocols.Output[nothing], format string, args
 	p.next = protocols.Effects{}
 }
 
-func (p *fakeReplica) Wake(_ protocols.Time, out *protocols.Output[nothing]) { p.record(out, "wake") }
-func (p *fakeReplica) Receive(_ protocols.Time, from protocols.NodeID, _ nothing, out *protocols.Output[nothing]) {
+func (p *fakeReplica) Wake(_ protocols.Time, out *protocols.Output[emptyMessage]) {
+	p.record(out, "wake")
+}
+func (p *fakeReplica) Receive(_ protocols.Time, from protocols.NodeID, _ emptyMessage, out *protocols.Output[emptyMessage]) {
 	p.record(out, "receive from %d", from)
 }
-func (p *fakeReplica) Disconnected(_ protocols.Time, peer protocols.NodeID, out *protocols.Output[nothing]) {
+func (p *fakeReplica) Disconnected(_ protocols.Time, peer protocols.NodeID, out *protocols.Output[emptyMessage]) {
 	p.record(out, "disconnected %d", peer)
 }
-func (p *fakeReplica) Propose(_ protocols.Time, commands []protocols.Command, out *protocols.Output[nothing]) {
+func (p *fakeReplica) Propose(_ protocols.Time, commands []protocols.Command, out *protocols.Output[emptyMessage]) {
 	var ids []string
 	for _, c := range commands {
 		ids = append(ids, fmt.Sprintf("%d.%d", c.ID.Session, c.ID.Seq))
 	}
 	p.record(out, "propose %v", ids)
 }
-func (p *fakeReplica) Read(_ protocols.Time, id protocols.RequestID, mode protocols.ReadMode, out *protocols.Output[nothing]) {
+func (p *fakeReplica) Read(_ protocols.Time, id protocols.RequestID, mode protocols.ReadMode, out *protocols.Output[emptyMessage]) {
 	p.record(out, "read %d.%d in mode %d", id.Session, id.Seq, mode)
 }
-func (p *fakeReplica) Persisted(_ protocols.Time, seq uint64, out *protocols.Output[nothing]) {
+func (p *fakeReplica) Persisted(_ protocols.Time, seq uint64, out *protocols.Output[emptyMessage]) {
 	p.record(out, "persisted %d", seq)
 }
-func (p *fakeReplica) Compact(_ protocols.Time, s protocols.Snapshot, out *protocols.Output[nothing]) {
+func (p *fakeReplica) Compact(_ protocols.Time, s protocols.Snapshot, out *protocols.Output[emptyMessage]) {
 	p.record(out, "compact %v", s.At)
 }
-func (p *fakeReplica) Transfer(_ protocols.Time, to protocols.NodeID, out *protocols.Output[nothing]) {
+func (p *fakeReplica) Transfer(_ protocols.Time, to protocols.NodeID, out *protocols.Output[emptyMessage]) {
 	p.record(out, "transfer to %d", to)
 }
 func (p *fakeReplica) Status() protocols.Status { return protocols.Status{Epoch: 7} }
 
 // A fixture is a Node with a fakeReplica and helpers for tests.
 type fixture struct {
-	*Node[nothing]
+	*Node[emptyMessage]
 	*fakeReplica
 	t     *testing.T
-	out   protocols.Output[nothing]
+	out   protocols.Output[emptyMessage]
 	index uint64
 }
 
 func newFixture(t *testing.T, image *kv.Image, snapshotEvery int, loadSnapshot func(protocols.EntryID) *kv.Image) *fixture {
 	p := &fakeReplica{}
-	s := &fixture{Node: New[nothing](3, p, image, snapshotEvery, loadSnapshot), fakeReplica: p, t: t}
+	s := &fixture{Node: New[emptyMessage](3, p, image, snapshotEvery, loadSnapshot), fakeReplica: p, t: t}
 	s.out.Listen = protocols.AllEvents
 	return s
 }
@@ -90,8 +92,8 @@ func read(session, seq, key uint32) bench.Request {
 
 func (s *fixture) submit(rs ...bench.Request) { s.Submit(0, rs, &s.out) }
 
-// does makes the replica return e from the next call.
-func (s *fixture) does(e protocols.Effects) {
+// deliverEffects makes the replica return e, and lets the node process it.
+func (s *fixture) deliverEffects(e protocols.Effects) {
 	s.next = e
 	s.Node.Wake(0, &s.out)
 }
@@ -101,7 +103,7 @@ func (s *fixture) commits(rs ...bench.Request) {
 	for _, r := range rs {
 		e.Committed = append(e.Committed, s.entry(r))
 	}
-	s.does(e)
+	s.deliverEffects(e)
 }
 
 func (s *fixture) entry(r bench.Request) protocols.Entry {
@@ -116,17 +118,18 @@ func (s *fixture) permits(r bench.Request, index uint64) {
 	if index > 0 {
 		rs.At = at(index)
 	}
-	s.does(protocols.Effects{Reads: []protocols.ReadState{rs}})
+	s.deliverEffects(protocols.Effects{Reads: []protocols.ReadState{rs}})
 }
 
 func (s *fixture) refuses(r bench.Request, leader protocols.NodeID) {
-	s.does(protocols.Effects{Refused: []protocols.Refusal{{ID: r.ID, Leader: leader}}})
+	s.deliverEffects(protocols.Effects{Refused: []protocols.Refusal{{ID: r.ID, Leader: leader}}})
 }
 
 var outcomes = [...]string{"ok", "refused", "unknown"}
 
-// replies compares the replies since the last look: request, outcome, value and version.
-func (s *fixture) replies(want ...string) {
+// expectReplies checks the replies since its last call. Each string gives request, outcome, value and
+// version.
+func (s *fixture) expectReplies(want ...string) {
 	s.t.Helper()
 	var got []string
 	for _, r := range s.Replies {

@@ -11,7 +11,8 @@ import (
 	"raftzab/protocols"
 )
 
-// Conform drives p at random with a few hundred seeds, and fails t if p violates the contract.
+// Conform runs the protocol p under random faults and requests, with a few hundred seeds. The test t fails if
+// p violates the contract.
 func Conform[M protocols.Message](t interface {
 	Helper()
 	Error(...any)
@@ -25,8 +26,8 @@ func Conform[M protocols.Message](t interface {
 	t.Log(seen)
 }
 
-// Check drives p with the seeds from 1 to seeds. It returns the first violation of the contract, with its
-// seed.
+// Check runs the protocol p under random faults and requests, once for each seed from 1 to seeds. It returns
+// the first violation of the contract, with its seed.
 //
 // In addition to the checks of each call (see contract.go), Check verifies these properties:
 //
@@ -44,8 +45,8 @@ func Conform[M protocols.Message](t interface {
 // Observers never count toward a majority. The seed determines the options, the number of observers, the
 // snapshot interval and the kind of channel.
 //
-// By default, clocks jump so that timers expire together. Leases need bounded clocks. So with an option such
-// as drift=0.05, clocks do not jump, and run fast or slow by up to this fraction.
+// By default, clocks jump so that timers expire together. But leases need a bound on clock drift. So with
+// an option such as drift=0.05, clocks do not jump. They run fast or slow by up to this fraction instead.
 func Check[M protocols.Message](p Protocol[M], seeds int) error {
 	_, err := check(p, seeds)
 	return err
@@ -102,7 +103,7 @@ func catchPanic(f func() error) (err error) {
 	return f()
 }
 
-// drawSetting draws the ensemble's settings for a seed.
+// drawSetting chooses random settings for the ensemble of one seed.
 func drawSetting[M protocols.Message](p Protocol[M], rng *rand.Rand, seed uint64) (setting, string, error) {
 	variant := ""
 	if n := uint64(len(p.Variants)); n > 0 {
@@ -140,7 +141,7 @@ func drive[M protocols.Message](p Protocol[M], seed uint64, all *coverage) error
 		all.onDatagrams++
 	}
 	for _, id := range t.members() {
-		t.hosts[id].rate = t.rate()
+		t.hosts[id].rate = t.randomRate()
 		t.boot(id)
 	}
 	probe := rng.IntN(2) == 0
@@ -168,15 +169,15 @@ func (t *trial[M]) disturb() {
 		t.boot(id)
 	case !h.up:
 	case what < 7:
-		if l := t.leader(); l != protocols.None && rng.IntN(2) == 0 {
+		if l := t.findLeader(); l != protocols.None && rng.IntN(2) == 0 {
 			id = l
 		}
-		t.request(id, 1+rng.IntN(3), what < 2)
+		t.submitRequests(id, 1+rng.IntN(3), what < 2)
 	case what < 8:
-		t.fail(id)
+		t.crashNode(id)
 	case what < 9:
-		if l := t.leader(); l != protocols.None {
-			t.fail(l)
+		if l := t.findLeader(); l != protocols.None {
+			t.crashNode(l)
 		}
 	case what < 10:
 		t.randomPartition()
@@ -201,13 +202,13 @@ func (t *trial[M]) disturb() {
 	}
 }
 
-// probeLeaders sends a write and reads to every node that considers itself leader. If there are two, the old
-// leader must not serve a read that misses the new leader's write.
+// probeLeaders sends a write and reads to every node that considers itself leader. If there are two leaders,
+// the old one must not serve a read that misses the new leader's write.
 func (t *trial[M]) probeLeaders() {
 	for _, h := range t.hosts[1:] {
 		if h.up && h.node.Status().Role == protocols.Leader {
-			t.request(h.id, 1, false)
-			t.request(h.id, 2, true)
+			t.submitRequests(h.id, 1, false)
+			t.submitRequests(h.id, 2, true)
 		}
 	}
 }
@@ -216,7 +217,7 @@ func (t *trial[M]) probeLeaders() {
 func (t *trial[M]) randomPartition() {
 	if t.rng.IntN(4) == 0 {
 		if a, b := t.randomNode(), t.randomNode(); a != b {
-			t.cut(a, b, true)
+			t.setCut(a, b, true)
 		}
 		return
 	}
@@ -253,23 +254,23 @@ func (t *trial[M]) disturbClocks() {
 		h := t.hosts[id]
 		switch {
 		case t.drift > 0 && t.rng.IntN(2) == 0:
-			t.setClock(h, t.clock(h), t.rate())
+			t.setClock(h, t.clock(h), t.randomRate())
 		case t.drift == 0 && h.up && !h.paused && h.wake != 0 && t.rng.IntN(2) == 0:
-			t.timeout(id)
+			t.fireTimer(id)
 		}
 	}
 }
 
-// rate draws the rate of a clock. The rate is often the slowest or the fastest allowed.
-func (t *trial[M]) rate() float64 {
+// randomRate returns a random speed for a clock. It often returns the slowest or the fastest speed allowed.
+func (t *trial[M]) randomRate() float64 {
 	return 1 + t.drift*max(-1, min(1, 4*t.rng.Float64()-2))
 }
 
-// randomTransfer requests a leadership transfer to a random node. It usually asks the leader, and sometimes
-// node id. It often isolates the old leader soon afterwards, so that this node may keep trusting its
-// leadership or its lease.
+// randomTransfer requests a leadership transfer to a random node. It usually sends the request to the leader,
+// and sometimes to the node id. It often isolates the old leader soon afterwards. This tests whether the old
+// leader still relies on its leadership or its lease.
 func (t *trial[M]) randomTransfer(id nodeID) {
-	if l := t.leader(); l != protocols.None && !t.hosts[l].paused && t.rng.IntN(8) > 0 {
+	if l := t.findLeader(); l != protocols.None && !t.hosts[l].paused && t.rng.IntN(8) > 0 {
 		id = l
 	}
 	if t.transfer(id, t.randomNode()) != nil {
@@ -282,17 +283,17 @@ func (t *trial[M]) randomTransfer(id nodeID) {
 	}
 }
 
-// converged reports whether there is an active leader that every node knows. Convergence can take long in
+// hasConverged reports whether there is an active leader that every node knows. Convergence can take long in
 // Zab, because notifications are repeated at growing intervals.
-func (t *trial[M]) converged() bool {
-	l := t.leader()
+func (t *trial[M]) hasConverged() bool {
+	l := t.findLeader()
 	return l != protocols.None && t.hosts[l].node.Status().Active &&
 		!slices.ContainsFunc(t.hosts[1:], func(h *host[M]) bool { return h.node.Status().Leader != l })
 }
 
 // healAndVerify ends all faults, and then checks replies and progress. It does not require every node to
-// rejoin. A Zab server that has accepted a later epoch than the established one stays out until the next
-// election, as in ZooKeeper.
+// rejoin, because a Zab server may have accepted a later epoch than the leader's. As in ZooKeeper, this
+// server cannot rejoin until the next election.
 func (t *trial[M]) healAndVerify() error {
 	t.heal()
 	for _, h := range t.hosts[1:] {
@@ -304,14 +305,14 @@ func (t *trial[M]) healAndVerify() error {
 			t.resume(h.id)
 		}
 	}
-	for end := t.now + 20_000*millisecond; !t.converged() && t.now < end; {
+	for end := t.now + 20_000*millisecond; !t.hasConverged() && t.now < end; {
 		t.advance(100 * millisecond)
 	}
 	t.settle(1000*millisecond, 5000*millisecond)
 	first := t.session + 1
-	for range 2 { // the first writes may exhaust Zab's epoch, and its leader then resigns
+	for range 2 { // try twice, because Zab's leader resigns if its epoch runs out of counters
 		for _, id := range t.members() {
-			t.request(id, 1, false)
+			t.submitRequests(id, 1, false)
 		}
 		t.settle(1000*millisecond, 5000*millisecond)
 	}
@@ -319,7 +320,7 @@ func (t *trial[M]) healAndVerify() error {
 }
 
 // stallDisks runs an ensemble in which the disks of a majority are stalled from the start. No leader may
-// become active, because this requires durable promises from a majority.
+// become active, because an active leader needs durable promises from a majority.
 func stallDisks[M protocols.Message](p Protocol[M], seed uint64, all *coverage) error {
 	rng := random.Stream(seed, 0, random.Swarm, 0)
 	s, _, err := drawSetting(p, rng, seed)
@@ -340,7 +341,7 @@ func stallDisks[M protocols.Message](p Protocol[M], seed uint64, all *coverage) 
 	}
 	t.advance(2000 * millisecond)
 	if t.active > 0 {
-		return fmt.Errorf("the disks of %v have done nothing yet, and leader %d may commit", hung, t.leader())
+		return fmt.Errorf("the disks of %v have done nothing yet, and leader %d may commit", hung, t.findLeader())
 	}
 	for _, id := range hung {
 		t.hosts[id].stalled = false

@@ -16,31 +16,30 @@ import (
 //  2. Arguments and outputs are valid only temporarily. The checker overwrites the first replica's arguments
 //     and outputs after each call, but not those of the second.
 //  3. Every call sets Wake. After a wake-up no deadline is overdue. An early wake-up does nothing.
-//  4. Write numbers increase by one. A write's Base does not exceed its Snapshot, and neither decreases.
-//     After is a position of the log, and the entries follow it in order. The written log ends where Status
-//     says.
-//  5. Committed continues after the last delivered entry, and matches the log. No later write removes a
+//  4. Write.Seq increases by one. Write.Base is at most Write.Snapshot, and neither decreases. Write.After
+//     is a position in the log, and the new entries follow in order. The written log ends at Status.Last.
+//  5. Output.Committed continues after the last delivered entry, and matches the log. No later write removes a
 //     delivered entry.
-//  6. Restore moves only forward, to a snapshot whose write is durable.
+//  6. Output.Restore moves only forward, to a snapshot whose write is durable.
 //  7. The replica answers only open requests, and answers each once.
 //  8. An entry that has appeared in an output is never modified in memory.
 //  9. A write names a snapshot from Recovered or Compact, or a snapshot whose chunks have all arrived.
 //  10. A chunk names a snapshot from Recovered or Compact, or a durably installed snapshot. This snapshot is
 //     not older than the Snapshot of the last write.
 //
-// A single call cannot show that a replica promises something before it is durable. Conform detects this
-// through crashes and stalled disks.
+// The checker cannot see whether a replica acknowledges data that is not yet durable. Conform detects this
+// bug through crashes and stalled disks.
 type checker[M protocols.Message] struct {
 	id            nodeID
 	first, second protocols.Replica[M]
 	out           protocols.Output[M] // output of the first replica, reused for each call
 	booted        bool
 	wake          instant
-	written       protocols.Recovered // disk contents after all writes so far
+	written       protocols.Recovered // disk contents that result from all writes so far
 	seq, durable  uint64
-	snapshots     []namedSnapshot              // snapshots that writes have named
-	own           []protocols.EntryID          // snapshots from Recovered and Compact
-	complete      func(protocols.EntryID) bool // reports whether all chunks of a snapshot have arrived
+	snapshots     []namedSnapshot              // snapshots that the replica's writes have referred to
+	own           []protocols.EntryID          // the node's own snapshots, from Recovered and Compact
+	hasAllChunks  func(protocols.EntryID) bool // reports whether all chunks of a snapshot have arrived
 	delivered     protocols.EntryID
 	proposals     []protocols.RequestID // unanswered proposals
 	reads         []protocols.RequestID // unanswered reads
@@ -86,7 +85,7 @@ func (l *checker[M]) Wake(now protocols.Time, out *protocols.Output[M]) {
 }
 
 func (l *checker[M]) Receive(now protocols.Time, from protocols.NodeID, m M, out *protocols.Output[M]) {
-	for _, es := range entries(&m) {
+	for _, es := range entrySlices(&m) {
 		l.shared = append(l.shared, sharedEntries{es, slices.Clone(es)})
 	}
 	lent, overwrite := cloneMessage(m)
@@ -138,8 +137,8 @@ func (l *checker[M]) Transfer(now protocols.Time, to protocols.NodeID, out *prot
 
 func (l *checker[M]) Status() protocols.Status { return l.first.Status() }
 
-// checkUnchanged checks that no shared entry has been modified. It runs when the log is truncated, when the
-// node crashes, and at the end of a run.
+// checkUnchanged checks that no entry has changed since it appeared in a message or a write. It runs when the
+// log is truncated, when the node crashes, and at the end of a run.
 func (l *checker[M]) checkUnchanged() {
 	for _, n := range l.shared {
 		if !slices.Equal(n.alias, n.copied) {
@@ -161,7 +160,7 @@ func (l *checker[M]) callBoth(out *protocols.Output[M], first, second func(*prot
 	first(o)
 	fresh := protocols.Output[M]{Effects: protocols.Effects{Listen: out.Listen, Wake: unset}}
 	second(&fresh)
-	if !same(o, &fresh) {
+	if !equalOutputs(o, &fresh) {
 		l.fail("the same calls, and arguments overwritten after them, have two outputs:\n%+v\n%+v", *o, fresh)
 	}
 	if o.Wake == unset {
@@ -172,7 +171,7 @@ func (l *checker[M]) callBoth(out *protocols.Output[M], first, second func(*prot
 		if o.Messages[i].To == protocols.None {
 			l.fail("sends %v to nobody", o.Messages[i].Msg)
 		}
-		for _, es := range entries(&o.Messages[i].Msg) {
+		for _, es := range entrySlices(&o.Messages[i].Msg) {
 			l.shared = append(l.shared, sharedEntries{es, slices.Clone(es)})
 		}
 	}
@@ -199,9 +198,9 @@ func (l *checker[M]) callBoth(out *protocols.Output[M], first, second func(*prot
 	out.Wake = o.Wake
 }
 
-// same reports whether two outputs are equal. It compares lengths first, because most outputs are nearly
-// empty.
-func same[M protocols.Message](a, b *protocols.Output[M]) bool {
+// equalOutputs reports whether two outputs are equal. It compares lengths first, because most outputs are
+// nearly empty.
+func equalOutputs[M protocols.Message](a, b *protocols.Output[M]) bool {
 	if a.Wake != b.Wake || a.Abandoned != b.Abandoned || a.Restore != b.Restore || len(a.Messages) != len(b.Messages) || len(a.Writes) != len(b.Writes) ||
 		!slices.Equal(a.Events, b.Events) || !slices.Equal(a.Committed, b.Committed) || !slices.Equal(a.Reads, b.Reads) || !slices.Equal(a.Refused, b.Refused) {
 		return false
@@ -231,9 +230,9 @@ func (l *checker[M]) last() protocols.EntryID {
 	return l.written.Base
 }
 
-// upTo returns the number of log entries up to and including id. It also reports whether id is in the log or
-// is the base.
-func (l *checker[M]) upTo(id protocols.EntryID) (n int, found bool) {
+// countUpTo returns the number of log entries up to and including id. It also reports whether id is in the
+// log or is the log's base.
+func (l *checker[M]) countUpTo(id protocols.EntryID) (n int, found bool) {
 	es := l.written.Entries
 	n = sort.Search(len(es), func(i int) bool { return id.Less(es[i].ID) })
 	return n, n > 0 && es[n-1].ID == id || n == 0 && id == l.written.Base
@@ -244,7 +243,7 @@ func (l *checker[M]) checkWrite(w protocols.Write) {
 		l.fail("write %d follows write %d", w.Seq, l.seq)
 	}
 	l.seq = w.Seq
-	switch _, found := l.upTo(w.After); {
+	switch _, found := l.countUpTo(w.After); {
 	case w.Snapshot.Less(w.Base):
 		l.fail("write %d has its base %v behind its snapshot %v", w.Seq, w.Base, w.Snapshot)
 	case w.Base.Less(l.written.Base) || w.Snapshot.Less(l.written.Snapshot.At):
@@ -270,7 +269,7 @@ func (l *checker[M]) checkWrite(w protocols.Write) {
 		l.shared = append(l.shared, sharedEntries{w.Entries, slices.Clone(w.Entries)})
 	}
 	if w.Snapshot != l.written.Snapshot.At {
-		if !slices.Contains(l.own, w.Snapshot) && !l.complete(w.Snapshot) {
+		if !slices.Contains(l.own, w.Snapshot) && !l.hasAllChunks(w.Snapshot) {
 			l.fail("write %d names the snapshot %v, of which not all is here", w.Seq, w.Snapshot)
 		}
 		l.snapshots = append(l.snapshots, namedSnapshot{w.Seq, w.Snapshot})
@@ -302,7 +301,7 @@ func (l *checker[M]) checkDeliveries(o *protocols.Output[M]) {
 		l.delivered = at
 	}
 	for _, e := range o.Committed {
-		n, found := l.upTo(l.delivered)
+		n, found := l.countUpTo(l.delivered)
 		if !found && l.delivered != l.written.Snapshot.At || n >= len(l.written.Entries) || l.written.Entries[n] != e {
 			l.fail("delivers %v behind %v; its log is %v", e, l.delivered, l.written.Entries)
 		}
@@ -332,7 +331,7 @@ func (l *checker[M]) answer(open *[]protocols.RequestID, id protocols.RequestID)
 	return i >= 0
 }
 
-// clobber overwrites the first replica's output, as a driver that reuses the memory would.
+// clobber overwrites the first replica's output. A real driver does the same when it reuses the memory.
 func (l *checker[M]) clobber() {
 	o := &l.out
 	clear(o.Messages)
@@ -346,11 +345,12 @@ func (l *checker[M]) clobber() {
 
 // The helpers below use reflection, because each protocol has its own message type.
 
-// cloneMessage returns a copy of m with its own slices, and a function that overwrites these slices.
+// cloneMessage returns a copy of m that shares no slice with m. It also returns a function that overwrites
+// the slices of the copy.
 func cloneMessage[M protocols.Message](m M) (lent M, overwrite func()) {
 	lent = m
 	var copies []reflect.Value
-	slicesIn(reflect.ValueOf(&lent).Elem(), func(s reflect.Value) {
+	visitSlices(reflect.ValueOf(&lent).Elem(), func(s reflect.Value) {
 		c := reflect.MakeSlice(s.Type(), s.Len(), s.Len())
 		reflect.Copy(c, s)
 		s.Set(c)
@@ -363,9 +363,9 @@ func cloneMessage[M protocols.Message](m M) (lent M, overwrite func()) {
 	}
 }
 
-// entries returns the slices of entries in m.
-func entries[M protocols.Message](m *M) (all [][]protocols.Entry) {
-	slicesIn(reflect.ValueOf(m).Elem(), func(s reflect.Value) {
+// entrySlices returns the slices of entries in m.
+func entrySlices[M protocols.Message](m *M) (all [][]protocols.Entry) {
+	visitSlices(reflect.ValueOf(m).Elem(), func(s reflect.Value) {
 		if es, ok := s.Interface().([]protocols.Entry); ok {
 			all = append(all, es)
 		}
@@ -373,13 +373,13 @@ func entries[M protocols.Message](m *M) (all [][]protocols.Entry) {
 	return all
 }
 
-// slicesIn calls visit for each non-empty slice among the exported fields of v.
-func slicesIn(v reflect.Value, visit func(reflect.Value)) {
+// visitSlices calls visit for each non-empty slice among the exported fields of v.
+func visitSlices(v reflect.Value, visit func(reflect.Value)) {
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {
 			if f := v.Field(i); f.CanSet() {
-				slicesIn(f, visit)
+				visitSlices(f, visit)
 			}
 		}
 	case reflect.Slice:

@@ -14,15 +14,15 @@ import (
 	"raftzab/protocols"
 )
 
-// A conversation holds the state of playing one file.
+// A conversation holds the state of a conversation file while its commands run.
 type conversation[M protocols.Message] struct {
 	protocol       Protocol[M]
 	world          *world[M]
 	print          printer
-	keys, values   names
+	keys, values   wordTable
 	asked          map[protocols.RequestID]request
 	clients        map[string]uint32 // session of each named client
-	sessions       uint32            // last session in use; each unnamed request gets a new session
+	sessions       uint32            // highest session number so far; each unnamed client gets a new one
 	historyEntries map[protocols.EntryID]protocols.Entry
 	tally          Played
 	rounds         map[uint64]*round // election rounds of the current ensemble
@@ -43,18 +43,18 @@ func (c *conversation[M]) round(number uint64) *round {
 
 type request struct {
 	text   string
-	client string // for example "bob#1"
+	client string // name of the client and number of the request, for example "bob#1"
 	read   bool
 }
 
 func newConversation[M protocols.Message](p Protocol[M]) *conversation[M] {
-	c := &conversation[M]{protocol: p, values: names{base: 1 << 32}}
+	c := &conversation[M]{protocol: p, values: wordTable{base: 1 << 32}}
 	c.print.detail = story
 	return c
 }
 
-// end runs the final checks of the current ensemble, and adds its rounds to the tally.
-func (c *conversation[M]) end() {
+// finishEnsemble runs the final checks of the current ensemble, and adds its election rounds to the counts.
+func (c *conversation[M]) finishEnsemble() {
 	if c.world == nil {
 		return
 	}
@@ -77,8 +77,8 @@ func (c *conversation[M]) end() {
 	}
 }
 
-// command executes one command line.
-func (c *conversation[M]) command(line string) error {
+// runCommand executes one command line.
+func (c *conversation[M]) runCommand(line string) error {
 	words := strings.Fields(line)
 	name, args := words[0], words[1:]
 	if name == "trace" {
@@ -90,7 +90,7 @@ func (c *conversation[M]) command(line string) error {
 		return nil
 	}
 	if name == "ensemble" {
-		return c.ensemble(args)
+		return c.runEnsemble(args)
 	}
 	if c.world == nil {
 		return fmt.Errorf("begin with ensemble")
@@ -98,9 +98,9 @@ func (c *conversation[M]) command(line string) error {
 	w := c.world
 	switch name {
 	case "history":
-		return c.history(args)
+		return c.runHistory(args)
 	case "term", "epoch":
-		return c.term(args)
+		return c.runTerm(args)
 	case "advance":
 		if len(args) != 1 {
 			return fmt.Errorf("write for instance advance 150ms")
@@ -112,35 +112,35 @@ func (c *conversation[M]) command(line string) error {
 		w.advance(d)
 	case "settle":
 		if !w.settle(1000*millisecond, 10_000*millisecond) {
-			c.print.note(w.now, nil, "not settled after 10s")
+			c.print.printPlain(w.now, nil, "not settled after 10s")
 		}
 	case "heal":
 		if len(args) > 0 {
-			return c.links(name, args)
+			return c.runOnLinks(name, args)
 		}
 		w.heal()
 	case "status":
-		c.status()
+		c.printStatus()
 	case "log":
-		c.log()
+		c.printLogs()
 	case "partition":
 		return c.partition(strings.Join(args, " "))
 	case "deliver", "drop", "duplicate", "reorder", "cut":
-		return c.links(name, args)
+		return c.runOnLinks(name, args)
 	case "timeout", "persist", "compact", "clock", "crash", "power-off", "restart", "boot", "pause", "resume", "transfer", "propose", "read":
-		return c.nodesCommand(name, args)
+		return c.runOnNodes(name, args)
 	default:
 		return fmt.Errorf("there is no such command")
 	}
 	return nil
 }
 
-// nodesCommand executes a command on each node that args[0] names.
-func (c *conversation[M]) nodesCommand(name string, args []string) error {
+// runOnNodes executes a command on each node that args[0] names.
+func (c *conversation[M]) runOnNodes(name string, args []string) error {
 	if len(args) == 0 {
 		return fmt.Errorf("which node?")
 	}
-	ids, err := c.nodes(args[0], nil)
+	ids, err := c.resolveNodes(args[0], nil)
 	if err != nil {
 		return err
 	}
@@ -152,19 +152,19 @@ func (c *conversation[M]) nodesCommand(name string, args []string) error {
 		if mayPause := slices.Contains([]string{"resume", "crash", "power-off", "clock", "propose", "read"}, name); h.paused && !mayPause {
 			return fmt.Errorf("node %d is paused", id)
 		}
-		if err := c.nodeCommand(name, h, args[1:]); err != nil {
+		if err := c.runOnNode(name, h, args[1:]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// nodeCommand executes a command on one node.
-func (c *conversation[M]) nodeCommand(name string, h *host[M], args []string) error {
+// runOnNode executes a command on one node.
+func (c *conversation[M]) runOnNode(name string, h *host[M], args []string) error {
 	w, id := c.world, h.id
 	switch name {
 	case "timeout":
-		return w.timeout(id)
+		return w.fireTimer(id)
 	case "persist":
 		w.persist(id, len(h.pending))
 		if h.saving != nil {
@@ -173,7 +173,7 @@ func (c *conversation[M]) nodeCommand(name string, h *host[M], args []string) er
 	case "compact":
 		return w.compact(id)
 	case "clock":
-		return c.clock(h, args)
+		return c.runClock(h, args)
 	case "restart":
 		c.print.printNode(w.now, id, "starts again, log to %v", lastOf(h.disk))
 		w.start(id)
@@ -207,8 +207,8 @@ func (c *conversation[M]) nodeCommand(name string, h *host[M], args []string) er
 	return nil
 }
 
-// clock makes a node's clock jump, or changes its rate.
-func (c *conversation[M]) clock(h *host[M], args []string) error {
+// runClock executes the clock command. It makes a node's clock jump, or changes the clock's speed.
+func (c *conversation[M]) runClock(h *host[M], args []string) error {
 	const usage = "write for instance clock 2 +500ms or clock 2 x1.5"
 	w := c.world
 	if len(args) != 1 {
@@ -236,7 +236,7 @@ func (c *conversation[M]) transfer(id nodeID, args []string) error {
 	if len(args) != 1 {
 		return fmt.Errorf("write for instance transfer @leader 3")
 	}
-	to, err := c.nodes(args[0], []nodeID{id})
+	to, err := c.resolveNodes(args[0], []nodeID{id})
 	if err != nil {
 		return err
 	}
@@ -286,7 +286,7 @@ func (c *conversation[M]) submit(id nodeID, name string, args []string) error {
 	if err := c.assignID(&r, &asked); err != nil {
 		return err
 	}
-	c.print.note(c.world.now, []nodeID{id}, "%s -> %d: %s", asked.client, id, asked.text)
+	c.print.printPlain(c.world.now, []nodeID{id}, "%s -> %d: %s", asked.client, id, asked.text)
 	c.world.submit(id, r)
 	return nil
 }
@@ -295,8 +295,8 @@ func (c *conversation[M]) put(key, value string) bench.Request {
 	return bench.Request{Command: protocols.Command{Key: uint32(c.keys.number(key)), Op: kv.Put, Value: c.values.number(value), Size: 100}}
 }
 
-// assignID sets the session and sequence number of a request. They come from a name such as bob#1, or else
-// from a new session. A repeated name is a retry.
+// assignID sets the session and sequence number of a request. A name such as bob#1 gives both numbers, and a
+// repeated name means a retry. A request without a name gets a new session.
 func (c *conversation[M]) assignID(r *bench.Request, asked *request) error {
 	if asked.client == "client" {
 		c.sessions++
@@ -321,8 +321,8 @@ func (c *conversation[M]) assignID(r *bench.Request, asked *request) error {
 	return nil
 }
 
-// links executes a command on each link that matches args[0].
-func (c *conversation[M]) links(name string, args []string) error {
+// runOnLinks executes a command on each link that matches args[0].
+func (c *conversation[M]) runOnLinks(name string, args []string) error {
 	if len(args) == 0 {
 		return fmt.Errorf("which link?")
 	}
@@ -330,11 +330,11 @@ func (c *conversation[M]) links(name string, args []string) error {
 	if !arrow {
 		return fmt.Errorf("write for instance %s 1->2", name)
 	}
-	from, err := c.nodes(a, nil)
+	from, err := c.resolveNodes(a, nil)
 	if err != nil {
 		return err
 	}
-	to, err := c.nodes(b, from)
+	to, err := c.resolveNodes(b, from)
 	if err != nil {
 		return err
 	}
@@ -355,7 +355,7 @@ func (c *conversation[M]) links(name string, args []string) error {
 				continue
 			}
 			if name == "cut" || name == "heal" {
-				w.cut(f, t, name == "cut")
+				w.setCut(f, t, name == "cut")
 				found = true
 				continue
 			}
@@ -364,7 +364,7 @@ func (c *conversation[M]) links(name string, args []string) error {
 				continue
 			}
 			found = true
-			if err := c.link(name, f, t, n); err != nil {
+			if err := c.runOnLink(name, f, t, n); err != nil {
 				return err
 			}
 		}
@@ -373,13 +373,13 @@ func (c *conversation[M]) links(name string, args []string) error {
 		return fmt.Errorf("nothing is under way there")
 	}
 	if name == "cut" {
-		c.print.note(w.now, slices.Concat(from, to), "cut %s->%s", list(from), list(to))
+		c.print.printPlain(w.now, slices.Concat(from, to), "cut %s->%s", formatNodes(from), formatNodes(to))
 	}
 	return nil
 }
 
-// link executes a command on one link. Delivery and duplication affect only the first n packets.
-func (c *conversation[M]) link(name string, from, to nodeID, n int) error {
+// runOnLink executes a command on one link. Delivery and duplication affect only the first n packets.
+func (c *conversation[M]) runOnLink(name string, from, to nodeID, n int) error {
 	w := c.world
 	switch {
 	case name == "drop":
@@ -394,7 +394,7 @@ func (c *conversation[M]) link(name string, from, to nodeID, n int) error {
 		w.duplicate(from, to, n)
 	default:
 		for range n {
-			w.arrive(from, to)
+			w.deliverNext(from, to)
 		}
 	}
 	return nil
@@ -405,15 +405,15 @@ func (c *conversation[M]) partition(text string) error {
 	var named []nodeID
 	var shown []string
 	for _, g := range strings.Split(text, "|") {
-		ids, err := c.nodes(strings.TrimSpace(g), named)
+		ids, err := c.resolveNodes(strings.TrimSpace(g), named)
 		if err != nil {
 			return err
 		}
 		groups, named = append(groups, ids), append(named, ids...)
 		slices.Sort(ids)
-		shown = append(shown, list(ids))
+		shown = append(shown, formatNodes(ids))
 	}
-	c.print.note(c.world.now, named, "partition %s", strings.Join(shown, " | "))
+	c.print.printPlain(c.world.now, named, "partition %s", strings.Join(shown, " | "))
 	c.world.partition(groups)
 	return nil
 }

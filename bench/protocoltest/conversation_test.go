@@ -39,7 +39,7 @@ func commands(t *testing.T, path string) (lines []string) {
 
 // Files of the same name have the same commands for Raft and Zab, so that the outputs can be compared side by
 // side.
-func TestCommonStoriesHaveTheSameCommands(t *testing.T) {
+func TestSharedConversationsHaveTheSameCommands(t *testing.T) {
 	for _, name := range []string{"elect", "leader-crash", "old-leader-returns", "one-write", "partition"} {
 		raft := commands(t, filepath.Join("../../raft/testdata", name+".txt"))
 		zab := commands(t, filepath.Join("../../zab/testdata", name+".txt"))
@@ -50,7 +50,7 @@ func TestCommonStoriesHaveTheSameCommands(t *testing.T) {
 }
 
 // The error for an invalid command gives the reason or a correct example.
-func TestBadCommandsSayWhatIsWrong(t *testing.T) {
+func TestInvalidCommandsReportTheReason(t *testing.T) {
 	for line, want := range map[string]string{
 		"dance":                  "no such command",
 		"ensemble":               "ensemble 5",
@@ -97,16 +97,16 @@ func TestBadCommandsSayWhatIsWrong(t *testing.T) {
 		"read 1 x well":          "local, leader",
 	} {
 		c := newConversation(toyProtocol(""))
-		if err := c.command(line); err == nil {
+		if err := c.runCommand(line); err == nil {
 			t.Errorf("%s: accepted before there is an ensemble", line)
 			continue
 		}
 		for _, first := range []string{"ensemble 3", "advance 3ms"} {
-			if err := c.command(first); err != nil {
+			if err := c.runCommand(first); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if err := c.command(line); err == nil || !strings.Contains(err.Error(), want) {
+		if err := c.runCommand(line); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v; want %q in it", line, err, want)
 		}
 	}

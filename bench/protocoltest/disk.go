@@ -26,8 +26,8 @@ type partialSnapshot struct {
 
 type part struct{ from, to uint64 } // byte offsets
 
-// snapshot returns the content of the durable snapshot at the given position, or nil.
-func (s *snapshotStore) snapshot(at protocols.EntryID) *kv.Image {
+// findSnapshot returns the content of the durable snapshot at the given position, or nil.
+func (s *snapshotStore) findSnapshot(at protocols.EntryID) *kv.Image {
 	for _, i := range s.snapshots {
 		if i.Snapshot().At == at {
 			return i
@@ -36,13 +36,13 @@ func (s *snapshotStore) snapshot(at protocols.EntryID) *kv.Image {
 	return nil
 }
 
-// content returns the snapshot that contains chunk c, which node from is sending. It returns nil for an empty
-// chunk.
-func (s *snapshotStore) content(from nodeID, c protocols.Chunk) *kv.Image {
+// chunkSource returns the snapshot that the chunk c is a part of. It returns nil for an empty chunk. The
+// argument from names the sender in error messages.
+func (s *snapshotStore) chunkSource(from nodeID, c protocols.Chunk) *kv.Image {
 	if c.Length == 0 {
 		return nil
 	}
-	i := s.snapshot(c.At)
+	i := s.findSnapshot(c.At)
 	if i == nil {
 		panic(violation(fmt.Sprintf("node %d: sends of the snapshot %v, which it does not have", from, c.At)))
 	}
@@ -52,7 +52,7 @@ func (s *snapshotStore) content(from nodeID, c protocols.Chunk) *kv.Image {
 	return i
 }
 
-// storeChunk records a received chunk, unless the durable snapshot is at least as recent.
+// storeChunk records a received chunk. It ignores the chunk if the snapshot on disk is at least as recent.
 func (s *snapshotStore) storeChunk(c protocols.Chunk, content *kv.Image, durable protocols.EntryID) {
 	if c.Length == 0 || !durable.Less(c.At) {
 		return
@@ -75,8 +75,8 @@ func (s *snapshotStore) storeChunk(c protocols.Chunk, content *kv.Image, durable
 	a.parts = joined
 }
 
-// assembled returns the content of a snapshot whose chunks have all arrived, or nil.
-func (s *snapshotStore) assembled(at protocols.EntryID) *kv.Image {
+// assembledSnapshot returns the content of a snapshot whose chunks have all arrived, or nil.
+func (s *snapshotStore) assembledSnapshot(at protocols.EntryID) *kv.Image {
 	for _, a := range s.partials {
 		if named := a.image.Snapshot(); named.At == at && len(a.parts) == 1 && a.parts[0] == (part{0, named.Size}) {
 			return a.image
@@ -85,13 +85,15 @@ func (s *snapshotStore) assembled(at protocols.EntryID) *kv.Image {
 	return nil
 }
 
-// complete reports whether all chunks of a snapshot have arrived.
-func (s *snapshotStore) complete(at protocols.EntryID) bool { return s.assembled(at) != nil }
+// hasAllChunks reports whether all chunks of a snapshot have arrived.
+func (s *snapshotStore) hasAllChunks(at protocols.EntryID) bool {
+	return s.assembledSnapshot(at) != nil
+}
 
-// recover returns the content of the snapshot that the disk names, and fills in its size. It discards all
-// other saved snapshots, because no durable write refers to them.
-func (s *snapshotStore) recover(named *protocols.Snapshot) *kv.Image {
-	image := s.snapshot(named.At)
+// recoverSnapshot returns the content of the snapshot from which a node restarts, and sets named.Size. It
+// discards all other saved snapshots, because no durable write refers to them.
+func (s *snapshotStore) recoverSnapshot(named *protocols.Snapshot) *kv.Image {
+	image := s.findSnapshot(named.At)
 	s.snapshots = nil
 	if image != nil {
 		s.snapshots, *named = append(s.snapshots, image), image.Snapshot()
@@ -105,8 +107,8 @@ func (s *snapshotStore) dropVolatile() { s.saving, s.partials = nil, nil }
 // applyWrite makes a write durable. If the write names a received snapshot, this snapshot becomes durable
 // first. Older snapshots are dropped.
 func (h *host[M]) applyWrite(w protocols.Write) {
-	if w.Snapshot != h.disk.Snapshot.At && h.snapshot(w.Snapshot) == nil {
-		image := h.assembled(w.Snapshot)
+	if w.Snapshot != h.disk.Snapshot.At && h.findSnapshot(w.Snapshot) == nil {
+		image := h.assembledSnapshot(w.Snapshot)
 		if image == nil {
 			panic(violation(fmt.Sprintf("node %d: write %d names the snapshot %v, of which not all is here", h.id, w.Seq, w.Snapshot)))
 		}
@@ -117,7 +119,7 @@ func (h *host[M]) applyWrite(w protocols.Write) {
 	h.partials = slices.DeleteFunc(h.partials, func(a partialSnapshot) bool { return !w.Snapshot.Less(a.image.Snapshot().At) })
 }
 
-// persist makes the first count pending writes durable.
+// persist makes a node's oldest pending writes durable. The argument count is the number of writes.
 func (w *world[M]) persist(id nodeID, count int) {
 	h := w.hosts[id]
 	if count == 0 {
@@ -138,7 +140,7 @@ func (w *world[M]) persist(id nodeID, count int) {
 // if the disk already has one that is at least as recent.
 func (w *world[M]) save(h *host[M]) {
 	s := h.saving.Snapshot()
-	if h.disk.Snapshot.At.Less(s.At) && h.snapshot(s.At) == nil {
+	if h.disk.Snapshot.At.Less(s.At) && h.findSnapshot(s.At) == nil {
 		h.snapshots = append(h.snapshots, h.saving)
 	}
 	h.saving = nil
@@ -154,7 +156,7 @@ func (w *world[M]) compact(id nodeID) error {
 	switch at := i.Snapshot().At; {
 	case at == (protocols.EntryID{}):
 		return fmt.Errorf("node %d has no state yet", id)
-	case h.snapshot(at) != nil:
+	case h.findSnapshot(at) != nil:
 		return fmt.Errorf("node %d has the snapshot %v already", id, at)
 	}
 	h.saving, h.node.Save = i, nil

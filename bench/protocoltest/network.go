@@ -10,10 +10,12 @@ import (
 
 // A link is one direction of the channel between two nodes.
 type link[M protocols.Message] struct {
-	queue        []packet[M] // packets in the order of arrival
-	breaks       int         // number of queued packets that report a broken stream
-	cut          bool        // the link is blocked: a stream waits, and a datagram is lost
-	notifyOnBoot bool        // notify the sender of the broken stream when the receiver restarts
+	queue  []packet[M] // packets in the order of arrival
+	breaks int         // number of queued packets that report a broken stream
+	cut    bool        // true if the link is blocked; stream packets wait, and datagrams are lost
+
+	// If notifyOnBoot is set, the sender learns of the broken stream when the receiver restarts.
+	notifyOnBoot bool
 }
 
 type packet[M protocols.Message] struct {
@@ -24,15 +26,17 @@ type packet[M protocols.Message] struct {
 }
 
 // send queues m for delivery. On a stream, m is lost if the receiver is down, or if the sender has not yet
-// learned that the stream broke. So a message for one incarnation never reaches another. send looks up the
-// content of a chunk at once, because the snapshot may be deleted before the packet arrives.
+// learned that the stream broke. So a restarted node never receives a message from before its restart.
+//
+// The packet gets the content of its snapshot chunk at once, because the sender may delete the snapshot
+// before the packet arrives.
 func (w *world[M]) send(h *host[M], to nodeID, m M) {
 	from := h.id
 	if int(to) >= len(w.hosts) {
 		panic(violation(fmt.Sprintf("node %d: sends %v to %d, which is no node", from, m, to)))
 	}
 	l := &w.links[from][to]
-	content := h.content(from, m.Chunk())
+	content := h.chunkSource(from, m.Chunk())
 	switch p := (packet[M]{msg: m, content: content, due: w.now + w.delay()}); {
 	case w.datagrams && l.cut:
 		w.notify.lost(from, to, m)
@@ -68,13 +72,14 @@ func (l *link[M]) pushDatagram(p packet[M]) {
 	l.queue = slices.Insert(l.queue, i, p)
 }
 
-// sendBreak queues a notification that the stream broke, after the packets in flight.
+// sendBreak queues a notification that the stream broke. The notification arrives after the packets in
+// flight.
 func (w *world[M]) sendBreak(from, to nodeID) {
 	w.links[from][to].push(packet[M]{broken: true, due: w.now + w.delay()})
 }
 
-// arrive removes the first packet from a link and delivers it.
-func (w *world[M]) arrive(from, to nodeID) {
+// deliverNext removes the first packet from a link and delivers it.
+func (w *world[M]) deliverNext(from, to nodeID) {
 	l := &w.links[from][to]
 	p := l.queue[0]
 	l.queue = slices.Delete(l.queue, 0, 1)
@@ -117,8 +122,8 @@ func (l *link[M]) dropMessages() (lost []M) {
 	return lost
 }
 
-// drop loses the messages in flight from a to b. A stream between the nodes breaks. The messages that b had
-// sent still arrive, and then both nodes learn of the break.
+// drop discards the messages in flight from a to b. If the nodes use a stream, the stream breaks. The
+// messages that b had sent still arrive, and then both nodes learn of the break.
 func (w *world[M]) drop(a, b nodeID) {
 	for _, m := range w.links[a][b].dropMessages() {
 		w.notify.lost(a, b, m)
@@ -129,7 +134,8 @@ func (w *world[M]) drop(a, b nodeID) {
 	}
 }
 
-// duplicate delivers the first count datagrams, and leaves them in the queue.
+// duplicate delivers count datagrams from the front of the queue. It leaves them in the queue, so they arrive
+// again later.
 func (w *world[M]) duplicate(from, to nodeID, count int) {
 	for _, p := range slices.Clone(w.links[from][to].queue[:count]) {
 		w.deliver(from, to, p)
@@ -148,34 +154,34 @@ func (w *world[M]) reorder(from, to nodeID) {
 // partition cuts the links between all nodes that do not share a group. A node in no group is isolated.
 // Overlapping groups create a partial partition.
 func (w *world[M]) partition(groups [][]nodeID) {
-	w.cuts(func(a, b nodeID) bool {
+	w.setCuts(func(a, b nodeID) bool {
 		return !slices.ContainsFunc(groups, func(g []nodeID) bool { return slices.Contains(g, a) && slices.Contains(g, b) })
 	})
 }
 
-// heal ends every cut.
-func (w *world[M]) heal() { w.cuts(func(a, b nodeID) bool { return false }) }
+// heal unblocks all links.
+func (w *world[M]) heal() { w.setCuts(func(a, b nodeID) bool { return false }) }
 
-func (w *world[M]) cuts(cut func(a, b nodeID) bool) {
+func (w *world[M]) setCuts(cut func(a, b nodeID) bool) {
 	for _, a := range w.members() {
 		for _, b := range w.members() {
-			w.cut(a, b, cut(a, b))
+			w.setCut(a, b, cut(a, b))
 		}
 	}
 }
 
-// cut blocks or unblocks the link from a to b. After unblocking, the waiting packets of a stream are
-// retransmitted and arrive one delay later.
-func (w *world[M]) cut(a, b nodeID, cut bool) {
+// setCut blocks or unblocks the link from a to b. After unblocking, the waiting packets of a stream are
+// retransmitted and arrive after the usual network delay.
+func (w *world[M]) setCut(a, b nodeID, setCut bool) {
 	l := &w.links[a][b]
-	if l.cut && !cut {
+	if l.cut && !setCut {
 		d := w.now + w.delay()
 		for i := range l.queue {
 			l.queue[i].due = max(l.queue[i].due, d)
 		}
 	}
-	l.cut = cut
-	if cut && w.datagrams {
+	l.cut = setCut
+	if setCut && w.datagrams {
 		for _, m := range l.dropMessages() {
 			w.notify.lost(a, b, m)
 		}

@@ -26,36 +26,38 @@ type Played struct {
 func Play[M protocols.Message](text string, p Protocol[M]) (played Played, err error) {
 	c := newConversation(p)
 	var b strings.Builder
-	n, answer, open := 0, false, 0 // answer: inside stored output; open: line of a command without output yet
+	n := 0            // number of the current line
+	inOutput := false // true inside a block of stored output
+	openLine := 0     // line of the last command whose output is not printed yet, or 0
 	for line := range strings.Lines(text) {
 		n++
 		words := strings.TrimSpace(line)
 		switch {
-		case answer && words != "": // skip the stored output
+		case inOutput && words != "": // skip the stored output
 			continue
 		case words == "", words[0] == '#':
-			answer = false
+			inOutput = false
 		case words == "----":
-			if open == 0 {
+			if openLine == 0 {
 				return played, fmt.Errorf("line %d: an answer without a command", n)
 			}
-			answer, open = true, 0
+			inOutput, openLine = true, 0
 			line += c.print.take()
 			if line == "----\n" {
 				line += "ok\n"
 			}
 		default:
-			open = n
-			if err := catchPanic(func() error { return c.command(words) }); err != nil {
+			openLine = n
+			if err := catchPanic(func() error { return c.runCommand(words) }); err != nil {
 				return played, fmt.Errorf("line %d: %s: %w", n, words, err)
 			}
 		}
 		b.WriteString(line)
 	}
-	if open > 0 {
-		return played, fmt.Errorf("line %d: what came of it is not asked for; write ---- below", open)
+	if openLine > 0 {
+		return played, fmt.Errorf("line %d: what came of it is not asked for; write ---- below", openLine)
 	}
-	err = catchPanic(func() error { c.end(); return nil })
+	err = catchPanic(func() error { c.finishEnsemble(); return nil })
 	c.tally.Text = b.String()
 	return c.tally, err
 }
@@ -77,7 +79,7 @@ func Differ(got, want string) string {
 }
 
 // Converse plays each conversation in a folder as a subtest, and compares the output with the stored output.
-// If rewrite is set, it stores the output instead. T is *testing.T.
+// If rewrite is set, it stores the output instead. The type parameter T stands for *testing.T.
 func Converse[M protocols.Message, T interface {
 	Error(...any)
 	Fatal(...any)

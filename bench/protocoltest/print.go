@@ -14,9 +14,9 @@ import (
 type detail uint8
 
 const (
-	quiet    detail = iota // what clients see
-	story                  // also elections, roles, phases, commits and truncations
-	messages               // also every message and fsync
+	quiet    detail = iota // print only what clients see
+	story                  // also print elections, roles, phases, commits and truncations
+	messages               // also print every message and fsync
 )
 
 // A printer collects output lines. It merges simultaneous lines that differ only in the node, as in "1,2,4:
@@ -27,7 +27,8 @@ type printer struct {
 	span   span
 }
 
-// A span is a run of entries without text that one node commits at once. It is printed as one line.
+// A span is a range of entries that one node commits at the same time. The entries have no request text, so
+// the whole span is printed as one line.
 type span struct {
 	at          instant
 	node        nodeID // None if the span is empty
@@ -37,12 +38,13 @@ type span struct {
 type printed struct {
 	at    instant
 	nodes []nodeID // nodes that the line is about
-	named bool     // print the nodes before the text
+	named bool     // true if the line starts with the numbers of the nodes
 	text  string
 }
 
-// commits records that a node commits an entry without text. Consecutive calls are merged into a span.
-func (p *printer) commits(at instant, node nodeID, id protocols.EntryID) {
+// recordCommit records that a node commits an entry that has no request text. Consecutive commits are merged
+// into one span.
+func (p *printer) recordCommit(at instant, node nodeID, id protocols.EntryID) {
 	if s := &p.span; s.node != node || s.at != at {
 		p.flush()
 		*s = span{at, node, id, id}
@@ -82,8 +84,8 @@ func (p *printer) printNode(at instant, node nodeID, format string, args ...any)
 	p.lines = append(p.lines, printed{at, []nodeID{node}, true, text})
 }
 
-// note prints a line without a prefix. The text itself names the nodes.
-func (p *printer) note(at instant, nodes []nodeID, format string, args ...any) {
+// printPlain prints a line without a node number in front. The text itself names the nodes.
+func (p *printer) printPlain(at instant, nodes []nodeID, format string, args ...any) {
 	p.flush()
 	p.lines = append(p.lines, printed{at, nodes, false, fmt.Sprintf(format, args...)})
 }
@@ -95,7 +97,7 @@ func (p *printer) take() string {
 	for _, l := range p.lines {
 		if l.named {
 			slices.Sort(l.nodes)
-			b.WriteString(list(l.nodes) + ": ")
+			b.WriteString(formatNodes(l.nodes) + ": ")
 		}
 		b.WriteString(l.text + "\n")
 	}
@@ -103,7 +105,7 @@ func (p *printer) take() string {
 	return b.String()
 }
 
-func list(ids []nodeID) string {
+func formatNodes(ids []nodeID) string {
 	var s []string
 	for _, id := range ids {
 		s = append(s, strconv.Itoa(int(id)))
@@ -111,9 +113,9 @@ func list(ids []nodeID) string {
 	return strings.Join(s, ",")
 }
 
-// event counts an event, and prints it in the terms of the protocol's paper. It omits events that repeat
-// another event. For example, Elected implies the change to leader, and Applied implies the commit.
-func (c *conversation[M]) event(node nodeID, e protocols.Event) {
+// handleEvent counts an event, and prints it with the words of the protocol's paper. It omits redundant
+// events. For example, Elected implies the change to leader, and Applied implies the commit.
+func (c *conversation[M]) handleEvent(node nodeID, e protocols.Event) {
 	switch e.Kind {
 	case protocols.RoundBegan:
 		c.round(e.Epoch).begun = true
@@ -131,47 +133,47 @@ func (c *conversation[M]) event(node nodeID, e protocols.Event) {
 	switch e.Kind {
 	case protocols.RoleChanged:
 		if e.Role == protocols.Follower || e.Role == protocols.Observer {
-			printf("%v%s", e.Role, in(words.Epoch, e.Epoch))
+			printf("%v%s", e.Role, formatRound(words.Epoch, e.Epoch))
 		}
 	case protocols.RoundBegan:
-		printf("%s%s", words.Candidate, in(words.Round, e.Epoch))
+		printf("%s%s", words.Candidate, formatRound(words.Round, e.Epoch))
 	case protocols.VoteCast:
 		if e.Peer == node {
-			printf("votes for itself%s", in(words.Round, e.Epoch))
+			printf("votes for itself%s", formatRound(words.Round, e.Epoch))
 			return
 		}
-		printf("votes for %d%s", e.Peer, in(words.Round, e.Epoch))
+		printf("votes for %d%s", e.Peer, formatRound(words.Round, e.Epoch))
 	case protocols.VoteRefused:
-		printf("refuses %d its vote%s", e.Peer, in(words.Round, e.Epoch))
+		printf("refuses %d its vote%s", e.Peer, formatRound(words.Round, e.Epoch))
 	case protocols.Elected:
-		printf("elected%s", in(words.Round, e.Epoch))
+		printf("elected%s", formatRound(words.Round, e.Epoch))
 	case protocols.PhaseEntered:
 		if e.Phase == protocols.Election { // already printed for RoundBegan
 			return
 		}
-		printf("%s%s", strings.ToLower(e.Phase.String()), in(words.Epoch, e.Epoch))
+		printf("%s%s", strings.ToLower(e.Phase.String()), formatRound(words.Epoch, e.Epoch))
 	case protocols.Activated:
-		printf("may commit%s", in(words.Epoch, e.Epoch))
+		printf("may commit%s", formatRound(words.Epoch, e.Epoch))
 	case protocols.Proposed:
-		printf("proposes %v %s", e.At, c.operation(e.ID))
+		printf("proposes %v %s", e.At, c.requestText(e.ID))
 	case protocols.LogTruncated:
 		printf("cuts its log to %v", e.At)
 	case protocols.SyncChosen:
 		printf("brings %d level from %v by %s", e.Peer, e.At, strings.ToUpper(e.Phase.String()))
 	case protocols.Applied:
-		if c.operation(e.ID) == "" {
-			p.commits(c.world.now, node, e.At)
+		if c.requestText(e.ID) == "" {
+			p.recordCommit(c.world.now, node, e.At)
 			return
 		}
-		printf("commits %v %s", e.At, c.operation(e.ID))
+		printf("commits %v %s", e.At, c.requestText(e.ID))
 	case protocols.Restored:
 		printf("takes the snapshot %v", e.At)
 	case protocols.WaitRestarted:
-		printf("waits anew for a better vote%s", in(words.Round, e.Epoch))
+		printf("waits anew for a better vote%s", formatRound(words.Round, e.Epoch))
 	}
 }
 
-func in(unit string, number uint64) string {
+func formatRound(unit string, number uint64) string {
 	if number == 0 {
 		return ""
 	}
@@ -179,7 +181,7 @@ func in(unit string, number uint64) string {
 }
 
 func (c *conversation[M]) reply(r bench.Reply) {
-	what, asked := c.operation(r.ID), c.asked[r.ID]
+	what, asked := c.requestText(r.ID), c.asked[r.ID]
 	switch {
 	case r.Outcome == bench.Unknown:
 		what += " unknown: it may or may not take effect"
@@ -197,19 +199,19 @@ func (c *conversation[M]) reply(r bench.Reply) {
 	if asked.client != "client" && r.Outcome == bench.OK { // a named client may retry, so show the key's version
 		what += fmt.Sprintf(", version %d", r.Version)
 	}
-	c.print.note(c.world.now, []nodeID{r.Node}, "%s <- %d: %s", asked.client, r.Node, what)
+	c.print.printPlain(c.world.now, []nodeID{r.Node}, "%s <- %d: %s", asked.client, r.Node, what)
 }
 
-// operation returns the text of a request.
-func (c *conversation[M]) operation(id protocols.RequestID) string {
+// requestText returns the text of a request.
+func (c *conversation[M]) requestText(id protocols.RequestID) string {
 	if id == (protocols.RequestID{}) {
 		return "no-op"
 	}
 	return c.asked[id].text
 }
 
-// status prints the status of each node.
-func (c *conversation[M]) status() {
+// printStatus prints the status of each node.
+func (c *conversation[M]) printStatus() {
 	for _, h := range c.world.hosts[1:] {
 		if !h.up {
 			c.print.printNode(c.world.now, h.id, "down")
@@ -229,13 +231,13 @@ func (c *conversation[M]) status() {
 		if h.paused {
 			role = "paused, " + role
 		}
-		c.print.printNode(c.world.now, h.id, "%s%s, log to %v, committed to %v", role, in(c.protocol.Epoch, s.Epoch), s.Last, s.Committed)
+		c.print.printNode(c.world.now, h.id, "%s%s, log to %v, committed to %v", role, formatRound(c.protocol.Epoch, s.Epoch), s.Last, s.Committed)
 	}
 }
 
-// log prints each node's log. For a node that is down, it prints the disk contents. A line shows the
+// printLogs prints each node's log. For a node that is down, it prints the disk contents. A line shows the
 // snapshot, if there is one, and then the entries. The entries may overlap the snapshot.
-func (c *conversation[M]) log() {
+func (c *conversation[M]) printLogs() {
 	for _, h := range c.world.hosts[1:] {
 		r := h.disk
 		r.Entries = slices.Clone(r.Entries)
@@ -264,7 +266,7 @@ func (c *conversation[M]) log() {
 			line += "empty"
 		}
 		for i, e := range r.Entries {
-			line += strings.TrimSpace(fmt.Sprintf("%v %s", e.ID, c.operation(e.Command.ID)))
+			line += strings.TrimSpace(fmt.Sprintf("%v %s", e.ID, c.requestText(e.Command.ID)))
 			if !slices.Contains(h.disk.Entries, e) {
 				line += "*"
 			}
@@ -279,13 +281,13 @@ func (c *conversation[M]) log() {
 	}
 }
 
-// names maps words to numbers and back.
-type names struct {
+// A wordTable maps words to numbers and back.
+type wordTable struct {
 	words []string
-	base  uint64 // number of the first word; smaller numbers stand for themselves
+	base  uint64 // number of the first word; smaller numbers are plain numeric values
 }
 
-func (n *names) number(word string) uint64 {
+func (n *wordTable) number(word string) uint64 {
 	if v, err := strconv.ParseUint(word, 10, 32); err == nil && n.base > 0 {
 		return v
 	}
@@ -296,7 +298,7 @@ func (n *names) number(word string) uint64 {
 	return n.base + uint64(i)
 }
 
-func (n *names) name(number uint64) string {
+func (n *wordTable) name(number uint64) string {
 	if number < n.base {
 		return strconv.FormatUint(number, 10)
 	}

@@ -73,8 +73,8 @@ func parseDuration(text string) (instant, error) {
 	return instant(d), err
 }
 
-// ensemble executes the ensemble command, which creates a new world.
-func (c *conversation[M]) ensemble(args []string) error {
+// runEnsemble executes the ensemble command, which creates a new world.
+func (c *conversation[M]) runEnsemble(args []string) error {
 	if len(args) == 0 {
 		return fmt.Errorf("write for instance ensemble 5")
 	}
@@ -90,11 +90,11 @@ func (c *conversation[M]) ensemble(args []string) error {
 	always := func(d instant) func() instant { return func() instant { return d } }
 	printf := func(node nodeID, format string, args ...any) {
 		if c.print.detail == messages {
-			c.print.note(c.world.now, []nodeID{node}, format, args...)
+			c.print.printPlain(c.world.now, []nodeID{node}, format, args...)
 		}
 	}
 	w, err := newWorld(c.protocol, s, always(s.delay), always(s.fsync), callbacks[M]{
-		event:     c.event,
+		event:     c.handleEvent,
 		reply:     c.reply,
 		arrived:   func(from, to nodeID, m M) { printf(to, "%d->%d %v", from, to, m) },
 		lost:      func(from, to nodeID, m M) { printf(from, "%d->%d lost: %v", from, to, m) },
@@ -111,7 +111,7 @@ func (c *conversation[M]) ensemble(args []string) error {
 	if err != nil {
 		return err
 	}
-	c.end()
+	c.finishEnsemble()
 	c.rounds = map[uint64]*round{}
 	c.world, c.asked, c.clients, c.sessions = w, map[protocols.RequestID]request{}, map[string]uint32{}, 0
 	c.historyEntries = map[protocols.EntryID]protocols.Entry{}
@@ -123,19 +123,20 @@ func (c *conversation[M]) ensemble(args []string) error {
 	return nil
 }
 
-// history sets the logs of nodes that have not run yet. The arguments are the epochs of the entries, each
-// optionally followed by a write such as x=7. All nodes must have the same entry at the same position.
-func (c *conversation[M]) history(args []string) error {
+// runHistory executes the history command. It sets the logs of nodes that have not run yet. The arguments are
+// the epochs of the entries. A write such as x=7 may follow each epoch. All nodes must have the same entry at
+// the same position.
+func (c *conversation[M]) runHistory(args []string) error {
 	const usage = "write for instance history 1: 1 1 4, or history 1: 1 x=7 1 x=8"
 	if len(args) == 0 {
 		return errors.New(usage)
 	}
-	hosts, err := c.stopped(strings.TrimSuffix(args[0], ":"))
+	hosts, err := c.unstartedHosts(strings.TrimSuffix(args[0], ":"))
 	if err != nil {
 		return err
 	}
 	var epochs []uint64
-	texts := map[int]string{} // by index in epochs
+	texts := map[int]string{} // text of each write, by its index in epochs
 	for _, a := range args[1:] {
 		if strings.Contains(a, "=") && len(epochs) > 0 {
 			texts[len(epochs)-1] = a
@@ -164,7 +165,8 @@ func (c *conversation[M]) history(args []string) error {
 	return nil
 }
 
-// historyEntry returns the entry at a position. All histories share this entry.
+// historyEntry returns the entry at a log position, and creates it on first use. The logs of all nodes share
+// this entry.
 func (c *conversation[M]) historyEntry(at protocols.EntryID, text string) (protocols.Entry, error) {
 	e, known := c.historyEntries[at]
 	if known && c.asked[e.Command.ID].text != text {
@@ -182,13 +184,13 @@ func (c *conversation[M]) historyEntry(at protocols.EntryID, text string) (proto
 	return e, nil
 }
 
-// term sets the epoch on the disks of nodes that have not run yet.
-func (c *conversation[M]) term(args []string) error {
+// runTerm executes the term command. It sets the epoch on the disks of nodes that have not run yet.
+func (c *conversation[M]) runTerm(args []string) error {
 	words := strings.Fields(strings.ReplaceAll(strings.Join(args, " "), "=", " "))
 	if len(words) != 2 {
 		return fmt.Errorf("write for instance term 1=8")
 	}
-	hosts, err := c.stopped(words[0])
+	hosts, err := c.unstartedHosts(words[0])
 	if err != nil {
 		return err
 	}
@@ -208,9 +210,10 @@ func (c *conversation[M]) term(args []string) error {
 	return nil
 }
 
-// stopped resolves targets to hosts. It returns an error if one of them has already run.
-func (c *conversation[M]) stopped(targets string) (hosts []*host[M], err error) {
-	ids, err := c.nodes(targets, nil)
+// unstartedHosts returns the hosts that the targets name. It returns an error if one of the hosts has already
+// run.
+func (c *conversation[M]) unstartedHosts(targets string) (hosts []*host[M], err error) {
+	ids, err := c.resolveNodes(targets, nil)
 	for _, id := range ids {
 		h := c.world.hosts[id]
 		if h.incarnation > 0 {
@@ -221,7 +224,8 @@ func (c *conversation[M]) stopped(targets string) (hosts []*host[M], err error) 
 	return hosts, err
 }
 
-// initialDisk calls p.Past, or applies the default if p.Past is nil.
+// initialDisk returns the disk content with which a node starts. It calls p.Past, or uses Raft's layout if
+// p.Past is nil.
 func (p *Protocol[M]) initialDisk(epoch uint64, epochs []uint64) protocols.Recovered {
 	if p.Past != nil {
 		return p.Past(epoch, epochs)

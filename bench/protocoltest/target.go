@@ -9,11 +9,12 @@ import (
 	"raftzab/protocols"
 )
 
-// nodes resolves a comma-separated list of targets. @rest excludes the nodes in named.
-func (c *conversation[M]) nodes(text string, named []nodeID) (ids []nodeID, err error) {
+// resolveNodes returns the nodes that a comma-separated list of targets names. The argument named lists the
+// nodes that the target @rest leaves out.
+func (c *conversation[M]) resolveNodes(text string, named []nodeID) (ids []nodeID, err error) {
 	w := c.world
 	for _, target := range strings.Split(text, ",") {
-		leader := w.leader()
+		leader := w.findLeader()
 		var found []nodeID
 		switch {
 		case target == "@leader":
@@ -26,7 +27,7 @@ func (c *conversation[M]) nodes(text string, named []nodeID) (ids []nodeID, err 
 				return nil, fmt.Errorf("%q; write for instance @follower1 or @observer1", target)
 			}
 			for _, h := range w.hosts[1:] {
-				if h.up && h.id != leader && w.observer(h.id) == strings.HasPrefix(target, "@observer") {
+				if h.up && h.id != leader && w.isObserver(h.id) == strings.HasPrefix(target, "@observer") {
 					k--
 					if k == 0 {
 						found = append(found, h.id)

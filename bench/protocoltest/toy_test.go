@@ -9,17 +9,18 @@ import (
 	"raftzab/protocols"
 )
 
-// A toy is the smallest protocol that can follow the contract. Node 1 always leads, with a new epoch for each
-// incarnation. It sends its whole log each time, and sends its snapshot in chunks to followers that need it.
+// A toy is the smallest protocol that can follow the contract. Node 1 always leads, with a new epoch after
+// each restart. It always sends its whole log. It sends its snapshot in chunks to followers that need the
+// snapshot.
 //
-// The toy makes no progress without node 1, so it is useful only for testing the driver and the checks. flaw
-// names a rule that the toy breaks on purpose.
+// The toy makes no progress without node 1, so it is useful only for testing the driver and the checks. The
+// field flaw names a rule that the toy breaks on purpose.
 type toy struct {
 	flaw            string
 	id              protocols.NodeID
 	voters, members []protocols.NodeID
 	rng             *rand.Rand
-	chunk, trailing uint64 // options
+	chunk, trailing uint64 // values of the options chunk and trailing
 
 	epoch        uint64
 	log          protocols.Log // indexes continue across epochs
@@ -31,7 +32,7 @@ type toy struct {
 	matched      []uint64 // last matching index of each node
 	held         protocols.Outbox[toyMessage]
 	beat         protocols.Time
-	fresh        bool // the epoch of this incarnation has been written
+	fresh        bool // true once the new epoch has been written after a start
 	active       bool
 	kept         []protocols.Command
 	incoming     incomingSnapshot
@@ -40,7 +41,7 @@ type toy struct {
 // An incomingSnapshot is a snapshot that a toy is receiving.
 type incomingSnapshot struct {
 	at    protocols.EntryID
-	parts []bool // which chunks have arrived
+	parts []bool // for each chunk, whether it has arrived
 	seq   uint64 // number of the write that installs the snapshot
 }
 
@@ -191,7 +192,7 @@ func (r *toy) append(now protocols.Time, out *toyOutput, cs ...protocols.Command
 }
 
 // broadcast sends the whole log, even before its end is durable on the leader. The epoch must be durable
-// first, or the next incarnation would reuse it. The first write contains the epoch.
+// first, or the leader would reuse it after a restart. The first write contains the epoch.
 func (r *toy) broadcast(now protocols.Time, out *toyOutput) {
 	r.beat = now + 50*millisecond
 	m := toyMessage{Epoch: r.epoch, Base: r.log.Base(), Entries: r.log.Slice(0, r.log.Len()), Length: r.committed}

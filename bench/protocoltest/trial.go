@@ -20,12 +20,12 @@ type trial[M protocols.Message] struct {
 	drift        float64                               // maximum drift of the clocks; 0 means that clocks jump instead
 	at           []protocols.EntryID                   // last entry that each node has delivered
 	next         map[protocols.EntryID]protocols.Entry // the entry that all nodes deliver after each position
-	applied      []map[protocols.RequestID]bool        // requests that each node's state includes
+	applied      []map[protocols.RequestID]bool        // for each node, the requests that its state machine has applied
 	leaders      map[uint64]nodeID                     // leader of each epoch
 	outcome      map[protocols.RequestID]bench.Outcome // outcome of each answered request
 	asked        map[protocols.RequestID]requestInfo
 	knownVersion []uint64 // highest version of each key that a write or fresh read has returned
-	session      uint32   // last session in use
+	session      uint32   // highest session number so far
 	active       int      // number of Activated events
 }
 
@@ -33,7 +33,7 @@ type trial[M protocols.Message] struct {
 type requestInfo struct {
 	key        uint32
 	read       bool
-	fresh      bool   // the read must see minVersion or a later version
+	fresh      bool   // true if the read must see minVersion or a later version
 	minVersion uint64 // the key's known version at submission
 }
 
@@ -53,7 +53,7 @@ func newTrial[M protocols.Message](p Protocol[M], s setting, rng *rand.Rand, all
 		return func() instant { return min + instant(t.rng.Int64N(int64(max-min))) }
 	}
 	var err error
-	// An fsync is long compared with the time between faults, so that crashes occur during an fsync.
+	// Each fsync is slow compared with the time between faults. So crashes often occur during an fsync.
 	t.world, err = newWorld(p, s, uniform(millisecond, 10*millisecond), uniform(millisecond, 20*millisecond), callbacks[M]{
 		event:     t.event,
 		reply:     t.reply,
@@ -80,16 +80,16 @@ func (t *trial[M]) boot(id nodeID) {
 	t.start(id)
 }
 
-// fail crashes a node, and often restarts it at once.
-func (t *trial[M]) fail(id nodeID) {
+// crashNode crashes a node, and often restarts it at once.
+func (t *trial[M]) crashNode(id nodeID) {
 	t.crash(id, t.rng.IntN(len(t.hosts[id].pending)+1), t.rng.IntN(2) == 0)
 	if t.rng.IntN(2) == 0 {
 		t.boot(id)
 	}
 }
 
-// request submits count new writes or reads to a node, each in its own session.
-func (t *trial[M]) request(id nodeID, count int, read bool) {
+// submitRequests submits count new writes or reads to a node. Each request has its own session.
+func (t *trial[M]) submitRequests(id nodeID, count int, read bool) {
 	var rs []bench.Request
 	for range count {
 		t.session++
@@ -163,7 +163,8 @@ func (t *trial[M]) restore(node nodeID, to protocols.EntryID) {
 	t.advanceState(node, to)
 }
 
-// advanceState adds the delivered entries up to a position to a node's recorded state.
+// advanceState advances the recorded state of a node to the given position. It marks the requests up to that
+// position as applied.
 func (t *trial[M]) advanceState(node nodeID, to protocols.EntryID) {
 	for t.at[node] != to {
 		e, ok := t.next[t.at[node]]
@@ -175,14 +176,15 @@ func (t *trial[M]) advanceState(node nodeID, to protocols.EntryID) {
 	}
 }
 
-// verify checks the replies and the delivered entries. Sessions from first on were submitted after healing.
+// verify checks the replies and the delivered entries. The argument first is the first session that started
+// after all faults ended.
 func (t *trial[M]) verify(first uint32) error {
 	var problems []error
 	problem := func(format string, args ...any) { problems = append(problems, fmt.Errorf(format, args...)) }
 	last := slices.MaxFunc(t.at, protocols.EntryID.Compare)
 	upToDate := 0
 	for _, h := range t.hosts[1:] {
-		if t.at[h.id] == last && !t.observer(h.id) {
+		if t.at[h.id] == last && !t.isObserver(h.id) {
 			upToDate++
 		}
 		if len(h.checker.proposals) > 0 || len(h.checker.reads) > 0 {

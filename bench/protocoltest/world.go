@@ -21,25 +21,34 @@ const millisecond instant = 1e6
 
 // A Protocol describes the protocol under test, including the terms that its paper uses.
 type Protocol[M protocols.Message] struct {
-	// New creates member id of an ensemble from its disk contents. It returns an error for an unknown option
-	// or an invalid value.
+	// New creates the replica with the given ID from its disk contents. It returns an error for an unknown
+	// option or an invalid value.
 	New func(e Ensemble, id protocols.NodeID, r protocols.Recovered, rng *rand.Rand) (protocols.Replica[M], error)
 
 	Candidate string // name of a node that seeks a leader: "candidate" or "looking"
 	Round     string // name of an election round: "term" or "round"
 	Epoch     string // name of a period of leadership: "term" or "epoch"
 
-	// Past returns the disk of a node in the given epoch. The log has one entry for each element of epochs,
-	// and the caller fills in the commands. If Past is nil, the first register holds the epoch and indexes
-	// continue across epochs, as in Raft.
+	// Past returns the disk content of a node that has run before. The first argument is the node's epoch.
+	// The second argument gives the epoch of each log entry. The caller fills in the commands.
+	//
+	// If Past is nil, the disk has Raft's layout. The first register holds the epoch, and indexes continue
+	// across epochs.
 	Past func(epoch uint64, epochs []uint64) protocols.Recovered
 
 	// The remaining fields declare the features that Conform may test.
-	Reads     []protocols.ReadMode                        // supported modes besides ReadLocal
-	Fresh     func(e Ensemble, m protocols.ReadMode) bool // whether reads in m must be fresh; nil: ReadIndex and ReadLease
+	Reads []protocols.ReadMode // supported modes besides ReadLocal
+
+	// Fresh reports whether reads in the mode m must see all earlier writes. If Fresh is nil, this applies to
+	// ReadIndex and ReadLease.
+	Fresh func(e Ensemble, m protocols.ReadMode) bool
+
 	Observers bool
-	Datagram  bool     // the protocol tolerates loss, duplication and reordering
-	Variants  []string // option sets to test, in the syntax of ensemble; empty: only the defaults
+	Datagram  bool // the protocol tolerates loss, duplication and reordering
+
+	// Variants lists the sets of options to test, written as for the ensemble command. If it is empty, only
+	// the defaults are tested.
+	Variants []string
 }
 
 // An Ensemble lists the members of a cluster and the options of the protocol.
@@ -68,7 +77,8 @@ type world[M protocols.Message] struct {
 	notify        callbacks[M]
 }
 
-// callbacks holds the functions that a world calls to report what happens. None of them may be nil.
+// A callbacks value holds the functions that a world calls to report what happens. None of the functions may
+// be nil.
 type callbacks[M protocols.Message] struct {
 	event     func(nodeID, protocols.Event)
 	reply     func(bench.Reply)
@@ -89,7 +99,7 @@ type host[M protocols.Message] struct {
 	incarnation uint64
 	node        *node.Node[M]
 	checker     *checker[M]
-	store       kv.Store        // copy of the node's state machine, for snapshots on demand
+	store       kv.Store        // copy of the node's state machine; the compact command uses it
 	requests    []bench.Request // requests that arrived while the node was paused
 
 	disk    protocols.Recovered
@@ -99,7 +109,8 @@ type host[M protocols.Message] struct {
 	stalled bool              // no fsync completes while this is set
 	snapshotStore
 
-	// The node's clock shows clockBase at the world time clockSetAt, and advances at rate.
+	// The node's clock was set to clockBase at the world time clockSetAt. The field rate is the speed of the
+	// clock.
 	clockBase, clockSetAt instant
 	rate                  float64
 	wake                  instant // next deadline on the node's clock; 0 if there is none
@@ -133,7 +144,7 @@ func (w *world[M]) members() (ids []nodeID) {
 	return ids
 }
 
-func (w *world[M]) observer(id nodeID) bool { return int(id) > len(w.ensemble.Voters) }
+func (w *world[M]) isObserver(id nodeID) bool { return int(id) > len(w.ensemble.Voters) }
 
 // Clocks.
 
@@ -149,8 +160,8 @@ func (w *world[M]) setClock(h *host[M], own instant, rate float64) {
 	h.clockBase, h.clockSetAt, h.rate = own, w.now, rate
 }
 
-// due returns the world time at which the node's next timer expires.
-func (h *host[M]) due() instant {
+// wakeTime returns the world time at which the node's next timer expires.
+func (h *host[M]) wakeTime() instant {
 	d := h.wake - h.clockBase
 	if h.rate != 1 {
 		d = instant(float64(d)/h.rate) + 1
@@ -160,13 +171,13 @@ func (h *host[M]) due() instant {
 
 // Starting and stopping nodes.
 
-// start boots a node from its disk. Peers whose stream to the node broke learn of this before they receive a
-// message from the new incarnation.
+// start boots a node from its disk. A peer may not know yet that its stream to the node broke. The peer is
+// notified before it receives a message from the restarted node.
 func (w *world[M]) start(id nodeID) {
 	h := w.hosts[id]
 	h.up, h.wake, h.delayTimersUntil = true, 0, 0
 	h.incarnation++
-	image := h.recover(&h.disk.Snapshot)
+	image := h.recoverSnapshot(&h.disk.Snapshot)
 	make := func() protocols.Replica[M] {
 		r := h.disk
 		r.Entries = slices.Clone(r.Entries)
@@ -177,15 +188,15 @@ func (w *world[M]) start(id nodeID) {
 		return replica
 	}
 	h.checker = newChecker(id, make(), make(), h.disk)
-	h.checker.complete = h.complete
-	h.node = node.New(id, h.checker, image, w.snapshotEvery, h.snapshot)
+	h.checker.hasAllChunks = h.hasAllChunks
+	h.node = node.New(id, h.checker, image, w.snapshotEvery, h.findSnapshot)
 	h.store = kv.Store{}
 	if image != nil {
 		h.store.Load(image)
 	}
 	h.node.Delivered = func(restore protocols.EntryID, committed []protocols.Entry) {
 		if restore != (protocols.EntryID{}) {
-			h.store.Load(h.snapshot(restore))
+			h.store.Load(h.findSnapshot(restore))
 			w.notify.restored(id, restore)
 		}
 		for _, e := range committed {
@@ -203,8 +214,9 @@ func (w *world[M]) start(id nodeID) {
 	w.processOutput(h)
 }
 
-// crash stops a node. The first keep pending writes still become durable, because a disk may complete a write
-// before it reports the completion. If silent is set, the peers are not notified until the node restarts.
+// crash stops a node. The argument keep is the number of pending writes that still become durable. A real
+// disk may also complete a write before it reports the completion. If silent is set, the peers are not
+// notified until the node restarts.
 func (w *world[M]) crash(id nodeID, keep int, silent bool) {
 	h := w.hosts[id]
 	h.checker.checkUnchanged()
@@ -213,7 +225,7 @@ func (w *world[M]) crash(id nodeID, keep int, silent bool) {
 	}
 	h.up, h.paused, h.requests, h.pending, h.syncing, h.node = false, false, nil, nil, 0, nil
 	h.dropVolatile()
-	if w.datagrams { // peers are not notified, and datagrams may reach the next incarnation
+	if w.datagrams { // datagrams stay in flight, and the peers are not notified
 		return
 	}
 	for _, p := range w.members() {
@@ -229,7 +241,7 @@ func (w *world[M]) crash(id nodeID, keep int, silent bool) {
 	}
 }
 
-// resume resumes a paused node. Everything that has waited is overdue, and happens at once.
+// resume resumes a paused node. The node then handles its waiting requests, messages and timers at once.
 func (w *world[M]) resume(id nodeID) {
 	h := w.hosts[id]
 	h.paused = false
@@ -309,15 +321,15 @@ func (w *world[M]) processOutput(h *host[M]) {
 
 // Time.
 
-// step executes the next action that is due by until, and reports whether there was such an action. At equal
-// times, arrivals come first, then disk completions, then timers.
+// step executes the next action, unless that action is due after the argument until. It reports whether it
+// has executed an action. At equal times, arrivals come first, then disk completions, then timers.
 func (w *world[M]) step(until instant) bool {
 	const never instant = 1<<63 - 1
 	best, act := never, func() {}
 	for from := range w.links {
 		for to := range w.links[from] {
 			if l := &w.links[from][to]; len(l.queue) > 0 && !l.cut && l.queue[0].due < best && !w.hosts[to].paused {
-				best, act = l.queue[0].due, func() { w.arrive(nodeID(from), nodeID(to)) }
+				best, act = l.queue[0].due, func() { w.deliverNext(nodeID(from), nodeID(to)) }
 			}
 		}
 	}
@@ -333,8 +345,8 @@ func (w *world[M]) step(until instant) bool {
 		}
 	}
 	for _, h := range w.hosts[1:] {
-		if h.up && !h.paused && h.wake != 0 && h.due() < best {
-			best, act = h.due(), func() { w.wake(h.id) }
+		if h.up && !h.paused && h.wake != 0 && h.wakeTime() < best {
+			best, act = h.wakeTime(), func() { w.wake(h.id) }
 		}
 	}
 	if best > until {
@@ -351,23 +363,23 @@ func (w *world[M]) advance(d instant) {
 	}
 }
 
-// settle advances the time until nothing has happened for the duration calm. It reports whether this occurred
-// within limit.
-func (w *world[M]) settle(calm, limit instant) bool {
+// settle advances the time until nothing has happened for the duration quietPeriod. It gives up and returns
+// false after the duration limit.
+func (w *world[M]) settle(quietPeriod, limit instant) bool {
 	last, since := w.activity, w.now
 	for end := w.now + limit; w.now < end; {
-		w.step(min(since+calm, end))
+		w.step(min(since+quietPeriod, end))
 		if w.activity != last {
 			last, since = w.activity, w.now
-		} else if w.now >= since+calm {
+		} else if w.now >= since+quietPeriod {
 			return true
 		}
 	}
 	return false
 }
 
-// timeout moves the clock of a node to its next deadline.
-func (w *world[M]) timeout(id nodeID) error {
+// fireTimer moves the clock of a node to its next deadline, and wakes the node.
+func (w *world[M]) fireTimer(id nodeID) error {
 	h := w.hosts[id]
 	if h.wake == 0 {
 		return fmt.Errorf("node %d waits for nothing", id)
@@ -377,9 +389,9 @@ func (w *world[M]) timeout(id nodeID) error {
 	return nil
 }
 
-// leader returns the active leader of the highest epoch. If no leader is active, it returns the inactive
+// findLeader returns the active leader of the highest epoch. If no leader is active, it returns the inactive
 // leader of the highest epoch, or None.
-func (w *world[M]) leader() nodeID {
+func (w *world[M]) findLeader() nodeID {
 	var best nodeID
 	var of protocols.Status
 	for _, h := range w.hosts[1:] {
