@@ -18,26 +18,30 @@ type Config struct {
 	// Network connects the nodes. Ensemble.Close leaves it open, so the caller can reuse it.
 	Network lan.Network
 	Nodes   int                // number of voters and observers; IDs start at 1
-	Absent  []protocols.NodeID // nodes that start only with a Restart fault
+	Absent  []protocols.NodeID // nodes that stay down until a Restart fault starts them
 	Clock   clock.Clock        // clock for the nodes' timestamps and all times of Run
 
-	// Program returns the command for one incarnation of a node. The argument life numbers the incarnations
-	// from 1. The directory dir exists and holds the data that survives a restart.
+	// Program returns the command that starts a node. The argument life is 1 at the node's first start, and
+	// grows by 1 with each restart. The directory dir already exists and holds the data that survives a
+	// restart.
 	//
-	// The command must have no files set. The ensemble attaches the pipes (descriptor 3 for commands, 4 for
-	// events) and sends the output to the node's log. The network then starts the command.
+	// The caller must not set the command's standard streams or ExtraFiles. The ensemble attaches the pipes
+	// (descriptor 3 for commands, 4 for events) and sends the output to the node's log. The network then
+	// starts the command.
 	//
 	// The program uses the protocol of package wire. It exits with ExitDisk if its disk fails.
 	Program func(id protocols.NodeID, life uint64, dir string) *exec.Cmd
 
-	Dir  string // holds the nodes' data and logs; if empty, a temporary directory that Close removes
-	Port int    // port on which the nodes listen for clients
+	// Dir is the directory for the nodes' data and logs. If Dir is empty, the ensemble uses a temporary
+	// directory, which Close removes.
+	Dir  string
+	Port int // port on which the nodes listen for clients
 
 	Faults []fault.Kind         // faults that the nodes support; network faults also need Network's support
 	Reads  []protocols.ReadMode // read modes that the nodes support
 
-	// Sent, if not nil, is called for each message between nodes, as in bench.Witness. The calls are in
-	// timestamp order with the calls to Observe.
+	// Sent, if not nil, is called for each message between nodes, as in bench.Witness. The calls to Sent and
+	// to Handler.Observe together are in timestamp order.
 	Sent func(now protocols.Time, from, to protocols.NodeID, kind uint8, size int)
 
 	Hold time.Duration // how long an event is held back so that earlier events of other nodes can arrive
@@ -82,7 +86,7 @@ func needsNetwork(k fault.Kind) bool {
 	return false
 }
 
-// supports reports whether an ensemble with this configuration supports a kind of fault.
-func (c *Config) supports(k fault.Kind) bool {
+// supportsFault reports whether an ensemble with this configuration supports a kind of fault.
+func (c *Config) supportsFault(k fault.Kind) bool {
 	return slices.Contains(c.Faults, k) && (!needsNetwork(k) || c.Network.Supports(k))
 }

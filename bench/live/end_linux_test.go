@@ -16,7 +16,7 @@ import (
 	"raftzab/protocols"
 )
 
-func TestANodeThatEndsOnItsOwnIsReportedWithItsLastWords(t *testing.T) {
+func TestAnUnexpectedExitIsReportedWithTheLog(t *testing.T) {
 	for _, c := range []struct {
 		last string
 		want []string
@@ -77,7 +77,7 @@ func TestReadyNamesUnreadyNodesAndShowsTheirLogs(t *testing.T) {
 			a.Leader = 1
 		}
 	})
-	newClient(t, e).logs(1, "node 1, life 1", 1)
+	newClient(t, e).waitForLog(1, "node 1, life 1", 1)
 	mustBe := func(err error, wants ...string) {
 		t.Helper()
 		for _, want := range wants {
@@ -86,7 +86,7 @@ func TestReadyNamesUnreadyNodesAndShowsTheirLogs(t *testing.T) {
 			}
 		}
 	}
-	newClient(t, e).until("two of the three speak", func() bool {
+	newClient(t, e).runUntil("two of the three speak", func() bool {
 		_, second := e.Status(2)
 		_, third := e.Status(3)
 		return second && third
@@ -108,7 +108,7 @@ func TestReadyNamesUnreadyNodesAndShowsTheirLogs(t *testing.T) {
 	}
 }
 
-func TestOneLeaderThatAllFollowIsWhole(t *testing.T) {
+func TestReadyNeedsOneLeaderThatAllNodesFollow(t *testing.T) {
 	leader := protocols.Status{Role: protocols.Leader, Active: true, Leader: 1, Epoch: 3}
 	follower := protocols.Status{Role: protocols.Follower, Active: true, Leader: 1, Epoch: 3}
 	with := func(s protocols.Status, change func(*protocols.Status)) protocols.Status { change(&s); return s }
@@ -139,8 +139,8 @@ func TestOneLeaderThatAllFollowIsWhole(t *testing.T) {
 	}
 }
 
-// alive reports whether a process exists, even as a zombie.
-func alive(pid int) bool { return syscall.Kill(pid, 0) == nil }
+// processExists reports whether a process exists, even as a zombie.
+func processExists(pid int) bool { return syscall.Kill(pid, 0) == nil }
 
 func TestCloseLeavesNothing(t *testing.T) {
 	network, err := lan.Loopback(4)
@@ -152,19 +152,19 @@ func TestCloseLeavesNothing(t *testing.T) {
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 1)
-	var lives []*process
+	var procs []*process
 	for _, n := range e.nodes {
-		lives = append(lives, n.proc)
+		procs = append(procs, n.proc)
 	}
-	c.inject(of(fault.Pause, 2))
-	c.inject(of(fault.Crash, 3))
-	c.act(0, func() { e.Submit(3, put(1, 1, answer, 0)) }) // a session that keeps redialing
+	c.inject(newFault(fault.Pause, 2))
+	c.inject(newFault(fault.Crash, 3))
+	c.callAndRun(0, func() { e.Submit(3, put(1, 1, keyReply, 0)) }) // a session that keeps redialing
 	dir := e.Dir()
 	if err := e.Close(); err != nil {
 		t.Error(err)
 	}
-	for _, l := range lives {
-		if !l.reaped() || alive(l.cmd.Process.Pid) {
+	for _, l := range procs {
+		if !l.isReaped() || processExists(l.cmd.Process.Pid) {
 			t.Errorf("process %d is left", l.cmd.Process.Pid)
 		}
 	}
@@ -179,7 +179,7 @@ func TestCloseLeavesNothing(t *testing.T) {
 	e = startFakesOn(t, network, 4, nil, nil)
 	mustReady(t, e)
 	last := e.nodes[3].proc
-	if err := e.Close(); err != nil || !last.reaped() {
+	if err := e.Close(); err != nil || !last.isReaped() {
 		t.Errorf("closed with a process left (%v)", err)
 	}
 }
@@ -206,7 +206,7 @@ func TestAStartThatFailsLeavesNothing(t *testing.T) {
 	if err == nil || !strings.Contains(err.Error(), "node 2: start /nothing") {
 		t.Errorf("%v", err)
 	}
-	if alive(first.Process.Pid) {
+	if processExists(first.Process.Pid) {
 		t.Error("the first node is left")
 	}
 	if left, _ := os.ReadDir(dir); len(left) > 0 {
@@ -217,7 +217,8 @@ func TestAStartThatFailsLeavesNothing(t *testing.T) {
 	}
 }
 
-// On a LAN, a machine without power sends nothing, so its client waits. After power-on it is a new machine.
+// On a LAN, a machine without power sends nothing, so its client keeps waiting. Power-on replaces the
+// machine, which breaks the client's connection.
 func TestAMachineWithoutPowerIsSilent(t *testing.T) {
 	if err := lan.Possible(); err != nil {
 		t.Skip(err)
@@ -237,19 +238,19 @@ func TestAMachineWithoutPowerIsSilent(t *testing.T) {
 	c := newClient(t, e)
 	c.connect(1, 1)
 	c.connect(2, 2)
-	c.act(100*time.Millisecond, func() {
-		if err := errors.Join(e.Inject(of(fault.PowerOff, 2)), e.Inject(of(fault.Crash, 1))); err != nil {
+	c.callAndRun(100*time.Millisecond, func() {
+		if err := errors.Join(e.Inject(newFault(fault.PowerOff, 2)), e.Inject(newFault(fault.Crash, 1))); err != nil {
 			t.Error(err)
 		}
-		e.Submit(2, put(2, 1, answer, 0))
+		e.Submit(2, put(2, 1, keyReply, 0))
 	})
-	c.act(0, func() { e.Submit(1, put(1, 1, answer, 0)) })
-	c.until("a word to the client of the crashed process", func() bool { return c.outcome(1, 1) != "none" })
+	c.callAndRun(0, func() { e.Submit(1, put(1, 1, keyReply, 0)) })
+	c.runUntil("a word to the client of the crashed process", func() bool { return c.outcome(1, 1) != "none" })
 	if c.outcome(2, 1) != "none" {
 		t.Errorf("the client of the machine without power is told %s", c.outcome(2, 1))
 	}
-	c.inject(of(fault.Restart, 1, 2))
-	c.until("the new machine breaks the old connection", func() bool { return c.outcome(2, 1) != "none" })
+	c.inject(newFault(fault.Restart, 1, 2))
+	c.runUntil("the new machine breaks the old connection", func() bool { return c.outcome(2, 1) != "none" })
 	if c.outcome(2, 1) != "Unknown" {
 		t.Errorf("what was written to it: %s", c.outcome(2, 1))
 	}
@@ -287,7 +288,7 @@ func TestPressureIsTheKernelsTotal(t *testing.T) {
 
 func TestTheTailOfALogIsItsEndOrItsPanic(t *testing.T) {
 	n := &node{log: t.TempDir() + "/log"}
-	if got := n.tail(); !strings.Contains(got, "no log") {
+	if got := n.logTail(); !strings.Contains(got, "no log") {
 		t.Errorf("without a log: %q", got)
 	}
 	lines := bytes.Repeat([]byte("line\n"), 10_000)
@@ -304,7 +305,7 @@ func TestTheTailOfALogIsItsEndOrItsPanic(t *testing.T) {
 		if err := os.WriteFile(n.log, c.text, 0o644); err != nil {
 			t.Fatal(err)
 		}
-		got := strings.Split(n.tail(), "\n")
+		got := strings.Split(n.logTail(), "\n")
 		if len(got) != c.lines || got[0] != c.first || got[len(got)-1] != c.last {
 			t.Errorf("%d lines from %q to %q", len(got), got[0], got[len(got)-1])
 		}

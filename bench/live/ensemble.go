@@ -33,9 +33,9 @@ type Ensemble struct {
 	sessions map[sessionKey]*session
 	listen   protocols.EventSet
 	since    protocols.Time // node events before this time are not passed to the handler
-	failed   error          // first asynchronous error
+	failed   error          // first error of a node or a connection; Run returns it
 
-	immediate, stamped []event // buffers that inbox.take reuses
+	immediate, stamped []event // buffers that inbox.takeAll reuses
 }
 
 var _ bench.System = (*Ensemble)(nil)
@@ -60,7 +60,7 @@ func (e *Ensemble) redialerFor(r route) *redialer {
 	return e.redialers[r]
 }
 
-// Start starts the nodes of an ensemble. It does not wait for them to boot; Ready does.
+// Start starts the nodes of an ensemble. It does not wait for them to boot. Call Ready to wait.
 func Start(cfg Config) (_ *Ensemble, err error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
@@ -90,7 +90,7 @@ func Start(cfg Config) (_ *Ensemble, err error) {
 		}
 		e.nodes = append(e.nodes, n)
 		if slices.Contains(cfg.Absent, id) {
-			n.proc = notStarted(n)
+			n.proc = newAbsentProcess(n)
 		} else if err := e.boot(n); err != nil {
 			return nil, fmt.Errorf("live: node %d: %w", id, err)
 		}
@@ -104,21 +104,21 @@ func (e *Ensemble) Dir() string { return e.dir }
 // Now returns the current time on the clock that Run uses.
 func (e *Ensemble) Now() protocols.Time { return e.cfg.Clock.Now() }
 
-// A listener receives the events of drive. Any field may be nil.
+// A listener holds the functions to which runLoop passes events. Any field may be nil.
 type listener struct {
 	observe func(protocols.Time, protocols.NodeID, protocols.Event)
 	sent    func(now protocols.Time, from, to protocols.NodeID, kind uint8, size int)
 	reply   func(protocols.Time, bench.Reply)
 }
 
-// Run implements bench.System. A reply that arrived between two calls gets the start time of the second call.
-// Node events keep their timestamps.
+// Run implements bench.System. A reply that arrived between two calls to Run is reported with the start time
+// of the second call. Node events keep their timestamps.
 func (e *Ensemble) Run(h bench.Handler, until protocols.Time) error {
 	listen := h.Listen()
 	e.subscribe(listen)
 	begin := e.Now()
 	next := h.Wake(begin)
-	return e.drive(until, listener{
+	return e.runLoop(until, listener{
 		observe: func(now protocols.Time, n protocols.NodeID, ev protocols.Event) {
 			if listen&protocols.Events(ev.Kind) != 0 {
 				h.Observe(now, n, ev)
@@ -141,7 +141,7 @@ func (e *Ensemble) subscribe(listen protocols.EventSet) {
 	}
 	e.listen = listen
 	for _, n := range e.nodes {
-		if err := n.proc.send(wire.TypeListen, wire.AppendListen(nil, e.subscription())); err != nil {
+		if err := n.proc.sendCommand(wire.TypeListen, wire.AppendListen(nil, e.subscription())); err != nil {
 			e.fail(fmt.Errorf("live: node %d: %w", n.id, err))
 		}
 	}
@@ -154,17 +154,17 @@ func (e *Ensemble) subscription() wire.Listen {
 // pollInterval is how often Ready and Describe check their context.
 const pollInterval = protocols.Time(100 * time.Millisecond)
 
-// Ready waits for the state in which a trial starts: all running nodes respond and follow one active leader.
-// It ignores nodes that are absent, crashed or paused.
+// Ready waits until a trial can start: all running nodes must respond and follow one active leader. Ready
+// ignores nodes that are absent, crashed or paused.
 //
-// Ready drops the replies to all requests in flight. Node events from before its return never reach a
-// Handler. A Handler must not call Ready.
+// Ready drops the replies to all requests in flight. Node events that happen before Ready returns never reach
+// a Handler. A Handler must not call Ready.
 func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 	for _, s := range e.sessions {
 		s.dropReplies()
 	}
 	var problems []readyProblem
-	err := e.drive(e.Now()+protocols.Time(timeout), listener{}, func(protocols.Time) (protocols.Time, bool) {
+	err := e.runLoop(e.Now()+protocols.Time(timeout), listener{}, func(protocols.Time) (protocols.Time, bool) {
 		problems = e.readyProblems(problems[:0])
 		return e.Now() + pollInterval, len(problems) == 0 || ctx.Err() != nil
 	})
@@ -179,31 +179,31 @@ func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 		for _, m := range problems {
 			text += ": " + m.why
 			if m.node != nil {
-				text += "; its log ends\n" + m.node.tail() + "\n"
+				text += "; its log ends\n" + m.node.logTail() + "\n"
 			}
 		}
 		return errors.New(strings.TrimRight(text, "\n"))
 	}
 	e.since = e.Now()
-	for x, ok := e.reorder.next(e.since + e.reorder.hold); ok; x, ok = e.reorder.next(e.since + e.reorder.hold) {
+	for x, ok := e.reorder.popDue(e.since + e.reorder.hold); ok; x, ok = e.reorder.popDue(e.since + e.reorder.hold) {
 		e.handleStamped(x, listener{})
 	}
 	return nil
 }
 
-// A readyProblem is a reason why the ensemble is not ready. Its node is nil if the reason does not concern a
-// single node.
+// A readyProblem is a reason why the ensemble is not ready. The field node is nil if the reason does not
+// concern a single node.
 type readyProblem struct {
 	node *node
 	why  string
 }
 
-// readyProblems appends the current problems to problems and returns the result.
+// readyProblems returns the reasons why the ensemble is not ready, appended to problems.
 func (e *Ensemble) readyProblems(problems []readyProblem) []readyProblem {
 	var leader *process
 	leaders, live := 0, 0
 	for _, n := range e.nodes {
-		if l := n.proc; l.running() {
+		if l := n.proc; l.isRunning() {
 			live++
 			if l.status.Role == protocols.Leader && l.status.Active {
 				leader = l
@@ -221,7 +221,7 @@ func (e *Ensemble) readyProblems(problems []readyProblem) []readyProblem {
 	}
 	for _, n := range e.nodes {
 		switch l := n.proc; {
-		case !l.running():
+		case !l.isRunning():
 		case !l.ready || !l.hasStatus:
 			problems = append(problems, readyProblem{n, fmt.Sprintf("node %d does not answer", n.id)})
 		case !l.status.Active || leaders == 1 && (l.status.Leader != leader.node.id || l.status.Epoch != leader.status.Epoch):
@@ -231,17 +231,17 @@ func (e *Ensemble) readyProblems(problems []readyProblem) []readyProblem {
 	return problems
 }
 
-// drive is the event loop, and the only place where the ensemble waits for events. In each iteration it
-// passes the events that have arrived to the listener. It then calls ask, which returns the latest time for
-// the next iteration and whether to stop.
-func (e *Ensemble) drive(until protocols.Time, to listener, ask func(protocols.Time) (next protocols.Time, stop bool)) error {
+// runLoop is the event loop, and the only place where the ensemble waits for events. Each iteration passes
+// the new events to the listener and then calls nextWake. That function returns a deadline for the next
+// iteration, and whether to stop.
+func (e *Ensemble) runLoop(until protocols.Time, to listener, nextWake func(protocols.Time) (next protocols.Time, stop bool)) error {
 	for {
-		immediate, stamped, now := e.in.take(e.immediate, e.stamped)
+		immediate, stamped, now := e.in.takeAll(e.immediate, e.stamped)
 		e.immediate, e.stamped = immediate, stamped
 		for _, x := range stamped {
 			e.reorder.add(x)
 		}
-		for x, ok := e.reorder.next(now); ok; x, ok = e.reorder.next(now) {
+		for x, ok := e.reorder.popDue(now); ok; x, ok = e.reorder.popDue(now) {
 			e.handleStamped(x, to)
 		}
 		for i := range immediate {
@@ -252,14 +252,14 @@ func (e *Ensemble) drive(until protocols.Time, to listener, ask func(protocols.T
 		if e.failed != nil {
 			return e.failed
 		}
-		next, stop := ask(now)
+		next, stop := nextWake(now)
 		if stop || now >= until {
 			return nil
 		}
 		if next == 0 || next > until {
 			next = until
 		}
-		if due, held := e.reorder.due(); held && due < next {
+		if due, held := e.reorder.nextDue(); held && due < next {
 			next = due
 		}
 		wait := e.cfg.Clock.Until(next)
@@ -277,8 +277,8 @@ func (e *Ensemble) drive(until protocols.Time, to listener, ask func(protocols.T
 	}
 }
 
-// handleStamped handles an event that a node has timestamped. The event counts even if the process has exited
-// since.
+// handleStamped handles an event that a node has timestamped. It does so even if the node's process has
+// exited meanwhile.
 func (e *Ensemble) handleStamped(x event, to listener) {
 	l := x.proc
 	suppress := x.at < e.since
@@ -339,7 +339,7 @@ func (e *Ensemble) handleExit(l *process, err error) {
 	if l.exitReason != "" {
 		why += ": " + l.exitReason
 	}
-	e.fail(fmt.Errorf("live: node %d ended on its own: %s; its log ends\n%s", n.id, why, n.tail()))
+	e.fail(fmt.Errorf("live: node %d ended on its own: %s; its log ends\n%s", n.id, why, n.logTail()))
 }
 
 func (e *Ensemble) fail(err error) {
@@ -348,8 +348,8 @@ func (e *Ensemble) fail(err error) {
 	}
 }
 
-// Submit implements bench.System. The first request of a session at a node starts to open the connection.
-// Requests are refused until the node's machine has accepted that connection.
+// Submit implements bench.System. A session connects to a node when it submits its first request to that
+// node. Requests are refused until the connection is open.
 func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
 	at := sessionKey{r.ID.Session, to}
 	s := e.sessions[at]
@@ -369,7 +369,7 @@ func (e *Ensemble) Disconnect(session uint32, node protocols.NodeID) {
 }
 
 // Supports implements bench.System.
-func (e *Ensemble) Supports(k fault.Kind) bool { return e.cfg.supports(k) }
+func (e *Ensemble) Supports(k fault.Kind) bool { return e.cfg.supportsFault(k) }
 
 // SupportsRead implements bench.System.
 func (e *Ensemble) SupportsRead(m protocols.ReadMode) bool { return slices.Contains(e.cfg.Reads, m) }
@@ -377,7 +377,7 @@ func (e *Ensemble) SupportsRead(m protocols.ReadMode) bool { return slices.Conta
 // Status implements bench.System.
 func (e *Ensemble) Status(id protocols.NodeID) (protocols.Status, bool) {
 	l := e.nodes[id-1].proc
-	if !l.running() || !l.hasStatus {
+	if !l.isRunning() || !l.hasStatus {
 		return protocols.Status{}, false
 	}
 	return l.status, true

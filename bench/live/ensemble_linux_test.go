@@ -22,8 +22,8 @@ const (
 	testTimeout = 60 * time.Second // the operations take milliseconds, but the machine may be busy
 )
 
-// startFakes starts n fake nodes on the loopback interface. change may modify the ensemble's configuration,
-// and configure may modify each node.
+// startFakes starts n fake nodes on the loopback interface. The function change may modify the ensemble's
+// configuration, and the function configure may modify each node. Both may be nil.
 func startFakes(t *testing.T, n int, change func(*Config), configure func(*fakeNode)) *Ensemble {
 	t.Helper()
 	network, err := lan.Loopback(n)
@@ -68,7 +68,8 @@ func startFakesOn(t *testing.T, network lan.Network, n int, change func(*Config)
 	return e
 }
 
-// A client is a Handler that records its events and replies. A function supplies any further behavior.
+// A client is a Handler that records its events and replies. Tests add behavior by setting the fields do and
+// watch.
 type client struct {
 	t        *testing.T
 	e        *Ensemble
@@ -86,15 +87,15 @@ func newClient(t *testing.T, e *Ensemble) *client {
 	return &client{t: t, e: e, replies: map[protocols.RequestID]bench.Reply{}}
 }
 
-func (c *client) now(now protocols.Time) {
-	if now < c.last || now > c.e.Now() {
-		c.t.Errorf("told that it is %d, after %d and at %d", now, c.last, c.e.Now())
+func (c *client) checkTime(checkTime protocols.Time) {
+	if checkTime < c.last || checkTime > c.e.Now() {
+		c.t.Errorf("told that it is %d, after %d and at %d", checkTime, c.last, c.e.Now())
 	}
-	c.last = now
+	c.last = checkTime
 }
 
 func (c *client) Wake(now protocols.Time) protocols.Time {
-	c.now(now)
+	c.checkTime(now)
 	if c.do == nil {
 		return 0
 	}
@@ -102,7 +103,7 @@ func (c *client) Wake(now protocols.Time) protocols.Time {
 }
 
 func (c *client) Reply(now protocols.Time, r bench.Reply) {
-	c.now(now)
+	c.checkTime(now)
 	if _, twice := c.replies[r.ID]; twice {
 		c.t.Errorf("request %v has two replies", r.ID)
 	}
@@ -126,8 +127,8 @@ func (c *client) Observe(now protocols.Time, node protocols.NodeID, ev protocols
 	}
 }
 
-// act calls f from within the Handler, and then runs for d.
-func (c *client) act(d time.Duration, f func()) {
+// callAndRun calls f from within the Handler, and then runs the ensemble for the duration d.
+func (c *client) callAndRun(d time.Duration, f func()) {
 	c.t.Helper()
 	c.do = func(protocols.Time) protocols.Time { f(); return 0 }
 	if err := c.e.Run(c, c.e.Now()+protocols.Time(d)); err != nil {
@@ -138,15 +139,15 @@ func (c *client) act(d time.Duration, f func()) {
 
 func (c *client) inject(f fault.Fault) {
 	c.t.Helper()
-	c.act(0, func() {
+	c.callAndRun(0, func() {
 		if err := c.e.Inject(f); err != nil {
 			c.t.Error(err)
 		}
 	})
 }
 
-// until runs the ensemble until cond holds.
-func (c *client) until(what string, cond func() bool) {
+// runUntil runs the ensemble until cond holds.
+func (c *client) runUntil(what string, cond func() bool) {
 	c.t.Helper()
 	for deadline := time.Now().Add(testTimeout); !cond(); {
 		if time.Now().After(deadline) {
@@ -158,18 +159,19 @@ func (c *client) until(what string, cond func() bool) {
 	}
 }
 
-// connect opens a session at a node. The requests for that use high sequence numbers.
+// connect opens a session at a node by sending requests until one succeeds. These requests have high sequence
+// numbers, so that they do not collide with the test's requests.
 func (c *client) connect(session uint32, node protocols.NodeID) {
 	c.t.Helper()
 	seq := uint32(1 << 30)
-	c.until(fmt.Sprintf("session %d at node %d", session, node), func() bool {
+	c.runUntil(fmt.Sprintf("session %d at node %d", session, node), func() bool {
 		seq++
-		c.act(0, func() { c.e.Submit(node, put(session, seq, answer, 0)) })
+		c.callAndRun(0, func() { c.e.Submit(node, put(session, seq, keyReply, 0)) })
 		return slices.ContainsFunc(c.order, func(id protocols.RequestID) bool {
 			return id.Session == session && id.Seq > 1<<30 && c.replies[id].Outcome == bench.OK && c.replies[id].Node == node
 		})
 	})
-	c.until("the last answers", func() bool { _, ok := c.replies[protocols.RequestID{Session: session, Seq: seq}]; return ok })
+	c.runUntil("the last answers", func() bool { _, ok := c.replies[protocols.RequestID{Session: session, Seq: seq}]; return ok })
 	for id := range c.replies {
 		if id.Seq > 1<<30 && id.Session == session {
 			delete(c.replies, id)
@@ -186,10 +188,10 @@ func (c *client) outcome(session, seq uint32) string {
 	return [...]string{"OK", "Refused", "Unknown"}[r.Outcome]
 }
 
-// logs waits until a node's log contains text the given number of times.
-func (c *client) logs(node int, text string, times int) {
+// waitForLog waits until a node's log contains text the given number of times.
+func (c *client) waitForLog(node int, text string, times int) {
 	c.t.Helper()
-	c.until(fmt.Sprintf("%q in the log of node %d", text, node), func() bool {
+	c.runUntil(fmt.Sprintf("%q in the log of node %d", text, node), func() bool {
 		log, err := os.ReadFile(fmt.Sprintf("%s/node%d.log", c.e.Dir(), node))
 		return err == nil && strings.Count(string(log), text) >= times
 	})
@@ -202,11 +204,11 @@ func mustReady(t *testing.T, e *Ensemble) {
 	}
 }
 
-// stopped waits until all threads of a process have stopped. Each thread runs on until it is scheduled and
-// handles the signal.
-func (c *client) stopped(id protocols.NodeID) {
+// waitStopped waits until all threads of a node's process have stopped. SIGSTOP does not stop them all at
+// once, because each thread must first be scheduled.
+func (c *client) waitStopped(id protocols.NodeID) {
 	c.t.Helper()
-	c.until("the process stops", func() bool {
+	c.runUntil("the process stops", func() bool {
 		states, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", c.e.nodes[id-1].proc.cmd.Process.Pid))
 		return len(states) > 0 && !slices.ContainsFunc(states, func(name string) bool {
 			text, err := os.ReadFile(name)
@@ -215,7 +217,7 @@ func (c *client) stopped(id protocols.NodeID) {
 	})
 }
 
-func of(k fault.Kind, nodes ...protocols.NodeID) fault.Fault {
+func newFault(k fault.Kind, nodes ...protocols.NodeID) fault.Fault {
 	return fault.Fault{Kind: k, Nodes: nodes}
 }
 
@@ -225,66 +227,66 @@ func TestACrashedNodeIsDownUntilItIsStartedAgain(t *testing.T) {
 	c := newClient(t, e)
 	c.connect(1, 1)
 	c.connect(2, 2)
-	c.inject(of(fault.Crash, 2))
+	c.inject(newFault(fault.Crash, 2))
 	if s, ok := e.Status(2); ok {
 		t.Errorf("the dead node says %+v", s)
 	}
 	<-e.nodes[1].proc.done
-	c.until("its client's connection breaks", func() bool {
-		c.act(0, func() { e.Submit(2, put(2, uint32(len(c.replies)+1), answer, 0)) })
+	c.runUntil("its client's connection breaks", func() bool {
+		c.callAndRun(0, func() { e.Submit(2, put(2, uint32(len(c.replies)+1), keyReply, 0)) })
 		return len(c.replies) > 3 && c.replies[c.order[len(c.order)-1]].Outcome == bench.Refused
 	})
-	c.act(0, func() {
-		e.Submit(2, put(2, 1000, answer, 0))
-		e.Submit(1, put(1, 1000, answer, 0))
+	c.callAndRun(0, func() {
+		e.Submit(2, put(2, 1000, keyReply, 0))
+		e.Submit(1, put(1, 1000, keyReply, 0))
 	})
-	if c.outcome(2, 1000) != "Refused" { // at once
+	if c.outcome(2, 1000) != "Refused" { // the refusal must be immediate
 		t.Errorf("a request to the dead node: %s", c.outcome(2, 1000))
 	}
-	c.until("the answer of another node", func() bool { return c.outcome(1, 1000) != "none" })
+	c.runUntil("the answer of another node", func() bool { return c.outcome(1, 1000) != "none" })
 	if c.outcome(1, 1000) != "OK" {
 		t.Errorf("a request to another node: %s", c.outcome(1, 1000))
 	}
-	c.inject(of(fault.Crash, 2)) // has no effect
-	mustReady(t, e)              // Ready ignores the crashed node
-	c.inject(of(fault.Restart, 2))
+	c.inject(newFault(fault.Crash, 2)) // has no effect
+	mustReady(t, e)                    // Ready ignores the crashed node
+	c.inject(newFault(fault.Restart, 2))
 	mustReady(t, e)
 	if s, ok := e.Status(2); !ok || s.Leader != 1 {
 		t.Errorf("started again it says %+v, %v", s, ok)
 	}
 	c.connect(2, 2)
-	c.inject(of(fault.Restart, 2)) // has no effect
-	c.act(0, func() { e.Submit(2, put(2, 2000, answer, 0)) })
-	c.until("an answer", func() bool { return c.outcome(2, 2000) != "none" })
+	c.inject(newFault(fault.Restart, 2)) // has no effect
+	c.callAndRun(0, func() { e.Submit(2, put(2, 2000, keyReply, 0)) })
+	c.runUntil("an answer", func() bool { return c.outcome(2, 2000) != "none" })
 	if r := c.replies[protocols.RequestID{Session: 2, Seq: 2000}]; r.Version != 2 {
 		t.Errorf("life %d answers: %+v", r.Version, r)
 	}
 }
 
-func TestAPausedNodeAnswersWhenItGoesOn(t *testing.T) {
+func TestAPausedNodeAnswersAfterResume(t *testing.T) {
 	e := startFakes(t, 2, nil, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 2)
-	c.inject(of(fault.Pause, 2))
+	c.inject(newFault(fault.Pause, 2))
 	if _, ok := e.Status(2); ok {
 		t.Error("the paused node says something")
 	}
-	c.stopped(2)
+	c.waitStopped(2)
 	mustReady(t, e) // Ready ignores the paused node
-	c.act(100*time.Millisecond, func() { e.Submit(2, put(1, 1, answer, 0)) })
+	c.callAndRun(100*time.Millisecond, func() { e.Submit(2, put(1, 1, keyReply, 0)) })
 	if c.outcome(1, 1) != "none" {
 		t.Errorf("a paused node is asked: %s", c.outcome(1, 1))
 	}
-	c.inject(of(fault.Resume, 2))
-	c.until("the answer", func() bool { return c.outcome(1, 1) == "OK" })
+	c.inject(newFault(fault.Resume, 2))
+	c.runUntil("the answer", func() bool { return c.outcome(1, 1) == "OK" })
 	if s, ok := e.Status(2); !ok || s.Leader != 1 {
 		t.Errorf("when it goes on it says %+v, %v", s, ok)
 	}
-	c.inject(of(fault.Pause, 2))
-	c.inject(of(fault.Crash, 2)) // a paused node can crash
-	c.inject(of(fault.Resume, 2))
-	c.inject(of(fault.Restart, 2))
+	c.inject(newFault(fault.Pause, 2))
+	c.inject(newFault(fault.Crash, 2)) // a paused node can crash
+	c.inject(newFault(fault.Resume, 2))
+	c.inject(newFault(fault.Restart, 2))
 	mustReady(t, e)
 	if s, ok := e.Status(2); !ok || s.Last.Index != 1 {
 		t.Errorf("started again it says %+v, %v", s, ok)
@@ -303,7 +305,7 @@ func (w *recordingNetwork) Supports(k fault.Kind) bool { return needsNetwork(k) 
 func (w *recordingNetwork) Observed() []string         { return []string{"a network"} }
 
 func (w *recordingNetwork) PowerOff(id protocols.NodeID) error {
-	if l := w.e.nodes[id-1].proc; l.dead || l.reaped() {
+	if l := w.e.nodes[id-1].proc; l.dead || l.isReaped() {
 		w.t.Error("the process dies before its machine is silent")
 	}
 	w.power = append(w.power, fmt.Sprint("off ", id))
@@ -311,7 +313,7 @@ func (w *recordingNetwork) PowerOff(id protocols.NodeID) error {
 }
 
 func (w *recordingNetwork) PowerOn(id protocols.NodeID) error {
-	if !w.e.nodes[id-1].proc.reaped() {
+	if !w.e.nodes[id-1].proc.isReaped() {
 		w.t.Error("a new machine runs beside the old process")
 	}
 	w.power = append(w.power, fmt.Sprint("on ", id))
@@ -334,8 +336,8 @@ func TestTheNetworkGetsFaultsFirst(t *testing.T) {
 	w.e = e
 	mustReady(t, e)
 	c := newClient(t, e)
-	for _, f := range []fault.Fault{of(fault.PowerOff, 2), of(fault.PowerOff, 2), of(fault.Restart, 2), of(fault.Crash, 2), of(fault.Restart, 2),
-		of(fault.Isolate, 1), {Kind: fault.Heal}} {
+	for _, f := range []fault.Fault{newFault(fault.PowerOff, 2), newFault(fault.PowerOff, 2), newFault(fault.Restart, 2), newFault(fault.Crash, 2), newFault(fault.Restart, 2),
+		newFault(fault.Isolate, 1), {Kind: fault.Heal}} {
 		c.inject(f)
 		mustReady(t, e)
 	}
@@ -348,7 +350,7 @@ func TestTheNetworkGetsFaultsFirst(t *testing.T) {
 	}
 }
 
-func TestWhatTheNetworkCannotDoIsNoFaultOfTheEnsemble(t *testing.T) {
+func TestUnsupportedFaultsAreRejected(t *testing.T) {
 	e := startFakes(t, 1, func(c *Config) {
 		c.Faults = slices.DeleteFunc(c.Faults, func(k fault.Kind) bool { return k == fault.Clock })
 	}, nil)
@@ -357,14 +359,14 @@ func TestWhatTheNetworkCannotDoIsNoFaultOfTheEnsemble(t *testing.T) {
 		if e.Supports(k) != want {
 			t.Errorf("%v: %v", k, !want)
 		}
-		if err := e.Inject(of(k)); (err == nil) != want {
+		if err := e.Inject(newFault(k)); (err == nil) != want {
 			t.Errorf("%v injected: %v", k, err)
 		}
 	}
 	if !e.SupportsRead(protocols.ReadLocal) || e.SupportsRead(protocols.ReadSync) {
 		t.Error("it supports other read modes than it is told")
 	}
-	if err := e.Inject(of(fault.Crash, 2)); err == nil {
+	if err := e.Inject(newFault(fault.Crash, 2)); err == nil {
 		t.Error("a node that there is not crashes")
 	}
 }
@@ -377,25 +379,25 @@ func TestCommandsReachEveryIncarnation(t *testing.T) {
 	slow := random.Distribution{Shape: random.Constant, A: 30 * ms}
 	c.inject(fault.Fault{Kind: fault.Disk, Nodes: []protocols.NodeID{2}, Fsync: slow})
 	c.inject(fault.Fault{Kind: fault.Clock, Nodes: []protocols.NodeID{2}, Skew: 5 * ms, Drift: 0.25})
-	c.inject(of(fault.Transfer, 2))
-	c.logs(2, "life 1: listen 0x800 false", 1)
-	c.logs(2, "life 1: disk "+slow.String()+" false false", 1)
-	c.logs(2, "life 1: clock {Skew:5000000 Drift:0.25 Back:false}", 1)
+	c.inject(newFault(fault.Transfer, 2))
+	c.waitForLog(2, "life 1: listen 0x800 false", 1)
+	c.waitForLog(2, "life 1: disk "+slow.String()+" false false", 1)
+	c.waitForLog(2, "life 1: clock {Skew:5000000 Drift:0.25 Back:false}", 1)
 	for node := 1; node <= 2; node++ {
-		c.logs(node, "life 1: transfer to 2", 1)
+		c.waitForLog(node, "life 1: transfer to 2", 1)
 	}
 
 	// A disk failure ends the process, and the ensemble does not treat that as an error.
 	c.inject(fault.Fault{Kind: fault.Disk, Nodes: []protocols.NodeID{2}, Fail: true})
-	c.until("the disk fails", func() bool { _, ok := e.Status(2); return !ok })
-	c.inject(of(fault.Restart, 2))
-	c.logs(2, "life 2: listen 0x800 false", 1)
-	c.logs(2, "life 2: disk "+slow.String()+" false false", 1)
-	c.logs(2, "life 2: clock {Skew:0 Drift:0.25 Back:false}", 1)
+	c.runUntil("the disk fails", func() bool { _, ok := e.Status(2); return !ok })
+	c.inject(newFault(fault.Restart, 2))
+	c.waitForLog(2, "life 2: listen 0x800 false", 1)
+	c.waitForLog(2, "life 2: disk "+slow.String()+" false false", 1)
+	c.waitForLog(2, "life 2: clock {Skew:0 Drift:0.25 Back:false}", 1)
 	c.inject(fault.Fault{Kind: fault.Disk, Nodes: []protocols.NodeID{2}, Back: true})
 	c.inject(fault.Fault{Kind: fault.Clock, Nodes: []protocols.NodeID{2}, Back: true})
-	c.logs(2, "life 2: disk constant(0s) false true", 1)
-	c.logs(2, "life 2: clock {Skew:0 Drift:0 Back:true}", 1)
+	c.waitForLog(2, "life 2: disk constant(0s) false true", 1)
+	c.waitForLog(2, "life 2: clock {Skew:0 Drift:0 Back:true}", 1)
 	mustReady(t, e)
 	log, err := os.ReadFile(e.Dir() + "/node1.log")
 	if err != nil || strings.Contains(string(log), "clock") || strings.Contains(string(log), "disk") {

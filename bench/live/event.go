@@ -45,11 +45,11 @@ type event struct {
 	err    error
 }
 
-// never is later than any other time.
-const never = protocols.Time(math.MaxInt64)
+// endOfTime is later than any other time.
+const endOfTime = protocols.Time(math.MaxInt64)
 
-// An inbox collects events from all goroutines. An event without a timestamp gets one on arrival, so a busy
-// handler does not distort measured times.
+// An inbox collects events from all goroutines. It timestamps an event on arrival, unless a node has already
+// done so. A busy handler therefore does not distort measured times.
 type inbox struct {
 	clock clock.Clock
 	hold  protocols.Time
@@ -62,11 +62,11 @@ type inbox struct {
 }
 
 func newInbox(c clock.Clock, hold protocols.Time) *inbox {
-	return &inbox{clock: c, hold: hold, ready: make(chan struct{}, 1), wakeAt: never}
+	return &inbox{clock: c, hold: hold, ready: make(chan struct{}, 1), wakeAt: endOfTime}
 }
 
-// put timestamps events and queues them for immediate delivery.
-func (b *inbox) put(xs ...event) {
+// putImmediate timestamps the events xs and queues them for immediate delivery.
+func (b *inbox) putImmediate(xs ...event) {
 	b.mu.Lock()
 	now := b.clock.Now() // read under the lock, so that events are queued in timestamp order
 	for i := range xs {
@@ -77,8 +77,8 @@ func (b *inbox) put(xs ...event) {
 	b.wake()
 }
 
-// putStamped queues events that a node has timestamped. It wakes the event loop only if the loop would
-// otherwise sleep past the time when they are due.
+// putStamped queues events that a node has timestamped. It wakes the event loop only if the first event is
+// due before the loop's next wake-up.
 func (b *inbox) putStamped(xs []event) {
 	if len(xs) == 0 {
 		return
@@ -99,34 +99,37 @@ func (b *inbox) wake() {
 	}
 }
 
-// take returns all queued events, and reuses its arguments as the new queues. No returned immediate event is
-// later than now, and no future immediate event is earlier.
-func (b *inbox) take(immediate, stamped []event) (p, s []event, now protocols.Time) {
+// takeAll returns all queued events and the current time. It reuses its arguments as the new queues. The
+// returned immediate events have timestamps up to now. Immediate events that are queued afterwards have
+// timestamps from now on.
+func (b *inbox) takeAll(immediate, stamped []event) (p, s []event, now protocols.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	p, s = b.immediate, b.stamped
 	b.immediate, b.stamped = immediate[:0], stamped[:0]
-	b.wakeAt = never // until setWake is called, every event wakes the loop
+	b.wakeAt = endOfTime // until setWake is called, every event wakes the loop
 	return p, s, b.clock.Now()
 }
 
-// setWake records the latest time at which the event loop will call take again.
+// setWake records the deadline by which the event loop will call takeAll again.
 func (b *inbox) setWake(at protocols.Time) {
 	b.mu.Lock()
 	b.wakeAt = at
 	b.mu.Unlock()
 }
 
-// A reorderBuffer sorts node events by timestamp. It holds each event back until no node is likely to report
-// an earlier one.
+// A reorderBuffer sorts node events by timestamp. It holds each event back for a short time, because another
+// node may still report an earlier event.
 type reorderBuffer struct {
 	hold       protocols.Time
 	held       []event        // sorted by timestamp, then by arrival
 	head       int            // index in held of the first unreleased event
-	last       protocols.Time // highest timestamp released
+	last       protocols.Time // highest timestamp among the released events
 	releasedAt protocols.Time // time of the last release
 
-	count, late int            // events released; events released after one with a later timestamp
+	// count is the number of released events. The field late counts those that were released out of timestamp
+	// order.
+	count, late int
 	maxLate     protocols.Time // largest amount by which an event was out of order
 }
 
@@ -140,8 +143,8 @@ func (o *reorderBuffer) add(x event) {
 	o.held[i] = x
 }
 
-// next removes and returns the first event if it is due at now.
-func (o *reorderBuffer) next(now protocols.Time) (x event, ok bool) {
+// popDue removes and returns the first event if it has been held back long enough.
+func (o *reorderBuffer) popDue(now protocols.Time) (x event, ok bool) {
 	if o.head == len(o.held) || o.held[o.head].at+o.hold > now {
 		return x, false
 	}
@@ -149,7 +152,7 @@ func (o *reorderBuffer) next(now protocols.Time) (x event, ok bool) {
 	o.head++
 	if o.head == len(o.held) {
 		o.held, o.head = o.held[:0], 0
-	} else if o.head >= 1024 && o.head*2 >= len(o.held) { // compact, because under load the buffer never empties
+	} else if o.head >= 1024 && o.head*2 >= len(o.held) { // reclaim space, because under load the buffer never empties
 		o.held, o.head = o.held[:copy(o.held, o.held[o.head:])], 0
 	}
 	o.count++
@@ -161,9 +164,9 @@ func (o *reorderBuffer) next(now protocols.Time) (x event, ok bool) {
 	return x, true
 }
 
-// due returns when to call next again, or false if the buffer is empty. Releases are at least hold/4 apart,
-// so a burst of events causes few wake-ups.
-func (o *reorderBuffer) due() (protocols.Time, bool) {
+// nextDue returns the time for the next call to popDue, or false if the buffer is empty. That time is at
+// least hold/4 after the last release, so a burst of events causes few wake-ups.
+func (o *reorderBuffer) nextDue() (protocols.Time, bool) {
 	if o.head == len(o.held) {
 		return 0, false
 	}

@@ -11,14 +11,14 @@ import (
 	"raftzab/protocols"
 )
 
-// held is the Config.Hold of tests that depend on the order of events. It exceeds any delay of a process on a
-// busy machine.
-const held = time.Second
+// longHold is the Config.Hold of tests that depend on the order of events. It exceeds any delay of a process
+// on a busy machine.
+const longHold = time.Second
 
 func contains(err error, text string) bool { return strings.Contains(err.Error(), text) }
 
-// Node 2 reports its events late, and node 1 at once. The handler gets all events in timestamp order, each
-// with the status of that moment.
+// Node 2 reports its events late, and node 1 reports them at once. The handler still gets all events in
+// timestamp order. During each call, Status returns the node's status at the time of the event.
 func TestEventsAreDeliveredInTimestampOrder(t *testing.T) {
 	t.Parallel()
 	type message struct {
@@ -29,7 +29,7 @@ func TestEventsAreDeliveredInTimestampOrder(t *testing.T) {
 	}
 	var messages []message
 	e := startFakes(t, 2, func(c *Config) {
-		c.Hold = held
+		c.Hold = longHold
 		c.Sent = func(now protocols.Time, from, to protocols.NodeID, kind uint8, size int) {
 			messages = append(messages, message{now, from, to, kind, size})
 		}
@@ -57,11 +57,11 @@ func TestEventsAreDeliveredInTimestampOrder(t *testing.T) {
 		}
 	}
 	const n = 20
-	c.act(0, func() {
-		e.Submit(1, put(1, 1, step, n))
-		e.Submit(2, put(2, 1, step, n))
+	c.callAndRun(0, func() {
+		e.Submit(1, put(1, 1, keyStep, n))
+		e.Submit(2, put(2, 1, keyStep, n))
 	})
-	c.until("all events", func() bool { return len(from) == 2*n })
+	c.runUntil("all events", func() bool { return len(from) == 2*n })
 	turns := 0
 	for i := range from[1:] {
 		if from[i] != from[i+1] {
@@ -84,25 +84,25 @@ func TestEventsAreDeliveredInTimestampOrder(t *testing.T) {
 
 // A held event keeps its timestamp across calls to Run. Events from before a crash are still delivered after
 // the crash.
-func TestWhatIsHeldOutlastsTheRunAndTheNode(t *testing.T) {
+func TestHeldEventsSurviveTheEndOfRunAndACrash(t *testing.T) {
 	t.Parallel()
-	e := startFakes(t, 2, func(c *Config) { c.Hold = held }, nil)
+	e := startFakes(t, 2, func(c *Config) { c.Hold = longHold }, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.listen = protocols.Events(protocols.Applied)
 	c.connect(1, 2)
-	told := map[protocols.Time]bool{}
-	c.watch = func(now protocols.Time, node protocols.NodeID, ev protocols.Event) { told[now] = true }
+	observed := map[protocols.Time]bool{}
+	c.watch = func(now protocols.Time, node protocols.NodeID, ev protocols.Event) { observed[now] = true }
 	began := e.Now()
-	c.act(0, func() { e.Submit(2, put(1, 1, step, 5)) })
-	c.until("the answer", func() bool { return c.outcome(1, 1) == "OK" })
+	c.callAndRun(0, func() { e.Submit(2, put(1, 1, keyStep, 5)) })
+	c.runUntil("the answer", func() bool { return c.outcome(1, 1) == "OK" })
 	killed := e.Now()
-	if len(told) > 0 {
-		t.Errorf("%d steps are told within %v", len(told), time.Duration(killed-began))
+	if len(observed) > 0 {
+		t.Errorf("%d steps are told within %v", len(observed), time.Duration(killed-began))
 	}
-	c.inject(of(fault.Crash, 2))
-	c.until("what it did", func() bool { return len(told) == 5 })
-	for at := range told {
+	c.inject(newFault(fault.Crash, 2))
+	c.runUntil("what it did", func() bool { return len(observed) == 5 })
+	for at := range observed {
 		if at < began || at > killed {
 			t.Errorf("between %d and %d it did something at %d", began, killed, at)
 		}
@@ -118,25 +118,25 @@ func TestEventsBeforeReadyAreNotDelivered(t *testing.T) {
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.listen = protocols.AllEvents
-	var told []protocols.Time
-	c.watch = func(now protocols.Time, _ protocols.NodeID, _ protocols.Event) { told = append(told, now) }
+	var observed []protocols.Time
+	c.watch = func(now protocols.Time, _ protocols.NodeID, _ protocols.Event) { observed = append(observed, now) }
 	l, since := e.nodes[0].proc, e.since
 	for _, at := range []protocols.Time{since - 1, since} {
 		e.in.putStamped([]event{
 			{kind: eventStep, proc: l, at: at, status: protocols.Status{Epoch: uint64(at)}, events: make([]protocols.Event, 1)},
 			{kind: eventSent, proc: l, at: at},
 		})
-		c.act(20*time.Millisecond, func() {})
+		c.callAndRun(20*time.Millisecond, func() {})
 		if s, _ := e.Status(1); s.Epoch != uint64(at) {
 			t.Errorf("status of %d: %+v", at, s)
 		}
 	}
-	if !slices.Equal(told, []protocols.Time{since}) || messages != 1 {
-		t.Errorf("told of %v and of %d messages; Ready returned at %d", told, messages, since)
+	if !slices.Equal(observed, []protocols.Time{since}) || messages != 1 {
+		t.Errorf("told of %v and of %d messages; Ready returned at %d", observed, messages, since)
 	}
 }
 
-func TestWakeComesWhenAskedForAndNoSooner(t *testing.T) {
+func TestWakeIsNeverEarly(t *testing.T) {
 	e := startFakes(t, 1, nil, nil)
 	mustReady(t, e)
 	c := newClient(t, e)
@@ -167,10 +167,10 @@ func TestWakeComesWhenAskedForAndNoSooner(t *testing.T) {
 	t.Logf("late by %v in the middle, %v at most", time.Duration(lateness[len(lateness)/2]), time.Duration(lateness[len(lateness)-1]))
 }
 
-func TestAnOrderHoldsBackAndSorts(t *testing.T) {
+func TestReorderBufferHoldsBackAndSorts(t *testing.T) {
 	o := reorderBuffer{hold: 10}
 	take := func(now protocols.Time) (got []protocols.Time) {
-		for x, ok := o.next(now); ok; x, ok = o.next(now) {
+		for x, ok := o.popDue(now); ok; x, ok = o.popDue(now) {
 			got = append(got, x.at)
 		}
 		return got
@@ -180,11 +180,11 @@ func TestAnOrderHoldsBackAndSorts(t *testing.T) {
 			o.add(event{at: at, size: len(o.held)})
 		}
 	}
-	if _, ok := o.due(); ok {
+	if _, ok := o.nextDue(); ok {
 		t.Error("something is due of nothing")
 	}
 	add(5, 3, 8, 4, 1)
-	if at, ok := o.due(); !ok || at != 11 {
+	if at, ok := o.nextDue(); !ok || at != 11 {
 		t.Errorf("due at %d", at)
 	}
 	if got := take(10); got != nil {
@@ -193,7 +193,7 @@ func TestAnOrderHoldsBackAndSorts(t *testing.T) {
 	if got := take(14); !slices.Equal(got, []protocols.Time{1, 3, 4}) {
 		t.Errorf("told at 14: %v", got)
 	}
-	if at, _ := o.due(); at != 16 { // 15, but the last release was at 14
+	if at, _ := o.nextDue(); at != 16 { // the event is due at 15, but must wait hold/4 after the release at 14
 		t.Errorf("due at %d", at)
 	}
 	add(6, 4)
@@ -210,7 +210,7 @@ func TestAnOrderHoldsBackAndSorts(t *testing.T) {
 		if i%3 == 0 {
 			continue
 		}
-		for x, ok := o.next(protocols.Time(100 + i/4 + 2)); ok; x, ok = o.next(protocols.Time(100 + i/4 + 2)) {
+		for x, ok := o.popDue(protocols.Time(100 + i/4 + 2)); ok; x, ok = o.popDue(protocols.Time(100 + i/4 + 2)) {
 			if x.size != o.count-9 {
 				t.Fatalf("%d is told as number %d", x.size, o.count-9)
 			}
@@ -221,8 +221,8 @@ func TestAnOrderHoldsBackAndSorts(t *testing.T) {
 	}
 }
 
-// The inbox wakes the event loop only for events that are due before its sleep ends.
-func TestAnInboxWakesForWhatCannotWait(t *testing.T) {
+// The inbox wakes the event loop only for events that are due before the loop's next wake-up.
+func TestInboxWakesTheLoopOnlyForDueEvents(t *testing.T) {
 	b := newInbox(clock.At(clock.Monotonic()), 10)
 	awake := func() bool {
 		select {
@@ -236,7 +236,7 @@ func TestAnInboxWakesForWhatCannotWait(t *testing.T) {
 	if !awake() {
 		t.Error("nobody said how long to sleep")
 	}
-	_, s, _ := b.take(nil, nil)
+	_, s, _ := b.takeAll(nil, nil)
 	if len(s) != 1 {
 		t.Errorf("taken %v", s)
 	}
@@ -250,14 +250,14 @@ func TestAnInboxWakesForWhatCannotWait(t *testing.T) {
 	if !awake() {
 		t.Error("not woken for what is told at 1999")
 	}
-	_, s, now := b.take(nil, nil)
+	_, s, now := b.takeAll(nil, nil)
 	b.putStamped([]event{{at: 5000}})
 	if !awake() || len(s) != 2 {
 		t.Error("not woken after taking", s)
 	}
 	b.setWake(2000)
-	b.put(event{kind: eventReply})
-	p, _, then := b.take(nil, nil)
+	b.putImmediate(event{kind: eventReply})
+	p, _, then := b.takeAll(nil, nil)
 	if !awake() || len(p) != 1 || p[0].at < now || p[0].at > then {
 		t.Errorf("taken %v between %d and %d", p, now, then)
 	}

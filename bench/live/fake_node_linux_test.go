@@ -45,12 +45,12 @@ type fakeNode struct {
 	Leader protocols.NodeID
 	Mute   bool          // the node reports nothing
 	Late   time.Duration // delay between an event's timestamp and its report
-	Last   string        // if set, how the node exits as soon as it is ready
+	Last   string        // if not empty, the node fails in this way as soon as it is ready
 
-	steps uint64
-	later chan late
-	mu    sync.Mutex
-	news  *os.File
+	steps     uint64
+	delayed   chan delayedFrame
+	mu        sync.Mutex
+	eventPipe *os.File
 }
 
 func (a *fakeNode) command() *exec.Cmd {
@@ -65,15 +65,15 @@ func (a *fakeNode) command() *exec.Cmd {
 
 // The key of a request selects what a fakeNode does.
 const (
-	answer  uint32 = iota // reply with the number of steps taken
-	swallow               // never reply
-	step                  // reply, and report as many steps as the value gives, each followed by a message
-	wrong                 // reply to another request
-	stray                 // reply as another node
+	keyReply        uint32 = iota // reply with the number of steps taken
+	keyIgnore                     // never reply
+	keyStep                       // reply after taking Value steps; each step reports events and a message
+	keyWrongRequest               // reply to another request
+	keyWrongNode                  // reply as another node
 )
 
 func (a *fakeNode) run() {
-	a.news, a.later = os.NewFile(4, "news"), make(chan late, 1000)
+	a.eventPipe, a.delayed = os.NewFile(4, "news"), make(chan delayedFrame, 1000)
 	go a.reportLater()
 	fmt.Fprintf(os.Stderr, "node %d, life %d\n", a.ID, a.Life)
 	l, err := net.Listen("tcp4", netip.AddrPortFrom(a.Addr, uint16(Default().Port)).String())
@@ -82,7 +82,7 @@ func (a *fakeNode) run() {
 	}
 	if !a.Mute {
 		a.report(wire.AppendFrame(nil, wire.TypeReady, nil, 0))
-		a.step(1)
+		a.takeSteps(1)
 	}
 	switch a.Last {
 	case "":
@@ -94,10 +94,10 @@ func (a *fakeNode) run() {
 		a.report(wire.AppendFrame(nil, wire.TypeFailed, wire.AppendText, "no stage"))
 		os.Exit(1)
 	case "babble":
-		a.news.WriteString("To be, or not to be, that is the question")
+		a.eventPipe.WriteString("To be, or not to be, that is the question")
 	case "cut":
 		frame := wire.AppendFrame(nil, wire.TypeFailed, wire.AppendText, "no stage")
-		a.news.Write(frame[:len(frame)-1])
+		a.eventPipe.Write(frame[:len(frame)-1])
 		os.Exit(1) // with exit code 0 the race detector waits for a second
 	default:
 		panic(a.Last)
@@ -115,11 +115,11 @@ func (a *fakeNode) run() {
 func (a *fakeNode) report(frame []byte) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.news.Write(frame)
+	a.eventPipe.Write(frame)
 }
 
-// step takes n steps with short pauses, and reports each. The status and the events contain the step count.
-func (a *fakeNode) step(n uint64) {
+// takeSteps takes n steps with short pauses, and reports each. The status and the events contain the step count.
+func (a *fakeNode) takeSteps(n uint64) {
 	run := clock.At(a.Start)
 	for range n {
 		a.steps++
@@ -135,18 +135,18 @@ func (a *fakeNode) step(n uint64) {
 		}
 		b := wire.AppendFrame(nil, wire.TypeHappened, wire.AppendHappened, h)
 		b = wire.AppendFrame(b, wire.TypeSent, wire.AppendSent, wire.Sent{At: at, To: 9, Kind: 7, Size: a.steps})
-		a.later <- late{time.Now().Add(a.Late), b}
+		a.delayed <- delayedFrame{time.Now().Add(a.Late), b}
 		time.Sleep(4 * time.Millisecond)
 	}
 }
 
-type late struct {
+type delayedFrame struct {
 	until time.Time
 	frame []byte
 }
 
 func (a *fakeNode) reportLater() {
-	for x := range a.later {
+	for x := range a.delayed {
 		time.Sleep(time.Until(x.until))
 		a.report(x.frame)
 	}
@@ -167,14 +167,14 @@ func (a *fakeNode) serve(conn net.Conn) {
 		}
 		reply := bench.Reply{ID: q.ID, Node: a.ID, Value: q.Value, Version: a.Life}
 		switch q.Key {
-		case swallow:
+		case keyIgnore:
 			fmt.Fprintf(os.Stderr, "swallowed %d\n", q.ID.Seq)
 			continue
-		case step:
-			a.step(q.Value)
-		case wrong:
+		case keyStep:
+			a.takeSteps(q.Value)
+		case keyWrongRequest:
 			reply.ID.Seq++
-		case stray:
+		case keyWrongNode:
 			reply.Node++
 		}
 		out = wire.AppendFrame(out, wire.TypeReply, wire.AppendReply, reply)

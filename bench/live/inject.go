@@ -12,8 +12,8 @@ import (
 )
 
 // Inject implements bench.System. It ignores a fault that does not apply to the node's state, such as
-// restarting a running node. Random schedules therefore need not track that state. A fault that is sent as a
-// command takes effect when the node reads it.
+// restarting a running node. Random schedules therefore need not track the state of the nodes. Disk, clock
+// and transfer faults take effect only when the node reads the command from its pipe.
 func (e *Ensemble) Inject(f fault.Fault) error {
 	if !e.Supports(f.Kind) {
 		return fmt.Errorf("live: %v: no such fault here", f)
@@ -33,7 +33,7 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 		if len(f.Nodes) == 0 {
 			return nil
 		}
-		return e.transfer(f.Nodes[0])
+		return e.transferLeadership(f.Nodes[0])
 	case fault.Clock:
 		if f.Drift <= -1 {
 			return fmt.Errorf("live: fault %v: a clock does not run backwards", f)
@@ -60,7 +60,7 @@ func (e *Ensemble) injectNode(n *node, f fault.Fault) error {
 		}
 		n.poweredOff = true
 		return l.kill()
-	case f.Kind == fault.Restart && (!up || l.reaped()):
+	case f.Kind == fault.Restart && (!up || l.isReaped()):
 		<-l.done // blocks only if the process was just killed and is not reaped yet
 		if n.poweredOff {
 			if err := e.cfg.Network.PowerOn(n.id); err != nil {
@@ -87,21 +87,21 @@ func (e *Ensemble) injectNode(n *node, f fault.Fault) error {
 		} else {
 			n.disk = &d
 		}
-		return l.send(wire.TypeDisk, wire.AppendDisk(nil, d))
+		return l.sendCommand(wire.TypeDisk, wire.AppendDisk(nil, d))
 	case f.Kind == fault.Clock:
 		c := wire.Clock{Skew: f.Skew, Drift: f.Drift, Back: f.Back}
 		if c.Back {
 			c.Skew, c.Drift = 0, 0
 		}
-		n.clock = &wire.Clock{Drift: c.Drift, Back: c.Back} // an incarnation does not inherit the previous one's offset
-		return l.send(wire.TypeClock, wire.AppendClock(nil, c))
+		n.clock = &wire.Clock{Drift: c.Drift, Back: c.Back} // a restart keeps the drift, but not the skew
+		return l.sendCommand(wire.TypeClock, wire.AppendClock(nil, c))
 	}
 	return nil
 }
 
 // breakConnections breaks the clients' connections to a machine that was powered off. Otherwise the clients
-// would notice only at TCP's next retransmission. Because of backoff, that can take as long as the machine
-// was off.
+// would notice the restart only at TCP's next retransmission. Because of backoff, the wait for that
+// retransmission can be as long as the outage.
 func (e *Ensemble) breakConnections(id protocols.NodeID) {
 	for at, s := range e.sessions {
 		if at.node == id {
@@ -110,13 +110,13 @@ func (e *Ensemble) breakConnections(id protocols.NodeID) {
 	}
 }
 
-// transfer asks the leader to transfer its leadership to a node. The command goes to all running nodes,
-// because each knows best whether it is the leader.
-func (e *Ensemble) transfer(to protocols.NodeID) error {
+// transferLeadership asks the leader to transfer its leadership to the given node. The command goes to all
+// running nodes, because the ensemble may not know the current leader. Other nodes ignore the command.
+func (e *Ensemble) transferLeadership(to protocols.NodeID) error {
 	var errs []error
 	for _, n := range e.nodes {
-		if n.proc.running() {
-			errs = append(errs, n.proc.send(wire.TypeTransfer, wire.AppendTransfer(nil, to)))
+		if n.proc.isRunning() {
+			errs = append(errs, n.proc.sendCommand(wire.TypeTransfer, wire.AppendTransfer(nil, to)))
 		}
 	}
 	return errors.Join(errs...)

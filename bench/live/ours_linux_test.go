@@ -27,13 +27,13 @@ var alone = flag.Duration("alone", 300*time.Millisecond, "how long a server of Z
 // hostKey is the environment variable that makes the test binary run a Raft or Zab node in package host.
 const hostKey = "RAFTZAB_LIVE_TEST_HOST"
 
-type ours struct {
+type hostedNode struct {
 	host.Settings
 	Protocol string
 	Repeat   protocols.Time // Zab's MinNotificationInterval; 0 selects a short interval
 }
 
-func (o *ours) serve() error {
+func (o *hostedNode) serve() error {
 	var voters []protocols.NodeID
 	for id := range len(o.Peers) {
 		voters = append(voters, protocols.NodeID(id+1))
@@ -62,7 +62,7 @@ func (o *ours) serve() error {
 }
 
 func runHost(text string) {
-	var o ours
+	var o hostedNode
 	err := json.Unmarshal([]byte(text), &o)
 	if err == nil {
 		err = o.serve()
@@ -103,15 +103,15 @@ func newProber(t *testing.T, e *Ensemble) *prober {
 	return p
 }
 
-// more runs the ensemble until further writes have succeeded.
-func (p *prober) more() {
+// waitForWrites runs the ensemble until further writes have succeeded.
+func (p *prober) waitForWrites() {
 	p.t.Helper()
 	before := p.oks
-	p.until("writes go through", func() bool { return p.oks >= before+10 })
+	p.runUntil("writes go through", func() bool { return p.oks >= before+10 })
 }
 
-// startOurs starts three of this project's nodes, except the absent nodes.
-func startOurs(t *testing.T, o ours, absent ...protocols.NodeID) *Ensemble {
+// startHostedNodes starts three of this project's nodes, except the absent nodes.
+func startHostedNodes(t *testing.T, o hostedNode, absent ...protocols.NodeID) *Ensemble {
 	t.Helper()
 	network, err := lan.Loopback(3)
 	if err != nil {
@@ -141,7 +141,7 @@ func TestOurNodesReplaceTheirLeader(t *testing.T) {
 	for _, protocol := range []string{"raft", "zab"} {
 		t.Run(protocol, func(t *testing.T) {
 			t.Parallel()
-			e := startOurs(t, ours{Protocol: protocol})
+			e := startHostedNodes(t, hostedNode{Protocol: protocol})
 			mustReady(t, e)
 			leader := func() protocols.NodeID {
 				for id := protocols.NodeID(1); id <= 3; id++ {
@@ -152,11 +152,11 @@ func TestOurNodesReplaceTheirLeader(t *testing.T) {
 				return protocols.None
 			}
 			p := newProber(t, e)
-			p.more()
+			p.waitForWrites()
 			for _, k := range []fault.Kind{fault.Crash, fault.Disk} {
 				var old, winner protocols.NodeID
-				p.until("a leader", func() bool { old = leader(); return old != protocols.None })
-				f := of(k, old)
+				p.runUntil("a leader", func() bool { old = leader(); return old != protocols.None })
+				f := newFault(k, old)
 				f.Fail = k == fault.Disk
 				did := false
 				write := p.do
@@ -170,7 +170,7 @@ func TestOurNodesReplaceTheirLeader(t *testing.T) {
 					return write(now)
 				}
 				p.active = nil
-				p.until(fmt.Sprintf("a leader after %v of node %d", k, old), func() bool {
+				p.runUntil(fmt.Sprintf("a leader after %v of node %d", k, old), func() bool {
 					winner = leader()
 					return winner != protocols.None && winner != old
 				})
@@ -178,8 +178,8 @@ func TestOurNodesReplaceTheirLeader(t *testing.T) {
 				if !slices.Contains(p.active, winner) {
 					t.Errorf("%v of node %d: node %d leads, and nodes %v are told to be active", k, old, winner, p.active)
 				}
-				p.more()
-				newClient(t, e).inject(of(fault.Restart, old))
+				p.waitForWrites()
+				newClient(t, e).inject(newFault(fault.Restart, old))
 				if err := e.Ready(t.Context(), testTimeout); err != nil {
 					t.Fatal(err)
 				}
@@ -187,7 +187,7 @@ func TestOurNodesReplaceTheirLeader(t *testing.T) {
 					t.Errorf("node %d is not back", old)
 				}
 			}
-			p.more()
+			p.waitForWrites()
 			t.Log(p.seq, "writes to each node,", p.oks, "went through;", e.Observed()[1])
 		})
 	}
@@ -196,7 +196,7 @@ func TestOurNodesReplaceTheirLeader(t *testing.T) {
 // A follower is paused for longer than its election timeout. The leader's messages from that time are still
 // in its sockets. It must read them before it starts an election.
 func TestAPausedFollowerReadsFirst(t *testing.T) {
-	e := startOurs(t, ours{Protocol: "raft"})
+	e := startHostedNodes(t, hostedNode{Protocol: "raft"})
 	mustReady(t, e)
 	c := newClient(t, e)
 	elections, in := 0, false
@@ -216,31 +216,32 @@ func TestAPausedFollowerReadsFirst(t *testing.T) {
 				follower = id
 			}
 		}
-		c.inject(of(fault.Pause, follower))
-		c.act(700*time.Millisecond, func() {})
-		c.inject(of(fault.Resume, follower))
-		c.act(100*time.Millisecond, func() {})
+		c.inject(newFault(fault.Pause, follower))
+		c.callAndRun(700*time.Millisecond, func() {})
+		c.inject(newFault(fault.Resume, follower))
+		c.callAndRun(100*time.Millisecond, func() {})
 	}
 	if elections > pauses/2 { // a busy machine can cause an occasional election
 		t.Errorf("%d pauses of a follower led to %d elections, and the leader never failed", pauses, elections)
 	}
 }
 
-// A Zab server runs alone, and all its connections to the others are refused. It would repeat its vote only
-// after ten minutes. Only a new connection can therefore bring the vote to the next server that starts.
-func TestAServerThatWaitedAloneElectsWithTheNextOne(t *testing.T) {
+// A Zab server runs alone, and all its connections to the other servers are refused. It would repeat its vote
+// only after ten minutes. When a second server starts, the first server must therefore send its vote over the
+// new connection.
+func TestALoneServerElectsALeaderWhenASecondStarts(t *testing.T) {
 	t.Parallel()
 	for _, order := range [][]protocols.NodeID{{3, 1}, {1, 3}} {
 		t.Run(fmt.Sprintf("%d before %d", order[0], order[1]), func(t *testing.T) {
 			t.Parallel()
-			e := startOurs(t, ours{Protocol: "zab", Repeat: 600_000 * ms}, 2, order[1])
+			e := startHostedNodes(t, hostedNode{Protocol: "zab", Repeat: 600_000 * ms}, 2, order[1])
 			c := newClient(t, e)
-			c.until("the first server looks for a leader", func() bool {
+			c.runUntil("the first server looks for a leader", func() bool {
 				s, ok := e.Status(order[0])
 				return ok && s.Role == protocols.Candidate
 			})
-			c.act(*alone, func() {})
-			c.inject(of(fault.Restart, order[1]))
+			c.callAndRun(*alone, func() {})
+			c.inject(newFault(fault.Restart, order[1]))
 			begun := e.Now()
 			mustReady(t, e)
 			t.Logf("a leader %d ms after the start of the second server", (e.Now()-begun)/ms)

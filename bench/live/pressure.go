@@ -9,10 +9,10 @@ import (
 	"raftzab/bench/live/clock"
 )
 
-// A Pressure is a reading of the total time during which some task on this machine waited for a core. It
-// comes from the line "some" of /proc/pressure/cpu.
+// A Pressure is a reading of the kernel's CPU pressure counter. The counter is the total time during which at
+// least one task on this machine waited for a core. It comes from the line "some" of /proc/pressure/cpu.
 type Pressure struct {
-	at      int64 // clock.Monotonic
+	at      int64 // time of the reading, from clock.Monotonic
 	stalled time.Duration
 }
 
@@ -29,8 +29,8 @@ func ReadPressure() (Pressure, bool) {
 // parsePressure returns the total of a line such as "some avg10=0.00 avg60=0.00 avg300=0.00 total=123". The
 // kernel gives the total in microseconds.
 func parsePressure(text string) (time.Duration, bool) {
-	for line := range strings.Lines(text) {
-		averages, ok := strings.CutPrefix(line, "some ")
+	for conn := range strings.Lines(text) {
+		averages, ok := strings.CutPrefix(conn, "some ")
 		_, total, found := strings.Cut(averages, "total=")
 		if !ok || !found {
 			continue
@@ -41,8 +41,8 @@ func parsePressure(text string) (time.Duration, bool) {
 	return 0, false
 }
 
-// Since returns the fraction of the time since an earlier reading during which some task waited for a core.
-// The result is between 0 and 1.
+// Since returns the CPU pressure between an earlier reading and p. The result is the fraction of the time
+// during which at least one task waited for a core, from 0 to 1.
 func (p Pressure) Since(earlier Pressure) float64 {
 	if p.at <= earlier.at {
 		return 0

@@ -14,13 +14,13 @@ import (
 	"raftzab/protocols"
 )
 
-// A node is one member of the ensemble. It outlives its processes.
+// A node is one member of the ensemble. It gets a new process at each restart.
 type node struct {
 	id          protocols.NodeID
 	dir         string // data directory
-	log         string // path of the log file, which all incarnations share
+	log         string // path of the log file, which is kept across restarts
 	incarnation uint64
-	proc        *process // latest incarnation
+	proc        *process // most recently started process
 
 	poweredOff bool // the node's machine is powered off
 
@@ -30,7 +30,8 @@ type node struct {
 	clock       *wire.Clock
 }
 
-// A process is one incarnation of a node. Only the goroutine that runs the ensemble uses its mutable fields.
+// A process is the operating system process of a node, from one start until its exit. Only the goroutine that
+// runs the ensemble uses the mutable fields.
 type process struct {
 	node     *node
 	cmd      *exec.Cmd
@@ -47,19 +48,20 @@ type process struct {
 	done       chan struct{}     // closed when the process has been reaped
 }
 
-// notStarted returns a placeholder for a node that has not been started. It acts like a process that has
-// exited.
-func notStarted(n *node) *process {
+// newAbsentProcess returns a placeholder for a node that has not been started. The placeholder acts like a
+// process that has exited.
+func newAbsentProcess(n *node) *process {
 	l := &process{node: n, dead: true, done: make(chan struct{})}
 	close(l.done)
 	return l
 }
 
-// running reports whether the process is neither dead nor paused.
-func (l *process) running() bool { return l != nil && !l.dead && !l.paused }
+// isRunning reports whether the process is neither dead nor paused.
+func (l *process) isRunning() bool { return l != nil && !l.dead && !l.paused }
 
-// reaped reports whether the process has been reaped. This can be true before the ensemble has set l.dead.
-func (l *process) reaped() bool {
+// isReaped reports whether the process has exited and cmd.Wait has returned. This can happen before the
+// ensemble sets l.dead.
+func (l *process) isReaped() bool {
 	select {
 	case <-l.done:
 		return true
@@ -68,7 +70,7 @@ func (l *process) reaped() bool {
 	}
 }
 
-// boot starts a new incarnation of a node, and sends it the node's persistent faults.
+// boot starts a new process for a node. It sends the process the faults that persist across restarts.
 func (e *Ensemble) boot(n *node) error {
 	n.incarnation++
 	l := &process{node: n, cmd: e.cfg.Program(n.id, n.incarnation, n.dir), commands: make(chan []byte, 64), done: make(chan struct{})}
@@ -99,23 +101,23 @@ func (e *Ensemble) boot(n *node) error {
 	n.proc = l
 	go l.writeCommands(commandsW)
 	go l.readEvents(eventsR, e.in)
-	errs := []error{l.send(wire.TypeListen, wire.AppendListen(nil, e.subscription()))}
+	errs := []error{l.sendCommand(wire.TypeListen, wire.AppendListen(nil, e.subscription()))}
 	if n.disk != nil {
-		errs = append(errs, l.send(wire.TypeDisk, wire.AppendDisk(nil, *n.disk)))
+		errs = append(errs, l.sendCommand(wire.TypeDisk, wire.AppendDisk(nil, *n.disk)))
 	}
 	l.mayExit = n.diskFailing
 	if n.diskFailing {
-		errs = append(errs, l.send(wire.TypeDisk, wire.AppendDisk(nil, wire.Disk{Fail: true})))
+		errs = append(errs, l.sendCommand(wire.TypeDisk, wire.AppendDisk(nil, wire.Disk{Fail: true})))
 	}
 	if n.clock != nil {
-		errs = append(errs, l.send(wire.TypeClock, wire.AppendClock(nil, *n.clock)))
+		errs = append(errs, l.sendCommand(wire.TypeClock, wire.AppendClock(nil, *n.clock)))
 	}
 	return errors.Join(errs...)
 }
 
-// send queues a command for the process without waiting for it to be read. A command to a process that has
-// exited is dropped.
-func (l *process) send(t wire.Type, body []byte) error {
+// sendCommand queues a command for the process and returns at once. The command is dropped if the process has
+// exited.
+func (l *process) sendCommand(t wire.Type, body []byte) error {
 	frame := wire.AppendFrame(nil, t, func(b, body []byte) []byte { return append(b, body...) }, body)
 	select {
 	case l.commands <- frame:
@@ -163,7 +165,7 @@ func (l *process) readEvents(eventsR *os.File, in *inbox) {
 		case eventStep, eventSent:
 			stamped = append(stamped, x)
 		default:
-			in.put(x)
+			in.putImmediate(x)
 		}
 		if !r.Buffered() {
 			in.putStamped(stamped)
@@ -171,12 +173,12 @@ func (l *process) readEvents(eventsR *os.File, in *inbox) {
 		}
 	}
 	in.putStamped(stamped)
-	if err != io.EOF { // after an invalid frame, the node must not block on a pipe that is no longer read
+	if err != io.EOF { // nothing reads the pipe after an invalid frame, so the node could block forever
 		l.cmd.Process.Kill()
 	}
 	l.cmd.Wait() // the exit status is in cmd.ProcessState
 	close(l.done)
-	in.put(event{kind: eventExited, proc: l, err: err})
+	in.putImmediate(event{kind: eventExited, proc: l, err: err})
 }
 
 // parse decodes a frame from a node into x.
@@ -207,7 +209,7 @@ func (x *event) parse(t wire.Type, body []byte) error {
 // kill sends SIGKILL to the process. The kernel closes its connections.
 func (l *process) kill() error {
 	l.dead = true
-	if l.reaped() {
+	if l.isReaped() {
 		return nil
 	}
 	if err := l.cmd.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
@@ -216,15 +218,15 @@ func (l *process) kill() error {
 	return nil
 }
 
-// These constants limit how much of a log an error message includes.
+// An error message quotes at most this many bytes and lines of a node's log.
 const (
 	tailBytes = 16 << 10
 	tailLines = 20
 )
 
-// tail returns the end of a node's log for an error message. If the log has a panic, tail returns the start
-// of the panic, because the end has only goroutine stacks.
-func (n *node) tail() string {
+// logTail returns the end of a node's log for an error message. If the node has panicked, logTail returns the
+// first lines of the panic, because the last lines are only goroutine stacks.
+func (n *node) logTail() string {
 	text, err := os.ReadFile(n.log)
 	if err != nil {
 		return "no log: " + err.Error()
@@ -232,8 +234,8 @@ func (n *node) tail() string {
 	text = text[max(0, len(text)-tailBytes):]
 	lines := strings.Split(strings.TrimRight(string(text), "\n"), "\n")
 	from := max(0, len(lines)-tailLines)
-	for i, line := range lines {
-		if strings.HasPrefix(line, "panic: ") || strings.HasPrefix(line, "fatal error: ") {
+	for i, conn := range lines {
+		if strings.HasPrefix(conn, "panic: ") || strings.HasPrefix(conn, "fatal error: ") {
 			from = i
 		}
 	}

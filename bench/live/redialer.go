@@ -50,11 +50,11 @@ func (d *redialer) redial() {
 			conn.Close()
 			continue
 		}
-		first.connected(conn)
+		first.setConnection(conn)
 		for _, s := range others {
 			d.goroutines.Go(func() {
 				if conn, err := d.dial(); err == nil {
-					s.connected(conn)
+					s.setConnection(conn)
 				} else {
 					d.enqueue(s)
 				}
@@ -63,8 +63,8 @@ func (d *redialer) redial() {
 	}
 }
 
-// keepDialing reports whether a session is waiting. If it returns false, the next enqueue starts a new redial
-// goroutine.
+// keepDialing reports whether a session is waiting. If none is waiting, the dialing goroutine must return.
+// The next call to enqueue then starts a new goroutine.
 func (d *redialer) keepDialing() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -13,14 +13,15 @@ import (
 	"raftzab/bench/live/lan"
 )
 
-// scratchKey is the environment variable that names an existing scratch directory. It is already set when
-// lan.Reexec has run this program again.
+// scratchKey is the environment variable that holds the path of the scratch directory. A process that
+// lan.Reexec starts inherits the variable, and therefore uses the same directory.
 const scratchKey = "RAFTZAB_SCRATCH"
 
-// reaper is a shell script that waits for EOF on its standard input. It then removes the scratch directory
-// and the run's cgroup directories. A cgroup needs rmdir, which also removes its control files. The script
-// retries for up to ten seconds, because the last processes of a run may still be exiting.
-const reaper = `read -r end; n=0; left=1
+// cleanupScript is a shell script that waits for EOF on its standard input. It then removes the scratch
+// directory and the run's cgroup directories. It uses rmdir for cgroups, because their control files cannot
+// be deleted separately. The script retries for up to ten seconds, because the last processes of a run may
+// still be exiting.
+const cleanupScript = `read -r end; n=0; left=1
 while [ -n "$left" ] && [ $n -lt 50 ]; do
 	rm -rf -- "$1"; left=
 	for g; do rmdir "$g"/*/ "$g" 2>/dev/null; done
@@ -28,9 +29,9 @@ while [ -n "$left" ] && [ $n -lt 50 ]; do
 	for g; do if [ -e "$g" ]; then left=1; fi; done
 done`
 
-// Group returns the name under which this run may create cgroups with lan.Limit. It is the name of the
-// scratch directory, so the reaper removes the cgroups too. Without a scratch directory, the name contains
-// the process ID.
+// Group returns the name under which this run may create cgroups with lan.Limit. The name is that of the
+// scratch directory, so cleanupScript can find and remove the cgroups. Without a scratch directory, the name
+// contains the process ID.
 func Group() string {
 	if dir := os.Getenv(scratchKey); dir != "" {
 		return filepath.Base(dir)
@@ -41,10 +42,10 @@ func Group() string {
 // Scratch creates a directory for the temporary files of a run, mainly the nodes' data. It sets TMPDIR to
 // that directory for this process and its children.
 //
-// Calling done removes the directory. If the process ends in any other way, including kill -9 and panics, a
-// shell removes it. That shell waits on a pipe whose write end only this process holds. It has its own
-// session, so signals from the terminal do not reach it. Call Scratch before lan.Reexec, so that the shell
-// does not die with the new namespace.
+// The returned function removes the directory. If this process ends without calling the function, for example
+// after kill -9 or a panic, a helper shell removes the directory. The shell waits on a pipe that closes when
+// this process ends. The shell has its own session, so signals from the terminal do not reach it. Call
+// Scratch before lan.Reexec, so that the shell does not die with the new namespace.
 func Scratch() (done func() error, err error) {
 	before, set := os.LookupEnv("TMPDIR")
 	dir := os.Getenv(scratchKey)
@@ -65,7 +66,7 @@ func Scratch() (done func() error, err error) {
 	}
 	end, held := os.NewFile(uintptr(pipe[0]), "the reaper's"), pipe[1]
 	defer end.Close()
-	watcher := exec.Command("sh", append([]string{"-c", reaper, "raftzab-reaper", dir}, lan.GroupFolders(filepath.Base(dir))...)...)
+	watcher := exec.Command("sh", append([]string{"-c", cleanupScript, "raftzab-reaper", dir}, lan.GroupFolders(filepath.Base(dir))...)...)
 	watcher.Dir, watcher.Stdin, watcher.SysProcAttr = "/", end, &syscall.SysProcAttr{Setsid: true}
 	if err := watcher.Start(); err != nil {
 		return nil, errors.Join(fmt.Errorf("live: a shell to remove %s: %w", dir, err), unix.Close(held), os.Remove(dir))

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestAScratchIsWhereTemporaryFilesGoUntilItIsDone(t *testing.T) {
+func TestScratchSetsAndRestoresTMPDIR(t *testing.T) {
 	t.Chdir(t.TempDir())
 	if err := os.Mkdir("tmp", 0o755); err != nil {
 		t.Fatal(err)

@@ -11,8 +11,9 @@ import (
 	"raftzab/protocols"
 )
 
-// maxInflight limits the unanswered requests of one connection. It is more than an open loop at full rate
-// submits per second, and within the limit of a node.
+// maxInflight limits the unanswered requests of one connection. The limit is higher than the number of
+// requests that the fastest open-loop client submits in one second. It is lower than the node's own limit per
+// connection.
 const maxInflight = 1 << 15
 
 // A session is one client's connection to one node. It reconnects after failures and restarts.
@@ -24,17 +25,20 @@ type session struct {
 	redialer *redialer
 	in       *inbox
 
-	mu         sync.Mutex
-	current    *connection // nil while disconnected
-	generation uint32      // replies to older generations are dropped; only Run's goroutine writes this field
+	mu      sync.Mutex
+	current *connection // nil while disconnected
+	// generation is incremented to drop the replies to all earlier requests. Only the goroutine that calls
+	// Run writes this field.
+	generation uint32
 	closed     bool
 }
 
-// A connection is one TCP connection of a session. The session's mutex guards its lists.
+// A connection is one TCP connection of a session. The session's mutex guards the fields waiting, inflight
+// and answered.
 type connection struct {
 	session  *session
 	conn     net.Conn
-	more     chan struct{} // holds a token while requests may be waiting, or after a failure
+	more     chan struct{} // wakes the writer when requests are waiting or the connection has closed
 	waiting  []attempt     // requests not yet written
 	inflight []attempt     // requests that are written or being written
 	answered int           // number of answered requests at the start of inflight
@@ -62,15 +66,15 @@ func (s *session) submit(r bench.Request) {
 
 // replyLocally completes an attempt with outcome o, without a reply from the node.
 func (s *session) replyLocally(a attempt, o bench.Outcome) {
-	s.in.put(s.replyEvent(a, bench.Reply{ID: a.request.ID, Node: s.node, Outcome: o}))
+	s.in.putImmediate(s.replyEvent(a, bench.Reply{ID: a.request.ID, Node: s.node, Outcome: o}))
 }
 
 func (s *session) replyEvent(a attempt, r bench.Reply) event {
 	return event{kind: eventReply, session: s, generation: a.generation, reply: r}
 }
 
-// connected makes conn the session's connection and starts its reader and writer.
-func (s *session) connected(conn net.Conn) {
+// setConnection makes conn the session's connection and starts its reader and writer.
+func (s *session) setConnection(conn net.Conn) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.closed {
@@ -79,8 +83,8 @@ func (s *session) connected(conn net.Conn) {
 	}
 	l := &connection{session: s, conn: conn, more: make(chan struct{}, 1)}
 	s.current = l
-	s.redialer.goroutines.Go(l.write)
-	s.redialer.goroutines.Go(l.read)
+	s.redialer.goroutines.Go(l.writeLoop)
+	s.redialer.goroutines.Go(l.readLoop)
 }
 
 // disconnect closes the connection, drops the replies to requests in flight, and reconnects.
@@ -88,7 +92,7 @@ func (s *session) disconnect() {
 	s.mu.Lock()
 	l := s.current
 	if l != nil {
-		s.drop(l)
+		s.dropConnection(l)
 	}
 	s.mu.Unlock()
 	s.dropReplies()
@@ -103,7 +107,7 @@ func (s *session) breakConnection() {
 	l := s.current
 	s.mu.Unlock()
 	if l != nil {
-		l.fail()
+		l.handleFailure()
 	}
 }
 
@@ -114,8 +118,8 @@ func (s *session) dropReplies() {
 	s.mu.Unlock()
 }
 
-// drop closes and detaches a connection, which stops its goroutines. The caller holds s.mu.
-func (s *session) drop(l *connection) {
+// dropConnection closes and detaches a connection, which stops its goroutines. The caller holds s.mu.
+func (s *session) dropConnection(l *connection) {
 	s.current = nil
 	l.conn.Close()
 	l.wake()
@@ -126,20 +130,20 @@ func (s *session) close() {
 	defer s.mu.Unlock()
 	s.closed = true
 	if s.current != nil {
-		s.drop(s.current)
+		s.dropConnection(s.current)
 	}
 }
 
-// fail completes the pending requests of a failed connection and reconnects. A write in flight gets the
+// handleFailure completes the pending requests of a failed connection and reconnects. A write in flight gets the
 // outcome Unknown. Reads and unsent requests get Refused, because they had no effect.
-func (l *connection) fail() {
+func (l *connection) handleFailure() {
 	s := l.session
 	s.mu.Lock()
 	if s.current != l { // the connection has already failed or been dropped
 		s.mu.Unlock()
 		return
 	}
-	s.drop(l)
+	s.dropConnection(l)
 	for _, a := range l.inflight[l.answered:] {
 		if a.request.Op == kv.Get {
 			s.replyLocally(a, bench.Refused)
@@ -161,13 +165,13 @@ func (l *connection) wake() {
 	}
 }
 
-// write sends waiting requests in batches until the connection closes.
-func (l *connection) write() {
+// writeLoop sends waiting requests in batches until the connection closes.
+func (l *connection) writeLoop() {
 	var batch []attempt
 	var frames []byte
 	for range l.more {
 		var open bool
-		batch, open = l.take(batch)
+		batch, open = l.takeWaiting(batch)
 		if !open {
 			return
 		}
@@ -176,15 +180,15 @@ func (l *connection) write() {
 			frames = wire.AppendFrame(frames, wire.TypeRequest, wire.AppendRequest, batch[i].request)
 		}
 		if _, err := l.conn.Write(frames); err != nil {
-			l.fail()
+			l.handleFailure()
 			return
 		}
 	}
 }
 
-// take moves the waiting requests to inflight and returns them. They count as in flight before the socket
-// write, because a failed write may have sent some of them.
-func (l *connection) take(batch []attempt) (taken []attempt, open bool) {
+// takeWaiting moves the waiting requests to l.inflight and returns them. The requests count as in flight even
+// before they are written to the socket, because a failed write may still send some of them.
+func (l *connection) takeWaiting(batch []attempt) (taken []attempt, open bool) {
 	s := l.session
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -199,24 +203,24 @@ func (l *connection) take(batch []attempt) (taken []attempt, open bool) {
 	return taken, true
 }
 
-// read passes replies to the inbox in batches until the connection closes.
-func (l *connection) read() {
+// readLoop passes replies to the inbox in batches until the connection closes.
+func (l *connection) readLoop() {
 	r := wire.NewReader(l.conn, 4096)
 	var batch []event
 	for {
 		t, body, err := r.Next()
 		if err != nil {
-			l.fail()
+			l.handleFailure()
 			return
 		}
 		batch, err = l.handleReply(batch, t, body)
 		if err != nil {
-			l.fail()
-			l.session.in.put(event{kind: eventError, err: fmt.Errorf("live: node %d: %w", l.session.node, err)})
+			l.handleFailure()
+			l.session.in.putImmediate(event{kind: eventError, err: fmt.Errorf("live: node %d: %w", l.session.node, err)})
 			return
 		}
 		if !r.Buffered() {
-			l.session.in.put(batch...)
+			l.session.in.putImmediate(batch...)
 			batch = batch[:0]
 		}
 	}

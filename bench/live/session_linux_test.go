@@ -24,40 +24,40 @@ func TestWritesInFlightAtADyingNodeAreUnknown(t *testing.T) {
 	c.connect(1, 2)
 	c.connect(2, 2)
 	const n = 50
-	c.act(0, func() {
+	c.callAndRun(0, func() {
 		for seq := uint32(1); seq <= n; seq++ {
-			r := put(1, seq, swallow, 0)
+			r := put(1, seq, keyIgnore, 0)
 			if seq%5 == 0 {
 				r.Op = kv.Get
 			}
 			e.Submit(2, r)
 		}
 	})
-	c.logs(2, "swallowed", n)
-	c.inject(of(fault.Pause, 2)) // make the node stop reading
-	c.stopped(2)
-	line := e.sessions[sessionKey{2, 2}].current
+	c.waitForLog(2, "swallowed", n)
+	c.inject(newFault(fault.Pause, 2)) // make the node stop reading
+	c.waitStopped(2)
+	conn := e.sessions[sessionKey{2, 2}].current
 	taken := func() int {
-		line.session.mu.Lock()
-		defer line.session.mu.Unlock()
-		return len(line.inflight) - line.answered
+		conn.session.mu.Lock()
+		defer conn.session.mu.Unlock()
+		return len(conn.inflight) - conn.answered
 	}
-	c.act(0, func() {
-		r := put(2, 1, answer, 0)
+	c.callAndRun(0, func() {
+		r := put(2, 1, keyReply, 0)
 		r.Size = 16 << 20 // larger than any socket buffer
 		e.Submit(2, r)
 	})
-	c.until("the great one is being written", func() bool { return taken() == 1 })
-	c.act(20*time.Millisecond, func() {
+	c.runUntil("the great one is being written", func() bool { return taken() == 1 })
+	c.callAndRun(20*time.Millisecond, func() {
 		for seq := uint32(2); seq <= 5; seq++ {
-			e.Submit(2, put(2, seq, answer, 0))
+			e.Submit(2, put(2, seq, keyReply, 0))
 		}
 	})
 	if len(c.replies) != 0 || taken() != 1 {
 		t.Errorf("before the death there are %d replies, and %d are under way", len(c.replies), taken())
 	}
-	c.inject(of(fault.Crash, 2))
-	c.until("an outcome for all", func() bool { return len(c.replies) == n+5 })
+	c.inject(newFault(fault.Crash, 2))
+	c.runUntil("an outcome for all", func() bool { return len(c.replies) == n+5 })
 	for seq := uint32(1); seq <= n; seq++ {
 		want := "Unknown"
 		if seq%5 == 0 { // an unanswered read has no effect
@@ -84,12 +84,12 @@ func TestRequestsGoOutInOrderAndManyAtOnce(t *testing.T) {
 	c := newClient(t, e)
 	c.connect(1, 1)
 	const n = 20_000
-	c.act(0, func() {
+	c.callAndRun(0, func() {
 		for seq := uint32(1); seq <= n; seq++ {
-			e.Submit(1, put(1, seq, answer, uint64(seq)))
+			e.Submit(1, put(1, seq, keyReply, uint64(seq)))
 		}
 	})
-	c.until("all answers", func() bool { return len(c.order) == n })
+	c.runUntil("all answers", func() bool { return len(c.order) == n })
 	for i, id := range c.order {
 		if r := c.replies[id]; id.Seq != uint32(i+1) || r.Value != uint64(id.Seq) || r.Outcome != bench.OK {
 			t.Fatalf("the answer of number %d is %+v", i, r)
@@ -103,24 +103,24 @@ func TestRequestsInFlightAreLimited(t *testing.T) {
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 1)
-	c.inject(of(fault.Pause, 1))
-	c.stopped(1)
+	c.inject(newFault(fault.Pause, 1))
+	c.waitStopped(1)
 	const more = 10
-	c.act(0, func() {
+	c.callAndRun(0, func() {
 		for seq := uint32(1); seq <= maxInflight+more; seq++ {
-			e.Submit(1, put(1, seq, answer, 0))
+			e.Submit(1, put(1, seq, keyReply, 0))
 		}
 	})
-	c.until("some replies", func() bool { return len(c.order) >= more })
+	c.runUntil("some replies", func() bool { return len(c.order) >= more })
 	for i, id := range c.order {
 		if id.Seq != uint32(maxInflight+1+i) || c.replies[id].Outcome != bench.Refused {
 			t.Errorf("request %d: %v", id.Seq, c.replies[id].Outcome)
 		}
 	}
-	c.inject(of(fault.Resume, 1))
-	c.until("all answers", func() bool { return len(c.order) == maxInflight+more })
-	c.act(0, func() { e.Submit(1, put(1, 1<<20, answer, 0)) })
-	c.until("one more", func() bool { return c.outcome(1, 1<<20) == "OK" })
+	c.inject(newFault(fault.Resume, 1))
+	c.runUntil("all answers", func() bool { return len(c.order) == maxInflight+more })
+	c.callAndRun(0, func() { e.Submit(1, put(1, 1<<20, keyReply, 0)) })
+	c.runUntil("one more", func() bool { return c.outcome(1, 1<<20) == "OK" })
 }
 
 // A reply that arrives out of order is matched to its request, and the other requests stay in flight.
@@ -150,13 +150,13 @@ func TestDisconnectDropsRequestsInFlight(t *testing.T) {
 	c.connect(1, 1)
 	c.connect(2, 1)
 	old := e.sessions[sessionKey{1, 1}].current
-	c.act(0, func() {
-		e.Submit(1, put(1, 1, swallow, 0))
-		e.Submit(1, put(2, 1, swallow, 0))
+	c.callAndRun(0, func() {
+		e.Submit(1, put(1, 1, keyIgnore, 0))
+		e.Submit(1, put(2, 1, keyIgnore, 0))
 	})
-	c.logs(1, "swallowed", 2)
-	c.act(0, func() {
-		e.Submit(1, put(1, 2, answer, 0))
+	c.waitForLog(1, "swallowed", 2)
+	c.callAndRun(0, func() {
+		e.Submit(1, put(1, 2, keyReply, 0))
 		for arrived := false; !arrived; time.Sleep(time.Millisecond) {
 			e.in.mu.Lock()
 			arrived = len(e.in.immediate) > 0
@@ -165,19 +165,19 @@ func TestDisconnectDropsRequestsInFlight(t *testing.T) {
 		e.Disconnect(1, 1) // the reply is already in the inbox
 		e.Disconnect(1, 1)
 		e.Disconnect(77, 1) // unknown session
-		e.Submit(1, put(1, 3, answer, 0))
+		e.Submit(1, put(1, 3, keyReply, 0))
 	})
 	if old.conn.SetDeadline(time.Now()) == nil {
 		t.Error("the connection is open")
 	}
 	c.connect(1, 1)
-	c.act(20*time.Millisecond, func() { e.Submit(1, put(2, 2, answer, 0)) })
+	c.callAndRun(20*time.Millisecond, func() { e.Submit(1, put(2, 2, keyReply, 0)) })
 	for seq, want := range map[uint32]string{1: "none", 2: "none"} {
 		if got := c.outcome(1, seq); got != want {
 			t.Errorf("request %d of the disconnected session: %s, not %s", seq, got, want)
 		}
 	}
-	c.until("the other session's answer", func() bool { return c.outcome(2, 2) == "OK" })
+	c.runUntil("the other session's answer", func() bool { return c.outcome(2, 2) == "OK" })
 	if got := c.outcome(2, 1); got != "none" {
 		t.Errorf("request of the other session: %s", got)
 	}
@@ -189,17 +189,17 @@ func TestReadyDropsRequestsInFlight(t *testing.T) {
 	mustReady(t, e)
 	c := newClient(t, e)
 	c.connect(1, 1)
-	c.act(0, func() { e.Submit(1, put(1, 1, step, 3)); e.Submit(1, put(1, 2, answer, 0)) })
+	c.callAndRun(0, func() { e.Submit(1, put(1, 1, keyStep, 3)); e.Submit(1, put(1, 2, keyReply, 0)) })
 	mustReady(t, e)
-	c.act(0, func() { e.Submit(1, put(1, 3, answer, 0)) })
-	c.until("the answer", func() bool { return c.outcome(1, 3) == "OK" })
+	c.callAndRun(0, func() { e.Submit(1, put(1, 3, keyReply, 0)) })
+	c.runUntil("the answer", func() bool { return c.outcome(1, 3) == "OK" })
 	if len(c.replies) != 1 {
 		t.Errorf("replies %v", c.replies)
 	}
 }
 
-func TestAnAnswerToNothingIsTheNodesMistake(t *testing.T) {
-	for key, want := range map[uint32]string{wrong: "request {1 2}, which is not under way", stray: "as node 2 request {1 1}"} {
+func TestAnUnmatchedReplyIsAnError(t *testing.T) {
+	for key, want := range map[uint32]string{keyWrongRequest: "request {1 2}, which is not under way", keyWrongNode: "as node 2 request {1 1}"} {
 		e := startFakes(t, 1, nil, nil)
 		mustReady(t, e)
 		c := newClient(t, e)
@@ -292,7 +292,7 @@ func BenchmarkRequests(b *testing.B) {
 	if err := e.Ready(b.Context(), testTimeout); err != nil {
 		b.Fatal(err)
 	}
-	l := &loop{e: e}
+	l := &closedLoop{e: e}
 	cpu := func() time.Duration {
 		var u syscall.Rusage
 		syscall.Getrusage(syscall.RUSAGE_SELF, &u)
@@ -309,20 +309,20 @@ func BenchmarkRequests(b *testing.B) {
 	b.ReportMetric(float64(cpu()-began)/float64(b.N)/1e3, "cpu-µs/request")
 }
 
-// A loop is 64 clients, each with one request in flight.
-type loop struct {
+// A closedLoop is 64 clients, each with one request in flight.
+type closedLoop struct {
 	e        *Ensemble
 	begun    bool
 	answered int
 	seq      [65]uint32
 }
 
-func (l *loop) submit(session uint32) {
+func (l *closedLoop) submit(session uint32) {
 	l.seq[session]++
-	l.e.Submit(protocols.NodeID(session%3+1), put(session, l.seq[session], answer, 0))
+	l.e.Submit(protocols.NodeID(session%3+1), put(session, l.seq[session], keyReply, 0))
 }
 
-func (l *loop) Wake(protocols.Time) protocols.Time {
+func (l *closedLoop) Wake(protocols.Time) protocols.Time {
 	for session := uint32(1); session <= 64 && !l.begun; session++ {
 		l.submit(session)
 	}
@@ -330,12 +330,12 @@ func (l *loop) Wake(protocols.Time) protocols.Time {
 	return 0
 }
 
-func (l *loop) Reply(now protocols.Time, r bench.Reply) {
+func (l *closedLoop) Reply(now protocols.Time, r bench.Reply) {
 	if r.Outcome == bench.OK {
 		l.answered++
 	}
 	l.submit(r.ID.Session)
 }
 
-func (l *loop) Listen() protocols.EventSet                                { return 0 }
-func (l *loop) Observe(protocols.Time, protocols.NodeID, protocols.Event) {}
+func (l *closedLoop) Listen() protocols.EventSet                                { return 0 }
+func (l *closedLoop) Observe(protocols.Time, protocols.NodeID, protocols.Event) {}

@@ -8,12 +8,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Go reads CLOCK_MONOTONIC without a system call, but does not expose the raw value. originAt is the raw
-// value at the time origin. It is measured once.
+// origin and originAt are the same instant, as a time.Time and as a raw CLOCK_MONOTONIC value. Monotonic
+// needs this pair, because Go reads the clock without a system call but does not expose the raw value.
 var origin, originAt = calibrate()
 
-// calibrate pairs a time.Time with the raw clock value. It keeps the fastest of many attempts,
-// which is accurate to about a tenth of a microsecond.
+// calibrate returns the same instant as a time.Time and as a raw clock value. It measures many times and
+// keeps the fastest measurement. The result is accurate to about a tenth of a microsecond.
 func calibrate() (time.Time, int64) {
 	var best, at int64
 	var origin time.Time

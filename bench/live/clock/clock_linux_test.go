@@ -11,7 +11,7 @@ import (
 	"raftzab/protocols"
 )
 
-// TestMain makes a child process print the time and exit, if it is asked to.
+// TestMain prints the time and exits if CLOCK_TEST_TELL is set. A test uses this mode in a child process.
 func TestMain(m *testing.M) {
 	if os.Getenv("CLOCK_TEST_TELL") != "" {
 		os.Stdout.WriteString(strconv.FormatInt(Monotonic(), 10))
@@ -47,7 +47,7 @@ func TestMonotonicIsTheSystemsClock(t *testing.T) {
 	}
 }
 
-func TestTwoClocksOfOneStartAgree(t *testing.T) {
+func TestClocksWithTheSameStartAgree(t *testing.T) {
 	a := At(Monotonic() - int64(time.Hour))
 	b := At(a.Start())
 	first, second, third := a.Now(), b.Now(), a.Now()
@@ -59,28 +59,28 @@ func TestTwoClocksOfOneStartAgree(t *testing.T) {
 	}
 }
 
-func TestAnAlarmRingsNoSoonerThanSet(t *testing.T) {
-	a := alarm(t)
+func TestAnAlarmDoesNotFireEarly(t *testing.T) {
+	a := newTestAlarm(t)
 	for _, d := range []time.Duration{300 * time.Microsecond, 3 * time.Millisecond, 0, -time.Second} {
 		start := Monotonic()
 		if err := a.Set(d); err != nil {
 			t.Fatal(err)
 		}
-		ring(t, a)
+		waitForAlarm(t, a)
 		if took := Monotonic() - start; took < int64(d) {
 			t.Errorf("set to %v it rings after %v", d, time.Duration(took))
 		}
 	}
 }
 
-func TestSettingAnAlarmAnewTakesThePlaceOfWhatWasSet(t *testing.T) {
-	a := alarm(t)
+func TestSetReplacesThePreviousSetting(t *testing.T) {
+	a := newTestAlarm(t)
 	for _, d := range []time.Duration{time.Hour, time.Millisecond} {
 		if err := a.Set(d); err != nil {
 			t.Fatal(err)
 		}
 	}
-	ring(t, a)
+	waitForAlarm(t, a)
 	const soon = 20 * time.Millisecond
 	for begun := int64(0); Monotonic()-begun >= int64(soon); { // retry if the alarm was due before it was reset
 		select {
@@ -101,7 +101,7 @@ func TestSettingAnAlarmAnewTakesThePlaceOfWhatWasSet(t *testing.T) {
 	}
 }
 
-func alarm(t *testing.T) *Alarm {
+func newTestAlarm(t *testing.T) *Alarm {
 	a, err := NewAlarm()
 	if err != nil {
 		t.Fatal(err)
@@ -110,7 +110,7 @@ func alarm(t *testing.T) *Alarm {
 	return a
 }
 
-func ring(t *testing.T, a *Alarm) {
+func waitForAlarm(t *testing.T, a *Alarm) {
 	t.Helper()
 	select {
 	case <-a.C:

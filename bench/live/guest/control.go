@@ -23,7 +23,7 @@ import (
 // A Voice reports a server's events and status to the parent process.
 type Voice struct {
 	clock  clock.Clock
-	listen atomic.Uint32 // protocols.EventSet
+	listen atomic.Uint32 // event kinds to report, as a protocols.EventSet
 	more   chan struct{} // holds a token while frames may be pending
 
 	mu        sync.Mutex
@@ -46,9 +46,10 @@ func (v *Voice) Listens(k protocols.EventKind) bool {
 	return protocols.EventSet(v.listen.Load())&protocols.Events(k) != 0
 }
 
-// Tell calls update, which may call Emit. It then reports the emitted events and the returned status with the
-// current time. Tell reports nothing if there are no events and the status is unchanged. If update returns
-// false, there is no status yet, and the events wait for a later Tell.
+// Tell calls the function update and sends a report to the parent process. The report holds the current time,
+// the status that update returned, and the events that update passed to Emit. Tell sends nothing if there are
+// no events and the status is unchanged. If update returns false, the server has no status yet, and the
+// events wait for the next call to Tell.
 func (v *Voice) Tell(update func() (s protocols.Status, ok bool)) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -63,7 +64,8 @@ func (v *Voice) Tell(update func() (s protocols.Status, ok bool)) {
 	v.wake()
 }
 
-// Emit adds events to the next report if the parent process has subscribed to them. Call it only within Tell.
+// Emit adds events to the next report if the parent process has subscribed to them. Only the function that is
+// passed to Tell may call Emit.
 func (v *Voice) Emit(es ...protocols.Event) {
 	for _, e := range es {
 		if v.Listens(e.Kind) {
@@ -113,7 +115,8 @@ func (v *Voice) Flush(to io.Writer) error {
 // when a follower appends an entry.
 const statusInterval = 10 * time.Millisecond
 
-// A Life holds the pipes, the client port and the callbacks of a running server.
+// A Life describes a running server to the method Voice.Live. It holds the pipes, the client port and the
+// callbacks.
 type Life struct {
 	Commands   io.Reader // command pipe; the server stops at EOF
 	Happenings io.Writer
@@ -163,7 +166,7 @@ func (v *Voice) readCommands(l *Life) error {
 		}
 		if err == nil {
 			switch frame {
-			case wire.TypeListen: // Listen.Sent is ignored: guests do not report messages
+			case wire.TypeListen: // Listen.Sent is ignored, because these servers do not report messages
 				var wanted wire.Listen
 				wanted, err = wire.ParseListen(body)
 				v.Listen(wanted.Events)
@@ -175,7 +178,7 @@ func (v *Voice) readCommands(l *Life) error {
 				}
 			case wire.TypeDescribe:
 				err = v.describe(l)
-			default: // guests support no other command
+			default: // ignore commands that these servers do not support
 			}
 		}
 		if err != nil {

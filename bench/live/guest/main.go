@@ -11,7 +11,8 @@ import (
 	"raftzab/protocols"
 )
 
-// A Process holds the settings that every server needs. The settings type of each product embeds it.
+// A Process holds the settings that every server needs. Each server program embeds Process in its own
+// settings type.
 type Process struct {
 	ID      protocols.NodeID
 	Peers   map[protocols.NodeID]netip.AddrPort
@@ -26,8 +27,8 @@ func (p *Process) common() *Process { return p }
 type Settings interface{ common() *Process }
 
 // Main is the main function of a server program. The program's only argument is the node's settings as JSON.
-// Main decodes them into p and calls start, which boots the server. The server then runs until it fails or
-// the parent process exits.
+// Main decodes the settings into p, and calls the function start to boot the server. The server then runs
+// until it fails or the parent process exits.
 func Main(p Settings, start func(v *Voice) (Begin, *Life, error)) {
 	if len(os.Args) != 2 {
 		fmt.Fprintln(os.Stderr, "raftzab starts this program")

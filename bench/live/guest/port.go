@@ -10,9 +10,9 @@ import (
 	"raftzab/bench/live/wire"
 )
 
-// A Begin submits a request to the server. It may block while the server accepts no more requests. The
-// returned function waits for the reply. If Begin returns nil, the server calls reply instead, at any later
-// time.
+// A Begin is a function that submits a request to the server. It may block while the server accepts no more
+// requests. There are two ways to deliver the reply. Either Begin returns a function that waits for the
+// reply, or Begin returns nil and the server calls the argument reply later.
 type Begin func(r bench.Request, reply func(bench.Reply)) (end func() bench.Reply)
 
 // A Port accepts client connections. Each connection is one session. The requests of a session are submitted
@@ -26,8 +26,8 @@ type Port struct {
 	closed bool
 }
 
-// maxInflight limits how many requests of a session can await their replies. Further requests stay unread in
-// the connection.
+// maxInflight limits the unanswered requests of a session. At the limit, the server stops reading from the
+// session's connection.
 const maxInflight = 1024
 
 // Listen opens a port for clients at the given address.
@@ -51,7 +51,7 @@ func (p *Port) Accept() error {
 			conn.Close()
 		} else {
 			p.conns[conn] = struct{}{}
-			go p.session(conn)
+			go p.serveSession(conn)
 		}
 		p.mu.Unlock()
 	}
@@ -68,9 +68,9 @@ func (p *Port) Close() {
 	}
 }
 
-// session serves one connection until it breaks or the client sends an invalid frame. Requests that are in
-// flight at that time can still take effect.
-func (p *Port) session(conn net.Conn) {
+// serveSession serves one connection until it breaks or the client sends an invalid frame. Requests that are
+// in flight at that time can still take effect.
+func (p *Port) serveSession(conn net.Conn) {
 	o := &replyWriter{conn: conn, more: make(chan struct{}, 1)}
 	go o.run()
 	begun := make(chan func() bench.Reply, maxInflight)

@@ -11,23 +11,23 @@ import (
 	"raftzab/bench/load"
 )
 
-// BenchmarkWrites measures clients that write to the leader, with fsync enabled. The clients share one
-// connection or have one each. One operation is one second of load.
+// BenchmarkWrites measures clients that write to the leader, with fsync enabled. Either all clients share one
+// connection, or each client has its own. One benchmark iteration is one second of load.
 func BenchmarkWrites(b *testing.B) {
 	for _, protocol := range []string{"raft", "zab"} {
 		for _, c := range []struct{ clients, connections int }{{1, 1}, {64, 1}, {64, 64}, {1024, 1}} {
 			b.Run(fmt.Sprintf("%s/%d-over-%d", protocol, c.clients, c.connections), func(b *testing.B) {
-				writes(b, protocol, c.clients, c.connections)
+				benchmarkWrites(b, protocol, c.clients, c.connections)
 			})
 		}
 	}
 }
 
-func writes(b *testing.B, protocol string, clients, connections int) {
+func benchmarkWrites(b *testing.B, protocol string, clients, connections int) {
 	e := newEnsemble(b, protocol, func(s *server) { s.Images = 100_000 })
 	e.processes = true
 	e.start(e.all()...)
-	leader, session := e.leader(), uint32(0)
+	leader, session := e.waitForLeader(), uint32(0)
 	crowd := load.Crowd{Clients: clients, Dial: func() (conns []net.Conn, err error) {
 		for range connections {
 			conn, err := e.net.Dial(leader, clientPort, testTimeout)
@@ -41,7 +41,7 @@ func writes(b *testing.B, protocol string, clients, connections int) {
 		session++
 		return load.Own(conn, session), nil
 	}}
-	for _, l := range e.lives[1:] {
+	for _, l := range e.instances[1:] {
 		crowd.Servers = append(crowd.Servers, l.pid)
 	}
 	var all load.Round

@@ -9,7 +9,7 @@ import (
 	"raftzab/bench/live/wire"
 )
 
-// The host closes the connection of a client that exceeds one of these limits.
+// These are the limits for one client. The host closes the connection of a client that exceeds a limit.
 const (
 	maxUnanswered = 1 << 16 // unanswered requests per connection
 	maxUnread     = 4 << 20 // bytes of replies that wait to be written to a connection
@@ -18,11 +18,12 @@ const (
 // A client is one client connection. It carries one session.
 type client struct {
 	conn    *net.TCPConn
-	number  int    // connection number, from 1 in each incarnation
-	session uint32 // session of the first request; set by the reader
+	number  int    // connection number; starts at 1 whenever the node starts
+	session uint32 // session of the first request; set by serveClient
 
-	unanswered int  // unanswered requests, or -1 once ended; event loop only
-	dirty      bool // has new replies since the last flush; event loop only
+	// The fields unanswered and dirty belong to the event loop.
+	unanswered int  // number of unanswered requests, or -1 after the session has ended
+	dirty      bool // replies have been queued since the last flush
 
 	ready chan struct{}
 	mu    sync.Mutex
@@ -33,7 +34,7 @@ type client struct {
 func (h *host[M]) serveClient(conn *net.TCPConn, number int) {
 	c := &client{conn: conn, number: number, ready: make(chan struct{}, 1)}
 	done := make(chan struct{})
-	h.spawn(func() { c.write(done) })
+	h.spawn(func() { c.writeLoop(done) })
 	defer close(done)
 	r := wire.NewReader(conn, 4<<10)
 	var got []request
@@ -63,8 +64,8 @@ func (h *host[M]) serveClient(conn *net.TCPConn, number int) {
 	h.in.request(append(got, request{client: c, ended: true})...)
 }
 
-// write sends queued replies until the connection ends.
-func (c *client) write(done chan struct{}) {
+// writeLoop sends queued replies until the connection ends.
+func (c *client) writeLoop(done chan struct{}) {
 	var b []byte
 	for {
 		select {
@@ -79,16 +80,16 @@ func (c *client) write(done chan struct{}) {
 			continue
 		}
 		if _, err := c.conn.Write(b); err != nil {
-			c.conn.Close() // the reader ends the session
+			c.conn.Close() // serveClient notices the closed connection and ends the session
 			return
 		}
 	}
 }
 
-// admit reports whether request r may go to the node. A session belongs to its newest connection. admit
-// closes the older connection, no matter which of the two delivers a request first. It calls flush to submit
-// the earlier requests before it replaces a connection.
-func (h *host[M]) admit(r *request, flush func()) bool {
+// admitRequest reports whether request r may go to the node. If a session has two connections, admitRequest
+// closes the older connection. It does not matter which connection delivers a request first. Before it
+// replaces a connection, admitRequest calls flush to submit the earlier requests.
+func (h *host[M]) admitRequest(r *request, flush func()) bool {
 	c, session := r.client, r.ID.Session
 	for int(session) >= len(h.sessions) {
 		h.sessions = append(h.sessions, nil)
@@ -117,7 +118,7 @@ func (h *host[M]) admit(r *request, flush func()) bool {
 // endSession ends a session whose connection has closed or been replaced. It also drops the session's unsent
 // replies. Otherwise the next connection would get replies to requests that it never sent.
 func (h *host[M]) endSession(c *client) {
-	session := c.session // the reader sets this before it puts a request into the inbox
+	session := c.session // serveClient sets c.session before it puts a request into the inbox
 	if c.unanswered < 0 || session == 0 || int(session) >= len(h.sessions) || h.sessions[session] != c {
 		return
 	}
@@ -128,8 +129,8 @@ func (h *host[M]) endSession(c *client) {
 	c.conn.Close()
 }
 
-// reply queues the node's replies on their connections and wakes the writers.
-func (h *host[M]) reply() {
+// queueReplies queues the node's replies on their connections and wakes the writers.
+func (h *host[M]) queueReplies() {
 	for i := range h.node.Replies {
 		r := &h.node.Replies[i]
 		var c *client

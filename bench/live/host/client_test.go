@@ -44,7 +44,7 @@ func (e *ensemble) dialClient(id protocols.NodeID) *clientConn {
 	return &clientConn{e.t.(*testing.T), conn, wire.NewReader(conn, 64)}
 }
 
-func (p *clientConn) sends(rs ...bench.Request) {
+func (p *clientConn) send(rs ...bench.Request) {
 	p.t.Helper()
 	var b []byte
 	for _, r := range rs {
@@ -55,7 +55,7 @@ func (p *clientConn) sends(rs ...bench.Request) {
 	}
 }
 
-func (p *clientConn) gets() bench.Reply {
+func (p *clientConn) readReply() bench.Reply {
 	p.t.Helper()
 	kind, body, err := p.r.Next()
 	if err != nil || kind != wire.TypeReply {
@@ -68,7 +68,7 @@ func (p *clientConn) gets() bench.Reply {
 	return r
 }
 
-func (p *clientConn) ends() {
+func (p *clientConn) expectClosed() {
 	p.t.Helper()
 	if kind, _, err := p.r.Next(); err != io.EOF && !isReset(err) {
 		p.t.Fatalf("a %v, %v; want the end", kind, err)
@@ -78,10 +78,10 @@ func (p *clientConn) ends() {
 // A client may send many requests before it reads. Replies arrive in order, and a read sees the earlier
 // writes.
 func TestRequestsOfASessionAreAnsweredInOrder(t *testing.T) {
-	both(t, func(t *testing.T, protocol string) {
+	forEachProtocol(t, func(t *testing.T, protocol string) {
 		e := newEnsemble(t, protocol, nil)
 		e.start(e.all()...)
-		p := e.dialClient(e.leader())
+		p := e.dialClient(e.waitForLeader())
 		var rs []bench.Request
 		const n = 300
 		for i := uint32(1); i <= n; i++ {
@@ -91,13 +91,13 @@ func TestRequestsOfASessionAreAnsweredInOrder(t *testing.T) {
 				rs = append(rs, write(1, i, 1, uint64(i)))
 			}
 		}
-		p.sends(rs...)
+		p.send(rs...)
 		var version, value uint64
 		for i := uint32(1); i <= n; i++ {
 			if i%3 != 0 {
 				version, value = version+1, uint64(i)
 			}
-			if r := p.gets(); r.ID.Seq != i || r.Outcome != bench.OK || r.Version != version || r.Value != value {
+			if r := p.readReply(); r.ID.Seq != i || r.Outcome != bench.OK || r.Version != version || r.Value != value {
 				t.Fatalf("request %d: %+v; want version %d, value %d", i, r, version, value)
 			}
 		}
@@ -105,32 +105,32 @@ func TestRequestsOfASessionAreAnsweredInOrder(t *testing.T) {
 }
 
 // A session that reconnects abandons its requests on the old connection. Neither connection gets replies to
-// them.
+// the abandoned requests.
 func TestANewConnectionTakesTheSessionOver(t *testing.T) {
 	e := newEnsemble(t, "raft", nil)
 	e.start(1) // without a quorum the node commits no write, but it accepts requests
 	for _, k := range []func(old, next *clientConn){
 		func(old, next *clientConn) { // the old connection is still open
-			old.sends(read(1, 1, 1, protocols.ReadLocal))
-			old.gets()
-			next.sends(read(1, 2, 1, protocols.ReadLocal))
-			next.gets()
-			old.ends()
+			old.send(read(1, 1, 1, protocols.ReadLocal))
+			old.readReply()
+			next.send(read(1, 2, 1, protocols.ReadLocal))
+			next.readReply()
+			old.expectClosed()
 		},
-		func(old, next *clientConn) { // the node hears from the new connection first
-			next.sends(read(3, 2, 1, protocols.ReadLocal))
-			next.gets()
-			old.sends(read(3, 1, 1, protocols.ReadLocal))
-			old.ends()
-			next.sends(read(3, 3, 1, protocols.ReadLocal))
-			next.gets()
+		func(old, next *clientConn) { // the new connection sends its request first
+			next.send(read(3, 2, 1, protocols.ReadLocal))
+			next.readReply()
+			old.send(read(3, 1, 1, protocols.ReadLocal))
+			old.expectClosed()
+			next.send(read(3, 3, 1, protocols.ReadLocal))
+			next.readReply()
 		},
 		func(old, next *clientConn) { // the old connection is closed first
-			old.sends(read(2, 1, 1, protocols.ReadLocal))
-			old.gets()
+			old.send(read(2, 1, 1, protocols.ReadLocal))
+			old.readReply()
 			old.conn.Close()
-			next.sends(read(2, 2, 1, protocols.ReadLocal), read(2, 3, 1, protocols.ReadLocal))
-			if a, b := next.gets(), next.gets(); a.ID.Seq != 2 || b.ID.Seq != 3 {
+			next.send(read(2, 2, 1, protocols.ReadLocal), read(2, 3, 1, protocols.ReadLocal))
+			if a, b := next.readReply(), next.readReply(); a.ID.Seq != 2 || b.ID.Seq != 3 {
 				t.Errorf("%+v, %+v", a, b)
 			}
 		},
@@ -139,33 +139,33 @@ func TestANewConnectionTakesTheSessionOver(t *testing.T) {
 	}
 }
 
-// The node forgets a session whose connection has closed. Its requests may still take effect, but get no
-// reply.
+// The node forgets a session whose connection has closed. The session's requests may still take effect, but
+// get no reply.
 func TestAClosedConnectionIsForgotten(t *testing.T) {
 	e := newEnsemble(t, "raft", nil)
 	e.start(e.all()...)
-	leader := e.leader()
+	leader := e.waitForLeader()
 	for _, id := range e.all() { // delay the reply
-		e.command(id, wire.AppendFrame(nil, wire.TypeDisk, wire.AppendDisk, wire.Disk{Fsync: slowly}))
+		e.command(id, wire.AppendFrame(nil, wire.TypeDisk, wire.AppendDisk, wire.Disk{Fsync: slowFsync}))
 	}
 	p := e.dialClient(leader)
-	p.sends(write(1, 1, 1, 11))
+	p.send(write(1, 1, 1, 11))
 	p.conn.Close()
 	next := e.dialClient(leader)
-	next.sends(write(1, 2, 1, 22))
-	if r := next.gets(); r.ID.Seq != 2 { // any outcome is fine: the leader may change on a busy machine
+	next.send(write(1, 2, 1, 22))
+	if r := next.readReply(); r.ID.Seq != 2 { // any outcome is fine: the leader may change on a busy machine
 		t.Errorf("%+v; an answer to the connection before", r)
 	}
 }
 
 // Invalid input from a client does not affect the node or other clients.
-func TestNonsenseFromClientsEndsTheirConnectionsOnly(t *testing.T) {
+func TestInvalidClientInputClosesOnlyThatConnection(t *testing.T) {
 	e := newEnsemble(t, "zab", nil)
 	e.start(e.all()...)
-	leader := e.leader()
+	leader := e.waitForLeader()
 	good := e.dialClient(leader)
-	good.sends(write(1, 1, 1, 1))
-	good.gets()
+	good.send(write(1, 1, 1, 1))
+	good.readReply()
 	for name, b := range map[string][]byte{
 		"no frame":          {255, 255, 255, 255, 255, 255},
 		"another frame":     wire.AppendFrame(nil, wire.TypeHello, wire.AppendHello, wire.Hello{From: 1, Life: 1, Call: 1}),
@@ -178,29 +178,29 @@ func TestNonsenseFromClientsEndsTheirConnectionsOnly(t *testing.T) {
 			if _, err := bad.conn.Write(b); err != nil {
 				t.Fatal(err)
 			}
-			bad.ends()
+			bad.expectClosed()
 		})
 	}
-	good.sends(write(1, 2, 1, 2))
-	if r := good.gets(); r.Outcome != bench.OK || r.Version != 2 {
+	good.send(write(1, 2, 1, 2))
+	if r := good.readReply(); r.Outcome != bench.OK || r.Version != 2 {
 		t.Errorf("%+v", r)
 	}
 }
 
 // The node disconnects a client that does not read its replies.
-func TestAClientThatDoesNotReadIsCutOff(t *testing.T) {
+func TestAClientThatDoesNotReadIsDisconnected(t *testing.T) {
 	x := newScriptedNode(t, &scriptedReplica{}) // every write is refused at once
-	x.peer()                                    // wait until the node is up
+	x.connectPeer()                             // wait until the node is up
 	conn, err := dialOnce(x.clients)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
 	conn.(*net.TCPConn).SetReadBuffer(4 << 10)
-	asksUntilCutOff(t, conn, func(asked int) {
+	sendUntilClosed(t, conn, func(asked int) {
 		for answered := 0; answered < asked; {
 			select {
-			case call := <-x.told:
+			case call := <-x.calls:
 				n := 0
 				fmt.Sscanf(call, "propose %d", &n)
 				answered += n
@@ -212,20 +212,21 @@ func TestAClientThatDoesNotReadIsCutOff(t *testing.T) {
 }
 
 // The node disconnects a client that has too many unanswered requests.
-func TestAClientThatAsksWithoutEndIsCutOff(t *testing.T) {
+func TestAClientWithTooManyRequestsIsDisconnected(t *testing.T) {
 	e := newEnsemble(t, "raft", nil)
 	e.start(1, 2)
-	leader := e.leader()
+	leader := e.waitForLeader()
 	for _, id := range []protocols.NodeID{1, 2} {
 		e.command(id, wire.AppendFrame(nil, wire.TypeDisk, wire.AppendDisk, wire.Disk{Fsync: random.Always(3600 * 1000 * ms)}))
 	}
 	p := e.dialClient(leader)
 	go io.Copy(io.Discard, p.conn) // this client does read its replies
-	asksUntilCutOff(t, p.conn, func(int) {})
+	sendUntilClosed(t, p.conn, func(int) {})
 }
 
-// asksUntilCutOff sends batches of requests until the connection closes. It calls goOn between batches.
-func asksUntilCutOff(t *testing.T, conn net.Conn, goOn func(asked int)) {
+// sendUntilClosed sends batches of requests until the connection closes. It calls afterBatch after each
+// batch.
+func sendUntilClosed(t *testing.T, conn net.Conn, afterBatch func(asked int)) {
 	t.Helper()
 	const many = 1000
 	for seq := uint32(1); seq < 10*maxUnanswered; {
@@ -237,10 +238,10 @@ func asksUntilCutOff(t *testing.T, conn net.Conn, goOn func(asked int)) {
 		if _, err := conn.Write(b); err != nil {
 			return
 		}
-		goOn(many)
+		afterBatch(many)
 	}
 	t.Error("many requests, and no end")
 }
 
-// slowly is an fsync latency far above a client's network delay and far below an election timeout.
-var slowly = random.Always(50 * ms)
+// slowFsync is an fsync latency far above a client's network delay and far below an election timeout.
+var slowFsync = random.Always(50 * ms)

@@ -88,8 +88,8 @@ func (t *reporter) add(frame func([]byte) []byte) {
 	}
 }
 
-// close writes the remaining frames and stops the reporter. If why is not nil, it is sent as the reason for
-// the exit.
+// close writes the remaining frames and stops the reporter. If the error why is not nil, close sends it to
+// the parent as the reason for the exit.
 func (t *reporter) close(why error) {
 	if why != nil {
 		t.add(func(b []byte) []byte { return wire.AppendFrame(b, wire.TypeFailed, wire.AppendText, why.Error()) })

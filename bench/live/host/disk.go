@@ -13,7 +13,7 @@ import (
 	"raftzab/protocols"
 )
 
-// A disk makes writes durable in order. All writes that arrive during one fsync share the next one (group
+// A disk makes writes durable in order. All writes that arrive during an fsync share the next fsync (group
 // commit).
 type disk[M Message] struct {
 	h            *host[M]
@@ -43,8 +43,8 @@ func (d *disk[M]) setFault(fault *wire.Disk) {
 	}
 }
 
-// write queues writes. The caller may reuse the slice afterwards.
-func (d *disk[M]) write(ws []protocols.Write) {
+// queueWrites queues writes. The caller may reuse the slice afterwards.
+func (d *disk[M]) queueWrites(ws []protocols.Write) {
 	d.mu.Lock()
 	d.waiting = append(d.waiting, ws...)
 	d.mu.Unlock()
@@ -102,12 +102,12 @@ func (d *disk[M]) perform(ws []protocols.Write) error {
 			return err
 		}
 	}
-	return d.wait(began+int64(fault.Fsync.Draw(d.rng)), fault)
+	return d.prolongFsync(began+int64(fault.Fsync.Draw(d.rng)), fault)
 }
 
-// wait prolongs an fsync until the given time, or until the host stops. If the fault changes meanwhile, the
-// fsync ends no later than a new fsync would.
-func (d *disk[M]) wait(until int64, fault *wire.Disk) (err error) {
+// prolongFsync waits until the given time, or until the host stops. If the fault changes meanwhile,
+// prolongFsync draws a new fsync latency and shortens the wait to at most that latency.
+func (d *disk[M]) prolongFsync(until int64, fault *wire.Disk) (err error) {
 	if d.alarm == nil {
 		d.alarm, err = clock.NewAlarm()
 		if err != nil {

@@ -39,8 +39,8 @@ type server struct {
 	Settings
 	Protocol string
 	Voters   int
-	Mortal   bool // the test kills leaders; if false, the leader stays even on a busy machine
-	Trailing int  // entries kept before a snapshot
+	Mortal   bool // the test kills leaders; otherwise long timeouts prevent leader changes
+	Trailing int  // number of log entries that are kept after compaction
 	Chunk    uint64
 }
 
@@ -85,7 +85,7 @@ func (s *server) serve(ctx context.Context, commands io.Reader, happenings io.Wr
 }
 
 const (
-	asNode  = "RAFTZAB_HOST_TEST_NODE" // holds a server; the test binary then runs as that node
+	asNode  = "RAFTZAB_HOST_TEST_NODE" // server settings as JSON; if set, the test binary runs as that node
 	verbose = "RAFTZAB_HOST_TEST_LOG"  // if not empty, nodes print diagnostic messages
 )
 
@@ -106,23 +106,23 @@ func TestMain(m *testing.M) {
 	os.Exit(1)
 }
 
-// An ensemble is a few servers on the loopback interface, in this process or in
-// processes of their own.
+// An ensemble is a group of three servers on the loopback interface. They run in this process or in separate
+// processes.
 type ensemble struct {
 	t         testing.TB
 	net       lan.Network
 	servers   []server // indexed by NodeID
-	lives     []*instance
+	instances []*instance
 	processes bool
 	listen    wire.Listen
 }
 
-// An instance is one incarnation of a server, as its parent sees it.
+// An instance is one run of a server, from its start until it stops. It records what the server reports.
 type instance struct {
 	t        testing.TB
 	end      func()     // stops the server at once
 	pid      int        // set if the server is a separate process
-	over     chan error // receives the result of Serve
+	result   chan error // receives the result of Serve
 	commands *os.File
 	closes   *os.File // nil if the server is a separate process
 
@@ -140,7 +140,7 @@ func newEnsemble(t testing.TB, protocol string, change func(*server)) *ensemble 
 	if err != nil {
 		t.Fatal(err)
 	}
-	e := &ensemble{t: t, net: net, servers: make([]server, 4), lives: make([]*instance, 4)}
+	e := &ensemble{t: t, net: net, servers: make([]server, 4), instances: make([]*instance, 4)}
 	peers := map[protocols.NodeID]netip.AddrPort{}
 	for id := range protocols.NodeID(3) {
 		peers[id+1] = netip.AddrPortFrom(net.Address(id+1), peerPort)
@@ -157,7 +157,7 @@ func newEnsemble(t testing.TB, protocol string, change func(*server)) *ensemble 
 		}
 	}
 	t.Cleanup(func() {
-		for id := range e.lives {
+		for id := range e.instances {
 			e.kill(protocols.NodeID(id))
 		}
 		if err := net.Close(); err != nil {
@@ -175,7 +175,7 @@ func (e *ensemble) start(ids ...protocols.NodeID) {
 		e.begin(id)
 	}
 	for _, id := range ids {
-		e.await(fmt.Sprintf("node %d is ready", id), func() bool { return e.lives[id].isReady() })
+		e.await(fmt.Sprintf("node %d is ready", id), func() bool { return e.instances[id].isReady() })
 	}
 }
 
@@ -189,8 +189,8 @@ func (e *ensemble) begin(id protocols.NodeID) {
 	if err != nil {
 		e.t.Fatal(err)
 	}
-	l := &instance{t: e.t, over: make(chan error, 1), commands: commandsW}
-	e.lives[id] = l
+	l := &instance{t: e.t, result: make(chan error, 1), commands: commandsW}
+	e.instances[id] = l
 	s := &e.servers[id]
 	if e.processes {
 		text, err := json.Marshal(s)
@@ -207,30 +207,30 @@ func (e *ensemble) begin(id protocols.NodeID) {
 		commandsR.Close()
 		happeningsW.Close()
 		l.end, l.pid = func() { cmd.Process.Kill() }, cmd.Process.Pid
-		go func() { l.over <- cmd.Wait() }()
+		go func() { l.result <- cmd.Wait() }()
 	} else {
 		ctx, cancel := context.WithCancel(context.Background())
 		l.end = cancel
 		go func() {
 			err := s.serve(ctx, commandsR, happeningsW)
 			happeningsW.Close()
-			l.over <- err
+			l.result <- err
 		}()
 		l.closes = commandsR
 	}
 	e.command(id, wire.AppendFrame(nil, wire.TypeListen, wire.AppendListen, e.listen))
-	go l.follow(happeningsR)
+	go l.recordReports(happeningsR)
 }
 
 func (e *ensemble) command(id protocols.NodeID, frame []byte) {
 	e.t.Helper()
-	if _, err := e.lives[id].commands.Write(frame); err != nil {
+	if _, err := e.instances[id].commands.Write(frame); err != nil {
 		e.t.Fatal(err)
 	}
 }
 
-// follow records the frames that a node reports.
-func (l *instance) follow(f *os.File) {
+// recordReports records the frames that a node reports.
+func (l *instance) recordReports(f *os.File) {
 	defer f.Close()
 	r := wire.NewReader(f, 4096)
 	var last protocols.Time
@@ -247,7 +247,7 @@ func (l *instance) follow(f *os.File) {
 			var h wire.Happened
 			h, err = wire.ParseHappened(body)
 			if err == nil {
-				last, err = later(last, h.At)
+				last, err = checkOrder(last, h.At)
 				l.status = h.Status
 				l.events = append(l.events, h)
 			}
@@ -255,7 +255,7 @@ func (l *instance) follow(f *os.File) {
 			var s wire.Sent
 			s, err = wire.ParseSent(body)
 			if err == nil {
-				last, err = later(last, s.At)
+				last, err = checkOrder(last, s.At)
 				l.sent = append(l.sent, s)
 			}
 		case wire.TypeFailed:
@@ -270,8 +270,8 @@ func (l *instance) follow(f *os.File) {
 	}
 }
 
-// later returns an error if a node's timestamps go backwards.
-func later(last, at protocols.Time) (protocols.Time, error) {
+// checkOrder returns the newer timestamp, or an error if a node's timestamps go backwards.
+func checkOrder(last, at protocols.Time) (protocols.Time, error) {
 	if at < last {
 		return last, fmt.Errorf("%v comes after %v", time.Duration(at), time.Duration(last))
 	}
@@ -284,7 +284,7 @@ func (l *instance) isReady() bool {
 	return l.ready
 }
 
-func (l *instance) now() protocols.Status {
+func (l *instance) lastStatus() protocols.Status {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.status
@@ -307,11 +307,11 @@ func (l *instance) count(k protocols.EventKind) (n int) {
 // kill ends a node at once, and returns when it has ended.
 func (e *ensemble) kill(id protocols.NodeID) {
 	e.t.Helper()
-	l := e.lives[id]
+	l := e.instances[id]
 	if l == nil {
 		return
 	}
-	e.lives[id] = nil
+	e.instances[id] = nil
 	l.end()
 	if err := l.wait(); err != nil && !e.processes {
 		e.t.Errorf("node %d: %v", id, err)
@@ -325,7 +325,7 @@ func (e *ensemble) kill(id protocols.NodeID) {
 func (l *instance) wait() error {
 	l.t.Helper()
 	select {
-	case err := <-l.over:
+	case err := <-l.result:
 		return err
 	case <-time.After(testTimeout):
 		l.t.Fatal("a node does not end")
@@ -339,17 +339,17 @@ const testTimeout = 60 * time.Second
 func (e *ensemble) await(what string, is func() bool) {
 	e.t.Helper()
 	for begin := time.Now(); !is(); time.Sleep(2 * time.Millisecond) {
-		for id, l := range e.lives {
-			if l != nil && len(l.over) > 0 {
-				err := <-l.over
-				l.over <- err // put it back for kill
+		for id, l := range e.instances {
+			if l != nil && len(l.result) > 0 {
+				err := <-l.result
+				l.result <- err // put the result back, because the method kill waits for it
 				e.t.Fatalf("waiting until %s: node %d ends: %v", what, id, err)
 			}
 		}
 		if time.Since(begin) > testTimeout {
-			for id, l := range e.lives {
+			for id, l := range e.instances {
 				if l != nil {
-					e.t.Logf("node %d: %+v", id, l.now())
+					e.t.Logf("node %d: %+v", id, l.lastStatus())
 				}
 			}
 			e.t.Fatalf("waited in vain until %s", what)
@@ -357,22 +357,22 @@ func (e *ensemble) await(what string, is func() bool) {
 	}
 }
 
-// leader waits for an active leader.
-func (e *ensemble) leader() (leader protocols.NodeID) {
+// waitForLeader waits for an active leader.
+func (e *ensemble) waitForLeader() (waitForLeader protocols.NodeID) {
 	e.t.Helper()
 	e.await("there is a leader", func() bool {
-		leader = 0
+		waitForLeader = 0
 		best := uint64(0)
-		for id, l := range e.lives {
+		for id, l := range e.instances {
 			if l != nil {
-				if s := l.now(); s.Role == protocols.Leader && s.Active && s.Epoch >= best {
-					leader, best = protocols.NodeID(id), s.Epoch
+				if s := l.lastStatus(); s.Role == protocols.Leader && s.Active && s.Epoch >= best {
+					waitForLeader, best = protocols.NodeID(id), s.Epoch
 				}
 			}
 		}
-		return leader != 0
+		return waitForLeader != 0
 	})
-	return leader
+	return waitForLeader
 }
 
 // A session is a client that numbers its requests and has one in flight at a time.
@@ -399,8 +399,8 @@ func (s *session) close() {
 	}
 }
 
-// try sends a request to the session's current node and waits for the reply.
-func (s *session) try(r bench.Request) (bench.Reply, error) {
+// sendOnce sends a request to the session's current node and waits for the reply.
+func (s *session) sendOnce(r bench.Request) (bench.Reply, error) {
 	if s.conn == nil {
 		conn, err := s.e.net.Dial(s.at, clientPort, testTimeout)
 		if err != nil {
@@ -433,7 +433,7 @@ func (s *session) put(key uint32, value uint64) bench.Reply {
 	s.seq++
 	r := bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: s.id, Seq: s.seq}, Key: key, Value: value, Op: kv.Put, Size: 100}}
 	for begin := time.Now(); ; {
-		reply, err := s.try(r)
+		reply, err := s.sendOnce(r)
 		switch {
 		case err == nil && reply.Outcome == bench.OK:
 			return reply
@@ -453,5 +453,5 @@ func (s *session) put(key uint32, value uint64) bench.Reply {
 // get reads at the session's current node.
 func (s *session) get(key uint32, mode protocols.ReadMode) (bench.Reply, error) {
 	s.seq++
-	return s.try(bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: s.id, Seq: s.seq}, Key: key, Op: kv.Get}, Mode: mode})
+	return s.sendOnce(bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: s.id, Seq: s.seq}, Key: key, Op: kv.Get}, Mode: mode})
 }

@@ -83,12 +83,13 @@ type Message interface {
 // A Config adds to Settings the parts that cannot be passed as JSON, such as functions and pipes.
 type Config[M Message] struct {
 	Settings
-	New   func(protocols.Recovered, *rand.Rand) protocols.Replica[M]
-	Parse func([]byte) (M, error) // inverse of M's AppendBinary; the result must not share memory with the input
+	New func(protocols.Recovered, *rand.Rand) protocols.Replica[M]
+	// Parse decodes a message that AppendBinary has encoded. The result must not share memory with the input.
+	Parse func([]byte) (M, error)
 	Disk  wal.Options
 
-	// Commands and Happenings are the pipes from and to the parent process; see package wire. Either may be
-	// nil. The node stops when Commands reaches EOF.
+	// Commands is the pipe from the parent process, and Happenings is the pipe to the parent process; see
+	// package wire. Both may be nil. The node stops when Commands reaches EOF.
 	Commands   io.Reader
 	Happenings io.Writer
 
@@ -101,10 +102,10 @@ var (
 	ErrParent = errors.New("host: nobody commands any") // the command pipe is closed
 )
 
-// A host is one incarnation of a node.
+// A host runs a node from its start until it stops. Each such run is called an incarnation of the node.
 type host[M Message] struct {
 	cfg         Config[M]
-	incarnation uint64 // start time on CLOCK_MONOTONIC
+	incarnation uint64 // start time on CLOCK_MONOTONIC, which identifies this run of the node
 	localClock  skewedClock
 	store       *wal.Store
 	in          inbox[M]
@@ -117,14 +118,14 @@ type host[M Message] struct {
 	done sync.WaitGroup // counts the goroutines started by spawn
 
 	mu      sync.Mutex
-	closers map[io.Closer]bool // closed by shutdown to unblock the goroutines
+	closers map[io.Closer]bool // connections and listeners that shutdown closes to unblock the goroutines
 
 	eventLoop[M]
 }
 
-// Serve runs one incarnation of a node. When ctx is done, the node stops abruptly like a killed process, and
-// Serve returns nil. Otherwise Serve returns the error that stopped the node. A panic of the replica means a
-// violated invariant and is also returned as an error.
+// Serve starts a node and runs it until it stops. When ctx is done, the node stops abruptly like a killed
+// process, and Serve returns nil. Otherwise Serve returns the error that stopped the node. The replica panics
+// if an invariant is violated, and Serve returns that panic as an error too.
 func Serve[M Message](ctx context.Context, cfg Config[M]) (err error) {
 	if err := cfg.Validate(); err != nil {
 		return err
@@ -174,16 +175,16 @@ func (h *host[M]) boot() error {
 	}
 	h.disk.start(h)
 	h.saves = make(chan *kv.Image, 1)
-	h.spawn(h.save)
-	h.spawn(func() { h.accept(peers, func(conn *net.TCPConn, _ int) { h.servePeer(conn) }) })
-	h.spawn(func() { h.accept(clients, h.serveClient) })
+	h.spawn(h.saveSnapshots)
+	h.spawn(func() { h.acceptLoop(peers, func(conn *net.TCPConn, _ int) { h.servePeer(conn) }) })
+	h.spawn(func() { h.acceptLoop(clients, h.serveClient) })
 	for _, l := range h.links {
 		if l != nil {
 			l.connect()
 		}
 	}
 	if h.cfg.Commands != nil {
-		go h.readCommands() // not spawn: shutdown cannot interrupt a read from the pipe
+		go h.readCommands() // shutdown must not wait for this goroutine: it cannot interrupt the read
 	}
 	return nil
 }
@@ -202,13 +203,13 @@ func (h *host[M]) listenOn(at netip.AddrPort, purpose string) (*net.TCPListener,
 	if err != nil {
 		return nil, fmt.Errorf("host: node %d listens for %s: %w", h.cfg.ID, purpose, err)
 	}
-	h.track(l)
+	h.closeOnShutdown(l)
 	return l, nil
 }
 
-// accept numbers the incoming connections and calls serve for each in a new goroutine. It closes the
-// connection when serve returns.
-func (h *host[M]) accept(l *net.TCPListener, serve func(conn *net.TCPConn, number int)) {
+// acceptLoop numbers the incoming connections. For each connection it starts a goroutine, which calls serve
+// and then closes the connection.
+func (h *host[M]) acceptLoop(l *net.TCPListener, serve func(conn *net.TCPConn, number int)) {
 	for number := 1; ; number++ {
 		conn, err := l.AcceptTCP()
 		if h.ctx.Err() != nil {
@@ -222,17 +223,17 @@ func (h *host[M]) accept(l *net.TCPListener, serve func(conn *net.TCPConn, numbe
 			return
 		}
 		h.spawn(func() {
-			if h.track(conn) {
-				defer h.close(conn)
+			if h.closeOnShutdown(conn) {
+				defer h.closeNow(conn)
 				serve(conn, number)
 			}
 		})
 	}
 }
 
-// track registers c to be closed by shutdown. If shutdown has already started, track closes c and returns
-// false.
-func (h *host[M]) track(c io.Closer) bool {
+// closeOnShutdown registers c to be closed when the host shuts down. If the shutdown has already started, it
+// closes c at once and returns false.
+func (h *host[M]) closeOnShutdown(c io.Closer) bool {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.closers == nil {
@@ -243,8 +244,8 @@ func (h *host[M]) track(c io.Closer) bool {
 	return true
 }
 
-// close closes c and undoes track.
-func (h *host[M]) close(c io.Closer) {
+// closeNow closes c and removes it from h.closers.
+func (h *host[M]) closeNow(c io.Closer) {
 	c.Close()
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -280,7 +281,7 @@ func (h *host[M]) shutdown(why error) error {
 	if h.store == nil {
 		return nil
 	}
-	if err := h.store.Close(); err != nil && why == nil { // a failed store would only repeat its error
+	if err := h.store.Close(); err != nil && why == nil { // ignore this error after an earlier one, which it may only repeat
 		return fmt.Errorf("host: node %d: %w", h.cfg.ID, err)
 	}
 	return nil

@@ -22,15 +22,15 @@ import (
 	"raftzab/raft"
 )
 
-// both runs a test for each protocol.
-func both(t *testing.T, f func(t *testing.T, protocol string)) {
+// forEachProtocol runs a test for each protocol.
+func forEachProtocol(t *testing.T, f func(t *testing.T, protocol string)) {
 	for _, protocol := range []string{"raft", "zab"} {
 		t.Run(protocol, func(t *testing.T) { f(t, protocol) })
 	}
 }
 
-// same waits until local reads at every node return the wanted value and version of each key.
-func (e *ensemble) same(want map[uint32]bench.Reply) {
+// waitForValues waits until local reads at every node return the wanted value and version of each key.
+func (e *ensemble) waitForValues(want map[uint32]bench.Reply) {
 	e.t.Helper()
 	for _, id := range e.all() {
 		s := e.session(1000+uint32(id), id)
@@ -47,13 +47,14 @@ func (e *ensemble) same(want map[uint32]bench.Reply) {
 	}
 }
 
-// crashes kills and restarts every server in turn, starting with the leader. Meanwhile each session writes
-// its own key and retries. Afterwards every server must have applied each acknowledged write exactly once.
-func crashes(t *testing.T, protocol string, processes bool, rounds int) {
+// testCrashes kills and restarts every server in turn, starting with the leader. Meanwhile each session
+// writes to its own key and retries failed writes. Afterwards every server must have applied each
+// acknowledged write exactly once.
+func testCrashes(t *testing.T, protocol string, processes bool, rounds int) {
 	e := newEnsemble(t, protocol, func(s *server) { s.Mortal, s.Images, s.Trailing = true, 300, 20 })
 	e.processes = processes
 	e.start(e.all()...)
-	e.leader()
+	e.waitForLeader()
 	const sessions = 6
 	var stop atomic.Bool
 	var written [sessions]atomic.Uint64
@@ -88,7 +89,7 @@ func crashes(t *testing.T, protocol string, processes bool, rounds int) {
 	progress()
 	for range rounds {
 		for k := range protocols.NodeID(3) {
-			victim := e.leader()
+			victim := e.waitForLeader()
 			if k > 0 {
 				victim = (victim+k-1)%3 + 1
 			}
@@ -105,25 +106,25 @@ func crashes(t *testing.T, protocol string, processes bool, rounds int) {
 		n := written[i].Load()
 		want[uint32(i)] = bench.Reply{Value: n, Version: n}
 	}
-	e.same(want)
+	e.waitForValues(want)
 }
 
 func TestAcknowledgedWritesSurviveCrashes(t *testing.T) {
-	both(t, func(t *testing.T, protocol string) { crashes(t, protocol, false, 1) })
+	forEachProtocol(t, func(t *testing.T, protocol string) { testCrashes(t, protocol, false, 1) })
 }
 
 func TestAcknowledgedWritesSurviveKills(t *testing.T) {
-	both(t, func(t *testing.T, protocol string) { crashes(t, protocol, true, 1) })
+	forEachProtocol(t, func(t *testing.T, protocol string) { testCrashes(t, protocol, true, 1) })
 }
 
-// A server that lags beyond the start of the leader's log gets a snapshot over TCP, in one or many chunks. It
-// restores the snapshot and saves it to disk.
-func TestASnapshotTravelsInChunks(t *testing.T) {
-	both(t, func(t *testing.T, protocol string) {
+// A server needs entries that the leader has already compacted. It gets a snapshot over TCP, in one or many
+// chunks. The server restores the snapshot and saves it to disk.
+func TestASnapshotIsSentInChunks(t *testing.T) {
+	forEachProtocol(t, func(t *testing.T, protocol string) {
 		e := newEnsemble(t, protocol, func(s *server) { s.Images, s.Trailing, s.Chunk = 20, 2, 100 })
 		e.listen = wire.Listen{Events: protocols.Events(protocols.Restored), Sent: true}
 		e.start(1, 2)
-		leader := e.leader()
+		leader := e.waitForLeader()
 		s := e.session(1, leader)
 		want := map[uint32]bench.Reply{}
 		for i := range uint32(100) {
@@ -131,10 +132,10 @@ func TestASnapshotTravelsInChunks(t *testing.T) {
 			want[i] = bench.Reply{Value: uint64(i), Version: 1}
 		}
 		e.start(3)
-		e.await("node 3 has restored a snapshot", func() bool { return e.lives[3].count(protocols.Restored) > 0 })
-		e.same(want)
+		e.await("node 3 has restored a snapshot", func() bool { return e.instances[3].count(protocols.Restored) > 0 })
+		e.waitForValues(want)
 		chunks := 0
-		for _, l := range e.lives[1:] {
+		for _, l := range e.instances[1:] {
 			for _, sent := range l.allSent() {
 				if protocol == "raft" && sent.Kind == uint8(raft.InstallSnapshot) && sent.To == 3 {
 					chunks++
@@ -146,7 +147,7 @@ func TestASnapshotTravelsInChunks(t *testing.T) {
 		}
 		e.kill(3)
 		e.start(3) // restarts from its own snapshot
-		e.same(want)
+		e.waitForValues(want)
 	})
 }
 
@@ -160,19 +161,19 @@ func (l *instance) allSent() []wire.Sent {
 func TestAFailingFsyncStopsTheNode(t *testing.T) {
 	e := newEnsemble(t, "raft", func(s *server) { s.Mortal = true })
 	e.start(e.all()...)
-	leader := e.leader()
+	leader := e.waitForLeader()
 	s := e.session(1, leader)
 	s.put(1, 1)
 	e.command(leader, wire.AppendFrame(nil, wire.TypeDisk, wire.AppendDisk, wire.Disk{Fail: true}))
-	l := e.lives[leader]
+	l := e.instances[leader]
 	n := uint64(1)
-	for ; len(l.over) == 0 && !t.Failed(); n++ { // write until the node needs an fsync
+	for ; len(l.result) == 0 && !t.Failed(); n++ { // write until the node needs an fsync
 		s.put(1, n+1)
 	}
 	if err := l.wait(); !errors.Is(err, ErrDisk) {
 		t.Errorf("the node ends with %v", err)
 	}
-	l.over <- nil // put a result back for kill
+	l.result <- nil // the method kill waits for a result
 	e.await("the parent is told", func() bool {
 		l.mu.Lock()
 		defer l.mu.Unlock()
@@ -181,14 +182,15 @@ func TestAFailingFsyncStopsTheNode(t *testing.T) {
 	e.kill(leader)
 	e.start(leader)
 	s.put(1, n+1)
-	e.same(map[uint32]bench.Reply{1: {Value: n + 1, Version: n + 1}})
+	e.waitForValues(map[uint32]bench.Reply{1: {Value: n + 1, Version: n + 1}})
 }
 
-// A slow fsync delays the writes that wait for it. A lying fsync delays nothing.
+// A slow fsync delays the writes that wait for it. An fsync that only pretends to sync (Disk.Lie) delays
+// nothing.
 func TestFsyncsHaveTheInjectedLatency(t *testing.T) {
 	e := newEnsemble(t, "raft", nil)
 	e.start(e.all()...)
-	leader := e.leader()
+	leader := e.waitForLeader()
 	s := e.session(1, leader)
 	const slow = 40 * time.Millisecond // far less than an election timeout
 	n := uint64(0)
@@ -225,41 +227,41 @@ func TestFsyncsHaveTheInjectedLatency(t *testing.T) {
 	disks(wire.Disk{Fsync: random.Always(3600 * 1000 * ms)}, e.all()...)
 	time.AfterFunc(slow, func() { disks(wire.Disk{Back: true}, e.all()...) })
 	e.await("a stall ends with its fault", isSlow)
-	e.same(map[uint32]bench.Reply{1: {Value: n, Version: n}})
+	e.waitForValues(map[uint32]bench.Reply{1: {Value: n, Version: n}})
 }
 
 // A node stops when its command pipe closes.
 func TestANodeEndsWithItsParent(t *testing.T) {
 	e := newEnsemble(t, "zab", nil)
 	e.start(1)
-	l := e.lives[1]
+	l := e.instances[1]
 	l.commands.Close()
 	if err := l.wait(); !errors.Is(err, ErrParent) {
 		t.Errorf("the node ends with %v", err)
 	}
-	l.over <- nil
+	l.result <- nil
 }
 
 // A node also stops when it gets an invalid command.
-func TestNonsenseFromTheParentIsAnError(t *testing.T) {
+func TestAnInvalidCommandIsAnError(t *testing.T) {
 	e := newEnsemble(t, "zab", nil)
 	e.start(1)
 	e.command(1, wire.AppendFrame(nil, wire.TypeReady, nil, 0))
-	l := e.lives[1]
+	l := e.instances[1]
 	if err := l.wait(); err == nil || !strings.Contains(err.Error(), "ready is no command") {
 		t.Errorf("the node ends with %v", err)
 	}
-	l.over <- nil
+	l.result <- nil
 }
 
 // A node reports the subscribed events with timestamps on the run's clock. A leader transfers its leadership
 // to the node that the parent names.
-func TestTheParentSeesAndCommands(t *testing.T) {
+func TestANodeReportsEventsAndExecutesCommands(t *testing.T) {
 	e := newEnsemble(t, "raft", nil)
 	e.listen = wire.Listen{Events: protocols.AllEvents, Sent: true}
 	e.start(e.all()...)
-	leader := e.leader()
-	l := e.lives[leader]
+	leader := e.waitForLeader()
+	l := e.instances[leader]
 	if l.count(protocols.Elected) != 1 || l.count(protocols.Activated) != 1 {
 		t.Errorf("the leader was elected %d times and activated %d times", l.count(protocols.Elected), l.count(protocols.Activated))
 	}
@@ -267,21 +269,21 @@ func TestTheParentSeesAndCommands(t *testing.T) {
 	s.put(1, 1)
 	e.await("everybody has applied the write and says where its log ends", func() bool {
 		for _, id := range e.all() {
-			if x := e.lives[id]; x.count(protocols.Applied) < 2 || x.now().Committed != l.now().Last {
+			if x := e.instances[id]; x.count(protocols.Applied) < 2 || x.lastStatus().Committed != l.lastStatus().Last {
 				return false
 			}
 		}
 		return true
 	})
-	heir := leader%3 + 1
-	e.command(leader, wire.AppendFrame(nil, wire.TypeTransfer, wire.AppendTransfer, heir))
-	e.await("another leads", func() bool { return e.lives[heir].now().Role == protocols.Leader })
+	successor := leader%3 + 1
+	e.command(leader, wire.AppendFrame(nil, wire.TypeTransfer, wire.AppendTransfer, successor))
+	e.await("another leads", func() bool { return e.instances[successor].lastStatus().Role == protocols.Leader })
 	// A follower whose clock jumps forward times out.
-	jumper := heir%3 + 1
-	before := e.lives[jumper].count(protocols.RoundBegan)
+	jumper := successor%3 + 1
+	before := e.instances[jumper].count(protocols.RoundBegan)
 	e.command(jumper, wire.AppendFrame(nil, wire.TypeClock, wire.AppendClock, wire.Clock{Skew: 3600 * 1000 * ms}))
-	e.await("it stands", func() bool { return e.lives[jumper].count(protocols.RoundBegan) > before })
-	for id, x := range e.lives {
+	e.await("it stands", func() bool { return e.instances[jumper].count(protocols.RoundBegan) > before })
+	for id, x := range e.instances {
 		if x == nil {
 			continue
 		}
@@ -304,13 +306,13 @@ func TestTheParentSeesAndCommands(t *testing.T) {
 }
 
 // A node reports new log positions even without events, after a short delay.
-func TestTheParentLearnsOfPositionsWithoutListening(t *testing.T) {
+func TestLogPositionsAreReportedWithoutASubscription(t *testing.T) {
 	e := newEnsemble(t, "zab", nil)
 	e.start(e.all()...)
-	s := e.session(1, e.leader())
+	s := e.session(1, e.waitForLeader())
 	at := s.put(1, 1).At
 	for _, id := range e.all() {
-		e.await("the parent knows of the write", func() bool { return e.lives[id].now().Committed == at })
+		e.await("the parent knows of the write", func() bool { return e.instances[id].lastStatus().Committed == at })
 	}
 }
 
@@ -324,7 +326,7 @@ func TestAPanicOfTheReplicaIsAnError(t *testing.T) {
 	}
 }
 
-func TestSettingsThatCannotWorkAreNamed(t *testing.T) {
+func TestValidateReportsInvalidSettings(t *testing.T) {
 	good := Settings{ID: 1, Peers: map[protocols.NodeID]netip.AddrPort{1: netip.MustParseAddrPort("127.0.0.1:2888")},
 		Clients: netip.MustParseAddrPort("127.0.0.1:2181"), Dir: "x"}
 	if err := good.Validate(); err != nil {
@@ -346,7 +348,7 @@ func TestSettingsThatCannotWorkAreNamed(t *testing.T) {
 	}
 }
 
-// A learner sends nothing until it gets a message, but its streams are opened at startup anyway.
+// A learner sends no message until it receives one. It still connects to its peers at startup.
 func TestANodeDialsItsPeersAtStartup(t *testing.T) {
 	e := newEnsemble(t, "raft", func(s *server) { s.Voters = 2 })
 	port, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(e.servers[3].Peers[1]))

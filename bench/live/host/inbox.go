@@ -40,8 +40,9 @@ type request struct {
 	bench.Request
 }
 
-// take moves the waiting input to into, and reuses into's old buffers for the inbox.
-func (b *inbox[M]) take(into *batch[M]) {
+// takeBatch swaps the waiting input with the batch that the argument points to. The inbox then reuses the
+// buffers of that old batch.
+func (b *inbox[M]) takeBatch(into *batch[M]) {
 	clear(into.arrivals) // do not keep old entries reachable through the spare capacity
 	clear(into.requests)
 	into.arrivals, into.requests = into.arrivals[:0], into.requests[:0]

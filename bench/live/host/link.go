@@ -12,23 +12,25 @@ import (
 	"raftzab/protocols"
 )
 
-// A link is one node's side of its connection to a peer. It has a send queue and at most one stream, which
-// carries both directions. A node dials at startup, so that later messages need not wait for a handshake. It
-// also dials when it has a message to send and no stream.
+// A link is one node's side of its connection to a peer. It has a send queue and at most one stream. A stream
+// is a TCP connection that carries messages in both directions. A node dials at startup, so that later
+// messages need not wait for a handshake. The node also dials when it has a message to send and no stream.
 //
 // A link guarantees the following:
 //
-//  1. A stream carries messages only after Hello and Welcome, so each end knows the other's incarnation. No
-//     message passes from one incarnation's stream to another's.
+//  1. A stream carries messages only after the frames Hello and Welcome. These frames identify the
+//     incarnation of each node, which changes with every restart. No message passes from the stream of one
+//     incarnation to the stream of another.
 //  2. A broken stream is reported once, after all its messages and before any message of the next stream.
-//  3. A break discards the queue, and everything that the replica sends before it learns of the break.
+//  3. When a stream breaks, the link discards its queue. It also discards new messages until the replica has
+//     been notified of the break.
 //  4. If both nodes dial at once, the attempt of the node with the greater ID wins. Attempts are numbered, so
 //     a late Hello from a canceled attempt is ignored.
 type link[M Message] struct {
 	h    *host[M]
 	peer protocols.NodeID
 
-	pending []queuedMessage[M] // sent during the current batch; event loop only
+	pending []queuedMessage[M] // messages of the current batch; only the event loop uses this field
 
 	mu              sync.Mutex
 	queue           []queuedMessage[M]
@@ -36,9 +38,9 @@ type link[M Message] struct {
 	stream          *stream[M]
 	attempt         *dialAttempt // this node's attempt in progress, or nil
 	attempts        uint64       // number of attempts so far
-	unackedBreaks   int          // breaks in the inbox that the replica has not seen yet
-	peerIncarnation uint64       // newest known incarnation of the peer
-	staleUpTo       uint64       // the peer's attempts up to this number are accepted or canceled
+	unackedBreaks   int          // number of broken streams that the replica has not seen yet
+	peerIncarnation uint64       // start time of the peer's newest known process
+	staleUpTo       uint64       // number of the peer's last attempt that was accepted or canceled
 }
 
 // A queuedMessage is a message that waits to be sent, with its snapshot chunk if it has one.
@@ -48,8 +50,8 @@ type queuedMessage[M Message] struct {
 	size  int
 }
 
-// A dialAttempt is an attempt to connect to the peer. It has no timeout. TCP retransmits the SYN, and
-// messages wait in the queue.
+// A dialAttempt is an attempt to connect to the peer. It has no timeout. Until the peer responds, TCP
+// retransmits the SYN and messages wait in the queue.
 type dialAttempt struct {
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -59,8 +61,8 @@ type dialAttempt struct {
 }
 
 const (
-	maxQueued = 64 << 20               // bytes queued for one peer; exceeding this breaks the stream
-	busyRetry = 100 * time.Millisecond // delay before redialing if the peer sent Busy but its Hello does not arrive
+	maxQueued = 64 << 20               // most bytes queued for one peer; a longer queue breaks the stream
+	busyRetry = 100 * time.Millisecond // how long to wait for the peer's Hello after a Busy reply
 )
 
 func newLinks[M Message](h *host[M]) []*link[M] {
@@ -76,8 +78,8 @@ func newLinks[M Message](h *host[M]) []*link[M] {
 	return links
 }
 
-// send moves the pending messages to the queue. It then wakes the stream's writer, or dials if necessary.
-func (l *link[M]) send() {
+// sendPending moves the pending messages to the queue. It then wakes the stream's writer, or dials if necessary.
+func (l *link[M]) sendPending() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
@@ -129,7 +131,7 @@ func (l *link[M]) ackDisconnect() {
 
 // --- dialing
 
-// connect dials the peer in advance, unless a stream or an attempt exists.
+// connect dials the peer before there is a message to send. It does nothing if a stream or an attempt exists.
 func (l *link[M]) connect() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -166,10 +168,10 @@ func (l *link[M]) dial(c *dialAttempt) {
 		return
 	}
 	tcp := conn.(*net.TCPConn)
-	if !l.h.track(tcp) {
+	if !l.h.closeOnShutdown(tcp) {
 		return
 	}
-	defer l.h.close(tcp)
+	defer l.h.closeNow(tcp)
 	if !l.setConn(c, tcp) {
 		return
 	}
@@ -186,7 +188,7 @@ func (l *link[M]) dial(c *dialAttempt) {
 		if w, err := wire.ParseWelcome(body); err != nil {
 			l.attemptFailed(c)
 		} else if s := l.handleWelcome(c, w); s != nil {
-			s.run(r)
+			s.readLoop(r)
 		}
 	default:
 		l.attemptFailed(c)
@@ -204,8 +206,8 @@ func (l *link[M]) setConn(c *dialAttempt, conn *net.TCPConn) bool {
 	return true
 }
 
-// attemptFailed ends an attempt that the peer's kernel refused, or during which the peer died. If the queue
-// is empty, no message is lost and the replica is not notified.
+// attemptFailed ends a connection attempt after the peer has refused it or has died. If the queue is empty,
+// no message is lost, so the replica is not notified.
 func (l *link[M]) attemptFailed(c *dialAttempt) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -217,8 +219,8 @@ func (l *link[M]) attemptFailed(c *dialAttempt) {
 	}
 }
 
-// retryAfterBusy handles a Busy reply. The peer's own connection has already reached this machine, so its
-// Hello should cancel c at once. If that does not happen within busyRetry, this node dials again.
+// retryAfterBusy handles a Busy reply, which means that the peer has dialed too. The peer's Hello should
+// arrive at once and cancel the attempt c. If no Hello arrives within busyRetry, this node dials again.
 func (l *link[M]) retryAfterBusy(c *dialAttempt) {
 	select {
 	case <-time.After(busyRetry):
@@ -240,7 +242,7 @@ func (l *link[M]) handleWelcome(c *dialAttempt, w wire.Welcome) *stream[M] {
 		return nil
 	}
 	l.attempt = nil
-	if w.Life < l.peerIncarnation { // the Welcome is from an earlier incarnation
+	if w.Life < l.peerIncarnation { // the peer has restarted since it sent this Welcome
 		l.reportBreak()
 		return nil
 	}
@@ -269,20 +271,20 @@ func (h *host[M]) servePeer(conn *net.TCPConn) {
 	case busy:
 		conn.Write(wire.AppendFrame(nil, wire.TypeBusy, nil, 0))
 	case s != nil:
-		s.run(r)
+		s.readLoop(r)
 	}
 }
 
 // handleHello decides whether to accept a peer's connection. It returns the new stream, or nil. The result
-// busy is true if this node's own attempt wins. Before it accepts, handleHello closes the previous stream and
-// waits for its end.
+// busy is true if this node's own attempt wins. Before handleHello accepts a connection, it closes the
+// previous stream and waits until that stream has ended.
 func (l *link[M]) handleHello(hello wire.Hello, conn *net.TCPConn) (s *stream[M], busy bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.isStale(hello) {
 		return nil, false
 	}
-	if l.wins(hello) {
+	if l.ownAttemptWins(hello) {
 		return nil, true
 	}
 	l.cancelAttempt()
@@ -297,7 +299,7 @@ func (l *link[M]) handleHello(hello wire.Hello, conn *net.TCPConn) (s *stream[M]
 			return nil, false // the peer has dialed again meanwhile
 		}
 	}
-	if l.wins(hello) { // this node may have started a new attempt meanwhile
+	if l.ownAttemptWins(hello) { // this node may have started a new attempt meanwhile
 		return nil, true
 	}
 	l.cancelAttempt()
@@ -307,10 +309,10 @@ func (l *link[M]) handleHello(hello wire.Hello, conn *net.TCPConn) (s *stream[M]
 	return l.stream, false
 }
 
-// wins reports whether this node's attempt takes priority over the peer's Hello. The attempt must have
-// connected to the incarnation that sent the Hello, and this node must have the greater ID. The peer then
-// accepts the attempt and cancels its own.
-func (l *link[M]) wins(hello wire.Hello) bool {
+// ownAttemptWins reports whether this node's attempt takes priority over the peer's Hello. This node must
+// have the greater ID, and its attempt must have connected to the same process that sent the Hello. The peer
+// then accepts this node's attempt and cancels its own attempt.
+func (l *link[M]) ownAttemptWins(hello wire.Hello) bool {
 	return l.attempt != nil && l.attempt.conn != nil && l.h.cfg.ID > l.peer && hello.Life < uint64(l.attempt.since)
 }
 
@@ -325,8 +327,8 @@ func (l *link[M]) cancelAttempt() {
 	}
 }
 
-// isStale reports whether a Hello is from an earlier incarnation, or from an attempt that was already
-// accepted or canceled.
+// isStale reports whether a Hello is out of date. Either the peer has restarted since it sent the Hello, or
+// the attempt was already accepted or canceled.
 func (l *link[M]) isStale(hello wire.Hello) bool {
 	return hello.Life < l.peerIncarnation || hello.Life == l.peerIncarnation && hello.Call <= l.staleUpTo
 }

@@ -13,8 +13,8 @@ import (
 )
 
 // A stressNode acts as the event loop in the stress test. It sends messages at random and checks the
-// guarantees of link. An epoch is the sequence of messages that a sender sends between two breaks. Between
-// two breaks, a receiver must get a prefix of one epoch without gaps.
+// guarantees of the type link. The sender numbers its messages, and starts a new epoch whenever its stream
+// breaks. On each stream, the receiver must get the first messages of one epoch, without gaps.
 type stressNode struct {
 	*bareHost
 	rng    *rand.Rand
@@ -37,7 +37,7 @@ func (c *stressNode) restart(s *testNet, id protocols.NodeID) {
 		if peer != id {
 			c.out[peer] = note{c.epochs.Add(1), 0}
 			if p := c.in[peer]; p != nil {
-				p.open = false // a new incarnation has new streams
+				p.open = false // a restarted node has new streams
 			} else {
 				c.in[peer] = &progress{}
 			}
@@ -52,7 +52,7 @@ func (c *stressNode) sendNext(to protocols.NodeID) {
 }
 
 func (c *stressNode) checkArrivals() {
-	for _, a := range c.turn() {
+	for _, a := range c.takeArrivals() {
 		p := c.in[a.from]
 		switch {
 		case a.disconnected:
@@ -67,7 +67,7 @@ func (c *stressNode) checkArrivals() {
 			*p = progress{note{a.msg.epoch, a.msg.seq + 1}, a.msg.epoch, true}
 		}
 	}
-	c.heard = c.heard[:0]
+	c.received = c.received[:0]
 }
 
 // injectFault breaks a stream or an attempt, or restarts the node.
@@ -89,16 +89,16 @@ func (c *stressNode) injectFault(s *testNet) {
 	}
 }
 
-// Three nodes dial each other concurrently, break their streams and crash at random. The guarantees of link
-// must hold. When the faults stop, every node must reach every other node.
+// Three nodes dial each other concurrently, break their streams and crash at random. The guarantees of the
+// type link must hold. When the faults stop, every node must reach every other node.
 func TestStreamsKeepTheContractUnderStress(t *testing.T) {
 	s := newTestNet(t)
 	var epochs atomic.Uint32
-	var citizens [4]*stressNode
+	var nodes [4]*stressNode
 	var all sync.WaitGroup
 	for id := protocols.NodeID(1); id <= 3; id++ {
 		c := &stressNode{rng: rand.New(rand.NewPCG(1, uint64(id))), epochs: &epochs, out: map[protocols.NodeID]note{}, in: map[protocols.NodeID]*progress{}}
-		citizens[id] = c
+		nodes[id] = c
 		c.restart(s, id)
 		all.Go(func() {
 			for range 20_000 {
@@ -120,7 +120,7 @@ func TestStreamsKeepTheContractUnderStress(t *testing.T) {
 	}
 	all.Wait()
 	breaks, got := 0, 0
-	for _, c := range citizens[1:] {
+	for _, c := range nodes[1:] {
 		breaks, got = breaks+c.breaks, got+c.got
 	}
 	t.Logf("%d messages, %d breaks", got, breaks)
@@ -129,10 +129,10 @@ func TestStreamsKeepTheContractUnderStress(t *testing.T) {
 	}
 	for begin := time.Now(); ; {
 		heard := 0
-		for _, c := range citizens[1:] {
+		for _, c := range nodes[1:] {
 			c.checkArrivals()
 			for peer, p := range c.in {
-				if p.open && p.next.epoch == citizens[peer].out[c.cfg.ID].epoch && p.next.seq > 0 {
+				if p.open && p.next.epoch == nodes[peer].out[c.cfg.ID].epoch && p.next.seq > 0 {
 					heard++
 				}
 			}
@@ -143,7 +143,7 @@ func TestStreamsKeepTheContractUnderStress(t *testing.T) {
 		if time.Since(begin) > testTimeout {
 			t.Fatalf("%d of 6 directions work at the end", heard)
 		}
-		for _, c := range citizens[1:] {
+		for _, c := range nodes[1:] {
 			for peer := range c.in {
 				c.sendNext(peer)
 			}

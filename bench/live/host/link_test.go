@@ -12,14 +12,14 @@ import (
 	"raftzab/protocols"
 )
 
-// The node that sends first dials. The first message waits for the Welcome, and the other direction uses the
-// same connection.
+// A node dials when it has its first message to send. The message waits for the Welcome. Messages in the
+// other direction use the same connection.
 func TestAStreamBeginsWithHelloAndWelcome(t *testing.T) {
 	s := newTestNet(t)
-	port := s.port(2)
+	port := s.listenAs(2)
 	h := s.host(1)
 	h.send(2, note{1, 1})
-	p := s.called(port)
+	p := s.acceptPeer(port)
 	p.expect("hello of 1, call 1")
 	h.send(2, note{1, 2})
 	p.welcome(now(), 0)
@@ -30,21 +30,21 @@ func TestAStreamBeginsWithHelloAndWelcome(t *testing.T) {
 	p.expect("1.3")
 }
 
-// The first message uses the stream that connect has opened. If that early attempt is refused, the replica is
-// not notified, and the first message dials again.
+// The method connect opens a stream in advance, and the first message uses that stream. If the early attempt
+// is refused, the replica is not notified, and the node can dial again later.
 func TestAnEarlyDialPrecedesTheFirstMessage(t *testing.T) {
 	s := newTestNet(t)
 	h := s.host(1)
 	h.links[2].connect()
-	for begin := time.Now(); h.calling(2); time.Sleep(time.Millisecond) { // the peer is not listening yet
+	for begin := time.Now(); h.isDialing(2); time.Sleep(time.Millisecond) { // the peer is not listening yet
 		if time.Since(begin) > testTimeout {
 			t.Fatal("a call that is refused goes on")
 		}
 	}
-	port := s.port(2)
+	port := s.listenAs(2)
 	h.links[2].connect()
 	h.links[2].connect() // starts no second attempt
-	p := s.called(port)
+	p := s.acceptPeer(port)
 	p.expect("hello of 1, call 2")
 	p.welcome(now(), 0)
 	h.send(2, note{1, 1})
@@ -53,20 +53,20 @@ func TestAnEarlyDialPrecedesTheFirstMessage(t *testing.T) {
 	h.expect("2: 5.5")
 }
 
-func (b *bareHost) calling(peer protocols.NodeID) bool {
+func (b *bareHost) isDialing(peer protocols.NodeID) bool {
 	l := b.links[peer]
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.attempt != nil
 }
 
-// A message waits for an early attempt in progress, and is lost if that attempt fails.
+// A message waits while an early connection attempt is in progress. The message is lost if the attempt fails.
 func TestAFailedEarlyDialDropsTheQueue(t *testing.T) {
 	s := newTestNet(t)
-	port := s.port(2)
+	port := s.listenAs(2)
 	h := s.host(1)
 	h.links[2].connect()
-	p := s.called(port)
+	p := s.acceptPeer(port)
 	p.expect("hello of 1, call 1")
 	h.send(2, note{1, 1})
 	p.conn.Close()
@@ -77,14 +77,14 @@ func TestAFailedEarlyDialDropsTheQueue(t *testing.T) {
 // so a late Hello from that attempt is stale.
 func TestTheLowerIDCancelsItsAttempt(t *testing.T) {
 	s := newTestNet(t)
-	life := now()
-	port := s.port(3)
+	incarnation := now()
+	port := s.listenAs(3)
 	h := s.host(2)
 	h.send(3, note{1, 1})
-	out := s.called(port)
+	out := s.acceptPeer(port)
 	out.expect("hello of 2, call 1")
-	in := s.calls(2)
-	in.hello(3, life, 1)
+	in := s.dialNode(2)
+	in.hello(3, incarnation, 1)
 	in.expect("welcome, calls 1", "1.1")
 	out.expect("end")
 	in.note(2, 2)
@@ -94,44 +94,44 @@ func TestTheLowerIDCancelsItsAttempt(t *testing.T) {
 // The node with the higher ID replies Busy and continues its own attempt.
 func TestTheHigherIDRepliesBusy(t *testing.T) {
 	s := newTestNet(t)
-	life := now()
-	port := s.port(1)
+	incarnation := now()
+	port := s.listenAs(1)
 	h := s.host(2)
 	h.send(1, note{1, 1})
-	out := s.called(port)
+	out := s.acceptPeer(port)
 	out.expect("hello of 2, call 1")
-	in := s.calls(2)
-	in.hello(1, life, 1)
+	in := s.dialNode(2)
+	in.hello(1, incarnation, 1)
 	in.expect("busy", "end")
-	out.welcome(life, 1)
+	out.welcome(incarnation, 1)
 	out.expect("1.1")
 	// A late Hello from the canceled attempt has no effect.
-	late := s.calls(2)
-	late.hello(1, life, 1)
+	late := s.dialNode(2)
+	late.hello(1, incarnation, 1)
 	late.expect("end")
 	out.note(3, 3)
 	h.expect("1: 3.3")
 }
 
-// A node does not wait for an attempt that reached an earlier incarnation. It accepts the new incarnation's
-// connection and sends the queued messages there.
+// The peer restarts after the node's attempt has connected. The node then gives up its attempt, accepts the
+// restarted peer's connection, and sends the queued messages there.
 func TestTheHigherIDAcceptsANewIncarnation(t *testing.T) {
 	s := newTestNet(t)
-	port := s.port(1)
+	port := s.listenAs(1)
 	h := s.host(2)
 	h.send(1, note{1, 1})
-	out := s.called(port)
+	out := s.acceptPeer(port)
 	out.expect("hello of 2, call 1")
-	in := s.calls(2)
-	in.hello(1, now(), 1) // this incarnation started after the node's attempt had connected
+	in := s.dialNode(2)
+	in.hello(1, now(), 1) // the peer restarted after the node's attempt had connected
 	in.expect("welcome, calls 1", "1.1")
 	out.expect("end")
 }
 
-// An attempt whose TCP handshake has not completed never wins.
-func TestACallThatDoesNotGetThroughGivesWay(t *testing.T) {
+// If the node's own TCP handshake has not completed, the node accepts the peer's connection instead.
+func TestAnUnconnectedAttemptIsCanceledByAHello(t *testing.T) {
 	s := newTestNet(t)
-	life := now()
+	incarnation := now()
 	h := s.host(2)
 	l := h.links[1]
 	l.mu.Lock() // simulate a lost SYN: an attempt without a connection
@@ -140,8 +140,8 @@ func TestACallThatDoesNotGetThroughGivesWay(t *testing.T) {
 	l.attempts = 1
 	l.mu.Unlock()
 	h.send(1, note{1, 1})
-	in := s.calls(2)
-	in.hello(1, life, 1)
+	in := s.dialNode(2)
+	in.hello(1, incarnation, 1)
 	in.expect("welcome, calls 1", "1.1")
 	if ctx.Err() == nil {
 		t.Error("the call goes on")
@@ -149,32 +149,32 @@ func TestACallThatDoesNotGetThroughGivesWay(t *testing.T) {
 }
 
 // A node dials again if the peer replied Busy but never connects.
-func TestAfterBusyWeCallAgain(t *testing.T) {
+func TestANodeRedialsAfterBusy(t *testing.T) {
 	s := newTestNet(t)
-	port := s.port(3)
+	port := s.listenAs(3)
 	h := s.host(2)
 	h.send(3, note{1, 1})
-	out := s.called(port)
+	out := s.acceptPeer(port)
 	out.expect("hello of 2, call 1")
 	out.send(wire.AppendFrame(nil, wire.TypeBusy, nil, 0))
 	out.expect("end")
-	again := s.called(port)
+	again := s.acceptPeer(port)
 	again.expect("hello of 2, call 2")
 	again.welcome(now(), 0)
 	again.expect("1.1")
 }
 
-// A Hello from a new incarnation breaks the existing stream, and its messages arrive after the break.
-// Messages sent before the event loop saw the break are dropped.
+// A Hello from a restarted peer breaks the existing stream. The peer's new messages are delivered after the
+// break. The node's own messages are dropped until the event loop has seen the break.
 func TestAHelloBreaksTheOldStreamFirst(t *testing.T) {
 	s := newTestNet(t)
 	h := s.host(2)
-	old := s.calls(2)
+	old := s.dialNode(2)
 	old.hello(1, now(), 1)
 	old.expect("welcome, calls 0")
 	old.note(1, 1)
 	h.expect("1: 1.1")
-	next := s.calls(2)
+	next := s.dialNode(2)
 	next.hello(1, now(), 1)
 	next.expect("welcome, calls 0")
 	old.expect("end")
@@ -184,31 +184,31 @@ func TestAHelloBreaksTheOldStreamFirst(t *testing.T) {
 	h.expect("1 broke", "1: 2.2", "1: 2.3")
 	h.send(1, note{8, 8})
 	next.expect("8.8")
-	// Another Hello from the old incarnation is ignored.
-	ghost := s.calls(2)
-	ghost.hello(1, 1, 9)
-	ghost.expect("end")
+	// A Hello from before the peer's restart is ignored.
+	stale := s.dialNode(2)
+	stale.hello(1, 1, 9)
+	stale.expect("end")
 	next.note(2, 4)
 	h.expect("1: 2.4")
 }
 
-// The same incarnation may dial again with a greater number. This means that its end of the stream has
-// broken.
+// A peer may dial again without a restart, with a greater attempt number. The new attempt shows that the peer
+// has lost the old stream.
 func TestTheSameIncarnationMayDialAgain(t *testing.T) {
 	s := newTestNet(t)
-	life := now()
+	incarnation := now()
 	h := s.host(2)
-	first := s.calls(2)
-	first.hello(3, life, 4)
+	first := s.dialNode(2)
+	first.hello(3, incarnation, 4)
 	first.expect("welcome, calls 0")
-	void := s.calls(2)
-	void.hello(3, life, 4)
-	void.expect("end")
-	void = s.calls(2)
-	void.hello(3, life, 3)
-	void.expect("end")
-	second := s.calls(2)
-	second.hello(3, life, 5)
+	stale := s.dialNode(2)
+	stale.hello(3, incarnation, 4)
+	stale.expect("end")
+	stale = s.dialNode(2)
+	stale.hello(3, incarnation, 3)
+	stale.expect("end")
+	second := s.dialNode(2)
+	second.hello(3, incarnation, 5)
 	second.expect("welcome, calls 0")
 	first.expect("end")
 	second.note(1, 1)
@@ -219,7 +219,7 @@ func TestTheSameIncarnationMayDialAgain(t *testing.T) {
 func TestABreakIsReportedOnceAfterAllMessages(t *testing.T) {
 	s := newTestNet(t)
 	h := s.host(2)
-	p := s.calls(2)
+	p := s.dialNode(2)
 	p.hello(3, now(), 1)
 	p.expect("welcome, calls 0")
 	var want []string
@@ -233,9 +233,9 @@ func TestABreakIsReportedOnceAfterAllMessages(t *testing.T) {
 	h.expect(append(want, "3 broke")...)
 	select {
 	case <-h.links[3].h.in.ready:
-		h.turn()
-		if len(h.heard) > 0 {
-			t.Errorf("and then %q", h.heard)
+		h.takeArrivals()
+		if len(h.received) > 0 {
+			t.Errorf("and then %q", h.received)
 		}
 	case <-time.After(20 * time.Millisecond):
 	}
@@ -243,26 +243,26 @@ func TestABreakIsReportedOnceAfterAllMessages(t *testing.T) {
 
 // If the peer's process is dead, the connection is refused. The queue is dropped and the replica is notified.
 // The next message dials again.
-func TestARefusedCallIsABreak(t *testing.T) {
+func TestARefusedConnectionIsReportedAsABreak(t *testing.T) {
 	s := newTestNet(t)
 	h := s.host(2)
 	h.send(3, note{1, 1}, note{1, 2})
 	h.expect("3 broke")
-	port := s.port(3)
+	port := s.listenAs(3)
 	h.send(3, note{2, 1})
-	p := s.called(port)
+	p := s.acceptPeer(port)
 	p.expect("hello of 2, call 2")
 	p.welcome(now(), 0)
 	p.expect("2.1")
 }
 
 // A peer that dies during the handshake is treated like a peer that refuses.
-func TestACallThatIsBrokenOffIsABreak(t *testing.T) {
+func TestAFailedHandshakeIsReportedAsABreak(t *testing.T) {
 	s := newTestNet(t)
-	port := s.port(3)
+	port := s.listenAs(3)
 	h := s.host(2)
 	h.send(3, note{1, 1})
-	p := s.called(port)
+	p := s.acceptPeer(port)
 	p.expect("hello of 2, call 1")
 	p.conn.Close()
 	h.expect("3 broke")
@@ -273,7 +273,7 @@ func TestMessagesAreLostUntilABreakIsAcknowledged(t *testing.T) {
 	s := newTestNet(t)
 	h := s.host(2)
 	l := h.links[3]
-	p := s.calls(2)
+	p := s.dialNode(2)
 	p.hello(3, now(), 1)
 	p.expect("welcome, calls 0")
 	p.conn.Close()
@@ -283,7 +283,7 @@ func TestMessagesAreLostUntilABreakIsAcknowledged(t *testing.T) {
 		l.mu.Unlock()
 	}
 	h.send(3, note{1, 1})
-	next := s.calls(2)
+	next := s.dialNode(2)
 	next.hello(3, now(), 1)
 	next.expect("welcome, calls 0")
 	h.send(3, note{1, 2})
@@ -293,25 +293,25 @@ func TestMessagesAreLostUntilABreakIsAcknowledged(t *testing.T) {
 	next.expect("2.1")
 }
 
-// An overfull queue causes a break, whether the peer does not read or an attempt is still in progress. The
-// attempt continues.
+// A queue that grows too long is reported as a broken stream. This happens both on an open stream and during
+// a connection attempt. The connection attempt is not canceled.
 func TestAQueueThatIsTooLongBreaksTheStream(t *testing.T) {
 	s := newTestNet(t)
 	h := s.host(2)
 	l := h.links[3]
-	p := s.calls(2)
+	p := s.dialNode(2)
 	p.hello(3, now(), 1)
 	p.expect("welcome, calls 0")
 	l.pending = append(l.pending, queuedMessage[note]{size: maxQueued + 1})
-	l.send()
+	l.sendPending()
 	h.expect("3 broke")
 	p.conn.Close()
-	port := s.port(3)
+	port := s.listenAs(3)
 	h.send(3, note{1, 1})
-	out := s.called(port)
+	out := s.acceptPeer(port)
 	out.expect("hello of 2, call 1")
 	l.pending = append(l.pending, queuedMessage[note]{size: maxQueued})
-	l.send()
+	l.sendPending()
 	h.expect("3 broke")
 	h.send(3, note{2, 1})
 	out.welcome(now(), 0)
@@ -319,7 +319,7 @@ func TestAQueueThatIsTooLongBreaksTheStream(t *testing.T) {
 }
 
 // An unknown peer or an unexpected frame closes only that connection.
-func TestNonsenseEndsTheConnection(t *testing.T) {
+func TestInvalidPeerInputClosesTheConnection(t *testing.T) {
 	s := newTestNet(t)
 	h := s.host(2)
 	for name, frame := range map[string][]byte{
@@ -330,7 +330,7 @@ func TestNonsenseEndsTheConnection(t *testing.T) {
 		"no frame":               {255, 255, 255, 255, 255, 255, 255},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := s.calls(2)
+			p := s.dialNode(2)
 			p.send(frame)
 			p.expect("end")
 		})
@@ -342,7 +342,7 @@ func TestNonsenseEndsTheConnection(t *testing.T) {
 		"bytes for chunk": {0, 0, 0, 13, byte(wire.TypeMessageChunk), 0, 0, 0, 8, 1, 2, 3, 4, 5, 6, 7, 8, 9},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := s.calls(2)
+			p := s.dialNode(2)
 			p.hello(3, now(), 1)
 			p.expect("welcome, calls 0")
 			good, _ := wire.AppendMessage(nil, note{1, 1}.AppendBinary, nil)

@@ -13,10 +13,11 @@ import (
 	"raftzab/protocols"
 )
 
-// An eventLoop holds the host's state that only the goroutine that calls the node may use.
+// An eventLoop holds the part of a host's state that belongs to the event loop. No other goroutine may use
+// it.
 type eventLoop[M Message] struct {
 	node      *node.Node[M]
-	at        int64 // CLOCK_MONOTONIC at the start of the batch; the timestamp of all its events
+	at        int64 // time on CLOCK_MONOTONIC at which the batch started; all its events get this timestamp
 	out       protocols.Output[M]
 	batch     batch[M]
 	local     []M // messages from the node to itself
@@ -34,7 +35,7 @@ type eventLoop[M Message] struct {
 	dirtyClients []*client // clients with new replies since the last flush
 
 	listen   wire.Listen
-	sent     []wire.Sent      // messages since the last flush, if the parent has subscribed to them
+	sent     []wire.Sent      // messages sent since the last flush; empty unless listen.Sent is set
 	reported protocols.Status // last status reported to the parent
 	reportBy int64            // CLOCK_MONOTONIC deadline for reporting a changed status, or 0
 }
@@ -43,11 +44,11 @@ type eventLoop[M Message] struct {
 // reported at once.
 const statusLag = int64(5 * time.Millisecond)
 
-// An alarm that is more than stallThreshold late shows that the process was stalled. The loop then sleeps for
-// catchUp, so that the streams can read the messages that arrived meanwhile.
+// If the alarm fires more than stallThreshold late, the process was stalled. The event loop then sleeps for
+// catchUpSleep, so that the streams can read the messages that arrived during the stall.
 const (
 	stallThreshold = int64(10 * time.Millisecond)
-	catchUp        = 2 * time.Millisecond
+	catchUpSleep   = 2 * time.Millisecond
 )
 
 // runLoop is the event loop. It waits for input and handles one batch per iteration.
@@ -71,13 +72,13 @@ func (h *host[M]) runLoop() error {
 			h.alarmAt = 0
 		}
 		if due != 0 && clock.Monotonic() > due+stallThreshold {
-			time.Sleep(catchUp) // otherwise the node would time out although messages are waiting
+			time.Sleep(catchUpSleep) // otherwise the node would time out although messages are waiting
 		}
 		if h.ctx.Err() != nil { // select may have chosen another ready case
 			return nil
 		}
-		runtime.Gosched() // let the readers add their input, so that a larger batch shares messages and an fsync
-		h.in.take(&h.batch)
+		runtime.Gosched() // let the readers add more input, because large batches need fewer messages and fsyncs
+		h.in.takeBatch(&h.batch)
 		if h.batch.err != nil {
 			return h.batch.err
 		}
@@ -94,7 +95,7 @@ func (h *host[M]) runLoop() error {
 func (h *host[M]) handleBatch() {
 	b := &h.batch
 	for _, c := range b.commands {
-		h.command(c)
+		h.handleCommand(c)
 	}
 	now := h.localClock.read(h.at)
 	if b.persisted > 0 {
@@ -141,7 +142,7 @@ func (h *host[M]) submit(now protocols.Time, rs []request) {
 		case r.ended:
 			flush()
 			h.endSession(r.client)
-		case h.admit(r, flush):
+		case h.admitRequest(r, flush):
 			rest = append(rest, r.Request)
 		}
 	}
@@ -149,8 +150,8 @@ func (h *host[M]) submit(now protocols.Time, rs []request) {
 	h.submitBuf = rest
 }
 
-// handleOutput processes the output of the last call to the node. It delivers the node's messages to itself
-// before any other input. Messages to peers wait for flush.
+// handleOutput processes the output of the last call to the node. Messages that the node sends to itself are
+// delivered before any other input. Messages to peers are queued until the next flush.
 func (h *host[M]) handleOutput() {
 	for i := 0; ; i++ {
 		for k := range h.out.Messages {
@@ -188,7 +189,7 @@ func (h *host[M]) queueMessage(m *protocols.Envelope[M]) {
 		p.size += len(content)
 	}
 	if h.listen.Sent && h.reporter != nil {
-		h.sent = append(h.sent, wire.Sent{At: h.stamp(), To: m.To, Kind: m.Msg.Kind(), Size: uint64(p.size)})
+		h.sent = append(h.sent, wire.Sent{At: h.batchTimestamp(), To: m.To, Kind: m.Msg.Kind(), Size: uint64(p.size)})
 	}
 	l.pending = append(l.pending, p)
 }
@@ -197,34 +198,34 @@ func (h *host[M]) queueMessage(m *protocols.Envelope[M]) {
 func (h *host[M]) flush() error {
 	for _, l := range h.links {
 		if l != nil && len(l.pending) > 0 {
-			l.send()
+			l.sendPending()
 		}
 	}
 	if ws := h.out.Writes; len(ws) > 0 {
 		h.lastSnapshot = ws[len(ws)-1].Snapshot
-		h.disk.write(ws)
+		h.disk.queueWrites(ws)
 	}
-	h.reply()
+	h.queueReplies()
 	if h.node.Save != nil && !h.saving {
 		h.saving = true
 		h.saves <- h.node.Save // does not block: no other snapshot is being saved
 		h.node.Save = nil
 	}
-	h.report()
-	for _, x := range h.sent { // after report, so that the parent knows the sender's new status when it counts a message
+	h.reportStatus()
+	for _, x := range h.sent { // send the status first, because the parent needs it to count these messages
 		h.reporter.sent(x)
 	}
 	h.sent = h.sent[:0]
 	h.out.Reset()
-	return h.arm()
+	return h.setAlarm()
 }
 
-// arm makes the alarm fire no later than the next deadline. It keeps an earlier setting, because an early
-// wake-up is cheaper than resetting the alarm for every batch.
-func (h *host[M]) arm() error {
+// setAlarm makes the alarm fire no later than the next deadline. If the alarm is already set to an earlier
+// time, setAlarm leaves it unchanged. An early wake-up is cheaper than resetting the alarm for every batch.
+func (h *host[M]) setAlarm() error {
 	var due int64
 	if h.wake != 0 {
-		due = h.localClock.when(h.wake)
+		due = h.localClock.toMonotonic(h.wake)
 	}
 	if h.reportBy != 0 && (due == 0 || h.reportBy < due) {
 		due = h.reportBy
@@ -236,8 +237,8 @@ func (h *host[M]) arm() error {
 	return h.alarm.Set(time.Duration(due - clock.Monotonic()))
 }
 
-// save makes snapshots durable in the background, one at a time.
-func (h *host[M]) save() {
+// saveSnapshots makes snapshots durable in the background, one at a time.
+func (h *host[M]) saveSnapshots() {
 	for {
 		select {
 		case <-h.ctx.Done():
@@ -252,8 +253,8 @@ func (h *host[M]) save() {
 	}
 }
 
-// command executes a command from the parent process.
-func (h *host[M]) command(c any) {
+// handleCommand executes a command from the parent process.
+func (h *host[M]) handleCommand(c any) {
 	switch c := c.(type) {
 	case wire.Listen:
 		h.listen = c
@@ -268,7 +269,7 @@ func (h *host[M]) command(c any) {
 		if c.Back {
 			c.Skew, c.Drift = 0, 0
 		}
-		h.localClock.set(h.at, c.Skew, c.Drift)
+		h.localClock.applyFault(h.at, c.Skew, c.Drift)
 	case protocols.NodeID:
 		if h.node.Status().Role == protocols.Leader {
 			h.node.Transfer(h.localClock.read(h.at), c, &h.out)
@@ -277,8 +278,8 @@ func (h *host[M]) command(c any) {
 	}
 }
 
-// report sends the batch's events and the new status to the parent process.
-func (h *host[M]) report() {
+// reportStatus sends the batch's events and the new status to the parent process.
+func (h *host[M]) reportStatus() {
 	if h.reporter == nil {
 		return
 	}
@@ -287,12 +288,12 @@ func (h *host[M]) report() {
 	same.Last, same.Committed = h.reported.Last, h.reported.Committed
 	switch {
 	case len(h.out.Events) > 0 || same != h.reported || h.reportBy != 0 && h.at >= h.reportBy:
-		h.reporter.happened(wire.Happened{At: h.stamp(), Status: s, Events: h.out.Events})
+		h.reporter.happened(wire.Happened{At: h.batchTimestamp(), Status: s, Events: h.out.Events})
 		h.reported, h.reportBy = s, 0
 	case s != h.reported && h.reportBy == 0:
 		h.reportBy = h.at + statusLag
 	}
 }
 
-// stamp returns the start time of the current batch on the run's clock.
-func (h *host[M]) stamp() protocols.Time { return protocols.Time(h.at - h.cfg.Start) }
+// batchTimestamp returns the start time of the current batch on the run's clock.
+func (h *host[M]) batchTimestamp() protocols.Time { return protocols.Time(h.at - h.cfg.Start) }

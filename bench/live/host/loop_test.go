@@ -17,20 +17,21 @@ import (
 	"raftzab/protocols"
 )
 
-// A scriptedReplica reports the calls that it gets, and runs the test's functions in them.
+// A scriptedReplica reports each call that it gets. During the call it runs a function that the test
+// supplies.
 type scriptedReplica struct {
-	told chan string
-	does func(call string, now protocols.Time, out *protocols.Output[note])
-	wake protocols.Time // deadline that every call returns
+	calls  chan string
+	onCall func(call string, now protocols.Time, out *protocols.Output[note])
+	wake   protocols.Time // deadline that every call returns
 }
 
 func (s *scriptedReplica) call(now protocols.Time, out *protocols.Output[note], format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	if s.does != nil {
-		s.does(text, now, out)
+	if s.onCall != nil {
+		s.onCall(text, now, out)
 	}
 	out.Wake = s.wake
-	s.told <- text
+	s.calls <- text
 }
 
 func (s *scriptedReplica) Wake(now protocols.Time, out *protocols.Output[note]) {
@@ -71,7 +72,7 @@ type scriptedNode struct {
 func newScriptedNode(t *testing.T, s *scriptedReplica) *scriptedNode {
 	t.Helper()
 	x := &scriptedNode{scriptedReplica: s, testNet: newTestNet(t), t: t}
-	s.told = make(chan string, 1000)
+	s.calls = make(chan string, 1000)
 	x.clients = netip.AddrPortFrom(x.peers[2].Addr(), clientPort)
 	r, w := io.Pipe()
 	x.commands = w
@@ -96,7 +97,7 @@ func (x *scriptedNode) expect(want ...string) {
 	x.t.Helper()
 	for i, w := range want {
 		select {
-		case got := <-x.told:
+		case got := <-x.calls:
 			if got != w {
 				x.t.Fatalf("call %d is %q, want %q", i, got, want)
 			}
@@ -106,8 +107,8 @@ func (x *scriptedNode) expect(want ...string) {
 	}
 }
 
-// peer connects to the node as fake node 3.
-func (x *scriptedNode) peer() *fakePeer {
+// connectPeer connects to the node as fake node 3.
+func (x *scriptedNode) connectPeer() *fakePeer {
 	x.t.Helper()
 	var p *fakePeer
 	for begin := time.Now(); p == nil; time.Sleep(time.Millisecond) { // until the port is open
@@ -123,8 +124,8 @@ func (x *scriptedNode) peer() *fakePeer {
 }
 
 // A node's message to itself is delivered right after the call, before any other input.
-func TestMessagesToOneselfComeBackFirst(t *testing.T) {
-	x := newScriptedNode(t, &scriptedReplica{does: func(call string, _ protocols.Time, out *protocols.Output[note]) {
+func TestLocalMessagesAreDeliveredFirst(t *testing.T) {
+	x := newScriptedNode(t, &scriptedReplica{onCall: func(call string, _ protocols.Time, out *protocols.Output[note]) {
 		if strings.HasSuffix(call, "from 3") {
 			out.Send(2, note{9, 1})
 			out.Send(3, note{9, 2})
@@ -132,7 +133,7 @@ func TestMessagesToOneselfComeBackFirst(t *testing.T) {
 			out.Send(2, note{9, 3})
 		}
 	}})
-	p := x.peer()
+	p := x.connectPeer()
 	a, _ := wire.AppendMessage(nil, note{1, 1}.AppendBinary, nil)
 	a, _ = wire.AppendMessage(a, note{1, 2}.AppendBinary, nil)
 	p.send(a)
@@ -144,15 +145,15 @@ func TestMessagesToOneselfComeBackFirst(t *testing.T) {
 
 // All input that arrives while the event loop is busy forms one batch. All writes of the batch go into one
 // Propose.
-func TestWhatGathersIsOneBatch(t *testing.T) {
+func TestWaitingInputFormsOneBatch(t *testing.T) {
 	busy, free := make(chan bool), make(chan bool)
-	x := newScriptedNode(t, &scriptedReplica{does: func(call string, _ protocols.Time, out *protocols.Output[note]) {
+	x := newScriptedNode(t, &scriptedReplica{onCall: func(call string, _ protocols.Time, out *protocols.Output[note]) {
 		if call == "receive 1.1 from 3" {
 			busy <- true
 			<-free
 		}
 	}})
-	p := x.peer()
+	p := x.connectPeer()
 	p.note(1, 1)
 	<-busy
 	var clients []*clientConn
@@ -163,7 +164,7 @@ func TestWhatGathersIsOneBatch(t *testing.T) {
 		}
 		defer conn.Close()
 		c := &clientConn{t, conn, wire.NewReader(conn, 64)}
-		c.sends(write(session, 1, 1, 1), write(session, 2, 1, 1), write(session, 3, 1, 1))
+		c.send(write(session, 1, 1, 1), write(session, 2, 1, 1), write(session, 3, 1, 1))
 		clients = append(clients, c)
 	}
 	time.Sleep(50 * time.Millisecond) // if this is too short, the test sees several batches
@@ -172,7 +173,7 @@ func TestWhatGathersIsOneBatch(t *testing.T) {
 	batches := 0
 	for n := 0; n < 60; batches++ {
 		var more int
-		if _, err := fmt.Sscanf(<-x.told, "propose %d", &more); err != nil {
+		if _, err := fmt.Sscanf(<-x.calls, "propose %d", &more); err != nil {
 			t.Fatal(err)
 		}
 		n += more
@@ -182,7 +183,7 @@ func TestWhatGathersIsOneBatch(t *testing.T) {
 	}
 	for _, c := range clients {
 		for seq := uint32(1); seq <= 3; seq++ {
-			if r := c.gets(); r.ID.Seq != seq || r.Outcome != bench.Refused {
+			if r := c.readReply(); r.ID.Seq != seq || r.Outcome != bench.Refused {
 				t.Errorf("%+v, want the refusal of %d", r, seq)
 			}
 		}
@@ -190,9 +191,9 @@ func TestWhatGathersIsOneBatch(t *testing.T) {
 }
 
 // The writes of one batch share an fsync, which is reported once.
-func TestWritesOfATurnShareAnFsync(t *testing.T) {
+func TestWritesOfABatchShareAnFsync(t *testing.T) {
 	seq := uint64(0)
-	x := newScriptedNode(t, &scriptedReplica{does: func(call string, _ protocols.Time, out *protocols.Output[note]) {
+	x := newScriptedNode(t, &scriptedReplica{onCall: func(call string, _ protocols.Time, out *protocols.Output[note]) {
 		if strings.HasPrefix(call, "receive") {
 			for range 5 {
 				seq++
@@ -200,7 +201,7 @@ func TestWritesOfATurnShareAnFsync(t *testing.T) {
 			}
 		}
 	}})
-	p := x.peer()
+	p := x.connectPeer()
 	p.note(1, 1)
 	x.expect("receive 1.1 from 3", "persisted 5")
 	p.note(1, 2)
@@ -209,22 +210,22 @@ func TestWritesOfATurnShareAnFsync(t *testing.T) {
 
 // The replica is notified of a saved snapshot, unless a newer snapshot was installed meanwhile.
 func TestTheLogIsCompactedOnceASnapshotIsDurable(t *testing.T) {
-	x := newScriptedNode(t, &scriptedReplica{does: func(call string, _ protocols.Time, out *protocols.Output[note]) {
+	x := newScriptedNode(t, &scriptedReplica{onCall: func(call string, _ protocols.Time, out *protocols.Output[note]) {
 		if call == "receive 1.1 from 3" {
 			out.Committed = append(out.Committed, protocols.Entry{ID: protocols.EntryID{Epoch: 1, Index: 1}})
 		}
 	}})
-	p := x.peer()
+	p := x.connectPeer()
 	p.note(1, 1)
 	x.expect("receive 1.1 from 3", "compact 1.1")
 }
 
-// The alarm is reset when a deadline moves earlier, also through a change of the clock. An early alarm is
-// harmless.
-func TestTheAlarmRingsWhenItIsNeeded(t *testing.T) {
+// The alarm is reset when a deadline moves earlier, even if a clock jump has moved the deadline. An early
+// alarm is harmless.
+func TestTheAlarmFollowsTheDeadline(t *testing.T) {
 	const hour = 3600 * 1000 * ms
 	s := &scriptedReplica{}
-	s.does = func(call string, now protocols.Time, _ *protocols.Output[note]) {
+	s.onCall = func(call string, now protocols.Time, _ *protocols.Output[note]) {
 		switch {
 		case call == "receive 1.1 from 3":
 			s.wake = now + 20*ms
@@ -236,7 +237,7 @@ func TestTheAlarmRingsWhenItIsNeeded(t *testing.T) {
 		}
 	}
 	x := newScriptedNode(t, s)
-	p := x.peer()
+	p := x.connectPeer()
 	p.note(1, 1)
 	x.expect("receive 1.1 from 3", "wake")
 	if _, err := x.commands.Write(wire.AppendFrame(nil, wire.TypeClock, wire.AppendClock, wire.Clock{Skew: hour - 50*ms})); err != nil {

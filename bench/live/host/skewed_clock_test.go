@@ -32,7 +32,7 @@ func TestASkewedClockNeverGoesBack(t *testing.T) {
 				if rng.IntN(3) == 0 {
 					drift = 0
 				}
-				k.set(at, skew, drift)
+				k.applyFault(at, skew, drift)
 				if k.read(at) != now+skew {
 					t.Fatalf("told to jump by %d, it jumps from %d to %d", skew, now, k.read(at))
 				}
@@ -40,7 +40,7 @@ func TestASkewedClockNeverGoesBack(t *testing.T) {
 			}
 			// An alarm for a local time fires at that time, up to rounding.
 			goal := own + protocols.Time(rng.Int64N(1<<34))
-			if got := k.read(k.when(goal)); got > goal+1000 || got < goal-1000 {
+			if got := k.read(k.toMonotonic(goal)); got > goal+1000 || got < goal-1000 {
 				t.Fatalf("when it should be %d it is %d", goal, got)
 			}
 		}
@@ -52,14 +52,14 @@ func TestASkewedClockNeverGoesBack(t *testing.T) {
 func TestASkewedClockThatIsSetBackStandsStill(t *testing.T) {
 	var k skewedClock
 	k.start(1000)
-	k.set(1100, -50, 0)
+	k.applyFault(1100, -50, 0)
 	shown := k.read(1100)
 	for at, want := range map[int64]protocols.Time{1100: shown, 1150: shown, 1160: shown + 10} {
 		if got := k.read(at); got != want {
 			t.Errorf("at %d it shows %d, want %d", at, got, want)
 		}
 	}
-	if due, later := k.when(shown), k.when(shown+10); due != 1100 || later != 1160 {
+	if due, later := k.toMonotonic(shown), k.toMonotonic(shown+10); due != 1100 || later != 1160 {
 		t.Errorf("alarms ring at %d and %d, want 1100 and 1160", due, later)
 	}
 }

@@ -14,8 +14,8 @@ const (
 	drainWithin  = 1 * time.Second // time left for reading after a write has failed
 )
 
-// A stream is a connection to a peer after the handshake. Its reader runs until the connection ends. The
-// reader then reports the break and stops the writer.
+// A stream is a connection to a peer after the handshake. One goroutine reads and another writes. When the
+// connection ends, the reader reports the break and stops the writer.
 type stream[M Message] struct {
 	l     *link[M]
 	conn  *net.TCPConn
@@ -37,13 +37,13 @@ func (s *stream[M]) wake() {
 	}
 }
 
-// run reads until the stream breaks. Messages that arrive together enter the inbox together.
-func (s *stream[M]) run(r *wire.Reader) {
+// readLoop reads until the stream breaks. Messages that arrive together enter the inbox together.
+func (s *stream[M]) readLoop(r *wire.Reader) {
 	l, h := s.l, s.l.h
-	h.spawn(s.write)
+	h.spawn(s.writeLoop)
 	var got []arrival[M]
 	for {
-		m, err := s.read(r)
+		m, err := s.readMessage(r)
 		if err != nil {
 			if h.ctx.Err() == nil {
 				h.log("node %d: the stream with node %d breaks: %v", h.cfg.ID, l.peer, err)
@@ -66,9 +66,9 @@ func (s *stream[M]) run(r *wire.Reader) {
 	close(s.done)
 }
 
-// read returns the next message. If the message carries a snapshot chunk, read first passes the chunk to the
-// store.
-func (s *stream[M]) read(r *wire.Reader) (m M, err error) {
+// readMessage returns the next message. If the message carries a snapshot chunk, readMessage first passes the
+// chunk to the store.
+func (s *stream[M]) readMessage(r *wire.Reader) (m M, err error) {
 	t, body, err := r.Next()
 	if err != nil {
 		return m, err
@@ -97,9 +97,9 @@ func (s *stream[M]) read(r *wire.Reader) (m M, err error) {
 	return m, nil
 }
 
-// write sends queued messages until the stream breaks. It encodes them here to relieve the event loop. This
-// is safe because the data that a message refers to never changes.
-func (s *stream[M]) write() {
+// writeLoop sends queued messages until the stream breaks. It also encodes the messages, which saves time in
+// the event loop. Encoding in this goroutine is safe, because the data of a message never changes.
+func (s *stream[M]) writeLoop() {
 	var b []byte
 	var taken []queuedMessage[M]
 	for {
@@ -114,7 +114,7 @@ func (s *stream[M]) write() {
 		}
 		for {
 			clear(taken)
-			taken = s.take(taken)
+			taken = s.takeQueue(taken)
 			if len(taken) == 0 {
 				break
 			}
@@ -125,7 +125,7 @@ func (s *stream[M]) write() {
 				}
 				b = b[:0]
 			}
-			s.l.written(taken)
+			s.l.markWritten(taken)
 		}
 		if len(b) > 0 && !s.flush(b) {
 			return
@@ -134,9 +134,9 @@ func (s *stream[M]) write() {
 	}
 }
 
-// take returns the link's queue and replaces it with empty. It returns no messages if s is no longer the
-// link's stream. The queue is empty while a break is unacknowledged.
-func (s *stream[M]) take(empty []queuedMessage[M]) []queuedMessage[M] {
+// takeQueue returns the link's queued messages, and reuses its argument as the new queue. It returns no
+// messages if s is no longer the link's stream, or if the replica has not yet seen a break.
+func (s *stream[M]) takeQueue(empty []queuedMessage[M]) []queuedMessage[M] {
 	l := s.l
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -172,8 +172,9 @@ func (s *stream[M]) flush(b []byte) bool {
 	return true
 }
 
-// written subtracts messages that have been written to the socket from the queue's size.
-func (l *link[M]) written(ps []queuedMessage[M]) {
+// markWritten records that the messages ps have been written to the socket. It subtracts their size from
+// l.bytes.
+func (l *link[M]) markWritten(ps []queuedMessage[M]) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for i := range ps {

@@ -58,11 +58,12 @@ func newTestNet(t *testing.T) *testNet {
 	return s
 }
 
-// A bareHost is a host without a node. heard lists its arrivals, such as "2: 1.7" and "2 broke".
+// A bareHost is a host without a node. The field received lists its messages and broken streams, such as "2:
+// 1.7" and "2 broke".
 type bareHost struct {
 	*host[note]
-	t     *testing.T
-	heard []string
+	t        *testing.T
+	received []string
 }
 
 func (s *testNet) host(id protocols.NodeID) *bareHost {
@@ -76,7 +77,7 @@ func (s *testNet) host(id protocols.NodeID) *bareHost {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	h.spawn(func() { h.accept(l, func(conn *net.TCPConn, _ int) { h.servePeer(conn) }) })
+	h.spawn(func() { h.acceptLoop(l, func(conn *net.TCPConn, _ int) { h.servePeer(conn) }) })
 	s.t.Cleanup(func() { h.shutdown(nil) })
 	return &bareHost{host: h, t: s.t}
 }
@@ -86,21 +87,21 @@ func (b *bareHost) send(to protocols.NodeID, ns ...note) {
 	for _, n := range ns {
 		l.pending = append(l.pending, queuedMessage[note]{msg: n, size: n.Size()})
 	}
-	l.send()
+	l.sendPending()
 }
 
-// turn takes the arrivals from the inbox and returns them.
-func (b *bareHost) turn() []arrival[note] {
-	b.in.take(&b.batch)
+// takeArrivals takes the arrivals from the inbox and returns them.
+func (b *bareHost) takeArrivals() []arrival[note] {
+	b.in.takeBatch(&b.batch)
 	if b.batch.err != nil {
 		b.t.Errorf("node %d: %v", b.cfg.ID, b.batch.err)
 	}
 	for _, a := range b.batch.arrivals {
 		if a.disconnected {
 			b.links[a.from].ackDisconnect()
-			b.heard = append(b.heard, fmt.Sprintf("%d broke", a.from))
+			b.received = append(b.received, fmt.Sprintf("%d broke", a.from))
 		} else {
-			b.heard = append(b.heard, fmt.Sprintf("%d: %v", a.from, a.msg))
+			b.received = append(b.received, fmt.Sprintf("%d: %v", a.from, a.msg))
 		}
 	}
 	return b.batch.arrivals
@@ -109,18 +110,18 @@ func (b *bareHost) turn() []arrival[note] {
 // expect waits until exactly the wanted arrivals have been received.
 func (b *bareHost) expect(want ...string) {
 	b.t.Helper()
-	for begin := time.Now(); len(b.heard) < len(want); {
+	for begin := time.Now(); len(b.received) < len(want); {
 		select {
 		case <-b.in.ready:
-			b.turn()
+			b.takeArrivals()
 		case <-time.After(testTimeout - time.Since(begin)):
-			b.t.Fatalf("node %d has heard %q only, want %q", b.cfg.ID, b.heard, want)
+			b.t.Fatalf("node %d has heard %q only, want %q", b.cfg.ID, b.received, want)
 		}
 	}
-	if !slices.Equal(b.heard, want) {
-		b.t.Fatalf("node %d has heard %q, want %q", b.cfg.ID, b.heard, want)
+	if !slices.Equal(b.received, want) {
+		b.t.Fatalf("node %d has heard %q, want %q", b.cfg.ID, b.received, want)
 	}
-	b.heard = b.heard[:0]
+	b.received = b.received[:0]
 }
 
 // A fakePeer is a peer that the test drives frame by frame.
@@ -130,8 +131,8 @@ type fakePeer struct {
 	r    *wire.Reader
 }
 
-// calls opens a connection to a node.
-func (s *testNet) calls(to protocols.NodeID) *fakePeer {
+// dialNode opens a connection to a node.
+func (s *testNet) dialNode(to protocols.NodeID) *fakePeer {
 	s.t.Helper()
 	conn, err := net.DialTimeout("tcp", s.peers[to].String(), testTimeout)
 	if err != nil {
@@ -146,8 +147,8 @@ func (s *testNet) newPeer(conn net.Conn) *fakePeer {
 	return &fakePeer{s.t, conn, wire.NewReader(conn, 64)}
 }
 
-// port returns the listener of a fake peer.
-func (s *testNet) port(id protocols.NodeID) *net.TCPListener {
+// listenAs opens the listener of the fake peer with the given ID.
+func (s *testNet) listenAs(id protocols.NodeID) *net.TCPListener {
 	s.t.Helper()
 	l, err := net.ListenTCP("tcp", net.TCPAddrFromAddrPort(s.peers[id]))
 	if err != nil {
@@ -158,7 +159,7 @@ func (s *testNet) port(id protocols.NodeID) *net.TCPListener {
 	return l
 }
 
-func (s *testNet) called(l *net.TCPListener) *fakePeer {
+func (s *testNet) acceptPeer(l *net.TCPListener) *fakePeer {
 	s.t.Helper()
 	conn, err := l.Accept()
 	if err != nil {
@@ -174,14 +175,14 @@ func (p *fakePeer) send(frame []byte) {
 	}
 }
 
-func (p *fakePeer) hello(from protocols.NodeID, life, call uint64) {
+func (p *fakePeer) hello(from protocols.NodeID, incarnation, call uint64) {
 	p.t.Helper()
-	p.send(wire.AppendFrame(nil, wire.TypeHello, wire.AppendHello, wire.Hello{From: from, Life: life, Call: call}))
+	p.send(wire.AppendFrame(nil, wire.TypeHello, wire.AppendHello, wire.Hello{From: from, Life: incarnation, Call: call}))
 }
 
-func (p *fakePeer) welcome(life, calls uint64) {
+func (p *fakePeer) welcome(incarnation, calls uint64) {
 	p.t.Helper()
-	p.send(wire.AppendFrame(nil, wire.TypeWelcome, wire.AppendWelcome, wire.Welcome{Life: life, Calls: calls}))
+	p.send(wire.AppendFrame(nil, wire.TypeWelcome, wire.AppendWelcome, wire.Welcome{Life: incarnation, Calls: calls}))
 }
 
 func (p *fakePeer) note(epoch, seq uint32) {

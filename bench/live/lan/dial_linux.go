@@ -15,7 +15,7 @@ import (
 // number of attempts can be in progress at once.
 func (m *machine) dial(to netip.AddrPort, timeout time.Duration) (net.Conn, error) {
 	var fd int
-	err := m.thread.try(func() (err error) {
+	err := m.thread.runWithError(func() (err error) {
 		fd, err = unix.Socket(unix.AF_INET, unix.SOCK_STREAM|unix.SOCK_CLOEXEC|unix.SOCK_NONBLOCK, 0)
 		return err
 	})

@@ -13,7 +13,7 @@ import (
 	"raftzab/bench/live/clock"
 )
 
-// Facts checks which features for live runs this machine has. It takes about 200 ms.
+// Facts checks whether this machine has the features that live runs use. It takes about 200 ms.
 func Facts() []Fact {
 	return []Fact{kernelFact(), switchFact(), tunFact(), userNamespaceFact(), congestionFact(), backoffFact(), realtimeFact(), timerFact(), quotaFact()}
 }
@@ -94,7 +94,7 @@ func realtimeFact() Fact {
 	return f
 }
 
-// timerFact measures the accuracy of timers with timerSamples waits of timerWait each.
+// To measure the accuracy of timers, timerFact waits timerSamples times. Each wait lasts timerWait.
 const (
 	timerSamples = 50
 	timerWait    = 2 * time.Millisecond

@@ -32,7 +32,7 @@ type (
 	NodeID = protocols.NodeID
 )
 
-// Clients is the ID of the machine of all clients that have no site of their own.
+// Clients is the ID of the default client machine. All clients run there unless they belong to another site.
 const Clients = protocols.None
 
 // Most is the maximum number of nodes in a network.
@@ -43,9 +43,9 @@ type Network interface {
 	// Address returns the IP address of a machine. All machines can use the same port numbers.
 	Address(id NodeID) netip.Addr
 
-	// Start calls cmd.Start on the given machine. The process gets its own process group, so an interrupt
-	// from the terminal does not reach it. It is killed when this process ends in any way, including kill -9.
-	// Close also kills it, and so does a PowerOn that replaces its machine.
+	// Start calls cmd.Start on the given machine. The new process gets its own process group, so an interrupt
+	// from the terminal does not reach it. The new process is killed when the calling process ends in any
+	// way, including kill -9. It is also killed by Close, and when PowerOn replaces its machine.
 	Start(id NodeID, cmd *exec.Cmd) error
 
 	// Dial connects from the clients' machine to a node. Network faults affect the connection.
@@ -55,12 +55,12 @@ type Network interface {
 	// connection.
 	Inside(id NodeID, port int, timeout time.Duration) (net.Conn, error)
 
-	// PowerOff immediately drops all packets from and to a machine. The caller then kills the machine's
-	// processes. In this order, other machines cannot see the connections close.
+	// PowerOff immediately drops all packets from and to a machine. The caller kills the machine's processes
+	// afterwards, so other machines cannot see the connections close.
 	PowerOff(id NodeID) error
 
-	// PowerOn replaces a machine that is off with a new one. The new machine has the same address, but none
-	// of the old kernel state, such as sockets or retransmissions.
+	// PowerOn replaces a powered-off machine with a new machine. The new machine has the same address, but
+	// none of the old kernel state, such as sockets or retransmissions.
 	PowerOn(id NodeID) error
 
 	// Inject applies a link fault: Partition, Isolate, Cut, Heal or Link. The fault is in effect when Inject
@@ -100,12 +100,13 @@ func DialerOf(n Network, session uint32) Dialer {
 
 // A Config describes a LAN.
 type Config struct {
-	// Network gives the number of nodes and the quality of each direction of each link. Its Channel and
-	// retransmission timeouts apply only to simulations. A LAN uses the kernel's TCP instead.
+	// Network gives the number of nodes and the quality of each direction of each link. A LAN ignores
+	// Network.Channel and the retransmission timeouts, because it uses the kernel's TCP.
 	Network network.Config
 
-	// Seed seeds the random decisions of each link, as for trial 0. The sequence of decisions is
-	// reproducible, but real timing determines which packet gets which decision.
+	// Seed is the seed for the random decisions of each link, such as packet loss. The links use the random
+	// streams of trial 0. The sequence of decisions is reproducible, but real timing determines which packet
+	// gets which decision.
 	Seed uint64
 
 	// Queue is how many bytes may wait on a link with limited bandwidth. Further packets are dropped. Zero

@@ -13,9 +13,9 @@ import (
 	"raftzab/bench/network"
 )
 
-// Node i has the address 10.77.0.i, and the clients have 10.77.1.1. Further client sites are numbered after
-// the nodes. All runs use the same addresses, because the addresses are invisible outside the run's
-// namespaces.
+// Node i has the address 10.77.0.i, and the default client machine has 10.77.1.1. The machines of other
+// client sites get the addresses after the last node. All runs use the same addresses, because the addresses
+// are invisible outside the run's namespaces.
 var (
 	clientsAddress = [4]byte{10, 77, 1, 1}
 	unusedAddress  = [4]byte{10, 77, 255, 254}
@@ -68,8 +68,8 @@ func New(cfg Config) (Network, error) {
 
 func (l *lan) Address(id NodeID) netip.Addr { return netip.AddrFrom4(addressOf(id)) }
 
-// machine returns the machine that is currently plugged into port id.
-func (l *lan) machine(id NodeID) (*machine, error) {
+// lookupMachine returns the machine that is currently plugged into port id.
+func (l *lan) lookupMachine(id NodeID) (*machine, error) {
 	if int(id) >= l.sw.links.machines {
 		return nil, fmt.Errorf("lan: there is no node %d", id)
 	}
@@ -83,7 +83,7 @@ func (l *lan) machine(id NodeID) (*machine, error) {
 }
 
 func (l *lan) Start(id NodeID, cmd *exec.Cmd) error {
-	m, err := l.machine(id)
+	m, err := l.lookupMachine(id)
 	if err != nil {
 		return err
 	}
@@ -104,7 +104,7 @@ func (l *lan) dialerOf(session uint32) Dialer {
 	return l
 }
 
-// A siteMachine is the machine of a further site of clients.
+// A siteMachine is the machine of a client site other than the default site.
 type siteMachine struct {
 	lan *lan
 	id  NodeID
@@ -119,11 +119,11 @@ func (l *lan) Inside(id NodeID, port int, timeout time.Duration) (net.Conn, erro
 }
 
 func (l *lan) dial(from, to NodeID, port int, timeout time.Duration) (net.Conn, error) {
-	m, err := l.machine(from)
+	m, err := l.lookupMachine(from)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := l.machine(to); err != nil {
+	if _, err := l.lookupMachine(to); err != nil {
 		return nil, err
 	}
 	return m.dial(netip.AddrPortFrom(l.Address(to), uint16(port)), timeout)
@@ -132,7 +132,7 @@ func (l *lan) dial(from, to NodeID, port int, timeout time.Duration) (net.Conn, 
 func (l *lan) PowerOff(id NodeID) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	m, err := l.machine(id)
+	m, err := l.lookupMachine(id)
 	if err != nil {
 		return err
 	}
@@ -146,7 +146,7 @@ func (l *lan) PowerOn(id NodeID) error {
 	if l.closed {
 		return errEnded
 	}
-	m, err := l.machine(id)
+	m, err := l.lookupMachine(id)
 	if err == nil && !m.off.Load() {
 		return fmt.Errorf("lan: the machine of node %d is on", id)
 	}
@@ -189,26 +189,26 @@ func (l *lan) Inject(f fault.Fault) error {
 	return l.sw.links.inject(f)
 }
 
-func (l *lan) Supports(k fault.Kind) bool { return linkFault(k) || k == fault.PowerOff }
+func (l *lan) Supports(k fault.Kind) bool { return isLinkFault(k) || k == fault.PowerOff }
 
 func (l *lan) Lateness() Lateness { return l.sw.late.lateness() }
 func (l *lan) Reset()             { l.sw.late.reset() }
 
 // Counts returns the packet counters of one direction of a link.
-func (l *lan) Counts(from, to NodeID) Counts { return l.sw.links.link(from, to).counts() }
+func (l *lan) Counts(from, to NodeID) Counts { return l.sw.links.link(from, to).loadCounts() }
 
 func (l *lan) Observed() (lines []string) {
 	var all Counts
 	for _, link := range l.sw.links.all {
-		all.plus(link.counts())
+		all.plus(link.loadCounts())
 	}
 	var dropped int64
 	for id := range l.sw.ports {
-		if m, err := l.machine(NodeID(id)); err == nil {
+		if m, err := l.lookupMachine(NodeID(id)); err == nil {
 			if id == int(Clients) {
-				lines = describe(m.applied)
+				lines = describeSettings(m.applied)
 			}
-			dropped += m.dropped()
+			dropped += m.droppedPackets()
 		}
 	}
 	if err := l.sw.realtime.Load(); err != nil && *err != nil {

@@ -19,13 +19,13 @@ import (
 	"raftzab/bench/random"
 )
 
-// lanOf returns a LAN. It skips the test if this machine cannot create one.
-func lanOf(t *testing.T, nodes int, q network.Quality) *lan {
+// newTestLAN returns a LAN. It skips the test if this machine cannot create one.
+func newTestLAN(t *testing.T, nodes int, q network.Quality) *lan {
 	t.Helper()
-	return lanAs(t, Config{Network: network.Config{Nodes: nodes, Default: q}, Seed: 1})
+	return newTestLANWithConfig(t, Config{Network: network.Config{Nodes: nodes, Default: q}, Seed: 1})
 }
 
-func lanAs(t *testing.T, cfg Config) *lan {
+func newTestLANWithConfig(t *testing.T, cfg Config) *lan {
 	t.Helper()
 	if err := tryNamespace(); err != nil {
 		t.Skipf("no LAN can be made in this process: %v (with Reexec: %v)", err, Possible())
@@ -42,15 +42,15 @@ func lanAs(t *testing.T, cfg Config) *lan {
 	return n.(*lan)
 }
 
-// udp returns a socket on a machine.
-func (l *lan) udp(t *testing.T, id NodeID, port int) *net.UDPConn {
+// listenUDP returns a socket on a machine.
+func (l *lan) listenUDP(t *testing.T, id NodeID, port int) *net.UDPConn {
 	t.Helper()
-	m, err := l.machine(id)
+	m, err := l.lookupMachine(id)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var c *net.UDPConn
-	if err := m.thread.try(func() (err error) {
+	if err := m.thread.runWithError(func() (err error) {
 		c, err = net.ListenUDP("udp4", net.UDPAddrFromAddrPort(netip.AddrPortFrom(l.Address(id), uint16(port))))
 		return err
 	}); err != nil {
@@ -65,7 +65,7 @@ func (l *lan) udp(t *testing.T, id NodeID, port int) *net.UDPConn {
 func (l *lan) sendNumbers(t *testing.T, count int) (got []int) {
 	t.Helper()
 	const port = 9000
-	in, out := l.udp(t, 2, port), l.udp(t, 1, port)
+	in, out := l.listenUDP(t, 2, port), l.listenUDP(t, 1, port)
 	defer in.Close()
 	defer out.Close()
 	to := netip.AddrPortFrom(l.Address(2), port)
@@ -83,7 +83,7 @@ func (l *lan) sendNumbers(t *testing.T, count int) (got []int) {
 	return got
 }
 
-// receive reads numbers until all that were sent have arrived, or are lost.
+// receive reads numbered datagrams until every sent datagram has either arrived or been lost.
 func (l *lan) receive(t *testing.T, in *net.UDPConn, got []int, begun Counts, sent int64) []int {
 	t.Helper()
 	b := make([]byte, 8)
@@ -110,8 +110,8 @@ func (l *lan) receive(t *testing.T, in *net.UDPConn, got []int, begun Counts, se
 	}
 }
 
-func TestMachinesTalkOverTheNetworkAndToThemselves(t *testing.T) {
-	l := lanOf(t, 3, network.Quality{})
+func TestDialAndInsideReachEveryMachine(t *testing.T) {
+	l := newTestLAN(t, 3, network.Quality{})
 	for id := NodeID(1); id <= 3; id++ {
 		start(t, l, id, "echo", "0.0.0.0:2181") // the same port everywhere
 		for _, dial := range []dialer{l.Dial, l.Inside} {
@@ -119,7 +119,7 @@ func TestMachinesTalkOverTheNetworkAndToThemselves(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			echoes(t, c)
+			checkEcho(t, c)
 			if want := netip.AddrPortFrom(l.Address(id), 2181).String(); c.RemoteAddr().String() != want {
 				t.Errorf("the other end is %v, want %v", c.RemoteAddr(), want)
 			}
@@ -140,13 +140,13 @@ func TestMachinesTalkOverTheNetworkAndToThemselves(t *testing.T) {
 }
 
 func TestEveryMachineIsSetUpAlike(t *testing.T) {
-	l := lanOf(t, 2, network.Quality{})
+	l := newTestLAN(t, 2, network.Quality{})
 	for id := Clients; id <= 2; id++ {
-		m, err := l.machine(id)
+		m, err := l.lookupMachine(id)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if err := m.thread.do(func() {
+		if err := m.thread.runFunc(func() {
 			i, err := net.InterfaceByName(device)
 			if err != nil {
 				t.Error(err)
@@ -175,22 +175,22 @@ func TestEveryMachineIsSetUpAlike(t *testing.T) {
 }
 
 // The sender waits for the reader, so socket overflows do not count as loss.
-func TestLossOnTheWireIsWithinTheBoundsOfItsChance(t *testing.T) {
+func TestMeasuredLossMatchesItsProbability(t *testing.T) {
 	for _, loss := range []float64{0.01, 0.1} {
 		const n = 20_000
-		l := lanOf(t, 2, network.Quality{Loss: loss})
+		l := newTestLAN(t, 2, network.Quality{Loss: loss})
 		got := l.sendNumbers(t, n)
 		lost := int64(n - len(got))
-		if c := l.Counts(1, 2); c.Lost != lost || c.Sent != n || !within(lost, n, loss) {
+		if c := l.Counts(1, 2); c.Lost != lost || c.Sent != n || !isPlausible(lost, n, loss) {
 			t.Errorf("loss of %v: %d of %d are missing; the switch says %+v", loss, lost, n, c)
 		}
 		l.Close()
 	}
 }
 
-func TestDatagramsOnTheWireAreDoubledAndOvertaken(t *testing.T) {
+func TestDatagramsAreDuplicatedAndReordered(t *testing.T) {
 	const n = 20_000
-	l := lanOf(t, 2, network.Quality{Delay: random.Distribution{Shape: random.Uniform, A: ms / 20, B: ms / 10}, Duplicate: 0.05, Reorder: 0.02})
+	l := newTestLAN(t, 2, network.Quality{Delay: random.Distribution{Shape: random.Uniform, A: ms / 20, B: ms / 10}, Duplicate: 0.05, Reorder: 0.02})
 	got := l.sendNumbers(t, n)
 	seen := make([]int, n)
 	twice, overtaken, most := int64(0), 0, -1
@@ -205,16 +205,16 @@ func TestDatagramsOnTheWireAreDoubledAndOvertaken(t *testing.T) {
 		most = max(most, i)
 	}
 	c := l.Counts(1, 2)
-	if len(got) != n+int(twice) || c.Duplicated != twice || !within(twice, n, 0.05) {
+	if len(got) != n+int(twice) || c.Duplicated != twice || !isPlausible(twice, n, 0.05) {
 		t.Errorf("%d came of %d, %d of them twice; the switch says %+v", len(got), n, twice, c)
 	}
-	if !within(c.HeldBack, n+twice, 0.02) || overtaken == 0 {
+	if !isPlausible(c.HeldBack, n+twice, 0.02) || overtaken == 0 {
 		t.Errorf("%d came late; the switch says %+v", overtaken, c)
 	}
 }
 
 func TestDatagramsOnTheWireStayInOrderWithoutReordering(t *testing.T) {
-	l := lanOf(t, 2, network.Quality{Delay: random.Distribution{Shape: random.Uniform, B: ms}})
+	l := newTestLAN(t, 2, network.Quality{Delay: random.Distribution{Shape: random.Uniform, B: ms}})
 	got := l.sendNumbers(t, 5000)
 	for i, n := range got {
 		if n != i {
@@ -224,36 +224,36 @@ func TestDatagramsOnTheWireStayInOrderWithoutReordering(t *testing.T) {
 	if len(got) != 5000 || l.Lateness().Count < 5000 {
 		t.Errorf("%d of 5000 came; %v", len(got), l.Lateness())
 	}
-	until(t, func() bool { // all buffers are free again, except those of the three readers
+	waitUntil(t, func() bool { // all buffers are free again, except those of the three readers
 		l.sw.mu.Lock()
 		defer l.sw.mu.Unlock()
-		return (len(l.sw.inflight.free)+3)%slab == 0
+		return (len(l.sw.inflight.free)+3)%slabSize == 0
 	})
 }
 
-func TestACutIsOneWayAndLetsArriveWhatIsInFlight(t *testing.T) {
-	l := lanOf(t, 3, network.Quality{Delay: random.Always(300 * ms)})
-	one, two := l.udp(t, 1, 9000), l.udp(t, 2, 9000)
+func TestACutIsOneWayAndKeepsPacketsInFlight(t *testing.T) {
+	l := newTestLAN(t, 3, network.Quality{Delay: random.Always(300 * ms)})
+	one, two := l.listenUDP(t, 1, 9000), l.listenUDP(t, 2, 9000)
 	at := func(id NodeID) netip.AddrPort { return netip.AddrPortFrom(l.Address(id), 9000) }
 	one.WriteToUDPAddrPort([]byte("before"), at(2))
-	until(t, func() bool { return l.Counts(1, 2).Sent == 1 })
+	waitUntil(t, func() bool { return l.Counts(1, 2).Sent == 1 })
 	if err := l.Inject(fault.Fault{Kind: fault.Cut, From: ids{1}, To: ids{2}}); err != nil {
 		t.Fatal(err)
 	}
 	one.WriteToUDPAddrPort([]byte("into it"), at(2))
 	two.WriteToUDPAddrPort([]byte("back"), at(1))
-	until(t, func() bool { return l.Counts(1, 2).Sent == 2 })
-	if got := hear(t, two); got != "before" {
+	waitUntil(t, func() bool { return l.Counts(1, 2).Sent == 2 })
+	if got := readDatagram(t, two); got != "before" {
 		t.Errorf("machine 2 hears %q", got)
 	}
 	if err := l.Inject(fault.Fault{Kind: fault.Heal}); err != nil {
 		t.Fatal(err)
 	}
 	one.WriteToUDPAddrPort([]byte("after"), at(2))
-	if got := hear(t, two); got != "after" {
+	if got := readDatagram(t, two); got != "after" {
 		t.Errorf("machine 2 hears %q", got)
 	}
-	if got := hear(t, one); got != "back" {
+	if got := readDatagram(t, one); got != "back" {
 		t.Errorf("machine 1 hears %q", got)
 	}
 	if c := l.Counts(1, 2); c.Cut != 1 {
@@ -261,7 +261,7 @@ func TestACutIsOneWayAndLetsArriveWhatIsInFlight(t *testing.T) {
 	}
 }
 
-func hear(t *testing.T, c *net.UDPConn) string {
+func readDatagram(t *testing.T, c *net.UDPConn) string {
 	t.Helper()
 	b := make([]byte, 100)
 	c.SetReadDeadline(time.Now().Add(testTimeout))
@@ -276,17 +276,17 @@ func hear(t *testing.T, c *net.UDPConn) string {
 // connection attempt after 7 s.
 func TestConnectionsOutlastALongCut(t *testing.T) {
 	t.Parallel()
-	n := lanOf(t, 2, network.Quality{})
+	n := newTestLAN(t, 2, network.Quality{})
 	const port = 21821
 	to := net.TCPAddrFromAddrPort(netip.AddrPortFrom(n.Address(2), port))
 	start(t, n, 2, "echo", to.String())
-	m, err := n.machine(1)
+	m, err := n.lookupMachine(1)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var old, young *net.TCPConn
 	dial := func(c **net.TCPConn) error {
-		return m.thread.try(func() (err error) { *c, err = net.DialTCP("tcp4", nil, to); return err })
+		return m.thread.runWithError(func() (err error) { *c, err = net.DialTCP("tcp4", nil, to); return err })
 	}
 	if err := dial(&old); err != nil {
 		t.Fatal(err)
@@ -318,8 +318,8 @@ func TestConnectionsOutlastALongCut(t *testing.T) {
 
 // A partition separates nodes, which TCP notices only through timeouts. Clients still reach
 // both sides.
-func TestAPartitionPartsNodesAndNotClients(t *testing.T) {
-	l := lanOf(t, 3, network.Quality{})
+func TestAPartitionSeparatesNodesButNotClients(t *testing.T) {
+	l := newTestLAN(t, 3, network.Quality{})
 	for id := NodeID(1); id <= 3; id++ {
 		start(t, l, id, "echo", "0.0.0.0:2181")
 	}
@@ -348,13 +348,13 @@ func TestAPartitionPartsNodesAndNotClients(t *testing.T) {
 	if c, err := l.dial(1, 3, 2181, testTimeout); err != nil {
 		t.Errorf("after the heal: %v", err)
 	} else {
-		echoes(t, c)
+		checkEcho(t, c)
 		c.Close()
 	}
 }
 
 func TestALinkFaultTakesEffectOnTheWire(t *testing.T) {
-	l := lanOf(t, 2, network.Quality{})
+	l := newTestLAN(t, 2, network.Quality{})
 	f := fault.Fault{Kind: fault.Link, From: ids{1}, To: ids{2}, Loss: 1}
 	if err := l.Inject(f); err != nil {
 		t.Fatal(err)
@@ -372,16 +372,16 @@ func TestALinkFaultTakesEffectOnTheWire(t *testing.T) {
 }
 
 func TestALANSupportsFaultsOfLinksAndPower(t *testing.T) {
-	l := lanOf(t, 1, network.Quality{})
+	l := newTestLAN(t, 1, network.Quality{})
 	for k := range fault.Kinds {
-		if want := linkFault(k) || k == fault.PowerOff; l.Supports(k) != want {
+		if want := isLinkFault(k) || k == fault.PowerOff; l.Supports(k) != want {
 			t.Errorf("%v: %t", k, !want)
 		}
 	}
 }
 
 func TestObservedReportsSettingsAndCounts(t *testing.T) {
-	l := lanOf(t, 2, network.Quality{Delay: random.Always(ms / 10)})
+	l := newTestLAN(t, 2, network.Quality{Delay: random.Always(ms / 10)})
 	l.sendNumbers(t, 100)
 	text := strings.Join(l.Observed(), "\n")
 	for _, want := range []string{"tcp_congestion_control=reno", "100 packets were delayed", "of 100 packets 100 were delivered"} {
@@ -423,7 +423,7 @@ func TestForwardingAllocatesNothing(t *testing.T) {
 		if n := testing.AllocsPerRun(10, round); n > 0.5 {
 			t.Errorf("%+v: %v allocations in 200 packets", q, n)
 		}
-		if c := s.links.link(1, 2).counts(); c.Delivered != c.Sent-c.Lost+c.Duplicated || c.Delivered == 0 {
+		if c := s.links.link(1, 2).loadCounts(); c.Delivered != c.Sent-c.Lost+c.Duplicated || c.Delivered == 0 {
 			t.Errorf("%+v", c)
 		}
 	}

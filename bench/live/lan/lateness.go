@@ -7,16 +7,17 @@ import (
 	"time"
 )
 
-// A Lateness describes how long after their scheduled time the switch released delayed packets. Packets
-// without a delay are not counted. P50 and P99 are the upper bounds of their buckets, so the true values are
-// up to a quarter lower.
+// A Lateness describes how late the switch delivered packets, compared with their scheduled times. Packets
+// without a delay are not counted. P50 and P99 are the upper bounds of histogram buckets, so the true values
+// can be up to 25 % lower.
 type Lateness struct {
 	Count         int64
 	P50, P99, Max time.Duration
 	Histogram     []Bucket // in ascending order, without empty buckets
 }
 
-// A Bucket counts the packets that were less than Below late and belong to no earlier bucket.
+// A Bucket is one bar of a histogram. It counts the packets whose lateness is less than Below, except those
+// in earlier buckets.
 type Bucket struct {
 	Below time.Duration
 	Count int64
@@ -30,8 +31,8 @@ func (l Lateness) String() string {
 	return fmt.Sprintf("%d packets were delayed; release was late by up to %v in half of them, %v in 99 %%, %v at most", l.Count, l.P50, l.P99, l.Max)
 }
 
-// The histogram has four buckets per octave, from 1 us to more than an hour. The first bucket holds all
-// smaller values.
+// The histogram has four buckets per octave (factor of two), from 1 us to more than an hour. The first bucket
+// holds all smaller values.
 const (
 	octaves = 32
 	buckets = 4 * octaves
@@ -43,9 +44,9 @@ type latenessCounter struct {
 	max    atomic.Int64
 }
 
-// bucket returns the bucket index for a lateness in nanoseconds. The unit is 1024 ns, so the computation
-// needs no division.
-func bucket(late int64) int {
+// bucketIndex returns the index of the bucket for a lateness in nanoseconds. Buckets are measured in units of
+// 1024 ns, so the computation needs no division.
+func bucketIndex(late int64) int {
 	units := uint64(max(late, 0)) >> 10
 	if units < 4 {
 		return int(units)
@@ -54,8 +55,8 @@ func bucket(late int64) int {
 	return min(4*(octave+1)+int(units>>octave)-4, buckets-1)
 }
 
-// below returns the upper bound of a bucket.
-func below(i int) time.Duration {
+// bucketBound returns the upper bound of a bucket.
+func bucketBound(i int) time.Duration {
 	if i < 4 {
 		return time.Duration(i+1) << 10
 	}
@@ -63,7 +64,7 @@ func below(i int) time.Duration {
 }
 
 func (t *latenessCounter) add(late int64) {
-	t.counts[bucket(late)].Add(1)
+	t.counts[bucketIndex(late)].Add(1)
 	if late > t.max.Load() {
 		t.max.Store(late)
 	}
@@ -81,7 +82,7 @@ func (t *latenessCounter) lateness() Lateness {
 	for i := range t.counts {
 		if n := t.counts[i].Load(); n > 0 {
 			l.Count += n
-			l.Histogram = append(l.Histogram, Bucket{below(i), n})
+			l.Histogram = append(l.Histogram, Bucket{bucketBound(i), n})
 		}
 	}
 	l.Max = time.Duration(t.max.Load())

@@ -7,20 +7,20 @@ import (
 
 func TestEachLatenessIsInTheBucketThatBoundsIt(t *testing.T) {
 	for late := int64(0); late < int64(time.Hour); late += 1 + late/97 {
-		i := bucket(late)
-		if i > 0 && late < int64(below(i-1)) || late >= int64(below(i)) {
-			t.Fatalf("%v is in the bucket from %v to %v", time.Duration(late), below(i-1), below(i))
+		i := bucketIndex(late)
+		if i > 0 && late < int64(bucketBound(i-1)) || late >= int64(bucketBound(i)) {
+			t.Fatalf("%v is in the bucket from %v to %v", time.Duration(late), bucketBound(i-1), bucketBound(i))
 		}
-		if i >= 4 && below(i)-below(i-1) > below(i)/4 {
-			t.Fatalf("the bucket below %v begins at %v", below(i), below(i-1))
+		if i >= 4 && bucketBound(i)-bucketBound(i-1) > bucketBound(i)/4 {
+			t.Fatalf("the bucket below %v begins at %v", bucketBound(i), bucketBound(i-1))
 		}
 	}
-	if bucket(-1) != 0 || bucket(1<<62) != buckets-1 {
-		t.Errorf("out of bounds: %d, %d", bucket(-1), bucket(1<<62))
+	if bucketIndex(-1) != 0 || bucketIndex(1<<62) != buckets-1 {
+		t.Errorf("out of bounds: %d, %d", bucketIndex(-1), bucketIndex(1<<62))
 	}
 }
 
-func TestLatenessIsThatSinceTheLastReset(t *testing.T) {
+func TestLatenessCountsSinceTheLastReset(t *testing.T) {
 	var y latenessCounter
 	for range 98 {
 		y.add(10_000)

@@ -8,28 +8,27 @@ import (
 	"raftzab/bench/random"
 )
 
-// A link is one direction between two machines. It decides whether and when each packet arrives. Only the
-// goroutine that reads the sender's device calls send. A fault changes the link by atomically replacing its
-// rule.
+// A link carries packets from one machine to another, in one direction. It decides whether and when each
+// packet arrives. Only the goroutine that reads the sender's device may call schedulePacket. A fault changes
+// the link by atomically replacing the field rule.
 //
 // A link behaves as follows:
 //
 //   - A cut drops the packets that are sent while it lasts. Packets already in flight arrive, as in the
-//     simulator. So do packets that a machine sent before it lost power. Packets that arrive at a machine
-//     without power are lost.
+//     simulator. Packets in flight also arrive if their sender has lost power. Packets that arrive at a
+//     machine without power are lost.
 //   - Packets stay in order whatever their delays are. A packet that would overtake its predecessor arrives
 //     together with it. The exception is Reorder, which holds a packet back for 1 to 5 further delays. A link
 //     without delay therefore never reorders.
-//   - After the rule changes, new packets wait at most 200 ms for earlier ones, which is TCP's retransmission
-//     timeout. A fault with a long delay therefore has little effect after its end. A new bandwidth applies
-//     at once.
-//   - A packet first uses its share of the bandwidth, and is then lost or duplicated. A duplicate uses no
-//     bandwidth and has its own delay.
+//   - After the rule changes, new packets wait at most 200 ms for earlier packets. This limit is TCP's
+//     retransmission timeout. A fault with a long delay therefore has little effect after its end. A new
+//     bandwidth applies at once.
+//   - A packet uses bandwidth even if it is then lost. A duplicate uses no bandwidth and has its own delay.
 type link struct {
 	rule     atomic.Pointer[rule]
 	count    Counts       // accessed atomically
 	inflight atomic.Int64 // number of packets that are scheduled but have not arrived
-	last     int64        // arrival time of the last in-order packet
+	last     int64        // arrival time of the last packet that Reorder did not hold back
 	free     int64        // time at which all queued packets will have been transmitted
 	lastRule *rule        // rule that applied to the previous packet
 	base     network.Quality
@@ -82,12 +81,12 @@ func (l *link) setCut(cut bool) {
 func (l *link) quality() network.Quality { return l.rule.Load().Quality }
 func (l *link) isCut() bool              { return l.rule.Load().cut }
 
-// noDelay is the arrival time of a packet that must be delivered immediately.
+// noDelay is a special arrival time. It means that the packet must be delivered immediately.
 const noDelay = 0
 
-// send decides how many copies of a packet arrive (0, 1 or 2), and when. Copies with a time other than
-// noDelay count as in flight from now on.
-func (l *link) send(now int64, size int) (at [2]int64, copies int) {
+// schedulePacket decides how many copies of a packet arrive (0, 1 or 2), and when. It adds the delayed copies
+// to l.inflight.
+func (l *link) schedulePacket(now int64, size int) (at [2]int64, copies int) {
 	add(&l.count.Sent, 1)
 	r := l.rule.Load()
 	if r.cut {
@@ -100,7 +99,7 @@ func (l *link) send(now int64, size int) (at [2]int64, copies int) {
 	room := l.inflight.Load() < maxInflight
 	left := now
 	if room && r.Bandwidth > 0 {
-		left, room = l.departure(now, size, r.Bandwidth)
+		left, room = l.departureTime(now, size, r.Bandwidth)
 	}
 	if !room {
 		add(&l.count.Overflowed, 1)
@@ -125,10 +124,12 @@ func (l *link) send(now int64, size int) (at [2]int64, copies int) {
 	return at, copies
 }
 
-// maxOrderWait is how long a packet may wait for a packet that was sent under the previous rule, in ns.
+// maxOrderWait is a time in ns. After a change of the rule, a new packet waits at most this long for older
+// packets.
 const maxOrderWait = 200_000_000
 
-// changeRule adapts the timing of earlier packets to the new rule r.
+// changeRule switches to the rule r. It limits how long new packets wait for older packets, and applies the
+// new bandwidth to the queued bytes.
 func (l *link) changeRule(now int64, r *rule) {
 	l.last = min(l.last, now+maxOrderWait)
 	if waits := l.free - now; waits > 0 {
@@ -140,8 +141,8 @@ func (l *link) changeRule(now int64, r *rule) {
 	l.lastRule = r
 }
 
-// departure returns when the transmission of a packet ends, or false if the queue is full.
-func (l *link) departure(now int64, size int, speed float64) (int64, bool) {
+// departureTime returns when the transmission of a packet ends, or false if the queue is full.
+func (l *link) departureTime(now int64, size int, speed float64) (int64, bool) {
 	begins := max(l.free, now)
 	if float64(begins-now)*speed > float64(l.queue)*8e9 {
 		return 0, false
@@ -150,9 +151,10 @@ func (l *link) departure(now int64, size int, speed float64) (int64, bool) {
 	return l.free, true
 }
 
-// drawArrival draws the arrival time of a packet that departs at the time left.
-func (l *link) drawArrival(r *rule, left int64) int64 {
-	at := max(l.last, left+int64(r.Delay.Draw(l.rng)))
+// drawArrival returns a random arrival time for a packet. The argument departure is the time at which the
+// packet leaves its sender.
+func (l *link) drawArrival(r *rule, departure int64) int64 {
+	at := max(l.last, departure+int64(r.Delay.Draw(l.rng)))
 	if r.Reorder == 0 || l.rng.Float64() >= r.Reorder {
 		l.last = at
 		return at
@@ -164,8 +166,8 @@ func (l *link) drawArrival(r *rule, left int64) int64 {
 	return at
 }
 
-// counts returns a copy of the link's counters.
-func (l *link) counts() (c Counts) {
+// loadCounts returns a copy of the link's counters.
+func (l *link) loadCounts() (c Counts) {
 	for i, p := range l.count.fields() {
 		*c.fields()[i] = atomic.LoadInt64(p)
 	}

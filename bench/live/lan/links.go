@@ -7,21 +7,22 @@ import (
 	"raftzab/bench/fault"
 )
 
-// links holds the links between all pairs of machines, and applies faults to them. Machine 0 belongs to the
-// clients. The nodes follow, and then one machine for each further client site.
-type links struct {
+// A linkTable holds the links between all pairs of machines, and applies faults to the links. Machine 0 is
+// the default client machine. The nodes have the next numbers, and the machines of other client sites come
+// last.
+type linkTable struct {
 	nodes, machines int
 	all             []*link // indexed by from*machines + to
 }
 
-func newLinks(cfg Config) *links {
+func newLinks(cfg Config) *linkTable {
 	n := cfg.Network.Nodes
 	queue := cfg.Queue
 	if queue == 0 {
 		queue = 256 << 10
 	}
 	machines := 1 + n + len(cfg.Network.Sites)
-	ls := &links{nodes: n, machines: machines, all: make([]*link, machines*machines)}
+	ls := &linkTable{nodes: n, machines: machines, all: make([]*link, machines*machines)}
 	isNode := func(id NodeID) bool { return id != Clients && int(id) <= n }
 	site := func(id NodeID) int { return max(0, int(id)-n) }
 	for i := range ls.all {
@@ -38,10 +39,10 @@ func newLinks(cfg Config) *links {
 	return ls
 }
 
-func (ls *links) link(from, to NodeID) *link { return ls.all[int(from)*ls.machines+int(to)] }
+func (ls *linkTable) link(from, to NodeID) *link { return ls.all[int(from)*ls.machines+int(to)] }
 
-// check returns an error if a fault refers to a node that does not exist.
-func (ls *links) check(f fault.Fault) error {
+// checkNodes returns an error if a fault refers to a node that does not exist.
+func (ls *linkTable) checkNodes(f fault.Fault) error {
 	for _, id := range slices.Concat(f.Nodes, f.From, f.To, slices.Concat(f.Groups...)) {
 		if id < 1 || int(id) > ls.nodes {
 			return fmt.Errorf("lan: fault %v: there is no node %d", f, id)
@@ -50,8 +51,8 @@ func (ls *links) check(f fault.Fault) error {
 	return nil
 }
 
-// linkFault reports whether a kind of fault affects links.
-func linkFault(k fault.Kind) bool {
+// isLinkFault reports whether a kind of fault affects links.
+func isLinkFault(k fault.Kind) bool {
 	switch k {
 	case fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link:
 		return true
@@ -61,8 +62,8 @@ func linkFault(k fault.Kind) bool {
 
 // inject applies a fault in the same way as bench/sim. A partition replaces all earlier cuts. A cut never
 // separates clients from nodes.
-func (ls *links) inject(f fault.Fault) error {
-	if err := ls.check(f); err != nil {
+func (ls *linkTable) inject(f fault.Fault) error {
+	if err := ls.checkNodes(f); err != nil {
 		return err
 	}
 	switch f.Kind {
@@ -94,9 +95,9 @@ func (ls *links) inject(f fault.Fault) error {
 	return nil
 }
 
-func (ls *links) cut(from, to NodeID, cut bool) { ls.link(from, to).setCut(cut) }
+func (ls *linkTable) cut(from, to NodeID, cut bool) { ls.link(from, to).setCut(cut) }
 
-func (ls *links) pairs(do func(a, b NodeID)) {
+func (ls *linkTable) pairs(do func(a, b NodeID)) {
 	for a := NodeID(1); int(a) <= ls.nodes; a++ {
 		for b := NodeID(1); int(b) <= ls.nodes; b++ {
 			if a != b {

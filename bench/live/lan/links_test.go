@@ -10,7 +10,7 @@ import (
 	"raftzab/bench/random"
 )
 
-func four(edit func(*Config)) *links {
+func newFourNodeLinks(edit func(*Config)) *linkTable {
 	cfg := Config{Network: network.Config{Nodes: 4, Default: network.Quality{Delay: random.Always(5 * ms), Loss: 0.1}}}
 	if edit != nil {
 		edit(&cfg)
@@ -18,8 +18,9 @@ func four(edit func(*Config)) *links {
 	return newLinks(cfg)
 }
 
-// cuts lists the directions that are cut, with 12 for 1->2.
-func (ls *links) cuts() string {
+// listCuts lists the directions that are cut. For example, "12" stands for the direction from node 1 to node
+// 2.
+func (ls *linkTable) listCuts() string {
 	var all []string
 	for from := range ls.nodes + 1 {
 		for to := range ls.nodes + 1 {
@@ -33,7 +34,7 @@ func (ls *links) cuts() string {
 
 type ids = []NodeID
 
-func TestFaultsCutWhatBenchFaultSays(t *testing.T) {
+func TestFaultsCutTheExpectedLinks(t *testing.T) {
 	partition := func(groups ...ids) fault.Fault { return fault.Fault{Kind: fault.Partition, Groups: groups} }
 	isolate := func(nodes ...NodeID) fault.Fault { return fault.Fault{Kind: fault.Isolate, Nodes: nodes} }
 	cut := func(from, to ids) fault.Fault { return fault.Fault{Kind: fault.Cut, From: from, To: to} }
@@ -54,20 +55,20 @@ func TestFaultsCutWhatBenchFaultSays(t *testing.T) {
 		{"a heal", []fault.Fault{isolate(1), cut(ids{2}, ids{3}), heal(nil, nil)}, ""},
 		{"a partial heal", []fault.Fault{isolate(1), heal(ids{1}, ids{2, 3})}, "14 21 31 41"},
 	} {
-		ls := four(nil)
+		ls := newFourNodeLinks(nil)
 		for _, f := range c.faults {
 			if err := ls.inject(f); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if got := ls.cuts(); got != c.want {
+		if got := ls.listCuts(); got != c.want {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}
 	}
 }
 
 func TestALinkFaultChangesQualityAndBackRestoresIt(t *testing.T) {
-	ls := four(nil)
+	ls := newFourNodeLinks(nil)
 	worse := network.Quality{Delay: random.Always(80 * ms), Loss: 0.3, Duplicate: 0.2, Reorder: 0.1}
 	f := fault.Fault{Kind: fault.Link, From: ids{1}, To: ids{1, 2, 3}, Delay: worse.Delay, Loss: worse.Loss, Duplicate: worse.Duplicate, Reorder: worse.Reorder}
 	for _, step := range []fault.Fault{{Kind: fault.Cut, From: ids{1}, To: ids{2}}, f} {
@@ -89,7 +90,7 @@ func TestALinkFaultChangesQualityAndBackRestoresIt(t *testing.T) {
 
 func TestClientsHaveADelayOfTheirOwnAndAreNeverCut(t *testing.T) {
 	near := random.Always(1 * ms)
-	ls := four(func(c *Config) { c.Network.Clients = &near })
+	ls := newFourNodeLinks(func(c *Config) { c.Network.Clients = &near })
 	for id := NodeID(1); id <= 4; id++ {
 		for _, l := range []*link{ls.link(Clients, id), ls.link(id, Clients)} {
 			if l.quality() != (network.Quality{Delay: near}) {
@@ -97,7 +98,7 @@ func TestClientsHaveADelayOfTheirOwnAndAreNeverCut(t *testing.T) {
 			}
 		}
 	}
-	if q := four(nil).link(Clients, 1).quality(); q.Loss != 0.1 {
+	if q := newFourNodeLinks(nil).link(Clients, 1).quality(); q.Loss != 0.1 {
 		t.Errorf("clients as nodes: %+v", q)
 	}
 	if err := ls.inject(fault.Fault{Kind: fault.Cut, From: ids{Clients}, To: ids{1}}); err == nil {
@@ -107,7 +108,7 @@ func TestClientsHaveADelayOfTheirOwnAndAreNeverCut(t *testing.T) {
 
 func TestDirectionsMayDiffer(t *testing.T) {
 	far := network.Quality{Delay: random.Always(40 * ms), Bandwidth: 3e6}
-	ls := four(func(c *Config) {
+	ls := newFourNodeLinks(func(c *Config) {
 		c.Network.Override = []network.Override{{From: 1, To: 2, Quality: far}}
 	})
 	if ls.link(1, 2).quality() != far || ls.link(2, 1).quality() == far {
@@ -117,9 +118,9 @@ func TestDirectionsMayDiffer(t *testing.T) {
 
 // A link gets its old bandwidth back when the fault ends. A cut does not change the bandwidth.
 func TestALinkFaultHasABandwidth(t *testing.T) {
-	ls := four(func(c *Config) { c.Network.Default.Bandwidth = 8e6 })
+	ls := newFourNodeLinks(func(c *Config) { c.Network.Default.Bandwidth = 8e6 })
 	taken := func(now int64) int64 { // transmission time of 1000 bytes
-		at, copies := ls.link(1, 2).send(now, 1000)
+		at, copies := ls.link(1, 2).schedulePacket(now, 1000)
 		switch {
 		case copies != 1:
 			return -1
@@ -154,13 +155,13 @@ func TestALinkFaultHasABandwidth(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeIsAnError(t *testing.T) {
-	ls := four(nil)
+func TestInvalidFaultsAndConfigsAreRejected(t *testing.T) {
+	ls := newFourNodeLinks(nil)
 	for _, f := range []fault.Fault{
 		{Kind: fault.Isolate, Nodes: ids{5}},
 		{Kind: fault.Partition, Groups: []ids{{1}, {0}}},
 		{Kind: fault.Crash, Nodes: ids{1}},
-		{Kind: fault.PowerOff, Nodes: ids{1}}, // needs the method PowerOff, because processes must die too
+		{Kind: fault.PowerOff, Nodes: ids{1}}, // not a link fault: callers must use the method PowerOff
 	} {
 		if err := ls.inject(f); err == nil {
 			t.Errorf("%v is taken", f)

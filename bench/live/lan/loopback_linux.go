@@ -14,8 +14,9 @@ import (
 	"raftzab/bench/fault"
 )
 
-// loopback is a Network on the loopback interface. Node i has the address 127.x.y.i, with random x and y. A
-// bound port reserves the subnet, so other runs on this machine do not use it.
+// A loopback is a Network that uses the loopback interface. Node i has the address 127.x.y.i, with random x
+// and y. The network reserves its subnet by binding a fixed port there, so other runs on this machine choose
+// another subnet.
 type loopback struct {
 	nodes       int
 	net         [4]byte // address of the clients

@@ -28,7 +28,7 @@ func TestProcessesOnLoopbackAreReachedAtTheirAddresses(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			echoes(t, c)
+			checkEcho(t, c)
 			c.Close()
 		}
 	}
@@ -40,7 +40,7 @@ func TestProcessesOnLoopbackAreReachedAtTheirAddresses(t *testing.T) {
 	}
 }
 
-func TestTwoLoopbackNetworksDoNotMeet(t *testing.T) {
+func TestLoopbackNetworksHaveDistinctAddresses(t *testing.T) {
 	seen := map[string]bool{}
 	for range 50 {
 		n := loopbackOf(t, 2)
@@ -82,14 +82,14 @@ func TestClosingALoopbackNetworkEndsItsProcesses(t *testing.T) {
 }
 
 // The child has no other reason to exit, because the test keeps its standard input open.
-func TestProcessesDieWithUsWhateverKillsUs(t *testing.T) {
+func TestProcessesDieWhenTheirParentIsKilled(t *testing.T) {
 	for _, kind := range []string{"loopback", "lan"} {
 		t.Run(kind, func(t *testing.T) {
 			if err := tryNamespace(); kind == "lan" && err != nil {
 				t.Skip(err)
 			}
 			cmd := role("holder", kind)
-			line := begin(t, cmd, cmd.Start)
+			line := startAndReadLine(t, cmd, cmd.Start)
 			pid, err := strconv.Atoi(line)
 			if err != nil {
 				t.Fatalf("%q: %v", line, err)

@@ -15,13 +15,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// A machine is a network namespace with one TUN device, which connects it to the switch. The namespace is
-// anonymous. It exists as long as its thread, its processes or its open sockets do. The device exists as long
-// as tun is open.
+// A machine is a network namespace with one TUN device, which connects the machine to the switch. The
+// namespace has no name, so the kernel removes it when no thread, process or socket uses it. The kernel
+// removes the device when the descriptor tun is closed.
 type machine struct {
 	thread   *thread
 	tun      int
-	off      atomic.Bool // powered off: all its packets are dropped
+	off      atomic.Bool // the machine is powered off, so all its packets are dropped
 	stopping atomic.Bool // asks the device's reader to return
 	ended    chan struct{}
 	applied  []setting // the settings, each with the result of applying it
@@ -35,27 +35,28 @@ type setting struct {
 	err         error
 }
 
-// settings lists the sysctl values for every machine. They are fixed, because differences between kernels
-// would look like differences between systems. run.json lists the values that the kernel rejected.
-var settings = []setting{
+// sysctls lists the kernel settings for every machine. With each kernel's own defaults, differences between
+// kernels would look like differences between the measured systems. The file run.json lists the values that
+// the kernel rejected.
+var sysctls = []setting{
 	{name: "net.ipv6.conf.all.disable_ipv6", value: "1"}, // avoid neighbor discovery traffic
 	{name: "net.ipv6.conf.default.disable_ipv6", value: "1"},
 	{name: "net.ipv4.tcp_congestion_control", value: "reno"}, // every kernel has reno; the default varies
 	{name: "net.ipv4.tcp_rto_max_ms", value: "1000"},         // otherwise backoff grows to two minutes and outlasts a cut
 	{name: "net.ipv4.tcp_retries2", value: "255"},            // otherwise connections break after 15 s of silence, unlike in the simulator
-	{name: "net.ipv4.tcp_syn_retries", value: "127"},         // the same for connection attempts
+	{name: "net.ipv4.tcp_syn_retries", value: "127"},         // keep retrying connection attempts during a cut
 	{name: "net.ipv4.tcp_no_metrics_save", value: "1"},       // do not carry metrics over to later connections
 	{name: "net.ipv4.tcp_tw_reuse", value: "1"},              // otherwise reconnecting clients run out of ports
 }
 
-// queueLength is the length of the device's queue, in packets. The default of 500 silently overflows in
-// bursts.
+// queueLength is the length of the device's queue, in packets. With the default length of 500, the kernel
+// silently drops packets during bursts.
 const queueLength = 20_000
 
 // boot creates a machine with the given address. An error names the step that failed.
 func boot(address netip.Addr) (*machine, error) {
 	m := &machine{thread: newThread(), tun: -1, ended: make(chan struct{})}
-	if err := m.thread.try(func() error { return m.setup(address) }); err != nil {
+	if err := m.thread.runWithError(func() error { return m.setup(address) }); err != nil {
 		m.close()
 		return nil, fmt.Errorf("lan: machine %v: %w", address, err)
 	}
@@ -66,7 +67,7 @@ func (m *machine) setup(address netip.Addr) error {
 	if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
 		return fmt.Errorf("new network namespace: %w", err)
 	}
-	for _, s := range settings { // before creating the device, so that it never uses IPv6
+	for _, s := range sysctls { // before creating the device, so that it never uses IPv6
 		s.err = os.WriteFile("/proc/sys/"+strings.ReplaceAll(s.name, ".", "/"), []byte(s.value), 0)
 		m.applied = append(m.applied, s)
 	}
@@ -182,7 +183,7 @@ func setQueueLength(name string, length uint32) error {
 
 // wakeReader unblocks the device's reader by sending a packet to an unused address.
 func (m *machine) wakeReader() {
-	m.thread.do(func() {
+	m.thread.runFunc(func() {
 		if s, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0); err == nil {
 			unix.Sendto(s, nil, 0, &unix.SockaddrInet4{Port: 9, Addr: unusedAddress})
 			unix.Close(s)
@@ -190,14 +191,14 @@ func (m *machine) wakeReader() {
 	})
 }
 
-// dropped returns how many packets the device dropped because its queue was full.
-func (m *machine) dropped() (n int64) {
-	m.thread.do(func() {
+// droppedPackets returns how many packets the device dropped because its queue was full.
+func (m *machine) droppedPackets() (n int64) {
+	m.thread.runFunc(func() {
 		text, _ := os.ReadFile("/proc/thread-self/net/dev")
 		for line := range strings.Lines(string(text)) {
 			if name, rest, ok := strings.Cut(line, ":"); ok && strings.TrimSpace(name) == device {
 				if fields := strings.Fields(rest); len(fields) > 11 {
-					fmt.Sscan(fields[11], &n) // transmit drops: after 8 receive fields, bytes, packets and errs
+					fmt.Sscan(fields[11], &n) // field 11 is the number of packets dropped on transmit
 				}
 			}
 		}
@@ -205,8 +206,8 @@ func (m *machine) dropped() (n int64) {
 	return n
 }
 
-// close closes the device and ends the machine's thread, which kills its processes. The device's reader must
-// have returned.
+// close closes the device and ends the machine's thread. The end of the thread kills the machine's processes.
+// The goroutine that reads the device must already have returned.
 func (m *machine) close() error {
 	var err error
 	if m.tun >= 0 {
@@ -215,8 +216,8 @@ func (m *machine) close() error {
 	return errors.Join(err, m.thread.close())
 }
 
-// describe returns notes on which settings the kernel accepted and rejected.
-func describe(applied []setting) (lines []string) {
+// describeSettings returns notes on which settings the kernel accepted and rejected.
+func describeSettings(applied []setting) (lines []string) {
 	var took []string
 	for _, s := range applied {
 		switch {

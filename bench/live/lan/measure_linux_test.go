@@ -88,7 +88,7 @@ func TestMeasureRoundTrips(t *testing.T) {
 		{ms / 2, 2000, 0},
 		{5 * ms, 500, 10500 * time.Microsecond},
 	} {
-		l := lanOf(t, 3, network.Quality{Delay: random.Always(c.delay)})
+		l := newTestLAN(t, 3, network.Quality{Delay: random.Always(c.delay)})
 		p50, p99 := roundTrip(t, l, c.count)
 		asked := ""
 		if c.most > 0 {
@@ -102,24 +102,24 @@ func TestMeasureRoundTrips(t *testing.T) {
 	}
 }
 
-func TestMeasureChances(t *testing.T) {
+func TestMeasureProbabilities(t *testing.T) {
 	needMeasure(t)
 	const n = 100_000
 	check := func(what string, got, of int64, p float64) {
 		row(t, what, fmt.Sprintf("%g %%", 100*p), fmt.Sprintf("%.3f %%", 100*float64(got)/float64(of)), fmt.Sprintf("%d of %d", got, of))
-		if !within(got, of, p) {
+		if !isPlausible(got, of, p) {
 			t.Errorf("%s is out of the 99.9 %% interval", what)
 		}
 	}
 	for _, p := range []float64{0.01, 0.1} {
-		l := lanOf(t, 2, network.Quality{Loss: p})
+		l := newTestLAN(t, 2, network.Quality{Loss: p})
 		check("loss", n-int64(len(l.sendNumbers(t, n))), n, p)
 		l.Close()
 	}
-	l := lanOf(t, 2, network.Quality{Duplicate: 0.05})
+	l := newTestLAN(t, 2, network.Quality{Duplicate: 0.05})
 	check("duplication", int64(len(l.sendNumbers(t, n)))-n, n, 0.05)
 	l.Close()
-	l = lanOf(t, 2, network.Quality{Delay: random.Distribution{Shape: random.Uniform, A: ms / 20, B: ms / 10}, Reorder: 0.02})
+	l = newTestLAN(t, 2, network.Quality{Delay: random.Distribution{Shape: random.Uniform, A: ms / 20, B: ms / 10}, Reorder: 0.02})
 	got, most, overtaken := l.sendNumbers(t, n), -1, 0
 	for _, i := range got {
 		most = max(most, i)
@@ -131,17 +131,17 @@ func TestMeasureChances(t *testing.T) {
 	row(t, "reordering: overtaken", "fewer", fmt.Sprint(overtaken), "one held back while nothing is sent is not overtaken")
 }
 
-// stream sends bytes from machine 1 to machine 2 and returns bits per second of
-// payload, from the first byte's arrival to the last's.
-func (l *lan) stream(t *testing.T, bytes int) float64 {
+// measureThroughput sends bytes from machine 1 to machine 2 and returns the payload rate in bits per second.
+// The measured time runs from the arrival of the first byte to the arrival of the last byte.
+func (l *lan) measureThroughput(t *testing.T, bytes int) float64 {
 	t.Helper()
 	const port = 9001
-	m, err := l.machine(2)
+	m, err := l.lookupMachine(2)
 	if err != nil {
 		t.Fatal(err)
 	}
 	var in net.Listener
-	if err := m.thread.try(func() (err error) {
+	if err := m.thread.runWithError(func() (err error) {
 		in, err = net.Listen("tcp4", fmt.Sprintf("%v:%d", l.Address(2), port))
 		return err
 	}); err != nil {
@@ -184,8 +184,8 @@ func TestMeasureBandwidth(t *testing.T) {
 	needMeasure(t)
 	const payload = 1448.0 / 1500 // payload share of a full packet; IP, TCP and timestamps take 52 bytes
 	for _, speed := range []float64{1e6, 10e6, 100e6} {
-		l := lanAs(t, Config{Network: network.Config{Nodes: 2, Default: network.Quality{Delay: random.Always(ms), Bandwidth: speed}}, Seed: 1})
-		got := l.stream(t, int(speed/8)) / payload
+		l := newTestLANWithConfig(t, Config{Network: network.Config{Nodes: 2, Default: network.Quality{Delay: random.Always(ms), Bandwidth: speed}}, Seed: 1})
+		got := l.measureThroughput(t, int(speed/8)) / payload
 		row(t, "bandwidth", fmt.Sprintf("%g Mbit/s", speed/1e6), fmt.Sprintf("%.2f Mbit/s", got/1e6), fmt.Sprintf("%d packets had no room", l.Counts(1, 2).Overflowed))
 		if got < 0.9*speed || got > 1.02*speed {
 			t.Errorf("bandwidth is out of bounds")
@@ -193,10 +193,10 @@ func TestMeasureBandwidth(t *testing.T) {
 		l.Close()
 	}
 	for _, delay := range []Time{0, 5 * ms} {
-		l := lanOf(t, 2, network.Quality{Delay: random.Always(delay)})
-		got := l.stream(t, 64<<20)
-		m, _ := l.machine(1)
-		row(t, fmt.Sprintf("no limit, one way %v", time.Duration(delay)), "", fmt.Sprintf("%.0f Mbit/s", got/1e6), fmt.Sprintf("%d packets dropped by the device", m.dropped()))
+		l := newTestLAN(t, 2, network.Quality{Delay: random.Always(delay)})
+		got := l.measureThroughput(t, 64<<20)
+		m, _ := l.lookupMachine(1)
+		row(t, fmt.Sprintf("no limit, one way %v", time.Duration(delay)), "", fmt.Sprintf("%.0f Mbit/s", got/1e6), fmt.Sprintf("%d packets dropped by the device", m.droppedPackets()))
 		l.Close()
 	}
 }
@@ -204,7 +204,7 @@ func TestMeasureBandwidth(t *testing.T) {
 func TestMeasureMachines(t *testing.T) {
 	needMeasure(t)
 	began := time.Now()
-	l := lanOf(t, 5, network.Quality{})
+	l := newTestLAN(t, 5, network.Quality{})
 	row(t, "six machines", "", time.Since(began).Round(10*time.Microsecond).String(), "")
 	l.PowerOff(1)
 	began = time.Now()

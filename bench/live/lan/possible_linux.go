@@ -17,8 +17,8 @@ type unavailableError struct{ what, remedy string }
 
 func (l *unavailableError) Error() string { return "lan: " + l.what + "; " + l.remedy }
 
-// Possible returns nil if this process, or the process that Reexec starts, can create a LAN. Otherwise the
-// error names the missing feature and the remedy. The result is computed once.
+// Possible returns nil if a LAN can be created, either directly or after Reexec. Otherwise the error names
+// the missing feature and the remedy. The result is computed once.
 func Possible() error { return possible() }
 
 var possible = sync.OnceValue(func() error {
@@ -70,12 +70,13 @@ var blockingSysctls = [...]struct{ file, value, remedy string }{
 	{"kernel/apparmor_restrict_unprivileged_userns", "1", "sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0"},
 }
 
-// probing is the value of containedKey for a process that only runs tryNamespace and exits.
-const probing = "probe"
+// probeMode is the value of the environment variable containedKey in a probe process. A probe process only
+// calls tryNamespace and exits.
+const probeMode = "probe"
 
 // The probe runs in init, before main, so it works in any program that imports this package.
 func init() {
-	if os.Getenv(containedKey) != probing {
+	if os.Getenv(containedKey) != probeMode {
 		return
 	}
 	if err := tryNamespace(); err != nil {
@@ -89,7 +90,7 @@ func init() {
 // nil. It starts a probe process, because some systems allow user namespaces but grant no privileges in them.
 func checkUserNamespaces() *unavailableError {
 	cmd := exec.Command("/proc/self/exe")
-	cmd.Env, cmd.SysProcAttr = append(os.Environ(), containedKey+"="+probing), namespaceAttr()
+	cmd.Env, cmd.SysProcAttr = append(os.Environ(), containedKey+"="+probeMode), namespaceAttr()
 	output, err := cmd.CombinedOutput()
 	if err == nil {
 		return nil
@@ -106,8 +107,9 @@ func checkUserNamespaces() *unavailableError {
 	return &unavailableError{what, "run as root; for a container: --cap-add SYS_ADMIN --cap-add NET_ADMIN --device /dev/net/tun"}
 }
 
-// namespaceAttr returns the attributes for a process that is root in new namespaces. The PID namespace makes
-// all descendants die with that process. The mount namespace allows a /proc that shows those processes.
+// namespaceAttr returns the attributes that start a process as root in new namespaces. The PID namespace
+// makes all descendants die with the process. The mount namespace lets the process mount a /proc for the new
+// PID namespace.
 func namespaceAttr() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{
 		Cloneflags:  unix.CLONE_NEWUSER | unix.CLONE_NEWNET | unix.CLONE_NEWPID | unix.CLONE_NEWNS,

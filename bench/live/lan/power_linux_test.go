@@ -12,17 +12,18 @@ import (
 	"raftzab/bench/random"
 )
 
-// The kernel of a machine without power closes the connections of its dead processes. Its packets must not
-// reach any peer. The replacement machine does not know those connections.
-func TestPowerOffIsSilentAndPowerOnForgets(t *testing.T) {
-	l := lanOf(t, 2, network.Quality{})
+// When a machine is powered off, its kernel still closes the connections of the killed processes. The
+// resulting packets must not reach any peer. After power-on, the new machine does not know the old
+// connections.
+func TestPowerOffDropsPacketsAndPowerOnResetsConnections(t *testing.T) {
+	l := newTestLAN(t, 2, network.Quality{})
 	cmd, _ := start(t, l, 1, "echo", "0.0.0.0:2181")
 	c, err := l.Dial(1, 2181, testTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer c.Close()
-	echoes(t, c)
+	checkEcho(t, c)
 	if err := l.PowerOn(1); err == nil {
 		t.Error("a machine that is on can be put on")
 	}
@@ -32,7 +33,7 @@ func TestPowerOffIsSilentAndPowerOnForgets(t *testing.T) {
 	before := l.Counts(1, Clients)
 	cmd.Process.Kill()
 	cmd.Wait()
-	until(t, func() bool { return l.Counts(1, Clients).Dead > before.Dead }) // its FIN
+	waitUntil(t, func() bool { return l.Counts(1, Clients).Dead > before.Dead }) // wait until the switch drops the FIN
 	c.SetReadDeadline(time.Now().Add(100 * time.Millisecond))
 	if n, err := c.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
 		t.Errorf("the client hears something: %d bytes, %v", n, err)
@@ -55,7 +56,7 @@ func TestPowerOffIsSilentAndPowerOnForgets(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	echoes(t, fresh)
+	checkEcho(t, fresh)
 	fresh.Close()
 	c.SetDeadline(time.Now().Add(testTimeout))
 	c.Write([]byte("are you there?"))
@@ -65,16 +66,16 @@ func TestPowerOffIsSilentAndPowerOnForgets(t *testing.T) {
 }
 
 func TestNothingEntersAMachineWithoutPower(t *testing.T) {
-	l := lanOf(t, 2, network.Quality{})
-	in, out := l.udp(t, 1, 9000), l.udp(t, 2, 9000)
+	l := newTestLAN(t, 2, network.Quality{})
+	in, out := l.listenUDP(t, 1, 9000), l.listenUDP(t, 2, 9000)
 	to := netip.AddrPortFrom(l.Address(1), 9000)
 	out.WriteToUDPAddrPort([]byte("on"), to)
-	if got := hear(t, in); got != "on" {
+	if got := readDatagram(t, in); got != "on" {
 		t.Errorf("it hears %q", got)
 	}
 	l.PowerOff(1)
 	out.WriteToUDPAddrPort([]byte("off"), to)
-	until(t, func() bool { return l.Counts(2, 1).Dead == 1 })
+	waitUntil(t, func() bool { return l.Counts(2, 1).Dead == 1 })
 	in.SetReadDeadline(time.Now().Add(20 * time.Millisecond))
 	if n, err := in.Read(make([]byte, 10)); err == nil {
 		t.Errorf("it hears %d bytes", n)
@@ -82,8 +83,8 @@ func TestNothingEntersAMachineWithoutPower(t *testing.T) {
 }
 
 // PowerOn kills the old machine's processes if the caller has not killed them yet.
-func TestPowerOnEndsWhatStillRuns(t *testing.T) {
-	l := lanOf(t, 1, network.Quality{})
+func TestPowerOnKillsRemainingProcesses(t *testing.T) {
+	l := newTestLAN(t, 1, network.Quality{})
 	cmd, _ := start(t, l, 1, "echo", "0.0.0.0:2181")
 	l.PowerOff(1)
 	if err := l.PowerOn(1); err != nil {
@@ -94,15 +95,15 @@ func TestPowerOnEndsWhatStillRuns(t *testing.T) {
 
 // Namespaces and devices exist only as long as threads, descriptors or processes refer to them.
 func TestClosingALANLeavesNothing(t *testing.T) {
-	lanOf(t, 3, network.Quality{}).Close() // the first LAN makes Go create its own threads and descriptors
-	threads, files := entries(t, "/proc/self/task"), entries(t, "/proc/self/fd")
+	newTestLAN(t, 3, network.Quality{}).Close() // the first LAN makes Go create its own threads and descriptors
+	threads, files := countEntries(t, "/proc/self/task"), countEntries(t, "/proc/self/fd")
 	for range 3 {
 		useAndClose(t)
 	}
-	if now := entries(t, "/proc/self/fd"); now > files {
+	if now := countEntries(t, "/proc/self/fd"); now > files {
 		t.Errorf("%d descriptors, %d before", now, files)
 	}
-	if now := entries(t, "/proc/self/task"); now >= threads+3*7 { // 13 per LAN; the number of Go's own threads varies a little
+	if now := countEntries(t, "/proc/self/task"); now >= threads+3*7 { // each LAN has 13 threads; the margin is for Go's own threads
 		t.Errorf("%d threads, %d before", now, threads)
 	}
 	spaces := map[string]bool{}
@@ -118,13 +119,13 @@ func TestClosingALANLeavesNothing(t *testing.T) {
 }
 
 func useAndClose(t *testing.T) {
-	l := lanOf(t, 5, network.Quality{Delay: random.Always(ms)})
+	l := newTestLAN(t, 5, network.Quality{Delay: random.Always(ms)})
 	cmd, _ := start(t, l, 3, "echo", "0.0.0.0:2181")
 	c, err := l.Dial(3, 2181, testTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}
-	echoes(t, c)
+	checkEcho(t, c)
 	c.Close()
 	l.PowerOff(4)
 	l.PowerOn(4)
@@ -146,7 +147,7 @@ func useAndClose(t *testing.T) {
 	}
 }
 
-func entries(t *testing.T, dir string) int {
+func countEntries(t *testing.T, dir string) int {
 	t.Helper()
 	names, err := os.ReadDir(dir)
 	if err != nil {

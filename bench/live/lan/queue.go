@@ -29,8 +29,8 @@ type arrival struct {
 
 func (a *arrival) before(b *arrival) bool { return a.at < b.at || a.at == b.at && a.seq < b.seq }
 
-// head returns the arrival time of the first packet, or false if the queue is empty.
-func (f *packetQueue) head() (int64, bool) {
+// firstArrival returns the arrival time of the first packet, or false if the queue is empty.
+func (f *packetQueue) firstArrival() (int64, bool) {
 	if len(f.heap) == 0 {
 		return 0, false
 	}
@@ -81,13 +81,13 @@ func (f *packetQueue) pop() *packet {
 	return p
 }
 
-// slab is the number of buffers allocated at a time.
-const slab = 64
+// slabSize is the number of buffers allocated at a time.
+const slabSize = 64
 
 // alloc returns a free buffer.
 func (f *packetQueue) alloc() *packet {
 	if len(f.free) == 0 {
-		made := make([]packet, slab)
+		made := make([]packet, slabSize)
 		for i := range made {
 			f.free = append(f.free, &made[i])
 		}

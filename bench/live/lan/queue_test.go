@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestPacketsArriveByInstantAndThenInTheOrderOfSending(t *testing.T) {
+func TestPacketsAreOrderedByArrivalTimeThenBySendOrder(t *testing.T) {
 	var f packetQueue
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 200 {
@@ -16,7 +16,7 @@ func TestPacketsArriveByInstantAndThenInTheOrderOfSending(t *testing.T) {
 			sent[p] = i
 			f.push(int64(p.size), p)
 			if rng.IntN(3) == 0 {
-				head, _ := f.head()
+				head, _ := f.firstArrival()
 				if q := f.pop(); int64(q.size) != head {
 					t.Fatalf("the head was due at %d, and %d came", head, q.size)
 				} else {
@@ -34,7 +34,7 @@ func TestPacketsArriveByInstantAndThenInTheOrderOfSending(t *testing.T) {
 			at, last = p.size, sent[p]
 			f.release(p)
 		}
-		if _, some := f.head(); some {
+		if _, some := f.firstArrival(); some {
 			t.Fatal("one is left")
 		}
 	}
@@ -54,7 +54,7 @@ func TestPacketsInFlightAllocateNothing(t *testing.T) {
 	if n := testing.AllocsPerRun(20, round); n > 0 {
 		t.Errorf("%v allocations", n)
 	}
-	if len(f.free) != (500+slab-1)/slab*slab {
+	if len(f.free) != (500+slabSize-1)/slabSize*slabSize {
 		t.Errorf("%d buffers are free where 500 were needed", len(f.free))
 	}
 }

@@ -52,8 +52,8 @@ func GroupFolders(name string) (folders []string) {
 	return folders
 }
 
-// limit creates a cgroup whose processes share a quota of the given number of cores.
-func (h hierarchy) limit(dir string, cores float64) error {
+// createCgroup creates a cgroup whose processes share a quota of the given number of cores.
+func (h hierarchy) createCgroup(dir string, cores float64) error {
 	if err := os.Mkdir(dir, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
@@ -73,17 +73,17 @@ func Limitable() error {
 		return &unavailableError{"there is no cgroup controller of cores", "mount cgroup version 2, as current distributions do; for a container: --cgroupns=private and a writable /sys/fs/cgroup"}
 	}
 	name := fmt.Sprintf("raftzab-live-try-%d", os.Getpid())
-	l := &limited{hierarchy: h, dir: filepath.Join(h.root, name)}
+	l := &limitedNetwork{hierarchy: h, dir: filepath.Join(h.root, name)}
 	err := l.group(1, 0.5)
-	err = errors.Join(err, l.remove())
+	err = errors.Join(err, l.removeCgroups())
 	if err != nil {
 		return &unavailableError{fmt.Sprintf("cgroups are not available: %v", err), "run as root; for a container: --cgroupns=private and a writable /sys/fs/cgroup"}
 	}
 	return nil
 }
 
-// limited is a Network that puts each node into its own cgroup.
-type limited struct {
+// A limitedNetwork is a Network that limits CPU time by putting each node into its own cgroup.
+type limitedNetwork struct {
 	Network
 	hierarchy
 	dir  string // parent directory of the nodes' cgroups
@@ -98,18 +98,20 @@ func Limit(n Network, nodes int, quota float64, name string) (Network, error) {
 	if !ok {
 		return nil, Limitable()
 	}
-	l := &limited{Network: n, hierarchy: h, dir: filepath.Join(h.root, name)}
+	l := &limitedNetwork{Network: n, hierarchy: h, dir: filepath.Join(h.root, name)}
 	for id := NodeID(1); int(id) <= nodes; id++ {
 		if err := l.group(id, quota); err != nil {
-			return nil, errors.Join(fmt.Errorf("lan: a quota of cores for node %d: %w", id, err), l.remove())
+			return nil, errors.Join(fmt.Errorf("lan: a quota of cores for node %d: %w", id, err), l.removeCgroups())
 		}
 	}
 	return l, nil
 }
 
-func (l *limited) folder(id NodeID) string { return filepath.Join(l.dir, fmt.Sprintf("node%d", id)) }
+func (l *limitedNetwork) folder(id NodeID) string {
+	return filepath.Join(l.dir, fmt.Sprintf("node%d", id))
+}
 
-func (l *limited) group(id NodeID, quota float64) error {
+func (l *limitedNetwork) group(id NodeID, quota float64) error {
 	if err := os.Mkdir(l.dir, 0o755); err != nil && !errors.Is(err, fs.ErrExist) {
 		return err
 	}
@@ -121,11 +123,11 @@ func (l *limited) group(id NodeID, quota float64) error {
 		}
 	}
 	l.made = append(l.made, id)
-	return l.limit(l.folder(id), quota)
+	return l.createCgroup(l.folder(id), quota)
 }
 
 // Start starts the process and immediately moves it into its node's cgroup.
-func (l *limited) Start(id NodeID, cmd *exec.Cmd) error {
+func (l *limitedNetwork) Start(id NodeID, cmd *exec.Cmd) error {
 	if err := l.Network.Start(id, cmd); err != nil {
 		return err
 	}
@@ -138,8 +140,9 @@ func (l *limited) Start(id NodeID, cmd *exec.Cmd) error {
 	return nil
 }
 
-// Observed adds a note for each node on how often it was throttled.
-func (l *limited) Observed() []string {
+// Observed returns the notes of the wrapped network. It adds a note on how often each node has used up its
+// CPU quota.
+func (l *limitedNetwork) Observed() []string {
 	lines := l.Network.Observed()
 	for _, id := range l.made {
 		text, err := os.ReadFile(filepath.Join(l.folder(id), "cpu.stat"))
@@ -156,12 +159,12 @@ func (l *limited) Observed() []string {
 	return lines
 }
 
-func (l *limited) dialerOf(session uint32) Dialer { return DialerOf(l.Network, session) }
+func (l *limitedNetwork) dialerOf(session uint32) Dialer { return DialerOf(l.Network, session) }
 
-func (l *limited) Close() error { return errors.Join(l.Network.Close(), l.remove()) }
+func (l *limitedNetwork) Close() error { return errors.Join(l.Network.Close(), l.removeCgroups()) }
 
-// remove deletes the cgroups. It retries, because their last processes may still be exiting.
-func (l *limited) remove() (err error) {
+// removeCgroups deletes the cgroups. It retries, because their last processes may still be exiting.
+func (l *limitedNetwork) removeCgroups() (err error) {
 	for range 100 {
 		err = nil
 		for _, id := range l.made {

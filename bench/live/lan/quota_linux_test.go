@@ -9,7 +9,7 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// limitedLoopback is a network whose nodes get a fifth of a core each.
+// limitedLoopback returns a network whose nodes get a fifth of a core each.
 func limitedLoopback(t *testing.T, name string) Network {
 	t.Helper()
 	if err := Limitable(); err != nil {
@@ -23,7 +23,7 @@ func limitedLoopback(t *testing.T, name string) Network {
 	return n
 }
 
-func there(name string) (folders []string) {
+func existingCgroups(name string) (folders []string) {
 	for _, dir := range GroupFolders(name) {
 		if _, err := os.Stat(dir); err == nil {
 			folders = append(folders, dir)
@@ -32,12 +32,12 @@ func there(name string) (folders []string) {
 	return folders
 }
 
-// A process that would take a core all the time gets a fifth of it.
-func TestANodeGetsNoMoreThanItsShare(t *testing.T) {
+// A process in a busy loop gets only a fifth of a core.
+func TestANodeStaysWithinItsCPUQuota(t *testing.T) {
 	const name = "raftzab-live-test-share"
 	n := limitedLoopback(t, name)
-	if len(there(name)) != 1 {
-		t.Fatalf("groups %v", there(name))
+	if len(existingCgroups(name)) != 1 {
+		t.Fatalf("groups %v", existingCgroups(name))
 	}
 	cmd, _ := start(t, n, 1, "burner")
 	before, begun := cpuTime(t, cmd.Process.Pid), time.Now()
@@ -47,19 +47,19 @@ func TestANodeGetsNoMoreThanItsShare(t *testing.T) {
 		t.Errorf("it had %.2f cores, with a quota of 0.2", share)
 	}
 	for { // on a busy machine the process may stay below its quota for a long time
-		told := strings.Join(n.Observed(), "\n")
-		if strings.Contains(told, "cores: node 1 had used up its share in ") && !strings.Contains(told, "node 1 had used up its share in 0 ") {
+		notes := strings.Join(n.Observed(), "\n")
+		if strings.Contains(notes, "cores: node 1 had used up its share in ") && !strings.Contains(notes, "node 1 had used up its share in 0 ") {
 			break
 		}
 		if time.Since(begun) > 20*time.Second {
-			t.Fatalf("it says %s", told)
+			t.Fatalf("it says %s", notes)
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
 	cmd.Process.Kill()
 	cmd.Wait()
-	if err := n.Close(); err != nil || len(there(name)) > 0 {
-		t.Errorf("closed with %v left: %v", there(name), err)
+	if err := n.Close(); err != nil || len(existingCgroups(name)) > 0 {
+		t.Errorf("closed with %v left: %v", existingCgroups(name), err)
 	}
 }
 
@@ -77,8 +77,8 @@ func TestAClosedLimitLeavesNothingEvenWithProcessesRunning(t *testing.T) {
 	const name = "raftzab-live-test-close"
 	n := limitedLoopback(t, name)
 	cmd, _ := start(t, n, 2, "burner")
-	if err := n.Close(); err != nil || len(there(name)) > 0 {
-		t.Errorf("closed with %v left: %v", there(name), err)
+	if err := n.Close(); err != nil || len(existingCgroups(name)) > 0 {
+		t.Errorf("closed with %v left: %v", existingCgroups(name), err)
 	}
 	waitExited(t, cmd.Process.Pid)
 }

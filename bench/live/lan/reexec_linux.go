@@ -17,11 +17,12 @@ const containedKey = "RAFTZAB_CONTAINED"
 // Reexec obtains the privileges to create a LAN. Call it before New, and before anything that must happen
 // only once. An error names the missing feature, as with Possible.
 //
-// If the process already has the privileges, for example as root, Reexec just returns. Otherwise it runs this
-// program again with the same arguments, as root of new user namespaces. The first process forwards signals
-// to the second and exits with its exit code. Reexec returns only in the second process.
+// If the process already has the privileges, for example as root, Reexec just returns. Otherwise Reexec
+// starts this program again as a child process, with the same arguments. The child is root in a new user
+// namespace. The parent forwards signals to the child and exits with the child's exit code. Reexec then
+// returns only in the child.
 //
-// The second process dies with the first. It is PID 1 of its namespace, so all its descendants die too.
+// The child dies with the parent. The child is PID 1 of its namespace, so all its descendants die too.
 func Reexec() error {
 	if os.Getenv(containedKey) != "" {
 		os.Unsetenv(containedKey)
@@ -43,8 +44,8 @@ func Reexec() error {
 }
 
 // prepareNamespaces brings up the loopback interface and mounts a new /proc. It ignores errors, because
-// neither step is essential. The machines have their own interfaces, and the old /proc is wrong only about
-// individual processes.
+// neither step is essential. The machines have their own interfaces, and in the old /proc only the process
+// IDs are wrong.
 func prepareNamespaces() {
 	if s, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0); err == nil {
 		bringUp(s, "lo")
@@ -89,7 +90,7 @@ func runInNamespaces(args ...string) (code int, err error) {
 		return 0, fmt.Errorf("lan: this program in namespaces of its own: %w", err)
 	}
 	if status, ok := exit.Sys().(syscall.WaitStatus); ok && status.Signaled() {
-		return 128 + int(status.Signal()), nil // the convention of shells
+		return 128 + int(status.Signal()), nil // shells report death by a signal in the same way
 	}
 	return exit.ExitCode(), nil
 }

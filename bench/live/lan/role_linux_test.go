@@ -22,9 +22,9 @@ const roleKey = "LAN_TEST_ROLE"
 
 // roles lists the helper programs. A helper exits at the latest when its standard input closes.
 var roles = map[string]func(args []string) error{
-	"echo":   echo,
-	"holder": holder,
-	"burner": burner,
+	"echo":   runEcho,
+	"holder": runNetworkOwner,
+	"burner": runBusyLoop,
 }
 
 func TestMain(m *testing.M) {
@@ -39,18 +39,18 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
-	inside = os.Getenv(containedKey) != ""
-	if inside || os.Getuid() != 0 {
+	inUserNamespace = os.Getenv(containedKey) != ""
+	if inUserNamespace || os.Getuid() != 0 {
 		Reexec() // if this fails, the tests that need a LAN are skipped with the reason
 	}
 	os.Exit(m.Run())
 }
 
-// inside reports whether these tests run in a user namespace.
-var inside bool
+// inUserNamespace is true if these tests run in a user namespace.
+var inUserNamespace bool
 
-// echo sends back what it gets, byte by byte, at any address of its machine.
-func echo(args []string) error {
+// runEcho listens on the address args[0] and sends all received bytes back.
+func runEcho(args []string) error {
 	l, err := net.Listen("tcp4", args[0])
 	if err != nil {
 		return err
@@ -68,16 +68,16 @@ func echo(args []string) error {
 	}
 }
 
-// burner keeps one core busy.
-func burner([]string) error {
+// runBusyLoop keeps one core busy.
+func runBusyLoop([]string) error {
 	fmt.Println("ready")
 	for i := uint64(1); i != 0; i++ {
 	}
 	return nil
 }
 
-// holder creates a network with one process and prints the process ID.
-func holder(args []string) error {
+// runNetworkOwner creates a network with one process and prints the process ID.
+func runNetworkOwner(args []string) error {
 	n, err := Loopback(1)
 	if args[0] == "lan" {
 		n, err = New(Config{Network: network.Config{Nodes: 1}})
@@ -106,10 +106,10 @@ func role(words ...string) *exec.Cmd {
 func start(t *testing.T, n Network, id NodeID, words ...string) (*exec.Cmd, string) {
 	t.Helper()
 	cmd := role(words...)
-	return cmd, begin(t, cmd, func() error { return n.Start(id, cmd) })
+	return cmd, startAndReadLine(t, cmd, func() error { return n.Start(id, cmd) })
 }
 
-func begin(t *testing.T, cmd *exec.Cmd, start func() error) string {
+func startAndReadLine(t *testing.T, cmd *exec.Cmd, start func() error) string {
 	t.Helper()
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
@@ -137,8 +137,8 @@ func begin(t *testing.T, cmd *exec.Cmd, start func() error) string {
 // testTimeout is how long a test waits for an expected event. It is long enough for a busy machine.
 const testTimeout = 60 * time.Second
 
-// until waits until done returns true.
-func until(t *testing.T, done func() bool) {
+// waitUntil waits until done returns true.
+func waitUntil(t *testing.T, done func() bool) {
 	t.Helper()
 	for begun := time.Now(); !done(); time.Sleep(time.Millisecond) {
 		if time.Since(begun) > testTimeout {
@@ -147,8 +147,8 @@ func until(t *testing.T, done func() bool) {
 	}
 }
 
-// code waits for a process to exit by itself and returns its exit code.
-func code(t *testing.T, cmd *exec.Cmd) int {
+// waitExitCode waits for a process to exit by itself and returns its exit code.
+func waitExitCode(t *testing.T, cmd *exec.Cmd) int {
 	t.Helper()
 	ended := make(chan bool)
 	go func() {
@@ -169,14 +169,14 @@ func code(t *testing.T, cmd *exec.Cmd) int {
 // waitExited waits until a process no longer exists or is a zombie.
 func waitExited(t *testing.T, pid int) {
 	t.Helper()
-	until(t, func() bool {
+	waitUntil(t, func() bool {
 		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 		return err != nil || strings.Contains(string(stat), ") Z ") || errors.Is(unix.Kill(pid, 0), unix.ESRCH)
 	})
 }
 
-// echoes sends bytes over a connection and expects them back.
-func echoes(t *testing.T, c net.Conn) {
+// checkEcho sends bytes over a connection and expects them back.
+func checkEcho(t *testing.T, c net.Conn) {
 	t.Helper()
 	want := "as it was"
 	if _, err := io.WriteString(c, want); err != nil {

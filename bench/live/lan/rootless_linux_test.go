@@ -19,18 +19,19 @@ import (
 )
 
 func init() {
-	roles["outer"] = outer
-	roles["user"] = user
-	roles["unprivileged"] = unprivileged
+	roles["outer"] = runContained
+	roles["user"] = runAsUser
+	roles["unprivileged"] = runUnprivileged
 }
 
-// outer runs itself again in new namespaces, even as root. There it does what its argument selects.
-func outer(args []string) error {
+// runContained starts this program again in new namespaces, even if it runs as root. The new process calls
+// runMinimalCell.
+func runContained(args []string) error {
 	if os.Getenv(containedKey) != "" {
 		if err := Reexec(); err != nil {
 			return err
 		}
-		return contents(args)
+		return runMinimalCell(args)
 	}
 	code, err := runInNamespaces()
 	if err != nil {
@@ -40,16 +41,17 @@ func outer(args []string) error {
 	return nil
 }
 
-// user is like outer, but uses new namespaces only if necessary, as a real program does.
-func user(args []string) error {
+// runAsUser is like runContained, but uses new namespaces only if necessary, as a real program does.
+func runAsUser(args []string) error {
 	if err := Reexec(); err != nil {
 		return err
 	}
-	return contents(args)
+	return runMinimalCell(args)
 }
 
-// contents runs a minimal cell: it starts one process on a LAN and exchanges data with it.
-func contents(args []string) error {
+// runMinimalCell starts one process on a LAN and exchanges data with it. The value of args[0] selects how the
+// program ends.
+func runMinimalCell(args []string) error {
 	n, err := New(Config{Network: network.Config{Nodes: 2}})
 	if err != nil {
 		return err
@@ -84,7 +86,7 @@ func contents(args []string) error {
 	case "exit":
 		fmt.Println("works")
 		os.Exit(7)
-	case "wait": // an interrupt ends it with code 3
+	case "wait": // wait for an interrupt, and then exit with code 3
 		signals := make(chan os.Signal, 1)
 		signal.Notify(signals, os.Interrupt)
 		fmt.Println("works")
@@ -94,8 +96,9 @@ func contents(args []string) error {
 	return errors.New("to do what?")
 }
 
-// unprivileged simulates a user that may create namespaces, but no further network namespace in them.
-func unprivileged([]string) error {
+// runUnprivileged simulates a user that may create a user namespace, but no further network namespace inside
+// it.
+func runUnprivileged([]string) error {
 	if os.Getenv(containedKey) == "" {
 		code, err := runInNamespaces()
 		if err != nil {
@@ -105,7 +108,8 @@ func unprivileged([]string) error {
 	}
 	os.Unsetenv(containedKey)
 	prepareNamespaces()
-	// The limit covers this process and the next one, and leaves no namespace for a machine.
+	// This process and the probe process use the two permitted namespaces. No namespace is left for a
+	// machine.
 	if err := os.WriteFile("/proc/sys/user/max_net_namespaces", []byte("2"), 0); err != nil {
 		return err
 	}
@@ -116,10 +120,10 @@ func unprivileged([]string) error {
 func TestUserNamespacesWithoutNetworkPrivilegesAreNotEnough(t *testing.T) {
 	needNamespaces(t)
 	cmd := role("unprivileged")
-	if line := begin(t, cmd, cmd.Start); !strings.HasPrefix(line, "lan: user namespaces have no network privileges: ") {
+	if line := startAndReadLine(t, cmd, cmd.Start); !strings.HasPrefix(line, "lan: user namespaces have no network privileges: ") {
 		t.Errorf("it says %s", line)
 	}
-	code(t, cmd)
+	waitExitCode(t, cmd)
 }
 
 func needNamespaces(t *testing.T) {
@@ -132,22 +136,22 @@ func needNamespaces(t *testing.T) {
 	}
 }
 
-func TestALANWorksInNamespacesOfTheUsersOwn(t *testing.T) {
+func TestALANWorksInAUserNamespace(t *testing.T) {
 	needNamespaces(t)
 	cmd := role("outer", "close")
-	if line := begin(t, cmd, cmd.Start); line != "works, as process 1 and user 0" {
+	if line := startAndReadLine(t, cmd, cmd.Start); line != "works, as process 1 and user 0" {
 		t.Errorf("it %s", line)
 	}
-	if code := code(t, cmd); code != 0 {
+	if code := waitExitCode(t, cmd); code != 0 {
 		t.Errorf("exit code %d", code)
 	}
 }
 
-func TestTheExitCodeOfTheContainedProcessIsOurs(t *testing.T) {
+func TestTheParentExitsWithTheChildsExitCode(t *testing.T) {
 	needNamespaces(t)
 	cmd := role("outer", "exit")
-	begin(t, cmd, cmd.Start)
-	if code := code(t, cmd); code != 7 {
+	startAndReadLine(t, cmd, cmd.Start)
+	if code := waitExitCode(t, cmd); code != 7 {
 		t.Errorf("exit code %d", code)
 	}
 }
@@ -155,24 +159,24 @@ func TestTheExitCodeOfTheContainedProcessIsOurs(t *testing.T) {
 func TestSignalsReachTheContainedProcess(t *testing.T) {
 	needNamespaces(t)
 	cmd := role("outer", "wait")
-	begin(t, cmd, cmd.Start)
+	startAndReadLine(t, cmd, cmd.Start)
 	cmd.Process.Signal(os.Interrupt)
-	if code := code(t, cmd); code != 3 {
+	if code := waitExitCode(t, cmd); code != 3 {
 		t.Errorf("exit code %d", code)
 	}
 }
 
-// After kill -9 of the first process, the second process and its server must die. They have no other reason
+// After kill -9 of the parent process, its child and the child's server must die. They have no other reason
 // to exit.
-func TestNothingOutlivesTheProcessThatWasRunAgain(t *testing.T) {
+func TestAllDescendantsDieWithTheParent(t *testing.T) {
 	needNamespaces(t)
 	cmd := role("outer", "wait")
-	begin(t, cmd, cmd.Start)
+	startAndReadLine(t, cmd, cmd.Start)
 	all := descendants(t, cmd.Process.Pid)
 	if len(all) != 2 {
 		t.Fatalf("%d processes have come of it", len(all))
 	}
-	cmd.Process.Kill() // no Wait, because it would close their standard input
+	cmd.Process.Kill() // do not call Wait, because closing the standard input would end the descendants
 	for _, pid := range all {
 		waitExited(t, pid)
 	}
@@ -197,10 +201,10 @@ func descendants(t *testing.T, pid int) (all []int) {
 	return all
 }
 
-// As root, this test runs as the user "nobody". If that user cannot open the device, the error must give that
-// reason.
-func TestAUserWithoutPowerGetsALANOrARemedy(t *testing.T) {
-	if inside {
+// If the tests run as root, the helper process runs as the user "nobody". If that user cannot open
+// /dev/net/tun, the error must say so.
+func TestAnUnprivilegedUserGetsALANOrARemedy(t *testing.T) {
+	if inUserNamespace {
 		t.Skip("these tests are themselves what a user gets")
 	}
 	cmd := role("user", "close")
@@ -234,7 +238,7 @@ func tunIsClosed(t *testing.T) bool {
 	return s.Mode&0o006 != 0o006
 }
 
-func TestFactsSayWhatIsAndWhatToDo(t *testing.T) {
+func TestFactsHaveAStateAndARemedy(t *testing.T) {
 	names := map[string]bool{}
 	for _, f := range Facts() {
 		t.Logf("%s: %s; %s; %s", f.Name, f.State, f.Meaning, f.Remedy)

@@ -12,12 +12,12 @@ import (
 	"raftzab/bench/live/clock"
 )
 
-// A packetSwitch carries packets between machines. Each machine has a reader goroutine on its own thread. The
-// reader delivers packets without delay itself and queues all others. The dispatcher goroutine delivers
-// queued packets when they are due. Because a sleeping processor wakes late, the dispatcher sets its timer
-// early and spins for the remaining time.
+// A packetSwitch carries packets between machines. Each machine has a reader goroutine on its own thread. If
+// a packet has no delay, the reader delivers it directly. Otherwise the reader queues the packet, and the
+// dispatcher goroutine delivers it when it is due. A sleeping processor wakes late, so the dispatcher sets
+// its timer early and spins for the remaining time.
 type packetSwitch struct {
-	links    *links
+	links    *linkTable
 	ports    []port // indexed by NodeID; port 0 belongs to the clients
 	late     latenessCounter
 	stray    atomic.Int64 // packets to unknown addresses
@@ -25,11 +25,13 @@ type packetSwitch struct {
 
 	mu       sync.Mutex
 	inflight packetQueue
-	armed    int64        // time at which the timer fires, or never, or awake while the dispatcher runs
-	first    atomic.Int64 // arrival time of the first queued packet; the dispatcher reads it while spinning
-	timer    int          // timerfd
-	closing  bool
-	ended    chan struct{}
+	// armed is the time at which the timer fires. It holds the constant never if no timer is set, and the
+	// constant awake while the dispatcher runs.
+	armed   int64
+	first   atomic.Int64 // arrival time of the first queued packet; the dispatcher reads it while spinning
+	timer   int          // timerfd
+	closing bool
+	ended   chan struct{}
 
 	realtime atomic.Pointer[error] // result of the last request for SCHED_FIFO
 }
@@ -46,7 +48,7 @@ const (
 	awake     = int64(-1)
 )
 
-func newSwitch(ls *links) (*packetSwitch, error) {
+func newSwitch(ls *linkTable) (*packetSwitch, error) {
 	s := &packetSwitch{links: ls, ports: make([]port, ls.machines), armed: awake, ended: make(chan struct{})}
 	s.first.Store(never)
 	var err error
@@ -54,22 +56,22 @@ func newSwitch(ls *links) (*packetSwitch, error) {
 	if err != nil {
 		return nil, fmt.Errorf("lan: timerfd_create: %w", err)
 	}
-	addProcs(s.threads())
+	addProcs(s.numThreads())
 	go runLocked(s.dispatch)
 	return s, nil
 }
 
-// threads returns the number of threads that the switch uses.
-func (s *packetSwitch) threads() int { return len(s.ports) + 1 }
+// numThreads returns the number of threads that the switch uses.
+func (s *packetSwitch) numThreads() int { return len(s.ports) + 1 }
 
 var procsMu sync.Mutex
 
-// addProcs changes GOMAXPROCS by the given amount. A thread that returns from a system call needs a free
-// GOMAXPROCS slot. Without extra slots, ordinary threads that the kernel has descheduled can hold all of
-// them.
+// addProcs changes GOMAXPROCS by the given amount. A thread of the switch needs a free GOMAXPROCS slot
+// whenever it returns from a system call. Without extra slots, all slots may belong to other threads that are
+// waiting for a core.
 //
-// In one measurement, this process had two busy goroutines and the load was 17 on two cores. A round trip of
-// 10 ms took 34 ms (median) without extra slots, and 10.1 to 10.3 ms with them.
+// In one measurement, this process had two busy goroutines, and the load average was 17 on two cores. A round
+// trip with 10 ms of delay took 34 ms (median) without extra slots. With extra slots it took 10.1 to 10.3 ms.
 func addProcs(by int) {
 	procsMu.Lock()
 	defer procsMu.Unlock()
@@ -84,12 +86,12 @@ func (s *packetSwitch) plug(id NodeID, m *machine) {
 	p.mu.Unlock()
 	go runLocked(func() {
 		defer close(m.ended)
-		s.read(id, m)
+		s.readPackets(id, m)
 	})
 }
 
-// read reads and routes a machine's packets until the machine stops.
-func (s *packetSwitch) read(from NodeID, m *machine) {
+// readPackets reads and routes a machine's packets until the machine stops.
+func (s *packetSwitch) readPackets(from NodeID, m *machine) {
 	s.setRealtime(readerPriority)
 	s.mu.Lock()
 	p := s.inflight.alloc()
@@ -101,7 +103,7 @@ func (s *packetSwitch) read(from NodeID, m *machine) {
 		case err != nil: // the device was removed from the namespace
 			s.ioErrors.Add(1)
 			return
-		case n < 20 || p.data[0]>>4 != 4: // not IPv4: neighbor discovery, if IPv6 could not be disabled
+		case n < 20 || p.data[0]>>4 != 4: // drop non-IPv4 packets, which occur if IPv6 could not be disabled
 		default:
 			p.size = n
 			p = s.route(from, m, p)
@@ -127,7 +129,7 @@ func (s *packetSwitch) route(from NodeID, m *machine, p *packet) *packet {
 		add(&p.link.count.Dead, 1)
 		return p
 	}
-	at, copies := p.link.send(clock.Monotonic(), p.size)
+	at, copies := p.link.schedulePacket(clock.Monotonic(), p.size)
 	if copies == 0 {
 		return p
 	}
@@ -146,13 +148,13 @@ func (s *packetSwitch) route(from NodeID, m *machine, p *packet) *packet {
 		s.inflight.push(at[1], q)
 	}
 	s.inflight.push(at[0], p)
-	s.wake()
+	s.scheduleWakeup()
 	return s.inflight.alloc()
 }
 
-// wake makes sure that the dispatcher wakes in time for the first queued packet. The caller holds s.mu.
-func (s *packetSwitch) wake() {
-	head, ok := s.inflight.head()
+// scheduleWakeup makes sure that the dispatcher wakes in time for the first queued packet. The caller holds s.mu.
+func (s *packetSwitch) scheduleWakeup() {
+	head, ok := s.inflight.firstArrival()
 	if !ok {
 		head = never
 	}
@@ -180,7 +182,7 @@ func (s *packetSwitch) dispatch() {
 	var expirations [8]byte
 	s.mu.Lock()
 	for !s.closing {
-		head, some := s.inflight.head()
+		head, some := s.inflight.firstArrival()
 		now := clock.Monotonic()
 		switch {
 		case some && head <= now:
@@ -191,7 +193,7 @@ func (s *packetSwitch) dispatch() {
 			p.link.inflight.Add(-1)
 			s.mu.Lock()
 			s.inflight.release(p)
-			s.wake()
+			s.scheduleWakeup()
 		case some && head-now <= wakeEarly:
 			s.mu.Unlock()
 			for clock.Monotonic() < s.first.Load() {
@@ -234,8 +236,8 @@ const (
 )
 
 // setRealtime requests SCHED_FIFO and minimal timer slack for the calling thread, and records the result.
-// SCHED_FIFO needs root. Without it, packets are later while the machine is busy. New threads and processes
-// do not inherit the priority.
+// SCHED_FIFO needs root. Without SCHED_FIFO, packets are delivered late while the machine is busy. New
+// threads and processes do not inherit the priority.
 func (s *packetSwitch) setRealtime(priority uint32) {
 	err := setRealtime(priority)
 	s.realtime.Store(&err)
@@ -254,6 +256,6 @@ func (s *packetSwitch) close() error {
 	s.arm(1)
 	s.mu.Unlock()
 	<-s.ended
-	addProcs(-s.threads())
+	addProcs(-s.numThreads())
 	return unix.Close(s.timer)
 }

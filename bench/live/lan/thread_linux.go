@@ -44,9 +44,9 @@ func newThread() *thread {
 	return t
 }
 
-// runLocked runs f on a dedicated thread. The thread is never unlocked, so it ends with the goroutine.
-// runLocked avoids the main thread, which would not end. Other processes also see the main thread's
-// namespaces as those of the whole process.
+// runLocked runs f on a dedicated thread. The thread is never unlocked, so it ends with the goroutine. The
+// main thread is not used, for two reasons. It would not end, and other processes would see its namespaces as
+// the namespaces of the whole process.
 func runLocked(f func()) {
 	runtime.LockOSThread()
 	if unix.Gettid() != unix.Getpid() {
@@ -65,8 +65,8 @@ func runLocked(f func()) {
 
 var errEnded = errors.New("lan: the machine is gone")
 
-// do runs f on the thread and waits for it. It fails only if the thread has been closed.
-func (t *thread) do(f func()) error {
+// runFunc runs f on the thread and waits until f returns. It fails only if the thread has been closed.
+func (t *thread) runFunc(f func()) error {
 	done := make(chan struct{})
 	select {
 	case t.work <- func() { defer close(done); f() }:
@@ -77,10 +77,10 @@ func (t *thread) do(f func()) error {
 	}
 }
 
-// try is like do, for a function that returns an error.
-func (t *thread) try(f func() error) error {
+// runWithError runs f on the thread and returns the error of f. It also fails if the thread has been closed.
+func (t *thread) runWithError(f func() error) error {
 	var err error
-	failed := t.do(func() { err = f() })
+	failed := t.runFunc(func() { err = f() })
 	return errors.Join(failed, err)
 }
 
@@ -90,10 +90,11 @@ func (t *thread) start(cmd *exec.Cmd) error {
 		cmd.SysProcAttr = new(syscall.SysProcAttr)
 	}
 	cmd.SysProcAttr.Pdeathsig, cmd.SysProcAttr.Setpgid = syscall.SIGKILL, true
-	return t.try(cmd.Start)
+	return t.runWithError(cmd.Start)
 }
 
-// close ends the thread and waits for its exit. After that, its children have been sent SIGKILL.
+// close ends the thread and waits for its exit. When the thread exits, the kernel sends SIGKILL to the
+// processes that the thread has started.
 func (t *thread) close() error {
 	t.once.Do(func() { close(t.end) })
 	for wait := time.Millisecond; wait < 2*time.Second; wait *= 2 {
@@ -108,6 +109,6 @@ func (t *thread) close() error {
 // onThread runs f on a temporary thread.
 func onThread(f func() error) error {
 	t := newThread()
-	err := t.try(f)
+	err := t.runWithError(f)
 	return errors.Join(err, t.close())
 }

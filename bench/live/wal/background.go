@@ -5,15 +5,15 @@ import (
 	"sync"
 )
 
-// A background runs asynchronous tasks and records the store's first fatal error.
-type background struct {
+// A taskRunner runs background tasks and records the store's first fatal error.
+type taskRunner struct {
 	inline bool
 	group  sync.WaitGroup
 	mu     sync.Mutex
 	err    error
 }
 
-func (b *background) do(f func() error) {
+func (b *taskRunner) do(f func() error) {
 	if b.inline {
 		b.check(f())
 		return
@@ -21,7 +21,7 @@ func (b *background) do(f func() error) {
 	b.group.Go(func() { b.check(f()) })
 }
 
-func (b *background) check(err error) {
+func (b *taskRunner) check(err error) {
 	if err != nil {
 		b.fail(err)
 	}
@@ -29,7 +29,7 @@ func (b *background) check(err error) {
 
 // fail records err unless an error is already recorded, and returns the recorded error. All later writes to
 // the store fail.
-func (b *background) fail(err error) error {
+func (b *taskRunner) fail(err error) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.err == nil {
@@ -38,15 +38,15 @@ func (b *background) fail(err error) error {
 	return b.err
 }
 
-func (b *background) failed() error {
+func (b *taskRunner) failed() error {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.err
 }
 
-func (b *background) wait() { b.group.Wait() }
+func (b *taskRunner) wait() { b.group.Wait() }
 
-func (b *background) markClosed() {
+func (b *taskRunner) markClosed() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.err = errClosed

@@ -7,23 +7,25 @@ import (
 	"raftzab/protocols"
 )
 
-// A flow generates endless appends to one log. The log's base follows at a distance.
-type flow struct {
+// A writeGenerator produces an endless sequence of writes for one log. The log's base stays 1000 entries
+// before the last entry.
+type writeGenerator struct {
 	ws      []protocols.Write
 	entries []protocols.Entry
 	index   uint64
 }
 
-// newFlow returns a flow whose batches have the given number of writes, with one entry each.
-func newFlow(writes int, size uint32) *flow {
-	f := &flow{ws: make([]protocols.Write, writes), entries: make([]protocols.Entry, writes)}
+// newWriteGenerator returns a generator whose batches have the given number of writes. Each write has one
+// entry.
+func newWriteGenerator(writes int, size uint32) *writeGenerator {
+	f := &writeGenerator{ws: make([]protocols.Write, writes), entries: make([]protocols.Entry, writes)}
 	for i := range f.entries {
 		f.entries[i].Command = protocols.Command{Key: 7, Size: size, Value: 1, Op: 1}
 	}
 	return f
 }
 
-func (f *flow) next() []protocols.Write {
+func (f *writeGenerator) next() []protocols.Write {
 	for i := range f.ws {
 		after := protocols.EntryID{Epoch: 1, Index: f.index}
 		f.index++
@@ -46,7 +48,7 @@ func openReal(t testing.TB, o Options) *Store {
 	return s
 }
 
-func (f *flow) append(t testing.TB, s *Store) {
+func (f *writeGenerator) append(t testing.TB, s *Store) {
 	if err := s.Append(f.next()); err != nil {
 		t.Fatal(err)
 	}
@@ -55,7 +57,7 @@ func (f *flow) append(t testing.TB, s *Store) {
 func BenchmarkAppendAndSync(b *testing.B) {
 	for _, writes := range []int{1, 64} {
 		b.Run(fmt.Sprint(writes), func(b *testing.B) {
-			s, f := openReal(b, Options{}), newFlow(writes, 128)
+			s, f := openReal(b, Options{}), newWriteGenerator(writes, 128)
 			b.ReportAllocs()
 			for b.Loop() {
 				f.append(b, s)
@@ -72,7 +74,7 @@ func BenchmarkAppendAndSync(b *testing.B) {
 func BenchmarkAppend(b *testing.B) {
 	for _, writes := range []int{1, 64} {
 		b.Run(fmt.Sprint(writes), func(b *testing.B) {
-			s, f := openReal(b, Options{Files: discardFS{OS()}}), newFlow(writes, 128)
+			s, f := openReal(b, Options{Files: discardFS{OS()}}), newWriteGenerator(writes, 128)
 			b.ReportAllocs()
 			for b.Loop() {
 				f.append(b, s)
@@ -102,7 +104,7 @@ func BenchmarkOpen(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	f := newFlow(64, 128)
+	f := newWriteGenerator(64, 128)
 	for range 1000 {
 		f.append(b, s)
 	}
@@ -121,7 +123,7 @@ func BenchmarkOpen(b *testing.B) {
 
 // Append does not allocate once its buffer exists.
 func TestAppendAllocatesNothing(t *testing.T) {
-	s, f := openReal(t, Options{SegmentSize: 8 << 20}), newFlow(64, 128)
+	s, f := openReal(t, Options{SegmentSize: 8 << 20}), newWriteGenerator(64, 128)
 	for range 110 { // go past the middle of the second segment, where the third is created
 		f.append(t, s)
 	}

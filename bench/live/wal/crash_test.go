@@ -4,19 +4,19 @@ import (
 	"testing"
 )
 
-// crashes runs a store through several crashes and recoveries.
-func (y *model) crashes(lives int) (problem string) {
+// runCrashes runs a store through several crashes and recoveries.
+func (y *model) runCrashes(restarts int) (problem string) {
 	if problem := y.recover(true); problem != "" {
 		return problem
 	}
-	for range lives {
+	for range restarts {
 		y.disk.fault, y.disk.after = fault(y.rng.IntN(3)), y.rng.IntN(60)
 		if y.rng.IntN(2) == 0 {
 			y.disk.left, y.disk.fault = y.rng.IntN(120), none
 		}
 		y.run(1 + y.rng.IntN(40))
 		for power := false; ; y.counts["death in recovery"]++ {
-			if y.disk.dies {
+			if y.disk.dead {
 				y.counts["death in a call"]++
 			}
 			if y.rng.IntN(3) > 0 {
@@ -29,7 +29,7 @@ func (y *model) crashes(lives int) (problem string) {
 				y.disk.left = y.rng.IntN(30)
 			}
 			problem := y.recover(power)
-			if y.disk.dies {
+			if y.disk.dead {
 				continue
 			}
 			if problem != "" {
@@ -52,7 +52,7 @@ func TestCrashLeavesAPrefixOfTheWrites(t *testing.T) {
 	}
 	for seed := range seeds {
 		y := newModel(t, seed)
-		if problem := y.crashes(4); problem != "" {
+		if problem := y.runCrashes(4); problem != "" {
 			y.fatalf("%s", problem)
 		}
 		for k, n := range y.counts {

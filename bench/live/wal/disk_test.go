@@ -12,20 +12,20 @@ import (
 	"strings"
 )
 
-// A disk is an in-memory file system with worst-case behavior. After a power loss, synced data survives. Any
-// other sector or directory entry survives at random. Until then processes see their own writes, as with a
-// page cache.
+// A disk is an in-memory file system with worst-case behavior. After a power loss, synced data survives.
+// Unsynced sectors and directory entries survive at random. Before the power loss, processes see all their
+// writes, as with a page cache.
 type disk struct {
 	rng     *rand.Rand
 	names   map[string]*inode // directory entries that processes see
 	durable map[string]*inode // directory entries that survive a power loss
-	changes []change          // changes that lead from durable to names
+	changes []change          // directory changes that have not been synced
 	locked  map[string]bool
 
-	left  int  // calls until the process dies during a call; negative means never
-	dies  bool // the process has died
+	left  int  // number of calls before the process dies; negative means never
+	dead  bool // the process has died
 	fault fault
-	after int // calls until the fault is injected
+	after int // number of calls before the fault is injected
 	lies  bool
 	calls int
 }
@@ -63,14 +63,14 @@ func newDisk(rng *rand.Rand) *disk {
 	return &disk{rng: rng, names: map[string]*inode{}, durable: map[string]*inode{}, locked: map[string]bool{}, left: -1}
 }
 
-// step counts a call. The result cut is true if the process dies during this call.
-func (d *disk) step() (cut bool, err error) {
-	if d.dies {
+// countCall counts a call. The result cut is true if the process dies during this call.
+func (d *disk) countCall() (cut bool, err error) {
+	if d.dead {
 		return false, errDead
 	}
 	d.calls++
 	if d.left == 0 {
-		d.dies = true
+		d.dead = true
 		return true, errDead
 	}
 	d.left--
@@ -92,13 +92,13 @@ func (d *disk) injects(f fault) bool {
 // kill ends the process. The machine keeps running.
 func (d *disk) kill() {
 	clear(d.locked)
-	d.left, d.dies, d.fault = -1, false, none
+	d.left, d.dead, d.fault = -1, false, none
 }
 
 // powerOff ends the process and loses the cache.
 func (d *disk) powerOff() {
 	d.kill()
-	mode := d.rng.IntN(4) // all, none, or any of the names
+	mode := d.rng.IntN(4) // keep all directory changes (0), none (1), or a random subset
 	for _, c := range d.changes {
 		if mode == 0 || mode > 1 && d.rng.IntN(2) == 0 {
 			d.apply(c)
@@ -107,7 +107,7 @@ func (d *disk) powerOff() {
 	d.changes, d.names = nil, map[string]*inode{}
 	for _, name := range slices.Sorted(maps.Keys(d.durable)) {
 		n := d.durable[name]
-		n.lose(d.rng)
+		n.loseUnsynced(d.rng)
 		d.names[name] = n
 	}
 }
@@ -122,9 +122,9 @@ func (d *disk) apply(c change) {
 	}
 }
 
-// lose simulates a power loss for the unsynced writes. It keeps all, none, a prefix that ends within a write,
-// or a random version of each sector.
-func (n *inode) lose(rng *rand.Rand) {
+// loseUnsynced simulates a power loss for the unsynced writes. It chooses at random what survives: all
+// writes, no write, the writes up to some point, or a random version of each sector.
+func (n *inode) loseUnsynced(rng *rand.Rand) {
 	var kept func(write, sector int) bool
 	switch mode := rng.IntN(5); mode {
 	case 0:
@@ -166,7 +166,7 @@ func put(b []byte, at int, data []byte) []byte {
 	return b
 }
 
-func (d *disk) MkdirAll(string) error { _, err := d.step(); return err }
+func (d *disk) MkdirAll(string) error { _, err := d.countCall(); return err }
 
 type lock struct {
 	*disk
@@ -184,7 +184,7 @@ func (d *disk) Lock(dir string) (io.Closer, error) {
 }
 
 func (d *disk) List(dir string) (names []string, err error) {
-	if _, err := d.step(); err != nil {
+	if _, err := d.countCall(); err != nil {
 		return nil, err
 	}
 	for name := range d.names {
@@ -208,20 +208,20 @@ func (d *disk) change(dir string, names map[string]*inode) {
 }
 
 func (d *disk) Open(name string) (File, error) {
-	if cut, err := d.step(); err != nil && !cut {
+	if cut, err := d.countCall(); err != nil && !cut {
 		return nil, err
 	}
 	if d.names[name] == nil {
 		d.change(filepath.Dir(name), map[string]*inode{name: {}})
 	}
-	if d.dies {
+	if d.dead {
 		return nil, errDead
 	}
 	return &handle{d, d.names[name]}, nil
 }
 
 func (d *disk) Rename(from, to string) error {
-	if _, err := d.step(); err != nil {
+	if _, err := d.countCall(); err != nil {
 		return err
 	}
 	if d.names[from] == nil {
@@ -232,7 +232,7 @@ func (d *disk) Rename(from, to string) error {
 }
 
 func (d *disk) Remove(name string) error {
-	if _, err := d.step(); err != nil {
+	if _, err := d.countCall(); err != nil {
 		return err
 	}
 	if d.names[name] == nil {
@@ -243,7 +243,7 @@ func (d *disk) Remove(name string) error {
 }
 
 func (d *disk) SyncDir(dir string) error {
-	if _, err := d.step(); err != nil {
+	if _, err := d.countCall(); err != nil {
 		return err
 	}
 	if d.injects(failedSync) {
@@ -268,7 +268,7 @@ func (h *handle) Close() error         { return nil }
 func (h *handle) Size() (int64, error) { return int64(len(h.n.cached)), nil }
 
 func (h *handle) ReadAt(b []byte, at int64) (int, error) {
-	if _, err := h.step(); err != nil {
+	if _, err := h.countCall(); err != nil {
 		return 0, err
 	}
 	if at >= int64(len(h.n.cached)) {
@@ -282,7 +282,7 @@ func (h *handle) ReadAt(b []byte, at int64) (int, error) {
 }
 
 func (h *handle) WriteAt(b []byte, at int64) (int, error) {
-	cut, err := h.step()
+	cut, err := h.countCall()
 	if err != nil && !cut {
 		return 0, err
 	}
@@ -302,13 +302,13 @@ func (h *handle) WriteAt(b []byte, at int64) (int, error) {
 }
 
 func (h *handle) Sync() error {
-	cut, err := h.step()
+	cut, err := h.countCall()
 	if err != nil && !cut {
 		return err
 	}
 	if cut || h.injects(failedSync) { // a part of the data may have been synced
 		before := h.n.cached
-		h.n.lose(h.rng)
+		h.n.loseUnsynced(h.rng)
 		h.n.cached = before
 		return errors.Join(err, errFault)
 	}

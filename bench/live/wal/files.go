@@ -13,7 +13,8 @@ import (
 type FS interface {
 	// MkdirAll durably creates a directory and its parents.
 	MkdirAll(dir string) error
-	// Lock locks a directory for one store. The lock ends when it is closed or the process exits.
+	// Lock locks a directory for one store. The lock is released when the result is closed or the process
+	// exits.
 	Lock(dir string) (io.Closer, error)
 	// List returns the names in a directory, in any order.
 	List(dir string) ([]string, error)
@@ -85,8 +86,8 @@ func (osFS) SyncDir(dir string) error {
 	return syncDir(f)
 }
 
-// remove removes a file. A missing file is not an error.
-func remove(files FS, name string) error {
+// removeIfExists removes a file. A missing file is not an error.
+func removeIfExists(files FS, name string) error {
 	if err := files.Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -105,13 +106,13 @@ func (f file) Size() (int64, error) {
 
 func (f file) Sync() error { return datasync(f.File) }
 
-// syncBytes is how much a background task writes between two syncs. Small steps keep it from delaying the
-// log's syncs for long.
+// syncBytes is how many bytes a background task writes between two syncs. The value is small, so that a
+// background sync delays the log's syncs only briefly.
 const syncBytes = 256 << 10
 
-// Reserve writes real zeros. In space that is only allocated, the first write also changes metadata, which
-// would slow down the log's sync. Reserve still allocates first, so that the space is contiguous and a full
-// disk is detected at once.
+// Reserve allocates the file's space and then fills it with zeros. Allocating makes the space contiguous and
+// detects a full disk at once. Without the zeros, the first write to each block would change metadata, which
+// slows down the log's sync.
 func (f file) Reserve(size int64) error {
 	if err := allocate(f.File, size); err != nil {
 		return fmt.Errorf("no room for %d bytes: %w", size, err)

@@ -14,25 +14,25 @@ import (
 // FuzzOpen opens a directory with arbitrary content. Open must succeed or return an error. A store that opens
 // must accept writes and recover them.
 func FuzzOpen(f *testing.F) {
-	y := settled(f, 3, 2048, 60)
+	y := newClosedModel(f, 3, 2048, 60)
 	name := filepath.Join(folder, segmentName(y.store.log.segments[0].number))
 	f.Add(y.disk.names[name].cached, uint8(asFile))
 	f.Add([]byte{}, uint8(asFile))
 	f.Add(make([]byte, 4096), uint8(asFile))
 	f.Add([]byte{0, 0, 0, 3, 0xff, 0, 1, 0, 1, 2, 0, 5, 1}, uint8(asChanges))
 	f.Add(appendWrite(nil, &protocols.Write{After: protocols.EntryID{Index: 1}}), uint8(asBodies))
-	f.Add(appendWrite([]byte{200, 1}, &protocols.Write{Entries: y.entries(protocols.EntryID{Epoch: 3})}), uint8(asBodies))
+	f.Add(appendWrite([]byte{200, 1}, &protocols.Write{Entries: y.randomEntries(protocols.EntryID{Epoch: 3})}), uint8(asBodies))
 	f.Fuzz(func(t *testing.T, b []byte, how uint8) {
-		d := y.disk.copyOf()
+		d := y.disk.durableCopy()
 		switch first := filepath.Join(folder, segmentName(1)); how % 3 {
 		case asFile:
-			d = with(first, b)
+			d = newDiskWithFile(first, b)
 		case asBodies:
-			d = with(first, sealed(b))
+			d = newDiskWithFile(first, buildSegment(b))
 		case asChanges:
-			changed(d, b)
+			applyEdits(d, b)
 		}
-		goesOnWith(t, d)
+		checkOpenAndAppend(t, d)
 	})
 }
 
@@ -42,15 +42,15 @@ const (
 	asChanges        // the bytes are edits of a valid directory: file number, position, new byte
 )
 
-func with(name string, content []byte) *disk {
+func newDiskWithFile(name string, content []byte) *disk {
 	d := newDisk(rand.New(rand.NewPCG(1, 1)))
 	d.names[name] = &inode{cached: content}
-	return d.copyOf()
+	return d.durableCopy()
 }
 
-func sealed(b []byte) []byte {
+func buildSegment(b []byte) []byte {
 	const size = 8192
-	out, sum := sealRecord(appendStart(beginRecord(nil), &start{size: size}), 0, header{mark: startMark}, 1, 0)
+	out, sum := sealRecord(appendStart(beginRecord(nil), &startRecord{size: size}), 0, header{mark: startMark}, 1, 0)
 	for len(b) > 3 {
 		n, entries := min(int(b[0])<<3|int(b[1])&7, len(b)-2), uint32(b[1]>>3)
 		at := len(out)
@@ -63,7 +63,7 @@ func sealed(b []byte) []byte {
 	return out
 }
 
-func changed(d *disk, b []byte) {
+func applyEdits(d *disk, b []byte) {
 	names := d.find("")
 	for ; len(b) >= 4; b = b[4:] {
 		content := d.names[names[int(b[0])%len(names)]].cached
@@ -73,7 +73,7 @@ func changed(d *disk, b []byte) {
 	}
 }
 
-func goesOnWith(t *testing.T, d *disk) {
+func checkOpenAndAppend(t *testing.T, d *disk) {
 	open := func() (*Store, protocols.Recovered, error) {
 		s, err := Open(folder, Options{Files: d, SegmentSize: 2048, inline: true})
 		if err != nil {
@@ -96,12 +96,12 @@ func goesOnWith(t *testing.T, d *disk) {
 	}
 	d.powerOff()
 	got.Apply(w)
-	if _, again, err := open(); err != nil || !same(&again, &got) {
+	if _, again, err := open(); err != nil || !equalStates(&again, &got) {
 		t.Fatalf("found %s, not %s: %v", describe(&again), describe(&got), err)
 	}
 }
 
-func TestBodiesThatMakeNoSenseAreRefused(t *testing.T) {
+func TestInvalidBodiesAreRejected(t *testing.T) {
 	e := protocols.Entry{ID: protocols.EntryID{Epoch: 1, Index: 1}, Command: protocols.Command{Size: 9, Op: 3, Value: 5}}
 	good := appendWrite(nil, &protocols.Write{Entries: []protocols.Entry{e, e}})
 	if w, err := parseWrite(good, 2, nil); err != nil || len(w.Entries) != 2 || w.Entries[1] != e {

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Lock locks a file in the directory with flock(2). The kernel releases the lock however the process dies.
-// The lock also excludes a second Open in the same process.
+// Lock locks a file in the directory with flock(2). The kernel releases the lock when the process ends in any
+// way. The lock also prevents a second Open in the same process.
 func (osFS) Lock(dir string) (io.Closer, error) {
 	f, err := os.OpenFile(filepath.Join(dir, lockName), os.O_RDWR|os.O_CREATE, 0o644)
 	if err != nil {

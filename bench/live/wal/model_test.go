@@ -45,10 +45,10 @@ func (y *model) fatalf(format string, args ...any) {
 	y.t.Fatalf("seed %d: %s", y.seed, fmt.Sprintf(format, args...))
 }
 
-func (y *model) now() *protocols.Recovered { return &y.states[len(y.states)-1] }
+func (y *model) latestState() *protocols.Recovered { return &y.states[len(y.states)-1] }
 
-// image returns deterministic content for the snapshot at the given position.
-func image(at protocols.EntryID) *kv.Image {
+// newImage returns deterministic content for the snapshot at the given position.
+func newImage(at protocols.EntryID) *kv.Image {
 	var s kv.Store
 	for i := range uint32(1 + at.Index%40) {
 		s.Apply(protocols.Entry{Command: protocols.Command{
@@ -65,8 +65,8 @@ func lastOf(r *protocols.Recovered) protocols.EntryID {
 	return r.Base
 }
 
-// entries returns random entries that follow the given position.
-func (y *model) entries(after protocols.EntryID) (es []protocols.Entry) {
+// randomEntries returns random entries that follow the given position.
+func (y *model) randomEntries(after protocols.EntryID) (es []protocols.Entry) {
 	for range y.rng.IntN(4) {
 		after.Index++
 		if y.rng.IntN(6) == 0 { // Zab counts from 1 in each epoch
@@ -82,8 +82,8 @@ func (y *model) entries(after protocols.EntryID) (es []protocols.Entry) {
 	return es
 }
 
-// write returns a random write that a replica in state r might request.
-func (y *model) write(r *protocols.Recovered) protocols.Write {
+// randomWrite returns a random write that a replica in state r might request.
+func (y *model) randomWrite(r *protocols.Recovered) protocols.Write {
 	w := protocols.Write{Registers: r.Registers, Snapshot: r.Snapshot.At, Base: r.Base, After: lastOf(r)}
 	position := func() protocols.EntryID { // a position in the log, including the base
 		if i := y.rng.IntN(len(r.Entries) + 1); i > 0 {
@@ -102,7 +102,7 @@ func (y *model) write(r *protocols.Recovered) protocols.Write {
 				w.After = at
 			}
 		}
-		w.Entries = y.entries(protocols.EntryID{Epoch: lastOf(r).Epoch + 1})
+		w.Entries = y.randomEntries(protocols.EntryID{Epoch: lastOf(r).Epoch + 1})
 		y.counts["truncation"]++
 	case 3, 4: // compaction, if a snapshot has been saved
 		if r.Snapshot.At.Less(y.saved) && !lastOf(r).Less(y.saved) {
@@ -114,9 +114,9 @@ func (y *model) write(r *protocols.Recovered) protocols.Write {
 			}
 			y.counts["compaction"]++
 		}
-		w.Entries = y.entries(lastOf(r))
+		w.Entries = y.randomEntries(lastOf(r))
 	default:
-		w.Entries = y.entries(lastOf(r))
+		w.Entries = y.randomEntries(lastOf(r))
 	}
 	return w
 }
@@ -124,7 +124,7 @@ func (y *model) write(r *protocols.Recovered) protocols.Write {
 // append appends the writes in one call and records the expected states.
 func (y *model) append(ws ...protocols.Write) error {
 	for i := range ws {
-		next := *y.now()
+		next := *y.latestState()
 		next.Apply(ws[i])
 		y.states = append(y.states, next)
 	}
@@ -135,15 +135,15 @@ func (y *model) append(ws ...protocols.Write) error {
 	return err
 }
 
-// install receives a snapshot in chunks, and then appends a write that refers to it.
-func (y *model) install() error {
-	r := y.now()
+// installSnapshot receives a snapshot in chunks, and then appends a write that refers to the snapshot.
+func (y *model) installSnapshot() error {
+	r := y.latestState()
 	at := lastOf(r)
 	at.Index += 1 + y.rng.Uint64N(9)
 	if y.rng.IntN(3) == 0 {
 		at = protocols.EntryID{Epoch: at.Epoch + 1, Index: 1 + y.rng.Uint64N(50)}
 	}
-	content := kv.AppendImage(nil, image(at))
+	content := kv.AppendImage(nil, newImage(at))
 	var chunks []protocols.Chunk
 	for from := uint64(0); from < uint64(len(content)); {
 		n := min(1+y.rng.Uint64N(200), uint64(len(content))-from)
@@ -160,14 +160,14 @@ func (y *model) install() error {
 		}
 	}
 	if y.rng.IntN(5) == 0 {
-		return nil // the leader has died
+		return nil // simulate a leader that dies before the installation
 	}
 	y.counts["installation"]++
 	return y.append(protocols.Write{Registers: r.Registers, Snapshot: at, Base: at, After: at})
 }
 
-// act performs one random operation on the store.
-func (y *model) act() error {
+// randomOperation performs one random operation on the store.
+func (y *model) randomOperation() error {
 	switch k := y.rng.IntN(20); {
 	case k < 5:
 		synced := len(y.states) - 1
@@ -175,15 +175,15 @@ func (y *model) act() error {
 			return err
 		}
 		y.synced = synced
-		if !y.disk.dies {
+		if !y.disk.dead {
 			y.checkFiles()
 		}
 		return nil
 	case k < 8:
-		r := y.now()
+		r := y.latestState()
 		if i := len(r.Entries); i > 0 {
 			if at := r.Entries[y.rng.IntN(i)].ID; r.Snapshot.At.Less(at) {
-				if err := y.store.Save(image(at)); err != nil {
+				if err := y.store.Save(newImage(at)); err != nil {
 					return err
 				}
 				y.saved = at
@@ -192,21 +192,21 @@ func (y *model) act() error {
 		}
 		return nil
 	case k == 8:
-		return y.install()
+		return y.installSnapshot()
 	}
 	var ws []protocols.Write
-	r := *y.now()
+	r := *y.latestState()
 	for range 1 + y.rng.IntN(3) {
-		w := y.write(&r)
+		w := y.randomWrite(&r)
 		r.Apply(w)
 		ws = append(ws, w)
 	}
 	return y.append(ws...)
 }
 
-// checkFiles checks the snapshots, and that no obsolete segment is kept.
+// checkFiles checks that the current snapshot is readable and that older snapshots have been deleted.
 func (y *model) checkFiles() {
-	at := y.now().Snapshot.At
+	at := y.latestState().Snapshot.At
 	i := y.store.Image(at)
 	if at == (protocols.EntryID{}) {
 		return
@@ -214,7 +214,7 @@ func (y *model) checkFiles() {
 	if i == nil {
 		y.fatalf("snapshot %v is not there, and a durable write names it", at)
 	}
-	content := kv.AppendImage(nil, image(at))
+	content := kv.AppendImage(nil, newImage(at))
 	c := protocols.Chunk{At: at, Offset: y.rng.Uint64N(uint64(len(content)))}
 	c.Length = y.rng.Uint64N(uint64(len(content)) - c.Offset + 1)
 	if b, err := y.store.Chunk(c); err != nil || string(b) != string(content[c.Offset:][:c.Length]) {
@@ -229,7 +229,7 @@ func (y *model) checkFiles() {
 	}
 }
 
-// open recovers the store and determines which of the possible states it has. The argument power is true
+// open recovers the store and checks that its state is one of the expected states. The argument power is true
 // after a power loss and false after a process crash.
 func (y *model) open(power bool) {
 	y.t.Helper()
@@ -250,24 +250,24 @@ func (y *model) recover(power bool) (problem string) {
 	}
 	for i := len(y.states) - 1; ; i-- {
 		if i < least {
-			return fmt.Sprintf("found %s,\nwhich is the state after none of writes %d..%d: %s\n%s", describe(&got), least, len(y.states)-1, describe(&y.states[least]), describe(y.now()))
+			return fmt.Sprintf("found %s,\nwhich is the state after none of writes %d..%d: %s\n%s", describe(&got), least, len(y.states)-1, describe(&y.states[least]), describe(y.latestState()))
 		}
-		if same(&got, &y.states[i]) {
+		if equalStates(&got, &y.states[i]) {
 			y.counts["write lost"] += len(y.states) - 1 - i
 			break
 		}
 	}
-	if problem := contains(&got, image); problem != "" {
+	if problem := checkImage(&got, image); problem != "" {
 		return problem
 	}
 	y.store, y.states, y.synced, y.whole, y.saved = s, []protocols.Recovered{got}, 0, 0, protocols.EntryID{}
 	return ""
 }
 
-// contains checks that i is the content of r's snapshot.
-func contains(r *protocols.Recovered, i *kv.Image) string {
+// checkImage checks that i is the content of r's snapshot.
+func checkImage(r *protocols.Recovered, i *kv.Image) string {
 	at := r.Snapshot.At
-	switch want := image(at); {
+	switch want := newImage(at); {
 	case at == (protocols.EntryID{}) && (i != nil || r.Snapshot.Size != 0):
 		return fmt.Sprintf("the empty state is %+v with %+v", r.Snapshot, i)
 	case at == (protocols.EntryID{}):
@@ -279,7 +279,7 @@ func contains(r *protocols.Recovered, i *kv.Image) string {
 	return ""
 }
 
-func same(a, b *protocols.Recovered) bool {
+func equalStates(a, b *protocols.Recovered) bool {
 	return a.Registers == b.Registers && a.Snapshot.At == b.Snapshot.At && a.Base == b.Base && slices.Equal(a.Entries, b.Entries)
 }
 
@@ -287,16 +287,16 @@ func describe(r *protocols.Recovered) string {
 	return fmt.Sprintf("registers %x, snapshot %v, log after %v: %d entries up to %v", r.Registers, r.Snapshot.At, r.Base, len(r.Entries), lastOf(r))
 }
 
-// run performs up to acts operations. It stops when the process dies or an operation fails. After a failure,
-// the store must reject all writes.
+// run performs random operations, at most as many as given. It stops when the process dies or an operation
+// fails. After a failure, the store must reject all writes.
 func (y *model) run(acts int) {
 	y.t.Helper()
 	for range acts {
-		err := y.act()
+		err := y.randomOperation()
 		switch {
 		case err == nil:
 			continue
-		case y.disk.dies:
+		case y.disk.dead:
 		case errors.Is(err, errFault):
 			y.counts["fault"]++
 			if err := y.store.Append([]protocols.Write{{}}); err == nil {
@@ -305,7 +305,7 @@ func (y *model) run(acts int) {
 			if err := y.store.Sync(); err == nil {
 				y.fatalf("a store whose disk has failed syncs")
 			}
-			if err := y.store.Save(image(protocols.EntryID{Epoch: 1 << 40, Index: 1})); err == nil {
+			if err := y.store.Save(newImage(protocols.EntryID{Epoch: 1 << 40, Index: 1})); err == nil {
 				y.fatalf("a store whose disk has failed saves")
 			}
 		default:

@@ -65,9 +65,9 @@ type header struct {
 // padding.
 func recordSize(body int64) int64 { return (headerSize+body)/align*align + align }
 
-// salt returns a CRC seed that depends on the segment and the offset. A record is therefore valid only at its
-// original position.
-func salt(segment uint64, offset int64) uint32 {
+// crcSalt returns a CRC seed that depends on the segment and the offset. A record is therefore valid only at
+// its original position.
+func crcSalt(segment uint64, offset int64) uint32 {
 	return uint32(offset/align)*0x9e37_79b1 ^ uint32(segment)*0x85eb_ca77
 }
 
@@ -75,7 +75,7 @@ func salt(segment uint64, offset int64) uint32 {
 func beginRecord(b []byte) []byte { return append(b, payload[:headerSize]...) }
 
 // sealRecord pads the record that starts at b[start] and fills in its header. The arguments segment and
-// offset give its position in the log. It returns the extended b and the record's sum.
+// offset give the record's position in the log. The results are the extended b and the header's checksum.
 func sealRecord(b []byte, start int, h header, segment uint64, offset int64) ([]byte, uint32) {
 	body := b[start+headerSize:]
 	h.length, h.body = uint32(len(body)), checksum(body)
@@ -87,7 +87,7 @@ func sealRecord(b []byte, start int, h header, segment uint64, offset int64) ([]
 	binary.LittleEndian.PutUint32(r[16:], h.body)
 	binary.LittleEndian.PutUint32(r[20:], h.previous)
 	binary.LittleEndian.PutUint32(r[24:], h.entries)
-	h.sum = crc32.Update(salt(segment, offset), castagnoli, r[:28])
+	h.sum = crc32.Update(crcSalt(segment, offset), castagnoli, r[:28])
 	binary.LittleEndian.PutUint32(r[28:], h.sum)
 	return b, h.sum
 }
@@ -103,7 +103,7 @@ func parseHeader(b []byte, segment uint64, offset int64) (h header, ok bool) {
 		entries:  binary.LittleEndian.Uint32(b[24:]),
 		sum:      binary.LittleEndian.Uint32(b[28:]),
 	}
-	ok = (h.mark == writeMark || h.mark == startMark) && h.sum == crc32.Update(salt(segment, offset), castagnoli, b[:28])
+	ok = (h.mark == writeMark || h.mark == startMark) && h.sum == crc32.Update(crcSalt(segment, offset), castagnoli, b[:28])
 	return h, ok
 }
 
@@ -167,13 +167,14 @@ func (r *wordReader) registers() (all protocols.Registers) {
 	return all
 }
 
-// parseWrite decodes the body of a write with the given number of entries. It reuses space for the entries.
-func parseWrite(b []byte, entries uint32, space []protocols.Entry) (w protocols.Write, err error) {
+// parseWrite decodes the body of a write with the given number of entries. The entries are stored in buf if
+// they fit.
+func parseWrite(b []byte, entries uint32, buf []protocols.Entry) (w protocols.Write, err error) {
 	if len(b) < writeBody || uint64(len(b)-writeBody) < entrySize*uint64(entries) {
 		return w, errBody
 	}
 	r := wordReader{b}
-	w = protocols.Write{Registers: r.registers(), Snapshot: r.id(), Base: r.id(), After: r.id(), Entries: space[:0]}
+	w = protocols.Write{Registers: r.registers(), Snapshot: r.id(), Base: r.id(), After: r.id(), Entries: buf[:0]}
 	for range entries {
 		if len(r.b) < entrySize {
 			return w, errBody
@@ -196,16 +197,16 @@ func parseWrite(b []byte, entries uint32, space []protocols.Entry) (w protocols.
 	return w, nil
 }
 
-// A start is the first record of a segment. It repeats the log's state, so earlier segments can be deleted
-// once their entries are no longer needed.
-type start struct {
+// A startRecord is the first record of a segment. It repeats the log's state, so earlier segments can be
+// deleted once their entries are no longer needed.
+type startRecord struct {
 	state          // state of the log at the start of the segment
 	size    int64  // size of the segment file
 	prevEnd int64  // offset at which the records of the previous segment end
-	sum     uint32 // sum of the last record of the previous segment
+	sum     uint32 // header checksum of the last record of the previous segment
 }
 
-func appendStart(b []byte, s *start) []byte {
+func appendStart(b []byte, s *startRecord) []byte {
 	for _, r := range s.registers {
 		b = appendWord(b, r)
 	}
@@ -213,7 +214,7 @@ func appendStart(b []byte, s *start) []byte {
 	return appendWord(appendWord(b, uint64(s.size)), uint64(s.prevEnd))
 }
 
-func parseStart(b []byte) (s start, err error) {
+func parseStart(b []byte) (s startRecord, err error) {
 	if len(b) != startBody {
 		return s, errBody
 	}

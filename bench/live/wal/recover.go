@@ -10,8 +10,8 @@ import (
 	"raftzab/protocols"
 )
 
-// A Damage is an error that reports a change to durable data. A crash cannot cause it if the disk and the
-// file system work correctly.
+// A Damage is an error that reports corrupted durable data. A crash cannot corrupt durable data if the disk
+// and the file system work correctly.
 type Damage struct {
 	File   string
 	Offset int64
@@ -28,12 +28,12 @@ type reader struct {
 	number uint64
 	file   File
 	size   int64
-	window []byte // cached part of the file, starting at offset at
+	window []byte // cached part of the file; the field at holds its offset
 	at     int64
-	first  start
+	first  startRecord
 }
 
-// A record is the result of reader.next. Its body is valid until the next call.
+// A record is the result of readRecord. Its body is valid until the next call to readRecord.
 type record struct {
 	header
 	valid bool // a complete record was found; otherwise the log ends here
@@ -42,10 +42,10 @@ type record struct {
 	size  int64
 }
 
-const windowSize = syncBytes // must not exceed len(zeros), which isZero compares with
+const windowSize = syncBytes // at most len(zeros), because isZero compares a window with zeros
 
-// bytes returns n bytes of the file at offset. They are valid until the next call.
-func (r *reader) bytes(offset, n int64) ([]byte, error) {
+// readBytes returns n bytes of the file, starting at offset. The bytes are valid until the next call.
+func (r *reader) readBytes(offset, n int64) ([]byte, error) {
 	if offset < r.at || offset+n > r.at+int64(len(r.window)) {
 		size := max(n, min(windowSize, r.size-offset))
 		r.window, r.at = slices.Grow(r.window[:0], int(size))[:size], offset
@@ -64,12 +64,13 @@ func (r *reader) damaged(offset int64, format string, args ...any) error {
 	return &Damage{r.name, offset, fmt.Sprintf(format, args...)}
 }
 
-// next reads the record at offset. The argument previous is the sum of the preceding record.
-func (r *reader) next(offset int64, previous uint32) (record, error) {
+// readRecord reads the record at offset. The argument previous is the header checksum of the preceding
+// record.
+func (r *reader) readRecord(offset int64, previous uint32) (record, error) {
 	if r.size-offset < headerSize {
 		return record{}, nil
 	}
-	b, err := r.bytes(offset, headerSize)
+	b, err := r.readBytes(offset, headerSize)
 	if err != nil {
 		return record{}, err
 	}
@@ -87,7 +88,7 @@ func (r *reader) next(offset int64, previous uint32) (record, error) {
 	if h.durable > uint64(offset) {
 		return record{}, r.damaged(offset, "the record says that %d bytes before it were durable", h.durable)
 	}
-	b, err = r.bytes(offset, size)
+	b, err = r.readBytes(offset, size)
 	if err != nil {
 		return record{}, err
 	}
@@ -99,8 +100,8 @@ func (r *reader) next(offset int64, previous uint32) (record, error) {
 }
 
 // classify determines why there is no valid record at offset. Either nothing was written there, or a crash
-// tore the record, or the record is damaged. h is nil if the header is invalid too. The rules are listed in
-// record.go.
+// interrupted the write (a torn record), or the record is damaged. The argument h is nil if the header is
+// invalid too. The rules are listed in record.go.
 func (r *reader) classify(offset int64, h *header) (record, error) {
 	end, witness, err := r.scanTail(offset)
 	switch {
@@ -113,7 +114,7 @@ func (r *reader) classify(offset int64, h *header) (record, error) {
 	}
 	torn := record{torn: true}
 	if h == nil {
-		b, err := r.bytes(offset, headerSize)
+		b, err := r.readBytes(offset, headerSize)
 		switch {
 		case err != nil:
 			return record{}, err
@@ -125,7 +126,7 @@ func (r *reader) classify(offset int64, h *header) (record, error) {
 		return record{}, r.damaged(offset, "the header's CRC is wrong")
 	}
 	size := recordSize(int64(h.length))
-	b, err := r.bytes(offset, size)
+	b, err := r.readBytes(offset, size)
 	if err != nil {
 		return record{}, err
 	}
@@ -140,11 +141,12 @@ func (r *reader) classify(offset int64, h *header) (record, error) {
 	return record{}, r.damaged(offset, "the body's CRC is wrong")
 }
 
-// scanTail examines the file from offset on. Only zeros follow end. The result witness is the offset of a
-// later record that proves that the bytes at offset were durable, or 0.
+// scanTail examines the rest of the file, starting at offset. The result end is the position after the last
+// nonzero byte. If a later record proves that the bytes at offset were durable, the result witness is that
+// record's position. Otherwise witness is 0.
 func (r *reader) scanTail(offset int64) (end, witness int64, err error) {
 	for at := offset; at < r.size; at += windowSize {
-		b, err := r.bytes(at, min(windowSize, r.size-at))
+		b, err := r.readBytes(at, min(windowSize, r.size-at))
 		if err != nil {
 			return 0, 0, err
 		}
@@ -172,7 +174,8 @@ type recovery struct {
 	entryBuf     []protocols.Entry
 }
 
-// recover replays the segment files among names and returns the resulting state.
+// recover replays the segment files and returns the resulting state. The argument names lists all files in
+// the directory.
 func (l *log) recover(names []string) (protocols.Recovered, error) {
 	var numbers []uint64
 	for _, name := range names {
@@ -190,7 +193,7 @@ func (l *log) recover(names []string) (protocols.Recovered, error) {
 			}
 		}
 	}()
-	if err := v.find(numbers); err != nil {
+	if err := v.openSegments(numbers); err != nil {
 		return protocols.Recovered{}, err
 	}
 	if err := v.replay(); err != nil {
@@ -201,7 +204,7 @@ func (l *log) recover(names []string) (protocols.Recovered, error) {
 	}
 	for _, n := range numbers { // remove old segments, and segments without a start record
 		if len(l.segments) == 0 || n < l.segments[0].number || n > l.number() {
-			if err := remove(l.files, filepath.Join(l.dir, segmentName(n))); err != nil {
+			if err := removeIfExists(l.files, filepath.Join(l.dir, segmentName(n))); err != nil {
 				return protocols.Recovered{}, err
 			}
 		}
@@ -209,9 +212,10 @@ func (l *log) recover(names []string) (protocols.Recovered, error) {
 	return v.found, nil
 }
 
-// find opens the last segment that has a start record, and its predecessors back to the first gap. Later
-// segments were preallocated but hold nothing durable.
-func (v *recovery) find(numbers []uint64) error {
+// openSegments opens the last segment that has a start record. It also opens the preceding segments, until a
+// segment number is missing. Later segments are skipped, because they were only preallocated and hold nothing
+// durable.
+func (v *recovery) openSegments(numbers []uint64) error {
 	for _, number := range slices.Backward(numbers) {
 		n := len(v.readers)
 		if n > 0 && v.readers[n-1].number != number+1 {
@@ -256,7 +260,7 @@ func (l *log) open(number uint64) (*reader, error) {
 
 // readStart reads the start record of a segment. It returns false if the segment has none yet.
 func (r *reader) readStart() (begun bool, err error) {
-	rec, err := r.next(0, 0)
+	rec, err := r.readRecord(0, 0)
 	if err != nil || !rec.valid {
 		return false, err
 	}
@@ -287,16 +291,16 @@ func (v *recovery) replay() error {
 	v.appended, v.deletedLast = s.state, s.last
 	v.found = protocols.Recovered{Registers: s.registers, Snapshot: protocols.Snapshot{At: s.snapshot}, Base: s.base}
 	for i, r := range v.readers {
-		var next *start
+		var next *startRecord
 		if i+1 < len(v.readers) {
 			next = &v.readers[i+1].first
 		}
-		if err := v.segment(r, next); err != nil {
+		if err := v.replaySegment(r, next); err != nil {
 			return err
 		}
 	}
-	// A segment is deleted only after the base has passed all its entries. If the recovered base is lower, a
-	// segment is missing for another reason.
+	// The store deletes a segment only after all its entries have been compacted. If the recovered base is
+	// before the last entry of a missing segment, that segment has been lost.
 	if first.number > 1 && v.found.Base.Less(v.deletedLast) {
 		return v.missing(first.number-1, fmt.Sprintf("it is gone, and the log from %v on to %v was in it or before", v.found.Base, v.deletedLast))
 	}
@@ -307,15 +311,16 @@ func (v *recovery) missing(number uint64, what string) error {
 	return &Damage{filepath.Join(v.dir, segmentName(number)), 0, what}
 }
 
-// segment replays one segment. If next is not nil, the replay stops at the end offset recorded in next.
-func (v *recovery) segment(r *reader, next *start) error {
+// replaySegment replays one segment. The argument next is the start record of the following segment, or nil.
+// If there is a following segment, the replay stops at next.prevEnd.
+func (v *recovery) replaySegment(r *reader, next *startRecord) error {
 	if r.first.state != v.appended {
 		return r.damaged(0, "the segment begins with %+v, and the one before ends with %+v", r.first.state, v.appended)
 	}
 	v.segments = append(v.segments, segment{r.number, v.appended.last})
 	v.file, v.fileSize, v.end, v.knownDurable, v.torn = r.file, r.size, 0, 0, false
 	for next == nil || v.end < next.prevEnd {
-		rec, err := r.next(v.end, v.sum)
+		rec, err := r.readRecord(v.end, v.sum)
 		if err != nil {
 			return err
 		}
@@ -355,11 +360,11 @@ func (v *recovery) record(r *reader, rec *record) error {
 	return nil
 }
 
-// makeDurable makes the recovered log durable, because the caller will rely on it. The previous process may
-// have died between a write and its sync. It may also have died of a failed sync, after which the kernel
-// treats the pages as clean.
+// makeDurable makes the recovered log durable, because the caller will rely on the log. The previous process
+// may have died between a write and its sync. It may also have exited after a failed sync. In that case the
+// kernel treats the unwritten pages as clean, and another sync would skip them.
 //
-// makeDurable therefore rewrites all records that are not known to be durable. The bytes are the same, so a
+// The method therefore rewrites all records that are not known to be durable. The bytes are the same, so a
 // crash during the rewrite is harmless.
 func (v *recovery) makeDurable() error {
 	if v.file == nil {

@@ -12,18 +12,18 @@ type log struct {
 	dir   string
 	files FS
 	size  int64 // full segment size; the first segments are smaller
-	work  *background
+	work  *taskRunner
 
 	segments []segment // oldest first; records are appended to the last segment
 	file     File      // file of the last segment
-	fileSize int64     // size of file
-	end      int64     // offset in file after the last record
-	durable  int64     // number of durable bytes in file
-	sum      uint32    // sum of the last record
-	torn     bool      // file has nonzero bytes after end
+	fileSize int64     // size of the last segment's file
+	end      int64     // offset in that file at which the records end
+	durable  int64     // number of durable bytes in the last segment
+	sum      uint32    // header checksum of the last record
+	torn     bool      // the last segment has nonzero bytes after its last complete record
 
 	appended, synced state             // state after all writes, and after the durable writes
-	deletedLast      protocols.EntryID // segment.last of the segments that were deleted before Open
+	deletedLast      protocols.EntryID // upper bound of the entry IDs in segments that were deleted before Open
 
 	buffer []byte
 	next   chan reserved // delivers the next segment; nil if none is being prepared
@@ -31,10 +31,10 @@ type log struct {
 
 type segment struct {
 	number uint64
-	last   protocols.EntryID // upper bound of the log's entries in this and earlier segments
+	last   protocols.EntryID // no entry of the log in this or an earlier segment has a greater ID
 }
 
-// A state is the result of a sequence of writes, without the entries.
+// A state describes the log after a sequence of writes. It does not include the entries.
 type state struct {
 	registers            protocols.Registers
 	snapshot, base, last protocols.EntryID
@@ -47,8 +47,8 @@ type reserved struct {
 	err    error
 }
 
-// Segments start at firstSize and double up to the full size. Most logs are short-lived, and small segments
-// are quick to create.
+// The first segment has firstSize bytes. Each further segment is twice as large, up to the full size. Most
+// logs are short-lived, and small segments are quick to create.
 const (
 	firstSize   = 1 << 20
 	defaultSize = 64 << 20
@@ -56,7 +56,7 @@ const (
 
 func segmentName(number uint64) string { return fmt.Sprintf("log-%010d", number) }
 
-// append writes one record for each of ws at the end of the log.
+// append adds one record per write to the end of the log.
 func (l *log) append(ws []protocols.Write) error {
 	var size int64
 	for i := range ws {
@@ -90,7 +90,7 @@ func (l *log) append(ws []protocols.Write) error {
 	}
 	l.end += int64(len(b))
 	if l.next == nil && l.end > l.fileSize/2 {
-		l.reserve()
+		l.reserveNext()
 	}
 	return nil
 }
@@ -134,55 +134,55 @@ func (l *log) sync() error {
 		l.durable = l.end
 	}
 	l.synced = l.appended
-	l.release()
+	l.deleteCompacted()
 	return nil
 }
 
-// release deletes the segments whose entries are all compacted. It keeps the last segment. The deletions may
+// deleteCompacted deletes the segments whose entries are all compacted. It keeps the last segment. The deletions may
 // become durable in any order; see recovery.replay.
-func (l *log) release() {
+func (l *log) deleteCompacted() {
 	for len(l.segments) > 1 && !l.synced.base.Less(l.segments[0].last) {
 		name := filepath.Join(l.dir, segmentName(l.segments[0].number))
 		l.segments = l.segments[:copy(l.segments, l.segments[1:])]
-		l.work.do(func() error { return remove(l.files, name) })
+		l.work.do(func() error { return removeIfExists(l.files, name) })
 	}
 }
 
-// startNext switches to a new segment with room for need bytes, and returns its start record. It first syncs
-// the current segment, so a start record proves that all earlier records are durable. The start record also
-// gives the end of the valid records, in case a torn record follows them.
-func (l *log) startNext(need int64) (start, error) {
+// startNext switches to a new segment of at least minSize bytes, and returns the segment's start record. It
+// first syncs the current segment, so a start record proves that all earlier records are durable. The start
+// record also stores where the valid records of the old segment end, because a torn record may follow them.
+func (l *log) startNext(minSize int64) (startRecord, error) {
 	if l.file != nil {
 		if err := l.sync(); err != nil {
-			return start{}, err
+			return startRecord{}, err
 		}
 		if err := l.file.Close(); err != nil {
-			return start{}, err
+			return startRecord{}, err
 		}
 		l.file = nil
 	}
 	if l.next == nil {
-		l.reserve()
+		l.reserveNext()
 	}
 	r := <-l.next
 	l.next = nil
-	if r.err == nil && r.size < need { // a single append can be larger than a segment
+	if r.err == nil && r.size < minSize { // a single append can be larger than a segment
 		r.err = r.file.Close()
 		if r.err == nil {
-			r = l.makeSegment(r.number, need)
+			r = l.makeSegment(r.number, minSize)
 		}
 	}
 	if r.err != nil {
-		return start{}, fmt.Errorf("making %s: %w", segmentName(r.number), r.err)
+		return startRecord{}, fmt.Errorf("making %s: %w", segmentName(r.number), r.err)
 	}
-	began := start{l.appended, r.size, l.end, l.sum}
+	began := startRecord{l.appended, r.size, l.end, l.sum}
 	l.segments = append(l.segments, segment{r.number, l.appended.last})
 	l.file, l.fileSize, l.end, l.durable, l.torn = r.file, r.size, 0, 0, false
 	return began, nil
 }
 
-// reserve starts to create the next segment in the background.
-func (l *log) reserve() {
+// reserveNext starts to create the next segment in the background.
+func (l *log) reserveNext() {
 	next, number := make(chan reserved, 1), l.number()+1
 	size := min(l.size, firstSize)
 	for n := uint64(1); n < number && size < l.size; n++ {

@@ -11,12 +11,12 @@ import (
 	"raftzab/protocols"
 )
 
-// A snapshotStore holds the durable snapshots and the chunks of snapshots that are being received. It also
-// keeps their content in memory, so restoring a snapshot or sending a chunk never waits for the disk.
+// A snapshotStore holds the durable snapshots and the chunks of snapshots that are being received. It keeps a
+// copy of all this data in memory, so restoring a snapshot or sending a chunk never waits for the disk.
 type snapshotStore struct {
 	dir   string
 	files FS
-	work  *background
+	work  *taskRunner
 
 	mu         sync.Mutex
 	durable    []*durableSnapshot
@@ -68,7 +68,7 @@ func (s *snapshotStore) save(image *kv.Image) error {
 	if s.find(at) != nil || !s.isNewer(at) {
 		return nil
 	}
-	return s.put(image, kv.AppendImage(make([]byte, 0, image.Snapshot().Size), image))
+	return s.writeAndAdd(image, kv.AppendImage(make([]byte, 0, image.Snapshot().Size), image))
 }
 
 func (s *snapshotStore) isNewer(at protocols.EntryID) bool {
@@ -77,28 +77,28 @@ func (s *snapshotStore) isNewer(at protocols.EntryID) bool {
 	return s.referenced.Less(at)
 }
 
-// put writes a snapshot's file. Once the file is durable, put adds the snapshot to the store.
-func (s *snapshotStore) put(image *kv.Image, content []byte) error {
+// writeAndAdd writes a snapshot's file. Once the file is durable, put adds the snapshot to the store.
+func (s *snapshotStore) writeAndAdd(image *kv.Image, content []byte) error {
 	at := image.Snapshot().At
 	name := filepath.Join(s.dir, snapshotName(at))
-	if err := s.write(name, content); err != nil {
+	if err := s.writeFile(name, content); err != nil {
 		return fmt.Errorf("snapshot %v: %w", at, err)
 	}
 	s.mu.Lock()
-	overtaken := at.Less(s.referenced)
-	twice := slices.ContainsFunc(s.durable, func(k *durableSnapshot) bool { return k.image.Snapshot().At == at })
-	if !overtaken && !twice { // twice: the snapshot was saved and installed concurrently
+	obsolete := at.Less(s.referenced)
+	duplicate := slices.ContainsFunc(s.durable, func(k *durableSnapshot) bool { return k.image.Snapshot().At == at })
+	if !obsolete && !duplicate { // a duplicate arises if the snapshot is saved and installed concurrently
 		s.durable = append(s.durable, &durableSnapshot{image: image})
 	}
 	s.mu.Unlock()
-	if overtaken {
-		return remove(s.files, name)
+	if obsolete {
+		return removeIfExists(s.files, name)
 	}
 	return nil
 }
 
-// write makes the content durable in a temporary file, and then renames the file.
-func (s *snapshotStore) write(name string, content []byte) error {
+// writeFile makes the content durable in a temporary file, and then renames the file.
+func (s *snapshotStore) writeFile(name string, content []byte) error {
 	s.mu.Lock()
 	s.tempFiles++
 	temporary := fmt.Sprintf("%s-%d%s", name, s.tempFiles, tempSuffix)
@@ -195,7 +195,7 @@ func (s *snapshotStore) ensureDurable(at protocols.EntryID) error {
 	if err != nil {
 		return fmt.Errorf("a write names snapshot %v, whose parts do not make it: %w", at, err)
 	}
-	if err := s.put(image, content); err != nil {
+	if err := s.writeAndAdd(image, content); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -204,8 +204,8 @@ func (s *snapshotStore) ensureDurable(at protocols.EntryID) error {
 	return nil
 }
 
-// dropOlder deletes the snapshots and chunks that are obsolete once a durable write refers to the snapshot
-// at.
+// dropOlder deletes obsolete snapshots and chunks. The argument is the position of the snapshot that the
+// latest durable write refers to.
 func (s *snapshotStore) dropOlder(at protocols.EntryID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -217,13 +217,13 @@ func (s *snapshotStore) dropOlder(at protocols.EntryID) {
 			return false
 		}
 		name := filepath.Join(s.dir, snapshotName(old))
-		s.work.do(func() error { return remove(s.files, name) })
+		s.work.do(func() error { return removeIfExists(s.files, name) })
 		return true
 	})
 }
 
-// chunk returns a part of a durable snapshot. The returned bytes never change.
-func (s *snapshotStore) chunk(c protocols.Chunk) ([]byte, error) {
+// readChunk returns a part of a durable snapshot. The returned bytes never change.
+func (s *snapshotStore) readChunk(c protocols.Chunk) ([]byte, error) {
 	k := s.find(c.At)
 	if k == nil {
 		return nil, fmt.Errorf("wal: a chunk of snapshot %v, which is not durable here", c.At)
@@ -245,7 +245,7 @@ func (s *snapshotStore) recover(names []string, at protocols.EntryID) (*kv.Image
 		_, err := fmt.Sscanf(name, "snapshot-%d.%d", &id.Epoch, &id.Index)
 		switch {
 		case strings.HasSuffix(name, tempSuffix) || err == nil && name == snapshotName(id) && id != at:
-			if err := remove(s.files, filepath.Join(s.dir, name)); err != nil {
+			if err := removeIfExists(s.files, filepath.Join(s.dir, name)); err != nil {
 				return nil, err
 			}
 		case err == nil && id == at:
@@ -285,5 +285,5 @@ func (s *snapshotStore) read(name string) ([]byte, error) {
 		return nil, err
 	}
 	r := reader{name: name, file: f, size: size}
-	return r.bytes(0, size)
+	return r.readBytes(0, size)
 }

@@ -8,23 +8,23 @@ import (
 	"raftzab/protocols"
 )
 
-// fresh returns a model whose store has one entry, on a disk without faults.
-func fresh(t *testing.T) *model {
+// newOneEntryModel returns a model whose store has one entry, on a disk without faults.
+func newOneEntryModel(t *testing.T) *model {
 	y := newModel(t, 1)
 	y.open(true)
 	must(t, y.append(protocols.Write{Entries: []protocols.Entry{entry(1, 10)}}), y.store.Sync())
 	return y
 }
 
-// aside passes content[a:b] to the store as a chunk of snapshot id. The content need not belong to that
+// addChunk passes content[a:b] to the store as a chunk of snapshot id. The content need not belong to that
 // snapshot.
-func (y *model) aside(id protocols.EntryID, content []byte, a, b int) error {
+func (y *model) addChunk(id protocols.EntryID, content []byte, a, b int) error {
 	return y.store.Aside(protocols.Chunk{At: id, Offset: uint64(a), Length: uint64(b - a)}, content[a:b])
 }
 
 // A write may refer to a snapshot only if all its bytes have been received.
 func TestSnapshotIsInstalledWhole(t *testing.T) {
-	good := kv.AppendImage(nil, image(at(9)))
+	good := kv.AppendImage(nil, newImage(at(9)))
 	n := len(good)
 	damaged := append([]byte(nil), good...)
 	damaged[n/2] ^= 1
@@ -44,9 +44,9 @@ func TestSnapshotIsInstalledWhole(t *testing.T) {
 		{"damaged", damaged, at(9), [][2]int{{0, n}}, "its CRC is"},
 		{"another's", good, at(8), [][2]int{{0, n}}, "it is that of 1.9"},
 	} {
-		y := fresh(t)
+		y := newOneEntryModel(t)
 		for _, s := range c.spans {
-			must(t, y.aside(c.id, c.content, s[0], s[1]))
+			must(t, y.addChunk(c.id, c.content, s[0], s[1]))
 		}
 		err := y.append(protocols.Write{Snapshot: c.id, Base: c.id, After: c.id})
 		if c.want == "" {
@@ -65,13 +65,13 @@ func TestSnapshotIsInstalledWhole(t *testing.T) {
 }
 
 func TestSnapshotIsKeptUntilALaterOneIsDurable(t *testing.T) {
-	y := fresh(t)
-	first, second := image(at(1)), image(at(7))
+	y := newOneEntryModel(t)
+	first, second := newImage(at(1)), newImage(at(7))
 	must(t, y.store.Save(first), y.store.Save(second))
 	must(t, y.append(protocols.Write{Snapshot: at(1), After: at(1)}), y.store.Sync())
 	whole := protocols.Chunk{At: at(1), Length: first.Snapshot().Size}
 	b, err := y.store.Chunk(whole)
-	must(t, err, y.aside(at(5), b, 0, 10))
+	must(t, err, y.addChunk(at(5), b, 0, 10))
 	must(t, y.append(protocols.Write{Snapshot: at(7), Base: at(7), After: at(7)}))
 	if y.store.Image(at(1)) != first || len(y.disk.find("snapshot-1.1")) == 0 {
 		t.Error("the write that names a later one is not durable, and the snapshot is gone")
@@ -88,7 +88,7 @@ func TestSnapshotIsKeptUntilALaterOneIsDurable(t *testing.T) {
 	}
 
 	// Older snapshots are obsolete.
-	must(t, y.aside(at(6), b, 0, 10), y.store.Save(image(at(3))), y.store.Save(second))
+	must(t, y.addChunk(at(6), b, 0, 10), y.store.Save(newImage(at(3))), y.store.Save(second))
 	if len(y.store.snapshots.partial) != 0 || y.store.Image(at(3)) != nil || len(y.disk.find("snapshot-")) != 1 {
 		t.Errorf("parts %v, files %v", y.store.snapshots.partial, y.disk.find("snapshot-"))
 	}
@@ -98,8 +98,8 @@ func TestSnapshotIsKeptUntilALaterOneIsDurable(t *testing.T) {
 }
 
 func TestChunkIsWithinItsSnapshot(t *testing.T) {
-	y := fresh(t)
-	i := image(at(1))
+	y := newOneEntryModel(t)
+	i := newImage(at(1))
 	must(t, y.store.Save(i))
 	size := i.Snapshot().Size
 	for _, c := range []struct {

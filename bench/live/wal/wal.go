@@ -37,7 +37,7 @@ type Store struct {
 	dir        string
 	files      FS
 	lock       io.Closer
-	work       background
+	work       taskRunner
 	log        log
 	snapshots  snapshotStore
 	referenced protocols.EntryID // snapshot of the latest appended write
@@ -56,7 +56,7 @@ const lockName = "lock"
 // Open recovers the store in dir, and creates the directory if necessary. When Open returns, the state that
 // Recovered returns is durable.
 func Open(dir string, o Options) (*Store, error) {
-	s := &Store{dir: dir, files: o.Files, work: background{inline: o.inline}}
+	s := &Store{dir: dir, files: o.Files, work: taskRunner{inline: o.inline}}
 	if s.files == nil {
 		s.files = OS()
 	}
@@ -97,15 +97,16 @@ func (s *Store) recover() (err error) {
 	if s.image != nil {
 		s.recovered.Snapshot = s.image.Snapshot()
 	}
-	s.log.release()
+	s.log.deleteCompacted()
 	if s.log.file == nil || s.log.torn || s.log.end > s.log.fileSize/2 {
-		s.log.reserve()
+		s.log.reserveNext()
 	}
 	return nil
 }
 
-// Recovered returns the state that Open found, and the content of its snapshot. The content is nil if there
-// is no snapshot. After the first Append, the entries and the content are no longer available.
+// Recovered returns the state that Open found, and the content of that state's snapshot. The content is nil
+// if there is no snapshot. The first Append releases the entries and the content, so call Recovered before
+// Append.
 func (s *Store) Recovered() (protocols.Recovered, *kv.Image) { return s.recovered, s.image }
 
 // Append writes ws to the log, normally with one system call. The next Sync makes them durable. If the
@@ -133,8 +134,8 @@ func (s *Store) Append(ws []protocols.Write) error {
 	return nil
 }
 
-// Sync makes all appended writes durable. After a failure it is unknown what is durable, and a retry cannot
-// find out. All later writes and syncs therefore fail too.
+// Sync makes all appended writes durable. If Sync fails, all later writes and syncs fail too. The store
+// cannot know which data is durable after a failure, even if a retry succeeds.
 func (s *Store) Sync() error {
 	if err := s.work.failed(); err != nil {
 		return err
@@ -148,8 +149,8 @@ func (s *Store) Sync() error {
 	return nil
 }
 
-// Save makes a snapshot durable. It discards a snapshot that is older than the snapshot of a durable write.
-// Image then returns nil for it.
+// Save makes a snapshot durable. If a durable write already refers to a newer snapshot, Save discards i.
+// Image then returns nil for the position of i.
 func (s *Store) Save(i *kv.Image) error {
 	s.saving.Lock()
 	defer s.saving.Unlock()
@@ -163,7 +164,7 @@ func (s *Store) Save(i *kv.Image) error {
 }
 
 // Image returns the content of the durable snapshot at the given position, or nil. A snapshot is deleted when
-// a durable write refers to a later one.
+// a durable write refers to a newer snapshot.
 func (s *Store) Image(at protocols.EntryID) *kv.Image {
 	if k := s.snapshots.find(at); k != nil {
 		return k.image
@@ -173,10 +174,10 @@ func (s *Store) Image(at protocols.EntryID) *kv.Image {
 
 // Chunk returns a part of a durable snapshot. The bytes never change, and stay valid after the snapshot is
 // deleted.
-func (s *Store) Chunk(c protocols.Chunk) ([]byte, error) { return s.snapshots.chunk(c) }
+func (s *Store) Chunk(c protocols.Chunk) ([]byte, error) { return s.snapshots.readChunk(c) }
 
-// Aside stores a received chunk of a snapshot until a write refers to that snapshot or a later one. It copies
-// data.
+// Aside stores a copy of a received snapshot chunk. The store keeps the chunk until a write refers to that
+// snapshot or to a newer snapshot.
 func (s *Store) Aside(c protocols.Chunk, data []byte) error {
 	if err := s.work.failed(); err != nil {
 		return err

@@ -29,8 +29,8 @@ func must(t *testing.T, errs ...error) {
 	}
 }
 
-// open opens a store on the real file system.
-func open(t *testing.T, dir string, o Options) *Store {
+// mustOpen opens a store on the real file system.
+func mustOpen(t *testing.T, dir string, o Options) *Store {
 	t.Helper()
 	s, err := Open(dir, o)
 	if err != nil {
@@ -41,19 +41,19 @@ func open(t *testing.T, dir string, o Options) *Store {
 
 func TestFolderHasOneStoreAtATime(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "a", "b")
-	s := open(t, dir, Options{})
+	s := mustOpen(t, dir, Options{})
 	if _, err := Open(dir, Options{}); !errors.Is(err, errInUse) || !strings.Contains(err.Error(), dir) {
 		t.Fatalf("opened twice: %v", err)
 	}
 	must(t, s.Close(), s.Close())
 	for what, err := range map[string]error{
-		"Append": s.Append([]protocols.Write{{}}), "Sync": s.Sync(), "Save": s.Save(image(at(1))), "Aside": s.Aside(protocols.Chunk{}, nil),
+		"Append": s.Append([]protocols.Write{{}}), "Sync": s.Sync(), "Save": s.Save(newImage(at(1))), "Aside": s.Aside(protocols.Chunk{}, nil),
 	} {
 		if err == nil {
 			t.Errorf("%s on a closed store", what)
 		}
 	}
-	must(t, open(t, dir, Options{}).Close())
+	must(t, mustOpen(t, dir, Options{}).Close())
 }
 
 // This test uses the real disk, and creates segments in the background. Recovery finds all writes, including
@@ -62,19 +62,19 @@ func TestLogGoesThroughManySegments(t *testing.T) {
 	dir := t.TempDir()
 	var want protocols.Recovered
 	index := uint64(0)
-	for life := range 3 {
-		s := open(t, dir, Options{SegmentSize: 16 << 10})
-		if got, i := s.Recovered(); !same(&got, &want) || contains(&got, i) != "" {
-			t.Fatalf("life %d found %s, not %s; %s", life, describe(&got), describe(&want), contains(&got, i))
+	for restart := range 3 {
+		s := mustOpen(t, dir, Options{SegmentSize: 16 << 10})
+		if got, i := s.Recovered(); !equalStates(&got, &want) || checkImage(&got, i) != "" {
+			t.Fatalf("life %d found %s, not %s; %s", restart, describe(&got), describe(&want), checkImage(&got, i))
 		}
 		for round := range 100 {
-			w := protocols.Write{Registers: protocols.Registers{uint64(life), uint64(round)}, Snapshot: want.Snapshot.At, Base: want.Base, After: at(index)}
+			w := protocols.Write{Registers: protocols.Registers{uint64(restart), uint64(round)}, Snapshot: want.Snapshot.At, Base: want.Base, After: at(index)}
 			for range round % 4 {
 				index++
 				w.Entries = append(w.Entries, entry(index, uint32(100*round)))
 			}
 			if round%20 == 19 { // occasionally save a snapshot and compact the log
-				must(t, s.Save(image(at(index-3))))
+				must(t, s.Save(newImage(at(index-3))))
 				w.Snapshot, w.Base = at(index-3), at(index-5)
 			}
 			want.Apply(w)
@@ -93,7 +93,7 @@ func TestLogGoesThroughManySegments(t *testing.T) {
 }
 
 // Truncated entries do not keep a segment from being deleted.
-func TestSegmentsOfEntriesThatWereCutAreDeleted(t *testing.T) {
+func TestSegmentsOfTruncatedEntriesAreDeleted(t *testing.T) {
 	y := newModel(t, 1)
 	y.opts.SegmentSize = 2048
 	y.open(true)
@@ -101,7 +101,7 @@ func TestSegmentsOfEntriesThatWereCutAreDeleted(t *testing.T) {
 	for n := uint64(1); n <= 20; n++ {
 		add(protocols.Write{After: at(n - 1), Entries: []protocols.Entry{entry(n, 300)}})
 	}
-	must(t, y.store.Save(image(at(3))))
+	must(t, y.store.Save(newImage(at(3))))
 	before := len(y.store.log.segments)
 	add(protocols.Write{After: at(3)})
 	add(protocols.Write{After: at(3), Snapshot: at(3), Base: at(3)})
@@ -113,9 +113,9 @@ func TestSegmentsOfEntriesThatWereCutAreDeleted(t *testing.T) {
 }
 
 // Three goroutines append, save and read concurrently. The test is meant for the race detector.
-func TestSnapshotsAreSavedBesideAppends(t *testing.T) {
+func TestSnapshotsAreSavedConcurrentlyWithAppends(t *testing.T) {
 	dir := t.TempDir()
-	s := open(t, dir, Options{SegmentSize: 32 << 10})
+	s := mustOpen(t, dir, Options{SegmentSize: 32 << 10})
 	saves, saved := make(chan *kv.Image), make(chan protocols.EntryID, 100)
 	var group sync.WaitGroup
 	group.Go(func() {
@@ -131,7 +131,7 @@ func TestSnapshotsAreSavedBesideAppends(t *testing.T) {
 	})
 	group.Go(func() {
 		for n := range uint64(200) {
-			content := kv.AppendImage(nil, image(at(n)))
+			content := kv.AppendImage(nil, newImage(at(n)))
 			for from := 0; from < len(content); from += 100 {
 				c := protocols.Chunk{At: at(n), Offset: uint64(from), Length: uint64(min(100, len(content)-from))}
 				if err := s.Aside(c, content[from:][:c.Length]); err != nil {
@@ -152,7 +152,7 @@ func TestSnapshotsAreSavedBesideAppends(t *testing.T) {
 		default:
 		}
 		if n%10 == 0 {
-			saves <- image(at(n))
+			saves <- newImage(at(n))
 		}
 		want.Apply(w)
 		must(t, s.Append([]protocols.Write{w}), s.Sync())
@@ -160,9 +160,9 @@ func TestSnapshotsAreSavedBesideAppends(t *testing.T) {
 	close(saves)
 	group.Wait()
 	must(t, s.Close())
-	s = open(t, dir, Options{})
-	if got, i := s.Recovered(); !same(&got, &want) || contains(&got, i) != "" || want.Snapshot.At == (protocols.EntryID{}) {
-		t.Errorf("found %s, not %s; %s", describe(&got), describe(&want), contains(&got, i))
+	s = mustOpen(t, dir, Options{})
+	if got, i := s.Recovered(); !equalStates(&got, &want) || checkImage(&got, i) != "" || want.Snapshot.At == (protocols.EntryID{}) {
+		t.Errorf("found %s, not %s; %s", describe(&got), describe(&want), checkImage(&got, i))
 	}
 	must(t, s.Close())
 }
@@ -178,33 +178,33 @@ func TestKilledProcessKeepsWhatItSynced(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("a folder cannot be locked here")
 	}
-	dir, told := t.TempDir(), uint64(0)
-	for life := range 6 {
+	dir, reported := t.TempDir(), uint64(0)
+	for restart := range 6 {
 		cmd := exec.Command(os.Args[0], "-test.run=^TestKilledProcessKeepsWhatItSynced$")
 		cmd.Env = append(os.Environ(), helper+"="+dir)
 		out, err := cmd.StdoutPipe()
 		must(t, err, cmd.Start())
 		lines := bufio.NewScanner(out)
-		for n := 0; n < 40+7*life && lines.Scan(); n++ {
-			if _, err := fmt.Sscan(lines.Text(), &told); err != nil {
+		for n := 0; n < 40+7*restart && lines.Scan(); n++ {
+			if _, err := fmt.Sscan(lines.Text(), &reported); err != nil {
 				cmd.Process.Kill()
 				t.Fatalf("it says %q", lines.Text())
 			}
 		}
 		cmd.Process.Kill()
 		for lines.Scan() { // read the output from before the kill
-			fmt.Sscan(lines.Text(), &told)
+			fmt.Sscan(lines.Text(), &reported)
 		}
 		cmd.Wait()
-		s := open(t, dir, Options{})
+		s := mustOpen(t, dir, Options{})
 		r, _ := s.Recovered()
-		if r.Registers[0] < told || lastOf(&r).Index != r.Registers[0] {
-			t.Fatalf("life %d synced write %d; found %s", life, told, describe(&r))
+		if r.Registers[0] < reported || lastOf(&r).Index != r.Registers[0] {
+			t.Fatalf("life %d synced write %d; found %s", restart, reported, describe(&r))
 		}
 		must(t, s.Close())
 	}
-	if told < 240 {
-		t.Errorf("%d writes in all; its lives were too short", told)
+	if reported < 240 {
+		t.Errorf("%d writes in all; its lives were too short", reported)
 	}
 }
 

@@ -9,15 +9,15 @@ import (
 	"raftzab/protocols"
 )
 
-// Session numbers and keys are dense, and receivers use them as slice indexes. Values above these limits are
-// invalid.
+// MaxSession and MaxKey are the highest valid session number and key. The limits are needed because receivers
+// use these numbers as slice indexes.
 const (
 	MaxSession = 1<<24 - 1
 	MaxKey     = 1<<24 - 1
 )
 
-// AppendRequest appends the body of a Request frame. The body has the request's fields, followed by as many
-// bytes as the command's payload size.
+// AppendRequest appends the body of a Request frame. The body has the request's fields, followed by a payload
+// of r.Size bytes.
 func AppendRequest(b []byte, r bench.Request) []byte {
 	b = append(b, uint8(r.Mode))
 	b = protocols.AppendEntryID(b, r.Seen)

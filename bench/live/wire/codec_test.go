@@ -21,33 +21,33 @@ type codec struct {
 	random func(*rand.Rand) any // returns a random value that the codec accepts
 }
 
-func pair[X any](name string, enc func([]byte, X) []byte, dec func([]byte) (X, error), arrange func(*X)) codec {
+func newCodec[X any](name string, enc func([]byte, X) []byte, dec func([]byte) (X, error), arrange func(*X)) codec {
 	return codec{
 		name:   name,
 		append: func(x any) []byte { return enc(nil, x.(X)) },
 		parse:  func(b []byte) (any, error) { return dec(b) },
 		random: func(rng *rand.Rand) any {
 			var x X
-			fill(reflect.ValueOf(&x).Elem(), rng)
+			fillRandomly(reflect.ValueOf(&x).Elem(), rng)
 			arrange(&x)
 			return x
 		},
 	}
 }
 
-// fill sets every field to a random value, which is zero in one of four cases.
-func fill(v reflect.Value, rng *rand.Rand) {
+// fillRandomly sets every field of v to a random value. About a quarter of the fields stay zero.
+func fillRandomly(v reflect.Value, rng *rand.Rand) {
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {
-			fill(v.Field(i), rng)
+			fillRandomly(v.Field(i), rng)
 		}
 		return
 	case reflect.Slice:
 		if n := rng.IntN(4); n > 0 {
 			v.Set(reflect.MakeSlice(v.Type(), n, n))
 			for i := range n {
-				fill(v.Index(i), rng)
+				fillRandomly(v.Index(i), rng)
 			}
 		}
 		return
@@ -73,37 +73,37 @@ func fill(v reflect.Value, rng *rand.Rand) {
 }
 
 var codecs = []codec{
-	pair("Request", AppendRequest, ParseRequest, func(r *bench.Request) {
+	newCodec("Request", AppendRequest, ParseRequest, func(r *bench.Request) {
 		r.Mode %= protocols.ReadSync + 1
 		r.Op = 1 + r.Op%2
 		r.Size %= 300
 		r.ID.Session, r.ID.Seq, r.Key = 1+r.ID.Session%MaxSession, max(r.ID.Seq, 1), r.Key%(MaxKey+1)
 	}),
-	pair("Reply", AppendReply, ParseReply, func(r *bench.Reply) { r.Outcome %= bench.Unknown + 1 }),
-	pair("Hello", AppendHello, ParseHello, func(h *Hello) { h.From, h.Call = max(h.From, 1), max(h.Call, 1) }),
-	pair("Welcome", AppendWelcome, ParseWelcome, func(*Welcome) {}),
-	pair("Happened", AppendHappened, ParseHappened, func(h *Happened) {
+	newCodec("Reply", AppendReply, ParseReply, func(r *bench.Reply) { r.Outcome %= bench.Unknown + 1 }),
+	newCodec("Hello", AppendHello, ParseHello, func(h *Hello) { h.From, h.Call = max(h.From, 1), max(h.Call, 1) }),
+	newCodec("Welcome", AppendWelcome, ParseWelcome, func(*Welcome) {}),
+	newCodec("Happened", AppendHappened, ParseHappened, func(h *Happened) {
 		h.Status.Role %= protocols.Observer + 1
 		for i := range h.Events {
 			e := &h.Events[i]
 			e.Kind, e.Role, e.Phase = e.Kind%protocols.EventKinds, e.Role%(protocols.Observer+1), e.Phase%(protocols.Snap+1)
 		}
 	}),
-	pair("Sent", AppendSent, ParseSent, func(*Sent) {}),
-	pair("Text", AppendText, ParseText, func(*string) {}),
-	pair("Listen", AppendListen, ParseListen, func(l *Listen) { l.Events &= protocols.AllEvents }),
-	pair("Transfer", AppendTransfer, ParseTransfer, func(*protocols.NodeID) {}),
-	pair("Disk", AppendDisk, ParseDisk, func(d *Disk) {
+	newCodec("Sent", AppendSent, ParseSent, func(*Sent) {}),
+	newCodec("Text", AppendText, ParseText, func(*string) {}),
+	newCodec("Listen", AppendListen, ParseListen, func(l *Listen) { l.Events &= protocols.AllEvents }),
+	newCodec("Transfer", AppendTransfer, ParseTransfer, func(*protocols.NodeID) {}),
+	newCodec("Disk", AppendDisk, ParseDisk, func(d *Disk) {
 		d.Fsync.Shape %= random.Pareto + 1
 		d.Fsync.A &= math.MaxInt64
 		d.Fsync.B &= math.MaxInt64
 		d.Fsync.Sigma = max(math.Abs(d.Fsync.Sigma), 1)
 	}),
-	pair("Clock", AppendClock, ParseClock, func(c *Clock) { c.Skew, c.Drift = c.Skew&math.MaxInt64, max(c.Drift, -0.5) }),
+	newCodec("Clock", AppendClock, ParseClock, func(c *Clock) { c.Skew, c.Drift = c.Skew&math.MaxInt64, max(c.Drift, -0.5) }),
 }
 
-// This test fails if a field is added to one of these types but not to its codec.
-func TestEverythingTravelsWithEveryField(t *testing.T) {
+// This test fails if a field is added to a frame's type but not to its codec.
+func TestCodecsPreserveEveryField(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for _, c := range codecs {
 		for range 2000 {
@@ -141,7 +141,7 @@ func TestBodiesOfAnotherLengthAreRefused(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeIsRefused(t *testing.T) {
+func TestInvalidValuesAreRejected(t *testing.T) {
 	request := bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 1, Seq: 1}, Op: 1}}
 	if _, err := ParseRequest(AppendRequest(nil, request)); err != nil {
 		t.Fatal(err)
@@ -157,24 +157,24 @@ func TestWhatCannotBeIsRefused(t *testing.T) {
 	} {
 		r := request
 		spoil(&r)
-		if passes(ParseRequest(AppendRequest(nil, r))) {
+		if isAccepted(ParseRequest(AppendRequest(nil, r))) {
 			t.Errorf("a request with %s passes", name)
 		}
 	}
 	for name, passed := range map[string]bool{
-		"a reply's outcome": passes(ParseReply(AppendReply(nil, bench.Reply{Outcome: 3}))),
-		"a hello of nobody": passes(ParseHello(AppendHello(nil, Hello{Call: 1}))),
-		"a hello's call 0":  passes(ParseHello(AppendHello(nil, Hello{From: 1}))),
-		"a role":            passes(ParseHappened(AppendHappened(nil, Happened{Status: protocols.Status{Role: 4}}))),
-		"an event's kind":   passes(ParseHappened(AppendHappened(nil, Happened{Events: []protocols.Event{{Kind: protocols.EventKinds}}}))),
-		"an event's role":   passes(ParseHappened(AppendHappened(nil, Happened{Events: []protocols.Event{{Role: 4}}}))),
-		"an event's phase":  passes(ParseHappened(AppendHappened(nil, Happened{Events: []protocols.Event{{Phase: 7}}}))),
-		"a set of events":   passes(ParseListen(AppendListen(nil, Listen{Events: protocols.AllEvents + 1}))),
-		"a shape":           passes(ParseDisk(AppendDisk(nil, Disk{Fsync: random.Distribution{Shape: 6}}))),
-		"a negative fsync":  passes(ParseDisk(AppendDisk(nil, Disk{Fsync: random.Always(-1)}))),
-		"a sigma":           passes(ParseDisk(AppendDisk(nil, Disk{Fsync: random.Distribution{Sigma: math.NaN()}}))),
-		"a clock that goes": passes(ParseClock(AppendClock(nil, Clock{Drift: -1}))),
-		"a drift":           passes(ParseClock(AppendClock(nil, Clock{Drift: math.NaN()}))),
+		"a reply's outcome": isAccepted(ParseReply(AppendReply(nil, bench.Reply{Outcome: 3}))),
+		"a hello of nobody": isAccepted(ParseHello(AppendHello(nil, Hello{Call: 1}))),
+		"a hello's call 0":  isAccepted(ParseHello(AppendHello(nil, Hello{From: 1}))),
+		"a role":            isAccepted(ParseHappened(AppendHappened(nil, Happened{Status: protocols.Status{Role: 4}}))),
+		"an event's kind":   isAccepted(ParseHappened(AppendHappened(nil, Happened{Events: []protocols.Event{{Kind: protocols.EventKinds}}}))),
+		"an event's role":   isAccepted(ParseHappened(AppendHappened(nil, Happened{Events: []protocols.Event{{Role: 4}}}))),
+		"an event's phase":  isAccepted(ParseHappened(AppendHappened(nil, Happened{Events: []protocols.Event{{Phase: 7}}}))),
+		"a set of events":   isAccepted(ParseListen(AppendListen(nil, Listen{Events: protocols.AllEvents + 1}))),
+		"a shape":           isAccepted(ParseDisk(AppendDisk(nil, Disk{Fsync: random.Distribution{Shape: 6}}))),
+		"a negative fsync":  isAccepted(ParseDisk(AppendDisk(nil, Disk{Fsync: random.Always(-1)}))),
+		"a sigma":           isAccepted(ParseDisk(AppendDisk(nil, Disk{Fsync: random.Distribution{Sigma: math.NaN()}}))),
+		"a clock that goes": isAccepted(ParseClock(AppendClock(nil, Clock{Drift: -1}))),
+		"a drift":           isAccepted(ParseClock(AppendClock(nil, Clock{Drift: math.NaN()}))),
 	} {
 		if passed {
 			t.Errorf("%s that there is not passes", name)
@@ -182,7 +182,7 @@ func TestWhatCannotBeIsRefused(t *testing.T) {
 	}
 }
 
-func passes[X any](_ X, err error) bool { return err == nil }
+func isAccepted[X any](_ X, err error) bool { return err == nil }
 
 // SplitMessage returns the message and the chunk that AppendMessage has joined.
 func TestMessagesAndChunks(t *testing.T) {
@@ -211,7 +211,7 @@ func TestMessagesAndChunks(t *testing.T) {
 	}
 }
 
-// A body that parses is encoded to the same bytes again, except for payloads.
+// If a body parses, encoding the result gives a body with the same length and the same value.
 func FuzzBodies(f *testing.F) {
 	rng := rand.New(rand.NewPCG(5, 6))
 	for i, c := range codecs {

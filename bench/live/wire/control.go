@@ -9,18 +9,19 @@ import (
 	"raftzab/protocols"
 )
 
-// A node sends the following frames to its parent process. It also sends Ready, which has no body, once it
-// listens and its replica runs.
+// A node sends the following frames to its parent process. It also sends an empty Ready frame as soon as its
+// ports are open and its replica is running.
 
-// A Happened holds the events from one batch of a node's input, and the node's status afterwards. At is
-// measured on CLOCK_MONOTONIC from the start of the run.
+// A Happened is a node's report on one batch of input. It holds the resulting events and the node's new
+// status. The field At is the time since the start of the run, on CLOCK_MONOTONIC.
 type Happened struct {
 	At     protocols.Time
 	Status protocols.Status
 	Events []protocols.Event
 }
 
-// A Sent describes a message to another node. Size is in bytes, as the protocol counts them.
+// A Sent is a node's report that it has sent a message to another node. Size is the message size in bytes, as
+// computed by the protocol.
 type Sent struct {
 	At   protocols.Time
 	To   protocols.NodeID
@@ -45,7 +46,7 @@ type Disk struct {
 }
 
 // A Clock changes a node's clock. The clock jumps by Skew and then runs 1+Drift times as fast as real time.
-// Back ends the drift.
+// If Back is set, the clock returns to normal speed instead.
 type Clock struct {
 	Skew  protocols.Time
 	Drift float64

@@ -7,19 +7,19 @@ import (
 	"raftzab/protocols"
 )
 
-// A Hello opens a connection between two nodes. It identifies the dialer's incarnation by its start time on
-// CLOCK_MONOTONIC. All processes of the machine share that clock, so a later incarnation has a greater value.
+// A Hello is the first frame on a connection between two nodes. The field Life holds the dialer's start time
+// on CLOCK_MONOTONIC. All processes of the machine share that clock, so a restarted node has a greater value.
 type Hello struct {
 	From protocols.NodeID
-	Life uint64 // incarnation of the dialer
-	Call uint64 // number of this connection attempt, from 1 for each peer and incarnation
+	Life uint64 // start time of the dialer's process
+	Call uint64 // number of this connection attempt; each process counts from 1 for each peer
 }
 
-// A Welcome accepts a Hello. It also cancels the acceptor's own connection attempts. The dialer ignores a
-// Hello from those attempts if one still arrives.
+// A Welcome is the reply that accepts a Hello. It also announces that the accepting node has canceled its own
+// connection attempts. The dialer ignores any late Hello from the canceled attempts.
 type Welcome struct {
-	Life  uint64 // incarnation of the acceptor
-	Calls uint64 // the acceptor's attempts up to this number are canceled
+	Life  uint64 // start time of the accepting node's process
+	Calls uint64 // number of the accepting node's last canceled attempt
 }
 
 // AppendHello appends the body of a Hello frame.

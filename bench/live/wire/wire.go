@@ -24,7 +24,7 @@ const (
 	TypeRequest // client -> node
 	TypeReply   // node -> client
 
-	// Frames between nodes. One connection carries both directions of a pair.
+	// Frames between nodes. Two nodes share one connection for both directions.
 	TypeHello        // dialer -> acceptor
 	TypeWelcome      // acceptor -> dialer: both sides may start to send messages
 	TypeBusy         // acceptor -> dialer: the acceptor's own attempt takes priority
@@ -81,8 +81,8 @@ func End(b []byte, at int) error {
 	return nil
 }
 
-// AppendFrame appends a frame whose body is x, encoded by the function body. If body is nil, the frame has no
-// body. AppendFrame is meant for short bodies and panics above MaxBody.
+// AppendFrame appends a frame to b. It calls the function body to encode x. If that function is nil, the
+// frame is empty. AppendFrame is meant for short frames, and panics if the encoding is longer than MaxBody.
 func AppendFrame[X any](b []byte, t Type, body func([]byte, X) []byte, x X) []byte {
 	at := len(b)
 	b = Begin(b, t)

@@ -12,8 +12,8 @@ import (
 	"testing/iotest"
 )
 
-// stream returns consecutive frames of many sizes, with their types and bodies.
-func stream() (b []byte, kinds []Type, bodies [][]byte) {
+// sampleFrames returns consecutive frames of many sizes, with their types and bodies.
+func sampleFrames() (b []byte, kinds []Type, bodies [][]byte) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for i, n := range []int{0, 1, 5, 100, 4091, 4096, 10_000, 0, 3} {
 		t := Type(1 + i)
@@ -27,9 +27,9 @@ func stream() (b []byte, kinds []Type, bodies [][]byte) {
 	return b, kinds, bodies
 }
 
-// However the stream is cut into reads, the frames come out whole and in order.
+// The Reader returns complete frames in order, no matter how the stream is split into reads.
 func TestFramesComeOutAsTheyWentIn(t *testing.T) {
-	b, kinds, bodies := stream()
+	b, kinds, bodies := sampleFrames()
 	for name, from := range map[string]io.Reader{
 		"at once":                        bytes.NewReader(b),
 		"byte by byte":                   iotest.OneByteReader(bytes.NewReader(b)),
@@ -66,8 +66,8 @@ func (p *pieces) Read(b []byte) (int, error) {
 }
 
 // An EOF inside a frame is unexpected. An EOF between two frames is not.
-func TestTheEndInsideAFrameIsUnexpected(t *testing.T) {
-	b, _, bodies := stream()
+func TestEOFInsideAFrameIsUnexpected(t *testing.T) {
+	b, _, bodies := sampleFrames()
 	ends := map[int]bool{}
 	at := 0
 	for _, body := range bodies {
@@ -94,7 +94,7 @@ func TestTheEndInsideAFrameIsUnexpected(t *testing.T) {
 
 // Buffered returns true exactly when a complete frame is buffered.
 func TestBufferedMeansThatNextDoesNotRead(t *testing.T) {
-	b, _, bodies := stream()
+	b, _, bodies := sampleFrames()
 	from := &pieces{b: b, n: 600}
 	r := NewReader(from, 64)
 	answers := map[bool]int{}
@@ -114,7 +114,7 @@ func TestBufferedMeansThatNextDoesNotRead(t *testing.T) {
 }
 
 // A header may declare any length. The Reader allocates memory only when the bytes arrive.
-func TestALengthGetsNoMemoryByItself(t *testing.T) {
+func TestADeclaredLengthAllocatesNoMemory(t *testing.T) {
 	for _, n := range []uint32{MaxBody + 1, 1 << 31, 1<<32 - 1} {
 		b := append(binary.BigEndian.AppendUint32(nil, n), byte(TypeMessage))
 		r := NewReader(bytes.NewReader(b), 16)
@@ -146,7 +146,7 @@ func TestUnknownTypesAreErrors(t *testing.T) {
 }
 
 func FuzzReader(f *testing.F) {
-	b, _, _ := stream()
+	b, _, _ := sampleFrames()
 	f.Add(b[:200], uint8(3))
 	f.Add([]byte{255, 255, 255, 255, 6}, uint8(1))
 	f.Add([]byte{0, 0, 0, 1, 6, 9, 0}, uint8(200))
