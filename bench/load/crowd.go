@@ -29,8 +29,8 @@ type Crowd struct {
 type Dialect interface {
 	// Append appends one write request to b. The argument sent is the time of sending.
 	Append(b []byte, sent time.Duration) []byte
-	// Answers waits for at least one reply, and also reads the replies that arrived with it. It appends the
-	// send time of each answered write to sent. It returns an error if a write has failed.
+	// Answers waits for at least one reply, and also reads all replies that have already arrived. For each
+	// reply it appends the write's send time to the slice sent. It returns an error if a write has failed.
 	Answers(sent []time.Duration) ([]time.Duration, error)
 }
 
@@ -59,7 +59,8 @@ const (
 // drainTimeout is how long Run waits for the last replies.
 const drainTimeout = 10 * time.Second
 
-// Run warms up for the duration warm, and then measures for the duration d.
+// Run runs one round. The clients write without measurement for the warm-up time, and are then measured for
+// the duration d.
 func (c *Crowd) Run(warm, d time.Duration) (r Round, err error) {
 	conns, err := c.Dial()
 	if err != nil {
@@ -103,7 +104,8 @@ func (c *Crowd) Run(warm, d time.Duration) (r Round, err error) {
 	return r, err
 }
 
-// addCPU adds the CPU times used so far to r, multiplied by sign.
+// addCPU adds the CPU time used so far to r if sign is +1, and subtracts it if sign is -1. A subtraction at
+// the start and an addition at the end leave the CPU time of the round.
 func (c *Crowd) addCPU(r *Round, sign time.Duration) error {
 	own, err := CPU(os.Getpid())
 	r.Clients += sign * own
@@ -129,7 +131,7 @@ type connection struct {
 // batch of writes.
 func (l *connection) run() (err error) {
 	var out []byte
-	var sent []time.Duration // send times of the writes in the last batch of replies
+	var sent []time.Duration // send times of the writes that were just answered
 	start, inflight := time.Now(), 0
 	for {
 		if l.phase.Load() != ending {

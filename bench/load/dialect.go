@@ -21,7 +21,7 @@ const (
 const readBuffer = 64 << 10
 
 // Own returns the Dialect of this project's nodes and of servers that use package guest. The session number
-// identifies the connection. The cluster must not have seen a greater one.
+// identifies the connection. It must be at least as high as all session numbers that the cluster has seen.
 func Own(conn net.Conn, session uint32) Dialect {
 	w := &ownDialect{from: wire.NewReader(conn, readBuffer)}
 	w.write.ID.Session, w.write.Op, w.write.Size = session, kv.Put, size
@@ -84,14 +84,14 @@ func ZooKeeper(conn net.Conn) (Dialect, error) {
 	if _, err := conn.Write(b); err != nil {
 		return nil, fmt.Errorf("load: begin a session: %w", err)
 	}
-	if _, err := z.packet(); err != nil {
+	if _, err := z.readPacket(); err != nil {
 		return nil, fmt.Errorf("load: begin a session: %w", err)
 	}
 	return z, nil
 }
 
-// packet waits for the next packet and returns its body. The body is valid until the next read.
-func (z *zooKeeper) packet() ([]byte, error) {
+// readPacket waits for the next packet and returns its body. The body is valid until the next read.
+func (z *zooKeeper) readPacket() ([]byte, error) {
 	head, err := z.from.Peek(4)
 	if err != nil {
 		return nil, err
@@ -121,7 +121,7 @@ func (z *zooKeeper) Append(b []byte, sent time.Duration) []byte {
 
 func (z *zooKeeper) Answers(sent []time.Duration) ([]time.Duration, error) {
 	for {
-		p, err := z.packet()
+		p, err := z.readPacket()
 		if err != nil {
 			return sent, err
 		}

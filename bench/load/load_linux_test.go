@@ -16,8 +16,8 @@ import (
 	"raftzab/bench/live/guest"
 )
 
-// crowd writes to a server that answers with begin.
-func crowd(t *testing.T, clients, connections int, begin guest.Begin) (Round, error) {
+// runCrowd runs one round against a test server. The function begin handles the server's requests.
+func runCrowd(t *testing.T, clients, connections int, begin guest.Begin) (Round, error) {
 	t.Helper()
 	free, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -48,7 +48,7 @@ func crowd(t *testing.T, clients, connections int, begin guest.Begin) (Round, er
 func TestEachClientHasOneWriteInFlight(t *testing.T) {
 	for _, c := range []struct{ clients, connections int }{{1, 1}, {1, 3}, {10, 3}} {
 		var inflight, most, answered atomic.Int64
-		r, err := crowd(t, c.clients, c.connections, func(r bench.Request, _ func(bench.Reply)) func() bench.Reply {
+		r, err := runCrowd(t, c.clients, c.connections, func(r bench.Request, _ func(bench.Reply)) func() bench.Reply {
 			for n := inflight.Add(1); n > most.Load(); {
 				most.Store(n)
 			}
@@ -72,7 +72,7 @@ func TestEachClientHasOneWriteInFlight(t *testing.T) {
 }
 
 func TestAWriteThatFailsEndsTheRound(t *testing.T) {
-	_, err := crowd(t, 4, 2, func(r bench.Request, _ func(bench.Reply)) func() bench.Reply {
+	_, err := runCrowd(t, 4, 2, func(r bench.Request, _ func(bench.Reply)) func() bench.Reply {
 		return func() bench.Reply {
 			outcome := bench.OK
 			if r.ID.Seq == 100 {

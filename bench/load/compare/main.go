@@ -84,7 +84,7 @@ func compare(ctx context.Context, to io.Writer, args []string) error {
 	fmt.Fprintf(to, "%d cores. One way over loopback takes %v, and an fsync %v.\n", runtime.NumCPU(), floor.oneWay, floor.fsync)
 	fmt.Fprintf(to, "The floor is two round trips, from the client to the leader and from there to a follower, and an fsync.\n")
 	fmt.Fprintf(to, "This is no ranking of products: see docs/speed.md for the differences in their work and settings.\n\n")
-	fmt.Fprintf(to, format, "servers", "clients", "system", "writes/s", "p50 ms", "p99 ms", "CPU µs", "clients'", "ours: writes/s", "ours: CPU")
+	fmt.Fprintf(to, rowFormat, "servers", "clients", "system", "writes/s", "p50 ms", "p99 ms", "CPU µs", "clients'", "ours: writes/s", "ours: CPU")
 	for _, text := range strings.Split(*servers, ",") {
 		count, err := strconv.Atoi(text)
 		if err != nil {
@@ -97,16 +97,16 @@ func compare(ctx context.Context, to io.Writer, args []string) error {
 	return nil
 }
 
-// format lays out one row of the table. The values are medians over the rounds. The CPU columns are the CPU
-// time of all servers per write, and the clients' share of all CPU time. The last two columns divide our
-// system's value by the row's value, with 95 % intervals.
-const format = "%7v %7v  %-11s %9s %8s %8s %8s %8s  %-18s %s\n"
+// rowFormat is the format of one row of the table. The values are medians over the rounds. The first CPU
+// column is the CPU time of all servers per write. The second is the clients' share of all CPU time. The last
+// two columns divide our system's value by the row's value, with 95 % intervals.
+const rowFormat = "%7v %7v  %-11s %9s %8s %8s %8s %8s  %-18s %s\n"
 
 // maxTries is how often a round is attempted if writes fail. On a busy machine the leader may change during a
 // round.
 const maxTries = 5
 
-// measure measures all systems with count servers and prints their rows.
+// measure measures every system with the given number of servers, and prints the rows of the table.
 func (p *plan) measure(ctx context.Context, count int, clients []string) (err error) {
 	var clusters []*cluster
 	defer func() {
@@ -115,7 +115,7 @@ func (p *plan) measure(ctx context.Context, count int, clients []string) (err er
 		}
 	}()
 	for _, s := range p.systems {
-		c, err := start(ctx, s, count)
+		c, err := startCluster(ctx, s, count)
 		if errors.Is(err, errMissing) {
 			fmt.Fprintf(os.Stderr, "without %s: %v\n", s.name, err)
 			continue
@@ -149,20 +149,20 @@ func (p *plan) measure(ctx context.Context, count int, clients []string) (err er
 			}
 		}
 		if n == 1 {
-			fmt.Fprintf(p.to, format, count, n, "floor", "", ms(p.floor.Seconds()*1e3), "", "", "", "", "")
+			fmt.Fprintf(p.to, rowFormat, count, n, "floor", "", ms(p.floor.Seconds()*1e3), "", "", "", "", "")
 		}
 		ours := -1
 		for i, c := range clusters {
 			var rate, cpu string
 			if c.baseline && ours >= 0 {
-				rate = ratio(rounds[ours], rounds[i], (*load.Round).Rate)
-				cpu = ratio(rounds[ours], rounds[i], perWrite)
+				rate = formatRatio(rounds[ours], rounds[i], (*load.Round).Rate)
+				cpu = formatRatio(rounds[ours], rounds[i], cpuPerWrite)
 			} else if !c.baseline {
 				ours = i
 			}
 			of := func(what func(*load.Round) float64) float64 { return median(rounds[i], what) }
-			fmt.Fprintf(p.to, format, count, n, c.name, fmt.Sprintf("%.0f", of((*load.Round).Rate)),
-				ms(of(quantile(0.5))), ms(of(quantile(0.99))), fmt.Sprintf("%.1f", of(perWrite)),
+			fmt.Fprintf(p.to, rowFormat, count, n, c.name, fmt.Sprintf("%.0f", of((*load.Round).Rate)),
+				ms(of(quantile(0.5))), ms(of(quantile(0.99))), fmt.Sprintf("%.1f", of(cpuPerWrite)),
 				fmt.Sprintf("%.0f %%", 100*of(func(r *load.Round) float64 { return float64(r.Clients) / float64(r.Clients+r.Servers) })), rate, cpu)
 		}
 	}
@@ -175,8 +175,8 @@ func quantile(share float64) func(*load.Round) float64 {
 	return func(r *load.Round) float64 { return r.Quantile(share).Seconds() * 1e3 }
 }
 
-// perWrite returns the servers' CPU time per write, in µs.
-func perWrite(r *load.Round) float64 { return r.Servers.Seconds() * 1e6 / float64(len(r.Took)) }
+// cpuPerWrite returns the servers' CPU time per write, in µs.
+func cpuPerWrite(r *load.Round) float64 { return r.Servers.Seconds() * 1e6 / float64(len(r.Took)) }
 
 func median(rounds []load.Round, of func(*load.Round) float64) float64 {
 	var all []float64
@@ -186,8 +186,9 @@ func median(rounds []load.Round, of func(*load.Round) float64) float64 {
 	return metric.NewSample(all).Median()
 }
 
-// ratio divides a by b round by round, and formats the median with its 95 % interval.
-func ratio(a, b []load.Round, of func(*load.Round) float64) string {
+// formatRatio computes the ratio of a to b for each round. It returns the median ratio with its 95 %
+// interval, as text.
+func formatRatio(a, b []load.Round, of func(*load.Round) float64) string {
 	var all []float64
 	for i := range a {
 		all = append(all, of(&a[i])/of(&b[i]))
@@ -197,12 +198,12 @@ func ratio(a, b []load.Round, of func(*load.Round) float64) string {
 	return fmt.Sprintf("%.2f (%.2f-%.2f)", s.Median(), interval.Low, interval.High)
 }
 
-// A floor holds the network and disk latencies that no protocol can avoid.
-type floor struct{ oneWay, fsync time.Duration }
+// A latencyFloor holds the network and disk latencies that no protocol can avoid.
+type latencyFloor struct{ oneWay, fsync time.Duration }
 
-func (f floor) total() time.Duration { return 4*f.oneWay + f.fsync }
+func (f latencyFloor) total() time.Duration { return 4*f.oneWay + f.fsync }
 
-func measureFloor() (f floor, err error) {
+func measureFloor() (f latencyFloor, err error) {
 	dir, err := os.MkdirTemp("", "raftzab-load-")
 	if err != nil {
 		return f, err
@@ -213,5 +214,5 @@ func measureFloor() (f floor, err error) {
 		return f, err
 	}
 	oneWay, err := run.LoopbackDelay()
-	return floor{oneWay.Median, fsync.Median}, err
+	return latencyFloor{oneWay.Median, fsync.Median}, err
 }

@@ -25,10 +25,12 @@ import (
 
 // A system describes one of the compared systems.
 type system struct {
-	name     string
-	program  string // server binary built by "make servers"; empty means this program
-	spread   bool   // clients write to all servers, as is usual for ZooKeeper, not only to the leader
-	baseline bool   // compared with the closest earlier system that is not a baseline
+	name    string
+	program string // server binary built by "make servers"; empty means this program
+	spread  bool   // clients write to all servers (as is usual for ZooKeeper) instead of only the leader
+	// baseline marks a system of another project. The table compares it with the last of our own systems that
+	// precedes it in the list.
+	baseline bool
 }
 
 var systems = []system{
@@ -77,8 +79,8 @@ const readyTimeout = time.Minute
 
 var errMissing = errors.New("not here")
 
-// start boots a cluster.
-func start(ctx context.Context, s system, count int) (c *cluster, err error) {
+// startCluster boots a cluster.
+func startCluster(ctx context.Context, s system, count int) (c *cluster, err error) {
 	c = &cluster{system: s, count: count}
 	c.Network, err = lan.Loopback(count)
 	if err != nil {
@@ -108,7 +110,7 @@ func (c *cluster) startZooKeeper(ctx context.Context) error {
 }
 
 func (c *cluster) startNodes(ctx context.Context) error {
-	program, args, err := c.find()
+	program, args, err := c.findProgram()
 	if err != nil {
 		return err
 	}
@@ -150,8 +152,8 @@ const (
 	snapshotEvery = 100_000 // entries between snapshots, as in ZooKeeper
 )
 
-// find returns the server program and the arguments that precede the settings.
-func (c *cluster) find() (program string, args []string, err error) {
+// findProgram returns the server program and the arguments that precede the settings.
+func (c *cluster) findProgram() (program string, args []string, err error) {
 	if c.program == "" {
 		program, err = os.Executable()
 		return program, []string{"node"}, err
