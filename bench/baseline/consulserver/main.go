@@ -1,8 +1,8 @@
-// Command consulserver runs one Consul server, unmodified, as a node of a live cell. It has the same client
-// port and control pipes as this project's own nodes. Requests are forwarded to Consul's HTTP API on the same
-// machine.
+// Command consulserver runs one unmodified Consul server as a node in a live experiment. The command has the
+// same client port and control pipes as this project's own nodes. It forwards client requests to Consul's
+// HTTP API on the same machine.
 //
-// The only argument is JSON with the settings of the node. Events come from Consul's log.
+// The only argument is JSON with the settings of the node. The command derives events from Consul's log.
 package main
 
 import (
@@ -27,7 +27,7 @@ func main() {
 	guest.Main(&p, p.start)
 }
 
-// A process holds the fields of bench/run's Process that a Consul server needs.
+// A process holds the node settings that a Consul server needs. They are a subset of Process in bench/run.
 type process struct {
 	guest.Process
 	Scenario struct {
@@ -35,7 +35,7 @@ type process struct {
 	}
 }
 
-// These are Consul's default ports. The Raft port comes from the node's settings instead.
+// These are Consul's default ports. The Raft port is not listed, because the node's settings name it.
 const (
 	httpPort = 8500
 	serfPort = 8301
@@ -43,7 +43,7 @@ const (
 
 // start boots the server and waits until its HTTP API answers.
 func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
-	file, err := p.config()
+	file, err := p.writeConfig()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -53,7 +53,7 @@ func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 		ui := &ccli.BasicUI{BasicUi: cli.BasicUi{Reader: os.Stdin, Writer: m, ErrorWriter: os.Stderr}}
 		ended <- fmt.Errorf("consulserver: the agent has ended with code %d", agent.New(ui).Run([]string{"-config-file", file}))
 	}()
-	for !m.reachable() {
+	for !m.isReachable() {
 		select {
 		case err := <-ended:
 			return nil, nil, err
@@ -67,12 +67,13 @@ func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 	return m.begin, &guest.Life{Look: func() { m.report(func() {}) }, Transfer: func(protocols.NodeID) {}, Ended: ended, Describe: m.describe}, nil
 }
 
-// config writes Consul's configuration file and returns its path. It changes only the defaults that do not
-// suit a test cluster. Consul's timeouts are multiples of one second.
+// writeConfig writes Consul's configuration file and returns its path. The file changes only the defaults
+// that do not suit a test cluster. The election timeout is rounded down to whole seconds, because Consul
+// accepts only a multiplier.
 //
-// By default Consul removes a failed voter, and restores its vote some time after it returns. Here membership
-// is fixed, as in all other systems.
-func (p *process) config() (string, error) {
+// By default Consul removes a failed voter, and makes it a voter again some time after it returns. The file
+// turns this removal off, because membership is fixed in all other systems.
+func (p *process) writeConfig() (string, error) {
 	minTimeout, _, _ := strings.Cut(p.Scenario.Raft.ElectionTimeout, "-")
 	timeout, err := time.ParseDuration(minTimeout)
 	if err != nil {

@@ -21,7 +21,7 @@ import (
 	"raftzab/protocols"
 )
 
-// A member serves client requests with a Consul agent, and reports the agent's events.
+// A member passes client requests to a Consul agent, and reports the agent's events.
 type member struct {
 	id       protocols.NodeID
 	reporter *guest.Voice
@@ -31,13 +31,13 @@ type member struct {
 
 	timeouts map[string]string // timeouts that the agent reported at its start
 
-	// These fields may be used only inside report.
+	// These fields may be used only inside the method report, which holds the lock.
 	role   protocols.Role
 	active bool
 	term   uint64
 	leader protocols.NodeID
 
-	last, committed uint64 // log indexes as of the last call of recordLeader
+	last, committed uint64 // last index and commit index, as read by recordLeader
 }
 
 func newMember(p *process, v *guest.Voice) *member {
@@ -74,14 +74,14 @@ func (m *member) begin(r bench.Request, done func(bench.Reply)) (end func() benc
 // errRefused means that Consul had no leader, so the request had no effect.
 var errRefused = errors.New("consulserver: no leader")
 
-// modes maps each read mode to Consul's query parameter.
-var modes = map[protocols.ReadMode]string{protocols.ReadLocal: "?stale", protocols.ReadLeader: "", protocols.ReadIndex: "?consistent"}
+// readModeQueries maps each read mode to Consul's query parameter.
+var readModeQueries = map[protocols.ReadMode]string{protocols.ReadLocal: "?stale", protocols.ReadLeader: "", protocols.ReadIndex: "?consistent"}
 
 func (m *member) do(r *bench.Request) (e entry, err error) {
 	key := fmt.Sprint("k", r.Key)
 	if r.Op == kv.Get {
 		var found []entry
-		err := m.call(http.MethodGet, "kv/"+key+modes[r.Mode], nil, &found)
+		err := m.callAPI(http.MethodGet, "kv/"+key+readModeQueries[r.Mode], nil, &found)
 		if len(found) > 0 {
 			e = found[0]
 		}
@@ -94,7 +94,7 @@ func (m *member) do(r *bench.Request) (e entry, err error) {
 		return e, err
 	}
 	var done struct{ Results []struct{ KV entry } }
-	if err := m.call(http.MethodPut, "txn", body, &done); err != nil {
+	if err := m.callAPI(http.MethodPut, "txn", body, &done); err != nil {
 		return e, err
 	}
 	if len(done.Results) != 1 {
@@ -105,9 +105,9 @@ func (m *member) do(r *bench.Request) (e entry, err error) {
 	return e, nil
 }
 
-// call sends an HTTP request to the agent and decodes the response into answer. If the key does not exist,
-// call leaves answer unchanged and returns nil.
-func (m *member) call(method, path string, body []byte, answer any) error {
+// callAPI sends an HTTP request to the agent and decodes the response into the argument answer. A missing key
+// is not an error: callAPI then returns nil and decodes nothing.
+func (m *member) callAPI(method, path string, body []byte, answer any) error {
 	request, err := http.NewRequest(method, m.url+path, bytes.NewReader(body))
 	if err != nil {
 		return err
@@ -131,8 +131,8 @@ func (m *member) call(method, path string, body []byte, answer any) error {
 	return json.Unmarshal(text, answer)
 }
 
-// reachable reports whether the agent's HTTP API answers.
-func (m *member) reachable() bool {
+// isReachable reports whether the agent's HTTP API answers.
+func (m *member) isReachable() bool {
 	r, err := m.http.Get(m.url + "status/leader")
 	if err != nil {
 		return false
@@ -141,19 +141,20 @@ func (m *member) reachable() bool {
 	return true
 }
 
-// readTimeouts asks the agent for its timeouts, which change only with a reload.
+// readTimeouts asks the agent for its timeouts. One call is enough, because the timeouts change only when the
+// agent reloads its configuration.
 func (m *member) readTimeouts() error {
 	var self struct {
 		DebugConfig struct{ ConsulRaftHeartbeatTimeout, ConsulRaftElectionTimeout, ConsulRaftLeaderLeaseTimeout string }
 	}
-	err := m.call(http.MethodGet, "agent/self", nil, &self)
+	err := m.callAPI(http.MethodGet, "agent/self", nil, &self)
 	t := &self.DebugConfig
 	m.timeouts = map[string]string{"HeartbeatTimeout": t.ConsulRaftHeartbeatTimeout, "ElectionTimeout": t.ConsulRaftElectionTimeout, "LeaderLeaseTimeout": t.ConsulRaftLeaderLeaseTimeout}
 	return err
 }
 
-// describe returns this server's latest Raft configuration and its timeouts. A server refuses to report its
-// configuration until it has heard from a leader.
+// describe returns this server's latest Raft configuration and its timeouts. The list of servers is empty
+// until this server has heard from a leader, because Consul refuses the query before then.
 func (m *member) describe() (effective.Config, error) {
 	var latest struct {
 		Servers []struct {
@@ -162,7 +163,7 @@ func (m *member) describe() (effective.Config, error) {
 		}
 	}
 	c := effective.Config{Settings: m.timeouts}
-	if err := m.call(http.MethodGet, "operator/raft/configuration?stale", nil, &latest); err != nil && err != errRefused {
+	if err := m.callAPI(http.MethodGet, "operator/raft/configuration?stale", nil, &latest); err != nil && err != errRefused {
 		return c, err
 	}
 	for _, s := range latest.Servers {
@@ -181,7 +182,8 @@ func (m *member) peerAt(address string) protocols.NodeID {
 	return protocols.None
 }
 
-// report calls update under the lock. It then sends the events that update emitted, and the resulting status.
+// report calls the function update under the lock. It then sends the emitted events and the new status to the
+// parent process.
 func (m *member) report(update func()) {
 	m.reporter.Tell(func() (protocols.Status, bool) {
 		update()
@@ -194,14 +196,15 @@ func (m *member) report(update func()) {
 	})
 }
 
-// These patterns match the log lines of Consul and its Raft library about elections.
+// These patterns match the election messages in the log of Consul and its Raft library.
 var (
 	candidateLine = regexp.MustCompile(`entering candidate state: .*term=(\d+)`)
 	wonLine       = regexp.MustCompile(`election won: term=(\d+)`)
 	leaderLine    = regexp.MustCompile(`New leader elected: payload=server-(\d+)`)
 )
 
-// Write reports the events that a line of Consul's log implies. It also copies the line to standard error.
+// Write parses one line of Consul's log and reports the corresponding events. It also copies the line to
+// standard error.
 func (m *member) Write(line []byte) (int, error) {
 	number := func(x [][]byte) uint64 {
 		n, _ := strconv.ParseUint(string(x[1]), 10, 64) // the pattern matches only digits
@@ -233,8 +236,9 @@ func (m *member) Write(line []byte) (int, error) {
 	return os.Stderr.Write(line)
 }
 
-// recordLeader records the leader. It then asks the agent for the term, which a follower does not log. The
-// answer can come much later, because agent/self blocks while the agent waits for an unresponsive leader.
+// recordLeader records the leader. It then asks the agent for the term, because a follower does not log the
+// term. The answer can take a long time: the endpoint agent/self blocks while the agent waits for an
+// unresponsive leader.
 func (m *member) recordLeader(leader protocols.NodeID) {
 	m.report(func() {
 		if m.role != protocols.Leader {
@@ -250,7 +254,7 @@ func (m *member) recordLeader(leader protocols.NodeID) {
 			}
 		}
 	}
-	_ = m.call(http.MethodGet, "agent/self", nil, &self) // on error the previous term is kept
+	_ = m.callAPI(http.MethodGet, "agent/self", nil, &self) // on error the previous term is kept
 	m.report(func() {
 		if r := self.Stats.Raft; m.role != protocols.Leader {
 			m.term = max(m.term, r.Term)
@@ -259,9 +263,9 @@ func (m *member) recordLeader(leader protocols.NodeID) {
 	})
 }
 
-// pollLeader asks for the leader while this server is a follower that knows no leader, as after a restart.
-// Other followers ask less often. They must ask too, because Consul may name the leader before it knows the
-// term.
+// pollLeader periodically asks the agent for the leader while this server is a follower. It asks often if the
+// leader is unknown, for example after a restart. It keeps asking at a lower rate afterwards, because Consul
+// may name the leader before it knows the term.
 func (m *member) pollLeader() {
 	const ticks = 25
 	for i := 0; ; i++ {
@@ -269,7 +273,7 @@ func (m *member) pollLeader() {
 		poll := false
 		m.report(func() { poll = m.role == protocols.Follower && (m.leader == protocols.None || i%ticks == 0) })
 		var at string
-		if !poll || m.call(http.MethodGet, "status/leader", nil, &at) != nil {
+		if !poll || m.callAPI(http.MethodGet, "status/leader", nil, &at) != nil {
 			continue
 		}
 		if id := m.peerAt(at); id != protocols.None && id != m.id {
@@ -278,10 +282,11 @@ func (m *member) pollLeader() {
 	}
 }
 
-// awaitActive reports Activated when a new leader has committed a write. A consistent read would detect this
-// too late, because Consul retries an early read only after a random wait.
+// awaitActive writes a key, and emits the event Activated when the new leader has committed the write. A
+// consistent read would detect the first commit too late, because Consul retries an early read only after a
+// random wait.
 func (m *member) awaitActive() {
-	for m.call(http.MethodPut, "kv/active", nil, new(bool)) != nil {
+	for m.callAPI(http.MethodPut, "kv/active", nil, new(bool)) != nil {
 		if m.currentRole() != protocols.Leader {
 			return
 		}

@@ -1,9 +1,9 @@
-// Command dragonboatserver runs one server of Dragonboat, a Raft library in Go. It has the same client port
-// and control pipes as this project's own nodes. Its single shard replicates the same state machine as those
-// nodes.
+// Command dragonboatserver runs one server of Dragonboat, a Raft library in Go. The command has the same
+// client port and control pipes as this project's own nodes. It also replicates the same state machine, in a
+// single Dragonboat shard.
 //
-// The only argument is JSON with the settings of the node. The server is used to compare throughput, so it
-// reports only the leader and no events.
+// The only argument is JSON with the settings of the node. The server is used only to compare throughput. So
+// it reports the current leader, but no events.
 package main
 
 import (
@@ -120,7 +120,7 @@ func (s *server) begin(r bench.Request, _ func(bench.Reply)) (end func() bench.R
 	}
 }
 
-// A stateMachine adapts kv.Store, which all of this project's nodes use, to Dragonboat.
+// A stateMachine adapts kv.Store to Dragonboat's interface. All of this project's nodes use kv.Store.
 type stateMachine struct{ store kv.Store }
 
 func (m *stateMachine) Update(entries []sm.Entry) ([]sm.Entry, error) {

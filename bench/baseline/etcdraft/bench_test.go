@@ -12,17 +12,17 @@ import (
 	"raftzab/protocols"
 )
 
-// A killer crashes each leader as soon as it is active, and restarts the previous leader.
-type killer struct {
+// A leaderKiller crashes each leader as soon as it is active, and restarts the previous leader.
+type leaderKiller struct {
 	sys       bench.System
 	down      NodeID
 	elections int
 }
 
-func (k *killer) Wake(Time) Time             { return 0 }
-func (k *killer) Reply(Time, bench.Reply)    {}
-func (k *killer) Listen() protocols.EventSet { return protocols.Events(protocols.Activated) }
-func (k *killer) Observe(now Time, node NodeID, _ protocols.Event) {
+func (k *leaderKiller) Wake(Time) Time             { return 0 }
+func (k *leaderKiller) Reply(Time, bench.Reply)    {}
+func (k *leaderKiller) Listen() protocols.EventSet { return protocols.Events(protocols.Activated) }
+func (k *leaderKiller) Observe(now Time, node NodeID, _ protocols.Event) {
 	k.elections++
 	_ = k.sys.Inject(fault.Fault{Kind: fault.Crash, Nodes: []NodeID{node}})
 	if k.down != protocols.None {
@@ -45,7 +45,7 @@ func BenchmarkElections(b *testing.B) {
 	done := 0
 	for trial := 0; done < b.N; trial++ {
 		c.Reset(1, trial)
-		k := &killer{sys: c}
+		k := &leaderKiller{sys: c}
 		if err := c.Run(k, 4000*ms); err != nil {
 			b.Fatal(err)
 		}

@@ -24,7 +24,7 @@ type Config struct {
 	Heartbeat       protocols.Time // interval between a leader's heartbeats
 	PreVote         bool
 	CheckQuorum     bool
-	Window          int // maximum MsgApp in flight per server; 0 means DefaultWindow
+	Window          int // maximum number of MsgApp in flight per server; 0 means DefaultWindow
 }
 
 // Validate returns all problems of c in one error.
@@ -60,14 +60,15 @@ func (c Config) Validate() error {
 	return errors.Join(problems...)
 }
 
-// These limits are the same as in etcd's server (server/etcdserver/raft.go).
+// The message size limit and the default window are the same as in etcd's server (server/etcdserver/raft.go).
 const (
 	maxSizePerMsg = 1 << 20 // bytes
 	DefaultWindow = 4096 / 8
 )
 
-// electionTick returns the library's election timeout, in heartbeats. Only a leader counts ticks here. It
-// checks its quorum at this interval, and aborts a leadership transfer after this many ticks.
+// electionTick returns the library's election timeout in ticks. One tick is one heartbeat interval. In this
+// package only a leader counts ticks. The leader checks its quorum once per timeout, and aborts a leadership
+// transfer after one timeout.
 func (c Config) electionTick() int {
 	return max(2, int((c.ElectionTimeout.Min+c.Heartbeat-1)/c.Heartbeat))
 }
@@ -88,8 +89,8 @@ func (c Config) libraryConfig(storage raft.Storage) *raft.Config {
 	}
 }
 
-// A discardLogger drops the library's log, because the library runs millions of times. Its Fatal and Panic
-// methods panic.
+// A discardLogger drops the library's log output, because an experiment runs the library millions of times.
+// The methods Fatal and Panic still panic.
 type discardLogger struct{}
 
 func (discardLogger) Debug(...any)            {}

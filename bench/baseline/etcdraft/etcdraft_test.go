@@ -19,15 +19,15 @@ func message(t pb.MessageType, from, to NodeID, term uint64) Message {
 
 func TestElectionEndsInAnActiveLeader(t *testing.T) {
 	w := newWorld(t, 5, 5*ms, 2*ms)
-	w.until(2000*ms, "active leader", func() bool { return w.leader() != 0 })
-	l := w.leader()
+	w.runUntil(2000*ms, "active leader", func() bool { return w.activeLeader() != 0 })
+	l := w.activeLeader()
 	first := slices.IndexFunc(w.events, func(e recordedEvent) bool { return e.Kind == protocols.RoundBegan })
 	elected := slices.IndexFunc(w.events, func(e recordedEvent) bool { return e.Kind == protocols.Elected })
 	activated := slices.IndexFunc(w.events, func(e recordedEvent) bool { return e.Kind == protocols.Activated })
 	if first < 0 || elected < first || activated < elected || w.events[activated].node != l {
 		t.Fatalf("events out of order: %v", w.events)
 	}
-	// The vote takes two fsyncs and two delays. The no-op then takes one fsync and two delays.
+	// The vote takes two fsyncs and two message delays. Committing the no-op takes one fsync and two delays.
 	if r := w.count(protocols.RoundBegan); r == 1 {
 		if d := w.events[elected].at - w.events[first].at; d != 14*ms {
 			t.Errorf("from candidacy to office: %d ns; want 2 fsyncs and 2 delays", d)
@@ -96,15 +96,15 @@ func TestVoteSurvivesRestart(t *testing.T) {
 
 func TestConflictIsRepaired(t *testing.T) {
 	w := newWorld(t, 3, 5*ms, 2*ms)
-	w.until(2000*ms, "leader", func() bool { return w.leader() != 0 })
-	old := w.leader()
+	w.runUntil(2000*ms, "leader", func() bool { return w.activeLeader() != 0 })
+	old := w.activeLeader()
 	w.run(100 * ms)
 	w.cut = func(from, to NodeID) bool { return from == old || to == old }
 	for seq := uint32(1); seq <= 3; seq++ { // these entries reach no other server
 		w.propose(old, seq)
 	}
-	w.until(2000*ms, "second leader", func() bool { return w.leader() != old })
-	next := w.leader()
+	w.runUntil(2000*ms, "second leader", func() bool { return w.activeLeader() != old })
+	next := w.activeLeader()
 	w.propose(next, 4)
 	w.run(50 * ms)
 	w.cut = nil
@@ -135,7 +135,7 @@ func TestConflictIsRepaired(t *testing.T) {
 	}
 }
 
-func TestTimerStartsAndIsDrawnAsInRaftGo(t *testing.T) {
+func TestElectionTimerFollowsTheLibrarysRules(t *testing.T) {
 	w := newWorld(t, 3, 5*ms, 2*ms)
 	h := w.hosts[1]
 	after := func(at Time, m Message) Time {
@@ -186,10 +186,10 @@ func TestTimerStartsAndIsDrawnAsInRaftGo(t *testing.T) {
 	}
 }
 
-func TestLeaderDeliversOnlyWhatItsOwnDiskHas(t *testing.T) {
+func TestLeaderDeliversOnlyDurableEntries(t *testing.T) {
 	w := newWorld(t, 3, 5*ms, 2*ms)
-	w.until(2000*ms, "leader", func() bool { return w.leader() != 0 })
-	l := w.hosts[w.leader()]
+	w.runUntil(2000*ms, "leader", func() bool { return w.activeLeader() != 0 })
+	l := w.hosts[w.activeLeader()]
 	w.run(100 * ms)
 	before := len(l.committed)
 	w.propose(l.id, 1)
@@ -217,13 +217,13 @@ func TestClientCommandsHaveSeparateKinds(t *testing.T) {
 			sizes[p.msg.Kind()] = p.msg.Size()
 		}
 	}
-	w.until(2000*ms, "leader", func() bool { look(); return w.leader() != 0 })
-	w.until(200*ms, "heartbeat", func() bool { look(); return kinds[HeartbeatResp] > 0 })
+	w.runUntil(2000*ms, "leader", func() bool { look(); return w.activeLeader() != 0 })
+	w.runUntil(200*ms, "heartbeat", func() bool { look(); return kinds[HeartbeatResp] > 0 })
 	if kinds[AppData]+kinds[AppDataResp]+kinds[otherKind] != 0 || kinds[Vote] == 0 || kinds[VoteResp] == 0 || kinds[App] == 0 || kinds[AppResp] == 0 {
 		t.Errorf("an election without load sends %v", kinds)
 	}
-	w.propose(w.leader(), 1)
-	w.until(200*ms, "answer", func() bool { look(); return kinds[AppDataResp] > 0 })
+	w.propose(w.activeLeader(), 1)
+	w.runUntil(200*ms, "answer", func() bool { look(); return kinds[AppDataResp] > 0 })
 	if kinds[AppData] == 0 || sizes[AppData] != headerSize+entrySize+100 || sizes[Vote] != headerSize {
 		t.Errorf("kinds %v, sizes %v", kinds, sizes)
 	}
@@ -239,8 +239,8 @@ func TestClientCommandsHaveSeparateKinds(t *testing.T) {
 	}
 }
 
-// This test is a small version of the swarm. Leaders crash during writes, and messages are reordered. In the
-// end all servers have the same log, which contains every acknowledged command.
+// This test is a small version of the random fault tests in bench/swarm. Leaders crash during writes, and
+// messages are reordered. In the end all servers must have the same log, with every acknowledged command.
 func TestLogsAgreeAfterCrashes(t *testing.T) {
 	for seed := range uint64(20) {
 		w := newWorld(t, 3, 5*ms, 4*ms)
@@ -249,8 +249,8 @@ func TestLogsAgreeAfterCrashes(t *testing.T) {
 		acked := map[uint32]bool{}
 		seq := uint32(0)
 		for range 6 {
-			w.until(20_000*ms, "leader", func() bool { return w.leader() != 0 })
-			l := w.leader()
+			w.runUntil(20_000*ms, "leader", func() bool { return w.activeLeader() != 0 })
+			l := w.activeLeader()
 			for range 3 {
 				seq++
 				w.propose(l, seq)
@@ -264,9 +264,9 @@ func TestLogsAgreeAfterCrashes(t *testing.T) {
 			w.run(Time(rng.Int64N(int64(400 * ms))))
 			w.start(l)
 		}
-		w.until(20_000*ms, "leader", func() bool { return w.leader() != 0 })
+		w.runUntil(20_000*ms, "leader", func() bool { return w.activeLeader() != 0 })
 		w.run(1000 * ms)
-		l := w.hosts[w.leader()]
+		l := w.hosts[w.activeLeader()]
 		for _, h := range w.hosts[1:] {
 			if !slices.Equal(h.committed, l.committed) || !slices.Equal(h.disk.Entries, l.disk.Entries) {
 				t.Fatalf("seed %d: server %d has %v, the leader %v", seed, h.id, h.committed, l.committed)

@@ -9,14 +9,15 @@ import (
 	"raftzab/protocols"
 )
 
-// A Message wraps a message of the library. Receivers share it and must not modify it.
+// A Message wraps a message of the library. Receivers must not modify the wrapped message, because it is
+// shared.
 type Message struct {
 	*pb.Message
-	data bool // the message carries client commands, or answers such a message
+	data bool // whether this is a message with client commands, or the response to one
 }
 
-// Messages are counted by these kinds. Messages with client commands have separate kinds, because they belong
-// to the workload and not to the election.
+// These constants are the message kinds for statistics. Messages with client commands have separate kinds,
+// because they belong to the workload and not to the election.
 const (
 	Vote uint8 = iota
 	VoteResp
@@ -36,14 +37,14 @@ const (
 var kindNames = [Kinds]string{"MsgVote", "MsgVoteResp", "MsgApp", "MsgAppResp", "MsgHeartbeat", "MsgHeartbeatResp", "other",
 	"MsgApp with commands", "MsgAppResp to commands", "MsgPreVote", "MsgPreVoteResp", "MsgTimeoutNow"}
 
-// KindName returns the name under which messages of a kind are counted.
+// KindName returns the name of a message kind, for statistics.
 func KindName(kind uint8) string { return kindNames[kind] }
 
-// ElectionKind reports whether messages of a kind help to elect and activate a leader. Only the kinds for
-// client commands do not.
+// ElectionKind reports whether messages of the given kind count as election traffic. It returns false only
+// for messages with client commands and for their responses.
 func ElectionKind(kind uint8) bool { return kind != AppData && kind != AppDataResp }
 
-// Kind returns the kind under which m is counted.
+// Kind returns the kind of m, for statistics.
 func (m Message) Kind() uint8 {
 	switch m.GetType() {
 	case pb.MsgVote:
@@ -74,8 +75,8 @@ func (m Message) Kind() uint8 {
 	return otherKind
 }
 
-// These sizes are the same as in package raft, whose messages have the same fields. Byte counts therefore
-// compare what is sent, not how it is encoded.
+// The header size and the entry size are the same as in package raft, whose messages have the same fields. So
+// differences in encoding do not affect the byte counts.
 const (
 	headerSize = 80
 	entrySize  = 16 + 8 + 4 + 4 + 8 + 1
@@ -145,7 +146,8 @@ func payloadSize(e *pb.Entry) uint32 {
 }
 
 // fromLibrary converts entries of the library and appends them to buf. Indexes need no conversion, because
-// the log starts after an empty snapshot at index 0. The usual snapshot at (1, 1) is not used.
+// this package starts the log after an empty snapshot at index 0. Other users of the library usually start
+// with a snapshot at term 1, index 1.
 func fromLibrary(es []*pb.Entry, buf []protocols.Entry) []protocols.Entry {
 	for _, e := range es {
 		t := protocols.Entry{ID: protocols.EntryID{Epoch: e.GetTerm(), Index: e.GetIndex()}}

@@ -8,7 +8,7 @@ import (
 	"raftzab/protocols"
 )
 
-// newWorldWith returns a world of n servers whose configurations are changed by set.
+// newWorldWith returns a world of n servers. The function set modifies the configuration of each server.
 func newWorldWith(t *testing.T, n int, set func(*Config)) *world {
 	w := newWorld(t, n, 5*ms, 2*ms)
 	for _, h := range w.hosts[1:] {
@@ -20,12 +20,12 @@ func newWorldWith(t *testing.T, n int, set func(*Config)) *world {
 	return w
 }
 
-func TestWithPreVoteAServerThatIsAloneKeepsItsTerm(t *testing.T) {
+func TestIsolatedServerKeepsItsTermWithPreVote(t *testing.T) {
 	for _, pre := range []bool{false, true} {
 		w := newWorldWith(t, 3, func(c *Config) { c.PreVote, c.CheckQuorum = pre, pre })
-		w.until(3000*ms, "leader", func() bool { return w.leader() != 0 })
+		w.runUntil(3000*ms, "leader", func() bool { return w.activeLeader() != 0 })
 		w.run(100 * ms)
-		l := w.leader()
+		l := w.activeLeader()
 		term := w.hosts[l].rep.Status().Epoch
 		alone := l%3 + 1
 		w.cut = func(from, to NodeID) bool { return from == alone || to == alone }
@@ -35,35 +35,35 @@ func TestWithPreVoteAServerThatIsAloneKeepsItsTerm(t *testing.T) {
 		}
 		w.cut = nil
 		w.run(2000 * ms)
-		if got := w.leader(); pre && (got != l || w.hosts[got].rep.Status().Epoch != term) || !pre && w.hosts[got].rep.Status().Epoch <= term {
+		if got := w.activeLeader(); pre && (got != l || w.hosts[got].rep.Status().Epoch != term) || !pre && w.hosts[got].rep.Status().Epoch <= term {
 			t.Errorf("PreVote %t: %d leads in term %d, after %d in term %d", pre, got, w.hosts[got].rep.Status().Epoch, l, term)
 		}
 	}
 }
 
-func TestWithCheckQuorumALeaderAloneStepsDown(t *testing.T) {
+func TestIsolatedLeaderStepsDownWithCheckQuorum(t *testing.T) {
 	for _, check := range []bool{false, true} {
 		w := newWorldWith(t, 3, func(c *Config) { c.CheckQuorum = check })
-		w.until(3000*ms, "leader", func() bool { return w.leader() != 0 })
+		w.runUntil(3000*ms, "leader", func() bool { return w.activeLeader() != 0 })
 		w.run(100 * ms)
-		l := w.leader()
+		l := w.activeLeader()
 		w.cut = func(from, to NodeID) bool { return from == l || to == l }
 		w.run(1000 * ms)
 		if s := w.hosts[l].rep.Status(); (s.Role == protocols.Leader) == check {
 			t.Errorf("CheckQuorum %t: alone for a second, it is %v", check, s.Role)
 		}
 		w.run(1000 * ms)
-		if got := w.leader(); got == 0 || got == l {
+		if got := w.activeLeader(); got == 0 || got == l {
 			t.Errorf("CheckQuorum %t: %d leads the others: their leases on the old leader must have ended", check, got)
 		}
 	}
 }
 
-func TestWithCheckQuorumARequestIsIgnoredWhileTheLeaseLasts(t *testing.T) {
+func TestVoteRequestIsIgnoredDuringTheLease(t *testing.T) {
 	w := newWorldWith(t, 3, func(c *Config) { c.CheckQuorum = true })
-	w.until(3000*ms, "leader", func() bool { return w.leader() != 0 })
+	w.runUntil(3000*ms, "leader", func() bool { return w.activeLeader() != 0 })
 	w.run(300 * ms)
-	l := w.leader()
+	l := w.activeLeader()
 	voter := l%3 + 1
 	other := voter%3 + 1
 	term := w.hosts[l].rep.Status().Epoch
@@ -89,22 +89,22 @@ func TestWithCheckQuorumARequestIsIgnoredWhileTheLeaseLasts(t *testing.T) {
 
 func TestTransferElectsItsTarget(t *testing.T) {
 	w := newWorldWith(t, 3, func(c *Config) { c.PreVote, c.CheckQuorum = true, true })
-	w.until(3000*ms, "leader", func() bool { return w.leader() != 0 })
+	w.runUntil(3000*ms, "leader", func() bool { return w.activeLeader() != 0 })
 	w.run(300 * ms)
-	l := w.leader()
+	l := w.activeLeader()
 	to := l%3 + 1
 	w.call(l, func(out *Output) { w.hosts[l].rep.Transfer(w.now, to, out) })
 	w.run(100 * ms)
-	if got := w.leader(); got != to {
+	if got := w.activeLeader(); got != to {
 		t.Errorf("%d leads after %d handed over to %d", got, l, to)
 	}
 }
 
 func TestATransferThatCannotCompleteIsAborted(t *testing.T) {
 	w := newWorld(t, 3, 5*ms, 2*ms)
-	w.until(3000*ms, "leader", func() bool { return w.leader() != 0 })
+	w.runUntil(3000*ms, "leader", func() bool { return w.activeLeader() != 0 })
 	w.run(300 * ms)
-	l := w.leader()
+	l := w.activeLeader()
 	to := l%3 + 1
 	w.cut = func(from, at NodeID) bool { return from == to || at == to }
 	w.call(l, func(out *Output) { w.hosts[l].rep.Transfer(w.now, to, out) })
@@ -121,11 +121,11 @@ func TestATransferThatCannotCompleteIsAborted(t *testing.T) {
 
 func TestALearnerFollowsAndNeverCampaigns(t *testing.T) {
 	w := newWorldWith(t, 4, func(c *Config) { c.Voters, c.Learners = []NodeID{1, 2, 3}, []NodeID{4} })
-	w.until(3000*ms, "leader", func() bool { return w.leader() != 0 })
-	w.propose(w.leader(), 1)
+	w.runUntil(3000*ms, "leader", func() bool { return w.activeLeader() != 0 })
+	w.propose(w.activeLeader(), 1)
 	w.run(300 * ms)
 	learner := w.hosts[4]
-	if s := learner.rep.Status(); s.Role != protocols.Observer || !s.Active || s.Last != w.hosts[w.leader()].rep.Status().Last || len(learner.committed) != 2 {
+	if s := learner.rep.Status(); s.Role != protocols.Observer || !s.Active || s.Last != w.hosts[w.activeLeader()].rep.Status().Last || len(learner.committed) != 2 {
 		t.Errorf("%+v, %v", s, learner.committed)
 	}
 	w.cut = func(from, to NodeID) bool { return from == 4 || to == 4 }

@@ -7,8 +7,9 @@ import (
 	"raftzab/protocols"
 )
 
-// handleReady processes the library's pending Ready values. It runs after every input to the library, so one
-// Ready shows the effect of one input. The data flag is true if the input was a message with client commands.
+// handleReady processes the library's pending Ready values. It runs after every input to the library, so each
+// Ready shows the effect of one input. The argument data is true if the input was a message with client
+// commands.
 func (r *Replica) handleReady(now Time, data bool, out *Output) {
 	for again := !r.blockedOnFsync(now); again && r.lib.HasReady(); {
 		again = false
@@ -17,7 +18,7 @@ func (r *Replica) handleReady(now Time, data bool, out *Output) {
 		r.updateState(now, &rd, out)
 		for _, m := range rd.Messages { // writes come first, because other messages depend on them
 			if m.GetTo() == raft.LocalAppendThread {
-				again = r.write(now, &rd, pendingMessage{msg: m, data: data}, out)
+				again = r.handleAppend(now, &rd, pendingMessage{msg: m, data: data}, out)
 			}
 		}
 		for _, m := range rd.Messages {
@@ -43,8 +44,9 @@ func (r *Replica) handleReady(now Time, data bool, out *Output) {
 	}
 }
 
-// updateState records the library's term and role. When either changes, the library's reset draws a new
-// election timeout, and so does updateState. Only a server that becomes a pre-candidate keeps its timeout.
+// updateState records the library's term and role. If either has changed, updateState draws a new election
+// timeout, like the library's function reset. The exception is a server that becomes a pre-candidate: it
+// keeps its timeout.
 func (r *Replica) updateState(now Time, rd *raft.Ready, out *Output) {
 	oldRole, oldTerm := r.role, r.term
 	if s := rd.SoftState; s != nil {
@@ -72,16 +74,16 @@ func (r *Replica) updateState(now Time, rd *raft.Ready, out *Output) {
 	}
 }
 
-// write turns a MsgStorageAppend into a Write. It reports whether the responses were delivered at once,
-// without waiting for the disk.
-func (r *Replica) write(now Time, rd *raft.Ready, w pendingMessage, out *Output) bool {
+// handleAppend turns a MsgStorageAppend into a Write. It reports whether the responses were delivered at
+// once, without waiting for the disk.
+func (r *Replica) handleAppend(now Time, rd *raft.Ready, w pendingMessage, out *Output) bool {
 	for _, m := range w.msg.Responses {
 		if m.GetType() == pb.MsgVoteResp {
 			r.recordVote(now, m, out)
 		}
 	}
 	if !rd.MustSync {
-		// Nothing new must be written. Either only the commit index has changed, or the responses depend on
+		// There is nothing to write. Either only the commit index has changed, or the responses only wait for
 		// earlier writes.
 		if r.durable == r.seq {
 			r.release(w, out)
@@ -119,8 +121,8 @@ func (r *Replica) write(now Time, rd *raft.Ready, w pendingMessage, out *Output)
 	return false
 }
 
-// recordVote emits the event for a granted or refused vote, including a vote for this server. The response
-// itself is sent later.
+// recordVote emits the event for a granted or refused vote. A candidate's vote for itself also causes an
+// event. The response m is sent later.
 func (r *Replica) recordVote(now Time, m *pb.Message, out *Output) {
 	ev := protocols.Event{Kind: protocols.VoteRefused, Peer: NodeID(m.GetTo()), Epoch: m.GetTerm()}
 	if !m.GetReject() {
@@ -130,7 +132,8 @@ func (r *Replica) recordVote(now Time, m *pb.Message, out *Output) {
 	out.Emit(ev)
 }
 
-// release sends or completes a message that waited for the disk.
+// release handles a message that no longer waits for the disk. A message to another server is sent. A
+// MsgStorageAppend is added to the store, and its responses are delivered.
 func (r *Replica) release(w pendingMessage, out *Output) {
 	if w.msg.GetTo() != raft.LocalAppendThread {
 		r.sendNow(w.msg, w.data, out)
@@ -172,7 +175,8 @@ func (r *Replica) apply(m *pb.Message, out *Output) {
 }
 
 // advanceCommit records a new commit index. A leader advances the index only to entries of its own term
-// (§5.4.2). So the first advance activates the leader.
+// (§5.4.2). So the first advance in a term means that the leader is established, and emits the event
+// Activated.
 func (r *Replica) advanceCommit(commit uint64, out *Output) {
 	r.commit = commit
 	out.Emit(protocols.Event{Kind: protocols.CommitAdvanced, At: r.entryID(commit)})

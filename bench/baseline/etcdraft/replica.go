@@ -38,23 +38,23 @@ type Replica struct {
 
 	// These fields implement the timers; see the package comment.
 	timeout     Time
-	timerStart  Time // last time at which electionElapsed was set to 0
+	timerStart  Time // latest time at which the election timer was restarted
 	electionAt  Time // election deadline; zero before the first Wake and for learners
 	heartbeatAt Time // time of a leader's next heartbeat
 	isVoter     bool
 
 	seq, durable uint64
-	fsyncStart   Time // approximate start of the fsync in progress; 0 if there is none
+	fsyncStart   Time // approximate start time of the fsync in progress; 0 if there is none
 	pending      []pendingMessage
 	buf          []protocols.Entry
 }
 
-// A pendingMessage waits until write seq is durable. A message to another server is then sent. For a
-// MsgStorageAppend, the responses are then delivered.
+// A pendingMessage is a message that waits for the disk. The method release handles the message when the
+// write with sequence number seq is durable.
 type pendingMessage struct {
 	seq  uint64
 	msg  *pb.Message
-	data bool // msg answers a message with client commands
+	data bool // whether msg is the response to a message with client commands
 }
 
 // New returns server c.ID, with the state that was recovered from its disk.
@@ -118,7 +118,7 @@ func (r *Replica) Receive(now Time, _ NodeID, m Message, out *Output) {
 	if r.leaseExpired(now, msg) {
 		msg = &pb.Message{Type: m.Type, To: m.To, From: m.From, Term: m.Term, LogTerm: m.LogTerm, Index: m.Index, Context: campaignTransfer}
 	}
-	// An error only means that the library has dropped the message.
+	// The error is ignored. It only means that the library has dropped the message.
 	_ = r.lib.Step(msg)
 	r.handleReady(now, m.data, out)
 	switch m.GetType() {
@@ -130,14 +130,14 @@ func (r *Replica) Receive(now Time, _ NodeID, m Message, out *Output) {
 	}
 }
 
-// campaignTransfer is the context that makes the library accept a vote request despite the leader's lease. It
-// has the same name in raft.go.
+// campaignTransfer is the message context that marks a leadership transfer. The library accepts a vote
+// request with this context even during the leader's lease. The library's raft.go uses the same name.
 var campaignTransfer = []byte("CampaignTransfer")
 
 // leaseExpired reports whether m is a vote request that arrives after the leader's lease has expired. With
-// CheckQuorum, the library ignores vote requests for the minimum election timeout after it hears from a
-// leader. It measures this time in ticks, but only leaders get ticks here. So a follower must check the clock
-// instead.
+// CheckQuorum, the library ignores vote requests during the lease. The lease starts with each message from
+// the leader and lasts for the minimum election timeout. The library measures the lease in ticks, but a
+// follower gets no ticks in this package. So leaseExpired checks the clock instead.
 func (r *Replica) leaseExpired(now Time, m *pb.Message) bool {
 	if t := m.GetType(); !r.cfg.CheckQuorum || t != pb.MsgVote && t != pb.MsgPreVote {
 		return false
@@ -145,7 +145,8 @@ func (r *Replica) leaseExpired(now Time, m *pb.Message) bool {
 	return r.role == raft.StateFollower && now >= r.timerStart+r.cfg.ElectionTimeout.Min
 }
 
-// Disconnected reports the peer as unreachable. A leader then probes for the end of the peer's log.
+// Disconnected reports to the library that the peer is unreachable. A leader then probes for the end of the
+// peer's log.
 func (r *Replica) Disconnected(now Time, peer NodeID, out *Output) {
 	r.lib.ReportUnreachable(uint64(peer))
 	r.handleReady(now, false, out)
@@ -153,7 +154,7 @@ func (r *Replica) Disconnected(now Time, peer NodeID, out *Output) {
 
 // Propose appends the commands as one proposal. A server that is not the leader refuses them.
 func (r *Replica) Propose(now Time, commands []protocols.Command, out *Output) {
-	refused := r.lib.BasicStatus().RaftState != raft.StateLeader // r.role is stale while blockedOnFsync
+	refused := r.lib.BasicStatus().RaftState != raft.StateLeader // r.role may be out of date during a long fsync
 	if !refused {
 		es := make([]*pb.Entry, len(commands))
 		for i := range commands {
@@ -187,7 +188,8 @@ func (r *Replica) Transfer(now Time, to NodeID, out *Output) {
 	r.handleReady(now, false, out)
 }
 
-// Persisted releases the messages that waited for the writes up to seq.
+// Persisted records that all writes up to seq are durable. It releases the messages that waited for these
+// writes.
 func (r *Replica) Persisted(now Time, seq uint64, out *Output) {
 	r.durable, r.fsyncStart = seq, now
 	if seq == r.seq {
@@ -202,8 +204,8 @@ func (r *Replica) Persisted(now Time, seq uint64, out *Output) {
 	r.handleReady(now, false, out)
 }
 
-// blockedOnFsync reports whether this server is a leader that has waited a heartbeat interval or longer for
-// an fsync. Like etcd's server, the leader does nothing else in the meantime.
+// blockedOnFsync reports whether this server is a leader whose fsync has lasted at least one heartbeat
+// interval. As in etcd's server, the leader then does nothing else until the fsync ends.
 func (r *Replica) blockedOnFsync(now Time) bool {
 	return r.role == raft.StateLeader && r.fsyncStart != 0 && now >= r.fsyncStart+r.cfg.Heartbeat
 }

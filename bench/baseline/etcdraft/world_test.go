@@ -75,7 +75,7 @@ func (w *world) start(id NodeID) {
 	w.call(id, func(out *Output) { h.rep.Wake(w.now, out) })
 }
 
-// crash stops a server. Of its pending writes, the first kept become durable.
+// crash stops a server. The argument kept is the number of pending writes that still become durable.
 func (w *world) crash(id NodeID, kept int) {
 	h := w.hosts[id]
 	for _, wr := range h.writes[:min(kept, len(h.writes))] {
@@ -128,9 +128,10 @@ func (w *world) persist(h *host) {
 	w.call(h.id, func(out *Output) { h.rep.Persisted(w.now, h.syncing, out) })
 }
 
-// step runs the next action that is due no later than until. It reports whether there was one.
-func (w *world) step(until Time) bool {
-	at, what := until+1, func() {}
+// step runs the next action that is due at or before the time limit. It reports whether there was such an
+// action.
+func (w *world) step(limit Time) bool {
+	at, what := limit+1, func() {}
 	sooner := func(t Time, f func()) {
 		if t < at {
 			at, what = max(t, w.now), f
@@ -152,8 +153,8 @@ func (w *world) step(until Time) bool {
 			sooner(h.wake, func() { w.call(h.id, func(out *Output) { h.rep.Wake(w.now, out) }) })
 		}
 	}
-	if at > until {
-		w.now = until
+	if at > limit {
+		w.now = limit
 		return false
 	}
 	w.now = at
@@ -166,8 +167,8 @@ func (w *world) run(d Time) {
 	}
 }
 
-// until runs the world until ok returns true, for at most d.
-func (w *world) until(d Time, what string, ok func() bool) {
+// runUntil runs the world until the function ok returns true. The test fails if this takes longer than d.
+func (w *world) runUntil(d Time, what string, ok func() bool) {
 	w.t.Helper()
 	for end := w.now + d; !ok(); {
 		if !w.step(end) {
@@ -176,8 +177,8 @@ func (w *world) until(d Time, what string, ok func() bool) {
 	}
 }
 
-// leader returns the active leader of the greatest term.
-func (w *world) leader() (l NodeID) {
+// activeLeader returns the active leader with the highest term, or 0 if there is none.
+func (w *world) activeLeader() (l NodeID) {
 	var epoch uint64
 	for _, h := range w.hosts[1:] {
 		if s := h.rep.Status(); h.up && s.Role == protocols.Leader && s.Active && s.Epoch > epoch {

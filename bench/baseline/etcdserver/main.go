@@ -1,8 +1,9 @@
-// Command etcdserver runs one etcd server, unmodified, as a node of a live cell. It has the same client port
-// and control pipes as this project's own nodes. Requests go to the server in this process, without gRPC.
+// Command etcdserver runs one unmodified etcd server as a node in a live experiment. The command has the same
+// client port and control pipes as this project's own nodes. It passes client requests to etcd by direct
+// calls, without gRPC.
 //
-// The only argument is JSON with the settings of the node. Events come from the log of etcd's Raft library.
-// The library writes each line in the goroutine in which the event occurs.
+// The only argument is JSON with the settings of the node. The command derives events from the log of etcd's
+// Raft library. The library writes each log line in the goroutine in which the event occurs.
 package main
 
 import (
@@ -25,7 +26,7 @@ func main() {
 	guest.Main(&p, p.start)
 }
 
-// A process holds the fields of bench/run's Process that an etcd server needs.
+// A process holds the node settings that an etcd server needs. They are a subset of Process in bench/run.
 type process struct {
 	guest.Process
 	Scenario struct {
@@ -38,12 +39,12 @@ type process struct {
 
 // start boots the server.
 func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
-	cfg, ids, err := p.config()
+	cfg, ids, err := p.newConfig()
 	if err != nil {
 		return nil, nil, err
 	}
 	m := &member{id: p.ID, ids: ids, reporter: v}
-	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(m.logger())
+	cfg.ZapLoggerBuilder = embed.NewZapLoggerBuilder(m.newLogger())
 	e, err := embed.StartEtcd(cfg)
 	if err != nil {
 		return nil, nil, fmt.Errorf("etcdserver: boot: %w", err)
@@ -53,20 +54,20 @@ func (p *process) start(v *guest.Voice) (guest.Begin, *guest.Life, error) {
 	return m.begin, &guest.Life{Look: func() { m.report(func() {}) }, Transfer: m.transfer, Describe: m.describe}, nil
 }
 
-// cluster is the cluster token, from which etcd computes the member IDs.
-const cluster = "raftzab"
+// clusterToken is the string from which etcd computes the member IDs.
+const clusterToken = "raftzab"
 
 // clientPort is etcd's standard client port. No client uses it here.
 const clientPort = 2379
 
-// config returns etcd's default configuration with the scenario's timeouts. It also returns a map from etcd's
-// member IDs, as they appear in the log, to node IDs.
-func (p *process) config() (*embed.Config, map[string]protocols.NodeID, error) {
+// newConfig returns etcd's default configuration with the scenario's timeouts. It also returns a map from
+// etcd's member IDs to node IDs. The keys are the hexadecimal strings that etcd logs.
+func (p *process) newConfig() (*embed.Config, map[string]protocols.NodeID, error) {
 	cfg, ids := embed.NewConfig(), map[string]protocols.NodeID{}
-	cfg.Name, cfg.Dir, cfg.InitialClusterToken, cfg.InitialCluster = name(p.ID), p.Dir, cluster, ""
+	cfg.Name, cfg.Dir, cfg.InitialClusterToken, cfg.InitialCluster = name(p.ID), p.Dir, clusterToken, ""
 	for id, at := range p.Peers {
 		urls := types.URLs{*httpURL(at)}
-		ids[membership.NewMember(name(id), urls, cluster, nil).ID.String()] = id
+		ids[membership.NewMember(name(id), urls, clusterToken, nil).ID.String()] = id
 		if cfg.InitialCluster != "" {
 			cfg.InitialCluster += ","
 		}

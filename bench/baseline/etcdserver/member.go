@@ -24,22 +24,22 @@ import (
 	"raftzab/protocols"
 )
 
-// A member serves client requests with an etcd server, and reports the server's events.
+// A member passes client requests to an etcd server, and reports the server's events.
 type member struct {
 	id       protocols.NodeID
 	ids      map[string]protocols.NodeID // node IDs by etcd's hexadecimal member ID
 	reporter *guest.Voice
 	server   atomic.Pointer[etcdserver.EtcdServer] // nil while the server boots
 
-	// These fields may be used only inside report.
+	// These fields may be used only inside the method report, which holds the lock.
 	role   protocols.Role
 	active bool // the server leads and has committed an entry of its term
 	term   uint64
 	round  uint64 // highest term for which the server has campaigned
 }
 
-// begin starts a request. Like etcd's own clients, a session can have several requests in flight. The server
-// may process them in any order.
+// begin starts a request. A session can have several requests in flight, as with etcd's own clients. The
+// server may process these requests in any order.
 func (m *member) begin(r bench.Request, done func(bench.Reply)) (end func() bench.Reply) {
 	go func() {
 		reply, err := m.do(&r)
@@ -69,22 +69,22 @@ func (m *member) do(r *bench.Request) (reply bench.Reply, err error) {
 		if err != nil {
 			return reply, err
 		}
-		return bench.Reply{At: position(done.Header), Value: r.Value, Version: uint64(done.PrevKv.GetVersion()) + 1}, nil
+		return bench.Reply{At: positionOf(done.Header), Value: r.Value, Version: uint64(done.PrevKv.GetVersion()) + 1}, nil
 	}
 	found, err := s.Range(ctx, &pb.RangeRequest{Key: key, Serializable: r.Mode == protocols.ReadLocal})
 	if err != nil {
 		return reply, err
 	}
-	reply.At = position(found.Header)
+	reply.At = positionOf(found.Header)
 	if len(found.Kvs) > 0 {
 		reply.Value, reply.Version = binary.BigEndian.Uint64(found.Kvs[0].Value), uint64(found.Kvs[0].Version)
 	}
 	return reply, nil
 }
 
-// position returns the position of the state that a response reflects. The epoch is constant, because
+// positionOf returns the revision in a response header as an EntryID. The epoch is always 1, because
 // revisions keep increasing across leader changes.
-func position(h *pb.ResponseHeader) protocols.EntryID {
+func positionOf(h *pb.ResponseHeader) protocols.EntryID {
 	return protocols.EntryID{Epoch: 1, Index: uint64(h.GetRevision())}
 }
 
@@ -100,18 +100,18 @@ func (m *member) transfer(to protocols.NodeID) {
 	s := m.server.Load()
 	for number, id := range m.ids {
 		if target, err := strconv.ParseUint(number, 16, 64); id == to && err == nil && s.Leader() == s.MemberID() {
-			go s.MoveLeader(context.Background(), s.Lead(), target) // events report the result
+			go s.MoveLeader(context.Background(), s.Lead(), target) // the error is ignored; events name the next leader
 		}
 	}
 }
 
-// describe returns the members that the server has applied, and the timeouts of its Raft library.
+// describe returns the server's current list of members and the timeouts of its Raft library.
 func (m *member) describe() (effective.Config, error) {
 	s := m.server.Load()
 	tick := time.Duration(s.Cfg.TickMs) * time.Millisecond
 	c := effective.Config{Settings: map[string]string{"heartbeat-interval": tick.String(),
 		"election-timeout": (time.Duration(s.Cfg.ElectionTicks) * tick).String(), "pre-vote": fmt.Sprint(s.Cfg.PreVote)}}
-	if s.AppliedIndex() < uint64(len(m.ids)) { // a new server applies one entry for each member first
+	if s.AppliedIndex() < uint64(len(m.ids)) { // a new server's list is incomplete until it has applied one entry per member
 		return c, nil
 	}
 	for _, x := range s.Cluster().Members() {
@@ -120,7 +120,8 @@ func (m *member) describe() (effective.Config, error) {
 	return c, nil
 }
 
-// watchCommits reports when a leader has committed the first entry of its term.
+// watchCommits emits the event Activated whenever this server, as leader, commits the first entry of its
+// term.
 func (m *member) watchCommits() {
 	for s := m.server.Load(); ; {
 		select {
@@ -139,7 +140,8 @@ func (m *member) activate() {
 	}
 }
 
-// report calls update under the lock. It then sends the events that update emitted, and the resulting status.
+// report calls the function update under the lock. It then sends the emitted events and the new status to the
+// parent process.
 func (m *member) report(update func()) {
 	m.reporter.Tell(func() (protocols.Status, bool) {
 		update()
@@ -155,8 +157,8 @@ func (m *member) report(update func()) {
 	})
 }
 
-// logger returns a logger that writes etcd's log to standard error and passes each line to parseLine.
-func (m *member) logger() *zap.Logger {
+// newLogger returns a logger that writes etcd's log to standard error and passes each line to parseLine.
+func (m *member) newLogger() *zap.Logger {
 	lines := zapcore.NewCore(zapcore.NewConsoleEncoder(zap.NewProductionEncoderConfig()), zapcore.Lock(os.Stderr), zap.InfoLevel)
 	return zap.New(zapcore.RegisterHooks(lines, func(e zapcore.Entry) error {
 		m.parseLine(e.Message)
@@ -164,14 +166,14 @@ func (m *member) logger() *zap.Logger {
 	}))
 }
 
-// These patterns match the Raft library's log lines about elections. Member IDs are hexadecimal.
+// These patterns match the election messages in the Raft library's log. Member IDs are hexadecimal.
 var (
 	roleLine   = regexp.MustCompile(`^[0-9a-f]+ became (follower|pre-candidate|candidate|leader) at term (\d+)$`)
 	voteLine   = regexp.MustCompile(`\] cast MsgVote for ([0-9a-f]+) .* at term (\d+)$`)
 	rejectLine = regexp.MustCompile(`\] rejected MsgVote from ([0-9a-f]+) .* at term (\d+)$`)
 )
 
-// parseLine reports the events that a log line implies.
+// parseLine parses one log line and reports the corresponding events.
 func (m *member) parseLine(line string) {
 	number := func(s string) uint64 {
 		n, _ := strconv.ParseUint(s, 10, 64) // the pattern matches only digits
@@ -190,7 +192,8 @@ func (m *member) parseLine(line string) {
 	}
 }
 
-// changeRole records a new role. A pre-candidate campaigns for the next term, which it has not yet entered.
+// changeRole records a new role and emits its events. The election round of a pre-candidate is term+1,
+// because a pre-candidate has not yet incremented its term.
 func (m *member) changeRole(to string, term uint64) {
 	m.term, m.active = term, false
 	beginRound := func(round uint64) {

@@ -7,13 +7,15 @@ import (
 	"testing/synctest"
 )
 
-// bubble runs f in a synctest bubble, which has its own virtual clock. It returns when f and all goroutines
-// started by f have ended. It returns an error if f panics or leaks a goroutine.
+// runInBubble runs f in a synctest bubble, which is a group of goroutines with its own virtual clock. It
+// returns when f and all goroutines started by f have ended. It returns an error if f panics or leaks a
+// goroutine.
 //
-// Package testing/synctest is meant for tests, and its only entry point requires a *testing.T. A zero T works
-// as long as no failure is reported through it, so f does not get the T. No flags are registered, because a
-// plain binary never calls testing.Init. TestBubbleOutsideTests fails if a Go release changes this.
-func bubble(f func()) (err error) {
+// Package testing/synctest is meant for tests, and its only entry point requires a *testing.T. A zero
+// testing.T works as long as no code reports a failure through it. So runInBubble does not pass the testing.T
+// to f. Importing package testing registers no flags, because a plain binary never calls testing.Init.
+// TestBubbleOutsideTests fails if a Go release stops accepting a zero testing.T.
+func runInBubble(f func()) (err error) {
 	defer func() {
 		if p := recover(); p != nil { // synctest panics on a deadlock
 			err = fmt.Errorf("hashicorp: virtual time: %v", p)

@@ -16,17 +16,17 @@ import (
 	"raftzab/protocols"
 )
 
-// A Cluster is a bench.System that runs inside a synctest bubble. Only the goroutine that calls Run calls the
-// handler.
+// A Cluster is a bench.System that runs inside a synctest bubble. All calls of the handler come from the
+// goroutine that runs the method Run.
 type Cluster struct {
 	cfg         Config
 	start       time.Time
 	handler     bench.Handler
 	nodes       []*node         // indexed by NodeID
-	clientQueue []clientMessage // requests and replies in flight, by arrival time
+	clientQueue []clientMessage // requests and replies in flight, sorted by arrival time
 	conns       map[clientConn]uint32
 
-	mu            sync.Mutex // guards the fields below, the nodes and their incarnations
+	mu            sync.Mutex // guards the fields below and all node and incarnation values
 	net           *network.Network
 	links         []link
 	listen        protocols.EventSet
@@ -45,14 +45,14 @@ type clientConn struct {
 type clientMessage struct {
 	at          Time
 	conn        uint32
-	incarnation uint32 // incarnation of the node when the request was sent
+	incarnation uint32 // the node's start count when the request was sent
 	node        NodeID
 	request     *bench.Request // nil for a reply
 	reply       bench.Reply
 }
 
-// A notification is queued for the goroutine of Run. It holds a sent message, the reply to a write, or an
-// event.
+// A notification is an item that a node queues for the goroutine of Run. It holds a sent message, the reply
+// to a write, or an event.
 type notification struct {
 	at    Time
 	node  NodeID
@@ -68,14 +68,14 @@ type sentMessage struct {
 	size int
 }
 
-// Trial creates a cluster in a new synctest bubble, calls run, and closes the cluster. It returns a panic as
-// an error.
+// Trial creates a cluster in a new synctest bubble, calls the function run, and closes the cluster. If the
+// function panics, Trial returns an error.
 func Trial(cfg Config, run func(bench.System) error) error {
 	if err := cfg.Validate(); err != nil {
 		return err
 	}
 	var runErr error
-	bubbleErr := bubble(func() {
+	bubbleErr := runInBubble(func() {
 		c := newCluster(cfg)
 		defer c.Close()
 		runErr = run(c)
@@ -87,7 +87,7 @@ func newCluster(cfg Config) *Cluster {
 	n := cfg.Voters
 	c := &Cluster{cfg: cfg, start: time.Now(), net: network.New(cfg.Network, cfg.Seed, cfg.Trial), conns: map[clientConn]uint32{},
 		nodes: make([]*node, n+1), links: make([]link, (n+1)*(n+1)), wakeup: make(chan struct{}, 1)}
-	members := cfg.members()
+	members := cfg.initialMembers()
 	for id := NodeID(1); int(id) <= n; id++ {
 		c.nodes[id] = &node{c: c, id: id, fsync: cfg.Fsync, diskRand: random.Stream(cfg.Seed, cfg.Trial, random.Disk, uint64(id))}
 		c.nodes[id].bootstrap(members)
@@ -99,7 +99,7 @@ func newCluster(cfg Config) *Cluster {
 	return c
 }
 
-// now returns the virtual time of the run.
+// now returns the virtual time since the cluster was created.
 func (c *Cluster) now() Time { return Time(time.Since(c.start)) }
 
 // Run starts the nodes and drives the handler until the given time. The nodes run in their own goroutines.
@@ -166,7 +166,7 @@ func (c *Cluster) dispatch() bool {
 		case note.sent != nil:
 			c.cfg.Sent(note.at, note.node, note.sent.to, note.sent.kind, note.sent.size)
 		case note.reply != nil:
-			c.reply(note.at, note.conn, *note.reply)
+			c.sendReply(note.at, note.conn, *note.reply)
 		default:
 			c.handler.Observe(note.at, note.node, note.event)
 		}
@@ -188,11 +188,11 @@ func (c *Cluster) signal() {
 	}
 }
 
-// recordSent queues a sent message for Config.Sent. It does not wake Run, because the queue keeps the message
-// ahead of all later notifications.
+// recordSent queues a notification about a sent message, for the callback Config.Sent. It need not wake Run,
+// because Run handles all notifications in order when it next wakes.
 func (c *Cluster) recordSent(from, to NodeID, kind uint8, content any) {
 	if c.cfg.Sent != nil {
-		c.notifications = append(c.notifications, notification{at: c.now(), node: from, sent: &sentMessage{to, kind, size(content)}})
+		c.notifications = append(c.notifications, notification{at: c.now(), node: from, sent: &sentMessage{to, kind, wireSize(content)}})
 	}
 }
 
@@ -234,8 +234,8 @@ func (c *Cluster) deliver(now Time, e *clientMessage) {
 	}
 }
 
-// reply sends r to its client. The client receives it even if the node crashes in the meantime.
-func (c *Cluster) reply(now Time, conn uint32, r bench.Reply) {
+// sendReply sends r to its client. The client receives the reply even if the node crashes in the meantime.
+func (c *Cluster) sendReply(now Time, conn uint32, r bench.Reply) {
 	c.schedule(clientMessage{at: c.net.Reply(now, r.ID.Session, r.Node, network.ReplySize), conn: conn, node: r.Node, reply: r})
 }
 
@@ -256,17 +256,17 @@ func (c *Cluster) serve(now Time, inc *incarnation, conn uint32, r *bench.Reques
 		a.Outcome, a.Leader = bench.Refused, inc.watch.Leader()
 	}
 	c.mu.Unlock()
-	c.reply(now, conn, a)
+	c.sendReply(now, conn, a)
 }
 
 func (inc *incarnation) newReply(r *bench.Request) bench.Reply {
 	return bench.Reply{ID: r.ID, Node: inc.n.id, At: inc.kv.At()}
 }
 
-// applyWrite submits a write to the library and queues the reply.
+// applyWrite submits a write to the library, waits for the result and queues the reply.
 func (inc *incarnation) applyWrite(conn uint32, r bench.Request) {
 	f := inc.watch.Raft.Apply(encode(&r.Command), 0)
-	_ = f.Error() // waits for the result, which Conclude reads
+	_ = f.Error() // only waits; Conclude handles the error below
 	c := inc.n.c
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -292,7 +292,7 @@ func (c *Cluster) SupportsRead(m protocols.ReadMode) bool {
 	return m == protocols.ReadLocal || m == protocols.ReadLeader
 }
 
-// Close stops all nodes. Trial calls it.
+// Close stops all nodes. Trial calls Close when the trial ends.
 func (c *Cluster) Close() error {
 	waitIdle()
 	for _, n := range c.nodes[1:] {

@@ -23,27 +23,32 @@ type (
 // Settings holds the library's settings and the transport's RPCTimeout. The simulated cluster and package
 // hashicorpnode both use them.
 type Settings struct {
-	HeartbeatTimeout Time // timeout T of a follower
-	ElectionTimeout  Time // timeout T of a candidate; at least HeartbeatTimeout
-	LeaderLease      Time // how long a leader stays without a majority; at most HeartbeatTimeout
-	CommitTimeout    Time // a leader sends its commit index every 1 to 2 times this interval
-	RPCTimeout       Time // how long the transport waits for a response
-	MaxEntries       int  // maximum number of entries in one AppendEntries
-	PreVote          bool
+	HeartbeatTimeout Time // a follower's minimum timeout; the maximum is twice as long
+	ElectionTimeout  Time // a candidate's minimum timeout; at least HeartbeatTimeout
+	// LeaderLease is how long a leader waits to hear from a majority before it steps down. It must not exceed
+	// HeartbeatTimeout.
+	LeaderLease Time
+	// CommitTimeout is how long an idle leader waits before it sends its commit index. The actual wait is
+	// random, and up to twice as long.
+	CommitTimeout Time
+	RPCTimeout    Time // how long the transport waits for a response
+	MaxEntries    int  // maximum number of entries in one AppendEntries
+	PreVote       bool
 }
 
 // A Config describes a cluster, its network and its disks.
 type Config struct {
 	Voters int
-	Absent []NodeID // nodes whose machines are on, but whose processes start only at a restart
+	// Absent lists the nodes that Run does not start. Their machines are on, and a restart fault starts them.
+	Absent []NodeID
 	Settings
 	Network network.Config // Network.Nodes must equal Voters
 	Fsync   random.Distribution
 	Seed    uint64
 	Trial   int
 
-	// Sent, if not nil, is called for each message between nodes, in the order of sending. It runs in the
-	// handler's goroutine.
+	// Sent is an optional callback. It is called for each message between nodes, in the order of sending. It
+	// runs in the handler's goroutine.
 	Sent func(now Time, from, to NodeID, kind uint8, size int)
 }
 
@@ -102,20 +107,20 @@ func (s Settings) Library(id NodeID) *raft.Config {
 	return l
 }
 
-// members returns the configuration that every log begins with.
-func (c Config) members() raft.Configuration {
+// initialMembers returns the Raft configuration for the first entry of every log.
+func (c Config) initialMembers() raft.Configuration {
 	var m raft.Configuration
 	for id := NodeID(1); int(id) <= c.Voters; id++ {
-		m.Servers = append(m.Servers, raft.Server{Suffrage: raft.Voter, ID: ServerID(id), Address: address(id)})
+		m.Servers = append(m.Servers, raft.Server{Suffrage: raft.Voter, ID: ServerID(id), Address: addressOf(id)})
 	}
 	return m
 }
 
-// ServerID returns the library's ID for a server, which is its number in decimal.
+// ServerID returns the library's ID for a server. The ID is the server's number in decimal.
 func ServerID(id NodeID) raft.ServerID { return raft.ServerID(strconv.Itoa(int(id))) }
 
-// address returns the simulated address of a server, which is also its number.
-func address(id NodeID) raft.ServerAddress { return raft.ServerAddress(strconv.Itoa(int(id))) }
+// addressOf returns the simulated address of a server. The address is the server's number in decimal.
+func addressOf(id NodeID) raft.ServerAddress { return raft.ServerAddress(strconv.Itoa(int(id))) }
 
 // Number parses a server's ID or simulated address. It returns protocols.None if s is not a number.
 func Number[S ~string | ~[]byte](s S) NodeID {

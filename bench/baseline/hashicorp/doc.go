@@ -1,10 +1,10 @@
-// Package hashicorp runs github.com/hashicorp/raft, unmodified, in simulated time. So this widely used Raft
-// can be compared with the other simulated systems.
+// Package hashicorp runs the unmodified library github.com/hashicorp/raft in simulated time. This allows a
+// comparison of this widely used Raft with the other simulated systems.
 //
-// The library consists of goroutines and timers. In a bubble of testing/synctest, they all use a virtual
-// clock, which advances when all of them wait. One trial is one bubble (bubble.go). The network is
-// bench/network, and a write takes the same simulated fsync time as in all systems. A Cluster is a
-// bench.System:
+// The library consists of goroutines and timers. Each trial runs in a bubble of testing/synctest (bubble.go).
+// The goroutines in a bubble use a virtual clock, which advances when all of them are blocked. The network is
+// bench/network, and a write takes the same simulated fsync time as in all systems. The type Cluster
+// implements bench.System in these files:
 //
 //	cluster.go    Run, clients and Status, all in the handler's goroutine
 //	inject.go     faults and links
@@ -13,10 +13,11 @@
 //	store.go      log and stable store with fsync
 //	transport.go  RPCs over bench/network
 //
-// Times are exact, because the handler's goroutine runs only when all others wait. Results are reproducible
-// only in distribution. The library draws its timeouts from the process-wide source of math/rand. The Go
-// runtime also chooses between goroutines that are ready at the same time. Neither can be seeded. Network and
-// disk do depend on seed and trial.
+// Times are exact, because the handler's goroutine runs only when all other goroutines are blocked. A single
+// trial is not reproducible; only the distribution of results is. There are two sources of randomness that
+// cannot be seeded. The library draws its timeouts from the process-wide source of math/rand. The Go runtime
+// chooses between goroutines that are ready at the same time. The network and the disk depend on the seed and
+// the trial number.
 //
 // Package hashicorpnode runs the same library as a process, in real time. It uses the settings, events and
 // replies defined here.

@@ -18,7 +18,7 @@ import (
 func TestBubbleOutsideTests(t *testing.T) {
 	began := time.Now()
 	var slept time.Duration
-	if err := bubble(func() {
+	if err := runInBubble(func() {
 		start := time.Now()
 		time.Sleep(time.Hour)
 		waitIdle()
@@ -26,10 +26,10 @@ func TestBubbleOutsideTests(t *testing.T) {
 	}); err != nil || slept != time.Hour || time.Since(began) > time.Minute {
 		t.Fatalf("slept %v of an hour, in %v: %v", slept, time.Since(began), err)
 	}
-	if err := bubble(func() { panic("help") }); err == nil || !strings.Contains(err.Error(), "help") {
+	if err := runInBubble(func() { panic("help") }); err == nil || !strings.Contains(err.Error(), "help") {
 		t.Errorf("a panic came back as %v", err)
 	}
-	if err := bubble(func() {
+	if err := runInBubble(func() {
 		inside := make(chan struct{})
 		go func() { <-inside }()
 	}); err == nil || !strings.Contains(err.Error(), "deadlock") {
@@ -44,9 +44,9 @@ func TestElectionAfterCrash(t *testing.T) {
 	for trial := range n {
 		var victim NodeID
 		var t0 Time
-		play(t, testing150(trial), 4500*ms, func(s *script) {
-			s.steps = append(s.steps, at(3000*ms), func(now Time) Time {
-				victim, t0 = leader(s.sys), now
+		runScript(t, config150ms(trial), 4500*ms, func(s *script) {
+			s.steps = append(s.steps, waitUntil(3000*ms), func(now Time) Time {
+				victim, t0 = activeLeader(s.sys), now
 				if victim == 0 {
 					t.Errorf("trial %d: no leader", trial)
 					victim = 1
@@ -59,14 +59,14 @@ func TestElectionAfterCrash(t *testing.T) {
 				return e.at >= t0 && e.Kind == protocols.RoleChanged && e.Role == protocols.Candidate
 			}
 			candidate := slices.IndexFunc(s.events, role)
-			elected, ok1 := s.first(protocols.Elected, t0, victim)
-			activated, ok2 := s.first(protocols.Activated, t0, victim)
+			elected, ok1 := s.firstEvent(protocols.Elected, t0, victim)
+			activated, ok2 := s.firstEvent(protocols.Activated, t0, victim)
 			if !ok1 || !ok2 || candidate < 0 || elected.node != activated.node {
 				failed++
 				return
 			}
-			// Activation takes one round trip of 10 to 20 ms. It takes two if the first AppendEntries left
-			// before the no-op was stored.
+			// The leader commits its no-op after one round trip of 10 to 20 ms. It needs two round trips if
+			// it sent the first AppendEntries before it stored the no-op.
 			if d := activated.at - elected.at; d < 10*ms || d > 40*ms {
 				t.Errorf("trial %d: %d ns from office to activity", trial, d)
 			}
@@ -83,7 +83,8 @@ func TestElectionAfterCrash(t *testing.T) {
 	if mean < 290*ms || mean > 375*ms {
 		t.Errorf("mean %d ms; expected about 330", mean/ms)
 	}
-	// The last heartbeat was at most 50 ms old: the leader waits up to 2T/10, plus a round trip.
+	// At the crash, the last heartbeat was at most 50 ms old. Between heartbeats the leader waits for a fifth
+	// of the timeout at most, and for one round trip.
 	if least := slices.Min(elect); least < 100*ms {
 		t.Errorf("a leader after %d ms, before anybody can have missed the old one for T", least/ms)
 	}
@@ -97,7 +98,7 @@ func sum(ts []Time) (s Time) {
 }
 
 func TestWriteIsAcknowledgedAndRead(t *testing.T) {
-	cfg := testing150(0)
+	cfg := config150ms(0)
 	cfg.Network.Default.Delay = random.Always(5 * ms)
 	cfg.Fsync = random.Always(2 * ms)
 	counts := map[uint8]int{}
@@ -108,9 +109,9 @@ func TestWriteIsAcknowledgedAndRead(t *testing.T) {
 		counts[kind]++
 	}
 	var l, other NodeID
-	play(t, cfg, 5000*ms, func(s *script) {
-		s.steps = append(s.steps, at(3000*ms), func(now Time) Time {
-			l = leader(s.sys)
+	runScript(t, cfg, 5000*ms, func(s *script) {
+		s.steps = append(s.steps, waitUntil(3000*ms), func(now Time) Time {
+			l = activeLeader(s.sys)
 			other = l%5 + 1
 			s.put(l, 1)
 			return now + 300*ms // followers hear of a commit within two commit timeouts of 50 ms
@@ -166,17 +167,17 @@ func TestWriteIsAcknowledgedAndRead(t *testing.T) {
 }
 
 // Each vote waits for three fsyncs. A leader sends its first AppendEntries before its no-op is on disk, so
-// activation takes two round trips.
+// committing the no-op takes two round trips.
 func TestElectionWaitsForDisks(t *testing.T) {
 	alone := 0
 	for trial := 0; trial < 200 && alone < 5; trial++ {
-		cfg := testing150(trial)
+		cfg := config150ms(trial)
 		cfg.Network.Default.Delay = random.Always(5 * ms)
 		cfg.Fsync = random.Always(2 * ms)
-		play(t, cfg, 3000*ms, func(*script) {}, func(s *script) {
-			began, _ := s.first(protocols.RoundBegan, 0, 0)
-			elected, ok := s.first(protocols.Elected, 0, 0)
-			rival, _ := s.first(protocols.RoundBegan, 0, began.node)
+		runScript(t, cfg, 3000*ms, func(*script) {}, func(s *script) {
+			began, _ := s.firstEvent(protocols.RoundBegan, 0, 0)
+			elected, ok := s.firstEvent(protocols.Elected, 0, 0)
+			rival, _ := s.firstEvent(protocols.RoundBegan, 0, began.node)
 			if !ok || began.node != elected.node || began.Epoch != elected.Epoch || rival.at != 0 {
 				return // another server was also a candidate
 			}
@@ -198,12 +199,13 @@ func TestElectionWaitsForDisks(t *testing.T) {
 			if len(known) < 3 || elected.at != known[2] {
 				t.Errorf("votes known at %v, elected at %d ns; three of five elect", known, elected.at)
 			}
-			// The pre-vote takes a round trip, and the new term takes an fsync. A vote takes two delays and
-			// three fsyncs. Requests that are sent after the candidate's own vote wait for two more fsyncs.
+			// The pre-vote takes a round trip, and storing the new term takes an fsync. A vote takes two
+			// message delays and three fsyncs. If the candidate stores its own vote before it sends a
+			// request, that request is two more fsyncs late.
 			if d := elected.at - began.at; d != (10+2+16)*ms && d != (10+2+4+16)*ms {
 				t.Errorf("elected %d ns after it began", d)
 			}
-			activated, _ := s.first(protocols.Activated, 0, 0)
+			activated, _ := s.firstEvent(protocols.Activated, 0, 0)
 			if d := activated.at - elected.at; d != (10+10+2)*ms {
 				t.Errorf("active %d ns after the election; want two round trips and an fsync", d)
 			}
@@ -214,15 +216,16 @@ func TestElectionWaitsForDisks(t *testing.T) {
 	}
 }
 
-// A disk stall ends with its fault, even for an fsync that began during the stall.
-func TestAStallEndsWithItsFault(t *testing.T) {
+// A stalled disk or link resumes as soon as the fault is undone. This also holds for an fsync or a message
+// that started during the stall.
+func TestStallEndsWhenTheFaultIsUndone(t *testing.T) {
 	all, hour := []NodeID{1, 2, 3, 4, 5}, random.Always(3600*1000*ms)
 	for _, stall := range []fault.Fault{{Kind: fault.Disk, Nodes: all, Fsync: hour}, {Kind: fault.Link, From: all, To: all, Delay: hour}} {
 		var back Time
-		play(t, testing150(0), 6000*ms, func(s *script) {
-			s.steps = append(s.steps, at(3000*ms), func(Time) Time {
+		runScript(t, config150ms(0), 6000*ms, func(s *script) {
+			s.steps = append(s.steps, waitUntil(3000*ms), func(Time) Time {
 				must(t, s.sys.Inject(stall))
-				s.put(leader(s.sys), 1)
+				s.put(activeLeader(s.sys), 1)
 				return 3100 * ms
 			}, func(now Time) Time {
 				if len(s.replies) > 0 {
@@ -241,14 +244,14 @@ func TestAStallEndsWithItsFault(t *testing.T) {
 	}
 }
 
-func TestRestartFindsItsDisk(t *testing.T) {
+func TestRestartRecoversTheLog(t *testing.T) {
 	for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff} {
-		cfg := testing150(1)
+		cfg := config150ms(1)
 		cfg.Fsync = random.Always(2 * ms)
 		var l NodeID
-		play(t, cfg, 30_000*ms, func(s *script) {
-			s.steps = append(s.steps, at(3000*ms), func(now Time) Time {
-				l = leader(s.sys)
+		runScript(t, cfg, 30_000*ms, func(s *script) {
+			s.steps = append(s.steps, waitUntil(3000*ms), func(now Time) Time {
+				l = activeLeader(s.sys)
 				s.put(l, 1)
 				return now + 100*ms
 			}, func(now Time) Time {
@@ -272,7 +275,7 @@ func TestRestartFindsItsDisk(t *testing.T) {
 			if len(s.replies) != 2 || s.replies[1].ID.Seq != 3 || s.replies[1].Value != 1 {
 				t.Errorf("%v: %+v", kind, s.replies)
 			}
-			new := leader(s.sys)
+			new := activeLeader(s.sys)
 			st, _ := s.sys.Status(l)
 			want, _ := s.sys.Status(new)
 			if new == 0 || new == l || st.Leader != new || st.Last != want.Last || st.Committed != want.Committed {
@@ -282,19 +285,19 @@ func TestRestartFindsItsDisk(t *testing.T) {
 	}
 }
 
-// A peer learns of a crash after one delay, but never learns of a power failure. Only after a power failure
-// does an RPC last until the transport's timeout.
+// A peer learns of a crash after one message delay, but never learns of a power failure. So an RPC waits for
+// the transport's timeout only after a power failure.
 func TestOnlyACrashClosesConnections(t *testing.T) {
 	for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff} {
-		cfg := testing150(2)
+		cfg := config150ms(2)
 		cfg.RPCTimeout = 700 * ms
 		var victim NodeID
 		var calls int
-		play(t, cfg, 5000*ms, func(s *script) {
+		runScript(t, cfg, 5000*ms, func(s *script) {
 			c := s.sys.(*Cluster)
 			l := NodeID(0)
-			s.steps = append(s.steps, at(3000*ms), func(now Time) Time {
-				l = leader(s.sys)
+			s.steps = append(s.steps, waitUntil(3000*ms), func(now Time) Time {
+				l = activeLeader(s.sys)
 				victim = l%5 + 1
 				must(t, s.sys.Inject(fault.Fault{Kind: kind, Nodes: []NodeID{victim}}))
 				return now + 600*ms
@@ -307,7 +310,8 @@ func TestOnlyACrashClosesConnections(t *testing.T) {
 				return 0
 			})
 		}, func(*script) {})
-		// After a crash, only the calls that the peer's kernel has not yet refused are pending.
+		// After a crash, the peer's kernel refuses each call. So a call is pending only until the refusal
+		// arrives.
 		if kind == fault.PowerOff && calls == 0 {
 			t.Errorf("%v: nobody waits for the silent server", kind)
 		}
@@ -318,16 +322,16 @@ func TestOnlyACrashClosesConnections(t *testing.T) {
 }
 
 func TestPartitionAndHeal(t *testing.T) {
-	cfg := testing150(4)
+	cfg := config150ms(4)
 	var old, new NodeID
-	play(t, cfg, 40_000*ms, func(s *script) {
-		s.steps = append(s.steps, at(3000*ms), func(now Time) Time {
-			old = leader(s.sys)
+	runScript(t, cfg, 40_000*ms, func(s *script) {
+		s.steps = append(s.steps, waitUntil(3000*ms), func(now Time) Time {
+			old = activeLeader(s.sys)
 			must(t, s.sys.Inject(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{old}}))
 			s.put(old, 1) // the outcome of this write is unknown
 			return now + 3000*ms
 		}, func(now Time) Time {
-			new = leader(s.sys)
+			new = activeLeader(s.sys)
 			if new == old || new == 0 {
 				t.Errorf("leader %d after %d was cut off", new, old)
 			}
@@ -347,27 +351,27 @@ func TestPartitionAndHeal(t *testing.T) {
 		if len(s.replies) != 3 || s.replies[0].Outcome != bench.Unknown || s.replies[1].Outcome != bench.OK || s.replies[2].Value != 2 {
 			t.Fatalf("%+v", s.replies)
 		}
-		if _, ok := s.first(protocols.LogTruncated, 0, 0); !ok {
+		if _, ok := s.firstEvent(protocols.LogTruncated, 0, 0); !ok {
 			t.Error("the old leader's entry was never taken back")
 		}
 		a, _ := s.sys.Status(old)
-		b, _ := s.sys.Status(leader(s.sys))
+		b, _ := s.sys.Status(activeLeader(s.sys))
 		if a.Last != b.Last || a.Committed != b.Committed {
 			t.Errorf("after healing %+v and %+v", a, b)
 		}
 	})
 }
 
-func TestDisconnectDropsTheAnswer(t *testing.T) {
-	play(t, testing150(0), 5000*ms, func(s *script) {
-		s.steps = append(s.steps, at(3000*ms), func(now Time) Time {
-			s.put(leader(s.sys), 1)
+func TestDisconnectDropsTheReply(t *testing.T) {
+	runScript(t, config150ms(0), 5000*ms, func(s *script) {
+		s.steps = append(s.steps, waitUntil(3000*ms), func(now Time) Time {
+			s.put(activeLeader(s.sys), 1)
 			return now + 12*ms // the request has arrived by then
 		}, func(now Time) Time {
-			s.sys.Disconnect(1, leader(s.sys))
+			s.sys.Disconnect(1, activeLeader(s.sys))
 			return now + 500*ms
 		}, func(Time) Time {
-			s.get(leader(s.sys), 2, protocols.ReadLocal)
+			s.get(activeLeader(s.sys), 2, protocols.ReadLocal)
 			return 0
 		})
 	}, func(s *script) {
@@ -377,23 +381,23 @@ func TestDisconnectDropsTheAnswer(t *testing.T) {
 	})
 }
 
-func TestTrialsLeaveNothingBehind(t *testing.T) {
+func TestTrialsLeakNoGoroutines(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
 	before := runtime.NumGoroutine()
 	for trial := range 200 {
-		cfg := testing150(trial)
+		cfg := config150ms(trial)
 		cfg.Fsync = random.Distribution{Shape: random.Uniform, A: 1 * ms, B: 3 * ms}
 		kind := []fault.Kind{fault.Crash, fault.PowerOff}[trial%2]
-		play(t, cfg, 1500*ms, func(s *script) {
+		runScript(t, cfg, 1500*ms, func(s *script) {
 			probe := uint32(0)
 			var step func(now Time) Time
 			step = func(now Time) Time { // keeps writing during the crash and until the end
 				probe++
 				s.put(NodeID(probe%5+1), probe)
 				if probe == 300 {
-					if l := leader(s.sys); l != 0 {
+					if l := activeLeader(s.sys); l != 0 {
 						must(t, s.sys.Inject(fault.Fault{Kind: kind, Nodes: []NodeID{l}}))
 					}
 				}
@@ -410,8 +414,8 @@ func TestTrialsLeaveNothingBehind(t *testing.T) {
 }
 
 func TestPanicOfAHandlerEndsTheTrial(t *testing.T) {
-	err := Trial(testing150(0), func(sys bench.System) error {
-		s := &script{sys: sys, steps: []func(Time) Time{at(1000 * ms), func(Time) Time { panic("out of ideas") }}}
+	err := Trial(config150ms(0), func(sys bench.System) error {
+		s := &script{sys: sys, steps: []func(Time) Time{waitUntil(1000 * ms), func(Time) Time { panic("out of ideas") }}}
 		return sys.Run(s, 2000*ms)
 	})
 	if err == nil || !strings.Contains(err.Error(), "out of ideas") {
@@ -420,7 +424,7 @@ func TestPanicOfAHandlerEndsTheTrial(t *testing.T) {
 }
 
 func TestSettingsAreChecked(t *testing.T) {
-	cfg := testing150(0)
+	cfg := config150ms(0)
 	cfg.LeaderLease = 2 * cfg.HeartbeatTimeout
 	cfg.Network.Nodes = 3
 	err := Trial(cfg, func(bench.System) error { return nil })
@@ -431,10 +435,10 @@ func TestSettingsAreChecked(t *testing.T) {
 
 func BenchmarkCrashTrial(b *testing.B) {
 	for i := range b.N {
-		err := Trial(testing150(i), func(sys bench.System) error {
+		err := Trial(config150ms(i), func(sys bench.System) error {
 			s := &script{sys: sys}
-			s.steps = append(s.steps, at(1000*ms), func(Time) Time {
-				if err := sys.Inject(fault.Fault{Kind: fault.Crash, Nodes: []NodeID{max(1, leader(sys))}}); err != nil {
+			s.steps = append(s.steps, waitUntil(1000*ms), func(Time) Time {
+				if err := sys.Inject(fault.Fault{Kind: fault.Crash, Nodes: []NodeID{max(1, activeLeader(sys))}}); err != nil {
 					b.Error(err)
 				}
 				return 0
@@ -447,18 +451,18 @@ func BenchmarkCrashTrial(b *testing.B) {
 	}
 }
 
-// At 100 Mbit/s, a command of 1.25 MB takes 100 ms to the leader and 100 ms to a follower. It takes longer on
-// a link that a fault has slowed down.
+// At 100 Mbit/s, a command of 1.25 MB takes 100 ms from the client to the leader. It takes another 100 ms to
+// a follower, and longer if a fault has slowed the link down.
 func TestBandwidthDelaysLargeCommands(t *testing.T) {
-	cfg := testing150(0)
+	cfg := config150ms(0)
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout = 1000*ms, 1000*ms
 	cfg.LeaderLease = 500 * ms
 	cfg.Network.Default.Delay, cfg.Network.Default.Bandwidth = random.Always(5*ms), 1e8
 	cfg.Fsync = random.Always(0)
 	var l, slow NodeID
-	play(t, cfg, 10_000*ms, func(s *script) {
-		s.steps = append(s.steps, at(8000*ms), func(now Time) Time {
-			l = leader(s.sys)
+	runScript(t, cfg, 10_000*ms, func(s *script) {
+		s.steps = append(s.steps, waitUntil(8000*ms), func(now Time) Time {
+			l = activeLeader(s.sys)
 			slow = l%5 + 1
 			must(t, s.sys.Inject(fault.Fault{Kind: fault.Link, From: []NodeID{l}, To: []NodeID{slow}, Delay: random.Always(5 * ms), Bandwidth: 1e7}))
 			s.sys.Submit(l, bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 1, Seq: 1}, Key: 1, Value: 1, Op: kv.Put, Size: 1_250_000}})

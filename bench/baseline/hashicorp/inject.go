@@ -12,13 +12,13 @@ import (
 )
 
 // Supports reports whether the cluster can inject faults of kind k. Pauses and clock faults are not
-// supported. A bubble has only one clock, and its goroutines cannot be stopped from outside.
+// supported, because a synctest bubble has only one clock and cannot suspend goroutines.
 func (c *Cluster) Supports(k fault.Kind) bool {
 	return k != fault.Pause && k != fault.Resume && k != fault.Clock
 }
 
-// Inject applies a fault. A partition replaces all earlier cuts. Inject skips nodes in the wrong state, such
-// as a running node in a restart.
+// Inject applies a fault. A partition replaces all earlier link cuts. Inject skips a node to which the fault
+// does not apply. For example, a restart skips a running node.
 func (c *Cluster) Inject(f fault.Fault) error {
 	for _, id := range slices.Concat(f.Nodes, f.From, f.To, slices.Concat(f.Groups...)) {
 		if id < 1 || int(id) > c.cfg.Voters {
@@ -70,7 +70,7 @@ func (c *Cluster) Inject(f fault.Fault) error {
 			q := c.net.Base(l.from, l.to)
 			f.Change(&q.Delay, &q.Loss, &q.Duplicate, &q.Reorder, &q.Bandwidth)
 			c.net.Set(l.from, l.to, q)
-			l.line.Clear(c.now(), func(deliver func(), size int) { c.send(l.from, l.to, size, deliver) })
+			l.queue.Clear(c.now(), func(deliver func(), size int) { c.send(l.from, l.to, size, deliver) })
 			l.reschedule(c)
 		})
 	case fault.Disk:
@@ -88,39 +88,40 @@ func (c *Cluster) Inject(f fault.Fault) error {
 }
 
 // transfer asks every node that considers itself leader to transfer leadership. It does not wait for the
-// result, because events report the next leader.
+// result, because the events name the next leader.
 func (c *Cluster) transfer(to NodeID) {
 	for _, n := range c.nodes[1:] {
 		if n.current != nil && n.id != to && n.current.watch.Raft.State() == raft.Leader {
-			n.current.watch.Raft.LeadershipTransferToServer(ServerID(to), address(to))
+			n.current.watch.Raft.LeadershipTransferToServer(ServerID(to), addressOf(to))
 		}
 	}
 }
 
-// A link is one direction between two nodes. It carries nothing while it is cut or while either node is
-// powered off.
+// A link is the one-way connection from one node to another. The link is down while it is cut or while either
+// node is powered off.
 type link struct {
 	from, to NodeID
 	cut      bool
 	held     []heldMessage // messages sent while the link was down, in order
 	inFlight []inFlightMessage
-	line     network.Line[func()]
+	queue    network.Line[func()]
 }
 
-// A heldMessage waits until its link is up again. Its size is the number of bytes still to be sent.
+// A heldMessage is a message that waits until its link is up again. The field size is the number of bytes
+// still to be sent.
 type heldMessage struct {
 	deliver func()
 	size    int
 }
 
-// An inFlightMessage has left its sender. It stays in link.inFlight, in order of arrival, until dropArrived
-// removes it.
+// An inFlightMessage is a message that has left its sender. The slice link.inFlight holds these messages in
+// order of arrival, until dropArrived removes them.
 type inFlightMessage struct {
 	at    Time
 	timer *time.Timer
 }
 
-// dropArrived removes the messages that have arrived from l.inFlight.
+// dropArrived deletes from l.inFlight all messages that have already arrived.
 func (l *link) dropArrived(now Time) {
 	i := 0
 	for i < len(l.inFlight) && l.inFlight[i].at <= now {
@@ -129,8 +130,8 @@ func (l *link) dropArrived(now Time) {
 	l.inFlight = slices.Delete(l.inFlight, 0, i)
 }
 
-// reschedule updates the arrival times of the messages in flight after the link has changed. Messages can
-// only arrive earlier.
+// reschedule updates the arrival times of the messages in flight after the link has changed. It never delays
+// a message.
 func (l *link) reschedule(c *Cluster) {
 	now := c.now()
 	l.dropArrived(now)
@@ -147,15 +148,16 @@ func (l *link) reschedule(c *Cluster) {
 	}
 }
 
-// send queues a message of size bytes on a link. When the message arrives, deliver runs in its own goroutine.
+// send queues a message on a link. The size is in bytes. When the message arrives, the function deliver runs
+// in its own goroutine.
 func (c *Cluster) send(from, to NodeID, size int, deliver func()) {
 	l, speed := c.link(from, to), c.net.Bandwidth(from, to)
-	first := l.line.Empty()
+	first := l.queue.Empty()
 	if c.net.IsCut(from, to) || first && speed == 0 {
-		c.depart(l, size, deliver)
+		c.transmit(l, size, deliver)
 		return
 	}
-	l.line.Add(deliver, size, max(c.now(), c.net.Opens(from, to)), speed)
+	l.queue.Add(deliver, size, max(c.now(), c.net.Opens(from, to)), speed)
 	if first {
 		c.scheduleDeparture(l)
 	}
@@ -163,24 +165,24 @@ func (c *Cluster) send(from, to NodeID, size int, deliver func()) {
 
 // scheduleDeparture sets a timer for the time at which the first queued message of l is fully transmitted.
 func (c *Cluster) scheduleDeparture(l *link) {
-	due, ok := l.line.Due()
+	due, ok := l.queue.Due()
 	if !ok {
 		return
 	}
 	time.AfterFunc(time.Duration(due-c.now()), func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if now, ok := l.line.Due(); ok && now == due { // otherwise the queue was cleared meanwhile
-			deliver := l.line.Next()
+		if now, ok := l.queue.Due(); ok && now == due { // false if the queue was cleared in the meantime
+			deliver := l.queue.Next()
 			c.scheduleDeparture(l)
-			c.depart(l, 0, deliver)
+			c.transmit(l, 0, deliver)
 		}
 	})
 }
 
-// depart puts a message in flight, with an arrival time that the network chooses. If the link is down, depart
-// holds the message.
-func (c *Cluster) depart(l *link, size int, deliver func()) {
+// transmit puts a message in flight. The simulated network chooses the arrival time. If the link is down, the
+// message is added to l.held instead.
+func (c *Cluster) transmit(l *link, size int, deliver func()) {
 	now := c.now()
 	if at, ok := c.net.Send(now, l.from, l.to); ok {
 		l.dropArrived(now)
@@ -198,7 +200,7 @@ func (c *Cluster) updateLinks() {
 		switch {
 		case !open:
 			c.net.Cut(l.from, l.to)
-			l.line.Clear(c.now(), func(deliver func(), size int) { c.depart(l, size, deliver) })
+			l.queue.Clear(c.now(), func(deliver func(), size int) { c.transmit(l, size, deliver) })
 		case c.net.IsCut(l.from, l.to):
 			c.net.Mend(c.now(), l.from, l.to)
 			held := l.held
@@ -210,15 +212,15 @@ func (c *Cluster) updateLinks() {
 	})
 }
 
-// setPower turns the node's machine on or off. Turning it off discards its unsent messages. Other nodes keep
-// retransmitting their messages to it.
+// setPower turns the node's machine on or off. A machine that is turned off loses its unsent messages. The
+// other nodes keep retransmitting their messages to that machine.
 func (n *node) setPower(on bool) {
 	n.poweredOff = !on
 	if n.poweredOff {
 		n.c.forAllLinks(func(l *link) {
 			if l.from == n.id {
 				l.held = nil
-				l.line.Reset()
+				l.queue.Reset()
 			}
 		})
 	}
@@ -237,7 +239,7 @@ func (c *Cluster) forAllLinks(do func(*link)) {
 	}
 }
 
-// forFaultLinks calls do for every link from a node in f.From to a node in f.To.
+// forFaultLinks calls the function do for every link from a node in f.From to a node in f.To.
 func (c *Cluster) forFaultLinks(f fault.Fault, do func(*link)) {
 	for _, a := range f.From {
 		for _, b := range f.To {

@@ -20,18 +20,18 @@ type node struct {
 	diskRand     *rand.Rand
 	fsync        random.Distribution
 	incarnations uint32
-	current      *incarnation // nil while the node is down
+	current      *incarnation // the running process; nil while the node is down
 	poweredOff   bool         // the machine is off, so not even its kernel answers
 }
 
 // An incarnation is one run of a node's process, from start to crash. It also implements raft.FSM.
 type incarnation struct {
 	n       *node
-	number  uint32 // counts from 1
+	number  uint32 // 1 for the node's first start, 2 for the second, and so on
 	watch   Watch
 	trans   *transport
 	kv      kv.Store
-	done    chan struct{} // closed when the incarnation stops
+	done    chan struct{} // closed when the process stops
 	stopped bool
 	writes  []*pendingWrite
 }
@@ -44,7 +44,7 @@ func (n *node) bootstrap(members raft.Configuration) {
 	_ = n.store.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(members)})
 }
 
-// boot starts a new incarnation.
+// boot starts or restarts the node's process.
 func (n *node) boot() error {
 	n.incarnations++
 	inc := &incarnation{n: n, number: n.incarnations, done: make(chan struct{})}
@@ -63,8 +63,8 @@ func (n *node) boot() error {
 	return nil
 }
 
-// kill stops the current incarnation. If powerOff is set, the machine loses power and the peers are not
-// notified. Otherwise the kernel closes the connections.
+// kill stops the node's process. If powerOff is true, the machine loses power and the peers are not notified.
+// Otherwise the simulated kernel closes the connections.
 func (n *node) kill(powerOff bool) {
 	c, inc := n.c, n.current
 	c.mu.Lock()
@@ -82,10 +82,10 @@ func (n *node) kill(powerOff bool) {
 		c.closeConnections(inc)
 	}
 	c.mu.Unlock()
-	// All goroutines were blocked when kill was called. So no entry is on its way to the state machine, and
-	// every client goroutine gets its result. The wait takes no virtual time, because a stopped store or
-	// transport returns at once.
-	_ = inc.watch.Raft.Shutdown().Error() // always nil
+	// All goroutines were blocked when kill was called. So the library is not passing an entry to the state
+	// machine, and every waiting write gets its result. Waiting for the shutdown takes no virtual time,
+	// because a stopped store or transport returns at once.
+	_ = inc.watch.Raft.Shutdown().Error() // the error is always nil
 }
 
 // observe handles a change of the Raft state. It runs in the goroutine that makes the change.
@@ -106,8 +106,8 @@ func (inc *incarnation) emit(e protocols.Event) {
 	}
 }
 
-// wakeIfActivating wakes Run if this server is a new leader. Run then checks whether the leader has committed
-// its first entry.
+// wakeIfActivating wakes Run if this server is a leader that is not active yet. Run then checks whether the
+// leader has committed its first entry.
 func (inc *incarnation) wakeIfActivating() {
 	if inc.watch.Waits() && !inc.stopped {
 		inc.n.c.signal()

@@ -12,9 +12,9 @@ import (
 
 const ms = Time(1_000_000)
 
-// testing150 returns the configuration of the published figures: T = 150 ms, delays of 5 to 10 ms, and a disk
-// that takes no time.
-func testing150(trial int) Config {
+// config150ms returns the configuration of the published figures. The timeouts are 150 ms, messages take 5 to
+// 10 ms, and disk writes take no time.
+func config150ms(trial int) Config {
 	c := Default()
 	c.Voters = 5
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLease = 150*ms, 150*ms, 150*ms
@@ -61,8 +61,8 @@ func (s *script) Observe(now Time, node NodeID, e protocols.Event) {
 	}
 }
 
-// at returns a step that only waits until t.
-func at(t Time) func(Time) Time { return func(Time) Time { return t } }
+// waitUntil returns a step that only waits until t.
+func waitUntil(t Time) func(Time) Time { return func(Time) Time { return t } }
 
 func (s *script) put(to NodeID, seq uint32) {
 	s.sys.Submit(to, bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 1, Seq: seq}, Op: kv.Put, Key: 3, Value: uint64(seq), Size: 10}})
@@ -72,8 +72,8 @@ func (s *script) get(to NodeID, seq uint32, mode protocols.ReadMode) {
 	s.sys.Submit(to, bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 1, Seq: seq}, Op: kv.Get, Key: 3}, Mode: mode})
 }
 
-// leader returns the active leader of the greatest term.
-func leader(sys bench.System) (id NodeID) {
+// activeLeader returns the active leader with the highest term, or 0 if there is none.
+func activeLeader(sys bench.System) (id NodeID) {
 	var epoch uint64
 	for n := NodeID(1); int(n) < len(sys.(*Cluster).nodes); n++ {
 		if s, ok := sys.Status(n); ok && s.Role == protocols.Leader && s.Active && s.Epoch > epoch {
@@ -83,18 +83,20 @@ func leader(sys bench.System) (id NodeID) {
 	return id
 }
 
-// first returns the first event of kind k after the given time. It ignores the node not.
-func (s *script) first(k protocols.EventKind, after Time, not NodeID) (recordedEvent, bool) {
+// firstEvent returns the first event of kind k at or after the given time. It skips the events of
+// ignoredNode.
+func (s *script) firstEvent(k protocols.EventKind, after Time, ignoredNode NodeID) (recordedEvent, bool) {
 	for _, e := range s.events {
-		if e.Kind == k && e.at >= after && e.node != not {
+		if e.Kind == k && e.at >= after && e.node != ignoredNode {
 			return e, true
 		}
 	}
 	return recordedEvent{}, false
 }
 
-// play runs the steps and the cluster until the given time. It then calls inspect, still inside the bubble.
-func play(t *testing.T, cfg Config, until Time, steps func(*script), inspect func(*script)) {
+// runScript runs a script against a new cluster until the given time. It then calls the function inspect
+// inside the same synctest bubble.
+func runScript(t *testing.T, cfg Config, until Time, steps func(*script), inspect func(*script)) {
 	t.Helper()
 	err := Trial(cfg, func(sys bench.System) error {
 		s := &script{sys: sys}

@@ -19,15 +19,15 @@ const (
 
 var errStopped = errors.New("hashicorp: this life is over")
 
-// A store is one incarnation's access to the disk. Reads take no time. Writes are synchronous and take one
-// fsync, as in HashiCorp's own store.
+// A store gives one run of a node's process access to the node's disk. Reads take no time. Writes are
+// synchronous and take one fsync, as in HashiCorp's own store.
 type store struct {
 	*raft.InmemStore // survives restarts
 	inc              *incarnation
 }
 
-// write waits for one fsync and then calls do. If the node crashes in the meantime, kill decides at random
-// whether to call do.
+// write waits for one fsync and then calls the function do, which changes the disk. If the node crashes
+// during the fsync, node.kill decides at random whether the change takes effect.
 func (s *store) write(do func()) error {
 	c, inc := s.inc.n.c, s.inc
 	c.mu.Lock()
@@ -36,7 +36,7 @@ func (s *store) write(do func()) error {
 		return errStopped
 	}
 	wait := inc.n.fsync.Draw(inc.n.diskRand)
-	if inc.watch.Raft == nil { // NewRaft rewrites the term, and that must take no virtual time
+	if inc.watch.Raft == nil { // NewRaft is still running; its write of the term must take no virtual time
 		wait = 0
 	}
 	if wait > 0 {
@@ -67,7 +67,8 @@ type pendingWrite struct {
 	fsync *time.Timer
 }
 
-// setFsync changes the disk's fsync time. An fsync in progress ends no later than an fsync that starts now.
+// setFsync changes the disk's fsync time. It also shortens each fsync in progress that would end later than a
+// new fsync.
 func (n *node) setFsync(fsync random.Distribution) {
 	n.fsync = fsync
 	if n.current == nil {
@@ -90,8 +91,8 @@ func (inc *incarnation) removeWrite(w *pendingWrite) {
 	}
 }
 
-// StoreLogs appends entries to the log. It fails after a crash, so the library does not continue with entries
-// that it cannot read back.
+// StoreLogs appends entries to the log. After a crash it returns an error. Otherwise the library would
+// continue with entries that it cannot read back.
 func (s *store) StoreLogs(logs []*raft.Log) error {
 	return s.write(func() {
 		_ = s.InmemStore.StoreLogs(logs) // never fails

@@ -16,20 +16,22 @@ var (
 	errReset   = errors.New("hashicorp: connection reset by peer")
 )
 
-// A transport carries the RPCs of one incarnation.
+// A transport carries the RPCs of a node during one run of its process.
 type transport struct {
 	inc       *incarnation
 	in        chan raft.RPC
 	heartbeat func(raft.RPC)
-	conn      []uint32 // per peer, the incarnation that is connected; 0 if there is no connection
-	calls     []*call
+	// The slice conn is indexed by peer. It holds the incarnation.number of the connected process, or 0 if
+	// there is no connection.
+	conn  []uint32
+	calls []*call
 }
 
 // A call is an RPC that is waiting for its response.
 type call struct {
 	t               *transport
 	to              NodeID
-	peerIncarnation uint32 // incarnation of the receiver; 0 until it is known
+	peerIncarnation uint32 // incarnation.number of the receiving process; 0 until it is known
 	finished        bool
 	done            chan callResult
 }
@@ -43,8 +45,8 @@ func newTransport(inc *incarnation) *transport {
 	return &transport{inc: inc, in: make(chan raft.RPC), conn: make([]uint32, inc.n.c.cfg.Voters+1)}
 }
 
-// call sends a request and waits for the response.
-func (t *transport) call(to NodeID, kind uint8, request any) (any, error) {
+// roundTrip sends a request and waits for the response.
+func (t *transport) roundTrip(to NodeID, kind uint8, request any) (any, error) {
 	c := t.inc.n.c
 	c.mu.Lock()
 	if t.inc.stopped {
@@ -54,7 +56,7 @@ func (t *transport) call(to NodeID, kind uint8, request any) (any, error) {
 	k := &call{t: t, to: to, peerIncarnation: t.conn[to], done: make(chan callResult, 1)}
 	t.calls = append(t.calls, k)
 	c.recordSent(t.inc.n.id, to, kind, request)
-	c.send(t.inc.n.id, to, size(request), func() { k.arrive(kind, request) })
+	c.send(t.inc.n.id, to, wireSize(request), func() { k.serveRequest(kind, request) })
 	c.mu.Unlock()
 
 	timeout := time.NewTimer(time.Duration(c.cfg.RPCTimeout))
@@ -92,16 +94,16 @@ func (k *call) finish(a callResult) {
 	k.done <- a
 }
 
-// arrive passes the request to the receiver's current incarnation and sends the response. It takes the place
-// of the goroutine that serves a real connection.
-func (k *call) arrive(kind uint8, request any) {
+// serveRequest passes the request to the receiver's running process and sends the response. It simulates the
+// goroutine that serves a real connection.
+func (k *call) serveRequest(kind uint8, request any) {
 	from, c := k.t.inc.n.id, k.t.inc.n.c
 	c.mu.Lock()
 	n := c.nodes[k.to]
 	inc := n.current
 	switch {
 	case n.poweredOff: // the sender retransmits the request
-		c.send(from, k.to, size(request), func() { k.arrive(kind, request) })
+		c.send(from, k.to, wireSize(request), func() { k.serveRequest(kind, request) })
 		c.mu.Unlock()
 		return
 	case inc == nil || k.peerIncarnation != 0 && k.peerIncarnation != inc.number: // the kernel resets the connection
@@ -135,7 +137,7 @@ func (k *call) arrive(kind uint8, request any) {
 			inc.emit(protocols.Event{Kind: protocols.VoteRefused, Peer: from, Epoch: request.(*raft.RequestVoteRequest).Term})
 		}
 		c.recordSent(k.to, from, kind+1, r.Response)
-		c.send(k.to, from, size(r.Response), func() {
+		c.send(k.to, from, wireSize(r.Response), func() {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			k.finish(callResult{r.Response, r.Error})
@@ -167,7 +169,8 @@ func (c *Cluster) closeConnections(inc *incarnation) {
 	}
 }
 
-// peerClosed fails all calls to the given incarnation of a peer.
+// peerClosed fails all calls to a crashed process of a peer. The argument number is the incarnation.number of
+// that process.
 func (t *transport) peerClosed(peer NodeID, number uint32) {
 	if t.conn[peer] == number {
 		t.conn[peer] = 0
@@ -185,11 +188,11 @@ func isHeartbeat(a *raft.AppendEntriesRequest) bool {
 	return a.Term != 0 && a.Addr != nil && a.PrevLogEntry == 0 && a.PrevLogTerm == 0 && len(a.Entries) == 0 && a.LeaderCommitIndex == 0
 }
 
-// rpc is a typed wrapper around transport.call. It copies the request, because the library reuses the
-// original after an error. The copy may still be in flight at that time.
-func rpc[Q, P any](t *transport, to raft.ServerAddress, kind uint8, request *Q, response *P) error {
+// typedRoundTrip is a typed wrapper around transport.roundTrip. It sends a copy of the request. After an
+// error the library reuses the original, although the request may still be in flight.
+func typedRoundTrip[Q, P any](t *transport, to raft.ServerAddress, kind uint8, request *Q, response *P) error {
 	q := *request
-	a, err := t.call(Number(to), kind, &q)
+	a, err := t.roundTrip(Number(to), kind, &q)
 	if err != nil {
 		return err
 	}
@@ -204,19 +207,19 @@ func rpc[Q, P any](t *transport, to raft.ServerAddress, kind uint8, request *Q, 
 // The methods below implement raft.Transport, raft.WithPreVote and raft.WithClose.
 
 func (t *transport) RequestVote(_ raft.ServerID, to raft.ServerAddress, a *raft.RequestVoteRequest, r *raft.RequestVoteResponse) error {
-	return rpc(t, to, RequestVote, a, r)
+	return typedRoundTrip(t, to, RequestVote, a, r)
 }
 
 func (t *transport) RequestPreVote(_ raft.ServerID, to raft.ServerAddress, a *raft.RequestPreVoteRequest, r *raft.RequestPreVoteResponse) error {
-	return rpc(t, to, RequestPreVote, a, r)
+	return typedRoundTrip(t, to, RequestPreVote, a, r)
 }
 
 func (t *transport) AppendEntries(_ raft.ServerID, to raft.ServerAddress, a *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse) error {
-	return rpc(t, to, appendKind(a), a, r)
+	return typedRoundTrip(t, to, appendKind(a), a, r)
 }
 
 func (t *transport) TimeoutNow(_ raft.ServerID, to raft.ServerAddress, a *raft.TimeoutNowRequest, r *raft.TimeoutNowResponse) error {
-	return rpc(t, to, TimeoutNow, a, r)
+	return typedRoundTrip(t, to, TimeoutNow, a, r)
 }
 
 // InstallSnapshot is never called, because logs are never compacted.
@@ -229,7 +232,7 @@ func (t *transport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (ra
 }
 
 func (t *transport) Consumer() <-chan raft.RPC     { return t.in }
-func (t *transport) LocalAddr() raft.ServerAddress { return address(t.inc.n.id) }
+func (t *transport) LocalAddr() raft.ServerAddress { return addressOf(t.inc.n.id) }
 
 func (t *transport) EncodePeer(_ raft.ServerID, a raft.ServerAddress) []byte { return []byte(a) }
 func (t *transport) DecodePeer(b []byte) raft.ServerAddress                  { return raft.ServerAddress(b) }

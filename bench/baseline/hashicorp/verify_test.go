@@ -10,8 +10,8 @@ import (
 )
 
 // VerifyLeader accepts the response to a heartbeat that was sent before the call. So it can confirm a leader
-// that has been replaced and lacks an acknowledged write. The documentation and a verdict state this. If this
-// test fails, they are out of date.
+// that has been replaced and lacks an acknowledged write. The project's documentation and one of its verdicts
+// describe this behaviour. If this test fails, both texts are out of date.
 func TestVerifyLeaderCanConfirmAnOldLeader(t *testing.T) {
 	for trial := range 100 {
 		if confirmsOldLeader(t, trial) {
@@ -21,18 +21,18 @@ func TestVerifyLeaderCanConfirmAnOldLeader(t *testing.T) {
 	t.Error("VerifyLeader confirmed no old leader in 100 trials")
 }
 
-// confirmsOldLeader transfers leadership to another server. The old leader does not hear from the new leader,
-// and the third server's responses take 200 ms. A client then writes. The result reports whether VerifyLeader
-// still confirms the old leader.
+// confirmsOldLeader reports whether VerifyLeader confirms a replaced leader that lacks a write. It first
+// transfers leadership to another server. The old leader does not hear from the new leader, and the third
+// server's responses take 200 ms. A client then writes to the new leader.
 func confirmsOldLeader(t *testing.T, trial int) (confirmed bool) {
-	cfg := testing150(trial)
+	cfg := config150ms(trial)
 	cfg.Voters, cfg.Network.Nodes = 3, 3
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = 1000*ms, 1000*ms, 1000*ms
 	cfg.Network.Default = network.Quality{Delay: random.Always(5 * ms)}
-	play(t, cfg, 10_000*ms, func(s *script) {
+	runScript(t, cfg, 10_000*ms, func(s *script) {
 		var old, next, third NodeID
-		s.steps = append(s.steps, at(6000*ms), func(now Time) Time {
-			old = leader(s.sys)
+		s.steps = append(s.steps, waitUntil(6000*ms), func(now Time) Time {
+			old = activeLeader(s.sys)
 			next, third = old%3+1, (old+1)%3+1
 			must(t, s.sys.Inject(fault.Fault{Kind: fault.Link, From: []NodeID{third}, To: []NodeID{old}, Delay: random.Always(200 * ms)}))
 			must(t, s.sys.Inject(fault.Fault{Kind: fault.Cut, From: []NodeID{next}, To: []NodeID{old}}))

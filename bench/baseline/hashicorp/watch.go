@@ -9,30 +9,30 @@ import (
 	"raftzab/protocols"
 )
 
-// A Watch derives events from the library's state during one incarnation of a server. It is not safe for
-// concurrent use.
+// A Watch derives events from the library's state. Each start of a server needs a new Watch. A Watch is not
+// safe for concurrent use.
 type Watch struct {
 	Raft *raft.Raft // nil until NewRaft has returned
 	Emit func(protocols.Event)
 
 	lastRound uint64 // last term for which RoundBegan was emitted
 
-	// These fields describe the current leadership of this server.
+	// These fields describe this server's current term as leader.
 	leading bool
 	active  bool
 	term    uint64
 	first   uint64 // index of the leader's first entry
 }
 
-// Changed records a change of the Raft state. Call it from an observer's filter function, which runs in the
-// goroutine that makes the change.
+// Changed records a change of the Raft state. Call Changed from the filter function of a raft.Observer. The
+// filter function runs in the goroutine that makes the change.
 func (w *Watch) Changed(r *raft.Raft, state raft.RaftState) {
 	term := r.CurrentTerm()
 	w.leading, w.active = false, false
 	switch state {
 	case raft.Follower:
 		w.Emit(protocols.Event{Kind: protocols.RoleChanged, Role: protocols.Follower, Epoch: term})
-	case raft.Candidate: // starts as a pre-candidate, which has not yet entered the next term
+	case raft.Candidate: // the server starts with a pre-vote, so it has not yet incremented its term
 		w.Emit(protocols.Event{Kind: protocols.RoleChanged, Role: protocols.Candidate, Epoch: term})
 		w.beginRound(term + 1)
 	case raft.Leader:
@@ -42,8 +42,8 @@ func (w *Watch) Changed(r *raft.Raft, state raft.RaftState) {
 	}
 }
 
-// Enters records that the server is about to write a new term to disk. For a candidate this begins an
-// election round. In all other cases the server has already become a follower.
+// Enters records that the server is about to write a new term to disk. If the server is a candidate, the new
+// term begins an election round. Otherwise the server is already a follower, and Enters emits no event.
 func (w *Watch) Enters(term uint64) {
 	if w.Raft != nil && w.Raft.State() == raft.Candidate {
 		w.beginRound(term)
@@ -60,7 +60,8 @@ func (w *Watch) beginRound(term uint64) {
 // Waits reports whether the server is a leader that has not yet committed its first entry.
 func (w *Watch) Waits() bool { return w.leading && !w.active }
 
-// Activate emits Activated, once per term, if the leader's first entry is committed.
+// Activate emits the event Activated if the leader's first entry is committed. It emits the event at most
+// once per term.
 func (w *Watch) Activate() {
 	if w.Waits() && w.Raft != nil && w.Raft.State() == raft.Leader && w.Raft.CommitIndex() >= w.first {
 		w.active = true
@@ -68,9 +69,9 @@ func (w *Watch) Activate() {
 	}
 }
 
-// Status returns the server's status. The function at returns the ID of the entry at an index.
-func (w *Watch) Status(at func(index uint64) protocols.EntryID) protocols.Status {
-	s := protocols.Status{Leader: w.Leader(), Epoch: w.Raft.CurrentTerm(), Last: at(w.Raft.LastIndex()), Committed: at(w.Raft.CommitIndex())}
+// Status returns the server's status. The function entryIDAt must return the ID of the entry at an index.
+func (w *Watch) Status(entryIDAt func(index uint64) protocols.EntryID) protocols.Status {
+	s := protocols.Status{Leader: w.Leader(), Epoch: w.Raft.CurrentTerm(), Last: entryIDAt(w.Raft.LastIndex()), Committed: entryIDAt(w.Raft.CommitIndex())}
 	switch w.Raft.State() {
 	case raft.Follower:
 		s.Role, s.Active = protocols.Follower, s.Leader != protocols.None
@@ -88,17 +89,19 @@ func (w *Watch) Leader() NodeID {
 	return Number(id)
 }
 
-// Conclude waits for the library's result f of a write of value. It fills in the reply a accordingly.
+// Conclude waits for the future f of a write, and fills in the reply with the outcome. The argument value is
+// the value that the client wrote.
 func Conclude(a *bench.Reply, value uint64, f raft.ApplyFuture, leader func() NodeID) {
 	switch err := f.Error(); {
 	case errors.Is(err, raft.ErrNotLeader):
 		a.Outcome, a.Leader = bench.Refused, leader()
-	case errors.Is(err, raft.ErrLeadershipTransferInProgress): // there is no other leader to name yet
+	case errors.Is(err, raft.ErrLeadershipTransferInProgress): // the next leader is not known yet
 		a.Outcome = bench.Refused
-	case err != nil: // leadership lost
+	case err != nil: // for example, the server has lost its leadership
 		a.Outcome = bench.Unknown
 	default:
-		// Version 0 means that a later write of the same session was already applied.
+		// Version 0 means that the state machine has already applied a later write of the same session. The
+		// outcome of this write is then unknown.
 		a.Value, a.Version = value, f.Response().(uint64)
 		if a.Version == 0 {
 			a.Value, a.Outcome = 0, bench.Unknown

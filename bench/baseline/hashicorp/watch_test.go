@@ -19,7 +19,7 @@ func (a fakeFuture) Error() error  { return a.err }
 func (a fakeFuture) Response() any { return a.version }
 
 // A write that fails before it enters the log has no effect. After any other error its outcome is unknown.
-func TestWhatAClientMayConclude(t *testing.T) {
+func TestConcludeMapsErrorsToOutcomes(t *testing.T) {
 	for _, c := range []struct {
 		answer fakeFuture
 		want   bench.Reply

@@ -8,9 +8,9 @@ import (
 	"raftzab/protocols"
 )
 
-// Messages are counted by these kinds. A request has an even kind, and its response has the next kind.
-// Messages with client commands have separate kinds, because they belong to the workload and not to the
-// election.
+// These constants are the message kinds for statistics. The kind of a request is an even number, and the kind
+// of its response is one higher. Messages with client commands have separate kinds, because they belong to
+// the workload and not to the election.
 const (
 	RequestVote uint8 = iota
 	RequestVoteResponse
@@ -28,14 +28,14 @@ const (
 var kindNames = [Kinds]string{"RequestVote", "RequestVoteResponse", "RequestPreVote", "RequestPreVoteResponse", "AppendEntries",
 	"AppendEntriesResponse", "TimeoutNow", "TimeoutNowResponse", "AppendEntriesData", "AppendEntriesDataResponse"}
 
-// KindName returns the name under which messages of a kind are counted.
+// KindName returns the name of a message kind, for statistics.
 func KindName(kind uint8) string { return kindNames[kind] }
 
-// ElectionKind reports whether messages of a kind help to elect and activate a leader. Only the kinds for
-// client commands do not.
+// ElectionKind reports whether messages of the given kind count as election traffic. It returns false only
+// for messages with client commands and for their responses.
 func ElectionKind(kind uint8) bool { return kind < AppendEntriesData }
 
-// appendKind returns AppendEntriesData if a carries client commands, and AppendEntries otherwise.
+// appendKind returns AppendEntriesData if the request carries client commands, and AppendEntries otherwise.
 func appendKind(a *raft.AppendEntriesRequest) uint8 {
 	for _, e := range a.Entries {
 		if e.Type == raft.LogCommand {
@@ -45,15 +45,15 @@ func appendKind(a *raft.AppendEntriesRequest) uint8 {
 	return AppendEntries
 }
 
-// These sizes are the same as in package raft, whose messages have the same fields. Byte counts therefore
-// compare what is sent, not how it is encoded.
+// The header size and the entry size are the same as in package raft, whose messages have the same fields. So
+// differences in encoding do not affect the byte counts.
 const (
 	headerSize = 80
 	entrySize  = 16 + 8 + 4 + 4 + 8 + 1
 )
 
-// size returns the number of bytes that a request or response takes on the wire.
-func size(message any) int {
+// wireSize returns the number of bytes that a request or response takes on the wire.
+func wireSize(message any) int {
 	n := headerSize
 	if a, ok := message.(*raft.AppendEntriesRequest); ok {
 		for _, e := range a.Entries {

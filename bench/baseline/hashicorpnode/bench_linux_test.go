@@ -8,16 +8,17 @@ import (
 )
 
 // BenchmarkWrites runs closed-loop clients against a leader with fsync on, like the benchmark in
-// bench/live/host. It runs with batched writes, as in Vault, and without, which is the library's default.
+// bench/live/host. One run batches writes, as Vault does. The other run uses the library's default, which is
+// no batching.
 func BenchmarkWrites(b *testing.B) {
-	b.Run("gathered", func(b *testing.B) { writes(b, true, 64) })
-	b.Run("single", func(b *testing.B) { writes(b, false, 64) })
+	b.Run("gathered", func(b *testing.B) { benchmarkWrites(b, true, 64) })
+	b.Run("single", func(b *testing.B) { benchmarkWrites(b, false, 64) })
 }
 
-func writes(b *testing.B, gathered bool, clients int) {
-	c := newCluster(b, func(s *Settings) { s.Images, s.BatchApply = 100_000, gathered })
-	leader := c.leader(0)
-	for _, s := range c.servers { // turn off the events for entries
+func benchmarkWrites(b *testing.B, batched bool, clients int) {
+	c := newCluster(b, func(s *Settings) { s.Images, s.BatchApply = 100_000, batched })
+	leader := c.awaitLeader(0)
+	for _, s := range c.servers { // turn off all events, so that writes cause no reports
 		s.sendCommand(listenFor(0))
 	}
 	var sessions []*client

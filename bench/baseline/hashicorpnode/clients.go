@@ -24,7 +24,7 @@ type requestHandler struct {
 type pendingRequest struct {
 	request     bench.Request
 	write       raft.ApplyFuture // result of a write
-	leaderCheck raft.Future      // for a linearizable read, confirms that this server still leads
+	leaderCheck raft.Future      // result of the leadership check for a linearizable read
 	usesBarrier bool             // leaderCheck is a Barrier, not a VerifyLeader
 	term        uint64           // term in which leaderCheck started
 	refused     bool
@@ -34,7 +34,7 @@ type pendingRequest struct {
 // server.
 var verifyLeader = (*raft.Raft).VerifyLeader
 
-// begin passes a request to the library. It blocks while the library accepts no more requests.
+// begin passes a request to the library. It blocks until the library can accept the request.
 func (h *requestHandler) begin(r bench.Request, _ func(bench.Reply)) (end func() bench.Reply) {
 	a := &pendingRequest{request: r}
 	switch {
@@ -42,11 +42,11 @@ func (h *requestHandler) begin(r bench.Request, _ func(bench.Reply)) (end func()
 		a.refused = true
 	case r.Op == kv.Put:
 		a.write = h.raft.ApplyLog(raft.Log{Data: encode(&r.Command)}, 0)
-	case r.Mode == protocols.ReadLocal, r.Mode == protocols.ReadLeader: // end serves these reads in request order
+	case r.Mode == protocols.ReadLocal, r.Mode == protocols.ReadLeader: // awaitReply serves these reads, in request order
 	case r.Mode == protocols.ReadIndex:
-		// VerifyLeader confirms that this server leads. The state machine has all writes that this leader has
-		// acknowledged. It has the writes of earlier leaders only after a Barrier of the current term has
-		// completed.
+		// VerifyLeader confirms that this server leads. The state machine already has all writes that this
+		// leader has acknowledged. But it may lack writes of earlier leaders until a Barrier has completed in
+		// the current term. So the first read of a term uses a Barrier.
 		a.term = h.raft.CurrentTerm()
 		a.usesBarrier = h.barrierTerm.Load() != a.term
 		if a.usesBarrier {
@@ -57,23 +57,23 @@ func (h *requestHandler) begin(r bench.Request, _ func(bench.Reply)) (end func()
 	default:
 		a.refused = true
 	}
-	return func() bench.Reply { return h.end(a) }
+	return func() bench.Reply { return h.awaitReply(a) }
 }
 
-// end waits for the result of a request and returns the reply.
-func (h *requestHandler) end(a *pendingRequest) bench.Reply {
+// awaitReply waits for the result of a request and returns the reply.
+func (h *requestHandler) awaitReply(a *pendingRequest) bench.Reply {
 	r := bench.Reply{ID: a.request.ID, Node: h.id}
 	switch {
 	case a.refused:
 		r.Outcome, r.At = bench.Refused, h.machine.lastApplied()
 		return r
 	case a.write != nil:
-		_ = a.write.Error() // waits for the result, which Conclude reads
+		_ = a.write.Error() // only waits; Conclude handles the error below
 		r.At = h.machine.lastApplied()
 		hashicorp.Conclude(&r, a.request.Value, a.write, h.leader)
 		return r
 	}
-	if !h.permits(a) {
+	if !h.mayRead(a) {
 		r.Outcome, r.Leader, r.At = bench.Refused, h.leader(), h.machine.lastApplied()
 		return r
 	}
@@ -81,8 +81,9 @@ func (h *requestHandler) end(a *pendingRequest) bench.Reply {
 	return r
 }
 
-// permits reports whether a read may be served now.
-func (h *requestHandler) permits(a *pendingRequest) bool {
+// mayRead reports whether a read may be served now. For a linearizable read it waits for the leadership
+// check.
+func (h *requestHandler) mayRead(a *pendingRequest) bool {
 	switch a.request.Mode {
 	case protocols.ReadLocal:
 		return true

@@ -67,7 +67,7 @@ type cluster struct {
 	clock   clock.Clock
 	servers []*server
 	env     []string      // additional environment variables of the servers
-	change  chan struct{} // holds a token after a server has sent a report
+	change  chan struct{} // signals that a server has sent a report
 }
 
 type server struct {
@@ -128,21 +128,21 @@ func newCluster(t testing.TB, change func(*Settings), env ...string) *cluster {
 }
 
 // newSteadyCluster returns a cluster in which server 1 leads. The timeouts are a minute long, so a busy
-// machine causes no election. No server would campaign in time either. So the test makes server 1 campaign,
-// as in a leadership transfer.
+// machine causes no election. The first election would also take a minute. So the test makes server 1
+// campaign at once, as in a leadership transfer.
 func newSteadyCluster(t testing.TB) *cluster {
 	t.Helper()
 	c := newCluster(t, func(s *Settings) {
 		l := &s.Library
 		l.HeartbeatTimeout, l.ElectionTimeout, l.LeaderLease = 60_000*ms, 60_000*ms, 60_000*ms
 	})
-	c.until("server that takes votes", func() bool { // wait for all three: a lost RequestVote is not repeated
+	c.waitFor("server that takes votes", func() bool { // wait for all three: a lost RequestVote is not repeated
 		return !slices.ContainsFunc(c.servers, func(s *server) bool { return !s.isReady() })
 	})
 	from, to := c.server(3), c.server(1)
 	var answer raft.TimeoutNowResponse
 	must(t, newTransport(t).TimeoutNow(hashicorp.ServerID(to.ID), to.address(to.ID), &raft.TimeoutNowRequest{RPCHeader: from.header(from.ID)}, &answer))
-	c.leader(0)
+	c.awaitLeader(0)
 	return c
 }
 
@@ -187,7 +187,7 @@ func listenFor(events protocols.EventSet) []byte {
 	return wire.AppendFrame(nil, wire.TypeListen, wire.AppendListen, wire.Listen{Events: events})
 }
 
-// readReports records the reports of one incarnation of the server.
+// readReports records the reports of a server until its process exits.
 func (s *server) readReports(from *os.File) {
 	defer from.Close()
 	for r := wire.NewReader(from, 4096); ; {
@@ -257,11 +257,11 @@ func (s *server) snapshots() (all []uint64) {
 	return all
 }
 
-// until waits until holds returns true. It checks again after every report.
-func (c *cluster) until(what string, holds func() bool) {
+// waitFor waits until the function cond returns true. It checks again after every report.
+func (c *cluster) waitFor(what string, cond func() bool) {
 	c.t.Helper()
 	deadline := time.After(testTimeout)
-	for !holds() {
+	for !cond() {
 		select {
 		case <-c.change:
 		case <-time.After(20 * time.Millisecond):
@@ -288,13 +288,14 @@ func (c *cluster) statuses() (all []protocols.Status) {
 	return all
 }
 
-// leader waits for an active leader that a majority follows. It ignores the server not.
-func (c *cluster) leader(not NodeID) (id NodeID) {
+// awaitLeader waits for an active leader that a majority follows, and returns it. The result is never
+// ignoredNode.
+func (c *cluster) awaitLeader(ignoredNode NodeID) (id NodeID) {
 	c.t.Helper()
-	c.until("leader", func() bool {
+	c.waitFor("leader", func() bool {
 		followers := map[NodeID]int{}
 		for k, s := range c.statuses() {
-			if s.Role == protocols.Leader && s.Active && NodeID(k+1) != not {
+			if s.Role == protocols.Leader && s.Active && NodeID(k+1) != ignoredNode {
 				id = NodeID(k + 1)
 			} else if s.Role == protocols.Follower {
 				followers[s.Leader]++
@@ -307,8 +308,8 @@ func (c *cluster) leader(not NodeID) (id NodeID) {
 
 func (c *cluster) server(id NodeID) *server { return c.servers[id-1] }
 
-// seen returns the events of all servers since the given time, ordered by timestamp.
-func (c *cluster) seen(since Time) (all []recordedEvent) {
+// eventsSince returns the events of all servers since the given time, ordered by timestamp.
+func (c *cluster) eventsSince(since Time) (all []recordedEvent) {
 	for _, s := range c.servers {
 		s.mu.Lock()
 		for _, e := range s.events {
@@ -322,9 +323,10 @@ func (c *cluster) seen(since Time) (all []recordedEvent) {
 	return all
 }
 
-// first returns the first event of kind k that node reported since the given time.
-func (c *cluster) first(since Time, node NodeID, k protocols.EventKind) (recordedEvent, bool) {
-	for _, e := range c.seen(since) {
+// firstEvent returns the first event of kind k that a node has reported since the given time. Node 0 matches
+// every node.
+func (c *cluster) firstEvent(since Time, node NodeID, k protocols.EventKind) (recordedEvent, bool) {
+	for _, e := range c.eventsSince(since) {
 		if e.Kind == k && (e.node == node || node == 0) {
 			return e, true
 		}
@@ -428,7 +430,7 @@ func (l *client) get(key uint32, mode protocols.ReadMode) bench.Request {
 	return bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: l.session, Seq: l.seq}, Op: kv.Get, Key: key}, Mode: mode}
 }
 
-// retry repeats a request until a server answers OK. It returns false if stop is closed first.
+// retry repeats a request until a server answers OK. It returns false if the channel stop is closed first.
 func (l *client) retry(r bench.Request, stop <-chan struct{}) (bench.Reply, bool) {
 	for {
 		a, err := l.ask(l.at, r)

@@ -26,13 +26,13 @@ type (
 // Settings holds the settings of one server. It can be encoded as JSON.
 type Settings struct {
 	ID      NodeID
-	Peers   map[NodeID]netip.AddrPort // peer addresses of all members, including this server
+	Peers   map[NodeID]netip.AddrPort // Raft addresses of all members, including this server
 	Clients netip.AddrPort            // address on which this server listens for clients
 	Dir     string                    // data directory; created if it does not exist
-	Start   int64                     // start of the run on CLOCK_MONOTONIC; origin of all timestamps
+	Start   int64                     // start time of the run on CLOCK_MONOTONIC; timestamps count from it
 
 	Library    hashicorp.Settings
-	BatchApply bool // batch up to MaxEntries writes before appending them to the log
+	BatchApply bool // whether the library appends writes in batches of up to MaxEntries
 	Images     int  // number of entries between snapshots; 0 turns snapshots off
 	Trailing   int  // number of entries that the log keeps after compaction
 	Segment    int  // size of a log file in bytes; compaction removes only whole files
@@ -42,15 +42,16 @@ type Settings struct {
 type Config struct {
 	Settings
 
-	// Commands and Happenings are the pipes from and to the parent process; see package wire. The server
-	// stops when Commands is closed.
+	// Commands is the pipe from the parent process, and Happenings is the pipe to it. Package wire defines
+	// their format. The server stops when Commands is closed.
 	Commands   io.Reader
 	Happenings io.Writer
 
 	Log io.Writer // receives the library's log; nil discards it
 }
 
-// Default returns the product's default settings. The caller must fill in the ID, addresses and directory.
+// Default returns the default settings for a production server. The caller must fill in the ID, addresses and
+// directory.
 func Default() Settings {
 	return Settings{Library: hashicorp.Default().Settings, BatchApply: true, Trailing: int(raft.DefaultConfig().TrailingLogs), Segment: wal.DefaultSegmentSize}
 }
@@ -95,8 +96,8 @@ func (s *Settings) libraryConfig(log hclog.Logger) *raft.Config {
 	l.TrailingLogs = uint64(s.Trailing)
 	l.Logger = log
 	if s.Images > 0 {
-		// The library checks the threshold every 1 to 2 SnapshotIntervals. The default interval of two
-		// minutes is longer than most runs.
+		// The library checks the threshold after a random wait of one to two times SnapshotInterval. The
+		// interval is shortened, because the default of two minutes is longer than most runs.
 		l.SnapshotThreshold, l.SnapshotInterval = uint64(s.Images), snapshotInterval
 	} else {
 		l.SnapshotThreshold, l.SnapshotInterval = math.MaxUint64, time.Hour
@@ -104,8 +105,8 @@ func (s *Settings) libraryConfig(log hclog.Logger) *raft.Config {
 	return l
 }
 
-// members returns the configuration that the log begins with.
-func (s *Settings) members() raft.Configuration {
+// initialMembers returns the Raft configuration for the first entry of the log.
+func (s *Settings) initialMembers() raft.Configuration {
 	var m raft.Configuration
 	for _, id := range slices.Sorted(maps.Keys(s.Peers)) {
 		m.Servers = append(m.Servers, raft.Server{Suffrage: raft.Voter, ID: hashicorp.ServerID(id), Address: s.address(id)})
@@ -117,7 +118,7 @@ func (s *Settings) address(id NodeID) raft.ServerAddress {
 	return raft.ServerAddress(s.Peers[id].String())
 }
 
-// memberAt returns the member with address a, or protocols.None.
+// memberAt returns the member with the given address, or protocols.None.
 func (s *Settings) memberAt(a raft.ServerAddress) NodeID {
 	for id, p := range s.Peers {
 		if p.String() == string(a) {

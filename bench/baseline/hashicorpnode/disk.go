@@ -17,8 +17,8 @@ import (
 // A disk holds the state that survives a restart.
 type disk struct {
 	files *observedStore
-	meta  *metadb.BoltMetaDB // metadata of the WAL; closing the WAL does not close it
-	logs  *raft.LogCache     // cache in front of files
+	meta  *metadb.BoltMetaDB // metadata store of the WAL; must be closed separately
+	logs  *raft.LogCache     // cache of recent entries, which wraps the field files
 	snaps *raft.FileSnapshotStore
 }
 
@@ -45,9 +45,9 @@ func openDisk(cfg *Settings, r *reporter, log hclog.Logger) (*disk, error) {
 	return d, nil
 }
 
-// bootstrap initializes the disk of a new server. The first log entry lists the members, as after
-// raft.BootstrapCluster. That function is not used, because a crash between its two steps leaves a disk
-// without members.
+// bootstrap initializes the disk of a new server. It writes the same term and first log entry as
+// raft.BootstrapCluster. It does not call raft.BootstrapCluster, because a crash between those two writes
+// would leave a disk without members.
 func (d *disk) bootstrap(members raft.Configuration) error {
 	last, err := d.files.LastIndex()
 	if err != nil {
@@ -79,7 +79,7 @@ func (d *disk) entryID(index uint64) protocols.EntryID {
 	if d.logs.GetLog(index, &e) == nil {
 		return protocols.EntryID{Epoch: e.Term, Index: index}
 	}
-	snaps, _ := d.snaps.List() // the entry may exist only as the end of a snapshot
+	snaps, _ := d.snaps.List() // the index may be the last index of a snapshot
 	for _, s := range snaps {
 		if s.Index == index {
 			return protocols.EntryID{Epoch: s.Term, Index: index}
@@ -133,15 +133,15 @@ func (w *observedStore) Set(key, value []byte) error {
 	if err := w.WAL.Set(key, value); err != nil || string(key) != hashicorp.KeyCandidate {
 		return err
 	}
-	v, err := w.vote()
+	v, err := w.readVote()
 	if err == nil {
 		w.reporter.report(func() { w.reporter.recordVote(v) })
 	}
 	return err
 }
 
-// vote reads the last vote cast.
-func (w *observedStore) vote() (v vote, err error) {
+// readVote reads the server's latest vote from the disk.
+func (w *observedStore) readVote() (v vote, err error) {
 	v.term, err = w.GetUint64([]byte(hashicorp.KeyVoteTerm))
 	if err != nil {
 		return vote{}, err

@@ -23,24 +23,25 @@ func newDisk(t *testing.T, s *Settings) *disk {
 	return d
 }
 
-func try(t *testing.T, err error) {
+func checkNoError(t *testing.T, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
 	}
 }
 
-// A crash between the two steps of the bootstrap leaves a term and no members.
-func TestADiskIsFormattedOnce(t *testing.T) {
+// A crash between the two writes of the bootstrap leaves a term and no members. The next bootstrap must add
+// the members.
+func TestBootstrapIsIdempotent(t *testing.T) {
 	s := Default()
 	s.Dir = t.TempDir()
 	members := raft.Configuration{Servers: []raft.Server{{ID: "1", Address: "a:1"}}}
 	d := newDisk(t, &s)
-	try(t, d.files.SetUint64([]byte(hashicorp.KeyTerm), 1))
+	checkNoError(t, d.files.SetUint64([]byte(hashicorp.KeyTerm), 1))
 	d.close()
 	for range 2 {
 		d = newDisk(t, &s)
-		try(t, d.bootstrap(members))
+		checkNoError(t, d.bootstrap(members))
 		if last, err := d.files.LastIndex(); last != 1 || err != nil {
 			t.Errorf("the log goes to %d (%v)", last, err)
 		}
@@ -51,34 +52,34 @@ func TestADiskIsFormattedOnce(t *testing.T) {
 	}
 }
 
-// The log is empty after a snapshot was installed.
-func TestTheEndOfASnapshotHasAPosition(t *testing.T) {
+// The log is empty after a snapshot was installed. So entryID must find the ID in the snapshot.
+func TestEntryIDFindsTheLastIndexOfASnapshot(t *testing.T) {
 	s := Default()
 	s.Dir = t.TempDir()
 	d := newDisk(t, &s)
 	defer d.close()
 	sink, err := d.snaps.Create(1, 77, 5, raft.Configuration{}, 1, nil)
-	try(t, err)
-	try(t, sink.Close())
+	checkNoError(t, err)
+	checkNoError(t, sink.Close())
 	if at := d.entryID(77); at != (protocols.EntryID{Epoch: 5, Index: 77}) {
 		t.Errorf("at 77 is %v", at)
 	}
 }
 
 // Only the removal of a suffix counts as a truncation.
-func TestTheBeginningOfALogIsNotTruncated(t *testing.T) {
+func TestCompactionIsNotReportedAsTruncation(t *testing.T) {
 	s := Default()
 	s.Dir = t.TempDir()
 	d := newDisk(t, &s)
 	defer d.close()
 	d.files.reporter.Listen(protocols.AllEvents)
 	for i := uint64(1); i <= 10; i++ {
-		try(t, d.logs.StoreLog(&raft.Log{Index: i, Term: 3}))
+		checkNoError(t, d.logs.StoreLog(&raft.Log{Index: i, Term: 3}))
 	}
-	try(t, d.logs.DeleteRange(1, 4))
-	try(t, d.logs.DeleteRange(8, 10))
-	try(t, d.logs.StoreLog(&raft.Log{Index: 8, Term: 4}))
-	events := d.files.reporter.Left() // no event is sent before the server runs
+	checkNoError(t, d.logs.DeleteRange(1, 4))
+	checkNoError(t, d.logs.DeleteRange(8, 10))
+	checkNoError(t, d.logs.StoreLog(&raft.Log{Index: 8, Term: 4}))
+	events := d.files.reporter.Left() // the events stay queued, because no server is running
 	if len(events) != 1 || events[0] != (protocols.Event{Kind: protocols.LogTruncated, At: protocols.EntryID{Epoch: 3, Index: 7}}) {
 		t.Errorf("told %+v", events)
 	}
@@ -87,18 +88,19 @@ func TestTheBeginningOfALogIsNotTruncated(t *testing.T) {
 	}
 }
 
-// An installed snapshot replaces the whole log. Entries that were compacted earlier may still be readable.
-func TestALogThatASnapshotReplacesIsNotTruncated(t *testing.T) {
+// An installed snapshot replaces the whole log, which does not count as a truncation. This must hold even if
+// entries that were compacted earlier are still readable.
+func TestInstalledSnapshotIsNotReportedAsTruncation(t *testing.T) {
 	s := Default()
 	s.Dir = t.TempDir()
 	d := newDisk(t, &s)
 	defer d.close()
 	d.files.reporter.Listen(protocols.AllEvents)
 	for i := uint64(1); i <= 10; i++ {
-		try(t, d.logs.StoreLog(&raft.Log{Index: i, Term: 3}))
+		checkNoError(t, d.logs.StoreLog(&raft.Log{Index: i, Term: 3}))
 	}
-	try(t, d.logs.DeleteRange(1, 4))
-	try(t, d.logs.DeleteRange(5, 10))
+	checkNoError(t, d.logs.DeleteRange(1, 4))
+	checkNoError(t, d.logs.DeleteRange(5, 10))
 	if events := d.files.reporter.Left(); len(events) != 0 {
 		t.Errorf("told %+v", events)
 	}
@@ -114,7 +116,7 @@ func (f *fileSink) ID() string    { return "" }
 func (f *fileSink) Cancel() error { return nil }
 func (f *fileSink) Close() error  { f.closed = true; return nil }
 
-func TestASnapshotIsTheState(t *testing.T) {
+func TestSnapshotRestoresTheState(t *testing.T) {
 	m := &stateMachine{reporter: newReporter(0)}
 	entry := func(index uint64, session, seq, key uint32) *raft.Log {
 		return &raft.Log{Type: raft.LogCommand, Term: 2, Index: index, Data: encode(&protocols.Command{
@@ -127,16 +129,16 @@ func TestASnapshotIsTheState(t *testing.T) {
 		}
 	}
 	snapshot, err := m.Snapshot()
-	try(t, err)
+	checkNoError(t, err)
 	m.Apply(entry(5, 1, 2, 9)) // applied while the snapshot is being written
 	var sink fileSink
-	try(t, snapshot.Persist(&sink))
+	checkNoError(t, snapshot.Persist(&sink))
 	if !sink.closed {
 		t.Error("the snapshot was not ended")
 	}
 	whole := sink.String()
 	other := &stateMachine{reporter: newReporter(0)}
-	try(t, other.Restore(io.NopCloser(strings.NewReader(whole))))
+	checkNoError(t, other.Restore(io.NopCloser(strings.NewReader(whole))))
 	if value, version, at := other.read(9); value != 3 || version != 2 || at != (protocols.EntryID{Epoch: 2, Index: 4}) {
 		t.Errorf("restored %d in version %d at %v", value, version, at)
 	}

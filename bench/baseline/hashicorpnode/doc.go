@@ -13,21 +13,22 @@
 // The library, its TCP transport and raft-wal are unmodified. They are set up as in Consul and Vault:
 //
 //   - The log has a cache of 512 entries.
-//   - At most three connections per peer stay open, with deadlines of 10 s.
+//   - At most three connections per peer stay open. Their I/O timeout is 10 s.
 //   - Two snapshots are kept.
 //   - Commands enter the log in batches (BatchApplyCh) and are applied in batches.
 //
-// The state machine and the client port belong to this project.
+// The state machine and the client port are this project's own code.
 //
-// Events have timestamps of CLOCK_MONOTONIC, taken in the goroutine in which they occur. Their sources are:
+// Each event gets its CLOCK_MONOTONIC timestamp in the goroutine in which it occurs. The table shows the
+// source of each event:
 //
 //	RoleChanged, RoundBegan, Elected   the library's observations, and the term written to disk
 //	VoteCast                           the vote on disk
 //	LogTruncated                       the log
 //	Applied, Restored                  the state machine
-//	Activated                          telemetry: the first commit sample at or after the first entry of the
-//	                                   leader's term; the sample directly follows the new commit index
-//	VoteRefused                        telemetry: the end of a RequestVote without a vote on disk
+//	Activated                          the metric commitTime, once the leader's first entry is committed;
+//	                                   the library records it right after it sets the commit index
+//	VoteRefused                        the metric requestVote, if the requested vote is not on disk
 //
 // The library does not expose its messages, so they are not reported.
 package hashicorpnode

@@ -18,12 +18,13 @@ import (
 	"raftzab/protocols"
 )
 
-// These tests check that readindex reads, which use VerifyLeader, are never stale (check.NeverStale). Server
-// 1 leads and sends heartbeats only every 6 s or more. The others elect a new leader after half a second of
-// silence. They reach server 1 through a proxy that is cut, so server 1 does not learn of the new leader.
-// Clients then write to the new leader and read from the old leader.
+// These tests check that reads in mode ReadIndex are never stale (check.NeverStale). The reads use
+// VerifyLeader. Server 1 leads, and waits at least 6 s between heartbeats. The other servers elect a new
+// leader after half a second of silence. They reach server 1 only through a proxy. The test cuts the proxy,
+// so server 1 does not learn of the new leader. Clients then write to the new leader and read from the old
+// leader.
 
-// If this environment variable is also set, a server serves reads without confirming that it leads.
+// If this environment variable is set, a test server serves reads without confirming that it leads.
 const asUnverified = "HASHICORPNODE_TEST_BELIEVER"
 
 // An unverifiedFuture is the injected bug: VerifyLeader without a round of heartbeats.
@@ -38,9 +39,9 @@ func (b unverifiedFuture) Error() error {
 	return nil
 }
 
-// A gate holds the result of runGate. It records how stale the reads were, and how many reads the deposed
-// leader answered or refused.
-type gate struct {
+// A gateResult holds the result of runGate. It records how stale the reads were, and how many reads the
+// deposed leader answered or refused.
+type gateResult struct {
 	stale             *check.Staleness
 	answers, refusals int
 }
@@ -48,10 +49,10 @@ type gate struct {
 const (
 	deposed     = NodeID(1)
 	depositions = 3
-	oldReads    = 10 // reads from the deposed leader after each deposition
+	oldReads    = 10 // number of reads sent to server 1 each time it is deposed
 )
 
-// A proxy forwards connections to a server until it is cut.
+// A proxy forwards connections to a server. While the proxy is cut, it closes all connections.
 type proxy struct {
 	listener net.Listener
 	to       string
@@ -100,7 +101,7 @@ func (r *proxy) cut(now bool) {
 	r.isCut, r.conns = now, nil
 }
 
-func runGate(t *testing.T, env ...string) *gate {
+func runGate(t *testing.T, env ...string) *gateResult {
 	var r *proxy
 	c := newCluster(t, func(s *Settings) {
 		l := &s.Library
@@ -114,7 +115,7 @@ func runGate(t *testing.T, env ...string) *gate {
 		s.Peers[deposed] = netip.MustParseAddrPort(r.listener.Addr().String())
 	}, env...)
 
-	g := &gate{stale: check.NewStaleness()}
+	g := &gateResult{stale: check.NewStaleness()}
 	client := c.client(1)
 	ask := func(id NodeID, r bench.Request) bool {
 		o := workload.Operation{Client: 1, Op: r.Op, Mode: r.Mode, Key: r.Key, Start: c.clock.Now()}
@@ -130,9 +131,9 @@ func runGate(t *testing.T, env ...string) *gate {
 	put := func(id NodeID) bool { value++; return ask(id, client.put(1, value)) }
 	get := func(id NodeID) bool { return ask(id, client.get(1, protocols.ReadIndex)) }
 
-	c.until("server that takes clients", c.server(deposed).isReady)
+	c.waitFor("server that takes clients", c.server(deposed).isReady)
 	for range depositions {
-		c.until("leader that will be slow", func() bool {
+		c.waitFor("leader that will be slow", func() bool {
 			transfer := wire.AppendFrame(nil, wire.TypeTransfer, wire.AppendTransfer, deposed)
 			for _, s := range c.servers {
 				s.sendCommand(transfer)
@@ -141,7 +142,7 @@ func runGate(t *testing.T, env ...string) *gate {
 			return put(deposed) && get(deposed)
 		})
 		r.cut(true)
-		c.until("write at the next leader", func() bool { return put(c.leader(deposed)) })
+		c.waitFor("write at the next leader", func() bool { return put(c.awaitLeader(deposed)) })
 		for range oldReads {
 			if get(deposed) {
 				g.answers++

@@ -11,8 +11,8 @@ import (
 	"raftzab/protocols"
 )
 
-// A stateMachine implements raft.FSM with a kv.Store. All of this project's nodes use the same store,
-// including its session table.
+// A stateMachine implements raft.FSM with a kv.Store. All of this project's nodes use kv.Store and its
+// session table.
 type stateMachine struct {
 	reporter *reporter
 
@@ -101,7 +101,7 @@ type fsmSnapshot struct{ *kv.Image }
 
 func (i fsmSnapshot) Persist(to raft.SnapshotSink) error {
 	if _, err := to.Write(kv.AppendImage(nil, i.Image)); err != nil {
-		_ = to.Cancel() // the write error is more useful
+		_ = to.Cancel() // this error is ignored, because the error from Write is more useful
 		return fmt.Errorf("hashicorpnode: write a snapshot: %w", err)
 	}
 	return to.Close()

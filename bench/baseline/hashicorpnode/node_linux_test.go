@@ -17,7 +17,7 @@ import (
 func TestALeaderAnswersRequestsInTheirOrder(t *testing.T) {
 	t.Parallel()
 	c := newSteadyCluster(t)
-	leader := c.leader(0)
+	leader := c.awaitLeader(0)
 	l := c.client(1)
 	var rs []bench.Request
 	for i := range uint32(200) {
@@ -35,7 +35,7 @@ func TestALeaderAnswersRequestsInTheirOrder(t *testing.T) {
 	}
 }
 
-func TestALeaderIsReplacedAndComesBack(t *testing.T) {
+func TestKilledLeaderIsReplacedAndRejoins(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, nil)
 	l := c.client(1)
@@ -47,23 +47,23 @@ func TestALeaderIsReplacedAndComesBack(t *testing.T) {
 	var before protocols.Status
 	var elected recordedEvent
 	for found := false; !found; {
-		old = c.leader(0)
+		old = c.awaitLeader(0)
 		before = c.statuses()[old-1]
 		t0 := c.clock.Now()
 		c.server(old).kill()
-		next = c.leader(old)
-		elected, found = c.first(t0, next, protocols.Elected)
+		next = c.awaitLeader(old)
+		elected, found = c.firstEvent(t0, next, protocols.Elected)
 		if !found {
-			c.server(old).start() // on a busy machine it may have been replaced before it was killed
+			c.server(old).start() // on a busy machine, the next leader may have been elected before the kill
 		}
 	}
-	activated, _ := c.first(elected.at, next, protocols.Activated)
+	activated, _ := c.firstEvent(elected.at, next, protocols.Activated)
 	if elected.Epoch <= before.Epoch || activated.Epoch != elected.Epoch {
 		t.Errorf("elected as %+v after term %d, and active as %+v", elected, before.Epoch, activated)
 	}
 	var order []protocols.EventKind // events of the winner since it became a candidate
 	voted := 0
-	for _, e := range c.seen(0) {
+	for _, e := range c.eventsSince(0) {
 		if e.node == next && e.at <= activated.at && e.Kind != protocols.Applied && e.Kind != protocols.VoteRefused {
 			if e.Kind == protocols.RoleChanged && e.Role == protocols.Candidate {
 				order = nil
@@ -77,7 +77,8 @@ func TestALeaderIsReplacedAndComesBack(t *testing.T) {
 			}
 		}
 	}
-	// A single round produces these events. Further rounds repeat some of the first three.
+	// A single election round produces the events below. Each further round repeats some of the first three
+	// events.
 	single := []protocols.EventKind{protocols.RoleChanged, protocols.RoundBegan, protocols.VoteCast, protocols.RoleChanged, protocols.Elected, protocols.Activated}
 	if n := len(order); n < len(single) || !slices.Equal(order[:2], single[:2]) || !slices.Equal(order[n-3:], single[3:]) || !slices.Contains(order, protocols.VoteCast) {
 		t.Errorf("the winner tells of %v", order)
@@ -87,7 +88,7 @@ func TestALeaderIsReplacedAndComesBack(t *testing.T) {
 	}
 
 	c.server(old).start()
-	c.until("old leader back", func() bool {
+	c.waitFor("old leader back", func() bool {
 		all := c.statuses()
 		leader := all[old-1].Leader
 		return leader != protocols.None && leader != old && all[old-1].Last == all[leader-1].Last && all[old-1].Committed == all[leader-1].Committed && all[old-1].Last.Index >= before.Last.Index
@@ -95,7 +96,7 @@ func TestALeaderIsReplacedAndComesBack(t *testing.T) {
 	l.disconnect(old)
 	for i := range uint32(keys) {
 		for id := NodeID(1); id <= 3; id++ {
-			c.until("state", func() bool { // a server may know of a commit that it has not yet applied
+			c.waitFor("state", func() bool { // a server may know of a commit that it has not yet applied
 				a, err := l.ask(id, l.get(i, protocols.ReadLocal))
 				return err == nil && a.Outcome == bench.OK && a.Value == uint64(1000+i) && a.Version == 1
 			})
@@ -103,12 +104,12 @@ func TestALeaderIsReplacedAndComesBack(t *testing.T) {
 	}
 }
 
-func TestOnlyALeaderAnswersWhatALeaderMust(t *testing.T) {
+func TestRequestHandlingOnLeaderAndFollower(t *testing.T) {
 	t.Parallel()
 	c := newSteadyCluster(t)
-	leader := c.leader(0)
+	leader := c.awaitLeader(0)
 	follower := leader%3 + 1
-	c.until("follower", func() bool { return c.statuses()[follower-1].Leader == leader })
+	c.waitFor("follower", func() bool { return c.statuses()[follower-1].Leader == leader })
 	l := c.client(1)
 	refuses := func(id NodeID, r bench.Request, by NodeID) {
 		t.Helper()
@@ -145,12 +146,13 @@ func TestOnlyALeaderAnswersWhatALeaderMust(t *testing.T) {
 			t.Errorf("a linearizable read sees %+v, %v", a, err)
 		}
 	}
-	// Three more attempts and one barrier lie between the first write and this write.
+	// Since the first write, the log has received three more writes and one barrier. So this write is five
+	// entries later.
 	if a, err := l.ask(leader, l.put(2, 1)); err != nil || a.At != (protocols.EntryID{Epoch: first.At.Epoch, Index: first.At.Index + 5}) {
 		t.Errorf("after a write at %v: %+v, %v", first.At, a, err)
 	}
 
-	// One connection is one session.
+	// A connection belongs to one session. The server does not answer a request of another session.
 	must(t, l.send(leader, c.client(2).get(1, protocols.ReadLocal)))
 	if a, err := l.receive(leader); err == nil {
 		t.Errorf("another session is answered by %+v", a)
@@ -172,24 +174,24 @@ func TestOnlyALeaderAnswersWhatALeaderMust(t *testing.T) {
 
 	target := follower%3 + 1
 	t0 := c.clock.Now()
-	for _, s := range c.servers { // only the leader can answer
+	for _, s := range c.servers { // only the leader acts on this command
 		s.sendCommand(wire.AppendFrame(nil, wire.TypeTransfer, wire.AppendTransfer, target))
 	}
-	if got := c.leader(leader); got != target {
+	if got := c.awaitLeader(leader); got != target {
 		t.Errorf("the leadership went to %d instead of %d", got, target)
 	}
-	c.until("follower in the old leader", func() bool {
-		e, ok := c.first(t0, leader, protocols.RoleChanged)
+	c.waitFor("follower in the old leader", func() bool {
+		e, ok := c.firstEvent(t0, leader, protocols.RoleChanged)
 		return ok && e.Role == protocols.Follower
 	})
 }
 
 // Clients keep writing while the servers are killed and restarted in turn. Snapshots compact the logs in the
 // meantime.
-func TestAcknowledgedWritesOutliveEveryServer(t *testing.T) {
+func TestAcknowledgedWritesSurviveRestarts(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, func(s *Settings) { s.Images, s.Trailing, s.Segment = 200, 50, 16<<10 })
-	c.leader(0)
+	c.awaitLeader(0)
 	const sessions = 8
 	stop := make(chan struct{})
 	var acknowledged, begun [sessions + 1]uint64
@@ -220,12 +222,13 @@ func TestAcknowledgedWritesOutliveEveryServer(t *testing.T) {
 	for round := range 6 {
 		victim := c.servers[round%3]
 		victim.kill()
-		c.leader(victim.ID)
+		c.awaitLeader(victim.ID)
 		if round > 3 { // let the other servers continue and compact their logs
 			victimLast := c.statuses()[victim.ID-1].Last.Index
-			c.until("cut", func() bool {
+			c.waitFor("cut", func() bool {
 				for _, s := range c.servers {
-					// Wait for two snapshots: once the newer exists, the log was compacted after the older.
+					// Wait for two snapshots. The second snapshot shows that the compaction after the first
+					// snapshot has finished.
 					if all := s.snapshots(); s != victim && (len(all) < 2 || all[0] < victimLast+uint64(s.Trailing)) {
 						return false
 					}
@@ -238,7 +241,7 @@ func TestAcknowledgedWritesOutliveEveryServer(t *testing.T) {
 			committed = max(committed, s.Committed.Index)
 		}
 		victim.start()
-		c.until("server back", func() bool { return c.statuses()[victim.ID-1].Committed.Index >= committed })
+		c.waitFor("server back", func() bool { return c.statuses()[victim.ID-1].Committed.Index >= committed })
 	}
 	close(stop)
 	all.Wait()
@@ -249,7 +252,7 @@ func TestAcknowledgedWritesOutliveEveryServer(t *testing.T) {
 			t.Errorf("session %d: %d acknowledged, %d begun, and now %+v", i, acknowledged[i], begun[i], a)
 		}
 	}
-	if _, ok := c.first(t0, 0, protocols.Restored); !ok {
+	if _, ok := c.firstEvent(t0, 0, protocols.Restored); !ok {
 		t.Error("nobody took a snapshot: they were to be behind")
 	}
 	t.Logf("acknowledged %v", acknowledged[1:])
@@ -261,9 +264,9 @@ func TestVotesAreReportedWhenCast(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, nil)
 	voter := c.servers[0]
-	c.servers[1].kill() // a server that is alone does not increase its term
+	c.servers[1].kill() // without peers the pre-vote fails, so the voter keeps its term
 	c.servers[2].kill()
-	c.until("server alone", func() bool {
+	c.waitFor("server alone", func() bool {
 		return voter.isReady() && c.statuses()[0].Role == protocols.Candidate
 	})
 	trans := newTransport(t)
@@ -278,19 +281,19 @@ func TestVotesAreReportedWhenCast(t *testing.T) {
 		if given := []bool{ask(2), ask(2), ask(3)}; !slices.Equal(given, []bool{true, true, false}) {
 			t.Errorf("to 2, 2 and 3 the votes are %v", given)
 		}
-		c.until("refusal", func() bool {
-			_, ok := c.first(t0, 1, protocols.VoteRefused)
-			return ok || ask(3) // the server may not have been listening yet
+		c.waitFor("refusal", func() bool {
+			_, ok := c.firstEvent(t0, 1, protocols.VoteRefused)
+			return ok || ask(3) // ask again, because the server may not have been reporting events yet
 		})
 		if incarnation == 0 {
 			voter.kill()
 			trans.CloseStreams()
 			voter.start()
-			c.until("server again", func() bool { return voter.isReady() })
+			c.waitFor("server again", func() bool { return voter.isReady() })
 		}
 	}
 	cast := 0
-	for _, e := range c.seen(0) {
+	for _, e := range c.eventsSince(0) {
 		if e.Epoch == 1000 && (e.Kind == protocols.VoteCast || e.Kind == protocols.VoteRefused) {
 			if e.Kind == protocols.VoteCast {
 				cast++
@@ -309,7 +312,7 @@ func TestTheStatusIsReportedWithoutAnEvent(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, nil)
 	l := c.client(1)
-	l.at = c.leader(0)
+	l.at = c.awaitLeader(0)
 	for _, s := range c.servers {
 		s.sendCommand(listenFor(0))
 	}
@@ -318,7 +321,7 @@ func TestTheStatusIsReportedWithoutAnEvent(t *testing.T) {
 		a, _ := l.retry(l.put(1, 1), nil)
 		last = a.At
 	}
-	c.until("status", func() bool {
+	c.waitFor("status", func() bool {
 		for _, s := range c.statuses() {
 			if s.Last.Less(last) || s.Committed.Less(last) {
 				return false
@@ -331,7 +334,7 @@ func TestTheStatusIsReportedWithoutAnEvent(t *testing.T) {
 func TestAServerExitsWithItsParent(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, nil)
-	c.leader(0)
+	c.awaitLeader(0)
 	s := c.servers[0]
 	s.in.Close()
 	if err := s.cmd.Wait(); s.cmd.ProcessState.ExitCode() != 3 {

@@ -16,9 +16,9 @@ type reporter struct {
 	entryID      func(index uint64) protocols.EntryID
 	awaitsCommit atomic.Bool // copy of watch.Waits() that can be read without the lock
 
-	// These fields may be used only inside report.
+	// These fields may be used only inside the method report, which holds the lock.
 	watch     hashicorp.Watch
-	requested vote // RequestVote that is being answered; term 0 if there is none
+	requested vote // vote that the current RequestVote asks for; term 0 if there is none
 	lastVote  vote // last vote that this server cast
 }
 
@@ -34,7 +34,8 @@ func newReporter(start int64) *reporter {
 	return r
 }
 
-// report calls update under the lock. It then sends the events that update emitted, and the resulting status.
+// report calls the function update under the lock. It then sends the emitted events and the new status to the
+// parent process.
 func (r *reporter) report(update func()) {
 	r.Tell(func() (s protocols.Status, ok bool) {
 		update()
@@ -52,7 +53,7 @@ func (r *reporter) recordVote(v vote) {
 	r.Emit(protocols.Event{Kind: protocols.VoteCast, Peer: v.candidate, Epoch: v.term})
 }
 
-// observe handles an observation of the library. It runs in the goroutine that makes the change.
+// observe handles a raft.Observation. It runs in the goroutine of the library that caused the observation.
 func (r *reporter) observe(o *raft.Observation) bool {
 	switch x := o.Data.(type) {
 	case raft.RaftState:
@@ -65,8 +66,8 @@ func (r *reporter) observe(o *raft.Observation) bool {
 	return false
 }
 
-// voteAnswered handles the end of a RequestVote. The request was refused if the vote on disk does not match
-// it.
+// voteAnswered is called after the library has answered a RequestVote. It emits VoteRefused if the vote on
+// disk differs from the requested vote.
 func (r *reporter) voteAnswered() {
 	r.report(func() {
 		if r.requested.term != 0 && r.requested != r.lastVote {
@@ -76,15 +77,16 @@ func (r *reporter) voteAnswered() {
 	})
 }
 
-// leaderCommitted handles a commit by this server. The first commit of a term activates the leader.
+// leaderCommitted is called after this server has committed entries as leader. The first commit of a term
+// emits the event Activated.
 func (r *reporter) leaderCommitted() {
 	if r.awaitsCommit.Load() {
 		r.report(r.watch.Activate)
 	}
 }
 
-// transfer starts a leadership transfer if this server leads. It does not wait for the result, because events
-// report the next leader.
+// transfer starts a leadership transfer if this server leads. It does not wait for the result, because the
+// events name the next leader.
 func (n *node) transfer(to NodeID) {
 	if n.raft.State() == raft.Leader && to != n.cfg.ID {
 		n.raft.LeadershipTransferToServer(hashicorp.ServerID(to), n.cfg.address(to))

@@ -13,7 +13,7 @@ import (
 	"raftzab/internal/effective"
 )
 
-// A node is one incarnation of a server.
+// A node is a running server, from the start of its process to the exit.
 type node struct {
 	cfg      *Config
 	reporter *reporter
@@ -23,14 +23,15 @@ type node struct {
 	clients  *guest.Port
 }
 
-// shutdownTimeout limits the wait for the library's shutdown. An unanswered RPC would delay the shutdown by
-// RPCTimeout. Exiting without a clean shutdown is harmless.
+// shutdownTimeout limits the wait for the library's shutdown. Without a limit, an unanswered RPC would delay
+// the shutdown by RPCTimeout. Exiting without a clean shutdown is harmless.
 const shutdownTimeout = time.Second
 
-// Serve runs a server until ctx is done or an error occurs. It returns nil in the first case.
+// Serve runs a server until ctx is done or an error occurs. It returns nil if ctx is done.
 //
-// The process should do nothing else. Some events come from the library's telemetry, which is global. Also,
-// goroutines that wait for the library during its shutdown may block forever.
+// The calling process should do nothing else, for two reasons. Some events come from the library's telemetry,
+// which is global to the process. Also, goroutines that wait for the library during its shutdown may block
+// forever.
 func Serve(ctx context.Context, cfg Config) error {
 	if err := cfg.Validate(); err != nil {
 		return err
@@ -43,7 +44,7 @@ func Serve(ctx context.Context, cfg Config) error {
 	if err != nil && err != guest.ErrParent {
 		n.reporter.Say(wire.TypeFailed, err.Error())
 	}
-	_ = n.reporter.Flush(cfg.Happenings) // err is more useful
+	_ = n.reporter.Flush(cfg.Happenings) // a flush error is ignored, because err is more useful
 	n.stop()
 	return err
 }
@@ -55,10 +56,10 @@ func (n *node) start() (err error) {
 	if err != nil {
 		return err
 	}
-	if err := n.disk.bootstrap(cfg.members()); err != nil {
+	if err := n.disk.bootstrap(cfg.initialMembers()); err != nil {
 		return err
 	}
-	n.reporter.lastVote, err = n.disk.files.vote()
+	n.reporter.lastVote, err = n.disk.files.readVote()
 	if err != nil {
 		return fmt.Errorf("hashicorpnode: recover the vote: %w", err)
 	}
@@ -96,7 +97,7 @@ func (n *node) describe() (effective.Config, error) {
 	return c, nil
 }
 
-// stop releases whatever start has created, even if start failed.
+// stop releases the node's resources. It also works if the method start has failed halfway.
 func (n *node) stop() {
 	if n.clients != nil {
 		n.clients.Close()
@@ -108,7 +109,7 @@ func (n *node) stop() {
 		down := make(chan error, 1)
 		go func() { down <- n.raft.Shutdown().Error() }()
 		select {
-		case <-down: // always nil
+		case <-down: // the error is always nil
 		case <-time.After(shutdownTimeout): // the library may still write, so the disk stays open
 			return
 		}

@@ -2,8 +2,9 @@ package hashicorpnode
 
 import "github.com/hashicorp/go-metrics"
 
-// A sink receives the library's metrics, in the goroutine that measures them. The library records commitTime
-// right after it sets the commit index. It records requestVote after it has answered a RequestVote.
+// A sink receives the library's metrics. It runs in the goroutine that takes the measurement. The library
+// records the metric commitTime right after it sets the commit index. It records the metric requestVote after
+// it has answered a RequestVote.
 type sink struct {
 	metrics.BlackholeSink
 	reporter *reporter

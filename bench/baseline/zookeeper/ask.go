@@ -15,9 +15,9 @@ import (
 // askTimeout is how long a server may take to answer Ask.
 const askTimeout = 5 * time.Second
 
-// Ask sends a four-letter command, such as "srvr" or "mntr", to a server and returns the response. It
-// connects from inside the server's machine, so network faults do not affect it. Ask blocks, so call it
-// between runs and not from a Handler.
+// Ask sends a four-letter command, such as "srvr" or "mntr", to a server and returns the response. Network
+// faults do not affect Ask, because it connects from inside the server's machine. Ask blocks, so a Handler
+// must not call it. Call it between calls of Run.
 func (e *Ensemble) Ask(id protocols.NodeID, word string) (answer string, err error) {
 	defer func() {
 		if err != nil {
@@ -39,15 +39,16 @@ func (e *Ensemble) Ask(id protocols.NodeID, word string) (answer string, err err
 	return string(response), err
 }
 
-// Describe asks each active JVM server for its voters and timeouts. Other servers do not report them. The
-// notification intervals come from the server's log. A Handler must not call Describe.
+// Describe asks each active JVM server for its voters and timeouts. It skips the servers in Config.Programs,
+// because they do not report this information. The notification intervals come from the server's log. A
+// Handler must not call Describe.
 func (e *Ensemble) Describe(context.Context) (map[protocols.NodeID]effective.Config, error) {
 	all := map[protocols.NodeID]effective.Config{}
 	for _, s := range e.servers {
-		if s.program.Command != nil || !s.current.running() || !s.current.view.status().Active {
+		if s.program.Command != nil || !s.current.isRunning() || !s.current.view.status().Active {
 			continue
 		}
-		answer, _ := e.Ask(s.id, "conf") // a server that has just lost its leader closes the connection
+		answer, _ := e.Ask(s.id, "conf") // the error is ignored: a server that has just lost its leader does not answer
 		if c := parseConf(answer); len(c.Voters) > 0 {
 			maps.Copy(c.Settings, s.current.settings)
 			all[s.id] = c

@@ -17,24 +17,26 @@ import (
 
 // A Config describes an ensemble. The timeouts are ZooKeeper's own settings.
 type Config struct {
-	Network    lan.Network        // network of the servers, which Close leaves open; nil means a private loopback
+	// Network is the network of the servers. Ensemble.Close does not close it. If Network is nil, the
+	// ensemble creates its own loopback network.
+	Network    lan.Network
 	Voters     int                // number of voters, with IDs 1 to Voters
 	Observers  int                // number of observers, whose IDs follow the voters' IDs
-	Absent     []protocols.NodeID // servers that start only at a restart fault
+	Absent     []protocols.NodeID // servers that do not start until a restart fault is injected
 	Tick       time.Duration      // tickTime, in whole milliseconds
-	InitLimit  int                // ticks that a learner may take to connect and synchronise
-	SyncLimit  int                // ticks of silence after which leader and learner disconnect
+	InitLimit  int                // number of ticks that a learner may take to connect and synchronise
+	SyncLimit  int                // number of silent ticks after which leader and learner disconnect
 	Properties map[string]string  // Java system properties, such as zookeeper.fastleader.maxNotificationInterval
 	JVM        []string           // JVM flags; nil selects flags for small servers that start quickly
 	Keys       int                // number of znodes that Start creates, for keys 0 to Keys-1
 	Dir        string             // data directory; if empty, a temporary directory that Close removes
-	Boot       time.Duration      // how long Start may take
+	Boot       time.Duration      // time limit for Start
 
 	Programs map[protocols.NodeID]Program // servers that are not JVMs
 }
 
-// A Program is a server that is not a JVM. It uses ZooKeeper's ports and logs the same lines (log.go). It
-// keeps its data in the directory "data" below its working directory.
+// A Program is a server that is not a JVM. It uses ZooKeeper's ports and writes the same log lines as
+// ZooKeeper (see log.go). It keeps its data in the subdirectory "data" of its working directory.
 type Program struct {
 	Command []string                           // program and arguments
 	History func(data string) (History, error) // reads the data directory for Compare
@@ -70,11 +72,11 @@ func (c Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// Every server has its own address, so all use ZooKeeper's standard ports.
+// All servers can use ZooKeeper's standard ports, because every server has its own address.
 //
-// The ports are below the kernel's range of ephemeral ports. Otherwise a client that keeps dialling a crashed
-// server could get the server's port as its source port. The client would then connect to itself and prevent
-// the server's restart.
+// The ports must be below the kernel's range of ephemeral ports. Otherwise a client that keeps dialling a
+// crashed server could get the server's port as its source port. The client would then connect to itself and
+// prevent the server's restart.
 const (
 	clientPort   = 2181
 	quorumPort   = 2888
@@ -100,14 +102,14 @@ func (c Config) JVMFlags() []string {
 
 const dataFolder = "data"
 
-// write creates the directory and configuration files of server id. It returns the path of zoo.cfg.
-func (c Config) write(dir string, id protocols.NodeID, all []netip.Addr) (cfg string, err error) {
+// writeFiles creates the directory and configuration files of server id. It returns the path of zoo.cfg.
+func (c Config) writeFiles(dir string, id protocols.NodeID, all []netip.Addr) (cfg string, err error) {
 	if err := os.MkdirAll(filepath.Join(dir, dataFolder), 0o755); err != nil {
 		return "", err
 	}
 	cfg = filepath.Join(dir, "zoo.cfg")
 	for name, text := range map[string]string{
-		cfg:                                    c.text(dir, id, all),
+		cfg:                                    c.formatZooCfg(dir, id, all),
 		filepath.Join(dir, dataFolder, "myid"): fmt.Sprintln(id),
 		filepath.Join(dir, "log4j.properties"): log4j,
 		filepath.Join(dir, "logback.xml"):      logback,
@@ -119,8 +121,8 @@ func (c Config) write(dir string, id protocols.NodeID, all []netip.Addr) (cfg st
 	return cfg, nil
 }
 
-// text returns the contents of zoo.cfg for server id.
-func (c Config) text(dir string, id protocols.NodeID, all []netip.Addr) string {
+// formatZooCfg returns the contents of zoo.cfg for server id.
+func (c Config) formatZooCfg(dir string, id protocols.NodeID, all []netip.Addr) string {
 	var b strings.Builder
 	set := func(key string, value any) { fmt.Fprintf(&b, "%s=%v\n", key, value) }
 	set("tickTime", c.Tick.Milliseconds())
@@ -128,13 +130,13 @@ func (c Config) text(dir string, id protocols.NodeID, all []netip.Addr) string {
 	set("syncLimit", c.SyncLimit)
 	set("dataDir", filepath.Join(dir, dataFolder))
 	set("clientPort", clientPort)
-	set("clientPortAddress", all[id-1]) // the other two ports are bound to the server's own address below
+	set("clientPortAddress", all[id-1]) // the server.N lines below set the address for the other two ports
 	set("admin.enableServer", false)
 	set("4lw.commands.whitelist", "*") // needed by Ask
 	set("maxClientCnxns", 0)           // no limit: all clients come from one address
 	set("forceSync", "yes")
-	// By default, session timeouts are limited to between 2 and 20 ticks. A short tick would then expire the
-	// clients' sessions.
+	// By default, ZooKeeper limits session timeouts to between 2 and 20 ticks. The limits are set explicitly,
+	// because a short tick would otherwise expire the clients' sessions.
 	set("minSessionTimeout", 1000)
 	set("maxSessionTimeout", 2*sessionTimeout.Milliseconds())
 	for k, address := range all {
@@ -150,9 +152,9 @@ func (c Config) text(dir string, id protocols.NodeID, all []netip.Addr) string {
 	return b.String()
 }
 
-// A release logs with either log4j or logback, so both are configured. Everything goes to stdout, except the
-// warning for each client that a server without a leader rejects. Pinned clients reconnect hundreds of times
-// per second.
+// A ZooKeeper release logs with either log4j or logback, so both are configured. The log goes to stdout. One
+// warning is suppressed: a server without a leader warns about each client that it rejects. The clients
+// reconnect hundreds of times per second, so this warning would flood the log.
 const (
 	log4j = `log4j.rootLogger=INFO, CONSOLE
 log4j.logger.org.apache.zookeeper.server.NIOServerCnxn=ERROR

@@ -1,24 +1,25 @@
 // Package zookeeper runs a real ZooKeeper ensemble, with one JVM per voter or observer. An Ensemble is a
-// bench.System, so it is measured in the same way as all other systems. The servers use a lan.Network. This
-// is either the loopback interface, or separate machines on a network that can inject faults.
+// bench.System, so it is measured in the same way as all other systems. The servers use a lan.Network. That
+// network is either the loopback interface, or a network of separate machines that can inject faults.
 //
 //   - Requests use go-zookeeper/zk, with one client for each pair of session and server (session.go). Each
 //     key is one znode. A Put is a setData, and a Get is a getData.
-//   - Events and Status come from the servers' logs, with the time at which the line arrives (log.go). "Peer
-//     state changed" names Zab's phases. "LEADER ELECTION TOOK" is not used: it covers only fast leader
-//     election, and is sometimes wrong (ZOOKEEPER-3479).
+//   - Events and Status come from the servers' logs (log.go). The time of an event is the arrival time of its
+//     log line. The line "Peer state changed" names Zab's phases. The line "LEADER ELECTION TOOK" is not
+//     used: it covers only fast leader election, and is sometimes wrong (ZOOKEEPER-3479).
 //   - Ask and Describe get further information from a server, from inside its machine (ask.go).
 //   - A crash is SIGKILL, and a pause is SIGSTOP (process_linux.go). The network injects link faults and
 //     power failures. The loopback interface supports neither.
 //
-// A crash is detected at once, whatever the tick, because the kernel closes the server's sockets. A machine
-// that is off or isolated is detected only after syncLimit ticks. The vote takes at least 200 ms, which is
-// the constant finalizeWait of fast leader election. Sometimes there is a second wait.
+// The peers detect a crash at once, because the kernel closes the server's sockets. They detect a machine
+// that is off or isolated only after syncLimit ticks. The vote takes at least 200 ms, which is the constant
+// finalizeWait of fast leader election. Sometimes the servers wait for this time twice.
 //
 // After a partition, two intervals decide how long the minority takes to return: TCP's retransmission
-// interval and ZooKeeper's notification interval. Both grow with the length of the partition. The network can
-// limit the first, and Config.Properties can limit the second. An observer may return later than any voter,
-// because it may first try a leader that no longer exists. It gives up after initLimit ticks.
+// interval and ZooKeeper's notification interval. Both grow with the duration of the partition. The network
+// can limit the retransmission interval, and Config.Properties can limit the notification interval. An
+// observer may return later than any voter, because it may first dial a leader that no longer exists. The
+// observer gives up on that leader after initLimit ticks.
 //
 // The servers use fsync (forceSync=yes). Its cost depends on the disk under Config.Dir; on a tmpfs it costs
 // nothing.

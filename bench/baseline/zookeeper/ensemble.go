@@ -37,10 +37,10 @@ type Ensemble struct {
 	sessions    map[sessionKey]*session
 	redialers   []redialer // one per server, indexed by ID minus 1
 	established uint64     // highest epoch established so far
-	committed   zxids      // zxids in successful replies, which are known to be committed
+	committed   zxidSet    // zxids of successful replies; all of them are committed
 	linksCut    bool       // an injected fault has cut some links between servers
 	hindrances  Hindrances
-	failed      error // first error from the background
+	failed      error // first failure reported by a background goroutine
 }
 
 var _ bench.System = (*Ensemble)(nil)
@@ -56,7 +56,7 @@ func Start(ctx context.Context, inst Installation, cfg Config) (_ *Ensemble, err
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	e := &Ensemble{inst: inst, cfg: cfg, flags: cfg.JVMFlags(), network: cfg.Network, dir: cfg.Dir, in: newInbox(), sessions: make(map[sessionKey]*session), redialers: make([]redialer, cfg.members()), committed: zxids{}}
+	e := &Ensemble{inst: inst, cfg: cfg, flags: cfg.JVMFlags(), network: cfg.Network, dir: cfg.Dir, in: newInbox(), sessions: make(map[sessionKey]*session), redialers: make([]redialer, cfg.members()), committed: zxidSet{}}
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, e.Close())
@@ -84,7 +84,7 @@ func Start(ctx context.Context, inst Installation, cfg Config) (_ *Ensemble, err
 	}
 	for _, s := range e.servers {
 		if slices.Contains(cfg.Absent, s.id) {
-			s.current = notStarted(s)
+			s.current = newUnstarted(s)
 			continue
 		}
 		err = e.boot(s)
@@ -104,16 +104,16 @@ func (e *Ensemble) boot(s *server) (err error) {
 	return err
 }
 
-// dial returns a dialer that connects from a client machine to a server.
-func dial(from lan.Dialer, to protocols.NodeID) dialer {
+// newDialer returns a dialer that connects from a client machine to a server.
+func newDialer(from lan.Dialer, to protocols.NodeID) dialer {
 	return func(timeout time.Duration) (net.Conn, error) { return from.Dial(to, clientPort, timeout) }
 }
 
 // makeKeys creates the znodes, 200 per transaction. It enforces a timeout, because the library would wait
 // forever for a server that accepts no clients.
 func (e *Ensemble) makeKeys(ctx context.Context) error {
-	at := slices.IndexFunc(e.servers, func(s *server) bool { return s.current.running() })
-	server := &pinnedProvider{open: dial(e.network, e.servers[at].id), redialer: new(redialer)}
+	at := slices.IndexFunc(e.servers, func(s *server) bool { return s.current.isRunning() })
+	server := &pinnedProvider{open: newDialer(e.network, e.servers[at].id), redialer: new(redialer)}
 	client, err := server.connect(nil)
 	if err != nil {
 		return fmt.Errorf("zookeeper: %w", err)
@@ -132,16 +132,17 @@ func (e *Ensemble) makeKeys(ctx context.Context) error {
 		for key := from; key < min(from+200, e.cfg.Keys); key++ {
 			creations = append(creations, &zk.CreateRequest{Path: path(uint32(key)), Data: znodeData(&protocols.Command{}), Acl: zk.WorldACL(zk.PermAll)})
 		}
-		if err := create(ctx, client.Multi, creations); err != nil {
+		if err := createZnodes(ctx, client.Multi, creations); err != nil {
 			return fmt.Errorf("zookeeper: create the znodes: %w", cmp.Or(context.Cause(ctx), err))
 		}
 	}
 	return nil
 }
 
-// create commits one transaction. It retries if the server closes the connection. A server does so when it
-// loses its leader, which can happen on a busy machine. The znodes may already exist at the retry.
-func create(ctx context.Context, multi func(...any) ([]zk.MultiResponse, error), creations []any) error {
+// createZnodes creates znodes in one transaction. It retries if the server closes the connection. A server
+// closes connections when it loses its leader, which can happen on a busy machine. If a retry finds that the
+// znodes exist, the first attempt has succeeded.
+func createZnodes(ctx context.Context, multi func(...any) ([]zk.MultiResponse, error), creations []any) error {
 	for again := false; ; again = true {
 		_, err := multi(creations...)
 		switch {
@@ -159,12 +160,13 @@ func (e *Ensemble) Dir() string { return e.dir }
 // Now returns the ensemble's current time, on the clock that Run uses.
 func (e *Ensemble) Now() protocols.Time { return e.in.now() }
 
-// Run implements bench.System. Events that arrived between two runs get the start time of the second run.
+// Run implements bench.System. An event that arrived before this call is delivered with the start time of the
+// call.
 func (e *Ensemble) Run(h bench.Handler, until protocols.Time) error {
 	listen := h.Listen()
 	begin := e.Now()
 	next := h.Wake(begin)
-	return e.drive(until, func(x inboxEvent) {
+	return e.runLoop(until, func(x inboxEvent) {
 		x.at = max(x.at, begin)
 		e.deliver(x, func(n protocols.NodeID, ev protocols.Event) {
 			if listen&protocols.Events(ev.Kind) != 0 {
@@ -179,13 +181,13 @@ func (e *Ensemble) Run(h bench.Handler, until protocols.Time) error {
 	})
 }
 
-// Ready waits until all running servers serve under the same leader. A trial begins in this state. Ready
-// drops the replies to all requests in flight. A Handler must not call Ready.
+// Ready waits until all running servers serve clients under the same leader. Every trial begins in this
+// state. Ready drops the replies to all requests in flight. A Handler must not call Ready.
 func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 	for at, s := range e.sessions {
 		s.dropPending()
-		// A connection to a machine that was off is found to be dead only at TCP's next retransmission. That
-		// delay grows with the length of the outage, so close the connection now.
+		// If the server's machine was off, the connection is dead. The client would notice this only at TCP's
+		// next retransmission, which comes later after a longer outage. So close the connection now.
 		if server := e.servers[at.node-1]; server.wasPoweredOff && !server.poweredOff {
 			s.server.disconnect()
 		}
@@ -199,10 +201,10 @@ func (e *Ensemble) Ready(ctx context.Context, timeout time.Duration) error {
 func (e *Ensemble) awaitStable(ctx context.Context, timeout time.Duration) error {
 	defer context.AfterFunc(ctx, e.in.wake)()
 	stable := false
-	err := e.drive(e.Now()+protocols.Time(timeout), func(x inboxEvent) {
+	err := e.runLoop(e.Now()+protocols.Time(timeout), func(x inboxEvent) {
 		e.deliver(x, func(protocols.NodeID, protocols.Event) {}, func(bench.Reply) {})
 	}, func(protocols.Time) (protocols.Time, bool) {
-		stable = e.stable()
+		stable = e.isStable()
 		return 0, stable || ctx.Err() != nil
 	})
 	if err != nil || stable {
@@ -212,20 +214,20 @@ func (e *Ensemble) awaitStable(ctx context.Context, timeout time.Duration) error
 		return fmt.Errorf("zookeeper: %w", context.Cause(ctx))
 	}
 	for _, s := range e.servers {
-		if st := s.current.view.status(); s.current.running() && !st.Active {
-			return fmt.Errorf("zookeeper: server %d does not serve after %v; its log ends\n%s", s.id, timeout, s.tail())
+		if st := s.current.view.status(); s.current.isRunning() && !st.Active {
+			return fmt.Errorf("zookeeper: server %d does not serve after %v; its log ends\n%s", s.id, timeout, s.logTail())
 		}
 	}
 	return fmt.Errorf("zookeeper: the servers have not agreed on a leader after %v", timeout)
 }
 
-// stable reports whether all running servers serve under the same running leader. Checking only that they
-// serve is not enough: a server may not yet have noticed that its leader is cut off or has crashed. An
-// observer takes longest to notice, because no election needs it.
-func (e *Ensemble) stable() bool {
+// isStable reports whether all running servers serve clients under the same running leader. The leader must
+// be checked too, because a server may not yet have noticed that its leader is cut off or has crashed. An
+// observer takes longest to notice, because it takes no part in elections.
+func (e *Ensemble) isStable() bool {
 	leader := protocols.None
 	for _, s := range e.servers {
-		if !s.current.running() {
+		if !s.current.isRunning() {
 			continue
 		}
 		v := &s.current.view
@@ -236,14 +238,14 @@ func (e *Ensemble) stable() bool {
 			return false
 		}
 	}
-	return leader != protocols.None && e.servers[leader-1].current.running() && e.servers[leader-1].current.view.role == protocols.Leader
+	return leader != protocols.None && e.servers[leader-1].current.isRunning() && e.servers[leader-1].current.view.role == protocols.Leader
 }
 
-// drive is the event loop of the ensemble. In each iteration it passes all new events to deliver and then
-// calls poll. The results of poll are the next wake-up time and whether to stop.
-func (e *Ensemble) drive(until protocols.Time, deliver func(inboxEvent), poll func(protocols.Time) (next protocols.Time, stop bool)) error {
+// runLoop is the event loop of the ensemble. Each iteration passes all new events to the function deliver,
+// and then calls the function poll. That call returns the next wake-up time and whether the loop should stop.
+func (e *Ensemble) runLoop(until protocols.Time, deliver func(inboxEvent), poll func(protocols.Time) (next protocols.Time, stop bool)) error {
 	for {
-		batch, now := e.in.take(e.buffer)
+		batch, now := e.in.takeAll(e.buffer)
 		for k := range batch {
 			deliver(batch[k])
 			batch[k] = inboxEvent{}
@@ -273,7 +275,7 @@ func (e *Ensemble) drive(until protocols.Time, deliver func(inboxEvent), poll fu
 	}
 }
 
-// deliver applies x to the ensemble's state, and passes on the resulting events or reply.
+// deliver applies x to the ensemble's state. It passes the resulting events or reply to the given callbacks.
 func (e *Ensemble) deliver(x inboxEvent, observe func(protocols.NodeID, protocols.Event), reply func(bench.Reply)) {
 	switch inc := x.incarnation; {
 	case x.err != nil:
@@ -289,8 +291,8 @@ func (e *Ensemble) deliver(x inboxEvent, observe func(protocols.NodeID, protocol
 		// Ignore late output of a process that was killed.
 	case x.exited:
 		inc.killed = true
-		e.fail(fmt.Errorf("zookeeper: server %d ended on its own: %v; its log ends\n%s", inc.server.id, inc.cmd.ProcessState, inc.server.tail()))
-	case x.record.kind == configured:
+		e.fail(fmt.Errorf("zookeeper: server %d ended on its own: %v; its log ends\n%s", inc.server.id, inc.cmd.ProcessState, inc.server.logTail()))
+	case x.record.kind == kindSetting:
 		inc.settings[x.record.name] = x.record.state
 	default:
 		e.recordHindrance(x)
@@ -325,7 +327,7 @@ func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
 	s := e.sessions[at]
 	if s == nil {
 		var err error
-		s, err = newSession(to, dial(lan.DialerOf(e.network, at.session), to), &e.redialers[to-1], e.in)
+		s, err = newSession(to, newDialer(lan.DialerOf(e.network, at.session), to), &e.redialers[to-1], e.in)
 		if err != nil {
 			e.in.put(inboxEvent{err: err})
 			return
@@ -370,7 +372,7 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 			err = inc.kill()
 		case f.Kind == fault.PowerOff:
 			s.poweredOff, s.wasPoweredOff = true, true
-			err = errors.Join(e.network.PowerOff(id), inc.kill()) // power off first, so the peers do not notice the kill
+			err = errors.Join(e.network.PowerOff(id), inc.kill()) // power off first, so the peers do not see the sockets close
 		case f.Kind == fault.Pause:
 			inc.paused = true
 			err = pause(inc.cmd.Process)
@@ -413,7 +415,7 @@ func (e *Ensemble) SupportsRead(m protocols.ReadMode) bool {
 // zero outside elections, and Committed is always zero.
 func (e *Ensemble) Status(id protocols.NodeID) (protocols.Status, bool) {
 	inc := e.servers[id-1].current
-	return inc.view.status(), inc.running()
+	return inc.view.status(), inc.isRunning()
 }
 
 // Close implements bench.System. It closes the sessions, kills the servers and waits until they have exited.

@@ -22,8 +22,8 @@ import (
 
 const ms = protocols.Time(time.Millisecond)
 
-// install finds ZooKeeper, or skips the test with the reason.
-func install(t *testing.T) Installation {
+// findOrSkip finds ZooKeeper. If ZooKeeper is not installed, it skips the test.
+func findOrSkip(t *testing.T) Installation {
 	t.Helper()
 	inst, err := Find()
 	if err != nil {
@@ -32,15 +32,15 @@ func install(t *testing.T) Installation {
 	return inst
 }
 
-// fast returns a configuration that detects a silent leader after a second. With a shorter timeout, a busy
-// machine could depose a leader that is only slow.
-func fast() Config {
+// fastConfig returns a configuration that detects a silent leader after a second. With a shorter timeout, a
+// busy machine could depose a leader that is only slow.
+func fastConfig() Config {
 	c := Default()
 	c.Tick, c.InitLimit, c.SyncLimit = 200*time.Millisecond, 10, 5
 	return c
 }
 
-func (e *Ensemble) leading() protocols.NodeID {
+func (e *Ensemble) activeLeader() protocols.NodeID {
 	for _, s := range e.servers {
 		if st, ok := e.Status(s.id); ok && st.Active && st.Role == protocols.Leader {
 			return s.id
@@ -52,18 +52,18 @@ func (e *Ensemble) leading() protocols.NodeID {
 // This test uses one ensemble for several faults, because booting is slow. The leader is killed and
 // restarted. The next leader is paused and resumed. In the end, all replies to clients must match the stored
 // data.
-func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
+func TestFailoverKeepsAcknowledgedWrites(t *testing.T) {
 	t.Parallel()
-	inst := install(t)
+	inst := findOrSkip(t)
 	t.Log(inst.Version())
-	// Start from a thread that exits here. The servers must outlive that thread.
+	// Call Start on an OS thread that exits right afterwards. The servers must outlive that thread.
 	var e *Ensemble
 	var err error
 	started := make(chan struct{})
 	go func() {
 		runtime.LockOSThread()
 		defer close(started)
-		e, err = Start(context.Background(), inst, fast())
+		e, err = Start(context.Background(), inst, fastConfig())
 	}()
 	<-started
 	if err != nil {
@@ -74,8 +74,8 @@ func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
 	if addr := e.network.Address(1); !addr.IsLoopback() {
 		t.Errorf("server 1 is at %v", addr)
 	}
-	p := &prober{e: e, every: 5 * ms}
-	p.untilAllWrite(t)
+	p := &prober{e: e, interval: 5 * ms}
+	p.awaitWritesOnAll(t)
 	leader := func(id protocols.NodeID) protocols.NodeID { return id }
 	p.awaitAnswer(t, leader, "srvr", "Mode: leader\n", "Zxid: 0xEPOCH000")
 	p.awaitAnswer(t, func(leader protocols.NodeID) protocols.NodeID { return leader%3 + 1 }, "srvr", "Mode: follower\n", "Zxid: 0xEPOCH000")
@@ -89,7 +89,7 @@ func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
 		return fault.Fault{Kind: fault.Crash, Nodes: []protocols.NodeID{leader}}
 	})
 	before, replied := len(p.sent), 0
-	p.until(t, "no client waits for an answer", func() bool {
+	p.runUntil(t, "no client waits for an answer", func() bool {
 		replied = 0
 		for _, r := range p.replies {
 			if int(r.value.ID.Seq) <= before {
@@ -99,15 +99,16 @@ func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
 		return replied == before
 	})
 
-	// The phases come in order, and finalizeWait is 200 ms.
-	activated, _ := p.first(func(_ protocols.NodeID, e protocols.Event) bool { return e.Kind == protocols.Activated })
-	elected, _ := p.first(func(id protocols.NodeID, e protocols.Event) bool { return id == active && e.Kind == protocols.Elected })
+	// The election steps must occur in order. The vote must take a while, because ZooKeeper's finalizeWait is
+	// 200 ms.
+	activated, _ := p.firstEvent(func(_ protocols.NodeID, e protocols.Event) bool { return e.Kind == protocols.Activated })
+	elected, _ := p.firstEvent(func(id protocols.NodeID, e protocols.Event) bool { return id == active && e.Kind == protocols.Elected })
 	if active == old || detected <= 0 || elected < detected+100*ms || activated <= elected {
 		t.Errorf("server %d killed: noticed after %.1f ms, %d elected after %.1f, active after %.1f",
 			old, float64(detected)/1e6, active, float64(elected)/1e6, float64(activated)/1e6)
 	}
-	// The outage that clients see is at least as long. A client of the crashed server is refused at once
-	// after it has noticed the crash.
+	// The outage that clients see lasts at least until the election. Once a client of the crashed server has
+	// noticed the crash, its requests are refused at once.
 	outage, noticed := protocols.Time(0), protocols.Time(0)
 	for _, r := range p.replies {
 		if r.value.Outcome == bench.OK && r.sent >= p.t0 && outage == 0 {
@@ -142,7 +143,7 @@ func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
 	if err := e.Ready(t.Context(), testTimeout); err != nil {
 		t.Fatal(err)
 	}
-	p.allServe(t)
+	p.awaitAllServing(t)
 
 	// A silent leader is replaced after syncLimit ticks. It becomes a follower when it resumes.
 	paused, _, detected := p.inject(t, func(leader protocols.NodeID) fault.Fault {
@@ -177,14 +178,14 @@ func TestEnsembleReplacesItsLeaderAndKeepsWhatItAcknowledged(t *testing.T) {
 	}
 }
 
-// checkOutcomes reads every key through a server that did not write it. The key's version counts the writes
-// that took effect. It must include all acknowledged writes and no refused write. It may include writes with
-// an unknown outcome.
+// checkOutcomes reads every key through a server that did not write the key. The key's version counts the
+// writes that took effect. This count must include all acknowledged writes and no refused write. It may
+// include writes with an unknown outcome.
 func checkOutcomes(t *testing.T, p *prober) {
 	t.Helper()
 	ok, open := map[uint32]uint64{}, map[uint32]uint64{}
 	for id := range p.sent {
-		open[id.Session]++ // there is no reply if Ready dropped it
+		open[id.Session]++ // count each request as open, because Ready may have dropped its reply
 	}
 	for _, r := range p.replies {
 		switch s := r.value.ID.Session; r.value.Outcome {
@@ -212,7 +213,8 @@ func checkOutcomes(t *testing.T, p *prober) {
 	}
 }
 
-// A keyReader reads each server's key from the next server, with sync. It retries until the read succeeds.
+// A keyReader reads the key of each server through another server, in mode ReadSync. It retries until the
+// read succeeds.
 type keyReader struct {
 	e     *Ensemble
 	reads map[protocols.RequestID]bench.Reply
@@ -239,27 +241,27 @@ func (k *keyReader) Observe(protocols.Time, protocols.NodeID, protocols.Event) {
 
 func TestStartThatFailsShowsTheEndOfTheLog(t *testing.T) {
 	t.Parallel()
-	inst := install(t)
+	inst := findOrSkip(t)
 	inst.ClassPath = []string{filepath.Join(t.TempDir(), "nothing.jar")}
-	_, err := Start(context.Background(), inst, fast())
+	_, err := Start(context.Background(), inst, fastConfig())
 	if err == nil || !strings.Contains(err.Error(), "ended on its own") || !strings.Contains(err.Error(), "QuorumPeerMain") {
 		t.Errorf("%v", err)
 	}
 }
 
-const helperDir = "RAFTZAB_ZOOKEEPER_TEST_DIR" // makes the test binary the parent that is killed
+const helperDir = "RAFTZAB_ZOOKEEPER_TEST_DIR" // if set, the test binary acts as the parent that is killed
 
 func TestNoServerIsLeftWhenTheParentIsKilled(t *testing.T) {
 	if dir := os.Getenv(helperDir); dir != "" {
-		c := fast()
+		c := fastConfig()
 		c.Dir, c.Voters = dir, 2
-		_, err := Start(context.Background(), install(t), c)
+		_, err := Start(context.Background(), findOrSkip(t), c)
 		fmt.Println("started:", err)
-		time.Sleep(time.Minute) // until it is killed
+		time.Sleep(time.Minute) // wait to be killed
 		return
 	}
 	t.Parallel()
-	install(t)
+	findOrSkip(t)
 	dir := t.TempDir()
 	parent := exec.Command(os.Args[0], "-test.run=^TestNoServerIsLeftWhenTheParentIsKilled$")
 	parent.Env = append(os.Environ(), helperDir+"="+dir)

@@ -30,7 +30,7 @@ const debianJars = "/usr/share/java"
 // An Installation describes a Java runtime and a ZooKeeper release that work together.
 type Installation struct {
 	Java      string   // path of the java command
-	ClassPath []string // jars, without the directory of the logging configuration
+	ClassPath []string // paths of the jars; the logging configuration is added later
 
 	ZooKeeperVersion string // version that VersionInfoMain prints, such as "3.8.0"
 	JavaVersion      string // version that java -version prints, such as "17.0.15"
@@ -42,8 +42,8 @@ func (i Installation) Version() string {
 }
 
 // Find locates Java and ZooKeeper. It looks for Java in JAVA_HOME, or else on the PATH. It looks for
-// ZooKeeper in ZOOKEEPER_HOME, or else in Debian's directory. It runs both once to get their versions, which
-// takes half a second. The error explains how to install what is missing.
+// ZooKeeper in ZOOKEEPER_HOME, or else in Debian's directory. It runs both programs once to get their
+// versions, which takes half a second. If a program is missing, the error explains how to install it.
 func Find() (Installation, error) {
 	i, noJava, noZooKeeper := locate()
 	for _, err := range []error{noJava, noZooKeeper} {
@@ -54,7 +54,8 @@ func Find() (Installation, error) {
 	return i, nil
 }
 
-// Facts reports whether Java and ZooKeeper are installed, and how to install them otherwise.
+// Facts reports whether Java and ZooKeeper are installed. For a missing program it also explains the
+// installation.
 func Facts() []lan.Fact {
 	i, noJava, noZooKeeper := locate()
 	java := lan.Fact{Name: "Java", State: i.JavaVersion, Meaning: "needed only for ZooKeeper"}
@@ -71,10 +72,10 @@ func Facts() []lan.Fact {
 	return []lan.Fact{java, zookeeper}
 }
 
-// locate finds Java and ZooKeeper, and returns a separate error for each. Without Java it only checks that
-// ZooKeeper's files exist.
+// locate finds Java and ZooKeeper, and returns a separate error for each. If Java is missing, locate cannot
+// run ZooKeeper and only checks that its files exist.
 func locate() (i Installation, noJava, noZooKeeper error) {
-	if !supported {
+	if !isSupported {
 		err := fmt.Errorf("the servers can be run on Linux only, not on %s", runtime.GOOS)
 		return i, err, err
 	}
@@ -108,19 +109,21 @@ func findJava(home string) (string, error) {
 
 var serverJar = regexp.MustCompile(`^zookeeper(-\d.*)?\.jar$`)
 
-// findJars returns the jars of the release in home. If home is empty, it returns Debian's jars.
+// findJars returns the jars of the ZooKeeper release in the directory home. If that argument is empty,
+// findJars returns Debian's jars.
 func findJars(home, debian string) ([]string, error) {
 	if home != "" {
 		jars := glob.In(home, "lib/*.jar")
 		if main := slices.IndexFunc(jars, func(jar string) bool { return serverJar.MatchString(filepath.Base(jar)) }); main >= 0 {
-			// The server's jar comes last. If Debian built it, its manifest names jars in /usr/share/java,
-			// which may have another version.
+			// Put the server's jar last. If Debian built this jar, its manifest adds jars from
+			// /usr/share/java to the class path. Those jars may have another version, and must not hide the
+			// release's own jars.
 			return slices.Concat(jars[:main], jars[main+1:], jars[main:main+1]), nil
 		}
 		return nil, fmt.Errorf("ZOOKEEPER_HOME is %s, but there is no lib/zookeeper-*.jar in it", home)
 	}
-	// The manifest of zookeeper.jar names all dependencies except an slf4j binding. Without a binding there
-	// is no log, and therefore no events.
+	// The manifest of zookeeper.jar names all dependencies except an slf4j binding. So the binding is added
+	// here. Without it a server writes no log, and this package sees no events.
 	jars := []string{"zookeeper.jar", "slf4j-log4j12.jar", "log4j-1.2.jar"}
 	for k, jar := range jars {
 		jars[k] = filepath.Join(debian, jar)
@@ -131,7 +134,8 @@ func findJars(home, debian string) ([]string, error) {
 	return jars, nil
 }
 
-// classPath returns the class path: conf, the directory of the logging configuration, followed by the jars.
+// classPath returns the Java class path. It consists of the directory conf, followed by the jars. The
+// directory holds the logging configuration.
 func (i Installation) classPath(conf string) string {
 	parts := i.ClassPath
 	if conf != "" {

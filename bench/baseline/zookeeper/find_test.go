@@ -43,7 +43,8 @@ func TestClassPathIsTheLibFolderOfZookeeperHome(t *testing.T) {
 	}
 }
 
-// Debian's jar names /usr/share/java/zookeeper-jute.jar. That file must not hide the release's own jute jar.
+// The manifest of Debian's jar names /usr/share/java/zookeeper-jute.jar. That file must not hide the
+// release's own jute jar.
 func TestTheJarOfTheServerComesLast(t *testing.T) {
 	home := t.TempDir()
 	want := []string{filepath.Join(home, "lib", "zookeeper-jute-3.9.3.jar"), filepath.Join(home, "lib", "zookeeper-3.9.3.jar")}
@@ -72,8 +73,8 @@ func TestMissingJarsAreNamed(t *testing.T) {
 	}
 }
 
-func TestFindSaysInTwoLinesHowToGetWhatIsMissing(t *testing.T) {
-	if !supported {
+func TestFindErrorExplainsTheInstallation(t *testing.T) {
+	if !isSupported {
 		t.Skip("on Linux only")
 	}
 	t.Setenv("JAVA_HOME", t.TempDir())
@@ -105,10 +106,10 @@ func TestVersionsAreReadFromWhatTheProgramsPrint(t *testing.T) {
 	}
 }
 
-func TestConfigurationHasTheTimeoutsAndSyncs(t *testing.T) {
+func TestConfigurationHasTimeoutsAndForceSync(t *testing.T) {
 	c := Default()
 	c.Tick, c.InitLimit, c.SyncLimit = 45*time.Millisecond, 20, 5
-	text := c.text("/d", 2, addresses(3))
+	text := c.formatZooCfg("/d", 2, addresses(3))
 	for _, want := range []string{"tickTime=45\n", "initLimit=20\n", "syncLimit=5\n", "forceSync=yes\n", "clientPort=2181\n", "clientPortAddress=127.9.8.2\n",
 		"minSessionTimeout=1000\n", "maxSessionTimeout=20000\n", "server.1=127.9.8.1:2888:3888\n", "server.3=127.9.8.3:2888:3888\n"} {
 		if !strings.Contains(text, want) {
@@ -121,7 +122,7 @@ func TestBadConfigurationsAreRefused(t *testing.T) {
 	if err := Default().Validate(); err != nil {
 		t.Errorf("the default: %v", err)
 	}
-	for name, spoil := range map[string]func(*Config){
+	for name, modify := range map[string]func(*Config){
 		"one voter":            func(c *Config) { c.Voters = 1 },
 		"a tick of 1.5 ms":     func(c *Config) { c.Tick = 1500 * time.Microsecond },
 		"no tick":              func(c *Config) { c.Tick = 0 },
@@ -133,7 +134,7 @@ func TestBadConfigurationsAreRefused(t *testing.T) {
 		"a property with a =":  func(c *Config) { c.Properties = map[string]string{"x=y": "1"} },
 	} {
 		c := Default()
-		spoil(&c)
+		modify(&c)
 		if c.Validate() == nil {
 			t.Errorf("%s is accepted", name)
 		}
@@ -147,11 +148,11 @@ func addresses(n int) (all []netip.Addr) {
 	return all
 }
 
-func TestObserversAreNamedInEveryConfigurationAndKnowWhatTheyAre(t *testing.T) {
+func TestConfigurationMarksObservers(t *testing.T) {
 	c := Default()
 	c.Observers = 1
 	for id := protocols.NodeID(1); id <= 4; id++ {
-		text := c.text("/d", id, addresses(4))
+		text := c.formatZooCfg("/d", id, addresses(4))
 		if !strings.Contains(text, "server.3=127.9.8.3:2888:3888\n") || !strings.Contains(text, "server.4=127.9.8.4:2888:3888:observer\n") ||
 			strings.Contains(text, "peerType=observer\n") != (id == 4) {
 			t.Errorf("server %d has\n%s", id, text)
@@ -159,7 +160,7 @@ func TestObserversAreNamedInEveryConfigurationAndKnowWhatTheyAre(t *testing.T) {
 	}
 }
 
-func TestPropertiesAreJavasInOneOrder(t *testing.T) {
+func TestPropertiesBecomeSortedJVMFlags(t *testing.T) {
 	c := Default()
 	c.Properties = map[string]string{"zookeeper.snapCount": "10", "zookeeper.fastleader.maxNotificationInterval": "500"}
 	flags := c.JVMFlags()
@@ -169,8 +170,8 @@ func TestPropertiesAreJavasInOneOrder(t *testing.T) {
 	}
 }
 
-func TestFactsSayWhatIsMissingAndHowToGetIt(t *testing.T) {
-	if !supported {
+func TestFactsNameMissingProgramsAndTheRemedy(t *testing.T) {
+	if !isSupported {
 		t.Skip("on Linux only")
 	}
 	t.Setenv("JAVA_HOME", t.TempDir())
@@ -182,7 +183,7 @@ func TestFactsSayWhatIsMissingAndHowToGetIt(t *testing.T) {
 		}
 	}
 	os.Unsetenv("ZOOKEEPER_HOME")
-	if f := Facts()[1]; f.Remedy != remedy { // whether or not ZooKeeper's files exist
+	if f := Facts()[1]; f.Remedy != remedy { // Java is missing, so the remedy appears even if ZooKeeper's files exist
 		t.Errorf("ZooKeeper without Java: %+v", f)
 	}
 }

@@ -12,7 +12,7 @@ import (
 )
 
 // earlyVoteLog is the log of server 2 (ZooKeeper 3.8.0) after its leader, server 3, was killed. Server 1
-// starts looking before server 2 does. It then dials server 2 before server 2 listens.
+// starts its election before server 2 does. Later, server 1 dials server 2 before server 2 listens.
 const earlyVoteLog = `
 2026-11-23 08:27:28,122 WARN  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):Follower] - Exception when following the leader
 2026-11-23 08:27:28,139 INFO  [WorkerReceiver[myid=2]:FastLeaderElection$Messenger$WorkerReceiver] - Notification: my state:FOLLOWING; n.sid:1, n.state:LOOKING, n.leader:1, n.round:0x4, n.peerEpoch:0x3, n.zxid:0x300000010, message format version:0x2, n.config version:0x0
@@ -36,8 +36,9 @@ const earlyDialLog = `
 
 const aMS protocols.Time = 1_000_000
 
-// three returns an ensemble of three voters and the given number of observers. Server 3 leads.
-func three(observers int) *Ensemble {
+// newFakeEnsemble returns an ensemble of three voters and the given number of observers. All servers have
+// server 3 as their leader. No process is started.
+func newFakeEnsemble(observers int) *Ensemble {
 	const voters = 3
 	e := &Ensemble{cfg: Config{Voters: voters, Observers: observers}}
 	for id := protocols.NodeID(1); int(id) <= e.cfg.members(); id++ {
@@ -52,7 +53,7 @@ func three(observers int) *Ensemble {
 // feedLog delivers a server's log, one line per millisecond.
 func (e *Ensemble) feedLog(id protocols.NodeID, from protocols.Time, log string) {
 	for line := range strings.Lines(log) {
-		if f, ok := parse(line); ok {
+		if f, ok := parseLine(line); ok {
 			from += aMS
 			e.deliver(inboxEvent{at: from, incarnation: e.servers[id-1].current, record: f}, func(protocols.NodeID, protocols.Event) {}, nil)
 		}
@@ -60,9 +61,9 @@ func (e *Ensemble) feedLog(id protocols.NodeID, from protocols.Time, log string)
 }
 
 func TestLogsShowWhatDelayedAnElection(t *testing.T) {
-	e := three(0)
+	e := newFakeEnsemble(0)
 	e.feedLog(2, 0, earlyVoteLog) // before Mark, so nothing is recorded
-	e = three(0)
+	e = newFakeEnsemble(0)
 	e.Mark()
 	e.servers[2].current.killed = true
 	e.feedLog(2, 100*aMS, earlyVoteLog)
@@ -76,9 +77,10 @@ func TestLogsShowWhatDelayedAnElection(t *testing.T) {
 	}
 }
 
-// A joining server sends its vote to followers of a running leader. That vote does not count as too early.
-func TestAVoteToFollowersOfARunningLeaderIsNotUnheard(t *testing.T) {
-	e := three(0)
+// A joining server sends its vote to the followers of a running leader. They ignore the vote, but
+// Hindrances.Unheard must not count it.
+func TestVoteOfAJoiningServerIsNotCountedAsIgnored(t *testing.T) {
+	e := newFakeEnsemble(0)
 	e.Mark()
 	e.feedLog(2, 0, strings.Split(earlyVoteLog, "\n")[2])
 	if n := e.Hindered().Unheard[1]; n != 0 {
@@ -87,8 +89,8 @@ func TestAVoteToFollowersOfARunningLeaderIsNotUnheard(t *testing.T) {
 }
 
 // An observer's retries do not delay an election.
-func TestObserversDoNotHinder(t *testing.T) {
-	e := three(1)
+func TestObserverRetriesAreNotCounted(t *testing.T) {
+	e := newFakeEnsemble(1)
 	e.Mark()
 	e.servers[2].current.killed = true
 	e.feedLog(4, 0, earlyVoteLog)
@@ -98,10 +100,10 @@ func TestObserversDoNotHinder(t *testing.T) {
 	}
 }
 
-// Votes to the followers of a leader that is cut off count as ignored, although the leader runs. After the
-// links are healed, such a vote is that of a joining server again.
-func TestVotesAreUnheardWhereTheLeaderIsCutOff(t *testing.T) {
-	e := three(0)
+// Hindrances.Unheard counts votes to the followers of a leader that is cut off, although that leader is
+// running. After all links are healed, the same vote is attributed to a joining server and is not counted.
+func TestVotesCountAsIgnoredWhileTheLeaderIsCutOff(t *testing.T) {
+	e := newFakeEnsemble(0)
 	e.network = nopNetwork{}
 	vote := strings.Split(earlyVoteLog, "\n")[2]
 	for k, c := range []struct {

@@ -27,7 +27,8 @@ type History struct {
 	Snapshots []protocols.EntryID
 }
 
-// A transaction stores only a hash of its bytes, because logs can be large.
+// A transaction is one entry of a History. It holds only a hash of the entry's bytes, because logs can be
+// large.
 type transaction struct {
 	zxid protocols.EntryID
 	hash uint64
@@ -37,7 +38,7 @@ var hashSeed = maphash.MakeSeed()
 
 // Add appends an encoded transaction to the log. The zxid starts at byte 12 of the transaction.
 func (h *History) Add(bytes []byte) {
-	h.log = append(h.log, transaction{zxid(int64(binary.BigEndian.Uint64(bytes[12:]))), maphash.Bytes(hashSeed, bytes)})
+	h.log = append(h.log, transaction{splitZxid(int64(binary.BigEndian.Uint64(bytes[12:]))), maphash.Bytes(hashSeed, bytes)})
 }
 
 // ReadHistory reads the data directory of a real ZooKeeper server. The server may be running.
@@ -54,7 +55,7 @@ func ReadHistory(data string) (h History, err error) {
 		switch {
 		case err != nil:
 		case kind == "snapshot":
-			h.Snapshots = append(h.Snapshots, zxid(int64(first)))
+			h.Snapshots = append(h.Snapshots, splitZxid(int64(first)))
 		case kind == "log":
 			logs[first] = filepath.Join(dir, f.Name())
 		}
@@ -64,15 +65,15 @@ func ReadHistory(data string) (h History, err error) {
 		if err != nil {
 			return h, fmt.Errorf("zookeeper: %w", err)
 		}
-		h.read(bufio.NewReader(file))
+		h.readLog(bufio.NewReader(file))
 		file.Close()
 	}
 	return h, nil
 }
 
-// read adds the transactions of a log file. The file has a 16-byte header, then records, then zeros. A record
-// consists of a checksum, a length, the transaction and an end mark.
-func (h *History) read(log *bufio.Reader) {
+// readLog adds the transactions of a log file to h. The file has a 16-byte header, then records, then zeros.
+// A record consists of a checksum, a length, the transaction and an end mark.
+func (h *History) readLog(log *bufio.Reader) {
 	const header, front, minSize, maxSize, mark = 16, 8 + 4, 32, 4 << 20, 'B'
 	log.Discard(header)
 	for record := make([]byte, front); ; {
@@ -97,21 +98,21 @@ type Comparison struct {
 	Different    []protocols.EntryID        // transactions whose bytes differ between logs
 	Gone         []protocols.EntryID        // writes that clients saw committed, but that are in no log
 	Lost         []protocols.EntryID        // writes that clients saw committed, but that are missing in some logs
-	Servers      map[protocols.NodeID]Flaws // flaws of each server's log
+	Servers      map[protocols.NodeID]Flaws // counts of missing and repeated transactions, by server
 }
 
 // Flaws counts the faulty transactions of one server.
 type Flaws struct {
-	Missing  int // transactions that are in neither its log nor its snapshots
-	Repeated int // duplicate transactions in its log
+	Missing  int // number of transactions in neither the server's log nor its snapshots
+	Repeated int // number of duplicate transactions in the server's log
 }
 
-// Compare compares the histories with each other and with committed. The sequence committed yields the zxids
-// of the writes that clients saw committed.
+// Compare compares the histories with each other and with the writes that clients saw committed. The argument
+// committed yields the zxids of these writes.
 //
-// The end of a log can have transactions that were never committed. So a transaction counts as missing only
-// if the log has a later transaction, and another log has both. Transactions that a server received in a
-// snapshot are not expected in its log.
+// The end of a log can have transactions that were never committed. So a transaction counts as missing from a
+// log only under two conditions. The log must have a later transaction, and another log must have both
+// transactions. A transaction does not count as missing if the server received it in a snapshot.
 func Compare(histories map[protocols.NodeID]History, committed iter.Seq[protocols.EntryID]) Comparison {
 	c := Comparison{Servers: map[protocols.NodeID]Flaws{}}
 	byZxid := func(a, b transaction) int { return a.zxid.Compare(b.zxid) }
@@ -134,7 +135,7 @@ func Compare(histories map[protocols.NodeID]History, committed iter.Seq[protocol
 	}
 	lost := map[protocols.EntryID]bool{}
 	for id, h := range histories {
-		holes := missing(sorted, id)
+		holes := findMissing(sorted, id)
 		c.Servers[id] = Flaws{len(holes), len(h.log) - len(sorted[id].log)}
 		for _, t := range holes {
 			lost[t.zxid] = true
@@ -150,8 +151,8 @@ func Compare(histories map[protocols.NodeID]History, committed iter.Seq[protocol
 	return c
 }
 
-// missing returns the transactions that the log of server id lacks. All logs must be sorted.
-func missing(histories map[protocols.NodeID]History, id protocols.NodeID) (all []transaction) {
+// findMissing returns the transactions that are missing from the log of server id. All logs must be sorted.
+func findMissing(histories map[protocols.NodeID]History, id protocols.NodeID) (all []transaction) {
 	position := func(log []transaction, z protocols.EntryID) (int, bool) {
 		return slices.BinarySearchFunc(log, z, func(t transaction, z protocols.EntryID) int { return t.zxid.Compare(z) })
 	}
@@ -183,7 +184,8 @@ func missing(histories map[protocols.NodeID]History, id protocols.NodeID) (all [
 	return all
 }
 
-// Add merges o into c. Both must compare the same servers, from different starts of the ensemble.
+// Add merges o into c. The two comparisons must cover the same server IDs, and come from different starts of
+// the ensemble.
 func (c *Comparison) Add(o Comparison) {
 	c.Transactions += o.Transactions
 	c.Different, c.Gone, c.Lost = append(c.Different, o.Different...), append(c.Gone, o.Gone...), append(c.Lost, o.Lost...)
@@ -216,10 +218,10 @@ func (c Comparison) String() string {
 	return strings.Join(parts, ", ")
 }
 
-// zxids is a set of zxids. It maps each epoch to a bitmap of counters.
-type zxids map[uint64][]uint64
+// A zxidSet is a set of zxids. It maps each epoch to a bitmap of counters.
+type zxidSet map[uint64][]uint64
 
-func (s zxids) add(z protocols.EntryID) {
+func (s zxidSet) add(z protocols.EntryID) {
 	bits := s[z.Epoch]
 	if missing := int(z.Index/64) + 1 - len(bits); missing > 0 {
 		bits = append(bits, make([]uint64, missing)...)
@@ -228,7 +230,7 @@ func (s zxids) add(z protocols.EntryID) {
 	bits[z.Index/64] |= 1 << (z.Index % 64)
 }
 
-func (s zxids) all(yield func(protocols.EntryID) bool) {
+func (s zxidSet) all(yield func(protocols.EntryID) bool) {
 	for epoch, all := range s {
 		for i, word := range all {
 			for bit := range uint64(64) {

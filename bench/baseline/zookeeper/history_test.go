@@ -13,8 +13,8 @@ import (
 
 func at(epoch, index uint64) protocols.EntryID { return protocols.EntryID{Epoch: epoch, Index: index} }
 
-// written returns an encoded transaction with the given zxid and content.
-func written(z protocols.EntryID, content byte) []byte {
+// encodeTransaction returns an encoded transaction with the given zxid and content.
+func encodeTransaction(z protocols.EntryID, content byte) []byte {
 	b := make([]byte, 33)
 	binary.BigEndian.PutUint64(b[12:], z.Epoch<<32|z.Index)
 	b[32] = content
@@ -23,7 +23,7 @@ func written(z protocols.EntryID, content byte) []byte {
 
 func history(zxids ...protocols.EntryID) (h History) {
 	for _, z := range zxids {
-		h.Add(written(z, 0))
+		h.Add(encodeTransaction(z, 0))
 	}
 	return h
 }
@@ -50,7 +50,7 @@ func TestHistoriesAreCompared(t *testing.T) {
 		"other bytes":                   {different, at(2, 2), "5 transactions in the logs of all servers, 1 with different bytes"},
 		"a lost write":                  {whole, at(2, 3), "5 transactions in the logs of all servers, 1 writes of clients in no log"},
 	} {
-		seen := zxids{}
+		seen := zxidSet{}
 		seen.add(at(1, 1))
 		seen.add(c.seen)
 		got := Compare(map[protocols.NodeID]History{1: whole, 2: c.other}, seen.all)
@@ -69,7 +69,7 @@ func TestTransactionsAreReadFromLogFiles(t *testing.T) {
 	file := func(name string, zxids ...protocols.EntryID) {
 		log := make([]byte, 16)
 		for _, z := range zxids {
-			b := written(z, 7)
+			b := encodeTransaction(z, 7)
 			log = binary.BigEndian.AppendUint64(log, uint64(adler32.Checksum(b)))
 			log = append(append(binary.BigEndian.AppendUint32(log, uint32(len(b))), b...), 'B')
 		}
@@ -85,7 +85,7 @@ func TestTransactionsAreReadFromLogFiles(t *testing.T) {
 	got, err := ReadHistory(dir)
 	var want History
 	for _, z := range []protocols.EntryID{at(1, 1), at(1, 2), at(10, 1)} {
-		want.Add(written(z, 7))
+		want.Add(encodeTransaction(z, 7))
 	}
 	if err != nil || !slices.Equal(got.Snapshots, []protocols.EntryID{at(1, 1)}) || !slices.Equal(got.log, want.log) {
 		t.Errorf("%+v, %v; want %+v", got, err, want)

@@ -8,8 +8,8 @@ import (
 	"raftzab/protocols"
 )
 
-// An inboxEvent is a log record, a process exit, a reply or an error. Exactly one of incarnation, session and
-// err is set.
+// An inboxEvent is a log record, a process exit, a reply or an error. Exactly one of the fields incarnation,
+// session and err is set.
 type inboxEvent struct {
 	at          protocols.Time
 	incarnation *incarnation // process that logged the record or exited
@@ -25,7 +25,7 @@ type inboxEvent struct {
 // handler does not distort the times.
 type inbox struct {
 	start time.Time
-	ready chan struct{} // holds one token while events may be waiting
+	ready chan struct{} // signals that events may be waiting; has capacity 1
 
 	mu      sync.Mutex
 	waiting []inboxEvent
@@ -50,9 +50,9 @@ func (b *inbox) wake() {
 	}
 }
 
-// take returns all waiting events, and reuses buffer for later events. It also returns the current time. No
-// returned event is later than this time, and no future event is earlier.
-func (b *inbox) take(buffer []inboxEvent) ([]inboxEvent, protocols.Time) {
+// takeAll returns all waiting events and the current time. No returned event has a later timestamp, and no
+// future event will have an earlier timestamp. The inbox reuses the argument buffer for future events.
+func (b *inbox) takeAll(buffer []inboxEvent) ([]inboxEvent, protocols.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	taken := b.waiting

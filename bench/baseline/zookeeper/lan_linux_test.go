@@ -14,12 +14,12 @@ import (
 	"raftzab/protocols"
 )
 
-// Three voters and an observer run on separate machines. The leader is partitioned from the others, and no
-// write succeeds through it during that time. After it rejoins, the next leader's machine is powered off and
-// restarted. In the end, all replies to clients must match the stored data.
+// Three voters and an observer run on separate machines. The leader is partitioned from the other servers,
+// and must acknowledge no write during the partition. After the old leader rejoins, the next leader's machine
+// is powered off and restarted. In the end, all replies to clients must match the stored data.
 func TestMajorityReplacesAPartitionedOrSilentLeader(t *testing.T) {
 	t.Parallel()
-	inst := install(t)
+	inst := findOrSkip(t)
 	if err := lan.Possible(); err != nil {
 		t.Skip(err)
 	}
@@ -32,7 +32,7 @@ func TestMajorityReplacesAPartitionedOrSilentLeader(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	c := fast()
+	c := fastConfig()
 	c.Network, c.Observers, c.InitLimit = net, 1, 5
 	c.Properties = map[string]string{"zookeeper.fastleader.maxNotificationInterval": "500"}
 	e, err := Start(context.Background(), inst, c)
@@ -41,16 +41,16 @@ func TestMajorityReplacesAPartitionedOrSilentLeader(t *testing.T) {
 	}
 	defer e.Close()
 	const observer = protocols.NodeID(4)
-	p := &prober{e: e, every: 5 * ms}
-	p.untilAllWrite(t)
+	p := &prober{e: e, interval: 5 * ms}
+	p.awaitWritesOnAll(t)
 	leader := func(id protocols.NodeID) protocols.NodeID { return id }
 	watching := func(protocols.NodeID) protocols.NodeID { return observer }
 	p.awaitAnswer(t, watching, "srvr", "Mode: observer\n", "Zxid: 0xEPOCH000")
 	p.awaitAnswer(t, watching, "mntr", "zk_peer_state\tobserving - broadcast\n", "zk_observer_master_id\t")
 	p.awaitAnswer(t, leader, "mntr", "zk_synced_followers\t2\n", "zk_synced_observers\t1\n")
-	p.allServe(t)
+	p.awaitAllServing(t)
 
-	// Clients reach both sides, and so does Ask.
+	// Clients and the method Ask can reach both sides of the partition.
 	old, next, noticed := p.inject(t, func(leader protocols.NodeID) fault.Fault {
 		rest := slices.DeleteFunc([]protocols.NodeID{1, 2, 3, observer}, func(id protocols.NodeID) bool { return id == leader })
 		return fault.Fault{Kind: fault.Partition, Groups: [][]protocols.NodeID{{leader}, rest}}
@@ -58,12 +58,12 @@ func TestMajorityReplacesAPartitionedOrSilentLeader(t *testing.T) {
 	if next == observer || next == old || noticed < 300*ms {
 		t.Errorf("server %d parted: noticed after %.1f ms, replaced by %d", old, float64(noticed)/1e6, next)
 	}
-	p.until(t, "the old leader gives up", func() bool { s, _ := e.Status(old); return s.Role == protocols.Candidate })
+	p.runUntil(t, "the old leader gives up", func() bool { s, _ := e.Status(old); return s.Role == protocols.Candidate })
 	if s, ok := e.Status(old); !ok || s.Active {
 		t.Errorf("the old leader is %+v", s)
 	}
 	p.awaitAnswer(t, func(protocols.NodeID) protocols.NodeID { return old }, "srvr", "not currently serving requests")
-	if n := p.acknowledged(old, p.t0); n > 0 {
+	if n := p.countAcknowledged(old, p.t0); n > 0 {
 		t.Errorf("%d writes that began after the partition got through the old leader", n)
 	}
 	if err := e.Inject(fault.Fault{Kind: fault.Heal}); err != nil {
@@ -72,7 +72,7 @@ func TestMajorityReplacesAPartitionedOrSilentLeader(t *testing.T) {
 	if err := e.Ready(t.Context(), testTimeout); err != nil {
 		t.Fatal(err)
 	}
-	p.allServe(t)
+	p.awaitAllServing(t)
 
 	// The peers detect a machine that is off only by its silence.
 	old, next, noticed = p.inject(t, func(leader protocols.NodeID) fault.Fault {
@@ -81,7 +81,7 @@ func TestMajorityReplacesAPartitionedOrSilentLeader(t *testing.T) {
 	if next == observer || next == old || noticed < 300*ms {
 		t.Errorf("server %d off: noticed after %.1f ms, replaced by %d", old, float64(noticed)/1e6, next)
 	}
-	if n := p.acknowledged(old, p.t0); n > 0 {
+	if n := p.countAcknowledged(old, p.t0); n > 0 {
 		t.Errorf("%d writes got through the server that is off", n)
 	}
 	if _, ok := e.Status(old); ok {
@@ -93,8 +93,8 @@ func TestMajorityReplacesAPartitionedOrSilentLeader(t *testing.T) {
 	if err := e.Ready(t.Context(), testTimeout); err != nil {
 		t.Fatal(err)
 	}
-	p.allServe(t)
-	p.untilAllWrite(t)
+	p.awaitAllServing(t)
+	p.awaitWritesOnAll(t)
 	checkOutcomes(t, p)
 
 	dir := e.dir
@@ -115,11 +115,11 @@ func TestMajorityReplacesAPartitionedOrSilentLeader(t *testing.T) {
 	}
 }
 
-// allServe waits until all servers serve under one leader, each in its role.
-func (p *prober) allServe(t *testing.T) {
+// awaitAllServing waits until all servers serve clients under one leader and have their expected roles.
+func (p *prober) awaitAllServing(t *testing.T) {
 	t.Helper()
-	p.until(t, "all serve", func() bool {
-		leader := p.e.leading()
+	p.runUntil(t, "all serve", func() bool {
+		leader := p.e.activeLeader()
 		return !slices.ContainsFunc(p.e.servers, func(s *server) bool {
 			want := protocols.Follower
 			switch {

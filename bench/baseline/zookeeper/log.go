@@ -10,31 +10,32 @@ import (
 	"raftzab/protocols"
 )
 
-// A logRecord is a parsed line of a server's log. Its kind determines which fields are set.
+// A logRecord is a parsed line of a server's log. Its kind determines which fields are set. Each field
+// comment starts with the kind that uses the field.
 type logRecord struct {
 	kind       recordKind
-	name       string            // configured: name of the setting
-	state      string            // stateChanged: a state such as "leading - broadcast"; configured: the value
-	from       protocols.NodeID  // notified: server that votes
-	peer       protocols.NodeID  // notified: server that gets the vote
-	counted    bool              // notified: the receiver is also looking, so the vote counts
-	round      uint64            // notified: election round
-	epoch      uint64            // notified: currentEpoch of peer; quorum: the leader's new epoch
-	last       protocols.EntryID // newElection: last zxid of the server
-	leaderAddr netip.Addr        // connected: address of the leader
+	name       string            // kindSetting: name of the setting
+	state      string            // kindStateChange: new state, such as "leading - broadcast"; kindSetting: value
+	from       protocols.NodeID  // kindNotification: server that sent the vote
+	peer       protocols.NodeID  // kindNotification: server that the vote proposes as leader
+	counted    bool              // kindNotification: whether the receiver is looking, and so counts the vote
+	round      uint64            // kindNotification: election round
+	epoch      uint64            // kindNotification: currentEpoch of the proposed leader; kindQuorum: new epoch
+	last       protocols.EntryID // kindNewElection: last zxid of the server
+	leaderAddr netip.Addr        // kindConnected: address of the leader
 }
 
 type recordKind uint8
 
 const (
-	stateChanged recordKind = iota // QuorumPeer: Peer state changed: …
-	newElection                    // FastLeaderElection.lookForLeader begins
-	notified                       // FastLeaderElection: received a notification, possibly its own
-	connected                      // Learner: connected to its leader
-	quorum                         // Leader: a quorum has acknowledged NEWLEADER
-	lost                           // Follower: the connection to the leader has ended
-	refused                        // Learner: the elected leader is not listening yet; the learner will redial
-	configured                     // FastLeaderElection: a notification interval, in ms
+	kindStateChange  recordKind = iota // QuorumPeer logs "Peer state changed"
+	kindNewElection                    // FastLeaderElection.lookForLeader begins
+	kindNotification                   // FastLeaderElection has received a notification, possibly its own
+	kindConnected                      // a learner has connected to its leader
+	kindQuorum                         // a quorum has acknowledged the leader's NEWLEADER
+	kindLeaderLost                     // a follower has lost the connection to its leader
+	kindRefused                        // a learner's dial failed, because the leader is not listening yet
+	kindSetting                        // FastLeaderElection logs a notification interval, in ms
 )
 
 const (
@@ -45,7 +46,7 @@ const (
 	lostText      = "Exception when following the leader"
 	refusedText   = "Unexpected exception, tries="
 	intervalText  = "NotificationInterval"
-	notifiedText  = " Notification: my state:" // cheap test before the regular expression
+	notifiedText  = " Notification: my state:" // searched for first, because the regular expression is slow
 )
 
 var (
@@ -55,16 +56,17 @@ var (
 	lastZxid     = regexp.MustCompile(`setting last processed zxid: 0x([0-9a-f]+)`)
 )
 
-// parse parses a log line and reports whether it is relevant. The message may start anywhere in the line.
-func parse(line string) (logRecord, bool) {
+// parseLine parses a log line and reports whether the line is relevant. The message may start anywhere in the
+// line.
+func parseLine(line string) (logRecord, bool) {
 	if _, state, ok := strings.Cut(line, stateText); ok {
-		return logRecord{kind: stateChanged, state: strings.TrimSpace(state)}, true
+		return logRecord{kind: kindStateChange, state: strings.TrimSpace(state)}, true
 	}
 	if strings.Contains(line, electionText) {
-		f := logRecord{kind: newElection}
+		f := logRecord{kind: kindNewElection}
 		if m := proposedZxid.FindStringSubmatch(line); m != nil {
 			if z := int64(parseHex(m[1])); z != math.MinInt64 { // an observer proposes MinInt64, which is not a real zxid
-				f.last = zxid(z)
+				f.last = splitZxid(z)
 			}
 		}
 		return f, true
@@ -72,36 +74,36 @@ func parse(line string) (logRecord, bool) {
 	if strings.Contains(line, notifiedText) {
 		m := notification.FindStringSubmatch(line)
 		if m == nil {
-			return logRecord{}, false // the sender is not looking
+			return logRecord{}, false // ignore the notification, because its sender is not in an election
 		}
-		return logRecord{kind: notified, counted: m[1] == "LOOKING", from: parseNodeID(m[2]), peer: parseNodeID(m[3]), round: parseHex(m[4]), epoch: parseHex(m[5])}, true
+		return logRecord{kind: kindNotification, counted: m[1] == "LOOKING", from: parseNodeID(m[2]), peer: parseNodeID(m[3]), round: parseHex(m[4]), epoch: parseHex(m[5])}, true
 	}
 	if _, address, ok := strings.Cut(line, connectedText); ok {
-		// InetSocketAddress.toString: "name/address:port", and the name is empty.
+		// Java prints the address as "name/address:port", with an empty name (InetSocketAddress.toString).
 		leaderAddr, err := netip.ParseAddrPort(strings.TrimSpace(address[strings.LastIndexByte(address, '/')+1:]))
-		return logRecord{kind: connected, leaderAddr: leaderAddr.Addr()}, err == nil
+		return logRecord{kind: kindConnected, leaderAddr: leaderAddr.Addr()}, err == nil
 	}
 	if strings.Contains(line, lostText) {
-		return logRecord{kind: lost}, true
+		return logRecord{kind: kindLeaderLost}, true
 	}
 	if strings.Contains(line, refusedText) {
-		return logRecord{kind: refused}, true
+		return logRecord{kind: kindRefused}, true
 	}
 	if strings.Contains(line, quorumText) {
 		if m := lastZxid.FindStringSubmatch(line); m != nil {
-			return logRecord{kind: quorum, epoch: zxid(int64(parseHex(m[1]))).Epoch}, true
+			return logRecord{kind: kindQuorum, epoch: splitZxid(int64(parseHex(m[1]))).Epoch}, true
 		}
 	}
 	if strings.Contains(line, intervalText) {
 		if m := interval.FindStringSubmatch(line); m != nil {
-			return logRecord{kind: configured, name: m[1], state: m[2]}, true
+			return logRecord{kind: kindSetting, name: m[1], state: m[2]}, true
 		}
 	}
 	return logRecord{}, false
 }
 
-// parseNodeID parses a decimal server ID. Like parseHex it ignores errors, because the patterns match only
-// digits and ZooKeeper's numbers fit.
+// parseNodeID parses a decimal server ID. Like parseHex, it ignores errors. No error can occur, because the
+// patterns match only digits and ZooKeeper's numbers do not overflow.
 func parseNodeID(digits string) protocols.NodeID {
 	n, _ := strconv.ParseUint(digits, 10, 16)
 	return protocols.NodeID(n)
@@ -112,20 +114,20 @@ func parseHex(digits string) uint64 {
 	return n
 }
 
-// zxid splits ZooKeeper's 64 bits into epoch and counter.
-func zxid(z int64) protocols.EntryID {
+// splitZxid splits ZooKeeper's 64-bit zxid into epoch and counter.
+func splitZxid(z int64) protocols.EntryID {
 	return protocols.EntryID{Epoch: uint64(z) >> 32, Index: uint64(z) & 0xffffffff}
 }
 
-// A view is the state of one incarnation of a server, as derived from its log so far.
+// A view is the state of one server process, as derived from the log lines read so far.
 type view struct {
 	id      protocols.NodeID
 	looking bool
 	role    protocols.Role
 	phase   protocols.Phase
 	leader  protocols.NodeID
-	epoch   uint64 // last established epoch, as far as the logs show it
-	round   uint64 // FastLeaderElection's logicalclock
+	epoch   uint64 // last established epoch, according to the logs
+	round   uint64 // election round; FastLeaderElection calls it logicalclock
 	vote    protocols.NodeID
 	last    protocols.EntryID // last zxid at the start of the latest election
 }
@@ -143,35 +145,35 @@ func (v *view) status() protocols.Status {
 	return s
 }
 
-// apply updates the view with a log record and emits the resulting events. RoundBegan, VoteCast and Elected
-// carry the election round, because fast leader election does not know the new epoch. All other events carry
-// the epoch.
+// apply updates the view with a log record and emits the resulting events. In RoundBegan, VoteCast and
+// Elected, the field Epoch holds the election round, because fast leader election does not know the new
+// epoch. In all other events it holds the epoch.
 //
-// The argument established is the highest epoch that any leader has established. It is needed because
-// learners do not log their epoch. The function leaderAt maps an address to its server.
+// The argument established is the highest epoch that any leader has established. A learner's view takes this
+// value, because learners do not log their epoch. The function leaderAt maps an address to its server.
 func (v *view) apply(f logRecord, established uint64, leaderAt func(netip.Addr) protocols.NodeID, emit func(protocols.Event)) {
 	switch f.kind {
-	case stateChanged:
+	case kindStateChange:
 		v.changeState(f.state, established, emit)
-	case newElection:
-		v.startLooking(emit) // a booting server is looking, but logs no change of state
-		// lookForLeader first increments the logical clock. If other servers are in a later round, this
-		// server's own notifications correct the value.
+	case kindNewElection:
+		v.startLooking(emit) // a booting server starts an election without logging a change of state
+		// ZooKeeper's lookForLeader first increments the round. The server may then jump to a higher round of
+		// the other servers. Its next notification corrects v.round in that case.
 		v.round++
 		v.vote, v.last = protocols.None, f.last
 		emit(protocols.Event{Kind: protocols.RoundBegan, Epoch: v.round})
-	case notified:
+	case kindNotification:
 		if f.from != v.id || f.round == v.round && f.peer == v.vote {
 			return // another server's vote, or a repetition of this server's vote
 		}
 		v.round, v.vote = f.round, f.peer
 		if f.peer == v.id {
-			v.epoch = f.epoch // a booting server has not logged its epoch before
+			v.epoch = f.epoch // this is the first line in which a booting server logs its epoch
 		}
 		emit(protocols.Event{Kind: protocols.VoteCast, Peer: f.peer, Epoch: f.round})
-	case connected:
+	case kindConnected:
 		v.leader = leaderAt(f.leaderAddr)
-	case quorum:
+	case kindQuorum:
 		v.epoch = f.epoch
 	}
 }
@@ -215,7 +217,7 @@ func (v *view) changeState(state string, established uint64, emit func(protocols
 		return
 	}
 	if phase == v.phase {
-		return // synchronization is also logged when its mode is chosen and when it ends
+		return // ZooKeeper logs the synchronization phase several times
 	}
 	v.phase = phase
 	if phase == protocols.Broadcast && v.role != protocols.Leader {

@@ -9,8 +9,9 @@ import (
 	"raftzab/protocols"
 )
 
-// takesOver is the log of server 2 (ZooKeeper 3.8.0) when server 3, the leader of three servers, is killed.
-const takesOver = `
+// takeoverLog is the log of server 2 (ZooKeeper 3.8.0) in an ensemble of three. The leader, server 3, is
+// killed, and server 2 takes over.
+const takeoverLog = `
 2026-11-22 21:08:55,936 WARN  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):Follower] - Exception when following the leader
 java.io.EOFException
 	at java.base/java.io.DataInputStream.readInt(DataInputStream.java:386)
@@ -31,8 +32,8 @@ java.io.EOFException
 2026-11-22 21:08:56,307 INFO  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):QuorumPeer] - Peer state changed: leading - broadcast
 `
 
-// boots is the log of the same server as it boots and follows server 3.
-const boots = `
+// bootLog is the log of server 2 as it boots and follows server 3.
+const bootLog = `
 2026-11-22 21:08:52,664 INFO  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):QuorumPeer] - LOOKING
 2026-11-22 21:08:52,664 INFO  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):FastLeaderElection] - New election. My id = 2, proposed zxid=0x0
 2026-11-22 21:08:52,700 INFO  [WorkerReceiver[myid=2]:FastLeaderElection$Messenger$WorkerReceiver] - Notification: my state:LOOKING; n.sid:2, n.state:LOOKING, n.leader:2, n.round:0x1, n.peerEpoch:0x0, n.zxid:0x0, message format version:0x2, n.config version:0x0
@@ -47,8 +48,8 @@ const boots = `
 2026-11-22 21:08:53,357 INFO  [QuorumPeer[myid=2](plain=127.9.8.2:2181)(secure=disabled):QuorumPeer] - Peer state changed: following - broadcast
 `
 
-// observes is the log of server 4, an observer. It boots and observes server 3 until server 3 is killed.
-const observes = `
+// observerLog is the log of server 4, an observer. It boots and observes server 3 until server 3 is killed.
+const observerLog = `
 2026-11-26 14:53:27,628 INFO  [QuorumPeer[myid=4](plain=127.9.8.4:2181)(secure=disabled):QuorumPeer] - LOOKING
 2026-11-26 14:53:27,629 INFO  [QuorumPeer[myid=4](plain=127.9.8.4:2181)(secure=disabled):FastLeaderElection] - New election. My id = 4, proposed zxid=0x8000000000000000
 2026-11-26 14:53:27,914 INFO  [WorkerReceiver[myid=4]:FastLeaderElection$Messenger$WorkerReceiver] - Notification: my state:LOOKING; n.sid:1, n.state:FOLLOWING, n.leader:3, n.round:0x1, n.peerEpoch:0x0, n.zxid:0x0, message format version:0x2, n.config version:0x0
@@ -67,14 +68,14 @@ const observes = `
 2026-11-26 14:53:54,380 INFO  [QuorumPeer[myid=4](plain=127.9.8.4:2181)(secure=disabled):FastLeaderElection] - New election. My id = 4, proposed zxid=0x8000000000000000
 `
 
-// byLastByte maps an address such as 127.9.8.3 to server 3.
-func byLastByte(a netip.Addr) protocols.NodeID { return protocols.NodeID(a.As4()[3]) }
+// nodeIDFromAddr maps an address such as 127.9.8.3 to server 3.
+func nodeIDFromAddr(a netip.Addr) protocols.NodeID { return protocols.NodeID(a.As4()[3]) }
 
-// play applies the lines of a log to a view and returns the events.
-func play(v *view, text string, established uint64) (events []protocols.Event) {
+// applyLog applies the lines of a log to a view and returns the events.
+func applyLog(v *view, text string, established uint64) (events []protocols.Event) {
 	for line := range strings.Lines(text) {
-		if f, ok := parse(line); ok {
-			v.apply(f, established, byLastByte, func(e protocols.Event) { events = append(events, e) })
+		if f, ok := parseLine(line); ok {
+			v.apply(f, established, nodeIDFromAddr, func(e protocols.Event) { events = append(events, e) })
 		}
 	}
 	return events
@@ -84,7 +85,7 @@ func TestLogShowsThePhasesOfTheZabPaper(t *testing.T) {
 	type event = protocols.Event
 	v := newView(2)
 
-	got := play(&v, boots, 1)
+	got := applyLog(&v, bootLog, 1)
 	want := []event{
 		{Kind: protocols.RoleChanged, Role: protocols.Candidate},
 		{Kind: protocols.PhaseEntered, Phase: protocols.Election},
@@ -103,7 +104,7 @@ func TestLogShowsThePhasesOfTheZabPaper(t *testing.T) {
 		t.Errorf("booted: status %+v, want %+v", s, want)
 	}
 
-	got = play(&v, takesOver, 1)
+	got = applyLog(&v, takeoverLog, 1)
 	want = []event{
 		{Kind: protocols.RoleChanged, Role: protocols.Candidate, Epoch: 1},
 		{Kind: protocols.PhaseEntered, Phase: protocols.Election, Epoch: 1},
@@ -127,9 +128,9 @@ func TestLogShowsThePhasesOfTheZabPaper(t *testing.T) {
 func TestLogShowsThePhasesOfAnObserver(t *testing.T) {
 	type event = protocols.Event
 	v := newView(4)
-	before, after, _ := strings.Cut(observes, "Exception when observing the leader")
+	before, after, _ := strings.Cut(observerLog, "Exception when observing the leader")
 
-	got := play(&v, before, 1)
+	got := applyLog(&v, before, 1)
 	want := []event{
 		{Kind: protocols.RoleChanged, Role: protocols.Candidate},
 		{Kind: protocols.PhaseEntered, Phase: protocols.Election},
@@ -146,7 +147,7 @@ func TestLogShowsThePhasesOfAnObserver(t *testing.T) {
 		t.Errorf("booted: status %+v, want %+v", s, want)
 	}
 
-	got = play(&v, after, 1)
+	got = applyLog(&v, after, 1)
 	want = []event{
 		{Kind: protocols.RoleChanged, Role: protocols.Candidate, Epoch: 1},
 		{Kind: protocols.PhaseEntered, Phase: protocols.Election, Epoch: 1},
@@ -155,37 +156,37 @@ func TestLogShowsThePhasesOfAnObserver(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("its leader is lost: got\n%+v\nwant\n%+v", got, want)
 	}
-	// The zxid that an observer proposes is not a position in its history.
+	// An observer proposes a placeholder zxid, so the field Last must stay zero.
 	if s, want := v.status(), (protocols.Status{Role: protocols.Candidate, Epoch: 1}); s != want {
 		t.Errorf("its leader is lost: status %+v, want %+v", s, want)
 	}
 }
 
-// A server reports its last zxid only during an election. The most up-to-date server is determined from this
-// value.
+// A server reports its last zxid only during an election. Experiments use this zxid to find the most
+// up-to-date server.
 func TestStatusHasTheLastZxidDuringAnElection(t *testing.T) {
 	v := newView(2)
-	before, _, _ := strings.Cut(takesOver, "2026-11-22 21:08:56,186") // up to the end of the election
-	play(&v, before, 1)
+	before, _, _ := strings.Cut(takeoverLog, "2026-11-22 21:08:56,186") // keep the lines up to the end of the election
+	applyLog(&v, before, 1)
 	want := protocols.Status{Role: protocols.Candidate, Epoch: 1, Last: protocols.EntryID{Epoch: 1, Index: 0x2a}}
 	if s := v.status(); s != want {
 		t.Errorf("status %+v, want %+v", s, want)
 	}
 }
 
-// An observer still reports that it serves until it notices that its leader has crashed. So does a leader
-// that is cut off.
+// An observer reports that it serves clients until it notices that its leader has crashed. A leader that is
+// cut off also reports for a while that it serves. So Ready must compare the leaders.
 func TestReadyRequiresTheSameLeaderOnAllServers(t *testing.T) {
-	ready := func(spoil func(by []*incarnation)) bool {
-		e := three(1)
+	ready := func(modify func(by []*incarnation)) bool {
+		e := newFakeEnsemble(1)
 		var by []*incarnation
 		for _, s := range e.servers {
 			by = append(by, s.current)
 			s.current.view.phase = protocols.Broadcast
 		}
 		by[2].view.role, by[3].view.role = protocols.Leader, protocols.Observer
-		spoil(by)
-		return e.stable()
+		modify(by)
+		return e.isStable()
 	}
 	lead := func(v *view) { v.role, v.leader = protocols.Leader, v.id }
 	for _, c := range []struct {
@@ -219,7 +220,7 @@ func TestReadyRequiresTheSameLeaderOnAllServers(t *testing.T) {
 }
 
 func TestZxidIsEpochAndCounter(t *testing.T) {
-	if got, want := zxid(0x7_0000_002a), (protocols.EntryID{Epoch: 7, Index: 42}); got != want {
+	if got, want := splitZxid(0x7_0000_002a), (protocols.EntryID{Epoch: 7, Index: 42}); got != want {
 		t.Errorf("got %v, want %v", got, want)
 	}
 }

@@ -14,7 +14,8 @@ import (
 	"raftzab/protocols"
 )
 
-// A recordingNetwork records each call, its server, and whether that server was running.
+// A recordingNetwork records each call of its methods. It also records whether the affected server had been
+// killed.
 type recordingNetwork struct {
 	lan.Network
 	e     *Ensemble
@@ -37,12 +38,12 @@ func (l *recordingNetwork) Start(id protocols.NodeID, cmd *exec.Cmd) error {
 	return cmd.Start()
 }
 
-// If a server were killed first, its kernel could still notify the peers.
-func TestAMachineFallsSilentBeforeItsServerIsKilled(t *testing.T) {
-	e := three(0)
+// The machine must lose power before its server is killed. Otherwise the kernel could still notify the peers.
+func TestMachineIsPoweredOffBeforeItsServerIsKilled(t *testing.T) {
+	e := newFakeEnsemble(0)
 	net := &recordingNetwork{e: e}
 	e.network, e.in = net, newInbox()
-	e.inst.Java = "true" // accepts any flags and exits
+	e.inst.Java = "true" // the command true accepts any flags and exits
 	s := e.servers[0]
 	s.log = t.TempDir() + "/log"
 	live := func() {
@@ -57,17 +58,17 @@ func TestAMachineFallsSilentBeforeItsServerIsKilled(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	// A machine whose server crashed is still on.
+	// The restart after the crash needs no PowerOn, because the machine is still on.
 	if want := []string{"start", "off", "on the dead", "start the dead", "start the dead"}; !slices.Equal(net.calls, want) {
 		t.Errorf("the network was asked for %s", strings.Join(net.calls, ", "))
 	}
 	<-s.current.exited
 }
 
-// A client learns that the server's machine was off only when it sends something. That failure must not fall
-// into the next trial.
-func TestClientsOfAMachineThatWasOffConnectAnewBeforeATrial(t *testing.T) {
-	e := three(0)
+// A client notices that the server's machine was off only when the client sends something. Ready must close
+// the dead connection, so that no request of the next trial fails because of it.
+func TestReadyDisconnectsClientsAfterAPowerFailure(t *testing.T) {
+	e := newFakeEnsemble(0)
 	var err error
 	e.alarm, err = clock.NewAlarm()
 	if err != nil {

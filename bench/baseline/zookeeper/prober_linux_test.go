@@ -15,10 +15,10 @@ import (
 
 // A prober writes to every server and injects a fault. It uses a separate session and key for each server.
 type prober struct {
-	e     *Ensemble
-	every protocols.Time
+	e        *Ensemble
+	interval protocols.Time
 
-	fault     func(leader protocols.NodeID) fault.Fault // injected when all servers follow one leader
+	fault     func(leader protocols.NodeID) fault.Fault // builds the fault to inject once all servers follow one leader
 	oldLeader protocols.NodeID                          // leader at the time of the fault
 	t0        protocols.Time                            // time of the fault
 
@@ -37,24 +37,24 @@ type timed[V any] struct {
 	value    V
 }
 
-func (p *prober) now(now protocols.Time) {
-	if now < p.last {
-		p.errs = append(p.errs, fmt.Errorf("time goes back from %d to %d", p.last, now))
+func (p *prober) checkTime(checkTime protocols.Time) {
+	if checkTime < p.last {
+		p.errs = append(p.errs, fmt.Errorf("time goes back from %d to %d", p.last, checkTime))
 	}
-	p.last = now
+	p.last = checkTime
 }
 
 func (p *prober) Wake(now protocols.Time) protocols.Time {
-	p.now(now)
-	if p.fault != nil && p.e.stable() {
-		p.oldLeader, p.t0 = p.e.leading(), now
+	p.checkTime(now)
+	if p.fault != nil && p.e.isStable() {
+		p.oldLeader, p.t0 = p.e.activeLeader(), now
 		if err := p.e.Inject(p.fault(p.oldLeader)); err != nil {
 			p.errs = append(p.errs, err)
 		}
 		p.fault = nil
 	}
 	if now >= p.due {
-		p.due = now + p.every
+		p.due = now + p.interval
 		for _, s := range p.e.servers {
 			p.submit(now, s.id, kv.Put, protocols.ReadLocal)
 		}
@@ -73,7 +73,7 @@ func (p *prober) submit(now protocols.Time, to protocols.NodeID, op uint8, mode 
 }
 
 func (p *prober) Reply(now protocols.Time, r bench.Reply) {
-	p.now(now)
+	p.checkTime(now)
 	p.replies = append(p.replies, timed[bench.Reply]{now, p.sent[r.ID], r.Node, r})
 }
 
@@ -82,7 +82,7 @@ func (p *prober) Listen() protocols.EventSet {
 }
 
 func (p *prober) Observe(now protocols.Time, node protocols.NodeID, e protocols.Event) {
-	p.now(now)
+	p.checkTime(now)
 	p.events = append(p.events, timed[protocols.Event]{now, 0, node, e})
 }
 
@@ -96,8 +96,9 @@ func (p *prober) run(t *testing.T, d time.Duration) {
 	}
 }
 
-// first returns the time and server of the first matching event after the fault.
-func (p *prober) first(match func(protocols.NodeID, protocols.Event) bool) (protocols.Time, protocols.NodeID) {
+// firstEvent returns the time and server of the first matching event after the fault. The time counts from
+// the fault.
+func (p *prober) firstEvent(match func(protocols.NodeID, protocols.Event) bool) (protocols.Time, protocols.NodeID) {
 	for _, e := range p.events {
 		if e.at >= p.t0 && match(e.node, e.value) {
 			return e.at - p.t0, e.node
@@ -106,9 +107,9 @@ func (p *prober) first(match func(protocols.NodeID, protocols.Event) bool) (prot
 	return 0, protocols.None
 }
 
-func (p *prober) until(t *testing.T, what string, so func() bool) {
+func (p *prober) runUntil(t *testing.T, what string, cond func() bool) {
 	t.Helper()
-	for end := p.e.Now() + protocols.Time(testTimeout); !so(); p.run(t, 20*time.Millisecond) {
+	for end := p.e.Now() + protocols.Time(testTimeout); !cond(); p.run(t, 20*time.Millisecond) {
 		if p.e.Now() > end {
 			for _, s := range p.e.servers {
 				st, ok := p.e.Status(s.id)
@@ -119,13 +120,13 @@ func (p *prober) until(t *testing.T, what string, so func() bool) {
 	}
 }
 
-// untilAllWrite runs until clients get writes through every server.
-func (p *prober) untilAllWrite(t *testing.T) {
+// awaitWritesOnAll runs until every server has acknowledged a write.
+func (p *prober) awaitWritesOnAll(t *testing.T) {
 	t.Helper()
 	t0 := p.e.Now()
-	p.until(t, "all write", func() bool {
+	p.runUntil(t, "all write", func() bool {
 		for _, s := range p.e.servers {
-			if p.acknowledged(s.id, t0) == 0 {
+			if p.countAcknowledged(s.id, t0) == 0 {
 				return false
 			}
 		}
@@ -133,24 +134,26 @@ func (p *prober) untilAllWrite(t *testing.T) {
 	})
 }
 
-// inject injects a fault at the leader, and runs until writes succeed through a new leader. It returns both
-// leaders, and the time until the first other server noticed the failure.
+// inject injects a fault at the leader, and runs until a new leader acknowledges a write. It returns the old
+// leader, the new leader and the detection time. The detection time ends when another server first notices
+// the failure.
 func (p *prober) inject(t *testing.T, f func(leader protocols.NodeID) fault.Fault) (old, next protocols.NodeID, noticed protocols.Time) {
 	t.Helper()
 	p.fault = f
-	p.until(t, "the leader is struck", func() bool { return p.fault == nil })
-	p.until(t, "another one leads", func() bool {
-		_, next = p.first(func(_ protocols.NodeID, e protocols.Event) bool { return e.Kind == protocols.Activated })
-		return next != protocols.None && p.acknowledged(next, p.t0) > 0
+	p.runUntil(t, "the leader is struck", func() bool { return p.fault == nil })
+	p.runUntil(t, "another one leads", func() bool {
+		_, next = p.firstEvent(func(_ protocols.NodeID, e protocols.Event) bool { return e.Kind == protocols.Activated })
+		return next != protocols.None && p.countAcknowledged(next, p.t0) > 0
 	})
-	noticed, _ = p.first(func(id protocols.NodeID, e protocols.Event) bool {
+	noticed, _ = p.firstEvent(func(id protocols.NodeID, e protocols.Event) bool {
 		return id != p.oldLeader && e.Kind == protocols.RoleChanged && e.Role == protocols.Candidate
 	})
 	return p.oldLeader, next, noticed
 }
 
-// awaitAnswer waits until a server's response to a four-letter command contains want. The function pick
-// selects the server, given the current leader. EPOCH in want stands for the leader's epoch.
+// awaitAnswer waits until a server's response to a four-letter command contains all strings in want. The
+// function pick receives the current leader and returns the server to ask. The text EPOCH in a string stands
+// for the leader's epoch.
 func (p *prober) awaitAnswer(t *testing.T, pick func(leader protocols.NodeID) protocols.NodeID, word string, want ...string) {
 	t.Helper()
 	var response string
@@ -160,16 +163,16 @@ func (p *prober) awaitAnswer(t *testing.T, pick func(leader protocols.NodeID) pr
 			t.Logf("the last answer to %s: %q, %v", word, response, err)
 		}
 	}()
-	p.until(t, fmt.Sprintf("a server asked for %s says %q", word, want), func() bool {
-		response, err = p.e.Ask(pick(p.e.leading()), word)
+	p.runUntil(t, fmt.Sprintf("a server asked for %s says %q", word, want), func() bool {
+		response, err = p.e.Ask(pick(p.e.activeLeader()), word)
 		return err == nil && !slices.ContainsFunc(want, func(w string) bool {
 			return !strings.Contains(response, strings.ReplaceAll(w, "EPOCH", fmt.Sprintf("%x", p.e.established)))
 		})
 	})
 }
 
-// acknowledged counts the writes that began after t0 and got through a server.
-func (p *prober) acknowledged(id protocols.NodeID, t0 protocols.Time) (n int) {
+// countAcknowledged returns the number of writes that were sent after t0 and that server id acknowledged.
+func (p *prober) countAcknowledged(id protocols.NodeID, t0 protocols.Time) (n int) {
 	for _, r := range p.replies {
 		if r.node == id && r.sent > t0 && r.value.Outcome == bench.OK {
 			n++

@@ -5,7 +5,7 @@ import (
 	"syscall"
 )
 
-const supported = true
+const isSupported = true
 
 func pause(p *os.Process) error  { return p.Signal(syscall.SIGSTOP) }
 func resume(p *os.Process) error { return p.Signal(syscall.SIGCONT) }

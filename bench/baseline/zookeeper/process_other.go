@@ -7,9 +7,9 @@ import (
 	"os"
 )
 
-// supported is false because this system has no parent-death signal. The servers of a killed experiment would
-// keep running.
-const supported = false
+// isSupported is false, because only Linux has a parent-death signal. Without that signal, the servers of a
+// killed experiment would keep running.
+const isSupported = false
 
 var errUnsupported = errors.New("zookeeper: the servers can be run on Linux only")
 

@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// A redialer paces the connection attempts of all sessions to one server. After the server has dropped a
-// session, the sessions redial one at a time. So a server without a leader causes the same load with three
-// clients as with three hundred. When the server accepts a session, all others redial at once. The zero value
-// does not delay any session.
+// A redialer limits the rate at which all sessions together dial one server. After the server has dropped a
+// session, the sessions redial one at a time. So the load from redialling does not grow with the number of
+// clients. When the server accepts one session, all other sessions redial at once. The zero value does not
+// delay any session.
 type redialer struct {
 	mu        sync.Mutex
-	unblocked chan struct{} // closed by unblock; nil while the redialer is not blocked
-	next      time.Time     // time of the next free turn
+	unblocked chan struct{} // channel that the method unblock closes; nil while not blocked
+	next      time.Time     // earliest time at which the next session may dial
 }
 
 // wait blocks until the caller may dial.
@@ -45,7 +45,7 @@ func (r *redialer) unblock() {
 	}
 }
 
-// block records that the server has dropped a session. Sessions then dial in turns.
+// block records that the server has dropped a session. The sessions then dial one at a time.
 func (r *redialer) block() {
 	r.mu.Lock()
 	defer r.mu.Unlock()

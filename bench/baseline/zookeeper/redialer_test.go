@@ -20,7 +20,7 @@ func TestSessionsOfABlockedServerRedialInTurns(t *testing.T) {
 	}
 }
 
-func TestWhenAServerTakesOneSessionTheOthersFollowAtOnce(t *testing.T) {
+func TestUnblockReleasesAllWaitingSessions(t *testing.T) {
 	var r redialer
 	r.block()
 	r.mu.Lock()

@@ -23,15 +23,15 @@ type server struct {
 	address       netip.Addr
 	dir           string // directory with the configuration and data
 	cfg           string
-	log           string  // path of the log file, which all incarnations share
-	program       Program // zero for a JVM
+	log           string  // path of the log file; a restarted server appends to it
+	program       Program // program to run instead of a JVM; zero if the server is a JVM
 	current       *incarnation
 	poweredOff    bool // the machine is off
-	wasPoweredOff bool // the machine has been off since the last call of Ready
+	wasPoweredOff bool // the machine was off at some time since the last call of Ready
 }
 
-// An incarnation is one process of a server. Apart from the read method, only the ensemble's goroutine uses
-// it.
+// An incarnation is one run of a server's process, from start to exit. Only the ensemble's goroutine and the
+// method readOutput use an incarnation.
 type incarnation struct {
 	server *server
 	cmd    *exec.Cmd
@@ -43,18 +43,19 @@ type incarnation struct {
 	settings map[string]string // settings found in the process's log
 }
 
-// notStarted returns a placeholder for a server that has not been started. It looks like a process that has
-// exited.
-func notStarted(s *server) *incarnation {
+// newUnstarted returns a placeholder for a server that has not been started. The placeholder looks like a
+// process that has exited.
+func newUnstarted(s *server) *incarnation {
 	inc := &incarnation{server: s, view: newView(s.id), killed: true, exited: make(chan struct{})}
 	close(inc.exited)
 	return inc
 }
 
-// running reports whether the process is neither killed nor paused.
-func (inc *incarnation) running() bool { return inc != nil && !inc.killed && !inc.paused }
+// isRunning reports whether the process is neither killed nor paused.
+func (inc *incarnation) isRunning() bool { return inc != nil && !inc.killed && !inc.paused }
 
-// boot starts a new incarnation. Its log records and its exit are sent to the inbox.
+// boot starts a new process for the server. The log records and the exit of the process are reported to the
+// inbox.
 func (s *server) boot(inst Installation, flags []string, network lan.Network, in *inbox) (*incarnation, error) {
 	command := s.program.Command
 	if command == nil {
@@ -75,15 +76,15 @@ func (s *server) boot(inst Installation, flags []string, network lan.Network, in
 		log.Close()
 		return nil, fmt.Errorf("zookeeper: server %d: start %s: %w", s.id, command[0], err)
 	}
-	go inc.read(out, log, in)
+	go inc.readOutput(out, log, in)
 	return inc, nil
 }
 
-func (inc *incarnation) read(out io.Reader, log *os.File, in *inbox) {
+func (inc *incarnation) readOutput(out io.Reader, log *os.File, in *inbox) {
 	// ReadString has no limit on the line length, and fails only when the process exits.
 	for lines := bufio.NewReader(out); ; {
 		line, err := lines.ReadString('\n')
-		if f, ok := parse(line); ok {
+		if f, ok := parseLine(line); ok {
 			in.put(inboxEvent{incarnation: inc, record: f})
 		}
 		log.WriteString(line) // the copy is only for debugging, so errors are ignored
@@ -110,8 +111,8 @@ func (inc *incarnation) kill() error {
 	return nil
 }
 
-// tail returns the last lines of the server's log, for an error message.
-func (s *server) tail() string {
+// logTail returns the last lines of the server's log, for an error message.
+func (s *server) logTail() string {
 	text, err := os.ReadFile(s.log)
 	if err != nil {
 		return "no log: " + err.Error()
@@ -134,7 +135,7 @@ func newServers(dir string, c Config, network lan.Network) (servers []*server, e
 		if _, err := os.Stat(s.dir); err == nil {
 			return nil, fmt.Errorf("zookeeper: %s is there already: an ensemble starts with empty data folders", s.dir)
 		}
-		s.cfg, err = c.write(s.dir, s.id, all)
+		s.cfg, err = c.writeFiles(s.dir, s.id, all)
 		if err != nil {
 			return nil, fmt.Errorf("zookeeper: configuration of server %d: %w", s.id, err)
 		}

@@ -17,19 +17,20 @@ import (
 
 const (
 	sessionTimeout = 10 * time.Second     // longer than any restart of a server
-	redialInterval = 2 * time.Millisecond // time between connection attempts; same as between probes
+	redialInterval = 2 * time.Millisecond // time between connection attempts; equals the interval of probe requests
 	queueLength    = 1024                 // maximum number of requests that wait to be sent
 )
 
-// A session is one client's go-zookeeper/zk connection, pinned to one server.
+// A session is one client's go-zookeeper/zk connection. It always connects to the same server.
 //
-// Submitting a request never blocks. Without a connection the request is refused at once, whereas the library
-// would queue it.
+// Submitting a request never blocks. If there is no connection, the session refuses the request at once. The
+// library would queue the request instead.
 //
 // The library's calls block, so each request has its own goroutine. A request starts only after the previous
-// request has been written to the socket. So requests stay in order, although many can be in flight. The
-// session also knows whether a failed request was sent. If it was sent, its outcome is unknown; otherwise it
-// had no effect.
+// request has been written to the socket. So requests stay in order, although many can be in flight.
+//
+// The session also knows whether a failed request was sent. The outcome of a sent request is unknown. A
+// request that was not sent had no effect.
 type session struct {
 	node    protocols.NodeID
 	in      *inbox
@@ -39,7 +40,9 @@ type session struct {
 	up      atomic.Bool                    // the server has accepted the session
 	sending atomic.Pointer[pendingRequest] // request that the library has not yet fully written
 
-	generation uint32 // replies of older generations are dropped; used only by Run's goroutine
+	// The field generation counts the calls of dropPending. Replies to requests of an older generation are
+	// dropped. Only the goroutine of Run uses this field.
+	generation uint32
 }
 
 // A pendingRequest is a request that has been submitted to a session.
@@ -47,10 +50,10 @@ type pendingRequest struct {
 	session    *session
 	generation uint32 // session.generation when the request was submitted
 	request    bench.Request
-	packets    int           // packets still to write; used only by the socket's writer
+	packets    int           // number of packets still to write; used only by trackedConn.Write
 	begun      atomic.Bool   // some bytes of the request may have been written
 	written    chan struct{} // closed when all packets have been written
-	done       chan struct{} // closed when the library has returned and the reply is sent
+	done       chan struct{} // closed when the library call has returned and the reply is queued
 	finished   atomic.Bool
 }
 
@@ -92,12 +95,14 @@ func (s *session) sendLoop() {
 	close(before)
 	for a := range s.queue {
 		s.sending.Store(a)
-		if !s.up.Load() { // onEvent clears up and then loads sending, so one side always sees the other
+		// The method onEvent clears s.up and then loads s.sending. This loop uses the opposite order, so at least
+		// one of the two notices a lost connection and finishes the request.
+		if !s.up.Load() {
 			s.sending.Store(nil)
 			a.finish(bench.Reply{Outcome: bench.Refused})
 			continue
 		}
-		go a.run(before)
+		go a.execute(before)
 		before = a.done
 		select {
 		case <-a.written:
@@ -118,8 +123,8 @@ func (s *session) onEvent(e zk.Event) {
 		return
 	}
 	s.server.redialer.block()
-	// The library itself fails the requests in flight. But it keeps a request that it has not begun to write
-	// for the next connection. The outcome of that request is unknown.
+	// The library itself fails the requests in flight. But if it has not begun to write a request, it sends
+	// that request on the next connection. So report the outcome of the current request as unknown.
 	if a := s.sending.Load(); a != nil {
 		a.finish(bench.Reply{Outcome: bench.Unknown})
 	}
@@ -136,9 +141,9 @@ func (s *session) onEvent(e zk.Event) {
 	}
 }
 
-// run executes the request and sends its reply. Responses arrive in request order, but their goroutines may
-// wake in any order. So run first waits for the previous request.
-func (a *pendingRequest) run(before <-chan struct{}) {
+// execute performs the request and sends its reply. The server responds in request order, but the requests'
+// goroutines may wake in any order. So execute waits for the previous request before it sends the reply.
+func (a *pendingRequest) execute(before <-chan struct{}) {
 	defer close(a.done)
 	r, err := a.call()
 	<-before
@@ -158,7 +163,7 @@ func (a *pendingRequest) call() (bench.Reply, error) {
 		if err != nil {
 			return bench.Reply{}, err
 		}
-		return bench.Reply{At: zxid(stat.Mzxid), Version: uint64(stat.Version)}, nil
+		return bench.Reply{At: splitZxid(stat.Mzxid), Version: uint64(stat.Version)}, nil
 	}
 	if a.request.Mode == protocols.ReadSync {
 		if _, err := client.Sync(path); err != nil {
@@ -169,9 +174,9 @@ func (a *pendingRequest) call() (bench.Reply, error) {
 	if err != nil {
 		return bench.Reply{}, err
 	}
-	// The library does not expose the response's zxid, so use the zxid of the key's last write. That zxid is
-	// not later, and the key has the same state at both.
-	r := bench.Reply{At: zxid(stat.Mzxid), Version: uint64(stat.Version)}
+	// The library does not expose the zxid of the response, so use the zxid of the key's last write. This is
+	// safe: the last write is not newer than the response, and the key has not changed since.
+	r := bench.Reply{At: splitZxid(stat.Mzxid), Version: uint64(stat.Version)}
 	if len(data) >= 8 {
 		r.Value = binary.BigEndian.Uint64(data)
 	}
@@ -190,8 +195,8 @@ func (a *pendingRequest) finish(r bench.Reply) {
 // dropPending discards the replies to all requests in flight.
 func (s *session) dropPending() { s.generation++ }
 
-// close closes the session, and waits at most a second for the server. It also stops the library's
-// goroutines.
+// close closes the session and stops the library's goroutines. It waits at most a second for the server's
+// answer.
 func (s *session) close() {
 	s.server.closed.Store(true)
 	s.up.Store(false)
@@ -202,7 +207,8 @@ func (s *session) close() {
 
 func path(key uint32) string { return fmt.Sprintf("/k%d", key) }
 
-// znodeData returns the data that c writes: the value, padded with zeros to the payload size.
+// znodeData returns the data that the command c writes. The data is the value, padded with zeros to the
+// payload size.
 func znodeData(c *protocols.Command) []byte {
 	data := make([]byte, max(8, c.Size))
 	binary.BigEndian.PutUint64(data, c.Value)
@@ -210,8 +216,8 @@ func znodeData(c *protocols.Command) []byte {
 }
 
 // A pinnedProvider is a zk.HostProvider that always returns the same server. With the default provider, the
-// library sleeps for a second whenever all servers have failed once. That sleep would be measured as an
-// outage.
+// library sleeps for a second whenever all servers have failed once. An experiment would wrongly measure this
+// sleep as an outage.
 type pinnedProvider struct {
 	open     dialer
 	redialer *redialer // shared by all sessions of the server
@@ -223,14 +229,14 @@ type pinnedProvider struct {
 	conn net.Conn
 }
 
-// connect creates the library's client. If watch is not nil, it receives the connection's events.
-func (p *pinnedProvider) connect(watch zk.EventCallback) (*zk.Conn, error) {
+// connect creates the library's client. The optional callback onEvent receives the connection's events.
+func (p *pinnedProvider) connect(onEvent zk.EventCallback) (*zk.Conn, error) {
 	c, _, err := zk.Connect([]string{placeholderHost}, sessionTimeout, zk.WithHostProvider(p), zk.WithDialer(p.dial),
-		zk.WithEventCallback(watch), zk.WithLogger(discardLogger{}), zk.WithLogInfo(false))
+		zk.WithEventCallback(onEvent), zk.WithLogger(discardLogger{}), zk.WithLogInfo(false))
 	return c, err
 }
 
-// placeholderHost is the server name that the library requires. The library only passes it to the dialer.
+// placeholderHost is a dummy server name. The library requires a name, but only passes it to the dialer.
 const placeholderHost = "pinned"
 
 func (p *pinnedProvider) Init([]string) error { return nil }
@@ -238,7 +244,7 @@ func (p *pinnedProvider) Len() int            { return 1 }
 func (p *pinnedProvider) Connected()          {}
 
 // Next waits until the client may dial again. After the provider is closed, Next reports that all servers
-// have failed. Only then does the library check whether it should stop.
+// have failed. This makes the library check whether it should stop.
 func (p *pinnedProvider) Next() (server string, allFailed bool) {
 	if wait := redialInterval - time.Since(p.last); wait > 0 {
 		time.Sleep(wait)
@@ -279,8 +285,9 @@ const (
 	opSync    = 9
 )
 
-// A trackedConn records when the packets of a request are written. The library writes one packet per call:
-// length, xid, opcode and body. The first packet on a connection requests the session and has no opcode.
+// A trackedConn records when the packets of a request are written. The library writes one packet per call of
+// Write. A packet consists of length, xid, opcode and body. The first packet on a connection is the
+// handshake, which has no opcode.
 type trackedConn struct {
 	net.Conn
 	session       *session
@@ -299,7 +306,7 @@ func (w *trackedConn) Write(packet []byte) (int, error) {
 		a = nil
 	}
 	if a != nil {
-		a.begun.Store(true) // set first, because a failed write may still have sent bytes
+		a.begun.Store(true) // set before the write, because a failed write may still send bytes
 	}
 	n, err := w.Conn.Write(packet)
 	if a != nil {

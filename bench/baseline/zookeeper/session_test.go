@@ -28,12 +28,12 @@ func put(seq uint32) bench.Request {
 	return bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 1, Seq: seq}, Op: kv.Put, Value: uint64(seq)}}
 }
 
-// outcomes waits for n replies.
-func outcomes(t *testing.T, in *inbox, n int) map[uint32]bench.Outcome {
+// awaitOutcomes waits for n replies and returns their outcomes by sequence number.
+func awaitOutcomes(t *testing.T, in *inbox, n int) map[uint32]bench.Outcome {
 	t.Helper()
 	got := map[uint32]bench.Outcome{}
 	for deadline := time.Now().Add(testTimeout); len(got) < n; time.Sleep(time.Millisecond) {
-		batch, _ := in.take(nil)
+		batch, _ := in.takeAll(nil)
 		for _, x := range batch {
 			if _, twice := got[x.reply.ID.Seq]; twice {
 				t.Errorf("request %d has two replies", x.reply.ID.Seq)
@@ -62,15 +62,16 @@ func TestRequestsAreRefusedWhileThereIsNoServer(t *testing.T) {
 	if took := time.Since(begin); took > sessionTimeout/2 { // the library would wait for longer
 		t.Errorf("submitting waited: %v", took)
 	}
-	for seq, o := range outcomes(t, in, 20) {
+	for seq, o := range awaitOutcomes(t, in, 20) {
 		if o != bench.Refused {
 			t.Errorf("request %d: outcome %d", seq, o)
 		}
 	}
 }
 
-// The server grants the session and reads requests, but never answers. So many requests are in flight, in the
-// order of submission. When the server crashes, their outcome is unknown, and later requests are refused.
+// The fake server grants the session and reads requests, but never answers. Therefore many requests are in
+// flight, and they must arrive in the order of submission. When the server crashes, the outcome of these
+// requests is unknown. Later requests are refused.
 func TestRequestsInFlightAtACrashAreUnknown(t *testing.T) {
 	const n = 200
 	l, err := net.Listen("tcp4", "127.0.0.1:0")
@@ -90,7 +91,7 @@ func TestRequestsInFlightAtACrashAreUnknown(t *testing.T) {
 		if _, err := readPacket(c); err != nil {
 			return
 		}
-		// ConnectResponse: protocol version, timeout, session, password.
+		// Build a ConnectResponse. Its fields are protocol version, timeout, session and password.
 		grant := binary.BigEndian.AppendUint32(nil, 4+4+8+4+16)
 		grant = binary.BigEndian.AppendUint32(grant, 0)
 		grant = binary.BigEndian.AppendUint32(grant, 10_000)
@@ -103,7 +104,7 @@ func TestRequestsInFlightAtACrashAreUnknown(t *testing.T) {
 				return
 			}
 			if binary.BigEndian.Uint32(p[4:]) == opSetData {
-				// SetDataRequest: xid, opcode, path, data, version.
+				// The packet is a SetDataRequest. Its fields are xid, opcode, path, data and version.
 				path := 12 + binary.BigEndian.Uint32(p[8:])
 				values = append(values, binary.BigEndian.Uint64(p[path+4:]))
 			}
@@ -128,7 +129,7 @@ func TestRequestsInFlightAtACrashAreUnknown(t *testing.T) {
 	if values := <-arrived; !slices.Equal(values, want) {
 		t.Errorf("arrived %v", values)
 	}
-	for seq, o := range outcomes(t, in, n) {
+	for seq, o := range awaitOutcomes(t, in, n) {
 		if o != bench.Unknown {
 			t.Errorf("request %d: outcome %d", seq, o)
 		}
@@ -139,7 +140,7 @@ func TestRequestsInFlightAtACrashAreUnknown(t *testing.T) {
 		}
 	}
 	s.submit(put(n))
-	if o := outcomes(t, in, 1)[n]; o != bench.Refused {
+	if o := awaitOutcomes(t, in, 1)[n]; o != bench.Refused {
 		t.Errorf("a request to a dead server: outcome %d", o)
 	}
 }
@@ -163,7 +164,7 @@ func TestZnodesAreCreatedAgainAfterALostConnection(t *testing.T) {
 		{[]error{zk.ErrConnectionClosed}, before, zk.ErrConnectionClosed},
 	} {
 		asked := 0
-		err := create(c.ctx, func(...any) ([]zk.MultiResponse, error) { asked++; return nil, c.answers[asked-1] }, nil)
+		err := createZnodes(c.ctx, func(...any) ([]zk.MultiResponse, error) { asked++; return nil, c.answers[asked-1] }, nil)
 		if err != c.want || asked != len(c.answers) {
 			t.Errorf("%v: %v after %d answers", c.answers, err, asked)
 		}
@@ -172,8 +173,8 @@ func TestZnodesAreCreatedAgainAfterALostConnection(t *testing.T) {
 
 // A server may listen without answering, or not listen at all. In both cases Start returns at its timeout, or
 // when the user interrupts it.
-func TestAStartEndsThoughItsFirstServerAcceptsNoClients(t *testing.T) {
-	if !supported {
+func TestStartReturnsIfTheServerAcceptsNoClients(t *testing.T) {
+	if !isSupported {
 		t.Skip("on Linux only")
 	}
 	network, err := lan.Loopback(1)

@@ -17,7 +17,7 @@ type service struct {
 	clients        map[int64]*client // connections by session ID
 	activeSessions map[int64]int32   // timeouts of the sessions that were active since the last PING
 	lastSession    int64             // ID of the last session created on this server
-	syncRequest    request           // latest sync request, because the core's sync message has no body
+	syncRequest    request           // latest sync request; kept here because a zab.SyncRequest has no body
 }
 
 // A client is one client connection.
@@ -43,8 +43,8 @@ type reply struct {
 	body   []byte
 }
 
-// acceptClients accepts client connections and reads their packets. A packet is prefixed with its length,
-// like a jute buffer.
+// acceptClients accepts client connections and reads their packets. Each packet starts with its length, so it
+// is read as a jute buffer.
 func (m *member) acceptClients(listener net.Listener) error {
 	for {
 		conn, err := listener.Accept()
@@ -55,7 +55,7 @@ func (m *member) acceptClients(listener net.Listener) error {
 			c := &client{output: newOutput()}
 			go c.output.sendTo(conn)
 			for r := (&reader{from: bufio.NewReader(conn)}); ; {
-				packet := r.buffer()
+				packet := r.readBuffer()
 				if r.err != nil {
 					m.inbox <- func() { m.drop(c) }
 					return
@@ -75,7 +75,7 @@ func (m *member) drop(c *client) {
 }
 
 // setServing starts or stops serving clients. It disconnects all clients when the state changes, because a
-// server without a leader has no clients.
+// server without a leader must not serve clients.
 func (m *member) setServing(active bool) {
 	if active == m.serving {
 		return
@@ -93,19 +93,19 @@ func (m *member) handleClientPacket(c *client, packet []byte) {
 		m.drop(c)
 		return
 	case c.session == 0:
-		m.handleConnect(c, read(packet))
+		m.handleConnect(c, newReader(packet))
 		return
 	}
 	m.activeSessions[c.session] = c.timeout
 	if m.leaderState != nil && m.leaderState.sessions[c.session] != nil {
-		m.leaderState.touch(c.session, c.timeout)
+		m.leaderState.renewSession(c.session, c.timeout)
 	}
 	if len(packet) < 8 {
 		m.drop(c)
 		return
 	}
-	r := read(packet)
-	q := &call{request: request{c.session, r.int(), r.int(), packet[8:]}}
+	r := newReader(packet)
+	q := &call{request: request{c.session, r.readInt(), r.readInt(), packet[8:]}}
 	c.calls = append(c.calls, q)
 	switch q.op {
 	case opPing, opExists, opGetData, opGetChildren, opGetChildren2:
@@ -129,7 +129,7 @@ func (m *member) sendReplies(c *client) {
 		if q.reply == nil {
 			q.reply = m.readTree(&q.request)
 		}
-		b := appendInt(appendLong(appendInt(nil, q.cxid), pack(q.reply.zxid)), int32(q.reply.failed))
+		b := appendInt(appendLong(appendInt(nil, q.cxid), packZxid(q.reply.zxid)), int32(q.reply.failed))
 		if q.reply.failed == ok {
 			b = append(b, q.reply.body...)
 		}
@@ -143,8 +143,8 @@ func (m *member) readTree(q *request) *reply {
 	if q.op == opPing {
 		return a
 	}
-	path := read(q.body).string()
-	n := m.tree.node(path)
+	path := newReader(q.body).readString()
+	n := m.tree.lookup(path)
 	switch {
 	case q.op == opSync:
 		a.body = appendString(nil, path)
@@ -155,7 +155,7 @@ func (m *member) readTree(q *request) *reply {
 	case q.op == opGetData:
 		a.body = n.appendStat(appendBuffer(nil, n.data))
 	default:
-		names := m.tree.children(path)
+		names := m.tree.childNames(path)
 		a.body = appendInt(nil, int32(len(names)))
 		for _, name := range names {
 			a.body = appendString(a.body, name)
@@ -167,11 +167,11 @@ func (m *member) readTree(q *request) *reply {
 	return a
 }
 
-// replyCommitted replies to the client whose request produced a committed transaction. It does nothing if the
-// client is not connected to this server.
+// replyCommitted handles a committed transaction by replying to the client that requested it. It does nothing
+// if the client is not connected to this server.
 func (m *member) replyCommitted(transaction []byte) {
-	r := read(transaction)
-	h := r.header()
+	r := newReader(transaction)
+	h := r.readHeader()
 	c := m.clients[h.session]
 	if c == nil {
 		return
@@ -182,9 +182,9 @@ func (m *member) replyCommitted(transaction []byte) {
 	}
 	for _, q := range c.calls {
 		if q.waits && q.cxid == h.cxid && q.op != opSync {
-			q.waits, q.reply = false, &reply{zxid: unpack(h.zxid)}
+			q.waits, q.reply = false, &reply{zxid: unpackZxid(h.zxid)}
 			if h.op == opError {
-				q.reply.failed = code(r.int())
+				q.reply.failed = code(r.readInt())
 			} else {
 				q.reply.body = m.tree.appendResult(nil, h.op, r)
 			}
@@ -215,16 +215,16 @@ func (m *member) handleSyncReply(id protocols.RequestID) {
 // handleConnect handles the first packet of a connection. The packet requests a new session, or resumes a
 // session that may have begun on another server.
 func (m *member) handleConnect(c *client, r *reader) {
-	r.int() // protocol version
-	seen, timeout, id, password := unpack(r.long()), r.int(), r.long(), r.buffer()
-	if r.err != nil || m.tree.last.Less(seen) { // a client must not see an older state than before
+	r.readInt() // protocol version
+	seen, timeout, id, password := unpackZxid(r.readLong()), r.readInt(), r.readLong(), r.readBuffer()
+	if r.err != nil || m.tree.last.Less(seen) { // reject a client that has seen a newer state than this server has
 		m.drop(c)
 		return
 	}
-	r.bool()
+	r.readBool()
 	c.timeout, c.session, c.readOnlyFlag = timeout, id, r.err == nil
 	if id == 0 {
-		if m.lastSession == 0 { // ZooKeeper's format of session IDs: server, time, counter
+		if m.lastSession == 0 { // as in ZooKeeper, a session ID consists of server ID, time and counter
 			m.lastSession = int64(m.cfg.ID)<<56 | int64(uint64(time.Now().UnixMilli())<<24>>8)
 		}
 		m.lastSession++
@@ -241,7 +241,7 @@ func (m *member) handleConnect(c *client, r *reader) {
 		m.sendConnectResponse(c, false)
 	case m.leaderState != nil:
 		m.sendConnectResponse(c, m.leaderState.sessions[id] != nil)
-	default: // only the leader knows which sessions exist
+	default: // ask the leader, because only the leader knows which sessions exist
 		p := packet{kind: qpRevalidate, zxid: -1, data: appendInt(appendLong(nil, id), timeout)}
 		m.leader.output.put(p.append(nil))
 	}
@@ -266,17 +266,17 @@ func (m *member) sendConnectResponse(c *client, valid bool) {
 // revalidate handles a REVALIDATE packet. A leader answers whether the session is valid. A learner passes the
 // leader's answer to the client.
 func (m *member) revalidate(s *stream, p *packet) error {
-	r := read(p.data)
-	id := r.long()
+	r := newReader(p.data)
+	id := r.readLong()
 	if s != m.leader {
 		valid := m.leaderState != nil && m.leaderState.sessions[id] != nil
 		if valid {
-			m.leaderState.touch(id, r.int())
+			m.leaderState.renewSession(id, r.readInt())
 		}
 		p.data = appendBool(appendLong(nil, id), valid)
 		s.output.put(p.append(nil))
 	} else if c := m.clients[id]; c != nil {
-		m.sendConnectResponse(c, r.bool())
+		m.sendConnectResponse(c, r.readBool())
 	}
 	return r.err
 }

@@ -13,11 +13,12 @@ import (
 )
 
 // A disk is a directory with a log and the snapshots that leaders have sent. The log has one record for each
-// protocols.Write, including the transactions of its entries. A record consists of a length, a CRC32C and a
-// body. An incomplete record ends the log; it means that the process was killed during a write.
+// protocols.Write. The record also holds the transactions of the written entries. A record consists of a
+// length, a CRC32C and a body. An incomplete record means that the process was killed during a write.
+// Recovery treats such a record as the end of the log.
 //
-// Nothing is ever removed. So the log has the whole history since the last snapshot, and can be compared with
-// the logs of other servers.
+// Nothing is ever removed from the log. So the log has the whole history since the last snapshot, and can be
+// compared with the logs of other servers.
 type disk struct {
 	dir  string
 	log  *os.File
@@ -36,14 +37,15 @@ const logName = "log"
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// recovered holds the contents of a disk: the state of the core, and the transactions by zxid.
-type recovered struct {
+// A recoveredState holds the contents of a disk. These are the state of the zab.Replica and the transactions
+// by zxid.
+type recoveredState struct {
 	protocols.Recovered
 	transactions map[Zxid][]byte
 }
 
 // openDisk opens the disk in dir and recovers its contents. It creates dir if necessary.
-func openDisk(dir string) (*disk, *recovered, error) {
+func openDisk(dir string) (*disk, *recoveredState, error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {
 		return nil, nil, err
 	}
@@ -53,7 +55,7 @@ func openDisk(dir string) (*disk, *recovered, error) {
 	}
 	d := &disk{dir: dir, jobs: newQueue[job]()}
 	if found.Snapshot.At != (Zxid{}) {
-		snapshot, err := d.snapshot(found.Snapshot.At)
+		snapshot, err := d.readSnapshot(found.Snapshot.At)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -66,15 +68,15 @@ func openDisk(dir string) (*disk, *recovered, error) {
 	return d, found, d.log.Truncate(size)
 }
 
-// recoverLog reads the log of a server, which may be running. It also returns the total size of the complete
-// records.
-func recoverLog(dir string) (_ *recovered, size int64, err error) {
+// recoverLog reads the log of a server. The server may be running. The result size is the total size of the
+// complete records, in bytes.
+func recoverLog(dir string) (_ *recoveredState, size int64, err error) {
 	name := filepath.Join(dir, logName)
 	log, err := os.ReadFile(name)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, 0, err
 	}
-	found := &recovered{transactions: map[Zxid][]byte{}}
+	found := &recoveredState{transactions: map[Zxid][]byte{}}
 	for rest := log; len(rest) >= 8; {
 		body := rest[8:]
 		n := int64(binary.BigEndian.Uint32(rest))
@@ -85,8 +87,8 @@ func recoverLog(dir string) (_ *recovered, size int64, err error) {
 		if crc32.Checksum(body, castagnoli) != binary.BigEndian.Uint32(rest[4:]) {
 			return nil, 0, fmt.Errorf("%s is damaged behind byte %d", name, size)
 		}
-		r := read(body)
-		found.Apply(r.write(found.transactions))
+		r := newReader(body)
+		found.Apply(r.readRecord(found.transactions))
 		if r.err != nil {
 			return nil, 0, fmt.Errorf("%s: a record at byte %d: %w", name, size, r.err)
 		}
@@ -109,14 +111,14 @@ func History(dir string) (transactions [][]byte, snapshot Zxid, err error) {
 	return transactions, found.Snapshot.At, nil
 }
 
-// appendRecord appends the record of a write.
+// appendRecord encodes w as a log record and appends the record to b.
 func appendRecord(b []byte, w *protocols.Write, transactions map[Zxid][]byte) []byte {
 	at := len(b)
 	b = append(b, make([]byte, 8)...)
 	for _, x := range w.Registers {
 		b = appendLong(b, int64(x))
 	}
-	b = appendLong(appendLong(appendLong(b, pack(w.Snapshot)), pack(w.Base)), pack(w.After))
+	b = appendLong(appendLong(appendLong(b, packZxid(w.Snapshot)), packZxid(w.Base)), packZxid(w.After))
 	b = appendInt(b, int32(len(w.Entries)))
 	for i := range w.Entries {
 		b = appendBuffer(b, transactions[w.Entries[i].ID])
@@ -127,32 +129,32 @@ func appendRecord(b []byte, w *protocols.Write, transactions map[Zxid][]byte) []
 	return b
 }
 
-// write decodes the body of a log record, and adds its transactions to the map.
-func (r *reader) write(transactions map[Zxid][]byte) (w protocols.Write) {
+// readRecord decodes the body of a log record, and adds the record's transactions to the map.
+func (r *reader) readRecord(transactions map[Zxid][]byte) (w protocols.Write) {
 	for i := range w.Registers {
-		w.Registers[i] = uint64(r.long())
+		w.Registers[i] = uint64(r.readLong())
 	}
-	w.Snapshot, w.Base, w.After = unpack(r.long()), unpack(r.long()), unpack(r.long())
-	r.vector(func() {
-		transaction := r.buffer()
+	w.Snapshot, w.Base, w.After = unpackZxid(r.readLong()), unpackZxid(r.readLong()), unpackZxid(r.readLong())
+	r.readVector(func() {
+		transaction := r.readBuffer()
 		if len(transaction) < headerSize {
 			r.err = errLength
 			return
 		}
-		z := unpack(read(transaction).header().zxid)
+		z := unpackZxid(newReader(transaction).readHeader().zxid)
 		transactions[z] = transaction
-		w.Entries = append(w.Entries, protocols.Entry{ID: z, Command: opaque})
+		w.Entries = append(w.Entries, protocols.Entry{ID: z, Command: placeholderCommand})
 	})
 	return w
 }
 
-// run writes the queued jobs and reports when they are durable. Records that are queued together share one
-// fsync.
-func (d *disk) run(persisted func(seq uint64), fail func(error)) {
+// writeLoop writes the queued jobs and reports when they are durable. Records that are queued together share
+// one fsync.
+func (d *disk) writeLoop(persisted func(seq uint64), fail func(error)) {
 	for {
 		var records bytes.Buffer
 		seq := uint64(0)
-		for _, j := range d.jobs.take() {
+		for _, j := range d.jobs.takeAll() {
 			if j.snapshot != nil { // save the snapshot before the record that refers to it
 				if err := d.save(j.at, j.snapshot); err != nil {
 					fail(err)
@@ -192,8 +194,8 @@ func (d *disk) save(at Zxid, snapshot []byte) error {
 	return errors.Join(err, f.Close())
 }
 
-// snapshot returns the contents of the snapshot at a zxid. The snapshot at zxid 0 is the empty tree.
-func (d *disk) snapshot(at Zxid) ([]byte, error) {
+// readSnapshot returns the contents of the snapshot at a zxid. The snapshot at zxid 0 is the empty tree.
+func (d *disk) readSnapshot(at Zxid) ([]byte, error) {
 	if at == (Zxid{}) {
 		return emptySnapshot(), nil
 	}

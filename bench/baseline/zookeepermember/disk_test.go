@@ -13,12 +13,13 @@ import (
 func zxid(epoch, index uint64) Zxid { return Zxid{Epoch: epoch, Index: index} }
 
 func transaction(z Zxid) []byte {
-	h := header{session: 5, cxid: int32(z.Index), zxid: pack(z), op: opSetData}
+	h := header{session: 5, cxid: int32(z.Index), zxid: packZxid(z), op: opSetData}
 	return append(h.bytes(), setData("/a", int32(z.Index))...)
 }
 
-// filled returns the directory of a disk after some writes, and the state that recovery should find.
-func filled(t *testing.T) (dir string, want protocols.Recovered, transactions map[Zxid][]byte) {
+// newFilledDisk creates a disk and performs some writes. It returns the directory and the state that recovery
+// should find.
+func newFilledDisk(t *testing.T) (dir string, want protocols.Recovered, transactions map[Zxid][]byte) {
 	t.Helper()
 	dir = t.TempDir()
 	d, _, err := openDisk(dir)
@@ -26,13 +27,13 @@ func filled(t *testing.T) (dir string, want protocols.Recovered, transactions ma
 		t.Fatal(err)
 	}
 	durable := make(chan uint64)
-	go d.run(func(seq uint64) { durable <- seq }, func(err error) { t.Error(err) })
+	go d.writeLoop(func(seq uint64) { durable <- seq }, func(err error) { t.Error(err) })
 	transactions = map[Zxid][]byte{}
 	seq := uint64(0)
 	write := func(w protocols.Write, entries ...Zxid) {
 		for _, z := range entries {
 			transactions[z] = transaction(z)
-			w.Entries = append(w.Entries, protocols.Entry{ID: z, Command: opaque})
+			w.Entries = append(w.Entries, protocols.Entry{ID: z, Command: placeholderCommand})
 		}
 		seq++
 		want.Apply(w)
@@ -50,8 +51,8 @@ func filled(t *testing.T) (dir string, want protocols.Recovered, transactions ma
 	return dir, want, transactions
 }
 
-func TestADiskHasWhatWasWritten(t *testing.T) {
-	dir, want, transactions := filled(t)
+func TestDiskRecoversAllWrites(t *testing.T) {
+	dir, want, transactions := newFilledDisk(t)
 	_, got, err := openDisk(dir)
 	if err != nil || !reflect.DeepEqual(got.Recovered, want) {
 		t.Errorf("%+v, %v; want %+v", got, err, want)
@@ -62,7 +63,7 @@ func TestADiskHasWhatWasWritten(t *testing.T) {
 }
 
 func TestALogEndsWithItsLastCompleteRecord(t *testing.T) {
-	dir, want, _ := filled(t)
+	dir, want, _ := newFilledDisk(t)
 	name := filepath.Join(dir, logName)
 	whole, err := os.ReadFile(name)
 	if err != nil {

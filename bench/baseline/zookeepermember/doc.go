@@ -11,15 +11,16 @@
 //	leader.go            the leader's state: proposed changes and session expiry
 //	client.go            the client port
 //	logging.go           the lines of ZooKeeper's log that package zookeeper reads
-//	member.go            the goroutine that connects these parts with the core, zab.Replica
+//	member.go            the goroutine that connects these parts with the zab.Replica
 //
 // The formats are those of ZooKeeper 3.8.0, whose packets are in testdata/packets.txt. They are the same in
 // 3.9.3.
 //
 // # Packets that need a filter
 //
-// Package zab panics on a packet that none of its own servers would send. A real server sends some such
-// packets. The classes below are in org.apache.zookeeper.server.quorum of ZooKeeper 3.8.0.
+// Package zab panics on a packet that none of its own servers would send. A real ZooKeeper server sends the
+// following packets of this kind. The classes in the table are in org.apache.zookeeper.server.quorum of
+// ZooKeeper 3.8.0.
 //
 //	a ZooKeeper server sends                 ZooKeeper's receiver                    this package
 //	--------------------------------------   -------------------------------------   ---------------------------
@@ -43,7 +44,7 @@
 //   - ACLs are in the transactions, but are not enforced. If this server leads, it refuses setACL,
 //     containers, TTL nodes and reconfiguration.
 //   - Clients get no watches and no authentication.
-//   - The server takes no snapshots, so its log and its memory grow until a leader sends one. In return, the
-//     whole log can be compared.
-//   - A transaction has no digest if this server leads. ZooKeeper accepts this.
+//   - The server takes no snapshots, so its log and its memory grow until a leader sends a snapshot. The
+//     advantage is that the whole log can be compared.
+//   - If this server leads, its transactions have no digest. ZooKeeper accepts transactions without a digest.
 package zookeepermember

@@ -10,9 +10,10 @@ import (
 	"raftzab/zab"
 )
 
-// elections manages the election connections, like ZooKeeper's QuorumCnxManager. Each pair of servers has one
-// connection. Only the latest notification to a server matters, and a new connection starts by sending it.
-type elections struct {
+// An electionManager manages the election connections, like ZooKeeper's QuorumCnxManager. Each pair of
+// servers has one connection. Only the latest notification to a server matters. That notification is the
+// first message on every new connection.
+type electionManager struct {
 	me      NodeID
 	address func(NodeID) netip.AddrPort
 	receive func(from NodeID, m zab.Message)
@@ -24,7 +25,7 @@ type elections struct {
 type electionPeer struct {
 	last    []byte // latest notification, encoded; nil if there is none
 	conn    net.Conn
-	changed chan struct{} // holds a token while last must be sent on conn
+	changed chan struct{} // signals that the latest notification must be sent on conn
 	dialing bool
 }
 
@@ -34,9 +35,9 @@ const (
 )
 
 // accept accepts election connections. Between two servers, only the connection from the server with the
-// higher ID is kept. A connection from a lower ID means that the peer has no connection. This server then
-// closes it and dials the peer.
-func (e *elections) accept(listener net.Listener) error {
+// higher ID is kept. A peer with a lower ID dials only to signal that it has no connection. This server then
+// closes the incoming connection and dials the peer.
+func (e *electionManager) accept(listener net.Listener) error {
 	for {
 		conn, err := listener.Accept()
 		if err != nil {
@@ -54,7 +55,7 @@ func (e *elections) accept(listener net.Listener) error {
 			if ok && from < e.me {
 				e.mu.Lock()
 				defer e.mu.Unlock()
-				if p := e.peer(from); p.conn != nil {
+				if p := e.getPeer(from); p.conn != nil {
 					p.conn.Close()
 					p.conn = nil
 				}
@@ -67,13 +68,13 @@ func (e *elections) accept(listener net.Listener) error {
 // readHandshake reads the start of a connection: a version, the sender's ID and the sender's address.
 func readHandshake(conn net.Conn) (from NodeID, ok bool) {
 	r := &reader{from: conn}
-	version, sid := r.long(), r.long()
-	r.buffer()
+	version, sid := r.readLong(), r.readLong()
+	r.readBuffer()
 	return NodeID(sid), r.err == nil && version < 0 && sid > 0 && sid == int64(NodeID(sid))
 }
 
-// peer returns the state for server id, and creates it if necessary. The caller must hold mu.
-func (e *elections) peer(id NodeID) *electionPeer {
+// getPeer returns the state for server id, and creates the state if necessary. The caller must hold e.mu.
+func (e *electionManager) getPeer(id NodeID) *electionPeer {
 	p := e.peers[id]
 	if p == nil {
 		p = &electionPeer{}
@@ -82,11 +83,12 @@ func (e *elections) peer(id NodeID) *electionPeer {
 	return p
 }
 
-// send sends a notification. A later notification replaces it if it has not been written yet.
-func (e *elections) send(to NodeID, m *zab.Message) {
+// send queues a notification for a server. The notification replaces any earlier one that has not been
+// written yet.
+func (e *electionManager) send(to NodeID, m *zab.Message) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	p := e.peer(to)
+	p := e.getPeer(to)
 	p.last = appendNotification(nil, m)
 	if p.conn == nil {
 		e.dial(to)
@@ -98,9 +100,9 @@ func (e *elections) send(to NodeID, m *zab.Message) {
 	}
 }
 
-// dial connects to a server in the background. The caller must hold mu.
-func (e *elections) dial(to NodeID) {
-	p := e.peer(to)
+// dial connects to a server in the background. The caller must hold e.mu.
+func (e *electionManager) dial(to NodeID) {
+	p := e.getPeer(to)
 	if p.dialing || p.conn != nil {
 		return
 	}
@@ -114,7 +116,7 @@ func (e *elections) dial(to NodeID) {
 				return
 			}
 			conn.SetReadDeadline(time.Now().Add(dialTimeout))
-			conn.Read(make([]byte, 1)) // wait until the peer closes this connection to dial back
+			conn.Read(make([]byte, 1)) // wait until the peer closes this connection; the peer then dials back
 			conn.Close()
 		}
 		e.mu.Lock()
@@ -123,13 +125,13 @@ func (e *elections) dial(to NodeID) {
 	}()
 }
 
-// serveConn exchanges notifications on conn until it is closed. It replaces any earlier connection to the
-// peer.
-func (e *elections) serveConn(peer NodeID, conn net.Conn) {
+// serveConn exchanges notifications on conn until the connection is closed. The connection replaces any
+// earlier connection to the peer.
+func (e *electionManager) serveConn(peer NodeID, conn net.Conn) {
 	changed := make(chan struct{}, 1)
 	changed <- struct{}{}
 	e.mu.Lock()
-	p := e.peer(peer)
+	p := e.getPeer(peer)
 	if p.conn != nil {
 		p.conn.Close()
 	}
@@ -152,7 +154,7 @@ func (e *elections) serveConn(peer NodeID, conn net.Conn) {
 		}
 	}()
 	for r := (&reader{from: bufio.NewReader(conn)}); ; {
-		m := r.notification()
+		m := r.readNotification()
 		if r.err != nil {
 			break
 		}

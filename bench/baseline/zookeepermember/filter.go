@@ -7,29 +7,30 @@ import (
 	"raftzab/zab"
 )
 
-// A real ZooKeeper sends some packets that package zab treats as impossible, because its own servers never
-// send them. The filters remove or reorder these packets. They make no protocol decisions: each follows
-// ZooKeeper's receiver of the same packet. See doc.go for ZooKeeper's source files.
+// A real ZooKeeper sends some packets that package zab never sends and treats as impossible. The filters in
+// this file remove or reorder these packets. The filters make no protocol decisions: they handle each packet
+// as ZooKeeper's own receiver does. The package comment lists the packets and ZooKeeper's source files.
 
-// errHistory closes a connection that would leave a gap in the log or remove committed transactions.
+// errHistory means that the leader's packets would leave a gap in the log or remove committed transactions.
+// The member then closes the connection.
 var errHistory = errors.New("the leader's history does not continue this server's")
 
 // A leaderFilter filters the packets from a leader.
 type leaderFilter struct {
-	snapshot      Zxid // zxid of SNAP; the snapshot contains all transactions up to it
-	last          Zxid // zxid of the last transaction that was passed on
+	snapshot      Zxid // zxid of the SNAP packet; the snapshot has all transactions up to this zxid
+	last          Zxid // zxid of the last transaction that the filter let through
 	newLeaderSeen bool
 }
 
-// pass returns the messages to deliver in place of m. The status is this server's own.
-func (f *leaderFilter) pass(m zab.Message, status *protocols.Status) ([]zab.Message, error) {
+// filter returns the messages to deliver in place of m. The argument status is the status of this server.
+func (f *leaderFilter) filter(m zab.Message, status *protocols.Status) ([]zab.Message, error) {
 	switch m.Type {
 	case zab.Diff:
 		f.last = status.Last
 	case zab.Trunc:
 		f.last = m.Zxid
 		if m.Zxid.Less(status.Committed) {
-			return nil, errHistory // possible because a leader sends COMMIT before it applies the transaction
+			return nil, errHistory // can happen, because a leader sends COMMIT before it applies the transaction
 		}
 	case zab.Snap:
 		f.last, f.snapshot = m.Zxid, m.Zxid
@@ -58,21 +59,22 @@ func (f *leaderFilter) pass(m zab.Message, status *protocols.Status) ([]zab.Mess
 // A learnerFilter filters the acknowledgements from a learner.
 //
 // In package zab, the ACK of NEWLEADER means that the history is on disk. A follower of ZooKeeper 3.8.0 sends
-// this ACK earlier, and can lose the history (ZOOKEEPER-4646). That follower also acknowledges each
-// transaction, so the filter waits for those ACKs. Later versions write the history first, and acknowledge no
+// this ACK before it writes the history, and so can lose the history (ZOOKEEPER-4646). That follower also
+// acknowledges each transaction of the history. So the filter holds the ACK of NEWLEADER until the last
+// transaction is acknowledged. Later versions of ZooKeeper write the history first, and acknowledge no
 // transaction before UPTODATE.
 type learnerFilter struct {
 	acksEarly     bool          // the learner may acknowledge NEWLEADER before it writes its history
 	diff          bool          // a DIFF is being sent to a learner that acknowledges early
-	history       Zxid          // last zxid of the DIFF; zero once it is acknowledged
-	heldNewLeader []zab.Message // ACKs of NEWLEADER that wait for the ACK of history
+	history       Zxid          // last zxid of the DIFF; zero after the learner has acknowledged this zxid
+	heldNewLeader []zab.Message // ACKs of NEWLEADER, held until the DIFF is acknowledged
 	acked         Zxid
-	heldAcks      []zab.Message // ACKs of transactions that wait for UPTODATE
+	heldAcks      []zab.Message // ACKs of transactions, held until UPTODATE is sent
 	synced        bool          // UPTODATE has been sent
 }
 
-// sent records a message that was sent to the learner.
-func (f *learnerFilter) sent(m *zab.Message) {
+// recordSent records a message that was sent to the learner.
+func (f *learnerFilter) recordSent(m *zab.Message) {
 	switch m.Type {
 	case zab.Diff:
 		f.diff = f.acksEarly
@@ -85,8 +87,8 @@ func (f *learnerFilter) sent(m *zab.Message) {
 	}
 }
 
-// pass returns the messages to deliver in place of m. The epoch is this leader's own.
-func (f *learnerFilter) pass(m zab.Message, epoch uint64) (passed []zab.Message) {
+// filter returns the messages to deliver in place of m. The argument epoch is the epoch of this leader.
+func (f *learnerFilter) filter(m zab.Message, epoch uint64) (passed []zab.Message) {
 	switch {
 	case m.Type == zab.AckNewLeader && f.history != Zxid{}:
 		f.heldNewLeader = append(f.heldNewLeader, m)
@@ -107,8 +109,8 @@ func (f *learnerFilter) pass(m zab.Message, epoch uint64) (passed []zab.Message)
 	return append(passed, m)
 }
 
-// upToDate records that UPTODATE was sent, and returns the acknowledgements that were held until then.
-func (f *learnerFilter) upToDate() []zab.Message {
+// recordUpToDate records that UPTODATE was sent, and returns the acknowledgements that were held until then.
+func (f *learnerFilter) recordUpToDate() []zab.Message {
 	early := f.heldAcks
 	f.synced, f.heldAcks = true, nil
 	return early

@@ -9,8 +9,8 @@ import (
 	"raftzab/zab"
 )
 
-// messages parses a list of messages such as "SNAP 1.8".
-func messages(t *testing.T, text string) (all []zab.Message) {
+// parseMessages parses a comma-separated list of messages such as "SNAP 1.8".
+func parseMessages(t *testing.T, text string) (all []zab.Message) {
 	t.Helper()
 	for _, word := range strings.Split(text, ", ") {
 		name, at, _ := strings.Cut(word, " ")
@@ -26,7 +26,7 @@ func messages(t *testing.T, text string) (all []zab.Message) {
 	return all
 }
 
-func names(all []zab.Message) string {
+func formatMessages(all []zab.Message) string {
 	var words []string
 	for _, m := range all {
 		words = append(words, fmt.Sprintf("%v %v", m.Type, m.Zxid))
@@ -35,7 +35,7 @@ func names(all []zab.Message) string {
 }
 
 // This server's log ends at 2.7, and is committed up to 2.5.
-func TestPacketsOfALeaderContinueTheHistory(t *testing.T) {
+func TestLeaderFilterKeepsTheHistoryContiguous(t *testing.T) {
 	status := protocols.Status{Last: Zxid{Epoch: 2, Index: 7}, Committed: Zxid{Epoch: 2, Index: 5}}
 	for _, c := range []struct{ name, sent, passed string }{
 		{"a history", "DIFF 3.1, PROPOSAL 2.8, COMMIT 2.8, PROPOSAL 3.1, COMMIT 3.1, NEWLEADER 4.0, PROPOSAL 4.1",
@@ -52,10 +52,10 @@ func TestPacketsOfALeaderContinueTheHistory(t *testing.T) {
 	} {
 		var f leaderFilter
 		var got []string
-		for _, m := range messages(t, c.sent) {
-			passed, err := f.pass(m, &status)
+		for _, m := range parseMessages(t, c.sent) {
+			passed, err := f.filter(m, &status)
 			if len(passed) > 0 {
-				got = append(got, names(passed))
+				got = append(got, formatMessages(passed))
 			}
 			if err != nil {
 				got = append(got, err.Error())
@@ -68,19 +68,19 @@ func TestPacketsOfALeaderContinueTheHistory(t *testing.T) {
 }
 
 // This server leads in epoch 5.
-func TestAcknowledgementsOfALearnerAreOfThisEpochAndFollowUpToDate(t *testing.T) {
+func TestLearnerFilterDropsOldAcksAndHoldsEarlyAcks(t *testing.T) {
 	var f learnerFilter
 	pass := func(text string) string {
 		var passed []zab.Message
-		for _, m := range messages(t, text) {
-			passed = append(passed, f.pass(m, 5)...)
+		for _, m := range parseMessages(t, text) {
+			passed = append(passed, f.filter(m, 5)...)
 		}
-		return names(passed)
+		return formatMessages(passed)
 	}
 	if got := pass("ACK 5.1, ACK-NEWLEADER 5.0, ACK 4.37, ACK 5.2"); got != "ACK-NEWLEADER 5.0" {
 		t.Errorf("before UPTODATE pass %s", got)
 	}
-	if got := names(f.upToDate()); got != "ACK 5.1, ACK 5.2" {
+	if got := formatMessages(f.recordUpToDate()); got != "ACK 5.1, ACK 5.2" {
 		t.Errorf("with UPTODATE follow %s", got)
 	}
 	if got := pass("ACK-NEWLEADER 5.0, ACK 4.38, ACK 5.2, ACK 5.3"); got != "ACK-NEWLEADER 5.0, ACK 5.3" {
@@ -100,13 +100,13 @@ func TestAcknowledgementOfNewLeaderWaitsForTheHistory(t *testing.T) {
 		{false, "DIFF 4.8, PROPOSAL 4.8, COMMIT 4.8, NEWLEADER 5.0", "ACK-NEWLEADER 5.0: ACK-NEWLEADER 5.0"},
 	} {
 		f := learnerFilter{acksEarly: c.late}
-		for _, m := range messages(t, c.sent) {
-			f.sent(&m)
+		for _, m := range parseMessages(t, c.sent) {
+			f.recordSent(&m)
 		}
 		var passed []string
-		for _, m := range messages(t, "ACK-NEWLEADER 5.0, ACK 4.7, ACK 4.8") {
-			if p := f.pass(m, 5); len(p) > 0 {
-				passed = append(passed, names([]zab.Message{m})+": "+names(p))
+		for _, m := range parseMessages(t, "ACK-NEWLEADER 5.0, ACK 4.7, ACK 4.8") {
+			if p := f.filter(m, 5); len(p) > 0 {
+				passed = append(passed, formatMessages([]zab.Message{m})+": "+formatMessages(p))
 			}
 		}
 		if got := strings.Join(passed, ", "); got != c.passed {

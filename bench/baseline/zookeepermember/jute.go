@@ -30,8 +30,8 @@ func appendBuffer(b, data []byte) []byte {
 	return append(appendInt(b, int32(len(data))), data...)
 }
 
-// maxBuffer is the longest buffer that ZooKeeper accepts by default. It is twice jute.maxbuffer, which leaves
-// room for what a server adds to a client's data.
+// maxBuffer is the longest buffer that ZooKeeper accepts by default. The value is twice ZooKeeper's setting
+// jute.maxbuffer. This leaves room for the fields that a server adds to a client's data.
 const maxBuffer = 2 * 0xfffff
 
 var (
@@ -47,7 +47,7 @@ type reader struct {
 	word [8]byte
 }
 
-func read(b []byte) *reader { return &reader{from: bytes.NewReader(b)} }
+func newReader(b []byte) *reader { return &reader{from: bytes.NewReader(b)} }
 
 func (r *reader) fill(b []byte) {
 	if r.err == nil {
@@ -58,24 +58,24 @@ func (r *reader) fill(b []byte) {
 	}
 }
 
-func (r *reader) int() int32 {
+func (r *reader) readInt() int32 {
 	r.fill(r.word[:4])
 	return int32(binary.BigEndian.Uint32(r.word[:]))
 }
 
-func (r *reader) long() int64 {
+func (r *reader) readLong() int64 {
 	r.fill(r.word[:])
 	return int64(binary.BigEndian.Uint64(r.word[:]))
 }
 
-func (r *reader) bool() bool {
+func (r *reader) readBool() bool {
 	r.fill(r.word[:1])
 	return r.word[0] != 0
 }
 
-// buffer reads a buffer. It returns nil for null.
-func (r *reader) buffer() []byte {
-	n := r.int()
+// readBuffer reads a jute buffer. It returns nil if the buffer is null.
+func (r *reader) readBuffer() []byte {
+	n := r.readInt()
 	if n < -1 || n > maxBuffer {
 		r.err = errLength
 	}
@@ -87,11 +87,11 @@ func (r *reader) buffer() []byte {
 	return b
 }
 
-func (r *reader) string() string { return string(r.buffer()) }
+func (r *reader) readString() string { return string(r.readBuffer()) }
 
-// vector calls element for each element of a vector.
-func (r *reader) vector(element func()) {
-	for n := r.int(); n > 0 && r.err == nil; n-- {
-		element()
+// readVector reads the length of a vector, and then calls readElement once for each element.
+func (r *reader) readVector(readElement func()) {
+	for n := r.readInt(); n > 0 && r.err == nil; n-- {
+		readElement()
 	}
 }

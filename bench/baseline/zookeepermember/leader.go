@@ -19,35 +19,35 @@ type session struct {
 	expires time.Time
 }
 
-// newLeaderState returns the state of a new leader, based on the committed tree t. All session timeouts start
-// again.
+// newLeaderState returns the state of a new leader, based on the committed tree t. It restarts the timeout of
+// every session.
 func newLeaderState(t *tree) *leaderState {
 	l := &leaderState{pending: t.layer(), sessions: map[int64]*session{}}
 	for id, timeout := range t.sessions {
-		l.touch(id, timeout)
+		l.renewSession(id, timeout)
 	}
 	return l
 }
 
-// touch restarts the timeout of a session. It adds the session if it is new.
-func (l *leaderState) touch(id int64, timeout int32) {
+// renewSession restarts the timeout of a session. It adds the session if the session is new.
+func (l *leaderState) renewSession(id int64, timeout int32) {
 	limit := time.Duration(timeout) * time.Millisecond
 	l.sessions[id] = &session{limit, time.Now().Add(limit)}
 }
 
-// dropCommitted discards the layer of proposed changes once all of them are committed.
+// dropCommitted empties l.pending once all proposed changes are committed in t.
 func (l *leaderState) dropCommitted(t *tree) {
 	if !t.last.Less(l.proposed) && len(l.pending.nodes) > 0 {
 		l.pending = t.layer()
 	}
 }
 
-// storeRequest stores a request until the core forwards or proposes it. It returns the command that stands
-// for the request.
+// storeRequest stores a request until the replica forwards or proposes it. It returns a placeholder command
+// that identifies the request.
 func (m *member) storeRequest(q request) protocols.Command {
 	m.lastRequest.Session, m.lastRequest.Seq = 1, m.lastRequest.Seq+1
 	m.requests[m.lastRequest] = q
-	return protocols.Command{ID: m.lastRequest, Op: opaque.Op}
+	return protocols.Command{ID: m.lastRequest, Op: placeholderCommand.Op}
 }
 
 func (m *member) takeRequest(id protocols.RequestID) request {
@@ -56,17 +56,18 @@ func (m *member) takeRequest(id protocols.RequestID) request {
 	return q
 }
 
-// buildTransaction creates the transaction for a request to which the core has assigned a zxid.
+// buildTransaction creates the transaction for a request, after the replica has assigned a zxid to the
+// request.
 func (m *member) buildTransaction(at Zxid, q request) {
 	l := m.leaderState
-	h := header{q.session, q.cxid, pack(at), time.Now().UnixMilli(), opError}
+	h := header{q.session, q.cxid, packZxid(at), time.Now().UnixMilli(), opError}
 	body := appendInt(nil, int32(sessionExpired))
 	if l.sessions[q.session] != nil || q.op == opCreateSession || q.op == opCloseSession {
 		h.op, body = l.pending.prepare(&q)
 	}
 	switch h.op {
 	case opCreateSession:
-		l.touch(q.session, read(body).int())
+		l.renewSession(q.session, newReader(body).readInt())
 	case opCloseSession:
 		delete(l.sessions, q.session)
 	}
@@ -91,15 +92,15 @@ func (m *member) expireSessions() {
 	}
 }
 
-// touchSessions restarts the timeouts of the sessions that a learner lists in its reply to PING.
-func (m *member) touchSessions(active []byte) {
-	for r := read(active); m.leaderState != nil; {
-		id, timeout := r.long(), r.int()
+// renewSessions restarts the timeouts of the sessions that a learner lists in its reply to PING.
+func (m *member) renewSessions(active []byte) {
+	for r := newReader(active); m.leaderState != nil; {
+		id, timeout := r.readLong(), r.readInt()
 		if r.err != nil {
 			return
 		}
 		if m.leaderState.sessions[id] != nil {
-			m.leaderState.touch(id, timeout)
+			m.leaderState.renewSession(id, timeout)
 		}
 	}
 }

@@ -19,7 +19,8 @@ import (
 	"raftzab/zab"
 )
 
-// TestMain runs a server if the arguments request one. The tests start their own binary as the server.
+// TestMain runs a server instead of the tests if the first argument is "member". The tests start their own
+// binary in this way.
 func TestMain(m *testing.M) {
 	if len(os.Args) == 3 && os.Args[1] == "member" {
 		var c Config
@@ -42,8 +43,9 @@ type cluster struct {
 	members int
 }
 
-// start boots an ensemble. Java is needed only if some servers are not ours.
-func start(t *testing.T, cfg zookeeper.Config, ours ...NodeID) *cluster {
+// startCluster boots an ensemble. The servers listed in the last argument run this package. All other servers
+// run ZooKeeper and need Java.
+func startCluster(t *testing.T, cfg zookeeper.Config, ours ...NodeID) *cluster {
 	t.Helper()
 	var inst zookeeper.Installation
 	var err error
@@ -92,8 +94,8 @@ func (c *cluster) do(kind fault.Kind, id NodeID) {
 	}
 }
 
-// leader waits until all running servers serve, and returns their leader.
-func (c *cluster) leader() NodeID {
+// awaitLeader waits until all running servers serve clients, and returns their leader.
+func (c *cluster) awaitLeader() NodeID {
 	c.Helper()
 	if err := c.Ready(c.Context(), time.Minute); err != nil {
 		c.Fatal(err)
@@ -119,8 +121,8 @@ type discardLogger struct{}
 
 func (discardLogger) Printf(string, ...any) {}
 
-// write performs writes through a client of server id.
-func (c *cluster) write(id NodeID) {
+// writeAndRead writes 50 values through a client of server id, and reads each value back.
+func (c *cluster) writeAndRead(id NodeID) {
 	c.Helper()
 	client := c.client(id)
 	defer client.Close()
@@ -161,57 +163,58 @@ func (c *cluster) compare() {
 	c.Log(got)
 }
 
-// Three of our servers and an observer form an ensemble. It loses its leader twice, but loses no data.
-func TestOursAlone(t *testing.T) {
+// Three voters and an observer form an ensemble, and all of them run this package. The ensemble loses its
+// leader twice, but must lose no data.
+func TestEnsembleWithoutZooKeeperServers(t *testing.T) {
 	cfg := zookeeper.Default()
 	cfg.Observers = 1
-	c := start(t, cfg, 1, 2, 3, 4)
+	c := startCluster(t, cfg, 1, 2, 3, 4)
 	for range 2 {
-		leader := c.leader()
-		c.write(leader)
-		c.write(4)
+		leader := c.awaitLeader()
+		c.writeAndRead(leader)
+		c.writeAndRead(4)
 		c.do(fault.Crash, leader)
-		c.write(c.leader())
+		c.writeAndRead(c.awaitLeader())
 		c.do(fault.Restart, leader)
 	}
-	c.leader()
+	c.awaitLeader()
 	c.compare()
 }
 
-// Server 3 is ours. First it follows, and its acknowledgement and its vote are needed for a quorum. Then it
-// leads. In the end all logs are equal.
-func TestOursAmongZooKeepers(t *testing.T) {
+// Server 3 runs this package, and the other servers run ZooKeeper. First server 3 is a follower, and the
+// quorum needs its acknowledgement and its vote. Then server 3 leads. In the end all logs must be equal.
+func TestMemberInAZooKeeperEnsemble(t *testing.T) {
 	cfg := zookeeper.Default()
 	cfg.Absent = []NodeID{3}
-	c := start(t, cfg, 3)
+	c := startCluster(t, cfg, 3)
 	c.do(fault.Restart, 3)
-	leader := c.leader()
-	c.write(3)
+	leader := c.awaitLeader()
+	c.writeAndRead(3)
 	other := 3 - leader
 	c.do(fault.Crash, other)
-	c.write(leader) // needs our server's acknowledgement
+	c.writeAndRead(leader) // needs the acknowledgement of server 3
 
 	c.do(fault.Restart, other)
-	c.leader()
+	c.awaitLeader()
 	c.do(fault.Crash, 3)
-	c.write(leader)
+	c.writeAndRead(leader)
 	c.do(fault.Crash, leader)
 	c.do(fault.Restart, 3)
-	if got := c.leader(); got != other { // our server has the shorter log, so it must vote for the other
+	if got := c.awaitLeader(); got != other { // server 3 has the shorter log, so it must vote for its peer
 		t.Fatalf("server %d leads; expected %d", got, other)
 	}
-	c.write(other)
+	c.writeAndRead(other)
 
 	c.do(fault.Restart, leader)
-	c.leader()
+	c.awaitLeader()
 	c.do(fault.Crash, other)
-	if got := c.leader(); got != 3 {
+	if got := c.awaitLeader(); got != 3 {
 		t.Fatalf("server %d leads; expected 3: the logs are equal, and it has the greatest number", got)
 	}
-	c.write(3)
-	c.write(leader)
+	c.writeAndRead(3)
+	c.writeAndRead(leader)
 	c.do(fault.Restart, other)
-	c.leader()
-	c.write(other)
+	c.awaitLeader()
+	c.writeAndRead(other)
 	c.compare()
 }

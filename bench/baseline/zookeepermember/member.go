@@ -15,14 +15,14 @@ import (
 
 // A Config describes a member.
 type Config struct {
-	zab.Config                       // Sync must be zab.SyncZooKeeper
+	zab.Config                       // settings of the protocol; the field Sync must be zab.SyncZooKeeper
 	Addresses  map[NodeID]netip.Addr // addresses of all servers, including this server
 	Dir        string                // data directory; created if it does not exist
 	Log        io.Writer             // receives the lines that ZooKeeper would log
 
-	// Durable lists the servers that write their history before they acknowledge NEWLEADER. This package does
-	// so, and so does ZooKeeper since 3.8.5 and 3.9.2. For any other server, a leader waits until the server
-	// has also acknowledged the history.
+	// Durable lists the servers that write their history before they acknowledge NEWLEADER. This is true of
+	// this package, and of ZooKeeper since 3.8.5 and 3.9.2. If a follower is not listed, the leader also
+	// waits for the follower to acknowledge the history.
 	Durable []NodeID
 }
 
@@ -47,39 +47,39 @@ func (c *Config) Validate() error {
 	return errors.Join(problems...)
 }
 
-// A member is one incarnation of a server. Only the goroutine of run accesses its state. Other goroutines
-// wait for disk and network, and send functions to the inbox.
+// A member is a running server. Only the goroutine that executes the method run accesses the member's state.
+// Other goroutines wait for the disk and the network, and send functions to the inbox.
 type member struct {
 	cfg     Config
 	started time.Time
 	replica *zab.Replica
 	out     zab.Output
 	inbox   chan func()
-	local   []func() // functions to call before the next one from the inbox
+	local   []func() // functions that run before the next function from the inbox
 	failed  error
 
 	disk         *disk
 	transactions map[Zxid][]byte // encoded transactions of the log entries
 	tree         *tree           // state after all committed transactions
 
-	elections   *elections
+	elections   *electionManager
 	listener    net.Listener // listener for learners; nil unless this server leads
 	leader      *stream      // connection to the leader; nil if there is none
 	learners    map[NodeID]*stream
 	accepted    uint32 // number of learner connections accepted so far
 	leaderState *leaderState
 
-	requests    map[protocols.RequestID]request // requests that the core has not yet forwarded or proposed
+	requests    map[protocols.RequestID]request // requests that the replica has not yet forwarded or proposed
 	lastRequest protocols.RequestID             // ID of the latest request
 	service
 }
 
-// opaque is the placeholder for every transaction in the core's log. The entry's zxid identifies the real
+// placeholderCommand stands for every transaction in the replica's log. The entry's zxid identifies the real
 // transaction.
-var opaque = protocols.Command{Op: 1}
+var placeholderCommand = protocols.Command{Op: 1}
 
-// Serve runs a server until an error occurs. The process should do nothing else, because the only way to stop
-// the server is to kill the process. Serve panics on a packet that the protocol does not allow.
+// Serve runs a server until an error occurs. The calling process should do nothing else, because the only way
+// to stop the server is to kill the process. Serve panics on a packet that the protocol does not allow.
 func Serve(cfg Config) error {
 	if err := cfg.Validate(); err != nil {
 		return fmt.Errorf("zookeepermember: %w", err)
@@ -100,10 +100,10 @@ func (m *member) start() error {
 	if err := m.restore(found.Snapshot.At); err != nil {
 		return err
 	}
-	// Only an observer uses randomness, to wait before an election.
+	// The random source matters only for an observer, which waits for a random time before an election.
 	m.replica = zab.New(m.cfg.Config, found.Recovered, rand.New(rand.NewPCG(uint64(m.started.UnixNano()), uint64(m.cfg.ID))))
 	m.out.Listen = protocols.Events(protocols.RoundBegan, protocols.PhaseEntered, protocols.Proposed)
-	m.elections = &elections{me: m.cfg.ID, peers: map[NodeID]*electionPeer{},
+	m.elections = &electionManager{me: m.cfg.ID, peers: map[NodeID]*electionPeer{},
 		address: func(id NodeID) netip.AddrPort { return m.address(id, electionPort) },
 		receive: func(from NodeID, x zab.Message) { m.inbox <- func() { m.handleNotification(from, x) } }}
 	votes, err := m.listen(electionPort)
@@ -117,7 +117,7 @@ func (m *member) start() error {
 	fail := func(err error) { m.inbox <- func() { m.fail(err) } }
 	go func() { fail(m.elections.accept(votes)) }()
 	go func() { fail(m.acceptClients(clients)) }()
-	go m.disk.run(func(seq uint64) { m.inbox <- func() { m.replica.Persisted(m.now(), seq, &m.out) } }, fail)
+	go m.disk.writeLoop(func(seq uint64) { m.inbox <- func() { m.replica.Persisted(m.now(), seq, &m.out) } }, fail)
 	return nil
 }
 
@@ -135,19 +135,20 @@ func (m *member) fail(err error) { m.failed = errors.Join(m.failed, err) }
 
 // restore replaces the state with a snapshot.
 func (m *member) restore(at Zxid) error {
-	snapshot, err := m.disk.snapshot(at)
+	snapshot, err := m.disk.readSnapshot(at)
 	if err != nil {
 		return err
 	}
-	r := read(snapshot)
-	m.tree = r.tree()
+	r := newReader(snapshot)
+	m.tree = r.readSnapshot()
 	m.tree.last = at
 	return r.err
 }
 
-// If the timer fires more than pauseThreshold late, the process was paused. The member then gives the streams
-// catchUpDelay to read, and handles their packets before the timeout. ZooKeeper behaves the same way, because
-// a socket read times out only if there is nothing to read.
+// If the timer fires later than pauseThreshold after its deadline, the member assumes that the process was
+// paused. The member then sleeps for catchUpDelay, so that the connections can read waiting packets. It
+// handles these packets before the timeout. ZooKeeper behaves in the same way, because a socket read times
+// out only if there is nothing to read.
 const (
 	pauseThreshold = 10 * protocols.Time(time.Millisecond)
 	catchUpDelay   = 2 * time.Millisecond
@@ -182,8 +183,8 @@ func (m *member) run() error {
 	return m.failed
 }
 
-// drain handles the core's output until there is none left. It then updates the ports and the leader's state
-// to match the core's role.
+// drain handles all pending output of the replica. It then updates the ports and m.leaderState to match the
+// replica's role.
 func (m *member) drain() {
 	for m.handleOutput(); len(m.local) > 0; m.handleOutput() {
 		next := m.local[0]
@@ -204,7 +205,7 @@ func (m *member) drain() {
 
 func (m *member) handleOutput() {
 	o := &m.out
-	for i := range o.Events { // events come first, because Proposed builds the transaction
+	for i := range o.Events { // handle events first, because the event Proposed builds the transaction to write
 		m.observe(&o.Events[i])
 	}
 	for i := range o.Writes {
@@ -232,13 +233,13 @@ func (m *member) handleOutput() {
 	for _, r := range o.Reads {
 		m.handleSyncReply(r.ID)
 	}
-	wake := o.Wake // the deadline stays valid until the next call of the core
+	wake := o.Wake // keep the deadline, which is valid until the next call of the replica
 	o.Reset()
 	o.Wake = wake
 }
 
-// handleNotification logs a notification and passes it to the core. This includes the server's own
-// notifications.
+// handleNotification logs a notification and passes it to the replica. It also handles the notifications that
+// the server sends to itself.
 func (m *member) handleNotification(from NodeID, x zab.Message) {
 	m.logNotification(from, &x)
 	m.replica.Receive(m.now(), from, x, &m.out)

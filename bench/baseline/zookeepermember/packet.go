@@ -58,21 +58,21 @@ func (p *packet) append(b []byte) []byte {
 	return b
 }
 
-func (r *reader) packet() (p packet) {
-	p = packet{kind: r.int(), zxid: r.long(), data: r.buffer()}
-	n := r.int()
+func (r *reader) readPacket() (p packet) {
+	p = packet{kind: r.readInt(), zxid: r.readLong(), data: r.readBuffer()}
+	n := r.readInt()
 	if n >= 0 {
 		p.auth = []identity{}
 	}
 	for ; n > 0 && r.err == nil; n-- {
-		p.auth = append(p.auth, identity{r.string(), r.string()})
+		p.auth = append(p.auth, identity{r.readString(), r.readString()})
 	}
 	return p
 }
 
-// pack encodes a zxid as 32 bits of epoch and 32 bits of counter. unpack reverses it.
-func pack(z Zxid) int64   { return int64(z.Epoch<<32 | z.Index) }
-func unpack(z int64) Zxid { return Zxid{Epoch: uint64(z) >> 32, Index: uint64(z) & math.MaxUint32} }
+// packZxid encodes a zxid as 32 bits of epoch and 32 bits of counter. The function unpackZxid is its inverse.
+func packZxid(z Zxid) int64   { return int64(z.Epoch<<32 | z.Index) }
+func unpackZxid(z int64) Zxid { return Zxid{Epoch: uint64(z) >> 32, Index: uint64(z) & math.MaxUint32} }
 
 var kinds = map[zab.MessageType]int32{
 	zab.FollowerInfo: qpFollowerInfo, zab.ObserverInfo: qpObserverInfo, zab.LeaderInfo: qpLeaderInfo, zab.AckEpoch: qpAckEpoch,
@@ -84,17 +84,20 @@ var kinds = map[zab.MessageType]int32{
 // protocolVersion is the version in LearnerInfo and LEADERINFO since ZooKeeper 3.4.
 const protocolVersion = 0x10000
 
-// encode converts a message to a packet. The body holds the data that the core does not have. This is the
-// request of a REQUEST, the transaction of a PROPOSAL or INFORM, or the sessions of a learner's PING.
+// encode converts a message to a packet. The argument body holds the data that a zab.Message lacks:
+//
+//   - For REQUEST, the body is the client's request.
+//   - For PROPOSAL and INFORM, the body is the transaction.
+//   - For a learner's PING, the body lists the active sessions.
 func encode(m *zab.Message, body []byte) packet {
-	p := packet{kind: kinds[m.Type], zxid: pack(m.Zxid), data: body}
+	p := packet{kind: kinds[m.Type], zxid: packZxid(m.Zxid), data: body}
 	switch m.Type {
-	case zab.FollowerInfo, zab.ObserverInfo: // the last field is the version of the configuration
+	case zab.FollowerInfo, zab.ObserverInfo: // the final 0 is the version of the configuration
 		p.data = appendLong(appendInt(appendLong(nil, int64(m.Learner)), protocolVersion), 0)
 	case zab.LeaderInfo:
 		p.data = appendInt(nil, protocolVersion)
 	case zab.AckEpoch:
-		p.data = appendInt(nil, int32(m.CurrentEpoch)) // zab.NoEpoch is -1
+		p.data = appendInt(nil, int32(m.CurrentEpoch)) // zab.NoEpoch is encoded as -1
 	case zab.Request, zab.SyncRequest, zab.UpToDate:
 		p.zxid = -1
 	case zab.Sync:
@@ -103,9 +106,9 @@ func encode(m *zab.Message, body []byte) packet {
 	return p
 }
 
-// message converts a packet to a message. The caller must set the connection number.
-func (p *packet) message() (zab.Message, error) {
-	m := zab.Message{Zxid: unpack(p.zxid)}
+// toMessage converts a packet to a message. The caller must set the connection number.
+func (p *packet) toMessage() (zab.Message, error) {
+	m := zab.Message{Zxid: unpackZxid(p.zxid)}
 	minSize := 0 // minimum length of p.data
 	switch p.kind {
 	case qpFollowerInfo:
@@ -159,36 +162,36 @@ func (p *packet) message() (zab.Message, error) {
 	case zab.AckEpoch:
 		m.CurrentEpoch = uint64(int32(binary.BigEndian.Uint32(p.data)))
 	case zab.Request:
-		if operation(p.data) == opSync {
+		if opcodeOf(p.data) == opSync {
 			m.Type = zab.SyncRequest
 		}
 	}
 	return m, nil
 }
 
-// states maps the state in a notification (QuorumPeer.ServerState) to a role.
-var states = [...]protocols.Role{protocols.Candidate, protocols.Follower, protocols.Leader, protocols.Observer}
+// roleByState maps the state in a notification (QuorumPeer.ServerState) to a role.
+var roleByState = [...]protocols.Role{protocols.Candidate, protocols.Follower, protocols.Leader, protocols.Observer}
 
 const (
-	notificationVersion = 2 // this version ends with the configuration, which may be empty
+	notificationVersion = 2 // a notification of version 2 ends with the configuration, which may be empty
 	minNotification     = 40
 	maxNotification     = 512 << 10 // QuorumCnxManager.PACKETMAXSIZE
 )
 
-// proposedVote returns the vote in a notification. An observer proposes no leader, so all three of its values
-// are math.MinInt64.
+// proposedVote returns the vote in a notification. An observer proposes no leader, so for an observer all
+// three results are math.MinInt64.
 func proposedVote(m *zab.Message) (leader, zxid, epoch int64) {
 	if m.Leader == protocols.None {
 		return math.MinInt64, math.MinInt64, math.MinInt64
 	}
-	return int64(m.Leader), pack(m.Zxid), int64(m.PeerEpoch)
+	return int64(m.Leader), packZxid(m.Zxid), int64(m.PeerEpoch)
 }
 
 // appendNotification appends a notification, prefixed with its length.
 func appendNotification(b []byte, m *zab.Message) []byte {
 	leader, zxid, epoch := proposedVote(m)
 	state := 0
-	for states[state] != m.State {
+	for roleByState[state] != m.State {
 		state++
 	}
 	at := len(b)
@@ -198,9 +201,9 @@ func appendNotification(b []byte, m *zab.Message) []byte {
 	return b
 }
 
-// notification reads a notification that is prefixed with its length.
-func (r *reader) notification() (m zab.Message) {
-	n := r.int()
+// readNotification reads a notification that is prefixed with its length.
+func (r *reader) readNotification() (m zab.Message) {
+	n := r.readInt()
 	if n < minNotification || n > maxNotification {
 		r.err = errLength
 	}
@@ -212,15 +215,15 @@ func (r *reader) notification() (m zab.Message) {
 	if r.err != nil {
 		return m
 	}
-	in := read(b)
-	state, leader, zxid, round, epoch := in.int(), in.long(), in.long(), in.long(), in.long()
-	if state < 0 || int(state) >= len(states) || round < 0 {
+	in := newReader(b)
+	state, leader, zxid, round, epoch := in.readInt(), in.readLong(), in.readLong(), in.readLong(), in.readLong()
+	if state < 0 || int(state) >= len(roleByState) || round < 0 {
 		r.err = fmt.Errorf("a notification of state %d, round %d", state, round)
 		return m
 	}
-	m = zab.Message{Type: zab.Notification, State: states[state], ElectionEpoch: uint64(round)}
+	m = zab.Message{Type: zab.Notification, State: roleByState[state], ElectionEpoch: uint64(round)}
 	if leader > 0 && leader <= math.MaxUint16 {
-		m.Leader, m.Zxid, m.PeerEpoch = NodeID(leader), unpack(zxid), uint64(epoch)
+		m.Leader, m.Zxid, m.PeerEpoch = NodeID(leader), unpackZxid(zxid), uint64(epoch)
 	}
 	return m
 }

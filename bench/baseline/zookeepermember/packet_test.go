@@ -12,9 +12,9 @@ import (
 	"raftzab/zab"
 )
 
-// recorded returns the lines of testdata/packets.txt. Each line has a packet's sender, type and bytes, and
-// the corresponding message.
-func recorded(t testing.TB) (lines [][4]string) {
+// readRecordedPackets returns the lines of testdata/packets.txt. Each line has a packet's sender, type and
+// bytes, and the corresponding message.
+func readRecordedPackets(t testing.TB) (lines [][4]string) {
 	text, err := os.ReadFile("testdata/packets.txt")
 	if err != nil {
 		t.Fatal(err)
@@ -27,41 +27,41 @@ func recorded(t testing.TB) (lines [][4]string) {
 	return lines
 }
 
-// Recorded packets from both ZooKeeper and this package decode to the expected messages. This package's
-// packets also encode to the same bytes.
-func TestPacketsAreZooKeepers(t *testing.T) {
-	for _, line := range recorded(t) {
+// Each recorded packet must decode to the expected message. If this package sent the packet, the message must
+// also encode to the recorded bytes.
+func TestPacketsMatchZooKeeper(t *testing.T) {
+	for _, line := range readRecordedPackets(t) {
 		sender, kind, want := line[0], line[1], line[3]
 		b, err := hex.DecodeString(line[2])
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := read(b)
+		r := newReader(b)
 		var m zab.Message
 		var again []byte
 		switch kind {
 		case "notification":
-			m = r.notification()
+			m = r.readNotification()
 			again = appendNotification(nil, &m)
 		case "snapshot":
-			tree := r.tree()
+			tree := r.readSnapshot()
 			if got := fmt.Sprintf("sessions %d nodes %d", len(tree.sessions), len(tree.nodes)); got != want || r.err != nil {
 				t.Errorf("a snapshot has %s, %v; want %s", got, r.err, want)
 			}
 			continue
 		case "packet":
-			p := r.packet()
+			p := r.readPacket()
 			if got := p.append(nil); !bytes.Equal(got, b) {
 				t.Errorf("%s\nis read and written as\n%x", line[2], got)
 			}
-			m, err = p.message()
+			m, err = p.toMessage()
 			if err != nil {
 				t.Error(err)
 			}
 			body := p.data
 			switch m.Type {
 			case zab.FollowerInfo, zab.ObserverInfo, zab.LeaderInfo, zab.AckEpoch:
-				body = nil // encode builds this body itself
+				body = nil // the function encode builds the body of these messages
 			}
 			out := encode(&m, body)
 			out.auth = p.auth
@@ -76,15 +76,16 @@ func TestPacketsAreZooKeepers(t *testing.T) {
 	}
 }
 
-// A client can move its session from a real server to this server and back.
-func TestPasswordsAreZooKeepers(t *testing.T) {
+// Session passwords must match ZooKeeper's, so that a client can move its session between a real server and
+// this server.
+func TestPasswordsMatchZooKeeper(t *testing.T) {
 	const session, want = 0x010002cb231a0001, "4719b61551e36b1b27abb9d2b61a8214" // recorded from server 1 of ZooKeeper 3.8.0
 	if got := hex.EncodeToString(passwordOf(session)); got != want {
 		t.Errorf("%x has the password %s; want %s", session, got, want)
 	}
 }
 
-func TestPacketsThatAreNoneAreRefused(t *testing.T) {
+func TestMalformedPacketsAreRejected(t *testing.T) {
 	for name, p := range map[string]packet{
 		"an unknown type":                    {kind: 99},
 		"a learner without a number":         {kind: qpFollowerInfo, data: make([]byte, 8)},
@@ -93,7 +94,7 @@ func TestPacketsThatAreNoneAreRefused(t *testing.T) {
 		"a proposal shorter than its header": {kind: qpProposal, data: make([]byte, headerSize-1)},
 		"a request without an operation":     {kind: qpRequest, data: make([]byte, requestSize-1)},
 	} {
-		if m, err := p.message(); err == nil {
+		if m, err := p.toMessage(); err == nil {
 			t.Errorf("%s: %v", name, m)
 		}
 	}
@@ -102,8 +103,8 @@ func TestPacketsThatAreNoneAreRefused(t *testing.T) {
 		"a buffer that is too long": appendInt(appendLong(appendInt(nil, qpAck), 1), maxBuffer+1),
 		"a negative length":         appendInt(appendLong(appendInt(nil, qpAck), 1), -2),
 	} {
-		r := read(b)
-		if p := r.packet(); r.err == nil {
+		r := newReader(b)
+		if p := r.readPacket(); r.err == nil {
 			t.Errorf("%s: %+v", name, p)
 		}
 	}
@@ -111,45 +112,44 @@ func TestPacketsThatAreNoneAreRefused(t *testing.T) {
 		"a short notification":    append(appendInt(nil, 28), make([]byte, 28)...),
 		"a state that is unknown": append(appendInt(nil, 40), bytes.Repeat([]byte{4}, 40)...),
 	} {
-		r := read(b)
-		if m := r.notification(); r.err == nil {
+		r := newReader(b)
+		if m := r.readNotification(); r.err == nil {
 			t.Errorf("%s: %v", name, m)
 		}
 	}
 }
 
-// FuzzPacket checks that a valid packet encodes to its original bytes, and that its message survives a round
-// trip.
+// FuzzPacket checks that a valid packet and its message are unchanged after encoding and decoding.
 func FuzzPacket(f *testing.F) {
-	for _, line := range recorded(f) {
+	for _, line := range readRecordedPackets(f) {
 		b, _ := hex.DecodeString(line[2])
 		f.Add(b)
 	}
 	f.Add(emptySnapshot())
 	f.Fuzz(func(t *testing.T, b []byte) {
-		r := read(b)
-		if m := r.notification(); r.err == nil {
-			again := read(appendNotification(nil, &m))
-			if got := again.notification(); got != m {
+		r := newReader(b)
+		if m := r.readNotification(); r.err == nil {
+			again := newReader(appendNotification(nil, &m))
+			if got := again.readNotification(); got != m {
 				t.Errorf("%+v comes back as %+v", m, got)
 			}
 		}
-		read(b).tree()
-		r = read(b)
-		p := r.packet()
+		newReader(b).readSnapshot()
+		r = newReader(b)
+		p := r.readPacket()
 		if r.err != nil {
 			return
 		}
 		written := p.append(nil)
-		if got := read(written).packet(); !reflect.DeepEqual(got, p) {
+		if got := newReader(written).readPacket(); !reflect.DeepEqual(got, p) {
 			t.Errorf("%+v comes back as %+v", p, got)
 		}
-		m, err := p.message()
+		m, err := p.toMessage()
 		if err != nil {
 			return
 		}
 		out := encode(&m, p.data)
-		if got, err := out.message(); err != nil || got != m {
+		if got, err := out.toMessage(); err != nil || got != m {
 			t.Errorf("%+v comes back as %+v, %v", m, got, err)
 		}
 		switch m.Type {

@@ -5,9 +5,10 @@ import (
 	"sync"
 )
 
-// A queue is an unbounded FIFO queue. The member's goroutine therefore never blocks on a slow disk or peer.
+// A queue is an unbounded FIFO queue. It has no bound so that the member's goroutine never blocks on a slow
+// disk or peer.
 type queue[T any] struct {
-	ready chan struct{} // holds one token while items may be waiting
+	ready chan struct{} // signals that items may be waiting; has capacity 1
 	mu    sync.Mutex
 	items []T
 }
@@ -24,8 +25,9 @@ func (q *queue[T]) put(items ...T) {
 	}
 }
 
-// take waits for items and returns all of them. It may return none.
-func (q *queue[T]) take() []T {
+// takeAll waits for items, and removes and returns all of them. The result can be empty after a spurious
+// wake-up.
+func (q *queue[T]) takeAll() []T {
 	<-q.ready
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -48,7 +50,7 @@ func (o output) sendTo(conn net.Conn) {
 	for {
 		var buffers net.Buffers
 		end := false
-		for _, b := range o.take() {
+		for _, b := range o.takeAll() {
 			end = end || b == nil
 			if !end {
 				buffers = append(buffers, b)

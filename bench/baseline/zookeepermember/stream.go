@@ -16,15 +16,15 @@ import (
 // A stream is either end of a connection between a leader and a learner. Only the member's goroutine accesses
 // its state.
 type stream struct {
-	peer    NodeID // other end; None until a learner has identified itself
-	learner NodeID // the end that is the learner
+	peer    NodeID // server at the other end; None until a learner has identified itself
+	learner NodeID // server at the learner's end, which may be this server
 	number  uint32 // connection number, as in zab.Message.Conn
 	output  output
 	leaderFilter
 	learnerFilter
 }
 
-// connect opens a connection to a leader and sends info as the first packet.
+// connect opens a connection to a leader and sends the message info as the first packet.
 func (m *member) connect(to NodeID, info *zab.Message) {
 	s := &stream{peer: to, learner: m.cfg.ID, number: info.Conn, output: newOutput()}
 	m.leader = s
@@ -62,12 +62,12 @@ func (m *member) exchange(s *stream, conn net.Conn) {
 	go s.output.sendTo(conn)
 	in := bufio.NewReader(conn)
 	for r := (&reader{from: in}); ; {
-		p := r.packet()
+		p := r.readPacket()
 		var snapshot []byte
 		if p.kind == qpSnap && r.err == nil {
 			var content bytes.Buffer
 			copied := &reader{from: io.TeeReader(in, &content)}
-			copied.tree()
+			copied.readSnapshot()
 			snapshot, r.err = content.Bytes(), copied.err
 		}
 		if r.err != nil {
@@ -87,7 +87,8 @@ func (m *member) isCurrent(s *stream) bool {
 	return s == m.leader || s.peer != protocols.None && s == m.learners[s.peer]
 }
 
-// closeStream closes s after either side has ended it. If s was current, closeStream notifies the core.
+// closeStream closes s after either side has ended the connection. If s was the current connection to its
+// peer, closeStream notifies the replica.
 func (m *member) closeStream(s *stream, cause error) {
 	s.output.close()
 	if !m.isCurrent(s) {
@@ -102,7 +103,7 @@ func (m *member) closeStream(s *stream, cause error) {
 	m.deliver(s, zab.Message{Type: zab.Close})
 }
 
-// deliver passes a message to the core.
+// deliver passes a message to the replica.
 func (m *member) deliver(s *stream, x zab.Message) {
 	x.Learner, x.Conn = s.learner, s.number
 	m.replica.Receive(m.now(), s.peer, x, &m.out)
@@ -116,7 +117,7 @@ func (m *member) receive(s *stream, p *packet, snapshot []byte) error {
 	if p.kind == qpRevalidate {
 		return m.revalidate(s, p)
 	}
-	x, err := p.message()
+	x, err := p.toMessage()
 	if err != nil {
 		return err
 	}
@@ -129,13 +130,13 @@ func (m *member) receive(s *stream, p *packet, snapshot []byte) error {
 func (m *member) fromLeader(s *stream, x zab.Message, p *packet, snapshot []byte) error {
 	switch x.Type {
 	case zab.Proposal, zab.Inform:
-		m.transactions[x.Zxid], x.Command = p.data, opaque
+		m.transactions[x.Zxid], x.Command = p.data, placeholderCommand
 	case zab.Snap:
 		x.SnapshotSize = uint64(len(snapshot))
 		m.disk.jobs.put(job{at: x.Zxid, snapshot: snapshot})
 	}
 	status := m.replica.Status()
-	passed, err := s.leaderFilter.pass(x, &status)
+	passed, err := s.leaderFilter.filter(x, &status)
 	for _, x := range passed {
 		m.deliver(s, x)
 	}
@@ -160,15 +161,15 @@ func (m *member) fromLearner(s *stream, x zab.Message, p *packet) error {
 	case x.Type == zab.Request:
 		x.Command = m.storeRequest(parseRequest(p.data))
 	case x.Type == zab.Ping:
-		m.touchSessions(p.data)
+		m.renewSessions(p.data)
 	}
-	for _, x := range s.learnerFilter.pass(x, m.replica.Status().Epoch) {
+	for _, x := range s.learnerFilter.filter(x, m.replica.Status().Epoch) {
 		m.deliver(s, x)
 	}
 	return nil
 }
 
-// send sends a message of the core to another server.
+// send sends a message from the replica to another server.
 func (m *member) send(to NodeID, x *zab.Message) {
 	switch {
 	case x.Type == zab.Notification:
@@ -195,7 +196,7 @@ func (m *member) toLeader(s *stream, x *zab.Message) {
 	case zab.Request:
 		q := m.takeRequest(x.Command.ID)
 		p := encode(x, q.bytes())
-		if q.op != opCreateSession { // ZooKeeper's leader needs a list here, even an empty one
+		if q.op != opCreateSession { // ZooKeeper's leader needs a list of identities, which may be empty but not null
 			p.auth = []identity{}
 		}
 		s.output.put(p.append(nil))
@@ -211,13 +212,13 @@ func (m *member) toLeader(s *stream, x *zab.Message) {
 }
 
 func (m *member) toLearner(s *stream, x *zab.Message) {
-	s.sent(x)
+	s.recordSent(x)
 	switch x.Type {
 	case zab.Close, zab.Refused:
 		s.output.close()
 		delete(m.learners, s.peer)
 	case zab.Snap:
-		snapshot, err := m.disk.snapshot(x.Zxid)
+		snapshot, err := m.disk.readSnapshot(x.Zxid)
 		if err != nil {
 			m.fail(err)
 			return
@@ -228,7 +229,7 @@ func (m *member) toLearner(s *stream, x *zab.Message) {
 		m.put(s, x, m.transactions[x.Zxid])
 	case zab.UpToDate:
 		m.put(s, x, nil)
-		for _, early := range s.upToDate() {
+		for _, early := range s.recordUpToDate() {
 			m.local = append(m.local, func() { m.deliver(s, early) })
 		}
 	default:

@@ -40,18 +40,18 @@ func (q *request) bytes() []byte {
 	return append(appendInt(appendInt(appendLong(nil, q.session), q.cxid), q.op), q.body...)
 }
 
-// parseRequest decodes a request. b must have at least requestSize bytes.
+// parseRequest decodes a request. The slice b must have at least requestSize bytes.
 func parseRequest(b []byte) request {
-	r := read(b)
-	return request{r.long(), r.int(), r.int(), b[requestSize:]}
+	r := newReader(b)
+	return request{r.readLong(), r.readInt(), r.readInt(), b[requestSize:]}
 }
 
-// operation returns the op of an encoded request.
-func operation(b []byte) int32 { return int32(binary.BigEndian.Uint32(b[12:])) }
+// opcodeOf returns the opcode of an encoded request.
+func opcodeOf(b []byte) int32 { return int32(binary.BigEndian.Uint32(b[12:])) }
 
-// A header is the start of each transaction, ZooKeeper's TxnHeader. All servers log the transaction of a
-// PROPOSAL unchanged. A transaction may end with a digest of the tree, which this package neither reads nor
-// writes.
+// A header is the first part of each transaction, as in ZooKeeper's TxnHeader. All servers log the
+// transaction of a PROPOSAL unchanged. A transaction may end with a digest of the tree. This package neither
+// reads nor writes the digest.
 type header struct {
 	session int64
 	cxid    int32
@@ -66,15 +66,17 @@ func (h *header) bytes() []byte {
 	return appendInt(appendLong(appendLong(appendInt(appendLong(nil, h.session), h.cxid), h.zxid), h.time), h.op)
 }
 
-func (r *reader) header() header { return header{r.long(), r.int(), r.long(), r.long(), r.int()} }
+func (r *reader) readHeader() header {
+	return header{r.readLong(), r.readInt(), r.readLong(), r.readLong(), r.readInt()}
+}
 
-// acls reads a vector of ACLs and returns it in encoded form.
-func (r *reader) acls() []byte {
+// readACLs reads a vector of ACLs and returns it in encoded form.
+func (r *reader) readACLs() []byte {
 	count := int32(0)
 	var list []byte
-	r.vector(func() {
+	r.readVector(func() {
 		count++
-		list = appendString(appendString(appendInt(list, r.int()), r.string()), r.string())
+		list = appendString(appendString(appendInt(list, r.readInt()), r.readString()), r.readString())
 	})
 	return append(appendInt(nil, count), list...)
 }

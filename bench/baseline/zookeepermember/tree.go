@@ -10,8 +10,8 @@ import (
 // A tree is the state that transactions change. It is ZooKeeper's DataTree without ACLs and watches. The
 // root's path is "/" for clients and "" in snapshots.
 //
-// A tree can be a layer of changes on top of another tree. A leader prepares requests on such a layer above
-// the committed tree.
+// A tree can also be a layer, which holds only the changes to a base tree. A leader prepares requests in a
+// layer whose base is the committed tree.
 type tree struct {
 	base     *tree            // tree below this layer; nil if this tree is not a layer
 	nodes    map[string]*node // nodes by path; a nil node was deleted in this layer
@@ -22,11 +22,11 @@ type tree struct {
 // A node is a znode. It is immutable: a change replaces the node.
 type node struct {
 	data                        []byte
-	created, modified           int64 // zxids
-	createdAt, modifiedAt       int64 // ms since 1970
+	created, modified           int64 // zxids of the creation and of the last data change
+	createdAt, modifiedAt       int64 // times of the same two changes, in ms since 1970
 	version, cversion, aversion int32
 	owner                       int64 // session that owns an ephemeral node
-	childrenModified            int64 // zxid
+	childrenModified            int64 // zxid of the last creation or deletion of a child
 	children                    int32
 }
 
@@ -34,8 +34,8 @@ func newTree() *tree { return &tree{nodes: map[string]*node{}, sessions: map[int
 
 func (t *tree) layer() *tree { return &tree{base: t, nodes: map[string]*node{}} }
 
-// node returns the node at path, or nil if there is none.
-func (t *tree) node(path string) *node {
+// lookup returns the node at the given path, or nil if there is none.
+func (t *tree) lookup(path string) *node {
 	if path == "/" {
 		path = ""
 	}
@@ -60,12 +60,12 @@ func (t *tree) set(path string, n *node) {
 
 func parent(path string) string { return path[:max(0, strings.LastIndexByte(path, '/'))] }
 
-// paths returns the sorted paths of the nodes for which match returns true.
-func (t *tree) paths(match func(path string, n *node) bool) []string {
+// findPaths returns the sorted paths of the nodes for which the function match returns true.
+func (t *tree) findPaths(match func(path string, n *node) bool) []string {
 	found := map[string]bool{}
 	for layer := t; layer != nil; layer = layer.base {
 		for path := range layer.nodes {
-			if n := t.node(path); n != nil && match(path, n) {
+			if n := t.lookup(path); n != nil && match(path, n) {
 				found[path] = true
 			}
 		}
@@ -74,77 +74,77 @@ func (t *tree) paths(match func(path string, n *node) bool) []string {
 }
 
 // apply executes a committed or proposed transaction. Executing a transaction twice is safe. This matters
-// because a leader's snapshot may already contain transactions that the leader sends after it.
+// because a leader may send a snapshot, and then send transactions that the snapshot already contains.
 func (t *tree) apply(transaction []byte) {
-	r := read(transaction)
-	h := r.header()
+	r := newReader(transaction)
+	h := r.readHeader()
 	t.change(&h, h.op, r)
-	t.last = unpack(h.zxid)
+	t.last = unpackZxid(h.zxid)
 }
 
 func (t *tree) change(h *header, op int32, r *reader) {
 	switch op {
 	case opCreate, opCreate2, opCreateContainer, opCreateTTL:
-		path, data := r.string(), r.buffer()
-		r.acls()
+		path, data := r.readString(), r.readBuffer()
+		r.readACLs()
 		owner := int64(0)
-		if (op == opCreate || op == opCreate2) && r.bool() {
+		if (op == opCreate || op == opCreate2) && r.readBool() {
 			owner = h.session
 		}
-		t.create(path, &node{data: data, owner: owner, created: h.zxid, modified: h.zxid, childrenModified: h.zxid, createdAt: h.time, modifiedAt: h.time}, r.int())
+		t.create(path, &node{data: data, owner: owner, created: h.zxid, modified: h.zxid, childrenModified: h.zxid, createdAt: h.time, modifiedAt: h.time}, r.readInt())
 	case opDelete, opDeleteContainer:
-		t.remove(h, r.string())
+		t.remove(h, r.readString())
 	case opSetData:
-		path, data, version := r.string(), r.buffer(), r.int()
-		if n := t.node(path); n != nil {
+		path, data, version := r.readString(), r.readBuffer(), r.readInt()
+		if n := t.lookup(path); n != nil {
 			changed := *n
 			changed.data, changed.version, changed.modified, changed.modifiedAt = data, version, h.zxid, h.time
 			t.set(path, &changed)
 		}
 	case opSetACL:
-		path := r.string()
-		r.acls()
-		if n := t.node(path); n != nil {
+		path := r.readString()
+		r.readACLs()
+		if n := t.lookup(path); n != nil {
 			changed := *n
-			changed.aversion = r.int()
+			changed.aversion = r.readInt()
 			t.set(path, &changed)
 		}
 	case opCreateSession:
 		if t.base == nil {
-			t.sessions[h.session] = r.int()
+			t.sessions[h.session] = r.readInt()
 		}
 	case opCloseSession:
 		if t.base == nil {
 			delete(t.sessions, h.session)
 		}
-		r.vector(func() { t.remove(h, r.string()) })
+		r.readVector(func() { t.remove(h, r.readString()) })
 	case opMulti:
-		if parts := r.parts(); !slices.ContainsFunc(parts, func(p part) bool { return p.op == opError }) {
+		if parts := r.readParts(); !slices.ContainsFunc(parts, func(p part) bool { return p.op == opError }) {
 			for _, p := range parts {
-				t.change(h, p.op, read(p.body))
+				t.change(h, p.op, newReader(p.body))
 			}
 		}
 	}
 }
 
-// A part is one operation of a multi. It is a transaction without a header.
+// A part is one operation of a multi transaction. It is encoded like a transaction without a header.
 type part struct {
 	op   int32
 	body []byte
 }
 
-func (r *reader) parts() (parts []part) {
-	r.vector(func() { parts = append(parts, part{r.int(), r.buffer()}) })
-	return parts
+func (r *reader) readParts() (readParts []part) {
+	r.readVector(func() { readParts = append(readParts, part{r.readInt(), r.readBuffer()}) })
+	return readParts
 }
 
 func (t *tree) create(path string, n *node, cversion int32) {
-	parentNode := t.node(parent(path))
+	parentNode := t.lookup(parent(path))
 	if parentNode == nil {
 		return
 	}
 	changed := *parentNode
-	if t.node(path) == nil {
+	if t.lookup(path) == nil {
 		changed.children++
 	}
 	changed.cversion, changed.childrenModified = max(changed.cversion, cversion), max(changed.childrenModified, n.created)
@@ -153,8 +153,8 @@ func (t *tree) create(path string, n *node, cversion int32) {
 }
 
 func (t *tree) remove(h *header, path string) {
-	parentNode := t.node(parent(path))
-	if t.node(path) == nil || parentNode == nil {
+	parentNode := t.lookup(parent(path))
+	if t.lookup(path) == nil || parentNode == nil {
 		return
 	}
 	changed := *parentNode
@@ -164,17 +164,17 @@ func (t *tree) remove(h *header, path string) {
 	t.set(path, nil)
 }
 
-// appendStat appends the node's Stat record for a client. ZooKeeper reports cversion as the number of child
-// creations and deletions, but stores only the creations.
+// appendStat appends the node's Stat record for a client. In a Stat, cversion counts the creations and
+// deletions of children. As in ZooKeeper, the node stores only the creations, so appendStat computes the sum.
 func (n *node) appendStat(b []byte) []byte {
 	b = appendLong(appendLong(appendLong(appendLong(b, n.created), n.modified), n.createdAt), n.modifiedAt)
 	b = appendInt(appendInt(appendInt(b, n.version), 2*n.cversion-n.children), n.aversion)
 	return appendLong(appendInt(appendInt(appendLong(b, n.owner), int32(len(n.data))), n.children), n.childrenModified)
 }
 
-// children returns the names of a node's children.
-func (t *tree) children(path string) []string {
-	names := t.paths(func(p string, _ *node) bool { return p != "" && parent(p) == strings.TrimSuffix(path, "/") })
+// childNames returns the names of a node's children.
+func (t *tree) childNames(path string) []string {
+	names := t.findPaths(func(p string, _ *node) bool { return p != "" && parent(p) == strings.TrimSuffix(path, "/") })
 	for i, name := range names {
 		names[i] = name[strings.LastIndexByte(name, '/')+1:]
 	}
@@ -182,30 +182,30 @@ func (t *tree) children(path string) []string {
 }
 
 func (t *tree) appendStat(b []byte, path string) []byte {
-	return cmp.Or(t.node(path), &node{}).appendStat(b) // a multi may delete what it has created
+	return cmp.Or(t.lookup(path), &node{}).appendStat(b) // the node is nil if the same multi request has deleted it
 }
 
 // appendResult appends the body of the reply to a successful transaction.
 func (t *tree) appendResult(b []byte, op int32, r *reader) []byte {
 	switch op {
 	case opCreate:
-		return appendString(b, r.string())
+		return appendString(b, r.readString())
 	case opCreate2:
-		path := r.string()
+		path := r.readString()
 		return t.appendStat(appendString(b, path), path)
 	case opSetData:
-		return t.appendStat(b, r.string())
+		return t.appendStat(b, r.readString())
 	case opMulti:
-		for _, p := range r.parts() {
+		for _, p := range r.readParts() {
 			failed := int32(ok)
 			if p.op == opError {
-				failed = read(p.body).int()
+				failed = newReader(p.body).readInt()
 			}
 			b = appendInt(appendBool(appendInt(b, p.op), false), failed)
 			if p.op == opError {
 				b = appendInt(b, failed)
 			} else {
-				b = t.appendResult(b, p.op, read(p.body))
+				b = t.appendResult(b, p.op, newReader(p.body))
 			}
 		}
 		return appendInt(appendBool(appendInt(b, -1), true), -1)
@@ -213,33 +213,33 @@ func (t *tree) appendResult(b []byte, op int32, r *reader) []byte {
 	return b
 }
 
-// signature ends the content of a snapshot.
-const signature = "BenWasHere"
+// snapshotSignature is the string at the end of every snapshot.
+const snapshotSignature = "BenWasHere"
 
-// tree reads the snapshot that follows a SNAP packet. The snapshot has no length prefix.
-func (r *reader) tree() *tree {
+// readSnapshot reads the snapshot that follows a SNAP packet. The snapshot has no length prefix.
+func (r *reader) readSnapshot() *tree {
 	t := newTree()
-	r.vector(func() {
-		id := r.long()
-		t.sessions[id] = r.int()
+	r.readVector(func() {
+		id := r.readLong()
+		t.sessions[id] = r.readInt()
 	})
-	r.vector(func() { // skip the ACLs, which nodes refer to by number
-		r.long()
-		r.acls()
+	r.readVector(func() { // skip the ACLs, which nodes refer to by number
+		r.readLong()
+		r.readACLs()
 	})
 	for r.err == nil {
-		path := r.string()
+		path := r.readString()
 		if path == "/" { // "/" marks the end; the root's path is ""
 			break
 		}
-		n := &node{data: r.buffer()}
-		r.long() // skip the number of the node's ACL
-		n.created, n.modified, n.createdAt, n.modifiedAt = r.long(), r.long(), r.long(), r.long()
-		n.version, n.cversion, n.aversion = r.int(), r.int(), r.int()
-		n.owner, n.childrenModified = r.long(), r.long()
+		n := &node{data: r.readBuffer()}
+		r.readLong() // skip the number of the node's ACL
+		n.created, n.modified, n.createdAt, n.modifiedAt = r.readLong(), r.readLong(), r.readLong(), r.readLong()
+		n.version, n.cversion, n.aversion = r.readInt(), r.readInt(), r.readInt()
+		n.owner, n.childrenModified = r.readLong(), r.readLong()
 		t.nodes[path] = n
 	}
-	if s := r.string(); r.err == nil && s != signature {
+	if s := r.readString(); r.err == nil && s != snapshotSignature {
 		r.err = errSignature
 	}
 	for path := range t.nodes {
@@ -250,15 +250,15 @@ func (r *reader) tree() *tree {
 	return t
 }
 
-// permanent lists the nodes of an empty tree.
-var permanent = []string{"", "/zookeeper", "/zookeeper/quota", "/zookeeper/config"}
+// builtinPaths lists the nodes that even an empty tree has. They cannot be deleted.
+var builtinPaths = []string{"", "/zookeeper", "/zookeeper/quota", "/zookeeper/config"}
 
 // emptySnapshot returns the snapshot of a new server.
 func emptySnapshot() []byte {
 	b := appendInt(appendInt(nil, 0), 0)
-	for _, path := range permanent {
+	for _, path := range builtinPaths {
 		b = appendLong(appendBuffer(appendString(b, path), []byte{}), -1)
 		b = append(b, make([]byte, 4*8+3*4+2*8)...)
 	}
-	return appendString(appendString(b, "/"), signature)
+	return appendString(appendString(b, "/"), snapshotSignature)
 }
