@@ -77,7 +77,7 @@ func (s *snapshotStore) isNewer(at protocols.EntryID) bool {
 	return s.referenced.Less(at)
 }
 
-// writeAndAdd writes a snapshot's file. Once the file is durable, put adds the snapshot to the store.
+// writeAndAdd makes a snapshot's file durable, and then adds the snapshot to the store.
 func (s *snapshotStore) writeAndAdd(image *kv.Image, content []byte) error {
 	at := image.Snapshot().At
 	name := filepath.Join(s.dir, snapshotName(at))
