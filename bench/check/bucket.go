@@ -2,8 +2,8 @@ package check
 
 import "raftzab/protocols"
 
-// A Bucket counts visible and invisible writes in a range of times after their acknowledgement. The range
-// excludes From and includes To. The first bucket holds only the time 0.
+// A Bucket counts visible and invisible writes in a time range. Time is measured from the acknowledgement of
+// each write. The range excludes From and includes To. The first bucket holds only the time 0.
 type Bucket struct {
 	From, To           protocols.Time
 	Visible, Invisible int
@@ -13,40 +13,40 @@ type Bucket struct {
 // became visible in a bucket's range. Invisible counts the writes that were still invisible when their trial
 // ended.
 func (l *Lags) Buckets() []Bucket {
-	var b buckets
-	for _, x := range l.seen.bars() {
-		b.at(x.From).Visible += int(x.Count)
+	var b bucketList
+	for _, x := range l.seen.nonEmptyBars() {
+		b.bucketFor(x.From).Visible += int(x.Count)
 	}
-	for _, x := range l.censored.bars() {
-		b.at(x.From).Invisible += int(x.Count)
+	for _, x := range l.censored.nonEmptyBars() {
+		b.bucketFor(x.From).Invisible += int(x.Count)
 	}
-	return b.filled()
+	return b.nonEmpty()
 }
 
 // Buckets groups the reads by the time since the newest version was acknowledged. It uses the same ranges as
 // Lags.Buckets. Visible counts the reads that saw this version, and Invisible counts the others.
 func (r *Reads) Buckets() []Bucket {
-	var b buckets
-	for _, x := range r.probes.bars() {
-		b.at(x.From).Invisible += int(x.Count)
+	var b bucketList
+	for _, x := range r.probes.nonEmptyBars() {
+		b.bucketFor(x.From).Invisible += int(x.Count)
 	}
-	for _, x := range r.hits.bars() {
-		at := b.at(x.From)
+	for _, x := range r.hits.nonEmptyBars() {
+		at := b.bucketFor(x.From)
 		at.Visible += int(x.Count)
 		at.Invisible -= int(x.Count)
 	}
-	return b.filled()
+	return b.nonEmpty()
 }
 
-// preferred holds the Renard series R10 (ISO 3), multiplied by 100. These round numbers divide a decade into
+// renardR10 holds the Renard series R10 (ISO 3), multiplied by 100. Its round numbers divide a decade into
 // ten nearly equal steps on a logarithmic scale.
-var preferred = [...]int64{100, 125, 160, 200, 250, 315, 400, 500, 630, 800}
+var renardR10 = [...]int64{100, 125, 160, 200, 250, 315, 400, 500, 630, 800}
 
-// bounds are the upper bounds of all buckets.
-var bounds = func() (all []protocols.Time) {
+// bucketBounds holds the upper bound of each bucket.
+var bucketBounds = func() (all []protocols.Time) {
 	all = append(all, 0)
 	for unit := int64(1000); ; unit *= 10 { // in ns; the first bound is 100 units, or 0.1 ms
-		for _, x := range preferred {
+		for _, x := range renardR10 {
 			all = append(all, protocols.Time(x*unit))
 			if x*unit > maxCounted {
 				return all
@@ -55,28 +55,28 @@ var bounds = func() (all []protocols.Time) {
 	}
 }()
 
-// buckets holds one Bucket for each element of bounds.
-type buckets []Bucket
+// A bucketList holds one Bucket for each element of bucketBounds.
+type bucketList []Bucket
 
-// at returns the bucket for the time t, in ns.
-func (b *buckets) at(t int64) *Bucket {
+// bucketFor returns the bucket for the time t, in ns.
+func (b *bucketList) bucketFor(t int64) *Bucket {
 	if *b == nil {
-		*b = make(buckets, len(bounds))
+		*b = make(bucketList, len(bucketBounds))
 	}
 	i := 0
-	for bounds[i] < protocols.Time(t) {
+	for bucketBounds[i] < protocols.Time(t) {
 		i++
 	}
 	x := &(*b)[i]
-	x.To = bounds[i]
+	x.To = bucketBounds[i]
 	if i > 0 {
-		x.From = bounds[i-1]
+		x.From = bucketBounds[i-1]
 	}
 	return x
 }
 
-// filled returns the buckets that are not empty.
-func (b *buckets) filled() (some []Bucket) {
+// nonEmpty returns the buckets that are not empty.
+func (b *bucketList) nonEmpty() (some []Bucket) {
 	for _, x := range *b {
 		if x.Visible+x.Invisible > 0 {
 			some = append(some, x)

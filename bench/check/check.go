@@ -1,8 +1,9 @@
 // Package check checks whether replicas behave correctly, and explains each violation.
 //
-// Invariants watches one trial from outside the replicas. It sees their disk writes, their durable state, the
-// entries that they apply, their events, and the replies to clients. It stops at the first violation. History
-// uses only the operations of the clients. docs/reference/invariants.md lists all checks.
+// The type Invariants watches one trial from outside the replicas. It sees their disk writes, their durable
+// state, the entries that they apply, their events, and the replies to clients. It stops at the first
+// violation. The type History uses only the operations of the clients. All checks are listed in
+// docs/reference/invariants.md.
 package check
 
 import (
@@ -25,9 +26,9 @@ const (
 // replica delivers was committed in this epoch or earlier.
 func (p Protocol) epochRegister() int { return int(p) } // Raft: currentTerm (0); Zab: currentEpoch (1)
 
-// follows reports whether id may come directly after prev in a log without holes. Raft's index continues
+// canFollow reports whether id may come directly after prev in a log without holes. Raft's index continues
 // across terms. Zab's counter restarts at 1 in each epoch.
-func (p Protocol) follows(prev, id protocols.EntryID) bool {
+func (p Protocol) canFollow(prev, id protocols.EntryID) bool {
 	if prev.Epoch == id.Epoch || p == Raft {
 		return prev.Epoch <= id.Epoch && id.Index == prev.Index+1
 	}
@@ -39,14 +40,14 @@ type Violation struct {
 	Invariant string // name of the check, as listed in docs/reference/invariants.md
 	At        protocols.Time
 	Node      protocols.NodeID // node whose action revealed the violation
-	Text      string           // the node's action, and the fact that it contradicts
+	Text      string           // what the node did, and which earlier fact this contradicts
 }
 
 func (v *Violation) Error() string {
 	return fmt.Sprintf("%s violated at %v by node %d: %s", v.Invariant, duration(v.At), v.Node, v.Text)
 }
 
-// Names of the invariants. docs/reference/invariants.md explains them.
+// Names of the invariants, which are explained in docs/reference/invariants.md.
 const (
 	ElectionSafety     = "ElectionSafety"
 	VoteOnce           = "VoteOnce"
@@ -80,9 +81,9 @@ const (
 )
 
 // Invariants checks the safety properties of one trial. It implements bench.Witness, and receives events like
-// a bench.Handler. It does not allocate once its tables have grown to the size of a trial.
+// a bench.Handler. It allocates memory only while its tables grow.
 type Invariants struct {
-	// Strict names the modes whose reads must be linearizable. New sets it.
+	// Strict is the set of modes whose reads must be linearizable. New sets a default.
 	Strict Modes
 
 	protocol Protocol
@@ -91,12 +92,12 @@ type Invariants struct {
 
 	nodes        []node     // indexed by NodeID
 	epochs       []epoch    // leader and all logged entries of each epoch
-	order        []delivery // the common order: all entries that any node has delivered
-	keys         [][]change // changes that the common order makes to each key
+	order        []delivery // the common order: entries that any node has delivered, in order
+	keys         [][]change // for each key, the changes that the delivered entries make
 	sessions     []session  // requests of each client session
 	attempts     []attempt  // attempts of all requests
-	hasClients   bool       // Asked or Submitted has been called
-	known        int        // some client knows that order[:known] has taken effect
+	hasClients   bool       // whether Asked or Submitted has been called
+	known        int        // number of delivered entries that some client knows to have taken effect
 	primaryEpoch uint64     // Zab: highest epoch in which a leader has broadcast
 	diskLost     bool       // a server has lost its disk, so checkDurable is disabled
 }
@@ -107,17 +108,21 @@ type node struct {
 	booted      protocols.Registers // registers recovered at the last boot
 
 	requested disk // disk contents once all requested writes are durable
-	durable   disk // contents known to be durable; kept after a crash until the next boot
-	pending   []pendingWrite
-	queued    []protocols.EntryID // IDs of the entries of the pending writes
-	promises  []promise           // durable promises of all incarnations
+	// durable holds the disk contents that are known to be durable. They are kept after a crash, until the
+	// next boot.
+	durable  disk
+	pending  []pendingWrite
+	queued   []protocols.EntryID // IDs of the entries of the pending writes
+	promises []promise           // every vote or epoch that the node has ever made durable
 
-	// The remaining fields describe the current incarnation.
-	delivered     int               // the node has passed order[:delivered] to its state machine
-	hasDeferred   bool              // unlogged or establishedIn is set; see checkDeferred
-	unlogged      protocols.EntryID // delivered entry that has yet to appear in the node's log
-	unloggedAt    protocols.Time
-	establishedIn uint64 // Zab: epoch whose initial history this leader has yet to deliver, or 0
+	// The remaining fields are reset each time the node boots.
+	delivered   int               // length of the prefix of Invariants.order that the node has delivered
+	hasDeferred bool              // whether checkDeferred has work: unlogged or establishedIn is set
+	unlogged    protocols.EntryID // delivered entry that has yet to appear in the node's log
+	unloggedAt  protocols.Time
+	// establishedIn is used only for Zab. It holds the leader's epoch until the leader has delivered its
+	// initial history. Otherwise it is 0.
+	establishedIn uint64
 	establishedAt protocols.Time
 
 	leaderTerm uint64 // term that the node leads according to its events, or 0
@@ -128,7 +133,7 @@ type node struct {
 // An epoch holds what the checks know about a Raft term or a Zab epoch.
 type epoch struct {
 	leader      protocols.NodeID
-	incarnation int // the leader's incarnation
+	incarnation int // the leader's boot count when it began to lead
 	at          protocols.Time
 	leadership         // Zab only
 	firstIndex  uint64 // log index of table[0]
@@ -140,11 +145,12 @@ type entryRecord struct {
 	prev     protocols.EntryID // ID of the preceding entry, which is the same in every log
 	command  protocols.Command
 	at       protocols.Time
-	position int              // the entry is order[position-1]; 0 if not delivered
+	position int              // 1 + the entry's index in Invariants.order; 0 if not delivered
 	node     protocols.NodeID // first node that logged the entry; None if the record is unused
 }
 
-// A delivery is one entry of the common order, which all state machines follow.
+// A delivery is one entry of the common order. The common order is the sequence in which all state machines
+// must apply the entries.
 type delivery struct {
 	protocols.Entry
 	epoch uint64 // lowest epoch in which the entry is known to be committed
@@ -193,8 +199,8 @@ func (c *Invariants) fail(invariant string, now protocols.Time, id protocols.Nod
 	}
 }
 
-// node returns the record of node id, and creates it if necessary.
-func (c *Invariants) node(id protocols.NodeID) *node {
+// nodeRecord returns the record of node id, and creates the record if necessary.
+func (c *Invariants) nodeRecord(id protocols.NodeID) *node {
 	for int(id) >= len(c.nodes) {
 		c.nodes = append(c.nodes, node{})
 	}
@@ -205,8 +211,8 @@ func (c *Invariants) majority() int { return c.voters/2 + 1 }
 
 func duration(t protocols.Time) time.Duration { return time.Duration(t) }
 
-// describe formats a command for a violation message.
-func describe(c *protocols.Command) string {
+// formatCommand formats a command for a violation message.
+func formatCommand(c *protocols.Command) string {
 	if *c == (protocols.Command{}) {
 		return "the no-op"
 	}

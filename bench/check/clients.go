@@ -29,34 +29,35 @@ var modeNames = [...]string{"ReadLocal", "ReadLeader", "ReadIndex", "ReadLease",
 // A session holds the requests of one client.
 type session struct {
 	requests []request // indexed by Seq
-	last     uint32    // highest Seq that has taken effect in the common order
+	last     uint32    // highest Seq of this session's writes that have taken effect
 }
 
 type request struct {
 	command  protocols.Command // Op is 0 if the request was not submitted
 	open     int               // number of attempts that are not known to be refused
-	attempts int               // the latest attempt is Invariants.attempts[attempts-1]; 0 if none
-	position int               // the command first occurs at order[position-1]; 0 if not delivered
-	version  uint64            // version that the write created; 0 if it came too late to take effect
+	attempts int               // 1 + index of the latest attempt in Invariants.attempts; 0 if none
+	position int               // 1 + index of the first delivery in Invariants.order; 0 if not delivered
+	version  uint64            // version that the write created; 0 if the write had no effect
 }
 
-// An attempt is one submission of a request to a node. It holds the conditions that the reply must meet. The
-// request ID and the node identify an attempt. For a write, seen is the only condition.
+// An attempt is one submission of a request to a node. The request ID and the node identify an attempt. The
+// fields known, committed and seen say how recent the replying state must be. For a write, only the field
+// seen applies.
 type attempt struct {
 	node      protocols.NodeID
 	mode      protocols.ReadMode
 	at        protocols.Time
-	known     int               // at submission, some client knew of order[:known]
-	committed int               // at submission, order[:committed] was committed
+	known     int               // value of Invariants.known at submission
+	committed int               // number of committed entries at submission
 	seen      protocols.EntryID // newest state that the session had seen
-	next      int               // previous attempt of the request, encoded like request.attempts
+	next      int               // 1 + index of the previous attempt in Invariants.attempts; 0 if none
 }
 
-// Asked records that a client sends r to node to. The client may send the same request again. After the first
-// call, every delivered command must have been requested by a client.
+// Asked records that a client sends r to the given node. The client may send the same request again. The
+// first call also enables the check that every delivered command was requested by a client.
 func (c *Invariants) Asked(now protocols.Time, to protocols.NodeID, r *bench.Request) {
-	// Two attempts at the same node cannot be distinguished. Keep the earlier attempt, because its conditions
-	// are weaker.
+	// The replies to two attempts at the same node cannot be distinguished. Keep the earlier attempt, because
+	// it requires less of the reply.
 	if q := c.recordSubmit(&r.Command); c.findAttempt(q, to) == nil {
 		c.attempts = append(c.attempts, attempt{})
 		a := &c.attempts[len(c.attempts)-1]
@@ -66,7 +67,8 @@ func (c *Invariants) Asked(now protocols.Time, to protocols.NodeID, r *bench.Req
 	}
 }
 
-// Submitted records a write like Asked, but without the node and without the state that the session has seen.
+// Submitted records that a client submits a write. Unlike Asked, it records neither the target node nor the
+// state that the session has seen.
 func (c *Invariants) Submitted(command protocols.Command) { c.recordSubmit(&command) }
 
 func (c *Invariants) recordSubmit(command *protocols.Command) *request {
@@ -109,10 +111,11 @@ func (c *Invariants) Acknowledged(now protocols.Time, r *bench.Reply) {
 	}
 }
 
-// checkWriteReply checks an OK reply to a write. The write must be in the common order, and the replying
-// state must include it. The result must match a single application of the write.
+// checkWriteReply checks an OK reply to a write. Some node must have delivered the write, and the replying
+// node's state must include the write. The version in the reply must show that the write was applied only
+// once.
 func (c *Invariants) checkWriteReply(now protocols.Time, q *request, r *bench.Reply) {
-	_, found := c.position(r.At)
+	_, found := c.orderPosition(r.At)
 	switch {
 	case q.position == 0:
 		c.fail(AcknowledgedKept, now, r.Node, "it acknowledges request %d/%d, which nobody delivered", r.ID.Session, r.ID.Seq)
@@ -132,12 +135,12 @@ func (c *Invariants) checkWriteReply(now protocols.Time, q *request, r *bench.Re
 
 // checkReadReply checks that a read returned the right value from a state that is recent enough.
 func (c *Invariants) checkReadReply(now protocols.Time, q *request, r *bench.Reply) {
-	k, found := c.position(r.At)
+	k, found := c.orderPosition(r.At)
 	if !found {
 		c.fail(StateMatches, now, r.Node, "it answers read %d/%d from its state at %v, a position that nobody delivered", r.ID.Session, r.ID.Seq, r.At)
 		return
 	}
-	if value, version := c.state(q.command.Key, k); r.Value != value || r.Version != version {
+	if value, version := c.stateAfter(q.command.Key, k); r.Value != value || r.Version != version {
 		c.fail(StateMatches, now, r.Node, "it answers read %d/%d of key %d with value %d, version %d, from its state at %v; there it is value %d, version %d",
 			r.ID.Session, r.ID.Seq, q.command.Key, r.Value, r.Version, r.At, value, version)
 		return
@@ -149,17 +152,17 @@ func (c *Invariants) checkReadReply(now protocols.Time, q *request, r *bench.Rep
 	if k < a.known {
 		d := &c.order[a.known-1]
 		c.fail(RealTime, now, r.Node, "it answers read %d/%d, asked for at %v in mode %s, from its state at %v; before that a client had an answer from entry %v (%s)",
-			r.ID.Session, r.ID.Seq, duration(a.at), modeNames[a.mode], r.At, d.ID, describe(&d.Command))
+			r.ID.Session, r.ID.Seq, duration(a.at), modeNames[a.mode], r.At, d.ID, formatCommand(&d.Command))
 	} else if k < a.committed {
 		d := &c.order[a.committed-1]
 		c.fail(ReadFresh, now, r.Node, "it answers read %d/%d, asked for at %v in mode %s, from its state at %v; node %d had delivered entry %v (%s) at %v",
-			r.ID.Session, r.ID.Seq, duration(a.at), modeNames[a.mode], r.At, d.node, d.ID, describe(&d.Command), duration(d.at))
+			r.ID.Session, r.ID.Seq, duration(a.at), modeNames[a.mode], r.At, d.node, d.ID, formatCommand(&d.Command), duration(d.at))
 	}
 	c.known = max(c.known, k)
 }
 
-// checkSession checks that the replying state is not older than the state that the session has seen. It
-// returns the attempt, or nil if the attempt is unknown or the check fails.
+// checkSession checks that the replying node's state is not older than the state that the session has seen.
+// It returns the attempt that r answers, or nil if the attempt is unknown or the check fails.
 func (c *Invariants) checkSession(now protocols.Time, q *request, r *bench.Reply) *attempt {
 	a := c.findAttempt(q, r.Node)
 	if a != nil && r.At.Less(a.seen) {
@@ -184,11 +187,11 @@ func (c *Invariants) recordCommand(now protocols.Time, id protocols.NodeID, e *p
 	}
 	q := c.request(e.Command.ID)
 	if c.hasClients && (q.command != e.Command || q.command.Op == kv.Get) {
-		c.fail(Integrity, now, id, "it delivers %s as entry %v; what was submitted is %s", describe(&e.Command), e.ID, describe(&q.command))
+		c.fail(Integrity, now, id, "it delivers %s as entry %v; what was submitted is %s", formatCommand(&e.Command), e.ID, formatCommand(&q.command))
 		return false
 	}
 	if c.hasClients && q.open == 0 {
-		c.fail(RefusedKept, now, id, "it delivers %s as entry %v; whoever was asked has refused it", describe(&e.Command), e.ID)
+		c.fail(RefusedKept, now, id, "it delivers %s as entry %v; whoever was asked has refused it", formatCommand(&e.Command), e.ID)
 		return false
 	}
 	if q.position == 0 {

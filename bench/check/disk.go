@@ -22,14 +22,14 @@ func (d *disk) load(r *protocols.Recovered) {
 	}
 }
 
-// truncate drops the entries that follow after, as Recovered.Apply does. It returns the first dropped entry.
-// If the log does not contain after and base equals after, the write installs a snapshot that replaces the
-// log.
+// truncate drops the entries that follow the entry with the ID after, as Recovered.Apply does. It returns the
+// first dropped entry. If that ID is not in the log but equals base, the write installs a snapshot, and
+// truncate drops the whole log.
 func (d *disk) truncate(after, base protocols.EntryID) (first protocols.EntryID) {
-	if after == d.last() {
+	if after == d.lastID() {
 		return first
 	}
-	k, found := d.upTo(after)
+	k, found := d.countUpTo(after)
 	if k < len(d.log) {
 		first = d.log[k]
 		d.log = d.log[:k]
@@ -44,25 +44,25 @@ func (d *disk) truncate(after, base protocols.EntryID) (first protocols.EntryID)
 func (d *disk) compact(snapshot, base protocols.EntryID) {
 	d.snapshot = snapshot
 	if d.base.Less(base) {
-		k, _ := d.upTo(base)
+		k, _ := d.countUpTo(base)
 		d.log = d.log[:copy(d.log, d.log[k:])]
 		d.base = base
 	}
 }
 
-// last returns the ID of the last entry, or the base if the log is empty.
-func (d *disk) last() protocols.EntryID {
+// lastID returns the ID of the last entry, or the base if the log is empty.
+func (d *disk) lastID() protocols.EntryID {
 	if k := len(d.log); k > 0 {
 		return d.log[k-1]
 	}
 	return d.base
 }
 
-// upTo returns the number of log entries up to and including id. It also reports whether id is in the log or
-// is the base.
-func (d *disk) upTo(id protocols.EntryID) (int, bool) {
+// countUpTo returns the number of log entries up to and including id. It also reports whether id is in the
+// log or is the base.
+func (d *disk) countUpTo(id protocols.EntryID) (int, bool) {
 	k := len(d.log)
-	if last := d.last(); last == id {
+	if last := d.lastID(); last == id {
 		return k, true
 	} else if x := last.Index - id.Index; x < uint64(k) && d.log[uint64(k)-1-x] == id { // fast path for Raft, and for Zab within one epoch
 		return k - int(x), true
@@ -71,13 +71,13 @@ func (d *disk) upTo(id protocols.EntryID) (int, bool) {
 	return k, k > 0 && d.log[k-1] == id || k == 0 && d.base == id
 }
 
-// holds reports whether recovery from this disk would restore id, from the snapshot or from the log. Entries
-// after the snapshot and up to the base are lost.
-func (d *disk) holds(id protocols.EntryID) bool {
+// hasEntry reports whether recovery from this disk would restore entry id, from the snapshot or from the log.
+// If the base lies after the snapshot, the entries between the two are lost.
+func (d *disk) hasEntry(id protocols.EntryID) bool {
 	if !d.snapshot.Less(id) {
 		return true
 	}
-	k, found := d.upTo(id)
+	k, found := d.countUpTo(id)
 	return found && k > 0
 }
 
@@ -110,12 +110,12 @@ func (n *node) enqueue(w *protocols.Write) {
 }
 
 // Persisted records that the node's writes up to seq are durable. The node may then send messages that depend
-// on them.
+// on these writes.
 func (c *Invariants) Persisted(now protocols.Time, id protocols.NodeID, seq uint64) {
 	if c.first != nil {
 		return
 	}
-	n := c.node(id)
+	n := c.nodeRecord(id)
 	d := &n.durable
 	k, q := 0, 0
 	for ; k < len(n.pending) && n.pending[k].seq <= seq; k++ {
@@ -133,8 +133,9 @@ func (c *Invariants) Persisted(now protocols.Time, id protocols.NodeID, seq uint
 	n.queued = n.queued[:copy(n.queued, n.queued[q:])]
 }
 
-// recordPromise records the promise that the durable registers make. A promise still counts after a later
-// write replaces it, because a message that relies on it may be in flight.
+// recordPromise records the vote or epoch in the node's durable registers as a promise. The promise still
+// counts after a later write changes the registers, because a message that relies on the promise may be in
+// flight.
 func (n *node) recordPromise(p Protocol) {
 	r := n.durable.registers
 	made := promise{r[0], protocols.NodeID(r[1])}
@@ -150,7 +151,7 @@ func (n *node) recordPromise(p Protocol) {
 // countPromises returns the number of voters that have ever had p on disk.
 func (c *Invariants) countPromises(p promise) (count int) {
 	for i := 1; i <= c.voters; i++ {
-		// The list is sorted by epoch, and p is usually near its end.
+		// The promises are sorted by epoch. Search backward, because p is usually recent.
 		for _, x := range slices.Backward(c.nodes[i].promises) {
 			if x == p {
 				count++
@@ -176,8 +177,8 @@ func (c *Invariants) checkVotesDurable(now protocols.Time, id protocols.NodeID, 
 	}
 }
 
-// checkEpochDurable checks that a majority of the voters have had epoch on disk as currentEpoch. Zab requires
-// this before a leader is established and before a learner receives UPTODATE.
+// checkEpochDurable checks that a majority of the voters have had the given epoch on disk as currentEpoch.
+// Zab requires this majority before a leader is established and before a learner receives UPTODATE.
 func (c *Invariants) checkEpochDurable(now protocols.Time, id protocols.NodeID, epoch uint64, what string) {
 	if c.first != nil {
 		return

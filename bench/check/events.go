@@ -24,7 +24,7 @@ func (c *Invariants) Observe(now protocols.Time, id protocols.NodeID, e *protoco
 		c.observeZab(now, id, e)
 		return
 	}
-	switch n := c.node(id); e.Kind {
+	switch n := c.nodeRecord(id); e.Kind {
 	case protocols.RoleChanged:
 		n.leaderTerm = 0
 		if e.Role == protocols.Leader {
@@ -36,8 +36,8 @@ func (c *Invariants) Observe(now protocols.Time, id protocols.NodeID, e *protoco
 		c.checkComplete(LeaderCompleteness, now, id, e.Epoch, "is elected in term")
 		c.checkVotesDurable(now, id, e.Epoch)
 	case protocols.VoteCast:
-		// This check covers one incarnation. A vote that a crash kept from the disk was never sent.
-		// checkRegisters covers the votes of different incarnations.
+		// This check compares only the votes since the node's last boot. A vote that was lost in a crash
+		// before it became durable was never sent. The method checkRegisters compares votes across restarts.
 		if e.Epoch == n.votedIn && e.Peer != n.votedFor {
 			c.fail(VoteOnce, now, id, "it votes for %d in term %d, and has voted for %d", e.Peer, e.Epoch, n.votedFor)
 		}
@@ -49,18 +49,18 @@ func (c *Invariants) Observe(now protocols.Time, id protocols.NodeID, e *protoco
 	}
 }
 
-// checkLeader checks that id is a voter and the only leader of epoch e. Another incarnation of the same
-// server counts as a second leader, because a crashed leader must not win its term again.
+// checkLeader checks that node id is a voter and the only leader of epoch e. After a restart, the same server
+// counts as a second leader, because a crashed leader must not win its term again.
 func (c *Invariants) checkLeader(now protocols.Time, id protocols.NodeID, e uint64, what string) {
 	if int(id) > c.voters {
 		c.fail(ElectionSafety, now, id, "it %s %d, and is no voter: those are 1 to %d", what, e, c.voters)
 		return
 	}
-	x := c.epoch(now, id, e)
+	x := c.epochRecord(now, id, e)
 	if x == nil {
 		return
 	}
-	incarnation := c.node(id).incarnation
+	incarnation := c.nodeRecord(id).incarnation
 	if x.leader == protocols.None {
 		x.leader, x.incarnation, x.at = id, incarnation, now
 	} else if x.leader != id || x.incarnation != incarnation {

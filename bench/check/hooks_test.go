@@ -8,8 +8,8 @@ import (
 	"raftzab/protocols"
 )
 
-// A trial feeds a long correct run of five servers to the checks without allocating. A new term or epoch
-// begins every hundred entries.
+// A trial feeds a long correct run to the checks. Running it allocates no memory. A new term or epoch begins
+// every hundred entries.
 type trial struct {
 	c       *Invariants
 	entries []Entry
@@ -23,7 +23,7 @@ func newTrial(p Protocol, voters, n int) *trial {
 		if p == Zab {
 			index = uint64(i%100 + 1)
 		}
-		t.entries = append(t.entries, put(1+uint64(i)/100, index, uint32(i+1)))
+		t.entries = append(t.entries, putEntry(1+uint64(i)/100, index, uint32(i+1)))
 	}
 	return t
 }
@@ -44,7 +44,7 @@ func (t *trial) run() {
 		case term == after.Epoch:
 		case c.protocol == Raft:
 			registers = Registers{term, 1}
-			for id := 1; id <= t.voters; id++ { // first write an entry that is overwritten later
+			for id := 1; id <= t.voters; id++ { // every voter first makes its vote for server 1 durable
 				c.Observe(now, ID(id), &protocols.Event{Kind: protocols.VoteCast, Peer: 1, Epoch: term})
 				c.Wrote(now, ID(id), protocols.Write{Seq: seq, Registers: registers, After: after})
 				c.Persisted(now, ID(id), seq)
@@ -102,54 +102,56 @@ func TestTrialsAllocateNothingOnceTablesHaveGrown(t *testing.T) {
 var protocolNames = [...]string{Raft: "raft", Zab: "zab"}
 
 // Reset discards all state of the previous trial.
-func TestResetForgets(t *testing.T) {
+func TestResetDiscardsState(t *testing.T) {
 	s := inTerm1()
 	s.elected(2, 1)
 	s.Reset()
 	for id := ID(1); id <= 3; id++ {
 		s.boots(id, Registers{})
 	}
-	s.wins(2, 1, 1, 2)
-	s.everywhere(Registers{1, 2}, at(0, 0), put(1, 1, 9))
-	s.delivers(3, put(1, 1, 9))
-	s.acknowledges(3, 9, at(1, 1), 1)
+	s.winElection(2, 1, 1, 2)
+	s.writeOnAllVoters(Registers{1, 2}, at(0, 0), putEntry(1, 1, 9))
+	s.delivers(3, putEntry(1, 1, 9))
+	s.replyToPut(3, 9, at(1, 1), 1)
 	if v := s.Violation(); v != nil {
 		t.Error(v)
 	}
 
 	z := inEpoch1()
-	z.promises(7, 2, 3)
-	z.leads(2, 7)
-	z.joins(7, 3)
-	z.delivers(2, put(1, 1, 1), put(1, 2, 2))
+	z.acceptEpoch(7, 2, 3)
+	z.leadEpoch(2, 7)
+	z.joinEpoch(7, 3)
+	z.delivers(2, putEntry(1, 1, 1), putEntry(1, 2, 2))
 	z.activated(2, 7)
-	z.writes(2, Registers{7, 7}, at(1, 2), put(7, 1, 3))
-	z.broadcasts(2, put(7, 1, 3))
+	z.writeDurably(2, Registers{7, 7}, at(1, 2), putEntry(7, 1, 3))
+	z.emitProposed(2, putEntry(7, 1, 3))
 	z.Reset()
 	for id := ID(1); id <= 3; id++ {
 		z.boots(id, Registers{})
 	}
-	z.leads(3, 1)
-	z.joins(1, 2)
+	z.leadEpoch(3, 1)
+	z.joinEpoch(1, 2)
 	z.activated(3, 1)
-	z.writes(3, Registers{1, 1}, at(0, 0), put(1, 1, 9))
-	z.broadcasts(3, put(1, 1, 9))
-	z.writes(2, Registers{1, 1}, at(0, 0), put(1, 1, 9))
-	z.delivers(3, put(1, 1, 9))
+	z.writeDurably(3, Registers{1, 1}, at(0, 0), putEntry(1, 1, 9))
+	z.emitProposed(3, putEntry(1, 1, 9))
+	z.writeDurably(2, Registers{1, 1}, at(0, 0), putEntry(1, 1, 9))
+	z.delivers(3, putEntry(1, 1, 9))
 	if v := z.Violation(); v != nil {
 		t.Error(v)
 	}
 }
 
-// One op is one hook: a write, an fsync, a delivery, a proposal, a request or an
-// answer.
+// One benchmark operation is one call to the checks: a write, an fsync, a delivery, a proposal, a request or
+// a reply.
 func BenchmarkHooks(b *testing.B) {
 	for p, name := range protocolNames {
 		b.Run(name, func(b *testing.B) {
 			trial := newTrial(Protocol(p), 5, 1000)
 			trial.run()
 			b.ReportAllocs()
-			for n := 0; n < b.N; n += 20 * 1000 { // 5 writes, fsyncs and deliveries, a proposal, a write and a read with their answers
+			// Each of the 1000 entries causes 20 calls: 5 writes, 5 fsyncs, 5 deliveries, 1 proposal, 2
+			// requests and 2 replies.
+			for n := 0; n < b.N; n += 20 * 1000 {
 				trial.run()
 			}
 		})

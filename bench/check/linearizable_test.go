@@ -54,11 +54,11 @@ func parseHistoryInto(h *History, words string) *History {
 
 type NodeID = protocols.NodeID
 
-func TestHistoriesAreJudged(t *testing.T) {
+func TestHistoryCheck(t *testing.T) {
 	for _, c := range []struct {
-		name, tape string
-		want       Verdict
-		text       string
+		name, history string
+		want          Verdict
+		text          string
 	}{
 		{"nothing", "", Linearizable, ""},
 		{"one after the other", "w1 w1=1 r1@1 r1@1=1,1 w2 w2=2 r2@1 r2@1=2,2", Linearizable, ""},
@@ -90,7 +90,7 @@ func TestHistoriesAreJudged(t *testing.T) {
 		{"two writes of one value, and both came too late for another version", "w2 w2=2 w1 w11 r1@1 r1@1=1,3", NotLinearizable, ""},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			got, v := parseHistory(c.tape).Check(nil)
+			got, v := parseHistory(c.history).Check(nil)
 			if got != c.want || (v != nil) != (got == NotLinearizable) || v != nil && !strings.Contains(v.Error(), c.text) {
 				t.Errorf("%v, %v; want %v, %q", got, v, c.want, c.text)
 			}
@@ -121,9 +121,9 @@ func TestOnlyStrictReadsAreRecorded(t *testing.T) {
 func TestHistoriesEndWhenMemoryIsUsedUp(t *testing.T) {
 	const words = "w1 w1=1 r1@1 r1@1=1,1 w2 w2=2 r2@1 r2@1=2,2"
 	for _, c := range []struct {
-		name, tape string
-		operations int
-		want       Verdict
+		name, history string
+		operations    int
+		want          Verdict
 	}{
 		{"all of it fits", words, 5, Linearizable},
 		{"the rest is not known", words, 2, Unknown},
@@ -134,12 +134,12 @@ func TestHistoriesEndWhenMemoryIsUsedUp(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			h := NewHistory()
 			h.Memory = 1 << 20
-			spare := h.Memory/perOperation - c.operations // operations of another key take up room
+			spare := h.Memory/bytesPerOperation - c.operations // fill the remaining memory with reads of another key
 			for i := range uint32(spare) {
 				id := protocols.RequestID{Session: 1000, Seq: i + 1}
 				h.Asked(0, 1, bench.Request{Command: protocols.Command{ID: id, Op: kv.Get, Key: 1}, Mode: protocols.ReadIndex})
 			}
-			parseHistoryInto(h, c.tape)
+			parseHistoryInto(h, c.history)
 			if got, v := h.Check(nil); got != c.want {
 				t.Errorf("%v, %v; want %v", got, v, c.want)
 			}
@@ -152,8 +152,8 @@ func TestHistoriesEndWhenMemoryIsUsedUp(t *testing.T) {
 	}
 }
 
-// Porcupine searches for an order. Its model knows only that each write creates the next version. Some writes
-// have the same value.
+// The library Porcupine must reach the same verdict as Check on random histories. Porcupine searches for an
+// order, and knows only that each write creates the next version. Some writes have the same value.
 func TestPorcupineAgrees(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	var seen [2]int
@@ -163,12 +163,12 @@ func TestPorcupineAgrees(t *testing.T) {
 		got, _ := h.Check(nil)
 		var plain []porcupine.Operation
 		for i := range h.ops {
-			if x := &h.ops[i]; !x.read || x.end != forever {
+			if x := &h.ops[i]; !x.read || x.end != noReply {
 				plain = append(plain, porcupine.Operation{Input: x, Call: x.call, Return: x.end})
 			}
 		}
 		want := NotLinearizable
-		if porcupine.CheckOperations(register, plain) {
+		if porcupine.CheckOperations(registerModel, plain) {
 			want = Linearizable
 		}
 		seen[want]++
@@ -181,22 +181,22 @@ func TestPorcupineAgrees(t *testing.T) {
 	}
 }
 
-// register is porcupine's model of one key.
-var register = porcupine.Model{
+// registerModel is Porcupine's model of one key.
+var registerModel = porcupine.Model{
 	Init: func() any { return outcome{} },
 	Step: func(state, input, _ any) (bool, any) {
 		s, x := state.(outcome), input.(*operation)
 		if x.read {
 			return s == x.outcome, s
 		}
-		return x.end == forever || x.version == s.version+1, outcome{x.value, s.version + 1}
+		return x.end == noReply || x.version == s.version+1, outcome{x.value, s.version + 1}
 	},
 }
 
 // randomHistoryText returns some writes and reads for parseHistory. Most of their replies are plausible.
 func randomHistoryText(rng *rand.Rand) string {
 	var words, open []string
-	values := []int{0} // by version
+	values := []int{0} // value of each version
 	for writes, reads := 1+rng.IntN(7), rng.IntN(7); writes+reads+len(open) > 0; {
 		switch k := rng.IntN(writes + reads + len(open)); {
 		case k < writes:
@@ -233,16 +233,16 @@ func randomHistoryText(rng *rand.Rand) string {
 // A randomHistory is a random linearizable history, like those of the swarm. Some clients continue without
 // waiting for a reply, and some writes are never acknowledged.
 type randomHistory struct {
-	happened map[protocols.RequestID]bool
-	asked    map[protocols.RequestID]*bench.Request
-	values   [][]uint64 // by key and version
-	steps    []step
+	isDelivered map[protocols.RequestID]bool
+	asked       map[protocols.RequestID]*bench.Request
+	values      [][]uint64 // value of each version, indexed by key and version
+	steps       []step
 }
 
 type step struct {
-	at   protocols.Time
-	ask  *bench.Request
-	told *bench.Reply
+	at    protocols.Time
+	ask   *bench.Request
+	reply *bench.Reply
 }
 
 func newRandomHistory(seed uint64, keys uint32, writes, reads int, unknown float64) *randomHistory {
@@ -250,10 +250,10 @@ func newRandomHistory(seed uint64, keys uint32, writes, reads int, unknown float
 	within := func(least, most int) protocols.Time {
 		return protocols.Time(least+rng.IntN(most-least)) * 1_000_000
 	}
-	l := &randomHistory{happened: map[protocols.RequestID]bool{}, asked: map[protocols.RequestID]*bench.Request{}, values: make([][]uint64, keys)}
+	l := &randomHistory{isDelivered: map[protocols.RequestID]bool{}, asked: map[protocols.RequestID]*bench.Request{}, values: make([][]uint64, keys)}
 	type effect struct {
 		at    protocols.Time
-		told  *bench.Reply
+		reply *bench.Reply
 		key   uint32
 		value uint64
 		write bool
@@ -271,7 +271,7 @@ func newRandomHistory(seed uint64, keys uint32, writes, reads int, unknown float
 		e := &effect{asked + protocols.Time(rng.Int64N(int64(takes))), &bench.Reply{ID: id, Node: 1}, r.Key, r.Value, write}
 		l.steps, l.asked[id] = append(l.steps, step{at: asked, ask: r}), r
 		if !write || rng.Float64() >= unknown {
-			l.steps = append(l.steps, step{at: asked + takes, told: e.told})
+			l.steps = append(l.steps, step{at: asked + takes, reply: e.reply})
 		} else {
 			e.at = asked + within(0, 2000)
 			if rng.IntN(2) == 0 {
@@ -287,10 +287,10 @@ func newRandomHistory(seed uint64, keys uint32, writes, reads int, unknown float
 	for _, e := range effects {
 		values := &l.values[e.key]
 		if e.write {
-			*values, l.happened[e.told.ID] = append(*values, e.value), true
+			*values, l.isDelivered[e.reply.ID] = append(*values, e.value), true
 		}
-		e.told.Version = uint64(len(*values) - 1)
-		e.told.Value = (*values)[e.told.Version]
+		e.reply.Version = uint64(len(*values) - 1)
+		e.reply.Value = (*values)[e.reply.Version]
 	}
 	slices.SortFunc(l.steps, func(a, b step) int { return int(a.at - b.at) })
 	return l
@@ -302,14 +302,15 @@ func (l *randomHistory) record(h *History) {
 		if s.ask != nil {
 			h.Asked(s.at, 1, *s.ask)
 		} else {
-			h.Acknowledged(s.at, *s.told)
+			h.Acknowledged(s.at, *s.reply)
 		}
 	}
 }
 
-// staleRead makes a read in the middle miss a write that had been acknowledged before.
-func (l *randomHistory) staleRead() {
-	acked := make([]uint64, len(l.values)) // by key: the latest version
+// plantStaleRead changes one read in the middle of the history. The read then misses a write that was
+// acknowledged before the read began.
+func (l *randomHistory) plantStaleRead() {
+	acked := make([]uint64, len(l.values)) // highest acknowledged version of each key
 	stale := map[protocols.RequestID]uint64{}
 	for i, s := range l.steps {
 		if s.ask != nil {
@@ -318,29 +319,30 @@ func (l *randomHistory) staleRead() {
 			}
 			continue
 		}
-		r := l.asked[s.told.ID]
+		r := l.asked[s.reply.ID]
 		if v, ok := stale[r.ID]; ok && i > len(l.steps)/2 {
-			s.told.Version, s.told.Value = v, l.values[r.Key][v]
+			s.reply.Version, s.reply.Value = v, l.values[r.Key][v]
 			return
 		}
 		if r.Op == kv.Put {
-			acked[r.Key] = max(acked[r.Key], s.told.Version)
+			acked[r.Key] = max(acked[r.Key], s.reply.Version)
 		}
 	}
 }
 
-// lostWrite undoes an acknowledged write in the middle, so the next write creates the same version again.
-func (l *randomHistory) lostWrite() {
+// plantLostWrite undoes an acknowledged write in the middle of the history. The next write then creates the
+// same version again.
+func (l *randomHistory) plantLostWrite() {
 	for i := len(l.steps) / 2; ; i++ {
-		lost := l.steps[i].told
+		lost := l.steps[i].reply
 		if lost == nil || l.asked[lost.ID].Op != kv.Put {
 			continue
 		}
 		noticed := false
 		for _, s := range l.steps {
-			if s.told != nil && l.asked[s.told.ID].Key == l.asked[lost.ID].Key && s.told.Version > lost.Version {
-				s.told.Version--
-				noticed = noticed || s.told.Version == lost.Version
+			if s.reply != nil && l.asked[s.reply.ID].Key == l.asked[lost.ID].Key && s.reply.Version > lost.Version {
+				s.reply.Version--
+				noticed = noticed || s.reply.Version == lost.Version
 			}
 		}
 		if noticed {
@@ -349,16 +351,16 @@ func (l *randomHistory) lostWrite() {
 	}
 }
 
-// Check handles correct and incorrect histories of any length, with every tenth outcome unknown. Its running
-// time grows about linearly.
-func TestLongHistoriesAreJudged(t *testing.T) {
+// Check handles long histories, both correct and incorrect. Every tenth write is never acknowledged. The
+// running time of Check grows about linearly with the length.
+func TestCheckHandlesLongHistories(t *testing.T) {
 	h := NewHistory()
 	shortest := map[int]time.Duration{}
 	for _, requests := range []int{1000, 10_000, 100_000} {
 		for seed := range uint64(max(2, 20_000/requests)) {
-			judge := func(fault string, want Verdict, happened func(protocols.RequestID) bool) {
+			judge := func(fault string, want Verdict, isDelivered func(protocols.RequestID) bool) {
 				begun := time.Now()
-				got, v := h.Check(happened)
+				got, v := h.Check(isDelivered)
 				if took := time.Since(begun); want == Linearizable && (shortest[requests] == 0 || took < shortest[requests]) {
 					shortest[requests] = took
 				}
@@ -369,15 +371,15 @@ func TestLongHistoriesAreJudged(t *testing.T) {
 			for _, plant := range []struct {
 				fault string
 				in    func(*randomHistory)
-			}{{"a stale read", (*randomHistory).staleRead}, {"a lost write", (*randomHistory).lostWrite}} {
+			}{{"a stale read", (*randomHistory).plantStaleRead}, {"a lost write", (*randomHistory).plantLostWrite}} {
 				l := newRandomHistory(seed, 1+uint32(seed)%8, requests*2/3, requests/3, 0.1)
-				happened := func(id protocols.RequestID) bool { return l.happened[id] }
+				isDelivered := func(id protocols.RequestID) bool { return l.isDelivered[id] }
 				l.record(h)
-				judge("no fault", Linearizable, happened)
+				judge("no fault", Linearizable, isDelivered)
 				judge("no fault, and nothing known of the servers", Linearizable, nil)
 				plant.in(l)
 				l.record(h)
-				judge(plant.fault, NotLinearizable, happened)
+				judge(plant.fault, NotLinearizable, isDelivered)
 				judge(plant.fault+", and nothing known of the servers", NotLinearizable, nil)
 			}
 		}
@@ -388,7 +390,7 @@ func TestLongHistoriesAreJudged(t *testing.T) {
 	}
 }
 
-// One op records or checks the history of one run.
+// One benchmark operation records or checks the history of one run.
 func BenchmarkHistory(b *testing.B) {
 	for _, requests := range []int{1000, 10_000, 100_000, 1_000_000} {
 		h := NewHistory()

@@ -10,7 +10,7 @@ import (
 	"raftzab/protocols"
 )
 
-// Names of the liveness checks. docs/reference/invariants.md explains them.
+// Names of the liveness checks, which are explained in docs/reference/invariants.md.
 const (
 	LeaderElected      = "LeaderElected"
 	LeaderKept         = "LeaderKept"
@@ -19,32 +19,34 @@ const (
 )
 
 // Demands specifies the progress that a service must make during faults, and the conditions under which it
-// must do so. docs/reference/invariants.md explains how the swarm derives the time limits from its settings.
+// must do so. The swarm derives the time limits from its settings, as docs/reference/invariants.md explains.
 type Demands struct {
 	Voters, Nodes int
 
-	// Delay, Fsync and Bandwidth are the conditions. A server with a worse disk, worse links or a drifting
-	// clock can prevent progress. No progress is required while such a server is connected.
+	// Delay, Fsync and Bandwidth are the conditions for progress. A server with a slower disk, slower links
+	// or a drifting clock can prevent progress. While any connected server is in this state, no progress is
+	// required.
 	Delay, Fsync protocols.Time // upper limits
 	Bandwidth    float64        // lower limit in bits per second; 0 means unlimited links
 
-	Elect  protocols.Time // time to elect a leader once the conditions hold
-	Detect protocols.Time // added to Elect after a fault of which no server is notified
+	Elect  protocols.Time // time allowed for electing a leader once the conditions hold
+	Detect protocols.Time // extra time for an election after a fault that no server is notified of
 	Late   protocols.Time // maximum delay of a packet that was lost repeatedly
 	GiveUp protocols.Time // extra time while a leader waits for followers that left (Zab's initLimit)
-	Settle protocols.Time // time during which a disturbance may still depose a leader
-	Answer protocols.Time // time for a leader to acknowledge a write
-	Join   protocols.Time // time for a reconnected server to catch up
-	Owed   float64        // fraction of a server's disconnected time that is added to Join
-	Lag    protocols.Time // time for an up-to-date server to apply a committed entry
+	Settle protocols.Time // time after a disturbance during which the leader may still be deposed
+	Answer protocols.Time // time allowed for a leader to acknowledge a write
+	Join   protocols.Time // time allowed for a reconnected server to catch up
+	Owed   float64        // extra catch-up time, as a fraction of the time the server was disconnected
+	Lag    protocols.Time // time allowed for an up-to-date server to apply a committed entry
 
-	Keep   bool // a leader must remain leader
-	Stable bool // Keep also applies when other servers rejoin (PreVote or Zab)
+	Keep   bool // whether a leader must remain leader until a disturbance occurs
+	Stable bool // whether Keep also applies when servers rejoin, as with PreVote or Zab
 }
 
 // Liveness checks that a service makes progress during faults. It receives each fault, so it can compute the
-// connected majority. This is a group of running servers that includes a majority of the voters. Its members
-// reach each other within the conditions, and are isolated from all other servers.
+// connected majority. The connected majority is a group of running servers that includes a majority of the
+// voters. The links between its members meet the limits in Demands. The members are isolated from all other
+// servers.
 //
 // Liveness polls the servers' Status, so it sees no more than a client does.
 type Liveness struct {
@@ -52,31 +54,39 @@ type Liveness struct {
 	first *Violation
 
 	up, paused, failing, slow, drifting nodeSet
-	open, good                          []nodeSet // per sender: the servers that its messages reach (good: in time)
+	// Both slices are indexed by sender. The set open[i] holds the servers to which the link from i is not
+	// cut. The set good[i] holds the servers to which the link from i meets the limits in Demands.
+	open, good []nodeSet
 
-	members       nodeSet // the connected majority; 0 if there is none
-	degraded      bool    // a single voter runs outside the conditions; only LeaderKept applies
-	joined        []protocols.Time
-	left          []protocols.Time // when each server last left the majority while up to date
-	changed       protocols.Time   // when members last changed
-	silentFaultAt protocols.Time   // time of the last fault of which no server is notified
-	lossy         bool             // a fault has caused packet loss
-	linkFaultAt   protocols.Time   // time of the last link fault since lossy was set
-	disturbed     protocols.Time   // time of the last event that can depose a leader
+	members nodeSet // the connected majority; 0 if there is none
+	// degraded is true if the only voter does not meet the conditions for progress. Then only LeaderKept is
+	// checked.
+	degraded bool
+	joinedAt []protocols.Time
+	// leftAt holds the time at which each server last left the connected majority. The time is not updated if
+	// the server was still catching up.
+	leftAt        []protocols.Time
+	changedAt     protocols.Time // time of the last change to the connected majority
+	silentFaultAt protocols.Time // time of the last fault that no server is notified of
+	lossy         bool           // whether any fault has caused packet loss
+	linkFaultAt   protocols.Time // time of the last link fault; set only if lossy is true
+	disturbedAt   protocols.Time // time of the last event that can depose a leader
 
 	promised []uint64 // Zab: acceptedEpoch of each server
 
 	leader       protocols.NodeID // current leader; 0 if none is known
 	epoch        uint64
-	leaderSince  protocols.Time // when the current leader was first seen
-	leaderLostAt protocols.Time // when the previous leader was found to have stepped down
-	caughtUpAt   protocols.Time // since when a majority has been up to date; -1 if it is not
+	leaderSince  protocols.Time // time at which the current leader was first seen
+	leaderLostAt protocols.Time // time at which a poll showed that the previous leader had stepped down
+	caughtUpAt   protocols.Time // time since which a majority has been up to date; -1 if no majority is
 
-	submittedAt protocols.Time // submission time of a write with no acknowledgement since; 0 if none
+	// submittedAt is the submission time of the first write since the last acknowledgement. It is 0 if no
+	// write is waiting.
+	submittedAt protocols.Time
 
-	sampled  protocols.Time // when sample was taken from the leader's committed position
-	sample   protocols.EntryID
-	sampling bool
+	sampledAt protocols.Time // time at which the leader's committed position was stored in sample
+	sample    protocols.EntryID
+	sampling  bool
 }
 
 // A nodeSet is a bit set of servers.
@@ -91,7 +101,7 @@ func (s nodeSet) next() (id protocols.NodeID, _ nodeSet) {
 
 // NewLiveness returns the checks for one trial. It supports up to 31 servers.
 func NewLiveness(d Demands) *Liveness {
-	l := &Liveness{Demands: d, open: make([]nodeSet, d.Nodes+1), good: make([]nodeSet, d.Nodes+1), joined: make([]protocols.Time, d.Nodes+1), left: make([]protocols.Time, d.Nodes+1), promised: make([]uint64, d.Nodes+1), caughtUpAt: -1}
+	l := &Liveness{Demands: d, open: make([]nodeSet, d.Nodes+1), good: make([]nodeSet, d.Nodes+1), joinedAt: make([]protocols.Time, d.Nodes+1), leftAt: make([]protocols.Time, d.Nodes+1), promised: make([]uint64, d.Nodes+1), caughtUpAt: -1}
 	for id := range l.open {
 		l.open[id], l.good[id] = l.all(), l.all()
 	}
@@ -101,8 +111,8 @@ func NewLiveness(d Demands) *Liveness {
 func (l *Liveness) all() nodeSet    { return 1<<(l.Nodes+1) - 2 }
 func (l *Liveness) voters() nodeSet { return 1<<(l.Voters+1) - 2 }
 
-// majority reports whether s contains a majority of the voters.
-func (l *Liveness) majority(s nodeSet) bool { return (s & l.voters()).count() > l.Voters/2 }
+// isMajority reports whether s contains a majority of the voters.
+func (l *Liveness) isMajority(s nodeSet) bool { return (s & l.voters()).count() > l.Voters/2 }
 
 // Violation returns the first violation, or nil.
 func (l *Liveness) Violation() *Violation { return l.first }
@@ -117,7 +127,8 @@ func (l *Liveness) fail(demand string, now protocols.Time, id protocols.NodeID, 
 
 // Booted records that a server has started.
 func (l *Liveness) Booted(now protocols.Time, id protocols.NodeID) {
-	if l.up.has(id) { // no fault stopped the server, so its disk has failed
+	// The server restarted although no fault stopped it. So the pending disk failure has happened.
+	if l.up.has(id) {
 		l.failing &^= setOf(id)
 	}
 	l.up |= setOf(id)
@@ -128,12 +139,12 @@ func (l *Liveness) Booted(now protocols.Time, id protocols.NodeID) {
 // until the next election.
 func (l *Liveness) Promised(id protocols.NodeID, epoch uint64) { l.promised[id] = epoch }
 
-// rejected reports whether the Zab leader rejects server id.
-func (l *Liveness) rejected(id protocols.NodeID) bool {
+// isRejected reports whether the Zab leader rejects server id.
+func (l *Liveness) isRejected(id protocols.NodeID) bool {
 	return l.leader != 0 && l.promised[id] > l.epoch
 }
 
-// Struck records a fault. The caller calls it after injecting f.
+// Struck records a fault. It must be called after f has been injected.
 func (l *Liveness) Struck(now protocols.Time, f *fault.Fault, v fault.View) {
 	var nodes nodeSet
 	for _, id := range f.Nodes {
@@ -182,22 +193,23 @@ func (l *Liveness) Struck(now protocols.Time, f *fault.Fault, v fault.View) {
 		if l.lossy {
 			l.linkFaultAt = now
 		}
-		setLinks(f, l.good, f.Back || within(f.Delay, l.Delay) && f.Loss == 0 && f.Reorder == 0 && (f.Bandwidth == 0 || l.Bandwidth > 0 && f.Bandwidth >= l.Bandwidth))
+		setLinks(f, l.good, f.Back || isAtMost(f.Delay, l.Delay) && f.Loss == 0 && f.Reorder == 0 && (f.Bandwidth == 0 || l.Bandwidth > 0 && f.Bandwidth >= l.Bandwidth))
 	case fault.Disk:
 		switch {
 		case f.Fail:
-			l.failing |= nodes // until the disk fails, which may happen after a restart
+			// A node stays in this set until its disk fails, even across a restart.
+			l.failing |= nodes
 		case f.Back:
 			l.slow &^= nodes
 			l.failing &^= nodes
-		case within(f.Fsync, l.Fsync):
+		case isAtMost(f.Fsync, l.Fsync):
 			l.slow &^= nodes
 		default:
 			l.slow |= nodes
 		}
 	case fault.Clock:
 		if l.Voters > 1 {
-			l.disturbed = now
+			l.disturbedAt = now
 		}
 		if f.Back || f.Drift == 0 {
 			l.drifting &^= nodes
@@ -205,7 +217,7 @@ func (l *Liveness) Struck(now protocols.Time, f *fault.Fault, v fault.View) {
 			l.drifting |= nodes
 		}
 	case fault.Transfer:
-		l.disturbed = now
+		l.disturbedAt = now
 	}
 	if f.Kind != fault.Crash && f.Kind != fault.Restart {
 		l.silentFaultAt = now
@@ -219,14 +231,14 @@ func (l *Liveness) Struck(now protocols.Time, f *fault.Fault, v fault.View) {
 			var id protocols.NodeID
 			id, s = s.next()
 			if st, ok := v.Status(id); ok && st.Epoch > l.epoch {
-				l.disturbed = now
+				l.disturbedAt = now
 			}
 		}
 	}
 }
 
-// within reports whether no value of d exceeds most.
-func within(d random.Distribution, most protocols.Time) bool {
+// isAtMost reports whether every value that d can draw is within the given limit.
+func isAtMost(d random.Distribution, most protocols.Time) bool {
 	x, ok := d.Most()
 	return ok && x <= most
 }
@@ -257,20 +269,22 @@ func (l *Liveness) updateMajority(now protocols.Time) {
 	if is == was {
 		return
 	}
-	l.members, l.changed = is, now
+	l.members, l.changedAt = is, now
 	if was == 0 || !l.Stable && l.Voters > 1 {
-		l.disturbed = now
+		l.disturbedAt = now
 	}
 	for s := is &^ was; s != 0; {
 		var id protocols.NodeID
 		id, s = s.next()
-		l.joined[id] = now
+		l.joinedAt[id] = now
 	}
 	for s := was &^ is; s != 0; {
 		var id protocols.NodeID
 		id, s = s.next()
-		if now-l.joined[id] >= l.joinTimeout(id) { // otherwise the server still lacks entries from an earlier absence
-			l.left[id] = now
+		// Keep the old time if the server has not yet caught up. It still lacks the entries from its earlier
+		// disconnection.
+		if now-l.joinedAt[id] >= l.joinTimeout(id) {
+			l.leftAt[id] = now
 		}
 	}
 	if l.leader != 0 && !is.has(l.leader) {
@@ -278,20 +292,20 @@ func (l *Liveness) updateMajority(now protocols.Time) {
 	}
 	l.submittedAt = 0
 	l.caughtUpAt = -1
-	if l.majority(l.upToDate(now)) {
+	if l.isMajority(l.upToDateMembers(now)) {
 		l.caughtUpAt = now
 	} else {
-		l.disturbed = now // the leader may lose its followers
+		l.disturbedAt = now // the leader may lose its followers
 	}
 	l.sampling = false
 }
 
-// upToDate returns the connected servers that have had enough time to catch up.
-func (l *Liveness) upToDate(now protocols.Time) (s nodeSet) {
+// upToDateMembers returns the connected servers that have had enough time to catch up.
+func (l *Liveness) upToDateMembers(now protocols.Time) (s nodeSet) {
 	for rest := l.members; rest != 0; {
 		var id protocols.NodeID
 		id, rest = rest.next()
-		if now-l.joined[id] >= l.joinTimeout(id) && !l.rejected(id) {
+		if now-l.joinedAt[id] >= l.joinTimeout(id) && !l.isRejected(id) {
 			s |= setOf(id)
 		}
 	}
@@ -300,7 +314,7 @@ func (l *Liveness) upToDate(now protocols.Time) (s nodeSet) {
 
 // joinTimeout returns how long server id may take to catch up.
 func (l *Liveness) joinTimeout(id protocols.NodeID) protocols.Time {
-	return l.Join + protocols.Time(l.Owed*float64(l.joined[id]-l.left[id]))
+	return l.Join + protocols.Time(l.Owed*float64(l.joinedAt[id]-l.leftAt[id]))
 }
 
 func (l *Liveness) connectedMajority() nodeSet {
@@ -322,7 +336,7 @@ func (l *Liveness) connectedMajority() nodeSet {
 			}
 		}
 		from &^= group
-		if !l.majority(group) {
+		if !l.isMajority(group) {
 			continue
 		}
 		if group&(l.slow|l.failing|l.drifting) != 0 {
@@ -342,7 +356,7 @@ func (l *Liveness) connectedMajority() nodeSet {
 
 // Asked records that a client submits a request to a server.
 func (l *Liveness) Asked(now protocols.Time, to protocols.NodeID, r *bench.Request) {
-	if r.Op != kv.Get && l.submittedAt == 0 && l.leader != 0 && l.members.has(to) && now-l.joined[to] >= l.joinTimeout(to) {
+	if r.Op != kv.Get && l.submittedAt == 0 && l.leader != 0 && l.members.has(to) && now-l.joinedAt[to] >= l.joinTimeout(to) {
 		l.submittedAt = now
 	}
 }
@@ -354,7 +368,7 @@ func (l *Liveness) Acknowledged(r *bench.Reply) {
 	}
 }
 
-// Look polls the servers and checks their state against the demands.
+// Look polls the servers and checks their state against l.Demands.
 func (l *Liveness) Look(now protocols.Time, v fault.View) {
 	if l.members == 0 || l.first != nil || l.lossy && now-l.linkFaultAt < l.Late {
 		return
@@ -366,27 +380,27 @@ func (l *Liveness) Look(now protocols.Time, v fault.View) {
 	if l.degraded {
 		return
 	}
-	changed := l.changed
+	changed := l.changedAt
 	if l.silentFaultAt > 0 {
 		changed = max(changed, l.silentFaultAt+l.Detect)
 	}
-	if due := max(changed, l.leaderLostAt) + l.Elect; l.leader == 0 && now > due && (now > due+l.GiveUp || !l.abandoned(v)) {
-		l.fail(LeaderElected, now, 0, "there has been no leader since %v, although servers %v have been a connected majority since %v", duration(l.leaderLostAt), l.members.list(), duration(l.changed))
+	if due := max(changed, l.leaderLostAt) + l.Elect; l.leader == 0 && now > due && (now > due+l.GiveUp || !l.hasAbandonedLeader(v)) {
+		l.fail(LeaderElected, now, 0, "there has been no leader since %v, although servers %v have been a connected majority since %v", duration(l.leaderLostAt), l.members.list(), duration(l.changedAt))
 	}
-	if l.caughtUpAt < 0 && l.majority(l.upToDate(now)) {
+	if l.caughtUpAt < 0 && l.isMajority(l.upToDateMembers(now)) {
 		l.caughtUpAt = now
 	}
 	if l.submittedAt != 0 && l.caughtUpAt >= 0 {
-		if waits := now - max(l.submittedAt, l.caughtUpAt); waits > l.Answer && (waits > l.Answer+l.GiveUp || !l.abandoned(v)) {
+		if waits := now - max(l.submittedAt, l.caughtUpAt); waits > l.Answer && (waits > l.Answer+l.GiveUp || !l.hasAbandonedLeader(v)) {
 			l.fail(WritesAcknowledged, now, l.leader, "it leads, and no write has been acknowledged since %v, when one was submitted; servers %v have been a connected majority since %v",
-				duration(l.submittedAt), l.members.list(), duration(l.changed))
+				duration(l.submittedAt), l.members.list(), duration(l.changedAt))
 		}
 	}
 	l.checkCaughtUp(now, v)
 }
 
-// abandoned reports whether some server acts as leader although no majority follows it.
-func (l *Liveness) abandoned(v fault.View) bool {
+// hasAbandonedLeader reports whether some server acts as leader although no majority follows it.
+func (l *Liveness) hasAbandonedLeader(v fault.View) bool {
 	for s := l.members & l.voters(); s != 0; {
 		var id protocols.NodeID
 		id, s = s.next()
@@ -401,23 +415,24 @@ func (l *Liveness) abandoned(v fault.View) bool {
 				followers |= setOf(other)
 			}
 		}
-		if !l.majority(followers | setOf(id)) {
+		if !l.isMajority(followers | setOf(id)) {
 			return true
 		}
 	}
 	return false
 }
 
-// checkLeader checks that the known leader still leads. If there is no such leader, it looks for a new one.
+// checkLeader checks that the known leader still leads. If no leader is known or the leader has stepped down,
+// checkLeader looks for a new leader.
 func (l *Liveness) checkLeader(now protocols.Time, v fault.View) {
 	if l.leader != 0 {
 		st, ok := v.Status(l.leader)
 		if ok && st.Role == protocols.Leader && st.Epoch == l.epoch {
 			return
 		}
-		if calm := now - l.disturbed; l.Keep && calm > l.Settle && (now-l.leaderSince > l.Settle || calm > l.Elect) {
+		if calm := now - l.disturbedAt; l.Keep && calm > l.Settle && (now-l.leaderSince > l.Settle || calm > l.Elect) {
 			l.fail(LeaderKept, now, l.leader, "it has lost the leadership of epoch %d, which it had had since %v; since %v nothing has happened that can depose it",
-				l.epoch, duration(l.leaderSince), duration(l.disturbed))
+				l.epoch, duration(l.leaderSince), duration(l.disturbedAt))
 		}
 		l.leader, l.leaderLostAt, l.submittedAt = 0, now, 0
 	}
@@ -427,13 +442,15 @@ func (l *Liveness) checkLeader(now protocols.Time, v fault.View) {
 		id, s = s.next()
 		if st, ok := v.Status(id); ok && st.Role == protocols.Leader && st.Active && st.Epoch > l.epoch {
 			l.leader, l.epoch, l.leaderSince, l.submittedAt = id, st.Epoch, now, 0
-			l.disturbed = max(l.disturbed, l.joined[id]) // the others may have begun to replace a leader that was away
+			// The leader's return counts as a disturbance, because the other servers may have started an
+			// election while it was disconnected.
+			l.disturbedAt = max(l.disturbedAt, l.joinedAt[id])
 		}
 	}
 }
 
-// checkCaughtUp samples the leader's committed position. It checks that the other servers reach the sample
-// within Lag.
+// checkCaughtUp records the leader's committed position from time to time. It checks that the other servers
+// reach this position within l.Lag.
 func (l *Liveness) checkCaughtUp(now protocols.Time, v fault.View) {
 	if l.leader == 0 {
 		l.sampling = false
@@ -441,23 +458,23 @@ func (l *Liveness) checkCaughtUp(now protocols.Time, v fault.View) {
 	}
 	if !l.sampling {
 		if st, ok := v.Status(l.leader); ok {
-			l.sampling, l.sampled, l.sample = true, now, st.Committed
+			l.sampling, l.sampledAt, l.sample = true, now, st.Committed
 		}
 		return
 	}
-	if now-l.sampled < l.Lag {
+	if now-l.sampledAt < l.Lag {
 		return
 	}
 	l.sampling = false
 	for s := l.members; s != 0; {
 		var id protocols.NodeID
 		id, s = s.next()
-		if l.sampled-max(l.joined[id], l.leaderSince) < l.joinTimeout(id) || l.rejected(id) {
+		if l.sampledAt-max(l.joinedAt[id], l.leaderSince) < l.joinTimeout(id) || l.isRejected(id) {
 			continue
 		}
 		if st, ok := v.Status(id); ok && st.Committed.Less(l.sample) && st.Epoch <= l.epoch {
 			l.fail(CaughtUp, now, id, "it has applied entries up to %v, and the leader %d had committed %v at %v; it has had its connections since %v",
-				st.Committed, l.leader, l.sample, duration(l.sampled), duration(l.joined[id]))
+				st.Committed, l.leader, l.sample, duration(l.sampledAt), duration(l.joinedAt[id]))
 		}
 	}
 }

@@ -26,8 +26,8 @@ func (s *service) Status(id protocols.NodeID) (protocols.Status, bool) {
 	return s.status[id], !s.silent[id]
 }
 
-// serve starts a service in which server 1 leads. All demands are multiples of tick.
-func serve(t *testing.T, voters int, edit func(*Demands)) *service {
+// newService starts a service in which server 1 leads. All time limits are multiples of the constant tick.
+func newService(t *testing.T, voters int, edit func(*Demands)) *service {
 	d := Demands{Voters: voters, Nodes: voters, Delay: tick, Fsync: tick, Bandwidth: 1e6, Elect: 50 * tick, Detect: 20 * tick, Settle: 10 * tick,
 		Answer: 5 * tick, Join: 20 * tick, Lag: 5 * tick, Keep: true, Stable: true}
 	if edit != nil {
@@ -51,8 +51,8 @@ func (s *service) lead(id protocols.NodeID, epoch uint64) {
 	}
 }
 
-// wait polls the service once per tick. The service commits one entry per tick.
-func (s *service) wait(ticks int, write bool) {
+// runTicks advances the time, and polls the service once per tick. The service commits one entry per tick.
+func (s *service) runTicks(ticks int, write bool) {
 	for range ticks {
 		s.now += tick
 		for id := range s.status {
@@ -69,7 +69,7 @@ func (s *service) wait(ticks int, write bool) {
 
 func (s *service) inject(f fault.Fault) { s.Struck(s.now, &f, s) }
 
-func (s *service) finds(demand string) {
+func (s *service) expectViolation(demand string) {
 	s.t.Helper()
 	got := ""
 	if v := s.Violation(); v != nil {
@@ -81,20 +81,20 @@ func (s *service) finds(demand string) {
 }
 
 func TestAHealthyServiceMeetsAllDemands(t *testing.T) {
-	s := serve(t, 3, nil)
+	s := newService(t, 3, nil)
 	for range 50 {
-		s.wait(4, true)
+		s.runTicks(4, true)
 		s.Acknowledged(&bench.Reply{})
 	}
-	s.finds("")
+	s.expectViolation("")
 }
 
 func TestALeaderRemainsLeader(t *testing.T) {
 	slow := fault.Fault{Kind: fault.Disk, Nodes: []protocols.NodeID{2}, Fsync: random.Always(2 * tick)}
 	for name, c := range map[string]struct {
-		edit   func(*Demands)
-		befall func(s *service)
-		want   string
+		edit    func(*Demands)
+		disturb func(s *service)
+		want    string
 	}{
 		"nothing happens":                         {nil, func(s *service) {}, LeaderKept},
 		"a follower restarts":                     {nil, func(s *service) { s.restart(2) }, LeaderKept},
@@ -102,9 +102,9 @@ func TestALeaderRemainsLeader(t *testing.T) {
 		"a follower comes back with a later term": {nil, func(s *service) { s.status[2].Epoch = 9; s.restart(2) }, ""},
 		"it was away when others began to replace it": {nil, func(s *service) {
 			s.inject(fault.Fault{Kind: fault.Isolate, Nodes: []protocols.NodeID{1}})
-			s.wait(30, false)
+			s.runTicks(30, false)
 			s.inject(fault.Fault{Kind: fault.Heal})
-			s.wait(1, false)
+			s.runTicks(1, false)
 		}, ""},
 		"it pauses":                    {nil, func(s *service) { s.inject(fault.Fault{Kind: fault.Pause, Nodes: []protocols.NodeID{1}}) }, ""},
 		"it was told to hand over":     {nil, func(s *service) { s.inject(fault.Fault{Kind: fault.Transfer, Nodes: []protocols.NodeID{2}}) }, ""},
@@ -112,19 +112,19 @@ func TestALeaderRemainsLeader(t *testing.T) {
 		"a disk is as slow as allowed": {nil, func(s *service) { f := slow; f.Fsync = random.Always(tick); s.inject(f) }, LeaderKept},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := serve(t, 3, c.edit)
-			s.wait(60, false)
-			c.befall(s)
+			s := newService(t, 3, c.edit)
+			s.runTicks(60, false)
+			c.disturb(s)
 			s.lead(2, 10)
-			s.wait(1, false)
-			s.finds(c.want)
+			s.runTicks(1, false)
+			s.expectViolation(c.want)
 		})
 	}
 }
 
 func (s *service) restart(id protocols.NodeID) {
 	s.inject(fault.Fault{Kind: fault.Crash, Nodes: []protocols.NodeID{id}})
-	s.wait(30, false)
+	s.runTicks(30, false)
 	s.Booted(s.now, id)
 	s.inject(fault.Fault{Kind: fault.Restart, Nodes: []protocols.NodeID{id}})
 }
@@ -132,19 +132,19 @@ func (s *service) restart(id protocols.NodeID) {
 // A single voter cannot be deposed, even while it is paused or its disk is slow.
 func TestASingleVoterRemainsLeader(t *testing.T) {
 	one := []protocols.NodeID{1}
-	s := serve(t, 1, func(d *Demands) { d.Stable = false })
-	s.wait(30, false)
+	s := newService(t, 1, func(d *Demands) { d.Stable = false })
+	s.runTicks(30, false)
 	s.inject(fault.Fault{Kind: fault.Pause, Nodes: one})
 	s.silent[1] = true
-	s.wait(50, false)
+	s.runTicks(50, false)
 	s.silent[1] = false
 	s.inject(fault.Fault{Kind: fault.Resume, Nodes: one})
 	s.inject(fault.Fault{Kind: fault.Disk, Nodes: one, Fsync: random.Always(9 * tick)})
-	s.wait(50, true) // no write is acknowledged, which is allowed here
-	s.finds("")
+	s.runTicks(50, true) // no write is acknowledged, which is allowed here
+	s.expectViolation("")
 	s.lead(1, 2)
-	s.wait(1, false)
-	s.finds(LeaderKept)
+	s.runTicks(1, false)
+	s.expectViolation(LeaderKept)
 }
 
 func TestAConnectedMajorityElectsALeader(t *testing.T) {
@@ -164,84 +164,85 @@ func TestAConnectedMajorityElectsALeader(t *testing.T) {
 		"the others are isolated":  {fault.Fault{Kind: fault.Isolate, Nodes: []protocols.NodeID{1, 4}}, 71, LeaderElected},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := serve(t, 5, nil)
-			s.wait(30, false)
+			s := newService(t, 5, nil)
+			s.runTicks(30, false)
 			s.inject(c.f)
 			s.lead(0, 1)
-			s.wait(c.wait, false)
-			s.finds(c.want)
+			s.runTicks(c.wait, false)
+			s.expectViolation(c.want)
 		})
 	}
 }
 
 func TestALeaderAcknowledgesWrites(t *testing.T) {
-	s := serve(t, 3, nil)
-	s.wait(30, false)
-	s.wait(6, true)
-	s.finds("")
-	s.wait(1, true)
-	s.finds(WritesAcknowledged)
+	s := newService(t, 3, nil)
+	s.runTicks(30, false)
+	s.runTicks(6, true)
+	s.expectViolation("")
+	s.runTicks(1, true)
+	s.expectViolation(WritesAcknowledged)
 }
 
-// Server 3 rejoins and applies entries, but always lags by one snapshot.
+// Server 3 rejoins and applies entries, but always lags by the same number of entries.
 func TestAServerThatComesBackCatchesUp(t *testing.T) {
 	for behind, want := range map[uint64]string{5: "", 9: CaughtUp} {
-		s := serve(t, 3, nil)
-		s.wait(30, false)
+		s := newService(t, 3, nil)
+		s.runTicks(30, false)
 		s.restart(3)
 		s.status[3].Committed.Index -= behind
-		s.wait(20, false) // the time allowed for catching up
-		s.finds("")
-		s.wait(20, false)
-		s.finds(want)
+		s.runTicks(20, false) // the time allowed for catching up
+		s.expectViolation("")
+		s.runTicks(20, false)
+		s.expectViolation(want)
 	}
 }
 
 // A leader of Zab rejects a server that has accepted a later epoch.
 func TestARejectedServerNeedNotCatchUp(t *testing.T) {
-	s := serve(t, 3, nil)
+	s := newService(t, 3, nil)
 	s.Promised(3, 7)
 	s.status[3].Leader = 0
-	s.wait(200, false)
-	s.finds("")
+	s.runTicks(200, false)
+	s.expectViolation("")
 }
 
-// If a server crashes before its failing disk fails, the disk may still fail after the restart.
+// A server may crash before an injected disk failure takes effect. The disk may then still fail after the
+// restart.
 func TestADiskThatFailsMayDoSoAfterARestart(t *testing.T) {
 	for name, c := range map[string]struct {
 		crash bool
 		want  string
 	}{"it has failed": {false, CaughtUp}, "a crash came first": {true, ""}} {
 		t.Run(name, func(t *testing.T) {
-			s := serve(t, 3, nil)
-			s.wait(30, false)
+			s := newService(t, 3, nil)
+			s.runTicks(30, false)
 			s.inject(fault.Fault{Kind: fault.Disk, Nodes: []protocols.NodeID{3}, Fail: true})
 			if c.crash {
 				s.inject(fault.Fault{Kind: fault.Crash, Nodes: []protocols.NodeID{3}})
 			}
 			s.Booted(s.now, 3)
 			s.status[3].Leader = 0
-			s.wait(100, false)
-			s.finds(c.want)
+			s.runTicks(100, false)
+			s.expectViolation(c.want)
 		})
 	}
 }
 
 // A brief reconnection does not reset the time that a server has for catching up.
-func TestAServerThatWasAwayTwiceHasTheTimeForBoth(t *testing.T) {
-	s := serve(t, 3, func(d *Demands) { d.Owed = 1 })
-	s.wait(30, false)
+func TestCatchUpTimeCoversBothDisconnections(t *testing.T) {
+	s := newService(t, 3, func(d *Demands) { d.Owed = 1 })
+	s.runTicks(30, false)
 	isolate := fault.Fault{Kind: fault.Isolate, Nodes: []protocols.NodeID{3}}
 	s.inject(isolate)
-	s.status[3].Leader = 0 // it applies nothing
-	s.wait(100, false)
+	s.status[3].Leader = 0 // server 3 applies no more entries
+	s.runTicks(100, false)
 	s.inject(fault.Fault{Kind: fault.Heal})
-	s.wait(1, false)
+	s.runTicks(1, false)
 	s.inject(isolate)
-	s.wait(1, false)
+	s.runTicks(1, false)
 	s.inject(fault.Fault{Kind: fault.Heal})
-	s.wait(120, false)
-	s.finds("")
-	s.wait(20, false)
-	s.finds(CaughtUp)
+	s.runTicks(120, false)
+	s.expectViolation("")
+	s.runTicks(20, false)
+	s.expectViolation(CaughtUp)
 }

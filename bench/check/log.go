@@ -13,8 +13,8 @@ import (
 // element for every epoch.
 const maxEpoch = 1 << 22
 
-// epoch returns the record of epoch e. If e exceeds maxEpoch, it records a violation and returns nil.
-func (c *Invariants) epoch(now protocols.Time, id protocols.NodeID, e uint64) *epoch {
+// epochRecord returns the record of epoch e. If e exceeds maxEpoch, it reports a violation and returns nil.
+func (c *Invariants) epochRecord(now protocols.Time, id protocols.NodeID, e uint64) *epoch {
 	if e >= uint64(len(c.epochs)) {
 		if e > maxEpoch {
 			c.fail(EpochsGrow, now, id, "epoch %d is beyond anything that a trial can reach", e)
@@ -41,8 +41,8 @@ func (c *Invariants) lookup(id protocols.EntryID) *entryRecord {
 	return nil
 }
 
-// slot returns the record for a log index, and grows the table if necessary.
-func (e *epoch) slot(index uint64) *entryRecord {
+// recordAt returns the record for a log index, and grows the table if necessary.
+func (e *epoch) recordAt(index uint64) *entryRecord {
 	if len(e.table) == 0 {
 		e.firstIndex = index
 	}
@@ -60,21 +60,21 @@ func (e *epoch) slot(index uint64) *entryRecord {
 // with the same ID must have the same command and the same predecessor. By induction, two logs that share an
 // entry share all earlier entries. This is the log matching property.
 func (c *Invariants) checkEntry(now protocols.Time, id protocols.NodeID, prev protocols.EntryID, ent *protocols.Entry) bool {
-	if !c.protocol.follows(prev, ent.ID) {
+	if !c.protocol.canFollow(prev, ent.ID) {
 		c.fail(LogMatching, now, id, "its log has entry %v right behind %v: a hole, or the wrong way", ent.ID, prev)
 		return false
 	}
-	e := c.epoch(now, id, ent.ID.Epoch)
+	e := c.epochRecord(now, id, ent.ID.Epoch)
 	if e == nil {
 		return false
 	}
-	x := e.slot(ent.ID.Index)
+	x := e.recordAt(ent.ID.Index)
 	switch {
 	case x.node == protocols.None:
 		*x = entryRecord{prev: prev, command: ent.Command, at: now, node: id}
 	case x.command != ent.Command:
 		c.fail(LogMatching, now, id, "entry %v is %s in its log; node %d had %s there at %v",
-			ent.ID, describe(&ent.Command), x.node, describe(&x.command), duration(x.at))
+			ent.ID, formatCommand(&ent.Command), x.node, formatCommand(&x.command), duration(x.at))
 		return false
 	case x.prev != prev:
 		c.fail(LogMatching, now, id, "entry %v follows %v in its log; in that of node %d at %v it followed %v",
@@ -84,9 +84,9 @@ func (c *Invariants) checkEntry(now protocols.Time, id protocols.NodeID, prev pr
 	return true
 }
 
-// position returns k such that order[:k] holds the delivered entries up to id. found reports whether id was
-// delivered or is the zero ID.
-func (c *Invariants) position(id protocols.EntryID) (k int, found bool) {
+// orderPosition returns the number of delivered entries up to and including id. It also reports whether id
+// was delivered or is the zero ID.
+func (c *Invariants) orderPosition(id protocols.EntryID) (k int, found bool) {
 	if x := c.lookup(id); x != nil && x.position > 0 {
 		return x.position, true
 	}
@@ -103,26 +103,26 @@ func (c *Invariants) checkDurable(invariant string, now protocols.Time, id proto
 	}
 	holders := 0
 	for i := 1; i <= c.voters; i++ {
-		if n := &c.nodes[i]; n.incarnation > 0 && n.durable.holds(d.ID) && (len(n.pending) == 0 || n.requested.holds(d.ID)) {
+		if n := &c.nodes[i]; n.incarnation > 0 && n.durable.hasEntry(d.ID) && (len(n.pending) == 0 || n.requested.hasEntry(d.ID)) {
 			holders++
 		}
 	}
 	if holders < c.majority() {
 		c.fail(invariant, now, id, "%s, entry %v (%s), which node %d delivered at %v, is on the disks of %d of %d voters: %s",
-			when, d.ID, describe(&d.Command), d.node, duration(d.at), holders, c.voters, c.logEnds())
+			when, d.ID, formatCommand(&d.Command), d.node, duration(d.at), holders, c.voters, c.formatLogEnds())
 	}
 }
 
-// logEnds describes where each voter's log ends.
-func (c *Invariants) logEnds() string {
+// formatLogEnds describes where each voter's log ends.
+func (c *Invariants) formatLogEnds() string {
 	var b strings.Builder
 	for i := 1; i <= c.voters; i++ {
 		if i > 1 {
 			b.WriteString(", ")
 		}
 		n := &c.nodes[i]
-		fmt.Fprintf(&b, "disk %d ends at %v", i, n.durable.last())
-		if a := n.requested.last(); a != n.durable.last() {
+		fmt.Fprintf(&b, "disk %d ends at %v", i, n.durable.lastID())
+		if a := n.requested.lastID(); a != n.durable.lastID() {
 			fmt.Fprintf(&b, " (soon %v)", a)
 		}
 	}
@@ -132,12 +132,13 @@ func (c *Invariants) logEnds() string {
 // checkComplete checks that node id holds every entry that was committed before epoch e.
 func (c *Invariants) checkComplete(invariant string, now protocols.Time, id protocols.NodeID, e uint64, what string) {
 	k := len(c.order)
-	for k > 0 && c.order[k-1].epoch >= e { // a deposed leader may keep committing for a while after e has begun
+	// Skip the entries committed in epoch e or later. Node id may be a leader that has already been replaced.
+	for k > 0 && c.order[k-1].epoch >= e {
 		k--
 	}
-	if n := &c.nodes[id]; k > 0 && !n.requested.holds(c.order[k-1].ID) {
+	if n := &c.nodes[id]; k > 0 && !n.requested.hasEntry(c.order[k-1].ID) {
 		d := &c.order[k-1]
 		c.fail(invariant, now, id, "it %s %d without entry %v (%s), which node %d delivered in %d at %v; its log ends at %v",
-			what, e, d.ID, describe(&d.Command), d.node, d.epoch, duration(d.at), n.requested.last())
+			what, e, d.ID, formatCommand(&d.Command), d.node, d.epoch, duration(d.at), n.requested.lastID())
 	}
 }

@@ -13,12 +13,13 @@ import (
 
 // A change is the effect of one entry on a key.
 type change struct {
-	position       int // the entry is order[position-1]
+	position       int // 1 + the entry's index in Invariants.order
 	value, version uint64
 }
 
-// apply executes the first occurrence of a command in the common order, and returns the version that it
-// creates. It returns 0 if the command has no effect because a later write of its session came first.
+// apply applies a command to the model when it is first delivered. It returns the version that the command
+// creates. If a later write of the same session was applied first, the command has no effect, and apply
+// returns 0.
 func (c *Invariants) apply(position int, x *protocols.Command) (version uint64) {
 	s := &c.sessions[x.ID.Session]
 	if x.Op != kv.Put || x.ID.Seq <= s.last {
@@ -34,9 +35,9 @@ func (c *Invariants) apply(position int, x *protocols.Command) (version uint64) 
 	return version
 }
 
-// state returns the value and version of a key after order[:k]. It searches from the end, because replies
-// usually refer to a recent state.
-func (c *Invariants) state(key uint32, k int) (value, version uint64) {
+// stateAfter returns the value and version of a key after the first k delivered entries. It searches from the
+// end, because replies usually refer to a recent state.
+func (c *Invariants) stateAfter(key uint32, k int) (value, version uint64) {
 	if int(key) >= len(c.keys) {
 		return 0, 0
 	}

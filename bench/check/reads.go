@@ -9,34 +9,35 @@ import (
 	"raftzab/protocols"
 )
 
-// Reads holds what Staleness measured for one role and read mode. For each read, k is the number of versions
-// by which it is stale, and t is the time by which it is stale.
+// Reads holds what Staleness measured for one role and read mode.
 //
-// Refused and Unknown count the failed reads. They matter because a system that does not reply would
-// otherwise look fresh. All other fields cover only completed reads.
+// Refused and Unknown count the failed reads. Without these counts, a system that never replies would seem to
+// have no stale reads. All other fields cover only completed reads.
 type Reads struct {
 	Completed        int            // reads that returned a result
-	Refused, Unknown int            // reads that a server refused, and reads that the client gave up
-	Stale            int            // reads with k >= 1
-	MostBehind       uint64         // highest k
-	MostLate         protocols.Time // highest t
+	Refused, Unknown int            // reads that a server refused, and reads with an unknown outcome
+	Stale            int            // reads that missed at least one version
+	MostBehind       uint64         // highest staleness in versions
+	MostLate         protocols.Time // highest staleness in time
 	NonMonotonic     int
 	NotOwn           int // reads that missed a write of the same client
-	Clipped          int // reads whose k or t is too small because old versions were dropped
+	Clipped          int // reads whose staleness is underestimated because old versions were dropped
 
-	versionLag, timeLag histogram // k, and t in ns
-	probes, hits        histogram // age in ns of the newest version at each read; hits: reads that saw it
+	versionLag, timeLag histogram // staleness of each read, in versions and in ns
+	// Both histograms hold the age of the newest version at the start of a read, in ns. The histogram probes
+	// covers all reads. The histogram hits covers only the reads that saw the newest version.
+	probes, hits histogram
 }
 
-// recordLag records k and t of a read.
+// recordLag records the staleness of a read, in versions and in time.
 func (r *Reads) recordLag(behind uint64, late protocols.Time) {
 	r.MostBehind, r.MostLate = max(r.MostBehind, behind), max(r.MostLate, late)
 	r.versionLag.add(int64(min(behind, math.MaxInt64)))
 	r.timeLag.add(int64(late))
 }
 
-// recordProbe records a read that started t after the newest version was acknowledged. hit reports whether
-// the read saw this version.
+// recordProbe records a read that started at time t after the newest version was acknowledged. The argument
+// hit is true if the read saw this version.
 func (r *Reads) recordProbe(t protocols.Time, hit bool) {
 	r.probes.add(int64(t))
 	if hit {
@@ -52,7 +53,7 @@ func (r *Reads) reset() {
 	*r = Reads{versionLag: kept[0], timeLag: kept[1], probes: kept[2], hits: kept[3]}
 }
 
-// Add merges o into r. o may come from another trial, role or mode.
+// Add merges o into r. The reads in o may come from another trial, role or mode.
 func (r *Reads) Add(o *Reads) {
 	r.Completed += o.Completed
 	r.Refused += o.Refused
@@ -68,11 +69,12 @@ func (r *Reads) Add(o *Reads) {
 	r.hits.merge(o.hits)
 }
 
-// Behind returns the p-quantile of k, with a precision of 1%. It returns NaN if there are no reads.
+// Behind returns the p-quantile of the staleness in versions, with a precision of 1%. It returns NaN if there
+// are no reads.
 func (r *Reads) Behind(p float64) float64 { return r.versionLag.quantile(p) }
 
-// Late returns the p-quantile of t in milliseconds, with a precision of 1%. It returns NaN if there are no
-// reads.
+// Late returns the p-quantile of the staleness in milliseconds, with a precision of 1%. It returns NaN if
+// there are no reads.
 func (r *Reads) Late(p float64) float64 { return r.timeLag.quantile(p) / 1e6 }
 
 // Failed returns the fraction of reads without a result. It returns NaN if there are no reads.
@@ -81,13 +83,13 @@ func (r *Reads) Failed() float64 {
 	return float64(failed) / float64(r.Completed+failed)
 }
 
-// Visibility estimates the probability that a read sees a version, by milliseconds since the version's
-// acknowledgement. Unlike the type Visibility, it uses only reads. Each read probes the newest version that
-// had been acknowledged when the read started.
+// Visibility estimates the probability that a read sees a version. The curve is a function of the
+// milliseconds since the version was acknowledged. Unlike the type Visibility, this method uses only reads.
+// Each read tests the newest version that had been acknowledged when the read started.
 func (r *Reads) Visibility() metric.Curve {
 	var looks []metric.Look
-	hits := r.hits.bars()
-	for _, b := range r.probes.bars() {
+	hits := r.hits.nonEmptyBars()
+	for _, b := range r.probes.nonEmptyBars() {
 		l := metric.Look{At: float64(b.From) / 1e6, Of: int(b.Count)}
 		if len(hits) > 0 && hits[0].From == b.From {
 			l.Over = int(hits[0].Count)
@@ -156,15 +158,15 @@ func (x *histogram) quantile(p float64) float64 {
 	return float64(x.h.ValueAtPercentile(100 * p))
 }
 
-// bars returns the non-empty bars in ascending order.
-func (x *histogram) bars() (bars []hdrhistogram.Bar) {
+// nonEmptyBars returns the non-empty bars of the histogram in ascending order.
+func (x *histogram) nonEmptyBars() (nonEmptyBars []hdrhistogram.Bar) {
 	if x.h == nil {
 		return nil
 	}
 	for _, b := range x.h.Distribution() {
 		if b.Count > 0 {
-			bars = append(bars, b)
+			nonEmptyBars = append(nonEmptyBars, b)
 		}
 	}
-	return bars
+	return nonEmptyBars
 }

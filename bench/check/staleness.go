@@ -12,25 +12,26 @@ import (
 
 // Staleness measures how stale reads were. It uses only the replies to clients, so it measures every system
 // in the same way. It keeps the acknowledgement time of each version, and the versions that each client has
-// seen of each key. Reads only update counters.
+// seen of each key. It does not store individual reads.
 //
-// The store counts the writes of each key, and write i creates version i. Write i counts as acknowledged at
-// a_i, the time of the first acknowledgement of write i or a later write of the key. The log orders the
-// writes, so a later write proves that write i took effect, even if its own acknowledgement was lost.
+// The store counts the writes of each key, and write i creates version i. Let a_i be the time of the first
+// acknowledgement of write i or of a later write of the key. Write i counts as acknowledged at a_i, even if
+// its own acknowledgement was lost. This is valid because the log orders the writes, so a later write proves
+// that write i took effect.
 //
-// Consider a read that starts at s and sees version v, where 0 is the initial value.
+// Consider a read that starts at time s and sees version v. Version 0 is the initial value.
 //
-//   - The read is k versions behind, where k counts the versions above v that were acknowledged before s. A
+//   - The read is stale by k versions, where k counts the versions above v that were acknowledged before s. A
 //     write acknowledged at s or later is concurrent, and never makes the read stale.
 //   - The read is stale by the time t = s - a_(v+1), or by 0 if k = 0. Some client had known of a newer
 //     version for this long.
-//   - The read is not monotonic if its client had read a later version of the key by s.
-//   - The read misses an own write if its client had a later version of the key acknowledged by s.
+//   - The read is not monotonic if its client had already read a higher version of the key at time s.
+//   - The read misses its client's own write if that write has a higher version and was already acknowledged
+//     at time s.
 //
-// Reads in a mode that promises linearizability must have k = 0. The first such read with k > 0 is a
-// violation of NeverStale.
+// Reads in a mode that promises linearizability must have k = 0. Otherwise they violate NeverStale.
 type Staleness struct {
-	// Strict names the modes whose reads must have k = 0. NewStaleness sets it to the modes that are
+	// Strict is the set of modes whose reads must never be stale. NewStaleness sets it to the modes that are
 	// linearizable in every configuration.
 	Strict Modes
 
@@ -38,7 +39,7 @@ type Staleness struct {
 	acked    []versionHistory // acknowledged versions of each key
 	sessions map[sessionKey]*view
 	views    arena[view]
-	steps    arena[versionStep] // storage for the steps of the views
+	steps    arena[versionStep] // storage for the version histories of all views
 	cells    [protocols.Observer + 1][protocols.ReadSync + 1]Reads
 	first    *Violation
 }
@@ -72,8 +73,8 @@ func (s *Staleness) Reset() {
 // Violation returns the first stale read in a strict mode, or nil.
 func (s *Staleness) Violation() *Violation { return s.first }
 
-// Reads returns the measurements of the reads that nodes in the given role answered in the given mode. The
-// result is valid until Reset.
+// Reads returns the measurements for one node role and one read mode. The result is valid until Reset is
+// called.
 func (s *Staleness) Reads(role protocols.Role, mode protocols.ReadMode) *Reads {
 	return &s.cells[role][mode]
 }
@@ -92,8 +93,8 @@ func (s *Staleness) Record(o *workload.Operation) {
 	case o.Op == kv.Get:
 		s.read(o)
 	case o.Outcome == bench.OK && o.Version > 0:
-		s.acked[o.Key].add(o.End, o.Version, ackedSteps)
-		s.remember(&s.view(o).wrote, o)
+		s.acked[o.Key].add(o.End, o.Version, maxAckedSteps)
+		s.addVersion(&s.view(o).wrote, o)
 	}
 }
 
@@ -111,7 +112,7 @@ func (s *Staleness) read(o *workload.Operation) {
 	acked, v := &s.acked[o.Key], s.view(o)
 	var behind uint64
 	var late protocols.Time
-	newest, at := acked.before(o.Start)
+	newest, at := acked.versionBefore(o.Start)
 	if newest > o.Version {
 		since, exact := acked.firstAbove(o.Version)
 		behind, late = newest-o.Version, o.Start-since
@@ -131,38 +132,39 @@ func (s *Staleness) read(o *workload.Operation) {
 		r.Clipped++
 	}
 	r.recordLag(behind, late)
-	if seen, _ := v.read.before(o.Start + 1); seen > o.Version {
+	if seen, _ := v.read.versionBefore(o.Start + 1); seen > o.Version {
 		r.NonMonotonic++
 	}
-	if own, _ := v.wrote.before(o.Start + 1); own > o.Version {
+	if own, _ := v.wrote.versionBefore(o.Start + 1); own > o.Version {
 		r.NotOwn++
 	}
-	s.remember(&v.read, o)
+	s.addVersion(&v.read, o)
 }
 
 func (s *Staleness) view(o *workload.Operation) *view {
 	v := s.sessions[sessionKey{o.Client, o.Key}]
 	if v == nil {
-		v = &s.views.take(1)[0]
+		v = &s.views.alloc(1)[0]
 		s.sessions[sessionKey{o.Client, o.Key}] = v
 	}
 	return v
 }
 
-// remember adds the version of o to x, which is the read or write history of a view.
-func (s *Staleness) remember(x *versionHistory, o *workload.Operation) {
-	if n := len(x.steps); n == cap(x.steps) && n < viewSteps {
-		x.steps = append(s.steps.take(max(1, 2*n))[:0], x.steps...)
+// addVersion adds the version of operation o to x. The history x holds either the reads or the writes of one
+// client.
+func (s *Staleness) addVersion(x *versionHistory, o *workload.Operation) {
+	if n := len(x.steps); n == cap(x.steps) && n < maxViewSteps {
+		x.steps = append(s.steps.alloc(max(1, 2*n))[:0], x.steps...)
 	}
-	x.add(o.End, o.Version, viewSteps)
+	x.add(o.End, o.Version, maxViewSteps)
 }
 
-// An arena allocates small slices from large blocks. Each client has a view of each key, so most operations
-// would allocate without an arena.
+// An arena allocates small slices from large blocks. Staleness keeps a record for each pair of client and
+// key. Without an arena, most operations would allocate memory.
 type arena[T any] []T
 
-// take returns n zero values.
-func (a *arena[T]) take(n int) (values []T) {
+// alloc returns a slice of n zero values.
+func (a *arena[T]) alloc(n int) (values []T) {
 	if len(*a) < n {
 		*a = make([]T, max(n, 1024))
 	}
@@ -170,12 +172,12 @@ func (a *arena[T]) take(n int) (values []T) {
 	return values
 }
 
-// Limits on the steps in a versionHistory. A key with fewer than ackedSteps acknowledgements in a trial loses
-// no step. viewSteps bounds how many new versions of one key a client may see while another of its requests
-// is in flight.
+// These constants limit the length of a versionHistory. The history of a key's acknowledgements is complete
+// if it has fewer than maxAckedSteps steps. The history of one client keeps at most maxViewSteps steps. It
+// must cover the new versions that the client sees while another of its requests is in flight.
 const (
-	ackedSteps = 1 << 17
-	viewSteps  = 16
+	maxAckedSteps = 1 << 17
+	maxViewSteps  = 16
 )
 
 // A versionHistory records when a version number increased. It keeps only the latest steps, which bounds the
@@ -191,8 +193,8 @@ type versionStep struct {
 	version uint64
 }
 
-// add appends a step if version is higher than the last version. Calls must come in time order. At limit
-// steps, add drops the older half.
+// add appends a step if the given version is higher than the last version. Calls must come in time order.
+// When the number of steps reaches the limit, add drops the older half of the steps.
 func (x *versionHistory) add(at protocols.Time, version uint64, limit int) {
 	n := len(x.steps)
 	if n > 0 && x.steps[n-1].version >= version {
@@ -205,9 +207,9 @@ func (x *versionHistory) add(at protocols.Time, version uint64, limit int) {
 	x.steps = append(x.steps, versionStep{at, version})
 }
 
-// before returns the version just before t, and the time when it was reached. It returns zeros if no stored
-// step precedes t.
-func (x *versionHistory) before(t protocols.Time) (version uint64, at protocols.Time) {
+// versionBefore returns the highest version reached before time t, and the time at which it was reached. It
+// returns zeros if no stored step precedes t.
+func (x *versionHistory) versionBefore(t protocols.Time) (version uint64, at protocols.Time) {
 	i := len(x.steps)
 	for n := 0; i > 0 && x.steps[i-1].at >= t; n++ {
 		if n == 8 { // scan a few steps first, because t is usually recent
@@ -222,8 +224,8 @@ func (x *versionHistory) before(t protocols.Time) (version uint64, at protocols.
 	return x.steps[i-1].version, x.steps[i-1].at
 }
 
-// firstAbove returns the time when the version first exceeded v, which must have happened. If that step may
-// have been dropped, it returns a later time and exact is false.
+// firstAbove returns the time at which the version first exceeded v. The history must contain a version above
+// v. If the first such step may have been dropped, the returned time may be too late, and exact is false.
 func (x *versionHistory) firstAbove(v uint64) (at protocols.Time, exact bool) {
 	i := sort.Search(len(x.steps), func(i int) bool { return x.steps[i].version > v })
 	return x.steps[i].at, i > 0 || v >= x.dropped

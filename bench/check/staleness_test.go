@@ -15,8 +15,9 @@ import (
 	"raftzab/protocols"
 )
 
-// parseOps parses operations of the form "what start-end", with times in ms. "c1w2 0-5" is client 1's write
-// of version 2. "c1r2 7-9" is its read that saw version 2. The first word may have these suffixes:
+// parseOps parses operations of the form "what start-end", with times in ms. For example, "c1w2 0-5" means
+// that client 1 writes version 2. "c1r2 7-9" means that client 1 reads version 2. The first word may have
+// these suffixes:
 //
 //	@n     node n (default 1)
 //	/role  role (default follower)
@@ -71,7 +72,7 @@ func parseOps(t *testing.T, words string) (ops []workload.Operation) {
 
 func ms(x float64) protocols.Time { return protocols.Time(x * 1e6) }
 
-func measured(ops []workload.Operation) *Staleness {
+func measureStaleness(ops []workload.Operation) *Staleness {
 	s := NewStaleness()
 	for i := range ops {
 		s.Record(&ops[i])
@@ -81,11 +82,11 @@ func measured(ops []workload.Operation) *Staleness {
 
 func TestStalenessByHand(t *testing.T) {
 	for _, c := range []struct {
-		name, acts string
-		k          uint64
-		t          float64 // ms
-		notMono    int
-		notOwn     int
+		name, ops string
+		k         uint64
+		t         float64 // staleness in ms
+		notMono   int
+		notOwn    int
 	}{
 		{"nothing is written", "c1r0 1-2", 0, 0, 0, 0},
 		{"the newest is seen", "c1w1 0-1, c2r1 2-3", 0, 0, 0, 0},
@@ -120,7 +121,7 @@ func TestStalenessByHand(t *testing.T) {
 		{"behind and back, twice", "c1w1 0-1, c1w2 0-2, c2r2 3-4, c2r1 5-6, c2r0 7-8", 2, 6, 2, 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			s := measured(parseOps(t, c.acts))
+			s := measureStaleness(parseOps(t, c.ops))
 			r := s.Reads(protocols.Follower, protocols.ReadLocal)
 			stale := 0
 			for range c.k {
@@ -140,14 +141,14 @@ func TestStalenessByHand(t *testing.T) {
 	}
 }
 
-// Ten reads are stale by 0 to 9 versions, and by as many seconds.
+// The ten reads are stale by 0 to 9 versions, and by 0 to 9 seconds.
 func TestStalenessHasQuantilesByRoleAndMode(t *testing.T) {
 	words := "c1w1 0-1000, c1w2 0-2000, c1w3 0-3000, c1w4 0-4000, c1w5 0-5000, c1w6 0-6000, c1w7 0-7000, c1w8 0-8000, c1w9 0-9000"
 	for v := range 10 {
 		words += fmt.Sprintf(", c2r%d/observer 10000-10001", v)
 	}
 	words += ", c3r9/leader* 10000-10002, c3r9/leader*! 10000-10003, c3r9/leader*? 10000-10004, c3r9/leader*? 10000-10005"
-	s := measured(parseOps(t, words))
+	s := measureStaleness(parseOps(t, words))
 	r := s.Reads(protocols.Observer, protocols.ReadLocal)
 	if r.Completed != 10 || r.Stale != 9 || r.Behind(0.5) != 4 || r.Behind(1) != 9 || math.Abs(r.Late(1)-9000) > 90 || math.Abs(r.Late(0.5)-4000) > 40 || r.Failed() != 0 {
 		t.Errorf("%+v: k %v to %v, t %v to %v", r, r.Behind(0.5), r.Behind(1), r.Late(0.5), r.Late(1))
@@ -165,7 +166,7 @@ func TestStalenessHasQuantilesByRoleAndMode(t *testing.T) {
 // A read in a mode that promises linearizability must never be stale.
 func TestStaleStrictReadIsAViolation(t *testing.T) {
 	ops := parseOps(t, "c1w1 0-1, c1w2 0-2, c2r2*@3 3-4, c2r0@2 3-5, c2r1*@3/leader 5-6, c2r0*@2 7-8")
-	v := measured(ops).Violation()
+	v := measureStaleness(ops).Violation()
 	want := "NeverStale violated at 6ms by node 3: it answers a read of key 0 by client 2, asked for at 5ms in mode ReadIndex, with version 1; version 2 had been acknowledged at 2ms: 1 versions and 3ms behind"
 	if v == nil || v.Error() != want {
 		t.Errorf("%v; want %s", v, want)
@@ -180,7 +181,7 @@ func TestStaleStrictReadIsAViolation(t *testing.T) {
 	}
 }
 
-func TestOperationsComeInTheOrderOfTheirEnds(t *testing.T) {
+func TestRecordPanicsOnUnorderedOperations(t *testing.T) {
 	ops := parseOps(t, "c1w1 0-1, c2r0 3-4")
 	slices.Reverse(ops)
 	defer func() {
@@ -188,7 +189,7 @@ func TestOperationsComeInTheOrderOfTheirEnds(t *testing.T) {
 			t.Error("a write that ended before a read was taken in behind it")
 		}
 	}()
-	measured(ops)
+	measureStaleness(ops)
 }
 
 // bruteForce is a reference model that compares each read with all operations.
@@ -213,7 +214,7 @@ func bruteForce(ops []workload.Operation) (cells map[[2]int]*Reads) {
 			continue
 		}
 		r.Completed++
-		a := func(version uint64) (at protocols.Time) { // a_i
+		a := func(version uint64) (at protocols.Time) { // returns the time from which a version counts as acknowledged
 			at = math.MaxInt64
 			for j := range ops {
 				if w := &ops[j]; w.Op == kv.Put && w.Outcome == bench.OK && w.Key == o.Key && w.Version >= version {
@@ -301,15 +302,15 @@ func TestStalenessAgreesWithBruteForce(t *testing.T) {
 	}
 }
 
-// Memory is bounded for any number of writes. k stays exact, and Clipped counts the reads whose t is too
-// small.
-func TestWhatIsForgottenIsCounted(t *testing.T) {
+// Staleness drops old versions to bound its memory. The staleness in versions stays exact. Clipped counts the
+// reads whose staleness in time is underestimated.
+func TestClippedReadsAreCounted(t *testing.T) {
 	s := NewStaleness()
-	const n = 3 * ackedSteps
+	const n = 3 * maxAckedSteps
 	for i := range n {
 		s.Record(&workload.Operation{Client: 1, Op: kv.Put, Version: uint64(i + 1), Start: protocols.Time(i), End: protocols.Time(i)})
 	}
-	if got := len(s.acked[0].steps); got > ackedSteps {
+	if got := len(s.acked[0].steps); got > maxAckedSteps {
 		t.Errorf("%d steps are kept", got)
 	}
 	read := func(v uint64) Reads {
@@ -335,7 +336,8 @@ func TestWhatIsForgottenIsCounted(t *testing.T) {
 	}
 }
 
-// Each operation here is the first of its client on its key, or shows a new version.
+// Every operation in this test makes a view grow, because it has a new client, key or version. Even so, few
+// operations allocate memory.
 func TestViewsDoNotAllocateOneByOne(t *testing.T) {
 	const clients, keys, versions = 100, 100, 5
 	allocs := testing.AllocsPerRun(1, func() {
@@ -352,7 +354,7 @@ func TestViewsDoNotAllocateOneByOne(t *testing.T) {
 func TestReadsOfTrialsAddUp(t *testing.T) {
 	var sum Reads
 	for _, words := range []string{"c1w1 0-1, c2r0 2-3, c2r1 4-5, c2r0! 6-7", "c1w1 0-1, c1w2 0-2, c2r0 12-13, c2r1 14-15"} {
-		sum.Add(measured(parseOps(t, words)).Reads(protocols.Follower, protocols.ReadLocal))
+		sum.Add(measureStaleness(parseOps(t, words)).Reads(protocols.Follower, protocols.ReadLocal))
 	}
 	if sum.Completed != 4 || sum.Stale != 3 || sum.MostBehind != 2 || sum.MostLate != ms(12) || sum.Refused != 1 || sum.Behind(1) != 2 || sum.Behind(0.25) != 0 || math.Abs(sum.Late(1)-12) > 0.12 {
 		t.Errorf("%+v, t up to %v", sum, sum.Late(1))
@@ -369,9 +371,8 @@ func TestReadsOfTrialsAddUp(t *testing.T) {
 	}
 }
 
-// One op is a trial of 10 million reads and a million writes by 100 clients of
-// 100 keys, which must take less than 30 s and 1 GiB. Replicas are up to 20 ms
-// behind.
+// One benchmark operation is a trial with 10 million reads and a million writes. It has 100 clients and 100
+// keys. The trial must take less than 30 s and 1 GiB. Replicas lag by up to 20 ms.
 func BenchmarkStaleness(b *testing.B) {
 	const reads, perWrite, clients, keys = 10_000_000, 10, 100, 100
 	var before, after runtime.MemStats
@@ -383,7 +384,7 @@ func BenchmarkStaleness(b *testing.B) {
 		versions := make([]uint64, keys)
 		now := protocols.Time(0)
 		for i := range reads + reads/perWrite {
-			now += 10_000 // a hundred thousand a second
+			now += 10_000 // 100,000 operations per second
 			key := rng.Uint32N(keys)
 			o := workload.Operation{Client: 1 + rng.Uint32N(clients), Node: 1, Key: key, Op: kv.Get, Role: protocols.Role(rng.IntN(4)), Mode: protocols.ReadMode(rng.IntN(2)),
 				Start: now - protocols.Time(rng.IntN(5_000_000)), End: now}
@@ -406,7 +407,7 @@ func BenchmarkStaleness(b *testing.B) {
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/(reads*(1+1.0/perWrite)), "ns/operation")
 }
 
-func TestReadsLeaveOnlyCountsBehind(t *testing.T) {
+func TestRecordingAReadDoesNotAllocate(t *testing.T) {
 	s := NewStaleness()
 	w := workload.Operation{Client: 1, Op: kv.Put, Version: 1, End: 1}
 	s.Record(&w)
@@ -437,7 +438,7 @@ func TestVersionHistoryFindsSteps(t *testing.T) {
 					want, when = s.version, s.at
 				}
 			}
-			if got, at := x.before(now); got != want || at != when {
+			if got, at := x.versionBefore(now); got != want || at != when {
 				t.Fatalf("before %d: version %d at %d, want %d at %d; %v", now, got, at, want, when, x.steps)
 			}
 		}

@@ -11,16 +11,16 @@ import (
 	"raftzab/protocols"
 )
 
-// Visibility measures how soon a write becomes visible at the replicas. Let write i be acknowledged at a_i.
-// V(t) is the probability that a read at a random replica of a role, started t after a_i, returns a version
-// >= i. Visibility computes V from the events that replicas emit when they apply an entry or install a
-// snapshot.
+// Visibility measures how soon a write becomes visible at the replicas. Let write i be acknowledged at time
+// a_i. Consider a read that starts at a_i + t, at a random replica with a given role. V(t) is the probability
+// that this read returns a version >= i. Visibility computes V from the events that replicas emit when they
+// apply an entry or install a snapshot.
 //
 //   - A write that a replica applies before the acknowledgement is visible at t = 0.
 //   - A replica counts under the role that it has at a_i.
 //   - A replica that is down, disconnected or paused still counts. The write is invisible there, because a
 //     read would not return it.
-//   - A replica that applied the write and then crashed counts as having made it visible.
+//   - A write still counts as visible if the replica crashes after applying it.
 //   - A write that is not applied when the trial ends is censored at that time.
 //
 // An unacknowledged write has no a_i and is ignored. Reply.At identifies a write. It is the write's own log
@@ -35,7 +35,7 @@ type Visibility struct {
 
 type replica struct {
 	applied protocols.EntryID
-	next    int // the replica has applied acks[:next]
+	next    int // number of writes in Visibility.acks that the replica has applied
 	roles   []roleChange
 }
 
@@ -93,7 +93,7 @@ func (v *Visibility) Observe(now protocols.Time, id protocols.NodeID, e protocol
 		r.applied = e.At
 		for ; r.next < len(v.acks) && !e.At.Less(v.acks[r.next].at); r.next++ {
 			a := &v.acks[r.next]
-			v.roles[r.role(a.when)].seen.add(int64(max(0, now-a.when))) // events of different nodes may arrive out of order
+			v.roles[r.roleAt(a.when)].seen.add(int64(max(0, now-a.when))) // events of different nodes may arrive out of order
 		}
 	}
 }
@@ -113,7 +113,7 @@ func (v *Visibility) Record(o *workload.Operation) {
 		r := &v.replicas[id]
 		if !r.applied.Less(o.At) {
 			r.next++
-			v.roles[r.role(o.End)].seen.add(0)
+			v.roles[r.roleAt(o.End)].seen.add(0)
 		}
 		least = min(least, r.next)
 	}
@@ -126,13 +126,13 @@ func (v *Visibility) Record(o *workload.Operation) {
 	}
 }
 
-// End ends the trial. It counts the writes that a replica has not applied as censored.
+// End ends the measurement. Each write that a replica has not yet applied counts as censored.
 func (v *Visibility) End(now protocols.Time) {
 	for id := 1; id < len(v.replicas); id++ {
 		r := &v.replicas[id]
 		for ; r.next < len(v.acks); r.next++ {
 			a := &v.acks[r.next]
-			v.roles[r.role(a.when)].censored.add(int64(max(0, now-a.when)))
+			v.roles[r.roleAt(a.when)].censored.add(int64(max(0, now-a.when)))
 		}
 	}
 }
@@ -140,8 +140,8 @@ func (v *Visibility) End(now protocols.Time) {
 // Lags returns the measurements of the replicas in the given role. The result is valid until Reset.
 func (v *Visibility) Lags(role protocols.Role) *Lags { return &v.roles[role] }
 
-// role returns the replica's role at time t.
-func (r *replica) role(t protocols.Time) protocols.Role {
+// roleAt returns the replica's role at time t.
+func (r *replica) roleAt(t protocols.Time) protocols.Role {
 	i := sort.Search(len(r.roles), func(i int) bool { return r.roles[i].since > t })
 	return r.roles[max(0, i-1)].role
 }
@@ -167,7 +167,7 @@ func (l *Lags) Count() (seen, censored int) { return l.seen.count(), l.censored.
 // Curve returns the Kaplan-Meier estimate of V(t), with t in milliseconds.
 func (l *Lags) Curve() metric.Curve {
 	var bins []metric.Bin
-	seen, censored := l.seen.bars(), l.censored.bars()
+	seen, censored := l.seen.nonEmptyBars(), l.censored.nonEmptyBars()
 	for len(seen)+len(censored) > 0 {
 		var b metric.Bin
 		if len(censored) == 0 || len(seen) > 0 && seen[0].From <= censored[0].From {

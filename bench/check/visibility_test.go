@@ -62,7 +62,7 @@ func TestVisibilityByHand(t *testing.T) {
 		role        protocols.Role
 		seen        int
 		censored    int
-		curve       string // "t:V t:V"
+		curve       string // expected points of the curve, as "time:share" pairs
 	}{
 		{"applied before it is acknowledged", "1:leader@0 1+1@1 2+1@1 !1@2 end@9", protocols.Follower, 1, 1, "0:0.5 8:0.5"},
 		{"one at once, two later", "1+1@1 !1@2 2+1@3 3+1@6 end@9", protocols.Follower, 3, 0, "0:0.3333 0.9:0.3333 1:0.6667 4:1"},
@@ -99,7 +99,7 @@ func TestVisibilityByHand(t *testing.T) {
 }
 
 // Visibility drops the writes that all replicas have applied.
-func TestVisibilityKeepsOnlyWhatIsStillToBeApplied(t *testing.T) {
+func TestVisibilityDropsAppliedWrites(t *testing.T) {
 	v := NewVisibility(3, 0)
 	for i := 1; i < 10_000; i++ {
 		now := protocols.Time(i) * 1000
@@ -116,10 +116,10 @@ func TestVisibilityKeepsOnlyWhatIsStillToBeApplied(t *testing.T) {
 	}
 }
 
-// Replicas apply the writes of one key after random delays, and readers probe them. The lags must match a
-// model that keeps everything. Both curves must match the distribution of the delays.
+// Replicas apply the writes of one key after random delays, and clients read the key. The curve from replica
+// events and the curve from reads must both match the exact distribution of the delays.
 func TestVisibilityAgreesWithBruteForceAndWithProbes(t *testing.T) {
-	const writes, replicas, apart = 20_000, 3, 10 // ms
+	const writes, replicas, apart = 20_000, 3, 10 // the time between writes is in ms
 	rng := rand.New(rand.NewPCG(1, 2))
 	type event struct {
 		now  protocols.Time
@@ -162,9 +162,9 @@ func TestVisibilityAgreesWithBruteForceAndWithProbes(t *testing.T) {
 			lags = append(lags, max(0, float64(when-ms(apart*float64(i)))/1e6))
 		}
 	}
-	exact, told, probed := metric.NewSample(lags), v.Lags(protocols.Follower).Curve(), s.Reads(protocols.Follower, protocols.ReadLocal).Visibility()
+	exact, fromEvents, probed := metric.NewSample(lags), v.Lags(protocols.Follower).Curve(), s.Reads(protocols.Follower, protocols.ReadLocal).Visibility()
 	for _, x := range []float64{0, 0.5, 1, 3, 5, 6.5, 8} {
-		if got, want := told.At(x), exact.Fraction(x*1.005); math.Abs(got-want) > 0.005 {
+		if got, want := fromEvents.At(x), exact.Fraction(x*1.005); math.Abs(got-want) > 0.005 {
 			t.Errorf("V(%v) = %v, by listing %v", x, got, want)
 		}
 		if got, want := probed.At(x), exact.Fraction(x); x > 0 && math.Abs(got-want) > 0.05 {
@@ -174,7 +174,7 @@ func TestVisibilityAgreesWithBruteForceAndWithProbes(t *testing.T) {
 }
 
 // Each value is counted exactly once, in the bucket whose range contains it.
-func TestBucketsHaveEverythingOnce(t *testing.T) {
+func TestBucketsCountEachValueOnce(t *testing.T) {
 	v := parseTrial(t, 3, 0, "1+1@1 !1@2 2+1@2.1 3+1@7 1+2@7 !2@7 end@8.25")
 	want := []Bucket{{0, 0, 2, 0}, {0, ms(0.1), 1, 0}, {ms(1), ms(1.25), 0, 2}, {ms(4), ms(5), 1, 0}}
 	if got := v.Lags(protocols.Follower).Buckets(); !slices.Equal(got, want) {

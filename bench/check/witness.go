@@ -8,7 +8,7 @@ import "raftzab/protocols"
 func (c *Invariants) Emptied(ids []protocols.NodeID) {
 	c.diskLost = true
 	for _, id := range ids {
-		n := c.node(id)
+		n := c.nodeRecord(id)
 		*n = node{promises: n.promises}
 	}
 }
@@ -19,7 +19,7 @@ func (c *Invariants) Booted(now protocols.Time, id protocols.NodeID, r protocols
 	if c.first != nil {
 		return
 	}
-	n := c.node(id)
+	n := c.nodeRecord(id)
 	n.incarnation++
 	for i, x := range r.Registers[:2] {
 		// Raft's second register is votedFor. It is not an epoch, so it may decrease.
@@ -31,7 +31,7 @@ func (c *Invariants) Booted(now protocols.Time, id protocols.NodeID, r protocols
 	n.booted = r.Registers
 	n.hasDeferred, n.unlogged, n.establishedIn = false, protocols.EntryID{}, 0
 	n.leaderTerm, n.votedIn, n.votedFor = 0, 0, protocols.None
-	k, found := c.position(r.Snapshot.At)
+	k, found := c.orderPosition(r.Snapshot.At)
 	if !found {
 		c.fail(RestoreForward, now, id, "it starts from a snapshot at %v, a position that nobody delivered", r.Snapshot.At)
 		return
@@ -58,13 +58,13 @@ func (c *Invariants) Booted(now protocols.Time, id protocols.NodeID, r protocols
 	}
 }
 
-// Wrote checks a requested write against the state after all earlier writes. This is valid because writes
-// become durable in order.
+// Wrote checks a disk write that a node requests. It assumes that all earlier writes of the node have
+// completed, because writes become durable in order.
 func (c *Invariants) Wrote(now protocols.Time, id protocols.NodeID, w protocols.Write) {
 	if c.first != nil {
 		return
 	}
-	n := c.node(id)
+	n := c.nodeRecord(id)
 	a := &n.requested
 	was := a.registers
 	if w.Registers != was && !c.checkRegisters(now, id, was, w.Registers) {
@@ -73,8 +73,8 @@ func (c *Invariants) Wrote(now protocols.Time, id protocols.NodeID, w protocols.
 	a.registers = w.Registers
 
 	cut := a.truncate(w.After, w.Base)
-	if a.last() != w.After {
-		c.fail(LogMatching, now, id, "it goes on behind %v, which its log, up to %v, does not have", w.After, a.last())
+	if a.lastID() != w.After {
+		c.fail(LogMatching, now, id, "it goes on behind %v, which its log, up to %v, does not have", w.After, a.lastID())
 		return
 	}
 	prev := w.After
@@ -124,7 +124,7 @@ func (c *Invariants) checkRegisters(now protocols.Time, id protocols.NodeID, was
 	return false
 }
 
-// checkTruncation checks a write that dropped the entries from cut on.
+// checkTruncation checks a write that truncated the log. The argument cut is the first dropped entry.
 func (c *Invariants) checkTruncation(now protocols.Time, id protocols.NodeID, cut protocols.EntryID) {
 	n := &c.nodes[id]
 	in := n.requested.registers[0]
@@ -136,25 +136,25 @@ func (c *Invariants) checkTruncation(now protocols.Time, id protocols.NodeID, cu
 		c.fail(LeaderAppendOnly, now, id, "it drops its log from entry %v on, has led epoch %d since %v and promised no other", cut, in, duration(c.epochs[in].at))
 		return
 	}
-	if n.requested.holds(cut) { // the same write restored the entry
+	if n.requested.hasEntry(cut) { // the same write restored the entry
 		return
 	}
-	k, committed := c.position(cut)
+	k, committed := c.orderPosition(cut)
 	if !committed {
 		return
 	}
 	d := &c.order[k-1]
 	// A server may drop a committed entry in only two cases.
 	//
-	// In Zab, a quorum of other servers may commit the entry in the same epoch while the leader synchronises
-	// this learner. The learner receives the entry again after the TRUNC. The leader already has all entries
-	// committed in earlier epochs.
+	// In Zab, the server may be a learner that the leader is still synchronising. Meanwhile a quorum of other
+	// servers may commit the entry in the same epoch. The learner receives the entry again after the TRUNC.
+	// Entries committed in earlier epochs are never dropped, because the leader already has them.
 	//
-	// In Raft, a server drops only entries that conflict with a leader's log. So that leader's term must
-	// precede the term that committed the entry. An example is a late message from the other leader in figure
-	// 8 of the Raft paper.
+	// In Raft, a server drops only entries that conflict with a leader's log. That leader's term must be
+	// lower than the term in which the entry was committed. An example is a delayed message from the other
+	// leader in figure 8 of the Raft paper.
 	if n.delivered >= k || in > d.epoch || c.protocol == Raft && in == d.epoch {
-		c.fail(CommittedDurable, now, id, "it drops entry %v (%s), which node %d delivered at %v, from its log", d.ID, describe(&d.Command), d.node, duration(d.at))
+		c.fail(CommittedDurable, now, id, "it drops entry %v (%s), which node %d delivered at %v, from its log", d.ID, formatCommand(&d.Command), d.node, duration(d.at))
 		return
 	}
 	c.checkDurable(CommittedDurable, now, id, &c.order[len(c.order)-1], "after it cut its log")
@@ -165,12 +165,12 @@ func (c *Invariants) Delivered(now protocols.Time, id protocols.NodeID, restore 
 	if c.first != nil {
 		return
 	}
-	n := c.node(id)
+	n := c.nodeRecord(id)
 	if n.hasDeferred {
 		c.checkDeferred(now, id, n)
 	}
 	if restore != (protocols.EntryID{}) {
-		k, found := c.position(restore)
+		k, found := c.orderPosition(restore)
 		if !found || k < n.delivered {
 			c.fail(RestoreForward, now, id, "it jumps to a snapshot at %v, having delivered %d entries; of the order that is place %d, known: %v", restore, n.delivered, k, found)
 			return
@@ -185,13 +185,13 @@ func (c *Invariants) Delivered(now protocols.Time, id protocols.NodeID, restore 
 			}
 		} else if d := &c.order[n.delivered]; d.Entry != *e {
 			c.fail(StateMachineSafety, now, id, "entry %d that it delivers is %v, %s; node %d delivered %v, %s, there at %v",
-				n.delivered+1, e.ID, describe(&e.Command), d.node, d.ID, describe(&d.Command), duration(d.at))
+				n.delivered+1, e.ID, formatCommand(&e.Command), d.node, d.ID, formatCommand(&d.Command), duration(d.at))
 			return
 		}
 		n.delivered++
 	}
 	if k := len(committed); k > 0 {
-		if !n.requested.holds(committed[k-1].ID) {
+		if !n.requested.hasEntry(committed[k-1].ID) {
 			n.unlogged, n.unloggedAt, n.hasDeferred = committed[k-1].ID, now, true
 		}
 		if c.protocol == Zab {
@@ -205,7 +205,7 @@ func (c *Invariants) Delivered(now protocols.Time, id protocols.NodeID, restore 
 func (c *Invariants) extendOrder(now protocols.Time, id protocols.NodeID, n *node, e *protocols.Entry) bool {
 	x := c.lookup(e.ID)
 	if x == nil || x.command != e.Command {
-		c.fail(StateMachineSafety, now, id, "it delivers entry %v, %s, which is in nobody's log", e.ID, describe(&e.Command))
+		c.fail(StateMachineSafety, now, id, "it delivers entry %v, %s, which is in nobody's log", e.ID, formatCommand(&e.Command))
 		return false
 	}
 	var last protocols.EntryID
@@ -213,7 +213,7 @@ func (c *Invariants) extendOrder(now protocols.Time, id protocols.NodeID, n *nod
 		last = c.order[k-1].ID
 	}
 	if x.prev != last {
-		c.fail(StateMachineSafety, now, id, "it delivers entry %v, %s, behind %v; in every log it follows %v", e.ID, describe(&e.Command), last, x.prev)
+		c.fail(StateMachineSafety, now, id, "it delivers entry %v, %s, behind %v; in every log it follows %v", e.ID, formatCommand(&e.Command), last, x.prev)
 		return false
 	}
 	in := n.requested.registers[c.protocol.epochRegister()]
@@ -226,16 +226,16 @@ func (c *Invariants) extendOrder(now protocols.Time, id protocols.NodeID, n *nod
 	return c.first == nil
 }
 
-// checkDeferred runs the checks that must pass by the end of an instant. Deliveries, writes and events of the
-// same instant may be reported in any order. A follower that receives an entry together with its commit may
-// seem to deliver the entry before logging it. A leader may seem to be established before it delivers its
-// initial history.
+// checkDeferred runs the checks that may fail only once the time has advanced. Deliveries, writes and events
+// with the same timestamp may be reported in any order. A follower that receives an entry together with its
+// commit may seem to deliver the entry before logging it. A leader may seem to be established before it
+// delivers its initial history.
 func (c *Invariants) checkDeferred(now protocols.Time, id protocols.NodeID, n *node) {
 	if n.unlogged != (protocols.EntryID{}) {
-		if n.requested.holds(n.unlogged) {
+		if n.requested.hasEntry(n.unlogged) {
 			n.unlogged = protocols.EntryID{}
 		} else if now > n.unloggedAt {
-			c.fail(DeliveredLogged, now, id, "it delivered entry %v at %v, and has not asked for it to be durable; its log ends at %v", n.unlogged, duration(n.unloggedAt), n.requested.last())
+			c.fail(DeliveredLogged, now, id, "it delivered entry %v at %v, and has not asked for it to be durable; its log ends at %v", n.unlogged, duration(n.unloggedAt), n.requested.lastID())
 		}
 	}
 	if n.establishedIn != 0 {

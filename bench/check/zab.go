@@ -2,9 +2,9 @@ package check
 
 import "raftzab/protocols"
 
-// This file holds the checks that apply only to Zab. An epoch has at most one leader, which leads it only
-// once (ElectionSafety). The leader never drops a log entry (LeaderAppendOnly). So an epoch has one history,
-// the leader's log, and this history only grows.
+// This file holds the checks that apply only to Zab. An epoch has at most one leader, and this leader cannot
+// win the epoch twice (ElectionSafety). The leader never drops a log entry (LeaderAppendOnly). So each epoch
+// has exactly one history, which is the leader's log and only grows.
 //
 // By LogMatching, two logs that share an entry share all earlier entries. So comparing the last entries is
 // enough to decide whether a log is a prefix of a history.
@@ -14,11 +14,11 @@ type leadership struct {
 	initial   protocols.EntryID // end of the leader's log when it began to synchronise
 	history   protocols.EntryID // end of the leader's log, as last seen in this epoch
 	broadcast uint64            // counter of the last entry that the leader has broadcast
-	delivered int               // the leader has delivered order[:delivered]
+	delivered int               // number of entries that the leader has delivered
 }
 
 func (c *Invariants) observeZab(now protocols.Time, id protocols.NodeID, e *protocols.Event) {
-	if n := c.node(id); n.hasDeferred {
+	if n := c.nodeRecord(id); n.hasDeferred {
 		c.checkDeferred(now, id, n)
 		if c.first != nil {
 			return
@@ -39,8 +39,9 @@ func (c *Invariants) observeZab(now protocols.Time, id protocols.NodeID, e *prot
 			c.checkEpochDurable(now, id, e.Epoch, "enters broadcast in epoch")
 		}
 	case protocols.Activated:
-		// The checks use Activated and ignore Elected. Elected carries a round of FastLeaderElection, which
-		// is not an epoch. Two servers may both consider themselves elected in one round.
+		// The checks use the event Activated and ignore the event Elected. Elected carries a round of
+		// FastLeaderElection, which is not an epoch. Two servers may both consider themselves elected in one
+		// round.
 		x := c.recordLeadership(now, id, e.Epoch, "is established in epoch", false)
 		c.checkComplete(LeaderCompleteness, now, id, e.Epoch, "is established in epoch")
 		c.checkEpochDurable(now, id, e.Epoch, "is established in epoch")
@@ -53,10 +54,10 @@ func (c *Invariants) observeZab(now protocols.Time, id protocols.NodeID, e *prot
 }
 
 // recordLeadership records that server id leads epoch e, and returns the epoch's record. It checks that no
-// other server has led e. If begins is set, server id must not have led e before either. It returns nil after
-// a violation.
+// other server has led e. If the argument begins is true, server id must not have led e before either. After
+// a violation, the result is nil.
 func (c *Invariants) recordLeadership(now protocols.Time, id protocols.NodeID, e uint64, what string, begins bool) *epoch {
-	x := c.epoch(now, id, e)
+	x := c.epochRecord(now, id, e)
 	if x == nil {
 		return nil
 	}
@@ -65,9 +66,9 @@ func (c *Invariants) recordLeadership(now protocols.Time, id protocols.NodeID, e
 	if c.first != nil {
 		return nil
 	}
-	switch n := c.node(id); {
+	switch n := c.nodeRecord(id); {
 	case !known:
-		x.initial, x.history, x.delivered = n.requested.last(), n.requested.last(), n.delivered
+		x.initial, x.history, x.delivered = n.requested.lastID(), n.requested.lastID(), n.delivered
 	case begins:
 		c.fail(ElectionSafety, now, id, "it %s %d, and has led it before, since %v: an office begins with an epoch of its own", what, e, duration(x.at))
 		return nil
@@ -88,7 +89,7 @@ func (c *Invariants) checkBroadcast(now protocols.Time, id protocols.NodeID, e *
 	}
 	if y := c.lookup(e.At); y != nil && (y.node != id || y.command.ID != e.ID) {
 		c.fail(Integrity, now, id, "it broadcasts request %d/%d as entry %v, which is %s in the log of node %d since %v",
-			e.ID.Session, e.ID.Seq, e.At, describe(&y.command), y.node, duration(y.at))
+			e.ID.Session, e.ID.Seq, e.At, formatCommand(&y.command), y.node, duration(y.at))
 		return
 	}
 	x.broadcast = e.At.Index
@@ -98,16 +99,16 @@ func (c *Invariants) checkBroadcast(now protocols.Time, id protocols.NodeID, e *
 	}
 }
 
-// requireInitialHistory requires the leader of epoch e to deliver its initial history by the end of this
-// instant.
+// requireInitialHistory requires the leader of epoch e to deliver its initial history before the time
+// advances.
 func (c *Invariants) requireInitialHistory(now protocols.Time, id protocols.NodeID, e uint64) {
-	n := c.node(id)
+	n := c.nodeRecord(id)
 	n.establishedIn, n.establishedAt, n.hasDeferred = e, now, true
 	c.checkDeferred(now, id, n)
 }
 
 func (c *Invariants) deliveredInitialHistory(n *node) bool {
-	k, found := c.position(c.epochs[n.establishedIn].initial)
+	k, found := c.orderPosition(c.epochs[n.establishedIn].initial)
 	return found && k <= n.delivered
 }
 
@@ -118,18 +119,18 @@ func (c *Invariants) checkHistoryPrefix(now protocols.Time, id protocols.NodeID,
 	if r[0] != r[1] || r[1] >= uint64(len(c.epochs)) {
 		return
 	}
-	switch x, last := &c.epochs[r[1]], n.requested.last(); {
+	switch x, last := &c.epochs[r[1]], n.requested.lastID(); {
 	case x.leader == protocols.None:
-	case x.ledBy(id, n):
+	case x.isLedBy(id, n):
 		x.history = last
-	case !c.precedes(last, x.history):
+	case !c.isInHistory(last, x.history):
 		c.fail(HistoryConsistency, now, id, "in epoch %d its log ends at %v; that is not in the history of node %d, which leads this epoch since %v and began with what ends at %v: it ends at %v",
 			r[1], last, x.leader, duration(x.at), x.initial, x.history)
 	}
 }
 
-// ledBy reports whether the current incarnation of node id leads or has led the epoch.
-func (x *epoch) ledBy(id protocols.NodeID, n *node) bool {
+// isLedBy reports whether node id leads the epoch, or has led it since the node's last boot.
+func (x *epoch) isLedBy(id protocols.NodeID, n *node) bool {
 	return x.leader == id && x.incarnation == n.incarnation
 }
 
@@ -137,12 +138,12 @@ func (x *epoch) ledBy(id protocols.NodeID, n *node) bool {
 // epoch.
 func (c *Invariants) ledCurrentEpoch(id protocols.NodeID, n *node) bool {
 	r := n.requested.registers
-	return r[0] == r[1] && r[1] < uint64(len(c.epochs)) && c.epochs[r[1]].ledBy(id, n)
+	return r[0] == r[1] && r[1] < uint64(len(c.epochs)) && c.epochs[r[1]].isLedBy(id, n)
 }
 
-// precedes reports whether z is in every log that ends at end. Counters restart in each epoch, so it walks
-// back one epoch at a time.
-func (c *Invariants) precedes(z, end protocols.EntryID) bool {
+// isInHistory reports whether entry z is in every log whose last entry is end. It walks back one epoch at a
+// time, because counters restart in each epoch.
+func (c *Invariants) isInHistory(z, end protocols.EntryID) bool {
 	for z.Epoch < end.Epoch {
 		first := c.lookup(protocols.EntryID{Epoch: end.Epoch, Index: 1})
 		if first == nil { // the epoch began before the trial
@@ -161,7 +162,7 @@ func (c *Invariants) checkCommitConsistency(now protocols.Time, id protocols.Nod
 	}
 	switch x := &c.epochs[e]; {
 	case x.leader == protocols.None:
-	case x.ledBy(id, n):
+	case x.isLedBy(id, n):
 		x.delivered = n.delivered
 	case n.delivered > x.delivered:
 		c.fail(CommitConsistency, now, id, "in epoch %d it delivers up to entry %v; node %d, which leads this epoch since %v, has delivered %d entries, and this is number %d",
@@ -169,27 +170,27 @@ func (c *Invariants) checkCommitConsistency(now protocols.Time, id protocols.Nod
 	}
 }
 
-// checkFirstDelivery checks the first delivery of e. The parameter in is the current epoch of the delivering
-// server. It reports whether three conditions hold:
+// checkFirstDelivery checks the first delivery of entry e. The last argument is the current epoch of the
+// delivering server. The result is true if three conditions hold:
 //
 //   - The primary of the entry's epoch has broadcast the entry.
 //   - No primary of a later epoch has begun to broadcast.
-//   - Every leader of an epoch after the server's has the entry in its initial history.
+//   - Every leader whose epoch is higher than the server's epoch has the entry in its initial history.
 func (c *Invariants) checkFirstDelivery(now protocols.Time, id protocols.NodeID, e *protocols.Entry, in uint64) bool {
 	if x := &c.epochs[e.ID.Epoch]; x.leader != protocols.None && e.ID.Index > x.broadcast {
 		c.fail(Integrity, now, id, "it delivers entry %v, %s, and node %d, the primary of this epoch, has broadcast nothing behind %d.%d",
-			e.ID, describe(&e.Command), x.leader, e.ID.Epoch, x.broadcast)
+			e.ID, formatCommand(&e.Command), x.leader, e.ID.Epoch, x.broadcast)
 		return false
 	}
 	if x := c.primaryEpoch; e.ID.Epoch < x {
 		c.fail(PrimaryIntegrity, now, id, "it is the first to deliver entry %v, %s; node %d has begun to broadcast in epoch %d, and had not delivered it",
-			e.ID, describe(&e.Command), c.epochs[x].leader, x)
+			e.ID, formatCommand(&e.Command), c.epochs[x].leader, x)
 		return false
 	}
 	for later := in + 1; later < uint64(len(c.epochs)); later++ {
-		if x := &c.epochs[later]; x.leader != protocols.None && !c.precedes(e.ID, x.initial) {
+		if x := &c.epochs[later]; x.leader != protocols.None && !c.isInHistory(e.ID, x.initial) {
 			c.fail(LeaderCompleteness, now, id, "in epoch %d it is the first to deliver entry %v, %s; node %d leads epoch %d since %v and began with a history without it, up to %v",
-				in, e.ID, describe(&e.Command), x.leader, later, duration(x.at), x.initial)
+				in, e.ID, formatCommand(&e.Command), x.leader, later, duration(x.at), x.initial)
 			return false
 		}
 	}

@@ -13,12 +13,12 @@ type Interval struct{ Low, High float64 }
 func (i Interval) Contains(x float64) bool { return i.Low <= x && x <= i.High }
 
 // Resamples is the number of resamples for a bootstrap interval. With this number, the bounds of a 95 %
-// interval vary by only a few percent of its width.
+// interval vary by only a few percent of the interval's width.
 const Resamples = 1000
 
 // resampleCount returns the number of resamples for a sample of size n. Samples larger than 100,000 get fewer
-// resamples, because the full number would take minutes. Their intervals are so narrow that the bounds need
-// not be exact.
+// resamples, because the full number would take minutes. The intervals of large samples are so narrow that
+// the bounds need not be exact.
 func resampleCount(n int) int { return min(Resamples, max(100, Resamples*100_000/max(1, n))) }
 
 // Bootstrap returns the percentile bootstrap interval (Efron 1979) of a statistic at the given level, for
@@ -43,13 +43,13 @@ func (s Sample) MedianInterval(level float64, seed uint64) Interval {
 	return s.QuantileInterval(0.5, level, seed)
 }
 
-// Medians computes the same intervals as MedianInterval, but faster for many samples. The random draws depend
-// only on the seed and the sample size, so Medians caches them for each size.
+// Medians computes the same intervals as MedianInterval, but is faster for many samples. The random draws
+// depend only on the seed and the sample size, so Medians caches the draws for each size.
 type Medians struct {
 	seed uint64
-	// drawn is the cache, by sample size. For each resample it holds the indexes of the two
+	// indexCache holds one list for each sample size. For each resample, the list has the indexes of the two
 	// measurements that enclose the median.
-	drawn map[int][][2]int32
+	indexCache map[int][][2]int32
 }
 
 // NewMedians returns a Medians that uses the given seed.
@@ -58,7 +58,7 @@ func NewMedians(seed uint64) *Medians { return &Medians{seed, map[int][][2]int32
 // Interval returns the bootstrap interval of the median. The sample must not be empty.
 func (m *Medians) Interval(s Sample, level float64) Interval {
 	i, share := quantilePosition(0.5, len(s))
-	drawn, ok := m.drawn[len(s)]
+	drawn, ok := m.indexCache[len(s)]
 	if !ok {
 		numbers := make(Sample, len(s))
 		for j := range numbers {
@@ -68,7 +68,7 @@ func (m *Medians) Interval(s Sample, level float64) Interval {
 			x := r.next()
 			drawn = append(drawn, [2]int32{int32(x[i]), int32(x[min(i+1, len(x)-1)])})
 		}
-		m.drawn[len(s)] = drawn
+		m.indexCache[len(s)] = drawn
 	}
 	values := make([]float64, len(drawn))
 	for j, at := range drawn {
@@ -90,24 +90,25 @@ func MedianDifference(a, b Paired, level float64, seed uint64) Interval {
 		for i, u := range b.Units {
 			others[i] = u + slices.Max(a.Units) + 1
 		}
-		return BootstrapPaired([]Paired{a, {b.Sample, others}}, level, seed, func(s []Sample) float64 { return difference(s[0].Median(), s[1].Median()) })
+		return BootstrapPaired([]Paired{a, {b.Sample, others}}, level, seed, func(s []Sample) float64 { return censoredDifference(s[0].Median(), s[1].Median()) })
 	}
 	ra, rb := newResampler(a.Sample, seed), newResampler(b.Sample, ^seed)
 	values := make([]float64, resampleCount(max(len(a.Units), len(b.Units))))
 	for i := range values {
-		values[i] = difference(ra.next().Median(), rb.next().Median())
+		values[i] = censoredDifference(ra.next().Median(), rb.next().Median())
 	}
 	return percentileInterval(values, level)
 }
 
-// percentileInterval returns the central interval that contains the share level of the values.
+// percentileInterval returns the central interval that contains the given fraction of the values.
 func percentileInterval(values []float64, level float64) Interval {
 	s := NewSample(values)
 	return Interval{s.Quantile((1 - level) / 2), s.Quantile((1 + level) / 2)}
 }
 
-// expandedLevel returns the level at which a percentile interval of n units has the requested coverage.
-// Without this correction, the interval for six boots is a third too narrow.
+// expandedLevel returns a raised confidence level for a percentile interval of only n units. At the raised
+// level, the interval has the requested coverage. Without this correction, an interval of six units is a
+// third too narrow.
 //
 // There are two reasons (Hesterberg 2015, What Teachers Should Know About the Bootstrap). The bootstrap
 // underestimates the variance by the factor (n-1)/n, and Student's distribution has longer tails than the
@@ -122,8 +123,8 @@ func expandedLevel(level float64, n int) float64 {
 	return math.Erf(t * math.Sqrt(float64(n)/df/2))
 }
 
-// A resampler draws from a sample with replacement. Counting how often each
-// measurement was drawn yields the resample in ascending order without sorting.
+// A resampler draws from a sample with replacement. It counts how often each measurement is drawn. From these
+// counts it builds the resample in ascending order, without sorting.
 type resampler struct {
 	from   Sample
 	to     Sample

@@ -20,11 +20,11 @@ func KS(a, b Sample) float64 {
 }
 
 // KSCritical returns the critical Kolmogorov-Smirnov distance. Two samples of sizes n and m from the same
-// continuous distribution exceed it with probability alpha.
+// continuous distribution exceed this distance with probability alpha.
 //
-// It uses Smirnov's approximation c(alpha) sqrt((n+m)/(nm)) with c(alpha) = sqrt(-ln(alpha/2)/2). This is
-// accurate if both sizes are at least about 100. For n = m = 1000, the distance exceeds 0.05 by chance in one
-// case out of six.
+// KSCritical uses Smirnov's approximation c(alpha) sqrt((n+m)/(nm)) with c(alpha) = sqrt(-ln(alpha/2)/2). The
+// approximation is accurate if both sizes are at least about 100. For n = m = 1000, the distance exceeds 0.05
+// by chance in one case out of six.
 func KSCritical(alpha float64, n, m int) float64 {
 	return math.Sqrt(-math.Log(alpha/2)/2) * math.Sqrt(float64(n+m)/(float64(n)*float64(m)))
 }
@@ -50,17 +50,17 @@ func HodgesLehmann(a, b Sample) float64 {
 	return low + (high-low)/2
 }
 
-// difference returns x - y. Two censored values count as equal.
-func difference(x, y float64) float64 {
+// censoredDifference returns x - y. If both values are censored (+Inf), it returns 0 instead of NaN.
+func censoredDifference(x, y float64) float64 {
 	if x == y {
 		return 0
 	}
 	return x - y
 }
 
-// selectDifference returns the k-th smallest of all differences, counted from 0. It bisects the ordered set
-// of all floating-point numbers. After at most 64 steps it therefore ends at a difference that actually
-// occurs.
+// selectDifference returns the k-th smallest of all differences a[i] - b[j], counted from 0. It runs a binary
+// search over all floating-point numbers. The search takes at most 64 steps, and ends at a difference that
+// actually occurs.
 func selectDifference(a, b Sample, k int) float64 {
 	low, high := floatToOrdered(math.Inf(-1)), floatToOrdered(math.Inf(1))
 	for low < high {
@@ -74,12 +74,12 @@ func selectDifference(a, b Sample, k int) float64 {
 	return orderedToFloat(low)
 }
 
-// countDifferences returns how many differences are at most x. The differences increase along a and decrease
-// along b, so one pass over both samples is enough.
+// countDifferences returns how many differences a[i] - b[j] are at most x. The differences increase with i
+// and decrease with j, so one pass over both samples is enough.
 func countDifferences(a, b Sample, x float64) int {
 	count, j := 0, 0
 	for _, v := range a {
-		for j < len(b) && difference(v, b[j]) > x {
+		for j < len(b) && censoredDifference(v, b[j]) > x {
 			j++
 		}
 		count += len(b) - j

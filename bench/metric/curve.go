@@ -5,11 +5,12 @@ import (
 	"sort"
 )
 
-// A Point is one step of a Curve. The curve has the value Share from At on.
+// A Point is one step of a Curve. At x = At, the curve rises to the value Share.
 type Point struct{ At, Share float64 }
 
-// A Curve is a cumulative distribution function made of steps. Its points ascend in At and in Share. The
-// curve is 0 before its first point. It stays below 1 if the end of the distribution was not observed.
+// A Curve is a cumulative distribution function made of steps. The points are sorted by At, and Share never
+// decreases. The curve is 0 before its first point. It stays below 1 if the end of the distribution was not
+// observed.
 type Curve []Point
 
 // At returns the value of the curve at x.
@@ -30,8 +31,8 @@ func (c Curve) Quantile(p float64) float64 {
 	return math.NaN()
 }
 
-// A Bin counts the waiting times of length At. Ended counts the waits that were observed to end. Censored
-// counts the waits whose observation stopped first.
+// A Bin counts the waiting times of length At. Ended counts the waits that ended after this time. Censored
+// counts the waits that were still going on when the observation stopped.
 type Bin struct {
 	At              float64
 	Ended, Censored int
@@ -57,8 +58,8 @@ func KaplanMeier(bins []Bin) Curve {
 	return c
 }
 
-// A Look counts the waits that were inspected after the time At. Of is their number, and Over is the number
-// that had ended by then.
+// A Look counts the waits that were inspected when they had lasted for the time At. The field Of is the
+// number of inspected waits. The field Over is the number of waits that had already ended.
 type Look struct {
 	At       float64
 	Over, Of int

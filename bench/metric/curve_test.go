@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// The expected values come from R's survival package, for the maintained group of its data set aml:
-// survfit(Surv(time, status) ~ 1, aml[aml$x == "Maintained", ]).
+// The expected values come from R's survival package. They describe the group "Maintained" of the data set
+// aml: survfit(Surv(time, status) ~ 1, aml[aml$x == "Maintained", ]).
 func TestKaplanMeierOfTheMaintainedPatients(t *testing.T) {
 	var bins []Bin
 	for _, x := range []struct {
@@ -62,7 +62,7 @@ func TestKaplanMeierIsNotMisledByCensoring(t *testing.T) {
 	}
 }
 
-func TestCurrentStatusPoolsWhatDescends(t *testing.T) {
+func TestCurrentStatusPoolsDecreasingShares(t *testing.T) {
 	c := CurrentStatus([]Look{{0.2, 0, 0}, {1, 0, 4}, {2, 3, 4}, {3, 1, 4}, {4, 0, 0}, {5, 4, 4}})
 	for x, want := range map[float64]float64{0.5: 0, 1: 0, 2: 0.5, 3: 0.5, 4: 0.5, 5: 1} {
 		near(t, "share", c.At(x), want, 1e-12)
@@ -91,9 +91,9 @@ func TestCurrentStatusFindsTheDistribution(t *testing.T) {
 	}
 }
 
-// If all trials are alike, the interval matches that of the pooled measurements. If each trial has only hits
-// or only misses, the interval matches that of one measurement per trial.
-func TestClusterShareIsAsWideAsTrialsDiffer(t *testing.T) {
+// If all trials have the same share of hits, the interval has zero width. If each trial has only hits or only
+// misses, the interval is as wide as with one measurement per trial.
+func TestClusterShareWidensWhenTrialsDiffer(t *testing.T) {
 	alike, split, of := make([]int, 100), make([]int, 100), make([]int, 100)
 	for i := range of {
 		of[i], alike[i], split[i] = 1000, 300, 1000*(i%10/7)
@@ -114,7 +114,7 @@ func TestClusterShareIsAsWideAsTrialsDiffer(t *testing.T) {
 	}
 }
 
-// A trial with more reads weighs more.
+// A trial with more measurements has more weight in the share.
 func TestClusterShareIsARatioOfSums(t *testing.T) {
 	if i := ClusterShare([]int{1, 0}, []int{1, 99}, 0.5, 1); i.Low > 0.01 || i.High < 0.01 {
 		t.Errorf("%v", i)

@@ -24,11 +24,12 @@ func Holm(p []float64) []float64 {
 }
 
 // KSP returns the p-value of a Kolmogorov-Smirnov distance. This is the probability that two samples of sizes
-// n and m from the same continuous distribution are at least so far apart. KSP uses Smirnov's limit, which is
-// accurate if both sizes are at least about 100. For small p-values, KSCritical is its inverse.
+// n and m from the same continuous distribution have at least this distance. KSP uses Smirnov's limit, which
+// is accurate if both sizes are at least about 100. For small p-values, KSCritical is the inverse of KSP.
 func KSP(distance float64, n, m int) float64 {
 	x := distance * math.Sqrt(float64(n)*float64(m)/float64(n+m))
-	if x < 0.2 { // the result is 1 to twelve digits, and the series converges slowly
+	// For small x, the series converges slowly, and the result equals 1 to twelve digits.
+	if x < 0.2 {
 		return 1
 	}
 	p, sign := 0.0, 1.0

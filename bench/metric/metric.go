@@ -1,9 +1,8 @@
 // Package metric calculates statistics of a sample, and their confidence intervals.
 //
-// A trial that reached its time limit is censored: its value is only known to be larger
-// than all measured ones. It stays in the sample as +Inf, so a system cannot look faster
-// by failing to finish. Quantiles and distances between distributions handle it correctly;
-// means become infinite.
+// A trial that reached its time limit is censored: its value is only known to be larger than all measured
+// values. The trial stays in the sample as +Inf, so a system cannot look faster by failing to finish.
+// Quantiles and distances between distributions handle censored values correctly. Means become infinite.
 package metric
 
 import (
@@ -28,11 +27,11 @@ func NewSample(values []float64) Sample {
 
 // Censored returns how many measurements of s are censored.
 func (s Sample) Censored() int {
-	return len(s) - s.upTo(math.MaxFloat64)
+	return len(s) - s.countAtMost(math.MaxFloat64)
 }
 
-// upTo returns how many measurements are at most x.
-func (s Sample) upTo(x float64) int {
+// countAtMost returns how many measurements are at most x.
+func (s Sample) countAtMost(x float64) int {
 	n, found := slices.BinarySearch(s, x)
 	for found && n < len(s) && s[n] == x {
 		n++
@@ -43,7 +42,7 @@ func (s Sample) upTo(x float64) int {
 // Fraction returns the share of measurements that are at most x. This is the empirical distribution function.
 // It stays below 1 if some measurements are censored.
 func (s Sample) Fraction(x float64) float64 {
-	return float64(s.upTo(x)) / float64(len(s))
+	return float64(s.countAtMost(x)) / float64(len(s))
 }
 
 // Quantile returns the p-quantile for 0 <= p <= 1. It interpolates between order statistics like the default
@@ -57,14 +56,14 @@ func (s Sample) Quantile(p float64) float64 {
 	return interpolate(s[i], s[min(i+1, len(s)-1)], share)
 }
 
-// quantilePosition locates the p-quantile of n sorted measurements. The quantile lies the fraction share of
-// the way from measurement i to the next.
+// quantilePosition locates the p-quantile of n sorted measurements. The quantile lies between measurements i
+// and i+1. The result share is the weight of measurement i+1.
 func quantilePosition(p float64, n int) (i int, share float64) {
 	below, share := math.Modf(p * float64(n-1))
 	return int(below), share
 }
 
-// interpolate returns the value that lies the fraction share of the way from a to b.
+// interpolate interpolates linearly between a and b. The argument share is the weight of b.
 func interpolate(a, b, share float64) float64 {
 	switch {
 	case share == 0 || a == b:
@@ -88,7 +87,7 @@ func (s Sample) Mean() float64 {
 }
 
 // Supports reports whether a sample of size n is large enough to state its p-quantile. A quantile above p95
-// needs at least ten measurements beyond it. So p99 needs n = 1000, and p99.9 needs n = 10,000.
+// needs at least ten larger measurements. So p99 needs n = 1000, and p99.9 needs n = 10,000.
 func Supports(n int, p float64) bool {
 	const rounding = 1e-9
 	return n > 0 && (p <= 0.95 || float64(n)*(1-p) >= 10-rounding)

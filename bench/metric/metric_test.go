@@ -18,8 +18,9 @@ func near(t *testing.T, what string, got, want, tolerance float64) {
 	}
 }
 
-// normal returns n draws around mean, as an independent sample for each seed.
-func normal(n int, mean float64, seed uint64) Sample {
+// normalSample returns n values from a normal distribution with the given mean. Different seeds give
+// independent samples.
+func normalSample(n int, mean float64, seed uint64) Sample {
 	rng := rand.New(rand.NewPCG(seed, 1))
 	values := make([]float64, n)
 	for i := range values {
@@ -79,7 +80,7 @@ func TestTailQuantilesNeedTenMeasurementsBeyondThem(t *testing.T) {
 
 func TestBootstrapIntervalsHaveTheWidthThatTheoryGives(t *testing.T) {
 	const n = 2000
-	s := normal(n, 5, 1)
+	s := normalSample(n, 5, 1)
 	// Standard errors of a normal sample: 1/sqrt(n), and sqrt(pi/2n) for the median.
 	for _, c := range []struct {
 		name     string
@@ -88,7 +89,7 @@ func TestBootstrapIntervalsHaveTheWidthThatTheoryGives(t *testing.T) {
 	}{
 		{"mean", s.MeanInterval(0.95, 1), s.Mean(), 2 * 1.96 / math.Sqrt(n)},
 		{"median", s.MedianInterval(0.95, 1), s.Median(), 2 * 1.96 * math.Sqrt(math.Pi/2/n)},
-		{"difference", MedianDifference(singleUnits(s), singleUnits(normal(n, 4, 2)), 0.95, 1), 1, 2 * 1.96 * math.Sqrt(math.Pi/n)},
+		{"difference", MedianDifference(singleUnits(s), singleUnits(normalSample(n, 4, 2)), 0.95, 1), 1, 2 * 1.96 * math.Sqrt(math.Pi/n)},
 	} {
 		if !c.got.Contains(c.at) {
 			t.Errorf("%s: %v is not in %v", c.name, c.at, c.got)
@@ -98,7 +99,7 @@ func TestBootstrapIntervalsHaveTheWidthThatTheoryGives(t *testing.T) {
 }
 
 func TestBootstrapIsAFunctionOfTheSeed(t *testing.T) {
-	s := normal(100, 0, 1)
+	s := normalSample(100, 0, 1)
 	a, b, c := s.MedianInterval(0.95, 7), s.MedianInterval(0.95, 7), s.MedianInterval(0.95, 8)
 	if a != b {
 		t.Errorf("one seed gave %v and %v", a, b)
@@ -112,7 +113,7 @@ func TestMediansAreThoseOfMedianInterval(t *testing.T) {
 	m := NewMedians(3)
 	for _, n := range []int{1, 2, 3, 10, 51, 200} {
 		for seed := range uint64(3) {
-			s := normal(n, 10, seed)
+			s := normalSample(n, 10, seed)
 			for i := range int(seed) * n / 3 {
 				s[n-1-i] = math.Inf(1)
 			}
@@ -123,7 +124,7 @@ func TestMediansAreThoseOfMedianInterval(t *testing.T) {
 	}
 }
 
-func TestBootstrapReachesInfinityWhereCensoringMay(t *testing.T) {
+func TestBootstrapOfCensoredSampleReachesInfinity(t *testing.T) {
 	s := NewSample([]float64{1, 2, 3, 4, 5, inf, inf, inf, inf})
 	i := s.MedianInterval(0.95, 1)
 	if i.High != inf || i.Low > 4 {
@@ -157,15 +158,15 @@ func TestKSCriticalValues(t *testing.T) {
 	near(t, "one in six", KSCritical(1/6.09, 1000, 1000), 0.05, 1e-4)
 }
 
-func TestKSPassesItsCriticalValueAsOftenAsItSays(t *testing.T) {
+func TestKSExceedsCriticalValueAtRateAlpha(t *testing.T) {
 	const pairs, n, alpha = 400, 200, 0.1
 	over := 0
 	for i := range uint64(pairs) {
-		if KS(normal(n, 0, 2*i), normal(n, 0, 2*i+1)) > KSCritical(alpha, n, n) {
+		if KS(normalSample(n, 0, 2*i), normalSample(n, 0, 2*i+1)) > KSCritical(alpha, n, n) {
 			over++
 		}
 	}
-	// The asymptotic value is conservative at n = 200.
+	// At n = 200 the critical value is slightly too high, so fewer pairs than alpha predicts may exceed it.
 	if i := ClopperPearson(over, pairs, 0.999); i.Low > alpha || i.High < alpha/2 {
 		t.Errorf("%d of %d pairs from one distribution were over the critical value: %v", over, pairs, i)
 	}
@@ -178,7 +179,7 @@ func TestHodgesLehmannIsTheMedianOfAllDifferences(t *testing.T) {
 	near(t, "censored", HodgesLehmann(Sample{1, inf, inf}, Sample{1}), inf, 0)
 	near(t, "both censored", HodgesLehmann(Sample{inf}, Sample{inf}), 0, 0)
 	for seed := range uint64(20) {
-		a, b := normal(7+int(seed), 3, seed), normal(12, 1, seed+100)
+		a, b := normalSample(7+int(seed), 3, seed), normalSample(12, 1, seed+100)
 		var all []float64
 		for _, x := range a {
 			for _, y := range b {
@@ -187,5 +188,5 @@ func TestHodgesLehmannIsTheMedianOfAllDifferences(t *testing.T) {
 		}
 		near(t, "by listing", HodgesLehmann(a, b), NewSample(all).Median(), 1e-12)
 	}
-	near(t, "large", HodgesLehmann(normal(10_000, 3, 1), normal(10_000, 1, 2)), 2, 0.05)
+	near(t, "large", HodgesLehmann(normalSample(10_000, 3, 1), normalSample(10_000, 1, 2)), 2, 0.05)
 }

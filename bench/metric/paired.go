@@ -8,8 +8,8 @@ import (
 )
 
 // A Paired is a sample in which each measurement belongs to a unit. Units are independent of each other, so a
-// bootstrap draws whole units. A unit is a trial, or a boot of servers that ran several trials. A trial has
-// the same number in all compared samples, where it uses common random numbers.
+// bootstrap draws whole units. A unit is one trial, or all trials that ran on one boot of the servers. Trials
+// that use the same random numbers have the same unit number in all compared samples.
 type Paired struct {
 	Sample
 	Units []int // unit of each measurement
@@ -55,14 +55,15 @@ func (p Paired) MedianInterval(level float64, seed uint64) Interval {
 // BootstrapPaired returns the percentile bootstrap interval of a statistic of several samples, at the given
 // level. The same seed gives the same interval. The function statistic must not retain its argument.
 //
-// The bootstrap draws units with replacement, each with all its measurements in all samples. An effect that a
-// seed has on all samples alike therefore cancels in differences and ratios. Units that occur in the same
-// samples form a stratum and are drawn separately, so each sample keeps its number of units.
+// The bootstrap draws units with replacement. A drawn unit contributes all its measurements to all samples.
+// If a seed affects all samples alike, its effect therefore cancels in differences and ratios. Units that
+// occur in the same samples form a stratum. Each stratum is drawn separately, so each sample keeps its number
+// of units.
 //
 // If the statistic is NaN in any resample, the interval is from -Inf to +Inf. This happens, for example, if
 // two medians are both censored.
 func BootstrapPaired(samples []Paired, level float64, seed uint64, statistic func([]Sample) float64) Interval {
-	strata, units := strata(samples)
+	strata, units := groupStrata(samples)
 	counts := make([]int32, units)
 	rng := rand.New(rand.NewPCG(seed, uint64(units)))
 	drawn := make([]Sample, len(samples))
@@ -89,22 +90,23 @@ func BootstrapPaired(samples []Paired, level float64, seed uint64, statistic fun
 		}
 	}
 	for _, s := range samples {
-		if s.Repeats() { // few units with many trials each need a wider interval
+		// If units hold several trials, there may be only a few units. The interval must then be wider.
+		if s.Repeats() {
 			level = max(level, expandedLevel(level, s.unitCount()))
 		}
 	}
 	return percentileInterval(values, level)
 }
 
-// strata groups the units by the set of samples in which they occur. It also returns the highest unit number
-// plus one.
-func strata(samples []Paired) (groups [][]int, units int) {
+// groupStrata groups the units by the set of samples in which they occur. It also returns the highest unit
+// number plus one.
+func groupStrata(samples []Paired) (groups [][]int, units int) {
 	for _, s := range samples {
 		for _, u := range s.Units {
 			units = max(units, u+1)
 		}
 	}
-	// Each sample splits every group into the units that occur in the sample and the rest.
+	// For each sample, split every group in two: the units that occur in the sample, and the other units.
 	group, groupCount := make([]int, units), 1
 	for _, s := range samples {
 		in := make([]bool, units)

@@ -7,9 +7,9 @@ import (
 	"testing"
 )
 
-// drawn returns two samples of n trials. In each trial, b equals a plus delta and very little noise. The
-// trials differ a lot from each other.
-func drawn(n int, delta float64, seed uint64) (a, b Paired) {
+// newPairedSamples returns two samples of n trials. In each trial, b equals a plus delta and very little
+// noise. The trials differ a lot from each other.
+func newPairedSamples(n int, delta float64, seed uint64) (a, b Paired) {
 	rng := rand.New(rand.NewPCG(seed, 0))
 	var x, y []float64
 	var trials []int
@@ -22,14 +22,14 @@ func drawn(n int, delta float64, seed uint64) (a, b Paired) {
 
 func meanDifference(s []Sample) float64 { return s[1].Mean() - s[0].Mean() }
 
-func TestPairingTakesOutWhatTrialsHaveInCommon(t *testing.T) {
-	a, b := drawn(200, 1, 1)
+func TestPairingCancelsCommonNoise(t *testing.T) {
+	a, b := newPairedSamples(200, 1, 1)
 	paired := BootstrapPaired([]Paired{a, b}, 0.95, 1, meanDifference)
 	if paired.Low > 1 || paired.High < 1 || paired.High-paired.Low > 0.1 {
 		t.Errorf("paired: %v, want a narrow interval around 1", paired)
 	}
 	for i := range b.Units {
-		b.Units[i] += 200 // use different trials than a
+		b.Units[i] += 200 // renumber the trials, so that the two samples share none
 	}
 	apart := BootstrapPaired([]Paired{a, b}, 0.95, 1, meanDifference)
 	if apart.High-apart.Low < 50*(paired.High-paired.Low) {
@@ -38,7 +38,7 @@ func TestPairingTakesOutWhatTrialsHaveInCommon(t *testing.T) {
 }
 
 func TestOneSampleHasTheIntervalOfThePlainBootstrap(t *testing.T) {
-	a, _ := drawn(400, 0, 2)
+	a, _ := newPairedSamples(400, 0, 2)
 	got := BootstrapPaired([]Paired{a}, 0.95, 3, func(s []Sample) float64 { return s[0].Median() })
 	want := a.MedianInterval(0.95, 3)
 	if math.Abs(got.Low-want.Low) > 3 || math.Abs(got.High-want.High) > 3 {
@@ -56,7 +56,8 @@ func TestEachSampleKeepsItsNumberOfTrials(t *testing.T) {
 		if len(s[0]) != 3 || len(s[1]) != 2 || !slices.IsSorted(s[0]) {
 			t.Fatalf("resamples %v", s)
 		}
-		// Trial 0 occurs only in a and forms its own stratum, so every resample contains the value 3 once.
+		// Trial 0 occurs only in the first sample, so it forms its own stratum. Every resample therefore
+		// contains its value, 3, exactly once.
 		if s[0][2] != 3 || s[0][1] == 3 {
 			t.Fatalf("resample %v", s[0])
 		}
@@ -65,7 +66,7 @@ func TestEachSampleKeepsItsNumberOfTrials(t *testing.T) {
 }
 
 func TestTheSameSeedGivesTheSamePairedInterval(t *testing.T) {
-	a, b := drawn(50, 1, 4)
+	a, b := newPairedSamples(50, 1, 4)
 	first := BootstrapPaired([]Paired{a, b}, 0.95, 9, meanDifference)
 	if again := BootstrapPaired([]Paired{a, b}, 0.95, 9, meanDifference); again != first {
 		t.Errorf("%v, then %v", first, again)
@@ -75,7 +76,7 @@ func TestTheSameSeedGivesTheSamePairedInterval(t *testing.T) {
 	}
 }
 
-func TestWhatIsUndefinedInAResampleHasNoBound(t *testing.T) {
+func TestNaNInAResampleGivesUnboundedInterval(t *testing.T) {
 	inf := math.Inf(1)
 	a := NewPaired([]float64{1, 2, inf, inf, inf}, []int{0, 1, 2, 3, 4})
 	got := BootstrapPaired([]Paired{a, a}, 0.95, 1, func(s []Sample) float64 { return s[0].Median() - s[1].Median() })
@@ -94,7 +95,7 @@ func singleUnits(s Sample) Paired {
 }
 
 // There are six boots of twenty trials each. The boots differ far more than the trials of one boot.
-func TestMeasurementsOfOneUnitAreNoEvidenceOfTheirOwn(t *testing.T) {
+func TestCorrelatedTrialsWidenTheInterval(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 0))
 	var values []float64
 	var boots Units
@@ -117,7 +118,7 @@ func TestMeasurementsOfOneUnitAreNoEvidenceOfTheirOwn(t *testing.T) {
 	}
 }
 
-func TestIntervalsOfFewBootsCoverAsOftenAsTheySay(t *testing.T) {
+func TestIntervalsOfFewBootsHaveNominalCoverage(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 0))
 	covered, shares := 0, 0
 	const counts = 1000

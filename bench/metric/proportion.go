@@ -13,7 +13,7 @@ func Wilson(k, n int, level float64) Interval {
 	centre := p + z*z/(2*total)
 	halfWidth := z * math.Sqrt(p*(1-p)/total+z*z/(4*total*total))
 	i := Interval{(centre - halfWidth) / (1 + z*z/total), (centre + halfWidth) / (1 + z*z/total)}
-	// These two bounds are exact, but rounding errors would miss them.
+	// Set the bounds 0 and 1 directly, because the formula has rounding errors.
 	if k == 0 {
 		i.Low = 0
 	}
@@ -28,15 +28,15 @@ func Wilson(k, n int, level float64) Interval {
 func ClopperPearson(k, n int, level float64) Interval {
 	tail, i := (1-level)/2, Interval{0, 1}
 	if k > 0 {
-		i.Low = bisect(func(p float64) bool { return atLeast(k, n, p) < tail })
+		i.Low = bisect(func(p float64) bool { return probAtLeast(k, n, p) < tail })
 	}
 	if k < n {
-		i.High = bisect(func(p float64) bool { return atLeast(n-k, n, 1-p) >= tail })
+		i.High = bisect(func(p float64) bool { return probAtLeast(n-k, n, 1-p) >= tail })
 	}
 	return i
 }
 
-// bisect returns the point in [0, 1] at which holds changes from true to false.
+// bisect returns the point in [0, 1] at which the given predicate changes from true to false.
 func bisect(holds func(p float64) bool) float64 {
 	low, high := 0.0, 1.0
 	for range 60 {
@@ -49,27 +49,27 @@ func bisect(holds func(p float64) bool) float64 {
 	return (low + high) / 2
 }
 
-// atLeast returns the probability of at least k successes in n trials with success probability p. It sums the
-// tail that does not contain the mean, starting at k. Each term is computed from the previous term.
-func atLeast(k, n int, p float64) float64 {
+// probAtLeast returns the probability of at least k successes in n trials with success probability p. It sums
+// the tail that does not contain the mean, starting at k. Each term is computed from the previous term.
+func probAtLeast(k, n int, p float64) float64 {
 	switch {
 	case k <= 0 || p >= 1:
 		return 1
 	case p <= 0:
 		return 0
 	case float64(k) <= float64(n)*p: // the upper tail contains the mean, so sum the lower tail
-		return 1 - atLeast(n-k+1, n, 1-p)
+		return 1 - probAtLeast(n-k+1, n, 1-p)
 	}
 	sum, odds := 0.0, p/(1-p)
-	for i, term := k, binomial(k, n, p); i <= n && term > sum*1e-17; i++ {
+	for i, term := k, binomialProb(k, n, p); i <= n && term > sum*1e-17; i++ {
 		sum += term
 		term *= odds * float64(n-i) / float64(i+1)
 	}
 	return sum
 }
 
-// binomial returns the probability of exactly k successes in n trials, for 0 < p < 1.
-func binomial(k, n int, p float64) float64 {
+// binomialProb returns the probability of exactly k successes in n trials, for 0 < p < 1.
+func binomialProb(k, n int, p float64) float64 {
 	return math.Exp(logFactorial(n) - logFactorial(k) - logFactorial(n-k) + float64(k)*math.Log(p) + float64(n-k)*math.Log1p(-p))
 }
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// The expected values for 8 in 10 come from R's prop.test(correct = FALSE) and binom.test.
+// The expected values for 8 successes in 10 trials come from R's prop.test(correct = FALSE) and binom.test.
 func TestProportionIntervalsOfEightInTen(t *testing.T) {
 	w, e := Wilson(8, 10, 0.95), ClopperPearson(8, 10, 0.95)
 	near(t, "Wilson, low", w.Low, 0.4901625, 1e-7)
@@ -61,12 +61,12 @@ func exactAtLeast(k, n int, p float64) float64 {
 	return x
 }
 
-func TestWilsonCoversAsOftenAsItSays(t *testing.T) {
+func TestWilsonHasNominalCoverage(t *testing.T) {
 	const n, p, level = 200, 0.05, 0.95
 	covered := 0.0
 	for k := range n + 1 {
 		if Wilson(k, n, level).Contains(p) {
-			covered += binomial(k, n, p)
+			covered += binomialProb(k, n, p)
 		}
 	}
 	near(t, "coverage", covered, level, 0.02)

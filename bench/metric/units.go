@@ -22,7 +22,7 @@ func (u *Units) Add(trial int, boot float64) {
 	u.boots[trial] = boot
 }
 
-// Of returns the unit of each of these trials.
+// Of returns the unit of each given trial.
 func (u *Units) Of(trials []int) []int {
 	boots := slices.Compact(slices.Sorted(maps.Values(u.boots)))
 	if len(boots) < 2 {
@@ -35,7 +35,7 @@ func (u *Units) Of(trials []int) []int {
 	return units
 }
 
-// Sum adds up the counts of the given trials by unit.
+// Sum returns the total count of each unit. The value counts[i] belongs to trials[i].
 func (u *Units) Sum(trials, counts []int) []int {
 	units := u.Of(trials)
 	if len(units) == 0 || &units[0] == &trials[0] {

@@ -16,9 +16,9 @@ import (
 //     learns the outcome. If the run has reads, this client also reads, in any of the run's modes.
 //   - A streaming client writes continuously, and never retries.
 //   - The sticky reader asks for the latest state, and rarely changes its node unless it is redirected. So it
-//     keeps reading from a deposed leader that does not yet know of its successor.
-//   - The leader reader asks the current leader for the latest state, or a random node if there is no leader.
-//     So it reaches a new leader before the other clients do.
+//     keeps reading from a deposed leader that does not yet know of the new leader.
+//   - The leader reader asks the current leader for the latest state. If there is no leader, it asks a random
+//     node. So it reaches a new leader before the other clients do.
 const (
 	lastRetrying   = 4
 	lastStreaming  = lastRetrying + 2
@@ -43,10 +43,12 @@ type clients struct {
 }
 
 type client struct {
-	seq      uint32
-	node     NodeID
-	waiting  bool
-	deadline Time // timeout of the open request, or time of the next request; 0: never
+	seq     uint32
+	node    NodeID
+	waiting bool
+	// deadline is the time at which the open request times out. Without an open request, it is the time of
+	// the next request. It is 0 if the client is disabled.
+	deadline Time
 	think    Time
 	asked    bench.Request     // the open request
 	seen     protocols.EntryID // newest state that a reply has shown to the client
@@ -59,14 +61,14 @@ func (c *clients) begin(s *Story, rng *rand.Rand) {
 	}
 }
 
-// beginReading enables reads. It also raises the think time of the writing clients to at least every.
-func (c *clients) beginReading(every Time, strict protocols.ReadMode, modes ...protocols.ReadMode) {
+// beginReading enables reads. It also raises the think time of the writing clients to at least minThink.
+func (c *clients) beginReading(minThink Time, strict protocols.ReadMode, modes ...protocols.ReadMode) {
 	c.modes, c.strict, c.latest = modes, strict, protocols.ReadIndex
 	if !slices.Contains(modes, c.latest) {
 		c.latest = strict
 	}
 	for i := 1; i <= lastStreaming; i++ {
-		c.sessions[i].think = max(c.sessions[i].think, every)
+		c.sessions[i].think = max(c.sessions[i].think, minThink)
 	}
 	c.sessions[stickyReader] = client{node: c.randomNode(), think: randomTime(c.rng, 3*ms, 30*ms), deadline: 100 * ms}
 	c.sessions[leaderReader] = client{node: c.randomNode(), think: randomTime(c.rng, 10*ms, 60*ms), deadline: 100 * ms}
@@ -74,8 +76,8 @@ func (c *clients) beginReading(every Time, strict protocols.ReadMode, modes ...p
 
 func (c *clients) randomNode() NodeID { return NodeID(1 + c.rng.IntN(c.n)) }
 
-// leader returns the current leader, or a random node if there is none.
-func (c *clients) leader(env environment) NodeID {
+// leaderOrRandom returns the current leader, or a random node if there is no leader.
+func (c *clients) leaderOrRandom(env environment) NodeID {
 	if ids := (fault.Target{Who: fault.Leader}).Resolve(c.n, env, c.rng); len(ids) > 0 {
 		return ids[0]
 	}
@@ -103,7 +105,7 @@ func (c *clients) wake(now Time, env environment) (next Time) {
 				case stickyReader:
 					env.submit(x.node, c.get(i, c.strict))
 				case leaderReader:
-					x.node = c.leader(env)
+					x.node = c.leaderOrRandom(env)
 					env.submit(x.node, c.get(i, c.latest))
 				default:
 					env.submit(x.node, c.put(i))
@@ -135,7 +137,8 @@ func (c *clients) ask(i int, now Time, env environment) {
 func (c *clients) put(i int) bench.Request {
 	seq := c.sessions[i].seq
 	key := (uint32(i) + seq) % keys
-	if seq == 1 { // the highest key grows the state to its final size
+	// The first write uses the highest key, so that the state has its final size from the start.
+	if seq == 1 {
 		key = c.keys - 1
 	}
 	return bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: uint32(i), Seq: seq}, Op: kv.Put,

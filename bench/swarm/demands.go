@@ -10,16 +10,16 @@ import (
 	"raftzab/raft"
 )
 
-// demandsOf derives the liveness demands from a story's settings. docs/reference/invariants.md explains the
-// formulas. ok is false if the settings cannot guarantee progress. This happens if the timeouts are too short
-// for the links and disks, or if packets are lost or reordered.
+// demandsOf derives the liveness demands from a story's settings. The formulas are explained in
+// docs/reference/invariants.md. The result ok is false if the settings cannot guarantee progress. This
+// happens if the timeouts are too short for the links and disks, or if packets are lost or reordered.
 func demandsOf(s *Story) (d check.Demands, ok bool) {
 	delay, bounded := s.Air.Delay.Most()
 	fsync, bounded2 := s.Air.Fsync.Most()
 	if !bounded || !bounded2 || s.Air.Loss > 0 || s.Air.Reorder > 0 {
 		return d, false
 	}
-	t := bounds{delay: delay, fsync: fsync, bandwidth: s.Air.Bandwidth}
+	t := worstCase{delay: delay, fsync: fsync, bandwidth: s.Air.Bandwidth}
 	d = check.Demands{Voters: s.Voters, Nodes: s.Voters + s.Learners, Delay: delay, Fsync: fsync, Bandwidth: s.Air.Bandwidth}
 	if s.Air.Channel == network.Stream {
 		t.reopen, d.Late = 2*s.Air.RTOMax, 10*s.Air.RTOMax
@@ -30,14 +30,14 @@ func demandsOf(s *Story) (d check.Demands, ok bool) {
 	return d, t.zab(s, &d)
 }
 
-// bounds holds the worst-case performance of a story's links and disks.
-type bounds struct {
-	delay, fsync, reopen Time // reopen is the time from the end of a cut until a stream resumes
+// A worstCase holds the worst-case performance of a story's links and disks.
+type worstCase struct {
+	delay, fsync, reopen Time // reopen is the time that a stream needs to resume after a cut link heals
 	bandwidth            float64
 }
 
 // transmitTime returns how long a link needs to send the given number of bytes.
-func (t *bounds) transmitTime(bytes uint64) Time {
+func (t *worstCase) transmitTime(bytes uint64) Time {
 	if t.bandwidth == 0 {
 		return 0
 	}
@@ -56,17 +56,17 @@ const (
 )
 
 // messageTime returns how long a link needs to send the largest message.
-func (t *bounds) messageTime(s *Story, c *raft.Config) Time {
+func (t *worstCase) messageTime(s *Story, c *raft.Config) Time {
 	return t.transmitTime(max(maxBatchBytes, uint64(s.Payload), min(c.ChunkSize, snapshotSize(s))) + messageOverhead)
 }
 
-// responseTime returns the longest time that a leader waits for a response. It includes two fsyncs, because
-// one may already be in progress.
-func (t *bounds) responseTime(s *Story, c *raft.Config) Time {
+// responseTime returns the longest time that a leader waits for a response. The time includes two fsyncs,
+// because the follower may first have to finish an earlier fsync.
+func (t *worstCase) responseTime(s *Story, c *raft.Config) Time {
 	return 2*t.delay + 2*t.fsync + t.messageTime(s, c)
 }
 
-func (t *bounds) raft(s *Story, d *check.Demands) bool {
+func (t *worstCase) raft(s *Story, d *check.Demands) bool {
 	c := &s.Raft
 	answer := t.responseTime(s, c)
 	silence := c.Heartbeat + t.delay + t.messageTime(s, c) // longest gap between messages to a follower
@@ -81,7 +81,7 @@ func (t *bounds) raft(s *Story, d *check.Demands) bool {
 	// Snapshot chunks are pipelined. The window starts at one chunk and doubles with each round trip.
 	chunk := 2*t.delay + 2*t.fsync + t.transmitTime(min(c.ChunkSize, snapshotSize(s))+messageOverhead)
 	d.Join = t.reopen/2 + 4*c.Heartbeat + Time(2+bits.Len64(snapshotSize(s)/c.ChunkSize))*chunk + t.transmitTime(snapshotSize(s)*3/2)
-	exchanges := float64(maxWriteRate) / float64(c.Window*c.MaxEntries) // round trips for the entries of one second
+	exchanges := float64(maxWriteRate) / float64(c.Window*c.MaxEntries) // round trips needed to replicate one second of writes
 	if c.Backtrack == raft.BacktrackOne {
 		exchanges += maxWriteRate
 	}
@@ -89,7 +89,7 @@ func (t *bounds) raft(s *Story, d *check.Demands) bool {
 	return true
 }
 
-func (t *bounds) zab(s *Story, d *check.Demands) bool {
+func (t *worstCase) zab(s *Story, d *check.Demands) bool {
 	c := &s.Zab
 	answer := 2*t.delay + 2*t.fsync + t.transmitTime(max(snapshotSize(s), uint64(s.Payload))+messageOverhead)
 	if c.Tick*Time(c.SyncLimit) <= c.Tick+answer {

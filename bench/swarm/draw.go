@@ -13,16 +13,16 @@ import (
 	"raftzab/zab"
 )
 
-// draw derives a run's settings from a seed, and returns them with the driver that generates its faults and
-// requests.
-func draw(system string, seed uint64) (*Story, *randomDriver) {
+// drawRun derives the settings of a run from a seed. It also returns the driver that generates the run's
+// faults and requests.
+func drawRun(system string, seed uint64) (*Story, *randomDriver) {
 	if rng := random.Stream(seed, 0, random.Swarm, 3); rng.IntN(strainEvery) == 0 {
 		return drawStrain(system, seed, rng)
 	}
 	rng := random.Stream(seed, 0, random.Swarm, 1)
 	s := &Story{System: system, Seed: seed, Payload: putSize, Keys: keys, Air: drawAir(rng)}
-	// The timeouts must allow for one round trip on the healed network. With shorter timeouts no leader
-	// lasts, so the run cannot require progress.
+	// The timeouts must allow for one round trip on the healed network. With shorter timeouts no leader stays
+	// in power, so the run cannot require progress.
 	roundTrip := 2*s.Air.Delay.B + 2*s.Air.Fsync.B
 	c := &randomDriver{rng: rng}
 	var faults fault.Options
@@ -52,23 +52,23 @@ func draw(system string, seed uint64) (*Story, *randomDriver) {
 	case "zab":
 		c.clients.beginReading(0, protocols.ReadSync, protocols.ReadLocal, protocols.ReadLeader, protocols.ReadSync)
 	case "raft":
-		c.clients.beginReading(pace, pick(rng, protocols.ReadIndex, protocols.ReadLease),
+		c.clients.beginReading(pace, pickOne(rng, protocols.ReadIndex, protocols.ReadLease),
 			protocols.ReadLocal, protocols.ReadLeader, protocols.ReadIndex, protocols.ReadLease)
 		c.timeout, c.takeoverEvery = s.Raft.ElectionTimeout.Max, 16
 		if s.Raft.CheckQuorum && s.Raft.ClockDrift > 0 {
 			c.takeoverEvery = 8
-			c.clients.strict = pick(rng, protocols.ReadLease, protocols.ReadLease, protocols.ReadIndex)
+			c.clients.strict = pickOne(rng, protocols.ReadLease, protocols.ReadLease, protocols.ReadIndex)
 		}
 	}
 	return s, c
 }
 
-// pick returns one of the values at random.
-func pick[T any](rng *rand.Rand, values ...T) T { return values[rng.IntN(len(values))] }
+// pickOne returns one of the values at random.
+func pickOne[T any](rng *rand.Rand, values ...T) T { return values[rng.IntN(len(values))] }
 
-// drawRaft draws a Raft configuration. Each option is on or off, and each limit is either large or small
-// enough to take effect. pace is the minimum time between a client's writes. It keeps the load within what
-// small windows and batches can replicate.
+// drawRaft draws a Raft configuration. Each option is randomly on or off. Each limit is either large, or so
+// small that the run reaches it. The result pace is the minimum time between a client's writes. It keeps the
+// load low enough for small windows and batches.
 func drawRaft(rng *rand.Rand, roundTrip Time) (cfg raft.Config, pace Time) {
 	cfg = raft.Default()
 	cfg.ElectionTimeout.Min = roundTrip + randomTime(rng, 50*ms, 300*ms)
@@ -78,9 +78,9 @@ func drawRaft(rng *rand.Rand, roundTrip Time) (cfg raft.Config, pace Time) {
 		cfg.CandidateTimeout.Min = roundTrip + randomTime(rng, 20*ms, 100*ms)
 		cfg.CandidateTimeout.Max = cfg.CandidateTimeout.Min + randomTime(rng, 20*ms, 200*ms)
 	}
-	cfg.PreVote = pick(rng, false, true)
-	cfg.CheckQuorum = pick(rng, false, true)
-	cfg.ClockDrift = pick(rng, 0, 0, 0.002, 0.1+0.3*rng.Float64())
+	cfg.PreVote = pickOne(rng, false, true)
+	cfg.CheckQuorum = pickOne(rng, false, true)
+	cfg.ClockDrift = pickOne(rng, 0, 0, 0.002, 0.1+0.3*rng.Float64())
 	if cfg.CheckQuorum && cfg.ClockDrift > 0 {
 		// Make leases long compared with an election. Otherwise no new leader is elected early enough to
 		// expose a lease that lasts too long.
@@ -90,12 +90,12 @@ func drawRaft(rng *rand.Rand, roundTrip Time) (cfg raft.Config, pace Time) {
 		least := float64(cfg.ElectionTimeout.Min) * (1 - cfg.ClockDrift) / (1 + cfg.ClockDrift)
 		cfg.Heartbeat = min(cfg.Heartbeat, Time(least/2))
 	}
-	cfg.CommitNotice = pick(rng, raft.NoticeByHeartbeat, raft.NoticeEager)
-	cfg.Backtrack = pick(rng, raft.BacktrackTerm, raft.BacktrackOne)
-	cfg.Window = pick(rng, 1, 2+rng.IntN(4), cfg.Window)
-	cfg.MaxEntries = pick(rng, 1, 2+rng.IntN(8), cfg.MaxEntries)
-	cfg.ChunkSize = pick(rng, 48, 64+rng.Uint64N(200), cfg.ChunkSize)
-	cfg.Trailing = pick(rng, 0, 1+rng.Uint64N(30), cfg.Trailing)
+	cfg.CommitNotice = pickOne(rng, raft.NoticeByHeartbeat, raft.NoticeEager)
+	cfg.Backtrack = pickOne(rng, raft.BacktrackTerm, raft.BacktrackOne)
+	cfg.Window = pickOne(rng, 1, 2+rng.IntN(4), cfg.Window)
+	cfg.MaxEntries = pickOne(rng, 1, 2+rng.IntN(8), cfg.MaxEntries)
+	cfg.ChunkSize = pickOne(rng, 48, 64+rng.Uint64N(200), cfg.ChunkSize)
+	cfg.Trailing = pickOne(rng, 0, 1+rng.Uint64N(30), cfg.Trailing)
 	// Limit the write rate so that a server that missed the whole run can still catch up.
 	pace = 18 * roundTrip / Time(min(cfg.Window*cfg.MaxEntries, 1000))
 	if cfg.Backtrack == raft.BacktrackOne {
@@ -105,21 +105,21 @@ func drawRaft(rng *rand.Rand, roundTrip Time) (cfg raft.Config, pace Time) {
 }
 
 // drawRaftWorld draws the conditions that Raft must tolerate: learners, snapshots, datagrams and clock drift.
-// If the run may use leases, the drift stays within their bound.
+// If the run may use leases, the drift stays within the bound that leases assume.
 func drawRaftWorld(rng *rand.Rand, s *Story) (o fault.Options) {
-	s.Learners = pick(rng, 0, 0, 0, 0, 0, 1, 1, 1, 2, 3)
-	s.Images = pick(rng, 0, 0, 2+rng.IntN(15), 20+rng.IntN(200))
-	if pick(rng, false, true) {
+	s.Learners = pickOne(rng, 0, 0, 0, 0, 0, 1, 1, 1, 2, 3)
+	s.Images = pickOne(rng, 0, 0, 2+rng.IntN(15), 20+rng.IntN(200))
+	if pickOne(rng, false, true) {
 		s.Air.Channel = network.Datagram
-		s.Air.Loss = pick(rng, 0, 0.1, 0.3) * rng.Float64()
-		s.Air.Duplicate, s.Air.Reorder = pick(rng, 0, 0.3)*rng.Float64(), pick(rng, 0, 0.3)*rng.Float64()
+		s.Air.Loss = pickOne(rng, 0, 0.1, 0.3) * rng.Float64()
+		s.Air.Duplicate, s.Air.Reorder = pickOne(rng, 0, 0.3)*rng.Float64(), pickOne(rng, 0, 0.3)*rng.Float64()
 	}
 	o.Datagram = s.Air.Channel == network.Datagram
 	o.Drift = s.Raft.ClockDrift
-	if o.Drift == 0 && pick(rng, false, true) { // without leases, safety does not depend on clocks
+	if o.Drift == 0 && pickOne(rng, false, true) { // without leases, safety does not depend on clocks
 		o.Drift, o.Skew = 0.2, 300*ms
 	}
-	o.Transfer, o.FailDisk, o.Partial = pick(rng, false, true), pick(rng, false, true), pick(rng, false, true)
+	o.Transfer, o.FailDisk, o.Partial = pickOne(rng, false, true), pickOne(rng, false, true), pickOne(rng, false, true)
 	return o
 }
 
@@ -129,26 +129,27 @@ func drawZab(rng *rand.Rand, roundTrip Time) zab.Config {
 	cfg.Tick = 2*roundTrip/Time(cfg.SyncLimit) + randomTime(rng, 20*ms, 120*ms)
 	cfg.FinalizeWait = []Time{0, 20 * ms, 50 * ms, 200 * ms}[rng.IntN(4)]
 	cfg.MinNotificationInterval = randomTime(rng, 50*ms, 200*ms)
-	// A server with a quorum waits until no vote has arrived for FinalizeWait. If a server without a quorum
-	// kept repeating its vote faster than that, neither server would make progress.
+	// A server with a quorum waits until no vote has arrived for FinalizeWait. A server without a quorum
+	// repeats its vote, which restarts that wait. So the longest interval between repeats must exceed
+	// FinalizeWait, or neither server makes progress.
 	cfg.MaxNotificationInterval = max(cfg.MinNotificationInterval*Time(1+rng.IntN(8)), 2*cfg.FinalizeWait+roundTrip)
 	cfg.ConnectRetry = randomTime(rng, 10*ms, 100*ms)
-	cfg.ObserverElectionDelay = pick(rng, 0, cfg.ObserverElectionDelay)
-	cfg.CommittedLog = pick(rng, 0, 1+rng.IntN(30), cfg.CommittedLog)
-	cfg.Sync = pick(rng, zab.SyncZooKeeper, zab.SyncQuorum)
-	cfg.LastCounter = pick(rng, cfg.LastCounter, cfg.LastCounter, 50+rng.Uint64N(500))
+	cfg.ObserverElectionDelay = pickOne(rng, 0, cfg.ObserverElectionDelay)
+	cfg.CommittedLog = pickOne(rng, 0, 1+rng.IntN(30), cfg.CommittedLog)
+	cfg.Sync = pickOne(rng, zab.SyncZooKeeper, zab.SyncQuorum)
+	cfg.LastCounter = pickOne(rng, cfg.LastCounter, cfg.LastCounter, 50+rng.Uint64N(500))
 	return cfg
 }
 
 // drawZabWorld draws the conditions that Zab must tolerate: observers, snapshots, and clocks that drift and
 // jump. Zab's safety does not depend on clocks. Its channels are always streams.
 func drawZabWorld(rng *rand.Rand, s *Story) (o fault.Options) {
-	s.Learners = pick(rng, 0, 0, 0, 1, 1, 2, 3, 4)
-	s.Images = pick(rng, 0, 0, 2+rng.IntN(15), 20+rng.IntN(200))
-	if pick(rng, false, true) {
+	s.Learners = pickOne(rng, 0, 0, 0, 1, 1, 2, 3, 4)
+	s.Images = pickOne(rng, 0, 0, 2+rng.IntN(15), 20+rng.IntN(200))
+	if pickOne(rng, false, true) {
 		o.Drift, o.Skew = 0.2, 300*ms
 	}
-	o.FailDisk, o.Partial = pick(rng, false, true), pick(rng, false, true)
+	o.FailDisk, o.Partial = pickOne(rng, false, true), pickOne(rng, false, true)
 	return o
 }
 
@@ -167,8 +168,8 @@ func randomTime(rng *rand.Rand, low, high Time) Time {
 	return low + Time(rng.Int64N(int64(high-low)+1))
 }
 
-// A randomDriver generates the faults and requests of a seed's run. It draws them during the run, because
-// their targets depend on the current leader and on the replies to clients.
+// A randomDriver generates the faults and requests for one seed. It draws them during the run, because their
+// targets depend on the current leader and on the replies to clients.
 type randomDriver struct {
 	rng     *rand.Rand
 	chaos   *fault.Chaos
@@ -176,11 +177,13 @@ type randomDriver struct {
 	gap     Time // mean time between two faults
 	clients clients
 
-	scheduled       []Strike // faults that are scheduled for a later time
-	restartLeaderAt []Time   // after each of these times, the next elected server restarts before it is active
+	scheduled []Strike // faults that are scheduled for a later time
+	// restartLeaderAt holds sorted times. After each time, the driver restarts the next elected leader before
+	// that leader becomes active.
+	restartLeaderAt []Time
 	begun           bool
-	timeout         Time // longest election timeout; 0 disables takeovers
-	takeoverEvery   int  // on average, one in this many faults is a takeover
+	timeout         Time // longest election timeout; 0 disables stageTakeover
+	takeoverEvery   int  // on average, stageTakeover replaces one fault in this many
 }
 
 // pollInterval is how often clients check for replies.
@@ -200,11 +203,11 @@ func (c *randomDriver) wake(now Time, env environment) Time {
 			}
 		}
 		if len(c.restartLeaderAt) > 0 && now >= c.restartLeaderAt[0] {
-			c.restartNext(now, env)
+			c.restartElected(now, env)
 		}
 		if now >= c.faultAt {
 			c.faultAt = now + Time(float64(c.gap)*c.rng.ExpFloat64()) + ms
-			if c.timeout == 0 || c.rng.IntN(c.takeoverEvery) > 0 || !c.takeover(now, env) {
+			if c.timeout == 0 || c.rng.IntN(c.takeoverEvery) > 0 || !c.stageTakeover(now, env) {
 				f := c.chaos.Next(env)
 				c.scheduleFollowUp(now, &f, env)
 				env.inject(f)
@@ -228,19 +231,19 @@ func (c *randomDriver) setClockDrift(env environment) {
 		return
 	}
 	for id := NodeID(1); int(id) <= c.chaos.Voters+c.chaos.Observers; id++ {
-		drift := pick(c.rng, -1, 1, 2*c.rng.Float64()-1) * c.chaos.Drift
+		drift := pickOne(c.rng, -1, 1, 2*c.rng.Float64()-1) * c.chaos.Drift
 		env.inject(fault.Fault{Kind: fault.Clock, Nodes: []NodeID{id}, Drift: drift})
 	}
 }
 
-// takeover stages the situation that leases and confirmed reads must handle. It reports false if there is no
-// leader or there are fewer than three voters.
+// stageTakeover tries to replace the leader without the leader noticing. Leases and confirmed reads must
+// handle this situation. The result is false if there is no leader or there are fewer than three voters.
 //
-// A rival is cut off from the leader and campaigns repeatedly. At some point other voters, the helpers,
-// become free to vote for it. They either restart and forget the leader, or stop hearing from the leader too.
-// Their messages to the leader may be delayed or lost. No other fault occurs meanwhile, because few takeovers
-// succeed even so.
-func (c *randomDriver) takeover(now Time, env environment) bool {
+// One voter, the rival, is cut off from the leader and campaigns repeatedly. Later some other voters, the
+// helpers, become free to vote for the rival. The helpers either restart and forget the leader, or are cut
+// off from the leader too. Their messages to the leader may be delayed or lost. The driver injects no other
+// fault meanwhile, because few takeovers succeed even without other faults.
+func (c *randomDriver) stageTakeover(now Time, env environment) bool {
 	lead := (fault.Target{Who: fault.Leader}).Resolve(c.chaos.Voters, env, c.rng)
 	if len(lead) == 0 || c.chaos.Voters < 3 {
 		return false
@@ -257,7 +260,8 @@ func (c *randomDriver) takeover(now Time, env environment) bool {
 	end := at + randomTime(c.rng, c.timeout, 3*c.timeout)
 	c.faultAt = end
 	if c.rng.IntN(2) == 0 {
-		c.clients.pauseUntil = at // otherwise the rival's log is too old to win a vote
+		// Pause the writes. Otherwise the rival's log becomes too old to win a vote.
+		c.clients.pauseUntil = at
 	}
 	env.inject(fault.Fault{Kind: fault.Heal})
 	env.inject(fault.Fault{Kind: fault.Resume, Nodes: others})
@@ -277,7 +281,7 @@ func (c *randomDriver) takeover(now Time, env environment) bool {
 	if restart {
 		for _, id := range helpers {
 			crashAt := at + randomTime(c.rng, 0, 10*ms)
-			later(crashAt, fault.Fault{Kind: pick(c.rng, fault.Crash, fault.PowerOff), Nodes: []NodeID{id}})
+			later(crashAt, fault.Fault{Kind: pickOne(c.rng, fault.Crash, fault.PowerOff), Nodes: []NodeID{id}})
 			later(crashAt+randomTime(c.rng, ms/2, 10*ms), fault.Fault{Kind: fault.Restart, Nodes: []NodeID{id}})
 		}
 	}
@@ -290,8 +294,8 @@ func (c *randomDriver) takeover(now Time, env environment) bool {
 }
 
 // scheduleFollowUp sometimes schedules a second fault shortly after f. Independent random faults would rarely
-// be so close together. A crashed server restarts before its leader notices, or a leader is cut off during a
-// leadership transfer.
+// be so close together. After a crash, the server restarts before its leader notices. After a leadership
+// transfer begins, the old leader is cut off.
 func (c *randomDriver) scheduleFollowUp(now Time, f *fault.Fault, env environment) {
 	if c.clients.modes == nil {
 		return

@@ -120,7 +120,7 @@ type requestEntry struct {
 	Seen    position `toml:"seen,omitempty"`
 }
 
-// Encode returns the story as a TOML file that starts with comment.
+// Encode returns the story as a TOML file. The file starts with the given comment.
 func (s *Story) Encode(comment string) []byte {
 	d := document{System: s.System, Seed: s.Seed, Heal: duration(s.Heal), End: duration(s.End)}
 	d.Cluster.Voters, d.Cluster.Observers, d.Cluster.Images = s.Voters, s.Learners, s.Images
@@ -188,60 +188,60 @@ func Decode(file string, text []byte) (*Story, error) {
 	} else if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
-	p := &problems{file: file, text: text}
+	p := &problemList{file: file, text: text}
 	seen := map[string]int{}
 	for _, key := range md.Undecoded() {
 		name := key.String()
-		p.add(p.line(key[:len(key)-1].String(), -1, key[len(key)-1], seen[name]), name, "unknown key")
+		p.add(p.findLine(key[:len(key)-1].String(), -1, key[len(key)-1], seen[name]), name, "unknown key")
 		seen[name]++
 	}
-	s := d.story(p)
+	s := d.toStory(p)
 	if len(p.found) > 0 {
 		return nil, errors.Join(p.found...)
 	}
 	return s, nil
 }
 
-// story converts the document to a Story, and adds any problems to p.
-func (d *document) story(p *problems) *Story {
+// toStory converts the document to a Story, and adds any problems to p.
+func (d *document) toStory(p *problemList) *Story {
 	s := &Story{System: d.System, Seed: d.Seed, Voters: d.Cluster.Voters, Learners: d.Cluster.Observers, Images: d.Cluster.Images,
 		Heal: Time(d.Heal), End: Time(d.End),
 		Air: Air{d.Network.Channel, d.Network.Delay, d.Disk.Fsync, d.Network.Loss, d.Network.Duplicate, d.Network.Reorder,
 			Time(d.Network.RTOMin), Time(d.Network.RTOMax), d.Network.Bandwidth},
 		Payload: cmp.Or(d.Clients.Payload, putSize), Keys: cmp.Or(d.Clients.Keys, keys)}
 	if !slices.Contains(Systems, d.System) {
-		p.add(p.line("", -1, "system", 0), "system", "there is no %q; there are %v", d.System, Systems)
+		p.add(p.findLine("", -1, "system", 0), "system", "there is no %q; there are %v", d.System, Systems)
 	}
 	if s.Voters < 1 || s.Voters > maxNodes {
-		p.add(p.line("cluster", -1, "voters", 0), "cluster.voters", "%d; write a number from 1 to %d", s.Voters, maxNodes)
+		p.add(p.findLine("cluster", -1, "voters", 0), "cluster.voters", "%d; write a number from 1 to %d", s.Voters, maxNodes)
 	}
 	if s.Learners < 0 || s.Voters+s.Learners > maxNodes {
-		p.add(p.line("cluster", -1, "observers", 0), "cluster.observers", "%d; write a number from 0; there are %d nodes at most", s.Learners, maxNodes)
+		p.add(p.findLine("cluster", -1, "observers", 0), "cluster.observers", "%d; write a number from 0; there are %d nodes at most", s.Learners, maxNodes)
 	}
 	if s.Images < 0 {
-		p.add(p.line("cluster", -1, "images", 0), "cluster.images", "%d; write how many entries are between two images, or 0", s.Images)
+		p.add(p.findLine("cluster", -1, "images", 0), "cluster.images", "%d; write how many entries are between two images, or 0", s.Images)
 	}
 	if s.End <= s.Heal || s.End > maxDuration {
-		p.add(p.line("", -1, "end", 0), "end", "%v; it must come after heal (%v), and within %v", d.End, d.Heal, duration(maxDuration))
+		p.add(p.findLine("", -1, "end", 0), "end", "%v; it must come after heal (%v), and within %v", d.End, d.Heal, duration(maxDuration))
 	}
 	for _, x := range []struct {
 		name  string
 		value float64
 	}{{"loss", s.Air.Loss}, {"duplicate", s.Air.Duplicate}, {"reorder", s.Air.Reorder}} {
 		if !(x.value >= 0 && x.value < 1) {
-			p.add(p.line("network", -1, x.name, 0), "network."+x.name, "%g; write a number from 0, below 1", x.value)
+			p.add(p.findLine("network", -1, x.name, 0), "network."+x.name, "%g; write a number from 0, below 1", x.value)
 		}
 	}
 	if b := s.Air.Bandwidth; !(b >= 0 && b < math.Inf(1)) {
-		p.add(p.line("network", -1, "bandwidth", 0), "network.bandwidth", "%g; write bits per second, or 0 for no limit", b)
+		p.add(p.findLine("network", -1, "bandwidth", 0), "network.bandwidth", "%g; write bits per second, or 0 for no limit", b)
 	}
 	if s.Payload > maxPayload {
-		p.add(p.line("clients", -1, "payload", 0), "clients.payload", "%d; write at most %d bytes", s.Payload, maxPayload)
+		p.add(p.findLine("clients", -1, "payload", 0), "clients.payload", "%d; write at most %d bytes", s.Payload, maxPayload)
 	}
 	if s.Keys > maxKeys {
-		p.add(p.line("clients", -1, "keys", 0), "clients.keys", "%d; write at most %d", s.Keys, maxKeys)
+		p.add(p.findLine("clients", -1, "keys", 0), "clients.keys", "%d; write at most %d", s.Keys, maxKeys)
 	}
-	members := s.nodes()
+	members := s.nodeIDs()
 	if len(p.found) > 0 {
 		return nil // the remaining checks need a valid cluster
 	}
@@ -264,35 +264,35 @@ func (d *document) story(p *problems) *Story {
 		s.Faults = append(s.Faults, Strike{Time(e.At), fault.Fault{Kind: e.Kind, Nodes: e.Nodes, Groups: e.Groups, From: e.From, To: e.To, Delay: e.Delay,
 			Loss: e.Loss, Duplicate: e.Duplicate, Reorder: e.Reorder, Bandwidth: e.Bandwidth, Fsync: e.Fsync, Fail: e.Fail, Skew: Time(e.Skew), Drift: e.Drift, Back: e.Back, Keeps: e.Keeps, Empty: e.Empty}})
 		if e.Kind >= fault.Kinds {
-			p.add(p.line("fault", i, "kind", 0), "fault.kind", "%v is none that strikes; write what it drew", e.Kind)
+			p.add(p.findLine("fault", i, "kind", 0), "fault.kind", "%v is none that strikes; write what it drew", e.Kind)
 		}
 		for _, id := range slices.Concat(e.Nodes, e.From, e.To, slices.Concat(e.Groups...)) {
 			p.checkNode("fault", i, "kind", id, len(members))
 		}
 		if i > 0 && e.At < d.Faults[i-1].At {
-			p.add(p.line("fault", i, "at", 0), "fault.at", "%v comes before the fault above it; put them in order", e.At)
+			p.add(p.findLine("fault", i, "at", 0), "fault.at", "%v comes before the fault above it; put them in order", e.At)
 		}
 	}
 	for i := range d.Requests {
 		e := &d.Requests[i]
 		s.Requests = append(s.Requests, Ask{Time(e.At), e.Node, bench.Request{Command: protocols.Command{
-			ID: protocols.RequestID{Session: e.Session, Seq: e.Number}, Key: e.Key, Size: s.payload(uint8(e.Op)), Value: e.Value, Op: uint8(e.Op)},
+			ID: protocols.RequestID{Session: e.Session, Seq: e.Number}, Key: e.Key, Size: s.payloadSize(uint8(e.Op)), Value: e.Value, Op: uint8(e.Op)},
 			Mode: protocols.ReadMode(e.Mode), Seen: protocols.EntryID(e.Seen)}})
 		p.checkNode("request", i, "node", e.Node, len(members))
 		if e.Session < 1 || e.Session > clientSessions {
-			p.add(p.line("request", i, "session", 0), "request.session", "%d; write a number from 1 to %d", e.Session, clientSessions)
+			p.add(p.findLine("request", i, "session", 0), "request.session", "%d; write a number from 1 to %d", e.Session, clientSessions)
 		}
 		if e.Number < 1 || e.Number > maxRequests {
-			p.add(p.line("request", i, "number", 0), "request.number", "%d; write a number from 1 to %d", e.Number, maxRequests)
+			p.add(p.findLine("request", i, "number", 0), "request.number", "%d; write a number from 1 to %d", e.Number, maxRequests)
 		}
 		if e.Op == 0 {
-			p.add(p.line("request", i, "at", 0), "request.op", "is missing; write \"put\"")
+			p.add(p.findLine("request", i, "at", 0), "request.op", "is missing; write \"put\"")
 		}
 		if e.Key >= maxKeys {
-			p.add(p.line("request", i, "key", 0), "request.key", "%d; write a number below %d", e.Key, maxKeys)
+			p.add(p.findLine("request", i, "key", 0), "request.key", "%d; write a number below %d", e.Key, maxKeys)
 		}
 		if i > 0 && e.At < d.Requests[i-1].At {
-			p.add(p.line("request", i, "at", 0), "request.at", "%v comes before the request above it; put them in order", e.At)
+			p.add(p.findLine("request", i, "at", 0), "request.at", "%v comes before the request above it; put them in order", e.At)
 		}
 	}
 	return s
@@ -307,8 +307,8 @@ const (
 	maxDuration = 3600 * second
 )
 
-// payload returns the payload size of a request with the given operation.
-func (s *Story) payload(op uint8) uint32 {
+// payloadSize returns the payload size of a request with the given operation.
+func (s *Story) payloadSize(op uint8) uint32 {
 	if op == kv.Put {
 		return s.Payload
 	}

@@ -10,11 +10,11 @@ import (
 	"raftzab/protocols"
 )
 
-// After healing, the world submits one probe write to each node, in a separate session. If the node names
-// another leader, the probe is resubmitted there. A node has recovered when its probe is acknowledged and it
-// has applied all entries committed by then.
+// After all faults are healed, each node receives one probe write, in a session of its own. If the node names
+// another node as leader, the probe is resubmitted to that leader. A node has recovered when its probe is
+// acknowledged and it has applied all entries committed by then.
 
-func (w *world[M]) session(id NodeID) uint32 { return clientSessions + uint32(id) }
+func (w *world[M]) probeSession(id NodeID) uint32 { return clientSessions + uint32(id) }
 
 func (w *world[M]) sendProbes() {
 	for id := NodeID(1); int(id) <= w.n; id++ {
@@ -34,7 +34,7 @@ func (w *world[M]) sendProbes() {
 
 func (w *world[M]) sendProbe(id, at NodeID) {
 	w.probes[id] = 1
-	w.send(at, bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: w.session(id), Seq: 1}, Op: kv.Put,
+	w.send(at, bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: w.probeSession(id), Seq: 1}, Op: kv.Put,
 		Key: uint32(keys + id), Size: w.story.Payload, Value: uint64(id)}})
 }
 
@@ -54,12 +54,12 @@ func (w *world[M]) probeReply(r bench.Reply) {
 	}
 }
 
-// done reports whether the ensemble has made progress after healing. There must be an active leader. Every
-// node must have an acknowledged probe and be up to date.
+// hasRecovered reports whether the ensemble has made progress after healing. There must be an active leader.
+// Every node must have an acknowledged probe and be up to date.
 //
-// A Zab server that has accepted an epoch above the leader's is exempt. The leader rejects it until the next
-// election, as in ZooKeeper.
-func (w *world[M]) done() bool {
+// A Zab server need not recover if it has accepted a higher epoch than the leader's. The leader rejects this
+// server until the next election, as in ZooKeeper.
+func (w *world[M]) hasRecovered() bool {
 	if !w.healed {
 		return false
 	}

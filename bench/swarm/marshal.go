@@ -63,7 +63,7 @@ func (p *position) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// These enumerations are written by name.
+// A story file writes the values of these enumerations as names, not as numbers.
 type (
 	op        uint8 // operation of a request, as in package kv
 	mode      protocols.ReadMode
@@ -86,13 +86,13 @@ func (x notice) MarshalText() ([]byte, error)    { return []byte(notices[x]), ni
 func (x backtrack) MarshalText() ([]byte, error) { return []byte(backtracks[x]), nil }
 func (x syncMode) MarshalText() ([]byte, error)  { return []byte(syncModes[x]), nil }
 
-func (x *op) UnmarshalText(text []byte) error        { return named(x, text, ops) }
-func (x *mode) UnmarshalText(text []byte) error      { return named(x, text, modeNames) }
-func (x *notice) UnmarshalText(text []byte) error    { return named(x, text, notices) }
-func (x *backtrack) UnmarshalText(text []byte) error { return named(x, text, backtracks) }
-func (x *syncMode) UnmarshalText(text []byte) error  { return named(x, text, syncModes) }
+func (x *op) UnmarshalText(text []byte) error        { return parseEnum(x, text, ops) }
+func (x *mode) UnmarshalText(text []byte) error      { return parseEnum(x, text, modeNames) }
+func (x *notice) UnmarshalText(text []byte) error    { return parseEnum(x, text, notices) }
+func (x *backtrack) UnmarshalText(text []byte) error { return parseEnum(x, text, backtracks) }
+func (x *syncMode) UnmarshalText(text []byte) error  { return parseEnum(x, text, syncModes) }
 
-func named[T ~uint8](x *T, text []byte, names []string) error {
+func parseEnum[T ~uint8](x *T, text []byte, names []string) error {
 	for i, name := range names {
 		if name != "" && name == string(text) {
 			*x = T(i)

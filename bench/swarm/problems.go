@@ -5,14 +5,14 @@ import (
 	"strings"
 )
 
-// problems collects the errors found in a story file.
-type problems struct {
+// A problemList collects the errors found in a story file.
+type problemList struct {
 	file  string
 	text  []byte
 	found []error
 }
 
-func (p *problems) add(line int, key, format string, args ...any) {
+func (p *problemList) add(line int, key, format string, args ...any) {
 	at := p.file
 	if line > 0 {
 		at = fmt.Sprintf("%s:%d", at, line)
@@ -21,25 +21,26 @@ func (p *problems) add(line int, key, format string, args ...any) {
 }
 
 // addEach adds one problem for each line of a configuration's validation error.
-func (p *problems) addEach(section string, err error) {
+func (p *problemList) addEach(section string, err error) {
 	if err == nil {
 		return
 	}
 	for line := range strings.Lines(err.Error()) {
-		p.add(p.line(section, -1, "", 0), section, "%s", strings.TrimPrefix(strings.TrimSpace(line), section+": "))
+		p.add(p.findLine(section, -1, "", 0), section, "%s", strings.TrimPrefix(strings.TrimSpace(line), section+": "))
 	}
 }
 
-func (p *problems) checkNode(table string, i int, key string, id NodeID, n int) {
+func (p *problemList) checkNode(table string, i int, key string, id NodeID, n int) {
 	if id < 1 || int(id) > n {
-		p.add(p.line(table, i, key, 0), table, "there is no node %d; they are numbered from 1 to %d", id, n)
+		p.add(p.findLine(table, i, key, 0), table, "there is no node %d; they are numbered from 1 to %d", id, n)
 	}
 }
 
-// line returns the line number of key in table, or of the table's header if the key is missing. i selects one
-// [[table]], counting from 0, and -1 selects all of them. line ignores the first skip matches. It does not
-// handle multi-line values, which Encode never writes.
-func (p *problems) line(table string, i int, key string, skip int) int {
+// findLine returns the line number of a key in a TOML table. If the key is missing, it returns the line of
+// the table's header. The argument i selects one [[table]], counting from 0, and -1 selects all of them. The
+// argument skip is the number of matches to ignore. Multi-line values are not supported, because Encode never
+// writes them.
+func (p *problemList) findLine(table string, i int, key string, skip int) int {
 	here, count, n, head := "", -1, 0, 0
 	for line := range strings.Lines(string(p.text)) {
 		n++

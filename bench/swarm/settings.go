@@ -7,11 +7,14 @@ import (
 	"raftzab/bench/network"
 )
 
-// A setting is a parameter that a seed draws. values names the classes in which runs are counted.
+// A setting is a parameter that is drawn at random for each run. The field values lists its possible values
+// or ranges of values. A Tally counts the runs for each of them.
 type setting struct {
 	name   string
 	values []string
-	of     func(s *Story, c *randomDriver) int // returns an index into values, or -1 if the system lacks the setting
+	// valueIndex returns the index of a run's value in the field values. It returns -1 if the system does not
+	// have the setting.
+	valueIndex func(s *Story, c *randomDriver) int
 }
 
 // Settings holds a run's value of each setting, as an index into the setting's values.
@@ -82,7 +85,7 @@ func ofSystem(system string, f func(*Story, *randomDriver) int) func(*Story, *ra
 
 func settingsOf(s *Story, c *randomDriver) (which Settings) {
 	for i := range settings {
-		which[i] = int8(settings[i].of(s, c))
+		which[i] = int8(settings[i].valueIndex(s, c))
 	}
 	return which
 }

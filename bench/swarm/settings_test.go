@@ -12,7 +12,7 @@ func TestEveryValueOfEverySettingIsDrawnOften(t *testing.T) {
 	for _, system := range Systems {
 		var n settingCounts
 		for seed := uint64(1); seed <= runs; seed++ {
-			s, c := draw(system, seed)
+			s, c := drawRun(system, seed)
 			which := settingsOf(s, c)
 			n.add(&which)
 		}
@@ -62,7 +62,7 @@ func TestClocksStayWithinTheBoundOfLeases(t *testing.T) {
 }
 
 // The swarm exercises every feature of Raft regularly.
-func TestTheSwarmOfRaftDoesEverything(t *testing.T) {
+func TestSwarmExercisesEveryRaftFeature(t *testing.T) {
 	var total Tally
 	for seed := uint64(1); seed <= 150; seed++ {
 		total.Add(Run("raft", seed, nil))

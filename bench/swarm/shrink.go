@@ -19,14 +19,15 @@ import (
 // fail. The shrinker plays each candidate with several seeds for the cluster's random streams. It starts with
 // few seeds, and uses more when it can remove nothing else.
 
-// DefaultWork is the default number of events that Shrink may simulate. They take about ten seconds.
+// DefaultWork is the default number of events that Shrink may simulate. Simulating this many events takes
+// about ten seconds.
 const DefaultWork = 30_000_000
 
 const (
-	runOverhead = 200     // cost of starting a run, in events
-	slack       = second  // how much later a candidate's violation may occur
-	minGap      = 20 * ms // shorter gaps are not shortened
-	rounded     = 10 * ms // preferred unit for rounding times; the fallback is a millisecond
+	runOverhead  = 200     // cost of starting a run, in events
+	slack        = second  // how much later than in the best story a violation may occur
+	minGap       = 20 * ms // shortenGaps ignores idle times up to this length
+	roundingUnit = 10 * ms // preferred unit for rounding times; the fallback is a millisecond
 )
 
 // A Size holds the quantities that shrinking reduces.
@@ -58,8 +59,8 @@ func (x *Shrunk) String() string {
 	return fmt.Sprintf("from %v to %v, by %d runs", x.Before, x.After, x.Runs)
 }
 
-// Comment returns the header comment for the story's file. It names the violation, the swarm seed that found
-// it, and the command that replays it.
+// Comment returns the header comment for the story's file. The comment names the violation, the swarm seed
+// that found the violation, and the command that replays the story.
 func (x *Shrunk) Comment(seed uint64, command string) string {
 	broken, _, _ := strings.Cut(x.Report.Violation, "\n")
 	return fmt.Sprintf("%s\n\nFound by seed %d of the swarm of %s; reduced %v.\nTo see it: %s", broken, seed, x.Story.System, x, command)
@@ -76,8 +77,9 @@ type shrinker struct {
 	progress  func(done string, size Size, runs int)
 }
 
-// Shrink reduces a story that has a violation. It simulates about work events. If progress is not nil, Shrink
-// calls it after each step. It returns nil if the story has no violation.
+// Shrink reduces a story that has a violation. It returns nil if the story has no violation. The argument
+// work is the approximate number of events to simulate. If the function progress is not nil, Shrink calls it
+// after each step.
 func Shrink(s *Story, work uint64, progress func(done string, size Size, runs int)) *Shrunk {
 	x := &shrinker{play: func(s *Story) *Report { return s.Play(nil) }, work: work, progress: progress}
 	return x.shrink(s)
@@ -94,9 +96,9 @@ func (x *shrinker) shrink(s *Story) *Shrunk {
 	for x.attempts = 3; x.attempts <= 200 && x.work > 0; x.attempts *= 4 {
 		for x.work > 0 {
 			was := SizeOf(x.best, x.report)
-			x.faults()
-			x.nodes()
-			x.requests()
+			x.removeFaults()
+			x.removeNodes()
+			x.removeRequests()
 			x.simplify()
 			x.shortenGaps()
 			if is := SizeOf(x.best, x.report); is.Nodes == was.Nodes && is.Faults == was.Faults && is.Requests == was.Requests {
@@ -105,13 +107,13 @@ func (x *shrinker) shrink(s *Story) *Shrunk {
 		}
 	}
 	x.work, x.attempts = work/10, 30
-	x.round()
-	r = x.play(x.best) // the final report ends at the violation
+	x.roundTimes()
+	r = x.play(x.best) // play the best story again, so that the report ends at the violation
 	return &Shrunk{x.best, r, before, SizeOf(x.best, r), x.runs}
 }
 
-// signatureOf returns a string that is equal for runs that fail in the same way. For an assertion it includes
-// the message without its digits.
+// signatureOf returns a string that is equal for runs that fail in the same way. For a failed assertion, the
+// string includes the panic message without digits.
 func signatureOf(r *Report) string {
 	by := CaughtBy(r)
 	if by == Assertion {
@@ -126,8 +128,9 @@ func signatureOf(r *Report) string {
 	return by
 }
 
-// try plays a candidate, and adopts it if it reproduces the violation.
-func (x *shrinker) try(c *Story) bool {
+// tryCandidate plays the story c, and reports whether c reproduces the violation. If so, c becomes the best
+// story.
+func (x *shrinker) tryCandidate(c *Story) bool {
 	if c.Heal == 0 && x.report.Verdict != check.NotLinearizable {
 		c.End = x.report.At + slack
 	}
@@ -148,11 +151,13 @@ func (x *shrinker) try(c *Story) bool {
 
 // adopt makes s the best story so far, and drops everything after the violation.
 func (x *shrinker) adopt(s *Story, r *Report) {
-	c := s.until(r.At)
+	c := s.truncateAfter(r.At)
 	if c.Heal == 0 || r.At < c.Heal {
 		c.Heal, c.End = 0, r.At
 	}
-	if r.Verdict == check.NotLinearizable { // the violation may show only with later operations
+	// Showing that a history is not linearizable may need operations after r.At. In that case, keep the whole
+	// story.
+	if r.Verdict == check.NotLinearizable {
 		if cut := x.play(c); cut.Violation == "" {
 			c = s.clone()
 		}
@@ -166,38 +171,38 @@ func (x *shrinker) reportProgress(done string) {
 	}
 }
 
-func (x *shrinker) faults() {
-	reduce(x.best.Faults, func(left []Strike) bool {
+func (x *shrinker) removeFaults() {
+	reduceList(x.best.Faults, func(left []Strike) bool {
 		c := x.best.clone()
 		c.Faults = left
-		return x.try(c)
-	}, func() []Strike { return x.best.Faults }, x.affords)
+		return x.tryCandidate(c)
+	}, func() []Strike { return x.best.Faults }, x.canAfford)
 	x.reportProgress("faults")
 }
 
-func (x *shrinker) requests() {
-	reduce(x.best.Requests, func(left []Ask) bool {
+func (x *shrinker) removeRequests() {
+	reduceList(x.best.Requests, func(left []Ask) bool {
 		c := x.best.clone()
 		c.Requests = left
-		return x.try(c)
-	}, func() []Ask { return x.best.Requests }, x.affords)
+		return x.tryCandidate(c)
+	}, func() []Ask { return x.best.Requests }, x.canAfford)
 	x.reportProgress("requests")
 }
 
-// affords reports whether the given number of candidates can all fail and still leave enough budget for the
-// other steps.
-func (x *shrinker) affords(candidates int) bool {
+// canAfford reports whether the budget allows trying the given number of candidates. It assumes that every
+// attempt fails, and reserves two thirds of the budget for other steps.
+func (x *shrinker) canAfford(candidates int) bool {
 	return uint64(candidates*x.attempts)*(x.report.Events+runOverhead) < x.work/3
 }
 
-// nodes tries to remove each node, starting with the highest number.
-func (x *shrinker) nodes() {
+// removeNodes tries to remove each node, starting with the highest number.
+func (x *shrinker) removeNodes() {
 	for id := NodeID(x.best.Voters + x.best.Learners); id >= 1; id-- {
 		if x.best.Voters == 1 && int(id) == x.best.Voters {
 			continue // keep at least one voter
 		}
-		if !x.try(x.best.without(id, false)) {
-			x.try(x.best.without(id, true))
+		if !x.tryCandidate(x.best.withoutNode(id, false)) {
+			x.tryCandidate(x.best.withoutNode(id, true))
 		}
 	}
 	x.reportProgress("nodes")
@@ -208,32 +213,32 @@ func (x *shrinker) nodes() {
 func (x *shrinker) simplify() {
 	standard := raft.Default()
 	for _, change := range []func(s *Story) bool{
-		func(s *Story) bool { return x.signature != Progress && set(&s.Heal, 0) },
-		func(s *Story) bool { return set(&s.Air.Channel, network.Stream) },
-		func(s *Story) bool { return set(&s.Air.Loss, 0) },
-		func(s *Story) bool { return set(&s.Air.Duplicate, 0) },
-		func(s *Story) bool { return set(&s.Air.Reorder, 0) },
-		func(s *Story) bool { return set(&s.Images, 0) },
-		func(s *Story) bool { return set(&s.Raft.CandidateTimeout, raft.Timeout{}) },
-		func(s *Story) bool { return set(&s.Raft.PreVote, false) },
-		func(s *Story) bool { return set(&s.Raft.ClockDrift, 0) },
-		func(s *Story) bool { return set(&s.Raft.CheckQuorum, false) },
-		func(s *Story) bool { return set(&s.Raft.CommitNotice, standard.CommitNotice) },
-		func(s *Story) bool { return set(&s.Raft.Backtrack, standard.Backtrack) },
-		func(s *Story) bool { return set(&s.Raft.Window, standard.Window) },
-		func(s *Story) bool { return set(&s.Raft.MaxEntries, standard.MaxEntries) },
-		func(s *Story) bool { return set(&s.Raft.ChunkSize, standard.ChunkSize) },
-		func(s *Story) bool { return set(&s.Raft.Trailing, standard.Trailing) },
+		func(s *Story) bool { return x.signature != Progress && setValue(&s.Heal, 0) },
+		func(s *Story) bool { return setValue(&s.Air.Channel, network.Stream) },
+		func(s *Story) bool { return setValue(&s.Air.Loss, 0) },
+		func(s *Story) bool { return setValue(&s.Air.Duplicate, 0) },
+		func(s *Story) bool { return setValue(&s.Air.Reorder, 0) },
+		func(s *Story) bool { return setValue(&s.Images, 0) },
+		func(s *Story) bool { return setValue(&s.Raft.CandidateTimeout, raft.Timeout{}) },
+		func(s *Story) bool { return setValue(&s.Raft.PreVote, false) },
+		func(s *Story) bool { return setValue(&s.Raft.ClockDrift, 0) },
+		func(s *Story) bool { return setValue(&s.Raft.CheckQuorum, false) },
+		func(s *Story) bool { return setValue(&s.Raft.CommitNotice, standard.CommitNotice) },
+		func(s *Story) bool { return setValue(&s.Raft.Backtrack, standard.Backtrack) },
+		func(s *Story) bool { return setValue(&s.Raft.Window, standard.Window) },
+		func(s *Story) bool { return setValue(&s.Raft.MaxEntries, standard.MaxEntries) },
+		func(s *Story) bool { return setValue(&s.Raft.ChunkSize, standard.ChunkSize) },
+		func(s *Story) bool { return setValue(&s.Raft.Trailing, standard.Trailing) },
 	} {
 		if c := x.best.clone(); (c.System == "raft" || c.Heal != 0 || c.Air.Loss != 0) && change(c) {
-			x.try(c)
+			x.tryCandidate(c)
 		}
 	}
 	x.reportProgress("settings")
 }
 
-// set assigns value to *x, and reports whether *x changed.
-func set[T comparable](x *T, value T) bool {
+// setValue assigns the value to *x, and reports whether *x changed.
+func setValue[T comparable](x *T, value T) bool {
 	changed := *x != value
 	*x = value
 	return changed
@@ -245,7 +250,7 @@ func (x *shrinker) shortenGaps() {
 		gaps := x.gaps()
 		slices.SortStableFunc(gaps, func(a, b gap) int { return int(b.length - a.length) })
 		gaps = gaps[:min(len(gaps), 20)]
-		if !slices.ContainsFunc(gaps, func(g gap) bool { return x.try(x.best.earlier(g.from, g.length/2)) }) {
+		if !slices.ContainsFunc(gaps, func(g gap) bool { return x.tryCandidate(x.best.shiftEarlier(g.from, g.length/2)) }) {
 			break
 		}
 	}
@@ -259,7 +264,7 @@ func (x *shrinker) gaps() (gs []gap) {
 	s := x.best
 	times := []Time{0}
 	if s.Heal != 0 {
-		times = append(times, s.Heal) // End moves together with Heal
+		times = append(times, s.Heal) // End needs no entry, because it moves together with Heal
 	}
 	for i := range s.Faults {
 		times = append(times, s.Faults[i].At)
@@ -276,8 +281,9 @@ func (x *shrinker) gaps() (gs []gap) {
 	return gs
 }
 
-// earlier returns a copy of s in which the events after from happen earlier by the given time.
-func (s *Story) earlier(from, by Time) *Story {
+// shiftEarlier returns a copy of s in which every event after the given time happens earlier. The last
+// argument is the size of the shift.
+func (s *Story) shiftEarlier(from, by Time) *Story {
 	return s.retimed(func(t Time) Time {
 		if t > from {
 			return t - by
@@ -300,21 +306,22 @@ func (s *Story) retimed(move func(Time) Time) *Story {
 	return c
 }
 
-// round tries to round all times, so that they are easier to read.
-func (x *shrinker) round() {
-	for _, to := range []Time{rounded, ms} {
-		if x.try(x.best.retimed(func(t Time) Time { return (t + to/2) / to * to })) {
+// roundTimes tries to round all times, so that they are easier to read.
+func (x *shrinker) roundTimes() {
+	for _, to := range []Time{roundingUnit, ms} {
+		if x.tryCandidate(x.best.retimed(func(t Time) Time { return (t + to/2) / to * to })) {
 			break
 		}
 	}
 }
 
-// reduce removes parts of list as long as the remainder passes. It tries the whole list, then halves,
-// quarters and so on. It repeats single elements until none can be removed. It stops early if affords rejects
-// the number of candidates.
+// reduceList removes parts of a list as long as the function passes accepts the remainder. It tries to remove
+// the whole list, then halves, quarters and so on. It tries single elements repeatedly until none can be
+// removed. It stops early if the function affords rejects the number of candidates.
 //
-// now returns the list after passes has succeeded. This list may be shorter than the candidate.
-func reduce[T any](list []T, passes func(left []T) bool, now func() []T, affords func(candidates int) bool) {
+// After each successful removal, the function current returns the new list. The new list may be shorter than
+// the accepted remainder.
+func reduceList[T any](list []T, passes func(left []T) bool, current func() []T, affords func(candidates int) bool) {
 	if len(list) == 0 || passes(nil) {
 		return
 	}
@@ -323,7 +330,7 @@ func reduce[T any](list []T, passes func(left []T) bool, now func() []T, affords
 		for i := 0; i < len(list); {
 			left := slices.Concat(list[:i], list[min(i+size, len(list)):])
 			if len(left) < len(list) && passes(left) {
-				list, removed = now(), true
+				list, removed = current(), true
 			} else {
 				i += size
 			}

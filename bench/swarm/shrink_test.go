@@ -10,15 +10,15 @@ import (
 	"raftzab/protocols"
 )
 
-// reduce keeps exactly the elements that the predicate needs.
-func TestReduceLeavesWhatIsNeeded(t *testing.T) {
+// The function reduceList keeps exactly the elements that the predicate needs.
+func TestReduceListKeepsNeededElements(t *testing.T) {
 	all := make([]int, 100)
 	for i := range all {
 		all[i] = i
 	}
 	for _, needed := range [][]int{nil, {0}, {99}, {42}, {0, 99}, {3, 4, 5}, {10, 20, 30, 40, 50, 60}, all} {
 		list, tries := all, 0
-		reduce(list, func(left []int) bool {
+		reduceList(list, func(left []int) bool {
 			tries++
 			for _, n := range needed {
 				if !slices.Contains(left, n) {
@@ -37,9 +37,9 @@ func TestReduceLeavesWhatIsNeeded(t *testing.T) {
 	}
 }
 
-func TestReduceTriesNoMoreThanItMay(t *testing.T) {
+func TestReduceListRespectsBudget(t *testing.T) {
 	tries := 0
-	reduce(make([]int, 1000), func([]int) bool { tries++; return false }, func() []int { return nil }, func(n int) bool { return n <= 4 })
+	reduceList(make([]int, 1000), func([]int) bool { tries++; return false }, func() []int { return nil }, func(n int) bool { return n <= 4 })
 	if tries < 4 || tries > 8 {
 		t.Errorf("%d tries", tries)
 	}
@@ -67,7 +67,7 @@ func fakePlay(s *Story) *Report {
 	return r
 }
 
-func TestShrinkKeepsWhatBreaksTheSame(t *testing.T) {
+func TestShrinkKeepsTheSameViolation(t *testing.T) {
 	s := &Story{System: "raft", Voters: 5, Learners: 2, Heal: 20 * second, End: 30 * second}
 	for i := range 40 {
 		at := Time(i) * 400 * ms
@@ -75,8 +75,8 @@ func TestShrinkKeepsWhatBreaksTheSame(t *testing.T) {
 		s.Faults = append(s.Faults, Strike{at, fault.Fault{Kind: kind, Nodes: []NodeID{NodeID(1 + i%5)}}})
 		s.Requests = append(s.Requests, Ask{at + ms, 3, bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: uint32(1 + i%4), Seq: uint32(i)}}}})
 	}
-	said := 0
-	x := &shrinker{play: fakePlay, work: 1_000_000, progress: func(string, Size, int) { said++ }}
+	progressCalls := 0
+	x := &shrinker{play: fakePlay, work: 1_000_000, progress: func(string, Size, int) { progressCalls++ }}
 	got := x.shrink(s)
 	if got.Before.Faults != 40 || got.Before.Nodes != 7 || got.Before.Requests != 40 {
 		t.Errorf("before: %v", got.Before)
@@ -92,15 +92,15 @@ func TestShrinkKeepsWhatBreaksTheSame(t *testing.T) {
 			t.Errorf("a fault at %v", f.At)
 		}
 	}
-	if said == 0 || got.Runs == 0 {
-		t.Errorf("%d words in %d runs", said, got.Runs)
+	if progressCalls == 0 || got.Runs == 0 {
+		t.Errorf("%d words in %d runs", progressCalls, got.Runs)
 	}
 	if again := (&shrinker{play: fakePlay, work: 1_000_000}).shrink(s); fmt.Sprint(*again.Story) != fmt.Sprint(*got.Story) {
 		t.Error("the second time it is something else")
 	}
 }
 
-func TestShrinkStopsWhereWorkEnds(t *testing.T) {
+func TestShrinkRespectsBudget(t *testing.T) {
 	s, _ := Record("raft", 1)
 	s.End = s.Heal + ms
 	runs := 0

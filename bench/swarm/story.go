@@ -17,8 +17,8 @@ type Story struct {
 	System   string
 	Seed     uint64
 	Voters   int
-	Learners int         // learners have higher node numbers than voters
-	Images   int         // entries between two snapshots; 0 disables snapshots
+	Learners int         // number of learners, which are numbered after the voters
+	Images   int         // number of entries between two snapshots; 0 disables snapshots
 	Payload  uint32      // size of a write in bytes
 	Keys     uint32      // number of keys, which determines the size of a snapshot
 	Raft     raft.Config // used if System is "raft"; the member lists are not set
@@ -27,7 +27,7 @@ type Story struct {
 
 	Faults   []Strike // sorted by time
 	Requests []Ask    // sorted by time
-	Heal     Time     // time when all faults end and progress is required; 0: never
+	Heal     Time     // time at which all faults end and progress is required; 0 means never
 	End      Time     // the run ends at this time at the latest
 }
 
@@ -86,18 +86,18 @@ func (s *Story) clone() *Story {
 	return &c
 }
 
-// until returns a copy of s without the faults and requests after t.
-func (s *Story) until(t Time) *Story {
+// truncateAfter returns a copy of s without the faults and requests after t.
+func (s *Story) truncateAfter(t Time) *Story {
 	c := s.clone()
 	c.Faults = slices.DeleteFunc(c.Faults, func(x Strike) bool { return x.At > t })
 	c.Requests = slices.DeleteFunc(c.Requests, func(x Ask) bool { return x.At > t })
 	return c
 }
 
-// without returns a copy of s without the node removed. Higher node numbers decrease by one. Faults that
-// affect only this node are dropped. Its requests go to other nodes if reassign is set, and are dropped
-// otherwise.
-func (s *Story) without(removed NodeID, reassign bool) *Story {
+// withoutNode returns a copy of s that lacks the given node. Higher node numbers decrease by one. Faults that
+// affect only this node are dropped. Requests to this node go to other nodes if reassign is true, and are
+// dropped otherwise.
+func (s *Story) withoutNode(removed NodeID, reassign bool) *Story {
 	c := s.clone()
 	if int(removed) <= c.Voters {
 		c.Voters--
@@ -152,8 +152,8 @@ func removeNode(f fault.Fault, removed NodeID) (fault.Fault, bool) {
 		!emptied(len(was.To), len(f.To)) && !emptied(len(was.Groups), len(f.Groups))
 }
 
-// nodes returns the numbers of all nodes.
-func (s *Story) nodes() (ids []NodeID) {
+// nodeIDs returns the IDs of all nodes.
+func (s *Story) nodeIDs() (ids []NodeID) {
 	for id := NodeID(1); int(id) <= s.Voters+s.Learners; id++ {
 		ids = append(ids, id)
 	}

@@ -26,8 +26,8 @@ func TestARecordedStoryGivesTheSameEvents(t *testing.T) {
 			if !same(recorded) {
 				t.Fatalf("%s, seed %d: recorded %+v, drawn %+v", system, seed, recorded, drawn)
 			}
-			if told := s.Play(nil); !same(told) {
-				t.Fatalf("%s, seed %d: told again %+v, drawn %+v", system, seed, told, drawn)
+			if replayed := s.Play(nil); !same(replayed) {
+				t.Fatalf("%s, seed %d: told again %+v, drawn %+v", system, seed, replayed, drawn)
 			}
 			if seed%10 != 0 {
 				continue
@@ -36,17 +36,17 @@ func TestARecordedStoryGivesTheSameEvents(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if told := read.Play(nil); !same(told) {
-				t.Fatalf("%s, seed %d: read back %+v, drawn %+v", system, seed, told, drawn)
+			if replayed := read.Play(nil); !same(replayed) {
+				t.Fatalf("%s, seed %d: read back %+v, drawn %+v", system, seed, replayed, drawn)
 			}
 		}
 	}
 }
 
 // A truncated story is still valid, and stops at its End.
-func TestAStoryEndsWhereItSays(t *testing.T) {
+func TestTruncatedStoryStopsAtEnd(t *testing.T) {
 	s, _ := Record("raft", 1)
-	part := s.until(3 * second)
+	part := s.truncateAfter(3 * second)
 	part.Heal, part.End = 0, 3*second
 	if len(part.Faults) == 0 || len(part.Faults) >= len(s.Faults) || len(part.Requests) >= len(s.Requests) {
 		t.Fatalf("%d of %d faults, %d of %d requests", len(part.Faults), len(s.Faults), len(part.Requests), len(s.Requests))
@@ -67,14 +67,14 @@ func TestAStoryThatIsNotHealedInTimeFails(t *testing.T) {
 	}
 }
 
-func TestWithoutRenumbersNodes(t *testing.T) {
+func TestWithoutNodeRenumbersNodes(t *testing.T) {
 	crash := func(id NodeID) Strike { return Strike{Fault: fault.Fault{Kind: fault.Crash, Nodes: []NodeID{id}}} }
 	s := &Story{Voters: 4, Faults: []Strike{crash(1), crash(2), crash(4),
 		{Fault: fault.Fault{Kind: fault.Partition, Groups: [][]NodeID{{2}, {1, 2, 4}, {3}}}},
 		{Fault: fault.Fault{Kind: fault.Cut, From: []NodeID{2}, To: []NodeID{1, 3}}},
 		{Fault: fault.Fault{Kind: fault.Heal}}},
 		Requests: []Ask{{To: 1}, {To: 2}, {To: 3}}}
-	got := s.without(2, false)
+	got := s.withoutNode(2, false)
 	want := []string{"crash [1]", "crash [3]", "partition [[1 3] [2]]", "heal"}
 	if got.Voters != 3 || len(got.Faults) != len(want) {
 		t.Fatalf("%+v", got)
@@ -87,7 +87,7 @@ func TestWithoutRenumbersNodes(t *testing.T) {
 	if len(got.Requests) != 2 || got.Requests[1].To != 2 {
 		t.Errorf("requests %+v", got.Requests)
 	}
-	if handed := s.without(2, true); len(handed.Requests) != 3 || handed.Requests[1].To < 1 || handed.Requests[1].To > 3 {
+	if handed := s.withoutNode(2, true); len(handed.Requests) != 3 || handed.Requests[1].To < 1 || handed.Requests[1].To > 3 {
 		t.Errorf("handed over: %+v", handed.Requests)
 	}
 	if s.Voters != 4 || len(s.Faults) != 6 || s.Faults[3].Fault.String() != "partition [[2] [1 2 4] [3]]" {
@@ -95,7 +95,7 @@ func TestWithoutRenumbersNodes(t *testing.T) {
 	}
 }
 
-// The file preserves every field of a fault, for every kind of fault.
+// Encoding and decoding a story preserves every field of a fault.
 func TestNoPartOfAFaultIsLostInAFile(t *testing.T) {
 	f := fault.Fault{Kind: fault.Clock, Nodes: []NodeID{1, 3}, Groups: [][]NodeID{{1}, {2, 3}}, From: []NodeID{2}, To: []NodeID{1},
 		Delay: random.Always(3 * ms), Loss: 0.1, Duplicate: 0.25, Reorder: 0.5, Bandwidth: 1e6, Fsync: random.Distribution{Shape: random.Uniform, A: 1, B: 2},
@@ -106,7 +106,7 @@ func TestNoPartOfAFaultIsLostInAFile(t *testing.T) {
 			t.Errorf("%s is not tried", v.Type().Field(i).Name)
 		}
 	}
-	s, _ := draw("raft", 1)
+	s, _ := drawRun("raft", 1)
 	s.Voters = 3
 	s.Faults = []Strike{{5 * ms, f}, {6 * ms, fault.Fault{Kind: fault.Heal}}}
 	read, err := Decode("story.toml", s.Encode(""))

@@ -11,16 +11,16 @@ import (
 	"raftzab/zab"
 )
 
-// One in strainEvery seeds draws a strain. A strain is a run under load whose links and disks are only just
-// fast enough for the timeouts. Its faults leave a majority connected for most of the time, so the liveness
-// checks apply. Other runs inject faults so quickly that a majority rarely stays connected.
+// On average, one in strainEvery runs is a strain run. A strain run has a high load, and its links and disks
+// are only just fast enough for the timeouts. Its faults leave a majority connected for most of the time, so
+// the liveness checks apply. Other runs inject faults so quickly that a majority rarely stays connected.
 const strainEvery = 8
 
-// drawStrain draws the settings of a strain, and schedules its faults.
+// drawStrain draws the settings of a strain run, and schedules its faults.
 func drawStrain(system string, seed uint64, rng *rand.Rand) (*Story, *randomDriver) {
 	s := &Story{System: system, Seed: seed, Payload: putSize, Keys: keys}
-	s.Voters = pick(rng, 1, 2, 3, 3, 3, 4, 5, 5)
-	s.Learners = pick(rng, 0, 0, 1)
+	s.Voters = pickOne(rng, 1, 2, 3, 3, 3, 4, 5, 5)
+	s.Learners = pickOne(rng, 0, 0, 1)
 	s.Air.RTOMin = randomTime(rng, 20*ms, 200*ms)
 	s.Air.RTOMax = 2 * s.Air.RTOMin
 	c := &randomDriver{rng: rng, faultAt: never}
@@ -34,8 +34,8 @@ func drawStrain(system string, seed uint64, rng *rand.Rand) (*Story, *randomDriv
 		c.scheduleOutages(s)
 	case "zab":
 		strainZab(rng, s)
-		// A leader without followers waits for initLimit. An observer may find the next leader only when it
-		// repeats its notification.
+		// Allow more time for recovery. A leader without followers waits for initLimit. An observer may find
+		// the next leader only when the observer repeats its notification.
 		s.End += s.Zab.Tick*Time(s.Zab.InitLimit+s.Zab.SyncLimit) + s.Zab.MaxNotificationInterval
 		c.scheduleElections(s)
 	default:
@@ -52,13 +52,14 @@ func upTo(most Time) random.Distribution {
 	return random.Distribution{Shape: random.Uniform, A: most / 2, B: most}
 }
 
-// strainRaft draws one bottleneck, and timeouts that are just long enough for it.
+// strainRaft draws the Raft settings of a strain run. It picks one bottleneck, such as slow disks, and makes
+// the timeouts just long enough for this bottleneck.
 func strainRaft(rng *rand.Rand, s *Story, every Time) {
 	cfg := raft.Default()
-	cfg.PreVote, cfg.CheckQuorum = pick(rng, false, true), pick(rng, false, true)
-	cfg.CommitNotice = pick(rng, raft.NoticeByHeartbeat, raft.NoticeEager)
+	cfg.PreVote, cfg.CheckQuorum = pickOne(rng, false, true), pickOne(rng, false, true)
+	cfg.CommitNotice = pickOne(rng, raft.NoticeByHeartbeat, raft.NoticeEager)
 	delay, fsync := randomTime(rng, ms, 20*ms), randomTime(rng, ms/10, 20*ms)
-	s.Images, cfg.Trailing = 20+rng.IntN(200), pick(rng, 0, 1+rng.Uint64N(30), cfg.Trailing)
+	s.Images, cfg.Trailing = 20+rng.IntN(200), pickOne(rng, 0, 1+rng.Uint64N(30), cfg.Trailing)
 	switch rng.IntN(4) {
 	case 0: // slow disks
 		fsync = randomTime(rng, 40*ms, 150*ms)
@@ -77,12 +78,13 @@ func strainRaft(rng *rand.Rand, s *Story, every Time) {
 	}
 	s.Air.Delay, s.Air.Fsync = upTo(delay), upTo(fsync)
 
-	t := bounds{delay: delay, fsync: fsync, bandwidth: s.Air.Bandwidth}
+	t := worstCase{delay: delay, fsync: fsync, bandwidth: s.Air.Bandwidth}
 	message, answer := t.messageTime(s, &cfg), t.responseTime(s, &cfg)
 	beats := Time(2 + rng.IntN(5)) // heartbeats in the shortest election timeout
 	e := &cfg.ElectionTimeout
 	e.Min = (delay + message + randomTime(rng, 20*ms, 100*ms)) * beats / (beats - 1)
-	e.Min = max(e.Min, fsync+3*delay+randomTime(rng, 20*ms, 60*ms)) // a voter must not time out before its new leader reaches it
+	// A voter must not time out before the first message of its new leader arrives.
+	e.Min = max(e.Min, fsync+3*delay+randomTime(rng, 20*ms, 60*ms))
 	cfg.Heartbeat = e.Min / beats
 	e.Max = e.Min + randomTime(rng, 50*ms, 200*ms)
 	if cfg.CheckQuorum {
@@ -99,7 +101,7 @@ func (c *randomDriver) scheduleOutages(s *Story) {
 	if c.rng.IntN(4) == 0 {
 		return
 	}
-	members := s.nodes()
+	members := s.nodeIDs()
 	for t := randomTime(c.rng, 500*ms, 2*second); t < s.Heal-second; {
 		end := t + randomTime(c.rng, 200*ms, 3*second)
 		c.rng.Shuffle(len(members), func(i, j int) { members[i], members[j] = members[j], members[i] })
@@ -117,7 +119,7 @@ func (c *randomDriver) scheduleOutages(s *Story) {
 				break
 			}
 		}
-		kind := pick(c.rng, fault.Crash, fault.PowerOff, fault.Pause, fault.Isolate)
+		kind := pickOne(c.rng, fault.Crash, fault.PowerOff, fault.Pause, fault.Isolate)
 		if s.Voters == 1 {
 			kind, out = fault.Pause, members
 		}
@@ -137,16 +139,16 @@ func (c *randomDriver) scheduleOutages(s *Story) {
 	}
 }
 
-// strainZab draws ZooKeeper's default timeouts or shorter ones. A server that waits alone repeats its vote at
-// growing intervals.
+// strainZab draws the Zab settings of a strain run. The timeouts are ZooKeeper's defaults or shorter. The
+// interval at which a server repeats its vote can grow to ZooKeeper's default maximum.
 func strainZab(rng *rand.Rand, s *Story) {
 	delay, fsync := randomTime(rng, ms, 20*ms), randomTime(rng, ms/10, 20*ms)
 	s.Air.Delay, s.Air.Fsync = upTo(delay), upTo(fsync)
-	s.Images = pick(rng, 0, 2+rng.IntN(15), 20+rng.IntN(200))
+	s.Images = pickOne(rng, 0, 2+rng.IntN(15), 20+rng.IntN(200))
 	s.Zab = drawZab(rng, 2*delay+2*fsync)
 	s.Zab.LastCounter = zab.Default().LastCounter
 	s.Zab.Tick, s.Zab.MaxNotificationInterval = zab.Default().Tick, zab.Default().MaxNotificationInterval
-	s.Zab.FinalizeWait = pick(rng, 0, 20*ms, 50*ms)
+	s.Zab.FinalizeWait = pickOne(rng, 0, 20*ms, 50*ms)
 	s.Zab.MinNotificationInterval, s.Zab.ConnectRetry = randomTime(rng, 50*ms, 100*ms), randomTime(rng, 10*ms, 40*ms)
 }
 
@@ -158,7 +160,7 @@ func (c *randomDriver) scheduleElections(s *Story) {
 	schedule := func(t Time, k fault.Kind, id NodeID) {
 		c.scheduled = append(c.scheduled, Strike{t, fault.Fault{Kind: k, Nodes: []NodeID{id}}})
 	}
-	order := s.nodes()[:s.Voters]
+	order := s.nodeIDs()[:s.Voters]
 	for t := randomTime(rng, 300*ms, second); t < s.Heal-3*second; t += randomTime(rng, 1500*ms, 2500*ms) {
 		rng.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
 		down := order
@@ -174,7 +176,7 @@ func (c *randomDriver) scheduleElections(s *Story) {
 			schedule(t, fault.Restart, down[0])
 			down = down[1:]
 		}
-		t += pick(rng, randomTime(rng, 0, 300*ms), randomTime(rng, second, 5*second))
+		t += pickOne(rng, randomTime(rng, 0, 300*ms), randomTime(rng, second, 5*second))
 		if rng.IntN(2) == 0 {
 			c.restartLeaderAt = append(c.restartLeaderAt, t)
 		}
@@ -185,9 +187,9 @@ func (c *randomDriver) scheduleElections(s *Story) {
 	}
 }
 
-// restartNext looks for a server that is elected but not yet active. It crashes this server and schedules its
-// restart.
-func (c *randomDriver) restartNext(now Time, env environment) {
+// restartElected looks for a server that is elected but not yet active. It crashes this server and schedules
+// a restart.
+func (c *randomDriver) restartElected(now Time, env environment) {
 	for id := NodeID(1); int(id) <= c.chaos.Voters; id++ {
 		if st, ok := env.Status(id); ok && st.Role == protocols.Leader && !st.Active {
 			c.restartLeaderAt = c.restartLeaderAt[1:]

@@ -1,11 +1,9 @@
-// Package swarm searches for runs that violate an invariant. One seed determines one run:
-// an ensemble with random sizes, delays and timeouts, clients that write, and faults of
-// all kinds in quick succession. Package check checks every invariant during the run, and
-// demands progress while a majority is connected. Then all faults are repaired, and the
-// whole ensemble must make progress.
+// Package swarm searches for runs that violate an invariant. One seed determines one run. A run has an
+// ensemble with random sizes, delays and timeouts. Clients write while faults of all kinds follow each other
+// quickly. Package check checks every invariant during the run, and demands progress while a majority is
+// connected. Then all faults are repaired, and the whole ensemble must make progress.
 //
-// A run can be written to a file as a Story. A story with a violation can be shrunk to the
-// parts that are needed for it.
+// A run can be written to a file as a Story. Shrink reduces a story to the parts that cause its violation.
 package swarm
 
 import (
@@ -26,8 +24,9 @@ const (
 	ms     = Time(1_000_000)
 	second = 1000 * ms
 
-	// progressTimeout is how long after healing every node may take to complete a probe write. draw triples
-	// it for runs in which a lagging log gains one entry per round trip.
+	// progressTimeout is the time after healing within which every node must complete a probe write. The
+	// function drawRun allows three times as long if a lagging server may receive only one entry per round
+	// trip.
 	progressTimeout = 10 * second
 
 	never = Time(1<<63 - 1)
@@ -50,8 +49,8 @@ type Report struct {
 	Restores      int                     // snapshots installed
 	Reads         [numReadModes]int       // reads served, by mode
 	Syncs         [protocols.Snap + 1]int // Zab: learner synchronisations, by DIFF, TRUNC or SNAP
-	Overflows     int                     // Zab: epochs that reached their last counter
-	TurnedAway    int                     // Zab: servers rejected because they accepted an epoch above the leader's
+	Overflows     int                     // Zab: number of epochs whose entry counter reached its limit
+	TurnedAway    int                     // Zab: servers that the leader rejects because they accepted a higher epoch
 	Verdict       check.Verdict           // linearizability of the history; set only if no other check failed
 
 	Events    uint64
@@ -70,24 +69,24 @@ func (r *Report) Replay() string {
 // Systems lists the system names that Run accepts.
 var Systems = []string{"raft", "zab"}
 
-// Run simulates the run of a seed. If emit is not nil, it receives every event.
+// Run simulates the run that a seed determines. If emit is not nil, Run calls it for every event.
 func Run(system string, seed uint64, emit func(*trace.Event)) *Report {
-	s, d := draw(system, seed)
-	r := play(s, d, nil, emit)
+	s, d := drawRun(system, seed)
+	r := playStory(s, d, nil, emit)
 	r.Settings = settingsOf(s, d)
 	return r
 }
 
-// Record simulates the run of a seed, and also returns it as a story.
+// Record simulates the run that a seed determines. It returns the run as a story, together with the report.
 func Record(system string, seed uint64) (*Story, *Report) {
-	s, d := draw(system, seed)
-	r := play(s, d, s, nil)
+	s, d := drawRun(system, seed)
+	r := playStory(s, d, s, nil)
 	r.Settings = settingsOf(s, d)
 	return s, r
 }
 
 // Play simulates the run that s describes. A recorded story reproduces the events of the original run. If
-// emit is not nil, it receives every event.
+// emit is not nil, Play calls it for every event.
 func (s *Story) Play(emit func(*trace.Event)) *Report {
-	return play(s, &replayDriver{story: s}, nil, emit)
+	return playStory(s, &replayDriver{story: s}, nil, emit)
 }

@@ -18,9 +18,9 @@ import (
 	"raftzab/zab"
 )
 
-// A driver supplies the faults and requests of a run. The world calls wake before any other event of the same
-// instant, at the times that the driver requests. This makes the driver's actions reproducible from their
-// times alone.
+// A driver supplies the faults and requests of a run. The method wake returns the time of its next call. That
+// call comes before any other event with the same timestamp. So the times of the driver's actions are enough
+// to replay them in the same order.
 type driver interface {
 	wake(now Time, env environment) (next Time)
 	reply(now Time, r bench.Reply)
@@ -34,15 +34,16 @@ type environment interface {
 	isHealed() bool
 }
 
-// play simulates a run. If record is not nil, play appends the driver's faults and requests to it.
-func play(s *Story, d driver, record *Story, emit func(*trace.Event)) *Report {
-	members := s.nodes()
+// playStory simulates a run. If the argument record is not nil, the driver's faults and requests are appended
+// to it.
+func playStory(s *Story, d driver, record *Story, emit func(*trace.Event)) *Report {
+	members := s.nodeIDs()
 	voters := members[:s.Voters]
 	switch s.System {
 	case "raft":
 		cfg := s.Raft
 		cfg.Voters, cfg.Learners = voters, members[s.Voters:]
-		return run(&world[raft.Message]{story: s, driver: d, record: record, rules: check.Raft, kindName: raft.KindName}, emit,
+		return runWorld(&world[raft.Message]{story: s, driver: d, record: record, rules: check.Raft, kindName: raft.KindName}, emit,
 			func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
 				cfg := cfg
 				cfg.ID = id
@@ -51,7 +52,7 @@ func play(s *Story, d driver, record *Story, emit func(*trace.Event)) *Report {
 	case "zab":
 		cfg := s.Zab
 		cfg.Voters, cfg.Observers = voters, members[s.Voters:]
-		return run(&world[zab.Message]{story: s, driver: d, record: record, rules: check.Zab, kindName: zab.KindName}, emit,
+		return runWorld(&world[zab.Message]{story: s, driver: d, record: record, rules: check.Zab, kindName: zab.KindName}, emit,
 			func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
 				cfg := cfg
 				cfg.ID = id
@@ -69,30 +70,33 @@ type world[M protocols.Message] struct {
 	rules    check.Protocol
 	kindName func(kind uint8) string
 
-	n          int
-	cluster    *sim.Cluster[M]
-	checks     *check.Invariants
-	history    *check.History
-	live       *check.Liveness                          // nil if the settings cannot guarantee progress
-	readModes  [clientSessions + 1][]protocols.ReadMode // 1 + mode of each read, by session and Seq; 0: no read
+	n       int
+	cluster *sim.Cluster[M]
+	checks  *check.Invariants
+	history *check.History
+	live    *check.Liveness // nil if the settings cannot guarantee progress
+	// readModes is indexed by session and Seq. It holds 1 + the mode of each read, or 0 if the request is not
+	// a read.
+	readModes  [clientSessions + 1][]protocols.ReadMode
 	report     *Report
 	leader     NodeID
 	transferee NodeID // target of the last leadership transfer
 	transferAt Time
-	due        Time // time of the next action of the driver or of healing
+	due        Time // time of the next driver action, healing or probe
 
 	healed         bool
 	probeAt        Time
 	rounds         int
 	accepted       []uint64          // Zab: acceptedEpoch of each server, including pending writes
-	exhaustedEpoch uint64            // Zab: last epoch that reached its last counter
+	exhaustedEpoch uint64            // Zab: last epoch whose entry counter reached its limit
 	probedUpTo     protocols.EntryID // highest log position in the reply to a probe
 	probes         []int             // state of each node's probe: 0 not sent, 1 in flight, 2 acknowledged
 	err            error
 }
 
-// run simulates the run and returns its report. A failed assertion in a replica also counts as a violation.
-func run[M protocols.Message](w *world[M], emit func(*trace.Event), replica func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]) (report *Report) {
+// runWorld simulates the run and returns its report. A failed assertion in a replica also counts as a
+// violation.
+func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]) (report *Report) {
 	s := w.story
 	w.n = s.Voters + s.Learners
 	report = &Report{System: s.System, Seed: s.Seed, Voters: s.Voters, Learners: s.Learners}
@@ -109,7 +113,7 @@ func run[M protocols.Message](w *world[M], emit func(*trace.Event), replica func
 	if emit != nil {
 		all := emit
 		emit = func(e *trace.Event) { // drop the events after the violation
-			if v := w.violation(); v == nil || e.At <= v.At {
+			if v := w.firstViolation(); v == nil || e.At <= v.At {
 				all(e)
 			}
 		}
@@ -129,19 +133,19 @@ func run[M protocols.Message](w *world[M], emit func(*trace.Event), replica func
 		report.Commits = w.checks.Commits()
 		report.Events, report.Checksum = w.cluster.Events()
 	}()
-	for t := Time(0); t < s.End && !w.done() && w.violation() == nil && w.err == nil; {
+	for t := Time(0); t < s.End && !w.hasRecovered() && w.firstViolation() == nil && w.err == nil; {
 		t = min(t+10*ms, s.End)
 		w.cluster.Run(w, t)
 		if w.live != nil {
 			w.live.Look(t, w.cluster)
 		}
 	}
-	switch v := w.violation(); {
+	switch v := w.firstViolation(); {
 	case v != nil:
 		report.Violation, report.At = v.Error(), v.At
 	case w.err != nil:
 		report.Violation, report.At = w.err.Error(), w.cluster.Now()
-	case s.Heal != 0 && !w.done():
+	case s.Heal != 0 && !w.hasRecovered():
 		report.Violation, report.At = w.describeStall(), s.End
 	default:
 		w.checkHistory()
@@ -149,8 +153,8 @@ func run[M protocols.Message](w *world[M], emit func(*trace.Event), replica func
 	return report
 }
 
-// violation returns the first violation of safety or liveness, or nil.
-func (w *world[M]) violation() *check.Violation {
+// firstViolation returns the first violation of safety or liveness, or nil.
+func (w *world[M]) firstViolation() *check.Violation {
 	if v := w.checks.Violation(); v != nil || w.live == nil {
 		return v
 	}
@@ -166,8 +170,8 @@ func (w *world[M]) checkHistory() {
 	}
 }
 
-// Wake injects the faults and submits the requests that are due. The cluster also calls Wake at the start of
-// each Run, when nothing may be due.
+// Wake injects the faults and submits the requests that are due. It may be called when nothing is due,
+// because the cluster also calls it at the start of each Run.
 func (w *world[M]) Wake(now Time) Time {
 	if now < w.due {
 		return w.due
@@ -193,7 +197,7 @@ func (w *world[M]) Wake(now Time) Time {
 
 // healAll ends all faults and all packet loss.
 func (w *world[M]) healAll() {
-	all := w.story.nodes()
+	all := w.story.nodeIDs()
 	for _, f := range []fault.Fault{
 		{Kind: fault.Heal},
 		{Kind: fault.Link, From: all, To: all, Delay: w.story.Air.Delay},
@@ -288,8 +292,8 @@ func (w *world[M]) Listen() protocols.EventSet {
 	return w.checks.Listen() | protocols.Events(protocols.Activated, protocols.LogTruncated, protocols.SyncChosen, protocols.Restored)
 }
 
-// transferWindow is the time after a transfer request in which a change to the requested leader counts as a
-// transfer.
+// transferWindow is the time limit for a leadership transfer. The transfer counts as completed if its target
+// becomes leader within this time.
 const transferWindow = second
 
 // Observe passes an event to the checks, and counts it in the report.

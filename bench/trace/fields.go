@@ -7,7 +7,7 @@ type Field struct {
 	Meaning string
 }
 
-// Fields describes the fields of all lines after the header, in their order. A line omits fields that are
+// Fields describes the fields of all lines after the header, in output order. A line omits fields that are
 // empty or zero. TestTheReferenceHasTheFields copies this list to docs/reference/traces.md.
 var Fields = []Field{
 	{"order", nil, "number of the event, from 1; it orders events at the same time"},

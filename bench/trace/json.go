@@ -33,7 +33,7 @@ type jsonMark struct {
 	Name string  `json:"name"`
 }
 
-// A record is the JSON line of one event. Fields documents its content.
+// A record is the JSON line of one event. The variable Fields documents the keys.
 type record struct {
 	Order    int      `json:"order"`
 	At       instant  `json:"at_ms"`
@@ -89,7 +89,7 @@ func WriteJSON(w io.Writer, t *Trace) error {
 	return nil
 }
 
-// MarshalJSON encodes the header as the first line of WriteJSON.
+// MarshalJSON encodes the header as the first line that WriteJSON writes.
 func (h Header) MarshalJSON() ([]byte, error) {
 	marks := []jsonMark{}
 	for _, m := range h.Marks {
@@ -99,7 +99,7 @@ func (h Header) MarshalJSON() ([]byte, error) {
 		Probed: h.Probed, Voters: h.Voters, Observers: h.Observers, From: instant(h.From), To: instant(h.To), Marks: marks})
 }
 
-// MarshalJSON encodes the event as one line of WriteJSON.
+// MarshalJSON encodes the event as the line that WriteJSON writes for it.
 func (e *Event) MarshalJSON() ([]byte, error) {
 	r := record{Order: e.Order, At: instant(e.At), Kind: e.Kind, Node: e.Node, Peer: e.Peer, Client: e.Client, Type: e.Type, Epoch: e.Epoch,
 		ID: e.ID, Position: position(e.Position), Text: e.Text, Arrived: e.Arrived, Lost: e.Lost}

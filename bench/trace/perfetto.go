@@ -29,13 +29,13 @@ func (t micros) MarshalJSON() ([]byte, error) {
 	return strconv.AppendFloat(nil, float64(t)/1e3, 'f', -1, 64), nil
 }
 
-// minDuration is the length of a slice that represents an instant. Such slices are needed, because an arrow
-// must begin and end at a slice. Two different instants are never closer than minDuration.
+// minDuration is the length of a Perfetto slice for an event without a duration. These events need slices,
+// because an arrow must begin and end at a slice. Two different timestamps are never closer than minDuration.
 const minDuration = micros(1)
 
 // WritePerfetto writes traces in Chrome's trace-event format, for ui.perfetto.dev. Each trace becomes a
 // process with one track for faults, one for the election, and two for each node. A node's first track shows
-// its roles while it runs. The second shows its messages and events, with an arrow for each message.
+// its roles while it runs. The second track shows its messages and events, with an arrow for each message.
 func WritePerfetto(w io.Writer, traces ...*Trace) error {
 	if _, err := io.WriteString(w, `{"displayTimeUnit":"ms","traceEvents":[`); err != nil {
 		return err
@@ -60,7 +60,7 @@ type perfetto struct {
 	err       error
 }
 
-// Track 0 shows faults, and track 1 the phases of an election. Two tracks for each node follow.
+// Track 0 shows faults, and track 1 shows the phases of an election. Each node then has two tracks.
 func roleTrack(n NodeID) int    { return 2 * int(n) }
 func messageTrack(n NodeID) int { return 2*int(n) + 1 }
 
@@ -80,10 +80,10 @@ func (p *perfetto) writeTrace() {
 		}
 	}
 	for _, s := range t.Spans() {
-		p.span(s)
+		p.writeSpan(s)
 	}
 	for i := range t.Events {
-		p.event(&t.Events[i])
+		p.writeEvent(&t.Events[i])
 	}
 }
 
@@ -116,7 +116,7 @@ func (p *perfetto) name(what string, track int, name string) {
 	}
 }
 
-func (p *perfetto) span(s Span) {
+func (p *perfetto) writeSpan(s Span) {
 	e := &p.trace.Events[s.Event]
 	c := chromeEvent{Phase: "X", At: micros(s.From), Duration: micros(s.To - s.From)}
 	switch s.Kind {
@@ -126,7 +126,8 @@ func (p *perfetto) span(s Span) {
 		c.Track, c.Category = roleTrack(s.Node), "role"
 		c.Name = fmt.Sprintf("%s, %s %d", e.State.Role, p.trace.Epoch(), e.State.Epoch)
 		c.Args = map[string]any{"active": e.State.Active, "leader": e.State.Leader, "last": e.State.Last.String(), "committed": e.State.Committed.String()}
-	case Fault: // faults may overlap without being nested
+	case Fault:
+		// Faults use separate begin and end events, because they may overlap without being nested.
 		c.Category, c.Name, c.ID = "fault", e.Text, strconv.Itoa(e.Order)
 		end := c
 		c.Phase, end.Phase, end.At = "b", "e", micros(s.To)
@@ -138,11 +139,11 @@ func (p *perfetto) span(s Span) {
 	p.write(c)
 }
 
-// event writes an event without a duration. The order of the writes matters, because Perfetto binds an arrow
-// to the slice written before it.
-func (p *perfetto) event(e *Event) {
+// writeEvent writes an event without a duration. The order of the writes matters, because Perfetto binds an
+// arrow to the slice written before the arrow.
+func (p *perfetto) writeEvent(e *Event) {
 	if e.At < p.trace.From && e.Kind != Message {
-		return // the event only begins a span, which is already written
+		return // an event before the window only begins a span, which is already written
 	}
 	c := chromeEvent{Phase: "X", Track: messageTrack(e.Node), At: micros(e.At), Duration: minDuration, Category: string(e.Kind), Name: e.Type, Args: map[string]any{"text": e.Text}}
 	switch e.Kind {

@@ -24,8 +24,8 @@ var update = flag.Bool("update", false, "rewrite golden files and the fields in 
 
 const ms = protocols.Time(1_000_000)
 
-// small is the scenario whose elections the golden files show.
-const small = `
+// smallScenario is the scenario from which the golden files are recorded.
+const smallScenario = `
 title    = "Three servers"
 question = "Who leads after the leader is gone?"
 seed     = 3
@@ -51,11 +51,11 @@ kind   = "crash"
 target = "leader"
 `
 
-// recorded returns the trace of a small trial.
-func recorded(t *testing.T, system string, probed bool) *trace.Trace {
+// recordTrial returns the trace of one trial of smallScenario.
+func recordTrial(t *testing.T, system string, probed bool) *trace.Trace {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "small.toml")
-	if err := os.WriteFile(file, []byte(small), 0o666); err != nil {
+	if err := os.WriteFile(file, []byte(smallScenario), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	scenarios, err := experiments.Load([]string{file}, experiments.Options{Systems: []string{system}})
@@ -94,7 +94,7 @@ func inJSON(t *testing.T, x *trace.Trace) string {
 func TestTheSameTrialGivesTheSameTraces(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
 		formats := func() map[string]string {
-			x := trace.CutElections(10*ms, 15*ms, recorded(t, system, true))[0]
+			x := trace.CutElections(10*ms, 15*ms, recordTrial(t, system, true))[0]
 			return map[string]string{
 				".json":          inJSON(t, x),
 				".perfetto.json": text(t, func(out *bytes.Buffer) error { return trace.WritePerfetto(out, x) }),
@@ -142,7 +142,7 @@ func lines(t *testing.T, text string) (header line, events []line) {
 
 func TestEveryLineKeepsTheSchema(t *testing.T) {
 	seen, lost := map[string]int{}, map[string]int{}
-	traces := []*trace.Trace{recorded(t, "raft", true), recorded(t, "zab", true), recorded(t, "etcd", false)}
+	traces := []*trace.Trace{recordTrial(t, "raft", true), recordTrial(t, "zab", true), recordTrial(t, "etcd", false)}
 	for seed := range uint64(16) {
 		for _, system := range []string{"raft", "zab"} {
 			x := swarmTrace(system, seed+1)
@@ -153,7 +153,7 @@ func TestEveryLineKeepsTheSchema(t *testing.T) {
 				traces = append(traces, x.Cut(1000*ms, 2500*ms))
 			}
 		}
-		if seed >= 8 && lost["its sender is down"] > 0 { // the rarest reason for a loss
+		if seed >= 8 && lost["its sender is down"] > 0 { // stop once the rarest reason for a loss has occurred
 			break
 		}
 	}
@@ -208,7 +208,7 @@ func TestEveryLineKeepsTheSchema(t *testing.T) {
 }
 
 // A message is received at most once, by its addressee, and only after it was sent.
-func TestAMessageHasOneFate(t *testing.T) {
+func TestAMessageIsReceivedAtMostOnce(t *testing.T) {
 	for seed := range uint64(2) {
 		received := 0
 		x := &trace.Trace{}
@@ -273,7 +273,7 @@ func TestTheReferenceHasTheFields(t *testing.T) {
 // ShiViz requires that a host's clock starts at 1 and increases by 1. The clock must also cover all messages
 // that the host has received.
 func TestShiVizReadsTheClocks(t *testing.T) {
-	for _, x := range []*trace.Trace{recorded(t, "zab", true), swarmTrace("raft", 3).Cut(0, 2000*ms), swarmTrace("raft", 2).Cut(1000*ms, 3000*ms)} {
+	for _, x := range []*trace.Trace{recordTrial(t, "zab", true), swarmTrace("raft", 3).Cut(0, 2000*ms), swarmTrace("raft", 2).Cut(1000*ms, 3000*ms)} {
 		out := text(t, func(out *bytes.Buffer) error { return trace.WriteShiViz(out, x) })
 		pattern, rest, _ := strings.Cut(out, "\n\n")
 		event := regexp.MustCompile(strings.ReplaceAll(pattern, "(?<", "(?P<"))
@@ -284,7 +284,7 @@ func TestShiVizReadsTheClocks(t *testing.T) {
 		clocks := map[string]map[string]int{}
 		receives := 0
 		for _, m := range found {
-			told, host := m[event.SubexpIndex("event")], m[event.SubexpIndex("host")]
+			description, host := m[event.SubexpIndex("event")], m[event.SubexpIndex("host")]
 			clock := map[string]int{}
 			if err := json.Unmarshal([]byte(m[event.SubexpIndex("clock")]), &clock); err != nil {
 				t.Fatal(err)
@@ -297,7 +297,7 @@ func TestShiVizReadsTheClocks(t *testing.T) {
 					t.Fatalf("%s forgets: %v, then %v", host, clocks[host], clock)
 				}
 			}
-			if from := regexp.MustCompile(`^receives from (\d+):`).FindStringSubmatch(told); from != nil && x.From == 0 {
+			if from := regexp.MustCompile(`^receives from (\d+):`).FindStringSubmatch(description); from != nil && x.From == 0 {
 				receives++
 				if clock["node"+from[1]] == 0 {
 					t.Fatalf("%s has received, and knows nothing of the sender: %s", host, m[0])
@@ -317,8 +317,8 @@ func TestShiVizReadsTheClocks(t *testing.T) {
 }
 
 func TestPerfettoFindsBothEndsOfEachArrow(t *testing.T) {
-	x := recorded(t, "raft", true)
-	out := text(t, func(out *bytes.Buffer) error { return trace.WritePerfetto(out, x, recorded(t, "zab", false)) })
+	x := recordTrial(t, "raft", true)
+	out := text(t, func(out *bytes.Buffer) error { return trace.WritePerfetto(out, x, recordTrial(t, "zab", false)) })
 	var file struct {
 		TraceEvents []struct {
 			Ph, Name, ID string

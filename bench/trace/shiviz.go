@@ -14,18 +14,18 @@ import (
 const shivizPattern = `(?<at>\d+\.\d+) (?<event>.*)\n(?<host>\S+) (?<clock>\{.*\})`
 
 // WriteShiViz writes a trace with vector clocks, as a file for ShiViz (https://bestchai.bitbucket.io/shiviz).
-// The file begins with the pattern. An empty line follows, because there is only one execution. Each event
-// then takes two lines, with its time in milliseconds.
+// The first line is the regular expression that parses the events. The second line is empty, because the file
+// has only one execution. Each event then takes two lines, and starts with its time in milliseconds.
 //
 // The hosts are named node1, node2 and so on. Faults without target nodes belong to a separate host. A lost
 // message appears only at its sender.
 func WriteShiViz(w io.Writer, t *Trace) error {
-	v := &vectors{out: w, clocks: make([][]int, t.Nodes()+1), sent: map[int][]int{}}
+	v := &shivizWriter{out: w, clocks: make([][]int, t.Nodes()+1), sent: map[int][]int{}}
 	for i := range v.clocks {
 		v.clocks[i] = make([]int, t.Nodes()+1)
 	}
 	v.print(shivizPattern + "\n\n")
-	for _, s := range t.steps() {
+	for _, s := range t.sortedSteps() {
 		e := &t.Events[s.event]
 		switch {
 		case s.receipt && e.At < t.From: // the message was sent before the window
@@ -47,7 +47,9 @@ func WriteShiViz(w io.Writer, t *Trace) error {
 			v.event(e.Node, s.at, fmt.Sprintf("is %s of %s %d, leader %d", e.State.Role, t.Epoch(), e.State.Epoch, e.State.Leader))
 		case e.Kind == Request:
 			v.event(e.Node, s.at, fmt.Sprintf("receives from client %d: %s", e.Client, e.Text))
-		case e.Kind == Reply, e.Type == protocols.RoleChanged.String(): // clients are not hosts, and Changed covers roles
+		case e.Kind == Reply, e.Type == protocols.RoleChanged.String():
+			// Skip replies, because clients are not hosts. Skip role changes, because Changed events already show
+			// them.
 		default:
 			v.event(e.Node, s.at, e.Text)
 		}
@@ -69,8 +71,8 @@ type step struct {
 	receipt      bool
 }
 
-// steps returns all steps of the trace in order.
-func (t *Trace) steps() (all []step) {
+// sortedSteps returns all steps of the trace in the order in which they happened.
+func (t *Trace) sortedSteps() (all []step) {
 	for i := range t.Events {
 		e := &t.Events[i]
 		all = append(all, step{e.Order, i, e.At, false})
@@ -82,29 +84,29 @@ func (t *Trace) steps() (all []step) {
 	return all
 }
 
-// vectors holds the vector clocks of all hosts. Index 0 is the host for faults.
-type vectors struct {
+// A shivizWriter writes events and keeps the vector clocks of all hosts. Host 0 is the host for faults.
+type shivizWriter struct {
 	out    io.Writer
 	clocks [][]int
-	sent   map[int][]int // sender's clock at sending time, by the message's Order
+	sent   map[int][]int // vector clock that each message carries, keyed by Event.Order
 	err    error
 }
 
-func (v *vectors) print(text string) {
+func (v *shivizWriter) print(text string) {
 	if v.err == nil {
 		_, v.err = io.WriteString(v.out, text)
 	}
 }
 
 // merge merges the vector clock of a received message into the clock of a node.
-func (v *vectors) merge(node NodeID, clock []int) {
+func (v *shivizWriter) merge(node NodeID, clock []int) {
 	mine := v.clocks[node]
 	for i := range clock {
 		mine[i] = max(mine[i], clock[i])
 	}
 }
 
-func (v *vectors) event(node NodeID, at Time, text string) {
+func (v *shivizWriter) event(node NodeID, at Time, text string) {
 	v.clocks[node][node]++
 	var b strings.Builder
 	fmt.Fprintf(&b, "%.6f %s\n%s {", float64(at)/1e6, text, host(node))

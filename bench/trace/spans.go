@@ -6,16 +6,18 @@ import (
 	"raftzab/bench/fault"
 )
 
-// A Span is a period in a trace: an incarnation of a node, a state of a running node, or an active fault.
+// A Span is a period in a trace. It covers the uptime of a node, one state of a running node, or an active
+// fault.
 type Span struct {
 	From, To Time
-	Kind     Kind   // Boot for an incarnation, Changed for a state, or Fault
-	Node     NodeID // node of the incarnation or state
+	Kind     Kind   // Boot for an uptime, Changed for a state, or Fault
+	Node     NodeID // node that the span describes; 0 for a fault
 	Event    int    // index of the event that began the span
 }
 
 // Spans returns the spans of the trace in the order of their start. A span without an end lasts until the end
-// of the trace. Faults without a duration, such as a restart or the end of another fault, have no span.
+// of the trace. Some fault events have no duration and therefore no span. Examples are a restart and the end
+// of another fault.
 func (t *Trace) Spans() []Span {
 	b := spanBuilder{trace: t, incarnation: make([]int, t.Nodes()+1), state: make([]int, t.Nodes()+1), cuts: map[int]map[[2]NodeID]bool{}}
 	for i := range b.incarnation {
@@ -45,9 +47,9 @@ func (t *Trace) Spans() []Span {
 type spanBuilder struct {
 	trace              *Trace
 	spans              []Span
-	incarnation, state []int                      // index of the open span by node, or -1
-	faults             []int                      // spans of the active faults
-	cuts               map[int]map[[2]NodeID]bool // directions that are still cut, by span
+	incarnation, state []int                      // index of each node's open uptime span and state span, or -1
+	faults             []int                      // indexes of the spans of the active faults
+	cuts               map[int]map[[2]NodeID]bool // for each span, the one-way links that are still cut
 }
 
 func (b *spanBuilder) open(event int, node NodeID) int {
@@ -63,7 +65,7 @@ func (b *spanBuilder) close(span *int, at Time) {
 	*span = -1
 }
 
-// endFaults ends the active faults that match.
+// endFaults ends each active fault for which the given function returns true.
 func (b *spanBuilder) endFaults(e *Event, over func(*fault.Fault) bool) {
 	b.faults = slices.DeleteFunc(b.faults, func(s int) bool {
 		if over(b.trace.Events[b.spans[s].Event].Fault) {
@@ -80,7 +82,8 @@ func (b *spanBuilder) addFault(i int, e *Event) {
 	sameNodes := func(x *fault.Fault) bool { return slices.Equal(x.Nodes, f.Nodes) }
 	switch f.Kind {
 	case fault.Restart, fault.Transfer:
-		return // after a restart, the Boot event ends the crash
+		// These faults have no span. The span of a crash ends at the Boot event, not at the Restart fault.
+		return
 	case fault.Resume:
 		b.endFaults(e, func(x *fault.Fault) bool {
 			return x.Kind == fault.Pause && slices.ContainsFunc(x.Nodes, func(n NodeID) bool { return slices.Contains(f.Nodes, n) })
@@ -101,21 +104,21 @@ func (b *spanBuilder) addFault(i int, e *Event) {
 	case fault.Partition: // a partition replaces all earlier cuts
 		b.endFaults(e, isCut)
 	case fault.Heal:
-		b.heal(e, f)
+		b.handleHeal(e, f)
 		return
 	}
 	s := b.open(i, 0)
 	b.faults = append(b.faults, s)
-	b.cuts[s] = b.directions(f)
+	b.cuts[s] = b.cutDirections(f)
 }
 
 func isCut(f *fault.Fault) bool {
 	return f.Kind == fault.Partition || f.Kind == fault.Isolate || f.Kind == fault.Cut
 }
 
-// heal handles a Heal fault. Without From, it ends all cuts. Otherwise it ends the cuts that have no blocked
-// direction left.
-func (b *spanBuilder) heal(e *Event, f *fault.Fault) {
+// handleHeal ends the spans that the Heal fault f repairs. If f.From is empty, all cuts end. Otherwise a cut
+// ends once all its links are repaired in the directions that it blocked.
+func (b *spanBuilder) handleHeal(e *Event, f *fault.Fault) {
 	if len(f.From) == 0 {
 		b.endFaults(e, isCut)
 		return
@@ -135,8 +138,8 @@ func (b *spanBuilder) heal(e *Event, f *fault.Fault) {
 	})
 }
 
-// directions returns the directions that a fault cuts.
-func (b *spanBuilder) directions(f *fault.Fault) map[[2]NodeID]bool {
+// cutDirections returns the pairs of sender and receiver that a fault disconnects.
+func (b *spanBuilder) cutDirections(f *fault.Fault) map[[2]NodeID]bool {
 	cut := map[[2]NodeID]bool{}
 	for x := NodeID(1); int(x) <= b.trace.Nodes(); x++ {
 		for y := NodeID(1); int(y) <= b.trace.Nodes(); y++ {

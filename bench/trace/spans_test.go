@@ -70,19 +70,19 @@ func TestSpansEndWithTheirStateOrFault(t *testing.T) {
 func TestAWindowBeginsWithTheOpenSpans(t *testing.T) {
 	message := func(number uint32, kind Kind) Event { return Event{Kind: kind, Node: 1, Peer: 3, Message: number} }
 	all := traceOf(
-		Event{Kind: Boot, Node: 3}, Event{Kind: Changed, Node: 3, State: &protocols.Status{Role: protocols.Candidate}}, // 0, 1
-		Event{Kind: Changed, Node: 3, State: &protocols.Status{Role: protocols.Leader}}, // 2
-		faultEvent(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{2}}),                // 3
-		message(1, Message), message(2, Message), message(1, Received), // 4, 5, 6
-		Event{Kind: Replica, Node: 3, Text: "in"}, message(3, Message), message(2, Lost), // 7, 8, 9
-		Event{Kind: Replica, Node: 3, Text: "out"}) // 10
+		Event{Kind: Boot, Node: 3}, Event{Kind: Changed, Node: 3, State: &protocols.Status{Role: protocols.Candidate}}, // times 0 and 1
+		Event{Kind: Changed, Node: 3, State: &protocols.Status{Role: protocols.Leader}}, // time 2
+		faultEvent(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{2}}),                // time 3
+		message(1, Message), message(2, Message), message(1, Received), // times 4 to 6
+		Event{Kind: Replica, Node: 3, Text: "in"}, message(3, Message), message(2, Lost), // times 7 to 9
+		Event{Kind: Replica, Node: 3, Text: "out"}) // time 10
 	got := all.Cut(7, 9)
 	var orders []int
 	for i := range got.Events {
 		orders = append(orders, got.Events[i].Order)
 	}
-	// The window has the node's incarnation, its leadership, the fault, the messages in flight and its own
-	// events.
+	// The window holds its own events and the messages in flight. It also holds the earlier events that began
+	// open spans: the boot, the change to leader and the fault.
 	if want := []int{1, 3, 4, 6, 8, 9}; !slices.Equal(orders, want) || got.From != 7 || got.To != 9 {
 		t.Errorf("events %v from %d to %d; want %v", orders, got.From, got.To, want)
 	}

@@ -1,10 +1,10 @@
-// Package trace records what happens in one run, event by event. It can select a part of
-// the run, and write it as JSON lines, for Perfetto and for ShiViz.
+// Package trace records what happens in one run, event by event. It can select a part of the run. It writes
+// traces as JSON lines, as a file for Perfetto, or as a file for ShiViz.
 //
-// WriteJSON writes one JSON object per line. The first is the Header, the others are
-// Events in order. Fields and Kinds describe the fields. Times (_ms) are milliseconds
-// since the beginning of the run, on the clock of the run, accurate to the nanosecond.
-// Nodes are numbered from 1. A log position is written as epoch.index.
+// WriteJSON writes one JSON object per line. The first object is the Header, and the others are the Events in
+// order. The variables Fields and Kinds describe the format. Fields that end in _ms are milliseconds since
+// the beginning of the run. They use the clock of the run, and are accurate to the nanosecond. Nodes are
+// numbered from 1. A log position is written as epoch.index.
 package trace
 
 import (
@@ -36,14 +36,14 @@ const (
 	Reply   Kind = "reply"
 )
 
-// A system reports the outcome of a sent message with these kinds. Add stores the outcome in the message's
-// event.
+// These two kinds report the outcome of a sent message. Trace.Add does not store them as events. It copies
+// the outcome into the event of the message.
 const (
 	Received Kind = "received"
 	Lost     Kind = "lost" // Text holds the reason
 )
 
-// An Event is one step of a run. Fields lists which fields each kind uses.
+// An Event is one step of a run. The variable Fields lists which fields each kind uses.
 type Event struct {
 	Order    int
 	At       Time
@@ -55,13 +55,13 @@ type Event struct {
 	Epoch    uint64
 	ID       string            // ID of a request, as session.number
 	Position protocols.EntryID // position in the log
-	State    *protocols.Status // new status, for Changed
-	Fault    *fault.Fault      // injected fault, for Fault
+	State    *protocols.Status // the node's new status; set if Kind is Changed
+	Fault    *fault.Fault      // the injected fault; set if Kind is Fault
 	Text     string            // description in words
 	Quiet    bool              // the event is omitted from a text trace
-	Message  uint32            // the system's number of the message, from 1
+	Message  uint32            // number that the system gave the message, starting at 1
 	Arrival  Time              // time at which the message was received or lost, or 0
-	Arrived  int               // like Order, for the receipt or loss of the message
+	Arrived  int               // order number of the message's receipt or loss (see Order)
 	Lost     string            // reason why the message was lost, or empty
 }
 
@@ -108,10 +108,11 @@ type Trace struct {
 	Events []Event // sorted by Order
 
 	order    int
-	messages map[uint32]int // index in Events, by Event.Message
+	messages map[uint32]int // maps each Event.Message to the message's index in Events
 }
 
-// Add records an event that a system reports. It copies e, but retains the State and Fault that e points to.
+// Add records an event that a system reports. It makes a shallow copy of e, so the caller must not change
+// *e.State or *e.Fault afterwards.
 func (t *Trace) Add(e *Event) {
 	t.order++
 	t.To = e.At

@@ -2,9 +2,9 @@ package trace
 
 import "slices"
 
-// Election returns a time window around the measured election, from the fault to the activation of the new
-// leader. The arguments before and after widen the window. The result ok is false if the trace has no such
-// election.
+// Election returns a time window around the measured election. The election lasts from the fault until the
+// new leader is active. The two arguments are the margins to add before and after the election. The result ok
+// is false if the trace has no measured election.
 func (t *Trace) Election(before, after Time) (from, to Time, ok bool) {
 	last := slices.IndexFunc(t.Marks, func(m Mark) bool { return m.Name == "activate" })
 	if last < 0 {

@@ -8,8 +8,9 @@ import (
 	"raftzab/results"
 )
 
-// Canonical returns the canonical text of rules, from which the seed of a confirmation is derived. The text
-// has everything that decides a verdict, but no wording or layout. See docs/reference/manifest.md.
+// Canonical returns the canonical text of the rules. The seed of a confirmation is derived from this text.
+// The text has everything that decides a verdict, but no descriptions or layout. See
+// docs/reference/manifest.md.
 func Canonical(rules []*Rule) string {
 	var all []string
 	for _, r := range rules {
@@ -31,18 +32,18 @@ func Canonical(rules []*Rule) string {
 	return strings.Join(all, "")
 }
 
-// Confirm evaluates the rule with the data of simulated cells only. The verdict is results.Unconfirmable if
-// it depends on other cells, because the seed does not determine their data. The argument seed is the seed of
-// d.
+// Confirm evaluates the rule with the data of simulated cells only. If the verdict depends on other cells, it
+// is results.Unconfirmable, because the seed does not determine the data of those cells. The argument seed is
+// the seed that produced d.
 func (r *Rule) Confirm(d *Data, seed uint64) results.Verdict {
 	unseeded := &evaluation{dry: true, scope: r.scope}
 	v := r.judge(d, seed, unseeded)
 	if unseeded.repeat == "" {
-		return v // the rule reads no other cells
+		return v // the rule reads only simulated cells
 	}
-	// The rule language has no negation (see docs/verdicts.md). It is therefore enough to make all
-	// comparisons on other cells true, and then all false. If both verdicts agree, the other cells do not
-	// matter.
+	// The rule reads cells that are not simulated. The first evaluation made all comparisons on these cells
+	// true, and the second makes them all false. If both verdicts agree, these cells do not matter. Two
+	// evaluations are enough, because the rule language has no negation (see docs/verdicts.md).
 	unseeded.dryFalse = true
 	if r.judge(d, seed, unseeded).Verdict != v.Verdict {
 		v.Verdict, v.Limit, v.Number, v.Numbers, v.Repeat = results.Unconfirmable, "", "", nil, unseeded.repeat
@@ -54,13 +55,13 @@ func (r *Rule) Confirm(d *Data, seed uint64) results.Verdict {
 	return v
 }
 
-// forColumn returns the evaluation to use for a column. That is e.unseeded if it is set and the column
-// includes a cell that is not simulated. Otherwise it is e.
-func (e *evaluation) forColumn(r rows) *evaluation {
+// forColumn returns the evaluation to use for a column. Normally it returns e. During Confirm, it returns
+// e.unseeded for a column that reads a cell that is not simulated.
+func (e *evaluation) forColumn(r rowSelector) *evaluation {
 	if e.unseeded == nil {
 		return e
 	}
-	for _, c := range e.cells(r) {
+	for _, c := range e.selectCells(r) {
 		if c.Mode != "sim" {
 			e.unseeded.repeat = e.unseeded.repeat.Worse(results.RepeatOf(c.Mode, c.System))
 			return e.unseeded

@@ -7,7 +7,7 @@ import (
 	"raftzab/results"
 )
 
-func TestTheCanonicalTextHasWhatDecidesAndNothingElse(t *testing.T) {
+func TestCanonicalTextHasOnlyDecidingFields(t *testing.T) {
 	first := Rule{Claim: "E4", Says: "One round is enough.", N: 20, Each: []string{"mode", "case"}, Holds: "max(zab.rounds) == 1", Limited: "share(zab.rounds == 1) > 0.9", Limit: "nearly always", Refuted: "max(zab.rounds) > 1"}
 	other := Rule{Claim: "E3", N: 6, Holds: "min(zab.vote_ms) >= 200"}
 	text := Canonical([]*Rule{&first, &other})
@@ -30,9 +30,9 @@ func TestTheCanonicalTextHasWhatDecidesAndNothingElse(t *testing.T) {
 	}
 }
 
-// The scope includes a live ZooKeeper cell and a conversation.
-func TestOnlyWhatSimulatedTrialsDecideIsConfirmed(t *testing.T) {
-	s, d := scope(), rowsOf(40, nil)
+// The scope includes two cells that are not simulated: live ZooKeeper, and etcd in the mode "conversation".
+func TestConfirmUsesOnlySimulatedTrials(t *testing.T) {
+	s, d := testScope(), newTestData(40, nil)
 	s.Cells = append(s.Cells, Cell{Mode: "conversation", System: "etcd", Swept: s.Cells[0].Swept})
 	live, spoken := "live trials depend on the machine", "conversations have no random numbers"
 	for _, c := range []struct {

@@ -20,8 +20,9 @@ type row interface {
 	Value(column string) any // see results.Trial.Value
 }
 
-// row returns a row with only the cell's identifying columns. Conditions on cells are tested with it.
-func (c *Cell) row() *results.Trial {
+// keyRow returns a row with only the columns that identify the cell. Conditions on cells are tested against
+// this row.
+func (c *Cell) keyRow() *results.Trial {
 	return &results.Trial{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept}
 }
 
@@ -61,16 +62,17 @@ func (d *Data) AddReads(rows ...results.Reads) {
 	}
 }
 
-// rowsOf returns the rows of a cell from which a column is read, normally one for each trial. If a condition
-// names the column probed, it returns both rows of a trial that ran twice.
-func (d *Data) rowsOf(c *Cell, r *rows) (rowsOf []row) {
+// rowsOf returns the rows of cell c that r reads, normally one for each trial. Some trials ran twice, with
+// and without probing clients. Both rows of these trials are returned if a condition uses the column
+// "probed".
+func (d *Data) rowsOf(c *Cell, r *rowSelector) (rowsOf []row) {
 	if r.reads {
 		for i := range d.reads[c.String()] {
 			rowsOf = append(rowsOf, &d.reads[c.String()][i])
 		}
 		return rowsOf
 	}
-	cell := d.cell(c)
+	cell := d.trialsOf(c)
 	trials := cell.Rows
 	if !slices.ContainsFunc(r.where, func(w Condition) bool { return w.probed }) {
 		trials = cell.Select(r.probed)
@@ -81,8 +83,8 @@ func (d *Data) rowsOf(c *Cell, r *rows) (rowsOf []row) {
 	return rowsOf
 }
 
-// cell returns the trials of a cell.
-func (d *Data) cell(c *Cell) *analysis.Cell { return cmp.Or(d.cells[c.String()], &analysis.Cell{}) }
+// trialsOf returns the trials of a cell.
+func (d *Data) trialsOf(c *Cell) *analysis.Cell { return cmp.Or(d.cells[c.String()], &analysis.Cell{}) }
 
 // tooFewTrials returns an error that explains why a cell has fewer trials than the rule needs.
 func (d *Data) tooFewTrials(c *Cell, n, want int) error {
@@ -94,8 +96,8 @@ func (d *Data) tooFewTrials(c *Cell, n, want int) error {
 	return &missingError{fmt.Sprintf("%s has %d trials, and the rule asks for %d", c, n, want)}
 }
 
-// dimensions returns the keys that distinguish the cells of one system: mode, case and the swept keys.
-func (s *Scope) dimensions() []string {
+// dimensionKeys returns the keys that distinguish the cells of one system: mode, case and the swept keys.
+func (s *Scope) dimensionKeys() []string {
 	names := []string{"mode", "case"}
 	if len(s.Cells) > 0 {
 		for _, k := range s.Cells[0].Swept {
@@ -105,12 +107,12 @@ func (s *Scope) dimensions() []string {
 	return names
 }
 
-// combinations returns the distinct combinations of values that the cells have for keys, in cell order.
-// Without keys it returns one empty combination.
-func (s *Scope) combinations(keys []string) (all [][]results.Setting) {
+// valueCombinations returns each distinct combination of values that the cells have for the given keys. The
+// result is in cell order. If there are no keys, the result is one empty combination.
+func (s *Scope) valueCombinations(keys []string) (all [][]results.Setting) {
 	seen := map[string]bool{}
 	for i := range s.Cells {
-		row := s.Cells[i].row()
+		row := s.Cells[i].keyRow()
 		var combination []results.Setting
 		for _, key := range keys {
 			if value, _ := row.Value(key).(string); value != "" {
@@ -125,19 +127,19 @@ func (s *Scope) combinations(keys []string) (all [][]results.Setting) {
 	return all
 }
 
-// matches reports whether a row has the values of a combination. It ignores keys that do not affect the row's
-// system.
-func matches(combination []results.Setting, row row) bool {
+// matchesCombination reports whether a row has the values of a combination. It ignores keys that do not
+// affect the row's system.
+func matchesCombination(combination []results.Setting, row row) bool {
 	return !slices.ContainsFunc(combination, func(s results.Setting) bool {
 		value, _ := row.Value(s.Key).(string)
 		return value != "" && value != s.Value
 	})
 }
 
-// Distinct returns the distinct values of a column in a cell, sorted as text. If reads is true, the column
-// belongs to the reads file.
+// Distinct returns the distinct values of a column in a cell, sorted as text. If the argument reads is true,
+// the values come from the reads file instead of the trials file.
 func (d *Data) Distinct(c *Cell, column string, reads bool) (values []string) {
-	for _, t := range d.rowsOf(c, &rows{reads: reads}) {
+	for _, t := range d.rowsOf(c, &rowSelector{reads: reads}) {
 		v := t.Value(column)
 		if x, ok := v.(results.Number); ok && x != x {
 			continue

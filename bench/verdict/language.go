@@ -19,28 +19,29 @@ import (
 
 // The rule language has these values:
 //
-//   - A system's columns. zab.rounds is a Column, and the text column raft.settled is a Words.
-//     zab.by_role.stale comes from the reads file. Comparing a column with a constant gives a Truth.
-//   - Columns and swept keys without a system, as in case == "crash" or cluster.voters == 5. Each is a Field.
-//     Comparing a Field with a constant gives a Condition.
+//   - A system's columns. For example, zab.rounds has the type Column, and the text column raft.settled has
+//     the type Words. A column such as zab.by_role.stale comes from the reads file. Comparing a column with a
+//     constant gives a Truth.
+//   - Columns and swept keys without a system, as in case == "crash" or cluster.voters == 5. They have the
+//     type Field. Comparing a Field with a constant gives a Condition.
 //   - Statistics. A function such as median turns a Column or a Truth into a Statistic. Statistics and
 //     numbers support arithmetic, and comparing them gives true or false.
 //
-// The function where filters a Column, Words or Truth by conditions.
+// The function "where" filters a Column, Words or Truth by conditions.
 
-// rows selects the rows of one system from which a column is read.
-type rows struct {
+// A rowSelector selects the rows from which a column of one system is read.
+type rowSelector struct {
 	e      *evaluation
 	system string
 	text   string // the expression, without its conditions
 	where  []Condition
-	probed bool // use the rows with probing clients, if trials ran twice
-	reads  bool // use the reads file, not the trials file
+	probed bool // whether to use the run with probing clients if a trial ran twice
+	reads  bool // whether to use the reads file instead of the trials file
 }
 
 // A Column is a numeric measure of a system's trials.
 type Column struct {
-	rows
+	rowSelector
 	value func(t row) float64 // returns NaN if the row lacks the value
 }
 
@@ -49,7 +50,7 @@ type Truth Column
 
 // Words is a text column of a system's trials.
 type Words struct {
-	rows
+	rowSelector
 	name string
 }
 
@@ -58,16 +59,18 @@ type Field string
 
 // A Condition selects rows.
 type Condition struct {
-	text      string
-	test      func(t row) bool
-	perTrial  bool   // the condition can differ between trials of one cell
-	probed    bool   // the condition names the column probed
-	exclusive string // a column of the condition that only one of the two files has
-	reads     bool   // that exclusive column is in the reads file
+	text     string
+	test     func(t row) bool
+	perTrial bool // the condition can differ between trials of one cell
+	probed   bool // the condition uses the column "probed"
+	// exclusive names a column in the condition that exists only in the trials file or only in the reads
+	// file. It is empty if there is no such column.
+	exclusive string
+	reads     bool // whether the column named by the field exclusive is in the reads file
 }
 
-// environment returns all names that an expression can use. Their values are bound to the evaluation e.
-func environment(s Scope, e *evaluation) map[string]any {
+// newEnvironment returns all names that an expression can use. Their values are bound to the evaluation e.
+func newEnvironment(s Scope, e *evaluation) map[string]any {
 	env := map[string]any{}
 	header, readsHeader := results.Header(nil, s.Columns...), []string(nil)
 	if s.Reads {
@@ -83,17 +86,17 @@ func environment(s Scope, e *evaluation) map[string]any {
 	}
 	trial, readsRow := &results.Trial{}, &results.Reads{}
 	for _, c := range s.Cells {
-		system := subMap(env, identifier(c.System))
+		system := subMap(env, systemIdentifier(c.System))
 		for _, col := range results.Columns {
 			name := col.Name
 			if !slices.Contains(header, name) || col.Key || !catalog.Of(c.System).Measures(name) || s.Watched && !col.Observed {
 				continue
 			}
-			system[name] = column(rows{e: e, system: c.System, text: c.System + "." + name, probed: col.Probes}, name, trial)
+			system[name] = newColumn(rowSelector{e: e, system: c.System, text: c.System + "." + name, probed: col.Probes}, name, trial)
 		}
 		for _, name := range readsHeader {
 			if !results.ColumnOf(name).Key {
-				subMap(system, "by_role")[name] = column(rows{e: e, system: c.System, text: c.System + ".by_role." + name, reads: true}, name, readsRow)
+				subMap(system, "by_role")[name] = newColumn(rowSelector{e: e, system: c.System, text: c.System + ".by_role." + name, reads: true}, name, readsRow)
 			}
 		}
 	}
@@ -103,11 +106,13 @@ func environment(s Scope, e *evaluation) map[string]any {
 	return env
 }
 
-// identifier returns the name of a system in rules. It replaces hyphens, which would mean subtraction.
-func identifier(system string) string { return strings.ReplaceAll(system, "-", "_") }
+// systemIdentifier returns the name that rules use for a system. It replaces hyphens with underscores,
+// because a hyphen would mean subtraction.
+func systemIdentifier(system string) string { return strings.ReplaceAll(system, "-", "_") }
 
-// column returns a Column if the named column is numeric in the row sample, and a Words otherwise.
-func column(of rows, name string, sample row) any {
+// newColumn returns the named column as a Column if it is numeric, and as Words otherwise. The sample row
+// determines the column's type.
+func newColumn(of rowSelector, name string, sample row) any {
 	if _, number := sample.Value(name).(results.Number); number {
 		return Column{of, columnReader(name)}
 	}
@@ -165,11 +170,12 @@ var comparisons = []comparison{
 	{"!=", "different", func(a, b float64) bool { return a != b }},
 }
 
-// options returns the expr options that define the rule language with the names in env.
-func options(env map[string]any) []expr.Option {
+// languageOptions returns the options for package expr that define the rule language. Expressions may use the
+// names in env.
+func languageOptions(env map[string]any) []expr.Option {
 	o := []expr.Option{expr.Env(typesOf(env)),
-		expr.DisableAllBuiltins(),  // they work on lists and strings, which rules do not use
-		expr.DisableShortCircuit(), // record all numbers and check all names
+		expr.DisableAllBuiltins(),  // the builtins work on lists and strings, which rules do not use
+		expr.DisableShortCircuit(), // evaluate both operands, to record all numbers and check all names
 	}
 	define := func(sign, name string, f func(...any) (any, error), types ...any) {
 		o = append(o, expr.Function(name, f, types...))
@@ -189,15 +195,15 @@ func options(env map[string]any) []expr.Option {
 	}
 	for sign, both := range map[string]func(a, b bool) bool{"&&": func(a, b bool) bool { return a && b }, "||": func(a, b bool) bool { return a || b }} {
 		name := map[string]string{"&&": "both", "||": "either"}[sign]
-		define(sign, name, func(p ...any) (any, error) { return join(p[0], p[1], sign, both) }, new(func(Condition, Condition) Condition), new(func(Truth, Truth) Truth))
+		define(sign, name, func(p ...any) (any, error) { return joinLogical(p[0], p[1], sign, both) }, new(func(Condition, Condition) Condition), new(func(Truth, Truth) Truth))
 	}
-	define("", "where", where, new(func(Words, ...any) Words), new(func(Truth, ...any) Truth), new(func(Column, ...any) Column))
-	o = append(o, statistics()...)
+	define("", "where", applyWhere, new(func(Words, ...any) Words), new(func(Truth, ...any) Truth), new(func(Column, ...any) Column))
+	o = append(o, statisticOptions()...)
 	return append(o, expr.Patch(theoryCalls{}), expr.Patch(clearCallTypes{}))
 }
 
-// clearCallTypes clears the cached type of each call. The library then checks the call again after it has
-// resolved the overloaded operators in the arguments.
+// clearCallTypes clears the cached type of each call. Package expr then checks the call again, after
+// resolving the overloaded operators in the arguments.
 type clearCallTypes struct{}
 
 func (clearCallTypes) Visit(node *ast.Node) {
@@ -206,7 +212,8 @@ func (clearCallTypes) Visit(node *ast.Node) {
 	}
 }
 
-// Reset and ShouldRepeat make the library run this visitor as often as its own operator visitors.
+// Reset and ShouldRepeat exist so that package expr repeats this visitor whenever it repeats its operator
+// visitors.
 func (clearCallTypes) Reset()             {}
 func (clearCallTypes) ShouldRepeat() bool { return false }
 
@@ -216,7 +223,7 @@ func (c *comparison) apply(p ...any) (any, error) {
 	case Column:
 		b, of := number(p[1]), a.value
 		a.text += " " + c.sign + " " + formatNumber(b)
-		a.value = func(t row) float64 { return truth(of(t), func(x float64) bool { return c.holds(x, b) }) }
+		a.value = func(t row) float64 { return truthValue(of(t), func(x float64) bool { return c.holds(x, b) }) }
 		return Truth(a), nil
 	case Field:
 		b := number(p[1])
@@ -239,9 +246,9 @@ func (c *comparison) applyText(p ...any) (any, error) {
 	switch a := p[0].(type) {
 	case Words:
 		a.text += " " + c.sign + " " + strconv.Quote(want)
-		return Truth{a.rows, func(t row) float64 {
+		return Truth{a.rowSelector, func(t row) float64 {
 			text, _ := t.Value(a.name).(string)
-			return truth(0, func(float64) bool { return (text == want) == equal })
+			return truthValue(0, func(float64) bool { return (text == want) == equal })
 		}}, nil
 	case Field:
 		text := want
@@ -264,8 +271,8 @@ func (f Field) condition(sign, value string, of func(v any) bool) Condition {
 	return c
 }
 
-// truth returns 1 if holds(x) is true, and 0 if it is false. It returns NaN if x is NaN.
-func truth(x float64, holds func(float64) bool) float64 {
+// truthValue applies the predicate to x, and returns 1 for true and 0 for false. It returns NaN if x is NaN.
+func truthValue(x float64, holds func(float64) bool) float64 {
 	switch {
 	case x != x:
 		return x
@@ -275,8 +282,8 @@ func truth(x float64, holds func(float64) bool) float64 {
 	return 0
 }
 
-// join combines two Conditions or two Truths with && or ||.
-func join(a, b any, sign string, both func(a, b bool) bool) (any, error) {
+// joinLogical combines two Conditions or two Truths with && or ||.
+func joinLogical(a, b any, sign string, both func(a, b bool) bool) (any, error) {
 	switch a := a.(type) {
 	case Condition:
 		b, of := b.(Condition), a.test
@@ -288,21 +295,21 @@ func join(a, b any, sign string, both func(a, b bool) bool) (any, error) {
 		return a, nil
 	case Truth:
 		b, of := b.(Truth), a.value
-		if err := a.checkSameTrials(b.rows); err != nil {
+		if err := a.checkSameTrials(b.rowSelector); err != nil {
 			return nil, err
 		}
-		a.text = operand(a.text, sign) + " " + sign + " " + operand(b.text, sign)
+		a.text = formatOperand(a.text, sign) + " " + sign + " " + formatOperand(b.text, sign)
 		a.value = func(t row) float64 {
 			x, y := of(t), b.value(t)
-			return truth(x+y, func(float64) bool { return both(x == 1, y == 1) })
+			return truthValue(x+y, func(float64) bool { return both(x == 1, y == 1) })
 		}
 		return a, nil
 	}
 	panic(fmt.Sprintf("verdict: %T %s", a, sign))
 }
 
-// operand puts text in parentheses if it contains || and is an operand of &&.
-func operand(text, sign string) string {
+// formatOperand adds parentheses to an operand of && that contains ||.
+func formatOperand(text, sign string) string {
 	if sign == "&&" && strings.Contains(text, " || ") {
 		return "(" + text + ")"
 	}
@@ -310,16 +317,16 @@ func operand(text, sign string) string {
 }
 
 // checkSameTrials returns an error unless r and o select the same rows.
-func (r rows) checkSameTrials(o rows) error {
+func (r rowSelector) checkSameTrials(o rowSelector) error {
 	if r.system != o.system || r.probed != o.probed || r.reads != o.reads || conditions(r.where) != conditions(o.where) {
 		return fmt.Errorf("%s and %s are of other trials; join columns of one system, and write where around both", r, o)
 	}
 	return nil
 }
 
-// where implements the function where. It filters p[0] by the conditions in p[1:].
-func where(p ...any) (any, error) {
-	narrow := func(r *rows) error {
+// applyWhere implements the rule function "where". It filters p[0] by the conditions in p[1:].
+func applyWhere(p ...any) (any, error) {
+	narrow := func(r *rowSelector) error {
 		r.where = slices.Clone(r.where)
 		for _, x := range p[1:] {
 			c, err := r.condition(x)
@@ -335,27 +342,27 @@ func where(p ...any) (any, error) {
 	}
 	switch x := p[0].(type) {
 	case Column:
-		err := narrow(&x.rows)
+		err := narrow(&x.rowSelector)
 		return x, err
 	case Truth:
-		err := narrow(&x.rows)
+		err := narrow(&x.rowSelector)
 		return x, err
 	case Words:
-		err := narrow(&x.rows)
+		err := narrow(&x.rowSelector)
 		return x, err
 	}
 	panic(fmt.Sprintf("verdict: where of %T", p[0]))
 }
 
-// condition converts an argument of where to a Condition. The argument must be a Condition, or a Truth of the
-// same system and file.
-func (r *rows) condition(x any) (Condition, error) {
+// condition converts an argument of the rule function "where" to a Condition. The argument must be a
+// Condition, or a Truth with the same system and file as r.
+func (r *rowSelector) condition(x any) (Condition, error) {
 	switch x := x.(type) {
 	case Condition:
 		return x, nil
 	case Truth:
 		if x.system != r.system || x.reads != r.reads {
-			return Condition{}, fmt.Errorf("%s and %s are of other trials; join columns of one system and one file", r, x.rows)
+			return Condition{}, fmt.Errorf("%s and %s are of other trials; join columns of one system and one file", r, x.rowSelector)
 		}
 		return Condition{text: x.text, test: func(t row) bool { return x.value(t) == 1 }, perTrial: true}, nil
 	}
@@ -371,7 +378,7 @@ func conditions(all []Condition) string {
 }
 
 // String returns the column as an expression.
-func (r rows) String() string {
+func (r rowSelector) String() string {
 	if len(r.where) == 0 {
 		return r.text
 	}
@@ -388,8 +395,8 @@ func number(x any) float64 {
 // formatNumber formats x with at most six significant digits.
 func formatNumber(x float64) string { return strconv.FormatFloat(x, 'g', 6, 64) }
 
-// explain turns an error in an expression into a message with the position and a hint.
-func explain(err error, text string, s Scope) string {
+// explainError turns an error in an expression into a message with the position and a hint.
+func explainError(err error, text string, s Scope) string {
 	var at *file.Error
 	if !errors.As(err, &at) {
 		return err.Error()
@@ -403,9 +410,9 @@ func explain(err error, text string, s Scope) string {
 		rest := strings.Join(strings.Fields(string(runes[at.From:min(len(runes), at.From+40)])), " ")
 		message += fmt.Sprintf(", at %q", rest)
 	}
-	env := environment(s, nil)
+	env := newEnvironment(s, nil)
 	if strings.HasPrefix(at.Message, "unknown name ") {
-		return fmt.Sprintf("%s; there are %s", message, strings.Join(append(slices.Sorted(maps.Keys(env)), functions...), ", "))
+		return fmt.Sprintf("%s; there are %s", message, strings.Join(append(slices.Sorted(maps.Keys(env)), functionNames...), ", "))
 	}
 	if strings.HasPrefix(at.Message, "unknown field ") {
 		before := strings.TrimRight(string([]rune(text)[:at.From]), ". ")

@@ -25,23 +25,24 @@ type Measure struct {
 	scope   Scope
 	program *vm.Program
 	kind    any                        // result of a dry run; only its type matters
-	medians map[uint64]*metric.Medians // bootstrap resamples by seed, shared by all series
+	medians map[uint64]*metric.Medians // cached bootstrap resamples for each seed, shared by all series
 }
 
-// A Series selects the trials for a measure: the trials of one system that match the settings.
+// A Series selects the trials on which a Measure is evaluated. They are the trials of one system that match
+// the settings.
 type Series struct {
 	System string
-	// Settings holds the values to match. The keys "mode" and "case" and swept keys select cells. Columns
-	// such as "leader" and "role" select trials.
+	// Settings holds the values to match. Swept keys, "mode" and "case" select cells. Columns such as
+	// "leader" and "role" select trials.
 	Settings []results.Setting
 	Where    Filter          // selects cells; nil selects all
-	Probed   bool            // use the rows with probing clients if trials ran twice
+	Probed   bool            // whether to use the run with probing clients if a trial ran twice
 	Cell     json.RawMessage // settings of the first cell, used by split_votes()
 }
 
 // A Value is a number with its 95 % interval.
 type Value struct {
-	X        float64 // +Inf if the number falls among the censored trials
+	X        float64 // the number; +Inf if it falls among the censored trials
 	Interval *metric.Interval
 	N        int // number of trials in the smallest sample of the expression
 	Censored int // largest number of censored trials in a sample
@@ -56,14 +57,14 @@ func CompileMeasure(text string, s Scope) (*Measure, error) {
 	if len(systems) == 0 {
 		return nil, errors.New("the scenario has no cell")
 	}
-	env := environment(s, &evaluation{scope: s, dry: true, series: &Series{System: systems[0]}})
-	program, err := expr.Compile(text, options(env)...)
+	env := newEnvironment(s, &evaluation{scope: s, dry: true, series: &Series{System: systems[0]}})
+	program, err := expr.Compile(text, languageOptions(env)...)
 	var kind any
 	if err == nil {
 		kind, err = expr.Run(program, env)
 	}
 	if err != nil {
-		return nil, errors.New(explain(err, text, s))
+		return nil, errors.New(explainError(err, text, s))
 	}
 	return &Measure{text: text, scope: s, program: program, kind: kind, medians: map[uint64]*metric.Medians{}}, nil
 }
@@ -77,8 +78,8 @@ func systemsOf(s Scope) (names []string) {
 	return names
 }
 
-// Fits returns an error if the measure has the wrong type. The measure must be a column if column is true,
-// and a number otherwise.
+// Fits returns an error if the measure has the wrong type. If the argument is true, the measure must be a
+// column. Otherwise it must be a number.
 func (m *Measure) Fits(column bool) error {
 	switch m.kind.(type) {
 	case Column:
@@ -95,15 +96,15 @@ func (m *Measure) Fits(column bool) error {
 	return nil
 }
 
-// run evaluates the expression for a series.
-func (m *Measure) run(d *Data, s *Series, seed uint64) (any, error) {
+// runProgram evaluates the expression for a series.
+func (m *Measure) runProgram(d *Data, s *Series, seed uint64) (any, error) {
 	e := &evaluation{scope: m.scope, data: d, seed: seed, repeat: results.Bytes, series: s}
 	for _, x := range s.Settings {
 		if s.isCellKey(x.Key, m.scope) {
 			e.combination = append(e.combination, x)
 		}
 	}
-	got, err := expr.Run(m.program, environment(m.scope, e))
+	got, err := expr.Run(m.program, newEnvironment(m.scope, e))
 	var absent *missingError
 	if errors.As(err, &absent) {
 		return nil, fmt.Errorf("%w: %s", ErrAbsent, absent.reason)
@@ -113,7 +114,7 @@ func (m *Measure) run(d *Data, s *Series, seed uint64) (any, error) {
 
 // Value returns the number that the expression gives for a series.
 func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
-	got, err := m.run(d, s, seed)
+	got, err := m.runProgram(d, s, seed)
 	if err != nil {
 		return Value{}, err
 	}
@@ -136,15 +137,15 @@ func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
 		}
 		v.Interval = new(m.medians[seed].Interval(x.samples[0].Sample, 0.95))
 	default:
-		v.Interval = new(x.interval())
+		v.Interval = new(x.confidenceInterval())
 	}
 	return v, nil
 }
 
-// Trials returns the values of the single trials from which Value computes a median, a mean, a share or
-// a quantile. It is nil for other numbers, such as sums and ratios.
+// Trials returns the value of each trial if the measure is a median, a mean, a share or a quantile. It
+// returns nil for other measures, such as sums and ratios.
 func (m *Measure) Trials(d *Data, s *Series) metric.Sample {
-	got, _ := m.run(d, s, 0) // Value reports the error
+	got, _ := m.runProgram(d, s, 0) // the error is ignored here, because the method Value reports it
 	if x, ok := got.(Statistic); ok && x.typical {
 		return x.samples[0].Sample
 	}
@@ -153,7 +154,7 @@ func (m *Measure) Trials(d *Data, s *Series) metric.Sample {
 
 // Sample returns the value of the expression in each trial of a series. The expression must be a column.
 func (m *Measure) Sample(d *Data, s *Series) (metric.Sample, error) {
-	got, err := m.run(d, s, 0)
+	got, err := m.runProgram(d, s, 0)
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +162,7 @@ func (m *Measure) Sample(d *Data, s *Series) (metric.Sample, error) {
 		return nil, err
 	}
 	c := got.(Column)
-	p, err := c.e.sample(c.rows, c.value)
+	p, err := c.e.collectSample(c.rowSelector, c.value)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %v", ErrAbsent, err)
 	}
@@ -170,15 +171,15 @@ func (m *Measure) Sample(d *Data, s *Series) (metric.Sample, error) {
 
 // isCellKey reports whether a key selects cells, rather than trials within a cell.
 func (s *Series) isCellKey(key string, scope Scope) bool {
-	return slices.Contains(scope.dimensions(), key)
+	return slices.Contains(scope.dimensionKeys(), key)
 }
 
-// addColumns adds the columns of the series to an environment, without a system prefix. It adds the columns
-// of all systems, so that one compiled expression serves every series. A system that lacks a column has no
-// trials with a value in it.
+// addColumns adds the columns of the series to an environment, without a system prefix. It adds the column
+// names of all systems, so that one compiled expression serves every series. If the system of the series
+// lacks a column, this column has no values.
 func (s *Series) addColumns(env map[string]any, scope Scope, e *evaluation) {
 	for _, system := range systemsOf(scope) {
-		columns := subMap(env, identifier(system))
+		columns := subMap(env, systemIdentifier(system))
 		for _, name := range slices.Sorted(maps.Keys(columns)) {
 			if byRole, ok := columns[name].(map[string]any); ok {
 				for column, x := range byRole {
@@ -196,7 +197,7 @@ func (s *Series) addColumn(env map[string]any, name string, x any, scope Scope, 
 	if _, taken := env[name].(Column); taken && system != s.System {
 		return
 	}
-	bare := func(r *rows) {
+	bare := func(r *rowSelector) {
 		r.system, r.text, r.probed = s.System, name, r.probed || s.Probed
 		for _, set := range s.Settings {
 			inTrials, inReads := new(results.Trial).Value(set.Key) != nil, new(results.Reads).Value(set.Key) != nil
@@ -210,10 +211,10 @@ func (s *Series) addColumn(env map[string]any, name string, x any, scope Scope, 
 	}
 	switch x := x.(type) {
 	case Column:
-		bare(&x.rows)
+		bare(&x.rowSelector)
 		env[name] = x
 	case Words:
-		bare(&x.rows)
+		bare(&x.rowSelector)
 		env[name] = x
 	}
 }
@@ -223,14 +224,14 @@ type Filter func(c *Cell) bool
 
 // CompileFilter compiles a condition on cells, such as case == "crash" && cluster.voters > 3.
 func CompileFilter(text string, s Scope) (Filter, error) {
-	env := environment(s, &evaluation{scope: s, dry: true})
-	program, err := expr.Compile(text, options(env)...)
+	env := newEnvironment(s, &evaluation{scope: s, dry: true})
+	program, err := expr.Compile(text, languageOptions(env)...)
 	var got any
 	if err == nil {
 		got, err = expr.Run(program, env)
 	}
 	if err != nil {
-		return nil, errors.New(explain(err, text, s))
+		return nil, errors.New(explainError(err, text, s))
 	}
 	c, ok := got.(Condition)
 	if !ok || c.perTrial {
@@ -238,5 +239,5 @@ func CompileFilter(text string, s Scope) (Filter, error) {
 			`chooses cells, by system, mode, case or a swept key; write for instance case == "crash"`,
 		)
 	}
-	return func(cell *Cell) bool { return c.test(cell.row()) }, nil
+	return func(cell *Cell) bool { return c.test(cell.keyRow()) }, nil
 }

@@ -22,18 +22,24 @@ type evaluation struct {
 	minTrials   int // minimum number of trials in each cell
 	seed        uint64
 	dry         bool
-	swapEnds    bool              // low returns the upper end of an interval, and high the lower end
-	combination []results.Setting // the current combination of values for Rule.Each
+	swapEnds    bool              // whether the rule functions "low" and "high" swap their results
+	combination []results.Setting // values of the keys in Rule.Each that are being evaluated
 	series      *Series           // series of a measure; nil for a rule
-	unseeded    *evaluation       // dry evaluation for columns that the seed does not determine; set by Confirm
-	dryFalse    bool              // comparisons in a dry evaluation give false instead of true
+	// unseeded is set only by Confirm. It is the dry evaluation that handles the columns of cells that are
+	// not simulated.
+	unseeded *evaluation
+	dryFalse bool // comparisons in a dry evaluation give false instead of true
 
-	numbers        []results.Evidence
-	firstNumber    string         // expression in the first comparison, without its combination
-	decidingNumber string         // expression in the first false comparison, or else in the first comparison
-	firstDecides   bool           // both are the same expression, so Rule.Number describes it
-	failed         bool           // some comparison was false
-	repeat         results.Repeat // reproducibility of the least reproducible data read
+	numbers     []results.Evidence
+	firstNumber string // expression in the first comparison, without the prefix for Rule.Each
+	// decidingNumber is the expression in the first false comparison. If all comparisons are true, it is the
+	// expression in the first comparison.
+	decidingNumber string
+	// firstDecides is true if firstNumber and decidingNumber are the same expression. Then Rule.Number
+	// describes the deciding number.
+	firstDecides bool
+	failed       bool           // some comparison was false
+	repeat       results.Repeat // lowest reproducibility among the data read so far
 }
 
 // A Statistic is a number that is computed from samples. It can be recomputed from resamples for a bootstrap.
@@ -41,15 +47,15 @@ type Statistic struct {
 	e          *evaluation
 	text       string
 	samples    []metric.Paired
-	compute    func([]metric.Sample) float64 // computes the number from resamples of samples
+	compute    func([]metric.Sample) float64 // recomputes the value from one resample of each sample
 	value      float64
 	n          int              // size of the smallest sample
-	wilson     *metric.Interval // Wilson interval; set only for a plain share
+	wilson     *metric.Interval // Wilson interval; set only for the direct result of share(...)
 	noInterval bool             // the statistic has no confidence interval
 	median     bool             // the statistic is the median of one sample
-	typical    bool             // the value lies within the range of its single sample
+	typical    bool             // the statistic summarises one sample and is not a count or a sum
 	compound   bool             // the text needs parentheses inside a larger expression
-	endOf      string           // for low(x) and high(x), the text of x
+	endOf      string           // text of x if the statistic is low(x) or high(x)
 }
 
 // columnReader returns a function that reads a numeric column from a row.
@@ -63,24 +69,24 @@ func columnReader(name string) func(t row) float64 {
 	}
 }
 
-// cells returns the cells that r selects in the current combination.
-func (e *evaluation) cells(r rows) (cells []*Cell) {
+// selectCells returns the cells that r selects and that match e.combination.
+func (e *evaluation) selectCells(r rowSelector) (selectCells []*Cell) {
 	for i := range e.scope.Cells {
 		c := &e.scope.Cells[i]
-		row := c.row()
-		if c.System != r.system || !matches(e.combination, row) || e.series != nil && e.series.Where != nil && !e.series.Where(c) || slices.ContainsFunc(r.where, func(w Condition) bool { return !w.perTrial && !w.test(row) }) {
+		row := c.keyRow()
+		if c.System != r.system || !matchesCombination(e.combination, row) || e.series != nil && e.series.Where != nil && !e.series.Where(c) || slices.ContainsFunc(r.where, func(w Condition) bool { return !w.perTrial && !w.test(row) }) {
 			continue
 		}
-		cells = append(cells, c)
+		selectCells = append(selectCells, c)
 	}
-	return cells
+	return selectCells
 }
 
-// sample collects the values of a column from the rows that r selects.
-func (e *evaluation) sample(r rows, of func(t row) float64) (metric.Paired, error) {
+// collectSample collects the values of a column from the rows that r selects.
+func (e *evaluation) collectSample(r rowSelector, of func(t row) float64) (metric.Paired, error) {
 	var values []float64
 	var units []int
-	cells := e.cells(r)
+	cells := e.selectCells(r)
 	switch {
 	case len(cells) == 0:
 		return metric.Paired{}, &missingError{fmt.Sprintf("no cell of the scenario is in %s%s", r, e.combinationText())}
@@ -101,10 +107,12 @@ func (e *evaluation) sample(r rows, of func(t row) float64) (metric.Paired, erro
 				values, trials = append(values, x), append(trials, trial)
 			}
 		}
-		for _, unit := range e.data.cell(c).Units.Of(trials) {
+		for _, unit := range e.data.trialsOf(c).Units.Of(trials) {
 			unit *= 2
 			if c.Mode != "sim" {
-				unit++ // odd units keep live trials apart from simulated ones in resampling
+				// Simulated trials get even unit numbers, and all other trials get odd numbers. So the
+				// bootstrap never pairs a simulated trial with a live trial.
+				unit++
 			}
 			units = append(units, unit)
 		}
@@ -118,7 +126,7 @@ func (e *evaluation) sample(r rows, of func(t row) float64) (metric.Paired, erro
 	return metric.NewPaired(values, units), nil
 }
 
-// combinationText formats the current combination. Each setting is preceded by ", ".
+// combinationText formats the settings in e.combination. Each setting is preceded by ", ".
 func (e *evaluation) combinationText() (text string) {
 	for _, s := range e.combination {
 		text += ", " + s.Key + " = " + s.Value
@@ -126,22 +134,22 @@ func (e *evaluation) combinationText() (text string) {
 	return text
 }
 
-// qualify prefixes an expression with the current combination.
-func (e *evaluation) qualify(text string) string {
+// prefixCombination prefixes an expression with the settings in e.combination.
+func (e *evaluation) prefixCombination(text string) string {
 	if among := e.combinationText(); among != "" {
 		return among[2:] + ": " + text
 	}
 	return text
 }
 
-// record adds a statistic to the evidence of the verdict.
-func (e *evaluation) record(s Statistic, interval *metric.Interval) {
+// recordEvidence adds a statistic to the evidence of the verdict.
+func (e *evaluation) recordEvidence(s Statistic, interval *metric.Interval) {
 	if e.dry {
 		return
 	}
-	d := results.Evidence{Of: e.qualify(s.text), Value: rounded(s.value), N: s.n}
+	d := results.Evidence{Of: e.prefixCombination(s.text), Value: roundSignificant(s.value), N: s.n}
 	if interval != nil {
-		d.Interval = &[2]results.Number{rounded(interval.Low), rounded(interval.High)}
+		d.Interval = &[2]results.Number{roundSignificant(interval.Low), roundSignificant(interval.High)}
 	}
 	i := slices.IndexFunc(e.numbers, func(o results.Evidence) bool { return o.Of == d.Of })
 	switch {
@@ -152,8 +160,8 @@ func (e *evaluation) record(s Statistic, interval *metric.Interval) {
 	}
 }
 
-// rounded rounds x to six significant digits, because the last digits can differ between machines.
-func rounded(x float64) results.Number {
+// roundSignificant rounds x to six significant digits, because the last digits can differ between machines.
+func roundSignificant(x float64) results.Number {
 	x, err := strconv.ParseFloat(strconv.FormatFloat(x, 'g', 6, 64), 64)
 	if err != nil || math.IsInf(x, 0) {
 		return results.None
@@ -161,11 +169,12 @@ func rounded(x float64) results.Number {
 	return results.Number(x)
 }
 
-// functions lists the functions of the rule language, for error messages.
-var functions = []string{"where", "median", "mean", "sum", "min", "max", "quantile", "share", "n", "low", "high"}
+// functionNames lists the functions of the rule language, for error messages.
+var functionNames = []string{"where", "median", "mean", "sum", "min", "max", "quantile", "share", "n", "low", "high"}
 
-// statistics returns the expr options that define the statistical functions and the arithmetic operators.
-func statistics() (o []expr.Option) {
+// statisticOptions returns the options for package expr that define the statistical functions and the
+// arithmetic operators.
+func statisticOptions() (o []expr.Option) {
 	define := func(name string, f func(...any) (any, error), types ...any) {
 		o = append(o, expr.Function(name, f, types...))
 	}
@@ -181,7 +190,7 @@ func statistics() (o []expr.Option) {
 		{"max", func(s metric.Sample) float64 { return s[len(s)-1] }, true},
 	} {
 		define(s.name, func(p ...any) (any, error) {
-			x, err := p[0].(Column).statistic(s.name, "", s.of, s.noInterval)
+			x, err := p[0].(Column).newStatistic(s.name, "", s.of, s.noInterval)
 			x.median = s.name == "median"
 			return x, err
 		}, new(func(Column) Statistic))
@@ -191,7 +200,7 @@ func statistics() (o []expr.Option) {
 		if q < 0 || q > 1 {
 			return nil, fmt.Errorf("%s is not a share of trials; write a number from 0 to 1", formatNumber(q))
 		}
-		s, err := c.statistic("quantile", ", "+formatNumber(q), func(s metric.Sample) float64 { return s.Quantile(q) }, false)
+		s, err := c.newStatistic("quantile", ", "+formatNumber(q), func(s metric.Sample) float64 { return s.Quantile(q) }, false)
 		if err == nil && !s.e.dry && q < 1 && !metric.Supports(s.n, q) {
 			return nil, &missingError{fmt.Sprintf("%s: %d trials are too few for a quantile so far out", s.text, s.n)}
 		}
@@ -199,7 +208,7 @@ func statistics() (o []expr.Option) {
 	}, new(func(Column, float64) Statistic), new(func(Column, int) Statistic))
 	define("share", func(p ...any) (any, error) {
 		c := Column(p[0].(Truth))
-		s, err := c.statistic("share", "", metric.Sample.Mean, false)
+		s, err := c.newStatistic("share", "", metric.Sample.Mean, false)
 		if err == nil {
 			w := metric.Wilson(int(math.Round(s.value*float64(s.n))), s.n, 0.95)
 			s.wilson = &w
@@ -211,7 +220,7 @@ func statistics() (o []expr.Option) {
 		if !ok {
 			c = Column(p[0].(Truth))
 		}
-		return c.statistic("n", "", func(s metric.Sample) float64 { return float64(len(s)) }, true)
+		return c.newStatistic("n", "", func(s metric.Sample) float64 { return float64(len(s)) }, true)
 	}, new(func(Column) Statistic), new(func(Truth) Statistic))
 	for i, name := range []string{"low", "high"} {
 		define(name, func(p ...any) (any, error) { return p[0].(Statistic).intervalEnd(name, i) }, new(func(Statistic) Statistic))
@@ -224,29 +233,31 @@ func statistics() (o []expr.Option) {
 	return o
 }
 
-// statistic computes a statistic of a column and records it as evidence.
-func (c Column) statistic(name, more string, of func(metric.Sample) float64, noInterval bool) (Statistic, error) {
-	c.e = c.e.forColumn(c.rows)
-	p, err := c.e.sample(c.rows, c.value)
+// newStatistic computes a statistic of a column, and records the result as evidence.
+func (c Column) newStatistic(name, more string, of func(metric.Sample) float64, noInterval bool) (Statistic, error) {
+	c.e = c.e.forColumn(c.rowSelector)
+	p, err := c.e.collectSample(c.rowSelector, c.value)
 	if err != nil {
 		return Statistic{}, err
 	}
 	s := Statistic{e: c.e, text: name + "(" + c.String() + more + ")", samples: []metric.Paired{p}, compute: func(s []metric.Sample) float64 { return of(s[0]) },
 		value: of(p.Sample), n: len(p.Sample), noInterval: noInterval, typical: name != "n" && name != "sum"}
-	c.e.record(s, nil)
+	c.e.recordEvidence(s, nil)
 	return s, nil
 }
 
-// interval returns the 95 % confidence interval. A plain share has a Wilson interval. Other statistics have a
-// bootstrap interval over units, which are trials or starts of live servers. A unit can repeat in a share,
-// such as the same trial in several cells. The interval then covers both the Wilson and the bootstrap
-// interval.
-func (s Statistic) interval() metric.Interval {
+// confidenceInterval returns the 95 % confidence interval. The direct result of share(...) has a Wilson
+// interval. Other statistics have a bootstrap interval over units, which are trials or boots of live servers.
+//
+// A share may count one unit several times, such as the same trial in several cells. The result then covers
+// both the Wilson interval and the bootstrap interval.
+func (s Statistic) confidenceInterval() metric.Interval {
 	if s.wilson != nil && !s.samples[0].Repeats() {
 		return *s.wilson
 	}
 	drawn := metric.BootstrapPaired(s.samples, 0.95, s.e.seed, s.compute)
-	if s.wilson != nil { // the bootstrap interval of 0 out of n has zero width
+	// The bootstrap alone is not enough, because its interval has zero width for a share of 0.
+	if s.wilson != nil {
 		return metric.Interval{Low: min(drawn.Low, s.wilson.Low), High: max(drawn.High, s.wilson.High)}
 	}
 	return drawn
@@ -264,8 +275,8 @@ func (s Statistic) intervalEnd(name string, i int) (Statistic, error) {
 	if s.n < results.LeastForInterval {
 		return s, &missingError{fmt.Sprintf("%s: %d trials are too few for an interval", s.text, s.n)}
 	}
-	interval := s.interval()
-	s.e.record(s, &interval)
+	interval := s.confidenceInterval()
+	s.e.recordEvidence(s, &interval)
 	if s.e.swapEnds {
 		i = 1 - i
 	}
@@ -297,8 +308,9 @@ func (o *operation) apply(p ...any) (any, error) {
 	return s, nil
 }
 
-// sharedEvaluation returns the evaluation for a result that combines s and o. A constant has no evaluation.
-// If either operand is dry, the result is dry.
+// sharedEvaluation returns the evaluation for a result that combines s and o. If one operand is a constant,
+// the other operand's evaluation is used. If either operand has a dry evaluation, which reads no data, that
+// evaluation is used.
 func (s Statistic) sharedEvaluation(o Statistic) *evaluation {
 	if s.e == nil || o.e != nil && o.e.dry {
 		return o.e
@@ -309,7 +321,7 @@ func (s Statistic) sharedEvaluation(o Statistic) *evaluation {
 // combine applies an operation to two columns, row by row. If c is censored (+Inf) in a row, the result is
 // censored too.
 func (c Column) combine(d Column, o *operation) (any, error) {
-	if err := c.checkSameTrials(d.rows); err != nil {
+	if err := c.checkSameTrials(d.rowSelector); err != nil {
 		return nil, err
 	}
 	of := c.value
@@ -349,7 +361,7 @@ func compare(x, y any, c *comparison) (any, error) {
 	}
 	for _, s := range []Statistic{a, b} {
 		if s.compound {
-			s.e.record(s, nil)
+			s.e.recordEvidence(s, nil)
 		}
 	}
 	if d := a.value - b.value; math.IsNaN(d) {
@@ -362,7 +374,7 @@ func compare(x, y any, c *comparison) (any, error) {
 		}
 		number := cmp.Or(a.endOf, a.text)
 		e.firstNumber = cmp.Or(e.firstNumber, number)
-		e.decidingNumber, e.failed, e.firstDecides = e.qualify(number), !holds, number == e.firstNumber
+		e.decidingNumber, e.failed, e.firstDecides = e.prefixCombination(number), !holds, number == e.firstNumber
 	}
 	return holds, nil
 }

@@ -9,10 +9,12 @@ import (
 	"github.com/expr-lang/expr/ast"
 )
 
-// theoryName is the name of the function split_votes in an environment. The plain name belongs to a column.
+// theoryName is the name under which an environment stores the function split_votes. The name has
+// parentheses, because a column is also called split_votes.
 const theoryName = "split_votes()"
 
-// theoryCalls renames calls of split_votes to theoryName, to distinguish them from the column.
+// theoryCalls rewrites each call of split_votes to use theoryName. This separates the function from the
+// column with the same name.
 type theoryCalls struct{}
 
 func (theoryCalls) Visit(node *ast.Node) {
@@ -65,7 +67,7 @@ func splitProbability(n int, share float64) (p float64) {
 		return 1
 	}
 	left := n - 1
-	ways := 1.0 // binomial coefficient of left and k
+	ways := 1.0 // binomial coefficient: the number of ways to choose k of the surviving servers
 	for k := range left + 1 {
 		if k >= left-n/2 {
 			p += ways * math.Pow(share, float64(k)) * math.Pow(1-share, float64(left-k))

@@ -1,17 +1,18 @@
-// Package verdict evaluates claims with data, by rules that a scenario states.
+// Package verdict evaluates claims with data. A scenario states the rules for each claim.
 //
 // A rule is an expression (github.com/expr-lang/expr) over the rows of trials:
 //
 //	share(zab.rounds == 1) == 1
 //	low(median(where(zab.elect_ms, case == "crash")) / median(where(raft.elect_ms, case == "crash"))) > 1
 //
-// zab.rounds is a column of a system. where selects rows, and a statistic such as median
-// gives a number. low and high are the ends of its 95 % interval. A rule is compiled when
-// a scenario is loaded (Compile), and may use only names that the scenario will have.
-// Judge evaluates it with the rows. Only the resamples for intervals are random; they use
-// the scenario's seed.
+// Here zab.rounds is a column of the system zab. The function "where" selects rows, and a statistic such as
+// "median" gives a number. The functions "low" and "high" give the ends of a statistic's 95 % interval.
 //
-// language.go defines the language, statistic.go the statistics, data.go the rows.
+// Compile compiles a rule when a scenario is loaded. The rule may use only names that the scenario will have.
+// Rule.Judge evaluates the rule with the rows. Only the resamples for intervals are random, and they use the
+// scenario's seed.
+//
+// The language is defined in language.go, the statistics in statistic.go, and the rows in data.go.
 package verdict
 
 import (
@@ -27,16 +28,17 @@ import (
 
 // A Rule evaluates a part of a claim with the data.
 type Rule struct {
-	Claim   string   // ID of the claim
-	Main    bool     // this rule decides the claim; the other rules support it
-	Says    string   // the tested part of the claim, as a sentence
-	Number  string   // optional description of the number in the first comparison of Holds
-	N       int      // minimum trials in each cell used; with fewer, the verdict is "not measured"
-	Each    []string // "mode", "case" or swept keys: the rule must hold for every combination of their values
-	Holds   string   // expression that is true if the claim holds
-	Limited string   // optional expression that is true if the claim holds with a limit
-	Limit   string   // description of the limit
-	Refuted string   // optional expression that must be true to refute the claim
+	Claim  string // ID of the claim
+	Main   bool   // this rule decides the claim; the other rules support it
+	Says   string // the tested part of the claim, as a sentence
+	Number string // optional description of the number in the first comparison of Holds
+	N      int    // minimum number of trials per cell; with fewer, the verdict is "not measured"
+	// Each lists "mode", "case" or swept keys. The rule must hold for every combination of their values.
+	Each    []string
+	Holds   string // expression that is true if the claim holds
+	Limited string // optional expression that is true if the claim holds with a restriction
+	Limit   string // description of the restriction that Limited allows
+	Refuted string // optional expression that must be true to refute the claim
 
 	scope                   Scope
 	holds, limited, refuted *vm.Program
@@ -47,7 +49,7 @@ type Scope struct {
 	Cells   []Cell
 	Columns []string // optional columns of the scenario
 	Reads   bool     // the scenario has a reads file
-	Watched bool     // all trials have a fixed length (observe)
+	Watched bool     // all trials run for a fixed time, set by the scenario key "observe"
 }
 
 // A Problem is a mistake in a rule. Key is the key in the scenario file, and Text says what to write instead.
@@ -58,8 +60,8 @@ func Compile(r Rule, s Scope) (*Rule, []Problem) {
 	r.scope = s
 	var problems []Problem
 	for _, key := range r.Each {
-		if !slices.Contains(s.dimensions(), key) {
-			problems = append(problems, Problem{"each", fmt.Sprintf("%q does not vary; name one of %q", key, s.dimensions())})
+		if !slices.Contains(s.dimensionKeys(), key) {
+			problems = append(problems, Problem{"each", fmt.Sprintf("%q does not vary; name one of %q", key, s.dimensionKeys())})
 		}
 	}
 	if problems != nil {
@@ -72,12 +74,12 @@ func Compile(r Rule, s Scope) (*Rule, []Problem) {
 		if p.text == "" {
 			continue
 		}
-		program, err := expr.Compile(p.text, append(options(environment(s, &evaluation{})), expr.AsBool())...)
+		program, err := expr.Compile(p.text, append(languageOptions(newEnvironment(s, &evaluation{})), expr.AsBool())...)
 		if err == nil {
 			_, err = r.evaluate(program, &evaluation{scope: s, dry: true})
 		}
 		if err != nil {
-			problems = append(problems, Problem{p.key, explain(err, p.text, s)})
+			problems = append(problems, Problem{p.key, explainError(err, p.text, s)})
 		}
 		*p.to = program
 	}
@@ -103,7 +105,7 @@ func (r *Rule) judge(d *Data, seed uint64, unseeded *evaluation) results.Verdict
 	}
 	switch {
 	case err != nil:
-		v.Verdict, v.Reason = results.NotMeasured, reason(err)
+		v.Verdict, v.Reason = results.NotMeasured, notMeasuredReason(err)
 	case holds:
 		v.Verdict = results.Holds
 	case limited:
@@ -127,8 +129,9 @@ func (r *Rule) judge(d *Data, seed uint64, unseeded *evaluation) results.Verdict
 
 const undecided = "the data show neither that it is true nor that it is false"
 
-// isRefuted reports whether the data show that a rule is false, rather than merely fail to confirm it.
-// Without a Refuted expression, the rule must also be false with the ends of each interval swapped.
+// isRefuted reports whether the data show that a rule is false, rather than merely fail to confirm it. If the
+// rule has a Refuted expression, this expression decides. Otherwise the rule is evaluated again with the two
+// ends of each interval swapped. The rule is refuted if it is still false.
 func (r *Rule) isRefuted(e *evaluation) (bool, error) {
 	if r.refuted != nil {
 		return r.evaluate(r.refuted, e)
@@ -146,9 +149,9 @@ type missingError struct{ reason string }
 
 func (m *missingError) Error() string { return m.reason }
 
-// reason returns the explanation of a "not measured" verdict. Any error other than a missingError is one that
-// Compile did not detect.
-func reason(err error) string {
+// notMeasuredReason returns the explanation of a "not measured" verdict. Normally err is a missingError. Any
+// other error is a mistake in the rule that Compile did not detect.
+func notMeasuredReason(err error) string {
 	var m *missingError
 	if errors.As(err, &m) {
 		return m.reason
@@ -156,12 +159,12 @@ func reason(err error) string {
 	return "the rule cannot be evaluated: " + err.Error()
 }
 
-// evaluate reports whether a program is true for every combination of the values of Each. It does not stop at
-// a false result, so that all numbers are recorded.
+// evaluate reports whether a compiled expression is true for every combination of values of the keys in
+// r.Each. It continues after a false result, so that all numbers are recorded.
 func (r *Rule) evaluate(program *vm.Program, e *evaluation) (bool, error) {
 	all := true
-	for _, e.combination = range r.scope.combinations(r.Each) {
-		got, err := expr.Run(program, environment(r.scope, e))
+	for _, e.combination = range r.scope.valueCombinations(r.Each) {
+		got, err := expr.Run(program, newEnvironment(r.scope, e))
 		if err != nil {
 			return false, err
 		}

@@ -10,8 +10,9 @@ import (
 	"raftzab/results"
 )
 
-// scope returns a scenario with two systems, two cases and a sweep of voters.
-func scope() Scope {
+// testScope returns a scope with simulated Raft and Zab in two cases and two cluster sizes. It also has one
+// live ZooKeeper cell.
+func testScope() Scope {
 	var s Scope
 	for _, c := range []string{"crash", "power-off"} {
 		for _, voters := range []string{"3", "5"} {
@@ -24,10 +25,10 @@ func scope() Scope {
 	return s
 }
 
-// rowsOf returns n trials for each simulated cell. It calls change on each trial.
-func rowsOf(n int, change func(*results.Trial)) *Data {
+// newTestData returns n trials for each simulated cell. It applies the function change to each trial.
+func newTestData(n int, change func(*results.Trial)) *Data {
 	d := &Data{}
-	for _, c := range scope().Cells {
+	for _, c := range testScope().Cells {
 		if c.Mode != "sim" {
 			continue
 		}
@@ -47,25 +48,25 @@ func rowsOf(n int, change func(*results.Trial)) *Data {
 	return d
 }
 
-func compiled(t *testing.T, r Rule) *Rule {
+func mustCompile(t *testing.T, r Rule) *Rule {
 	t.Helper()
 	if r.N == 0 {
 		r.N = 20
 	}
-	rule, problems := Compile(r, scope())
+	rule, problems := Compile(r, testScope())
 	if problems != nil {
 		t.Fatalf("%q: %v", r.Holds, problems)
 	}
 	return rule
 }
 
-func judged(t *testing.T, holds string, d *Data) results.Verdict {
+func judgeRule(t *testing.T, holds string, d *Data) results.Verdict {
 	t.Helper()
-	return compiled(t, Rule{Holds: holds}).Judge(d, 1)
+	return mustCompile(t, Rule{Holds: holds}).Judge(d, 1)
 }
 
-func TestRulesSayWhatTheyMean(t *testing.T) {
-	d := rowsOf(40, func(t *results.Trial) {
+func TestRuleExpressions(t *testing.T) {
+	d := newTestData(40, func(t *results.Trial) {
 		if t.System == "raft" && t.Trial%10 == 0 {
 			t.Rounds = 2
 		}
@@ -90,7 +91,7 @@ func TestRulesSayWhatTheyMean(t *testing.T) {
 		{`quantile(raft.elect_ms, 1) == 1106 && min(raft.elect_ms) == 100 && mean(zab.rounds) == 1`, results.Holds},
 		{`median(where(raft.elect_ms - raft.detect_ms, case == "crash")) == 73`, results.Holds},
 		{`median(zab.elect_ms) - median(raft.elect_ms) == 50`, results.Holds},
-		{`low(median(zab.elect_ms) - median(raft.elect_ms)) == 50`, results.Holds}, // paired: no noise is left
+		{`low(median(zab.elect_ms) - median(raft.elect_ms)) == 50`, results.Holds}, // the trials are paired, so their noise cancels
 		{`low(median(zab.elect_ms) / median(raft.elect_ms)) > 1`, results.Holds},
 		{`high(share(zab.rounds > 1)) > 0`, results.Holds}, // 0 out of 160 does not prove a probability of 0
 		{`share(raft.rounds == 1 && raft.elect_ms > 1000) == 0.45`, results.Holds},
@@ -98,51 +99,51 @@ func TestRulesSayWhatTheyMean(t *testing.T) {
 		{`share(raft.rounds > 1) > 0.5 || share(zab.rounds == 1) == 1`, results.Holds},
 		{`2 * median(where(raft.rounds, case == "crash")) == 2`, results.Holds},
 	} {
-		if v := judged(t, c.holds, d); v.Verdict != c.want {
+		if v := judgeRule(t, c.holds, d); v.Verdict != c.want {
 			t.Errorf("%s: %s, want %s (%s; %v)", c.holds, v.Verdict, c.want, v.Reason, v.Numbers)
 		}
 	}
 }
 
 func TestARuleThatFailsMayHoldWithALimit(t *testing.T) {
-	d := rowsOf(40, func(t *results.Trial) {
+	d := newTestData(40, func(t *results.Trial) {
 		if t.System == "zab" && t.Case == "crash" && t.Trial == 7 {
 			t.Rounds = 2
 		}
 	})
 	r := Rule{Holds: `share(zab.rounds == 1) == 1`, Limited: `share(zab.rounds == 1) > 0.9`, Limit: "in nine of ten"}
-	if v := compiled(t, r).Judge(d, 1); v.Verdict != results.Limited || v.Limit != "in nine of ten" {
+	if v := mustCompile(t, r).Judge(d, 1); v.Verdict != results.Limited || v.Limit != "in nine of ten" {
 		t.Errorf("%+v", v)
 	}
 	r.Limited = `share(zab.rounds == 1) > 0.999`
-	if v := compiled(t, r).Judge(d, 1); v.Verdict != results.Refuted || v.Limit != "" {
+	if v := mustCompile(t, r).Judge(d, 1); v.Verdict != results.Refuted || v.Limit != "" {
 		t.Errorf("%+v", v)
 	}
 }
 
-func TestARuleThatAlsoSaysWhatRefutesItMayNotDecide(t *testing.T) {
-	d := rowsOf(40, func(t *results.Trial) {
+func TestRuleWithRefutedMayBeUndecided(t *testing.T) {
+	d := newTestData(40, func(t *results.Trial) {
 		if t.Trial%10 == 0 {
 			t.Rounds = 2
 		}
 	})
 	r := Rule{Holds: `share(zab.rounds == 1) == 1`, Refuted: `high(share(zab.rounds == 1)) < 0.99`}
-	if v := compiled(t, r).Judge(d, 1); v.Verdict != results.Refuted || v.RefutedBy != r.Refuted {
+	if v := mustCompile(t, r).Judge(d, 1); v.Verdict != results.Refuted || v.RefutedBy != r.Refuted {
 		t.Errorf("nine of ten: %+v", v)
 	}
 	r.Refuted = `high(share(zab.rounds == 1)) < 0.5`
-	if v := compiled(t, r).Judge(d, 1); v.Verdict != results.Undecided || v.Reason != undecided {
+	if v := mustCompile(t, r).Judge(d, 1); v.Verdict != results.Undecided || v.Reason != undecided {
 		t.Errorf("neither one nor the other: %+v", v)
 	}
 	r.Limited, r.Limit = `share(zab.rounds == 1) > 0.8`, "in eight of ten"
-	if v := compiled(t, r).Judge(d, 1); v.Verdict != results.Limited {
+	if v := mustCompile(t, r).Judge(d, 1); v.Verdict != results.Limited {
 		t.Errorf("with a limit: %+v", v)
 	}
 }
 
-// In 160 trials the share is 0.1, and its interval about [0.06, 0.16].
+// The share is 0.1 in 160 trials. Its interval is about [0.06, 0.16].
 func TestAnIntervalThatCrossesTheThresholdDoesNotDecide(t *testing.T) {
-	d := rowsOf(40, func(t *results.Trial) {
+	d := newTestData(40, func(t *results.Trial) {
 		if t.Trial%10 == 0 {
 			t.Rounds = 2
 		}
@@ -156,23 +157,23 @@ func TestAnIntervalThatCrossesTheThresholdDoesNotDecide(t *testing.T) {
 		{`low` + share + ` > 0.3`, `low` + share + ` > 0.1`, results.Undecided},
 		{`low` + share + ` > 0.1`, `low` + share + ` > 0.01`, results.Limited},
 		{`low` + share + ` > 0.1 && max(zab.rounds) == 1`, ``, results.Refuted},
-		{`share(zab.rounds > 1) > 0.1`, ``, results.Refuted}, // the rule asks for no interval
+		{`share(zab.rounds > 1) > 0.1`, ``, results.Refuted}, // without low or high, the value alone decides
 	} {
 		r := Rule{Holds: c.holds, Limited: c.limited}
-		if v := compiled(t, r).Judge(d, 1); v.Verdict != c.want {
+		if v := mustCompile(t, r).Judge(d, 1); v.Verdict != c.want {
 			t.Errorf("%s, or %s: %s, want %s (%v)", c.holds, c.limited, v.Verdict, c.want, v.Numbers)
 		}
 	}
 }
 
-func TestEachAsksForEveryValue(t *testing.T) {
-	d := rowsOf(40, func(t *results.Trial) {
+func TestEachChecksEveryCombination(t *testing.T) {
+	d := newTestData(40, func(t *results.Trial) {
 		if t.System == "zab" && t.Swept[0].Value == "5" && t.Case == "crash" {
 			t.ElectMS = 10
 		}
 	})
 	r := Rule{Holds: `median(zab.elect_ms) > median(raft.elect_ms)`, Each: []string{"case", "cluster.voters"}}
-	v := compiled(t, r).Judge(d, 1)
+	v := mustCompile(t, r).Judge(d, 1)
 	if v.Verdict != results.Refuted {
 		t.Errorf("%+v: one cell of four breaks the rule", v)
 	}
@@ -180,13 +181,13 @@ func TestEachAsksForEveryValue(t *testing.T) {
 		t.Errorf("numbers %v, want two for each of four cells", v.Numbers)
 	}
 	r.Each = nil
-	if v := compiled(t, r).Judge(d, 1); v.Verdict != results.Holds {
+	if v := mustCompile(t, r).Judge(d, 1); v.Verdict != results.Holds {
 		t.Errorf("pooled: %+v", v)
 	}
 }
 
 func TestCensoredTrialsCountAsLongerThanAll(t *testing.T) {
-	d := rowsOf(40, func(t *results.Trial) {
+	d := newTestData(40, func(t *results.Trial) {
 		if t.System == "zab" && t.Trial >= 10 {
 			t.Outcome, t.ElectMS, t.Rounds = results.Censored, results.None, results.None
 		}
@@ -198,7 +199,7 @@ func TestCensoredTrialsCountAsLongerThanAll(t *testing.T) {
 		`median(zab.elect_ms) > median(raft.elect_ms)`:       results.Holds,
 		`median(zab.elect_ms) > quantile(zab.elect_ms, 0.9)`: results.NotMeasured, // both values are censored
 	} {
-		v := judged(t, holds, d)
+		v := judgeRule(t, holds, d)
 		if v.Verdict != want {
 			t.Errorf("%s: %+v, want %s", holds, v, want)
 		}
@@ -206,20 +207,21 @@ func TestCensoredTrialsCountAsLongerThanAll(t *testing.T) {
 			t.Errorf("reason %q", v.Reason)
 		}
 	}
-	if v := judged(t, `median(zab.elect_ms) > 1`, d); !math.IsNaN(float64(v.Numbers[0].Value)) {
+	if v := judgeRule(t, `median(zab.elect_ms) > 1`, d); !math.IsNaN(float64(v.Numbers[0].Value)) {
 		t.Errorf("a median among the censored is written as %v", v.Numbers[0].Value)
 	}
 }
 
-// Ten of forty trials elected a new leader, but reached the limit before all servers followed it.
-func TestWhatEndsAfterTheElectionCanBeCensoredByItself(t *testing.T) {
-	d := rowsOf(40, func(t *results.Trial) {
+// In ten of forty trials a new leader was elected, but the time limit expired before all servers followed
+// this leader.
+func TestFollowTimeIsCensoredSeparately(t *testing.T) {
+	d := newTestData(40, func(t *results.Trial) {
 		t.FollowMS = 50
 		if t.Trial >= 30 {
 			t.Outcome, t.FollowMS = results.Censored, results.None
 		}
 	})
-	s := scope()
+	s := testScope()
 	s.Columns = []string{"follow_ms"}
 	rule, problems := Compile(Rule{Holds: `share(raft.follow_ms < 100) == 0.75`, N: 20}, s)
 	if problems != nil {
@@ -230,22 +232,22 @@ func TestWhatEndsAfterTheElectionCanBeCensoredByItself(t *testing.T) {
 	}
 }
 
-func TestPhasesThatASystemCannotGiveAreNotCensored(t *testing.T) {
-	d := rowsOf(40, func(t *results.Trial) {
+func TestUnreportedPhasesAreNotCensored(t *testing.T) {
+	d := newTestData(40, func(t *results.Trial) {
 		t.Outcome = results.Censored
 		if t.Trial%2 == 0 { // a leader was elected, but the system reports no detection time
 			return
 		}
 		t.ElectMS = results.None
 	})
-	if v := judged(t, `n(raft.detect_ms) == 80 && n(raft.elect_ms) == 160`, d); v.Verdict != results.Holds {
+	if v := judgeRule(t, `n(raft.detect_ms) == 80 && n(raft.elect_ms) == 160`, d); v.Verdict != results.Holds {
 		t.Errorf("%+v", v)
 	}
 }
 
-func TestOfATrialWithAndWithoutClientsOneRowCounts(t *testing.T) {
-	calm := rowsOf(40, nil)
-	busy := rowsOf(40, func(t *results.Trial) { t.Probed, t.ElectMS, t.OutageMS = true, 900, 950 })
+func TestTrialThatRanTwiceCountsOnce(t *testing.T) {
+	calm := newTestData(40, nil)
+	busy := newTestData(40, func(t *results.Trial) { t.Probed, t.ElectMS, t.OutageMS = true, 900, 950 })
 	for id, cell := range busy.cells {
 		for _, row := range cell.Rows {
 			calm.cells[id].Add(row)
@@ -256,16 +258,16 @@ func TestOfATrialWithAndWithoutClientsOneRowCounts(t *testing.T) {
 		`min(raft.outage_ms) == 950`,
 		`min(where(raft.elect_ms, probed == true)) == 900 && n(where(raft.elect_ms, probed == true)) == 160`,
 	} {
-		if v := judged(t, holds, calm); v.Verdict != results.Holds {
+		if v := judgeRule(t, holds, calm); v.Verdict != results.Holds {
 			t.Errorf("%s: %+v", holds, v)
 		}
 	}
 }
 
 func TestReadsAreJudgedByRole(t *testing.T) {
-	s := scope()
+	s := testScope()
 	s.Reads, s.Columns = true, []string{"reads"}
-	d := rowsOf(40, func(t *results.Trial) { t.Reads = 300 })
+	d := newTestData(40, func(t *results.Trial) { t.Reads = 300 })
 	for i := range 40 {
 		for j, role := range []string{"leader", "follower"} {
 			row := results.NewReads(&results.Trial{Mode: "sim", Case: "crash", System: "zab", Swept: s.Cells[0].Swept, Trial: i})
@@ -279,7 +281,7 @@ func TestReadsAreJudgedByRole(t *testing.T) {
 	for holds, want := range map[string]string{
 		`sum(` + narrow("stale", "leader") + `) == 0 && n(` + narrow("reads", "leader") + `) == 40`:               results.Holds,
 		`sum(` + narrow("stale", "follower") + `) / sum(` + narrow("reads", "follower") + `) == 390 / 8000.0`:     results.Holds,
-		`low(sum(` + narrow("stale", "follower") + `) / sum(` + narrow("reads", "follower") + `)) > 390 / 8000.0`: results.Undecided, // the interval is wider than that
+		`low(sum(` + narrow("stale", "follower") + `) / sum(` + narrow("reads", "follower") + `)) > 390 / 8000.0`: results.Undecided, // the interval extends on both sides of the threshold
 		`share(where(zab.by_role.read_mode == "local", case == "crash", cluster.voters == 3)) == 1`:               results.Holds,
 		`median(zab.reads) == 300`:              results.Holds,
 		`max(zab.by_role.stale) == 20`:          results.NotMeasured, // not all cells have reads
@@ -302,16 +304,16 @@ func TestReadsAreJudgedByRole(t *testing.T) {
 			t.Errorf("%s: %v, want %s", holds, problems, want)
 		}
 	}
-	if _, problems := Compile(Rule{N: 1, Holds: `max(zab.by_role.stale) > 0`}, scope()); len(problems) != 1 {
+	if _, problems := Compile(Rule{N: 1, Holds: `max(zab.by_role.stale) > 0`}, testScope()); len(problems) != 1 {
 		t.Errorf("without clients that read: %v", problems)
 	}
 }
 
-func TestWhatIsMissingIsNotMeasured(t *testing.T) {
-	few := rowsOf(19, nil)
-	gap := rowsOf(40, nil)
+func TestMissingDataGiveNotMeasured(t *testing.T) {
+	few := newTestData(19, nil)
+	gap := newTestData(40, nil)
 	delete(gap.cells, "zab sim crash cluster.voters=5")
-	out := rowsOf(40, nil)
+	out := newTestData(40, nil)
 	out.LeftOut = []results.LeftOut{{Mode: "live", System: "zookeeper", Reason: "there is no java"}}
 	for _, c := range []struct {
 		holds  string
@@ -322,45 +324,45 @@ func TestWhatIsMissingIsNotMeasured(t *testing.T) {
 		{`median(zab.elect_ms) > 1`, gap, "zab sim crash cluster.voters=5 has 0 trials, and the rule asks for 20"},
 		{`median(zookeeper.elect_ms) > 1`, out, "zookeeper is left out: there is no java"},
 		{`median(where(zab.elect_ms, rounds == 9)) > 1`, gap, "no trial is in"},
-		{`median(zab.vote_ms) > 1`, rowsOf(40, nil), "has 0 trials"},
-		{`quantile(where(raft.elect_ms, case == "crash"), 0.99) > 1`, rowsOf(40, nil), "80 trials are too few"},
-		{`low(median(where(raft.elect_ms, case == "crash", trial < 2))) > 1`, rowsOf(40, nil), "4 trials are too few for an interval"},
+		{`median(zab.vote_ms) > 1`, newTestData(40, nil), "has 0 trials"},
+		{`quantile(where(raft.elect_ms, case == "crash"), 0.99) > 1`, newTestData(40, nil), "80 trials are too few"},
+		{`low(median(where(raft.elect_ms, case == "crash", trial < 2))) > 1`, newTestData(40, nil), "4 trials are too few for an interval"},
 	} {
 		if c.d == gap && strings.Contains(c.holds, "rounds") {
-			c.d = rowsOf(40, nil)
+			c.d = newTestData(40, nil)
 		}
-		if v := judged(t, c.holds, c.d); v.Verdict != results.NotMeasured || !strings.Contains(v.Reason, c.reason) {
+		if v := judgeRule(t, c.holds, c.d); v.Verdict != results.NotMeasured || !strings.Contains(v.Reason, c.reason) {
 			t.Errorf("%s: %s because %q, want not measured because %q", c.holds, v.Verdict, v.Reason, c.reason)
 		}
 	}
 }
 
 func TestAVerdictIsAsReproducibleAsItsData(t *testing.T) {
-	d := rowsOf(40, nil)
-	if v := judged(t, `median(zab.elect_ms) > 1`, d); v.Repeat != results.Bytes {
+	d := newTestData(40, nil)
+	if v := judgeRule(t, `median(zab.elect_ms) > 1`, d); v.Repeat != results.Bytes {
 		t.Errorf("of simulated data: %q", v.Repeat)
 	}
-	if v := judged(t, `median(zab.elect_ms) > 1 && median(zookeeper.elect_ms) > 1`, d); v.Repeat != results.Nothing {
+	if v := judgeRule(t, `median(zab.elect_ms) > 1 && median(zookeeper.elect_ms) > 1`, d); v.Repeat != results.Nothing {
 		t.Errorf("of live data, though they are missing: %q", v.Repeat)
 	}
 }
 
-func TestRowsInAnyOrderAndFailedOnesGiveTheSameVerdict(t *testing.T) {
+func TestRowOrderAndFailedTrialsDoNotChangeVerdict(t *testing.T) {
 	noisy := func(t *results.Trial) { t.ElectMS += results.Number(float64(t.Trial*t.Trial%13) / 3) }
-	d, mixed := rowsOf(40, noisy), rowsOf(40, noisy)
+	d, mixed := newTestData(40, noisy), newTestData(40, noisy)
 	for _, cell := range mixed.cells {
 		slices.Reverse(cell.Rows)
 	}
-	mixed.Add(results.Trial{Mode: "sim", Case: "crash", System: "zab", Swept: scope().Cells[0].Swept, Outcome: results.Failed, ElectMS: 1e9})
+	mixed.Add(results.Trial{Mode: "sim", Case: "crash", System: "zab", Swept: testScope().Cells[0].Swept, Outcome: results.Failed, ElectMS: 1e9})
 	const rule = `low(mean(zab.elect_ms) / mean(raft.elect_ms)) > 1 && n(zab.elect_ms) == 160`
-	a, b := judged(t, rule, d), judged(t, rule, mixed)
+	a, b := judgeRule(t, rule, d), judgeRule(t, rule, mixed)
 	if !reflect.DeepEqual(a, b) || a.Verdict != results.Holds {
 		t.Errorf("%+v\n%+v", a, b)
 	}
 }
 
 func TestEvidenceIsReportedWithIntervals(t *testing.T) {
-	v := judged(t, `low(median(zab.elect_ms) - median(raft.elect_ms)) > 40 && share(zab.rounds == 1) == 1`, rowsOf(40, nil))
+	v := judgeRule(t, `low(median(zab.elect_ms) - median(raft.elect_ms)) > 40 && share(zab.rounds == 1) == 1`, newTestData(40, nil))
 	var of []string
 	for _, n := range v.Numbers {
 		of = append(of, n.Of)
@@ -374,7 +376,7 @@ func TestEvidenceIsReportedWithIntervals(t *testing.T) {
 	}
 }
 
-func TestTheNumberThatDecidedAMainRuleIsTheFirst(t *testing.T) {
+func TestDecidingNumberOfMainRuleComesFirst(t *testing.T) {
 	rule := Rule{Main: true, Number: "share with one round", Each: []string{"case"}, Holds: `share(zab.rounds == 1) == 1 && median(zab.elect_ms) - median(raft.elect_ms) < 60`}
 	for _, c := range []struct {
 		rounds, ms  results.Number
@@ -384,7 +386,7 @@ func TestTheNumberThatDecidedAMainRuleIsTheFirst(t *testing.T) {
 		{2, 0, `case = power-off: share(zab.rounds == 1)`, rule.Number},
 		{1, 20, `case = power-off: median(zab.elect_ms) - median(raft.elect_ms)`, ""},
 	} {
-		v := compiled(t, rule).Judge(rowsOf(40, func(t *results.Trial) {
+		v := mustCompile(t, rule).Judge(newTestData(40, func(t *results.Trial) {
 			if t.System == "zab" && t.Case == "power-off" {
 				t.Rounds, t.ElectMS = c.rounds, t.ElectMS+c.ms
 			}
@@ -395,22 +397,22 @@ func TestTheNumberThatDecidedAMainRuleIsTheFirst(t *testing.T) {
 	}
 }
 
-// Four cells in which the same trials have two rounds give no more evidence than one cell.
+// The same trials have two rounds in all four cells. So four cells give no more evidence than one cell.
 func TestTrialsThatAreInSeveralCellsCountOnceInTheIntervalOfAShare(t *testing.T) {
-	d := rowsOf(40, func(t *results.Trial) {
+	d := newTestData(40, func(t *results.Trial) {
 		if t.Trial%4 == 0 {
 			t.Rounds = 2
 		}
 	})
 	width := func(holds string) float64 {
-		i := judged(t, holds, d).Numbers[0].Interval
+		i := judgeRule(t, holds, d).Numbers[0].Interval
 		return float64(i[1] - i[0])
 	}
 	one, four := width(`low(share(where(zab.rounds > 1, case == "crash", cluster.voters == 3))) > 0`), width(`low(share(zab.rounds > 1)) > 0`)
 	if math.Abs(four-one) > 0.05 {
 		t.Errorf("the interval is %.3f wide in one cell and %.3f in all four", one, four)
 	}
-	if v := judged(t, `high(share(zab.rounds > 2)) > 0`, d); v.Verdict != results.Holds {
+	if v := judgeRule(t, `high(share(zab.rounds > 2)) > 0`, d); v.Verdict != results.Holds {
 		t.Errorf("none of many does not say never: %+v", v)
 	}
 }
@@ -440,15 +442,15 @@ func TestWrongRulesAreRefused(t *testing.T) {
 		{`median(where(zab.elect_ms, paper_ms > 1)) > 1`, `unknown name paper_ms`},
 		{`len([1]) > 1`, `unknown name len`},
 	} {
-		_, problems := Compile(Rule{N: 1, Holds: c.holds}, scope())
+		_, problems := Compile(Rule{N: 1, Holds: c.holds}, testScope())
 		if len(problems) != 1 || problems[0].Key != "holds" || !strings.Contains(problems[0].Text, c.want) {
 			t.Errorf("%s:\n got %v\nwant %s", c.holds, problems, c.want)
 		}
 	}
-	if _, problems := Compile(Rule{N: 1, Holds: "true", Each: []string{"network.loss"}}, scope()); len(problems) != 1 || problems[0].Key != "each" {
+	if _, problems := Compile(Rule{N: 1, Holds: "true", Each: []string{"network.loss"}}, testScope()); len(problems) != 1 || problems[0].Key != "each" {
 		t.Errorf("each: %v", problems)
 	}
-	watched := scope()
+	watched := testScope()
 	watched.Watched, watched.Columns = true, []string{"terms", "settled"}
 	if _, problems := Compile(Rule{N: 1, Holds: "median(zab.elect_ms) > 1"}, watched); len(problems) != 1 {
 		t.Errorf("a trial that is watched to its end is ok without a leader, so elect_ms says nothing: %v", problems)
@@ -464,14 +466,14 @@ func TestIntervalsOfLiveTrialsDrawBoots(t *testing.T) {
 		d := &Data{}
 		for i := range 40 {
 			r := results.NewTrial()
-			r.Mode, r.Case, r.System, r.Swept, r.Trial, r.Outcome = "live", "crash", "zookeeper", scope().Cells[8].Swept, i, results.OK
+			r.Mode, r.Case, r.System, r.Swept, r.Trial, r.Outcome = "live", "crash", "zookeeper", testScope().Cells[8].Swept, i, results.OK
 			r.ElectMS, r.Rounds = results.Number(100+i/10), results.Number(1+i/20)
 			if boots {
 				r.Boot = results.Number(i / 10 * 10)
 			}
 			d.Add(r)
 		}
-		v := judged(t, rule, d)
+		v := judgeRule(t, rule, d)
 		in := v.Numbers[0].Interval
 		if in == nil {
 			t.Fatalf("%+v", v)
@@ -487,7 +489,7 @@ func TestIntervalsOfLiveTrialsDrawBoots(t *testing.T) {
 
 func TestANumberIsNamedWithItsParentheses(t *testing.T) {
 	const number = `share(raft.rounds > 1 && (raft.elect_ms < 50 || raft.elect_ms > 90))`
-	if got := judged(t, number+" == 0", rowsOf(40, nil)).Numbers[0]; got.Of != number || got.Value != 0 {
+	if got := judgeRule(t, number+" == 0", newTestData(40, nil)).Numbers[0]; got.Of != number || got.Value != 0 {
 		t.Errorf("got %s = %v", got.Of, got.Value)
 	}
 }

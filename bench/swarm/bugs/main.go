@@ -1,9 +1,9 @@
-// Command bugs tests whether the swarm finds the planted bugs. It plants one bug at a time, and searches for
-// it with the unmodified swarm from several starting seeds. It prints which check caught the bug, and after
-// how many seeds. It exits with status 1 if a search misses a bug.
+// Command bugs tests whether the swarm finds the planted bugs. It plants one bug at a time, and runs the
+// unmodified swarm from several starting seeds. It prints which check caught the bug, and after how many
+// seeds. It exits with status 1 if a search misses a bug.
 //
-// With -shrink it also reduces the first failing run of each bug to a story. With -replay it replays such a
-// story in a program that has the bug.
+// With -shrink it also reduces the first failing run of each bug to a story file. With -replay it replays a
+// story file in a program that has the bug.
 //
 //	go run ./bench/swarm/bugs [-hunts 5] [-only PATTERN] [-shrink DIR]
 //	go run ./bench/swarm/bugs -only NAME -replay FILE
@@ -37,7 +37,7 @@ func main() {
 	replay := flags.String("replay", "", "show this story in a program that has the bug of -only")
 	flags.Parse(os.Args[1:])
 	if *inside != "" {
-		json.NewEncoder(os.Stdout).Encode(search(*inside, *from, *shrink))
+		json.NewEncoder(os.Stdout).Encode(searchBug(*inside, *from, *shrink))
 		return
 	}
 	pattern, err := regexp.Compile("^(?:" + *only + ")")
@@ -62,13 +62,13 @@ func main() {
 type searchResult struct {
 	Seeds  int    // number of seeds tried, including the seed that caught the bug
 	By     string // check that caught the bug; empty if none did
-	Others int    // seeds that failed a check that is not expected for this bug
+	Others int    // number of seeds that failed a check not listed in Bug.Caught
 	Shrunk string // summary of the shrinking, if -shrink is set
 }
 
 // searchAll searches for each bug that matches pattern, in a program built with that bug.
 func searchAll(w io.Writer, pattern *regexp.Regexp, hunts int, stories string) error {
-	root, dir, err := directories()
+	root, dir, err := prepareDirs()
 	if err != nil {
 		return err
 	}
@@ -117,7 +117,7 @@ func searchAll(w io.Writer, pattern *regexp.Regexp, hunts int, stories string) e
 			}
 			caught = append(caught, p)
 		}
-		if !report(w, &b, caught) {
+		if !printRow(w, &b, caught) {
 			escaped++
 		}
 	}
@@ -127,8 +127,8 @@ func searchAll(w io.Writer, pattern *regexp.Regexp, hunts int, stories string) e
 	return nil
 }
 
-// directories returns the root of the repository and a new temporary build directory.
-func directories() (root, dir string, err error) {
+// prepareDirs returns the root of the repository and a new temporary build directory.
+func prepareDirs() (root, dir string, err error) {
 	out, err := exec.Command("go", "env", "GOMOD").Output()
 	if err != nil {
 		return "", "", fmt.Errorf("looking for go.mod: %w", err)
@@ -174,7 +174,7 @@ func replayStory(pattern *regexp.Regexp, story string) error {
 	if len(bugs) != 1 {
 		return fmt.Errorf("-only names %d bugs; with -replay it must be one", len(bugs))
 	}
-	root, dir, err := directories()
+	root, dir, err := prepareDirs()
 	if err != nil {
 		return err
 	}
@@ -188,8 +188,8 @@ func replayStory(pattern *regexp.Regexp, story string) error {
 	return replay.Run()
 }
 
-// report prints the table row of a bug, and reports whether every search caught the bug.
-func report(w io.Writer, b *swarm.Bug, hunts []searchResult) bool {
+// printRow prints the table row of a bug, and reports whether every search caught the bug.
+func printRow(w io.Writer, b *swarm.Bug, hunts []searchResult) bool {
 	var seeds []int
 	count := map[string]int{}
 	for _, p := range hunts {
@@ -215,9 +215,9 @@ func report(w io.Writer, b *swarm.Bug, hunts []searchResult) bool {
 	return true
 }
 
-// search runs the swarm on consecutive seeds until an expected check catches the named bug. It gives up after
-// Bug.Within seeds.
-func search(name string, from uint64, stories string) (p searchResult) {
+// searchBug runs the swarm on consecutive seeds until an expected check catches the named bug. It gives up
+// after Bug.Within seeds.
+func searchBug(name string, from uint64, stories string) (p searchResult) {
 	bugs := swarm.Bugs()
 	i := slices.IndexFunc(bugs, func(b swarm.Bug) bool { return b.Name == name })
 	if i < 0 {
@@ -238,7 +238,7 @@ func search(name string, from uint64, stories string) (p searchResult) {
 			if slices.Contains(b.Caught, by) {
 				p.By = by
 				if stories != "" {
-					p.Shrunk = shrink(b, from+uint64(p.Seeds-1), stories)
+					p.Shrunk = shrinkToFile(b, from+uint64(p.Seeds-1), stories)
 				}
 				return p
 			}
@@ -250,9 +250,9 @@ func search(name string, from uint64, stories string) (p searchResult) {
 	return p
 }
 
-// shrink reduces the run of a seed, and writes the story to the directory stories. It returns a summary or an
-// error message.
-func shrink(b *swarm.Bug, seed uint64, stories string) string {
+// shrinkToFile reduces the run of a seed to a short story, and writes the story to the given directory. It
+// returns a summary or an error message.
+func shrinkToFile(b *swarm.Bug, seed uint64, stories string) string {
 	file := filepath.Join(stories, b.Name+".toml")
 	story, _ := swarm.Record(b.Protocol, seed)
 	x := swarm.Shrink(story, swarm.DefaultWork, nil)

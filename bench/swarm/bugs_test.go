@@ -13,11 +13,11 @@ import (
 	"testing"
 )
 
-var zooHunt = flag.Bool("zoo", false, "plant every bug of the zoo and hunt it: minutes")
+var searchBugs = flag.Bool("zoo", false, "plant every bug of the zoo and hunt it: minutes")
 
-// The swarm as it is catches every bug, each within its number of seeds.
-func TestSwarmCatchesEveryBugOfTheZoo(t *testing.T) {
-	if !*zooHunt {
+// The unmodified swarm catches every planted bug within Bug.Within seeds.
+func TestSwarmCatchesEveryPlantedBug(t *testing.T) {
+	if !*searchBugs {
 		t.Skip("takes minutes: make bugs")
 	}
 	hunt := exec.Command("go", "run", "./bugs")
@@ -27,8 +27,8 @@ func TestSwarmCatchesEveryBugOfTheZoo(t *testing.T) {
 	}
 }
 
-// A bug whose passage the sources no longer have would be hunted in vain.
-func TestEveryBugOfTheZooApplies(t *testing.T) {
+// Every passage that a bug replaces must still exist in the sources. Otherwise the bug cannot be planted.
+func TestEveryPlantedBugApplies(t *testing.T) {
 	bugs := Bugs()
 	count := map[string]int{}
 	for _, b := range bugs {
@@ -72,8 +72,8 @@ func TestEveryBugOfTheZooApplies(t *testing.T) {
 	}
 }
 
-// The table says of every bug what caught it, and of no other.
-func TestTableHasARowForEveryBugOfTheZoo(t *testing.T) {
+// The table in the documentation has one row for each planted bug, and no other rows.
+func TestTableListsEveryPlantedBug(t *testing.T) {
 	text, err := os.ReadFile("../../docs/reference/planted-bugs.md")
 	if err != nil {
 		t.Fatal(err)
@@ -95,7 +95,7 @@ func TestTableHasARowForEveryBugOfTheZoo(t *testing.T) {
 	}
 }
 
-func TestOverlayWantsEachPassageOnce(t *testing.T) {
+func TestOverlayRequiresEachPassageOnce(t *testing.T) {
 	root := t.TempDir()
 	if err := os.WriteFile(filepath.Join(root, "a.go"), []byte("one\n\ttwo\n\ttwo\nthree two\n"), 0o644); err != nil {
 		t.Fatal(err)
@@ -103,7 +103,7 @@ func TestOverlayWantsEachPassageOnce(t *testing.T) {
 	for _, c := range []struct {
 		name  string
 		edits []Edit
-		want  string // the file afterwards; or, behind "!", the error
+		want  string // expected file contents, or "!" followed by the expected error
 	}{
 		{"first line", []Edit{{"a.go", "one\n", "1\n"}}, "1\n\ttwo\n\ttwo\nthree two\n"},
 		{"taken out", []Edit{{"a.go", "one\n", ""}}, "\ttwo\n\ttwo\nthree two\n"},
@@ -152,7 +152,7 @@ func TestParseBugNamesTheLine(t *testing.T) {
 	}
 }
 
-func TestCaughtByNamesWhatBroke(t *testing.T) {
+func TestCaughtByNamesTheFailedCheck(t *testing.T) {
 	for violation, want := range map[string]string{
 		"": "",
 		"ElectionSafety violated at 1s by node 2: x":     "ElectionSafety",

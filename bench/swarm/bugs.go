@@ -12,17 +12,19 @@ import (
 	"strings"
 )
 
-// A Bug is a real or plausible mistake that is planted to test whether the swarm finds it. Each bug is a file
-// in the directory bugs that lists replacements of source text. `go build -overlay` applies them, so the
-// protocol code needs no switches for bugs.
+// A Bug is a real or plausible mistake that is planted to test whether the swarm finds it. Each bug has a
+// file in the directory bugs. The file lists replacements of source text. The command `go build -overlay`
+// applies the replacements, so the protocol code needs no switches for bugs.
 type Bug struct {
-	Name     string   // file name without ".txt"
-	Protocol string   // "raft" or "zab"
-	Breaks   string   // description of the wrong behaviour
-	Source   string   // source of the violated rule, and known cases of the bug
-	Caught   []string // checks that may catch the bug (an invariant, Assertion, Progress), or one unit test
-	Within   int      // number of consecutive seeds within which the swarm must catch the bug
-	Edits    []Edit
+	Name     string // file name without ".txt"
+	Protocol string // "raft" or "zab"
+	Breaks   string // description of the wrong behaviour
+	Source   string // where the violated rule is stated, and known cases of the bug
+	// Caught lists the checks that may catch the bug: invariants, Assertion or Progress. It may instead name
+	// one unit test.
+	Caught []string
+	Within int // number of consecutive seeds within which the swarm must catch the bug
+	Edits  []Edit
 }
 
 // Test returns the name of the unit test that must catch the bug, or "" if the swarm must catch it. A bug
@@ -41,7 +43,7 @@ type Edit struct {
 	Old, New string
 }
 
-// Names of the checks that may catch a bug besides the invariants of package check.
+// Besides the invariants of package check, these checks may catch a bug.
 const (
 	Assertion = "assertion" // a replica panics
 	Progress  = "progress"  // a probe write does not complete in time after healing
@@ -144,7 +146,7 @@ func (b *Bug) Overlay(dir, root string) (overlayFile string, err error) {
 		if err != nil {
 			return "", fmt.Errorf("bug %s: %w", b.Name, err)
 		}
-		at := occurrences(string(text), e.Old)
+		at := findPassage(string(text), e.Old)
 		if len(at) != 1 {
 			return "", fmt.Errorf("bug %s: %s has this passage %d times instead of once; bring bugs/%s.txt up to date:\n%s", b.Name, e.File, len(at), b.Name, e.Old)
 		}
@@ -164,8 +166,8 @@ func (b *Bug) Overlay(dir, root string) (overlayFile string, err error) {
 	return overlayFile, nil
 }
 
-// occurrences returns the offsets at which passage occurs in text at the start of a line.
-func occurrences(text, passage string) (at []int) {
+// findPassage returns each offset in text at which the passage occurs at the start of a line.
+func findPassage(text, passage string) (at []int) {
 	for i := 0; i < len(text); i++ {
 		if (i == 0 || text[i-1] == '\n') && strings.HasPrefix(text[i:], passage) {
 			at = append(at, i)

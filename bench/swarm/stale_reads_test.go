@@ -22,112 +22,112 @@ import (
 )
 
 // These tests check that reads which promise linearizability are never stale (check.NeverStale). Each kind of
-// read has a scenario that exposes a wrong implementation. A leader is replaced without noticing it. Clients
-// then write to the new leader and read from the old one.
+// read has a scenario that exposes a wrong implementation. In each scenario, a leader is replaced but does
+// not notice. Clients then write to the new leader and read from the old leader.
 
 const (
-	gateNodes  = 5
-	gateWriter = gateNodes + 1 // session of the writer; each reader uses the number of its node
+	scenarioNodes = 5
+	writerSession = scenarioNodes + 1 // a reader's session number equals its node ID
 )
 
-// A gate is one such scenario. A client at each node reads every 2 ms. Another client writes to the leader of
-// the highest epoch every 5 ms.
-type gate struct {
+// A readScenario tries to provoke stale reads in one read mode. A client at each node reads every 2 ms.
+// Another client writes to the leader of the highest epoch every 5 ms.
+type readScenario struct {
 	name  string
 	mode  protocols.ReadMode
-	run   func(g *gate, seed uint64) *gateTrial
+	run   func(g *readScenario, seed uint64) *scenarioTrial
 	raft  raft.Config
 	zab   zab.Config
-	fault func(x *gateTrial, old NodeID) // injects the fault; writes pause until there is a new leader
+	fault func(x *scenarioTrial, old NodeID) // injects the fault; writes pause until there is a new leader
 }
 
-var gates = []gate{
+var readScenarios = []readScenario{
 	{
 		// The leader's clock runs at the slowest allowed rate, and the other clocks at the fastest. The
 		// leader is isolated. The others elect a new leader while the old lease may still seem valid.
-		name: "raft-lease", mode: protocols.ReadLease, run: raftGate, raft: gateRaft(true),
-		fault: func(x *gateTrial, old NodeID) {
+		name: "raft-lease", mode: protocols.ReadLease, run: runRaftScenario, raft: scenarioRaftConfig(true),
+		fault: func(x *scenarioTrial, old NodeID) {
 			x.inject(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{old}})
 		},
 	},
 	{
-		// One server stops hearing from the leader and replaces it. Meanwhile the responses to the leader's
-		// last round are delayed.
-		name: "raft-readindex", mode: protocols.ReadIndex, run: raftGate, raft: gateRaft(false),
-		fault: func(x *gateTrial, old NodeID) {
+		// One server is cut off from the leader and becomes the new leader. Meanwhile the responses to the
+		// old leader's last round of messages are delayed.
+		name: "raft-readindex", mode: protocols.ReadIndex, run: runRaftScenario, raft: scenarioRaftConfig(false),
+		fault: func(x *scenarioTrial, old NodeID) {
 			others := x.others(old)
 			x.inject(fault.Fault{Kind: fault.Link, From: others, To: []NodeID{old}, Delay: random.Distribution{Shape: random.Constant, A: 700 * ms}})
 			x.inject(fault.Fault{Kind: fault.Cut, From: []NodeID{old}, To: others[:1]})
 		},
 	},
 	{
-		// The leader has a slow clock and is isolated. The followers leave it before it notices.
-		name: "zab-sync", mode: protocols.ReadSync, run: zabGate, zab: gateZab(zab.SyncQuorum),
-		fault: func(x *gateTrial, old NodeID) {
+		// The leader has a slow clock and is isolated. The followers time out before the leader does.
+		name: "zab-sync", mode: protocols.ReadSync, run: runZabScenario, zab: scenarioZabConfig(zab.SyncQuorum),
+		fault: func(x *scenarioTrial, old NodeID) {
 			x.inject(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{old}})
 		},
 	},
 }
 
-const gateDrift = 0.3
+const scenarioDrift = 0.3
 
-var gateVoters = []NodeID{1, 2, 3, 4, 5}
+var scenarioVoters = []NodeID{1, 2, 3, 4, 5}
 
-func gateRaft(lease bool) raft.Config {
+func scenarioRaftConfig(lease bool) raft.Config {
 	cfg := raft.Default()
 	cfg.Heartbeat = 30 * ms
 	if lease {
-		cfg.CheckQuorum, cfg.ClockDrift = true, gateDrift
+		cfg.CheckQuorum, cfg.ClockDrift = true, scenarioDrift
 	}
 	return cfg
 }
 
-func gateZab(mode zab.SyncMode) zab.Config {
+func scenarioZabConfig(mode zab.SyncMode) zab.Config {
 	cfg := zab.Default()
 	cfg.Tick, cfg.FinalizeWait, cfg.Sync = 40*ms, 20*ms, mode
 	return cfg
 }
 
-func raftGate(g *gate, seed uint64) *gateTrial {
-	return tryGate(g, seed, g.raft.ClockDrift, func(id NodeID, voters []NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
+func runRaftScenario(g *readScenario, seed uint64) *scenarioTrial {
+	return runScenario(g, seed, g.raft.ClockDrift, func(id NodeID, voters []NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
 		cfg := g.raft
 		cfg.ID, cfg.Voters = id, voters
 		return raft.New(cfg, r, rng)
 	})
 }
 
-func zabGate(g *gate, seed uint64) *gateTrial {
-	return tryGate(g, seed, gateDrift, func(id NodeID, voters []NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
+func runZabScenario(g *readScenario, seed uint64) *scenarioTrial {
+	return runScenario(g, seed, scenarioDrift, func(id NodeID, voters []NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
 		cfg := g.zab
 		cfg.ID, cfg.Voters = id, voters
 		return zab.New(cfg, r, rng)
 	})
 }
 
-// A gateTrial is the Handler of one run.
-type gateTrial struct {
-	gate             *gate
+// A scenarioTrial is the bench.Handler of one run of a readScenario.
+type scenarioTrial struct {
+	gate             *readScenario
 	sys              bench.System
 	rng              *rand.Rand
 	stale            *check.Staleness
 	drift            float64
 	asked            map[protocols.RequestID]workload.Operation
-	seq              [gateWriter + 1]uint32
-	next             [gateWriter + 1]Time
+	seq              [writerSession + 1]uint32
+	next             [writerSession + 1]Time
 	injectAt, healAt Time
 	old              NodeID // leader that the current fault affects; 0 if there is no fault
-	epoch            uint64 // epoch of old
+	epoch            uint64 // epoch of the affected leader
 }
 
-func tryGate[M protocols.Message](g *gate, seed uint64, drift float64, newReplica func(NodeID, []NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]) *gateTrial {
+func runScenario[M protocols.Message](g *readScenario, seed uint64, drift float64, newReplica func(NodeID, []NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]) *scenarioTrial {
 	delay := random.Distribution{Shape: random.Uniform, A: ms / 2, B: 2 * ms}
-	x := &gateTrial{gate: g, rng: rand.New(rand.NewPCG(seed, 1)), stale: check.NewStaleness(), drift: drift, asked: map[protocols.RequestID]workload.Operation{}, injectAt: 2 * second}
+	x := &scenarioTrial{gate: g, rng: rand.New(rand.NewPCG(seed, 1)), stale: check.NewStaleness(), drift: drift, asked: map[protocols.RequestID]workload.Operation{}, injectAt: 2 * second}
 	x.stale.Strict = check.ModesOf(g.mode)
 	c := sim.New(sim.Config[M]{
 		New: func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {
-			return newReplica(id, gateVoters, r, rng)
+			return newReplica(id, scenarioVoters, r, rng)
 		},
-		Network: network.Config{Nodes: gateNodes, Default: network.Quality{Delay: delay}, RTOMin: 50 * ms, RTOMax: second},
+		Network: network.Config{Nodes: scenarioNodes, Default: network.Quality{Delay: delay}, RTOMin: 50 * ms, RTOMax: second},
 		Fsync:   random.Distribution{Shape: random.Constant, A: ms / 10},
 		Reads:   []protocols.ReadMode{g.mode},
 	}, seed, 0)
@@ -138,14 +138,14 @@ func tryGate[M protocols.Message](g *gate, seed uint64, drift float64, newReplic
 	return x
 }
 
-func (x *gateTrial) inject(f fault.Fault) {
+func (x *scenarioTrial) inject(f fault.Fault) {
 	if err := x.sys.Inject(f); err != nil {
 		panic(err)
 	}
 }
 
-func (x *gateTrial) others(than NodeID) (others []NodeID) {
-	for id := NodeID(1); id <= gateNodes; id++ {
+func (x *scenarioTrial) others(than NodeID) (others []NodeID) {
+	for id := NodeID(1); id <= scenarioNodes; id++ {
 		if id != than {
 			others = append(others, id)
 		}
@@ -154,8 +154,8 @@ func (x *gateTrial) others(than NodeID) (others []NodeID) {
 	return others
 }
 
-func (x *gateTrial) leader() (id NodeID, epoch uint64) {
-	if ids := (fault.Target{Who: fault.Leader}).Resolve(gateNodes, x.sys, nil); len(ids) > 0 {
+func (x *scenarioTrial) leader() (id NodeID, epoch uint64) {
+	if ids := (fault.Target{Who: fault.Leader}).Resolve(scenarioNodes, x.sys, nil); len(ids) > 0 {
 		s, _ := x.sys.Status(ids[0])
 		return ids[0], s.Epoch
 	}
@@ -163,12 +163,12 @@ func (x *gateTrial) leader() (id NodeID, epoch uint64) {
 }
 
 // Wake injects a one-second fault at each leader, and submits the clients' requests.
-func (x *gateTrial) Wake(now Time) Time {
+func (x *scenarioTrial) Wake(now Time) Time {
 	lead, epoch := x.leader()
 	switch {
 	case x.old == 0 && now >= x.injectAt && lead != 0:
 		x.old, x.epoch, x.healAt = lead, epoch, now+second
-		for id := NodeID(1); id <= gateNodes; id++ {
+		for id := NodeID(1); id <= scenarioNodes; id++ {
 			drift := x.drift
 			if id == lead {
 				drift = -drift
@@ -178,17 +178,17 @@ func (x *gateTrial) Wake(now Time) Time {
 		x.gate.fault(x, lead)
 	case x.old != 0 && now >= x.healAt:
 		x.inject(fault.Fault{Kind: fault.Heal})
-		x.inject(fault.Fault{Kind: fault.Link, From: gateVoters, To: gateVoters, Back: true})
+		x.inject(fault.Fault{Kind: fault.Link, From: scenarioVoters, To: scenarioVoters, Back: true})
 		x.old, x.injectAt = 0, now+second+Time(x.rng.Int64N(int64(100*ms)))
 	}
-	for session := 1; session <= gateWriter; session++ {
+	for session := 1; session <= writerSession; session++ {
 		if x.next[session] > now {
 			continue
 		}
 		r := bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: uint32(session), Seq: x.seq[session] + 1}, Op: kv.Get}, Mode: x.gate.mode}
 		to := NodeID(session)
 		x.next[session] = now + 2*ms
-		if session == gateWriter {
+		if session == writerSession {
 			x.next[session] = now + 5*ms
 			if lead == 0 || lead == x.old || x.old != 0 && epoch <= x.epoch {
 				continue
@@ -202,7 +202,7 @@ func (x *gateTrial) Wake(now Time) Time {
 	return now + ms
 }
 
-func (x *gateTrial) Reply(now Time, r bench.Reply) {
+func (x *scenarioTrial) Reply(now Time, r bench.Reply) {
 	o := x.asked[r.ID]
 	delete(x.asked, r.ID)
 	o.Node, o.Outcome, o.Version, o.At, o.End = r.Node, r.Outcome, r.Version, r.At, now
@@ -212,16 +212,16 @@ func (x *gateTrial) Reply(now Time, r bench.Reply) {
 	x.stale.Record(&o)
 }
 
-func (x *gateTrial) Listen() protocols.EventSet                       { return 0 }
-func (x *gateTrial) Observe(now Time, node NodeID, e protocols.Event) {}
+func (x *scenarioTrial) Listen() protocols.EventSet                       { return 0 }
+func (x *scenarioTrial) Observe(now Time, node NodeID, e protocols.Event) {}
 
 // The unmodified protocols serve no stale read in any scenario.
 func TestReadsThatPromiseLinearizabilityAreNeverStale(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	for i := range gates {
-		g := &gates[i]
+	for i := range readScenarios {
+		g := &readScenarios[i]
 		t.Run(g.name, func(t *testing.T) {
 			completed := 0
 			for seed := range uint64(10) {
@@ -244,8 +244,8 @@ func TestReadsThatPromiseLinearizabilityAreNeverStale(t *testing.T) {
 	}
 }
 
-// stale returns how many of ten trials have a stale read in the gate's mode.
-func stale(t *testing.T, g gate) (trials int) {
+// countStaleTrials runs ten trials of the scenario, and returns how many have a stale read.
+func countStaleTrials(t *testing.T, g readScenario) (trials int) {
 	for seed := range uint64(10) {
 		if v := g.run(&g, seed).stale.Violation(); v != nil {
 			if v.Invariant != check.NeverStale || !strings.Contains(v.Text, "versions and") {
@@ -258,27 +258,27 @@ func stale(t *testing.T, g gate) (trials int) {
 }
 
 // The scenarios detect settings under which reads cannot be linearizable.
-func TestGateFailsWhereThePromiseDoesNotHold(t *testing.T) {
-	lease, sync := gates[0], gates[2]
-	lease.run = func(g *gate, seed uint64) *gateTrial { // the clocks drift ten times more than allowed
-		return tryGate(g, seed, gateDrift, func(id NodeID, voters []NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
+func TestReadScenariosDetectUnsafeSettings(t *testing.T) {
+	lease, sync := readScenarios[0], readScenarios[2]
+	lease.run = func(g *readScenario, seed uint64) *scenarioTrial { // the clocks drift ten times more than allowed
+		return runScenario(g, seed, scenarioDrift, func(id NodeID, voters []NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
 			cfg := g.raft
-			cfg.ID, cfg.Voters, cfg.ClockDrift = id, voters, gateDrift/10
+			cfg.ID, cfg.Voters, cfg.ClockDrift = id, voters, scenarioDrift/10
 			return raft.New(cfg, r, rng)
 		})
 	}
-	if n := stale(t, lease); n < 5 {
+	if n := countStaleTrials(t, lease); n < 5 {
 		t.Errorf("a lease with clocks that drift beyond its bound: stale in %d of 10 trials", n)
 	}
-	sync.zab = gateZab(zab.SyncZooKeeper)
-	if n := stale(t, sync); n < 5 {
+	sync.zab = scenarioZabConfig(zab.SyncZooKeeper)
+	if n := countStaleTrials(t, sync); n < 5 {
 		t.Errorf("a sync without a quorum: stale in %d of 10 trials", n)
 	}
 }
 
 // This test plants each bug that causes stale reads. TestReadsThatPromiseLinearizabilityAreNeverStale must
 // then fail in the matching scenario.
-func TestGateFailsOnPlantedBugs(t *testing.T) {
+func TestReadScenariosDetectPlantedBugs(t *testing.T) {
 	root, err := filepath.Abs("../..")
 	if err != nil {
 		t.Fatal(err)
