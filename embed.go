@@ -16,7 +16,7 @@ import (
 //go:embed CITATION.cff
 var citation string
 
-// Version is the version of raftzab. It is written only in CITATION.cff.
+// Version is the version of raftzab. It is read from CITATION.cff, the only file that states it.
 var Version = regexp.MustCompile(`(?m)^version: (\S+)`).FindStringSubmatch(citation)[1]
 
 // Conversations holds the files of raft/testdata and zab/testdata.
@@ -28,9 +28,9 @@ var Conversations embed.FS
 var experiments embed.FS
 
 // Scenarios holds the scenario files of experiments, and the published values that they refer to.
-var Scenarios = folder(experiments, "experiments")
+var Scenarios = mustSub(experiments, "experiments")
 
-func folder(files fs.FS, name string) fs.FS {
+func mustSub(files fs.FS, name string) fs.FS {
 	sub, err := fs.Sub(files, name)
 	if err != nil {
 		panic(err) // the name is constant

@@ -25,8 +25,8 @@ type (
 	// swept values and system.
 	Scenario = scenario.Scenario
 
-	// Options change what runs, like the flags of raftzab run with the same names. The fields are Set,
-	// Trials, Seed, Systems, Mode, Case and Tier. The zero value changes nothing.
+	// Options change what runs. Each field works like the flag of raftzab run with the same name. The fields
+	// are Set, Trials, Seed, Systems, Mode, Case and Tier. The zero value changes nothing.
 	Options = scenario.Options
 
 	// A Problem is one error in a scenario, with File, Line, Key, and a Text that gives the remedy.
@@ -50,29 +50,31 @@ type RunOptions struct {
 	Options
 
 	Out      string    // the results go to the folder Out/NAME; the default is "results"
-	Jobs     int       // simulated trials in parallel; the default is one per core
+	Jobs     int       // number of parallel simulated trials; the default is one per core
 	Shard    string    // "i/n" runs only part i of n; raftzab merge combines the parts
 	Force    bool      // run even if the folder has these results already
 	KeepLive bool      // keep stored live trials that have the same settings
 	Log      io.Writer // receives progress and warnings; the default is os.Stderr
 }
 
-// A Result describes the results folder of a scenario. results.Load reads its rows.
+// A Result describes the results folder of a scenario. Use results.Load to read the rows in the folder.
 type Result struct {
 	Dir       string
-	Figures   []string          // paths of the figures as PDF; other formats are beside them
+	Figures   []string          // paths of the PDF figures; other formats are in the same folder
 	Summaries []results.Summary // one for each cell and measure
 	Verdicts  []results.Verdict
 }
 
-// Run runs a scenario into a folder as raftzab run does, with data, manifest, summary and figures.
+// Run runs a scenario, like the command raftzab run. It writes the data, manifest, summary and figures into a
+// folder.
 //
-// It runs no trials if the folder already has these results. If ctx is canceled, the error is
+// Run runs no trials if the folder already has these results. If ctx is canceled, the error is
 // run.ErrInterrupted, and the next call continues from the journal. After an error such as a violated
 // invariant, Run also returns the results that it has written.
 //
-// Live servers are new processes of the calling program, which never reach its main function. For a
-// live network, a user other than root needs namespaces, so the calling program starts again inside them.
+// Each live server is a new process of the calling program. These processes never reach the program's main
+// function. A user other than root needs a user namespace to create a live network. In that case the calling
+// program starts again inside the namespace.
 func Run(ctx context.Context, path string, o RunOptions) (*Result, error) {
 	scenarios, err := Load([]string{path}, o.Options)
 	if err != nil {
@@ -106,8 +108,8 @@ func readResult(s *Scenario, dir string) (*Result, error) {
 	return r, err
 }
 
-// A live run starts its servers as "PROGRAM node SETTINGS". In a program that calls Run, such a process
-// must not reach main, which would start another run.
+// A live run starts each server with the command line "PROGRAM node SETTINGS". This function runs the server
+// in such a process. The process must not reach the main function, which would start another run.
 func init() {
 	if len(os.Args) != 3 || os.Args[1] != "node" || !strings.HasPrefix(os.Args[2], `{"System":`) {
 		return
@@ -124,7 +126,7 @@ func init() {
 // in all files and options.
 func Load(paths []string, o Options) ([]*Scenario, error) { return scenario.Load(paths, o) }
 
-// LoadText is like Load for the text of one scenario, such as that in a manifest. The path gives the
+// LoadText is like Load, but takes the text of one scenario, for example from a manifest. The path gives the
 // scenario its name, and appears in errors.
 func LoadText(path string, text []byte, o Options) (*Scenario, error) {
 	return scenario.LoadText(path, text, o)
@@ -136,7 +138,8 @@ func Rules(path string, text []byte) ([]*verdict.Rule, error) { return scenario.
 // Alike reports whether two scenario texts have the same runs and rules.
 func Alike(a, b []byte) bool { return scenario.Alike(a, b) }
 
-// Reword updates the scenario text and the wording of verdicts in results. The new text must be Alike.
+// Reword updates the scenario text and the wording of the verdicts in d. The old and the new text must have
+// the same runs and rules; see Alike.
 func Reword(d *results.Data, text []byte) error { return scenario.Reword(d, text) }
 
 // Claims lists all claims.
@@ -151,8 +154,8 @@ func Keys() []string { return scenario.Keys() }
 // Reference describes all keys of a scenario file, in Markdown.
 func Reference() string { return scenario.Reference() }
 
-// Index returns a Markdown table of scenarios. The function figures returns the links to a
-// scenario's figures. If it is nil, the table has no column for them.
+// Index returns a Markdown table of scenarios. The argument figures is a function that returns the links to a
+// scenario's figures. If figures is nil, the table has no column for links.
 func Index(scenarios []*Scenario, figures func(name string) []string) string {
 	return scenario.Index(scenarios, figures)
 }

@@ -15,7 +15,7 @@ import (
 	"raftzab/results"
 )
 
-// cancelOn cancels a context when the log contains a text.
+// A cancelOn is a log writer that cancels a context when the log contains a given text.
 type cancelOn struct {
 	text   string
 	cancel context.CancelFunc
@@ -58,7 +58,8 @@ func TestRunReturnsTheProblemsOfAScenario(t *testing.T) {
 	}
 }
 
-// The servers are processes of this test program, which has no code to start them.
+// The servers are processes of this test program. The test needs no code to run them, because package
+// experiments does that in its init function.
 func TestRunStartsLiveServersFromTheCallingProgram(t *testing.T) {
 	system, _ := run.Lookup("raft")
 	if why := system.Missing(run.World{Mode: run.Live, Loopback: true}); why != "" || testing.Short() {

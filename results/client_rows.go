@@ -1,6 +1,6 @@
 package results
 
-// A Reads is one row of a reads file. It describes the reads of one trial that servers in one role answered.
+// A Reads is one row of a reads file. It describes the reads of one trial, for one server role.
 type Reads struct {
 	Scenario     string    `csv:"scenario" doc:"as in the trials file, like the columns up to seed"`
 	Case         string    `csv:"case"`
@@ -68,7 +68,8 @@ type Moment struct {
 }
 
 // A Visibility is one row of a histograms file. It counts the writes that became visible within a time range,
-// for one server role and one batch of trials. Rows that differ only in their counts can be added.
+// for one server role and one batch of trials. If two rows are equal except for their counts, the counts can
+// be summed.
 type Visibility struct {
 	Scenario  string    `csv:"scenario" doc:"as in the trials file, like the columns up to the swept keys"`
 	Case      string    `csv:"case"`
@@ -85,30 +86,30 @@ type Visibility struct {
 	Invisible int       `csv:"invisible" doc:"read: reads that did not. applied: writes that were not applied after this time, when the trial ended (censored)"`
 }
 
-// NewReads returns a row for trial t without measurements.
+// NewReads returns a row that identifies trial t and has no measurements.
 func NewReads(t *Trial) Reads {
-	r := blank[Reads]()
+	r := newBlankRow[Reads]()
 	r.Scenario, r.Case, r.Mode, r.System, r.Swept, r.Trial, r.Seed = t.Scenario, t.Case, t.Mode, t.System, t.Swept, t.Trial, t.Seed
 	return r
 }
 
-// NewVisibility returns a row for the cell of trial t without measurements.
+// NewVisibility returns a row that identifies the cell of trial t and has no measurements.
 func NewVisibility(t *Trial) Visibility {
-	r := blank[Visibility]()
+	r := newBlankRow[Visibility]()
 	r.Scenario, r.Case, r.Mode, r.System, r.Swept, r.Seed = t.Scenario, t.Case, t.Mode, t.System, t.Swept, t.Seed
 	return r
 }
 
-// NewWindow returns a row for trial t without measurements.
+// NewWindow returns a row that identifies trial t and has no measurements.
 func NewWindow(t *Trial) Window {
-	r := blank[Window]()
+	r := newBlankRow[Window]()
 	r.Scenario, r.Case, r.Mode, r.System, r.Swept, r.Trial, r.Seed = t.Scenario, t.Case, t.Mode, t.System, t.Swept, t.Trial, t.Seed
 	return r
 }
 
-// NewMoment returns a row for trial t without measurements.
+// NewMoment returns a row that identifies trial t and has no measurements.
 func NewMoment(t *Trial) Moment {
-	m := blank[Moment]()
+	m := newBlankRow[Moment]()
 	m.Scenario, m.Case, m.Mode, m.System, m.Swept, m.Trial, m.Seed = t.Scenario, t.Case, t.Mode, t.System, t.Swept, t.Trial, t.Seed
 	return m
 }

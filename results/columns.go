@@ -10,7 +10,7 @@ import (
 // A Column describes one column of the trials files. It is built from the tags of a field of Trial.
 type Column struct {
 	Name, Unit, Doc string
-	Label           string // text on an axis; empty if the name is used
+	Label           string // axis label in figures; if empty, figures use Name
 	Numeric         bool   // the field is a Number
 	Summary         int    // position in summaries, from 1; 0 if the column is not summarized
 
@@ -21,7 +21,7 @@ type Column struct {
 	Key      bool // the column identifies a row and is not a measure
 	Probes   bool // only trials with probing clients measure the column
 	Lasting  bool // the measurement can end after the new leader is active
-	Observed bool // the column is meaningful in trials of a fixed length (observe)
+	Observed bool // the column is meaningful in trials that the key "observe" gives a fixed length
 	Added    bool // results of earlier versions can lack the column
 }
 
@@ -69,8 +69,8 @@ var (
 	// OfClients lists the columns of a scenario with [workload].
 	OfClients = ColumnsIn("workload")
 
-	// Lasting lists the measures that can end after the new leader is active. A censored trial can
-	// lack them although it has elect_ms.
+	// Lasting lists the columns whose measurement can end after the new leader is active. A censored trial
+	// can have elect_ms and still lack these columns.
 	Lasting = columnNames(func(c Column) bool { return c.Lasting })
 )
 

@@ -16,7 +16,7 @@ type Comparison struct {
 }
 
 // Compared compares one measure of a live and a simulated cell, in milliseconds. Censored trials count as
-// larger than all measured values. A statistic that falls among them is null.
+// larger than all measured values. A statistic is null if its value would come from a censored trial.
 type Compared struct {
 	Measure    string     `json:"measure"` // name of the column
 	Live       Side       `json:"live"`
@@ -36,9 +36,9 @@ type Side struct {
 	Median   Number `json:"median_ms"`
 }
 
-// KS is the result of a two-sample Kolmogorov-Smirnov test. Critical is the distance that samples of these
-// sizes from one distribution exceed with a probability of 5 %. Adjusted is the p-value of Distance, with
-// Holm's correction for all tests of a run.
+// KS is the result of a two-sample Kolmogorov-Smirnov test. Critical is the critical distance at the 5 %
+// level for these sample sizes. Adjusted is the p-value of Distance, with Holm's correction for all tests of
+// a run.
 type KS struct {
 	Distance float64 `json:"distance"`
 	Critical float64 `json:"critical"`

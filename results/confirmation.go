@@ -9,7 +9,8 @@ import (
 
 const confirmationName = "confirmation.json"
 
-// Unconfirmable is the verdict of a confirmation if the rule needs data that do not depend on the seed.
+// Unconfirmable is the verdict for a rule that a new seed cannot confirm, because the rule's data do not
+// depend on the seed.
 const Unconfirmable = "not confirmable by seed"
 
 // A Confirmation holds the verdicts of a scenario's rules on data from a second seed. That seed is derived
@@ -24,7 +25,7 @@ type Confirmation struct {
 	Verdicts []Confirmed `json:"verdicts"`
 }
 
-// Confirmed is the verdict on the new data. Was is the verdict on the original results.
+// Confirmed holds the verdict on the new data. The field Was is the verdict on the original results.
 type Confirmed struct {
 	Was string `json:"was"`
 	Verdict

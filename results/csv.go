@@ -27,7 +27,7 @@ type Writer[T any] struct {
 	buffer  *bufio.Writer
 	hash    hash.Hash
 	row     T        // the row being encoded
-	columns []column // columns that point into row
+	columns []column // columns that point to the fields of the field row
 	swept   []string
 	header  []string
 	decoder *decoder[T]         // decoder for Parse; nil until first use
@@ -155,15 +155,15 @@ func read[T any](name string, text []byte) (rows []T, err error) {
 	return rows, err
 }
 
-// appendRows appends the rows of a file to rows. It makes no second copy, because a million rows need almost
-// a gigabyte.
+// appendRows parses a file and appends its rows to the given slice. It decodes directly into that slice,
+// because a million rows need almost a gigabyte.
 func appendRows[T any](rows *[]T, name string, text []byte) error {
 	r, comma := spreadsheet.Reader(text)
 	header, err := r.Read()
 	if err != nil {
 		return fmt.Errorf("%s: no header: %w", name, err)
 	}
-	d := decoder[T]{row: blank[T](), interned: map[string]string{}, comma: comma}
+	d := decoder[T]{row: newBlankRow[T](), interned: map[string]string{}, comma: comma}
 	if err := d.bind(spreadsheet.Headed(header)); err != nil {
 		return fmt.Errorf("%s: %w", name, err)
 	}
@@ -171,8 +171,8 @@ func appendRows[T any](rows *[]T, name string, text []byte) error {
 	return d.decodeAll(name, r, rows)
 }
 
-// decodeAll decodes the remaining records of r and appends them to rows.
-func (d *decoder[T]) decodeAll(name string, r *csv.Reader, decodeAll *[]T) error {
+// decodeAll decodes the remaining records of r and appends them to the slice rows.
+func (d *decoder[T]) decodeAll(name string, r *csv.Reader, rows *[]T) error {
 	for {
 		fields, err := r.Read()
 		if err == io.EOF {
@@ -192,22 +192,23 @@ func (d *decoder[T]) decodeAll(name string, r *csv.Reader, decodeAll *[]T) error
 		if column, err := d.decode(fields); err != nil {
 			return fmt.Errorf("%s:%d: %s: %w", name, line, column, err)
 		}
-		*decodeAll = append(*decodeAll, d.row)
+		*rows = append(*rows, d.row)
 	}
 }
 
-// A decoder decodes CSV records into its field row.
+// A decoder decodes CSV records, one at a time. It stores each record in the field named row.
 type decoder[T any] struct {
 	row      T
-	columns  []column // columns that point into row
+	columns  []column // columns that point to the fields of the field row
 	swept    []string
 	interned map[string]string // one copy of each string, because rows repeat the same few strings
 	comma    bool              // numbers may have a decimal comma
 	width    int               // number of fields in a record
 }
 
-// bind matches a header with the schema. Columns that a file of an earlier version lacks stay empty. The
-// unknown names at the position of the column "*" are the swept keys.
+// bind matches a header with the schema. A file of an earlier version can lack columns, which then stay
+// empty. The schema marks the position of the swept keys with the column "*". Unknown names at that position
+// are taken as swept keys.
 func (d *decoder[T]) bind(header []string) error {
 	schema := columnsOf(&d.row, "*")
 	rest, identified := header, false // identified becomes true after the swept keys

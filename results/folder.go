@@ -55,7 +55,7 @@ type dataWriter interface {
 }
 
 // Open creates and locks a results folder. If the folder is not writable or another process has locked it,
-// Open returns an *UnwritableError. A run thus fails before its first trial.
+// Open returns an *UnwritableError. So a run that cannot store its results fails before the first trial.
 func Open(dir string) (*Folder, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return nil, &UnwritableError{dir, err}
@@ -123,8 +123,8 @@ func (f *Folder) Finish(m Manifest, r Run) error {
 }
 
 // Close unlocks the folder. If Place has stored a complete run, Close also removes the journal. Callers
-// should write derived files, such as figures, between Place and Close. A run that is killed at that point
-// can then resume.
+// should write derived files, such as figures, between Place and Close. The journal still exists then, so the
+// run can resume if it is killed.
 func (f *Folder) Close() error {
 	defer f.lock.Release()
 	return f.closeJournal(f.complete)
@@ -159,14 +159,14 @@ func (f *Folder) Place(m Manifest, r Run) error {
 		}
 		names = append(names, file.Name)
 	}
-	// The summary and the confirmation describe the data that are about to be replaced.
+	// Remove the summary and the confirmation, because they describe the old data.
 	for _, name := range []string{summaryName, confirmationName} {
 		if err := os.Remove(f.path(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("cannot remove %s of an earlier run: %w", name, err)
 		}
 	}
-	// After a crash at this point, new files can stand beside the old manifest. Load detects that by the
-	// checksums.
+	// After a crash at this point, the folder can have new data files and the old manifest. Load detects the
+	// mismatch by the checksums.
 	for _, name := range names {
 		if err := os.Rename(f.path(name+partialSuffix), f.path(name)); err != nil {
 			return fmt.Errorf("cannot move the results into place: %w", err)
@@ -182,8 +182,8 @@ func (f *Folder) Place(m Manifest, r Run) error {
 	return f.removeOthers(earlier, names)
 }
 
-// Rewrite writes the manifest and the run of a folder again, for instance after a change of
-// wording. Data files stay as they are.
+// Rewrite writes manifest.json and run.json again, for instance after a change of wording. Data files stay as
+// they are.
 func (d *Data) Rewrite(dir string) error {
 	lock, err := LockDir(dir)
 	if err != nil {
@@ -196,7 +196,7 @@ func (d *Data) Rewrite(dir string) error {
 	return errors.Join(f.writeJSON(runName, d.Run), f.writeJSON(manifestName, d.Manifest))
 }
 
-// removeOthers removes the data files of an earlier run that are not in names.
+// removeOthers removes the data files of an earlier run, except the files in the list names.
 func (f *Folder) removeOthers(earlier *Data, names []string) error {
 	if earlier == nil {
 		return nil
@@ -240,17 +240,18 @@ func (f *Folder) writeJSON(name string, v any) error {
 	if err := e.Encode(v); err != nil {
 		return fmt.Errorf("writing %s: %w", name, err)
 	}
-	if err := owned.WriteAtomic(f.path(name), indented(text.Bytes())); err != nil {
+	if err := owned.WriteAtomic(f.path(name), indentJSON(text.Bytes())); err != nil {
 		return fmt.Errorf("cannot write results: %w", err)
 	}
 	return nil
 }
 
-// maxIndentDepth is the deepest level at which JSON values get their own lines. A cell thus takes one line.
+// maxIndentDepth is the deepest nesting level at which JSON values get their own lines. With this value, each
+// cell of a manifest takes one line.
 const maxIndentDepth = 2
 
-// indented breaks compact JSON into indented lines.
-func indented(compact []byte) []byte {
+// indentJSON adds line breaks and indentation to compact JSON.
+func indentJSON(compact []byte) []byte {
 	var text bytes.Buffer
 	depth, quoted, escaped := 0, false, false
 	newline := func() {

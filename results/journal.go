@@ -66,8 +66,9 @@ type journalEntry struct {
 }
 
 // Journal opens the folder's journal and returns the records of an interrupted run, by cell. The argument id
-// identifies the run. If the journal belongs to a different run, Journal starts a new one and sets other. If
-// discard is true, Journal always starts a new one. Reading stops at the first incomplete line.
+// identifies the run. If the journal belongs to a different run, Journal starts a new journal, and the second
+// result is true. If discard is true, Journal always starts a new journal. Reading stops at the first
+// incomplete line.
 func (f *Folder) Journal(id any, discard bool) (earlier map[int]*JournalCell, other bool, err error) {
 	head, err := json.Marshal(id)
 	if err != nil {
@@ -110,8 +111,9 @@ func HasJournal(dir string) bool {
 	return err == nil
 }
 
-// parseJournal returns the complete entries of a journal and their end offset. The offset is 0 if the journal
-// does not start with head, and so belongs to a different run.
+// parseJournal returns the complete entries of a journal, and the offset at which they end. The argument head
+// is the expected first line. A journal with another first line belongs to a different run, and the offset is
+// then 0.
 func parseJournal(text, head []byte) (earlier map[int]*JournalCell, size int) {
 	earlier = map[int]*JournalCell{}
 	rest, ok := bytes.CutPrefix(text, head)
@@ -161,7 +163,7 @@ func (j *Journal) write(l journalEntry) error {
 	if err != nil {
 		return fmt.Errorf("cannot write the journal: %w", err)
 	}
-	slow := time.Since(j.written) > syncInterval/20 // if trials are slow, the next line is far off, so sync now
+	slow := time.Since(j.written) > syncInterval/20 // sync at once if trials are slow, because the next write comes late
 	j.written = time.Now()
 	if slow || time.Since(j.flushed) > syncInterval {
 		return j.sync()
@@ -205,7 +207,7 @@ func (w *Writer[T]) Format(rows ...T) string {
 // Parse decodes rows that Format has encoded.
 func (w *Writer[T]) Parse(text string) (rows []T, err error) {
 	if w.decoder == nil {
-		d := &decoder[T]{row: blank[T](), interned: map[string]string{}}
+		d := &decoder[T]{row: newBlankRow[T](), interned: map[string]string{}}
 		if err := d.bind(slices.Clone(w.header)); err != nil {
 			return nil, fmt.Errorf("%s: %w", w.name, err)
 		}

@@ -14,14 +14,14 @@ func TestJSONHasALineForEachCell(t *testing.T) {
 			"{\n  \"cells\": [\n    {\"system\":\"raft\",\"settings\":{\"a\":[1,2],\"b\":{}}}\n  ],\n  \"files\": []\n}"},
 		{`{"text":"a \"[{,:\\","n":1}`, "{\n  \"text\": \"a \\\"[{,:\\\\\",\n  \"n\": 1\n}"},
 	} {
-		if got := string(indented([]byte(c.compact))); got != c.want {
+		if got := string(indentJSON([]byte(c.compact))); got != c.want {
 			t.Errorf("%s\nis written\n%s\nnot\n%s", c.compact, got, c.want)
 		}
 	}
 }
 
 // Indentation does not change the meaning of the JSON.
-func TestJSONIsTheSameWhateverItsLines(t *testing.T) {
+func TestIndentationKeepsJSONValues(t *testing.T) {
 	files, err := filepath.Glob("reference/*/*.json")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("no manifest in results (%v)", err)
@@ -35,7 +35,7 @@ func TestJSONIsTheSameWhateverItsLines(t *testing.T) {
 		if err := json.Compact(&before, text); err != nil {
 			t.Fatal(err)
 		}
-		if err := json.Compact(&after, indented(before.Bytes())); err != nil || !bytes.Equal(before.Bytes(), after.Bytes()) {
+		if err := json.Compact(&after, indentJSON(before.Bytes())); err != nil || !bytes.Equal(before.Bytes(), after.Bytes()) {
 			t.Errorf("%s is another one now: %v", file, err)
 		}
 	}

@@ -38,7 +38,8 @@ func Describe(dir string) (*Data, error) {
 		return nil, fmt.Errorf("%s has schema %d, but this version of raftzab can read only schema %d: use the version that wrote it (commit %s), or run the scenario again",
 			filepath.Join(dir, manifestName), m.Schema, Schema, cmp.Or(m.Commit, "unknown"))
 	}
-	// Results from other people can lack run.json. The numbers do not depend on it.
+	// The file run.json may be missing in results from other people. That is no error, because the numbers do
+	// not depend on the file.
 	if err := readJSON(dir, runName, &d.Run); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
@@ -98,7 +99,7 @@ func Load(dir string) (*Data, error) {
 	return d, err
 }
 
-// Read adds the rows of the given data files to d, which comes from Describe. If files are missing, it reads
+// Read adds the rows of the given data files to d. Call Describe to get d. If files are missing, Read reads
 // the others and returns an error that wraps fs.ErrNotExist.
 func (d *Data) Read(dir string, files []File) error {
 	var missing error // error of the first missing file
@@ -159,8 +160,8 @@ func (d *Data) warnUnknownCells() {
 	}
 }
 
-// Files returns the files that manifest.json and run.json list, without duplicates. Each file has its
-// checksum if either list has it.
+// Files returns the files that manifest.json and run.json list, without duplicates. A file has a checksum if
+// one of the two lists records it.
 func (d *Data) Files() []File {
 	files := slices.Clone(d.Manifest.Files)
 	for _, f := range d.Run.Files {

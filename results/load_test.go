@@ -22,7 +22,7 @@ func TestLoadReturnsTheOtherFilesIfOneIsMissing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		put(t, w, 0, example(0))
+		put(t, w, 0, exampleTrial(0))
 	}
 	if err := f.Finish(Manifest{}, Run{}); err != nil {
 		t.Fatal(err)
@@ -41,9 +41,9 @@ func TestLoadReturnsTheOtherFilesIfOneIsMissing(t *testing.T) {
 	}
 }
 
-func TestSummariesAreReadBackAndGoWithTheirData(t *testing.T) {
+func TestSummariesAreReadBackAndRemovedWithTheirData(t *testing.T) {
 	dir := t.TempDir()
-	run(t, dir, "raft")
+	writeRun(t, dir, "raft")
 	rows := []Summary{
 		{Case: "a, b", Mode: "sim", System: "raft", Swept: []Setting{{"network.loss", "0.5"}}, Measure: "elect_ms", N: 7, Censored: 1, Median: 1.5, Low: 1, High: None, P5: None, P95: None},
 		{Case: "a, b", Mode: "sim", System: "zab", Swept: []Setting{{"network.loss", ""}}, Measure: "votes", N: 3, Median: 0, Low: None, High: None, P5: None, P95: None},
@@ -56,7 +56,7 @@ func TestSummariesAreReadBackAndGoWithTheirData(t *testing.T) {
 	if a, b := fmt.Sprint(got), fmt.Sprint(rows); err != nil || a != b {
 		t.Errorf("got  %s, %v\nwant %s", a, err, b)
 	}
-	run(t, dir, "raft")
+	writeRun(t, dir, "raft")
 	if _, err := ReadSummaries(dir); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("there are new data, and of the old summary is said %v", err)
 	}
@@ -99,8 +99,8 @@ func TestAFolderHasOneWriter(t *testing.T) {
 	}
 }
 
-// cut removes a column from a file.
-func cut(text, column string) string {
+// removeColumn removes a column from a file.
+func removeColumn(text, column string) string {
 	var out strings.Builder
 	at := -1
 	for line := range strings.Lines(text) {
@@ -117,7 +117,7 @@ func cut(text, column string) string {
 func TestColumnsThatAFileLacksAreEmpty(t *testing.T) {
 	const row = "test,crash,sim,raft,0,1ms,7,1,ok,false,150,0,1,151,,2,,,,,3,,\n"
 	for _, column := range []string{"vote_ms", "detect_ms", "finalize_restarts"} {
-		trials, err := ReadTrials("f", []byte(cut(header+row, column)))
+		trials, err := ReadTrials("f", []byte(removeColumn(header+row, column)))
 		if err != nil {
 			t.Errorf("without %s: %v", column, err)
 			continue
@@ -137,20 +137,20 @@ func TestColumnsThatAFileLacksAreEmpty(t *testing.T) {
 		}
 	}
 	reads := strings.Join(ReadsHeader(), ",") + "\n" + "test,,sim,raft,1,7,follower,local,10,0,0,1.5,,2,,1,,0.5,0,0,0,4,0,1,\n"
-	rows, err := read[Reads]("f", []byte(cut(reads, "visible_p50_ms")))
+	rows, err := read[Reads]("f", []byte(removeColumn(reads, "visible_p50_ms")))
 	if err != nil || rows[0].VisibleP50 == rows[0].VisibleP50 || rows[0].Visible != 4 {
 		t.Errorf("reads without visible_p50_ms: %+v, %v", rows, err)
 	}
 	for _, column := range []string{"system", "trial", "outcome"} { // these columns are required
-		if _, err := ReadTrials("f", []byte(cut(header+row, column))); err == nil || !strings.Contains(err.Error(), fmt.Sprintf("is not %q", column)) {
+		if _, err := ReadTrials("f", []byte(removeColumn(header+row, column))); err == nil || !strings.Contains(err.Error(), fmt.Sprintf("is not %q", column)) {
 			t.Errorf("without %s: %v", column, err)
 		}
 	}
 }
 
-func TestAnUnknownSchemaIsRefusedWithWhatToDo(t *testing.T) {
+func TestUnknownSchemaIsRejectedWithARemedy(t *testing.T) {
 	dir := t.TempDir()
-	run(t, dir, "raft")
+	writeRun(t, dir, "raft")
 	path := filepath.Join(dir, manifestName)
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -165,7 +165,7 @@ func TestAnUnknownSchemaIsRefusedWithWhatToDo(t *testing.T) {
 	}
 }
 
-func TestRowsOfNoCellAreReported(t *testing.T) {
+func TestRowsOfUnknownCellsAreReported(t *testing.T) {
 	d := Data{Manifest: Manifest{Cells: []Cell{{Mode: "sim", System: "zab"}}}, Trials: []Trial{{Mode: "sim", System: "zab"}, {Mode: "SIM", System: "zab"}, {Mode: "SIM", System: "zab"}}}
 	d.warnUnknownCells()
 	if len(d.Warnings) != 1 || !strings.Contains(d.Warnings[0], "2 rows") || !strings.Contains(d.Warnings[0], "zab SIM") {

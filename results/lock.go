@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// lockOwnerName is the file that names the process that holds the lock. It exists only while the folder is
-// locked.
+// lockOwnerName is the name of a file that records which process holds the lock. The file exists only while
+// the folder is locked.
 const lockOwnerName = "process" + partialSuffix
 
 // A Lock keeps other processes from writing into a folder. The operating system releases the lock when the

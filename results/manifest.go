@@ -26,7 +26,7 @@ type Manifest struct {
 	Shard       string            `json:"shard,omitempty"`         // "i/n" if only every n-th trial ran, starting with the i-th
 	Interrupted bool              `json:"interrupted,omitempty"`   // some cells have fewer rows than they should
 	Fingerprint string            `json:"fingerprint,omitempty"`   // in reference results, a hash of the first trials of each reproducible cell
-	Added       []string          `json:"added_columns,omitempty"` // the columns of Added that the trials files have
+	Added       []string          `json:"added_columns,omitempty"` // columns of the variable Added that the trials files have
 	Cells       []Cell            `json:"cells"`
 	Skipped     []Skipped         `json:"skipped,omitempty"`
 	Files       []File            `json:"files"`
@@ -39,7 +39,7 @@ type Cell struct {
 	Case     string          `json:"case"`
 	System   string          `json:"system"`
 	Swept    []Setting       `json:"swept,omitempty"`
-	Switch   bool            `json:"switch,omitempty"`   // live servers use a switch that applies [network], not loopback
+	Switch   bool            `json:"switch,omitempty"`   // live servers use a virtual switch with the settings of [network], not loopback
 	Trials   int             `json:"trials"`             // number of trials requested
 	Rows     *int            `json:"rows,omitempty"`     // rows written; for a live cell, run.json has this number
 	Checksum string          `json:"checksum,omitempty"` // checksum of all events, in hexadecimal
@@ -47,8 +47,8 @@ type Cell struct {
 	Notes    []string        `json:"notes,omitempty"`    // how the cell was treated differently from the others
 }
 
-// Skipped describes a cell that did not run because its system does not support a setting. The scenario must
-// allow this.
+// Skipped describes a cell that did not run because its system does not support a setting. A cell is skipped
+// only if the scenario has unsupported = "skip".
 type Skipped struct {
 	Mode   string `json:"mode"`
 	Case   string `json:"case"`
@@ -76,8 +76,8 @@ func RepeatOf(mode, system string) Repeat {
 	return Bytes
 }
 
-// A File describes a data file. The manifest has the checksums of files that are reproducible byte for byte,
-// and run.json has the others.
+// A File describes a data file. If the file is reproducible byte for byte, its checksum is in the manifest.
+// Otherwise the checksum is in run.json.
 type File struct {
 	Name   string `json:"name"`
 	Rows   int    `json:"rows"`

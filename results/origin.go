@@ -8,8 +8,9 @@ import (
 	"raftzab/internal/catalog"
 )
 
-// An Origin says how the trials of a cell were measured, if they cannot be reproduced. A later run can
-// keep such trials, so the cells of one folder can have different origins.
+// An Origin records when and where the trials of a cell were measured. Only cells that are not reproducible
+// have one. A later run can keep the trials of these cells, so the cells of one folder can have different
+// origins.
 type Origin struct {
 	Commit   string            `json:"commit"`
 	Dirty    bool              `json:"dirty,omitempty"` // the checkout had uncommitted changes

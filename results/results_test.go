@@ -22,8 +22,8 @@ const header = "scenario,case,mode,system,network.loss,network.delay,trial,seed,
 
 var swept = []string{"network.loss", "network.delay"}
 
-// example returns trial n, with values of every type.
-func example(n int) Trial {
+// exampleTrial returns trial n, with values of every type.
+func exampleTrial(n int) Trial {
 	t := NewTrial()
 	t.Scenario, t.Case, t.Mode, t.System = "test", `a "crash", twice`, "sim", "raft"
 	t.Swept = []Setting{{swept[0], "0.05"}, {swept[1], "uniform(4ms, 6ms)"}}
@@ -33,8 +33,9 @@ func example(n int) Trial {
 	return t
 }
 
-// written returns the bytes of a trials file after put has written it.
-func written(t *testing.T, put func(w *Writer[Trial])) []byte {
+// writeTrialsFile creates a trials file, lets the function put write the rows, and returns the file's
+// content.
+func writeTrialsFile(t *testing.T, put func(w *Writer[Trial])) []byte {
 	t.Helper()
 	dir := t.TempDir()
 	f, err := Open(dir)
@@ -63,31 +64,31 @@ func put(t *testing.T, w *Writer[Trial], position int, rows ...Trial) {
 	}
 }
 
-func TestRowsAreExactAndWhatIsMissingIsEmpty(t *testing.T) {
-	got := written(t, func(w *Writer[Trial]) { put(t, w, 0, example(7)) })
+func TestRowsAreExactAndMissingValuesAreEmpty(t *testing.T) {
+	got := writeTrialsFile(t, func(w *Writer[Trial]) { put(t, w, 0, exampleTrial(7)) })
 	want := header + `test,"a ""crash"", twice",sim,raft,0.05,"uniform(4ms, 6ms)",7,18446744073709551615,ok,false,150.000001,0,0.000001,1234574.25,,2,,,,,3,,` + "\n"
 	if string(got) != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
 
-func TestWhatIsWrittenIsReadBack(t *testing.T) {
-	rows := []Trial{example(0), example(1), example(2)}
+func TestWrittenRowsAreReadBack(t *testing.T) {
+	rows := []Trial{exampleTrial(0), exampleTrial(1), exampleTrial(2)}
 	rows[1].Swept = []Setting{{swept[0], ""}, {swept[1], "a\nb"}}
 	rows[1].Outcome, rows[1].Probed, rows[1].Case = Censored, true, ""
-	text := written(t, func(w *Writer[Trial]) { put(t, w, 0, rows...) })
+	text := writeTrialsFile(t, func(w *Writer[Trial]) { put(t, w, 0, rows...) })
 	read, err := ReadTrials("f", text)
 	if err != nil {
 		t.Fatal(err)
 	}
-	// NaN differs from itself, so the two are compared as text.
+	// NaN is not equal to itself, so the rows are compared as text.
 	if got, want := fmt.Sprintf("%v", read), fmt.Sprintf("%v", rows); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }
 
 // Adding an optional column does not change the files of scenarios that do not request it.
-func TestColumnsThatMustBeAskedForAreOnlyWhereTheyAre(t *testing.T) {
+func TestOptionalColumnsAppearOnlyIfRequested(t *testing.T) {
 	if got, want := strings.Join(Header(swept, "paper_ms"), ",")+"\n", strings.TrimSuffix(header, "\n")+",paper_ms\n"; got != want {
 		t.Errorf("got %swant %s", got, want)
 	}
@@ -100,7 +101,7 @@ func TestColumnsThatMustBeAskedForAreOnlyWhereTheyAre(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	heard, silent := example(0), example(1)
+	heard, silent := exampleTrial(0), exampleTrial(1)
 	heard.PaperMS = 87.5
 	put(t, w, 0, heard, silent)
 	if err := f.Finish(Manifest{}, Run{}); err != nil {
@@ -113,7 +114,7 @@ func TestColumnsThatMustBeAskedForAreOnlyWhereTheyAre(t *testing.T) {
 	if len(d.Trials) != 2 || d.Trials[0].PaperMS != 87.5 || !math.IsNaN(float64(d.Trials[1].PaperMS)) {
 		t.Errorf("%v", d.Trials)
 	}
-	without, err := ReadTrials("f", written(t, func(w *Writer[Trial]) { put(t, w, 0, heard) }))
+	without, err := ReadTrials("f", writeTrialsFile(t, func(w *Writer[Trial]) { put(t, w, 0, heard) }))
 	if err != nil || !math.IsNaN(float64(without[0].PaperMS)) {
 		t.Errorf("%v, %v", without, err)
 	}
@@ -121,9 +122,9 @@ func TestColumnsThatMustBeAskedForAreOnlyWhereTheyAre(t *testing.T) {
 
 func TestBytesDoNotDependOnWhichTrialEndsFirst(t *testing.T) {
 	write := func(order ...int) []byte {
-		return written(t, func(w *Writer[Trial]) {
+		return writeTrialsFile(t, func(w *Writer[Trial]) {
 			for _, i := range order {
-				put(t, w, i, example(2*i), example(2*i+1))
+				put(t, w, i, exampleTrial(2*i), exampleTrial(2*i+1))
 			}
 		})
 	}
@@ -133,9 +134,9 @@ func TestBytesDoNotDependOnWhichTrialEndsFirst(t *testing.T) {
 }
 
 func TestInterruptedRunKeepsFinishedTrialsInOrder(t *testing.T) {
-	text := written(t, func(w *Writer[Trial]) {
+	text := writeTrialsFile(t, func(w *Writer[Trial]) {
 		for _, i := range []int{5, 0, 3} { // 1, 2 and 4 never ended
-			put(t, w, i, example(i))
+			put(t, w, i, exampleTrial(i))
 		}
 	})
 	trials, err := ReadTrials("f", text)
@@ -152,8 +153,8 @@ func TestInterruptedRunKeepsFinishedTrialsInOrder(t *testing.T) {
 }
 
 func TestSteadyWritingAllocatesNothing(t *testing.T) {
-	written(t, func(w *Writer[Trial]) {
-		row, i := example(0), 0
+	writeTrialsFile(t, func(w *Writer[Trial]) {
+		row, i := exampleTrial(0), 0
 		rows := []Trial{row}
 		if n := testing.AllocsPerRun(2000, func() { put(t, w, i, rows...); i++ }); n > 0 {
 			t.Errorf("%v allocations a row", n)
@@ -161,7 +162,7 @@ func TestSteadyWritingAllocatesNothing(t *testing.T) {
 	})
 }
 
-func TestReaderRefusesWhatIsNotOfTheSchema(t *testing.T) {
+func TestReaderRejectsFilesThatViolateTheSchema(t *testing.T) {
 	row := `test,crash,sim,raft,0,1ms,7,1,ok,false,150,0,1,151,,2,,,,,3,,` + "\n"
 	if _, err := ReadTrials("f", []byte(header+row)); err != nil {
 		t.Fatal(err)
@@ -184,14 +185,14 @@ func TestReaderRefusesWhatIsNotOfTheSchema(t *testing.T) {
 	}
 }
 
-func TestMistakesOfTheProgramPanic(t *testing.T) {
-	infinite, unswept := example(0), example(0)
+func TestProgrammingErrorsPanic(t *testing.T) {
+	infinite, unswept := exampleTrial(0), exampleTrial(0)
 	infinite.ElectMS, unswept.Swept = Number(math.Inf(1)), nil
 	for name, misuse := range map[string]func(w *Writer[Trial]){
 		"infinite":       func(w *Writer[Trial]) { w.Put(0, infinite) },
 		"other keys":     func(w *Writer[Trial]) { w.Put(0, unswept) },
-		"position twice": func(w *Writer[Trial]) { w.Put(0, example(0)); w.Put(0, example(0)) },
-		"early and late": func(w *Writer[Trial]) { w.Put(1, example(0)); w.Put(1, example(0)) },
+		"position twice": func(w *Writer[Trial]) { w.Put(0, exampleTrial(0)); w.Put(0, exampleTrial(0)) },
+		"early and late": func(w *Writer[Trial]) { w.Put(1, exampleTrial(0)); w.Put(1, exampleTrial(0)) },
 	} {
 		func() {
 			w, err := create[Trial](filepath.Join(t.TempDir(), "f"), "f", swept)
@@ -209,8 +210,8 @@ func TestMistakesOfTheProgramPanic(t *testing.T) {
 	}
 }
 
-// run writes a folder with a file of each kind.
-func run(t *testing.T, dir string, systems ...string) {
+// writeRun writes a folder with a file of each kind.
+func writeRun(t *testing.T, dir string, systems ...string) {
 	t.Helper()
 	f, err := Open(dir)
 	if err != nil {
@@ -241,7 +242,7 @@ func run(t *testing.T, dir string, systems ...string) {
 
 func TestFolderIsLoadedAsItWasWritten(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "made", "test")
-	run(t, dir, "raft", "hashicorp", "zookeeper")
+	writeRun(t, dir, "raft", "hashicorp", "zookeeper")
 	d, err := Load(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -283,7 +284,7 @@ func TestManifestIsTheSameBytesWheneverItIsWritten(t *testing.T) {
 	var texts [2]string
 	for i := range texts {
 		dir := t.TempDir()
-		run(t, dir, "raft", "zab", "hashicorp")
+		writeRun(t, dir, "raft", "zab", "hashicorp")
 		text, err := os.ReadFile(filepath.Join(dir, manifestName))
 		if err != nil {
 			t.Fatal(err)
@@ -297,11 +298,11 @@ func TestManifestIsTheSameBytesWheneverItIsWritten(t *testing.T) {
 
 func TestFolderHoldsOneRun(t *testing.T) {
 	dir := t.TempDir()
-	run(t, dir, "raft", "zookeeper")
+	writeRun(t, dir, "raft", "zookeeper")
 	if err := os.WriteFile(filepath.Join(dir, "notes.txt"), nil, 0o666); err != nil {
 		t.Fatal(err)
 	}
-	run(t, dir, "zab")
+	writeRun(t, dir, "zab")
 	var names []string
 	entries, _ := os.ReadDir(dir)
 	for _, e := range entries {
@@ -314,7 +315,7 @@ func TestFolderHoldsOneRun(t *testing.T) {
 
 func TestAbandonedRunLeavesTheEarlierOne(t *testing.T) {
 	dir := t.TempDir()
-	run(t, dir, "raft")
+	writeRun(t, dir, "raft")
 	f, err := Open(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -335,7 +336,7 @@ func TestAbandonedRunLeavesTheEarlierOne(t *testing.T) {
 func TestChangedFileIsReported(t *testing.T) {
 	for _, system := range []string{"raft", "hashicorp", "zookeeper"} {
 		dir := t.TempDir()
-		run(t, dir, system)
+		writeRun(t, dir, system)
 		paths, _ := filepath.Glob(filepath.Join(dir, "trials-*"))
 		text, err := os.ReadFile(paths[0])
 		if err != nil {
@@ -392,11 +393,11 @@ func TestEveryColumnIsInTheDictionary(t *testing.T) {
 	}
 }
 
-// The other data files of a scenario with clients are written, read and removed together with the trials
+// A scenario with clients has further data files. They are written, read and removed together with the trials
 // file.
 func TestReadsAndWindowsAreReadBack(t *testing.T) {
 	dir := t.TempDir()
-	row := example(3)
+	row := exampleTrial(3)
 	r, w, v := NewReads(&row), NewWindow(&row), NewVisibility(&row)
 	v.Batch, v.Role, v.Source, v.From, v.To, v.Visible = 3, "follower", "read", 0.1, 0.125, 7
 	r.Role, r.ReadMode, r.Reads, r.Stale, r.TimeMost = "follower", "local", 10, 2, 1.5

@@ -29,7 +29,7 @@ type Run struct {
 	Files    []File            `json:"files,omitempty"`    // files that are not reproducible byte for byte
 	LeftOut  []LeftOut         `json:"left_out,omitempty"` // systems that could not run on this machine
 	Compared []Comparison      `json:"compared,omitempty"` // comparisons of live cells with their simulated counterparts
-	Observed []string          `json:"observed,omitempty"` // notes of live cells on the machine and the system, one sentence each
+	Observed []string          `json:"observed,omitempty"` // notes from live cells about the machine and the system, one sentence each
 	Verdicts []Verdict         `json:"verdicts,omitempty"` // verdicts that use data that are not reproducible byte for byte
 	Violated int               `json:"violated,omitempty"` // number of trials that violated an invariant
 	Warnings []string          `json:"warnings,omitempty"`
@@ -60,11 +60,11 @@ type CellRun struct {
 type LiveRun struct {
 	Spoilt   int       `json:"spoilt"`             // trials that were repeated because the CPU was too busy
 	Kept     int       `json:"kept"`               // trials that were disturbed in every attempt, and accepted anyway
-	Lateness *Lateness `json:"lateness,omitempty"` // includes repeated trials; nil if no switch delayed a packet
+	Lateness *Lateness `json:"lateness,omitempty"` // lateness of packets, also in repeated trials; nil if no packet was delayed
 }
 
-// A Lateness describes how much later than scheduled the switch released delayed packets. P50 and P99 are
-// upper bounds of histogram buckets.
+// A Lateness describes how much later than scheduled the virtual switch released delayed packets. P50 and P99
+// are upper bounds of histogram buckets.
 type Lateness struct {
 	Count   int64    `json:"count"` // number of delayed packets
 	P50     float64  `json:"p50_ms"`
@@ -73,8 +73,8 @@ type Lateness struct {
 	Buckets []Bucket `json:"buckets"` // nonempty buckets in ascending order
 }
 
-// A Bucket counts the packets whose lateness is less than Below, and at least the Below of the previous
-// bucket.
+// A Bucket counts the packets whose lateness is in one range. The range starts at the previous bucket's
+// limit, and ends just before the limit in the field Below.
 type Bucket struct {
 	Below float64 `json:"below_ms"`
 	Count int64   `json:"count"`

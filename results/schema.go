@@ -17,8 +17,8 @@ type column struct {
 	field           any    // *string, *Outcome, *int, *uint64, *bool, *Number or *[]Setting
 }
 
-// mayBeEmpty reports whether a field of the column can be empty. Only such a column can be
-// added without making earlier files unreadable.
+// mayBeEmpty reports whether the column can have empty values. A new column must allow empty values, or files
+// of earlier versions would become unreadable.
 func (c *column) mayBeEmpty() bool {
 	switch c.field.(type) {
 	case *Number, *string:
@@ -27,8 +27,8 @@ func (c *column) mayBeEmpty() bool {
 	return false
 }
 
-// columnsOf returns the columns of a row in field order. It includes an optional column only if requested
-// contains its name or "*".
+// columnsOf returns the columns of a row in field order. It includes an optional column only if the argument
+// requested contains the column's name or "*".
 func columnsOf[T any](row *T, requested ...string) []column {
 	v := reflect.ValueOf(row).Elem()
 	var columns []column

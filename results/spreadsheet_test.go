@@ -14,7 +14,7 @@ func TestReadsWhatSpreadsheetsSave(t *testing.T) {
 	for _, key := range swept {
 		row.Swept = append(row.Swept, Setting{key, "5ms"})
 	}
-	text := string(written(t, func(w *Writer[Trial]) { put(t, w, 0, row, row) }))
+	text := string(writeTrialsFile(t, func(w *Writer[Trial]) { put(t, w, 0, row, row) }))
 	want, err := ReadTrials("f", []byte(text))
 	if err != nil || len(want) == 0 {
 		t.Fatal(len(want), err)

@@ -12,8 +12,8 @@ import (
 	"raftzab/internal/owned"
 )
 
-// summaryName is the file of summaries. It is compressed, so that it can be stored where the data files are
-// too large.
+// summaryName is the name of the file with the summaries. The file is compressed, so it can be kept even if
+// the data files are too large to keep.
 const summaryName = "summary.csv.gz"
 
 // A Summary holds the statistics of one measure over all trials of a cell. Values of 100 or more are rounded

@@ -48,15 +48,15 @@ var None = Number(math.NaN())
 
 // A Trial is one row of a trials file. Durations are in milliseconds.
 //
-// Its tags are the table of columns. Files, summaries, figures, rules and the reference all follow it:
+// The struct tags define the columns for files, summaries, figures, rules and the reference manual:
 //
 //	csv      name of the column
-//	unit     unit of its values
+//	unit     unit of the column's values
 //	asked    group of an optional column; see Column.Group
 //	is       properties, separated by commas: key, probes, lasting, observed, added; see Column
-//	summary  position in summary.csv.gz; without it, the column is not summarized
-//	label    text on an axis
-//	doc      text in the reference
+//	summary  position in summary.csv.gz; a column without this tag is not summarized
+//	label    axis label in figures
+//	doc      text in the reference manual
 type Trial struct {
 	Scenario       string    `csv:"scenario" is:"key" doc:"name of the scenario and of its results folder"`
 	Case           string    `csv:"case" is:"key" doc:"name of the case; empty if the scenario has no cases; in mode conversation: name of the conversation"`
@@ -143,10 +143,10 @@ type Trial struct {
 // NewTrial returns a row without measurements.
 func NewTrial() Trial { return blankTrial }
 
-var blankTrial = blank[Trial]()
+var blankTrial = newBlankRow[Trial]()
 
-// blank returns a row in which every Number is None.
-func blank[T any]() (row T) {
+// newBlankRow returns a row in which every Number is None.
+func newBlankRow[T any]() (row T) {
 	v := reflect.ValueOf(&row).Elem()
 	for i := range v.NumField() {
 		if f := v.Field(i); f.Type() == reflect.TypeFor[Number]() {

@@ -22,14 +22,14 @@ type Verdict struct {
 	RefutedBy string     `json:"refuted_by,omitempty"` // expression that refutes the claim; optional
 	N         int        `json:"n"`                    // minimum number of trials in each cell
 	Number    string     `json:"number,omitempty"`     // description of Numbers[0]
-	Numbers   []Evidence `json:"numbers,omitempty"`    // the numbers that the rule used; a main rule has the deciding one first
+	Numbers   []Evidence `json:"numbers,omitempty"`    // numbers that the rule used; in a main rule, the first one decides
 	Repeat    Repeat     `json:"reproducible"`         // reproducibility of the data that the rule used
 }
 
 // Evidence is a number on which a verdict is based.
 type Evidence struct {
 	Of       string     `json:"of"`                 // expression that gives the number
-	Value    Number     `json:"value"`              // rounded to six digits; null if it falls among the censored trials
+	Value    Number     `json:"value"`              // rounded to six digits; null if the value is censored
 	N        int        `json:"n"`                  // number of trials in the smallest sample of the expression
 	Interval *[2]Number `json:"interval,omitempty"` // 95 % interval, if the rule uses it; a null end is unbounded
 }

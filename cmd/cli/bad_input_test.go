@@ -24,8 +24,8 @@ trials = 2
 voters = 3
 `
 
-// An invalidInput is text that a test appends to bad.toml, with the expected error. The error has a line, a
-// key, a part of the description and a part of the remedy.
+// An invalidInput is text that a test appends to bad.toml, with the expected error. The expected error
+// consists of a line number, a key, and parts of the description and the remedy.
 type invalidInput struct {
 	name, add         string
 	line              int
@@ -42,9 +42,9 @@ var invalidInputs = []invalidInput{
 	{`a probability over 1`, "[network]\nloss = 1.5\n", 11, `network.loss`, `not a probability`, `from 0 to 1`},
 	{`a negative count`, "[zab]\nsync_limit = -1\n", 11, `zab.sync_limit`, `-1 is too small`, `1 or more`},
 	{`a negative number of trials`, "[[run]]\nmode = \"sim\"\nsystems = [\"etcd\"]\ntrials = -5\n", 13, `run[1].trials`, `-5 is too small`, `1 or more`},
-	{`a target that does not exist`, fault(`"2s"`, "crash", `target = "leder"`), 13, `fault[0].target`, `leder`, `leader`},
-	{`a server that does not exist`, fault(`"2s"`, "crash", `target = "node:9"`), 13, `fault[0].target`, `no server 9`, `from 1 to 3`},
-	{`a kind of fault that does not exist`, fault(`"2s"`, "crush", `target = "leader"`), 12, `fault[0].kind`, `crush`, `crash`},
+	{`a target that does not exist`, faultSection(`"2s"`, "crash", `target = "leder"`), 13, `fault[0].target`, `leder`, `leader`},
+	{`a server that does not exist`, faultSection(`"2s"`, "crash", `target = "node:9"`), 13, `fault[0].target`, `no server 9`, `from 1 to 3`},
+	{`a kind of fault that does not exist`, faultSection(`"2s"`, "crush", `target = "leader"`), 12, `fault[0].kind`, `crush`, `crash`},
 	{`an empty sweep`, "[sweep]\n", 10, `sweep`, `is empty`, `write for instance`},
 	{`a sweep of no values`, "[sweep]\n\"network.loss\" = []\n", 11, `sweep."network.loss"`, `no values`, `write a list`},
 	{`a system that does not exist`, "[[run]]\nmode = \"sim\"\nsystems = [\"zap\"]\ntrials = 1\n", 12, `run[1].systems[0]`, `unknown system "zap"`, `nearest is zab`},
@@ -53,26 +53,26 @@ var invalidInputs = []invalidInput{
 		15, `hashicorp.election_timeout`, `not supported by hashicorp`, `write for instance "150ms-300ms"`},
 	{`not TOML`, "x = = 1\n", 10, `cluster.x`, `is not valid TOML`, `need quotes`},
 	// These faults contradict each other or the trial.
-	{`restart of a server that runs`, fault(`"2s"`, "restart", `target = "node:1"`), 10, `fault[0]`, `restarts node:1, which runs`, `crash it first, or remove this`},
-	{`crash of a server that is down`, fault(`"2s"`, "crash", `target = "node:1"`) + fault(`"3s"`, "crash", `target = "node:1"`), 14, `fault[1]`, `node:1, which is down since fault[0]`, `the first fault must end before`},
+	{`restart of a server that runs`, faultSection(`"2s"`, "restart", `target = "node:1"`), 10, `fault[0]`, `restarts node:1, which runs`, `crash it first, or remove this`},
+	{`crash of a server that is down`, faultSection(`"2s"`, "crash", `target = "node:1"`) + faultSection(`"3s"`, "crash", `target = "node:1"`), 14, `fault[1]`, `node:1, which is down since fault[0]`, `the first fault must end before`},
 	{`heal with nothing to heal`, "[[fault]]\nat = \"2s\"\nkind = \"heal\"\n", 10, `fault[0]`, `nothing to heal`, `partition`},
-	{`crash of a server that is paused`, fault(`"2s"`, "pause", `target = "node:1"`) + fault(`"3s"`, "crash", `target = "node:1"`), 14, `fault[1]`, `node:1, which is paused since fault[0]`, `the first fault must end before`},
-	{`pause of a server that is down`, fault(`"2s"`, "crash", `target = "node:1"`) + fault(`"3s"`, "pause", `target = "node:1"`), 14, `fault[1]`, `node:1, which is down since fault[0]`, `the first fault must end before`},
-	{`a fault before the warmup ends`, fault(`"10ms"`, "crash", `target = "leader"`), 11, `fault[0].at`, `before the end of warmup (1s)`, `write "uniform(1s, 1.075s)"`},
-	{`a fault past the limit`, fault(`"61s"`, "crash", `target = "leader"`), 11, `fault[0].at`, `after the end of the trial by limit (1m0s)`, `write "uniform(1s, 1.075s)"`},
+	{`crash of a server that is paused`, faultSection(`"2s"`, "pause", `target = "node:1"`) + faultSection(`"3s"`, "crash", `target = "node:1"`), 14, `fault[1]`, `node:1, which is paused since fault[0]`, `the first fault must end before`},
+	{`pause of a server that is down`, faultSection(`"2s"`, "crash", `target = "node:1"`) + faultSection(`"3s"`, "pause", `target = "node:1"`), 14, `fault[1]`, `node:1, which is down since fault[0]`, `the first fault must end before`},
+	{`a fault before the warmup ends`, faultSection(`"10ms"`, "crash", `target = "leader"`), 11, `fault[0].at`, `before the end of warmup (1s)`, `write "uniform(1s, 1.075s)"`},
+	{`a fault past the limit`, faultSection(`"61s"`, "crash", `target = "leader"`), 11, `fault[0].at`, `after the end of the trial by limit (1m0s)`, `write "uniform(1s, 1.075s)"`},
 }
 
-// fault returns a fault section of four lines.
-func fault(at, kind, target string) string {
+// faultSection returns a fault section of four lines.
+func faultSection(at, kind, target string) string {
 	return fmt.Sprintf("[[fault]]\nat = %s\nkind = %q\n%s\n", at, kind, target)
 }
 
-func TestABadScenarioIsReportedWithFileLineKeyAndRemedyAndNothingIsWritten(t *testing.T) {
+func TestInvalidScenarioIsReportedAndWritesNothing(t *testing.T) {
 	t.Chdir(t.TempDir())
 	for _, c := range invalidInputs {
 		t.Run(c.name, func(t *testing.T) {
-			file(t, "bad.toml", minimalScenario+c.add)
-			file(t, "good.toml", minimalScenario)
+			writeFile(t, "bad.toml", minimalScenario+c.add)
+			writeFile(t, "good.toml", minimalScenario)
 			told := fmt.Sprintf("(?m)^bad\\.toml:%d: %s: [^\n]*%s[^\n]*%s", c.line, regexp.QuoteMeta(c.key), regexp.QuoteMeta(c.what), regexp.QuoteMeta(c.remedy))
 			for _, args := range [][]string{
 				{"run", "good.toml", "bad.toml", "--out", "out"},
@@ -86,24 +86,24 @@ func TestABadScenarioIsReportedWithFileLineKeyAndRemedyAndNothingIsWritten(t *te
 					t.Errorf("%s says\n%swhich does not match %s", args[0], errs, told)
 				}
 			}
-			nothingWritten(t, "bad.toml", "good.toml")
+			checkNothingWritten(t, "bad.toml", "good.toml")
 		})
 	}
-	file(t, "good.toml", minimalScenario)
+	writeFile(t, "good.toml", minimalScenario)
 	mustRun(t, "check", "good.toml") // the scenario is valid without the appended text
 }
 
-func TestWhatIsNoScenarioFileIsRefused(t *testing.T) {
+func TestNonScenarioFilesAreRejected(t *testing.T) {
 	t.Chdir(t.TempDir())
 	if err := os.Mkdir("folder", 0o755); err != nil {
 		t.Fatal(err)
 	}
-	file(t, "good.toml", minimalScenario)
-	file(t, "large.toml", "")
+	writeFile(t, "good.toml", minimalScenario)
+	writeFile(t, "large.toml", "")
 	if err := os.Truncate("large.toml", 100<<20); err != nil {
 		t.Fatal(err)
 	}
-	file(t, "picture.toml", "\x89PNG\r\n\x1a\n\x00\x00")
+	writeFile(t, "picture.toml", "\x89PNG\r\n\x1a\n\x00\x00")
 	for _, c := range []struct{ name, want string }{
 		{"missing.toml", "missing.toml: there is no such file; the nearest there is "},
 		{"goood.toml", "goood.toml: there is no such file; the nearest there is good.toml"},
@@ -122,10 +122,10 @@ func TestWhatIsNoScenarioFileIsRefused(t *testing.T) {
 			t.Errorf("%s: %d MiB allocated to refuse it", c.name, n>>20)
 		}
 	}
-	nothingWritten(t, "folder", "good.toml", "large.toml", "picture.toml")
+	checkNothingWritten(t, "folder", "good.toml", "large.toml", "picture.toml")
 }
 
-// A file in place of the folder makes writing fail for every user, including root.
+// The test puts a file where the results folder should be. Writing then fails for every user, including root.
 func TestResultsThatCannotBeWrittenExit3BeforeAnythingRuns(t *testing.T) {
 	for _, c := range []struct{ name, inTheWay, out string }{
 		{`a file in place of the folder`, "out", "out"},
@@ -134,12 +134,12 @@ func TestResultsThatCannotBeWrittenExit3BeforeAnythingRuns(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Chdir(t.TempDir())
-			file(t, "first.toml", minimalScenario)
-			file(t, "second.toml", minimalScenario)
+			writeFile(t, "first.toml", minimalScenario)
+			writeFile(t, "second.toml", minimalScenario)
 			if err := os.MkdirAll(filepath.Dir(c.inTheWay), 0o755); err != nil {
 				t.Fatal(err)
 			}
-			file(t, c.inTheWay, "precious")
+			writeFile(t, c.inTheWay, "precious")
 			code, out, errs := raftzab("run", "first.toml", "second.toml", "--out", c.out)
 			if code != exit.Environment || out != "" || !strings.Contains(errs, "cannot write results into "+c.out) {
 				t.Errorf("exit %d, stdout %q, and says\n%s", code, out, errs)
@@ -156,31 +156,31 @@ func TestResultsThatCannotBeWrittenExit3BeforeAnythingRuns(t *testing.T) {
 
 // A process looks for ZooKeeper only once, so this test must run before any test that finds it. Test files run
 // in alphabetical order.
-func TestWhatAFlagAsksForAndThisMachineLacksExits3(t *testing.T) {
+func TestUnavailableSystemExits3(t *testing.T) {
 	t.Chdir(t.TempDir())
 	t.Setenv("ZOOKEEPER_HOME", filepath.Join(t.TempDir(), "nothing"))
 	t.Setenv("PATH", "")
-	file(t, "live.toml", strings.NewReplacer(`"sim"`, `"live"`, `["raft", "zab"]`, `["zookeeper"]`, "trials = 2", "trials = 2\nloopback = true").Replace(minimalScenario))
+	writeFile(t, "live.toml", strings.NewReplacer(`"sim"`, `"live"`, `["raft", "zab"]`, `["zookeeper"]`, "trials = 2", "trials = 2\nloopback = true").Replace(minimalScenario))
 	code, out, errs := raftzab("run", "live.toml", "--systems", "zookeeper", "--out", "out")
 	if code != exit.Environment || out != "" || !strings.Contains(errs, "zookeeper cannot run here: ") {
 		t.Errorf("asked for by flag: exit %d, stdout %q, and says\n%s", code, out, errs)
 	}
-	nothingWritten(t, "live.toml")
+	checkNothingWritten(t, "live.toml")
 	code, _, errs = raftzab("run", "live.toml", "--out", "out")
 	if code != exit.OK || !strings.Contains(errs, "zookeeper is skipped: ") {
 		t.Errorf("not asked for: exit %d, and says\n%s", code, errs)
 	}
 }
 
-func file(t *testing.T, name, text string) {
+func writeFile(t *testing.T, name, text string) {
 	t.Helper()
 	if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
 		t.Fatal(err)
 	}
 }
 
-// nothingWritten checks that the current folder holds only the given files.
-func nothingWritten(t *testing.T, there ...string) {
+// checkNothingWritten checks that the current folder holds only the given files.
+func checkNothingWritten(t *testing.T, there ...string) {
 	t.Helper()
 	entries, err := os.ReadDir(".")
 	if err != nil {

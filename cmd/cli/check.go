@@ -80,7 +80,7 @@ type plannedCell struct {
 	System  string            `json:"system"`
 	Swept   []results.Setting `json:"swept,omitempty"`
 	Trials  int               `json:"trials"`
-	Boots   int               `json:"boots"`   // number of starts of live servers; 0 if simulated
+	Boots   int               `json:"boots"`   // number of times that the live servers start; 0 if simulated
 	Seconds float64           `json:"seconds"` // expected run time
 	name    string
 }
@@ -100,7 +100,7 @@ type problem struct {
 }
 
 func planOf(s *scenario.Scenario) plan {
-	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{}, Skipped: nonNil(s.Skipped()), Figures: describeFigures(runner.Figures(s)), Warnings: problemsIn(slices.Concat(s.Warnings(), s.Advice()))}
+	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{}, Skipped: nonNilCopy(s.Skipped()), Figures: describeFigures(runner.Figures(s)), Warnings: problemsIn(slices.Concat(s.Warnings(), s.Advice()))}
 	for i := range s.Cells {
 		cell := &s.Cells[i]
 		cost := run.Estimate(cell).Seconds()
@@ -110,8 +110,8 @@ func planOf(s *scenario.Scenario) plan {
 	return p
 }
 
-// problemsIn converts an error to a list of problems. An error without a position in a file has only a
-// message.
+// problemsIn converts an error to a list of problems. If the error has no file position, the resulting
+// problem has only a message.
 func problemsIn(err error) []problem {
 	all := []problem{}
 	var found scenario.Problems

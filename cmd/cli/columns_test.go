@@ -8,10 +8,11 @@ import (
 	"raftzab/results"
 )
 
-// Results without the columns that came later are still reproduced byte for byte.
+// Results of version 1.0 lack the newer columns. The program must still reproduce these results byte for
+// byte.
 func TestEarlierResultsKeepTheirColumns(t *testing.T) {
 	t.Chdir(t.TempDir())
-	file(t, "small.toml", minimalScenario)
+	writeFile(t, "small.toml", minimalScenario)
 	added := results.Added
 	t.Cleanup(func() { results.Added = added })
 	results.Added = nil // as in version 1.0

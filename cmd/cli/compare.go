@@ -20,7 +20,7 @@ import (
 	"raftzab/results"
 )
 
-// defaultMeasures are the columns that compare uses without --measures.
+// defaultMeasures lists the columns that the compare command uses if --measures is not given.
 var defaultMeasures = []string{"elect_ms", "outage_ms", "join_ms", "overlap_ms", "paper_ms", "rounds", "messages", "down_ms", "throughput_ops_s", "read_p50_ms", "commit_p50_ms", "stale"}
 
 func compareCommand() *cobra.Command {
@@ -91,8 +91,8 @@ cells that are in both folders: the same mode, case, system and swept values. Fo
 	return cmd
 }
 
-// compareFolders compares the cells that both folders have. It warns about cells that only one folder has,
-// and about disturbed cells.
+// compareFolders compares the cells that both folders have. It warns about cells that only one folder has. It
+// also warns about cells that other load on the machine disturbed.
 func compareFolders(errs io.Writer, dirs []string, sides [2]*results.Data, measures []string) ([]analysis.Ratio, error) {
 	ratios, only := analysis.Compare(sides[0], sides[1], measures)
 	for i, cells := range only {
@@ -170,20 +170,20 @@ func orDash(s string) string {
 func ratioRow(r analysis.Ratio) []string {
 	row := []string{r.Cell.String(), r.A.Measure}
 	for _, s := range []results.Summary{r.A, r.B} {
-		row = append(row, fmt.Sprint(s.N), fiveDigits(float64(s.Median)), fiveDigits(float64(s.Low)), fiveDigits(float64(s.High)))
+		row = append(row, fmt.Sprint(s.N), formatFiveDigits(float64(s.Median)), formatFiveDigits(float64(s.Low)), formatFiveDigits(float64(s.High)))
 	}
 	paired, distance, p := "no", "", ""
 	if r.Paired {
 		paired = "yes"
 	}
 	if r.KS != nil {
-		distance, p = fiveDigits(r.KS.Distance), fiveDigits(r.KS.Adjusted)
+		distance, p = formatFiveDigits(r.KS.Distance), formatFiveDigits(r.KS.Adjusted)
 	}
-	return append(row, fiveDigits(float64(r.Ratio)), formatRatioBound(float64(r.Low)), formatRatioBound(float64(r.High)), paired, distance, p)
+	return append(row, formatFiveDigits(float64(r.Ratio)), formatRatioBound(float64(r.Low)), formatRatioBound(float64(r.High)), paired, distance, p)
 }
 
-// fiveDigits formats a number with five significant digits.
-func fiveDigits(x float64) string {
+// formatFiveDigits formats a number with five significant digits.
+func formatFiveDigits(x float64) string {
 	switch {
 	case math.IsNaN(x):
 		return ""
@@ -198,5 +198,5 @@ func formatRatioBound(x float64) string {
 	if math.IsInf(x, 0) {
 		return "no bound"
 	}
-	return fiveDigits(x)
+	return formatFiveDigits(x)
 }

@@ -30,14 +30,14 @@ func runInRoot(t *testing.T, program string, args ...string) (string, error) {
 	return string(out), err
 }
 
-// testdata/506c419/program is what a user may have written with that release.
+// The program in testdata/506c419/program uses the API of release 506c419, as a user's program would.
 func TestReleasedProgramCompilesAndPrintsTheSame(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a program")
 	}
 	want := string(read(t, oldest.path(t, "program.txt")))
 	source := "./" + path.Join("cmd/cli/testdata", oldest.commit, "program")
-	got, err := runInRoot(t, "go", "run", source, filepath.Join(copied(t), "elections"), oldest.path(t, "scenarios/elections.toml"))
+	got, err := runInRoot(t, "go", "run", source, filepath.Join(copyOldestResults(t), "elections"), oldest.path(t, "scenarios/elections.toml"))
 	switch {
 	case err != nil:
 		oldest.reportBreak(t, "a program that was written for the release fails: %v", err)
@@ -46,13 +46,13 @@ func TestReleasedProgramCompilesAndPrintsTheSame(t *testing.T) {
 	}
 }
 
-// apidiff is installed by its version, not as a tool of go.mod: there it would raise the versions of
-// modules that are part of raftzab.
+// apidiff is the module path and version of the tool that compares APIs. The tool is not listed in go.mod,
+// because it would raise the versions of modules that raftzab depends on.
 const apidiff = "golang.org/x/exp/cmd/apidiff@v0.0.0-20261211212107-2c960c75c82f"
 
-// modelledSize matches apidiff's report of a new value of a simulated message size. A correction of
-// the simulator may change these values, but the constants must stay.
-var modelledSize = regexp.MustCompile(`(?m)^- \./(protocols\.(Command|Entry)|bench/network\.(Request|Reply))Size: value changed from .*\n`)
+// modelledSizeReport matches the line in which apidiff reports that a simulated message size has changed. A
+// correction of the simulator may change these values, but must not remove the constants.
+var modelledSizeReport = regexp.MustCompile(`(?m)^- \./(protocols\.(Command|Entry)|bench/network\.(Request|Reply))Size: value changed from .*\n`)
 
 // withoutAliases removes apidiff's reports about types that became aliases, because programs still compile.
 // TestAliasesKeepTheirFieldsAndMethods in package experiments checks the members of the moved types.
@@ -67,13 +67,13 @@ func withoutAliases(report string) (rest string) {
 	return rest
 }
 
-// testdata/COMMIT/api.zip has the exported names of a release; that of 506c419 has eight packages only.
-// To write such a file, run this on Linux in a checkout of the release:
+// The file testdata/COMMIT/api.zip holds the exported names of a release. The file for 506c419 covers only
+// eight packages. To write the file for a release, run this command on Linux in a checkout of the release:
 //
 //	GOFLAGS=-trimpath apidiff -m -w api.zip raftzab
 //
-// Then remove the commands from it with zip -d, because no program can import them. apidiff reports
-// a missing package, and ignores packages below internal.
+// Then remove the main packages from the file with "zip -d", because no program can import them. The tool
+// apidiff reports a missing package, and ignores packages below internal.
 func TestReleasedNamesAreExported(t *testing.T) {
 	if !*api {
 		t.Skip("make compat does this: it needs apidiff")
@@ -90,14 +90,14 @@ func TestReleasedNamesAreExported(t *testing.T) {
 	}
 	eachRelease(t, func(t *testing.T, r release) {
 		stored := r.path(t, "api.zip")
-		if _, err := os.Stat(stored); err != nil { // apidiff would take the name for a module
+		if _, err := os.Stat(stored); err != nil { // apidiff would treat a missing file's name as a module
 			t.Fatal(err)
 		}
 		out, err := runInRoot(t, program, "-m", "-incompatible", stored, today)
 		if err != nil {
 			t.Fatalf("apidiff cannot compare: %v", err)
 		}
-		out = strings.TrimSpace(withoutAliases(modelledSize.ReplaceAllString(out, "")))
+		out = strings.TrimSpace(withoutAliases(modelledSizeReport.ReplaceAllString(out, "")))
 		if out != "" {
 			r.reportBreak(t, "programs that import raftzab may not compile any more:\n%s", out)
 		}

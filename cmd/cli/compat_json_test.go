@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// A jsonCommand is a command whose output with --json is stored in json/NAME.json. It runs in a
-// copy of the release's folder, after the commands above it.
+// A jsonCommand is a command whose output with --json is stored in json/NAME.json. The commands of a release
+// run in order, in one copy of the release's folder.
 type jsonCommand struct {
 	name string
 	exit int
@@ -32,7 +32,8 @@ var jsonCommands = []jsonCommand{
 	{"run-live", 0, "run scenarios/live.toml --keep-live --force"},
 }
 
-// Scripts find every field with its type. Values may change.
+// The JSON output must keep every field of a release, with the same type, so that scripts still work. Values
+// may change.
 func TestReleasedJSONHasTheSameFields(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
@@ -41,8 +42,8 @@ func TestReleasedJSONHasTheSameFields(t *testing.T) {
 		if len(r.commands) == 0 {
 			return
 		}
-		t.Chdir(r.copy(t, "."))
-		t.Setenv("PATH", "/bin:/usr/bin") // without Consul, so every machine has a missing system
+		t.Chdir(r.copyFolder(t, "."))
+		t.Setenv("PATH", "/bin:/usr/bin") // hide Consul, so that one system is missing on every machine
 		t.Setenv("RAFTZAB_SERVERS", "")
 		for _, c := range r.commands {
 			code, out, errs := raftzab(append(strings.Fields(c.args), "--json")...)
@@ -53,14 +54,14 @@ func TestReleasedJSONHasTheSameFields(t *testing.T) {
 			before, now := fieldTypes{}, fieldTypes{}
 			before.add("", treeOfJSON(t, read(t, filepath.Join("json", c.name+".json"))))
 			now.add("", treeOfJSON(t, []byte(out)))
-			r.hasFields(t, "raftzab "+c.args+" --json", before, now)
+			r.checkFields(t, "raftzab "+c.args+" --json", before, now)
 		}
 	})
 }
 
-// Programs that read traces of version 1 find every kind of line with its fields. The new trace
-// goes to the end of the trial, so the time of an event does not matter. A stored trace may have
-// only the lines that add a field.
+// A trace must keep every kind of line and every field of trace version 1. The new trace covers the whole
+// trial, so the time of an event does not matter. A stored trace can be shortened, as long as each field
+// occurs in some line.
 func TestReleasedTracesHaveTheSameFields(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		for _, system := range []string{"raft", "zab"} {
@@ -69,12 +70,13 @@ func TestReleasedTracesHaveTheSameFields(t *testing.T) {
 			if len(before) < 20 {
 				t.Errorf("%s: %d fields only", system, len(before))
 			}
-			r.hasFields(t, "the trace of "+system, before, traceFields(t, r.mustStillRun(t, args...)))
+			r.checkFields(t, "the trace of "+system, before, traceFields(t, r.mustStillRun(t, args...)))
 		}
 	})
 }
 
-// traceFields returns the fields of a trace by kind of line. The version is part of the header's kind.
+// traceFields returns the fields of a trace by kind of line. For the header line, the kind also contains the
+// trace version.
 func traceFields(t *testing.T, trace string) fieldTypes {
 	t.Helper()
 	all := fieldTypes{}
@@ -112,8 +114,8 @@ func (f fieldTypes) add(path string, value any) {
 	}
 }
 
-// hasFields reports each field that is missing or has another type.
-func (r release) hasFields(t *testing.T, what string, before, now fieldTypes) {
+// checkFields reports each field that is missing or has another type.
+func (r release) checkFields(t *testing.T, what string, before, now fieldTypes) {
 	t.Helper()
 	for _, path := range slices.Sorted(maps.Keys(before)) {
 		is, ok := now[path]

@@ -19,13 +19,13 @@ import (
 	"raftzab/results"
 )
 
-func TestReleasedResultsOpenWhole(t *testing.T) {
+func TestReleasedResultsLoadCompletely(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
 	eachRelease(t, func(t *testing.T, r release) {
-		dir := r.copy(t, "results")
-		stored := r.matches(t, "results/*")
+		dir := r.copyFolder(t, "results")
+		stored := r.matchingFiles(t, "results/*")
 		if len(stored) != r.folders {
 			t.Fatalf("%d folders of results, want %d", len(stored), r.folders)
 		}
@@ -36,9 +36,9 @@ func TestReleasedResultsOpenWhole(t *testing.T) {
 				if r.loadFolder(t, folder) == nil {
 					return
 				}
-				r.sameConfirmation(t, folder)
-				r.drawsAgain(t, folder, r.matches(t, "results/"+name+"/figures/*"))
-				r.sameRatios(t, r.mustStillRun(t, "compare", folder, folder, "--format", "csv"))
+				r.checkConfirmation(t, folder)
+				r.checkRedraw(t, folder, r.matchingFiles(t, "results/"+name+"/figures/*"))
+				r.checkRatios(t, r.mustStillRun(t, "compare", folder, folder, "--format", "csv"))
 				r.mustStillRun(t, "verdicts", folder)
 			})
 		}
@@ -63,21 +63,21 @@ func (r release) loadFolder(t *testing.T, folder string) *results.Data {
 	for _, f := range d.Files() {
 		rows += f.Rows
 		if strings.HasPrefix(f.Name, "trials-") {
-			sameValues(t, read(t, filepath.Join(folder, f.Name)), d.Trials)
+			checkValues(t, read(t, filepath.Join(folder, f.Name)), d.Trials)
 		}
 	}
 	got := len(d.Trials) + len(d.Reads) + len(d.Windows) + len(d.Timeline) + len(d.Visible)
 	if got != rows || rows == 0 || len(d.Warnings) > 0 {
 		r.reportBreak(t, "%d rows of %d, warnings %q", got, rows, d.Warnings)
 	}
-	r.sameFields(t, filepath.Join(folder, "manifest.json"), d.Manifest)
-	r.sameFields(t, filepath.Join(folder, "run.json"), d.Run)
-	r.sameSettings(t, folder, &d.Manifest)
+	r.checkLoadedFields(t, filepath.Join(folder, "manifest.json"), d.Manifest)
+	r.checkLoadedFields(t, filepath.Join(folder, "run.json"), d.Run)
+	r.checkSettings(t, folder, &d.Manifest)
 	return d
 }
 
-// sameFields compares a JSON file with what was loaded from it.
-func (r release) sameFields(t *testing.T, path string, loaded any) {
+// checkLoadedFields compares a JSON file with the value that was loaded from the file.
+func (r release) checkLoadedFields(t *testing.T, path string, loaded any) {
 	t.Helper()
 	text, err := json.Marshal(loaded)
 	if err != nil {
@@ -89,8 +89,8 @@ func (r release) sameFields(t *testing.T, path string, loaded any) {
 	}
 }
 
-// sameConfirmation loads confirmation.json, if the folder has one.
-func (r release) sameConfirmation(t *testing.T, folder string) {
+// checkConfirmation loads confirmation.json, if the folder has one.
+func (r release) checkConfirmation(t *testing.T, folder string) {
 	t.Helper()
 	path := filepath.Join(folder, "confirmation.json")
 	_, err := os.Stat(path)
@@ -102,11 +102,12 @@ func (r release) sameConfirmation(t *testing.T, folder string) {
 		r.reportBreak(t, "%v", err)
 		return
 	}
-	r.sameFields(t, path, c)
+	r.checkLoadedFields(t, path, c)
 }
 
-// drawsAgain runs plot. It must write the stored figures and the rows of the summary again.
-func (r release) drawsAgain(t *testing.T, folder string, figures []string) {
+// checkRedraw runs the plot command. The command must write the stored figures and the rows of the summary
+// again.
+func (r release) checkRedraw(t *testing.T, folder string, figures []string) {
 	t.Helper()
 	before, err := results.ReadSummaries(folder)
 	if err != nil {
@@ -116,7 +117,7 @@ func (r release) drawsAgain(t *testing.T, folder string, figures []string) {
 	for _, stored := range figures {
 		path := filepath.Join(folder, "figures", filepath.Base(stored))
 		switch {
-		case filepath.Base(stored) == "figures.toml": // plot --scenario wrote it, and plot reads it
+		case filepath.Base(stored) == "figures.toml": // this file is an input of the plot command, not a figure
 			if !bytes.Equal(read(t, path), read(t, stored)) {
 				r.reportBreak(t, "plot has changed %s", path)
 			}
@@ -137,8 +138,8 @@ func (r release) drawsAgain(t *testing.T, folder string, figures []string) {
 	}
 }
 
-// sameValues compares each field of a file that a release wrote with what its row holds.
-func sameValues(t *testing.T, text []byte, trials []results.Trial) {
+// checkValues compares each field in a trials file of a release with the value in the loaded row.
+func checkValues(t *testing.T, text []byte, trials []results.Trial) {
 	t.Helper()
 	lines, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
 	if err != nil {
@@ -162,9 +163,9 @@ func sameValues(t *testing.T, text []byte, trials []results.Trial) {
 	}
 }
 
-// sameSettings expands the scenario of a manifest again. Its cells must get the same settings,
-// defaults included.
-func (r release) sameSettings(t *testing.T, folder string, m *results.Manifest) {
+// checkSettings expands the scenario of a manifest again. The cells must get the stored settings, including
+// the defaults.
+func (r release) checkSettings(t *testing.T, folder string, m *results.Manifest) {
 	t.Helper()
 	s, _, err := runner.ScenarioFromManifest(folder, m)
 	if err != nil {
@@ -225,8 +226,8 @@ func firstDifference(at string, before, now any) string {
 	return ""
 }
 
-// sameRatios checks a comparison of a folder with itself.
-func (r release) sameRatios(t *testing.T, table string) {
+// checkRatios checks a comparison of a folder with itself.
+func (r release) checkRatios(t *testing.T, table string) {
 	t.Helper()
 	lines, err := csv.NewReader(strings.NewReader(table)).ReadAll()
 	if err != nil || len(lines) < 2 {
@@ -235,16 +236,17 @@ func (r release) sameRatios(t *testing.T, table string) {
 	}
 	ratio := slices.Index(lines[0], "B / A")
 	for _, line := range lines[1:] {
-		if ratio < 0 || line[ratio] != "1" && line[ratio] != "" { // empty: both medians are 0
+		if ratio < 0 || line[ratio] != "1" && line[ratio] != "" { // the ratio is empty if both medians are 0
 			r.reportBreak(t, "compared with itself: %q", line)
 		}
 	}
 }
 
-// A run that the release left unfinished is run again to its end. All releases ran the same scenario.
+// The current program must complete a run that a release left unfinished. The stored runs of all releases use
+// the same scenario.
 func TestReleasedInterruptedRunIsCompleted(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
-		dir := r.copy(t, "results")
+		dir := r.copyFolder(t, "results")
 		read(t, filepath.Join(dir, "interrupted", "journal.jsonl"))
 		r.mustStillRun(t, "run", oldest.path(t, "scenarios/interrupted.toml"), "--out", dir)
 		d := load(t, filepath.Join(dir, "interrupted"))
@@ -260,7 +262,7 @@ func TestReleasedShardsAreMerged(t *testing.T) {
 		if !r.shards {
 			return
 		}
-		dir, out := r.copy(t, "shards"), t.TempDir()
+		dir, out := r.copyFolder(t, "shards"), t.TempDir()
 		shards := []string{filepath.Join(dir, "1"), filepath.Join(dir, "2")}
 		var want []string
 		for _, shard := range shards {

@@ -20,10 +20,11 @@ import (
 	"raftzab/results"
 )
 
-// A failure means that the change breaks something for users. Change the stored files only if the release
-// itself was wrong.
+// If a compatibility test fails, the change breaks something for users. Change the stored files only if the
+// release itself was wrong.
 
-// A release is a commit that users have. The counts describe its folder, so a lost file or line fails a test.
+// A release is a published commit, with its folder in testdata. The fields count the contents of that folder,
+// so that a test fails if a file or a line is lost.
 type release struct {
 	commit   string
 	lines    map[string]int // number of lines in each stored list
@@ -53,7 +54,7 @@ var releases = []release{
 	},
 }
 
-// Tests use the files of the oldest release where a later one has none of its own.
+// oldest is the first release. Tests use its files if a later release lacks the corresponding files.
 var oldest = releases[0]
 
 // eachRelease runs a test once for each release.
@@ -63,7 +64,7 @@ func eachRelease(t *testing.T, test func(*testing.T, release)) {
 	}
 }
 
-// reportBreak reports something that worked with the release.
+// reportBreak fails the test because something that worked with the release no longer works.
 func (r release) reportBreak(t *testing.T, format string, args ...any) {
 	t.Helper()
 	t.Errorf("%s\nThis worked with release %s and must keep working: restore it, and put the new form beside it.", fmt.Sprintf(format, args...), r.commit)
@@ -75,8 +76,8 @@ func (r release) path(t *testing.T, name string) string {
 	return filepath.Join(root(t), "cmd", "cli", "testdata", r.commit, name)
 }
 
-// matches returns the stored files that match a pattern.
-func (r release) matches(t *testing.T, pattern string) []string {
+// matchingFiles returns the stored files that match a pattern.
+func (r release) matchingFiles(t *testing.T, pattern string) []string {
 	t.Helper()
 	paths, err := filepath.Glob(r.path(t, pattern))
 	if err != nil {
@@ -85,8 +86,8 @@ func (r release) matches(t *testing.T, pattern string) []string {
 	return paths
 }
 
-// copy returns a copy of a folder that the release wrote.
-func (r release) copy(t *testing.T, name string) string {
+// copyFolder returns a copy of a folder that the release wrote.
+func (r release) copyFolder(t *testing.T, name string) string {
 	t.Helper()
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS(r.path(t, name))); err != nil {
@@ -95,10 +96,10 @@ func (r release) copy(t *testing.T, name string) string {
 	return dir
 }
 
-// copied returns a copy of the results that the oldest release wrote.
-func copied(t *testing.T) string {
+// copyOldestResults returns a copy of the results that the oldest release wrote.
+func copyOldestResults(t *testing.T) string {
 	t.Helper()
-	return oldest.copy(t, "results")
+	return oldest.copyFolder(t, "results")
 }
 
 // mustStillRun runs a command that succeeded with the release.
@@ -111,8 +112,8 @@ func (r release) mustStillRun(t *testing.T, args ...string) string {
 	return out
 }
 
-// has reports each line of a stored list that today's list lacks.
-func (r release) has(t *testing.T, name string, today []string) {
+// checkListed reports an error for each line that is in a stored list but not in the current list.
+func (r release) checkListed(t *testing.T, name string, today []string) {
 	t.Helper()
 	if r.lines[name] == 0 {
 		return
@@ -128,12 +129,12 @@ func (r release) has(t *testing.T, name string, today []string) {
 	}
 }
 
-func TestReleasedCommandsAndFlagsAreThere(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) { r.has(t, "commands.txt", commandsOf(rootCommand())) })
+func TestReleasedCommandsAndFlagsExist(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) { r.checkListed(t, "commands.txt", commandsOf(rootCommand())) })
 }
 
-// commandsOf lists commands, and their flags with type, short form and default. Defaults that
-// are lists may grow, and the folder for temporary files depends on the machine.
+// commandsOf lists the commands, and their flags with type, short form and default. It omits defaults that
+// may change: lists may grow, and the folder for temporary files depends on the machine.
 func commandsOf(c *cobra.Command) (lines []string) {
 	if c.Hidden {
 		return nil
@@ -160,7 +161,7 @@ func commandsOf(c *cobra.Command) (lines []string) {
 func TestReleasedExitCodesAreTheSame(t *testing.T) {
 	scenario, story := oldest.path(t, "scenarios/conversations.toml"), oldest.path(t, "story.toml")
 	t.Chdir(t.TempDir())
-	file(t, "file", "")
+	writeFile(t, "file", "")
 	interrupted, cancel := context.WithCancel(t.Context())
 	cancel()
 	for _, c := range []struct {
@@ -169,10 +170,10 @@ func TestReleasedExitCodesAreTheSame(t *testing.T) {
 		args []string
 	}{
 		{t.Context(), 0, []string{"run", scenario, "--out", "out"}},
-		{t.Context(), 1, []string{"replay", story}}, // written by the swarm: it breaks an invariant
+		{t.Context(), 1, []string{"replay", story}}, // the story violates an invariant
 		{t.Context(), 2, []string{"run", scenario, "--no-such-flag"}},
 		{t.Context(), 2, []string{"check", "no-such-file.toml"}},
-		{t.Context(), 3, []string{"run", scenario, "--out", "file"}}, // cannot be written
+		{t.Context(), 3, []string{"run", scenario, "--out", "file"}}, // the output folder cannot be written
 		{interrupted, 130, []string{"run", scenario, "--out", "interrupted"}},
 	} {
 		var out, errs bytes.Buffer
@@ -184,12 +185,12 @@ func TestReleasedExitCodesAreTheSame(t *testing.T) {
 }
 
 // Outside a checkout, the name of a scenario means the built-in one.
-func TestReleasedBuiltInScenariosAreThere(t *testing.T) {
+func TestReleasedBuiltInScenariosExist(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		if r.lines["scenarios.txt"] == 0 {
 			return
 		}
-		cmd := process(t, "list", "--json")
+		cmd := newProcess(t, "list", "--json")
 		cmd.Dir = t.TempDir()
 		out, err := cmd.Output()
 		if err != nil {
@@ -203,7 +204,7 @@ func TestReleasedBuiltInScenariosAreThere(t *testing.T) {
 		for _, s := range list.Scenarios {
 			today = append(today, s.Name)
 		}
-		r.has(t, "scenarios.txt", today)
+		r.checkListed(t, "scenarios.txt", today)
 	})
 }
 
@@ -212,7 +213,7 @@ func TestReleasedScenariosLoad(t *testing.T) {
 	index := regexp.MustCompile(`\[\d+\]`)
 	eachRelease(t, func(t *testing.T, r release) {
 		var used []string
-		for _, path := range r.matches(t, "scenarios/*.toml") {
+		for _, path := range r.matchingFiles(t, "scenarios/*.toml") {
 			r.mustStillRun(t, "check", path)
 			var tree map[string]any
 			meta, err := toml.DecodeFile(path, &tree)
@@ -226,12 +227,12 @@ func TestReleasedScenariosLoad(t *testing.T) {
 				}
 			}
 		}
-		r.has(t, "keys.txt", used)
+		r.checkListed(t, "keys.txt", used)
 	})
 }
 
-func TestReleasedColumnsAreThere(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) { r.has(t, "columns.txt", documentedColumns(t)) })
+func TestReleasedColumnsExist(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) { r.checkListed(t, "columns.txt", documentedColumns(t)) })
 }
 
 // documentedColumns lists the columns of each kind of file, with their units.
@@ -257,7 +258,7 @@ func documentedColumns(t *testing.T) (today []string) {
 // Whether its replay violates an invariant depends on the simulator.
 func TestReleasedStoriesAreReplayed(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
-		paths := r.matches(t, "story*.toml")
+		paths := r.matchingFiles(t, "story*.toml")
 		if len(paths) != r.stories {
 			t.Errorf("%d stories, want %d", len(paths), r.stories)
 		}

@@ -74,7 +74,8 @@ func completeCases(_ *cobra.Command, files []string, prefix string) (names []str
 	return withPrefix(names, prefix), cobra.ShellCompDirectiveNoFileComp
 }
 
-// completeKeys completes a scenario key and "=". It adds no space, because the value follows directly.
+// completeKeys completes a scenario key and appends "=". The shell adds no space, because the value follows
+// directly.
 func completeKeys(_ *cobra.Command, _ []string, prefix string) (keys []string, _ cobra.ShellCompDirective) {
 	for _, key := range scenario.Keys() {
 		keys = append(keys, key+"=")

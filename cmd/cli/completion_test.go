@@ -7,7 +7,7 @@ import (
 )
 
 func TestTheShellCompletesNamesOfAScenario(t *testing.T) {
-	smallFile(t, small)
+	writeSmallFile(t, smallScenario)
 	for _, c := range []struct {
 		args []string
 		want string

@@ -58,8 +58,8 @@ depend on the verdicts. If you press Ctrl-C, the scenarios that were finished ke
 	return cmd
 }
 
-// resolveResultsDir returns the results folder of a scenario, given its name or file. It returns any other
-// argument unchanged.
+// resolveResultsDir returns the results folder of a scenario if the argument is the scenario's name or file.
+// Any other argument is returned unchanged.
 func resolveResultsDir(argument string) string {
 	name := strings.TrimSuffix(filepath.Base(argument), ".toml")
 	if runner.HasManifest(argument) || name != argument && name+".toml" != filepath.Base(argument) {

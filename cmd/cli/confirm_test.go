@@ -27,7 +27,7 @@ func TestConfirmJudgesNewDataAndWritesOneFile(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	smallFile(t, withClaims)
+	writeSmallFile(t, claimsScenario)
 	mustRun(t, "run", "small.toml", "--trials", "40", "--seed", "9")
 	dir := filepath.Join(runner.OwnResults, "small")
 	before, run := filesIn(t, dir), read(t, filepath.Join(dir, "run.json"))
@@ -36,7 +36,7 @@ func TestConfirmJudgesNewDataAndWritesOneFile(t *testing.T) {
 	c, was := confirmationOf(t, dir), load(t, dir).Manifest.Verdicts
 	after := filesIn(t, dir)
 	delete(after, "confirmation.json")
-	sameFiles(t, after, before)
+	checkSameFiles(t, after, before)
 	if !bytes.Equal(read(t, filepath.Join(dir, "run.json")), run) {
 		t.Error("run.json has changed")
 	}
@@ -49,7 +49,7 @@ func TestConfirmJudgesNewDataAndWritesOneFile(t *testing.T) {
 		t.Errorf("both seeds give %v", a)
 	}
 
-	// A run with the seed gives the same data.
+	// A normal run with the confirmation's seed gives the same data.
 	mustRun(t, "run", "small.toml", "--trials", "40", "--seed", fmt.Sprint(c.Seed), "--out", "again")
 	for i, v := range load(t, filepath.Join("again", "small")).Manifest.Verdicts {
 		if fmt.Sprint(v) != fmt.Sprint(c.Verdicts[i].Verdict) {
@@ -57,7 +57,7 @@ func TestConfirmJudgesNewDataAndWritesOneFile(t *testing.T) {
 		}
 	}
 
-	// The confirmation applies only to these results.
+	// New results must not keep the confirmation of the old results.
 	mustRun(t, "run", "small.toml")
 	if c, err := results.ReadConfirmation(dir); c != nil || err != nil {
 		t.Errorf("after another run there is %+v (%v)", c, err)
@@ -65,11 +65,11 @@ func TestConfirmJudgesNewDataAndWritesOneFile(t *testing.T) {
 }
 
 // docs/reference/manifest.md shows the canonical text and the seed of the first rule in docs/verdicts.md.
-func TestTheSeedIsTheOneThatThePageShows(t *testing.T) {
+func TestConfirmationSeedMatchesTheManual(t *testing.T) {
 	page := string(read(t, filepath.Join(root(t), "docs", "reference", "manifest.md")))
 	_, rule, _ := strings.Cut(string(read(t, filepath.Join(root(t), "docs", "verdicts.md"))), "```\n")
 	rule, _, _ = strings.Cut(rule, "```\n")
-	smallFile(t, "claims = [\"E4\"]\n"+small+rule)
+	writeSmallFile(t, "claims = [\"E4\"]\n"+smallScenario+rule)
 	mustRun(t, "run", "small.toml", "--trials", "1")
 	mustRun(t, "confirm", "small.toml")
 	c := confirmationOf(t, filepath.Join(runner.OwnResults, "small"))
@@ -81,8 +81,8 @@ func TestTheSeedIsTheOneThatThePageShows(t *testing.T) {
 }
 
 func TestConfirmTakesScenariosAndFolders(t *testing.T) {
-	smallFile(t, withClaims)
-	file(t, "plain.toml", small)
+	writeSmallFile(t, claimsScenario)
+	writeFile(t, "plain.toml", smallScenario)
 	mustRun(t, "run", "small.toml", "plain.toml", "--trials", "1", "--out", runner.ReferenceResults)
 	mustRun(t, "run", "small.toml", "--trials", "1", "--out", "other")
 	var document struct{ Scenarios []runner.Confirmed }
@@ -100,12 +100,12 @@ func TestConfirmTakesScenariosAndFolders(t *testing.T) {
 }
 
 func TestAnInterruptedConfirmationKeepsFinishedScenarios(t *testing.T) {
-	smallFile(t, withClaims)
-	file(t, "tiny.toml", withClaims)
+	writeSmallFile(t, claimsScenario)
+	writeFile(t, "tiny.toml", claimsScenario)
 	mustRun(t, "run", "small.toml", "tiny.toml")
 	ctx, stop := context.WithCancel(t.Context())
 	s := &stopper{stop: stop}
-	s.after.Store(8) // small has 6 cells
+	s.after.Store(8) // the scenario "small" has 6 cells
 	var out bytes.Buffer
 	if code := execute(ctx, []string{"confirm"}, &out, s); code != exit.Interrupted || !strings.Contains(out.String(), "\nsmall ") || strings.Contains(out.String(), "\ntiny ") {
 		t.Errorf("exit %d\n%s", code, out.String())

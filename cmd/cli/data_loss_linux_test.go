@@ -20,11 +20,11 @@ import (
 	"raftzab/plots/marks"
 )
 
-// withFileLimit returns a raftzab process in dir whose files are limited to the given number of 512-byte
-// blocks.
+// withFileLimit returns a raftzab process that runs in dir. No file that the process writes may be larger
+// than the given number of 512-byte blocks.
 func withFileLimit(t *testing.T, self, dir, blocks string, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", "ulimit -f " + blocks + `; exec "$@"`, "sh", self}, args...)...)
-	cmd.Dir, cmd.Env = dir, append(os.Environ(), asCommand+"=1")
+	cmd.Dir, cmd.Env = dir, append(os.Environ(), asCommandEnv+"=1")
 	return cmd
 }
 
@@ -44,10 +44,10 @@ func checkFigures(t *testing.T, dir, after string) {
 }
 
 func TestFiguresThatCannotBeWrittenAreDrawnByTheNextRun(t *testing.T) {
-	self := process(t).Path
-	smallFile(t, plain)
+	self := newProcess(t).Path
+	writeSmallFile(t, plainScenario)
 	mustRun(t, "run", "small.toml")
-	file(t, "small.toml", plain+"[network]\ndelay = \"40ms\"\n")
+	writeFile(t, "small.toml", plainScenario+"[network]\ndelay = \"40ms\"\n")
 	full := withFileLimit(t, self, ".", "100", "run", "small.toml")
 	said, _ := full.CombinedOutput()
 	if full.ProcessState.ExitCode() != exit.Environment || !bytes.Contains(said, []byte("file too large")) || bytes.Count(said, []byte("\n")) > 6 {
@@ -65,8 +65,8 @@ func TestFiguresThatCannotBeWrittenAreDrawnByTheNextRun(t *testing.T) {
 
 var sequences = flag.Int("sequences", 2, "random sequences of commands in TestNoSequenceOfCommandsLosesWork")
 
-// withLive is plain with a live cell, whose trials take about half a second.
-var withLive = strings.Replace(strings.ReplaceAll(plain, "500ms", "200ms"), "[cluster]", `[[run]]
+// plainWithLive is plainScenario with an additional live cell. Each live trial takes about half a second.
+var plainWithLive = strings.Replace(strings.ReplaceAll(plainScenario, "500ms", "200ms"), "[cluster]", `[[run]]
 mode = "live"
 systems = ["raft"]
 trials = 2
@@ -75,28 +75,28 @@ loopback = true
 election_timeout = "50ms-100ms"
 [cluster]`, 1)
 
-// Random commands run in a folder that also has files of the user. Some are interrupted or killed, or
-// cannot write.
+// The test runs random commands in a folder that also has files of the user. Some of the commands are
+// interrupted, are killed, or cannot write their files.
 func TestNoSequenceOfCommandsLosesWork(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
 	for seed := range uint64(*sequences) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
-			s := &sequence{t: t, self: process(t).Path, rng: rand.New(rand.NewPCG(seed, 43)), finished: map[string]bool{}, checked: map[[32]byte]bool{}}
-			smallFile(t, withLive)
+			s := &sequence{t: t, self: newProcess(t).Path, rng: rand.New(rand.NewPCG(seed, 43)), finished: map[string]bool{}, checked: map[[32]byte]bool{}}
+			writeSmallFile(t, plainWithLive)
 			mustRun(t, "run", "small.toml", "--mode", "sim", "--out", "one", "--shard", "1/2")
 			mustRun(t, "run", "small.toml", "--mode", "sim", "--out", "two", "--shard", "2/2")
-			checks := []func(string){writeUserFiles(t, plainDir, lookalikes...), writeUserFiles(t, "results", "notes.md", "paper/thesis.tex", "paper/figures/photo.png")}
+			checks := []func(string){writeUserFiles(t, plainDir, lookalikeNames...), writeUserFiles(t, "results", "notes.md", "paper/thesis.tex", "paper/figures/photo.png")}
 			mustRun(t, "run", "small.toml")
 			s.check("the first run")
 			for range 16 {
-				step := s.step()
+				step := s.runStep()
 				for _, check := range append(checks, s.check) {
 					check(step)
 				}
 			}
-			mustRun(t, "run", "small.toml", "--mode", "sim") // no state blocks the next run
+			mustRun(t, "run", "small.toml", "--mode", "sim") // a new run must succeed after any sequence
 			s.check("the last run")
 		})
 	}
@@ -112,8 +112,8 @@ type sequence struct {
 
 func (s *sequence) pick(choices ...string) string { return choices[s.rng.IntN(len(choices))] }
 
-// step runs one command, and describes it.
-func (s *sequence) step() string {
+// runStep runs one command, and describes it.
+func (s *sequence) runStep() string {
 	command := s.pick("plot", "report", "paper", "merge one/small two/small", "", "", "", "", "", "")
 	if command == "" {
 		command = strings.Join([]string{"run small.toml",
@@ -143,8 +143,8 @@ func (s *sequence) step() string {
 	return step
 }
 
-// check verifies that all rows of finished runs and all finished live trials still exist, and that all
-// figures belong to their data.
+// check fails the test if a row of a finished run or a finished live trial is lost. It also checks that each
+// figure matches the data in its folder.
 func (s *sequence) check(after string) {
 	s.t.Helper()
 	rows := map[string]bool{}

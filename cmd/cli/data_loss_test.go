@@ -14,8 +14,8 @@ import (
 	"raftzab/internal/runner"
 )
 
-// plain is a scenario of two simulated cells and one figure.
-const plain = `title = "Plain"
+// plainScenario is a scenario of two simulated cells and one figure.
+const plainScenario = `title = "Plain"
 question = "How long?"
 seed = 1
 warmup = "500ms"
@@ -47,7 +47,7 @@ func writeUserFiles(t *testing.T, dir string, names ...string) (check func(after
 		if err := os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o777); err != nil {
 			t.Fatal(err)
 		}
-		file(t, filepath.Join(dir, name), mine)
+		writeFile(t, filepath.Join(dir, name), mine)
 	}
 	return func(after string) {
 		t.Helper()
@@ -59,17 +59,17 @@ func writeUserFiles(t *testing.T, dir string, names ...string) (check func(after
 	}
 }
 
-// lookalikes are names that match the patterns of raftzab's own files.
-var lookalikes = []string{"trials-all.csv", "trials-sim-mine.csv", "reads-2024.csv", "download.partial", "figures/README.txt",
+// lookalikeNames are names that match the patterns of raftzab's own files.
+var lookalikeNames = []string{"trials-all.csv", "trials-sim-mine.csv", "reads-2024.csv", "download.partial", "figures/README.txt",
 	"figures/README.png", "figures/outage.txt", "figures/outage.svg", "earlier/notes.txt", "unfinished/draft.txt"}
 
 func TestFilesOfTheUserInAResultsFolderStay(t *testing.T) {
 	for name, prepare := range map[string]func(){"with a list": func() {}, "of version 1.0": func() { os.Remove(filepath.Join(plainDir, ".raftzab-files")) }} {
 		t.Run(name, func(t *testing.T) {
-			smallFile(t, plain)
+			writeSmallFile(t, plainScenario)
 			mustRun(t, "run", "small.toml")
-			check := writeUserFiles(t, plainDir, lookalikes...)
-			file(t, "renamed.toml", strings.Replace(plain, `"failover"`, `"renamed"`, 1))
+			check := writeUserFiles(t, plainDir, lookalikeNames...)
+			writeFile(t, "renamed.toml", strings.Replace(plainScenario, `"failover"`, `"renamed"`, 1))
 			for _, args := range [][]string{{"plot"}, {"report"}, {"paper"}, {"run", "small.toml", "--force"}, {"run", "small.toml", "--systems", "zab"}, {"plot", plainDir, "--scenario", "renamed.toml"}} {
 				prepare()
 				mustRun(t, args...)
@@ -87,13 +87,13 @@ func TestFilesOfTheUserInAResultsFolderStay(t *testing.T) {
 var movedTo = regexp.MustCompile(`moved to (\S+?);?\s`)
 
 func TestFinishedResultsSurviveAnotherRun(t *testing.T) {
-	smallFile(t, plain)
+	writeSmallFile(t, plainScenario)
 	mustRun(t, "run", "small.toml", "--out", "one", "--shard", "1/2", "--seed", "5")
 	mustRun(t, "run", "small.toml", "--out", "two", "--shard", "2/2", "--seed", "5")
 	if err := os.Mkdir("other", 0o777); err != nil {
 		t.Fatal(err)
 	}
-	file(t, "other/small.toml", strings.Replace(plain, "voters = 3", "voters = 5", 1))
+	writeFile(t, "other/small.toml", strings.Replace(plainScenario, "voters = 3", "voters = 5", 1))
 	mustRun(t, "run", "small.toml")
 	for _, args := range [][]string{
 		{"run", "small.toml", "--trials", "3"}, {"run", "small.toml", "--systems", "zab"}, {"run", "other/small.toml"},
@@ -105,7 +105,7 @@ func TestFinishedResultsSurviveAnotherRun(t *testing.T) {
 		if code != exit.OK || where == nil {
 			t.Fatalf("%q: exit %d, and no line names the earlier results:\n%s", args, code, errs)
 		}
-		sameFiles(t, filesIn(t, where[1]), want)
+		checkSameFiles(t, filesIn(t, where[1]), want)
 	}
 	earlier := filepath.Join(plainDir, "earlier", "small-1")
 	for _, args := range [][]string{{"plot", earlier}, {"plot", earlier, "--scenario", "."}, {"report", earlier}, {"paper", earlier}, {"verdicts", earlier},
@@ -118,7 +118,7 @@ func TestFinishedResultsSurviveAnotherRun(t *testing.T) {
 }
 
 func TestTheSameResultsAreNotKeptTwice(t *testing.T) {
-	smallFile(t, plain)
+	writeSmallFile(t, plainScenario)
 	mustRun(t, "run", "small.toml")
 	mustRun(t, "run", "small.toml", "--force")
 	for _, name := range []string{"earlier", "unfinished", "journal.jsonl"} {
@@ -128,8 +128,8 @@ func TestTheSameResultsAreNotKeptTwice(t *testing.T) {
 	}
 }
 
-// interrupt runs a command, and stops it after its first cell.
-func interrupt(t *testing.T, args ...string) {
+// runAndInterrupt runs a command, and stops it after its first cell.
+func runAndInterrupt(t *testing.T, args ...string) {
 	t.Helper()
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -140,12 +140,12 @@ func interrupt(t *testing.T, args ...string) {
 	}
 }
 
-func TestAnInterruptedRunNeitherLosesNorIsLost(t *testing.T) {
-	smallFile(t, plain)
+func TestInterruptedRunKeepsOldAndNewResults(t *testing.T) {
+	writeSmallFile(t, plainScenario)
 	mustRun(t, "run", "small.toml")
 	want := filesIn(t, plainDir)
 	long := []string{"run", "small.toml", "--trials", "50"}
-	interrupt(t, long...)
+	runAndInterrupt(t, long...)
 	for name, text := range want {
 		if string(read(t, filepath.Join(plainDir, name))) != text {
 			t.Errorf("an interrupted run has replaced %s", name)
@@ -165,16 +165,16 @@ func TestAnInterruptedRunNeitherLosesNorIsLost(t *testing.T) {
 
 func TestKeepLiveKeepsTheTrialsThatFlagsLeaveOut(t *testing.T) {
 	for _, flags := range [][]string{{"--mode", "sim"}, {"--systems", "raft"}} {
-		results := copied(t)
+		results := copyOldestResults(t)
 		dir, scenario := filepath.Join(results, "live"), filepath.Join(t.TempDir(), "live.toml")
-		file(t, scenario, load(t, dir).Manifest.Text)
+		writeFile(t, scenario, load(t, dir).Manifest.Text)
 		live := read(t, filepath.Join(dir, "trials-live-zab.csv"))
 		args := append([]string{"run", scenario, "--keep-live", "--out", results}, flags...)
 		mustRun(t, args...)
 		if _, err := os.Stat(filepath.Join(dir, "trials-live-zab.csv")); err != nil {
 			t.Fatalf("%q: %v", flags, err)
 		}
-		sameValues(t, live, load(t, dir).Trials)
+		checkValues(t, live, load(t, dir).Trials)
 		mustRun(t, "verify", "--all", dir)
 		if _, _, errs := raftzab(args...); !strings.Contains(errs, "already has the results") {
 			t.Errorf("%q runs again:\n%s", flags, errs)
@@ -191,7 +191,7 @@ func TestLiveTrialsStayWhereTheirSystemCannotRun(t *testing.T) {
 	}
 	live := read(t, filepath.Join(dir, "trials-live-zookeeper.csv"))
 	for _, flags := range [][]string{nil, {"--force"}, {"--seed", "99"}} {
-		cmd := process(t, append([]string{"run", name, "--out", out}, flags...)...)
+		cmd := newProcess(t, append([]string{"run", name, "--out", out}, flags...)...)
 		cmd.Env = append(cmd.Env, "ZOOKEEPER_HOME="+t.TempDir())
 		if said, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%q: %v\n%s", flags, err, said)
@@ -199,15 +199,15 @@ func TestLiveTrialsStayWhereTheirSystemCannotRun(t *testing.T) {
 		if _, err := os.Stat(filepath.Join(dir, "trials-live-zookeeper.csv")); err != nil {
 			t.Fatalf("%q: %v", flags, err)
 		}
-		sameValues(t, live, load(t, dir).Trials)
+		checkValues(t, live, load(t, dir).Trials)
 	}
 }
 
 func TestNoOutputReplacesAFileOfTheUser(t *testing.T) {
 	t.Chdir(t.TempDir())
-	file(t, "small.toml", "claims = [\"R3\"]\n"+plain+"[[verdict]]\nclaim = \"R3\"\nsays = \"Fast.\"\nn = 3\nholds = \"median(raft.elect_ms) < 999\"\n")
+	writeFile(t, "small.toml", "claims = [\"R3\"]\n"+plainScenario+"[[verdict]]\nclaim = \"R3\"\nsays = \"Fast.\"\nn = 3\nholds = \"median(raft.elect_ms) < 999\"\n")
 	mustRun(t, "run", "small.toml")
-	file(t, "renamed.toml", strings.Replace(plain, `"failover"`, `"renamed"`, 1))
+	writeFile(t, "renamed.toml", strings.Replace(plainScenario, `"failover"`, `"renamed"`, 1))
 	for _, c := range []struct{ name, command string }{
 		{"a/references.bib", "paper --out a"}, {"b/numbers.tex", "paper --out b"}, {"c/raftzab.pdf", "paper --out c"},
 		{"d/CLAIMS.md", "report --out d"}, {"e/report.html", "report --out e"}, {"trace.txt", "replay small.toml --out trace.txt"},
@@ -223,7 +223,7 @@ func TestNoOutputReplacesAFileOfTheUser(t *testing.T) {
 			t.Errorf("%s, with %s: exit %d\n%s", c.command, c.name, code, errs)
 		}
 		check(c.command)
-		sameFiles(t, filesIn(t, "."), before)
+		checkSameFiles(t, filesIn(t, "."), before)
 	}
 	mustRun(t, "run", "small.toml", "--force")
 	if text := read(t, "results/small/earlier/small-1/figures/failover.txt"); string(text) != mine {
@@ -232,7 +232,7 @@ func TestNoOutputReplacesAFileOfTheUser(t *testing.T) {
 }
 
 func TestOutputsReplaceEarlierOutputs(t *testing.T) {
-	smallFile(t, plain)
+	writeSmallFile(t, plainScenario)
 	for _, format := range []string{"text", "json", "html", "perfetto", "shiviz", "text"} {
 		mustRun(t, "replay", "small.toml", "--trace", format, "--out", "trace")
 		if isTrace(append(read(t, "trace"), mine...)) {
@@ -259,7 +259,7 @@ func TestOutputsReplaceEarlierOutputs(t *testing.T) {
 }
 
 func TestAPathIsNotAPattern(t *testing.T) {
-	smallFile(t, plain)
+	writeSmallFile(t, plainScenario)
 	for _, out := range []string{"a [1]", "b[", `c*\`} {
 		mustRun(t, "run", "small.toml", "--out", out)
 		mustRun(t, "report", out)

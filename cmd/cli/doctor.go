@@ -140,7 +140,8 @@ func fsyncRemedy(median time.Duration) string {
 	return ""
 }
 
-// minFreeSpace is the disk space in bytes for the logs of five servers and the data of a long run.
+// minFreeSpace is the free disk space, in bytes, that a live run needs. It is enough for the logs of five
+// servers and the data of a long run.
 const minFreeSpace = 2 << 30
 
 func spaceFact(dir string) lan.Fact {

@@ -11,7 +11,7 @@ import (
 	"raftzab/bench/run"
 )
 
-func TestEachLineOfTheDoctorSaysWhatItMeans(t *testing.T) {
+func TestDoctorExplainsEachCheck(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
@@ -53,7 +53,7 @@ a motor  none; it hums
 	}
 }
 
-func TestWhatIsWrongHasARemedyAndWhatIsNotHasNone(t *testing.T) {
+func TestOnlyFailedChecksHaveARemedy(t *testing.T) {
 	worlds := []run.World{{Mode: run.Sim}, {Mode: run.Live}}
 	missing := func(bad ...run.World) lan.Fact {
 		return systemFact("raft", worlds, func(w run.World) string {

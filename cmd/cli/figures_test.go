@@ -10,7 +10,8 @@ import (
 	"raftzab/results"
 )
 
-// A user's sweep gets a default figure, which check names. Changing the figures does not run any trial again.
+// A scenario with a sweep gets a default figure, and the check command lists that figure. Changing the
+// figures does not run any trial again.
 func TestFiguresFollowTheScenarioWithoutAnotherRun(t *testing.T) {
 	t.Chdir(t.TempDir())
 	const sweep = `title = "Mine"
@@ -71,8 +72,8 @@ target = "leader"
 	}
 }
 
-func TestMissingDataAreMadeAgain(t *testing.T) {
-	smallFile(t, small)
+func TestMissingDataFilesAreRecreated(t *testing.T) {
+	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--trials", "5")
 	path := filepath.Join("results", "small", "trials-sim-raft.csv")
 	was, err := os.ReadFile(path)

@@ -9,7 +9,7 @@ import (
 	"raftzab/internal/scenario"
 )
 
-// scenarioFlags holds the flags that run, check and replay share.
+// scenarioFlags holds the flags that the commands run, check and replay share.
 type scenarioFlags struct {
 	options scenario.Options
 	seed    uint64

@@ -11,8 +11,8 @@ import (
 	"raftzab/results"
 )
 
-// defaultResults returns the folder that a command reads when it is given none: the user's
-// own results, or the reference results if there are none.
+// defaultResults returns the folder that a command reads if it has no folder argument. This folder holds the
+// user's own results. If the user has no results, defaultResults returns the folder of the reference results.
 func defaultResults(errs io.Writer) string {
 	if len(foldersIn(runner.OwnResults)) == 0 && len(foldersIn(runner.ReferenceResults)) > 0 {
 		fmt.Fprintf(errs, "%s has no results of your own; using the reference results in %s\n", runner.OwnResults, runner.ReferenceResults)
@@ -23,7 +23,7 @@ func defaultResults(errs io.Writer) string {
 
 // foldersIn returns the folders in dir that hold the results of a scenario.
 func foldersIn(dir string) (dirs []string) {
-	entries, _ := os.ReadDir(dir) // a folder that cannot be read has no results
+	entries, _ := os.ReadDir(dir) // the error is ignored, because an unreadable folder has no results
 	for _, e := range entries {
 		if sub := filepath.Join(dir, e.Name()); runner.HasManifest(sub) {
 			dirs = append(dirs, sub)
@@ -32,9 +32,9 @@ func foldersIn(dir string) (dirs []string) {
 	return dirs
 }
 
-// resultsFolders returns the results folders that a command reads. Each argument is the results folder of a
-// scenario, or a parent of such folders. Without arguments, it looks in the folder that defaultResults
-// returns.
+// resultsFolders returns the results folders that a command reads. Each argument is either a results folder
+// or a folder that contains results folders. Without arguments, resultsFolders searches the folder that
+// defaultResults returns.
 func resultsFolders(command string, args []string, errs io.Writer) (dirs []string, err error) {
 	if len(args) == 0 {
 		dirs = foldersIn(defaultResults(errs))

@@ -13,19 +13,19 @@ import (
 	"raftzab/internal/runner"
 )
 
-// withoutFolder lists commands that the tests call without a folder argument.
-var withoutFolder = [][]string{{"plot"}, {"report"}, {"verdicts"}, {"paper"}, {"verify", "--all"}}
+// commandsWithoutFolder lists commands that the tests call without a folder argument.
+var commandsWithoutFolder = [][]string{{"plot"}, {"report"}, {"verdicts"}, {"paper"}, {"verify", "--all"}}
 
 func TestWithoutOwnResultsCommandsReadTheReferenceAndLeaveItAlone(t *testing.T) {
-	smallFile(t, withClaims)
+	writeSmallFile(t, claimsScenario)
 	mustRun(t, "run", "small.toml", "--out", runner.ReferenceResults)
 	want := filesIn(t, runner.ReferenceResults)
-	for _, args := range withoutFolder {
+	for _, args := range commandsWithoutFolder {
 		code, out, errs := raftzab(args...)
 		if code != exit.OK || out == "" || strings.Count(errs, "using the reference results in "+runner.ReferenceResults+"\n") != 1 {
 			t.Errorf("%q: exit %d, %q and\n%s", args, code, out, errs)
 		}
-		sameFiles(t, filesIn(t, runner.ReferenceResults), want)
+		checkSameFiles(t, filesIn(t, runner.ReferenceResults), want)
 	}
 	for _, name := range []string{"report.html", "CLAIMS.md", "paper/raftzab.tex"} {
 		if _, err := os.Stat(filepath.Join(runner.OwnResults, name)); err != nil {
@@ -44,12 +44,12 @@ func TestWithoutOwnResultsCommandsReadTheReferenceAndLeaveItAlone(t *testing.T) 
 }
 
 func TestWithOwnResultsCommandsDoNotReadTheReference(t *testing.T) {
-	smallFile(t, withClaims)
+	writeSmallFile(t, claimsScenario)
 	mustRun(t, "run", "small.toml", "--out", runner.ReferenceResults)
-	file(t, "mine.toml", strings.Replace(withClaims, "trials = 3", "trials = 4", 1))
+	writeFile(t, "mine.toml", strings.Replace(claimsScenario, "trials = 3", "trials = 4", 1))
 	mustRun(t, "run", "mine.toml")
 	want := filesIn(t, runner.ReferenceResults)
-	for _, args := range withoutFolder {
+	for _, args := range commandsWithoutFolder {
 		code, out, errs := raftzab(args...)
 		if code != exit.OK || strings.Contains(out+errs, "reference") {
 			t.Errorf("%q: exit %d, %q and\n%s", args, code, out, errs)
@@ -58,12 +58,13 @@ func TestWithOwnResultsCommandsDoNotReadTheReference(t *testing.T) {
 	if claims := read(t, filepath.Join(runner.OwnResults, "CLAIMS.md")); !bytes.Contains(claims, []byte("mine.toml")) || bytes.Contains(claims, []byte("small.toml")) {
 		t.Errorf("the report is not of the own results alone:\n%s", claims)
 	}
-	sameFiles(t, filesIn(t, runner.ReferenceResults), want)
+	checkSameFiles(t, filesIn(t, runner.ReferenceResults), want)
 }
 
-// A clone lacks the large simulated files of the reference results, and the figures for print.
+// In a fresh clone, the reference results lack the large simulated files and the figures for print. The
+// results must still count as up to date.
 func TestTheReferenceOfAFreshCloneIsNotOutdated(t *testing.T) {
-	smallFile(t, withClaims)
+	writeSmallFile(t, claimsScenario)
 	args := []string{"run", "small.toml", "--out", runner.ReferenceResults}
 	mustRun(t, args...)
 	dir := filepath.Join(runner.ReferenceResults, "small")
@@ -78,17 +79,17 @@ func TestTheReferenceOfAFreshCloneIsNotOutdated(t *testing.T) {
 	if code, _, errs := raftzab(args...); code != exit.OK || !strings.Contains(errs, "already has the results") || strings.Count(errs, "\n") != 1 {
 		t.Errorf("exit %d\n%s", code, errs)
 	}
-	sameFiles(t, filesIn(t, dir), want)
+	checkSameFiles(t, filesIn(t, dir), want)
 
-	file(t, filepath.Join(dir, "trials-sim-raft.csv"), "x")
+	writeFile(t, filepath.Join(dir, "trials-sim-raft.csv"), "x")
 	if code, _, errs := raftzab(args...); code != exit.OK || !strings.Contains(errs, "data files are missing or changed") {
 		t.Errorf("with a changed file: exit %d\n%s", code, errs)
 	}
 }
 
-func TestAFolderOfResultsFoldersStandsForAll(t *testing.T) {
-	smallFile(t, small)
-	file(t, "other.toml", small)
+func TestParentFolderSelectsAllResultsFolders(t *testing.T) {
+	writeSmallFile(t, smallScenario)
+	writeFile(t, "other.toml", smallScenario)
 	mustRun(t, "run", "small.toml", "other.toml", "--trials", "1", "--out", "all")
 	out := mustRun(t, "plot", "all")
 	for _, want := range []string{filepath.Join("all", "small", "summary.csv.gz"), filepath.Join("all", "other", "summary.csv.gz")} {
@@ -105,7 +106,7 @@ func TestTheQuickTierDoesNotReplaceTheFullOne(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	smallFile(t, strings.Replace(small, "trials = 3", "trials = 40\nquick = 2", 1))
+	writeSmallFile(t, strings.Replace(smallScenario, "trials = 3", "trials = 40\nquick = 2", 1))
 	full, quick := []string{"run", "small.toml"}, []string{"run", "small.toml", "--tier", "quick"}
 	dir := filepath.Join(runner.OwnResults, "small")
 	kept := func(what string) {
@@ -115,7 +116,7 @@ func TestTheQuickTierDoesNotReplaceTheFullOne(t *testing.T) {
 		if code != exit.OK || !strings.Contains(errs, dir+" has results of the full tier, and --tier quick does not replace them; use --force to replace them") {
 			t.Errorf("%s: exit %d\n%s", what, code, errs)
 		}
-		sameFiles(t, filesIn(t, dir), want)
+		checkSameFiles(t, filesIn(t, dir), want)
 	}
 
 	ctx, stop := context.WithCancel(t.Context())
@@ -131,7 +132,7 @@ func TestTheQuickTierDoesNotReplaceTheFullOne(t *testing.T) {
 		t.Fatal(err)
 	}
 	kept("killed") // only the journal says what ran
-	file(t, manifest, string(text))
+	writeFile(t, manifest, string(text))
 	mustRun(t, full...)
 	kept("finished")
 

@@ -4,5 +4,6 @@ package cli
 
 import "errors"
 
-// freeSpace returns an error. Only live runs need the free space, and they need Linux.
+// freeSpace always returns an error on this system. Only live runs check the free space, and live runs work
+// only on Linux.
 func freeSpace(string) (uint64, error) { return 0, errors.New("not looked at here") }

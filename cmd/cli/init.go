@@ -55,8 +55,8 @@ of a built-in scenario, with the tables that it uses. An existing file is not ov
 	return cmd
 }
 
-// starterFiles returns the files that init writes, by name. The scenario has the name "". The other files are
-// its tables and published values.
+// starterFiles returns the files that the init command writes, by file name. The scenario itself has the key
+// "". The other files are the scenario's delay tables and published values.
 func starterFiles(name string) (map[string]string, error) {
 	if name == "" {
 		return map[string]string{"": string(starterScenario)}, nil

@@ -9,7 +9,7 @@ import (
 	"raftzab/internal/exit"
 )
 
-// An installed program has no checkout around it.
+// An installed program runs outside the repository, so it must use its built-in scenarios.
 func TestScenariosRunByNameInAnyFolder(t *testing.T) {
 	file := filepath.Join(root(t), "experiments", "raft-figure16.toml")
 	t.Chdir(t.TempDir())
@@ -23,7 +23,7 @@ func TestScenariosRunByNameInAnyFolder(t *testing.T) {
 	if _, err := os.Stat("results/raft-figure16/raft-figure16.csv"); err != nil {
 		t.Errorf("the published values of the figure were not taken along: %v", err)
 	}
-	// By path and by name it is the same scenario, so nothing runs again.
+	// The path and the name refer to the same scenario, so nothing runs again.
 	for _, same := range []string{file, "experiments/raft-figure16.toml", "raft-figure16"} {
 		_, _, errs := raftzab(append([]string{"run", same}, few...)...)
 		if !strings.Contains(errs, "use --force to run it again") {
@@ -45,7 +45,7 @@ func TestInitWritesAScenarioThatRuns(t *testing.T) {
 	if data := read(t, "results/my/figures/failover.csv"); strings.Count(string(data), "\n") != 1+2*4 {
 		t.Errorf("want a number for each of two systems and four delays:\n%s", data)
 	}
-	file(t, "my.toml", "mine")
+	writeFile(t, "my.toml", "mine")
 	if code, _, errs := raftzab("init", "my.toml"); code != exit.Usage || !strings.Contains(errs, "exists already") || string(read(t, "my.toml")) != "mine" {
 		t.Errorf("init with an existing file: exit %d, %s", code, errs)
 	}

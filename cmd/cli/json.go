@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// jsonFlag adds --json to a command. docs/reference/json.md describes the documents.
+// jsonFlag adds the flag --json to a command. The JSON output is described in docs/reference/json.md.
 func jsonFlag(cmd *cobra.Command) *bool {
 	return cmd.Flags().Bool("json", false, "print one JSON document, for scripts; docs/reference/json.md describes it")
 }
@@ -19,5 +19,6 @@ func printJSON(out io.Writer, document any) error {
 	return e.Encode(document)
 }
 
-// nonNil returns a copy of all that is never nil. JSON then shows an empty list as [], not as null.
-func nonNil[T any](all []T) []T { return append([]T{}, all...) }
+// nonNilCopy returns a copy of a slice. The copy is never nil, so JSON shows an empty list as [], not as
+// null.
+func nonNilCopy[T any](all []T) []T { return append([]T{}, all...) }

@@ -29,7 +29,8 @@ func runJSON(t *testing.T, into any, args ...string) {
 	}
 }
 
-// fieldsAt returns the union of the fields of a list's elements. Dots separate the nested lists in path.
+// fieldsAt returns the names of all fields that occur in the elements of a list. The argument path names the
+// list, with dots between nested lists.
 func fieldsAt(document any, path string) (names []string) {
 	name, rest, _ := strings.Cut(path, ".")
 	inner, _ := document.(map[string]any)
@@ -49,8 +50,8 @@ func fieldsAt(document any, path string) (names []string) {
 	return slices.Sorted(maps.Keys(all))
 }
 
-// skipping is a scenario whose hashicorp cells are skipped.
-var skipping = strings.NewReplacer(`"etcd"`, `"hashicorp"`, "trials = 3\n", "trials = 3\nunsupported = \"skip\"\n").Replace(swept) + "[raft]\ncheck_quorum = false\n"
+// skippingScenario is a scenario whose hashicorp cells are skipped.
+var skippingScenario = strings.NewReplacer(`"etcd"`, `"hashicorp"`, "trials = 3\n", "trials = 3\nunsupported = \"skip\"\n").Replace(sweptScenario) + "[raft]\ncheck_quorum = false\n"
 
 func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 	if testing.Short() {
@@ -61,7 +62,7 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 	if len(rows) < 6 {
 		t.Fatalf("docs/reference/json.md lists the fields of %d lists only", len(rows))
 	}
-	smallFile(t, "claims = [\"R3\"]\n"+skipping+"[[verdict]]\nclaim = \"R3\"\nsays = \"Somebody is elected.\"\nn = 1\nholds = 'share(raft.outcome == \"ok\") == 1'\n")
+	writeSmallFile(t, "claims = [\"R3\"]\n"+skippingScenario+"[[verdict]]\nclaim = \"R3\"\nsays = \"Somebody is elected.\"\nn = 1\nholds = 'share(raft.outcome == \"ok\") == 1'\n")
 	documents := map[string]map[string]any{}
 	for _, args := range [][]string{{"run", "small.toml"}, {"check", "small.toml"}, {"list"}, {"doctor"}, {"compare", "results/small", "results/small"}, {"verdicts"}, {"confirm"}} {
 		var document map[string]any
@@ -85,7 +86,7 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 		delete(documents[row[1]], row[2])
 	}
 	for command, rest := range documents {
-		delete(rest, "a") // the folders of compare
+		delete(rest, "a") // the keys a and b belong to the two folders of the compare command
 		delete(rest, "b")
 		if len(rest) > 0 {
 			t.Errorf("docs/reference/json.md does not list %q of %s --json", slices.Sorted(maps.Keys(rest)), command)
@@ -95,7 +96,7 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 
 func TestThePageShowsACellAsJSON(t *testing.T) {
 	page := read(t, filepath.Join(root(t), "docs", "reference", "json.md"))
-	smallFile(t, "")
+	writeSmallFile(t, "")
 	mustRun(t, "init", "my.toml")
 	var document struct {
 		Scenarios []struct{ Cells []json.RawMessage }
@@ -110,11 +111,11 @@ func TestThePageShowsACellAsJSON(t *testing.T) {
 	}
 }
 
-func TestRunSaysTheSameAsJSON(t *testing.T) {
-	smallFile(t, strings.Replace(withClaims, "trials = 3", "trials = 8", 1))
+func TestRunJSONMatchesText(t *testing.T) {
+	writeSmallFile(t, strings.Replace(claimsScenario, "trials = 3", "trials = 8", 1))
 	text := regexp.MustCompile(` {2,}`).ReplaceAllString(mustRun(t, "run", "small.toml"), "  ")
 	var document struct{ Scenarios []scenarioResult }
-	runJSON(t, &document, "run", "small.toml") // has the results already
+	runJSON(t, &document, "run", "small.toml") // the results exist already, so no trial runs
 	again := document
 	runJSON(t, &again, "run", "small.toml", "--force")
 	if fmt.Sprint(again) != fmt.Sprint(document) {
@@ -128,7 +129,7 @@ func TestRunSaysTheSameAsJSON(t *testing.T) {
 	for _, c := range s.Cells {
 		if c.Measure == "elect_ms" {
 			elections++
-			line := fmt.Sprintf("\n%s  %s  %d  %s [", c.System, c.Case, c.N, fourDigits(float64(c.Median)))
+			line := fmt.Sprintf("\n%s  %s  %d  %s [", c.System, c.Case, c.N, formatFourDigits(float64(c.Median)))
 			if !strings.Contains(text, line) {
 				t.Errorf("no line %q in\n%s", line, text)
 			}
@@ -153,8 +154,8 @@ func TestRunSaysTheSameAsJSON(t *testing.T) {
 }
 
 // Two of three servers crash, so no trial ends with a new leader.
-func TestJSONHasTheMeasuresThatNoTrialReached(t *testing.T) {
-	smallFile(t, strings.Replace(small, "seed = 7\n", "seed = 7\nlimit = \"4s\"\n", 1)+"[[fault]]\nat = \"1s\"\nkind = \"crash\"\ntarget = \"follower\"\n")
+func TestJSONHasFullyCensoredMeasures(t *testing.T) {
+	writeSmallFile(t, strings.Replace(smallScenario, "seed = 7\n", "seed = 7\nlimit = \"4s\"\n", 1)+"[[fault]]\nat = \"1s\"\nkind = \"crash\"\ntarget = \"follower\"\n")
 	var document struct{ Scenarios []scenarioResult }
 	runJSON(t, &document, "run", "small.toml")
 	found := 0
@@ -171,8 +172,8 @@ func TestJSONHasTheMeasuresThatNoTrialReached(t *testing.T) {
 	}
 }
 
-func TestCheckSaysTheSameAsJSON(t *testing.T) {
-	smallFile(t, skipping)
+func TestCheckJSONMatchesText(t *testing.T) {
+	writeSmallFile(t, skippingScenario)
 	text := mustRun(t, "check", "small.toml")
 	var document struct {
 		Scenarios []plan
@@ -193,7 +194,7 @@ func TestCheckSaysTheSameAsJSON(t *testing.T) {
 }
 
 func TestCheckListsErrorsAsJSON(t *testing.T) {
-	smallFile(t, strings.Replace(small, "voters = 3", "voters = \"x\"\nvotes = 3", 1))
+	writeSmallFile(t, strings.Replace(smallScenario, "voters = 3", "voters = \"x\"\nvotes = 3", 1))
 	code, out, errs := raftzab("check", "small.toml", "--json", "--tier", "half")
 	var document struct{ Errors []problem }
 	if err := json.Unmarshal([]byte(out), &document); err != nil || code != exit.Usage || len(document.Errors) != 3 {
@@ -217,8 +218,8 @@ func TestCheckListsErrorsAsJSON(t *testing.T) {
 	}
 }
 
-func TestCompareSaysTheSameAsJSON(t *testing.T) {
-	smallFile(t, strings.Replace(small, "trials = 3", "trials = 8", 1))
+func TestCompareJSONMatchesText(t *testing.T) {
+	writeSmallFile(t, strings.Replace(smallScenario, "trials = 3", "trials = 8", 1))
 	mustRun(t, "run", "small.toml", "--out", "a")
 	mustRun(t, "run", "small.toml", "--out", "b", "--seed", "8")
 	lines := strings.Split(strings.TrimSpace(mustRun(t, "compare", "a/small", "b/small", "--format", "csv")), "\n")[1:]
@@ -227,7 +228,7 @@ func TestCompareSaysTheSameAsJSON(t *testing.T) {
 	if len(document.Cells) != len(lines) {
 		t.Fatalf("%d cells and %d lines", len(document.Cells), len(lines))
 	}
-	number := func(x results.Number) string { return fiveDigits(float64(x)) }
+	number := func(x results.Number) string { return formatFiveDigits(float64(x)) }
 	for i, c := range document.Cells {
 		fields := []string{c.A.System + " " + c.A.Mode + " " + c.A.Case, c.A.Measure}
 		for _, s := range []results.Summary{c.A, c.B} {
@@ -240,7 +241,7 @@ func TestCompareSaysTheSameAsJSON(t *testing.T) {
 	}
 }
 
-func TestListAndDoctorSayTheSameAsJSON(t *testing.T) {
+func TestListAndDoctorJSONMatchesText(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
@@ -259,7 +260,7 @@ func TestListAndDoctorSayTheSameAsJSON(t *testing.T) {
 		Checks []struct{ Name, State, Meaning, Remedy string }
 	}
 	runJSON(t, &document, "doctor")
-	for _, c := range document.Checks { // states such as the load change
+	for _, c := range document.Checks { // ignore the states, because some change, such as the load
 		if c.State == "" || !strings.Contains(text, "; "+c.Meaning+"\n") || !strings.Contains("\n"+text, "\n"+c.Name+" ") {
 			t.Errorf("%+v is not in\n%s", c, text)
 		}

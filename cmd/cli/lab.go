@@ -85,8 +85,8 @@ raftzab replay FILE --trace lab shows a trial of a scenario on this page.`,
 	return cmd
 }
 
-// labAddress returns the address that opens the page at the given story. Without a story it returns the file
-// name.
+// labAddress returns the URL that opens the lab page at the given story. If story is empty, labAddress
+// returns the file name.
 func labAddress(file, story string) (string, error) {
 	if story == "" {
 		return file, nil

@@ -8,7 +8,7 @@ import (
 
 var programAndOutput = regexp.MustCompile("(?ms)^```go\n(.*?)^```\n\n```\n(.*?)^```")
 
-func TestTheProgramOfTheLibraryPagePrintsWhatThePageSays(t *testing.T) {
+func TestLibraryExamplePrintsTheDocumentedOutput(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a program")
 	}
@@ -18,9 +18,10 @@ func TestTheProgramOfTheLibraryPagePrintsWhatThePageSays(t *testing.T) {
 		t.Fatal("docs/library.md has no program followed by its output")
 	}
 	dir := t.TempDir()
-	file(t, filepath.Join(dir, "main.go"), string(parts[1]))
-	// go mod tidy would ask for modules that only tests of others need. The sums of raftzab are enough.
-	file(t, filepath.Join(dir, "go.sum"), string(read(t, filepath.Join(root(t), "go.sum"))))
+	writeFile(t, filepath.Join(dir, "main.go"), string(parts[1]))
+	// Copy the go.sum of raftzab. The command "go mod tidy" would download modules that only the tests of
+	// other modules need.
+	writeFile(t, filepath.Join(dir, "go.sum"), string(read(t, filepath.Join(root(t), "go.sum"))))
 	mustExec(t, dir, "go", "mod", "init", "example")
 	mustExec(t, dir, "go", "mod", "edit", "-require", "raftzab@v0.0.0", "-replace", "raftzab="+root(t))
 	if got := mustExec(t, dir, "go", "run", "-mod=mod", "."); got != string(parts[2]) {

@@ -107,7 +107,7 @@ func (c *inventory) print(out io.Writer) error {
 	for _, s := range c.Systems {
 		here := "yes"
 		for _, m := range s.Missing {
-			why, _, _ := strings.Cut(m.Reason, "\n") // omit the remedy, which doctor prints
+			why, _, _ := strings.Cut(m.Reason, "\n") // omit the remedy; the doctor command prints it
 			here = fmt.Sprintf("not %v: %s", run.World{Mode: m.Mode, Loopback: m.Loopback}, why)
 		}
 		fmt.Fprintf(w, "%s\t[%s]\t%v\t%s\n", s.System, strings.Join(s.Settings, "] ["), s.Modes, here)

@@ -22,19 +22,19 @@ import (
 	"raftzab/internal/exit"
 )
 
-// asUser is an environment variable with a user ID. If it is set, a root process switches to that user before
+// asUserEnv is an environment variable with a user ID. If it is set, a root process switches to that user before
 // it runs the command. The user can open /dev/net/tun.
-const asUser = "RAFTZAB_TEST_AS_USER"
+const asUserEnv = "RAFTZAB_TEST_AS_USER"
 
 // nobodyUID is the user ID to which root switches. On most systems it is the user "nobody".
 const nobodyUID = 65534
 
 func init() {
-	id := os.Getenv(asUser)
+	id := os.Getenv(asUserEnv)
 	if id == "" {
 		return
 	}
-	os.Unsetenv(asUser)
+	os.Unsetenv(asUserEnv)
 	if err := switchUser(id); err != nil {
 		fmt.Fprintln(os.Stderr, "cannot become another user:", err)
 		os.Exit(exitNoUser)
@@ -82,7 +82,8 @@ type liveRun struct {
 	mark string // environment entry that marks the process and its descendants
 }
 
-// startLiveRun starts a live run. It has a million trials, unless replacements sets another number.
+// startLiveRun starts a live run. The run has a million trials, unless the argument replacements sets another
+// number.
 func startLiveRun(t *testing.T, user bool, replacements ...string) *liveRun {
 	t.Helper()
 	if err := lan.Possible(); err != nil {
@@ -94,7 +95,7 @@ func startLiveRun(t *testing.T, user bool, replacements ...string) *liveRun {
 	}
 	t.Cleanup(func() { os.RemoveAll(dir) })
 	r := &liveRun{T: t, dir: dir, mark: "RAFTZAB_TEST_MARK=" + dir}
-	r.cmd = process(t, writeLiveScenario(t, dir, append(replacements, "QUOTA", "0.0", "TRIALS", "1000000", "LOOPBACK", "false", "KIND", "power-off")...)...)
+	r.cmd = newProcess(t, writeLiveScenario(t, dir, append(replacements, "QUOTA", "0.0", "TRIALS", "1000000", "LOOPBACK", "false", "KIND", "power-off")...)...)
 	r.cmd.Dir = dir
 	r.cmd.Env = append(r.cmd.Env, r.mark, "TMPDIR="+r.path("tmp"))
 	said, err := os.Create(r.path("said"))
@@ -104,9 +105,9 @@ func startLiveRun(t *testing.T, user bool, replacements ...string) *liveRun {
 		err = errors.Join(os.Mkdir(r.path("tmp"), 0o755), os.Mkdir(r.path("out"), 0o755), os.Chmod(dir, 0o755))
 	}
 	if user && os.Getuid() == 0 {
-		r.cmd.Env = append(r.cmd.Env, fmt.Sprintf("%s=%d", asUser, nobodyUID))
+		r.cmd.Env = append(r.cmd.Env, fmt.Sprintf("%s=%d", asUserEnv, nobodyUID))
 		r.cmd.SysProcAttr = &syscall.SysProcAttr{Cloneflags: unix.CLONE_NEWNS}
-		program := r.cmd.Path // only the owner can enter the build folder
+		program := r.cmd.Path // copied below, because only the owner can enter the build folder
 		r.cmd.Path = r.path("raftzab")
 		err = errors.Join(err, copyProgram(r.cmd.Path, program), os.Chown(r.path("tmp"), nobodyUID, nobodyUID), os.Chown(r.path("out"), nobodyUID, nobodyUID))
 	}
@@ -145,7 +146,7 @@ func (r *liveRun) stderr() string {
 type runResources struct {
 	all        []int           // IDs of all processes
 	servers    []int           // IDs of the server processes
-	networks   map[string]bool // network namespaces of their threads, except the test's own
+	networks   map[string]bool // network namespaces of the run's threads, except that of the test
 	tunDevices int             // number of open descriptors of /dev/net/tun
 }
 
@@ -192,8 +193,9 @@ func matches(pattern string) []string {
 	return names
 }
 
-// lastingForeignHolders returns the threads and descriptors of other processes that hold a namespace of the
-// run. A new process of the run looks foreign until its exec, so the function retries until processTimeout.
+// lastingForeignHolders returns the threads and descriptors outside the run that hold a namespace of the run.
+// A new process of the run cannot be recognized until it calls exec, so the function retries until
+// processTimeout.
 func (r *liveRun) lastingForeignHolders(s runResources) (holders []string) {
 	for begun := time.Now(); ; time.Sleep(50 * time.Millisecond) {
 		holders = r.foreignHolders(s)
@@ -219,9 +221,10 @@ func (r *liveRun) foreignHolders(s runResources) (holders []string) {
 	return holders
 }
 
-// waitForOutage waits until the given number of trials have ended, including the warm-up trial, and the next
-// trial has no leader. Two of the three servers then run. It also waits for the namespaces of all servers and
-// the clients, because a namespace is invisible while it is replaced.
+// waitForOutage waits until the given number of trials have ended and the next trial has no leader. The
+// number includes the warm-up trial. Without a leader, two of the three servers are running. The method also
+// waits until it sees the namespaces of all servers and clients, because a namespace is invisible while it is
+// replaced.
 func (r *liveRun) waitForOutage(trials int) runResources {
 	r.Helper()
 	seen := map[int]bool{}
@@ -233,7 +236,7 @@ func (r *liveRun) waitForOutage(trials int) runResources {
 		if len(seen) >= 3+trials && len(s.servers) == 2 && len(s.networks) >= 4 && s.tunDevices >= 4 {
 			return s
 		}
-		if exited(r.cmd.Process.Pid) || time.Since(begun) > processTimeout {
+		if hasExited(r.cmd.Process.Pid) || time.Since(begun) > processTimeout {
 			r.Fatalf("%d servers were seen, and not so many trials, or of their networks %d and of devices %d only\n%s", len(seen), len(s.networks), s.tunDevices, r.stderr())
 		}
 	}
@@ -259,8 +262,8 @@ func (r *liveRun) waitForCleanup() {
 	}
 }
 
-// existing returns the folders that exist.
-func existing(folders []string) []string {
+// existingFolders returns the folders that exist.
+func existingFolders(folders []string) []string {
 	return slices.DeleteFunc(folders, func(dir string) bool { _, err := os.Stat(dir); return err != nil })
 }
 
@@ -275,10 +278,11 @@ func interfaces(t *testing.T) (names []string) {
 	return names
 }
 
-// A run is stopped in the middle of a trial. The switch is part of the command's process, so a crash of the
-// switch crashes the command, as a panic or SIGQUIT does. After kill -9 the command cannot clean up either.
-// The kernel then kills the servers and removes the namespaces and devices. The reaper removes the files.
-func TestNothingIsLeftOfALiveRun(t *testing.T) {
+// The test stops a run in the middle of a trial. The virtual switch is part of the command's process. So a
+// crash of the switch ends the command, like a panic or SIGQUIT. After a crash or kill -9, the command cannot
+// clean up. The kernel then kills the servers and removes the namespaces and devices. The reaper process
+// removes the files.
+func TestStoppedLiveRunLeavesNoResources(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
@@ -309,7 +313,7 @@ func TestNothingIsLeftOfALiveRun(t *testing.T) {
 			r.skipWithoutUser(c.user)
 			trials := 1
 			if c.code == exit.Interrupted {
-				trials += 3 // a busy machine repeats a trial this often before it writes a row
+				trials += 3 // on a busy machine, a trial is repeated up to three times
 			}
 			s := r.waitForOutage(trials)
 			for _, h := range r.lastingForeignHolders(s) {
@@ -319,7 +323,7 @@ func TestNothingIsLeftOfALiveRun(t *testing.T) {
 			if len(files) != 1 {
 				t.Fatalf("files %v (%v), want one folder with all of them", files, err)
 			}
-			if groups := existing(lan.GroupFolders(files[0].Name())); (len(groups) > 0) != (c.quota != "0.0") {
+			if groups := existingFolders(lan.GroupFolders(files[0].Name())); (len(groups) > 0) != (c.quota != "0.0") {
 				t.Errorf("there are groups of processes %v, with a quota of %s", groups, c.quota)
 			}
 			if err := r.cmd.Process.Signal(c.by); err != nil {
@@ -330,9 +334,9 @@ func TestNothingIsLeftOfALiveRun(t *testing.T) {
 				t.Errorf("it ends with %v, want %d\n%s", r.cmd.ProcessState, c.code, r.stderr())
 			}
 			r.waitForCleanup()
-			for begun := time.Now(); len(existing(lan.GroupFolders(files[0].Name()))) > 0; time.Sleep(50 * time.Millisecond) {
+			for begun := time.Now(); len(existingFolders(lan.GroupFolders(files[0].Name()))) > 0; time.Sleep(50 * time.Millisecond) {
 				if time.Since(begun) > processTimeout {
-					t.Fatalf("groups of processes are left: %v", existing(lan.GroupFolders(files[0].Name())))
+					t.Fatalf("groups of processes are left: %v", existingFolders(lan.GroupFolders(files[0].Name())))
 				}
 			}
 			if c.code == exit.Interrupted {
@@ -369,7 +373,7 @@ func (r *liveRun) checkFinishedTrials() {
 func (r *liveRun) skipWithoutUser(user bool) {
 	r.Helper()
 	for begun := time.Now(); user && time.Since(begun) < processTimeout; time.Sleep(50 * time.Millisecond) {
-		begins := len(r.resources().servers) > 0 || exited(r.cmd.Process.Pid)
+		begins := len(r.resources().servers) > 0 || hasExited(r.cmd.Process.Pid)
 		if said := r.stderr(); strings.Contains(said, "cannot become another user") || strings.Contains(said, "is skipped") {
 			r.Skip(strings.TrimSpace(said))
 		}
@@ -379,8 +383,8 @@ func (r *liveRun) skipWithoutUser(user bool) {
 	}
 }
 
-// exited reports whether a process has exited, even if it is not reaped yet.
-func exited(pid int) bool {
+// hasExited reports whether a process has exited, even if it is not reaped yet.
+func hasExited(pid int) bool {
 	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	_, rest, _ := strings.Cut(string(text), ") ")
 	return rest == "" || rest[0] == 'Z'

@@ -42,12 +42,12 @@ for = "700ms"
 // writeLiveScenario writes the scenario to dir and returns the arguments that run it. Results go to dir/out.
 func writeLiveScenario(t *testing.T, dir string, replacements ...string) []string {
 	t.Helper()
-	file(t, filepath.Join(dir, "live.toml"), strings.NewReplacer(replacements...).Replace(liveScenario))
+	writeFile(t, filepath.Join(dir, "live.toml"), strings.NewReplacer(replacements...).Replace(liveScenario))
 	return []string{"run", filepath.Join(dir, "live.toml"), "--out", filepath.Join(dir, "out")}
 }
 
-// Every live system loses its leader twice and elects a new one. The first time is the warm-up trial. The
-// test uses a switch if this machine can create one.
+// Every live system loses its leader twice and elects a new leader each time. The first election is the
+// warm-up trial. The test uses a virtual switch if this machine can create one.
 func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
@@ -64,7 +64,7 @@ func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 		where, kind = "true", "crash"
 	}
 	dir := t.TempDir()
-	text, err := process(t, writeLiveScenario(t, dir, "SYSTEMS", `"raft", "zab", "hashicorp", "zookeeper"`, "TRIALS", "1", "QUOTA", "0.0", "LOOPBACK", where, "KIND", kind)...).CombinedOutput()
+	text, err := newProcess(t, writeLiveScenario(t, dir, "SYSTEMS", `"raft", "zab", "hashicorp", "zookeeper"`, "TRIALS", "1", "QUOTA", "0.0", "LOOPBACK", where, "KIND", kind)...).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, text)
 	}

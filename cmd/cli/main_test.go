@@ -15,12 +15,12 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// asCommand is an environment variable that makes the test binary act as raftzab. Tests use it to run the
+// asCommandEnv is an environment variable that makes the test binary act as raftzab. Tests use it to run the
 // command in a separate process.
-const asCommand = "RAFTZAB_TEST_AS_COMMAND"
+const asCommandEnv = "RAFTZAB_TEST_AS_COMMAND"
 
 func TestMain(m *testing.M) {
-	if os.Getenv(asCommand) != "" || len(os.Args) > 1 && os.Args[1] == "node" { // a live run starts its own program as node
+	if os.Getenv(asCommandEnv) != "" || len(os.Args) > 1 && os.Args[1] == "node" { // a live run starts this binary with the argument "node"
 		Main()
 	}
 	os.Exit(m.Run())
@@ -29,8 +29,8 @@ func TestMain(m *testing.M) {
 // processTimeout limits every wait for a process. Only a hang takes this long, even on a busy machine.
 const processTimeout = 2 * time.Minute
 
-// process returns a raftzab process that runs in the root of the repository.
-func process(t *testing.T, args ...string) *exec.Cmd {
+// newProcess returns a raftzab process that runs in the root of the repository.
+func newProcess(t *testing.T, args ...string) *exec.Cmd {
 	t.Helper()
 	self, err := os.Executable()
 	if err != nil {
@@ -38,7 +38,7 @@ func process(t *testing.T, args ...string) *exec.Cmd {
 	}
 	cmd := exec.CommandContext(t.Context(), self, args...)
 	cmd.Dir = root(t)
-	cmd.Env = append(os.Environ(), asCommand+"=1")
+	cmd.Env = append(os.Environ(), asCommandEnv+"=1")
 	return cmd
 }
 

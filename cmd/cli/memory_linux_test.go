@@ -14,7 +14,7 @@ import (
 	"raftzab/internal/runner"
 )
 
-// The buffers of these clients are larger than the usual limit of the heap.
+// manyClients is a scenario whose clients have more buffer memory than the usual heap limit allows.
 const manyClients = `title    = "Many clients"
 question = "How many reads does ZooKeeper serve?"
 seed     = 1
@@ -37,14 +37,15 @@ reads   = 1.0
 rate    = 1000.0
 `
 
-func TestTheHeapHasRoomBesideTheBuffersOfZooKeepersClients(t *testing.T) {
+func TestHeapLimitGrowsWithZooKeeperClientBuffers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
 	if _, err := zookeeper.Find(); err != nil {
 		t.Skip(err)
 	}
-	// A process looks for ZooKeeper only once, and other tests hide it. So this test gets its own.
+	// A process looks for ZooKeeper only once, and other tests hide ZooKeeper. So this test runs in its own
+	// process.
 	const alone = "RAFTZAB_TEST_ALONE"
 	if os.Getenv(alone) == "" {
 		cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^"+t.Name()+"$")
@@ -54,7 +55,7 @@ func TestTheHeapHasRoomBesideTheBuffersOfZooKeepersClients(t *testing.T) {
 		}
 		return
 	}
-	smallFile(t, manyClients)
+	writeSmallFile(t, manyClients)
 	const heap = runner.HeapLimit
 	debug.SetMemoryLimit(heap) // as in Main
 

@@ -9,14 +9,14 @@ import (
 	"raftzab/internal/exit"
 )
 
-func TestMergedShardsAreTheUnshardedRun(t *testing.T) {
-	smallFile(t, busy)
+func TestMergedShardsEqualTheUnshardedRun(t *testing.T) {
+	writeSmallFile(t, busyScenario)
 	mustRun(t, "run", "small.toml", "--out", "whole", "--trials", "7")
 	for _, part := range []string{"1/3", "2/3", "3/3"} {
 		mustRun(t, "run", "small.toml", "--out", strings.ReplaceAll(part, "/", "-"), "--trials", "7", "--shard", part)
 	}
 	mustRun(t, "merge", filepath.Join("3-3", "small"), filepath.Join("1-3", "small"), filepath.Join("2-3", "small"), "--out", "merged")
-	sameFiles(t, filesIn(t, "merged"), filesIn(t, "whole"))
+	checkSameFiles(t, filesIn(t, "merged"), filesIn(t, "whole"))
 	if d := load(t, filepath.Join("merged", "small")); len(d.Run.Cells) != 6 || d.Run.Cells[0].Rows != 7 || d.Run.Cells[0].Seconds == 0 {
 		t.Errorf("run.json has the cells %+v", d.Run.Cells)
 	}
@@ -29,7 +29,7 @@ func TestShardsThatDoNotBelongTogetherAreNotMerged(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	smallFile(t, small)
+	writeSmallFile(t, smallScenario)
 	for out, args := range map[string]string{"one": "--shard 1/2", "two": "--shard 2/2", "third": "--shard 1/3", "whole": "", "seed": "--shard 2/2 --seed 8", "fewer": "--shard 2/2 --trials 2", "gone": "--shard 2/2", "edited": "--shard 2/2", "less": "--shard 2/2", "stopped": "--shard 2/2"} {
 		mustRun(t, append([]string{"run", "small.toml", "--out", out}, strings.Fields(args)...)...)
 	}
@@ -66,7 +66,7 @@ func TestCompareSetsCellsSideBySide(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	smallFile(t, small)
+	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "a", "--trials", "120")
 	mustRun(t, "run", "small.toml", "--out", "b", "--trials", "120", "--set", "raft.election_timeout=300ms-600ms", "--systems", "raft,zab")
 	a, b := filepath.Join("a", "small"), filepath.Join("b", "small")

@@ -9,7 +9,7 @@ import (
 func nodeCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:    "node SETTINGS",
-		Hidden: true, // needs pipes and addresses that only a live run provides
+		Hidden: true, // the command needs pipes and addresses from a live run
 		Short:  "One node of a live run",
 		Long: `Run one node of a live run: a process with one server of raft, zab or hashicorp. Only live runs start this command.
 SETTINGS is JSON with the system, the number of the server, the addresses of the others and the folder of its disk. The

@@ -46,7 +46,7 @@ Without DIR it uses your own results, results/*, or the reference results if the
 			if _, err := exec.LookPath("pdflatex"); err != nil {
 				fmt.Fprintln(cmd.ErrOrStderr(), "no PDF was made, because pdflatex is not installed; on Debian or Ubuntu: apt-get install --no-install-recommends texlive-latex-recommended texlive-pictures texlive-fonts-recommended")
 			} else {
-				path, err = typeset(out)
+				path, err = typesetPDF(out)
 				if err != nil {
 					return exit.Errorf(exit.Environment, "paper: %w", err)
 				}
@@ -59,8 +59,8 @@ Without DIR it uses your own results, results/*, or the reference results if the
 	return cmd
 }
 
-// typeset makes a PDF of the document in dir and returns the path of the PDF.
-func typeset(dir string) (string, error) {
+// typesetPDF makes a PDF of the document in dir and returns the path of the PDF.
+func typesetPDF(dir string) (string, error) {
 	name := strings.TrimSuffix(paper.Document, ".tex")
 	latex := []string{"pdflatex", "-interaction=nonstopmode", "-halt-on-error", name}
 	for _, args := range [][]string{latex, {"bibtex", name}, latex, latex} {

@@ -79,8 +79,9 @@ their figures into results/NAME/figures; results/reference does not change.
 	return cmd
 }
 
-// useScenarioFigures makes r draw the figures of the scenario at path. If path is a folder, it uses the
-// scenario with the same name as the results. If the folder has no such scenario, r stays unchanged.
+// useScenarioFigures makes the request r draw the figures of the scenario at path. The path can also be a
+// folder of scenarios. The function then uses the scenario that has the same name as the results. If the
+// folder lacks that scenario, r stays unchanged.
 func useScenarioFigures(r *marks.Request, path string, several bool) error {
 	if path == "" {
 		return nil
@@ -88,7 +89,7 @@ func useScenarioFigures(r *marks.Request, path string, several bool) error {
 	if info, err := os.Stat(path); err == nil && info.IsDir() && texts.BuiltIn(path) == "" {
 		folder := path
 		path = filepath.Join(folder, filepath.Base(r.Dir)+".toml")
-		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) { // folders of earlier runs have a number in their name
+		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) { // an earlier run's folder is called NAME-N, so ask its manifest
 			if d, err := results.Describe(r.Dir); err == nil {
 				path = filepath.Join(folder, d.Manifest.Scenario+".toml")
 			}

@@ -19,20 +19,21 @@ import (
 	"raftzab/experiments"
 )
 
-// Pages show commands in code fences and between backquotes, and scenarios to save under a name. Help texts
-// indent their commands. The Makefile calls $(BIN).
+// These patterns find commands and scenarios in the documentation. Pages show commands in code fences and
+// between backquotes. Pages also show scenarios that the reader should save under a name. Help texts indent
+// their commands, and the Makefile calls $(BIN).
 var (
-	fence    = regexp.MustCompile("(?ms)^```[a-z]*\n(.*?)^```")
-	fenced   = regexp.MustCompile(`(?m)^(?:\$ )?(?:(?:\./)?bin/|go run \./cmd/)?(raftzab .*)$`)
-	quoted   = regexp.MustCompile("`(?:bin/|go run \\./cmd/)?(raftzab [^`\n]*)`")
-	helped   = regexp.MustCompile(`(?m)^  (raftzab .*)$`)
-	made     = regexp.MustCompile(`\$\(BIN\) ([a-z].*)`)
-	saved    = regexp.MustCompile("(?s)as `([a-z-]+\\.toml)`:\n\n```toml\n(.*?)```")
-	behind   = regexp.MustCompile(`\s+(#|&&|\|).*|   .*`)
-	argument = regexp.MustCompile(`'[^']*'|"[^"]*"|\S+`)
+	fence        = regexp.MustCompile("(?ms)^```[a-z]*\n(.*?)^```")
+	fenced       = regexp.MustCompile(`(?m)^(?:\$ )?(?:(?:\./)?bin/|go run \./cmd/)?(raftzab .*)$`)
+	quoted       = regexp.MustCompile("`(?:bin/|go run \\./cmd/)?(raftzab [^`\n]*)`")
+	inHelp       = regexp.MustCompile(`(?m)^  (raftzab .*)$`)
+	inMakefile   = regexp.MustCompile(`\$\(BIN\) ([a-z].*)`)
+	saved        = regexp.MustCompile("(?s)as `([a-z-]+\\.toml)`:\n\n```toml\n(.*?)```")
+	afterCommand = regexp.MustCompile(`\s+(#|&&|\|).*|   .*`)
+	argument     = regexp.MustCompile(`'[^']*'|"[^"]*"|\S+`)
 )
 
-func TestEveryCommandThatAPageShowsIsOne(t *testing.T) {
+func TestDocumentedCommandsAreValid(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
@@ -48,7 +49,7 @@ func TestEveryCommandThatAPageShowsIsOne(t *testing.T) {
 		text := read(t, filepath.FromSlash(page))
 		folder := t.TempDir()
 		for _, m := range saved.FindAllSubmatch(text, -1) {
-			file(t, filepath.Join(folder, string(m[1])), string(m[2]))
+			writeFile(t, filepath.Join(folder, string(m[1])), string(m[2]))
 		}
 		for _, block := range fence.FindAllSubmatch(text, -1) {
 			for _, m := range fenced.FindAllSubmatch(block[1], -1) {
@@ -70,12 +71,12 @@ func TestEveryCommandThatAPageShowsIsOne(t *testing.T) {
 		}
 	}
 	for _, c := range append(rootCommand().Commands(), rootCommand()) {
-		for _, m := range helped.FindAllStringSubmatch(c.Long, -1) {
+		for _, m := range inHelp.FindAllStringSubmatch(c.Long, -1) {
 			total++
 			checkCommandLine(t, c.CommandPath()+" --help", m[1], "")
 		}
 	}
-	for _, m := range made.FindAllSubmatch(read(t, "Makefile"), -1) {
+	for _, m := range inMakefile.FindAllSubmatch(read(t, "Makefile"), -1) {
 		total++
 		checkCommandLine(t, "Makefile", "raftzab "+strings.NewReplacer("$(SEEDS)", "1", "$(TIER)", "quick", "$(OUT)", "results").Replace(string(m[1])), "")
 	}
@@ -92,7 +93,7 @@ func TestReadmeHasTheFigureOfItsScenario(t *testing.T) {
 		t.Fatal("README.md has no scenario to save")
 	}
 	t.Chdir(t.TempDir())
-	file(t, string(m[1]), string(m[2]))
+	writeFile(t, string(m[1]), string(m[2]))
 	mustRun(t, "run", string(m[1]))
 	drawn, err := filepath.Glob("results/mine/figures/*.png")
 	if err != nil || len(drawn) == 0 {
@@ -123,9 +124,9 @@ func checkCommandLine(t *testing.T, where, line, folder string) {
 
 // validateCommandLine checks a command line without running it. It checks the name, the flags and the number
 // of arguments, and loads the scenarios with the flags. FILE stands for a scenario and DIR for a folder. The
-// files that a page asks the reader to save are in folder.
+// argument folder holds the files that a page asks the reader to save.
 func validateCommandLine(line, folder string) error {
-	line = behind.ReplaceAllString(line, "")
+	line = afterCommand.ReplaceAllString(line, "")
 	var words []string
 	for _, word := range argument.FindAllString(line, -1)[1:] {
 		words = append(words, strings.Trim(word, `'"`))
@@ -146,7 +147,7 @@ func validateCommandLine(line, folder string) error {
 	if err := c.ValidateArgs(args); err != nil {
 		return err
 	}
-	if c.Name() == "init" { // later commands of the page use its scenario
+	if c.Name() == "init" { // later commands on the page use the scenario that init writes
 		if folder == "" {
 			return nil
 		}
@@ -183,7 +184,7 @@ func optionsOf(c *cobra.Command) (o experiments.Options) {
 	return o
 }
 
-func TestACommandThatIsNoneIsSeen(t *testing.T) {
+func TestInvalidCommandLineIsDetected(t *testing.T) {
 	t.Chdir(root(t))
 	const scenario = "experiments/election-latency.toml"
 	for line, ok := range map[string]bool{

@@ -14,16 +14,16 @@ import (
 	"raftzab/plots/report"
 )
 
-// reference makes a folder results/reference with simulated and live trials of a release, and returns
-// the scenario's folder and a function that runs it as make reference does.
-func reference(t *testing.T) (dir string, makeReference func() (said string)) {
-	stored := filepath.Join(copied(t), "live")
+// setUpReference creates a folder results/reference with the simulated and live trials of a release. It
+// returns the scenario's results folder, and a function that runs the scenario like "make reference".
+func setUpReference(t *testing.T) (dir string, makeReference func() (said string)) {
+	stored := filepath.Join(copyOldestResults(t), "live")
 	t.Chdir(t.TempDir())
 	dir = filepath.Join(runner.ReferenceResults, "live")
 	if err := os.CopyFS(dir, os.DirFS(stored)); err != nil {
 		t.Fatal(err)
 	}
-	file(t, "live.toml", load(t, dir).Manifest.Text)
+	writeFile(t, "live.toml", load(t, dir).Manifest.Text)
 	d := load(t, dir)
 	for i := range d.Run.Cells { // set the current revision, so no live trial runs
 		c := &d.Run.Cells[i]
@@ -45,7 +45,7 @@ func reference(t *testing.T) (dir string, makeReference func() (said string)) {
 }
 
 func TestTheReferenceFollowsTheFingerprintAndKeepsLiveTrials(t *testing.T) {
-	dir, makeReference := reference(t)
+	dir, makeReference := setUpReference(t)
 	mustExec(t, ".", "git", "init", "--quiet")
 	commitAll(t, ".")
 	live, before := read(t, filepath.Join(dir, "trials-live-zab.csv")), load(t, dir)
@@ -60,7 +60,7 @@ func TestTheReferenceFollowsTheFingerprintAndKeepsLiveTrials(t *testing.T) {
 		t.Errorf("with another fingerprint it says\n%s", said)
 	}
 	after := load(t, dir)
-	sameValues(t, live, after.Trials)
+	checkValues(t, live, after.Trials)
 	for _, c := range after.Run.Cells {
 		if o := after.OriginOf(&c); c.Mode == "live" && o.String() != before.OriginOf(&before.Run.Cells[0]).String() {
 			t.Errorf("the live trials of %s are said to be of %v", c.System, o)
@@ -79,7 +79,7 @@ func TestTheReferenceFollowsTheFingerprintAndKeepsLiveTrials(t *testing.T) {
 func TestTheReferenceKeepsLiveTrialsThatGitDoesNotHave(t *testing.T) {
 	for _, committed := range []bool{false, true} {
 		t.Run(fmt.Sprint("committed ", committed), func(t *testing.T) {
-			dir, makeReference := reference(t)
+			dir, makeReference := setUpReference(t)
 			mustExec(t, ".", "git", "init", "--quiet")
 			if committed {
 				commitAll(t, ".")
@@ -93,9 +93,10 @@ func TestTheReferenceKeepsLiveTrialsThatGitDoesNotHave(t *testing.T) {
 	}
 }
 
-// The test imitates results of an earlier model: their stored scenario differs from the one that ran.
-func TestResultsOfAnEarlierModelAreNamedAndNotMixed(t *testing.T) {
-	smallFile(t, strings.Replace(plain, `"zab"]`, `"zab", "hashicorp"]`, 1)+"[network]\ndelay = \"5ms\"\n")
+// The test imitates results of an earlier simulation model. To do so, it changes the stored scenario after
+// the run.
+func TestResultsOfAnEarlierModelAreReportedAndNotMixed(t *testing.T) {
+	writeSmallFile(t, strings.Replace(plainScenario, `"zab"]`, `"zab", "hashicorp"]`, 1)+"[network]\ndelay = \"5ms\"\n")
 	mustRun(t, "run", "small.toml")
 	d := load(t, plainDir)
 	d.Manifest.Text, d.Run.Program = strings.Replace(d.Manifest.Text, `"5ms"`, `"6ms"`, 1), "earlier"
@@ -114,6 +115,6 @@ func TestResultsOfAnEarlierModelAreNamedAndNotMixed(t *testing.T) {
 		if code, _, errs := raftzab("data", plainDir); code != exit.Violated || !strings.Contains(errs, says) {
 			t.Errorf("data, without %s: exit %d\n%s", name, code, errs)
 		}
-		sameFiles(t, filesIn(t, plainDir), want)
+		checkSameFiles(t, filesIn(t, plainDir), want)
 	}
 }

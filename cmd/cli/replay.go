@@ -95,7 +95,7 @@ the end of the trial:
 	return cmd
 }
 
-// A replayer holds the flags of replay, which select a trial and the output format.
+// A replayer holds the flags of the replay command. The flags select a trial and the output format.
 type replayer struct {
 	flags    scenarioFlags
 	system   string
@@ -107,11 +107,12 @@ type replayer struct {
 	file     string
 }
 
-// formats lists the values of --trace, and whether each format can show several systems.
-var formats = map[string]struct{ several bool }{"text": {}, "json": {}, "html": {several: true}, "perfetto": {several: true}, "shiviz": {}, "lab": {several: true}}
+// replayFormats lists the values of --trace. The field several is true if the format can show several
+// systems.
+var replayFormats = map[string]struct{ several bool }{"text": {}, "json": {}, "html": {several: true}, "perfetto": {several: true}, "shiviz": {}, "lab": {several: true}}
 
 func (r *replayer) checkFlags(cmd *cobra.Command) error {
-	format, ok := formats[r.format]
+	format, ok := replayFormats[r.format]
 	r.hasRange = cmd.Flags().Changed("from") || cmd.Flags().Changed("to")
 	switch {
 	case !ok:
@@ -126,8 +127,8 @@ func (r *replayer) checkFlags(cmd *cobra.Command) error {
 	return nil
 }
 
-// withOutput calls write with standard output, or with the file that --out names. If write produces no
-// output, the file stays unchanged.
+// withOutput calls the function write and passes it the destination of the output. The destination is the
+// file that --out names, or else standard output. If nothing is written, the file stays unchanged.
 func (r *replayer) withOutput(stdout io.Writer, write func(io.Writer) error) error {
 	if r.file == "" {
 		out := bufio.NewWriter(stdout)
@@ -156,7 +157,7 @@ func eventPrinter(out io.Writer) func(e *trace.Event) {
 // replayScenario replays a trial of a scenario.
 func (r *replayer) replayScenario(cmd *cobra.Command, out io.Writer, files []string) error {
 	r.flags.options.Mode = string(run.Sim)
-	if !cmd.Flags().Changed("system") { // use the scenario's first system if it lacks the default one
+	if !cmd.Flags().Changed("system") { // fall back to the first system if the scenario lacks the default one
 		if all, err := scenario.Load(files, r.flags.options); err == nil && len(all[0].Cells) > 0 && countCells(all[0].Cells, r.system) == 0 {
 			r.system = all[0].Cells[0].System
 		}
@@ -243,7 +244,8 @@ func (r *replayer) replaySeed(out io.Writer, seed uint64) error {
 	return r.playSwarm(out, func(emit func(*trace.Event)) *swarm.Report { return swarm.Run(r.system, seed, emit) })
 }
 
-// playSwarm replays a swarm run with play and writes the trace. A text trace ends with a summary line.
+// playSwarm calls the function play to replay a swarm run, and writes the trace. A text trace ends with a
+// summary line.
 func (r *replayer) playSwarm(out io.Writer, play func(func(*trace.Event)) *swarm.Report) error {
 	var report *swarm.Report
 	if r.format == "text" {
@@ -268,8 +270,8 @@ func (r *replayer) playSwarm(out io.Writer, play func(func(*trace.Event)) *swarm
 // diagramMargin is the time that a diagram shows before the fault and after the election.
 const diagramMargin = protocols.Time(300 * time.Millisecond)
 
-// writeTraces writes traces in the chosen format, cut to the range of --from and --to. Without these flags,
-// an HTML diagram shows only the election.
+// writeTraces writes traces in the chosen format. It writes only the events between --from and --to. Without
+// these two flags, an HTML diagram shows only the election.
 func (r *replayer) writeTraces(out io.Writer, title string, traces []*trace.Trace) error {
 	switch {
 	case r.hasRange:
@@ -298,8 +300,8 @@ func (r *replayer) writeTraces(out io.Writer, title string, traces []*trace.Trac
 	return trace.WriteJSON(out, traces[0])
 }
 
-// isStory reports whether a file holds a run written by the swarm. It returns false for an unreadable file,
-// so the scenario loader reports the error.
+// isStory reports whether a file holds a run that the swarm command wrote. If the file is unreadable, isStory
+// returns false and leaves the error message to the scenario loader.
 func isStory(file string) bool {
 	text, err := os.ReadFile(file)
 	return err == nil && swarm.IsStory(text)

@@ -12,9 +12,9 @@ import (
 	"raftzab/internal/exit"
 )
 
-// replay writes trials and swarm runs in the formats of other programs.
+// The replay command writes trials and swarm runs in the trace formats of other programs.
 func TestReplayWritesTraces(t *testing.T) {
-	smallFile(t, swept)
+	writeSmallFile(t, sweptScenario)
 	trial := []string{"replay", "small.toml", "--case", "crash", "--set", "network.loss=0"}
 	random := []string{"replay", "--swarm", "5"}
 	for _, c := range []struct {
@@ -54,9 +54,9 @@ func TestReplayWritesTraces(t *testing.T) {
 	}
 }
 
-// A story that violates an invariant is traced up to the violation, and the exit code reports it.
-func TestABrokenStoryIsTraced(t *testing.T) {
-	storyFile(t, func(s *swarm.Story) { s.End = s.Heal + 1000 })
+// If a story violates an invariant, the trace ends at the violation, and the exit code reports the violation.
+func TestViolatingStoryIsTraced(t *testing.T) {
+	writeStoryFile(t, func(s *swarm.Story) { s.End = s.Heal + 1000 })
 	code, out, errs := raftzab("replay", "story.toml", "--trace", "json")
 	if code != exit.Violated || !strings.HasPrefix(errs, "no progress within ") || !json.Valid(bytes.SplitN([]byte(out), []byte("\n"), 2)[0]) {
 		t.Errorf("exit %d, %q, %.100s", code, errs, out)
@@ -65,7 +65,7 @@ func TestABrokenStoryIsTraced(t *testing.T) {
 
 func TestAFailedReplayLeavesTheFileAsItIs(t *testing.T) {
 	t.Chdir(t.TempDir())
-	file(t, "run.txt", "an earlier replay")
+	writeFile(t, "run.txt", "an earlier replay")
 	for _, name := range []string{"run.txt", "other.txt"} {
 		if code, _, _ := raftzab("replay", "--swarm", "1", "--system", "bogus", "--out", name); code != exit.Usage {
 			t.Errorf("the exit code is %d", code)
@@ -79,9 +79,9 @@ func TestAFailedReplayLeavesTheFileAsItIs(t *testing.T) {
 	}
 }
 
-// The lab saves such scenarios.
+// The lab page can save a scenario that does not have the default system, raft.
 func TestAScenarioWithoutRaftIsReplayedWithItsOwnSystem(t *testing.T) {
-	smallFile(t, strings.Replace(small, `["raft", "zab", "etcd"]`, `["zab"]`, 1))
+	writeSmallFile(t, strings.Replace(smallScenario, `["raft", "zab", "etcd"]`, `["zab"]`, 1))
 	if got := mustRun(t, "replay", "small.toml", "--case", "crash"); !strings.Contains(got, "small sim zab crash, trial 0") {
 		t.Errorf("got %.200s", got)
 	}

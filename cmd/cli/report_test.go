@@ -10,7 +10,7 @@ import (
 )
 
 func TestReportWritesOnePageOfAllResults(t *testing.T) {
-	smallFile(t, withClaims)
+	writeSmallFile(t, claimsScenario)
 	mustRun(t, "run", "small.toml", "--out", "out")
 	if out := mustRun(t, "report", "out", "--out", "pages"); out != "pages/report.html\npages/CLAIMS.md\n" {
 		t.Errorf("it has printed %q", out)

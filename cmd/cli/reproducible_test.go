@@ -11,7 +11,8 @@ import (
 )
 
 // The same seed gives the same trials files, manifest and figures in every process, for any number of
-// processors and jobs. The manifest has the checksums of all events. Packet loss adds more random draws.
+// processors and jobs. The manifest has the checksums of all events. The test enables packet loss, so that
+// the trials draw more random numbers.
 func TestTheSameSeedGivesTheSameBytesInEveryProcess(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
@@ -19,7 +20,7 @@ func TestTheSameSeedGivesTheSameBytesInEveryProcess(t *testing.T) {
 	const trials = 30
 	var first map[string][32]byte
 	for _, c := range []struct{ processors, jobs int }{{1, 1}, {1, 2}, {2, 1}, {2, 2}} {
-		got := folderOf(t, c.processors, c.jobs, trials, 1)
+		got := hashesOfRun(t, c.processors, c.jobs, trials, 1)
 		if first == nil {
 			first = got
 			continue
@@ -38,7 +39,7 @@ func TestTheSameSeedGivesTheSameBytesInEveryProcess(t *testing.T) {
 			t.Errorf("no %s was compared", name)
 		}
 	}
-	other := folderOf(t, 2, 2, trials, 2)
+	other := hashesOfRun(t, 2, 2, trials, 2)
 	for name := range first {
 		if other[name] == first[name] && filepath.Dir(name) == "." {
 			t.Errorf("%s is the same with another seed", name)
@@ -46,12 +47,12 @@ func TestTheSameSeedGivesTheSameBytesInEveryProcess(t *testing.T) {
 	}
 }
 
-// folderOf runs the reference scenario in a separate process and returns the hashes of its files. It omits
+// hashesOfRun runs the reference scenario in a separate process and returns the hashes of its files. It omits
 // run.json, which depends on the machine.
-func folderOf(t *testing.T, processors, jobs, trials, seed int) map[string][32]byte {
+func hashesOfRun(t *testing.T, processors, jobs, trials, seed int) map[string][32]byte {
 	t.Helper()
 	out := t.TempDir()
-	cmd := process(t, "run", "experiments/election-latency.toml", "--mode", "sim", "--systems", "raft,zab,etcd", "--set", "network.loss=0.02",
+	cmd := newProcess(t, "run", "experiments/election-latency.toml", "--mode", "sim", "--systems", "raft,zab,etcd", "--set", "network.loss=0.02",
 		"--trials", fmt.Sprint(trials), "--jobs", fmt.Sprint(jobs), "--seed", fmt.Sprint(seed), "--out", out)
 	cmd.Env = append(slices.Clone(cmd.Env), fmt.Sprintf("GOMAXPROCS=%d", processors))
 	if said, err := cmd.CombinedOutput(); err != nil {

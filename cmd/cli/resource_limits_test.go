@@ -15,7 +15,7 @@ func TestAFullDiskStopsTheRunWithOneMessageAndKeepsFinishedTrials(t *testing.T) 
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	out, run := t.TempDir(), process(t, "run", filepath.Join(root(t), "experiments", "election-latency.toml"), "--mode", "sim", "--case", "crash", "--systems", "raft", "--trials", "5000")
+	out, run := t.TempDir(), newProcess(t, "run", filepath.Join(root(t), "experiments", "election-latency.toml"), "--mode", "sim", "--case", "crash", "--systems", "raft", "--trials", "5000")
 	run.Args = append(run.Args, "--out", out)
 	full := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -f 400; exec "$@"`, "sh"}, run.Args...)...) // no file may grow over 200 kB
 	full.Env = run.Env
@@ -38,7 +38,7 @@ func TestAWorkloadThatDoesNotFitIntoMemoryIsRefused(t *testing.T) {
 }
 
 func TestTheLimitOfAddressSpaceCountsAsMemory(t *testing.T) {
-	check := process(t, "check", "experiments/throughput-over-time.toml", "--mode", "sim", "--set", "workload.rate=1e5", "--set", "observe=60s", "--set", "limit=2m")
+	check := newProcess(t, "check", "experiments/throughput-over-time.toml", "--mode", "sim", "--set", "workload.rate=1e5", "--set", "observe=60s", "--set", "limit=2m")
 	limited := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 4000000; exec "$@"`, "sh"}, check.Args...)...)
 	limited.Env, limited.Dir = check.Env, check.Dir
 	said, err := limited.CombinedOutput()

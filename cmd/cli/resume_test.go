@@ -39,7 +39,7 @@ func filesIn(t *testing.T, dir string) map[string]string {
 	return files
 }
 
-func sameFiles(t *testing.T, got, want map[string]string) {
+func checkSameFiles(t *testing.T, got, want map[string]string) {
 	t.Helper()
 	for name := range want {
 		if got[name] != want[name] {
@@ -66,8 +66,9 @@ func (s *stopper) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// busy is small with clients, so that there are files of all kinds, and a claim.
-var busy = "observe = \"400ms\"\nclaims = [\"R3\"]\n" + strings.Replace(small, "trials = 3", "trials = 40", 1) + `[workload]
+// busyScenario is smallScenario with a claim and with clients. The clients make the run write all kinds of
+// data files.
+var busyScenario = "observe = \"400ms\"\nclaims = [\"R3\"]\n" + strings.Replace(smallScenario, "trials = 3", "trials = 40", 1) + `[workload]
 clients = 3
 reads = 0.5
 window = "100ms"
@@ -79,11 +80,11 @@ each = ["case"]
 holds = "median(raft.reads) > 10 && median(raft.by_role.read_p50_ms) > 0"
 `
 
-func TestAnInterruptedRunGoesOnAndLeavesWhatAnUninterruptedOneDoes(t *testing.T) {
+func TestResumedRunEqualsUninterruptedRun(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	smallFile(t, busy)
+	writeSmallFile(t, busyScenario)
 	args := []string{"run", "small.toml", "--jobs", "2", "--out"}
 	mustRun(t, append(args, "whole")...)
 	want := filesIn(t, "whole")
@@ -110,7 +111,7 @@ func TestAnInterruptedRunGoesOnAndLeavesWhatAnUninterruptedOneDoes(t *testing.T)
 		if taken != 2 {
 			t.Errorf("taken over %d times", taken)
 		}
-		sameFiles(t, filesIn(t, "parts"), want)
+		checkSameFiles(t, filesIn(t, "parts"), want)
 		if d := load(t, filepath.Join("parts", "small")); len(d.Run.Resumed) != 1 {
 			t.Errorf("run.json says that it went on %v", d.Run.Resumed)
 		}
@@ -141,7 +142,7 @@ func TestAKilledProcessLosesNoMoreThanItsLastSecond(t *testing.T) {
 	dir := t.TempDir()
 	args := []string{"run", "experiments/election-latency.toml", "--systems", "raft,zab,etcd", "--mode", "sim", "--trials", "150", "--out"}
 	run := func(out string, by int64, how syscall.Signal) (said string) {
-		cmd := process(t, append(slices.Clone(args), filepath.Join(dir, out))...)
+		cmd := newProcess(t, append(slices.Clone(args), filepath.Join(dir, out))...)
 		var errs bytes.Buffer
 		cmd.Stderr = &errs
 		if err := cmd.Start(); err != nil {
@@ -166,14 +167,14 @@ func TestAKilledProcessLosesNoMoreThanItsLastSecond(t *testing.T) {
 	if taken != 4 {
 		t.Errorf("taken over %d times", taken)
 	}
-	sameFiles(t, filesIn(t, filepath.Join(dir, "parts")), filesIn(t, filepath.Join(dir, "whole")))
+	checkSameFiles(t, filesIn(t, filepath.Join(dir, "parts")), filesIn(t, filepath.Join(dir, "whole")))
 }
 
-func TestAJournalOfAnotherRunIsNotTakenOver(t *testing.T) {
+func TestJournalOfAnotherRunIsNotResumed(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	smallFile(t, small)
+	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "out", "--trials", "2")
 	want := filesIn(t, "out")
 	for _, other := range [][]string{{"--trials", "40"}, {"--trials", "2", "--seed", "8"}, {"--trials", "2", "--shard", "1/2"}} {
@@ -188,15 +189,15 @@ func TestAJournalOfAnotherRunIsNotTakenOver(t *testing.T) {
 		if !strings.Contains(errs, "an unfinished run was moved to") || strings.Contains(errs, "continuing") {
 			t.Errorf("%q: it says\n%s", other, errs)
 		}
-		sameFiles(t, filesIn(t, "out"), want)
+		checkSameFiles(t, filesIn(t, "out"), want)
 	}
 }
 
-func TestATornJournalIsReadAsFarAsItIsWhole(t *testing.T) {
+func TestTornJournalIsReadUpToTheLastCompleteLine(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	smallFile(t, small)
+	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "whole", "--trials", "40")
 	want := filesIn(t, "whole")
 	ctx, stop := context.WithCancel(t.Context())
@@ -206,18 +207,18 @@ func TestATornJournalIsReadAsFarAsItIsWhole(t *testing.T) {
 	journal := filepath.Join("out", "small", "journal.jsonl")
 	text := read(t, journal)
 	for _, torn := range [][]byte{text[:len(text)/2], append(slices.Clone(text[:len(text)/3]), make([]byte, 4096)...), text[:10], nil} {
-		file(t, journal, string(torn))
+		writeFile(t, journal, string(torn))
 		mustRun(t, "run", "small.toml", "--out", "out", "--trials", "40")
-		sameFiles(t, filesIn(t, "out"), want)
+		checkSameFiles(t, filesIn(t, "out"), want)
 		mustRun(t, "run", "small.toml", "--out", "out", "--trials", "1")
 	}
 }
 
-func TestWhatHasNotChangedIsNotRunAgain(t *testing.T) {
+func TestUnchangedScenarioDoesNotRunAgain(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	smallFile(t, small)
+	writeSmallFile(t, smallScenario)
 	args := []string{"run", "small.toml", "--out", "out"}
 	mustRun(t, args...)
 	dir := filepath.Join("out", "small")
@@ -241,8 +242,8 @@ func TestWhatHasNotChangedIsNotRunAgain(t *testing.T) {
 	}
 	for what, change := range map[string]func(){
 		"a file less":     func() { os.Remove(filepath.Join(dir, "trials-sim-zab.csv")) },
-		"another file":    func() { file(t, filepath.Join(dir, "trials-sim-raft.csv"), "x") },
-		"another delay":   func() { file(t, "small.toml", strings.Replace(small, "5ms)", "6ms)", 1)) },
+		"another file":    func() { writeFile(t, filepath.Join(dir, "trials-sim-raft.csv"), "x") },
+		"another delay":   func() { writeFile(t, "small.toml", strings.Replace(smallScenario, "5ms)", "6ms)", 1)) },
 		"another flag":    func() { mustRun(t, append(args, "--trials", "2")...) },
 		"a shard":         func() { mustRun(t, append(args, "--shard", "1/2")...) },
 		"another seed":    func() { mustRun(t, append(args, "--seed", "8")...) },
@@ -264,9 +265,9 @@ func TestWhatHasNotChangedIsNotRunAgain(t *testing.T) {
 }
 
 func TestANewEstimateOfTheDurationDoesNotRunAScenarioAgain(t *testing.T) {
-	smallFile(t, "minutes = 1\n"+small)
+	writeSmallFile(t, "minutes = 1\n"+smallScenario)
 	mustRun(t, "run", "small.toml")
-	file(t, "small.toml", "minutes = 2\n"+small)
+	writeFile(t, "small.toml", "minutes = 2\n"+smallScenario)
 	if code, _, errs := raftzab("run", "small.toml"); code != exit.OK || !strings.Contains(errs, "already has the results") {
 		t.Errorf("exit %d\n%s", code, errs)
 	}
@@ -282,21 +283,21 @@ func edit(t *testing.T, dir, name, from, to string) {
 	if !strings.Contains(text, from) {
 		t.Fatalf("%s has no %s", path, from)
 	}
-	file(t, path, strings.Replace(text, from, to, 1))
+	writeFile(t, path, strings.Replace(text, from, to, 1))
 }
 
 func TestTwoProcessesDoNotWriteIntoOneFolder(t *testing.T) {
 	dir := t.TempDir()
 	out := filepath.Join(dir, "election-latency")
 	args := []string{"run", "experiments/election-latency.toml", "--systems", "raft", "--mode", "sim", "--trials", "20000", "--out", dir}
-	first := process(t, args...)
+	first := newProcess(t, args...)
 	if err := first.Start(); err != nil {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	onJournalGrowth(ctx, filepath.Join(out, "journal.jsonl"), 1000, func() {})
-	second := process(t, args...)
+	second := newProcess(t, args...)
 	said, err := second.CombinedOutput()
 	for _, want := range []string{fmt.Sprintf("cannot write results into %s: process %d (", out, first.Process.Pid), "wait until it ends, or choose another folder with --out"} {
 		if second.ProcessState.ExitCode() != exit.Environment || !strings.Contains(string(said), want) {
@@ -307,7 +308,7 @@ func TestTwoProcessesDoNotWriteIntoOneFolder(t *testing.T) {
 		t.Fatal(err)
 	}
 	first.Wait()
-	if said, err := process(t, append(args, "--trials", "20")...).CombinedOutput(); err != nil {
+	if said, err := newProcess(t, append(args, "--trials", "20")...).CombinedOutput(); err != nil {
 		t.Errorf("after a kill: %v\n%s", err, said)
 	}
 	if left, _ := filepath.Glob(filepath.Join(out, "*.partial")); len(left) > 0 {

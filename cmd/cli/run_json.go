@@ -12,8 +12,8 @@ import (
 	"raftzab/results"
 )
 
-// A scenarioResult is the output of run --json for one scenario. All fields come from the scenario and its
-// results folder, so the output is the same whether or not the scenario ran again.
+// A scenarioResult is the output of "run --json" for one scenario. All fields come from the scenario and its
+// results folder. So the output is the same whether the scenario ran or was already up to date.
 type scenarioResult struct {
 	Name     string `json:"name"`
 	Question string `json:"question"`
@@ -50,15 +50,15 @@ func readScenarioResult(s *scenario.Scenario, dir string) (o scenarioResult, err
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return o, err
 	}
-	o = scenarioResult{Name: s.Name, Question: s.Question, folderVerdicts: folderVerdicts{dir, nonNil(append(d.Manifest.Verdicts, d.Run.Verdicts...))},
+	o = scenarioResult{Name: s.Name, Question: s.Question, folderVerdicts: folderVerdicts{dir, nonNilCopy(append(d.Manifest.Verdicts, d.Run.Verdicts...))},
 		Figures:     describeFigures(runner.Drawn(s, dir)),
-		Interrupted: d.Manifest.Interrupted, Violated: d.Run.Violated, Cells: append(nonNil(cells), censoredSummaries(s, d)...),
-		Compared: nonNil(d.Run.Compared), LeftOut: nonNil(d.Run.LeftOut)}
+		Interrupted: d.Manifest.Interrupted, Violated: d.Run.Violated, Cells: append(nonNilCopy(cells), censoredSummaries(s, d)...),
+		Compared: nonNilCopy(d.Run.Compared), LeftOut: nonNilCopy(d.Run.LeftOut)}
 	return o, nil
 }
 
-// censoredSummaries summarizes the measures for which all trials of a cell are censored. The file
-// summary.csv.gz has no rows for these measures.
+// censoredSummaries summarizes each measure that is censored in all trials of a cell. The file summary.csv.gz
+// has no rows for such a measure.
 func censoredSummaries(s *scenario.Scenario, d *results.Data) (all []results.Summary) {
 	settings := map[string]*run.Settings{}
 	for i := range s.Cells {

@@ -23,16 +23,16 @@ type resultPrinter struct {
 	after   bytes.Buffer // output that follows the product versions
 }
 
-// brief reports whether each scenario gets only one line.
-func (p *resultPrinter) brief() bool { return p.several && !p.verbose }
+// isBrief reports whether the output has only one line for each scenario.
+func (p *resultPrinter) isBrief() bool { return p.several && !p.verbose }
 
-// Measured formats the results. They are printed when the files are in place.
+// Measured formats the results. The method Written prints them later, when the results files are complete.
 func (p *resultPrinter) Measured(m *runner.Measurement) {
 	table := summaryTable{m.Cells}
-	p.several, p.name, p.columns = m.Several, m.Scenario.Name, table.columns(m.Scenario, m.Data, p.verbose)
+	p.several, p.name, p.columns = m.Several, m.Scenario.Name, table.dataColumns(m.Scenario, m.Data, p.verbose)
 	p.before.Reset()
 	p.after.Reset()
-	if p.brief() {
+	if p.isBrief() {
 		fmt.Fprintln(&p.before, table.formatOneLine(m.Scenario, p.columns, m.Verdicts))
 		return
 	}
@@ -48,10 +48,10 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 // Written prints the formatted results and the path of the figures or data.
 func (p *resultPrinter) Written(dir string, hasFigures bool) {
 	fmt.Fprint(p.out, p.before.String())
-	if p.brief() && !(hasFigures && slices.Contains(headline.Scenarios, p.name)) {
-		return // only the main scenarios print their path, so users can look while the slower ones run
+	if p.isBrief() && !(hasFigures && slices.Contains(headline.Scenarios, p.name)) {
+		return // only main scenarios print a path, so users can view those figures early
 	}
-	if !p.brief() {
+	if !p.isBrief() {
 		printProducts(p.out, dir, p.columns)
 		fmt.Fprint(p.out, p.after.String())
 	}

@@ -20,10 +20,10 @@ import (
 	"raftzab/results"
 )
 
-// small is a scenario of six cells, and swept has twelve. Each trial draws random delays, so no two trials
+// smallScenario has six cells, and sweptScenario has twelve. Each trial draws random delays, so no two trials
 // have the same events.
 const (
-	small = `title = "Small"
+	smallScenario = `title = "Small"
 question = "How long?"
 seed = 7
 [[run]]
@@ -46,16 +46,16 @@ name = "crash"
 name = "power-off"
 "fault[0].kind" = "power-off"
 `
-	swept = small + `[sweep]
+	sweptScenario = smallScenario + `[sweep]
 "network.loss" = [0, 0.1]
 `
 )
 
-// smallFile changes to a new folder and writes text to small.toml there.
-func smallFile(t *testing.T, text string) {
+// writeSmallFile changes to a new folder and writes text to small.toml there.
+func writeSmallFile(t *testing.T, text string) {
 	t.Helper()
 	t.Chdir(t.TempDir())
-	file(t, "small.toml", text)
+	writeFile(t, "small.toml", text)
 }
 
 func load(t *testing.T, dir string) *results.Data {
@@ -70,8 +70,8 @@ func load(t *testing.T, dir string) *results.Data {
 	return data
 }
 
-func TestRunLeavesTheFilesThatThePagesPromise(t *testing.T) {
-	smallFile(t, swept)
+func TestRunWritesTheDocumentedFiles(t *testing.T) {
+	writeSmallFile(t, sweptScenario)
 	summary := mustRun(t, "run", "small.toml", "--out", "out")
 	dir := filepath.Join("out", "small")
 	for _, name := range []string{"manifest.json", "run.json", "trials-sim-raft.csv", "trials-sim-zab.csv", "trials-sim-etcd.csv"} {
@@ -83,7 +83,7 @@ func TestRunLeavesTheFilesThatThePagesPromise(t *testing.T) {
 	if want := 3 * 2 * 2 * 3 * 2; len(data.Trials) != want { // systems, cases, losses, trials, passes
 		t.Errorf("%d rows, want %d", len(data.Trials), want)
 	}
-	if data.Manifest.Text != swept || data.Manifest.Seed != 7 || data.Manifest.Interrupted {
+	if data.Manifest.Text != sweptScenario || data.Manifest.Seed != 7 || data.Manifest.Interrupted {
 		t.Errorf("the manifest says %+v", data.Manifest)
 	}
 	for _, c := range data.Manifest.Cells {
@@ -98,7 +98,7 @@ func TestRunLeavesTheFilesThatThePagesPromise(t *testing.T) {
 }
 
 func TestPlotDrawsTheFiguresOfRunAgain(t *testing.T) {
-	smallFile(t, small)
+	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "results")
 	dir := filepath.Join("results", "small", "figures")
 	summary := filepath.Join("results", "small", "summary.csv.gz")
@@ -130,7 +130,7 @@ func TestPlotDrawsTheFiguresOfRunAgain(t *testing.T) {
 
 // The document is written even if LaTeX is not installed.
 func TestPaperHasFiguresAndNumbersOfARun(t *testing.T) {
-	smallFile(t, small)
+	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "results")
 	code, out, errs := raftzab("paper", "--out", "paper")
 	if _, err := exec.LookPath("pdflatex"); code != exit.OK || err == nil && out != filepath.Join("paper", "raftzab.pdf")+"\n" ||
@@ -144,8 +144,8 @@ func TestPaperHasFiguresAndNumbersOfARun(t *testing.T) {
 	}
 }
 
-func TestFiguresWhoseDataAreNotKeptStayAsTheyAre(t *testing.T) {
-	smallFile(t, small)
+func TestFiguresWithoutDataFilesStayUnchanged(t *testing.T) {
+	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "results")
 	dir := filepath.Join("results", "small")
 	before, _ := os.ReadDir(filepath.Join(dir, "figures"))
@@ -178,7 +178,7 @@ func read(t *testing.T, name string) []byte {
 
 // The fields of a row must be enough to replay its trial.
 func TestReplayOfARowGivesItsNumbers(t *testing.T) {
-	smallFile(t, swept)
+	writeSmallFile(t, sweptScenario)
 	mustRun(t, "run", "small.toml", "--out", "out")
 	sums := map[string]string{}
 	for _, row := range load(t, filepath.Join("out", "small")).Trials {
@@ -204,8 +204,8 @@ func TestReplayOfARowGivesItsNumbers(t *testing.T) {
 
 var event = regexp.MustCompile(`^ *(\d+\.\d{6})  \S`)
 
-func TestReplayPrintsALineAnEventInTheirOrder(t *testing.T) {
-	smallFile(t, swept)
+func TestReplayPrintsOneLinePerEventInOrder(t *testing.T) {
+	writeSmallFile(t, sweptScenario)
 	for _, args := range [][]string{
 		{"replay", "small.toml", "--system", "raft", "--case", "crash", "--set", "network.loss=0", "--trial", "2"},
 		{"replay", "small.toml", "--system", "zab", "--case", "power-off", "--set", "network.loss=0.1"},
@@ -244,11 +244,11 @@ func TestSwarmRunsEachSeedOfEachSystem(t *testing.T) {
 	}
 }
 
-func TestTwoShardsHoldTheRowsAndTheEventsOfTheWhole(t *testing.T) {
+func TestTwoShardsHoldAllRowsAndEvents(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	smallFile(t, swept)
+	writeSmallFile(t, sweptScenario)
 	mustRun(t, "run", "small.toml", "--out", "whole")
 	mustRun(t, "run", "small.toml", "--out", "one", "--shard", "1/2")
 	mustRun(t, "run", "small.toml", "--out", "two", "--shard", "2/2")
@@ -265,7 +265,7 @@ func TestTwoShardsHoldTheRowsAndTheEventsOfTheWhole(t *testing.T) {
 	if whole, both := rows("whole"), rows("one", "two"); !slices.Equal(whole, both) {
 		t.Errorf("the whole has %d rows, the shards %d, or others", len(whole), len(both))
 	}
-	if n := len(rows("two")); n != 24 { // trial 1 of 0 to 2
+	if n := len(rows("two")); n != 24 { // of the trials 0 to 2, the second shard has only trial 1
 		t.Errorf("the second shard has %d rows", n)
 	}
 	sums := func(dir string) (sums []uint64) {
@@ -294,7 +294,7 @@ func TestCtrlCKeepsTheTrialsThatHadEnded(t *testing.T) {
 	const trials = 1_000_000 // enough to run for minutes
 	out := t.TempDir()
 	dir := filepath.Join(out, "election-latency")
-	cmd := process(t, "run", "experiments/election-latency.toml", "--systems", "raft,zab", "--mode", "sim", "--case", "crash", "--trials", strconv.Itoa(trials), "--out", out)
+	cmd := newProcess(t, "run", "experiments/election-latency.toml", "--systems", "raft,zab", "--mode", "sim", "--case", "crash", "--trials", strconv.Itoa(trials), "--out", out)
 	var errs bytes.Buffer
 	cmd.Stderr = &errs
 	if err := cmd.Start(); err != nil {

@@ -17,11 +17,11 @@ import (
 	"raftzab/results"
 )
 
-// A summaryTable is the table that run prints after a scenario. It has one row per cell.
+// A summaryTable is the table that the run command prints after a scenario. It has one row per cell.
 type summaryTable struct{ rows []runner.Cell }
 
-// defaultExpressions are the table columns that follow those from the scenario's figures, most important
-// first. A table omits the expressions for which its cells have no values.
+// defaultExpressions lists the default columns of the table, most important first. They follow the columns
+// that come from the scenario's figures. A table omits a column if no cell has a value for it.
 var defaultExpressions = []string{
 	"median(elect_ms)", "median(outage_ms)", "median(join_ms)", "median(throughput_ops_s)", "mean(stale)", "median(up)",
 	"median(leader_changes)", "median(overlap_ms)", "median(commit_p50_ms)", "median(read_p50_ms)",
@@ -63,8 +63,9 @@ func tableExpressions(s *scenario.Scenario) (all []string) {
 	return all
 }
 
-// columns computes the data columns of the table. Without verbose, it stops when a line is full.
-func (t *summaryTable) columns(s *scenario.Scenario, data *verdict.Data, verbose bool) (all []column) {
+// dataColumns computes the data columns of the table. If verbose is false, it stops when the columns fill a
+// line.
+func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, verbose bool) (all []column) {
 	scope := verdict.Scope{Columns: s.Asked(), Reads: s.Reads(), Watched: len(t.rows) > 0}
 	for _, r := range t.rows {
 		scope.Cells = append(scope.Cells, verdict.Cell(r.ID))
@@ -78,7 +79,7 @@ func (t *summaryTable) columns(s *scenario.Scenario, data *verdict.Data, verbose
 		if err != nil { // the scenario has no such column
 			continue
 		}
-		_, notObservable := verdict.CompileMeasure(text, watched) // non-nil if the measure is undefined for trials with observe
+		_, notObservable := verdict.CompileMeasure(text, watched) // non-nil if trials with the key observe lack the measure
 		c := column{header: text, texts: make([]string, len(t.rows)), numbers: map[string][]float64{}}
 		for i := range t.rows {
 			cell := &scope.Cells[i]
@@ -89,9 +90,9 @@ func (t *summaryTable) columns(s *scenario.Scenario, data *verdict.Data, verbose
 			if err != nil || strings.HasPrefix(text, "quantile") && v.N < results.LeastForTails { // too few trials have a value
 				continue
 			}
-			c.texts[i] = fourDigits(v.X)
+			c.texts[i] = formatFourDigits(v.X)
 			if v.Interval != nil {
-				c.texts[i] += fmt.Sprintf(" [%s, %s]", fourDigits(v.Interval.Low), fourDigits(v.Interval.High))
+				c.texts[i] += fmt.Sprintf(" [%s, %s]", formatFourDigits(v.Interval.Low), formatFourDigits(v.Interval.High))
 			}
 			n[i], censored[i] = max(n[i], v.N), max(censored[i], v.Censored)
 			c.numbers[cell.System] = append(c.numbers[cell.System], v.X)
@@ -119,8 +120,8 @@ func (t *summaryTable) columns(s *scenario.Scenario, data *verdict.Data, verbose
 	return append(counts, all...)
 }
 
-// fourDigits formats a number with four significant digits. From 1000 upwards it rounds to a whole number.
-func fourDigits(x float64) string {
+// formatFourDigits formats a number with four significant digits. From 1000 upwards it rounds to a whole number.
+func formatFourDigits(x float64) string {
 	switch {
 	case math.IsInf(x, 1):
 		return "censored"
@@ -141,8 +142,8 @@ var columnNotes = map[string]string{
 	"failed":    "trials that failed because of this machine or its servers; they are not included in n",
 }
 
-// print prints the table and the notes that are needed to read it. With verbose, it prints all columns and
-// their descriptions.
+// print writes the table and the notes that explain it. If verbose is true, it writes all columns and their
+// descriptions.
 func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column, verbose bool) {
 	fmt.Fprintln(out)
 	printWrapped(out, s.Name+": "+s.Question)
@@ -182,7 +183,8 @@ func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column,
 	}
 }
 
-// printProducts prints the versions of the live products in a folder, and a note on how their work differs.
+// printProducts prints the versions of the live products that a results folder has. It also prints a note on
+// how the products differ in the work that they do.
 func printProducts(out io.Writer, dir string, data []column) {
 	d, err := results.Describe(dir)
 	if err != nil {
@@ -201,8 +203,8 @@ func printProducts(out io.Writer, dir string, data []column) {
 	}
 }
 
-// formatOneLine summarizes a scenario in one line. The line has the range of the first measure for each
-// system that fits, and the verdicts.
+// formatOneLine summarizes a scenario in one line. The line shows the range of the first measure for each
+// system, and then the verdicts. Systems that do not fit in the line are omitted.
 func (t *summaryTable) formatOneLine(s *scenario.Scenario, data []column, verdicts []results.Verdict) string {
 	suffix := ""
 	for _, kind := range []string{results.Holds, results.Limited, results.Refuted, results.Undecided} {
@@ -230,8 +232,8 @@ func (t *summaryTable) formatOneLine(s *scenario.Scenario, data []column, verdic
 			continue
 		}
 		systems = append(systems, r.Spec.System)
-		text := " " + r.Spec.System + " " + fourDigits(slices.Min(x))
-		if high := fourDigits(slices.Max(x)); !strings.HasSuffix(text, " "+high) {
+		text := " " + r.Spec.System + " " + formatFourDigits(slices.Min(x))
+		if high := formatFourDigits(slices.Max(x)); !strings.HasSuffix(text, " "+high) {
 			text += "-" + high
 		}
 		if len(systems) > 1 {

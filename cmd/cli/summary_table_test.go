@@ -18,8 +18,8 @@ import (
 	"raftzab/results"
 )
 
-// pass returns the row of one pass of a trial.
-func pass(outcome results.Outcome, probed bool, elect, outage, rounds results.Number) results.Trial {
+// newRow returns the row of a trial that ran with or without probing clients.
+func newRow(outcome results.Outcome, probed bool, elect, outage, rounds results.Number) results.Trial {
 	t := results.NewTrial()
 	t.Outcome, t.Probed, t.ElectMS, t.OutageMS, t.Rounds = outcome, probed, elect, outage, rounds
 	return t
@@ -38,7 +38,7 @@ func formatSummary(cell run.Cell, disturbed int, trials ...[]results.Trial) stri
 		data.Add(rows...)
 	}
 	t, s := summaryTable{rows: []runner.Cell{of}}, &experiments.Scenario{Name: "test", Seed: 1, Cells: []run.Cell{cell}}
-	columns := t.columns(s, &data, false)
+	columns := t.dataColumns(s, &data, false)
 	var out bytes.Buffer
 	t.print(&out, s, columns, false)
 	return regexp.MustCompile(` {2,}`).ReplaceAllString(out.String(), "  ")
@@ -57,25 +57,25 @@ func wantLines(t *testing.T, text string, lines ...string) {
 	}
 }
 
-func TestSummaryCountsEachColumnOverThePassThatItComesFrom(t *testing.T) {
+func TestSummaryTakesEachColumnFromTheRightPass(t *testing.T) {
 	none := results.None
-	ok := []results.Trial{pass(results.OK, false, 100, none, 1), pass(results.OK, true, 900, 110, 5)}
-	late := []results.Trial{pass(results.OK, false, 100, none, 2), pass(results.Censored, true, 900, none, 5)}
-	never := []results.Trial{pass(results.Censored, false, none, none, none), pass(results.OK, true, 900, 110, 5)}
+	ok := []results.Trial{newRow(results.OK, false, 100, none, 1), newRow(results.OK, true, 900, 110, 5)}
+	late := []results.Trial{newRow(results.OK, false, 100, none, 2), newRow(results.Censored, true, 900, none, 5)}
+	never := []results.Trial{newRow(results.Censored, false, none, none, none), newRow(results.OK, true, 900, 110, 5)}
 	wantLines(t, table(ok, ok, late), "system  n  censored  median(elect_ms)  median(outage_ms)  share(rounds > 1)", "raft  3  1  100  110  0.3333",
 		"censored: trials that reached the time limit; they count as longer than all others")
 	wantLines(t, table(ok, ok, never), "raft  3  1  100  censored  censored  censored") // the other trials report no phases
-	live := []results.Trial{pass(results.OK, true, 400, 410, 1)}
+	live := []results.Trial{newRow(results.OK, true, 400, 410, 1)}
 	wantLines(t, table(live, live), "system  n  median(elect_ms)  median(outage_ms)  share(rounds > 1)", "raft  2  400  410  0")
-	unprobed := []results.Trial{pass(results.OK, false, 400, none, none)}
+	unprobed := []results.Trial{newRow(results.OK, false, 400, none, none)}
 	wantLines(t, table(unprobed), "system  n  median(elect_ms)", "raft  1  400")
 }
 
 func TestSummaryDropsNoTrialSilently(t *testing.T) {
 	none := results.None
-	bad := []results.Trial{pass(results.Violated, false, 100, none, 1), pass(results.Violated, true, none, none, none)}
-	failed := []results.Trial{pass(results.Failed, true, none, none, none)}
-	spared := []results.Trial{pass(results.OK, false, none, none, none)} // no fault hit the leader
+	bad := []results.Trial{newRow(results.Violated, false, 100, none, 1), newRow(results.Violated, true, none, none, none)}
+	failed := []results.Trial{newRow(results.Failed, true, none, none, none)}
+	spared := []results.Trial{newRow(results.OK, false, none, none, none)} // no fault hit the leader
 	wantLines(t, table(bad, bad, failed, spared), "system  n  violated  failed  median(elect_ms)  share(rounds > 1)", "raft  2  2  1  100  0",
 		"violated: trials in which an invariant was violated; they are included in n if they were measured",
 		"failed: trials that failed because of this machine or its servers; they are not included in n")
@@ -84,18 +84,18 @@ func TestSummaryDropsNoTrialSilently(t *testing.T) {
 
 // A trial without a leader at the time of the fault does not count as censored.
 func TestSummarySaysThatThereWasNoLeader(t *testing.T) {
-	idle := []results.Trial{pass(results.Censored, false, results.None, results.None, results.None)}
+	idle := []results.Trial{newRow(results.Censored, false, results.None, results.None, results.None)}
 	idle[0].Leader = 0
 	wantLines(t, table(idle, idle), "no leader: trials without a leader before the fault, so no election was measured")
 }
 
 func TestSummaryMarksDisturbedTrials(t *testing.T) {
-	row := []results.Trial{pass(results.OK, true, 100, 110, 1)}
+	row := []results.Trial{newRow(results.OK, true, 100, 110, 1)}
 	wantLines(t, formatSummary(run.Cell{System: "raft", Mode: run.Live}, 1, row, row), "raft  2!  100  110  0",
 		"!: other work on this machine disturbed trials, also when repeated, so times can be too long")
 }
 
-// What a figure of the scenario shows is in the table, before all other numbers.
+// The table starts with the measures that the scenario's figures show.
 func TestTheNumbersOfTheFiguresComeFirst(t *testing.T) {
 	text := "[[figure]]\nname = \"a\"\nmark = \"cdf\"\ny = \"votes\"\n[[figure]]\nname = \"b\"\nmark = \"line\"\nmeasures = [\"share(leader == 5)\", \"24 * mean(terms)\", \"median(votes) / median(messages)\"]\n"
 	got := tableExpressions(&experiments.Scenario{Text: []byte(text)})
@@ -105,7 +105,7 @@ func TestTheNumbersOfTheFiguresComeFirst(t *testing.T) {
 }
 
 // The table silently omits an expression that does not compile, so this test must find such mistakes.
-func TestTheUsualNumbersAreThoseOfSomeScenario(t *testing.T) {
+func TestDefaultExpressionsCompile(t *testing.T) {
 	for _, text := range defaultExpressions {
 		scope := verdict.Scope{Cells: []verdict.Cell{{Mode: "sim", System: "zab"}}, Columns: []string{"*"}}
 		_, ended := verdict.CompileMeasure(text, scope)
@@ -124,20 +124,20 @@ func TestTheSummaryWarnsIfTimeoutsDiffer(t *testing.T) {
 		warns bool
 	}{"given": {text, true}, "matched": {"timeouts = \"matched\"\n" + text, false}} {
 		path := filepath.Join(dir, name+".toml")
-		file(t, path, c.text)
+		writeFile(t, path, c.text)
 		if out := mustRun(t, "run", path, "--out", dir); strings.Contains(out, "timeouts differ: raft 150ms-300ms, zab 10s.") != c.warns {
 			t.Errorf("%s:\n%s", name, out)
 		}
 	}
 }
 
-// The answer of a run fits into a terminal, and has no column without a value.
-func TestTheOutputOfARunFits(t *testing.T) {
+// The output of a run fits into a terminal, and has no empty column.
+func TestRunOutputFitsTheTerminal(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	smallFile(t, strings.Replace(withClaims, "trials = 3", "trials = 8", 1)+"[sweep]\n\"network.loss\" = [0, 0.1]\n")
-	file(t, "other.toml", small)
+	writeSmallFile(t, strings.Replace(claimsScenario, "trials = 3", "trials = 8", 1)+"[sweep]\n\"network.loss\" = [0, 0.1]\n")
+	writeFile(t, "other.toml", smallScenario)
 	one, both := mustRun(t, "run", "small.toml"), mustRun(t, "run", "small.toml", "other.toml", "--force")
 	for line := range strings.Lines(one + both) {
 		if n := utf8.RuneCountInString(strings.TrimSuffix(line, "\n")); n > 100 {
@@ -174,7 +174,7 @@ func TestOneRunHasOneMedianForAColumn(t *testing.T) {
 		t.Fatal(err)
 	}
 	i := slices.IndexFunc(summaries, func(s results.Summary) bool { return s.Measure == "follow_ms" })
-	median := fourDigits(float64(summaries[i].Median))
+	median := formatFourDigits(float64(summaries[i].Median))
 	mustRun(t, "paper", "results")
 	var compared struct{ Cells []analysis.Ratio }
 	if err := json.Unmarshal([]byte(mustRun(t, "compare", dir, dir, "--measures", "follow_ms", "--json")), &compared); err != nil {
@@ -182,7 +182,7 @@ func TestOneRunHasOneMedianForAColumn(t *testing.T) {
 	}
 	for where, text := range map[string]string{
 		"terminal":   out,
-		"comparison": fourDigits(float64(compared.Cells[0].A.Median)),
+		"comparison": formatFourDigits(float64(compared.Cells[0].A.Median)),
 		"paper":      regexp.MustCompile(`follow_ms/median\}.*`).FindString(string(read(t, "results/paper/numbers/returning-leader.tex"))),
 	} {
 		if !strings.Contains(text, median) {

@@ -117,7 +117,8 @@ func runSwarm(cmd *cobra.Command, system string, first, n uint64, jobs int, keep
 	return &total, nil
 }
 
-// shrinkFirst shrinks the violating run with the lowest seed and writes the small run to a file in dir.
+// shrinkFirst takes the violating run with the lowest seed and shrinks it. It writes the shrunk run to a file
+// in dir.
 func shrinkFirst(cmd *cobra.Command, total *swarm.Tally, dir string) {
 	first := slices.MinFunc(total.Violations, func(a, b *swarm.Report) int { return cmp.Compare(a.Seed, b.Seed) })
 	story, _ := swarm.Record(first.System, first.Seed)
@@ -134,7 +135,7 @@ func shrinkFirst(cmd *cobra.Command, total *swarm.Tally, dir string) {
 	fmt.Fprintf(cmd.OutOrStdout(), "shrunk %v\nto replay the small run: %s\n", x, replay)
 }
 
-// writeStory writes a swarm run to NAME.toml, or to NAME-2.toml and so on if that name is taken. It returns
+// writeStory writes a swarm run to NAME.toml. If that file exists, it tries NAME-2.toml and so on. It returns
 // the command that replays the run.
 func writeStory(dir, name string, encode func(replay string) []byte) (replay string, err error) {
 	if err := os.MkdirAll(dir, 0o755); err != nil {

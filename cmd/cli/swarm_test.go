@@ -13,35 +13,36 @@ import (
 	"raftzab/internal/exit"
 )
 
-// storyFile writes the story of a seed to a new folder, after applying change.
-func storyFile(t *testing.T, change func(*swarm.Story)) {
+// writeStoryFile records the story of a seed, passes it to the function change, and writes it to a new
+// folder.
+func writeStoryFile(t *testing.T, change func(*swarm.Story)) {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	story, _ := swarm.Record("raft", 5)
 	change(story)
-	file(t, "story.toml", string(story.Encode("A test.")))
+	writeFile(t, "story.toml", string(story.Encode("A test.")))
 }
 
 func TestReplayOfAStoryShowsTheEventsOfItsSeed(t *testing.T) {
-	storyFile(t, func(*swarm.Story) {})
+	writeStoryFile(t, func(*swarm.Story) {})
 	if mustRun(t, "replay", "story.toml") != mustRun(t, "replay", "--swarm", "5", "--system", "raft") {
 		t.Error("other events")
 	}
 }
 
-func TestReplayOfAStoryThatBreaksSaysWhatAndExits1(t *testing.T) {
-	storyFile(t, func(s *swarm.Story) { s.End = s.Heal + 1000 })
+func TestReplayOfAViolatingStoryReportsItAndExits1(t *testing.T) {
+	writeStoryFile(t, func(s *swarm.Story) { s.End = s.Heal + 1000 })
 	code, out, errs := raftzab("replay", "story.toml")
 	if code != exit.Violated || !strings.HasPrefix(errs, "no progress within ") || len(strings.Split(out, "\n")) < 1000 {
 		t.Errorf("exit %d, %d bytes of trace, and says\n%s", code, len(out), errs)
 	}
 }
 
-func TestReplayOfAStoryThatIsNoneSaysWhereAndExits2(t *testing.T) {
-	storyFile(t, func(s *swarm.Story) {})
+func TestReplayOfAnInvalidStoryReportsThePositionAndExits2(t *testing.T) {
+	writeStoryFile(t, func(s *swarm.Story) {})
 	text := string(read(t, "story.toml"))
-	file(t, "bad.toml", strings.Replace(strings.Replace(text, `kind = "`, `kind = "un`, 1), "voters", "votters", 1))
-	file(t, "unknown.toml", strings.Replace(text, "voters", "votters", 1))
+	writeFile(t, "bad.toml", strings.Replace(strings.Replace(text, `kind = "`, `kind = "un`, 1), "voters", "votters", 1))
+	writeFile(t, "unknown.toml", strings.Replace(text, "voters", "votters", 1))
 	for name, want := range map[string]string{
 		"bad.toml":     `(?m)^bad\.toml:\d+: fault\.kind: unknown kind of fault "un[a-z-]+"`,
 		"unknown.toml": `(?m)^unknown\.toml:8: cluster\.votters: unknown key`,
@@ -56,9 +57,9 @@ func TestReplayOfAStoryThatIsNoneSaysWhereAndExits2(t *testing.T) {
 	}
 }
 
-// The swarm finds a known bug that is built into the program, shrinks the run and writes it to a file. The
-// file reproduces the violation only in the program with the bug.
-func TestSwarmLeavesAShrunkStoryOfWhatItFinds(t *testing.T) {
+// The test builds the program with a known bug. The swarm must find the bug, shrink the run and write the run
+// to a file. The file reproduces the violation only in the program with the bug.
+func TestSwarmWritesAShrunkStoryOfAViolation(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds the program again")
 	}

@@ -44,7 +44,7 @@ func tableWidth(columns []column) (size int) {
 }
 
 // cellColumns returns the columns that identify cells: the system, and each property that differs between
-// cells. If all is true, it also returns the other properties that have a value.
+// cells. If the argument all is true, it also returns the other properties that have a value.
 func cellColumns(cells []*run.Cell, all bool) (names []column) {
 	add := func(header string, value func(c *run.Cell) string) {
 		name := column{header: header}
@@ -65,8 +65,8 @@ func cellColumns(cells []*run.Cell, all bool) (names []column) {
 	return names
 }
 
-// printTable prints the name columns and the data columns that fit in a line. Earlier data columns have
-// priority. If all is true, the remaining columns follow in further tables.
+// printTable prints the name columns and as many data columns as fit in a line. Earlier data columns have
+// priority. If the argument all is true, the remaining columns follow in further tables.
 func printTable(out io.Writer, names, data []column, all bool) {
 	data = slices.DeleteFunc(slices.Clone(data), column.empty)
 	for len(data) > 0 {

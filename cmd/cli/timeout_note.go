@@ -11,12 +11,13 @@ import (
 	"raftzab/internal/runner"
 )
 
-// timeoutWarnFactor is the ratio between timeouts from which a comparison measures the timeouts rather than
-// the protocols.
+// timeoutWarnFactor is the ratio between the timeouts of two systems that causes a warning. At this ratio or
+// above, a comparison measures the timeouts rather than the protocols.
 const timeoutWarnFactor = 2
 
-// timeoutNote returns a note that lists each system's timeout for detecting a failed leader. Without verbose,
-// it returns "" unless the timeouts differ by timeoutWarnFactor or more.
+// timeoutNote returns a note that lists each system's timeout for detecting a failed leader. If verbose is
+// false, it returns the note only if the timeouts differ by timeoutWarnFactor or more. Otherwise it returns
+// "".
 func timeoutNote(rows []runner.Cell, verbose bool) string {
 	var all []string
 	var least, most time.Duration
@@ -44,7 +45,7 @@ func timeoutNote(rows []runner.Cell, verbose bool) string {
 			continue
 		}
 		if slices.ContainsFunc(all, func(other string) bool { return strings.HasPrefix(other, r.Spec.System+" ") }) {
-			return "" // the timeout varies within a system, and the table shows how
+			return "" // one system has several timeouts, which the table already shows
 		}
 		mean := time.Duration(low+high) / 2
 		all = append(all, text)

@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// traceFormats match the complete output of replay and lab, including the output of earlier releases. They do
-// not match a trace to which a user added notes.
+// traceFormats lists patterns that match the complete output of the commands replay and lab. The patterns
+// also match the output of earlier releases. They do not match a trace to which a user added notes.
 var traceFormats = []string{
 	`( *\d+\.\d{6}  .*\n)*.* checksum [0-9a-f]{16}\s*`,                    // text
 	`\{"kind":"header","version":\d+,.*\n(\{.*\}\s*\n)*`,                  // json
@@ -16,7 +16,7 @@ var traceFormats = []string{
 	`(?s)<!doctype html>.{0,200}<title>Raft and Zab, step by step</title>.*</html>\s*`,                                                                // lab
 }
 
-// isTrace reports whether text is the output of replay or lab.
+// isTrace reports whether text is the output of the replay command or the lab command.
 func isTrace(text []byte) bool {
 	return slices.ContainsFunc(traceFormats, func(format string) bool { return regexp.MustCompile(`\A(?:` + format + `)\z`).Match(text) })
 }

@@ -51,7 +51,7 @@ Without DIR it uses your own results, results/*, or the reference results if the
 					return err
 				}
 				if *asJSON {
-					all = append(all, folderVerdicts{dir, nonNil(verdicts)})
+					all = append(all, folderVerdicts{dir, nonNilCopy(verdicts)})
 					continue
 				}
 				if len(verdicts) > 0 {
@@ -76,8 +76,8 @@ type folderVerdicts struct {
 	Verdicts []results.Verdict `json:"verdicts"`
 }
 
-// judgeFolder judges the data of a folder by the rules in file. If file is "", it uses the rules that the
-// scenario had when it ran.
+// judgeFolder computes verdicts on the data of a folder, with the rules in the given file. If file is "", it
+// uses the rules that the scenario had when it ran.
 func judgeFolder(dir, file string, errs io.Writer) ([]results.Verdict, error) {
 	d, err := results.Load(dir)
 	if errors.Is(err, fs.ErrNotExist) && d != nil {

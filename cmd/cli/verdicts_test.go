@@ -9,9 +9,10 @@ import (
 	"raftzab/results"
 )
 
-// withClaims is small with three claims: one holds, one does not, and one has too few trials.
-const withClaims = `claims = ["R3", "E4", "E3"]
-` + small + `[[verdict]]
+// claimsScenario is smallScenario with three claims. One claim holds, one is refuted, and one has too few
+// trials.
+const claimsScenario = `claims = ["R3", "E4", "E3"]
+` + smallScenario + `[[verdict]]
 claim = "R3"
 says = "Somebody is elected."
 n = 3
@@ -30,7 +31,7 @@ holds = "min(zab.vote_ms) >= 200"
 `
 
 func TestRunJudgesItsClaims(t *testing.T) {
-	smallFile(t, withClaims)
+	writeSmallFile(t, claimsScenario)
 	summary := mustRun(t, "run", "small.toml", "--out", "out", "--verbose")
 	data := load(t, filepath.Join("out", "small"))
 	var got []string
@@ -66,7 +67,7 @@ func TestRunJudgesItsClaims(t *testing.T) {
 	}
 
 	// Judge by other rules.
-	file(t, "other.toml", strings.Replace(withClaims, "< 0", "> 0", 1))
+	writeFile(t, "other.toml", strings.Replace(claimsScenario, "< 0", "> 0", 1))
 	if out := mustRun(t, "verdicts", filepath.Join("out", "small"), "--rules", "other.toml"); !strings.Contains(out, "E4 holds") {
 		t.Errorf("by other rules:\n%s", out)
 	}
@@ -80,8 +81,8 @@ func TestRunJudgesItsClaims(t *testing.T) {
 	}
 }
 
-func TestVerdictsOfDataThatDoNotComeAgainAreInTheRun(t *testing.T) {
-	smallFile(t, strings.ReplaceAll(strings.Replace(withClaims, `"etcd"`, `"hashicorp"`, 1), "max(zab.elect_ms) < 0", "max(hashicorp.elect_ms) < 0"))
+func TestNonReproducibleVerdictsAreInRunJSON(t *testing.T) {
+	writeSmallFile(t, strings.ReplaceAll(strings.Replace(claimsScenario, `"etcd"`, `"hashicorp"`, 1), "max(zab.elect_ms) < 0", "max(hashicorp.elect_ms) < 0"))
 	mustRun(t, "run", "small.toml", "--out", "out")
 	data := load(t, filepath.Join("out", "small"))
 	if v := data.Run.Verdicts; len(v) != 1 || v[0].Claim != "E4" || v[0].Verdict != results.Refuted || v[0].Repeat != results.Distribution {

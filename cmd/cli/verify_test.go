@@ -9,8 +9,8 @@ import (
 	"raftzab/internal/exit"
 )
 
-func TestVerifyTellsWhatIsDifferent(t *testing.T) {
-	smallFile(t, busy)
+func TestVerifyReportsDifferences(t *testing.T) {
+	writeSmallFile(t, busyScenario)
 	mustRun(t, "run", "small.toml", "--out", "results", "--trials", "5", "--set", "network.delay=uniform(1ms, 6ms)")
 	out := mustRun(t, "verify")
 	if strings.Count(out, "same  results/small/") != 9 || strings.Count(out, "same  verdict on R3 in results/small: Reads are answered.") != 1 || strings.Contains(out, "different") {
@@ -35,14 +35,14 @@ func TestVerifyTellsWhatIsDifferent(t *testing.T) {
 		if code != exit.Violated || !strings.Contains(out, c.says) || !strings.Contains(errs, "check out the commit and run there: raftzab verify --seed 3 --budget 4m0s results/small") {
 			t.Errorf("%s: exit %d\n%s%s", what, code, out, errs)
 		}
-		file(t, filepath.Join(dir, c.name), string(before))
+		writeFile(t, filepath.Join(dir, c.name), string(before))
 	}
 }
 
-// A tiny budget checks one cell, which depends on the seed. The first line of output is the command that
-// repeats the sample.
-func TestASampleComesAgainBySeed(t *testing.T) {
-	smallFile(t, small)
+// With a tiny time budget, the verify command checks only one cell. The seed decides which cell. The first
+// line of output is the command that repeats the sample.
+func TestSampleIsReproducibleBySeed(t *testing.T) {
+	writeSmallFile(t, smallScenario)
 	mustRun(t, "run", "small.toml", "--out", "results")
 	seen := map[string]bool{}
 	for seed := range 20 {

@@ -11,8 +11,8 @@ import (
 	"raftzab/results"
 )
 
-// checkout copies the project into a repository of its own, with one commit.
-func checkout(t *testing.T) (dir string) {
+// newCheckout copies the project into a repository of its own, with one commit.
+func newCheckout(t *testing.T) (dir string) {
 	t.Helper()
 	list := exec.Command("git", "ls-files", "--cached", "--others", "--exclude-standard", "--", ".", ":!results/reference")
 	list.Dir = root(t)
@@ -25,7 +25,7 @@ func checkout(t *testing.T) (dir string) {
 		name = strings.TrimSpace(name)
 		text, err := os.ReadFile(filepath.Join(root(t), name))
 		if os.IsNotExist(err) {
-			continue // deleted, but still in the index
+			continue // the file is deleted, but Git still lists it
 		}
 		info, _ := os.Stat(filepath.Join(root(t), name))
 		if err != nil || os.MkdirAll(filepath.Dir(filepath.Join(dir, name)), 0o777) != nil || os.WriteFile(filepath.Join(dir, name), text, info.Mode()) != nil {
@@ -44,7 +44,8 @@ func commitAll(t *testing.T, dir string) (commit string) {
 	return strings.TrimSpace(mustExec(t, dir, "git", "rev-parse", "HEAD"))
 }
 
-// mustExec runs a command that must succeed. Go builds as in packaging/build.sh, to share its cache.
+// mustExec runs a command that must succeed. It uses the same Go build settings as packaging/build.sh, so
+// that both share the build cache.
 func mustExec(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
@@ -65,14 +66,14 @@ func change(t *testing.T, name, before, after string) {
 	if !strings.Contains(text, before) {
 		t.Fatalf("%s has no %q", name, before)
 	}
-	file(t, name, strings.Replace(text, before, after, 1))
+	writeFile(t, name, strings.Replace(text, before, after, 1))
 }
 
-func TestEveryBuildNamesItsCommitAndOnlyCodeMakesResultsOld(t *testing.T) {
+func TestBuildsRecordTheirCommitAndOnlyCodeChangesOutdateResults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a program")
 	}
-	dir, elsewhere := checkout(t), t.TempDir()
+	dir, elsewhere := newCheckout(t), t.TempDir()
 	installed := filepath.Join(dir, "prefix", "bin", "raftzab")
 	ran := func() (again bool, d *results.Data) {
 		t.Helper()

@@ -32,12 +32,12 @@ func (id ID) Key() string {
 // A Cell collects the rows of one cell.
 type Cell struct {
 	ID
-	Rows      []*results.Trial // without failed trials
-	Units     metric.Units     // the independent units, which intervals resample
+	Rows      []*results.Trial // rows of all trials that did not fail
+	Units     metric.Units     // independent units that the bootstrap resamples
 	Failed    int              // number of failed trials
 	Disturbed int              // number of live trials that other work on the machine disturbed
 
-	probed, unprobed bool // kinds of rows that the cell has
+	probed, unprobed bool // whether the cell has rows with and without probing clients
 }
 
 // Add adds a row. The cell keeps the pointer.
@@ -51,7 +51,8 @@ func (c *Cell) Add(row *results.Trial) {
 	c.probed, c.unprobed = c.probed || row.Probed, c.unprobed || !row.Probed
 }
 
-// Select returns one row for each trial. If the trials ran twice, probed says which row that is.
+// Select returns one row for each trial. A trial that ran twice has one row with probing clients and one
+// without. The argument probed chooses between these two rows.
 func (c *Cell) Select(probed bool) (rows []*results.Trial) {
 	if !c.probed || !c.unprobed {
 		return c.Rows
@@ -74,14 +75,14 @@ func Value(row *results.Trial, column *results.Column) float64 {
 	if column.Lasting || math.IsNaN(float64(row.ElectMS)) {
 		return math.Inf(1)
 	}
-	return x // the election ended, so the system does not report this column
+	return x // the election ended, so NaN means that the system lacks this column
 }
 
 // Sample returns the values of a numeric column, one for each trial that measures it.
 func (c *Cell) Sample(column string) metric.Paired { return c.sample(column, false) }
 
-// ProbedSample is like Sample, but prefers the rows with probing clients for every column. It is for
-// comparisons with live trials, which run only with the clients.
+// ProbedSample is like Sample, but prefers the rows with probing clients for every column. Use it for
+// comparisons with live trials, because live trials always have probing clients.
 func (c *Cell) ProbedSample(column string) metric.Paired { return c.sample(column, true) }
 
 func (c *Cell) sample(name string, probed bool) metric.Paired {
@@ -96,7 +97,7 @@ func (c *Cell) sample(name string, probed bool) metric.Paired {
 	return metric.NewPaired(values, c.Units.Of(trials))
 }
 
-// Count returns the number of trials that have a row for which match is true.
+// Count returns the number of trials in which at least one row satisfies the function match.
 func (c *Cell) Count(match func(*results.Trial) bool) int {
 	trials := map[int]bool{}
 	for _, row := range c.Rows {
@@ -107,7 +108,8 @@ func (c *Cell) Count(match func(*results.Trial) bool) int {
 	return len(trials)
 }
 
-// Cells groups the rows of results by cell. It returns one Cell for each cell of the manifest, in that order.
+// Cells groups the rows of results by cell. It returns one Cell for each cell of the manifest, in the
+// manifest's order.
 func Cells(d *results.Data) []*Cell {
 	var cells []*Cell
 	byKey := map[string]*Cell{}

@@ -7,8 +7,8 @@ import (
 	"raftzab/results"
 )
 
-// pass returns the row of one pass of a trial.
-func pass(outcome results.Outcome, probed bool, elect, outage, rounds results.Number) results.Trial {
+// newRow returns the row of a trial that ran with or without probing clients.
+func newRow(outcome results.Outcome, probed bool, elect, outage, rounds results.Number) results.Trial {
 	t := results.NewTrial()
 	t.Outcome, t.Probed, t.ElectMS, t.OutageMS, t.Rounds = outcome, probed, elect, outage, rounds
 	return t
@@ -16,9 +16,9 @@ func pass(outcome results.Outcome, probed bool, elect, outage, rounds results.Nu
 
 func TestSamplesFollowTheRulesForProbesAndCensoring(t *testing.T) {
 	none := results.None
-	without, with := pass(results.OK, false, 100, none, 1), pass(results.OK, true, 900, 110, 5)
+	without, with := newRow(results.OK, false, 100, none, 1), newRow(results.OK, true, 900, 110, 5)
 	without.FollowMS, with.FollowMS = 7, 8
-	noWrite, noLeader := pass(results.Censored, true, 300, none, 1), pass(results.Censored, false, none, none, none)
+	noWrite, noLeader := newRow(results.Censored, true, 300, none, 1), newRow(results.Censored, false, none, none, none)
 	for _, c := range []struct {
 		name, column string
 		rows         []results.Trial
@@ -32,7 +32,7 @@ func TestSamplesFollowTheRulesForProbesAndCensoring(t *testing.T) {
 		{"a phase that the system does not report is not", "vote_ms", []results.Trial{noWrite}, "[]"},
 		{"without a new leader all phases are censored", "vote_ms", []results.Trial{noLeader}, "[+Inf]"},
 		{"without probes there is no outage to censor", "outage_ms", []results.Trial{noLeader}, "[]"},
-		{"a failed trial has no values", "elect_ms", []results.Trial{pass(results.Failed, false, 5, none, 1)}, "[]"},
+		{"a failed trial has no values", "elect_ms", []results.Trial{newRow(results.Failed, false, 5, none, 1)}, "[]"},
 	} {
 		var cell Cell
 		for i := range c.rows {

@@ -20,8 +20,8 @@ type Ratio struct {
 	KS     *results.KS     `json:"ks"`
 }
 
-// Compare compares some numeric columns of all cells that two results have in common. It also returns the
-// cells that only a has, and those that only b has.
+// Compare compares the given numeric columns in all cells that the results a and b have in common. It also
+// returns two lists: the cells that are only in a, and the cells that are only in b.
 func Compare(a, b *results.Data, columns []string) (ratios []Ratio, only [2][]ID) {
 	empty := func(c *Cell) bool { return len(c.Rows)+c.Failed == 0 }
 	cellsA, cellsB := slices.DeleteFunc(Cells(a), empty), slices.DeleteFunc(Cells(b), empty)
@@ -33,7 +33,7 @@ func Compare(a, b *results.Data, columns []string) (ratios []Ratio, only [2][]ID
 		}
 		paired := x.Mode == "sim" && a.Manifest.Seed == b.Manifest.Seed
 		for _, column := range columns {
-			if r, ok := ratio(x, cellsB[i], column, paired, a.Manifest.Seed); ok {
+			if r, ok := compareColumn(x, cellsB[i], column, paired, a.Manifest.Seed); ok {
 				ratios = append(ratios, r)
 			}
 		}
@@ -46,17 +46,18 @@ func Compare(a, b *results.Data, columns []string) (ratios []Ratio, only [2][]ID
 	for _, r := range ratios {
 		distances = append(distances, r.KS)
 	}
-	adjust(distances)
+	adjustPValues(distances)
 	return ratios, only
 }
 
-// ratio compares one column of two cells. It reports false if a cell has only censored values, or none.
-func ratio(a, b *Cell, column string, paired bool, seed uint64) (Ratio, bool) {
+// compareColumn compares one column of two cells. It returns false if a cell has no values or only censored
+// values.
+func compareColumn(a, b *Cell, column string, paired bool, seed uint64) (Ratio, bool) {
 	x, y := a.Sample(column), b.Sample(column)
 	if x.Censored() == len(x.Sample) || y.Censored() == len(y.Sample) {
 		return Ratio{}, false
 	}
-	if !paired { // units with different numbers are resampled independently
+	if !paired { // renumber the units of b, so that the cells are resampled independently
 		offset := slices.Max(x.Units) + 1
 		for i := range y.Units {
 			y.Units[i] += offset
@@ -74,14 +75,15 @@ func ratio(a, b *Cell, column string, paired bool, seed uint64) (Ratio, bool) {
 	return Ratio{
 		Cell: a.ID, A: a.Summary(column, x.Sample, ofA), B: b.Summary(column, y.Sample, ofB),
 		Ratio: results.Number(value), Low: results.Number(ofRatio.Low), High: results.Number(ofRatio.High),
-		Paired: paired, KS: distance(x, y),
+		Paired: paired, KS: ksDistance(x, y),
 	}, true
 }
 
 // NoInterval stands for the interval of a sample that is too small to have one.
 var NoInterval = metric.Interval{Low: math.NaN(), High: math.NaN()}
 
-// Summary describes a sample of one column of the cell. The argument median is the interval of its median.
+// Summary describes a sample of one column of the cell. The argument median is the confidence interval of the
+// sample's median.
 func (id ID) Summary(column string, x metric.Sample, median metric.Interval) results.Summary {
 	s := results.Summary{
 		Mode: id.Mode, Case: id.Case, System: id.System, Swept: id.Swept, Measure: column,

@@ -42,7 +42,7 @@ func LiveVsSimulated(cells []*Cell, seed uint64) (all []results.Comparison) {
 			distances = append(distances, m.KS)
 		}
 	}
-	adjust(distances)
+	adjustPValues(distances)
 	return all
 }
 
@@ -57,7 +57,7 @@ func compareWithSimulated(column string, live, sim *Cell, seed uint64) (results.
 	if l.N == 0 || s.N == 0 {
 		return results.Compared{}, false
 	}
-	c := results.Compared{Measure: column, Live: l, Simulated: s, Difference: results.None, Relative: results.None, KS: distance(a, b)}
+	c := results.Compared{Measure: column, Live: l, Simulated: s, Difference: results.None, Relative: results.None, KS: ksDistance(a, b)}
 	if Finite(l.Median) && Finite(s.Median) {
 		c.Difference = l.Median - s.Median
 		if s.Median > 0 {
@@ -72,9 +72,9 @@ func compareWithSimulated(column string, live, sim *Cell, seed uint64) (results.
 	return c, true
 }
 
-// distance returns the Kolmogorov-Smirnov distance of two samples, with its unadjusted p-value. It returns
-// nil if a sample is too small or its trials are not independent.
-func distance(a, b metric.Paired) *results.KS {
+// ksDistance returns the Kolmogorov-Smirnov distance of two samples, with the unadjusted p-value. It returns
+// nil if a sample is too small or has trials that are not independent.
+func ksDistance(a, b metric.Paired) *results.KS {
 	n, m := len(a.Sample), len(b.Sample)
 	if min(n, m) < LeastForKS || a.Repeats() || b.Repeats() {
 		return nil
@@ -83,8 +83,8 @@ func distance(a, b metric.Paired) *results.KS {
 	return &results.KS{Distance: d, Critical: metric.KSCritical(0.05, n, m), Adjusted: metric.KSP(d, n, m)}
 }
 
-// adjust applies Holm's correction for multiple comparisons to the p-values. It skips nil entries.
-func adjust(distances []*results.KS) {
+// adjustPValues applies Holm's correction for multiple comparisons to the p-values. It skips nil entries.
+func adjustPValues(distances []*results.KS) {
 	distances = slices.DeleteFunc(distances, func(ks *results.KS) bool { return ks == nil })
 	var p []float64
 	for _, ks := range distances {

@@ -12,13 +12,14 @@ import (
 	"raftzab/results"
 )
 
-// sampled returns a cell with n trials. In trial i with probes, each phase takes value(i). A simulated trial
-// also has a row without probes, whose phases take ten times as long.
-func sampled(mode, system, in string, swept []results.Setting, n int, value func(i int) float64) *Cell {
+// newSampledCell returns a cell with n trials. Trial i has a row with probing clients, in which each phase
+// takes value(i). A simulated trial also has a row without probing clients, in which the phases take ten
+// times as long.
+func newSampledCell(mode, system, in string, swept []results.Setting, n int, value func(i int) float64) *Cell {
 	s := &Cell{ID: ID{Mode: mode, System: system, Case: in, Swept: swept}}
 	for i := range n {
 		x := results.Number(value(i))
-		unprobed, probed := pass(results.OK, false, 30*x, results.None, 1), pass(results.OK, true, 3*x, 6*x, 1)
+		unprobed, probed := newRow(results.OK, false, 30*x, results.None, 1), newRow(results.OK, true, 3*x, 6*x, 1)
 		unprobed.DetectMS, unprobed.VoteMS, unprobed.ActivateMS = 10*x, 10*x, 10*x
 		probed.DetectMS, probed.VoteMS, probed.ActivateMS = x, x, x
 		unprobed.Trial, probed.Trial = i, i
@@ -38,14 +39,14 @@ func from(start float64) func(i int) float64 {
 
 func voters(n string) []results.Setting { return []results.Setting{{Key: "cluster.voters", Value: n}} }
 
-func TestLiveCellsAreComparedWithTheSimulatedOnesOfTheirCaseAndSweep(t *testing.T) {
+func TestLiveCellsAreComparedWithMatchingSimulatedCells(t *testing.T) {
 	t3, t5 := voters("3"), voters("5")
 	var table []*Cell
 	for _, s := range []*Cell{
-		sampled("live", "raft", "crash", t3, 6, from(110)), sampled("live", "raft", "crash", t5, 6, from(120)),
-		sampled("live", "zookeeper", "crash", t3, 6, from(130)), sampled("live", "hashicorp", "pause", t3, 6, from(140)),
-		sampled("sim", "raft", "pause", t3, 9, from(999)), sampled("sim", "raft", "crash", t5, 9, from(100)), sampled("sim", "raft", "crash", t3, 9, from(90)),
-		sampled("sim", "zab", "crash", t3, 9, from(200)), sampled("sim", "zookeeper", "crash", t3, 9, from(1)),
+		newSampledCell("live", "raft", "crash", t3, 6, from(110)), newSampledCell("live", "raft", "crash", t5, 6, from(120)),
+		newSampledCell("live", "zookeeper", "crash", t3, 6, from(130)), newSampledCell("live", "hashicorp", "pause", t3, 6, from(140)),
+		newSampledCell("sim", "raft", "pause", t3, 9, from(999)), newSampledCell("sim", "raft", "crash", t5, 9, from(100)), newSampledCell("sim", "raft", "crash", t3, 9, from(90)),
+		newSampledCell("sim", "zab", "crash", t3, 9, from(200)), newSampledCell("sim", "zookeeper", "crash", t3, 9, from(1)),
 	} {
 		table = append(table, s)
 	}
@@ -63,10 +64,10 @@ func TestLiveCellsAreComparedWithTheSimulatedOnesOfTheirCaseAndSweep(t *testing.
 	}
 }
 
-func TestComparisonIsOfTheMediansOfTheTrialsThatMeasure(t *testing.T) {
+func TestComparisonUsesMediansOfMeasuredTrials(t *testing.T) {
 	var table []*Cell
-	table = append(table, sampled("live", "raft", "crash", nil, 6, from(110))) // 110 to 115
-	table = append(table, sampled("sim", "raft", "crash", nil, 9, from(86)))   // 86 to 94
+	table = append(table, newSampledCell("live", "raft", "crash", nil, 6, from(110))) // 110 to 115
+	table = append(table, newSampledCell("sim", "raft", "crash", nil, 9, from(86)))   // 86 to 94
 	c := LiveVsSimulated(table, 1)[0]
 	for i, want := range []struct {
 		name      string
@@ -91,8 +92,8 @@ func TestSmallSamplesGetNoIntervalAndNoDistance(t *testing.T) {
 		interval, ks bool
 	}{{5, 200, false, false}, {6, 200, true, false}, {200, 5, false, false}, {99, 100, true, false}, {100, 99, true, false}, {100, 100, true, true}} {
 		var table []*Cell
-		table = append(table, sampled("live", "raft", "", nil, c.live, from(50)))
-		table = append(table, sampled("sim", "raft", "", nil, c.sim, from(0)))
+		table = append(table, newSampledCell("live", "raft", "", nil, c.live, from(50)))
+		table = append(table, newSampledCell("sim", "raft", "", nil, c.sim, from(0)))
 		m := LiveVsSimulated(table, 1)[0].Measures[0]
 		if (m.Interval != nil) != c.interval || (m.KS != nil) != c.ks {
 			t.Errorf("%d and %d trials: %+v", c.live, c.sim, m)
@@ -103,20 +104,20 @@ func TestSmallSamplesGetNoIntervalAndNoDistance(t *testing.T) {
 	}
 }
 
-// censored adds n trials whose election did not end.
-func censored(s *Cell, n int) *Cell {
+// addCensored adds n trials whose election did not end.
+func addCensored(s *Cell, n int) *Cell {
 	for range n {
-		row := pass(results.Censored, true, results.None, results.None, results.None)
+		row := newRow(results.Censored, true, results.None, results.None, results.None)
 		row.DetectMS = 10
 		s.Add(&row)
 	}
 	return s
 }
 
-func TestCensoredTrialsStayInAComparisonAsLongerThanAll(t *testing.T) {
+func TestComparisonCountsCensoredTrialsAsLongest(t *testing.T) {
 	var table []*Cell
-	table = append(table, censored(sampled("live", "raft", "", nil, 4, from(100)), 6)) // its median is among them
-	table = append(table, sampled("sim", "raft", "", nil, 9, from(100)))
+	table = append(table, addCensored(newSampledCell("live", "raft", "", nil, 4, from(100)), 6)) // the median is censored
+	table = append(table, newSampledCell("sim", "raft", "", nil, 9, from(100)))
 	m := LiveVsSimulated(table, 1)[0].Measures
 	elect, detect := m[0], m[1]
 	if elect.Live.N != 10 || elect.Live.Censored != 6 || !math.IsInf(float64(elect.Live.Median), 1) || Finite(elect.Difference) || Finite(elect.Relative) {
@@ -137,15 +138,15 @@ func TestCensoredTrialsStayInAComparisonAsLongerThanAll(t *testing.T) {
 		t.Errorf("%+v, %v", back, err)
 	}
 	var both []*Cell
-	both = append(both, censored(sampled("live", "raft", "", nil, 1, from(100)), 9))
-	both = append(both, censored(sampled("sim", "raft", "", nil, 1, from(100)), 9))
+	both = append(both, addCensored(newSampledCell("live", "raft", "", nil, 1, from(100)), 9))
+	both = append(both, addCensored(newSampledCell("sim", "raft", "", nil, 1, from(100)), 9))
 	if m := LiveVsSimulated(both, 1)[0].Measures[0]; m.Interval != nil || Finite(m.Difference) {
 		t.Errorf("two censored medians differ by %v, %v", m.Difference, m.Interval)
 	}
 }
 
 // With 200 trials on each side, a distance of 0.14 occurs by chance in 4 % of all comparisons.
-func TestDistancesAreJudgedTogether(t *testing.T) {
+func TestPValuesAreAdjustedForMultipleComparisons(t *testing.T) {
 	for _, c := range []struct {
 		distances []float64
 		want      []bool
@@ -154,7 +155,7 @@ func TestDistancesAreJudgedTogether(t *testing.T) {
 		for _, d := range c.distances {
 			all = append(all, &results.KS{Distance: d, Adjusted: metric.KSP(d, 200, 200)})
 		}
-		adjust(append([]*results.KS{nil}, all...))
+		adjustPValues(append([]*results.KS{nil}, all...))
 		for i, ks := range all {
 			if (ks.Adjusted <= 0.05) != c.want[i] {
 				t.Errorf("%v: distance %d has p = %g", c.distances, i, ks.Adjusted)

@@ -6,7 +6,7 @@ import (
 	"raftzab/protocols"
 )
 
-func TestVotesAreSplitIfTwoCandidatesKeepOne(t *testing.T) {
+func TestVotesAreSplitIfTwoCandidatesHaveVotes(t *testing.T) {
 	for name, c := range map[string]struct {
 		votes [][2]protocols.NodeID // voter, candidate
 		split bool

@@ -23,29 +23,30 @@ type System struct {
 	Protocol string // scenario section with its settings: "raft" or "zab"
 
 	// Product is the software of another project that the system runs. It is nil for this project's
-	// protocols. A system with a product has a scenario section of its own name, which overrides Protocol's.
+	// protocols. A system with a product has its own scenario section, named after the system. That section
+	// overrides the section of the protocol.
 	Product *Product
 
 	Sim           *Simulated // nil if the system has no simulated mode
 	Live          *Live      // nil if the system has no live mode
-	Conversations bool       // the system has conversations
+	Conversations bool       // the system can run in mode conversation
 
 	Defaults  Timeouts  // values for timeouts = "defaults"
 	Heartbeat Heartbeat // how a Raft system gets its heartbeat interval
 	Forwards  bool      // any server accepts a write and forwards it to the leader
-	Columns   []string  // columns of this system that some other systems lack
+	Columns   []string  // columns that this system measures and some others do not
 	Look      Look
 
 	// StaleReadIndex is true if reads of mode readindex can be stale, as with VerifyLeader of hashicorp/raft.
-	// Such reads are then measured, and are not a violation.
+	// Stale reads are then measured, and do not count as a violation.
 	StaleReadIndex bool
 }
 
 // A Product is software of another project.
 type Product struct {
-	Name    string // key of its version in results
-	Title   string // name in figures, before the version
-	Library string // its Go module, if it is linked into this program
+	Name    string // key under which results store the product's version
+	Title   string // name that figures show before the version
+	Library string // path of the Go module, if the product is linked into this program
 }
 
 // Simulated describes a system in simulated time.
@@ -53,8 +54,9 @@ type Simulated struct {
 	Reads  []protocols.ReadMode
 	Faults []fault.Kind // nil means all kinds
 
-	// Goroutines is true if the Go scheduler orders the events. A seed then reproduces only the
-	// distribution of the results, and Revision counts the corrections as in Live.
+	// Goroutines is true if the Go scheduler decides the order of events. A seed then reproduces only the
+	// distribution of the results. For such a system, the field Revision has the same meaning as
+	// Live.Revision.
 	Goroutines bool
 	Revision   int
 }
@@ -64,10 +66,10 @@ type Live struct {
 	Reads      []protocols.ReadMode
 	Faults     []fault.Kind // process faults; all live systems also have the network faults
 	Runtime    Runtime
-	Simulation string // simulated system to compare it with; empty means the system itself
+	Simulation string // name of the simulated counterpart; empty means the same system
 
-	// Revision counts the corrections to the measurement. Raise it after a change that makes stored
-	// trials wrong. Then make reference measures the cells of this system again.
+	// Revision counts the corrections to the measurement. Increase it after a change that makes stored trials
+	// wrong. The command "make reference" then measures the cells of this system again.
 	Revision int
 	// FaultRevision counts further corrections that affect only cells with faults.
 	FaultRevision int
@@ -77,12 +79,12 @@ type Live struct {
 type Runtime int
 
 const (
-	OwnProgram Runtime = iota // raftzab node, which keeps no values in memory
+	OwnProgram Runtime = iota // the command "raftzab node", which keeps no values in memory
 	GoProgram                 // a product's server in Go
 	JVM                       // a product's server in Java
 )
 
-// Timeouts are the default timeouts of a system. A system has those of its protocol only.
+// Timeouts are the default timeouts of a system. Only the fields for the system's protocol are set.
 type Timeouts struct {
 	ElectionMin, ElectionMax, Heartbeat time.Duration // Raft
 
@@ -94,9 +96,9 @@ type Timeouts struct {
 type Heartbeat int
 
 const (
-	HeartbeatSet     Heartbeat = iota // the scenario sets it; the default is half the minimum timeout
-	HeartbeatDerived                  // the system derives it from the timeout: at most a fifth
-	HeartbeatTicks                    // the scenario sets it, and the system counts its timeout in heartbeats
+	HeartbeatSet     Heartbeat = iota // set by the scenario; the default is half the minimum timeout
+	HeartbeatDerived                  // derived by the system; at most a fifth of the timeout
+	HeartbeatTicks                    // set by the scenario; the system counts its timeout in heartbeats
 )
 
 // A Look is how figures draw a system. Dashes and marker must identify the system in a grey print.
@@ -110,8 +112,8 @@ type Look struct {
 // All returns all systems, in the order in which they were added.
 func All() []*System { return systems }
 
-// Of returns the system with a name. Results can name a system that this program lacks. For such a
-// name, Of returns a row that has only Name, Title and the protocol "raft".
+// Of returns the system with the given name. Results can name a system that this program does not know. Of
+// then returns a row that has only Name, Title and the protocol "raft".
 func Of(name string) *System {
 	if i := index(name); i >= 0 {
 		return systems[i]
@@ -158,14 +160,15 @@ func Rank(name string) int {
 	}
 }
 
-// Measures reports whether the system can have values in a column. A column that no row lists belongs
-// to all systems.
+// Measures reports whether the system can have values in a column. If no system lists the column in its field
+// Columns, all systems measure that column.
 func (s *System) Measures(column string) bool {
 	lists := func(o *System) bool { return slices.Contains(o.Columns, column) }
 	return lists(s) || !slices.ContainsFunc(systems, lists)
 }
 
-// Revision returns the number of corrections to the measurement of a cell that is not reproducible.
+// Revision returns how often the measurement of the system was corrected. The arguments describe the cell.
+// Only cells that are not reproducible have a revision.
 func (s *System) Revision(live, faults bool) int {
 	switch {
 	case live && s.Live != nil && faults:

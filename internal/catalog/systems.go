@@ -9,20 +9,20 @@ import (
 	"raftzab/protocols"
 )
 
-// systems is the table. Each row needs a file bench/run/system_NAME.go.
+// systems is the table of all systems. Each row needs a file bench/run/system_NAME.go.
 var systems = []*System{
 	{
 		Name: "raft", Title: "Raft", Protocol: "raft", Conversations: true,
 		Sim:      &Simulated{Reads: reads{local, leader, readIndex, lease}},
-		Live:     &Live{Reads: reads{local, leader, readIndex, lease}, Faults: processAnd(fault.Transfer, fault.Disk, fault.Clock)},
+		Live:     &Live{Reads: reads{local, leader, readIndex, lease}, Faults: withProcessFaults(fault.Transfer, fault.Disk, fault.Clock)},
 		Defaults: Timeouts{ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 75 * ms}, // the Raft paper
 		Columns:  []string{"paper_ms", "votes_refused", "winner_votes", "timer_min_ms", "timer_max_ms"},
 		Look:     Look{Blue, 1.4, nil, "circle"},
 	},
 	{
 		Name: "zab", Title: "Zab", Protocol: "zab", Conversations: true,
-		Sim:      &Simulated{Reads: reads{local, leader, sync}, Faults: allBut(fault.Transfer)},
-		Live:     &Live{Reads: reads{local, leader, sync}, Faults: processAnd(fault.Disk, fault.Clock)},
+		Sim:      &Simulated{Reads: reads{local, leader, sync}, Faults: allKindsExcept(fault.Transfer)},
+		Live:     &Live{Reads: reads{local, leader, sync}, Faults: withProcessFaults(fault.Disk, fault.Clock)},
 		Defaults: zooSampleCfg, Forwards: true,
 		Columns: []string{"finalize_restarts", "connect_retries", "votes_unheard"},
 		Look:    Look{Vermilion, 1.4, []float64{8, 1.5}, "square"},
@@ -40,7 +40,7 @@ var systems = []*System{
 		Sim: &Simulated{Reads: reads{local, leader}, Goroutines: true, Faults: []fault.Kind{
 			fault.Crash, fault.PowerOff, fault.Restart, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Disk, fault.Transfer,
 		}},
-		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: processAnd(fault.Transfer)},
+		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withProcessFaults(fault.Transfer)},
 		Defaults:  Timeouts{ElectionMin: 1000 * ms, ElectionMax: 2000 * ms}, // DefaultConfig
 		Heartbeat: HeartbeatDerived, StaleReadIndex: true,
 		Columns: []string{"paper_ms"},
@@ -48,27 +48,27 @@ var systems = []*System{
 	},
 	{
 		Name: "etcd-server", Title: "etcd", Protocol: "raft", Product: etcd,
-		Live:     &Live{Reads: reads{local, readIndex}, Faults: processAnd(fault.Transfer), Runtime: GoProgram},
+		Live:     &Live{Reads: reads{local, readIndex}, Faults: withProcessFaults(fault.Transfer), Runtime: GoProgram},
 		Defaults: etcdFlags, Heartbeat: HeartbeatTicks, Forwards: true,
 		Look: Look{DarkGrey, 1.2, []float64{4, 1.5, 1, 1.5}, "triangle down"},
 	},
 	{
 		Name: "consul-server", Title: "Consul", Protocol: "raft", Product: &Product{Name: "consul", Title: "Consul"},
-		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: processAnd(), Runtime: GoProgram, FaultRevision: 1},
+		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withProcessFaults(), Runtime: GoProgram, FaultRevision: 1},
 		Defaults:  Timeouts{ElectionMin: 5000 * ms, ElectionMax: 10_000 * ms}, // raft_multiplier = 5
 		Heartbeat: HeartbeatDerived, StaleReadIndex: true, Forwards: true,
 		Look: Look{Orange, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
 	},
 	{
 		Name: "mixed", Title: "ZooKeeper with our Zab", Protocol: "zab", Product: zooKeeper,
-		Live:     &Live{Reads: reads{local, sync}, Faults: processAnd(), Runtime: JVM, Simulation: "zab"},
+		Live:     &Live{Reads: reads{local, sync}, Faults: withProcessFaults(), Runtime: JVM, Simulation: "zab"},
 		Defaults: zooSampleCfg, Forwards: true,
 		Columns: []string{"connect_retries", "votes_unheard", "writes_lost"},
 		Look:    Look{Black, 1.2, []float64{6, 2}, "triangle up"},
 	},
 	{
 		Name: "zookeeper", Title: "ZooKeeper", Protocol: "zab", Product: zooKeeper,
-		Live:     &Live{Reads: reads{local, sync}, Faults: processAnd(), Runtime: JVM, Simulation: "zab"},
+		Live:     &Live{Reads: reads{local, sync}, Faults: withProcessFaults(), Runtime: JVM, Simulation: "zab"},
 		Defaults: zooSampleCfg, Forwards: true,
 		Columns: []string{"connect_retries", "votes_unheard", "writes_lost"},
 		Look:    Look{ReddishPurple, 1.2, []float64{1.2, 1.2}, "diamond"},
@@ -108,13 +108,13 @@ const (
 	sync      = protocols.ReadSync
 )
 
-// processAnd returns the given faults, and the faults that any process can have.
-func processAnd(kinds ...fault.Kind) []fault.Kind {
+// withProcessFaults returns the given kinds of fault, plus the kinds that work on any process.
+func withProcessFaults(kinds ...fault.Kind) []fault.Kind {
 	return slices.Concat(kinds, []fault.Kind{fault.Crash, fault.Restart, fault.Pause, fault.Resume})
 }
 
-// allBut returns all kinds of fault except one.
-func allBut(excluded fault.Kind) (kinds []fault.Kind) {
+// allKindsExcept returns all kinds of fault except one.
+func allKindsExcept(excluded fault.Kind) (kinds []fault.Kind) {
 	for k := range fault.Kinds {
 		if k != excluded {
 			kinds = append(kinds, k)

@@ -12,13 +12,13 @@ import (
 	"raftzab/protocols"
 )
 
-// A Config is the configuration that one server reports. A Config without voters is unknown.
+// A Config is the configuration that one server reports. If Voters is empty, the configuration is unknown.
 type Config struct {
 	Voters, Observers []protocols.NodeID // protocols.None stands for a server that is not in the scenario
-	Settings          map[string]string  // settings under the product's own names
+	Settings          map[string]string  // settings by the names that the product uses
 }
 
-// Add adds a voter if votes is true, and an observer otherwise.
+// Add adds a server. The server is a voter if the argument votes is true, and an observer otherwise.
 func (c *Config) Add(id protocols.NodeID, votes bool) {
 	if votes {
 		c.Voters = append(c.Voters, id)

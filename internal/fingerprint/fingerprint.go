@@ -16,12 +16,12 @@ import (
 	"raftzab/results"
 )
 
-// minTrials is the minimum number of trials in the fingerprint of a scenario with short trials. With fewer,
-// all trials could miss an event, such as a heartbeat between writes.
+// minTrials is the minimum number of trials in the fingerprint of a scenario with short trials. A smaller
+// number of trials could miss a rare event, such as a heartbeat between writes.
 const minTrials = 32
 
-// Of returns a hash of the events and rows of the first trials of every reproducible cell of a scenario. The
-// hash is empty if there are no such cells.
+// Of returns the fingerprint of a scenario. The fingerprint is a hash of the events and rows of the first
+// trials in each reproducible cell. It is empty if the scenario has no reproducible cells.
 func Of(ctx context.Context, s *scenario.Scenario) (string, error) {
 	cells := slices.DeleteFunc(slices.Clone(s.Cells), func(c run.Cell) bool { return results.RepeatOf(string(c.Mode), c.System) != results.Bytes })
 	if len(cells) == 0 {
@@ -48,8 +48,8 @@ func Of(ctx context.Context, s *scenario.Scenario) (string, error) {
 	return hex.EncodeToString(h.Sum(nil)[:16]), nil
 }
 
-// writeRows writes the fields of rows that a data file would contain. It omits empty fields, so a new column
-// changes only the fingerprints of scenarios that fill it.
+// writeRows writes to w those fields of the rows that a data file would contain. It omits empty fields. So a
+// new column changes a fingerprint only if the scenario has values in that column.
 func writeRows(w io.Writer, rows reflect.Value, asked []string) {
 	for _, row := range rows.Seq2() {
 		for i := range row.NumField() {

@@ -6,8 +6,9 @@ import (
 	"raftzab/internal/scenario"
 )
 
-// A later heartbeat changes trials of this scenario, but not trial 0.
-func TestAScenarioWithFewCellsHasMoreThanTrialZero(t *testing.T) {
+// In this scenario, a change of the heartbeat time affects some trials but not trial 0. So the fingerprint
+// must cover more than one trial.
+func TestFingerprintOfFewCellsCoversSeveralTrials(t *testing.T) {
 	of := func(trials int) string {
 		s, err := scenario.Load([]string{"live-power-off"}, scenario.Options{Trials: trials})
 		if err != nil {
@@ -24,7 +25,7 @@ func TestAScenarioWithFewCellsHasMoreThanTrialZero(t *testing.T) {
 	}
 }
 
-func TestAFingerprintFollowsEventsAndRows(t *testing.T) {
+func TestFingerprintDependsOnEventsAndRows(t *testing.T) {
 	of := func(system string, set ...string) string {
 		s, err := scenario.Load([]string{"election-latency"}, scenario.Options{Mode: "sim", Systems: []string{system}, Set: set})
 		if err != nil {

@@ -1,5 +1,5 @@
-// Package headline names the scenarios of the project's three main questions. Commands, lists and the
-// report show them first.
+// Package headline names the scenarios that answer the project's three main questions. Commands, lists and
+// the report show these scenarios first.
 package headline
 
 import "slices"

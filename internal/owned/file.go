@@ -55,7 +55,8 @@ func writePartial(path string, text []byte) error {
 }
 
 // WriteFile writes a single output, such as a trace, into a folder that has no List. It replaces an existing
-// file only if the file is empty or isOurs recognizes its content. Devices and pipes are written directly.
+// file only if the file is empty or the function isOurs accepts the old content. Devices and pipes are
+// written directly.
 func WriteFile(path string, text []byte, isOurs func(old []byte) bool) error {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && (!info.Mode().IsRegular() || info.Size() == 0) {

@@ -1,5 +1,5 @@
-// Package owned protects the user's files. raftzab lists the files that it writes into a folder, and
-// replaces or removes only those.
+// Package owned protects the user's files. The program keeps a list of the files that it writes into a
+// folder. It replaces or removes only listed files.
 package owned
 
 import (
@@ -24,7 +24,7 @@ const anyContent = "*"
 // A List records which files in a folder raftzab wrote. Names are relative to the folder and use slashes.
 type List struct {
 	dir  string
-	sums map[string][]string // checksums by name; a file being replaced has the old and the new one
+	sums map[string][]string // checksums by name; during a replacement, both the old and the new one
 }
 
 // Read reads the list of a folder. It returns an empty list if the stored list is missing or damaged.
@@ -42,8 +42,8 @@ func Read(dir string) *List {
 	return l
 }
 
-// IsReference reports whether dir is results/reference. Git tracks and changes the files of this folder. So
-// neither the folder nor its subfolders store a list.
+// IsReference reports whether dir is results/reference. This folder and its subfolders store no List, because
+// Git tracks and changes their files.
 func IsReference(dir string) bool {
 	dir, err := filepath.Abs(dir)
 	return err == nil && filepath.Base(dir) == "reference" && filepath.Base(filepath.Dir(dir)) == "results"
@@ -104,7 +104,7 @@ func Sum(text []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// Check returns a *ConflictError for the first of these files that exists and is not listed.
+// Check returns a *ConflictError for the first named file that exists and is not listed.
 func (l *List) Check(names ...string) error {
 	for _, name := range names {
 		if !l.Has(name) && l.Exists(name) {

@@ -11,9 +11,9 @@ import (
 	"raftzab/results"
 )
 
-// An estimator predicts the remaining time of a run. It starts from the times that the cells took in an
-// earlier run. It scales these by the ratio of actual to expected time of the finished cells. Simulated and
-// live cells have separate ratios.
+// An estimator predicts the remaining time of a run. It first expects each cell to take as long as in an
+// earlier run. When cells finish, it computes the ratio of their actual time to their expected time. It
+// multiplies the remaining times by this ratio. Simulated and live cells have separate ratios.
 type estimator struct {
 	expected  map[*run.Cell]time.Duration // expected time of each unfinished cell
 	predicted [2]time.Duration            // expected time of the finished cells, by modeIndex
@@ -40,8 +40,9 @@ func (p *estimator) addScenario(s *scenario.Scenario, shard [2]int, folders []st
 	}
 }
 
-// EstimateCell returns the expected time for the given number of trials of a cell. It scales the cell's time
-// in known, the cells of an earlier run. If known lacks the cell, it uses a default estimate.
+// EstimateCell returns the expected time for the given number of trials of a cell. The argument known holds
+// the cells of an earlier run. If the cell is among them, EstimateCell scales the earlier time. Otherwise it
+// returns a default estimate.
 func EstimateCell(cell *run.Cell, trials int, known []results.CellRun) time.Duration {
 	fallback := time.Duration(trials) * defaultTrialTime
 	if cell.Mode == run.Live {
@@ -50,7 +51,7 @@ func EstimateCell(cell *run.Cell, trials int, known []results.CellRun) time.Dura
 	for _, c := range known {
 		if c.Rows > 0 && c.Mode == string(cell.Mode) && c.Case == cell.Case && c.System == cell.System && slices.Equal(c.Swept, cell.Swept) {
 			rows, all := trials*len(cell.Passes()), time.Duration(c.Seconds*float64(time.Second))
-			if cell.Mode == run.Live && !cell.Turns { // each boot runs one warm-up trial that is not counted
+			if cell.Mode == run.Live && !cell.Turns { // each start of the servers adds one uncounted warm-up trial
 				boots := max(1, cell.Boots)
 				boot := min(time.Duration(boots)*run.Boot, all/2)
 				return boot + (all-boot)*time.Duration(rows+boots)/time.Duration(c.Rows+boots)
@@ -61,9 +62,9 @@ func EstimateCell(cell *run.Cell, trials int, known []results.CellRun) time.Dura
 	return fallback
 }
 
-// remaining returns the expected time of all unfinished cells. part is the fraction of the running cells'
-// trials that are already done.
-func (p *estimator) remaining(part float64, running ...*run.Cell) (remaining time.Duration) {
+// remainingTime returns the expected time of all unfinished cells. The argument part is the fraction of
+// trials that are done in the running cells.
+func (p *estimator) remainingTime(part float64, running ...*run.Cell) (remainingTime time.Duration) {
 	factor := [2]float64{1, 1}
 	for i := range factor {
 		if p.predicted[i] > 0 {
@@ -71,16 +72,16 @@ func (p *estimator) remaining(part float64, running ...*run.Cell) (remaining tim
 		}
 	}
 	for cell, d := range p.expected {
-		remaining += time.Duration(float64(d) * factor[modeIndex(cell)])
+		remainingTime += time.Duration(float64(d) * factor[modeIndex(cell)])
 	}
 	for _, cell := range running {
-		remaining -= time.Duration(float64(p.expected[cell]) * part * factor[modeIndex(cell)])
+		remainingTime -= time.Duration(float64(p.expected[cell]) * part * factor[modeIndex(cell)])
 	}
-	return remaining
+	return remainingTime
 }
 
-// recordFinished records that cells have ended after the time d. part is the fraction of their trials that
-// this process ran.
+// recordFinished records that cells have ended after the duration d. The argument part is the fraction of the
+// cells' trials that this process ran.
 func (p *estimator) recordFinished(d time.Duration, part float64, cells ...*run.Cell) {
 	for _, cell := range cells {
 		p.predicted[modeIndex(cell)] += time.Duration(float64(p.expected[cell]) * part)

@@ -30,13 +30,13 @@ type Display struct {
 	bars    *mpb.Progress // container of the current bar
 	bar     *mpb.Bar
 	total   int // number of trials of the current cells
-	ran     int // number of those trials that this process has run
+	ran     int // number of trials of the current cells that this process has run
 	cells   []*run.Cell
 	started time.Time
 }
 
-// New returns a Display that writes to w. It estimates the time of a scenario from the first of the results
-// folders that has a run of it.
+// New returns a Display that writes to w. The Display estimates the time of each scenario from an earlier
+// run. It takes that run from the first of the given folders that has one.
 func New(w io.Writer, scenarios []*scenario.Scenario, shard [2]int, folders ...string) *Display {
 	p := &Display{out: w, isTerminal: isTerminal(w), scenarios: len(scenarios), estimate: estimator{expected: map[*run.Cell]time.Duration{}}}
 	for _, s := range scenarios {
@@ -45,7 +45,7 @@ func New(w io.Writer, scenarios []*scenario.Scenario, shard [2]int, folders ...s
 	return p
 }
 
-// Skip removes cells that will not run from the estimate.
+// Skip removes cells from the estimate. The function skipped reports which cells will not run.
 func (p *Display) Skip(skipped func(*run.Cell) bool) {
 	maps.DeleteFunc(p.estimate.expected, func(cell *run.Cell, _ time.Duration) bool { return skipped(cell) })
 }
@@ -53,7 +53,7 @@ func (p *Display) Skip(skipped func(*run.Cell) bool) {
 // Announce prints the number of scenarios and the expected time, if there are several scenarios.
 func (p *Display) Announce() {
 	if p.scenarios > 1 {
-		fmt.Fprintf(p.out, "%d scenarios, about %s\n", p.scenarios, FormatEstimate(p.estimate.remaining(0)))
+		fmt.Fprintf(p.out, "%d scenarios, about %s\n", p.scenarios, FormatEstimate(p.estimate.remainingTime(0)))
 	}
 }
 
@@ -61,21 +61,21 @@ func (p *Display) Announce() {
 func (p *Display) StartScenario(s *scenario.Scenario) {
 	p.number++
 	if !p.Quiet || p.scenarios == 1 {
-		fmt.Fprintf(p.out, "%s%s: %s, about %s left\n", p.prefix(), s.Name, s.Title, FormatEstimate(p.estimate.remaining(0)))
+		fmt.Fprintf(p.out, "%s%s: %s, about %s left\n", p.scenarioPrefix(), s.Name, s.Title, FormatEstimate(p.estimate.remainingTime(0)))
 	}
 }
 
-// prefix returns the position of the current scenario, such as "2/5 ". It returns "" if only one scenario
+// scenarioPrefix returns the position of the current scenario, such as "2/5 ". It returns "" if only one scenario
 // runs.
-func (p *Display) prefix() string {
+func (p *Display) scenarioPrefix() string {
 	if p.scenarios < 2 {
 		return ""
 	}
 	return fmt.Sprintf("%d/%d ", p.number, p.scenarios)
 }
 
-// StartCells begins a batch of cells. total is the number of their trials, including the finished ones from
-// earlier runs.
+// StartCells begins a batch of cells. The argument total is the number of trials in the batch. It includes
+// the trials that earlier runs have finished.
 func (p *Display) StartCells(cells []*run.Cell, total, finished int) {
 	if p == nil {
 		return
@@ -90,9 +90,9 @@ func (p *Display) StartCells(cells []*run.Cell, total, finished int) {
 	}
 	p.bars = mpb.New(mpb.WithOutput(p.out), mpb.WithAutoRefresh())
 	p.bar = p.bars.AddBar(int64(p.total), mpb.BarRemoveOnComplete(),
-		mpb.PrependDecorators(decor.Name(p.prefix()+name+" "), decor.CountersNoUnit("%d / %d trials")),
+		mpb.PrependDecorators(decor.Name(p.scenarioPrefix()+name+" "), decor.CountersNoUnit("%d / %d trials")),
 		mpb.AppendDecorators(decor.AverageSpeed(0, "%.0f/s "), decor.Any(func(s decor.Statistics) string {
-			return FormatEstimate(p.estimate.remaining(float64(s.Current)/float64(s.Total), p.cells...)) + " left"
+			return FormatEstimate(p.estimate.remainingTime(float64(s.Current)/float64(s.Total), p.cells...)) + " left"
 		})))
 	p.bar.SetRefill(int64(finished))
 	p.bar.SetCurrent(int64(finished))
@@ -126,13 +126,13 @@ func (p *Display) EndCells(sums []*run.Summary) {
 		return
 	}
 	for i, s := range sums {
-		fmt.Fprintf(p.out, "%s%s: %d rows in %v", p.prefix(), s.Cell, s.Rows, s.Wall.Round(10*time.Millisecond))
+		fmt.Fprintf(p.out, "%s%s: %d rows in %v", p.scenarioPrefix(), s.Cell, s.Rows, s.Wall.Round(10*time.Millisecond))
 		for _, o := range []results.Outcome{results.Censored, results.Violated, results.Failed} {
 			if n := s.Counts[o]; n > 0 {
 				fmt.Fprintf(p.out, ", %d %s", n, o)
 			}
 		}
-		if left := p.estimate.remaining(0); i == len(sums)-1 && !p.isTerminal && left >= time.Second {
+		if left := p.estimate.remainingTime(0); i == len(sums)-1 && !p.isTerminal && left >= time.Second {
 			fmt.Fprintf(p.out, "; about %s left", FormatEstimate(left))
 		}
 		fmt.Fprintln(p.out)

@@ -13,7 +13,7 @@ import (
 
 // runCells runs all cells, batch by batch. It stops after an error or an interrupted batch.
 func (sr *scenarioRun) runCells() error {
-	for _, batch := range batches(sr.s.Cells) {
+	for _, batch := range groupIntoBatches(sr.s.Cells) {
 		if err := sr.runBatch(batch); err != nil {
 			return err
 		}
@@ -33,7 +33,7 @@ type cellRun struct {
 	finished *finishedTrials
 	outputs  *outputs
 	base     int // position of the cell's first trial in the data files
-	total    int // number of trials that belong to this process
+	total    int // number of the cell's trials in this process's shard
 }
 
 // runBatch runs the cells with the given indexes: one cell, or several live cells that share a batch.
@@ -44,7 +44,7 @@ func (sr *scenarioRun) runBatch(indexes []int) error {
 	total, finished := 0, 0 // numbers of trials in the batch
 	ctx, stop := context.WithCancel(sr.ctx)
 	defer stop()
-	var writeErr error // only the first error, because a full disk fails every write
+	var writeErr error // only the first error is kept, because a full disk fails every write
 	checkWrite := func(err error) {
 		if err != nil && writeErr == nil {
 			writeErr = err
@@ -155,8 +155,8 @@ func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
 	return c, nil
 }
 
-// recordTrial adds the result of this process's i-th trial of a cell to the rows in memory and to the data
-// files.
+// recordTrial adds the result of a trial to the rows in memory and to the data files. The argument i is the
+// trial's index among the cell's trials in this process.
 func (sr *scenarioRun) recordTrial(c *cellRun, i int, result *run.TrialResult) (err error) {
 	for i := range result.Rows {
 		c.rows.Add(&result.Rows[i])
@@ -181,9 +181,9 @@ func (sr *scenarioRun) skipCell(cell *run.Cell, system *run.System, why string) 
 	return recordCell(&sr.manifest, &sr.runInfo, system, cell, nil, nil)
 }
 
-// batches groups the indexes of cells. Consecutive live cells with the same value of Turns form one batch.
+// groupIntoBatches groups the indexes of cells. Consecutive live cells with the same value of Turns form one batch.
 // Every other cell is a batch of its own.
-func batches(cells []run.Cell) (all [][]int) {
+func groupIntoBatches(cells []run.Cell) (all [][]int) {
 	for i := range cells {
 		if n := len(all); i > 0 && cells[i].Mode == run.Live && cells[i-1].Mode == run.Live && cells[i].Turns == cells[i-1].Turns {
 			all[n-1] = append(all[n-1], i)

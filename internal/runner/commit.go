@@ -63,8 +63,8 @@ func (j *job) refreshOutputs(s *scenario.Scenario) error {
 	return nil
 }
 
-// updateTexts writes the current text of a scenario into its stored results. After kill -9 the folder may
-// have only a journal, which has no texts to update.
+// updateTexts writes the current text of a scenario into the stored results. After kill -9 the folder may
+// have only a journal. The function then does nothing.
 func updateTexts(dir string, text []byte) error {
 	d, err := results.Describe(dir)
 	if errors.Is(err, fs.ErrNotExist) || err == nil && d.Manifest.Text == string(text) {

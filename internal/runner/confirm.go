@@ -20,7 +20,7 @@ import (
 	"raftzab/results"
 )
 
-// A Confirmed holds the verdicts that a new seed gives for the results in one folder.
+// A Confirmed holds the verdicts that the scenario of one results folder gets with a new seed.
 type Confirmed struct {
 	Name   string `json:"-"` // name of the scenario
 	Folder string `json:"folder"`
@@ -138,8 +138,8 @@ func (j *job) confirm(c *Confirmed) error {
 	return c.Write(c.Folder)
 }
 
-// keepConfirmation copies the confirmation of the old results to the new ones, if the reproducible data,
-// the rules and the verdicts are the same.
+// keepConfirmation copies the confirmation from the old results to the new results. It does so only if both
+// have the same reproducible data, rules and verdicts.
 func (sr *scenarioRun) keepConfirmation(dest *store.Run) error {
 	c, _ := results.ReadConfirmation(dest.Dir) // an unreadable confirmation is not copied
 	if c == nil || c.Rules != verdict.Canonical(sr.s.Rules) {

@@ -10,7 +10,8 @@ import (
 	"raftzab/internal/scenario"
 )
 
-// flagsOf returns options as the manifest records them: as flags of raftzab run, in alphabetical order.
+// flagsOf converts options to flags of raftzab run, in alphabetical order. The manifest records options in
+// this form.
 func flagsOf(o scenario.Options) (flags []string) {
 	add := func(name, value string) {
 		if value != "" {

@@ -13,8 +13,8 @@ import (
 	"raftzab/results"
 )
 
-// An identity holds all inputs that determine the results of a run. For live trials, these include the known
-// properties of the machine.
+// An identity holds all inputs that determine the results of a run. For live trials, the inputs include the
+// known properties of the machine.
 type identity struct {
 	Program  string           `json:"program"`
 	Scenario string           `json:"scenario"`
@@ -26,7 +26,7 @@ type identity struct {
 	Versions []run.Version    `json:"versions,omitempty"` // installed programs that live cells start
 
 	Tables map[string]string `json:"tables,omitempty"`
-	Added  []string          `json:"added,omitempty"` // kept cells that the flags exclude; they shift the journal's cell indexes
+	Added  []string          `json:"added,omitempty"` // cells added by addKeptCells, which shift the cell indexes in the journal
 }
 
 func (j *job) identity(s *scenario.Scenario) identity {
@@ -49,7 +49,7 @@ func (j *job) identity(s *scenario.Scenario) identity {
 }
 
 // canonicalScenario returns the part of a scenario that determines its results. It omits figures, descriptive
-// texts and the key minutes.
+// texts and the key "minutes".
 func canonicalScenario(text string) string {
 	text = figure.Without(text)
 	var tree map[string]json.RawMessage
@@ -67,8 +67,9 @@ func (id identity) matches(d *results.Data) bool {
 	return id.Program == d.Run.Program && id.Scenario == m.Scenario && id.Text == canonicalScenario(m.Text) && id.Seed == m.Seed && maps.Equal(id.Tables, m.Tables) && slices.Equal(id.Flags, m.Flags) && id.Shard == m.Shard
 }
 
-// hasFullTier reports whether this run is of the quick tier and dir holds the same run of the full tier. That
-// run may be finished or interrupted. It may have taken hours, so a quick run must not replace it.
+// hasFullTier reports whether a quick run would replace a full run. That is the case if this run uses the
+// quick tier, and dir holds the same run in the full tier. The full run may be finished or interrupted. It
+// may have taken hours, so it must be kept.
 func (j *job) hasFullTier(s *scenario.Scenario, dir string) bool {
 	tier := slices.Index(j.flags, "--tier "+scenario.Quick)
 	if tier < 0 {
@@ -76,7 +77,7 @@ func (j *job) hasFullTier(s *scenario.Scenario, dir string) bool {
 	}
 	id := j.identity(s)
 	id.Flags = slices.Delete(slices.Clone(j.flags), tier, tier+1)
-	if d, err := results.Describe(dir); err == nil && id.matches(d) && intact(d, dir) {
+	if d, err := results.Describe(dir); err == nil && id.matches(d) && dataIntact(d, dir) {
 		return true
 	}
 	return store.HasJournal(dir, id)

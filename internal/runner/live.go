@@ -13,8 +13,8 @@ import (
 	"raftzab/internal/scenario"
 )
 
-// prepareLive prepares this process for the live cells that can run here. It creates a scratch folder, which
-// done removes.
+// prepareLive prepares this process for the live cells that can run here. It creates a scratch folder. The
+// returned function removes that folder.
 //
 // Cells with a private network need the privilege to create namespaces. An unprivileged process starts itself
 // again in a user namespace and exits with the exit code of that child. The child repeats everything up to
@@ -80,7 +80,7 @@ func unavailableReason(cell *run.Cell) string {
 	return system.Missing(cell.World())
 }
 
-// PressureWindow is the time over which CPUPressure measures.
+// PressureWindow is the duration of one measurement by CPUPressure.
 const PressureWindow = 500 * time.Millisecond
 
 // MaxPressure is the CPU pressure above which other programs disturb a live run.

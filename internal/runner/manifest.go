@@ -38,15 +38,16 @@ func ScenarioFromManifest(dir string, m *results.Manifest) (s *scenario.Scenario
 	return s, shard, nil
 }
 
-// addCells adds to a scenario the live cells that --mode, --systems or --case exclude and that wanted
-// accepts. It returns the names of the added cells.
+// addCells adds excluded live cells back to a scenario. A cell is excluded if --mode, --systems or --case
+// does not select it. The function wanted decides which of these cells are added. The result lists the names
+// of the added cells.
 func addCells(s *scenario.Scenario, o scenario.Options, load func(scenario.Options) (*scenario.Scenario, error), wanted func(*run.Cell) bool) (added []string) {
 	if o.Mode == "" && o.Case == "" && len(o.Systems) == 0 {
 		return nil
 	}
 	o.Mode, o.Case, o.Systems = "", "", nil
 	unfiltered, err := load(o)
-	if err != nil { // the excluded cells have errors
+	if err != nil { // the excluded cells are invalid, so none is added
 		return nil
 	}
 	chosen := map[string]bool{}
@@ -81,8 +82,8 @@ func IDOf(c *run.Cell) analysis.ID {
 
 func keyOf(c *run.Cell) string { return IDOf(c).Key() }
 
-// recordCell adds a cell to the manifest and its summary to the run information. sum is nil for a skipped
-// cell.
+// recordCell adds a cell to the manifest, and the cell's summary to the run information. The argument sum is
+// nil for a skipped cell.
 func recordCell(m *results.Manifest, info *results.Run, system *run.System, cell *run.Cell, sum *run.Summary, origin *results.Origin) error {
 	settings, err := json.Marshal(cell.Settings)
 	if err != nil {
@@ -99,7 +100,7 @@ func recordCell(m *results.Manifest, info *results.Run, system *run.System, cell
 		info.Cells = append(info.Cells, results.CellRun{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept, Rows: sum.Rows, Seconds: sum.Wall.Seconds(), Live: sum.Live, Origin: origin})
 		for _, v := range sum.Versions {
 			switch product := catalog.ProductOf(v.Of); {
-			case product != nil && product.Library != "": // the manifest has the versions of libraries
+			case product != nil && product.Library != "": // the manifest already records library versions
 			case v.Of == "java":
 				info.Java = v.Is
 			case v.Of == "zookeeper":

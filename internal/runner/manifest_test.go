@@ -10,7 +10,7 @@ import (
 	"raftzab/results"
 )
 
-func TestRunTellsOfEachLiveCellWhatTheMachineDid(t *testing.T) {
+func TestRunRecordsDisturbancesOfEachLiveCell(t *testing.T) {
 	system, err := run.Lookup("raft")
 	if err != nil {
 		t.Fatal(err)

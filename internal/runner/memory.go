@@ -13,8 +13,8 @@ import (
 	"raftzab/internal/scenario"
 )
 
-// These are the bytes that a simulated trial holds per operation until the trial ends. Most of the memory of
-// a write is its entry in the log of each server.
+// A simulated trial holds this many bytes for each operation until the trial ends. A write needs most of its
+// memory for the log entry on each server.
 const (
 	bytesPerOperation = 200
 	bytesPerLogEntry  = 300
@@ -45,8 +45,8 @@ func TuneGC() {
 	debug.SetMemoryLimit(HeapLimit)
 }
 
-// ReserveMemory raises the heap limit by the memory that the parallel trials of the scenarios need. It
-// returns an error if they need more memory than is available.
+// ReserveMemory raises the heap limit, so that the parallel trials of the scenarios fit into the heap. It
+// returns an error if the trials need more memory than is available.
 func ReserveMemory(scenarios []*scenario.Scenario, jobs int) error {
 	available, maxNeed := availableMemory(), 0.0
 	if jobs == 0 {
@@ -68,13 +68,14 @@ func ReserveMemory(scenarios []*scenario.Scenario, jobs int) error {
 	return nil
 }
 
-// raiseMemoryLimit keeps the heap limit above the memory in use until stop is called. Live trials need this,
-// because ZooKeeper's client library allocates 3 MB per session and rarely touches them. At the limit the
-// collector would run constantly, and the clients would be too slow to measure a server.
+// raiseMemoryLimit keeps the heap limit above the memory in use, until the caller calls the returned
+// function. Live trials need a higher limit, because ZooKeeper's client library allocates 3 MB of mostly
+// unused memory per session. At the limit the garbage collector would run constantly, and the clients would
+// be too slow to measure a server.
 func raiseMemoryLimit() (stop func()) {
 	before := debug.SetMemoryLimit(-1)
 	limit, live := before, []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-	stopTicker := every(100*time.Millisecond, func() {
+	stopTicker := runPeriodically(100*time.Millisecond, func() {
 		metrics.Read(live)
 		if inUse := int64(live[0].Value.Uint64()); limit-inUse < HeapLimit/2 {
 			limit = inUse + HeapLimit
@@ -87,8 +88,9 @@ func raiseMemoryLimit() (stop func()) {
 	}
 }
 
-// every calls f at the given interval until stop is called. stop waits for a call in progress.
-func every(interval time.Duration, f func()) (stop func()) {
+// runPeriodically calls f at the given interval. The returned function stops the calls, and waits until a
+// running call of f has ended.
+func runPeriodically(interval time.Duration, f func()) (stop func()) {
 	done := make(chan struct{})
 	go func() {
 		for tick := time.Tick(interval); ; {

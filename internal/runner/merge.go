@@ -78,7 +78,8 @@ func loadShards(dirs []string) (shards []shard, err error) {
 	return shards, nil
 }
 
-// Merge combines the results of all shards of a run, and writes them to c.Out as a run without shards would.
+// Merge combines the results of all shards of a run and writes them to c.Out. The output is the same as that
+// of a run without shards.
 func Merge(ctx context.Context, dirs []string, c Config) (err error) {
 	shards, err := loadShards(dirs)
 	if err != nil {
@@ -162,8 +163,8 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 			t := resultOf(r.Mode, r.Case, r.System, r.Swept, r.Trial)
 			t.Moments = append(t.Moments, r)
 		}
-		// Histograms and checksums exist only per cell. They are sums over trials, so they can be assigned to
-		// the shard's first trial.
+		// Histograms and checksums are stored per cell, not per trial. They are sums over all trials, so
+		// assigning the whole sum to the shard's first trial gives the same total.
 		part, _ := parseShard(s.Manifest.Shard)
 		for _, r := range s.Visible {
 			t := resultOf(r.Mode, r.Case, r.System, r.Swept, part[0])
@@ -191,8 +192,8 @@ func trialsByCell(shards []shard) (cells map[string]*finishedTrials, err error) 
 	return cells, nil
 }
 
-// mergeRuns combines the run information of all shards into info. It adds a warning for each shard that ran on
-// another machine than the first.
+// mergeRuns combines the run information of all shards into info. It adds a warning for each shard that ran
+// on a different machine than the first shard.
 func mergeRuns(info *results.Run, shards []shard) {
 	first := &shards[0].Run
 	info.Machine, info.Go, info.Java, info.ZooKeeper, info.Servers, info.Program, info.Started, info.Ended, info.Load, info.Dirty = first.Machine, first.Go, first.Java, first.ZooKeeper, first.Servers, first.Program, first.Started, first.Ended, first.Load, false

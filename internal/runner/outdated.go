@@ -17,9 +17,9 @@ import (
 
 const noResults = "no results yet"
 
-// upToDate reports whether a scenario need not run, and logs why. If the scenario must run, upToDate records
-// the reason in j.reasons.
-func (j *job) upToDate(s *scenario.Scenario) bool {
+// canSkip reports whether a scenario does not need to run, and then logs the reason. If the scenario must
+// run, canSkip records the reason in j.reasons.
+func (j *job) canSkip(s *scenario.Scenario) bool {
 	dir, why := j.dirOf(s), "--force"
 	if !j.Force {
 		why = j.outdatedReason(s, dir)
@@ -38,7 +38,8 @@ func (j *job) upToDate(s *scenario.Scenario) bool {
 	return true
 }
 
-// outdatedReason returns why dir does not hold the results that a run would write, or "" if it holds them.
+// outdatedReason returns why the results in dir are outdated. It returns "" if dir already holds the results
+// that a run would write.
 func (j *job) outdatedReason(s *scenario.Scenario, dir string) (why string) {
 	old, id := readStored(dir), j.identity(s)
 	switch {
@@ -62,14 +63,14 @@ func (j *job) outdatedReason(s *scenario.Scenario, dir string) (why string) {
 		return "invariants were violated"
 	case slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return !j.cellComplete(&c, old) }):
 		return "trials are missing"
-	case !intact(old.Data, dir):
+	case !dataIntact(old.Data, dir):
 		return "data files are missing or changed"
 	}
 	return ""
 }
 
-// liveMismatch returns how the stored live trials differ from trials measured here: in program, machine or
-// server versions. It returns "" if they do not differ.
+// liveMismatch describes how the stored live trials differ from trials that would run here. It compares the
+// program, the machine and the server versions. It returns "" if all are equal.
 func liveMismatch(s *scenario.Scenario, old *storedResults, id identity) (why string) {
 	for i := range s.Cells {
 		cell := &s.Cells[i]
@@ -89,9 +90,10 @@ func liveMismatch(s *scenario.Scenario, old *storedResults, id identity) (why st
 	return ""
 }
 
-// intact reports whether the data files in a folder are unchanged since the run. The reference results may
-// lack reproducible files, because Git does not store the large ones and raftzab data recreates them.
-func intact(d *results.Data, dir string) bool {
+// dataIntact reports whether the data files in a folder are unchanged since the run. In the reference
+// results, a reproducible file may be missing. Git does not store large reproducible files, because the
+// command "raftzab data" recreates them.
+func dataIntact(d *results.Data, dir string) bool {
 	if !owned.IsReference(filepath.Dir(dir)) {
 		return d.Intact(dir)
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // Live results of ZooKeeper are outdated if the version of Java or ZooKeeper changes.
-func TestAnotherZooKeeperOrJavaIsSeen(t *testing.T) {
+func TestNewZooKeeperOrJavaVersionOutdatesResults(t *testing.T) {
 	versions := run.Installed("zookeeper")
 	if versions == nil {
 		t.Skip("there is no ZooKeeper here")

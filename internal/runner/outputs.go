@@ -14,8 +14,8 @@ type outputs struct {
 	visible *results.Writer[results.Visibility] // nil if the scenario has no visibility histograms
 }
 
-// An output is a data file for one kind of rows. put writes a trial's rows to the file. format and parse
-// convert these rows to and from the text in the journal.
+// An output is a data file for one kind of rows. The method put writes a trial's rows to the file. The
+// methods format and parse convert the rows to and from their text in the journal.
 type output interface {
 	put(position int, result *run.TrialResult) error
 	format(result *run.TrialResult) string
@@ -26,7 +26,7 @@ type output interface {
 type rowFile[T any] struct {
 	writer  *results.Writer[T]
 	rows    func(result *run.TrialResult) *[]T
-	perCell bool // the rows are summed over the cell's trials and written after the last one
+	perCell bool // the rows are sums over all trials, written when the cell ends
 }
 
 func (o rowFile[T]) put(position int, result *run.TrialResult) error {

@@ -13,9 +13,9 @@ import (
 	"raftzab/results"
 )
 
-// Whether reference results are current does not depend on the checksum of the program. A simulated result is
-// current as long as the code reproduces it. A live result is a measurement with a date, and stays valid
-// until it is superseded.
+// Reference results do not become outdated when the checksum of the program changes. A simulated result is
+// current as long as the code reproduces it. A live result is a measurement with a date. It stays valid until
+// supersededReason finds a reason to repeat it.
 
 func (j *job) isReference() bool { return owned.IsReference(j.Out) }
 
@@ -27,7 +27,7 @@ func (j *job) referenceOutdatedReason(s *scenario.Scenario, old *storedResults) 
 	}
 	for i := range s.Cells {
 		cell := &s.Cells[i]
-		if ran := old.cellRuns[keyOf(cell)]; ran != nil && !reproducible(cell) && !j.keepsCell(old, s, cell) && unavailableReason(cell) == "" {
+		if ran := old.cellRuns[keyOf(cell)]; ran != nil && !isReproducible(cell) && !j.keepsCell(old, s, cell) && unavailableReason(cell) == "" {
 			return cmp.Or(supersededReason(cell, old.OriginOf(ran)), "trials are missing or changed")
 		}
 	}
@@ -37,8 +37,8 @@ func (j *job) referenceOutdatedReason(s *scenario.Scenario, old *storedResults) 
 	return ""
 }
 
-// changedSinceRun returns which change of the scenario or the simulation affects the stored results, or "" if
-// there is none.
+// changedSinceRun describes a change of the scenario or the simulation that affects the stored results. It
+// returns "" if no change affects them.
 func (j *job) changedSinceRun(s *scenario.Scenario, old *storedResults) (why string) {
 	oldScenario := old.scenario()
 	sameCell := func(a, b run.Cell) bool {

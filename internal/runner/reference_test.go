@@ -45,7 +45,7 @@ func TestTheReferenceResultsAreCurrent(t *testing.T) {
 
 func TestAnotherRevisionOrVersionOutdatesALiveCell(t *testing.T) {
 	out := filepath.Join(t.TempDir(), ReferenceResults)
-	dir := releasedLive(t, out)
+	dir := copyReleasedLive(t, out)
 	j, s, old := newJob(t.Context(), Config{Out: out}), rerun(t, dir), readStored(dir)
 	for _, c := range old.Run.Cells {
 		if c.Mode == "live" && c.System == "zab" {

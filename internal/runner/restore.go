@@ -16,8 +16,8 @@ import (
 	"raftzab/results"
 )
 
-// Restore recreates the simulated data files that are missing in the results folders dirs. It calls created
-// for each new file.
+// Restore recreates the simulated data files that are missing in the given results folders. It calls the
+// function created with the path of each new file.
 func Restore(ctx context.Context, dirs []string, created func(path string), c Config) error {
 	v := &verifier{job: newJob(ctx, c)}
 	tmp, err := os.MkdirTemp("", "raftzab-data-")
@@ -46,7 +46,7 @@ func Restore(ctx context.Context, dirs []string, created func(path string), c Co
 		if err := v.rerun(t); err != nil {
 			return err
 		}
-		if t.differs || t.revised() {
+		if t.differs || t.hasSupersededCell() {
 			restoreErr = errors.Join(restoreErr, t.notRestoredError(missing))
 			continue
 		}
@@ -64,7 +64,7 @@ func Restore(ctx context.Context, dirs []string, created func(path string), c Co
 	return restoreErr
 }
 
-// missingFiles returns the simulated data files that the results list but the folder lacks.
+// missingFiles returns the simulated data files that are listed in d but missing in dir.
 func missingFiles(d *results.Data, dir string) []results.File {
 	return slices.DeleteFunc(d.Files(), func(f results.File) bool {
 		_, err := os.Stat(filepath.Join(dir, f.Name))
@@ -85,12 +85,12 @@ func (t *verifyTarget) chooseCellsOf(files []results.File) {
 	}
 }
 
-// revised reports whether a chosen cell that is not reproducible was stored with another revision or product
-// version.
-func (t *verifyTarget) revised() bool {
+// hasSupersededCell reports whether the stored trials of a chosen cell come from another revision or product
+// version. It checks only cells that are not reproducible.
+func (t *verifyTarget) hasSupersededCell() bool {
 	return slices.ContainsFunc(t.stored.Run.Cells, func(c results.CellRun) bool {
 		for i := range t.chosen {
-			if cell := &t.s.Cells[i]; !reproducible(cell) && keyOf(cell) == cellKey(c.Mode, c.Case, c.System, c.Swept) {
+			if cell := &t.s.Cells[i]; !isReproducible(cell) && keyOf(cell) == cellKey(c.Mode, c.Case, c.System, c.Swept) {
 				return supersededReason(cell, t.stored.OriginOf(&c)) != ""
 			}
 		}

@@ -10,8 +10,8 @@ import (
 	"raftzab/results"
 )
 
-// finishedTrials holds the trials of a cell that need not run, because a journal, stored results or shards
-// have them.
+// finishedTrials holds the trials of a cell that do not need to run again. They come from a journal, from
+// stored results or from shards.
 type finishedTrials struct {
 	trials   map[int]*run.TrialResult // by index among this process's trials
 	sessions []results.Session        // one record per earlier process that ran the cell
@@ -45,7 +45,8 @@ func (w *outputs) toJournal(i int, result *run.TrialResult) results.JournalTrial
 	return k
 }
 
-// fromJournal parses the journal's trials of a cell. e is nil if the journal has none.
+// fromJournal parses the trials of a cell from the journal. The argument e is nil if the journal has no
+// trials of the cell.
 func (w *outputs) fromJournal(cell *run.Cell, e *results.JournalCell) (*finishedTrials, error) {
 	k := &finishedTrials{trials: map[int]*run.TrialResult{}}
 	if e == nil {
@@ -83,10 +84,10 @@ func (k *finishedTrials) addToSummary(sum *run.Summary) {
 	}
 }
 
-// originOf returns when and where the trials of a cell were measured, or nil if they are reproducible. If the
-// trials come from several sessions, it returns the origin of the first.
+// originOf returns when and where the trials of a cell were measured. It returns nil if the trials are
+// reproducible. If they come from several sessions, it returns the origin of the first session.
 func (sr *scenarioRun) originOf(c *cellRun, sum *run.Summary) *results.Origin {
-	if reproducible(c.cell) {
+	if isReproducible(c.cell) {
 		return nil
 	}
 	for _, s := range c.finished.sessions {

@@ -23,7 +23,8 @@ func (j *job) keepsCell(old *storedResults, s *scenario.Scenario, cell *run.Cell
 	return j.isReference() && !j.Force && supersededReason(cell, old.OriginOf(old.cellRuns[keyOf(cell)])) == ""
 }
 
-// addKeptCells adds to a scenario the stored live cells that the run keeps although the flags exclude them.
+// addKeptCells adds stored live cells to a scenario. The flags exclude these cells, but the run keeps their
+// trials.
 func (j *job) addKeptCells(s *scenario.Scenario) {
 	if !j.KeepLive && !j.isReference() {
 		return
@@ -128,8 +129,9 @@ func (sr *scenarioRun) reuseStored(old *storedResults, trials map[string]*finish
 	}
 }
 
-// unrelatedNote matches the notes of a stored run that are not copied with its trials. These are warnings
-// about a line of the scenario, and a note of version 1.0 that the origin of a cell replaces.
+// unrelatedNote matches the notes of a stored run that must not be copied with the kept trials. One kind is a
+// warning about a line of the scenario. The other kind is the note with which version 1.0 marked kept trials;
+// results.Origin has the same information.
 var unrelatedNote = regexp.MustCompile(`^(warning: .*:\d+|live trials were kept): `)
 
 // warn prints a warning and stores it with the results.

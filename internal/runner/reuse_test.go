@@ -8,8 +8,8 @@ import (
 	"raftzab/internal/scenario"
 )
 
-// releasedLive copies results of release 506c419 with simulated and live trials to out/live.
-func releasedLive(t *testing.T, out string) (dir string) {
+// copyReleasedLive copies results of release 506c419 to out/live. The results have simulated and live trials.
+func copyReleasedLive(t *testing.T, out string) (dir string) {
 	t.Helper()
 	dir = filepath.Join(out, "live")
 	if err := os.CopyFS(dir, os.DirFS("../../cmd/cli/testdata/506c419/results/live")); err != nil {
@@ -36,7 +36,7 @@ func rerun(t *testing.T, dir string) *scenario.Scenario {
 }
 
 func TestKeptLiveTrialsOfAnotherProgramAreCurrentOnlyWithKeepLive(t *testing.T) {
-	dir := releasedLive(t, t.TempDir())
+	dir := copyReleasedLive(t, t.TempDir())
 	s := rerun(t, dir)
 	for keep, want := range map[bool]string{true: "", false: "live trials made by another program"} {
 		if why := newJob(t.Context(), Config{Out: filepath.Dir(dir), KeepLive: keep}).outdatedReason(s, dir); why != want {
@@ -47,7 +47,7 @@ func TestKeptLiveTrialsOfAnotherProgramAreCurrentOnlyWithKeepLive(t *testing.T) 
 
 // Stored trials are kept only for the settings with which they were measured.
 func TestKeepLiveKeepsNoTrialsOfOtherSettings(t *testing.T) {
-	dir := releasedLive(t, t.TempDir())
+	dir := copyReleasedLive(t, t.TempDir())
 	old, seed := readStored(dir), uint64(99)
 	for what, c := range map[string]struct {
 		options scenario.Options
@@ -71,7 +71,7 @@ func TestKeepLiveKeepsNoTrialsOfOtherSettings(t *testing.T) {
 		if what != "the same" {
 			continue
 		}
-		edited := releasedLive(t, t.TempDir())
+		edited := copyReleasedLive(t, t.TempDir())
 		if err := os.Truncate(filepath.Join(edited, "trials-live-raft.csv"), 500); err != nil {
 			t.Fatal(err)
 		}

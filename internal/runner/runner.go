@@ -1,7 +1,9 @@
-// Package runner runs scenarios into results folders. It keeps the journal, reuses earlier results, and
-// writes manifest, summary and figures. It also merges shards, and verifies, restores and confirms results.
+// Package runner runs scenarios and writes their results folders. It keeps the journal, reuses earlier
+// results, and writes the manifest, the summary and the figures. It also merges shards, and verifies,
+// restores and confirms results.
 //
-// Start with Run in runner.go. scenario_run.go runs one scenario, and batch.go runs its cells.
+// Start reading at Run in runner.go. The file scenario_run.go runs one scenario, and batch.go runs the
+// scenario's cells.
 package runner
 
 import (
@@ -32,8 +34,8 @@ var (
 
 // A Config controls how scenarios run. Its fields match the flags of raftzab run.
 type Config struct {
-	Out      string           // each scenario gets a folder of its name in Out
-	Jobs     int              // simulated trials in parallel; 0 means one per core
+	Out      string           // parent folder of the scenarios' results folders
+	Jobs     int              // number of parallel simulated trials; 0 means one per core
 	Shard    string           // "i/n" runs only part i of n
 	Options  scenario.Options // options with which the scenarios were loaded; the manifest records them
 	Force    bool             // run scenarios even if their results are up to date
@@ -46,9 +48,10 @@ type Config struct {
 
 // A Listener receives the results of each scenario that runs.
 type Listener interface {
-	// Measured is called after the last trial. It must not keep the rows, because drawing needs their memory.
+	// Measured is called after the last trial. The listener must not keep the rows, because their memory is
+	// needed to draw the figures.
 	Measured(*Measurement)
-	// Written is called when the files of the same scenario are in place.
+	// Written is called after Measured, when the scenario's files are complete in the folder dir.
 	Written(dir string, hasFigures bool)
 }
 
@@ -75,11 +78,11 @@ type job struct {
 	shard    [2]int              // Config.Shard, parsed for run.Options
 	flags    []string            // Config.Options as the flags that the manifest records
 	several  bool                // more than one scenario runs
-	reasons  map[string][]string // names of the scenarios that run, by reason
+	reasons  map[string][]string // names of the scenarios that must run, by the reason for running
 	skipped  []results.LeftOut   // systems that were already logged as skipped
 	progress *progress.Display
 	written  map[string]string   // results folder of each scenario, by name
-	added    map[string][]string // kept live cells that the options leave out, by scenario
+	added    map[string][]string // names of the cells from addKeptCells, by scenario
 }
 
 func newJob(ctx context.Context, c Config) *job {
@@ -109,7 +112,7 @@ func (j *job) run(scenarios []*scenario.Scenario) error {
 	for _, s := range scenarios {
 		j.addKeptCells(s)
 		switch {
-		case !j.upToDate(s):
+		case !j.canSkip(s):
 			outdated = append(outdated, s)
 		case len(s.Cells) > 0:
 			errs = errors.Join(errs, j.refreshOutputs(s))
@@ -152,7 +155,7 @@ func (j *job) runAll(scenarios []*scenario.Scenario) (err error) {
 	for _, s := range scenarios {
 		j.progress.StartScenario(s)
 		err := j.runScenario(s, folders[0])
-		err = cmp.Or(err, folders[0].Close()) // on a full disk, both are the same error
+		err = cmp.Or(err, folders[0].Close()) // a full disk causes both errors, so report only one
 		folders = folders[1:]
 		errs = errors.Join(errs, err)
 		if errors.Is(err, run.ErrInterrupted) {
@@ -202,8 +205,8 @@ func (j *job) announce(scenarios []*scenario.Scenario) {
 	}
 }
 
-// startProgress creates the progress display. The display estimates the remaining time from earlier results,
-// first from those in out.
+// startProgress creates the progress display. The display estimates the remaining time from earlier results.
+// It prefers the results in the folder out.
 func (j *job) startProgress(out string, scenarios []*scenario.Scenario) {
 	j.progress = progress.New(j.Log, scenarios, j.shard, out, OwnResults, ReferenceResults)
 }

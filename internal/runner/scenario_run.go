@@ -22,8 +22,8 @@ type scenarioRun struct {
 	s      *scenario.Scenario
 	folder *results.Folder
 
-	skipReason   func(cell *run.Cell) string                         // why a cell cannot run here, or ""
-	loadFinished func(cell int, w *outputs) (*finishedTrials, error) // trials that need not run; can be nil
+	skipReason   func(cell *run.Cell) string                         // returns why a cell cannot run here, or ""
+	loadFinished func(cell int, w *outputs) (*finishedTrials, error) // returns the finished trials; can be nil
 	journal      *store.Run                                          // receives finished trials; can be nil
 	selected     func(cell *run.Cell) bool                           // nil selects all cells
 
@@ -104,8 +104,8 @@ func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
 	return sr.reportOutcome()
 }
 
-// analyze compares live with simulated cells, judges the claims and calls the listener. Then it releases
-// the rows, because drawing reads them again from the files.
+// analyze compares live with simulated cells, judges the claims and calls the listener. Then it frees the
+// rows in memory, because the figures are drawn from the files.
 func (sr *scenarioRun) analyze() []results.Verdict {
 	var cells []*analysis.Cell
 	for _, c := range sr.measured {

@@ -14,7 +14,7 @@ import (
 	"raftzab/results"
 )
 
-// storedResults describes the results that a folder has before a run, without their rows.
+// storedResults describes the results that are in a folder before a run starts. It does not hold the rows.
 type storedResults struct {
 	*results.Data
 	dir      string
@@ -65,7 +65,7 @@ func readStored(dir string) *storedResults {
 }
 
 // sameSettings reports whether a cell has the same settings as the stored cell, even if the scenario texts
-// differ. A key that is newer than the results must have its default value.
+// differ. If a key did not exist when the results were stored, the key must have its default value.
 func (o *storedResults) sameSettings(s *scenario.Scenario, cell *run.Cell) bool {
 	was := o.cells()[keyOf(cell)]
 	if was == nil || was.Seed != cell.Seed || was.Loopback != cell.Loopback || was.Turns != cell.Turns || was.Trials == cell.Trials && was.Boots != cell.Boots {
@@ -77,7 +77,7 @@ func (o *storedResults) sameSettings(s *scenario.Scenario, cell *run.Cell) bool 
 		}
 	}
 	now := jsonTree(cell.Settings)
-	return reflect.DeepEqual(jsonTree(was.Settings), now) && includes(now, jsonTree(o.settings[keyOf(cell)]))
+	return reflect.DeepEqual(jsonTree(was.Settings), now) && containsJSON(now, jsonTree(o.settings[keyOf(cell)]))
 }
 
 func jsonTree(v any) (tree any) {
@@ -87,29 +87,29 @@ func jsonTree(v any) (tree any) {
 	return tree
 }
 
-// includes reports whether the JSON value whole has all fields of part, with the same values. This detects
-// defaults that have changed since a run.
-func includes(whole, part any) bool {
+// containsJSON reports whether the first JSON value has all fields of the second, with the same values. The
+// caller uses it to detect defaults that have changed since a run.
+func containsJSON(whole, part any) bool {
 	switch part := part.(type) {
 	case map[string]any:
 		fields, _ := whole.(map[string]any)
 		for name, value := range part {
-			if !includes(fields[name], value) {
+			if !containsJSON(fields[name], value) {
 				return false
 			}
 		}
 		return true
 	case []any:
 		list, _ := whole.([]any)
-		return slices.EqualFunc(list, part, includes)
+		return slices.EqualFunc(list, part, containsJSON)
 	}
 	return whole == part
 }
 
-// hasAllTrials reports whether the folder has all trials of a cell, intact and with the same settings. It is
-// false for reproducible cells.
+// hasAllTrials reports whether the folder has all trials of a cell, intact and with the same settings. It
+// returns false for a reproducible cell, because such a cell is always simulated again.
 func (o *storedResults) hasAllTrials(s *scenario.Scenario, cell *run.Cell) bool {
-	if o == nil || reproducible(cell) || o.Manifest.Shard != "" {
+	if o == nil || isReproducible(cell) || o.Manifest.Shard != "" {
 		return false
 	}
 	ran, rows := o.cellRuns[keyOf(cell)], cell.Trials*len(cell.Passes())

@@ -32,8 +32,8 @@ type Sample struct {
 type Verification struct {
 	Checks    []Check
 	Different int      // number of checks with a difference
-	Corrected []string // one message per intact folder that an older simulation model produced
-	Explained int      // number of differences in the folders of Corrected
+	Corrected []string // one message for each intact folder that comes from an older simulation model
+	Explained int      // number of differences that an older simulation model explains
 }
 
 // A Check is one comparison of stored with new results.
@@ -133,7 +133,7 @@ func (v *verifier) inspect(dir string) (*verifyTarget, error) {
 	for i := range t.s.Cells {
 		c := &t.s.Cells[i]
 		inScenario[keyOf(c)] = true
-		if reproducible(c) {
+		if isReproducible(c) {
 			t.cells, t.cost[i] = append(t.cells, i), progress.EstimateCell(c, shardOptions.Trials(c), d.Run.Cells)
 		}
 	}
@@ -188,8 +188,9 @@ func (v *verifier) rerun(t *verifyTarget) error {
 	return nil
 }
 
-// compareData compares the hash of each data file whose cells all ran again. It also compares the event
-// checksum of each cell. An equal checksum is listed only if the cell's file was not compared.
+// compareData compares the stored data with the new data. It compares the hash of a data file if all cells of
+// the file ran again. It also compares the event checksum of each cell. It does not list an equal checksum if
+// the hash of the cell's file is already listed.
 func (v *verifier) compareData(t *verifyTarget, fresh *results.Manifest) {
 	stored := &t.stored.Manifest
 	sums := func(m *results.Manifest) map[string]string {
@@ -232,7 +233,8 @@ func (v *verifier) compareData(t *verifyTarget, fresh *results.Manifest) {
 	}
 }
 
-// compareVerdicts compares the stored verdicts on reproducible data with newly computed ones.
+// compareVerdicts compares the stored verdicts with newly computed verdicts. It checks only verdicts that are
+// based on reproducible data.
 func (v *verifier) compareVerdicts(t *verifyTarget, fresh []results.Verdict) {
 	for _, stored := range t.stored.Manifest.Verdicts {
 		what := fmt.Sprintf("verdict on %s in %s: %s", stored.Claim, t.dir, stored.Says)
@@ -263,7 +265,8 @@ func evidenceJSON(all []results.Evidence, i int) string {
 	return string(text)
 }
 
-// addCheck records the comparison of the manifest's value a with the new value b.
+// addCheck compares two values and records the result. The argument a is the value in the manifest, and b is
+// the new value.
 func (v *verifier) addCheck(what string, m *results.Manifest, a, b string) {
 	if a == b {
 		v.Checks = append(v.Checks, Check{What: what})

@@ -26,7 +26,7 @@ type verifyTarget struct {
 	differs bool // the chosen cells gave different data when they ran again
 }
 
-func reproducible(c *run.Cell) bool {
+func isReproducible(c *run.Cell) bool {
 	return results.RepeatOf(string(c.Mode), c.System) == results.Bytes
 }
 

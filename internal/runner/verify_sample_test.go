@@ -11,7 +11,7 @@ import (
 	"raftzab/internal/scenario"
 )
 
-func TestSamplesKeepToTheBudgetAndLeaveNothingOutForEver(t *testing.T) {
+func TestSamplesKeepTheBudgetAndEventuallyCoverAllCells(t *testing.T) {
 	const folders, budget = 12, time.Minute
 	drawn := map[string]int{}
 	for seed := range uint64(300) {

@@ -9,8 +9,8 @@ import (
 	"raftzab"
 )
 
-// A built-in scenario must give the same results as its file. The name and the text decide whether results
-// are up to date.
+// A built-in scenario must have the same name and text as its file, because both decide whether results are
+// up to date.
 func TestBuiltInScenariosAreThoseOfTheProject(t *testing.T) {
 	fromFiles := loadProject(t, Options{})
 	t.Chdir(t.TempDir())
@@ -29,7 +29,7 @@ func TestBuiltInScenariosAreThoseOfTheProject(t *testing.T) {
 }
 
 func TestAFileWinsOverABuiltInScenario(t *testing.T) {
-	write(t, minimal)
+	writeScenario(t, minimalScenario)
 	text := func(path string) string {
 		t.Helper()
 		s, err := Load([]string{path}, Options{})
@@ -42,7 +42,7 @@ func TestAFileWinsOverABuiltInScenario(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, name := range []string{"hops", "experiments/hops.toml"} {
-		if text(name) == minimal {
+		if text(name) == minimalScenario {
 			t.Errorf("%s is read from a file that is not there", name)
 		}
 	}
@@ -50,17 +50,17 @@ func TestAFileWinsOverABuiltInScenario(t *testing.T) {
 		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.WriteFile(name, []byte(minimal), 0o644); err != nil {
+		if err := os.WriteFile(name, []byte(minimalScenario), 0o644); err != nil {
 			t.Fatal(err)
 		}
-		if text(name) != minimal {
+		if text(name) != minimalScenario {
 			t.Errorf("%s is there, and not read", name)
 		}
 	}
 }
 
-func TestAWrongNameGetsTheNearest(t *testing.T) {
-	write(t, minimal) // x.toml
+func TestUnknownNameSuggestsTheNearestName(t *testing.T) {
+	writeScenario(t, minimalScenario) // x.toml
 	for name, want := range map[string]string{
 		"election-latncy": "there is no such file or built-in scenario; the nearest is election-latency",
 		"x.tom":           "there is no such file; the nearest there is x.toml",

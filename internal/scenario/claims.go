@@ -3,7 +3,7 @@ package scenario
 import "slices"
 
 // A Claim is a statement about Raft and Zab that experiments test. The claims come from an introduction to
-// Raft that also lists how Raft and Zab differ. Textbooks and blogs repeat them.
+// Raft that also lists how Raft and Zab differ. Textbooks and blogs repeat these claims.
 type Claim struct {
 	ID   string // stable identifier, used by scenarios, results and pages
 	Says string

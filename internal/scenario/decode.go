@@ -25,12 +25,12 @@ type decoder struct {
 	partial bool
 	invalid []string // paths that failed to decode
 
-	source  *source  // scenario whose folder has the delay tables; if nil, tables are not read
+	source  *source  // scenario whose folder has the delay tables; if nil, no table is read
 	regions []string // region of each server
 }
 
-// maxDuration is the longest duration that a scenario may specify. The sum of a few such durations cannot
-// overflow a protocols.Time.
+// maxDuration is the longest duration that a scenario may specify. The limit ensures that a sum of a few
+// durations fits into a protocols.Time.
 const maxDuration = 24 * time.Hour
 
 func (d *decoder) fail(n *node, path, format string, args ...any) {
@@ -38,8 +38,8 @@ func (d *decoder) fail(n *node, path, format string, args ...any) {
 	d.invalid = append(d.invalid, path)
 }
 
-// valid reports whether path and everything below it decoded without error.
-func (d *decoder) valid(path string) bool {
+// isValid reports whether path and everything below it decoded without error.
+func (d *decoder) isValid(path string) bool {
 	for _, b := range d.invalid {
 		if b == path || strings.HasPrefix(b, path) && strings.ContainsAny(b[len(path):][:1], ".[") {
 			return false
@@ -48,8 +48,9 @@ func (d *decoder) valid(path string) bool {
 	return true
 }
 
-// section decodes a table into a struct. The argument section is path without list indexes.
-func (d *decoder) section(n *node, v reflect.Value, section, path string) {
+// decodeSection decodes a table into a struct. The argument section equals the argument path, but has no list
+// indexes.
+func (d *decoder) decodeSection(n *node, v reflect.Value, decodeSection, path string) {
 	t, ok := n.value.(*table)
 	if !ok {
 		d.fail(n, path, "%s is not a section; write [%s] and its keys below it", n.describe(), path)
@@ -57,46 +58,46 @@ func (d *decoder) section(n *node, v reflect.Value, section, path string) {
 	}
 	for _, name := range t.names {
 		if _, ok := lookup(v.Type(), name); !ok {
-			d.fail(t.nodes[name], join(path, name), "unknown key; %s", suggest(section, path, name))
+			d.fail(t.nodes[name], join(path, name), "unknown key; %s", suggestKey(decodeSection, path, name))
 		}
 	}
-	for _, f := range fields(v.Type()) {
+	for _, f := range fieldsOf(v.Type()) {
 		here, target := join(path, f.name), v.FieldByIndex(f.index)
 		if f.index == nil { // a product's section is only checked here; node.merge applies it
 			target = reflect.New(f.typ).Elem()
 		}
 		if child := t.get(f.name); child != nil {
-			d.value(child, target, f, join(section, f.name), here)
+			d.decodeValue(child, target, f, join(decodeSection, f.name), here)
 			continue
 		}
 		fileLevel := v.Type() == documentType || v.Type() == runSpecType || v.Type() == verdictSpecType || v.Type() == figureType
 		switch {
 		case f.required && (fileLevel || !d.partial):
-			d.fail(&node{at: origin{n.at.file, n.at.line, here}}, here, "is missing; write %s", example(f))
+			d.fail(&node{at: origin{n.at.file, n.at.line, here}}, here, "is missing; write %s", exampleOf(f))
 		case d.partial:
 		case f.defaultText != "":
 			if err := setDefault(f, target); err != nil {
 				panic(fmt.Sprintf("scenario: default of %s: %v", here, err))
 			}
 		case isSection(f.typ):
-			d.section(&node{at: origin{n.at.file, n.at.line, here}, value: newTable()}, target, join(section, f.name), here)
+			d.decodeSection(&node{at: origin{n.at.file, n.at.line, here}, value: newTable()}, target, join(decodeSection, f.name), here)
 		}
 	}
 }
 
-// value decodes the value of one key.
-func (d *decoder) value(n *node, v reflect.Value, f field, section, path string) {
+// decodeValue decodes the value of one key.
+func (d *decoder) decodeValue(n *node, v reflect.Value, f field, section, path string) {
 	switch {
 	case v.Type() == nodeType:
 		v.Set(reflect.ValueOf(n))
 	case v.Kind() == reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))
-		d.value(n, v.Elem(), f, section, path)
-	case (v.Type() == reflect.TypeFor[fault.Target]() || v.Type() == reflect.TypeFor[[]protocols.NodeID]()) && d.servers(n, v):
+		d.decodeValue(n, v.Elem(), f, section, path)
+	case (v.Type() == reflect.TypeFor[fault.Target]() || v.Type() == reflect.TypeFor[[]protocols.NodeID]()) && d.decodeServers(n, v):
 	case isText(v.Type()):
-		d.text(n, v, f, path)
+		d.decodeText(n, v, f, path)
 	case v.Kind() == reflect.Struct:
-		d.section(n, v, section, path)
+		d.decodeSection(n, v, section, path)
 	case v.Kind() == reflect.Slice:
 		list, ok := n.value.([]*node)
 		if !ok && isList(v.Type()) {
@@ -109,15 +110,15 @@ func (d *decoder) value(n *node, v reflect.Value, f field, section, path string)
 		}
 		v.Set(reflect.MakeSlice(v.Type(), len(list), len(list)))
 		for i, c := range list {
-			d.value(c, v.Index(i), f, section, element(path, i))
+			d.decodeValue(c, v.Index(i), f, section, element(path, i))
 		}
 	default:
-		d.scalar(n, v, f, path)
+		d.decodeScalar(n, v, f, path)
 	}
 }
 
-// text decodes a quoted value into a type that implements encoding.TextUnmarshaler.
-func (d *decoder) text(n *node, v reflect.Value, f field, path string) {
+// decodeText decodes a quoted value into a type that implements encoding.TextUnmarshaler.
+func (d *decoder) decodeText(n *node, v reflect.Value, f field, path string) {
 	s, ok := n.value.(string)
 	if !ok {
 		switch n.value.(type) {
@@ -143,7 +144,7 @@ func (d *decoder) text(n *node, v reflect.Value, f field, path string) {
 	if err != nil {
 		text := err.Error()
 		if v.Type() == reflect.TypeFor[fault.Kind]() || v.Type() == reflect.TypeFor[fault.Target]() {
-			text += fmt.Sprintf("; the nearest is %s", nearest(s, choices(v.Type())))
+			text += fmt.Sprintf("; the nearest is %s", nearestName(s, validValues(v.Type())))
 		}
 		d.fail(n, path, "%s", text)
 		return
@@ -171,8 +172,8 @@ func durationBounds(x any) (low, high time.Duration) {
 	return 0, 0
 }
 
-// choices lists the valid values of t, which is fault.Kind or fault.Target.
-func choices(t reflect.Type) (names []string) {
+// validValues lists the valid values of t, which is fault.Kind or fault.Target.
+func validValues(t reflect.Type) (names []string) {
 	if t == reflect.TypeFor[fault.Kind]() {
 		for k := range fault.PlanKinds {
 			names = append(names, k.String())
@@ -185,8 +186,8 @@ func choices(t reflect.Type) (names []string) {
 	return append(names, fault.Target{Who: fault.Fixed, Node: 1}.String())
 }
 
-// scalar decodes a number, a boolean or a string.
-func (d *decoder) scalar(n *node, v reflect.Value, f field, path string) {
+// decodeScalar decodes a number, a boolean or a string.
+func (d *decoder) decodeScalar(n *node, v reflect.Value, f field, path string) {
 	switch v.Kind() {
 	case reflect.String:
 		s, ok := n.value.(string)
@@ -202,7 +203,7 @@ func (d *decoder) scalar(n *node, v reflect.Value, f field, path string) {
 			}
 			d.fail(n, path, "%q is not a valid value; write \"%s\"", s, strings.Join(f.oneof, `" or "`))
 		case strings.TrimSpace(s) == "":
-			d.fail(n, path, "is empty; write %s", example(f))
+			d.fail(n, path, "is empty; write %s", exampleOf(f))
 		default:
 			v.SetString(s)
 		}
@@ -221,35 +222,36 @@ func (d *decoder) scalar(n *node, v reflect.Value, f field, path string) {
 		}
 		switch {
 		case !ok || math.IsNaN(x):
-			d.fail(n, path, "%s is %snot a number; %s", n.describe(), quoted(n), suggestFix(n, v, f))
+			d.fail(n, path, "%s is %snot a number; %s", n.describe(), textPrefix(n), suggestFix(n, v, f))
 		case f.unit == "probability" && (x < 0 || x > 1):
 			d.fail(n, path, "%s is not a probability; write a number from 0 to 1, for instance 0.05", n.text())
 		default:
 			v.SetFloat(x)
 		}
 	case reflect.Int, reflect.Uint16, reflect.Uint64:
-		d.integer(n, v, f, path)
+		d.decodeInteger(n, v, f, path)
 	default:
 		panic(fmt.Sprintf("scenario: %s has type %v", path, v.Type()))
 	}
 }
 
-// quoted returns "text, " if n is a string. Error messages use it for a number in quotes.
-func quoted(n *node) string {
+// textPrefix returns "text, " if n is a string, and "" otherwise. Error messages use the prefix to point out
+// that a number is in quotes.
+func textPrefix(n *node) string {
 	if _, ok := n.value.(string); ok {
 		return "text, "
 	}
 	return ""
 }
 
-func (d *decoder) integer(n *node, v reflect.Value, f field, path string) {
+func (d *decoder) decodeInteger(n *node, v reflect.Value, f field, path string) {
 	i, ok := n.value.(int64)
 	if !ok {
 		if x, decimal := n.value.(float64); decimal && x == math.Trunc(x) && !math.IsInf(x, 0) {
 			d.fail(n, path, "%s has a decimal point, but must be a whole number; %s", n.describe(), suggestFix(n, v, f))
 			return
 		}
-		d.fail(n, path, "%s is %snot a whole number; %s", n.describe(), quoted(n), suggestFix(n, v, f))
+		d.fail(n, path, "%s is %snot a whole number; %s", n.describe(), textPrefix(n), suggestFix(n, v, f))
 		return
 	}
 	if v.Type() == reflect.TypeFor[protocols.NodeID]() {
@@ -292,8 +294,8 @@ func setDefault(f field, v reflect.Value) error {
 	return nil
 }
 
-// example returns an example of a key with a value, in TOML.
-func example(f field) string {
+// exampleOf returns an example of a key with a value, in TOML.
+func exampleOf(f field) string {
 	t := f.typ
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()

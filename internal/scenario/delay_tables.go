@@ -17,8 +17,8 @@ import (
 	"raftzab/protocols"
 )
 
-// A delay table is a file with measured delays in the folder of a scenario. Its text is stored with the
-// scenario and with the results. The run can therefore be repeated without the folder.
+// A delay table is a file with measured delays. It is in the same folder as the scenario. Both the Scenario
+// and the results store the text of the table, so the run can be repeated without that folder.
 
 // errTableSkipped means that a table was not read, because the caller needs no cells.
 var errTableSkipped = errors.New("not read")
@@ -60,7 +60,7 @@ type tableRow struct {
 }
 
 // parseTable parses a CSV file from a spreadsheet, or the tables of a Markdown page. It omits empty lines.
-// The result comma reports whether numbers can have a decimal comma.
+// The second result is true if numbers can have a decimal comma.
 func parseTable(name, text string) (all []tableRow, comma bool, err error) {
 	if strings.Contains("\n"+text, "\n|") {
 		number := 0
@@ -93,16 +93,16 @@ func parseTable(name, text string) (all []tableRow, comma bool, err error) {
 	return slices.DeleteFunc(all, func(l tableRow) bool { return strings.Join(l.cells, "") == "" }), comma, nil
 }
 
-// units lists the time units that can follow a number or occur in a column header.
-var units = []struct {
+// timeUnits lists the time units that can follow a number or occur in a column header.
+var timeUnits = []struct {
 	name  string
 	value time.Duration
 }{{"ms", time.Millisecond}, {"us", time.Microsecond}, {"µs", time.Microsecond}, {"μs", time.Microsecond}, {"ns", time.Nanosecond}, {"s", time.Second}}
 
-// parseTime parses a time. If s has no unit, the argument unit applies.
+// parseTime parses a duration. If s has no unit, the duration has the given default unit.
 func parseTime(s string, unit time.Duration, comma bool) (protocols.Time, error) {
 	number := s
-	for _, u := range units {
+	for _, u := range timeUnits {
 		if rest, ok := strings.CutSuffix(number, u.name); ok {
 			number, unit = strings.TrimSpace(rest), u.value
 			break
@@ -173,7 +173,7 @@ func parseRoundTrips(name, text string, regions []string) (map[[2]string]protoco
 			}
 			for _, r := range []string{a, b} {
 				if !slices.ContainsFunc(names, func(s string) bool { return strings.EqualFold(r, s) }) {
-					return nil, fmt.Errorf("%s has no region %q; the nearest is %s", name, r, nearest(r, names))
+					return nil, fmt.Errorf("%s has no region %q; the nearest is %s", name, r, nearestName(r, names))
 				}
 			}
 			return nil, fmt.Errorf("%s has no time between %s and %s; add it, or choose other regions", name, a, b)
@@ -221,7 +221,7 @@ func (f *source) parseSamples(s string) (d random.Distribution, ok bool, err err
 }
 
 // parseDelays returns the times in a table and how often each time occurred. If counts is nil, each time
-// occurred once. The argument names is as described at parseSamples.
+// occurred once. The argument names holds the file name and the optional column names; see parseSamples.
 func parseDelays(names []string, text string) (times []protocols.Time, counts []int64, err error) {
 	all, comma, err := parseTable(names[0], text)
 	if err != nil {
@@ -274,7 +274,7 @@ func findColumns(names, header []string) (timeColumn, countColumn int, err error
 	for i, name := range names[1:] {
 		found[i] = slices.Index(header, name)
 		if found[i] < 0 {
-			return 0, -1, fmt.Errorf("%s has no column %q; the nearest is %s", names[0], name, nearest(name, header))
+			return 0, -1, fmt.Errorf("%s has no column %q; the nearest is %s", names[0], name, nearestName(name, header))
 		}
 	}
 	return found[0], found[1], nil
@@ -283,7 +283,7 @@ func findColumns(names, header []string) (timeColumn, countColumn int, err error
 // unitOf returns the unit in a header such as delay_ms, or 0 if the header has no unit.
 func unitOf(header string) time.Duration {
 	words := strings.FieldsFunc(strings.ToLower(header), func(r rune) bool { return strings.ContainsRune("_ ()[]-", r) })
-	for _, u := range units {
+	for _, u := range timeUnits {
 		if slices.Contains(words, u.name) {
 			return u.value
 		}

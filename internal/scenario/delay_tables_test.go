@@ -25,8 +25,8 @@ delay = "1ms"
 rtt = "table"
 `
 
-// delays returns the delay of each link in a cell, in ms. A link without an entry uses [network].
-func delays(s *run.Settings) (ms [5][5]float64) {
+// linkDelays returns the delay of each link in a cell, in ms. A link without an entry uses [network].
+func linkDelays(s *run.Settings) (ms [5][5]float64) {
 	for _, l := range s.Links {
 		for _, a := range l.From {
 			for _, b := range l.To {
@@ -53,7 +53,7 @@ func TestTablesOfRoundTripsAreReadAsTheyArePublished(t *testing.T) {
 		"dashes":                 strings.ReplaceAll(csv, ",,", ",-,"),
 		"markdown":               markdown,
 	} {
-		path := write(t, farApart)
+		path := writeScenario(t, farApart)
 		if err := os.WriteFile("table", []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -62,7 +62,7 @@ func TestTablesOfRoundTripsAreReadAsTheyArePublished(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 			continue
 		}
-		got := delays(&all[0].Cells[0].Settings)
+		got := linkDelays(&all[0].Cells[0].Settings)
 		for _, x := range []struct {
 			from, to int
 			ms       float64
@@ -75,7 +75,7 @@ func TestTablesOfRoundTripsAreReadAsTheyArePublished(t *testing.T) {
 			t.Errorf("%s: the scenario keeps %q", name, all[0].Tables)
 		}
 		duplicate, err := LoadText("x.toml", all[0].Text, Options{Tables: all[0].Tables})
-		if err != nil || delays(&duplicate.Cells[0].Settings) != got {
+		if err != nil || linkDelays(&duplicate.Cells[0].Settings) != got {
 			t.Errorf("%s: from the results: %v", name, err)
 		}
 	}
@@ -89,7 +89,7 @@ func TestMeasurementsAreDrawnAsOftenAsTheyOccurred(t *testing.T) {
 		{"a column", "host,rtt_ms\na,4\na,8\nb,8\nb,12\n", "samples(x.csv, rtt_ms)/2"},
 		{"two columns", "n,us\n1,2000\n2,4000\n1,6000\n", "samples(x.csv, us, n)"},
 	} {
-		path := write(t, minimal+"[network]\ndelay = \""+c.samples+"\"\n")
+		path := writeScenario(t, minimalScenario+"[network]\ndelay = \""+c.samples+"\"\n")
 		if err := os.WriteFile("x.csv", []byte(c.text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -106,7 +106,7 @@ func TestMeasurementsAreDrawnAsOftenAsTheyOccurred(t *testing.T) {
 	}
 }
 
-func TestWhatIsWrongWithATableIsSaid(t *testing.T) {
+func TestInvalidDelayTablesAreReported(t *testing.T) {
 	for _, c := range []struct{ name, text, value, want string }{
 		{"no such file", "", "samples(none.csv)", "x.toml:11: network.delay: the file none.csv does not exist; put it into the scenario's folder"},
 		{"no unit", "4\n5\n", "samples(x.csv)", `x.toml:11: network.delay: x.csv, line 1: "4" has no unit; write one into the header, for instance delay_ms`},
@@ -116,7 +116,7 @@ func TestWhatIsWrongWithATableIsSaid(t *testing.T) {
 		{"an empty file", "\n", "samples(x.csv)", "x.toml:11: network.delay: x.csv is empty; write one time in each line"},
 		{"a large file", strings.Repeat("1ms\n", 1<<18+1), "samples(x.csv)", "x.toml:11: network.delay: the file x.csv is larger than 1 MiB; remove rows, or replace equal values by their number in a second column"},
 	} {
-		path := write(t, minimal+"[network]\ndelay = \""+c.value+"\"\n")
+		path := writeScenario(t, minimalScenario+"[network]\ndelay = \""+c.value+"\"\n")
 		if err := os.WriteFile("x.csv", []byte(c.text), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -128,7 +128,7 @@ func TestWhatIsWrongWithATableIsSaid(t *testing.T) {
 		{"a region that is not there", "x,East US,West Europe\nWest Europe,87,\n", `x.toml:13: network.rtt: table has no region "Japan East"; the nearest is `},
 		{"a missing time", "x,East US,West Europe,Japan East\nWest Europe,87,,\n", "x.toml:13: network.rtt: table has no time between Japan East and East US; add it, or choose other regions"},
 	} {
-		path := write(t, farApart)
+		path := writeScenario(t, farApart)
 		if err := os.WriteFile("table", []byte(c.text), 0o600); err != nil {
 			t.Fatal(err)
 		}

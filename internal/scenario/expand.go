@@ -25,7 +25,7 @@ type expansion struct {
 	sweep    []sweepSpec
 	quick    selection       // cases and swept values of the quick tier
 	runOf    map[string]int  // index of the [[run]] that defines each cell
-	used     map[string]bool // settings and cases that at least one system uses
+	used     map[string]bool // set of the settings and cases that at least one system uses
 	allCells []verdict.Cell  // all cells, including those that flags exclude
 }
 
@@ -61,13 +61,13 @@ func (f *source) expand(sets []assignment, o Options) {
 		}
 	}
 	d := &decoder{r: f.r, partial: true, source: f, regions: regionsOf(f.root)}
-	d.section(f.root, reflect.ValueOf(&x.doc).Elem(), "", "")
-	if len(x.doc.Runs) == 0 && d.valid("run") {
+	d.decodeSection(f.root, reflect.ValueOf(&x.doc).Elem(), "", "")
+	if len(x.doc.Runs) == 0 && d.isValid("run") {
 		f.r.add(origin{f.path, f.root.at.line, "run"}, "is missing; write [[run]] with mode, systems and trials")
 	}
 	for i, c := range x.doc.Claims {
 		if ClaimOf(c) == nil {
-			f.r.add(x.originOf("claims", i), "%q is not a claim; the nearest is %s", c, nearest(c, claimIDs()))
+			f.r.add(x.originOf("claims", i), "%q is not a claim; the nearest is %s", c, nearestName(c, claimIDs()))
 		} else if slices.Contains(x.doc.Claims[:i], c) {
 			f.r.add(x.originOf("claims", i), "%q is listed twice; remove one", c)
 		}
@@ -75,7 +75,7 @@ func (f *source) expand(sets []assignment, o Options) {
 	if x.doc.Minutes < 0 {
 		f.r.add(x.originOf("minutes", -1), "%g is not a time; write the total duration in minutes, for instance 2.5", x.doc.Minutes)
 	}
-	for _, s := range x.flagSets { // a flag can name a list index that the file lacks
+	for _, s := range x.flagSets { // a flag can use a list index that the file does not have
 		x.checkAssignment(s)
 	}
 	x.readCases()
@@ -94,9 +94,9 @@ func (f *source) expand(sets []assignment, o Options) {
 	ran := false
 	for i := range x.doc.Runs {
 		switch path := element("run", i); {
-		case d.valid(path):
+		case d.isValid(path):
 			ran = x.expandRun(i) || ran
-		case d.valid(path + ".systems"):
+		case d.isValid(path + ".systems"):
 			x.systemsOf(&x.doc.Runs[i], path) // report invalid system names too
 		}
 	}
@@ -107,7 +107,7 @@ func (f *source) expand(sets []assignment, o Options) {
 	}
 	if !ran { // no cell was decoded, so check the required settings here
 		d := &decoder{r: f.r, source: f, regions: regionsOf(x.base)}
-		d.section(x.base.clone(), reflect.ValueOf(new(settings)).Elem(), "", "")
+		d.decodeSection(x.base.clone(), reflect.ValueOf(new(settings)).Elem(), "", "")
 	}
 }
 
@@ -165,7 +165,7 @@ func (x *expansion) isCellKey(path string) bool {
 
 // accepts reports whether n is a valid value of f. If not, it records the problem.
 func (d *decoder) accepts(n *node, f field) bool {
-	d.value(n, reflect.New(f.typ).Elem(), f, f.name, f.name)
+	d.decodeValue(n, reflect.New(f.typ).Elem(), f, f.name, f.name)
 	return len(d.invalid) == 0
 }
 
@@ -214,7 +214,7 @@ func (x *expansion) readCases() {
 			case x.checkAssignment(a):
 				a.value = a.value.withOrigin(a.value.at)
 				c.sets = append(c.sets, a)
-			case x.isCellKey(a.path): // keep the invalid value, or the key would also be reported as missing
+			case x.isCellKey(a.path): // keep the invalid value, so the key is not also reported as missing
 				c.sets = append(c.sets, a)
 			}
 		}
@@ -331,7 +331,7 @@ func (x *expansion) systemsOf(e *runSpec, path string) (out []*run.System) {
 		s, where := lookupSystem(name), x.originOf(path+".systems", j)
 		switch {
 		case s == nil:
-			x.f.r.add(where, "unknown system %q; the nearest is %s", name, nearest(name, systemNames()))
+			x.f.r.add(where, "unknown system %q; the nearest is %s", name, nearestName(name, systemNames()))
 		case slices.Contains(e.Systems[:j], name):
 			x.f.r.add(where, "%q is listed twice; remove one", name)
 		case e.Mode == "": // the mode failed to decode
@@ -361,7 +361,7 @@ func (x *expansion) casesOf(e *runSpec, path string) (out []caseSpec) {
 		case len(names) == 0:
 			x.f.r.add(where, "unknown case %q; write a [[case]] with this name", name)
 		case k < 0:
-			x.f.r.add(where, "unknown case %q; the nearest is %s", name, nearest(name, names))
+			x.f.r.add(where, "unknown case %q; the nearest is %s", name, nearestName(name, names))
 		case slices.Contains(e.Cases[:j], name):
 			x.f.r.add(where, "%q is listed twice; remove one", name)
 		default:

@@ -11,8 +11,8 @@ import (
 	"raftzab/results"
 )
 
-// addCell builds the cell of run i for a case, a sweep point and a system. It reports whether the file
-// defines that cell, even if flags or the tier exclude it.
+// addCell builds one cell of the i-th [[run]], for the given case, sweep point and system. It reports whether
+// the file defines that cell. The result is true even if flags or the tier exclude the cell.
 func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 	e, path := &x.doc.Runs[i], element("run", i)
 	if len(c.sets) > 0 && !slices.ContainsFunc(c.sets, func(a assignment) bool { return x.affects(a.path, c, s, e) }) {
@@ -35,11 +35,11 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 			settingsOf[k].Value = v.text()
 			put(w.path, v)
 		} else if point%len(w.values) > 0 {
-			return false // the cell would equal the cell of the key's first value
+			return false // the key has no effect, so only its first value gets a cell
 		}
 		point /= len(w.values)
 	}
-	if !e.sweep.keeps(settingsOf) {
+	if !e.sweep.containsCell(settingsOf) {
 		return false
 	}
 	for _, a := range x.flagSets {
@@ -59,12 +59,12 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 	if len(settingsOf) == 0 {
 		cell.Swept = nil
 	}
-	cell.Trials = x.trials(e, &cell)
+	cell.Trials = x.trialCount(e, &cell)
 	if cell.Trials == 0 {
 		return true
 	}
 	if cell.Mode == run.Live {
-		cell.Boots = e.boots(cell.Trials)
+		cell.Boots = e.bootCount(cell.Trials)
 	}
 	x.finishCell(&cell, tree, e, path, s)
 	return true
@@ -91,8 +91,8 @@ func (x *expansion) affects(path string, c caseSpec, s *run.System, e *runSpec) 
 	return affects(path, s, e)
 }
 
-// finishCell decodes and validates the settings of a cell, and adds the cell to the scenario. A cell with an
-// unsupported setting is skipped or reported instead.
+// finishCell decodes and validates the settings of a cell, and adds the cell to the scenario. If a setting is
+// unsupported, finishCell skips the cell or reports an error.
 func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path string, s *run.System) {
 	root := tree.value.(*table)
 	if s.Product != "" {
@@ -104,7 +104,7 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	}
 	d := &decoder{r: x.f.r, source: x.f, regions: regionsOf(tree)}
 	var all settings
-	d.section(tree, reflect.ValueOf(&all).Elem(), "", "")
+	d.decodeSection(tree, reflect.ValueOf(&all).Elem(), "", "")
 	cell.Settings = all.Settings
 	v := &validator{r: x.f.r, d: d, tree: tree, file: x.f.path, s: &cell.Settings, protocol: s.Protocol, world: cell.World()}
 	v.resolveTimeouts(s.Name)

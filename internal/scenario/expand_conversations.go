@@ -32,7 +32,7 @@ func (x *expansion) expandConversations(i int) bool {
 		for j, name := range e.Cases {
 			switch where := x.originOf(path+".cases", j); {
 			case !slices.Contains(names, name):
-				r.add(where, "%s has no conversation %q; the nearest is %s", s.Name, name, nearest(name, names))
+				r.add(where, "%s has no conversation %q; the nearest is %s", s.Name, name, nearestName(name, names))
 			case slices.Contains(e.Cases[:j], name):
 				r.add(where, "%q is listed twice; remove one", name)
 			}
@@ -47,7 +47,8 @@ func (x *expansion) expandConversations(i int) bool {
 	return made
 }
 
-// checkConversationsOnly rejects all settings if the file runs only conversations, which ignore settings.
+// checkConversationsOnly rejects all settings in a file that runs only conversations, because conversations
+// ignore settings.
 func (x *expansion) checkConversationsOnly() {
 	if slices.ContainsFunc(x.doc.Runs, func(e runSpec) bool { return run.Mode(e.Mode) != run.Conversation }) {
 		return

@@ -11,8 +11,8 @@ import (
 	"raftzab/bench/run"
 )
 
-// cells lists the cells of a scenario, one per line.
-func cells(s *Scenario) string {
+// formatCells lists the cells of a scenario, one per line.
+func formatCells(s *Scenario) string {
 	var b strings.Builder
 	for _, c := range s.Cells {
 		fmt.Fprintf(&b, "%s %s %s %d", c.Mode, c.System, c.Case, c.Trials)
@@ -31,7 +31,7 @@ func checkEqual(t *testing.T, got, want string) {
 	}
 }
 
-func TestEveryScenarioHereIsRight(t *testing.T) {
+func TestAllProjectScenariosAreValid(t *testing.T) {
 	for _, s := range loadProject(t, Options{}) {
 		if len(s.Cells) == 0 || len(s.Skipped()) > 0 && !bytes.Contains(s.Text, []byte(`unsupported = "skip"`)) {
 			t.Errorf("%s: %d cells, %d left out", s.Path, len(s.Cells), len(s.Skipped()))
@@ -39,13 +39,13 @@ func TestEveryScenarioHereIsRight(t *testing.T) {
 	}
 }
 
-func TestElectionLatencyAsksEverySystem(t *testing.T) {
+func TestElectionLatencyRunsEverySystem(t *testing.T) {
 	t.Chdir(repoRoot + "experiments")
 	ss, err := Load([]string{"election-latency.toml"}, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	checkEqual(t, cells(ss[0]), `sim raft crash 10000
+	checkEqual(t, formatCells(ss[0]), `sim raft crash 10000
 sim zab crash 10000
 sim etcd crash 10000
 sim raft power-off 10000
@@ -85,12 +85,12 @@ sim hashicorp loopback-5 200
 	}
 }
 
-func TestASweptKeyMultipliesOnlyWhatItGoverns(t *testing.T) {
-	s := load(t, strings.Replace(minimal, `["raft"]`, `["raft", "zab", "etcd"]`, 1)+`[sweep]
+func TestSweptKeyAddsCellsOnlyForAffectedSystems(t *testing.T) {
+	s := load(t, strings.Replace(minimalScenario, `["raft"]`, `["raft", "zab", "etcd"]`, 1)+`[sweep]
 "raft.heartbeat" = ["10ms", "20ms"]
 "etcd.election_timeout" = ["150ms-300ms", "300ms-600ms"]
 `, Options{})
-	checkEqual(t, cells(s), `sim raft  10 raft.heartbeat=10ms etcd.election_timeout=
+	checkEqual(t, formatCells(s), `sim raft  10 raft.heartbeat=10ms etcd.election_timeout=
 sim zab  10 raft.heartbeat= etcd.election_timeout=
 sim etcd  10 raft.heartbeat=10ms etcd.election_timeout=150ms-300ms
 sim etcd  10 raft.heartbeat=10ms etcd.election_timeout=300ms-600ms
@@ -108,7 +108,7 @@ sim etcd  10 raft.heartbeat=20ms etcd.election_timeout=300ms-600ms
 }
 
 func TestSweepsWithoutEffectAddNoLiveCells(t *testing.T) {
-	s := load(t, minimal+`[[run]]
+	s := load(t, minimalScenario+`[[run]]
 mode = "live"
 systems = ["zookeeper"]
 trials = 3
@@ -118,13 +118,13 @@ loopback = true
 "disk.fsync" = ["0s", "1ms"]
 "cluster.voters" = [3, 5]
 `, Options{Mode: "live"})
-	checkEqual(t, cells(s), `live zookeeper  3 network.loss= disk.fsync= cluster.voters=3
+	checkEqual(t, formatCells(s), `live zookeeper  3 network.loss= disk.fsync= cluster.voters=3
 live zookeeper  3 network.loss= disk.fsync= cluster.voters=5
 `)
 }
 
-func TestACaseRunsForWhatItsKeysGovern(t *testing.T) {
-	s := load(t, strings.Replace(minimal, `["raft"]`, `["raft", "zab", "etcd"]`, 1)+`[[case]]
+func TestCaseRunsOnlyForAffectedSystems(t *testing.T) {
+	s := load(t, strings.Replace(minimalScenario, `["raft"]`, `["raft", "zab", "etcd"]`, 1)+`[[case]]
 name = "plain"
 [[case]]
 name = "slow-ticks"
@@ -137,7 +137,7 @@ zab.tick = "1s"
 name = "loss"
 network.loss = 0.1
 `, Options{})
-	checkEqual(t, cells(s), `sim raft plain 10
+	checkEqual(t, formatCells(s), `sim raft plain 10
 sim zab plain 10
 sim etcd plain 10
 sim zab slow-ticks 10
@@ -156,7 +156,7 @@ sim etcd loss 10
 }
 
 func TestPrecedenceOfSettings(t *testing.T) {
-	text := strings.Replace(minimal, `["raft"]`, `["raft", "etcd"]`, 1) + `[raft]
+	text := strings.Replace(minimalScenario, `["raft"]`, `["raft", "etcd"]`, 1) + `[raft]
 heartbeat = "1ms"
 [etcd]
 heartbeat = "5ms"
@@ -173,7 +173,7 @@ name = "a"
 	}
 	seed := uint64(7)
 	s = load(t, text, Options{Set: []string{"raft.heartbeat=3ms", "network.loss=0.3", "disk.fsync=uniform(1ms, 2ms)", `title="other"`, "run[0].systems=[\"raft\"]"}, Trials: 4, Seed: &seed})
-	checkEqual(t, cells(s), "sim raft a 4 disk.fsync=uniform(1ms, 2ms)\n") // a flag reduces a sweep to one value
+	checkEqual(t, formatCells(s), "sim raft a 4 disk.fsync=uniform(1ms, 2ms)\n") // a flag reduces a sweep to one value
 	c := s.Cells[0]
 	if x := c.Settings; x.Raft.Heartbeat.String() != "3ms" || x.Network.Loss != 0.3 || x.Disk.Fsync.String() != "uniform(1ms, 2ms)" || c.Seed != 7 || s.Title != "other" {
 		t.Errorf("seed %d, %q, %+v", c.Seed, s.Title, x)
@@ -181,7 +181,7 @@ name = "a"
 }
 
 func TestTimeouts(t *testing.T) {
-	text := strings.Replace(minimal, `["raft"]`, `["raft", "zab", "etcd", "hashicorp"]`, 1) + `[[run]]
+	text := strings.Replace(minimalScenario, `["raft"]`, `["raft", "zab", "etcd", "hashicorp"]`, 1) + `[[run]]
 mode = "live"
 systems = ["zookeeper"]
 trials = 1
@@ -227,11 +227,11 @@ zookeeper 2s 20 5
 }
 
 func TestUnsupportedCellsAreLeftOutWhereTheRunAllowsIt(t *testing.T) {
-	s := load(t, strings.Replace(minimal, `["raft"]`, `["raft", "hashicorp"]
+	s := load(t, strings.Replace(minimalScenario, `["raft"]`, `["raft", "hashicorp"]
 unsupported = "skip"`, 1)+`[sweep]
 "raft.election_timeout" = ["150ms-300ms", "150ms-200ms"]
 `, Options{})
-	checkEqual(t, cells(s), `sim raft  10 raft.election_timeout=150ms-300ms
+	checkEqual(t, formatCells(s), `sim raft  10 raft.election_timeout=150ms-300ms
 sim hashicorp  10 raft.election_timeout=150ms-300ms
 sim raft  10 raft.election_timeout=150ms-200ms
 `)
@@ -241,17 +241,17 @@ sim raft  10 raft.election_timeout=150ms-200ms
 }
 
 func TestCellsThatFlagsExcludeAreNotValidated(t *testing.T) {
-	text := strings.Replace(minimal, `["raft"]`, `["raft", "hashicorp"]`, 1) + "[raft]\nelection_timeout = \"150ms-200ms\"\n"
+	text := strings.Replace(minimalScenario, `["raft"]`, `["raft", "hashicorp"]`, 1) + "[raft]\nelection_timeout = \"150ms-200ms\"\n"
 	if s := load(t, text, Options{Systems: []string{"raft"}}); len(s.Cells) != 1 {
 		t.Errorf("%d cells", len(s.Cells))
 	}
-	if _, err := Load([]string{write(t, text)}, Options{}); err == nil {
+	if _, err := Load([]string{writeScenario(t, text)}, Options{}); err == nil {
 		t.Error("hashicorp cannot have this range")
 	}
 }
 
-func TestFaultsThatFollowEachOtherAreRight(t *testing.T) {
-	load(t, minimal+`[[fault]]
+func TestConsecutiveFaultsAreValid(t *testing.T) {
+	load(t, minimalScenario+`[[fault]]
 at = "uniform(2s, 3s)"
 kind = "crash"
 target = "node:1"

@@ -10,7 +10,8 @@ import (
 )
 
 // Index returns a Markdown table of scenarios. The three main scenarios come first, and the others follow in
-// the order of the claims that they test. If figures is not nil, a last column has the links that it returns.
+// the order of the claims that they test. The argument figures is a function that returns the links to a
+// scenario's figures. If figures is nil, the table has no column for links.
 func Index(scenarios []*Scenario, figures func(name string) []string) string {
 	scenarios = slices.Clone(scenarios)
 	slices.SortStableFunc(scenarios, func(a, b *Scenario) int {
@@ -36,7 +37,8 @@ func Index(scenarios []*Scenario, figures func(name string) []string) string {
 	return b.String()
 }
 
-// firstClaim returns the lowest index in Claims of a scenario's claims, or len(Claims) if it has no claims.
+// firstClaim returns the index in Claims of the first claim that a scenario tests. It returns len(Claims) if
+// the scenario tests no claim.
 func firstClaim(s *Scenario) int {
 	if len(s.Claims) == 0 {
 		return len(Claims)

@@ -20,7 +20,7 @@ func TestEveryScenarioSaysHowLongItTakes(t *testing.T) {
 	}
 }
 
-func TestTheIndexHasWhatAScenarioSays(t *testing.T) {
+func TestIndexDescribesEachScenario(t *testing.T) {
 	got := Index([]*Scenario{
 		{Name: "late", Question: "Later?", Claims: []string{"E6"}},
 		{Name: "early", Question: "How early?", Claims: []string{"E4", "R2"}, Minutes: 2.5},
@@ -34,7 +34,7 @@ func TestTheIndexHasWhatAScenarioSays(t *testing.T) {
 }
 
 // docs/figures.md has an example of each mark. Readers copy these examples, so they must be valid.
-func TestTheExamplesOfFiguresAreRight(t *testing.T) {
+func TestFigureExamplesAreValid(t *testing.T) {
 	page, err := os.ReadFile(repoRoot + "docs/figures.md")
 	if err != nil {
 		t.Fatal(err)

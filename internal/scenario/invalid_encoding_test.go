@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestAnotherEncodingIsNamedAsTheCause(t *testing.T) {
+func TestWrongEncodingIsReported(t *testing.T) {
 	for name, text := range map[string]string{
 		"latin":         "title = \"Fr\xfchling\"\n",
 		"old-mac":       "title = \"a\"\rseed = 1\r",

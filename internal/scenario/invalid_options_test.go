@@ -2,8 +2,8 @@ package scenario
 
 import "strings"
 
-// onlyFor returns a [[run]] section for one more system.
-func onlyFor(system string) string {
+// runSectionFor returns a [[run]] section for one more system.
+func runSectionFor(system string) string {
 	return "[[run]]\nmode = \"sim\"\nsystems = [\"" + system + "\"]\ntrials = 10\n"
 }
 
@@ -30,7 +30,7 @@ clock_drift = 1.5
 window = 0
 `,
 		`x.toml:11: raft.window: 0 is too small; write 1 or more`},
-	{`what etcd cannot have`, onlyFor("etcd") + `[raft]
+	{`what etcd cannot have`, runSectionFor("etcd") + `[raft]
 candidate_timeout = "1s-2s"
 backtrack = "one"
 max_entries = 5
@@ -42,41 +42,41 @@ x.toml:16: raft.backtrack: not supported by etcd: it has its own method to find 
 x.toml:17: raft.max_entries: not supported by etcd: it limits messages by their size in bytes; remove it, or remove etcd from systems
 x.toml:18: raft.chunk_size: not supported by etcd: it keeps its whole log here; remove it, or remove etcd from systems
 x.toml:19: raft.trailing: not supported by etcd: it keeps its whole log here; remove it, or remove etcd from systems`},
-	{`what hashicorp cannot have`, onlyFor("hashicorp") + `[raft]
+	{`what hashicorp cannot have`, runSectionFor("hashicorp") + `[raft]
 check_quorum = false
 window = 3
 `,
 		`x.toml:15: raft.check_quorum: not supported by hashicorp: its leaders always step down without a majority, and its servers always refuse votes while they have a leader; remove it, or remove hashicorp from systems
 x.toml:16: raft.window: not supported by hashicorp: it sends a server one AppendEntries at a time here; remove it, or remove hashicorp from systems`},
-	{`heartbeats that hashicorp would run with twice`, onlyFor("hashicorp") + `[sweep]
+	{`heartbeats that hashicorp would run with twice`, runSectionFor("hashicorp") + `[sweep]
 "raft.heartbeat" = ["50ms", "90ms"]
 `,
 		`x.toml:15: sweep."raft.heartbeat"[0]: not supported by hashicorp: the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout; remove it, or remove hashicorp from systems
 x.toml:15: sweep."raft.heartbeat"[1]: not supported by hashicorp: the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout; remove it, or remove hashicorp from systems`},
-	{`a heartbeat for hashicorp alone`, onlyFor("hashicorp") + `[hashicorp]
+	{`a heartbeat for hashicorp alone`, runSectionFor("hashicorp") + `[hashicorp]
 heartbeat = "50ms"
 `,
 		`x.toml:15: hashicorp.heartbeat: not supported by hashicorp: the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout; remove it, or remove hashicorp from systems`},
-	{`timeouts and batches that hashicorp cannot have`, onlyFor("hashicorp") + `[raft]
+	{`timeouts and batches that hashicorp cannot have`, runSectionFor("hashicorp") + `[raft]
 candidate_timeout = "100ms-150ms"
 max_entries = 5000
 `,
 		`x.toml:15: raft.candidate_timeout: not supported by hashicorp: hashicorp/raft always draws from T to 2T, and no T below that of election_timeout; write for instance "150ms-300ms", or set another range only for hashicorp in [hashicorp]
 x.toml:16: raft.max_entries: not supported by hashicorp: 5000 are too many for hashicorp/raft; write at most 1024, or set another value only for hashicorp in [hashicorp]`},
 	// Processes.
-	{`a share of a core that the kernel refuses`, strings.Replace(onlyFor("raft"), "sim", "live", 1) + `[cpu]
+	{`a share of a core that the kernel refuses`, strings.Replace(runSectionFor("raft"), "sim", "live", 1) + `[cpu]
 quota = 0.05
 `,
 		`x.toml:15: cpu.quota: 0.05 is below the minimum of 0.1 cores; write 0.1 or more`},
-	{`turns of trials that nothing disturbs`, strings.Replace(onlyFor("zab"), "trials", "turns = true\ntrials", 1),
+	{`turns of trials that nothing disturbs`, strings.Replace(runSectionFor("zab"), "trials", "turns = true\ntrials", 1),
 		`x.toml:13: run[1].turns: has no effect on simulated trials; remove it`},
-	{`boots of what has no servers`, strings.Replace(onlyFor("zab"), "trials", "boots = 2\ntrials", 1),
+	{`boots of what has no servers`, strings.Replace(runSectionFor("zab"), "trials", "boots = 2\ntrials", 1),
 		`x.toml:13: run[1].boots: has no effect on simulated trials; remove it`},
-	{`more boots than trials`, strings.NewReplacer("sim", "live", "trials", "boots = 99\ntrials").Replace(onlyFor("zab")),
+	{`more boots than trials`, strings.NewReplacer("sim", "live", "trials", "boots = 99\ntrials").Replace(runSectionFor("zab")),
 		`x.toml:13: run[1].boots: 99 is more than trials (10); write less, or increase trials`},
-	{`no boot at all`, strings.NewReplacer("sim", "live", "trials", "boots = 0\ntrials").Replace(onlyFor("zab")),
+	{`no boot at all`, strings.NewReplacer("sim", "live", "trials", "boots = 0\ntrials").Replace(runSectionFor("zab")),
 		`x.toml:13: run[1].boots: 0 is too small; write 1 or more`},
-	{`flags for what is no JVM`, onlyFor("zab") + `[zab]
+	{`flags for what is no JVM`, runSectionFor("zab") + `[zab]
 jvm = ["-Xmx512m"]
 `,
 		`x.toml:15: zab.jvm: not supported by zab: it does not run in a JVM; remove it, or remove zab from systems`},
@@ -86,10 +86,10 @@ jvm = "-Xmx512m"
 		`x.toml:11: zookeeper.jvm: "-Xmx512m" is not a list; write jvm = ["-Xmx512m"]`},
 	// Cluster membership.
 	{`observers where there are none`, `observers = 1
-` + onlyFor("hashicorp"),
+` + runSectionFor("hashicorp"),
 		`x.toml:10: cluster.observers: not supported by hashicorp: it has no observers here; remove it, or remove hashicorp from systems`},
 	{`snapshots where the log is kept`, `snapshot_entries = 100
-` + onlyFor("etcd"),
+` + runSectionFor("etcd"),
 		`x.toml:10: cluster.snapshot_entries: not supported by etcd: it keeps its whole log here; remove it, or remove etcd from systems`},
 	{`an observer that is not there`, `[[fault]]
 at = "2s"
@@ -107,7 +107,7 @@ target = "node:8"
 	// Channels.
 	{`datagrams where order is needed`, `[network]
 channel = "datagram"
-` + onlyFor("zab"),
+` + runSectionFor("zab"),
 		`x.toml:11: network.channel: not supported by zab: it needs channels that keep the order, and lose nothing while both ends live; remove it, or remove zab from systems`},
 	{`a channel that is not known`, `[network]
 channel = "udp"
@@ -165,7 +165,7 @@ x.toml:14: node[1].clock_drift: 2 is not a possible clock drift; write a number 
 	{`clocks of servers that have none of their own`, `[[node]]
 id = [1]
 clock_skew = "1s"
-` + onlyFor("hashicorp"),
+` + runSectionFor("hashicorp"),
 		`x.toml:10: node: not supported by hashicorp: its servers are all alike here; remove it, or remove hashicorp from systems`},
 	{`a timeout of one server that is upside down`, `[[node]]
 id = [1]
@@ -175,12 +175,12 @@ election_timeout = "200ms-100ms"
 	{`a timeout of a system that has none`, `[[node]]
 id = [1]
 election_timeout = "100ms-200ms"
-` + onlyFor("zab"),
+` + runSectionFor("zab"),
 		`x.toml:12: node[0].election_timeout: not supported by zab: it has ticks instead of an election timeout; remove it, or remove zab from systems`},
 	{`a term of a system that has none`, `[[node]]
 id = [1]
 term = 7
-` + onlyFor("zab"),
+` + runSectionFor("zab"),
 		`x.toml:12: node[0].term: not supported by zab: only raft and etcd in mode "sim" can have a term on disk at the first start; remove zab from systems`},
 	{`a term that is none`, `[[node]]
 id = [1]
@@ -250,7 +250,7 @@ target = "leader"
 at = "3s"
 kind = "transfer"
 target = "follower"
-` + onlyFor("zab"),
+` + runSectionFor("zab"),
 		`x.toml:12: fault[0].kind: not supported by zab: no fault of kind transfer when simulated; write another kind, or remove zab from systems
 x.toml:13: fault[0].target: leader cannot become leader by a transfer: the target must be one voter that is not the leader; write for instance "follower"
 x.toml:16: fault[1].kind: not supported by zab: no fault of kind transfer when simulated; write another kind, or remove zab from systems`},

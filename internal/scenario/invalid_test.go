@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// An invalidCase is a mistake in a scenario and the expected error message. The text in add is appended to
-// minimal, which has nine lines.
+// An invalidCase is a mistake in a scenario and the expected error message. The test appends the field add to
+// minimalScenario, which has nine lines.
 type invalidCase struct{ name, add, want string }
 
 var badSettings = []invalidCase{
@@ -181,10 +181,10 @@ voters = 3
 		`x.toml:10: has more than 32 nested brackets; remove some`},
 }
 
-func TestBadInputIsNamedWithLineKeyAndRemedy(t *testing.T) {
+func TestInvalidInputIsReportedWithLineKeyAndRemedy(t *testing.T) {
 	for _, c := range slices.Concat(badSettings, badPlans, badJoins, badOptions, badWorkloads, badRecovery, badSpellings, badRequests) {
 		t.Run(c.name, func(t *testing.T) {
-			_, err := Load([]string{write(t, minimal+c.add)}, Options{})
+			_, err := Load([]string{writeScenario(t, minimalScenario+c.add)}, Options{})
 			if err == nil {
 				t.Fatal("no error")
 			}

@@ -29,8 +29,9 @@ func Load(paths []string, o Options) ([]*Scenario, error) {
 	return loadAll(files, o)
 }
 
-// LoadText is like Load for the scenario text that is stored in a manifest. The path gives the scenario its
-// name, and appears in errors and cells. A claim may lack a verdict, as in the files of earlier versions.
+// LoadText is like Load, but takes a scenario text that is stored in a manifest. The path gives the scenario
+// its name, and appears in errors and cells. LoadText accepts a claim without a verdict, because files of
+// earlier versions have such claims.
 func LoadText(path string, text []byte, o Options) (*Scenario, error) {
 	f := &source{path: path, name: nameOf(path), fromManifest: true, tables: o.Tables, r: &report{}}
 	f.parseTree(text)
@@ -66,7 +67,7 @@ func loadAll(files []*source, o Options) ([]*Scenario, error) {
 	all = append(all, flags.errors...)
 	var out []*Scenario
 	for _, f := range files {
-		for _, p := range f.r.sorted() {
+		for _, p := range f.r.sortedErrors() {
 			if !slices.Contains(all, p) {
 				all = append(all, p)
 			}
@@ -206,12 +207,12 @@ func suggestFile(path string) string {
 	case name != "":
 		return "; the built-in scenario is called " + name
 	case filepath.Base(path) == path && filepath.Ext(path) == "":
-		return " or built-in scenario; the nearest is " + nearest(path, append(files, raftzab.ScenarioNames()...))
+		return " or built-in scenario; the nearest is " + nearestName(path, append(files, raftzab.ScenarioNames()...))
 	case len(files) == 0:
 		return "; name a scenario file, for instance experiments/election-latency.toml"
 	}
 	for i := range files {
 		files[i] = filepath.Base(files[i])
 	}
-	return "; the nearest there is " + filepath.Join(filepath.Dir(path), nearest(filepath.Base(path), files))
+	return "; the nearest there is " + filepath.Join(filepath.Dir(path), nearestName(filepath.Base(path), files))
 }

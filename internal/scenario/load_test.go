@@ -10,8 +10,8 @@ import (
 	"raftzab/bench/run"
 )
 
-// minimal is the smallest valid scenario. Tests add and remove lines.
-const minimal = `title = "t"
+// minimalScenario is the smallest valid scenario. Tests add and remove lines.
+const minimalScenario = `title = "t"
 question = "q?"
 seed = 1
 [[run]]
@@ -22,9 +22,9 @@ trials = 10
 voters = 5
 `
 
-// write writes a scenario into a temporary folder and changes to that folder. This keeps the paths in
-// messages short.
-func write(t *testing.T, text string) string {
+// writeScenario writes a scenario into a temporary folder. It makes that folder the working directory, so
+// that the paths in messages are short.
+func writeScenario(t *testing.T, text string) string {
 	t.Helper()
 	t.Chdir(t.TempDir())
 	if err := os.WriteFile("x.toml", []byte(text), 0o644); err != nil {
@@ -35,15 +35,15 @@ func write(t *testing.T, text string) string {
 
 func load(t *testing.T, text string, o Options) *Scenario {
 	t.Helper()
-	ss, err := Load([]string{write(t, text)}, o)
+	ss, err := Load([]string{writeScenario(t, text)}, o)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return ss[0]
 }
 
-func TestAnEmptyFileLacksAllThatIsRequired(t *testing.T) {
-	_, err := Load([]string{write(t, "")}, Options{})
+func TestEmptyFileReportsAllRequiredKeys(t *testing.T) {
+	_, err := Load([]string{writeScenario(t, "")}, Options{})
 	want := `x.toml:1: title: is missing; write title = "Split votes"
 x.toml:1: question: is missing; write question = "How often are votes shared out?"
 x.toml:1: seed: is missing; write seed = 1
@@ -55,8 +55,8 @@ x.toml:1: cluster.voters: is missing; write voters = 5`
 }
 
 // Live runs can duplicate, reorder and queue packets below TCP, but only if they use the switch.
-func TestPacketsOfLiveCellsAreDoubledHeldBackAndQueued(t *testing.T) {
-	live := strings.Replace(minimal, `"sim"`, `"live"`, 1)
+func TestLiveCellsCanDuplicateReorderAndQueuePackets(t *testing.T) {
+	live := strings.Replace(minimalScenario, `"sim"`, `"live"`, 1)
 	text := live + `[network]
 duplicate = 0.1
 reorder = 0.2
@@ -88,22 +88,22 @@ bandwidth = 1e6
 	if n := s.Cells[0].Settings.Network; n != (run.Network{}) {
 		t.Errorf("on loopback %+v", n)
 	}
-	mixed := onlyFor("zab") + "unsupported = \"skip\"\n[sweep]\n\"network.bandwidth\" = [0, 1e6]\n"
+	mixed := runSectionFor("zab") + "unsupported = \"skip\"\n[sweep]\n\"network.bandwidth\" = [0, 1e6]\n"
 	s = load(t, live+mixed, Options{})
 	if len(s.Cells) != 4 || len(s.Skipped()) != 0 {
 		t.Errorf("%d cells, skipped %v", len(s.Cells), s.Skipped())
 	}
 }
 
-func TestChaosSaysInTheManifestHowOftenItStrikes(t *testing.T) {
-	s := load(t, minimal+"[[fault]]\nat = \"2s\"\nkind = \"chaos\"\nfor = \"5s\"\n", Options{})
+func TestChaosSettingsRecordTheDefaultInterval(t *testing.T) {
+	s := load(t, minimalScenario+"[[fault]]\nat = \"2s\"\nkind = \"chaos\"\nfor = \"5s\"\n", Options{})
 	if f := s.Cells[0].Settings.Faults[0]; f.Kind != fault.Chaotic || f.Every == nil || f.Every.String() != "uniform(200ms, 900ms)" {
 		t.Errorf("%+v", f)
 	}
 }
 
-func TestWhatIsNoScenarioFileIsRefused(t *testing.T) {
-	write(t, minimal)
+func TestNonScenarioFilesAreRejected(t *testing.T) {
+	writeScenario(t, minimalScenario)
 	if err := os.Mkdir("d", 0o755); err != nil {
 		t.Fatal(err)
 	}
@@ -118,7 +118,7 @@ func TestWhatIsNoScenarioFileIsRefused(t *testing.T) {
 	if err := os.Mkdir("other", 0o755); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.WriteFile("other/x.toml", []byte(minimal), 0o644); err != nil {
+	if err := os.WriteFile("other/x.toml", []byte(minimalScenario), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	_, err = Load([]string{"d", "large.toml", "y.toml", "nowhere/y.toml", "x.toml", "other/x.toml"}, Options{})
@@ -133,7 +133,7 @@ other/x.toml: has the same name as x.toml, and so the same results folder; renam
 }
 
 func TestALargeFileIsNotRead(t *testing.T) {
-	write(t, "")
+	writeScenario(t, "")
 	if err := os.Truncate("x.toml", 100<<20); err != nil {
 		t.Fatal(err)
 	}
@@ -147,7 +147,7 @@ func TestALargeFileIsNotRead(t *testing.T) {
 }
 
 func TestBadFlags(t *testing.T) {
-	path := write(t, minimal+"[[case]]\nname = \"crash\"\n")
+	path := writeScenario(t, minimalScenario+"[[case]]\nname = \"crash\"\n")
 	for _, c := range []struct {
 		o    Options
 		want string
@@ -173,9 +173,9 @@ func TestBadFlags(t *testing.T) {
 	}
 }
 
-func TestProblemsOfAllFilesComeAtOnceInTheOrderOfLines(t *testing.T) {
-	write(t, minimal+"[raft]\nheartbeet = \"1ms\"\n[network]\nloss = 2\n[zap]\n")
-	if err := os.WriteFile("y.toml", []byte(minimal+"[disk]\nfsync = \"1\"\n"), 0o644); err != nil {
+func TestProblemsOfAllFilesAreReportedInLineOrder(t *testing.T) {
+	writeScenario(t, minimalScenario+"[raft]\nheartbeet = \"1ms\"\n[network]\nloss = 2\n[zap]\n")
+	if err := os.WriteFile("y.toml", []byte(minimalScenario+"[disk]\nfsync = \"1\"\n"), 0o644); err != nil {
 		t.Fatal(err)
 	}
 	_, err := Load([]string{"y.toml", "x.toml"}, Options{})

@@ -43,8 +43,9 @@ func normalizeTime(s string) string {
 	return s
 }
 
-// unmarshal decodes s into v and returns the spelling to store. If s is valid as written, the spelling is s,
-// because the results of earlier versions contain it. Otherwise the spelling is normalized.
+// unmarshal decodes s into v and returns the spelling to store. If s is valid as written, unmarshal returns s
+// unchanged, because results of earlier versions contain that spelling. Otherwise it returns the normalized
+// spelling.
 func unmarshal(s string, v reflect.Value) (string, error) {
 	read := v.Addr().Interface().(encoding.TextUnmarshaler).UnmarshalText
 	err := read([]byte(s))
@@ -61,13 +62,14 @@ func unmarshal(s string, v reflect.Value) (string, error) {
 	return p, nil
 }
 
-// suggestFix says what to write instead of a value of the wrong type. It suggests the same value in the right
-// type if that is unambiguous, and otherwise an example. The value v is the field f or an element of f.
+// suggestFix returns advice for a value of the wrong type. If the meaning of the value is clear, the advice
+// shows the same value in the right type. Otherwise it shows an example. The argument v is the field f or an
+// element of f.
 func suggestFix(n *node, v reflect.Value, f field) string {
 	m := intendedValue(n, v.Type())
 	switch {
 	case m == "":
-		return "write for instance " + example(f)
+		return "write for instance " + exampleOf(f)
 	case f.typ.Kind() == reflect.Slice && v.Type() != f.typ:
 		return "write " + m
 	}
@@ -113,7 +115,8 @@ func isNumber(n *node) bool {
 	return false
 }
 
-// parseNumber returns the number in n, which can also be a string. "0.01", "1 %" and "0,01" are equal.
+// parseNumber returns the number in n. The node can also hold the number as a string. For example, "0.01", "1
+// %" and "0,01" give the same number.
 func parseNumber(n *node) (float64, bool) {
 	if !isNumber(n) {
 		if _, ok := n.value.(string); !ok {

@@ -6,7 +6,8 @@ import (
 	"raftzab/bench/random"
 )
 
-// People type blanks before units, and word processors turn hyphens into dashes.
+// Durations may have spaces before the unit. They may also have dashes, because word processors turn hyphens
+// into dashes.
 func TestDurationsAsPeopleWriteThem(t *testing.T) {
 	for _, c := range []struct{ value, want string }{
 		{"150ms-300ms", "150ms-300ms"},
@@ -17,13 +18,13 @@ func TestDurationsAsPeopleWriteThem(t *testing.T) {
 		{"150-300 ms", "150ms-300ms"},
 		{"0.15–0.3s", "150ms-300ms"},
 	} {
-		s := load(t, minimal+"[raft]\nelection_timeout = \""+c.value+"\"\n", Options{})
+		s := load(t, minimalScenario+"[raft]\nelection_timeout = \""+c.value+"\"\n", Options{})
 		if got := s.Cells[0].Settings.Raft.ElectionTimeout.String(); got != c.want {
 			t.Errorf("%q is read as %s", c.value, got)
 		}
 	}
 	for _, value := range []string{"1500ms", "1500 ms", " 1.5 s ", "1500\u00a0ms"} {
-		if got := load(t, minimal+"[probe]\ninterval = \""+value+"\"\n", Options{}).Cells[0].Settings.Probe.Interval.String(); got != "1.5s" {
+		if got := load(t, minimalScenario+"[probe]\ninterval = \""+value+"\"\n", Options{}).Cells[0].Settings.Probe.Interval.String(); got != "1.5s" {
 			t.Errorf("%q is read as %s", value, got)
 		}
 	}
@@ -32,16 +33,16 @@ func TestDurationsAsPeopleWriteThem(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, value := range []string{"uniform(4 ms, 6 ms)", "uniform( 4 ms , 6 ms )"} {
-		if got := load(t, minimal+"[network]\ndelay = \""+value+"\"\n", Options{}).Cells[0].Settings.Network.Delay; got != want {
+		if got := load(t, minimalScenario+"[network]\ndelay = \""+value+"\"\n", Options{}).Cells[0].Settings.Network.Delay; got != want {
 			t.Errorf("%q is read as %s", value, got)
 		}
 	}
 }
 
-// Figures and comparisons read swept values, so each value needs one spelling. A spelling that earlier
-// versions accepted is unchanged, because their results contain it.
+// Figures and comparisons read swept values, so each value must have only one spelling. A spelling that
+// earlier versions accepted stays unchanged, because stored results contain that spelling.
 func TestSweptDurationsHaveOneSpelling(t *testing.T) {
-	s := load(t, minimal+`[quick]
+	s := load(t, minimalScenario+`[quick]
 "raft.election_timeout" = ["150 ms–300 ms"]
 [sweep]
 "raft.election_timeout" = ["150 ms–300 ms", "200ms - 400ms"]
@@ -49,11 +50,11 @@ func TestSweptDurationsHaveOneSpelling(t *testing.T) {
 	if got := s.Cells[0].Swept[0].Value; got != "150ms-300ms" || len(s.Cells) != 1 {
 		t.Errorf("the quick tier has %d cells, the first with %q", len(s.Cells), got)
 	}
-	s = load(t, minimal+"[sweep]\n\"raft.election_timeout\" = [\"200ms - 400ms\"]\n", Options{})
+	s = load(t, minimalScenario+"[sweep]\n\"raft.election_timeout\" = [\"200ms - 400ms\"]\n", Options{})
 	if got := s.Cells[0].Swept[0].Value; got != "200ms - 400ms" {
 		t.Errorf("the value has become %q", got)
 	}
-	s = load(t, minimal, Options{Set: []string{"network.delay=5 ms"}})
+	s = load(t, minimalScenario, Options{Set: []string{"network.delay=5 ms"}})
 	if got := s.Cells[0].Settings.Network.Delay.String(); got != "constant(5ms)" {
 		t.Errorf("--set reads %q", got)
 	}

@@ -20,7 +20,7 @@ type Options struct {
 	Case    string   // run only this case
 	Tier    string   // Quick or Full; empty means Full
 
-	Tables map[string]string // for LoadText: the stored Scenario.Tables
+	Tables map[string]string // stored value of Scenario.Tables; used only by LoadText
 }
 
 // parseSets parses the flags --set key=value. A value that is not valid TOML is taken as a string.
@@ -78,7 +78,7 @@ func checkFilters(files []*source, o Options, r *report) {
 			return false
 		}
 		slices.Sort(all)
-		r.add(origin{file: flag}, "%q is not in these files; the nearest is %s", name, nearest(name, all))
+		r.add(origin{file: flag}, "%q is not in these files; the nearest is %s", name, nearestName(name, all))
 		return false
 	}
 	ok := true

@@ -67,8 +67,8 @@ func (r *report) addOnce(list *Problems, at origin, text string) {
 	*list = append(*list, p)
 }
 
-// sorted returns the errors, ordered by line.
-func (r *report) sorted() Problems { return r.errors.sorted() }
+// sortedErrors returns the errors, ordered by line.
+func (r *report) sortedErrors() Problems { return r.errors.sorted() }
 
 func (ps Problems) sorted() Problems {
 	slices.SortStableFunc(ps, func(a, b Problem) int { return cmp.Compare(a.Line, b.Line) })
@@ -83,8 +83,8 @@ func truncate(s string, n int) string {
 	return strings.ToValidUTF8(s[:n], "") + "…"
 }
 
-// nearest returns the known name with the smallest edit distance from name. The first name wins a tie.
-func nearest(name string, known []string) string {
+// nearestName returns the known name with the smallest edit distance from name. The first name wins a tie.
+func nearestName(name string, known []string) string {
 	best, bestDistance := "", 0
 	for _, k := range known {
 		if d := editDistance(name, k); best == "" || d < bestDistance {
@@ -94,7 +94,8 @@ func nearest(name string, known []string) string {
 	return best
 }
 
-// editDistance returns the Levenshtein distance of the first 64 bytes of a and b. No key is longer.
+// editDistance returns the Levenshtein distance of two strings. It compares only the first 64 bytes, because
+// no valid key is longer.
 func editDistance(a, b string) int {
 	a, b = a[:min(len(a), 64)], b[:min(len(b), 64)]
 	row := make([]int, len(b)+1)

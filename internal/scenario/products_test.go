@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestTimeoutsThatAProductRefusesOrRoundsAreNamed(t *testing.T) {
+func TestTimeoutsThatAProductRejectsOrRoundsAreReported(t *testing.T) {
 	for _, c := range []struct{ system, settings, refused, advice string }{
 		{"etcd-server", `raft = { election_timeout = "150ms-300ms", heartbeat = "20ms" }`, "", "its timeout is 140ms-260ms, not 150ms-300ms"},
 		{"etcd-server", `raft = { election_timeout = "50s-100s" }`, "", ""},

@@ -24,7 +24,7 @@ func writeSection(b *strings.Builder, t reflect.Type, title, doc string) {
 	writeHeading(b, title, doc)
 	var inner []field
 	head := "| key | value | default | meaning |\n|---|---|---|---|\n"
-	for _, f := range fields(t) {
+	for _, f := range fieldsOf(t) {
 		if isSection(f.typ) || isList(f.typ) || f.typ == nodeType && t == documentType {
 			inner = append(inner, f)
 			continue
@@ -73,7 +73,7 @@ func valueType(f field) string {
 	case reflect.TypeFor[random.Distribution]():
 		return "distribution"
 	case reflect.TypeFor[fault.Kind]():
-		return "one of " + strings.Join(choices(t), ", ")
+		return "one of " + strings.Join(validValues(t), ", ")
 	case reflect.TypeFor[fault.Target]():
 		return "target"
 	case reflect.TypeFor[[]protocols.NodeID]():
@@ -106,13 +106,13 @@ func valueType(f field) string {
 var defaultAtEnd = regexp.MustCompile(`[;.] [dD]efault: (.*?)\.?$`)
 
 // splitDoc returns the meaning of a key and its default.
-func splitDoc(f field) (splitDoc, defaultText string) {
+func splitDoc(f field) (meaning, defaultText string) {
 	if at := defaultAtEnd.FindStringSubmatchIndex(f.doc); at != nil {
-		splitDoc, defaultText = f.doc[:at[0]], f.doc[at[2]:at[3]]
-		if strings.Contains(splitDoc, ". ") {
-			splitDoc += "."
+		meaning, defaultText = f.doc[:at[0]], f.doc[at[2]:at[3]]
+		if strings.Contains(meaning, ". ") {
+			meaning += "."
 		}
-		return splitDoc, defaultText
+		return meaning, defaultText
 	}
 	return f.doc, defaultOf(f)
 }
@@ -122,7 +122,7 @@ func defaultOf(f field) string {
 	case f.required:
 		return "required"
 	case f.defaultText != "":
-		return "`" + strings.TrimPrefix(example(field{name: f.name, typ: f.typ, defaultText: f.defaultText}), f.name+" = ") + "`"
+		return "`" + strings.TrimPrefix(exampleOf(field{name: f.name, typ: f.typ, defaultText: f.defaultText}), f.name+" = ") + "`"
 	case f.typ.Kind() == reflect.Float64:
 		return "`0`"
 	case f.typ.Kind() == reflect.Bool:

@@ -15,8 +15,8 @@ func TestTheReferenceHasAllKeys(t *testing.T) {
 	checkGenerated(t, "docs/reference/keys.md", "reference", "the schema", Reference())
 }
 
-// checkGenerated checks the text between the two comments that mark a part of a page. With -update, it
-// writes the text. The page is a path from the root of the repository.
+// checkGenerated checks a generated part of a page. Two marker comments enclose that part. With -update,
+// checkGenerated rewrites the part instead. The argument page is a path from the root of the repository.
 func checkGenerated(t *testing.T, page, part, of, want string) {
 	t.Helper()
 	begin := fmt.Sprintf("<!-- %s: made from %s by `go test ./internal/scenario -update` -->\n", part, of)
@@ -42,7 +42,7 @@ func checkGenerated(t *testing.T, page, part, of, want string) {
 	}
 }
 
-func TestEveryKeySaysWhatItIs(t *testing.T) {
+func TestEveryKeyIsDocumented(t *testing.T) {
 	for _, k := range allKeys() {
 		if !strings.Contains(Reference(), "`"+k.name+"`") && !strings.Contains(Reference(), "["+k.name+"]") {
 			t.Errorf("%s is not in the reference", join(k.section, k.name))
@@ -55,7 +55,7 @@ func TestEveryKeySaysWhatItIs(t *testing.T) {
 	}
 }
 
-func TestTheScenariosInPagesAreRight(t *testing.T) {
+func TestDocumentedScenariosAreValid(t *testing.T) {
 	var examples [][]string
 	for _, page := range []string{"README.md", "docs/scenarios.md"} {
 		text, err := os.ReadFile(repoRoot + page)

@@ -31,9 +31,9 @@ func (d *decoder) serversIn(region string) (ids []protocols.NodeID) {
 	return ids
 }
 
-// servers decodes a list of servers that can contain region names. It returns false if n is not such a list.
-// The caller then decodes n like any other value.
-func (d *decoder) servers(n *node, v reflect.Value) bool {
+// decodeServers decodes a list of servers that can contain region names. It returns false if n is any other
+// value. The caller must then decode n in the usual way.
+func (d *decoder) decodeServers(n *node, v reflect.Value) bool {
 	list, ok := n.value.([]*node)
 	if !ok {
 		list = []*node{n}
@@ -73,7 +73,7 @@ func (d *decoder) servers(n *node, v reflect.Value) bool {
 func (v *validator) checkRegions(f *source) {
 	s, members := v.s, v.s.Cluster.Voters+v.s.Cluster.Observers
 	names := s.Cluster.Regions
-	if !v.d.valid("cluster") || !v.d.valid("clients") || !v.d.valid("network") {
+	if !v.d.isValid("cluster") || !v.d.isValid("clients") || !v.d.isValid("network") {
 		return
 	}
 	switch {
@@ -120,12 +120,12 @@ func (v *validator) checkRegions(f *source) {
 // checkClientRegion checks the region in the section clients, writers or readers.
 func (v *validator) checkClientRegion(section, region string, delay *random.Distribution) {
 	switch names := v.s.Cluster.Regions; {
-	case region == "" || !v.d.valid(section):
+	case region == "" || !v.d.isValid(section):
 	case delay != nil:
 		v.fail(section+".region", "cannot be combined with delay, because both say how far the clients are; remove one of them")
 	case names == nil:
 		v.fail(section+".region", `needs the regions of the servers; write for instance regions = ["us", "us", "eu"] in [cluster]`)
 	case !slices.Contains(names, region):
-		v.fail(section+".region", "no server is in %q; the nearest is %s", region, nearest(region, names))
+		v.fail(section+".region", "no server is in %q; the nearest is %s", region, nearestName(region, names))
 	}
 }

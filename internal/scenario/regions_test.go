@@ -63,7 +63,7 @@ func TestKeysNameServersByTheirRegions(t *testing.T) {
 	}
 }
 
-func TestWhatIsWrongWithRegionsIsSaid(t *testing.T) {
+func TestInvalidRegionsAreReported(t *testing.T) {
 	for _, c := range []struct{ name, old, put, want string }{
 		{"too few", `"us", "us", "eu"`, `"us", "eu"`, "cluster.regions: names the regions of 4 servers, but there are 5; write one for each server"},
 		{"no region of clients", `region = "asia"`, `region = "asi"`, `clients.region: no server is in "asi"; the nearest is asia`},
@@ -71,14 +71,14 @@ func TestWhatIsWrongWithRegionsIsSaid(t *testing.T) {
 		{"links that flap twice", `to = "asia"`, `to = "eu"`, "fault[1]: may occur while the links of fault[0] flap, and the two faults would repair each other; the first fault must end before the second begins"},
 		{"an unknown region", `to = "asia"`, `to = "asio"`, `fault[1].to: "asio" is not a target`},
 	} {
-		_, err := Load([]string{write(t, strings.Replace(flaky, c.old, c.put, 1))}, Options{})
+		_, err := Load([]string{writeScenario(t, strings.Replace(flaky, c.old, c.put, 1))}, Options{})
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s\ngot  %v\nwant %s", c.name, err, c.want)
 		}
 	}
 }
 
-func TestTimeoutsThatAreTooShortAreNamed(t *testing.T) {
+func TestTooShortTimeoutsAreReported(t *testing.T) {
 	for _, c := range []struct{ name, add, want string }{
 		{"a fast network", "", ""},
 		{"far apart", "[network]\ndelay = \"100ms\"\n", "raft can time out after 150ms, but a round trip to a majority takes 200ms"},
@@ -88,7 +88,7 @@ func TestTimeoutsThatAreTooShortAreNamed(t *testing.T) {
 		{"loss of datagrams", "[network]\nloss = 0.01\nchannel = \"datagram\"\n", ""},
 		{"a long timeout", "[network]\ndelay = \"100ms\"\nloss = 0.01\n[raft]\nelection_timeout = \"1s-2s\"\n", ""},
 	} {
-		if got := load(t, minimal+c.add, Options{}).Advice().Error(); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+		if got := load(t, minimalScenario+c.add, Options{}).Advice().Error(); !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
 			t.Errorf("%s\ngot  %s\nwant %s", c.name, got, c.want)
 		}
 	}
@@ -96,7 +96,7 @@ func TestTimeoutsThatAreTooShortAreNamed(t *testing.T) {
 
 // A case that reads its delays from a file is valid regardless of which cells the flags select.
 func TestFlagsDoNotHideATable(t *testing.T) {
-	path := write(t, minimal+"[[case]]\nname = \"a\"\n\"disk.fsync\" = \"samples(x.csv)\"\n[[case]]\nname = \"b\"\n[[figure]]\nname = \"f\"\nmark = \"cdf\"\ny = \"elect_ms\"\n")
+	path := writeScenario(t, minimalScenario+"[[case]]\nname = \"a\"\n\"disk.fsync\" = \"samples(x.csv)\"\n[[case]]\nname = \"b\"\n[[figure]]\nname = \"f\"\nmark = \"cdf\"\ny = \"elect_ms\"\n")
 	if err := os.WriteFile("x.csv", []byte("5ms\n6ms\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}

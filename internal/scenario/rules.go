@@ -26,7 +26,7 @@ func Rules(path string, text []byte) ([]*verdict.Rule, error) {
 		f.compileRules(Options{})
 	}
 	if len(f.r.errors) > 0 {
-		return nil, f.r.sorted()
+		return nil, f.r.sortedErrors()
 	}
 	return f.scenario.Rules, nil
 }
@@ -113,8 +113,8 @@ func Alike(a, b []byte) bool {
 	return reflect.DeepEqual(trees[0], trees[1])
 }
 
-// Reword replaces the scenario text in d by text, and updates the wording of the verdicts. The old and the
-// new text must be Alike.
+// Reword replaces the scenario text in d with the given text, and updates the wording of the verdicts. The
+// old and the new text must have the same runs and rules; see Alike.
 func Reword(d *results.Data, text []byte) error {
 	var before, after struct {
 		Verdicts []struct{ Claim, Says, Holds, Limit, Number string } `toml:"verdict"`

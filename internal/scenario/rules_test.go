@@ -9,9 +9,9 @@ import (
 	"raftzab/results"
 )
 
-// withClaims is a scenario with claims and rules.
-const withClaims = `claims = ["E4", "R3"]
-` + minimal + `[sweep]
+// claimsScenario is a scenario with claims and rules.
+const claimsScenario = `claims = ["E4", "R3"]
+` + minimalScenario + `[sweep]
 "cluster.voters" = [3, 5]
 [[verdict]]
 claim = "E4"
@@ -29,16 +29,16 @@ holds = 'share(where(raft.outcome == "ok", cluster.voters == 5)) == 1'
 main = true
 `
 
-func TestAScenarioHasTheRulesOfItsFileWhateverFlagsChoose(t *testing.T) {
+func TestFlagsDoNotChangeRules(t *testing.T) {
 	set := "cluster.voters=7" // with this flag, no cell has the 5 voters that a rule names
 	seed := uint64(3)
 	for _, o := range []Options{{}, {Mode: "sim"}, {Systems: []string{"raft"}}, {Set: []string{set}}, {Seed: &seed, Trials: 2}} {
-		rules := load(t, withClaims, o).Rules
+		rules := load(t, claimsScenario, o).Rules
 		if len(rules) != 2 || rules[0].Claim != "E4" || rules[0].Main || !rules[1].Main || rules[0].Limit != "or it is" || rules[1].N != 10 {
 			t.Errorf("%+v: %v", o, rules)
 		}
 	}
-	rules, err := Rules("manifest.json", []byte(withClaims))
+	rules, err := Rules("manifest.json", []byte(claimsScenario))
 	if err != nil || len(rules) != 2 {
 		t.Fatalf("%v, %v", rules, err)
 	}
@@ -48,10 +48,11 @@ func TestAScenarioHasTheRulesOfItsFileWhateverFlagsChoose(t *testing.T) {
 	}
 }
 
-// Only live trials have late_ms, and the flag leaves them out.
+// Only live trials have the column late_ms. A rule may use that column even if a flag excludes the live
+// trials.
 func TestARuleMayNameColumnsThatFlagsLeaveOut(t *testing.T) {
 	text := `claims = ["R3"]
-` + minimal + `[[run]]
+` + minimalScenario + `[[run]]
 mode = "live"
 systems = ["raft"]
 trials = 1
@@ -89,7 +90,7 @@ each`, `x.toml:16: verdict[0].n: 0 is too small; write 1 or more`},
 `, ``, `x.toml:21: verdict[1].says: is missing; write says = "One round of Zab always elects a leader."`},
 		{`holds = "share`, `hold = "share`, `x.toml:18: verdict[0].hold: unknown key; the nearest is verdict[0].holds`},
 	} {
-		_, err := Load([]string{write(t, strings.Replace(withClaims, c.old, c.new, 1))}, Options{})
+		_, err := Load([]string{writeScenario(t, strings.Replace(claimsScenario, c.old, c.new, 1))}, Options{})
 		if err == nil {
 			t.Errorf("%s passes", c.new)
 			continue
@@ -104,19 +105,19 @@ each`, `x.toml:16: verdict[0].n: 0 is too small; write 1 or more`},
 
 // A claim without a rule would never get a verdict.
 func TestEveryClaimHasAVerdict(t *testing.T) {
-	_, err := Load([]string{write(t, "claims = [\"E4\"]\n"+minimal)}, Options{})
+	_, err := Load([]string{writeScenario(t, "claims = [\"E4\"]\n"+minimalScenario)}, Options{})
 	if want := `x.toml:1: claims[0]: E4 has no verdict; add a [[verdict]] with claim = "E4", or remove it`; err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)
 	}
-	if _, err := LoadText("x.toml", []byte("claims = [\"E4\"]\n"+minimal), Options{}); err != nil {
+	if _, err := LoadText("x.toml", []byte("claims = [\"E4\"]\n"+minimalScenario), Options{}); err != nil {
 		t.Errorf("in a manifest: %v", err)
 	}
 }
 
 // Rules do not require cells that a system may skip.
-func TestRulesDoNotWaitForCellsThatAreSkipped(t *testing.T) {
+func TestRulesDoNotRequireSkippedCells(t *testing.T) {
 	text := `claims = ["R3"]
-` + strings.Replace(minimal, `["raft"]`, `["raft", "hashicorp"]
+` + strings.Replace(minimalScenario, `["raft"]`, `["raft", "hashicorp"]
 unsupported = "skip"`, 1) + `[sweep]
 "cluster.observers" = [0, 1]
 [[verdict]]
@@ -147,8 +148,8 @@ func TestClaimsOfTheExperimentsAreJudged(t *testing.T) {
 	}
 }
 
-// Exactly one rule decides each claim. Its data must be able to refute the claim, which a single conversation
-// cannot do.
+// Exactly one rule decides each claim. The data of that rule must be able to refute the claim. A single
+// conversation cannot refute a claim, so the rule must use other data.
 func TestEveryClaimHasOneMainRule(t *testing.T) {
 	scenarios := loadProject(t, Options{})
 	main := map[string][]string{}

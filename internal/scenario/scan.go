@@ -7,12 +7,12 @@ import (
 	"github.com/BurntSushi/toml"
 )
 
-// The TOML library reports line numbers only for syntax errors. The scanner in this file finds the line of
-// every key. It reads keys and skips values. It must find the same keys in the same order as the library. The
-// function buildTree checks this for every file, and so does a fuzz test.
+// The TOML library reports line numbers only for syntax errors. So the scanner in this file finds the line of
+// every key. The scanner reads keys and skips values. It must find the same keys in the same order as the
+// library. The function buildTree compares the keys for every file, and a fuzz test compares them too.
 
 // maxNesting is the maximum depth of nested arrays and inline tables. No key needs more than three levels.
-// The library would take seconds to parse a megabyte of brackets.
+// Without a limit, the TOML library would take seconds to parse a megabyte of brackets.
 const maxNesting = 32
 
 // A keyPosition is a key and its position in the text.
@@ -22,8 +22,8 @@ type keyPosition struct {
 	line int
 }
 
-// A scanner makes one pass over a text. On invalid TOML it terminates with an arbitrary result, and the
-// library reports the error.
+// A scanner makes one pass over a text. If the text is invalid TOML, the scanner still terminates, but its
+// result is arbitrary. The TOML library reports the error in that case.
 type scanner struct {
 	text    string
 	pos     int
@@ -65,7 +65,8 @@ func scan(text string) *scanner {
 	return s
 }
 
-// scanPair scans key = value in the table outer, and reports whether it found such a pair.
+// scanPair scans a pair "key = value", and reports whether it found one. The argument outer names the
+// enclosing table.
 func (s *scanner) scanPair(outer []string, path string, depth int) bool {
 	line, start := s.line, s.pos
 	name := s.scanKey()
@@ -123,7 +124,8 @@ func (s *scanner) skipValue(key []string, path string, depth int) {
 	}
 }
 
-// originOfLine returns the origin of the first key on a line. If the line has no key, the origin has none.
+// originOfLine returns the origin of the first key on a line. If the line has no key, the origin has only the
+// file and the line.
 func (s *scanner) originOfLine(file string, line int) origin {
 	for _, k := range s.keys {
 		if k.line == line {
@@ -190,7 +192,7 @@ func (s *scanner) skipMultilineString() {
 	}
 }
 
-// skipSpace skips white space. If lines is true, it also skips comments and line breaks.
+// skipSpace skips white space. If the argument lines is true, it also skips comments and line breaks.
 func (s *scanner) skipSpace(lines bool) {
 	for ; s.pos < len(s.text); s.pos++ {
 		switch c := s.text[s.pos]; {

@@ -30,7 +30,7 @@ type Scenario struct {
 	Text      []byte            // content of the file
 	Tables    map[string]string // delay tables that the scenario uses, by file name
 	SweptKeys []string          // keys of [sweep], in file order
-	Added     []string          // columns of results.Added to write; all, unless an old run is repeated
+	Added     []string          // columns of results.Added to write; fewer only when an old run is repeated
 	Cells     []run.Cell
 	Rules     []*verdict.Rule // rules that evaluate the claims; flags do not change them
 
@@ -42,7 +42,7 @@ type Scenario struct {
 // Skipped returns the cells that unsupported = "skip" excludes, with the reasons.
 func (s *Scenario) Skipped() []results.Skipped { return s.skipped }
 
-// Warnings returns settings of the file that have no effect, each with its line.
+// Warnings returns one warning for each setting in the file that has no effect.
 func (s *Scenario) Warnings() Problems { return s.warnings }
 
 // Asked returns the optional columns that the trials files of the scenario have.

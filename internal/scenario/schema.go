@@ -31,8 +31,8 @@ type document struct {
 	Sweep    *node           `toml:"sweep" doc:"lists of values for any keys, such as \"cluster.voters\" = [3, 5]. All combinations run. A system runs with the swept keys that it uses, and once if it uses none"`
 }
 
-// settings are the keys that cases, sweeps and flags can vary. The function fields adds one section for
-// each product.
+// The type settings holds the keys that cases, sweeps and flags can vary. The function fieldsOf adds one
+// section for each product.
 type settings struct{ run.Settings }
 
 // A runSpec is one [[run]] section.
@@ -83,11 +83,12 @@ type field struct {
 	required    bool
 }
 
-// fieldCache caches the results of fields. Without it, reading tags takes most of the time of Load.
+// fieldCache caches the results of fieldsOf. Without the cache, Load would spend most of its time reading
+// struct tags.
 var fieldCache sync.Map
 
-// fields returns the keys of a section in the order of its struct, including those of embedded structs.
-func fields(t reflect.Type) []field {
+// fieldsOf returns the keys of a section in the order of its struct, including those of embedded structs.
+func fieldsOf(t reflect.Type) []field {
 	key := [2]any{t, len(catalog.All())} // a new system can add a section
 	if all, ok := fieldCache.Load(key); ok {
 		return all.([]field)
@@ -125,7 +126,7 @@ func fields(t reflect.Type) []field {
 }
 
 func lookup(t reflect.Type, name string) (field, bool) {
-	for _, f := range fields(t) {
+	for _, f := range fieldsOf(t) {
 		if f.name == name {
 			return f, true
 		}
@@ -156,7 +157,7 @@ func fieldAt(t reflect.Type, path []step) (field, error) {
 	for i, st := range path {
 		f, ok := lookup(t, st.name)
 		if !ok {
-			return f, fmt.Errorf("unknown key; %s", suggest(section, sectionPath, st.name))
+			return f, fmt.Errorf("unknown key; %s", suggestKey(section, sectionPath, st.name))
 		}
 		last := i == len(path)-1
 		section, sectionPath = join(section, st.name), join(sectionPath, st.name)
@@ -186,7 +187,7 @@ func fieldAt(t reflect.Type, path []step) (field, error) {
 	return field{}, fmt.Errorf("is empty; name a key")
 }
 
-func firstKey(t reflect.Type) string { return "." + fields(t)[0].name }
+func firstKey(t reflect.Type) string { return "." + fieldsOf(t)[0].name }
 
 // A schemaKey identifies a key of the schema.
 type schemaKey struct{ section, name string }
@@ -195,7 +196,7 @@ type schemaKey struct{ section, name string }
 func allKeys() (out []schemaKey) {
 	var walk func(t reflect.Type, section string)
 	walk = func(t reflect.Type, section string) {
-		for _, f := range fields(t) {
+		for _, f := range fieldsOf(t) {
 			out = append(out, schemaKey{section, f.name})
 			if isSection(f.typ) {
 				walk(f.typ, join(section, f.name))
@@ -213,7 +214,7 @@ func allKeys() (out []schemaKey) {
 func Keys() (keys []string) {
 	var walk func(t reflect.Type, section string)
 	walk = func(t reflect.Type, section string) {
-		for _, f := range fields(t) {
+		for _, f := range fieldsOf(t) {
 			switch name := join(section, f.name); {
 			case isSection(f.typ):
 				walk(f.typ, name)
@@ -228,15 +229,15 @@ func Keys() (keys []string) {
 	return keys
 }
 
-// foreignKeyHints says what to write instead of keys that users know from other programs.
+// foreignKeyHints maps keys of other programs to advice on what to write instead.
 var foreignKeyHints = map[string]string{
 	"jitter": `write the jitter into %s.delay, for instance delay = "uniform(4ms, 6ms)"`,
 }
 
-// suggest returns a hint for an unknown key in a section. The hint names a key with a similar spelling, in
+// suggestKey returns a hint for an unknown key in a section. The hint names a key with a similar spelling, in
 // this section or another. If no key is similar, the hint lists the section's keys or points to the
 // reference. The argument sectionPath is the section with its list indexes.
-func suggest(section, sectionPath, name string) string {
+func suggestKey(section, sectionPath, name string) string {
 	sectionKeys := keysOf(section)
 	if text, ok := foreignKeyHints[name]; ok && slices.Contains(sectionKeys, "delay") {
 		return fmt.Sprintf(text, sectionPath)

@@ -7,12 +7,12 @@ import (
 	"raftzab/results"
 )
 
-// A selection maps swept keys to the values that are selected, as text. A key that is not in the map has all
-// its values selected.
+// A selection maps each swept key to its selected values, as text. If a key is not in the map, all values of
+// that key are selected.
 type selection map[string][]string
 
-// keeps reports whether the selection includes all swept values of a cell.
-func (s selection) keeps(swept []results.Setting) bool {
+// containsCell reports whether the selection includes all swept values of a cell.
+func (s selection) containsCell(swept []results.Setting) bool {
 	return !slices.ContainsFunc(swept, func(w results.Setting) bool {
 		values, ok := s[w.Key]
 		return ok && w.Value != "" && !slices.Contains(values, w.Value)
@@ -43,19 +43,19 @@ func (x *expansion) readSelection(n *node, withCases bool) selection {
 		list, ok := a.value.value.([]*node)
 		switch {
 		case !slices.Contains(keys, a.path):
-			x.f.r.add(a.value.at, "%s; the nearest is %s", unknown, nearest(a.path, keys))
+			x.f.r.add(a.value.at, "%s; the nearest is %s", unknown, nearestName(a.path, keys))
 		case x.isSetByFlag(a.path): // a flag has replaced all values
 		case !ok || len(list) == 0:
 			x.f.r.add(a.value.at, "has no values; write a list")
 		default:
-			s[a.path] = x.selectValues(list, x.choices(a.path))
+			s[a.path] = x.selectValues(list, x.selectableValues(a.path))
 		}
 	}
 	return s
 }
 
-// selectValues returns the values of a list in the spelling that choices has. It reports values that are not
-// in choices.
+// selectValues looks up each value of a list in the argument choices, and returns the matching choices. It
+// reports an error for each value without a match.
 func (x *expansion) selectValues(list []*node, choices []string) (selected []string) {
 	for _, v := range list {
 		switch text := v.text(); {
@@ -64,14 +64,14 @@ func (x *expansion) selectValues(list []*node, choices []string) (selected []str
 		case slices.Contains(choices, normalizeTime(text)):
 			selected = append(selected, normalizeTime(text))
 		default:
-			x.f.r.add(v.at, "%s is not a value in this file; the nearest is %s", text, nearest(text, choices))
+			x.f.r.add(v.at, "%s is not a value in this file; the nearest is %s", text, nearestName(text, choices))
 		}
 	}
 	return selected
 }
 
-// choices returns the case names if path is "cases", and otherwise the values of the swept key.
-func (x *expansion) choices(path string) (texts []string) {
+// selectableValues returns the case names if path is "cases", and otherwise the values of the swept key.
+func (x *expansion) selectableValues(path string) (texts []string) {
 	if path == "cases" {
 		for _, c := range x.cases {
 			texts = append(texts, c.name)
@@ -92,7 +92,7 @@ func (x *expansion) isSetByFlag(path string) bool {
 	return slices.ContainsFunc(x.flagSets, func(a assignment) bool { return a.path == path })
 }
 
-// readRunTables reads the tables sweep, quick_sweep and set of a [[run]].
+// readRunTables reads the tables "sweep", "quick_sweep" and "set" of a [[run]].
 func (x *expansion) readRunTables(e *runSpec) {
 	for _, n := range []*node{e.Sweep, e.QuickSweep, e.Set} {
 		if n != nil && run.Mode(e.Mode) == run.Conversation {
@@ -103,7 +103,7 @@ func (x *expansion) readRunTables(e *runSpec) {
 	e.sweep, e.quickSweep = x.readSelection(e.Sweep, false), x.readSelection(e.QuickSweep, false)
 	for key, values := range e.quickSweep {
 		for _, v := range values {
-			if !e.sweep.keeps([]results.Setting{{Key: key, Value: v}}) {
+			if !e.sweep.containsCell([]results.Setting{{Key: key, Value: v}}) {
 				x.f.r.add(e.QuickSweep.at, "%s is not in the sweep of this run; write one of its values", v)
 			}
 		}

@@ -6,9 +6,10 @@ import (
 	"testing"
 )
 
-// withRun adds lines to the first [[run]] of tiered, and removes its [quick].
+// withRun returns tieredScenario without the section [quick], and with the given lines added to the first
+// [[run]].
 func withRun(lines string) string {
-	text, _, _ := strings.Cut(tiered, "[quick]")
+	text, _, _ := strings.Cut(tieredScenario, "[quick]")
 	return strings.Replace(strings.Replace(text, "[3, 5]", "[3, 5, 7]", 1), "quick = 5\n", "quick = 5\n"+lines+"\n", 1)
 }
 

@@ -28,7 +28,7 @@ func systemNames() (names []string) {
 	return names
 }
 
-// systemsAndModes lists the systems with their modes, for the reference.
+// systemsAndModes lists the systems with their modes, for the reference manual.
 func systemsAndModes() string {
 	var all []string
 	for _, s := range run.Systems {
@@ -83,9 +83,9 @@ func affects(path string, s *run.System, e *runSpec) bool {
 	return true
 }
 
-// checkIgnoredKeys warns about keys in the protocol's section that have no effect on a system. Such a key is
-// unsupported instead if it is set for this system alone, or if it is swept. A text from a manifest gets only
-// warnings, because results of earlier versions must stay readable.
+// checkIgnoredKeys warns about keys in the protocol's section that have no effect on a system. If an ignored
+// key is swept, or is set for this system alone, the function returns the key as unsupported instead. A
+// scenario from a manifest gets only warnings, because results of earlier versions must stay readable.
 func (v *validator) checkIgnoredKeys(s *run.System, swept []results.Setting, fromManifest bool) (unsupported []run.Unsupported) {
 	n := v.tree.value.(*table).get(s.Protocol)
 	if n == nil {

@@ -12,16 +12,16 @@ const (
 	Quick = "quick"
 )
 
-// trials returns the number of trials in a cell, or 0 if the tier excludes the cell. The flag --trials
+// trialCount returns the number of trials in a cell, or 0 if the tier excludes the cell. The flag --trials
 // overrides the number, but cannot bring back an excluded cell.
-func (x *expansion) trials(e *runSpec, cell *run.Cell) int {
+func (x *expansion) trialCount(e *runSpec, cell *run.Cell) int {
 	n := e.Trials
 	if x.o.Tier == Quick {
 		if e.Quick != nil {
 			n = *e.Quick
 		}
 		kase := []results.Setting{{Key: "cases", Value: cell.Case}}
-		if !x.quick.keeps(kase) || !x.quick.keeps(cell.Swept) || !e.quickSweep.keeps(cell.Swept) {
+		if !x.quick.containsCell(kase) || !x.quick.containsCell(cell.Swept) || !e.quickSweep.containsCell(cell.Swept) {
 			n = 0
 		}
 	}
@@ -31,9 +31,9 @@ func (x *expansion) trials(e *runSpec, cell *run.Cell) int {
 	return n
 }
 
-// boots returns how many times the servers of a live cell start. The default is the minimum for a confidence
-// interval, or 1 if the cell has too few trials for an interval.
-func (e *runSpec) boots(trials int) int {
+// bootCount returns how many times the servers of a live cell start. The default is the smallest number of
+// starts that gives a confidence interval. If the cell has too few trials for an interval, the default is 1.
+func (e *runSpec) bootCount(trials int) int {
 	switch {
 	case e.Boots != nil:
 		return min(*e.Boots, trials)

@@ -9,7 +9,7 @@ import (
 	"raftzab/bench/run"
 )
 
-const tiered = `title = "t"
+const tieredScenario = `title = "t"
 question = "q?"
 seed = 1
 [[run]]
@@ -44,7 +44,7 @@ cases = ["crash"]
 "cluster.voters" = [5]
 `
 
-func TestTheQuickTierHasWhatTheFileKeepsForIt(t *testing.T) {
+func TestQuickTierHasTheCellsThatTheFileSelects(t *testing.T) {
 	for _, c := range []struct {
 		o    Options
 		want string
@@ -56,7 +56,7 @@ func TestTheQuickTierHasWhatTheFileKeepsForIt(t *testing.T) {
 		{Options{Tier: Full, Systems: []string{"etcd"}, Case: "crash"}, "etcd crash 3 30, etcd crash 5 30"},
 	} {
 		var got []string
-		for _, cell := range load(t, tiered, c.o).Cells {
+		for _, cell := range load(t, tieredScenario, c.o).Cells {
 			got = append(got, fmt.Sprint(cell.System, " ", cell.Case, " ", cell.Swept[0].Value, " ", cell.Trials))
 		}
 		if strings.Join(got, ", ") != c.want {
@@ -75,10 +75,10 @@ func TestMistakesInTheQuickTierAreReported(t *testing.T) {
 		{`"cluster.voters" = [5]`, `"cluster.voter" = [5]`, "is neither cases nor a swept key; the nearest is cluster.voters"},
 		{"cases = [\"crash\"]\n\"cluster.voters\" = [5]\n", "", "quick: is empty; write for instance cases"},
 	} {
-		if !strings.Contains(tiered, c.from) {
+		if !strings.Contains(tieredScenario, c.from) {
 			t.Fatal(c.from)
 		}
-		text := strings.Replace(tiered, c.from, c.to, 1)
+		text := strings.Replace(tieredScenario, c.from, c.to, 1)
 		if sectionPath := problems(t, text); !strings.Contains(sectionPath, c.says) {
 			t.Errorf("%s: %s", c.to, sectionPath)
 		}
@@ -97,8 +97,9 @@ func problems(t *testing.T, text string) string {
 	return err.Error()
 }
 
-// The exception is D2, which needs a quarter of an hour of simulated clients. The test is conservative: it
-// requires n trials in all cells of the systems that a rule names.
+// The quick tier measures every claim except D2, which needs 15 minutes of simulated clients. The test is
+// conservative. It requires the rule's minimum number of trials in all cells of each system that the rule
+// names.
 func TestTheQuickTierStillMeasuresAllClaimsButOne(t *testing.T) {
 	quick := loadProject(t, Options{Tier: Quick})
 	tested, measured := map[string]bool{}, map[string]bool{}
@@ -128,7 +129,7 @@ func TestLiveCellsBootAsOftenAsAnIntervalNeeds(t *testing.T) {
 		trials int // value of --trials; 0 means the 50 trials of the file
 		want   int
 	}{{"", 0, 6}, {"", 6, 6}, {"", 5, 1}, {"boots = 1\n", 0, 1}, {"boots = 20\n", 0, 20}, {"boots = 20\n", 8, 8}} {
-		text := strings.Replace(tiered, "mode = \"sim\"\n", "mode = \"live\"\n"+c.boots, 1)
+		text := strings.Replace(tieredScenario, "mode = \"sim\"\n", "mode = \"live\"\n"+c.boots, 1)
 		for _, cell := range load(t, text, Options{Trials: c.trials}).Cells {
 			if cell.Mode == run.Live && cell.Boots != c.want || cell.Mode == run.Sim && cell.Boots != 0 {
 				t.Errorf("%q and %d trials: %s has %d boots, want %d", c.boots, c.trials, &cell, cell.Boots, c.want)

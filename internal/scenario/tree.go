@@ -44,8 +44,9 @@ func (t *table) set(name string, n *node) {
 	t.nodes[name] = n
 }
 
-// buildTree builds the tree of a decoded text, with the lines that the scanner found. If the scanner and the
-// library disagree about the keys, it omits all lines, because they could be wrong.
+// buildTree builds the tree of a decoded text, with the line numbers that the scanner found. If the scanner
+// and the TOML library found different keys, the line numbers could be wrong. The tree then has no line
+// numbers.
 func buildTree(file string, decoded map[string]any, keys []toml.Key, s *scanner) *node {
 	if !slices.EqualFunc(keys, s.keys, func(a toml.Key, b keyPosition) bool { return slices.Equal(a, b.key) }) {
 		s = &scanner{}
@@ -174,8 +175,9 @@ func (n *node) find(path []step) (*node, bool) {
 	return n, true
 }
 
-// assign stores v at path, and creates missing tables on the way. The path must be valid according to
-// fieldAt, so its last step has no index. If a list is too short, assign returns an error that names file.
+// assign stores v at the given path, and creates missing tables on the way. The path must be valid according
+// to fieldAt, so its last step has no index. If an index is past the end of a list, assign returns an error.
+// The argument file appears in that error.
 func (n *node) assign(path []step, v *node, file string) error {
 	for i, st := range path {
 		t, ok := n.value.(*table)
@@ -244,8 +246,8 @@ type assignment struct {
 	value *node
 }
 
-// flatten turns a table of dotted keys into assignments. TOML parses an unquoted dotted key as nested tables,
-// and flatten treats both forms alike.
+// flatten turns a table of dotted keys into assignments. TOML parses a dotted key without quotes as nested
+// tables. The function gives the same result for a dotted key with or without quotes.
 func flatten(t *table, prefix string) (out []assignment) {
 	for _, name := range t.names {
 		n, path := t.nodes[name], name
@@ -261,7 +263,7 @@ func flatten(t *table, prefix string) (out []assignment) {
 	return out
 }
 
-// text formats a value for a column of the results. Strings have no quotes.
+// text returns a value in the form for a column of the results. Strings have no quotes.
 func (n *node) text() string {
 	switch v := n.value.(type) {
 	case string:

@@ -57,24 +57,24 @@ const millisecond = run.Duration(1_000_000)
 // changed.
 func (v *validator) resolveTimeouts(system string) {
 	s := v.s
-	if !v.d.valid("raft") || !v.d.valid("zab") || !v.d.valid("timeouts") {
+	if !v.d.isValid("raft") || !v.d.isValid("zab") || !v.d.isValid("timeouts") {
 		return
 	}
 	facts := catalog.Of(system)
 	switch defaults := facts.Defaults; s.Timeouts {
 	case "matched":
 		t := s.Raft.ElectionTimeout
-		derive(v, "zab.tick", &s.Zab.Tick, (t.Min+t.Max)/2/run.Duration(s.Zab.SyncLimit))
+		deriveTimeout(v, "zab.tick", &s.Zab.Tick, (t.Min+t.Max)/2/run.Duration(s.Zab.SyncLimit))
 	case "defaults":
 		if defaults.ElectionMin > 0 {
-			derive(v, "raft.election_timeout", &s.Raft.ElectionTimeout, run.Range{Min: run.Duration(defaults.ElectionMin), Max: run.Duration(defaults.ElectionMax)})
-			derive(v, "raft.heartbeat", &s.Raft.Heartbeat, run.Duration(defaults.Heartbeat))
+			deriveTimeout(v, "raft.election_timeout", &s.Raft.ElectionTimeout, run.Range{Min: run.Duration(defaults.ElectionMin), Max: run.Duration(defaults.ElectionMax)})
+			deriveTimeout(v, "raft.heartbeat", &s.Raft.Heartbeat, run.Duration(defaults.Heartbeat))
 		}
 		if defaults.Tick > 0 {
-			derive(v, "zab.tick", &s.Zab.Tick, run.Duration(defaults.Tick))
-			derive(v, "zab.init_limit", &s.Zab.InitLimit, defaults.InitLimit)
-			derive(v, "zab.sync_limit", &s.Zab.SyncLimit, defaults.SyncLimit)
-			derive(v, "zab.finalize_wait", &s.Zab.FinalizeWait, run.Duration(defaults.FinalizeWait))
+			deriveTimeout(v, "zab.tick", &s.Zab.Tick, run.Duration(defaults.Tick))
+			deriveTimeout(v, "zab.init_limit", &s.Zab.InitLimit, defaults.InitLimit)
+			deriveTimeout(v, "zab.sync_limit", &s.Zab.SyncLimit, defaults.SyncLimit)
+			deriveTimeout(v, "zab.finalize_wait", &s.Zab.FinalizeWait, run.Duration(defaults.FinalizeWait))
 		}
 	}
 	switch {
@@ -88,9 +88,10 @@ func (v *validator) resolveTimeouts(system string) {
 	}
 }
 
-// derive sets a timeout to the value that timeouts = "matched" or "defaults" implies. A different value from
-// a case, a sweep or a flag is an error, because it would have no effect.
-func derive[T comparable](v *validator, path string, value *T, to T) {
+// deriveTimeout sets a timeout to the value that follows from timeouts = "matched" or timeouts = "defaults".
+// It reports an error if a case, a sweep or a flag sets a different value, because that value would have no
+// effect.
+func deriveTimeout[T comparable](v *validator, path string, value *T, to T) {
 	st, _ := parsePath(path)
 	n, ok := v.tree.find(st)
 	if ok && n.product {
@@ -106,7 +107,7 @@ func derive[T comparable](v *validator, path string, value *T, to T) {
 
 // check runs the checks that the decoder cannot do, such as those that involve several keys.
 func (v *validator) check() {
-	s, valid := v.s, v.d.valid
+	s, valid := v.s, v.d.isValid
 	if ok := valid("warmup") && valid("limit") && s.Warmup >= s.Limit; ok && !v.isSet("warmup") {
 		v.fail("limit", "%v is not greater than warmup (%v), so nothing would be measured; write a longer time", s.Limit, s.Warmup)
 	} else if ok {
@@ -148,8 +149,8 @@ func (v *validator) check() {
 	v.checkRequests()
 }
 
-// checkAbsent checks that the servers that are present at the start can elect a leader. It also rejects
-// absent servers in a staged trial, which needs all servers.
+// checkAbsent checks the key cluster.absent. The servers that run from the start must be able to elect a
+// leader. A staged trial needs all servers, so no server may be absent in it.
 func (v *validator) checkAbsent() {
 	s, path := v.s, "cluster.absent"
 	if len(s.Cluster.Absent) == 0 {
@@ -179,13 +180,13 @@ func countVoters(ids []protocols.NodeID, n int) (count int) {
 // limit. All faults and requests must start before the observation ends.
 func (v *validator) checkObserve() {
 	s := v.s
-	if s.Observe == 0 || !v.d.valid("observe") {
+	if s.Observe == 0 || !v.d.isValid("observe") {
 		return
 	}
 	if !v.isSet("fault") && !v.isSet("workload.clients") && !v.isSet("request") {
 		v.fail("observe", "begins with the first fault, but there is none; add a [[fault]], a [workload] or a [[request]], or remove it")
 	}
-	if !v.d.valid("fault") || !v.d.valid("limit") {
+	if !v.d.isValid("fault") || !v.d.isValid("limit") {
 		return
 	}
 	start := s.Warmup.Time() // latest possible start of the observation
@@ -195,7 +196,7 @@ func (v *validator) checkObserve() {
 		}
 	}
 	end := start + s.Observe.Time()
-	if w := s.Workload; w.Clients > 0 && v.d.valid("workload") {
+	if w := s.Workload; w.Clients > 0 && v.d.isValid("workload") {
 		if timeout := cmp.Or(w.Timeout.Time(), workload.Default().Timeout); end <= s.Limit.Time() && end+timeout > s.Limit.Time() {
 			v.fail("limit", "%v is not enough: observe may end as late as %v, and clients wait up to %v longer for their last answers; write a longer time", s.Limit, time.Duration(end), time.Duration(timeout))
 		}
@@ -218,7 +219,7 @@ func (v *validator) checkObserve() {
 // checkColumns checks that the cell can measure the optional columns that it requests.
 func (v *validator) checkColumns() {
 	s := v.s
-	if !v.d.valid("columns") {
+	if !v.d.isValid("columns") {
 		return
 	}
 	for i, name := range s.Columns {
@@ -227,24 +228,24 @@ func (v *validator) checkColumns() {
 		}
 	}
 	if slices.Contains(s.Columns, "join_ms") {
-		if v.d.valid("fault") && !slices.ContainsFunc(s.Faults, startsServer) {
+		if v.d.isValid("fault") && !slices.ContainsFunc(s.Faults, startsServer) {
 			v.fail("columns", "join_ms needs a fault that starts a server; add a fault of kind start, add \"for\" to a crash or power-off, or remove the column")
 		}
-		if v.d.valid("probe") && s.Probe.Interval == 0 {
+		if v.d.isValid("probe") && s.Probe.Interval == 0 {
 			v.fail("columns", "join_ms needs clients that write; write interval = \"2ms\" in [probe], or remove the column")
 		}
 	}
-	if slices.Contains(s.Columns, "level") && s.Observe <= run.Duration(time.Second) && v.d.valid("observe") {
+	if slices.Contains(s.Columns, "level") && s.Observe <= run.Duration(time.Second) && v.d.isValid("observe") {
 		v.fail("columns", "level needs observe; write observe = \"10s\", or remove the column")
 	}
 	v.checkRecovery()
 	if !slices.Contains(s.Columns, "overlap_ms") {
 		return
 	}
-	if v.d.valid("fault") && !slices.ContainsFunc(s.Faults, func(p run.FaultSpec) bool { return slices.Contains(deposingKinds, p.Kind) }) {
+	if v.d.isValid("fault") && !slices.ContainsFunc(s.Faults, func(p run.FaultSpec) bool { return slices.Contains(deposingKinds, p.Kind) }) {
 		v.fail("columns", "overlap_ms needs an old leader that keeps running; add a fault of kind isolate, partition, cut or pause, or remove the column")
 	}
-	if s.Observe > 0 && v.d.valid("observe") {
+	if s.Observe > 0 && v.d.isValid("observe") {
 		v.fail("columns", "overlap_ms cannot be combined with observe, because both decide when a trial ends; remove one of them")
 	}
 }
@@ -265,8 +266,8 @@ func mayBeFirst(faults []run.FaultSpec, i int) bool {
 	})
 }
 
-// checkDatagrams checks that a simulated cell uses duplication and reordering only with datagram channels. In
-// live runs both apply to packets, so they work with any channel.
+// checkDatagrams checks that a simulated cell uses duplication and reordering only with datagram channels. A
+// live run duplicates and reorders single packets, so it can use any channel.
 func (v *validator) checkDatagrams(path string, duplicate, reorder *float64) {
 	if v.world.Mode == run.Live {
 		return
@@ -275,7 +276,7 @@ func (v *validator) checkDatagrams(path string, duplicate, reorder *float64) {
 		name string
 		x    *float64
 	}{{"duplicate", duplicate}, {"reorder", reorder}} {
-		if key := join(path, p.name); p.x != nil && *p.x > 0 && v.d.valid(key) && v.d.valid("network.channel") && v.s.Network.Channel != "datagram" {
+		if key := join(path, p.name); p.x != nil && *p.x > 0 && v.d.isValid(key) && v.d.isValid("network.channel") && v.s.Network.Channel != "datagram" {
 			v.fail(key, "has no effect on streams, which restore the order; write channel = \"datagram\" in [network], or remove it")
 		}
 	}
@@ -286,7 +287,7 @@ const minBandwidth = 1000
 
 // checkBandwidth checks that a bandwidth is 0 (unlimited), or finite and at least minBandwidth.
 func (v *validator) checkBandwidth(path string, x *float64) {
-	if key := join(path, "bandwidth"); x != nil && v.d.valid(key) && (*x < minBandwidth && *x != 0 || math.IsInf(*x, 0)) {
+	if key := join(path, "bandwidth"); x != nil && v.d.isValid(key) && (*x < minBandwidth && *x != 0 || math.IsInf(*x, 0)) {
 		v.fail(key, "%g is not a bandwidth in bits per second; write for instance 10_000_000, or 0 for no limit", *x)
 	}
 }
@@ -296,7 +297,7 @@ const minQuota = 0.1
 
 // checkQuota checks that the kernel accepts the CPU limit of live servers.
 func (v *validator) checkQuota() {
-	if q := v.s.CPU.Quota; v.world.Mode == run.Live && v.d.valid("cpu.quota") && q != 0 && q < minQuota {
+	if q := v.s.CPU.Quota; v.world.Mode == run.Live && v.d.isValid("cpu.quota") && q != 0 && q < minQuota {
 		v.fail("cpu.quota", "%g is below the minimum of %g cores; write %g or more", q, minQuota, minQuota)
 	}
 }
@@ -314,14 +315,14 @@ func (v *validator) checkNodes() {
 		}
 		all = append(all, n.ID...)
 		v.checkDrift(join(path, "clock_drift"), n.ClockDrift)
-		if v.d.valid(path) && n.ClockDrift == 0 && n.ClockSkew == 0 && n.Timeout == (run.Range{}) && n.Term == 0 {
+		if v.d.isValid(path) && n.ClockDrift == 0 && n.ClockSkew == 0 && n.Timeout == (run.Range{}) && n.Term == 0 {
 			v.fail(path, "has no effect; write clock_drift = 0.01, clock_skew = \"10ms\", election_timeout = \"150ms-300ms\" or term = 1000")
 		}
 	}
 }
 
 func (v *validator) checkDrift(path string, x float64) {
-	if v.d.valid(path) && (x <= -1 || x >= 1) {
+	if v.d.isValid(path) && (x <= -1 || x >= 1) {
 		v.fail(path, "%g is not a possible clock drift; write a number between -1 and 1, for instance 0.01", x)
 	}
 }
@@ -329,7 +330,7 @@ func (v *validator) checkDrift(path string, x float64) {
 func (v *validator) checkLink(path string, l *run.Link) {
 	v.checkServers(path+".from", l.From)
 	v.checkServers(path+".to", l.To)
-	if !v.d.valid(path) {
+	if !v.d.isValid(path) {
 		return
 	}
 	if len(l.From) == 1 && slices.Equal(l.From, l.To) {
@@ -348,7 +349,7 @@ func (v *validator) checkLink(path string, l *run.Link) {
 // checkServers checks that a list of servers is not empty, has no duplicates, and names only existing
 // servers.
 func (v *validator) checkServers(path string, ids []protocols.NodeID) {
-	if !v.d.valid(path) {
+	if !v.d.isValid(path) {
 		return
 	}
 	if len(ids) == 0 {
@@ -376,7 +377,7 @@ func (v *validator) checkServer(path string, id protocols.NodeID) {
 func (v *validator) checkSupported(w run.World, s *run.System) (unsupported []run.Unsupported) {
 	for i, p := range v.s.Faults {
 		path := element("fault", i) + ".kind"
-		if v.d.valid(path) && v.isSet(path) && !s.Supports(w, p.Kind) {
+		if v.d.isValid(path) && v.isSet(path) && !s.Supports(w, p.Kind) {
 			unsupported = append(unsupported, run.Unsupported{Key: path, Reason: fmt.Sprintf("no fault of kind %s when %s; write another kind, or remove %s from systems", p.Kind, w, s.Name)})
 		}
 	}

@@ -13,8 +13,8 @@ import (
 	"raftzab/protocols"
 )
 
-// faultParameters lists the keys of each kind of fault, other than at and kind. A fault needs at least one of
-// the keys in oneOf.
+// faultParameters lists the keys that each kind of fault accepts in addition to "at" and "kind". If the field
+// oneOf lists keys, the fault needs at least one of them.
 var faultParameters = [fault.PlanKinds]struct{ required, optional, oneOf []string }{
 	fault.Crash:     {required: []string{"target"}, optional: []string{"for", "phase", "ready", "empty_disk"}},
 	fault.PowerOff:  {required: []string{"target"}, optional: []string{"for", "phase", "ready", "empty_disk"}},
@@ -50,12 +50,12 @@ func (v *validator) checkFaults() {
 	var plan []scheduledFault
 	for i := range v.s.Faults {
 		path, p := element("fault", i), &v.s.Faults[i]
-		if v.d.valid(join(path, "kind")) {
+		if v.d.isValid(join(path, "kind")) {
 			v.checkParameters(path, p)
 			v.checkTargets(path, p)
 		}
 		earliest, latest, ok := v.checkTime(path, p)
-		if ok && v.d.valid(path) {
+		if ok && v.d.isValid(path) {
 			x := scheduledFault{path, p, earliest, latest, never, never}
 			if p.For > 0 {
 				x.earliestEnd, x.latestEnd = earliest+p.For.Time(), latest+p.For.Time()
@@ -78,14 +78,14 @@ func (v *validator) checkParameters(path string, p *run.FaultSpec) {
 	for _, name := range keys.required {
 		if !v.isSet(join(path, name)) {
 			f, _ := lookup(faultSpecType, name)
-			v.fail(join(path, name), "is missing, but kind = \"%s\" needs it; write %s", p.Kind, example(f))
+			v.fail(join(path, name), "is missing, but kind = \"%s\" needs it; write %s", p.Kind, exampleOf(f))
 		}
 	}
 	if keys.oneOf != nil && !slices.ContainsFunc(keys.oneOf, func(name string) bool { return v.isSet(join(path, name)) }) {
 		v.fail(path, "has no effect: kind = \"%s\" needs %s; write one of them", p.Kind, strings.Join(keys.oneOf, " or "))
 	}
 	known := slices.Concat(keys.required, keys.optional, keys.oneOf, []string{"at", "kind"})
-	for _, f := range fields(faultSpecType) {
+	for _, f := range fieldsOf(faultSpecType) {
 		if !slices.Contains(known, f.name) && v.isSet(join(path, f.name)) {
 			v.fail(join(path, f.name), "kind = \"%s\" does not have this key; remove it", p.Kind)
 		}
@@ -99,7 +99,7 @@ func (v *validator) checkParameters(path string, p *run.FaultSpec) {
 	if p.EmptyDisk && p.Kind != fault.Restart && p.For == 0 {
 		v.fail(join(path, "empty_disk"), "has no effect, because the server does not start again; write \"for\" as well, or remove it")
 	}
-	if p.Phase != "" && p.Target.Who != fault.Leader && slices.Contains(keys.optional, "phase") && v.d.valid(join(path, "target")) {
+	if p.Phase != "" && p.Target.Who != fault.Leader && slices.Contains(keys.optional, "phase") && v.d.isValid(join(path, "target")) {
 		v.fail(join(path, "phase"), `refers to the leader's heartbeats; write target = "leader", or remove it`)
 	}
 	if p.Loss != nil && *p.Loss == 1 {
@@ -131,7 +131,7 @@ func (v *validator) checkParameters(path string, p *run.FaultSpec) {
 
 // checkInterval checks that a distribution can give an interval of at least 1 ms.
 func (v *validator) checkInterval(path string, x *random.Distribution, what string) {
-	if x == nil || !v.d.valid(path) {
+	if x == nil || !v.d.isValid(path) {
 		return
 	}
 	if longest, bounded := x.Most(); bounded && longest < millisecond.Time() {
@@ -154,7 +154,7 @@ func (v *validator) checkDisk(path string, p *run.FaultSpec) {
 func (v *validator) checkClock(path string, p *run.FaultSpec) {
 	v.checkDrift(join(path, "drift"), p.Drift)
 	switch {
-	case !v.d.valid(join(path, "skew")) || !v.d.valid(join(path, "drift")) || !v.d.valid(join(path, "back")):
+	case !v.d.isValid(join(path, "skew")) || !v.d.isValid(join(path, "drift")) || !v.d.isValid(join(path, "back")):
 	case p.Skew > 0 && p.Back > 0:
 		v.fail(join(path, "back"), "cannot be combined with skew; remove one of them")
 	case p.Back > 0 && p.Drift == 0 && p.For > 0:
@@ -176,7 +176,7 @@ func (v *validator) checkTargets(path string, p *run.FaultSpec) {
 	}{{"target", p.Target}, {"from", p.From}, {"to", p.To}} {
 		here := join(path, t.name)
 		switch {
-		case !v.d.valid(here):
+		case !v.d.isValid(here):
 		case n == 1 && (t.Who == fault.Follower || t.Who == fault.Majority):
 			v.fail(here, "there is no %s, because cluster.voters is 1; write more voters, or another target", t.Target)
 		case t.Who == fault.Observer && observers == 0:
@@ -232,11 +232,11 @@ func (v *validator) checkTime(path string, p *run.FaultSpec) (earliest, latest p
 	at, warmup, limit := p.At, v.s.Warmup, v.s.Limit
 	earliest = at.Least()
 	latest, bounded := at.Most()
-	if p.Phase != "" { // the fault waits up to one interval for a heartbeat, and up to one more for its phase
+	if p.Phase != "" { // the fault waits up to two heartbeat intervals: for a heartbeat, then for its phase
 		latest += 2 * v.s.Raft.Heartbeat.Time()
 	}
 	here := join(path, "at")
-	if !v.d.valid("warmup") || !v.d.valid("limit") || !v.d.valid(here) || warmup >= limit {
+	if !v.d.isValid("warmup") || !v.d.isValid("limit") || !v.d.isValid(here) || warmup >= limit {
 		return earliest, latest, false
 	}
 	if earliest < warmup.Time() {
@@ -259,8 +259,9 @@ func exampleTime(warmup, limit run.Duration) string {
 	return fmt.Sprintf("\"uniform(%v, %v)\"", warmup, min(warmup+75*millisecond, limit-1))
 }
 
-// checkServerStates follows the state of each server that faults name by number. For example, only a running
-// server can crash or pause, and only a crashed server can restart.
+// checkServerStates checks that each fault suits the state of its target server. For example, only a running
+// server can crash or pause, and only a crashed server can restart. The check covers only servers that faults
+// name by number.
 func (v *validator) checkServerStates(plan []scheduledFault) {
 	for id := range protocols.NodeID(v.s.Cluster.Voters+v.s.Cluster.Observers) + 1 {
 		var before *scheduledFault // the previous fault that stopped or started this server
@@ -313,7 +314,7 @@ func (v *validator) checkTransition(id protocols.NodeID, before, x *scheduledFau
 	case k == fault.Restart && before.spec.For > 0:
 		v.fail(x.path, `restarts %s, which restarts automatically, because %s has "for"; remove one of them`, who, before.path)
 	case k == fault.Resume && state != "is paused":
-		v.fail(x.path, "resumes %s, which %s%s; pause it first, or remove this", who, notPaused(state), since)
+		v.fail(x.path, "resumes %s, which %s%s; pause it first, or remove this", who, describeNotPaused(state), since)
 	case k == fault.Resume && before.spec.For > 0:
 		v.fail(x.path, `resumes %s, which resumes automatically, because %s has "for"; remove one of them`, who, before.path)
 	case (k == fault.Crash || k == fault.PowerOff || k == fault.Pause) && state != "runs":
@@ -323,15 +324,17 @@ func (v *validator) checkTransition(id protocols.NodeID, before, x *scheduledFau
 
 var verbs = map[fault.Kind]string{fault.Crash: "crashes", fault.PowerOff: "switches off", fault.Pause: "pauses", fault.Restart: "restarts", fault.Resume: "resumes"}
 
-// notPaused describes a state other than paused, for an error about a resume.
-func notPaused(state string) string {
+// describeNotPaused describes the state of a server that is not paused. The text is for the error message
+// about a resume fault.
+func describeNotPaused(state string) string {
 	if state == "runs" {
 		return "is not paused"
 	}
 	return state
 }
 
-// checkHeals checks that each heal follows a partition, isolate or cut that can still be active.
+// checkHeals checks that each heal fault has something to repair. An earlier fault of kind partition, isolate
+// or cut must possibly still be active.
 func (v *validator) checkHeals(plan []scheduledFault) {
 	for i := range plan {
 		x := &plan[i]
@@ -354,9 +357,9 @@ func (v *validator) checkHeals(plan []scheduledFault) {
 	}
 }
 
-// checkOverlaps checks that no other fault is active during chaos. Such a fault would affect servers that
-// chaos takes for healthy, and chaos would repair it. Likewise, no other fault may cut or heal a link while
-// that link flaps.
+// checkOverlaps checks that no other fault is active during a chaos fault. The chaos fault would treat the
+// affected servers as healthy, and would repair the other fault. Likewise, no other fault may cut or heal a
+// link while that link flaps.
 func (v *validator) checkOverlaps(plan []scheduledFault) {
 	for i := range plan {
 		x := &plan[i]

@@ -8,7 +8,8 @@ import (
 	"raftzab/bench/run"
 )
 
-// checkRecovery checks that the columns about recovery have a fault that ends, and the probes that they need.
+// checkRecovery checks that a cell can measure the recovery columns that it requests. These columns need a
+// fault that ends, and some also need probes.
 func (v *validator) checkRecovery() {
 	s := v.s
 	requested := func(prefixes ...string) string {
@@ -20,20 +21,20 @@ func (v *validator) checkRecovery() {
 		}
 		return s.Columns[i]
 	}
-	if name := requested("follow_", "recover_ms"); name != "" && v.d.valid("fault") && !slices.ContainsFunc(s.Faults, repairs) {
+	if name := requested("follow_", "recover_ms"); name != "" && v.d.isValid("fault") && !slices.ContainsFunc(s.Faults, repairsOrEnds) {
 		v.fail("columns", "%s needs a fault that repairs another one; add \"for\" to a fault, or remove the column", name)
 	}
-	if s.Probe.Timeline > 0 && s.Probe.Interval == 0 && v.d.valid("probe") {
+	if s.Probe.Timeline > 0 && s.Probe.Interval == 0 && v.d.isValid("probe") {
 		v.fail("probe.timeline", "needs probing clients; write interval = \"20ms\" in the same section, or remove it")
 	}
 	name := requested("minority_", "majority_write_ms", "level_ms")
 	if name == "" {
 		return
 	}
-	if v.d.valid("fault") && !slices.ContainsFunc(s.Faults, isTemporaryPartition) {
+	if v.d.isValid("fault") && !slices.ContainsFunc(s.Faults, isTemporaryPartition) {
 		v.fail("columns", "%s needs a leader that is isolated for some time; add a fault of kind partition or isolate with \"for\", or remove the column", name)
 	}
-	if v.d.valid("probe") && s.Probe.Interval == 0 {
+	if v.d.isValid("probe") && s.Probe.Interval == 0 {
 		v.fail("columns", "%s needs probing clients; write interval = \"20ms\" in [probe], or remove the column", name)
 	}
 	if s.Workload.Clients > 0 || s.Observe > 0 || s.Staged() {
@@ -41,8 +42,8 @@ func (v *validator) checkRecovery() {
 	}
 }
 
-// repairs reports whether a fault repairs another fault or ends by itself.
-func repairs(p run.FaultSpec) bool {
+// repairsOrEnds reports whether a fault repairs another fault or ends by itself.
+func repairsOrEnds(p run.FaultSpec) bool {
 	return slices.Contains([]fault.Kind{fault.Heal, fault.Restart, fault.Resume, fault.Start}, p.Kind) || p.For > 0
 }
 

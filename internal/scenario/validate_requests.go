@@ -6,10 +6,10 @@ import "raftzab/bench/fault"
 // must be unique, so that a read identifies the write that it saw.
 func (v *validator) checkRequests() {
 	s := v.s
-	if len(s.Requests) == 0 || !v.d.valid("request") {
+	if len(s.Requests) == 0 || !v.d.isValid("request") {
 		return
 	}
-	if s.Observe == 0 && v.d.valid("observe") {
+	if s.Observe == 0 && v.d.isValid("observe") {
 		v.fail("request", "single requests need a trial of a fixed length; also write for instance observe = \"5s\"")
 	}
 	writerOf := map[int]int{}

@@ -12,8 +12,8 @@ import (
 	"raftzab/protocols"
 )
 
-// Advice returns remarks on timeouts that do not suit the network or the system, each with its line. Such a
-// scenario still runs, because the user may want to see the effect.
+// Advice returns remarks on timeouts that do not suit the network or the system. Each remark has a line
+// number. The scenario still runs, because the user may want to see the effect of these timeouts.
 func (s *Scenario) Advice() Problems { return s.advice }
 
 // checkTimeouts compares the timeout of a cell with its message delays, and records advice.
@@ -43,9 +43,9 @@ func (v *validator) checkTimeouts(system string) {
 	lossy := s.Network.Loss > 0 || slices.ContainsFunc(s.Links, func(l run.Link) bool { return l.Loss != nil && *l.Loss > 0 })
 	switch rtt, jitter := quorumRoundTrip(s), delaySpread(&s.Network.Delay); {
 	case rtt > timeout:
-		advise("a round trip to a majority takes %v, so candidates can give up before they have their votes; write a timeout of about ten round trips, %v", rounded(rtt), rounded(10*rtt))
+		advise("a round trip to a majority takes %v, so candidates can give up before they have their votes; write a timeout of about ten round trips, %v", roundTime(rtt), roundTime(10*rtt))
 	case heartbeat+jitter > timeout:
-		advise("heartbeats come every %v and can be late by %v, so a leader that works can be replaced; write a longer timeout", rounded(heartbeat), rounded(jitter))
+		advise("heartbeats come every %v and can be late by %v, so a leader that works can be replaced; write a longer timeout", roundTime(heartbeat), roundTime(jitter))
 	case lossy && v.world.Mode == run.Sim && s.Network.Channel == "stream" && heartbeat+s.Network.RTOMin.Time() > timeout:
 		advise("a lost packet delays heartbeats by network.rto_min (%v), so a leader that works can be replaced; write a longer timeout", s.Network.RTOMin)
 	}
@@ -62,7 +62,7 @@ func delaySpread(delay *random.Distribution) protocols.Time {
 	return max(0, longest-shortest)
 }
 
-func rounded(t protocols.Time) time.Duration { return time.Duration(t).Round(100 * time.Microsecond) }
+func roundTime(t protocols.Time) time.Duration { return time.Duration(t).Round(100 * time.Microsecond) }
 
 // quorumRoundTrip returns the mean round-trip time from a voter to its nearest majority. The result is the
 // maximum over all voters.

@@ -11,7 +11,7 @@ import (
 func (v *validator) checkWorkload() {
 	s := v.s
 	w := &s.Workload
-	if !v.d.valid("workload") {
+	if !v.d.isValid("workload") {
 		return
 	}
 	if w.Clients == 0 {
@@ -20,7 +20,7 @@ func (v *validator) checkWorkload() {
 		}
 		return
 	}
-	if s.Observe == 0 && v.d.valid("observe") {
+	if s.Observe == 0 && v.d.isValid("observe") {
 		v.fail("workload.clients", "need observe, the time for which they work; write observe = \"10s\" above the first [section]")
 	}
 	if w.Rate < 0 || math.IsInf(w.Rate, 0) || w.Rate > maxRate {
@@ -39,7 +39,7 @@ func (v *validator) checkWorkload() {
 		switch path, place := key[0], key[1]; {
 		case w.OfLeader() && path != "writers.attach" && place != "" && place != "leader":
 			v.fail(path, "reads of mode %q are served only by the leader; write \"leader\", or remove it", w.ReadMode)
-		case place == "observers" && s.Cluster.Observers == 0 && v.d.valid("cluster"):
+		case place == "observers" && s.Cluster.Observers == 0 && v.d.isValid("cluster"):
 			v.fail(path, "there are no observers; set cluster.observers, or write \"any\"")
 		}
 	}

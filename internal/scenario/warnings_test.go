@@ -7,21 +7,21 @@ import (
 )
 
 // A setting without effect causes a warning, and the scenario still runs.
-func TestSettingsWithoutEffectAreNamed(t *testing.T) {
+func TestSettingsWithoutEffectCauseWarnings(t *testing.T) {
 	for _, c := range []struct{ name, add, want, note string }{
-		{"a heartbeat for hashicorp and others", onlyFor("hashicorp") + "[raft]\nheartbeat = \"50ms\"\n",
+		{"a heartbeat for hashicorp and others", runSectionFor("hashicorp") + "[raft]\nheartbeat = \"50ms\"\n",
 			"x.toml:15: raft.heartbeat: has no effect on hashicorp: the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout",
 			"raft.heartbeat has no effect on hashicorp: the library sends a heartbeat after 1/10 to 1/5 of the minimum election timeout"},
 		{"a setting for nobody", "[etcd]\nwindow = 3\n", "x.toml:11: etcd.window: has no effect: no system uses etcd.window in the modes of x", ""},
 		{"a live setting for a simulation", "[cpu]\nquota = 0.5\n", "x.toml:11: cpu.quota: has no effect: no system uses cpu.quota in the modes of x", ""},
 		{"a case for nobody", "[[case]]\nname = \"a\"\n\"etcd.window\" = 3\n[[case]]\nname = \"b\"\n", "x.toml:10: case[0]: \"a\" does not run: no system uses its keys in the modes of this file\nx.toml:12: case[0].\"etcd.window\": has no effect: no system uses etcd.window in the modes of x", ""},
 		{"a sweep for nobody", "[sweep]\n\"zab.tick\" = [\"1s\", \"2s\"]\n", `x.toml:11: sweep."zab.tick"[0]: has no effect: no system uses zab.tick in the modes of x`, ""},
-		{"a timeout that gives another system its own", strings.Replace(onlyFor("zab"), "[[run]]", "[raft]\nelection_timeout = \"1s-2s\"\n[[run]]", 1) + "[[case]]\nname = \"a\"\ntimeouts = \"matched\"\n", "", ""},
-		{"a setting that another one replaces", onlyFor("zab") + "[zab]\ntick = \"1s\"\n[[case]]\nname = \"a\"\ntimeouts = \"matched\"\n",
+		{"a timeout that gives another system its own", strings.Replace(runSectionFor("zab"), "[[run]]", "[raft]\nelection_timeout = \"1s-2s\"\n[[run]]", 1) + "[[case]]\nname = \"a\"\ntimeouts = \"matched\"\n", "", ""},
+		{"a setting that another one replaces", runSectionFor("zab") + "[zab]\ntick = \"1s\"\n[[case]]\nname = \"a\"\ntimeouts = \"matched\"\n",
 			`x.toml:15: zab.tick: has no effect: timeouts = "matched" sets it to 45ms`, `zab.tick has no effect: timeouts = "matched" sets it to 45ms`},
 		{"settings that all have an effect", "[raft]\nheartbeat = \"50ms\"\n", "", ""},
 	} {
-		all, err := Load([]string{write(t, minimal+c.add)}, Options{})
+		all, err := Load([]string{writeScenario(t, minimalScenario+c.add)}, Options{})
 		if err != nil {
 			t.Errorf("%s: %v", c.name, err)
 			continue
@@ -39,19 +39,20 @@ func TestSettingsWithoutEffectAreNamed(t *testing.T) {
 	}
 }
 
-// Each value of a swept CPU limit has a cell in live runs, and a simulation runs once.
+// A swept CPU limit gives one live cell for each value. It gives only one simulated cell, because the
+// simulation ignores the limit.
 func TestASweptQuotaIsForLiveRuns(t *testing.T) {
-	for mode, want := range map[string]int{"sim": 2, "live": 3} { // one cell comes from minimal
-		text := minimal + strings.Replace(onlyFor("zab"), "sim", mode, 1) + "[sweep]\n\"cpu.quota\" = [0.2, 0.5]\n"
-		all, err := Load([]string{write(t, text)}, Options{})
+	for mode, want := range map[string]int{"sim": 2, "live": 3} { // one cell comes from minimalScenario
+		text := minimalScenario + strings.Replace(runSectionFor("zab"), "sim", mode, 1) + "[sweep]\n\"cpu.quota\" = [0.2, 0.5]\n"
+		all, err := Load([]string{writeScenario(t, text)}, Options{})
 		if err != nil || len(all[0].Cells) != want {
 			t.Errorf("%s: %d cells, %v", mode, len(all[0].Cells), err)
 		}
 	}
 }
 
-func TestAFlagWithoutEffectIsNamed(t *testing.T) {
-	all, err := Load([]string{write(t, minimal)}, Options{Set: []string{"zab.tick=1s", "raft.heartbeat=50ms"}})
+func TestFlagWithoutEffectCausesAWarning(t *testing.T) {
+	all, err := Load([]string{writeScenario(t, minimalScenario)}, Options{Set: []string{"zab.tick=1s", "raft.heartbeat=50ms"}})
 	if err != nil {
 		t.Fatal(err)
 	}

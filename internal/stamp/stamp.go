@@ -38,7 +38,7 @@ var Source = sync.OnceValue(func() Checkout {
 	if commit != "" {
 		return Checkout{commit, changes != ""}
 	}
-	if c := recorded(); c.Commit != "" {
+	if c := recordedCheckout(); c.Commit != "" {
 		return c
 	}
 	for _, dir := range likelyCheckouts() {
@@ -49,14 +49,15 @@ var Source = sync.OnceValue(func() Checkout {
 			continue // not a checkout of raftzab
 		}
 		if head, err := git("rev-parse", "HEAD"); err == nil {
-			status, err := git("status", "--porcelain", "--untracked-files=no", "--", ":/", ":(top,exclude)results/reference") // runs write there
+			status, err := git("status", "--porcelain", "--untracked-files=no", "--", ":/", ":(top,exclude)results/reference") // ignore the reference results, because runs change them
 			return Checkout{strings.TrimSpace(string(head)), err != nil || len(status) > 0}
 		}
 	}
 	return Checkout{Commit: "unknown"}
 })
 
-// likelyCheckouts returns the folders that can be in raftzab's checkout, the most likely one first.
+// likelyCheckouts returns the folders that may be inside raftzab's checkout. The most likely folder comes
+// first.
 func likelyCheckouts() (dirs []string) {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, m := range info.Deps {
@@ -65,15 +66,16 @@ func likelyCheckouts() (dirs []string) {
 			}
 		}
 	}
-	path, _ := os.Executable() // after an error, the current folder is listed twice
+	path, _ := os.Executable() // after an error, the current folder is listed twice, which is harmless
 	return append(dirs, filepath.Dir(path), ".")
 }
 
 const module = "raftzab"
 
-// recorded returns the checkout that the go command has recorded. It is empty after go run. It is also empty
-// in a program that imports raftzab, because the recorded commit is then that of another repository.
-func recorded() (c Checkout) {
+// recordedCheckout returns the checkout that the go command has recorded in the executable. The result is
+// empty after "go run". It is also empty in a program that imports raftzab, because the recorded commit then
+// belongs to another repository.
+func recordedCheckout() (c Checkout) {
 	info, ok := debug.ReadBuildInfo()
 	if !ok || info.Main.Path != module {
 		return c
@@ -89,14 +91,15 @@ func recorded() (c Checkout) {
 	return c
 }
 
-// Program returns a text that changes when the code of this program changes. It is the sum of the source
-// text if the build has recorded one. Otherwise it is the commit or the SHA-256 of the executable, which
-// also change for edits that do not affect results. It is empty if the executable cannot be read.
+// Program returns a text that changes when the code of this program changes. The text is the checksum of the
+// source code, if the build has recorded one. Otherwise it is the commit or the SHA-256 of the executable.
+// These two also change after edits that do not affect results. The text is empty if the executable cannot be
+// read.
 var Program = sync.OnceValue(func() string {
 	if sourceSum != "" {
 		return sourceSum
 	}
-	if c := recorded(); c.Commit != "" && !c.Changed {
+	if c := recordedCheckout(); c.Commit != "" && !c.Changed {
 		return "commit " + c.Commit
 	}
 	path, err := os.Executable()

@@ -24,17 +24,17 @@ const (
 	Journal      = "journal.jsonl"
 	Figures      = "figures/"
 	Notes        = Figures + "notes.csv"
-	Declared     = Figures + "figures.toml" // figures declared by a scenario given after the run
+	Declared     = Figures + "figures.toml" // figure declarations that "plot --scenario" stored after the run
 )
 
 // Files returns the list of raftzab's files in a results folder.
 //
-// Folders of version 1.0 have no stored list. For them, Files lists the files in the manifest and the figures
-// that the manifest's scenario names. Such a folder has no manifest if the plot command filled it from other
-// results. In that case, Files uses expected as the scenario's figures.
+// Folders of version 1.0 have no stored list. Files then lists the files in the manifest and the figures that
+// the manifest's scenario names. A folder of version 1.0 has no manifest if the plot command drew other
+// results into it. In that case, the argument expected gives the figures.
 func Files(dir string, expected []figure.Figure) *owned.List {
 	l := owned.Read(dir)
-	d := describe(l)
+	d := readManifest(l)
 	if d != nil {
 		l.Adopt(Manifest, RunInfo)
 		for _, f := range d.Files() {
@@ -55,9 +55,9 @@ func Files(dir string, expected []figure.Figure) *owned.List {
 	return l
 }
 
-// describe reads a manifest of any schema version, and run.json if possible. It returns nil if the folder has
+// readManifest reads a manifest of any schema version, and run.json if possible. It returns nil if the folder has
 // no manifest that raftzab wrote.
-func describe(l *owned.List) *results.Data {
+func readManifest(l *owned.List) *results.Data {
 	d := &results.Data{}
 	text, err := os.ReadFile(l.Path(Manifest))
 	if err != nil || json.Unmarshal(text, &d.Manifest) != nil || d.Manifest.Scenario == "" {
@@ -69,7 +69,7 @@ func describe(l *owned.List) *results.Data {
 	return d
 }
 
-// namedFigures returns the figures that were drawn last in a folder without a list.
+// namedFigures returns the most recently drawn figures of a folder that has no stored list.
 func namedFigures(l *owned.List, d *results.Data) []figure.Figure {
 	text := d.Manifest.Text
 	if declared, err := os.ReadFile(l.Path(Declared)); err == nil {
@@ -144,10 +144,10 @@ func Captions(dir, format string) []string {
 	})
 }
 
-// existing returns the listed files that exist: first the manifest, then the figures, then the rest. Files
-// leave a folder in this order and enter it in reverse order. A figure is therefore never next to the data of
-// another run.
-func existing(l *owned.List) []string {
+// existingFiles returns the listed files that exist: first the manifest, then the figures, then the rest.
+// Files are moved out of a folder in this order, and into a folder in reverse order. So a folder never has
+// the figures of one run and the data of another.
+func existingFiles(l *owned.List) []string {
 	names := slices.DeleteFunc(l.Names(), func(name string) bool { return !l.Exists(name) })
 	rank := func(name string) int {
 		switch {

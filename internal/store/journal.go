@@ -43,8 +43,8 @@ func readHead(path string) (head []byte, more bool, err error) {
 	return bytes.TrimRight(head, "\n\x00"), end == nil, nil // a power failure can leave zeros
 }
 
-// Resume opens the journal of a run and returns its finished trials by cell. It also searches the earlier
-// runs for the journal. If anew is true, the run starts from the beginning.
+// Resume opens the journal of a run and returns the finished trials by cell. It also looks for the journal in
+// the folders of earlier runs. If the argument anew is true, the run starts from the beginning.
 func (r *Run) Resume(identity any, anew bool) (map[int]*results.JournalCell, error) {
 	if anew || !HasJournal(r.Dir, identity) {
 		if err := r.SetAside(); err != nil {
@@ -60,7 +60,8 @@ func (r *Run) Resume(identity any, anew bool) (map[int]*results.JournalCell, err
 	return earlier, err
 }
 
-// restoreJournal moves the longest journal with this identity from the earlier runs into the folder.
+// restoreJournal looks in the folders of earlier runs for journals with the given identity. It moves the
+// longest one back into the results folder.
 func (r *Run) restoreJournal(identity any) error {
 	longest, size := "", int64(0)
 	for _, journal := range glob.In(r.path(Earlier), "*/"+Journal) {
@@ -71,7 +72,7 @@ func (r *Run) restoreJournal(identity any) error {
 	if longest == "" {
 		return nil
 	}
-	if err := rename(longest, r.path(Journal)); err != nil {
+	if err := moveFile(longest, r.path(Journal)); err != nil {
 		return err
 	}
 	r.removeEmpty(path.Join(Earlier, filepath.Base(filepath.Dir(longest))))
@@ -79,7 +80,7 @@ func (r *Run) restoreJournal(identity any) error {
 	return nil
 }
 
-// SetAside moves the journal and the results of an unfinished run to the earlier runs.
+// SetAside moves the journal and the results of an unfinished run into the folder for earlier runs.
 func (r *Run) SetAside() error {
 	head, hasTrials, err := readHead(r.path(Journal))
 	switch {
@@ -95,7 +96,7 @@ func (r *Run) SetAside() error {
 	}
 	hasResults := files.Has(Manifest) && files.Exists(Manifest)
 	to := trash
-	if (hasTrials || hasResults && slices.ContainsFunc(existing(files), isTrials)) && (!r.isReference() || hasLiveTrials(r.path(Journal))) {
+	if (hasTrials || hasResults && slices.ContainsFunc(existingFiles(files), isTrials)) && (!r.isReference() || hasLiveTrials(r.path(Journal))) {
 		to = r.nextEarlier()
 	}
 	var moves []move
@@ -108,7 +109,7 @@ func (r *Run) SetAside() error {
 	if moves == nil {
 		return nil
 	}
-	if err := r.apply(moves); err != nil {
+	if err := r.applyMoves(moves); err != nil {
 		return r.unwritable(err)
 	}
 	if to != trash {

@@ -25,7 +25,7 @@ type move struct{ From, To string }
 
 // movesOf returns the moves that take the listed files, and the list itself, from one folder to another.
 func movesOf(l *owned.List, from, to string) (moves []move) {
-	for _, name := range append(existing(l), owned.ListName) {
+	for _, name := range append(existingFiles(l), owned.ListName) {
 		if l.Exists(name) {
 			moves = append(moves, move{path.Join(from, name), path.Join(to, name)})
 		}
@@ -33,9 +33,9 @@ func movesOf(l *owned.List, from, to string) (moves []move) {
 	return moves
 }
 
-// apply stores the moves and then executes them. If the process is killed in between, the next process
-// finishes the moves.
-func (r *Run) apply(moves []move) error {
+// applyMoves writes the list of moves to a file and then executes the moves. If the process is killed in
+// between, the next process finishes the moves.
+func (r *Run) applyMoves(moves []move) error {
 	text, err := json.Marshal(moves)
 	if err != nil {
 		return err
@@ -69,7 +69,7 @@ func (r *Run) finishMoves() error {
 		if _, err := os.Lstat(r.path(m.To)); err == nil || !filepath.IsLocal(m.From) || !filepath.IsLocal(m.To) {
 			continue
 		}
-		if err := rename(r.path(m.From), r.path(m.To)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := moveFile(r.path(m.From), r.path(m.To)); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
@@ -79,11 +79,12 @@ func (r *Run) finishMoves() error {
 	return os.RemoveAll(r.path(trash))
 }
 
-// osRename is replaced by tests, to stop between two moves.
+// osRename is a variable so that tests can stop the program between two moves.
 var osRename = os.Rename
 
-// rename moves a file, even to another file system. The folder of figures may be a link to one.
-func rename(from, to string) error {
+// moveFile moves a file, even to another file system. This is necessary because the folder of figures may be
+// a link to another file system.
+func moveFile(from, to string) error {
 	if err := osRename(from, to); !errors.Is(err, syscall.EXDEV) {
 		return err
 	}

@@ -11,10 +11,10 @@ import (
 	"raftzab/results"
 )
 
-// worthKeeping reports whether the old results contain anything that the staged results lack. In the
-// reference results, only live trials that are not committed to git count.
+// worthKeeping reports whether the old results contain anything that the staged results lack. Old reference
+// results are worth keeping only if they have live trials that are not committed to Git.
 func (r *Run) worthKeeping(old, staged *owned.List) bool {
-	names := existing(old)
+	names := existingFiles(old)
 	hasOtherTrials := func(name string) bool { return isTrials(name) && !hasAllLines(staged, old, name) }
 	switch {
 	case r.isReference():
@@ -32,7 +32,7 @@ func isTrials(name string) bool { return strings.HasPrefix(name, "trials-") }
 
 // liveFiles returns the listed files with live trials.
 func liveFiles(l *owned.List) []string {
-	return slices.DeleteFunc(existing(l), func(name string) bool { return !strings.HasPrefix(name, "trials-live-") })
+	return slices.DeleteFunc(existingFiles(l), func(name string) bool { return !strings.HasPrefix(name, "trials-live-") })
 }
 
 // inGit reports whether the named files of a folder are committed and unchanged.
@@ -48,15 +48,15 @@ func sameFile(a, b *owned.List, name string) bool {
 	return errX == nil && errY == nil && x == y
 }
 
-// hasAllLines reports whether the named file in whole contains all rows of the same file in part, in the same
-// order.
+// hasAllLines compares the named file in two folders. It reports whether the file in the first folder
+// contains all rows of the file in the second, in the same order.
 func hasAllLines(whole, part *owned.List, name string) bool {
 	text, err := os.ReadFile(part.Path(name))
 	if err != nil {
 		return false
 	}
 	_, rest, _ := bytes.Cut(text, []byte("\n")) // skip the header
-	all, _ := os.ReadFile(whole.Path(name))     // a missing file has no rows
+	all, _ := os.ReadFile(whole.Path(name))     // the error is ignored, because a missing file has no rows
 	for line := range bytes.Lines(all) {
 		rest = bytes.TrimPrefix(rest, line)
 	}

@@ -35,8 +35,8 @@ type Run struct {
 	complete bool // Commit has installed a complete run
 }
 
-// Begin locks a folder for a run that will write the given data files and figures. If a file of the user has
-// one of their names, Begin returns an *owned.ConflictError. The function notify receives a message whenever
+// Begin locks a folder for a run that will write the given data files and figures. If the run would overwrite
+// a file of the user, Begin returns an *owned.ConflictError. The function notify receives a message whenever
 // results are moved.
 func Begin(dir string, data []string, figures []figure.Figure, notify func(line string)) (*Run, error) {
 	home, err := results.Open(dir)
@@ -59,7 +59,7 @@ func Begin(dir string, data []string, figures []figure.Figure, notify func(line 
 
 // Close unlocks the folder. After a complete run it removes the journal.
 func (r *Run) Close() error {
-	if staged := owned.Read(r.Staged()); len(staged.Names()) > 0 && len(existing(staged)) == 0 {
+	if staged := owned.Read(r.Staged()); len(staged.Names()) > 0 && len(existingFiles(staged)) == 0 {
 		os.Remove(staged.Path(owned.ListName))
 	}
 	r.removeEmpty(Unfinished)
@@ -74,19 +74,19 @@ func (r *Run) Close() error {
 // Staged returns the path of the folder that Stage opens.
 func (r *Run) Staged() string { return r.path(Unfinished) }
 
-// Stage empties and opens the folder into which the run writes. Call it after Resume or SetAside. Then the
-// journal has all trials that are still in this folder.
+// Stage empties and opens the folder into which the run writes. Call Resume or SetAside first. Emptying the
+// folder then loses no trials, because the journal has all of them.
 func (r *Run) Stage() (*results.Folder, error) {
 	l := Files(r.Staged(), nil)
 	if slices.ContainsFunc(l.Names(), l.Edited) {
 		to := r.nextEarlier()
-		if err := r.apply(movesOf(l, Unfinished, to)); err != nil {
+		if err := r.applyMoves(movesOf(l, Unfinished, to)); err != nil {
 			return nil, r.unwritable(err)
 		}
 		r.notifyf("the edited files of the unfinished run were moved to %s", r.path(to))
 		l = Files(r.Staged(), nil)
 	}
-	if err := l.Remove(slices.Concat(existing(l), l.Names())...); err != nil {
+	if err := l.Remove(slices.Concat(existingFiles(l), l.Names())...); err != nil {
 		return nil, r.unwritable(err)
 	}
 	if err := l.Check(r.names...); err != nil {
@@ -99,9 +99,9 @@ func (r *Run) Stage() (*results.Folder, error) {
 	return results.Open(r.Staged())
 }
 
-// Commit ends a run that has written its results into the staged folder. It returns the folder that holds
-// these results afterwards. A complete run replaces the old results. An incomplete run replaces them only if
-// they are unfinished too.
+// Commit ends a run that has written its results into the staged folder. It returns the folder that holds the
+// new results afterwards. A complete run replaces the old results. An incomplete run replaces the old results
+// only if they are incomplete too.
 func (r *Run) Commit(complete bool) (dir string, err error) {
 	if !complete && Finished(r.Dir) {
 		return r.Staged(), nil
@@ -114,7 +114,7 @@ func (r *Run) Commit(complete bool) (dir string, err error) {
 			if !sameFile(old, staged, name) {
 				return r.Staged(), err
 			}
-			if err := staged.Remove(name); err != nil { // keep the user's identical file, unlisted
+			if err := staged.Remove(name); err != nil { // the user has an identical file; keep it, and do not list it
 				return r.Staged(), r.unwritable(err)
 			}
 		}
@@ -125,13 +125,13 @@ func (r *Run) Commit(complete bool) (dir string, err error) {
 	}
 	in := movesOf(staged, Unfinished, ".")
 	if r.isReference() {
-		in[len(in)-1].To = path.Join(trash, Unfinished) // reference results store no list
+		in[len(in)-1].To = path.Join(trash, Unfinished) // discard the list, because reference results have none
 	}
 	slices.Reverse(in)
 	moves := append(movesOf(old, ".", to), in...)
 	err = staged.Save()
 	if err == nil {
-		err = r.apply(moves)
+		err = r.applyMoves(moves)
 	}
 	if err != nil {
 		return r.Staged(), r.unwritable(err)
@@ -146,7 +146,7 @@ func (r *Run) Commit(complete bool) (dir string, err error) {
 
 // Finished reports whether a folder has the results of a run that was not interrupted.
 func Finished(dir string) bool {
-	d := describe(owned.Read(dir))
+	d := readManifest(owned.Read(dir))
 	return d != nil && !d.Manifest.Interrupted
 }
 

@@ -13,8 +13,8 @@ import (
 
 var names = []string{"figures/a.svg", "figures/a.txt", Summary, "trials-live-raft.csv"}
 
-// run writes results whose files all contain the same word.
-func run(t *testing.T, dir, word string) error {
+// writeRun writes results whose files all contain the same word.
+func writeRun(t *testing.T, dir, word string) error {
 	t.Helper()
 	r, err := Begin(dir, nil, nil, func(string) {})
 	if err != nil {
@@ -55,7 +55,7 @@ func TestACrashBetweenAnyTwoMovesMixesAndLosesNothing(t *testing.T) {
 	crash, whole := errors.New("crash"), len(names)+1
 	for n := 0; ; n++ {
 		dir := filepath.Join(t.TempDir(), "s")
-		if err := run(t, dir, "old"); err != nil {
+		if err := writeRun(t, dir, "old"); err != nil {
 			t.Fatal(err)
 		}
 		left := n
@@ -66,7 +66,7 @@ func TestACrashBetweenAnyTwoMovesMixesAndLosesNothing(t *testing.T) {
 			left--
 			return os.Rename(from, to)
 		}
-		err := run(t, dir, "new")
+		err := writeRun(t, dir, "new")
 		osRename = os.Rename
 		if err == nil && n < 2*whole {
 			t.Fatalf("there were %d moves only", n)

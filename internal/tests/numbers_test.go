@@ -12,13 +12,15 @@ import (
 	"testing"
 )
 
-// The numbers in the manual come from the reference results. A table has a query (see tables_test.go).
-// In a sentence, a comment names the source, the columns and the row of the numbers that follow it:
+// The numbers in the manual come from the reference results. A table has a query (see tables_test.go). In a
+// sentence, an HTML comment precedes the numbers. The comment names their source, their columns, and
+// conditions that select their row:
 //
 //	Raft: <!-- timeouts: median n; elect_ms; sim; raft; crash; 150ms-300ms -->170 ms (n = 2,000)
 //
-// These are the columns median and n of the row that meets the other conditions. The type sources
-// explains sources and conditions. A number keeps the decimals that it has in the page.
+// In this example, the source is "timeouts" and the columns are "median" and "n". The remaining items are the
+// conditions. The comment on the type sources explains sources and conditions. An updated number keeps its
+// count of decimal places.
 var (
 	numberComment = regexp.MustCompile(`<!-- ([\w./-]+): ([^;>]+); ([^\n]+?) -->([^\n]*?)(<!--|\n)`)
 	numeral       = regexp.MustCompile(`\b\d+(?:,\d{3})*(?:\.\d+)?\b`)
@@ -31,7 +33,7 @@ func TestNumbersInPagesAreThoseOfTheResults(t *testing.T) {
 	t.Chdir(root)
 	s := sources{}
 	tables, numbers := 0, 0
-	for _, page := range manual(t) {
+	for _, page := range manualPages(t) {
 		text := string(read(t, page))
 		updated, pageTables, tableErrs := s.updateTables(text)
 		updated, pageNumbers, numberErrs := s.updateNumbers(updated)
@@ -64,7 +66,7 @@ func reportDifferences(t *testing.T, page, text, updated string) {
 		}
 		t.Errorf("%s:%d says\n%s\nand the results say\n%s", page, i+1, got[i], want[i])
 		if len(got) != len(want) {
-			break // all later lines have moved
+			break // line counts differ, so later lines cannot be compared
 		}
 	}
 	t.Errorf("%s: to write the numbers of the results, run go test ./internal/tests -run Numbers -update", page)
@@ -83,7 +85,7 @@ func (s sources) updateNumbers(page string) (updated string, n int, errs []error
 			errs = append(errs, fmt.Errorf("%s begins a line, so Markdown takes the whole line for HTML", comment))
 		}
 		columns := strings.Fields(group(2))
-		values, err := s.values(group(1), strings.Split(group(3), "; "), columns)
+		values, err := s.selectValues(group(1), strings.Split(group(3), "; "), columns)
 		found := numeral.FindAllStringIndex(rest, len(columns))
 		if err == nil && len(found) < len(columns) {
 			err = fmt.Errorf("%d numbers follow it on its line, not %d", len(found), len(columns))
@@ -102,8 +104,9 @@ func (s sources) updateNumbers(page string) (updated string, n int, errs []error
 	}
 }
 
-// formatNumber formats the absolute value of a number in the unit that starts the following text.
-// A share becomes a percentage before "%", and milliseconds become seconds before "s".
+// formatNumber formats the absolute value of a number. The argument following is the text after the number,
+// which starts with the unit. Before "%", a share becomes a percentage. Before "s", milliseconds become
+// seconds.
 func formatNumber(value float64, decimals int, following string) string {
 	if unit := unitAfter.FindStringSubmatch(following); unit != nil {
 		value *= map[string]float64{"%": 100, "s": 0.001}[unit[1]]
@@ -118,7 +121,7 @@ func formatNumber(value float64, decimals int, following string) string {
 	return whole
 }
 
-func TestAWrongNumberIsSeen(t *testing.T) {
+func TestWrongNumberIsDetected(t *testing.T) {
 	t.Chdir(root)
 	s := sources{}
 	const mark = "Raft: <!-- election-latency: median n; elect_ms; sim; raft; crash -->"

@@ -14,8 +14,8 @@ var (
 	codeBlock = regexp.MustCompile("(?s)```.*?```")
 )
 
-// manual returns README.md and all pages below docs.
-func manual(t *testing.T) []string {
+// manualPages returns README.md and all pages below docs.
+func manualPages(t *testing.T) []string {
 	return findPages(t, "README.md", "docs/*.md", "docs/*/*.md")
 }
 
@@ -32,7 +32,7 @@ func findPages(t *testing.T, patterns ...string) (pages []string) {
 	return pages
 }
 
-func TestLinksInPagesLeadSomewhere(t *testing.T) {
+func TestLinksInPagesAreValid(t *testing.T) {
 	t.Chdir(root)
 	for _, page := range findPages(t, "*.md", "docs/*.md", "docs/*/*.md", "experiments/*.md", "results/*.md", "results/reference/*.md", "bench/*/*.md") {
 		for _, m := range link.FindAllStringSubmatch(codeBlock.ReplaceAllString(string(read(t, page)), ""), -1) {
@@ -46,15 +46,15 @@ func TestLinksInPagesLeadSomewhere(t *testing.T) {
 			}
 			if _, err := os.Stat(target); err != nil {
 				t.Errorf("%s links to %s, which is not there", page, file)
-			} else if part != "" && !anchors(string(read(t, target)))[part] {
+			} else if part != "" && !headingAnchors(string(read(t, target)))[part] {
 				t.Errorf("%s links to %s%s; there is no such heading", page, file, m[2])
 			}
 		}
 	}
 }
 
-// anchors returns the anchors that GitHub gives to the headings of a page.
-func anchors(text string) map[string]bool {
+// headingAnchors returns the anchors that GitHub gives to the headings of a page.
+func headingAnchors(text string) map[string]bool {
 	names := map[string]bool{}
 	for _, m := range heading.FindAllStringSubmatch(codeBlock.ReplaceAllString(text, ""), -1) {
 		name := strings.Map(func(r rune) rune {

@@ -14,25 +14,25 @@ import (
 	"testing"
 )
 
-// cores lists the packages that must be deterministic: the same calls give the same outputs.
-// Each package comes after those that it imports.
-var cores = []string{"protocols", "raft", "zab"}
+// corePackages lists the packages that must be deterministic: the same calls give the same outputs. Each
+// package is listed after the packages that it imports.
+var corePackages = []string{"protocols", "raft", "zab"}
 
-// pure lists the standard packages that a core may import. Package maps is not allowed, because
-// its iterators have a random order.
-var pure = []string{"cmp", "container/heap", "encoding/binary", "errors", "fmt", "math", "math/bits", "math/rand/v2", "slices", "sort", "strconv", "strings"}
+// allowedStdPackages lists the standard packages that a core package may import. The package "maps" is not
+// allowed, because its iterators have a random order.
+var allowedStdPackages = []string{"cmp", "container/heap", "encoding/binary", "errors", "fmt", "math", "math/bits", "math/rand/v2", "slices", "sort", "strconv", "strings"}
 
-func TestCoresHaveNoClockNoGoroutineAndNoOrderByChance(t *testing.T) {
+func TestCorePackagesAreDeterministic(t *testing.T) {
 	t.Chdir(root)
 	l := newLoader()
-	for _, core := range cores {
+	for _, core := range corePackages {
 		files := map[string]string{}
 		for _, name := range goFiles(t) {
 			if path.Dir(name) == core && !strings.HasSuffix(name, "_test.go") {
 				files[name] = string(read(t, name))
 			}
 		}
-		wrong, err := l.impurities("raftzab/"+core, files)
+		wrong, err := l.findNondeterminism("raftzab/"+core, files)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -42,7 +42,7 @@ func TestCoresHaveNoClockNoGoroutineAndNoOrderByChance(t *testing.T) {
 	}
 }
 
-func TestEachImpurityIsSeen(t *testing.T) {
+func TestEachKindOfNondeterminismIsDetected(t *testing.T) {
 	for _, c := range []struct{ name, body, want string }{
 		{`a clock`, `import "time"; var T = time.Second`, `imports time`},
 		{`a lock`, `import "sync"; var mu sync.Mutex`, `imports sync`},
@@ -63,7 +63,7 @@ func TestEachImpurityIsSeen(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			// A forbidden import is reported before type checking, so the package need not exist.
-			wrong, _ := newLoader().impurities("x", map[string]string{"x.go": "package x\n" + c.body})
+			wrong, _ := newLoader().findNondeterminism("x", map[string]string{"x.go": "package x\n" + c.body})
 			got := strings.Join(wrong, "\n")
 			if c.want == "" && got != "" || !strings.Contains(got, c.want) {
 				t.Errorf("got %q, want %q", got, c.want)
@@ -72,7 +72,7 @@ func TestEachImpurityIsSeen(t *testing.T) {
 	}
 }
 
-// A loader type-checks the cores from their source. It imports the standard library in compiled form.
+// A loader type-checks the core packages from their source. It imports the standard library in compiled form.
 type loader struct {
 	fset *token.FileSet
 	std  types.Importer
@@ -91,9 +91,9 @@ func (l *loader) Import(p string) (*types.Package, error) {
 	return l.std.Import(p)
 }
 
-// impurities returns the places that could make a package nondeterministic. The error comes from
+// findNondeterminism returns the places that could make a package nondeterministic. The error comes from
 // the parser or the type checker.
-func (l *loader) impurities(name string, texts map[string]string) (wrong []string, err error) {
+func (l *loader) findNondeterminism(name string, texts map[string]string) (wrong []string, err error) {
 	var files []*ast.File
 	for name, text := range texts {
 		file, err := parser.ParseFile(l.fset, name, text, parser.SkipObjectResolution)
@@ -107,7 +107,7 @@ func (l *loader) impurities(name string, texts map[string]string) (wrong []strin
 	}
 	for _, file := range files {
 		for _, spec := range file.Imports {
-			if p, _ := strconv.Unquote(spec.Path.Value); !slices.Contains(pure, p) && l.ours[p] == nil {
+			if p, _ := strconv.Unquote(spec.Path.Value); !slices.Contains(allowedStdPackages, p) && l.ours[p] == nil {
 				report(spec, "imports %s", p)
 			}
 		}

@@ -1,6 +1,6 @@
-// Package tests checks the rules of the whole repository: which package imports which, what the cores
-// may do, how long files get, and what the manual states. The tests read files through package os, so
-// go test runs a test again when a file that it has read changes.
+// Package tests checks rules for the whole repository. The rules cover imports, the determinism of the core
+// packages, the length of files, and the statements in the manual. The tests read files through package os,
+// so "go test" runs a test again when one of these files changes.
 package tests
 
 // root is the root of the repository. A test that reads files starts with t.Chdir(root). TestMain cannot

@@ -20,7 +20,8 @@ import (
 	"raftzab/experiments"
 )
 
-// floors lists the packages from the ground up. A package imports lower floors only.
+// floors lists the layers of packages, lowest layer first. A package may import only packages of lower
+// layers.
 var floors = [][]string{
 	{"protocols", ".", "internal/glob", "internal/headline", "internal/owned", "internal/sourcesum"},
 	{"bench/random", "internal/ballot", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
@@ -40,8 +41,9 @@ var floors = [][]string{
 	{"cmd/raftzab"},
 }
 
-// only narrows what some packages import of ours further.
-var only = map[string][]string{
+// allowedImports restricts some packages further. Such a package may import only the listed packages of this
+// module.
+var allowedImports = map[string][]string{
 	"protocols":       {},
 	"raft":            {"protocols"},
 	"zab":             {"protocols"},
@@ -55,9 +57,9 @@ var only = map[string][]string{
 	"plots/paper":     {"plots", "results", "bench/metric", "internal/analysis", "internal/catalog", "internal/glob", "internal/owned", "internal/store"},
 }
 
-// never says what a package imports nothing of: whoever drives a replica knows
-// the contract, and not the protocol.
-var never = map[string][]string{
+// forbiddenImports lists the packages that a package must not import. Code that drives a replica must use the
+// interfaces of package protocols, and must not depend on a specific protocol.
+var forbiddenImports = map[string][]string{
 	"bench/protocoltest": {"raft", "zab"},
 	"bench/node":         {"raft", "zab"},
 	"bench/sim":          {"raft", "zab"},
@@ -77,16 +79,16 @@ func TestPackagesImportLowerFloorsOnly(t *testing.T) {
 	imports := map[string][]string{}
 	for _, name := range goFiles(t) {
 		if strings.HasSuffix(name, "_test.go") || strings.Contains(name, "/testdata/") {
-			continue // tests are exempt, and so are programs that they run
+			continue // tests and the programs that they run may import anything
 		}
-		// Files of other systems count too, which `go list` would leave out.
+		// Parse the file directly, because "go list" would omit the files for other operating systems.
 		file, err := parser.ParseFile(token.NewFileSet(), name, read(t, name), parser.ImportsOnly)
 		if err != nil {
 			t.Fatal(err)
 		}
 		pkg := path.Dir(name)
 		if _, err := os.Stat(path.Join(pkg, "go.mod")); err == nil && pkg != "." {
-			continue // a module of its own
+			continue // the file belongs to a separate module
 		}
 		if imports[pkg] == nil {
 			imports[pkg] = []string{}
@@ -102,7 +104,7 @@ func TestPackagesImportLowerFloorsOnly(t *testing.T) {
 			}
 		}
 	}
-	for _, wrong := range misplaced(imports) {
+	for _, wrong := range importViolations(imports) {
 		t.Error(wrong)
 	}
 	for pkg := range floorOf() {
@@ -112,7 +114,7 @@ func TestPackagesImportLowerFloorsOnly(t *testing.T) {
 	}
 }
 
-func TestAnImportThatBreaksAFloorIsSeen(t *testing.T) {
+func TestImportViolationIsDetected(t *testing.T) {
 	for _, c := range []struct{ from, to, want string }{
 		{"bench", "bench/sim", "imports bench/sim"},
 		{"bench/run", "bench/swarm", "imports bench/swarm"},
@@ -121,7 +123,7 @@ func TestAnImportThatBreaksAFloorIsSeen(t *testing.T) {
 		{"plots", "bench/run", "imports bench/run"},
 		{"bench/protocoltest", "zab", "imports zab"},
 	} {
-		got := misplaced(map[string][]string{c.from: {c.to}})
+		got := importViolations(map[string][]string{c.from: {c.to}})
 		if len(got) != 1 || !strings.Contains(got[0], c.want) {
 			t.Errorf("%s -> %s: got %q, want one that says %q", c.from, c.to, got, c.want)
 		}
@@ -138,8 +140,8 @@ func floorOf() map[string]int {
 	return floor
 }
 
-// misplaced tells which imports break the rules.
-func misplaced(imports map[string][]string) (wrong []string) {
+// importViolations returns one message for each import that violates the rules.
+func importViolations(imports map[string][]string) (wrong []string) {
 	floor := floorOf()
 	for _, from := range slices.Sorted(maps.Keys(imports)) {
 		here, ok := floor[from]
@@ -147,14 +149,14 @@ func misplaced(imports map[string][]string) (wrong []string) {
 			wrong = append(wrong, from+" stands on no floor: add it to floors")
 			continue
 		}
-		allowed, narrow := only[from]
+		allowed, narrow := allowedImports[from]
 		for _, to := range imports[from] {
 			switch {
 			case floor[to] >= here:
 				wrong = append(wrong, fmt.Sprintf("%s (floor %d) imports %s (floor %d)", from, here, to, floor[to]))
 			case narrow && !slices.Contains(allowed, to):
 				wrong = append(wrong, fmt.Sprintf("%s imports %s; of ours it imports %q only", from, to, allowed))
-			case slices.Contains(never[from], to):
+			case slices.Contains(forbiddenImports[from], to):
 				wrong = append(wrong, fmt.Sprintf("%s imports %s: it would know the protocol", from, to))
 			}
 		}
@@ -162,56 +164,57 @@ func misplaced(imports map[string][]string) (wrong []string) {
 	return wrong
 }
 
-// longest is the number of lines past which a file is usually two ideas.
-const longest = 500
+// maxLines is the maximum number of lines in a Go file. A longer file usually does two jobs.
+const maxLines = 500
 
 func TestFilesAreShort(t *testing.T) {
 	t.Chdir(root)
 	for _, name := range goFiles(t) {
-		if n := bytes.Count(read(t, name), []byte("\n")); n > longest {
-			t.Errorf("%s has %d lines; %d is the most: split it", name, n, longest)
+		if n := bytes.Count(read(t, name), []byte("\n")); n > maxLines {
+			t.Errorf("%s has %d lines; %d is the most: split it", name, n, maxLines)
 		}
 	}
 }
 
-// Words are put together here, so that this file does not hold them.
+// The patterns are built from pieces, so that they do not match this file.
 var (
-	unfinished = regexp.MustCompile(`\b(TO` + `DO|FIX` + `ME|TB` + `D|HA` + `CK)\b|\bX` + `XX:|not ` + `implemented|un` + `implemented`)
-	elsewhere  = regexp.MustCompile(`/wor` + `k/|/ho` + `me/\w|/ro` + `ot/|(?i)go` + `proxy|proxy\.` + `golang|py` + `pi\.|arti` + `factory`)
+	unfinishedMarker = regexp.MustCompile(`\b(TO` + `DO|FIX` + `ME|TB` + `D|HA` + `CK)\b|\bX` + `XX:|not ` + `implemented|un` + `implemented`)
+	privatePath      = regexp.MustCompile(`/wor` + `k/|/ho` + `me/\w|/ro` + `ot/|(?i)go` + `proxy|proxy\.` + `golang|py` + `pi\.|arti` + `factory`)
 )
 
 func TestNothingIsLeftUnfinished(t *testing.T) {
 	t.Chdir(root)
-	lines(t, func(where, line string) {
-		if m := unfinished.FindString(line); m != "" {
+	eachLine(t, func(where, line string) {
+		if m := unfinishedMarker.FindString(line); m != "" {
 			t.Errorf("%s: %q", where, m)
 		}
 	})
 }
 
-func TestTheProjectSpeaksOfNoMachineButTheReaders(t *testing.T) {
+func TestFilesHaveNoPrivatePaths(t *testing.T) {
 	t.Chdir(root)
-	lines(t, func(where, line string) {
-		if m := elsewhere.FindString(line); m != "" {
+	eachLine(t, func(where, line string) {
+		if m := privatePath.FindString(line); m != "" {
 			t.Errorf("%s: %q", where, m)
 		}
 	})
 }
 
-func TestWordsThatMustNotStandAreSeen(t *testing.T) {
+func TestForbiddenWordsAreDetected(t *testing.T) {
 	for _, line := range []string{"// TO" + "DO: later", "FIX" + "ME", `panic("not ` + `implemented")`, "// X" + "XX: no"} {
-		if !unfinished.MatchString(line) {
+		if !unfinishedMarker.MatchString(line) {
 			t.Errorf("%q passes", line)
 		}
 	}
 	for _, line := range []string{"cd /wor" + "k/x", "/ho" + "me/me", "https://proxy." + "golang.org", "GO" + "PROXY=off"} {
-		if !elsewhere.MatchString(line) {
+		if !privatePath.MatchString(line) {
 			t.Errorf("%q passes", line)
 		}
 	}
 }
 
-// filepath.Glob takes the whole path as a pattern, so it finds nothing in a folder such as "a [1]".
+// The code must not call filepath.Glob. That function treats the whole path as a pattern, so it finds nothing
+// in a folder such as "a [1]".
 func TestPathsAreNeverUsedAsPatterns(t *testing.T) {
 	t.Chdir(root)
 	for _, name := range goFiles(t) {
@@ -237,7 +240,7 @@ var (
 	madeTarget  = regexp.MustCompile(`(?m)^([a-z][a-z-]*):`)
 )
 
-// Pages show `make x` in fences and between backquotes.
+// Pages show make commands in code fences and between backquotes.
 func TestEveryTargetThatAPageShowsIsInTheMakefile(t *testing.T) {
 	t.Chdir(root)
 	made := map[string]bool{}
@@ -264,7 +267,7 @@ func TestEveryTargetThatAPageShowsIsInTheMakefile(t *testing.T) {
 	}
 }
 
-// textFiles lists what people wrote, with slashes: not what was built, and not
+// textFiles lists the handwritten files of the repository, as paths with slashes. It omits build output, and
 // the data and figures of experiments.
 func textFiles(t *testing.T) (names []string) {
 	t.Helper()
@@ -301,7 +304,7 @@ func goFiles(t *testing.T) (names []string) {
 	return names
 }
 
-func lines(t *testing.T, visit func(where, line string)) {
+func eachLine(t *testing.T, visit func(where, line string)) {
 	t.Helper()
 	for _, name := range textFiles(t) {
 		n := 0
@@ -326,7 +329,7 @@ func TestGitIgnoresOwnResultsAndKeepsTheReference(t *testing.T) {
 	if err := exec.Command("git", "rev-parse").Run(); err != nil {
 		t.Skip("only git says what it ignores, and this is no checkout: ", err)
 	}
-	read(t, ".gitignore") // so that go test runs this again when it changes
+	read(t, ".gitignore") // makes "go test" run this test again when the file changes
 	for name, want := range map[string]bool{
 		"results/hops/manifest.json": true, "results/hops/figures/hops.svg": true, "results/report.html": true, "results/CLAIMS.md": true, "results/paper/raftzab.tex": true,
 		"results/reference/hops/earlier/hops-1/run.json": true, "results/reference/hops/histograms-sim-hashicorp.csv": false,

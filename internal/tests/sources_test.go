@@ -29,12 +29,13 @@ import (
 //	zookeeper-3.9.3/failover       the results of another version
 type sources map[string][][]string
 
-// errNoValue means that the results have no row for some conditions, or no number in a column of the row.
+// errNoValue means that no row meets the conditions, or that the row has no number in a requested column.
 var errNoValue = errors.New("no value")
 
-// values returns the numbers in some columns of the one row that meets all conditions. A condition is the
-// text of any cell of the row, or COLUMN=TEXT. A * in the text matches any characters.
-func (s sources) values(name string, conditions, columns []string) ([]float64, error) {
+// selectValues finds the one row that meets all conditions, and returns the row's numbers in the given
+// columns. A condition is either COLUMN=TEXT, or a text that any cell of the row must match. A * in the text
+// matches any characters.
+func (s sources) selectValues(name string, conditions, columns []string) ([]float64, error) {
 	if s[name] == nil {
 		table, err := loadSource(name)
 		if err != nil {
@@ -44,7 +45,7 @@ func (s sources) values(name string, conditions, columns []string) ([]float64, e
 	}
 	header, rows := s[name][0], slices.Clone(s[name][1:])
 	for _, condition := range conditions {
-		meets := matcher(header, condition)
+		meets := newMatcher(header, condition)
 		rows = slices.DeleteFunc(rows, func(row []string) bool { return !meets(row) })
 	}
 	rows = slices.CompactFunc(rows, slices.Equal)
@@ -69,8 +70,8 @@ func (s sources) values(name string, conditions, columns []string) ([]float64, e
 	return values, nil
 }
 
-// matcher returns a function that reports whether a row meets a condition.
-func matcher(header []string, condition string) func(row []string) bool {
+// newMatcher returns a function that reports whether a row meets a condition.
+func newMatcher(header []string, condition string) func(row []string) bool {
 	key, text, found := strings.Cut(condition, "=")
 	column := slices.Index(header, key)
 	if !found || column < 0 {

@@ -23,14 +23,16 @@ import (
 //	row "silent" where silent
 //	-->
 //
-// Each line has a label, and then any of from, where and show. A cell must meet the conditions of the
-// table, its column and its row. It uses the from and the show of its row, or else of its column, or else
-// of the table. The type sources explains from and where.
+// Each line has a label, followed by the optional parts "from", "where" and "show". A cell must meet the
+// conditions of the table, of its column and of its row. For "from" and "show", the row overrides the column,
+// and the column overrides the table. The comment on the type sources explains "from" and "where".
 //
-//   - In show, {median} is a column of the source. {median.1} has one decimal.
-//   - A | in a label or in show starts another cell.
-//   - The numbers follow the label of the table or row, or replace a ... in it.
-//   - In a row, a|b in from or where gives a to the first column and b to the second.
+//   - In "show", {median} is a column of the source, and {median.1} is the same column with one decimal
+//     place.
+//   - A "|" in a label or in "show" starts another cell.
+//   - The numbers follow the label of the table or row. If the label contains "...", the numbers go there
+//     instead.
+//   - In a row, "a|b" in "from" or "where" means "a" for the first column and "b" for the second.
 //   - A cell without a result stays empty. A row or column without any result is an error.
 var (
 	queryAndTable = regexp.MustCompile(`(?m)^<!-- (table "(?s:.*?))\n-->\n(?:\n(?:\|.*\n)+)?`)
@@ -74,8 +76,8 @@ func parseQuery(text string) (q query, err error) {
 	return q, nil
 }
 
-// cell combines the clauses that apply to a row in column i.
-func (q query) cell(row clause, i int) clause {
+// cellClause combines the clauses that apply to a row in column i.
+func (q query) cellClause(row clause, i int) clause {
 	column := q.columns[i]
 	choose := func(text string) string {
 		if choices := strings.Split(text, "|"); len(choices) == len(q.columns) {
@@ -94,8 +96,9 @@ func (q query) cell(row clause, i int) clause {
 	return c
 }
 
-// fill returns the show of a cell with the numbers of the results.
-func (s sources) fill(c clause) (string, error) {
+// formatCell returns the text of a cell. It replaces the placeholders in c.show with numbers from the
+// results.
+func (s sources) formatCell(c clause) (string, error) {
 	found := placeholder.FindAllStringSubmatchIndex(c.show, -1)
 	if found == nil {
 		return "", fmt.Errorf("show %q names no column", c.show)
@@ -104,7 +107,7 @@ func (s sources) fill(c clause) (string, error) {
 	for _, at := range found {
 		columns = append(columns, c.show[at[2]:at[3]])
 	}
-	values, err := s.values(c.from, c.where, columns)
+	values, err := s.selectValues(c.from, c.where, columns)
 	if err != nil {
 		return "", err
 	}
@@ -119,8 +122,8 @@ func (s sources) fill(c clause) (string, error) {
 	return text, nil
 }
 
-// markdown returns the table of a query.
-func (s sources) markdown(q query) (string, error) {
+// formatTable returns the table of a query.
+func (s sources) formatTable(q query) (string, error) {
 	var labels []string
 	for _, column := range q.columns {
 		labels = append(labels, column.label)
@@ -133,8 +136,8 @@ func (s sources) markdown(q query) (string, error) {
 		var cells []string
 		var missing []error
 		for i := range q.columns {
-			c := q.cell(row, i)
-			text, err := s.fill(c)
+			c := q.cellClause(row, i)
+			text, err := s.formatCell(c)
 			switch {
 			case errors.Is(err, errNoValue):
 				missing = append(missing, err)
@@ -169,15 +172,15 @@ func tableLine(label string, cells []string) string {
 	return strings.Join(strings.Fields(line), " ") + "\n"
 }
 
-// updateTables returns a page with the tables of its queries, and the number of these tables.
-// A query with an error keeps its old table.
+// updateTables regenerates the table of each query in a page. It returns the new page and the number of
+// tables. A query with an error keeps its old table.
 func (s sources) updateTables(page string) (updated string, n int, errs []error) {
 	updated = queryAndTable.ReplaceAllStringFunc(page, func(old string) string {
 		text := queryAndTable.FindStringSubmatch(old)[1]
 		q, err := parseQuery(text)
 		var table string
 		if err == nil {
-			table, err = s.markdown(q)
+			table, err = s.formatTable(q)
 		}
 		if err != nil {
 			first, _, _ := strings.Cut(text, "\n")
@@ -196,7 +199,7 @@ func (s sources) updateTables(page string) (updated string, n int, errs []error)
 // A table with live numbers of a product must name the product with its version.
 func TestTablesHaveTheVersionsOfLiveProducts(t *testing.T) {
 	t.Chdir(root)
-	for _, page := range manual(t) {
+	for _, page := range manualPages(t) {
 		for _, m := range queryAndTable.FindAllStringSubmatch(string(read(t, page)), -1) {
 			q, err := parseQuery(m[1])
 			if err != nil {
@@ -225,7 +228,7 @@ func TestTablesHaveTheVersionsOfLiveProducts(t *testing.T) {
 func (q query) liveScenarios() (names []string) {
 	for _, row := range q.rows {
 		for i := range q.columns {
-			c := q.cell(row, i)
+			c := q.cellClause(row, i)
 			name, _, _ := strings.Cut(c.from, "/")
 			if !slices.Contains(c.where, "sim") && !slices.Contains(names, name) {
 				names = append(names, name)

@@ -13,13 +13,13 @@ import (
 	"raftzab/results"
 )
 
-// trialsOf runs a scenario, or only its cells with the given swept values. It groups the rows by the name
-// that the test gives each cell.
+// trialsOf runs a scenario and returns the rows in groups. The function name returns the group of a cell. If
+// swept values are given, only the cells with these values run.
 func trialsOf(t *testing.T, file string, o scenario.Options, name func(c *run.Cell) string, swept ...string) map[string][]results.Trial {
 	t.Helper()
 	all := map[string][]results.Trial{}
 	var mu sync.Mutex
-	rows(t, file, o, func(c *run.Cell, r results.Trial) {
+	eachRow(t, file, o, func(c *run.Cell, r results.Trial) {
 		mu.Lock()
 		defer mu.Unlock()
 		all[name(c)] = append(all[name(c)], r)
@@ -41,9 +41,9 @@ func median(trials []results.Trial, probed bool, of func(r *results.Trial) resul
 	return metric.NewSample(values).Median()
 }
 
-// In Zab every server sends its votes to all others, so the messages grow faster than the ensemble. In Raft
-// each remaining server votes once, and gets and answers one request.
-func TestVotesAndMessagesGrowAsMessageComplexitySays(t *testing.T) {
+// In Zab every server sends its votes to all others, so the number of messages grows faster than the number
+// of servers. In Raft each remaining server votes once, and receives and answers one request.
+func TestVotesAndMessagesGrowAsPredicted(t *testing.T) {
 	all := map[string][]results.Trial{}
 	votes := func(r *results.Trial) results.Number { return r.Votes }
 	messages := func(r *results.Trial) results.Number { return r.Messages }
@@ -54,8 +54,8 @@ func TestVotesAndMessagesGrowAsMessageComplexitySays(t *testing.T) {
 			if got := median(all[system+" "+n], false, votes); got != left {
 				t.Errorf("%s, %s servers: %v votes, want one of each of the %v that are left", system, n, got, left)
 			}
-			// The winner sends RequestVote and AppendEntries to the other left - 1 servers, which answer
-			// both. etcd also announces the commit at once.
+			// The winner sends RequestVote and AppendEntries to each other remaining server, and each server
+			// answers both. An etcd leader also announces the commit at once.
 			if got := median(all[system+" "+n], false, messages); system == "raft" && got != 4*(left-1) || got < 4*(left-1) || got > 5*(left-1)+1 {
 				t.Errorf("%s, %s servers: %v messages", system, n, got)
 			}
@@ -79,9 +79,9 @@ func TestVotesAndMessagesGrowAsMessageComplexitySays(t *testing.T) {
 	}
 }
 
-// A vote can arrive before its receiver has noticed the crash, and is then ignored. With three servers this
-// costs 200 ms, but the best server still wins.
-func TestAnEarlyVoteCostsTimeButSeldomTheLeadership(t *testing.T) {
+// A server ignores a vote that arrives before the server has noticed the crash. With three servers, an
+// ignored vote delays the election by 200 ms, but the best server still wins.
+func TestEarlyVoteDelaysTheElectionButRarelyChangesTheWinner(t *testing.T) {
 	all := trialsOf(t, "message-complexity", scenario.Options{Trials: 300, Case: "delay-0-10ms", Systems: []string{"zab"}}, func(c *run.Cell) string {
 		return c.Swept[0].Value
 	})
@@ -105,8 +105,9 @@ func TestAnEarlyVoteCostsTimeButSeldomTheLeadership(t *testing.T) {
 	}
 }
 
-// If a vote is repeated within finalizeWait, it arrives in time at the servers that ignored it.
-func TestRepeatedWithinTheWaitEveryVoteCounts(t *testing.T) {
+// If a vote is repeated within finalizeWait, the repetition arrives in time at the servers that ignored the
+// first copy.
+func TestVotesRepeatedWithinFinalizeWaitCount(t *testing.T) {
 	all := trialsOf(t, "message-complexity", scenario.Options{Trials: 300, Case: "delay-0-10ms-repeat-100ms"}, func(c *run.Cell) string {
 		return c.System + " " + c.Swept[0].Value
 	})
@@ -128,7 +129,7 @@ func TestRepeatedWithinTheWaitEveryVoteCounts(t *testing.T) {
 
 // Without finalizeWait, jitter lets another server win or causes a second round. If the wait is longer than
 // the repetition interval of votes, the best server always wins.
-func TestFinalizeWaitIsPaidInFullAndKeepsTheBest(t *testing.T) {
+func TestFinalizeWaitAddsItsFullTimeAndElectsTheBestServer(t *testing.T) {
 	all := trialsOf(t, "finalize-wait", scenario.Options{Trials: 300}, func(c *run.Cell) string { return c.Case + " " + c.Swept[0].Value })
 	vote := func(r *results.Trial) results.Number { return r.VoteMS }
 	count := func(name string, is func(r *results.Trial) bool) (k int) {
@@ -166,8 +167,8 @@ func TestFinalizeWaitIsPaidInFullAndKeepsTheBest(t *testing.T) {
 	}
 }
 
-// A deposed Zab leader stays for at most one tick after its first follower has left. syncLimit has no effect
-// on this.
+// A deposed Zab leader remains leader for at most one tick after its first follower has left. The setting
+// syncLimit does not change this time.
 func TestTheOverlapOfTwoLeadersIsBoundedByTheTick(t *testing.T) {
 	all := trialsOf(t, "stale-leader", scenario.Options{Trials: 30}, func(c *run.Cell) string {
 		s := &c.Settings

@@ -18,12 +18,12 @@ import (
 	"raftzab/protocols"
 )
 
-// fit is the time that TestFitOfFigure16 searches for a better hardware profile for raft-figure16.toml. The
+// fitTime is how long TestFitOfFigure16 searches for a better hardware profile for raft-figure16.toml. The
 // test only prints the result and does not change the file.
-var fit = flag.Duration("fit", 0, "fit the hardware profile of raft-figure16.toml for so long, and print how sensitive it is")
+var fitTime = flag.Duration("fit", 0, "fit the hardware profile of raft-figure16.toml for so long, and print how sensitive it is")
 
-// figure16 returns the cells of raft-figure16.toml by election timeout.
-func figure16(t *testing.T, o scenario.Options) map[string]*run.Cell {
+// figure16Cells returns the cells of raft-figure16.toml by election timeout.
+func figure16Cells(t *testing.T, o scenario.Options) map[string]*run.Cell {
 	t.Helper()
 	scenarios, err := scenario.Load([]string{"raft-figure16"}, o)
 	if err != nil {
@@ -37,8 +37,8 @@ func figure16(t *testing.T, o scenario.Options) map[string]*run.Cell {
 	return cells
 }
 
-// paper returns the sample of paper_ms of a cell.
-func paper(t *testing.T, cell *run.Cell) metric.Sample {
+// paperSample returns the sample of paper_ms of a cell.
+func paperSample(t *testing.T, cell *run.Cell) metric.Sample {
 	t.Helper()
 	var values []float64
 	sum, err := run.Run(context.Background(), cell, run.Options{Ended: func(_ int, t *run.TrialResult) {
@@ -59,16 +59,16 @@ func paper(t *testing.T, cell *run.Cell) metric.Sample {
 	return metric.NewSample(values)
 }
 
-// With one hardware profile, each of the three published curves must be matched within 8 %. This is the mean
-// difference over p10, p25, p50, p75, p90, p95 and p99.
+// With one hardware profile, the simulation must match each of the three published curves within 8 %. The
+// error of a curve is the mean difference at p10, p25, p50, p75, p90, p95 and p99.
 func TestQuantilesAreThoseOfThePapersFigure16(t *testing.T) {
-	cells := figure16(t, scenario.Options{})
+	cells := figure16Cells(t, scenario.Options{})
 	for _, p := range plots.Figure16() {
 		cell := cells[p.ElectionTimeout]
 		if cell == nil {
 			t.Fatalf("no cell with %s", p.ElectionTimeout)
 		}
-		each, mean := p.Distances(paper(t, cell))
+		each, mean := p.Distances(paperSample(t, cell))
 		t.Logf("%s: %.1f %%: %s", p.ElectionTimeout, 100*mean, percent(each))
 		if !(mean <= 0.08) {
 			t.Errorf("%s: %.1f %% from the published quantiles: %s", p.ElectionTimeout, 100*mean, percent(each))
@@ -87,8 +87,8 @@ func percent(shares []float64) string {
 // The Raft paper says: "In the absence of randomness, leader election consistently took longer than 10
 // seconds in our tests due to many split votes."
 func TestWithoutRandomnessNobodyWinsWithinTenSeconds(t *testing.T) {
-	cell := figure16(t, scenario.Options{Trials: 100})["150ms-150ms"]
-	if s := paper(t, cell); s.Censored() != len(s) {
+	cell := figure16Cells(t, scenario.Options{Trials: 100})["150ms-150ms"]
+	if s := paperSample(t, cell); s.Censored() != len(s) {
 		t.Errorf("%d of %d trials found a leader", len(s)-s.Censored(), len(s))
 	}
 }
@@ -132,8 +132,9 @@ func profileOf(s *run.Settings) (p profile) {
 	return p
 }
 
-// scaled returns the settings with each number of the profile times a factor.
-func (p *profile) scaled(s run.Settings, by []float64) run.Settings {
+// scaleSettings multiplies each parameter of the profile by its own factor, and returns the resulting
+// settings.
+func (p *profile) scaleSettings(s run.Settings, by []float64) run.Settings {
 	for i, number := range p.numbers {
 		if a, sigma := number(&s); a != nil {
 			*a = protocols.Time(float64(*a) * by[i])
@@ -144,22 +145,22 @@ func (p *profile) scaled(s run.Settings, by []float64) run.Settings {
 	return s
 }
 
-// TestFitOfFigure16 searches for a better profile near that of the file, with random steps that grow smaller.
-// It also prints the effect of changing each parameter by 20 %. It averages over several seeds to avoid
-// fitting noise.
+// TestFitOfFigure16 searches for a better hardware profile. It starts from the profile in the scenario file,
+// and takes random steps that become smaller. It also prints the effect of changing each parameter by 20 %.
+// It averages over several seeds to avoid fitting noise.
 func TestFitOfFigure16(t *testing.T) {
-	if *fit == 0 {
+	if *fitTime == 0 {
 		t.Skip("fits for as long as -fit says")
 	}
-	cells, published := figure16(t, scenario.Options{}), plots.Figure16()
+	cells, published := figure16Cells(t, scenario.Options{}), plots.Figure16()
 	base := cells[published[0].ElectionTimeout].Settings
 	p := profileOf(&base)
 	distances := func(by []float64, seeds uint64) (means []float64, score float64) {
 		for _, q := range published {
 			cell, mean := *cells[q.ElectionTimeout], 0.0
-			cell.Settings = p.scaled(cell.Settings, by)
+			cell.Settings = p.scaleSettings(cell.Settings, by)
 			for cell.Seed = 1; cell.Seed <= seeds; cell.Seed++ {
-				_, m := q.Distances(paper(t, &cell))
+				_, m := q.Distances(paperSample(t, &cell))
 				mean += m / float64(seeds)
 			}
 			means, score = append(means, mean), score+mean/float64(2*len(published))
@@ -171,8 +172,8 @@ func TestFitOfFigure16(t *testing.T) {
 	means, score := distances(best, seeds)
 	t.Logf("the file's: %s: %.1f %%", percent(means), 100*score)
 	rng := rand.New(rand.NewPCG(1, 2))
-	for start := time.Now(); time.Since(start) < *fit; {
-		width := 0.3 * (1 - float64(time.Since(start))/float64(*fit))
+	for start := time.Now(); time.Since(start) < *fitTime; {
+		width := 0.3 * (1 - float64(time.Since(start))/float64(*fitTime))
 		try := slices.Clone(best)
 		for i := range try {
 			try[i] *= math.Exp(width * rng.NormFloat64())
@@ -181,7 +182,7 @@ func TestFitOfFigure16(t *testing.T) {
 			best, means, score = try, m, s
 		}
 	}
-	s := p.scaled(base, best)
+	s := p.scaleSettings(base, best)
 	t.Logf("the best found: delay %v, fsync %v, timer %v: %s: %.1f %%", s.Network.Delay, s.Disk.Fsync, s.CPU.Timer, percent(means), 100*score)
 	for i, name := range p.names {
 		for _, by := range []float64{0.8, 1.2} {

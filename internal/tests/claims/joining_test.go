@@ -10,7 +10,8 @@ import (
 )
 
 // A joining Raft server waits for a heartbeat, half an interval on average. After a power-off it waits for
-// one more. A Zab server asks for the leader, so its time is the same after every fault.
+// one more heartbeat. A Zab server asks the others for the leader, so it needs the same time after every kind
+// of fault.
 func TestJoiningRaftWaitsForAHeartbeatAndZabAsks(t *testing.T) {
 	all := trialsOf(t, "late-joiner", scenario.Options{Trials: 200}, func(c *run.Cell) string { return c.System + " " + c.Case })
 	if len(all) != 9 {

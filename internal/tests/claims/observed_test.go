@@ -10,16 +10,17 @@ import (
 	"raftzab/results"
 )
 
-// watched is the number of trials per cell in the tests of this file. The scenarios have more.
-var watched = flag.Int("watched", 10, "trials in each cell of the tests of what comes of a fault in the long run")
+// observedTrials is the number of trials per cell in the tests of this file. The scenario files ask for more
+// trials.
+var observedTrials = flag.Int("watched", 10, "trials in each cell of the tests of what comes of a fault in the long run")
 
-// outcomes runs a scenario and gathers its rows by case, system and options:
-// "raft", "raft check_quorum", "raft check_quorum prevote", ...
-func outcomes(t *testing.T, file string) map[string][]results.Trial {
+// rowsByOptions runs a scenario and groups its rows by case, system and options. Examples of keys are "raft",
+// "raft check_quorum" and "raft check_quorum prevote".
+func rowsByOptions(t *testing.T, file string) map[string][]results.Trial {
 	t.Helper()
 	all := map[string][]results.Trial{}
 	var mu sync.Mutex
-	rows(t, file, scenario.Options{Trials: *watched}, func(c *run.Cell, r results.Trial) {
+	eachRow(t, file, scenario.Options{Trials: *observedTrials}, func(c *run.Cell, r results.Trial) {
 		mu.Lock()
 		defer mu.Unlock()
 		name := c.System
@@ -43,13 +44,13 @@ func outcomes(t *testing.T, file string) map[string][]results.Trial {
 }
 
 // "With the Pre-Vote extension, a server that was partitioned does not disrupt the cluster when it rejoins"
-// (dissertation 9.6). Without Pre-Vote, its higher term deposes the leader.
-func TestAReturningServerCausesANewTermUnlessItAsksBefore(t *testing.T) {
-	all := outcomes(t, "prevote-rejoin")
+// (dissertation 9.6). Without Pre-Vote, the server returns with a higher term and deposes the leader.
+func TestRejoiningServerCausesANewTermWithoutPreVote(t *testing.T) {
+	all := rowsByOptions(t, "prevote-rejoin")
 	for _, system := range []string{"raft", "etcd"} {
 		for _, options := range []string{"", " check_quorum", " prevote", " check_quorum prevote"} {
 			ran := all[system+options]
-			if len(ran) != *watched {
+			if len(ran) != *observedTrials {
 				t.Errorf("%s%s: %d trials", system, options, len(ran))
 			}
 			for _, r := range ran {
@@ -66,10 +67,10 @@ func TestAReturningServerCausesANewTermUnlessItAsksBefore(t *testing.T) {
 	}
 }
 
-// This test checks the outcomes of the three partial partitions of the Omni-Paxos paper.
-// partial-partitions.toml explains them.
-func TestPartialPartitionsEndAsTheoryHasIt(t *testing.T) {
-	all := outcomes(t, "partial-partitions")
+// This test checks the outcomes of the three partial partitions of the Omni-Paxos paper. The file
+// partial-partitions.toml explains the partitions.
+func TestPartialPartitionsEndAsPredicted(t *testing.T) {
+	all := rowsByOptions(t, "partial-partitions")
 	cells := 0
 	for want, names := range map[string][]string{
 		results.Deadlock: {"quorum-loss raft prevote", "quorum-loss etcd prevote",
@@ -84,7 +85,7 @@ func TestPartialPartitionsEndAsTheoryHasIt(t *testing.T) {
 	} {
 		for _, name := range names {
 			cells++
-			if len(all[name]) != *watched {
+			if len(all[name]) != *observedTrials {
 				t.Errorf("%s: %d trials", name, len(all[name]))
 			}
 			for _, r := range all[name] {

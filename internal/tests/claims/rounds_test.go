@@ -8,11 +8,12 @@ import (
 	"raftzab/results"
 )
 
-// Two of the four remaining servers have shorter logs. In half of the elections one of them is the first
-// candidate, and is refused. The votes split only if a second timer ends within a few milliseconds.
+// Two of the four remaining servers have shorter logs. In half of the elections one of these two is the first
+// candidate, and the others refuse to vote for it. The votes split only if a second election timer expires
+// within a few milliseconds.
 func TestARefusedCandidateIsNoSplitVote(t *testing.T) {
 	var n, lost, split, refused float64
-	rows(t, "raft-figure16", scenario.Options{}, func(_ *run.Cell, r results.Trial) {
+	eachRow(t, "raft-figure16", scenario.Options{}, func(_ *run.Cell, r results.Trial) {
 		if r.SplitVotes+r.RefusedRounds != r.SplitRounds {
 			t.Fatalf("trial %d: %v split votes and %v refused rounds of %v", r.Trial, r.SplitVotes, r.RefusedRounds, r.SplitRounds)
 		}
@@ -28,7 +29,7 @@ func TestARefusedCandidateIsNoSplitVote(t *testing.T) {
 // With equal logs and a round trip below the timeout, a lone candidate always wins.
 func TestWithEqualLogsEveryLostRoundIsASplitVote(t *testing.T) {
 	splits := map[string]results.Number{}
-	rows(t, "election-rounds", scenario.Options{Mode: "sim", Trials: 100}, func(c *run.Cell, r results.Trial) {
+	eachRow(t, "election-rounds", scenario.Options{Mode: "sim", Trials: 100}, func(c *run.Cell, r results.Trial) {
 		if r.RefusedRounds != 0 || r.SplitVotes != r.Rounds-1 {
 			t.Errorf("%s, trial %d: %v rounds, %v split votes, %v refused", c, r.Trial, r.Rounds, r.SplitVotes, r.RefusedRounds)
 		}

@@ -21,7 +21,7 @@ func shareWon(trials []results.Trial, server results.Number) float64 {
 
 // In Raft the first candidate wins. In Zab the best server wins, but the election takes longer if that server
 // notices the failure earlier or later than the others.
-func TestClocksAndTimeoutsDecideWhoLeadsInRaftAndHowLongItTakesInZab(t *testing.T) {
+func TestClocksAndTimeoutsDecideRaftWinnerAndZabDuration(t *testing.T) {
 	all := trialsOf(t, "election-servers", scenario.Options{Trials: 300}, func(c *run.Cell) string { return c.System + " " + c.Case })
 	if len(all) != 13 {
 		t.Errorf("%d cells", len(all))
@@ -48,8 +48,8 @@ func TestClocksAndTimeoutsDecideWhoLeadsInRaftAndHowLongItTakesInZab(t *testing.
 	}
 }
 
-// One server with a later term costs Raft an extra round, and costs etcd a short-lived leader. If a majority
-// has the later term, both behave alike.
+// If one server starts with a higher term, Raft needs an extra round, and etcd first elects a short-lived
+// leader. If a majority starts with the higher term, both systems behave alike.
 func TestTermsThatDifferCostRounds(t *testing.T) {
 	all := trialsOf(t, "initial-terms", scenario.Options{Trials: 300}, func(c *run.Cell) string { return c.System + " " + c.Case })
 	elect := func(r *results.Trial) results.Number { return r.ElectMS }
@@ -75,7 +75,7 @@ func TestMessagesOfACommitGrowWithTheServers(t *testing.T) {
 			for _, in := range []string{"leader", "follower"} {
 				more := 0.0
 				if system == "zab" && in == "follower" {
-					more = 1 // REQUEST
+					more = 1 // the follower forwards the write in a REQUEST message
 				}
 				if got := median(all[system+" "+in+" "+n], false, func(r *results.Trial) results.Number { return r.WriteMessages }); got != each*(voters-1)+more {
 					t.Errorf("%s, %s servers, %s: %v messages", system, n, in, got)

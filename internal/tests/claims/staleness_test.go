@@ -12,25 +12,26 @@ import (
 	"raftzab/results"
 )
 
-// commit-notice.toml derives the expected lags. The lag is one delay for Zab, etcd and a Raft that announces
-// commits at once. Otherwise it is up to one heartbeat interval longer.
-func TestFollowersLagAsCommitNoticeSays(t *testing.T) {
+// The file commit-notice.toml explains the expected lag of followers. The lag is one message delay if the
+// leader announces commits at once. Zab and etcd always do so, and Raft has an option for it. Otherwise the
+// lag is up to one heartbeat interval longer.
+func TestFollowersLagAsPredicted(t *testing.T) {
 	lags := map[string][]float64{}
-	rows(t, "commit-notice", scenario.Options{Trials: 3, Case: "leader"}, func(c *run.Cell, r results.Trial) {
+	eachRow(t, "commit-notice", scenario.Options{Trials: 3, Case: "leader"}, func(c *run.Cell, r results.Trial) {
 		name := c.System
 		for _, s := range c.Swept {
 			name += " " + s.Value
 		}
 		lags[name] = append(lags[name], float64(r.LagP50))
 		most := 10.2
-		if h, waits := waits[c.Swept[1].Value]; waits && c.System == "raft" && c.Swept[0].Value == "heartbeat" {
+		if h, waits := heartbeatMillis[c.Swept[1].Value]; waits && c.System == "raft" && c.Swept[0].Value == "heartbeat" {
 			most = 1.02 * (10 + h)
 		}
 		if !(r.LagP5 >= 9.9 && float64(r.LagP95) <= most && r.LagMost >= r.LagP95) {
 			t.Errorf("%s, trial %d: lags from %v to %v ms, want 9.9 to %v", name, r.Trial, r.LagP5, r.LagP95, most)
 		}
 	}, "constant(10ms)")
-	for text, h := range waits {
+	for text, h := range heartbeatMillis {
 		name := "raft heartbeat " + text + " constant(10ms) 0.5"
 		if m := metric.NewSample(lags[name]).Median(); math.Abs(m-(10+h/2)) > 0.25*h {
 			t.Errorf("%s: median lag %v ms, want about %v", name, m, 10+h/2)
@@ -41,11 +42,11 @@ func TestFollowersLagAsCommitNoticeSays(t *testing.T) {
 	}
 }
 
-// waits maps the heartbeat intervals of the scenario to milliseconds.
-var waits = map[string]float64{"50ms": 50, "100ms": 100, "200ms": 200}
+// heartbeatMillis maps the heartbeat intervals of the scenario to milliseconds.
+var heartbeatMillis = map[string]float64{"50ms": 50, "100ms": 100, "200ms": 200}
 
 // A leader that was cut off or paused answers a sync with old state, unless it asks a quorum.
-func TestSyncIsStaleOnlyAtALeaderThatIsLeftBehind(t *testing.T) {
+func TestSyncIsStaleOnlyAtADeposedLeader(t *testing.T) {
 	all := trialsOf(t, "sync-limits", scenario.Options{Trials: 6, Mode: "sim"}, func(c *run.Cell) string { return c.Case })
 	for name, trials := range all {
 		stale := 0
@@ -66,8 +67,8 @@ func TestSyncIsStaleOnlyAtALeaderThatIsLeftBehind(t *testing.T) {
 	}
 }
 
-// An old leader returns old values if it checks nothing, or answers a sync by itself. Raft's leader
-// learns of the new one as soon as it continues after a pause.
+// A deposed leader returns old values if it does not check its leadership, or if it answers a sync without a
+// quorum. A paused Raft leader learns of the new leader as soon as it resumes.
 func TestOldLeadersWithoutACheckReturnOldValues(t *testing.T) {
 	may := []string{"raft isolated-leader", "etcd isolated-leader", "zab local", "zab isolated-local", "zab sync", "zab isolated-sync"}
 	all := trialsOf(t, "pause-stale-reads", scenario.Options{Trials: 12, Mode: "sim"}, func(c *run.Cell) string { return c.System + " " + c.Case })
@@ -84,9 +85,9 @@ func TestOldLeadersWithoutACheckReturnOldValues(t *testing.T) {
 
 // Local reads at followers and observers are stale. Without a fault, reads in all other modes are fresh,
 // including those at the leader.
-func TestModesOfReadingKeepTheirWord(t *testing.T) {
+func TestReadModesKeepTheirGuarantees(t *testing.T) {
 	stale, reads := map[string]int{}, map[string]int{}
-	rows(t, "read-staleness", scenario.Options{Trials: 2}, func(c *run.Cell, r results.Trial) {
+	eachRow(t, "read-staleness", scenario.Options{Trials: 2}, func(c *run.Cell, r results.Trial) {
 		name := c.System + " " + c.Case
 		reads[name]++
 		if r.Stale > 0 {

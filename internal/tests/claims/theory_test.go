@@ -18,12 +18,13 @@ import (
 	"raftzab/results"
 )
 
-// elections is the number of elections per cell in the tests of this file. `make theory` sets it to 20000 and
-// 10000.
-var elections = flag.Int("elections", 1000, "elections in each cell of the tests against theory and control")
+// electionsPerCell is the number of elections per cell in the tests of this file. The command "make theory"
+// sets it to 20000 or 10000, depending on the test.
+var electionsPerCell = flag.Int("elections", 1000, "elections in each cell of the tests against theory and control")
 
-// rows runs all cells of a scenario, or only those with the given swept values, and calls row for each row.
-func rows(t *testing.T, file string, o scenario.Options, row func(*run.Cell, results.Trial), swept ...string) {
+// eachRow runs a scenario and calls the given function for each row. If swept values are given, only the
+// cells with these values run.
+func eachRow(t *testing.T, file string, o scenario.Options, row func(*run.Cell, results.Trial), swept ...string) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("simulates many trials")
@@ -53,11 +54,11 @@ func rows(t *testing.T, file string, o scenario.Options, row func(*run.Cell, res
 	}
 }
 
-// split returns the probability that the first round of an election has no winner (Ongaro's dissertation,
-// chapter 9). Of n servers, s remain. Their timers start together and end uniformly in [T,2T). Each message
-// takes the constant time l, in units of T. The vote splits if c servers become candidates within l of the
-// first, because too few voters then remain for a majority.
-func split(n int, l float64) float64 {
+// splitProbability returns the probability that the first round of an election has no winner (Ongaro's
+// dissertation, chapter 9). The cluster has n servers, and s of them are running. Their timers start together
+// and expire uniformly in [T,2T). Each message takes the constant time l, in units of T. The vote splits if c
+// servers become candidates within the time l, because too few voters then remain for a majority.
+func splitProbability(n int, l float64) float64 {
 	s := n - 1
 	c := s - n/2 + 1
 	p := 0.0
@@ -77,7 +78,7 @@ func binomial(n, k int) float64 {
 
 func TestPredictionIsThatOfTheDissertation(t *testing.T) {
 	for l, want := range map[float64]string{0.01: "0.06", 0.05: "1.4", 0.1: "5.2", 0.2: "18.1"} {
-		if got := fmt.Sprintf("%.*f", len(want)-1-strings.Index(want, "."), 100*split(5, l)); got != want {
+		if got := fmt.Sprintf("%.*f", len(want)-1-strings.Index(want, "."), 100*splitProbability(5, l)); got != want {
 			t.Errorf("n = 5, l = %v: %s %%, want %s %%", l, got, want)
 		}
 	}
@@ -89,7 +90,7 @@ func TestSplitVotesAreAsFrequentAsPredicted(t *testing.T) {
 	counts := map[*run.Cell]*count{}
 	var order []*run.Cell
 	var mu sync.Mutex
-	rows(t, "split-votes", scenario.Options{Trials: *elections}, func(c *run.Cell, r results.Trial) {
+	eachRow(t, "split-votes", scenario.Options{Trials: *electionsPerCell}, func(c *run.Cell, r results.Trial) {
 		mu.Lock()
 		defer mu.Unlock()
 		if counts[c] == nil {
@@ -108,7 +109,7 @@ func TestSplitVotesAreAsFrequentAsPredicted(t *testing.T) {
 	for _, c := range order {
 		s := &c.Settings
 		l := float64(s.Network.Delay.A) / float64(s.Raft.ElectionTimeout.Min)
-		p, k := split(s.Cluster.Voters, l), counts[c]
+		p, k := splitProbability(s.Cluster.Voters, l), counts[c]
 		in := metric.ClopperPearson(k.split, k.n, 0.999)
 		fmt.Fprintf(&table, "n = %d  l = %.2f  predicted %8.4f %%  seen %8.4f %% of %d  99.9 %% interval [%.4f, %.4f] %%\n",
 			s.Cluster.Voters, l, 100*p, 100*float64(k.split)/float64(k.n), k.n, 100*in.Low, 100*in.High)
@@ -122,19 +123,19 @@ func TestSplitVotesAreAsFrequentAsPredicted(t *testing.T) {
 	t.Logf("\n%s", &table)
 }
 
-// Without loss and with delays far below finalizeWait, the best Zab server wins in one round. This requires
-// that no vote arrives before its receiver has noticed the crash. If the shortest delay is half the longest,
-// every server is LOOKING when the first vote arrives.
+// Without loss and with delays far below finalizeWait, the best Zab server wins in one round. The condition
+// is that no vote arrives before its receiver has noticed the crash. If the shortest delay is half the
+// longest, every server is LOOKING when the first vote arrives.
 //
 // If the shortest delay is 0, the best server may notice the crash first. Servers that still follow the dead
-// leader drop its vote (FastLeaderElection's receiver). It repeats the vote 200 ms later, when they have
-// decided. If the vote arrives just before some of them decide, the first winner has no majority of
-// followers, and a second round follows.
+// leader drop the best server's vote (FastLeaderElection's receiver). The best server repeats its vote 200 ms
+// later, when the others have already decided. If the repeated vote arrives just before some servers decide,
+// the first winner has no majority of followers. A second round then follows.
 func TestZabElectsTheBestInOneRound(t *testing.T) {
 	for delay, least := range map[string]struct{ best, once float64 }{"uniform(5ms, 10ms)": {1, 1}, "uniform(0ms, 10ms)": {0.97, 0.99}} {
 		var mu sync.Mutex
 		var n, won, once, restarts, restarted float64
-		rows(t, "election-latency", scenario.Options{Trials: *elections, Systems: []string{"zab"}, Mode: "sim", Case: "crash",
+		eachRow(t, "election-latency", scenario.Options{Trials: *electionsPerCell, Systems: []string{"zab"}, Mode: "sim", Case: "crash",
 			Set: []string{"network.delay=" + delay}}, func(c *run.Cell, r results.Trial) {
 			mu.Lock()
 			defer mu.Unlock()
@@ -163,7 +164,7 @@ func TestRaftAgreesWithEtcd(t *testing.T) {
 	var mu sync.Mutex
 	elect := map[string][]float64{}
 	for _, system := range []string{"raft", "etcd"} {
-		rows(t, "election-latency", scenario.Options{Trials: *elections, Systems: []string{system}, Mode: "sim", Case: "power-off",
+		eachRow(t, "election-latency", scenario.Options{Trials: *electionsPerCell, Systems: []string{system}, Mode: "sim", Case: "power-off",
 			Set: []string{"probe.interval=0s"}}, func(c *run.Cell, r results.Trial) {
 			mu.Lock()
 			defer mu.Unlock()
