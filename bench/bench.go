@@ -9,8 +9,11 @@ import (
 // one node arrive in the order in which they were submitted, or are lost.
 type Request struct {
 	protocols.Command                    // Op is kv.Get for a read
-	Mode              protocols.ReadMode // for a read
-	Seen              protocols.EntryID  // highest Reply.At of the session; a node that has applied less rejects the request
+	Mode              protocols.ReadMode // how a read is served; unused for a write
+
+	// Seen is the highest Reply.At that the session has received. A node that has not yet applied this entry
+	// rejects the request.
+	Seen protocols.EntryID
 }
 
 // An Outcome is the result of a request, as far as the client can know it.
@@ -28,23 +31,33 @@ type Reply struct {
 	ID      protocols.RequestID
 	Node    protocols.NodeID // the node to which the request was submitted
 	Outcome Outcome
-	Leader  protocols.NodeID  // if Refused: the leader, if known
-	At      protocols.EntryID // the last entry that Node had applied when it answered; the zxid in ZooKeeper's replies
-	Value   uint64            // the value that the read returned
-	Version uint64            // number of writes to the key, including this write or the one that the read returned; ZooKeeper's Stat.version
-	Hops    uint16            // number of consecutive messages from the request to the reply, both included; 0: not counted
+	Leader  protocols.NodeID // if Refused: the leader, if known
+
+	// At is the last entry that Node had applied when it answered. In ZooKeeper, At is the zxid of the reply.
+	At protocols.EntryID
+
+	Value uint64 // the value that the read returned
+
+	// Version is the number of writes to the key, like ZooKeeper's Stat.version. For a write, the count
+	// includes the write itself. For a read, the count ends with the write whose value was read.
+	Version uint64
+
+	// Hops is the length of the chain of messages from the request to the reply. Both of them count as
+	// messages. Hops is 0 if the system did not count the messages.
+	Hops uint16
 }
 
-// A System is a replicated service as its clients, the fault injector and the
-// measurements see it. The simulated cluster, the live ensemble, hashicorp/raft and
-// ZooKeeper are Systems. Code that uses this interface treats them all alike.
+// A System is a replicated service. Clients, the fault injector and the measurements use every service
+// through this interface. Examples are the simulated cluster, the live ensemble, hashicorp/raft and
+// ZooKeeper.
 //
-// Only the Handler may call Submit, Inject and Status, and only from its own methods.
+// Submit, Inject and Status may be called only from within a method of the Handler.
 type System interface {
-	// Run runs the service and h until the given time. It is the only method that waits.
-	// It calls h from one goroutine, one call at a time. It may be called again with a
-	// later time. Run returns an error if, for example, an fsync fails or a process does
-	// not start. The effects of injected faults are not errors.
+	// Run runs the service and the handler h until the given time. Run is the only method that blocks. It
+	// calls h from one goroutine, one call at a time. The caller may call Run again with a later time.
+	//
+	// Run returns an error if, for example, an fsync fails or a process does not start. The effects of
+	// injected faults are not errors.
 	Run(h Handler, until protocols.Time) error
 
 	// Submit sends a request to a node. There is at most one reply, and none if the node
@@ -55,14 +68,14 @@ type System interface {
 	// Requests that have arrived may still take effect.
 	Disconnect(session uint32, node protocols.NodeID)
 
-	// Inject starts or ends a fault. Its kind must be one that Supports allows.
+	// Inject starts or ends a fault. Supports must return true for the kind of the fault.
 	Inject(f fault.Fault) error
 
 	// Status returns the node's own view of its state, and whether the node answers.
 	Status(id protocols.NodeID) (protocols.Status, bool)
 
-	// Supports and SupportsRead always return the same result for the same argument. They
-	// are used to check a scenario when it is loaded.
+	// Supports and SupportsRead report whether the system supports a kind of fault or a read mode. Their
+	// results never change, so a scenario can be checked when it is loaded.
 	Supports(k fault.Kind) bool
 	SupportsRead(m protocols.ReadMode) bool
 
@@ -73,8 +86,8 @@ type System interface {
 // A Handler is the experiment: workload, fault schedule, measurements and checks. All
 // times are on the clock of the run, not on a node's clock.
 type Handler interface {
-	// Wake is called when Run begins, and then at the time that the last call returned.
-	// Zero means that no further call is needed.
+	// Wake is called when Run begins. It returns the time of its next call, or zero if no further call is
+	// needed.
 	Wake(now protocols.Time) (next protocols.Time)
 
 	// Reply is called when a reply reaches a client.
@@ -84,22 +97,22 @@ type Handler interface {
 	// then passed to Observe. Not every system has events.
 	Listen() protocols.EventSet
 
-	// Observe is called for each event of a node that Listen has selected.
+	// Observe is called for each event that a node emits, if Listen has selected the kind of the event.
 	Observe(now protocols.Time, node protocols.NodeID, e protocols.Event)
 }
 
-// A Witness receives the internal steps of a system, for checks and message counts. Only
-// systems that run this project's own nodes support it. Arguments are valid only during
-// the call. All times are on the clock of the run.
+// A Witness receives the internal steps of a system, for checks and message counts. A system calls a Witness
+// only if it runs this project's own nodes. Arguments are valid only during the call. All times are on the
+// clock of the run.
 type Witness interface {
-	// Booted is called when a node starts or restarts, with the content of its disk.
+	// Booted is called when a node starts or restarts. The argument r holds the content of the node's disk.
 	Booted(now protocols.Time, node protocols.NodeID, r protocols.Recovered)
 
 	// Wrote is called when the replica requests the write w, before w is durable.
 	Wrote(now protocols.Time, node protocols.NodeID, w protocols.Write)
 
-	// Persisted is called when all writes up to seq since the node's last start are durable. The replica is
-	// informed after this call.
+	// Persisted is called when the node's writes up to number seq are durable. The numbering begins again
+	// each time the node starts. The replica is informed after this call.
 	Persisted(now protocols.Time, node protocols.NodeID, seq uint64)
 
 	// Delivered is called when the state machine loads a snapshot or applies entries.

@@ -17,7 +17,7 @@ import (
 	"raftzab/protocols"
 )
 
-// A Setup determines a trial.
+// A Setup holds all inputs of a trial. The same Setup always gives the same trial.
 type Setup struct {
 	System   string       `json:"system"`
 	Seed     uint64       `json:"seed"`
@@ -64,11 +64,14 @@ func Open(s *Setup) (*World, error) {
 
 // A step is the JSON result of Run.
 type step struct {
-	Now      millis          `json:"now_ms"`
-	Events   json.RawMessage `json:"events"`
-	Timers   []millis        `json:"timers"` // by server: time of its next timer; 0 means none
-	Checksum string          `json:"checksum"`
-	Violated string          `json:"violated,omitempty"` // description of a violated invariant
+	Now    millis          `json:"now_ms"`
+	Events json.RawMessage `json:"events"`
+
+	// Timers holds the time of each server's next timer, or 0 if the server has no timer.
+	Timers []millis `json:"timers"`
+
+	Checksum string `json:"checksum"`
+	Violated string `json:"violated,omitempty"` // description of a violated invariant
 }
 
 type millis float64
@@ -101,7 +104,8 @@ func (w *World) Run(untilMS float64, events bool) ([]byte, error) {
 	return json.Marshal(&s)
 }
 
-// add appends the JSON of an event to w.events, or records err.
+// add appends the JSON text of an event to w.events. If err is not nil, add stores the error in w.err
+// instead.
 func (w *World) add(text []byte, err error) {
 	if err != nil {
 		w.err = err
@@ -139,7 +143,8 @@ func (w *World) onEvent(e *trace.Event) {
 	}
 }
 
-// A logChange is a change to a server's log. Entries replace all entries that follow After.
+// A logChange is a change to a server's log. The log is cut after the entry with the ID After, and then
+// Entries are appended.
 type logChange struct {
 	Kind    string           `json:"kind"` // always "log"
 	Node    protocols.NodeID `json:"node"`

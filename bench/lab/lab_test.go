@@ -92,7 +92,7 @@ func runUntil(t *testing.T, w *lab.World, until float64) (s step) {
 	return s
 }
 
-func TestAWorldIsTheTrialThatReplayShows(t *testing.T) {
+func TestAWorldHasTheSameEventsAsReplay(t *testing.T) {
 	for _, cell := range cells(t) {
 		_, checksum, violation, err := run.Replay(&cell, 0, false, nil)
 		if err != nil || violation != nil {
@@ -125,7 +125,7 @@ func TestAWorldIsTheTrialThatReplayShows(t *testing.T) {
 	}
 }
 
-func TestATrialDoesNotGoBack(t *testing.T) {
+func TestRunRejectsAnEarlierTime(t *testing.T) {
 	w := open(t, &cells(t)[0])
 	runUntil(t, w, 100)
 	if _, err := w.Run(50, true); err == nil || !strings.Contains(err.Error(), "open it again") {
@@ -133,7 +133,7 @@ func TestATrialDoesNotGoBack(t *testing.T) {
 	}
 }
 
-func TestASetupThatCannotRunIsNamed(t *testing.T) {
+func TestOpenRejectsAnInvalidSetup(t *testing.T) {
 	s := lab.Of(&cells(t)[0], 0, false)
 	s.Settings.Cluster.Voters = 0
 	if _, err := lab.Open(&s); err == nil || !strings.Contains(err.Error(), "0 voters") {

@@ -19,14 +19,15 @@ const (
 	Conversation Mode = "conversation"
 )
 
-// A World describes the environment of a system. It determines which faults are possible.
+// A World describes the environment in which a system runs. The environment determines which faults are
+// possible.
 type World struct {
 	Mode     Mode
-	Loopback bool // live: the servers use the loopback interface, which has no faults
+	Loopback bool // live: the servers use the loopback interface, so network faults are impossible
 	Quota    bool // live: each server has a CPU quota
 }
 
-// String returns the name of the world for messages.
+// String returns the name of the world, for use in error messages.
 func (w World) String() string {
 	switch {
 	case w.Mode == Sim:
@@ -44,7 +45,8 @@ func (c *Cell) World() World {
 	return World{Mode: c.Mode, Loopback: c.Loopback, Quota: c.Mode == Live && c.Settings.CPU.Quota > 0}
 }
 
-// A Cell is one point of an experiment: one combination of run, case, sweep point and system.
+// A Cell is one combination of a scenario's run, case, sweep point and system. All trials of a cell have the
+// same settings.
 type Cell struct {
 	Scenario string   // name of the scenario and of its results folder
 	File     string   // path of the scenario file
@@ -52,28 +54,36 @@ type Cell struct {
 	Case     string   // name of the case or conversation; empty if there is none
 	Mode     Mode
 	System   string            // name of an entry in Systems
-	Swept    []results.Setting // swept keys in file order, with this cell's values
+	Swept    []results.Setting // the keys of the sweep with this cell's values, in file order
 	Loopback bool              // live: use the loopback interface, not a private network
 	Turns    bool              // live: alternate trials with other cells; see Turns
 	Trials   int
-	Boots    int // live: number of server starts, which share the trials evenly; 0 means 1
+
+	// Boots is the number of times that the servers of a live cell are started. The trials are divided evenly
+	// among the boots. Zero means one boot.
+	Boots int
+
 	Seed     uint64
 	Settings Settings
-	Ignored  []string // settings that do not affect this system, with reasons, for the manifest
 
-	chaos fault.Options // faults that chaos may draw; set before the first trial
+	// Ignored lists the settings that do not affect this system, each with a reason. The manifest shows the
+	// list.
+	Ignored []string
+
+	// The field chaos describes the faults that a chaos source may draw. It is set before the first trial.
+	chaos fault.Options
 }
 
-// boot returns the index of the server start on which a trial runs. It returns 0 if some servers are absent
-// at first, because each trial then starts new servers.
-func (c *Cell) boot(trial int) int {
+// bootIndex returns the index of the boot on which a trial runs. A boot is one start of the servers. The
+// index is always 0 if Cluster.Absent lists servers, because each trial then starts new servers anyway.
+func (c *Cell) bootIndex(trial int) int {
 	if len(c.Settings.Cluster.Absent) > 0 {
 		return 0
 	}
 	return trial * c.Boots / c.Trials
 }
 
-// String returns the name of the cell for messages.
+// String returns the name of the cell, for use in error messages and notes.
 func (c *Cell) String() string {
 	parts := []string{c.Scenario, string(c.Mode), c.System}
 	if c.Case != "" {
@@ -115,11 +125,12 @@ func quoted(s string) string {
 	return s
 }
 
-// Passes returns one element for each time that a trial runs. The element is true if that pass has probes.
+// Passes returns one element for each pass, that is, for each time that a trial runs. The element is true if
+// the pass has probes.
 //
-// Probes add load and so change the elections. A simulated trial with probes therefore runs twice with one
-// seed: without probes, then with them. A live trial runs once. So does a trial with Observe, because it
-// measures what clients see.
+// Probes add load, which changes the elections. A simulated trial with probes therefore has two passes with
+// the same seed. The first pass has no probes. A live trial has only one pass. A trial with Settings.Observe
+// also has only one pass, because it measures what clients see.
 func (c *Cell) Passes() []bool {
 	switch {
 	case c.Settings.Probe.Interval == 0:

@@ -9,8 +9,8 @@ import (
 	"raftzab/results"
 )
 
-// Conversations returns the names of the system's conversations. Each is one case of a run in mode
-// "conversation".
+// Conversations returns the names of the system's conversations. In mode "conversation", each name is one
+// case of the scenario's run.
 func (s *System) Conversations() []string {
 	if !slices.Contains(s.Modes, Conversation) {
 		return nil
@@ -18,17 +18,17 @@ func (s *System) Conversations() []string {
 	return conversation.Names(s.Name)
 }
 
-// A conversationWorker plays the conversation that its cell names.
+// A conversationWorker plays a scripted conversation. Cell.Case is the name of the conversation.
 type conversationWorker struct{ cell *Cell }
 
-func (w conversationWorker) trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+func (w conversationWorker) runPass(runPass int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	played, wrong := conversation.Play(w.cell.System, w.cell.Case)
-	row = w.cell.row(trial, probed)
+	row = w.cell.newRow(runPass, probed)
 	row.Rounds, row.SplitRounds, row.Votes = results.Number(played.Rounds), results.Number(played.SplitRounds), results.Number(played.Votes)
 	row.SplitVotes, row.RefusedRounds = results.Number(played.SplitVotes), results.Number(played.SplitRounds-played.SplitVotes)
 	if wrong != "" {
 		row.Outcome = results.Violated
-		violation = &Violation{w.cell, trial, probed, wrong}
+		violation = &Violation{w.cell, runPass, probed, wrong}
 	}
 	return row, 0, violation, nil
 }

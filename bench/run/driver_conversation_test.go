@@ -6,8 +6,8 @@ import (
 	"raftzab/results"
 )
 
-// Each conversation produces one reproducible row.
-func TestConversationsAreRows(t *testing.T) {
+// Each conversation produces one row, which has rounds but no election time.
+func TestEachConversationProducesOneRow(t *testing.T) {
 	for _, name := range []string{"raft", "zab"} {
 		system, err := Lookup(name)
 		if err != nil {
@@ -24,7 +24,7 @@ func TestConversationsAreRows(t *testing.T) {
 		t.Error("etcd has conversations")
 	}
 	w := conversationWorker{&Cell{Mode: Conversation, System: "raft", Case: "nothing"}}
-	if row, _, violation, _ := w.trial(0, false); row.Outcome != results.Violated || violation == nil {
+	if row, _, violation, _ := w.runPass(0, false); row.Outcome != results.Violated || violation == nil {
 		t.Errorf("what is not there goes as written: %+v, %v", row, violation)
 	}
 }

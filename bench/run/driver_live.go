@@ -19,14 +19,14 @@ import (
 type liveCluster interface {
 	bench.System
 	Now() Time
-	Ready(ctx context.Context, timeout time.Duration) error // waits until all servers serve under one leader
+	Ready(ctx context.Context, timeout time.Duration) error // waits until all servers are active and have the same leader
 }
 
-// A liveWorker runs trials on real processes in real time. It boots the servers as often as Cell.Boots says.
-// Several cells may share one worker; see Turns.
+// A liveWorker runs trials on real processes in real time. Cell.Boots determines how often the worker starts
+// the servers. Several cells may share one worker; see Turns.
 //
-// After each trial the worker repairs the remaining faults. If some servers are absent at first, it boots new
-// servers with empty disks for each trial.
+// After each trial the worker repairs the remaining faults. If Cluster.Absent lists servers, the worker
+// starts new servers with empty disks for each trial.
 type liveWorker struct {
 	ctx               context.Context
 	cell              *Cell
@@ -35,20 +35,22 @@ type liveWorker struct {
 	network           lan.Network
 	servers           liveCluster
 	start             starter
-	used              bool            // a trial has run on the servers
+	used              bool            // whether a trial has run on the servers
 	firstTrial        map[*Cell]int   // number of each cell's first trial since the last boot
-	seesMessages      bool            // the servers report the messages that they send
+	seesMessages      bool            // whether the servers report the messages that they send
 	serverNotes       func() []string // returns the servers' notes for run.json; may be nil
 	notes             []string        // notes on the machine and the servers, not yet reported
 	pendingViolations []*Violation    // violations found at the end of a boot, not yet reported
 
-	wantSettings func(*Settings) map[string]string // settings that a product must report; nil for our nodes
+	// The function wantSettings returns the settings that the servers of a product must report. It is nil for
+	// this project's nodes.
+	wantSettings func(*Settings) map[string]string
 
 	statsByCell map[*Cell]*liveStats
 }
 
-// switchCell makes the servers serve another cell with the same server settings. The new clients continue the
-// request numbers of the previous ones.
+// switchCell makes the worker run another cell on the same servers. Both cells must have the same server
+// settings. The new cell's clients continue the request numbers of the previous cell's clients.
 func (w *liveWorker) switchCell(cell *Cell) {
 	h := &w.handler
 	w.cell, h.cell = cell, cell
@@ -58,35 +60,36 @@ func (w *liveWorker) switchCell(cell *Cell) {
 	}
 }
 
-// A starter starts the servers of a cell. It also returns the folder that holds their data.
+// A starter starts the servers of a cell. It returns the cluster and the folder that holds the servers' data.
 type starter func() (s liveCluster, dir string, err error)
 
 // readyTimeout is the time limit for all servers to become ready. Consul's gossip can need more than a minute
 // after the leader was unreachable.
 const readyTimeout = 3 * time.Minute
 
-// maxPressure is the highest acceptable CPU pressure: the share of a trial during which some task waited for
-// a core. A trial above it is run again, up to maxTries times in all. The last try is accepted in any case.
+// maxPressure is the highest acceptable CPU pressure. CPU pressure is the share of a trial's time during
+// which some task waited for a core. A trial with a higher pressure is run again, up to maxTries times in
+// all. The last try is always accepted.
 //
-// Servers that need the cores themselves stay below the limit, even JVMs during an election. Other work on
-// the machine exceeds it. The limit does not apply to clients in a closed loop, because they keep all cores
-// busy.
+// The servers alone stay below the limit, even if they are JVMs in an election. So a higher pressure
+// indicates other work on the machine. The limit does not apply if the clients run in a closed loop, because
+// they keep all cores busy.
 const maxPressure = 0.9
 
-var maxTries = 3 // the tests of this package set 1, because they do not check times
+var maxTries = 3 // this package's tests set maxTries to 1, because they do not check timing
 
 // newLiveNetwork creates the network of a live cell and applies the CPU quota.
 func newLiveNetwork(cell *Cell) (n lan.Network, err error) {
 	s := &cell.Settings
 	if cell.Loopback {
-		n, err = lan.Loopback(s.members())
+		n, err = lan.Loopback(s.memberCount())
 	} else {
 		n, err = lan.New(lan.Config{Network: networkConfig(s), Seed: cell.Seed})
 	}
 	if err != nil || s.CPU.Quota == 0 {
 		return n, err
 	}
-	limited, err := lan.Limit(n, s.members(), s.CPU.Quota, live.Group())
+	limited, err := lan.Limit(n, s.memberCount(), s.CPU.Quota, live.Group())
 	if err != nil {
 		return nil, errors.Join(err, n.Close())
 	}
@@ -100,7 +103,7 @@ func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, start
 }
 
 // reboot stops any running servers, creates a network and starts new servers on it. The first call also
-// measures the machine. After an error no server or network remains.
+// measures the machine's latencies. If reboot fails, it leaves no server or network running.
 func (w *liveWorker) reboot() (err error) {
 	if err := w.stop(); err != nil {
 		return err
@@ -127,17 +130,17 @@ func (w *liveWorker) reboot() (err error) {
 		}
 	}
 	w.firstTrial = map[*Cell]int{}
-	if err := w.ready(); err != nil {
+	if err := w.waitReady(); err != nil {
 		return err
 	}
 	return w.warmUp()
 }
 
-// prepareServers reboots the servers if the trial belongs to another boot. On servers that are new to the
-// cell, it first runs one trial that does not count, because their code is still cold.
+// prepareServers reboots the servers if the trial belongs to another boot than the previous trial. Before a
+// cell's first trial on a boot, it also runs one unmeasured trial to warm up the servers' code.
 func (w *liveWorker) prepareServers(trial int) error {
 	first, known := w.firstTrial[w.cell]
-	if known && w.cell.boot(trial) != w.cell.boot(first) {
+	if known && w.cell.bootIndex(trial) != w.cell.bootIndex(first) {
 		if err := w.reboot(); err != nil {
 			return err
 		}
@@ -148,14 +151,15 @@ func (w *liveWorker) prepareServers(trial int) error {
 			return err
 		}
 	}
-	if !known || len(w.cell.Settings.Cluster.Absent) > 0 { // with absent servers each trial has its own boot
+	if !known || len(w.cell.Settings.Cluster.Absent) > 0 { // if servers are absent at first, each trial has its own boot
 		w.firstTrial[w.cell] = trial
 	}
 	return nil
 }
 
-// networkMissing returns why this machine cannot provide a network for live cells, or "" if it can.
-func networkMissing(loopback bool) string {
+// whyNetworkMissing returns the reason why this machine cannot provide a network for live cells. It returns
+// "" if a network is available.
+func whyNetworkMissing(loopback bool) string {
 	var err error
 	if loopback {
 		var n lan.Network
@@ -172,8 +176,9 @@ func networkMissing(loopback bool) string {
 	return ""
 }
 
-// ready waits for new servers and sets the configured skew and drift of their clocks.
-func (w *liveWorker) ready() error {
+// waitReady waits until newly started servers are ready. Then it sets the configured skew and drift of their
+// clocks.
+func (w *liveWorker) waitReady() error {
 	if err := w.servers.Ready(w.ctx, readyTimeout); err != nil {
 		return err
 	}
@@ -190,7 +195,7 @@ func (w *liveWorker) replaceServers() (err error) {
 		return err
 	}
 	w.handler.resetSequences()
-	return w.ready()
+	return w.waitReady()
 }
 
 // warmUp runs the clients without faults for the warm-up time of the workload. Half of the operations are
@@ -216,7 +221,7 @@ func (w *liveWorker) inject(faults []fault.Fault) error {
 	return errors.Join(w.servers.Run(&in, w.servers.Now()), in.err)
 }
 
-// stop collects the servers' notes and stops the servers until the next boot.
+// stop collects the servers' notes and then stops the servers. A later call of reboot can start new servers.
 func (w *liveWorker) stop() error {
 	w.collectNotes()
 	return w.close()
@@ -234,32 +239,32 @@ func (w *liveWorker) close() error {
 	return errors.Join(errs...)
 }
 
-func (w *liveWorker) trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
-	if err := w.prepareServers(trial); err != nil {
+func (w *liveWorker) runPass(runPass int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	if err := w.prepareServers(runPass); err != nil {
 		return row, 0, nil, err
 	}
 	for try := 1; ; try++ {
 		pressure := 0.0
-		row, pressure, err = w.runOnce(trial, probed)
+		row, pressure, err = w.runOnce(runPass, probed)
 		if err != nil || pressure <= maxPressure || w.cell.Settings.toleratesPressure() || w.ctx.Err() != nil {
 			break
 		}
 		if try == maxTries {
-			w.stats().accepted++
+			w.cellStats().accepted++
 			break
 		}
-		w.stats().repeated++
+		w.cellStats().repeated++
 	}
 	row.Boot = results.Number(w.firstTrial[w.cell])
-	return row, 0, w.handler.violation(trial, probed), err
+	return row, 0, w.handler.newReadViolation(runPass, probed), err
 }
 
 func (w *liveWorker) clientRows(row *results.Trial) TrialResult {
 	return w.handler.clientRows(row)
 }
 
-// runOnce runs a trial and repairs its remaining faults. It also returns the CPU pressure during the trial,
-// or 0 if the kernel does not report it.
+// runOnce runs a trial and repairs the faults that remain afterwards. It returns the trial's row and the CPU
+// pressure during the trial. The pressure is 0 if the kernel does not report it.
 func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressure float64, err error) {
 	if w.used && len(w.cell.Settings.Cluster.Absent) > 0 {
 		if err := w.replaceServers(); err != nil {
@@ -282,10 +287,10 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressur
 	if _, err := w.readBack("after the trial"); err != nil {
 		return row, 0, err
 	}
-	if err := w.inject(h.active.repairs(&w.cell.Settings)); err != nil {
+	if err := w.inject(h.active.repairFaults(&w.cell.Settings)); err != nil {
 		return row, 0, err
 	}
-	row = h.row(trial, w.seesMessages)
+	row = h.resultRow(trial, w.seesMessages)
 	if measured {
 		pressure = after.Since(before)
 		row.Pressure = results.Number(pressure)
@@ -294,7 +299,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressur
 		row.LateMS = results.Number(float64(late.P99) / 1e6)
 	}
 	if trial >= 0 {
-		w.stats().late = w.stats().late.Plus(late)
+		w.cellStats().late = w.cellStats().late.Plus(late)
 	}
 	return row, pressure, nil
 }

@@ -8,17 +8,17 @@ import (
 	"raftzab/results"
 )
 
-// A bootedTrial records a trial, the boot in its row, and the processes that served it.
+// A bootedTrial records a trial's number, the boot that its row names, and the IDs of its server processes.
 type bootedTrial struct {
 	trial     int
 	boot      results.Number
 	processes string
 }
 
-// recordBoots returns options that append each finished trial to trials.
+// recordBoots returns options that append each finished trial to the given slice.
 func recordBoots(t *testing.T, trials *[]bootedTrial) Options {
 	return Options{Ended: func(trial int, result *TrialResult) {
-		*trials = append(*trials, bootedTrial{trial, result.Rows[0].Boot, fmt.Sprint(children(t))})
+		*trials = append(*trials, bootedTrial{trial, result.Rows[0].Boot, fmt.Sprint(childPIDs(t))})
 	}}
 }
 
@@ -42,7 +42,7 @@ func TestALiveCellSpreadsItsTrialsOverItsBoots(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
-	cell := servedCells(t, 5, "raft")[0]
+	cell := liveReadCells(t, 5, "raft")[0]
 	cell.Turns, cell.Boots = false, 2
 	var all, rest []bootedTrial
 	if _, err := Run(t.Context(), cell, recordBoots(t, &all)); err != nil {
@@ -63,7 +63,7 @@ func TestCellsInTurnsBootTogether(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
-	cells := servedCells(t, 2, "raft") // these cells share servers
+	cells := liveReadCells(t, 2, "raft") // these cells share servers
 	all, options := make([][]bootedTrial, len(cells)), make([]Options, len(cells))
 	for i, c := range cells {
 		c.Boots, options[i] = 2, recordBoots(t, &all[i])
@@ -79,7 +79,7 @@ func TestCellsInTurnsBootTogether(t *testing.T) {
 	}
 }
 
-func TestTurnsGoBootByBoot(t *testing.T) {
+func TestTurnsAreOrderedByBoot(t *testing.T) {
 	for turns, want := range map[bool][]string{
 		true:  {"0 0", "1 0", "2 1", "0 1", "0 2", "1 1", "2 3", "0 3"},
 		false: {"0 0", "0 1", "1 0", "2 1", "0 2", "0 3", "1 1", "2 3"},
@@ -98,11 +98,11 @@ func TestTurnsGoBootByBoot(t *testing.T) {
 	}
 }
 
-func TestCellsHaveTheMachineToThemselvesFromBootToBoot(t *testing.T) {
+func TestOnlyOneCellRunsAtATimeWithoutTurns(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
-	cells := servedCells(t, 2, "raft", "zab")
+	cells := liveReadCells(t, 2, "raft", "zab")
 	cells = []*Cell{cells[0], cells[2]}
 	all, options := make([][]bootedTrial, len(cells)), make([]Options, len(cells))
 	var order []int
@@ -111,7 +111,7 @@ func TestCellsHaveTheMachineToThemselvesFromBootToBoot(t *testing.T) {
 		note := options[i].Ended
 		options[i].Ended = func(trial int, result *TrialResult) {
 			order = append(order, i)
-			if pids := children(t); len(pids) != c.Settings.Cluster.Voters {
+			if pids := childPIDs(t); len(pids) != c.Settings.Cluster.Voters {
 				t.Errorf("%s: %d processes run", c, len(pids))
 			}
 			note(trial, result)
@@ -130,16 +130,16 @@ func TestCellsHaveTheMachineToThemselvesFromBootToBoot(t *testing.T) {
 			t.Errorf("%+v", sums[i])
 		}
 	}
-	if pids := children(t); pids != nil {
+	if pids := childPIDs(t); pids != nil {
 		t.Errorf("processes %q are left", pids)
 	}
 }
 
-func TestServersThatAreNewForEachTrialAreBootsOfTheirOwn(t *testing.T) {
+func TestEachTrialWithAbsentServersHasItsOwnBoot(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
-	cell := servedCells(t, 2, "raft")[0]
+	cell := liveReadCells(t, 2, "raft")[0]
 	cell.Turns, cell.Boots, cell.Settings.Cluster.Absent = false, 1, []NodeID{3}
 	var all []bootedTrial
 	if _, err := Run(t.Context(), cell, recordBoots(t, &all)); err != nil {

@@ -22,11 +22,12 @@ var (
 )
 
 // This test kills nodes with SIGKILL under load and restarts them on their old disks. It kills one node at a
-// time, as soon as all serve again. After each round it kills all nodes at once, and then a leader with
-// unreplicated entries. No acknowledged write may be lost, and the history must be linearizable.
+// time, and waits until all nodes serve again. When every node has had its turn, the test kills all nodes at
+// once. Then it kills a leader that has unreplicated entries. No acknowledged write may be lost, and the
+// history must be linearizable.
 //
 // A kill loses only the data that the process has not passed to the kernel. So this test cannot find a
-// missing fsync. The tests of bench/live/wal can, because their disk loses unsynced data.
+// missing fsync. The tests of bench/live/wal can find one, because their disk loses unsynced data.
 func TestNothingIsLostToKills(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
@@ -58,12 +59,12 @@ func TestNothingIsLostToKills(t *testing.T) {
 			g := &killTest{t: t, sys: bootServers(t, cell), nodes: s.Cluster.Voters, mode: c.mode, rng: random.Stream(*killSeed, 0, random.Schedule, 0), history: check.NewHistory()}
 			g.history.Strict, g.history.Memory = check.ModesOf(c.mode), 1<<30
 			g.run(*kills)
-			g.sweep(c.system == "raft")
+			g.verifyKeys(c.system == "raft")
 			judged := time.Now()
 			verdict, violation := g.history.Check(nil)
 			took := time.Since(judged)
 			t.Logf("%s, %s: seed %d; %d kills of one node, %d of them of the leader, %d of all at once, %d of a leader that had been cut off; all served again after %v at most",
-				c.system, where, *killSeed, g.killed, g.leaders, g.massacres, g.severed, g.longest.Round(time.Millisecond))
+				c.system, where, *killSeed, g.killed, g.leaders, g.killsOfAll, g.isolatedKills, g.longest.Round(time.Millisecond))
 			t.Logf("%s: %d writes acknowledged, %d never; %d strict reads answered; attempts: %d refused, %d of unknown outcome, %d without an answer; %d keys; history: %v, judged in %v; %v in all",
 				c.system, g.acked, g.unacked(), g.reads, g.refused, g.unknown, g.silent, len(g.keys), verdict, took.Round(time.Millisecond), time.Since(began).Round(time.Second))
 			if verdict != check.Linearizable {
@@ -85,44 +86,44 @@ type killTest struct {
 	rng     *rand.Rand
 	history *check.History
 
-	callers []*killClient
-	keys    []*key
+	clients []*killClient
+	keys    []*keyWrites
 	value   uint64 // last value written; each value is written once
 
 	want       int      // number of kills to perform
 	down       []NodeID // nodes that are down or about to be killed
-	recovering bool     // not all nodes have served since the last kill
-	cutOff     bool     // the next victim is isolated before the kill
+	recovering bool     // true from a kill until all nodes serve again
+	cutOff     bool     // true while an isolated leader waits to be killed
 	isolated   bool
 	at         Time // time of the next kill or restart
 	since      Time // time of the last kill
 	ended      bool // all kills are done, and clients send no new requests
 	longest    time.Duration
 
-	killed, leaders, massacres, severed          int
+	killed, leaders, killsOfAll, isolatedKills   int
 	acked, reads, refused, unknown, silent, idle int
 }
 
 // A killClient is a client with one session and one request in flight at a time.
 type killClient struct {
 	session, seq uint32
-	ledger       bool // the client writes each key once and never reads
+	ledger       bool // if true, the client writes each key once and never reads
 	node         NodeID
 	request      bench.Request
-	open         bool // the client waits for a reply
+	waiting      bool // whether the client waits for a reply
 	sentAt       Time // when the request was sent
 	retryAt      Time // when to send again; 0 means never
 }
 
-// A key records the writes to one key.
-type key struct {
+// A keyWrites records the writes to one key.
+type keyWrites struct {
 	acked   map[uint64]uint64 // acknowledged values by version
-	written map[uint64]bool   // all values sent; true if acknowledged
+	written map[uint64]bool   // for each value that was sent, whether it was acknowledged
 }
 
 const (
 	shared       = 8 // number of clients that write and read
-	sharedKeys   = 4 // number of keys that they share, from key 0 on
+	sharedKeys   = 4 // number of keys that those clients share, starting at key 0
 	ledgers      = 4
 	pause        = 4 * Time(ms)
 	replyTimeout = 500 * Time(ms) // a client disconnects after waiting this long
@@ -136,10 +137,10 @@ func (g *killTest) run(kills int) {
 		g.newKey()
 	}
 	for i := range shared + ledgers {
-		g.callers = append(g.callers, &killClient{session: uint32(i + 1), ledger: i >= shared, node: NodeID(1 + i%g.nodes)})
+		g.clients = append(g.clients, &killClient{session: uint32(i + 1), ledger: i >= shared, node: NodeID(1 + i%g.nodes)})
 	}
 	g.at = g.sys.Now() + 300*Time(ms)
-	for limit := g.sys.Now() + Time(readyTimeout)*Time(kills+1); !g.ended || g.idle < len(g.callers); {
+	for limit := g.sys.Now() + Time(readyTimeout)*Time(kills+1); !g.ended || g.idle < len(g.clients); {
 		now := g.sys.Now()
 		if err := g.sys.Run(g, now+100*Time(ms)); err != nil {
 			g.t.Fatal(err)
@@ -167,25 +168,26 @@ func (g *killTest) Observe(Time, NodeID, protocols.Event) {}
 func (g *killTest) Wake(now Time) Time {
 	g.killOrRestart(now)
 	g.idle = 0
-	for _, c := range g.callers {
+	for _, c := range g.clients {
 		switch {
-		case c.open && now-c.sentAt > replyTimeout:
+		case c.waiting && now-c.sentAt > replyTimeout:
 			g.silent++
 			g.sys.Disconnect(c.session, c.node)
-			g.failed(now, c, protocols.None)
-		case !c.open && c.retryAt != 0 && now >= c.retryAt:
+			g.onUnknownOutcome(now, c, protocols.None)
+		case !c.waiting && c.retryAt != 0 && now >= c.retryAt:
 			g.submit(now, c)
-		case !c.open && c.retryAt == 0 && !g.ended:
-			g.next(now, c)
-		case !c.open && c.retryAt == 0:
+		case !c.waiting && c.retryAt == 0 && !g.ended:
+			g.sendNext(now, c)
+		case !c.waiting && c.retryAt == 0:
 			g.idle++
 		}
 	}
 	return now + pause
 }
 
-// killOrRestart performs the next kill or restart. After each round of single nodes it kills all nodes at
-// once. If the network supports isolation, it then kills a leader that has unreplicated entries on its disk.
+// killOrRestart performs the next kill or restart. When every node has been killed once more, it kills all
+// nodes at once. If the network supports isolation, it then kills a leader that has unreplicated entries on
+// its disk.
 func (g *killTest) killOrRestart(now Time) {
 	leader := activeLeader(g.sys, g.nodes)
 	rounds := g.killed / g.nodes
@@ -206,14 +208,14 @@ func (g *killTest) killOrRestart(now Time) {
 		g.recovering, g.longest = false, max(g.longest, time.Duration(now-g.since))
 		g.at = now + Time(g.rng.Int64N(20*int64(ms)))
 	case g.recovering || now < g.at:
-	case rounds > g.massacres:
-		g.massacres++
+	case rounds > g.killsOfAll:
+		g.killsOfAll++
 		g.kill(now, leader, 1, 2, 3)
-	case rounds > g.severed && g.sys.Supports(fault.PowerOff) && g.sys.Supports(fault.Isolate):
+	case rounds > g.isolatedKills && g.sys.Supports(fault.PowerOff) && g.sys.Supports(fault.Isolate):
 		if leader == protocols.None {
 			return
 		}
-		g.severed++
+		g.isolatedKills++
 		g.down = []NodeID{leader}
 		g.inject(fault.Isolate, g.down)
 		g.recovering, g.cutOff, g.isolated, g.since = true, true, true, now
@@ -243,12 +245,12 @@ func (g *killTest) inject(k fault.Kind, ids []NodeID) {
 
 // newKey returns an unused key.
 func (g *killTest) newKey() uint32 {
-	g.keys = append(g.keys, &key{acked: map[uint64]uint64{}, written: map[uint64]bool{}})
+	g.keys = append(g.keys, &keyWrites{acked: map[uint64]uint64{}, written: map[uint64]bool{}})
 	return uint32(len(g.keys) - 1)
 }
 
-// next creates a client's next request.
-func (g *killTest) next(now Time, c *killClient) {
+// sendNext creates and submits a client's next request.
+func (g *killTest) sendNext(now Time, c *killClient) {
 	c.seq++
 	r := bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: c.session, Seq: c.seq}, Size: 64}}
 	if c.ledger {
@@ -268,20 +270,20 @@ func (g *killTest) next(now Time, c *killClient) {
 }
 
 func (g *killTest) submit(now Time, c *killClient) {
-	c.open, c.sentAt, c.retryAt = true, now, 0
+	c.waiting, c.sentAt, c.retryAt = true, now, 0
 	g.history.Asked(now, c.node, c.request)
 	g.sys.Submit(c.node, c.request)
 }
 
 func (g *killTest) Reply(now Time, r bench.Reply) {
-	if int(r.ID.Session) > len(g.callers) {
+	if int(r.ID.Session) > len(g.clients) {
 		return
 	}
-	c := g.callers[r.ID.Session-1]
-	if !c.open || r.ID != c.request.ID || r.Node != c.node {
+	c := g.clients[r.ID.Session-1]
+	if !c.waiting || r.ID != c.request.ID || r.Node != c.node {
 		return // the client has abandoned this request
 	}
-	c.open = false
+	c.waiting = false
 	switch r.Outcome {
 	case bench.OK:
 		g.history.Acknowledged(now, r)
@@ -296,7 +298,7 @@ func (g *killTest) Reply(now Time, r bench.Reply) {
 			k.acked[r.Version], k.written[c.request.Value] = c.request.Value, true
 		}
 		if !g.ended {
-			g.next(now, c)
+			g.sendNext(now, c)
 		}
 	case bench.Refused:
 		g.refused++
@@ -304,14 +306,14 @@ func (g *killTest) Reply(now Time, r bench.Reply) {
 		g.repeat(now, c)
 	case bench.Unknown:
 		g.unknown++
-		g.failed(now, c, r.Leader)
+		g.onUnknownOutcome(now, c, r.Leader)
 	}
 }
 
-// failed handles a request with an unknown outcome. Half of the writes are retried with the same ID. The
-// others are abandoned, but may have taken effect.
-func (g *killTest) failed(now Time, c *killClient, leader NodeID) {
-	c.open = false
+// onUnknownOutcome handles a request with an unknown outcome. Reads and half of the writes are retried. A
+// retried write keeps its ID. The other writes are abandoned, but may have taken effect.
+func (g *killTest) onUnknownOutcome(now Time, c *killClient, leader NodeID) {
+	c.waiting = false
 	g.switchNode(c, leader)
 	if c.request.Op == kv.Get || g.rng.IntN(2) == 0 {
 		g.repeat(now, c)

@@ -28,13 +28,13 @@ func TestMain(m *testing.M) {
 		os.Exit(1)
 	}
 	maxTries = 1
-	lan.Reexec() // if this fails there is no LAN, and tests skip or use loopback
+	lan.Reexec() // if Reexec fails there is no LAN, so tests are skipped or use loopback
 	os.Exit(m.Run())
 }
 
 // liveCell returns a cell of three servers. Its timeouts are long enough for a busy machine.
 func liveCell(system string, timeout Duration) *Cell {
-	c := failover(system, fault.Crash, 1)
+	c := failoverCell(system, fault.Crash, 1)
 	c.Mode, c.Settings.Faults, c.Settings.Probe.Interval = Live, nil, 0
 	c.Settings.Cluster, c.Settings.Warmup = Cluster{Voters: 3}, 200*ms
 	c.Settings.Raft.ElectionTimeout, c.Settings.Raft.Heartbeat = Range{timeout, 2 * timeout}, timeout/4
@@ -42,8 +42,8 @@ func liveCell(system string, timeout Duration) *Cell {
 	return c
 }
 
-// bootServers starts the network and the servers of a cell without running a trial. Both close when the test
-// ends.
+// bootServers starts the network and the servers of a cell without running a trial. The network and the
+// servers are closed when the test ends.
 func bootServers(t *testing.T, cell *Cell) liveCluster {
 	t.Helper()
 	system, err := Lookup(cell.System)

@@ -20,13 +20,13 @@ import (
 	"raftzab/protocols"
 )
 
-// A Process describes one incarnation of a node that runs as its own process. The controller passes it to
-// `raftzab node` as JSON.
+// A Process holds the configuration for one start of a node that runs as its own process. The parent process
+// passes the configuration to `raftzab node` as JSON.
 type Process struct {
 	System   string
 	Scenario Settings
 	host.Settings
-	Durable []NodeID `json:",omitempty"` // for the system mixed; see zookeepermember.Config
+	Durable []NodeID `json:",omitempty"` // used only by the system "mixed"; see zookeepermember.Config.Durable
 }
 
 // All nodes use the same ports, because each node has its own address.
@@ -35,13 +35,14 @@ const (
 	peerPort   = 2888
 )
 
-// The controller passes these file descriptors to a node.
+// A node inherits these file descriptors from its parent process.
 const (
 	commandsFD = 3
 	eventsFD   = 4
 )
 
-// bootNodes boots a cell whose servers run this program or the program of a product.
+// bootNodes starts the servers of a cell and returns their worker. Each server runs this program or the
+// program of a product.
 func bootNodes(ctx context.Context, system *System, cell *Cell) (worker, error) {
 	w := &processWorker{system: system}
 	err := w.boot(ctx, cell, system, func() (liveCluster, string, error) {
@@ -68,11 +69,11 @@ type processWorker struct {
 	system *System
 }
 
-func (w *processWorker) versions() []Version {
+func (w *processWorker) programVersions() []Version {
 	if w.system.product == nil {
 		return nil
 	}
-	return w.system.product.versions()
+	return w.system.product.programVersions()
 }
 
 // liveConfig returns the configuration of a cell's live cluster.
@@ -87,11 +88,11 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 	if err != nil {
 		return cfg, err
 	}
-	cfg.Network, cfg.Nodes, cfg.Absent, cfg.Port = w.network, cell.Settings.members(), cell.Settings.Cluster.Absent, clientPort
+	cfg.Network, cfg.Nodes, cfg.Absent, cfg.Port = w.network, cell.Settings.memberCount(), cell.Settings.Cluster.Absent, clientPort
 	cfg.Faults, cfg.Reads = slices.Concat(catalog.Of(system.Name).Live.Faults, networkFaults), readModesOf(system.Name, Live)
 	if w.seesMessages {
 		cfg.Sent = func(now Time, from, to NodeID, kind uint8, size int) {
-			w.handler.sent(from, to, kind, size)
+			w.handler.onSent(from, to, kind, size)
 			w.handler.failover.countRetry(from, to, kind, w.servers)
 		}
 	}
@@ -104,7 +105,7 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 		p.Clients = netip.AddrPortFrom(cfg.Network.Address(id), clientPort)
 		text, err := json.Marshal(&p)
 		if err != nil {
-			panic(fmt.Sprintf("run: a node's settings: %v", err)) // settings parsed from text always marshal
+			panic(fmt.Sprintf("run: a node's settings: %v", err)) // cannot happen, because the settings were parsed from text
 		}
 		return exec.Command(program, append(slices.Clip(args), string(text))...)
 	}
@@ -115,16 +116,17 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 func newProcess(system string, cell *Cell, network lan.Network) Process {
 	p := Process{System: system, Scenario: cell.Settings}
 	s := &p.Scenario
-	s.Faults, s.Nodes, s.Links, s.Columns, s.Workload, s.Network, s.Clients = nil, nil, nil, nil, Workload{}, Network{}, Clients{} // nodes do not need these
+	s.Faults, s.Nodes, s.Links, s.Columns, s.Workload, s.Network, s.Clients = nil, nil, nil, nil, Workload{}, Network{}, Clients{} // nodes do not need the settings that are cleared here
 	s.Writers, s.Readers = Side{}, Side{}
 	p.Peers = map[NodeID]netip.AddrPort{}
-	for id := NodeID(1); int(id) <= s.members(); id++ {
+	for id := NodeID(1); int(id) <= s.memberCount(); id++ {
 		p.Peers[id] = netip.AddrPortFrom(network.Address(id), peerPort)
 	}
 	return p
 }
 
-// Serve runs a node in a process that the controller has started. text is a [Process] as JSON.
+// Serve runs a node in the current process, which the live driver has started. The argument text is a
+// [Process] in JSON.
 func Serve(text string) error {
 	var p Process
 	if err := json.Unmarshal([]byte(text), &p); err != nil {
@@ -140,9 +142,9 @@ func Serve(text string) error {
 	return system.serve(&p)
 }
 
-// members returns the IDs of the voters and of the observers.
-func (p *Process) members() (voters, observers []NodeID) {
-	for id := NodeID(1); int(id) <= p.Scenario.members(); id++ {
+// memberIDs returns the IDs of the voters and of the observers.
+func (p *Process) memberIDs() (voters, observers []NodeID) {
+	for id := NodeID(1); int(id) <= p.Scenario.memberCount(); id++ {
 		if int(id) <= p.Scenario.Cluster.Voters {
 			voters = append(voters, id)
 		} else {

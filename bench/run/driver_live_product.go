@@ -10,11 +10,12 @@ import (
 	"path/filepath"
 )
 
-// A product is a program that wraps the server of another project. `make servers` builds each product from
-// its own module. A product has the same interface as this project's nodes, so the same driver runs it.
+// A product is a program that wraps the server of another project, such as etcd. The command `make servers`
+// builds each product from its own module. A product has the same interface as this project's nodes, so the
+// same driver runs both.
 type product struct {
 	program string // file name of the executable
-	module  string // Go module that determines the version
+	module  string // the Go module whose version is reported as the product's version
 	name    string // name in reports
 }
 
@@ -36,16 +37,16 @@ func (p *product) path() (string, error) {
 	return "", fmt.Errorf("%s is not here; make servers builds it in bin, beside raftzab", p.program)
 }
 
-// missing returns why the program cannot be found, or "" if it is installed.
-func (p *product) missing() string {
+// whyMissing returns the reason why the program cannot be found, or "" if the program is installed.
+func (p *product) whyMissing() string {
 	if _, err := p.path(); err != nil {
 		return err.Error()
 	}
 	return ""
 }
 
-// versions returns the version of the product, or nil if it is unknown.
-func (p *product) versions() []Version {
+// programVersions returns the version of the product, or nil if the version is unknown.
+func (p *product) programVersions() []Version {
 	path, err := p.path()
 	if err != nil {
 		return nil

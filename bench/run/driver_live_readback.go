@@ -14,9 +14,9 @@ import (
 	"raftzab/internal/effective"
 )
 
-// The worker asks a product for its voters and timeouts before and after each trial. If they differ from the
-// scenario, the trial fails and the cell ends. The trial is not repeated, because that would select the
-// trials in which the product kept its membership.
+// Before and after each trial, the worker asks a product's servers for their voters and timeouts. If the
+// answers differ from the scenario, the trial fails and the cell ends. The trial is not repeated. Repeating
+// it would bias the results towards trials in which the product kept its membership.
 
 // A describer is a cluster whose servers report their configuration.
 type describer interface {
@@ -33,18 +33,19 @@ func (w *liveWorker) readBack(when string) (answered bool, err error) {
 		return true, nil
 	}
 	want := effective.Config{Settings: w.wantSettings(&w.cell.Settings)}
-	want.Voters, want.Observers = (&Process{Scenario: w.cell.Settings}).members()
+	want.Voters, want.Observers = (&Process{Scenario: w.cell.Settings}).memberIDs()
 	all, err := w.servers.(describer).Describe(w.ctx)
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		if found := all[id].Differences(want); found != nil {
 			return true, fmt.Errorf("%s, server %d reports %s: %w", when, id, strings.Join(found, ", and "), errOtherCluster)
 		}
-		w.stats().reported = all[id]
+		w.cellStats().reported = all[id]
 	}
 	return len(all) > 0, err
 }
 
-// waitVerified waits until the servers are ready and have reported the configuration of the scenario.
+// waitVerified waits until the servers are ready and have reported their configuration. It returns an error
+// if the configuration differs from the scenario.
 func (w *liveWorker) waitVerified() error {
 	for deadline := time.Now().Add(readyTimeout); time.Now().Before(deadline); time.Sleep(10 * time.Millisecond) {
 		if err := w.servers.Ready(w.ctx, readyTimeout); err != nil {

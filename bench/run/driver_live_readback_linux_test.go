@@ -13,8 +13,8 @@ import (
 	"raftzab/bench/random"
 )
 
-// running boots the servers of a cell and returns their worker. The servers stop when the test ends.
-func running(t *testing.T, c *Cell) (worker, *liveWorker) {
+// bootWorker boots the servers of a cell and returns their worker. The servers stop when the test ends.
+func bootWorker(t *testing.T, c *Cell) (worker, *liveWorker) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("runs real processes")
@@ -27,7 +27,7 @@ func running(t *testing.T, c *Cell) (worker, *liveWorker) {
 		t.Skip(why)
 	}
 	system.Complete(&c.Settings)
-	w, err := system.worker(t.Context(), c)
+	w, err := system.openWorker(t.Context(), c)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,7 +38,8 @@ func running(t *testing.T, c *Cell) (worker, *liveWorker) {
 	return w, &w.(*processWorker).liveWorker
 }
 
-// The test starts the servers with one scenario and compares them with another.
+// The test starts the servers with one scenario. Then it compares the reported configuration with a different
+// scenario, and expects an error.
 func TestProductsReportTheirVotersAndTimeouts(t *testing.T) {
 	for system, want := range map[string]string{
 		"hashicorp":     "ElectionTimeout 1s instead of 2s",
@@ -49,7 +50,7 @@ func TestProductsReportTheirVotersAndTimeouts(t *testing.T) {
 		t.Run(system, func(t *testing.T) {
 			c := liveCell(system, 1000*ms)
 			c.Loopback, c.Settings.Raft.Heartbeat = true, 150*ms
-			_, w := running(t, c)
+			_, w := bootWorker(t, c)
 			if err := w.waitVerified(); err != nil {
 				t.Fatal(err)
 			}
@@ -71,22 +72,23 @@ func TestATrialWithAnotherTimeoutOfZooKeeperFails(t *testing.T) {
 	t.Setenv("JAVA_TOOL_OPTIONS", flag)
 	c := liveCell("zookeeper", 1000*ms)
 	c.Loopback, c.Settings.Cluster.Observers = true, 1
-	w, p := running(t, c)
-	if _, _, _, err := w.trial(0, false); !errors.Is(err, errOtherCluster) || !strings.Contains(err.Error(), "minNotificationInterval 100 instead of 200") {
+	w, p := bootWorker(t, c)
+	if _, _, _, err := w.runPass(0, false); !errors.Is(err, errOtherCluster) || !strings.Contains(err.Error(), "minNotificationInterval 100 instead of 200") {
 		t.Errorf("the trial ends with %v", err)
 	}
 	c.Settings.Zab.JVM = []string{flag}
-	if err := p.waitVerified(); err != nil || !slices.Equal(p.stats().reported.Observers, []NodeID{4}) {
-		t.Errorf("the servers report %v: %v", p.stats().reported, err)
+	if err := p.waitVerified(); err != nil || !slices.Equal(p.cellStats().reported.Observers, []NodeID{4}) {
+		t.Errorf("the servers report %v: %v", p.cellStats().reported, err)
 	}
 }
 
-// With its default settings, Consul removes the crashed voter during the trial.
+// The test turns on Consul's cleanup of dead servers, which is Consul's default. Consul then removes the
+// crashed voter during the trial, so the trial must fail.
 func TestATrialFailsIfConsulRemovesAVoter(t *testing.T) {
 	c := liveCell("consul-server", 1000*ms)
 	c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Follower}}}
 	c.Loopback, c.Settings.Observe, c.Settings.Limit = true, 25_000*ms, 60_000*ms
-	_, w := running(t, c)
+	_, w := bootWorker(t, c)
 	if _, _, err := w.runOnce(0, false); err != nil {
 		t.Fatalf("without cleanup: %v", err)
 	}

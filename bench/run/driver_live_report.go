@@ -14,15 +14,18 @@ import (
 	"raftzab/results"
 )
 
-// liveStats records how the machine disturbed the trials of one cell.
+// A liveStats records how much other load on the machine disturbed the trials of one cell.
 type liveStats struct {
-	repeated, accepted int // disturbed tries that were repeated, or accepted after maxTries
-	late               lan.Lateness
-	reported           effective.Config // configuration that a product's servers last reported
+	// These fields count the tries whose CPU pressure was too high. A try is repeated, unless it is the last
+	// of maxTries. The last try is accepted.
+	repeated, accepted int
+
+	late     lan.Lateness
+	reported effective.Config // the configuration that the product's servers reported last
 }
 
-// stats returns the statistics of the current cell.
-func (w *liveWorker) stats() *liveStats {
+// cellStats returns the statistics of the current cell.
+func (w *liveWorker) cellStats() *liveStats {
 	t := w.statsByCell[w.cell]
 	if t == nil {
 		t = &liveStats{}
@@ -34,8 +37,8 @@ func (w *liveWorker) stats() *liveStats {
 	return t
 }
 
-// measureMachine measures the fsync latency in dir and, on loopback, the network delay. It adds both to the
-// notes.
+// measureMachine measures the fsync latency in dir. For a cell on loopback it also measures the network
+// delay. It adds the results to w.notes.
 func (w *liveWorker) measureMachine(dir string) error {
 	fsync, err := FsyncLatency(dir)
 	if err != nil {
@@ -72,7 +75,7 @@ func (w *liveWorker) collectNotes() {
 // takeNotes returns the notes on the machine and the network for the current cell. It clears w.notes.
 func (w *liveWorker) takeNotes() []string {
 	w.collectNotes()
-	t, notes := w.stats(), w.notes
+	t, notes := w.cellStats(), w.notes
 	w.notes = nil
 	if t.reported.Voters != nil {
 		notes = append(notes, fmt.Sprintf("%s: the servers reported %v", w.cell, t.reported))
@@ -114,12 +117,12 @@ func (w *liveWorker) takeViolations() []*Violation {
 	return violations
 }
 
-// versions returns nil, because a plain liveWorker runs no external program.
-func (w *liveWorker) versions() []Version { return nil }
+// programVersions returns nil, because a plain liveWorker runs no external program.
+func (w *liveWorker) programVersions() []Version { return nil }
 
-// disturbances returns the repeated trials and the packet lateness of the current cell.
-func (w *liveWorker) disturbances() *results.LiveRun {
-	t := w.stats()
+// disturbanceReport returns the number of repeated trials of the current cell, and how late its packets were.
+func (w *liveWorker) disturbanceReport() *results.LiveRun {
+	t := w.cellStats()
 	d := &results.LiveRun{Spoilt: t.repeated, Kept: t.accepted}
 	if t.late.Count > 0 {
 		ms := func(t time.Duration) float64 { return float64(t) / float64(time.Millisecond) }

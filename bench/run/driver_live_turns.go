@@ -12,15 +12,15 @@ import (
 	"time"
 )
 
-// Turns measures the live cells of one scenario in turns, so that other load on the machine affects all cells
-// alike. options and sums have one element per cell.
+// Turns measures the live cells of one scenario in alternation, so that other load on the machine affects all
+// cells alike. The slices options and sums have one element per cell.
 //
-// If Cell.Turns is set, the cells run their first trials, then their second trials, and so on. The servers of
-// all cells stay up and reboot at the same point. Cells that differ only in their clients' requests share
-// servers.
+// If Cell.Turns is set, every cell runs its first trial, then every cell runs its second trial, and so on.
+// The servers of all cells run at the same time, and they all reboot in the same round. Cells that differ
+// only in their clients' requests share servers.
 //
-// Otherwise only one cell's servers run at a time. Each cell runs the trials of its first boot, then each
-// cell runs those of its second boot, and so on.
+// Otherwise only one cell's servers run at a time. First every cell runs the trials of its first boot. Then
+// every cell runs the trials of its second boot, and so on.
 func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summary, err error) {
 	all := make([]*turnRunner, len(cells))
 	sums = make([]*Summary, len(cells))
@@ -47,14 +47,14 @@ func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summa
 			t.failed = t.worker == nil
 		}
 		if t.canRun() {
-			err = errors.Join(err, t.do(all, func() error { return t.trial(t.worker, next.trial) }))
+			err = errors.Join(err, t.runOnWorker(all, func() error { return t.runTrial(t.worker, next.trial) }))
 		}
 		if last := i+1 == len(entries) || entries[i+1].runner != t; !together && last && t.worker != nil {
-			err = errors.Join(err, t.do(all, t.worker.stop))
+			err = errors.Join(err, t.runOnWorker(all, t.worker.stop))
 		}
 	}
 	for _, t := range all {
-		t.end()
+		t.reportVisibility()
 		if t.worker != nil {
 			t.worker.switchCell(t.cell)
 			t.sum.report(t.worker)
@@ -66,10 +66,10 @@ func Turns(ctx context.Context, cells []*Cell, options []Options) (sums []*Summa
 	return sums, err
 }
 
-// A turn is one trial of one cell in the order of execution.
+// A turn is one trial of one cell. It is an element of the list that turnOrder returns.
 type turn struct {
 	runner         *turnRunner
-	trial          int // index among this process's trials
+	trial          int // index of the trial among the trials that this process runs
 	boot, position int // index of the boot, and of the trial within that boot
 }
 
@@ -78,7 +78,7 @@ func turnOrder(all []*turnRunner) (entries []turn) {
 	for _, t := range all {
 		boot, place := 0, 0
 		for _, i := range t.todo {
-			if b := t.cell.boot(t.options.trial(i)); b != boot {
+			if b := t.cell.bootIndex(t.options.trialNumber(i)); b != boot {
 				boot, place = b, 0
 			}
 			entries = append(entries, turn{t, i, boot, place})
@@ -98,8 +98,8 @@ func turnOrder(all []*turnRunner) (entries []turn) {
 type turnRunner struct {
 	*runner
 	worker     sharedWorker // nil before the first boot
-	ownsWorker bool         // this runner booted the worker and must close it
-	failed     bool         // the servers have failed
+	ownsWorker bool         // whether this runner booted the worker and must close it
+	failed     bool         // whether the servers have failed
 }
 
 // A sharedWorker is a worker whose servers can serve several cells.
@@ -113,8 +113,9 @@ type sharedWorker interface {
 // canRun reports whether the cell can run another trial.
 func (t *turnRunner) canRun() bool { return t.worker != nil && !t.failed && t.ctx.Err() == nil }
 
-// do switches the worker to t's cell and calls what. An error ends all cells that share the worker.
-func (t *turnRunner) do(all []*turnRunner, what func() error) error {
+// runOnWorker switches the worker to t's cell and calls the given function. If the function fails,
+// runOnWorker marks all cells that share the worker as failed.
+func (t *turnRunner) runOnWorker(all []*turnRunner, what func() error) error {
 	start := time.Now()
 	t.worker.switchCell(t.cell)
 	err := what()
@@ -154,7 +155,7 @@ func (t *turnRunner) boot() error {
 		return err
 	}
 	start := time.Now()
-	w, err := system.worker(t.ctx, t.cell)
+	w, err := system.openWorker(t.ctx, t.cell)
 	t.sum.Wall += time.Since(start)
 	if err != nil {
 		return fmt.Errorf("%s: %w", t.cell, err)
@@ -163,7 +164,8 @@ func (t *turnRunner) boot() error {
 	return nil
 }
 
-// findHost returns the first runner in others whose servers t can share, or nil.
+// findHost returns the first of the given runners that can share its servers with t. It returns nil if there
+// is no such runner.
 func (t *turnRunner) findHost(others []*turnRunner) *turnRunner {
 	for _, o := range others {
 		if o.cell.System == t.cell.System && o.cell.Loopback == t.cell.Loopback && reflect.DeepEqual(o.cell.Settings.serverSettings(), t.cell.Settings.serverSettings()) {
@@ -173,8 +175,8 @@ func (t *turnRunner) findHost(others []*turnRunner) *turnRunner {
 	return nil
 }
 
-// serverSettings returns the settings without those that affect only clients. The numbers of clients and keys
-// remain, because they determine the request IDs and the znodes of ZooKeeper.
+// serverSettings returns a copy of s without the settings that affect only clients. The copy keeps the
+// numbers of clients and keys, because they determine the request IDs and ZooKeeper's znodes.
 func (s *Settings) serverSettings() Settings {
 	x := *s
 	x.Workload = Workload{Clients: s.Workload.Clients, Keys: s.Workload.Keys, Warmup: s.Workload.Warmup}

@@ -13,9 +13,9 @@ import (
 	"raftzab/results"
 )
 
-// servedCells returns two cells for each system that can run on this machine. One cell reads locally, and the
-// other uses the system's mode for fresh reads.
-func servedCells(t *testing.T, trials int, systems ...string) (cells []*Cell) {
+// liveReadCells returns two cells for each system that can run on this machine. The first cell uses local
+// reads. The second cell uses the system's read mode for fresh reads.
+func liveReadCells(t *testing.T, trials int, systems ...string) (cells []*Cell) {
 	t.Helper()
 	for _, name := range systems {
 		system, err := Lookup(name)
@@ -44,15 +44,15 @@ func servedCells(t *testing.T, trials int, systems ...string) (cells []*Cell) {
 	return cells
 }
 
-// children returns the IDs of this process's child processes.
-func children(t *testing.T) (pids []string) {
+// childPIDs returns the IDs of this process's child processes.
+func childPIDs(t *testing.T) (pids []string) {
 	t.Helper()
 	tasks, err := filepath.Glob("/proc/self/task/*/children")
 	if err != nil || tasks == nil {
 		t.Skip("this kernel does not tell")
 	}
 	for _, task := range tasks {
-		text, _ := os.ReadFile(task) // a thread may have ended
+		text, _ := os.ReadFile(task) // the error is ignored, because the thread may have ended
 		pids = append(pids, strings.Fields(string(text))...)
 	}
 	return pids
@@ -62,14 +62,14 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
-	cells := servedCells(t, 2, "raft", "hashicorp", "zab", "zookeeper")
+	cells := liveReadCells(t, 2, "raft", "hashicorp", "zab", "zookeeper")
 	var order []string
 	options := make([]Options, len(cells))
 	type total struct {
 		reads, writes, failed results.Number
 		modes                 int
 	}
-	totals := make([]total, len(cells)) // sum both trials: on a busy machine one may get no reply
+	totals := make([]total, len(cells)) // sums of both trials, because one trial may get no reply on a busy machine
 	for i, c := range cells {
 		options[i] = Options{Ended: func(trial int, result *TrialResult) {
 			order = append(order, fmt.Sprint(trial, i))
@@ -113,16 +113,16 @@ func TestCellsOfAllSystemsTakeTurnsOnCommonServers(t *testing.T) {
 			t.Errorf("%s: %d boots", cells[i], boots)
 		}
 	}
-	if pids := children(t); pids != nil {
+	if pids := childPIDs(t); pids != nil {
 		t.Errorf("processes %q are left", pids)
 	}
 }
 
-func TestJVMsGetWritesThatAreNotMeasured(t *testing.T) {
+func TestJVMWarmupSendsUnmeasuredWrites(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
-	cells := servedCells(t, 1, "zookeeper")[:1]
+	cells := liveReadCells(t, 1, "zookeeper")[:1]
 	s := &cells[0].Settings
 	s.Workload.Reads, s.Workload.Keys, s.Workload.Warmup, s.Zab.JVMWarmup = 1, 1, 0, 3000*ms
 	sums, err := Turns(t.Context(), cells, []Options{{Ended: func(_ int, result *TrialResult) {
@@ -137,16 +137,16 @@ func TestJVMsGetWritesThatAreNotMeasured(t *testing.T) {
 	for _, line := range sums[0].Observed {
 		fmt.Sscanf(line, cells[0].String()+": %d transactions", &logged)
 	}
-	if logged < 50 { // creating the sessions and keys logs less than this
+	if logged < 50 { // creating the sessions and keys alone would log fewer transactions
 		t.Errorf("%d transactions in the logs", logged)
 	}
 }
 
-func TestTurnsThatAreInterruptedKeepWhatHadEndedAndLeaveNobody(t *testing.T) {
+func TestInterruptedTurnsKeepFinishedTrialsAndStopAllProcesses(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
-	cells := servedCells(t, 1000, "zab")
+	cells := liveReadCells(t, 1000, "zab")
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	rows := 0
@@ -163,17 +163,17 @@ func TestTurnsThatAreInterruptedKeepWhatHadEndedAndLeaveNobody(t *testing.T) {
 	if !errors.Is(err, ErrInterrupted) || rows != 5 || len(sums) != len(cells) || sums[0].Rows < 2 {
 		t.Errorf("%d rows, %v", rows, err)
 	}
-	if pids := children(t); pids != nil {
+	if pids := childPIDs(t); pids != nil {
 		t.Errorf("processes %q are left", pids)
 	}
 }
 
 // A failure of one system's servers ends only that system's cells.
-func TestServersThatFailEndTheirCellsAlone(t *testing.T) {
+func TestFailedServersEndOnlyTheirOwnCells(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
-	cells := servedCells(t, 2, "raft", "zab")
+	cells := liveReadCells(t, 2, "raft", "zab")
 	cells[0].Settings.Raft.Heartbeat, cells[1].Settings.Raft.Heartbeat = -1, -1 // nodes reject this value
 	sums, err := Turns(t.Context(), cells, make([]Options, len(cells)))
 	if err == nil || strings.Count(err.Error(), cells[0].System+":") == 0 {
@@ -186,7 +186,7 @@ func TestServersThatFailEndTheirCellsAlone(t *testing.T) {
 	}
 }
 
-func TestCellsShareServersIfTheyDifferInWhatClientsAskFor(t *testing.T) {
+func TestCellsShareServersIfOnlyTheirRequestsDiffer(t *testing.T) {
 	one := &turnRunner{runner: newRunner(t.Context(), liveCell("zab", 1000*ms), Options{})}
 	other := func(change func(c *Cell)) *turnRunner {
 		c := liveCell("zab", 1000*ms)

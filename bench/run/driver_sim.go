@@ -21,17 +21,18 @@ type factoryMaker[M protocols.Message] func(s *Settings, voters, observers []Nod
 
 // simOpener returns the System.open function for a protocol whose replicas run in the simulator.
 //
-// leaderTerm returns the term of a message and whether only a leader sends it. If leaderTerm is nil, election
-// timers are not measured. kindName and summary are passed to sim.Config.
+// The function leaderTerm returns the term of a message, and whether only a leader sends this type of
+// message. If leaderTerm is nil, election timers are not measured. The arguments kindName and summary are
+// passed to sim.Config.
 func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M], isElectionMessage func(kind uint8) bool, kindName func(kind uint8) string, leaderTerm func(M) (term uint64, leads bool),
 	summary func(*M) (uint8, int, protocols.Chunk)) func(context.Context, *Cell, func(*trace.Event)) (worker, error) {
 	return func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error) {
 		s := &cell.Settings
 		var members []NodeID
-		for id := 1; id <= s.members(); id++ {
+		for id := 1; id <= s.memberCount(); id++ {
 			members = append(members, NodeID(id))
 		}
-		w := &simWorker[M]{ctx: ctx, checks: check.New(s.Cluster.Voters, invariants[protocol])}
+		w := &simWorker[M]{ctx: ctx, checks: check.New(s.Cluster.Voters, invariantsByProtocol[protocol])}
 		w.checks.Strict = check.ModesOf(s.strictReadModes()...)
 		w.handler = trialHandler{cell: cell, checks: w.checks, failover: failoverMeter{protocol: protocol, voters: s.Cluster.Voters, observers: s.Cluster.Observers, isElectionMessage: isElectionMessage}, timers: timerMeter{supported: leaderTerm != nil}}
 		newReplica := w.replicas.recycle(newFactory(s, members[:s.Cluster.Voters], members[s.Cluster.Voters:]), len(members))
@@ -52,12 +53,12 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 
 // simConfig returns the configuration of a cell's simulated cluster, without the replicas.
 func simConfig[M protocols.Message](s *Settings, system string) sim.Config[M] {
-	return sim.Config[M]{Registers: s.registers(), Network: networkConfig(s), Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
+	return sim.Config[M]{Registers: s.initialRegisters(), Network: networkConfig(s), Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
 		Message: s.CPU.Message.Time(), Images: s.Cluster.SnapshotEntries, Reads: readModesOf(system, Sim)}
 }
 
-// invariants maps each protocol to its checks.
-var invariants = map[string]check.Protocol{"raft": check.Raft, "zab": check.Zab}
+// invariantsByProtocol maps the name of a protocol to the invariants that are checked for it.
+var invariantsByProtocol = map[string]check.Protocol{"raft": check.Raft, "zab": check.Zab}
 
 type simWorker[M protocols.Message] struct {
 	ctx      context.Context
@@ -89,23 +90,23 @@ func (w *simWorker[M]) clientRows(row *results.Trial) TrialResult {
 	return w.handler.clientRows(row)
 }
 
-func (w *simWorker[M]) trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+func (w *simWorker[M]) runPass(runPass int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	h := &w.handler
-	if err := w.begin(trial, probed); err != nil {
+	if err := w.begin(runPass, probed); err != nil {
 		return row, 0, nil, err
 	}
 	what, err := catchPanic(func() error { return h.run(w.ctx) })
-	row = h.row(trial, true)
+	row = h.resultRow(runPass, true)
 	if what == "" {
 		if v := w.checks.Violation(); v != nil {
 			what = v.Error()
 		} else {
-			what = h.readViolation()
+			what = h.describeReadViolation()
 		}
 	}
 	if what != "" {
 		row.Outcome = results.Violated
-		violation = &Violation{h.cell, trial, probed, what}
+		violation = &Violation{h.cell, runPass, probed, what}
 	}
 	return row, w.checksum(), violation, err
 }
@@ -131,18 +132,19 @@ func (w *simWorker[M]) checksum() uint64 {
 	return sum ^ events*0x9e3779b97f4a7c15
 }
 
-// runFurther continues the simulation for d after a trial has ended. This does not change the trial's result.
+// runFurther continues the simulation for the duration d after a trial has ended. The trial's result does not
+// change.
 func (w *simWorker[M]) runFurther(d Time) (protocol string, marks []trace.Mark) {
 	m := &w.handler.failover
-	protocol, marks = m.protocol, m.marks()
+	protocol, marks = m.protocol, m.traceMarks()
 	if w.checks.Violation() == nil {
 		catchPanic(func() error { return w.cluster.Run(&w.handler, w.cluster.Now()+d) })
 	}
 	return protocol, marks
 }
 
-// catchPanic calls f and returns its error. If f panics, as a failed assertion in a replica does, what holds
-// the message and the stack.
+// catchPanic calls f and returns its error. If f panics, catchPanic returns the panic's message and stack
+// trace as a string. A failed assertion in a replica causes such a panic.
 func catchPanic(f func() error) (what string, err error) {
 	defer func() {
 		if p := recover(); p != nil {

@@ -7,8 +7,8 @@ import (
 	"raftzab/bench/fault"
 )
 
-// counted is a simulated worker that counts its events.
-type counted interface {
+// An eventCounter is a simulated worker that counts its events.
+type eventCounter interface {
 	worker
 	events() uint64
 }
@@ -18,18 +18,19 @@ func (w *simWorker[M]) events() uint64 {
 	return n
 }
 
-// benchmark measures whole trials with all invariants checked: boot, warm-up, fault and election. An event is
-// a queue pop that reaches a handler.
-func benchmark(b *testing.B, system string, probed bool) {
-	w := open(b, failover(system, fault.PowerOff, 1))
+// benchmarkTrials measures whole trials, with all invariants checked. A trial consists of boot, warm-up,
+// fault and election. An event is counted when the simulator takes it from the queue and passes it to a
+// handler.
+func benchmarkTrials(b *testing.B, system string, probed bool) {
+	w := openSimWorker(b, failoverCell(system, fault.PowerOff, 1))
 	var events uint64
 	trial := 0
 	b.ReportAllocs()
 	for b.Loop() {
-		if _, _, violation, err := w.trial(trial, probed); err != nil || violation != nil {
+		if _, _, violation, err := w.runPass(trial, probed); err != nil || violation != nil {
 			b.Fatal(err, violation)
 		}
-		events += w.(counted).events()
+		events += w.(eventCounter).events()
 		trial++
 	}
 	b.ReportMetric(float64(trial)/b.Elapsed().Seconds(), "elections/s")
@@ -39,19 +40,19 @@ func benchmark(b *testing.B, system string, probed bool) {
 
 func BenchmarkElection(b *testing.B) {
 	for _, system := range []string{"raft", "zab", "etcd"} {
-		b.Run(system, func(b *testing.B) { benchmark(b, system, false) })
+		b.Run(system, func(b *testing.B) { benchmarkTrials(b, system, false) })
 	}
 }
 
 // BenchmarkAgainstEtcd alternates between our Raft and etcd/raft every third of a second. So changes in the
-// machine's speed affect both alike. With shorter turns, our Raft would pay for collecting some of etcd's
-// garbage.
+// machine's speed affect both alike. With shorter turns, more of etcd's garbage would be collected during our
+// Raft's turn.
 func BenchmarkAgainstEtcd(b *testing.B) {
-	ours, theirs := open(b, failover("raft", fault.PowerOff, 1)), open(b, failover("etcd", fault.PowerOff, 1))
+	ours, theirs := openSimWorker(b, failoverCell("raft", fault.PowerOff, 1)), openSimWorker(b, failoverCell("etcd", fault.PowerOff, 1))
 	turn := func(w worker, round, trials int) (each time.Duration) {
 		start := time.Now()
 		for i := range trials {
-			if _, _, violation, err := w.trial(round*trials+i, false); err != nil || violation != nil {
+			if _, _, violation, err := w.runPass(round*trials+i, false); err != nil || violation != nil {
 				b.Fatal(err, violation)
 			}
 		}
@@ -67,6 +68,6 @@ func BenchmarkAgainstEtcd(b *testing.B) {
 
 func BenchmarkProbedElection(b *testing.B) {
 	for _, system := range []string{"raft", "zab", "etcd"} {
-		b.Run(system, func(b *testing.B) { benchmark(b, system, true) })
+		b.Run(system, func(b *testing.B) { benchmarkTrials(b, system, true) })
 	}
 }

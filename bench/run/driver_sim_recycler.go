@@ -12,13 +12,14 @@ type recycler[M protocols.Message] struct {
 	used, free []resettable[M] // indexed by NodeID; elements may be nil
 }
 
-// A resettable is a replica that can return to the state of a new replica.
+// A resettable is a replica that can be reset to its initial state and used again.
 type resettable[M protocols.Message] interface {
 	protocols.Replica[M]
 	Reset(protocols.Recovered, *rand.Rand)
 }
 
-// recycle returns a factory that reuses a free replica if there is one, and otherwise calls fresh.
+// recycle returns a factory that reuses a free replica if there is one. Otherwise the factory creates a
+// replica with the function fresh.
 func (c *recycler[M]) recycle(fresh factory[M], servers int) factory[M] {
 	c.used, c.free = make([]resettable[M], servers+1), make([]resettable[M], servers+1)
 	return func(id NodeID, disk protocols.Recovered, rng *rand.Rand) protocols.Replica[M] {

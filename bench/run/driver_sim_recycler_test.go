@@ -13,7 +13,7 @@ import (
 	"raftzab/zab"
 )
 
-func open(t testing.TB, cell *Cell) worker {
+func openSimWorker(t testing.TB, cell *Cell) worker {
 	s, err := Lookup(cell.System)
 	if err != nil {
 		t.Fatal(err)
@@ -26,15 +26,15 @@ func open(t testing.TB, cell *Cell) worker {
 }
 
 // Earlier trials do not change the events of a trial, even with restarts, snapshots and observers.
-func TestATrialInheritsOnlyMemory(t *testing.T) {
+func TestEarlierTrialsDoNotAffectATrial(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
-		cell := failover(system, fault.Crash, 1)
+		cell := failoverCell(system, fault.Crash, 1)
 		s := &cell.Settings
 		s.Cluster.Observers, s.Cluster.SnapshotEntries, s.Faults[0].For = 1, 10, 100*ms
-		used := open(t, cell)
+		used := openSimWorker(t, cell)
 		for trial := range 40 {
-			_, got, violation, err := used.trial(trial, trial%3 > 0)
-			_, want, _, _ := open(t, cell).trial(trial, trial%3 > 0)
+			_, got, violation, err := used.runPass(trial, trial%3 > 0)
+			_, want, _, _ := openSimWorker(t, cell).runPass(trial, trial%3 > 0)
 			if got != want || violation != nil || err != nil {
 				t.Fatalf("%s, trial %d: checksum %x, alone %x (%v, %v)", system, trial, got, want, violation, err)
 			}
@@ -42,24 +42,24 @@ func TestATrialInheritsOnlyMemory(t *testing.T) {
 	}
 }
 
-func TestARecycledReplicaForgetsItsTrial(t *testing.T) {
-	t.Run("raft", func(t *testing.T) { forgets[raft.Message](t, "raft") })
-	t.Run("zab", func(t *testing.T) { forgets[zab.Message](t, "zab") })
+func TestResetClearsARecycledReplica(t *testing.T) {
+	t.Run("raft", func(t *testing.T) { checkResetClearsState[raft.Message](t, "raft") })
+	t.Run("zab", func(t *testing.T) { checkResetClearsState[zab.Message](t, "zab") })
 }
 
-func forgets[M protocols.Message](t *testing.T, system string) {
+func checkResetClearsState[M protocols.Message](t *testing.T, system string) {
 	address := regexp.MustCompile(`0x[0-9a-f]+`)
 	afterReset := func(r resettable[M]) string {
 		r.Reset(protocols.Recovered{}, nil)
 		return address.ReplaceAllString(fmt.Sprintf("%+v", reflect.ValueOf(r).Elem()), "pointer")
 	}
-	cell := failover(system, fault.Crash, 1)
-	fresh := open(t, cell).(*simWorker[M])
-	used := open(t, cell).(*simWorker[M])
-	used.trial(0, true)
+	cell := failoverCell(system, fault.Crash, 1)
+	fresh := openSimWorker(t, cell).(*simWorker[M])
+	used := openSimWorker(t, cell).(*simWorker[M])
+	used.runPass(0, true)
 	fresh.begin(1, false)
 	fresh.cluster.Run(&fresh.handler, 0) // only boots the replicas
-	for id := 1; id <= cell.Settings.members(); id++ {
+	for id := 1; id <= cell.Settings.memberCount(); id++ {
 		if got, want := afterReset(used.replicas.used[id]), afterReset(fresh.replicas.used[id]); got != want {
 			t.Errorf("server %d is\n%s\nwant\n%s", id, got, want)
 		}
@@ -80,16 +80,16 @@ func TestARestartWithinATrialGetsNewMemory(t *testing.T) {
 	}
 }
 
-// Once the buffers have grown, a trial allocates only the list of its fault's targets. The number of events
-// does not matter.
+// After the buffers have grown, a trial makes only one allocation, for the list of its fault's targets. The
+// number of allocations does not depend on the number of events.
 func TestEventsOfWholeTrialsAllocateNothing(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
 		for _, probed := range []bool{false, true} {
-			w := open(t, failover(system, fault.PowerOff, 1))
+			w := openSimWorker(t, failoverCell(system, fault.PowerOff, 1))
 			const trials = 10
 			allocations := testing.AllocsPerRun(1, func() { // AllocsPerRun runs once before it counts
 				for trial := range trials {
-					w.trial(trial, probed)
+					w.runPass(trial, probed)
 				}
 			})
 			if allocations > trials {

@@ -15,15 +15,15 @@ func Replay(cell *Cell, trial int, probed bool, emit func(*trace.Event)) (row re
 		return row, 0, nil, err
 	}
 	defer w.close()
-	return w.trial(trial, probed)
+	return w.runPass(trial, probed)
 }
 
-// recordTail is how long Record continues after the trial has ended. A new leader is active before the other
-// servers know of it, and a system in a comparison may take longer.
+// recordTail is how long Record continues after the trial has ended. In this time the other servers learn of
+// the new leader. The extra time also helps to compare the trace with the trace of a slower system.
 const recordTail = Time(1_000_000_000)
 
 // Record runs one trial of a simulated cell and returns its trace. The trace marks the phases of the measured
-// election. It continues for one second after the end of the trial.
+// election. Recording continues for one second after the end of the trial.
 func Record(cell *Cell, trial int, probed bool) (*trace.Trace, *Violation, error) {
 	s := &cell.Settings
 	t := &trace.Trace{Header: trace.Header{Name: fmt.Sprintf("%s, trial %d", cell, trial), System: cell.System, Seed: cell.Seed, Trial: trial, Probed: probed,
@@ -33,7 +33,7 @@ func Record(cell *Cell, trial int, probed bool) (*trace.Trace, *Violation, error
 		return nil, nil, err
 	}
 	defer w.close()
-	_, _, violation, err := w.trial(trial, probed)
+	_, _, violation, err := w.runPass(trial, probed)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -44,8 +44,8 @@ func Record(cell *Cell, trial int, probed bool) (*trace.Trace, *Violation, error
 // A recorder is a worker whose trials can be traced.
 type recorder interface {
 	worker
-	// runFurther continues the simulation for d after the trial. It returns the protocol and the marks of the
-	// election.
+	// runFurther continues the simulation for the duration d after the trial. It returns the name of the
+	// protocol and the trace marks for the phases of the election.
 	runFurther(d Time) (protocol string, marks []trace.Mark)
 }
 

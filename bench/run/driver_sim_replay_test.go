@@ -9,9 +9,9 @@ import (
 )
 
 // The marks in a trace match the trial's row, and tracing does not change the trial.
-func TestARecordedTrialIsTheTrial(t *testing.T) {
+func TestARecordedTraceMatchesTheTrial(t *testing.T) {
 	for _, system := range []string{"raft", "zab", "etcd"} {
-		cell := failover(system, fault.Crash, 5)
+		cell := failoverCell(system, fault.Crash, 5)
 		for trial := range 5 {
 			emitted := 0
 			row, checksum, violation, err := Replay(cell, trial, false, func(e *trace.Event) { emitted++ })

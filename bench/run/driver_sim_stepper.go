@@ -8,7 +8,8 @@ import (
 )
 
 // A Stepper runs a simulated trial in steps. Each call of Run continues the trial up to a given time. The
-// events are the same as in [Replay], but the trial does not end when everything is measured.
+// events are the same as in [Replay]. Unlike Replay, a Stepper can continue after all measurements are
+// complete.
 type Stepper struct{ steppable }
 
 type steppable interface {
@@ -19,10 +20,10 @@ type steppable interface {
 	setLogListener(func(node NodeID, after protocols.EntryID, entries []protocols.Entry))
 }
 
-// NewStepper begins a trial and passes its events to emit.
+// NewStepper begins a trial and passes its events to the function emit.
 //
-// It calls onLog when a server starts or writes to its log. The given entries then replace all entries that
-// follow the entry after.
+// The Stepper calls onLog when a server starts or writes to its log. The server's log is cut after the entry
+// with the given ID, and the given entries are appended.
 func NewStepper(cell *Cell, trial int, probed bool, emit func(*trace.Event), onLog func(node NodeID, after protocols.EntryID, entries []protocols.Entry)) (*Stepper, error) {
 	w, err := openRecorder(cell, emit)
 	if err != nil {

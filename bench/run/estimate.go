@@ -9,10 +9,11 @@ import (
 // Jobs returns the default number of simulated trials that run in parallel.
 func Jobs() int { return runtime.GOMAXPROCS(0) }
 
-// Estimate returns roughly how long a cell takes on this machine. For a simulated cell it times a few trials.
+// Estimate returns roughly how long a cell takes on this machine. For a simulated cell, Estimate runs a few
+// trials and measures their duration.
 //
-// For a live cell it computes the time from the settings. Each trial needs the warm-up, the observed time, an
-// election and the repair of its faults. Each boot adds its own time and one trial that does not count.
+// For a live cell, Estimate computes the time from the settings. Each trial needs the warm-up, the observed
+// time, an election and the repair of its faults. Each boot adds the start-up time and one unmeasured trial.
 func Estimate(cell *Cell) time.Duration {
 	s := &cell.Settings
 	if cell.Mode == Live {
@@ -31,7 +32,7 @@ func Estimate(cell *Cell) time.Duration {
 		return all
 	}
 	few, scale := *cell, 1.0
-	if w := &s.Workload; w.Clients > 0 { // time at most 20,000 operations, and extrapolate
+	if w := &s.Workload; w.Clients > 0 { // simulate at most 20,000 operations, and extrapolate
 		short := min(s.Observe, Duration(20_000/max(w.Rate, 1000)*float64(time.Second)))
 		few.Settings.Observe, scale = short, float64(s.Warmup+s.Observe)/float64(s.Warmup+short)
 	}
@@ -50,7 +51,8 @@ func Estimate(cell *Cell) time.Duration {
 	return time.Duration(float64(each) * scale * float64(cell.Trials) / float64(Jobs()))
 }
 
-// These durations were measured with ZooKeeper on two cores.
+// Boot is the typical duration of a boot, and liveTrial is the typical duration of an election with its
+// repairs. Both were measured with ZooKeeper on two cores.
 const (
 	Boot      = 4 * time.Second
 	liveTrial = 2500 * time.Millisecond

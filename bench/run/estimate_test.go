@@ -7,7 +7,7 @@ import (
 )
 
 func TestEstimatesOfLiveCellsCountTheBoots(t *testing.T) {
-	cell := failover("zab", fault.Crash, 5)
+	cell := failoverCell("zab", fault.Crash, 5)
 	cell.Mode, cell.Trials = Live, 24
 	once := Estimate(cell)
 	cell.Boots = 6

@@ -7,8 +7,8 @@ import (
 	"raftzab/raft"
 )
 
-// Effective returns a text with everything that a cell's settings determine: the configuration of its
-// servers, network, clients and measurements.
+// Effective returns a text that describes every effect of a cell's settings. The text covers the
+// configuration of the servers, network, clients and measurements.
 func Effective(c *Cell) string {
 	s := &c.Settings
 	text := fmt.Sprintln(c.System, c.Mode, s.Warmup, s.Limit, s.Observe, s.Columns, s.Probe, s.Cluster.Behind, s.Cluster.Regions, s.clockFaults())
@@ -32,15 +32,15 @@ func Effective(c *Cell) string {
 			text += fmt.Sprintln(d)
 		}
 	}
-	for id := NodeID(1); int(id) <= s.members(); id++ {
-		text += fmt.Sprintf("%+v\n", server(c.System, s, id))
+	for id := NodeID(1); int(id) <= s.memberCount(); id++ {
+		text += fmt.Sprintf("%+v\n", serverConfig(c.System, s, id))
 	}
 	net := networkConfig(s)
-	for id := NodeID(1); int(id) <= s.members(); id++ {
-		for to := NodeID(1); int(to) <= s.members(); to++ {
+	for id := NodeID(1); int(id) <= s.memberCount(); id++ {
+		for to := NodeID(1); int(to) <= s.memberCount(); to++ {
 			text += fmt.Sprintln(net.Quality(id, to))
 		}
-		for session := range uint32(s.Cluster.Voters + 4) { // includes the first workload client
+		for session := range uint32(s.Cluster.Voters + 4) { // the range includes the sessions of the first workload client
 			text += fmt.Sprintln(net.SiteLinks(net.Site(session), id))
 		}
 	}
@@ -60,8 +60,9 @@ func protocolOf(c *Cell) string {
 	return s.Protocol
 }
 
-// server returns the configuration of one server. A system without a case has that of this project's protocol.
-func server(system string, s *Settings, id NodeID) any {
+// serverConfig returns the configuration of one server. For a system that the switch does not list, it
+// returns the configuration of this project's Raft or Zab.
+func serverConfig(system string, s *Settings, id NodeID) any {
 	switch system {
 	case "etcd":
 		return etcdConfig(s.forNode(id))

@@ -15,23 +15,23 @@ type activeFaults struct {
 	nodes  []fault.Fault // faults that restore the changed disks and clocks
 }
 
-// record notes that f was injected.
+// record updates the active faults after f was injected.
 func (a *activeFaults) record(f fault.Fault) {
 	switch f.Kind {
 	case fault.Crash, fault.PowerOff:
 		a.down = append(a.down, f.Nodes...)
 	case fault.Restart:
-		a.down = remove(a.down, f.Nodes)
+		a.down = removeIDs(a.down, f.Nodes)
 	case fault.Pause:
 		a.paused = append(a.paused, f.Nodes...)
 	case fault.Resume:
-		a.paused = remove(a.paused, f.Nodes)
+		a.paused = removeIDs(a.paused, f.Nodes)
 	case fault.Partition, fault.Isolate, fault.Cut:
 		a.cut = true
 	case fault.Link:
 		a.links = appendOnce(a.links, fault.Fault{Kind: f.Kind, From: f.From, To: f.To, Back: true})
 	case fault.Disk:
-		if f.Fail { // the server may not have crashed yet; restarting a running server is harmless
+		if f.Fail { // the server may not have crashed yet, but restarting a running server is harmless
 			a.down = append(a.down, f.Nodes...)
 		}
 		a.nodes = appendOnce(a.nodes, fault.Fault{Kind: f.Kind, Nodes: f.Nodes, Back: true})
@@ -40,7 +40,8 @@ func (a *activeFaults) record(f fault.Fault) {
 	}
 }
 
-// appendOnce appends f unless the list contains it. Chaos injects the same fault many times.
+// appendOnce appends f unless the list already contains it. The check keeps the list short, because a chaos
+// source injects the same fault many times.
 func appendOnce(list []fault.Fault, f fault.Fault) []fault.Fault {
 	if slices.ContainsFunc(list, func(o fault.Fault) bool { return o.String() == f.String() }) {
 		return list
@@ -48,8 +49,8 @@ func appendOnce(list []fault.Fault, f fault.Fault) []fault.Fault {
 	return append(list, f)
 }
 
-// repairs returns the faults that undo all active faults.
-func (a *activeFaults) repairs(s *Settings) (faults []fault.Fault) {
+// repairFaults returns the faults that undo all active faults.
+func (a *activeFaults) repairFaults(s *Settings) (faults []fault.Fault) {
 	if a.cut {
 		faults = append(faults, fault.Fault{Kind: fault.Heal})
 	}
@@ -73,7 +74,7 @@ func unique(ids []NodeID) []NodeID {
 	return slices.Compact(ids)
 }
 
-// remove deletes ids from list, in place, and returns the result.
-func remove(list, ids []NodeID) []NodeID {
+// removeIDs deletes the given IDs from the list, in place, and returns the shorter list.
+func removeIDs(list, ids []NodeID) []NodeID {
 	return slices.DeleteFunc(list, func(id NodeID) bool { return slices.Contains(ids, id) })
 }

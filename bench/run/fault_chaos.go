@@ -11,24 +11,29 @@ import (
 // A chaosSource injects random faults until its end time, and then undoes them. The times of the faults
 // depend only on the seed. The choice of faults also depends on the leader and on the servers that are down.
 type chaosSource struct {
-	chaos     *fault.Chaos
-	rng       *rand.Rand // draws the gaps between faults
-	gap       random.Distribution
-	bandwidth float64 // configured bandwidth in bits per second, which link faults keep
-	next      Time    // time of the next fault
-	end       Time
-	ended     bool
-	undo      []fault.Fault // final repairs that Due has not returned yet
+	chaos *fault.Chaos
+	rng   *rand.Rand // draws the gaps between faults
+	gap   random.Distribution
+
+	// The field bandwidth is the scenario's bandwidth in bits per second. Link faults leave the bandwidth at
+	// this value.
+	bandwidth float64
+
+	next  Time // time of the next fault
+	end   Time
+	ended bool
+	undo  []fault.Fault // final repairs that Due has not returned yet
 }
 
-// defaultChaosGap is the default time between two faults of chaos. Most elections end within it, but not all.
+// defaultChaosGap is the default time between two faults of a chaos source. Most elections, but not all, end
+// before the next fault.
 var defaultChaosGap = random.Distribution{Shape: random.Uniform, A: 200_000_000, B: 900_000_000}
 
-// minFaultGap is the shortest time between two faults of one source. It prevents an endless loop at one
-// instant.
+// minFaultGap is the shortest time between two faults of one source. Without this minimum, a source could
+// produce faults forever at one instant.
 const minFaultGap = Time(1_000_000)
 
-// newChaosSource returns the source for the scenario's i-th fault, whose kind is chaos.
+// newChaosSource returns the source for the scenario's i-th fault. The kind of that fault must be chaos.
 func (c *Cell) newChaosSource(i, trial int, at Time) *chaosSource {
 	p := &c.Settings.Faults[i]
 	s := &chaosSource{chaos: fault.NewChaosOf(c.chaos, random.Stream(c.Seed, trial, random.Schedule, 1<<33+2*uint64(i))),
@@ -72,21 +77,22 @@ func (s *chaosSource) Due(now Time, v fault.View) (fault.Fault, bool) {
 	}
 	f := s.undo[0]
 	s.undo = s.undo[1:]
-	if f.Kind == fault.Link { // restore the scenario's link, which may have loss too
+	if f.Kind == fault.Link { // restore the scenario's settings for the link, including its loss rate
 		f = fault.Fault{Kind: f.Kind, From: f.From, To: f.To, Back: true}
 	}
 	return f, true
 }
 
-// These limits apply to clock faults if no lease depends on the clocks. A clock may run 20% faster or slower,
-// and may jump ahead by one or two election timeouts.
+// chaosDrift and chaosSkew limit the clock faults of a chaos source if the system uses no leases. A clock may
+// run 20% faster or slower, and may jump ahead by one or two election timeouts.
 const (
 	chaosDrift = 0.2
 	chaosSkew  = Time(300_000_000)
 )
 
-// chaosOptions returns the faults that chaos may draw in a cell. These are all faults that the system
-// supports there. Clock faults stay within the bounds that leases assume.
+// chaosOptions returns the faults that a chaos source may draw in a cell. The source may draw every fault
+// that the system supports in the cell's World. If the system uses leases, clock faults stay within the
+// configured drift bound.
 func (s *System) chaosOptions(c *Cell) fault.Options {
 	x, w := &c.Settings, c.World()
 	o := fault.Options{Voters: x.Cluster.Voters, Observers: x.Cluster.Observers}

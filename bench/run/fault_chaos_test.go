@@ -12,16 +12,16 @@ import (
 	"raftzab/results"
 )
 
-// chaosCell returns a cell with 5 s of chaos, observed for 12 s.
+// chaosCell returns a cell with 5 s of chaos. Each trial is observed for 12 s.
 func chaosCell(system string, trials int) *Cell {
-	c := failover(system, fault.Chaotic, trials)
+	c := failoverCell(system, fault.Chaotic, trials)
 	c.Settings.Faults[0] = FaultSpec{At: random.Always(second), Kind: fault.Chaotic, For: 5000 * ms}
 	c.Settings.Observe, c.Settings.Probe.Interval = 12_000*ms, 20*ms
 	return c
 }
 
-// Chaos disturbs every simulated system, and each serves again after the repairs. The result does not depend
-// on the number of jobs.
+// Chaos disturbs every simulated system, and each system serves again after the repairs. The result does not
+// depend on the number of jobs.
 func TestChaosInjectsAndRepairsFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
@@ -66,9 +66,9 @@ func (healthyView) Status(id NodeID) (protocols.Status, bool) {
 	return protocols.Status{}, true
 }
 
-// The times of the faults depend only on seed and trial. Chaos injects faults from its start until before its
-// end, and then undoes them. This holds even if Due is called late.
-func TestChaosHasABeginningAndAnEnd(t *testing.T) {
+// The times of the faults depend only on the seed and the trial. A chaos source injects faults between its
+// start and its end. At the end it undoes them, even if Due is called late.
+func TestChaosInjectsFaultsOnlyBetweenItsStartAndEnd(t *testing.T) {
 	cell := chaosCell("raft", 1)
 	cell.chaos = fault.Options{Voters: 5, Datagram: true}
 	cell.Settings.Network.Bandwidth = 1e6
@@ -130,7 +130,7 @@ func TestChaosHasABeginningAndAnEnd(t *testing.T) {
 	}
 }
 
-// A runner sets the chaos options for its system, in live mode too.
+// A runner sets the chaos options of its cell, even if the cell is live.
 func TestARunnerSetsTheChaosOptions(t *testing.T) {
 	cell := chaosCell("zookeeper", 1)
 	cell.Mode = Live
@@ -141,7 +141,7 @@ func TestARunnerSetsTheChaosOptions(t *testing.T) {
 }
 
 // Chaos draws exactly the faults that a system supports in its world.
-func TestChaosDrawsWhatTheWorldHas(t *testing.T) {
+func TestChaosDrawsExactlyTheSupportedFaults(t *testing.T) {
 	process := []fault.Kind{fault.Crash, fault.Restart, fault.Pause, fault.Resume}
 	network := []fault.Kind{fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link}
 	disk, clock, transfer := fault.Disk, fault.Clock, fault.Transfer
@@ -200,8 +200,8 @@ func TestChaosDrawsWhatTheWorldHas(t *testing.T) {
 	}
 }
 
-// A fault that was injected many times is repaired once. Commands to a paused process wait in a queue of
-// limited size.
+// A fault that was injected many times is repaired only once. Repeated repairs could overflow the limited
+// queue in which commands wait for a paused process.
 func TestARepeatedFaultIsRepairedOnce(t *testing.T) {
 	var w activeFaults
 	for i := range 100 {
@@ -210,12 +210,12 @@ func TestARepeatedFaultIsRepairedOnce(t *testing.T) {
 		w.record(fault.Fault{Kind: fault.Clock, Nodes: node, Drift: 0.1, Skew: Time(i)})
 		w.record(fault.Fault{Kind: fault.Link, From: node, To: []NodeID{1, 2, 3}, Loss: 0.1})
 	}
-	if got := w.repairs(&Settings{}); len(got) != 9 {
+	if got := w.repairFaults(&Settings{}); len(got) != 9 {
 		t.Errorf("%d faults: %v", len(got), got)
 	}
 }
 
-func TestBandwidthsAreThoseOfTheSettings(t *testing.T) {
+func TestLinksHaveTheConfiguredBandwidth(t *testing.T) {
 	x := &Settings{Cluster: Cluster{Voters: 3}, Network: Network{Bandwidth: 1e6}, Links: []Link{
 		{From: []NodeID{1, 2}, To: []NodeID{2, 3}, Bandwidth: new(5e6)},
 		{From: []NodeID{2}, To: []NodeID{3}, Loss: new(0.1)},

@@ -8,14 +8,14 @@ import (
 	"raftzab/protocols"
 )
 
-// A figure16Setup prepares a trial as in figure 16 of the Raft paper (§9.3). Without it, all logs would be
-// equal at the time of the fault (t0).
+// A figure16Setup prepares a trial as in figure 16 of the Raft paper (§9.3). It makes some followers lag.
+// Otherwise all logs would be equal at t0, the time of the fault.
 //
-//  1. Until the first heartbeats, only one server may campaign. Otherwise timeouts without randomness would
-//     never elect a first leader.
-//  2. Halfway through the warm-up, a client writes one entry. The setup drops all messages that carry client
-//     entries to some followers. Heartbeats still reach these followers, which reject them but reset their
-//     timers.
+//  1. Until the first heartbeats, only one server may campaign. Without this rule, servers with equal and
+//     fixed timeouts would never elect a first leader.
+//  2. Halfway through the warm-up, a client writes one entry. The setup chooses some followers, and drops the
+//     messages that would bring them the entry. Heartbeats still reach the chosen followers. They reject the
+//     heartbeats but reset their election timers.
 //  3. From t0 on, all messages are delivered.
 //
 // The entry is committed, so the followers that lack it cannot win the election.
@@ -25,21 +25,21 @@ type figure16Setup struct {
 	failover *failoverMeter
 
 	first     NodeID // the only server that may campaign at the start
-	withheld  []bool // by node: client entries do not reach the node
-	committed bool   // the entry is committed
-	ended     bool   // t0 has passed
+	withheld  []bool // for each node, whether client entries are withheld from it
+	committed bool   // whether the setup's write is committed
+	ended     bool   // whether t0 has passed
 	seq       uint32 // sequence number of the last write
 	retryAt   Time   // when to repeat the write, in case the leader has changed
 
-	broadcastAt Time   // when a server last sent to all other voters at one instant
-	broadcaster NodeID // sender of that broadcast
+	broadcastAt Time   // time of the last broadcast to all other voters
+	broadcaster NodeID // sender of the last broadcast
 	sender      NodeID // sender of the last message
 	sendingAt   Time   // time of the last message
-	receivers   int    // number of messages from sender at sendingAt
+	receivers   int    // number of messages that the last sender sent at sendingAt
 }
 
-// Staged reports whether the settings need the setup of figure 16 of the Raft paper: lagging followers, or a
-// fault timed by heartbeats.
+// Staged reports whether the settings need the setup of figure 16 of the Raft paper. The setup is needed if
+// followers must lag, or if a fault waits for a heartbeat.
 func (s *Settings) Staged() bool {
 	for i := range s.Faults {
 		if s.Faults[i].Phase != "" {
@@ -55,14 +55,15 @@ func (f *figure16Setup) reset(nodes int, seed uint64, trial int) {
 	f.withheld, f.committed, f.ended, f.seq, f.retryAt = make([]bool, nodes+1), f.lagging == 0, false, 0, 0
 }
 
-// figure16Retry is the timeout of the write that makes followers lag. pollInterval is the time between two
-// checks while a trial waits, for example for a leader.
+// figure16Retry is the time after which a figure16Setup repeats its write. The constant pollInterval is the
+// time between two checks while a trial waits, for example for a leader.
 const (
 	figure16Retry = Time(100_000_000)
 	pollInterval  = Time(10_000_000)
 )
 
-// wake chooses the lagging followers and submits the write that they miss. It returns when to call it again.
+// wake chooses the lagging followers and submits the write that they will miss. It returns the time of its
+// next call.
 func (f *figure16Setup) wake(now Time, h *trialHandler) Time {
 	s := &h.cell.Settings
 	if start := h.base + s.Warmup.Time()/2; now < start {
@@ -83,24 +84,24 @@ func (f *figure16Setup) wake(now Time, h *trialHandler) Time {
 			left--
 		}
 	}
-	session := f.session(n)
+	session := f.sessionID(n)
 	h.submit(now, leader[0], bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: session, Seq: f.seq},
 		Key: session, Size: 8, Op: kv.Put, Value: uint64(f.seq)}})
 	return now + pollInterval
 }
 
-// session returns the session of the setup's write. The probes use the sessions 1 to nodes.
-func (f *figure16Setup) session(nodes int) uint32 { return uint32(nodes) + 1 }
+// sessionID returns the session of the setup's write. The probes use one lower session for each node.
+func (f *figure16Setup) sessionID(nodes int) uint32 { return uint32(nodes) + 1 }
 
-func (f *figure16Setup) reply(r bench.Reply, nodes int) {
-	if r.ID.Session == f.session(nodes) && r.ID.Seq == f.seq && r.Outcome == bench.OK {
+func (f *figure16Setup) onReply(r bench.Reply, nodes int) {
+	if r.ID.Session == f.sessionID(nodes) && r.ID.Seq == f.seq && r.Outcome == bench.OK {
 		f.committed = true
 	}
 }
 
-// sent records a message in order to detect heartbeats. A leader sends them to all other voters at one
-// instant.
-func (f *figure16Setup) sent(now Time, from NodeID) {
+// onSent records a sent message in order to detect heartbeats. A leader sends its heartbeats to all other
+// voters at the same instant.
+func (f *figure16Setup) onSent(now Time, from NodeID) {
 	if f.ended {
 		return
 	}
@@ -113,19 +114,19 @@ func (f *figure16Setup) sent(now Time, from NodeID) {
 	}
 }
 
-// lastHeartbeat returns when the leader last sent heartbeats, or 0 if it has not.
+// lastHeartbeat returns the time of the leader's last heartbeats, or 0 if the leader has sent none.
 func (f *figure16Setup) lastHeartbeat(v fault.View) Time {
 	if f.broadcaster == protocols.None {
 		return 0
 	}
 	if s, ok := v.Status(f.broadcaster); !ok || s.Role != protocols.Leader {
-		return 0 // candidates also broadcast
+		return 0 // the broadcast was no heartbeat, because its sender is not the leader
 	}
 	return f.broadcastAt
 }
 
-// end stops dropping messages. The handler calls it at t0.
-func (f *figure16Setup) end() {
+// stopWithholding lets all messages through again. The handler calls it at t0.
+func (f *figure16Setup) stopWithholding() {
 	f.ended = true
 	clear(f.withheld)
 }
@@ -136,7 +137,7 @@ type figure16Replica[M protocols.Message] struct {
 	id                NodeID
 	setup             *figure16Setup
 	isElectionMessage func(kind uint8) bool
-	mayCampaign       bool // the replica has heard from a leader, so its timers may fire
+	mayCampaign       bool // whether the replica has heard from a leader, which enables its timers
 	booted            bool
 }
 
@@ -176,7 +177,7 @@ func (r *figure16Replica[M]) Persisted(now Time, seq uint64, out *protocols.Outp
 	r.withhold(out)
 }
 
-// Transfer passes the call on if the replica supports leadership transfer.
+// Transfer calls Transfer of the wrapped replica, if the replica supports leadership transfer.
 func (r *figure16Replica[M]) Transfer(now Time, to NodeID, out *protocols.Output[M]) {
 	if t, ok := r.Replica.(protocols.Transferrer[M]); ok {
 		t.Transfer(now, to, out)
@@ -184,7 +185,8 @@ func (r *figure16Replica[M]) Transfer(now Time, to NodeID, out *protocols.Output
 	r.withhold(out)
 }
 
-// withhold removes from out the messages that carry client entries to lagging followers.
+// withhold removes the messages that carry client entries to lagging followers. It edits out.Messages in
+// place.
 func (r *figure16Replica[M]) withhold(out *protocols.Output[M]) {
 	kept := out.Messages[:0]
 	for _, m := range out.Messages {
@@ -195,8 +197,8 @@ func (r *figure16Replica[M]) withhold(out *protocols.Output[M]) {
 	out.Messages = kept
 }
 
-// lastHeartbeat returns when the leader last sent heartbeats. It returns 0 if it has not, or if the trial
-// does not observe heartbeats.
+// lastHeartbeat returns the time of the leader's last heartbeats. It returns 0 if the leader has sent none,
+// or if the trial does not observe heartbeats.
 func (h *trialHandler) lastHeartbeat() Time {
 	if h.figure16 == nil {
 		return 0

@@ -14,9 +14,9 @@ import (
 	"raftzab/results"
 )
 
-// figure16 returns the cell for one curve of figure 16 in the Raft paper.
-func figure16(system string, low, high Duration, trials int) *Cell {
-	cell := failover(system, fault.Crash, trials)
+// figure16Cell returns the cell for one curve of figure 16 in the Raft paper.
+func figure16Cell(system string, low, high Duration, trials int) *Cell {
+	cell := failoverCell(system, fault.Crash, trials)
 	s := &cell.Settings
 	s.Cluster.Behind, s.Probe.Interval, s.Limit = 2, 0, 12_000*ms
 	s.Raft = Raft{ElectionTimeout: Range{low, high}, Heartbeat: low / 2}
@@ -24,31 +24,31 @@ func figure16(system string, low, high Duration, trials int) *Cell {
 	return cell
 }
 
-// A staging is a trial that the test runs in steps.
-type staging struct {
+// A steppedTrial is a trial that the test runs in steps.
+type steppedTrial struct {
 	handler *trialHandler
 	status  func(NodeID) (protocols.Status, bool)
 	run     func(until Time) error
 }
 
-// staged begins a trial of a cell.
-func staged[M protocols.Message](t *testing.T, cell *Cell, trial int) staging {
+// beginSteppedTrial begins a trial of a cell.
+func beginSteppedTrial[M protocols.Message](t *testing.T, cell *Cell, trial int) steppedTrial {
 	t.Helper()
-	s := open(t, cell).(*simWorker[M])
+	s := openSimWorker(t, cell).(*simWorker[M])
 	s.cluster.Reset(cell.Seed, trial)
 	s.handler.prepare(s.cluster, trial, false, 0)
-	return staging{&s.handler, s.cluster.Status, func(until Time) error { return s.cluster.Run(&s.handler, until) }}
+	return steppedTrial{&s.handler, s.cluster.Status, func(until Time) error { return s.cluster.Run(&s.handler, until) }}
 }
 
 func TestLaggingServersLackACommittedEntryAtTheFault(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
 		for trial := range 20 {
-			cell := figure16(system, 150*ms, 300*ms, 1)
-			var s staging
+			cell := figure16Cell(system, 150*ms, 300*ms, 1)
+			var s steppedTrial
 			if system == "raft" {
-				s = staged[raft.Message](t, cell, trial)
+				s = beginSteppedTrial[raft.Message](t, cell, trial)
 			} else {
-				s = staged[etcdraft.Message](t, cell, trial)
+				s = beginSteppedTrial[etcdraft.Message](t, cell, trial)
 			}
 			if err := s.run(cell.Settings.Faults[0].At.A); err != nil { // no fault occurs before this time
 				t.Fatal(err)
@@ -82,11 +82,11 @@ func TestLaggingServersLackACommittedEntryAtTheFault(t *testing.T) {
 	}
 }
 
-// Lagging servers campaign like the others, which causes terms without a winner. They receive the missing
-// entry after the old leader has crashed.
+// Lagging servers campaign like the other servers, which causes terms without a winner. The lagging servers
+// receive the missing entry after the old leader has crashed.
 func TestLaggingServersCampaignAndNeverWin(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
-		rows, sum := measure(t, figure16(system, 150*ms, 300*ms, 200), 1)
+		rows, sum := measure(t, figure16Cell(system, 150*ms, 300*ms, 200), 1)
 		again := 0
 		for _, r := range rows {
 			if r.BestLeader != 1 {
@@ -106,12 +106,12 @@ func TestLaggingServersCampaignAndNeverWin(t *testing.T) {
 }
 
 func TestFaultFiresUniformlyWithinAHeartbeatInterval(t *testing.T) {
-	cell := figure16("raft", 150*ms, 300*ms, 1)
-	cell.Settings.CPU.Timer = random.Distribution{Shape: random.Uniform, B: 20_000_000} // so that intervals differ
+	cell := figure16Cell("raft", 150*ms, 300*ms, 1)
+	cell.Settings.CPU.Timer = random.Distribution{Shape: random.Uniform, B: 20_000_000} // late timers make the heartbeat intervals differ
 	const trials = 400
 	var shares []float64
 	for trial := range trials {
-		s := staged[raft.Message](t, cell, trial)
+		s := beginSteppedTrial[raft.Message](t, cell, trial)
 		at := cell.Settings.Faults[0].At.A
 		for until := at; !s.handler.failover.begun; until += runStep {
 			if until > 2*at {
@@ -137,21 +137,21 @@ func TestFaultFiresUniformlyWithinAHeartbeatInterval(t *testing.T) {
 	}
 }
 
-// With constant delays and no fsync time, all servers hear from the winner one delay after its victory. The
-// delay is 10 ms, but 30 ms for one distant server.
-func TestPaperMSIsWhenTheLastOfTheOthersHearsFromTheNewLeader(t *testing.T) {
-	cell := figure16("raft", 150*ms, 300*ms, 60)
+// With constant delays and no fsync time, every server hears from the winner one message delay after the
+// victory. The delay is 30 ms to one distant server, and 10 ms to the others.
+func TestPaperMSEndsWhenAllVotersHaveHeardFromTheNewLeader(t *testing.T) {
+	cell := figure16Cell("raft", 150*ms, 300*ms, 60)
 	s := &cell.Settings
 	s.Disk.Fsync, s.Network.Delay = random.Distribution{}, random.Always(10_000_000)
 	far := random.Always(30_000_000)
 	s.Links = []Link{{From: []NodeID{1, 2, 3, 4}, To: []NodeID{5}, Delay: &far}}
 	near, away := 0, 0
 	for trial := range cell.Trials {
-		st := staged[raft.Message](t, cell, trial)
+		st := beginSteppedTrial[raft.Message](t, cell, trial)
 		if err := st.handler.run(context.Background()); err != nil {
 			t.Fatal(err)
 		}
-		row := st.handler.row(trial, true)
+		row := st.handler.resultRow(trial, true)
 		want := row.DetectMS + row.VoteMS + 30
 		if row.Leader == 5 || st.handler.failover.oldLeader == 5 {
 			want -= 20
@@ -168,8 +168,8 @@ func TestPaperMSIsWhenTheLastOfTheOthersHearsFromTheNewLeader(t *testing.T) {
 	}
 }
 
-func TestWithoutRandomnessThereIsALeaderToLoseAndNoneAfterIt(t *testing.T) {
-	cell := figure16("raft", 150*ms, 150*ms, 20)
+func TestFixedTimeoutsElectOnlyTheFirstLeader(t *testing.T) {
+	cell := figure16Cell("raft", 150*ms, 150*ms, 20)
 	cell.Settings.Network.Delay = random.Always(1_000_000)
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
@@ -179,11 +179,11 @@ func TestWithoutRandomnessThereIsALeaderToLoseAndNoneAfterIt(t *testing.T) {
 	}
 }
 
-func TestOnlySystemsWhoseHeartbeatsAreSeenCanBeStaged(t *testing.T) {
+func TestOnlySimulatedRaftAndEtcdSupportTheFigure16Setup(t *testing.T) {
 	for _, name := range []string{"raft", "etcd", "hashicorp", "etcd-server", "zab", "zookeeper"} {
 		system, _ := Lookup(name)
 		for _, mode := range system.Modes {
-			lost := system.Check(mode, &figure16(system.Name, 150*ms, 300*ms, 1).Settings)
+			lost := system.Check(mode, &figure16Cell(system.Name, 150*ms, 300*ms, 1).Settings)
 			var keys []string
 			for _, u := range lost {
 				keys = append(keys, u.Key)

@@ -7,26 +7,26 @@ import (
 	"raftzab/bench/random"
 )
 
-// A flapSource cuts and restores links repeatedly until its end time. It affects all links of a server, or
-// one direction of some links. It chooses the target once, at the first cut.
+// A flapSource cuts and restores links repeatedly until its end time. The target is either all links of a
+// server, or some links in one direction. The source chooses the target once, at the first cut.
 type flapSource struct {
-	target   *fault.Schedule // resolves the target
+	target   *fault.Schedule // a schedule that is used only to choose the target
 	cuts     []fault.Fault   // faults that take the links down; nil until the target is known
-	repairs  []fault.Fault   // faults that undo exactly these cuts
+	repairs  []fault.Fault   // faults that bring the same links up again
 	servers  []NodeID
 	down, up random.Distribution
 	rng      *rand.Rand
 	isDown   bool
-	next     Time // when isDown changes next
+	next     Time // time at which the links next go down or come up
 	end      Time
 	pending  []fault.Fault // cuts or repairs that Due has not returned yet
 }
 
-// newFlapSource returns the source for the scenario's i-th fault, whose kind is flap.
+// newFlapSource returns the source for the scenario's i-th fault. The kind of that fault must be flap.
 func (c *Cell) newFlapSource(i, trial int, at Time, target *fault.Schedule) *flapSource {
 	p := &c.Settings.Faults[i]
 	var servers []NodeID
-	for id := range c.Settings.members() {
+	for id := range c.Settings.memberCount() {
 		servers = append(servers, NodeID(id+1))
 	}
 	return &flapSource{target: target, servers: servers, down: *p.Down, up: *p.Up, rng: random.Stream(c.Seed, trial, random.Schedule, 1<<34+uint64(i)), next: at, end: at + p.For.Time()}
@@ -67,8 +67,8 @@ func (f *flapSource) Due(now Time, v fault.View) (fault.Fault, bool) {
 	return x, true
 }
 
-// takeDown marks the links as down and returns the faults that cut them. It returns nil while there is no
-// target.
+// takeDown marks the links as down and returns the faults that cut them. It returns nil if no target has been
+// found yet.
 func (f *flapSource) takeDown(now Time, v fault.View) []fault.Fault {
 	if f.cuts == nil {
 		for found, ok := f.target.Due(now, v); ok; found, ok = f.target.Due(now, v) {

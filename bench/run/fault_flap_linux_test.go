@@ -8,8 +8,8 @@ import (
 	"raftzab/results"
 )
 
-// In a live network too, a leader with flapping links is replaced. It follows the new leader when the
-// flapping ends.
+// A live leader with flapping links is replaced, as in the simulator. The old leader follows the new leader
+// when the flapping ends.
 func TestLiveLinksFlap(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
@@ -19,9 +19,9 @@ func TestLiveLinksFlap(t *testing.T) {
 	if cell.Loopback {
 		t.Skip("there is no network here whose links could flap")
 	}
-	cell.Settings.Faults = flapping("raft", fault.Target{Who: fault.Leader}, 1).Settings.Faults
+	cell.Settings.Faults = flappingCell("raft", fault.Target{Who: fault.Leader}, 1).Settings.Faults
 	f := &cell.Settings.Faults[0]
-	f.At, f.For, f.Down, f.Up = random.Always(second/4), 2000*ms, between(1000, 1100), between(100, 200)
+	f.At, f.For, f.Down, f.Up = random.Always(second/4), 2000*ms, uniformMillis(1000, 1100), uniformMillis(100, 200)
 	cell.Settings.Observe, cell.Settings.Probe.Interval = 4500*ms, 20*ms
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {

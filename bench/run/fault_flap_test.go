@@ -9,20 +9,20 @@ import (
 	"raftzab/results"
 )
 
-// between returns a uniform distribution from a to b milliseconds.
-func between(a, b Duration) *random.Distribution {
+// uniformMillis returns a uniform distribution from a to b milliseconds.
+func uniformMillis(a, b Duration) *random.Distribution {
 	return &random.Distribution{Shape: random.Uniform, A: (a * ms).Time(), B: (b * ms).Time()}
 }
 
-// flapping returns a cell in which a server's links flap for 5 s, observed for 8 s.
-func flapping(system string, who fault.Target, trials int) *Cell {
-	c := failover(system, fault.Flapping, trials)
-	c.Settings.Faults[0] = FaultSpec{At: random.Always(second), Kind: fault.Flapping, Target: who, For: 5000 * ms, Down: between(200, 300), Up: between(400, 500)}
+// flappingCell returns a cell in which a server's links flap for 5 s. Each trial is observed for 8 s.
+func flappingCell(system string, who fault.Target, trials int) *Cell {
+	c := failoverCell(system, fault.Flapping, trials)
+	c.Settings.Faults[0] = FaultSpec{At: random.Always(second), Kind: fault.Flapping, Target: who, For: 5000 * ms, Down: uniformMillis(200, 300), Up: uniformMillis(400, 500)}
 	c.Settings.Observe, c.Settings.Probe.Interval = 8000*ms, 20*ms
 	return c
 }
 
-// cutLinks tracks which links are down, as a driver does.
+// A cutLinks tracks which links are down, in the same way as a driver.
 type cutLinks map[[2]NodeID]bool
 
 func (c cutLinks) apply(f fault.Fault, nodes NodeID) {
@@ -40,11 +40,12 @@ func (c cutLinks) apply(f fault.Fault, nodes NodeID) {
 	}
 }
 
-// The links go down and up in turn, for times drawn from seed and trial, and are up at the end. The target
-// stays the initial leader. If Due is called late, each state still lasts at least a millisecond.
-func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
-	server := flapping("raft", fault.Target{Who: fault.Leader}, 1)
-	link := flapping("raft", fault.Target{}, 1)
+// The links go down and up in turn, and are up at the end. The durations depend only on the seed and the
+// trial. The target is always the first leader. If Due is called late, the links still stay down or up for at
+// least a millisecond.
+func TestFlappingLinksAlternateAndAreUpAtTheEnd(t *testing.T) {
+	server := flappingCell("raft", fault.Target{Who: fault.Leader}, 1)
+	link := flappingCell("raft", fault.Target{}, 1)
 	link.Settings.Faults[0].From, link.Settings.Faults[0].To = fault.Target{Who: fault.Leader}, fault.Target{Who: fault.Fixed, Node: 2}
 	drain := func(cell *Cell, trial int, late Time) (changes []Time) {
 		down := cutLinks{{3, 4}: true} // cut by another fault
@@ -97,7 +98,7 @@ func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
 				t.Errorf("trial %d: the same flap as in the next", trial)
 			}
 		}
-		server.Settings.Faults[0].Down, server.Settings.Faults[0].Up = between(0, 0), between(0, 0)
+		server.Settings.Faults[0].Down, server.Settings.Faults[0].Up = uniformMillis(0, 0), uniformMillis(0, 0)
 		at := drain(server, trial, 700*Time(ms))
 		for i := range at {
 			if i > 0 && at[i]-at[i-1] < minFaultGap {
@@ -107,14 +108,14 @@ func TestAFlapGoesDownAndUpAndEndsUp(t *testing.T) {
 		if len(at) < 2 {
 			t.Errorf("trial %d: when late it does nothing", trial)
 		}
-		server.Settings.Faults[0].Down, server.Settings.Faults[0].Up = between(200, 300), between(400, 500)
+		server.Settings.Faults[0].Down, server.Settings.Faults[0].Up = uniformMillis(200, 300), uniformMillis(400, 500)
 	}
 }
 
-// A follower that is cut off for longer than an election timeout returns with a higher term each time. This
-// does not happen after shorter cuts, or with PreVote. Zab keeps its leader, because the others ignore a
-// single server's vote.
-func TestAFlappingFollowerCostsRaftItsLeaderUnlessItAsksBefore(t *testing.T) {
+// A Raft follower that is cut off for longer than an election timeout returns with a higher term, which
+// deposes the leader. After shorter cuts, or with PreVote, the leader stays. Zab keeps its leader, because
+// the other servers ignore a single server's vote.
+func TestAFlappingFollowerDeposesARaftLeaderWithoutPreVote(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
@@ -125,17 +126,17 @@ func TestAFlappingFollowerCostsRaftItsLeaderUnlessItAsksBefore(t *testing.T) {
 		asks        bool
 		least, most results.Number // bounds of leader_changes
 	}{
-		{"raft", between(600, 700), false, 2, 8},
-		{"raft", between(40, 60), false, 0, 0},
-		{"raft", between(600, 700), true, 0, 0},
-		{"etcd", between(600, 700), false, 2, 8},
-		{"etcd", between(600, 700), true, 0, 0},
-		{"zab", between(600, 700), false, 0, 0},
-		{"hashicorp", between(600, 700), true, 0, 0},
+		{"raft", uniformMillis(600, 700), false, 2, 8},
+		{"raft", uniformMillis(40, 60), false, 0, 0},
+		{"raft", uniformMillis(600, 700), true, 0, 0},
+		{"etcd", uniformMillis(600, 700), false, 2, 8},
+		{"etcd", uniformMillis(600, 700), true, 0, 0},
+		{"zab", uniformMillis(600, 700), false, 0, 0},
+		{"hashicorp", uniformMillis(600, 700), true, 0, 0},
 	} {
-		cell := flapping(c.system, follower, 20)
+		cell := flappingCell(c.system, follower, 20)
 		cell.Settings.Faults[0].Down = c.down
-		cell.Settings.Network.RTOMin = 20 * ms // otherwise retransmission after a short cut would outlast a timeout
+		cell.Settings.Network.RTOMin = 20 * ms // otherwise a retransmission would take longer than an election timeout
 		if c.system != "zab" {
 			cell.Settings.Raft.PreVote = &c.asks
 		}
@@ -153,9 +154,9 @@ func TestAFlappingFollowerCostsRaftItsLeaderUnlessItAsksBefore(t *testing.T) {
 	}
 }
 
-// A flap waits for its target, and ends without effect if there is none.
+// A flap fault waits for its target. If no target appears, the fault ends without effect.
 func TestAFlapWithoutATargetEnds(t *testing.T) {
-	cell := flapping("raft", fault.Target{Who: fault.Observer}, 1)
+	cell := flappingCell("raft", fault.Target{Who: fault.Observer}, 1)
 	var a faultScheduler
 	a.reset(cell, 0)
 	looks := 0

@@ -8,7 +8,7 @@ import (
 	"raftzab/protocols"
 )
 
-// injectDue injects all faults that are due, and reports each to the meters.
+// injectDue injects all faults that are due, and reports each fault to the meters.
 func (h *trialHandler) injectDue(now Time) {
 	for {
 		f, ok := h.scheduler.Due(now-h.base, h.lastHeartbeat()-h.base, h.sys)
@@ -18,8 +18,8 @@ func (h *trialHandler) injectDue(now Time) {
 		h.beginObserving(now)
 		h.join.onFault(now, f)
 		h.failover.onFault(f)
-		leader := h.leader()
-		deposes := h.deposes(f, leader)
+		leader := h.currentLeader()
+		deposes := h.mayDepose(f, leader)
 		if f.Kind == fault.Heal || deposes {
 			h.splitBrain.onFault(now, f, leader, &h.probes)
 		}
@@ -29,7 +29,7 @@ func (h *trialHandler) injectDue(now Time) {
 			h.leaderHit = true
 			h.failover.begin(now, f, h.sys)
 			if h.figure16 != nil {
-				h.figure16.end()
+				h.figure16.stopWithholding()
 			}
 			h.probes.begin(now)
 			if h.load != nil {
@@ -63,9 +63,9 @@ func (h *trialHandler) inject(f fault.Fault) error {
 	return err
 }
 
-// deposes reports whether f may cause the current leader to lose its leadership. The first such fault defines
-// t0.
-func (h *trialHandler) deposes(f fault.Fault, leader NodeID) bool {
+// mayDepose reports whether the fault f may cause the current leader to lose its leadership. The time of the
+// first fault that may do so is called t0.
+func (h *trialHandler) mayDepose(f fault.Fault, leader NodeID) bool {
 	if leader == protocols.None {
 		return false
 	}
@@ -77,11 +77,11 @@ func (h *trialHandler) deposes(f fault.Fault, leader NodeID) bool {
 	case fault.Partition:
 		return !keepsMajority(f, leader, h.cell.Settings.Cluster.Voters)
 	}
-	return slices.Contains(separated(f, leader), leader)
+	return slices.Contains(separatedServers(f, leader), leader)
 }
 
-// keepsMajority reports whether the leader's side of a partition has a majority of the voters. It returns
-// false if a server on that side is also in another group.
+// keepsMajority reports whether the leader's group in a partition has a majority of the voters. It always
+// returns false if a server of the leader's group is also in another group.
 func keepsMajority(f fault.Fault, leader NodeID, voters int) bool {
 	own, with := leaderSide(f, leader), 0
 	for _, id := range own {
@@ -95,9 +95,9 @@ func keepsMajority(f fault.Fault, leader NodeID, voters int) bool {
 	return with > voters/2
 }
 
-// separated returns the servers that f stops or cuts off. For a partition these are the servers on the
-// leader's side.
-func separated(f fault.Fault, leader NodeID) []NodeID {
+// separatedServers returns the servers that the fault f stops or cuts off. For a partition it returns the
+// servers on the leader's side.
+func separatedServers(f fault.Fault, leader NodeID) []NodeID {
 	switch f.Kind {
 	case fault.Crash, fault.PowerOff, fault.Pause, fault.Isolate:
 		return f.Nodes
@@ -107,8 +107,8 @@ func separated(f fault.Fault, leader NodeID) []NodeID {
 	return nil
 }
 
-// leaderSide returns the first group of f that contains the leader. If there is none, it returns only the
-// leader.
+// leaderSide returns the first group of the partition f that contains the leader. If no group contains the
+// leader, the result is the leader alone.
 func leaderSide(f fault.Fault, leader NodeID) []NodeID {
 	for _, g := range f.Groups {
 		if slices.Contains(g, leader) {

@@ -8,18 +8,21 @@ import (
 	"raftzab/protocols"
 )
 
-// A faultScheduler decides when the faults of a trial occur. Most faults have known times. Some first wait
-// for the leader's heartbeats.
+// A faultScheduler decides when the faults of a trial occur. The times of most faults are known in advance.
+// The other faults wait for a heartbeat of the leader.
 type faultScheduler struct {
 	sources  []faultSource
 	waiting  []phasedFault
-	next     Time // cached result of Next; reset and Due update it
+	next     Time // cached result of Next, updated by the methods reset and Due
 	cell     *Cell
 	trial    int
 	plans    []fault.Plan
 	schedule fault.Schedule // runs the plans, which are the faults with known times
 	rng      random.Generator
-	roles    []NodeID // server for each number in a partition with a target; nil until drawn
+
+	// The field roles maps the numbers in a partition's groups to servers. It is nil until assignRoles draws
+	// the mapping.
+	roles []NodeID
 }
 
 // A faultSource produces faults. Next returns when to call Due, or 0 if the source has ended. Due returns one
@@ -29,8 +32,8 @@ type faultSource interface {
 	Due(now Time, v fault.View) (fault.Fault, bool)
 }
 
-// A phasedFault waits for the leader's first heartbeat after the planned time. It occurs a random share of
-// the heartbeat interval later.
+// A phasedFault is a fault that waits for the leader's first heartbeat after the planned time. The fault
+// occurs after a further delay, which is a random share of the heartbeat interval.
 type phasedFault struct {
 	plan     fault.Plan
 	share    float64
@@ -73,7 +76,7 @@ func (fs *faultScheduler) scheduleOf(p fault.Plan) *fault.Schedule {
 	return fault.NewSchedule([]fault.Plan{p}, c.Voters, fs.cell.Seed, fs.trial).Observers(c.Observers)
 }
 
-// faultPlan converts a fault of the scenario to a plan, without its time.
+// faultPlan converts a fault of the scenario to a plan. The caller must set the time of the plan.
 func faultPlan(f *FaultSpec, s *Settings) fault.Plan {
 	p := fault.Plan{For: f.For.Time(), Target: f.Target, From: f.From, To: f.To, Both: f.Both, Ready: f.Ready,
 		Fault: fault.Fault{Kind: f.Kind, Groups: f.Groups, Fsync: s.Disk.Fsync, Fail: f.Fail, Skew: f.Skew.Time() - f.Back.Time(), Drift: f.Drift, Empty: f.EmptyDisk}}
@@ -84,7 +87,8 @@ func faultPlan(f *FaultSpec, s *Settings) fault.Plan {
 		p.Fault.Kind, p.For = fault.Cut, 0
 	case f.Kind == fault.Flapping:
 		p.Fault.Kind, p.For = fault.Isolate, 0
-	case f.Kind == fault.Cut && f.From.Who == fault.Nobody: // target stands for from, so that cases can vary only the kind
+	case f.Kind == fault.Cut && f.From.Who == fault.Nobody:
+		// A cut may name its senders as the target. So the cases of a scenario can differ only in the kind.
 		p.From, p.Target = f.Target, fault.Target{}
 	}
 	if f.Kind == fault.Link {
@@ -98,8 +102,8 @@ func faultPlan(f *FaultSpec, s *Settings) fault.Plan {
 	return p
 }
 
-// setOrKeep copies *key to *property and returns 0. If key is nil it returns keeps, the flag that leaves this
-// property of the link unchanged.
+// setOrKeep sets one property of a link fault. If the scenario has a value for the key, setOrKeep copies the
+// value and returns 0. Otherwise it returns the flag keeps, which leaves the link's property unchanged.
 func setOrKeep[T any](property, key *T, keeps fault.Keeps) fault.Keeps {
 	if key == nil {
 		return keeps
@@ -114,15 +118,15 @@ func (fs *faultScheduler) Next() Time { return fs.next }
 func (fs *faultScheduler) updateNext() {
 	fs.next = 0
 	for _, s := range fs.sources {
-		fs.next = sooner(fs.next, s.Next())
+		fs.next = earlierTime(fs.next, s.Next())
 	}
 	for i := range fs.waiting {
-		fs.next = sooner(fs.next, max(fs.waiting[i].nextPoll, 1))
+		fs.next = earlierTime(fs.next, max(fs.waiting[i].nextPoll, 1))
 	}
 }
 
-// Due returns the next fault that is due, if any. Call it until it returns false. sent is when the leader
-// last sent heartbeats.
+// Due returns the next fault that is due, if any. Call it until it returns false. The argument sent is the
+// time of the leader's last heartbeats.
 func (fs *faultScheduler) Due(now, sent Time, v fault.View) (fault.Fault, bool) {
 	defer fs.updateNext()
 	heartbeat := fs.cell.Settings.Raft.Heartbeat.Time()
@@ -150,9 +154,10 @@ func (fs *faultScheduler) Due(now, sent Time, v fault.View) (fault.Fault, bool) 
 	return fault.Fault{}, false
 }
 
-// assignRoles replaces the numbers in groups with servers. Number 1 is the target of the trial's first
-// partition that has a target. The other voters get 2, 3, ... in random order. The mapping holds for the
-// whole trial. Observers keep their numbers.
+// assignRoles replaces the numbers in a partition's groups with server IDs. The number 1 stands for the
+// target. The numbers 2, 3, ... stand for the other voters in random order. Observers keep their numbers.
+//
+// The first call in a trial fixes the mapping, so later partitions do not change it.
 func (fs *faultScheduler) assignRoles(groups [][]NodeID, first NodeID) (out [][]NodeID) {
 	if fs.roles == nil {
 		fs.roles = []NodeID{protocols.None, first}

@@ -7,7 +7,8 @@ import (
 	"raftzab/bench/random"
 )
 
-// Numbers in the groups of a partition with a target are roles: 1 is the leader.
+// If a partition has a target, the numbers in its groups are not server IDs. The number 1 stands for the
+// target.
 func TestPartitionGroupsAreRelativeToTheTarget(t *testing.T) {
 	s := &Settings{Cluster: Cluster{Voters: 5, Observers: 1}}
 	for i := range 2 {

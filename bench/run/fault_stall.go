@@ -14,23 +14,23 @@ type stallSource struct {
 	down, up random.Distribution
 	rng      *rand.Rand
 	paused   bool
-	next     Time // when paused changes next
+	next     Time // time of the next pause or resume
 	end      Time
 }
 
-// newStallSources returns the sources for the scenario's i-th fault, whose kind is stall. Each server has its
-// own source.
+// newStallSources returns one source per affected server for the scenario's i-th fault. The kind of that
+// fault must be stall.
 func (c *Cell) newStallSources(i, trial int, at Time) (all []faultSource) {
 	p := &c.Settings.Faults[i]
 	ids := p.Target.Named()
-	for id := range c.Settings.members() {
+	for id := range c.Settings.memberCount() {
 		if p.Target.Who == fault.Nobody {
 			ids = append(ids, NodeID(id+1))
 		}
 	}
 	for _, id := range ids {
 		all = append(all, &stallSource{id: id, down: *p.Down, up: *p.Up, rng: random.Stream(c.Seed, trial, random.Schedule, 1<<35+uint64(i)<<16+uint64(id)),
-			paused: true, next: at, end: at + p.For.Time()}) // so the first fault is a harmless Resume, which marks the start
+			paused: true, next: at, end: at + p.For.Time()}) // starting as paused makes the first fault a harmless Resume, which marks the start
 	}
 	return all
 }

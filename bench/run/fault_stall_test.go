@@ -10,10 +10,10 @@ import (
 	"raftzab/results"
 )
 
-// Each server pauses independently, and all run after the fault has ended.
-func TestServersStallByThemselves(t *testing.T) {
-	c := flapping("raft", fault.Target{}, 1)
-	c.Settings.Faults[0].Kind, c.Settings.Faults[0].Down, c.Settings.Faults[0].Up = fault.Stalling, between(20, 40), between(100, 200)
+// Each server pauses independently, and all servers run after the fault has ended.
+func TestServersStallIndependently(t *testing.T) {
+	c := flappingCell("raft", fault.Target{}, 1)
+	c.Settings.Faults[0].Kind, c.Settings.Faults[0].Down, c.Settings.Faults[0].Up = fault.Stalling, uniformMillis(20, 40), uniformMillis(100, 200)
 	var a faultScheduler
 	a.reset(c, 0)
 	pauses, paused := map[NodeID]int{}, map[NodeID]bool{}
@@ -33,7 +33,7 @@ func TestServersStallByThemselves(t *testing.T) {
 			paused[id] = f.Kind == fault.Pause
 		}
 	}
-	if begun != second || paused[1] || len(pauses) != c.Settings.members() {
+	if begun != second || paused[1] || len(pauses) != c.Settings.memberCount() {
 		t.Errorf("it begins at %v, and leaves %v; pauses: %v", begun, paused, pauses)
 	}
 	for id, n := range pauses {
@@ -44,11 +44,11 @@ func TestServersStallByThemselves(t *testing.T) {
 }
 
 // Only pauses that are longer than the timeout depose a leader.
-func TestLongPausesReplaceLeadersThatWork(t *testing.T) {
+func TestLongPausesDeposeHealthyLeaders(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
 		for pause, replaced := range map[Time]bool{20 * Time(ms): false, 1500 * Time(ms): true} {
-			c := flapping(system, fault.Target{}, 3)
-			c.Settings.Faults[0].Kind, c.Settings.Faults[0].Down, c.Settings.Faults[0].Up = fault.Stalling, new(random.Always(pause)), between(1000, 2000)
+			c := flappingCell(system, fault.Target{}, 3)
+			c.Settings.Faults[0].Kind, c.Settings.Faults[0].Down, c.Settings.Faults[0].Up = fault.Stalling, new(random.Always(pause)), uniformMillis(1000, 2000)
 			c.Settings.Zab.Tick = 100 * ms
 			rows, _ := measure(t, c, 0)
 			changes := results.Number(0)
@@ -66,7 +66,7 @@ func TestLongPausesReplaceLeadersThatWork(t *testing.T) {
 // earlier acknowledgements, and does not resend those entries.
 func TestAServerReturnsWithAnEmptyDisk(t *testing.T) {
 	for system, missing := range map[string]int{"raft": 1, "zab": 0} {
-		c := flapping(system, fault.Target{Who: fault.Follower}, 20)
+		c := flappingCell(system, fault.Target{Who: fault.Follower}, 20)
 		c.Settings.Faults[0] = FaultSpec{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Follower}, For: 500 * ms, EmptyDisk: true}
 		c.Settings.Columns = []string{"level"}
 		rows, sum := measure(t, c, 0)
@@ -79,7 +79,7 @@ func TestAServerReturnsWithAnEmptyDisk(t *testing.T) {
 	}
 }
 
-// A lease lasts longer on a clock that is set back, so its reads may be stale.
+// A lease lasts longer if the clock is set back, so lease reads may be stale.
 func TestAClockThatIsSetBackBreaksLeases(t *testing.T) {
 	for back, strict := range map[Duration]bool{0: true, 50 * ms: false} {
 		s := Settings{Raft: Raft{ClockDrift: 0.1}, Faults: []FaultSpec{{Kind: fault.Clock, Drift: 0.05, Back: back}}}

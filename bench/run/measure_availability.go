@@ -8,49 +8,56 @@ import (
 	"raftzab/results"
 )
 
-// An availabilityMeter observes the service during a window of fixed length, from the first fault on. It
-// counts terms and leaders and measures the downtime. It also decides whether the cluster is stable at the
-// end. A failoverMeter, in contrast, stops at the first new leader.
+// An availabilityMeter observes the service during a window of fixed length that begins at the first fault.
+// It counts terms and leaders and measures the downtime. It also decides whether the cluster is stable at the
+// end. In contrast, a failoverMeter stops at the first new leader.
 type availabilityMeter struct {
 	length      Time // length of the window; 0 disables the meter
 	interval    Time // time between two writes of a probe; 0 without probes
 	begun       bool
 	ended       bool
 	t0, end     Time
-	epoch       uint64            // highest epoch of any server at t0
-	terms       uint64            // increase of the highest epoch during the window
-	leaderEpoch uint64            // highest epoch that has had an active leader
-	changes     int               // number of new active leaders
-	ackedAt     Time              // time of the last acknowledged write, or t0
-	down        Time              // downtime: the sum of all gaps
-	countLevel  bool              // the scenario asks for the column level
-	targetKnown bool              // target has been set
-	target      protocols.EntryID // newest committed entry at catchUpTime before the end; may be zero
-	level       int               // number of servers that have committed target at the end
-	round       uint64            // highest election round that any server has begun
+	epoch       uint64 // highest epoch of any server at t0
+	terms       uint64 // increase of the highest epoch during the window
+	leaderEpoch uint64 // highest epoch that has had an active leader
+	changes     int    // number of new active leaders
+	ackedAt     Time   // time of the last acknowledged write, or t0
+	down        Time   // downtime, which is the sum of all gaps; see gapIntervals
+	countLevel  bool   // whether the scenario asks for the column "level"
+	targetKnown bool   // whether the field target has been set
+
+	// The field target is the newest entry that any server had committed catchUpTime before the window's end.
+	// It may be zero.
+	target protocols.EntryID
+
+	level int    // number of servers that have committed the target entry at the end
+	round uint64 // highest election round that any server has begun
 
 	// These fields cover the last third of the window.
 	lateChanges, lateAcks, lateRounds int
-	lateBegun                         bool     // the last third has begun
-	outside                           []NodeID // servers that ran all the time but never served
+	lateBegun                         bool     // whether the last third has begun
+	outside                           []NodeID // servers that were always running but never active
 }
 
-// A gap is a time without acknowledgements that is longer than gapIntervals probe intervals. A working server
-// answers its probe once per interval. The first answer from another server comes at most one interval later.
+// gapIntervals defines a gap. A time without acknowledged writes is a gap if it lasts longer than this number
+// of probe intervals. A working server answers its probe once per interval. If another server takes over, its
+// first answer comes at most one interval later.
 const gapIntervals = 2
 
-// catchUpTime is the time that a committed entry has to reach every server.
+// catchUpTime is the time limit for a committed entry to reach every server.
 const catchUpTime = Time(1_000_000_000)
 
-// livelockThreshold is the number of new leaders in the last third that indicates a livelock. The same number
-// of election rounds does too, if no write succeeds. A single one may be a passing accident.
+// livelockThreshold defines a livelock, by counts in the last third of the window. The cluster is in a
+// livelock if it has at least this many new leaders. It is also in a livelock if it has this many election
+// rounds and no write succeeds. The threshold is above 1, because a single election may happen by chance.
 const livelockThreshold = 2
 
 func (m *availabilityMeter) reset(s *Settings) {
 	*m = availabilityMeter{length: s.Observe.Time(), interval: s.Probe.Interval.Time(), countLevel: slices.Contains(s.Columns, "level"), outside: m.outside[:0]}
 }
 
-// begin opens the window, unless it has begun already. The handler calls it just before a fault.
+// begin opens the observation window, unless the window was opened before. The handler calls begin just
+// before each fault.
 func (m *availabilityMeter) begin(now Time, servers int, v bench.System) {
 	if m.length == 0 || m.begun {
 		return
@@ -69,8 +76,8 @@ func maxEpoch(servers int, v bench.System) (epoch uint64) {
 	return epoch
 }
 
-// nextStop returns the earliest of t, the start of the last third and the end of the window. It ignores the
-// points that poll has handled.
+// nextStop returns the time at which poll must be called next. The result is t, unless the last third begins
+// or the window ends before t. A point that poll has already handled is ignored.
 func (m *availabilityMeter) nextStop(t Time) Time {
 	switch {
 	case !m.begun || m.ended:
@@ -81,7 +88,7 @@ func (m *availabilityMeter) nextStop(t Time) Time {
 	return min(t, m.end)
 }
 
-// poll samples the servers' status, and closes the window when its time is over.
+// poll samples the status of the servers. It also closes the window if the window's end has been reached.
 func (m *availabilityMeter) poll(now Time, servers int, v bench.System) {
 	if m.countLevel && m.begun && !m.targetKnown && now >= m.end-catchUpTime {
 		for id := NodeID(1); int(id) <= servers; id++ {
@@ -108,7 +115,7 @@ func (m *availabilityMeter) poll(now Time, servers int, v bench.System) {
 	}
 }
 
-// updateOutside removes from m.outside the servers that are down or serve.
+// updateOutside removes a server from m.outside if the server is down or active.
 func (m *availabilityMeter) updateOutside(servers int, v bench.System) {
 	if !m.lateBegun {
 		m.lateBegun = true
@@ -125,32 +132,32 @@ func (m *availabilityMeter) updateOutside(servers int, v bench.System) {
 // lastThird returns when the last third of the window begins.
 func (m *availabilityMeter) lastThird() Time { return m.end - m.length/3 }
 
-// late reports whether now is in the last third of the window.
-func (m *availabilityMeter) late(now Time) bool { return now > m.lastThird() }
+// inLastThird reports whether the given time is in the last third of the window.
+func (m *availabilityMeter) inLastThird(now Time) bool { return now > m.lastThird() }
 
 func (m *availabilityMeter) observe(now Time, e *protocols.Event) {
 	watched := m.begun && !m.ended
 	switch {
 	case e.Kind == protocols.RoundBegan && e.Epoch > m.round: // count a round once, even with several candidates
 		m.round = e.Epoch
-		if watched && m.late(now) {
+		if watched && m.inLastThird(now) {
 			m.lateRounds++
 		}
 	case e.Kind == protocols.Activated && e.Epoch > m.leaderEpoch:
 		m.leaderEpoch = e.Epoch
 		if watched {
 			m.changes++
-			if m.late(now) {
+			if m.inLastThird(now) {
 				m.lateChanges++
 			}
 		}
 	}
 }
 
-func (m *availabilityMeter) reply(now Time, r *bench.Reply) {
+func (m *availabilityMeter) onReply(now Time, r *bench.Reply) {
 	if m.begun && !m.ended && r.Outcome == bench.OK {
 		m.closeGap(now)
-		if m.late(now) {
+		if m.inLastThird(now) {
 			m.lateAcks++
 		}
 	}
@@ -164,7 +171,7 @@ func (m *availabilityMeter) closeGap(now Time) {
 	m.ackedAt = now
 }
 
-// report fills the meter's columns. Without probes it omits the columns that need them.
+// report fills the meter's columns. In a trial without probes it omits the columns that depend on probes.
 func (m *availabilityMeter) report(row *results.Trial) {
 	if !m.ended {
 		return
@@ -189,14 +196,14 @@ func (m *availabilityMeter) report(row *results.Trial) {
 
 // beginObserving opens the availability window. The workload ends when the window does.
 func (h *trialHandler) beginObserving(now Time) {
-	h.availability.begin(now, h.cell.Settings.members(), h.sys)
+	h.availability.begin(now, h.cell.Settings.memberCount(), h.sys)
 	if h.availability.begun && h.load != nil {
-		h.load.end(h.availability.end)
+		h.load.stopClientsAt(h.availability.end)
 	}
 }
 
-// observeAfterWarmup opens the availability window at the end of the warm-up, in a trial without faults. It
-// returns when to call it again, or 0.
+// observeAfterWarmup opens the availability window of a trial without faults when the warm-up ends. It
+// returns the time of its next call, or 0 if no further call is needed.
 func (h *trialHandler) observeAfterWarmup(now Time) Time {
 	s := &h.cell.Settings
 	if len(s.Faults) > 0 || h.availability.begun {

@@ -13,7 +13,7 @@ import (
 // An epochSystem is a fake system whose Status returns only epochs.
 type epochSystem struct {
 	bench.System
-	epochs []uint64 // epochs of the nodes from 1 on; further nodes are down
+	epochs []uint64 // epochs of nodes 1, 2, ...; all other nodes are down
 }
 
 func (s *epochSystem) Status(id NodeID) (protocols.Status, bool) {
@@ -25,8 +25,8 @@ func (s *epochSystem) Status(id NodeID) (protocols.Status, bool) {
 
 const second = Time(1_000_000_000)
 
-// watch returns a meter whose window of 30 s begins at 100 s. A probe writes every 100 ms.
-func watch(sys *epochSystem) *availabilityMeter {
+// newWindowMeter returns a meter whose window of 30 s begins at 100 s. A probe writes every 100 ms.
+func newWindowMeter(sys *epochSystem) *availabilityMeter {
 	w := new(availabilityMeter)
 	w.reset(&Settings{Observe: Duration(30 * second), Probe: Probe{Interval: Duration(second / 10)}})
 	w.observe(90*second, &protocols.Event{Kind: protocols.Activated, Epoch: 3})
@@ -34,10 +34,10 @@ func watch(sys *epochSystem) *availabilityMeter {
 	return w
 }
 
-// acks acknowledges a write every 100 ms between two times.
-func (w *availabilityMeter) acks(from, to Time) {
+// acknowledgeWrites acknowledges a write every 100 ms between two times.
+func (w *availabilityMeter) acknowledgeWrites(from, to Time) {
 	for t := from; t <= to; t += second / 10 {
-		w.reply(t, &bench.Reply{Outcome: bench.OK})
+		w.onReply(t, &bench.Reply{Outcome: bench.OK})
 	}
 }
 
@@ -47,23 +47,23 @@ func (w *availabilityMeter) row() (r results.Trial) {
 	return r
 }
 
-func TestTimesWithoutServiceAreTheGapsOfMoreThanTwoIntervals(t *testing.T) {
+func TestDowntimeIsTheSumOfGapsLongerThanTwoIntervals(t *testing.T) {
 	sys := &epochSystem{epochs: []uint64{3, 3, 3}}
-	w := watch(sys)
-	w.acks(100*second+second/10, 105*second)
-	w.acks(107*second, 120*second) // a gap of 2 s
-	w.reply(120*second+second/5, &bench.Reply{Outcome: bench.OK})
-	w.reply(121*second, &bench.Reply{Outcome: bench.Refused})
-	w.acks(122*second, 129*second) // a gap of 1.8 s, and one of 1 s at the end
+	w := newWindowMeter(sys)
+	w.acknowledgeWrites(100*second+second/10, 105*second)
+	w.acknowledgeWrites(107*second, 120*second) // a gap of 2 s
+	w.onReply(120*second+second/5, &bench.Reply{Outcome: bench.OK})
+	w.onReply(121*second, &bench.Reply{Outcome: bench.Refused})
+	w.acknowledgeWrites(122*second, 129*second) // a gap of 1.8 s, and one of 1 s at the end
 	w.poll(130*second, 3, sys)
 	if r := w.row(); r.DownMS != 4800 || r.Up != 1-results.Number(4.8)/30 || r.Settled != results.Stable || r.Terms != 0 || r.LeaderChanges != 0 {
 		t.Errorf("%v ms, up %v, %s, %v terms, %v leaders", r.DownMS, r.Up, r.Settled, r.Terms, r.LeaderChanges)
 	}
 }
 
-func TestTermsAndLeadersAreThoseOfTheWindow(t *testing.T) {
+func TestTermsAndLeadersAreCountedOnlyInTheWindow(t *testing.T) {
 	sys := &epochSystem{epochs: []uint64{3, 7, 3}}
-	w := watch(sys)
+	w := newWindowMeter(sys)
 	for i, e := range []uint64{8, 9, 9, 5, 11} { // repeated and older epochs do not count
 		w.observe(101*second+Time(i)*second, &protocols.Event{Kind: protocols.Activated, Epoch: e})
 	}
@@ -75,8 +75,9 @@ func TestTermsAndLeadersAreThoseOfTheWindow(t *testing.T) {
 	}
 }
 
-// This test checks the rule that partial-partitions.toml states.
-func TestHowThingsSettledIsSeenInTheLastThird(t *testing.T) {
+// The last third of the window decides between stable, livelock and deadlock. The scenario
+// partial-partitions.toml describes the rule.
+func TestTheLastThirdDeterminesTheSettledColumn(t *testing.T) {
 	early, late := 105*second, 125*second
 	leader := func(w *availabilityMeter, at Time, n int) {
 		for range n {
@@ -92,13 +93,17 @@ func TestHowThingsSettledIsSeenInTheLastThird(t *testing.T) {
 		name, want string
 		happens    func(w *availabilityMeter)
 	}{
-		{"served all the while", results.Stable, func(w *availabilityMeter) { w.acks(101*second, 129*second) }},
-		{"served in the end", results.Stable, func(w *availabilityMeter) { leader(w, early, 9); w.acks(late, 129*second) }},
-		{"one more leader", results.Stable, func(w *availabilityMeter) { leader(w, late, 1); w.acks(late, 129*second) }},
-		{"two more leaders", results.Livelock, func(w *availabilityMeter) { leader(w, late, 2); w.acks(late, 129*second) }},
-		{"votes beside a leader who serves", results.Stable, func(w *availabilityMeter) { rounds(w, late, 9); w.acks(late, 129*second) }},
-		{"votes in vain", results.Livelock, func(w *availabilityMeter) { w.acks(101*second, early); rounds(w, late, 2) }},
-		{"votes in vain before", results.Deadlock, func(w *availabilityMeter) { w.acks(101*second, early); rounds(w, early, 9); rounds(w, late, 1) }},
+		{"served all the while", results.Stable, func(w *availabilityMeter) { w.acknowledgeWrites(101*second, 129*second) }},
+		{"served in the end", results.Stable, func(w *availabilityMeter) { leader(w, early, 9); w.acknowledgeWrites(late, 129*second) }},
+		{"one more leader", results.Stable, func(w *availabilityMeter) { leader(w, late, 1); w.acknowledgeWrites(late, 129*second) }},
+		{"two more leaders", results.Livelock, func(w *availabilityMeter) { leader(w, late, 2); w.acknowledgeWrites(late, 129*second) }},
+		{"votes beside a leader who serves", results.Stable, func(w *availabilityMeter) { rounds(w, late, 9); w.acknowledgeWrites(late, 129*second) }},
+		{"votes in vain", results.Livelock, func(w *availabilityMeter) { w.acknowledgeWrites(101*second, early); rounds(w, late, 2) }},
+		{"votes in vain before", results.Deadlock, func(w *availabilityMeter) {
+			w.acknowledgeWrites(101*second, early)
+			rounds(w, early, 9)
+			rounds(w, late, 1)
+		}},
 		{"one round of several servers", results.Deadlock, func(w *availabilityMeter) {
 			rounds(w, late, 1)
 			w.observe(late, &protocols.Event{Kind: protocols.RoundBegan, Epoch: w.round})
@@ -106,7 +111,7 @@ func TestHowThingsSettledIsSeenInTheLastThird(t *testing.T) {
 		{"nothing", results.Deadlock, func(*availabilityMeter) {}},
 	} {
 		sys := &epochSystem{}
-		w := watch(sys)
+		w := newWindowMeter(sys)
 		c.happens(w)
 		w.poll(130*second, 3, sys)
 		if r := w.row(); r.Settled != c.want {
@@ -126,9 +131,10 @@ func (s activeSystem) Status(id NodeID) (protocols.Status, bool) {
 	return protocols.Status{Active: active}, runs
 }
 
-// Server 2 never returns. Server 3 returns, 4 loses its leader late, and 5 starts late.
+// Only server 2 is running but inactive during the whole last third. Server 3 becomes active again. Server 4
+// loses its leader near the end, and server 5 starts near the end.
 func TestServersThatRunAndNeverServeInTheLastThirdAreOutside(t *testing.T) {
-	w := watch(&epochSystem{})
+	w := newWindowMeter(&epochSystem{})
 	if at := w.nextStop(125 * second); at != 120*second {
 		t.Errorf("the last third begins at %v", at)
 	}
@@ -140,8 +146,8 @@ func TestServersThatRunAndNeverServeInTheLastThirdAreOutside(t *testing.T) {
 	}
 }
 
-func TestAWindowThatIsNotOverSaysNothing(t *testing.T) {
-	w := watch(&epochSystem{})
+func TestAnUnfinishedWindowReportsNothing(t *testing.T) {
+	w := newWindowMeter(&epochSystem{})
 	w.poll(129*second, 3, &epochSystem{})
 	if r := w.row(); r.Terms == r.Terms || r.Settled != "" {
 		t.Errorf("%+v", r)
@@ -150,7 +156,7 @@ func TestAWindowThatIsNotOverSaysNothing(t *testing.T) {
 
 // A trial with Observe runs once and lasts for the whole window, even if the leader is replaced early.
 func TestAnObservedTrialLastsToTheEndOfItsWindow(t *testing.T) {
-	cell := failover("raft", fault.Crash, 3)
+	cell := failoverCell("raft", fault.Crash, 3)
 	cell.Settings.Observe = Duration(10 * second)
 	rows, _ := measure(t, cell, 1)
 	if len(rows) != 3 {
@@ -163,14 +169,15 @@ func TestAnObservedTrialLastsToTheEndOfItsWindow(t *testing.T) {
 	}
 }
 
-// A server that stays cut off does not count in level. A server that returns does.
+// The column "level" counts the servers that have caught up. An isolated server counts only if its links
+// are repaired.
 func TestServersCatchUpAfterAllRepairs(t *testing.T) {
 	for _, c := range []struct {
 		repaired Duration
 		want     results.Number
 	}{{0, 4}, {2000 * ms, 5}} {
 		for _, system := range []string{"raft", "zab"} {
-			cell := failover(system, fault.Isolate, 5)
+			cell := failoverCell(system, fault.Isolate, 5)
 			s := &cell.Settings
 			s.Columns, s.Observe, s.Probe.Interval, s.Faults[0].For = []string{"level"}, 8000*ms, 50*ms, c.repaired
 			s.Network.Delay = random.Always(5 * Time(ms))
@@ -184,10 +191,10 @@ func TestServersCatchUpAfterAllRepairs(t *testing.T) {
 	}
 }
 
-// If nothing was ever written, every running server counts in level.
-func TestServersOfAQuietClusterAreLevel(t *testing.T) {
+// If nothing was ever written, every running server counts as caught up in the column "level".
+func TestServersOfAnIdleClusterCountAsCaughtUp(t *testing.T) {
 	for _, system := range []string{"raft", "etcd", "zab"} {
-		cell := failover(system, fault.Start, 2)
+		cell := failoverCell(system, fault.Start, 2)
 		s := &cell.Settings
 		s.Columns, s.Observe, s.Probe.Interval, s.Cluster = []string{"level"}, 5000*ms, 0, Cluster{Voters: 3, Absent: []NodeID{3}}
 		s.Faults[0].Target = fault.Target{Who: fault.Fixed, Node: 3}

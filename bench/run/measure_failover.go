@@ -12,23 +12,30 @@ import (
 	"raftzab/results"
 )
 
-// A failoverMeter measures from the nodes' events how a leader is replaced. t0 is the time of the first fault
-// that may depose the leader. [results.Trial] defines the reported values.
+// A failoverMeter uses the nodes' events to measure how a leader is replaced. The measurement starts at t0,
+// the time of the first fault that may depose the leader. [results.Trial] defines the reported values.
 type failoverMeter struct {
-	protocol          string // "raft" or "zab"; defines rounds and the best server
-	voters            int
-	observers         int
-	begun             bool
-	termsDiffer       bool // servers started with configured terms; oldEpoch is the highest minus 1
+	// The protocol is "raft" or "zab". It determines how rounds are counted and which server is the most up
+	// to date.
+	protocol string
+
+	voters    int
+	observers int
+	begun     bool
+
+	// The field termsDiffer is true if the scenario sets initial terms. Then oldEpoch is the highest initial
+	// term minus 1.
+	termsDiffer bool
+
 	t0                Time
 	oldLeader         NodeID // leader at t0
-	oldCrashed        bool   // the old leader went down and was not just cut off
+	oldCrashed        bool   // whether the old leader crashed or lost power
 	oldEpoch          uint64
-	detectedAt        Time // when the first server gave up on the old leader
+	detectedAt        Time // time when the first server became a candidate
 	activeAt          Time
 	steppedDownAt     Time   // when the old leader stepped down or went down
-	allHeardAt        Time   // when all other voters had heard from one new leader
-	heardEpoch        uint64 // highest epoch of a new leader that a voter has heard from
+	allHeardAt        Time   // time when the last of the other voters heard from the new leader
+	heardEpoch        uint64 // highest epoch in which a voter has heard from a new leader
 	heardCount        int    // number of voters that have heard from the leader of heardEpoch
 	winner            NodeID
 	newEpoch          uint64
@@ -57,12 +64,12 @@ type nodeState struct {
 	roundsEntered    int              // number of rounds that the node began since t0
 	electedAt        Time             // when the node last won an election since t0
 	wonRound         uint64           // round that the node won at electedAt
-	status           protocols.Status // status at the node's last candidacy or vote
+	status           protocols.Status // the node's status when it last campaigned or voted
 	known            bool
-	separated        bool   // the fault keeps the node out of the election
+	separated        bool   // whether the fault keeps the node out of the election
 	term             uint64 // Raft: last term in which the node received a vote
-	votes            int    // Raft: votes received in that term
-	votesWhenElected int    // Raft: value of votes when the node was last elected
+	votes            int    // Raft: number of votes that the node received in that term
+	votesWhenElected int    // Raft: number of votes that the node had at its last victory
 	heardEpoch       uint64 // epoch of the last new leader that sent the node a message
 }
 
@@ -79,7 +86,7 @@ func (m *failoverMeter) reset() {
 	*m = failoverMeter{protocol: m.protocol, voters: m.voters, observers: m.observers, isElectionMessage: m.isElectionMessage, retries: m.retries, rounds: m.rounds[:0], nodes: seats}
 }
 
-// begin records t0. The handler calls it just before f hits the leader.
+// begin starts the measurement and records t0. The handler calls begin just before it injects the fault f.
 func (m *failoverMeter) begin(now Time, f fault.Fault, v bench.System) {
 	m.oldCrashed = f.Kind == fault.Crash || f.Kind == fault.PowerOff
 	m.begun, m.t0 = true, now
@@ -90,10 +97,10 @@ func (m *failoverMeter) begin(now Time, f fault.Fault, v bench.System) {
 			m.oldLeader, m.oldEpoch = id, s.Epoch
 		}
 		if ok && s.Role == protocols.Candidate {
-			m.detectedAt = now // this server gave up on the leader before the fault
+			m.detectedAt = now // the server was already a candidate before the fault
 		}
 	}
-	for _, id := range separated(f, m.oldLeader) {
+	for _, id := range separatedServers(f, m.oldLeader) {
 		m.nodes[id].separated = true
 	}
 	m.retries.begin(v)
@@ -102,7 +109,8 @@ func (m *failoverMeter) begin(now Time, f fault.Fault, v bench.System) {
 // inProgress reports whether t0 has passed and no new leader is active yet.
 func (m *failoverMeter) inProgress() bool { return m.begun && m.activeAt == 0 }
 
-// onFault records that a repair brings servers back in time for the election.
+// onFault handles a repair that happens before a new leader is active. The repaired servers then count as
+// participants in the election.
 func (m *failoverMeter) onFault(f fault.Fault) {
 	for id := range m.nodes {
 		back := f.Kind == fault.Heal || (f.Kind == fault.Restart || f.Kind == fault.Resume) && slices.Contains(f.Nodes, NodeID(id))
@@ -114,7 +122,7 @@ func (m *failoverMeter) onFault(f fault.Fault) {
 
 func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v bench.System) {
 	s := &m.nodes[node]
-	now = max(now, m.t0) // a live event from just before the fault may arrive after it
+	now = max(now, m.t0) // live events can arrive late, so an event may be older than t0
 	if ev.Kind == protocols.RoleChanged && node == m.oldLeader && ev.Role != protocols.Leader {
 		m.onStepDown(now)
 	}
@@ -129,11 +137,11 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v be
 		}
 	case protocols.RoundBegan:
 		s.roundsEntered++
-		m.round(ev.Epoch).hadCandidate = true
+		m.findOrAddRound(ev.Epoch).hadCandidate = true
 		s.status, s.known = v.Status(node)
 	case protocols.VoteCast:
 		m.votes++
-		r := m.round(ev.Epoch)
+		r := m.findOrAddRound(ev.Epoch)
 		r.voters |= 1 << node
 		if int(node) <= m.voters {
 			r.votes.Cast(node, ev.Peer)
@@ -144,13 +152,13 @@ func (m *failoverMeter) observe(now Time, node NodeID, ev *protocols.Event, v be
 		s.status, s.known = v.Status(node)
 	case protocols.Elected:
 		s.electedAt, s.wonRound = now, ev.Epoch
-		m.round(ev.Epoch).won = true
+		m.findOrAddRound(ev.Epoch).won = true
 	case protocols.WaitRestarted:
 		m.waitRestarts++
 	case protocols.Activated:
 		if m.oldLeader == 0 && !m.termsDiffer || ev.Epoch > m.oldEpoch {
 			m.activeAt, m.winner, m.newEpoch = now, node, ev.Epoch
-			m.retries.end(v)
+			m.retries.finish(v)
 		}
 	}
 }
@@ -177,8 +185,8 @@ func (m *failoverMeter) onStepDown(now Time) {
 	}
 }
 
-// onLeaderMessage records that node received a message from the leader of an epoch. paper_ms ends when all
-// other voters have heard from the same new leader.
+// onLeaderMessage records that a node received a message from the leader of an epoch. The column paper_ms
+// measures the time until all other voters have heard from the same new leader.
 func (m *failoverMeter) onLeaderMessage(now Time, node NodeID, epoch uint64) {
 	if !m.begun || m.allHeardAt != 0 || int(node) > m.voters || epoch <= m.oldEpoch || node == m.oldLeader || m.nodes[node].heardEpoch >= epoch {
 		return
@@ -189,29 +197,29 @@ func (m *failoverMeter) onLeaderMessage(now Time, node NodeID, epoch uint64) {
 	}
 	if epoch == m.heardEpoch {
 		m.heardCount++
-		if m.heardCount == m.others() {
+		if m.heardCount == m.otherVoters() {
 			m.allHeardAt = now
 		}
 	}
 }
 
-// others returns the number of voters besides the old and the new leader.
-func (m *failoverMeter) others() int { return m.voters - 2 }
+// otherVoters returns the number of voters besides the old and the new leader.
+func (m *failoverMeter) otherVoters() int { return m.voters - 2 }
 
 // allHeard reports whether all other voters have heard from the new leader.
-func (m *failoverMeter) allHeard() bool { return m.allHeardAt != 0 || m.others() < 1 }
+func (m *failoverMeter) allHeard() bool { return m.allHeardAt != 0 || m.otherVoters() < 1 }
 
-// sent counts an election message. It ignores messages from the old leader. It also ignores messages to the
-// old leader while that is down, because a real server would have no connection to send them on.
-func (m *failoverMeter) sent(from, to NodeID, kind uint8, size int, down []NodeID) {
+// onSent counts a sent election message. It ignores messages from the old leader. While the old leader is
+// down, onSent also ignores messages to it. A real server would have no connection for these messages.
+func (m *failoverMeter) onSent(from, to NodeID, kind uint8, size int, down []NodeID) {
 	if m.inProgress() && m.isElectionMessage(kind) && from != m.oldLeader && !(to == m.oldLeader && slices.Contains(down, to)) {
 		m.messages++
 		m.bytes += size
 	}
 }
 
-// round returns the round with the given number, and adds it if it is new.
-func (m *failoverMeter) round(number uint64) *round {
+// findOrAddRound returns the round with the given number. It adds the round to m.rounds if necessary.
+func (m *failoverMeter) findOrAddRound(number uint64) *round {
 	i := slices.IndexFunc(m.rounds, func(r round) bool { return r.number == number })
 	if i < 0 {
 		i, m.rounds = len(m.rounds), append(m.rounds, round{number: number})
@@ -219,8 +227,9 @@ func (m *failoverMeter) round(number uint64) *round {
 	return &m.rounds[i]
 }
 
-// countRounds fills the round columns. last is the round that the new leader won. In Zab a round counts only
-// if a majority voted in it. Rounds with fewer votes come from servers that have just started.
+// countRounds fills the columns that count election rounds. The argument last is the round that the new
+// leader won. In Zab a round counts only if a majority voted in it. Rounds with fewer votes come from servers
+// that have just started.
 func (m *failoverMeter) countRounds(row *results.Trial, last uint64) {
 	row.Rounds, row.SplitVotes, row.RefusedRounds = 1, 0, 0
 	for i := range m.rounds {
@@ -240,8 +249,8 @@ func (m *failoverMeter) countRounds(row *results.Trial, last uint64) {
 	row.SplitRounds = row.SplitVotes + row.RefusedRounds
 }
 
-// report fills the meter's columns. It omits phases that did not end. Unless seesMessages is set, it also
-// omits the counts that need access to the system's internals.
+// report fills the meter's columns. It omits phases that did not end. If seesMessages is false, it also omits
+// the counts of messages and internal waits.
 func (m *failoverMeter) report(row *results.Trial, seesMessages bool) {
 	if m.detectedAt != 0 {
 		row.DetectMS = milliseconds(m.detectedAt - m.t0)
@@ -287,26 +296,27 @@ func (m *failoverMeter) report(row *results.Trial, seesMessages bool) {
 	}
 }
 
-// marks returns trace marks for t0 and for the end of each reported phase.
-func (m *failoverMeter) marks() (marks []trace.Mark) {
+// traceMarks returns trace marks for t0 and for the end of each reported phase.
+func (m *failoverMeter) traceMarks() (traceMarks []trace.Mark) {
 	if !m.begun {
 		return nil
 	}
-	marks = append(marks, trace.Mark{At: m.t0, Name: "begin"})
+	traceMarks = append(traceMarks, trace.Mark{At: m.t0, Name: "begin"})
 	if m.detectedAt != 0 {
-		marks = append(marks, trace.Mark{At: m.detectedAt, Name: "detect"})
+		traceMarks = append(traceMarks, trace.Mark{At: m.detectedAt, Name: "detect"})
 	}
 	if m.activeAt == 0 {
-		return marks
+		return traceMarks
 	}
 	if w := &m.nodes[m.winner]; m.detectedAt != 0 && w.electedAt >= m.detectedAt {
-		marks = append(marks, trace.Mark{At: w.electedAt, Name: "vote"})
+		traceMarks = append(traceMarks, trace.Mark{At: w.electedAt, Name: "vote"})
 	}
-	return append(marks, trace.Mark{At: m.activeAt, Name: "activate"})
+	return append(traceMarks, trace.Mark{At: m.activeAt, Name: "activate"})
 }
 
-// bestWon returns 1 if the winner was the most up-to-date of the remaining voters, 0 if not, and None if
-// unknown. It compares each server's status at its last candidacy or vote.
+// bestWon returns 1 if the winner was the most up-to-date of the remaining voters, and 0 otherwise. It
+// returns None if the winner's status is unknown. For each server it uses the status from when the server
+// last campaigned or voted.
 func (m *failoverMeter) bestWon() results.Number {
 	w := &m.nodes[m.winner]
 	if !w.known {

@@ -10,10 +10,10 @@ import (
 	"raftzab/results"
 )
 
-// The events come from a simulated Zab election with delays of up to 10 ms. Server 3 wins round 2, but server
-// 2 changes its vote, so 3 finds no majority of followers. Server 4 wins round 3, which other servers began.
-// In a variant, server 5 starts meanwhile in its own round 1.
-func TestRoundsAreThoseOfAllVoters(t *testing.T) {
+// The events come from a simulated Zab election with delays of up to 10 ms. Server 3 wins round 2. But server
+// 2 changes its vote, so server 3 finds no majority of followers. Other servers then begin round 3, and
+// server 4 wins it. In the last case, server 5 starts during the election and begins its own round 1.
+func TestRoundsAreCountedAcrossAllVoters(t *testing.T) {
 	began, voted, won := protocols.RoundBegan, protocols.VoteCast, protocols.Elected
 	type step struct {
 		node  NodeID
@@ -47,10 +47,10 @@ func TestRoundsAreThoseOfAllVoters(t *testing.T) {
 	}
 }
 
-// The leader and one follower of five servers are down. In Zab the highest remaining ID wins, whichever
-// follower failed.
-func TestTheBestServerIsOneThatIsLeft(t *testing.T) {
-	cell := failover("zab", fault.Crash, 20)
+// Two of five servers are down: the leader and one follower. In Zab the running server with the highest ID
+// wins, no matter which follower failed.
+func TestTheBestServerIsChosenAmongRunningServers(t *testing.T) {
+	cell := failoverCell("zab", fault.Crash, 20)
 	cell.Settings.Probe.Interval = 0
 	cell.Settings.Network.Delay = random.Always(5 * Time(ms))
 	cell.Settings.Faults[0].Target.Who = fault.Minority
@@ -75,23 +75,23 @@ func TestTheBestServerIsOneThatIsLeft(t *testing.T) {
 	}
 }
 
-// Messages to the old leader count only while it runs.
+// Messages to the old leader count only while the old leader is running.
 func TestMessagesToTheOldLeaderCountWhileItRuns(t *testing.T) {
 	e := failoverMeter{protocol: "raft", voters: 3, isElectionMessage: func(uint8) bool { return true }}
 	e.reset()
 	e.begun, e.oldLeader, e.oldCrashed = true, 3, true
-	e.sent(1, 3, 0, 10, []NodeID{3})
-	e.sent(1, 2, 0, 10, []NodeID{3})
-	e.sent(1, 3, 0, 10, nil) // the old leader has restarted
-	e.sent(3, 1, 0, 10, nil)
+	e.onSent(1, 3, 0, 10, []NodeID{3})
+	e.onSent(1, 2, 0, 10, []NodeID{3})
+	e.onSent(1, 3, 0, 10, nil) // the old leader has restarted
+	e.onSent(3, 1, 0, 10, nil)
 	if e.messages != 2 || e.bytes != 20 {
 		t.Errorf("%d messages, %d bytes", e.messages, e.bytes)
 	}
 }
 
-// A partition counts as a fault of the leader if the leader loses its majority, or if others can still depose
-// it.
-func TestAPartitionThatLeavesTheLeaderItsMajorityElectsNobody(t *testing.T) {
+// A partition counts as a fault of the leader if the leader loses its majority. It also counts if the groups
+// overlap, because other servers can then depose the leader.
+func TestNoElectionIfTheLeaderKeepsItsMajority(t *testing.T) {
 	for _, c := range []struct {
 		groups [][]NodeID
 		want   bool
@@ -106,7 +106,7 @@ func TestAPartitionThatLeavesTheLeaderItsMajorityElectsNobody(t *testing.T) {
 			t.Errorf("%v strikes leader 1: %t", c.groups, got)
 		}
 	}
-	cell := failover("raft", fault.Partition, 10)
+	cell := failoverCell("raft", fault.Partition, 10)
 	cell.Settings.Faults[0].Groups = [][]NodeID{{1, 4, 5}, {2, 3}} // 1 is the leader
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
@@ -117,9 +117,9 @@ func TestAPartitionThatLeavesTheLeaderItsMajorityElectsNobody(t *testing.T) {
 }
 
 // Candidates never win if their timeouts are shorter than a round trip. The fault then finds no leader.
-func TestAFaultThatFindsNoLeaderSaysSo(t *testing.T) {
+func TestAFaultWithoutALeaderIsReportedAsLeaderZero(t *testing.T) {
 	for _, system := range []string{"raft", "etcd", "hashicorp", "zab"} {
-		cell := failover(system, fault.Crash, 2)
+		cell := failoverCell(system, fault.Crash, 2)
 		s := &cell.Settings
 		s.Limit, s.Network.Delay = 3000*ms, random.Always(100*Time(ms))
 		s.Raft.ElectionTimeout, s.Raft.Heartbeat, s.Zab.Tick = Range{50 * ms, 100 * ms}, 25*ms, 20*ms
@@ -130,7 +130,7 @@ func TestAFaultThatFindsNoLeaderSaysSo(t *testing.T) {
 			}
 		}
 	}
-	cell := failover("raft", fault.Crash, 2) // the fault occurs, but the trial ends before any server notices
+	cell := failoverCell("raft", fault.Crash, 2) // the fault occurs, but the trial ends before any server notices
 	cell.Settings.Limit = 1080 * ms
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
@@ -140,11 +140,11 @@ func TestAFaultThatFindsNoLeaderSaysSo(t *testing.T) {
 	}
 }
 
-// A winner has the votes of a majority, even if some were cast before the fault. Lagging candidates are
-// refused.
+// A winner has the votes of a majority, even if some votes were cast before the fault. Servers refuse to vote
+// for lagging candidates.
 func TestVotesOfWinnersAndRefusalsAreCounted(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
-		cell := failover(system, fault.PowerOff, 100)
+		cell := failoverCell(system, fault.PowerOff, 100)
 		cell.Settings.Columns = []string{"votes_refused", "winner_votes"}
 		cell.Settings.Cluster.Behind, cell.Settings.Network.Loss, cell.Settings.Probe.Interval = 2, 0.1, 0
 		rows, _ := measure(t, cell, 1)

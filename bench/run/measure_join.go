@@ -9,11 +9,11 @@ import (
 )
 
 // A joinMeter measures the time from the first restart fault until the restarted servers have caught up. A
-// server has caught up when it applies an entry from the current leader's epoch. That leader may be newer
-// than the restart.
+// server has caught up when it applies an entry from the current leader's epoch. The current leader may have
+// been elected after the restart.
 type joinMeter struct {
 	enabled     bool
-	unsupported bool // the system does not report applied entries
+	unsupported bool // true if the system does not report applied entries
 	begun       bool
 	t0          Time
 	pending     []NodeID // restarted servers that have not caught up yet
@@ -41,7 +41,7 @@ func (m *joinMeter) observe(now Time, node NodeID, e *protocols.Event, voters in
 	}
 	for _, leader := range (fault.Target{Who: fault.Leader}).Resolve(voters, v, nil) {
 		if s, _ := v.Status(leader); s.Epoch == e.At.Epoch {
-			m.pending = remove(m.pending, []NodeID{node})
+			m.pending = removeIDs(m.pending, []NodeID{node})
 			if len(m.pending) == 0 {
 				m.took = now - m.t0
 			}
@@ -49,8 +49,8 @@ func (m *joinMeter) observe(now Time, node NodeID, e *protocols.Event, voters in
 	}
 }
 
-// done reports whether the meter has nothing left to wait for.
-func (m *joinMeter) done(noMoreFaults bool) bool {
+// isDone reports whether the measurement is complete or will never start.
+func (m *joinMeter) isDone(noMoreFaults bool) bool {
 	if m.begun {
 		return len(m.pending) == 0
 	}

@@ -23,9 +23,9 @@ func withLoopbackFallback(t *testing.T, cell *Cell) *Cell {
 	return cell
 }
 
-// Every live system elects a leader while one server is absent. That server follows the leader after it is
-// started.
-func TestAnAbsentProcessComesWhenItIsStarted(t *testing.T) {
+// Every live system elects a leader while one server is absent. After the absent server is started, all
+// servers follow one leader.
+func TestAnAbsentServerJoinsWhenItIsStarted(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
 	}
@@ -53,8 +53,8 @@ func TestAnAbsentProcessComesWhenItIsStarted(t *testing.T) {
 	}
 }
 
-// Each trial begins with the configured servers on empty disks, although the previous trial started the
-// absent ones.
+// The absent servers are absent again in each trial, although the previous trial started them. The other
+// servers begin with empty disks.
 func TestLiveJoinsAreMeasured(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")

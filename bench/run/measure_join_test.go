@@ -11,7 +11,7 @@ import (
 
 // lateJoinCell returns a cell in which one server starts late. Messages take 5 ms.
 func lateJoinCell(system string, trials int) *Cell {
-	c := failover(system, fault.Start, trials)
+	c := failoverCell(system, fault.Start, trials)
 	x := &c.Settings
 	x.Columns, x.Cluster.Absent, x.Limit = []string{"join_ms"}, []NodeID{5}, 5000*ms
 	x.Network.Delay, x.Disk.Fsync = random.Always(5*Time(ms)), random.Always(Time(ms))
@@ -20,12 +20,12 @@ func lateJoinCell(system string, trials int) *Cell {
 	return c
 }
 
-// In Raft, a late server or a returning leader gets a heartbeat within one interval. It rejects the heartbeat
-// and has the leader's entries two messages later. In Zab the server asks at once, and needs eight messages
-// in a row and one disk write.
+// In Raft, a joining server gets a heartbeat within one heartbeat interval. The server rejects the heartbeat,
+// and has the leader's entries two messages later. In Zab the joining server asks for the leader at once. It
+// then needs eight consecutive messages and one disk write.
 //
-// After a power-off the first heartbeat goes to a dead connection, so a second one is needed. A join ends
-// only if clients write.
+// After a power-off the first heartbeat goes to a dead connection, so a second heartbeat is needed. A join is
+// measured only if clients write.
 func TestJoiningTakesTheMessagesThatTheProtocolNeeds(t *testing.T) {
 	for _, c := range []struct {
 		system      string
@@ -64,7 +64,7 @@ func TestJoiningTakesTheMessagesThatTheProtocolNeeds(t *testing.T) {
 	}
 }
 
-// A server that starts among servers without a leader waits for one. The trial is censored if no leader
+// If the cluster has no leader, a starting server waits for a leader. The trial is censored if no leader
 // appears.
 func TestAServerThatFindsNoLeaderDoesNotJoin(t *testing.T) {
 	for _, system := range []string{"raft", "etcd", "zab"} {
@@ -80,8 +80,8 @@ func TestAServerThatFindsNoLeaderDoesNotJoin(t *testing.T) {
 	}
 }
 
-// Applying an entry of a replaced leader does not end a join.
-func TestOnlyAnEntryOfThePresentLeaderCounts(t *testing.T) {
+// A server has not joined yet if it applies an entry from the epoch of a replaced leader.
+func TestOnlyAnEntryOfTheCurrentLeaderEndsAJoin(t *testing.T) {
 	view := statusView{{Role: protocols.Leader, Active: true, Epoch: 3}, {Role: protocols.Leader, Active: true, Epoch: 4}, {Role: protocols.Follower, Active: true, Epoch: 4}}
 	s := &Settings{Columns: []string{"join_ms"}}
 	var j joinMeter
@@ -89,10 +89,10 @@ func TestOnlyAnEntryOfThePresentLeaderCounts(t *testing.T) {
 	begin := fault.Fault{Kind: fault.Restart, Nodes: []NodeID{1, 3}}
 	took := func(at Time, node NodeID, kind protocols.EventKind, epoch uint64) bool {
 		j.observe(at, node, &protocols.Event{Kind: kind, At: protocols.EntryID{Epoch: epoch, Index: 1}, Epoch: 4}, 3, view)
-		return j.done(true)
+		return j.isDone(true)
 	}
 	took(1, 3, protocols.Applied, 4)
-	if !j.done(true) || j.done(false) {
+	if !j.isDone(true) || j.isDone(false) {
 		t.Error("nobody is started; but somebody may be")
 	}
 	j.onFault(10, begin)
@@ -120,7 +120,7 @@ func TestOnlyAnEntryOfThePresentLeaderCounts(t *testing.T) {
 		j.unsupported = silent
 		j.reset(s, silent)
 		j.onFault(10, begin)
-		if !j.done(false) {
+		if !j.isDone(false) {
 			t.Errorf("silent %t: it waits for what cannot be seen", silent)
 		}
 	}

@@ -26,13 +26,16 @@ type loadMeter struct {
 	from        Time              // start of the measured period: the end of the warm-up
 	to          Time              // end of the measured period; 0 until it is known
 	byKind      [2]operationStats
-	readsByRole [protocols.Observer + 1]operationStats // reads by the role of the answering server
-	acked       int                                    // successful operations in the measured period
-	width       Time                                   // width of a window of the time series; 0 disables it
-	windows     []windowCounts                         // time series; the first window begins at from
-	ended       [2]int                                 // finished operations of the whole trial, by kind
+	readsByRole [protocols.Observer + 1]operationStats // reads, indexed by the role of the answering server
+	acked       int                                    // number of successful operations in the measured period
+	width       Time                                   // length of one window; 0 disables the time series
+	windows     []windowCounts                         // the time series, which starts with the measured period
+	ended       [2]int                                 // numbers of finished reads and writes in the whole trial
 	t0          Time                                   // time of the first fault that hit the leader, or 0
-	resumed     []Time                                 // by client: end of the first successful operation begun after t0
+
+	// The field resumed holds a time for each client. It is the end of the client's first successful
+	// operation that began after t0.
+	resumed []Time
 }
 
 // These constants index the arrays that have one element per kind of operation.
@@ -50,8 +53,12 @@ type windowCounts struct {
 // operationStats holds the failure counts and the latencies of one group of operations.
 type operationStats struct {
 	refused, unknown int
-	hops, counted    int                     // sum of hops, and number of answered operations with a hop count
-	latency          *hdrhistogram.Histogram // in ns, with three significant digits
+
+	// The field counted is the number of answered operations that have a hop count. The field hops is the sum
+	// of their hop counts.
+	hops, counted int
+
+	latency *hdrhistogram.Histogram // in ns, with three significant digits
 }
 
 // A clientAPI adapts a trialHandler to the interface that workload clients use.
@@ -83,7 +90,8 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 	return m
 }
 
-// reset prepares a trial. The clients begin at start, and the measured period begins at from.
+// reset prepares the meter for a trial. The argument start is the time at which the clients begin. The
+// argument from is the beginning of the measured period.
 func (m *loadMeter) reset(seed uint64, trial int, start, from Time) {
 	m.from, m.to, m.acked, m.windows = from, 0, 0, m.windows[:0]
 	m.ended, m.t0 = [2]int{}, 0
@@ -100,8 +108,8 @@ func (m *loadMeter) reset(seed uint64, trial int, start, from Time) {
 	m.clients.Reset(seed, trial, start)
 }
 
-// end sets the time at which the clients stop sending.
-func (m *loadMeter) end(at Time) {
+// stopClientsAt sets the time at which the clients stop sending. The measured period ends at the same time.
+func (m *loadMeter) stopClientsAt(at Time) {
 	m.to = at
 	m.clients.End(at)
 }
@@ -122,7 +130,7 @@ func (m *loadMeter) Record(o *workload.Operation) {
 		if ok {
 			m.acked++
 		}
-		switch w := m.window(o.End); {
+		switch w := m.windowAt(o.End); {
 		case w == nil:
 		case !ok:
 			w.failed++
@@ -146,8 +154,9 @@ func (m *loadMeter) Record(o *workload.Operation) {
 	}
 }
 
-// window returns the window that contains at, or nil if the time series is disabled or begins later.
-func (m *loadMeter) window(at Time) *windowCounts {
+// windowAt returns the window of the time series that contains the given time. It returns nil if the time
+// series is disabled or begins after that time.
+func (m *loadMeter) windowAt(at Time) *windowCounts {
 	if m.width == 0 || at < m.from {
 		return nil
 	}
@@ -158,17 +167,19 @@ func (m *loadMeter) window(at Time) *windowCounts {
 	return &m.windows[i]
 }
 
-// onLeaderFault records t0, from which the clients' resume times count.
+// onLeaderFault records the time of the fault that hit the leader. The clients' resume times are measured
+// from this time.
 func (m *loadMeter) onLeaderFault(now Time) { m.t0 = now }
 
-// A messageCounter is a system that counts the messages between nodes that reads and writes cause.
+// A messageCounter is a system that counts the messages between its nodes. Caused returns how many of the
+// messages were caused by reads, and how many by writes.
 type messageCounter interface {
 	Caused() (reads, writes uint64)
 }
 
 // onFault records a fault in the time series.
 func (m *loadMeter) onFault(now Time, k fault.Kind) {
-	if w := m.window(now); w != nil {
+	if w := m.windowAt(now); w != nil {
 		w.faults = append(w.faults, k)
 	}
 }
@@ -193,7 +204,7 @@ func (s *operationStats) add(o *workload.Operation) {
 		if s.latency == nil {
 			s.latency = hdrhistogram.New(1000, maxLatency, 3)
 		}
-		if o.Hops > 0 { // 0 means that the reply also depended on a message from a timer
+		if o.Hops > 0 { // Hops is 0 if the reply also depended on a message that a timer triggered
 			s.hops += o.Hops
 			s.counted++
 		}
@@ -213,8 +224,9 @@ func (s *operationStats) failed() int { return s.refused + s.unknown }
 // minForP99 is the number of operations that a trial needs to report a p99.
 const minForP99 = 1000
 
-// quantile returns the p-quantile of the latency in ms. Failed operations rank above all others. It returns
-// None if the quantile falls on a failed operation, or if there are too few operations.
+// quantile returns the p-quantile of the latency in ms. Failed operations count as slower than all successful
+// operations. The result is None if the quantile falls on a failed operation, or if there are too few
+// operations.
 func (s *operationStats) quantile(p float64) results.Number {
 	n := s.answered()
 	all := n + s.failed()
@@ -228,7 +240,7 @@ func (s *operationStats) quantile(p float64) results.Number {
 	return milliseconds(Time(s.latency.ValueAtQuantile(100 * rank / float64(n))))
 }
 
-// report fills the meter's columns for a trial that ends at now. mode is the read mode of the workload.
+// report fills the meter's columns at the end of a trial. The argument mode is the read mode of the workload.
 func (m *loadMeter) report(row *results.Trial, now Time, mode protocols.ReadMode) {
 	if m.visible != nil {
 		m.visible.End(now)
@@ -277,7 +289,8 @@ func (m *loadMeter) reportPaths(row *results.Trial) {
 	}
 }
 
-// resumeTimes returns the median and the maximum time from t0 until a client succeeded again.
+// resumeTimes returns the median and the maximum of the clients' resume times. A resume time lasts from t0
+// until one of the client's new operations succeeds.
 func (m *loadMeter) resumeTimes() (median, most results.Number) {
 	if m.t0 == 0 {
 		return results.None, results.None
@@ -325,8 +338,9 @@ func (m *loadMeter) readRows(row *results.Trial, mode protocols.ReadMode) (rows 
 	return rows
 }
 
-// reportLags fills in how soon writes became visible at the servers in a role. It returns the number of
-// samples, including censored ones.
+// reportLags fills the columns on how soon writes became visible at the servers with the given role. It
+// returns the number of samples. The number includes censored samples, whose writes had not become visible
+// when the observation ended.
 func (m *loadMeter) reportLags(r *results.Reads, role protocols.Role) int {
 	lags := m.visible.Lags(role)
 	seen, censored := lags.Count()
@@ -350,7 +364,7 @@ func (m *loadMeter) windowRows(row *results.Trial) (rows []results.Window) {
 	for at := m.from; at < m.to; at += m.width {
 		r := results.NewWindow(row)
 		r.At = milliseconds(at - m.from)
-		w := m.window(at)
+		w := m.windowAt(at)
 		r.Reads, r.Writes, r.Failed = w.reads, w.writes, w.failed
 		var kinds []string
 		for _, k := range w.faults {

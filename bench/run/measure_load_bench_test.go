@@ -12,7 +12,7 @@ import (
 // loadedCell returns a cell without faults whose clients send 10,000 operations per second for the given
 // time.
 func loadedCell(system string, length Duration) *Cell {
-	cell := failover(system, 0, 1)
+	cell := failoverCell(system, 0, 1)
 	s := &cell.Settings
 	s.Faults, s.Probe, s.Observe, s.Limit = nil, Probe{}, length, length+10_000*ms
 	s.Workload = Workload{Clients: 100, Rate: 10_000, Reads: 0.5, Keys: 1000}
@@ -39,12 +39,12 @@ func BenchmarkLoad(b *testing.B) {
 				if err != nil {
 					b.Fatal(err)
 				}
-				row, _, violation, err := w.trial(0, false)
+				row, _, violation, err := w.runPass(0, false)
 				if err != nil || violation != nil || row.Outcome != results.OK || row.ReadsFailed+row.WritesFailed > 0 {
 					b.Fatal(err, violation, row)
 				}
 				runtime.ReadMemStats(&most)
-				events += w.(counted).events()
+				events += w.(eventCounter).events()
 			}
 			wall := time.Since(start).Seconds()
 			b.ReportMetric(float64(events)/wall, "events/s")

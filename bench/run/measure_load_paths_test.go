@@ -12,7 +12,7 @@ import (
 
 // oneClientCell returns a cell with one client in a closed loop, constant delays and no fsync time.
 func oneClientCell(system string, edit func(s *Settings)) *Cell {
-	cell := failover(system, 0, 1)
+	cell := failoverCell(system, 0, 1)
 	s := &cell.Settings
 	s.Faults, s.Probe, s.Observe, s.Limit = nil, Probe{}, 1000*ms, 20_000*ms
 	s.Cluster.Voters, s.Cluster.Observers = 3, 1
@@ -22,7 +22,7 @@ func oneClientCell(system string, edit func(s *Settings)) *Cell {
 	return cell
 }
 
-// runTrials runs the trials in before and then trial 0, and returns the last row.
+// runTrials runs the given trials and then trial 0. It returns the row of trial 0.
 func runTrials(t *testing.T, cell *Cell, before ...int) (row results.Trial) {
 	t.Helper()
 	s, err := Lookup(cell.System)
@@ -36,7 +36,7 @@ func runTrials(t *testing.T, cell *Cell, before ...int) (row results.Trial) {
 	}
 	for _, trial := range append(before, 0) {
 		var violation *Violation
-		row, _, violation, err = w.trial(trial, false)
+		row, _, violation, err = w.runPass(trial, false)
 		if err != nil || violation != nil {
 			t.Fatal(err, violation)
 		}
@@ -45,9 +45,9 @@ func runTrials(t *testing.T, cell *Cell, before ...int) (row results.Trial) {
 }
 
 // The cluster has three voters and one observer. A Raft write costs three AppendEntries and their replies. A
-// Zab write costs PROPOSAL, ACK and COMMIT for two followers, and one INFORM. It also costs a REQUEST if the
-// client is not at the leader.
-func TestOperationsTakeTheMessagesThatTheirProtocolSays(t *testing.T) {
+// Zab write costs PROPOSAL, ACK and COMMIT for each of two followers, and one INFORM. A Zab write also costs
+// a REQUEST if the client is not connected to the leader.
+func TestOperationsNeedTheExpectedHopsAndMessages(t *testing.T) {
 	for _, c := range []struct {
 		system, attach, mode, find                       string
 		readHops, readMessages, writeHops, writeMessages results.Number
@@ -75,11 +75,11 @@ func TestOperationsTakeTheMessagesThatTheirProtocolSays(t *testing.T) {
 	}
 }
 
-// Clients resume when there is a new leader, some of them a little later.
+// Clients resume their work after a new leader is elected. Some clients need a little longer than others.
 func TestClientsResumeAfterTheFault(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
 		lost := oneClientCell(system, func(s *Settings) {
-			s.Faults = failover(system, fault.Crash, 1).Settings.Faults
+			s.Faults = failoverCell(system, fault.Crash, 1).Settings.Faults
 			s.Workload = Workload{Clients: 9, Timeout: 100 * ms, FindLeader: "asked"}
 			s.Observe = 3000 * ms
 		})
@@ -94,10 +94,10 @@ func TestClientsResumeAfterTheFault(t *testing.T) {
 }
 
 // If a client never succeeds again, resume_max_ms is empty.
-func TestNobodyResumesWithoutALeader(t *testing.T) {
+func TestNoClientResumesWithoutALeader(t *testing.T) {
 	row := runTrials(t, oneClientCell("raft", func(s *Settings) {
 		s.Cluster.Voters, s.Cluster.Observers = 1, 0
-		s.Faults = failover("raft", fault.Crash, 1).Settings.Faults
+		s.Faults = failoverCell("raft", fault.Crash, 1).Settings.Faults
 		s.Workload = Workload{Clients: 3}
 	}))
 	if !math.IsNaN(float64(row.ResumeP50)) || !math.IsNaN(float64(row.ResumeMost)) {
@@ -105,7 +105,8 @@ func TestNobodyResumesWithoutALeader(t *testing.T) {
 	}
 }
 
-// If messages cost CPU time, more observers make writes slower. Without that cost they do not.
+// If messages cost CPU time, more observers make writes slower. Without that cost, observers have no effect
+// on writes.
 func TestABusyCoreSlowsWritesByTheNumberOfObservers(t *testing.T) {
 	writes := func(observers int, message Duration) results.Number {
 		return runTrials(t, oneClientCell("zab", func(s *Settings) {

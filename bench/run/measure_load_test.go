@@ -15,10 +15,10 @@ import (
 	"raftzab/results"
 )
 
-// workloadCell returns a cell in which clients work for two seconds. change may add a fault or edit other
-// settings.
+// workloadCell returns a cell in which clients work for two seconds. The function change may add a fault or
+// edit other settings.
 func workloadCell(system string, trials int, change func(*Settings)) *Cell {
-	cell := failover(system, fault.Crash, trials)
+	cell := failoverCell(system, fault.Crash, trials)
 	s := &cell.Settings
 	s.Faults, s.Probe, s.Observe = nil, Probe{}, 2000*ms
 	s.Workload = Workload{Clients: 10, Rate: 500, Reads: 0.5, Keys: 5, Window: 10 * ms}
@@ -78,8 +78,8 @@ func TestCountsOfClientsAgree(t *testing.T) {
 	}
 }
 
-// A Zab follower sees a write one delay after the leader commits it, at the same time as the client. A Raft
-// follower sees it with the next AppendEntries.
+// A Zab follower sees a write one message delay after the leader commits it. The client gets its reply at the
+// same time. A Raft follower sees the write only with the next AppendEntries.
 func TestRaftsFollowersHearOfCommitsLaterThanZabs(t *testing.T) {
 	of := func(system, notice string) results.Reads {
 		p, _ := collect(t, workloadCell(system, 1, func(s *Settings) { s.Observe, s.Workload.Rate, s.Raft.CommitNotice = 10_000*ms, 100, notice }))
@@ -130,7 +130,7 @@ func TestOnlyModesWithoutAQuorumAreStale(t *testing.T) {
 }
 
 // Lease reads must be fresh only while all clocks stay within the drift bound.
-func TestALeaseIsAPromiseWithinItsBound(t *testing.T) {
+func TestLeaseReadsAreStrictOnlyWithinTheDriftBound(t *testing.T) {
 	s := workloadCell("raft", 1, nil).Settings
 	s.Raft.ClockDrift = 0.01
 	for _, c := range []struct {
@@ -145,9 +145,9 @@ func TestALeaseIsAPromiseWithinItsBound(t *testing.T) {
 	}
 }
 
-// A stale read in a strict mode marks the trial as violated. hashicorp/raft has no strict mode, because its
-// VerifyLeader can confirm an old leader.
-func TestAStaleReadBreaksAPromise(t *testing.T) {
+// A stale read in a strict read mode marks the trial as violated. No read mode of hashicorp/raft is strict,
+// because its VerifyLeader can confirm an old leader.
+func TestAStaleReadInAStrictModeIsAViolation(t *testing.T) {
 	for system, violated := range map[string]bool{"raft": true, "hashicorp": false} {
 		cell := workloadCell(system, 1, func(s *Settings) { s.Workload.ReadMode = "readindex" })
 		c := &trialHandler{cell: cell, failover: failoverMeter{protocol: "raft", voters: 5}}
@@ -156,13 +156,13 @@ func TestAStaleReadBreaksAPromise(t *testing.T) {
 		key := uint32(10)
 		c.load.Record(&workload.Operation{Op: kv.Put, Key: key, Version: 1, Start: 1, End: 2, Client: 1})
 		c.load.Record(&workload.Operation{Op: kv.Get, Mode: protocols.ReadIndex, Key: key, Version: 0, Start: 3, End: 4, Client: 2, Outcome: bench.OK})
-		if row := c.row(0, true); (row.Outcome == results.Violated) != violated || (c.violation(0, false) != nil) != violated {
-			t.Errorf("%s: %v, %v", system, row.Outcome, c.violation(0, false))
+		if row := c.resultRow(0, true); (row.Outcome == results.Violated) != violated || (c.newReadViolation(0, false) != nil) != violated {
+			t.Errorf("%s: %v, %v", system, row.Outcome, c.newReadViolation(0, false))
 		}
 	}
 }
 
-// The same seed gives the same bytes, also with both probes and a workload.
+// The same seed gives the same events, even if a trial has both probes and a workload.
 func TestLoadIsReproducible(t *testing.T) {
 	for _, system := range []string{"raft", "zab"} {
 		change := func(s *Settings) {
@@ -182,9 +182,9 @@ func TestLoadIsReproducible(t *testing.T) {
 	}
 }
 
-// A cell's histograms cover all its trials, by batch, in whatever order the trials end. Invisible reads match
-// the stale reads. The counts of applied entries match the trials' rows.
-func TestHistogramsAreOfAllTrials(t *testing.T) {
+// A cell's histograms cover all its trials, grouped by batch. The order in which the trials end does not
+// matter. The histograms must agree with the trials' rows on the numbers of stale reads and applied entries.
+func TestHistogramsCoverAllTrials(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
@@ -224,7 +224,7 @@ func TestHistogramsAreOfAllTrials(t *testing.T) {
 				t.Errorf("%s: %d batches", system, len(batches))
 			}
 			if system == "hashicorp" {
-				continue // not reproducible
+				continue // hashicorp/raft is not reproducible
 			}
 			if first == nil {
 				first = p.Visible

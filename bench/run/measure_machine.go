@@ -28,7 +28,7 @@ func (l Latency) String() string {
 	return fmt.Sprintf("%v (median), %v (p95), %v at most, of %d", l.Median, l.P95, l.Most, l.N)
 }
 
-// Fsyncs is the number of writes that FsyncLatency times.
+// Fsyncs is the number of writes that FsyncLatency measures.
 const Fsyncs = 200
 
 // FsyncLatency measures how long it takes to write and sync a small record in dir.
@@ -53,7 +53,7 @@ func FsyncLatency(dir string) (l Latency, err error) {
 	return latencyOf(took), nil
 }
 
-// RoundTrips is the number of round trips that LoopbackDelay times.
+// RoundTrips is the number of round trips that LoopbackDelay measures.
 const RoundTrips = 2000
 
 // LoopbackDelay measures the one-way delay of small TCP messages on the loopback interface. The result is
@@ -73,7 +73,7 @@ func LoopbackDelay() (l Latency, err error) {
 	go func() {
 		c, err := listener.Accept()
 		if err == nil {
-			_, err = io.Copy(c, struct{ io.Reader }{c}) // hide the type, so that Copy does not splice in the kernel
+			_, err = io.Copy(c, struct{ io.Reader }{c}) // the wrapper keeps io.Copy from using splice(2), which would bypass this process
 			err = errors.Join(err, c.Close())
 		}
 		echoed <- err

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestWhatTheMachineTakesIsSaidByQuantiles(t *testing.T) {
+func TestLatencyHasMedianP95AndMaximum(t *testing.T) {
 	var took []time.Duration
 	for i := range 100 {
 		took = append(took, time.Duration(100-i)*time.Millisecond)

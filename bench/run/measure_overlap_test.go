@@ -11,7 +11,7 @@ import (
 
 // isolatedLeaderCell returns a cell in which the leader is isolated for the rest of the trial.
 func isolatedLeaderCell(system string, trials int) *Cell {
-	c := failover(system, fault.Isolate, trials)
+	c := failoverCell(system, fault.Isolate, trials)
 	c.Settings.Columns = []string{"overlap_ms"}
 	c.Settings.Limit = 10_000 * ms
 	c.Settings.Probe.Interval = 0
@@ -19,9 +19,10 @@ func isolatedLeaderCell(system string, trials int) *Cell {
 	return c
 }
 
-// A Zab leader checks its quorum once per tick, and its followers' last answers are half a tick apart. After
-// the followers leave, the leader stays for a tick, half a tick or almost no time, minus one message delay.
-func TestADeposedZabLeaderStaysAsLongAsTicksSay(t *testing.T) {
+// A Zab leader checks its quorum once per tick. The last answers of its followers are half a tick apart. So
+// the isolated leader steps down one tick, half a tick or almost no time after the followers have left. Each
+// of these times is shorter by one message delay.
+func TestAnIsolatedZabLeaderStepsDownWithinATick(t *testing.T) {
 	for _, tick := range []Duration{100 * ms, 400 * ms, 1000 * ms} {
 		cell := isolatedLeaderCell("zab", 60)
 		cell.Settings.Zab.Tick, cell.Settings.Zab.SyncLimit = tick, 3
@@ -49,7 +50,7 @@ func TestADeposedZabLeaderStaysAsLongAsTicksSay(t *testing.T) {
 
 // An isolated Raft leader cannot hear its successor, so it never steps down. With CheckQuorum it steps down
 // after the maximum election timeout.
-func TestADeposedRaftLeaderLeavesOnlyIfItChecksItsQuorum(t *testing.T) {
+func TestAnIsolatedRaftLeaderStepsDownOnlyWithCheckQuorum(t *testing.T) {
 	cell := isolatedLeaderCell("raft", 20)
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
@@ -61,15 +62,16 @@ func TestADeposedRaftLeaderLeavesOnlyIfItChecksItsQuorum(t *testing.T) {
 	cell.Settings.Raft.CheckQuorum = &yes
 	rows, _ = measure(t, cell, 1)
 	for _, r := range rows {
-		// The leader's last reply arrived at most one heartbeat before t0, or was in flight at t0.
+		// The last reply to the leader arrived at most one heartbeat interval before t0, or was in flight at
+		// t0.
 		if left := float64(r.ElectMS + r.OverlapMS); r.Outcome != results.OK || left < 225-12 || left > 300+7 {
 			t.Errorf("trial %d: %v, it left %v ms after the fault", r.Trial, r.Outcome, left)
 		}
 	}
 }
 
-// When the partition ends, the higher term of the others deposes the old leader.
-func TestADeposedRaftLeaderLeavesWhenItHearsAgain(t *testing.T) {
+// When the partition ends, the old leader learns the higher term of the other servers and steps down.
+func TestAnIsolatedRaftLeaderStepsDownAfterTheHeal(t *testing.T) {
 	cell := isolatedLeaderCell("raft", 10)
 	cell.Settings.Faults[0].For = 2000 * ms
 	rows, _ := measure(t, cell, 1)
@@ -89,7 +91,7 @@ func TestOnlyTheOverlapColumnWaitsForTheDeposedLeader(t *testing.T) {
 			t.Errorf("trial %d: %v, overlap %v ms", r.Trial, r.Outcome, r.OverlapMS)
 		}
 	}
-	cell = failover("zab", fault.Crash, 3)
+	cell = failoverCell("zab", fault.Crash, 3)
 	cell.Settings.Columns = []string{"overlap_ms"}
 	rows, _ = measure(t, cell, 1)
 	for _, r := range rows { // a crashed leader has no overlap

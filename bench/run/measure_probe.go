@@ -6,20 +6,27 @@ import (
 	"raftzab/protocols"
 )
 
-// A prober runs one client, a probe, for each voter. Each probe writes to its server at a fixed rate and does
-// not wait for replies (open loop). So outages are measured in the same way for every system. The writes of
-// all probes are evenly spaced.
+// A prober runs one client for each voter. These clients are called probes. Each probe writes to its server
+// at a fixed rate and does not wait for replies (open loop). So outages are measured in the same way for
+// every system. The probes take turns, so that their writes are evenly spaced in time.
 type prober struct {
 	servers  int
 	interval Time
 	start    Time
-	next     Time     // when the next write is due
-	sent     int      // number of writes in this trial
-	seq      []uint32 // by server: last sequence number; the session is the server's ID
-	firstSeq []uint32 // by server: sequence number of the first write after t0
+	next     Time // when the next write is due
+	sent     int  // number of writes in this trial
+
+	// The field seq holds the last sequence number of each probe. A probe's index and session both equal the
+	// ID of its server.
+	seq []uint32
+
+	firstSeq []uint32 // for each probe, the sequence number of its first write after t0
 	begun    bool
 	t0       Time
-	outage   Time // time from t0 until a write sent after t0 succeeded; -1 until then
+
+	// The field outage is the time from t0 to the first success of a write that was sent after t0. It is -1
+	// before this success.
+	outage Time
 }
 
 func (p *prober) reset(servers int, interval, start Time) {
@@ -39,7 +46,7 @@ func (p *prober) begin(now Time) {
 	}
 }
 
-// wake submits the writes that are due and returns when to call it again.
+// wake submits the writes that are due. It returns the time of its next call.
 func (p *prober) wake(now Time, h *trialHandler) Time {
 	for p.next <= now {
 		session := uint32(p.sent%p.servers) + 1
@@ -55,7 +62,7 @@ func (p *prober) wake(now Time, h *trialHandler) Time {
 	return p.next
 }
 
-func (p *prober) reply(now Time, r *bench.Reply) {
+func (p *prober) onReply(now Time, r *bench.Reply) {
 	if p.begun && p.outage < 0 && r.Outcome == bench.OK && r.ID.Seq >= p.firstSeq[r.ID.Session] {
 		p.outage = now - p.t0
 	}

@@ -9,18 +9,18 @@ import (
 	"raftzab/results"
 )
 
-// A recoveryMeter measures how a cluster recovers after the first repair: a heal, a restart or a resume. Its
-// t0 is the time of that repair.
+// A recoveryMeter measures how a cluster recovers after the first repair. A repair is a heal, a restart or a
+// resume. For this meter, t0 is the time of the first repair.
 type recoveryMeter struct {
 	enabled    bool
 	servers    int
-	separated  []NodeID // servers that the faults before t0 stopped or cut off
+	separated  []NodeID // servers that were stopped or cut off before t0
 	t0         Time
-	firstSeq   []uint32 // by server: sequence number of the first probe write after t0
-	followedAt Time     // when all servers first served under one leader
-	servedAt   Time     // when a probe write sent after t0 first succeeded
-	votes      int      // votes of the separated servers until followedAt
-	messages   int      // election messages to and from the separated servers until followedAt
+	firstSeq   []uint32 // for each probe, the sequence number of its first write after t0
+	followedAt Time     // time when all servers were first active under one leader
+	servedAt   Time     // time of the first success of a probe write sent after t0
+	votes      int      // number of votes that the separated servers cast during recovery
+	messages   int      // number of their election messages, sent or received, during recovery
 }
 
 // recoveryColumns are the columns that a recoveryMeter fills.
@@ -29,20 +29,21 @@ var recoveryColumns = []string{"follow_ms", "recover_ms", "follow_votes", "follo
 // recoveryEvents are the events that a recoveryMeter needs.
 var recoveryEvents = protocols.Events(protocols.VoteCast)
 
-// recoveryPoll is the time between two checks whether all servers follow one leader.
+// recoveryPoll is the interval at which a recoveryMeter checks whether all servers follow one leader.
 const recoveryPoll = Time(1_000_000)
 
 func (m *recoveryMeter) reset(s *Settings) {
-	*m = recoveryMeter{enabled: s.hasColumn(recoveryColumns...), servers: s.members(), separated: m.separated[:0], firstSeq: m.firstSeq[:0]}
+	*m = recoveryMeter{enabled: s.hasColumn(recoveryColumns...), servers: s.memberCount(), separated: m.separated[:0], firstSeq: m.firstSeq[:0]}
 }
 
-// onFault records the separated servers, and starts the measurement at the first repair.
+// onFault records which servers a fault stops or cuts off. If the fault is the first repair, onFault starts
+// the measurement.
 func (m *recoveryMeter) onFault(now Time, f fault.Fault, leader NodeID, p *prober) {
 	if !m.enabled || m.t0 != 0 {
 		return
 	}
 	if f.Kind != fault.Heal && f.Kind != fault.Restart && f.Kind != fault.Resume {
-		m.separated = append(m.separated, separated(f, leader)...)
+		m.separated = append(m.separated, separatedServers(f, leader)...)
 		return
 	}
 	m.t0 = now
@@ -51,7 +52,8 @@ func (m *recoveryMeter) onFault(now Time, f fault.Fault, leader NodeID, p *probe
 	}
 }
 
-// wake checks whether all servers serve under one leader. It returns when to check again, or 0 if they do.
+// wake checks whether all servers are active and have the same leader. If so, it returns 0. Otherwise it
+// returns the time of the next check.
 func (m *recoveryMeter) wake(now Time, v fault.View) Time {
 	var leader NodeID
 	for id := NodeID(1); int(id) <= m.servers; id++ {
@@ -67,13 +69,14 @@ func (m *recoveryMeter) wake(now Time, v fault.View) Time {
 	return 0
 }
 
-func (m *recoveryMeter) reply(now Time, r *bench.Reply) {
+func (m *recoveryMeter) onReply(now Time, r *bench.Reply) {
 	if m.enabled && m.t0 != 0 && m.servedAt == 0 && r.Outcome == bench.OK && r.ID.Seq >= m.firstSeq[r.ID.Session] {
 		m.servedAt = now
 	}
 }
 
-// inProgress reports whether the recovery has begun and has not ended. Messages and votes count only then.
+// inProgress reports whether the recovery has begun and has not ended. The meter counts messages and votes
+// only during the recovery.
 func (m *recoveryMeter) inProgress() bool { return m.enabled && m.t0 != 0 && m.followedAt == 0 }
 
 func (m *recoveryMeter) observe(node NodeID, e *protocols.Event) {
@@ -82,14 +85,15 @@ func (m *recoveryMeter) observe(node NodeID, e *protocols.Event) {
 	}
 }
 
-func (m *recoveryMeter) sent(from, to NodeID) {
+func (m *recoveryMeter) onSent(from, to NodeID) {
 	if slices.Contains(m.separated, from) || slices.Contains(m.separated, to) {
 		m.messages++
 	}
 }
 
-// done reports whether all servers follow one leader and, in a probed trial, a write has succeeded.
-func (m *recoveryMeter) done(probed bool) bool {
+// isDone reports whether all servers follow one leader. In a trial with probes, a write must also have
+// succeeded.
+func (m *recoveryMeter) isDone(probed bool) bool {
 	return m.followedAt != 0 && (m.servedAt != 0 || !probed)
 }
 

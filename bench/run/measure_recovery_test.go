@@ -9,8 +9,8 @@ import (
 )
 
 // TCP retransmits 200, 600 and 1400 ms after the first lost packet. So an old Raft leader that was isolated
-// for a second gets a message about 400 ms after the heal. It may then cause another election. A leader that
-// had crashed gets the next heartbeat.
+// for a second gets a message about 400 ms after the heal. The old leader may then cause another election. In
+// contrast, an old leader that restarts after a crash gets the next heartbeat.
 func TestFollowingTakesARetransmissionAfterACutAndAHeartbeatAfterACrash(t *testing.T) {
 	for _, c := range []struct {
 		kind        fault.Kind
@@ -36,7 +36,7 @@ func TestFollowingTakesARetransmissionAfterACutAndAHeartbeatAfterACrash(t *testi
 }
 
 // If no group has a majority, no write succeeds until the heal.
-func TestRecoveryIsOfWritesAfterTheHeal(t *testing.T) {
+func TestRecoveryCountsOnlyWritesAfterTheHeal(t *testing.T) {
 	cell := splitCell("zab", 10, recoveryColumns...)
 	cell.Settings.Faults[0].Groups = [][]NodeID{{1, 2}, {3, 4}, {5}}
 	rows, _ := measure(t, cell, 1)
@@ -47,10 +47,11 @@ func TestRecoveryIsOfWritesAfterTheHeal(t *testing.T) {
 	}
 }
 
-// A restarted Zab observer serves after eight messages of 5 ms. Two find the leader, and three agree on the
-// epoch. The others are DIFF with NEWLEADER, its acknowledgement, and UPTODATE.
+// A restarted Zab observer serves after eight messages of 5 ms each. It needs two messages to find the
+// leader, and three to agree on the epoch. The last three are DIFF with NEWLEADER, the acknowledgement, and
+// UPTODATE.
 func TestFollowingLastsUntilObserversFollow(t *testing.T) {
-	cell := failover("zab", fault.Crash, 3)
+	cell := failoverCell("zab", fault.Crash, 3)
 	s := &cell.Settings
 	s.Columns, s.Cluster.Observers, s.Network.Delay = []string{"follow_ms"}, 1, random.Always(5*Time(ms))
 	s.Probe.Interval, s.Disk.Fsync = 0, random.Always(0)

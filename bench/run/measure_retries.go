@@ -8,20 +8,20 @@ import (
 	"raftzab/zab"
 )
 
-// electionRetries counts the retries that each delay a Zab election by a fixed time. A learner waits 100 ms
-// if the leader's port is not open yet. A vote that arrives too early is repeated only after
-// min_notification_interval.
+// An electionRetries counts two kinds of retries that delay a Zab election. A learner retries after 100 ms if
+// the leader's port is not open yet. A server repeats its vote after min_notification_interval if the vote
+// arrived too early.
 type electionRetries struct {
 	refused  int
-	unheard  []int // by voter: number of its votes that arrived too early
-	fromLogs bool  // the counts come from a retryReporter, which reads server logs
+	unheard  []int // for each voter, the number of its votes that arrived too early
+	fromLogs bool  // whether the counts come from a retryReporter, which reads server logs
 }
 
 // A retryReporter is a system that counts the retries of an election itself. Retries returns the counts since
 // the last call of Mark.
 type retryReporter interface {
 	Mark()
-	Retries() (connections int, votes []int) // votes is indexed by voter
+	Retries() (connections int, votes []int) // the slice votes is indexed by voter
 }
 
 func (r *electionRetries) reset(voters int) {
@@ -37,8 +37,9 @@ func (r *electionRetries) begin(v bench.System) {
 	}
 }
 
-// end fetches the system's own counts when a new leader is active.
-func (r *electionRetries) end(v bench.System) {
+// finish fetches the counts from the system, if the system is a retryReporter. The meter calls finish when a
+// new leader is active.
+func (r *electionRetries) finish(v bench.System) {
 	if s, ok := v.(retryReporter); ok && r.fromLogs {
 		var votes []int
 		r.refused, votes = s.Retries()
@@ -46,8 +47,9 @@ func (r *electionRetries) end(v bench.System) {
 	}
 }
 
-// countRetry counts a message of this project's Zab that causes a retry. One such message is a refused
-// connection. The other is the answer to a vote from a server that still follows the old leader.
+// countRetry counts a message if it causes a retry in this project's Zab. Two kinds of messages cause
+// retries. The first kind refuses a connection. The second kind is an answer to a vote, sent by a server that
+// still follows the old leader.
 func (m *failoverMeter) countRetry(from, to NodeID, kind uint8, v fault.View) {
 	if m.protocol != "zab" || !m.inProgress() || from == m.oldLeader || int(from) > m.voters || int(to) > m.voters {
 		return
@@ -56,8 +58,8 @@ func (m *failoverMeter) countRetry(from, to NodeID, kind uint8, v fault.View) {
 	case zab.Refused:
 		m.retries.refused++
 	case zab.Notification:
-		// Status shows the state after the step. A server that has just left its leader is already a
-		// candidate.
+		// Status returns the sender's state after it has handled the event. So a server that has just left
+		// its leader already appears as a candidate.
 		if s, ok := v.Status(from); ok && s.Role != protocols.Candidate && m.nodes[from].roundsEntered == 0 {
 			m.retries.unheard[to]++
 		}

@@ -11,16 +11,16 @@ import (
 )
 
 // A vote is too early if its receiver is not yet looking for a leader.
-func TestVotesThatComeTooEarlyAndPortsThatAreClosedAreCounted(t *testing.T) {
-	cell := failover("zab", fault.Crash, 60)
+func TestEarlyVotesAndRefusedConnectionsAreCounted(t *testing.T) {
+	cell := failoverCell("zab", fault.Crash, 60)
 	cell.Settings.Cluster.Voters = 3
 	cell.Settings.Probe.Interval = 0
 	cell.Settings.Network.Delay = random.Distribution{Shape: random.Uniform, A: 0, B: 10_000_000}
 	rows, _ := measure(t, cell, 1)
 	var retried, unheard int
 	for _, r := range rows {
-		// One server remains besides the winner. It repeats an unheard vote after 200 ms. It waits 100 ms
-		// each time that it finds the port closed.
+		// Only one server runs besides the winner. If a vote arrived too early, it is repeated after 200 ms.
+		// The server also waits 100 ms each time that it finds the winner's port closed.
 		if late := r.VoteMS > 350; late != (r.VotesUnheard > 0) {
 			t.Errorf("trial %d: a vote of %.1f ms, %v unheard", r.Trial, r.VoteMS, r.VotesUnheard)
 		}
@@ -37,18 +37,18 @@ func TestVotesThatComeTooEarlyAndPortsThatAreClosedAreCounted(t *testing.T) {
 	if unheard < 3 || unheard > 30 || retried < 15 || retried > 45 {
 		t.Errorf("%d votes unheard and %d ports closed, of 60", unheard, retried)
 	}
-	rows, _ = measure(t, failover("raft", fault.Crash, 1), 1)
+	rows, _ = measure(t, failoverCell("raft", fault.Crash, 1), 1)
 	if r := rows[0]; !math.IsNaN(float64(r.VotesUnheard)) || !math.IsNaN(float64(r.ConnectRetries)) {
 		t.Errorf("raft: %v unheard, %v retries", r.VotesUnheard, r.ConnectRetries)
 	}
 }
 
-// A follower of the new leader also answers votes, but these votes are not unheard.
+// A follower of the new leader also answers votes. The votes that it answers do not count as too early.
 func TestOnlyFollowersOfTheOldLeaderLeaveAVoteUnheard(t *testing.T) {
 	e := failoverMeter{protocol: "zab", voters: 3}
 	e.reset()
 	e.begun, e.oldLeader = true, 3
-	sys := &roles{protocols.Follower, protocols.Follower}
+	sys := &roleView{protocols.Follower, protocols.Follower}
 	e.countRetry(1, 2, uint8(zab.Notification), sys)
 	e.nodes[1].roundsEntered = 1
 	e.countRetry(1, 2, uint8(zab.Notification), sys)
@@ -62,9 +62,9 @@ func TestOnlyFollowersOfTheOldLeaderLeaveAVoteUnheard(t *testing.T) {
 	}
 }
 
-// roles is a fake system whose Status returns only the role of each node.
-type roles []protocols.Role
+// A roleView is a fake system whose Status returns only the role of each node.
+type roleView []protocols.Role
 
-func (r *roles) Status(id NodeID) (protocols.Status, bool) {
+func (r *roleView) Status(id NodeID) (protocols.Status, bool) {
 	return protocols.Status{Role: (*r)[id-1]}, true
 }

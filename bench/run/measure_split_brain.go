@@ -10,27 +10,45 @@ import (
 	"raftzab/results"
 )
 
-// A splitBrainMeter sends two competing writes to one key during a partition, as introductions to Raft do.
-// The minority's write goes to the old leader, one probe interval after the split. The majority's write goes
-// to the new leader as soon as that is active.
+// A splitBrainMeter sends two competing writes to one key during a partition. Introductions to Raft often
+// show this experiment. The minority's write goes to the old leader, one probe interval after the split. The
+// majority's write goes to the new leader as soon as the new leader is active.
 //
-// Meanwhile one client per voter reads the key from its server. The version of a key counts its writes. So
-// the reads reveal a minority write that took effect without an acknowledgement.
+// Meanwhile one client per voter reads the key from its server. The version of a key is the number of writes
+// to it. So the version shows whether the minority's write took effect, even if the write was never
+// acknowledged.
 type splitBrainMeter struct {
-	enabled     bool
-	voters      int
-	interval    Time
-	seq         []uint32 // by server: last sequence number; the sessions follow those of the probes
-	pendingRead []uint32 // by server: sequence number of the read in flight, or 0
-	caughtUp    []bool   // by server: its last read since the heal returned the majority's write
-	next        Time     // when to read again
+	enabled  bool
+	voters   int
+	interval Time
 
-	splitAt, healedAt      Time
-	firstSeq, lastSeq      []uint32 // by server: probe writes from split to heal; firstSeq is 0 in the majority
-	outcomes               [bench.Unknown + 1]int
-	minority, majority     competingWrite
-	versionBefore, version uint64 // highest version read before the split, and overall
-	caughtUpAt             Time   // when all servers had returned the majority's write
+	// The field seq holds the last sequence number of the meter's client at each server. The sessions of
+	// these clients are numbered after the sessions of the probes.
+	seq []uint32
+
+	// The field pendingRead holds the sequence number of the read in flight to each server, or 0.
+	pendingRead []uint32
+
+	// The field caughtUp records for each server whether its last read after the heal returned the majority's
+	// write.
+	caughtUp []bool
+
+	next Time // when to read again
+
+	splitAt, healedAt Time
+
+	// The fields firstSeq and lastSeq hold each probe's range of sequence numbers between the split and the
+	// heal. For a server on the majority's side, firstSeq is 0.
+	firstSeq, lastSeq []uint32
+
+	outcomes           [bench.Unknown + 1]int
+	minority, majority competingWrite
+
+	// The field version is the highest version that any read returned. The field versionBefore is the same
+	// for the reads before the split.
+	versionBefore, version uint64
+
+	caughtUpAt Time // when all servers had returned the majority's write
 }
 
 // A competingWrite is the write of the minority or of the majority.
@@ -77,7 +95,7 @@ func (m *splitBrainMeter) onFault(now Time, f fault.Fault, leader NodeID, p *pro
 	}
 }
 
-// wake submits the reads and writes that are due and returns when to call it again.
+// wake submits the reads and writes that are due. It returns the time of its next call.
 func (m *splitBrainMeter) wake(now Time, h *trialHandler) Time {
 	if m.caughtUpAt != 0 {
 		return 0
@@ -112,8 +130,8 @@ func (m *splitBrainMeter) submit(now Time, id NodeID, op uint8, h *trialHandler)
 	return q
 }
 
-// reply handles a reply to one of the meter's requests or to a probe.
-func (m *splitBrainMeter) reply(now Time, a *bench.Reply) {
+// onReply handles the reply to a request of the meter or of a probe.
+func (m *splitBrainMeter) onReply(now Time, a *bench.Reply) {
 	if s, seq := a.ID.Session, a.ID.Seq; int(s) <= m.voters {
 		if m.firstSeq[s] != 0 && seq >= m.firstSeq[s] && (m.healedAt == 0 || seq <= m.lastSeq[s]) {
 			m.outcomes[a.Outcome]++
@@ -149,8 +167,8 @@ func (m *splitBrainMeter) onRead(now Time, id NodeID, a *bench.Reply) {
 	}
 }
 
-// done reports whether the meter has nothing left to wait for.
-func (m *splitBrainMeter) done(noMoreFaults bool) bool {
+// isDone reports whether the measurement is complete or will never start.
+func (m *splitBrainMeter) isDone(noMoreFaults bool) bool {
 	return !m.enabled || m.caughtUpAt != 0 || m.splitAt == 0 && noMoreFaults
 }
 

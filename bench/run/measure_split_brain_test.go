@@ -13,7 +13,7 @@ import (
 // splitCell returns a cell in which a partition leaves the leader with one follower for a second. Messages
 // take 5 ms.
 func splitCell(system string, trials int, columns ...string) *Cell {
-	c := failover(system, fault.Partition, trials)
+	c := failoverCell(system, fault.Partition, trials)
 	x := &c.Settings
 	x.Columns, x.Limit = columns, 8000*ms
 	x.Network.Delay, x.Disk.Fsync = random.Always(5*Time(ms)), random.Always(Time(ms))
@@ -22,9 +22,9 @@ func splitCell(system string, trials int, columns ...string) *Cell {
 	return c
 }
 
-// A leader in the minority cannot know the outcome of a write. It replies Unknown when it steps down. That
-// happens after the heal, or before it with CheckQuorum and in Zab. The majority's write succeeds meanwhile,
-// and reaches all servers after the heal.
+// A leader in the minority cannot know the outcome of a write. It replies Unknown when it steps down. A plain
+// Raft leader steps down after the heal. With CheckQuorum and in Zab, the leader steps down before the heal.
+// The majority's write succeeds during the partition, and reaches all servers after the heal.
 func TestAWriteInTheMinorityIsUnknownAndNeverKept(t *testing.T) {
 	for _, c := range []struct {
 		system string
@@ -68,7 +68,7 @@ func TestAWriteInTheMinorityIsUnknownAndNeverKept(t *testing.T) {
 func isNumber(x results.Number) bool { return x == x }
 
 // The key's version reveals a write that took effect without an acknowledgement.
-func TestAWriteThatComesThroughIsSeen(t *testing.T) {
+func TestAnUnacknowledgedWriteThatTookEffectIsDetected(t *testing.T) {
 	for _, through := range []uint64{0, 1} {
 		s := &Settings{Columns: splitBrainColumns}
 		s.Cluster.Voters, s.Probe.Interval = 3, 20*ms
@@ -80,21 +80,21 @@ func TestAWriteThatComesThroughIsSeen(t *testing.T) {
 		read := func(now Time, seq uint32, value, version uint64) {
 			for server := uint32(1); server <= 3; server++ {
 				r.pendingRead[server] = seq
-				r.reply(now, &bench.Reply{ID: id(server, seq), Value: value, Version: version})
+				r.onReply(now, &bench.Reply{ID: id(server, seq), Value: value, Version: version})
 			}
 		}
 		read(50, 1, 0, 4) // versions from earlier trials
 		p := &prober{seq: []uint32{0, 7, 8, 9}}
 		r.onFault(100, fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{1}}, 1, p)
-		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 7}}) // submitted before the split
-		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 8}, Outcome: bench.Refused})
-		r.reply(110, &bench.Reply{ID: protocols.RequestID{Session: 2, Seq: 9}}) // on the majority's side
+		r.onReply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 7}}) // submitted before the split
+		r.onReply(110, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 8}, Outcome: bench.Refused})
+		r.onReply(110, &bench.Reply{ID: protocols.RequestID{Session: 2, Seq: 9}}) // on the majority's side
 		r.minority.id, r.minority.sentAt = id(1, 2), 120
 		r.majority.id, r.majority.sentAt = id(2, 2), 130
-		r.reply(140, &bench.Reply{ID: r.majority.id, Version: 5 + through})
+		r.onReply(140, &bench.Reply{ID: r.majority.id, Version: 5 + through})
 		p.seq[1] = 9
 		r.onFault(200, fault.Fault{Kind: fault.Heal}, 2, p)
-		r.reply(210, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 10}}) // submitted after the heal
+		r.onReply(210, &bench.Reply{ID: protocols.RequestID{Session: 1, Seq: 10}}) // submitted after the heal
 		read(300, 3, valueOf(r.majority.id), 5+through)
 		row := results.NewTrial()
 		r.report(&row)
@@ -107,7 +107,7 @@ func TestAWriteThatComesThroughIsSeen(t *testing.T) {
 	}
 }
 
-// A leader that keeps its majority gets no minority write.
+// If the leader keeps its majority, the meter sends no minority write.
 func TestAnIsolatedFollowerLeavesNoWriteInTheMinority(t *testing.T) {
 	cell := splitCell("raft", 2, "minority_write")
 	f := &cell.Settings.Faults[0]

@@ -10,12 +10,12 @@ import (
 	"raftzab/results"
 )
 
-// A timeline records the first trial of a cell in windows of equal length. For each window and server it
-// records the server's status at the end. It also counts the outcomes of the probe writes that began in the
+// A timeline records the first trial of a cell in windows of equal length. It records the status of each
+// server at the end of each window. It also counts the outcomes of the probe writes that began in each
 // window.
 type timeline struct {
 	width  Time // length of a window; 0 disables the timeline
-	from   Time // start of the first window: the end of the warm-up
+	from   Time // start of the first window, which is the end of the warm-up
 	at     Time // when the next window begins
 	ended  bool
 	faults []timelineFault
@@ -30,7 +30,7 @@ type timelineFault struct {
 
 // A serverView holds the data of one server in one window.
 type serverView struct {
-	firstSeq uint32 // sequence number of the first probe write in this window or later
+	firstSeq uint32 // sequence number of the first probe write since the window began
 	outcomes [bench.Unknown + 1]int
 	status   protocols.Status // status at the end of the window
 	up       bool
@@ -43,7 +43,7 @@ func (t *timeline) reset(s *Settings, trial int, probed bool, from Time) {
 	}
 }
 
-// wake begins all windows that are due and returns when the current window ends.
+// wake begins all windows that are due. It returns the end time of the current window.
 func (t *timeline) wake(now Time, p *prober, v fault.View) Time {
 	if t.ended {
 		return 0
@@ -64,8 +64,8 @@ func (t *timeline) nextWindow(p *prober, v fault.View) {
 	t.views = append(t.views, next)
 }
 
-// end closes the last window and stops the timeline.
-func (t *timeline) end(now Time, p *prober, v fault.View) {
+// finish closes the last window and stops the timeline.
+func (t *timeline) finish(now Time, p *prober, v fault.View) {
 	if len(t.views) > 0 && !t.ended && now > t.at-t.width {
 		t.nextWindow(p, v)
 	}
@@ -89,7 +89,7 @@ func (t *timeline) onFault(f fault.Fault) {
 	}
 }
 
-func (t *timeline) reply(r *bench.Reply) {
+func (t *timeline) onReply(r *bench.Reply) {
 	for i := len(t.views) - 1; i >= 0; i-- {
 		if w := &t.views[i][r.ID.Session]; r.ID.Seq >= w.firstSeq {
 			w.outcomes[r.Outcome]++

@@ -58,11 +58,11 @@ func TestATimelineHasEveryWindowOfTheFirstTrial(t *testing.T) {
 	}
 }
 
-// A fault or a write at the boundary of two windows belongs to the later one, in both files. The first window
-// begins at the end of the warm-up.
-func TestWhatHappensOnAnEdgeBelongsToTheWindowThatBegins(t *testing.T) {
+// A fault or a write at the boundary of two windows belongs to the later window. The rule applies to the
+// probes' timeline and to the workload's time series. The first window begins at the end of the warm-up.
+func TestEventsAtABoundaryBelongToTheLaterWindow(t *testing.T) {
 	for _, at := range []Duration{1000 * ms, 1100 * ms} {
-		cell := failover("raft", fault.Crash, 1)
+		cell := failoverCell("raft", fault.Crash, 1)
 		s := &cell.Settings
 		s.Observe, s.Probe = 1000*ms, Probe{Interval: 50 * ms, Timeline: 100 * ms}
 		s.Workload = Workload{Clients: 1, Rate: 50, Window: 100 * ms}
@@ -91,9 +91,9 @@ func TestWhatHappensOnAnEdgeBelongsToTheWindowThatBegins(t *testing.T) {
 	}
 }
 
-// A trial that ends in the window of its fault still reports that window.
+// A trial may end in the same window in which its fault occurs. The timeline still contains this window.
 func TestTheLastWindowEndsWithTheTrial(t *testing.T) {
-	cell := failover("raft", fault.Crash, 1)
+	cell := failoverCell("raft", fault.Crash, 1)
 	cell.Settings.Probe.Timeline, cell.Settings.Faults[0].At = 5000*ms, random.Always(Time(2000*ms))
 	var moments []results.Moment
 	if _, err := Run(t.Context(), cell, Options{Ended: func(_ int, x *TrialResult) { moments = x.Moments }}); err != nil {

@@ -8,25 +8,25 @@ import (
 )
 
 // A timerMeter measures the election timeouts of Raft from outside the replicas. A timeout lasts from the
-// last reset of a server's timer to its candidacy.
+// last reset of a server's timer until the server becomes a candidate.
 //
-// By the Raft paper (§5.2, §5.4, figure 2), a server resets its timer when it grants a vote or becomes a
-// candidate. It also does so on AppendEntries or InstallSnapshot from the current leader. The timer starts
-// when the process starts and when a leader steps down.
+// The meter follows the rules of the Raft paper (§5.2, §5.4, figure 2). A server resets its timer when it
+// grants a vote or becomes a candidate. It also resets the timer on AppendEntries or InstallSnapshot from the
+// current leader. The timer starts when the process starts and when a leader steps down.
 type timerMeter struct {
-	supported         bool // the meter can recognize the leader's messages
+	supported         bool // whether the meter can recognize the leader's messages
 	enabled           bool
-	since             []Time // by node: when its timer was last reset; valid if running is set
+	since             []Time // time of each node's last timer reset; valid only while the timer runs
 	running           []bool
-	shortest, longest Time // extremes of the measured timeouts; -1 if there is none
+	shortest, longest Time // shortest and longest measured timeout; -1 before the first
 }
 
 // timerEvents are the events that a timerMeter needs.
 var timerEvents = protocols.Events(protocols.RoundBegan, protocols.VoteCast, protocols.RoleChanged)
 
 func (m *timerMeter) reset(s *Settings) {
-	n := s.members() + 1
-	prevote := s.Raft.PreVote != nil && *s.Raft.PreVote // PreVote adds a round before the candidacy
+	n := s.memberCount() + 1
+	prevote := s.Raft.PreVote != nil && *s.Raft.PreVote // the meter cannot measure with PreVote, which adds a round before the candidacy
 	m.enabled = m.supported && !prevote && (slices.Contains(s.Columns, "timer_min_ms") || slices.Contains(s.Columns, "timer_max_ms"))
 	if !m.enabled {
 		return
@@ -81,7 +81,7 @@ func (o *timerObserver[M]) Receive(now Time, from NodeID, m M, out *protocols.Ou
 	o.Replica.Receive(now, from, m, out)
 }
 
-// Transfer passes the call on if the replica supports leadership transfer.
+// Transfer calls Transfer of the wrapped replica, if the replica supports leadership transfer.
 func (o *timerObserver[M]) Transfer(now Time, to NodeID, out *protocols.Output[M]) {
 	if t, ok := o.Replica.(protocols.Transferrer[M]); ok {
 		t.Transfer(now, to, out)

@@ -48,9 +48,10 @@ func TestWhichEventsResetATimer(t *testing.T) {
 	}
 }
 
-// Measuring timers does not change a trial. A meter that missed a reset would find timeouts above the range.
-func TestTimeoutsOfRaftAreThoseOfItsRange(t *testing.T) {
-	cell := failover("raft", fault.Crash, 100)
+// Measuring the timers does not change a trial. If the meter missed a timer reset, it would report timeouts
+// above the configured range.
+func TestMeasuredTimeoutsAreInTheConfiguredRange(t *testing.T) {
+	cell := failoverCell("raft", fault.Crash, 100)
 	_, without := measure(t, cell, 1)
 	cell.Settings.Columns = []string{"timer_min_ms"}
 	cell.Settings.Network.Loss, cell.Settings.Probe.Interval = 0, 2*ms

@@ -10,9 +10,9 @@ import (
 	"raftzab/results"
 )
 
-// visibilityRows returns the trial's histograms of the time until a write is visible, for each role that
-// answered reads. One histogram comes from the reads. A second comes from applied entries, if the servers
-// report them.
+// visibilityRows returns the trial's histograms of the time until a write is visible. Each role that answered
+// reads has up to two histograms. The first is computed from the reads. The second is computed from applied
+// entries, and exists only if the servers report applied entries.
 func (m *loadMeter) visibilityRows(row *results.Trial, mode protocols.ReadMode, batch int) (rows []results.Visibility) {
 	add := func(role protocols.Role, source string, all []check.Bucket) {
 		for _, b := range all {
@@ -32,7 +32,7 @@ func (m *loadMeter) visibilityRows(row *results.Trial, mode protocols.ReadMode, 
 	return rows
 }
 
-// visibilitySums adds up the histogram rows of a cell's trials, in any order.
+// A visibilitySums adds up the histogram rows of a cell's trials. The order of the trials does not matter.
 type visibilitySums map[bucketKey]results.Visibility
 
 // A bucketKey identifies the histogram rows that are added together.

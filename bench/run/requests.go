@@ -10,30 +10,30 @@ import (
 	"raftzab/protocols"
 )
 
-// requests sends the single operations of a scenario. Each operation is sent once and never retried. Each
-// server has its own session for them.
-type requests struct {
+// A requestSender sends the single operations that a scenario lists as [[request]]. Each operation is sent
+// once and never retried. The sender uses one session for each server.
+type requestSender struct {
 	pending  []Request // requests not yet sent, sorted by time
-	reserved uint32    // highest session and key that other clients may use
-	seq      []uint32  // by server: last sequence number
+	reserved uint32    // upper bound of the sessions and keys that other clients use
+	seq      []uint32  // last sequence number that was sent to each server
 }
 
-func (q *requests) reset(s *Settings, protocol string, probed bool) {
-	*q = requests{pending: slices.Clone(s.Requests)}
+func (q *requestSender) reset(s *Settings, protocol string, probed bool) {
+	*q = requestSender{pending: slices.Clone(s.Requests)}
 	slices.SortStableFunc(q.pending, func(a, b Request) int { return cmp.Compare(a.At, b.At) })
 	if len(q.pending) == 0 {
 		return
 	}
-	q.seq = make([]uint32, s.members()+1)
+	q.seq = make([]uint32, s.memberCount()+1)
 	if probed || s.Staged() || s.Workload.Clients > 0 {
 		all := s.workloadConfig(protocol)
 		q.reserved = max(all.Sessions(), all.Limit(), 2*uint32(s.Cluster.Voters))
 	}
 }
 
-// wake sends the requests that are due and returns when to call it again. A request for the leader waits
+// wake sends the requests that are due, and returns the time of its next call. A request for the leader waits
 // until there is a leader.
-func (q *requests) wake(now Time, h *trialHandler) (next Time) {
+func (q *requestSender) wake(now Time, h *trialHandler) (next Time) {
 	for len(q.pending) > 0 {
 		r := &q.pending[0]
 		if at := h.base + r.At.Time(); at > now {
@@ -41,7 +41,7 @@ func (q *requests) wake(now Time, h *trialHandler) (next Time) {
 		}
 		to := r.To.Node
 		if r.To.Who == fault.Leader {
-			to = h.leader()
+			to = h.currentLeader()
 		}
 		if to == protocols.None {
 			return now + pollInterval
@@ -57,5 +57,7 @@ func (q *requests) wake(now Time, h *trialHandler) (next Time) {
 	return 0
 }
 
-// owns reports whether id belongs to one of the scenario's single requests.
-func (q *requests) owns(id protocols.RequestID) bool { return q.seq != nil && id.Session > q.reserved }
+// owns reports whether the request with the given ID came from this sender.
+func (q *requestSender) owns(id protocols.RequestID) bool {
+	return q.seq != nil && id.Session > q.reserved
+}

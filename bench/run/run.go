@@ -15,19 +15,23 @@ import (
 
 // Options control how a cell is run.
 type Options struct {
-	Jobs  int    // number of parallel trials; 0 means one per core
-	Shard [2]int // index of this process and number of processes; zero runs all trials
+	Jobs int // number of parallel trials; 0 means one per core
 
-	// Kept holds the results of trials that finished in an earlier run. The key is the index among this
-	// process's trials. These trials are not run again, but they count in the summary.
+	// Shard divides the trials among several processes. Shard[0] is the index of this process, and Shard[1]
+	// is the number of processes. With the zero value this process runs all trials.
+	Shard [2]int
+
+	// Kept holds the results of trials that finished in an earlier run. The key is the trial's index among
+	// the trials of this process. Kept trials are not run again, but they count in the summary.
 	Kept map[int]*TrialResult
 
 	// Ended, if not nil, receives the result of this process's i-th trial. The calls come one at a time, in
 	// the order in which trials end.
 	Ended func(i int, t *TrialResult)
 
-	// Visible, if not nil, receives the summed histograms of the time until writes are visible. It is called
-	// once, after the last trial. rows is empty if the cell has no such histograms.
+	// Visible, if not nil, receives histograms of the time until writes are visible. The histograms are
+	// summed over all trials. Visible is called once, after the last trial. The argument rows is empty if the
+	// cell has no histograms.
 	Visible func(rows []results.Visibility)
 }
 
@@ -39,15 +43,19 @@ func (o *Options) Trials(cell *Cell) int {
 	return (cell.Trials - o.Shard[0] + o.Shard[1] - 1) / o.Shard[1]
 }
 
-// trial returns the number within the cell of this process's i-th trial.
-func (o *Options) trial(i int) int { return o.Shard[0] + i*max(1, o.Shard[1]) }
+// trialNumber converts the index i among this process's trials to the trial's number in the cell.
+func (o *Options) trialNumber(i int) int { return o.Shard[0] + i*max(1, o.Shard[1]) }
 
 // A Summary describes the result of a cell.
 type Summary struct {
-	Cell     *Cell
-	Rows     int
-	Counts   map[results.Outcome]int
-	Checksum uint64 // checksum of all events, independent of trial order; 0 if the system has none
+	Cell   *Cell
+	Rows   int
+	Counts map[results.Outcome]int
+
+	// Checksum covers the events of all trials, and does not depend on the order of the trials. It is 0 if
+	// the system computes no checksums.
+	Checksum uint64
+
 	Wall     time.Duration
 	Breaches []*Violation     // the first few violations
 	Versions []Version        // live: versions of the external programs
@@ -55,7 +63,8 @@ type Summary struct {
 	Live     *results.LiveRun // live: how the machine disturbed the trials
 }
 
-// A Version is the version of an external program. Of names the program, and Is holds its version.
+// A Version is the version of an external program. The field Of names the program, and the field Is holds the
+// version.
 type Version struct{ Of, Is string }
 
 // ErrInterrupted is the error that Run returns when its context ends. The summary still counts the finished
@@ -78,7 +87,7 @@ func Run(ctx context.Context, cell *Cell, o Options) (*Summary, error) {
 	}
 	r := newRunner(ctx, cell, o)
 	r.workers(system, min(jobs, len(r.todo)))
-	r.end()
+	r.reportVisibility()
 	r.sum.Wall = time.Since(start)
 	switch {
 	case ctx.Err() != nil: // the interruption may have caused r.err
@@ -131,7 +140,7 @@ func (r *runner) workers(system *System, jobs int) {
 }
 
 func (r *runner) work(system *System) (err error) {
-	w, err := system.worker(r.ctx, r.cell)
+	w, err := system.openWorker(r.ctx, r.cell)
 	if err != nil {
 		return fmt.Errorf("%s: %w", r.cell, err)
 	}
@@ -146,23 +155,23 @@ func (r *runner) work(system *System) (err error) {
 		if next >= len(r.todo) {
 			return nil
 		}
-		if err := r.trial(w, r.todo[next]); err != nil {
+		if err := r.runTrial(w, r.todo[next]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// trial runs all passes of this process's i-th trial on w.
-func (r *runner) trial(w worker, i int) error {
-	trial := r.options.trial(i)
+// runTrial runs all passes of this process's i-th trial on the worker w.
+func (r *runner) runTrial(w worker, i int) error {
+	trial := r.options.trialNumber(i)
 	result := &TrialResult{}
 	for _, probed := range r.cell.Passes() {
-		row, checksum, violation, err := w.trial(trial, probed)
+		row, checksum, violation, err := w.runPass(trial, probed)
 		if r.ctx.Err() != nil {
 			return nil // an interrupted trial has no row
 		}
-		if err != nil { // the driver failed: record that in a row, and end the cell
+		if err != nil { // the driver failed, so add a row for the failure and end the cell
 			result.Rows = append(result.Rows, r.cell.failedRow(trial, probed))
 			r.finish(i, result)
 			return fmt.Errorf("%s, trial %d: %w", r.cell, trial, err)
@@ -181,21 +190,21 @@ func (r *runner) trial(w worker, i int) error {
 	return nil
 }
 
-// A machineReporter is a live worker, which reports on the machine and the servers.
+// A machineReporter is a worker that reports on the machine and the servers. Every live worker implements it.
 type machineReporter interface {
-	versions() []Version
+	programVersions() []Version
 	takeNotes() []string
-	disturbances() *results.LiveRun
+	disturbanceReport() *results.LiveRun
 	takeViolations() []*Violation
 }
 
 // report copies a live worker's reports into the summary.
 func (s *Summary) report(d machineReporter) {
-	s.Versions, s.Observed, s.Live = d.versions(), d.takeNotes(), d.disturbances()
+	s.Versions, s.Observed, s.Live = d.programVersions(), d.takeNotes(), d.disturbanceReport()
 	s.Breaches = append(s.Breaches, d.takeViolations()...)
 }
 
-// maxViolations is the number of violations from trials that a summary keeps.
+// maxViolations is the largest number of violations that a summary takes from the trials' results.
 const maxViolations = 5
 
 // count adds a trial to the summary.
@@ -220,8 +229,8 @@ func (r *runner) finish(i int, t *TrialResult) {
 	}
 }
 
-// end passes the summed histograms to Options.Visible, after the last trial.
-func (r *runner) end() {
+// reportVisibility passes the summed histograms to Options.Visible. It is called after the last trial.
+func (r *runner) reportVisibility() {
 	if r.options.Visible != nil {
 		r.options.Visible(r.visible.rows())
 	}
@@ -229,10 +238,11 @@ func (r *runner) end() {
 
 // A worker runs trials of one cell, one at a time. Each driver has its own implementation.
 type worker interface {
-	// trial runs one pass of a trial. It returns the row and, if the system has one, a checksum of the
-	// events. An error means that the driver failed, and ends the cell.
-	trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error)
-	// clientRows returns the client rows of the last trial. row is the row that trial returned.
+	// runPass runs one pass of a trial. It returns the row and a checksum of the events. The checksum is 0 if
+	// the system computes none. An error means that the driver failed, and ends the cell.
+	runPass(runPass int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error)
+	// clientRows returns the rows on the clients' operations in the last pass. The argument is the row that
+	// runPass returned.
 	clientRows(row *results.Trial) TrialResult
 	close() error
 }

@@ -13,8 +13,8 @@ import (
 
 const ms = Duration(1_000_000)
 
-// failover returns a cell in which a fault of the given kind hits the leader.
-func failover(system string, kind fault.Kind, trials int) *Cell {
+// failoverCell returns a cell in which a fault of the given kind hits the leader.
+func failoverCell(system string, kind fault.Kind, trials int) *Cell {
 	return &Cell{Scenario: "test", Mode: Sim, System: system, Trials: trials, Seed: 1, Settings: Settings{
 		Timeouts: "given", Warmup: 1000 * ms, Limit: 30_000 * ms,
 		Cluster: Cluster{Voters: 5},
@@ -41,11 +41,12 @@ func measure(t *testing.T, cell *Cell, jobs int) (rows []results.Trial, sum *Sum
 	return rows, sum
 }
 
-// Every simulated system replaces a leader, and its intervals add up.
+// Every simulated system replaces a failed leader. The phases of the election add up to the total election
+// time.
 func TestLeaderIsReplaced(t *testing.T) {
 	for _, system := range []string{"raft", "zab", "etcd"} {
 		for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff} {
-			rows, sum := measure(t, failover(system, kind, 40), 1)
+			rows, sum := measure(t, failoverCell(system, kind, 40), 1)
 			if len(rows) != 80 || sum.Counts[results.OK] != 80 {
 				t.Errorf("%s %v: %d rows, %v", system, kind, len(rows), sum.Counts)
 			}
@@ -62,7 +63,7 @@ func TestLeaderIsReplaced(t *testing.T) {
 }
 
 // The summary of a cell does not depend on how many of its trials finished in an earlier run.
-func TestTrialsThatHadEndedAreCountedAndNotRunAgain(t *testing.T) {
+func TestKeptTrialsAreCountedAndNotRunAgain(t *testing.T) {
 	for _, system := range []string{"raft", "hashicorp"} {
 		cell := workloadCell(system, 6, func(s *Settings) { s.Workload.Attach, s.Workload.Batches = "followers", 3 })
 		all := map[int]*TrialResult{}

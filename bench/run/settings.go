@@ -11,11 +11,12 @@ import (
 	"raftzab/protocols"
 )
 
-// Settings hold everything that a scenario file specifies for one cell. The case and the sweep point are
-// already applied. A product's overrides are already merged into [raft] or [zab].
+// Settings hold everything that a scenario file specifies for one cell. The values of the cell's case and
+// sweep point are already applied. Overrides from a product's section, such as [etcd], are already merged
+// into [raft] or [zab].
 //
-// The struct tags are the schema. Package experiments uses them to parse files and to generate the key
-// reference.
+// The struct tags define the schema of scenario files. Package experiments uses the tags to parse the files
+// and to generate the reference of all keys.
 type Settings struct {
 	Timeouts string      `toml:"timeouts" default:"given" oneof:"given,matched,defaults" doc:"\"given\": the timeouts in [raft] and [zab], or their defaults below, 150-300 ms and 10 s. \"matched\": Zab's tick is the mean of Raft's election timeout, divided by sync_limit. \"defaults\": those that each product has by itself: 1-2 s for etcd (with heartbeats every 100 ms) and hashicorp, 10 s for zab and zookeeper, and for raft the 150-300 ms of its paper. The sections [etcd], [hashicorp] and [zookeeper] override all three."`
 	Warmup   Duration    `toml:"warmup" default:"1s" doc:"time at the start of a trial without faults and measurements"`
@@ -49,7 +50,8 @@ type Cluster struct {
 	SnapshotEntries int      `toml:"snapshot_entries" json:",omitzero" default:"0" least:"0" doc:"number of entries between two snapshots of a server's state; the log before a snapshot can be removed; 0: no snapshots; for raft and zab"`
 }
 
-// Network describes the links. In live runs it configures the switch, which works below TCP.
+// Network describes the links between servers. In live runs it configures the software switch, which acts on
+// packets below TCP.
 type Network struct {
 	Delay     random.Distribution `toml:"delay" default:"constant(5ms)" doc:"one-way delay of each message"`
 	Loss      float64             `toml:"loss" unit:"probability" doc:"probability that a packet is lost, below 1; streams retransmit it, so there a loss becomes a delay"`
@@ -135,7 +137,8 @@ type Zab struct {
 	LastCounter     int      `toml:"last_counter" json:",omitzero" least:"1" most:"4294967295" doc:"counter of an epoch's last transaction; the leader then resigns; for zab; default: all counters, as in ZooKeeper, where 2^32-2 is the last"`
 }
 
-// Probe configures the clients that write continuously to measure outages from outside.
+// Probe configures the probes. A probe is a client that writes continuously, in order to measure outages as
+// clients see them.
 type Probe struct {
 	Interval Duration `toml:"interval" doc:"time between two writes of a probing client; there is one client for each voter. Each simulated trial then runs twice from the same seed: without these clients, to measure the election, and with them, to measure the outage. With observe or [workload] it runs once, with the clients. Default: no probing clients; outage_ms is then empty."`
 	Timeline Duration `toml:"timeline" json:",omitzero" least:"1ms" example:"\"50ms\"" doc:"write a time series with this resolution to timeline-MODE-SYSTEM.csv. For the first trial it shows which leader each server follows, and the results of its writes. Default: no such file."`
@@ -204,7 +207,7 @@ type Request struct {
 	Key   int          `toml:"key" json:",omitzero" least:"1" most:"1000" doc:"the key to write or read; default: 1"`
 }
 
-// A Duration is a length of time whose text form is like "150ms".
+// A Duration is a length of time. Its text form looks like "150ms".
 type Duration protocols.Time
 
 // Time converts d to a protocols.Time.
@@ -228,8 +231,8 @@ func (d *Duration) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// suggestDuration returns a suggestion for an error message. It suggests s without blanks if that is a valid
-// duration, and otherwise an example.
+// suggestDuration returns a correct duration for an error message about the invalid text s. It suggests s
+// without its spaces if that makes s valid. Otherwise it suggests an example.
 func suggestDuration(s string) string {
 	t := strings.ReplaceAll(s, " ", "")
 	if _, err := time.ParseDuration(t); err == nil {
@@ -238,7 +241,7 @@ func suggestDuration(s string) string {
 	return "for instance \"150ms\""
 }
 
-// A Range is an interval of durations whose text form is like "150ms-300ms".
+// A Range is an interval of durations. Its text form looks like "150ms-300ms".
 type Range struct{ Min, Max Duration }
 
 func (r Range) String() string { return r.Min.String() + "-" + r.Max.String() }

@@ -13,24 +13,24 @@ import (
 	"raftzab/experiments"
 )
 
-// A sample is a value for a key that differs from the default. needs lists other settings that it requires,
-// as "section.key = value".
+// A sample is a value for a key. The value differs from the key's default. The field needs lists the other
+// settings that the key requires, each as "section.key = value".
 type sample struct {
 	value string
 	needs []string
 }
 
 var (
-	clients    = []string{`observe = "5s"`, "workload.clients = 5"}
-	readers    = append([]string{"workload.reads = 0.5"}, clients...)
-	fault      = []string{`fault.at = "2s"`, `fault.kind = "crash"`, `fault.target = "leader"`}
-	link       = []string{"link.from = [1]", "link.to = [2]"}
-	linkBad    = []string{`fault.at = "2s"`, `fault.kind = "link"`, `fault.from = "node:1"`, `fault.delay = "9ms"`}
-	clock      = []string{`fault.at = "2s"`, `fault.kind = "clock"`, `fault.target = "leader"`, `fault.skew = "1ms"`}
-	regions    = `cluster.regions = ["a", "a", "b", "b", "c"]`
-	datagram   = `network.channel = "datagram"`
-	request    = []string{`observe = "5s"`, `request.at = "2s"`, `request.to = "leader"`, "request.write = 1"}
-	flapSource = []string{`fault.at = "2s"`, `fault.kind = "flap"`, `fault.target = "leader"`, `fault.for = "2s"`, `fault.down = "300ms"`, `fault.up = "300ms"`}
+	clients            = []string{`observe = "5s"`, "workload.clients = 5"}
+	readers            = append([]string{"workload.reads = 0.5"}, clients...)
+	fault              = []string{`fault.at = "2s"`, `fault.kind = "crash"`, `fault.target = "leader"`}
+	link               = []string{"link.from = [1]", "link.to = [2]"}
+	linkBad            = []string{`fault.at = "2s"`, `fault.kind = "link"`, `fault.from = "node:1"`, `fault.delay = "9ms"`}
+	clock              = []string{`fault.at = "2s"`, `fault.kind = "clock"`, `fault.target = "leader"`, `fault.skew = "1ms"`}
+	distantServersCell = `cluster.regions = ["a", "a", "b", "b", "c"]`
+	datagram           = `network.channel = "datagram"`
+	request            = []string{`observe = "5s"`, `request.at = "2s"`, `request.to = "leader"`, "request.write = 1"}
+	flapSource         = []string{`fault.at = "2s"`, `fault.kind = "flap"`, `fault.target = "leader"`, `fault.for = "2s"`, `fault.down = "300ms"`, `fault.up = "300ms"`}
 )
 
 // samples holds the values that cannot be guessed from a key's type.
@@ -44,7 +44,7 @@ var samples = map[string]sample{
 	"cluster.absent":                {value: "[5]"},
 	"cluster.regions":               {value: `["a", "a", "b", "b", "c"]`},
 	"network.channel":               {value: `"datagram"`},
-	"network.rtt":                   {`"rtt.csv"`, []string{regions}},
+	"network.rtt":                   {`"rtt.csv"`, []string{distantServersCell}},
 	"network.duplicate":             {"0.1", []string{datagram}},
 	"network.reorder":               {"0.1", []string{datagram}},
 	"network.bandwidth":             {value: "1e7"},
@@ -62,13 +62,13 @@ var samples = map[string]sample{
 	"node.election_timeout":         {`"100ms-200ms"`, []string{"node.id = [1]"}},
 	"node.term":                     {"7", []string{"node.id = [1]"}},
 	"clients.delay":                 {`"1ms"`, clients},
-	"clients.region":                {`"b"`, append([]string{regions, `network.rtt = "rtt.csv"`}, clients...)},
+	"clients.region":                {`"b"`, append([]string{distantServersCell, `network.rtt = "rtt.csv"`}, clients...)},
 	"writers.attach":                {`"followers"`, clients},
 	"writers.delay":                 {`"1ms"`, clients},
-	"writers.region":                {`"b"`, append([]string{regions, `network.rtt = "rtt.csv"`}, clients...)},
+	"writers.region":                {`"b"`, append([]string{distantServersCell, `network.rtt = "rtt.csv"`}, clients...)},
 	"readers.attach":                {`"followers"`, readers},
 	"readers.delay":                 {`"1ms"`, readers},
-	"readers.region":                {`"b"`, append([]string{regions, `network.rtt = "rtt.csv"`}, readers...)},
+	"readers.region":                {`"b"`, append([]string{distantServersCell, `network.rtt = "rtt.csv"`}, readers...)},
 	"link.both":                     {"true", append([]string{`link.delay = "9ms"`}, link...)},
 	"cpu.quota":                     {value: "0.5"},
 	"raft.election_timeout":         {value: `"200ms-400ms"`},
@@ -142,8 +142,8 @@ func sampleOf(key string, t reflect.Type) sample {
 	return x
 }
 
-// scenario returns a scenario file for one system. Each setting has the form "section.key = value", and later
-// ones replace earlier ones.
+// scenario returns the text of a scenario file for one system. Each setting has the form "section.key =
+// value". If a key appears twice, the last value is used.
 func scenario(system string, w run.World, settings ...string) string {
 	of := map[string]string{}
 	var keys []string
@@ -182,7 +182,7 @@ func scenario(system string, w run.World, settings ...string) string {
 	return text + fmt.Sprintf("[[run]]\nmode = %q\nsystems = [%q]\ntrials = 1\nloopback = %t\n", w.Mode, system, w.Loopback)
 }
 
-// keys returns the names and types of all settings, in the order of the reference.
+// keys returns the names and types of all settings, in the order in which the documentation lists them.
 func keys(t reflect.Type, section string) (names []string, types []reflect.Type) {
 	for _, f := range reflect.VisibleFields(t) {
 		name := f.Tag.Get("toml")
@@ -203,7 +203,8 @@ func keys(t reflect.Type, section string) (names []string, types []reflect.Type)
 	return names, types
 }
 
-// Each key has an effect, or check or run reports that it has none.
+// Each key must have an effect on each system. Otherwise loading the scenario must give an error or a
+// warning.
 func TestNoSettingIsIgnored(t *testing.T) {
 	names, types := keys(reflect.TypeFor[run.Settings](), "")
 	counts, file := map[string]int{}, filepath.Join(t.TempDir(), "x.toml")
@@ -224,7 +225,7 @@ func TestNoSettingIsIgnored(t *testing.T) {
 				if section == s.Protocol && s.Product != "" {
 					whole = append(whole, s.Product+"."+name)
 				}
-				for _, key := range whole { // the key in the protocol's section and in the product's
+				for _, key := range whole { // test the key in the protocol's section and in the product's section
 					found := judge(t, file, s, w, key, x)
 					if found == "ignored" {
 						t.Errorf("%s, %v: %s has no effect, and neither check nor run reports this", s.Name, w, key)
@@ -240,7 +241,8 @@ func TestNoSettingIsIgnored(t *testing.T) {
 	}
 }
 
-// judge returns applied, rejected, noted or ignored for a key.
+// judge returns how a system treats a key. The result is "applied", "rejected", "noted" (with a warning) or
+// "ignored".
 func judge(t *testing.T, file string, s *run.System, w run.World, key string, x sample) string {
 	t.Helper()
 	if first, second, ok := strings.Cut(x.value, ", or "); ok {
@@ -248,7 +250,7 @@ func judge(t *testing.T, file string, s *run.System, w run.World, key string, x 
 		if one == "applied" || other == "applied" {
 			return "applied"
 		}
-		return max(one, other) // one of them is the default, which may be ignored
+		return max(one, other) // one of the two values is the default, which may have no effect
 	}
 	load := func(settings ...string) (*run.Cell, experiments.Problems, error) {
 		if err := os.WriteFile(file, []byte(scenario(s.Name, w, settings...)), 0o644); err != nil {

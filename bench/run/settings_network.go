@@ -12,12 +12,12 @@ const datagram = "datagram" // a value of network.channel
 // networkConfig returns the configuration of a cell's network, simulated or live.
 func networkConfig(s *Settings) network.Config {
 	q := network.Quality{Delay: s.Network.Delay, Loss: s.Network.Loss, Duplicate: s.Network.Duplicate, Reorder: s.Network.Reorder, Bandwidth: s.Network.Bandwidth}
-	cfg := network.Config{Nodes: s.members(), Default: q, RTOMin: s.Network.RTOMin.Time(), RTOMax: s.Network.RTOMax.Time(), Clients: s.Clients.Delay}
+	cfg := network.Config{Nodes: s.memberCount(), Default: q, RTOMin: s.Network.RTOMin.Time(), RTOMax: s.Network.RTOMax.Time(), Clients: s.Clients.Delay}
 	if s.Network.Channel == datagram {
 		cfg.Channel = network.Datagram
 	}
-	cfg.Beside = s.firstIn(s.Clients.Region)
-	cfg.Sites, cfg.SiteOf = s.sites()
+	cfg.Beside = s.firstServerIn(s.Clients.Region)
+	cfg.Sites, cfg.SiteOf = s.clientSites()
 	for _, l := range s.Links {
 		o := q
 		if l.Delay != nil {
@@ -47,29 +47,32 @@ func networkConfig(s *Settings) network.Config {
 	return cfg
 }
 
-// sites returns a network site for the writers and for the readers, if they have their own delay or region.
-// of maps each session to its site, counted from 1; 0 is the default site.
-func (s *Settings) sites() (sites []network.Site, of []uint8) {
+// clientSites returns one network site for the writers and one for the readers. A group gets a site only if
+// it has its own delay or region.
+//
+// The second result maps each session to the number of its site. The returned sites are numbered from 1, and
+// 0 is the default site.
+func (s *Settings) clientSites() (clientSites []network.Site, of []uint8) {
 	for _, side := range []*Side{&s.Writers, &s.Readers} {
 		if s.Workload.Clients == 0 || side.Delay == nil && side.Region == "" {
 			continue
 		}
-		sites = append(sites, network.Site{Delay: side.Delay, Beside: s.firstIn(side.Region)})
+		clientSites = append(clientSites, network.Site{Delay: side.Delay, Beside: s.firstServerIn(side.Region)})
 		clients := s.workloadConfig("")
 		if of == nil {
 			of = make([]uint8, clients.Sessions()+1)
 		}
 		for session := clients.Others + 1; session <= clients.Sessions(); session++ {
 			if clients.Writes(session) == (side == &s.Writers) {
-				of[session] = uint8(len(sites))
+				of[session] = uint8(len(clientSites))
 			}
 		}
 	}
-	return sites, of
+	return clientSites, of
 }
 
-// firstIn returns the first server of a region, or None if region is empty.
-func (s *Settings) firstIn(region string) NodeID {
+// firstServerIn returns the first server of a region, or None if the region's name is "".
+func (s *Settings) firstServerIn(region string) NodeID {
 	if region == "" {
 		return protocols.None
 	}

@@ -9,10 +9,10 @@ import (
 	"raftzab/bench/trace"
 )
 
-// regions returns a cell with clients and three servers that are 75 ms apart. Its fault changes only the loss
-// of all links.
-func regions(system string, links bool) *Cell {
-	cell := failover(system, fault.Link, 3)
+// distantServersCell returns a cell with clients and three servers that are 75 ms apart. The cell's fault
+// changes only the loss rate of links.
+func distantServersCell(system string, links bool) *Cell {
+	cell := failoverCell(system, fault.Link, 3)
 	s, far := &cell.Settings, random.Always(75_000_000)
 	s.Cluster.Voters = 3
 	s.Raft = Raft{ElectionTimeout: Range{1000 * ms, 2000 * ms}, Heartbeat: 200 * ms}
@@ -30,19 +30,19 @@ func regions(system string, links bool) *Cell {
 }
 
 // Delays in [network] and in [[link]] have the same effect on servers, clients and faults.
-func TestLinksAreForClientsAndFaultsToo(t *testing.T) {
+func TestLinkSettingsApplyToClientsAndFaults(t *testing.T) {
 	for _, system := range []string{"raft", "zab", "etcd"} {
-		_, one := measure(t, regions(system, false), 1)
-		_, other := measure(t, regions(system, true), 1)
+		_, one := measure(t, distantServersCell(system, false), 1)
+		_, other := measure(t, distantServersCell(system, true), 1)
 		if one.Checksum != other.Checksum {
 			t.Errorf("%s: the same delays, other trials", system)
 		}
 	}
 }
 
-// After a fault, replay prints the values of the scenario.
+// When a fault ends, the replay prints the scenario's values that are restored.
 func TestAReplayNamesTheConfiguredValuesAtTheEndOfAFault(t *testing.T) {
-	cell := regions("raft", true)
+	cell := distantServersCell("raft", true)
 	s := &cell.Settings
 	s.Disk.Fsync = random.Always(1_000_000)
 	s.Faults = append(s.Faults, FaultSpec{At: random.Always(6_000_000_000), Kind: fault.Disk, Target: fault.Target{Who: fault.Fixed, Node: 3}, Fsync: new(random.Always(20_000_000)), For: 1000 * ms})

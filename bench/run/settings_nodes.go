@@ -7,10 +7,11 @@ import (
 	"raftzab/protocols"
 )
 
-// members returns the number of voters and observers.
-func (s *Settings) members() int { return s.Cluster.Voters + s.Cluster.Observers }
+// memberCount returns the total number of voters and observers.
+func (s *Settings) memberCount() int { return s.Cluster.Voters + s.Cluster.Observers }
 
-// forNode returns the settings for one Raft server, with its own election timeout if it has one.
+// forNode returns the settings for one Raft server. If a [[node]] section sets an election timeout for the
+// server, the result has this timeout.
 func (x *Settings) forNode(id NodeID) *Settings {
 	for i := range x.Nodes {
 		if n := &x.Nodes[i]; n.Timeout != (Range{}) && slices.Contains(n.ID, id) {
@@ -22,13 +23,13 @@ func (x *Settings) forNode(id NodeID) *Settings {
 	return x
 }
 
-// registers returns the initial registers of the Raft servers, indexed by ID. It returns nil if no server has
-// a configured term.
-func (x *Settings) registers() (all []protocols.Registers) {
+// initialRegisters returns the registers that each Raft server has on its disk at the first start, indexed by
+// ID. The first register holds the term. The result is nil if the scenario sets no initial term.
+func (x *Settings) initialRegisters() (all []protocols.Registers) {
 	for i := range x.Nodes {
 		n := &x.Nodes[i]
 		if n.Term > 0 && all == nil {
-			all = make([]protocols.Registers, x.members()+1)
+			all = make([]protocols.Registers, x.memberCount()+1)
 		}
 		for _, id := range n.ID {
 			if n.Term > 0 {
@@ -50,7 +51,8 @@ func (x *Settings) clockFaults() (faults []fault.Fault) {
 	return faults
 }
 
-// restoreDrift returns the faults that restore the configured drift of the given servers after a clock fault.
+// restoreDrift returns the faults that reset the clocks of the given servers to their configured drift. They
+// are injected when a clock fault ends.
 func (x *Settings) restoreDrift(ids []NodeID) (faults []fault.Fault) {
 	for _, n := range x.Nodes {
 		for _, id := range ids {

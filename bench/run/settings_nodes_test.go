@@ -14,7 +14,7 @@ import (
 func TestTheServerWithTheShortestTimeoutWins(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
 		for _, eager := range []bool{false, true} {
-			cell := failover(system, fault.PowerOff, 40)
+			cell := failoverCell(system, fault.PowerOff, 40)
 			cell.Settings.Probe.Interval = 0
 			cell.Settings.Faults[0].Target = fault.Target{Who: fault.Leader}
 			if eager {
@@ -37,7 +37,7 @@ func TestTheServerWithTheShortestTimeoutWins(t *testing.T) {
 
 // The heartbeat interval must be below the election timeout of every server.
 func TestAHeartbeatIsBelowEveryTimeout(t *testing.T) {
-	s := failover("raft", fault.Crash, 1).Settings
+	s := failoverCell("raft", fault.Crash, 1).Settings
 	if lost := checkHeartbeat(Sim, &s); lost != nil {
 		t.Errorf("%v", lost)
 	}
@@ -47,34 +47,34 @@ func TestAHeartbeatIsBelowEveryTimeout(t *testing.T) {
 	}
 }
 
-// coldStart returns a cell that measures the first election of five servers.
-func coldStart(system string, trials int, nodes ...Node) *Cell {
-	cell := failover(system, fault.Crash, trials)
+// coldStartCell returns a cell that measures the first election of five servers.
+func coldStartCell(system string, trials int, nodes ...Node) *Cell {
+	cell := failoverCell(system, fault.Crash, trials)
 	cell.Settings.Probe.Interval, cell.Settings.Faults, cell.Settings.Nodes = 0, nil, nodes
 	return cell
 }
 
 // The initial term makes no difference if all servers have the same one.
-func TestTermsThatAreAlikeChangeNothing(t *testing.T) {
+func TestEqualInitialTermsChangeNothing(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
-		none, _ := measure(t, coldStart(system, 40), 1)
-		alike, _ := measure(t, coldStart(system, 40, Node{ID: []NodeID{1, 2, 3}, Term: 7}, Node{ID: []NodeID{4, 5}, Term: 7}), 1)
+		none, _ := measure(t, coldStartCell(system, 40), 1)
+		alike, _ := measure(t, coldStartCell(system, 40, Node{ID: []NodeID{1, 2, 3}, Term: 7}, Node{ID: []NodeID{4, 5}, Term: 7}), 1)
 		if fmt.Sprint(none) != fmt.Sprint(alike) {
 			t.Errorf("%s: all in term 7, and other rows than in term 0", system)
 		}
 	}
 }
 
-// A leader whose term is below another server's does not count. So any other winner needs more than one
-// round. In Raft the server with the higher term reports it when asked for a vote. In etcd that server stays
-// silent, and campaigns when its own timeout ends.
-func TestAServerInALowerTermWinsNoFirstRound(t *testing.T) {
+// One server starts with a higher term than the others. A leader with a lower term does not count, so the
+// other servers need more than one round to win. In Raft the server reports its higher term when it is asked
+// for a vote. In etcd the server stays silent, and campaigns when its own timeout ends.
+func TestAServerWithALowerTermCannotWinTheFirstRound(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
-		rows, sum := measure(t, coldStart(system, 100, Node{ID: []NodeID{5}, Term: 1000}), 1)
+		rows, sum := measure(t, coldStartCell(system, 100, Node{ID: []NodeID{5}, Term: 1000}), 1)
 		if sum.Counts[results.OK] != 100 {
 			t.Errorf("%s: %v", system, sum.Counts)
 		}
-		if _, sum := measure(t, coldStart(system, 40, Node{ID: []NodeID{4}, Term: 9}, Node{ID: []NodeID{5}, Term: 10}), 1); sum.Counts[results.OK] != 40 {
+		if _, sum := measure(t, coldStartCell(system, 40, Node{ID: []NodeID{4}, Term: 9}, Node{ID: []NodeID{5}, Term: 10}), 1); sum.Counts[results.OK] != 40 {
 			t.Errorf("%s: a term apart: %v", system, sum.Counts) // server 4 may win in term 10 and stay the leader
 		}
 		again := 0
@@ -92,10 +92,10 @@ func TestAServerInALowerTermWinsNoFirstRound(t *testing.T) {
 	}
 }
 
-// An etcd/raft leader sends nothing during a slow fsync, as in the real server. It is replaced if that
-// outlasts an election timeout.
+// An etcd/raft leader sends nothing during a slow fsync, as in the real etcd server. The leader is replaced
+// if the fsync takes longer than an election timeout.
 func TestALeaderOfEtcdWithASlowDiskIsReplaced(t *testing.T) {
-	cell := failover("etcd", fault.Disk, 5)
+	cell := failoverCell("etcd", fault.Disk, 5)
 	s := &cell.Settings
 	s.Observe, s.Faults[0].Fsync = 5000*ms, new(random.Always(3_000_000_000))
 	rows, _ := measure(t, cell, 1)

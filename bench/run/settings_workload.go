@@ -24,8 +24,9 @@ func (w *Workload) OfLeader() bool {
 // closedLoop reports whether each client sends its next operation as soon as it has a reply.
 func (w *Workload) closedLoop() bool { return w.Clients > 0 && w.Rate == 0 }
 
-// toleratesPressure reports whether a trial is valid even under high CPU pressure. Clients in a closed loop
-// always keep all cores busy. The count of lost writes does not depend on timing.
+// toleratesPressure reports whether a trial is valid even under high CPU pressure. There are two such cases.
+// Clients in a closed loop always keep all cores busy, so high pressure is normal. A scenario that counts
+// lost writes does not depend on timing.
 func (s *Settings) toleratesPressure() bool {
 	return s.Workload.closedLoop() || slices.Contains(s.Columns, "writes_lost")
 }
@@ -34,7 +35,7 @@ func (w *Workload) mode() protocols.ReadMode {
 	return protocols.ReadMode(max(0, slices.Index(readModes[:], w.ReadMode)))
 }
 
-// findLeaderNames maps each way to find the leader to its name in scenarios.
+// findLeaderNames maps each workload.Finding to its name in scenarios.
 var findLeaderNames = []string{workload.Known: "known", workload.Asked: "asked", workload.Each: "each"}
 
 // complete sets the defaults of the keys that the scenario omits.
@@ -66,20 +67,21 @@ func (s *Settings) workloadConfig(protocol string) workload.Config {
 		Voters: s.Cluster.Voters, Observers: s.Cluster.Observers,
 		Others:  uint32(s.Cluster.Voters) + 1, // sessions of the probes and of the figure16Setup
 		Clients: w.Clients, Rate: w.Rate, Poisson: w.Arrivals == "poisson", Reads: w.Reads, Mode: w.mode(),
-		Attach: attachment(cmp.Or(s.Readers.Attach, w.Attach)), Writers: new(attachment(cmp.Or(s.Writers.Attach, w.Attach))),
+		Attach: parseAttach(cmp.Or(s.Readers.Attach, w.Attach)), Writers: new(parseAttach(cmp.Or(s.Writers.Attach, w.Attach))),
 		Finding: workload.Finding(slices.Index(findLeaderNames, w.FindLeader)),
 		Keys:    w.Keys, Skew: w.Skew, ValueSize: uint32(w.ValueSize), Timeout: w.Timeout.Time(), Monotonic: *w.Monotonic,
 	}
 }
 
-// attachment converts a value of the key attach.
-func attachment(name string) workload.Attach {
+// parseAttach converts a value of the scenario key "attach" to a workload.Attach.
+func parseAttach(name string) workload.Attach {
 	names := []string{workload.Any: "any", workload.Leader: "leader", workload.Followers: "followers", workload.Observers: "observers"}
 	return workload.Attach(slices.Index(names, name))
 }
 
 // strictReadModes returns the read modes that must never return stale data. ReadIndex is always strict.
-// Leases are strict if no clock can exceed the drift bound. Sync is strict if it waits for a quorum.
+// ReadLease is strict if no clock can exceed the drift bound. ReadSync is strict if a sync waits for a
+// quorum.
 func (s *Settings) strictReadModes() (modes []protocols.ReadMode) {
 	modes = append(modes, protocols.ReadIndex)
 	drifts := func(d float64) bool { return max(d, -d) > s.Raft.ClockDrift }

@@ -6,15 +6,15 @@ import (
 	"raftzab/bench/random"
 )
 
-// No operation can be faster than its round trip. If writers and readers shared a link, the reads or the
-// writes of one run would be too fast.
-func TestLiveWritersAndReadersHaveTheirOwnDistance(t *testing.T) {
+// No operation can be faster than its round trip. If writers and readers shared a link by mistake, the reads
+// or the writes would be faster than their configured delay allows.
+func TestLiveWritersAndReadersHaveTheirOwnDelays(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts real processes")
 	}
 	for system, far := range map[string][2]Duration{"zab": {30 * ms, 1 * ms}, "zookeeper": {1 * ms, 30 * ms}} {
 		t.Run(system, func(t *testing.T) {
-			cell := withSides(system, "leader", far[0], far[1])
+			cell := sidesCell(system, "leader", far[0], far[1])
 			s := &cell.Settings
 			cell.Mode, s.Warmup, s.Observe, s.Zab.Tick = Live, 400*ms, 500*ms, 1000*ms
 			s.Network.Delay, s.Workload.Rate = random.Always(Time(ms)), 100

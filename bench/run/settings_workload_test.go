@@ -8,9 +8,9 @@ import (
 	"raftzab/results"
 )
 
-// withSides returns a cell of three servers, 10 ms apart, whose readers are at followers.
-func withSides(system, writersAt string, toWriters, toReaders Duration) *Cell {
-	cell := failover(system, 0, 1)
+// sidesCell returns a cell of three servers that are 10 ms apart. The readers are connected to followers.
+func sidesCell(system, writersAt string, toWriters, toReaders Duration) *Cell {
+	cell := failoverCell(system, 0, 1)
 	s := &cell.Settings
 	s.Cluster.Voters, s.Faults, s.Probe, s.Observe = 3, nil, Probe{}, 4000*ms
 	s.Network.Delay, s.Disk.Fsync = random.Always(10*Time(ms)), random.Always(0)
@@ -20,10 +20,12 @@ func withSides(system, writersAt string, toWriters, toReaders Duration) *Cell {
 	return cell
 }
 
-// A write needs a round trip to its server, one to a majority, and one more if it is forwarded. A
-// follower of Zab applies it 10 ms after the leader. Each key has a write every 20 ms, so a read is
-// stale with probability 1 - exp(-w/20 ms), where w is the time for which clients can be ahead.
-func TestWritersAndReadersHaveTheirOwnPlaceAndDistance(t *testing.T) {
+// A write needs one round trip to its server and one to a majority. A forwarded write needs one more round
+// trip. A Zab follower applies the write 10 ms after the leader.
+//
+// Each key has a write every 20 ms on average. So a read is stale with probability 1 - exp(-w/20 ms). Here w
+// is how long after a write's acknowledgement a new read can still miss the write.
+func TestWritersAndReadersHaveTheirOwnServersAndDelays(t *testing.T) {
 	for _, c := range []struct {
 		system, writersAt    string
 		toWriters, toReaders Duration
@@ -35,7 +37,7 @@ func TestWritersAndReadersHaveTheirOwnPlaceAndDistance(t *testing.T) {
 		{"zab", "followers", 1 * ms, 2 * ms, 42, 0},
 		{"raft", "followers", 1 * ms, 2 * ms, 22, math.NaN()}, // raft does not forward writes
 	} {
-		rows, _ := measure(t, withSides(c.system, c.writersAt, c.toWriters, c.toReaders), 1)
+		rows, _ := measure(t, sidesCell(c.system, c.writersAt, c.toWriters, c.toReaders), 1)
 		r := rows[0]
 		near := func(x results.Number, want float64) bool { return math.Abs(float64(x)-want) < 0.1 }
 		if !near(r.CommitP50, c.write) || !near(r.ReadP50, 2*float64(c.toReaders/ms)) {

@@ -11,7 +11,7 @@ import (
 var consulServerSystem = &System{
 	Notes: consulServerNotes,
 	lacks: consulServerLacks, ignores: hashicorpIgnores, check: checkConsulServer, complete: completeConsulServer,
-	liveSupport: liveSupport{product: consulServer, missing: consulServer.missing, versions: consulServer.versions, boot: bootNodes, wantSettings: consulWantSettings},
+	liveSupport: liveSupport{product: consulServer, whyMissing: consulServer.whyMissing, programVersions: consulServer.programVersions, boot: bootNodes, wantSettings: consulWantSettings},
 }
 
 func init() { register("consul-server", consulServerSystem) }
@@ -34,8 +34,8 @@ var consulServerNotes = []string{
 	"its phases are the instants of its log lines; a leader is active when it has committed a write",
 }
 
-// checkConsulServer returns the settings that Consul does not accept. Its timeout is 1 to 10 whole seconds
-// (raft_multiplier). It has no pre-vote, and its first election needs all servers.
+// checkConsulServer returns the settings that Consul does not accept. Consul's timeout must be 1 to 10 whole
+// seconds (raft_multiplier). Consul has no pre-vote, and it needs all servers for the first election.
 func checkConsulServer(_ Mode, s *Settings) (unsupported []Unsupported) {
 	const second = Duration(time.Second)
 	if t := s.Raft.ElectionTimeout; t.Max != 2*t.Min || t.Min%second != 0 || t.Min < second || t.Min > 10*second {

@@ -14,7 +14,7 @@ import (
 var etcdServerSystem = &System{
 	Notes: etcdServerNotes,
 	lacks: etcdServerLacks, ignores: etcdIgnores, check: checkEtcdServer, complete: completeEtcdServer,
-	liveSupport: liveSupport{product: etcdServer, missing: etcdServer.missing, versions: etcdServer.versions, boot: bootNodes, liveNotes: etcdServerLiveNotes, wantSettings: etcdWantSettings},
+	liveSupport: liveSupport{product: etcdServer, whyMissing: etcdServer.whyMissing, programVersions: etcdServer.programVersions, boot: bootNodes, liveNotes: etcdServerLiveNotes, wantSettings: etcdWantSettings},
 }
 
 func init() { register("etcd-server", etcdServerSystem) }
@@ -45,14 +45,15 @@ var etcdServerNotes = []string{
 	"its phases are the instants at which its Raft library writes \"became candidate\" and \"became leader\" into the log; its messages are not counted",
 }
 
-// etcdRange returns the range from which etcd really draws its election timeout.
+// etcdRange returns the range from which etcd draws its election timeout. The range can differ from the
+// configured one, because etcd counts in heartbeat intervals.
 func etcdRange(s *Settings) Range {
 	least, most := effective.EtcdTimeout(time.Duration(s.Raft.ElectionTimeout.Min), time.Duration(s.Raft.Heartbeat))
 	return Range{Duration(least), Duration(most)}
 }
 
-// checkEtcdServer returns the settings that etcd does not accept. etcd needs whole milliseconds and draws
-// timeouts from T to 2T. T must be at least five heartbeats and at most 50 s.
+// checkEtcdServer returns the settings that etcd does not accept. The etcd server needs whole milliseconds,
+// and draws election timeouts from T to 2T. T must be at least five heartbeat intervals and at most 50 s.
 func checkEtcdServer(_ Mode, s *Settings) (unsupported []Unsupported) {
 	const whole, most = Duration(time.Millisecond), Duration(50 * time.Second)
 	t, beat := s.Raft.ElectionTimeout, s.Raft.Heartbeat
@@ -77,7 +78,8 @@ func etcdWantSettings(s *Settings) map[string]string {
 	return map[string]string{"election-timeout": etcdRange(s).Min.String(), "heartbeat-interval": s.Raft.Heartbeat.String(), "pre-vote": fmt.Sprint(isTrue(s.Raft.PreVote))}
 }
 
-// etcdServerLiveNotes adds the real election timeout to the notes.
+// etcdServerLiveNotes returns the notes on etcd, with an added note on the election timeout that etcd really
+// uses.
 func etcdServerLiveNotes(s *Settings) []string {
 	return append(slices.Clip(etcdServerNotes), fmt.Sprintf("it counts in heartbeat intervals, so its election timeout of %v is %v", s.Raft.ElectionTimeout, etcdRange(s)))
 }

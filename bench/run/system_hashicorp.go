@@ -50,7 +50,8 @@ var hashicorpIgnores = map[string]string{
 
 func hashicorpNotes(s *Settings) []string { return withPreVoteNote(s, hashicorp.Notes) }
 
-// withPreVoteNote returns the notes on hashicorp/raft. It corrects the first note if pre-vote is off.
+// withPreVoteNote returns the given notes on hashicorp/raft. The first note says that pre-vote is on, so
+// withPreVoteNote corrects it if the scenario turns pre-vote off.
 func withPreVoteNote(s *Settings, notes []string) []string {
 	if s.Raft.PreVote == nil || *s.Raft.PreVote {
 		return notes
@@ -61,14 +62,15 @@ func withPreVoteNote(s *Settings, notes []string) []string {
 }
 
 // checkHashicorp returns the settings that hashicorp/raft does not accept. The library draws timeouts from T
-// to 2T. A candidate's T must not be below a follower's, and the batch size has a limit.
+// to 2T. The value of T for candidates must be at least the value for followers. The library also limits the
+// number of entries per message.
 func checkHashicorp(_ Mode, s *Settings) (unsupported []Unsupported) {
 	r, c := s.Raft.ElectionTimeout, s.Raft.CandidateTimeout
 	if r.Max != 2*r.Min {
 		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "hashicorp/raft always draws from T to 2T; write for instance \"" + Range{r.Min, 2 * r.Min}.String() +
 			"\", or set another range only for hashicorp in [hashicorp]"})
 	}
-	if least := Duration(10 * time.Millisecond); r.Min < least { // the lease, T/2, must pass the library's ValidateConfig
+	if least := Duration(10 * time.Millisecond); r.Min < least { // the library's ValidateConfig rejects a shorter lease, which is T/2
 		unsupported = append(unsupported, Unsupported{"raft.election_timeout", "hashicorp/raft accepts no T below 10ms; write for instance \"" + Range{least, 2 * least}.String() + "\""})
 	}
 	if least := max(r.Min, c.Min); c != (Range{}) && (c.Max != 2*c.Min || c.Min < r.Min) {
@@ -83,8 +85,8 @@ func checkHashicorp(_ Mode, s *Settings) (unsupported []Unsupported) {
 }
 
 // hashicorpConfig returns the configuration of hashicorp/raft, with the scenario's timeouts for followers and
-// candidates. The lease is half the timeout, as in the product. All other values keep the product's defaults
-// unless the scenario sets them.
+// candidates. The leader's lease is half the followers' timeout, as in the library's defaults. All other
+// values keep their defaults unless the scenario sets them.
 func hashicorpConfig(s *Settings, seed uint64) hashicorp.Config {
 	x, cfg := &s.Raft, hashicorp.Default()
 	t := x.ElectionTimeout.Min.Time()
@@ -121,7 +123,7 @@ func serveHashicorp(p *Process) error {
 func newHashicorpWorker(ctx context.Context, cell *Cell, _ func(*trace.Event)) (worker, error) {
 	w := &hashicorpWorker{ctx: ctx, cfg: hashicorpConfig(&cell.Settings, cell.Seed)}
 	w.handler = trialHandler{cell: cell, failover: failoverMeter{protocol: "raft", voters: cell.Settings.Cluster.Voters, isElectionMessage: hashicorp.ElectionKind}}
-	w.cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) { w.handler.sent(from, to, kind, size) }
+	w.cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) { w.handler.onSent(from, to, kind, size) }
 	return w, w.cfg.Validate()
 }
 
@@ -133,15 +135,15 @@ type hashicorpWorker struct {
 
 func (w *hashicorpWorker) close() error { return nil }
 
-func (w *hashicorpWorker) trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+func (w *hashicorpWorker) runPass(runPass int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	h := &w.handler
-	w.cfg.Trial = trial
+	w.cfg.Trial = runPass
 	err = hashicorp.Trial(w.cfg, func(sys bench.System) error {
-		h.prepare(sys, trial, probed, 0)
+		h.prepare(sys, runPass, probed, 0)
 		h.resetSequences()
 		return h.run(w.ctx)
 	})
-	return h.row(trial, true), 0, h.violation(trial, probed), err
+	return h.resultRow(runPass, true), 0, h.newReadViolation(runPass, probed), err
 }
 
 func (w *hashicorpWorker) clientRows(row *results.Trial) TrialResult {

@@ -17,12 +17,12 @@ import (
 	"raftzab/protocols"
 )
 
-// mixedSystem is a real ZooKeeper ensemble in which some servers run this project's Zab. These
-// are the voters with the highest IDs. If all logs are equal, one of them becomes the leader.
+// mixedSystem is a real ZooKeeper ensemble in which some servers run this project's Zab. The voters with the
+// highest IDs run this project's Zab. So one of those voters becomes the leader if all logs are equal.
 var mixedSystem = &System{
 	notes: mixedNotes,
 	lacks: mixedLacks, check: checkMixed, complete: completeMixed,
-	liveSupport: liveSupport{missing: zookeeperMissing, versions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings, serve: serveMember},
+	liveSupport: liveSupport{whyMissing: whyZooKeeperMissing, programVersions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings, serve: serveMember},
 }
 
 func init() { register("mixed", mixedSystem) }
@@ -54,8 +54,8 @@ func (s *Settings) isOurs(id NodeID) bool {
 	return int(id) <= s.Cluster.Voters && int(id) > s.Cluster.Voters-s.Zab.Ours
 }
 
-// mixedPrograms returns the commands of the servers that run this project's Zab. version is the version of
-// ZooKeeper.
+// mixedPrograms returns the commands of the servers that run this project's Zab. The argument version is the
+// version of the real ZooKeeper servers.
 func mixedPrograms(cell *Cell, network lan.Network, version string) (map[NodeID]zookeeper.Program, error) {
 	program, err := os.Executable()
 	if err != nil {
@@ -75,7 +75,7 @@ func mixedPrograms(cell *Cell, network lan.Network, version string) (map[NodeID]
 		}
 		text, err := json.Marshal(&p)
 		if err != nil {
-			panic(fmt.Sprintf("run: a server's settings: %v", err)) // settings parsed from text always marshal
+			panic(fmt.Sprintf("run: a server's settings: %v", err)) // cannot happen, because the settings were parsed from text
 		}
 		programs[p.ID] = zookeeper.Program{Command: []string{program, "node", string(text)}, History: memberHistory}
 	}
@@ -102,16 +102,16 @@ func memberHistory(data string) (h zookeeper.History, err error) {
 func serveMember(p *Process) error {
 	cfg := zookeepermember.Config{Config: zabConfig(&p.Scenario), Addresses: map[NodeID]netip.Addr{}, Dir: filepath.Clean(p.Dir), Log: os.Stdout, Durable: p.Durable}
 	cfg.ID = p.ID
-	cfg.Voters, cfg.Observers = p.members()
+	cfg.Voters, cfg.Observers = p.memberIDs()
 	for id, at := range p.Peers {
 		cfg.Addresses[id] = at.Addr()
 	}
 	return zookeepermember.Serve(cfg)
 }
 
-// isOurDefect reports whether a difference between the logs counts as a defect of this project's Zab. Holes
-// and repetitions in a real server's log do not count, because unmodified ZooKeeper has them too
-// (experiments/zookeeper-lost-writes.toml). All other differences count.
+// isOurDefect reports whether a difference between the logs counts as a defect of this project's Zab. Missing
+// or repeated transactions in a real server's log do not count, because a pure ZooKeeper ensemble has them
+// too. See experiments/zookeeper-lost-writes.toml. All other differences count.
 func (s *Settings) isOurDefect(c zookeeper.Comparison) bool {
 	for id, flaws := range c.Servers {
 		if s.isOurs(id) && flaws != (zookeeper.Flaws{}) {

@@ -12,8 +12,8 @@ import (
 	"raftzab/results"
 )
 
-// One of our servers replaces the other as the leader of a real ZooKeeper server. At the end all logs are
-// equal.
+// The ensemble has one real ZooKeeper server and two servers with our Zab. The leader crashes, and one of our
+// servers becomes the new leader. At the end all logs are equal.
 func TestAMixedEnsembleFailsOver(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs real processes")
@@ -40,12 +40,13 @@ func TestAMixedEnsembleFailsOver(t *testing.T) {
 	}
 }
 
-// Our leader sends a restarted follower what it has missed. Set ZOOKEEPER_HOME to test another version.
+// Our leader sends a restarted follower the transactions that the follower has missed. Set ZOOKEEPER_HOME to
+// test another version of ZooKeeper.
 func TestFollowersRejoinOurLeaderWhileClientsWrite(t *testing.T) {
 	c := liveCell("mixed", 4000*ms)
 	c.Settings.Zab.Ours, c.Loopback = 2, true
 	c.Settings.Probe.Interval, c.Settings.Observe, c.Settings.Limit = 50*ms, 9000*ms, 60_000*ms
-	_, w := running(t, c)
+	_, w := bootWorker(t, c)
 	leader := fault.Leading(3, w.servers)
 	if leader == 1 {
 		t.Skip("the JVM leads")
@@ -66,8 +67,9 @@ func TestWhichVersionsOfZooKeeperWriteTheirHistoryFirst(t *testing.T) {
 	}
 }
 
-// Servers 2 and 3 run our Zab. Holes and repetitions in the logs of the real servers do not count against it.
-func TestDifferencesBetweenLogsCountAsOurs(t *testing.T) {
+// Servers 2 and 3 run our Zab. Missing or repeated transactions in the logs of the real servers do not count
+// as defects of our Zab.
+func TestWhichLogDifferencesAreDefectsOfOurZab(t *testing.T) {
 	s := Settings{Cluster: Cluster{Voters: 3, Observers: 1}, Zab: Zab{Ours: 2}}
 	some := []protocols.EntryID{{Epoch: 1, Index: 1}}
 	for name, c := range map[string]struct {

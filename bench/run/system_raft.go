@@ -64,8 +64,9 @@ func completeRaft(x *Settings) {
 	r.Window, r.MaxEntries, r.ChunkSize = cfg.Window, cfg.MaxEntries, int(cfg.ChunkSize)
 }
 
-// checkLeases returns the settings that would make leases unsafe. Leases need CheckQuorum and the same
-// minimum election timeout on all servers, because followers refuse votes for that long.
+// checkLeases returns the settings that would make leases unsafe. A lease relies on followers that refuse
+// votes during the minimum election timeout. So leases need CheckQuorum, and all servers must have the same
+// minimum timeout.
 func checkLeases(x *Settings) (unsupported []Unsupported) {
 	if x.Raft.ClockDrift == 0 {
 		return nil
@@ -81,8 +82,8 @@ func checkLeases(x *Settings) (unsupported []Unsupported) {
 	return unsupported
 }
 
-// checkHeartbeat requires a heartbeat interval below every election timeout. Otherwise followers would depose
-// a healthy leader.
+// checkHeartbeat rejects a heartbeat interval that is not shorter than every election timeout. With so long
+// an interval, followers would depose a healthy leader.
 func checkHeartbeat(_ Mode, s *Settings) []Unsupported {
 	h, t := s.Raft.Heartbeat, s.Raft.ElectionTimeout.Min
 	for i := range s.Nodes {

@@ -53,8 +53,8 @@ func zabConfig(s *Settings) zab.Config {
 	return cfg
 }
 
-// allCounters is the default of last_counter and means no limit. The real last counter is one less, but
-// stored results contain this value.
+// allCounters is the default of the key last_counter, and means no limit. The last counter that Zab uses is
+// allCounters - 1. The default must stay as it is, because stored results contain it.
 const allCounters = 1<<32 - 1
 
 func completeZab(x *Settings) {

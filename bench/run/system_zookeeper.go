@@ -20,7 +20,7 @@ import (
 var zookeeperSystem = &System{
 	notes: zookeeperNotes,
 	lacks: zookeeperLacks, check: checkZooKeeper,
-	liveSupport: liveSupport{missing: zookeeperMissing, versions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings},
+	liveSupport: liveSupport{whyMissing: whyZooKeeperMissing, programVersions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings},
 }
 
 func init() { register("zookeeper", zookeeperSystem) }
@@ -53,8 +53,8 @@ func zookeeperNotes(s *Settings) []string {
 	return notes
 }
 
-// checkZooKeeper returns the settings that ZooKeeper does not accept. Several of Zab's settings are fixed
-// here.
+// checkZooKeeper returns the settings that ZooKeeper does not accept. Several keys of [zab] must keep their
+// defaults, because this driver cannot change them in ZooKeeper.
 func checkZooKeeper(_ Mode, s *Settings) (unsupported []Unsupported) {
 	if s.Zab.FinalizeWait != Duration(200*time.Millisecond) {
 		unsupported = append(unsupported, Unsupported{"zab.finalize_wait", fmt.Sprintf("%v: in ZooKeeper it is a constant; write \"200ms\"", s.Zab.FinalizeWait)})
@@ -99,8 +99,8 @@ func zookeeperConfig(s *Settings) zookeeper.Config {
 	return cfg
 }
 
-// zookeeperWantSettings returns the settings that ZooKeeper must report. They include the values that the
-// scenario sets through JVM flags.
+// zookeeperWantSettings returns the settings that ZooKeeper must report. The result includes the values that
+// the scenario sets through JVM flags.
 func zookeeperWantSettings(s *Settings) map[string]string {
 	cfg := zookeeperConfig(s)
 	want := map[string]string{"tickTime": fmt.Sprint(cfg.Tick.Milliseconds()), "initLimit": fmt.Sprint(cfg.InitLimit), "syncLimit": fmt.Sprint(cfg.SyncLimit),
@@ -117,8 +117,8 @@ func zookeeperWantSettings(s *Settings) map[string]string {
 // findZooKeeper searches for Java and ZooKeeper, and caches the result.
 var findZooKeeper = sync.OnceValues(zookeeper.Find)
 
-// zookeeperMissing returns why ZooKeeper cannot run on this machine, or "" if it can.
-func zookeeperMissing() string {
+// whyZooKeeperMissing returns the reason why ZooKeeper cannot run on this machine, or "" if it can run.
+func whyZooKeeperMissing() string {
 	if _, err := findZooKeeper(); err != nil {
 		return err.Error()
 	}
@@ -131,9 +131,9 @@ type zookeeperWorker struct {
 	servers *zookeeper.Ensemble
 	inst    zookeeper.Installation
 
-	steps [len(stepNames)][]float64 // duration of each step in ms, for each trial that counts
+	steps [len(stepNames)][]float64 // for each election step, its duration in ms in every measured trial
 	logs  zookeeper.Comparison
-	lost  int // total of lost writes on these servers after the last trial
+	lost  int // number of writes that the servers have lost since their boot
 }
 
 func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, error) {
@@ -162,9 +162,9 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, err
 	return w, err
 }
 
-func (w *zookeeperWorker) trial(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
-	row, checksum, violation, err = w.liveWorker.trial(trial, probed)
-	if err == nil && trial >= 0 {
+func (w *zookeeperWorker) runPass(runPass int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	row, checksum, violation, err = w.liveWorker.runPass(runPass, probed)
+	if err == nil && runPass >= 0 {
 		w.recordSteps()
 		if slices.Contains(w.cell.Settings.Columns, "writes_lost") {
 			err = w.reportLostWrites(&row)
@@ -178,7 +178,7 @@ var stepNames = [...]string{"from the kill to a server reading the end of its co
 	"from victory to the new leader listening", "from victory to a learner being connected", "from there to a quorum of acknowledgements of NEWLEADER",
 	"from there to the leader serving"}
 
-// recordSteps records the durations of the election's steps that appear in the server logs.
+// recordSteps records the duration of each election step that appears in the server logs.
 func (w *zookeeperWorker) recordSteps() {
 	m, logged := &w.handler.failover, w.servers.Hindered()
 	if m.activeAt == 0 {
@@ -193,7 +193,7 @@ func (w *zookeeperWorker) recordSteps() {
 }
 
 // compareLogs compares the transaction logs of the servers. In a mixed ensemble it records a violation if
-// this project's Zab may have caused a difference. It returns a warning if the comparison fails.
+// this project's Zab may have caused a difference. It returns a warning if the logs could not be compared.
 func (w *zookeeperWorker) compareLogs() []string {
 	c, err := w.servers.Compare()
 	if err != nil {
@@ -214,7 +214,7 @@ func (w *zookeeperWorker) reportLostWrites(row *results.Trial) error {
 	return err
 }
 
-func (w *zookeeperWorker) versions() []Version { return versionsOf(w.inst) }
+func (w *zookeeperWorker) programVersions() []Version { return versionsOf(w.inst) }
 
 func versionsOf(i zookeeper.Installation) []Version {
 	return []Version{{"java", i.JavaVersion}, {"zookeeper", i.ZooKeeperVersion}}

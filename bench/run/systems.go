@@ -12,21 +12,28 @@ import (
 	"raftzab/protocols"
 )
 
-// A System is an implementation that can be measured. Scenarios refer to it by Name.
-// Its facts are in internal/catalog; register copies some of them into the exported fields.
+// A System is an implementation that can be measured. Scenarios refer to a system by its Name. Package
+// internal/catalog describes each system, and the function register fills the exported fields from that
+// description.
 type System struct {
 	Name     string
 	Protocol string   // scenario section that configures the system: raft or zab
 	Product  string   // scenario section with overrides for this system; empty for raft and zab
 	Modes    []Mode   // modes in which the system can run
-	Notes    []string // differences from other systems, for the manifest and captions
+	Notes    []string // how the system differs from others; shown in manifests and captions
 
 	// Reproducible is true if the same seed gives the same results, byte for byte.
 	Reproducible bool
 
-	notes    func(s *Settings) []string // replaces Notes if the notes depend on the settings
-	lacks    map[string]string          // features that the system lacks, with reasons
-	ignores  map[string]string          // keys of its protocol that have no effect on it, with reasons
+	// The function notes is used instead of the field Notes if the notes depend on the settings.
+	notes func(s *Settings) []string
+
+	lacks map[string]string // features that the system lacks, with reasons
+
+	// The field ignores maps keys of the protocol's section to the reason why they have no effect on the
+	// system.
+	ignores map[string]string
+
 	check    func(mode Mode, s *Settings) []Unsupported
 	complete func(s *Settings)
 	open     func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error)
@@ -40,7 +47,8 @@ const noSockets = "it does not look at connections: with the same seeds a crash 
 // raft and zab.
 var Systems []*System
 
-// register adds the implementation of a system to Systems. The catalog must have a row with the name.
+// register adds the implementation of a system to Systems. It panics if internal/catalog has no system with
+// the given name.
 func register(name string, s *System) {
 	position := func(s *System) int { return slices.Index(catalog.All(), catalog.Of(s.Name)) }
 	facts := catalog.Of(name)
@@ -67,7 +75,7 @@ func register(name string, s *System) {
 // Supports reports whether the system supports a kind of fault in a world.
 func (s *System) Supports(w World, k fault.Kind) bool {
 	switch facts := catalog.Of(s.Name); {
-	case k == fault.Chaotic, k == fault.Start: // chaos draws only supported faults; every system supports start
+	case k == fault.Chaotic, k == fault.Start: // every system supports both, because chaos draws only supported faults
 		return true
 	case k == fault.Flapping:
 		return s.Supports(w, fault.Isolate)
@@ -82,7 +90,8 @@ func (s *System) Supports(w World, k fault.Kind) bool {
 	}
 }
 
-// networkFaults are the faults that a live network provides, except on loopback.
+// networkFaults are the faults that the private network of a live cell supports. The loopback interface
+// supports none of them.
 var networkFaults = []fault.Kind{fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link}
 
 // Ignores returns why a key of the protocol's section has no effect on this system. It returns "" if the key
@@ -120,7 +129,8 @@ func Lookup(name string) (*System, error) {
 	return nil, fmt.Errorf("unknown system %q; write one of %s", name, strings.Join(names, ", "))
 }
 
-// Complete sets the system's defaults in x, so that the manifest shows the values in effect.
+// Complete fills in the system's defaults for the keys that x omits. So the manifest shows the values that
+// were really used.
 func (s *System) Complete(x *Settings) {
 	for i := range x.Faults {
 		if f := &x.Faults[i]; f.Kind == fault.Chaotic && f.Every == nil {

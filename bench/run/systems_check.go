@@ -8,15 +8,16 @@ import (
 	"raftzab/zab"
 )
 
-// A setting that a system does not support is an error (System.lacks). It is only a warning if earlier
-// versions accepted it (System.ignores). TestNoSettingIsIgnored checks what each key changes for each system.
+// If a scenario uses a setting that a system does not support, the result is an error (see System.lacks).
+// Settings that earlier versions accepted cause only a warning (see System.ignores). TestNoSettingIsIgnored
+// checks that each key either has an effect on a system or is reported.
 
 // Unsupported names a setting that a system does not support, and gives the reason.
 type Unsupported struct{ Key, Reason string }
 
 // Check returns the settings that the system does not support.
 func (s *System) Check(mode Mode, x *Settings) []Unsupported {
-	unsupported := append(s.checkStaging(mode, x), s.checkOptions(mode, x)...)
+	unsupported := append(s.checkSimulatorOnly(mode, x), s.checkOptions(mode, x)...)
 	unsupported = append(unsupported, s.checkWorkload(mode, x)...)
 	unsupported = append(unsupported, s.checkRequests(mode, x)...)
 	if s.check != nil {
@@ -25,7 +26,8 @@ func (s *System) Check(mode Mode, x *Settings) []Unsupported {
 	return unsupported
 }
 
-// A featureUse is a key whose value needs a feature that some systems lack. feature is a key of System.lacks.
+// A featureUse is a scenario key whose value needs a feature that some systems lack. The field feature is a
+// key of System.lacks.
 type featureUse struct{ key, feature string }
 
 // features returns the optional features that the settings use, in the order of the sections.
@@ -94,7 +96,7 @@ func (s *System) checkOptions(mode Mode, x *Settings) (unsupported []Unsupported
 	return unsupported
 }
 
-// These reasons appear in the lacks tables of several systems.
+// Several systems use these reasons in System.lacks.
 const (
 	noObservers = "it has no observers here"
 	noSnapshots = "it keeps its whole log here"
@@ -102,10 +104,10 @@ const (
 	noNodes     = "its servers are all alike here"
 )
 
-// checkStaging returns the unsupported settings among those that need control over the replicas. The
-// simulated CPU does not work with hashicorp/raft. The setup of figure 16 and initial terms work only with
-// simulated raft and etcd.
-func (s *System) checkStaging(mode Mode, x *Settings) (unsupported []Unsupported) {
+// checkSimulatorOnly checks the settings that need the simulator's control over the replicas, and returns the
+// unsupported ones. The simulated CPU does not work with hashicorp/raft. Initial terms and the figure16Setup
+// work only with simulated raft and etcd.
+func (s *System) checkSimulatorOnly(mode Mode, x *Settings) (unsupported []Unsupported) {
 	ours := mode == Sim && s.Reproducible
 	if mode == Sim && !ours && x.CPU.Timer != (random.Distribution{}) {
 		unsupported = append(unsupported, Unsupported{"cpu.timer", "it uses the timers of the Go runtime; remove it, or remove " + s.Name + " from systems"})
@@ -161,7 +163,7 @@ func (s *System) checkRequests(mode Mode, x *Settings) (unsupported []Unsupporte
 }
 
 // checkReadMode returns an error text if the system lacks the named read mode. It returns "" if the system
-// has that mode or name is empty.
+// has the read mode, or if the name is empty.
 func (s *System) checkReadMode(mode Mode, name string) string {
 	var names []string
 	for _, m := range readModesOf(s.Name, mode) {

@@ -10,18 +10,18 @@ import (
 	"raftzab/internal/catalog"
 )
 
-// This file has the parts of the system table that a browser cannot run. See systems_js.go.
+// This file has the parts of System that a browser cannot run. The browser's version is in systems_js.go.
 
 // liveSupport describes how a system runs as real processes.
 type liveSupport struct {
-	missing func() string // returns why the system's programs are unavailable, or ""
-	boot    func(ctx context.Context, s *System, cell *Cell) (worker, error)
-	serve   func(p *Process) error // runs one node in this process; nil if the nodes are external
-	product *product               // program that the nodes run; nil means this program
+	whyMissing func() string // returns why the system's programs are unavailable, or ""
+	boot       func(ctx context.Context, s *System, cell *Cell) (worker, error)
+	serve      func(p *Process) error // runs one node in this process; nil if the nodes are external
+	product    *product               // program that the nodes run; nil means this program
 
-	versions          func() []Version                  // returns the versions of the external programs; can be nil
-	isElectionMessage func(kind uint8) bool             // nil if the nodes do not report their messages
-	wantSettings      func(*Settings) map[string]string // settings that the servers must report; nil for raft and zab
+	programVersions   func() []Version                  // returns the versions of the external programs; can be nil
+	isElectionMessage func(kind uint8) bool             // recognizes election messages; nil if the nodes report no messages
+	wantSettings      func(*Settings) map[string]string // returns what the servers must report; nil for raft and zab
 	liveNotes         func(*Settings) []string          // replaces the system's notes in live cells; can be nil
 }
 
@@ -30,8 +30,8 @@ func (s *System) Missing(w World) string {
 	if w.Mode != Live {
 		return ""
 	}
-	if s.missing != nil {
-		if why := s.missing(); why != "" {
+	if s.whyMissing != nil {
+		if why := s.whyMissing(); why != "" {
 			return why
 		}
 	}
@@ -40,11 +40,11 @@ func (s *System) Missing(w World) string {
 			return err.Error()
 		}
 	}
-	return networkMissing(w.Loopback)
+	return whyNetworkMissing(w.Loopback)
 }
 
-// worker opens a worker for the trials of a cell.
-func (s *System) worker(ctx context.Context, cell *Cell) (worker, error) {
+// openWorker returns a new worker for the trials of a cell.
+func (s *System) openWorker(ctx context.Context, cell *Cell) (worker, error) {
 	switch cell.Mode {
 	case Live:
 		return s.boot(ctx, s, cell)
@@ -57,7 +57,7 @@ func (s *System) worker(ctx context.Context, cell *Cell) (worker, error) {
 // lightNodeNote says how this program's nodes differ from the servers of products.
 const lightNodeNote = "it keeps no values in memory, and collects garbage less often (GOGC=400) than etcd and Consul (100)"
 
-// NotesOf returns the system's notes for a cell, followed by the settings that have no effect.
+// NotesOf returns the system's notes for a cell. The list ends with the cell's settings that have no effect.
 func (s *System) NotesOf(c *Cell) []string {
 	notes := s.NotesOn(&c.Settings)
 	if c.Mode == Live && s.liveNotes != nil {
@@ -70,10 +70,10 @@ func (s *System) NotesOf(c *Cell) []string {
 }
 
 // Installed returns the versions of the external programs that a live system would start on this machine. It
-// returns nil if the system needs none, or if they are not installed.
+// returns nil if the system needs no external program, or if the programs are not installed.
 func Installed(system string) []Version {
-	if s, err := Lookup(system); err == nil && s.versions != nil {
-		return s.versions()
+	if s, err := Lookup(system); err == nil && s.programVersions != nil {
+		return s.programVersions()
 	}
 	return nil
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // Complete fills in each system's own defaults for the keys that a scenario omits.
-func TestCompleteSettingsSayWhatASystemGets(t *testing.T) {
+func TestCompleteFillsInTheDefaultsOfEachSystem(t *testing.T) {
 	for name, want := range map[string]string{
 		"raft":      `"PreVote":false,"CheckQuorum":false,"CommitNotice":"heartbeat","Backtrack":"term","Window":64,"MaxEntries":1024,"ChunkSize":65536,"Trailing":1024`,
 		"etcd":      `"PreVote":false,"CheckQuorum":false,"Window":512`,
@@ -25,7 +25,7 @@ func TestCompleteSettingsSayWhatASystemGets(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		x := failover(name, fault.Crash, 1).Settings
+		x := failoverCell(name, fault.Crash, 1).Settings
 		s.Complete(&x)
 		text, err := json.Marshal(x.Raft)
 		if err != nil || !strings.Contains(string(text), want) {
@@ -35,7 +35,7 @@ func TestCompleteSettingsSayWhatASystemGets(t *testing.T) {
 }
 
 func TestEveryOptionReachesOurRaft(t *testing.T) {
-	s := failover("raft", fault.Crash, 1).Settings
+	s := failoverCell("raft", fault.Crash, 1).Settings
 	s.Raft.CandidateTimeout = Range{10, 20}
 	s.Raft.PreVote, s.Raft.CheckQuorum, s.Raft.ClockDrift = new(true), new(true), 0.25
 	s.Raft.CommitNotice, s.Raft.Backtrack = "eager", "one"
@@ -51,7 +51,7 @@ func TestEveryOptionReachesOurRaft(t *testing.T) {
 }
 
 func TestEveryOptionReachesOurZab(t *testing.T) {
-	s := failover("zab", fault.Crash, 1).Settings
+	s := failoverCell("zab", fault.Crash, 1).Settings
 	want := zab.Default()
 	want.Tick = s.Zab.Tick.Time()
 	if got, want := fmt.Sprintf("%+v", zabConfig(&s)), fmt.Sprintf("%+v", want); got != want {
@@ -70,8 +70,8 @@ func TestEveryOptionReachesOurZab(t *testing.T) {
 	}
 }
 
-// Every feature in a lacks table is one that some setting can ask for.
-func TestWhatSystemsLackCanBeAskedFor(t *testing.T) {
+// Every feature in System.lacks must be a feature that some setting can ask for.
+func TestEveryLackedFeatureHasASetting(t *testing.T) {
 	x := Settings{Observe: 1, Workload: Workload{Clients: 1, Monotonic: new(true)}, Cluster: Cluster{Observers: 1, SnapshotEntries: 1}, Network: Network{Channel: datagram}, Nodes: []Node{{Timeout: Range{1, 1}}}, Faults: []FaultSpec{{Fail: true, EmptyDisk: true}},
 		Zab:  Zab{JVM: []string{"-Xmx1g"}, JVMWarmup: 1, Ours: 1, CommittedLog: new(1), Sync: "quorum", LastCounter: 1},
 		Raft: Raft{CandidateTimeout: Range{1, 1}, CheckQuorum: new(false), ClockDrift: 1, Backtrack: byOne, Window: 1, MaxEntries: 1, ChunkSize: 1, Trailing: new(1)}}
@@ -88,11 +88,11 @@ func TestWhatSystemsLackCanBeAskedFor(t *testing.T) {
 	}
 }
 
-// Raft and etcd elect and serve without violations when many options are set at once. These include lossy
-// datagrams, learners, snapshots, drifting clocks, PreVote and CheckQuorum.
+// Raft and etcd elect a leader and serve without violations when many options are set at once. The options
+// include lossy datagrams, learners, snapshots, drifting clocks, PreVote and CheckQuorum.
 func TestLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 	for _, system := range []string{"raft", "etcd"} {
-		cell := failover(system, fault.PowerOff, 20)
+		cell := failoverCell(system, fault.PowerOff, 20)
 		s := &cell.Settings
 		s.Network.Channel, s.Network.Loss, s.Network.Duplicate, s.Network.Reorder = "datagram", 0.02, 0.05, 0.05
 		s.Cluster.Observers = 2
@@ -118,7 +118,7 @@ func TestLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 // Zab elects and serves with observers, snapshots and drifting clocks. Its epochs are so short that some
 // leaders run out of counters and resign.
 func TestZabsLeaderIsReplacedWhateverTheOptions(t *testing.T) {
-	cell := failover("zab", fault.PowerOff, 20)
+	cell := failoverCell("zab", fault.PowerOff, 20)
 	s := &cell.Settings
 	s.Cluster.Observers, s.Cluster.SnapshotEntries = 2, 20
 	s.Nodes = []Node{{ID: []NodeID{1, 7}, ClockDrift: 0.02, ClockSkew: Duration(second)}}
@@ -137,13 +137,13 @@ func TestZabsLeaderIsReplacedWhateverTheOptions(t *testing.T) {
 // A transfer causes a short election, which the target wins.
 func TestTransferMovesTheLeadershipToItsTarget(t *testing.T) {
 	for _, system := range []string{"raft", "etcd", "hashicorp"} {
-		cell := failover(system, fault.Transfer, 5)
+		cell := failoverCell(system, fault.Transfer, 5)
 		cell.Settings.Faults[0].Target = fault.Target{Who: fault.Follower}
 		cell.Settings.Probe.Interval = 0
 		cell.Settings.Raft.PreVote = new(true)
 		rows, sum := measure(t, cell, 1)
 		least := 5
-		if system == "hashicorp" { // not reproducible; on a busy machine one transfer failed, for an unknown reason
+		if system == "hashicorp" { // a transfer can fail on a busy machine; the cause is unknown
 			least = 4
 		}
 		if sum.Counts[results.OK] < least {
@@ -158,8 +158,8 @@ func TestTransferMovesTheLeadershipToItsTarget(t *testing.T) {
 }
 
 // A clock that runs twice as fast ends its server's timeouts in half the time.
-func TestTheFastestClockStandsFirst(t *testing.T) {
-	cell := failover("raft", fault.PowerOff, 40)
+func TestTheServerWithTheFastestClockCampaignsFirst(t *testing.T) {
+	cell := failoverCell("raft", fault.PowerOff, 40)
 	cell.Settings.Probe.Interval = 0
 	cell.Settings.Network.Delay = random.Distribution{Shape: random.Constant, A: 1_000_000}
 	cell.Settings.Nodes = []Node{{ID: []NodeID{2}, ClockDrift: 0.99}}

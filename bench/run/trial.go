@@ -10,11 +10,11 @@ import (
 	"raftzab/protocols"
 )
 
-// runStep is how long the system runs between two checks whether the trial is done.
+// runStep is how long the system runs before the handler checks again whether the trial is done.
 const runStep = Time(10_000_000)
 
-// connectTime is how long before the end of the warm-up the clients start. Live clients need this time to
-// connect.
+// connectTime is the time that live clients need to connect. Clients therefore start this much earlier than
+// the end of the warm-up.
 const connectTime = Time(300_000_000)
 
 // A trialHandler is the bench.Handler of a trial. It injects the faults, runs the clients, and passes events
@@ -22,13 +22,13 @@ const connectTime = Time(300_000_000)
 type trialHandler struct {
 	cell          *Cell
 	sys           bench.System
-	poster        poster            // sys, if it implements poster
+	poster        poster            // the system as a poster, or nil if it is not one
 	request       bench.Request     // the request that was sent last
 	checks        *check.Invariants // nil if the system does not expose its replicas
 	failover      failoverMeter
 	probes        prober
 	load          *loadMeter // nil without a workload
-	requests      requests
+	requests      requestSender
 	scheduler     faultScheduler
 	figure16      *figure16Setup // nil unless Settings.Staged is true
 	availability  availabilityMeter
@@ -41,7 +41,7 @@ type trialHandler struct {
 	base          Time // start of the trial on the system's clock
 	now           Time // time up to which the system has run
 	probed        bool
-	awaitStepDown bool // the trial continues until the old leader steps down
+	awaitStepDown bool // whether the trial continues until the old leader steps down
 	leaderHit     bool
 	active        activeFaults
 	err           error
@@ -54,7 +54,7 @@ type poster interface {
 	Post(to NodeID, r *bench.Request)
 }
 
-// prepare resets the handler and its meters for a trial that begins at base.
+// prepare resets the handler and its meters for a trial. The argument base is the trial's start time.
 func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Time) {
 	h.sys, h.base, h.trial, h.probed, h.leaderHit, h.err = sys, base, trial, probed, false, nil
 	h.poster, _ = sys.(poster)
@@ -76,9 +76,9 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 	}
 	if len(s.Faults) == 0 {
 		h.failover.begun, h.failover.t0 = true, base // without faults, measure the first election
-		// A leader whose term is below another server's initial term does not count, because it will be
-		// deposed.
-		for _, r := range s.registers() {
+		// A first leader counts only if its term is at least the highest initial term. A leader with a lower
+		// term will be deposed.
+		for _, r := range s.initialRegisters() {
 			h.failover.termsDiffer, h.failover.oldEpoch = true, max(h.failover.oldEpoch+1, r[0])-1
 		}
 	}
@@ -108,10 +108,11 @@ func (h *trialHandler) resetSequences() {
 	}
 }
 
-// run runs the trial until everything is measured, the time limit is reached or ctx ends.
+// run runs the trial until all measurements are complete. It stops earlier at the time limit, or when ctx is
+// canceled.
 func (h *trialHandler) run(ctx context.Context) error {
 	limit := h.base + h.cell.Settings.Limit.Time()
-	for t := h.base; t < limit && !h.done() && ctx.Err() == nil; {
+	for t := h.base; t < limit && !h.isDone() && ctx.Err() == nil; {
 		next := t + runStep
 		if !h.failover.begun { // the trial cannot end before the next fault
 			next = max(next, h.base+h.scheduler.Next())
@@ -121,19 +122,19 @@ func (h *trialHandler) run(ctx context.Context) error {
 			return err
 		}
 		h.now = t
-		h.availability.poll(t, h.cell.Settings.members(), h.sys)
+		h.availability.poll(t, h.cell.Settings.memberCount(), h.sys)
 		if h.availability.ended {
-			h.timeline.end(t, &h.probes, h.sys)
+			h.timeline.finish(t, &h.probes, h.sys)
 		}
 		if h.err != nil {
 			return h.err
 		}
 	}
-	h.timeline.end(h.now, &h.probes, h.sys)
+	h.timeline.finish(h.now, &h.probes, h.sys)
 	return nil
 }
 
-func (h *trialHandler) done() bool {
+func (h *trialHandler) isDone() bool {
 	if h.checks != nil && h.checks.Violation() != nil {
 		return true
 	}
@@ -141,11 +142,11 @@ func (h *trialHandler) done() bool {
 		return h.availability.ended && (h.load == nil || h.load.clients.Idle())
 	}
 	noMoreFaults := h.scheduler.Next() == 0
-	if !h.join.done(noMoreFaults) || !h.splitBrain.done(noMoreFaults) {
+	if !h.join.isDone(noMoreFaults) || !h.splitBrain.isDone(noMoreFaults) {
 		return false
 	}
 	if r := &h.recovery; r.enabled && !(r.t0 == 0 && noMoreFaults) {
-		return r.done(h.probed) && (!h.awaitStepDown || h.failover.steppedDownAt != 0)
+		return r.isDone(h.probed) && (!h.awaitStepDown || h.failover.steppedDownAt != 0)
 	}
 	if !h.failover.begun && noMoreFaults {
 		return true // no fault has hit the leader, and none will
@@ -153,44 +154,46 @@ func (h *trialHandler) done() bool {
 	return h.failover.activeAt != 0 && (h.figure16 == nil || h.failover.allHeard()) && (!h.probed || h.probes.outage >= 0) && (!h.awaitStepDown || h.failover.steppedDownAt != 0)
 }
 
-// Wake runs the faults, clients and meters that are due. It is called for every probe write, so it skips the
-// parts that the trial does not use.
+// Wake runs the faults, clients and meters that are due. Wake must be fast, because it is called for every
+// probe write. So it skips the parts that the trial does not use.
 func (h *trialHandler) Wake(now Time) (next Time) {
 	if h.figure16 != nil && !h.figure16.committed {
 		return h.figure16.wake(now, h)
 	}
 	if h.timeline.width != 0 {
-		next = h.timeline.wake(now, &h.probes, h.sys) // first, because what follows belongs to the next window
+		next = h.timeline.wake(now, &h.probes, h.sys) // comes first, so that faults and writes at this instant count in the new window
 	}
 	if due := h.scheduler.Next(); due != 0 && due <= max(now-h.base, 1) {
 		h.injectDue(now)
 	}
 	if due := h.scheduler.Next(); due != 0 {
-		next = sooner(next, h.base+due)
+		next = earlierTime(next, h.base+due)
 	}
 	if h.availability.length != 0 {
-		next = sooner(next, h.observeAfterWarmup(now))
+		next = earlierTime(next, h.observeAfterWarmup(now))
 	}
 	if h.probed {
-		next = sooner(next, h.probes.wake(now, h))
+		next = earlierTime(next, h.probes.wake(now, h))
 	}
 	if h.load != nil {
-		next = sooner(next, h.load.clients.Wake(now))
+		next = earlierTime(next, h.load.clients.Wake(now))
 	}
 	if len(h.requests.pending) > 0 {
-		next = sooner(next, h.requests.wake(now, h))
+		next = earlierTime(next, h.requests.wake(now, h))
 	}
 	if h.splitBrain.enabled {
-		next = sooner(next, h.splitBrain.wake(now, h))
+		next = earlierTime(next, h.splitBrain.wake(now, h))
 	}
 	if h.recovery.inProgress() {
-		next = sooner(next, h.recovery.wake(now, h.sys))
+		next = earlierTime(next, h.recovery.wake(now, h.sys))
 	}
 	return next
 }
 
-// leader returns the current leader, or None.
-func (h *trialHandler) leader() NodeID { return fault.Leading(h.cell.Settings.Cluster.Voters, h.sys) }
+// currentLeader returns the current leader, or None.
+func (h *trialHandler) currentLeader() NodeID {
+	return fault.Leading(h.cell.Settings.Cluster.Voters, h.sys)
+}
 
 // submit sends a client's request and reports it to the checks.
 func (h *trialHandler) submit(now Time, to NodeID, r bench.Request) {
@@ -198,7 +201,7 @@ func (h *trialHandler) submit(now Time, to NodeID, r bench.Request) {
 	h.post(now, to)
 }
 
-// post is like submit, but sends h.request without copying it.
+// post is like the method submit, but sends h.request without copying it.
 func (h *trialHandler) post(now Time, to NodeID) {
 	if h.poster != nil {
 		h.poster.Post(to, &h.request)
@@ -219,16 +222,16 @@ func (h *trialHandler) Reply(now Time, r bench.Reply) {
 		return
 	}
 	if h.figure16 != nil {
-		h.figure16.reply(r, h.cell.Settings.Cluster.Voters)
+		h.figure16.onReply(r, h.cell.Settings.Cluster.Voters)
 	}
 	if int(r.ID.Session) <= h.cell.Settings.Cluster.Voters {
-		h.probes.reply(now, &r)
-		h.availability.reply(now, &r)
-		h.recovery.reply(now, &r)
-		h.timeline.reply(&r)
+		h.probes.onReply(now, &r)
+		h.availability.onReply(now, &r)
+		h.recovery.onReply(now, &r)
+		h.timeline.onReply(&r)
 	}
 	if h.splitBrain.enabled {
-		h.splitBrain.reply(now, &r)
+		h.splitBrain.onReply(now, &r)
 	}
 	if h.load != nil {
 		h.load.clients.Reply(now, r)
@@ -275,11 +278,11 @@ func (h *trialHandler) Observe(now Time, node NodeID, e protocols.Event) {
 	}
 }
 
-// sent passes a message between servers to the meters that count messages.
-func (h *trialHandler) sent(from, to NodeID, kind uint8, size int) {
-	h.failover.sent(from, to, kind, size, h.active.down)
+// onSent reports a message between two servers to the meters that count messages.
+func (h *trialHandler) onSent(from, to NodeID, kind uint8, size int) {
+	h.failover.onSent(from, to, kind, size, h.active.down)
 	if h.recovery.inProgress() && h.failover.isElectionMessage(kind) {
-		h.recovery.sent(from, to)
+		h.recovery.onSent(from, to)
 	}
 }
 
@@ -307,10 +310,10 @@ func (w *witness) Wrote(now Time, node NodeID, x protocols.Write) {
 func (w *witness) Sent(now Time, from, to NodeID, kind uint8, size int) {
 	c := w.handler
 	if c.failover.inProgress() || c.recovery.inProgress() {
-		c.sent(from, to, kind, size)
+		c.onSent(from, to, kind, size)
 		c.failover.countRetry(from, to, kind, c.sys)
 	}
 	if c.figure16 != nil {
-		c.figure16.sent(now, from)
+		c.figure16.onSent(now, from)
 	}
 }

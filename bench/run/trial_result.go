@@ -13,7 +13,7 @@ type TrialResult struct {
 	Reads    []results.Reads
 	Windows  []results.Window
 	Moments  []results.Moment
-	Visible  []results.Visibility // histograms, which are written only as sums over the cell
+	Visible  []results.Visibility // histograms; only their sums over the cell are written to files
 	Checksum uint64               // checksum of the events; Summary.Checksum is the sum over all trials
 	Breaches []*Violation
 }
@@ -40,8 +40,8 @@ func (b *Violation) String() string {
 	return text
 }
 
-// row returns a new row that identifies a trial and has no measurements yet.
-func (c *Cell) row(trial int, probed bool) results.Trial {
+// newRow returns a row that identifies a trial and has no measurements yet.
+func (c *Cell) newRow(trial int, probed bool) results.Trial {
 	row := results.NewTrial()
 	row.Scenario, row.Case, row.Mode, row.System, row.Swept = c.Scenario, c.Case, string(c.Mode), c.System, c.Swept
 	row.Trial, row.Seed, row.Probed, row.Outcome = trial, c.Seed, probed, results.OK
@@ -50,15 +50,15 @@ func (c *Cell) row(trial int, probed bool) results.Trial {
 
 // failedRow returns the row of a trial in which the driver failed.
 func (c *Cell) failedRow(trial int, probed bool) results.Trial {
-	row := c.row(trial, probed)
+	row := c.newRow(trial, probed)
 	row.Outcome = results.Failed
 	return row
 }
 
-// row returns the row of the finished trial. seesMessages is true if the driver reports the system's messages
-// and internal waits.
-func (h *trialHandler) row(trial int, seesMessages bool) results.Trial {
-	row := h.cell.row(trial, h.probed)
+// resultRow returns the row of the finished trial. The argument seesMessages is true if the driver reports
+// the system's messages and internal waits.
+func (h *trialHandler) resultRow(trial int, seesMessages bool) results.Trial {
+	row := h.cell.newRow(trial, h.probed)
 	h.failover.report(&row, seesMessages)
 	h.availability.report(&row)
 	h.join.report(&row)
@@ -71,19 +71,20 @@ func (h *trialHandler) row(trial int, seesMessages bool) results.Trial {
 	if h.probed && h.probes.outage >= 0 {
 		row.OutageMS = milliseconds(h.probes.outage)
 	}
-	if !h.done() {
+	if !h.isDone() {
 		row.Outcome = results.Censored
 		if next := h.scheduler.Next(); !h.failover.begun && next != 0 && next <= h.now-h.base+pollInterval {
 			row.Leader = 0 // a fault is due but still waits for a leader
 		}
 	}
-	if h.readViolation() != "" {
+	if h.describeReadViolation() != "" {
 		row.Outcome = results.Violated
 	}
 	return row
 }
 
-// clientRows returns the trial's rows on reads, time series and visibility. row identifies the trial.
+// clientRows returns the trial's rows on reads, time series and visibility. The given row identifies the
+// trial.
 func (h *trialHandler) clientRows(row *results.Trial) (result TrialResult) {
 	result.Moments = h.timeline.rows(row)
 	if h.load == nil {
@@ -97,9 +98,9 @@ func (h *trialHandler) clientRows(row *results.Trial) (result TrialResult) {
 	return result
 }
 
-// readViolation describes a read that violated the guarantee of its read mode. It returns "" if there was
-// none.
-func (h *trialHandler) readViolation() string {
+// describeReadViolation describes a read that violated the guarantee of its read mode. It returns "" if no
+// read did so.
+func (h *trialHandler) describeReadViolation() string {
 	if h.load != nil {
 		if v := h.load.stale.Violation(); v != nil {
 			return v.Error()
@@ -108,9 +109,10 @@ func (h *trialHandler) readViolation() string {
 	return ""
 }
 
-// violation returns the result of readViolation as a Violation, or nil.
-func (h *trialHandler) violation(trial int, probed bool) *Violation {
-	if what := h.readViolation(); what != "" {
+// newReadViolation returns a Violation if a read violated the guarantee of its read mode. Otherwise it
+// returns nil.
+func (h *trialHandler) newReadViolation(trial int, probed bool) *Violation {
+	if what := h.describeReadViolation(); what != "" {
 		return &Violation{h.cell, trial, probed, what}
 	}
 	return nil

@@ -12,8 +12,8 @@ type (
 
 func milliseconds(t Time) results.Number { return results.Number(t) / 1e6 }
 
-// sooner returns the earlier of two times. Zero means never.
-func sooner(a, b Time) Time {
+// earlierTime returns the earlier of two times. Zero means never.
+func earlierTime(a, b Time) Time {
 	if a == 0 || b != 0 && b < a {
 		return b
 	}
