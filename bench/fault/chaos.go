@@ -17,25 +17,25 @@ type Options struct {
 	Datagram          bool           // enables duplication and reordering on links
 	FailDisk          bool           // enables failing fsyncs
 	Partial           bool           // enables partitions with overlapping groups
-	// Without lists the kinds that the system does not support. It must not contain Crash or
-	// Restart. Listing Pause also excludes Resume.
+	// Without lists the kinds of faults that the system does not support. The list must not contain Crash or
+	// Restart. If it contains Pause, Resume is excluded too.
 	Without []Kind
 }
 
 func (o *Options) has(k Kind) bool { return !slices.Contains(o.Without, k) }
 
 // A Chaos generates a sequence of random faults of all kinds. It tracks which nodes are down, so every
-// generated fault is possible. About half of the faults target the leader, because those have the greatest
-// effect. Repairs are about as frequent as failures, so the cluster keeps recovering.
+// generated fault is possible. About half of the faults target the leader, because faults of the leader have
+// the greatest effect. Repairs are about as frequent as failures, so the cluster keeps recovering.
 type Chaos struct {
 	Options
 	nodes   int
 	rng     *rand.Rand
 	down    []bool
 	paused  []bool
-	failing []bool // the node's next fsync will fail and stop its process
+	failing []bool // for each node, whether its next fsync will fail and stop it
 	cut     bool
-	slow    bool          // a link fault has changed the scenario's values
+	slow    bool          // a link fault has changed the quality of some links
 	next    *Fault        // second step of a ConstrainedElection partition
 	Count   [Kinds]int    // number of generated faults, by kind
 	Variant [Variants]int // number of generated faults, by variant
@@ -45,7 +45,7 @@ type Chaos struct {
 type Variant uint8
 
 const (
-	QuorumLoss          Variant = iota // partition: every node reaches only one hub
+	QuorumLoss          Variant = iota // partition in which every node reaches only one node, the hub
 	ConstrainedElection                // like QuorumLoss, but the hub lags and the leader is isolated
 	Chained                            // partition: each node reaches only its two neighbours
 	Overlapping                        // partition into random overlapping groups
@@ -76,7 +76,7 @@ func (c *Chaos) Next(v View) Fault {
 			c.count(&f)
 			return f
 		}
-		if f, ok := c.draw(v); ok {
+		if f, ok := c.drawBasic(v); ok {
 			c.count(&f)
 			return f
 		}
@@ -95,7 +95,7 @@ func (c *Chaos) count(f *Fault) {
 	}
 }
 
-// detectDiskCrashes marks as down the nodes that a failed fsync has stopped.
+// detectDiskCrashes finds the nodes that have stopped because of a failed fsync, and marks them as down.
 func (c *Chaos) detectDiskCrashes(v View) {
 	for id, failing := range c.failing {
 		if failing && !c.down[id] && !c.paused[id] {
@@ -139,10 +139,10 @@ func (c *Chaos) allNodes() (ids []protocols.NodeID) {
 	return ids
 }
 
-// draw tries once to generate a basic fault. It returns false if the chosen fault is unsupported or has no
-// possible target.
-func (c *Chaos) draw(v View) (Fault, bool) {
-	id := c.victim(v)
+// drawBasic tries once to generate a fault that needs no option. It returns false if the chosen fault is
+// unsupported or has no possible target.
+func (c *Chaos) drawBasic(v View) (Fault, bool) {
+	id := c.pickTarget(v)
 	some := func(of []bool) (protocols.NodeID, bool) {
 		first := c.rng.IntN(c.nodes)
 		for i := range c.nodes {
@@ -158,7 +158,7 @@ func (c *Chaos) draw(v View) (Fault, bool) {
 			broken++
 		}
 	}
-	repair := broken > 0 && c.rng.IntN(c.nodes+1) < 2*broken // more likely when more nodes are down
+	repair := broken > 0 && c.rng.IntN(c.nodes+1) < 2*broken // a repair is more likely when more nodes are down
 	switch x := c.rng.IntN(20); {
 	case repair && x < 14:
 		if id, ok := some(c.down); ok && (x%2 == 0 || !c.anyMarked(c.paused)) {
@@ -176,13 +176,13 @@ func (c *Chaos) draw(v View) (Fault, bool) {
 	case x < 10:
 		return c.stopNode(Pause, c.paused, id)
 	case c.nodes == 1:
-		return Fault{Kind: Disk, Nodes: c.allNodes(), Fsync: c.delay(60)}, x == 19 && c.has(Disk)
+		return Fault{Kind: Disk, Nodes: c.allNodes(), Fsync: c.randomDelay(60)}, x == 19 && c.has(Disk)
 	case x < 13:
-		return c.cutNetwork(Fault{Kind: Partition, Groups: c.groups()})
+		return c.cutNetwork(Fault{Kind: Partition, Groups: c.randomGroups()})
 	case x < 14:
 		return c.cutNetwork(Fault{Kind: Isolate, Nodes: []protocols.NodeID{id}})
 	case x < 17:
-		return c.cutNetwork(c.oneWay(id))
+		return c.cutNetwork(c.oneWayCut(id))
 	case x < 18 && c.slow:
 		c.slow = false
 		return Fault{Kind: Link, From: c.allNodes(), To: c.allNodes(), Back: true}, true
@@ -190,17 +190,17 @@ func (c *Chaos) draw(v View) (Fault, bool) {
 		return Fault{}, false
 	case x < 19:
 		c.slow = true
-		f := Fault{Kind: Link, From: []protocols.NodeID{id}, To: c.allNodes(), Delay: c.delay(80), Loss: c.rng.Float64() * 0.3}
+		f := Fault{Kind: Link, From: []protocols.NodeID{id}, To: c.allNodes(), Delay: c.randomDelay(80), Loss: c.rng.Float64() * 0.3}
 		if c.Datagram {
 			f.Duplicate, f.Reorder = c.rng.Float64()*0.3, c.rng.Float64()*0.3
 		}
 		return f, true
 	}
-	return Fault{Kind: Disk, Nodes: []protocols.NodeID{id}, Fsync: c.delay(100)}, c.has(Disk)
+	return Fault{Kind: Disk, Nodes: []protocols.NodeID{id}, Fsync: c.randomDelay(100)}, c.has(Disk)
 }
 
-// victim returns the leader with probability 1/2, and a random node otherwise.
-func (c *Chaos) victim(v View) protocols.NodeID {
+// pickTarget returns the leader with probability 1/2, and a random node otherwise.
+func (c *Chaos) pickTarget(v View) protocols.NodeID {
 	if c.rng.IntN(2) == 0 {
 		if ids := (Target{Who: Leader}).Resolve(c.Voters, v, c.rng); len(ids) > 0 {
 			return ids[0]
@@ -236,16 +236,16 @@ func (c *Chaos) repair(k Kind, mark []bool, id protocols.NodeID) Fault {
 	return Fault{Kind: k, Nodes: []protocols.NodeID{id}}
 }
 
-// groups splits the nodes into two random groups.
-func (c *Chaos) groups() [][]protocols.NodeID {
+// randomGroups splits the nodes into two random groups.
+func (c *Chaos) randomGroups() [][]protocols.NodeID {
 	ids := c.allNodes()
 	c.rng.Shuffle(len(ids), func(i, j int) { ids[i], ids[j] = ids[j], ids[i] })
 	k := 1 + c.rng.IntN(len(ids)-1)
 	return [][]protocols.NodeID{ids[:k], ids[k:]}
 }
 
-// oneWay returns a cut of one direction between a node and some or all other nodes.
-func (c *Chaos) oneWay(id protocols.NodeID) Fault {
+// oneWayCut returns a cut of one direction between a node and some or all other nodes.
+func (c *Chaos) oneWayCut(id protocols.NodeID) Fault {
 	var others []protocols.NodeID
 	all := c.rng.IntN(2) == 0
 	for _, o := range c.allNodes() {
@@ -260,8 +260,8 @@ func (c *Chaos) oneWay(id protocols.NodeID) Fault {
 	return f
 }
 
-// delay returns a uniform distribution with a random upper limit of at most maxMillis milliseconds.
-func (c *Chaos) delay(maxMillis int) random.Distribution {
+// randomDelay returns a uniform distribution with a random upper limit of at most maxMillis milliseconds.
+func (c *Chaos) randomDelay(maxMillis int) random.Distribution {
 	a := protocols.Time(c.rng.IntN(maxMillis*1_000_000) + 1)
 	return random.Distribution{Shape: random.Uniform, A: a / 4, B: a}
 }

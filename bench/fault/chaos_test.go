@@ -39,9 +39,9 @@ func (c *cluster) Status(id protocols.NodeID) (protocols.Status, bool) {
 		return protocols.Status{}, false
 	}
 	if id == c.leader {
-		return leads(1, true), true
+		return leaderStatus(1, true), true
 	}
-	return follows(1, 1), true
+	return followerStatus(1, 1), true
 }
 
 func (c *cluster) inject(f Fault) {
@@ -116,14 +116,14 @@ func (c *cluster) inject(f Fault) {
 
 // For every cluster size, a Chaos generates only possible faults and covers all kinds. Repairs are about as
 // frequent as failures.
-func TestChaosDrawsWhatCanHappen(t *testing.T) {
+func TestChaosGeneratesOnlyPossibleFaults(t *testing.T) {
 	for n := 1; n <= 7; n++ {
 		c := newCluster(t, n)
 		rng := random.Stream(uint64(n), 0, random.Swarm, 0)
 		chaos := NewChaos(n, rng)
 		var seen [Kinds]int
 		backs := 0
-		broken, strikes, leaders := 0, 0, 0
+		broken, targets, leaders := 0, 0, 0
 		const faults = 20_000
 		for range faults {
 			c.leader = protocols.NodeID(1 + rng.IntN(n))
@@ -134,7 +134,7 @@ func TestChaosDrawsWhatCanHappen(t *testing.T) {
 				backs++
 			}
 			if (f.Kind == Crash || f.Kind == PowerOff || f.Kind == Pause) && leads && n > 2 {
-				strikes++
+				targets++
 				if f.Nodes[0] == c.leader {
 					leaders++
 				}
@@ -157,8 +157,8 @@ func TestChaosDrawsWhatCanHappen(t *testing.T) {
 		if share := float64(broken) / faults / float64(n); share < 0.15 || share > 0.7 {
 			t.Errorf("%d nodes: %.2f of them do not work on average", n, share)
 		}
-		if n > 2 && (leaders < strikes*4/10 || leaders > strikes*85/100) {
-			t.Errorf("%d nodes: %d of %d strikes hit the leader", n, leaders, strikes)
+		if n > 2 && (leaders < targets*4/10 || leaders > targets*85/100) {
+			t.Errorf("%d nodes: %d of %d strikes hit the leader", n, leaders, targets)
 		}
 	}
 }
@@ -189,14 +189,14 @@ func TestSettleRepairsEverything(t *testing.T) {
 			t.Errorf("seed %d: %v", seed, f)
 		}
 		c.slow = false
-		for range 10 { // the generator must know the settled state
+		for range 10 { // check that the Chaos knows the repaired state
 			c.inject(chaos.Next(c))
 		}
 	}
 }
 
 // A Chaos uses no unsupported kind, neither for failures nor for repairs.
-func TestChaosDoesWithoutWhatCannotBeHad(t *testing.T) {
+func TestChaosOmitsUnsupportedKinds(t *testing.T) {
 	network := []Kind{PowerOff, Partition, Isolate, Cut, Heal, Link}
 	for name, without := range map[string][]Kind{
 		"processes": append([]Kind{Disk}, network...),

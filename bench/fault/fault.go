@@ -1,5 +1,5 @@
 // Package fault describes faults, but does not inject them. A Fault has known targets and is ready for a
-// driver to apply. A Plan is one [[fault]] of a scenario, and a Schedule turns plans into faults.
+// driver to apply. A Plan is one [[fault]] section of a scenario, and a Schedule turns plans into faults.
 package fault
 
 import (
@@ -20,18 +20,19 @@ const (
 	Restart               // the process starts again from its disk
 	Pause                 // the process is suspended (SIGSTOP); its kernel keeps running
 	Resume                // a paused process continues
-	Partition             // blocks traffic between nodes that share none of the Groups
+	Partition             // blocks traffic between nodes that are in no common group
 	Isolate               // blocks all traffic between each of the Nodes and any other node
-	Cut                   // blocks traffic in the direction from From to To
-	Heal                  // ends the cuts from From to To, or all cuts if From is empty
-	Link                  // changes the quality of the links from From to To
+	Cut                   // blocks traffic from the nodes in From to the nodes in To
+	Heal                  // ends the cuts between From and To, or all cuts if From is empty
+	Link                  // changes the links from the nodes in From to the nodes in To
 	Disk                  // changes the Fsync latency of the Nodes, or fails their next fsync
-	Clock                 // makes the clocks of the Nodes jump by Skew and then Drift
+	Clock                 // makes the clocks of the Nodes jump by Skew, and sets their Drift
 	Transfer              // the leader transfers leadership to Nodes[0]
 	Kinds                 // number of kinds that a system may support
 )
 
-// These kinds occur only in plans. They are translated into the kinds above before a system sees them.
+// These kinds occur only in plans. They are translated into the basic kinds above before they are injected
+// into a system.
 const (
 	Chaotic   = Kinds + iota // a period of random faults from a Chaos
 	Start                    // first start of an absent server; becomes a Restart
@@ -67,9 +68,10 @@ func (k *Kind) UnmarshalText(text []byte) error {
 // A failed fsync stops the process like a crash. The process cannot continue, because it does not know
 // whether the data became durable.
 //
-// A clock fault changes a node's local time, and so its timeouts and leases. Faults, requests, events and all
-// measurements use the clock of the run. Back ends only the drift, so a clock that has jumped keeps its
-// offset. A clock that is set back stands still until it has caught up, so local time never decreases.
+// A clock fault changes a node's local time, which affects the node's timeouts and leases. Faults, requests,
+// events and all measurements use the clock of the run. A clock fault with the field Back ends only the
+// drift, so a clock that has jumped keeps its offset. A clock that jumps backwards stands still until it has
+// caught up, so local time never decreases.
 //
 // A voter that restarts with an empty disk has lost its votes and entries. No protocol gives any guarantee in
 // that case.
@@ -77,7 +79,7 @@ type Fault struct {
 	Kind      Kind
 	Nodes     []protocols.NodeID   // targets of all kinds except Partition, Cut, Heal and Link
 	Groups    [][]protocols.NodeID // Partition: a node in no group is isolated
-	From, To  []protocols.NodeID   // Cut, Heal, Link: affects every pair of From and To
+	From, To  []protocols.NodeID   // Cut, Heal, Link: senders and receivers of the affected links
 	Delay     random.Distribution  // Link: one-way delay
 	Loss      float64              // Link: probability of packet loss
 	Duplicate float64              // Link: probability that a datagram is duplicated
@@ -86,10 +88,10 @@ type Fault struct {
 	Fsync     random.Distribution  // Disk: latency of an fsync; ignored if Fail is set
 	Fail      bool                 // Disk: the next fsync fails
 	Skew      protocols.Time       // Clock: size of the jump; negative means backwards
-	Drift     float64              // Clock: runs 1+Drift times as fast; must be above -1
+	Drift     float64              // Clock: the speed is 1+Drift; Drift must be above -1
 	Back      bool                 // Link, Disk, Clock: restore the scenario's values
 	Keeps     Keeps                // Link: properties that keep the scenario's values
-	Empty     bool                 // Restart: the disk is empty; Crash, PowerOff: Undo sets Empty
+	Empty     bool                 // Restart: the disk is empty; Crash, PowerOff: passed on to the Restart
 }
 
 // Keeps is a set of link properties that a fault does not change.
@@ -103,8 +105,8 @@ const (
 	KeepsBandwidth
 )
 
-// Change applies the link fault f to the given properties. The caller initializes them with the scenario's
-// values.
+// Change applies the link fault f to the given properties. The caller must first set the properties to the
+// scenario's values.
 func (f *Fault) Change(delay *random.Distribution, loss, duplicate, reorder, bandwidth *float64) {
 	if f.Back {
 		return
@@ -123,7 +125,7 @@ func (f *Fault) Change(delay *random.Distribution, loss, duplicate, reorder, ban
 	}
 }
 
-// String returns the description of a fault that traces use.
+// String returns the description of a fault for traces.
 func (f Fault) String() string {
 	switch f.Kind {
 	case Partition:

@@ -22,15 +22,15 @@ func (e ensemble) Status(id protocols.NodeID) (protocols.Status, bool) {
 	return s, ok
 }
 
-func leads(epoch uint64, active bool) protocols.Status {
+func leaderStatus(epoch uint64, active bool) protocols.Status {
 	return protocols.Status{Role: protocols.Leader, Epoch: epoch, Active: active}
 }
 
-func follows(epoch, index uint64) protocols.Status {
+func followerStatus(epoch, index uint64) protocols.Status {
 	return protocols.Status{Last: protocols.EntryID{Epoch: epoch, Index: index}}
 }
 
-func TestKindsAndTargetsReadWhatTheyWrite(t *testing.T) {
+func TestKindAndTargetTextRoundTrip(t *testing.T) {
 	for k := range Chaotic + 1 {
 		text, _ := k.MarshalText()
 		back := Chaotic + 1
@@ -47,7 +47,7 @@ func TestKindsAndTargetsReadWhatTheyWrite(t *testing.T) {
 	}
 }
 
-func TestErrorsSayWhatThereIs(t *testing.T) {
+func TestErrorsListValidValues(t *testing.T) {
 	for _, c := range []struct {
 		into       encoding.TextUnmarshaler
 		text, want string
@@ -67,7 +67,7 @@ func TestErrorsSayWhatThereIs(t *testing.T) {
 }
 
 func TestTargetsResolveToRespondingNodes(t *testing.T) {
-	five := ensemble{1: follows(2, 9), 2: leads(3, true), 3: follows(3, 1), 4: follows(3, 1), 5: follows(1, 50)}
+	five := ensemble{1: followerStatus(2, 9), 2: leaderStatus(3, true), 3: followerStatus(3, 1), 4: followerStatus(3, 1), 5: followerStatus(1, 50)}
 	for _, c := range []struct {
 		name string
 		e    ensemble
@@ -75,21 +75,21 @@ func TestTargetsResolveToRespondingNodes(t *testing.T) {
 		want []ids // all possible results; each must occur
 	}{
 		{"the active leader", five, Leader, []ids{{2}}},
-		{"of two the one of the greater epoch", ensemble{1: leads(4, true), 2: leads(3, true), 3: leads(5, false)}, Leader, []ids{{1}}},
-		{"nobody, where none is active", ensemble{1: leads(4, false), 2: follows(1, 1)}, Leader, []ids{nil}},
+		{"of two the one of the greater epoch", ensemble{1: leaderStatus(4, true), 2: leaderStatus(3, true), 3: leaderStatus(5, false)}, Leader, []ids{{1}}},
+		{"nobody, where none is active", ensemble{1: leaderStatus(4, false), 2: followerStatus(1, 1)}, Leader, []ids{nil}},
 		{"nobody, where none answers", ensemble{}, Leader, []ids{nil}},
 		{"not a member that merely serves", ensemble{1: {Role: protocols.Follower, Active: true, Epoch: 9}}, Leader, []ids{nil}},
 		{"any follower", five, Follower, []ids{{1}, {3}, {4}, {5}}},
-		{"a follower that answers", ensemble{2: leads(3, true), 4: follows(1, 1)}, Follower, []ids{{4}}},
-		{"no follower of nobody", ensemble{2: follows(3, 1), 4: follows(1, 1)}, Follower, []ids{nil}},
+		{"a follower that answers", ensemble{2: leaderStatus(3, true), 4: followerStatus(1, 1)}, Follower, []ids{{4}}},
+		{"no follower of nobody", ensemble{2: followerStatus(3, 1), 4: followerStatus(1, 1)}, Follower, []ids{nil}},
 		{"the best by log, then by number", five, Best, []ids{{4}}},
-		{"the best of those who answer", ensemble{1: follows(3, 2), 2: follows(3, 1)}, Best, []ids{{1}}},
+		{"the best of those who answer", ensemble{1: followerStatus(3, 2), 2: followerStatus(3, 1)}, Best, []ids{{1}}},
 		{"nobody is best", ensemble{}, Best, []ids{nil}},
-		{"anybody", ensemble{1: follows(1, 1), 4: follows(1, 1)}, Random, []ids{{1}, {4}}},
+		{"anybody", ensemble{1: followerStatus(1, 1), 4: followerStatus(1, 1)}, Random, []ids{{1}, {4}}},
 		{"nobody at random", ensemble{}, Random, []ids{nil}},
 		{"a minority has the leader in it", five, Minority, []ids{{1, 2}, {2, 3}, {2, 4}, {2, 5}}},
-		{"a majority does not", ensemble{1: follows(1, 1), 2: leads(3, true), 3: follows(3, 1), 5: follows(1, 50)}, Majority, []ids{{1, 3, 5}}},
-		{"a majority needs a leader to be against", ensemble{1: follows(1, 1), 3: follows(3, 1), 5: follows(1, 50)}, Majority, []ids{nil}},
+		{"a majority does not", ensemble{1: followerStatus(1, 1), 2: leaderStatus(3, true), 3: followerStatus(3, 1), 5: followerStatus(1, 50)}, Majority, []ids{{1, 3, 5}}},
+		{"a majority needs a leader to be against", ensemble{1: followerStatus(1, 1), 3: followerStatus(3, 1), 5: followerStatus(1, 50)}, Majority, []ids{nil}},
 	} {
 		rng := random.Stream(1, 0, random.Schedule, 0)
 		seen := make([]int, len(c.want))
@@ -110,10 +110,10 @@ func TestTargetsResolveToRespondingNodes(t *testing.T) {
 	}
 }
 
-// Observers are numbered after the voters. Only Random and Observer select them.
+// Observers are numbered after the voters. Only the rules Random and Observer select observers.
 func TestTargetsAmongObservers(t *testing.T) {
 	watches := protocols.Status{Role: protocols.Observer, Last: protocols.EntryID{Epoch: 9, Index: 9}}
-	e := ensemble{1: follows(2, 9), 2: leads(3, true), 3: follows(3, 1), 4: watches, 6: watches, 7: follows(3, 9), 8: watches}
+	e := ensemble{1: followerStatus(2, 9), 2: leaderStatus(3, true), 3: followerStatus(3, 1), 4: watches, 6: watches, 7: followerStatus(3, 9), 8: watches}
 	rng := random.Stream(1, 0, random.Schedule, 0)
 	for who, want := range map[Who]ids{
 		Random:   {1, 2, 3, 4, 6, 7}, // 5 does not respond, and 8 is not in the cluster
@@ -135,15 +135,16 @@ func TestTargetsAmongObservers(t *testing.T) {
 	}
 }
 
-// For every cluster size, the nodes outside Minority form a majority, and the nodes outside Majority do not.
+// The nodes that the rule Minority does not select form a majority. The nodes that the rule Majority does not
+// select form no majority. This holds for every cluster size.
 func TestMinorityAndMajorityByEnsembleSize(t *testing.T) {
 	rng := random.Stream(1, 0, random.Schedule, 0)
 	for n := 2; n <= 9; n++ {
 		e := ensemble{}
 		for id := 1; id <= n; id++ {
-			e[protocols.NodeID(id)] = follows(1, 1)
+			e[protocols.NodeID(id)] = followerStatus(1, 1)
 		}
-		e[1] = leads(2, true)
+		e[1] = leaderStatus(2, true)
 		few := Target{Who: Minority}.Resolve(n, e, rng)
 		if len(few) != max(1, (n-1)/2) || !slices.Contains(few, 1) {
 			t.Errorf("minority of %d: %v", n, few)
@@ -155,7 +156,7 @@ func TestMinorityAndMajorityByEnsembleSize(t *testing.T) {
 	}
 }
 
-func TestFaultsAreWrittenForTraces(t *testing.T) {
+func TestFaultString(t *testing.T) {
 	for _, c := range []struct {
 		f    Fault
 		want string

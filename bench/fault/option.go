@@ -6,8 +6,9 @@ import (
 	"raftzab/protocols"
 )
 
-// drawOptional generates one of the faults that the options enable. It returns false if a basic fault should
-// come next. Without options it uses no random numbers, so it does not affect the sequence of basic faults.
+// drawOptional generates one of the faults that the options enable. It returns false if the caller should
+// generate a basic fault instead. If no option is set, drawOptional uses no random numbers, so the sequence
+// of basic faults stays the same.
 func (c *Chaos) drawOptional(v View) (Fault, bool) {
 	if c.next != nil { // complete a partition that has two steps
 		f := *c.next
@@ -19,10 +20,10 @@ func (c *Chaos) drawOptional(v View) (Fault, bool) {
 		weight int
 		draw   func(View) (Fault, bool)
 	}{
-		{c.Drift != 0 || c.Skew != 0, 2, c.clock},
-		{c.Transfer, 2, c.transfer},
+		{c.Drift != 0 || c.Skew != 0, 2, c.drawClockFault},
+		{c.Transfer, 2, c.drawTransfer},
 		{c.FailDisk, 2, c.failDisk},
-		{c.Partial && c.nodes > 2, 4, c.partial},
+		{c.Partial && c.nodes > 2, 4, c.drawPartialPartition},
 	}
 	const others = 20
 	total := others
@@ -47,9 +48,10 @@ func (c *Chaos) drawOptional(v View) (Fault, bool) {
 	return Fault{}, false
 }
 
-// clock returns a fault that makes one clock drift and jump within the limits, or that ends its drift.
-func (c *Chaos) clock(v View) (Fault, bool) {
-	f := Fault{Kind: Clock, Nodes: []protocols.NodeID{c.victim(v)}}
+// drawClockFault returns a fault for the clock of one node. The fault either ends the drift, or sets a drift
+// and a jump within the limits of the options.
+func (c *Chaos) drawClockFault(v View) (Fault, bool) {
+	f := Fault{Kind: Clock, Nodes: []protocols.NodeID{c.pickTarget(v)}}
 	if c.rng.IntN(4) == 0 {
 		f.Back = true
 		return f, true
@@ -63,13 +65,13 @@ func (c *Chaos) clock(v View) (Fault, bool) {
 	return f, true
 }
 
-// transfer returns a transfer to a random voter. The voter may be down, or may be the leader itself.
-func (c *Chaos) transfer(View) (Fault, bool) {
+// drawTransfer returns a transfer to a random voter. The voter may be down, or may be the leader itself.
+func (c *Chaos) drawTransfer(View) (Fault, bool) {
 	return Fault{Kind: Transfer, Nodes: []protocols.NodeID{protocols.NodeID(1 + c.rng.IntN(c.Voters))}}, true
 }
 
 func (c *Chaos) failDisk(v View) (Fault, bool) {
-	id := c.victim(v)
+	id := c.pickTarget(v)
 	if c.down[id] || c.failing[id] {
 		return Fault{}, false
 	}
@@ -77,10 +79,11 @@ func (c *Chaos) failDisk(v View) (Fault, bool) {
 	return Fault{Kind: Disk, Nodes: []protocols.NodeID{id}, Fail: true}, true
 }
 
-// partial returns a partial partition, in which some node reaches nodes that cannot reach each other. It
-// chooses among a random partition and the three partitions of Omni-Paxos (Ng, Haridi and Carbone 2023,
-// section 2). Those three are arranged around the current leader, if there is one.
-func (c *Chaos) partial(v View) (Fault, bool) {
+// drawPartialPartition returns a partition in which some node reaches nodes that cannot reach each other. The
+// result is either a random partition or one of the three partitions of Omni-Paxos (Ng, Haridi and Carbone
+// 2023, section 2). The partitions of Omni-Paxos are arranged around the current leader, if there is a
+// leader.
+func (c *Chaos) drawPartialPartition(v View) (Fault, bool) {
 	all := c.allNodes()
 	c.rng.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	if ids := (Target{Who: Leader}).Resolve(c.Voters, v, c.rng); len(ids) > 0 { // put the leader first
@@ -96,12 +99,12 @@ func (c *Chaos) partial(v View) (Fault, bool) {
 	f := Fault{Kind: Partition}
 	switch leader, hub := all[0], all[1]; kind {
 	case QuorumLoss: // the leader keeps one link, and only the hub reaches a majority
-		f.Groups = star(hub, append([]protocols.NodeID{leader}, all[2:]...))
+		f.Groups = starGroups(hub, append([]protocols.NodeID{leader}, all[2:]...))
 	case ConstrainedElection:
 		// In the first step, the hub misses the leader's writes. In the second step, only the hub reaches a
-		// majority, and the nodes with the entries reach only the hub.
+		// majority. The nodes that have the writes then reach only the hub.
 		f.Groups = [][]protocols.NodeID{all[1:], append([]protocols.NodeID{leader}, all[2:]...)}
-		c.next = &Fault{Kind: Partition, Groups: star(hub, all[2:])}
+		c.next = &Fault{Kind: Partition, Groups: starGroups(hub, all[2:])}
 	case Chained: // the leader is at one end of the chain
 		for i := range all[1:] {
 			f.Groups = append(f.Groups, all[i:i+2:i+2])
@@ -115,8 +118,8 @@ func (c *Chaos) partial(v View) (Fault, bool) {
 	return f, true
 }
 
-// star returns groups that connect the hub with each of the other nodes, and no other pair.
-func star(hub protocols.NodeID, others []protocols.NodeID) (groups [][]protocols.NodeID) {
+// starGroups returns groups that connect the hub with each of the other nodes, and no other pair.
+func starGroups(hub protocols.NodeID, others []protocols.NodeID) (groups [][]protocols.NodeID) {
 	for _, id := range others {
 		groups = append(groups, []protocols.NodeID{hub, id})
 	}

@@ -10,14 +10,14 @@ import (
 
 var everything = Options{Drift: 0.1, Skew: 1000, Transfer: true, Datagram: true, FailDisk: true, Partial: true}
 
-// connected reports whether two nodes can communicate in a partition.
-func connected(f Fault, a, b protocols.NodeID) bool {
+// areConnected reports whether two nodes can communicate in a partition.
+func areConnected(f Fault, a, b protocols.NodeID) bool {
 	return slices.ContainsFunc(f.Groups, func(g []protocols.NodeID) bool { return slices.Contains(g, a) && slices.Contains(g, b) })
 }
 
-// With all options, every generated fault is possible, although failed fsyncs stop nodes without notice. Each
-// option gets its share of the faults and respects its limits.
-func TestOptionsDrawWhatCanHappen(t *testing.T) {
+// With all options enabled, every generated fault is possible. This holds although a failed fsync stops a
+// node without notice. Each option gets its share of the faults and respects its limits.
+func TestOptionsGenerateOnlyPossibleFaults(t *testing.T) {
 	for n := 1; n <= 7; n++ {
 		for observers := range 3 {
 			c := newCluster(t, n+observers)
@@ -67,8 +67,8 @@ func TestOptionsDrawWhatCanHappen(t *testing.T) {
 	}
 }
 
-// Each option alone adds its own kinds, and no other.
-func TestEachOptionAddsItsOwn(t *testing.T) {
+// Each option adds its own kinds of faults, and no other kinds.
+func TestEachOptionAddsOnlyItsKinds(t *testing.T) {
 	for name, c := range map[string]struct {
 		o    Options
 		adds func(Fault) bool
@@ -78,18 +78,18 @@ func TestEachOptionAddsItsOwn(t *testing.T) {
 		"transfer":  {Options{Transfer: true}, func(f Fault) bool { return f.Kind == Transfer }},
 		"datagram":  {Options{Datagram: true}, func(f Fault) bool { return f.Duplicate > 0 && f.Reorder > 0 }},
 		"fail disk": {Options{FailDisk: true}, func(f Fault) bool { return f.Fail }},
-		"partial":   {Options{Partial: true}, func(f Fault) bool { return f.Kind == Partition && overlaps(f) }},
+		"partial":   {Options{Partial: true}, func(f Fault) bool { return f.Kind == Partition && isPartial(f) }},
 	} {
 		c.o.Voters = 5
 		chaos := NewChaosOf(c.o, random.Stream(1, 0, random.Swarm, 0))
 		quiet := ensemble{}
 		for id := protocols.NodeID(1); id <= 5; id++ {
-			quiet[id] = follows(1, 1)
+			quiet[id] = followerStatus(1, 1)
 		}
 		added := 0
 		for range 2000 {
 			f := chaos.Next(quiet)
-			plain := f.Kind != Clock && f.Kind != Transfer && f.Duplicate+f.Reorder == 0 && !f.Fail && !overlaps(f)
+			plain := f.Kind != Clock && f.Kind != Transfer && f.Duplicate+f.Reorder == 0 && !f.Fail && !isPartial(f)
 			if c.adds(f) {
 				added++
 			} else if !plain && !f.Back {
@@ -102,8 +102,8 @@ func TestEachOptionAddsItsOwn(t *testing.T) {
 	}
 }
 
-// overlaps reports whether some node reaches two nodes that cannot reach each other.
-func overlaps(f Fault) bool {
+// isPartial reports whether some node reaches two nodes that cannot reach each other.
+func isPartial(f Fault) bool {
 	if f.Kind != Partition {
 		return false
 	}
@@ -121,15 +121,16 @@ func overlaps(f Fault) bool {
 	return len(in) < 5 // some node is in no group
 }
 
-// The three partitions of Omni-Paxos, in a group of five whose leader is 4.
-func TestPartialPartitionsAreThoseOfOmniPaxos(t *testing.T) {
+// A Chaos generates the three partitions of Omni-Paxos. The cluster has five voters, and node 4 is the
+// leader.
+func TestOmniPaxosPartitions(t *testing.T) {
 	chaos := NewChaosOf(Options{Voters: 5, Observers: 2, Partial: true}, random.Stream(3, 0, random.Swarm, 0))
-	v := ensemble{4: leads(2, true)}
+	v := ensemble{4: leaderStatus(2, true)}
 	degrees := func(f Fault) (of []int, leaders int) {
 		for a := protocols.NodeID(1); a <= 7; a++ {
 			d := 0
 			for b := protocols.NodeID(1); b <= 7; b++ {
-				if a != b && connected(f, a, b) {
+				if a != b && areConnected(f, a, b) {
 					d++
 				}
 			}
@@ -152,7 +153,7 @@ func TestPartialPartitionsAreThoseOfOmniPaxos(t *testing.T) {
 	leads := map[Variant]int{QuorumLoss: 1, ConstrainedElection: 5, Chained: 1}
 	for range 200 {
 		chaos.Variant = [Variants]int{}
-		f, _ := chaos.partial(v)
+		f, _ := chaos.drawPartialPartition(v)
 		for kind, d := range want {
 			if chaos.Variant[kind] == 0 {
 				continue
@@ -166,7 +167,7 @@ func TestPartialPartitionsAreThoseOfOmniPaxos(t *testing.T) {
 			if got, leader := degrees(then); !slices.Equal(got, []int{0, 1, 1, 1, 1, 1, 5}) || leader != 0 {
 				t.Errorf("then %v: links %v, the leader's %d", then, got, leader)
 			}
-			if hub := then.Groups[0][0]; connected(f, hub, 4) || hub > 5 {
+			if hub := then.Groups[0][0]; areConnected(f, hub, 4) || hub > 5 {
 				t.Errorf("the hub %d heard the leader in %v", hub, f)
 			}
 		}
@@ -174,7 +175,7 @@ func TestPartialPartitionsAreThoseOfOmniPaxos(t *testing.T) {
 }
 
 // Settle ends drift, repairs disks and drops the pending second step of a partition. It also restarts nodes
-// that a failed fsync has stopped unnoticed.
+// that have stopped after a failed fsync, even if the Chaos has not noticed the stop.
 func TestSettleRepairsOptionalFaults(t *testing.T) {
 	for seed := range uint64(300) {
 		o := everything
@@ -195,7 +196,7 @@ func TestSettleRepairsOptionalFaults(t *testing.T) {
 			t.Fatalf("seed %d: down %v, paused %v, failing %v, drifting %v, cut %t", seed, c.down, c.paused, c.failing, c.drifting, c.cut)
 		}
 		c.slow, c.settling = true, false
-		for range 10 { // the generator must know the settled state
+		for range 10 { // check that the Chaos knows the repaired state
 			if f := chaos.Next(c); f.Kind != Heal {
 				c.inject(f)
 			}

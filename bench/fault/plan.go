@@ -12,14 +12,14 @@ import (
 	"raftzab/protocols"
 )
 
-// A Target selects the nodes of a fault. It is resolved when the fault is injected.
+// A Target selects the nodes of a fault. The nodes are chosen when the fault is injected.
 type Target struct {
 	Who   Who
-	Node  protocols.NodeID   // the node, if Who is Fixed
-	Nodes []protocols.NodeID // the nodes, if Who is Listed
+	Node  protocols.NodeID   // the selected node, for the rule Fixed
+	Nodes []protocols.NodeID // the selected nodes, for the rule Listed
 }
 
-// A Who is a rule that selects nodes.
+// Who is the rule by which a Target selects nodes.
 type Who uint8
 
 const (
@@ -66,7 +66,7 @@ func (t Target) Named() []protocols.NodeID {
 // MarshalText returns the same text as String.
 func (t Target) MarshalText() ([]byte, error) { return []byte(t.String()), nil }
 
-// UnmarshalJSON parses a target in a manifest, where the empty string means Nobody.
+// UnmarshalJSON parses a target in a manifest. The empty string means that no target is given.
 func (t *Target) UnmarshalJSON(text []byte) error {
 	var s string
 	if err := json.Unmarshal(text, &s); err != nil || s == "" {
@@ -76,7 +76,7 @@ func (t *Target) UnmarshalJSON(text []byte) error {
 	return t.UnmarshalText([]byte(s))
 }
 
-// UnmarshalText parses the output of String. It rejects Nobody, because a scenario must name a target.
+// UnmarshalText parses the output of String. It rejects an empty text, because a scenario must name a target.
 func (t *Target) UnmarshalText(text []byte) error {
 	s := string(text)
 	if id, ok := strings.CutPrefix(s, whoNames[Fixed]); ok {
@@ -106,7 +106,7 @@ func (t *Target) UnmarshalText(text []byte) error {
 	return fmt.Errorf("%q is not a target; write leader, follower, best, random, minority, majority, observer or for instance node:3", s)
 }
 
-// A View provides the status of the nodes, from which targets are resolved.
+// A View provides the status of the nodes. A Target uses the status to select nodes.
 type View interface {
 	// Status returns the status of a node. It returns false if the node does not respond.
 	Status(id protocols.NodeID) (protocols.Status, bool)
@@ -118,8 +118,9 @@ func (t Target) Resolve(n int, v View, rng *rand.Rand) []protocols.NodeID {
 	return t.Among(n, 0, v, rng)
 }
 
-// Among is like Resolve for a cluster with observers, which are numbered after the n voters. Random may
-// select an observer. Leader, Follower, Best, Minority and Majority select only voters.
+// Among is like Resolve, but for a cluster with observers. The observers are numbered after the n voters. The
+// rule Random may select an observer. The rules Leader, Follower, Best, Minority and Majority select only
+// voters.
 func (t Target) Among(n, observers int, v View, rng *rand.Rand) []protocols.NodeID {
 	if t.Who == Leader {
 		return asList(Leading(n, v))
@@ -215,20 +216,20 @@ type Plan struct {
 	At       protocols.Time // time since the start of the trial
 	For      protocols.Time // duration until the fault is undone; 0 means forever
 	Fault    Fault          // the fields of the fault that are known in advance
-	Target   Target         // selects Fault.Nodes
-	From, To Target         // select Fault.From and Fault.To; To defaults to all other nodes
-	Both     bool           // the fault also affects the direction from To to From
+	Target   Target         // rule that selects the nodes for Fault.Nodes
+	From, To Target         // rules for Fault.From and Fault.To; To defaults to all other nodes
+	Both     bool           // the fault also affects the reverse direction
 	Ready    bool           // the fault waits until all servers are active
 }
 
-// A Schedule turns plans into faults in order of time. A plan waits until its target matches some node. A
-// plan with Ready also waits until all servers are active.
+// A Schedule turns plans into faults in order of time. A plan waits until its target matches some node. If
+// Plan.Ready is set, the plan also waits until all servers are active.
 type Schedule struct {
 	plans     []Plan
 	voters    int
 	observers int
 	rng       *rand.Rand
-	generator random.Generator // backs rng
+	generator random.Generator // storage for rng
 	undo      []pendingUndo
 	ends      []Fault // faults that end an earlier fault and are due now
 	active    []activeFault
@@ -266,7 +267,7 @@ func (s *Schedule) Observers(m int) *Schedule {
 	return s
 }
 
-// Next returns when Due should be called next, or zero if the schedule is finished.
+// Next returns the time at which the caller should next call Due, or zero if the schedule is finished.
 func (s *Schedule) Next() protocols.Time {
 	plan, isPlan := s.nextPlan()
 	undo, isUndo := s.earliestUndo()
@@ -297,7 +298,7 @@ func (s *Schedule) earliestUndo() (first int, ok bool) {
 	return first, len(s.undo) > 0
 }
 
-// Due returns the next fault that is due. Call it repeatedly until it returns false.
+// Due returns the next fault whose time has come. Call Due repeatedly until it returns false.
 func (s *Schedule) Due(now protocols.Time, v View) (Fault, bool) {
 	plan, isPlan := s.nextPlan()
 	for len(s.ends) == 0 {
@@ -305,7 +306,7 @@ func (s *Schedule) Due(now protocols.Time, v View) (Fault, bool) {
 		if !ok || s.undo[i].at > now || isPlan && s.undo[i].at > plan {
 			break
 		}
-		s.ends = s.end(s.undo[i].number, s.undo[i].f)
+		s.ends = s.endFault(s.undo[i].number, s.undo[i].f)
 		s.undo = slices.Delete(s.undo, i, i+1)
 	}
 	if len(s.ends) > 0 {
@@ -317,7 +318,7 @@ func (s *Schedule) Due(now protocols.Time, v View) (Fault, bool) {
 		return Fault{}, false
 	}
 	p := &s.plans[s.next]
-	if p.Ready && !s.ready(v) {
+	if p.Ready && !s.allActive(v) {
 		s.retryAt = now + retryInterval
 		return Fault{}, false
 	}
@@ -343,15 +344,15 @@ func (s *Schedule) Due(now protocols.Time, v View) (Fault, bool) {
 		s.plans = slices.Insert(s.plans, s.next, back)
 		p = &s.plans[s.next-1]
 	}
-	number := s.record(f)
+	number := s.recordFault(f)
 	if undo, ok := f.Undo(); ok && p.For > 0 {
 		s.undo = append(s.undo, pendingUndo{now + p.For, undo, number})
 	}
 	return f, true
 }
 
-// ready reports whether all servers are running and active.
-func (s *Schedule) ready(v View) bool {
+// allActive reports whether all servers are running and active.
+func (s *Schedule) allActive(v View) bool {
 	for id := protocols.NodeID(1); int(id) <= s.voters+s.observers; id++ {
 		if status, up := v.Status(id); !up || !status.Active {
 			return false
@@ -369,7 +370,7 @@ func (s *Schedule) others(of []protocols.NodeID) (ids []protocols.NodeID) {
 	return ids
 }
 
-// Undo returns the fault that reverts f. It returns false if there is no such fault.
+// Undo returns the fault that reverts f. It returns false if f cannot be reverted.
 func (f Fault) Undo() (Fault, bool) {
 	switch f.Kind {
 	case Crash, PowerOff:

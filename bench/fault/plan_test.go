@@ -40,9 +40,9 @@ func expect(t *testing.T, got []string, want ...string) {
 	}
 }
 
-var three = ensemble{1: follows(1, 1), 2: leads(3, true), 3: follows(1, 1)}
+var three = ensemble{1: followerStatus(1, 1), 2: leaderStatus(3, true), 3: followerStatus(1, 1)}
 
-func TestScheduleGoesByTimeAndTakesBack(t *testing.T) {
+func TestScheduleInjectsAndUndoesInOrder(t *testing.T) {
 	s := NewSchedule([]Plan{
 		{At: 300, Fault: Fault{Kind: Heal}},
 		{At: 100, For: 150, Fault: Fault{Kind: Crash}, Target: Target{Who: Leader}},
@@ -54,8 +54,8 @@ func TestScheduleGoesByTimeAndTakesBack(t *testing.T) {
 		"100 crash [2]", "200 pause [3]", "200 isolate [1]", "220 heal", "250 restart [2]", "300 resume [3]", "300 heal", "400 restart [2]")
 }
 
-// The end of a fault does not end another one that lasts longer.
-func TestFaultsThatOverlapEndByThemselves(t *testing.T) {
+// The end of a fault does not end another fault that lasts longer.
+func TestOverlappingFaultsEndIndependently(t *testing.T) {
 	slow := func(fsync protocols.Time) Fault { return Fault{Kind: Disk, Nodes: ids{1}, Fsync: random.Always(fsync)} }
 	s := NewSchedule([]Plan{
 		{At: 100, For: 900, Fault: slow(10)},
@@ -100,8 +100,8 @@ func TestLateScheduleKeepsItsOrder(t *testing.T) {
 	}
 }
 
-// A fault at time zero is injected, although Next uses zero to mean that no fault is left.
-func TestScheduleAtZeroIsNotDone(t *testing.T) {
+// A fault at time zero is injected. This is a special case, because Next returns zero when no fault is left.
+func TestScheduleInjectsFaultAtTimeZero(t *testing.T) {
 	s := NewSchedule([]Plan{{Fault: Fault{Kind: Heal}}}, 3, 1, 0)
 	expect(t, runSchedule(s, 100, always(three)), "1 heal")
 	if NewSchedule(nil, 3, 1, 0).Next() != 0 {
@@ -109,8 +109,8 @@ func TestScheduleAtZeroIsNotDone(t *testing.T) {
 	}
 }
 
-// A plan without a matching target retries every millisecond, and later plans wait for it. The undoing of
-// earlier faults does not wait.
+// If no node matches the target of a plan, the schedule retries every millisecond. The following plans have
+// to wait, but earlier faults still end on time.
 func TestScheduleWaitsForATarget(t *testing.T) {
 	const ms = 1_000_000
 	s := NewSchedule([]Plan{
@@ -120,19 +120,19 @@ func TestScheduleWaitsForATarget(t *testing.T) {
 	}, 3, 1, 0)
 	view := func(now protocols.Time) View {
 		if now < 7*ms {
-			return ensemble{1: follows(1, 1)}
+			return ensemble{1: followerStatus(1, 1)}
 		}
 		return three
 	}
 	expect(t, runSchedule(s, 1000*ms, view), "1000000 pause [3]", "5000000 resume [3]", "7000000 crash [2]", "7000000 heal", "9000000 restart [2]")
 }
 
-// A fault with Ready waits until all servers are active, including observers.
-func TestScheduleWaitsUntilAllServe(t *testing.T) {
+// If Plan.Ready is set, the fault waits until all servers are active, including observers.
+func TestScheduleWaitsUntilAllAreActive(t *testing.T) {
 	const ms = 1_000_000
 	s := NewSchedule([]Plan{{At: 1 * ms, Ready: true, Fault: Fault{Kind: Crash}, Target: Target{Who: Leader}}}, 3, 1, 0).Observers(1)
 	view := func(now protocols.Time) View {
-		e := ensemble{1: {Active: true}, 2: leads(3, true), 3: {Active: now >= 5*ms}}
+		e := ensemble{1: {Active: true}, 2: leaderStatus(3, true), 3: {Active: now >= 5*ms}}
 		if now >= 3*ms {
 			e[4] = protocols.Status{Role: protocols.Observer, Active: now >= 7*ms}
 		}
@@ -141,7 +141,8 @@ func TestScheduleWaitsUntilAllServe(t *testing.T) {
 	expect(t, runSchedule(s, 1000*ms, view), "7000000 crash [2]")
 }
 
-// From and To are resolved at injection, and To defaults to all other nodes. The undo affects the same links.
+// The targets From and To are resolved when the fault is injected. The default of To is all other nodes. The
+// end of the fault affects the same links.
 func TestScheduleFindsBothEndsOfALink(t *testing.T) {
 	s := NewSchedule([]Plan{
 		{At: 1, For: 10, Fault: Fault{Kind: Cut}, From: Target{Who: Leader}},
@@ -149,16 +150,16 @@ func TestScheduleFindsBothEndsOfALink(t *testing.T) {
 	}, 3, 1, 0)
 	moved := func(now protocols.Time) View { // the leader changes before the undo
 		if now > 5 {
-			return ensemble{1: leads(9, true)}
+			return ensemble{1: leaderStatus(9, true)}
 		}
 		return three
 	}
 	expect(t, runSchedule(s, 100, moved), "1 cut [2]->[1 3]", "2 cut [2]->[3]", "11 heal [2]->[1]", "12 heal [2]->[3]")
 }
 
-// A schedule with observers can select them, and includes them in the default of To.
+// A schedule can select observers. The default of Plan.To includes the observers.
 func TestScheduleKnowsObservers(t *testing.T) {
-	e := ensemble{1: follows(1, 1), 2: leads(3, true), 3: follows(1, 1), 4: {Role: protocols.Observer}}
+	e := ensemble{1: followerStatus(1, 1), 2: leaderStatus(3, true), 3: followerStatus(1, 1), 4: {Role: protocols.Observer}}
 	plans := []Plan{
 		{At: 1, For: 5, Fault: Fault{Kind: Clock, Drift: 0.5}, Target: Target{Who: Observer}},
 		{At: 2, Fault: Fault{Kind: Cut}, From: Target{Who: Leader}},
@@ -192,18 +193,18 @@ func TestUndoIsTheOpposite(t *testing.T) {
 }
 
 // The same seed and trial select the same targets. Another trial selects different targets.
-func TestScheduleIsDrawnFromItsTrial(t *testing.T) {
-	strikes := func(trial int) []string {
+func TestScheduleDependsOnSeedAndTrial(t *testing.T) {
+	targets := func(trial int) []string {
 		var plans []Plan
 		for i := range 20 {
 			plans = append(plans, Plan{At: protocols.Time(i + 1), Fault: Fault{Kind: Crash}, Target: Target{Who: Random}})
 		}
 		return runSchedule(NewSchedule(plans, 3, 1, trial), 100, always(three))
 	}
-	if a, b := strikes(1), strikes(1); !slices.Equal(a, b) {
+	if a, b := targets(1), targets(1); !slices.Equal(a, b) {
 		t.Errorf("trial 1: %v, then %v", a, b)
 	}
-	if a, b := strikes(1), strikes(2); slices.Equal(a, b) {
+	if a, b := targets(1), targets(2); slices.Equal(a, b) {
 		t.Errorf("trials 1 and 2: %v", a)
 	}
 }

@@ -8,11 +8,11 @@ import (
 	"raftzab/bench/random"
 )
 
-func datagrams(q Quality) *Network {
+func newDatagramNetwork(q Quality) *Network {
 	return New(Config{Nodes: 3, Channel: Datagram, RTOMin: 200 * ms, Default: q}, 1, 0)
 }
 
-func TestChannelsReadWhatTheyWrite(t *testing.T) {
+func TestChannelTextRoundTrip(t *testing.T) {
 	for _, c := range []Channel{Stream, Datagram} {
 		text, _ := c.MarshalText()
 		back := Channel(9)
@@ -29,16 +29,17 @@ func TestChannelsReadWhatTheyWrite(t *testing.T) {
 	}
 }
 
-// near reports whether a count of n trials is within five standard deviations.
-func near(got, n int, p float64) bool {
+// isNear reports whether the count got is within five standard deviations of its expected value. The count
+// comes from n trials with probability p.
+func isNear(got, n int, p float64) bool {
 	return math.Abs(float64(got)-float64(n)*p) <= 5*math.Sqrt(float64(n)*p*(1-p))
 }
 
 // Datagrams are lost, duplicated and reordered independently, with the configured probabilities. A duplicate
 // has its own delay and is reordered independently.
-func TestDatagramsHaveFatesOfTheirOwn(t *testing.T) {
+func TestDatagramFaultsAreIndependent(t *testing.T) {
 	const count = 100_000
-	n := datagrams(Quality{Delay: random.Distribution{Shape: random.Uniform, A: 4 * ms, B: 6 * ms}, Loss: 0.2, Duplicate: 0.3, Reorder: 0.1})
+	n := newDatagramNetwork(Quality{Delay: random.Distribution{Shape: random.Uniform, A: 4 * ms, B: 6 * ms}, Loss: 0.2, Duplicate: 0.3, Reorder: 0.1})
 	var lost, twice, held, apart, most int
 	for i := range count {
 		now := Time(i) * ms
@@ -56,7 +57,7 @@ func TestDatagramsHaveFatesOfTheirOwn(t *testing.T) {
 			switch d := at - now; {
 			case d < 4*ms || d >= 36*ms:
 				t.Fatalf("a delay of %v", d)
-			case d >= 6*ms: // a second delay makes it at least 8 ms
+			case d >= 6*ms: // with a second delay, d must be at least 8 ms
 				held++
 				if d < 8*ms {
 					t.Fatalf("a delay of %v", d)
@@ -68,7 +69,7 @@ func TestDatagramsHaveFatesOfTheirOwn(t *testing.T) {
 		}
 	}
 	arrived := count - lost
-	if !near(lost, count, 0.2) || !near(twice, arrived, 0.3) || !near(held, arrived+twice, 0.1) {
+	if !isNear(lost, count, 0.2) || !isNear(twice, arrived, 0.3) || !isNear(held, arrived+twice, 0.1) {
 		t.Errorf("of %d lost %d, twice %d, held back %d", count, lost, twice, held)
 	}
 	if apart < twice*99/100 || most < held/6 {
@@ -76,9 +77,9 @@ func TestDatagramsHaveFatesOfTheirOwn(t *testing.T) {
 	}
 }
 
-// Unlike on a stream, a later datagram with a shorter delay overtakes an earlier one.
+// A datagram with a short delay can overtake an earlier datagram. This cannot happen on a stream.
 func TestDatagramsOvertakeEachOther(t *testing.T) {
-	n := datagrams(Quality{Delay: random.Distribution{Shape: random.Uniform, B: 10 * ms}})
+	n := newDatagramNetwork(Quality{Delay: random.Distribution{Shape: random.Uniform, B: 10 * ms}})
 	overtaken := 0
 	last := Time(0)
 	for i := range 1000 {
@@ -98,7 +99,7 @@ func TestDatagramsOvertakeEachOther(t *testing.T) {
 
 // A cut drops the datagrams in its direction, and has no effect after it ends.
 func TestDatagramsIntoACutAreLost(t *testing.T) {
-	n := datagrams(Quality{Delay: random.Always(5 * ms)})
+	n := newDatagramNetwork(Quality{Delay: random.Always(5 * ms)})
 	n.Cut(1, 2)
 	if a := n.Cast(ms, 1, 2); a.Count != 0 {
 		t.Errorf("through a cut: %v", a)
@@ -112,8 +113,8 @@ func TestDatagramsIntoACutAreLost(t *testing.T) {
 	}
 }
 
-func TestCertainLossTakesEveryDatagram(t *testing.T) {
-	n := datagrams(Quality{Delay: random.Always(5 * ms), Loss: 1, Duplicate: 1})
+func TestTotalLossDropsEveryDatagram(t *testing.T) {
+	n := newDatagramNetwork(Quality{Delay: random.Always(5 * ms), Loss: 1, Duplicate: 1})
 	for range 1000 {
 		if a := n.Cast(0, 1, 2); a.Count != 0 {
 			t.Fatalf("%v", a)
@@ -122,9 +123,9 @@ func TestCertainLossTakesEveryDatagram(t *testing.T) {
 }
 
 // On a stream, Duplicate and Reorder have no effect and draw no random numbers.
-func TestStreamsKnowNoCopiesAndNoReordering(t *testing.T) {
-	plain := arrivals(New(lossy(nil), 1, 0), 1, 2, 500)
-	odd := arrivals(New(lossy(func(c *Config) { c.Default.Duplicate, c.Default.Reorder = 0.5, 0.5 }), 1, 0), 1, 2, 500)
+func TestStreamsIgnoreDuplicateAndReorder(t *testing.T) {
+	plain := arrivalTimes(New(lossyConfig(nil), 1, 0), 1, 2, 500)
+	odd := arrivalTimes(New(lossyConfig(func(c *Config) { c.Default.Duplicate, c.Default.Reorder = 0.5, 0.5 }), 1, 0), 1, 2, 500)
 	if !slices.Equal(plain, odd) {
 		t.Error("arrivals differ")
 	}
@@ -132,7 +133,7 @@ func TestStreamsKnowNoCopiesAndNoReordering(t *testing.T) {
 
 // Clients use streams even if nodes use datagrams.
 func TestClientsOfADatagramNetworkUseStreams(t *testing.T) {
-	n := datagrams(Quality{Delay: random.Distribution{Shape: random.Uniform, B: 100 * ms}, Loss: 0.3})
+	n := newDatagramNetwork(Quality{Delay: random.Distribution{Shape: random.Uniform, B: 100 * ms}, Loss: 0.3})
 	last := Time(0)
 	for i := range 1000 {
 		at := n.Request(Time(i)*ms, 1, 1, 100)

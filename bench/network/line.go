@@ -1,8 +1,9 @@
 package network
 
-// A Line is the send queue for one direction of a link with limited bandwidth. A message occupies the Line
-// for its size divided by the bandwidth, and later messages wait in order. The driver adds its messages to
-// the Line. It passes each message to the network when its last byte has left.
+// A Line is the send queue for one direction of a link with limited bandwidth. Messages are transmitted one
+// at a time, in order. The transmission time of a message is its size divided by the bandwidth. The driver
+// adds its messages to the Line. When the last byte of a message has left, the driver passes the message to
+// the network.
 type Line[T any] struct {
 	waiting   []transmission[T] // waiting[head] is being transmitted
 	head      int
@@ -15,7 +16,7 @@ type Line[T any] struct {
 type transmission[T any] struct {
 	message T
 	size    int
-	ready   Time // earliest start of the transmission
+	ready   Time // earliest time at which the transmission may start
 }
 
 // maxQueued is the number of bytes of datagrams that may wait in a Line. Live runs use the same limit.
@@ -26,27 +27,28 @@ func (l *Line[T]) Empty() bool { return l.head == len(l.waiting) }
 
 // Full reports whether the queue is full, so that another datagram would be dropped.
 func (l *Line[T]) Full(now Time) bool {
-	return !l.Empty() && l.bytes-l.sent(now) > maxQueued
+	return !l.Empty() && l.bytes-l.sentBytes(now) > maxQueued
 }
 
-// sent returns how many bytes of the first message have been transmitted.
-func (l *Line[T]) sent(now Time) int {
+// sentBytes returns how many bytes of the first message have been transmitted.
+func (l *Line[T]) sentBytes(now Time) int {
 	return min(int(float64(max(now-l.began, 0))*l.bandwidth/8e9), l.waiting[l.head].size)
 }
 
-// Add appends a message of size bytes. Its transmission starts no earlier than ready.
+// Add appends a message of size bytes. The argument ready is the earliest time at which its transmission may
+// start.
 func (l *Line[T]) Add(message T, size int, ready Time, bandwidth float64) {
 	first := l.Empty()
 	l.waiting = append(l.waiting, transmission[T]{message, size, ready})
 	l.bytes += size
 	l.bandwidth = bandwidth
 	if first {
-		l.begin(ready)
+		l.beginTransmission(ready)
 	}
 }
 
-// begin starts the transmission of the first message.
-func (l *Line[T]) begin(at Time) {
+// beginTransmission starts the transmission of the first message.
+func (l *Line[T]) beginTransmission(at Time) {
 	x := &l.waiting[l.head]
 	l.began = max(at, x.ready)
 	l.due = l.began
@@ -69,23 +71,23 @@ func (l *Line[T]) Next() T {
 		l.waiting, l.head = l.waiting[:0], 0
 		return message
 	}
-	l.begin(l.due)
+	l.beginTransmission(l.due)
 	if 2*l.head > cap(l.waiting) {
 		l.waiting, l.head = l.waiting[:copy(l.waiting, l.waiting[l.head:])], 0
 	}
 	return message
 }
 
-// Clear removes all messages and calls do for each of them in order. The size passed to do is the number of
-// bytes not yet transmitted.
+// Clear removes all messages and calls the function do for each message, in order. The function receives the
+// number of bytes of the message that are not yet transmitted.
 func (l *Line[T]) Clear(now Time, do func(message T, size int)) {
 	if l.Empty() {
 		return
 	}
-	l.waiting[l.head].size -= l.sent(now)
+	l.waiting[l.head].size -= l.sentBytes(now)
 	waiting := l.waiting[l.head:]
 	l.Reset()
-	for _, x := range waiting { // do may call Add, which overwrites only elements already visited
+	for _, x := range waiting { // If do calls Add, only visited elements are overwritten.
 		do(x.message, x.size)
 	}
 }

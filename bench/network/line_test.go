@@ -5,8 +5,8 @@ import (
 	"testing"
 )
 
-// sent returns when each message leaves a line, in ms.
-func sent(l *Line[string]) (at []Time, names string) {
+// drainLine empties a send queue, and returns the time in ms at which each message leaves.
+func drainLine(l *Line[string]) (at []Time, names string) {
 	for {
 		due, ok := l.Due()
 		if !ok {
@@ -23,14 +23,14 @@ func TestMessagesLeaveALineOneAfterTheOther(t *testing.T) {
 	l.Add("a", 12_500, 0, mbit) // 100 ms
 	l.Add("b", 1250, 0, mbit)   // 10 ms
 	l.Add("c", 0, 0, mbit)
-	l.Add("d", 2500, 200*ms, mbit) // the line is idle from 110 to 200
-	if at, names := sent(&l); names != "abcd" || !slices.Equal(at, []Time{100, 110, 110, 220}) {
+	l.Add("d", 2500, 200*ms, mbit) // the link is idle from 110 to 200 ms
+	if at, names := drainLine(&l); names != "abcd" || !slices.Equal(at, []Time{100, 110, 110, 220}) {
 		t.Errorf("%s leave at %v", names, at)
 	}
 }
 
-// When a message moves to another line, the bytes already transmitted are not sent again.
-func TestAClearedLineReturnsWhatHasNotLeft(t *testing.T) {
+// When a message moves to another send queue, the bytes already transmitted are not sent again.
+func TestClearReturnsUnsentBytes(t *testing.T) {
 	var l Line[string]
 	l.Add("a", 12_500, 0, 1e6)
 	l.Add("b", 1250, 0, 1e6)
@@ -42,12 +42,12 @@ func TestAClearedLineReturnsWhatHasNotLeft(t *testing.T) {
 	if !slices.Equal(again, []int{7500, 1250}) {
 		t.Errorf("%v bytes are left", again)
 	}
-	if at, names := sent(&l); names != "ab" || !slices.Equal(at, []Time{70, 75}) {
+	if at, names := drainLine(&l); names != "ab" || !slices.Equal(at, []Time{70, 75}) {
 		t.Errorf("%s leave at %v", names, at)
 	}
 }
 
-// As on live links, 256 KiB may wait, and one more packet is accepted.
+// As on live links, the send queue accepts another packet as long as at most 256 KiB wait.
 func TestALineIsFullAbove256KiB(t *testing.T) {
 	var l Line[string]
 	for i := range 5 {
@@ -60,12 +60,12 @@ func TestALineIsFullAbove256KiB(t *testing.T) {
 	if !l.Full(120 * ms) { // 327,680 bytes, of which 38,080 have left
 		t.Error("there is room, and 289,600 bytes wait")
 	}
-	if l.Full(150 * ms) { // 68,080
+	if l.Full(150 * ms) { // 68,080 bytes have left
 		t.Error("full, and 259,600 bytes wait")
 	}
 }
 
-func TestALineKeepsNoMemoryOfWhatHasLeft(t *testing.T) {
+func TestLineReusesItsMemory(t *testing.T) {
 	var l Line[string]
 	for i := range 10_000 {
 		l.Add("x", 100, Time(i)*ms, 1e6)
@@ -80,7 +80,7 @@ func TestALineKeepsNoMemoryOfWhatHasLeft(t *testing.T) {
 
 // All clients share one link, which carries both directions at once.
 func TestClientsShareTheBandwidthOfTheirLink(t *testing.T) {
-	n := New(lossy(func(c *Config) { steady(0)(c); c.Default.Bandwidth = 1e6 }), 1, 0)
+	n := New(lossyConfig(func(c *Config) { constantDelay(0)(c); c.Default.Bandwidth = 1e6 }), 1, 0)
 	for i, c := range []struct{ got, want Time }{
 		{n.Request(0, 1, 1, 12_500), 105},
 		{n.Request(0, 2, 1, 1250), 115},

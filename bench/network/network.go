@@ -1,23 +1,24 @@
 // Package network calculates when a message arrives in a simulated network. It models links, delays, packet
-// loss and cuts, and never waits. All simulated systems use it.
+// loss and cuts, and never waits. All simulated systems use this package.
 //
 // Links are streams by default. As with TCP, messages in one direction arrive in order, and a lost packet
-// causes a delay. Retransmission uses only timeouts: RTOMin, doubled with each consecutive loss, up to
-// RTOMax. Linux is faster if more packets follow: selective acknowledgement and RACK recover in about 1.25
-// round trips. So packet loss has a greater effect here than in reality, above all for a protocol with
-// timeouts near RTOMin. Vary RTOMin to see this.
+// causes a delay. Only a timeout triggers a retransmission. The timeout starts at RTOMin and doubles with
+// each consecutive loss, up to RTOMax. Linux is faster if more packets follow: selective acknowledgement and
+// RACK recover in about 1.25 round trips. So packet loss has a greater effect here than in reality, above all
+// for a protocol with timeouts near RTOMin. Vary RTOMin to measure this effect.
 //
-// A cut affects only messages that are sent after it. Messages in flight still arrive. While a direction is
-// cut, the sender retransmits at growing intervals. So after the end of the cut, the stream continues only
-// with the next retransmission. As in TCP, this back-off grows with the length of the cut.
+// A cut blocks one direction of a link. It affects only messages that are sent after the cut began. Messages
+// in flight still arrive. While a direction is cut, the sender retransmits at growing intervals. So after the
+// end of the cut, the stream continues only with the next retransmission. As in TCP, this back-off grows with
+// the length of the cut.
 //
-// With datagrams, as with UDP, each message is independent. It is lost, or it arrives after its own delay, so
-// later messages may overtake it. Some messages are delayed for longer, and some arrive twice. Messages sent
-// during a cut are lost. There is no retransmission, and no node is informed. Clients use streams in both
-// cases.
+// With datagrams, as with UDP, each message is independent. A message is either lost or arrives after its own
+// delay, so messages may overtake each other. Some messages are delayed for longer, and some arrive twice.
+// Messages sent during a cut are lost. There is no retransmission, and no node is informed. Clients use
+// streams even if the nodes use datagrams.
 //
-// If a link has limited bandwidth, each message first waits in a [Line]. A message leaves when its last byte
-// has been sent.
+// If a link has limited bandwidth, each message first waits in a send queue ([Line]). A message leaves the
+// queue when its last byte has been sent.
 package network
 
 import (
@@ -40,8 +41,8 @@ type Quality struct {
 	Loss      float64 // probability that a packet is lost, from 0 to 1
 	Duplicate float64 // probability that a datagram arrives twice, with independent delays
 	Reorder   float64 // probability that a datagram or its copy gets 1 to 5 extra delays
-	// Bandwidth is in bits per second, and 0 means no limit. Drivers apply it with a Line before
-	// they call Send or Cast.
+	// Bandwidth is in bits per second, and 0 means no limit. Drivers enforce the limit with a send queue
+	// (Line) before they call Send or Cast.
 	Bandwidth float64
 }
 
@@ -52,11 +53,11 @@ type Config struct {
 	Default  Quality
 	RTOMin   Time                 // minimum retransmission timeout of a stream
 	RTOMax   Time                 // maximum retransmission timeout; Linux uses 120 s
-	Clients  *random.Distribution // delay between a client and a node; see ClientLinks for nil
+	Clients  *random.Distribution // delay between a client and a node; if nil, see ClientLinks
 	Beside   NodeID               // if not zero, the clients use the same links as this node
 	Override []Override
 	Sites    []Site  // additional client locations, numbered from 1
-	SiteOf   []uint8 // site of each session; Clients and Beside apply if 0 or missing
+	SiteOf   []uint8 // site number of each session; 0 or no entry selects Clients and Beside
 }
 
 // A Site is a location of clients. Its fields override Config.Clients and Config.Beside.
@@ -88,7 +89,7 @@ type Override struct {
 	Quality
 }
 
-// Quality returns the quality of a direction before any fault.
+// Quality returns the configured quality of the link from one node to another, without the effect of faults.
 func (c *Config) Quality(from, to NodeID) Quality {
 	for _, o := range slices.Backward(c.Override) { // the last override wins
 		if o.From == from && o.To == to {
@@ -99,8 +100,8 @@ func (c *Config) Quality(from, to NodeID) Quality {
 }
 
 // ClientLinks returns the quality of the links from the clients to a node and back. If neither Clients nor
-// Beside is set, clients are as far from the node as the other nodes are. If those distances differ,
-// ClientLinks uses the link with the median round-trip delay.
+// Beside is set, the client links are like the links between that node and its peers. If the peers have
+// different delays, ClientLinks uses the peer with the median round-trip delay.
 func (c *Config) ClientLinks(id NodeID) (to, from Quality) {
 	if c.Clients != nil {
 		q := Quality{Delay: *c.Clients}
@@ -136,13 +137,13 @@ func (c *Config) ClientLinks(id NodeID) (to, from Quality) {
 // A Network holds the state of all links.
 type Network struct {
 	cfg         Config
-	links       []link // by sender and receiver
-	clients     []path // by session, node and direction
-	idleAt      []Time // time at which each client link is idle, indexed like clientLinks
+	links       []link // indexed by sender and receiver
+	clients     []path // indexed by session, node and direction
+	idleAt      []Time // time at which each element of clientLinks becomes idle
 	seed        uint64
 	trial       int
 	rng         random.Generator // random numbers of the client links
-	clientLinks []Quality        // by site, node and direction
+	clientLinks []Quality        // indexed by site, node and direction
 }
 
 type path struct{ lastArrival Time }
@@ -155,12 +156,12 @@ const (
 
 type link struct {
 	path
-	cut       bool
-	stalled   Time // time of the first message sent during the cut, or 0
-	notBefore Time // time of the first successful retransmission after a cut
-	firstSent Time // send time of the first message that may still be in flight, or 0
-	rng       random.Generator
-	q, base   Quality
+	cut          bool
+	stalledSince Time // time of the first message sent during the cut, or 0
+	notBefore    Time // time of the first successful retransmission after a cut
+	firstSent    Time // send time of the oldest message that may be in flight, or 0
+	rng          random.Generator
+	q, base      Quality
 }
 
 // New returns the network of one trial.
@@ -191,7 +192,7 @@ func (n *Network) Reset(seed uint64, trial int) {
 	for i := n.cfg.Nodes + 2; i < len(n.links); i++ { // there is no node 0
 		l := &n.links[i]
 		l.q = l.base
-		l.path, l.cut, l.stalled, l.notBefore, l.firstSent = path{}, false, 0, 0, 0
+		l.path, l.cut, l.stalledSince, l.notBefore, l.firstSent = path{}, false, 0, 0, 0
 		l.rng.Start(seed, trial, random.Link, uint64(i))
 	}
 	n.rng.Start(seed, trial, random.Link, 1<<32)
@@ -204,12 +205,13 @@ func (n *Network) link(from, to NodeID) *link {
 }
 
 // Send returns the arrival time of a message sent on a stream at time now. It returns false while the
-// direction is cut. The caller must then keep its messages in order and send them again after Mend.
+// direction is cut. The caller must then hold its messages in order, and send them again after it has called
+// Mend.
 func (n *Network) Send(now Time, from, to NodeID) (Time, bool) {
 	l := n.link(from, to)
 	if l.cut {
-		if l.stalled == 0 {
-			l.stalled = max(now, 1)
+		if l.stalledSince == 0 {
+			l.stalledSince = max(now, 1)
 		}
 		return 0, false
 	}
@@ -218,19 +220,19 @@ func (n *Network) Send(now Time, from, to NodeID) (Time, bool) {
 	}
 	t := max(now, l.notBefore)
 	if l.q.Loss > 0 {
-		return l.arrival(t, &l.q, &n.cfg, &l.rng), true
+		return l.arrivalTime(t, &l.q, &n.cfg, &l.rng), true
 	}
 	l.lastArrival = max(l.lastArrival, t+l.rng.Draw(&l.q.Delay))
 	return l.lastArrival, true
 }
 
-// never is the delay of a packet on a link that loses everything. It exceeds the length of any trial, so the
-// packet blocks its stream permanently. Use Cut to block a stream temporarily.
-const never = Time(3_600_000_000_000)
+// infiniteDelay is the delay of a packet on a link that loses every packet. The delay exceeds the length of
+// any trial, so the packet blocks its stream permanently. Use Cut to block a stream temporarily.
+const infiniteDelay = Time(3_600_000_000_000)
 
-// arrival returns when a packet sent at time t arrives. A packet never overtakes an earlier packet on the
+// arrivalTime returns when a packet sent at time t arrives. A packet never overtakes an earlier packet on the
 // same path.
-func (p *path) arrival(t Time, q *Quality, cfg *Config, rng *random.Generator) Time {
+func (p *path) arrivalTime(t Time, q *Quality, cfg *Config, rng *random.Generator) Time {
 	if q.Loss > 0 {
 		t += cfg.lossDelay(q.Loss, rng)
 	}
@@ -238,10 +240,11 @@ func (p *path) arrival(t Time, q *Quality, cfg *Config, rng *random.Generator) T
 	return p.lastArrival
 }
 
-// lossDelay returns the random delay that the loss of a packet and of its retransmissions causes.
+// lossDelay returns the random delay that packet loss adds to one packet. Each lost transmission adds one
+// retransmission timeout.
 func (cfg *Config) lossDelay(probability float64, rng *random.Generator) (t Time) {
 	if probability >= 1 {
-		return never
+		return infiniteDelay
 	}
 	for rto := cfg.RTOMin; rng.Float64() < probability; rto = min(2*rto, cfg.RTOMax) {
 		t += rto
@@ -252,13 +255,13 @@ func (cfg *Config) lossDelay(probability float64, rng *random.Generator) (t Time
 // Request returns when a client's message of size bytes arrives at a node.
 func (n *Network) Request(now Time, session uint32, node NodeID, size int) Time {
 	i := n.clientLinkIndex(n.cfg.Site(session), node)
-	return n.client(session, node, 0).arrival(n.transmit(now, i, size), &n.clientLinks[i], &n.cfg, &n.rng)
+	return n.client(session, node, 0).arrivalTime(n.occupyClientLink(now, i, size), &n.clientLinks[i], &n.cfg, &n.rng)
 }
 
 // Reply returns when a node's reply of size bytes arrives at the client.
 func (n *Network) Reply(now Time, session uint32, node NodeID, size int) Time {
 	i := n.clientLinkIndex(n.cfg.Site(session), node) + 1
-	return n.client(session, node, 1).arrival(n.transmit(now, i, size), &n.clientLinks[i], &n.cfg, &n.rng)
+	return n.client(session, node, 1).arrivalTime(n.occupyClientLink(now, i, size), &n.clientLinks[i], &n.cfg, &n.rng)
 }
 
 // clientLinkIndex returns the index in clientLinks of the link from a site to a node. The reverse direction
@@ -267,10 +270,10 @@ func (n *Network) clientLinkIndex(site int, node NodeID) int {
 	return 2 * (site*(n.cfg.Nodes+1) + int(node))
 }
 
-// transmit occupies client link i with a message and returns when the message has left. All clients of a site
-// share the link, just as they share a machine in live runs. Faults do not affect client links, so these need
-// no Line.
-func (n *Network) transmit(now Time, i, size int) Time {
+// occupyClientLink reserves client link i for a message, and returns when the last byte of the message has
+// left. All clients of a site share the link, just as they share a machine in live runs. Client links need no
+// send queue (Line), because faults do not affect them.
+func (n *Network) occupyClientLink(now Time, i, size int) Time {
 	if n.clientLinks[i].Bandwidth == 0 {
 		return now
 	}
@@ -296,31 +299,32 @@ func (n *Network) Cut(from, to NodeID) { n.link(from, to).cut = true }
 // IsCut reports whether a direction is cut.
 func (n *Network) IsCut(from, to NodeID) bool { return n.link(from, to).cut }
 
-// Mend ends a cut. The caller must then send the held messages again at time now. They get through with the
-// sender's next retransmission.
+// Mend ends a cut. The caller must then send the held messages again at time now. The messages arrive with
+// the sender's next retransmission.
 func (n *Network) Mend(now Time, from, to NodeID) {
 	l := n.link(from, to)
 	l.cut = false
-	if l.stalled > 0 {
-		l.notBefore, l.stalled = n.cfg.retransmission(l.stalled, now), 0
+	if l.stalledSince > 0 {
+		l.notBefore, l.stalledSince = n.cfg.nextRetransmission(l.stalledSince, now), 0
 	}
 }
 
-// retransmission returns the first time, not before now, at which a message sent at time sent is
-// retransmitted.
-func (cfg *Config) retransmission(sent, now Time) Time {
+// nextRetransmission returns the time of the next retransmission of a message. The argument sent is the time
+// of the first transmission. The result is not before now.
+func (cfg *Config) nextRetransmission(sent, now Time) Time {
 	for rto := cfg.RTOMin; rto > 0 && sent < now; rto = min(2*rto, cfg.RTOMax) {
 		sent += rto
 	}
 	return sent
 }
 
-// Again updates the arrival times in due after Set has changed a link. Due lists the messages in flight on
-// the stream, in order. TCP retransmits a very late message, and the retransmission has the link's new
-// quality. So a fault delays a stream only a little longer than the fault lasts.
+// Again recalculates the arrival times of the messages in flight after Set has changed a link. The argument
+// due lists these times in order, and Again updates the list in place. TCP retransmits a very late message,
+// and the retransmission has the link's new quality. So a fault delays a stream only a little longer than the
+// fault lasts.
 func (n *Network) Again(now Time, from, to NodeID, due []Time) {
 	l := n.link(from, to)
-	t := n.cfg.retransmission(l.firstSent, now)
+	t := n.cfg.nextRetransmission(l.firstSent, now)
 	i, _ := slices.BinarySearch(due, t+1)
 	late := due[i:]
 	if l.firstSent == 0 || len(late) == 0 {
@@ -329,7 +333,7 @@ func (n *Network) Again(now Time, from, to NodeID, due []Time) {
 	}
 	l.lastArrival = 0
 	for i, at := range late {
-		late[i] = min(at, l.arrival(t, &l.q, &n.cfg, &l.rng))
+		late[i] = min(at, l.arrivalTime(t, &l.q, &n.cfg, &l.rng))
 		l.lastArrival = late[i]
 	}
 }
@@ -338,22 +342,23 @@ func (n *Network) Again(now Time, from, to NodeID, due []Time) {
 // new one.
 func (n *Network) Renew(a, b NodeID) {
 	for _, l := range [...]*link{n.link(a, b), n.link(b, a)} {
-		l.path, l.stalled, l.notBefore, l.firstSent = path{}, 0, 0, 0
+		l.path, l.stalledSince, l.notBefore, l.firstSent = path{}, 0, 0, 0
 	}
 }
 
 // Bandwidth returns the current bandwidth of a direction in bits per second, or 0 if there is no limit.
 func (n *Network) Bandwidth(from, to NodeID) float64 { return n.link(from, to).q.Bandwidth }
 
-// Limited reports whether any direction has limited bandwidth before any fault.
+// Limited reports whether the configuration limits the bandwidth of any link.
 func (c *Config) Limited() bool {
 	return c.Default.Bandwidth > 0 || slices.ContainsFunc(c.Override, func(o Override) bool { return o.Bandwidth > 0 })
 }
 
-// Opens returns when a stream continues after a cut, or zero. Messages sent earlier wait until that time.
+// Opens returns the time at which a stream continues after a cut, or zero if no cut has delayed the stream.
+// Messages that are sent before that time have to wait.
 func (n *Network) Opens(from, to NodeID) Time { return n.link(from, to).notBefore }
 
-// Base returns the quality of a direction before any fault.
+// Base returns the configured quality of the link from one node to another, without the effect of faults.
 func (n *Network) Base(from, to NodeID) Quality { return n.link(from, to).base }
 
 // Set changes the quality of a direction.

@@ -10,8 +10,9 @@ import (
 
 const ms = Time(1_000_000)
 
-// lossy returns the configuration of three nodes with random delay and loss. The function edit may change it.
-func lossy(edit func(*Config)) Config {
+// lossyConfig returns the configuration of three nodes with random delay and loss. The function edit may
+// change the configuration.
+func lossyConfig(edit func(*Config)) Config {
 	cfg := Config{Nodes: 3, RTOMin: 200 * ms, RTOMax: 800 * ms,
 		Default: Quality{Delay: random.Distribution{Shape: random.Uniform, A: 4 * ms, B: 6 * ms}, Loss: 0.3}}
 	if edit != nil {
@@ -20,12 +21,12 @@ func lossy(edit func(*Config)) Config {
 	return cfg
 }
 
-func steady(loss float64) func(*Config) {
+func constantDelay(loss float64) func(*Config) {
 	return func(c *Config) { c.Default = Quality{Delay: random.Always(5 * ms), Loss: loss} }
 }
 
-// arrivals sends one message per millisecond and returns the arrival times. A held message has the time -1.
-func arrivals(n *Network, from, to NodeID, count int) (at []Time) {
+// arrivalTimes sends one message per millisecond and returns the arrival times. A held message has the time -1.
+func arrivalTimes(n *Network, from, to NodeID, count int) (at []Time) {
 	for i := range count {
 		t, ok := n.Send(Time(i)*ms, from, to)
 		if !ok {
@@ -37,7 +38,7 @@ func arrivals(n *Network, from, to NodeID, count int) (at []Time) {
 }
 
 func TestMessagesOfADirectionArriveInOrder(t *testing.T) {
-	n := New(lossy(nil), 1, 0)
+	n := New(lossyConfig(nil), 1, 0)
 	var last [4][4]Time
 	for i := range 2000 {
 		now := Time(i) * ms
@@ -73,7 +74,7 @@ func TestMessagesOfADirectionArriveInOrder(t *testing.T) {
 // Losses occur with the configured probability.
 func TestLossIsARetransmissionDelayThatDoubles(t *testing.T) {
 	const count = 100_000
-	n := New(lossy(steady(0.3)), 1, 0)
+	n := New(lossyConfig(constantDelay(0.3)), 1, 0)
 	after := map[Time]int{}
 	for i := range count {
 		now := Time(i) * 1_000_000 * ms // far apart, so that no message waits for another
@@ -99,8 +100,8 @@ func TestLossIsARetransmissionDelayThatDoubles(t *testing.T) {
 }
 
 // The timeout does not double unless RTOMax is above RTOMin.
-func TestRetransmissionLimitIsAtLeastTheLeastTimeout(t *testing.T) {
-	n := New(lossy(func(c *Config) { steady(0.6)(c); c.RTOMax = 0 }), 1, 0)
+func TestRTOMaxIsAtLeastRTOMin(t *testing.T) {
+	n := New(lossyConfig(func(c *Config) { constantDelay(0.6)(c); c.RTOMax = 0 }), 1, 0)
 	for i := range 1000 {
 		now := Time(i) * 1_000_000 * ms
 		if at, _ := n.Send(now, 1, 2); (at-now-5*ms)%(200*ms) != 0 {
@@ -110,7 +111,7 @@ func TestRetransmissionLimitIsAtLeastTheLeastTimeout(t *testing.T) {
 }
 
 func TestCertainLossDeliversNothingWithinAnyTrial(t *testing.T) {
-	n := New(lossy(steady(1)), 1, 0)
+	n := New(lossyConfig(constantDelay(1)), 1, 0)
 	if at, ok := n.Send(ms, 1, 2); !ok || at < 3_600_000*ms {
 		t.Errorf("there at %v, %t", at, ok)
 	}
@@ -118,8 +119,8 @@ func TestCertainLossDeliversNothingWithinAnyTrial(t *testing.T) {
 
 // Later messages wait for a lost packet.
 func TestLostPacketDelaysLaterPackets(t *testing.T) {
-	n := New(lossy(steady(0.3)), 1, 0)
-	at := arrivals(n, 1, 2, 100)
+	n := New(lossyConfig(constantDelay(0.3)), 1, 0)
+	at := arrivalTimes(n, 1, 2, 100)
 	for i, x := range at[:99] {
 		if x > Time(i)*ms+5*ms { // lost, or delayed by a lost packet
 			if at[i+1] < x {
@@ -132,7 +133,7 @@ func TestLostPacketDelaysLaterPackets(t *testing.T) {
 }
 
 func TestCutHoldsOneDirectionOnly(t *testing.T) {
-	n := New(lossy(steady(0)), 1, 0)
+	n := New(lossyConfig(constantDelay(0)), 1, 0)
 	n.Cut(1, 2)
 	for from := NodeID(1); from <= 3; from++ {
 		for to := NodeID(1); to <= 3; to++ {
@@ -146,7 +147,7 @@ func TestCutHoldsOneDirectionOnly(t *testing.T) {
 
 // Held messages get through with the first retransmission after the cut. The back-off starts with the first
 // held message.
-func TestMendGoesOnWithTheNextRetransmission(t *testing.T) {
+func TestStreamContinuesWithTheNextRetransmission(t *testing.T) {
 	for _, c := range []struct{ sent, mend, through Time }{
 		{100, 101, 300}, // sent at 100, again at 300, 700, 1500, then every 800
 		{100, 299, 300},
@@ -157,7 +158,7 @@ func TestMendGoesOnWithTheNextRetransmission(t *testing.T) {
 		{100, 9000, 9500},
 		{100, 100, 100},
 	} {
-		n := New(lossy(steady(0)), 1, 0)
+		n := New(lossyConfig(constantDelay(0)), 1, 0)
 		n.Cut(1, 2)
 		n.Send(c.sent*ms, 1, 2)
 		n.Send((c.sent+50)*ms, 1, 2)
@@ -172,12 +173,13 @@ func TestMendGoesOnWithTheNextRetransmission(t *testing.T) {
 	}
 }
 
-// A cut during which nothing was sent causes no delay afterwards. Neither does a cut before the latest one.
-func TestMendOfASilentCutCostsNothing(t *testing.T) {
-	n := New(lossy(steady(0)), 1, 0)
+// A cut during which nothing was sent causes no delay afterwards. An earlier cut on the same link causes no
+// delay either.
+func TestCutWithoutTrafficCausesNoDelay(t *testing.T) {
+	n := New(lossyConfig(constantDelay(0)), 1, 0)
 	n.Cut(1, 2)
 	n.Send(100*ms, 1, 2)
-	n.Mend(150*ms, 1, 2) // 300
+	n.Mend(150*ms, 1, 2) // the stream continues at 300 ms
 	n.Cut(1, 2)
 	n.Mend(5000*ms, 1, 2)
 	if at, ok := n.Send(5000*ms, 1, 2); !ok || at != 5005*ms {
@@ -186,9 +188,9 @@ func TestMendOfASilentCutCostsNothing(t *testing.T) {
 }
 
 // Each link has its own random numbers, and so do the clients.
-func TestLinksDrawApart(t *testing.T) {
-	alone := arrivals(New(lossy(nil), 1, 0), 1, 2, 200)
-	busy := New(lossy(nil), 1, 0)
+func TestLinksHaveIndependentRandomNumbers(t *testing.T) {
+	alone := arrivalTimes(New(lossyConfig(nil), 1, 0), 1, 2, 200)
+	busy := New(lossyConfig(nil), 1, 0)
 	var among []Time
 	for i := range 200 {
 		now := Time(i) * ms
@@ -204,7 +206,7 @@ func TestLinksDrawApart(t *testing.T) {
 		t.Error("traffic on other links shifts a link's draws")
 	}
 	for i, link := range [][2]NodeID{{2, 1}, {1, 3}, {3, 1}, {2, 3}, {3, 2}} {
-		if slices.Equal(alone, arrivals(New(lossy(nil), 1, 0), link[0], link[1], 200)) {
+		if slices.Equal(alone, arrivalTimes(New(lossyConfig(nil), 1, 0), link[0], link[1], 200)) {
 			t.Errorf("link %d draws what 1->2 draws", i)
 		}
 	}
@@ -212,8 +214,8 @@ func TestLinksDrawApart(t *testing.T) {
 
 // After Reset, a network that had all kinds of faults behaves like a new one.
 func TestResetEqualsNew(t *testing.T) {
-	used := New(lossy(nil), 1, 0)
-	arrivals(used, 1, 2, 50)
+	used := New(lossyConfig(nil), 1, 0)
+	arrivalTimes(used, 1, 2, 50)
 	used.Request(ms, 1, 1, 100)
 	used.Cut(1, 2)
 	used.Cut(2, 3)
@@ -222,16 +224,16 @@ func TestResetEqualsNew(t *testing.T) {
 	used.Mend(1000*ms, 2, 3)
 	used.Set(3, 1, Quality{Delay: random.Always(99 * ms)})
 	used.Reset(7, 5)
-	fresh := New(lossy(nil), 7, 5)
-	other := New(lossy(nil), 7, 6)
+	fresh := New(lossyConfig(nil), 7, 5)
+	other := New(lossyConfig(nil), 7, 6)
 	same := true
 	for from := NodeID(1); from <= 3; from++ {
 		for to := NodeID(1); to <= 3; to++ {
-			want := arrivals(fresh, from, to, 100)
-			if !slices.Equal(arrivals(used, from, to, 100), want) {
+			want := arrivalTimes(fresh, from, to, 100)
+			if !slices.Equal(arrivalTimes(used, from, to, 100), want) {
 				t.Errorf("%d->%d differs", from, to)
 			}
-			same = same && slices.Equal(arrivals(other, from, to, 100), want)
+			same = same && slices.Equal(arrivalTimes(other, from, to, 100), want)
 		}
 		if a, b := used.Request(0, 1, from, 100), fresh.Request(0, 1, from, 100); a != b {
 			t.Errorf("client to %d: %v, %v", from, a, b)
@@ -242,9 +244,9 @@ func TestResetEqualsNew(t *testing.T) {
 	}
 }
 
-func TestOverrideAndSetConcernOneDirection(t *testing.T) {
+func TestOverrideAndSetAffectOneDirection(t *testing.T) {
 	slow := Quality{Delay: random.Always(40 * ms)}
-	n := New(lossy(func(c *Config) { steady(0)(c); c.Override = []Override{{1, 2, slow}} }), 1, 0)
+	n := New(lossyConfig(func(c *Config) { constantDelay(0)(c); c.Override = []Override{{1, 2, slow}} }), 1, 0)
 	expect := func(what string, from, to NodeID, now, want Time) {
 		t.Helper()
 		if at, _ := n.Send(now, from, to); at != want {
@@ -269,7 +271,7 @@ func TestOverrideAndSetConcernOneDirection(t *testing.T) {
 // A new stream does not wait for packets of the old stream in either direction. Other links are not affected.
 func TestRenewBeginsANewStream(t *testing.T) {
 	for _, renew := range [][2]NodeID{{1, 2}, {2, 1}} {
-		n := New(lossy(steady(0)), 1, 0)
+		n := New(lossyConfig(constantDelay(0)), 1, 0)
 		n.Set(1, 2, Quality{Delay: random.Always(500 * ms)})
 		n.Set(1, 3, Quality{Delay: random.Always(500 * ms)})
 		n.Send(0, 1, 2)
@@ -295,12 +297,12 @@ func TestRenewBeginsANewStream(t *testing.T) {
 	}
 }
 
-func TestClientsHaveTheNodesQualityOrTheirOwn(t *testing.T) {
-	n := New(lossy(steady(0)), 1, 0)
+func TestClientLinkQuality(t *testing.T) {
+	n := New(lossyConfig(constantDelay(0)), 1, 0)
 	if a, b := n.Request(0, 1, 2, 100), n.Reply(10*ms, 1, 2, 100); a != 5*ms || b != 15*ms {
 		t.Errorf("there at %v, back at %v", a, b)
 	}
-	n = New(lossy(func(c *Config) { c.Default = Quality{Delay: random.Distribution{Shape: random.Uniform, B: 100 * ms}} }), 1, 0)
+	n = New(lossyConfig(func(c *Config) { c.Default = Quality{Delay: random.Distribution{Shape: random.Uniform, B: 100 * ms}} }), 1, 0)
 	for session := range uint32(100) { // directions, nodes and sessions do not delay each other
 		late := n.Request(1000*ms, session, 1, 100)
 		if early := n.Reply(0, session, 1, 100); early > 100*ms {
@@ -314,8 +316,8 @@ func TestClientsHaveTheNodesQualityOrTheirOwn(t *testing.T) {
 	delay := func(d Time, from, to NodeID) Override {
 		return Override{from, to, Quality{Delay: random.Always(d * ms)}}
 	}
-	n = New(lossy(func(c *Config) {
-		steady(0)(c)
+	n = New(lossyConfig(func(c *Config) {
+		constantDelay(0)(c)
 		c.Override = []Override{delay(70, 3, 1), delay(75, 1, 3), delay(80, 3, 2), delay(85, 2, 3)}
 	}), 1, 0)
 	for i, want := range []Time{5, 5, 75} {
@@ -327,7 +329,7 @@ func TestClientsHaveTheNodesQualityOrTheirOwn(t *testing.T) {
 		t.Errorf("the answer of node 3 is there at %v", at)
 	}
 	quick := random.Always(ms)
-	n = New(lossy(func(c *Config) { steady(0.9)(c); c.Clients = &quick }), 1, 0)
+	n = New(lossyConfig(func(c *Config) { constantDelay(0.9)(c); c.Clients = &quick }), 1, 0)
 	for session := range uint32(100) {
 		if a, b := n.Request(0, session, 2, 100), n.Reply(10*ms, session, 2, 100); a != ms || b != 11*ms {
 			t.Fatalf("there at %v, back at %v: no loss was asked for", a, b)

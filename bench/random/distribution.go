@@ -21,7 +21,7 @@ const (
 	Lognormal                // median A, shape parameter Sigma
 	Exponential              // mean A
 	Pareto                   // minimum A, tail index Sigma
-	Samples                  // the durations in Measured
+	Samples                  // the durations in the field Measured
 )
 
 var shapes = [...]struct {
@@ -78,7 +78,7 @@ func (d Distribution) Mean() protocols.Time {
 	switch d.Shape {
 	case Uniform:
 		return (d.A + d.B) / 2
-	case Normal: // mean of max(0, x)
+	case Normal: // negative values become 0, so this is the mean of max(0, x)
 		if d.B == 0 {
 			return d.A
 		}
@@ -139,8 +139,8 @@ func (d Distribution) String() string {
 // MarshalText returns the same text as String.
 func (d Distribution) MarshalText() ([]byte, error) { return []byte(d.String()), nil }
 
-// UnmarshalText parses the output of String, or a plain duration. It rejects samples, because they have to be
-// read from a file. Its errors suggest a correct form.
+// UnmarshalText parses the output of String, or a plain duration. It rejects the shape Samples, because
+// samples have to be read from a file. Each error message suggests a correct form.
 func (d *Distribution) UnmarshalText(text []byte) error {
 	s := strings.TrimSpace(string(text))
 	name, rest, call := strings.Cut(s, "(")

@@ -5,7 +5,8 @@ import "math"
 // exp returns e**x with identical bits on every machine. The error is at most two units in the last place.
 //
 // The result of math.Exp differs on processors with fused multiply-add, and one bit is enough to change a
-// run. Here, explicit conversions to float64 prevent fusing (Go specification, "Floating-point operators").
+// run. This function prevents fused operations by explicit conversions to float64 (Go specification,
+// "Floating-point operators").
 func exp(x float64) float64 {
 	const (
 		ln2High = 6.93147180369123816490e-01 // the low bits are zero, so k*ln2High is exact

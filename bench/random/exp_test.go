@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// The results of exp agree with math.Exp except for the last bits. A few results are pinned, to detect a
-// machine that computes different bits.
-func TestExpIsTheExponentialAndTheSameEverywhere(t *testing.T) {
+// The results of exp agree with math.Exp except for the last bits. A few results are compared with fixed
+// values, to detect a machine that computes different bits.
+func TestExpIsAccurateAndPortable(t *testing.T) {
 	for x := -30.0; x < 30; x += 0.0137 {
 		if got, want := exp(x), math.Exp(x); math.Abs(got-want) > 4e-16*want {
 			t.Fatalf("exp(%v) = %v, want %v", x, got, want)

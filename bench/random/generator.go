@@ -24,8 +24,8 @@ func (g *Generator) Start(seed uint64, trial int, p Purpose, id uint64) *rand.Ra
 // message delays use.
 func (g *Generator) Draw(d *Distribution) protocols.Time {
 	if n := uint64(d.B - d.A); d.Shape == Uniform && d.B > d.A && n&(n-1) != 0 {
-		// Rand.Int64N uses the same multiplication (Lemire, 2019). In rare cases it needs another number, so
-		// those cases take the slow path.
+		// Rand.Int64N uses the same multiplication (Lemire, 2019). In rare cases that algorithm needs a
+		// second random number. The code then restores the generator and takes the slow path.
 		before := g.pcg
 		if hi, lo := bits.Mul64(g.pcg.Uint64(), n); lo >= n {
 			return d.A + protocols.Time(hi)

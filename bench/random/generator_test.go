@@ -2,8 +2,9 @@ package random
 
 import "testing"
 
-// With the widest range, Int64N needs a second number in one case out of four.
-func TestAGeneratorDrawsWhatItsStreamDraws(t *testing.T) {
+// A Generator draws the same numbers as Stream. The widest range tests the slow path, because Int64N then
+// needs a second number in one case out of four.
+func TestGeneratorMatchesStream(t *testing.T) {
 	var g Generator
 	for trial, d := range []Distribution{
 		{Shape: Uniform, A: 4_000_000, B: 6_000_000}, {Shape: Uniform, A: 1, B: 1 + 1<<20}, {Shape: Uniform, B: 3 << 61},

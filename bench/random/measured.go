@@ -17,8 +17,8 @@ type Measured struct {
 }
 
 // NewMeasured returns the distribution in which times[i] occurred counts[i] times. If counts is nil, each
-// duration occurred once. There must be at least one measurement. Text is the distribution as written in the
-// scenario.
+// duration occurred once. There must be at least one measurement. The argument text is the distribution as
+// written in the scenario.
 func NewMeasured(text string, times []protocols.Time, counts []int64) Distribution {
 	order := make([]int, len(times))
 	for i := range order {

@@ -1,5 +1,5 @@
-// Package random creates all random numbers from one seed. Each purpose has its own stream
-// of numbers. So an additional random number for one purpose does not change the others.
+// Package random creates all random numbers from one seed. Each purpose has its own stream of numbers. So
+// drawing an additional number for one purpose does not change the numbers for other purposes.
 package random
 
 import "math/rand/v2"
@@ -8,17 +8,17 @@ import "math/rand/v2"
 type Purpose uint64
 
 const (
-	Replica  Purpose = iota + 1 // the protocol's own choices; the id is the node and its incarnation
+	Replica  Purpose = iota + 1 // the protocol's own choices; the id is the node and its restart count
 	Link                        // delay and loss; the id is the direction of the link
 	Disk                        // fsync latency and the writes that survive a crash; the id is the node
 	Schedule                    // times and targets of faults
 	Workload                    // operations of clients; the id is the client
 	Swarm                       // configuration of a swarm run
-	Baseline                    // randomness in a third-party system, which chooses the id
+	Baseline                    // randomness in a third-party system; that system chooses the id
 	Timer                       // lateness of timers; the id is the node
 )
 
-// Stream returns the stream of random numbers that seed, trial, purpose and id identify.
+// Stream returns a stream of random numbers. The same arguments always give the same stream.
 func Stream(seed uint64, trial int, p Purpose, id uint64) *rand.Rand {
 	return rand.New(Source(seed, trial, p, id))
 }
@@ -28,8 +28,8 @@ func Source(seed uint64, trial int, p Purpose, id uint64) *rand.PCG {
 	return rand.NewPCG(Key(seed, trial, p, id))
 }
 
-// Key returns the two words that seed the generator of a stream. Callers use it to reseed an existing
-// generator.
+// Key returns the two 64-bit numbers that seed the generator of a stream. Callers use them to reseed an
+// existing generator.
 func Key(seed uint64, trial int, p Purpose, id uint64) (hi, lo uint64) {
 	c := mix(TrialSeed(seed, trial) ^ uint64(p)<<56 ^ id)
 	return c, mix(c)

@@ -100,7 +100,7 @@ var some = []struct {
 	{"pareto(4ms, 2.5)", Distribution{Shape: Pareto, A: 4 * ms, Sigma: 2.5}, 4 * 2.5 / 1.5, 4 * math.Sqrt(2.5/0.5) / 1.5},
 }
 
-func TestDistributionsReadWhatTheyWrite(t *testing.T) {
+func TestDistributionTextRoundTrip(t *testing.T) {
 	for _, c := range some {
 		var d Distribution
 		if err := d.UnmarshalText([]byte(c.text)); err != nil || d != c.d {
@@ -121,7 +121,7 @@ func TestDistributionsReadWhatTheyWrite(t *testing.T) {
 }
 
 // An error quotes the input and suggests a correct form.
-func TestErrorsSayWhatToWrite(t *testing.T) {
+func TestErrorsSuggestACorrectForm(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                    `"" is not a distribution; write for instance "5ms" or "uniform(4ms, 6ms)"`,
 		"5":                   `"5" is not a distribution; write for instance "5ms" or "uniform(4ms, 6ms)"`,
@@ -204,7 +204,7 @@ func TestDrawsHaveTheirQuartiles(t *testing.T) {
 	}
 }
 
-func TestDrawsAreNeverNegativeNorEndless(t *testing.T) {
+func TestDrawsAreClamped(t *testing.T) {
 	r := Stream(1, 0, Disk, 3)
 	low, wild := Distribution{Shape: Normal, A: ms, B: 5 * ms}, Distribution{Shape: Pareto, A: ms, Sigma: 0.05}
 	zero, hour := 0, 0
@@ -229,7 +229,7 @@ func TestDrawsAreNeverNegativeNorEndless(t *testing.T) {
 }
 
 // A constant distribution uses no random number, so it does not affect other users of the stream.
-func TestConstantDrawsNothing(t *testing.T) {
+func TestConstantUsesNoRandomNumber(t *testing.T) {
 	for _, d := range []Distribution{Always(5 * ms), {}, {Shape: Uniform, A: 5 * ms, B: 5 * ms}} {
 		r := Stream(1, 0, Link, 1)
 		if x := d.Draw(r); x != d.A {

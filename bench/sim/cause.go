@@ -6,13 +6,14 @@ import (
 )
 
 // A cause identifies the client operation that led to a step of the simulation. It holds the kind of the
-// operation and the number of consecutive messages so far, including the request.
+// operation and the length of the chain of messages so far. The client's request is the first message of the
+// chain.
 //
 // A step that a timer triggers has no cause. A step that follows an fsync inherits the cause of the writes
-// that the fsync covered. Of several causes, the one with the most messages is used. The count is exact if
-// operations do not overlap.
+// that the fsync covered. If a step has several causes, it uses the cause with the longest chain. The length
+// is exact if operations do not overlap.
 type cause struct {
-	hops uint16 // number of consecutive messages; 0 means no cause
+	hops uint16 // length of the chain of messages; 0 means no cause
 	op   uint8  // kv.Put or kv.Get
 }
 
@@ -23,7 +24,7 @@ func (a cause) longer(b cause) cause {
 	return a
 }
 
-// nextHop returns the cause of a message that is sent because of a.
+// nextHop returns the cause of the next message in the chain.
 func (a cause) nextHop() cause {
 	if a.hops > 0 {
 		a.hops++

@@ -8,11 +8,11 @@ import (
 	"raftzab/protocols"
 )
 
-// A Raft write takes four consecutive messages: request, AppendEntries, response and reply. A refusal by a
-// follower takes two. A read without a quorum takes two on any server, and a read with a quorum takes four.
-// Heartbeats are not counted.
-func TestHopsAreTheMessagesInARow(t *testing.T) {
-	w := ensemble(t, 5, nil)
+// A Raft write takes a chain of four messages: request, AppendEntries, response and reply. A refusal by a
+// follower takes two messages. A read without a quorum takes two messages on any server, and a read with a
+// quorum takes four. Heartbeats are not counted.
+func TestHopsCountTheChainOfMessages(t *testing.T) {
+	w := newRaftCluster(t, 5, nil)
 	w.run(1000 * ms)
 	leader := w.leader()
 	other := leader%5 + 1

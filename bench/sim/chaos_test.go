@@ -11,14 +11,14 @@ import (
 	"raftzab/bench/random"
 )
 
-// A chaosTest injects a random fault every few milliseconds. Processes therefore stop while packets of
-// earlier incarnations are still in flight.
+// A chaosTest injects a random fault every few milliseconds. Processes therefore stop while packets from
+// before their last restart are still in flight.
 type chaosTest struct {
 	*testCluster
-	deaths bool
-	more   bool // clocks drift and jump, disks fail
-	ended  int  // number of crashes caused by a failed fsync
-	narrow bool // links have limited bandwidth, which faults change
+	crashes            bool
+	clockAndDiskFaults bool // clocks drift and jump, disks fail
+	diskCrashes        int  // number of crashes caused by a failed fsync
+	lowBandwidth       bool // links have limited bandwidth, and faults change the limit
 }
 
 func (w *chaosTest) wake(now Time) Time {
@@ -37,13 +37,13 @@ func (w *chaosTest) wake(now Time) Time {
 		}
 		w.submit(session, other, op)
 	}
-	if w.more {
+	if w.clockAndDiskFaults {
 		w.injectClockOrDisk(id)
 	}
 	switch x := rng.IntN(16); {
-	case x < 2 && w.deaths && w.up[id]:
+	case x < 2 && w.crashes && w.up[id]:
 		w.injectNodes(fault.Crash, id)
-	case x < 4 && w.deaths && w.up[id]:
+	case x < 4 && w.crashes && w.up[id]:
 		w.injectNodes(fault.PowerOff, id)
 	case x < 8 && !w.up[id]:
 		w.injectNodes(fault.Restart, id)
@@ -59,7 +59,7 @@ func (w *chaosTest) wake(now Time) Time {
 		w.inject(fault.Fault{Kind: fault.Heal})
 	case x == 14:
 		f := fault.Fault{Kind: fault.Link, From: []NodeID{id}, To: []NodeID{other}, Loss: 0.4, Duplicate: 0.3, Reorder: 0.3, Delay: random.Distribution{Shape: random.Uniform, B: Time(1 + rng.IntN(int(40*ms)))}}
-		if w.narrow {
+		if w.lowBandwidth {
 			f.Bandwidth, f.Back = float64(rng.IntN(4))*8e3, rng.IntN(4) == 0
 		}
 		w.inject(f)
@@ -92,15 +92,15 @@ func (w *chaosTest) recordDiskCrashes() {
 		if h := w.c.hosts[id]; w.up[id] && !h.up {
 			w.step++
 			w.up[id] = false
-			w.ended++
+			w.diskCrashes++
 		}
 	}
 }
 
-// healAll ends all faults and makes every node send to every other node. It does so twice, because the first
-// message may go into a broken stream.
+// healAll ends all faults and makes every node send to every other node. Each node sends twice, because the
+// first message may go into a broken stream.
 func (w *chaosTest) healAll() {
-	w.talk, w.onWake = false, nil
+	w.randomSends, w.onWake = false, nil
 	w.recordDiskCrashes()
 	w.inject(fault.Fault{Kind: fault.Heal})
 	for id := range w.up[1:] {
@@ -122,10 +122,10 @@ func (w *chaosTest) healAll() {
 }
 
 func newChaosTest(t testing.TB, seed uint64, deaths, more bool, edit func(*Config[testMessage])) *chaosTest {
-	w := &chaosTest{testCluster: newTestCluster(t, 4, seed, edit), deaths: deaths, more: more}
+	w := &chaosTest{testCluster: newTestCluster(t, 4, seed, edit), crashes: deaths, clockAndDiskFaults: more}
 	w.rng = random.Stream(seed, 0, random.Swarm, 0)
-	w.narrow = w.c.limited
-	w.talk, w.onWake = true, w.wake
+	w.lowBandwidth = w.c.limited
+	w.randomSends, w.onWake = true, w.wake
 	if more {
 		w.slack = 1
 	}
@@ -149,21 +149,21 @@ func TestDriverKeepsItsGuaranteesInChaos(t *testing.T) {
 	}{
 		"streams":                     {200, false, nil},
 		"streams, clocks and disks":   {60, true, nil},
-		"datagrams":                   {40, false, unreliable},
-		"datagrams, clocks and disks": {60, true, unreliable},
-		"busy cores":                  {40, true, busy},
+		"datagrams":                   {40, false, useUnreliableDatagrams},
+		"datagrams, clocks and disks": {60, true, useUnreliableDatagrams},
+		"busy cores":                  {40, true, useSlowProcessors},
 		"busy cores, datagrams": {40, true, func(c *Config[testMessage]) {
-			unreliable(c)
-			busy(c)
+			useUnreliableDatagrams(c)
+			useSlowProcessors(c)
 		}},
-		"narrow links": {100, true, narrow},
+		"narrow links": {100, true, useLowBandwidth},
 		"narrow links, busy cores": {40, true, func(c *Config[testMessage]) {
-			narrow(c)
-			busy(c)
+			useLowBandwidth(c)
+			useSlowProcessors(c)
 		}},
 		"narrow links, datagrams": {40, true, func(c *Config[testMessage]) {
-			unreliable(c)
-			narrow(c)
+			useUnreliableDatagrams(c)
+			useLowBandwidth(c)
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -171,10 +171,10 @@ func TestDriverKeepsItsGuaranteesInChaos(t *testing.T) {
 			var lives, lost, grouped, sent, ended, doubled, overtaken int
 			for seed := uint64(1); seed <= c.seeds && !t.Failed(); seed++ {
 				w := newChaosTest(t, seed, true, c.more, c.edit)
-				lost += w.settled()
+				lost += w.checkDelivery()
 				sent += len(w.sent)
 				grouped += w.grouped
-				ended += w.ended
+				ended += w.diskCrashes
 				doubled += w.doubled
 				overtaken += w.overtaken
 				for id := range w.incarnations {
@@ -196,17 +196,17 @@ func TestDriverKeepsItsGuaranteesInChaos(t *testing.T) {
 	}
 }
 
-// unreliable configures datagrams that are delayed, duplicated and lost.
-func unreliable(c *Config[testMessage]) {
+// useUnreliableDatagrams configures datagrams that are delayed, duplicated and lost.
+func useUnreliableDatagrams(c *Config[testMessage]) {
 	c.Network.Channel = network.Datagram
 	c.Network.Default = network.Quality{Delay: random.Distribution{Shape: random.Uniform, B: 20 * ms}, Loss: 0.1, Duplicate: 0.2, Reorder: 0.2}
 }
 
-// busy makes processors so slow that their queues grow long.
-func busy(c *Config[testMessage]) { c.Message = ms }
+// useSlowProcessors makes processors so slow that their queues grow long.
+func useSlowProcessors(c *Config[testMessage]) { c.Message = ms }
 
-// narrow limits the bandwidth so much that 10-byte messages queue up.
-func narrow(c *Config[testMessage]) { c.Network.Default.Bandwidth = 16e3 }
+// useLowBandwidth limits the bandwidth so much that 10-byte messages queue up.
+func useLowBandwidth(c *Config[testMessage]) { c.Network.Default.Bandwidth = 16e3 }
 
 // If no node stops, no message is lost and no stream breaks. This holds for cuts, pauses and packet loss of
 // any length.
@@ -215,12 +215,12 @@ func TestNothingIsLostWithoutCrashes(t *testing.T) {
 		edit := func(*Config[testMessage]) {}
 		switch {
 		case seed > 50:
-			edit = busy
+			edit = useSlowProcessors
 		case seed > 30:
-			edit = narrow
+			edit = useLowBandwidth
 		}
 		w := newChaosTest(t, seed, false, false, edit)
-		if lost := w.settled(); lost > 0 {
+		if lost := w.checkDelivery(); lost > 0 {
 			t.Errorf("seed %d: %d of %d messages are lost", seed, lost, len(w.sent))
 		}
 		for id := 1; id < len(w.incarnations); id++ {

@@ -11,13 +11,13 @@ import (
 	"raftzab/protocols"
 )
 
-// clients returns a cluster whose clients are 10 ms away. If answers is true, node 1 completes each request 1
-// ms after it arrives.
-func clients(t testing.TB, answers bool) *scriptedCluster {
+// newClientCluster returns a cluster with a delay of 10 ms between clients and nodes. If the argument answers
+// is true, node 1 needs 1 ms to complete each request.
+func newClientCluster(t testing.TB, answers bool) *scriptedCluster {
 	w := newScripted(t, 2, nil)
-	told := w.script
+	previousScript := w.script
 	w.script = func(r *recorder, call string, out *protocols.Output[testMessage]) {
-		told(r, call, out)
+		previousScript(r, call, out)
 		if call == "wake" && answers {
 			for len(r.waiting) > 0 {
 				c := r.waiting[0]
@@ -38,8 +38,8 @@ func clients(t testing.TB, answers bool) *scriptedCluster {
 	return w
 }
 
-// replied checks the number of replies to each request.
-func (w *scriptedCluster) replied(want ...int) {
+// expectReplies checks the number of replies to each request.
+func (w *scriptedCluster) expectReplies(want ...int) {
 	w.t.Helper()
 	for i, n := range want {
 		for id, a := range w.attempts {
@@ -51,21 +51,21 @@ func (w *scriptedCluster) replied(want ...int) {
 }
 
 func TestRequestsArriveInOrderAndAreAnsweredOnce(t *testing.T) {
-	w := clients(t, true)
+	w := newClientCluster(t, true)
 	for range 3 {
 		w.submit(1, 1, kv.Put)
 		w.submit(1, 1, kv.Get)
 	}
 	w.run(20 * ms)
-	w.replied(0, 0, 0, 0, 0, 0)
+	w.expectReplies(0, 0, 0, 0, 0, 0)
 	w.expectCalls(1, 1, "10 propose", "10 read", "10 propose", "10 read", "10 propose", "10 read")
 	w.run(21 * ms)
-	w.replied(1, 1, 1, 1, 1, 1)
+	w.expectReplies(1, 1, 1, 1, 1, 1)
 	w.run(500 * ms)
-	w.replied(1, 1, 1, 1, 1, 1)
+	w.expectReplies(1, 1, 1, 1, 1, 1)
 }
 
-// Closing a connection drops the request in flight, the reply in flight and the reply not yet sent. The next
+// Closing a connection drops requests and replies in flight, and also replies that are not yet sent. The next
 // connection is not affected.
 func TestDisconnectDropsRequestsInFlight(t *testing.T) {
 	for _, c := range []struct {
@@ -74,7 +74,7 @@ func TestDisconnectDropsRequestsInFlight(t *testing.T) {
 		arrives bool
 	}{{"request on its way", 5 * ms, false}, {"answer owed", 10 * ms, true}, {"answer on its way", 15 * ms, true}} {
 		t.Run(c.name, func(t *testing.T) {
-			w := clients(t, true)
+			w := newClientCluster(t, true)
 			w.submit(1, 1, kv.Put)
 			w.submit(2, 1, kv.Put) // another session
 			w.run(c.at)
@@ -82,7 +82,7 @@ func TestDisconnectDropsRequestsInFlight(t *testing.T) {
 			w.disconnect(1, 2) // another node
 			w.submit(1, 1, kv.Put)
 			w.run(100 * ms)
-			w.replied(0, 1, 1)
+			w.expectReplies(0, 1, 1)
 			if a := w.attempts[protocols.RequestID{Session: 1, Seq: 1}]; a.arrived != c.arrives {
 				t.Errorf("arrived: %t", a.arrived)
 			}
@@ -93,7 +93,7 @@ func TestDisconnectDropsRequestsInFlight(t *testing.T) {
 // A restarted node does not receive the requests that were sent before the restart.
 func TestRequestsDoNotSurviveARestart(t *testing.T) {
 	for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff} {
-		w := clients(t, true)
+		w := newClientCluster(t, true)
 		w.submit(1, 1, kv.Put)
 		w.run(5 * ms)
 		w.injectNodes(kind, 1)
@@ -101,24 +101,24 @@ func TestRequestsDoNotSurviveARestart(t *testing.T) {
 		w.injectNodes(fault.Restart, 1)
 		w.submit(1, 1, kv.Put)
 		w.run(100 * ms)
-		w.replied(0, 0, 1)
+		w.expectReplies(0, 0, 1)
 		w.expectCalls(1, 1)
 		w.expectCalls(1, 2, "15 propose")
 	}
 }
 
 // A reply that a node sent before it stopped still reaches the client.
-func TestAnswerOutlivesTheNode(t *testing.T) {
-	w := clients(t, true)
+func TestReplyArrivesAfterTheNodeStops(t *testing.T) {
+	w := newClientCluster(t, true)
 	w.submit(1, 1, kv.Put)
 	w.run(12 * ms)
 	w.injectNodes(fault.Crash, 1)
 	w.run(100 * ms)
-	w.replied(1)
+	w.expectReplies(1)
 }
 
-func TestPausedNodeTakesRequestsWhenItGoesOn(t *testing.T) {
-	w := clients(t, true)
+func TestPausedNodeHandlesRequestsAfterResume(t *testing.T) {
+	w := newClientCluster(t, true)
 	w.submit(1, 1, kv.Put)
 	w.submit(1, 1, kv.Put)
 	w.submit(2, 1, kv.Put)
@@ -128,7 +128,7 @@ func TestPausedNodeTakesRequestsWhenItGoesOn(t *testing.T) {
 	w.disconnect(2, 1) // before the process has seen the request
 	w.injectNodes(fault.Resume, 1)
 	w.run(100 * ms)
-	w.replied(1, 1, 0)
+	w.expectReplies(1, 1, 0)
 	w.expectCalls(1, 1, "50 propose", "50 propose")
 }
 
@@ -141,8 +141,8 @@ func TestClientsHaveADelayOfTheirOwn(t *testing.T) {
 	w.expectCalls(1, 1, "2 propose")
 }
 
-// The handler is woken only when Run begins and at the times that it requests. Run stops at the given time,
-// and the next call continues from there.
+// Handler.Wake is called only when Run begins and at the times that the handler requests. Run stops at the
+// given time, and the next call continues from there.
 func TestHandlerIsWokenWhenItAskedToBe(t *testing.T) {
 	w := newScripted(t, 1, nil)
 	var woken []Time
@@ -160,7 +160,7 @@ func TestHandlerIsWokenWhenItAskedToBe(t *testing.T) {
 	}
 }
 
-func TestSimulatorSupportsEveryFaultAndTheReadsThatAreNamed(t *testing.T) {
+func TestSupportedFaultsAndReadModes(t *testing.T) {
 	var c bench.System = newScripted(t, 1, nil).c
 	for k := range fault.Kinds + 1 {
 		if c.Supports(k) != (k < fault.Kinds) {

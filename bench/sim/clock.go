@@ -1,19 +1,20 @@
 package sim
 
-// A clock is the local clock of a host. It had the value base when the run's clock showed since. From then on
-// it runs 1+drift times as fast as the run's clock.
+// A clock is the local clock of a host. The field since is the time of the run at which the clock was last
+// adjusted, and the field base is the local time after that adjustment. From then on the clock runs 1+drift
+// times as fast as the run's clock.
 //
 // The zero value shows the time of the run. The clock belongs to the machine, so a restart does not reset it.
 type clock struct {
 	changed     bool
 	base, since Time
 	drift       float64
-	floor       Time // local time before the last call of set; read never returns less
+	floor       Time // lower limit of the local time: its value before the last adjustment
 }
 
-// read returns the local time for the run's time now. The result never decreases, because every step of the
-// calculation is monotonic in now.
-func (k *clock) read(now Time) Time {
+// localTime converts a time of the run to local time. The result never decreases, because every step of the
+// calculation is monotonic in the argument.
+func (k *clock) localTime(now Time) Time {
 	if !k.changed {
 		return now
 	}
@@ -23,32 +24,33 @@ func (k *clock) read(now Time) Time {
 	return max(k.floor, k.base+Time(float64(now-k.since)*(1+k.drift)))
 }
 
-// when returns the earliest time of the run, not before now, at which the local time is at least t.
-func (k *clock) when(t, now Time) Time {
+// runTimeAt returns the earliest time of the run at which the local time is at least t. The result is not
+// before now.
+func (k *clock) runTimeAt(t, now Time) Time {
 	if t <= k.floor {
 		return now
 	}
 	if k.drift == 0 {
 		return max(k.since+t-k.base, now)
 	}
-	return k.whenDrifting(t, now)
+	return k.runTimeAtWithDrift(t, now)
 }
 
-func (k *clock) whenDrifting(t, now Time) Time {
+func (k *clock) runTimeAtWithDrift(t, now Time) Time {
 	x := float64(t-k.base) / (1 + k.drift)
 	if x >= 1<<60 {
 		return 1 << 60 // after the end of any run
 	}
 	at := max(k.since+Time(x), now)
-	for k.read(at) < t { // the conversion of x rounds down
+	for k.localTime(at) < t { // the conversion of x rounds down
 		at++
 	}
 	return at
 }
 
-// set makes the clock jump by skew and drift from now on. A clock that is set back stands still until it has
-// caught up with its current reading.
-func (k *clock) set(now, skew Time, drift float64) {
-	shown := k.read(now)
+// adjust makes the clock jump by the argument skew, and sets its drift. A clock that is set back stands still
+// until it would show its previous value again.
+func (k *clock) adjust(now, skew Time, drift float64) {
+	shown := k.localTime(now)
 	*k = clock{true, shown + skew, now, drift, shown}
 }

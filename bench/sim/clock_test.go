@@ -9,21 +9,21 @@ import (
 	"raftzab/protocols"
 )
 
-// wakes sets a node's timer to a local time, and records the run's time at which the timer fires.
-func (w *scriptedCluster) wakes(id NodeID, at Time, into *[]Time) {
-	w.at(id, at, func(*recorder, *protocols.Output[testMessage]) { *into = append(*into, w.c.Now()/ms) })
+// recordWake sets a node's timer to a local time, and records the run's time at which the timer fires.
+func (w *scriptedCluster) recordWake(id NodeID, at Time, into *[]Time) {
+	w.runAt(id, at, func(*recorder, *protocols.Output[testMessage]) { *into = append(*into, w.c.Now()/ms) })
 }
 
 func clockFault(id NodeID, skew Time, drift float64) fault.Fault {
 	return fault.Fault{Kind: fault.Clock, Nodes: []NodeID{id}, Skew: skew, Drift: drift}
 }
 
-// A drifting clock makes timers fire early or late. It keeps its offset when the drift ends. The clocks of
-// other nodes are not affected.
-func TestDriftConcernsANodesOwnTimeOnly(t *testing.T) {
+// A drifting clock makes timers fire early or late. The clock keeps its offset when the drift ends. The
+// clocks of other nodes are not affected.
+func TestDriftAffectsOnlyLocalTime(t *testing.T) {
 	for _, c := range []struct {
 		drift      float64
-		wake, want []Time // local times and times of the run; the clocks agree at 50
+		wake, want []Time // wake is in local time, want in the run's time; both agree at 50
 	}{
 		{1, []Time{60, 100, 210}, []Time{55, 75, 160}}, // at 100 the clock shows 150
 		{-0.5, []Time{55, 75, 210}, []Time{60, 100, 235}},
@@ -35,8 +35,8 @@ func TestDriftConcernsANodesOwnTimeOnly(t *testing.T) {
 		w.inject(clockFault(1, 0, c.drift))
 		var got, other []Time
 		for _, at := range c.wake {
-			w.wakes(1, at*ms, &got)
-			w.wakes(2, at*ms, &other)
+			w.recordWake(1, at*ms, &got)
+			w.recordWake(2, at*ms, &other)
 		}
 		w.run(100 * ms)
 		back, _ := clockFault(1, 0, c.drift).Undo()
@@ -51,17 +51,18 @@ func TestDriftConcernsANodesOwnTimeOnly(t *testing.T) {
 	}
 }
 
-// A jump past a timer fires the timer at once. Later messages arrive with the new local time.
+// If the clock jumps past the time of a timer, the timer fires at once. Later messages arrive with the new
+// local time.
 func TestSkewJumpsForwardAndStays(t *testing.T) {
 	w := newScripted(t, 2, nil)
 	var got []Time
-	w.wakes(1, 100*ms, &got)
-	w.wakes(1, 300*ms, &got)
-	w.sends(2, 60*ms, 1)
+	w.recordWake(1, 100*ms, &got)
+	w.recordWake(1, 300*ms, &got)
+	w.sendAt(2, 60*ms, 1)
 	w.run(50 * ms)
 	w.inject(clockFault(1, 80*ms, 0))
 	w.run(150 * ms)
-	w.expectCalls(1, 1, "150 receive 1.0 from 2") // at 70
+	w.expectCalls(1, 1, "150 receive 1.0 from 2") // at 70 ms on the run's clock
 	w.inject(fault.Fault{Kind: fault.Clock, Nodes: []NodeID{1}, Back: true})
 	w.run(500 * ms)
 	if !slices.Equal(got, []Time{50, 220}) {
@@ -71,7 +72,7 @@ func TestSkewJumpsForwardAndStays(t *testing.T) {
 
 // The clock belongs to the machine, so a restart does not reset it. A clock fault during a pause is visible
 // after the pause.
-func TestClockOutlivesTheProcess(t *testing.T) {
+func TestClockSurvivesARestart(t *testing.T) {
 	w := newScripted(t, 2, nil)
 	w.run(10 * ms)
 	w.inject(clockFault(1, 30*ms, 0))
@@ -80,17 +81,17 @@ func TestClockOutlivesTheProcess(t *testing.T) {
 	w.injectNodes(fault.Restart, 1)
 	w.injectNodes(fault.Pause, 1)
 	w.inject(clockFault(1, 30*ms, 0))
-	w.sends(2, 12*ms, 1)
+	w.sendAt(2, 12*ms, 1)
 	w.run(30 * ms)
 	w.injectNodes(fault.Resume, 1)
-	w.writes(1, 200*ms, 1) // at 110
+	w.writeAt(1, 200*ms, 1) // at 110 ms on the run's clock
 	w.run(200 * ms)
 	w.expectCalls(1, 2, "120 receive 1.0 from 2", "204 persisted 1")
 }
 
-// The reading of a clock never decreases. The method when returns the first time at which the clock reaches a
-// given value.
-func TestClockReadsForwardAndWhenIsItsInverse(t *testing.T) {
+// The local time of a clock never decreases. The method runTimeAt returns the first time at which the clock
+// reaches a given value.
+func TestClockIsMonotonicAndInvertible(t *testing.T) {
 	rng := rand.New(rand.NewPCG(1, 2))
 	for range 300 {
 		var k clock
@@ -98,25 +99,25 @@ func TestClockReadsForwardAndWhenIsItsInverse(t *testing.T) {
 		for range 50 {
 			now += Time(rng.Int64N(1 << rng.IntN(40)))
 			if rng.IntN(5) == 0 {
-				k.set(now, Time(rng.Int64N(1000*int64(ms)))*Time(rng.IntN(2)), []float64{0, rng.Float64()*1.9 - 0.95, 1e-6}[rng.IntN(3)])
+				k.adjust(now, Time(rng.Int64N(1000*int64(ms)))*Time(rng.IntN(2)), []float64{0, rng.Float64()*1.9 - 0.95, 1e-6}[rng.IntN(3)])
 			}
-			got := k.read(now)
-			if got < last || k.read(now+1) < got {
-				t.Fatalf("%+v: back from %d to %d, then %d", k, last, got, k.read(now+1))
+			got := k.localTime(now)
+			if got < last || k.localTime(now+1) < got {
+				t.Fatalf("%+v: back from %d to %d, then %d", k, last, got, k.localTime(now+1))
 			}
 			last = got
 			goal := got + Time(rng.Int64N(1<<rng.IntN(40)))
-			at := k.when(goal, now)
-			if at < now || k.read(at) < goal || at > now && k.read(at-2) >= goal {
-				t.Fatalf("%+v: at %d it says %d, at %d %d; the goal is %d", k, at, k.read(at), at-2, k.read(at-2), goal)
+			at := k.runTimeAt(goal, now)
+			if at < now || k.localTime(at) < goal || at > now && k.localTime(at-2) >= goal {
+				t.Fatalf("%+v: at %d it says %d, at %d %d; the goal is %d", k, at, k.localTime(at), at-2, k.localTime(at-2), goal)
 			}
-			if past := k.when(got-1, now); past != now {
+			if past := k.runTimeAt(got-1, now); past != now {
 				t.Fatalf("%+v: %d is past, and due at %d; now is %d", k, got-1, past, now)
 			}
 		}
 	}
 	slow := clock{drift: -0.999999999}
-	if at := slow.when(1<<62, 0); at < 1<<59 {
+	if at := slow.runTimeAt(1<<62, 0); at < 1<<59 {
 		t.Errorf("an instant past all runs is due at %d", at)
 	}
 }
@@ -125,12 +126,12 @@ func TestClockReadsForwardAndWhenIsItsInverse(t *testing.T) {
 func TestAClockThatIsSetBackStandsStill(t *testing.T) {
 	w := newScripted(t, 2, nil)
 	var got []Time
-	w.wakes(1, 100*ms, &got)
+	w.recordWake(1, 100*ms, &got)
 	w.run(50 * ms)
 	w.inject(clockFault(1, -30*ms, 0))
 	h := w.c.hosts[1]
 	for at, want := range map[Time]Time{50: 50, 79: 50, 80: 50, 81: 51, 130: 100} {
-		if shown := h.clock.read(at * ms); shown != want*ms {
+		if shown := h.clock.localTime(at * ms); shown != want*ms {
 			t.Errorf("at %d ms it shows %v", at, shown)
 		}
 	}

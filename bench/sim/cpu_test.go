@@ -10,8 +10,9 @@ import (
 	"raftzab/raft"
 )
 
-// readers sends several identical reads to one server at the same time, and records when each reply arrives.
-type readers struct {
+// A readBurst sends several identical reads to one server at the same time, and records when each reply
+// arrives.
+type readBurst struct {
 	*raftCluster
 	n     int
 	after Time
@@ -19,7 +20,7 @@ type readers struct {
 	asked bool
 }
 
-func (r *readers) Wake(now Time) Time {
+func (r *readBurst) Wake(now Time) Time {
 	if now < r.after {
 		return r.after
 	}
@@ -32,12 +33,12 @@ func (r *readers) Wake(now Time) Time {
 	return 0
 }
 
-func (r *readers) Reply(now Time, _ bench.Reply) { r.got = append(r.got, now) }
+func (r *readBurst) Reply(now Time, _ bench.Reply) { r.got = append(r.got, now) }
 
-// answered returns the reply times of n simultaneous reads. Each request needs the given processor time.
-func answered(t *testing.T, n int, cost Time) []Time {
+// replyTimes returns the reply times of n simultaneous reads. Each request needs the given processor time.
+func replyTimes(t *testing.T, n int, cost Time) []Time {
 	t.Helper()
-	r := &readers{raftCluster: ensemble(t, 1, func(c *Config[raft.Message]) { c.Message = cost }), n: n, after: 1000 * ms}
+	r := &readBurst{raftCluster: newRaftCluster(t, 1, func(c *Config[raft.Message]) { c.Message = cost }), n: n, after: 1000 * ms}
 	if err := r.Cluster.Run(r, 2000*ms); err != nil {
 		t.Fatal(err)
 	}
@@ -47,8 +48,8 @@ func answered(t *testing.T, n int, cost Time) []Time {
 	return r.got
 }
 
-func TestAProcessorDealsWithOneRequestAfterTheOther(t *testing.T) {
-	free, busy := answered(t, 10, 0), answered(t, 10, 3*ms)
+func TestProcessorHandlesRequestsSequentially(t *testing.T) {
+	free, busy := replyTimes(t, 10, 0), replyTimes(t, 10, 3*ms)
 	slices.Sort(free)
 	for i := 1; i < 10; i++ {
 		if d := busy[i] - busy[i-1]; d < ms || d > 6*ms {

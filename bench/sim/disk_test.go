@@ -11,8 +11,8 @@ import (
 
 // An fsync takes 4 ms in these tests.
 
-func (w *scriptedCluster) writes(id NodeID, at Time, count int) {
-	w.at(id, at, func(r *recorder, out *protocols.Output[testMessage]) {
+func (w *scriptedCluster) writeAt(id NodeID, at Time, count int) {
+	w.runAt(id, at, func(r *recorder, out *protocols.Output[testMessage]) {
 		for range count {
 			r.append(out, r.last)
 		}
@@ -21,19 +21,19 @@ func (w *scriptedCluster) writes(id NodeID, at Time, count int) {
 
 func TestWritesDuringAnFsyncShareTheNext(t *testing.T) {
 	w := newScripted(t, 1, nil)
-	w.writes(1, 0, 1)
-	w.writes(1, ms, 1)
-	w.writes(1, 3*ms, 2)
-	w.writes(1, 20*ms, 1)
+	w.writeAt(1, 0, 1)
+	w.writeAt(1, ms, 1)
+	w.writeAt(1, 3*ms, 2)
+	w.writeAt(1, 20*ms, 1)
 	w.run(100 * ms)
 	w.expectCalls(1, 1, "4 persisted 1", "8 persisted 4", "24 persisted 5")
 }
 
-func TestDiskFaultConcernsTheNextFsyncAndIsTakenBack(t *testing.T) {
+func TestDiskFaultAffectsTheNextFsyncUntilUndone(t *testing.T) {
 	w := newScripted(t, 2, nil)
 	for _, at := range []Time{0, 2 * ms, 50 * ms} {
-		w.writes(1, at, 1)
-		w.writes(2, at, 1)
+		w.writeAt(1, at, 1)
+		w.writeAt(2, at, 1)
 	}
 	w.run(ms)
 	f := fault.Fault{Kind: fault.Disk, Nodes: []NodeID{1}, Fsync: random.Always(20 * ms)}
@@ -46,16 +46,16 @@ func TestDiskFaultConcernsTheNextFsyncAndIsTakenBack(t *testing.T) {
 	w.expectCalls(2, 1, "4 persisted 1", "8 persisted 2", "54 persisted 3")
 }
 
-// A stall ends with its fault. An fsync that began during the stall completes no later than a new fsync
-// would.
+// A stalled disk continues when the fault ends. An fsync that began during the stall completes no later than
+// a new fsync would.
 func TestAStallEndsWithItsFault(t *testing.T) {
 	w := newScripted(t, 2, nil)
 	w.run(ms)
 	stall := fault.Fault{Kind: fault.Disk, Nodes: []NodeID{1, 2}, Fsync: random.Always(3600 * 1000 * ms)}
 	w.inject(stall)
-	w.writes(1, 2*ms, 1)
-	w.writes(1, 3*ms, 1)
-	w.writes(2, 2*ms, 1)
+	w.writeAt(1, 2*ms, 1)
+	w.writeAt(1, 3*ms, 1)
+	w.writeAt(2, 2*ms, 1)
 	w.run(50 * ms)
 	back, _ := stall.Undo()
 	back.Nodes = []NodeID{1}
@@ -78,8 +78,8 @@ func TestAStallEndsWithItsFault(t *testing.T) {
 	}
 }
 
-// Writes reported by Persisted survive a crash. Of the pending writes, each prefix survives about equally
-// often.
+// Writes reported by Persisted survive a crash. A random prefix of the pending writes also survives, and all
+// lengths are about equally frequent.
 func TestAnyPrefixOfPendingWritesCanSurvive(t *testing.T) {
 	const seeds = 1000
 	for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff} {
@@ -88,9 +88,9 @@ func TestAnyPrefixOfPendingWritesCanSurvive(t *testing.T) {
 		for seed := range uint64(seeds) {
 			w.incarnations[1], w.up[1] = nil, true
 			w.c.Reset(seed, 0)
-			w.writes(1, 0, 2)
-			w.writes(1, 5*ms, 1)
-			w.writes(1, 6*ms, 2)
+			w.writeAt(1, 0, 2)
+			w.writeAt(1, 5*ms, 1)
+			w.writeAt(1, 6*ms, 2)
 			w.run(8 * ms)
 			w.injectNodes(kind, 1)
 			w.injectNodes(fault.Restart, 1)
@@ -114,10 +114,10 @@ func TestAnyPrefixOfPendingWritesCanSurvive(t *testing.T) {
 // A crash cancels the current fsync. After the restart, Persisted reports only new writes.
 func TestFsyncIsNotReportedAfterARestart(t *testing.T) {
 	w := newScripted(t, 1, nil)
-	w.writes(1, 0, 1)
+	w.writeAt(1, 0, 1)
 	w.run(2 * ms)
 	w.injectNodes(fault.Crash, 1)
-	w.writes(1, 3*ms, 1)
+	w.writeAt(1, 3*ms, 1)
 	w.injectNodes(fault.Restart, 1)
 	w.run(100 * ms)
 	w.expectCalls(1, 1)
@@ -131,9 +131,9 @@ func TestFailedFsyncStopsTheProcess(t *testing.T) {
 	for seed := range uint64(300) {
 		w := newScripted(t, 2, nil)
 		w.c.Reset(seed, 0)
-		w.writes(1, 0, 1)
-		w.writes(1, 5*ms, 2)
-		w.writes(2, 5*ms, 1)
+		w.writeAt(1, 0, 1)
+		w.writeAt(1, 5*ms, 2)
+		w.writeAt(2, 5*ms, 1)
 		w.run(6 * ms)
 		f := fault.Fault{Kind: fault.Disk, Nodes: []NodeID{1}, Fail: true}
 		w.inject(f)
@@ -150,7 +150,7 @@ func TestFailedFsyncStopsTheProcess(t *testing.T) {
 		w.up[1] = false
 		w.injectNodes(fault.Restart, 1)
 		count[len(w.incarnations[1][1].found.Entries)-1]++
-		w.writes(1, 40*ms, 1)
+		w.writeAt(1, 40*ms, 1)
 		w.run(60 * ms)
 		w.expectCalls(1, 2, "44 persisted 1")
 	}
@@ -159,7 +159,7 @@ func TestFailedFsyncStopsTheProcess(t *testing.T) {
 	}
 }
 
-// The fault belongs to the disk. The next fsync of any incarnation fails, unless the disk is repaired first.
+// A disk fault survives a restart of the process. The next fsync fails, unless the disk is repaired first.
 func TestFailingDiskWaitsForTheNextFsync(t *testing.T) {
 	w := newScripted(t, 2, nil)
 	w.run(0)
@@ -168,8 +168,8 @@ func TestFailingDiskWaitsForTheNextFsync(t *testing.T) {
 	w.inject(fault.Fault{Kind: fault.Disk, Nodes: []NodeID{2}, Back: true})
 	w.injectNodes(fault.Crash, 1)
 	w.injectNodes(fault.Restart, 1)
-	w.writes(1, 50*ms, 1)
-	w.writes(2, 50*ms, 1)
+	w.writeAt(1, 50*ms, 1)
+	w.writeAt(2, 50*ms, 1)
 	w.run(100 * ms)
 	w.expectCalls(1, 2)
 	if _, up := w.c.Status(1); up {

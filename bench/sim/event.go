@@ -16,12 +16,12 @@ const (
 	replyArrived              // a reply arrives at its client
 	snapshotSaved             // the snapshot that is being saved becomes durable
 	cpuDone                   // the processor finishes the first event in its queue
-	transmitted               // the last byte of a message from peer leaves its line
+	transmitted               // the last byte of a message from peer leaves the send queue
 	numKinds      = iota
 )
 
 // An event is a future step of a node. Events are large, so they are never copied. The cluster takes an event
-// from the pool, fills it in place and returns it after use.
+// from the pool and fills it in place. After use, the event goes back to the pool.
 type event[M protocols.Message] struct {
 	rank
 	next *event[M] // next event in the queue or in the pool's free list
@@ -29,9 +29,9 @@ type event[M protocols.Message] struct {
 	kind        kind
 	node        NodeID
 	peer        NodeID
-	incarnation uint32 // incarnation of node that the event is meant for
+	incarnation uint32 // the node's run (see host) to which the event is addressed
 
-	// Which of the following fields are valid depends on the kind.
+	// The kind determines which of the following fields are valid.
 	packet[M]
 	connection uint32           // client connection that carries the request or the reply
 	request    [1]bench.Request // an array, because Node.Submit takes a slice
@@ -44,7 +44,7 @@ type pool[M protocols.Message] struct {
 	free *event[M]
 }
 
-// get returns a free event. Its rank is not set.
+// get returns a free event. The caller must set the event's rank by pushing the event into the queue.
 func (p *pool[M]) get(k kind, node, peer NodeID, incarnation uint32) *event[M] {
 	if p.free == nil {
 		p.grow()

@@ -8,17 +8,17 @@ import (
 	"raftzab/protocols"
 )
 
-// A paused process does nothing. After the pause it handles the deferred events in their original order,
-// before any new event with the same time.
-func TestResumeFindsWhatCameInItsOrder(t *testing.T) {
+// A paused process does nothing. After the pause, the process handles the deferred events in their original
+// order. They run before any new event with the same time.
+func TestResumeHandlesDeferredEventsInOrder(t *testing.T) {
 	w := newScripted(t, 3, nil)
-	w.writes(1, 0, 1)                                                                        // durable at 4, during the pause
-	w.at(1, 25*ms, func(*recorder, *protocols.Output[testMessage]) {})                       // sets the timer
-	w.sends(2, 2*ms, 1)                                                                      // arrives at 12
-	w.sends(3, 10*ms, 1)                                                                     // at 20
-	w.sends(2, 20*ms, 1)                                                                     // at 30
-	w.sends(2, 40*ms, 1)                                                                     // at 50, when the pause ends
-	w.at(2, 41*ms, func(r *recorder, out *protocols.Output[testMessage]) { r.send(1, out) }) // at 51
+	w.writeAt(1, 0, 1)                                                                          // durable at 4, during the pause
+	w.runAt(1, 25*ms, func(*recorder, *protocols.Output[testMessage]) {})                       // sets the timer
+	w.sendAt(2, 2*ms, 1)                                                                        // arrives at 12
+	w.sendAt(3, 10*ms, 1)                                                                       // arrives at 20
+	w.sendAt(2, 20*ms, 1)                                                                       // arrives at 30
+	w.sendAt(2, 40*ms, 1)                                                                       // arrives at 50, when the pause ends
+	w.runAt(2, 41*ms, func(r *recorder, out *protocols.Output[testMessage]) { r.send(1, out) }) // arrives at 51
 	resumed := false
 	w.onWake = func(now Time) Time {
 		switch {
@@ -45,13 +45,13 @@ func TestResumeFindsWhatCameInItsOrder(t *testing.T) {
 	}
 }
 
-// An absent node is a machine without a process, so it refuses connections. A restart starts it like any
-// stopped node.
-func TestAnAbsentNodeComesWithARestart(t *testing.T) {
+// An absent node is a machine without a process, so it refuses connections. A Restart fault starts the
+// process, as for any stopped node.
+func TestRestartStartsAnAbsentNode(t *testing.T) {
 	w := newScripted(t, 2, nil)
 	w.c.cfg.Absent = []NodeID{1}
-	w.sends(2, 2*ms, 1)  // refused at 12; the reset arrives at 22
-	w.sends(2, 60*ms, 1) // at 70
+	w.sendAt(2, 2*ms, 1)  // refused at 12; the reset arrives at 22
+	w.sendAt(2, 60*ms, 1) // arrives at 70
 	w.run(0)
 	w.run(ms)
 	if _, ok := w.c.Status(1); ok {
@@ -73,12 +73,12 @@ func TestAnAbsentNodeComesWithARestart(t *testing.T) {
 	}
 }
 
-// The order also holds for an event that was deferred at the same time as the resume.
+// Events keep their order even if an event is deferred at the moment at which the pause ends.
 func TestResumeKeepsTheOrderWithinAnInstant(t *testing.T) {
 	w := newScripted(t, 3, nil)
-	w.sends(2, 10*ms, 1)
-	w.sends(2, 10*ms, 1)
-	w.sends(2, 10*ms, 1)
+	w.sendAt(2, 10*ms, 1)
+	w.sendAt(2, 10*ms, 1)
+	w.sendAt(2, 10*ms, 1)
 	w.run(5 * ms)
 	w.injectNodes(fault.Pause, 1)
 	w.run(15 * ms)
@@ -92,9 +92,9 @@ func TestResumeKeepsTheOrderWithinAnInstant(t *testing.T) {
 }
 
 // A paused process that crashes loses its deferred events.
-func TestWhatAPausedNodeHadNotSeenDiesWithIt(t *testing.T) {
+func TestCrashDropsDeferredEvents(t *testing.T) {
 	w := newScripted(t, 2, nil)
-	w.sends(2, 2*ms, 1)
+	w.sendAt(2, 2*ms, 1)
 	w.run(ms)
 	w.injectNodes(fault.Pause, 1)
 	w.run(20 * ms)
@@ -104,16 +104,17 @@ func TestWhatAPausedNodeHadNotSeenDiesWithIt(t *testing.T) {
 	w.expectCalls(1, 1)
 	w.expectCalls(1, 2)
 	w.expectCalls(2, 1, "30 disconnected 1")
-	if n := w.c.leaked(); n != 0 {
+	if n := w.c.countLeaked(); n != 0 {
 		t.Errorf("%d events are never used again", n)
 	}
 }
 
-// A paused node learns of a broken stream after the pause, even if it was down when its peer stopped.
+// A paused node learns of a broken stream after the pause. This holds even if the node was down when its peer
+// stopped.
 func TestPauseDefersBrokenStreams(t *testing.T) {
 	w := newScripted(t, 2, nil)
-	w.sends(1, 0, 2)
-	w.sends(2, 0, 1)
+	w.sendAt(1, 0, 2)
+	w.sendAt(2, 0, 1)
 	w.run(20 * ms)
 	w.injectNodes(fault.PowerOff, 1)
 	w.injectNodes(fault.Crash, 2)
@@ -127,10 +128,10 @@ func TestPauseDefersBrokenStreams(t *testing.T) {
 	w.expectCalls(1, 2)
 }
 
-// Random faults may be injected into nodes that are in the wrong state.
+// A fault has no effect on a node in the wrong state. Random schedules rely on this.
 func TestFaultsOfNodesInTheWrongStateDoNothing(t *testing.T) {
 	w := newScripted(t, 2, nil)
-	w.sends(2, 50*ms, 1)
+	w.sendAt(2, 50*ms, 1)
 	w.run(ms)
 	do := func(k fault.Kind) { w.inject(fault.Fault{Kind: k, Nodes: []NodeID{1}}) }
 	do(fault.Restart)
@@ -152,7 +153,7 @@ func TestFaultsOfNodesInTheWrongStateDoNothing(t *testing.T) {
 	}
 }
 
-func TestFaultThatCannotBeIsAnError(t *testing.T) {
+func TestInvalidFaultIsAnError(t *testing.T) {
 	w := newScripted(t, 3, nil)
 	for _, f := range []fault.Fault{
 		{Kind: fault.Crash, Nodes: []NodeID{4}},
@@ -176,7 +177,7 @@ func TestTransferGoesToEveryLeader(t *testing.T) {
 	w.c.cfg.New = func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[testMessage] {
 		x := w.newReplica(id, r, rng)
 		if id == 6 {
-			return struct{ protocols.Replica[testMessage] }{x} // no Transferrer
+			return struct{ protocols.Replica[testMessage] }{x} // this wrapper does not implement Transferrer
 		}
 		return x
 	}
@@ -202,7 +203,7 @@ func TestGroupsOfAPartitionMayOverlap(t *testing.T) {
 	w.run(0)
 	w.inject(fault.Fault{Kind: fault.Partition, Groups: [][]NodeID{{1, 2}, {2, 3}}})
 	for _, pair := range [][2]NodeID{{1, 2}, {2, 1}, {1, 3}, {3, 1}, {2, 3}, {3, 2}} {
-		w.sends(pair[0], 5*ms, pair[1])
+		w.sendAt(pair[0], 5*ms, pair[1])
 	}
 	w.run(100 * ms)
 	w.expectCalls(1, 1, "15 receive 1.0 from 2")

@@ -17,34 +17,34 @@ type host[M protocols.Message] struct {
 	id           NodeID
 	up           bool
 	paused       bool
-	refuses      bool             // the machine runs without the process and refuses connections
-	incarnation  uint32           // incremented at each start and stop; odd while the process runs
+	refuses      bool             // the machine is on without the process, and refuses connections
+	incarnation  uint32           // counts the starts and stops; odd while the process runs
 	node         *node.Node[M]    // nil before the first start
 	replicaRand  random.Generator // random numbers of the replica
-	streams      []uint32         // number of the stream that this host uses, by peer
-	usedStreams  []uint32         // highest stream number on which either side has sent, by peer
+	streams      []uint32         // for each peer, the number of the stream that this host uses
+	usedStreams  []uint32         // for each peer, the highest number of a stream that carried a message
 	deferred     []*event[M]      // events that became due during the pause
 	pausedAt     Time             // start of the pause
 	cpu          processor[M]
 	tracedStatus protocols.Status // last status reported to Config.Trace
 
 	clock       clock
-	wakeAt      Time // local time at which the node wants to be woken
+	wakeAt      Time // local time for which the node has set its timer
 	timerAt     Time // time of the earliest queued timer event
-	delayedWake Time // wakeAt of the timer that delayTimer has postponed, or 0
+	delayedWake Time // value of wakeAt when delayTimer last postponed the timer, or 0
 	timerRand   random.Generator
 
 	disk          protocols.Recovered
-	snapshots     []*kv.Image         // durable snapshots: the one in disk.Snapshot and any newer ones
+	snapshots     []*kv.Image         // durable snapshots, not older than disk.Snapshot
 	incoming      []partialSnapshot   // snapshots that are being received
-	writeSnapshot protocols.EntryID   // snapshot named in the last requested write
+	writeSnapshot protocols.EntryID   // ID of the snapshot that the last requested write refers to
 	writes        []protocols.Write   // requested writes that are not yet durable
 	syncCount     int                 // number of writes that the current fsync covers
 	syncEnd       Time                // time at which the current fsync completes
 	syncCause     cause               // cause of the writes that the current fsync covers
 	pendingCause  cause               // cause of the writes that wait for the next fsync
 	saving        *kv.Image           // snapshot that is being saved, or nil
-	saveEnd       Time                // time at which the save of the snapshot completes
+	saveEnd       Time                // time at which the snapshot being saved becomes durable
 	fsync         random.Distribution // current latency of an fsync
 	failNext      bool                // the next fsync will fail
 	diskRand      random.Generator
@@ -59,7 +59,7 @@ func (h *host[M]) reset(fsync random.Distribution, seed uint64, trial int) {
 	clear(h.streams)
 	clear(h.usedStreams)
 	h.deferred, h.wakeAt, h.timerAt, h.delayedWake, h.clock = h.deferred[:0], 0, 0, 0, clock{}
-	// The array of entries can be reused, because boot only lends it to the replica.
+	// The array of entries can be reused, because the replica does not keep the array after bootNode.
 	h.disk, h.writeSnapshot = protocols.Recovered{Entries: h.disk.Entries[:0]}, protocols.EntryID{}
 	h.cpu.reset()
 	h.snapshots, h.saving, h.incoming = h.snapshots[:0], nil, h.incoming[:0]
@@ -69,20 +69,20 @@ func (h *host[M]) reset(fsync random.Distribution, seed uint64, trial int) {
 	h.timerRand.Start(seed, trial, random.Timer, uint64(h.id))
 }
 
-// schedule queues an event for the current incarnation of the host.
+// schedule queues an event for the host's current process. The event is ignored if that process stops first.
 func (c *Cluster[M]) schedule(h *host[M], k kind, at Time) {
 	c.queue.push(c.pool.get(k, h.id, protocols.None, h.incarnation), at)
 }
 
-// startProcess begins a new incarnation. Its streams get numbers above all earlier ones, so a peer that uses
-// an older stream detects the break. If the older stream carried no message, the peer switches to the new
-// stream without noticing.
+// startProcess starts the host's process. The streams of the new process get higher numbers than all earlier
+// streams. So a peer that uses an older stream detects that its stream is broken. If the older stream carried
+// no message, the peer switches to the new stream without noticing.
 func (c *Cluster[M]) startProcess(h *host[M]) {
 	h.up, h.refuses = true, false
 	h.incarnation++
 	h.wakeAt, h.timerAt, h.delayedWake = 0, 0, 0
-	// Drop the unsent packets of the previous incarnation. After Renew they could overtake earlier
-	// packets of their stream that are still in flight.
+	// Drop the packets that were still unsent at the restart. After Renew they could overtake earlier packets
+	// of their stream that are still in flight.
 	c.dropUnsent(h.id)
 	for p := 1; p < len(c.hosts); p++ {
 		if NodeID(p) == h.id {
@@ -97,8 +97,8 @@ func (c *Cluster[M]) startProcess(h *host[M]) {
 	}
 }
 
-// boot starts the node of a new incarnation from the state on the disk.
-func (c *Cluster[M]) boot(h *host[M]) {
+// bootNode creates the node of a newly started process from the state on the disk.
+func (c *Cluster[M]) bootNode(h *host[M]) {
 	rec := h.disk
 	snapshot := h.snapshotAt(rec.Snapshot.At)
 	h.writeSnapshot = rec.Snapshot.At
@@ -106,7 +106,7 @@ func (c *Cluster[M]) boot(h *host[M]) {
 		rec.Snapshot = snapshot.Snapshot()
 	}
 	if c.tracing {
-		c.trace(trace.Event{Kind: trace.Boot, Node: h.id, Text: fmt.Sprintf("boots from registers %v, log %v..%v", h.disk.Registers[:2], h.disk.Base, lastEntry(&h.disk))})
+		c.emitTrace(trace.Event{Kind: trace.Boot, Node: h.id, Text: fmt.Sprintf("boots from registers %v, log %v..%v", h.disk.Registers[:2], h.disk.Base, lastEntry(&h.disk))})
 	}
 	h.tracedStatus = noStatus
 	if c.cfg.Witness != nil {
@@ -123,7 +123,7 @@ func (c *Cluster[M]) boot(h *host[M]) {
 			}
 		}
 	}
-	h.node.Wake(h.clock.read(c.now), &c.out)
+	h.node.Wake(h.clock.localTime(c.now), &c.out)
 	c.carryOut(h)
 }
 
@@ -134,8 +134,8 @@ func lastEntry(r *protocols.Recovered) protocols.EntryID {
 	return r.Base
 }
 
-// stopProcess ends the current incarnation. The disk may have completed writes that it has not yet reported.
-// A random prefix of the pending writes therefore survives, possibly none or all of them.
+// stopProcess stops the host's process. The disk may have completed writes that it has not yet reported. A
+// random prefix of the pending writes therefore survives, possibly none or all of them.
 func (c *Cluster[M]) stopProcess(h *host[M]) {
 	kept := h.diskRand.IntN(len(h.writes) + 1)
 	for i := range kept {
@@ -143,12 +143,12 @@ func (c *Cluster[M]) stopProcess(h *host[M]) {
 	}
 	h.dropVolatile()
 	if c.tracing {
-		c.trace(trace.Event{Kind: trace.Stop, Node: h.id, Text: fmt.Sprintf("dies; %d of %d writes under way are durable", kept, len(h.writes))})
+		c.emitTrace(trace.Event{Kind: trace.Stop, Node: h.id, Text: fmt.Sprintf("dies; %d of %d writes under way are durable", kept, len(h.writes))})
 	}
 	h.writes, h.syncCount, h.pendingCause = h.writes[:0], 0, cause{}
-	// Return the deferred events and the processor's events to the queue. They will find the
-	// process stopped.
-	c.resume(h)
+	// Return the deferred events and the processor's events to the queue. They are then handled like any
+	// other event for a stopped process.
+	c.resumeHost(h)
 	for _, e := range h.cpu.waiting[h.cpu.head:] {
 		c.queue.restore(e)
 	}
@@ -161,8 +161,8 @@ func (c *Cluster[M]) stopProcess(h *host[M]) {
 	}
 }
 
-// carryOut executes the node's output. It delivers the node's messages to itself at once, and repeats until
-// there is no more output.
+// carryOut executes the node's output. Messages that the node sends to itself are delivered at once. The
+// method repeats until the node produces no more output.
 func (c *Cluster[M]) carryOut(h *host[M]) {
 	for i := 0; ; i++ {
 		for k := 0; k < len(c.out.Messages); k++ {
@@ -183,7 +183,7 @@ func (c *Cluster[M]) carryOut(h *host[M]) {
 		if i == len(c.local) {
 			break
 		}
-		h.node.Receive(h.clock.read(c.now), h.id, &c.local[i], &c.out)
+		h.node.Receive(h.clock.localTime(c.now), h.id, &c.local[i], &c.out)
 	}
 	c.local = c.local[:0]
 	if c.tracing {
@@ -199,7 +199,7 @@ func (c *Cluster[M]) carryOut(h *host[M]) {
 	if len(h.node.Replies) > 0 {
 		c.sendReplies(h)
 	}
-	if h.wakeAt != 0 && !h.timerArmed() {
+	if h.wakeAt != 0 && !h.isTimerArmed() {
 		c.armTimer(h)
 	}
 }
@@ -220,7 +220,7 @@ func (c *Cluster[M]) queueWrites(h *host[M]) {
 	c.out.Writes = c.out.Writes[:0]
 }
 
-// collectEvents stores the node's events until observe passes them to the handler.
+// collectEvents stores the node's events until flushObservations passes them to the handler.
 func (c *Cluster[M]) collectEvents(h *host[M]) {
 	for k := range c.out.Events {
 		if e := &c.out.Events[k]; !c.tracing || c.traceEvent(h, e) {
@@ -245,8 +245,8 @@ func (c *Cluster[M]) sendReplies(h *host[M]) {
 	h.node.Replies = h.node.Replies[:0]
 }
 
-// timerArmed reports whether a queued timer event is certain to fire by wakeAt.
-func (h *host[M]) timerArmed() bool {
+// isTimerArmed reports whether a queued timer event is certain to fire no later than h.wakeAt.
+func (h *host[M]) isTimerArmed() bool {
 	return h.timerAt != 0 && !h.clock.changed && h.timerAt <= h.wakeAt
 }
 
@@ -255,7 +255,7 @@ func (c *Cluster[M]) armTimer(h *host[M]) {
 	if h.wakeAt == 0 {
 		return
 	}
-	due := h.clock.when(h.wakeAt, c.now)
+	due := h.clock.runTimeAt(h.wakeAt, c.now)
 	if h.timerAt != 0 && (h.timerAt <= due || h.delayedWake == h.wakeAt) {
 		return
 	}
@@ -263,8 +263,8 @@ func (c *Cluster[M]) armTimer(h *host[M]) {
 	c.schedule(h, timerFired, h.timerAt)
 }
 
-// delayTimer postpones an expired timer by a delay drawn from Config.Timer, and reports whether it did so. It
-// postpones each timer at most once.
+// delayTimer postpones an expired timer by a random delay from Config.Timer, and reports whether the timer
+// was postponed. Each timer is postponed at most once.
 func (c *Cluster[M]) delayTimer(h *host[M]) bool {
 	if h.delayedWake == h.wakeAt {
 		h.delayedWake = 0
@@ -279,9 +279,9 @@ func (c *Cluster[M]) delayTimer(h *host[M]) bool {
 	return true
 }
 
-// crash stops the process while the machine keeps running. The kernel refuses new connections and resets the
-// open ones. Each reset arrives after the messages sent before it.
-func (c *Cluster[M]) crash(h *host[M]) {
+// crashProcess stops the process while the machine keeps running. The kernel refuses new connections and
+// resets the open connections. Each reset arrives after the earlier messages of its connection.
+func (c *Cluster[M]) crashProcess(h *host[M]) {
 	c.stopProcess(h)
 	h.refuses = true
 	if c.datagrams {
@@ -297,10 +297,10 @@ func (c *Cluster[M]) crash(h *host[M]) {
 // failFsync crashes the process because its fsync has failed.
 func (c *Cluster[M]) failFsync(h *host[M]) {
 	if c.tracing {
-		c.trace(trace.Event{Kind: trace.Disk, Node: h.id, Text: "an fsync fails"})
+		c.emitTrace(trace.Event{Kind: trace.Disk, Node: h.id, Text: "an fsync fails"})
 	}
 	h.failNext = false
-	c.crash(h)
+	c.crashProcess(h)
 }
 
 // sync starts an fsync that covers all pending writes (group commit).
@@ -323,8 +323,8 @@ func (c *Cluster[M]) scheduleSaveEnd(h *host[M], at Time) {
 	c.schedule(h, snapshotSaved, at)
 }
 
-// setFsync changes the latency of the disk. An operation in progress completes no later than if it started
-// now. A stall therefore ends when its fault ends.
+// setFsync changes the latency of the disk. An operation in progress takes at most one new latency from now
+// on. So a disk that a fault has stalled continues when the fault ends.
 func (c *Cluster[M]) setFsync(h *host[M], fsync random.Distribution) {
 	h.fsync = fsync
 	if h.syncCount > 0 && h.syncEnd > c.now {
@@ -350,8 +350,8 @@ func (h *host[M]) finishSync() (seq uint64) {
 	return seq
 }
 
-// finishSave makes the snapshot that was being saved durable. If the disk has meanwhile got the same or a
-// newer snapshot, finishSave drops the snapshot and returns false.
+// finishSave makes the snapshot in h.saving durable. The disk may meanwhile have received the same snapshot
+// or a newer one. In that case finishSave drops the snapshot and returns false.
 func (h *host[M]) finishSave() (s protocols.Snapshot, ok bool) {
 	s = h.saving.Snapshot()
 	ok = h.disk.Snapshot.At.Less(s.At)

@@ -11,7 +11,7 @@ import (
 
 // Inject applies a fault. A partition replaces all earlier cuts. Inject ignores a fault that does not fit the
 // state of a node, such as the restart of a running node. Random schedules therefore need not track the
-// state.
+// states of the nodes.
 func (c *Cluster[M]) Inject(f fault.Fault) error {
 	for _, ids := range append([][]NodeID{f.Nodes, f.From, f.To}, f.Groups...) {
 		if i := slices.IndexFunc(ids, func(id NodeID) bool { return id < 1 || int(id) >= len(c.hosts) }); i >= 0 {
@@ -22,7 +22,7 @@ func (c *Cluster[M]) Inject(f fault.Fault) error {
 		return fmt.Errorf("sim: fault %v: a clock does not run backwards", f)
 	}
 	if c.tracing {
-		c.trace(trace.Event{Kind: trace.Fault, Type: f.Kind.String(), Fault: new(f), Text: c.describeFault(f)})
+		c.emitTrace(trace.Event{Kind: trace.Fault, Type: f.Kind.String(), Fault: new(f), Text: c.describeFault(f)})
 	}
 	c.addToChecksum(uint64(c.now) ^ uint64(f.Kind)<<56)
 	c.cause = cause{}
@@ -35,13 +35,13 @@ func (c *Cluster[M]) Inject(f fault.Fault) error {
 			if sameGroup(f.Groups, a, b) {
 				c.healLink(a, b)
 			} else {
-				c.cut(a, b) // an existing cut continues, and its held messages stay held
+				c.cutLink(a, b) // an existing cut continues, and its held messages stay held
 			}
 		})
 	case fault.Isolate:
 		c.forEachPair(func(a, b NodeID) {
 			if slices.Contains(f.Nodes, a) != slices.Contains(f.Nodes, b) || slices.Contains(f.Nodes, a) {
-				c.cut(a, b)
+				c.cutLink(a, b)
 			}
 		})
 	case fault.Heal:
@@ -50,10 +50,10 @@ func (c *Cluster[M]) Inject(f fault.Fault) error {
 		}
 		forEachLink(f, c.healLink)
 	case fault.Cut:
-		forEachLink(f, c.cut)
+		forEachLink(f, c.cutLink)
 	case fault.Link:
 		if f.Bandwidth > 0 && !f.Back {
-			c.enableLines()
+			c.enableSendQueues()
 		}
 		forEachLink(f, func(a, b NodeID) {
 			q := c.net.Base(a, b)
@@ -64,7 +64,7 @@ func (c *Cluster[M]) Inject(f fault.Fault) error {
 		})
 	case fault.Transfer:
 		if len(f.Nodes) > 0 {
-			c.transfer(f.Nodes[0])
+			c.transferLeadership(f.Nodes[0])
 		}
 	default:
 		for _, id := range f.Nodes {
@@ -75,7 +75,7 @@ func (c *Cluster[M]) Inject(f fault.Fault) error {
 }
 
 // describeFault returns the text of a fault for the trace. If the fault restores the scenario's values, the
-// text names these values, unless they differ between links.
+// text lists the restored values. They are omitted if they differ between links.
 func (c *Cluster[M]) describeFault(f fault.Fault) string {
 	if !f.Back {
 		return f.String()
@@ -104,7 +104,7 @@ func (c *Cluster[M]) describeFault(f fault.Fault) string {
 func (c *Cluster[M]) injectNode(h *host[M], f fault.Fault) {
 	switch {
 	case f.Kind == fault.Crash && h.up:
-		c.crash(h)
+		c.crashProcess(h)
 	case f.Kind == fault.PowerOff && h.up:
 		c.stopProcess(h)
 		c.dropUnsent(h.id) // a machine without power does not retransmit
@@ -113,11 +113,11 @@ func (c *Cluster[M]) injectNode(h *host[M], f fault.Fault) {
 			h.disk, h.writeSnapshot, h.snapshots = protocols.Recovered{}, protocols.EntryID{}, nil
 		}
 		c.startProcess(h)
-		c.boot(h)
+		c.bootNode(h)
 	case f.Kind == fault.Pause && h.up:
 		h.paused, h.pausedAt = true, c.now
 	case f.Kind == fault.Resume && h.paused:
-		c.resume(h)
+		c.resumeHost(h)
 	case f.Kind == fault.Disk && f.Back:
 		h.failNext = false
 		c.setFsync(h, c.cfg.Fsync)
@@ -129,28 +129,28 @@ func (c *Cluster[M]) injectNode(h *host[M], f fault.Fault) {
 		if f.Back {
 			f.Skew, f.Drift = 0, 0
 		}
-		h.clock.set(c.now, f.Skew, f.Drift)
+		h.clock.adjust(c.now, f.Skew, f.Drift)
 		if h.up {
 			c.armTimer(h) // the timer may be due earlier on the changed clock
 		}
 	}
 }
 
-// transfer asks every node that considers itself leader to transfer leadership to the given node. A replica
+// transferLeadership asks every node that considers itself leader to transfer leadership to the given node. A replica
 // without support for transfers ignores the request.
-func (c *Cluster[M]) transfer(to NodeID) {
+func (c *Cluster[M]) transferLeadership(to NodeID) {
 	for _, h := range c.hosts[1:] {
-		if h.up && !h.paused && h.node.Status().Role == protocols.Leader && h.node.Transfer(h.clock.read(c.now), to, &c.out) {
+		if h.up && !h.paused && h.node.Status().Role == protocols.Leader && h.node.Transfer(h.clock.localTime(c.now), to, &c.out) {
 			c.carryOut(h)
 		}
 	}
 }
 
-// resume ends a pause and returns the deferred events to the queue. They keep their ranks, so they run first
-// and in their original order.
-func (c *Cluster[M]) resume(h *host[M]) {
+// resumeHost ends a pause and returns the deferred events to the queue. The events keep their ranks, so they
+// run first and in their original order.
+func (c *Cluster[M]) resumeHost(h *host[M]) {
 	if h.paused {
-		h.cpu.shift(h.pausedAt, c.now)
+		h.cpu.postponeWork(h.pausedAt, c.now)
 	}
 	h.paused = false
 	for _, e := range h.deferred {
@@ -171,7 +171,7 @@ func (c *Cluster[M]) forEachPair(do func(a, b NodeID)) {
 
 func (c *Cluster[M]) healAll() { c.forEachPair(c.healLink) }
 
-// forEachLink calls do for every direction from a node in f.From to another node in f.To.
+// forEachLink calls the function do for each pair of a node in f.From and a different node in f.To.
 func forEachLink(f fault.Fault, do func(from, to NodeID)) {
 	for _, a := range f.From {
 		for _, b := range f.To {

@@ -76,7 +76,7 @@ func (s *testCluster) injectNodes(k fault.Kind, ids ...NodeID) {
 			s.paused[id] = true
 		case fault.Resume:
 			s.paused[id] = false
-			s.current(id).resumed = s.c.hosts[id].clock.read(s.c.Now())
+			s.current(id).resumed = s.c.hosts[id].clock.localTime(s.c.Now())
 		}
 	}
 	s.inject(fault.Fault{Kind: k, Nodes: ids})
@@ -90,7 +90,7 @@ func (s *testCluster) inject(f fault.Fault) {
 	if f.Kind == fault.Clock {
 		for _, id := range f.Nodes {
 			if r := s.current(id); r != nil { // the requested wake time may have passed
-				r.resumed = s.c.hosts[id].clock.read(s.c.Now())
+				r.resumed = s.c.hosts[id].clock.localTime(s.c.Now())
 			}
 		}
 	}
@@ -110,8 +110,8 @@ func (s *testCluster) disconnect(session uint32, node NodeID) {
 	s.c.Disconnect(session, node)
 }
 
-// arrived checks a request that reaches a node.
-func (r *recorder) arrived(id protocols.RequestID) {
+// checkArrival checks a request that reaches a node.
+func (r *recorder) checkArrival(id protocols.RequestID) {
 	a := r.attempts[id]
 	switch {
 	case a.node != r.id || a.incarnation != r.incarnation:
@@ -139,10 +139,10 @@ func (s *testCluster) Reply(_ Time, r bench.Reply) {
 	}
 }
 
-// settled checks every sent message after all faults have ended and all nodes have exchanged messages. Each
-// message must have been delivered, or else each running end must have seen Disconnected. It returns the
-// number of lost messages.
-func (s *testCluster) settled() (lost int) {
+// checkDelivery checks every sent message. The test calls it after all faults have ended and all nodes have
+// exchanged messages. If a message was not delivered, the running sender and receiver must have seen
+// Disconnected. The result is the number of lost messages.
+func (s *testCluster) checkDelivery() (lost int) {
 	for i := range s.sent {
 		m := &s.sent[i]
 		if m.delivered {
@@ -155,7 +155,7 @@ func (s *testCluster) settled() (lost int) {
 		if from := s.current(m.from); from.incarnation == m.incarnation && from.lost[m.to] < m.step {
 			s.fail("%+v is lost, and the sender was not told", m.testMessage)
 		}
-		// A new incarnation never had the streams that were opened before its start.
+		// A restarted node never had the streams that were opened before the restart.
 		if to := s.current(m.to); to.incarnation == m.toIncarnation && m.opened >= to.boot && to.lost[m.from] < m.step {
 			s.fail("%+v, sent at step %d, is lost, and the receiver was not told", m.testMessage, m.step)
 		}
@@ -203,22 +203,22 @@ func newScripted(t testing.TB, n int, edit func(*Config[testMessage])) *scripted
 	return w
 }
 
-// at schedules a task on a node. It moves the node's timer forward if necessary.
-func (w *scriptedCluster) at(id NodeID, at Time, do func(r *recorder, out *protocols.Output[testMessage])) {
-	w.tasks[id] = append(w.tasks[id], task{at, do})
-	if r, h := w.current(id), w.c.hosts[id]; h.up && (h.wakeAt == 0 || at < h.wakeAt) {
-		h.wakeAt, r.wake = at, at
+// runAt schedules a task on a node. If necessary, it sets the node's timer to an earlier time.
+func (w *scriptedCluster) runAt(id NodeID, runAt Time, do func(r *recorder, out *protocols.Output[testMessage])) {
+	w.tasks[id] = append(w.tasks[id], task{runAt, do})
+	if r, h := w.current(id), w.c.hosts[id]; h.up && (h.wakeAt == 0 || runAt < h.wakeAt) {
+		h.wakeAt, r.wake = runAt, runAt
 		w.c.armTimer(h)
 	}
 }
 
-// sends makes a node send a message at the given time.
-func (w *scriptedCluster) sends(from NodeID, at Time, to NodeID) {
-	w.at(from, at, func(r *recorder, out *protocols.Output[testMessage]) { r.send(to, out) })
+// sendAt makes a node send a message at the given time.
+func (w *scriptedCluster) sendAt(from NodeID, at Time, to NodeID) {
+	w.runAt(from, at, func(r *recorder, out *protocols.Output[testMessage]) { r.send(to, out) })
 }
 
-// expectCalls checks the calls that one incarnation of a node received. Each call is written as its time in
-// milliseconds and its description.
+// expectCalls checks the calls that a node received in one incarnation, that is, between a start and a stop.
+// Each call is written as its time in milliseconds and its description.
 func (w *scriptedCluster) expectCalls(id NodeID, incarnation int, want ...string) {
 	w.t.Helper()
 	if len(w.incarnations[id]) < incarnation {

@@ -2,9 +2,9 @@ package sim
 
 import "raftzab/protocols"
 
-// A processor models the single CPU of a machine if messages cost processing time. All events of the node
-// wait in one queue, including expired timers and finished fsyncs. A busy node therefore handles everything
-// late. An outgoing message leaves when the processor has finished sending it.
+// A processor models the single CPU of a machine. It is used only if messages cost processing time. All
+// events of the node wait in one queue, including expired timers and finished fsyncs. A busy node therefore
+// handles everything late. An outgoing message leaves when the processor has finished sending the message.
 type processor[M protocols.Message] struct {
 	waiting []*event[M] // events in order of arrival; waiting[head] is being processed
 	head    int
@@ -14,8 +14,8 @@ type processor[M protocols.Message] struct {
 
 func (k *processor[M]) reset() { *k = processor[M]{waiting: k.waiting[:0]} }
 
-// enqueueCPU adds an event to the queue of the host's processor. A cpuDone event is not queued: it completes
-// the event at the head of the queue.
+// enqueueCPU adds an event to the queue of the host's processor. The exception is a cpuDone event, which
+// completes the event at the head of the queue.
 func (c *Cluster[M]) enqueueCPU(h *host[M], e *event[M]) {
 	k := &h.cpu
 	if e.kind == cpuDone {
@@ -61,11 +61,12 @@ func (c *Cluster[M]) handleNext(h *host[M]) {
 	} else if 2*k.head > cap(k.waiting) {
 		k.waiting, k.head = k.waiting[:copy(k.waiting, k.waiting[k.head:])], 0
 	}
-	c.handle(h, e)
+	c.handleEvent(h, e)
 	c.pool.put(e)
 }
 
-// departureTime charges the processor for sending one message, and returns when the message leaves.
+// departureTime adds the cost of sending one message to the processor's work, and returns when the message
+// leaves.
 func (c *Cluster[M]) departureTime(h *host[M]) Time {
 	if c.cfg.Message == 0 {
 		return c.now
@@ -74,8 +75,9 @@ func (c *Cluster[M]) departureTime(h *host[M]) Time {
 	return h.cpu.freeAt
 }
 
-// shift postpones unfinished work by the length of a pause that lasted from since to now.
-func (k *processor[M]) shift(since, now Time) {
+// postponeWork postpones unfinished work by the length of a pause. The arguments are the start and the end of
+// the pause.
+func (k *processor[M]) postponeWork(since, now Time) {
 	if k.doneAt > since {
 		k.doneAt += now - since
 	}

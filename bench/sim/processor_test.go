@@ -9,27 +9,27 @@ import (
 	"raftzab/raft"
 )
 
-// slow returns a cluster whose processors need 3 ms per message.
-func slow(t *testing.T, n int) *scriptedCluster {
+// newSlowCluster returns a cluster whose processors need 3 ms per message.
+func newSlowCluster(t *testing.T, n int) *scriptedCluster {
 	return newScripted(t, n, func(c *Config[testMessage]) { c.Message = 3 * ms })
 }
 
 // A processor handles events one at a time, so three simultaneous messages take three times as long as one.
 // Sending a message costs as much as receiving it.
 func TestProcessorHandlesOneEventAtATime(t *testing.T) {
-	w := slow(t, 4)
-	w.sends(2, ms, 1) // leaves at 4, arrives at 14, handled at 17
-	w.sends(3, ms, 1)
-	w.sends(4, ms, 1)
+	w := newSlowCluster(t, 4)
+	w.sendAt(2, ms, 1) // leaves at 4, arrives at 14, handled at 17
+	w.sendAt(3, ms, 1)
+	w.sendAt(4, ms, 1)
 	w.run(100 * ms)
 	w.expectCalls(1, 1, "17 receive 1.0 from 2", "20 receive 1.0 from 3", "23 receive 1.0 from 4")
 }
 
-// The messages of one call leave one after the other.
+// Messages that a node sends in one call leave one after the other.
 func TestMessagesLeaveOneAfterTheOther(t *testing.T) {
-	w := slow(t, 4)
+	w := newSlowCluster(t, 4)
 	for id := NodeID(2); id <= 4; id++ {
-		w.sends(1, ms, id) // they leave at 4, 7 and 10
+		w.sendAt(1, ms, id) // they leave at 4, 7 and 10
 	}
 	w.run(100 * ms)
 	for id, want := range []string{"17 receive", "20 receive", "23 receive"} {
@@ -38,10 +38,10 @@ func TestMessagesLeaveOneAfterTheOther(t *testing.T) {
 }
 
 // Requests cost processor time. Completed fsyncs and timers cost none, but they wait in the same queue.
-func TestRequestsTakeTimeAndAllElseWaits(t *testing.T) {
-	w := slow(t, 2)
-	w.writes(1, 8*ms, 1)                                               // durable at 12
-	w.at(1, 14*ms, func(*recorder, *protocols.Output[testMessage]) {}) // sets the timer
+func TestRequestsDelayTimersAndFsyncs(t *testing.T) {
+	w := newSlowCluster(t, 2)
+	w.writeAt(1, 8*ms, 1)                                                 // durable at 12
+	w.runAt(1, 14*ms, func(*recorder, *protocols.Output[testMessage]) {}) // sets the timer
 	w.slack = 10 * ms
 	w.run(ms / 2)
 	for range 2 {
@@ -53,10 +53,10 @@ func TestRequestsTakeTimeAndAllElseWaits(t *testing.T) {
 
 // The processor of a paused node stops, and continues its work after the pause.
 func TestPauseStopsTheProcessor(t *testing.T) {
-	w := slow(t, 3)
-	w.sends(2, ms, 1) // arrives at 14
-	w.sends(3, ms, 1)
-	w.sends(3, 31*ms, 1) // arrives at 44
+	w := newSlowCluster(t, 3)
+	w.sendAt(2, ms, 1) // arrives at 14
+	w.sendAt(3, ms, 1)
+	w.sendAt(3, 31*ms, 1) // arrives at 44
 	w.run(15 * ms)
 	w.injectNodes(fault.Pause, 1)
 	w.run(45 * ms)
@@ -67,18 +67,18 @@ func TestPauseStopsTheProcessor(t *testing.T) {
 
 // Queued events are lost when the process stops. After the restart the processor is idle.
 func TestCrashDropsTheProcessorQueue(t *testing.T) {
-	w := slow(t, 3)
+	w := newSlowCluster(t, 3)
 	for range 5 {
-		w.sends(2, ms, 1) // the first message arrives at 14
+		w.sendAt(2, ms, 1) // the first message arrives at 14
 	}
 	w.run(18 * ms)
 	w.injectNodes(fault.PowerOff, 1)
 	w.injectNodes(fault.Restart, 1)
-	w.sends(3, 20*ms, 1) // arrives at 33
+	w.sendAt(3, 20*ms, 1) // arrives at 33
 	w.run(200 * ms)
 	w.expectCalls(1, 1, "17 receive 1.0 from 2")
 	w.expectCalls(1, 2, "36 receive 1.0 from 3")
-	if n := w.c.leaked(); n != 0 {
+	if n := w.c.countLeaked(); n != 0 {
 		t.Errorf("%d events are never used again", n)
 	}
 }
@@ -86,7 +86,7 @@ func TestCrashDropsTheProcessorQueue(t *testing.T) {
 // A busy processor slows the cluster down. The same seed still gives the same events.
 func TestProcessorLimitsThroughput(t *testing.T) {
 	run := func(message Time) (replies int, sum uint64) {
-		w := ensemble(t, 3, func(c *Config[raft.Message]) { c.Message = message })
+		w := newRaftCluster(t, 3, func(c *Config[raft.Message]) { c.Message = message })
 		w.run(1000 * ms)
 		leader, seq := w.leader(), uint32(0)
 		w.onWake = func(now Time) Time {

@@ -13,9 +13,9 @@ type rank struct {
 	ord uint64 // sequence number of the push; orders events with the same time
 }
 
-// before reports whether r precedes o. It subtracts the ranks as 128-bit numbers, which avoids a mispredicted
-// branch.
-func (r rank) before(o rank) bool {
+// isBefore reports whether r precedes o. It subtracts the ranks as 128-bit numbers, which avoids a
+// mispredicted branch.
+func (r rank) isBefore(o rank) bool {
 	_, borrow := bits.Sub64(r.ord, o.ord, 0)
 	_, borrow = bits.Sub64(uint64(r.at), uint64(o.at), borrow)
 	return borrow != 0
@@ -23,10 +23,11 @@ func (r rank) before(o rank) bool {
 
 // A queue returns events in the order of their ranks.
 //
-// At first the queue is one sorted list, and push finds the position by a linear search. This is fastest for
-// few events. After a long search the queue is crowded and switches to a timing wheel (Varghese and Lauck,
-// 1987). The wheel points to the last list element of each tick in the near future, so push needs no search.
-// A heap holds the events that lie beyond the wheel or before the last event of their tick.
+// At first the queue is one sorted list, and the method push finds the position by a linear search. This is
+// fastest for few events. After a long search, the queue sets the field crowded and switches to a timing
+// wheel (Varghese and Lauck, 1987). The wheel divides the near future into ticks, with one bucket per tick.
+// Each bucket points to the last list element of its tick, so no search is needed. A heap holds two kinds of
+// events: those beyond the range of the wheel, and those that are earlier than the last event of their tick.
 type queue[M protocols.Message] struct {
 	ord     uint64
 	heap    heap[M]
@@ -38,13 +39,14 @@ type queue[M protocols.Message] struct {
 	last  [buckets]*event[M]   // last event of each used bucket
 }
 
-// A tick lasts 33 µs, and all buckets together last 34 ms. This covers most messages and fsyncs.
+// A tick lasts 33 µs, and all buckets together cover 34 ms. Most messages and fsyncs take less than 34 ms.
 const (
 	tickBits = 15
 	buckets  = 1 << 10
 )
 
-// maxSearch is the number of events that push may skip before the queue counts as crowded.
+// maxSearch is the longest linear search, in events, that the queue accepts before it switches to the timing
+// wheel.
 const maxSearch = 12
 
 func (q *queue[M]) reset() {
@@ -75,23 +77,23 @@ func (q *queue[M]) push(e *event[M], at Time) {
 		q.heap.push(e)
 		return
 	case q.first != nil && q.first.at <= at:
-		link = &q.last[seek(&q.used, b)].next
+		link = &q.last[nearestUsedBucket(&q.used, b)].next
 	}
 	q.used[b/64] |= 1 << (b % 64)
 	e.next, *link, q.last[b] = *link, e, e
 }
 
-// startWheel marks the queue as crowded. It moves the events of the list to the heap, because the wheel does
-// not index them.
+// startWheel switches the queue to the timing wheel. It moves all events from the list to the heap, because
+// the wheel has no pointers to these events.
 func (q *queue[M]) startWheel() {
 	for q.crowded = true; q.first != nil; q.first = q.first.next {
 		q.heap.push(q.first)
 	}
 }
 
-// seek returns the nearest used bucket at or before b, wrapping around the wheel. At least one bucket must be
+// nearestUsedBucket returns the nearest used bucket at or before b, wrapping around the wheel. At least one bucket must be
 // used.
-func seek(used *[buckets / 64]uint64, b uint) uint {
+func nearestUsedBucket(used *[buckets / 64]uint64, b uint) uint {
 	word, rest := b/64, used[b/64]&(2<<(b%64)-1)
 	for rest == 0 {
 		word = (word - 1) % uint(len(used))
@@ -106,7 +108,7 @@ func (q *queue[M]) restore(e *event[M]) { q.heap.push(e) }
 // pop removes and returns the first event. It returns nil if no event is due by the given time.
 func (q *queue[M]) pop(by Time) *event[M] {
 	e := q.first
-	if len(q.heap) > 0 && q.heap[0].at <= by && (e == nil || q.heap[0].before(e.rank)) {
+	if len(q.heap) > 0 && q.heap[0].at <= by && (e == nil || q.heap[0].isBefore(e.rank)) {
 		q.now = max(q.now, q.heap[0].at>>tickBits)
 		return q.heap.pop()
 	}
@@ -159,7 +161,7 @@ func (h *heap[M]) push(e *event[M]) {
 	*h = append(*h, x)
 	s := *h
 	i := uint(len(s) - 1)
-	for ; i > 0 && x.before(s[(i-1)/4].rank); i = (i - 1) / 4 {
+	for ; i > 0 && x.isBefore(s[(i-1)/4].rank); i = (i - 1) / 4 {
 		s[i] = s[(i-1)/4]
 	}
 	s[i] = x
@@ -173,11 +175,11 @@ func (h *heap[M]) pop() *event[M] {
 	for first := 1; first < n; first = 4*i + 1 {
 		best := first
 		for k := first + 1; k < min(first+4, n); k++ {
-			if s[k].before(s[best].rank) {
+			if s[k].isBefore(s[best].rank) {
 				best = k
 			}
 		}
-		if !s[best].before(last.rank) {
+		if !s[best].isBefore(last.rank) {
 			break
 		}
 		s[i], i = s[best], best

@@ -22,7 +22,7 @@ func TestEventsComeInOrder(t *testing.T) {
 		for step := range 100_000 {
 			grows := step/5_000%2 == 0 // the queue grows to a few thousand events, then empties
 			switch {
-			case step%33_000 == 0, step > 90_000 && step%50 == 0: // frequent resets at the end keep the queue uncrowded
+			case step%33_000 == 0, step > 90_000 && step%50 == 0: // frequent resets test the queue without the timing wheel
 				q.reset()
 				model, now = nil, 0
 			case rng.IntN(1000) == 0:
@@ -56,8 +56,9 @@ func TestEventsComeInOrder(t *testing.T) {
 	}
 }
 
-// leaked counts the events that are not free, except queued events that are not messages.
-func (c *Cluster[M]) leaked() int {
+// countLeaked counts the events that are not in the pool's free list. Queued events count only if they are
+// messages.
+func (c *Cluster[M]) countLeaked() int {
 	n := len(c.pool.all)
 	for e := c.pool.free; e != nil; e = e.next {
 		n--

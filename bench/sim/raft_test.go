@@ -13,14 +13,14 @@ import (
 	"raftzab/raft"
 )
 
-// compacting returns a Raft cluster that takes a snapshot every 20 entries and keeps 5 entries before it. A
-// snapshot needs several chunks.
-func compacting(t testing.TB, voters, learners int, edit func(*Config[raft.Message])) *raftCluster {
+// newCompactingCluster returns a Raft cluster that takes a snapshot every 20 entries. The log keeps 5 entries
+// before the snapshot. A snapshot needs several chunks.
+func newCompactingCluster(t testing.TB, voters, learners int, edit func(*Config[raft.Message])) *raftCluster {
 	var members []NodeID
 	for id := 1; id <= voters+learners; id++ {
 		members = append(members, NodeID(id))
 	}
-	return ensemble(t, voters+learners, func(c *Config[raft.Message]) {
+	return newRaftCluster(t, voters+learners, func(c *Config[raft.Message]) {
 		c.Images = 20
 		c.New = func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
 			c := raft.Default()
@@ -34,8 +34,8 @@ func compacting(t testing.TB, voters, learners int, edit func(*Config[raft.Messa
 	})
 }
 
-// load repeatedly writes a number to key 1 at the current leader. Each write has its own ID.
-func (w *raftCluster) load(from, until Time) {
+// writeRepeatedly repeatedly writes a number to key 1 at the current leader. Each write has its own ID.
+func (w *raftCluster) writeRepeatedly(from, until Time) {
 	for t := from; t < until; t += 2 * ms {
 		w.run(t)
 		if leader := w.leader(); leader != 0 {
@@ -45,7 +45,7 @@ func (w *raftCluster) load(from, until Time) {
 	}
 }
 
-func (w *raftCluster) reads(id NodeID, session uint32) bench.Reply {
+func (w *raftCluster) readAt(id NodeID, session uint32) bench.Reply {
 	w.Submit(id, bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: session, Seq: 1}, Key: 1, Op: kv.Get}})
 	w.run(w.now + 50*ms)
 	if len(w.replies) == 0 {
@@ -54,16 +54,16 @@ func (w *raftCluster) reads(id NodeID, session uint32) bench.Reply {
 	return w.replies[len(w.replies)-1]
 }
 
-// A server that lags beyond the start of the logs catches up from a chunked snapshot, on streams and on
-// datagrams. It keeps only the snapshots that it needs. After a power failure of all servers, each restarts
-// from its disk.
+// A server needs entries that the other servers have already compacted. It catches up from a chunked
+// snapshot, on streams and on datagrams. It keeps only the snapshots that it needs. After a power failure of
+// all servers, each server restarts from its disk.
 func TestRaftCatchesUpFromASnapshot(t *testing.T) {
 	for _, channel := range []network.Channel{network.Stream, network.Datagram} {
-		w := compacting(t, 3, 1, func(c *Config[raft.Message]) { c.Network.Channel = channel })
+		w := newCompactingCluster(t, 3, 1, func(c *Config[raft.Message]) { c.Network.Channel = channel })
 		w.run(1000 * ms)
 		late := w.leader()%3 + 1
 		w.inject(fault.PowerOff, late, 4)
-		w.load(1000*ms, 2000*ms)
+		w.writeRepeatedly(1000*ms, 2000*ms)
 		w.inject(fault.Restart, late, 4)
 		w.run(4000 * ms)
 		restored := map[NodeID]int{}
@@ -84,7 +84,7 @@ func TestRaftCatchesUpFromASnapshot(t *testing.T) {
 		w.inject(fault.Restart, 1, 2, 3, 4)
 		w.run(6000 * ms)
 		for id := NodeID(1); id <= 4; id++ {
-			if r := w.reads(id, uint32(id)+1); r.Value != uint64(w.seq) || w.seq < 400 {
+			if r := w.readAt(id, uint32(id)+1); r.Value != uint64(w.seq) || w.seq < 400 {
 				t.Errorf("%v: server %d reads %+v, want %d", channel, id, r, w.seq)
 			}
 		}
@@ -93,12 +93,12 @@ func TestRaftCatchesUpFromASnapshot(t *testing.T) {
 
 // Under any faults, no server uses a snapshot that never arrived or was deleted, and no server delivers an
 // entry twice. After all faults have ended, all servers have the same state.
-func TestRaftKeepsItsSideOfTheContractInChaos(t *testing.T) {
+func TestRaftFollowsTheDriverContractInChaos(t *testing.T) {
 	var restores int
 	var count [fault.Kinds]int
 	for seed := range uint64(12) {
 		rng := random.Stream(seed, 0, random.Swarm, 0)
-		w := compacting(t, 3, int(seed%3), func(c *Config[raft.Message]) {
+		w := newCompactingCluster(t, 3, int(seed%3), func(c *Config[raft.Message]) {
 			c.Network.Channel = network.Channel(seed % 2)
 			c.Network.Default.Loss = 0.02
 		})
@@ -109,20 +109,20 @@ func TestRaftKeepsItsSideOfTheContractInChaos(t *testing.T) {
 			if err := w.Inject(chaos.Next(w)); err != nil {
 				t.Fatal(err)
 			}
-			w.load(at, at+100*ms)
+			w.writeRepeatedly(at, at+100*ms)
 		}
 		for _, f := range chaos.Settle(random.Always(5 * ms)) {
 			if err := w.Inject(f); err != nil {
 				t.Fatal(err)
 			}
 		}
-		w.load(8000*ms, 8001*ms)
+		w.writeRepeatedly(8000*ms, 8001*ms)
 		w.run(20_000 * ms)
-		w.load(20_000*ms, 20_001*ms)
+		w.writeRepeatedly(20_000*ms, 20_001*ms)
 		w.run(22_000 * ms)
-		want := w.reads(w.leader(), 2)
+		want := w.readAt(w.leader(), 2)
 		for id := 1; id <= n; id++ {
-			if r := w.reads(NodeID(id), uint32(2+id)); r.Value != want.Value || r.Version != want.Version || r.Version == 0 {
+			if r := w.readAt(NodeID(id), uint32(2+id)); r.Value != want.Value || r.Version != want.Version || r.Version == 0 {
 				t.Errorf("seed %d: server %d reads %+v, the leader %+v", seed, id, r, want)
 			}
 		}

@@ -18,8 +18,8 @@ import (
 type testMessage struct {
 	id            int // index in ledger.sent
 	from, to      NodeID
-	incarnation   int // incarnation of the sender
-	toIncarnation int // incarnation of the receiver at sending time; 0 if it was down
+	incarnation   int // how many times the sender had been started
+	toIncarnation int // start count of the receiver at sending time; 0 if it was down
 	tag           int // how many times the sender had lost its stream to the receiver
 	n             int // position among the messages with this tag, from 0
 	part          protocols.Chunk
@@ -43,7 +43,7 @@ type sentMessage struct {
 // An attempt is a submitted request.
 type attempt struct {
 	node        NodeID
-	incarnation int // 0 if the node was down
+	incarnation int // how many times the node had been started; 0 if it was down
 	connection  int
 	arrived     bool
 	replies     int
@@ -59,14 +59,14 @@ type ledger struct {
 	paused               []bool
 	sent                 []sentMessage
 	self                 []testMessage // messages of a node to itself that must be delivered next
-	talk                 bool          // replicas send messages at random
+	randomSends          bool          // replicas send messages at random
 	pingAt               Time          // time from which each node sends one message to every node, or 0
 	rng                  *rand.Rand
-	sents, wrotes, boots int // calls of the witness
+	sents, wrotes, boots int // numbers of calls of the Witness methods
 	bytes                int
 	wrote                int
-	kept                 [3]int // crashes in which none, some or all pending writes survived
-	grouped              int    // calls of Persisted that covered several writes
+	kept                 [3]int // numbers of crashes in which none, some or all pending writes survived
+	grouped              int    // number of calls of Persisted that covered several writes
 
 	slack              Time // tolerated lateness of timers; a fast clock may skip a value
 	datagrams          bool
@@ -78,11 +78,12 @@ type ledger struct {
 	script      func(r *recorder, call string, out *protocols.Output[testMessage]) // behaviour of the replicas; nil means random
 }
 
-// A streamStats records what an incarnation received on a stream: the number of messages, and the steps of
-// the first and the latest message.
+// A streamStats records what a process received on a stream. It holds the number of messages, and the steps
+// of the first and the latest message.
 type streamStats struct{ count, began, latest int }
 
-// A recorder is the test replica for one incarnation of a node.
+// A recorder is the test replica for one incarnation of a node. An incarnation is one run of the node's
+// process, from its start to its stop.
 type recorder struct {
 	*ledger
 	id          NodeID
@@ -126,12 +127,12 @@ func (l *ledger) current(id NodeID) *recorder {
 	return nil
 }
 
-// incarnationOf returns the number of a node's current incarnation, or 0 while the node is down.
+// incarnationOf returns how many times a node has been started, or 0 while the node is down.
 func (l *ledger) incarnationOf(id NodeID) int {
 	switch {
 	case !l.up[id]:
 		return 0
-	case len(l.incarnations[id]) == 0: // all nodes start together, in any order of creation
+	case len(l.incarnations[id]) == 0: // the node has started, but its replica is not yet created
 		return 1
 	}
 	return len(l.incarnations[id])
@@ -143,7 +144,7 @@ func (l *ledger) newReplica(id NodeID, found protocols.Recovered, rng *rand.Rand
 	r := &recorder{ledger: l, id: id, incarnation: len(l.incarnations[id]) + 1, random: rng, latest: map[uint32]uint32{}, boot: l.step, lost: make([]int, n), tag: make([]int, n), n: make([]int, n), got: map[[3]int]*streamStats{}, stream: make([]*streamStats, n), newest: make([]int, n)}
 	r.found = protocols.Recovered{Registers: found.Registers, Snapshot: found.Snapshot, Base: found.Base, Entries: slices.Clone(found.Entries)}
 	if r.incarnation > 1 {
-		l.recovered(l.incarnations[id][r.incarnation-2], found)
+		l.checkRecovered(l.incarnations[id][r.incarnation-2], found)
 	} else if found.Registers != (protocols.Registers{}) || len(found.Entries) > 0 {
 		l.fail("node %d finds %v on an empty disk", id, found)
 	}
@@ -152,9 +153,9 @@ func (l *ledger) newReplica(id NodeID, found protocols.Recovered, rng *rand.Rand
 	return r
 }
 
-// recovered checks the state that an incarnation finds on its disk. The state must result from a prefix of
-// the previous incarnation's writes. The prefix must include all writes reported by Persisted.
-func (l *ledger) recovered(before *recorder, found protocols.Recovered) {
+// checkRecovered checks the state that a restarted node finds on its disk. The state must result from a
+// prefix of the writes before the restart. The prefix must include all writes reported by Persisted.
+func (l *ledger) checkRecovered(before *recorder, found protocols.Recovered) {
 	model := protocols.Recovered{Registers: before.found.Registers, Snapshot: before.found.Snapshot, Base: before.found.Base, Entries: slices.Clone(before.found.Entries)}
 	k := 0
 	for k < len(before.asked) && model.Registers != found.Registers { // the registers identify the incarnation and the write
@@ -178,8 +179,8 @@ func (l *ledger) recovered(before *recorder, found protocols.Recovered) {
 	}
 }
 
-// called checks the rules that hold for every call.
-func (r *recorder) called(now Time, format string, args ...any) {
+// checkCall checks the rules that hold for every call.
+func (r *recorder) checkCall(now Time, format string, args ...any) {
 	call := fmt.Sprintf(format, args...)
 	r.step++
 	r.calls++
@@ -204,20 +205,20 @@ func (r *recorder) called(now Time, format string, args ...any) {
 	}
 }
 
-// act produces the output of a call, from the script or at random.
-func (r *recorder) act(call string, out *protocols.Output[testMessage]) {
+// produceOutput produces the output of a call, from the script or at random.
+func (r *recorder) produceOutput(call string, out *protocols.Output[testMessage]) {
 	if r.script != nil {
 		r.script(r, call, out)
 	} else {
-		r.actRandomly(out)
+		r.produceRandomOutput(out)
 	}
 	out.Wake = r.wake
 }
 
-// actRandomly produces a random output.
-func (r *recorder) actRandomly(out *protocols.Output[testMessage]) {
+// produceRandomOutput produces a random output.
+func (r *recorder) produceRandomOutput(out *protocols.Output[testMessage]) {
 	n := len(r.up) - 1
-	if r.talk {
+	if r.randomSends {
 		for r.random.IntN(3) == 0 {
 			r.send(NodeID(1+r.random.IntN(n)), out)
 		}
@@ -232,10 +233,10 @@ func (r *recorder) actRandomly(out *protocols.Output[testMessage]) {
 		r.write(out)
 	}
 	if len(r.waiting) > 0 && r.random.IntN(3) == 0 {
-		r.answer(out)
+		r.answerCommand(out)
 	}
 	r.wake = r.now + Time(1+r.random.IntN(int(5*ms)))
-	if !r.talk {
+	if !r.randomSends {
 		r.wake += 200 * ms
 	}
 }
@@ -268,7 +269,8 @@ func (r *recorder) append(out *protocols.Output[testMessage], after protocols.En
 	r.requestWrite(out, after, protocols.Entry{ID: r.last, Command: protocols.Command{Value: r.last.Index}})
 }
 
-// requestWrite requests a write of the entries that follow after, with the current snapshot and base.
+// requestWrite requests a write of the given entries, with the current snapshot and base. The argument after
+// is the ID of the preceding entry.
 func (r *recorder) requestWrite(out *protocols.Output[testMessage], after protocols.EntryID, es ...protocols.Entry) {
 	seq := uint64(len(r.asked) + 1)
 	w := protocols.Write{Seq: seq, Registers: protocols.Registers{uint64(r.incarnation), seq}, Snapshot: r.snapshot, Base: r.base, After: after, Entries: es}
@@ -277,8 +279,8 @@ func (r *recorder) requestWrite(out *protocols.Output[testMessage], after protoc
 	out.Writes = append(out.Writes, w)
 }
 
-// answer commits, refuses or abandons a waiting command.
-func (r *recorder) answer(out *protocols.Output[testMessage]) {
+// answerCommand commits, refuses or abandons a waiting command.
+func (r *recorder) answerCommand(out *protocols.Output[testMessage]) {
 	switch r.random.IntN(8) {
 	case 0:
 		out.Abandoned = true
@@ -302,8 +304,8 @@ func (r *recorder) Wake(now Time, out *protocols.Output[testMessage]) {
 	if r.calls == 0 {
 		call = "boot"
 	}
-	r.called(now, "%s", call)
-	r.act(call, out)
+	r.checkCall(now, "%s", call)
+	r.produceOutput(call, out)
 }
 
 func (r *recorder) Receive(now Time, from NodeID, m testMessage, out *protocols.Output[testMessage]) {
@@ -312,17 +314,17 @@ func (r *recorder) Receive(now Time, from NodeID, m testMessage, out *protocols.
 		if len(r.self) == 0 || r.self[0] != m || r.now != now {
 			r.fail("node %d gets its own %v, due are %v", r.id, m, r.self)
 		} else {
-			r.called(now, "self")
+			r.checkCall(now, "self")
 			r.self = r.self[1:]
 			p.delivered = true
 		}
-		r.act("self", out)
+		r.produceOutput("self", out)
 		return
 	}
-	r.called(now, "receive %d.%d from %d", m.incarnation, m.n, from)
+	r.checkCall(now, "receive %d.%d from %d", m.incarnation, m.n, from)
 	if r.datagrams {
-		r.receivedDatagram(from, m, p)
-		r.act("receive", out)
+		r.checkDatagram(from, m, p)
+		r.produceOutput("receive", out)
 		return
 	}
 	key := [3]int{int(from), m.incarnation, m.tag}
@@ -351,11 +353,11 @@ func (r *recorder) Receive(now Time, from NodeID, m testMessage, out *protocols.
 	had.latest = r.step
 	r.stream[from] = had
 	p.delivered = true
-	r.act("receive", out)
+	r.produceOutput("receive", out)
 }
 
-// receivedDatagram checks a datagram, which may arrive in any order.
-func (r *recorder) receivedDatagram(from NodeID, m testMessage, p *sentMessage) {
+// checkDatagram checks a datagram, which may arrive in any order.
+func (r *recorder) checkDatagram(from NodeID, m testMessage, p *sentMessage) {
 	switch {
 	case from != m.from || m.to != r.id:
 		r.fail("node %d gets %+v from %d", r.id, m, from)
@@ -375,34 +377,34 @@ func (r *recorder) receivedDatagram(from NodeID, m testMessage, p *sentMessage) 
 }
 
 func (r *recorder) Disconnected(now Time, peer NodeID, out *protocols.Output[testMessage]) {
-	r.called(now, "disconnected %d", peer)
+	r.checkCall(now, "disconnected %d", peer)
 	if r.datagrams {
 		r.fail("node %d: Disconnected from %d, and there are no streams", r.id, peer)
 	}
 	r.lost[peer] = r.step
 	r.tag[peer]++
 	r.n[peer] = 0
-	r.act("disconnected", out)
+	r.produceOutput("disconnected", out)
 }
 
 func (r *recorder) Propose(now Time, commands []protocols.Command, out *protocols.Output[testMessage]) {
-	r.called(now, "propose")
+	r.checkCall(now, "propose")
 	for _, c := range commands {
-		r.arrived(c.ID)
+		r.checkArrival(c.ID)
 		r.waiting = append(r.waiting, c)
 	}
-	r.act("propose", out)
+	r.produceOutput("propose", out)
 }
 
 func (r *recorder) Read(now Time, id protocols.RequestID, _ protocols.ReadMode, out *protocols.Output[testMessage]) {
-	r.called(now, "read")
-	r.arrived(id)
+	r.checkCall(now, "read")
+	r.checkArrival(id)
 	r.waiting = append(r.waiting, protocols.Command{ID: id, Op: kv.Get})
-	r.act("read", out)
+	r.produceOutput("read", out)
 }
 
 func (r *recorder) Persisted(now Time, seq uint64, out *protocols.Output[testMessage]) {
-	r.called(now, "persisted %d", seq)
+	r.checkCall(now, "persisted %d", seq)
 	if seq <= r.persisted || seq > uint64(len(r.asked)) {
 		r.fail("node %d: Persisted(%d) after %d, asked for %d", r.id, seq, r.persisted, len(r.asked))
 	}
@@ -410,17 +412,17 @@ func (r *recorder) Persisted(now Time, seq uint64, out *protocols.Output[testMes
 		r.grouped++
 	}
 	r.persisted = seq
-	r.act("persisted", out)
+	r.produceOutput("persisted", out)
 }
 
 func (r *recorder) Compact(now Time, s protocols.Snapshot, out *protocols.Output[testMessage]) {
-	r.called(now, "compact %v", s.At)
-	r.act("compact", out)
+	r.checkCall(now, "compact %v", s.At)
+	r.produceOutput("compact", out)
 }
 
 func (r *recorder) Transfer(now Time, to NodeID, out *protocols.Output[testMessage]) {
-	r.called(now, "transfer to %d", to)
-	r.act("transfer", out)
+	r.checkCall(now, "transfer to %d", to)
+	r.produceOutput("transfer", out)
 }
 
 func (r *recorder) Status() protocols.Status { return protocols.Status{Role: r.role} }

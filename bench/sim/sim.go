@@ -1,19 +1,18 @@
-// Package sim simulates a cluster of replicas. One seed determines every delay, packet
-// loss, fsync and crash, so the same seed always gives the same events.
+// Package sim simulates a cluster of replicas. One seed determines every delay, packet loss, fsync and crash,
+// so the same seed always gives the same events.
 //
-// A Cluster is a bench.System. Simulated time passes only between events. Each event is
-// for one node: a message, a broken stream, a finished fsync, a timer, or a request. The
-// node's reaction creates further events.
+// A Cluster implements bench.System. Simulated time passes only between events. Each event is for one node: a
+// message, a broken stream, a finished fsync, a timer, or a request. The node's reaction creates further
+// events.
 //
-// Nodes communicate over streams or datagrams, depending on the network's configuration. A
-// stream belongs to two running nodes. It breaks when one of them stops, and the nodes
-// that still run are informed. A datagram reaches its receiver only if the receiver has
-// not restarted since it was sent. Lost datagrams are not reported to any node.
+// Nodes communicate over streams or datagrams, depending on the network's configuration. A stream connects
+// two running nodes. The stream breaks when one of the nodes stops, and the nodes that still run are
+// informed. A datagram is lost if its receiver restarts while the datagram is in flight. Lost datagrams are
+// not reported to any node.
 //
-// Each node uses the clock of its machine. This is the clock of the run, until a clock
-// fault makes it jump or drift. The node's timers follow this clock. Everything else uses
-// the clock of the run: messages, fsyncs, faults, clients, and all times that a Handler or
-// a Witness gets.
+// Each node uses the clock of its machine. The machine's clock equals the clock of the run until a clock
+// fault makes it jump or drift. The node's timers follow the machine's clock. Everything else uses the clock
+// of the run: messages, fsyncs, faults, clients, and all times that a Handler or a Witness gets.
 package sim
 
 import (
@@ -41,20 +40,20 @@ type Config[M protocols.Message] struct {
 	// process stops.
 	New func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[M]
 
-	Registers []protocols.Registers // initial content of each disk, by NodeID; nil means empty
+	Registers []protocols.Registers // initial disk content, indexed by NodeID; nil means empty
 
 	Network network.Config
 	Absent  []NodeID // nodes whose process does not run until a Restart fault
 	Fsync   random.Distribution
 	Timer   random.Distribution // delay with which timers fire
-	// Message is the processor time for each message that a node receives or sends, and for each
-	// request with its reply. Zero means that a node needs no time.
+	// Message is the processor time that a node needs to receive or send one message. A request together with
+	// its reply needs the same time. Zero means that a node needs no time.
 	Message Time
 	Images  int                  // number of entries between two snapshots; 0 means no snapshots
 	Reads   []protocols.ReadMode // supported read modes; nil means ReadLocal and ReadLeader
 
-	// Summary returns the results of a message's Kind, Size and Chunk methods. It is optional and saves time,
-	// because each of these methods copies the message.
+	// Summary returns the results of a message's Kind, Size and Chunk methods. Summary is optional. It is
+	// faster than the three methods, because each method call copies the message.
 	Summary func(*M) (kind uint8, size int, chunk protocols.Chunk)
 
 	Witness  bench.Witness           // optional observer of internal steps
@@ -66,18 +65,18 @@ type Config[M protocols.Message] struct {
 type Cluster[M protocols.Message] struct {
 	cfg   Config[M]
 	now   Time
-	hosts []*host[M] // by NodeID
+	hosts []*host[M] // indexed by NodeID
 	net   *network.Network
 	queue queue[M]
 	pool  pool[M]
 	seed  uint64
 	trial int
 
-	held     []heldPacket[M] // packets that wait for the end of a cut, in order
-	limited  bool            // some link has had limited bandwidth in this trial
-	lines    []line[M]       // by sender and receiver; nil until a link has limited bandwidth
-	streams  uint32          // last stream number that was assigned
-	sessions []uint32        // number of the current client connection, by session and node
+	held       []heldPacket[M] // packets that wait for the end of a cut, in order
+	limited    bool            // some link has had limited bandwidth in this trial
+	sendQueues []sendQueue[M]  // indexed by sender and receiver; nil until a bandwidth is limited
+	streams    uint32          // last stream number that was assigned
+	sessions   []uint32        // number of the current connection for each session and node
 
 	out      protocols.Output[M]
 	local    []M // messages that a node has sent to itself
@@ -95,8 +94,8 @@ type Cluster[M protocols.Message] struct {
 	checksum       uint64
 }
 
-// An observation is an event of a node that the handler has not yet seen. It is delayed until the call into
-// the node has returned, so that Observe may call any method of the cluster.
+// An observation is an event of a node that the handler has not yet seen. The event is passed on only after
+// the call into the node has returned. So Handler.Observe may call any method of the cluster.
 type observation struct {
 	node  NodeID
 	event protocols.Event
@@ -126,12 +125,12 @@ func (c *Cluster[M]) Reset(seed uint64, trial int) {
 	c.held, c.observed, c.local = c.held[:0], c.observed[:0], c.local[:0]
 	clear(c.sessions)
 	c.net.Reset(seed, trial)
-	for i := range c.lines {
-		c.lines[i].Reset()
+	for i := range c.sendQueues {
+		c.sendQueues[i].Reset()
 	}
 	c.limited = false
 	if c.cfg.Network.Limited() {
-		c.enableLines()
+		c.enableSendQueues()
 	}
 	c.out.Reset()
 	for _, h := range c.hosts[1:] {
@@ -160,7 +159,7 @@ func (c *Cluster[M]) Run(h bench.Handler, until Time) error {
 		}
 		for _, host := range c.hosts[1:] {
 			if host.up {
-				c.boot(host)
+				c.bootNode(host)
 			}
 		}
 	}
@@ -180,13 +179,13 @@ func (c *Cluster[M]) Run(h bench.Handler, until Time) error {
 func (c *Cluster[M]) advance(by Time) {
 	for {
 		if len(c.observed) > 0 {
-			c.observe()
+			c.flushObservations()
 		}
 		e := c.queue.pop(by)
 		if e == nil {
 			return
 		}
-		c.now = max(c.now, e.at) // a deferred event keeps its original time, which has passed
+		c.now = max(c.now, e.at) // the time of a deferred event is in the past
 		c.events++
 		c.addToChecksum(uint64(e.at) ^ uint64(e.kind)<<60 ^ uint64(e.node)<<48 ^ uint64(e.peer)<<32)
 		switch h := c.hosts[e.node]; {
@@ -201,18 +200,18 @@ func (c *Cluster[M]) advance(by Time) {
 			c.enqueueCPU(h, e)
 			continue
 		default:
-			c.handle(h, e)
+			c.handleEvent(h, e)
 		}
 		c.pool.put(e)
 	}
 }
 
-// handle passes an event to its node and executes the node's output.
-func (c *Cluster[M]) handle(h *host[M], e *event[M]) {
+// handleEvent passes an event to its node and executes the node's output.
+func (c *Cluster[M]) handleEvent(h *host[M], e *event[M]) {
 	c.cause = cause{}
 	switch e.kind {
 	case deliver:
-		if usual := !c.datagrams && h.up && !e.reset && e.stream == h.streams[e.peer]; !usual && !c.accept(h, e) {
+		if usual := !c.datagrams && h.up && !e.reset && e.stream == h.streams[e.peer]; !usual && !c.acceptPacket(h, e) {
 			return
 		}
 		if c.tracing {
@@ -222,17 +221,17 @@ func (c *Cluster[M]) handle(h *host[M], e *event[M]) {
 			h.storeChunk(e.msg.Chunk(), e.snapshot)
 		}
 		c.cause = e.cause
-		h.node.Receive(h.clock.read(c.now), e.peer, &e.msg, &c.out)
+		h.node.Receive(h.clock.localTime(c.now), e.peer, &e.msg, &c.out)
 	case submit:
 		r := &e.request[0]
 		if !h.up || h.incarnation != e.incarnation || *c.connection(r.ID.Session, e.node) != e.connection {
 			return
 		}
 		if c.tracing {
-			c.trace(trace.Event{Kind: trace.Request, Node: e.node, Client: r.ID.Session, ID: requestID(r.ID), Text: describeRequest(r)})
+			c.emitTrace(trace.Event{Kind: trace.Request, Node: e.node, Client: r.ID.Session, ID: requestID(r.ID), Text: describeRequest(r)})
 		}
 		c.cause = causeOf(r)
-		h.node.Submit(h.clock.read(c.now), e.request[:], &c.out)
+		h.node.Submit(h.clock.localTime(c.now), e.request[:], &c.out)
 	case fsynced:
 		if h.incarnation != e.incarnation || h.syncCount == 0 || e.at != h.syncEnd { // the process has stopped, or the fsync was rescheduled
 			return
@@ -246,7 +245,7 @@ func (c *Cluster[M]) handle(h *host[M], e *event[M]) {
 		if c.cfg.Witness != nil {
 			c.cfg.Witness.Persisted(c.now, h.id, seq)
 		}
-		h.node.Persisted(h.clock.read(c.now), seq, &c.out)
+		h.node.Persisted(h.clock.localTime(c.now), seq, &c.out)
 	case snapshotSaved:
 		if h.incarnation != e.incarnation || h.saving == nil || e.at != h.saveEnd {
 			return
@@ -257,11 +256,11 @@ func (c *Cluster[M]) handle(h *host[M], e *event[M]) {
 		}
 		if s, ok := h.finishSave(); ok {
 			if c.tracing {
-				c.trace(trace.Event{Kind: trace.Disk, Node: h.id, Text: fmt.Sprintf("the image of %v is durable", s.At)})
+				c.emitTrace(trace.Event{Kind: trace.Disk, Node: h.id, Text: fmt.Sprintf("the image of %v is durable", s.At)})
 			}
-			h.node.Compact(h.clock.read(c.now), s, &c.out)
+			h.node.Compact(h.clock.localTime(c.now), s, &c.out)
 		} else {
-			c.out.Wake = h.wakeAt // the node was not called, so keep its timer
+			c.out.Wake = h.wakeAt // keep the timer, because the node was not called
 		}
 	case timerFired:
 		if h.incarnation != e.incarnation || e.at != h.timerAt { // the process has stopped, or an earlier timer event replaced e
@@ -271,7 +270,7 @@ func (c *Cluster[M]) handle(h *host[M], e *event[M]) {
 		if h.wakeAt == 0 {
 			return
 		}
-		now := h.clock.read(c.now)
+		now := h.clock.localTime(c.now)
 		if now < h.wakeAt { // the node has postponed its timer
 			c.armTimer(h)
 			return
@@ -284,8 +283,8 @@ func (c *Cluster[M]) handle(h *host[M], e *event[M]) {
 	c.carryOut(h)
 }
 
-// observe passes the collected events to the handler.
-func (c *Cluster[M]) observe() {
+// flushObservations passes the collected events to the handler.
+func (c *Cluster[M]) flushObservations() {
 	for i := 0; i < len(c.observed); i++ { // Observe may append further events
 		c.handler.Observe(c.now, c.observed[i].node, c.observed[i].event)
 	}
@@ -298,7 +297,7 @@ func (c *Cluster[M]) addToChecksum(x uint64) { c.checksum = (c.checksum ^ x) * 0
 // Submit sends a client's request to a node.
 func (c *Cluster[M]) Submit(to NodeID, r bench.Request) { c.Post(to, &r) }
 
-// Post is like Submit, but avoids copying the argument. It does not retain r.
+// Post is like Submit, but avoids copying the request. It does not keep the pointer r.
 func (c *Cluster[M]) Post(to NodeID, r *bench.Request) {
 	e := c.pool.get(submit, to, protocols.None, c.hosts[to].incarnation)
 	c.queue.push(e, c.net.Request(c.now, r.ID.Session, to, network.RequestSize+int(r.Size)))
@@ -323,11 +322,11 @@ func (c *Cluster[M]) connection(session uint32, node NodeID) *uint32 {
 	return &c.sessions[i]
 }
 
-// deliverReply passes a reply to the handler, unless its connection was closed.
+// deliverReply passes a reply to the handler, unless the client's connection was closed.
 func (c *Cluster[M]) deliverReply(e *event[M]) {
 	if r := &e.reply; *c.connection(r.ID.Session, r.Node) == e.connection {
 		if c.tracing {
-			c.trace(trace.Event{Kind: trace.Reply, Node: r.Node, Client: r.ID.Session, ID: requestID(r.ID), Text: describeReply(r)})
+			c.emitTrace(trace.Event{Kind: trace.Reply, Node: r.Node, Client: r.ID.Session, ID: requestID(r.ID), Text: describeReply(r)})
 		}
 		c.handler.Reply(c.now, *r)
 	}
@@ -341,17 +340,17 @@ func (c *Cluster[M]) Status(id NodeID) (protocols.Status, bool) {
 	return protocols.Status{}, false
 }
 
-// Alarm returns the time at which a node wants to be woken next, or zero if it has no timer.
+// Alarm returns the time at which a node's timer expires, or zero if the node has no timer.
 func (c *Cluster[M]) Alarm(id NodeID) Time {
 	h := c.hosts[id]
 	if !h.up || h.wakeAt == 0 {
 		return 0
 	}
-	return max(c.now, c.now+h.wakeAt-h.clock.read(c.now))
+	return max(c.now, c.now+h.wakeAt-h.clock.localTime(c.now))
 }
 
-// Supports reports whether the simulator can inject a kind of fault. It supports all kinds. A transfer has no
-// effect if the replica is not a Transferrer.
+// Supports reports whether the simulator can inject a kind of fault. The simulator supports all kinds. A
+// leadership transfer has no effect if the replica does not implement Transferrer.
 func (c *Cluster[M]) Supports(k fault.Kind) bool { return k < fault.Kinds }
 
 // SupportsRead reports whether Config.Reads allows a read mode.

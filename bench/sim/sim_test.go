@@ -38,7 +38,7 @@ func (w *raftCluster) Observe(_ Time, n NodeID, e protocols.Event) {
 	w.events = append(w.events, observation{n, e})
 }
 
-func ensemble(t testing.TB, n int, edit func(*Config[raft.Message])) *raftCluster {
+func newRaftCluster(t testing.TB, n int, edit func(*Config[raft.Message])) *raftCluster {
 	var voters []NodeID
 	for id := 1; id <= n; id++ {
 		voters = append(voters, NodeID(id))
@@ -88,7 +88,7 @@ func put(session, seq, key uint32, value uint64) bench.Request {
 }
 
 func TestClusterElectsAndReplacesALeader(t *testing.T) {
-	w := ensemble(t, 5, nil)
+	w := newRaftCluster(t, 5, nil)
 	w.run(1000 * ms)
 	old := w.leader()
 	if old == 0 {
@@ -124,7 +124,7 @@ func TestSameSeedSameEvents(t *testing.T) {
 		_, s := w.Events()
 		return s
 	}
-	w := ensemble(t, 5, nil)
+	w := newRaftCluster(t, 5, nil)
 	first := sum(w, 3)
 	if other := sum(w, 4); other == first {
 		t.Error("trials 3 and 4 have the same events")
@@ -132,14 +132,14 @@ func TestSameSeedSameEvents(t *testing.T) {
 	if again := sum(w, 3); again != first {
 		t.Errorf("the same trial on a used cluster: %x, %x", first, again)
 	}
-	if fresh := sum(ensemble(t, 5, nil), 3); fresh != first {
+	if fresh := sum(newRaftCluster(t, 5, nil), 3); fresh != first {
 		t.Errorf("the same trial on a new cluster: %x, %x", first, fresh)
 	}
 }
 
-// driven returns a cluster under constant load, for benchmarks and allocation counts.
-func driven(t testing.TB) *raftCluster {
-	w := ensemble(t, 5, nil)
+// newLoadedCluster returns a cluster under constant load, for benchmarks and allocation counts.
+func newLoadedCluster(t testing.TB) *raftCluster {
+	w := newRaftCluster(t, 5, nil)
 	w.listen = protocols.Events(protocols.RoleChanged)
 	w.run(1000 * ms)
 	seq, leader := uint32(0), w.leader()
@@ -157,9 +157,9 @@ func driven(t testing.TB) *raftCluster {
 	return w
 }
 
-// Events cause no allocations. Only the windows of the logs allocate, and they grow by doubling.
+// Events cause no allocations. Only the logs allocate memory, and they double their capacity each time.
 func TestNoAllocationPerEvent(t *testing.T) {
-	w := driven(t)
+	w := newLoadedCluster(t)
 	before, _ := w.Events()
 	allocs := testing.AllocsPerRun(1, func() { w.run(w.now + 2000*ms) })
 	after, _ := w.Events()
@@ -171,7 +171,7 @@ func TestNoAllocationPerEvent(t *testing.T) {
 }
 
 func BenchmarkEvents(b *testing.B) {
-	w := driven(b)
+	w := newLoadedCluster(b)
 	start, _ := w.Events()
 	b.ReportAllocs()
 	for b.Loop() {
@@ -183,7 +183,7 @@ func BenchmarkEvents(b *testing.B) {
 }
 
 func BenchmarkElections(b *testing.B) {
-	w := ensemble(b, 5, nil)
+	w := newRaftCluster(b, 5, nil)
 	w.listen = 0
 	var events uint64
 	trial := 0

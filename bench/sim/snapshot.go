@@ -18,8 +18,8 @@ type partialSnapshot struct {
 // A span is the half-open byte range [start, end).
 type span struct{ start, end uint64 }
 
-// chunkSnapshot returns the snapshot that the chunk of a message refers to. The lookup happens at sending
-// time, because the sender may delete the snapshot before the packet arrives.
+// chunkSnapshot returns the snapshot to which the chunk in a message belongs. It is called when the message
+// is sent, because the sender may delete the snapshot before the packet arrives.
 func (h *host[M]) chunkSnapshot(m *protocols.Envelope[M], chunk protocols.Chunk) *kv.Image {
 	snapshot := h.snapshotAt(chunk.At)
 	if snapshot == nil {
@@ -44,11 +44,11 @@ func (h *host[M]) storeChunk(chunk protocols.Chunk, snapshot *kv.Image) {
 	}
 	p := &h.incoming[i]
 	p.snapshot = snapshot
-	p.cover(span{chunk.Offset, chunk.Offset + chunk.Length})
+	p.addSpan(span{chunk.Offset, chunk.Offset + chunk.Length})
 }
 
-// cover adds s to the received byte ranges.
-func (p *partialSnapshot) cover(s span) {
+// addSpan adds s to the received byte ranges.
+func (p *partialSnapshot) addSpan(s span) {
 	i := 0
 	for i < len(p.spans) && p.spans[i].end < s.start {
 		i++
@@ -60,9 +60,9 @@ func (p *partialSnapshot) cover(s span) {
 	p.spans = slices.Replace(p.spans, i, j, s)
 }
 
-// missing returns the first byte range below size that has not been received. If nothing is missing, the
-// range starts at size.
-func (p *partialSnapshot) missing(size uint64) span {
+// firstGap returns the first byte range that has not been received. The argument size is the size of the
+// snapshot. If nothing is missing, the range starts at size.
+func (p *partialSnapshot) firstGap(size uint64) span {
 	gap := span{0, size}
 	for _, s := range p.spans {
 		if s.start > gap.start {
@@ -74,8 +74,8 @@ func (p *partialSnapshot) missing(size uint64) span {
 	return gap
 }
 
-// checkSnapshot panics unless the new snapshot of a write is on the disk or has been received completely. A
-// received snapshot becomes durable just before the write.
+// checkSnapshot checks the new snapshot that a write refers to. It panics unless the snapshot is on the disk
+// or has been received completely. A received snapshot becomes durable just before the write does.
 func (h *host[M]) checkSnapshot(w *protocols.Write) {
 	if w.Snapshot.Less(h.writeSnapshot) {
 		panic(fmt.Sprintf("sim: node %d goes back from snapshot %v to %v. The write: %+v", h.id, h.writeSnapshot, w.Snapshot, w))
@@ -87,7 +87,7 @@ func (h *host[M]) checkSnapshot(w *protocols.Write) {
 	for i := range h.incoming {
 		p := &h.incoming[i]
 		if s := p.snapshot.Snapshot(); s.At == w.Snapshot {
-			if gap := p.missing(s.Size); gap.start < s.Size {
+			if gap := p.firstGap(s.Size); gap.start < s.Size {
 				panic(fmt.Sprintf("sim: node %d installs a snapshot of which bytes %d..%d never arrived: %v of %d bytes, there are %v. The write: %+v", h.id, gap.start, gap.end, s.At, s.Size, p.spans, w))
 			}
 			return
@@ -111,8 +111,8 @@ func (h *host[M]) applyWrite(w *protocols.Write) {
 	h.disk.Apply(*w)
 }
 
-// dropVolatile drops the snapshots that do not survive a stop of the process. Only the snapshot named in the
-// last durable write remains.
+// dropVolatile drops the snapshots that do not survive a stop of the process. Only the snapshot that the last
+// durable write refers to remains.
 func (h *host[M]) dropVolatile() {
 	h.incoming = h.incoming[:0]
 	h.saving = nil

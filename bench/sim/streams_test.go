@@ -11,11 +11,11 @@ import (
 
 // In these tests a message takes 10 ms. The first loss adds 20 ms, and the second adds 40 ms.
 
-func TestWhatTheFirstCallSendsReachesEveryone(t *testing.T) {
+func TestMessagesSentAtBootArrive(t *testing.T) {
 	w := newScripted(t, 3, nil)
 	for from := NodeID(1); from <= 3; from++ {
 		for to := NodeID(1); to <= 3; to++ {
-			w.sends(from, 0, to)
+			w.sendAt(from, 0, to)
 		}
 	}
 	w.run(100 * ms)
@@ -24,16 +24,16 @@ func TestWhatTheFirstCallSendsReachesEveryone(t *testing.T) {
 	w.expectCalls(3, 1, "0 self", "10 receive 1.0 from 1", "10 receive 1.0 from 2")
 }
 
-// A node's message to itself is delivered before any other event. The same holds for its response to that
-// message.
+// A node's message to itself is delivered before any other event. The same holds for the node's response to
+// that message.
 func TestSelfSendsComeRightAfterTheCall(t *testing.T) {
 	w := newScripted(t, 2, nil)
-	w.sends(2, 0, 1)
-	w.sends(2, 0, 1)
-	told := w.script
+	w.sendAt(2, 0, 1)
+	w.sendAt(2, 0, 1)
+	previousScript := w.script
 	selves := 0
 	w.script = func(r *recorder, call string, out *protocols.Output[testMessage]) {
-		told(r, call, out)
+		previousScript(r, call, out)
 		if r.id == 1 && selves < 3 && (call == "receive" || call == "self") {
 			selves++
 			r.send(1, out)
@@ -48,7 +48,7 @@ func TestSelfSendsComeRightAfterTheCall(t *testing.T) {
 
 func TestResetArrivesAfterEarlierMessages(t *testing.T) {
 	w := newScripted(t, 3, nil)
-	w.sends(1, 5*ms, 2)
+	w.sendAt(1, 5*ms, 2)
 	w.run(6 * ms)
 	w.injectNodes(fault.Crash, 1)
 	w.run(100 * ms)
@@ -58,13 +58,13 @@ func TestResetArrivesAfterEarlierMessages(t *testing.T) {
 
 func TestPowerOffIsSilentUntilTheNodeSendsAgain(t *testing.T) {
 	w := newScripted(t, 2, nil)
-	w.sends(1, 5*ms, 2)
-	w.sends(2, 50*ms, 1)
+	w.sendAt(1, 5*ms, 2)
+	w.sendAt(2, 50*ms, 1)
 	w.run(6 * ms)
 	w.injectNodes(fault.PowerOff, 1)
 	w.run(500 * ms)
 	w.expectCalls(2, 1, "15 receive 1.0 from 1")
-	w.sends(1, 600*ms, 2)
+	w.sendAt(1, 600*ms, 2)
 	w.injectNodes(fault.Restart, 1)
 	w.run(1000 * ms)
 	w.expectCalls(2, 1, "15 receive 1.0 from 1", "610 disconnected 1", "610 receive 2.0 from 1")
@@ -75,9 +75,9 @@ func TestPowerOffIsSilentUntilTheNodeSendsAgain(t *testing.T) {
 // The next message starts a new stream.
 func TestPacketIntoADeadStreamBreaksIt(t *testing.T) {
 	w := newScripted(t, 2, nil)
-	w.sends(2, 0, 1)
-	w.sends(2, 100*ms, 1)
-	w.sends(2, 130*ms, 1)
+	w.sendAt(2, 0, 1)
+	w.sendAt(2, 100*ms, 1)
+	w.sendAt(2, 130*ms, 1)
 	w.run(20 * ms)
 	w.injectNodes(fault.PowerOff, 1)
 	w.injectNodes(fault.Restart, 1)
@@ -89,8 +89,8 @@ func TestPacketIntoADeadStreamBreaksIt(t *testing.T) {
 // A reset is delayed while the reverse direction is cut.
 func TestResetIntoACutIsHeldLikeAnyPacket(t *testing.T) {
 	w := newScripted(t, 2, nil)
-	w.sends(2, 0, 1)
-	w.sends(2, 100*ms, 1)
+	w.sendAt(2, 0, 1)
+	w.sendAt(2, 100*ms, 1)
 	w.run(20 * ms)
 	w.injectNodes(fault.PowerOff, 1)
 	w.injectNodes(fault.Restart, 1)
@@ -110,8 +110,8 @@ func TestSenderToAStoppedNodeIsDisconnected(t *testing.T) {
 		fault.PowerOff: {"210 disconnected 1", "210 receive 2.0 from 1"},
 	} {
 		w := newScripted(t, 2, nil)
-		w.sends(2, 50*ms, 1)
-		w.sends(1, 200*ms, 2)
+		w.sendAt(2, 50*ms, 1)
+		w.sendAt(1, 200*ms, 2)
 		w.run(20 * ms)
 		w.injectNodes(kind, 1)
 		w.run(100 * ms)
@@ -129,11 +129,11 @@ func TestFirstMessageBetweenRestartedNodesArrives(t *testing.T) {
 			a, b := NodeID(1+order%2), NodeID(2-order%2)
 			c, d := NodeID(1+order/2%2), NodeID(2-order/2%2)
 			w := newScripted(t, 2, nil)
-			w.sends(1, 0, 2)
-			w.sends(2, 0, 1)
+			w.sendAt(1, 0, 2)
+			w.sendAt(2, 0, 1)
 			w.run(40 * ms)
 			speaker, listener := NodeID(1+order/4), NodeID(2-order/4)
-			w.sends(speaker, 300*ms, listener)
+			w.sendAt(speaker, 300*ms, listener)
 			for _, id := range []NodeID{a, b} {
 				w.injectNodes(kind, id)
 				w.run(w.c.Now() + 40*ms)
@@ -149,12 +149,12 @@ func TestFirstMessageBetweenRestartedNodesArrives(t *testing.T) {
 	}
 }
 
-// An immediate restart still creates a new incarnation.
+// Messages from before a restart do not reach the new process, even if the restart is immediate.
 func TestOldMessagesDoNotReachANewIncarnation(t *testing.T) {
 	for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff} {
 		w := newScripted(t, 2, nil)
-		w.sends(1, 0, 2)
-		w.sends(2, 19*ms, 1) // addressed to the first incarnation
+		w.sendAt(1, 0, 2)
+		w.sendAt(2, 19*ms, 1) // sent before the receiver restarts
 		w.run(20 * ms)
 		w.injectNodes(kind, 1)
 		w.injectNodes(fault.Restart, 1)
@@ -162,7 +162,7 @@ func TestOldMessagesDoNotReachANewIncarnation(t *testing.T) {
 		w.expectCalls(1, 2)
 		want := []string{"10 receive 1.0 from 1", "30 disconnected 1"}
 		if kind == fault.PowerOff {
-			want[1] = "39 disconnected 1" // the reset
+			want[1] = "39 disconnected 1" // caused by the reset
 		}
 		w.expectCalls(2, 1, want...)
 	}
@@ -171,8 +171,8 @@ func TestOldMessagesDoNotReachANewIncarnation(t *testing.T) {
 // A new stream does not wait for packets of the old stream that are still in flight.
 func TestNewStreamOvertakesTheOld(t *testing.T) {
 	w := newScripted(t, 2, nil)
-	w.sends(1, 5*ms, 2)
-	w.sends(1, 20*ms, 2)
+	w.sendAt(1, 5*ms, 2)
+	w.sendAt(1, 20*ms, 2)
 	w.run(ms)
 	slow := fault.Fault{Kind: fault.Link, From: []NodeID{1}, To: []NodeID{2}, Delay: random.Always(300 * ms)}
 	w.inject(slow)
@@ -187,12 +187,12 @@ func TestNewStreamOvertakesTheOld(t *testing.T) {
 
 // Held messages leave in their original order with the first retransmission after the cut. The back-off
 // starts with the first held message.
-func TestWhatACutHoldsComesWithTheNextRetransmission(t *testing.T) {
+func TestHeldMessagesArriveWithTheNextRetransmission(t *testing.T) {
 	w := newScripted(t, 2, nil)
-	w.sends(1, 5*ms, 2)
-	w.sends(1, 30*ms, 2)
-	w.sends(2, 30*ms, 1) // the reverse direction is not cut
-	w.sends(1, 51*ms, 2)
+	w.sendAt(1, 5*ms, 2)
+	w.sendAt(1, 30*ms, 2)
+	w.sendAt(2, 30*ms, 1) // the reverse direction is not cut
+	w.sendAt(1, 51*ms, 2)
 	w.run(ms)
 	w.inject(fault.Fault{Kind: fault.Cut, From: []NodeID{1}, To: []NodeID{2}})
 	w.run(50 * ms)
@@ -202,20 +202,21 @@ func TestWhatACutHoldsComesWithTheNextRetransmission(t *testing.T) {
 	w.expectCalls(2, 1, "75 receive 1.0 from 1", "75 receive 1.1 from 1", "75 receive 1.2 from 1") // sent at 5, again at 25 and 65
 }
 
-func TestWhatWasOnItsWayBeforeACutArrives(t *testing.T) {
+func TestMessagesInFlightSurviveACut(t *testing.T) {
 	w := newScripted(t, 2, nil)
-	w.sends(1, 0, 2)
+	w.sendAt(1, 0, 2)
 	w.run(5 * ms)
 	w.inject(fault.Fault{Kind: fault.Isolate, Nodes: []NodeID{1}})
 	w.run(50 * ms)
 	w.expectCalls(2, 1, "10 receive 1.0 from 1")
 }
 
-// A partition replaces the previous one. Two nodes that both partitions separate stay separated throughout.
-func TestPartitionAfterPartitionLetsNothingThroughBetween(t *testing.T) {
+// A partition replaces the previous partition. If both partitions separate two nodes, no message gets through
+// during the change.
+func TestConsecutivePartitionsLeaveNoGap(t *testing.T) {
 	w := newScripted(t, 3, nil)
-	w.sends(1, 5*ms, 2)
-	w.sends(1, 5*ms, 3)
+	w.sendAt(1, 5*ms, 2)
+	w.sendAt(1, 5*ms, 3)
 	w.run(ms)
 	w.inject(fault.Fault{Kind: fault.Partition, Groups: [][]NodeID{{1}, {2, 3}}})
 	w.run(50 * ms)
@@ -225,14 +226,14 @@ func TestPartitionAfterPartitionLetsNothingThroughBetween(t *testing.T) {
 	w.expectCalls(3, 1, "75 receive 1.0 from 1")
 	w.inject(fault.Fault{Kind: fault.Heal})
 	w.run(1000 * ms)
-	w.expectCalls(2, 1, "515 receive 1.0 from 1") // sent at 5, again at 25, 65, 145, 305, and after the maximum of 200
+	w.expectCalls(2, 1, "515 receive 1.0 from 1") // sent at 5, 25, 65, 145, 305 and 505; the longest timeout is 200
 }
 
 // The kernel keeps sending for a crashed process. A machine without power sends nothing.
-func TestWhatACutHoldsOutlivesTheProcessAndNotTheMachine(t *testing.T) {
+func TestHeldMessagesSurviveCrashButNotPowerOff(t *testing.T) {
 	for _, kind := range []fault.Kind{fault.Crash, fault.PowerOff} {
 		w := newScripted(t, 2, nil)
-		w.sends(1, 5*ms, 2)
+		w.sendAt(1, 5*ms, 2)
 		w.run(ms)
 		w.inject(fault.Fault{Kind: fault.Cut, From: []NodeID{1}, To: []NodeID{2}})
 		w.run(10 * ms)
@@ -253,7 +254,7 @@ func TestIsolatedNodesReceiveNothing(t *testing.T) {
 	for from := NodeID(1); from <= 4; from++ {
 		for to := NodeID(1); to <= 4; to++ {
 			if from != to {
-				w.sends(from, 5*ms, to)
+				w.sendAt(from, 5*ms, to)
 			}
 		}
 	}
@@ -266,14 +267,14 @@ func TestIsolatedNodesReceiveNothing(t *testing.T) {
 	w.expectCalls(4, 1, "15 receive 1.0 from 3")
 }
 
-// Messages that a link fault has delayed or repeatedly lost arrive with the first retransmission after the
-// fault. They keep their order.
-func TestASlowLinkHoldsAStreamUpForLittleLongerThanItsFault(t *testing.T) {
+// A link fault delays messages or loses them repeatedly. The messages arrive in order with the first
+// retransmission after the fault.
+func TestStreamRecoversSoonAfterALinkFault(t *testing.T) {
 	for _, f := range []fault.Fault{{Delay: random.Always(3600 * 1000 * ms)}, {Delay: random.Always(10 * ms), Loss: 0.999999}} {
 		w := newScripted(t, 2, nil)
-		w.sends(1, 5*ms, 2)
-		w.sends(1, 30*ms, 2)
-		w.sends(1, 100*ms, 2)
+		w.sendAt(1, 5*ms, 2)
+		w.sendAt(1, 30*ms, 2)
+		w.sendAt(1, 100*ms, 2)
 		w.run(ms)
 		f.Kind, f.From, f.To = fault.Link, []NodeID{1}, []NodeID{2}
 		w.inject(f)
@@ -285,11 +286,11 @@ func TestASlowLinkHoldsAStreamUpForLittleLongerThanItsFault(t *testing.T) {
 	}
 }
 
-func TestLinkFaultConcernsItsDirectionUntilItIsTakenBack(t *testing.T) {
+func TestLinkFaultAffectsOneDirectionUntilUndone(t *testing.T) {
 	w := newScripted(t, 2, nil)
-	w.sends(1, 5*ms, 2)
-	w.sends(2, 5*ms, 1)
-	w.sends(1, 100*ms, 2)
+	w.sendAt(1, 5*ms, 2)
+	w.sendAt(2, 5*ms, 1)
+	w.sendAt(1, 100*ms, 2)
 	w.run(ms)
 	f := fault.Fault{Kind: fault.Link, From: []NodeID{1}, To: []NodeID{2}, Delay: random.Always(30 * ms)}
 	w.inject(f)

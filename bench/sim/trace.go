@@ -9,29 +9,30 @@ import (
 	"raftzab/protocols"
 )
 
-// trace sends an event to Config.Trace. Callers check c.tracing first, because building the argument costs
-// more than simulating an event.
-func (c *Cluster[M]) trace(e trace.Event) {
+// emitTrace sends an event to Config.Trace. Callers check c.tracing first, because building the argument
+// costs more than simulating an event.
+func (c *Cluster[M]) emitTrace(e trace.Event) {
 	e.At = c.now
 	c.cfg.Trace(&e)
 }
 
-// traceSent assigns a number to a message or to its duplicate, and traces that it was sent.
+// traceSent assigns a number to a message or to its duplicate, and records the sending in the trace.
 func (c *Cluster[M]) traceSent(p *event[M]) {
 	c.tracedMessages++
 	p.traceID = c.tracedMessages
-	c.trace(trace.Event{Kind: trace.Message, Node: p.peer, Peer: p.node, Message: p.traceID, Type: c.cfg.KindName(p.msg.Kind()), Text: p.msg.String(), Quiet: true})
+	c.emitTrace(trace.Event{Kind: trace.Message, Node: p.peer, Peer: p.node, Message: p.traceID, Type: c.cfg.KindName(p.msg.Kind()), Text: p.msg.String(), Quiet: true})
 }
 
-// traceReceived traces that a node receives a message.
+// traceReceived records in the trace that a node receives a message.
 func (c *Cluster[M]) traceReceived(p *event[M]) {
-	c.trace(trace.Event{Kind: trace.Received, Node: p.peer, Peer: p.node, Message: p.traceID, Text: p.msg.String()})
+	c.emitTrace(trace.Event{Kind: trace.Received, Node: p.peer, Peer: p.node, Message: p.traceID, Text: p.msg.String()})
 }
 
-// traceLost traces that a message is lost, provided that its sending was traced.
+// traceLost records in the trace that a message is lost. It ignores a message whose sending is not in the
+// trace.
 func (c *Cluster[M]) traceLost(p *event[M], why string) {
 	if p.traceID != 0 {
-		c.trace(trace.Event{Kind: trace.Lost, Node: p.peer, Peer: p.node, Message: p.traceID, Text: why, Quiet: true})
+		c.emitTrace(trace.Event{Kind: trace.Lost, Node: p.peer, Peer: p.node, Message: p.traceID, Text: why, Quiet: true})
 	}
 }
 
@@ -43,25 +44,26 @@ func (c *Cluster[M]) lossReason(from, to NodeID) string {
 	return "the link lost it"
 }
 
-// traceEvent traces an event of a replica, and reports whether the handler listens to its kind.
+// traceEvent records an event of a replica in the trace. It reports whether the handler listens to this kind
+// of event.
 func (c *Cluster[M]) traceEvent(h *host[M], e *protocols.Event) (asked bool) {
 	asked = c.listen&(1<<e.Kind) != 0
 	t := trace.Event{Kind: trace.Replica, Node: h.id, Peer: e.Peer, Type: e.Kind.String(), Epoch: e.Epoch, Position: e.At, Text: describeEvent(e), Quiet: !asked}
 	if e.ID != (protocols.RequestID{}) {
 		t.ID = requestID(e.ID)
 	}
-	c.trace(t)
+	c.emitTrace(t)
 	return asked
 }
 
-// traceState traces the status of a node if its role, activity, leader or epoch has changed.
+// traceState records the status of a node in the trace if Role, Active, Leader or Epoch has changed.
 func (c *Cluster[M]) traceState(h *host[M]) {
 	s := h.node.Status()
 	if t := &h.tracedStatus; s.Role == t.Role && s.Active == t.Active && s.Leader == t.Leader && s.Epoch == t.Epoch {
 		return
 	}
 	h.tracedStatus = s
-	c.trace(trace.Event{Kind: trace.Changed, Node: h.id, State: &s, Quiet: true})
+	c.emitTrace(trace.Event{Kind: trace.Changed, Node: h.id, State: &s, Quiet: true})
 }
 
 // noStatus differs from every real status, so traceState always reports the first status after a boot.

@@ -10,12 +10,12 @@ import (
 
 // A packet is a message or a stream reset in flight.
 //
-// Stream numbers increase over the whole run, and each end knows the number of the stream that it uses. An
-// end takes a new number when its process stops or starts. An end that receives a higher number than its own
-// learns that the old stream has broken.
+// Stream numbers increase over the whole run, and each node knows the numbers of the streams that it uses. A
+// node takes new numbers when its process stops or starts. If a node receives a packet with a higher number
+// than its own, the node learns that the old stream has broken.
 type packet[M protocols.Message] struct {
 	stream   uint32
-	reset    bool   // the packet is a reset: all streams below stream are broken
+	reset    bool   // the packet is a reset: all streams with a lower number are broken
 	traceID  uint32 // number of the message in the trace, or 0 if it is not traced
 	msg      M
 	snapshot *kv.Image // snapshot that the chunk in msg belongs to
@@ -23,7 +23,7 @@ type packet[M protocols.Message] struct {
 }
 
 // A heldPacket is a packet that waits for the end of a cut. It holds the arrival event and the number of
-// bytes that the line still has to transmit.
+// bytes that still have to be transmitted.
 type heldPacket[M protocols.Message] struct {
 	*event[M]
 	size int
@@ -65,7 +65,7 @@ func (c *Cluster[M]) send(h *host[M], m *protocols.Envelope[M]) {
 	c.transmit(at, e, size)
 }
 
-// sendReset notifies a peer that all streams below the given number are broken.
+// sendReset notifies a peer that all streams with a lower number than the argument stream are broken.
 func (c *Cluster[M]) sendReset(h *host[M], to NodeID, stream uint32) {
 	e := c.pool.get(deliver, to, h.id, c.hosts[to].incarnation)
 	e.packet = packet[M]{reset: true, stream: stream}
@@ -76,7 +76,7 @@ func (c *Cluster[M]) sendReset(h *host[M], to NodeID, stream uint32) {
 func (c *Cluster[M]) sendDatagram(now Time, e *event[M]) {
 	a := c.net.Cast(now, e.peer, e.node)
 	if a.Count == 0 {
-		c.discard(e, c.lossReason(e.peer, e.node))
+		c.discardMessage(e, c.lossReason(e.peer, e.node))
 		return
 	}
 	c.queue.push(e, a.At[0])
@@ -107,8 +107,8 @@ func (c *Cluster[M]) healLink(from, to NodeID) {
 	c.held = kept
 }
 
-// rescheduleInFlight recalculates the arrival times of a stream's messages after its link has changed. It
-// does nothing if the sender has no power, because such a machine does not retransmit.
+// rescheduleInFlight recalculates the arrival times of a stream's messages after the link has changed. It
+// does nothing if the sender is powered off, because the sender then cannot retransmit.
 func (c *Cluster[M]) rescheduleInFlight(from, to NodeID) {
 	if h := c.hosts[from]; c.datagrams || !h.up && !h.refuses {
 		return
@@ -125,12 +125,12 @@ func (c *Cluster[M]) rescheduleInFlight(from, to NodeID) {
 	}
 }
 
-// dropUnsent drops the packets of a machine that are held by a cut or wait in a line.
+// dropUnsent drops the packets of a machine that wait for the end of a cut or in a send queue.
 func (c *Cluster[M]) dropUnsent(from NodeID) {
 	kept := c.held[:0]
 	for _, p := range c.held {
 		if p.peer == from {
-			c.discard(p.event, "its sender is down")
+			c.discardMessage(p.event, "its sender is down")
 		} else {
 			kept = append(kept, p)
 		}
@@ -138,14 +138,15 @@ func (c *Cluster[M]) dropUnsent(from NodeID) {
 	c.held = kept
 	if c.limited {
 		for to := range c.hosts {
-			c.line(from, NodeID(to)).Clear(c.now, func(e *event[M], _ int) { c.discard(e, "its sender is down") })
+			c.sendQueueOf(from, NodeID(to)).Clear(c.now, func(e *event[M], _ int) { c.discardMessage(e, "its sender is down") })
 		}
 	}
 }
 
-// accept reports whether a node receives the message in a packet. On streams, the packet must belong to the
-// node's current stream or to a newer one. A datagram reaches only the incarnation that it was sent to.
-func (c *Cluster[M]) accept(h *host[M], p *event[M]) bool {
+// acceptPacket reports whether a node receives the message in a packet. On streams, the packet must belong to
+// the node's current stream or to a newer one. A datagram is lost if the node has restarted since the
+// datagram was sent.
+func (c *Cluster[M]) acceptPacket(h *host[M], p *event[M]) bool {
 	if !h.up || c.datagrams && h.incarnation != p.incarnation {
 		c.traceLost(p, "its receiver is down")
 		if !c.datagrams && h.refuses && !p.reset { // the kernel of a crashed process answers with a reset
@@ -159,7 +160,7 @@ func (c *Cluster[M]) accept(h *host[M], p *event[M]) bool {
 	case c.datagrams:
 	case p.reset:
 		if known < p.stream {
-			c.disconnect(h, p.peer, p.stream)
+			c.reportDisconnect(h, p.peer, p.stream)
 		}
 		return false
 	case p.stream < known: // the stream is broken, so the kernel answers with a reset
@@ -167,7 +168,7 @@ func (c *Cluster[M]) accept(h *host[M], p *event[M]) bool {
 		c.sendReset(h, p.peer, known)
 		return false
 	case p.stream > known: // the peer uses a newer stream, so the old one is broken
-		c.disconnect(h, p.peer, p.stream)
+		c.reportDisconnect(h, p.peer, p.stream)
 		if p.stream < h.streams[p.peer] {
 			c.traceLost(p, "its stream is dead")
 			return false
@@ -176,9 +177,10 @@ func (c *Cluster[M]) accept(h *host[M], p *event[M]) bool {
 	return true
 }
 
-// disconnect notifies a node that its streams with peer below the given number are broken. The node continues
-// on that stream, or on a newer one if the peer has restarted since.
-func (c *Cluster[M]) disconnect(h *host[M], peer NodeID, stream uint32) {
+// reportDisconnect notifies a node that its stream to peer is broken. The argument stream is the number of
+// the stream that the node uses next. If the peer has meanwhile restarted, the node uses the peer's newer
+// stream instead.
+func (c *Cluster[M]) reportDisconnect(h *host[M], peer NodeID, stream uint32) {
 	h.streams[peer] = stream
 	if p := c.hosts[peer]; p.up {
 		h.streams[peer] = max(stream, p.streams[h.id])
@@ -187,8 +189,8 @@ func (c *Cluster[M]) disconnect(h *host[M], peer NodeID, stream uint32) {
 		c.dropDeadStreams(h, peer)
 	}
 	if c.tracing {
-		c.trace(trace.Event{Kind: trace.Broken, Node: h.id, Peer: peer, Text: fmt.Sprintf("stream with %d broke", peer)})
+		c.emitTrace(trace.Event{Kind: trace.Broken, Node: h.id, Peer: peer, Text: fmt.Sprintf("stream with %d broke", peer)})
 	}
-	h.node.Disconnected(h.clock.read(c.now), peer, &c.out)
+	h.node.Disconnected(h.clock.localTime(c.now), peer, &c.out)
 	c.carryOut(h)
 }

@@ -10,8 +10,8 @@ import (
 )
 
 // Reader returns a reader for CSV text saved by raftzab or by a spreadsheet program. It accepts a byte-order
-// mark, UTF-16, and semicolons or tabs as separators. With those separators, the result comma is true:
-// numbers may then have a decimal comma, as in many countries.
+// mark, UTF-16, and semicolons or tabs as separators. The boolean result is true if the separator is a
+// semicolon or a tab. Numbers may then have a decimal comma, as in many countries.
 func Reader(text []byte) (r *csv.Reader, comma bool) {
 	var order binary.ByteOrder
 	switch {

@@ -8,21 +8,21 @@ func (p *Population) needsLeader(session uint32) bool {
 	return p.cfg.attachOf(writes) == Leader || writes && !p.cfg.Forwards
 }
 
-// move moves a session away from a server after a failed request. It does nothing if the session has already
-// moved.
-func (p *Population) move(session uint32, from NodeID) {
+// moveSession assigns a session to another server after a request has failed at the server from. It does
+// nothing if the session has already left that server.
+func (p *Population) moveSession(session uint32, from NodeID) {
 	if s := &p.sessions[session]; s.node == from {
-		p.attach(session, from%NodeID(p.cfg.Voters+p.cfg.Observers)+1)
+		p.attachSession(session, from%NodeID(p.cfg.Voters+p.cfg.Observers)+1)
 		if s.node == from && p.needsLeader(session) { // the failed server is the known leader
 			s.node = from%NodeID(p.cfg.Voters) + 1
 		}
 	}
 }
 
-// attach assigns a session to the first suitable server, starting at id. It looks up the current leader. If
-// there is no leader, every voter is equally suitable.
-func (p *Population) attach(session uint32, id NodeID) {
-	leader := p.leader()
+// attachSession assigns a session to the first suitable server, starting at the server id. The choice may
+// depend on the current leader. If there is no leader, every voter is equally suitable.
+func (p *Population) attachSession(session uint32, id NodeID) {
+	leader := p.currentLeader()
 	all := NodeID(p.cfg.Voters + p.cfg.Observers)
 	s, place := &p.sessions[session], p.cfg.attachOf(isWriter(session))
 	if p.needsLeader(session) && leader != protocols.None && p.cfg.Finding == Known {
@@ -45,13 +45,13 @@ func (p *Population) attach(session uint32, id NodeID) {
 	}
 }
 
-// leader returns the active leader with the highest epoch, or None.
-func (p *Population) leader() (leader NodeID) {
+// currentLeader returns the active leader with the highest epoch, or None.
+func (p *Population) currentLeader() (currentLeader NodeID) {
 	var epoch uint64
 	for id := NodeID(1); int(id) <= p.cfg.Voters; id++ {
-		if s, ok := p.service.Status(id); ok && s.Role == protocols.Leader && s.Active && (leader == protocols.None || s.Epoch > epoch) {
-			leader, epoch = id, s.Epoch
+		if s, ok := p.service.Status(id); ok && s.Role == protocols.Leader && s.Active && (currentLeader == protocols.None || s.Epoch > epoch) {
+			currentLeader, epoch = id, s.Epoch
 		}
 	}
-	return leader
+	return currentLeader
 }

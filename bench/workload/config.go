@@ -8,7 +8,7 @@ import (
 	"raftzab/protocols"
 )
 
-// An Attach selects the servers that sessions connect to.
+// Attach selects the servers that sessions connect to.
 type Attach uint8
 
 const (
@@ -18,11 +18,12 @@ const (
 	Observers               // the servers without a vote
 )
 
-// A Finding selects how a client finds the leader, for requests that must go to the leader.
+// Finding is the method by which a client finds the leader. It applies to requests that must go to the
+// leader.
 type Finding uint8
 
 const (
-	Known Finding = iota // the client knows the leader whenever its session attaches
+	Known Finding = iota // the client knows the leader whenever its session connects
 	Asked                // the client follows a server's redirect and stays at the new server
 	Each                 // like Asked, but each operation starts at the session's own server
 )
@@ -30,18 +31,18 @@ const (
 // A Config describes a population of clients.
 type Config struct {
 	Voters, Observers int
-	Forwards          bool   // every server accepts writes, as in ZooKeeper, not only the leader
-	Others            uint32 // sessions 1 to Others and keys 0 to Others are reserved for other clients
+	Forwards          bool   // all servers accept writes and forward them, as in ZooKeeper
+	Others            uint32 // highest session number and highest key reserved for other clients
 
 	Clients int
-	// Rate is the planned number of operations per second, of all clients together. Zero selects a
-	// closed loop, in which each client sends its next operation after the last reply.
+	// Rate is the planned number of operations per second, of all clients together. Zero selects a closed
+	// loop, in which each client sends its next operation after the reply to the previous operation.
 	Rate      float64
 	Poisson   bool               // operations start at random times instead of even intervals
 	Reads     float64            // share of reads
 	Mode      protocols.ReadMode // mode of the reads
-	Attach    Attach             // servers of read sessions; also the default for Writers
-	Writers   *Attach            // servers of write sessions, if Forwards is set
+	Attach    Attach             // servers for read sessions; also the default for Writers
+	Writers   *Attach            // servers for write sessions; used only if Forwards is set
 	Finding   Finding
 	Keys      int
 	Skew      float64 // key i is chosen in proportion to i^-Skew (Zipf); 0 means uniform
@@ -74,17 +75,17 @@ func (c *Config) Validate() error {
 	return errors.Join(errs...)
 }
 
-// perClient is the number of sessions of a client: one for reads and one for writes. A server answers the
-// requests of a session in order. In a shared session, a read would wait for earlier writes.
-const perClient = 2
+// sessionsPerClient is the number of sessions of a client: one for reads and one for writes. A server answers
+// the requests of a session in order. In a shared session, a read would wait for earlier writes.
+const sessionsPerClient = 2
 
-// isWriter reports whether the i-th session of a population writes.
-func isWriter(i uint32) bool { return i%perClient == 1 }
+// isWriter reports whether the session with index i is a write session.
+func isWriter(i uint32) bool { return i%sessionsPerClient == 1 }
 
 // Writes reports whether a session of the population is a write session. The other sessions read.
 func (c *Config) Writes(session uint32) bool { return isWriter(session - c.Others - 1) }
 
-// attachOf returns the Attach of the write sessions or of the read sessions.
+// attachOf returns the setting that selects the servers for write sessions or for read sessions.
 func (c *Config) attachOf(writers bool) Attach {
 	if writers && c.Writers != nil {
 		return *c.Writers
@@ -93,7 +94,7 @@ func (c *Config) attachOf(writers bool) Attach {
 }
 
 // Sessions returns the highest session number in use.
-func (c *Config) Sessions() uint32 { return c.Others + perClient*uint32(c.Clients) }
+func (c *Config) Sessions() uint32 { return c.Others + sessionsPerClient*uint32(c.Clients) }
 
 // Limit returns the highest key plus one.
 func (c *Config) Limit() uint32 { return c.Others + 1 + uint32(c.Keys) }

@@ -1,11 +1,11 @@
 // Package workload implements the clients of a replicated service. The clients decide when to send which
-// operation to which server, and record the replies. A Population is a set of clients. It never waits, so it
-// works in simulated and in real time, for every system.
+// operation to which server, and record the replies. A Population is a set of clients. Its methods never
+// block, so they work in simulated and in real time, for every system.
 //
 // In an open loop, operations begin at planned times, independent of earlier operations. Latency counts from
 // the planned time. So an outage has the same effect as on real users, who keep sending requests. Clients
 // that wait would hide the outage (coordinated omission). In a closed loop, each client sends its next
-// operation when it has the reply to the previous one. This shows the maximum throughput.
+// operation when it has the reply to the previous one. A closed loop shows the maximum throughput.
 //
 // Each client has one session for reads and one for writes, because a server answers the requests of a
 // session in order. A session stays with its server until the server refuses a request, breaks the connection

@@ -12,12 +12,12 @@ type keyChooser struct {
 	sums []uint64 // cumulative weights of the keys; nil means uniform
 }
 
-// weight is the weight of the first key. Weights are rounded to integers, because the last bits of math.Pow
-// differ between processors. After rounding, these bits almost never matter.
-const weight = 1 << 40
+// firstKeyWeight is the weight of the first key. Weights are rounded to integers, because the last bits of
+// math.Pow differ between processors. After rounding, these bits almost never matter.
+const firstKeyWeight = 1 << 40
 
-// newKeyChooser returns a Zipf distribution with the exponent skew, which may be any value from 0 up. The
-// type rand.Zipf supports only exponents above 1.
+// newKeyChooser returns a keyChooser for a Zipf distribution. The exponent skew may be any non-negative
+// number. The standard type rand.Zipf is not used, because it supports only exponents above 1.
 func newKeyChooser(keys int, skew float64) keyChooser {
 	c := keyChooser{keys: keys}
 	if skew == 0 {
@@ -26,7 +26,7 @@ func newKeyChooser(keys int, skew float64) keyChooser {
 	c.sums = make([]uint64, keys)
 	sum := uint64(0)
 	for i := range c.sums {
-		sum += uint64(math.Round(weight * math.Pow(float64(i+1), -skew)))
+		sum += uint64(math.Round(firstKeyWeight * math.Pow(float64(i+1), -skew)))
 		c.sums[i] = sum
 	}
 	return c

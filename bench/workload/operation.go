@@ -14,23 +14,25 @@ type (
 type Operation struct {
 	Client uint32             // number of the client, from 1; each client has two sessions
 	Node   NodeID             // server that replied, or the last server asked if none replied
-	Role   protocols.Role     // last known role of Node at the end; Follower if unknown
+	Role   protocols.Role     // last known role of Node when the operation ended; default Follower
 	Op     uint8              // kv.Put or kv.Get
 	Mode   protocols.ReadMode // mode of a read
-	// Value, Version and At are valid if Outcome is OK. A Refused operation had no effect. An
-	// Unknown write may still take effect.
+	// Outcome is the result of the operation. The fields Value, Version and At are valid only if the outcome
+	// is OK. An operation with the outcome Refused had no effect. A write with the outcome Unknown may still
+	// take effect.
 	Outcome bench.Outcome
 	Key     uint32
-	Value   uint64            // value read (0 if never written) or written (unique in a run)
-	Version uint64            // number of writes of the key up to the one written or read
+	Value   uint64            // value read (0 if the key was never written), or unique value written
+	Version uint64            // version of the key that was written or read; it counts the writes
 	At      protocols.EntryID // last entry applied at Node when it replied
-	Due     Time              // planned start, from which latency counts; Start in a closed loop
+	Due     Time              // planned start, from which latency counts; equals Start in a closed loop
 	Start   Time              // time of the first submission
 	End     Time              // time at which the reply arrived or the client gave up
-	Hops    int               // consecutive messages, over all servers asked; 0 if not counted
+	Hops    int               // length of the chain of messages, with redirects; 0 if not counted
 }
 
-// A Recorder receives every finished operation, in the order of End. Record must not retain its argument.
+// A Recorder receives every finished operation, ordered by Operation.End. The method Record must not retain
+// its argument.
 type Recorder interface {
 	Record(o *Operation)
 }

@@ -32,7 +32,7 @@ type Population struct {
 	gap      random.Distribution // time between two arrivals
 
 	begun      bool
-	now        Time // latest time seen; in real time a reply may predate the last Wake
+	now        Time // latest time seen; in live runs a reply can be older than the last Wake
 	start, end Time
 	due        Time // time of the next arrival in an open loop
 	arrived    int
@@ -42,20 +42,20 @@ type Population struct {
 	inFlight  int
 	serial    uint64
 	deadlines []deadline // in ascending order
-	expired   int        // number of leading deadlines that are already handled
+	expired   int        // number of elements at the start of deadlines that are already handled
 }
 
 type client struct {
 	pcg     rand.PCG
 	rng     *rand.Rand
-	retryAt Time // closed loop: time of the next operation after a failure, or 0
+	retryAt Time // in a closed loop, the time of the retry after a failure, or 0
 }
 
 type session struct {
 	node        NodeID
 	seq         uint32            // number of the last request; not reused while the servers run
 	seen        protocols.EntryID // highest Reply.At so far
-	first, last int32             // ends of the linked list of pending operations, or none
+	first, last int32             // ends of the linked list of pending operations, or noSlot
 }
 
 // A pendingOp is an operation in flight.
@@ -68,10 +68,10 @@ type pendingOp struct {
 	serial    uint64 // distinguishes the operations that reuse a slot; 0 if the slot is free
 }
 
-const none = -1
+const noSlot = -1
 
-// A deadline is the time at which an operation times out. All operations have the same timeout, so their
-// deadlines are in the order of their start.
+// A deadline is the time at which an operation times out. All operations have the same timeout, so an
+// operation that starts later also has a later deadline.
 type deadline struct {
 	at     Time
 	serial uint64
@@ -79,7 +79,7 @@ type deadline struct {
 }
 
 // retryDelay is how long a client in a closed loop waits after a failure. The client continues at the first
-// Wake after this delay. Without the delay, clients would flood a service that refuses requests.
+// call of Wake after this delay. Without the delay, clients would flood a service that refuses requests.
 const retryDelay = Time(10_000_000)
 
 // maxRedirects is the number of redirects that one operation follows.
@@ -91,7 +91,7 @@ func New(cfg Config, on Service, to Recorder) *Population {
 		panic(err)
 	}
 	p := &Population{cfg: cfg, keys: newKeyChooser(cfg.Keys, cfg.Skew), service: on, recorder: to, clients: make([]client, cfg.Clients),
-		sessions: make([]session, perClient*cfg.Clients), roles: make([]protocols.Role, cfg.Voters+cfg.Observers+1)}
+		sessions: make([]session, sessionsPerClient*cfg.Clients), roles: make([]protocols.Role, cfg.Voters+cfg.Observers+1)}
 	p.arrivals = rand.New(&p.pcg)
 	for i := range p.clients {
 		c := &p.clients[i]
@@ -120,8 +120,8 @@ func (p *Population) Follow(other *Population) {
 	}
 }
 
-// Reset begins a trial in which the clients send operations from start until the time passed to End. Each
-// client has its own random numbers, so its n-th operation is the same in every system.
+// Reset begins a trial. The clients send operations from the given start time until the time that the method
+// End sets. Each client has its own random numbers, so its n-th operation is the same in every system.
 func (p *Population) Reset(seed uint64, trial int, start Time) {
 	p.now = 0
 	p.begun, p.start, p.end, p.due, p.arrived = false, start, never, start, 0
@@ -133,7 +133,7 @@ func (p *Population) Reset(seed uint64, trial int, start Time) {
 	}
 	for i := range p.sessions {
 		s := &p.sessions[i]
-		*s = session{seq: s.seq, first: none, last: none}
+		*s = session{seq: s.seq, first: noSlot, last: noSlot}
 	}
 	for id := range p.roles {
 		p.roles[id] = protocols.Follower
@@ -151,21 +151,21 @@ const never = Time(1<<63 - 1)
 // End sets the time after which clients start no more operations.
 func (p *Population) End(at Time) { p.end = at }
 
-// Idle reports whether no operation is in flight. After the time passed to End, an idle population stays
+// Idle reports whether no operation is in flight. After the end time (see End), an idle population stays
 // idle.
 func (p *Population) Idle() bool { return p.inFlight == 0 }
 
-// Wake starts the operations that are due and handles timeouts. It returns the time of the next call, or zero
-// if none is needed.
+// Wake starts the operations that are due and handles timeouts. It returns the time at which the caller must
+// call Wake again, or zero if no call is needed.
 func (p *Population) Wake(now Time) Time {
 	if now < p.start {
 		return p.start
 	}
 	p.now = max(p.now, now)
 	if !p.begun {
-		p.begin(now)
+		p.beginTrial(now)
 	}
-	p.expire(now)
+	p.expireOps(now)
 	next := never
 	if p.cfg.Rate > 0 {
 		for p.due <= now && p.due < p.end {
@@ -198,11 +198,12 @@ func (p *Population) Wake(now Time) Time {
 	return next
 }
 
-// begin attaches the sessions. In a closed loop it also starts the first operation of each client.
-func (p *Population) begin(now Time) {
+// beginTrial assigns the sessions to servers. In a closed loop it also starts the first operation of each
+// client.
+func (p *Population) beginTrial(now Time) {
 	p.begun = true
 	for i := range p.sessions {
-		p.attach(uint32(i), NodeID(1+i/perClient%(p.cfg.Voters+p.cfg.Observers)))
+		p.attachSession(uint32(i), NodeID(1+i/sessionsPerClient%(p.cfg.Voters+p.cfg.Observers)))
 	}
 	if p.cfg.Rate == 0 {
 		for i := range p.clients {
@@ -223,7 +224,7 @@ func (p *Population) scheduleArrival() {
 func (p *Population) startOp(client uint32, due, now Time) {
 	rng := p.clients[client].rng
 	o := Operation{Client: client + 1, Op: kv.Put, Due: due, Start: now}
-	session := perClient * client
+	session := sessionsPerClient * client
 	if rng.Float64() < p.cfg.Reads {
 		o.Op, o.Mode = kv.Get, p.cfg.Mode
 	} else {
@@ -238,7 +239,7 @@ func (p *Population) startOp(client uint32, due, now Time) {
 		p.deadlines, p.expired = p.deadlines[:copy(p.deadlines, p.deadlines[p.expired:])], 0
 	}
 	p.deadlines = append(p.deadlines, deadline{now + p.cfg.Timeout, p.serial, slot})
-	p.submit(now, slot, p.sessions[session].node)
+	p.submitOp(now, slot, p.sessions[session].node)
 }
 
 func (p *Population) allocSlot() uint32 {
@@ -251,19 +252,19 @@ func (p *Population) allocSlot() uint32 {
 	return uint32(len(p.pending) - 1)
 }
 
-// submit sends a pending operation to a server. A redirected operation gets a new sequence number. This is
-// safe, because the refused request had no effect. The old number would look like a duplicate if the session
-// has sent other requests meanwhile.
-func (p *Population) submit(now Time, slot uint32, to NodeID) {
+// submitOp sends a pending operation to a server. A redirected operation gets a new sequence number. The new
+// number is safe, because the refused request had no effect. The old number would look like a duplicate if
+// the session has sent other requests meanwhile.
+func (p *Population) submitOp(now Time, slot uint32, to NodeID) {
 	f := &p.pending[slot]
 	s := &p.sessions[f.session]
 	s.seq++
 	number := p.cfg.Others + 1 + f.session
-	f.seq, f.Node, f.next = s.seq, to, none
+	f.seq, f.Node, f.next = s.seq, to, noSlot
 	if f.Op == kv.Put && f.Value == 0 {
 		f.Value = uint64(number)<<32 | uint64(s.seq)
 	}
-	if s.last == none {
+	if s.last == noSlot {
 		s.first = int32(slot)
 	} else {
 		p.pending[s.last].next = int32(slot)
@@ -315,27 +316,27 @@ func (p *Population) Reply(now Time, r bench.Reply) {
 				to = s.node
 			}
 			f.redirects++
-			p.submit(now, slot, to)
+			p.submitOp(now, slot, to)
 			return
 		}
-		p.move(number, r.Node)
+		p.moveSession(number, r.Node)
 	case bench.Unknown:
-		p.move(number, r.Node)
+		p.moveSession(number, r.Node)
 	}
-	p.finish(now, slot, r.Outcome)
+	p.finishOp(now, slot, r.Outcome)
 }
 
 // takePending removes the request with the given number from its session's list, and returns its slot. The
 // search is short, because replies nearly always arrive in order.
 func (p *Population) takePending(session, seq uint32) (uint32, bool) {
 	s := &p.sessions[session]
-	before := int32(none)
-	for i := s.first; i != none; before, i = i, p.pending[i].next {
+	before := int32(noSlot)
+	for i := s.first; i != noSlot; before, i = i, p.pending[i].next {
 		f := &p.pending[i]
 		if f.seq != seq {
 			continue
 		}
-		if before == none {
+		if before == noSlot {
 			s.first = f.next
 		} else {
 			p.pending[before].next = f.next
@@ -348,10 +349,10 @@ func (p *Population) takePending(session, seq uint32) (uint32, bool) {
 	return 0, false
 }
 
-// finish records an operation. In a closed loop it also starts or schedules the client's next operation.
-func (p *Population) finish(now Time, slot uint32, outcome bench.Outcome) {
+// finishOp records an operation. In a closed loop it also starts or schedules the client's next operation.
+func (p *Population) finishOp(now Time, slot uint32, outcome bench.Outcome) {
 	f := &p.pending[slot]
-	f.Outcome, f.End, f.Role = outcome, now, p.role(f.Node)
+	f.Outcome, f.End, f.Role = outcome, now, p.roleOf(f.Node)
 	p.recorder.Record(&f.Operation)
 	client := f.Client - 1
 	f.serial = 0
@@ -366,18 +367,18 @@ func (p *Population) finish(now Time, slot uint32, outcome bench.Outcome) {
 	}
 }
 
-// role returns the last role that a node has reported. A node without a vote always counts as an observer,
+// roleOf returns the last role that a node has reported. A node without a vote always counts as an observer,
 // even while it looks for a leader.
-func (p *Population) role(id NodeID) protocols.Role {
+func (p *Population) roleOf(id NodeID) protocols.Role {
 	if s, ok := p.service.Status(id); ok && int(id) <= p.cfg.Voters {
 		p.roles[id] = s.Role
 	}
 	return p.roles[id]
 }
 
-// expire ends the operations that have timed out. Each timeout also ends the other operations of the same
+// expireOps ends the operations that have timed out. Each timeout also ends the other operations of the same
 // session at the same server.
-func (p *Population) expire(now Time) {
+func (p *Population) expireOps(now Time) {
 	for ; p.expired < len(p.deadlines); p.expired++ {
 		d := &p.deadlines[p.expired]
 		f := &p.pending[d.slot]
@@ -389,23 +390,23 @@ func (p *Population) expire(now Time) {
 		}
 		session, node := f.session, f.Node
 		p.service.Disconnect(p.cfg.Others+1+session, node)
-		p.move(session, node)
-		p.abandon(now, session, node)
+		p.moveSession(session, node)
+		p.abandonOps(now, session, node)
 	}
 }
 
-// abandon ends all pending operations of a session at one server with the outcome Unknown.
-func (p *Population) abandon(now Time, session uint32, node NodeID) {
+// abandonOps ends all pending operations of a session at one server with the outcome Unknown.
+func (p *Population) abandonOps(now Time, session uint32, node NodeID) {
 	s := &p.sessions[session]
 	i := s.first
-	s.first, s.last = none, none
-	for i != none {
+	s.first, s.last = noSlot, noSlot
+	for i != noSlot {
 		f := &p.pending[i]
 		slot := uint32(i)
 		i = f.next
 		if f.Node != node { // keep operations at other servers
-			f.next = none
-			if s.last == none {
+			f.next = noSlot
+			if s.last == noSlot {
 				s.first = int32(slot)
 			} else {
 				p.pending[s.last].next = int32(slot)
@@ -413,6 +414,6 @@ func (p *Population) abandon(now Time, session uint32, node NodeID) {
 			s.last = int32(slot)
 			continue
 		}
-		p.finish(now, slot, bench.Unknown)
+		p.finishOp(now, slot, bench.Unknown)
 	}
 }

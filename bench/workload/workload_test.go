@@ -12,27 +12,27 @@ import (
 
 const ms = Time(1_000_000)
 
-// A fakeService answers each request after a fixed time, in order, from one store. Node 1 is the leader
-// unless the test changes that.
+// A fakeService answers each request after a fixed time. It answers in order, and all nodes share one store.
+// Node 1 is the leader by default.
 type fakeService struct {
-	t        *testing.T
-	p        *Population
-	takes    Time
-	silent   NodeID // this node never replies
-	leader   NodeID
-	strict   bool // only the leader accepts requests, and the others redirect
-	waiting  []arrived
-	head     int
-	versions [256]uint64
-	values   map[uint64]bool
-	ended    []Operation
-	asked    []bench.Request
-	askedOf  []NodeID
-	cut      int // calls of Disconnect
-	keep     bool
+	t           *testing.T
+	p           *Population
+	takes       Time
+	silent      NodeID // this node never replies
+	leader      NodeID
+	strict      bool // only the leader accepts requests, and the others redirect
+	waiting     []queuedRequest
+	head        int
+	versions    [256]uint64
+	values      map[uint64]bool
+	ended       []Operation
+	asked       []bench.Request
+	askedOf     []NodeID
+	disconnects int // number of calls of Disconnect
+	keep        bool
 }
 
-type arrived struct {
+type queuedRequest struct {
 	at Time
 	to NodeID
 	r  bench.Request
@@ -42,13 +42,13 @@ func (d *fakeService) Submit(now Time, to NodeID, r bench.Request) {
 	if d.head > 0 && len(d.waiting) == cap(d.waiting) {
 		d.waiting, d.head = d.waiting[:copy(d.waiting, d.waiting[d.head:])], 0
 	}
-	d.waiting = append(d.waiting, arrived{now + d.takes, to, r})
+	d.waiting = append(d.waiting, queuedRequest{now + d.takes, to, r})
 	if d.keep {
 		d.asked, d.askedOf = append(d.asked, r), append(d.askedOf, to)
 	}
 }
 
-func (d *fakeService) Disconnect(uint32, NodeID) { d.cut++ }
+func (d *fakeService) Disconnect(uint32, NodeID) { d.disconnects++ }
 
 func (d *fakeService) Status(id NodeID) (protocols.Status, bool) {
 	s := protocols.Status{Leader: d.leader, Active: true, Epoch: 1}
@@ -151,7 +151,7 @@ func TestAnOpenLoopKeepsItsRate(t *testing.T) {
 }
 
 // Operations start on schedule even while no server replies, and the wait counts as latency.
-func TestLatencyCountsFromTheInstantThatWasMeant(t *testing.T) {
+func TestLatencyCountsFromThePlannedStart(t *testing.T) {
 	d := newFakeService(t, func(c *Config) { c.Poisson = false })
 	d.p.End(100 * ms)
 	d.run(0, 20*ms)
@@ -165,7 +165,7 @@ func TestLatencyCountsFromTheInstantThatWasMeant(t *testing.T) {
 	}
 }
 
-func TestAClosedLoopHasOneOperationAClient(t *testing.T) {
+func TestClosedLoopHasOneOperationPerClient(t *testing.T) {
 	d := newFakeService(t, func(c *Config) { c.Rate, c.Clients = 0, 4 })
 	d.p.End(1010 * ms)
 	d.run(0, 2000*ms)
@@ -181,7 +181,7 @@ func TestAClosedLoopHasOneOperationAClient(t *testing.T) {
 	}
 }
 
-func TestWhatIsNotAnsweredIsGivenUpAndTheSessionMoves(t *testing.T) {
+func TestTimeoutEndsOperationsAndMovesTheSession(t *testing.T) {
 	for _, rate := range []float64{1000, 0} {
 		d := newFakeService(t, func(c *Config) { c.Rate, c.Forwards, c.Timeout = rate, true, 100*ms })
 		d.silent = 2
@@ -189,8 +189,8 @@ func TestWhatIsNotAnsweredIsGivenUpAndTheSessionMoves(t *testing.T) {
 		d.run(0, 2000*ms)
 		lost := d.count(func(o *Operation) bool { return o.Outcome == bench.Unknown })
 		after := d.count(func(o *Operation) bool { return o.Node == 2 && o.Start > 250*ms })
-		if lost == 0 || d.cut == 0 || after > 0 {
-			t.Errorf("rate %g: %d lost, %d connections given up, %d operations went to the silent node after 250 ms", rate, lost, d.cut, after)
+		if lost == 0 || d.disconnects == 0 || after > 0 {
+			t.Errorf("rate %g: %d lost, %d connections given up, %d operations went to the silent node after 250 ms", rate, lost, d.disconnects, after)
 		}
 		if long := d.count(func(o *Operation) bool { return o.End-o.Start > 100*ms }); long > 0 || !d.p.Idle() {
 			t.Errorf("rate %g: %d took longer than the time-out; idle %t", rate, long, d.p.Idle())
@@ -226,13 +226,13 @@ func TestARedirectIsFollowed(t *testing.T) {
 	}
 }
 
-// A client that does not know the leader follows a redirect. With Asked it stays at the new server. With Each
-// it starts every operation at its own server.
+// A client that does not know the leader follows a redirect. With the setting Asked, the client stays at the
+// new server. With the setting Each, the client starts every operation at its own server.
 func TestAClientFindsTheLeader(t *testing.T) {
 	for _, c := range []struct {
 		finding Finding
 		attach  Attach
-		refused int // first requests that went to a non-leader, from 4 clients
+		refused int // minimum number of operations that start at a non-leader
 		most    int
 	}{{Known, Any, 0, 0}, {Asked, Any, 1, 4}, {Each, Followers, 100, 1 << 20}} {
 		d := newFakeService(t, func(x *Config) { x.Clients, x.Reads, x.Finding, x.Attach = 4, 0, c.finding, c.attach })
@@ -293,7 +293,7 @@ func TestSessionsAttachToAllowedServers(t *testing.T) {
 	}
 }
 
-func TestOneSeedAsksForTheSame(t *testing.T) {
+func TestSameSeedSameRequests(t *testing.T) {
 	ask := func(trial int, takes Time) []bench.Request {
 		d := newFakeService(t, nil)
 		d.takes = takes
