@@ -10,20 +10,21 @@ import (
 // DPI is the resolution of PNG figures, which are meant for screens.
 const DPI = marks.DPI
 
-// All draws the figures of the results in dir into dir/figures and returns the paths of the written files.
-// Each figure is written in all formats, with its caption as text and its numbers as CSV. All also writes the
-// summary of all cells into dir.
+// All draws the figures of the results in dir, and writes them to dir/figures. It returns the paths of the
+// written files. Each figure is written in all formats, with its caption as text and its numbers as CSV. The
+// function also writes the summary of all cells to dir.
 //
-// The same data give the same bytes. If data files are missing, All changes nothing.
+// The same data give the same bytes. If data files are missing, the function changes nothing.
 func All(dir string) (written []string, err error) { return marks.Draw(marks.Request{Dir: dir}) }
 
 // EscapeTeX escapes s so that LaTeX prints every character literally.
 func EscapeTeX(s string) string { return marks.EscapeTeX(s) }
 
-// Electing returns a filter for the trials whose elections are reported. The filter accepts all live trials.
-// It normally accepts simulated trials without probing clients, because no writes affect their elections. If
-// a system has both live trials and probed simulated trials, the filter accepts the probed ones instead, so
-// that the conditions match.
+// Electing returns a filter that selects the trials for statistics about elections. The filter accepts all
+// live trials. It normally accepts only the simulated trials without probing clients, because no writes
+// affect their elections. But some system may have both live trials and simulated trials with probing
+// clients. Then the filter accepts the simulated trials with probing clients instead, so that the conditions
+// match.
 func Electing(d *results.Data) func(t *results.Trial) bool {
 	live, sim := map[string]bool{}, map[string]bool{}
 	for i := range d.Trials {

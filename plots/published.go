@@ -13,8 +13,8 @@ import (
 	"raftzab/bench/metric"
 )
 
-// A Published holds the known points of one curve in figure 16 of the Raft paper. Values are milliseconds
-// from the leader's crash until the other servers have heard from the new leader.
+// Published holds the known points of one curve in figure 16 of the Raft paper. Each value is a time in
+// milliseconds. It runs from the leader's crash until the other servers have heard from the new leader.
 type Published struct {
 	ElectionTimeout  string // the timeout range, in the syntax of a scenario file
 	P, MS            []float64
@@ -60,8 +60,8 @@ func Figure16() (curves []Published) {
 	return curves
 }
 
-// Distances returns the relative error of each quantile of s against the published quantile. It also returns
-// the mean of the absolute errors. A censored quantile has an infinite error.
+// Distances compares each published quantile with the same quantile of s, and returns the relative errors. It
+// also returns the mean of their absolute values. A censored quantile has an infinite error.
 func (c *Published) Distances(s metric.Sample) (each []float64, mean float64) {
 	for i, p := range c.P {
 		d := s.Quantile(p)/c.MS[i] - 1

@@ -29,8 +29,8 @@ type Page struct {
 	problems []string
 }
 
-// Open shows a page in a window of the given size in pixels. It returns when the element that the CSS
-// selector ready matches is visible. If Chromium is not installed, Open skips the test.
+// Open shows a page in a window of the given size in pixels. The argument ready is a CSS selector, and Open
+// returns when a matching element is visible. If Chromium is not installed, Open skips the test.
 func Open(t *testing.T, html []byte, width, height int, ready string) *Page {
 	t.Helper()
 	program := ""
@@ -52,8 +52,8 @@ func Open(t *testing.T, html []byte, width, height int, ready string) *Page {
 	allocated, stop := chromedp.NewExecAllocator(limited, chromedp.ExecPath(program), chromedp.Headless, chromedp.NoSandbox, chromedp.DisableGPU,
 		chromedp.NoFirstRun, chromedp.UserDataDir(t.TempDir()), chromedp.WindowSize(width, height), chromedp.Flag("disable-quic", true),
 		chromedp.Flag("disable-background-networking", true), chromedp.Flag("disable-component-update", true), chromedp.Flag("disable-sync", true),
-		// Without this flag, Chromium ignores more than 200 address changes in 10 s. Only fast machines reach
-		// that limit.
+		// Without this flag, Chromium accepts only 200 address changes in 10 s and ignores the rest. The
+		// tests exceed that limit only on fast machines.
 		chromedp.Flag("disable-ipc-flooding-protection", true))
 	t.Cleanup(stop)
 	p := &Page{T: t}

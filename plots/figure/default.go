@@ -31,8 +31,8 @@ func FactsOf(d *results.Data) (f Facts) {
 	return f
 }
 
-// Default returns the figures for a scenario that declares none. A sweep becomes a line over the swept key,
-// cases become rows of dots, and a single cell becomes a distribution.
+// Default returns the figures for a scenario that declares no figures. A sweep is drawn as a line against the
+// swept key. Cases are drawn as rows of dots, and a single cell as a distribution.
 func Default(s verdict.Scope, facts Facts) (all []Figure) {
 	add := func(name, title, column string) {
 		all = append(all, withDefaultMark(s, Figure{Name: name, Title: title}, column))
@@ -62,8 +62,8 @@ func Default(s verdict.Scope, facts Facts) (all []Figure) {
 	return all
 }
 
-// withDefaultMark returns f as a figure of one column, with the mark and axes that fit what the scenario
-// varies.
+// withDefaultMark returns f with settings that plot one column of the trial data. It chooses the mark and the
+// axes according to what the scenario varies.
 func withDefaultMark(s verdict.Scope, f Figure, column string) Figure {
 	var cells []*verdict.Cell
 	for i := range s.Cells {
@@ -90,7 +90,7 @@ func withDefaultMark(s verdict.Scope, f Figure, column string) Figure {
 		!slices.Equal(dimensions, []string{"system", "mode"}) {
 		f.Mark, f.Y = Dots, "median("+column+")"
 	}
-	if f.Mark != CDF && slices.Contains([]string{"up", "stale", "leader_changes"}, column) { // The median would mostly be 0 or 1.
+	if f.Mark != CDF && slices.Contains([]string{"up", "stale", "leader_changes"}, column) { // Use the mean, because the median is mostly 0 or 1.
 		f.Y = "mean(" + column + ")"
 	}
 	for _, key := range append([]string{"case"}, keys...) { // Use panels to limit the series per plot.

@@ -8,7 +8,7 @@ import (
 )
 
 // Delays returns the distinct one-way delays between the servers of a cell, in the syntax of a scenario file.
-// A link has the delay of [network] unless the link sets its own.
+// A link that sets no delay uses the delay of the [network] section.
 func Delays(c *results.Cell) (all []string) {
 	var s struct {
 		Cluster struct{ Voters, Observers int }

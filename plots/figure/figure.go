@@ -29,7 +29,7 @@ const (
 	Visibility = "visibility"
 )
 
-// A Figure is one [[figure]] section of a scenario. Docs describes its keys.
+// A Figure is one [[figure]] section of a scenario. The variable Docs describes the keys of the section.
 type Figure struct {
 	Name      string   `toml:"name" required:"true" example:"\"failover\""`
 	Title     string   `toml:"title,omitempty" example:"\"Time to replace a leader\""`
@@ -95,8 +95,8 @@ func Read(text string) (f File, err error) {
 	return f, nil
 }
 
-// Strip removes figures and descriptive texts from a parsed scenario. They affect neither the run nor its
-// verdicts.
+// Strip removes figures and descriptive texts from a parsed scenario. The removed parts affect neither the
+// run nor the verdicts.
 func Strip(tree map[string]any) {
 	delete(tree, "figure")
 	delete(tree, "title")
@@ -167,7 +167,7 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 			addProblem(key, "%q does not vary in this scenario; write one of %s", d, strings.Join(varied, ", "))
 		}
 	}
-	for i, text := range f.measures() {
+	for i, text := range f.expressions() {
 		key := "y"
 		if f.Measures != nil {
 			key = fmt.Sprintf("measures[%d]", i)
@@ -190,19 +190,19 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 			addProblem("where", "%v", err)
 		}
 	}
-	if f.Labels != nil && len(f.Labels) != len(f.measures()) {
-		addProblem("labels", "has %d names for %d numbers; write one for each number", len(f.Labels), len(f.measures()))
+	if f.Labels != nil && len(f.Labels) != len(f.expressions()) {
+		addProblem("labels", "has %d names for %d numbers; write one for each number", len(f.Labels), len(f.expressions()))
 	}
 	return problems
 }
 
-// hasOwnData reports whether the mark draws from its own data file instead of the trial rows.
+// hasOwnData reports whether the figure needs a separate data file instead of the trial rows.
 func (f *Figure) hasOwnData() bool {
 	return f.Mark == Timeline || f.Mark == Rate || f.Mark == Visibility
 }
 
-// measures returns the expressions that the figure plots.
-func (f *Figure) measures() []string {
+// expressions returns the expressions that the figure plots.
+func (f *Figure) expressions() []string {
 	if f.Y != "" {
 		return []string{f.Y}
 	}

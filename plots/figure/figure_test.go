@@ -50,7 +50,7 @@ func panels(t *testing.T, d *results.Data, f Figure) []Panel {
 
 var inf = math.Inf(1)
 
-func TestALineHasTheMediansOfEachSeriesToScale(t *testing.T) {
+func TestLineFigurePlotsMediansToScale(t *testing.T) {
 	d := testData(
 		testCell{"sim", "crash", "zab", "", []float64{240, 250, 245}},
 		testCell{"sim", "crash", "raft", "300ms-600ms", []float64{300, 320, inf}},
@@ -70,7 +70,7 @@ func TestALineHasTheMediansOfEachSeriesToScale(t *testing.T) {
 	}
 }
 
-func TestRangesWithOneMinimumStandAtTheirWidth(t *testing.T) {
+func TestRangesWithEqualMinimaArePlacedByWidth(t *testing.T) {
 	a := axisOfKey("raft.election_timeout", []string{"150ms-151ms", "150ms-300ms"})
 	if a.place("150ms-300ms") != 150 || !strings.Contains(a.name, "width") {
 		t.Errorf("%v at %v", a.name, a.place("150ms-300ms"))
@@ -81,7 +81,7 @@ func TestRangesWithOneMinimumStandAtTheirWidth(t *testing.T) {
 	}
 }
 
-func TestValuesAreSizedAndWrittenAsInAPaper(t *testing.T) {
+func TestSizeAndPlain(t *testing.T) {
 	for _, c := range []struct {
 		value string
 		size  float64
@@ -100,8 +100,8 @@ func TestValuesAreSizedAndWrittenAsInAPaper(t *testing.T) {
 	}
 }
 
-// A link without its own delay uses the network's delay, even if an earlier link set another.
-func TestDelaysAreThoseThatServersHad(t *testing.T) {
+// A link without its own delay uses the network's delay, even if an earlier link section set another delay.
+func TestDelaysApplyLinkOverrides(t *testing.T) {
 	for links, want := range map[string][]string{
 		``: {"constant(1ms)"},
 		`{"From":[1,2,3],"To":[1,2,3],"Delay":"constant(100ms)"}`:                                        {"constant(100ms)"},
@@ -120,7 +120,7 @@ func TestDelaysAreThoseThatServersHad(t *testing.T) {
 	}
 }
 
-func TestOneOfSomethingIsNamedInTheSingular(t *testing.T) {
+func TestLabelsUseTheSingularForOne(t *testing.T) {
 	s := &Source{}
 	for _, c := range [][3]string{
 		{"cluster.observers", "1", "1 observer"}, {"cluster.observers", "2", "2 observers"}, {"raft.window", "1", "window 1"}, {"raft.window", "", ""},
@@ -131,8 +131,9 @@ func TestOneOfSomethingIsNamedInTheSingular(t *testing.T) {
 	}
 }
 
-// Live trials have probing clients, so they are compared with the simulated trials that have them too.
-func TestSimulatedTrialsBesideLiveOnesAreLoadedAsThese(t *testing.T) {
+// Live trials have probing clients, so they are compared with simulated trials that also have probing
+// clients.
+func TestLiveTrialsAreComparedWithProbedTrials(t *testing.T) {
 	d := testData(testCell{"sim", "", "raft", "1s", []float64{100}}, testCell{"live", "", "raft", "1s", []float64{130}})
 	d.Trials[1].Probed = true
 	busy := d.Trials[0]
@@ -156,7 +157,7 @@ func TestPhasesAddUpToTheMeanOfFinishedElections(t *testing.T) {
 	}
 }
 
-func TestTrialsCanBeToldApartByTheirLeader(t *testing.T) {
+func TestTrialsCanBeGroupedByLeader(t *testing.T) {
 	d := testData(testCell{"sim", "", "raft", "1s", []float64{100, 300, 110, 310}})
 	p := panels(t, d, Figure{Name: "x", Mark: Dots, X: "leader", Y: "median(elect_ms)", Names: []string{"Oslo"}})
 	points := p[0].Series[0].Points
@@ -173,7 +174,7 @@ func TestAnExpressionMayNameOtherSystems(t *testing.T) {
 	}
 }
 
-func TestWhatVariesDecidesOverTheDefault(t *testing.T) {
+func TestDefaultFiguresDependOnVaryingSettings(t *testing.T) {
 	cells := func(keys []string, all ...verdict.Cell) verdict.Scope {
 		for i := range all {
 			for j := range all[i].Swept {
@@ -234,7 +235,7 @@ func TestWrongFiguresAreRefusedWithTheirKey(t *testing.T) {
 	}
 }
 
-func TestFiguresAndTextsHaveNoPartInWhatRuns(t *testing.T) {
+func TestCanonicalFormOmitsFiguresAndTexts(t *testing.T) {
 	const plain = "seed = 1\nlimit = \"1s\"\n[[case]]\nname = \"a\"\n[[verdict]]\nholds = \"x\"\n"
 	worded := "# why\ntitle = \"T\"\nquestion = \"Q?\"\n" + strings.NewReplacer("name = \"a\"\n", "name = \"a\"\nlabel = \"A\"\n",
 		"holds = \"x\"\n", "holds = \"x\"\nsays = \"X.\"\nlimit = \"at night\"\n[[figure]]\nname = \"x\"\n").Replace(plain)
@@ -248,7 +249,8 @@ func TestFiguresAndTextsHaveNoPartInWhatRuns(t *testing.T) {
 	}
 }
 
-// Zab's matched timeout is derived from Raft's, but the two are not equal.
+// The matched timeout of Zab is derived from the timeout of Raft, but the values differ. So the legend must
+// not show Raft's value as Zab's timeout.
 func TestALegendDoesNotGiveZabTheTimeoutOfRaft(t *testing.T) {
 	var cells []testCell
 	for _, system := range []string{"raft", "zab"} {

@@ -44,7 +44,8 @@ var keyNames = map[string]keyName{
 // SystemName returns the name of a system in figures.
 func SystemName(system string) string { return catalog.Of(system).Title }
 
-// Governs reports whether a key applies to a system. Keys of [raft] and [zab] apply only to that protocol.
+// Governs reports whether a key applies to a system. Keys in the sections [raft] and [zab] apply only to
+// systems with the protocol of the same name.
 func Governs(key, system string) bool {
 	section, _, _ := strings.Cut(key, ".")
 	return section != "raft" && section != "zab" || section == catalog.Of(system).Protocol
@@ -92,9 +93,9 @@ func (s *Source) valueName(key, value string) string {
 
 func lastPart(key string) string { return key[strings.LastIndexByte(key, '.')+1:] }
 
-// An axis maps the values of a swept key to positions. A duration is placed in milliseconds, and a
-// distribution at its mean or median. A range is placed at its minimum, or at its width if all ranges have
-// the same minimum.
+// An axis maps the values of a swept key to positions. The position of a duration is its length in
+// milliseconds. The position of a distribution is its mean or median. The position of a range is its minimum.
+// If all ranges have the same minimum, the width of each range is used instead.
 type axis struct {
 	name  string
 	place func(value string) float64

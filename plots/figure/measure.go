@@ -38,9 +38,10 @@ func (s *Source) measurer(f *Figure, texts []string) (m *measurer, err error) {
 	return m, nil
 }
 
-// phaseMeasures returns the expressions of a phases figure. They are, in order, the mean of each column, the
-// mean of the sum, and the number of all trials. The figure shows the interval of the sum. A trial that is
-// censored in any column is excluded from all means.
+// phaseMeasures returns the expressions of a phases figure. The first expressions are the means of the
+// columns. The last two are the mean of the sum of the columns, and the total number of trials. The figure
+// shows the confidence interval of the sum. A trial that is censored in any column is excluded from all
+// means.
 func phaseMeasures(columns []string) (means []string) {
 	total := strings.Join(columns, " + ")
 	for _, c := range append(columns[:len(columns):len(columns)], total) {
@@ -49,9 +50,9 @@ func phaseMeasures(columns []string) (means []string) {
 	return append(means, fmt.Sprintf("n(%s)", total))
 }
 
-// values returns the numbers of a point. A number that was not measured is NaN. If no number was measured,
-// values returns verdict.ErrAbsent.
-func (m *measurer) values(series *verdict.Series) (all []verdict.Value, expected *float64, err error) {
+// pointValues returns the numbers of a point. A number that was not measured is NaN. If no number was
+// measured, the error is verdict.ErrAbsent.
+func (m *measurer) pointValues(series *verdict.Series) (all []verdict.Value, expected *float64, err error) {
 	some := false
 	for i, x := range m.measures {
 		v, err := x.Value(&m.s.rows, series, m.s.Data.Manifest.Seed)
@@ -81,12 +82,12 @@ func (m *measurer) values(series *verdict.Series) (all []verdict.Value, expected
 	return all, expected, nil
 }
 
-// FewTrials is the number of trials below which a figure also shows each trial.
+// FewTrials is a threshold. If a point has fewer trials, the figure also shows each single trial.
 const FewTrials = 10
 
-// trials returns the uncensored values of a point with n trials. It returns nil if n is below 2 or at least
-// FewTrials.
-func (m *measurer) trials(series *verdict.Series, n int) []float64 {
+// singleTrials returns the uncensored values of a point with n trials. It returns nil unless n is at least 2
+// and less than FewTrials.
+func (m *measurer) singleTrials(series *verdict.Series, n int) []float64 {
 	if n < 2 || n >= FewTrials {
 		return nil
 	}

@@ -13,16 +13,17 @@ import (
 	"raftzab/results"
 )
 
-// This file builds the caption notes about the products in a figure. The notes state versions and differences
-// in treatment.
+// This file builds the caption notes about the third-party products in a figure. The notes state the versions
+// of the products, and how the systems were treated differently.
 
-// A Measured describes a live system: the version of its product and the day of its trials.
+// Measured describes a live system by the version of its product and the day of its trials.
 type Measured struct {
 	System, Day      string
 	Product, Version string // empty for this project's systems
 }
 
-// MeasuredIn returns the live systems of the given cells, in legend order. A nil slice selects all cells.
+// MeasuredIn returns the live systems of the given cells, in legend order. If the argument cells is nil, it
+// uses all cells.
 func MeasuredIn(d *results.Data, cells []Placed) (all []Measured) {
 	for i := range d.Run.Cells {
 		c := &d.Run.Cells[i]
@@ -82,8 +83,8 @@ func Versions(all []Measured) string {
 
 var speedColumns = regexp.MustCompile(`\b(throughput_ops_s|(commit|read)_p\d+_ms)\b`)
 
-// SpeedNote returns the caption note for latency or throughput measures that compare this project's servers
-// with products. It returns "" in all other cases.
+// SpeedNote returns a caption note which says that this project's servers do less work than the products. It
+// returns "" unless the figure compares the latency or throughput of both kinds of servers.
 func SpeedNote(measures []string, all []Measured) string {
 	var own []string
 	others, inGo := false, false
@@ -114,8 +115,8 @@ func joinNames(names []string) string {
 	return strings.Join(names[:last], ", ") + " and " + names[last]
 }
 
-// etcdTimeout returns the effective range of the etcd server's election timeout for the given settings. It
-// returns "" for other systems.
+// etcdTimeout returns the range of election timeouts that the etcd server really uses with the given
+// settings. It returns "" for other systems.
 func etcdTimeout(system string, settings json.RawMessage) string {
 	var s struct {
 		Raft struct{ ElectionTimeout, Heartbeat string }

@@ -22,10 +22,10 @@ type Source struct {
 	rows  verdict.Data
 }
 
-// NewSource returns a Source for d. The file provides the case labels.
+// NewSource returns a Source for d. The argument file provides the labels of the cases.
 func NewSource(d *results.Data, file File) *Source {
 	s := &Source{Data: d, file: file, scope: ScopeOf(d)}
-	s.scope.Watched = false // Flags may have excluded the cells that some figures need.
+	s.scope.Watched = false // Command-line flags may have excluded cells that figures need.
 	s.rows.Add(d.Trials...)
 	s.rows.AddReads(d.Reads...)
 	return s
@@ -45,7 +45,7 @@ func ScopeOf(d *results.Data) verdict.Scope {
 }
 
 // Regions returns the region of each server, in the order of server IDs. If servers share a region, their
-// names include the ID. Regions returns nil if there are no regions or if the cells have different ones.
+// names include the ID. Regions returns nil if there are no regions, or if the regions differ between cells.
 func Regions(d *results.Data) (names []string) {
 	for i := range d.Manifest.Cells {
 		var settings struct{ Cluster struct{ Regions []string } }
@@ -82,9 +82,9 @@ type Panel struct {
 type Series struct {
 	System, Mode string
 	Label        string
-	Variant      int           `json:",omitempty"` // index among the distinct Keys of the same system
+	Variant      int           `json:",omitempty"` // position of Key among the keys of this system's series
 	Constant     bool          `json:",omitempty"` // The key on the horizontal axis does not apply to the series.
-	Unforwarded  bool          `json:",omitempty"` // The writers use the leader, although [writers] puts them elsewhere.
+	Unforwarded  bool          `json:",omitempty"` // The system cannot forward writes, so it ignores [writers].
 	Points       []Point       `json:",omitempty"`
 	Sample       metric.Sample `json:"-"`          // values of a cdf figure
 	Key          string        `json:",omitempty"` // raw scenario values that distinguish the series
@@ -98,13 +98,15 @@ type Point struct {
 	Trials   []float64 `json:",omitempty"` // uncensored values of single trials, if there are few (line and dots)
 }
 
-// A layout assigns the dimensions of the cells to panels, the horizontal axis and series.
+// A layout states which dimensions of the cells select the panel, the position on the horizontal axis, and
+// the series. A dimension is the system, the mode, the case or a swept key.
 type layout struct {
 	panel, x string
 	by       []string
 }
 
-// dimensionValue returns the system, mode, case or swept value of c that key names.
+// dimensionValue returns the value of cell c in one dimension. The argument key is "system", "mode", "case"
+// or a swept key.
 func dimensionValue(c *verdict.Cell, key string) string {
 	switch key {
 	case "system":
@@ -177,7 +179,8 @@ func (s *Source) valuesOf(c *verdict.Cell, key string) (all []string) {
 	return []string{dimensionValue(c, key)}
 }
 
-// A placement is the panel, series and point to which the trials of some cells belong.
+// A placement says where a figure shows the trials of some cells: in which panel, in which series and at
+// which point.
 type placement struct {
 	panel, x string
 	by       []string
@@ -222,7 +225,7 @@ func (s *Source) placements(cells []*verdict.Cell, l layout) (all []placement) {
 		expand(
 			placement{
 				mode:   c.Mode,
-				series: &verdict.Series{System: c.System, Where: shown, Probed: s.probed(c.System), Cell: settings},
+				series: &verdict.Series{System: c.System, Where: shown, Probed: s.usesProbedTrials(c.System), Cell: settings},
 			},
 			keys,
 		)
@@ -239,9 +242,9 @@ func (s *Source) settingsOf(c *verdict.Cell) json.RawMessage {
 	return nil
 }
 
-// probed reports whether a system has both live and simulated cells. Live trials always have probing clients,
-// so they are compared with the simulated trials that have them too.
-func (s *Source) probed(system string) bool {
+// usesProbedTrials reports whether a system has both live and simulated cells. Live trials always have
+// probing clients. For a fair comparison, the figure then uses the simulated trials with probing clients.
+func (s *Source) usesProbedTrials(system string) bool {
 	var live, sim bool
 	for _, c := range s.scope.Cells {
 		live, sim = live || c.System == system && c.Mode == "live", sim || c.System == system && c.Mode == "sim"
@@ -251,7 +254,7 @@ func (s *Source) probed(system string) bool {
 
 // Panels returns the numbers of a figure.
 func (s *Source) Panels(f *Figure) (panels []Panel, err error) {
-	cells, err := s.cells(f)
+	cells, err := s.cellsOf(f)
 	if err != nil {
 		return nil, err
 	}
@@ -260,9 +263,9 @@ func (s *Source) Panels(f *Figure) (panels []Panel, err error) {
 	if l.x == "system" {
 		slices.SortStableFunc(placements, func(a, b placement) int { return catalog.Rank(a.series.System) - catalog.Rank(b.series.System) })
 	}
-	groups := [][]string{f.measures()} // one group of expressions per panel
+	groups := [][]string{f.expressions()} // one group of expressions per panel
 	if f.Mark == Line || f.Mark == Dots || f.Mark == CDF {
-		groups = slices.Collect(slices.Chunk(f.measures(), 1))
+		groups = slices.Collect(slices.Chunk(f.expressions(), 1))
 	}
 	for i, group := range groups {
 		labels := make([]string, len(group))
@@ -282,17 +285,17 @@ func (s *Source) Panels(f *Figure) (panels []Panel, err error) {
 	return panels, nil
 }
 
-// A Placed is a cell together with its panel and series in a figure. Captions use it, and so do marks that
-// read their own data file.
+// Placed is a cell together with its panel and series in a figure. The type is used for captions, and for
+// marks that read a separate data file.
 type Placed struct {
 	Cell   *results.Cell
 	Panel  string
 	Series Series
 }
 
-// Placed returns the cells of a figure, with their systems in legend order.
+// Placed returns the cells of a figure. They are sorted by system, in the order of the legend.
 func (s *Source) Placed(f *Figure) (all []Placed, err error) {
-	cells, err := s.cells(f)
+	cells, err := s.cellsOf(f)
 	if err != nil {
 		return nil, err
 	}
@@ -302,7 +305,7 @@ func (s *Source) Placed(f *Figure) (all []Placed, err error) {
 		at := slices.IndexFunc(s.scope.Cells, func(o verdict.Cell) bool { return o.String() == c.String() })
 		cell := &s.Data.Manifest.Cells[at]
 		for _, p := range s.placements([]*verdict.Cell{c}, l) {
-			series := Series{System: c.System, Mode: c.Mode, Label: s.label(f, l, p, placements), Key: p.key(l)}
+			series := Series{System: c.System, Mode: c.Mode, Label: s.seriesLabel(f, l, p, placements), Key: p.seriesKey(l)}
 			all = append(all, Placed{cell, s.panelTitle(l, p, nil, f), series})
 		}
 	}
@@ -310,8 +313,8 @@ func (s *Source) Placed(f *Figure) (all []Placed, err error) {
 	return all, nil
 }
 
-// cells returns the cells that the figure shows.
-func (s *Source) cells(f *Figure) (cells []*verdict.Cell, err error) {
+// cellsOf returns the cells that the figure shows.
+func (s *Source) cellsOf(f *Figure) (cellsOf []*verdict.Cell, err error) {
 	all := func(*verdict.Cell) bool { return true }
 	if f.Where != "" {
 		all, err = verdict.CompileFilter(f.Where, s.scope)
@@ -321,10 +324,10 @@ func (s *Source) cells(f *Figure) (cells []*verdict.Cell, err error) {
 	}
 	for i := range s.scope.Cells {
 		if c := &s.scope.Cells[i]; all(c) {
-			cells = append(cells, c)
+			cellsOf = append(cellsOf, c)
 		}
 	}
-	return cells, nil
+	return cellsOf, nil
 }
 
 // buildPanels evaluates the expressions in texts and returns their panels.
@@ -342,7 +345,7 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 	xAxis := axisOfKey(l.x, names)
 	titles := map[string]int{}
 	for _, p := range placements {
-		x := Series{System: p.series.System, Mode: p.mode, Key: p.key(l), Constant: f.Mark == Line && p.x == "", Unforwarded: f.Mark == Line && unforwarded(p.series.System, p.series.Cell)}
+		x := Series{System: p.series.System, Mode: p.mode, Key: p.seriesKey(l), Constant: f.Mark == Line && p.x == "", Unforwarded: f.Mark == Line && ignoresWriters(p.series.System, p.series.Cell)}
 		point := Point{X: xAxis.place(p.x)}
 		if real := etcdTimeout(p.series.System, p.series.Cell); real != "" && p.x != "" && lastPart(l.x) == "election_timeout" {
 			point.X = xAxis.place(real)
@@ -350,7 +353,7 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 		if f.Mark == CDF {
 			x.Sample, err = m.sample(p.series)
 		} else {
-			point.Values, point.Expected, err = m.values(p.series)
+			point.Values, point.Expected, err = m.pointValues(p.series)
 		}
 		if errors.Is(err, verdict.ErrAbsent) {
 			continue
@@ -359,7 +362,7 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 			return nil, err
 		}
 		if f.Mark == Line || f.Mark == Dots {
-			point.Trials = m.trials(p.series, point.Values[0].N)
+			point.Trials = m.singleTrials(p.series, point.Values[0].N)
 		}
 		at, ok := titles[p.panel]
 		if !ok {
@@ -370,7 +373,7 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 		panel := &panels[at]
 		if f.Mark != Line && f.Mark != CDF {
 			panel.XAxis = ""
-			name := s.name(f, l.x, p.x)
+			name := s.valueLabel(f, l.x, p.x)
 			if !slices.Contains(panel.Rows, name) {
 				panel.Rows = append(panel.Rows, name)
 			}
@@ -384,7 +387,7 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 			func(o Series) bool { return o.System == x.System && o.Mode == x.Mode && o.Key == x.Key },
 		)
 		if i < 0 {
-			i, x.Label = len(panel.Series), s.label(f, l, p, placements)
+			i, x.Label = len(panel.Series), s.seriesLabel(f, l, p, placements)
 			panel.Series = append(panel.Series, x)
 		}
 		if f.Mark != CDF {
@@ -414,8 +417,8 @@ func sortSeries(panels []Panel) {
 	}
 }
 
-// key returns the values that distinguish series of the same system and mode.
-func (p *placement) key(l layout) string {
+// seriesKey returns the values that distinguish series of the same system and mode.
+func (p *placement) seriesKey(l layout) string {
 	var parts []string
 	for i, key := range l.by {
 		if key != "system" && key != "mode" {
@@ -425,8 +428,8 @@ func (p *placement) key(l layout) string {
 	return strings.Join(parts, ", ")
 }
 
-// name returns the label of a value in a row or a legend.
-func (s *Source) name(f *Figure, key, value string) string {
+// valueLabel returns the label of a value in a row or a legend.
+func (s *Source) valueLabel(f *Figure, key, value string) string {
 	if key == "leader" {
 		names := f.Names
 		if names == nil {
@@ -443,15 +446,15 @@ func (s *Source) name(f *Figure, key, value string) string {
 	return s.valueName(key, value)
 }
 
-// label returns the legend text of a series. The text names what distinguishes the series from others of its
-// system.
-func (s *Source) label(f *Figure, l layout, p placement, among []placement) string {
+// seriesLabel returns the legend text of a series. The text says how the series differs from the other series
+// of the same system.
+func (s *Source) seriesLabel(f *Figure, l layout, p placement, among []placement) string {
 	var parts []string
 	for i, key := range l.by {
 		differs := func(o placement) bool { return o.series.System == p.series.System && o.by[i] != p.by[i] }
 		uniform := key != "system" && (key != "mode" || l.x != "system") && !slices.ContainsFunc(among, differs)
 		if p.by[i] != "" && !uniform && (key != "mode" || p.by[i] != "sim" || l.x == "system") {
-			name := s.name(f, key, p.by[i])
+			name := s.valueLabel(f, key, p.by[i])
 			if key == "raft.election_timeout" && !Governs(key, p.series.System) {
 				name = "matched to " + name
 			}
@@ -464,13 +467,13 @@ func (s *Source) label(f *Figure, l layout, p placement, among []placement) stri
 	return strings.Join(parts, ", ")
 }
 
-// panelTitle returns the title of a panel. The title names what distinguishes the panel from the others.
+// panelTitle returns the title of a panel. The title says how the panel differs from the other panels.
 func (s *Source) panelTitle(l layout, p placement, labels []string, f *Figure) string {
 	var parts []string
 	if l.panel != "" && p.panel != "" {
-		parts = append(parts, s.name(f, l.panel, p.panel))
+		parts = append(parts, s.valueLabel(f, l.panel, p.panel))
 	}
-	if len(f.measures()) > 1 && len(labels) == 1 && f.Mark != Table {
+	if len(f.expressions()) > 1 && len(labels) == 1 && f.Mark != Table {
 		parts = append(parts, labels[0])
 	}
 	return strings.Join(parts, ": ")

@@ -9,11 +9,12 @@ import (
 	"raftzab/internal/catalog"
 )
 
-// A write is acknowledged later if a follower forwards it, so fewer reads are stale. Figures therefore name
-// the systems whose writers use the leader although the scenario puts them elsewhere.
+// If a follower forwards a write, the write is acknowledged later, and fewer reads are stale. Some systems
+// cannot forward writes, so their writers always use the leader, whatever the scenario says. The captions of
+// figures name these systems.
 
-// writerPlacement reports whether the settings attach writers to servers other than the leader. The result
-// explicit is true if the [writers] section requests this.
+// writerPlacement reports whether the settings attach writers to servers other than the leader. The second
+// result is true if this placement comes from the [writers] section.
 func writerPlacement(settings json.RawMessage) (elsewhere, explicit bool) {
 	var s struct{ Workload, Writers struct{ Attach string } }
 	if json.Unmarshal(settings, &s) != nil {
@@ -23,8 +24,9 @@ func writerPlacement(settings json.RawMessage) (elsewhere, explicit bool) {
 	return elsewhere, elsewhere && s.Writers.Attach != ""
 }
 
-// unforwarded reports whether [writers] has no effect on a system.
-func unforwarded(system string, settings json.RawMessage) bool {
+// ignoresWriters reports whether the [writers] section has no effect on a system, because the system cannot
+// forward writes.
+func ignoresWriters(system string, settings json.RawMessage) bool {
 	_, explicit := writerPlacement(settings)
 	return explicit && !catalog.Of(system).Forwards
 }
@@ -50,7 +52,7 @@ func (f *Figure) WritersNote(cells []Placed) string {
 		}
 	}
 	live := slices.ContainsFunc(cells, func(p Placed) bool { return p.Cell.Mode == "live" })
-	matters := f.Mark == Visibility || slices.ContainsFunc(f.measures(), func(m string) bool { return stalenessColumns.MatchString(m) || live && speedColumns.MatchString(m) })
+	matters := f.Mark == Visibility || slices.ContainsFunc(f.expressions(), func(m string) bool { return stalenessColumns.MatchString(m) || live && speedColumns.MatchString(m) })
 	if names == nil || !asked && !(compared && matters) {
 		return ""
 	}

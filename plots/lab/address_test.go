@@ -10,7 +10,7 @@ import (
 	"raftzab/plots/browser"
 )
 
-// A view is an address, and what the page shows while it has this address.
+// A view is an address (URL) of the page, together with what the page shows at this address.
 type view struct {
 	Address string
 	Lines   []string
@@ -28,8 +28,8 @@ func currentView(b *browser.Page) view {
 		] }`)
 }
 
-// walk takes some steps, and returns the views before, between and after them.
-func walk(b *browser.Page, steps int) []view {
+// collectViews takes some steps, and returns the views before, between and after them.
+func collectViews(b *browser.Page, steps int) []view {
 	b.Helper()
 	views := []view{currentView(b)}
 	for range steps {
@@ -39,25 +39,26 @@ func walk(b *browser.Page, steps int) []view {
 	return views
 }
 
-// reopen opens the address of each view, and reports the first that shows something else.
-func reopen(t *testing.T, b *browser.Page, views ...view) {
+// checkReopened opens the address of each view. It reports the first view for which the page shows something
+// else.
+func checkReopened(t *testing.T, b *browser.Page, views ...view) {
 	t.Helper()
 	for _, want := range views {
-		open(b, want.Address)
+		openAddress(b, want.Address)
 		got := currentView(b)
 		if got.Address != want.Address {
 			t.Errorf("%s becomes %s", want.Address, got.Address)
 			return
 		}
 		if !slices.Equal(got.Lines, want.Lines) {
-			t.Errorf("%s\nthe page shows: %q\nits copy shows: %q", want.Address, differing(want.Lines, got.Lines), differing(got.Lines, want.Lines))
+			t.Errorf("%s\nthe page shows: %q\nits copy shows: %q", want.Address, differingLines(want.Lines, got.Lines), differingLines(got.Lines, want.Lines))
 			return
 		}
 	}
 }
 
-// differing returns the lines that differ from the line at the same index in others.
-func differing(lines, others []string) (out []string) {
+// differingLines returns the lines that differ from the line at the same index in the second list.
+func differingLines(lines, others []string) (out []string) {
 	for i, line := range lines {
 		if i >= len(others) || others[i] != line {
 			out = append(out, line)
@@ -66,8 +67,8 @@ func differing(lines, others []string) (out []string) {
 	return out
 }
 
-// do selects a server, presses one of its buttons, and deselects the server.
-func do(b *browser.Page, stage, server, button string) {
+// pressServerButton selects a server, presses one of its buttons, and deselects the server.
+func pressServerButton(b *browser.Page, stage, server, button string) {
 	b.Helper()
 	selector := stage + "[data-server='" + server + "'] [role=button]"
 	press(b, selector)
@@ -75,95 +76,96 @@ func do(b *browser.Page, stage, server, button string) {
 	press(b, selector)
 }
 
-func TestAnAddressDoesNotDependOnTheWayToIt(t *testing.T) {
-	b := start(t, 1440, 900)
+func TestViewDependsOnlyOnTheAddress(t *testing.T) {
+	b := openLab(t, 1440, 900)
 	for _, c := range []struct {
 		name, from string
 		way        func() []view
 	}{
-		// The action discards a future in which the followers confirm an entry. Only routine heartbeats
-		// follow it.
+		// Without the action, the followers would confirm an entry. The action discards these already
+		// simulated events, and only routine heartbeats follow.
 		{"answers to heartbeats after an action", "system=raft&raft=600_write_5_1&at=700", func() []view {
 			choose(b, "footer input", "400")
-			do(b, raft, "1", "read")
+			pressServerButton(b, raft, "1", "read")
 			for range 8 {
 				press(b, "footer [name=step]")
 			}
-			return walk(b, 0)
+			return collectViews(b, 0)
 		}},
 		{"timers after an action", "system=zab&at=400.7", func() []view {
 			press(b, "footer [name=crashleader]")
-			return walk(b, 8)
+			return collectViews(b, 8)
 		}},
 		{"an action at the first instant", "at=0", func() []view {
-			do(b, zab, "5", "crash")
-			return walk(b, 2)
+			pressServerButton(b, zab, "5", "crash")
+			return collectViews(b, 2)
 		}},
 		{"the first of two votes at one instant", "system=raft&story=split-vote&closed=1&at=200", func() []view {
 			press(b, ".ballots button")
-			if !strings.Contains(shown(b, ".told li:first-child"), "Server 1: votes for itself") {
-				t.Errorf("the button of the first vote shows %q", shown(b, ".told li"))
+			if !strings.Contains(shownText(b, ".told li:first-child"), "Server 1: votes for itself") {
+				t.Errorf("the button of the first vote shows %q", shownText(b, ".told li"))
 			}
-			return walk(b, 1)
+			return collectViews(b, 1)
 		}},
 		{"slow messages after going back", "system=zab&delay=1000&at=1500", func() []view {
 			choose(b, "footer input", "200")
-			return walk(b, 0)
+			return collectViews(b, 0)
 		}},
 		{"a request after the step of a story", "story=stale-read&steps=0_400&zab=400.1_write_5_1&at=500", func() []view {
-			do(b, zab, "1", "pause")
-			do(b, zab, "1", "read")
-			return walk(b, 0)
+			pressServerButton(b, zab, "1", "pause")
+			pressServerButton(b, zab, "1", "read")
+			return collectViews(b, 0)
 		}},
 		{"an action after Back", "story=stale-read&steps=0_400&zab=400.1_write_5_1&at=500", func() []view {
 			press(b, ".story [name=back]")
 			choose(b, "footer input", "10")
 			for _, server := range []string{"1", "2", "3"} {
-				do(b, zab, server, "crash")
+				pressServerButton(b, zab, server, "crash")
 			}
-			return walk(b, 0)
+			return collectViews(b, 0)
 		}},
 		{"a step of a story that comes too late", "system=raft&story=old-leader&timeout=6000", func() []view {
 			play(b, 5000/frameMS)
-			press(b, "footer [name=run]") // pauses
-			return walk(b, 0)
+			press(b, "footer [name=run]") // pause the simulation
+			return collectViews(b, 0)
 		}},
 		{"an action at the end of the recording", "system=raft&servers=1&timeout=10000&at=120000", func() []view {
-			do(b, raft, "1", "crash")
-			return walk(b, 0)
+			pressServerButton(b, raft, "1", "crash")
+			return collectViews(b, 0)
 		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			b.T = t
-			open(b, c.from)
-			reopen(t, b, c.way()...)
+			openAddress(b, c.from)
+			checkReopened(t, b, c.way()...)
 		})
 	}
 	b.T = t
 	b.Sound()
 }
 
-// In a scenario without faults, the first fault moves the end of the workload. This can change the past.
-func TestAnActionThatChangesThePastIsShownAsItsAddressShowsIt(t *testing.T) {
-	b := drive(t, page(t, func(s *run.Settings) {
+// In a scenario without faults, the user's first fault moves the end of the workload. Events before the fault
+// can therefore change too.
+func TestViewMatchesAddressAfterEarlierEventsChange(t *testing.T) {
+	b := openWithDriver(t, labPage(t, func(s *run.Settings) {
 		s.Workload.Clients, s.Warmup, s.Observe = 1, run.Duration(300*time.Millisecond), run.Duration(50*time.Millisecond)
 	}), 1440, 900)
-	open(b, "system=raft&at=500")
-	do(b, raft, "1", "crash")
-	reopen(t, b, walk(b, 1)...)
+	openAddress(b, "system=raft&at=500")
+	pressServerButton(b, raft, "1", "crash")
+	checkReopened(t, b, collectViews(b, 1)...)
 	b.Sound()
 }
 
 func TestTheAddressIsUpToDate(t *testing.T) {
-	b := start(t, 1440, 900)
+	b := openLab(t, 1440, 900)
 	press(b, "footer [name=run]")
 	press(b, ".story [name=stale-read]")
 	if !strings.Contains(address(b), "story=stale-read&steps=0&") {
 		t.Errorf("during the first step of a story, the address is %s", address(b))
 	}
 
-	// A browser ignores frequent changes of the address, such as those of a drag of the timeline.
-	open(b, "at=100")
+	// A browser ignores frequent changes of the address, for example while the user drags the timeline.
+	openAddress(b, "at=100")
 	evaluate[bool](b, `history.replaceState = () => {}; return true`)
 	choose(b, "footer input", "50")
 	press(b, "header [name=share]")

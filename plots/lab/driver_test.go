@@ -22,7 +22,7 @@ import (
 
 var compiled lab.Parts // Worlds is not set
 
-// compile returns the simulation as WebAssembly. It builds it once for all tests.
+// compile returns the simulation as WebAssembly. The simulation is built only once for all tests.
 func compile(t *testing.T) lab.Parts {
 	t.Helper()
 	if compiled.Wasm != nil {
@@ -61,9 +61,9 @@ func compile(t *testing.T) lab.Parts {
 	return compiled
 }
 
-// page returns the page that raftzab lab writes. If change is not nil, it changes the settings of both
-// systems.
-func page(t *testing.T, change func(*run.Settings)) []byte {
+// labPage returns the page that the command "raftzab lab" writes. If the function change is not nil, it is
+// applied to the settings of both systems.
+func labPage(t *testing.T, change func(*run.Settings)) []byte {
 	t.Helper()
 	scenarios, err := experiments.Load([]string{filepath.FromSlash("../../cmd/cli/lab/lab.toml")}, experiments.Options{})
 	if err != nil {
@@ -90,9 +90,9 @@ func page(t *testing.T, change func(*run.Settings)) []byte {
 	return out.Bytes()
 }
 
-// driver replaces the frames and the clock of the page's script. The page draws and plays only when
-// a test calls driver.frame. So every run of a test acts and pauses at the same simulated times.
-const driver = `
+// driverScript replaces the animation frames and the clock of the page's script. The page draws and plays
+// only when a test calls driver.frame. So every run of a test acts and pauses at the same simulated times.
+const driverScript = `
 const { requestAnimationFrame, setTimeout, performance } = window.driver = {
 	now: 1,
 	due: [],
@@ -123,32 +123,32 @@ const { requestAnimationFrame, setTimeout, performance } = window.driver = {
 // frameMS is the length in milliseconds of a frame that advances the time.
 const frameMS = 50
 
-// start shows the page of raftzab lab with the driver.
-func start(t *testing.T, width, height int) *browser.Page {
+// openLab opens the lab page in a browser, under the control of driverScript.
+func openLab(t *testing.T, width, height int) *browser.Page {
 	t.Helper()
-	return drive(t, page(t, nil), width, height)
+	return openWithDriver(t, labPage(t, nil), width, height)
 }
 
-// drive shows a page with the driver.
-func drive(t *testing.T, html []byte, width, height int) *browser.Page {
+// openWithDriver opens a page in a browser, under the control of driverScript.
+func openWithDriver(t *testing.T, html []byte, width, height int) *browser.Page {
 	t.Helper()
 	const begin = "(() => {\n\"use strict\";\n"
 	if bytes.Count(html, []byte(begin)) != 1 {
 		t.Fatalf("exactly one script of the page must begin with %q", begin)
 	}
-	b := browser.Open(t, bytes.Replace(html, []byte(begin), []byte(begin+driver), 1), width, height, "svg.ring")
-	draw(b)
+	b := browser.Open(t, bytes.Replace(html, []byte(begin), []byte(begin+driverScript), 1), width, height, "svg.ring")
+	drawFrame(b)
 	return b
 }
 
-// evaluate returns what the body of an async function in JavaScript returns.
+// evaluate runs the body of an async JavaScript function and returns the result.
 func evaluate[T any](b *browser.Page, body string) T {
 	b.Helper()
 	return browser.Await[T](b, body)
 }
 
-// draw draws the last change. No time passes.
-func draw(b *browser.Page) {
+// drawFrame makes the page draw its latest state, without advancing the time.
+func drawFrame(b *browser.Page) {
 	b.Helper()
 	evaluate[bool](b, `driver.frame(0); return true`)
 }
@@ -157,10 +157,11 @@ func draw(b *browser.Page) {
 func click(b *browser.Page, selector string) {
 	b.Helper()
 	b.Do(chromedp.Click(chromedp.CSS(selector)))
-	draw(b)
+	drawFrame(b)
 }
 
-// press is a faster click without the mouse. It does not check that a user can reach the element.
+// press activates an element without the mouse, which is faster than a click. It does not check that a user
+// can reach the element.
 func press(b *browser.Page, selector string) {
 	b.Helper()
 	evaluate[bool](b, fmt.Sprintf(`driver.press(%q); return true`, selector))
@@ -190,7 +191,7 @@ func playUntil(b *browser.Page, selectors ...string) {
 	}
 	return false`, most, strings.Join(selectors, "\n"), frameMS))
 	if !found {
-		b.Fatalf("after %d frames, at %s, the page lacks one of %q", most, shown(b, "output"), selectors)
+		b.Fatalf("after %d frames, at %s, the page lacks one of %q", most, shownText(b, "output"), selectors)
 	}
 }
 
@@ -200,14 +201,15 @@ func playUntilPause(b *browser.Page) {
 	playUntil(b, `body[data-runs="false"]`)
 }
 
-// open navigates to an address and sets the speed to "real time".
-func open(b *browser.Page, address string) {
+// openAddress navigates to an address and sets the speed to "real time".
+func openAddress(b *browser.Page, address string) {
 	b.Helper()
 	evaluate[bool](b, fmt.Sprintf(`await driver.open(%q); return true`, address))
 	setRealTime(b)
 }
 
-// setRealTime sets the speed to "real time", at which a frame advances the simulation by its own length.
+// setRealTime sets the speed to "real time". At this speed, the simulated time advances as fast as the time
+// of the frames.
 func setRealTime(b *browser.Page) {
 	b.Helper()
 	choose(b, "[name=speed]", "1")
@@ -223,8 +225,8 @@ func choose(b *browser.Page, selector, value string) {
 		return true`, selector, value))
 }
 
-// shown returns the texts of all elements that match a selector, one per line.
-func shown(b *browser.Page, selector string) string {
+// shownText returns the texts of all elements that match a selector, one per line.
+func shownText(b *browser.Page, selector string) string {
 	b.Helper()
 	return evaluate[string](b, fmt.Sprintf(`return [...document.querySelectorAll(%q)].map(e => e.textContent).join("\n")`, selector))
 }

@@ -51,14 +51,14 @@ var setup string
 var stage string
 
 //go:embed page.js
-var page string
+var labPage string
 
 // Parts holds the content of a page other than its script.
 type Parts struct {
 	Wasm []byte // the simulation, compressed with gzip
 	Exec string // wasm_exec.js of the Go version that compiled Wasm
-	// Worlds holds the initial trials in the form that raftzab.open reads: {"raft": {...}, "zab":
-	// {...}}.
+	// Worlds holds the initial trials as JSON for the JavaScript function raftzab.open. The object has the
+	// keys "raft" and "zab".
 	Worlds json.RawMessage
 }
 
@@ -88,9 +88,9 @@ var skeleton = template.Must(template.New("").Parse(`<!doctype html>
 </html>
 `))
 
-// pack encodes bytes as text for page.js. It uses base 85, which is shorter than base 64. It replaces the
+// encodeBase85 encodes bytes as text for page.js. It uses base 85, which is shorter than base 64. It replaces the
 // characters that JSON and HTML would escape.
-func pack(b []byte) string {
+func encodeBase85(b []byte) string {
 	text := make([]byte, ascii85.MaxEncodedLen(len(b)))
 	text = text[:ascii85.Encode(text, b)]
 	return strings.NewReplacer("z", "!!!!!", `"`, "v", "&", "w", "<", "x", ">", "y", `\`, "{").Replace(string(text))
@@ -98,10 +98,10 @@ func pack(b []byte) string {
 
 // Page writes the page.
 func Page(w io.Writer, p Parts) error {
-	data, err := json.Marshal(map[string]any{"wasm": pack(p.Wasm), "worlds": p.Worlds}) // Marshal escapes <, so the data cannot close the script element
+	data, err := json.Marshal(map[string]any{"wasm": encodeBase85(p.Wasm), "worlds": p.Worlds}) // Marshal escapes <, so the data cannot close the script element
 	if err != nil {
 		return err
 	}
-	script := "(() => {\n\"use strict\";\n" + spacetime.Looks + texts + run + votes + stories + setup + places + stage + page + "})();"
+	script := "(() => {\n\"use strict\";\n" + spacetime.Looks + texts + run + votes + stories + setup + places + stage + labPage + "})();"
 	return skeleton.Execute(w, map[string]any{"Style": template.CSS(style), "Exec": template.JS(p.Exec), "Script": template.JS(script), "Data": template.JS(data)})
 }

@@ -7,13 +7,13 @@ import (
 )
 
 func TestEachVoteHasItsReason(t *testing.T) {
-	b := start(t, 1440, 900)
+	b := openLab(t, 1440, 900)
 	click(b, "footer [name=run]")
 	playUntil(b, ".voting")
-	waited := shown(b, zab+".told li:first-child")
+	waited := shownText(b, zab+".told li:first-child")
 	playUntil(b, zab+".ballots button:nth-of-type(2)")
 	click(b, zab+".ballots button")
-	if first := shown(b, zab+".told li:first-child"); waited != first || !strings.Contains(first, "the greater number wins") {
+	if first := shownText(b, zab+".told li:first-child"); waited != first || !strings.Contains(first, "the greater number wins") {
 		t.Errorf("the first vote is %q, and the page first waited at %q", first, waited)
 	}
 	for _, c := range []struct{ address, reason string }{
@@ -24,7 +24,7 @@ func TestEachVoteHasItsReason(t *testing.T) {
 		{"system=zab&zab=400-440_crash_4,430_crash_5&at=500", "Server 4: hears of round 2 from 3"},
 		{"system=zab&servers=3&zab=0.1-450_crash_1,400-450_crash_2,400_crash_3&at=500", "The later epoch wins: 1 > 0"},
 	} {
-		open(b, c.address)
+		openAddress(b, c.address)
 		got := evaluate[string](b, `return [...document.querySelectorAll(".ballots button")].map(e => e.title).join("\n")`)
 		if !strings.Contains(got, c.reason) {
 			t.Errorf("%s lacks %q:\n%s", c.address, c.reason, got)
@@ -34,14 +34,14 @@ func TestEachVoteHasItsReason(t *testing.T) {
 }
 
 func TestTheTimelineStaysInItsPlace(t *testing.T) {
-	b := start(t, 1440, 900)
+	b := openLab(t, 1440, 900)
 	const place = `return document.querySelector(".lanes").offsetTop`
 	for _, width := range []int64{1440, 1000, 390} {
 		resize(b, width, 900)
 		for _, system := range []string{"both", "zab"} {
-			open(b, "system="+system)
+			openAddress(b, "system="+system)
 			before := evaluate[int](b, place)
-			open(b, "at=400&system="+system)
+			openAddress(b, "at=400&system="+system)
 			click(b, raft+"[data-server='1'] [role=button]")
 			click(b, raft+"[name=write]")
 			after := evaluate[int](b, place)
@@ -54,9 +54,9 @@ func TestTheTimelineStaysInItsPlace(t *testing.T) {
 }
 
 func TestNoLinkCrossesALabel(t *testing.T) {
-	b := start(t, 1440, 900)
+	b := openLab(t, 1440, 900)
 	for servers := 2; servers <= 9; servers++ {
-		open(b, fmt.Sprintf("system=zab&servers=%d&at=30", servers)) // the labels are longest during finalizeWait
+		openAddress(b, fmt.Sprintf("system=zab&servers=%d&at=30", servers)) // the labels are longest during finalizeWait
 		crossed := evaluate[[]string](b, `const points = [...document.querySelectorAll(".links line")].flatMap(l =>
 				Array.from({ length: 50 }, (_, i) => l.getPointAtLength(l.getTotalLength() * i / 50).matrixTransform(l.getScreenCTM())));
 			return [...document.querySelectorAll(".server text:not(.number, :empty)")].filter(e => {

@@ -10,22 +10,23 @@ import (
 	"raftzab/plots/browser"
 )
 
-// A released holds an address that the page of a release wrote, and what that page showed for the address.
-type released struct {
+// A releasedView holds an address that a released version of the page wrote, and what that version showed for
+// the address.
+type releasedView struct {
 	Name    string   `json:"name"`
 	Address string   `json:"address"`
 	Shows   []string `json:"shows"`
 }
 
-// understood opens an address. It returns what the page shows and which actions the simulation gets. The
+// describeAddress opens an address. It returns what the page shows and which actions the simulation gets. The
 // result does not depend on the times of simulated events or on the winner of an election.
-func understood(b *browser.Page, address string) []string {
+func describeAddress(b *browser.Page, address string) []string {
 	b.Helper()
 	evaluate[bool](b, `window.realOpen ??= raftzab.open;
 		window.opened = [];
 		raftzab.open = (text) => { opened.push(JSON.parse(text)); return realOpen(text); };
 		return true`)
-	open(b, address)
+	openAddress(b, address)
 	return evaluate[[]string](b, `const texts = (root, selector) => [...root.querySelectorAll(selector)].map((e) => e.textContent);
 		const lines = [], add = (name, list) => lines.push(...list.filter(Boolean).map((text) => name + ": " + text));
 		add("notice", texts(document, ".notice"));
@@ -54,16 +55,16 @@ func TestReleasedAddressesShowTheSameRun(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var all []released
+	var all []releasedView
 	err = json.Unmarshal(text, &all)
 	if err != nil || len(all) == 0 {
 		t.Fatalf("%d addresses: %v", len(all), err)
 	}
-	b := start(t, 1440, 900)
+	b := openLab(t, 1440, 900)
 	for _, r := range all {
-		got := understood(b, r.Address)
+		got := describeAddress(b, r.Address)
 		if !slices.Equal(got, r.Shows) {
-			t.Errorf("%s: %s\nshows: %q\nand not: %q", r.Name, r.Address, differing(got, r.Shows), differing(r.Shows, got))
+			t.Errorf("%s: %s\nshows: %q\nand not: %q", r.Name, r.Address, differingLines(got, r.Shows), differingLines(r.Shows, got))
 		}
 	}
 	b.Sound()

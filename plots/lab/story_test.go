@@ -6,46 +6,46 @@ import (
 )
 
 func TestAStorySaysWhenAStepCannotHappen(t *testing.T) {
-	b := start(t, 1440, 900)
+	b := openLab(t, 1440, 900)
 	expect := func(when string, missed bool) {
 		t.Helper()
-		text, next := shown(b, ".story p"), shown(b, ".story [name=next]:enabled")
+		text, next := shownText(b, ".story p"), shownText(b, ".story [name=next]:enabled")
 		if strings.Contains(text, "does not happen here") != missed || (next == "") != missed {
 			t.Errorf("%s: missed should be %t, but the button is %q and the text %q", when, missed, next, text)
 		}
 	}
 	// The leader of this story is server 5. Step 2 waits until all servers have a write.
 	const elected = "story=stale-read&steps=0&at=400"
-	open(b, elected)
+	openAddress(b, elected)
 	click(b, "[data-server='1'] [role=button]")
 	click(b, "[name=crash]")
 	expect("after step 1", false)
 	click(b, ".story [name=next]")
 	expect("with a server down", true)
 	play(b, 3)
-	click(b, "footer [name=run]") // pauses
+	click(b, "footer [name=run]") // pause the simulation
 	b.Screenshot("missed")
 	address := address(b)
 	click(b, ".story [name=back]")
 	expect("after Back", false)
-	open(b, address)
+	openAddress(b, address)
 	expect("at the shared address", true)
 	click(b, "[name=end]")
 	expect("after the server's restart", false)
 
-	open(b, "story=stale-read&steps=0_400_450&zab=400.1_write_5_1,449_crash_5&at=450")
+	openAddress(b, "story=stale-read&steps=0_400_450&zab=400.1_write_5_1,449_crash_5&at=450")
 	expect("without a leader to write to", true)
 
-	open(b, "story=stale-read&servers=1&steps=0&at=1")
+	openAddress(b, "story=stale-read&servers=1&steps=0&at=1")
 	click(b, "[data-server='1'] [role=button]")
 	click(b, "[name=crash]")
 	expect("after a crash during step 1", true)
-	if text := shown(b, ".story p"); strings.Contains(text, "Back") {
+	if text := shownText(b, ".story p"); strings.Contains(text, "Back") {
 		t.Errorf("step 1 has no way back, but says %q", text)
 	}
 
-	open(b, "story=better-vote&servers=3")
-	if text := shown(b, ".notice"); !strings.Contains(text, "needs at least 5 servers") {
+	openAddress(b, "story=better-vote&servers=3")
+	if text := shownText(b, ".notice"); !strings.Contains(text, "needs at least 5 servers") {
 		t.Errorf("the story is about server 5, and with three servers the page says %q", text)
 	}
 	b.Sound()

@@ -13,8 +13,8 @@ import (
 	"raftzab/results"
 )
 
-// A caption is a list of short sentences. They state what the figure shows, the main conditions, n, and the
-// share of censored trials. Further details go to notes.csv.
+// A caption is a list of short sentences. The sentences state what the figure shows, the main conditions, the
+// number of trials, and the share of censored trials. Further details go to notes.csv.
 type caption struct{ sentences []string }
 
 func (c *caption) addf(format string, args ...any) {
@@ -69,7 +69,7 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 	c.addf("%s", figure.EtcdNote(placed))
 }
 
-// addLeftOut names the systems of the figure that could not run on the machine.
+// addLeftOut adds a sentence for each system of the figure that could not run on the machine.
 func (c *caption) addLeftOut(d *results.Data, cells []figure.Placed) {
 	for _, l := range d.Run.LeftOut {
 		if slices.ContainsFunc(cells, func(p figure.Placed) bool { return p.Cell.System == l.System && p.Cell.Mode == l.Mode }) {
@@ -123,7 +123,7 @@ var statistics = map[string]string{
 	"median": "medians", "mean": "means", "share": "shares", "max": "maxima", "min": "minima",
 }
 
-// A trialCount holds the minimum and maximum number of trials per point or sample, by mode.
+// A trialCount holds, for each mode, the smallest and the largest number of trials in a point or sample.
 type trialCount map[string][2]int
 
 func (t trialCount) add(mode string, n int) {
@@ -153,7 +153,8 @@ func (t trialCount) String() string {
 	return text("conversation")
 }
 
-// addStatistics names the plotted statistics, the number of trials and the share of censored trials.
+// addStatistics adds sentences that state the plotted statistics, the number of trials and the share of
+// censored trials.
 func (c *caption) addStatistics(p *chart) {
 	trials, censored, of, intervals, missing, arrows := trialCount{}, 0.0, []string(nil), false, false, false
 	add := func(s *figure.Series, n, numCensored int) {
@@ -167,7 +168,7 @@ func (c *caption) addStatistics(p *chart) {
 		censored = max(censored, float64(numCensored)/float64(max(n, 1)))
 	}
 	series, singles := 0, false
-	p.each(func(s *figure.Series) {
+	p.forEachSeries(func(s *figure.Series) {
 		series++
 		if s.Sample != nil {
 			add(s, len(s.Sample), s.Sample.Censored())

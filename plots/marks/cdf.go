@@ -21,7 +21,7 @@ const maxMarkedSteps = 40
 // continues horizontally to the right edge.
 func drawCDFs(p *chart, published []cross) drawing {
 	var values []float64
-	p.each(func(s *figure.Series) {
+	p.forEachSeries(func(s *figure.Series) {
 		values = append(values, s.Sample[0], s.Sample.Quantile(0.999))
 		if n := len(s.Sample) - s.Sample.Censored(); n > 0 {
 			values = append(values, s.Sample[n-1])
@@ -35,19 +35,19 @@ func drawCDFs(p *chart, published []cross) drawing {
 	if xs.zero {
 		xs.low = xs.high / 1e4
 	}
-	xs = xs.padded(0.02, 0.03)
+	xs = xs.withPadding(0.02, 0.03)
 	if !xs.log {
 		xs.low = 0
 	}
-	ys := scale{high: 1}.padded(0, 0.02)
-	g := gridOf(p.titles(), p.legend(lineAndMark), p.panels[0].Axis, "share of trials", p.height())
-	return g.drawing(func(i int) *plot.Plot {
+	ys := scale{high: 1}.withPadding(0, 0.02)
+	g := gridOf(p.panelTitles(), p.legend(lineAndMark), p.panels[0].Axis, "share of trials", p.panelHeight())
+	return g.toDrawing(func(i int) *plot.Plot {
 		pl := newPanel()
-		xs.apply(&pl.X, g.tileWidth()-30)
-		ys.apply(&pl.Y, 0)
+		xs.applyTo(&pl.X, g.tileWidth()-30)
+		ys.applyTo(&pl.Y, 0)
 		pl.Add(gridLines(true, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
-			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.at(a)), Y: y(b)} }
+			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.position(a)), Y: y(b)} }
 			for j := range p.panels[i].Series {
 				p.drawCDF(c, &p.panels[i].Series[j], at)
 			}
@@ -83,8 +83,8 @@ func (p *chart) drawCDF(c draw.Canvas, s *figure.Series, at func(x, y float64) v
 	}
 }
 
-// hasMarker reports whether step i of n gets a marker in a large sample. Three steps get one. Their positions
-// differ slightly between series.
+// hasMarker reports whether step i gets a marker in a large sample with n steps. Only three steps get a
+// marker. The positions of the markers differ slightly between series.
 func hasMarker(i, n, series int) bool {
 	for _, q := range []float64{0.2, 0.45, 0.7} {
 		if i == int((q+0.04*float64(series%5))*float64(n)) {

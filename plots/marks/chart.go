@@ -23,7 +23,7 @@ type chart struct {
 
 func newChart(f *figure.Figure, panels []figure.Panel) *chart {
 	p := &chart{f: f, panels: panels}
-	p.each(func(s *figure.Series) {
+	p.forEachSeries(func(s *figure.Series) {
 		if !slices.Contains(p.systems, s.System) {
 			p.systems = append(p.systems, s.System)
 		}
@@ -31,7 +31,7 @@ func newChart(f *figure.Figure, panels []figure.Panel) *chart {
 	return p
 }
 
-func (p *chart) each(visit func(s *figure.Series)) {
+func (p *chart) forEachSeries(visit func(s *figure.Series)) {
 	for i := range p.panels {
 		for j := range p.panels[i].Series {
 			visit(&p.panels[i].Series[j])
@@ -39,8 +39,8 @@ func (p *chart) each(visit func(s *figure.Series)) {
 	}
 }
 
-// titles returns the panel titles. If there are several panels, each title starts with a letter, as in "(a)".
-func (p *chart) titles() []string {
+// panelTitles returns the panel titles. If there are several panels, each title starts with a letter, as in "(a)".
+func (p *chart) panelTitles() []string {
 	titles := make([]string, len(p.panels))
 	for i := range p.panels {
 		titles[i] = p.panels[i].Title
@@ -51,33 +51,33 @@ func (p *chart) titles() []string {
 	return titles
 }
 
-// hasCounterpart reports whether the chart also has series s in the given mode, which must differ from the
-// mode of s.
+// hasCounterpart reports whether the chart has a series with the same system and key as s in the given mode.
+// It returns false if s itself has that mode.
 func (p *chart) hasCounterpart(s *figure.Series, mode string) (is bool) {
-	p.each(func(o *figure.Series) {
+	p.forEachSeries(func(o *figure.Series) {
 		is = is || s.Mode != mode && o.Mode == mode && o.System == s.System && o.Key == s.Key
 	})
 	return is
 }
 
-// A legendSampler chooses how the legend shows a series. It returns whether to draw a line and a marker, and
-// the mode whose marker to use.
+// A legendSampler chooses how the legend shows a series. It returns whether to draw a line and whether to
+// draw a marker. The third result is the mode (sim or live) that determines the look of the marker.
 type legendSampler func(s *figure.Series) (line, mark bool, mode string)
 
 func lineAndMark(s *figure.Series) (line, mark bool, mode string) { return true, true, s.Mode }
 func onlyMark(s *figure.Series) (line, mark bool, mode string)    { return false, true, s.Mode }
 
-// legend returns one entry per series, or nil if there would be fewer than two. A live series shares the
-// entry of its simulated counterpart, and the caption explains which markers are live.
+// legend returns one entry per series, or nil if there would be fewer than two entries. A live series and its
+// simulated counterpart share one entry. The caption explains which markers are live.
 func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
-	p.each(func(s *figure.Series) {
+	p.forEachSeries(func(s *figure.Series) {
 		if p.hasCounterpart(s, "sim") && s.Label != "real" || slices.ContainsFunc(entries, func(e legendEntry) bool { return e.text == s.Label }) {
 			return
 		}
 		style := styleOf(s, p.systems)
 		line, mark, mode := sample(s)
 		style.marker.filled = mode == "live"
-		if s.Label == "real" || s.Label == "simulated" { // These labels name no system.
+		if s.Label == "real" || s.Label == "simulated" { // Use grey, because these labels name no system.
 			style.line.Color = darkGrey
 			style.marker = marker{darkGrey, circle, s.Mode == "live"}
 		}
@@ -100,16 +100,16 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 	return entries
 }
 
-// height returns the height of a panel with curves. Two stacked panels get less height each.
-func (p *chart) height() vg.Length {
+// panelHeight returns the height of a panel with curves. Two stacked panels get less height each.
+func (p *chart) panelHeight() vg.Length {
 	if len(p.panels) == 2 {
 		return 1.5 * vg.Inch
 	}
 	return 1.85 * vg.Inch
 }
 
-// axisName returns the value axis label that all panels share. It returns "" if the panels measure different
-// things. Their titles then name the measures.
+// axisName returns the label of the value axis, if all panels share the label. It returns "" if the panels
+// measure different things. The panel titles then name the measures.
 func (p *chart) axisName() string {
 	for _, o := range p.panels {
 		if o.Axis != p.panels[0].Axis {
@@ -119,8 +119,8 @@ func (p *chart) axisName() string {
 	return p.panels[0].Axis
 }
 
-// axisValues returns the values that the axis of panel i must cover. It includes all panels with the same
-// measure, so that they have the same scale.
+// axisValues returns the values that the axis of panel i must cover. The values come from all panels with the
+// same measure, so these panels get the same scale.
 func (p *chart) axisValues(i int) (all []float64) {
 	for _, o := range p.panels {
 		if o.Axis != p.panels[i].Axis {
@@ -142,8 +142,8 @@ func (p *chart) axisValues(i int) (all []float64) {
 	return all
 }
 
-// whisker draws an error bar with caps between two points.
-func whisker(c draw.Canvas, style draw.LineStyle, from, to vg.Point) {
+// drawErrorBar draws an error bar with caps between two points.
+func drawErrorBar(c draw.Canvas, style draw.LineStyle, from, to vg.Point) {
 	const tip = 1.8
 	c.StrokeLine2(style, from.X, from.Y, to.X, to.Y)
 	for _, at := range []vg.Point{from, to} {
@@ -155,14 +155,14 @@ func whisker(c draw.Canvas, style draw.LineStyle, from, to vg.Point) {
 	}
 }
 
-// jitter returns the offset of the i-th of n single trials from the middle of a lane. Trials are in ascending
-// order, so neighbours are placed on opposite sides.
+// jitter returns the sideways offset of the dot for trial i of n. The argument lane is the width that the
+// dots may use. Consecutive trials have similar values, so their dots are placed on opposite sides.
 func jitter(i, n int, lane vg.Length) vg.Length {
 	side := vg.Length(1 - 2*(i%2))
 	return side * lane / 2 * vg.Length(i/2+1) / vg.Length((n+1)/2)
 }
 
-// isFinite reports whether v can be placed on an axis. Missing and censored values cannot.
+// isFinite reports whether v can be placed on an axis. It returns false for missing and censored values.
 func isFinite(v verdict.Value) bool { return !math.IsNaN(v.X) && !math.IsInf(v.X, 0) }
 
 // A plotterFunc adapts a function to the plot.Plotter interface.

@@ -11,8 +11,8 @@ import (
 	"raftzab/plots/figure"
 )
 
-// quantiles lists the quantiles that a table reports for a distribution.
-var quantiles = []float64{0.05, 0.25, 0.5, 0.75, 0.95}
+// tableQuantiles lists the quantiles that a table reports for a distribution.
+var tableQuantiles = []float64{0.05, 0.25, 0.5, 0.75, 0.95}
 
 // longTable returns the numbers of a figure as CSV, with one row per number.
 func (p *chart) longTable() []byte {
@@ -23,7 +23,7 @@ func (p *chart) longTable() []byte {
 		for i := range panel.Series {
 			s := &panel.Series[i]
 			if s.Sample != nil {
-				for _, q := range quantiles {
+				for _, q := range tableQuantiles {
 					w.Write(p.withVersion(s,
 						panel.Title, s.Label, s.Mode, panel.Axis, "p"+formatNumber(100*q), formatNumber(s.Sample.Quantile(q)), "", "",
 						strconv.Itoa(len(s.Sample)), strconv.Itoa(s.Sample.Censored()),
@@ -57,8 +57,8 @@ func (p *chart) longTable() []byte {
 	return b.Bytes()
 }
 
-// withVersion appends the product version of series s to a row, if the chart has live products. For the
-// header row, s is nil.
+// withVersion appends the product version of series s to a row. It appends nothing if the chart shows no live
+// products. For the header row, s is nil.
 func (p *chart) withVersion(s *figure.Series, row ...string) []string {
 	switch {
 	case figure.Products(p.live) == nil:
@@ -83,13 +83,13 @@ func formatNumber(x float64) string {
 	return strconv.FormatFloat(text, 'f', -1, 64)
 }
 
-// wideTable returns a CSV table for readers. It has one row per panel row and series, and one column per
-// measure.
+// wideTable returns a CSV table for human readers. The table has one column per measure. Each row holds the
+// values of one series in one row of a panel.
 func (p *chart) wideTable() []byte {
 	var rows [][]string
 	titled, several := len(p.panels) > 1, false
 	for i := range p.panels {
-		for _, l := range lanes(&p.panels[i], false) {
+		for _, l := range lanesOf(&p.panels[i], false) {
 			row := []string{p.panels[i].Title, p.panels[i].Rows[int(l.x.X)], l.s.Label}
 			several = several || row[1] != row[2] && len(p.panels[i].Series) > 1
 			for _, v := range l.x.Values {

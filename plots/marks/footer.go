@@ -12,8 +12,9 @@ const footerLine = 9
 
 var footerStyle = textStyle(small, darkGrey, text.XLeft, text.YBottom)
 
-// withFooter returns the drawing with a list in small type below it. The footer is part of the image, so it
-// remains if the figure is copied without its caption. Lines break between the items of the list.
+// withFooter returns the drawing with an added footer, which shows the argument list in a small font. The
+// footer is part of the image, so it remains if the figure is copied without its caption. Lines break between
+// the items of the list.
 func (d drawing) withFooter(list string) drawing {
 	if d.draw == nil || list == "" {
 		return d

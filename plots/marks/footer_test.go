@@ -12,8 +12,8 @@ import (
 	"raftzab/results"
 )
 
-// measuredOn gives the live cells versions and a date. The date of Consul's cells is one day later.
-func measuredOn(d *results.Data) {
+// setVersionsAndDates gives the live cells versions and a date. The date of Consul's cells is one day later.
+func setVersionsAndDates(d *results.Data) {
 	versions := map[string]map[string]string{"zookeeper": {"zookeeper": "3.9.3", "java": "17"}, "etcd-server": {"etcd": "v3.7.4"}, "consul-server": {"consul": "v1.15.4"}}
 	d.Run.Cells = nil
 	for _, c := range d.Manifest.Cells {
@@ -32,7 +32,7 @@ func TestFiguresShowTheVersionsAndDaysOfTheirLiveCells(t *testing.T) {
 		`mode == "sim"`: nil,
 	} {
 		_, d, caption := drawBuiltIn(t, "timeouts", 6, func(data *results.Data, f *figure.Figure) {
-			measuredOn(data)
+			setVersionsAndDates(data)
 			f.Where = "(" + f.Where + ") && (" + where + ")"
 		})
 		if _, notes, _ := strings.Cut(caption, "Measured: "); strings.TrimSuffix(notes, ".\n") != strings.Join(want, "; ") {
@@ -49,7 +49,7 @@ func TestFiguresShowTheVersionsAndDaysOfTheirLiveCells(t *testing.T) {
 }
 
 // With heartbeats every 20 ms, etcd turns 150-300 ms into 140-260 ms.
-func TestEtcdStandsAtItsRealTimeout(t *testing.T) {
+func TestEtcdIsPlottedAtItsEffectiveTimeout(t *testing.T) {
 	panels, _, caption := drawBuiltIn(t, "timeouts", 6, func(_ *results.Data, f *figure.Figure) {
 		f.Mark, f.X, f.Where = figure.Line, "raft.election_timeout", `case == "silent" && mode == "live" && (raft.election_timeout == "150ms-300ms" || raft.election_timeout == "1s-2s")`
 	})
@@ -62,8 +62,8 @@ func TestEtcdStandsAtItsRealTimeout(t *testing.T) {
 	}
 }
 
-func TestThroughputComesWithTheDifferencesInWork(t *testing.T) {
-	_, _, caption := drawBuiltIn(t, "read-share", 6, func(data *results.Data, f *figure.Figure) { measuredOn(data) })
+func TestThroughputCaptionStatesDifferencesInWork(t *testing.T) {
+	_, _, caption := drawBuiltIn(t, "read-share", 6, func(data *results.Data, f *figure.Figure) { setVersionsAndDates(data) })
 	for _, want := range []string{"keep no values in memory", "GOGC=400", "writers are at the leader"} {
 		if !strings.Contains(caption, want) {
 			t.Errorf("the caption lacks %q: %s", want, caption)

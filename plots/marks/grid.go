@@ -21,7 +21,7 @@ type grid struct {
 	width, row    vg.Length // total width, and height of one row of panels
 }
 
-// A legendEntry is a sample of a given width, followed by text.
+// A legendEntry is a small picture of a line or marker, followed by a text.
 type legendEntry struct {
 	text   string
 	width  vg.Length
@@ -63,13 +63,13 @@ func (g *grid) headHeight() vg.Length {
 	return titleLine
 }
 
-// left and bottom report whether panel i is the leftmost of its row or the lowest of its column. Only those
-// panels label the shared axes.
-func (g *grid) left(i int) bool   { return i%g.columns == 0 }
-func (g *grid) bottom(i int) bool { return i+g.columns >= len(g.titles) }
+// isLeftmost and isLowest report whether panel i is the leftmost of its row or the lowest of its column. Only
+// the leftmost and the lowest panels label the shared axes.
+func (g *grid) isLeftmost(i int) bool { return i%g.columns == 0 }
+func (g *grid) isLowest(i int) bool   { return i+g.columns >= len(g.titles) }
 
-// drawing returns the drawing of the whole grid. It calls panel to create each plot.
-func (g *grid) drawing(panel func(i int) *plot.Plot) drawing {
+// toDrawing returns the drawing of the whole grid. It calls the function panel to create each plot.
+func (g *grid) toDrawing(panel func(i int) *plot.Plot) drawing {
 	lines := g.legendLines()
 	top := vg.Length(len(lines))*legendLine + margin + g.headHeight()
 	heads := vg.Length(g.rows-1)*g.headHeight() + top + margin
@@ -83,10 +83,10 @@ func (g *grid) drawing(panel func(i int) *plot.Plot) drawing {
 			var p *plot.Plot
 			if i < len(g.titles) {
 				p = panel(i)
-				if g.left(i) && g.yName != "" {
-					p.Y.Label.Text = " " // Reserve the space. The label is drawn below.
+				if g.isLeftmost(i) && g.yName != "" {
+					p.Y.Label.Text = " " // Reserve space for the label, which is drawn later.
 				}
-				if g.bottom(i) && g.xName != "" {
+				if g.isLowest(i) && g.xName != "" {
 					p.X.Label.Text = " "
 				}
 			}
@@ -101,9 +101,9 @@ func (g *grid) drawing(panel func(i int) *plot.Plot) drawing {
 			data := p.DataCanvas(canvas)
 			at := vg.Point{X: data.Min.X, Y: data.Max.Y + 3}
 			c.FillText(textStyle(normal, black, text.XLeft, text.YBottom), at, title)
-			if g.bottom(i) {
-				// Draw the axis label here. Package plot would reserve room for it as if a logarithmic axis
-				// were linear, and the panels would get different widths.
+			if g.isLowest(i) {
+				// Draw the axis label here instead of in package plot. That package treats a logarithmic axis
+				// as linear when it reserves room for the label. The panels would then get different widths.
 				at := vg.Point{X: data.Center().X, Y: canvas.Min.Y}
 				c.FillText(textStyle(normal, black, text.XCenter, text.YBottom), at, g.xName)
 			}
@@ -118,7 +118,7 @@ func (g *grid) drawing(panel func(i int) *plot.Plot) drawing {
 }
 
 const (
-	sampleGap = 3  // space between a sample and its text
+	sampleGap = 3  // space between the picture and the text of a legend entry
 	entryGap  = 12 // space between two entries
 )
 
@@ -126,8 +126,8 @@ var legendStyle = textStyle(small, black, text.XLeft, text.YCenter)
 
 func (e *legendEntry) size() vg.Length { return e.width + sampleGap + legendStyle.Width(e.text) }
 
-// legendLines breaks the legend into as few lines as possible. It distributes the entries evenly if the lines
-// then still fit.
+// legendLines breaks the legend into as few lines as possible. It gives all lines about the same number of
+// entries, unless a line would then be too wide.
 func (g *grid) legendLines() (lines [][]legendEntry) {
 	var used vg.Length
 	for _, e := range g.legend {

@@ -12,11 +12,11 @@ import (
 	"raftzab/plots/figure"
 )
 
-// A lineChart plots series over a swept key. Series normally have both lines and markers. In a chart with
+// A lineChart plots series against a swept key. Series normally have both lines and markers. In a chart with
 // simulated and live series, simulated series are lines and live series are markers.
 //
-// The line of a series with theoretical values shows those values. If other lines show data, the theoretical
-// values get a separate dotted line instead.
+// If a series has theoretical values, its line shows the theory instead of the data. But if other lines in
+// the chart show data, the theoretical values get a separate dotted line.
 type lineChart struct {
 	*chart
 	mixed          bool // The chart has both simulated and live series.
@@ -25,7 +25,7 @@ type lineChart struct {
 
 func newLineChart(p *chart) lineChart {
 	var sim, live, with, without bool
-	p.each(func(s *figure.Series) {
+	p.forEachSeries(func(s *figure.Series) {
 		sim, live = sim || s.Mode == "sim", live || s.Mode == "live"
 		with, without = with || hasTheory(s), without || !hasTheory(s)
 	})
@@ -41,7 +41,7 @@ type transform func(x, y float64) vg.Point
 
 func drawLines(p *chart, published []cross) drawing {
 	var places []float64
-	p.each(func(s *figure.Series) {
+	p.forEachSeries(func(s *figure.Series) {
 		for _, x := range s.Points {
 			if !s.Constant {
 				places = append(places, x.X)
@@ -49,27 +49,27 @@ func drawLines(p *chart, published []cross) drawing {
 		}
 	})
 	l := newLineChart(p)
-	g := gridOf(p.titles(), l.legend(), p.panels[0].XAxis, p.axisName(), p.height())
+	g := gridOf(p.panelTitles(), l.legend(), p.panels[0].XAxis, p.axisName(), p.panelHeight())
 	xs := scaleOf(places, p.f.XScale)
 	if !xs.log {
 		xs.low = slices.Min(places)
 	}
-	xs = xs.padded(0.04, 0.04)
+	xs = xs.withPadding(0.04, 0.04)
 	if !xs.zero {
 		slices.Sort(places)
 		xs.ticks = slices.Compact(places)
 	}
-	return g.drawing(func(i int) *plot.Plot {
+	return g.toDrawing(func(i int) *plot.Plot {
 		pl := newPanel()
-		ys := scaleOf(p.axisValues(i), p.f.YScale).padded(0, 0.06)
+		ys := scaleOf(p.axisValues(i), p.f.YScale).withPadding(0, 0.06)
 		if ys.log || l.mixed { // Keep the axis from hiding a marker.
-			ys = ys.padded(0.04, 0)
+			ys = ys.withPadding(0.04, 0)
 		}
-		xs.apply(&pl.X, g.tileWidth()-30)
-		ys.apply(&pl.Y, 0)
+		xs.applyTo(&pl.X, g.tileWidth()-30)
+		ys.applyTo(&pl.Y, 0)
 		pl.Add(gridLines(false, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
-			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.at(a)), Y: y(ys.at(b))} }
+			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.position(a)), Y: y(ys.position(b))} }
 			l.drawPanel(c, p.panels[i].Series, at)
 			for _, r := range published {
 				r.draw(c, at(r.x, r.y))
@@ -96,21 +96,21 @@ func (l lineChart) legend() []legendEntry {
 		return func(c draw.Canvas, left, right, y vg.Length) { c.StrokeLine2(style, left, y, right, y) }
 	}
 	if l.separateTheory {
-		entries = append(entries, legendEntry{"theory" + l.theoryOf(), 22, stroke(theoryLine)})
+		entries = append(entries, legendEntry{"theory" + l.theorySuffix(), 22, stroke(theoryLine)})
 	}
 	pale := false
-	l.each(func(s *figure.Series) { pale = pale || s.Unforwarded })
+	l.forEachSeries(func(s *figure.Series) { pale = pale || s.Unforwarded })
 	if pale {
-		entries = append(entries, legendEntry{"pale: cannot forward, so writer still at leader", 22, stroke(draw.LineStyle{Color: tint(catalog.Blue, 0.6), Width: 1.4})})
+		entries = append(entries, legendEntry{"pale: cannot forward, so writer still at leader", 22, stroke(draw.LineStyle{Color: tintColor(catalog.Blue, 0.6), Width: 1.4})})
 	}
 	return entries
 }
 
-// theoryOf returns " for " and the name of the system that has theoretical values. It returns "" if several
-// systems have them.
-func (l lineChart) theoryOf() string {
+// theorySuffix returns the end of the legend text for the theory line, for example " for Raft". It returns ""
+// if several systems have theoretical values.
+func (l lineChart) theorySuffix() string {
 	var systems []string
-	l.each(func(s *figure.Series) {
+	l.forEachSeries(func(s *figure.Series) {
 		if hasTheory(s) && !slices.Contains(systems, s.System) {
 			systems = append(systems, s.System)
 		}
@@ -165,15 +165,16 @@ func (l lineChart) drawTheory(c draw.Canvas, all []figure.Series, at transform) 
 	}
 }
 
-// A lane is the horizontal space for the marker of one series at one x value. These are its widths without
-// and with single trials.
+// A lane is the horizontal space for the marker of one series at one x value. A lane normally has the width
+// markLane. It has the width widestLane if single trials are shown too.
 const (
 	markLane   = 3.6
 	widestLane = 6.5
 )
 
 // liveLanes returns the indexes of the live series and the distance between their markers at one x value. The
-// distance keeps all markers inside the panel and separates those of different x values.
+// distance is small enough that all markers stay inside the panel, and that markers of different x values do
+// not mix.
 func liveLanes(c draw.Canvas, all []figure.Series, at transform) (live []int, width vg.Length) {
 	var places []vg.Length
 	width = markLane
@@ -219,10 +220,10 @@ func (l lineChart) drawBand(c draw.Canvas, s *figure.Series, at transform) {
 		}
 	}
 	slices.Reverse(high)
-	c.FillPolygon(tint(styleOf(s, l.systems).line.Color, 0.85), append(low, high...))
+	c.FillPolygon(tintColor(styleOf(s, l.systems).line.Color, 0.85), append(low, high...))
 }
 
-// drawLine draws the line of a series, if it has one.
+// drawLine draws the line of a series. It draws nothing for a series that is shown only as markers.
 func (l lineChart) drawLine(c draw.Canvas, s *figure.Series, at transform) {
 	style := styleOf(s, l.systems).line
 	var line []vg.Point
@@ -241,8 +242,8 @@ func (l lineChart) drawLine(c draw.Canvas, s *figure.Series, at transform) {
 	}
 }
 
-// drawMarkers draws the markers of a series, moved sideways by shift. Single trials are spread over the width
-// lane.
+// drawMarkers draws the markers of a series. The argument shift moves the markers sideways. The argument lane
+// is the width over which the dots of single trials are spread.
 func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, at transform, shift, lane vg.Length) {
 	style := styleOf(s, l.systems)
 	moved := func(x, y float64) vg.Point { return at(x, y).Add(vg.Point{X: shift}) }
@@ -259,8 +260,8 @@ func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, at transform, sh
 		}
 		if v.Interval != nil && !math.IsInf(v.Interval.High, 0) {
 			low, high := moved(x.X, v.Interval.Low), moved(x.X, v.Interval.High)
-			if high.Y-low.Y > 4 { // The marker would hide a shorter interval.
-				whisker(c, draw.LineStyle{Color: style.line.Color, Width: 0.6}, low, high)
+			if high.Y-low.Y > 4 { // Omit a short interval, because the marker would hide it.
+				drawErrorBar(c, draw.LineStyle{Color: style.line.Color, Width: 0.6}, low, high)
 			}
 		}
 		for i, y := range x.Trials {

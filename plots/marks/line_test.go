@@ -15,9 +15,9 @@ import (
 // drawBuiltIn draws the figure of a built-in scenario from synthetic trials.
 func drawBuiltIn(t *testing.T, name string, trials int, change func(*results.Data, *figure.Figure)) (panels []figure.Panel, d drawing, caption string) {
 	t.Helper()
-	all := scenarios(t)
+	all := testScenarios(t)
 	s := all[slices.IndexFunc(all, func(s *scenario.Scenario) bool { return s.Name == name })]
-	data := synthetic(t, s, trials)
+	data := syntheticResults(t, s, trials)
 	file, err := figure.Read(string(s.Text))
 	if err != nil {
 		t.Fatal(err)
@@ -34,15 +34,15 @@ func drawBuiltIn(t *testing.T, name string, trials int, change func(*results.Dat
 	if err != nil {
 		t.Fatal(err)
 	}
-	d, caption, _, err = new(Request).build(source, f)
+	d, caption, _, err = new(Request).buildFigure(source, f)
 	if err != nil {
 		t.Fatal(err)
 	}
 	return panels, d, caption
 }
 
-// dotsOf counts the small dots of single trials.
-func dotsOf(d drawing) (n int) {
+// countDots counts the small dots of single trials.
+func countDots(d drawing) (n int) {
 	s := &recordingCanvas{width: d.width, height: d.height}
 	d.draw(draw.New(s))
 	for _, path := range s.strokes {
@@ -67,7 +67,7 @@ func TestFewerThanTenTrialsAreDrawnSingly(t *testing.T) {
 		{figure.Line, "median(outage_ms) / 1000", 3, 0},
 	} {
 		_, d, caption := drawBuiltIn(t, "failover", c.trials, func(_ *results.Data, f *figure.Figure) { f.Mark, f.Y = c.mark, c.y })
-		if got := dotsOf(d); got != c.want || strings.Contains(caption, "single trials") != (c.want > 0) {
+		if got := countDots(d); got != c.want || strings.Contains(caption, "single trials") != (c.want > 0) {
 			t.Errorf("%+v: %d dots; %s", c, got, caption)
 		}
 	}
@@ -90,7 +90,7 @@ func TestTheoryIsOnlyForTheRaftThatItDescribes(t *testing.T) {
 	}
 }
 
-func TestTheColumnAndTheFunctionSplitVotesGoTogether(t *testing.T) {
+func TestSplitVotesColumnAndFunctionCanBeCombined(t *testing.T) {
 	panels, _, _ := drawBuiltIn(t, "election-rounds", 10, func(_ *results.Data, f *figure.Figure) { f.Y = "share(split_votes > 0) - split_votes()" })
 	if len(panels) != 1 || slices.ContainsFunc(panels[0].Series, func(s figure.Series) bool { return s.System != "raft" }) {
 		t.Errorf("%+v", panels)

@@ -1,5 +1,5 @@
 // Package marks draws figures from the data of a scenario. Package figure computes the numbers. Each mark
-// (type of figure) turns them into an image with a caption.
+// (type of figure) turns the numbers into an image with a caption.
 package marks
 
 import (
@@ -25,10 +25,10 @@ import (
 // A Request specifies what to draw.
 type Request struct {
 	Dir      string            // results folder of the scenario
-	Into     string            // folder that receives the summary and the figures folder; default Dir
-	Scenario []byte            // scenario text that declares the figures; nil uses those last drawn, or the run's
+	Into     string            // output folder for the summary and the figures; the default is Dir
+	Scenario []byte            // scenario that declares the figures; nil reuses the folder's declarations
 	Beside   fs.FS             // folder of the scenario file, which has the CSV files of published values
-	Warn     func(of []string) // if not nil, receives the inconsistencies in the data; the notes list them too
+	Warn     func(of []string) // optional receiver of warnings about the data, which notes.csv also lists
 }
 
 // Draw draws the figures of a scenario into the figures folder. Each figure is written in all formats, with
@@ -46,7 +46,7 @@ func Draw(r Request) (written []string, err error) {
 	if r.Warn != nil {
 		r.Warn(data.Warnings)
 	}
-	declared, keep, err := r.figures(data)
+	declared, keep, err := r.declaredFigures(data)
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +57,7 @@ func Draw(r Request) (written []string, err error) {
 	var files []file
 	for i := range declared.Figures {
 		f := &declared.Figures[i]
-		rendered, err := r.render(source, f)
+		rendered, err := r.renderFigure(source, f)
 		if err != nil {
 			return nil, fmt.Errorf("drawing %s: %w", f.Name, err)
 		}
@@ -69,11 +69,12 @@ func Draw(r Request) (written []string, err error) {
 	if keep != nil {
 		files = append(files, file{store.Declared, keep})
 	}
-	return r.write(declared.Figures, files, summary.Of(data))
+	return r.writeFiles(declared.Figures, files, summary.Of(data))
 }
 
-// write writes the summary and the figure files. It removes the files of all other figures.
-func (r *Request) write(figures []figure.Figure, files []file, summaries []results.Summary) (written []string, err error) {
+// writeFiles writes the summary and the files of the given figures. It removes the files of all other
+// figures.
+func (r *Request) writeFiles(figures []figure.Figure, files []file, summaries []results.Summary) (written []string, err error) {
 	list, texts := store.Files(r.Into, figures), map[string][]byte{}
 	if err := list.Check(store.Summary); err != nil {
 		return nil, err
@@ -83,8 +84,8 @@ func (r *Request) write(figures []figure.Figure, files []file, summaries []resul
 	for _, f := range files {
 		texts[f.name], written = f.text, append(written, list.Path(f.name))
 	}
-	for _, f := range figures { // Copy the published values, so that redrawing does not need the scenario.
-		if text, err := r.published(&f); err == nil && r.Scenario != nil {
+	for _, f := range figures { // Copy the published values, so redrawing needs no scenario.
+		if text, err := r.readPublished(&f); err == nil && r.Scenario != nil {
 			texts[filepath.Base(f.Published)] = text
 		}
 	}
@@ -119,8 +120,8 @@ func (r *Request) Drawn() bool {
 	return err1 == nil && err2 == nil && reflect.DeepEqual(is, was)
 }
 
-// lastDeclared returns the figure declarations that were last drawn in the folder. The default is the
-// scenario in the manifest.
+// lastDeclared returns the figure declarations that were last used in the folder. If the folder stores no
+// declarations, they come from the scenario in the manifest.
 func (r *Request) lastDeclared(d *results.Data) (figure.File, error) {
 	text, err := os.ReadFile(filepath.Join(r.Dir, store.Declared))
 	if errors.Is(err, fs.ErrNotExist) {
@@ -132,9 +133,10 @@ func (r *Request) lastDeclared(d *results.Data) (figure.File, error) {
 	return figure.Read(string(text))
 }
 
-// figures returns the figure declarations of r.Scenario, or the folder's last ones if r.Scenario is nil. If
-// r.Scenario differs from the text in the manifest, keep holds the declarations to store in the folder.
-func (r *Request) figures(d *results.Data) (f figure.File, keep []byte, err error) {
+// declaredFigures returns the figure declarations of r.Scenario. If r.Scenario is nil, it returns the
+// declarations that were last used in the folder. If r.Scenario differs from the scenario in the manifest,
+// the second result is the text that the caller must store in the folder.
+func (r *Request) declaredFigures(d *results.Data) (f figure.File, keep []byte, err error) {
 	if r.Scenario == nil {
 		f, err = r.lastDeclared(d)
 		return f, nil, err
@@ -151,9 +153,9 @@ func (r *Request) figures(d *results.Data) (f figure.File, keep []byte, err erro
 	return f, text.Bytes(), err
 }
 
-// published reads the published values of a figure from the scenario's folder, or else from the copy in the
-// results folder. If there are none, the error is fs.ErrNotExist.
-func (r *Request) published(f *figure.Figure) ([]byte, error) {
+// readPublished reads the published values of a figure from the scenario's folder, or else from the copy in
+// the results folder. If neither folder has the values, the error is fs.ErrNotExist.
+func (r *Request) readPublished(f *figure.Figure) ([]byte, error) {
 	if f.Published == "" {
 		return nil, fs.ErrNotExist
 	}
@@ -171,14 +173,14 @@ type file struct {
 	text []byte
 }
 
-// render returns the files of a figure. It returns none if there are no data for the figure.
-func (r *Request) render(s *figure.Source, f *figure.Figure) (files []file, err error) {
-	d, text, table, err := r.build(s, f)
+// renderFigure returns the files of a figure. It returns nil if there are no data for the figure.
+func (r *Request) renderFigure(s *figure.Source, f *figure.Figure) (files []file, err error) {
+	d, text, table, err := r.buildFigure(s, f)
 	if err != nil || text == "" {
 		return nil, err
 	}
 	if d.draw != nil {
-		for _, format := range formats {
+		for _, format := range imageFormats {
 			encoded, err := d.render(format)
 			if err != nil {
 				return nil, err
@@ -192,8 +194,8 @@ func (r *Request) render(s *figure.Source, f *figure.Figure) (files []file, err 
 	return append(files, file{store.Figures + f.Name + ".txt", []byte(text)}), nil
 }
 
-// build returns the drawing, the caption and the CSV numbers of a figure. The drawing of a table is empty.
-func (r *Request) build(s *figure.Source, f *figure.Figure) (d drawing, text string, table []byte, err error) {
+// buildFigure returns the drawing, the caption and the CSV numbers of a figure. The drawing of a table is empty.
+func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, text string, table []byte, err error) {
 	cells, err := s.Placed(f)
 	if err != nil {
 		return d, "", nil, err
@@ -222,7 +224,7 @@ func (r *Request) build(s *figure.Source, f *figure.Figure) (d drawing, text str
 		}
 		p := newChart(f, panels)
 		p.live = live
-		published, err := r.crosses(p, f)
+		published, err := r.readCrosses(p, f)
 		if err != nil {
 			return d, "", nil, err
 		}

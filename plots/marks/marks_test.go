@@ -52,23 +52,23 @@ func TestCaptionsSayWhichTrialsAreMissingAndWhichAreSimulated(t *testing.T) {
 	}
 }
 
-func TestNoTextLiesUponAnotherOrOverTheEdge(t *testing.T) {
+func TestTextsDoNotOverlapOrOverflow(t *testing.T) {
 	for _, f := range everyFigure(t) {
 		if f.drawing.draw == nil {
 			continue // a table
 		}
 		s := &recordingCanvas{width: f.drawing.width, height: f.drawing.height}
 		f.drawing.draw(draw.New(s))
-		for _, wrong := range s.crowded() {
+		for _, wrong := range s.overlappingTexts() {
 			t.Errorf("%s: %s", f.name, wrong)
 		}
 	}
 }
 
 // Legend entries differ in lightness, dashes or shape, so they are distinct without colour.
-func TestAGreyPrintTellsTheEntriesOfALegendApart(t *testing.T) {
+func TestLegendEntriesDifferInGreyscale(t *testing.T) {
 	for _, f := range everyFigure(t) {
-		for _, wrong := range alike(f.drawing.legend) {
+		for _, wrong := range similarEntries(f.drawing.legend) {
 			t.Errorf("%s: %s", f.name, wrong)
 		}
 	}
@@ -85,16 +85,16 @@ func TestFiguresAreAsWideAsColumnsAndFitAPage(t *testing.T) {
 		single[scenario] = single[scenario] || d.width <= oneColumn
 	}
 	for _, scenario := range slices.Sorted(maps.Keys(single)) {
-		if !single[scenario] && plain[scenario] == "" && scenario != "stale-reads" && scenario != "crossover" { // one figure with many panels
+		if !single[scenario] && simpleScenarios[scenario] == "" && scenario != "stale-reads" && scenario != "crossover" { // these two have only a figure with many panels
 			t.Errorf("%s has no figure that fits one column", scenario)
 		}
 	}
 }
 
 func TestDrawingTwiceGivesTheSameBytesAndNoDate(t *testing.T) {
-	all := scenarios(t)
+	all := testScenarios(t)
 	s := all[slices.IndexFunc(all, func(s *scenario.Scenario) bool { return s.Name == "election-latency" })]
-	dir := saved(t, synthetic(t, s, 12))
+	dir := saveResults(t, syntheticResults(t, s, 12))
 	written, err := Draw(Request{Dir: dir})
 	if err != nil {
 		t.Fatal(err)
@@ -121,10 +121,10 @@ func TestDrawingTwiceGivesTheSameBytesAndNoDate(t *testing.T) {
 	}
 }
 
-// A scenario that is passed after the run replaces the figures. Figures that it does not declare are removed.
-// The folder stores the new declarations.
+// If Draw gets a scenario, the figures of that scenario replace the earlier figures. Figures that the
+// scenario does not declare are removed. The folder stores the new declarations.
 func TestAGivenScenarioDrawsItsFigures(t *testing.T) {
-	dir := saved(t, summaryData())
+	dir := saveResults(t, summaryData())
 	own := filepath.Join(dir, "figures", "mine.txt")
 	r := Request{Dir: dir}
 	if _, err := Draw(r); err != nil {
@@ -154,7 +154,7 @@ func TestAGivenScenarioDrawsItsFigures(t *testing.T) {
 	}
 }
 
-func TestWhatIsMissingStandsInTheNotes(t *testing.T) {
+func TestNotesListMissingSystems(t *testing.T) {
 	d := summaryData()
 	d.Run.LeftOut = []results.LeftOut{{Mode: "live", System: "zookeeper", Reason: "no Java"}}
 	d.Manifest.Interrupted = true
@@ -167,7 +167,7 @@ func TestWhatIsMissingStandsInTheNotes(t *testing.T) {
 	}
 }
 
-func TestEachSettingStandsOnceForAllThatShareIt(t *testing.T) {
+func TestNotesListASharedSettingOnce(t *testing.T) {
 	cell := func(system, kind, settings string) results.Cell {
 		return results.Cell{Mode: "sim", Case: kind, System: system, Settings: []byte(settings)}
 	}
@@ -229,7 +229,7 @@ func TestAScaleIsLogarithmicWhereValuesSpanDecades(t *testing.T) {
 			t.Errorf("%v %s: %+v", c.values, c.kind, s)
 		}
 		for _, v := range c.values { // Every value must fit on the axis.
-			if at := s.at(v); at < s.at(s.low) || at > s.at(s.high) {
+			if at := s.position(v); at < s.position(s.low) || at > s.position(s.high) {
 				t.Errorf("%v %s: %v stands at %v", c.values, c.kind, v, at)
 			}
 		}

@@ -63,8 +63,13 @@ func notesOf(d *results.Data) (all []note) {
 	return all
 }
 
-// settingsNotes lists each setting once per group of cells that share its value. It tries these groupings in
-// order: all cells, by system, by case, and by case, system and mode.
+// settingsNotes returns one note for each setting and each group of cells. All cells of a group have the same
+// value. The function uses the first of these groupings that fits:
+//
+//  1. all cells together
+//  2. by system
+//  3. by case
+//  4. by case, system and mode
 func settingsNotes(cells []results.Cell) (all []note) {
 	flat := make([]map[string]string, len(cells))
 	var keys []string
@@ -97,19 +102,19 @@ func settingsNotes(cells []results.Cell) (all []note) {
 	return all
 }
 
-// groupedNotes returns one note per group for the setting key. The function of returns the group of a cell.
-// The result ok is false if the value differs within a group.
+// groupedNotes returns one note per group of cells for the setting with the given key. The argument groupOf
+// returns the group of a cell. The result ok is false if the value differs within a group.
 func groupedNotes(
 	cells []results.Cell,
 	flat []map[string]string,
 	key string,
-	of func(*results.Cell) string,
+	groupOf func(*results.Cell) string,
 ) (all []note, ok bool) {
 	for i := range cells {
 		if !figure.Governs(key, cells[i].System) {
 			continue
 		}
-		n := note{"setting", of(&cells[i]), key + " = " + flat[i][key]}
+		n := note{"setting", groupOf(&cells[i]), key + " = " + flat[i][key]}
 		at := slices.IndexFunc(all, func(o note) bool { return o.of == n.of })
 		if at < 0 {
 			all = append(all, n)
@@ -120,7 +125,8 @@ func groupedNotes(
 	return slices.DeleteFunc(all, func(n note) bool { return strings.HasSuffix(n.text, "= ") }), true
 }
 
-// settingsOf returns the settings of a cell by their keys in a scenario file. It omits zero and empty values.
+// settingsOf returns the settings of a cell as a map. The keys are written as in a scenario file. Zero and
+// empty values are omitted.
 func settingsOf(c *results.Cell) map[string]string {
 	flat := map[string]string{}
 	var tree any

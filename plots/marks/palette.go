@@ -7,9 +7,10 @@ import (
 	"slices"
 )
 
-// paletted reduces an image to at most 256 colours, which shrinks the PNG to a fifth of its size. The most
-// frequent colours stay exact. Similar anti-aliasing shades at the edges of letters and lines are merged.
-func paletted(m *image.RGBA) *image.Paletted {
+// toPaletted reduces an image to at most 256 colours, which shrinks the PNG to a fifth of its size. The most
+// frequent colours stay exact. Anti-aliasing creates many similar shades at the edges of letters and lines,
+// and these shades are merged.
+func toPaletted(m *image.RGBA) *image.Paletted {
 	pixels := map[color.RGBA]int{}
 	b := m.Bounds()
 	last, run := m.RGBAAt(b.Min.X, b.Min.Y), 0 // Count runs of equal pixels, because map lookups are slow.
@@ -57,8 +58,9 @@ func paletted(m *image.RGBA) *image.Paletted {
 	return p
 }
 
-// pickPalette picks colours in order and skips those closer than minDistance to a picked one. The distance is
-// Euclidean over the RGBA channels. It returns nil if more than 256 colours are needed.
+// pickPalette builds a palette from the colours, in their order. It skips a colour that is closer than
+// minDistance to a colour in the palette. The distance is Euclidean over the RGBA channels. The result is nil
+// if more than 256 colours are needed.
 func pickPalette(colours []color.RGBA, minDistance int) (palette color.Palette) {
 	square := func(a, b uint8) int { return (int(a) - int(b)) * (int(a) - int(b)) }
 	for _, c := range colours {

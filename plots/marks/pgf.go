@@ -12,8 +12,9 @@ import (
 	"gonum.org/v1/plot/vg/vgtex"
 )
 
-// A pgfCanvas writes PGF. LaTeX sets its text in the fonts of the including document. Those fonts have
-// different widths than the fonts of the layout, so each text needs an explicit alignment.
+// A pgfCanvas writes PGF, a graphics format for LaTeX. LaTeX typesets the text of the figure in the fonts of
+// the surrounding document. The layout was computed with fonts of other widths, so each text needs an
+// explicit alignment.
 type pgfCanvas struct {
 	*vgtex.Canvas
 	align text.XAlignment // alignment of the next text
@@ -29,7 +30,7 @@ func (l *pgfCanvas) Stroke(p vg.Path) {
 	l.Canvas.Stroke(p)
 }
 
-// FillString sets text in a box of the width that the layout assumed.
+// FillString typesets text in a box. The box has the width that the layout reserved for the text.
 func (l *pgfCanvas) FillString(f font.Face, at vg.Point, s string) {
 	side := "l"
 	switch l.align {
@@ -39,7 +40,7 @@ func (l *pgfCanvas) FillString(f font.Face, at vg.Point, s string) {
 		side = "r"
 	}
 	tex := fmt.Sprintf(`\makebox[%.2fpt][%s]{%s}`, f.Width(s), side, EscapeTeX(s))
-	at.X += (f.Width(s) - f.Width(tex)) / 2 // vgtex centres the text by the width of its source.
+	at.X += (f.Width(s) - f.Width(tex)) / 2 // vgtex centres the text by the width of the LaTeX source.
 	l.Canvas.FillString(f, roundedPoint(at), tex)
 }
 
@@ -77,8 +78,8 @@ var texEscapes = strings.NewReplacer(
 // EscapeTeX escapes s so that LaTeX prints every character literally.
 func EscapeTeX(s string) string { return texEscapes.Replace(s) }
 
-// handler draws all text in figures. It passes the alignment of each text to a pgfCanvas.
-var handler text.Handler = aligningHandler{plot.DefaultTextHandler}
+// textHandler draws all text in figures. It passes the alignment of each text to a pgfCanvas.
+var textHandler text.Handler = aligningHandler{plot.DefaultTextHandler}
 
 type aligningHandler struct{ text.Handler }
 

@@ -15,7 +15,7 @@ import (
 	"raftzab/plots/figure"
 )
 
-// A cross is a published value, drawn on the figure.
+// A cross is a value from a publication. The figure shows it as a cross.
 type cross struct {
 	x, y  float64
 	color color.Color
@@ -28,13 +28,14 @@ func (x cross) draw(c draw.Canvas, at vg.Point) {
 	c.StrokeLine2(style, at.X-arm, at.Y+arm, at.X+arm, at.Y-arm)
 }
 
-// meanKeyword replaces y in a row whose published value is a mean. Such a row is not a point of a curve.
+// meanKeyword is the text in the y column of a row that holds a published mean. That row is not drawn,
+// because a mean is not a point of a curve.
 const meanKeyword = "mean"
 
-// crosses reads the published values of a figure from a CSV file. The columns are the series key, x and y.
-// Each cross has the colour of its series. A missing file yields no crosses.
-func (r *Request) crosses(p *chart, f *figure.Figure) (all []cross, err error) {
-	text, err := r.published(f)
+// readCrosses reads the published values of a figure from a CSV file. The columns are the series key, x and
+// y. Each cross has the colour of its series. If the file is missing, there are no crosses and no error.
+func (r *Request) readCrosses(p *chart, f *figure.Figure) (all []cross, err error) {
+	text, err := r.readPublished(f)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -56,7 +57,7 @@ func (r *Request) crosses(p *chart, f *figure.Figure) (all []cross, err error) {
 		if err1 != nil || err2 != nil {
 			return nil, fmt.Errorf("%s: row %d: %q and %q are not two numbers", f.Published, i+2, row[1], row[2])
 		}
-		p.each(func(s *figure.Series) {
+		p.forEachSeries(func(s *figure.Series) {
 			if s.Key == row[0] || s.System == row[0] && s.Key == "" {
 				all = append(all, cross{x, y, styleOf(s, p.systems).line.Color})
 			}

@@ -23,8 +23,8 @@ type rateSeries struct {
 	faults []faultMark
 }
 
-// minRateWindow is the target length of a counting window, in seconds. Shorter windows hold so few operations
-// that the curve is noisy.
+// minRateWindow is the target length in seconds of the time windows in which operations are counted. Shorter
+// windows hold so few operations that the curve is noisy.
 const minRateWindow = 0.05
 
 // rateSeriesOf computes the operation rate of a cell. The result ok is false if the cell has no data.
@@ -58,13 +58,13 @@ func rateSeriesOf(d *results.Data, of figure.Placed) (c rateSeries, ok bool) {
 		c.values[i] /= float64(c.trials)
 	}
 	if len(c.values) > 1 {
-		c.values = c.values[:len(c.values)-1] // The last window is incomplete.
+		c.values = c.values[:len(c.values)-1] // Drop the last window, which is incomplete.
 	}
 	return c, c.trials > 0
 }
 
 // drawRates draws operations per second over time. Live and simulated runs of a system share a panel. The
-// function adds the numbers of trials to trials.
+// function records the number of trials of each cell in the argument trials.
 func drawRates(d *results.Data, cells []figure.Placed, trials trialCount) (drawing, bool) {
 	var panels [][]rateSeries
 	top, end := 0.0, 0.0
@@ -98,12 +98,12 @@ func drawRates(d *results.Data, cells []figure.Placed, trials trialCount) (drawi
 	if len(trials) > 1 { // There are live and simulated trials.
 		legend = []legendEntry{{"real processes", 16, sample(true)}, {"simulated", 16, sample(false)}}
 	}
-	g := gridOf(p.titles(), legend, "time (s)", "operations per second", 1.35*vg.Inch)
-	xs, ys := scale{high: end}, scale{high: top}.padded(0, 0.15)
-	return g.drawing(func(i int) *plot.Plot {
+	g := gridOf(p.panelTitles(), legend, "time (s)", "operations per second", 1.35*vg.Inch)
+	xs, ys := scale{high: end}, scale{high: top}.withPadding(0, 0.15)
+	return g.toDrawing(func(i int) *plot.Plot {
 		pl := newPanel()
-		xs.apply(&pl.X, g.tileWidth()-30)
-		ys.apply(&pl.Y, 0)
+		xs.applyTo(&pl.X, g.tileWidth()-30)
+		ys.applyTo(&pl.Y, 0)
 		pl.Add(gridLines(false, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			markFaults(c, x, panels[i][0].faults)

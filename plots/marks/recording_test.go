@@ -67,13 +67,13 @@ func (s *recordingCanvas) FillString(f font.Face, at vg.Point, text string) {
 	s.texts = append(s.texts, recordedText{text, vg.Rectangle{Min: vg.Point{X: min(a.X, b.X), Y: min(a.Y, b.Y)}, Max: vg.Point{X: max(a.X, b.X), Y: max(a.Y, b.Y)}}})
 }
 
-// grey returns the lightness of a colour in print, in steps that the eye can distinguish.
-func grey(c color.Color) int {
+// greyLevel returns the lightness of a colour in print, in steps that the eye can distinguish.
+func greyLevel(c color.Color) int {
 	return int(color.GrayModel.Convert(c).(color.Gray).Y) / 24
 }
 
 func (s *recordingCanvas) path(kind string, p vg.Path) string {
-	text := fmt.Sprintf("%s %d", kind, grey(s.now.colour))
+	text := fmt.Sprintf("%s %d", kind, greyLevel(s.now.colour))
 	if kind == "line" {
 		text += fmt.Sprintf(" %.1f %.1f", s.now.width, s.now.dashes)
 	}
@@ -83,7 +83,7 @@ func (s *recordingCanvas) path(kind string, p vg.Path) string {
 	return text
 }
 
-func (s *recordingCanvas) crowded() (wrong []string) {
+func (s *recordingCanvas) overlappingTexts() (wrong []string) {
 	for i, a := range s.texts {
 		if a.box.Min.X < 0 || a.box.Min.Y < 0 || a.box.Max.X > s.width || a.box.Max.Y > s.height {
 			wrong = append(wrong, fmt.Sprintf("%q is over the edge: %.1f in %.1f x %.1f", a.text, a.box, s.width, s.height))
@@ -97,7 +97,7 @@ func (s *recordingCanvas) crowded() (wrong []string) {
 	return wrong
 }
 
-func alike(legend []legendEntry) (wrong []string) {
+func similarEntries(legend []legendEntry) (wrong []string) {
 	looks := make([][]string, len(legend))
 	for i, e := range legend {
 		s := &recordingCanvas{width: 100, height: 100}
@@ -112,16 +112,16 @@ func alike(legend []legendEntry) (wrong []string) {
 	return wrong
 }
 
-func TestCrowdedTextAndLookAlikesAreSeen(t *testing.T) {
+func TestOverlapsAndSimilarEntriesAreDetected(t *testing.T) {
 	line := func(c color.Color, dashes ...vg.Length) legendEntry {
 		return legendEntry{"x", 20, func(on draw.Canvas, left, right, y vg.Length) {
 			on.StrokeLine2(draw.LineStyle{Color: c, Width: 1, Dashes: dashes}, left, y, right, y)
 		}}
 	}
-	if len(alike([]legendEntry{line(catalog.Blue), line(color.RGBA{0x00, 0x70, 0xB6, 0xFF})})) != 1 {
+	if len(similarEntries([]legendEntry{line(catalog.Blue), line(color.RGBA{0x00, 0x70, 0xB6, 0xFF})})) != 1 {
 		t.Error("two blues are told apart in grey")
 	}
-	if wrong := alike([]legendEntry{line(catalog.Blue), line(catalog.Blue, 2, 2), line(catalog.Orange)}); len(wrong) > 0 {
+	if wrong := similarEntries([]legendEntry{line(catalog.Blue), line(catalog.Blue, 2, 2), line(catalog.Orange)}); len(wrong) > 0 {
 		t.Error(wrong)
 	}
 	s := &recordingCanvas{width: 100, height: 20}
@@ -129,7 +129,7 @@ func TestCrowdedTextAndLookAlikesAreSeen(t *testing.T) {
 	c.FillText(rowStyle, vg.Point{X: 5, Y: 10}, "one")
 	c.FillText(rowStyle, vg.Point{X: 10, Y: 12}, "two")
 	c.FillText(rowStyle, vg.Point{X: 60, Y: 10}, "out of the picture")
-	if wrong := s.crowded(); len(wrong) != 2 {
+	if wrong := s.overlappingTexts(); len(wrong) != 2 {
 		t.Error(wrong)
 	}
 }

@@ -21,8 +21,8 @@ import (
 	"gonum.org/v1/plot/vg/vgtex"
 )
 
-// formats lists the file extensions of the formats in which figures are written.
-var formats = []string{"svg", "png", "pdf", "pgf"}
+// imageFormats lists the file extensions of the formats in which figures are written.
+var imageFormats = []string{"svg", "png", "pdf", "pgf"}
 
 // DPI is the resolution of PNG figures, which are meant for screens.
 const DPI = 200
@@ -54,25 +54,26 @@ func (d drawing) render(format string) ([]byte, error) {
 	case "png":
 		c := vgimg.NewWith(vgimg.UseWH(d.width, d.height), vgimg.UseDPI(DPI))
 		d.draw(draw.New(thinningCanvas{c, maxPoints}))
-		err = (&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&text, paletted(c.Image().(*image.RGBA)))
+		err = (&png.Encoder{CompressionLevel: png.BestCompression}).Encode(&text, toPaletted(c.Image().(*image.RGBA)))
 		return text.Bytes(), err
 	case "pdf":
-		return d.pdf()
+		return d.renderPDF()
 	case "pgf":
 		c := &pgfCanvas{Canvas: vgtex.New(d.width, d.height)}
 		d.draw(draw.New(thinningCanvas{c, maxPointsPGF}))
 		_, err = c.WriteTo(&text)
 		return text.Bytes(), err
 	}
-	return nil, fmt.Errorf("unknown format %q; write one of %s", format, strings.Join(formats, ", "))
+	return nil, fmt.Errorf("unknown format %q; write one of %s", format, strings.Join(imageFormats, ", "))
 }
 
 // logMu guards the output setting of package log while a PDF is drawn.
 var logMu sync.Mutex
 
-// pdf encodes the drawing as PDF. Package vgpdf converts fonts in the temporary directory. If vgpdf cannot
-// write there, it logs the error and panics. This method silences the log and returns the error.
-func (d drawing) pdf() (_ []byte, err error) {
+// renderPDF encodes the drawing as PDF. Package vgpdf converts fonts in the temporary directory. If vgpdf
+// cannot write there, it logs the error and panics. This method silences the log and turns the panic into an
+// error.
+func (d drawing) renderPDF() (_ []byte, err error) {
 	logMu.Lock()
 	defer logMu.Unlock()
 	defer log.SetOutput(log.Writer())

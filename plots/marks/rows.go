@@ -19,9 +19,9 @@ func drawDots(p *chart) drawing {
 		p.legend(onlyMark),
 		func(c draw.Canvas, s *figure.Series, x figure.Point, at func(float64) vg.Length, y vg.Length) {
 			style, v := styleOf(s, p.systems), x.Values[0]
-			if v.Interval != nil && at(v.Interval.High)-at(v.Interval.Low) > 4 { // The dot would hide a shorter interval.
+			if v.Interval != nil && at(v.Interval.High)-at(v.Interval.Low) > 4 { // Omit a short interval, because the dot would hide it.
 				low, high := vg.Point{X: at(v.Interval.Low), Y: y}, vg.Point{X: at(v.Interval.High), Y: y}
-				whisker(c, draw.LineStyle{Color: style.line.Color, Width: 0.8}, low, high)
+				drawErrorBar(c, draw.LineStyle{Color: style.line.Color, Width: 0.8}, low, high)
 			}
 			if isFinite(v) {
 				for i, value := range x.Trials {
@@ -56,8 +56,8 @@ func drawPhases(p *chart) drawing {
 			}
 			if sum.Interval != nil { // Black with a white outline is visible on every fill.
 				low, high := vg.Point{X: at(sum.Interval.Low), Y: y}, vg.Point{X: at(sum.Interval.High), Y: y}
-				whisker(c, draw.LineStyle{Color: white, Width: 1.8}, low, high)
-				whisker(c, draw.LineStyle{Color: black, Width: 0.6}, low, high)
+				drawErrorBar(c, draw.LineStyle{Color: white, Width: 1.8}, low, high)
+				drawErrorBar(c, draw.LineStyle{Color: black, Width: 0.6}, low, high)
 			}
 			end := max(from, sum.X)
 			if sum.Interval != nil {
@@ -75,16 +75,16 @@ func fillBox(c draw.Canvas, fill color.Color, left, right, bottom, top vg.Length
 	)
 }
 
-// A lane is one series in one row.
+// A lane is the horizontal strip that shows one series in one row.
 type lane struct {
 	name string // label on the left; empty if the lane continues a row
 	s    *figure.Series
 	x    figure.Point
 }
 
-// lanes returns the lanes of a panel from top to bottom. In a phases figure, every lane has a label.
-// Otherwise only the first lane of a row has one, and the legend names the series.
-func lanes(panel *figure.Panel, phases bool) (all []lane) {
+// lanesOf returns the lanes of a panel from top to bottom. In a phases figure, every lane has a label. In
+// other figures only the first lane of a row has a label, and the legend names the series.
+func lanesOf(panel *figure.Panel, phases bool) (all []lane) {
 	for row, name := range panel.Rows {
 		for i := range panel.Series {
 			s := &panel.Series[i]
@@ -121,7 +121,7 @@ func (p *chart) drawRows(
 	of := make([][]lane, len(p.panels))
 	most, names := 0, vg.Length(0)
 	for i := range p.panels {
-		of[i] = lanes(&p.panels[i], phases)
+		of[i] = lanesOf(&p.panels[i], phases)
 		most = max(most, len(of[i]))
 		for _, l := range of[i] {
 			names = max(names, rowStyle.Width(l.name))
@@ -131,19 +131,19 @@ func (p *chart) drawRows(
 	if phases {
 		axis = "mean time since the fault (ms)"
 	}
-	g := gridOf(p.titles(), legend, axis, "", vg.Length(most)*step+axisHeight+6)
+	g := gridOf(p.panelTitles(), legend, axis, "", vg.Length(most)*step+axisHeight+6)
 	if names > g.tileWidth()/2 && g.columns > 1 { // The labels are too wide for panels side by side.
 		g.columns, g.rows = 1, len(p.panels)
 	}
-	return g.drawing(func(i int) *plot.Plot {
-		xs := scaleOf(p.axisValues(i), p.f.YScale).padded(0.02, 0.05)
+	return g.toDrawing(func(i int) *plot.Plot {
+		xs := scaleOf(p.axisValues(i), p.f.YScale).withPadding(0.02, 0.05)
 		if phases {
 			xs = scale{high: xs.high * 1.15}
 		} else if xs.log {
-			xs = xs.padded(0.04, 0)
+			xs = xs.withPadding(0.04, 0)
 		}
 		pl := newPanel()
-		xs.apply(&pl.X, g.tileWidth()-names)
+		xs.applyTo(&pl.X, g.tileWidth()-names)
 		pl.Y.Min, pl.Y.Max = -float64(most)+0.3, 0.7
 		var ticks []plot.Tick
 		for k, l := range of[i] {
@@ -163,7 +163,7 @@ func (p *chart) drawRows(
 					above := y(-float64(k) + 0.5)
 					c.StrokeLine2(draw.LineStyle{Color: gridGrey, Width: 0.4}, c.Min.X, above, c.Max.X, above)
 				}
-				drawLane(c, l.s, l.x, func(v float64) vg.Length { return x(xs.at(v)) }, y(-float64(k)))
+				drawLane(c, l.s, l.x, func(v float64) vg.Length { return x(xs.position(v)) }, y(-float64(k)))
 			}
 		}))
 		return pl

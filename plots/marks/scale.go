@@ -10,20 +10,20 @@ import (
 )
 
 // A scale maps numbers to positions on an axis, linearly or logarithmically. The underlying plot.Axis is
-// always linear, because package plot reserves label space for a logarithmic axis as if it were linear.
+// always linear, because package plot miscalculates the space for the labels of a logarithmic axis.
 type scale struct {
 	log       bool
-	low, high float64   // ends of the axis; numbers beyond them, such as 0 on a log scale, are clamped
+	low, high float64   // ends of the axis; a number outside is drawn at the nearest end
 	zero      bool      // The low end represents 0.
 	ticks     []float64 // tick positions; nil selects round numbers
 }
 
-// logScaleRatio is the ratio of the largest to the smallest value from which an axis is logarithmic by
-// default.
+// logScaleRatio selects the default scale of an axis. The axis is logarithmic if the largest value is at
+// least logScaleRatio times the smallest value.
 const logScaleRatio = 30
 
-// scaleOf returns a scale that covers values. The kind is "linear", "log", or "" to choose by the values. A
-// linear axis includes 0.
+// scaleOf returns a scale that covers the given values. The argument kind is "linear" or "log". If it is
+// empty, the range of the values decides. A linear axis includes 0.
 func scaleOf(values []float64, kind string) scale {
 	least, most, zero := math.Inf(1), 0.0, false
 	for _, v := range values {
@@ -50,9 +50,9 @@ func scaleOf(values []float64, kind string) scale {
 	return scale{log: true, low: low, high: most}
 }
 
-// padded returns s with margins at both ends. The margins are fractions of the axis length.
-func (s scale) padded(below, above float64) scale {
-	from, to := s.at(s.low), s.at(s.high)
+// withPadding returns s with margins at both ends. The margins are fractions of the axis length.
+func (s scale) withPadding(below, above float64) scale {
+	from, to := s.position(s.low), s.position(s.high)
 	if to == from {
 		to = from + 1
 	}
@@ -65,8 +65,8 @@ func (s scale) padded(below, above float64) scale {
 	return s
 }
 
-// at returns the position of x on the underlying linear axis.
-func (s scale) at(x float64) float64 {
+// position returns the position of x on the underlying linear axis.
+func (s scale) position(x float64) float64 {
 	x = min(x, s.high)
 	if s.log {
 		return math.Log10(max(x, s.low))
@@ -74,10 +74,11 @@ func (s scale) at(x float64) float64 {
 	return max(x, s.low)
 }
 
-// apply sets the range and the ticks of an axis. For a horizontal axis, length is its approximate length,
-// which keeps labels from overlapping. For a vertical axis, length is 0.
-func (s scale) apply(a *plot.Axis, length vg.Length) {
-	a.Min, a.Max = s.at(s.low), s.at(s.high)
+// applyTo sets the range and the ticks of an axis. For a horizontal axis, the argument length is the
+// approximate length of the axis. It is used to keep labels from overlapping. For a vertical axis, the length
+// must be 0.
+func (s scale) applyTo(a *plot.Axis, length vg.Length) {
+	a.Min, a.Max = s.position(s.low), s.position(s.high)
 	parts := 4.0
 	if length > 0 && length < 1.6*vg.Inch {
 		parts = 2 // A short axis has room for fewer labels.
@@ -97,7 +98,7 @@ func (s scale) apply(a *plot.Axis, length vg.Length) {
 		}
 	}
 	for i := range ticks {
-		ticks[i].Value = s.at(ticks[i].Value)
+		ticks[i].Value = s.position(ticks[i].Value)
 	}
 	if length > 0 {
 		dropOverlappingLabels(ticks, s.ticks == nil, func(v float64) vg.Length { return vg.Length((v-a.Min)/(a.Max-a.Min)) * length })
@@ -121,8 +122,9 @@ func roundTicks(low, high, parts float64) (ticks []plot.Tick) {
 	return ticks
 }
 
-// logTicks returns a tick at every number with one significant digit. It labels 1, 2, 3 and 5 in each decade
-// of a short axis. Above 1.5 decades it omits the 3, and above 3 decades it labels only powers of ten.
+// logTicks returns a tick at every number with one significant digit. It labels 1, 2, 3 and 5 in each decade.
+// If the axis covers more than 1.5 decades, the 3 gets no label. If the axis covers more than 3 decades, only
+// powers of ten get a label.
 func logTicks(low, high float64) (ticks []plot.Tick) {
 	labelled := []float64{1, 2, 3, 5}
 	switch decades := math.Log10(high / low); {
@@ -150,8 +152,8 @@ func logTicks(low, high float64) (ticks []plot.Tick) {
 	return ticks
 }
 
-// dropOverlappingLabels removes each label that would touch the previous one. If the ticks are at round
-// numbers, a label that starts with 1 stays and the previous label is removed.
+// dropOverlappingLabels removes each label that would touch the previous label. There is one exception if the
+// ticks are at round numbers: a label that starts with the digit 1 stays, and the previous label is removed.
 func dropOverlappingLabels(ticks []plot.Tick, round bool, at func(value float64) vg.Length) {
 	last := -1
 	for i := range ticks {

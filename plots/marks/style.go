@@ -41,7 +41,8 @@ type seriesStyle struct {
 	marker marker
 }
 
-// systemStyle returns the style that a system has in every figure. It reports false if the system has none.
+// systemStyle returns the style that a system has in every figure. It returns false if the system has no
+// fixed style.
 func systemStyle(system string) (seriesStyle, bool) {
 	of := catalog.Of(system).Look
 	l := seriesStyle{draw.LineStyle{Color: of.Color, Width: vg.Length(of.Width)}, marker{of.Color, shape(of.Marker), false}}
@@ -51,10 +52,11 @@ func systemStyle(system string) (seriesStyle, bool) {
 	return l, of.Marker != ""
 }
 
-// dashes holds the dash pattern that goes with each element of shapes.
-var dashes = [][]vg.Length{nil, {8, 1.5}, {6, 1.5, 1, 1.5}, {1.2, 1.2}, {3, 2}}
+// dashPatterns holds one dash pattern for each element of the variable shapes.
+var dashPatterns = [][]vg.Length{nil, {8, 1.5}, {6, 1.5, 1, 1.5}, {1.2, 1.2}, {3, 2}}
 
-// extraStyles holds the styles for additional series of one system. The first three belong to no system.
+// extraStyles holds the styles for additional series of one system. The first three styles are not the fixed
+// style of any system.
 var extraStyles = func() []seriesStyle {
 	all := []seriesStyle{
 		{draw.LineStyle{Color: black, Width: 1, Dashes: []vg.Length{2, 1}}, marker{black, triangleUp, false}},
@@ -74,7 +76,7 @@ func styleOf(s *figure.Series, systems []string) seriesStyle {
 	l, known := systemStyle(s.System)
 	if !known || len(systems) == 1 && s.Variant > 0 {
 		l = extraStyles[(s.Variant+len(extraStyles)-1)%len(extraStyles)]
-	} else if s.Variant > 0 { // Shade the system's colour, and prefer dashes and a marker that are unused.
+	} else if s.Variant > 0 { // Shade the system's colour, and prefer unused dashes and markers.
 		var free []int
 		for i, shape := range shapes {
 			if !slices.ContainsFunc(systems, func(o string) bool { return catalog.Of(o).Look.Marker == string(shape) }) {
@@ -85,19 +87,19 @@ func styleOf(s *figure.Series, systems []string) seriesStyle {
 		if len(free) > 0 {
 			at = free[(s.Variant-1)%len(free)]
 		}
-		l.line.Color, l.line.Dashes = shade(l.line.Color.(color.RGBA), s.Variant), dashes[at%len(dashes)]
+		l.line.Color, l.line.Dashes = shadeColor(l.line.Color.(color.RGBA), s.Variant), dashPatterns[at%len(dashPatterns)]
 		l.marker = marker{l.line.Color, shapes[at%len(shapes)], false}
 	}
 	if s.Unforwarded {
-		l.line.Color = tint(l.line.Color, 0.6)
+		l.line.Color = tintColor(l.line.Color, 0.6)
 		l.marker.color = l.line.Color
 	}
 	l.marker.filled = s.Mode == "live"
 	return l
 }
 
-// shade returns a lighter colour for odd variants and a darker colour for even ones.
-func shade(c color.RGBA, variant int) color.RGBA {
+// shadeColor returns a lighter colour for odd variants and a darker colour for even ones.
+func shadeColor(c color.RGBA, variant int) color.RGBA {
 	to, share := white, min(0.75, 0.25+0.15*float64(variant))
 	if variant%2 == 0 {
 		to = black
@@ -105,8 +107,8 @@ func shade(c color.RGBA, variant int) color.RGBA {
 	return blend(c, to, share)
 }
 
-// tint mixes a colour with a share of white.
-func tint(c color.Color, share float64) color.RGBA { return blend(c.(color.RGBA), white, share) }
+// tintColor mixes a colour with a share of white.
+func tintColor(c color.Color, share float64) color.RGBA { return blend(c.(color.RGBA), white, share) }
 
 func blend(c, with color.RGBA, share float64) color.RGBA {
 	mix := func(a, b uint8) uint8 { return uint8(float64(a)*(1-share) + float64(b)*share) }
@@ -182,7 +184,7 @@ func (m marker) drawTrial(c draw.Canvas, at vg.Point) {
 func textStyle(size font.Length, c color.Color, x text.XAlignment, y text.YAlignment) text.Style {
 	return text.Style{
 		Color: c, Font: font.Font{Typeface: "Liberation", Variant: "Sans", Size: size},
-		XAlign: x, YAlign: y, Handler: handler,
+		XAlign: x, YAlign: y, Handler: textHandler,
 	}
 }
 
@@ -192,8 +194,8 @@ func newPanel() *plot.Plot {
 	p.Legend = plot.NewLegend()
 	p.BackgroundColor = nil
 	for _, axis := range []*plot.Axis{&p.X, &p.Y} {
-		axis.Label.TextStyle.Font, axis.Label.TextStyle.Handler = textStyle(normal, black, 0, 0).Font, handler
-		axis.Tick.Label.Font, axis.Tick.Label.Handler = textStyle(small, black, 0, 0).Font, handler
+		axis.Label.TextStyle.Font, axis.Label.TextStyle.Handler = textStyle(normal, black, 0, 0).Font, textHandler
+		axis.Tick.Label.Font, axis.Tick.Label.Handler = textStyle(small, black, 0, 0).Font, textHandler
 		axis.LineStyle.Width, axis.Tick.LineStyle.Width = 0.5, 0.5
 		axis.Tick.Length = 2.5
 		axis.Padding = 0

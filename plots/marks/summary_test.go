@@ -12,7 +12,7 @@ import (
 )
 
 // summaryData returns results with one cell of Raft and one of Zab. Each trial of Zab ran once without
-// clients and once with them.
+// clients and once with clients.
 func summaryData() *results.Data {
 	d := &results.Data{Manifest: results.Manifest{Scenario: "counted", Seed: 1, Cells: []results.Cell{{Mode: "sim", Case: "crash", System: "raft", Trials: 26}, {Mode: "sim", Case: "crash", System: "zab", Trials: 5}}}}
 	add := func(system string, probed bool, outcome results.Outcome, elect, outage float64) {
@@ -34,14 +34,14 @@ func summaryData() *results.Data {
 	return d
 }
 
-func TestASummaryCountsTheCensoredAndNotTheFailed(t *testing.T) {
+func TestSummaryCountsCensoredButNotFailedTrials(t *testing.T) {
 	none := results.None
 	want := []results.Summary{
 		{Case: "crash", Mode: "sim", System: "raft", Measure: "elect_ms", N: 25, Censored: 4, Median: 112, Low: 108, High: 116, P5: 101.2, P95: none},
 		{Case: "crash", Mode: "sim", System: "zab", Measure: "elect_ms", N: 5, Median: 10, Low: none, High: none, P5: none, P95: none},
 		{Case: "crash", Mode: "sim", System: "zab", Measure: "outage_ms", N: 5, Median: 3, Low: none, High: none, P5: none, P95: none},
 	}
-	dir := saved(t, summaryData())
+	dir := saveResults(t, summaryData())
 	if _, err := Draw(Request{Dir: dir}); err != nil {
 		t.Fatal(err)
 	}
@@ -59,14 +59,15 @@ func TestASummaryCountsTheCensoredAndNotTheFailed(t *testing.T) {
 	}
 }
 
-// summaryText formats a summary for comparison. As text, NaN values are equal.
+// summaryText formats a summary as text. The test compares texts, because NaN values are never equal as
+// numbers.
 func summaryText(s results.Summary) string {
 	s.Swept = nil
 	return fmt.Sprintf("%+v", s)
 }
 
-func TestASummaryStaysWhereTheDataAreNot(t *testing.T) {
-	dir := saved(t, summaryData())
+func TestSummaryIsKeptIfDataAreMissing(t *testing.T) {
+	dir := saveResults(t, summaryData())
 	if _, err := Draw(Request{Dir: dir}); err != nil {
 		t.Fatal(err)
 	}

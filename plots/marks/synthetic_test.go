@@ -16,8 +16,8 @@ import (
 	"raftzab/results"
 )
 
-// scenarios returns all built-in scenarios and some that declare no figures.
-func scenarios(t *testing.T) []*scenario.Scenario {
+// testScenarios returns all built-in scenarios and some that declare no figures.
+func testScenarios(t *testing.T) []*scenario.Scenario {
 	t.Helper()
 	files, err := filepath.Glob("../../experiments/*.toml")
 	if err != nil || len(files) == 0 {
@@ -27,7 +27,7 @@ func scenarios(t *testing.T) []*scenario.Scenario {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, text := range plain {
+	for name, text := range simpleScenarios {
 		s, err := scenario.LoadText(name+".toml", []byte(opening+text), scenario.Options{})
 		if err != nil {
 			t.Fatal(err)
@@ -52,8 +52,8 @@ kind = "power-off"
 target = "leader"
 `
 
-// plain holds simple scenarios like those that a new user writes.
-var plain = map[string]string{
+// simpleScenarios holds simple scenarios like those that a new user writes.
+var simpleScenarios = map[string]string{
 	"timeout-sweep":   elections + "[sweep]\n\"raft.election_timeout\" = [\"150ms-300ms\", \"300ms-600ms\", \"1s-2s\"]\n",
 	"loss-sweep":      elections + "[sweep]\n\"network.loss\" = [0.0, 0.01, 0.1]\n",
 	"delay-sweep":     elections + "[sweep]\n\"network.delay\" = [\"constant(1ms)\", \"uniform(5ms, 15ms)\", \"constant(100ms)\"]\n",
@@ -68,8 +68,8 @@ var plain = map[string]string{
 	"follower-reads": "observe = \"2s\"\n" + elections + "[workload]\nclients = 10\nreads = 0.5\nattach = \"followers\"\n",
 }
 
-// synthetic returns plausible results for a scenario. Every column of each trial has a value.
-func synthetic(t *testing.T, s *scenario.Scenario, trials int) *results.Data {
+// syntheticResults returns plausible results for a scenario. Every column of each trial has a value.
+func syntheticResults(t *testing.T, s *scenario.Scenario, trials int) *results.Data {
 	t.Helper()
 	d := &results.Data{Manifest: results.Manifest{Scenario: s.Name, Text: string(s.Text), Seed: 1, Commit: "0123456789abcdef"}}
 	rng := rand.New(rand.NewPCG(1, 2))
@@ -164,8 +164,8 @@ var (
 
 func drawAll(t *testing.T) (all []syntheticFigure) {
 	t.Helper()
-	for _, s := range scenarios(t) {
-		data := synthetic(t, s, 9)
+	for _, s := range testScenarios(t) {
+		data := syntheticResults(t, s, 9)
 		file, err := figure.Read(string(s.Text))
 		if err != nil {
 			t.Fatal(err)
@@ -179,7 +179,7 @@ func drawAll(t *testing.T) (all []syntheticFigure) {
 		}
 		for i := range file.Figures {
 			name := s.Name + "/" + file.Figures[i].Name
-			d, caption, _, err := r.build(source, &file.Figures[i])
+			d, caption, _, err := r.buildFigure(source, &file.Figures[i])
 			if err != nil || caption == "" {
 				t.Errorf("%s is not drawn: %v", name, err)
 				continue
@@ -190,8 +190,8 @@ func drawAll(t *testing.T) (all []syntheticFigure) {
 	return all
 }
 
-// saved writes results into a folder as a run does, and returns the folder.
-func saved(t *testing.T, d *results.Data) string {
+// saveResults writes results into a folder as a run does, and returns the folder.
+func saveResults(t *testing.T, d *results.Data) string {
 	t.Helper()
 	dir := t.TempDir()
 	folder, err := results.Open(dir)

@@ -7,21 +7,22 @@ import (
 	"gonum.org/v1/plot/vg"
 )
 
-// A thinningCanvas omits invisible detail. It removes the points of a line that barely change its shape, and
-// rounds coordinates to 0.01 pt. Files stay small, and no coordinate is written as 1e-14.
+// A thinningCanvas omits invisible detail. It removes points that barely change the shape of a line, and
+// rounds coordinates to 0.01 pt. As a result, files stay small and contain no coordinates such as 1e-14.
 type thinningCanvas struct {
 	vg.CanvasSizer
 	limit int // maximum number of points in a line
 }
 
-// thinTolerance is how far thinning may move a line, in points. This is about half a pixel at 200 dpi.
+// thinTolerance is how far the removal of points may move a line, in pt. The value is about half a pixel at
+// 200 dpi.
 const thinTolerance = 0.2
 
-// Stroke thins and draws the path. If too many points remain, Stroke raises the tolerance until the line fits
-// the limit.
+// Stroke simplifies and draws the path. If more than t.limit points remain, Stroke simplifies the path again
+// with a higher tolerance.
 func (t thinningCanvas) Stroke(p vg.Path) {
-	short := thin(p, thinTolerance)
-	for tolerance := vg.Length(thinTolerance); len(short) > t.limit; short = thin(p, tolerance) {
+	short := simplifyPath(p, thinTolerance)
+	for tolerance := vg.Length(thinTolerance); len(short) > t.limit; short = simplifyPath(p, tolerance) {
 		tolerance *= 1.25
 	}
 	t.CanvasSizer.Stroke(roundedPath(short))
@@ -35,9 +36,10 @@ func (t thinningCanvas) FillString(f font.Face, at vg.Point, text string) {
 
 func (t thinningCanvas) Translate(by vg.Point) { t.CanvasSizer.Translate(roundedPoint(by)) }
 
-// thin simplifies a line so that no removed point is farther than tolerance from the result (Douglas and
-// Peucker 1973). A path that is not a single open line is returned unchanged.
-func thin(p vg.Path, tolerance vg.Length) vg.Path {
+// simplifyPath removes points from a line (Douglas and Peucker 1973). The distance between a removed point
+// and the resulting line is at most the tolerance. A path that is not a single open line is returned
+// unchanged.
+func simplifyPath(p vg.Path, tolerance vg.Length) vg.Path {
 	for i := range p {
 		if (p[i].Type == vg.MoveComp) != (i == 0) || i > 0 && p[i].Type != vg.LineComp {
 			return p

@@ -25,30 +25,30 @@ func lineOf(points ...vg.Point) (p vg.Path) {
 	return p
 }
 
-func TestALineLosesWhatLiesUponItAndKeepsItsCorners(t *testing.T) {
+func TestSimplifyPathKeepsOnlyCorners(t *testing.T) {
 	p := lineOf(vg.Point{X: 0, Y: 0}, vg.Point{X: 5, Y: 0.05}, vg.Point{X: 10, Y: 0}, vg.Point{X: 10, Y: 3}, vg.Point{X: 10, Y: 7})
 	want := lineOf(vg.Point{X: 0, Y: 0}, vg.Point{X: 10, Y: 0}, vg.Point{X: 10, Y: 7})
-	if got := thin(p, 0.1); !slices.EqualFunc(got, want, func(a, b vg.PathComp) bool { return a.Pos == b.Pos && a.Type == b.Type }) {
+	if got := simplifyPath(p, 0.1); !slices.EqualFunc(got, want, func(a, b vg.PathComp) bool { return a.Pos == b.Pos && a.Type == b.Type }) {
 		t.Errorf("%v", got)
 	}
 	back := lineOf(vg.Point{}, vg.Point{X: 4}, vg.Point{}) // The line returns to its start.
-	if got := thin(back, 0.1); len(got) != 3 {
+	if got := simplifyPath(back, 0.1); len(got) != 3 {
 		t.Errorf("there and back became %v", got)
 	}
 	closed := lineOf(vg.Point{}, vg.Point{X: 1}, vg.Point{X: 2})
 	closed.Close()
-	if got := thin(closed, 0.1); len(got) != len(closed) {
+	if got := simplifyPath(closed, 0.1); len(got) != len(closed) {
 		t.Errorf("a closed path became %v", got)
 	}
 }
 
-func TestStepsOfALargeSampleStayWithinADotOfWhereTheyAre(t *testing.T) {
+func TestSimplifiedStepsStayWithinTolerance(t *testing.T) {
 	steps := []vg.Point{{}}
 	for i := range 400 {
 		x, y := vg.Length(200*math.Sqrt(float64(i)/400)), vg.Length(i)*100/400
 		steps = append(steps, vg.Point{X: x, Y: steps[len(steps)-1].Y}, vg.Point{X: x, Y: y})
 	}
-	short := thin(lineOf(steps...), thinTolerance)
+	short := simplifyPath(lineOf(steps...), thinTolerance)
 	if len(short) > 270 {
 		t.Errorf("%d points are left of %d", len(short), len(steps))
 	}
@@ -64,7 +64,7 @@ func TestStepsOfALargeSampleStayWithinADotOfWhereTheyAre(t *testing.T) {
 }
 
 func TestPNGKeepsItsColoursAndIsSmall(t *testing.T) {
-	picture := drawn(t, "returning-leader", 0)
+	picture := drawFigure(t, "returning-leader", 0)
 	text, err := picture.render("png")
 	if err != nil {
 		t.Fatal(err)
@@ -87,8 +87,8 @@ func TestPNGKeepsItsColoursAndIsSmall(t *testing.T) {
 	}
 }
 
-func TestNoFileHasAPlaceInPowersOfTen(t *testing.T) {
-	picture := drawn(t, "election-latency", 1)
+func TestCoordinatesHaveNoExponent(t *testing.T) {
+	picture := drawFigure(t, "election-latency", 1)
 	for _, format := range []string{"svg", "pgf"} {
 		text, err := picture.render(format)
 		if err != nil {
@@ -115,7 +115,7 @@ func TestLaTeXShowsEveryLetterOfAText(t *testing.T) {
 	}
 }
 
-func TestTextOfPGFIsEscapedAndKnowsItsSide(t *testing.T) {
+func TestPGFTextIsEscapedAndAligned(t *testing.T) {
 	one := []figure.Point{{Values: []verdict.Value{{X: 3}}}}
 	panels := []figure.Panel{{Title: "50 % of #1", Axis: "time_ms", Rows: []string{"raft, check_quorum"},
 		Series: []figure.Series{{System: "raft", Label: "3 & more", Points: one}, {System: "zab", Label: "zab", Points: one}}}}
@@ -130,17 +130,17 @@ func TestTextOfPGFIsEscapedAndKnowsItsSide(t *testing.T) {
 	}
 }
 
-// drawn returns the i-th figure of a scenario.
-func drawn(t *testing.T, name string, i int) drawing {
+// drawFigure returns the i-th figure of a scenario.
+func drawFigure(t *testing.T, name string, i int) drawing {
 	t.Helper()
-	all := scenarios(t)
+	all := testScenarios(t)
 	s := all[slices.IndexFunc(all, func(s *scenario.Scenario) bool { return s.Name == name })]
 	file, err := figure.Read(string(s.Text))
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := Request{}
-	d, _, _, err := r.build(figure.NewSource(synthetic(t, s, 50), file), &file.Figures[i])
+	d, _, _, err := r.buildFigure(figure.NewSource(syntheticResults(t, s, 50), file), &file.Figures[i])
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,14 +20,14 @@ import (
 	"raftzab/results"
 )
 
-// drawTimeline draws trial 0 of each cell over time. It shows the leader that each server follows and the
-// outcomes of its clients' writes. It reports false if no cell has a fault.
+// drawTimeline draws trial 0 of each cell over time. For each server it shows which leader the server
+// follows, and the outcomes of the writes at that server. It returns false if no cell has a fault.
 func drawTimeline(d *results.Data, cells []figure.Placed) (drawing, bool) {
 	var panels []timelinePanel
 	live := slices.ContainsFunc(d.Timeline, func(m results.Moment) bool { return m.Mode == "live" })
 	for _, c := range cells {
 		if live && c.Cell.Mode != "live" {
-			continue // If there are live data, show only those.
+			continue // If there are live cells, omit the other cells.
 		}
 		p := timelinePanel{Title: c.Series.Label, Mode: c.Cell.Mode, System: c.Cell.System, cell: c.Cell}
 		width, err := time.ParseDuration(settingsOf(c.Cell)["probe.timeline"])
@@ -133,8 +133,8 @@ func (p *timelinePanel) load(d *results.Data) bool {
 
 var groupText = regexp.MustCompile(`\[([0-9 ]+)\]`)
 
-// sideOf parses the description of a fault and returns the servers in the same partition as server. If no
-// listed group contains server, the result is server alone.
+// sideOf parses the description of a fault and returns the group of servers that contains the given server.
+// If the description lists no group with that server, the result holds only the server itself.
 func sideOf(fault string, server int) (side []int) {
 	for _, g := range groupText.FindAllStringSubmatch(fault, -1) {
 		side = nil
@@ -188,7 +188,7 @@ func drawTimelinePanels(panels []timelinePanel) drawing {
 		legend = append(legend, legendEntry{name, 6, sample(outcomeColors[i], false)})
 	}
 	g := gridOf(titles, legend, "time from the first fault (s)", "", vg.Length(rows)*15+axisHeight+6)
-	return g.drawing(func(i int) *plot.Plot {
+	return g.toDrawing(func(i int) *plot.Plot {
 		p := newPanel()
 		p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = low, high, -float64(rows)-gapHeight, 0.55
 		p.X.Tick.Marker = plot.ConstantTicks(roundTicks(0, high, 4))
@@ -198,7 +198,7 @@ func drawTimelinePanels(panels []timelinePanel) drawing {
 			if id == panels[i].Old {
 				name = "old leader " + name
 			}
-			names = append(names, plot.Tick{Value: -panels[i].row(k) - 0.5, Label: name})
+			names = append(names, plot.Tick{Value: -panels[i].rowOffset(k) - 0.5, Label: name})
 		}
 		p.Y.Tick.Marker, p.Y.Tick.Length, p.Y.LineStyle.Width = plot.ConstantTicks(names), 0, 0
 		p.Add(&panels[i])
@@ -219,8 +219,8 @@ var (
 // gapHeight is the space between the two sides of a partition, in rows.
 const gapHeight = 0.5
 
-// row returns the distance of row k from the top, in rows.
-func (p *timelinePanel) row(k int) float64 {
+// rowOffset returns the distance of row k from the top. The unit is the height of a row.
+func (p *timelinePanel) rowOffset(k int) float64 {
 	if p.Gap > 0 && k >= p.Gap {
 		return float64(k) + gapHeight
 	}
@@ -234,10 +234,10 @@ func (p *timelinePanel) Plot(c draw.Canvas, pl *plot.Plot) {
 		return vg.Rectangle{Min: vg.Point{X: x(from), Y: y(bottom)}, Max: vg.Point{X: x(to), Y: y(top)}}.Path()
 	}
 	for k, row := range p.Moments {
-		top := -p.row(k)
+		top := -p.rowOffset(k)
 		at := func(w int) float64 { return p.From + float64(w)*p.width }
 		for from := 0; from < len(row); {
-			to := from // Find the end of this run of windows with the same state.
+			to := from // Find the consecutive windows that have the same state.
 			for to < len(row) && row[to].Leader == row[from].Leader && row[to].Leads == row[from].Leads {
 				to++
 			}

@@ -14,25 +14,26 @@ import (
 	"raftzab/results"
 )
 
-// A visibilityCurve is the probability that a read at a follower sees a write, by the time since the write
-// was acknowledged.
+// A visibilityCurve is the probability that a read at a follower sees a write. The probability is a function
+// of the time since the write was acknowledged.
 type visibilityCurve struct {
 	figure.Placed
 	reads     int
 	curve     metric.Curve
-	resampled []metric.Curve // bootstrap curves from resampled batches, for intervals
+	resampled []metric.Curve // curves from resampled batches (bootstrap), for confidence intervals
 }
 
 // minReads is the number of reads that a time range needs to become a point of a curve.
 const minReads = 100
 
-// A readBin counts the reads in one time range that saw or missed the write, by batch of trials.
+// A readBin counts how many reads in one time range saw the write, and how many missed it. Each batch of
+// trials has its own counts.
 type readBin struct {
 	from, to     float64
 	seen, missed []int
 }
 
-// sum adds up the batches. Batch i counts times[i] times.
+// sum adds up the counts of all batches. The counts of batch i are multiplied by times[i].
 func (x *readBin) sum(times []int) (seen, missed int) {
 	for i, t := range times {
 		seen, missed = seen+t*x.seen[i], missed+t*x.missed[i]
@@ -76,8 +77,8 @@ func visibilityCurveOf(d *results.Data, of figure.Placed) (v visibilityCurve, ok
 	return v, true
 }
 
-// mergeBins merges adjacent time ranges until each has at least minReads reads. The last range is always
-// merged into the one before it.
+// mergeBins merges adjacent time ranges until each range has at least minReads reads. The last range is
+// always merged into the previous range.
 func mergeBins(all []readBin, once []int) (joined []readBin) {
 	for i, x := range all {
 		if last := len(joined) - 1; last >= 0 {
@@ -133,15 +134,15 @@ func drawVisibility(d *results.Data, f *figure.Figure, cells []figure.Placed) (_
 	p := newChart(f, []figure.Panel{one})
 	xs, ys := scale{log: true, low: leftEdgeMS, high: 1.3 * last, zero: true}, scale{high: 1.02}
 	const axis = "time from the acknowledgement to the read (ms)"
-	g := gridOf(p.titles(), p.legend(lineAndMark), axis, "reads that see the write", 1.85*vg.Inch)
-	return g.drawing(func(int) *plot.Plot {
+	g := gridOf(p.panelTitles(), p.legend(lineAndMark), axis, "reads that see the write", 1.85*vg.Inch)
+	return g.toDrawing(func(int) *plot.Plot {
 		pl := newPanel()
-		xs.apply(&pl.X, g.tileWidth()-30)
-		ys.apply(&pl.Y, 0)
+		xs.applyTo(&pl.X, g.tileWidth()-30)
+		ys.applyTo(&pl.Y, 0)
 		pl.Add(gridLines(true, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			for i := range curves {
-				at := func(at, share float64) vg.Point { return vg.Point{X: x(xs.at(at)), Y: y(share)} }
+				at := func(at, share float64) vg.Point { return vg.Point{X: x(xs.position(at)), Y: y(share)} }
 				curves[i].draw(c, styleOf(&curves[i].Series, p.systems), i, at)
 			}
 		}))
@@ -149,8 +150,9 @@ func drawVisibility(d *results.Data, f *figure.Figure, cells []figure.Placed) (_
 	}), reads, true
 }
 
-// draw draws the curve as a step function. Every third step gets a marker and an interval. The index nth
-// staggers the markers of different curves.
+// draw draws the curve as a step function. Every third step gets a marker and an interval. The argument nth
+// is the index of the curve. It selects the marked steps, so that the markers of different curves do not
+// overlap.
 func (v *visibilityCurve) draw(c draw.Canvas, style seriesStyle, nth int, at func(x, share float64) vg.Point) {
 	var line []vg.Point
 	for i, p := range v.curve {
@@ -166,7 +168,7 @@ func (v *visibilityCurve) draw(c draw.Canvas, style seriesStyle, nth int, at fun
 			values = append(values, o.At(v.curve[i].At))
 		}
 		s := metric.NewSample(values)
-		whisker(
+		drawErrorBar(
 			c,
 			draw.LineStyle{Color: style.line.Color, Width: 0.6},
 			at(v.curve[i].At, s.Quantile(0.025)),

@@ -17,7 +17,7 @@ import (
 )
 
 // macroDefinitions defines the \raftzab macro, which looks up a number. The macro loads the numbers of a
-// scenario on first use, because TeX has too little memory for all of them.
+// scenario on first use, because TeX has too little memory for the numbers of all scenarios.
 const macroDefinitions = `% Numbers of the results, which are in the folder numbers. Written by raftzab paper.
 \def\raftzabset#1#2{\expandafter\gdef\csname raftzab/#1\endcsname{#2}}
 \DeclareRobustCommand{\raftzab}[5]{%
@@ -52,7 +52,7 @@ func (w *writer) addNumbers(scenario string, d *results.Data) error {
 	stats := make([][]stat, len(d.Manifest.Cells))
 	var wait sync.WaitGroup
 	for i, cell := range analysis.Cells(d) {
-		probed := slices.ContainsFunc(d.Manifest.Cells, func(c results.Cell) bool { return c.Mode == "live" && c.System == cell.System }) // as in figures
+		probed := slices.ContainsFunc(d.Manifest.Cells, func(c results.Cell) bool { return c.Mode == "live" && c.System == cell.System }) // figures use the same rule
 		wait.Go(func() { stats[i] = statsOf(cell, columns, probed, d.Manifest.Seed) })
 	}
 	wait.Wait()
@@ -62,7 +62,7 @@ func (w *writer) addNumbers(scenario string, d *results.Data) error {
 		hasHeading := false
 		for _, s := range stats[i] {
 			key := strings.Join([]string{scenario, cellName(c), systemName(c), s.measure}, "/")
-			for _, x := range s.numbers() {
+			for _, x := range s.macroValues() {
 				fmt.Fprintf(&macros, "\\raftzabset{%s/%s}{%s}\n", macroName(key), x.name, x.text)
 			}
 			if !slices.Contains(tableMeasures, s.measure) {
@@ -77,7 +77,7 @@ func (w *writer) addNumbers(scenario string, d *results.Data) error {
 				fmt.Fprintf(&w.medians, "\\multicolumn{6}{@{}p{5.5in}@{}}{\\raggedright\\rule{0pt}{11pt}\\textbf{%s} %s} \\\\*\n", plots.EscapeTeX(systemName(c)), breakableCode(cellName(c)))
 				hasHeading = true
 			}
-			fmt.Fprintf(&w.medians, "%s & %s \\\\\n", plots.EscapeTeX(s.measure), s.row())
+			fmt.Fprintf(&w.medians, "%s & %s \\\\\n", plots.EscapeTeX(s.measure), s.tableRow())
 		}
 	}
 	if tableStarted {
@@ -87,7 +87,7 @@ func (w *writer) addNumbers(scenario string, d *results.Data) error {
 	return nil
 }
 
-// cellName returns the case of a cell and the values of the swept keys that apply to it.
+// cellName returns the name of a cell. The name consists of the case and the values of the swept keys.
 func cellName(c *results.Cell) string {
 	var parts []string
 	if c.Case != "" {
@@ -132,7 +132,8 @@ func columnsOf(d *results.Data) (columns []string) {
 	return columns
 }
 
-// statsOf returns the samples of a cell. With probed, it prefers the trials with probing clients.
+// statsOf returns the samples of a cell. If the argument probed is true, it prefers the trials with probing
+// clients.
 func statsOf(cell *analysis.Cell, columns []string, probed bool, seed uint64) (stats []stat) {
 	sample := cell.Sample
 	if probed {
@@ -141,7 +142,7 @@ func statsOf(cell *analysis.Cell, columns []string, probed bool, seed uint64) (s
 	for _, column := range columns {
 		x := sample(column)
 		timed := column == "elect_ms" || results.ColumnOf(column).Lasting && catalog.Of(cell.System).Measures(column)
-		if len(x.Sample) == 0 || x.Censored() == len(x.Sample) && !timed { // The system may not report the column at all.
+		if len(x.Sample) == 0 || x.Censored() == len(x.Sample) && !timed { // Skip the column: the system may not measure it.
 			continue
 		}
 		s := stat{measure: column, sample: x.Sample}
@@ -155,8 +156,8 @@ func statsOf(cell *analysis.Cell, columns []string, probed bool, seed uint64) (s
 
 type macroValue struct{ name, text string }
 
-// numbers returns the statistics of s that become macros.
-func (s *stat) numbers() []macroValue {
+// macroValues returns the statistics of s that become macros.
+func (s *stat) macroValues() []macroValue {
 	n := len(s.sample)
 	list := []macroValue{{"n", strconv.Itoa(n)}, {"censored", strconv.Itoa(s.sample.Censored())}, {"median", formatNumber(s.sample.Median(), "censored")}, {"mean", formatNumber(s.sample.Mean(), "censored")}}
 	if s.interval != (metric.Interval{}) {
@@ -171,8 +172,8 @@ func (s *stat) numbers() []macroValue {
 	return list
 }
 
-// row formats the statistics of s as a table row.
-func (s *stat) row() string {
+// tableRow formats the statistics of s as a table row.
+func (s *stat) tableRow() string {
 	n := len(s.sample)
 	median, tails := formatNumber(s.sample.Median(), "censored"), "& "
 	if s.interval != (metric.Interval{}) {
@@ -184,11 +185,11 @@ func (s *stat) row() string {
 	return fmt.Sprintf("%d & %d & %s & %s", n, s.sample.Censored(), median, tails)
 }
 
-// formatNumber formats x with four significant digits and never rounds the integer part. It returns none if x
-// is infinite or NaN.
-func formatNumber(x float64, none string) string {
+// formatNumber formats x with four significant digits and never rounds the integer part. If x is infinite or
+// NaN, it returns the argument fallback.
+func formatNumber(x float64, fallback string) string {
 	if math.IsInf(x, 0) || math.IsNaN(x) {
-		return none
+		return fallback
 	}
 	digits := 3
 	if x != 0 {

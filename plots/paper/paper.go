@@ -33,9 +33,9 @@ var document []byte
 //go:embed references.bib
 var references []byte
 
-// Write writes the document for the results folders dirs into out. It returns descriptions of the parts that
-// it omitted because data were missing. The same folders give the same bytes. If a file of the user would be
-// overwritten, Write writes nothing.
+// Write writes the document into the folder out. The argument dirs lists the results folders. Write omits
+// parts whose data are missing, and returns a description of each omitted part. The same folders give the
+// same bytes. If a file of the user would be overwritten, Write writes nothing.
 func Write(dirs []string, out string) (omitted []string, err error) {
 	w := writer{files: map[string][]byte{}}
 	w.medians.WriteString(mediansIntro)
@@ -48,7 +48,7 @@ func Write(dirs []string, out string) (omitted []string, err error) {
 	w.claims.WriteString("\\end{longtable}\n")
 	maps.Copy(w.files, map[string][]byte{Document: document, bibliography: references, "numbers.tex": []byte(macroDefinitions), "figures.tex": w.figures.Bytes(),
 		"claims.tex": w.claims.Bytes(), "medians.tex": w.medians.Bytes(), "notes.tex": w.notes.Bytes()})
-	if err := save(out, w.files); err != nil {
+	if err := saveFiles(out, w.files); err != nil {
 		return nil, fmt.Errorf("cannot write the paper: %w", err)
 	}
 	return w.omitted, nil
@@ -115,7 +115,7 @@ func (w *writer) addFigures(scenario, dir string) error {
 	return w.addNotes(scenario, filepath.Join(dir, "figures", "notes.csv"))
 }
 
-// addImage adds the image file of a figure and returns the LaTeX code that includes it.
+// addImage adds the image file of a figure, and returns the LaTeX code that shows the image.
 func (w *writer) addImage(name, base string) (tex string, err error) {
 	picture, err := os.ReadFile(base + ".png")
 	if err != nil {
@@ -155,7 +155,7 @@ func csvTable(path string) (string, error) {
 	return b.String() + "\\end{tabular}", nil
 }
 
-// addNotes adds the notes of a scenario, except those that list settings.
+// addNotes adds the notes of a scenario. It omits the notes that list settings.
 func (w *writer) addNotes(scenario, path string) error {
 	rows, err := readCSV(path)
 	if errors.Is(err, fs.ErrNotExist) {

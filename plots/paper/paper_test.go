@@ -12,9 +12,9 @@ import (
 	"raftzab/results"
 )
 
-// folder writes synthetic election results with known times. Their names contain characters that are special
-// in LaTeX.
-func folder(t *testing.T, name string) string {
+// writeResults writes synthetic election results with known times. The names in the results contain
+// characters that are special in LaTeX.
+func writeResults(t *testing.T, name string) string {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), name)
 	f, err := results.Open(dir)
@@ -58,8 +58,8 @@ func folder(t *testing.T, name string) string {
 	return dir
 }
 
-// figure writes a figure into a folder, in the given formats.
-func figure(t *testing.T, dir, name, caption string, files ...string) {
+// writeFigure writes a figure into a folder, in the given formats.
+func writeFigure(t *testing.T, dir, name, caption string, files ...string) {
 	t.Helper()
 	into := filepath.Join(dir, "figures")
 	if err := os.MkdirAll(into, 0o777); err != nil {
@@ -69,16 +69,17 @@ func figure(t *testing.T, dir, name, caption string, files ...string) {
 		t.Fatal(err)
 	}
 	for _, ext := range files {
-		if err := os.WriteFile(filepath.Join(into, name+"."+ext), drawn(t, ext), 0o666); err != nil {
+		if err := os.WriteFile(filepath.Join(into, name+"."+ext), renderedFigure(t, ext), 0o666); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-// drawn returns a figure of other synthetic results in the given format.
-func drawn(t *testing.T, format string) []byte {
+// renderedFigure returns a figure in the given format. The figure is drawn from the results of
+// writeUnsweptResults.
+func renderedFigure(t *testing.T, format string) []byte {
 	t.Helper()
-	dir := unswept(t)
+	dir := writeUnsweptResults(t)
 	if _, err := plots.All(dir); err != nil {
 		t.Fatal(err)
 	}
@@ -89,8 +90,8 @@ func drawn(t *testing.T, format string) []byte {
 	return text
 }
 
-// unswept writes results without a sweep, whose default figures are distributions.
-func unswept(t *testing.T) string {
+// writeUnsweptResults writes results without a sweep. The default figures of these results are distributions.
+func writeUnsweptResults(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	f, err := results.Open(dir)
@@ -135,8 +136,8 @@ func contains(t *testing.T, text string, parts ...string) {
 
 // Six elections take 10 to 60 ms and one is censored, so the median is 40. Trials with probing clients do not
 // count.
-func TestNumbersAreThoseOfTheTrials(t *testing.T) {
-	dir, out := folder(t, "some"), t.TempDir()
+func TestNumbersMatchTheTrials(t *testing.T) {
+	dir, out := writeResults(t, "some"), t.TempDir()
 	if omitted, err := Write([]string{dir}, out); err != nil || len(omitted) > 0 {
 		t.Fatal(omitted, err)
 	}
@@ -151,7 +152,7 @@ func TestNumbersAreThoseOfTheTrials(t *testing.T) {
 
 func TestClaimsCarryVerdictRuleAndNumbers(t *testing.T) {
 	out := t.TempDir()
-	if _, err := Write([]string{folder(t, "some")}, out); err != nil {
+	if _, err := Write([]string{writeResults(t, "some")}, out); err != nil {
 		t.Fatal(err)
 	}
 	contains(t, read(t, out, "claims.tex"), `E4 & some & a\_b is \textless{} 5 \% \textbf{holds with a limit}: only with check\_quorum.`,
@@ -159,10 +160,10 @@ func TestClaimsCarryVerdictRuleAndNumbers(t *testing.T) {
 	contains(t, read(t, out, "figures.tex"), `\section{50 \% of \#1 \& more}`, `How \{long\}, in \$?`)
 }
 
-func TestFiguresAreOfPGFOrElseOfPNGInTheSameSize(t *testing.T) {
-	dir, out := folder(t, "some"), t.TempDir()
-	figure(t, dir, "with", "A & b. C.", "png", "pgf")
-	figure(t, dir, "without", "A.", "png")
+func TestFiguresUsePGFOrPNGOfTheSameSize(t *testing.T) {
+	dir, out := writeResults(t, "some"), t.TempDir()
+	writeFigure(t, dir, "with", "A & b. C.", "png", "pgf")
+	writeFigure(t, dir, "without", "A.", "png")
 	if _, err := Write([]string{dir}, out); err != nil {
 		t.Fatal(err)
 	}
@@ -175,8 +176,8 @@ func TestFiguresAreOfPGFOrElseOfPNGInTheSameSize(t *testing.T) {
 	}
 }
 
-func TestDataThatAreNotKeptAreSaidToBeMissing(t *testing.T) {
-	dir, out := folder(t, "some"), t.TempDir()
+func TestMissingDataAreReported(t *testing.T) {
+	dir, out := writeResults(t, "some"), t.TempDir()
 	if err := os.Remove(filepath.Join(dir, results.TrialsName("sim", "raft"))); err != nil {
 		t.Fatal(err)
 	}
@@ -187,7 +188,7 @@ func TestDataThatAreNotKeptAreSaidToBeMissing(t *testing.T) {
 	contains(t, read(t, out, "claims.tex"), "E4 & some")
 }
 
-func TestNumbersHaveFourDigitsThatCount(t *testing.T) {
+func TestNumbersHaveFourSignificantDigits(t *testing.T) {
 	for x, want := range map[float64]string{169.94: "169.9", 12345.6: "12346", 0.0041234: "0.004123", 2: "2", 0: "0", 100: "100", 0.5: "0.5"} {
 		if got := formatNumber(x, "-"); got != want {
 			t.Errorf("%v is written %s, not %s", x, got, want)
@@ -199,9 +200,9 @@ func TestTheDocumentIsTypeset(t *testing.T) {
 	if _, err := exec.LookPath("pdflatex"); err != nil {
 		t.Skip("pdflatex is not here")
 	}
-	dir, out := folder(t, "some"), t.TempDir()
-	figure(t, dir, "with", "A & b_c, 50 % of #1, \\x {y} ~z ^ \"q\" <1> |. C.", "png", "pgf")
-	figure(t, dir, "without", "A.", "png")
+	dir, out := writeResults(t, "some"), t.TempDir()
+	writeFigure(t, dir, "with", "A & b_c, 50 % of #1, \\x {y} ~z ^ \"q\" <1> |. C.", "png", "pgf")
+	writeFigure(t, dir, "without", "A.", "png")
 	if _, err := Write([]string{dir}, out); err != nil {
 		t.Fatal(err)
 	}

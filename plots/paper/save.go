@@ -13,13 +13,14 @@ import (
 
 const bibliography = "references.bib"
 
-// includedFiles lists the files that every document includes.
+// includedFiles lists the files that the main LaTeX file loads.
 var includedFiles = []string{"numbers.tex", "figures.tex", "claims.tex", "medians.tex", "notes.tex"}
 
 // latexOutputs lists the files that pdflatex and bibtex produce from the document.
 var latexOutputs = []string{"raftzab.pdf", "raftzab.aux", "raftzab.log", "raftzab.bbl", "raftzab.blg"}
 
-// These are checksums of files from releases that kept no list of the files they wrote.
+// Some releases kept no list of the files that they wrote. These checksums identify the files of those
+// releases.
 var (
 	releasedDocuments = []string{
 		"3d34fd7218fb1f98cfcc27dbb86c75874630ed9947006f6de0996a06a7df0e34", // 506c419
@@ -28,13 +29,13 @@ var (
 	releasedBibliography = "4d38e47a18c5bf00ff63c64e00150da9f7839303b284dfdd4eb2dfeb4ccc2b1e"
 )
 
-// save writes the files of the document into dir. It also records the output files of LaTeX as owned by
-// raftzab. If dir has no list of owned files, save recognizes a complete document by the checksum of its main
-// file.
-func save(dir string, files map[string][]byte) error {
+// saveFiles writes the files of the document into dir. It also records that raftzab owns the output files of
+// LaTeX. The folder may hold an older document that is not in the list of owned files. If that document is
+// complete and its main file has a known checksum, raftzab takes ownership of the document.
+func saveFiles(dir string, files map[string][]byte) error {
 	list := owned.Read(dir)
 	sum := func(name string) string {
-		text, _ := os.ReadFile(list.Path(name)) // A missing file matches no checksum.
+		text, _ := os.ReadFile(list.Path(name)) // The error is ignored: a missing file just matches no checksum.
 		return owned.Sum(text)
 	}
 	s := sum(Document)
@@ -53,10 +54,10 @@ func save(dir string, files map[string][]byte) error {
 	return list.Write(files)
 }
 
-// releasedParts returns the figure and number files that the document in dir includes.
+// releasedParts returns the names of the figure files and number files that belong to the document in dir.
 func releasedParts(dir string) (names []string) {
 	for _, tex := range glob.In(dir, "figures.tex") {
-		text, _ := os.ReadFile(tex) // An unreadable file includes nothing.
+		text, _ := os.ReadFile(tex) // The error is ignored: an unreadable file just yields no names.
 		for _, m := range imagePath.FindAllSubmatch(text, -1) {
 			names = append(names, string(m[1]))
 		}

@@ -9,8 +9,8 @@ import (
 	"raftzab/plots/browser"
 )
 
-// awaitToggles waits until the page has handled all earlier toggle events, which load images and build
-// tables. The browser delivers these events in order.
+// awaitToggles waits until the page has handled all earlier toggle events. The handlers of these events load
+// images and build tables. The browser delivers the events in order.
 func awaitToggles(b *browser.Page) {
 	b.Helper()
 	browser.Await[bool](b, `const d = document.createElement("details"); await new Promise(done => { d.ontoggle = done; d.open = true }); return true`)
@@ -31,8 +31,8 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 	if testing.Short() {
 		t.Skip("needs a browser")
 	}
-	r, text := committed(t)
-	page, err := pack([]byte(text))
+	r, text := committedReport(t)
+	page, err := packPage([]byte(text))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +42,7 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 		t.Errorf("the page has %d elements before anything is opened", n)
 	}
 
-	// Go to a claim and then to its scenario, which opens.
+	// Go to a claim and then to its scenario. The section of the scenario must open.
 	judged := r.Claims[slices.IndexFunc(r.Claims, func(c *Claim) bool { return len(c.Parts) > 0 })]
 	followLink(b, judged.ID)
 	with := r.Scenarios[slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return len(s.Figures) > 0 && s.tests(judged.ID) })]

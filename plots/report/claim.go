@@ -10,28 +10,29 @@ import (
 	"raftzab/results"
 )
 
-// A Claim is a claim together with the verdict of all results on it.
+// A Claim is a statement about the protocols, together with its overall verdict from all results.
 type Claim struct {
 	scenario.Claim
 	Verdict string      // holds, holds with a limit, refuted, undecided or not measured
-	But     []string    // limits of the verdict, and missing results
-	Parts   []Part      // the main part first, then in scenario order
+	But     []string    // caveats: the limits of the verdict, and any missing results
+	Parts   []Part      // verdicts of the rules: the main rule first, then in scenario order
 	By      []*Scenario // scenarios that test the claim, with or without results
 }
 
-// A Part is the verdict of one rule of one scenario on a claim.
+// A Part is the verdict of one rule on a claim. The rule belongs to the named scenario.
 type Part struct {
 	Scenario string
 	results.Verdict
 }
 
-// Overall returns the verdict on a claim. If there is a main rule, it decides alone. The result but then
-// holds the rule's limit or its reason for not deciding, and the other rules that are refuted.
+// Overall returns the verdict on a claim and a list of caveats. If there is a main rule, that rule decides
+// alone. The caveats then state the limit of the main rule, or why the main rule could not decide. They also
+// list the other rules that are refuted.
 //
 // Without a main rule, all parts decide. The claim holds if all parts hold. It holds with a limit if only
-// some parts hold, or if any part holds with a limit. Otherwise it is refuted if any part is refuted. The
-// result but names every part whose verdict is not "holds".
-func Overall(parts []Part) (verdict string, but []string) {
+// some parts hold, or if any part holds with a limit. Otherwise the claim is refuted if any part is refuted.
+// The caveats list every part whose verdict is not "holds".
+func Overall(parts []Part) (verdict string, caveats []string) {
 	main := slices.ContainsFunc(parts, func(p Part) bool { return p.Main })
 	of, deciding := map[string]int{}, 0
 	for _, p := range parts {
@@ -42,7 +43,7 @@ func Overall(parts []Part) (verdict string, but []string) {
 		switch {
 		case p.Main:
 			if reason := cmp.Or(p.Limit, p.Reason); reason != "" {
-				but = append(but, capitalize(reason)+".")
+				caveats = append(caveats, capitalize(reason)+".")
 			}
 			continue
 		case main && p.Verdict.Verdict != results.Refuted:
@@ -50,38 +51,39 @@ func Overall(parts []Part) (verdict string, but []string) {
 		}
 		switch p.Verdict.Verdict {
 		case results.Limited:
-			but = append(but, fmt.Sprintf("With a limit: %s (%s: %s)", p.Says, p.Scenario, p.Limit))
+			caveats = append(caveats, fmt.Sprintf("With a limit: %s (%s: %s)", p.Says, p.Scenario, p.Limit))
 		case results.Refuted:
-			but = append(but, fmt.Sprintf("Refuted: %s (%s)", p.Says, p.Scenario))
+			caveats = append(caveats, fmt.Sprintf("Refuted: %s (%s)", p.Says, p.Scenario))
 		case results.Undecided:
-			but = append(but, fmt.Sprintf("Undecided: %s (%s)", p.Says, p.Scenario))
+			caveats = append(caveats, fmt.Sprintf("Undecided: %s (%s)", p.Says, p.Scenario))
 		case results.NotMeasured:
-			but = append(but, fmt.Sprintf("Not measured: %s (%s: %s)", p.Says, p.Scenario, p.Reason))
+			caveats = append(caveats, fmt.Sprintf("Not measured: %s (%s: %s)", p.Says, p.Scenario, p.Reason))
 		}
 	}
 	switch {
 	case deciding > 0 && of[results.Holds] == deciding:
-		return results.Holds, but
+		return results.Holds, caveats
 	case of[results.Holds]+of[results.Limited] > 0:
-		return results.Limited, but
+		return results.Limited, caveats
 	case of[results.Refuted] > 0:
-		return results.Refuted, but
+		return results.Refuted, caveats
 	case of[results.Undecided] > 0:
-		return results.Undecided, but
+		return results.Undecided, caveats
 	}
-	return results.NotMeasured, but
+	return results.NotMeasured, caveats
 }
 
-// stories maps claim IDs to the stories of raftzab lab that demonstrate them.
-var stories = map[string]string{
+// storyByClaim maps the ID of a claim to the story that demonstrates the claim in the command "raftzab lab".
+var storyByClaim = map[string]string{
 	"R3": "old-leader", "R4": "split-vote", "R7": "partition", "R10": "figure-8", "R11": "split-vote",
 	"D2": "stale-read", "D3": "stale-read", "D4": "observer", "E1": "better-vote", "E3": "finalize-wait", "E6": "split-vote",
 }
 
-// Story returns the story of raftzab lab that demonstrates the claim, or "" if there is none.
-func (c *Claim) Story() string { return stories[c.ID] }
+// Story returns the name of the story that demonstrates the claim in the command "raftzab lab". It returns ""
+// if there is no story.
+func (c *Claim) Story() string { return storyByClaim[c.ID] }
 
-// Main returns the part of the main rule, or nil.
+// Main returns the part that holds the verdict of the main rule, or nil if there is no main rule.
 func (c *Claim) Main() *Part {
 	i := slices.IndexFunc(c.Parts, func(p Part) bool { return p.Main })
 	if i < 0 {
@@ -90,8 +92,8 @@ func (c *Claim) Main() *Part {
 	return &c.Parts[i]
 }
 
-// claims collects the parts of each claim from the scenarios.
-func claims(scenarios []*Scenario) (all []*Claim) {
+// collectClaims collects the parts of each claim from the scenarios.
+func collectClaims(scenarios []*Scenario) (all []*Claim) {
 	for _, c := range scenario.Claims {
 		claim := &Claim{Claim: c}
 		for _, s := range scenarios {
@@ -122,7 +124,7 @@ func claims(scenarios []*Scenario) (all []*Claim) {
 }
 
 // missingResults returns notes on results that are missing or stale.
-func (c *Claim) missingResults() (but []string) {
+func (c *Claim) missingResults() (caveats []string) {
 	var notRun, stale []string
 	for _, s := range c.By {
 		if s.Data == nil {
@@ -132,13 +134,13 @@ func (c *Claim) missingResults() (but []string) {
 		}
 	}
 	if len(c.By) == 0 {
-		but = append(but, "No scenario tests it.")
+		caveats = append(caveats, "No scenario tests it.")
 	}
 	if len(notRun) > 0 {
-		but = append(but, "Not run: "+strings.Join(notRun, ", ")+".")
+		caveats = append(caveats, "Not run: "+strings.Join(notRun, ", ")+".")
 	}
 	if len(stale) > 0 {
-		but = append(but, "Run from an earlier version of the file: "+strings.Join(stale, ", ")+".")
+		caveats = append(caveats, "Run from an earlier version of the file: "+strings.Join(stale, ", ")+".")
 	}
-	return but
+	return caveats
 }

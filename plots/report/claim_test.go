@@ -9,12 +9,12 @@ import (
 	"raftzab/results"
 )
 
-func TestAClaimIsWhatItsPartsComeTo(t *testing.T) {
+func TestOverallCombinesParts(t *testing.T) {
 	const holds, limited, refuted, open, not = results.Holds, results.Limited, results.Refuted, results.Undecided, results.NotMeasured
 	for _, c := range []struct {
-		parts []string
-		want  string
-		but   []string // prefixes of the expected caveats
+		parts   []string
+		want    string
+		caveats []string // prefixes of the expected caveats
 	}{
 		{[]string{}, not, nil},
 		{[]string{holds}, holds, nil},
@@ -43,9 +43,9 @@ func TestAClaimIsWhatItsPartsComeTo(t *testing.T) {
 			}
 			parts = append(parts, p)
 		}
-		got, but := Overall(parts)
-		if got != c.want || !slices.Equal(but, c.but) {
-			t.Errorf("%v: %s, %q; want %s, %q", c.parts, got, but, c.want, c.but)
+		got, caveats := Overall(parts)
+		if got != c.want || !slices.Equal(caveats, c.caveats) {
+			t.Errorf("%v: %s, %q; want %s, %q", c.parts, got, caveats, c.want, c.caveats)
 		}
 	}
 }
@@ -59,13 +59,13 @@ func TestTheMainRuleDecidesAlone(t *testing.T) {
 			{"c", results.Verdict{Verdict: results.Refuted, Says: "This is false."}},
 			{"d", results.Verdict{Verdict: results.Limited, Says: "This is seldom true."}},
 		}
-		got, but := Overall(parts)
+		got, caveats := Overall(parts)
 		want := []string{"Refuted: This is false. (c)"}
 		if limit != "" {
 			want = append([]string{"By day."}, want...)
 		}
-		if got != main || !slices.Equal(but, want) {
-			t.Errorf("%s: %s, %q, want %q", main, got, but, want)
+		if got != main || !slices.Equal(caveats, want) {
+			t.Errorf("%s: %s, %q, want %q", main, got, caveats, want)
 		}
 	}
 }
@@ -73,12 +73,12 @@ func TestTheMainRuleDecidesAlone(t *testing.T) {
 // notYet lists the claims that have no verdict in the committed results. Do not add to this list.
 var notYet []string
 
-func TestEveryClaimHasAVerdictOfTheScenariosAsTheyAre(t *testing.T) {
+func TestEveryClaimHasACurrentVerdict(t *testing.T) {
 	r, err := Read("../../results/reference", "../../experiments")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, wrong := range unjudged(r, notYet) {
+	for _, wrong := range checkVerdictsExist(r, notYet) {
 		t.Error(wrong)
 	}
 	for _, s := range r.Ran() {
@@ -88,7 +88,7 @@ func TestEveryClaimHasAVerdictOfTheScenariosAsTheyAre(t *testing.T) {
 	}
 }
 
-func TestAMissingVerdictAndALateOneAreSeen(t *testing.T) {
+func TestMissingAndUnexpectedVerdictsAreDetected(t *testing.T) {
 	var scenarios []*Scenario
 	for _, c := range scenario.Claims {
 		if c.ID != "R1" {
@@ -96,15 +96,16 @@ func TestAMissingVerdictAndALateOneAreSeen(t *testing.T) {
 				Verdicts: []results.Verdict{{Claim: c.ID, Verdict: results.Refuted}}}}})
 		}
 	}
-	got := unjudged(&Report{Claims: claims(scenarios)}, []string{"E6"})
+	got := checkVerdictsExist(&Report{Claims: collectClaims(scenarios)}, []string{"E6"})
 	if len(got) != 2 || !strings.HasPrefix(got[0], "R1 has no verdict") || !strings.HasPrefix(got[1], "E6 has a verdict") {
 		t.Errorf("got %q", got)
 	}
 }
 
-// unjudged reports the claims that lack a verdict and are not in late. It also reports the claims in late
-// that have a verdict.
-func unjudged(r *Report, late []string) (wrong []string) {
+// checkVerdictsExist returns an error message for each claim that lacks a verdict. The argument late lists
+// the claims that are expected to have no verdict. If one of these claims has a verdict, that is an error
+// too.
+func checkVerdictsExist(r *Report, late []string) (wrong []string) {
 	for _, c := range r.Claims {
 		switch yes := len(c.Parts) > 0; {
 		case !yes && !slices.Contains(late, c.ID):

@@ -3,7 +3,7 @@ package report
 import "raftzab/results"
 
 // Confirmed returns the verdict on part p in the confirmation run, which uses another seed. It returns "" if
-// p has no such verdict.
+// no confirmation run has a verdict on p.
 func (c *Claim) Confirmed(p Part) string {
 	for _, s := range c.By {
 		if s.Name != p.Scenario || s.Confirmation == nil {
@@ -18,8 +18,8 @@ func (c *Claim) Confirmed(p Part) string {
 	return ""
 }
 
-// Confirmation combines the verdicts of the confirmation runs as Overall does. Without a main rule, it
-// ignores parts that have no such verdict.
+// Confirmation returns the overall verdict of the confirmation runs. It combines the parts in the same way as
+// the function Overall. If there is no main rule, parts without a confirmation verdict are ignored.
 func (c *Claim) Confirmation() (verdict string) {
 	var parts []Part
 	for _, p := range c.Parts {

@@ -22,8 +22,8 @@ type Election struct {
 	Diagram              template.HTML
 }
 
-// The page shows trial shownTrial of election-latency. The diagram starts marginBefore nanoseconds before the
-// fault. It ends marginAfter nanoseconds after the new leader is active.
+// The page shows one trial of the scenario election-latency. The diagram starts shortly before the fault, and
+// ends shortly after the new leader is active. The two margins are in nanoseconds.
 const (
 	shownTrial   = 12
 	marginBefore = 5 * 1_000_000
@@ -31,7 +31,8 @@ const (
 )
 
 // Replay simulates the elections that the page shows. It runs the same trial of election-latency.toml for
-// Raft and for Zab. If the folder files lacks that scenario, Replay does nothing.
+// Raft and for Zab. The argument is the folder of the scenario files. If the folder lacks that scenario,
+// Replay does nothing.
 func (r *Report) Replay(files string) error {
 	path := filepath.Join(files, "election-latency.toml")
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {

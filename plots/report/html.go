@@ -34,11 +34,11 @@ var pageTemplate = template.Must(template.New("report").Funcs(template.FuncMap{
 	"questions":   questionsOf,
 }).Parse(page))
 
-// verdictSymbols distinguishes verdicts without colour.
+// verdictSymbols holds a symbol for each verdict, so readers can distinguish verdicts without colour.
 var verdictSymbols = map[string]string{results.Holds: "✓", results.Limited: "◐", results.Refuted: "✗", results.Undecided: "?", results.NotMeasured: "○"}
 
-// svgDataURL returns an SVG image as a data URL. Unlike inline SVG, a data URL keeps the IDs of different
-// images from colliding.
+// svgDataURL returns an SVG image as a data URL. The page does not use inline SVG, because the element IDs of
+// different images would collide.
 func svgDataURL(svg []byte) template.URL {
 	return template.URL("data:image/svg+xml;base64," + base64.StdEncoding.EncodeToString(svg))
 }
@@ -167,14 +167,14 @@ func (s *Scenario) Notes() (all []string) {
 	return all
 }
 
-// A Block is a paragraph of the comment at the top of a scenario file. If As is true, the text is
+// A Block is a paragraph of the comment at the top of a scenario file. If the field As is true, the text is
 // preformatted.
 type Block struct {
 	As   bool
 	Text string
 }
 
-// About returns the comment at the top of the scenario file, which states the question and the expected
+// About returns the comment at the top of the scenario file. The comment states the question and the expected
 // result.
 func (s *Scenario) About() (all []Block) {
 	open := false

@@ -11,12 +11,12 @@ import (
 	"raftzab/results"
 )
 
-// Markdown returns CLAIMS.md for the folder of the results. It has the verdict of each claim and of each rule.
-// The expressions, numbers and figures of the rules are only in report.html.
-func (r *Report) Markdown() []byte { return r.markdown(r.dir) }
+// Markdown returns the text of CLAIMS.md, with links relative to the results folder. The text has the verdict
+// of each claim and of each rule. The expressions, numbers and figures of the rules are only in report.html.
+func (r *Report) Markdown() []byte { return r.markdownFor(r.dir) }
 
-// markdown returns CLAIMS.md with links relative to the folder out.
-func (r *Report) markdown(out string) []byte {
+// markdownFor returns the text of CLAIMS.md, with links relative to the given folder.
+func (r *Report) markdownFor(out string) []byte {
 	scenarios := linkPrefix(out, r.files)
 	verdicts := linkPrefix(out, filepath.Dir(r.files)) + "docs/verdicts.md"
 	var b strings.Builder
@@ -25,7 +25,7 @@ func (r *Report) markdown(out string) []byte {
 Textbooks, blogs and introductions to Raft make these statements about Raft and Zab. One rule decides about each ([how](` + verdicts + `)).
 *Undecided* means that chance could explain the data. Numbers have their 95 % interval.
 The *confirmation* is the verdict of the same rules on data of another seed ([how](` + verdicts + `#confirmation)).
-` + r.products() + `
+` + r.productVersions() + `
 | claim | verdict | deciding number | scenario | limit |
 |---|---|---|---|---|
 `)
@@ -73,7 +73,8 @@ Below are the verdicts of all rules, with their confirmation where it differs.
 	return []byte(b.String())
 }
 
-// decidingNumber formats the first number of a part, with its description or else its expression.
+// decidingNumber formats the first number of a part. The number is labelled with its description, or with its
+// expression if there is no description.
 func decidingNumber(m *Part) string {
 	n := m.Numbers[0]
 	of := m.Number
@@ -93,7 +94,8 @@ func decidingNumber(m *Part) string {
 	return text
 }
 
-// linkPrefix returns the path from the folder from to the folder to, for use at the start of a link.
+// linkPrefix returns the relative path from the first folder to the second folder, for use at the start of a
+// link.
 func linkPrefix(from, to string) string {
 	a, err1 := filepath.Abs(from)
 	b, err2 := filepath.Abs(to)
@@ -137,8 +139,9 @@ func formatEvidence(x results.Number, none string) string {
 	return fmt.Sprintf("%.5g", float64(x))
 }
 
-// products returns a line with the versions of all live products; "" if there are none.
-func (r *Report) products() string {
+// productVersions returns a line with the versions of all live products. It returns "" if the results have no
+// live products.
+func (r *Report) productVersions() string {
 	var all []figure.Measured
 	for _, c := range r.Claims {
 		for _, s := range c.By {

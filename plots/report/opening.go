@@ -9,8 +9,8 @@ import (
 	"raftzab"
 )
 
-// Headline returns the main comparison of Raft and Zab, the figure of failover time by election timeout. It
-// returns nil if the results lack that figure.
+// Headline returns the main figure, which compares the failover times of Raft and Zab at different election
+// timeouts. It returns nil if the results lack that figure.
 func (r *Report) Headline() *Figure {
 	_, f := r.figureOf("failover")
 	if f == nil { // Results of version 1.0 call the figure "timeouts".
@@ -48,7 +48,7 @@ func (r *Report) Differences() (all []Difference) {
 					if s.Name != d.scenario || m.Case != d.of || m.Mode != "sim" || m.System != system || m.Measure != d.measure || math.IsNaN(float64(m.Median)) {
 						continue
 					}
-					rounded, _ := strconv.ParseFloat(fmt.Sprintf("%.3g", float64(m.Median)), 64) // Parsing again avoids an exponent.
+					rounded, _ := strconv.ParseFloat(fmt.Sprintf("%.3g", float64(m.Median)), 64) // Parse the text, so the output has no exponent.
 					return fmt.Sprint(rounded) + d.unit
 				}
 			}

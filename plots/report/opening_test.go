@@ -25,7 +25,7 @@ func TestThePageOpensWithTheUsersAnswers(t *testing.T) {
 }
 
 func TestTheCommittedReportOpensWithHowTheProtocolsDiffer(t *testing.T) {
-	r, page := committed(t)
+	r, page := committedReport(t)
 	if len(r.Answers()) > 0 || r.Headline() == nil || len(r.Differences()) != 3 {
 		t.Errorf("%d answers, headline %v, differences %v; want none, the figure, and three", len(r.Answers()), r.Headline() != nil, r.Differences())
 	}
@@ -39,7 +39,7 @@ func TestTheCommittedReportOpensWithHowTheProtocolsDiffer(t *testing.T) {
 	}
 }
 
-func TestDifferencesAreThoseOfTheResults(t *testing.T) {
+func TestDifferencesMatchTheResults(t *testing.T) {
 	row := func(of, mode, system, measure string, median results.Number) results.Summary {
 		return results.Summary{Case: of, Mode: mode, System: system, Measure: measure, Median: median}
 	}

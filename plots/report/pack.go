@@ -12,9 +12,9 @@ import (
 //go:embed pack.html
 var unpackerPage []byte
 
-// pack returns a compressed page that unpacks itself into page in the browser. For the reference results, the
-// compressed page has less than a fifth of the original size.
-func pack(page []byte) ([]byte, error) {
+// packPage compresses an HTML page. The result is another page, which unpacks the original in the browser.
+// For the reference results, the compressed page has less than a fifth of the original size.
+func packPage(page []byte) ([]byte, error) {
 	var text bytes.Buffer
 	z, err := gzip.NewWriterLevel(&text, gzip.BestCompression)
 	if err == nil {
@@ -29,8 +29,8 @@ func pack(page []byte) ([]byte, error) {
 	return bytes.Replace(unpackerPage, []byte("PAGE"), []byte(base64.StdEncoding.EncodeToString(text.Bytes())), 1), nil
 }
 
-// Unpacked returns the HTML inside a compressed page from Write. Other versions of Go may compress the same
-// HTML into different bytes.
+// Unpacked returns the original HTML of a page that Report.Write has compressed. Compare pages in this form,
+// because other versions of Go may compress the same HTML into different bytes.
 func Unpacked(page []byte) ([]byte, error) {
 	_, text, _ := bytes.Cut(page, []byte(`id="packed">`))
 	text, _, _ = bytes.Cut(text, []byte("<"))

@@ -21,9 +21,9 @@ type question struct {
 	Range    string // conditions under which the answer holds, with numbers from these results
 }
 
-// answers holds the answer to each question, worded as in README.md. Each answer has a function that
-// describes its range of validity.
-var answers = map[string]struct {
+// answerByScenario holds the answer to each question, worded as in README.md. Each answer has a function that
+// describes the conditions under which the answer holds.
+var answerByScenario = map[string]struct {
 	text  string
 	where func(figureRows) string
 }{
@@ -44,15 +44,15 @@ func questionsOf(r *Report) (all []question) {
 		}
 		q := question{Scenario: s, Figure: f}
 		if s.isBuiltIn() {
-			q.Answer, q.Range = answers[name].text, answers[name].where(figureRows(f.Table.Rows))
+			q.Answer, q.Range = answerByScenario[name].text, answerByScenario[name].where(figureRows(f.Table.Rows))
 		}
 		all = append(all, q)
 	}
 	return all
 }
 
-// figureOf returns the named scenario and its figure of the same name. Both are nil if there is no such
-// figure.
+// figureOf returns the scenario with the given name, and the scenario's figure with the same name. Both
+// results are nil if that figure does not exist.
 func (r *Report) figureOf(name string) (*Scenario, *Figure) {
 	for _, s := range r.Scenarios {
 		for i := range s.Figures {
@@ -64,7 +64,7 @@ func (r *Report) figureOf(name string) (*Scenario, *Figure) {
 	return nil, nil
 }
 
-// isBuiltIn reports whether the results have the settings of the built-in scenario with their name.
+// isBuiltIn reports whether s ran with the unchanged settings of the built-in scenario of the same name.
 func (s *Scenario) isBuiltIn() bool {
 	text, err := fs.ReadFile(raftzab.Scenarios, s.Name+".toml")
 	changed := slices.ContainsFunc(s.Data.Manifest.Flags, func(flag string) bool { return strings.HasPrefix(flag, "--set") })
@@ -75,8 +75,8 @@ func (s *Scenario) isBuiltIn() bool {
 // value.
 type figureRows [][]string
 
-// line returns the points of a series in the panel whose title contains all the given words.
-func (n figureRows) line(series, mode string, words ...string) (xs, ys []float64) {
+// seriesPoints returns the points of a series in the panel whose title contains all the given words.
+func (n figureRows) seriesPoints(series, mode string, words ...string) (xs, ys []float64) {
 	for _, row := range n {
 		if len(row) < 6 || strings.TrimSuffix(row[1], ", real") != series || row[2] != mode ||
 			slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(row[0], w) }) {
@@ -91,11 +91,11 @@ func (n figureRows) line(series, mode string, words ...string) (xs, ys []float64
 	return xs, ys
 }
 
-// crossover returns the timeout above which the system zab is faster than the system raft in a panel. It
-// interpolates between the measured timeouts and rounds to 10 ms.
+// crossover returns the timeout above which the first system is faster than the second system. It reads the
+// given panel, interpolates between the measured timeouts and rounds to 10 ms.
 func (n figureRows) crossover(zab, raft, mode, panel string) (timeout float64, ok bool) {
-	xs, ofZab := n.line(zab, mode, panel)
-	others, ofRaft := n.line(raft, mode, panel)
+	xs, ofZab := n.seriesPoints(zab, mode, panel)
+	others, ofRaft := n.seriesPoints(raft, mode, panel)
 	if !slices.Equal(xs, others) {
 		return 0, false
 	}
@@ -120,7 +120,7 @@ func failoverRange(n figureRows) string {
 
 func roundsRange(n figureRows) string {
 	text := "Three servers with equal logs, no packet loss, timeouts of 300-600 ms."
-	if xs, ys := n.line("Raft", "sim"); len(xs) > 1 {
+	if xs, ys := n.seriesPoints("Raft", "sim"); len(xs) > 1 {
 		last := len(xs) - 1
 		text += fmt.Sprintf(" Raft's share is %.1f %% at %g ms. It is %.0f %% at %g ms.", 100*ys[0], xs[0], 100*ys[last], xs[last])
 	}
@@ -129,8 +129,8 @@ func roundsRange(n figureRows) string {
 
 func stalenessRange(n figureRows) string {
 	text := "Three servers, clients 0.2 ms from their server, 50 writes per key and second."
-	xs, ofRaft := n.line("Raft", "sim", "leader", "share")
-	others, ofZab := n.line("Zab", "sim", "leader", "share")
+	xs, ofRaft := n.seriesPoints("Raft", "sim", "leader", "share")
+	others, ofZab := n.seriesPoints("Zab", "sim", "leader", "share")
 	if len(xs) > 1 && slices.Equal(xs, others) {
 		last := len(xs) - 1
 		text += fmt.Sprintf(" With the writer at the leader and servers %g ms apart, Zab's share is %.0f points below Raft's. At %g ms only %.0f points remain.",

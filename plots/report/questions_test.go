@@ -12,7 +12,7 @@ func TestTheReadmeHasTheAnswersOfTheReport(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, _ := committed(t)
+	r, _ := committedReport(t)
 	all := questionsOf(r)
 	if len(all) != 3 {
 		t.Fatalf("%d questions", len(all))
@@ -26,12 +26,12 @@ func TestTheReadmeHasTheAnswersOfTheReport(t *testing.T) {
 	}
 }
 
-// The answers are written by hand. The real processes of the reference results must support them.
+// The answers are written by hand. The live trials in the reference results must support the answers.
 func TestTheAnswersAgreeWithTheReferenceResults(t *testing.T) {
-	r, _ := committed(t)
+	r, _ := committedReport(t)
 	live := func(scenario, system string, panel ...string) []float64 {
 		_, f := r.figureOf(scenario)
-		_, values := figureRows(f.Table.Rows).line(system, "live", panel...)
+		_, values := figureRows(f.Table.Rows).seriesPoints(system, "live", panel...)
 		if len(values) != 3 {
 			t.Fatalf("%s: %s has %d marks in %q", scenario, system, len(values), panel)
 		}
@@ -56,7 +56,7 @@ func TestTheAnswersAgreeWithTheReferenceResults(t *testing.T) {
 }
 
 func TestResultsWithOtherSettingsGetNoAnswer(t *testing.T) {
-	committed, _ := committed(t)
+	committed, _ := committedReport(t)
 	s, _ := committed.figureOf("failover")
 	changed, data := *s, *s.Data
 	changed.Data, data.Manifest.Flags = &data, []string{"--set cluster.voters=5"}
@@ -76,9 +76,9 @@ func TestACrossoverLiesBetweenTheMeasuredTimeouts(t *testing.T) {
 	}
 }
 
-// README.md and docs/findings/failover.md state these results.
+// This test checks statements in README.md and docs/findings/failover.md.
 func TestTheCrossoverDependsOnOtherSettings(t *testing.T) {
-	r, _ := committed(t)
+	r, _ := committedReport(t)
 	_, f := r.figureOf("crossover")
 	for panel, want := range map[string]float64{"five servers": 230, "three servers": 200, "heartbeats": 190} {
 		if got, _ := figureRows(f.Table.Rows).crossover("Zab", "Raft", "sim", panel); got != want {

@@ -36,10 +36,10 @@ type Report struct {
 type Scenario struct {
 	Name, Title, Question string
 	Claims                []string
-	Minutes               float64       // run time that the scenario file estimates
-	Text                  string        // text of the scenario file; if Stale, the text that ran
+	Minutes               float64       // estimated run time, from the scenario file
+	Text                  string        // text of the scenario file; if Stale is set, the text used in the run
 	Stale                 bool          // The scenario file has changed since the run.
-	Data                  *results.Data // results without rows; nil if the scenario has not run
+	Data                  *results.Data // results without the trial rows; nil if the scenario has not run
 	Summaries             []results.Summary
 	Figures               []Figure
 	Confirmation          *results.Confirmation // nil if there was no confirmation run
@@ -62,8 +62,8 @@ func (f *Figure) File() string {
 	return f.Name + ".svg"
 }
 
-// Read reads the results in the subfolders of dir, or else those in dir itself. It also reads the scenario
-// files in the folder files.
+// Read reads the results in the subfolders of dir. If the subfolders have no results, it reads the results in
+// dir itself. The second argument is the folder from which it reads the scenario files.
 func Read(dir, files string) (*Report, error) {
 	manifests := glob.In(dir, "*/"+store.Manifest)
 	if _, err := results.Describe(dir); err == nil && !slices.ContainsFunc(manifests, isScenarioManifest) {
@@ -105,7 +105,7 @@ func Read(dir, files string) (*Report, error) {
 		}
 	}
 	slices.SortFunc(r.Scenarios, func(a, b *Scenario) int { return strings.Compare(a.Name, b.Name) })
-	r.Claims = claims(r.Scenarios)
+	r.Claims = collectClaims(r.Scenarios)
 	return r, nil
 }
 
@@ -160,7 +160,7 @@ func readScenario(dir string) (*Scenario, error) {
 }
 
 // parseHeader sets the title, question, claims and minutes from s.Text. It ignores unknown keys, because
-// older scenario files may have obsolete ones.
+// older scenario files may have obsolete keys.
 func (s *Scenario) parseHeader(path string) error {
 	var head struct {
 		Title, Question string
@@ -237,7 +237,7 @@ func minutes(m float64) string {
 func (r *Report) Write(dir string) error {
 	page, err := r.HTML()
 	if err == nil {
-		page, err = pack(page)
+		page, err = packPage(page)
 	}
 	if err != nil {
 		return err
@@ -248,13 +248,14 @@ func (r *Report) Write(dir string) error {
 			list.Adopt(name)
 		}
 	}
-	if err := list.Write(map[string][]byte{"report.html": page, "CLAIMS.md": r.markdown(dir)}); err != nil {
+	if err := list.Write(map[string][]byte{"report.html": page, "CLAIMS.md": r.markdownFor(dir)}); err != nil {
 		return &results.UnwritableError{Dir: dir, Err: err}
 	}
 	return nil
 }
 
-// signatures holds patterns that recognize the files of a report in a folder without a list of owned files.
+// signatures holds a pattern for each file of a report. The patterns recognize files that raftzab wrote, even
+// if the folder has no list of owned files.
 var signatures = map[string]*regexp.Regexp{
 	"report.html": regexp.MustCompile(`(?s)^<!doctype html>.{0,200}<title>Raft and Zab, measured</title>.{0,200}id="packed">`),
 	"CLAIMS.md":   regexp.MustCompile("(?s)^# Claims\\s.*`raftzab report` (writes|has written) this page"),

@@ -117,8 +117,8 @@ func html(t *testing.T, r *Report) string {
 	return string(text)
 }
 
-// committed returns the report on the committed results, including the election diagrams, and its page.
-func committed(t *testing.T) (r *Report, page string) {
+// committedReport returns the report on the committed results, including the election diagrams, and its page.
+func committedReport(t *testing.T) (r *Report, page string) {
 	t.Helper()
 	made := ofCommitted()
 	if made.err != nil {
@@ -145,7 +145,7 @@ var ofCommitted = sync.OnceValue(func() written {
 	return written{r, string(page), err}
 })
 
-func TestThePageHasWhatTheResultsSay(t *testing.T) {
+func TestPageShowsTheResults(t *testing.T) {
 	dir, files := writeResults(t)
 	r := read(t, dir, files)
 	page := html(t, r)
@@ -177,7 +177,7 @@ func TestThePageHasWhatTheResultsSay(t *testing.T) {
 	}
 }
 
-func TestMeasuresAreThoseOfTheSummaryWhereTheDataAreNot(t *testing.T) {
+func TestMeasuresComeFromTheSummaryIfDataAreMissing(t *testing.T) {
 	dir, files := writeResults(t)
 	if err := os.Remove(filepath.Join(dir, "small", "trials-sim-raft.csv")); err != nil {
 		t.Fatal(err)
@@ -192,7 +192,7 @@ func TestMeasuresAreThoseOfTheSummaryWhereTheDataAreNot(t *testing.T) {
 	}
 }
 
-func TestThePageSaysWhatDoesNotFit(t *testing.T) {
+func TestPageShowsWarnings(t *testing.T) {
 	dir, files := writeResults(t)
 	write(t, filepath.Join(dir, "small", "trials-sim-zab.csv"), "")
 	if err := os.Remove(filepath.Join(dir, "small", "summary.csv.gz")); err != nil {
@@ -206,8 +206,9 @@ func TestThePageSaysWhatDoesNotFit(t *testing.T) {
 	}
 }
 
-// A clone has no trials of raft, zab and etcd, so it needs the summaries of all folders.
-func TestTheSummariesOfTheCommittedResultsAreOfTheirCells(t *testing.T) {
+// A clone of the repository lacks the trial files of raft, zab and etcd. So every results folder must have a
+// summary.
+func TestCommittedSummariesMatchTheirCells(t *testing.T) {
 	r := read(t, "../../results/reference", "../../experiments")
 	some, size := false, int64(0)
 	for _, s := range r.Ran() {
@@ -299,8 +300,8 @@ func TestTheSameResultsGiveTheSameBytes(t *testing.T) {
 	}
 }
 
-func TestThePageOfTheCommittedResultsNeedsNothingElse(t *testing.T) {
-	_, page := committed(t)
+func TestCommittedPageIsSelfContained(t *testing.T) {
+	_, page := committedReport(t)
 	if found := regexp.MustCompile(`(?i)(?:src|href|url)\s*[=(]\s*["']?(?:https?:)?//[^"')\s]*`).FindAllString(page, -1); len(found) > 0 {
 		t.Errorf("the page wants %q", found)
 	}
@@ -321,8 +322,9 @@ func TestThePageOfTheCommittedResultsNeedsNothingElse(t *testing.T) {
 	}
 }
 
-// report.html is committed only for a release, so it may be older than the results.
-func TestTheCommittedClaimsAreThoseOfTheResults(t *testing.T) {
+// The test checks only CLAIMS.md. The file report.html is committed only for a release, so it may be older
+// than the results.
+func TestCommittedClaimsMatchTheResults(t *testing.T) {
 	r := read(t, "../../results/reference", "../../experiments")
 	there, err := os.ReadFile("../../results/reference/CLAIMS.md")
 	if err != nil {
@@ -337,7 +339,7 @@ func byName(r *Report, name string) *Scenario {
 	return r.Scenarios[slices.IndexFunc(r.Scenarios, func(s *Scenario) bool { return s.Name == name })]
 }
 
-func TestLinksOfTheClaimsAreRightWhereverTheyAreWritten(t *testing.T) {
+func TestClaimLinksWorkFromAnyFolder(t *testing.T) {
 	dir, files := writeResults(t)
 	for _, out := range []string{dir, filepath.Join(dir, "pages"), t.TempDir()} {
 		if err := read(t, dir, files).Write(out); err != nil {

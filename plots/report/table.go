@@ -16,15 +16,16 @@ import (
 	"raftzab/results"
 )
 
-// A Table is a sortable table. The page stores it as JSON and renders it when the reader opens it.
+// A Table is a sortable table. The page stores the table as JSON, and renders the table when the reader opens
+// it.
 type Table struct {
 	Caption string
 	Head    []string
 	Rows    [][]string
 }
 
-// Tables returns the non-empty tables of a scenario that has results. They list the cells, the measures of
-// each cell, and the comparison of live and simulated systems.
+// Tables returns the non-empty tables of a scenario that has results. The tables list the cells, the measures
+// of each cell, and the comparison of live and simulated systems.
 func (s *Scenario) Tables() (all []*Table) {
 	for _, t := range []*Table{s.cellsTable(), s.measuresTable(), s.comparisonTable()} {
 		if len(t.Rows) > 0 {
@@ -165,9 +166,9 @@ func (s *Scenario) comparisonTable() *Table {
 // A Condition is a setting and the values that it has in the cells.
 type Condition struct{ What, Is string }
 
-// conditions lists the settings that the page shows. Each entry has a path in the manifest, a label, and a
-// scope for the function applies.
-var conditions = []struct{ path, what, of string }{
+// shownSettings lists the settings that the page shows. Each entry has a path in the manifest, a label, and a
+// scope. The scope selects the cells to which the setting applies (see scopeApplies).
+var shownSettings = []struct{ path, what, of string }{
 	{"Cluster.Voters", "voters", ""}, {"Cluster.Observers", "observers", ""},
 	{"Network.Delay", "delay, one way", "network"}, {"Network.Loss", "loss", "network"}, {"Network.Channel", "channels", "sim"},
 	{"Disk.Fsync", "fsync", "sim"}, {"CPU.Message", "computing, per message", "sim"},
@@ -177,27 +178,27 @@ var conditions = []struct{ path, what, of string }{
 	{"Workload.Reads", "share of reads", ""}, {"Workload.ReadMode", "reads are", "reads"}, {"Observe", "watched for", ""}, {"Limit", "censored after", ""},
 }
 
-// Conditions returns the settings under which a scenario ran. A setting that differs between cells lists its
-// values.
+// Conditions returns the settings under which a scenario ran. If a setting differs between cells, the result
+// lists the different values.
 func (s *Scenario) Conditions() (all []Condition) {
 	if s.Data == nil {
 		return nil
 	}
-	values := make([][]string, len(conditions))
+	values := make([][]string, len(shownSettings))
 	var faults []string
 	for i := range s.Data.Manifest.Cells {
 		c := &s.Data.Manifest.Cells[i]
 		var settings map[string]any
 		if c.Mode == "conversation" || json.Unmarshal(c.Settings, &settings) != nil {
-			continue // A conversation states its own conditions. Unknown formats are skipped.
+			continue // Skip conversations, which state their own conditions, and unknown formats.
 		}
-		for j, k := range conditions {
+		for j, k := range shownSettings {
 			texts := []string{settingText(settings, k.path)}
 			if k.path == "Network.Delay" { // Links can have their own delays.
 				texts = figure.Delays(c)
 			}
 			for _, text := range texts {
-				if text != "" && applies(k.of, c, settings) && !slices.Contains(values[j], text) {
+				if text != "" && scopeApplies(k.of, c, settings) && !slices.Contains(values[j], text) {
 					values[j] = append(values[j], text)
 				}
 			}
@@ -206,7 +207,7 @@ func (s *Scenario) Conditions() (all []Condition) {
 			faults = append(faults, text)
 		}
 	}
-	for j, k := range conditions {
+	for j, k := range shownSettings {
 		if len(values[j]) > 0 {
 			all = append(all, Condition{k.what, joinValues(values[j])})
 		}
@@ -240,8 +241,8 @@ func settingText(settings map[string]any, path string) string {
 	}
 }
 
-// applies reports whether settings of the given scope affect cell c.
-func applies(of string, c *results.Cell, settings map[string]any) bool {
+// scopeApplies reports whether settings of the given scope affect cell c.
+func scopeApplies(of string, c *results.Cell, settings map[string]any) bool {
 	switch of {
 	case "network":
 		return c.Mode != "live" || c.Switch

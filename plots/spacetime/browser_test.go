@@ -18,8 +18,8 @@ import (
 	"raftzab/plots/spacetime"
 )
 
-// elections returns a Raft and a Zab trace with the same seed, cut to their elections.
-func elections(t *testing.T) (titles []string, traces []*trace.Trace) {
+// electionTraces returns a Raft and a Zab trace with the same seed, cut to their elections.
+func electionTraces(t *testing.T) (titles []string, traces []*trace.Trace) {
 	t.Helper()
 	for _, system := range []string{"raft", "zab"} {
 		scenarios, err := experiments.Load([]string{filepath.FromSlash("../../experiments/election-latency.toml")},
@@ -42,34 +42,34 @@ func press(b *browser.Page, name string) {
 	b.Do(chromedp.Click(`section.spacetime button[name="` + name + `"]`))
 }
 
-// read evaluates an expression in which s is the diagram.
-func read[T any](b *browser.Page, expression string) T {
+// evaluate evaluates an expression in which s is the diagram.
+func evaluate[T any](b *browser.Page, expression string) T {
 	b.Helper()
 	return browser.Evaluate[T](b, `return (s => `+expression+`)(document.querySelector("section.spacetime"))`)
 }
 
-// number returns a numeric attribute of the diagram.
-func number(b *browser.Page, name string) float64 {
+// numericAttribute returns a numeric attribute of the diagram.
+func numericAttribute(b *browser.Page, name string) float64 {
 	b.Helper()
-	x, err := strconv.ParseFloat(read[string](b, "s.dataset."+name), 64)
+	x, err := strconv.ParseFloat(evaluate[string](b, "s.dataset."+name), 64)
 	if err != nil {
 		b.Fatal(err)
 	}
 	return x
 }
 
-// leaders returns the active leaders of a panel, as node:epoch.
-func leaders(b *browser.Page, panel int) []string {
+// activeLeaders returns the active leaders of a panel, as node:epoch.
+func activeLeaders(b *browser.Page, panel int) []string {
 	b.Helper()
-	return read[[]string](b, `[...s.querySelectorAll("svg.plot")[`+strconv.Itoa(panel)+`].querySelectorAll("g.node[data-role=leader][data-active=true]")].map(g => g.dataset.node + ":" + g.dataset.epoch)`)
+	return evaluate[[]string](b, `[...s.querySelectorAll("svg.plot")[`+strconv.Itoa(panel)+`].querySelectorAll("g.node[data-role=leader][data-active=true]")].map(g => g.dataset.node + ":" + g.dataset.epoch)`)
 }
 
-// walk clicks a button until a panel has a leader of term or epoch 2, but no more than most times. It returns
-// the number of clicks, and whether the panel had no leader at some point. The loop runs in the page, because
-// a query after each click would take a hundred times as long.
-func walk(b *browser.Page, button string, panel, most int) (clicks int, leaderless bool) {
+// stepUntilLeader clicks a button until a panel has a leader of term or epoch 2. The argument most limits the
+// number of clicks. The results are the number of clicks, and whether the panel had no leader at some point.
+// The loop runs in the page, because a query after each click would take a hundred times as long.
+func stepUntilLeader(b *browser.Page, button string, panel, most int) (clicks int, leaderless bool) {
 	b.Helper()
-	told := read[[]int](b, `{
+	result := evaluate[[]int](b, `{
 		const leaders = () => [...s.querySelectorAll("svg.plot")[`+strconv.Itoa(panel)+`].querySelectorAll("g.node[data-role=leader][data-active=true]")];
 		const go = async clicks => {
 			let gone = 0;
@@ -82,15 +82,15 @@ func walk(b *browser.Page, button string, panel, most int) (clicks int, leaderle
 			return [clicks, gone];
 		};
 		return go(0) }`)
-	if told[0] < 0 {
+	if result[0] < 0 {
 		b.Fatalf("%d times %s, and there is no new leader", most, button)
 	}
-	return told[0], told[1] == 1
+	return result[0], result[1] == 1
 }
 
 // A student steps through an election of Raft and an election of Zab.
 func TestAnElectionCanBeWalkedThrough(t *testing.T) {
-	titles, traces := elections(t)
+	titles, traces := electionTraces(t)
 	var page bytes.Buffer
 	if err := spacetime.Page(&page, "Two elections", titles, traces); err != nil {
 		t.Fatal(err)
@@ -102,72 +102,72 @@ func TestAnElectionCanBeWalkedThrough(t *testing.T) {
 	b.Screenshot("whole")
 
 	for panel := range titles {
-		old := leaders(b, panel)
+		old := activeLeaders(b, panel)
 		if len(old) != 1 || !strings.HasSuffix(old[0], ":1") {
 			t.Fatalf("%s: before the first step %v lead", titles[panel], old)
 		}
 	}
-	steps, leaderless := walk(b, "forward", 0, 300)
+	steps, leaderless := stepUntilLeader(b, "forward", 0, 300)
 	if !leaderless {
 		t.Error("Raft had a leader all the time")
 	}
-	if at := number(b, "step"); at != float64(steps) {
+	if at := numericAttribute(b, "step"); at != float64(steps) {
 		t.Errorf("%d times forward, and the diagram is at step %v", steps, at)
 	}
-	if told := read[string](b, `s.querySelector(".now").textContent`); !strings.Contains(told, "is now the active leader of term 2") {
-		t.Errorf("told: %s", told)
+	if result := evaluate[string](b, `s.querySelector(".now").textContent`); !strings.Contains(result, "is now the active leader of term 2") {
+		t.Errorf("told: %s", result)
 	}
 	b.Screenshot("raft-leads")
 
 	// Hovering shows a tooltip. A click on a phase and the mouse wheel both zoom in.
-	middle := read[[]float64](b, `{ const r = s.querySelector("path.current").getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2] }`)
+	middle := evaluate[[]float64](b, `{ const r = s.querySelector("path.current").getBoundingClientRect(); return [r.x + r.width / 2, r.y + r.height / 2] }`)
 	b.Do(chromedp.MouseEvent(input.DispatchMouseEventTypeMouseMoved, middle[0], middle[1]))
-	if tip := read[string](b, `s.querySelector(".tip").hidden ? "" : s.querySelector(".tip").textContent`); !strings.Contains(tip, "AppendEntriesResponse term=2") || !strings.Contains(tip, "received +219.758 ms") {
+	if tip := evaluate[string](b, `s.querySelector(".tip").hidden ? "" : s.querySelector(".tip").textContent`); !strings.Contains(tip, "AppendEntriesResponse term=2") || !strings.Contains(tip, "received +219.758 ms") {
 		t.Errorf("the tooltip says %q", tip)
 	}
 	b.Do(chromedp.Click("svg.plot rect.phase"))
-	closer := number(b, "to") - number(b, "from")
-	read[bool](b, `s.querySelector("svg.plot").dispatchEvent(new WheelEvent("wheel", { deltaY: -200, cancelable: true, clientX: 700 }))`)
-	if nearer := number(b, "to") - number(b, "from"); closer > 300 || nearer > .8*closer {
+	closer := numericAttribute(b, "to") - numericAttribute(b, "from")
+	evaluate[bool](b, `s.querySelector("svg.plot").dispatchEvent(new WheelEvent("wheel", { deltaY: -200, cancelable: true, clientX: 700 }))`)
+	if nearer := numericAttribute(b, "to") - numericAttribute(b, "from"); closer > 300 || nearer > .8*closer {
 		t.Errorf("a phase is shown in %v ms, and with the wheel in %v", closer, nearer)
 	}
 	press(b, "fit")
 
 	press(b, "back")
-	if len(leaders(b, 0)) > 0 {
-		t.Errorf("a step back %v lead", leaders(b, 0))
+	if len(activeLeaders(b, 0)) > 0 {
+		t.Errorf("a step back %v lead", activeLeaders(b, 0))
 	}
 	b.Do(chromedp.Focus("section.spacetime"), chromedp.KeyEvent(kb.ArrowRight))
-	if len(leaders(b, 0)) != 1 {
-		t.Errorf("the right arrow leads to %v", leaders(b, 0))
+	if len(activeLeaders(b, 0)) != 1 {
+		t.Errorf("the right arrow leads to %v", activeLeaders(b, 0))
 	}
 
 	// Step through the Zab election at a high zoom.
 	b.Do(chromedp.SetValue("select[name=only]", "1"))
-	read[bool](b, `s.querySelector("select[name=only]").dispatchEvent(new Event("change"))`)
+	evaluate[bool](b, `s.querySelector("select[name=only]").dispatchEvent(new Event("change"))`)
 	press(b, "election")
-	if wide := number(b, "to") - number(b, "from"); wide > 320 {
+	if wide := numericAttribute(b, "to") - numericAttribute(b, "from"); wide > 320 {
 		t.Errorf("the election is shown in %v ms", wide)
 	}
-	walk(b, "next", 1, 60)
+	stepUntilLeader(b, "next", 1, 60)
 	b.Screenshot("zab-leads")
 	for range 5 {
 		press(b, "in")
 	}
-	if wide := number(b, "to") - number(b, "from"); wide > 40 {
+	if wide := numericAttribute(b, "to") - numericAttribute(b, "from"); wide > 40 {
 		t.Errorf("zoomed in five times, and %v ms are shown", wide)
 	}
 	b.Screenshot("zab-close")
 
-	arrows := func() int { return read[int](b, `s.querySelectorAll("path.messages[data-type=PING]").length`) }
+	arrows := func() int { return evaluate[int](b, `s.querySelectorAll("path.messages[data-type=PING]").length`) }
 	press(b, "fit")
-	all := number(b, "steps")
+	all := numericAttribute(b, "steps")
 	if arrows() == 0 {
 		t.Error("there are no PINGs to hide")
 	}
 	b.Do(chromedp.Click(`input[data-type="PING"]`))
-	if arrows() != 0 || number(b, "steps") >= all {
-		t.Errorf("without PINGs there are %d paths of them, and %v of %v steps", arrows(), number(b, "steps"), all)
+	if arrows() != 0 || numericAttribute(b, "steps") >= all {
+		t.Errorf("without PINGs there are %d paths of them, and %v of %v steps", arrows(), numericAttribute(b, "steps"), all)
 	}
 	b.Screenshot("filtered")
 

@@ -62,7 +62,8 @@ var fragment = template.Must(template.New("").Parse(`<section class="spacetime" 
 `))
 
 // Fragment writes a diagram of the traces as an HTML section. Each trace needs one title. A page may contain
-// several fragments. Whole runs make large pages, so consider trace.Trace.Cut.
+// several fragments. The trace of a whole run makes a large page, so consider shortening the trace with
+// trace.Trace.Cut.
 func Fragment(w io.Writer, titles []string, traces []*trace.Trace) error {
 	if len(titles) != len(traces) || len(traces) == 0 {
 		return fmt.Errorf("spacetime: %d titles for %d traces; give one each", len(titles), len(traces))

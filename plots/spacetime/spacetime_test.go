@@ -11,7 +11,7 @@ import (
 )
 
 func TestADiagramIsSelfContained(t *testing.T) {
-	titles, traces := elections(t)
+	titles, traces := electionTraces(t)
 	var a, b bytes.Buffer
 	for _, out := range []*bytes.Buffer{&a, &b} {
 		if err := spacetime.Fragment(out, titles, traces); err != nil {
@@ -27,7 +27,7 @@ func TestADiagramIsSelfContained(t *testing.T) {
 	}
 }
 
-func TestWhatATraceSaysIsNoMarkup(t *testing.T) {
+func TestTraceTextIsEscaped(t *testing.T) {
 	x := &trace.Trace{Header: trace.Header{Voters: 1}}
 	x.Add(&trace.Event{Kind: trace.Boot, Node: 1, Text: "</script><b>bold"})
 	var out bytes.Buffer

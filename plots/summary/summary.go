@@ -12,8 +12,8 @@ import (
 	"raftzab/results"
 )
 
-// Of returns one summary for each cell and summarized column, in the order of the cells. It leaves out
-// columns that no trial of a cell completed.
+// Of returns one summary for each cell and each summarized column, in the order of the cells. It omits a
+// column if all trials of the cell are censored in that column.
 func Of(d *results.Data) (all []results.Summary) {
 	columns := slices.DeleteFunc(slices.Clone(results.Columns), func(c results.Column) bool { return c.Summary == 0 })
 	slices.SortStableFunc(columns, func(a, b results.Column) int { return a.Summary - b.Summary })
@@ -34,7 +34,7 @@ func Of(d *results.Data) (all []results.Summary) {
 			}
 			s := cell.Summary(column.Name, x.Sample, interval)
 			for _, n := range []*results.Number{&s.Median, &s.Low, &s.High, &s.P5, &s.P95} {
-				*n = round(float64(*n))
+				*n = roundNumber(float64(*n))
 			}
 			all = append(all, s)
 		}
@@ -42,14 +42,14 @@ func Of(d *results.Data) (all []results.Summary) {
 	return all
 }
 
-// Complete returns the summary of sample x for the cell and the measure that s names.
+// Complete returns the summary of the sample x. The argument s identifies the cell and the measure.
 func Complete(s results.Summary, x metric.Sample, median metric.Interval) results.Summary {
 	return analysis.ID{Mode: s.Mode, Case: s.Case, System: s.System, Swept: s.Swept}.Summary(s.Measure, x, median)
 }
 
-// round rounds x to four significant digits, or to one decimal place from 100 on. An infinite (censored)
-// value becomes results.None.
-func round(x float64) results.Number {
+// roundNumber rounds x to four significant digits. Numbers of 100 or more are rounded to one decimal place
+// instead. An infinite (censored) value becomes results.None.
+func roundNumber(x float64) results.Number {
 	if math.IsInf(x, 0) {
 		return results.None
 	}
