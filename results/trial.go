@@ -52,9 +52,10 @@ var None = Number(math.NaN())
 //
 //	csv      name of the column
 //	unit     unit of the column's values
-//	asked    group of an optional column; see Column.Group
-//	is       properties, separated by commas: key, probes, lasting, observed, added; see Column
-//	summary  position in summary.csv.gz; a column without this tag is not summarized
+//	asked    which files have the column: "columns" if a scenario must name it, "added" for all new files
+//	is       "probes" if the value needs probing clients; "lasting" if it can end after the election;
+//	         "observed" if it has a meaning with observe. Separate them by commas. Column has the details.
+//	summary  rank in summary.csv.gz, where equal ranks keep their order; without it there is no summary
 //	label    axis label in figures
 //	doc      text in the reference manual
 type Trial struct {

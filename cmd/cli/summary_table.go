@@ -45,12 +45,12 @@ func tableExpressions(s *scenario.Scenario) (all []string) {
 	for _, f := range runner.Figures(s) {
 		texts = append(append(texts, f.Y), f.Measures...)
 	}
-	texts = append(texts, defaultExpressions...)
-	for _, c := range results.Columns { // add the summarized columns that defaultExpressions lacks
-		if c.Summary > 0 && !slices.ContainsFunc(defaultExpressions, func(text string) bool { return slices.Contains(wordPattern.FindAllString(text, -1), c.Name) }) {
+	for _, c := range results.Columns { // the columns that the scenario names come next
+		if c.Group == "columns" && c.Numeric && slices.Contains(s.Asked(), c.Name) {
 			texts = append(texts, c.Name)
 		}
 	}
+	texts = append(texts, defaultExpressions...)
 	for _, text := range texts {
 		m := singleColumnExpr.FindStringSubmatch(text)
 		if m != nil && m[1] != "" {
