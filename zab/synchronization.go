@@ -218,7 +218,9 @@ func (r *Replica) handleUpToDate(out *Output) {
 	l := &r.link
 	r.serving = true
 	r.enterPhase(protocols.Broadcast, r.currentEpoch, out)
-	r.currentVote.PeerEpoch = r.currentEpoch // a server that joins later needs a quorum of equal votes
+	// All followers update the epoch in their vote, so that their votes stay equal. A server that joins
+	// later accepts the leader only if it gets a quorum of equal votes.
+	r.currentVote.PeerEpoch = r.currentEpoch
 	r.sendToLeader(Message{Type: AckNewLeader, Zxid: Zxid{Epoch: r.currentEpoch}}, out)
 	r.commit(r.history.Last(), out)
 	if len(l.notLogged) > 0 {

@@ -159,14 +159,14 @@ func (x *histogram) quantile(p float64) float64 {
 }
 
 // nonEmptyBars returns the non-empty bars of the histogram in ascending order.
-func (x *histogram) nonEmptyBars() (nonEmptyBars []hdrhistogram.Bar) {
+func (x *histogram) nonEmptyBars() (bars []hdrhistogram.Bar) {
 	if x.h == nil {
 		return nil
 	}
 	for _, b := range x.h.Distribution() {
 		if b.Count > 0 {
-			nonEmptyBars = append(nonEmptyBars, b)
+			bars = append(bars, b)
 		}
 	}
-	return nonEmptyBars
+	return bars
 }

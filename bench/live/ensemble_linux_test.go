@@ -87,11 +87,11 @@ func newClient(t *testing.T, e *Ensemble) *client {
 	return &client{t: t, e: e, replies: map[protocols.RequestID]bench.Reply{}}
 }
 
-func (c *client) checkTime(checkTime protocols.Time) {
-	if checkTime < c.last || checkTime > c.e.Now() {
-		c.t.Errorf("told that it is %d, after %d and at %d", checkTime, c.last, c.e.Now())
+func (c *client) checkTime(at protocols.Time) {
+	if at < c.last || at > c.e.Now() {
+		c.t.Errorf("told that it is %d, after %d and at %d", at, c.last, c.e.Now())
 	}
-	c.last = checkTime
+	c.last = at
 }
 
 func (c *client) Wake(now protocols.Time) protocols.Time {

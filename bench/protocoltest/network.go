@@ -172,16 +172,16 @@ func (w *world[M]) setCuts(cut func(a, b nodeID) bool) {
 
 // setCut blocks or unblocks the link from a to b. After unblocking, the waiting packets of a stream are
 // retransmitted and arrive after the usual network delay.
-func (w *world[M]) setCut(a, b nodeID, setCut bool) {
+func (w *world[M]) setCut(a, b nodeID, cut bool) {
 	l := &w.links[a][b]
-	if l.cut && !setCut {
+	if l.cut && !cut {
 		d := w.now + w.delay()
 		for i := range l.queue {
 			l.queue[i].due = max(l.queue[i].due, d)
 		}
 	}
-	l.cut = setCut
-	if setCut && w.datagrams {
+	l.cut = cut
+	if cut && w.datagrams {
 		for _, m := range l.dropMessages() {
 			w.notify.lost(a, b, m)
 		}

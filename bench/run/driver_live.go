@@ -239,13 +239,13 @@ func (w *liveWorker) close() error {
 	return errors.Join(errs...)
 }
 
-func (w *liveWorker) runPass(runPass int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
-	if err := w.prepareServers(runPass); err != nil {
+func (w *liveWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	if err := w.prepareServers(trial); err != nil {
 		return row, 0, nil, err
 	}
 	for try := 1; ; try++ {
 		pressure := 0.0
-		row, pressure, err = w.runOnce(runPass, probed)
+		row, pressure, err = w.runOnce(trial, probed)
 		if err != nil || pressure <= maxPressure || w.cell.Settings.toleratesPressure() || w.ctx.Err() != nil {
 			break
 		}
@@ -256,7 +256,7 @@ func (w *liveWorker) runPass(runPass int, probed bool) (row results.Trial, check
 		w.cellStats().repeated++
 	}
 	row.Boot = results.Number(w.firstTrial[w.cell])
-	return row, 0, w.handler.newReadViolation(runPass, probed), err
+	return row, 0, w.handler.newReadViolation(trial, probed), err
 }
 
 func (w *liveWorker) clientRows(row *results.Trial) TrialResult {

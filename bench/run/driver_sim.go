@@ -90,13 +90,13 @@ func (w *simWorker[M]) clientRows(row *results.Trial) TrialResult {
 	return w.handler.clientRows(row)
 }
 
-func (w *simWorker[M]) runPass(runPass int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	h := &w.handler
-	if err := w.begin(runPass, probed); err != nil {
+	if err := w.begin(trial, probed); err != nil {
 		return row, 0, nil, err
 	}
 	what, err := catchPanic(func() error { return h.run(w.ctx) })
-	row = h.resultRow(runPass, true)
+	row = h.resultRow(trial, true)
 	if what == "" {
 		if v := w.checks.Violation(); v != nil {
 			what = v.Error()
@@ -106,7 +106,7 @@ func (w *simWorker[M]) runPass(runPass int, probed bool) (row results.Trial, che
 	}
 	if what != "" {
 		row.Outcome = results.Violated
-		violation = &Violation{h.cell, runPass, probed, what}
+		violation = &Violation{h.cell, trial, probed, what}
 	}
 	return row, w.checksum(), violation, err
 }

@@ -78,12 +78,12 @@ var electionEvents = protocols.Events(protocols.RoleChanged, protocols.RoundBega
 	protocols.Elected, protocols.Activated, protocols.WaitRestarted)
 
 func (m *failoverMeter) reset() {
-	seats := m.nodes[:0]
+	nodes := m.nodes[:0]
 	for range m.voters + m.observers + 1 {
-		seats = append(seats, nodeState{})
+		nodes = append(nodes, nodeState{})
 	}
 	m.retries.reset(m.voters)
-	*m = failoverMeter{protocol: m.protocol, voters: m.voters, observers: m.observers, isElectionMessage: m.isElectionMessage, retries: m.retries, rounds: m.rounds[:0], nodes: seats}
+	*m = failoverMeter{protocol: m.protocol, voters: m.voters, observers: m.observers, isElectionMessage: m.isElectionMessage, retries: m.retries, rounds: m.rounds[:0], nodes: nodes}
 }
 
 // begin starts the measurement and records t0. The handler calls begin just before it injects the fault f.
@@ -297,21 +297,21 @@ func (m *failoverMeter) report(row *results.Trial, seesMessages bool) {
 }
 
 // traceMarks returns trace marks for t0 and for the end of each reported phase.
-func (m *failoverMeter) traceMarks() (traceMarks []trace.Mark) {
+func (m *failoverMeter) traceMarks() (marks []trace.Mark) {
 	if !m.begun {
 		return nil
 	}
-	traceMarks = append(traceMarks, trace.Mark{At: m.t0, Name: "begin"})
+	marks = append(marks, trace.Mark{At: m.t0, Name: "begin"})
 	if m.detectedAt != 0 {
-		traceMarks = append(traceMarks, trace.Mark{At: m.detectedAt, Name: "detect"})
+		marks = append(marks, trace.Mark{At: m.detectedAt, Name: "detect"})
 	}
 	if m.activeAt == 0 {
-		return traceMarks
+		return marks
 	}
 	if w := &m.nodes[m.winner]; m.detectedAt != 0 && w.electedAt >= m.detectedAt {
-		traceMarks = append(traceMarks, trace.Mark{At: w.electedAt, Name: "vote"})
+		marks = append(marks, trace.Mark{At: w.electedAt, Name: "vote"})
 	}
-	return append(traceMarks, trace.Mark{At: m.activeAt, Name: "activate"})
+	return append(marks, trace.Mark{At: m.activeAt, Name: "activate"})
 }
 
 // bestWon returns 1 if the winner was the most up-to-date of the remaining voters, and 0 otherwise. It

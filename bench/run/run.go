@@ -240,7 +240,7 @@ func (r *runner) reportVisibility() {
 type worker interface {
 	// runPass runs one pass of a trial. It returns the row and a checksum of the events. The checksum is 0 if
 	// the system computes none. An error means that the driver failed, and ends the cell.
-	runPass(runPass int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error)
+	runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error)
 	// clientRows returns the rows on the clients' operations in the last pass. The argument is the row that
 	// runPass returned.
 	clientRows(row *results.Trial) TrialResult

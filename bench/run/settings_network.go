@@ -52,23 +52,23 @@ func networkConfig(s *Settings) network.Config {
 //
 // The second result maps each session to the number of its site. The returned sites are numbered from 1, and
 // 0 is the default site.
-func (s *Settings) clientSites() (clientSites []network.Site, of []uint8) {
+func (s *Settings) clientSites() (sites []network.Site, of []uint8) {
 	for _, side := range []*Side{&s.Writers, &s.Readers} {
 		if s.Workload.Clients == 0 || side.Delay == nil && side.Region == "" {
 			continue
 		}
-		clientSites = append(clientSites, network.Site{Delay: side.Delay, Beside: s.firstServerIn(side.Region)})
+		sites = append(sites, network.Site{Delay: side.Delay, Beside: s.firstServerIn(side.Region)})
 		clients := s.workloadConfig("")
 		if of == nil {
 			of = make([]uint8, clients.Sessions()+1)
 		}
 		for session := clients.Others + 1; session <= clients.Sessions(); session++ {
 			if clients.Writes(session) == (side == &s.Writers) {
-				of[session] = uint8(len(clientSites))
+				of[session] = uint8(len(sites))
 			}
 		}
 	}
-	return clientSites, of
+	return sites, of
 }
 
 // firstServerIn returns the first server of a region, or None if the region's name is "".

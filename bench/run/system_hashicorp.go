@@ -135,15 +135,15 @@ type hashicorpWorker struct {
 
 func (w *hashicorpWorker) close() error { return nil }
 
-func (w *hashicorpWorker) runPass(runPass int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+func (w *hashicorpWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	h := &w.handler
-	w.cfg.Trial = runPass
+	w.cfg.Trial = trial
 	err = hashicorp.Trial(w.cfg, func(sys bench.System) error {
-		h.prepare(sys, runPass, probed, 0)
+		h.prepare(sys, trial, probed, 0)
 		h.resetSequences()
 		return h.run(w.ctx)
 	})
-	return h.resultRow(runPass, true), 0, h.newReadViolation(runPass, probed), err
+	return h.resultRow(trial, true), 0, h.newReadViolation(trial, probed), err
 }
 
 func (w *hashicorpWorker) clientRows(row *results.Trial) TrialResult {

@@ -162,9 +162,9 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, err
 	return w, err
 }
 
-func (w *zookeeperWorker) runPass(runPass int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
-	row, checksum, violation, err = w.liveWorker.runPass(runPass, probed)
-	if err == nil && runPass >= 0 {
+func (w *zookeeperWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	row, checksum, violation, err = w.liveWorker.runPass(trial, probed)
+	if err == nil && trial >= 0 {
 		w.recordSteps()
 		if slices.Contains(w.cell.Settings.Columns, "writes_lost") {
 			err = w.reportLostWrites(&row)

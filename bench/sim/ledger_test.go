@@ -204,10 +204,10 @@ func newScripted(t testing.TB, n int, edit func(*Config[testMessage])) *scripted
 }
 
 // runAt schedules a task on a node. If necessary, it sets the node's timer to an earlier time.
-func (w *scriptedCluster) runAt(id NodeID, runAt Time, do func(r *recorder, out *protocols.Output[testMessage])) {
-	w.tasks[id] = append(w.tasks[id], task{runAt, do})
-	if r, h := w.current(id), w.c.hosts[id]; h.up && (h.wakeAt == 0 || runAt < h.wakeAt) {
-		h.wakeAt, r.wake = runAt, runAt
+func (w *scriptedCluster) runAt(id NodeID, at Time, do func(r *recorder, out *protocols.Output[testMessage])) {
+	w.tasks[id] = append(w.tasks[id], task{at, do})
+	if r, h := w.current(id), w.c.hosts[id]; h.up && (h.wakeAt == 0 || at < h.wakeAt) {
+		h.wakeAt, r.wake = at, at
 		w.c.armTimer(h)
 	}
 }

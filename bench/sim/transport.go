@@ -65,7 +65,8 @@ func (c *Cluster[M]) send(h *host[M], m *protocols.Envelope[M]) {
 	c.transmit(at, e, size)
 }
 
-// sendReset notifies a peer that all streams with a lower number than the argument stream are broken.
+// sendReset notifies a peer that its old streams are broken. The last argument is the number of the first
+// stream that is still valid.
 func (c *Cluster[M]) sendReset(h *host[M], to NodeID, stream uint32) {
 	e := c.pool.get(deliver, to, h.id, c.hosts[to].incarnation)
 	e.packet = packet[M]{reset: true, stream: stream}

@@ -65,12 +65,12 @@ func (d *Data) AddReads(rows ...results.Reads) {
 // rowsOf returns the rows of cell c that r reads, normally one for each trial. Some trials ran twice, with
 // and without probing clients. Both rows of these trials are returned if a condition uses the column
 // "probed".
-func (d *Data) rowsOf(c *Cell, r *rowSelector) (rowsOf []row) {
+func (d *Data) rowsOf(c *Cell, r *rowSelector) (rows []row) {
 	if r.reads {
 		for i := range d.reads[c.String()] {
-			rowsOf = append(rowsOf, &d.reads[c.String()][i])
+			rows = append(rows, &d.reads[c.String()][i])
 		}
-		return rowsOf
+		return rows
 	}
 	cell := d.trialsOf(c)
 	trials := cell.Rows
@@ -78,9 +78,9 @@ func (d *Data) rowsOf(c *Cell, r *rowSelector) (rowsOf []row) {
 		trials = cell.Select(r.probed)
 	}
 	for _, t := range trials {
-		rowsOf = append(rowsOf, t)
+		rows = append(rows, t)
 	}
-	return rowsOf
+	return rows
 }
 
 // trialsOf returns the trials of a cell.

@@ -36,7 +36,7 @@ type Series struct {
 	// "leader" and "role" select trials.
 	Settings []results.Setting
 	Where    Filter          // selects cells; nil selects all
-	Probed   bool            // whether to use the run with probing clients if a trial ran twice
+	Probed   bool            // prefer rows with probing clients; see package internal/analysis
 	Cell     json.RawMessage // settings of the first cell, used by split_votes()
 }
 

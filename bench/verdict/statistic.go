@@ -70,16 +70,16 @@ func columnReader(name string) func(t row) float64 {
 }
 
 // selectCells returns the cells that r selects and that match e.combination.
-func (e *evaluation) selectCells(r rowSelector) (selectCells []*Cell) {
+func (e *evaluation) selectCells(r rowSelector) (cells []*Cell) {
 	for i := range e.scope.Cells {
 		c := &e.scope.Cells[i]
 		row := c.keyRow()
 		if c.System != r.system || !matchesCombination(e.combination, row) || e.series != nil && e.series.Where != nil && !e.series.Where(c) || slices.ContainsFunc(r.where, func(w Condition) bool { return !w.perTrial && !w.test(row) }) {
 			continue
 		}
-		selectCells = append(selectCells, c)
+		cells = append(cells, c)
 	}
-	return selectCells
+	return cells
 }
 
 // collectSample collects the values of a column from the rows that r selects.
@@ -318,8 +318,8 @@ func (s Statistic) sharedEvaluation(o Statistic) *evaluation {
 	return s.e
 }
 
-// combine applies an operation to two columns, row by row. If c is censored (+Inf) in a row, the result is
-// censored too.
+// combine applies an operation to two columns, row by row. A trial that reached its time limit has
+// the value +Inf. If c has this value, so does the result.
 func (c Column) combine(d Column, o *operation) (any, error) {
 	if err := c.checkSameTrials(d.rowSelector); err != nil {
 		return nil, err

@@ -46,12 +46,12 @@ func (p *Population) attachSession(session uint32, id NodeID) {
 }
 
 // currentLeader returns the active leader with the highest epoch, or None.
-func (p *Population) currentLeader() (currentLeader NodeID) {
+func (p *Population) currentLeader() (leader NodeID) {
 	var epoch uint64
 	for id := NodeID(1); int(id) <= p.cfg.Voters; id++ {
-		if s, ok := p.service.Status(id); ok && s.Role == protocols.Leader && s.Active && (currentLeader == protocols.None || s.Epoch > epoch) {
-			currentLeader, epoch = id, s.Epoch
+		if s, ok := p.service.Status(id); ok && s.Role == protocols.Leader && s.Active && (leader == protocols.None || s.Epoch > epoch) {
+			leader, epoch = id, s.Epoch
 		}
 	}
-	return currentLeader
+	return leader
 }

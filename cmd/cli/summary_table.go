@@ -34,8 +34,8 @@ var defaultExpressions = []string{
 	"share(settled == 'stable')", "share(settled == 'livelock')", "share(settled == 'deadlock')",
 }
 
-// singleColumnExpr matches a column name, or one function call with an optional factor. It does not match
-// n(), because every table has that column.
+// singleColumnExpr matches expressions such as "votes", "median(votes)" and "24 * mean(terms)". It does not
+// match n(), because the table would then show n twice.
 var singleColumnExpr = regexp.MustCompile(`^(\w+)$|^(?:[\d.]+ ?\* ?)?\w{3,}\([^()]+\)$`)
 
 // tableExpressions returns the expressions that are evaluated for each cell. Expressions from the scenario's

@@ -41,14 +41,11 @@ func voters(n string) []results.Setting { return []results.Setting{{Key: "cluste
 
 func TestLiveCellsAreComparedWithMatchingSimulatedCells(t *testing.T) {
 	t3, t5 := voters("3"), voters("5")
-	var table []*Cell
-	for _, s := range []*Cell{
+	table := []*Cell{
 		newSampledCell("live", "raft", "crash", t3, 6, from(110)), newSampledCell("live", "raft", "crash", t5, 6, from(120)),
 		newSampledCell("live", "zookeeper", "crash", t3, 6, from(130)), newSampledCell("live", "hashicorp", "pause", t3, 6, from(140)),
 		newSampledCell("sim", "raft", "pause", t3, 9, from(999)), newSampledCell("sim", "raft", "crash", t5, 9, from(100)), newSampledCell("sim", "raft", "crash", t3, 9, from(90)),
 		newSampledCell("sim", "zab", "crash", t3, 9, from(200)), newSampledCell("sim", "zookeeper", "crash", t3, 9, from(1)),
-	} {
-		table = append(table, s)
 	}
 	var got []string
 	for _, c := range LiveVsSimulated(table, 1) {

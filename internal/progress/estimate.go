@@ -64,7 +64,7 @@ func EstimateCell(cell *run.Cell, trials int, known []results.CellRun) time.Dura
 
 // remainingTime returns the expected time of all unfinished cells. The argument part is the fraction of
 // trials that are done in the running cells.
-func (p *estimator) remainingTime(part float64, running ...*run.Cell) (remainingTime time.Duration) {
+func (p *estimator) remainingTime(part float64, running ...*run.Cell) (left time.Duration) {
 	factor := [2]float64{1, 1}
 	for i := range factor {
 		if p.predicted[i] > 0 {
@@ -72,12 +72,12 @@ func (p *estimator) remainingTime(part float64, running ...*run.Cell) (remaining
 		}
 	}
 	for cell, d := range p.expected {
-		remainingTime += time.Duration(float64(d) * factor[modeIndex(cell)])
+		left += time.Duration(float64(d) * factor[modeIndex(cell)])
 	}
 	for _, cell := range running {
-		remainingTime -= time.Duration(float64(p.expected[cell]) * part * factor[modeIndex(cell)])
+		left -= time.Duration(float64(p.expected[cell]) * part * factor[modeIndex(cell)])
 	}
-	return remainingTime
+	return left
 }
 
 // recordFinished records that cells have ended after the duration d. The argument part is the fraction of the

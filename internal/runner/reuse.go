@@ -117,7 +117,8 @@ func (sr *scenarioRun) reuseStored(old *storedResults, trials map[string]*finish
 	if len(live) == 0 {
 		return
 	}
-	if runs == 0 { // no live trial runs here, so record the machine of the kept trials
+	if runs == 0 {
+		// All live trials come from the earlier run, so run.json must name the machine of that run.
 		sr.runInfo.Machine, sr.runInfo.Load, sr.runInfo.Go = old.Run.Machine, old.Run.Load, old.Run.Go
 	}
 	for _, note := range old.Run.Observed {

@@ -50,7 +50,7 @@ func (d *decoder) isValid(path string) bool {
 
 // decodeSection decodes a table into a struct. The argument section equals the argument path, but has no list
 // indexes.
-func (d *decoder) decodeSection(n *node, v reflect.Value, decodeSection, path string) {
+func (d *decoder) decodeSection(n *node, v reflect.Value, section, path string) {
 	t, ok := n.value.(*table)
 	if !ok {
 		d.fail(n, path, "%s is not a section; write [%s] and its keys below it", n.describe(), path)
@@ -58,7 +58,7 @@ func (d *decoder) decodeSection(n *node, v reflect.Value, decodeSection, path st
 	}
 	for _, name := range t.names {
 		if _, ok := lookup(v.Type(), name); !ok {
-			d.fail(t.nodes[name], join(path, name), "unknown key; %s", suggestKey(decodeSection, path, name))
+			d.fail(t.nodes[name], join(path, name), "unknown key; %s", suggestKey(section, path, name))
 		}
 	}
 	for _, f := range fieldsOf(v.Type()) {
@@ -67,7 +67,7 @@ func (d *decoder) decodeSection(n *node, v reflect.Value, decodeSection, path st
 			target = reflect.New(f.typ).Elem()
 		}
 		if child := t.get(f.name); child != nil {
-			d.decodeValue(child, target, f, join(decodeSection, f.name), here)
+			d.decodeValue(child, target, f, join(section, f.name), here)
 			continue
 		}
 		fileLevel := v.Type() == documentType || v.Type() == runSpecType || v.Type() == verdictSpecType || v.Type() == figureType
@@ -80,7 +80,7 @@ func (d *decoder) decodeSection(n *node, v reflect.Value, decodeSection, path st
 				panic(fmt.Sprintf("scenario: default of %s: %v", here, err))
 			}
 		case isSection(f.typ):
-			d.decodeSection(&node{at: origin{n.at.file, n.at.line, here}, value: newTable()}, target, join(decodeSection, f.name), here)
+			d.decodeSection(&node{at: origin{n.at.file, n.at.line, here}, value: newTable()}, target, join(section, f.name), here)
 		}
 	}
 }

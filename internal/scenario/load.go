@@ -30,8 +30,8 @@ func Load(paths []string, o Options) ([]*Scenario, error) {
 }
 
 // LoadText is like Load, but takes a scenario text that is stored in a manifest. The path gives the scenario
-// its name, and appears in errors and cells. LoadText accepts a claim without a verdict, because files of
-// earlier versions have such claims.
+// its name, and error messages show it. Unlike Load, LoadText accepts a claim that has no rule, because
+// earlier versions of raftzab accepted that.
 func LoadText(path string, text []byte, o Options) (*Scenario, error) {
 	f := &source{path: path, name: nameOf(path), fromManifest: true, tables: o.Tables, r: &report{}}
 	f.parseTree(text)

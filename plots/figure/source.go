@@ -314,7 +314,7 @@ func (s *Source) Placed(f *Figure) (all []Placed, err error) {
 }
 
 // cellsOf returns the cells that the figure shows.
-func (s *Source) cellsOf(f *Figure) (cellsOf []*verdict.Cell, err error) {
+func (s *Source) cellsOf(f *Figure) (cells []*verdict.Cell, err error) {
 	all := func(*verdict.Cell) bool { return true }
 	if f.Where != "" {
 		all, err = verdict.CompileFilter(f.Where, s.scope)
@@ -324,10 +324,10 @@ func (s *Source) cellsOf(f *Figure) (cellsOf []*verdict.Cell, err error) {
 	}
 	for i := range s.scope.Cells {
 		if c := &s.scope.Cells[i]; all(c) {
-			cellsOf = append(cellsOf, c)
+			cells = append(cells, c)
 		}
 	}
-	return cellsOf, nil
+	return cells, nil
 }
 
 // buildPanels evaluates the expressions in texts and returns their panels.

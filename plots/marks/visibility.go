@@ -23,7 +23,7 @@ type visibilityCurve struct {
 	resampled []metric.Curve // curves from resampled batches (bootstrap), for confidence intervals
 }
 
-// minReads is the number of reads that a time range needs to become a point of a curve.
+// minReads is the minimum number of reads behind one point of a curve.
 const minReads = 100
 
 // A readBin counts how many reads in one time range saw the write, and how many missed it. Each batch of

@@ -37,11 +37,11 @@ type timed[V any] struct {
 	value    V
 }
 
-func (p *prober) checkTime(checkTime protocols.Time) {
-	if checkTime < p.last {
-		p.errs = append(p.errs, fmt.Errorf("time goes back from %d to %d", p.last, checkTime))
+func (p *prober) checkTime(at protocols.Time) {
+	if at < p.last {
+		p.errs = append(p.errs, fmt.Errorf("time goes back from %d to %d", p.last, at))
 	}
-	p.last = checkTime
+	p.last = at
 }
 
 func (p *prober) Wake(now protocols.Time) protocols.Time {

@@ -133,9 +133,9 @@ type part struct {
 	body []byte
 }
 
-func (r *reader) readParts() (readParts []part) {
-	r.readVector(func() { readParts = append(readParts, part{r.readInt(), r.readBuffer()}) })
-	return readParts
+func (r *reader) readParts() (parts []part) {
+	r.readVector(func() { parts = append(parts, part{r.readInt(), r.readBuffer()}) })
+	return parts
 }
 
 func (t *tree) create(path string, n *node, cversion int32) {

@@ -358,21 +358,21 @@ func (e *ensemble) await(what string, is func() bool) {
 }
 
 // waitForLeader waits for an active leader.
-func (e *ensemble) waitForLeader() (waitForLeader protocols.NodeID) {
+func (e *ensemble) waitForLeader() (leader protocols.NodeID) {
 	e.t.Helper()
 	e.await("there is a leader", func() bool {
-		waitForLeader = 0
+		leader = 0
 		best := uint64(0)
 		for id, l := range e.instances {
 			if l != nil {
 				if s := l.lastStatus(); s.Role == protocols.Leader && s.Active && s.Epoch >= best {
-					waitForLeader, best = protocols.NodeID(id), s.Epoch
+					leader, best = protocols.NodeID(id), s.Epoch
 				}
 			}
 		}
-		return waitForLeader != 0
+		return leader != 0
 	})
-	return waitForLeader
+	return leader
 }
 
 // A session is a client that numbers its requests and has one in flight at a time.

@@ -53,8 +53,8 @@ var (
 
 const lockName = "lock"
 
-// Open recovers the store in dir, and creates the directory if necessary. When Open returns, the state that
-// Recovered returns is durable.
+// Open recovers the store in dir, and creates the directory if necessary. It makes the recovered state durable
+// before it returns. Store.Recovered gives access to that state.
 func Open(dir string, o Options) (*Store, error) {
 	s := &Store{dir: dir, files: o.Files, work: taskRunner{inline: o.inline}}
 	if s.files == nil {
