@@ -48,8 +48,10 @@ func (f *source) expand(sets []assignment, o Options) {
 	x := &expansion{f: f, o: o, runOf: map[string]int{}, used: map[string]bool{}}
 	root := f.root.value.(*table)
 	x.base = &node{at: f.root.at, value: newTable()}
-	for _, s := range sets {
-		if st, _ := parsePath(s.path); isSetting(st[0].name) {
+	for i, s := range sets {
+		if slices.ContainsFunc(sets[:i], func(a assignment) bool { return f.isSameKey(a.path, s.path) }) {
+			f.r.add(s.value.at, "is set twice; remove one")
+		} else if st, _ := parsePath(s.path); isSetting(st[0].name) {
 			x.flagSets = append(x.flagSets, s)
 		} else if err := f.root.assign(st, s.value, f.path); err != nil {
 			f.r.add(s.value.at, "%v", err)
@@ -208,7 +210,7 @@ func (x *expansion) readCases() {
 				x.f.r.add(label.at, `%s is not a label; write for instance label = "new server, empty disk"`, label.describe())
 			}
 		}
-		for _, a := range flatten(t, "") {
+		for _, a := range x.f.assignmentsOf(t) {
 			switch {
 			case a.path == "name" || a.path == "label":
 			case x.checkAssignment(a):
@@ -233,26 +235,31 @@ func (x *expansion) readSweep() {
 		x.f.r.add(x.doc.Sweep.at, `is empty; write for instance "cluster.voters" = [3, 5], or remove it`)
 		return
 	}
-	for _, a := range flatten(t, "") {
+	for _, a := range x.f.assignmentsOf(t) {
 		list, ok := a.value.value.([]*node)
 		if !ok || len(list) == 0 {
 			x.f.r.add(a.value.at, "has no values; write a list, for instance [3, 5]")
 			continue
 		}
 		s := sweepSpec{path: a.path, at: a.value.at}
-		for i, v := range list {
+		var decoded []any // the elements of s.values, decoded
+		for _, v := range list {
 			if !x.checkAssignment(assignment{a.path, v}) {
 				continue
 			}
-			if j := slices.IndexFunc(s.values, func(o *node) bool { return o.text() == v.text() }); j >= 0 {
-				x.f.r.add(v.at, "%s is listed twice; remove one", list[i].text())
-				continue
+			value := x.f.decodedValue(a.path, v)
+			switch j := slices.IndexFunc(decoded, func(o any) bool { return reflect.DeepEqual(o, value) }); {
+			case j < 0:
+				s.values, decoded = append(s.values, v.withOrigin(v.at)), append(decoded, value)
+			case s.values[j].text() == v.text():
+				x.f.r.add(v.at, "%s is listed twice; remove one", v.text())
+			default:
+				x.f.r.add(v.at, "%s is the same value as %s; remove one", v.text(), s.values[j].text())
 			}
-			s.values = append(s.values, v.withOrigin(v.at))
 		}
 		for _, c := range x.cases {
 			for _, b := range c.sets {
-				if b.path == s.path {
+				if x.f.isSameKey(b.path, s.path) {
 					x.f.r.add(s.at, "is also set by case %q; remove it from one of them", c.name)
 				}
 			}
@@ -260,6 +267,8 @@ func (x *expansion) readSweep() {
 		for _, set := range x.flagSets {
 			if set.path == s.path {
 				s.values = []*node{set.value}
+			} else if x.f.isSameKey(set.path, s.path) {
+				x.f.r.add(s.at, "is also set by --set, as %q; write %q there to replace the swept values", set.path, s.path)
 			}
 		}
 		if len(s.values) > 0 {

@@ -51,10 +51,6 @@ func parseSets(flags []string, r *report) (out []assignment) {
 		if scratch := (&decoder{r: r, partial: true}); !scratch.accepts(n, f) {
 			continue
 		}
-		if i := slices.IndexFunc(out, func(a assignment) bool { return a.path == path }); i >= 0 {
-			r.add(where, "is set twice; remove one")
-			continue
-		}
 		out = append(out, assignment{path, n})
 	}
 	return out

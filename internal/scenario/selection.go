@@ -39,7 +39,7 @@ func (x *expansion) readSelection(n *node, withCases bool) selection {
 		return nil
 	}
 	s := selection{}
-	for _, a := range flatten(t, "") {
+	for _, a := range x.f.assignmentsOf(t) {
 		list, ok := a.value.value.([]*node)
 		switch {
 		case !slices.Contains(keys, a.path):
@@ -116,12 +116,13 @@ func (x *expansion) readRunTables(e *runSpec) {
 		x.f.r.add(e.Set.at, `is empty; write for instance set = { warmup = "5s" }, or remove it`)
 		return
 	}
-	for _, a := range flatten(t, "") {
+	for _, a := range x.f.assignmentsOf(t) {
+		isSame := func(path string) bool { return x.f.isSameKey(path, a.path) }
 		inCase := func(c caseSpec) bool {
-			return slices.ContainsFunc(c.sets, func(b assignment) bool { return b.path == a.path })
+			return slices.ContainsFunc(c.sets, func(b assignment) bool { return isSame(b.path) })
 		}
 		switch {
-		case slices.Contains(x.f.scenario.SweptKeys, a.path) || slices.ContainsFunc(x.cases, inCase):
+		case slices.ContainsFunc(x.f.scenario.SweptKeys, isSame) || slices.ContainsFunc(x.cases, inCase):
 			x.f.r.add(a.value.at, "is also set by a case or by [sweep]; remove it from one of them")
 		case x.checkAssignment(a):
 			e.sets = append(e.sets, assignment{a.path, a.value.withOrigin(a.value.at)})
