@@ -142,9 +142,12 @@ func (d *decoder) decodeText(n *node, v reflect.Value, f field, path string) {
 	}
 	spelling, err := unmarshal(s, v)
 	if err != nil {
-		text := err.Error()
-		if v.Type() == reflect.TypeFor[fault.Kind]() || v.Type() == reflect.TypeFor[fault.Target]() {
-			text += fmt.Sprintf("; the nearest is %s", nearestName(s, validValues(v.Type())))
+		text := cmp.Or(explainNegativeSkew(f.name, s), err.Error())
+		switch v.Type() {
+		case reflect.TypeFor[fault.Kind]():
+			text = explainName("kind", s, validValues(v.Type()), err)
+		case reflect.TypeFor[fault.Target]():
+			text = explainName("target", s, validValues(v.Type()), err)
 		}
 		d.fail(n, path, "%s", text)
 		return
@@ -201,7 +204,7 @@ func (d *decoder) decodeScalar(n *node, v reflect.Value, f field, path string) {
 					return
 				}
 			}
-			d.fail(n, path, "%q is not a valid value; write \"%s\"", s, strings.Join(f.oneof, `" or "`))
+			d.fail(n, path, "%q is not a valid value; %s", s, cmp.Or(suggestForeignValue(f.name, s), `write "`+strings.Join(f.oneof, `" or "`)+`"`))
 		case strings.TrimSpace(s) == "":
 			d.fail(n, path, "is empty; write %s", exampleOf(f))
 		default:

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
@@ -340,7 +341,7 @@ func (x *expansion) systemsOf(e *runSpec, path string) (out []*run.System) {
 		s, where := lookupSystem(name), x.originOf(path+".systems", j)
 		switch {
 		case s == nil:
-			x.f.r.add(where, "unknown system %q; the nearest is %s", name, nearestName(name, systemNames()))
+			x.f.r.add(where, "unknown system %q; %s", name, cmp.Or(suggestForeignValue("systems", name), "the nearest is "+nearestName(strings.ToLower(name), systemNames())))
 		case slices.Contains(e.Systems[:j], name):
 			x.f.r.add(where, "%q is listed twice; remove one", name)
 		case e.Mode == "": // the mode failed to decode

@@ -48,7 +48,7 @@ arrivals = "constant"
 clients = 10
 read_mode = "linearizable"
 ` + observedFor5s,
-		`x.toml:12: workload.read_mode: "linearizable" is not a valid value; write "local" or "leader" or "lease" or "readindex" or "sync"`},
+		`x.toml:12: workload.read_mode: "linearizable" is not a valid value; write "readindex", or "sync" for Zab`},
 	{`modes that systems cannot have`, `[workload]
 clients = 10
 read_mode = "sync"

@@ -21,6 +21,7 @@ func hasTimeUnit(t reflect.Type) bool {
 
 var (
 	spaceBeforeUnit = regexp.MustCompile(`([0-9.]) +([a-zµμ])`)
+	bitRate         = regexp.MustCompile(`^([0-9.]+) *([kmg]?)bit(?:/s)?$`) // "mbps" is ambiguous: tc means bytes
 	sharedUnit      = regexp.MustCompile(`^([0-9.]+) *- *([0-9.]+)([a-zµμ]+)$`)
 )
 
@@ -101,6 +102,9 @@ func intendedValue(n *node, t reflect.Type) string {
 		return ""
 	}
 	x, ok := parseNumber(n)
+	if m := bitRate.FindStringSubmatch(strings.ToLower(s)); m != nil && t.Kind() == reflect.Float64 {
+		x, ok = parseNumber(&node{value: m[1] + map[string]string{"k": "e3", "m": "e6", "g": "e9"}[m[2]]})
+	}
 	if !ok || t.Kind() != reflect.Float64 && (x != math.Trunc(x) || strings.Contains(s, "%")) {
 		return ""
 	}

@@ -109,7 +109,7 @@ flavour = "5ms"
 	{`a key that a distribution replaces`, `[network]
 jitter = "1ms"
 `,
-		`x.toml:11: network.jitter: unknown key; write the jitter into network.delay, for instance delay = "uniform(4ms, 6ms)"`},
+		`x.toml:11: network.jitter: unknown key; write network.delay, with the jitter in a distribution, for instance delay = "uniform(4ms, 6ms)"`},
 	{`a key that is near in its section, and nearer elsewhere`, `[network]
 rto_mn = "1ms"
 `,

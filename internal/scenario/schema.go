@@ -229,47 +229,6 @@ func Keys() (keys []string) {
 	return keys
 }
 
-// foreignKeyHints maps keys of other programs to advice on what to write instead.
-var foreignKeyHints = map[string]string{
-	"jitter": `write the jitter into %s.delay, for instance delay = "uniform(4ms, 6ms)"`,
-}
-
-// suggestKey returns a hint for an unknown key in a section. The hint names a key with a similar spelling, in
-// this section or another. If no key is similar, the hint lists the section's keys or points to the
-// reference. The argument sectionPath is the section with its list indexes.
-func suggestKey(section, sectionPath, name string) string {
-	sectionKeys := keysOf(section)
-	if text, ok := foreignKeyHints[name]; ok && slices.Contains(sectionKeys, "delay") {
-		return fmt.Sprintf(text, sectionPath)
-	}
-	best, bestDistance := schemaKey{}, -1
-	for _, k := range allKeys() {
-		d := editDistance(name, k.name)
-		switch {
-		case k.section == section && d <= (len(name)+2)/3:
-			d *= 2
-		case k.section != section && d <= len(name)/4:
-			d = 2*d + 1
-		default:
-			continue
-		}
-		if bestDistance < 0 || d < bestDistance {
-			best, bestDistance = k, d
-		}
-	}
-	switch {
-	case bestDistance < 0 && section != "" && len(sectionKeys) <= 12:
-		return fmt.Sprintf("[%s] has the keys %s", section, strings.Join(sectionKeys, ", "))
-	case bestDistance < 0:
-		return "docs/reference/keys.md describes all keys"
-	case best.section == section:
-		return "the nearest is " + join(sectionPath, best.name)
-	case best.section == "":
-		return "the nearest is " + best.name + ", which stands above the first [section]"
-	}
-	return "the nearest is " + join(best.section, best.name)
-}
-
 // keysOf lists the keys of a section.
 func keysOf(section string) (names []string) {
 	for _, k := range allKeys() {

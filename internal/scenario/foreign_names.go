@@ -1,0 +1,173 @@
+package scenario
+
+// A foreignName lists names that other tools use for one thing, and says what to write instead. The tools are
+// ZooKeeper, etcd, hashicorp/raft, Consul, YCSB, tc netem, Toxiproxy, Jepsen and Chaos Mesh.
+type foreignName struct {
+	in    string // sections that the row applies to, separated by spaces; empty for all sections
+	names string // names, separated by spaces; see foldName for the spellings that match
+	ours  string // our key or value; empty if raftzab does not support the thing
+	note  string // how our key or value differs, or what to do instead
+}
+
+// Sections that have the same keys.
+const (
+	linkSections = "network link fault clients writers readers"
+	raftSections = "raft etcd hashicorp etcd-server consul-server"
+	zabSections  = "zab zookeeper mixed"
+)
+
+const (
+	fixedMembership = `the members of a cluster are fixed; a server can leave with kind = "crash", and join with cluster.absent and kind = "start"`
+	noDeployment    = "raftzab chooses addresses, folders, logging and access itself; remove it"
+	noCorruption    = `stored data are never damaged; kind = "crash" with empty_disk = true loses a disk, and kind = "disk" with fail = true fails an fsync`
+	noStress        = `use kind = "stall" for a server that pauses repeatedly, or cpu.message or cpu.quota for slow servers`
+	jitterNote      = `with the jitter in a distribution, for instance delay = "uniform(4ms, 6ms)"`
+)
+
+// foreignKeys lists keys and sections of other tools. The first matching row counts, so a row for some
+// sections precedes a row for all sections.
+var foreignKeys = []foreignName{
+	// Names whose meaning depends on the section.
+	{"fault", "type action nemesis f toxic name", "fault.kind", ""},
+	{"fault", "node nodes server servers targets selector mode pods victim who", "fault.target", ""},
+	{"fault", "duration length timeout until end recoverAfter", "fault.for", ""},
+	{"fault", "time start after when startAt startTime", "fault.at", ""},
+	{"fault", "interval period repeat scheduler schedule cron", "fault.every", `for kind = "chaos"; the kinds "flap" and "stall" repeat with down and up`},
+	{"fault", "offset timeOffset clockOffset clockSkew delta", "fault.skew", "or back for a jump into the past"},
+	{"fault", "clockDrift", "fault.drift", ""},
+	{"fault", "grudge components partitions", "fault.groups", ""},
+	{"fault", "errno", "fault.fail", ""},
+	{"fault link", "direction stream bidirectional symmetric", "fault.both", "with from and to"},
+	{"fault link", "source src upstream", "fault.from", ""},
+	{"fault link", "destination dst dest downstream", "fault.to", ""},
+	{"fault", "toxicity probability percent", "", "a fault occurs in every trial; loss, duplicate and reorder are probabilities for each packet"},
+	{"disk", "latency delay sync writeLatency", "disk.fsync", ""},
+	{"workload", "target throughput qps rps tps ops opsPerSecond", "workload.rate", ""},
+	{"workload", "distribution", "workload.skew", "the exponent of Zipf's law"},
+	{"workload", "size", "workload.value_size", ""},
+	{"workload", "mode", "workload.read_mode", ""},
+	{raftSections, "timeout", "raft.election_timeout", ""},
+	{zabSections, "timeout electionTimeout", "zab.tick", "because Zab's timeout is tick times sync_limit"},
+	{linkSections, "rate throughput speed", "network.bandwidth", "in bits per second"},
+	{linkSections, "distribution", "network.delay", jitterNote},
+	{"network link", "limit buffer burst peakrate minburst queue", "", "the queue of a link has a fixed size; bandwidth sets how fast it empties"},
+	{"network", "protocol transport", "network.channel", ""},
+	{"cluster", "size n count", "cluster.voters", ""},
+	{"run", "system protocol protocols db", "run.systems", ""},
+
+	// Servers and protocols.
+	{"", "servers server nodes replicas members peers participants nodeCount clusterSize ensemble initialCluster bootstrapExpect", "cluster.voters", "the number of servers"},
+	{"", "learners learner nonVoters nonVotingServer readReplicas readReplica peerType", "cluster.observers", "the number of servers without a vote"},
+	{"", "datacenter datacenters zones", "cluster.regions", ""},
+	{"", "snapCount snapshotCount snapshotThreshold raftSnapshotThreshold", "cluster.snapshot_entries", ""},
+	{"", "snapshotInterval raftSnapshotInterval snapSizeLimitInKb", "", "snapshots depend only on the number of entries; write cluster.snapshot_entries"},
+	{"", "tickTime", "zab.tick", ""},
+	{"", "commitLogCount", "zab.committed_log", ""},
+	{"", "cnxTimeout connectToLearnerMasterLimit leaderConnectDelayDuringRetryMs", "", "write zab.connect_retry for the time between attempts to connect, and zab.init_limit for their limit"},
+	{"", "jvmFlags serverJvmFlags heap zkServerHeap", "zab.jvm", ""},
+	{"", "leaderServes", "workload.attach", `where "followers" keeps clients away from the leader`},
+	{"", "electionAlg", "", "Zab always uses Fast Leader Election; remove it"},
+	{"", "heartbeatInterval heartbeatTick heartbeatTicks heartbeatRTT", "raft.heartbeat", "as a duration"},
+	{"", "electionTick electionTicks electionRTT electionTimeoutMin electionTimeoutMax minElectionTimeout maxElectionTimeout", "raft.election_timeout", `as a range such as "1s-2s"`},
+	{"", "heartbeatTimeout", "raft.election_timeout", `where HeartbeatTimeout = 1s of hashicorp/raft is "1s-2s"`},
+	{"", "raftMultiplier performance", "raft.election_timeout", `where Consul's raft_multiplier = 5 is "5s-10s"`},
+	{"", "leaderLeaseTimeout", "", "the lease follows from raft.election_timeout; raft.check_quorum makes a leader without a majority step down"},
+	{"", "commitTimeout", "", "followers learn of commits as raft.commit_notice says"},
+	{"", "preVoteDisabled raftPrevoteDisabled disablePreVote", "raft.prevote", "with the opposite value"},
+	{"", "maxAppendEntries maxSizePerMsg batchSize", "raft.max_entries", "a number of entries"},
+	{"", "maxInflightMsgs maxInflight maxInflightBytes maxRPCsInFlight", "raft.window", "a number of messages"},
+	{"", "trailingLogs raftTrailingLogs snapshotCatchupEntries", "raft.trailing", ""},
+	{"", "forceSync unsafeNoFsync noSync fsyncLatency diskLatency", "disk.fsync", "the duration of one fsync"},
+	{"", "reconfig reconfigEnabled dynamicConfigFile strictReconfigCheck initialClusterState shutdownOnRemove autopilot leaveOnTerminate retryJoin membership", "", fixedMembership},
+	{"", "weight group priority quorum quorumSize", "", "a quorum is a majority of cluster.voters; election_timeout in [[node]] lets a server win more often"},
+	{"", "autopurge snapRetainCount purgeInterval preAllocSize maxSnapshots maxWals autoCompactionMode autoCompactionRetention quotaBackendBytes backendBatchInterval backendBatchLimit", "", "raftzab manages the storage itself; cluster.snapshot_entries sets how often the log is compacted"},
+	{"", "maxClientCnxns globalOutstandingLimit maxRequestBytes maxTxnOps maxbuffer jute", "", "servers have no settings that limit clients; workload.clients, workload.rate and workload.value_size set the load"},
+	{"", "dataDir dataLogDir walDir clientPort clientPortAddress secureClientPort port ports bindAddr listen listenPeerUrls listenClientUrls advertiseClientUrls initialAdvertisePeerUrls " +
+		"initialClusterToken endpoints connectString myid localID logLevel logger skipACL acl standaloneEnabled quorumListenOnAllIPs 4lw admin protocolVersion raftProtocol", "", noDeployment},
+
+	// Clients.
+	{"", "ycsb load benchmark generator", "workload", ""},
+	{"", "readProportion readRatio readFraction readShare readPercent readPercentage", "workload.reads", "a share from 0 to 1"},
+	{"", "updateProportion insertProportion writeProportion writeRatio writeFraction writes", "workload.reads", "the share of operations that are not writes"},
+	{"", "scanProportion readModifyWriteProportion deleteProportion maxScanLength scanLengthDistribution", "", "clients only read and write single keys; workload.reads is the share of reads"},
+	{"", "threadCount threads concurrency conns connections workers numClients", "workload.clients", ""},
+	{"", "recordCount keyCount keySpaceSize numKeys records", "workload.keys", ""},
+	{"", "requestDistribution zipf zipfian zipfianConstant hotspotDataFraction hotspotOpnFraction", "workload.skew", "the exponent of Zipf's law; YCSB's zipfian is 0.99"},
+	{"", "fieldLength fieldCount valSize valueLength payload payloadSize recordSize", "workload.value_size", "the bytes of a whole value"},
+	{"", "operationCount total opsPerKey", "", "clients work for a time; write observe, and workload.rate for the operations per second"},
+	{"", "maxExecutionTime timeLimit duration runtime", "observe", ""},
+	{"", "consistency consistencyMode readConsistency readOnlyOption linearizable serializable allowStale requireConsistent", "workload.read_mode", ""},
+	{"", "sessionTimeout minSessionTimeout maxSessionTimeout requestTimeout commandTimeout", "workload.timeout", "the time after which a client gives up; sessions do not expire"},
+	{"", "testCount repetitions iterations runs", "run.trials", ""},
+
+	// Network and faults.
+	{"", "netem tc net", "network", ""},
+	{"", "latency lag", "network.delay", "the time in one direction"},
+	{"", "ping roundTrip roundTripTime", "network.delay", "which is half of the round-trip time"},
+	{"", "jitter", "network.delay", jitterNote},
+	{"", "packetLoss lossRate drop dropRate", "network.loss", ""},
+	{"", "duplication", "network.duplicate", ""},
+	{"", "reordering gap", "network.reorder", ""},
+	{"", "corrupt corruption", "", "TCP discards a damaged packet, so write loss"},
+	{"", "correlation gemodel slot", "", `each packet is treated independently; for bursts use a fault of kind "link" or "flap"`},
+	{"", "mtu", "", "the size of packets is fixed; remove it"},
+	{"", "nemesis nemeses toxic toxics chaos failure failures", "fault", ""},
+	{"", "nemesisInterval", "fault.every", `with kind = "chaos"`},
+}
+
+// foreignValues lists values of other tools. The field in names our keys that take the values.
+var foreignValues = []foreignName{
+	{"kind", "kill kill9 sigkill sigterm terminate stop die fail failure shutdown podKill containerKill processKill nodeKill killNode killLeader killer podChaos", "crash", ""},
+	{"kind", "powerFailure powerLoss powerCut halt podFailure nodeFailure machineFailure lazyfs loseUnfsyncedWrites", "power-off", ""},
+	{"kind", "reboot bounce rollingRestart nodeStartStopper", "crash", "with for, the time until the server starts again"},
+	{"kind", "wipe amnesia diskLoss", "crash", "with for and empty_disk = true"},
+	{"kind", "recover revive", "restart", ""},
+	{"kind", "sigstop freeze suspend hang hammerTime", "pause", ""},
+	{"kind", "sigcont unpause unfreeze continue", "resume", ""},
+	{"kind", "gc gcPause jvmChaos", "stall", `or "pause" for a single pause`},
+	{"kind", "split netsplit splitBrain networkPartition startPartition partitioner partitionHalves partitionRandomHalves partitionMajority partitionMajoritiesRing majoritiesRing bridge partitionBridge partialPartition", "partition", "with groups, which may overlap"},
+	{"kind", "partitionOne partitionRandomNode partitionPrimaries disconnect blackhole down timeout", "isolate", ""},
+	{"kind", "drop block oneWay asymmetric iptables", "cut", ""},
+	{"kind", "stopPartition reconnect repair restore unpartition", "heal", ""},
+	{"kind", "delay latency jitter slow lag networkDelay slowNetwork", "link", "with delay"},
+	{"kind", "loss packetLoss networkLoss flaky corrupt", "link", "with loss"},
+	{"kind", "bandwidth rate throttle", "link", "with bandwidth"},
+	{"kind", "netem network networkChaos packet duplicate reorder", "link", "with delay, loss, duplicate, reorder or bandwidth"},
+	{"kind", "slowDisk diskLatency diskStall ioDelay ioLatency ioChaos io fsync", "disk", "with fsync"},
+	{"kind", "diskError diskFailure diskFull diskFill ioError ioFault", "disk", "with fail = true"},
+	{"kind", "skew drift clockSkew clockDrift clockScrambler bumpClock clockBump strobeClock clockStrobe resetClock time timeChaos timeSkew", "clock", "with skew, back or drift"},
+	{"kind", "moveLeader transferLeader transferLeadership leaderTransfer leadershipTransfer stepDown handover", "transfer", ""},
+	{"kind", "random monkey nemesis", "chaos", ""},
+	{"kind", "flapping", "flap", ""},
+	{"kind", "remove add join leave member membership reconfig reconfigure grow shrink replace promote demote decommission forceLeave addNode removeNode addServer removeServer " +
+		"addMember removeMember memberAdd memberRemove addVoter addNonvoter demoteVoter addLearner addPeer removePeer", "", fixedMembership},
+	{"kind", "corruption bitflip truncate truncateFile corruptFile fileCorruption mistake attrOverride", "", noCorruption},
+	{"kind", "stress stressChaos cpu cpuStress cpuBurn memory memoryStress oom", "", noStress},
+	{"kind", "reset resetPeer slowClose slicer limitData", "", `no fault changes a single connection; kind = "crash" closes a server's connections, and kind = "cut" silences a link`},
+	{"kind", "snapshot compact defrag", "", "cluster.snapshot_entries sets how often servers take snapshots"},
+
+	{"target", "primary primaries master coordinator", "leader", ""},
+	{"target", "secondary backup replica slave standby nonLeader", "follower", ""},
+	{"target", "one any anyNode randomNode", "random", ""},
+	{"target", "minorityThird", "minority", ""},
+	{"target", "quorum", "majority", ""},
+	{"target", "learner nonVoter readReplica", "observer", ""},
+	{"target", "all everyone cluster followers observers fixed fixedPercent randomMaxPercent", "", "list the servers, for instance [1, 2, 3], or write one fault for each"},
+	{"target", "client clients", "", "faults affect only servers and their links; [clients] sets the delay of clients"},
+
+	{"read_mode read", "linearizable consistent strong quorum safe readOnlySafe verifyLeader", "readindex", `or "sync" for Zab`},
+	{"read_mode read", "serializable stale eventual sequential weak any follower", "local", ""},
+	{"read_mode read", "leaseBased readOnlyLeaseBased leaseRead", "lease", ""},
+	{"read_mode read", "default", "leader", "for the default mode of Consul"},
+	{"attach", "learner learners nonVoters observer", "observers", ""},
+	{"attach", "all random roundRobin", "any", ""},
+	{"arrivals", "exponential random", "poisson", ""},
+	{"arrivals", "uniform fixed", "constant", ""},
+	{"mode", "simulation simulated simulator", "sim", ""},
+	{"mode", "real", "live", ""},
+	{"systems", "zk", "zookeeper", `or "zab" in mode "sim"`},
+	{"systems", "consul", "consul-server", `or "hashicorp" in mode "sim"`},
+	{"systems", "hashicorpRaft nomad vault", "hashicorp", ""},
+	{"systems", "etcdRaft", "etcd", ""},
+	{"systems", "paxos multiPaxos epaxos vr pbft kraft", "", "raftzab compares Raft and Zab; docs/extend.md explains how to add a system"},
+}
