@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -230,7 +231,7 @@ func (c *comparison) apply(p ...any) (any, error) {
 		return a.condition(c.sign, formatNumber(b), func(v any) bool {
 			switch v := v.(type) {
 			case results.Number:
-				return c.holds(float64(v), b)
+				return !math.IsNaN(float64(v)) && c.holds(float64(v), b)
 			case string:
 				x, err := strconv.ParseFloat(v, 64)
 				return err == nil && c.holds(x, b)
@@ -248,6 +249,9 @@ func (c *comparison) applyText(p ...any) (any, error) {
 		a.text += " " + c.sign + " " + strconv.Quote(want)
 		return Truth{a.rowSelector, func(t row) float64 {
 			text, _ := t.Value(a.name).(string)
+			if text == "" && want != "" && !isCensoredWithProbes(t) {
+				return math.NaN()
+			}
 			return truthValue(0, func(float64) bool { return (text == want) == equal })
 		}}, nil
 	case Field:
@@ -255,9 +259,20 @@ func (c *comparison) applyText(p ...any) (any, error) {
 		if _, quoted := p[1].(string); quoted {
 			text = strconv.Quote(want)
 		}
-		return a.condition(c.sign, text, func(v any) bool { return (fmt.Sprint(v) == want) == equal }), nil
+		column := results.ColumnOf(string(a))
+		return a.condition(c.sign, text, func(v any) bool {
+			notMeasured := v == "" && want != "" && column.Name != "" && !column.Key
+			return !notMeasured && (fmt.Sprint(v) == want) == equal
+		}), nil
 	}
 	panic(fmt.Sprintf("verdict: %T compared with a text", p[0]))
+}
+
+// isCensoredWithProbes reports whether a trial had probing clients and reached its time limit. Every text column
+// that can be empty needs these clients. So an empty text in such a trial is unfinished, and still counts.
+func isCensoredWithProbes(t row) bool {
+	trial, ok := t.(*results.Trial)
+	return ok && trial.Probed && trial.Outcome == results.Censored
 }
 
 func (f Field) condition(sign, value string, of func(v any) bool) Condition {
