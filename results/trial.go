@@ -111,9 +111,9 @@ type Trial struct {
 	Pressure       Number    `csv:"cpu_pressure" asked:"live" doc:"share of the trial, 0 to 1, in which a process on the machine waited for a core (/proc/pressure/cpu, some)"`
 	LateMS         Number    `csv:"late_ms" unit:"ms" asked:"live" doc:"with the switch: 99 % of the delayed packets were released at most this much too late"`
 	Reads          Number    `csv:"reads" asked:"workload" doc:"answered reads, of those due from the end of the warm-up to the end of observe"`
-	ReadsFailed    Number    `csv:"reads_failed" asked:"workload" doc:"reads that were refused or timed out"`
+	ReadsFailed    Number    `csv:"reads_failed" asked:"workload" label:"failed reads" doc:"reads that were refused or timed out"`
 	Writes         Number    `csv:"writes" asked:"workload" doc:"acknowledged writes"`
-	WritesFailed   Number    `csv:"writes_failed" asked:"workload" doc:"writes that were refused, or whose result the client does not know"`
+	WritesFailed   Number    `csv:"writes_failed" asked:"workload" label:"failed writes" doc:"writes that were refused, or whose result the client does not know"`
 	ReadP50        Number    `csv:"read_p50_ms" unit:"ms" asked:"workload" summary:"18" label:"read latency (ms)" doc:"median latency of reads, from the time at which the read was due (open loop) or sent (closed loop). A failed read counts as longer than all others; a quantile that falls on one is empty."`
 	ReadP99        Number    `csv:"read_p99_ms" unit:"ms" asked:"workload" doc:"99th percentile of the same; empty below 1000 reads"`
 	CommitP50      Number    `csv:"commit_p50_ms" unit:"ms" asked:"workload" summary:"19" label:"write latency (ms)" doc:"median latency of writes until the client has the acknowledgement, calculated like read_p50_ms"`

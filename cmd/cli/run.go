@@ -33,7 +33,8 @@ second are lost. To continue, run the same command again: the result files are t
 A scenario does not run again if the folder already has its results from the same flags, seed and program. For live
 trials the machine must also be the same, and so must Java and ZooKeeper if they are used. Live trials that --keep-live
 has kept from another program run again without this flag. --tier quick does not replace results of the full tier. In all
-these cases --force runs the scenario anyway. Stored live trials of a system that cannot run here stay in the results.
+these cases the stored results are printed, and --force runs the scenario anyway. Stored live trials of a system that
+cannot run here stay in the results.
 
 If only texts or figures of a scenario have changed, they are updated in the results without a new run.
 

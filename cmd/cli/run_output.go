@@ -11,12 +11,12 @@ import (
 	"raftzab/internal/runner"
 )
 
-// A resultPrinter prints the results of each scenario that runs. It is a runner.Listener.
+// A resultPrinter prints the results of each scenario. It is a runner.Listener.
 type resultPrinter struct {
 	out     io.Writer
 	verbose bool
 
-	several bool         // more than one scenario runs
+	several bool         // the call has more than one scenario
 	name    string       // name of the current scenario
 	columns []column     // columns of the current scenario's table
 	before  bytes.Buffer // output that precedes the product versions
@@ -28,7 +28,7 @@ func (p *resultPrinter) isBrief() bool { return p.several && !p.verbose }
 
 // Measured formats the results. The method Written prints them later, when the results files are complete.
 func (p *resultPrinter) Measured(m *runner.Measurement) {
-	table := summaryTable{m.Cells}
+	table := summaryTable{m.Cells, m.Summaries}
 	p.several, p.name, p.columns = m.Several, m.Scenario.Name, table.dataColumns(m.Scenario, m.Data, p.verbose)
 	p.before.Reset()
 	p.after.Reset()
@@ -37,6 +37,9 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 		return
 	}
 	table.print(&p.before, m.Scenario, p.columns, p.verbose)
+	if m.Data == nil {
+		fmt.Fprintln(&p.before, "data files are missing, so these are the medians of the summary. To create them: raftzab data")
+	}
 	if p.verbose {
 		printLiveVsSim(&p.after, m.Compared)
 		printVerdicts(&p.after, m.Verdicts)

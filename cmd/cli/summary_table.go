@@ -9,8 +9,10 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"raftzab/bench/metric"
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
 	"raftzab/plots/figure"
@@ -18,7 +20,10 @@ import (
 )
 
 // A summaryTable is the table that the run command prints after a scenario. It has one row per cell.
-type summaryTable struct{ rows []runner.Cell }
+type summaryTable struct {
+	rows      []runner.Cell
+	summaries []results.Summary // source of the numbers if the trials are not available
+}
 
 // defaultExpressions lists the default columns of the table, most important first. They follow the columns
 // that come from the scenario's figures. A table omits a column if no cell has a value for it.
@@ -39,32 +44,66 @@ var defaultExpressions = []string{
 var singleColumnExpr = regexp.MustCompile(`^(\w+)$|^(?:[\d.]+ ?\* ?)?\w{3,}\([^()]+\)$`)
 
 // tableExpressions returns the expressions that are evaluated for each cell. Expressions from the scenario's
-// figures come first.
-func tableExpressions(s *scenario.Scenario) (all []string) {
+// figures come first. The table shows the first numRequired expressions even if they do not fit in a line.
+// These are the numbers of the default figures of a workload, none of which can stand for the others.
+func tableExpressions(s *scenario.Scenario) (all []string, numRequired int) {
 	var texts []string
 	for _, f := range runner.Figures(s) {
 		texts = append(append(texts, f.Y), f.Measures...)
 	}
+	ofFigures := len(texts)
+	declared, _ := figure.Read(string(s.Text)) // a scenario that was loaded is valid TOML
+	required := declared.Figures == nil && slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Workload.Clients > 0 })
 	for _, c := range results.Columns { // the columns that the scenario names come next
 		if c.Group == "columns" && c.Numeric && slices.Contains(s.Asked(), c.Name) {
 			texts = append(texts, c.Name)
 		}
 	}
 	texts = append(texts, defaultExpressions...)
-	for _, text := range texts {
+	for i, text := range texts {
 		m := singleColumnExpr.FindStringSubmatch(text)
-		if m != nil && m[1] != "" {
+		if mean := "mean(" + text + ")"; slices.Contains(defaultExpressions, mean) { // the median hides rare events
+			text = mean
+		} else if m != nil && m[1] != "" {
 			text = "median(" + text + ")"
 		}
 		if m != nil && !slices.Contains(all, text) {
 			all = append(all, text)
 		}
+		if required && i < ofFigures {
+			numRequired = len(all)
+		}
 	}
-	return all
+	return all, numRequired
+}
+
+// hasNoMeaning reports whether an expression counts failures of a kind of operation that a cell does not have.
+func hasNoMeaning(text string, w *run.Workload) bool {
+	return w.Reads == 0 && strings.Contains(text, "reads_failed") || w.Reads == 1 && strings.Contains(text, "writes_failed")
+}
+
+// storedMedian returns the value of an expression for a cell, from the summaries. These have only medians.
+func (t *summaryTable) storedMedian(text string, cell *verdict.Cell) (verdict.Value, error) {
+	for _, s := range t.summaries {
+		if s.System == cell.System && s.Mode == cell.Mode && s.Case == cell.Case && slices.Equal(s.Swept, cell.Swept) && text == "median("+s.Measure+")" {
+			orCensored := func(x results.Number) float64 { // the file has an empty field for a censored value
+				if !analysis.Finite(x) {
+					return math.Inf(1)
+				}
+				return float64(x)
+			}
+			v := verdict.Value{X: orCensored(s.Median), N: s.N, Censored: s.Censored}
+			if s.N >= results.LeastForInterval {
+				v.Interval = &metric.Interval{Low: orCensored(s.Low), High: orCensored(s.High)}
+			}
+			return v, nil
+		}
+	}
+	return verdict.Value{}, verdict.ErrAbsent
 }
 
 // dataColumns computes the data columns of the table. If verbose is false, it stops when the columns fill a
-// line.
+// line. If data is nil, the numbers come from the summaries.
 func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, verbose bool) (all []column) {
 	scope := verdict.Scope{Columns: s.Asked(), Reads: s.Reads(), Watched: len(t.rows) > 0}
 	for _, r := range t.rows {
@@ -74,19 +113,23 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 	watched := scope
 	watched.Watched = true
 	n, censored := make([]int, len(t.rows)), make([]int, len(t.rows))
-	for _, text := range tableExpressions(s) {
+	texts, numRequired := tableExpressions(s)
+	for k, text := range texts {
 		m, err := verdict.CompileMeasure(text, scope)
 		if err != nil { // the scenario has no such column
 			continue
 		}
 		_, notObservable := verdict.CompileMeasure(text, watched) // non-nil if trials with the key observe lack the measure
-		c := column{header: text, texts: make([]string, len(t.rows)), numbers: map[string][]float64{}}
+		c := column{header: text, required: k < numRequired, texts: make([]string, len(t.rows)), numbers: map[string][]float64{}}
 		for i := range t.rows {
 			cell := &scope.Cells[i]
-			if x := &t.rows[i].Spec.Settings; notObservable != nil && x.Observe > 0 || x.Probe.Interval == 0 && strings.Contains(text, "settled") {
+			if x := &t.rows[i].Spec.Settings; notObservable != nil && x.Observe > 0 || hasNoMeaning(text, &x.Workload) {
 				continue
 			}
-			v, err := m.Value(data, &verdict.Series{System: cell.System, Where: func(o *verdict.Cell) bool { return o == cell }}, s.Seed)
+			v, err := t.storedMedian(text, cell)
+			if data != nil {
+				v, err = m.Value(data, &verdict.Series{System: cell.System, Where: func(o *verdict.Cell) bool { return o == cell }}, s.Seed)
+			}
 			if err != nil || strings.HasPrefix(text, "quantile") && v.N < results.LeastForTails { // too few trials have a value
 				continue
 			}
@@ -98,7 +141,7 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 			c.numbers[cell.System] = append(c.numbers[cell.System], v.X)
 		}
 		all = append(all, c)
-		if !verbose && tableWidth(all) > lineWidth {
+		if !verbose && k+1 >= numRequired && tableWidth(all) > lineWidth {
 			break
 		}
 	}

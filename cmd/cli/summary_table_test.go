@@ -98,7 +98,7 @@ func TestSummaryMarksDisturbedTrials(t *testing.T) {
 // The table starts with the measures that the scenario's figures show.
 func TestTheNumbersOfTheFiguresComeFirst(t *testing.T) {
 	text := "[[figure]]\nname = \"a\"\nmark = \"cdf\"\ny = \"votes\"\n[[figure]]\nname = \"b\"\nmark = \"line\"\nmeasures = [\"share(leader == 5)\", \"24 * mean(terms)\", \"median(votes) / median(messages)\"]\n"
-	got := tableExpressions(&experiments.Scenario{Text: []byte(text)})
+	got, _ := tableExpressions(&experiments.Scenario{Text: []byte(text)})
 	if want := []string{"median(votes)", "share(leader == 5)", "24 * mean(terms)", "median(elect_ms)"}; !slices.Equal(got[:4], want) || len(slices.Compact(slices.Sorted(slices.Values(got)))) != len(got) {
 		t.Errorf("%q", got)
 	}

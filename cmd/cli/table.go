@@ -16,9 +16,10 @@ const lineWidth = 100
 
 // A column is a table column with one text per row. An empty text means that there is no value.
 type column struct {
-	header  string
-	texts   []string
-	numbers map[string][]float64 // values by system; set only for columns of measures
+	header   string
+	texts    []string
+	numbers  map[string][]float64 // values by system; set only for columns of measures
+	required bool                 // the column is printed even if it needs a further table
 }
 
 func (c column) empty() bool {
@@ -66,7 +67,8 @@ func cellColumns(cells []*run.Cell, all bool) (names []column) {
 }
 
 // printTable prints the name columns and as many data columns as fit in a line. Earlier data columns have
-// priority. If the argument all is true, the remaining columns follow in further tables.
+// priority. Required columns that remain follow in further tables. If the argument all is true, all remaining
+// columns do.
 func printTable(out io.Writer, names, data []column, all bool) {
 	data = slices.DeleteFunc(slices.Clone(data), column.empty)
 	for len(data) > 0 {
@@ -93,6 +95,9 @@ func printTable(out io.Writer, names, data []column, all bool) {
 		}
 		data = rest
 		if !all {
+			data = slices.DeleteFunc(data, func(c column) bool { return !c.required })
+		}
+		if !all && len(data) == 0 {
 			return
 		}
 		fmt.Fprintln(out)

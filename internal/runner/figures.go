@@ -2,12 +2,12 @@ package runner
 
 import (
 	"cmp"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"slices"
 
 	texts "raftzab"
-	"raftzab/bench/verdict"
 	"raftzab/internal/scenario"
 	"raftzab/plots/figure"
 	"raftzab/plots/marks"
@@ -17,17 +17,18 @@ import (
 // Figures returns the figures that a scenario declares, or the default figures if it declares none.
 func Figures(s *scenario.Scenario) []figure.Figure {
 	f, err := figure.Read(string(s.Text))
-	if err != nil || f.Figures == nil {
-		scope, facts := verdict.Scope{Reads: s.Reads(), Watched: len(s.Cells) > 0}, figure.Facts{}
-		for _, c := range s.Cells {
-			scope.Cells = append(scope.Cells, verdict.Cell{Mode: string(c.Mode), Case: c.Case, System: c.System, Swept: c.Swept})
-			scope.Watched = scope.Watched && c.Settings.Observe > 0
-			facts.Probed, facts.Clients = facts.Probed || c.Settings.Probe.Interval > 0, facts.Clients || c.Settings.Workload.Clients > 0
-			facts.Regions = facts.Regions || c.Settings.Cluster.Regions != nil
-		}
-		f.Figures = figure.Default(scope, facts)
+	if err == nil && f.Figures != nil {
+		return f.Figures
 	}
-	return f.Figures
+	d := &results.Data{} // the cells as the manifest will have them
+	for i := range s.Cells {
+		c := &s.Cells[i]
+		settings, _ := json.Marshal(c.Settings) // recordCell reports the error when the cell runs
+		d.Manifest.Cells = append(d.Manifest.Cells, results.Cell{Mode: string(c.Mode), Case: c.Case, System: c.System, Swept: c.Swept, Settings: settings})
+	}
+	scope := figure.ScopeOf(d)
+	scope.Reads = s.Reads()
+	return figure.Default(scope, figure.FactsOf(d))
 }
 
 // drawRequest returns the request to draw the figures of a scenario from the results in dir.

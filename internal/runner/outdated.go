@@ -25,7 +25,7 @@ func (j *job) canSkip(s *scenario.Scenario) bool {
 		why = j.outdatedReason(s, dir)
 	}
 	switch {
-	case len(s.Cells)+len(s.Skipped()) == 0:
+	case isEmpty(s):
 		fmt.Fprintf(j.Log, "%s has nothing to run with these flags; use --tier full\n", s.Name)
 	case why == "":
 		fmt.Fprintf(j.Log, "%s: %s already has the results of this scenario, flags and program; use --force to run it again\n", s.Name, dir)
@@ -37,6 +37,9 @@ func (j *job) canSkip(s *scenario.Scenario) bool {
 	}
 	return true
 }
+
+// isEmpty reports whether the flags leave nothing of a scenario.
+func isEmpty(s *scenario.Scenario) bool { return len(s.Cells)+len(s.Skipped()) == 0 }
 
 // outdatedReason returns why the results in dir are outdated. It returns "" if dir already holds the results
 // that a run would write.

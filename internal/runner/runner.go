@@ -46,7 +46,8 @@ type Config struct {
 	Listener Listener  // can be nil
 }
 
-// A Listener receives the results of each scenario that runs.
+// A Listener receives the results of each scenario. It gets the stored results of a scenario that does
+// not run again.
 type Listener interface {
 	// Measured is called after the last trial. The listener must not keep the rows, because their memory is
 	// needed to draw the figures.
@@ -55,14 +56,17 @@ type Listener interface {
 	Written(dir string, hasFigures bool)
 }
 
-// A Measurement holds the results of a scenario before they are written.
+// A Measurement holds the results of a scenario.
 type Measurement struct {
 	Scenario *scenario.Scenario
-	Several  bool // other scenarios run in the same call
+	Several  bool // the call has other scenarios
 	Cells    []Cell
 	Data     *verdict.Data // the same rows as in Cells, for expressions
 	Verdicts []results.Verdict
 	Compared []results.Comparison
+
+	// Summaries replaces the rows if the stored data files are not read. Data is nil then.
+	Summaries []results.Summary
 }
 
 // A Cell is a measured cell: its settings and its rows.
@@ -77,7 +81,7 @@ type job struct {
 	ctx      context.Context
 	shard    [2]int              // Config.Shard, parsed for run.Options
 	flags    []string            // Config.Options as the flags that the manifest records
-	several  bool                // more than one scenario runs
+	several  bool                // the call has more than one scenario with cells
 	reasons  map[string][]string // names of the scenarios that must run, by the reason for running
 	skipped  []results.LeftOut   // systems that were already logged as skipped
 	progress *progress.Display
@@ -107,6 +111,7 @@ func (j *job) run(scenarios []*scenario.Scenario) error {
 	if err := j.checkSystems(scenarios); err != nil {
 		return err
 	}
+	j.several = len(slices.DeleteFunc(slices.Clone(scenarios), isEmpty)) > 1
 	var errs error
 	var outdated []*scenario.Scenario
 	for _, s := range scenarios {
@@ -116,6 +121,7 @@ func (j *job) run(scenarios []*scenario.Scenario) error {
 			outdated = append(outdated, s)
 		case len(s.Cells) > 0:
 			errs = errors.Join(errs, j.refreshOutputs(s))
+			j.showStored(s)
 		}
 	}
 	if len(outdated) == 0 {
@@ -147,7 +153,6 @@ func (j *job) runAll(scenarios []*scenario.Scenario) (err error) {
 		}
 		folders = append(folders, folder)
 	}
-	j.several = len(scenarios) > 1
 	j.startProgress(j.Out, scenarios)
 	j.progress.Quiet = !j.Verbose
 	j.announce(scenarios)

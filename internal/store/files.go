@@ -83,7 +83,11 @@ func namedFigures(l *owned.List, d *results.Data) []figure.Figure {
 	}
 	scope := figure.ScopeOf(d)
 	scope.Reads = slices.ContainsFunc(d.Files(), func(f results.File) bool { return strings.HasPrefix(f.Name, "reads-") })
-	all := figure.Default(scope, figure.FactsOf(d))
+	facts := figure.FactsOf(d)
+	all := figure.Default(scope, facts)
+	if facts.Clients { // releases that stored no list drew these figures for every workload
+		all = append(all, figure.Figure{Name: "latency"}, figure.Figure{Name: "staleness"})
+	}
 	if !l.Exists(Notes) {
 		for name := range strings.FieldsSeq(figuresOf506c419) {
 			if l.Exists(Figures + name + ".svg") {

@@ -13,51 +13,84 @@ type Facts struct {
 	Probed  bool // Probing clients write continuously ([probe]).
 	Clients bool // Workload clients read and write ([workload]).
 	Regions bool // The servers are placed in named regions.
+
+	// Each of these fields is true if at least one cell has the feature.
+	observed   bool // The key observe is set.
+	faults     bool // Faults occur while workload clients work.
+	writes     bool // Workload clients write.
+	staleReads bool // Workload clients write, and read in a mode that can return an old value.
+	windows    bool // The key workload.window is set.
+	timeline   bool // The key probe.timeline is set.
 }
 
 // FactsOf returns the facts of the scenario that produced d.
 func FactsOf(d *results.Data) (f Facts) {
 	for _, c := range d.Manifest.Cells {
 		var s struct {
-			Probe    struct{ Interval string }
-			Workload struct{ Clients int }
-			Cluster  struct{ Regions []string }
+			Observe  string
+			Probe    struct{ Interval, Timeline string }
+			Workload struct {
+				Clients          int
+				Reads            float64
+				ReadMode, Window string
+			}
+			Cluster struct{ Regions []string }
+			Faults  []struct{}
 		}
-		if json.Unmarshal(c.Settings, &s) == nil {
-			f.Probed, f.Clients = f.Probed || milliseconds(s.Probe.Interval) > 0, f.Clients || s.Workload.Clients > 0
-			f.Regions = f.Regions || s.Cluster.Regions != nil
+		if json.Unmarshal(c.Settings, &s) != nil {
+			continue
 		}
+		w := s.Workload
+		f.Probed = f.Probed || milliseconds(s.Probe.Interval) > 0
+		f.Clients = f.Clients || w.Clients > 0
+		f.Regions = f.Regions || s.Cluster.Regions != nil
+		f.observed = f.observed || milliseconds(s.Observe) > 0
+		f.faults = f.faults || w.Clients > 0 && len(s.Faults) > 0
+		f.writes = f.writes || w.Clients > 0 && w.Reads < 1
+		f.staleReads = f.staleReads || w.Reads > 0 && w.Reads < 1 && w.ReadMode != "readindex"
+		f.windows = f.windows || milliseconds(w.Window) > 0
+		f.timeline = f.timeline || milliseconds(s.Probe.Timeline) > 0
 	}
 	return f
 }
 
-// Default returns the figures for a scenario that declares no figures. A sweep is drawn as a line against the
-// swept key. Cases are drawn as rows of dots, and a single cell as a distribution.
+// maxTimeSeries is the largest number of cells for which Default draws a time series of each cell.
+const maxTimeSeries = 6
+
+// Default returns the figures for a scenario that declares no figures, the most important first. A sweep is
+// drawn as a line against the swept key. Cases are drawn as rows of dots, and a single cell as a distribution.
 func Default(s verdict.Scope, facts Facts) (all []Figure) {
-	add := func(name, title, column string) {
-		all = append(all, withDefaultMark(s, Figure{Name: name, Title: title}, column))
-	}
-	switch {
-	case facts.Clients:
-		add("throughput", "Throughput", "throughput_ops_s")
-		add("latency", "Latency of writes", "commit_p50_ms")
-		if s.Reads {
-			add("staleness", "Stale reads", "stale")
+	addIf := func(wanted bool, name, title, column string) {
+		if wanted {
+			all = append(all, withDefaultMark(s, Figure{Name: name, Title: title}, column))
 		}
-	case s.Watched:
-		add("availability", "Time in which writes succeeded", "up")
-		add("leader-changes", "Changes of leader", "leader_changes")
-	default:
-		add("election-latency", "Time to replace a leader", "elect_ms")
+	}
+	if !s.Watched { // some trials end with an election
+		addIf(true, "election-latency", "Time to replace a leader", "elect_ms")
+		addIf(facts.Probed, "outage", "Outage that clients see", "outage_ms")
 		phases := withDefaultMark(s, Figure{Name: "election-phases", Title: "Phases of an election"}, "elect_ms")
 		phases.Mark, phases.Y, phases.Measures = Phases, "", []string{"detect_ms", "vote_ms", "activate_ms"}
 		all = append(all, phases)
 		if facts.Regions {
 			all = append(all, Figure{Name: "regions", Title: "Time to replace a leader, by the region of the new one", Mark: Dots, X: "leader", Y: "median(elect_ms)"})
 		}
-		if facts.Probed {
-			add("outage", "Outage that clients see", "outage_ms")
-		}
+	}
+	reads := facts.Clients && s.Reads
+	writes := facts.writes || facts.Clients && !s.Reads
+	disrupted := facts.faults || !facts.Clients && (s.Watched || facts.observed)
+	addIf(disrupted && facts.Probed, "availability", "Time in which writes succeeded", "up")
+	addIf(facts.faults && writes, "failed-writes", "Writes that failed", "writes_failed")
+	addIf(facts.faults && reads, "failed-reads", "Reads that failed", "reads_failed")
+	addIf(disrupted, "leader-changes", "Changes of leader", "leader_changes")
+	addIf(reads, "read-latency", "Latency of reads", "read_p50_ms")
+	addIf(facts.staleReads, "staleness", "Stale reads", "stale")
+	addIf(facts.Clients, "throughput", "Throughput", "throughput_ops_s")
+	addIf(writes, "latency", "Latency of writes", "commit_p50_ms")
+	if facts.windows && len(s.Cells) <= maxTimeSeries {
+		all = append(all, Figure{Name: "throughput-over-time", Title: "Operations per second", Mark: Rate})
+	}
+	if facts.timeline && len(s.Cells) <= maxTimeSeries {
+		all = append(all, Figure{Name: "timeline", Title: "Leaders and writes over time", Mark: Timeline})
 	}
 	return all
 }
@@ -90,7 +123,7 @@ func withDefaultMark(s verdict.Scope, f Figure, column string) Figure {
 		!slices.Equal(dimensions, []string{"system", "mode"}) {
 		f.Mark, f.Y = Dots, "median("+column+")"
 	}
-	if f.Mark != CDF && slices.Contains([]string{"up", "stale", "leader_changes"}, column) { // Use the mean, because the median is mostly 0 or 1.
+	if f.Mark != CDF && slices.Contains([]string{"up", "stale", "leader_changes", "writes_failed", "reads_failed"}, column) { // Use the mean, because the median is mostly 0 or 1.
 		f.Y = "mean(" + column + ")"
 	}
 	for _, key := range append([]string{"case"}, keys...) { // Use panels to limit the series per plot.
