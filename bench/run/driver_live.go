@@ -278,6 +278,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressur
 	h := &w.handler
 	before, measured := live.ReadPressure()
 	w.network.Reset()
+	h.hidesMessages = !w.seesMessages
 	h.prepare(w.servers, trial, probed, w.servers.Now())
 	if err := h.run(w.ctx); err != nil {
 		return row, 0, err
@@ -290,7 +291,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressur
 	if err := w.inject(h.active.repairFaults(&w.cell.Settings)); err != nil {
 		return row, 0, err
 	}
-	row = h.resultRow(trial, w.seesMessages)
+	row = h.resultRow()
 	if measured {
 		pressure = after.Since(before)
 		row.Pressure = results.Number(pressure)

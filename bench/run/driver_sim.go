@@ -96,7 +96,7 @@ func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, check
 		return row, 0, nil, err
 	}
 	what, err := catchPanic(func() error { return h.run(w.ctx) })
-	row = h.resultRow(trial, true)
+	row = h.resultRow()
 	if what == "" {
 		if v := w.checks.Violation(); v != nil {
 			what = v.Error()

@@ -87,7 +87,7 @@ func TestEventsOfWholeTrialsAllocateNothing(t *testing.T) {
 		for _, probed := range []bool{false, true} {
 			w := openSimWorker(t, failoverCell(system, fault.PowerOff, 1))
 			const trials = 10
-			allocations := testing.AllocsPerRun(1, func() { // AllocsPerRun runs once before it counts
+			allocations := testing.AllocsPerRun(5, func() { // AllocsPerRun runs once before it counts
 				for trial := range trials {
 					w.runPass(trial, probed)
 				}

@@ -27,7 +27,7 @@ func Effective(c *Cell) string {
 	text += fmt.Sprintln(s.Requests)
 	for i := range s.Faults {
 		f := &s.Faults[i]
-		text += fmt.Sprintf("%v %v %+v\n", f.At, f.Phase, faultPlan(f, s))
+		text += fmt.Sprintf("%v %v %v %+v\n", f.At, f.Phase, f.Measure, faultPlan(f, s))
 		for _, d := range []any{f.Every, f.Down, f.Up} {
 			text += fmt.Sprintln(d)
 		}

@@ -85,7 +85,7 @@ func TestChaosInjectsFaultsOnlyBetweenItsStartAndEnd(t *testing.T) {
 				if !ok {
 					break
 				}
-				at, fs = append(at, now), append(fs, f)
+				at, fs = append(at, now), append(fs, f.Fault)
 			}
 		}
 	}

@@ -151,7 +151,7 @@ func TestPaperMSEndsWhenAllVotersHaveHeardFromTheNewLeader(t *testing.T) {
 		if err := st.handler.run(context.Background()); err != nil {
 			t.Fatal(err)
 		}
-		row := st.handler.resultRow(trial, true)
+		row := st.handler.resultRow()
 		want := row.DetectMS + row.VoteMS + 30
 		if row.Leader == 5 || st.handler.failover.oldLeader == 5 {
 			want -= 20

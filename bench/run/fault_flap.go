@@ -10,9 +10,10 @@ import (
 // A flapSource cuts and restores links repeatedly until its end time. The target is either all links of a
 // server, or some links in one direction. The source chooses the target once, at the first cut.
 type flapSource struct {
-	target   *fault.Schedule // a schedule that is used only to choose the target
-	cuts     []fault.Fault   // faults that take the links down; nil until the target is known
-	repairs  []fault.Fault   // faults that bring the same links up again
+	plan     fault.Plan
+	targets  *targetPicker
+	cuts     []fault.Fault // faults that take the links down; nil until the target is known
+	repairs  []fault.Fault // faults that bring the same links up again
 	servers  []NodeID
 	down, up random.Distribution
 	rng      *rand.Rand
@@ -23,13 +24,13 @@ type flapSource struct {
 }
 
 // newFlapSource returns the source for the scenario's i-th fault. The kind of that fault must be flap.
-func (c *Cell) newFlapSource(i, trial int, at Time, target *fault.Schedule) *flapSource {
+func (c *Cell) newFlapSource(i, trial int, plan fault.Plan, targets *targetPicker) *flapSource {
 	p := &c.Settings.Faults[i]
 	var servers []NodeID
 	for id := range c.Settings.memberCount() {
 		servers = append(servers, NodeID(id+1))
 	}
-	return &flapSource{target: target, servers: servers, down: *p.Down, up: *p.Up, rng: random.Stream(c.Seed, trial, random.Schedule, 1<<34+uint64(i)), next: at, end: at + p.For.Time()}
+	return &flapSource{plan: plan, targets: targets, servers: servers, down: *p.Down, up: *p.Up, rng: random.Stream(c.Seed, trial, random.Schedule, 1<<34+uint64(i)), next: plan.At, end: plan.At + p.For.Time()}
 }
 
 // Next returns when to call Due next, or 0 if the source has ended.
@@ -40,7 +41,7 @@ func (f *flapSource) Next() Time {
 	case f.next >= f.end:
 		return 0
 	}
-	return max(1, f.next, f.target.Next())
+	return max(1, f.next)
 }
 
 // Due returns the next fault that is due, if any. Call it until it returns false. Links stay down or up for
@@ -71,16 +72,21 @@ func (f *flapSource) Due(now Time, v fault.View) (fault.Fault, bool) {
 // found yet.
 func (f *flapSource) takeDown(now Time, v fault.View) []fault.Fault {
 	if f.cuts == nil {
-		for found, ok := f.target.Due(now, v); ok; found, ok = f.target.Due(now, v) {
-			f.cuts = append(f.cuts, found)
-			if found.Kind == fault.Isolate {
-				f.repairs = append(f.repairs, fault.Fault{Kind: fault.Heal, From: found.Nodes, To: f.servers}, fault.Fault{Kind: fault.Heal, From: f.servers, To: found.Nodes})
-			} else {
-				f.repairs = append(f.repairs, fault.Fault{Kind: fault.Heal, From: found.From, To: found.To})
-			}
-		}
-		if f.cuts == nil {
+		found, ok := f.targets.pick(&f.plan, v)
+		if !ok {
+			f.next = now + retryInterval
 			return nil
+		}
+		f.cuts = []fault.Fault{found}
+		if f.plan.Both && found.Kind == fault.Cut {
+			f.cuts = append(f.cuts, reversed(found))
+		}
+		for _, cut := range f.cuts {
+			if cut.Kind == fault.Isolate {
+				f.repairs = append(f.repairs, fault.Fault{Kind: fault.Heal, From: cut.Nodes, To: f.servers}, fault.Fault{Kind: fault.Heal, From: f.servers, To: cut.Nodes})
+			} else {
+				f.repairs = append(f.repairs, fault.Fault{Kind: fault.Heal, From: cut.From, To: cut.To})
+			}
 		}
 	}
 	f.isDown, f.next = true, now+max(minFaultGap, f.down.Draw(f.rng))

@@ -66,7 +66,7 @@ func TestFlappingLinksAlternateAndAreUpAtTheEnd(t *testing.T) {
 			}
 			before := len(down)
 			for f, ok := a.Due(now, 0, healthyView{}); ok; f, ok = a.Due(now, 0, healthyView{}) {
-				down.apply(f, 5)
+				down.apply(f.Fault, 5)
 			}
 			if n := len(down) - 1; n != want && n != 0 || len(down) == before && late == 0 {
 				t.Errorf("trial %d: %d links are down at %v", trial, n, now)

@@ -1,83 +1,99 @@
 package run
 
 import (
-	"errors"
 	"slices"
 
 	"raftzab/bench/fault"
+	"raftzab/internal/faultstate"
 	"raftzab/protocols"
 )
 
-// injectDue injects all faults that are due, and reports each fault to the meters.
+// injectDue injects all faults that are due.
 func (h *trialHandler) injectDue(now Time) {
 	for {
-		f, ok := h.scheduler.Due(now-h.base, h.lastHeartbeat()-h.base, h.sys)
+		e, ok := h.scheduler.Due(now-h.base, h.lastHeartbeat()-h.base, h.sys)
 		if !ok {
-			break
+			return
 		}
 		h.beginObserving(now)
-		h.join.onFault(now, f)
-		h.failover.onFault(f)
-		leader := h.currentLeader()
-		deposes := h.mayDepose(f, leader)
-		if f.Kind == fault.Heal || deposes {
-			h.splitBrain.onFault(now, f, leader, &h.probes)
+		leader, before := h.leaderAtFault(), h.viewLeader()
+		reached := leader != protocols.None && h.scheduler.state.ReachesMajority(leader, h.faultsBeside(e.Owner))
+		faults := h.scheduler.state.Apply(&e, h.sys)
+		threat := indirect
+		if leader != protocols.None {
+			threat = h.threatOf(&e, leader, reached)
 		}
-		h.recovery.onFault(now, f, leader, &h.probes)
-		h.timeline.onFault(f)
-		if !h.leaderHit && deposes {
-			h.leaderHit = true
-			h.failover.begin(now, f, h.sys)
-			if h.figure16 != nil {
-				h.figure16.stopWithholding()
-			}
-			h.probes.begin(now)
-			if h.load != nil {
-				h.load.onLeaderFault(now)
-			}
+		h.reportFault(now, &e, leader, threat)
+		chosen := h.scheduler.chosen
+		s := suspect{e.Owner, threat, e.Owner == chosen || threat > indirect && !h.scheduler.inBackground(e.Owner), now, now}
+		if leader != protocols.None && (chosen < 0 || chosen == e.Owner) && h.replacesSuspect(s, e.IsRepair(), before) {
+			h.openSuspect(s, e.Fault)
 		}
-		if err := h.inject(f); err != nil {
-			h.err = err
+		for _, f := range faults {
+			h.inject(now, f)
 		}
-		if h.load != nil {
-			h.load.onFault(now, f.Kind)
-		}
-		h.active.record(f)
-		if (f.Kind == fault.Crash || f.Kind == fault.PowerOff) && slices.Contains(f.Nodes, h.failover.oldLeader) {
-			h.failover.onStepDown(now)
+		if e.Fail && !e.Private && !h.probed && leader != protocols.None {
+			h.probes.write(now, h, leader) // a disk fails only when it is used
 		}
 	}
 }
 
-// inject applies a fault to the system. When a clock fault ends, the clock returns to its configured drift.
-func (h *trialHandler) inject(f fault.Fault) error {
+// reportFault passes a fault or a repair to the meters.
+func (h *trialHandler) reportFault(now Time, e *faultstate.Event, leader NodeID, threat threat) {
+	h.timeline.onFault(e.Fault)
+	if h.load != nil {
+		h.load.onFault(now, e.Kind)
+	}
+	if !h.countsForRecovery(e) {
+		return
+	}
+	h.join.onFault(now, e.Fault)
+	h.recovery.onFault(now, e.Fault, leader, &h.probes)
+	if e.Kind == fault.Heal || threat > indirect {
+		h.splitBrain.onFault(now, e.Fault, leader, &h.probes)
+	}
+}
+
+// countsForRecovery reports whether an event can start the measurement of a recovery. If the scenario has
+// chosen a fault, only that fault and explicit repairs count. Otherwise the events of stall, flap and chaos
+// count only if no other fault is repaired.
+func (h *trialHandler) countsForRecovery(e *faultstate.Event) bool {
+	if chosen := h.scheduler.chosen; chosen >= 0 {
+		return e.Owner == chosen || e.IsRepair() && !e.Private
+	}
+	repeats := func(f *FaultSpec) bool {
+		return f.Kind == fault.Stalling || f.Kind == fault.Flapping || f.Kind == fault.Chaotic
+	}
+	all := h.cell.Settings.Faults
+	if !repeats(&all[e.Owner]) {
+		return true
+	}
+	for i := range all {
+		switch f := &all[i]; f.Kind {
+		case fault.Heal, fault.Restart, fault.Resume, fault.Start:
+			return false
+		case fault.Crash, fault.PowerOff, fault.Pause, fault.Partition, fault.Isolate, fault.Cut:
+			if f.For > 0 {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// inject applies a fault to the system.
+func (h *trialHandler) inject(now Time, f fault.Fault) {
 	if f.Kind == fault.Restart && f.Empty && h.checks != nil {
 		h.checks.Emptied(f.Nodes)
 	}
-	err := h.sys.Inject(f)
-	if f.Kind == fault.Clock && f.Back {
-		for _, pace := range h.cell.Settings.restoreDrift(f.Nodes) {
-			err = errors.Join(err, h.sys.Inject(pace))
-		}
+	if err := h.sys.Inject(f); err != nil {
+		h.err = err
 	}
-	return err
-}
-
-// mayDepose reports whether the fault f may cause the current leader to lose its leadership. The time of the
-// first fault that may do so is called t0.
-func (h *trialHandler) mayDepose(f fault.Fault, leader NodeID) bool {
-	if leader == protocols.None {
-		return false
+	h.active.record(f)
+	h.failover.onFault(f)
+	if (f.Kind == fault.Crash || f.Kind == fault.PowerOff) && slices.Contains(f.Nodes, h.failover.oldLeader) {
+		h.failover.onStepDown(now)
 	}
-	switch f.Kind {
-	case fault.Cut:
-		return slices.Contains(f.From, leader) || slices.Contains(f.To, leader)
-	case fault.Transfer:
-		return f.Nodes[0] != leader
-	case fault.Partition:
-		return !keepsMajority(f, leader, h.cell.Settings.Cluster.Voters)
-	}
-	return slices.Contains(separatedServers(f, leader), leader)
 }
 
 // keepsMajority reports whether the leader's group in a partition has a majority of the voters. It always
@@ -101,6 +117,10 @@ func separatedServers(f fault.Fault, leader NodeID) []NodeID {
 	switch f.Kind {
 	case fault.Crash, fault.PowerOff, fault.Pause, fault.Isolate:
 		return f.Nodes
+	case fault.Disk:
+		if f.Fail {
+			return f.Nodes
+		}
 	case fault.Partition:
 		return leaderSide(f, leader)
 	}

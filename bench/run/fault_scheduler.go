@@ -2,23 +2,32 @@ package run
 
 import (
 	"slices"
+	"strconv"
+	"strings"
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/faultstate"
 	"raftzab/protocols"
 )
 
-// A faultScheduler decides when the faults of a trial occur. The times of most faults are known in advance.
-// The other faults wait for a heartbeat of the leader.
+// A faultScheduler decides when the faults of a trial occur, and knows which of them are in force.
 type faultScheduler struct {
-	sources  []faultSource
-	waiting  []phasedFault
-	next     Time // cached result of Next, updated by the methods reset and Due
-	cell     *Cell
-	trial    int
-	plans    []fault.Plan
-	schedule fault.Schedule // runs the plans, which are the faults with known times
-	rng      random.Generator
+	state     faultstate.State
+	plans     planSource        // faults that occur once
+	repeating []repeatingSource // stall, flap and chaos
+	waiting   []phasedFault
+	next      Time // cached result of Next, updated by the methods reset and Due
+	cell      *Cell
+	trial     int
+	targets   targetPicker
+
+	timeRand, targetRand random.Generator
+
+	spans      []faultstate.Span // the scenario's faults with their times in this trial
+	background []bool            // for each of these faults, whether it is in the background
+	foreground faultstate.Filter // selects the other faults
+	chosen     int               // number of the fault with measure = true, or -1
 
 	// The field roles maps the numbers in a partition's groups to servers. It is nil until assignRoles draws
 	// the mapping.
@@ -32,10 +41,17 @@ type faultSource interface {
 	Due(now Time, v fault.View) (fault.Fault, bool)
 }
 
+// A repeatingSource produces the faults and repairs of one fault of the scenario.
+type repeatingSource struct {
+	faultSource
+	owner int
+}
+
 // A phasedFault is a fault that waits for the leader's first heartbeat after the planned time. The fault
 // occurs after a further delay, which is a random share of the heartbeat interval.
 type phasedFault struct {
 	plan     fault.Plan
+	owner    int
 	share    float64
 	nextPoll Time // when to check again for the heartbeat
 }
@@ -46,34 +62,75 @@ const pollsPerHeartbeat = 1000
 
 // reset draws the fault times for a trial.
 func (fs *faultScheduler) reset(c *Cell, trial int) {
-	s, rng := &c.Settings, fs.rng.Start(c.Seed, trial, random.Schedule, 2)
+	s, rng := &c.Settings, fs.timeRand.Start(c.Seed, trial, random.Schedule, 2)
 	fs.cell, fs.trial, fs.roles = c, trial, nil
-	fs.sources, fs.waiting, fs.plans = fs.sources[:0], fs.waiting[:0], fs.plans[:0]
+	fs.resetState(s)
+	fs.targets = targetPicker{s.Cluster.Voters, s.Cluster.Observers, fs.targetRand.Start(c.Seed, trial, random.Schedule, 1), &fs.state}
+	fs.plans = planSource{&fs.targets, fs.plans.plans[:0], fs.plans.events[:0]}
+	fs.repeating, fs.waiting, fs.spans = fs.repeating[:0], fs.waiting[:0], fs.spans[:0]
 	for i := range s.Faults {
-		p := faultPlan(&s.Faults[i], s)
-		p.At = s.Faults[i].At.Draw(rng)
+		spec := &s.Faults[i]
+		p := faultPlan(spec, s)
+		p.At = spec.At.Draw(rng)
+		fs.spans = append(fs.spans, faultstate.SpanOf(spec.Kind, spec.Fail, spec.Drift, p.At, spec.For.Time()))
 		switch {
-		case p.Fault.Kind == fault.Chaotic:
-			fs.sources = append(fs.sources, c.newChaosSource(i, trial, p.At))
-		case s.Faults[i].Kind == fault.Flapping:
-			fs.sources = append(fs.sources, c.newFlapSource(i, trial, p.At, fs.scheduleOf(p)))
-		case s.Faults[i].Kind == fault.Stalling:
-			fs.sources = append(fs.sources, c.newStallSources(i, trial, p.At)...)
-		case s.Faults[i].Phase == "":
-			fs.plans = append(fs.plans, p)
+		case spec.Kind == fault.Chaotic:
+			fs.repeating = append(fs.repeating, repeatingSource{c.newChaosSource(i, trial, p.At), i})
+		case spec.Kind == fault.Flapping:
+			fs.repeating = append(fs.repeating, repeatingSource{c.newFlapSource(i, trial, p, &fs.targets), i})
+		case spec.Kind == fault.Stalling:
+			for _, source := range c.newStallSources(i, trial, p.At) {
+				fs.repeating = append(fs.repeating, repeatingSource{source, i})
+			}
+		case spec.Phase == "":
+			fs.plans.add(p, i)
 		default:
-			fs.waiting = append(fs.waiting, phasedFault{p, rng.Float64(), p.At})
+			fs.waiting = append(fs.waiting, phasedFault{p, i, rng.Float64(), p.At})
 		}
 	}
-	fs.schedule.Reset(fs.plans, s.Cluster.Voters, c.Seed, trial)
-	fs.sources = append(fs.sources, fs.schedule.Observers(s.Cluster.Observers))
+	fs.chosen = slices.IndexFunc(s.Faults, func(f FaultSpec) bool { return f.Measure })
+	fs.background = faultstate.InBackground(fs.spans, fs.background[:0])
+	if fs.foreground == nil {
+		fs.foreground = func(owner int) bool { return !fs.inBackground(owner) }
+	}
 	fs.updateNext()
 }
 
-// scheduleOf returns a schedule that contains only p.
-func (fs *faultScheduler) scheduleOf(p fault.Plan) *fault.Schedule {
-	c := &fs.cell.Settings.Cluster
-	return fault.NewSchedule([]fault.Plan{p}, c.Voters, fs.cell.Seed, fs.trial).Observers(c.Observers)
+// resetState records what holds from the start of a trial. The drivers apply these settings themselves.
+func (fs *faultScheduler) resetState(s *Settings) {
+	fs.state.Reset(s.Cluster.Voters, s.Cluster.Observers, len(s.Faults))
+	for _, f := range s.clockFaults() {
+		fs.state.Apply(&faultstate.Event{Fault: f, Owner: faultstate.Initial}, nil)
+	}
+	if len(s.Cluster.Absent) > 0 {
+		fs.state.Apply(&faultstate.Event{Fault: fault.Fault{Kind: fault.Crash, Nodes: s.Cluster.Absent}, Owner: faultstate.Initial}, nil)
+	}
+}
+
+// inBackground reports whether a fault of the scenario is a background fault. The chosen fault never is.
+func (fs *faultScheduler) inBackground(owner int) bool {
+	return owner != fs.chosen && fs.background[owner]
+}
+
+// hasForegroundLeft reports whether a fault that is not in the background has yet to begin.
+func (fs *faultScheduler) hasForegroundLeft() bool {
+	return len(fs.waiting) > 0 || slices.ContainsFunc(fs.plans.plans, func(p pendingPlan) bool { return !fs.inBackground(p.owner) })
+}
+
+// waitsForReady reports whether a fault with ready = true has yet to begin.
+func (fs *faultScheduler) waitsForReady() bool {
+	return slices.ContainsFunc(fs.plans.plans, func(p pendingPlan) bool { return p.Ready })
+}
+
+// idleFaults returns the numbers of the faults that have had no effect, separated by spaces.
+func (fs *faultScheduler) idleFaults() string {
+	var numbers []string
+	for i := range fs.spans {
+		if !fs.state.HadEffect(i) {
+			numbers = append(numbers, strconv.Itoa(i))
+		}
+	}
+	return strings.Join(numbers, " ")
 }
 
 // faultPlan converts a fault of the scenario to a plan. The caller must set the time of the plan.
@@ -116,8 +173,8 @@ func setOrKeep[T any](property, key *T, keeps fault.Keeps) fault.Keeps {
 func (fs *faultScheduler) Next() Time { return fs.next }
 
 func (fs *faultScheduler) updateNext() {
-	fs.next = 0
-	for _, s := range fs.sources {
+	fs.next = fs.plans.Next()
+	for _, s := range fs.repeating {
 		fs.next = earlierTime(fs.next, s.Next())
 	}
 	for i := range fs.waiting {
@@ -127,7 +184,7 @@ func (fs *faultScheduler) updateNext() {
 
 // Due returns the next fault that is due, if any. Call it until it returns false. The argument sent is the
 // time of the leader's last heartbeats.
-func (fs *faultScheduler) Due(now, sent Time, v fault.View) (fault.Fault, bool) {
+func (fs *faultScheduler) Due(now, sent Time, v fault.View) (faultstate.Event, bool) {
 	defer fs.updateNext()
 	heartbeat := fs.cell.Settings.Raft.Heartbeat.Time()
 	for i := 0; i < len(fs.waiting); i++ {
@@ -138,20 +195,21 @@ func (fs *faultScheduler) Due(now, sent Time, v fault.View) (fault.Fault, bool) 
 			p.nextPoll = now + max(1, heartbeat/pollsPerHeartbeat)
 		default:
 			p.plan.At = sent + Time(p.share*float64(heartbeat))
-			fs.sources = append(fs.sources, fs.scheduleOf(p.plan))
+			fs.plans.add(p.plan, p.owner)
 			fs.waiting = append(fs.waiting[:i], fs.waiting[i+1:]...)
 			i--
 		}
 	}
-	for _, s := range fs.sources {
+	for _, s := range fs.repeating {
 		if f, ok := s.Due(now, v); ok {
-			if f.Kind == fault.Partition && len(f.Nodes) > 0 {
-				f.Groups, f.Nodes = fs.assignRoles(f.Groups, f.Nodes[0]), nil
-			}
-			return f, true
+			return faultstate.Event{Fault: f, Owner: s.owner, Private: true}, true
 		}
 	}
-	return fault.Fault{}, false
+	e, ok := fs.plans.Due(now, v)
+	if ok && e.Kind == fault.Partition && len(e.Nodes) > 0 {
+		e.Groups, e.Nodes = fs.assignRoles(e.Groups, e.Nodes[0]), nil
+	}
+	return e, ok
 }
 
 // assignRoles replaces the numbers in a partition's groups with server IDs. The number 1 stands for the

@@ -28,9 +28,11 @@ func (c *Cell) newStallSources(i, trial int, at Time) (all []faultSource) {
 			ids = append(ids, NodeID(id+1))
 		}
 	}
+	// Each source starts as paused. So its first fault is a Resume without effect, which opens the window of
+	// observe at the right time.
 	for _, id := range ids {
 		all = append(all, &stallSource{id: id, down: *p.Down, up: *p.Up, rng: random.Stream(c.Seed, trial, random.Schedule, 1<<35+uint64(i)<<16+uint64(id)),
-			paused: true, next: at, end: at + p.For.Time()}) // starting as paused makes the first fault a harmless Resume, which marks the start
+			paused: true, next: at, end: at + p.For.Time()})
 	}
 	return all
 }

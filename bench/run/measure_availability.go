@@ -30,6 +30,10 @@ type availabilityMeter struct {
 	// It may be zero.
 	target protocols.EntryID
 
+	latencies [recentWrites]Time // ring buffer with the latencies of the last acknowledged writes
+	acked     int                // number of latencies that were recorded
+	firstWait Time               // time until the first acknowledgement, if no latency was known before
+
 	level int    // number of servers that have committed the target entry at the end
 	round uint64 // highest election round that any server has begun
 
@@ -43,6 +47,14 @@ type availabilityMeter struct {
 // of probe intervals. A working server answers its probe once per interval. If another server takes over, its
 // first answer comes at most one interval later.
 const gapIntervals = 2
+
+// A slow system acknowledges writes in batches, although no write fails. So a gap must also be longer than
+// twice the usual latency, which is the median of the last recentWrites writes. A time without
+// acknowledgements that is longer than maxPatience is always a gap, unless the probes write less often.
+const (
+	recentWrites = 31
+	maxPatience  = Time(1_000_000_000)
+)
 
 // catchUpTime is the time limit for a committed entry to reach every server.
 const catchUpTime = Time(1_000_000_000)
@@ -154,21 +166,46 @@ func (m *availabilityMeter) observe(now Time, e *protocols.Event) {
 	}
 }
 
-func (m *availabilityMeter) onReply(now Time, r *bench.Reply) {
-	if m.begun && !m.ended && r.Outcome == bench.OK {
+// onReply records the reply to a probe. The argument due is the time of the write, or -1 if it is unknown.
+func (m *availabilityMeter) onReply(now Time, r *bench.Reply, due Time) {
+	if m.ended || r.Outcome != bench.OK {
+		return
+	}
+	if m.begun {
 		m.closeGap(now)
 		if m.inLastThird(now) {
 			m.lateAcks++
 		}
 	}
+	if due >= 0 {
+		m.latencies[m.acked%recentWrites] = now - due
+		m.acked++
+	}
 }
 
 // closeGap adds the time since the last acknowledgement to the downtime, if that time is a gap.
 func (m *availabilityMeter) closeGap(now Time) {
-	if d := now - m.ackedAt; d > gapIntervals*m.interval {
-		m.down += d
+	if m.acked == 0 && m.firstWait == 0 {
+		m.firstWait = now - m.ackedAt // the method report judges this time, when latencies are known
+	} else {
+		m.down += m.downtime(now - m.ackedAt)
 	}
 	m.ackedAt = now
+}
+
+// downtime returns d if a time of this length without acknowledgements is a gap. Otherwise it returns 0.
+func (m *availabilityMeter) downtime(d Time) Time {
+	if d > gapIntervals*m.interval && d > min(2*m.usualLatency(), maxPatience) {
+		return d
+	}
+	return 0
+}
+
+// usualLatency returns the median latency of the recent writes, or 0 if there are none.
+func (m *availabilityMeter) usualLatency() Time {
+	sorted, n := m.latencies, min(m.acked, recentWrites)
+	slices.Sort(sorted[:n])
+	return sorted[n/2]
 }
 
 // report fills the meter's columns. In a trial without probes it omits the columns that depend on probes.
@@ -183,7 +220,8 @@ func (m *availabilityMeter) report(row *results.Trial) {
 	if m.interval == 0 {
 		return
 	}
-	row.DownMS, row.Up = milliseconds(m.down), 1-results.Number(m.down)/results.Number(m.length)
+	down := m.down + m.downtime(m.firstWait)
+	row.DownMS, row.Up = milliseconds(down), 1-results.Number(down)/results.Number(m.length)
 	switch {
 	case m.lateChanges >= livelockThreshold, m.lateAcks == 0 && m.lateRounds >= livelockThreshold:
 		row.Settled = results.Livelock

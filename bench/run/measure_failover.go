@@ -13,7 +13,7 @@ import (
 )
 
 // A failoverMeter uses the nodes' events to measure how a leader is replaced. The measurement starts at t0,
-// the time of the first fault that may depose the leader. [results.Trial] defines the reported values.
+// the time of the fault that the causeTracker suspects. [results.Trial] defines the reported values.
 type failoverMeter struct {
 	// The protocol is "raft" or "zab". It determines how rounds are counted and which server is the most up
 	// to date.
@@ -78,9 +78,15 @@ var electionEvents = protocols.Events(protocols.RoleChanged, protocols.RoundBega
 	protocols.Elected, protocols.Activated, protocols.WaitRestarted)
 
 func (m *failoverMeter) reset() {
-	nodes := m.nodes[:0]
-	for range m.voters + m.observers + 1 {
-		nodes = append(nodes, nodeState{})
+	m.nodes = append(m.nodes[:0], make([]nodeState, m.voters+m.observers+1)...)
+	m.stop()
+}
+
+// stop discards the measurement. It keeps the counts of votes, because an election can span two measurements.
+func (m *failoverMeter) stop() {
+	nodes := m.nodes
+	for i, n := range nodes {
+		nodes[i] = nodeState{term: n.term, votes: n.votes}
 	}
 	m.retries.reset(m.voters)
 	*m = failoverMeter{protocol: m.protocol, voters: m.voters, observers: m.observers, isElectionMessage: m.isElectionMessage, retries: m.retries, rounds: m.rounds[:0], nodes: nodes}
@@ -88,7 +94,6 @@ func (m *failoverMeter) reset() {
 
 // begin starts the measurement and records t0. The handler calls begin just before it injects the fault f.
 func (m *failoverMeter) begin(now Time, f fault.Fault, v bench.System) {
-	m.oldCrashed = f.Kind == fault.Crash || f.Kind == fault.PowerOff
 	m.begun, m.t0 = true, now
 	for id := NodeID(1); int(id) <= m.voters; id++ {
 		s, ok := v.Status(id)
@@ -100,6 +105,7 @@ func (m *failoverMeter) begin(now Time, f fault.Fault, v bench.System) {
 			m.detectedAt = now // the server was already a candidate before the fault
 		}
 	}
+	m.oldCrashed = (f.Kind == fault.Crash || f.Kind == fault.PowerOff || f.Fail) && slices.Contains(f.Nodes, m.oldLeader)
 	for _, id := range separatedServers(f, m.oldLeader) {
 		m.nodes[id].separated = true
 	}

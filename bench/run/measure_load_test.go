@@ -156,7 +156,7 @@ func TestAStaleReadInAStrictModeIsAViolation(t *testing.T) {
 		key := uint32(10)
 		c.load.Record(&workload.Operation{Op: kv.Put, Key: key, Version: 1, Start: 1, End: 2, Client: 1})
 		c.load.Record(&workload.Operation{Op: kv.Get, Mode: protocols.ReadIndex, Key: key, Version: 0, Start: 3, End: 4, Client: 2, Outcome: bench.OK})
-		if row := c.resultRow(0, true); (row.Outcome == results.Violated) != violated || (c.newReadViolation(0, false) != nil) != violated {
+		if row := c.resultRow(); (row.Outcome == results.Violated) != violated || (c.newReadViolation(0, false) != nil) != violated {
 			t.Errorf("%s: %v, %v", system, row.Outcome, c.newReadViolation(0, false))
 		}
 	}

@@ -20,6 +20,7 @@ type prober struct {
 	// ID of its server.
 	seq []uint32
 
+	baseSeq  []uint32 // for each probe, the last sequence number before this trial
 	firstSeq []uint32 // for each probe, the sequence number of its first write after t0
 	begun    bool
 	t0       Time
@@ -34,10 +35,14 @@ func (p *prober) reset(servers int, interval, start Time) {
 		p.servers, p.seq, p.firstSeq = servers, make([]uint32, servers+1), make([]uint32, servers+1)
 	}
 	p.interval, p.start, p.next, p.sent, p.begun, p.outage = interval, start, start, 0, false, -1
+	p.baseSeq = append(p.baseSeq[:0], p.seq...)
 }
 
 // resetSequences restarts the sequence numbers. Call it only for new servers.
-func (p *prober) resetSequences() { clear(p.seq) }
+func (p *prober) resetSequences() {
+	clear(p.seq)
+	clear(p.baseSeq)
+}
 
 func (p *prober) begin(now Time) {
 	p.begun, p.t0 = true, now
@@ -46,20 +51,39 @@ func (p *prober) begin(now Time) {
 	}
 }
 
+// stop discards the measurement of the outage. The probes continue.
+func (p *prober) stop() { p.begun, p.outage = false, -1 }
+
 // wake submits the writes that are due. It returns the time of its next call.
 func (p *prober) wake(now Time, h *trialHandler) Time {
 	for p.next <= now {
 		session := uint32(p.sent%p.servers) + 1
 		p.sent++
 		p.next = p.start + p.interval*Time(p.sent)/Time(p.servers)
-		p.seq[session]++
-		h.request = bench.Request{}
-		r := &h.request
-		r.ID = protocols.RequestID{Session: session, Seq: p.seq[session]}
-		r.Key, r.Op, r.Size, r.Value = session, kv.Put, 8, valueOf(r.ID)
-		h.post(now, NodeID(session))
+		p.write(now, h, NodeID(session))
 	}
 	return p.next
+}
+
+// write submits the next write of the probe of a server.
+func (p *prober) write(now Time, h *trialHandler, server NodeID) {
+	session := uint32(server)
+	p.seq[session]++
+	h.request = bench.Request{}
+	r := &h.request
+	r.ID = protocols.RequestID{Session: session, Seq: p.seq[session]}
+	r.Key, r.Op, r.Size, r.Value = session, kv.Put, 8, valueOf(r.ID)
+	h.post(now, server)
+}
+
+// dueAt returns when a write was due. It returns -1 for a write of an earlier trial.
+func (p *prober) dueAt(id protocols.RequestID) Time {
+	earlier := p.baseSeq[id.Session]
+	if id.Seq <= earlier {
+		return -1
+	}
+	n := Time(id.Seq-earlier-1)*Time(p.servers) + Time(id.Session-1)
+	return p.start + p.interval*n/Time(p.servers)
 }
 
 func (p *prober) onReply(now Time, r *bench.Reply) {

@@ -87,7 +87,9 @@ func (m *splitBrainMeter) onFault(now Time, f fault.Fault, leader NodeID, p *pro
 	case m.splitAt == 0 && (f.Kind == fault.Partition || f.Kind == fault.Isolate):
 		m.splitAt, m.minority.node = now, leader
 		for _, id := range leaderSide(f, leader) {
-			m.firstSeq[id] = p.seq[id] + 1
+			if int(id) <= m.voters { // observers have no probe
+				m.firstSeq[id] = p.seq[id] + 1
+			}
 		}
 	case m.splitAt != 0 && m.healedAt == 0 && f.Kind == fault.Heal:
 		m.healedAt = now

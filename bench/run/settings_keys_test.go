@@ -90,6 +90,7 @@ var samples = map[string]sample{
 	"workload.value_size":           {"1000", clients},
 	"fault.at":                      {`"3s"`, fault},
 	"fault.phase":                   {`"heartbeat"`, fault},
+	"fault.measure":                 {"true", fault},
 	"fault.ready":                   {"true", fault},
 	"fault.kind":                    {`"crash"`, []string{`fault.at = "2s"`, `fault.kind = "pause"`, `fault.target = "leader"`}},
 	"fault.target":                  {`"follower"`, fault},

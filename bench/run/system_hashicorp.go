@@ -143,7 +143,7 @@ func (w *hashicorpWorker) runPass(trial int, probed bool) (row results.Trial, ch
 		h.resetSequences()
 		return h.run(w.ctx)
 	})
-	return h.resultRow(trial, true), 0, h.newReadViolation(trial, probed), err
+	return h.resultRow(), 0, h.newReadViolation(trial, probed), err
 }
 
 func (w *hashicorpWorker) clientRows(row *results.Trial) TrialResult {

@@ -26,6 +26,7 @@ type trialHandler struct {
 	request       bench.Request     // the request that was sent last
 	checks        *check.Invariants // nil if the system does not expose its replicas
 	failover      failoverMeter
+	cause         causeTracker
 	probes        prober
 	load          *loadMeter // nil without a workload
 	requests      requestSender
@@ -42,7 +43,7 @@ type trialHandler struct {
 	now           Time // time up to which the system has run
 	probed        bool
 	awaitStepDown bool // whether the trial continues until the old leader steps down
-	leaderHit     bool
+	hidesMessages bool // whether the driver cannot report the system's messages and internal waits
 	active        activeFaults
 	err           error
 
@@ -56,13 +57,14 @@ type poster interface {
 
 // prepare resets the handler and its meters for a trial. The argument base is the trial's start time.
 func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Time) {
-	h.sys, h.base, h.trial, h.probed, h.leaderHit, h.err = sys, base, trial, probed, false, nil
+	h.sys, h.base, h.trial, h.probed, h.err = sys, base, trial, probed, nil
 	h.poster, _ = sys.(poster)
 	h.active = activeFaults{down: h.active.down[:0]}
 	s := &h.cell.Settings
 	h.scheduler.reset(h.cell, trial)
 	h.awaitStepDown = slices.Contains(s.Columns, "overlap_ms")
 	h.failover.reset()
+	h.cause.reset(s, h.failover.protocol)
 	h.availability.reset(s)
 	h.availability.countLevel = h.availability.countLevel && !h.join.unsupported
 	h.join.reset(s, probed)
@@ -121,7 +123,8 @@ func (h *trialHandler) run(ctx context.Context) error {
 		if err := h.sys.Run(h, t); err != nil {
 			return err
 		}
-		h.now = t
+		h.now, h.cause.atLimit = t, t == limit
+		h.pollSuspect(t)
 		h.availability.poll(t, h.cell.Settings.memberCount(), h.sys)
 		if h.availability.ended {
 			h.timeline.finish(t, &h.probes, h.sys)
@@ -146,12 +149,9 @@ func (h *trialHandler) isDone() bool {
 		return false
 	}
 	if r := &h.recovery; r.enabled && !(r.t0 == 0 && noMoreFaults) {
-		return r.isDone(h.probed) && (!h.awaitStepDown || h.failover.steppedDownAt != 0)
+		return r.isDone(h.probed) && (!h.awaitStepDown || h.failover.steppedDownAt != 0 || !h.failover.begun)
 	}
-	if !h.failover.begun && noMoreFaults {
-		return true // no fault has hit the leader, and none will
-	}
-	return h.failover.activeAt != 0 && (h.figure16 == nil || h.failover.allHeard()) && (!h.probed || h.probes.outage >= 0) && (!h.awaitStepDown || h.failover.steppedDownAt != 0)
+	return h.failoverIsDone()
 }
 
 // Wake runs the faults, clients and meters that are due. Wake must be fast, because it is called for every
@@ -226,7 +226,9 @@ func (h *trialHandler) Reply(now Time, r bench.Reply) {
 	}
 	if int(r.ID.Session) <= h.cell.Settings.Cluster.Voters {
 		h.probes.onReply(now, &r)
-		h.availability.onReply(now, &r)
+		if h.availability.length > 0 {
+			h.availability.onReply(now, &r, h.probes.dueAt(r.ID))
+		}
 		h.recovery.onReply(now, &r)
 		h.timeline.onReply(&r)
 	}
@@ -265,6 +267,7 @@ func (h *trialHandler) Observe(now Time, node NodeID, e protocols.Event) {
 		h.checks.Observe(now, node, &e)
 	}
 	h.failover.observe(now, node, &e, h.sys)
+	h.cause.observe(node, &e)
 	if int(node) <= h.failover.voters {
 		h.availability.observe(now, &e)
 	}

@@ -3,6 +3,7 @@ package run
 import (
 	"fmt"
 
+	"raftzab/protocols"
 	"raftzab/results"
 )
 
@@ -43,9 +44,14 @@ func (b *Violation) String() string {
 // newRow returns a row that identifies a trial and has no measurements yet.
 func (c *Cell) newRow(trial int, probed bool) results.Trial {
 	row := results.NewTrial()
+	c.identify(&row, trial, probed)
+	return row
+}
+
+// identify fills the columns that say which trial a row describes, and sets the outcome "ok".
+func (c *Cell) identify(row *results.Trial, trial int, probed bool) {
 	row.Scenario, row.Case, row.Mode, row.System, row.Swept = c.Scenario, c.Case, string(c.Mode), c.System, c.Swept
 	row.Trial, row.Seed, row.Probed, row.Outcome = trial, c.Seed, probed, results.OK
-	return row
 }
 
 // failedRow returns the row of a trial in which the driver failed.
@@ -55,25 +61,22 @@ func (c *Cell) failedRow(trial int, probed bool) results.Trial {
 	return row
 }
 
-// resultRow returns the row of the finished trial. The argument seesMessages is true if the driver reports
-// the system's messages and internal waits.
-func (h *trialHandler) resultRow(trial int, seesMessages bool) results.Trial {
-	row := h.cell.newRow(trial, h.probed)
-	h.failover.report(&row, seesMessages)
+// resultRow returns the row of the finished trial.
+func (h *trialHandler) resultRow() results.Trial {
+	row := h.failoverRow()
+	h.cell.identify(&row, h.trial, h.probed)
+	row.IdleFaults = h.scheduler.idleFaults()
 	h.availability.report(&row)
 	h.join.report(&row)
 	h.timers.report(&row)
 	h.splitBrain.report(&row)
-	h.recovery.report(&row, seesMessages)
+	h.recovery.report(&row, !h.hidesMessages)
 	if h.load != nil {
 		h.load.report(&row, h.now, h.cell.Settings.Workload.mode())
 	}
-	if h.probed && h.probes.outage >= 0 {
-		row.OutageMS = milliseconds(h.probes.outage)
-	}
 	if !h.isDone() {
 		row.Outcome = results.Censored
-		if next := h.scheduler.Next(); !h.failover.begun && next != 0 && next <= h.now-h.base+pollInterval {
+		if next := h.scheduler.Next(); !h.failover.begun && next != 0 && next <= h.now-h.base+pollInterval && h.currentLeader() == protocols.None {
 			row.Leader = 0 // a fault is due but still waits for a leader
 		}
 	}

@@ -96,33 +96,6 @@ target = "leader"
 from = "leader"
 `,
 		`x.toml:16: fault[0].target: cannot be combined with "from": write all links of a server, or links from some servers to others; remove one of them`},
-	{`cuts of links that flap`, `[[fault]]
-at = "2s"
-kind = "flap"
-for = "5s"
-down = "10ms"
-up = "10ms"
-target = "leader"
-[[fault]]
-at = "6s"
-kind = "isolate"
-target = "random"
-[[fault]]
-at = "7.5s"
-kind = "crash"
-target = "node:1"
-[[fault]]
-at = "6.5s"
-kind = "flap"
-for = "5s"
-down = "10ms"
-up = "10ms"
-from = "node:1"
-to = "node:2"
-`,
-		`x.toml:17: fault[1]: may occur while the links of fault[0] flap, and the two faults would repair each other; the first fault must end before the second begins
-x.toml:17: fault[1]: may occur while the links of fault[3] flap, and the two faults would repair each other; the first fault must end before the second begins
-x.toml:25: fault[3]: may occur while the links of fault[0] flap, and the two faults would repair each other; the first fault must end before the second begins`},
 	{`a flap where links have no faults`, `[[run]]
 mode = "live"
 systems = ["zab"]

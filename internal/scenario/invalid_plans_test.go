@@ -90,17 +90,17 @@ kind = "power-off"
 target = "node:1"
 `,
 		`x.toml:14: fault[1]: switches off node:1, which is down since fault[0]; the first fault must end before the second begins`},
-	{`a crash of a server that is paused`, `[[fault]]
+	{`two measured faults`, `[[fault]]
 at = "2s"
 kind = "pause"
-target = "node:1"
-for = "2s"
+target = "leader"
+measure = true
 [[fault]]
 at = "3s"
 kind = "crash"
-target = "node:1"
-`,
-		`x.toml:15: fault[1]: crashes node:1, which is paused since fault[0]; the first fault must end before the second begins`},
+target = "leader"
+measure = true`,
+		`x.toml:19: fault[1].measure: fault[0] has measure = true too, but a trial measures one failover; remove one of them, or write two cases`},
 	{`a pause of a server that is down`, `[[fault]]
 at = "2s"
 kind = "crash"
@@ -273,37 +273,6 @@ every = "1s"
 `,
 		`x.toml:14: fault[0].every: constant(0s) must leave at least 1ms between two strikes; write for instance "uniform(200ms, 900ms)"
 x.toml:19: fault[1].every: kind = "isolate" does not have this key; remove it`},
-	{`what else goes wrong in chaos`, `[[fault]]
-at = "uniform(2s, 3s)"
-kind = "chaos"
-for = "2s"
-[[fault]]
-at = "1s"
-kind = "crash"
-target = "leader"
-[[fault]]
-at = "1s"
-kind = "clock"
-target = "leader"
-skew = "1s"
-[[fault]]
-at = "1s"
-kind = "pause"
-target = "node:2"
-for = "999ms"
-[[fault]]
-at = "5s"
-kind = "pause"
-target = "node:2"
-[[fault]]
-at = "4.5s"
-kind = "chaos"
-for = "1s"
-`,
-		`x.toml:14: fault[1]: may occur during fault[0], which is chaos and repairs all faults, also this one; the first fault must end before the second begins
-x.toml:14: fault[1]: may occur during fault[5], which is chaos and repairs all faults, also this one; the first fault must end before the second begins
-x.toml:28: fault[4]: may occur during fault[5], which is chaos and repairs all faults, also this one; the first fault must end before the second begins
-x.toml:32: fault[5]: may occur during fault[0], which is chaos and repairs all faults, also this one; the first fault must end before the second begins`},
 	{`links to nobody`, `[[link]]
 from = [1]
 to = [1]

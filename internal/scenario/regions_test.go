@@ -68,7 +68,6 @@ func TestInvalidRegionsAreReported(t *testing.T) {
 		{"too few", `"us", "us", "eu"`, `"us", "eu"`, "cluster.regions: names the regions of 4 servers, but there are 5; write one for each server"},
 		{"no region of clients", `region = "asia"`, `region = "asi"`, `clients.region: no server is in "asi"; the nearest is asia`},
 		{"clients in two places", `region = "asia"`, "region = \"asia\"\ndelay = \"1ms\"", "clients.region: cannot be combined with delay, because both say how far the clients are; remove one of them"},
-		{"links that flap twice", `to = "asia"`, `to = "eu"`, "fault[1]: may occur while the links of fault[0] flap, and the two faults would repair each other; the first fault must end before the second begins"},
 		{"an unknown region", `to = "asia"`, `to = "asio"`, `fault[1].to: "asio" is not a target`},
 	} {
 		_, err := Load([]string{writeScenario(t, strings.Replace(flaky, c.old, c.put, 1))}, Options{})

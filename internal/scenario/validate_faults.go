@@ -13,8 +13,8 @@ import (
 	"raftzab/protocols"
 )
 
-// faultParameters lists the keys that each kind of fault accepts in addition to "at" and "kind". If the field
-// oneOf lists keys, the fault needs at least one of them.
+// faultParameters lists the keys that each kind of fault accepts in addition to "at", "kind" and "measure". If
+// the field oneOf lists keys, the fault needs at least one of them.
 var faultParameters = [fault.PlanKinds]struct{ required, optional, oneOf []string }{
 	fault.Crash:     {required: []string{"target"}, optional: []string{"for", "phase", "ready", "empty_disk"}},
 	fault.PowerOff:  {required: []string{"target"}, optional: []string{"for", "phase", "ready", "empty_disk"}},
@@ -69,8 +69,8 @@ func (v *validator) checkFaults() {
 	slices.SortStableFunc(plan, func(a, b scheduledFault) int { return cmp.Compare(a.earliestStart, b.earliestStart) })
 	v.checkServerStates(plan)
 	v.checkHeals(plan)
-	v.checkOverlaps(plan)
 	v.checkAllStarted(plan)
+	v.checkMeasured(plan)
 }
 
 func (v *validator) checkParameters(path string, p *run.FaultSpec) {
@@ -84,7 +84,7 @@ func (v *validator) checkParameters(path string, p *run.FaultSpec) {
 	if keys.oneOf != nil && !slices.ContainsFunc(keys.oneOf, func(name string) bool { return v.isSet(join(path, name)) }) {
 		v.fail(path, "has no effect: kind = \"%s\" needs %s; write one of them", p.Kind, strings.Join(keys.oneOf, " or "))
 	}
-	known := slices.Concat(keys.required, keys.optional, keys.oneOf, []string{"at", "kind"})
+	known := slices.Concat(keys.required, keys.optional, keys.oneOf, []string{"at", "kind", "measure"})
 	for _, f := range fieldsOf(faultSpecType) {
 		if !slices.Contains(known, f.name) && v.isSet(join(path, f.name)) {
 			v.fail(join(path, f.name), "kind = \"%s\" does not have this key; remove it", p.Kind)
@@ -197,7 +197,7 @@ func (v *validator) checkTargets(path string, p *run.FaultSpec) {
 			v.fail(here, "%s is a running server, but kind = \"%s\" needs a stopped one; write \"node:1\", or give the earlier fault a \"for\"", t.Target, p.Kind)
 		}
 	}
-	if p.From.Who == fault.Fixed && slices.Equal(p.From.Named(), p.To.Named()) {
+	if (p.From.Who == fault.Leader || p.From.Who == fault.Best) && p.To.Who == p.From.Who || p.From.Who == fault.Fixed && slices.Equal(p.From.Named(), p.To.Named()) {
 		v.fail(join(path, "to"), "%s is also the sender, and no server has a link to itself; name another server", p.To)
 	}
 	for i, g := range p.Groups {
@@ -257,179 +257,4 @@ func (v *validator) checkTime(path string, p *run.FaultSpec) (earliest, latest p
 // exampleTime returns a valid time for a fault, for use in error messages.
 func exampleTime(warmup, limit run.Duration) string {
 	return fmt.Sprintf("\"uniform(%v, %v)\"", warmup, min(warmup+75*millisecond, limit-1))
-}
-
-// checkServerStates checks that each fault suits the state of its target server. For example, only a running
-// server can crash or pause, and only a crashed server can restart. The check covers only servers that faults
-// name by number.
-func (v *validator) checkServerStates(plan []scheduledFault) {
-	for id := range protocols.NodeID(v.s.Cluster.Voters+v.s.Cluster.Observers) + 1 {
-		var before *scheduledFault // the previous fault that stopped or started this server
-		for i := range plan {
-			x := &plan[i]
-			if !slices.Contains(x.spec.Target.Named(), id) || !slices.Contains(processKinds, x.spec.Kind) {
-				continue
-			}
-			v.checkTransition(id, before, x)
-			before = x
-		}
-	}
-}
-
-// processKinds lists the kinds of fault that stop or start a server.
-var processKinds = []fault.Kind{fault.Crash, fault.PowerOff, fault.Restart, fault.Pause, fault.Resume, fault.Start}
-
-// checkTransition checks that fault x is possible after the previous fault on the same server.
-func (v *validator) checkTransition(id protocols.NodeID, before, x *scheduledFault) {
-	state := "runs" // state of the server when x starts
-	if before == nil {
-		if slices.Contains(v.s.Cluster.Absent, id) {
-			state = "is absent"
-		}
-	} else {
-		switch k := before.spec.Kind; {
-		case x.earliestStart < before.latestStart:
-			v.fail(x.path, "may occur before %s, which may start as late as %v, so their order is random; choose times that do not overlap", before.path, time.Duration(before.latestStart))
-			return
-		case before.latestEnd <= x.earliestStart: // the previous fault has ended
-		case k == fault.Pause:
-			state = "is paused"
-		case k == fault.Crash || k == fault.PowerOff:
-			state = "is down"
-		}
-	}
-	who, since := fault.Servers(id), ""
-	if before != nil && state != "runs" {
-		since = fmt.Sprintf(" since %s", before.path)
-	}
-	switch k := x.spec.Kind; {
-	case k == fault.Start && state == "is down":
-		v.fail(x.path, "starts %s, which %s%s; write kind = \"restart\"", who, state, since)
-	case k == fault.Start && state != "is absent":
-		v.fail(x.path, "starts %s, which %s%s; start is only for servers in cluster.absent, once for each: add it there, or remove this", who, state, since)
-	case state == "is absent" && k != fault.Start:
-		v.fail(x.path, "%s %s, which is absent; add an earlier fault of kind start", verbs[k], who)
-	case k == fault.Restart && state != "is down":
-		v.fail(x.path, "restarts %s, which %s%s; crash it first, or remove this", who, state, since)
-	case k == fault.Restart && before.spec.For > 0:
-		v.fail(x.path, `restarts %s, which restarts automatically, because %s has "for"; remove one of them`, who, before.path)
-	case k == fault.Resume && state != "is paused":
-		v.fail(x.path, "resumes %s, which %s%s; pause it first, or remove this", who, describeNotPaused(state), since)
-	case k == fault.Resume && before.spec.For > 0:
-		v.fail(x.path, `resumes %s, which resumes automatically, because %s has "for"; remove one of them`, who, before.path)
-	case (k == fault.Crash || k == fault.PowerOff || k == fault.Pause) && state != "runs":
-		v.fail(x.path, "%s %s, which %s%s; the first fault must end before the second begins", verbs[k], who, state, since)
-	}
-}
-
-var verbs = map[fault.Kind]string{fault.Crash: "crashes", fault.PowerOff: "switches off", fault.Pause: "pauses", fault.Restart: "restarts", fault.Resume: "resumes"}
-
-// describeNotPaused describes the state of a server that is not paused. The text is for the error message
-// about a resume fault.
-func describeNotPaused(state string) string {
-	if state == "runs" {
-		return "is not paused"
-	}
-	return state
-}
-
-// checkHeals checks that each heal fault has something to repair. An earlier fault of kind partition, isolate
-// or cut must possibly still be active.
-func (v *validator) checkHeals(plan []scheduledFault) {
-	for i := range plan {
-		x := &plan[i]
-		if x.spec.Kind != fault.Heal {
-			continue
-		}
-		open := false
-		for j := range plan[:i] {
-			y := &plan[j]
-			switch y.spec.Kind {
-			case fault.Partition, fault.Isolate, fault.Cut:
-				open = open || y.latestStart <= x.earliestStart && y.latestEnd > x.earliestStart
-			case fault.Heal:
-				open = open && y.spec.From.Who != fault.Nobody // a heal without "from" repairs all links
-			}
-		}
-		if !open {
-			v.fail(x.path, "has nothing to heal at %v; add an earlier partition, isolate or cut, or remove it", time.Duration(x.earliestStart))
-		}
-	}
-}
-
-// checkOverlaps checks that no other fault is active during a chaos fault. The chaos fault would treat the
-// affected servers as healthy, and would repair the other fault. Likewise, no other fault may cut or heal a
-// link while that link flaps.
-func (v *validator) checkOverlaps(plan []scheduledFault) {
-	for i := range plan {
-		x := &plan[i]
-		if x.spec.Kind != fault.Chaotic && x.spec.Kind != fault.Flapping || x.spec.For == 0 {
-			continue
-		}
-		for j := range plan {
-			y := &plan[j]
-			if i == j || y.spec.Kind == x.spec.Kind && j < i || y.earliestStart >= x.latestEnd || max(y.latestStart, y.effectEnd()) < x.earliestStart {
-				continue
-			}
-			switch {
-			case x.spec.Kind == fault.Chaotic:
-				v.fail(y.path, "may occur during %s, which is chaos and repairs all faults, also this one; the first fault must end before the second begins", x.path)
-			case slices.Contains(linkKinds, y.spec.Kind) && !disjointLinks(x.spec, y.spec):
-				v.fail(y.path, "may occur while the links of %s flap, and the two faults would repair each other; the first fault must end before the second begins", x.path)
-			}
-		}
-	}
-}
-
-// checkAllStarted checks that all absent servers start before a fault that needs the whole cluster.
-func (v *validator) checkAllStarted(plan []scheduledFault) {
-	for _, x := range plan {
-		if !x.spec.Ready && (x.spec.Kind != fault.Chaotic || x.spec.For == 0) {
-			continue
-		}
-		for _, id := range v.s.Cluster.Absent {
-			if !slices.ContainsFunc(plan, func(y scheduledFault) bool {
-				return y.spec.Kind == fault.Start && slices.Contains(y.spec.Target.Named(), id) && y.latestStart < x.earliestStart
-			}) {
-				v.fail(x.path, "cannot be used while server %d is absent; add an earlier fault of kind start", id)
-			}
-		}
-	}
-}
-
-// disjointLinks reports whether two faults name their links by server number and share no link.
-func disjointLinks(x, y *run.FaultSpec) bool {
-	a, b := namedLinks(x), namedLinks(y)
-	return a != nil && b != nil && !slices.ContainsFunc(a, func(d [2]protocols.NodeID) bool { return slices.Contains(b, d) })
-}
-
-// namedLinks returns the directed links of a fault. It returns nil unless the fault names both ends by server
-// number.
-func namedLinks(p *run.FaultSpec) (all [][2]protocols.NodeID) {
-	from := p.From.Named()
-	if p.Kind == fault.Cut && from == nil {
-		from = p.Target.Named()
-	}
-	for _, a := range from {
-		for _, b := range p.To.Named() {
-			all = append(all, [2]protocols.NodeID{a, b})
-			if p.Both {
-				all = append(all, [2]protocols.NodeID{b, a})
-			}
-		}
-	}
-	return all
-}
-
-// linkKinds lists the kinds of fault that cut or heal links.
-var linkKinds = []fault.Kind{fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Flapping}
-
-// effectEnd returns the latest time at which the fault can be active.
-func (x *scheduledFault) effectEnd() protocols.Time {
-	switch f := x.spec; {
-	case f.Kind == fault.Restart, f.Kind == fault.Start, f.Kind == fault.Resume, f.Kind == fault.Heal, f.Kind == fault.Transfer,
-		f.Kind == fault.Clock && f.Drift == 0: // a clock jump is a single event
-		return x.latestStart
-	}
-	return x.latestEnd
 }

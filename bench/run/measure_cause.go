@@ -1,0 +1,309 @@
+package run
+
+import (
+	"slices"
+
+	"raftzab/bench/fault"
+	"raftzab/internal/faultstate"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// A causeTracker decides from which fault a failover is measured. docs/reference/faults.md has the rules.
+//
+// When a fault begins, it is unknown whether the leader will survive it. So the fault becomes the suspect,
+// and the failoverMeter starts. Then one of three things happens:
+//
+//  1. A new leader becomes active. The suspect was the cause.
+//  2. A later fault finds the leader healthy, and replaces the suspect. The meter starts again.
+//  3. The leader stays healthy for the time settle after the suspect has ended. The meter stops.
+type causeTracker struct {
+	settle  Time // twice the longest timeout
+	suspect suspect
+	open    bool // whether there is a suspect
+
+	leader     NodeID // the newest known leader
+	epoch      uint64 // the epoch of that leader
+	firstEpoch uint64 // epoch of the leader at the first fault that found one; 0 before that fault
+
+	// The field fallback holds the columns of a failover that a minor suspect has caused. The trial reports
+	// them if no major suspect causes a failover.
+	fallback    results.Trial
+	hasFallback bool
+
+	// The field survivedOutage is the outage after a fault that the leader survived, or -1.
+	survivedOutage Time
+	survivedMajor  bool // whether that fault was a major suspect
+	atLimit        bool // whether the trial has reached its time limit
+}
+
+// A suspect is a fault that may end the leadership.
+type suspect struct {
+	owner  int // number of the fault in the scenario
+	threat threat
+
+	// A major suspect hits the leader and is not in the background, or the scenario has chosen it. The
+	// first failover that a major suspect causes is final.
+	major bool
+
+	since      Time // when the fault began
+	quietSince Time // when the fault was last seen in force
+}
+
+// A threat says how directly a fault affects the leader.
+type threat uint8
+
+const (
+	indirect  threat = iota // the fault hits only other servers, or it is a repair
+	disturbs                // the leader still reaches a majority
+	disabling               // the leader is stopped, paused, or cut off from the majority
+)
+
+func (c *causeTracker) reset(s *Settings, protocol string) {
+	timeout := s.Zab.Tick.Time() * Time(s.Zab.SyncLimit)
+	if protocol == "raft" {
+		timeout = s.Raft.ElectionTimeout.Max.Time()
+		for i := range s.Nodes {
+			timeout = max(timeout, s.Nodes[i].Timeout.Max.Time())
+		}
+	}
+	c.settle, c.open, c.hasFallback, c.atLimit = 2*timeout, false, false, false
+	c.leader, c.epoch, c.firstEpoch, c.survivedOutage, c.survivedMajor = protocols.None, 0, 0, -1, false
+}
+
+// observe remembers the newest leader.
+func (c *causeTracker) observe(node NodeID, e *protocols.Event) {
+	if e.Kind == protocols.Activated && e.Epoch >= c.epoch {
+		c.leader, c.epoch = node, e.Epoch
+	}
+}
+
+// leaderAtFault returns the leader that a fault finds, or None. A paused leader counts, although it does
+// not answer.
+func (h *trialHandler) leaderAtFault() NodeID {
+	c := &h.cause
+	answering := h.currentLeader()
+	if answering != protocols.None {
+		if s, _ := h.sys.Status(answering); s.Epoch >= c.epoch {
+			c.leader, c.epoch = answering, s.Epoch
+		}
+	}
+	if c.leader == protocols.None || c.leader != answering && !h.scheduler.state.IsPaused(c.leader) {
+		return protocols.None
+	}
+	if c.firstEpoch == 0 {
+		c.firstEpoch = c.epoch
+	}
+	return c.leader
+}
+
+// faultsBeside returns the faults that count when the leader's state is judged for one owner. For a fault
+// in the foreground, a short pause in the background must not make the leader look disabled.
+func (h *trialHandler) faultsBeside(owner int) faultstate.Filter {
+	if h.scheduler.inBackground(owner) {
+		return nil
+	}
+	return h.scheduler.foreground
+}
+
+// threatOf judges an event that the fault state has just recorded. The argument reached says whether the
+// leader reached a majority before the event.
+func (h *trialHandler) threatOf(e *faultstate.Event, leader NodeID, reached bool) threat {
+	hit := slices.Contains(e.Nodes, leader)
+	switch {
+	case e.IsRepair():
+		return indirect
+	case e.Kind == fault.Transfer:
+		hit = !hit
+	case !h.scheduler.state.ReachesMajority(leader, h.faultsBeside(e.Owner)) && (reached || hit && e.Kind != fault.Clock && (e.Kind != fault.Disk || e.Fail)):
+		return disabling
+	case e.Kind == fault.Partition:
+		hit = !keepsMajority(e.Fault, leader, h.failover.voters)
+	case e.Kind == fault.Clock: // a follower with a fast clock starts an election
+		hit = slices.ContainsFunc(e.Nodes, func(id NodeID) bool { return int(id) <= h.failover.voters })
+	}
+	if hit || slices.Contains(e.From, leader) || slices.Contains(e.To, leader) {
+		return disturbs
+	}
+	return indirect
+}
+
+// leaderIsHealthy reports whether the leader of the running measurement reaches a majority, and a majority
+// still accepts it.
+func (h *trialHandler) leaderIsHealthy() bool {
+	m := &h.failover
+	if !h.scheduler.state.ReachesMajority(m.oldLeader, h.faultsBeside(h.cause.suspect.owner)) {
+		return false
+	}
+	lost := 0
+	for id := NodeID(1); int(id) <= m.voters; id++ {
+		if s, ok := h.sys.Status(id); ok && !h.followsOldLeader(&s) {
+			if id == m.oldLeader {
+				return false
+			}
+			lost++
+		}
+	}
+	return m.voters-lost > m.voters/2
+}
+
+func (h *trialHandler) followsOldLeader(s *protocols.Status) bool {
+	return s.Active && s.Leader == h.failover.oldLeader && s.Epoch == h.failover.oldEpoch
+}
+
+// suspectInForce reports whether the suspect still disturbs or disables the leader.
+func (h *trialHandler) suspectInForce() bool {
+	s, state := &h.cause.suspect, &h.scheduler.state
+	if s.threat == disabling {
+		return !state.ReachesMajority(h.failover.oldLeader, h.faultsBeside(s.owner))
+	}
+	return s.threat == disturbs && state.InForce(s.owner)
+}
+
+// A leaderView describes the running measurement just before a fault.
+type leaderView struct{ healthy, suspectInForce bool }
+
+func (h *trialHandler) viewLeader() leaderView {
+	if !h.cause.open || h.failover.activeAt != 0 {
+		return leaderView{}
+	}
+	return leaderView{h.leaderIsHealthy(), h.suspectInForce()}
+}
+
+// replacesSuspect reports whether the measurement starts again for the fault next.
+func (h *trialHandler) replacesSuspect(next suspect, isRepair bool, before leaderView) bool {
+	c, old := &h.cause, &h.cause.suspect
+	survived := next.since-old.since > c.settle
+	switch failedOver := c.open && h.failover.activeAt != 0; {
+	case failedOver && old.major:
+		return false
+	case (failedOver || c.hasFallback) && !next.major:
+		return false
+	case !c.open, next.major && !old.major:
+		return true
+	case !before.healthy:
+		return false
+	case old.major && !next.major:
+		return next.threat == disabling && (survived || !before.suspectInForce) || isRepair && next.owner == old.owner && survived
+	}
+	return survived || old.threat == indirect || next.threat > old.threat || next.threat > indirect && !before.suspectInForce
+}
+
+// openSuspect starts the measurement of a failover. The handler calls it just before it injects the fault f.
+func (h *trialHandler) openSuspect(s suspect, f fault.Fault) {
+	h.closeSuspect()
+	h.cause.suspect, h.cause.open = s, true
+	h.failover.oldLeader, h.failover.oldEpoch = h.cause.leader, h.cause.epoch
+	h.failover.begin(s.since, f, h.sys)
+	h.probes.begin(s.since)
+	if s.threat == indirect {
+		return
+	}
+	if h.figure16 != nil {
+		h.figure16.stopWithholding()
+	}
+	if h.load != nil {
+		h.load.onLeaderFault(s.since)
+	}
+}
+
+// closeSuspect stops the measurement, and keeps what the trial may still have to report.
+func (h *trialHandler) closeSuspect() {
+	c := &h.cause
+	switch s := &c.suspect; {
+	case !c.open:
+		return
+	case h.failover.activeAt != 0:
+		c.fallback, c.hasFallback = results.NewTrial(), true
+		h.reportFailover(&c.fallback)
+	case s.threat > indirect && h.probes.outage >= 0 && (c.survivedOutage < 0 || s.major && !c.survivedMajor):
+		c.survivedOutage, c.survivedMajor = h.probes.outage, s.major
+	}
+	c.open = false
+	h.failover.stop()
+	h.probes.stop()
+}
+
+// pollSuspect closes the suspect if the leader has survived it.
+func (h *trialHandler) pollSuspect(now Time) {
+	c, s := &h.cause, &h.cause.suspect
+	if !c.open || h.failover.activeAt != 0 {
+		return
+	}
+	inForce := h.suspectInForce()
+	if inForce {
+		s.quietSince = now
+	}
+	settled := now-s.quietSince >= c.settle && h.allFollowOldLeader()
+	if c.atLimit { // a lasting fault needs some time to show its effect
+		settled = !inForce || now-s.since >= c.settle
+	}
+	if settled && h.leaderIsHealthy() && (!h.probed || s.threat == indirect || h.probes.outage >= 0) {
+		h.closeSuspect()
+	}
+}
+
+// allFollowOldLeader reports whether all voters that the leader can reach follow it. A voter that returns
+// late can still depose the leader.
+func (h *trialHandler) allFollowOldLeader() bool {
+	for id := NodeID(1); int(id) <= h.failover.voters; id++ {
+		if s, ok := h.sys.Status(id); ok && !h.followsOldLeader(&s) && h.scheduler.state.Connected(h.failover.oldLeader, id, nil) {
+			return false
+		}
+	}
+	return true
+}
+
+// failoverIsDone reports whether the trial has measured its failover, or will have none.
+func (h *trialHandler) failoverIsDone() bool {
+	c, m := &h.cause, &h.failover
+	switch {
+	case m.begun:
+		measured := m.activeAt != 0 && (h.figure16 == nil || m.allHeard()) && (!h.probed || h.probes.outage >= 0) && (!h.awaitStepDown || m.steppedDownAt != 0)
+		return measured && !h.awaitsMajorFault()
+	case c.atLimit:
+		return c.hasFallback || !h.scheduler.waitsForReady() && h.currentLeader() != protocols.None
+	case c.hasFallback:
+		return !h.scheduler.hasForegroundLeft()
+	}
+	return h.scheduler.Next() == 0
+}
+
+// awaitsMajorFault reports whether a later fault may replace the failover that was measured.
+func (h *trialHandler) awaitsMajorFault() bool {
+	return h.cause.open && !h.cause.suspect.major && !h.cause.atLimit && h.scheduler.hasForegroundLeft()
+}
+
+// reportFailover fills the columns of the running measurement.
+func (h *trialHandler) reportFailover(row *results.Trial) {
+	h.failover.report(row, !h.hidesMessages)
+	if h.probed && h.probes.outage >= 0 {
+		row.OutageMS = milliseconds(h.probes.outage)
+	}
+	if h.cause.open && h.failover.activeAt != 0 {
+		row.Cause = results.Number(h.cause.suspect.owner)
+	}
+}
+
+// failoverRow returns a row with the columns of the failover that counts, and no others.
+func (h *trialHandler) failoverRow() results.Trial {
+	c, m := &h.cause, &h.failover
+	if c.hasFallback && !m.begun {
+		c.fallback.LeaderStayed = 0
+		return c.fallback
+	}
+	row := results.NewTrial()
+	if m.begun {
+		h.reportFailover(&row)
+	} else if h.probed && c.survivedOutage >= 0 {
+		row.OutageMS = milliseconds(c.survivedOutage)
+	}
+	switch {
+	case c.firstEpoch == 0:
+	case c.epoch > c.firstEpoch:
+		row.LeaderStayed = 0
+	case !m.begun && h.leaderAtFault() != protocols.None:
+		row.LeaderStayed = 1
+	}
+	return row
+}

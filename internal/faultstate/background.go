@@ -1,0 +1,51 @@
+package faultstate
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"raftzab/bench/fault"
+	"raftzab/protocols"
+)
+
+// A Span describes when a fault of a scenario is in force.
+type Span struct {
+	kind       fault.Kind
+	degrades   bool // the fault makes a link, a disk or a clock worse, and stops nothing
+	begin, end protocols.Time
+}
+
+// SpanOf returns the span of a fault with the given keys. A duration of 0 means forever.
+func SpanOf(kind fault.Kind, fail bool, drift float64, at, duration protocols.Time) Span {
+	s := Span{kind, kind == fault.Link || kind == fault.Disk && !fail || kind == fault.Clock && drift != 0, at, math.MaxInt64}
+	if duration > 0 {
+		s.end = at + duration
+	}
+	return s
+}
+
+// InBackground appends to out whether each fault is a background fault. A failover counts from such a fault
+// only if no other fault ends a leadership.
+func InBackground(faults []Span, out []bool) []bool {
+	out = append(out, make([]bool, len(faults))...)
+	order := make([]int, 0, 8)
+	for i := range faults {
+		order = append(order, i)
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(faults[b].begin, faults[a].begin) }) // the latest first
+	for n, i := range order {
+		f := faults[i]
+		failsMeanwhile := func(j int) bool {
+			later := faults[j]
+			return later.begin > f.begin && later.begin < f.end && !out[j] && !slices.Contains(repairs, later.kind)
+		}
+		out[i] = slices.Contains(alwaysInBackground, f.kind) || f.degrades && slices.ContainsFunc(order[:n], failsMeanwhile)
+	}
+	return out
+}
+
+var (
+	alwaysInBackground = []fault.Kind{fault.Stalling, fault.Flapping, fault.Chaotic, fault.Transfer}
+	repairs            = []fault.Kind{fault.Heal, fault.Restart, fault.Resume, fault.Start}
+)

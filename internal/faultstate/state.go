@@ -1,0 +1,189 @@
+// Package faultstate combines faults that overlap in time. docs/reference/faults.md has the rules.
+//
+// A driver knows only one state for each server and link. So the end of a short pause would also end a
+// long pause of the same server. A State remembers which faults of a scenario are in force, and
+// translates each new fault or repair into the faults that the driver must apply.
+package faultstate
+
+import (
+	"slices"
+
+	"raftzab/bench/fault"
+	"raftzab/protocols"
+)
+
+// An Event is a fault or a repair, with its origin in the scenario.
+type Event struct {
+	fault.Fault
+	Owner int // number of the scenario's [[fault]] that causes the event
+
+	// Private is true if the event ends only faults of the same owner. This holds for the end of "for",
+	// and for all events of stall, flap and chaos.
+	Private bool
+}
+
+// IsRepair reports whether the event ends a fault.
+func (e *Event) IsRepair() bool {
+	return e.Kind == fault.Restart || e.Kind == fault.Resume || e.Kind == fault.Heal || e.Back
+}
+
+// Initial is the owner of what holds from the start of a trial: absent servers and drifting clocks.
+const Initial = -1
+
+// A class groups the faults that change the same property.
+type class uint8
+
+const (
+	stopped class = iota
+	failing       // the server stops at its next fsync
+	paused
+	slowDisk
+	drifting
+	cut
+	degraded // the quality of links has changed
+)
+
+// An entry is a fault in force. A fault of servers has one entry for each server.
+type entry struct {
+	Event
+	class  class
+	node   protocols.NodeID // None for faults of links
+	healed []fault.Fault    // repairs that have ended some directions of a cut
+}
+
+// A State holds the faults that are in force in one trial.
+type State struct {
+	voters, servers int
+	entries         []entry            // in order of injection
+	effective       []bool             // for each owner, whether it has had an effect
+	emptied         []protocols.NodeID // stopped servers that must restart with an empty disk
+	out             []fault.Fault      // result of Apply
+}
+
+// Reset prepares the state for a new trial. The argument owners is the number of faults in the scenario.
+func (s *State) Reset(voters, observers, owners int) {
+	s.voters, s.servers = voters, voters+observers
+	s.entries, s.emptied = s.entries[:0], s.emptied[:0]
+	s.effective = append(s.effective[:0], make([]bool, owners)...)
+}
+
+// Apply records an event, and returns the faults that the driver must apply. If no other fault is involved,
+// the result is the event's own fault. The result is valid until the next call.
+func (s *State) Apply(e *Event, v fault.View) []fault.Fault {
+	s.out = s.out[:0]
+	switch e.Kind {
+	case fault.Crash, fault.PowerOff:
+		s.stop(e)
+	case fault.Restart:
+		s.restart(e)
+	case fault.Pause:
+		s.pause(e)
+	case fault.Resume:
+		s.end(e, paused)
+		s.emitFor(e.Fault, func(id protocols.NodeID) bool { return !s.IsPaused(id) })
+	case fault.Disk:
+		s.changeDisk(e, v)
+	case fault.Clock:
+		s.changeClock(e)
+	case fault.Link:
+		s.changeLinks(e)
+	case fault.Partition, fault.Isolate, fault.Cut, fault.Heal:
+		s.changeCuts(e)
+	case fault.Transfer:
+		s.out = append(s.out, e.Fault)
+		s.markIf(e.Owner, fault.Leading(s.voters, v) != e.Nodes[0])
+	}
+	s.markUncovered()
+	return s.out
+}
+
+// WouldChange reports whether a fault adds something to the faults in force. For a repair, it reports
+// whether there is something to end.
+func (s *State) WouldChange(f *fault.Fault) bool {
+	some := func(c class, inForce bool) bool {
+		return slices.ContainsFunc(f.Nodes, func(id protocols.NodeID) bool { return (s.latest(c, id) != nil) == inForce })
+	}
+	switch f.Kind {
+	case fault.Crash, fault.PowerOff:
+		return some(stopped, false)
+	case fault.Restart:
+		return some(stopped, true) || some(failing, true)
+	case fault.Resume:
+		return some(paused, true)
+	case fault.Disk:
+		return f.Fail && some(failing, false) || !f.Fail && some(slowDisk, false)
+	case fault.Clock:
+		return some(drifting, false)
+	case fault.Isolate, fault.Cut:
+		return s.anyLink(f, func(a, b protocols.NodeID) bool { return !s.affected(cut, a, b, nil) })
+	case fault.Heal:
+		return s.anyLink(f, func(a, b protocols.NodeID) bool { return s.affected(cut, a, b, nil) })
+	case fault.Link:
+		return s.anyLink(f, func(a, b protocols.NodeID) bool { return !s.affected(degraded, a, b, nil) })
+	}
+	return true
+}
+
+// HadEffect reports whether a fault of the scenario has changed anything so far.
+func (s *State) HadEffect(owner int) bool { return s.effective[owner] }
+
+// InForce reports whether a fault of the scenario affects any server or link now.
+func (s *State) InForce(owner int) bool {
+	return slices.ContainsFunc(s.entries, func(x entry) bool { return x.Owner == owner })
+}
+
+// IsPaused reports whether a fault has paused a server.
+func (s *State) IsPaused(id protocols.NodeID) bool { return s.latest(paused, id) != nil }
+
+// A Filter selects the owners whose faults count. A nil Filter selects all.
+type Filter func(owner int) bool
+
+func (f Filter) has(owner int) bool { return f == nil || owner == Initial || f(owner) }
+
+// Connected reports whether both servers run, and messages can pass between them in both directions.
+func (s *State) Connected(a, b protocols.NodeID, counts Filter) bool {
+	for i := range s.entries {
+		x := &s.entries[i]
+		blocks := x.class <= paused && (x.node == a || x.node == b) || x.class == cut && (x.affects(a, b) || x.affects(b, a))
+		if blocks && counts.has(x.Owner) {
+			return false
+		}
+	}
+	return true
+}
+
+// ReachesMajority reports whether a server is connected to a majority of the voters, including itself.
+func (s *State) ReachesMajority(id protocols.NodeID, counts Filter) bool {
+	n := 0
+	for other := protocols.NodeID(1); int(other) <= s.voters; other++ {
+		if s.Connected(id, other, counts) {
+			n++
+		}
+	}
+	return n > s.voters/2
+}
+
+func (s *State) markIf(owner int, hadEffect bool) {
+	if hadEffect && owner != Initial {
+		s.effective[owner] = true
+	}
+}
+
+// markUncovered marks the owners that stop a server, pause it or cut a link, where no other owner does.
+func (s *State) markUncovered() {
+	for i := range s.entries {
+		x := &s.entries[i]
+		if x.Owner == Initial || s.effective[x.Owner] {
+			continue
+		}
+		others := func(owner int) bool { return owner != x.Owner }
+		switch x.class {
+		case stopped, paused:
+			s.markIf(x.Owner, !slices.ContainsFunc(s.entries, func(y entry) bool { return y.class == x.class && y.node == x.node && others(y.Owner) }))
+		case cut:
+			s.markIf(x.Owner, s.anyLink(&x.Fault, func(a, b protocols.NodeID) bool { return x.affects(a, b) && !s.affected(cut, a, b, others) }))
+		default: // the latest fault sets the value
+			s.markIf(x.Owner, true)
+		}
+	}
+}

@@ -1,0 +1,169 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"raftzab/bench/fault"
+	"raftzab/bench/run"
+	"raftzab/internal/faultstate"
+	"raftzab/protocols"
+)
+
+// checkServerStates checks that each fault suits the state of its target server. For example, only a running
+// server can pause, and only a crashed server can restart. The check covers only servers that faults
+// name by number.
+func (v *validator) checkServerStates(plan []scheduledFault) {
+	for id := range protocols.NodeID(v.s.Cluster.Voters+v.s.Cluster.Observers) + 1 {
+		var before *scheduledFault // the previous fault that stopped or started this server
+		for i := range plan {
+			x := &plan[i]
+			if !slices.Contains(x.spec.Target.Named(), id) || !slices.Contains(processKinds, x.spec.Kind) {
+				continue
+			}
+			v.checkTransition(id, before, x)
+			before = x
+		}
+	}
+}
+
+// processKinds lists the kinds of fault that stop or start a server.
+var processKinds = []fault.Kind{fault.Crash, fault.PowerOff, fault.Restart, fault.Pause, fault.Resume, fault.Start}
+
+// checkTransition checks that fault x is possible after the previous fault on the same server.
+func (v *validator) checkTransition(id protocols.NodeID, before, x *scheduledFault) {
+	state := "runs" // state of the server when x starts
+	if before == nil {
+		if slices.Contains(v.s.Cluster.Absent, id) {
+			state = "is absent"
+		}
+	} else {
+		switch k := before.spec.Kind; {
+		case x.earliestStart < before.latestStart:
+			v.fail(x.path, "may occur before %s, which may start as late as %v, so their order is random; choose times that do not overlap", before.path, time.Duration(before.latestStart))
+			return
+		case before.latestEnd <= x.earliestStart: // the previous fault has ended
+		case k == fault.Pause:
+			state = "is paused"
+		case k == fault.Crash || k == fault.PowerOff:
+			state = "is down"
+		}
+	}
+	who, since := fault.Servers(id), ""
+	if before != nil && state != "runs" {
+		since = fmt.Sprintf(" since %s", before.path)
+	}
+	switch k := x.spec.Kind; {
+	case k == fault.Start && state == "is down":
+		v.fail(x.path, "starts %s, which %s%s; write kind = \"restart\"", who, state, since)
+	case k == fault.Start && state != "is absent":
+		v.fail(x.path, "starts %s, which %s%s; start is only for servers in cluster.absent, once for each: add it there, or remove this", who, state, since)
+	case state == "is absent" && k != fault.Start:
+		v.fail(x.path, "%s %s, which is absent; add an earlier fault of kind start", verbs[k], who)
+	case k == fault.Restart && state != "is down":
+		v.fail(x.path, "restarts %s, which %s%s; crash it first, or remove this", who, state, since)
+	case k == fault.Restart && before.spec.For > 0:
+		v.fail(x.path, `restarts %s, which restarts automatically, because %s has "for"; remove one of them`, who, before.path)
+	case k == fault.Resume && state != "is paused":
+		v.fail(x.path, "resumes %s, which %s%s; pause it first, or remove this", who, describeNotPaused(state), since)
+	case k == fault.Resume && before.spec.For > 0:
+		v.fail(x.path, `resumes %s, which resumes automatically, because %s has "for"; remove one of them`, who, before.path)
+	case (k == fault.Crash || k == fault.PowerOff) && state == "is down", k == fault.Pause && state != "runs":
+		v.fail(x.path, "%s %s, which %s%s; the first fault must end before the second begins", verbs[k], who, state, since)
+	}
+}
+
+var verbs = map[fault.Kind]string{fault.Crash: "crashes", fault.PowerOff: "switches off", fault.Pause: "pauses", fault.Restart: "restarts", fault.Resume: "resumes"}
+
+// describeNotPaused describes the state of a server that is not paused. The text is for the error message
+// about a resume fault.
+func describeNotPaused(state string) string {
+	if state == "runs" {
+		return "is not paused"
+	}
+	return state
+}
+
+// checkHeals checks that each heal fault has something to repair. An earlier fault of kind partition, isolate
+// or cut must possibly still be active.
+func (v *validator) checkHeals(plan []scheduledFault) {
+	for i := range plan {
+		x := &plan[i]
+		if x.spec.Kind != fault.Heal {
+			continue
+		}
+		open := false
+		for j := range plan[:i] {
+			y := &plan[j]
+			switch y.spec.Kind {
+			case fault.Partition, fault.Isolate, fault.Cut:
+				open = open || y.latestStart <= x.earliestStart && y.latestEnd > x.earliestStart
+			case fault.Heal:
+				open = open && y.spec.From.Who != fault.Nobody // a heal without "from" repairs all links
+			}
+		}
+		if !open {
+			v.fail(x.path, "has nothing to heal at %v; add an earlier partition, isolate or cut, or remove it", time.Duration(x.earliestStart))
+		}
+	}
+}
+
+// checkAllStarted checks that all absent servers start before a fault that needs the whole cluster.
+func (v *validator) checkAllStarted(plan []scheduledFault) {
+	for _, x := range plan {
+		if !x.spec.Ready && (x.spec.Kind != fault.Chaotic || x.spec.For == 0) {
+			continue
+		}
+		for _, id := range v.s.Cluster.Absent {
+			if !slices.ContainsFunc(plan, func(y scheduledFault) bool {
+				return y.spec.Kind == fault.Start && slices.Contains(y.spec.Target.Named(), id) && y.latestStart < x.earliestStart
+			}) {
+				v.fail(x.path, "cannot be used while server %d is absent; add an earlier fault of kind start", id)
+			}
+		}
+	}
+}
+
+// checkMeasured checks that at most one fault has measure = true. If none has, and several faults can end a
+// leadership, it records advice that says which one counts.
+func (v *validator) checkMeasured(plan []scheduledFault) {
+	var chosen string
+	var spans []faultstate.Span
+	for _, x := range plan {
+		if x.spec.Measure && chosen != "" {
+			v.fail(join(x.path, "measure"), "%s has measure = true too, but a trial measures one failover; remove one of them, or write two cases", chosen)
+		}
+		if x.spec.Measure {
+			chosen = x.path
+		}
+		spans = append(spans, faultstate.SpanOf(x.spec.Kind, x.spec.Fail, x.spec.Drift, x.earliestStart, x.spec.For.Time()))
+	}
+	if chosen != "" || v.s.Observe > 0 {
+		return
+	}
+	var paths []string
+	for i, inBackground := range faultstate.InBackground(spans, nil) {
+		if !inBackground && v.canEndLeadership(plan[i].spec) {
+			paths = append(paths, plan[i].path)
+		}
+	}
+	if len(paths) > 1 {
+		v.r.addOnce(&v.r.advice, v.originOf(paths[1]), fmt.Sprintf("%s can each end a leadership, and the failover is measured from the first that does; to choose one, write measure = true in it", strings.Join(paths, " and ")))
+	}
+}
+
+// canEndLeadership reports whether a fault can hit the leader, or take away its majority.
+func (v *validator) canEndLeadership(p *run.FaultSpec) bool {
+	switch p.Kind {
+	case fault.Heal, fault.Restart, fault.Resume, fault.Start:
+		return false
+	case fault.Partition, fault.Clock:
+		return !v.isObserver(p.Target)
+	}
+	sparesLeader := func(t fault.Target) bool {
+		return t.Who == fault.Follower && v.s.Cluster.Voters > 2 || t.Who == fault.Observer || t.Who == fault.Fixed && v.isObserver(t)
+	}
+	return !sparesLeader(p.Target) && !sparesLeader(p.From) && !sparesLeader(p.To) || p.From.Who == fault.Leader || p.To.Who == fault.Leader
+}
