@@ -113,6 +113,11 @@ func TestATrialInWhichTheLeaderStaysIsNotCensored(t *testing.T) {
 			}
 		}
 	}
+	for _, r := range runFaults(t, "zab", 3, withProbes, `{at = "2s", kind = "pause", target = "leader", for = "130ms"}`, `{at = "2.01s", kind = "pause", target = "leader", for = "10ms"}`) {
+		if !(r.OutageMS > 130) {
+			t.Errorf("after two pauses, outage_ms is %v", r.OutageMS)
+		}
+	}
 	for _, r := range runFaults(t, "raft", 3, `limit = "5s"`, `{at = "2s", kind = "crash", target = [1, 2, 3]}`) {
 		if r.Outcome != results.Censored || r.LeaderStayed == 1 {
 			t.Errorf("without any server the trial is %s, and leader_stayed is %v", r.Outcome, r.LeaderStayed)

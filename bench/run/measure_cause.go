@@ -31,10 +31,14 @@ type causeTracker struct {
 	fallback    results.Trial
 	hasFallback bool
 
-	// The field survivedOutage is the outage after a fault that the leader survived, or -1.
-	survivedOutage Time
-	survivedMajor  bool // whether that fault was a major suspect
-	atLimit        bool // whether the trial has reached its time limit
+	outage outageMeter // counts from the suspect
+
+	// The field firstOutage counts from the first suspect that hit the leader, and prefers major suspects.
+	// The trial reports it if the leader stays.
+	firstOutage  outageMeter
+	firstIsMajor bool
+
+	atLimit bool // whether the trial has reached its time limit
 }
 
 // A suspect is a fault that may end the leadership.
@@ -68,7 +72,9 @@ func (c *causeTracker) reset(s *Settings, protocol string) {
 		}
 	}
 	c.settle, c.open, c.hasFallback, c.atLimit = 2*timeout, false, false, false
-	c.leader, c.epoch, c.firstEpoch, c.survivedOutage, c.survivedMajor = protocols.None, 0, 0, -1, false
+	c.leader, c.epoch, c.firstEpoch, c.firstIsMajor = protocols.None, 0, 0, false
+	c.outage.stop()
+	c.firstOutage.stop()
 }
 
 // observe remembers the newest leader.
@@ -192,12 +198,17 @@ func (h *trialHandler) replacesSuspect(next suspect, isRepair bool, before leade
 // openSuspect starts the measurement of a failover. The handler calls it just before it injects the fault f.
 func (h *trialHandler) openSuspect(s suspect, f fault.Fault) {
 	h.closeSuspect()
-	h.cause.suspect, h.cause.open = s, true
-	h.failover.oldLeader, h.failover.oldEpoch = h.cause.leader, h.cause.epoch
+	c := &h.cause
+	c.suspect, c.open = s, true
+	h.failover.oldLeader, h.failover.oldEpoch = c.leader, c.epoch
 	h.failover.begin(s.since, f, h.sys)
-	h.probes.begin(s.since)
+	c.outage.begin(s.since, &h.probes)
 	if s.threat == indirect {
 		return
+	}
+	if !c.firstOutage.begun || s.major && !c.firstIsMajor {
+		c.firstOutage.begin(s.since, &h.probes)
+		c.firstIsMajor = s.major
 	}
 	if h.figure16 != nil {
 		h.figure16.stopWithholding()
@@ -210,18 +221,16 @@ func (h *trialHandler) openSuspect(s suspect, f fault.Fault) {
 // closeSuspect stops the measurement, and keeps what the trial may still have to report.
 func (h *trialHandler) closeSuspect() {
 	c := &h.cause
-	switch s := &c.suspect; {
-	case !c.open:
+	if !c.open {
 		return
-	case h.failover.activeAt != 0:
+	}
+	if h.failover.activeAt != 0 {
 		c.fallback, c.hasFallback = results.NewTrial(), true
 		h.reportFailover(&c.fallback)
-	case s.threat > indirect && h.probes.outage >= 0 && (c.survivedOutage < 0 || s.major && !c.survivedMajor):
-		c.survivedOutage, c.survivedMajor = h.probes.outage, s.major
 	}
 	c.open = false
 	h.failover.stop()
-	h.probes.stop()
+	c.outage.stop()
 }
 
 // pollSuspect closes the suspect if the leader has survived it.
@@ -238,7 +247,7 @@ func (h *trialHandler) pollSuspect(now Time) {
 	if c.atLimit { // a lasting fault needs some time to show its effect
 		settled = !inForce || now-s.since >= c.settle
 	}
-	if settled && h.leaderIsHealthy() && (!h.probed || s.threat == indirect || h.probes.outage >= 0) {
+	if settled && h.leaderIsHealthy() && (!h.probed || s.threat == indirect || c.outage.ended) {
 		h.closeSuspect()
 	}
 }
@@ -259,7 +268,7 @@ func (h *trialHandler) failoverIsDone() bool {
 	c, m := &h.cause, &h.failover
 	switch {
 	case m.begun:
-		measured := m.activeAt != 0 && (h.figure16 == nil || m.allHeard()) && (!h.probed || h.probes.outage >= 0) && (!h.awaitStepDown || m.steppedDownAt != 0)
+		measured := m.activeAt != 0 && (h.figure16 == nil || m.allHeard()) && (!h.probed || c.outage.ended) && (!h.awaitStepDown || m.steppedDownAt != 0)
 		return measured && !h.awaitsMajorFault()
 	case c.atLimit:
 		return c.hasFallback || !h.scheduler.waitsForReady() && h.currentLeader() != protocols.None
@@ -277,8 +286,8 @@ func (h *trialHandler) awaitsMajorFault() bool {
 // reportFailover fills the columns of the running measurement.
 func (h *trialHandler) reportFailover(row *results.Trial) {
 	h.failover.report(row, !h.hidesMessages)
-	if h.probed && h.probes.outage >= 0 {
-		row.OutageMS = milliseconds(h.probes.outage)
+	if h.probed && h.cause.outage.ended {
+		row.OutageMS = milliseconds(h.cause.outage.length)
 	}
 	if h.cause.open && h.failover.activeAt != 0 {
 		row.Cause = results.Number(h.cause.suspect.owner)
@@ -295,8 +304,8 @@ func (h *trialHandler) failoverRow() results.Trial {
 	row := results.NewTrial()
 	if m.begun {
 		h.reportFailover(&row)
-	} else if h.probed && c.survivedOutage >= 0 {
-		row.OutageMS = milliseconds(c.survivedOutage)
+	} else if h.probed && c.firstOutage.ended {
+		row.OutageMS = milliseconds(c.firstOutage.length)
 	}
 	switch {
 	case c.firstEpoch == 0:

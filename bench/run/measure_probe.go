@@ -20,21 +20,14 @@ type prober struct {
 	// ID of its server.
 	seq []uint32
 
-	baseSeq  []uint32 // for each probe, the last sequence number before this trial
-	firstSeq []uint32 // for each probe, the sequence number of its first write after t0
-	begun    bool
-	t0       Time
-
-	// The field outage is the time from t0 to the first success of a write that was sent after t0. It is -1
-	// before this success.
-	outage Time
+	baseSeq []uint32 // for each probe, the last sequence number before this trial
 }
 
 func (p *prober) reset(servers int, interval, start Time) {
 	if p.servers != servers {
-		p.servers, p.seq, p.firstSeq = servers, make([]uint32, servers+1), make([]uint32, servers+1)
+		p.servers, p.seq = servers, make([]uint32, servers+1)
 	}
-	p.interval, p.start, p.next, p.sent, p.begun, p.outage = interval, start, start, 0, false, -1
+	p.interval, p.start, p.next, p.sent = interval, start, start, 0
 	p.baseSeq = append(p.baseSeq[:0], p.seq...)
 }
 
@@ -43,16 +36,6 @@ func (p *prober) resetSequences() {
 	clear(p.seq)
 	clear(p.baseSeq)
 }
-
-func (p *prober) begin(now Time) {
-	p.begun, p.t0 = true, now
-	for i := range p.seq {
-		p.firstSeq[i] = p.seq[i] + 1
-	}
-}
-
-// stop discards the measurement of the outage. The probes continue.
-func (p *prober) stop() { p.begun, p.outage = false, -1 }
 
 // wake submits the writes that are due. It returns the time of its next call.
 func (p *prober) wake(now Time, h *trialHandler) Time {
@@ -86,10 +69,27 @@ func (p *prober) dueAt(id protocols.RequestID) Time {
 	return p.start + p.interval*n/Time(p.servers)
 }
 
-func (p *prober) onReply(now Time, r *bench.Reply) {
-	if p.begun && p.outage < 0 && r.Outcome == bench.OK && r.ID.Seq >= p.firstSeq[r.ID.Session] {
-		p.outage = now - p.t0
+func valueOf(q protocols.RequestID) uint64 { return uint64(q.Session)<<32 | uint64(q.Seq) }
+
+// An outageMeter measures the time from a fault to the first success of a write that a probe sent after it.
+type outageMeter struct {
+	begun, ended bool
+	t0, length   Time
+	firstSeq     []uint32 // for each probe, the sequence number of its first write after t0
+}
+
+// stop discards the measurement.
+func (m *outageMeter) stop() { m.begun, m.ended = false, false }
+
+func (m *outageMeter) begin(now Time, p *prober) {
+	m.begun, m.ended, m.t0, m.firstSeq = true, false, now, m.firstSeq[:0]
+	for _, seq := range p.seq {
+		m.firstSeq = append(m.firstSeq, seq+1)
 	}
 }
 
-func valueOf(q protocols.RequestID) uint64 { return uint64(q.Session)<<32 | uint64(q.Seq) }
+func (m *outageMeter) onReply(now Time, r *bench.Reply) {
+	if m.begun && !m.ended && r.Outcome == bench.OK && r.ID.Seq >= m.firstSeq[r.ID.Session] {
+		m.ended, m.length = true, now-m.t0
+	}
+}

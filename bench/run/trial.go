@@ -225,7 +225,8 @@ func (h *trialHandler) Reply(now Time, r bench.Reply) {
 		h.figure16.onReply(r, h.cell.Settings.Cluster.Voters)
 	}
 	if int(r.ID.Session) <= h.cell.Settings.Cluster.Voters {
-		h.probes.onReply(now, &r)
+		h.cause.outage.onReply(now, &r)
+		h.cause.firstOutage.onReply(now, &r)
 		if h.availability.length > 0 {
 			h.availability.onReply(now, &r, h.probes.dueAt(r.ID))
 		}

@@ -6,9 +6,12 @@ import (
 	"io"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 
 	"raftzab/internal/headline"
 	"raftzab/internal/runner"
+	"raftzab/results"
 )
 
 // A resultPrinter prints the results of each scenario. It is a runner.Listener.
@@ -32,6 +35,7 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 	p.several, p.name, p.columns = m.Several, m.Scenario.Name, table.dataColumns(m.Scenario, m.Data, p.verbose)
 	p.before.Reset()
 	p.after.Reset()
+	defer printIdleFaults(&p.before, m)
 	if p.isBrief() {
 		fmt.Fprintln(&p.before, table.formatOneLine(m.Scenario, p.columns, m.Verdicts))
 		return
@@ -62,5 +66,28 @@ func (p *resultPrinter) Written(dir string, hasFigures bool) {
 		fmt.Fprintf(p.out, "figures: %s\n", filepath.Join(dir, "figures"))
 	} else {
 		fmt.Fprintf(p.out, "data: %s (there are no figures for these data)\n", dir)
+	}
+}
+
+// printIdleFaults warns of each fault that had no effect in some trials.
+func printIdleFaults(out io.Writer, m *runner.Measurement) {
+	numFaults := 0
+	for _, c := range m.Cells {
+		numFaults = max(numFaults, len(c.Spec.Settings.Faults))
+	}
+	for i := range numFaults {
+		number, idle, total, example := strconv.Itoa(i), 0, 0, ""
+		for _, c := range m.Cells {
+			n := c.Count(func(t *results.Trial) bool { return slices.Contains(strings.Fields(t.IdleFaults), number) })
+			if n > 0 && idle == 0 {
+				example = c.ID.String()
+			}
+			if i < len(c.Spec.Settings.Faults) {
+				idle, total = idle+n, total+len(c.Select(false))
+			}
+		}
+		if idle > 0 {
+			printWrapped(out, fmt.Sprintf("warning: fault[%d] had no effect in %d of %d trials, for instance in %s. It found no target, other faults covered it, or the trial ended before it. See the column idle_faults", i, idle, total, example))
+		}
 	}
 }

@@ -113,6 +113,7 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 	watched := scope
 	watched.Watched = true
 	n, censored := make([]int, len(t.rows)), make([]int, len(t.rows))
+	var sizes [][]int // for each column and row, the number of trials that have a value
 	texts, numRequired := tableExpressions(s)
 	for k, text := range texts {
 		m, err := verdict.CompileMeasure(text, scope)
@@ -121,6 +122,7 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 		}
 		_, notObservable := verdict.CompileMeasure(text, watched) // non-nil if trials with the key observe lack the measure
 		c := column{header: text, required: k < numRequired, texts: make([]string, len(t.rows)), numbers: map[string][]float64{}}
+		sizes = append(sizes, make([]int, len(t.rows)))
 		for i := range t.rows {
 			cell := &scope.Cells[i]
 			if x := &t.rows[i].Spec.Settings; notObservable != nil && x.Observe > 0 || hasNoMeaning(text, &x.Workload) {
@@ -138,6 +140,7 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 				c.texts[i] += fmt.Sprintf(" [%s, %s]", formatFourDigits(v.Interval.Low), formatFourDigits(v.Interval.High))
 			}
 			n[i], censored[i] = max(n[i], v.N), max(censored[i], v.Censored)
+			sizes[len(all)][i] = v.N
 			c.numbers[cell.System] = append(c.numbers[cell.System], v.X)
 		}
 		all = append(all, c)
@@ -145,12 +148,23 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 			break
 		}
 	}
-	counts := []column{{header: "n"}, {header: "censored"}, {header: "no leader"}, {header: "outside"}, {header: "violated"}, {header: "failed"}}
+	counts := []column{{header: "n"}, {header: "censored"}, {header: "stayed"}, {header: "no leader"}, {header: "outside"}, {header: "violated"}, {header: "failed"}}
 	for i, r := range t.rows {
+		stayed, trials := 0, r.Select(false) // the rows that elect_ms comes from
+		for _, t := range trials {
+			if t.LeaderStayed == 1 && r.Spec.Settings.Observe == 0 {
+				stayed, n[i] = stayed+1, len(trials)
+			}
+		}
+		for k, c := range all {
+			if size := sizes[k][i]; size > 0 && size < n[i] {
+				c.texts[i] += fmt.Sprintf(" n=%d", size)
+			}
+		}
 		leaderless := r.Count(func(t *results.Trial) bool { return t.Leader == 0 })
 		outside := r.Count(func(t *results.Trial) bool { return t.Outside > 0 })
 		violated := r.Count(func(t *results.Trial) bool { return t.Outcome == results.Violated })
-		for j, count := range []int{n[i], censored[i], leaderless, outside, violated, r.Failed} {
+		for j, count := range []int{n[i], censored[i], stayed, leaderless, outside, violated, r.Failed} {
 			text := ""
 			if count > 0 && j == 0 {
 				text = formatTrialCount(count, r.Disturbed)
@@ -179,6 +193,7 @@ var wordPattern = regexp.MustCompile(`\w+`)
 // columnNotes explain the columns that only some tables have. The notes are printed even without --verbose.
 var columnNotes = map[string]string{
 	"censored":  "trials that reached the time limit; they count as longer than all others",
+	"stayed":    "trials in which the leader stayed, so they have no elect_ms",
 	"no leader": "trials without a leader before the fault, so no election was measured",
 	"outside":   "trials in which a running server did not serve during the last third of observe",
 	"violated":  "trials in which an invariant was violated; they are included in n if they were measured",
@@ -202,6 +217,9 @@ func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column,
 	io.WriteString(out, table.String())
 	if strings.Contains(table.String(), " [") {
 		fmt.Fprintln(out, "in brackets: 95 % intervals")
+	}
+	if strings.Contains(table.String(), " n=") {
+		fmt.Fprintln(out, "n=: only so many trials have this value")
 	}
 	if slices.ContainsFunc(t.rows, func(r runner.Cell) bool { return r.Disturbed > 0 }) {
 		fmt.Fprintln(out, "!: other work on this machine disturbed trials, also when repeated, so times can be too long")
@@ -263,6 +281,9 @@ func (t *summaryTable) formatOneLine(s *scenario.Scenario, data []column, verdic
 	}
 	line := fmt.Sprintf("%-21s", s.Name)
 	first := slices.IndexFunc(data, func(c column) bool { return len(c.numbers) > 0 })
+	if first < 0 && slices.ContainsFunc(data, func(c column) bool { return c.header == "stayed" && !c.empty() }) {
+		return line + " the leader stayed" + suffix
+	}
 	if first < 0 {
 		return line + " no measurement" + suffix
 	}

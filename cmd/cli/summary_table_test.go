@@ -64,7 +64,7 @@ func TestSummaryTakesEachColumnFromTheRightPass(t *testing.T) {
 	never := []results.Trial{newRow(results.Censored, false, none, none, none), newRow(results.OK, true, 900, 110, 5)}
 	wantLines(t, table(ok, ok, late), "system  n  censored  median(elect_ms)  median(outage_ms)  share(rounds > 1)", "raft  3  1  100  110  0.3333",
 		"censored: trials that reached the time limit; they count as longer than all others")
-	wantLines(t, table(ok, ok, never), "raft  3  1  100  censored  censored  censored") // the other trials report no phases
+	wantLines(t, table(ok, ok, never), "raft  3  1  100  censored n=1  censored n=1  censored n=1") // the other trials report no phases
 	live := []results.Trial{newRow(results.OK, true, 400, 410, 1)}
 	wantLines(t, table(live, live), "system  n  median(elect_ms)  median(outage_ms)  share(rounds > 1)", "raft  2  400  410  0")
 	unprobed := []results.Trial{newRow(results.OK, false, 400, none, none)}
@@ -188,5 +188,24 @@ func TestOneRunHasOneMedianForAColumn(t *testing.T) {
 		if !strings.Contains(text, median) {
 			t.Errorf("the summary has the median %s, but the %s has\n%s", median, where, text)
 		}
+	}
+}
+
+func TestSummaryCountsTrialsInWhichTheLeaderStayed(t *testing.T) {
+	stayed := newRow(results.OK, false, results.None, results.None, results.None)
+	stayed.LeaderStayed = 1
+	text := table([]results.Trial{stayed}, []results.Trial{stayed}, []results.Trial{newRow(results.OK, false, 200, results.None, results.None)})
+	wantLines(t, text, "raft  3  2  200 n=1", "n=: only so many trials have this value")
+}
+
+func TestAFaultWithoutEffectGetsAWarning(t *testing.T) {
+	cell := run.Cell{System: "raft", Mode: run.Sim, Settings: run.Settings{Faults: make([]run.FaultSpec, 2)}}
+	c := runner.Cell{Spec: &cell, Cell: &analysis.Cell{ID: runner.IDOf(&cell)}}
+	c.Add(&results.Trial{Trial: 0, IdleFaults: "1"})
+	c.Add(&results.Trial{Trial: 1})
+	var out bytes.Buffer
+	printIdleFaults(&out, &runner.Measurement{Cells: []runner.Cell{c}})
+	if text := out.String(); !strings.HasPrefix(text, "warning: fault[1] had no effect in 1 of 2 trials") || strings.Contains(text, "fault[0]") {
+		t.Error(text)
 	}
 }
