@@ -25,7 +25,8 @@ func (h *trialHandler) injectDue(now Time) {
 		}
 		h.reportFault(now, &e, leader, threat)
 		chosen := h.scheduler.chosen
-		s := suspect{e.Owner, threat, e.Owner == chosen || threat > indirect && !h.scheduler.inBackground(e.Owner), now, now}
+		s := suspect{owner: e.Owner, threat: threat, since: now, quietSince: now}
+		s.major = e.Owner == chosen || threat > indirect && !h.scheduler.inBackground(e.Owner)
 		if leader != protocols.None && (chosen < 0 || chosen == e.Owner) && h.replacesSuspect(s, e.IsRepair(), before) {
 			h.openSuspect(s, e.Fault)
 		}

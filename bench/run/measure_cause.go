@@ -38,7 +38,7 @@ type causeTracker struct {
 	firstOutage  outageMeter
 	firstIsMajor bool
 
-	atLimit bool // whether the trial has reached its time limit
+	atLimit bool // whether the trial has reached its time limit, or the end of observe
 }
 
 // A suspect is a fault that may end the leadership.
@@ -49,6 +49,10 @@ type suspect struct {
 	// A major suspect hits the leader and is not in the background, or the scenario has chosen it. The
 	// first failover that a major suspect causes is final.
 	major bool
+
+	// The field quick is true for the stop or restart of another server. Such a fault is harmless as soon as
+	// all servers follow the leader.
+	quick bool
 
 	since      Time // when the fault began
 	quietSince Time // when the fault was last seen in force
@@ -199,6 +203,7 @@ func (h *trialHandler) replacesSuspect(next suspect, isRepair bool, before leade
 func (h *trialHandler) openSuspect(s suspect, f fault.Fault) {
 	h.closeSuspect()
 	c := &h.cause
+	s.quick = s.threat == indirect && (f.Kind == fault.Crash || f.Kind == fault.PowerOff || f.Kind == fault.Restart)
 	c.suspect, c.open = s, true
 	h.failover.oldLeader, h.failover.oldEpoch = c.leader, c.epoch
 	h.failover.begin(s.since, f, h.sys)
@@ -243,7 +248,7 @@ func (h *trialHandler) pollSuspect(now Time) {
 	if inForce {
 		s.quietSince = now
 	}
-	settled := now-s.quietSince >= c.settle && h.allFollowOldLeader()
+	settled := (s.quick || now-s.quietSince >= c.settle) && h.allFollowOldLeader()
 	if c.atLimit { // a lasting fault needs some time to show its effect
 		settled = !inForce || now-s.since >= c.settle
 	}
@@ -256,7 +261,7 @@ func (h *trialHandler) pollSuspect(now Time) {
 // late can still depose the leader.
 func (h *trialHandler) allFollowOldLeader() bool {
 	for id := NodeID(1); int(id) <= h.failover.voters; id++ {
-		if s, ok := h.sys.Status(id); ok && !h.followsOldLeader(&s) && h.scheduler.state.Connected(h.failover.oldLeader, id, nil) {
+		if s, ok := h.sys.Status(id); !(ok && h.followsOldLeader(&s)) && h.scheduler.state.Connected(h.failover.oldLeader, id, nil) {
 			return false
 		}
 	}

@@ -123,9 +123,9 @@ func (h *trialHandler) run(ctx context.Context) error {
 		if err := h.sys.Run(h, t); err != nil {
 			return err
 		}
-		h.now, h.cause.atLimit = t, t == limit
-		h.pollSuspect(t)
 		h.availability.poll(t, h.cell.Settings.memberCount(), h.sys)
+		h.now, h.cause.atLimit = t, t == limit || h.availability.ended
+		h.pollSuspect(t)
 		if h.availability.ended {
 			h.timeline.finish(t, &h.probes, h.sys)
 		}
