@@ -32,7 +32,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		for id := 1; id <= s.memberCount(); id++ {
 			members = append(members, NodeID(id))
 		}
-		w := &simWorker[M]{ctx: ctx, checks: check.New(s.Cluster.Voters, invariantsByProtocol[protocol])}
+		w := &simWorker[M]{guard: guard{ctx: ctx, cell: cell}, checks: check.New(s.Cluster.Voters, invariantsByProtocol[protocol])}
 		w.checks.Strict = check.ModesOf(s.strictReadModes()...)
 		w.handler = trialHandler{cell: cell, checks: w.checks, failover: failoverMeter{protocol: protocol, voters: s.Cluster.Voters, observers: s.Cluster.Observers, isElectionMessage: isElectionMessage}, timers: timerMeter{supported: leaderTerm != nil}}
 		newReplica := w.replicas.recycle(newFactory(s, members[:s.Cluster.Voters], members[s.Cluster.Voters:]), len(members))
@@ -45,7 +45,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		}
 		cfg := simConfig[M](s, cell.System)
 		cfg.New, cfg.Witness, cfg.Trace, cfg.KindName = newReplica, &witness{w.checks, &w.handler}, emit, kindName
-		cfg.Summary = summary
+		cfg.Summary, cfg.Check = summary, w.guard.check
 		w.cluster = sim.New(cfg, cell.Seed, 0)
 		return w, nil
 	}
@@ -61,7 +61,7 @@ func simConfig[M protocols.Message](s *Settings, system string) sim.Config[M] {
 var invariantsByProtocol = map[string]check.Protocol{"raft": check.Raft, "zab": check.Zab}
 
 type simWorker[M protocols.Message] struct {
-	ctx      context.Context
+	guard    guard
 	handler  trialHandler
 	cluster  *sim.Cluster[M]
 	checks   *check.Invariants
@@ -95,7 +95,10 @@ func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, check
 	if err := w.begin(trial, probed); err != nil {
 		return row, 0, nil, err
 	}
-	what, err := catchPanic(func() error { return h.run(w.ctx) })
+	what, err := catchPanic(func() error { return h.run(w.guard.ctx) })
+	if err != nil || w.guard.ctx.Err() != nil { // the row of a stopped trial is not used
+		return row, 0, nil, err
+	}
 	row = h.resultRow()
 	if what == "" {
 		if v := w.checks.Violation(); v != nil {
@@ -108,7 +111,7 @@ func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, check
 		row.Outcome = results.Violated
 		violation = &Violation{h.cell, trial, probed, what}
 	}
-	return row, w.checksum(), violation, err
+	return row, w.checksum(), violation, nil
 }
 
 // begin resets the cluster and the handler for a trial.
@@ -116,6 +119,7 @@ func (w *simWorker[M]) begin(trial int, probed bool) error {
 	h := &w.handler
 	w.cluster.Reset(h.cell.Seed, trial)
 	w.replicas.release()
+	w.guard.reset()
 	h.prepare(w.cluster, trial, probed, 0)
 	h.resetSequences()
 	for _, f := range h.cell.Settings.clockFaults() {

@@ -15,6 +15,13 @@ func Jobs() int { return runtime.GOMAXPROCS(0) }
 // For a live cell, Estimate computes the time from the settings. Each trial needs the warm-up, the observed
 // time, an election and the repair of its faults. Each boot adds the start-up time and one unmeasured trial.
 func Estimate(cell *Cell) time.Duration {
+	d, _ := EstimateContext(context.Background(), cell)
+	return d
+}
+
+// EstimateContext is like Estimate, but stops when ctx ends. It returns 0 and the error of Run if the trials
+// fail.
+func EstimateContext(ctx context.Context, cell *Cell) (time.Duration, error) {
 	s := &cell.Settings
 	if cell.Mode == Live {
 		boots, uncounted := max(1, cell.Boots), max(1, cell.Boots)
@@ -29,7 +36,7 @@ func Estimate(cell *Cell) time.Duration {
 		if !cell.Turns { // cells that take turns share their servers
 			all += time.Duration(boots)*Boot + time.Duration(uncounted)*time.Duration(s.Workload.Warmup+s.Zab.JVMWarmup)
 		}
-		return all
+		return all, nil
 	}
 	few, scale := *cell, 1.0
 	if w := &s.Workload; w.Clients > 0 { // simulate at most 20,000 operations, and extrapolate
@@ -40,15 +47,15 @@ func Estimate(cell *Cell) time.Duration {
 	for _, n := range []int{2, 20} { // two trials are enough if the cell is slow
 		few.Trials = min(cell.Trials, n)
 		start := time.Now()
-		if _, err := Run(context.Background(), &few, Options{Jobs: 1}); err != nil {
-			return 0
+		if _, err := Run(ctx, &few, Options{Jobs: 1}); err != nil {
+			return 0, err
 		}
 		each = time.Since(start) / time.Duration(few.Trials)
 		if each > 20*time.Millisecond {
 			break
 		}
 	}
-	return time.Duration(float64(each) * scale * float64(cell.Trials) / float64(Jobs()))
+	return time.Duration(float64(each) * scale * float64(cell.Trials) / float64(Jobs())), nil
 }
 
 // Boot is the typical duration of a boot, and liveTrial is the typical duration of an election with its

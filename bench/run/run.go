@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"raftzab/bench/random"
+	"raftzab/internal/limit"
 	"raftzab/results"
 )
 
@@ -71,7 +72,8 @@ type Version struct{ Of, Is string }
 // trials.
 var ErrInterrupted = errors.New("interrupted")
 
-// Run runs the trials of a cell and returns their summary.
+// Run runs the trials of a cell and returns their summary. It stops with an error if a simulated trial has
+// too much work, or if the memory runs out. See docs/reference/limits.md.
 func Run(ctx context.Context, cell *Cell, o Options) (*Summary, error) {
 	system, err := Lookup(cell.System)
 	if err != nil {
@@ -85,13 +87,20 @@ func Run(ctx context.Context, cell *Cell, o Options) (*Summary, error) {
 	if cell.Mode == Live {
 		jobs = 1 // a live cluster needs the whole machine
 	}
-	r := newRunner(ctx, cell, o)
-	r.workers(system, min(jobs, len(r.todo)))
+	watched, stop := limit.WatchMemory(ctx)
+	defer stop()
+	r := newRunner(watched, cell, o)
+	jobs = min(jobs, len(r.todo))
+	r.workers(system, jobs)
 	r.reportVisibility()
 	r.sum.Wall = time.Since(start)
 	switch {
 	case ctx.Err() != nil: // the interruption may have caused r.err
 		return r.sum, errors.Join(r.err, ErrInterrupted)
+	case r.tooLong != nil:
+		return r.sum, r.tooLong
+	case watched.Err() != nil:
+		return r.sum, r.memoryError(context.Cause(watched), jobs)
 	}
 	return r.sum, r.err
 }
@@ -108,6 +117,11 @@ type runner struct {
 	sum     *Summary
 	err     error
 	visible visibilitySums
+
+	// The field tooLong is the error of the lowest trial with too much work, and tooLongTrial is the number
+	// of that trial. So the error does not depend on the number of workers.
+	tooLong      error
+	tooLongTrial int
 }
 
 func newRunner(ctx context.Context, cell *Cell, o Options) *runner {
@@ -171,6 +185,10 @@ func (r *runner) runTrial(w worker, i int) error {
 		if r.ctx.Err() != nil {
 			return nil // an interrupted trial has no row
 		}
+		if errors.Is(err, limit.ErrWork) {
+			r.stopAt(trial, err)
+			return nil
+		}
 		if err != nil { // the driver failed, so add a row for the failure and end the cell
 			result.Rows = append(result.Rows, r.cell.failedRow(trial, probed))
 			r.finish(i, result)
@@ -188,6 +206,16 @@ func (r *runner) runTrial(w worker, i int) error {
 	}
 	r.finish(i, result)
 	return nil
+}
+
+// stopAt records that a trial has too much work. The workers finish their trials and start no further ones.
+func (r *runner) stopAt(trial int, err error) {
+	r.next.Store(int64(len(r.todo)))
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.tooLong == nil || trial < r.tooLongTrial {
+		r.tooLong, r.tooLongTrial = fmt.Errorf("%s, trial %d: %w", r.cell, trial, err), trial
+	}
 }
 
 // A machineReporter is a worker that reports on the machine and the servers. Every live worker implements it.

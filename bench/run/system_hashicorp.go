@@ -15,6 +15,7 @@ import (
 	"raftzab/bench/baseline/hashicorp"
 	"raftzab/bench/baseline/hashicorpnode"
 	"raftzab/bench/trace"
+	"raftzab/internal/limit"
 	"raftzab/results"
 )
 
@@ -121,14 +122,15 @@ func serveHashicorp(p *Process) error {
 // newHashicorpWorker returns a worker for simulated hashicorp/raft. Each trial runs in its own synctest
 // bubble, in virtual time.
 func newHashicorpWorker(ctx context.Context, cell *Cell, _ func(*trace.Event)) (worker, error) {
-	w := &hashicorpWorker{ctx: ctx, cfg: hashicorpConfig(&cell.Settings, cell.Seed)}
+	w := &hashicorpWorker{guard: guard{ctx: ctx, cell: cell}, cfg: hashicorpConfig(&cell.Settings, cell.Seed)}
 	w.handler = trialHandler{cell: cell, failover: failoverMeter{protocol: "raft", voters: cell.Settings.Cluster.Voters, isElectionMessage: hashicorp.ElectionKind}}
 	w.cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) { w.handler.onSent(from, to, kind, size) }
+	w.cfg.Check = func(now Time, steps uint64) error { return w.guard.check(now, steps*limit.EventsPerLibraryStep) }
 	return w, w.cfg.Validate()
 }
 
 type hashicorpWorker struct {
-	ctx     context.Context
+	guard   guard
 	handler trialHandler
 	cfg     hashicorp.Config
 }
@@ -138,10 +140,11 @@ func (w *hashicorpWorker) close() error { return nil }
 func (w *hashicorpWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	h := &w.handler
 	w.cfg.Trial = trial
+	w.guard.reset()
 	err = hashicorp.Trial(w.cfg, func(sys bench.System) error {
 		h.prepare(sys, trial, probed, 0)
 		h.resetSequences()
-		return h.run(w.ctx)
+		return h.run(w.guard.ctx)
 	})
 	return h.resultRow(), 0, h.newReadViolation(trial, probed), err
 }

@@ -56,6 +56,10 @@ type Config[M protocols.Message] struct {
 	// faster than the three methods, because each method call copies the message.
 	Summary func(*M) (kind uint8, size int, chunk protocols.Chunk)
 
+	// Check is optional. Run calls it at short intervals, with the number of events so far. An error from Check
+	// ends Run, and the cluster can then only be reset.
+	Check func(now Time, events uint64) error
+
 	Witness  bench.Witness           // optional observer of internal steps
 	Trace    func(e *trace.Event)    // optional receiver of trace events
 	KindName func(kind uint8) string // returns the name of a message kind for the trace
@@ -105,6 +109,9 @@ type observation struct {
 func New[M protocols.Message](cfg Config[M], seed uint64, trial int) *Cluster[M] {
 	if cfg.Summary == nil {
 		cfg.Summary = func(m *M) (uint8, int, protocols.Chunk) { return (*m).Kind(), (*m).Size(), (*m).Chunk() }
+	}
+	if cfg.Check == nil {
+		cfg.Check = func(Time, uint64) error { return nil }
 	}
 	n := cfg.Network.Nodes
 	c := &Cluster[M]{cfg: cfg, tracing: cfg.Trace != nil, datagrams: cfg.Network.Channel == network.Datagram, net: network.New(cfg.Network, seed, trial), hosts: make([]*host[M], n+1)}
@@ -163,30 +170,47 @@ func (c *Cluster[M]) Run(h bench.Handler, until Time) error {
 			}
 		}
 	}
-	for {
+	for wakes := 1; ; wakes++ {
+		if wakes%checkInterval == 0 { // a handler can wake many times without causing an event
+			if err := c.cfg.Check(c.now, c.events); err != nil {
+				return err
+			}
+		}
 		wake := h.Wake(c.now)
 		if wake == 0 || wake > until {
-			c.advance(until)
+			if err := c.advance(until); err != nil {
+				return err
+			}
 			c.now = until
 			return nil
 		}
-		c.advance(wake - 1) // the handler runs before the events with the same time
+		if err := c.advance(wake - 1); err != nil { // the handler runs before the events with the same time
+			return err
+		}
 		c.now = max(c.now, wake)
 	}
 }
 
-// advance executes all events that are due by the given time.
-func (c *Cluster[M]) advance(by Time) {
+// checkInterval is the number of events between two calls of Config.Check.
+const checkInterval = 256
+
+// advance executes all events that are due by the given time. It returns the error of Config.Check.
+func (c *Cluster[M]) advance(by Time) error {
 	for {
 		if len(c.observed) > 0 {
 			c.flushObservations()
 		}
 		e := c.queue.pop(by)
 		if e == nil {
-			return
+			return nil
 		}
 		c.now = max(c.now, e.at) // the time of a deferred event is in the past
 		c.events++
+		if c.events%checkInterval == 0 {
+			if err := c.cfg.Check(c.now, c.events); err != nil {
+				return err
+			}
+		}
 		c.addToChecksum(uint64(e.at) ^ uint64(e.kind)<<60 ^ uint64(e.node)<<48 ^ uint64(e.peer)<<32)
 		switch h := c.hosts[e.node]; {
 		case e.kind == replyArrived:

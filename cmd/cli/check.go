@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftzab/bench/run"
+	"raftzab/internal/limit"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
 	"raftzab/plots/figure"
@@ -35,15 +37,17 @@ each swept key. All errors in all files are reported at once.
 		RunE: func(cmd *cobra.Command, files []string) error {
 			scenarios, err := flags.load(cmd, files)
 			if err == nil {
-				err = runner.ReserveMemory(scenarios, 0)
+				err = runner.ReserveMemory(scenarios, 0, [2]int{})
 			}
 			plans := []plan{}
-			if err == nil {
-				for _, s := range scenarios {
-					plans = append(plans, planOf(s))
-					for _, p := range s.Advice() {
-						fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s\n", p)
-					}
+			for i := 0; err == nil && i < len(scenarios); i++ {
+				var p plan
+				p, err = planOf(cmd.Context(), scenarios[i])
+				if err == nil {
+					plans = append(plans, p)
+				}
+				for _, p := range scenarios[i].Advice() {
+					fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s\n", p)
 				}
 			}
 			switch {
@@ -99,15 +103,24 @@ type problem struct {
 	Message string `json:"message"`
 }
 
-func planOf(s *scenario.Scenario) plan {
+// planOf returns the plan of a scenario. It returns an error if the trials for the estimate pass a limit or
+// are interrupted.
+func planOf(ctx context.Context, s *scenario.Scenario) (plan, error) {
 	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{}, Skipped: nonNilCopy(s.Skipped()), Figures: describeFigures(runner.Figures(s)), Warnings: problemsIn(slices.Concat(s.Warnings(), s.Advice()))}
 	for i := range s.Cells {
 		cell := &s.Cells[i]
-		cost := run.Estimate(cell).Seconds()
+		took, err := run.EstimateContext(ctx, cell)
+		switch {
+		case errors.Is(err, run.ErrInterrupted):
+			return p, err
+		case errors.Is(err, limit.ErrWork), errors.Is(err, limit.ErrMemory):
+			return p, fmt.Errorf("%s: %w", s.Path, err)
+		}
+		cost := took.Seconds()
 		p.Seconds += cost
 		p.Cells = append(p.Cells, plannedCell{cell.Mode, cell.Case, cell.System, cell.Swept, cell.Trials, cell.Boots, cost, cell.String()})
 	}
-	return p
+	return p, nil
 }
 
 // problemsIn converts an error to a list of problems. If the error has no file position, the resulting

@@ -41,13 +41,20 @@ func (c *scenarioFlags) load(cmd *cobra.Command, files []string) ([]*scenario.Sc
 	if f := cmd.Flags().Lookup("trials"); f != nil && f.Changed && c.options.Trials == 0 {
 		return nil, tooSmallError("trials", 0)
 	}
-	scenarios, err := scenario.Load(files, c.options)
+	var scenarios []*scenario.Scenario
+	err := runStoppable(cmd.Context(), "the scenarios have too many cells or faults; divide them into several files", func() (err error) {
+		scenarios, err = scenario.Load(files, c.options)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
 	for _, s := range scenarios {
 		for _, w := range s.Warnings() {
 			fmt.Fprintf(cmd.ErrOrStderr(), "warning: %v\n", w)
 		}
 	}
-	return scenarios, err
+	return scenarios, nil
 }
 
 func checkJobs(cmd *cobra.Command, jobs int) error {

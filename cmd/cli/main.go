@@ -65,7 +65,7 @@ Exit codes:
   0    success: all invariants held
   1    an invariant was violated, or results differ from earlier ones
   2    wrong usage, or an error in a scenario
-  3    this machine cannot run a system named by a flag, or results cannot be written
+  3    this machine cannot run a system named by a flag, memory runs out, or results cannot be written
   130  interrupted; finished trials are kept`,
 		SilenceUsage:  true,
 		SilenceErrors: true,

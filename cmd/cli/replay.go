@@ -70,7 +70,7 @@ the end of the trial:
 			if err := r.checkFlags(cmd); err != nil {
 				return err
 			}
-			return r.withOutput(cmd.OutOrStdout(), func(out io.Writer) error {
+			replay := func(out io.Writer) error {
 				switch {
 				case ofSwarm:
 					return r.replaySeed(out, seed)
@@ -78,7 +78,9 @@ the end of the trial:
 					return r.replayStory(cmd, out, files[0])
 				}
 				return r.replayScenario(cmd, out, files)
-			})
+			}
+			const advice = "use --trace text without --out, which keeps no events, or reduce observe, limit or workload.rate, or increase probe.interval"
+			return runStoppable(cmd.Context(), advice, func() error { return r.withOutput(cmd.OutOrStdout(), replay) })
 		},
 	}
 	r.flags.bind(cmd)
@@ -303,7 +305,12 @@ func (r *replayer) writeTraces(out io.Writer, title string, traces []*trace.Trac
 // isStory reports whether a file holds a run that the swarm command wrote. If the file is unreadable, isStory
 // returns false and leaves the error message to the scenario loader.
 func isStory(file string) bool {
-	text, err := os.ReadFile(file)
+	f, err := os.Open(file)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	text, err := io.ReadAll(io.LimitReader(f, 1<<20)) // the first key decides, and the file may be huge
 	return err == nil && swarm.IsStory(text)
 }
 

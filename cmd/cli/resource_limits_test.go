@@ -46,3 +46,31 @@ func TestTheLimitOfAddressSpaceCountsAsMemory(t *testing.T) {
 		t.Errorf("%v:\n%.2000s", err, said)
 	}
 }
+
+func TestScenariosPastALimitGetAMessageWithTheirKeys(t *testing.T) {
+	if testing.Short() {
+		t.Skip("fills hundreds of megabytes")
+	}
+	file := filepath.Join(t.TempDir(), "big.toml")
+	writeFile(t, file, "title = 't'\nquestion = 'q?'\nseed = 1\nobserve = '50s'\n[[run]]\nmode = 'sim'\nsystems = ['raft']\ntrials = 1\n[cluster]\nvoters = 3\n[workload]\nclients = 1\n")
+	for _, c := range []struct {
+		set  string
+		code int
+		key  string
+	}{
+		{"network.delay=0s", exit.Usage, "network.delay"},
+		{"workload.clients=10000", exit.Environment, "workload.clients"},
+		{"probe.interval=1us", exit.Environment, "probe.interval"},
+		{"run[0].trials=100000000", exit.Environment, "trials"},
+	} {
+		for _, command := range [][]string{{"check"}, {"run", "--out", t.TempDir()}} {
+			p := newProcess(t, append(command, file, "--set", c.set)...)
+			limited := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 3000000; exec "$@"`, "sh"}, p.Args...)...)
+			limited.Env = p.Env
+			said, err := limited.CombinedOutput()
+			if limited.ProcessState.ExitCode() != c.code || !strings.Contains(string(said), c.key) || strings.Contains(string(said), "goroutine") {
+				t.Errorf("%s with %s: %v:\n%.1000s", command[0], c.set, err, said)
+			}
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"raftzab/bench/run"
+	"raftzab/internal/limit"
 	"raftzab/internal/scenario"
 	"raftzab/results"
 )
@@ -44,7 +45,7 @@ func Code(err error) int {
 		return coded.code
 	case errors.As(err, &unwritable):
 		return Environment
-	case errors.As(err, &problems):
+	case errors.As(err, &problems), errors.Is(err, limit.ErrWork):
 		return Usage
 	case errors.Is(err, run.ErrInterrupted):
 		return Interrupted

@@ -8,6 +8,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
+	"raftzab/internal/limit"
 	"raftzab/results"
 )
 
@@ -85,6 +86,12 @@ func (sr *scenarioRun) runBatch(indexes []int) error {
 	if writeErr != nil {
 		return writeFailure(writeErr)
 	}
+	switch {
+	case errors.Is(err, limit.ErrWork):
+		return fmt.Errorf("%s: %w", sr.s.Path, err)
+	case errors.Is(err, limit.ErrMemory): // stop at once, because the summary and the figures need more memory
+		return fmt.Errorf("%s: %w\nthe run has stopped, and finished trials are kept", sr.s.Path, err)
+	}
 	sr.trialErr = errors.Join(sr.trialErr, err)
 	if err != nil {
 		sr.manifest.Interrupted = errors.Is(err, run.ErrInterrupted)
@@ -161,6 +168,7 @@ func (sr *scenarioRun) recordTrial(c *cellRun, i int, result *run.TrialResult) (
 	for i := range result.Rows {
 		c.rows.Add(&result.Rows[i])
 	}
+	sr.rowBytes += resultMemory(result)
 	sr.data.Add(result.Rows...)
 	sr.data.AddReads(result.Reads...)
 	for _, f := range c.outputs.files {

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 
 	"raftzab/internal/exit"
+	"raftzab/internal/limit"
 	"raftzab/internal/scenario"
 	"raftzab/internal/store"
 	"raftzab/plots/marks"
@@ -19,7 +20,7 @@ func (sr *scenarioRun) commit(dest *store.Run) (dir string, hasFigures bool, err
 		sr.folder.Abandon()
 		return "", false, writeFailure(err)
 	}
-	written, drawErr := marks.Draw(marks.Request{Dir: dest.Staged(), Scenario: sr.s.Text, Beside: sr.scenarioFS})
+	written, drawErr := sr.draw(dest.Staged())
 	if drawErr != nil {
 		drawErr = exit.Errorf(exit.Environment, "%s: cannot draw the figures: %w\nthe trials are kept: correct this, then run the same command again", sr.s.Name, drawErr)
 	}
@@ -37,6 +38,14 @@ func (sr *scenarioRun) commit(dest *store.Run) (dir string, hasFigures bool, err
 		fmt.Fprintf(sr.Log, "%s: this run is not complete, so the results in %s stay; its finished trials are in %s\n", sr.s.Name, dest.Dir, dir)
 	}
 	return dir, len(written) > 1, drawErr // the first file is the summary
+}
+
+// draw writes the summary and the figures of the results in dir, if all rows fit into memory.
+func (sr *scenarioRun) draw(dir string) (written []string, err error) {
+	if err := limit.CheckMemory(sr.rowBytes); err != nil {
+		return nil, fmt.Errorf("%w; %s", err, fewerRows)
+	}
+	return marks.Draw(marks.Request{Dir: dir, Scenario: sr.s.Text, Beside: sr.scenarioFS})
 }
 
 // writeFailure wraps an error from writing results with advice on how to continue.

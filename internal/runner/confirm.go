@@ -58,7 +58,7 @@ func Confirm(ctx context.Context, dirs []string, config Config) (done []*Confirm
 	if len(all) == 0 {
 		return nil, exit.Errorf(exit.Usage, "confirm: these results have no rules to confirm; docs/verdicts.md explains rules")
 	}
-	if err := ReserveMemory(scenarios, j.Jobs); err != nil {
+	if err := ReserveMemory(scenarios, j.Jobs, all[0].shard); err != nil {
 		return nil, err
 	}
 	j.Out, err = os.MkdirTemp("", "raftzab-confirm-")

@@ -1,71 +1,146 @@
 package runner
 
 import (
-	"os"
-	"regexp"
 	"runtime/debug"
 	"runtime/metrics"
-	"strconv"
 	"time"
+	"unsafe"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog"
 	"raftzab/internal/exit"
+	"raftzab/internal/limit"
 	"raftzab/internal/scenario"
+	"raftzab/results"
 )
 
-// A simulated trial holds this many bytes for each operation until the trial ends. A write needs most of its
-// memory for the log entry on each server.
+// A simulated trial holds this many bytes until it ends. A write needs most of its memory for the log entry on
+// each server.
 const (
 	bytesPerOperation = 200
 	bytesPerLogEntry  = 300
+	bytesPerLink      = 200
 )
 
-// trialMemory estimates the bytes that one simulated trial of a cell needs. It returns 0 for a workload
-// without a rate, because the number of operations is then unknown.
+// Sizes of the rows in memory, in bytes.
+const (
+	trialBytes  = float64(unsafe.Sizeof(results.Trial{}))
+	readsBytes  = float64(unsafe.Sizeof(results.Reads{}))
+	windowBytes = float64(unsafe.Sizeof(results.Window{}))
+	momentBytes = float64(unsafe.Sizeof(results.Moment{}))
+)
+
+// trialMemory estimates the bytes that one simulated trial of a cell needs for its network and its workload.
+// It omits probes and closed loops, because their number of operations is unknown. The function run.Run watches
+// the real use.
 func trialMemory(cell *run.Cell) float64 {
 	s := &cell.Settings
 	w := &s.Workload
 	if cell.Mode != run.Sim {
 		return 0
 	}
-	servers := 1 - w.Reads
+	servers := float64(s.Cluster.Voters + s.Cluster.Observers)
+	entries := 1 - w.Reads // log entries per operation
 	if s.Cluster.SnapshotEntries == 0 {
-		servers *= float64(s.Cluster.Voters + s.Cluster.Observers)
+		entries *= servers
 	}
-	return w.Rate * time.Duration(s.Observe).Seconds() * (bytesPerOperation + bytesPerLogEntry*servers)
+	operations := w.Rate * time.Duration(s.Observe).Seconds() * (bytesPerOperation + bytesPerLogEntry*entries)
+	if catalog.Of(cell.System).Product != nil && len(s.Faults) == 0 {
+		// A product's library leaves garbage with every write, and without faults all writes succeed.
+		operations += min(2*operations*(1-w.Reads), HeapLimit)
+	}
+	return operations + bytesPerLink*servers*servers
 }
+
+// rowMemory returns the least number of bytes that the rows of a cell's trials need. The summary and the
+// figures load all rows of a scenario at once.
+func rowMemory(cell *run.Cell, trials int) float64 {
+	s := &cell.Settings
+	each, timeline := trialBytes*float64(len(cell.Passes())), 0.0
+	if s.Workload.Window > 0 {
+		each += windowBytes * float64(s.Observe/s.Workload.Window)
+	}
+	if s.Probe.Timeline > 0 && s.Probe.Interval > 0 {
+		timeline = momentBytes * float64(s.Observe/s.Probe.Timeline) * float64(s.Cluster.Voters)
+	}
+	return each*float64(trials) + timeline
+}
+
+// resultMemory returns the bytes of the rows of a finished trial.
+func resultMemory(t *run.TrialResult) float64 {
+	return trialBytes*float64(len(t.Rows)) + readsBytes*float64(len(t.Reads)) + windowBytes*float64(len(t.Windows)) + momentBytes*float64(len(t.Moments))
+}
+
+// fewerRows is the advice for rows that do not fit into memory.
+const fewerRows = "reduce trials or the number of cells, or increase workload.window or probe.timeline if they are set"
 
 // HeapLimit is the heap size in bytes at which the garbage collector starts to run more often. It is enough
 // for a million trials and their results.
 const HeapLimit = 1 << 30
 
+// tunedGC is true after TuneGC. Otherwise the settings of the garbage collector belong to the calling program.
+var tunedGC bool
+
 // TuneGC configures the garbage collector for a process that only runs trials or a live server.
 func TuneGC() {
+	tunedGC = true
 	debug.SetGCPercent(400) // the heap is small and trials allocate little, so collect less often
-	debug.SetMemoryLimit(HeapLimit)
+	setHeapLimit(0)
 }
 
-// ReserveMemory raises the heap limit, so that the parallel trials of the scenarios fit into the heap. It
-// returns an error if the trials need more memory than is available.
-func ReserveMemory(scenarios []*scenario.Scenario, jobs int) error {
-	available, maxNeed := availableMemory(), 0.0
+// setHeapLimit raises the heap limit by the given bytes above HeapLimit. The limit stays below the available
+// memory, so that garbage does not fill the memory.
+func setHeapLimit(extra float64) {
+	debug.SetMemoryLimit(int64(min(HeapLimit+extra, max(extra, 0.75*limit.AvailableMemory()))))
+}
+
+// ReserveMemory returns an error if the parallel trials or the rows of a scenario cannot fit into the
+// available memory. After TuneGC it also adjusts the heap limit to the trials. The arguments jobs and shard are
+// as in run.Options.
+func ReserveMemory(scenarios []*scenario.Scenario, jobs int, shard [2]int) error {
+	available, maxNeed := limit.AvailableMemory(), 0.0
 	if jobs == 0 {
 		jobs = run.Jobs()
 	}
+	options := run.Options{Shard: shard}
 	for _, s := range scenarios {
+		rows := 0.0
 		for i := range s.Cells {
 			cell := &s.Cells[i]
-			n := min(jobs, cell.Trials)
+			trials := options.Trials(cell)
+			rows += rowMemory(cell, trials)
+			n := min(jobs, trials)
 			need := trialMemory(cell) * float64(n)
-			if available > 0 && need > available {
-				return exit.Errorf(exit.Environment, "%s: %s needs about %.0f GB of memory for the operations of %s at a time, and %.0f GB are available; reduce workload.rate or observe, set cluster.snapshot_entries, or use --jobs 1",
-					s.Path, cell, need/1e9, FormatTrials(n), available/1e9)
+			if need > available {
+				return exit.Errorf(exit.Environment, "%s: %s needs about %s of memory for %s at a time, and %s are available; %s",
+					s.Path, cell, limit.FormatBytes(need), FormatTrials(n), limit.FormatBytes(available), smallerTrials(cell, n))
 			}
 			maxNeed = max(maxNeed, need)
 		}
+		if rows > available {
+			return exit.Errorf(exit.Environment, "%s: the results need at least %s of memory, and %s are available; %s",
+				s.Path, limit.FormatBytes(rows), limit.FormatBytes(available), fewerRows)
+		}
 	}
-	debug.SetMemoryLimit(max(debug.SetMemoryLimit(-1), int64(HeapLimit+maxNeed))) // never lowers the limit
+	if tunedGC {
+		setHeapLimit(maxNeed)
+	}
 	return nil
+}
+
+// smallerTrials returns the advice for parallel trials that do not fit into memory.
+func smallerTrials(cell *run.Cell, jobs int) string {
+	s := &cell.Settings
+	advice := "reduce workload.rate, observe or the number of servers"
+	if s.Workload.Rate == 0 {
+		advice = "reduce cluster.observers"
+	} else if catalog.Of(cell.System).Product == nil && s.Cluster.SnapshotEntries == 0 {
+		advice += ", or set cluster.snapshot_entries"
+	}
+	if jobs > 1 {
+		advice += ", or use fewer --jobs"
+	}
+	return advice
 }
 
 // raiseMemoryLimit keeps the heap limit above the memory in use, until the caller calls the returned
@@ -74,12 +149,12 @@ func ReserveMemory(scenarios []*scenario.Scenario, jobs int) error {
 // be too slow to measure a server.
 func raiseMemoryLimit() (stop func()) {
 	before := debug.SetMemoryLimit(-1)
-	limit, live := before, []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
+	current, live := before, []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
 	stopTicker := runPeriodically(100*time.Millisecond, func() {
 		metrics.Read(live)
-		if inUse := int64(live[0].Value.Uint64()); limit-inUse < HeapLimit/2 {
-			limit = inUse + HeapLimit
-			debug.SetMemoryLimit(limit)
+		if inUse := int64(live[0].Value.Uint64()); current-inUse < HeapLimit/2 {
+			current = inUse + HeapLimit
+			debug.SetMemoryLimit(current)
 		}
 	})
 	return func() {
@@ -103,31 +178,4 @@ func runPeriodically(interval time.Duration, f func()) (stop func()) {
 		}
 	}()
 	return func() { done <- struct{}{} }
-}
-
-var (
-	memAvailable   = regexp.MustCompile(`MemAvailable: +(\d+) kB`)
-	addressLimit   = regexp.MustCompile(`Max address space +(\d+)`) // as set by ulimit -v
-	addressesInUse = regexp.MustCompile(`VmSize:\s+(\d+) kB`)
-)
-
-// availableMemory returns the number of bytes that this process can still allocate, or 0 if that is unknown.
-func availableMemory() float64 {
-	available, _ := numberIn("/proc/meminfo", memAvailable)
-	available *= 1024
-	if limit, ok := numberIn("/proc/self/limits", addressLimit); ok {
-		used, _ := numberIn("/proc/self/status", addressesInUse)
-		available = min(available, max(limit-1024*used, 1))
-	}
-	return available
-}
-
-func numberIn(path string, pattern *regexp.Regexp) (float64, bool) {
-	text, _ := os.ReadFile(path)
-	m := pattern.FindSubmatch(text)
-	if m == nil {
-		return 0, false
-	}
-	n, err := strconv.ParseFloat(string(m[1]), 64)
-	return n, err == nil
 }

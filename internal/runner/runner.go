@@ -132,7 +132,7 @@ func (j *job) run(scenarios []*scenario.Scenario) error {
 
 // runAll locks the folders of all scenarios and then runs the scenarios.
 func (j *job) runAll(scenarios []*scenario.Scenario) (err error) {
-	if err := ReserveMemory(scenarios, j.Jobs); err != nil {
+	if err := ReserveMemory(scenarios, j.Jobs, j.shard); err != nil {
 		return err
 	}
 	done, err := prepareLive(scenarios)

@@ -35,6 +35,7 @@ type scenarioRun struct {
 	nextPosition map[string]int // next free position in each trials file
 	measured     []Cell
 	data         verdict.Data
+	rowBytes     float64 // memory that all rows need when they are loaded for the figures
 	violations   []*run.Violation
 	trialErr     error // failures of the machine or its servers, and interruptions
 	unresumable  bool  // the journal has trials of a system that cannot run here

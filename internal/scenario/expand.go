@@ -242,6 +242,10 @@ func (x *expansion) readSweep() {
 			x.f.r.add(a.value.at, "has no values; write a list, for instance [3, 5]")
 			continue
 		}
+		if len(list) > maxCells {
+			x.f.r.add(a.value.at, "has more than %d values; write fewer, or divide them into several files", maxCells)
+			continue
+		}
 		s := sweepSpec{path: a.path, at: a.value.at}
 		var decoded []any // the elements of s.values, decoded
 		for _, v := range list {

@@ -67,8 +67,9 @@ func loadAll(files []*source, o Options) ([]*Scenario, error) {
 	all = append(all, flags.errors...)
 	var out []*Scenario
 	for _, f := range files {
+		earlier := all // a file reports each of its problems once, so only earlier files and flags can repeat one
 		for _, p := range f.r.sortedErrors() {
-			if !slices.Contains(all, p) {
+			if !slices.Contains(earlier, p) {
 				all = append(all, p)
 			}
 		}
@@ -138,8 +139,8 @@ func (f *source) parseTree(text []byte) {
 	path, wholeFile := f.path, origin{file: f.path}
 	f.text = text
 	s := scan(string(text))
-	if s.tooDeep > 0 {
-		f.r.add(origin{path, s.tooDeep, ""}, "has more than %d nested brackets; remove some", maxNesting)
+	if s.excess != "" {
+		f.r.add(origin{path, s.line, ""}, "%s", s.excess)
 		return
 	}
 	tree, keys, err := parse(string(text))

@@ -43,6 +43,10 @@ func parseSets(flags []string, r *report) (out []assignment) {
 			r.add(where, "%v", err)
 			continue
 		}
+		if excess := scan("Value = " + text).excess; excess != "" {
+			r.add(where, "%s", excess)
+			continue
+		}
 		var tree struct{ Value any }
 		if _, err := toml.Decode("Value = "+text, &tree); err != nil || strings.Contains(text, "\n") {
 			tree.Value = strings.TrimSpace(text)

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -15,6 +16,18 @@ import (
 // Without a limit, the TOML library would take seconds to parse a megabyte of brackets.
 const maxNesting = 32
 
+// The maximum number of parts and of bytes in the full name of a key, which includes the enclosing tables. The
+// scanner and the TOML library copy that name for each part and for each value below it. Without limits, a
+// small file could fill the memory.
+const (
+	maxKeyParts  = 16
+	maxKeyLength = 200
+)
+
+// maxValueLength is the maximum length of one text or number, in bytes. The parser of expressions needs more
+// than a kilobyte of stack for each opening parenthesis.
+const maxValueLength = 100_000
+
 // A keyPosition is a key and its position in the text.
 type keyPosition struct {
 	key  []string // enclosing tables and name of the key, without array indexes
@@ -25,25 +38,31 @@ type keyPosition struct {
 // A scanner makes one pass over a text. If the text is invalid TOML, the scanner still terminates, but its
 // result is arbitrary. The TOML library reports the error in that case.
 type scanner struct {
-	text    string
-	pos     int
-	line    int
-	keys    []keyPosition
-	lines   map[string]int // line of each path, including array elements
-	order   map[string]int // position of each path in the order of appearance
-	tables  map[string]int // number of [[headers]] seen for each path
-	tooDeep int            // line where nesting exceeded maxNesting, or 0
+	text   string
+	pos    int
+	line   int
+	keys   []keyPosition
+	lines  map[string]int // line of each path, including array elements
+	order  map[string]int // position of each path in the order of appearance
+	tables map[string]int // number of [[headers]] seen for each path
+
+	// The field excess describes the limit that the text exceeds, or is empty. The scanner stops in the line
+	// that exceeds the limit.
+	excess string
 }
 
 // scan finds the keys of text.
 func scan(text string) *scanner {
 	s := &scanner{text: strings.TrimPrefix(text, "\xef\xbb\xbf"), line: 1, lines: map[string]int{}, order: map[string]int{}, tables: map[string]int{}}
 	var header []string
-	for s.skipSpace(true); s.pos < len(s.text) && s.tooDeep == 0; s.skipSpace(true) {
+	for s.skipSpace(true); s.pos < len(s.text); s.skipSpace(true) {
 		line := s.line
 		if s.accept('[') {
 			array := s.accept('[')
 			header = s.scanKey()
+			if !s.checkKey(header) {
+				break
+			}
 			path := s.resolve(header[:max(0, len(header)-1)], "")
 			if len(header) > 0 {
 				path = join(path, header[len(header)-1])
@@ -74,6 +93,9 @@ func (s *scanner) scanPair(outer []string, path string, depth int) bool {
 		return false
 	}
 	key := append(append([]string(nil), outer...), name...)
+	if !s.checkKey(key) {
+		return false
+	}
 	path = join(s.resolve(name[:len(name)-1], path), name[len(name)-1])
 	s.addKey(key, path, line)
 	s.skipSpace(false)
@@ -81,12 +103,29 @@ func (s *scanner) scanPair(outer []string, path string, depth int) bool {
 	return s.pos > start
 }
 
+// checkKey reports whether the full name of a key is within the limits. If not, it stops the scanner.
+func (s *scanner) checkKey(key []string) bool {
+	switch name := strings.Join(key, "."); {
+	case len(key) > maxKeyParts:
+		s.stop("the key %q has more than %d parts; write a key such as network.delay", truncate(name, 40), maxKeyParts)
+	case len(name) > maxKeyLength:
+		s.stop("the key %q is longer than %d bytes; write a key such as network.delay", truncate(name, 40), maxKeyLength)
+	}
+	return s.excess == ""
+}
+
+// stop records that the text exceeds a limit, and skips the rest of the text.
+func (s *scanner) stop(format string, args ...any) {
+	s.excess, s.pos = fmt.Sprintf(format, args...), len(s.text)
+}
+
 // skipValue skips a value, but records the keys of inline tables in it.
 func (s *scanner) skipValue(key []string, path string, depth int) {
 	if depth > maxNesting {
-		s.tooDeep, s.pos = s.line, len(s.text)
+		s.stop("has more than %d nested brackets; remove some", maxNesting)
 		return
 	}
+	valueStart := s.pos
 	switch {
 	case s.accept('['):
 		for i := 0; ; i++ {
@@ -121,6 +160,9 @@ func (s *scanner) skipValue(key []string, path string, depth int) {
 		for s.pos < len(s.text) && !strings.ContainsRune(",]}#\n", rune(s.text[s.pos])) {
 			s.pos++
 		}
+	}
+	if s.pos-valueStart > maxValueLength {
+		s.stop("the value of %s is longer than %d bytes; write a shorter one", path, maxValueLength)
 	}
 }
 

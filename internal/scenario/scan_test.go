@@ -53,7 +53,7 @@ func FuzzScanAgreesWithTheLibraryAboutKeys(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, text string) {
 		s := scan(text) // must terminate on any text
-		if s.tooDeep > 0 {
+		if s.excess != "" {
 			return
 		}
 		_, keys, err := parse(text)

@@ -24,7 +24,7 @@ import (
 // layers.
 var floors = [][]string{
 	{"protocols", ".", "internal/glob", "internal/headline", "internal/owned", "internal/sourcesum"},
-	{"bench/random", "internal/ballot", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
+	{"bench/random", "internal/limit", "internal/ballot", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric"},
 	{"internal/catalog", "internal/faultstate"},
 	{"results"},

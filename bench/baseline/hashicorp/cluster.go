@@ -25,6 +25,7 @@ type Cluster struct {
 	nodes       []*node         // indexed by NodeID
 	clientQueue []clientMessage // requests and replies in flight, sorted by arrival time
 	conns       map[clientConn]uint32
+	steps       uint64 // number of iterations in Run, plus the number of notifications
 
 	mu            sync.Mutex // guards the fields below and all node and incarnation values
 	net           *network.Network
@@ -102,6 +103,10 @@ func newCluster(cfg Config) *Cluster {
 // now returns the virtual time since the cluster was created.
 func (c *Cluster) now() Time { return Time(time.Since(c.start)) }
 
+// maxSleep is the longest virtual time for which Run lets the nodes work alone. Meanwhile notifications pile
+// up, and Config.Check cannot stop the trial.
+const maxSleep = Time(100 * time.Millisecond)
+
 // Run starts the nodes and drives the handler until the given time. The nodes run in their own goroutines.
 func (c *Cluster) Run(h bench.Handler, until Time) error {
 	c.mu.Lock()
@@ -119,6 +124,12 @@ func (c *Cluster) Run(h bench.Handler, until Time) error {
 	defer timer.Stop()
 	for {
 		waitIdle()
+		c.steps++
+		if c.cfg.Check != nil {
+			if err := c.cfg.Check(c.now(), c.steps); err != nil {
+				return err
+			}
+		}
 		if c.dispatch() {
 			continue
 		}
@@ -126,7 +137,7 @@ func (c *Cluster) Run(h bench.Handler, until Time) error {
 		switch {
 		case len(c.clientQueue) > 0 && c.clientQueue[0].at <= now:
 			e := c.clientQueue[0]
-			c.clientQueue = slices.Delete(c.clientQueue, 0, 1)
+			c.clientQueue = c.clientQueue[1:]
 			c.deliver(now, &e)
 			continue
 		case wake != 0 && wake <= now:
@@ -135,7 +146,7 @@ func (c *Cluster) Run(h bench.Handler, until Time) error {
 		case now >= until:
 			return nil
 		}
-		next := until
+		next := min(until, now+maxSleep)
 		if len(c.clientQueue) > 0 {
 			next = min(next, c.clientQueue[0].at)
 		}
@@ -161,6 +172,7 @@ func (c *Cluster) dispatch() bool {
 	notifications := c.notifications
 	c.notifications = nil
 	c.mu.Unlock()
+	c.steps += uint64(len(notifications))
 	for i := range notifications {
 		switch note := &notifications[i]; {
 		case note.sent != nil:

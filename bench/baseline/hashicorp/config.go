@@ -50,6 +50,10 @@ type Config struct {
 	// Sent is an optional callback. It is called for each message between nodes, in the order of sending. It
 	// runs in the handler's goroutine.
 	Sent func(now Time, from, to NodeID, kind uint8, size int)
+
+	// Check is optional. Run calls it before each of its steps, with the number of steps and messages so far.
+	// An error from Check ends Run.
+	Check func(now Time, steps uint64) error
 }
 
 // Default returns a Config with the library's default settings. The caller must fill in the voters, network
