@@ -99,9 +99,22 @@ func Load(dir string) (*Data, error) {
 	return d, err
 }
 
+// countTrialRows returns the number of rows that the manifest states for the trials files. A wrong manifest
+// cannot make the number much larger than the files allow.
+func countTrialRows(dir string, files []File) (n int) {
+	const minRowBytes = 20
+	for _, file := range files {
+		if info, err := os.Stat(filepath.Join(dir, file.Name)); err == nil && strings.HasPrefix(file.Name, trialsPrefix) {
+			n += max(0, min(file.Rows+1, int(info.Size()/minRowBytes))) // appendRows also counts the header
+		}
+	}
+	return n
+}
+
 // Read adds the rows of the given data files to d. Call Describe to get d. If files are missing, Read reads
 // the others and returns an error that wraps fs.ErrNotExist.
 func (d *Data) Read(dir string, files []File) error {
+	d.Trials = slices.Grow(d.Trials, countTrialRows(dir, files)) // growing for each file would need twice the memory
 	var missing error // error of the first missing file
 	for _, file := range files {
 		path := filepath.Join(dir, file.Name)

@@ -117,13 +117,13 @@ func (r room) fits(block float64, h heap) bool {
 // A heap holds the sizes of the Go heap, in bytes.
 type heap struct {
 	allocated float64 // sum of all allocations since the process started
-	used      float64 // objects, including garbage
+	used      float64 // objects, including garbage, and the stacks of goroutines
 	free      float64 // address space that the heap has and does not use
 }
 
 func readHeap() heap {
 	s := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/memory/classes/heap/objects:bytes"},
-		{Name: "/memory/classes/heap/free:bytes"}, {Name: "/memory/classes/heap/released:bytes"}}
+		{Name: "/memory/classes/heap/free:bytes"}, {Name: "/memory/classes/heap/released:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"}}
 	metrics.Read(s)
-	return heap{float64(s[0].Value.Uint64()), float64(s[1].Value.Uint64()), float64(s[2].Value.Uint64() + s[3].Value.Uint64())}
+	return heap{float64(s[0].Value.Uint64()), float64(s[1].Value.Uint64() + s[4].Value.Uint64()), float64(s[2].Value.Uint64() + s[3].Value.Uint64())}
 }

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -154,7 +155,7 @@ func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
 			return nil, err
 		}
 		for i, result := range c.finished.trials {
-			if err := sr.recordTrial(c, i, result); err != nil {
+			if err := cmp.Or(sr.recordTrial(c, i, result), checkLoaded(len(c.rows.Rows)/len(cell.Passes()))); err != nil {
 				return nil, err
 			}
 		}

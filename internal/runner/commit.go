@@ -42,8 +42,8 @@ func (sr *scenarioRun) commit(dest *store.Run) (dir string, hasFigures bool, err
 
 // draw writes the summary and the figures of the results in dir, if all rows fit into memory.
 func (sr *scenarioRun) draw(dir string) (written []string, err error) {
-	if err := limit.CheckMemory(sr.rowBytes); err != nil {
-		return nil, fmt.Errorf("%w; %s", err, fewerRows)
+	if limit.CheckMemory(sr.rowBytes) != nil {
+		return nil, fmt.Errorf("%w: there is no room for %s of rows in one piece; %s", limit.ErrMemory, limit.FormatBytes(sr.rowBytes), fewerRows)
 	}
 	return marks.Draw(marks.Request{Dir: dir, Scenario: sr.s.Text, Beside: sr.scenarioFS})
 }

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"fmt"
 	"runtime/debug"
 	"runtime/metrics"
 	"time"
@@ -73,6 +74,19 @@ func resultMemory(t *run.TrialResult) float64 {
 
 // fewerRows is the advice for rows that do not fit into memory.
 const fewerRows = "reduce trials or the number of cells, or increase workload.window or probe.timeline if they are set"
+
+// checkLoaded returns an error if the memory runs out while finished trials are loaded. The argument n counts
+// the trials. The function does its work only for one of many values of n, because it reads files.
+func checkLoaded(n int) error {
+	const interval = 10_000
+	if (n+1)%interval != 0 {
+		return nil
+	}
+	if err := limit.CheckMemory(4 * interval * trialBytes); err != nil {
+		return fmt.Errorf("cannot load the finished trials: %w; %s", err, fewerRows)
+	}
+	return nil
+}
 
 // HeapLimit is the heap size in bytes at which the garbage collector starts to run more often. It is enough
 // for a million trials and their results.

@@ -54,6 +54,9 @@ func (w *outputs) fromJournal(cell *run.Cell, e *results.JournalCell) (*finished
 	}
 	k.sessions = e.Sessions
 	for _, entry := range e.Kept {
+		if err := checkLoaded(len(k.trials)); err != nil {
+			return nil, err
+		}
 		result := &run.TrialResult{Checksum: entry.Checksum}
 		for i, f := range w.files {
 			if i >= len(entry.Rows) {

@@ -77,6 +77,9 @@ func (j *job) runScenario(s *scenario.Scenario, dest *store.Run) error {
 	return sr.runAndCommit(dest)
 }
 
+// manyRows is the number of rows whose summary and figures take about a second.
+const manyRows = 5000
+
 // runAndCommit runs all cells, and then writes the data files, verdicts and figures.
 func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
 	err = sr.runCells()
@@ -86,6 +89,9 @@ func (sr *scenarioRun) runAndCommit(dest *store.Run) (err error) {
 	if err != nil {
 		sr.folder.Abandon()
 		return err
+	}
+	if sr.manifest.Interrupted && sr.rowBytes > manyRows*trialBytes {
+		fmt.Fprintln(sr.Log, "the trials have stopped; writing the results of the finished ones, which a second Ctrl-C skips")
 	}
 	verdicts := sr.analyze()
 	for _, v := range verdicts {
