@@ -22,6 +22,9 @@ const (
 
 	// arenaBytes is the unit in which the Go runtime takes address space for the heap.
 	arenaBytes = 64 << 20
+
+	// largeHeap is the size from which the garbage of earlier work matters.
+	largeHeap = 256 << 20
 )
 
 // WatchMemory returns a context that ends shortly before the memory runs out. The cause of the context then
@@ -31,6 +34,11 @@ const (
 // that grows takes at most twice its size. WatchMemory therefore keeps room for twice the largest amount that
 // was allocated between two polls.
 func WatchMemory(parent context.Context) (ctx context.Context, stop func()) {
+	if used := readHeap().used; used > largeHeap {
+		// New objects between old garbage would split the unused part of the heap into small pieces. The call
+		// only serves to collect that garbage if memory is scarce.
+		_ = CheckMemory(used / 4)
+	}
 	ctx, cancel := context.WithCancelCause(parent)
 	go func() {
 		tick := time.NewTicker(pollInterval)
@@ -94,7 +102,12 @@ func WaitForCollection() {
 
 // AvailableMemory returns the number of bytes that the process can still allocate. The result is +Inf if the
 // operating system does not report it.
-func AvailableMemory() float64 { return readRoom().total(readHeap().free) }
+func AvailableMemory() float64 {
+	if readHeap().used > largeHeap {
+		debug.FreeOSMemory()
+	}
+	return readRoom().total(readHeap().free)
+}
 
 // FormatBytes formats an amount of memory, as in "250 MB" or "1.8 GB".
 func FormatBytes(n float64) string {
