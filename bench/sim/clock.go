@@ -1,5 +1,7 @@
 package sim
 
+import "math"
+
 // A clock is the local clock of a host. The field since is the time of the run at which the clock was last
 // adjusted, and the field base is the local time after that adjustment. From then on the clock runs 1+drift
 // times as fast as the run's clock.
@@ -52,5 +54,6 @@ func (k *clock) runTimeAtWithDrift(t, now Time) Time {
 // until it would show its previous value again.
 func (k *clock) adjust(now, skew Time, drift float64) {
 	shown := k.localTime(now)
-	*k = clock{true, shown + skew, now, drift, shown}
+	k.floor = math.MinInt64 // a clock that stands still must still make up for the rest of its jump
+	*k = clock{true, k.localTime(now) + skew, now, drift, shown}
 }

@@ -140,3 +140,12 @@ func TestAClockThatIsSetBackStandsStill(t *testing.T) {
 		t.Errorf("woken at %v, want 130", got)
 	}
 }
+
+func TestAClockThatWasSetBackStandsStillThroughLaterFaults(t *testing.T) {
+	var k clock
+	k.adjust(1000, -500, 0.5)
+	k.adjust(1100, 0, 0) // the drift ends, and the clock has made up 150 of the 500
+	if got := []Time{k.localTime(1450), k.localTime(1460)}; got[0] != 1000 || got[1] != 1010 {
+		t.Errorf("got %v, want [1000 1010]", got)
+	}
+}

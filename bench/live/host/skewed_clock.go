@@ -1,6 +1,10 @@
 package host
 
-import "raftzab/protocols"
+import (
+	"math"
+
+	"raftzab/protocols"
+)
 
 // A skewedClock converts CLOCK_MONOTONIC to a node's local time. The clock runs 1+drift times as fast as
 // CLOCK_MONOTONIC, and never goes backwards. Rounding cannot make it go backwards either, because each
@@ -39,5 +43,6 @@ func (k *skewedClock) toMonotonic(t protocols.Time) int64 {
 // it has caught up with its previous reading.
 func (k *skewedClock) applyFault(now int64, skew protocols.Time, drift float64) {
 	shown := k.read(now)
-	*k = skewedClock{shown + skew, now, drift, shown}
+	k.floor = math.MinInt64 // a clock that stands still must still make up for the rest of its jump
+	*k = skewedClock{k.read(now) + skew, now, drift, shown}
 }
