@@ -25,14 +25,15 @@ func (p *Population) attachSession(session uint32, id NodeID) {
 	leader := p.currentLeader()
 	all := NodeID(p.cfg.Voters + p.cfg.Observers)
 	s, place := &p.sessions[session], p.cfg.attachOf(isWriter(session))
-	if p.needsLeader(session) && leader != protocols.None && p.cfg.Finding == Known {
+	startsAtPlace := p.cfg.Finding == Each
+	if p.needsLeader(session) && leader != protocols.None && (p.cfg.Finding == Known || startsAtPlace && place == Leader) {
 		s.node = leader
 		return
 	}
 	for range all {
 		voter := int(id) <= p.cfg.Voters
 		switch {
-		case p.needsLeader(session) && p.cfg.Finding != Each:
+		case place == Leader, p.needsLeader(session) && !startsAtPlace:
 			if voter {
 				s.node = id
 				return
