@@ -68,7 +68,7 @@ type Trial struct {
 	Seed           uint64    `csv:"seed" is:"key" doc:"seed of the run; seed and trial determine a simulated trial"`
 	Outcome        Outcome   `csv:"outcome" is:"observed" doc:"ok: the trial ended normally; if the leader stayed, leader_stayed is 1 and the times of a failover are empty. censored: the time limit was reached before a new leader was active and, with probes, a write was acknowledged; or before paper_ms, overlap_ms, join_ms, follow_ms, recover_ms or level_ms was complete, if the file has this column; with observe: before the observation ended. violated: an invariant was violated, or a conversation differed from its text. failed: the machine failed, not the system; the row has no measurements."`
 	Probed         bool      `csv:"probed" is:"key" doc:"true if probing clients wrote during the trial. Simulated trials run with and without them: outage_ms comes from the first, the phases of the election from the second."`
-	DetectMS       Number    `csv:"detect_ms" unit:"ms" summary:"2" label:"detect" doc:"time from the fault until the first server looks for a new leader: (pre-)candidate in Raft, LOOKING in Zab"`
+	DetectMS       Number    `csv:"detect_ms" unit:"ms" summary:"2" label:"detect" doc:"time from the fault until the first server other than the old leader looks for a new one: (pre-)candidate in Raft, LOOKING in Zab"`
 	VoteMS         Number    `csv:"vote_ms" unit:"ms" summary:"3" label:"vote" doc:"time from then until the new leader has won the election, including earlier rounds"`
 	ActivateMS     Number    `csv:"activate_ms" unit:"ms" summary:"4" label:"activate" doc:"time from then until the winner can commit new writes"`
 	ElectMS        Number    `csv:"elect_ms" unit:"ms" summary:"1" label:"time to a new leader (ms)" doc:"time from the fault that ended the leadership until a new leader is active; the sum of the three columns above"`
@@ -139,7 +139,7 @@ type Trial struct {
 	SplitVotes     Number    `csv:"split_votes" asked:"added" summary:"7" label:"split votes" doc:"split votes: rounds in which at least two candidates got votes and none won. A candidate's own vote counts. In Zab the last vote of each server counts. A failed pre-vote is not a round."`
 	RefusedRounds  Number    `csv:"refused_rounds" asked:"added" summary:"8" label:"rounds that a lone candidate lost" doc:"rounds without a winner that had one candidate, for instance one that was refused because its log was shorter"`
 	Outside        Number    `csv:"outside" asked:"observe" is:"added" doc:"servers that ran during the whole last third of that time but never served, for instance after a restart or in a minority. Results of version 1.0 lack it"`
-	LeaderStayed   Number    `csv:"leader_stayed" asked:"added" is:"observed" doc:"1 if the leader at the first fault still leads at the end, 0 if it was replaced; empty if the trial ended before that was clear"`
+	LeaderStayed   Number    `csv:"leader_stayed" asked:"added" is:"observed" doc:"1 if the leader at the first fault (or at the one with measure = true) still leads at the end, 0 if it was replaced; empty if the trial ended before that was clear"`
 	Cause          Number    `csv:"cause" asked:"added" doc:"number of the [[fault]], from 0, from which elect_ms and its phases count; see [Rules of faults](faults.md)"`
 	IdleFaults     string    `csv:"idle_faults" asked:"added" is:"observed" doc:"numbers of the faults that had no effect in this trial, separated by spaces"`
 }

@@ -6,12 +6,15 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
+	"raftzab/internal/faultstate"
+	"raftzab/protocols"
 )
 
 // A chaosSource injects random faults until its end time, and then undoes them. The times of the faults
 // depend only on the seed. The choice of faults also depends on the leader and on the servers that are down.
 type chaosSource struct {
 	chaos *fault.Chaos
+	view  chaosView
 	rng   *rand.Rand // draws the gaps between faults
 	gap   random.Distribution
 
@@ -25,6 +28,19 @@ type chaosSource struct {
 	undo  []fault.Fault // final repairs that Due has not returned yet
 }
 
+// A chaosView shows a server as running unless the chaos itself has stopped it. If another fault stops or
+// pauses a server with a failing disk, the chaos would otherwise conclude that the fsync has failed.
+type chaosView struct {
+	fault.View
+	state *faultstate.State
+	owner int
+}
+
+func (v *chaosView) Status(id NodeID) (protocols.Status, bool) {
+	s, ok := v.View.Status(id)
+	return s, ok || !v.state.HasStopped(v.owner, id)
+}
+
 // defaultChaosGap is the default time between two faults of a chaos source. Most elections, but not all, end
 // before the next fault.
 var defaultChaosGap = random.Distribution{Shape: random.Uniform, A: 200_000_000, B: 900_000_000}
@@ -34,11 +50,11 @@ var defaultChaosGap = random.Distribution{Shape: random.Uniform, A: 200_000_000,
 const minFaultGap = Time(1_000_000)
 
 // newChaosSource returns the source for the scenario's i-th fault. The kind of that fault must be chaos.
-func (c *Cell) newChaosSource(i, trial int, at Time) *chaosSource {
+func (c *Cell) newChaosSource(i, trial int, at Time, state *faultstate.State) *chaosSource {
 	p := &c.Settings.Faults[i]
 	s := &chaosSource{chaos: fault.NewChaosOf(c.chaos, random.Stream(c.Seed, trial, random.Schedule, 1<<33+2*uint64(i))),
-		rng: random.Stream(c.Seed, trial, random.Schedule, 1<<33+2*uint64(i)+1),
-		gap: defaultChaosGap, bandwidth: c.Settings.Network.Bandwidth, next: at, end: at + p.For.Time()}
+		rng:  random.Stream(c.Seed, trial, random.Schedule, 1<<33+2*uint64(i)+1),
+		view: chaosView{state: state, owner: i}, gap: defaultChaosGap, bandwidth: c.Settings.Network.Bandwidth, next: at, end: at + p.For.Time()}
 	if p.Every != nil {
 		s.gap = *p.Every
 	}
@@ -62,7 +78,8 @@ func (s *chaosSource) Due(now Time, v fault.View) (fault.Fault, bool) {
 		return fault.Fault{}, false
 	}
 	if s.next < s.end {
-		f := s.chaos.Next(v)
+		s.view.View = v
+		f := s.chaos.Next(&s.view)
 		s.next += max(minFaultGap, s.gap.Draw(s.rng))
 		if f.Kind == fault.Link && !f.Back {
 			f.Bandwidth = s.bandwidth

@@ -49,10 +49,10 @@ func (s *Settings) Staged() bool {
 	return s.Cluster.Behind > 0
 }
 
-func (f *figure16Setup) reset(nodes int, seed uint64, trial int) {
-	f.first = NodeID(1 + random.Stream(seed, trial, random.Schedule, 3).IntN(nodes))
+func (f *figure16Setup) reset(voters, servers int, seed uint64, trial int) {
+	f.first = NodeID(1 + random.Stream(seed, trial, random.Schedule, 3).IntN(voters))
 	f.broadcastAt, f.broadcaster, f.sendingAt = 0, protocols.None, 0
-	f.withheld, f.committed, f.ended, f.seq, f.retryAt = make([]bool, nodes+1), f.lagging == 0, false, 0, 0
+	f.withheld, f.committed, f.ended, f.seq, f.retryAt = make([]bool, servers+1), f.lagging == 0, false, 0, 0
 }
 
 // figure16Retry is the time after which a figure16Setup repeats its write. The constant pollInterval is the
@@ -102,9 +102,6 @@ func (f *figure16Setup) onReply(r bench.Reply, nodes int) {
 // onSent records a sent message in order to detect heartbeats. A leader sends its heartbeats to all other
 // voters at the same instant.
 func (f *figure16Setup) onSent(now Time, from NodeID) {
-	if f.ended {
-		return
-	}
 	if from != f.sender || now != f.sendingAt {
 		f.sender, f.sendingAt, f.receivers = from, now, 0
 	}

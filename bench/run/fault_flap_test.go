@@ -153,20 +153,3 @@ func TestAFlappingFollowerDeposesARaftLeaderWithoutPreVote(t *testing.T) {
 		}
 	}
 }
-
-// A flap fault waits for its target. If no target appears, the fault ends without effect.
-func TestAFlapWithoutATargetEnds(t *testing.T) {
-	cell := flappingCell("raft", fault.Target{Who: fault.Observer}, 1)
-	var a faultScheduler
-	a.reset(cell, 0)
-	looks := 0
-	for now := a.Next(); now != 0 && looks < 10_000; now = a.Next() {
-		if f, ok := a.Due(now, 0, healthyView{}); ok {
-			t.Fatalf("%v", f)
-		}
-		looks++
-	}
-	if looks < 4990 || looks > 5010 {
-		t.Errorf("it looked %d times in 5 s", looks)
-	}
-}

@@ -10,13 +10,14 @@ import (
 
 // injectDue injects all faults that are due.
 func (h *trialHandler) injectDue(now Time) {
+	h.scheduler.state.NoticeFailedDisks(h.sys)
 	for {
 		e, ok := h.scheduler.Due(now-h.base, h.lastHeartbeat()-h.base, h.sys)
 		if !ok {
 			return
 		}
 		h.beginObserving(now)
-		leader, before := h.leaderAtFault(), h.viewLeader()
+		leader, before := h.leaderInOffice(), h.viewLeader()
 		reached := leader != protocols.None && h.scheduler.state.ReachesMajority(leader, h.faultsBeside(e.Owner))
 		faults := h.scheduler.state.Apply(&e, h.sys)
 		threat := indirect
@@ -27,8 +28,11 @@ func (h *trialHandler) injectDue(now Time) {
 		chosen := h.scheduler.chosen
 		s := suspect{owner: e.Owner, threat: threat, since: now, quietSince: now}
 		s.major = e.Owner == chosen || threat > indirect && !h.scheduler.inBackground(e.Owner)
-		if leader != protocols.None && (chosen < 0 || chosen == e.Owner) && h.replacesSuspect(s, e.IsRepair(), before) {
-			h.openSuspect(s, e.Fault)
+		if leader != protocols.None && (chosen < 0 || chosen == e.Owner) {
+			h.cause.onFault(s, h.probed)
+			if h.replacesSuspect(s, &e, before) {
+				h.openSuspect(s, e.Fault)
+			}
 		}
 		for _, f := range faults {
 			h.inject(now, f)
@@ -86,6 +90,9 @@ func (h *trialHandler) countsForRecovery(e *faultstate.Event) bool {
 func (h *trialHandler) inject(now Time, f fault.Fault) {
 	if f.Kind == fault.Restart && f.Empty && h.checks != nil {
 		h.checks.Emptied(f.Nodes)
+	}
+	if f.Kind == fault.Pause {
+		h.rememberStatuses(f.Nodes)
 	}
 	if err := h.sys.Inject(f); err != nil {
 		h.err = err

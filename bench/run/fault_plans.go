@@ -8,17 +8,23 @@ import (
 	"raftzab/internal/faultstate"
 )
 
-// A planSource injects the faults that occur once, and ends them when their duration is over.
+// A planSource begins the faults of a scenario, and ends them when their duration is over.
 type planSource struct {
-	targets *targetPicker
-	plans   []pendingPlan // faults that have not begun, in order of time
-	events  []timedEvent  // ends of faults, and second directions, in order of time
+	targets   *targetPicker
+	heartbeat Time          // time between two heartbeats of the leader
+	plans     []pendingPlan // faults that have not begun, in order of time
+	events    []timedEvent  // ends of faults, and second directions, in order of time
 }
 
 type pendingPlan struct {
 	fault.Plan
 	owner   int
 	retryAt Time // time of the next attempt, if the plan is waiting
+
+	// A fault with a phase waits for the leader's first heartbeat after its time. It is then delayed by a
+	// random share of the heartbeat interval.
+	awaitsHeartbeat bool
+	share           float64
 }
 
 func (p *pendingPlan) dueAt() Time { return max(p.At, p.retryAt, 1) }
@@ -31,12 +37,16 @@ type timedEvent struct {
 // retryInterval is the time between two attempts to begin a fault that waits.
 const retryInterval = Time(1_000_000)
 
-func (s *planSource) add(p fault.Plan, owner int) {
+// pollsPerHeartbeat is the number of checks for a heartbeat in one heartbeat interval. A fault with a phase is
+// late by at most the time between two checks.
+const pollsPerHeartbeat = 1000
+
+func (s *planSource) add(p pendingPlan) {
 	i := len(s.plans)
 	for i > 0 && s.plans[i-1].At > p.At {
 		i--
 	}
-	s.plans = slices.Insert(s.plans, i, pendingPlan{Plan: p, owner: owner})
+	s.plans = slices.Insert(s.plans, i, p)
 }
 
 func (s *planSource) queue(at Time, e faultstate.Event) {
@@ -47,42 +57,56 @@ func (s *planSource) queue(at Time, e faultstate.Event) {
 	s.events = slices.Insert(s.events, i, timedEvent{at, e})
 }
 
-// nextPlan returns the index of the plan that is due first, and its time. The time is 0 if no plan is left.
-func (s *planSource) nextPlan() (first int, at Time) {
+// Next returns the time of the next event or attempt, or 0 if the source has ended.
+func (s *planSource) Next() (at Time) {
 	for i := range s.plans {
-		if due := s.plans[i].dueAt(); at == 0 || due < at {
-			first, at = i, due
-		}
+		at = earlierTime(at, s.plans[i].dueAt())
 	}
-	return first, at
-}
-
-// Next returns when to call Due next, or 0 if the source has ended.
-func (s *planSource) Next() Time {
-	_, at := s.nextPlan()
 	if len(s.events) > 0 {
 		return earlierTime(at, s.events[0].at)
 	}
 	return at
 }
 
-// Due returns the next event that is due, if any. At the same instant, faults end before others begin.
-func (s *planSource) Due(now Time, v fault.View) (faultstate.Event, bool) {
-	for {
-		i, at := s.nextPlan()
-		if len(s.events) > 0 && s.events[0].at <= now && (at == 0 || s.events[0].at <= at) {
-			e := s.events[0].Event
-			s.events = slices.Delete(s.events, 0, 1)
-			return e, true
-		}
-		if at == 0 || at > now {
-			return faultstate.Event{}, false
-		}
-		if f, ok := s.resolve(i, v); ok {
-			return s.begin(i, f, now), true
-		}
-		s.plans[i].retryAt = now + retryInterval
+// dueEvent returns the next queued event that is due, if any.
+func (s *planSource) dueEvent(now Time) (faultstate.Event, bool) {
+	if len(s.events) == 0 || s.events[0].at > now {
+		return faultstate.Event{}, false
 	}
+	e := s.events[0].Event
+	s.events = slices.Delete(s.events, 0, 1)
+	return e, true
+}
+
+// duePlan removes and returns the first plan that can begin now. The field Fault of the result has its
+// targets. The argument sent is the time of the leader's last heartbeats.
+func (s *planSource) duePlan(now, sent Time, v fault.View) (pendingPlan, bool) {
+	for i := range s.plans {
+		p := &s.plans[i]
+		if p.awaitsHeartbeat && p.dueAt() <= now {
+			if sent < p.At {
+				p.retryAt = now + max(1, s.heartbeat/pollsPerHeartbeat)
+			} else {
+				p.awaitsHeartbeat, p.At = false, sent+Time(p.share*float64(s.heartbeat))
+			}
+		}
+		if p.dueAt() > now {
+			continue
+		}
+		f, ok := s.resolve(i, v)
+		if !ok {
+			p.retryAt = now + retryInterval
+			continue
+		}
+		found := *p
+		found.Fault = f
+		s.plans = slices.Delete(s.plans, i, i+1)
+		for j := range s.plans {
+			s.plans[j].retryAt = 0 // the plans that waited behind this one can try at once
+		}
+		return found, true
+	}
+	return pendingPlan{}, false
 }
 
 // resolve chooses the targets of the i-th plan. It reports false if the plan must wait. All plans before
@@ -95,17 +119,13 @@ func (s *planSource) resolve(i int, v fault.View) (fault.Fault, bool) {
 		return fault.Fault{}, false
 	}
 	f, ok := s.targets.pick(&p.Plan, v)
-	tooEarly := ok && isRepair && i > 0 && !s.targets.state.WouldChange(&f) // it may be meant for a waiting fault
+	tooEarly := ok && isRepair && i > 0 && !s.targets.hasEffect(f, p.Both, v) // it may be meant for a waiting fault
 	return f, ok && !tooEarly
 }
 
-// begin removes the i-th plan, and queues its second direction and its end.
-func (s *planSource) begin(i int, f fault.Fault, now Time) faultstate.Event {
-	p := s.plans[i]
-	s.plans = slices.Delete(s.plans, i, i+1)
-	for j := range s.plans {
-		s.plans[j].retryAt = 0 // the plans that waited behind p can try at once
-	}
+// begin returns the first event of a fault that occurs once. It queues the second direction and the end.
+func (s *planSource) begin(p *pendingPlan, now Time) faultstate.Event {
+	f := p.Fault
 	queueEnd := func(f fault.Fault) {
 		if undo, ok := f.Undo(); ok && p.For > 0 {
 			s.queue(now+p.For, faultstate.Event{Fault: undo, Owner: p.owner, Private: true})
@@ -113,7 +133,7 @@ func (s *planSource) begin(i int, f fault.Fault, now Time) faultstate.Event {
 	}
 	queueEnd(f)
 	if p.Both {
-		s.queue(max(p.At, 1), faultstate.Event{Fault: reversed(f), Owner: p.owner})
+		s.queue(now, faultstate.Event{Fault: reversed(f), Owner: p.owner})
 		queueEnd(reversed(f))
 	}
 	return faultstate.Event{Fault: f, Owner: p.owner}
@@ -132,12 +152,21 @@ type targetPicker struct {
 	state             *faultstate.State
 }
 
-// maxDraws limits the attempts to find a random target on which a fault has an effect.
-const maxDraws = 32
+// The constant maxDraws limits the attempts to find a random target on which a fault has an effect. The
+// constant maxEmptyDraws is lower, because a fault without any target tries again every millisecond.
+const (
+	maxDraws      = 256
+	maxEmptyDraws = 24
+)
 
 // pick returns the fault of a plan with its servers. It reports false if there are no suitable servers now.
 func (t *targetPicker) pick(p *fault.Plan, v fault.View) (chosen fault.Fault, found bool) {
-	for range maxDraws {
+	draws := 1
+	if isRandom(p.Target) || isRandom(p.From) || isRandom(p.To) {
+		draws = maxDraws
+	}
+	needsVoter := p.Fault.Kind == fault.Partition || p.Fault.Kind == fault.Transfer
+	for n := 0; n < draws && (found || n < maxEmptyDraws); n++ {
 		f := p.Fault
 		if p.Target.Who != fault.Nobody {
 			f.Nodes = p.Target.Among(t.voters, t.observers, v, t.rng)
@@ -150,13 +179,27 @@ func (t *targetPicker) pick(p *fault.Plan, v fault.View) (chosen fault.Fault, fo
 		case p.Target.Who != fault.Nobody && len(f.Nodes) == 0, p.From.Who != fault.Nobody && (len(f.From) == 0 || len(f.To) == 0):
 			return chosen, found
 		case len(f.From) == 1 && slices.Equal(f.From, f.To): // a server has no link to itself
-		case t.state.WouldChange(&f):
+		case needsVoter && len(f.Nodes) > 0 && int(f.Nodes[0]) > t.voters:
+		case t.hasEffect(f, p.Both, v):
 			return f, true
 		case !found:
 			chosen, found = f, true
 		}
 	}
 	return chosen, found
+}
+
+// hasEffect reports whether a fault would change something now. The argument both adds the opposite direction.
+func (t *targetPicker) hasEffect(f fault.Fault, both bool, v fault.View) bool {
+	if f.Kind == fault.Transfer {
+		return f.Nodes[0] != fault.Leading(t.voters, v)
+	}
+	back := reversed(f)
+	return t.state.WouldChange(&f) || both && t.state.WouldChange(&back)
+}
+
+func isRandom(t fault.Target) bool {
+	return slices.Contains([]fault.Who{fault.Follower, fault.Random, fault.Minority, fault.Majority, fault.Observer}, t.Who)
 }
 
 // receivers resolves the key "to". Without the key, the receivers are all servers except the senders.

@@ -14,10 +14,9 @@ import (
 // A faultScheduler decides when the faults of a trial occur, and knows which of them are in force.
 type faultScheduler struct {
 	state     faultstate.State
-	plans     planSource        // faults that occur once
-	repeating []repeatingSource // stall, flap and chaos
-	waiting   []phasedFault
-	next      Time // cached result of Next, updated by the methods reset and Due
+	plans     planSource
+	repeating []repeatingSource // stall, flap and chaos, once they have begun
+	next      Time              // cached result of Next, updated by the methods reset and Due
 	cell      *Cell
 	trial     int
 	targets   targetPicker
@@ -47,46 +46,23 @@ type repeatingSource struct {
 	owner int
 }
 
-// A phasedFault is a fault that waits for the leader's first heartbeat after the planned time. The fault
-// occurs after a further delay, which is a random share of the heartbeat interval.
-type phasedFault struct {
-	plan     fault.Plan
-	owner    int
-	share    float64
-	nextPoll Time // when to check again for the heartbeat
-}
-
-// pollsPerHeartbeat is the number of checks for a heartbeat in one heartbeat interval. A phased fault is late
-// by at most the time between two checks.
-const pollsPerHeartbeat = 1000
-
 // reset draws the fault times for a trial.
 func (fs *faultScheduler) reset(c *Cell, trial int) {
 	s, rng := &c.Settings, fs.timeRand.Start(c.Seed, trial, random.Schedule, 2)
 	fs.cell, fs.trial, fs.roles = c, trial, nil
 	fs.resetState(s)
 	fs.targets = targetPicker{s.Cluster.Voters, s.Cluster.Observers, fs.targetRand.Start(c.Seed, trial, random.Schedule, 1), &fs.state}
-	fs.plans = planSource{&fs.targets, fs.plans.plans[:0], fs.plans.events[:0]}
-	fs.repeating, fs.waiting, fs.spans = fs.repeating[:0], fs.waiting[:0], fs.spans[:0]
+	fs.plans = planSource{&fs.targets, s.Raft.Heartbeat.Time(), fs.plans.plans[:0], fs.plans.events[:0]}
+	fs.repeating, fs.spans = fs.repeating[:0], fs.spans[:0]
 	for i := range s.Faults {
 		spec := &s.Faults[i]
-		p := faultPlan(spec, s)
+		p := pendingPlan{Plan: faultPlan(spec, s), owner: i}
 		p.At = spec.At.Draw(rng)
 		fs.spans = append(fs.spans, faultstate.SpanOf(spec.Kind, spec.Fail, spec.Drift, p.At, spec.For.Time()))
-		switch {
-		case spec.Kind == fault.Chaotic:
-			fs.repeating = append(fs.repeating, repeatingSource{c.newChaosSource(i, trial, p.At), i})
-		case spec.Kind == fault.Flapping:
-			fs.repeating = append(fs.repeating, repeatingSource{c.newFlapSource(i, trial, p, &fs.targets), i})
-		case spec.Kind == fault.Stalling:
-			for _, source := range c.newStallSources(i, trial, p.At) {
-				fs.repeating = append(fs.repeating, repeatingSource{source, i})
-			}
-		case spec.Phase == "":
-			fs.plans.add(p, i)
-		default:
-			fs.waiting = append(fs.waiting, phasedFault{p, i, rng.Float64(), p.At})
+		if spec.Phase != "" {
+			p.awaitsHeartbeat, p.share = s.Cluster.Voters > 1, rng.Float64() // a single voter has no followers
 		}
+		fs.plans.add(p)
 	}
 	fs.chosen = slices.IndexFunc(s.Faults, func(f FaultSpec) bool { return f.Measure })
 	fs.background = faultstate.InBackground(fs.spans, fs.background[:0])
@@ -114,7 +90,7 @@ func (fs *faultScheduler) inBackground(owner int) bool {
 
 // hasForegroundLeft reports whether a fault that is not in the background has yet to begin.
 func (fs *faultScheduler) hasForegroundLeft() bool {
-	return len(fs.waiting) > 0 || slices.ContainsFunc(fs.plans.plans, func(p pendingPlan) bool { return !fs.inBackground(p.owner) })
+	return slices.ContainsFunc(fs.plans.plans, func(p pendingPlan) bool { return !fs.inBackground(p.owner) })
 }
 
 // waitsForReady reports whether a fault with ready = true has yet to begin.
@@ -177,47 +153,59 @@ func (fs *faultScheduler) updateNext() {
 	for _, s := range fs.repeating {
 		fs.next = earlierTime(fs.next, s.Next())
 	}
-	for i := range fs.waiting {
-		fs.next = earlierTime(fs.next, max(fs.waiting[i].nextPoll, 1))
-	}
 }
 
 // Due returns the next fault that is due, if any. Call it until it returns false. The argument sent is the
-// time of the leader's last heartbeats.
+// time of the leader's last heartbeats. At one instant, faults first end, then repeat, and then begin.
 func (fs *faultScheduler) Due(now, sent Time, v fault.View) (faultstate.Event, bool) {
 	defer fs.updateNext()
-	heartbeat := fs.cell.Settings.Raft.Heartbeat.Time()
-	for i := 0; i < len(fs.waiting); i++ {
-		p := &fs.waiting[i]
-		switch {
-		case p.nextPoll > now:
-		case sent < p.plan.At:
-			p.nextPoll = now + max(1, heartbeat/pollsPerHeartbeat)
-		default:
-			p.plan.At = sent + Time(p.share*float64(heartbeat))
-			fs.plans.add(p.plan, p.owner)
-			fs.waiting = append(fs.waiting[:i], fs.waiting[i+1:]...)
-			i--
+	for {
+		if e, ok := fs.plans.dueEvent(now); ok {
+			return e, true
 		}
-	}
-	for _, s := range fs.repeating {
-		if f, ok := s.Due(now, v); ok {
-			return faultstate.Event{Fault: f, Owner: s.owner, Private: true}, true
+		for _, s := range fs.repeating {
+			if f, ok := s.Due(now, v); ok {
+				return faultstate.Event{Fault: f, Owner: s.owner, Private: true}, true
+			}
 		}
+		p, ok := fs.plans.duePlan(now, sent, v)
+		if !ok {
+			return faultstate.Event{}, false
+		}
+		if fs.beginRepeating(&p, now) {
+			continue
+		}
+		e := fs.plans.begin(&p, now)
+		if e.Kind == fault.Partition && len(e.Nodes) > 0 {
+			e.Groups, e.Nodes = fs.assignRoles(e.Groups, e.Nodes[0]), nil
+		}
+		return e, true
 	}
-	e, ok := fs.plans.Due(now, v)
-	if ok && e.Kind == fault.Partition && len(e.Nodes) > 0 {
-		e.Groups, e.Nodes = fs.assignRoles(e.Groups, e.Nodes[0]), nil
+}
+
+// beginRepeating starts the sources of a stall, a flap or a chaos. It reports false for other faults.
+func (fs *faultScheduler) beginRepeating(p *pendingPlan, now Time) bool {
+	switch c := fs.cell; c.Settings.Faults[p.owner].Kind {
+	case fault.Chaotic:
+		fs.repeating = append(fs.repeating, repeatingSource{c.newChaosSource(p.owner, fs.trial, now, &fs.state), p.owner})
+	case fault.Flapping:
+		fs.repeating = append(fs.repeating, repeatingSource{c.newFlapSource(p.owner, fs.trial, now, p.Fault), p.owner})
+	case fault.Stalling:
+		for _, source := range c.newStallSources(p.owner, fs.trial, now) {
+			fs.repeating = append(fs.repeating, repeatingSource{source, p.owner})
+		}
+	default:
+		return false
 	}
-	return e, ok
+	return true
 }
 
 // assignRoles replaces the numbers in a partition's groups with server IDs. The number 1 stands for the
 // target. The numbers 2, 3, ... stand for the other voters in random order. Observers keep their numbers.
 //
-// The first call in a trial fixes the mapping, so later partitions do not change it.
+// The mapping stays while later partitions have the same server as their target.
 func (fs *faultScheduler) assignRoles(groups [][]NodeID, first NodeID) (out [][]NodeID) {
-	if fs.roles == nil {
+	if fs.roles == nil || fs.roles[1] != first {
 		fs.roles = []NodeID{protocols.None, first}
 		for _, i := range random.Stream(fs.cell.Seed, fs.trial, random.Schedule, 1<<32).Perm(fs.cell.Settings.Cluster.Voters) {
 			if id := NodeID(i + 1); id != first {

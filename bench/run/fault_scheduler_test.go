@@ -11,9 +11,9 @@ import (
 // target.
 func TestPartitionGroupsAreRelativeToTheTarget(t *testing.T) {
 	s := &Settings{Cluster: Cluster{Voters: 5, Observers: 1}}
-	for i := range 2 {
+	for i := range 3 {
 		s.Faults = append(s.Faults, FaultSpec{At: random.Distribution{Shape: random.Constant, A: Time(i+1) * second}, Kind: fault.Partition,
-			Target: fault.Target{Who: fault.Fixed, Node: NodeID(4 - i)}, Groups: [][]NodeID{{1, 2, 6}, {3, 4, 5}}})
+			Target: fault.Target{Who: fault.Fixed, Node: NodeID(4 - i/2)}, Groups: [][]NodeID{{1, 2, 6}, {3, 4, 5}}})
 	}
 	drawn := map[NodeID]bool{}
 	for trial := range 20 {
@@ -23,6 +23,9 @@ func TestPartitionGroupsAreRelativeToTheTarget(t *testing.T) {
 		again, ok2 := a.Due(2*second, 0, &epochSystem{})
 		if !ok || !ok2 || len(f.Nodes) > 0 || f.Groups[0][0] != 4 || f.Groups[0][2] != 6 || again.String() != f.String() {
 			t.Fatalf("trial %d: %v and %v", trial, f, again)
+		}
+		if other, ok := a.Due(3*second, 0, &epochSystem{}); !ok || other.Groups[0][0] != 3 {
+			t.Fatalf("trial %d: the target is 3, but the fault is %v", trial, other)
 		}
 		seen := map[NodeID]bool{}
 		for _, g := range f.Groups {

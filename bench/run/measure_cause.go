@@ -1,6 +1,8 @@
 package run
 
 import (
+	"cmp"
+	"math"
 	"slices"
 
 	"raftzab/bench/fault"
@@ -26,19 +28,24 @@ type causeTracker struct {
 	epoch      uint64 // the epoch of that leader
 	firstEpoch uint64 // epoch of the leader at the first fault that found one; 0 before that fault
 
+	beforePause []protocols.Status // for each voter, its status before its last pause
+
 	// The field fallback holds the columns of a failover that a minor suspect has caused. The trial reports
 	// them if no major suspect causes a failover.
-	fallback    results.Trial
-	hasFallback bool
+	fallback      results.Trial
+	hasFallback   bool
+	fallbackSince Time // when that suspect began
 
 	outage outageMeter // counts from the suspect
 
-	// The field firstOutage counts from the first suspect that hit the leader, and prefers major suspects.
-	// The trial reports it if the leader stays.
-	firstOutage  outageMeter
-	firstIsMajor bool
+	// These fields measure the outages after the faults that hit the leader, in case the leader stays.
+	majorHits, minorHits longestOutage
 
-	atLimit bool // whether the trial has reached its time limit, or the end of observe
+	// The field leads is true if there was no suspect at the last poll, and a leader reached a majority. Some
+	// systems are closed before the trial's row is made, so they cannot be asked then.
+	leads bool
+
+	atLimit bool // whether the trial has reached its time limit, or has ended
 }
 
 // A suspect is a fault that may end the leadership.
@@ -75,10 +82,49 @@ func (c *causeTracker) reset(s *Settings, protocol string) {
 			timeout = max(timeout, s.Nodes[i].Timeout.Max.Time())
 		}
 	}
-	c.settle, c.open, c.hasFallback, c.atLimit = 2*timeout, false, false, false
-	c.leader, c.epoch, c.firstEpoch, c.firstIsMajor = protocols.None, 0, 0, false
+	c.settle, c.open, c.hasFallback, c.leads, c.atLimit = 2*timeout, false, false, false, false
+	c.leader, c.epoch, c.firstEpoch = protocols.None, 0, 0
+	c.beforePause = append(c.beforePause[:0], make([]protocols.Status, s.Cluster.Voters+1)...)
 	c.outage.stop()
-	c.firstOutage.stop()
+	c.majorHits.reset()
+	c.minorHits.reset()
+}
+
+// onFault records a fault or repair that finds a leader and may count.
+func (c *causeTracker) onFault(s suspect, probed bool) {
+	c.firstEpoch = cmp.Or(c.firstEpoch, c.epoch)
+	switch {
+	case !probed || s.threat == indirect:
+	case s.major:
+		c.majorHits.begin(s.since)
+	default:
+		c.minorHits.begin(s.since)
+	}
+}
+
+// onWrite records the acknowledgement of a probe's write that was due at the given time.
+func (c *causeTracker) onWrite(now, due Time) {
+	c.majorHits.onWrite(now, due)
+	c.minorHits.onWrite(now, due)
+	if c.hasFallback && due >= c.fallbackSince && math.IsNaN(float64(c.fallback.OutageMS)) {
+		c.fallback.OutageMS = milliseconds(now - c.fallbackSince)
+	}
+}
+
+// hits returns the outages that count if the leader stays.
+func (c *causeTracker) hits() *longestOutage {
+	if c.majorHits.begun {
+		return &c.majorHits
+	}
+	return &c.minorHits
+}
+
+// awaitsWrite reports whether the outage is still unknown that counts if there is no further failover.
+func (c *causeTracker) awaitsWrite() bool {
+	if c.hasFallback {
+		return math.IsNaN(float64(c.fallback.OutageMS))
+	}
+	return len(c.hits().open) > 0
 }
 
 // observe remembers the newest leader.
@@ -86,25 +132,6 @@ func (c *causeTracker) observe(node NodeID, e *protocols.Event) {
 	if e.Kind == protocols.Activated && e.Epoch >= c.epoch {
 		c.leader, c.epoch = node, e.Epoch
 	}
-}
-
-// leaderAtFault returns the leader that a fault finds, or None. A paused leader counts, although it does
-// not answer.
-func (h *trialHandler) leaderAtFault() NodeID {
-	c := &h.cause
-	answering := h.currentLeader()
-	if answering != protocols.None {
-		if s, _ := h.sys.Status(answering); s.Epoch >= c.epoch {
-			c.leader, c.epoch = answering, s.Epoch
-		}
-	}
-	if c.leader == protocols.None || c.leader != answering && !h.scheduler.state.IsPaused(c.leader) {
-		return protocols.None
-	}
-	if c.firstEpoch == 0 {
-		c.firstEpoch = c.epoch
-	}
-	return c.leader
 }
 
 // faultsBeside returns the faults that count when the leader's state is judged for one owner. For a fault
@@ -138,29 +165,6 @@ func (h *trialHandler) threatOf(e *faultstate.Event, leader NodeID, reached bool
 	return indirect
 }
 
-// leaderIsHealthy reports whether the leader of the running measurement reaches a majority, and a majority
-// still accepts it.
-func (h *trialHandler) leaderIsHealthy() bool {
-	m := &h.failover
-	if !h.scheduler.state.ReachesMajority(m.oldLeader, h.faultsBeside(h.cause.suspect.owner)) {
-		return false
-	}
-	lost := 0
-	for id := NodeID(1); int(id) <= m.voters; id++ {
-		if s, ok := h.sys.Status(id); ok && !h.followsOldLeader(&s) {
-			if id == m.oldLeader {
-				return false
-			}
-			lost++
-		}
-	}
-	return m.voters-lost > m.voters/2
-}
-
-func (h *trialHandler) followsOldLeader(s *protocols.Status) bool {
-	return s.Active && s.Leader == h.failover.oldLeader && s.Epoch == h.failover.oldEpoch
-}
-
 // suspectInForce reports whether the suspect still disturbs or disables the leader.
 func (h *trialHandler) suspectInForce() bool {
 	s, state := &h.cause.suspect, &h.scheduler.state
@@ -181,7 +185,7 @@ func (h *trialHandler) viewLeader() leaderView {
 }
 
 // replacesSuspect reports whether the measurement starts again for the fault next.
-func (h *trialHandler) replacesSuspect(next suspect, isRepair bool, before leaderView) bool {
+func (h *trialHandler) replacesSuspect(next suspect, e *faultstate.Event, before leaderView) bool {
 	c, old := &h.cause, &h.cause.suspect
 	survived := next.since-old.since > c.settle
 	switch failedOver := c.open && h.failover.activeAt != 0; {
@@ -189,12 +193,14 @@ func (h *trialHandler) replacesSuspect(next suspect, isRepair bool, before leade
 		return false
 	case (failedOver || c.hasFallback) && !next.major:
 		return false
-	case !c.open, next.major && !old.major:
+	case !c.open, next.major && (!old.major || next.since == old.since && next.threat > old.threat):
 		return true
 	case !before.healthy:
 		return false
+	case e.Kind == fault.Transfer && next.threat > indirect, !before.suspectInForce && next.since-old.quietSince > c.settle/2:
+		return true
 	case old.major && !next.major:
-		return next.threat == disabling && (survived || !before.suspectInForce) || isRepair && next.owner == old.owner && survived
+		return next.threat == disabling && (survived || !before.suspectInForce) || e.IsRepair() && next.owner == old.owner && survived
 	}
 	return survived || old.threat == indirect || next.threat > old.threat || next.threat > indirect && !before.suspectInForce
 }
@@ -211,11 +217,7 @@ func (h *trialHandler) openSuspect(s suspect, f fault.Fault) {
 	if s.threat == indirect {
 		return
 	}
-	if !c.firstOutage.begun || s.major && !c.firstIsMajor {
-		c.firstOutage.begin(s.since, &h.probes)
-		c.firstIsMajor = s.major
-	}
-	if h.figure16 != nil {
+	if h.figure16 != nil && (s.major || !h.scheduler.hasForegroundLeft()) {
 		h.figure16.stopWithholding()
 	}
 	if h.load != nil {
@@ -230,12 +232,19 @@ func (h *trialHandler) closeSuspect() {
 		return
 	}
 	if h.failover.activeAt != 0 {
-		c.fallback, c.hasFallback = results.NewTrial(), true
+		c.fallback, c.hasFallback, c.fallbackSince = results.NewTrial(), true, c.suspect.since
 		h.reportFailover(&c.fallback)
 	}
 	c.open = false
 	h.failover.stop()
 	c.outage.stop()
+}
+
+// pollCause updates the causeTracker after the system has run up to the given time.
+func (h *trialHandler) pollCause(now Time) {
+	h.scheduler.state.NoticeFailedDisks(h.sys)
+	h.pollSuspect(now)
+	h.cause.leads = !h.failover.begun && h.leaderHasMajority()
 }
 
 // pollSuspect closes the suspect if the leader has survived it.
@@ -252,20 +261,9 @@ func (h *trialHandler) pollSuspect(now Time) {
 	if c.atLimit { // a lasting fault needs some time to show its effect
 		settled = !inForce || now-s.since >= c.settle
 	}
-	if settled && h.leaderIsHealthy() && (!h.probed || s.threat == indirect || c.outage.ended) {
+	if settled && h.leaderIsHealthy() {
 		h.closeSuspect()
 	}
-}
-
-// allFollowOldLeader reports whether all voters that the leader can reach follow it. A voter that returns
-// late can still depose the leader.
-func (h *trialHandler) allFollowOldLeader() bool {
-	for id := NodeID(1); int(id) <= h.failover.voters; id++ {
-		if s, ok := h.sys.Status(id); !(ok && h.followsOldLeader(&s)) && h.scheduler.state.Connected(h.failover.oldLeader, id, nil) {
-			return false
-		}
-	}
-	return true
 }
 
 // failoverIsDone reports whether the trial has measured its failover, or will have none.
@@ -275,12 +273,22 @@ func (h *trialHandler) failoverIsDone() bool {
 	case m.begun:
 		measured := m.activeAt != 0 && (h.figure16 == nil || m.allHeard()) && (!h.probed || c.outage.ended) && (!h.awaitStepDown || m.steppedDownAt != 0)
 		return measured && !h.awaitsMajorFault()
+	case h.probed && c.awaitsWrite():
+		return false
 	case c.atLimit:
-		return c.hasFallback || !h.scheduler.waitsForReady() && h.currentLeader() != protocols.None
+		return c.hasFallback || !h.scheduler.waitsForReady() && c.leads
 	case c.hasFallback:
 		return !h.scheduler.hasForegroundLeft()
 	}
-	return h.scheduler.Next() == 0
+	return h.scheduler.Next() == 0 && c.leads
+}
+
+// leaderHasSurvived reports whether the faults that could end the leadership are over, and have not ended it.
+func (h *trialHandler) leaderHasSurvived() bool {
+	if h.scheduler.hasForegroundLeft() || h.probed && h.cause.awaitsWrite() {
+		return false
+	}
+	return !h.failover.begun || h.failover.activeAt == 0 && !h.suspectInForce() && h.leaderIsHealthy()
 }
 
 // awaitsMajorFault reports whether a later fault may replace the failover that was measured.
@@ -309,14 +317,14 @@ func (h *trialHandler) failoverRow() results.Trial {
 	row := results.NewTrial()
 	if m.begun {
 		h.reportFailover(&row)
-	} else if h.probed && c.firstOutage.ended {
-		row.OutageMS = milliseconds(c.firstOutage.length)
+	} else {
+		row.OutageMS = c.hits().longest(h.now)
 	}
 	switch {
 	case c.firstEpoch == 0:
 	case c.epoch > c.firstEpoch:
 		row.LeaderStayed = 0
-	case !m.begun && h.leaderAtFault() != protocols.None:
+	case !m.begun && c.leads:
 		row.LeaderStayed = 1
 	}
 	return row

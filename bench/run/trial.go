@@ -74,7 +74,7 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 	h.recovery.reset(s)
 	h.timeline.reset(s, trial, probed, base+s.Warmup.Time())
 	if h.figure16 != nil {
-		h.figure16.reset(s.Cluster.Voters, h.cell.Seed, trial)
+		h.figure16.reset(s.Cluster.Voters, s.memberCount(), h.cell.Seed, trial)
 	}
 	if len(s.Faults) == 0 {
 		h.failover.begun, h.failover.t0 = true, base // without faults, measure the first election
@@ -125,7 +125,7 @@ func (h *trialHandler) run(ctx context.Context) error {
 		}
 		h.availability.poll(t, h.cell.Settings.memberCount(), h.sys)
 		h.now, h.cause.atLimit = t, t == limit || h.availability.ended
-		h.pollSuspect(t)
+		h.pollCause(t)
 		if h.availability.ended {
 			h.timeline.finish(t, &h.probes, h.sys)
 		}
@@ -133,6 +133,8 @@ func (h *trialHandler) run(ctx context.Context) error {
 			return h.err
 		}
 	}
+	h.cause.atLimit = true
+	h.pollCause(h.now)
 	h.timeline.finish(h.now, &h.probes, h.sys)
 	return nil
 }
@@ -149,7 +151,7 @@ func (h *trialHandler) isDone() bool {
 		return false
 	}
 	if r := &h.recovery; r.enabled && !(r.t0 == 0 && noMoreFaults) {
-		return r.isDone(h.probed) && (!h.awaitStepDown || h.failover.steppedDownAt != 0 || !h.failover.begun)
+		return r.isDone(h.probed) && (h.failoverIsDone() || h.leaderHasSurvived())
 	}
 	return h.failoverIsDone()
 }
@@ -226,7 +228,9 @@ func (h *trialHandler) Reply(now Time, r bench.Reply) {
 	}
 	if int(r.ID.Session) <= h.cell.Settings.Cluster.Voters {
 		h.cause.outage.onReply(now, &r)
-		h.cause.firstOutage.onReply(now, &r)
+		if h.probed && h.cause.firstEpoch != 0 && r.Outcome == bench.OK {
+			h.cause.onWrite(now, h.probes.dueAt(r.ID))
+		}
 		if h.availability.length > 0 {
 			h.availability.onReply(now, &r, h.probes.dueAt(r.ID))
 		}

@@ -17,6 +17,16 @@ func (s *State) latest(c class, id protocols.NodeID) *entry {
 	return nil
 }
 
+// has reports whether an owner has an entry of a class for a server.
+func (s *State) has(c class, owner int, id protocols.NodeID) bool {
+	return slices.ContainsFunc(s.entries, func(x entry) bool { return x.class == c && x.node == id && x.Owner == owner })
+}
+
+// hasOther is like the method has, but asks about all other owners.
+func (s *State) hasOther(c class, owner int, id protocols.NodeID) bool {
+	return slices.ContainsFunc(s.entries, func(x entry) bool { return x.class == c && x.node == id && x.Owner != owner })
+}
+
 // add puts a fault in force on a server. It replaces an earlier entry of the same owner.
 func (s *State) add(e *Event, c class, id protocols.NodeID) {
 	s.entries = slices.DeleteFunc(s.entries, func(x entry) bool { return x.class == c && x.node == id && x.Owner == e.Owner })
@@ -54,13 +64,12 @@ func (s *State) stop(e *Event) {
 // restart starts the servers that no other fault keeps down.
 func (s *State) restart(e *Event) {
 	for _, id := range e.Nodes {
-		if x := s.latest(stopped, id); e.Empty && x != nil {
+		if e.Empty && (s.has(stopped, e.Owner, id) || !e.Private && s.latest(stopped, id) != nil) {
 			s.emptied = append(s.emptied, id)
 		}
 	}
 	s.end(e, stopped)
-	s.end(e, failing)
-	starts := func(id protocols.NodeID) bool { return s.latest(stopped, id) == nil && s.latest(failing, id) == nil }
+	starts := func(id protocols.NodeID) bool { return s.latest(stopped, id) == nil }
 	for _, empty := range []bool{false, true} {
 		f := e.Fault
 		f.Empty = empty
@@ -80,9 +89,33 @@ func (s *State) pause(e *Event) {
 	}
 }
 
-func (s *State) changeDisk(e *Event, v fault.View) {
+// NoticeFailedDisks records that servers have stopped because their fsync has failed. The drivers do not
+// report this, so the caller must call the method before each event and before it asks about the state.
+func (s *State) NoticeFailedDisks(v fault.View) {
+	var died []protocols.NodeID
+	for i := range s.entries {
+		if x := &s.entries[i]; x.class == failing && s.latest(stopped, x.node) == nil && !s.IsPaused(x.node) {
+			if _, runs := v.Status(x.node); !runs {
+				died = append(died, x.node)
+			}
+		}
+	}
+	for i := range s.entries {
+		if x := &s.entries[i]; x.class == failing && slices.Contains(died, x.node) {
+			x.class = stopped
+			s.markIf(x.Owner, true)
+		}
+	}
+}
+
+func (s *State) changeDisk(e *Event) {
 	switch {
 	case e.Back:
+		// Only the event itself cancels a failure. The speed of another fault, which follows, would not.
+		s.emitFor(e.Fault, func(id protocols.NodeID) bool {
+			return s.has(failing, e.Owner, id) && s.hasOther(slowDisk, e.Owner, id)
+		})
+		s.end(e, failing)
 		s.restoreEarlier(e, slowDisk)
 	case e.Fail:
 		s.addAll(e, failing)
@@ -92,9 +125,7 @@ func (s *State) changeDisk(e *Event, v fault.View) {
 	}
 	// A driver can forget a pending failure when the speed of the disk changes, so repeat the failure.
 	s.emitFor(fault.Fault{Kind: fault.Disk, Nodes: e.Nodes, Fail: true}, func(id protocols.NodeID) bool {
-		x := s.latest(failing, id)
-		_, runs := v.Status(id)
-		return x != nil && x.Owner != e.Owner && (runs || s.IsPaused(id))
+		return s.hasOther(failing, e.Owner, id)
 	})
 }
 

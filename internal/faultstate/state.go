@@ -82,7 +82,7 @@ func (s *State) Apply(e *Event, v fault.View) []fault.Fault {
 		s.end(e, paused)
 		s.emitFor(e.Fault, func(id protocols.NodeID) bool { return !s.IsPaused(id) })
 	case fault.Disk:
-		s.changeDisk(e, v)
+		s.changeDisk(e)
 	case fault.Clock:
 		s.changeClock(e)
 	case fault.Link:
@@ -107,7 +107,7 @@ func (s *State) WouldChange(f *fault.Fault) bool {
 	case fault.Crash, fault.PowerOff:
 		return some(stopped, false)
 	case fault.Restart:
-		return some(stopped, true) || some(failing, true)
+		return some(stopped, true)
 	case fault.Resume:
 		return some(paused, true)
 	case fault.Disk:
@@ -134,6 +134,9 @@ func (s *State) InForce(owner int) bool {
 
 // IsPaused reports whether a fault has paused a server.
 func (s *State) IsPaused(id protocols.NodeID) bool { return s.latest(paused, id) != nil }
+
+// HasStopped reports whether a fault of the scenario keeps a server down.
+func (s *State) HasStopped(owner int, id protocols.NodeID) bool { return s.has(stopped, owner, id) }
 
 // A Filter selects the owners whose faults count. A nil Filter selects all.
 type Filter func(owner int) bool
@@ -178,8 +181,9 @@ func (s *State) markUncovered() {
 		}
 		others := func(owner int) bool { return owner != x.Owner }
 		switch x.class {
+		case failing: // see NoticeFailedDisks
 		case stopped, paused:
-			s.markIf(x.Owner, !slices.ContainsFunc(s.entries, func(y entry) bool { return y.class == x.class && y.node == x.node && others(y.Owner) }))
+			s.markIf(x.Owner, !s.hasOther(x.class, x.Owner, x.node))
 		case cut:
 			s.markIf(x.Owner, s.anyLink(&x.Fault, func(a, b protocols.NodeID) bool { return x.affects(a, b) && !s.affected(cut, a, b, others) }))
 		default: // the latest fault sets the value
