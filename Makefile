@@ -5,6 +5,7 @@ SHELL   := /bin/bash
 BIN     := bin/raftzab
 GO      ?= go
 SEEDS   ?= 20000
+SCENARIOS ?= 20000
 FUZZTIME ?= 20s
 TIER    ?= quick
 OUT     ?= results
@@ -96,6 +97,9 @@ profile: ## for maintainers: record the CPU profile that guides the compiler, af
 
 swarm: $(BIN) ## random runs until an invariant breaks (SEEDS=20000)
 	@$(BIN) swarm -n $(SEEDS)
+
+generated: ## check faults and columns of random scenarios against their traces (SCENARIOS=20000, from SEED=1)
+	GOGC=400 $(GO) test ./internal/tests/generated -run MeanWhatTheySay -v -timeout 0 -scenarios $(SCENARIOS) -first $(or $(SEED),1)
 
 bugs: ## plant every bug of the zoo and demand that the swarm finds it
 	@$(GO) run ./bench/swarm/bugs

@@ -1,0 +1,120 @@
+package generated
+
+import (
+	"slices"
+
+	"raftzab/bench/fault"
+	"raftzab/protocols"
+)
+
+// A cause is a moment of a fault from which the end of a leadership can be measured.
+type cause struct {
+	moment
+	leadership
+}
+
+// possibleCauses returns the causes that the rules allow, and whether elect_ms may be empty. The rules fix the
+// cause if a fault in the foreground has stopped a working leader for good. Otherwise any fault during the
+// leadership may have ended it.
+func (o *columnOracle) possibleCauses() (all []cause, mayBeEmpty bool) {
+	replaced := false
+	for _, l := range o.terms {
+		var during []cause
+		stop := -1 // the moment that stopped the leader for good
+		for i, m := range o.moments {
+			s := o.viewBefore(m.at).status[l.leader]
+			hasJustStopped := i > 0 && o.moments[i-1].foreground.down.has(l.leader)
+			if hasJustStopped || s.Role != protocols.Leader || !s.Active || s.Epoch != l.epoch || m.at > l.to || o.measured >= 0 && !o.counts(m.plan) {
+				continue
+			}
+			during = append(during, cause{m, l})
+			if o.counts(m.plan) && o.stopsLeader(i, l) && !o.worksAfter(i, l) {
+				stop = i
+			}
+		}
+		if stop >= 0 {
+			return append(o.withoutBackground(all, o.moments[stop]), o.causesAt(during, o.moments[stop])...), l.successor == nil
+		}
+		all = append(all, during...)
+		switch v := o.views[len(o.views)-1]; {
+		case during == nil:
+		case l.successor != nil: // a leader that outlasts all faults by twice the timeout has survived them
+			last := during[len(during)-1]
+			replaced = replaced || l.to-last.at < 2*o.timeout() && !last.isSilent && !o.onlyStopsOthers(last)
+		case !v.isWorking(l.leader, l.epoch, o.voters) || o.isUnclear():
+			replaced = false // a later fault may have ended a leadership, and there is no new leader yet
+		}
+	}
+	return all, !replaced
+}
+
+// onlyStopsOthers reports whether a cause may be the stop or start of another server. The leader has survived
+// such a fault as soon as all servers follow.
+func (o *columnOracle) onlyStopsOthers(c cause) bool {
+	return o.plans[c.plan].is(fault.Crash, fault.PowerOff, fault.Restart, fault.Start, fault.Chaotic)
+}
+
+// counts reports whether the i-th fault is in the foreground because of its kind, or is the chosen one.
+func (o *columnOracle) counts(i int) bool {
+	return o.plans[i].index == o.measured || o.measured < 0 && !o.plans[i].isBackground()
+}
+
+// withoutBackground removes the causes that do not count because a later fault has stopped a leader.
+func (o *columnOracle) withoutBackground(causes []cause, stop moment) []cause {
+	return slices.DeleteFunc(causes, func(c cause) bool {
+		p, g := &o.plans[c.plan], &o.progress[c.plan]
+		later := &o.plans[stop.plan]
+		inForce := p.due < later.due && (p.For == 0 || later.due < p.due+p.For.Time()) && g.began == p.due
+		return !o.counts(c.plan) || o.measured < 0 && p.degrades() && (p.Kind != fault.Clock || p.Drift != 0) && inForce
+	})
+}
+
+// causesAt returns the causes that are as good as the moment stop: those at the same instant, and the
+// beginning of a fault whose fsync fails then.
+func (o *columnOracle) causesAt(during []cause, stop moment) []cause {
+	return slices.DeleteFunc(during, func(c cause) bool {
+		if o.plans[c.plan].Fail {
+			return c.at != o.progress[c.plan].began || c.at > stop.at
+		}
+		return c.at != stop.at || !o.counts(c.plan)
+	})
+}
+
+// stopsLeader reports whether the i-th moment takes the majority from a working leader. It ignores the outages
+// of background faults.
+func (o *columnOracle) stopsLeader(i int, l leadership) bool {
+	m, v := o.moments[i], o.viewBefore(o.moments[i].at)
+	v.outages = outages{down: setOf(o.Cluster.Absent...)}
+	if i > 0 {
+		v.outages = o.moments[i-1].foreground
+		v.restart(m.started, o.voters)
+	}
+	worked := v.isWorking(l.leader, l.epoch, o.voters)
+	v.outages = m.foreground
+	return worked && v.reaches(l.leader, o.voters).size() <= o.voters.size()/2
+}
+
+// worksAfter reports whether a leader works again at any time after the i-th moment.
+func (o *columnOracle) worksAfter(i int, l leadership) bool {
+	for ; i < len(o.moments); i++ {
+		m, until := o.moments[i], l.to
+		if i+1 < len(o.moments) {
+			until = min(until, o.moments[i+1].at)
+		}
+		works := func(v view) bool {
+			v.outages = m.foreground
+			return v.isWorking(l.leader, l.epoch, o.voters)
+		}
+		first := o.viewBefore(m.at)
+		first.restart(m.started, o.voters)
+		if m.at <= l.to && works(first) || slices.ContainsFunc(o.views, func(v view) bool { return m.at <= v.at && v.at < until && works(v) }) {
+			return true
+		}
+	}
+	return false
+}
+
+// isUnclear reports whether the trial had to end so soon after a fault that the fault may still have an effect.
+func (o *columnOracle) isUnclear() bool {
+	return o.end-o.moments[len(o.moments)-1].at < 2*o.timeout() && (o.Observe > 0 || o.end > o.Limit.Time()-o.timeout())
+}

@@ -1,0 +1,74 @@
+package generated
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"raftzab/bench/fault"
+	"raftzab/internal/scenario"
+	"raftzab/results"
+)
+
+// notDrawn lists the keys that the generator leaves out, by reason. A name that ends with a dot stands for a
+// whole section.
+var notDrawn = map[string][]string{
+	"does not change a trial":       {"claims", "minutes", "figure[0].", "verdict[0]."},
+	"selects cells or trials":       {"run[0].quick", "run[0].cases", "run[0].unsupported"},
+	"is for live runs":              {"run[0].turns", "run[0].boots", "run[0].loopback", "cpu.quota", "workload.warmup", "zab.ours", "zab.jvm", "zab.jvm_warmup"},
+	"is for systems without replay": {"hashicorp.", "etcd-server.", "consul-server.", "mixed.", "zookeeper."},
+	"is refused or ignored by etcd": {"etcd.candidate_timeout", "etcd.clock_drift", "etcd.commit_notice", "etcd.backtrack", "etcd.max_entries", "etcd.chunk_size", "etcd.trailing"},
+}
+
+func TestGeneratorDrawsAllKeysKindsAndTargets(t *testing.T) {
+	dir := newFolder(t)
+	keys, kinds, targets := map[string]bool{}, map[fault.Kind]bool{}, map[fault.Who]bool{}
+	for seed := range uint64(2000) {
+		g := generate(seed)
+		var fresh []string
+		for _, s := range g.sections {
+			prefix := strings.NewReplacer("[[", "", "]]", "[0].", "[", "", "]", ".").Replace(s.header)
+			for _, k := range s.keys {
+				if !keys[prefix+k[0]] {
+					fresh = append(fresh, prefix+k[0])
+				}
+			}
+		}
+		if fresh == nil && seed >= 200 {
+			continue // loading takes much longer than generating
+		}
+		cell, err := load(dir, "keys", g.sections)
+		if err != nil {
+			continue
+		}
+		for _, key := range fresh {
+			keys[key] = true
+		}
+		for _, f := range cell.Settings.Faults {
+			kinds[f.Kind], targets[f.Target.Who] = true, true
+		}
+	}
+	for _, key := range scenario.Keys() {
+		excused := false
+		for _, names := range notDrawn {
+			excused = excused || slices.ContainsFunc(names, func(name string) bool {
+				return key == name || strings.HasSuffix(name, ".") && strings.HasPrefix(key, name)
+			})
+		}
+		if keys[key] == excused {
+			t.Errorf("%s: drawn in an accepted scenario: %v, listed in notDrawn: %v; do one of the two", key, keys[key], excused)
+		}
+	}
+	if len(kinds) != int(fault.PlanKinds) || len(targets) != int(fault.Listed)+1 {
+		t.Errorf("accepted scenarios have only the kinds %v and the targets %v", kinds, targets)
+	}
+}
+
+// The oracles skip a column that does not exist, so that they also run on earlier versions.
+func TestCheckedColumnsExist(t *testing.T) {
+	row := results.NewTrial()
+	_, isText := row.Value("idle_faults").(string)
+	if !isText || row.Value("cause") == nil || row.Value("leader_stayed") == nil {
+		t.Error("cause, leader_stayed or idle_faults is missing")
+	}
+}

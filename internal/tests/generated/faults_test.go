@@ -1,0 +1,261 @@
+package generated
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftzab/bench/fault"
+	"raftzab/results"
+)
+
+// A faultOracle checks that each fault is in force for the time that the file says, and that nothing else is
+// in force. It follows all readings of the file through the trial, and drops those that the trace contradicts.
+type faultOracle struct {
+	*history
+	plans    []plan
+	initial  state
+	measured int // position in the file of the fault with measure = true, or -1
+}
+
+// readings returns the readings that agree with the whole trace. It returns an error if there is none.
+func (o *faultOracle) readings() ([]reading, error) {
+	all := []reading{{absent: setOf(o.Cluster.Absent...)}}
+	for i, p := range o.plans {
+		all[0].progress[i].nextTry = p.due
+	}
+	actual, changes := all[0].state(o), o.changes
+	for t := Time(-1); ; {
+		next := o.nextInstant(all, t)
+		c := change{at: next, state: actual, ongoing: actual.outages}
+		if len(changes) > 0 && (changes[0].at < next || changes[0].at == next && changes[0].died == 0) {
+			c, changes = changes[0], changes[1:]
+		}
+		if c.at > o.end {
+			return all, nil
+		}
+		var kept []reading
+		var objection string
+		for _, r := range all {
+			for _, r := range o.step(r, &c) {
+				objection = o.compare(&r, &c)
+				if objection == "" && !slices.ContainsFunc(kept, func(k reading) bool { return k.progress == r.progress }) {
+					kept = append(kept, r)
+				}
+			}
+		}
+		if kept == nil && c.at == o.end && c.state == actual {
+			return all, nil // the trial has ended just before the faults of this instant
+		} else if kept == nil {
+			return nil, fmt.Errorf("at %v: %s", time.Duration(c.at), objection)
+		}
+		all, actual, t = kept, c.state, c.at
+	}
+}
+
+// nextInstant returns the first time after t at which a fault can act in one of the readings.
+func (o *faultOracle) nextInstant(all []reading, t Time) Time {
+	next := never
+	for k := range all {
+		for i := range o.plans {
+			p, g := &o.plans[i], &all[k].progress[i]
+			next = min(next, all[k].nextStep(p, i))
+			if !g.begun && g.nextTry > t {
+				next = min(next, g.nextTry)
+			}
+			if !g.begun && p.Phase != "" && t >= p.due { // the trace may show only the end of the fault
+				if j := slices.IndexFunc(o.changes, func(c change) bool { return c.at-p.For.Time() > t }); j >= 0 {
+					next = min(next, o.changes[j].at-p.For.Time())
+				}
+			}
+		}
+	}
+	return next
+}
+
+// step returns the readings that can follow from r at the instant of c. Faults end before others begin.
+func (o *faultOracle) step(r reading, c *change) (all []reading) {
+	r.impulses, r.started, r.ongoing = impulses{}, 0, r.outages(o.plans, -1)
+	for i := range o.plans {
+		if r.outages(o.plans, i) != r.ongoing {
+			r.progress[i].mattered = true
+		}
+	}
+	for _, i := range r.inChaos(o.plans, c.at) {
+		r.addMoment(o, c.at, i)
+	}
+	if c.died != 0 {
+		r.failFsync(o, c.died, c.at)
+		r.ongoing = outages{}
+		return []reading{r}
+	}
+	// Chaos can act at this instant too. So another fault may see any state that the trace has at this instant.
+	views := []view{o.viewBefore(c.at)}
+	if slices.ContainsFunc(o.plans, func(p plan) bool { return p.Kind == fault.Chaotic && p.due <= c.at }) {
+		for _, v := range o.views {
+			if v.at == c.at && len(views) <= maxServers {
+				views = append(views, v)
+			}
+		}
+	}
+	for _, v := range views {
+		next := r
+		next.byChaos = outages{down: v.down &^ r.ongoing.down, paused: v.paused &^ r.ongoing.paused}
+		for _, repeats := range []bool{false, true} {
+			for i := range o.plans {
+				if repeats == (o.plans[i].toggles != nil) {
+					next.advance(o, i, c.at)
+				}
+			}
+		}
+		all = append(all, o.tryAll(next, 0, c.at)...)
+	}
+	return all
+}
+
+// tryAll returns the readings that can follow if the faults from the i-th on try to begin at the time t. When a
+// fault has begun, all waiting faults try again.
+func (o *faultOracle) tryAll(r reading, i int, t Time) (all []reading) {
+	if i == len(o.plans) {
+		return []reading{r}
+	}
+	for _, next := range o.try(r, i, t) {
+		following := i + 1
+		if next.progress[i].begun != r.progress[i].begun {
+			following = 0
+			for k, p := range o.plans {
+				next.progress[k].nextTry = max(p.due, t)
+			}
+		}
+		all = append(all, o.tryAll(next, following, t)...)
+	}
+	return all
+}
+
+// maxPhaseWait is the longest time that a fault may wait for a heartbeat of a running leader. It allows for
+// leaders whose clocks are slow or stand still.
+const maxPhaseWait = 5000 * millisecond
+
+// try returns the readings that can follow if the i-th fault tries to begin at the time t.
+func (o *faultOracle) try(r reading, i int, t Time) (all []reading) {
+	p, g := &o.plans[i], &r.progress[i]
+	if g.begun || t < p.due || t < g.nextTry && p.Phase == "" {
+		return []reading{r}
+	}
+	earlierWaits := false
+	for k := range i {
+		if !r.progress[k].begun && o.plans[k].Ready && !p.isRepair() && p.Kind != fault.Start {
+			return []reading{r}
+		}
+		earlierWaits = earlierWaits || !r.progress[k].begun
+	}
+	v := o.viewFor(&r, t)
+	choices := o.choices(p.FaultSpec, &v)
+	if p.Ready && slices.ContainsFunc(o.servers.servers(), func(id NodeID) bool { return v.stopped().has(id) || !v.status[id].Active }) {
+		choices = nil
+	}
+	var effective []reading
+	endsSomething := false
+	for _, targets := range choices {
+		next := r
+		if next.begin(o, i, targets, t, v.leader()) {
+			effective = append(effective, next)
+		}
+		endsSomething = endsSomething || next.progress[i].mayMatter
+		all = append(all, next)
+	}
+	inChaos := r.inChaos(o.plans, t) != nil
+	tooEarly := p.isRepair() && !endsSomething && earlierWaits
+	hasBest := slices.Contains([]fault.Who{p.Target.Who, p.From.Who, p.To.Who}, fault.Best)
+	if tooEarly && !inChaos {
+		all = nil
+	} else if effective != nil && !hasBest && !inChaos && p.Kind != fault.Partition && !p.degrades() {
+		all = effective // a random target is one on which the fault has an effect
+	}
+	if t >= g.nextTry {
+		g.nextTry, g.waited = t+millisecond, g.waited+millisecond
+		if all == nil {
+			g.waited = 0
+		}
+	}
+	if all != nil && !(tooEarly || p.dependsOnBest() || p.Phase != "" && g.waited <= maxPhaseWait) {
+		return all
+	}
+	// The fault may have to wait for something that the trace does not show. If its beginning is unseen too,
+	// then only its first possible time counts, and the times that explain a later change.
+	if g.waited > millisecond && !o.changesAt(t) && !o.changesAt(t+p.For.Time()) {
+		all = nil
+	}
+	return append(all, r)
+}
+
+func (o *faultOracle) changesAt(t Time) bool {
+	return slices.ContainsFunc(o.changes, func(c change) bool { return c.at == t })
+}
+
+// viewFor returns the cluster in which a fault chooses its target, after the earlier faults of the instant t.
+func (o *faultOracle) viewFor(r *reading, t Time) view {
+	v := o.viewBefore(t)
+	v.restart(r.started, o.voters)
+	v.outages = r.outages(o.plans, -1)
+	v.down, v.paused = v.down|r.byChaos.down, v.paused|r.byChaos.paused
+	return v
+}
+
+// compare describes how the trace contradicts a reading at the instant of c. It returns "" if they agree.
+func (o *faultOracle) compare(r *reading, c *change) string {
+	want := r.state(o)
+	if chaos := r.inChaos(o.plans, c.at); chaos != nil {
+		for _, i := range chaos {
+			if !r.progress[i].over { // chaos may add anything, but must not repair the other faults
+				r.release(o.plans, (*plan).pauses, c.state.down&want.paused)
+				want = r.state(o)
+				if got := c.state.outages; want.common(got) != want.outages {
+					return fmt.Sprintf("during chaos the trace has %v, the file says at least %v", got, want.outages)
+				}
+				return ""
+			}
+		}
+		return c.state.difference(&want)
+	}
+	if text := c.state.difference(&want); text != "" {
+		return text
+	}
+	if c.died == 0 && r.impulses != c.impulses {
+		return fmt.Sprintf("the trace has %+v, the file says %+v", c.impulses, r.impulses)
+	}
+	if r.ongoing.common(c.ongoing) != r.ongoing {
+		return fmt.Sprintf("these faults are interrupted and begin again: %v", r.ongoing)
+	}
+	return ""
+}
+
+// checkIdle checks that the column idle_faults lists the faults without effect, and no others.
+func (o *faultOracle) checkIdle(r *reading, row *results.Trial) error {
+	text, ok := row.Value("idle_faults").(string)
+	if !ok {
+		return nil
+	}
+	for i, p := range o.plans {
+		g, listed := &r.progress[i], slices.Contains(strings.Fields(text), strconv.Itoa(p.index))
+		isAlone := r.outages(o.plans, i) != r.outages(o.plans, -1)
+		switch mattered := g.mattered || isAlone; {
+		case listed && mattered && !o.hasChaos():
+			return fmt.Errorf("idle_faults is %q, but fault[%d] had an effect", text, p.index)
+		case !listed && !mattered && !g.mayMatter && !o.mayBeUnseen(r, i):
+			return fmt.Errorf("idle_faults is %q, but fault[%d] had no effect", text, p.index)
+		}
+	}
+	return nil
+}
+
+func (o *faultOracle) hasChaos() bool {
+	return slices.ContainsFunc(o.plans, func(p plan) bool { return p.Kind == fault.Chaotic })
+}
+
+// mayBeUnseen reports whether the i-th fault may have had an effect that the readings do not follow.
+func (o *faultOracle) mayBeUnseen(r *reading, i int) bool {
+	return o.plans[i].isRepair() && o.hasChaos()
+}
