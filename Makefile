@@ -58,6 +58,9 @@ zookeeper: $(BIN) ## for maintainers: measure the ZooKeeper in ZOOKEEPER_HOME, i
 	@$(ZOOKEEPER) --tier quick --trials 10 experiments/stale-reads.toml
 	@$(ZOOKEEPER) --case two-sites experiments/two-restarts.toml
 
+agreement: ## for maintainers: the simulator against real servers, in drawn scenarios; missing live trials take 30 minutes
+	@$(GO) run ./internal/agreement
+
 # Most tests of these packages need real processes or a browser.
 SLOW := bench/live(/host|/lan)?|bench/baseline/(zookeeper.*|hashicorpnode)|bench/load/compare|plots/(lab|spacetime)
 
@@ -158,4 +161,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: install uninstall dist servers data help experiments reference zookeeper quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE
+.PHONY: install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE

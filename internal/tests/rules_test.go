@@ -38,7 +38,7 @@ var floors = [][]string{
 	{"internal/exit", "internal/progress", "internal/fingerprint", "plots/report", "plots/paper", "plots/lab", "bench/lab/wasm"},
 	{"internal/runner"},
 	{"experiments", "cmd/cli"},
-	{"cmd/raftzab"},
+	{"cmd/raftzab", "internal/agreement"},
 }
 
 // allowedImports restricts some packages further. Such a package may import only the listed packages of this

@@ -1,0 +1,19 @@
+package main
+
+import (
+	"testing"
+
+	"raftzab/experiments"
+)
+
+func TestDrawnScenariosLoadInBothModes(t *testing.T) {
+	for _, c := range (set{"other", 3, 300}).draw() {
+		s, err := experiments.LoadText(c.name+".toml", c.scenario(), experiments.Options{})
+		if err != nil {
+			t.Fatalf("%v\n%s", err, c.scenario())
+		}
+		if len(s.Cells) != 2 {
+			t.Errorf("%s has %d cells", c.name, len(s.Cells))
+		}
+	}
+}
