@@ -46,6 +46,9 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		cfg := simConfig[M](s, cell.System)
 		cfg.New, cfg.Witness, cfg.Trace, cfg.KindName = newReplica, &witness{w.checks, &w.handler}, emit, kindName
 		cfg.Summary, cfg.Check = summary, w.guard.check
+		if route, ok := any(etcdRoute).(func(*M) (int, bool)); ok {
+			cfg.Route = route
+		}
 		w.cluster = sim.New(cfg, cell.Seed, 0)
 		return w, nil
 	}
@@ -53,7 +56,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 
 // simConfig returns the configuration of a cell's simulated cluster, without the replicas.
 func simConfig[M protocols.Message](s *Settings, system string) sim.Config[M] {
-	return sim.Config[M]{Registers: s.initialRegisters(), Network: networkConfig(s), Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
+	return sim.Config[M]{Registers: s.initialRegisters(), Network: networkConfig(s), TCP: true, Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
 		Message: s.CPU.Message.Time(), Images: s.Cluster.SnapshotEntries, Reads: readModesOf(system, Sim)}
 }
 

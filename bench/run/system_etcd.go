@@ -3,6 +3,8 @@
 package run
 
 import (
+	pb "go.etcd.io/raft/v3/raftpb"
+
 	"cmp"
 	"math/rand/v2"
 
@@ -67,4 +69,16 @@ func etcdConfig(s *Settings) etcdraft.Config {
 func completeEtcd(x *Settings) {
 	cfg := etcdConfig(x)
 	x.Raft.PreVote, x.Raft.CheckQuorum, x.Raft.Window = new(cfg.PreVote), new(cfg.CheckQuorum), cfg.Window
+}
+
+// etcdRoute chooses the connection of a message as the etcd server does. Entries and snapshots have
+// connections of their own, so that heartbeats do not wait for them.
+func etcdRoute(m *etcdraft.Message) (connection int, opens bool) {
+	switch m.GetType() {
+	case pb.MsgApp:
+		return 1, false
+	case pb.MsgSnap:
+		return 2, false
+	}
+	return 0, false
 }

@@ -88,7 +88,7 @@ func (c *Cluster[M]) startProcess(h *host[M]) {
 		if NodeID(p) == h.id {
 			continue
 		}
-		c.net.Renew(h.id, NodeID(p))
+		c.renewStreams(h.id, NodeID(p))
 		c.streams++
 		h.streams[p], h.usedStreams[p] = c.streams, 0
 		if peer := c.hosts[p]; peer.up && peer.usedStreams[h.id] < peer.streams[h.id] {
@@ -237,10 +237,10 @@ func (c *Cluster[M]) collectEvents(h *host[M]) {
 func (c *Cluster[M]) sendReplies(h *host[M]) {
 	for i := range h.node.Replies {
 		r, e := &h.node.Replies[i], c.pool.get(replyArrived, h.id, protocols.None, 0)
-		c.queue.push(e, c.net.Reply(c.now, r.ID.Session, h.id, network.ReplySize))
 		e.connection = *c.connection(r.ID.Session, h.id)
 		e.reply = *r
 		e.reply.Hops = c.cause.nextHop().hops
+		c.sendReply(e, r.ID.Session, network.ReplySize)
 	}
 	h.node.Replies = h.node.Replies[:0]
 }

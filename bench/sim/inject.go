@@ -52,16 +52,7 @@ func (c *Cluster[M]) Inject(f fault.Fault) error {
 	case fault.Cut:
 		forEachLink(f, c.cutLink)
 	case fault.Link:
-		if f.Bandwidth > 0 && !f.Back {
-			c.enableSendQueues()
-		}
-		forEachLink(f, func(a, b NodeID) {
-			q := c.net.Base(a, b)
-			f.Change(&q.Delay, &q.Loss, &q.Duplicate, &q.Reorder, &q.Bandwidth)
-			c.net.Set(a, b, q)
-			c.applyBandwidth(a, b)
-			c.rescheduleInFlight(a, b)
-		})
+		forEachLink(f, func(a, b NodeID) { c.changeLink(a, b, &f) })
 	case fault.Transfer:
 		if len(f.Nodes) > 0 {
 			c.transferLeadership(f.Nodes[0])

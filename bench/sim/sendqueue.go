@@ -83,6 +83,10 @@ func (c *Cluster[M]) propagate(at Time, e *event[M], size int) {
 // cutLink blocks one direction of a link. On a stream, the messages in the send queue are held until the cut
 // ends. Datagrams in the send queue are lost.
 func (c *Cluster[M]) cutLink(from, to NodeID) {
+	if c.peersUseTCP {
+		c.tcp.Link(from, to).Cut = true
+		return
+	}
 	c.net.Cut(from, to)
 	if c.limited {
 		c.sendQueueOf(from, to).Clear(c.now, func(e *event[M], size int) { c.propagate(c.now, e, size) })

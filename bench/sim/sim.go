@@ -43,9 +43,16 @@ type Config[M protocols.Message] struct {
 	Registers []protocols.Registers // initial disk content, indexed by NodeID; nil means empty
 
 	Network network.Config
-	Absent  []NodeID // nodes whose process does not run until a Restart fault
-	Fsync   random.Distribution
-	Timer   random.Distribution // delay with which timers fire
+
+	// TCP replaces the simple streams of package network with a model of Linux's TCP.
+	TCP bool
+	// Route is optional, and needs TCP. It returns which of three connections to its peer carries a message,
+	// and whether that connection first needs a handshake. By default all messages use connection 0.
+	Route func(*M) (connection int, opens bool)
+
+	Absent []NodeID // nodes whose process does not run until a Restart fault
+	Fsync  random.Distribution
+	Timer  random.Distribution // delay with which timers fire
 	// Message is the processor time that a node needs to receive or send one message. A request together with
 	// its reply needs the same time. Zero means that a node needs no time.
 	Message Time
@@ -71,6 +78,7 @@ type Cluster[M protocols.Message] struct {
 	now   Time
 	hosts []*host[M] // indexed by NodeID
 	net   *network.Network
+	tcp   *tcpNetwork[M] // nil unless Config.TCP is set
 	queue queue[M]
 	pool  pool[M]
 	seed  uint64
@@ -94,6 +102,7 @@ type Cluster[M protocols.Message] struct {
 	tracing        bool
 	tracedMessages uint32 // number of messages reported to Config.Trace
 	datagrams      bool
+	peersUseTCP    bool // whether the field tcp, and not net, carries the messages between nodes
 	events         uint64
 	checksum       uint64
 }
@@ -115,6 +124,9 @@ func New[M protocols.Message](cfg Config[M], seed uint64, trial int) *Cluster[M]
 	}
 	n := cfg.Network.Nodes
 	c := &Cluster[M]{cfg: cfg, tracing: cfg.Trace != nil, datagrams: cfg.Network.Channel == network.Datagram, net: network.New(cfg.Network, seed, trial), hosts: make([]*host[M], n+1)}
+	if cfg.TCP {
+		c.enableTCP()
+	}
 	for id := 1; id <= n; id++ {
 		c.hosts[id] = newHost[M](NodeID(id), n)
 	}
@@ -131,12 +143,17 @@ func (c *Cluster[M]) Reset(seed uint64, trial int) {
 	c.pool.reset()
 	c.held, c.observed, c.local = c.held[:0], c.observed[:0], c.local[:0]
 	clear(c.sessions)
-	c.net.Reset(seed, trial)
+	if c.tcp != nil {
+		c.tcp.reset(seed, trial)
+	}
+	if !c.peersUseTCP {
+		c.net.Reset(seed, trial)
+	}
 	for i := range c.sendQueues {
 		c.sendQueues[i].Reset()
 	}
 	c.limited = false
-	if c.cfg.Network.Limited() {
+	if !c.peersUseTCP && c.cfg.Network.Limited() {
 		c.enableSendQueues()
 	}
 	c.out.Reset()
@@ -200,9 +217,21 @@ func (c *Cluster[M]) advance(by Time) error {
 		if len(c.observed) > 0 {
 			c.flushObservations()
 		}
-		e := c.queue.pop(by)
-		if e == nil {
+		until, packetIsDue := by, false
+		if c.tcp != nil {
+			if at, ok := c.tcp.Next(); ok && at <= by {
+				until, packetIsDue = at-1, true
+			}
+		}
+		e := c.queue.pop(until)
+		if e == nil && !packetIsDue {
 			return nil
+		}
+		if e == nil {
+			if err := c.stepTCP(until + 1); err != nil {
+				return err
+			}
+			continue
 		}
 		c.now = max(c.now, e.at) // the time of a deferred event is in the past
 		c.events++
@@ -324,15 +353,18 @@ func (c *Cluster[M]) Submit(to NodeID, r bench.Request) { c.Post(to, &r) }
 // Post is like Submit, but avoids copying the request. It does not keep the pointer r.
 func (c *Cluster[M]) Post(to NodeID, r *bench.Request) {
 	e := c.pool.get(submit, to, protocols.None, c.hosts[to].incarnation)
-	c.queue.push(e, c.net.Request(c.now, r.ID.Session, to, network.RequestSize+int(r.Size)))
 	e.connection = *c.connection(r.ID.Session, to)
 	e.request[0] = *r
+	c.sendRequest(e, r.ID.Session, network.RequestSize+int(r.Size))
 }
 
 // Disconnect closes the connection between a session and a node. It drops the requests and replies in flight,
 // and the replies that the node has not yet sent.
 func (c *Cluster[M]) Disconnect(session uint32, node NodeID) {
 	*c.connection(session, node)++
+	if c.tcp != nil {
+		c.tcp.closeClient(session, node)
+	}
 	if h := c.hosts[node]; h.up {
 		h.node.Forget(session)
 	}

@@ -3,6 +3,7 @@ package sim
 import (
 	"fmt"
 
+	"raftzab/bench/fault"
 	"raftzab/bench/kv"
 	"raftzab/bench/trace"
 	"raftzab/protocols"
@@ -56,13 +57,11 @@ func (c *Cluster[M]) send(h *host[M], m *protocols.Envelope[M]) {
 		c.traceSent(e)
 	}
 	at := c.departureTime(h)
-	if !c.limited && !c.datagrams { // fast path for the common case
-		if arrival, ok := c.net.Send(at, e.peer, e.node); ok {
-			c.queue.push(e, arrival)
-			return
-		}
+	if c.peersUseTCP {
+		c.sendOverTCP(at, e, size)
+	} else {
+		c.transmit(at, e, size)
 	}
-	c.transmit(at, e, size)
 }
 
 // sendReset notifies a peer that its old streams are broken. The last argument is the number of the first
@@ -70,7 +69,55 @@ func (c *Cluster[M]) send(h *host[M], m *protocols.Envelope[M]) {
 func (c *Cluster[M]) sendReset(h *host[M], to NodeID, stream uint32) {
 	e := c.pool.get(deliver, to, h.id, c.hosts[to].incarnation)
 	e.packet = packet[M]{reset: true, stream: stream}
-	c.transmit(c.now, e, 0)
+	if c.peersUseTCP {
+		c.sendOverTCP(c.now, e, 0)
+	} else {
+		c.transmit(c.now, e, 0)
+	}
+}
+
+// sendRequest sends a client's request to the node of the event.
+func (c *Cluster[M]) sendRequest(e *event[M], session uint32, size int) {
+	if c.tcp != nil {
+		c.write(c.now, c.tcp.clientStream(session, e.node, toNode), e, size)
+	} else {
+		c.queue.push(e, c.net.Request(c.now, session, e.node, size))
+	}
+}
+
+// sendReply sends a reply from the node of the event to a client.
+func (c *Cluster[M]) sendReply(e *event[M], session uint32, size int) {
+	if c.tcp != nil {
+		c.write(c.now, c.tcp.clientStream(session, e.node, toClient), e, size)
+	} else {
+		c.queue.push(e, c.net.Reply(c.now, session, e.node, size))
+	}
+}
+
+// renewStreams starts new streams between two nodes. They do not wait for the packets of the old streams.
+func (c *Cluster[M]) renewStreams(a, b NodeID) {
+	if c.peersUseTCP {
+		c.tcp.renew(a, b)
+		c.tcp.renew(b, a)
+	} else {
+		c.net.Renew(a, b)
+	}
+}
+
+// changeLink applies a link fault to one direction.
+func (c *Cluster[M]) changeLink(from, to NodeID, f *fault.Fault) {
+	q := c.net.Base(from, to)
+	f.Change(&q.Delay, &q.Loss, &q.Duplicate, &q.Reorder, &q.Bandwidth)
+	if c.peersUseTCP {
+		c.tcp.Link(from, to).Set(c.now, q)
+		return
+	}
+	if q.Bandwidth > 0 {
+		c.enableSendQueues()
+	}
+	c.net.Set(from, to, q)
+	c.applyBandwidth(from, to)
+	c.rescheduleInFlight(from, to)
 }
 
 // sendDatagram sends a datagram. The network decides whether it is lost or duplicated.
@@ -93,6 +140,10 @@ func (c *Cluster[M]) sendDatagram(now Time, e *event[M]) {
 
 // healLink ends the cut of one direction and sends the held packets again.
 func (c *Cluster[M]) healLink(from, to NodeID) {
+	if c.peersUseTCP {
+		c.tcp.Link(from, to).Cut = false
+		return
+	}
 	if !c.net.IsCut(from, to) {
 		return
 	}
@@ -128,6 +179,12 @@ func (c *Cluster[M]) rescheduleInFlight(from, to NodeID) {
 
 // dropUnsent drops the packets of a machine that wait for the end of a cut or in a send queue.
 func (c *Cluster[M]) dropUnsent(from NodeID) {
+	if c.peersUseTCP {
+		for to := 1; to < len(c.hosts); to++ {
+			c.tcp.close(from, NodeID(to))
+		}
+		return
+	}
 	kept := c.held[:0]
 	for _, p := range c.held {
 		if p.peer == from {
@@ -186,7 +243,9 @@ func (c *Cluster[M]) reportDisconnect(h *host[M], peer NodeID, stream uint32) {
 	if p := c.hosts[peer]; p.up {
 		h.streams[peer] = max(stream, p.streams[h.id])
 	}
-	if c.limited {
+	if c.peersUseTCP {
+		c.tcp.close(h.id, peer)
+	} else if c.limited {
 		c.dropDeadStreams(h, peer)
 	}
 	if c.tracing {

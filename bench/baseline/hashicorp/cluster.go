@@ -13,6 +13,7 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
+	"raftzab/internal/tcp"
 	"raftzab/protocols"
 )
 
@@ -28,7 +29,8 @@ type Cluster struct {
 	steps       uint64 // number of iterations in Run, plus the number of notifications
 
 	mu            sync.Mutex // guards the fields below and all node and incarnation values
-	net           *network.Network
+	net           *tcp.Net[arrival]
+	clientStreams map[clientConn]*connection
 	links         []link
 	listen        protocols.EventSet
 	notifications []notification
@@ -86,8 +88,10 @@ func Trial(cfg Config, run func(bench.System) error) error {
 
 func newCluster(cfg Config) *Cluster {
 	n := cfg.Voters
-	c := &Cluster{cfg: cfg, start: time.Now(), net: network.New(cfg.Network, cfg.Seed, cfg.Trial), conns: map[clientConn]uint32{},
+	c := &Cluster{cfg: cfg, start: time.Now(), net: tcp.New[arrival](cfg.Network), clientStreams: map[clientConn]*connection{}, conns: map[clientConn]uint32{},
 		nodes: make([]*node, n+1), links: make([]link, (n+1)*(n+1)), wakeup: make(chan struct{}, 1)}
+	c.net.Deliver = func(arrive arrival, at Time) { arrive(at) }
+	c.net.Reset(cfg.Seed, cfg.Trial)
 	members := cfg.initialMembers()
 	for id := NodeID(1); int(id) <= n; id++ {
 		c.nodes[id] = &node{c: c, id: id, fsync: cfg.Fsync, diskRand: random.Stream(cfg.Seed, cfg.Trial, random.Disk, uint64(id))}
@@ -134,7 +138,10 @@ func (c *Cluster) Run(h bench.Handler, until Time) error {
 			continue
 		}
 		now := c.now()
+		nextPacket, stepped := c.stepNetwork(now)
 		switch {
+		case stepped:
+			continue
 		case len(c.clientQueue) > 0 && c.clientQueue[0].at <= now:
 			e := c.clientQueue[0]
 			c.clientQueue = c.clientQueue[1:]
@@ -146,7 +153,7 @@ func (c *Cluster) Run(h bench.Handler, until Time) error {
 		case now >= until:
 			return nil
 		}
-		next := min(until, now+maxSleep)
+		next := min(until, now+maxSleep, nextPacket)
 		if len(c.clientQueue) > 0 {
 			next = min(next, c.clientQueue[0].at)
 		}
@@ -178,7 +185,7 @@ func (c *Cluster) dispatch() bool {
 		case note.sent != nil:
 			c.cfg.Sent(note.at, note.node, note.sent.to, note.sent.kind, note.sent.size)
 		case note.reply != nil:
-			c.sendReply(note.at, note.conn, *note.reply)
+			c.sendReply(note.conn, *note.reply)
 		default:
 			c.handler.Observe(note.at, note.node, note.event)
 		}
@@ -210,15 +217,23 @@ func (c *Cluster) recordSent(from, to NodeID, kind uint8, content any) {
 
 // Submit sends a request to a node.
 func (c *Cluster) Submit(to NodeID, r bench.Request) {
-	e := clientMessage{at: c.net.Request(c.now(), r.ID.Session, to, network.RequestSize+int(r.Size)), conn: c.conns[clientConn{r.ID.Session, to}], node: to, request: &r}
+	e := clientMessage{conn: c.conns[clientConn{r.ID.Session, to}], node: to, request: &r}
 	if inc := c.nodes[to].current; inc != nil {
 		e.incarnation = inc.number
 	}
-	c.schedule(e)
+	c.sendClientMessage(&c.clientConnection(r.ID.Session, to).out, network.RequestSize+int(r.Size), e)
 }
 
 // Disconnect drops all requests and replies in flight between a session and a node.
-func (c *Cluster) Disconnect(session uint32, id NodeID) { c.conns[clientConn{session, id}]++ }
+func (c *Cluster) Disconnect(session uint32, id NodeID) {
+	c.conns[clientConn{session, id}]++
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if conn := c.clientStreams[clientConn{session, id}]; conn != nil {
+		c.close(conn)
+		delete(c.clientStreams, clientConn{session, id})
+	}
+}
 
 func (c *Cluster) schedule(e clientMessage) {
 	i, _ := slices.BinarySearchFunc(c.clientQueue, e.at, func(e clientMessage, at Time) int {
@@ -242,17 +257,17 @@ func (c *Cluster) deliver(now Time, e *clientMessage) {
 	if e.request == nil {
 		c.handler.Reply(now, e.reply)
 	} else if inc := c.nodes[e.node].current; inc != nil && inc.number == e.incarnation {
-		c.serve(now, inc, e.conn, e.request)
+		c.serve(inc, e.conn, e.request)
 	}
 }
 
 // sendReply sends r to its client. The client receives the reply even if the node crashes in the meantime.
-func (c *Cluster) sendReply(now Time, conn uint32, r bench.Reply) {
-	c.schedule(clientMessage{at: c.net.Reply(now, r.ID.Session, r.Node, network.ReplySize), conn: conn, node: r.Node, reply: r})
+func (c *Cluster) sendReply(conn uint32, r bench.Reply) {
+	c.sendClientMessage(&c.clientConnection(r.ID.Session, r.Node).back, network.ReplySize, clientMessage{conn: conn, node: r.Node, reply: r})
 }
 
 // serve answers a read at once, or starts a write.
-func (c *Cluster) serve(now Time, inc *incarnation, conn uint32, r *bench.Request) {
+func (c *Cluster) serve(inc *incarnation, conn uint32, r *bench.Request) {
 	c.mu.Lock()
 	a := inc.newReply(r)
 	switch {
@@ -268,7 +283,7 @@ func (c *Cluster) serve(now Time, inc *incarnation, conn uint32, r *bench.Reques
 		a.Outcome, a.Leader = bench.Refused, inc.watch.Leader()
 	}
 	c.mu.Unlock()
-	c.sendReply(now, conn, a)
+	c.sendReply(conn, a)
 }
 
 func (inc *incarnation) newReply(r *bench.Request) bench.Reply {

@@ -3,7 +3,7 @@
 //
 // The library consists of goroutines and timers. Each trial runs in a bubble of testing/synctest (bubble.go).
 // The goroutines in a bubble use a virtual clock, which advances when all of them are blocked. The network is
-// bench/network, and a write takes the same simulated fsync time as in all systems. The type Cluster
+// a model of TCP, and a write takes the same simulated fsync time as in all systems. The type Cluster
 // implements bench.System in these files:
 //
 //	cluster.go    Run, clients and Status, all in the handler's goroutine
@@ -11,7 +11,8 @@
 //	node.go       start and stop of a server, and its state machine
 //	watch.go      events and status, derived from the library's observations
 //	store.go      log and stable store with fsync
-//	transport.go  RPCs over bench/network
+//	transport.go  RPCs
+//	connection.go TCP connections and their pool
 //
 // Times are exact, because the handler's goroutine runs only when all other goroutines are blocked. A single
 // trial is not reproducible; only the distribution of results is. There are two sources of randomness that
@@ -34,6 +35,6 @@ var Notes = []string{
 	"a heartbeat goes to each peer every U[T/10, T/5), and waits for the answer before the next; entries travel one AppendEntries at a time per peer (no pipelining)",
 	"a vote costs candidate and voter three fsyncs one after the other, as the library orders them, where our Raft has one; the write of its term at boot takes no time",
 	"a leader writes before it sends: its first AppendEntries mostly leaves empty, so activation takes two round trips",
-	"an RPC into silence ends after the product's 10 s; two servers share one stream in each direction, where the product opens up to three, at no cost; no snapshots",
+	"an RPC into silence ends after the product's 10 s; each RPC has a connection of its own, from a pool of three or after a handshake; no snapshots",
 	"reproducible in distribution only",
 }

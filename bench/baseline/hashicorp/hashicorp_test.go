@@ -199,10 +199,10 @@ func TestElectionWaitsForDisks(t *testing.T) {
 			if len(known) < 3 || elected.at != known[2] {
 				t.Errorf("votes known at %v, elected at %d ns; three of five elect", known, elected.at)
 			}
-			// The pre-vote takes a round trip, and storing the new term takes an fsync. A vote takes two
+			// The pre-vote takes a handshake and a round trip, and the new term takes an fsync. A vote takes two
 			// message delays and three fsyncs. If the candidate stores its own vote before it sends a
 			// request, that request is two more fsyncs late.
-			if d := elected.at - began.at; d != (10+2+16)*ms && d != (10+2+4+16)*ms {
+			if d := elected.at - began.at; d != (20+2+16)*ms && d != (20+2+4+16)*ms {
 				t.Errorf("elected %d ns after it began", d)
 			}
 			activated, _ := s.firstEvent(protocols.Activated, 0, 0)
@@ -452,7 +452,7 @@ func BenchmarkCrashTrial(b *testing.B) {
 }
 
 // At 100 Mbit/s, a command of 1.25 MB takes 100 ms from the client to the leader. It takes another 100 ms to
-// a follower, and longer if a fault has slowed the link down.
+// a follower, and longer if a fault has slowed the link down. Slow start adds some round trips.
 func TestBandwidthDelaysLargeCommands(t *testing.T) {
 	cfg := config150ms(0)
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout = 1000*ms, 1000*ms
@@ -469,7 +469,7 @@ func TestBandwidthDelaysLargeCommands(t *testing.T) {
 			return 0
 		})
 	}, func(s *script) {
-		if len(s.replies) != 1 || s.replies[0].at < 8220*ms || s.replies[0].at > 8240*ms {
+		if len(s.replies) != 1 || s.replies[0].at < 8220*ms || s.replies[0].at > 8290*ms {
 			t.Errorf("replies %+v", s.replies)
 		}
 		for _, e := range s.events {

@@ -3,12 +3,10 @@ package hashicorp
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/hashicorp/raft"
 
 	"raftzab/bench/fault"
-	"raftzab/bench/network"
 )
 
 // Supports reports whether the cluster can inject faults of kind k. Pauses and clock faults are not
@@ -67,11 +65,10 @@ func (c *Cluster) Inject(f fault.Fault) error {
 		c.forFaultLinks(f, func(l *link) { l.cut = false })
 	case fault.Link:
 		c.forFaultLinks(f, func(l *link) {
-			q := c.net.Base(l.from, l.to)
+			wire := c.net.Link(l.from, l.to)
+			q := wire.Base()
 			f.Change(&q.Delay, &q.Loss, &q.Duplicate, &q.Reorder, &q.Bandwidth)
-			c.net.Set(l.from, l.to, q)
-			l.queue.Clear(c.now(), func(deliver func(), size int) { c.send(l.from, l.to, size, deliver) })
-			l.reschedule(c)
+			wire.Set(c.now(), q)
 		})
 	case fault.Disk:
 		for _, id := range f.Nodes {
@@ -102,128 +99,18 @@ func (c *Cluster) transfer(to NodeID) {
 type link struct {
 	from, to NodeID
 	cut      bool
-	held     []heldMessage // messages sent while the link was down, in order
-	inFlight []inFlightMessage
-	queue    network.Line[func()]
 }
 
-// A heldMessage is a message that waits until its link is up again. The field size is the number of bytes
-// still to be sent.
-type heldMessage struct {
-	deliver func()
-	size    int
-}
-
-// An inFlightMessage is a message that has left its sender. The slice link.inFlight holds these messages in
-// order of arrival, until dropArrived removes them.
-type inFlightMessage struct {
-	at    Time
-	timer *time.Timer
-}
-
-// dropArrived deletes from l.inFlight all messages that have already arrived.
-func (l *link) dropArrived(now Time) {
-	i := 0
-	for i < len(l.inFlight) && l.inFlight[i].at <= now {
-		i++
-	}
-	l.inFlight = slices.Delete(l.inFlight, 0, i)
-}
-
-// reschedule updates the arrival times of the messages in flight after the link has changed. It never delays
-// a message.
-func (l *link) reschedule(c *Cluster) {
-	now := c.now()
-	l.dropArrived(now)
-	var due []Time
-	for _, f := range l.inFlight {
-		due = append(due, f.at)
-	}
-	c.net.Again(now, l.from, l.to, due)
-	for i := range l.inFlight {
-		if f := &l.inFlight[i]; due[i] < f.at {
-			f.at = due[i]
-			f.timer.Reset(time.Duration(due[i] - now))
-		}
-	}
-}
-
-// send queues a message on a link. The size is in bytes. When the message arrives, the function deliver runs
-// in its own goroutine.
-func (c *Cluster) send(from, to NodeID, size int, deliver func()) {
-	l, speed := c.link(from, to), c.net.Bandwidth(from, to)
-	first := l.queue.Empty()
-	if c.net.IsCut(from, to) || first && speed == 0 {
-		c.transmit(l, size, deliver)
-		return
-	}
-	l.queue.Add(deliver, size, max(c.now(), c.net.Opens(from, to)), speed)
-	if first {
-		c.scheduleDeparture(l)
-	}
-}
-
-// scheduleDeparture sets a timer for the time at which the first queued message of l is fully transmitted.
-func (c *Cluster) scheduleDeparture(l *link) {
-	due, ok := l.queue.Due()
-	if !ok {
-		return
-	}
-	time.AfterFunc(time.Duration(due-c.now()), func() {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		if now, ok := l.queue.Due(); ok && now == due { // false if the queue was cleared in the meantime
-			deliver := l.queue.Next()
-			c.scheduleDeparture(l)
-			c.transmit(l, 0, deliver)
-		}
-	})
-}
-
-// transmit puts a message in flight. The simulated network chooses the arrival time. If the link is down, the
-// message is added to l.held instead.
-func (c *Cluster) transmit(l *link, size int, deliver func()) {
-	now := c.now()
-	if at, ok := c.net.Send(now, l.from, l.to); ok {
-		l.dropArrived(now)
-		l.inFlight = append(l.inFlight, inFlightMessage{at, time.AfterFunc(time.Duration(at-now), deliver)})
-	} else {
-		l.held = append(l.held, heldMessage{deliver, size})
-	}
-}
-
-// updateLinks applies the cuts and power states to the network. It resends the held messages of each link
-// that is up again.
+// updateLinks applies the cuts and power states to the network.
 func (c *Cluster) updateLinks() {
 	c.forAllLinks(func(l *link) {
-		open := !l.cut && !c.nodes[l.from].poweredOff && !c.nodes[l.to].poweredOff
-		switch {
-		case !open:
-			c.net.Cut(l.from, l.to)
-			l.queue.Clear(c.now(), func(deliver func(), size int) { c.transmit(l, size, deliver) })
-		case c.net.IsCut(l.from, l.to):
-			c.net.Mend(c.now(), l.from, l.to)
-			held := l.held
-			l.held = nil
-			for _, x := range held {
-				c.send(l.from, l.to, x.size, x.deliver)
-			}
-		}
+		c.net.Link(l.from, l.to).Cut = l.cut || c.nodes[l.from].poweredOff || c.nodes[l.to].poweredOff
 	})
 }
 
-// setPower turns the node's machine on or off. A machine that is turned off loses its unsent messages. The
-// other nodes keep retransmitting their messages to that machine.
+// setPower turns the node's machine on or off. The other nodes keep retransmitting to a machine that is off.
 func (n *node) setPower(on bool) {
 	n.poweredOff = !on
-	if n.poweredOff {
-		n.c.forAllLinks(func(l *link) {
-			if l.from == n.id {
-				l.held = nil
-				l.queue.Reset()
-			}
-		})
-	}
 	n.c.updateLinks()
 }
 

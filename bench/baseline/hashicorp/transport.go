@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -21,19 +22,17 @@ type transport struct {
 	inc       *incarnation
 	in        chan raft.RPC
 	heartbeat func(raft.RPC)
-	// The slice conn is indexed by peer. It holds the incarnation.number of the connected process, or 0 if
-	// there is no connection.
-	conn  []uint32
-	calls []*call
+	pool      [][]*connection // idle connections, indexed by peer
+	calls     []*call
 }
 
 // A call is an RPC that is waiting for its response.
 type call struct {
-	t               *transport
-	to              NodeID
-	peerIncarnation uint32 // incarnation.number of the receiving process; 0 until it is known
-	finished        bool
-	done            chan callResult
+	t        *transport
+	to       NodeID
+	conn     *connection
+	finished bool
+	done     chan callResult
 }
 
 type callResult struct {
@@ -42,7 +41,7 @@ type callResult struct {
 }
 
 func newTransport(inc *incarnation) *transport {
-	return &transport{inc: inc, in: make(chan raft.RPC), conn: make([]uint32, inc.n.c.cfg.Voters+1)}
+	return &transport{inc: inc, in: make(chan raft.RPC), pool: make([][]*connection, inc.n.c.cfg.Voters+1)}
 }
 
 // roundTrip sends a request and waits for the response.
@@ -53,10 +52,14 @@ func (t *transport) roundTrip(to NodeID, kind uint8, request any) (any, error) {
 		c.mu.Unlock()
 		return nil, errStopped
 	}
-	k := &call{t: t, to: to, peerIncarnation: t.conn[to], done: make(chan callResult, 1)}
+	k := &call{t: t, to: to, conn: t.takeConnection(to), done: make(chan callResult, 1)}
+	if k.conn.closedByPeer { // the library notices this only when it uses the connection
+		c.mu.Unlock()
+		return nil, errReset
+	}
 	t.calls = append(t.calls, k)
 	c.recordSent(t.inc.n.id, to, kind, request)
-	c.send(t.inc.n.id, to, wireSize(request), func() { k.serveRequest(kind, request) })
+	c.send(&k.conn.out, wireSize(request), func() { k.serveRequest(kind, request) })
 	c.mu.Unlock()
 
 	timeout := time.NewTimer(time.Duration(c.cfg.RPCTimeout))
@@ -87,9 +90,10 @@ func (k *call) finish(a callResult) {
 			break
 		}
 	}
-	t.conn[k.to] = k.peerIncarnation
-	if errors.Is(a.err, errTimeout) || errors.Is(a.err, errReset) {
-		t.conn[k.to] = 0
+	if errors.Is(a.err, errTimeout) || errors.Is(a.err, errReset) || len(t.pool[k.to]) == maxPool {
+		t.inc.n.c.close(k.conn)
+	} else {
+		t.pool[k.to] = append(t.pool[k.to], k.conn)
 	}
 	k.done <- a
 }
@@ -103,15 +107,15 @@ func (k *call) serveRequest(kind uint8, request any) {
 	inc := n.current
 	switch {
 	case n.poweredOff: // the sender retransmits the request
-		c.send(from, k.to, wireSize(request), func() { k.serveRequest(kind, request) })
+		c.send(&k.conn.out, wireSize(request), func() { k.serveRequest(kind, request) })
 		c.mu.Unlock()
 		return
-	case inc == nil || k.peerIncarnation != 0 && k.peerIncarnation != inc.number: // the kernel resets the connection
-		c.send(k.to, from, 0, func() { k.reset() })
+	case inc == nil || k.conn.peerIncarnation != 0 && k.conn.peerIncarnation != inc.number: // the kernel resets the connection
+		c.send(&k.conn.back, 0, func() { k.reset() })
 		c.mu.Unlock()
 		return
 	}
-	k.peerIncarnation = inc.number
+	k.conn.peerIncarnation = inc.number
 	heartbeat := inc.trans.heartbeat
 	c.mu.Unlock()
 
@@ -137,7 +141,7 @@ func (k *call) serveRequest(kind uint8, request any) {
 			inc.emit(protocols.Event{Kind: protocols.VoteRefused, Peer: from, Epoch: request.(*raft.RequestVoteRequest).Term})
 		}
 		c.recordSent(k.to, from, kind+1, r.Response)
-		c.send(k.to, from, wireSize(r.Response), func() {
+		c.send(&k.conn.back, wireSize(r.Response), func() {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			k.finish(callResult{r.Response, r.Error})
@@ -157,28 +161,29 @@ func (k *call) reset() {
 // closeConnections notifies every peer that the connections to a crashed process are closed.
 func (c *Cluster) closeConnections(inc *incarnation) {
 	for _, p := range c.nodes[1:] {
-		if p != inc.n {
-			c.send(inc.n.id, p.id, 0, func() {
-				c.mu.Lock()
-				defer c.mu.Unlock()
-				if p.current != nil {
-					p.current.trans.peerClosed(inc.n.id, inc.number)
-				}
-			})
+		if p.current == nil {
+			continue
+		}
+		t := p.current.trans
+		conns := slices.Clone(t.pool[inc.n.id])
+		for _, k := range t.calls {
+			if k.to == inc.n.id && k.conn.peerIncarnation == inc.number {
+				conns = append(conns, k.conn)
+			}
+		}
+		for _, conn := range conns {
+			c.send(&conn.back, 0, func() { t.peerClosed(conn) })
 		}
 	}
 }
 
-// peerClosed fails all calls to a crashed process of a peer. The argument number is the incarnation.number of
-// that process.
-func (t *transport) peerClosed(peer NodeID, number uint32) {
-	if t.conn[peer] == number {
-		t.conn[peer] = 0
-	}
-	for _, k := range append([]*call(nil), t.calls...) {
-		if k.to == peer && k.peerIncarnation == number {
-			k.finish(callResult{nil, errReset})
-		}
+// peerClosed fails the call that uses a connection, or else the next such call.
+func (t *transport) peerClosed(conn *connection) {
+	t.inc.n.c.mu.Lock()
+	defer t.inc.n.c.mu.Unlock()
+	conn.closedByPeer = true
+	if i := slices.IndexFunc(t.calls, func(k *call) bool { return k.conn == conn }); i >= 0 {
+		t.calls[i].finish(callResult{nil, errReset})
 	}
 }
 

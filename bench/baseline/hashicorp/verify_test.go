@@ -35,11 +35,13 @@ func confirmsOldLeader(t *testing.T, trial int) (confirmed bool) {
 			old = activeLeader(s.sys)
 			next, third = old%3+1, (old+1)%3+1
 			must(t, s.sys.Inject(fault.Fault{Kind: fault.Link, From: []NodeID{third}, To: []NodeID{old}, Delay: random.Always(200 * ms)}))
-			must(t, s.sys.Inject(fault.Fault{Kind: fault.Cut, From: []NodeID{next}, To: []NodeID{old}}))
 			return now + 600*ms
 		}, func(now Time) Time {
 			must(t, s.sys.Inject(fault.Fault{Kind: fault.Transfer, Nodes: []NodeID{next}}))
-			return now + 40*ms
+			return now + 12*ms // a handshake must pass before the cut
+		}, func(now Time) Time {
+			must(t, s.sys.Inject(fault.Fault{Kind: fault.Cut, From: []NodeID{next}, To: []NodeID{old}}))
+			return now + 50*ms
 		}, func(now Time) Time {
 			s.put(next, 1)
 			return now + 40*ms

@@ -1,0 +1,100 @@
+package tcp
+
+import (
+	"math"
+
+	"raftzab/bench/network"
+)
+
+const (
+	initialWindow = 10
+	maxWindow     = 4 << 20 / mss // the default limit of Linux's send buffer
+)
+
+// A congestion holds a sender's congestion window (Reno) and its estimate of the round trip. The window
+// counts packets.
+type congestion struct {
+	window    int
+	threshold int  // the window doubles in each round trip below this size (slow start)
+	credit    int  // acknowledged packets since the window last grew
+	used      int  // largest number of packets that were in flight recently
+	neededAt  Time // when the sender last needed its window
+
+	recovering bool
+	slowStart  bool // whether a timeout has started the recovery
+	recoverEnd int  // the recovery ends when all earlier segments are acknowledged
+
+	srtt, deviation Time
+	backoff         int // number of consecutive timeouts
+}
+
+func newCongestion(l *Link) congestion {
+	return congestion{window: initialWindow, threshold: math.MaxInt, srtt: l.rtt}
+}
+
+// timeout returns the retransmission timeout. Linux applies the minimum to the margin, not to the sum.
+func (c *congestion) timeout(cfg *network.Config) Time {
+	t := c.srtt + max(4*c.deviation, cfg.RTOMin)
+	for i := 0; i < c.backoff && t < cfg.RTOMax; i++ {
+		t *= 2
+	}
+	return min(t, cfg.RTOMax)
+}
+
+// onSample records a measured round trip.
+func (c *congestion) onSample(rtt Time) {
+	c.deviation += (max(rtt-c.srtt, c.srtt-rtt) - c.deviation) / 4
+	c.srtt += (rtt - c.srtt) / 8
+	c.backoff = 0
+}
+
+// onAcknowledged lets the window grow, but only if the sender needs it. The argument oldest is the number of
+// the first segment without acknowledgement.
+func (c *congestion) onAcknowledged(now Time, packets, oldest int) {
+	c.recovering = c.recovering && oldest < c.recoverEnd
+	switch {
+	case c.recovering && !c.slowStart:
+	case c.window < c.threshold && c.window < 2*c.used:
+		c.window, c.neededAt = min(c.window+packets, c.threshold, maxWindow), now
+	case c.window <= c.used:
+		c.credit, c.neededAt = c.credit+packets, now
+		if c.credit >= c.window {
+			c.credit, c.window = 0, min(c.window+1, maxWindow)
+		}
+	}
+}
+
+// onLoss halves the window, once for all segments before the number end. It reports whether it did so.
+func (c *congestion) onLoss(end int) bool {
+	if c.recovering {
+		return false
+	}
+	c.threshold = max(c.window/2, 2)
+	c.window, c.credit, c.recovering, c.slowStart, c.recoverEnd = c.threshold, 0, true, false, end
+	return true
+}
+
+// onTimeout starts again with one packet.
+func (c *congestion) onTimeout(end int) {
+	c.onLoss(end)
+	c.window, c.slowStart, c.recoverEnd = 1, true, end
+	c.backoff++
+}
+
+// adaptToUse is called at the start of a round trip in which nothing is in flight. The argument packets is
+// the use of the window by direct messages in the previous round trip. A window that the sender does not
+// need halves with each timeout.
+func (c *congestion) adaptToUse(now Time, packets int, rtoMin Time) {
+	needed := 2 * max(c.used, packets)
+	c.used = 0
+	if c.window < needed && c.window < c.threshold {
+		c.window = min(needed, c.threshold, maxWindow)
+	}
+	for rto := c.srtt + rtoMin; c.window > initialWindow && now-c.neededAt > rto; c.neededAt += rto {
+		c.threshold = max(c.threshold, c.window*3/4)
+		c.window = max(c.window/2, initialWindow)
+	}
+	if c.window <= max(needed, initialWindow) {
+		c.neededAt = now
+	}
+}

@@ -1,0 +1,79 @@
+package tcp
+
+import (
+	"raftzab/bench/network"
+	"raftzab/bench/random"
+)
+
+const (
+	mss        = 1448      // most bytes of data in a packet
+	headerSize = 52        // IP and TCP with time stamps
+	queueSize  = 256 << 10 // bytes that can wait for a link with limited bandwidth
+
+	// After a link has changed, new packets wait at most maxOrderWait for earlier packets. So a long delay
+	// ends with its fault.
+	maxOrderWait = Time(200_000_000)
+)
+
+// A Link carries packets in one direction. All streams between two machines share it.
+type Link struct {
+	// Cut makes the link drop all new packets. These include acknowledgements for the opposite direction.
+	Cut bool
+
+	quality, base network.Quality
+	changed       bool // whether quality differs from base
+	changedAt     Time
+	idleAt        Time // when the queue will be empty
+	rtt           Time // mean round trip without faults
+	back          *Link
+	rng           *random.Generator
+}
+
+func (l *Link) reset() {
+	if l.changed {
+		l.quality = l.base
+	}
+	l.Cut, l.changed, l.changedAt, l.idleAt = false, false, 0, 0
+}
+
+// Back returns the link for the opposite direction.
+func (l *Link) Back() *Link { return l.back }
+
+// Base returns the quality of the link without faults.
+func (l *Link) Base() network.Quality { return l.base }
+
+// Set changes the quality of the link. A new bandwidth also applies to the bytes in the queue.
+func (l *Link) Set(now Time, q network.Quality) {
+	if wait := l.idleAt - now; wait > 0 {
+		l.idleAt = now
+		if q.Bandwidth > 0 {
+			l.idleAt += Time(float64(wait) * l.quality.Bandwidth / q.Bandwidth)
+		}
+	}
+	l.quality, l.changed, l.changedAt = q, q != l.base, now
+}
+
+// isCalm reports whether no fault and no queue can delay a packet or its acknowledgement.
+func (l *Link) isCalm() bool {
+	return !l.Cut && !l.changed && !l.back.Cut && !l.back.changed && l.quality.Bandwidth == 0
+}
+
+func (l *Link) drawLoss() bool { return l.quality.Loss > 0 && l.rng.Float64() < l.quality.Loss }
+
+// carry returns when a packet with size bytes of data arrives. It reports false if the packet is lost.
+func (l *Link) carry(now Time, size int) (Time, bool) {
+	if l.Cut {
+		return 0, false
+	}
+	if speed := l.quality.Bandwidth; speed > 0 && size > 0 {
+		if float64(l.idleAt-now)*speed > queueSize*8e9 {
+			return 0, false
+		}
+		l.idleAt = max(l.idleAt, now) + Time(float64(size+headerSize)*8e9/speed)
+		now = l.idleAt
+	}
+	if l.drawLoss() {
+		return 0, false
+	}
+	return now + l.rng.Draw(&l.quality.Delay), true
+}

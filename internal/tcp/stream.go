@@ -1,0 +1,217 @@
+package tcp
+
+// A Stream is one direction of a connection. It holds the state of the sender and of the receiver.
+type Stream[T any] struct {
+	link *Link
+	congestion
+
+	// The following fields serve messages that Send delivers itself.
+	directAt   Time // arrival time of the last such message
+	roundEnd   Time // end of the current round trip
+	roundBytes int  // bytes of these messages in that round trip
+
+	messages []message[T] // messages that the receiver does not have yet
+	written  int          // total bytes of all messages that were split into segments or wait for that
+	cut      int          // number of these bytes that are in segments
+
+	// Segments are numbered from 0. The slice segments begins with the number oldest, which is the first
+	// segment without acknowledgement.
+	segments []segment
+	oldest   int
+	numLost  int // segments that wait for retransmission
+	lostFrom int // no earlier segment waits for retransmission
+
+	flight     []packet // packets that are neither acknowledged nor considered lost, in order of sending
+	numPackets int      // packets sent so far
+	inAir      int      // packets that will arrive
+	lastAt     Time     // arrival time of the last packet
+	lastSentAt Time
+
+	expected int   // number of the first segment that the receiver lacks
+	receipts []int // received segments of which the sender does not know yet, in order of arrival
+	reported int   // number of earlier receipts
+
+	timer      timer
+	connecting bool
+	closed     bool
+}
+
+type message[T any] struct {
+	value T
+	end   int // offset in the stream after the last byte
+}
+
+type segment struct {
+	end, size int
+	packet    int // number of the last packet that carried the segment
+	lost      bool
+	acked     bool
+	received  bool
+}
+
+// A packet is one transmission. A retransmission can combine several small segments.
+type packet struct {
+	number, first, count int
+	sentAt               Time
+}
+
+// Open prepares a stream on an established connection. No packet of the stream's earlier use may be in flight.
+func (s *Stream[T]) Open(l *Link) {
+	*s = Stream[T]{link: l, congestion: newCongestion(l)}
+}
+
+// IsUnused reports whether the stream has never sent a packet. Only such a stream may be opened again
+// within a trial.
+func (s *Stream[T]) IsUnused() bool {
+	return s.numPackets == 0
+}
+
+func (s *Stream[T]) segment(number int) *segment { return &s.segments[number-s.oldest] }
+
+// Send sends a message of size bytes. If nothing can delay the message, Send returns its arrival time, and
+// the caller must deliver it. Otherwise Send reports false, and the message later goes to Deliver or Drop.
+func (n *Net[T]) Send(now Time, s *Stream[T], value T, size int) (Time, bool) {
+	l, idle := s.link, len(s.segments) == 0 && len(s.messages) == 0
+	if idle && now >= s.roundEnd {
+		s.adaptToUse(now, (s.roundBytes+mss-1)/mss, n.cfg.RTOMin)
+		s.roundEnd, s.roundBytes = now+s.srtt, 0
+	}
+	cost := size
+	if l.quality.Loss > 0 { // each message is one packet, and a loss has made the window small
+		cost = max(size, mss)
+	}
+	direct := idle && !s.connecting && l.isCalm() && s.roundBytes+cost <= s.window*mss && (l.quality.Loss == 0 || size <= mss)
+	lost := direct && l.drawLoss()
+	if direct && !lost {
+		s.roundBytes += cost
+		s.directAt = max(s.directAt, now+l.rng.Draw(&l.quality.Delay))
+		return s.directAt, true
+	}
+	s.written += max(size, 1)
+	s.messages = append(s.messages, message[T]{value, s.written})
+	if lost {
+		s.recordPacket(now, s.nextSegment(), 1)
+		n.armProbe(now, s)
+	}
+	n.push(now, s)
+	return 0, false
+}
+
+// Close stops the sender of a stream. Messages whose packets are all in flight still arrive.
+func (n *Net[T]) Close(s *Stream[T]) {
+	s.closed = true
+	n.dropIfDead(s)
+}
+
+func (n *Net[T]) dropIfDead(s *Stream[T]) {
+	if !s.closed || s.inAir > 0 {
+		return
+	}
+	dead := s.messages
+	s.messages = nil
+	for i := 0; i < len(dead) && n.Drop != nil; i++ {
+		n.Drop(dead[i].value)
+	}
+}
+
+// push sends as many packets as the window allows. Retransmissions come first.
+func (n *Net[T]) push(now Time, s *Stream[T]) {
+	for len(s.flight) < s.window && !s.connecting && !s.closed {
+		switch {
+		case s.numLost > 0:
+			n.retransmit(now, s)
+		case s.cut < s.written:
+			n.transmit(now, s, s.nextSegment(), 1)
+			n.armProbe(now, s)
+		default:
+			return
+		}
+	}
+}
+
+// nextSegment cuts a segment from the waiting bytes, and returns its number.
+func (s *Stream[T]) nextSegment() int {
+	size := min(s.written-s.cut, mss)
+	s.cut += size
+	s.segments = append(s.segments, segment{end: s.cut, size: size})
+	return s.oldest + len(s.segments) - 1
+}
+
+// retransmit sends the first lost segment again, with as many of the following lost segments as fit.
+func (n *Net[T]) retransmit(now Time, s *Stream[T]) {
+	first := max(s.lostFrom, s.oldest)
+	for !s.segment(first).lost {
+		first++
+	}
+	count, size := 0, 0
+	for _, x := range s.segments[first-s.oldest:] {
+		if !x.lost || size+x.size > mss {
+			break
+		}
+		count, size = count+1, size+x.size
+	}
+	s.lostFrom = first + count
+	n.transmit(now, s, first, count)
+	if first == s.oldest || s.timer.at == 0 {
+		n.setTimer(s, now+s.timeout(&n.cfg), false)
+	}
+}
+
+// recordPacket notes that segments were sent. It returns the packet and its size.
+func (s *Stream[T]) recordPacket(now Time, first, count int) (p packet, size int) {
+	s.numPackets++
+	p = packet{s.numPackets, first, count, now}
+	for i := first; i < first+count; i++ {
+		x := s.segment(i)
+		if x.lost {
+			s.numLost--
+		}
+		x.packet, x.lost = p.number, false
+		size += x.size
+	}
+	s.flight = append(s.flight, p)
+	s.used = max(s.used, len(s.flight))
+	return p, size
+}
+
+// transmit sends segments in one packet. Packets of a stream arrive in order.
+func (n *Net[T]) transmit(now Time, s *Stream[T], first, count int) {
+	p, size := s.recordPacket(now, first, count)
+	if s.link.changedAt > s.lastSentAt {
+		s.lastAt = min(s.lastAt, s.link.changedAt+maxOrderWait)
+	}
+	s.lastSentAt = now
+	if at, ok := s.link.carry(now, size); ok {
+		s.lastAt = max(s.lastAt, at)
+		s.inAir++
+		n.schedule(event[T]{at: s.lastAt, kind: dataArrives, stream: s, packet: p})
+	}
+}
+
+// receive handles a packet at the receiver. It delivers the messages that are complete, and acknowledges.
+func (n *Net[T]) receive(now Time, s *Stream[T], p packet) {
+	s.inAir--
+	for i := max(p.first, s.expected); i < p.first+p.count; i++ {
+		if x := s.segment(i); !x.received {
+			x.received = true
+			s.receipts = append(s.receipts, i)
+		}
+	}
+	for ; s.expected < s.oldest+len(s.segments) && s.segment(s.expected).received; s.expected++ {
+		for len(s.messages) > 0 && s.messages[0].end <= s.segment(s.expected).end {
+			s.directAt = max(s.directAt, now)
+			n.Deliver(s.messages[0].value, s.directAt)
+			s.messages = s.messages[1:]
+		}
+	}
+	n.dropIfDead(s)
+	n.reply(now, event[T]{kind: ackArrives, stream: s, packet: p, receipts: s.reported + len(s.receipts)})
+}
+
+// reply sends a packet without data from the receiver to the sender.
+func (n *Net[T]) reply(now Time, e event[T]) {
+	if at, ok := e.stream.link.back.carry(now, 0); ok {
+		e.at = at
+		n.schedule(e)
+	}
+}

@@ -1,0 +1,167 @@
+package tcp
+
+import (
+	"math"
+	"math/rand/v2"
+	"testing"
+	"time"
+
+	"raftzab/bench/network"
+	"raftzab/bench/random"
+)
+
+const ms = Time(1_000_000)
+
+// A testNet has one stream from server 1 to server 2. Its messages are their own numbers.
+type testNet struct {
+	*Net[int]
+	stream       Stream[int]
+	sent, arrive []Time
+}
+
+func newTestNet(t *testing.T, q network.Quality, seed uint64) *testNet {
+	n := &testNet{Net: New[int](network.Config{Nodes: 2, Default: q, RTOMin: 200 * ms, RTOMax: 1000 * ms})}
+	n.Deliver = func(number int, at Time) {
+		if number != len(n.arrive) || number > 0 && at < n.arrive[number-1] {
+			t.Fatalf("seed %d: message %d arrives at %v, after %d messages", seed, number, at, len(n.arrive))
+		}
+		n.arrive = append(n.arrive, at)
+	}
+	n.Reset(seed, 0)
+	n.stream.Open(n.Link(1, 2))
+	return n
+}
+
+func (n *testNet) runUntil(end Time) {
+	for at, ok := n.Next(); ok && at <= end; at, ok = n.Next() {
+		n.Step()
+	}
+}
+
+func (n *testNet) send(now Time, size int) {
+	n.runUntil(now)
+	n.sent = append(n.sent, now)
+	if at, ok := n.Send(now, &n.stream, len(n.sent)-1, size); ok {
+		n.Deliver(len(n.sent)-1, at)
+	}
+}
+
+func delayOf(d Time) random.Distribution { return random.Distribution{Shape: random.Constant, A: d} }
+
+// The values of Linux were measured through the switch of live runs.
+func TestLossDelaysMessagesAsInLinux(t *testing.T) {
+	for _, c := range []struct {
+		delay, every Time
+		loss, linux  float64
+	}{
+		{5 * ms, 5 * ms, 0.01, 0.7},
+		{5 * ms, 75 * ms, 0.05, 6.1},
+		{5 * ms, 75 * ms, 0.2, 158},
+		{100 * ms, 100 * ms, 0.01, 7.1},
+		{100 * ms, 1000 * ms, 0.05, 24.4},
+	} {
+		n := newTestNet(t, network.Quality{Delay: delayOf(c.delay), Loss: c.loss}, 1)
+		for i := range Time(100_000) {
+			n.send(1+i*c.every, 50)
+		}
+		n.runUntil(math.MaxInt64)
+		extra := 0.0
+		for i, at := range n.arrive {
+			extra += float64(at-n.sent[i]-c.delay) / 1e6 / float64(len(n.sent))
+		}
+		t.Logf("delay %v, loss %v, every %v: %.2f ms late; Linux %v ms", time.Duration(c.delay), c.loss, time.Duration(c.every), extra, c.linux)
+		if extra < c.linux/1.5 || extra > c.linux*1.5 {
+			t.Error("the model differs from Linux")
+		}
+	}
+}
+
+func TestAHandshakeTakesARoundTripAndASecondForEachLoss(t *testing.T) {
+	total := 0.0
+	for seed := range uint64(5000) {
+		n := newTestNet(t, network.Quality{Delay: delayOf(5 * ms), Loss: 0.05}, seed)
+		n.Connect(1, &n.stream)
+		n.send(1, 50)
+		n.runUntil(math.MaxInt64)
+		total += float64(n.arrive[0]-5*ms) / 1e6 / 5000
+	}
+	if t.Log(total); math.Abs(total-127) > 0.25*127 {
+		t.Errorf("the first message is %.0f ms late; in Linux 127 ms", total)
+	}
+}
+
+func TestALargeMessageNeedsSlowStartAndBandwidth(t *testing.T) {
+	n := newTestNet(t, network.Quality{Delay: delayOf(20 * ms)}, 1)
+	n.send(1, 150*mss) // 10 + 20 + 40 + 80 packets
+	n.runUntil(math.MaxInt64)
+	if got, want := n.arrive[0], 1+3*40*ms+20*ms; got != want {
+		t.Errorf("the message arrives at %v, want %v", got, want)
+	}
+	n = newTestNet(t, network.Quality{Delay: delayOf(ms), Bandwidth: 100e6}, 1)
+	n.send(1, 85_000_000)
+	n.runUntil(math.MaxInt64)
+	if got := n.arrive[0]; got < 7000*ms || got > 7300*ms {
+		t.Errorf("85 MB take %v at 100 Mbit/s", got)
+	}
+}
+
+func TestACutOfAcknowledgementsStopsTheStream(t *testing.T) {
+	n := newTestNet(t, network.Quality{Delay: delayOf(5 * ms)}, 1)
+	n.Link(2, 1).Cut = true
+	for i := range Time(100) {
+		n.send(1+i*10*ms, 50)
+	}
+	if got := len(n.arrive); got < initialWindow || got > 2*initialWindow {
+		t.Errorf("%d messages arrive, want a window and one probe", got)
+	}
+}
+
+func TestAClosedStreamDropsWhatIsNotInFlight(t *testing.T) {
+	n := newTestNet(t, network.Quality{Delay: delayOf(5 * ms), Bandwidth: 1e9}, 1)
+	var dropped []int
+	n.Drop = func(number int) { dropped = append(dropped, number) }
+	n.send(1, 50)
+	n.send(1, 100*mss)
+	n.Close(&n.stream)
+	n.runUntil(math.MaxInt64)
+	if len(n.arrive) != 1 || len(dropped) != 1 || dropped[0] != 1 {
+		t.Errorf("%d messages arrive, and %v are dropped", len(n.arrive), dropped)
+	}
+}
+
+// Whatever happens to the links, each message arrives once and in order, soon after the last fault.
+func TestMessagesArriveOnceAndInOrder(t *testing.T) {
+	for seed := range uint64(500) {
+		rng := rand.New(rand.NewPCG(seed, 0))
+		draw := func() network.Quality {
+			return network.Quality{Delay: random.Distribution{Shape: random.Uniform, B: Time(rng.IntN(3)) * Time(rng.IntN(300)) * ms},
+				Loss: []float64{0, 0.01, 0.3}[rng.IntN(3)], Bandwidth: []float64{0, 0, 1e6}[rng.IntN(3)]}
+		}
+		n, now := newTestNet(t, draw(), seed), Time(1)
+		links := []*Link{n.Link(1, 2), n.Link(2, 1)}
+		for range 200 {
+			now += Time(rng.IntN(50)) * ms
+			n.runUntil(now)
+			switch l := links[rng.IntN(2)]; rng.IntN(40) {
+			case 0:
+				l.Cut = !l.Cut
+			case 1:
+				l.Set(now, draw())
+			case 2:
+				l.Set(now, l.Base())
+			case 3:
+				n.Connect(now, &n.stream)
+			default:
+				n.send(now, rng.IntN([]int{100, 100, 20_000}[rng.IntN(3)]))
+			}
+		}
+		for _, l := range links {
+			l.Cut = false
+			l.Set(now, network.Quality{Delay: delayOf(ms)})
+		}
+		n.runUntil(now + 10_000*ms)
+		if _, pending := n.Next(); pending || len(n.arrive) != len(n.sent) {
+			t.Fatalf("seed %d: %d of %d messages have arrived; events are pending: %v", seed, len(n.arrive), len(n.sent), pending)
+		}
+	}
+}
