@@ -85,7 +85,9 @@ paper: figures ## write results/paper, a LaTeX document of your results (or of t
 
 golden: ## rewrite golden files and show what changed
 	$(GO) test ./raft ./zab ./bench/protocoltest -run Conversation -rewrite
-	$(GO) test ./results ./internal/scenario ./bench/trace ./internal/tests -update
+	$(GO) test ./results ./internal/scenario ./bench/trace -update
+	$(GO) test ./internal/agreement -update
+	$(GO) test ./internal/tests -update
 	git diff --stat
 
 PROFILE := packaging/simulator.pgo

@@ -1,11 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"time"
 
 	"raftzab/experiments"
@@ -25,7 +28,7 @@ func measure(ctx context.Context, dir string, cells []*cell, trials int) (errs e
 		if err := os.WriteFile(path, c.scenario(), 0o666); err != nil {
 			return err
 		}
-		if c.storedLive(dir) != nil {
+		if _, ok := c.readLive(dir); ok {
 			continue
 		}
 		began := time.Now()
@@ -34,24 +37,38 @@ func measure(ctx context.Context, dir string, cells []*cell, trials int) (errs e
 		})
 		errs = errors.Join(errs, err)
 		if ctx.Err() != nil {
-			return errors.Join(errs, ctx.Err())
+			return cmp.Or(errs, ctx.Err())
 		}
 		fmt.Fprintf(os.Stderr, "%s took %v\n", c.name, time.Since(began).Round(time.Second))
 	}
 	return errs
 }
 
-// storedLive returns the live trials of the cell. It returns nil unless dir has a complete run of the cell's
-// scenario.
-func (c *cell) storedLive(dir string) *analysis.Cell {
-	d, err := results.Load(filepath.Join(dir, c.name))
-	if err != nil || d.Manifest.Interrupted || d.Manifest.Text != string(c.scenario()) {
-		return nil
-	}
-	for i, live := range analysis.Cells(d) {
-		if live.Mode == "live" && len(live.Rows) == d.Manifest.Cells[i].Trials {
-			return live
+// A measured is a cell with its live trials.
+type measured struct {
+	*cell
+	rows    *analysis.Cell
+	version string // version of the product; empty for raft and zab
+}
+
+// measuredCells returns the cells of both sets that have live results in dir.
+func measuredCells(dir string) (all []measured) {
+	for _, c := range slices.Concat(developmentSet.draw(), testSet.draw()) {
+		if m, ok := c.readLive(dir); ok {
+			all = append(all, m)
 		}
 	}
-	return nil
+	return all
+}
+
+// readLive reads the live trials of the cell. It reports false unless dir has a complete run of the cell's
+// scenario.
+func (c *cell) readLive(dir string) (measured, bool) {
+	d, err := results.Load(filepath.Join(dir, c.name))
+	if err != nil || d.Manifest.Interrupted || d.Manifest.Text != string(c.scenario()) || len(d.Run.Cells) == 0 {
+		return measured{}, false
+	}
+	live := analysis.Cells(d)[0] // the scenario's first run is the live one
+	version := strings.TrimPrefix(d.OriginOf(&d.Run.Cells[0]).Versions[c.system], "v")
+	return measured{c, live, version}, live.Mode == "live" && len(live.Rows) == d.Manifest.Cells[0].Trials
 }
