@@ -159,11 +159,12 @@ func fromLibrary(es []*pb.Entry, buf []protocols.Entry) []protocols.Entry {
 
 // toLibrary converts entries to the library's type.
 func toLibrary(es []protocols.Entry) []*pb.Entry {
+	var arena dataArena
 	ts := make([]*pb.Entry, len(es))
 	for i := range es {
 		ts[i] = &pb.Entry{Term: new(es[i].ID.Epoch), Index: new(es[i].ID.Index)}
 		if es[i].Command != (protocols.Command{}) {
-			ts[i].Data = encode(make([]byte, 0, commandSize), &es[i].Command)
+			ts[i].Data = arena.encode(&es[i].Command)
 		}
 	}
 	return ts

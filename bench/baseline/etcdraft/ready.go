@@ -105,6 +105,7 @@ func (r *Replica) handleAppend(now Time, rd *raft.Ready, w pendingMessage, out *
 	r.buf = es
 	es = r.log.Append(es...)
 	if r.role == raft.StateLeader {
+		r.arena.addPayloads(w.msg.Entries)
 		for i := range es {
 			if es[i].Command.Op != 0 {
 				out.Emit(protocols.Event{Kind: protocols.Proposed, At: es[i].ID, ID: es[i].Command.ID})

@@ -47,6 +47,7 @@ type Replica struct {
 	fsyncStart   Time // approximate start time of the fsync in progress; 0 if there is none
 	pending      []pendingMessage
 	buf          []protocols.Entry
+	arena        dataArena
 }
 
 // A pendingMessage is a message that waits for the disk. The method release handles the message when the
@@ -159,6 +160,9 @@ func (r *Replica) Propose(now Time, commands []protocols.Command, out *Output) {
 		es := make([]*pb.Entry, len(commands))
 		for i := range commands {
 			es[i] = &pb.Entry{Data: encode(make([]byte, 0, commandSize), &commands[i])}
+		}
+		if r.blockedOnFsync(now) { // the library may batch these entries before handleAppend adds their payloads
+			r.arena.addPayloads(es)
 		}
 		refused = r.lib.Step(&pb.Message{Type: pb.MsgProp.Enum(), From: new(uint64(r.cfg.ID)), Entries: es}) != nil
 	}
