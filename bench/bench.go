@@ -45,6 +45,10 @@ type Reply struct {
 	// Hops is the length of the chain of messages from the request to the reply. Both of them count as
 	// messages. Hops is 0 if the system did not count the messages.
 	Hops uint16
+
+	// Size is the length of the payload that comes with the value of a read, in bytes. Size is 0 if the system
+	// does not report it.
+	Size uint32
 }
 
 // A System is a replicated service. Clients, the fault injector and the measurements use every service

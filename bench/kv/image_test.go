@@ -14,7 +14,9 @@ import (
 func randomImage(rng *rand.Rand, writes int) *Image {
 	var s Store
 	for i := range writes {
-		s.Apply(put(uint64(i+1), uint32(1+rng.IntN(5)), uint32(i+1), uint32(rng.IntN(20)), rng.Uint64()))
+		e := put(uint64(i+1), uint32(1+rng.IntN(5)), uint32(i+1), uint32(rng.IntN(20)), rng.Uint64())
+		e.Command.Size = uint32(rng.IntN(3) * 10)
+		s.Apply(e)
 	}
 	return s.Image()
 }
@@ -64,8 +66,9 @@ func TestCorruptImageIsRejected(t *testing.T) {
 func TestImageHasOneEncoding(t *testing.T) {
 	good := AppendImage(nil, randomImage(rand.New(rand.NewPCG(7, 8)), 12))
 	for name, change := range map[string]func(b []byte){
-		"a header that goes on":       func(b []byte) { b[48] = 1 },
-		"a session that goes on":      func(b []byte) { b[len(b)-9] = 1 },
+		"a header that goes on":       func(b []byte) { b[56] = 1 },
+		"a payload with content":      func(b []byte) { b[len(b)-1] = 1 },
+		"a session that goes on":      func(b []byte) { b[len(b)-int(binary.BigEndian.Uint64(b[48:]))-9] = 1 },
 		"more cells than bytes":       func(b []byte) { binary.BigEndian.PutUint64(b[24:], 1<<60) },
 		"more sessions than bytes":    func(b []byte) { binary.BigEndian.PutUint64(b[32:], 1<<60) },
 		"counts whose sum comes over": func(b []byte) { b[24], b[32] = 0xff, 1 },
@@ -109,4 +112,17 @@ func FuzzParseImage(f *testing.F) {
 			t.Errorf("the store is at %v", s.At())
 		}
 	})
+}
+
+// A snapshot contains the latest payload of each written key.
+func TestImageHasTheSizeOfItsValues(t *testing.T) {
+	var s Store
+	for i, size := range []uint32{500, 70_000, 1000} {
+		e := put(uint64(i+1), 1, uint32(i+1), uint32(i%2), 7)
+		e.Command.Size = size
+		s.Apply(e)
+	}
+	if got, want := s.Image().Snapshot().Size, ImageSize(2+2)+1000+70_000+2*payloadHeader; got != want {
+		t.Errorf("%d bytes, want %d", got, want)
+	}
 }

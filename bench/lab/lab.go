@@ -23,12 +23,13 @@ type Setup struct {
 	Seed     uint64       `json:"seed"`
 	Trial    int          `json:"trial"`
 	Probed   bool         `json:"probed"`
-	Settings run.Settings `json:"settings"` // same format as in a manifest
+	Settings run.Settings `json:"settings"`       // same format as in a manifest
+	Basic    bool         `json:"basic,omitzero"` // see run.Cell.Basic
 }
 
 // Of returns the Setup of one trial of a cell.
 func Of(cell *run.Cell, trial int, probed bool) Setup {
-	return Setup{cell.System, cell.Seed, trial, probed, cell.Settings}
+	return Setup{cell.System, cell.Seed, trial, probed, cell.Settings, cell.Basic}
 }
 
 // A World is a trial in progress.
@@ -58,7 +59,7 @@ func Open(s *Setup) (*World, error) {
 	}
 	system.Complete(x)
 	w := &World{members: x.Cluster.Voters + x.Cluster.Observers}
-	w.stepper, err = run.NewStepper(&run.Cell{Scenario: "lab", Mode: run.Sim, System: s.System, Trials: s.Trial + 1, Seed: s.Seed, Settings: *x}, s.Trial, s.Probed, w.onEvent, w.onLog)
+	w.stepper, err = run.NewStepper(&run.Cell{Scenario: "lab", Mode: run.Sim, System: s.System, Trials: s.Trial + 1, Seed: s.Seed, Settings: *x, Basic: s.Basic}, s.Trial, s.Probed, w.onEvent, w.onLog)
 	return w, err
 }
 

@@ -190,6 +190,7 @@ func (w *world[M]) start(id nodeID) {
 	h.checker = newChecker(id, make(), make(), h.disk)
 	h.checker.hasAllChunks = h.hasAllChunks
 	h.node = node.New(id, h.checker, image, w.snapshotEvery, h.findSnapshot)
+	h.node.IgnoreSizes = true
 	h.store = kv.Store{}
 	if image != nil {
 		h.store.Load(image)
@@ -200,6 +201,7 @@ func (w *world[M]) start(id nodeID) {
 			w.notify.restored(id, restore)
 		}
 		for _, e := range committed {
+			e.Command.Size = 0 // as in the node
 			h.store.Apply(e)
 			w.notify.delivered(id, e)
 		}

@@ -49,6 +49,9 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		if route, ok := any(etcdRoute).(func(*M) (int, bool)); ok {
 			cfg.Route = route
 		}
+		if !cell.Basic {
+			cfg.ValueSizes = true
+		}
 		w.cluster = sim.New(cfg, cell.Seed, 0)
 		return w, nil
 	}

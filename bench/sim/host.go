@@ -117,6 +117,7 @@ func (c *Cluster[M]) bootNode(h *host[M]) {
 		h.node.Restart(replica, snapshot)
 	} else {
 		h.node = node.New(h.id, replica, snapshot, c.cfg.Images, h.snapshotAt)
+		h.node.IgnoreSizes = !c.cfg.ValueSizes
 		if w := c.cfg.Witness; w != nil {
 			h.node.Delivered = func(restore protocols.EntryID, committed []protocols.Entry) {
 				w.Delivered(c.now, h.id, restore, committed)
@@ -240,7 +241,7 @@ func (c *Cluster[M]) sendReplies(h *host[M]) {
 		e.connection = *c.connection(r.ID.Session, h.id)
 		e.reply = *r
 		e.reply.Hops = c.cause.nextHop().hops
-		c.sendReply(e, r.ID.Session, network.ReplySize)
+		c.sendReply(e, r.ID.Session, network.ReplySize+int(r.Size))
 	}
 	h.node.Replies = h.node.Replies[:0]
 }

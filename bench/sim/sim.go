@@ -59,6 +59,9 @@ type Config[M protocols.Message] struct {
 	Images  int                  // number of entries between two snapshots; 0 means no snapshots
 	Reads   []protocols.ReadMode // supported read modes; nil means ReadLocal and ReadLeader
 
+	// ValueSizes makes snapshots and replies to reads as large as the values that they contain.
+	ValueSizes bool
+
 	// Summary returns the results of a message's Kind, Size and Chunk methods. Summary is optional. It is
 	// faster than the three methods, because each method call copies the message.
 	Summary func(*M) (kind uint8, size int, chunk protocols.Chunk)

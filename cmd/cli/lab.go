@@ -135,6 +135,7 @@ func defaultLabSetups() (map[string]lab.Setup, error) {
 	}
 	setups := map[string]lab.Setup{}
 	for i := range s.Cells {
+		s.Cells[i].Basic = true
 		setups[s.Cells[i].System] = lab.Of(&s.Cells[i], 0, false)
 	}
 	return setups, nil

@@ -72,6 +72,7 @@ func labPage(t *testing.T, change func(*run.Settings)) []byte {
 	worlds := map[string]simulation.Setup{}
 	for i := range scenarios[0].Cells {
 		c := &scenarios[0].Cells[i]
+		c.Basic = true
 		if change != nil {
 			change(&c.Settings)
 		}

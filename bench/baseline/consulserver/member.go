@@ -64,7 +64,7 @@ func (m *member) begin(r bench.Request, done func(bench.Reply)) (end func() benc
 		case err != nil:
 			reply.Outcome = bench.Unknown
 		case len(found.Value) >= 8:
-			reply.Value = binary.BigEndian.Uint64(found.Value)
+			reply.Value, reply.Size = binary.BigEndian.Uint64(found.Value), uint32(len(found.Value))
 		}
 		done(reply)
 	}()

@@ -78,6 +78,7 @@ func (m *member) do(r *bench.Request) (reply bench.Reply, err error) {
 	reply.At = positionOf(found.Header)
 	if len(found.Kvs) > 0 {
 		reply.Value, reply.Version = binary.BigEndian.Uint64(found.Kvs[0].Value), uint64(found.Kvs[0].Version)
+		reply.Size = uint32(len(found.Kvs[0].Value))
 	}
 	return reply, nil
 }

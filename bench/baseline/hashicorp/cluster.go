@@ -263,7 +263,7 @@ func (c *Cluster) deliver(now Time, e *clientMessage) {
 
 // sendReply sends r to its client. The client receives the reply even if the node crashes in the meantime.
 func (c *Cluster) sendReply(conn uint32, r bench.Reply) {
-	c.sendClientMessage(&c.clientConnection(r.ID.Session, r.Node).back, network.ReplySize, clientMessage{conn: conn, node: r.Node, reply: r})
+	c.sendClientMessage(&c.clientConnection(r.ID.Session, r.Node).back, network.ReplySize+int(r.Size), clientMessage{conn: conn, node: r.Node, reply: r})
 }
 
 // serve answers a read at once, or starts a write.
@@ -279,6 +279,7 @@ func (c *Cluster) serve(inc *incarnation, conn uint32, r *bench.Request) {
 		return
 	case r.Mode == protocols.ReadLocal, r.Mode == protocols.ReadLeader && inc.watch.Raft.State() == raft.Leader:
 		a.Value, a.Version = inc.kv.Read(r.Key)
+		a.Size = inc.kv.ValueSize(r.Key)
 	default:
 		a.Outcome, a.Leader = bench.Refused, inc.watch.Leader()
 	}

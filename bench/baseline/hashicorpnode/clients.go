@@ -77,7 +77,7 @@ func (h *requestHandler) awaitReply(a *pendingRequest) bench.Reply {
 		r.Outcome, r.Leader, r.At = bench.Refused, h.leader(), h.machine.lastApplied()
 		return r
 	}
-	r.Value, r.Version, r.At = h.machine.read(a.request.Key)
+	h.machine.read(a.request.Key, &r)
 	return r
 }
 

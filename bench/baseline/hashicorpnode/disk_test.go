@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"raftzab/bench/baseline/hashicorp"
+	"raftzab/bench"
 	"raftzab/bench/kv"
 	"raftzab/protocols"
 )
@@ -139,8 +140,10 @@ func TestSnapshotRestoresTheState(t *testing.T) {
 	whole := sink.String()
 	other := &stateMachine{reporter: newReporter(0)}
 	checkNoError(t, other.Restore(io.NopCloser(strings.NewReader(whole))))
-	if value, version, at := other.read(9); value != 3 || version != 2 || at != (protocols.EntryID{Epoch: 2, Index: 4}) {
-		t.Errorf("restored %d in version %d at %v", value, version, at)
+	var r bench.Reply
+	other.read(9, &r)
+	if r.Value != 3 || r.Version != 2 || r.At != (protocols.EntryID{Epoch: 2, Index: 4}) {
+		t.Errorf("restored %+v", r)
 	}
 	if v := other.Apply(entry(5, 2, 1, 9)); v != uint64(2) {
 		t.Errorf("a write once more makes version %v", v)

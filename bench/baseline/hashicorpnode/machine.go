@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"raftzab/bench"
 	"raftzab/bench/kv"
 	"raftzab/protocols"
 )
@@ -88,12 +89,12 @@ func (m *stateMachine) lastApplied() protocols.EntryID {
 	return m.kv.At()
 }
 
-// read returns the value and version of a key, and the position of the last applied command.
-func (m *stateMachine) read(key uint32) (value, version uint64, at protocols.EntryID) {
+// read fills in the reply to a read of a key.
+func (m *stateMachine) read(key uint32, r *bench.Reply) {
 	m.mu.RLock()
 	defer m.mu.RUnlock()
-	value, version = m.kv.Read(key)
-	return value, version, m.kv.At()
+	r.Value, r.Version = m.kv.Read(key)
+	r.Size, r.At = m.kv.ValueSize(key), m.kv.At()
 }
 
 // An fsmSnapshot is a snapshot that the library is writing to disk.

@@ -12,7 +12,8 @@ import (
 // These are the limits for one client. The host closes the connection of a client that exceeds a limit.
 const (
 	maxUnanswered = 1 << 16 // unanswered requests per connection
-	maxUnread     = 4 << 20 // bytes of replies that wait to be written to a connection
+	maxUnread     = 4 << 20 // bytes of replies that wait to be written to a connection, without payloads
+	maxPayloads   = 1 << 28 // bytes of the payloads of these replies
 )
 
 // A client is one client connection. It carries one session.
@@ -25,9 +26,10 @@ type client struct {
 	unanswered int  // number of unanswered requests, or -1 after the session has ended
 	dirty      bool // replies have been queued since the last flush
 
-	ready chan struct{}
-	mu    sync.Mutex
-	out   []byte // encoded replies that wait to be written
+	ready    chan struct{}
+	mu       sync.Mutex
+	out      []byte // encoded replies that wait to be written
+	payloads int    // bytes of payloads in the field out
 }
 
 // serveClient reads a client's requests. Requests that arrive together enter the inbox together.
@@ -74,7 +76,7 @@ func (c *client) writeLoop(done chan struct{}) {
 			return
 		}
 		c.mu.Lock()
-		b, c.out = c.out, b[:0]
+		b, c.out, c.payloads = c.out, b[:0], 0
 		c.mu.Unlock()
 		if len(b) == 0 {
 			continue
@@ -143,7 +145,8 @@ func (h *host[M]) queueReplies() {
 		c.unanswered--
 		c.mu.Lock()
 		c.out = wire.AppendFrame(c.out, wire.TypeReply, wire.AppendReply, *r)
-		if len(c.out) > maxUnread {
+		c.payloads += int(r.Size)
+		if len(c.out)-c.payloads > maxUnread || c.payloads > maxPayloads {
 			c.conn.Close()
 		}
 		c.mu.Unlock()

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"raftzab/bench"
+	"raftzab/bench/kv"
 	"raftzab/bench/live/wire"
 	"raftzab/bench/random"
 	"raftzab/protocols"
@@ -148,6 +149,31 @@ func TestASnapshotIsSentInChunks(t *testing.T) {
 		e.kill(3)
 		e.start(3) // restarts from its own snapshot
 		e.waitForValues(want)
+	})
+}
+
+// Zab sends a snapshot as one chunk, which needs several frames if the values are large. The reply to a read
+// carries the value.
+func TestLargeValuesArriveInASnapshot(t *testing.T) {
+	const size = wire.ChunkPart / 8
+	e := newEnsemble(t, "zab", func(s *server) { s.Images, s.Trailing = 20, 2 })
+	e.listen = wire.Listen{Events: protocols.Events(protocols.Restored)}
+	e.start(1, 2)
+	s := e.session(1, e.waitForLeader())
+	s.put(0, 0)
+	for key := range uint32(50) {
+		s.seq++
+		if r, err := s.sendOnce(bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 1, Seq: s.seq}, Key: key, Op: kv.Put, Size: size}}); err != nil || r.Outcome != bench.OK {
+			t.Fatal(r, err)
+		}
+	}
+	e.start(3)
+	e.await("node 3 has restored a snapshot", func() bool { return e.instances[3].count(protocols.Restored) > 0 })
+	reader := e.session(2, 3)
+	e.await("node 3 returns the value", func() bool {
+		reader.seq++
+		r, _ := reader.sendOnce(bench.Request{Command: protocols.Command{ID: protocols.RequestID{Session: 2, Seq: reader.seq}, Key: 1, Op: kv.Get}})
+		return r.Size == size
 	})
 }
 

@@ -47,7 +47,7 @@ type link[M Message] struct {
 type queuedMessage[M Message] struct {
 	msg   M
 	chunk []byte
-	size  int
+	size  int // bytes that count for the limit maxQueued
 }
 
 // A dialAttempt is an attempt to connect to the peer. It has no timeout. Until the peer responds, TCP
@@ -63,6 +63,10 @@ type dialAttempt struct {
 const (
 	maxQueued = 64 << 20               // most bytes queued for one peer; a longer queue breaks the stream
 	busyRetry = 100 * time.Millisecond // how long to wait for the peer's Hello after a Busy reply
+
+	// A message counts at most maxCounted bytes for the limit maxQueued, because queued payloads and snapshots
+	// need no memory of their own. Otherwise Zab could never send a history of a few large values.
+	maxCounted = 1 << 10
 )
 
 func newLinks[M Message](h *host[M]) []*link[M] {

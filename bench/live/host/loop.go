@@ -179,17 +179,17 @@ func (h *host[M]) queueMessage(m *protocols.Envelope[M]) {
 	if l == nil {
 		panic(fmt.Sprintf("host: node %d sends to %d, which is not among its peers: %v", h.cfg.ID, m.To, m.Msg))
 	}
-	p := queuedMessage[M]{msg: m.Msg, size: m.Msg.Size()}
+	size := m.Msg.Size()
+	p := queuedMessage[M]{msg: m.Msg, size: min(size, maxCounted)}
 	if c := m.Msg.Chunk(); c.Length > 0 {
 		content, err := h.store.Chunk(c)
 		if err != nil {
 			panic(fmt.Sprintf("host: node %d sends %d a part of a snapshot: %v. The message: %v", h.cfg.ID, m.To, err, m.Msg))
 		}
 		p.chunk = content
-		p.size += len(content)
 	}
 	if h.listen.Sent && h.reporter != nil {
-		h.sent = append(h.sent, wire.Sent{At: h.batchTimestamp(), To: m.To, Kind: m.Msg.Kind(), Size: uint64(p.size)})
+		h.sent = append(h.sent, wire.Sent{At: h.batchTimestamp(), To: m.To, Kind: m.Msg.Kind(), Size: uint64(size + len(p.chunk))})
 	}
 	l.pending = append(l.pending, p)
 }

@@ -69,7 +69,11 @@ func (s *stream[M]) readLoop(r *wire.Reader) {
 // readMessage returns the next message. If the message carries a snapshot chunk, readMessage first passes the
 // chunk to the store.
 func (s *stream[M]) readMessage(r *wire.Reader) (m M, err error) {
+	var parts []byte
 	t, body, err := r.Next()
+	for ; err == nil && t == wire.TypeChunkPart; t, body, err = r.Next() {
+		parts = append(parts, body...)
+	}
 	if err != nil {
 		return m, err
 	}
@@ -83,6 +87,9 @@ func (s *stream[M]) readMessage(r *wire.Reader) (m M, err error) {
 	m, err = s.l.h.cfg.Parse(message)
 	if err != nil {
 		return m, err
+	}
+	if len(parts) > 0 {
+		content = append(parts, content...)
 	}
 	c := m.Chunk()
 	if c.Length != uint64(len(content)) {
@@ -151,8 +158,13 @@ func (s *stream[M]) takeQueue(empty []queuedMessage[M]) []queuedMessage[M] {
 // encode appends messages from taken[i:] to b until b reaches writeSize. It returns the next index and the
 // extended b.
 func (s *stream[M]) encode(taken []queuedMessage[M], i int, b []byte) (int, []byte) {
-	for ; i < len(taken) && len(b) < writeSize; i++ {
+	for i < len(taken) && len(b) < writeSize {
 		p := &taken[i]
+		if len(p.chunk) > wire.ChunkPart {
+			b, p.chunk = wire.AppendChunkPart(b, p.chunk), p.chunk[wire.ChunkPart:]
+			continue
+		}
+		i++
 		var err error
 		b, err = wire.AppendMessage(b, p.msg.AppendBinary, p.chunk)
 		if err != nil {

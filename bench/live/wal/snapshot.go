@@ -27,8 +27,7 @@ type snapshotStore struct {
 
 type durableSnapshot struct {
 	image *kv.Image
-	once  sync.Once
-	bytes []byte // encoding of image, made on first use; chunks share this memory
+	bytes []byte // encoding of image; chunks share this memory
 }
 
 // A partialSnapshot holds the received parts of a snapshot, sorted by offset.
@@ -68,7 +67,7 @@ func (s *snapshotStore) save(image *kv.Image) error {
 	if s.find(at) != nil || !s.isNewer(at) {
 		return nil
 	}
-	return s.writeAndAdd(image, kv.AppendImage(make([]byte, 0, image.Snapshot().Size), image))
+	return s.writeAndAdd(image, kv.AppendImage(nil, image))
 }
 
 func (s *snapshotStore) isNewer(at protocols.EntryID) bool {
@@ -88,7 +87,7 @@ func (s *snapshotStore) writeAndAdd(image *kv.Image, content []byte) error {
 	obsolete := at.Less(s.referenced)
 	duplicate := slices.ContainsFunc(s.durable, func(k *durableSnapshot) bool { return k.image.Snapshot().At == at })
 	if !obsolete && !duplicate { // a duplicate arises if the snapshot is saved and installed concurrently
-		s.durable = append(s.durable, &durableSnapshot{image: image})
+		s.durable = append(s.durable, &durableSnapshot{image, content})
 	}
 	s.mu.Unlock()
 	if obsolete {
@@ -232,7 +231,6 @@ func (s *snapshotStore) readChunk(c protocols.Chunk) ([]byte, error) {
 	if c.Offset > size || c.Length > size-c.Offset {
 		return nil, fmt.Errorf("wal: %d bytes from %d on of snapshot %v, which has %d", c.Length, c.Offset, c.At, size)
 	}
-	k.once.Do(func() { k.bytes = kv.AppendImage(make([]byte, 0, size), k.image) })
 	return k.bytes[c.Offset:][:c.Length:c.Length], nil
 }
 
@@ -270,7 +268,7 @@ func (s *snapshotStore) recover(names []string, at protocols.EntryID) (*kv.Image
 	if err != nil {
 		return nil, &Damage{name, 0, err.Error()}
 	}
-	s.durable = append(s.durable, &durableSnapshot{image: image})
+	s.durable = append(s.durable, &durableSnapshot{image, content})
 	return image, nil
 }
 

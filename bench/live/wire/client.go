@@ -41,17 +41,29 @@ func ParseRequest(b []byte) (r bench.Request, err error) {
 	return r, nil
 }
 
-// AppendReply appends the body of a Reply frame.
+// hasPayload is a bit in the outcome of an encoded reply. It means that a length and a payload follow the
+// other fields.
+const hasPayload = 0x80
+
+// AppendReply appends the body of a Reply frame. The body has the reply's fields, followed by a payload of
+// r.Size bytes.
 func AppendReply(b []byte, r bench.Reply) []byte {
 	b = binary.BigEndian.AppendUint32(b, r.ID.Session)
 	b = binary.BigEndian.AppendUint32(b, r.ID.Seq)
 	b = binary.BigEndian.AppendUint16(b, uint16(r.Node))
+	if r.Size > 0 {
+		r.Outcome |= hasPayload
+	}
 	b = append(b, uint8(r.Outcome))
 	b = binary.BigEndian.AppendUint16(b, uint16(r.Leader))
 	b = protocols.AppendEntryID(b, r.At)
 	b = binary.BigEndian.AppendUint64(b, r.Value)
 	b = binary.BigEndian.AppendUint64(b, r.Version)
-	return binary.BigEndian.AppendUint16(b, r.Hops)
+	b = binary.BigEndian.AppendUint16(b, r.Hops)
+	if r.Size > 0 {
+		b = append(binary.BigEndian.AppendUint32(b, r.Size), make([]byte, r.Size)...)
+	}
+	return b
 }
 
 // ParseReply decodes the body of a Reply frame.
@@ -66,6 +78,13 @@ func ParseReply(b []byte) (r bench.Reply, err error) {
 		Value:   s.Uint64(),
 		Version: s.Uint64(),
 		Hops:    s.Uint16(),
+	}
+	if r.Outcome&hasPayload != 0 {
+		r.Size = s.Uint32()
+		s.Take(int(r.Size))
+	}
+	if r.Size > 0 { // an empty payload leaves the outcome invalid
+		r.Outcome &^= hasPayload
 	}
 	switch err := s.Done(); {
 	case err != nil:

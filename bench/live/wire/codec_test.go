@@ -79,7 +79,7 @@ var codecs = []codec{
 		r.Size %= 300
 		r.ID.Session, r.ID.Seq, r.Key = 1+r.ID.Session%MaxSession, max(r.ID.Seq, 1), r.Key%(MaxKey+1)
 	}),
-	newCodec("Reply", AppendReply, ParseReply, func(r *bench.Reply) { r.Outcome %= bench.Unknown + 1 }),
+	newCodec("Reply", AppendReply, ParseReply, func(r *bench.Reply) { r.Outcome, r.Size = r.Outcome%(bench.Unknown+1), r.Size%300 }),
 	newCodec("Hello", AppendHello, ParseHello, func(h *Hello) { h.From, h.Call = max(h.From, 1), max(h.Call, 1) }),
 	newCodec("Welcome", AppendWelcome, ParseWelcome, func(*Welcome) {}),
 	newCodec("Happened", AppendHappened, ParseHappened, func(h *Happened) {

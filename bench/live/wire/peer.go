@@ -58,6 +58,15 @@ func ParseWelcome(b []byte) (Welcome, error) {
 	return w, nil
 }
 
+// ChunkPart is the number of bytes of a snapshot in a ChunkPart frame. A larger chunk needs several frames.
+// Zab sends a whole snapshot as one chunk, which may exceed MaxBody.
+const ChunkPart = 1 << 20
+
+// AppendChunkPart appends a complete frame with the first ChunkPart bytes of a chunk.
+func AppendChunkPart(b, chunk []byte) []byte {
+	return AppendFrame(b, TypeChunkPart, func(b, part []byte) []byte { return append(b, part...) }, chunk[:ChunkPart])
+}
+
 // AppendMessage appends a complete frame with a protocol message. If chunk is not empty, the frame also
 // carries that part of a snapshot.
 func AppendMessage(b []byte, message func([]byte) ([]byte, error), chunk []byte) (_ []byte, err error) {

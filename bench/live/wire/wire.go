@@ -47,11 +47,14 @@ const (
 	TypeDescribe
 	TypeDescription
 
+	// ChunkPart is a frame between nodes. Its body precedes the chunk of the next MessageChunk frame.
+	TypeChunkPart
+
 	types
 )
 
 var typeNames = [types]string{"frame of no type", "request", "reply", "hello", "welcome", "busy", "message", "message with a chunk",
-	"ready", "happened", "sent", "failed", "listen", "transfer", "disk", "clock", "describe", "description"}
+	"ready", "happened", "sent", "failed", "listen", "transfer", "disk", "clock", "describe", "description", "part of a chunk"}
 
 func (t Type) String() string {
 	if t < types {
