@@ -349,14 +349,14 @@ func (e *Ensemble) fail(err error) {
 }
 
 // Submit implements bench.System. A session connects to a node when it submits its first request to that
-// node. Requests are refused until the connection is open.
+// node. Requests wait for this first attempt to connect.
 func (e *Ensemble) Submit(to protocols.NodeID, r bench.Request) {
 	at := sessionKey{r.ID.Session, to}
 	s := e.sessions[at]
 	if s == nil {
-		s = &session{node: to, redialer: e.redialerFor(route{lan.DialerOf(e.cfg.Network, at.session), to}), in: e.in}
+		s = &session{node: to, redialer: e.redialerFor(route{lan.DialerOf(e.cfg.Network, at.session), to}), in: e.in, connecting: true}
 		e.sessions[at] = s
-		s.redialer.enqueue(s)
+		s.redialer.goroutines.Go(s.connect)
 	}
 	s.submit(r)
 }

@@ -19,7 +19,8 @@ const maxInflight = 1 << 15
 // A session is one client's connection to one node. It reconnects after failures and restarts.
 //
 // Submitting never blocks. Requests are sent in order and in batches, and many may be in flight. A request is
-// refused if there is no connection, because queueing it would hide an outage.
+// refused while the session reconnects, because queueing it would hide an outage. Only the session's first
+// attempt to connect makes requests wait.
 type session struct {
 	node     protocols.NodeID
 	redialer *redialer
@@ -31,6 +32,8 @@ type session struct {
 	// Run writes this field.
 	generation uint32
 	closed     bool
+	connecting bool      // the first attempt to connect has not ended
+	early      []attempt // requests that wait for the first attempt to connect
 }
 
 // A connection is one TCP connection of a session. The session's mutex guards the fields waiting, inflight
@@ -55,6 +58,10 @@ func (s *session) submit(r bench.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	a := attempt{r, s.generation}
+	if s.connecting && len(s.early) < maxInflight {
+		s.early = append(s.early, a)
+		return
+	}
 	l := s.current
 	if l == nil || len(l.waiting)+len(l.inflight)-l.answered == maxInflight {
 		s.replyLocally(a, bench.Refused)
@@ -81,10 +88,29 @@ func (s *session) setConnection(conn net.Conn) {
 		conn.Close()
 		return
 	}
-	l := &connection{session: s, conn: conn, more: make(chan struct{}, 1)}
-	s.current = l
+	l := &connection{session: s, conn: conn, more: make(chan struct{}, 1), waiting: s.early}
+	s.current, s.connecting, s.early = l, false, nil
+	if len(l.waiting) > 0 {
+		l.wake()
+	}
 	s.redialer.goroutines.Go(l.writeLoop)
 	s.redialer.goroutines.Go(l.readLoop)
+}
+
+// connect makes the session's first attempt to connect. If the attempt fails, connect refuses the waiting
+// requests and leaves further attempts to the redialer.
+func (s *session) connect() {
+	if conn, err := s.redialer.dial(); err == nil {
+		s.setConnection(conn)
+		return
+	}
+	s.mu.Lock()
+	for _, a := range s.early {
+		s.replyLocally(a, bench.Refused)
+	}
+	s.connecting, s.early = false, nil
+	s.mu.Unlock()
+	s.redialer.enqueue(s)
 }
 
 // disconnect closes the connection, drops the replies to requests in flight, and reconnects.
@@ -115,6 +141,7 @@ func (s *session) breakConnection() {
 func (s *session) dropReplies() {
 	s.mu.Lock()
 	s.generation++
+	s.early = nil
 	s.mu.Unlock()
 }
 

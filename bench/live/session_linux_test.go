@@ -97,6 +97,25 @@ func TestRequestsGoOutInOrderAndManyAtOnce(t *testing.T) {
 	}
 }
 
+// The first request of a session waits for the connection. It is refused only if the node is down.
+func TestFirstRequestWaitsForTheConnection(t *testing.T) {
+	e := startFakes(t, 2, nil, nil)
+	mustReady(t, e)
+	c := newClient(t, e)
+	c.connect(3, 2)
+	c.inject(newFault(fault.Crash, 2))
+	c.callAndRun(0, func() { e.Submit(2, put(3, 1, keyReply, 0)) })
+	c.runUntil("the end of the node", func() bool { return len(c.order) == 1 })
+	c.callAndRun(0, func() {
+		e.Submit(1, put(1, 1, keyReply, 0))
+		e.Submit(2, put(2, 1, keyReply, 0))
+	})
+	c.runUntil("both outcomes", func() bool { return len(c.order) == 3 })
+	if up, down := c.outcome(1, 1), c.outcome(2, 1); up != "OK" || down == "OK" {
+		t.Errorf("%s at the running node, %s at the crashed node", up, down)
+	}
+}
+
 // The number of requests in flight at an unresponsive node is limited.
 func TestRequestsInFlightAreLimited(t *testing.T) {
 	e := startFakes(t, 1, nil, nil)

@@ -9,6 +9,7 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/random"
 	"raftzab/protocols"
+	"raftzab/raft"
 )
 
 // newClientCluster returns a cluster with a delay of 10 ms between clients and nodes. If the argument answers
@@ -178,5 +179,24 @@ func TestSupportedFaultsAndReadModes(t *testing.T) {
 	}
 	if c.Close() != nil {
 		t.Error("Close fails")
+	}
+}
+
+func TestClientsNoticeOnlyACrash(t *testing.T) {
+	for kind, want := range map[fault.Kind]int{fault.Crash: 1, fault.PowerOff: 0, fault.Pause: 0} {
+		w := newRaftCluster(t, 1, func(c *Config[raft.Message]) {
+			c.ClientConnections, c.Network.Clients = true, new(random.Always(10*ms))
+		})
+		w.run(1000 * ms)
+		w.Submit(1, put(1, 1, 1, 1))
+		if err := w.Inject(fault.Fault{Kind: kind, Nodes: []NodeID{1}}); err != nil {
+			t.Fatal(err)
+		}
+		w.run(1009 * ms)
+		early := len(w.replies)
+		w.run(1010 * ms)
+		if early != 0 || len(w.replies) != want || want == 1 && w.replies[0].Outcome != bench.Unknown {
+			t.Errorf("%v: %d replies before one delay, and then %+v", kind, early, w.replies)
+		}
 	}
 }

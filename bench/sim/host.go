@@ -81,6 +81,9 @@ func (c *Cluster[M]) startProcess(h *host[M]) {
 	h.up, h.refuses = true, false
 	h.incarnation++
 	h.wakeAt, h.timerAt, h.delayedWake = 0, 0, 0
+	if c.clients != nil {
+		c.clients.Start(c.now, h.id)
+	}
 	// Drop the packets that were still unsent at the restart. After Renew they could overtake earlier packets
 	// of their stream that are still in flight.
 	c.dropUnsent(h.id)
@@ -241,6 +244,9 @@ func (c *Cluster[M]) sendReplies(h *host[M]) {
 		e.connection = *c.connection(r.ID.Session, h.id)
 		e.reply = *r
 		e.reply.Hops = c.cause.nextHop().hops
+		if c.clients != nil {
+			c.clients.Answer(r)
+		}
 		c.sendReply(e, r.ID.Session, network.ReplySize+int(r.Size))
 	}
 	h.node.Replies = h.node.Replies[:0]
@@ -285,6 +291,9 @@ func (c *Cluster[M]) delayTimer(h *host[M]) bool {
 func (c *Cluster[M]) crashProcess(h *host[M]) {
 	c.stopProcess(h)
 	h.refuses = true
+	if c.clients != nil {
+		c.clients.Crash(c.now, h.id)
+	}
 	if c.datagrams {
 		return // there are no connections, so peers do not notice the crash
 	}

@@ -99,6 +99,9 @@ func (c *Cluster[M]) injectNode(h *host[M], f fault.Fault) {
 	case f.Kind == fault.PowerOff && h.up:
 		c.stopProcess(h)
 		c.dropUnsent(h.id) // a machine without power does not retransmit
+		if c.clients != nil {
+			c.clients.PowerOff(c.now, h.id)
+		}
 	case f.Kind == fault.Restart && !h.up:
 		if f.Empty {
 			h.disk, h.writeSnapshot, h.snapshots = protocols.Recovered{}, protocols.EntryID{}, nil

@@ -26,6 +26,7 @@ import (
 	"raftzab/bench/network"
 	"raftzab/bench/random"
 	"raftzab/bench/trace"
+	"raftzab/internal/clientconn"
 	"raftzab/protocols"
 )
 
@@ -62,6 +63,10 @@ type Config[M protocols.Message] struct {
 	// ValueSizes makes snapshots and replies to reads as large as the values that they contain.
 	ValueSizes bool
 
+	// ClientConnections makes requests fail if their connection is closed or refused, as in a live run.
+	// Otherwise a request to a stopped node gets no reply.
+	ClientConnections bool
+
 	// Summary returns the results of a message's Kind, Size and Chunk methods. Summary is optional. It is
 	// faster than the three methods, because each method call copies the message.
 	Summary func(*M) (kind uint8, size int, chunk protocols.Chunk)
@@ -92,6 +97,8 @@ type Cluster[M protocols.Message] struct {
 	sendQueues []sendQueue[M]  // indexed by sender and receiver; nil until a bandwidth is limited
 	streams    uint32          // last stream number that was assigned
 	sessions   []uint32        // number of the current connection for each session and node
+
+	clients *clientconn.Table // nil unless Config.ClientConnections is set
 
 	out      protocols.Output[M]
 	local    []M // messages that a node has sent to itself
@@ -133,6 +140,9 @@ func New[M protocols.Message](cfg Config[M], seed uint64, trial int) *Cluster[M]
 	for id := 1; id <= n; id++ {
 		c.hosts[id] = newHost[M](NodeID(id), n)
 	}
+	if cfg.ClientConnections {
+		c.clients = clientconn.New(&c.cfg.Network, c.failRequest)
+	}
 	c.Reset(seed, trial)
 	return c
 }
@@ -146,6 +156,9 @@ func (c *Cluster[M]) Reset(seed uint64, trial int) {
 	c.pool.reset()
 	c.held, c.observed, c.local = c.held[:0], c.observed[:0], c.local[:0]
 	clear(c.sessions)
+	if c.clients != nil {
+		c.clients.Reset()
+	}
 	if c.tcp != nil {
 		c.tcp.reset(seed, trial)
 	}
@@ -349,47 +362,6 @@ func (c *Cluster[M]) flushObservations() {
 
 // addToChecksum mixes an event or a fault into the checksum.
 func (c *Cluster[M]) addToChecksum(x uint64) { c.checksum = (c.checksum ^ x) * 0x9e3779b97f4a7c15 }
-
-// Submit sends a client's request to a node.
-func (c *Cluster[M]) Submit(to NodeID, r bench.Request) { c.Post(to, &r) }
-
-// Post is like Submit, but avoids copying the request. It does not keep the pointer r.
-func (c *Cluster[M]) Post(to NodeID, r *bench.Request) {
-	e := c.pool.get(submit, to, protocols.None, c.hosts[to].incarnation)
-	e.connection = *c.connection(r.ID.Session, to)
-	e.request[0] = *r
-	c.sendRequest(e, r.ID.Session, network.RequestSize+int(r.Size))
-}
-
-// Disconnect closes the connection between a session and a node. It drops the requests and replies in flight,
-// and the replies that the node has not yet sent.
-func (c *Cluster[M]) Disconnect(session uint32, node NodeID) {
-	*c.connection(session, node)++
-	if c.tcp != nil {
-		c.tcp.closeClient(session, node)
-	}
-	if h := c.hosts[node]; h.up {
-		h.node.Forget(session)
-	}
-}
-
-func (c *Cluster[M]) connection(session uint32, node NodeID) *uint32 {
-	i := int(session)*len(c.hosts) + int(node)
-	for i >= len(c.sessions) {
-		c.sessions = append(c.sessions, 0)
-	}
-	return &c.sessions[i]
-}
-
-// deliverReply passes a reply to the handler, unless the client's connection was closed.
-func (c *Cluster[M]) deliverReply(e *event[M]) {
-	if r := &e.reply; *c.connection(r.ID.Session, r.Node) == e.connection {
-		if c.tracing {
-			c.emitTrace(trace.Event{Kind: trace.Reply, Node: r.Node, Client: r.ID.Session, ID: requestID(r.ID), Text: describeReply(r)})
-		}
-		c.handler.Reply(c.now, *r)
-	}
-}
 
 // Status returns the status of a node. It returns false if the node is down or paused.
 func (c *Cluster[M]) Status(id NodeID) (protocols.Status, bool) {

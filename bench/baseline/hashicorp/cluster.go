@@ -13,6 +13,7 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
+	"raftzab/internal/clientconn"
 	"raftzab/internal/tcp"
 	"raftzab/protocols"
 )
@@ -26,6 +27,7 @@ type Cluster struct {
 	nodes       []*node         // indexed by NodeID
 	clientQueue []clientMessage // requests and replies in flight, sorted by arrival time
 	conns       map[clientConn]uint32
+	clients     *clientconn.Table
 	steps       uint64 // number of iterations in Run, plus the number of notifications
 
 	mu            sync.Mutex // guards the fields below and all node and incarnation values
@@ -92,6 +94,9 @@ func newCluster(cfg Config) *Cluster {
 		nodes: make([]*node, n+1), links: make([]link, (n+1)*(n+1)), wakeup: make(chan struct{}, 1)}
 	c.net.Deliver = func(arrive arrival, at Time) { arrive(at) }
 	c.net.Reset(cfg.Seed, cfg.Trial)
+	c.clients = clientconn.New(&c.cfg.Network, func(at Time, r bench.Reply) {
+		c.schedule(clientMessage{at: at, conn: c.conns[clientConn{r.ID.Session, r.Node}], node: r.Node, reply: r})
+	})
 	members := cfg.initialMembers()
 	for id := NodeID(1); int(id) <= n; id++ {
 		c.nodes[id] = &node{c: c, id: id, fsync: cfg.Fsync, diskRand: random.Stream(cfg.Seed, cfg.Trial, random.Disk, uint64(id))}
@@ -217,6 +222,9 @@ func (c *Cluster) recordSent(from, to NodeID, kind uint8, content any) {
 
 // Submit sends a request to a node.
 func (c *Cluster) Submit(to NodeID, r bench.Request) {
+	if !c.clients.Submit(c.now(), to, &r) {
+		return
+	}
 	e := clientMessage{conn: c.conns[clientConn{r.ID.Session, to}], node: to, request: &r}
 	if inc := c.nodes[to].current; inc != nil {
 		e.incarnation = inc.number
@@ -227,6 +235,7 @@ func (c *Cluster) Submit(to NodeID, r bench.Request) {
 // Disconnect drops all requests and replies in flight between a session and a node.
 func (c *Cluster) Disconnect(session uint32, id NodeID) {
 	c.conns[clientConn{session, id}]++
+	c.clients.Disconnect(c.now(), session, id)
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if conn := c.clientStreams[clientConn{session, id}]; conn != nil {
@@ -263,6 +272,9 @@ func (c *Cluster) deliver(now Time, e *clientMessage) {
 
 // sendReply sends r to its client. The client receives the reply even if the node crashes in the meantime.
 func (c *Cluster) sendReply(conn uint32, r bench.Reply) {
+	if !c.clients.Answer(&r) {
+		return
+	}
 	c.sendClientMessage(&c.clientConnection(r.ID.Session, r.Node).back, network.ReplySize+int(r.Size), clientMessage{conn: conn, node: r.Node, reply: r})
 }
 

@@ -259,7 +259,7 @@ func TestRestartRecoversTheLog(t *testing.T) {
 				if _, up := s.sys.Status(l); up {
 					t.Errorf("%v: server %d still answers", kind, l)
 				}
-				s.put(l, 2) // gets no reply
+				s.put(l, 2) // is lost
 				return now + 2000*ms
 			}, func(now Time) Time {
 				must(t, s.sys.Inject(fault.Fault{Kind: fault.Restart, Nodes: []NodeID{l}}))
@@ -272,7 +272,7 @@ func TestRestartRecoversTheLog(t *testing.T) {
 				return 0
 			})
 		}, func(s *script) {
-			if len(s.replies) != 2 || s.replies[1].ID.Seq != 3 || s.replies[1].Value != 1 {
+			if len(s.replies) != 3 || s.replies[1].Outcome != bench.Unknown || s.replies[2].Value != 1 {
 				t.Errorf("%v: %+v", kind, s.replies)
 			}
 			new := activeLeader(s.sys)

@@ -58,6 +58,7 @@ func (n *node) boot() error {
 	n.c.mu.Lock()
 	inc.watch.Raft, n.current = r, inc
 	n.setPower(true)
+	n.c.clients.Start(n.c.now(), n.id)
 	n.c.mu.Unlock()
 	r.RegisterObserver(raft.NewObserver(nil, false, inc.observe))
 	return nil
@@ -78,8 +79,10 @@ func (n *node) kill(powerOff bool) {
 	}
 	if powerOff {
 		n.setPower(false)
+		c.clients.PowerOff(c.now(), n.id)
 	} else {
 		c.closeConnections(inc)
+		c.clients.Crash(c.now(), n.id)
 	}
 	c.mu.Unlock()
 	// All goroutines were blocked when kill was called. So the library is not passing an entry to the state

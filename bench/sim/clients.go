@@ -1,0 +1,62 @@
+package sim
+
+import (
+	"raftzab/bench"
+	"raftzab/bench/network"
+	"raftzab/bench/trace"
+	"raftzab/protocols"
+)
+
+// Submit sends a client's request to a node.
+func (c *Cluster[M]) Submit(to NodeID, r bench.Request) { c.Post(to, &r) }
+
+// Post is like Submit, but avoids copying the request. It does not keep the pointer r.
+func (c *Cluster[M]) Post(to NodeID, r *bench.Request) {
+	if c.clients != nil && !c.clients.Submit(c.now, to, r) {
+		return
+	}
+	e := c.pool.get(submit, to, protocols.None, c.hosts[to].incarnation)
+	e.connection = *c.connection(r.ID.Session, to)
+	e.request[0] = *r
+	c.sendRequest(e, r.ID.Session, network.RequestSize+int(r.Size))
+}
+
+// failRequest queues the reply to a request whose connection is closed.
+func (c *Cluster[M]) failRequest(at Time, r bench.Reply) {
+	e := c.pool.get(replyArrived, r.Node, protocols.None, 0)
+	c.queue.push(e, at)
+	e.connection, e.reply = *c.connection(r.ID.Session, r.Node), r
+}
+
+// Disconnect closes the connection between a session and a node. It drops the requests and replies in flight,
+// and the replies that the node has not yet sent.
+func (c *Cluster[M]) Disconnect(session uint32, node NodeID) {
+	*c.connection(session, node)++
+	if c.clients != nil {
+		c.clients.Disconnect(c.now, session, node)
+	}
+	if c.tcp != nil {
+		c.tcp.closeClient(session, node)
+	}
+	if h := c.hosts[node]; h.up {
+		h.node.Forget(session)
+	}
+}
+
+func (c *Cluster[M]) connection(session uint32, node NodeID) *uint32 {
+	i := int(session)*len(c.hosts) + int(node)
+	for i >= len(c.sessions) {
+		c.sessions = append(c.sessions, 0)
+	}
+	return &c.sessions[i]
+}
+
+// deliverReply passes a reply to the handler, unless the client's connection was closed.
+func (c *Cluster[M]) deliverReply(e *event[M]) {
+	if r := &e.reply; *c.connection(r.ID.Session, r.Node) == e.connection {
+		if c.tracing {
+			c.emitTrace(trace.Event{Kind: trace.Reply, Node: r.Node, Client: r.ID.Session, ID: requestID(r.ID), Text: describeReply(r)})
+		}
+		c.handler.Reply(c.now, *r)
+	}
+}
