@@ -16,6 +16,7 @@ const (
 	Swarm                       // configuration of a swarm run
 	Baseline                    // randomness in a third-party system; that system chooses the id
 	Timer                       // lateness of timers; the id is the node
+	Resume                      // order of connections after a pause; the id is the node and the time
 )
 
 // Stream returns a stream of random numbers. The same arguments always give the same stream.

@@ -50,7 +50,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 			cfg.Route = route
 		}
 		if !cell.Basic {
-			cfg.ValueSizes, cfg.ClientConnections = true, true
+			cfg.ValueSizes, cfg.ClientConnections, cfg.ShuffleAfterPause = true, true, true
 		}
 		w.cluster = sim.New(cfg, cell.Seed, 0)
 		return w, nil

@@ -111,6 +111,9 @@ func (c *Cluster[M]) injectNode(h *host[M], f fault.Fault) {
 	case f.Kind == fault.Pause && h.up:
 		h.paused, h.pausedAt = true, c.now
 	case f.Kind == fault.Resume && h.paused:
+		if c.cfg.ShuffleAfterPause {
+			c.shuffleDeferred(h)
+		}
 		c.resumeHost(h)
 	case f.Kind == fault.Disk && f.Back:
 		h.failNext = false

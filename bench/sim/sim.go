@@ -67,6 +67,10 @@ type Config[M protocols.Message] struct {
 	// Otherwise a request to a stopped node gets no reply.
 	ClientConnections bool
 
+	// ShuffleAfterPause makes a node read its connections in a random order after a pause. Otherwise the node
+	// handles all events in the order in which they became due.
+	ShuffleAfterPause bool
+
 	// Summary returns the results of a message's Kind, Size and Chunk methods. Summary is optional. It is
 	// faster than the three methods, because each method call copies the message.
 	Summary func(*M) (kind uint8, size int, chunk protocols.Chunk)
