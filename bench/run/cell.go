@@ -70,8 +70,8 @@ type Cell struct {
 	// list.
 	Ignored []string
 
-	// Basic selects the simulator's simplest model of sizes, connections and pauses. The default page of the
-	// lab uses this model, so that its addresses always play in the same way.
+	// Basic selects the simulator's simplest model of streams, sizes, clients and pauses. The default page of
+	// the lab uses this model, so that its addresses always play in the same way.
 	Basic bool `json:",omitzero"`
 
 	// The field chaos describes the faults that a chaos source may draw. It is set before the first trial.

@@ -50,7 +50,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 			cfg.Route = route
 		}
 		if !cell.Basic {
-			cfg.ValueSizes, cfg.ClientConnections, cfg.ShuffleAfterPause = true, true, true
+			cfg.TCP, cfg.ValueSizes, cfg.ClientConnections, cfg.ShuffleAfterPause = true, true, true, true
 		}
 		w.cluster = sim.New(cfg, cell.Seed, 0)
 		return w, nil
@@ -59,7 +59,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 
 // simConfig returns the configuration of a cell's simulated cluster, without the replicas.
 func simConfig[M protocols.Message](s *Settings, system string) sim.Config[M] {
-	return sim.Config[M]{Registers: s.initialRegisters(), Network: networkConfig(s), TCP: true, Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
+	return sim.Config[M]{Registers: s.initialRegisters(), Network: networkConfig(s), Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
 		Message: s.CPU.Message.Time(), Images: s.Cluster.SnapshotEntries, Reads: readModesOf(system, Sim)}
 }
 
