@@ -37,7 +37,7 @@ var hashicorpLacks = map[string]string{
 	"raft.check_quorum":        "its leaders always step down without a majority, and its servers always refuse votes while they have a leader",
 	"raft.clock_drift":         "it has no lease reads here",
 	"raft.backtrack":           "it has its own method to find the end of a follower's log",
-	"raft.window":              "it sends a server one AppendEntries at a time here",
+	"raft.window":              "it has at most two AppendEntries in flight to a server",
 	"raft.chunk_size":          noSnapshots,
 	"raft.trailing":            noSnapshots,
 	"fault.fail":               "its disks do not fail here",

@@ -47,7 +47,7 @@ check_quorum = false
 window = 3
 `,
 		`x.toml:15: raft.check_quorum: not supported by hashicorp: its leaders always step down without a majority, and its servers always refuse votes while they have a leader; remove it, or remove hashicorp from systems
-x.toml:16: raft.window: not supported by hashicorp: it sends a server one AppendEntries at a time here; remove it, or remove hashicorp from systems`},
+x.toml:16: raft.window: not supported by hashicorp: it has at most two AppendEntries in flight to a server; remove it, or remove hashicorp from systems`},
 	{`heartbeats that hashicorp would run with twice`, runSectionFor("hashicorp") + `[sweep]
 "raft.heartbeat" = ["50ms", "90ms"]
 `,

@@ -10,7 +10,8 @@ import (
 // An arrival is a message in the network. The network calls it with the arrival time, while Cluster.mu is held.
 type arrival func(at Time)
 
-// A connection is a TCP connection. As in raft.NetworkTransport, it carries one RPC at a time.
+// A connection is a TCP connection. As in raft.NetworkTransport, it carries one RPC at a time, or a
+// pipeline.
 type connection struct {
 	out, back tcp.Stream[arrival]
 

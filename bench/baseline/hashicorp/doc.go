@@ -11,6 +11,7 @@
 //	node.go       start and stop of a server, and its state machine
 //	watch.go      events and status, derived from the library's observations
 //	store.go      log and stable store with fsync
+//	pipeline.go   pipelined AppendEntries
 //	transport.go  RPCs
 //	connection.go TCP connections and their pool
 //
@@ -32,7 +33,7 @@ var Notes = []string{
 	"pre-vote is on, and CommitTimeout is 50 ms, as in the product; the leader's lease is half the timeout, in the product's proportion",
 	"timeouts are drawn from [T, 2T); a follower's timer is not set again at a heartbeat: it looks every U[T, 2T) whether the last contact is older than T",
 	"a server that believes in a leader refuses votes and pre-votes, so a majority must miss the leader itself",
-	"a heartbeat goes to each peer every U[T/10, T/5), and waits for the answer before the next; entries travel one AppendEntries at a time per peer (no pipelining)",
+	"a heartbeat goes to each peer every U[T/10, T/5), and waits for the answer before the next; at most two AppendEntries with entries are in flight to a peer, as in the product",
 	"a vote costs candidate and voter three fsyncs one after the other, as the library orders them, where our Raft has one; the write of its term at boot takes no time",
 	"a leader writes before it sends: its first AppendEntries mostly leaves empty, so activation takes two round trips",
 	"an RPC into silence ends after the product's 10 s; each RPC has a connection of its own, from a pool of three or after a handshake; no snapshots",

@@ -33,6 +33,11 @@ type call struct {
 	conn     *connection
 	finished bool
 	done     chan callResult
+
+	// These fields are set only for a request in a pipeline. The receiver serves these requests in order.
+	pipeline       *pipeline
+	served         chan struct{} // closed when the receiver has answered
+	previousServed chan struct{} // the field served of the previous request, or nil
 }
 
 type callResult struct {
@@ -57,11 +62,22 @@ func (t *transport) roundTrip(to NodeID, kind uint8, request any) (any, error) {
 		c.mu.Unlock()
 		return nil, errReset
 	}
-	t.calls = append(t.calls, k)
-	c.recordSent(t.inc.n.id, to, kind, request)
-	c.send(&k.conn.out, wireSize(request), func() { k.serveRequest(kind, request) })
+	k.send(kind, request)
 	c.mu.Unlock()
+	return k.await()
+}
 
+// send sends the request of a call. The caller must hold Cluster.mu.
+func (k *call) send(kind uint8, request any) {
+	t, c := k.t, k.t.inc.n.c
+	t.calls = append(t.calls, k)
+	c.recordSent(t.inc.n.id, k.to, kind, request)
+	c.send(&k.conn.out, wireSize(request), func() { k.serveRequest(kind, request) })
+}
+
+// await waits for the response to a call, for at most RPCTimeout.
+func (k *call) await() (any, error) {
+	t, c := k.t, k.t.inc.n.c
 	timeout := time.NewTimer(time.Duration(c.cfg.RPCTimeout))
 	defer timeout.Stop()
 	select {
@@ -90,9 +106,14 @@ func (k *call) finish(a callResult) {
 			break
 		}
 	}
-	if errors.Is(a.err, errTimeout) || errors.Is(a.err, errReset) || len(t.pool[k.to]) == maxPool {
+	switch failed := errors.Is(a.err, errTimeout) || errors.Is(a.err, errReset); {
+	case k.pipeline != nil:
+		if failed {
+			k.pipeline.breakConnection()
+		}
+	case failed || len(t.pool[k.to]) == maxPool:
 		t.inc.n.c.close(k.conn)
-	} else {
+	default:
 		t.pool[k.to] = append(t.pool[k.to], k.conn)
 	}
 	k.done <- a
@@ -119,6 +140,16 @@ func (k *call) serveRequest(kind uint8, request any) {
 	heartbeat := inc.trans.heartbeat
 	c.mu.Unlock()
 
+	if k.pipeline != nil {
+		defer close(k.served)
+	}
+	if k.previousServed != nil {
+		select {
+		case <-k.previousServed:
+		case <-inc.done:
+			return
+		}
+	}
 	response := make(chan raft.RPCResponse, 1)
 	rpc := raft.RPC{Command: request, RespChan: response}
 	if a, ok := request.(*raft.AppendEntriesRequest); ok && heartbeat != nil && isHeartbeat(a) {
@@ -230,10 +261,6 @@ func (t *transport) TimeoutNow(_ raft.ServerID, to raft.ServerAddress, a *raft.T
 // InstallSnapshot is never called, because logs are never compacted.
 func (t *transport) InstallSnapshot(raft.ServerID, raft.ServerAddress, *raft.InstallSnapshotRequest, *raft.InstallSnapshotResponse, io.Reader) error {
 	return errSnapshot
-}
-
-func (t *transport) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
-	return nil, raft.ErrPipelineReplicationNotSupported
 }
 
 func (t *transport) Consumer() <-chan raft.RPC     { return t.in }
