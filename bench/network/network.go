@@ -1,11 +1,10 @@
 // Package network calculates when a message arrives in a simulated network. It models links, delays, packet
-// loss and cuts, and never waits. All simulated systems use this package.
+// loss and cuts, and never waits. It also defines the configuration of all networks, simulated and live.
 //
-// Links are streams by default. As with TCP, messages in one direction arrive in order, and a lost packet
+// Links are streams by default. As with TCP, messages in one direction arrive in order, and a lost message
 // causes a delay. Only a timeout triggers a retransmission. The timeout starts at RTOMin and doubles with
-// each consecutive loss, up to RTOMax. Linux is faster if more packets follow: selective acknowledgement and
-// RACK recover in about 1.25 round trips. So packet loss has a greater effect here than in reality, above all
-// for a protocol with timeouts near RTOMin. Vary RTOMin to measure this effect.
+// each consecutive loss, up to RTOMax. These simple streams serve the swarm, which looks for violations.
+// Scenarios measure times, and use a model of Linux's TCP instead; see sim.Config.TCP.
 //
 // A cut blocks one direction of a link. It affects only messages that are sent after the cut began. Messages
 // in flight still arrive. While a direction is cut, the sender retransmits at growing intervals. So after the

@@ -23,9 +23,9 @@ type factoryMaker[M protocols.Message] func(s *Settings, voters, observers []Nod
 //
 // The function leaderTerm returns the term of a message, and whether only a leader sends this type of
 // message. If leaderTerm is nil, election timers are not measured. The arguments kindName and summary are
-// passed to sim.Config.
+// passed to sim.Config. The options can change that configuration.
 func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M], isElectionMessage func(kind uint8) bool, kindName func(kind uint8) string, leaderTerm func(M) (term uint64, leads bool),
-	summary func(*M) (uint8, int, protocols.Chunk)) func(context.Context, *Cell, func(*trace.Event)) (worker, error) {
+	summary func(*M) (uint8, int, protocols.Chunk), options ...func(*sim.Config[M])) func(context.Context, *Cell, func(*trace.Event)) (worker, error) {
 	return func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error) {
 		s := &cell.Settings
 		var members []NodeID
@@ -46,8 +46,8 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		cfg := simConfig[M](s, cell.System)
 		cfg.New, cfg.Witness, cfg.Trace, cfg.KindName = newReplica, &witness{w.checks, &w.handler}, emit, kindName
 		cfg.Summary, cfg.Check = summary, w.guard.check
-		if route, ok := any(etcdRoute).(func(*M) (int, bool)); ok {
-			cfg.Route = route
+		for _, option := range options {
+			option(&cfg)
 		}
 		if !cell.Basic {
 			cfg.TCP, cfg.ValueSizes, cfg.ClientConnections, cfg.ShuffleAfterPause = true, true, true, true

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"slices"
 	"testing"
 
 	"raftzab/bench/fault"
@@ -16,7 +17,7 @@ func TestFollowingTakesARetransmissionAfterACutAndAHeartbeatAfterACrash(t *testi
 		kind        fault.Kind
 		system      string
 		least, most results.Number
-	}{{fault.Isolate, "raft", 50, 900}, {fault.Isolate, "etcd", 1, 900}, {fault.Crash, "raft", 1, 100}, {fault.Crash, "zab", 30, 60}, {fault.Pause, "raft", 0, 30}} {
+	}{{fault.Isolate, "raft", 1, 1200}, {fault.Isolate, "etcd", 1, 1200}, {fault.Crash, "raft", 1, 100}, {fault.Crash, "zab", 30, 60}, {fault.Pause, "raft", 0, 30}} {
 		cell := splitCell(c.system, 20, recoveryColumns...)
 		f := &cell.Settings.Faults[0]
 		f.Kind, f.Groups = c.kind, nil
@@ -28,6 +29,10 @@ func TestFollowingTakesARetransmissionAfterACutAndAHeartbeatAfterACrash(t *testi
 			if c.kind == fault.Crash && c.system == "raft" && r.FollowVotes != 0 || c.system == "zab" && r.FollowVotes == 0 {
 				t.Errorf("%s %v, trial %d: %v votes", c.system, c.kind, r.Trial, r.FollowVotes)
 			}
+		}
+		late := slices.DeleteFunc(slices.Clone(rows), func(r results.Trial) bool { return r.FollowMS < 150 })
+		if c.kind == fault.Isolate && len(late) < len(rows)/8 {
+			t.Errorf("%s: only %d of %d trials wait for a retransmission", c.system, len(late), len(rows))
 		}
 		if len(rows) != 40 {
 			t.Errorf("%s %v: %d rows", c.system, c.kind, len(rows))

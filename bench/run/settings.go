@@ -60,7 +60,7 @@ type Network struct {
 	Reorder   float64             `toml:"reorder" json:",omitzero" unit:"probability" doc:"probability that a packet is delayed by 1 to 5 further delays, so that later packets overtake it. Simulated: for datagrams only. Live: with the switch, below TCP."`
 	Bandwidth float64             `toml:"bandwidth" json:",omitzero" example:"10_000_000" doc:"bits per second in each direction of each link between servers, and to clients unless [clients] has a delay. Messages occupy the link for size / bandwidth, one after the other. Up to 256 KiB of packets (simulated: datagrams) wait, more is lost. 0: no limit."`
 	RTT       string              `toml:"rtt" json:",omitzero" example:"\"azure.csv\"" doc:"file with a table of the round-trip times between regions in ms, in the scenario's folder. Half of one is the delay in each direction. It needs cluster.regions, and its names. Within a region, and for what the table lacks, delay counts."`
-	RTOMin    Duration            `toml:"rto_min" default:"200ms" least:"1us" doc:"minimum retransmission timeout of a stream; it doubles with each consecutive loss"`
+	RTOMin    Duration            `toml:"rto_min" default:"200ms" least:"1us" doc:"the retransmission timeout of a stream is at least this much longer than a round trip; it doubles with each consecutive timeout"`
 	RTOMax    Duration            `toml:"rto_max" default:"120s" least:"1us" doc:"maximum retransmission timeout; 120s as in Linux"`
 }
 

@@ -9,6 +9,7 @@ import (
 	"math/rand/v2"
 
 	"raftzab/bench/baseline/etcdraft"
+	"raftzab/bench/sim"
 	"raftzab/protocols"
 )
 
@@ -23,7 +24,7 @@ var etcdSystem = &System{
 			cfg.ID, cfg.Voters, cfg.Learners = id, voters, observers
 			return etcdraft.New(cfg, r, rng)
 		}
-	}, etcdraft.ElectionKind, etcdraft.KindName, nil, nil),
+	}, etcdraft.ElectionKind, etcdraft.KindName, nil, nil, func(c *sim.Config[etcdraft.Message]) { c.Route = etcdRoute }),
 }
 
 func init() { register("etcd", etcdSystem) }

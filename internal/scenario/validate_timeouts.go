@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -41,13 +42,15 @@ func (v *validator) checkTimeouts(system string) {
 		v.r.addOnce(&v.r.advice, v.originOf(key), fmt.Sprintf("%s can time out after %v, but ", system, time.Duration(timeout))+fmt.Sprintf(format, args...))
 	}
 	lossy := s.Network.Loss > 0 || slices.ContainsFunc(s.Links, func(l run.Link) bool { return l.Loss != nil && *l.Loss > 0 })
-	switch rtt, jitter := quorumRoundTrip(s), delaySpread(&s.Network.Delay); {
+	rtt, jitter := quorumRoundTrip(s), delaySpread(&s.Network.Delay)
+	repair := rtt + min(heartbeat, cmp.Or(s.Network.RTOMin.Time(), 200*millisecond.Time())) // the next heartbeat or a timeout reveals a loss
+	switch {
 	case rtt > timeout:
 		advise("a round trip to a majority takes %v, so candidates can give up before they have their votes; write a timeout of about ten round trips, %v", roundTime(rtt), roundTime(10*rtt))
 	case heartbeat+jitter > timeout:
 		advise("heartbeats come every %v and can be late by %v, so a leader that works can be replaced; write a longer timeout", roundTime(heartbeat), roundTime(jitter))
-	case lossy && v.world.Mode == run.Sim && s.Network.Channel == "stream" && heartbeat+s.Network.RTOMin.Time() > timeout:
-		advise("a lost packet delays heartbeats by network.rto_min (%v), so a leader that works can be replaced; write a longer timeout", s.Network.RTOMin)
+	case lossy && s.Network.Channel != "datagram" && heartbeat+repair > timeout:
+		advise("a lost packet delays a heartbeat by %v, so a leader that works can be replaced; write a longer timeout", roundTime(repair))
 	}
 }
 

@@ -9,14 +9,29 @@ type timer struct {
 }
 
 const (
+	tick         = Time(4_000_000) // of a kernel with CONFIG_HZ=250, as Debian's
 	minProbeWait = Time(2_000_000)
 	synTimeout   = Time(1_000_000_000)
 	linearSYNs   = 4 // so many timeouts of a handshake do not double
 )
 
-func (n *Net[T]) setTimer(s *Stream[T], at Time, isProbe bool) {
-	s.timer.at, s.timer.isProbe = at, isProbe
-	if s.timer.queuedAt == 0 || at < s.timer.queuedAt {
+// expiry returns when a kernel timer fires. Linux's timer wheel rounds up to a tick. Beyond 63 ticks, its
+// ticks are 8 times as long, and so on.
+func expiry(now, wait Time) Time {
+	step := tick
+	for wait >= 63*step {
+		step *= 8
+	}
+	return (now + wait + step) / step * step
+}
+
+func (n *Net[T]) setTimer(now Time, s *Stream[T], wait Time, isProbe bool) {
+	s.timer.at, s.timer.isProbe = expiry(now, wait), isProbe
+	n.queueTimer(s)
+}
+
+func (n *Net[T]) queueTimer(s *Stream[T]) {
+	if at := s.timer.at; s.timer.queuedAt == 0 || at < s.timer.queuedAt {
 		s.timer.queuedAt = at
 		n.schedule(event[T]{at: at, kind: timerExpires, stream: s})
 	}
@@ -28,18 +43,18 @@ func (n *Net[T]) setTimer(s *Stream[T], at Time, isProbe bool) {
 func (n *Net[T]) armProbe(now Time, s *Stream[T]) {
 	if s.recovering {
 		if s.timer.at == 0 {
-			n.setTimer(s, now+s.timeout(&n.cfg), false)
+			n.setTimer(now, s, s.timeout(&n.cfg), false)
 		}
 		return
 	}
-	at := now + 2*s.srtt + minProbeWait
+	wait := 2*s.srtt + minProbeWait
 	if len(s.flight) == 1 {
-		at = now + 2*s.srtt + n.cfg.RTOMin
+		wait = 2*s.srtt + n.cfg.RTOMin
 	}
-	if deadline := s.flight[0].sentAt + s.timeout(&n.cfg); deadline > now {
-		at = min(at, deadline)
+	if left := s.flight[0].sentAt + s.timeout(&n.cfg) - now; left > 0 {
+		wait = min(wait, left)
 	}
-	n.setTimer(s, at, true)
+	n.setTimer(now, s, wait, true)
 }
 
 // expire handles an event of the timer.
@@ -52,7 +67,7 @@ func (n *Net[T]) expire(now Time, s *Stream[T]) {
 	switch {
 	case t.at == 0 || s.closed:
 	case t.at > now:
-		n.setTimer(s, t.at, t.isProbe)
+		n.queueTimer(s)
 	case s.connecting:
 		s.backoff++
 		n.sendSYN(now, s)
@@ -74,7 +89,7 @@ func (n *Net[T]) sendProbe(now Time, s *Stream[T]) {
 		n.transmit(now, s, last, 1)
 		s.timer.probe = s.numPackets
 	}
-	n.setTimer(s, now+s.timeout(&n.cfg), false)
+	n.setTimer(now, s, s.timeout(&n.cfg), false)
 }
 
 // restartSending considers all packets in flight lost, and sends again.
@@ -160,7 +175,7 @@ func (n *Net[T]) sendSYN(now Time, s *Stream[T]) {
 		n.schedule(event[T]{at: at, kind: synArrives, stream: s})
 	}
 	wait := synTimeout << min(max(s.backoff-linearSYNs, 0), 7)
-	n.setTimer(s, now+min(wait, max(n.cfg.RTOMax, synTimeout)), false)
+	n.setTimer(now, s, min(wait, max(n.cfg.RTOMax, synTimeout)), false)
 }
 
 func (n *Net[T]) establish(now Time, s *Stream[T]) {

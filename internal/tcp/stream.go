@@ -153,7 +153,7 @@ func (n *Net[T]) retransmit(now Time, s *Stream[T]) {
 	s.lostFrom = first + count
 	n.transmit(now, s, first, count)
 	if first == s.oldest || s.timer.at == 0 {
-		n.setTimer(s, now+s.timeout(&n.cfg), false)
+		n.setTimer(now, s, s.timeout(&n.cfg), false)
 	}
 }
 
