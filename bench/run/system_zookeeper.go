@@ -16,11 +16,11 @@ import (
 	"raftzab/results"
 )
 
-// zookeeperSystem is an ensemble of real ZooKeeper servers.
+// zookeeperSystem is an ensemble of real ZooKeeper servers. In mode "sim" it is a model of them.
 var zookeeperSystem = &System{
-	notes: zookeeperNotes,
+	Notes: zookeeperModelNotes, open: openZooKeeperModel,
 	lacks: zookeeperLacks, check: checkZooKeeper,
-	liveSupport: liveSupport{whyMissing: whyZooKeeperMissing, programVersions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings},
+	liveSupport: liveSupport{liveNotes: zookeeperNotes, whyMissing: whyZooKeeperMissing, programVersions: zookeeperVersions, boot: bootZooKeeper, wantSettings: zookeeperWantSettings},
 }
 
 func init() { register("zookeeper", zookeeperSystem) }
@@ -55,7 +55,10 @@ func zookeeperNotes(s *Settings) []string {
 
 // checkZooKeeper returns the settings that ZooKeeper does not accept. Several keys of [zab] must keep their
 // defaults, because this driver cannot change them in ZooKeeper.
-func checkZooKeeper(_ Mode, s *Settings) (unsupported []Unsupported) {
+func checkZooKeeper(mode Mode, s *Settings) (unsupported []Unsupported) {
+	if mode == Sim {
+		unsupported = checkZooKeeperModel(s)
+	}
 	if s.Zab.FinalizeWait != Duration(200*time.Millisecond) {
 		unsupported = append(unsupported, Unsupported{"zab.finalize_wait", fmt.Sprintf("%v: in ZooKeeper it is a constant; write \"200ms\"", s.Zab.FinalizeWait)})
 	}

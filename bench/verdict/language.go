@@ -34,6 +34,8 @@ import (
 type rowSelector struct {
 	e      *evaluation
 	system string
+	bare   bool   // the expression names no system, so the series alone chooses between model and product
+	model  bool   // whether to select the model of the system instead of the system itself
 	text   string // the expression, without its conditions
 	where  []Condition
 	probed bool // whether to use the run with probing clients if a trial ran twice
@@ -87,17 +89,18 @@ func newEnvironment(s Scope, e *evaluation) map[string]any {
 	}
 	trial, readsRow := &results.Trial{}, &results.Reads{}
 	for _, c := range s.Cells {
-		system := subMap(env, systemIdentifier(c.System))
+		title, model := strings.ReplaceAll(catalog.NameIn(c.System, c.Mode), " ", "_"), catalog.IsModel(c.System, c.Mode)
+		system := subMap(env, systemIdentifier(title))
 		for _, col := range results.Columns {
 			name := col.Name
 			if !slices.Contains(header, name) || col.Key || !catalog.Of(c.System).Measures(name) || s.Watched && !col.Observed {
 				continue
 			}
-			system[name] = newColumn(rowSelector{e: e, system: c.System, text: c.System + "." + name, probed: col.Probes}, name, trial)
+			system[name] = newColumn(rowSelector{e: e, system: c.System, model: model, text: title + "." + name, probed: col.Probes}, name, trial)
 		}
 		for _, name := range readsHeader {
 			if !results.ColumnOf(name).Key {
-				subMap(system, "by_role")[name] = newColumn(rowSelector{e: e, system: c.System, text: c.System + ".by_role." + name, reads: true}, name, readsRow)
+				subMap(system, "by_role")[name] = newColumn(rowSelector{e: e, system: c.System, model: model, text: title + ".by_role." + name, reads: true}, name, readsRow)
 			}
 		}
 	}
@@ -108,8 +111,10 @@ func newEnvironment(s Scope, e *evaluation) map[string]any {
 }
 
 // systemIdentifier returns the name that rules use for a system. It replaces hyphens with underscores,
-// because a hyphen would mean subtraction.
-func systemIdentifier(system string) string { return strings.ReplaceAll(system, "-", "_") }
+// because a hyphen would mean subtraction. A model has its own name, such as zookeeper_model.
+func systemIdentifier(system string) string {
+	return strings.NewReplacer("-", "_", " ", "_").Replace(system)
+}
 
 // newColumn returns the named column as a Column if it is numeric, and as Words otherwise. The sample row
 // determines the column's type.

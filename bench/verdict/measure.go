@@ -11,6 +11,7 @@ import (
 	"github.com/expr-lang/expr/vm"
 
 	"raftzab/bench/metric"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 
@@ -53,11 +54,10 @@ var ErrAbsent = errors.New("not measured")
 
 // CompileMeasure compiles an expression. It rejects names that the scenario does not have.
 func CompileMeasure(text string, s Scope) (*Measure, error) {
-	systems := systemsOf(s)
-	if len(systems) == 0 {
+	if len(s.Cells) == 0 {
 		return nil, errors.New("the scenario has no cell")
 	}
-	env := newEnvironment(s, &evaluation{scope: s, dry: true, series: &Series{System: systems[0]}})
+	env := newEnvironment(s, &evaluation{scope: s, dry: true, series: &Series{System: s.Cells[0].System}})
 	program, err := expr.Compile(text, languageOptions(env)...)
 	var kind any
 	if err == nil {
@@ -69,10 +69,11 @@ func CompileMeasure(text string, s Scope) (*Measure, error) {
 	return &Measure{text: text, scope: s, program: program, kind: kind, medians: map[uint64]*metric.Medians{}}, nil
 }
 
+// systemsOf returns the systems of a scope. A model counts as a system of its own.
 func systemsOf(s Scope) (names []string) {
 	for _, c := range s.Cells {
-		if !slices.Contains(names, c.System) {
-			names = append(names, c.System)
+		if name := catalog.NameIn(c.System, c.Mode); !slices.Contains(names, name) {
+			names = append(names, name)
 		}
 	}
 	return names
@@ -198,7 +199,7 @@ func (s *Series) addColumn(env map[string]any, name string, x any, scope Scope, 
 		return
 	}
 	bare := func(r *rowSelector) {
-		r.system, r.text, r.probed = s.System, name, r.probed || s.Probed
+		r.system, r.bare, r.text, r.probed = s.System, true, name, r.probed || s.Probed
 		for _, set := range s.Settings {
 			inTrials, inReads := new(results.Trial).Value(set.Key) != nil, new(results.Reads).Value(set.Key) != nil
 			if !s.isCellKey(set.Key, scope) && (r.reads && inReads || !r.reads && inTrials) {

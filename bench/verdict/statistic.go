@@ -11,6 +11,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/internal/analysis"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 
@@ -73,8 +74,11 @@ func columnReader(name string) func(t row) float64 {
 func (e *evaluation) selectCells(r rowSelector) (cells []*Cell) {
 	for i := range e.scope.Cells {
 		c := &e.scope.Cells[i]
+		if c.System != r.system || !r.bare && catalog.IsModel(c.System, c.Mode) != r.model {
+			continue
+		}
 		row := c.keyRow()
-		if c.System != r.system || !matchesCombination(e.combination, row) || e.series != nil && e.series.Where != nil && !e.series.Where(c) || slices.ContainsFunc(r.where, func(w Condition) bool { return !w.perTrial && !w.test(row) }) {
+		if !matchesCombination(e.combination, row) || e.series != nil && e.series.Where != nil && !e.series.Where(c) || slices.ContainsFunc(r.where, func(w Condition) bool { return !w.perTrial && !w.test(row) }) {
 			continue
 		}
 		cells = append(cells, c)

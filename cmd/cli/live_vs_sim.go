@@ -7,6 +7,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 
@@ -36,8 +37,15 @@ func printLiveVsSim(out io.Writer, all []results.Comparison) {
 	} else {
 		printWrapped(out, "Neither side has probing clients. If the scenario has [workload], both sides have its clients.")
 	}
-	printWrapped(out, `Live zookeeper is compared with simulated zab.
-KS distance: Kolmogorov-Smirnov distance; in brackets the critical value at the 5 % level for one comparison. * marks distances that are
+	var pairs []string
+	for _, c := range all {
+		text := fmt.Sprintf("Live %s is compared with simulated %s.", c.Live, catalog.NameIn(c.Simulated, "sim"))
+		if c.Live != catalog.NameIn(c.Simulated, "sim") && !slices.Contains(pairs, text) {
+			pairs = append(pairs, text)
+			printWrapped(out, text)
+		}
+	}
+	printWrapped(out, `KS distance: Kolmogorov-Smirnov distance; in brackets the critical value at the 5 % level for one comparison. * marks distances that are
 significant at the 5 % level after correction for all comparisons in the table (Holm). Intervals need n = 6, distances n = 100.`)
 }
 

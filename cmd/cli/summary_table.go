@@ -13,6 +13,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/catalog"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
 	"raftzab/plots/figure"
@@ -141,7 +142,8 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 			}
 			n[i], censored[i] = max(n[i], v.N), max(censored[i], v.Censored)
 			sizes[len(all)][i] = v.N
-			c.numbers[cell.System] = append(c.numbers[cell.System], v.X)
+			name := catalog.NameIn(cell.System, cell.Mode)
+			c.numbers[name] = append(c.numbers[name], v.X)
 		}
 		all = append(all, c)
 		if !verbose && k+1 >= numRequired && tableWidth(all) > lineWidth {
@@ -234,6 +236,9 @@ func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column,
 			names = append(names, wordPattern.FindAllString(c.header, -1)...)
 		}
 	}
+	if i := slices.IndexFunc(t.rows, func(r runner.Cell) bool { return catalog.IsModel(r.System, r.Mode) }); i >= 0 {
+		printWrapped(out, catalog.ModelNote(t.rows[i].System))
+	}
 	if text := timeoutNote(t.rows, verbose); text != "" {
 		printWrapped(out, text)
 	}
@@ -291,12 +296,13 @@ func (t *summaryTable) formatOneLine(s *scenario.Scenario, data []column, verdic
 	line += " " + data[first].header
 	var systems []string
 	for _, r := range t.rows {
-		x := data[first].numbers[r.Spec.System]
-		if x == nil || slices.Contains(systems, r.Spec.System) {
+		system := catalog.NameIn(r.System, r.Mode)
+		x := data[first].numbers[system]
+		if x == nil || slices.Contains(systems, system) {
 			continue
 		}
-		systems = append(systems, r.Spec.System)
-		text := " " + r.Spec.System + " " + formatFourDigits(slices.Min(x))
+		systems = append(systems, system)
+		text := " " + system + " " + formatFourDigits(slices.Min(x))
 		if high := formatFourDigits(slices.Max(x)); !strings.HasSuffix(text, " "+high) {
 			text += "-" + high
 		}

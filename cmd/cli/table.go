@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog"
 )
 
 // lineWidth is the maximum number of characters in a line of a run's output.
@@ -57,7 +58,7 @@ func cellColumns(cells []*run.Cell, all bool) (names []column) {
 			names = append(names, name)
 		}
 	}
-	add("system", func(c *run.Cell) string { return c.System })
+	add("system", func(c *run.Cell) string { return catalog.NameIn(c.System, string(c.Mode)) })
 	add("mode", func(c *run.Cell) string { return string(c.Mode) })
 	add("case", func(c *run.Cell) string { return c.Case })
 	for i, swept := range cells[0].Swept {

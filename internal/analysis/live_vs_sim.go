@@ -14,14 +14,18 @@ import (
 // is accurate.
 const LeastForKS = 100
 
-// LiveVsSimulated compares each live cell with the simulated cell of the same case and swept values.
+// LiveVsSimulated compares each live cell with the simulated cell of the same case and swept values. It
+// prefers the simulated cell of the same system to its counterpart in the catalog.
 func LiveVsSimulated(cells []*Cell, seed uint64) (all []results.Comparison) {
 	for _, live := range cells {
 		facts := catalog.Of(live.System).Live
 		if live.Mode != "live" || facts == nil {
 			continue
 		}
-		id := ID{"sim", live.Case, cmp.Or(facts.Simulation, live.System), live.Swept}
+		id := ID{"sim", live.Case, live.System, live.Swept}
+		if !slices.ContainsFunc(cells, func(c *Cell) bool { return c.is(id) }) {
+			id.System = cmp.Or(facts.Simulation, live.System)
+		}
 		i := slices.IndexFunc(cells, func(c *Cell) bool { return c.is(id) })
 		if i < 0 {
 			continue

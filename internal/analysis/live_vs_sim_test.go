@@ -45,7 +45,8 @@ func TestLiveCellsAreComparedWithMatchingSimulatedCells(t *testing.T) {
 		newSampledCell("live", "raft", "crash", t3, 6, from(110)), newSampledCell("live", "raft", "crash", t5, 6, from(120)),
 		newSampledCell("live", "zookeeper", "crash", t3, 6, from(130)), newSampledCell("live", "hashicorp", "pause", t3, 6, from(140)),
 		newSampledCell("sim", "raft", "pause", t3, 9, from(999)), newSampledCell("sim", "raft", "crash", t5, 9, from(100)), newSampledCell("sim", "raft", "crash", t3, 9, from(90)),
-		newSampledCell("sim", "zab", "crash", t3, 9, from(200)), newSampledCell("sim", "zookeeper", "crash", t3, 9, from(1)),
+		newSampledCell("sim", "zab", "crash", t3, 9, from(200)), newSampledCell("sim", "zab", "crash", t5, 9, from(200)),
+		newSampledCell("live", "zookeeper", "crash", t5, 6, from(130)), newSampledCell("sim", "zookeeper", "crash", t5, 9, from(1)),
 	}
 	var got []string
 	for _, c := range LiveVsSimulated(table, 1) {
@@ -56,7 +57,7 @@ func TestLiveCellsAreComparedWithMatchingSimulatedCells(t *testing.T) {
 		got = append(got, fmt.Sprint(c.Live, " ", c.Simulated, " ", c.Case, " ", c.Swept[0].Value, " ", strings.Join(names, ","), " ", c.Measures[1].Simulated.Median))
 	}
 	const measures = " elect_ms,detect_ms,vote_ms,activate_ms,outage_ms"
-	if want := []string{"raft raft crash 3" + measures + " 94", "raft raft crash 5" + measures + " 104", "zookeeper zab crash 3" + measures + " 204"}; !slices.Equal(got, want) {
+	if want := []string{"raft raft crash 3" + measures + " 94", "raft raft crash 5" + measures + " 104", "zookeeper zab crash 3" + measures + " 204", "zookeeper zookeeper crash 5" + measures + " 5"}; !slices.Equal(got, want) {
 		t.Errorf("%q", got)
 	}
 }

@@ -59,6 +59,10 @@ type Simulated struct {
 	// Live.Revision.
 	Goroutines bool
 	Revision   int
+
+	// ModelMachine is empty if the simulation runs the system's own code. Otherwise the simulation is only a
+	// model of the product, and ModelMachine names the machine on which its costs were measured.
+	ModelMachine string
 }
 
 // Live describes a system as real processes.
@@ -66,7 +70,7 @@ type Live struct {
 	Reads      []protocols.ReadMode
 	Faults     []fault.Kind // process faults; all live systems also have the network faults
 	Runtime    Runtime
-	Simulation string // name of the simulated counterpart; empty means the same system
+	Simulation string // simulated counterpart, if the results have no simulated cell of the same system
 
 	// Revision counts the corrections to the measurement. Increase it after a change that makes stored trials
 	// wrong. The command "make reference" then measures the cells of this system again.
@@ -179,6 +183,32 @@ func (s *System) Revision(live, faults bool) int {
 		return s.Sim.Revision
 	}
 	return 0
+}
+
+// IsModel reports whether the cells of a system in a mode are a model of a product. Such cells must never
+// be labelled or counted as the product.
+func IsModel(system, mode string) bool {
+	i := index(system)
+	return mode == "sim" && i >= 0 && systems[i].Sim != nil && systems[i].Sim.ModelMachine != ""
+}
+
+// ModelNote returns a sentence that describes the model of a system. The system must have a model.
+func ModelNote(system string) string {
+	s := Of(system)
+	return fmt.Sprintf("the %[1]s model is our %s with the costs of %[1]s's processes and connections, measured on %[3]s", s.Title, Of(s.Protocol).Title, s.Sim.ModelMachine)
+}
+
+// NameIn returns the name of a system in tables. It marks a model, as in "zookeeper model".
+func NameIn(system, mode string) string { return system + modelSuffix(system, mode) }
+
+// TitleIn returns the name of a system in figures. It marks a model, as in "ZooKeeper model".
+func TitleIn(system, mode string) string { return Of(system).Title + modelSuffix(system, mode) }
+
+func modelSuffix(system, mode string) string {
+	if IsModel(system, mode) {
+		return " model"
+	}
+	return ""
 }
 
 // ProductOf returns the product with a name, or nil.

@@ -68,6 +68,8 @@ var systems = []*System{
 	},
 	{
 		Name: "zookeeper", Title: "ZooKeeper", Protocol: "zab", Product: zooKeeper,
+		Sim: &Simulated{Reads: reads{local, sync}, Faults: allKindsExcept(fault.Transfer),
+			ModelMachine: "an AMD EPYC whose 2 cores all servers share"},
 		Live:     &Live{Reads: reads{local, sync}, Faults: withProcessFaults(), Runtime: JVM, Simulation: "zab"},
 		Defaults: zooSampleCfg, Forwards: true,
 		Columns: []string{"connect_retries", "votes_unheard", "writes_lost"},

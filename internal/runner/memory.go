@@ -46,7 +46,7 @@ func trialMemory(cell *run.Cell) float64 {
 		entries *= servers
 	}
 	operations := w.Rate * time.Duration(s.Observe).Seconds() * (bytesPerOperation + bytesPerLogEntry*entries)
-	if catalog.Of(cell.System).Product != nil && len(s.Faults) == 0 {
+	if p := catalog.Of(cell.System).Product; p != nil && !catalog.IsModel(cell.System, string(cell.Mode)) && len(s.Faults) == 0 {
 		// A product's library leaves garbage with every write, and without faults all writes succeed.
 		operations += min(2*operations*(1-w.Reads), HeapLimit)
 	}

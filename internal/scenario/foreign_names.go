@@ -165,7 +165,7 @@ var foreignValues = []foreignName{
 	{"arrivals", "uniform fixed", "constant", ""},
 	{"mode", "simulation simulated simulator", "sim", ""},
 	{"mode", "real", "live", ""},
-	{"systems", "zk", "zookeeper", `or "zab" in mode "sim"`},
+	{"systems", "zk", "zookeeper", `which is a model in mode "sim"`},
 	{"systems", "consul", "consul-server", `or "hashicorp" in mode "sim"`},
 	{"systems", "hashicorpRaft nomad vault", "hashicorp", ""},
 	{"systems", "etcdRaft", "etcd", ""},

@@ -307,10 +307,10 @@ trials = 1
 		`x.toml:12: run[1].systems: is empty; write for instance systems = ["raft", "zab"]`},
 	{`a system in a world that it cannot run in`, `[[run]]
 mode = "sim"
-systems = ["zookeeper"]
+systems = ["etcd-server"]
 trials = 1
 `,
-		`x.toml:12: run[1].systems[0]: zookeeper does not run in mode "sim"; write "live", or remove it`},
+		`x.toml:12: run[1].systems[0]: etcd-server does not run in mode "sim"; write "live", or remove it`},
 	{`a fault that no live system has`, `[[run]]
 mode = "live"
 systems = ["hashicorp"]

@@ -26,7 +26,7 @@ var floors = [][]string{
 	{"protocols", ".", "internal/glob", "internal/headline", "internal/owned", "internal/sourcesum"},
 	{"bench/random", "internal/limit", "internal/ballot", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric"},
-	{"internal/catalog", "internal/faultstate", "internal/tcp"},
+	{"internal/catalog", "internal/faultstate", "internal/zkmodel", "internal/tcp"},
 	{"results"},
 	{"internal/analysis", "internal/stamp"},
 	{"bench", "bench/verdict", "bench/trace"},

@@ -67,6 +67,9 @@ func axisLabel(expression string) string {
 func (s *Source) valueName(key, value string) string {
 	switch key {
 	case "system":
+		if system, isModel := strings.CutSuffix(value, " model"); isModel {
+			return catalog.TitleIn(system, "sim")
+		}
 		return SystemName(value)
 	case "mode":
 		return map[string]string{"sim": "simulated", "live": "real"}[value]

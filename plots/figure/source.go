@@ -110,7 +110,7 @@ type layout struct {
 func dimensionValue(c *verdict.Cell, key string) string {
 	switch key {
 	case "system":
-		return c.System
+		return catalog.NameIn(c.System, c.Mode) // a model never shares a row or a panel with its product
 	case "mode":
 		return c.Mode
 	case "case":
@@ -191,8 +191,10 @@ type placement struct {
 // placements assigns cells to panels, series and points. The result is in cell order.
 func (s *Source) placements(cells []*verdict.Cell, l layout) (all []placement) {
 	seen := map[string]bool{}
-	shown := func(c *verdict.Cell) bool { return slices.Contains(cells, c) }
 	for _, c := range cells {
+		shown := func(o *verdict.Cell) bool {
+			return slices.Contains(cells, o) && (o.System != c.System || catalog.IsModel(o.System, o.Mode) == catalog.IsModel(c.System, c.Mode))
+		}
 		settings := s.settingsOf(c)
 		var expand func(p placement, keys []string)
 		expand = func(p placement, keys []string) {
@@ -461,8 +463,9 @@ func (s *Source) seriesLabel(f *Figure, l layout, p placement, among []placement
 			parts = append(parts, name)
 		}
 	}
-	if len(parts) == 0 {
-		return s.valueName("system", p.series.System)
+	showsSystem := l.x == "system" || l.panel == "system" || slices.Contains(l.by, "system")
+	if len(parts) == 0 || !showsSystem && catalog.IsModel(p.series.System, p.mode) {
+		parts = slices.Insert(parts, 0, catalog.TitleIn(p.series.System, p.mode))
 	}
 	return strings.Join(parts, ", ")
 }

@@ -40,7 +40,7 @@ func (f *Figure) WritersNote(cells []Placed) string {
 	asked, compared := false, false
 	for _, p := range cells {
 		elsewhere, explicit := writerPlacement(p.Cell.Settings)
-		switch name := SystemName(p.Cell.System); {
+		switch name := catalog.TitleIn(p.Cell.System, p.Cell.Mode); {
 		case !elsewhere:
 		case catalog.Of(p.Cell.System).Forwards:
 			compared = true

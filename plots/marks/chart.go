@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 )
 
@@ -52,8 +53,11 @@ func (p *chart) panelTitles() []string {
 }
 
 // hasCounterpart reports whether the chart has a series with the same system and key as s in the given mode.
-// It returns false if s itself has that mode.
+// It returns false if s itself has that mode. A model and its product are no counterparts.
 func (p *chart) hasCounterpart(s *figure.Series, mode string) (is bool) {
+	if catalog.IsModel(s.System, "sim") {
+		return false
+	}
 	p.forEachSeries(func(o *figure.Series) {
 		is = is || s.Mode != mode && o.Mode == mode && o.System == s.System && o.Key == s.Key
 	})

@@ -16,6 +16,7 @@ import (
 
 	"github.com/BurntSushi/toml"
 
+	"raftzab/internal/catalog"
 	"raftzab/internal/store"
 	"raftzab/plots/figure"
 	"raftzab/plots/summary"
@@ -251,5 +252,11 @@ func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, te
 	if versions != "" {
 		c.addf("Measured: %s", versions)
 	}
-	return d.withFooter(versions), c.String(), table, nil
+	footer := versions
+	if i := slices.IndexFunc(cells, func(p figure.Placed) bool { return catalog.IsModel(p.Cell.System, p.Cell.Mode) }); i >= 0 {
+		model := catalog.Of(cells[i].Cell.System)
+		c.addf("%s", catalog.ModelNote(model.Name))
+		footer = strings.TrimPrefix(fmt.Sprintf("%s; %s model, with costs from %s", versions, model.Title, model.Sim.ModelMachine), "; ")
+	}
+	return d.withFooter(footer), c.String(), table, nil
 }

@@ -10,6 +10,7 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
+	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -68,12 +69,13 @@ func rateSeriesOf(d *results.Data, of figure.Placed) (c rateSeries, ok bool) {
 func drawRates(d *results.Data, cells []figure.Placed, trials trialCount) (drawing, bool) {
 	var panels [][]rateSeries
 	top, end := 0.0, 0.0
+	title := func(s rateSeries) string { return catalog.TitleIn(s.Cell.System, s.Cell.Mode) }
 	for _, of := range cells {
 		c, ok := rateSeriesOf(d, of)
 		if !ok {
 			continue
 		}
-		shares := func(p []rateSeries) bool { return p[0].Cell.System == c.Cell.System && p[0].Panel == c.Panel }
+		shares := func(p []rateSeries) bool { return title(p[0]) == title(c) && p[0].Panel == c.Panel }
 		at := slices.IndexFunc(panels, shares)
 		if at < 0 {
 			at, panels = len(panels), append(panels, nil)
@@ -87,7 +89,7 @@ func drawRates(d *results.Data, cells []figure.Placed, trials trialCount) (drawi
 	}
 	p := &chart{panels: make([]figure.Panel, len(panels))}
 	for i, series := range panels {
-		p.panels[i].Title = figure.SystemName(series[0].Cell.System)
+		p.panels[i].Title = title(series[0])
 	}
 	sample := func(live bool) func(draw.Canvas, vg.Length, vg.Length, vg.Length) {
 		return func(c draw.Canvas, left, right, y vg.Length) {

@@ -105,7 +105,7 @@ func systemName(c *results.Cell) string {
 	if c.Mode == "live" {
 		return "live " + c.System
 	}
-	return c.System
+	return catalog.NameIn(c.System, c.Mode)
 }
 
 // macroName replaces the characters that are not allowed in a macro name with hyphens.

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -159,7 +160,7 @@ func (s *Scenario) Files() []results.File { return s.Data.Files() }
 func (s *Scenario) Notes() (all []string) {
 	for _, c := range s.Data.Manifest.Cells {
 		for _, n := range c.Notes {
-			if text := c.System + " (" + c.Mode + "): " + n; !slices.Contains(all, text) {
+			if text := catalog.NameIn(c.System, c.Mode) + " (" + c.Mode + "): " + n; !slices.Contains(all, text) {
 				all = append(all, text)
 			}
 		}

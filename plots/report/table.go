@@ -74,7 +74,7 @@ func (s *Scenario) sweptKeys() (keys []string) {
 
 // cellColumns returns the leading columns of a row, which identify a cell.
 func cellColumns(system, mode, of string, swept []results.Setting, keys []string) []string {
-	row := []string{system, mode, of}
+	row := []string{catalog.NameIn(system, mode), mode, of}
 	for _, key := range keys {
 		value := ""
 		for _, x := range swept {

@@ -1,0 +1,43 @@
+//go:build !js
+
+package run
+
+import (
+	"cmp"
+	"math/rand/v2"
+
+	"raftzab/bench/sim"
+	"raftzab/internal/catalog"
+	"raftzab/internal/zkmodel"
+	"raftzab/protocols"
+	"raftzab/zab"
+)
+
+var zookeeperModelNotes = []string{catalog.ModelNote("zookeeper"),
+	"the model has costs only for a change of leader; a JVM starts at once, and reads and writes cost the same as in zab",
+	"the model's costs grow with the number of voters, because they share the cores; it was tested with three and five voters"}
+
+// openZooKeeperModel opens a worker for zookeeper in mode "sim".
+var openZooKeeperModel = simOpener("zab", func(s *Settings, voters, observers []NodeID) factory[zkmodel.Message] {
+	cfg := zabConfig(s)
+	cfg.Voters, cfg.Observers = voters, observers
+	roundTrip := 2 * cmp.Or(s.Clients.Delay, &s.Network.Delay).Mean()
+	return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[zkmodel.Message] {
+		cfg := cfg
+		cfg.ID = id
+		return zkmodel.New(cfg, roundTrip, r, rng)
+	}
+}, zab.ElectionKind, zkmodel.KindName, nil, (*zkmodel.Message).Summary, func(cfg *sim.Config[zkmodel.Message]) { cfg.Route = zkmodel.Route })
+
+// checkZooKeeperModel returns the settings that only real servers support, or that need datagrams.
+func checkZooKeeperModel(s *Settings) (unsupported []Unsupported) {
+	for _, use := range s.features(Sim) {
+		switch use.feature {
+		case "zab.jvm", "zab.jvm_warmup":
+			unsupported = append(unsupported, Unsupported{use.key, `the model of ZooKeeper runs no JVM; set the key only in a [[run]] with mode = "live"`})
+		case "network.channel":
+			unsupported = append(unsupported, Unsupported{use.key, noDatagrams + "; remove it, or remove zookeeper from systems"})
+		}
+	}
+	return unsupported
+}
