@@ -27,7 +27,7 @@ func TestVerifyReportsDifferences(t *testing.T) {
 		"a text of old": {"manifest.json", `title = \"Small\"`, `titel = \"Small\"`, "different  results/small  this program rejects the scenario: the scenario in results/small/manifest.json: "},
 		"a cell":        {"manifest.json", `"case":"crash"`, `"case":"cash"`, "different  results/small/manifest.json, small sim raft cash"},
 		"a verdict":     {"manifest.json", `"verdict":"refuted"`, `"verdict":"holds"`, "Reads are answered.  holds in the manifest, of commit"},
-		"a number":      {"manifest.json", `"value":`, `"value":1`, `now {"of":"case = crash: median(raft.reads)","value":6,"n":5}`},
+		"a number":      {"manifest.json", `"value":`, `"value":1`, `now {"of":"case = crash: median(raft.reads)","value":57,"n":5}`},
 	} {
 		before := read(t, filepath.Join(dir, c.name))
 		edit(t, dir, c.name, c.from, c.to)
