@@ -37,7 +37,7 @@ var systems = []*System{
 	{
 		Name: "hashicorp", Title: "hashicorp/raft", Protocol: "raft",
 		Product: &Product{Name: "hashicorp", Title: "hashicorp/raft", Library: "github.com/hashicorp/raft"},
-		Sim: &Simulated{Reads: reads{local, leader}, Goroutines: true, Faults: []fault.Kind{
+		Sim: &Simulated{Reads: reads{local, leader}, Goroutines: true, Revision: 1, Faults: []fault.Kind{
 			fault.Crash, fault.PowerOff, fault.Restart, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Disk, fault.Transfer,
 		}},
 		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withProcessFaults(fault.Transfer)},
