@@ -23,7 +23,7 @@ var keyNames = map[string]keyName{
 	"cluster.behind":        {"servers that lack entries", "servers behind: %s"},
 	"network.delay":         {"one-way delay (ms)", "delay %s"},
 	"network.loss":          {"packet loss", "loss %s"},
-	"network.rto_min":       {"TCP's first retransmission timeout (ms)", "first retransmission after %s"},
+	"network.rto_min":       {"TCP's minimum retransmission timeout (ms)", "retransmission after at least %s"},
 	"network.rto_max":       {"TCP's longest retransmission timeout (ms)", "TCP retransmissions at most %s apart"},
 	"disk.fsync":            {"fsync (ms)", "fsync %s"},
 	"raft.election_timeout": {"election timeout, minimum (ms)", "timeout %s"},
