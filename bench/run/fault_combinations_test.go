@@ -22,6 +22,7 @@ func TestCombinationsOfFaultsAndKeys(t *testing.T) {
 		holds              func(*results.Trial) bool
 	}{
 		{"a request and probes", "raft", withProbes + "observe = \"1s\"\nrequest = [{at = \"2s\", to = \"leader\", write = 1}]", []string{blink}, idle("")},
+		{"a request and a failed disk", "raft", "observe = \"2s\"\nrequest = [{at = \"2s\", to = \"leader\", write = 1}]", []string{`{at = "2s", kind = "disk", target = "follower", fail = true}`}, idle("")},
 		{"each read starts at the leader", "raft", "observe = \"1s\"\nworkload = {clients = 1, reads = 0.5, read_mode = \"leader\", find_leader = \"each\"}",
 			[]string{blink}, func(r *results.Trial) bool { return r.Reads > 0 }},
 		{"a phase and an observer", "raft", "cluster.observers = 1", []string{`{at = "2s", kind = "crash", target = "leader", phase = "heartbeat"}`}, causedBy(0)},

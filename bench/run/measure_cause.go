@@ -288,7 +288,7 @@ func (h *trialHandler) leaderHasSurvived() bool {
 	if h.scheduler.hasForegroundLeft() || h.probed && h.cause.awaitsWrite() {
 		return false
 	}
-	return !h.failover.begun || h.failover.activeAt == 0 && !h.suspectInForce() && h.leaderIsHealthy()
+	return h.cause.leads || h.failover.inProgress() && !h.suspectInForce() && h.leaderIsHealthy()
 }
 
 // awaitsMajorFault reports whether a later fault may replace the failover that was measured.

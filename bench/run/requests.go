@@ -25,7 +25,8 @@ func (q *requestSender) reset(s *Settings, protocol string, probed bool) {
 		return
 	}
 	q.seq = make([]uint32, s.memberCount()+1)
-	if probed || s.Staged() || s.Workload.Clients > 0 {
+	failsDisk := slices.ContainsFunc(s.Faults, func(f FaultSpec) bool { return f.Fail }) // a probe writes once to cause the fsync
+	if probed || failsDisk || s.Staged() || s.Workload.Clients > 0 {
 		all := s.workloadConfig(protocol)
 		q.reserved = max(all.Sessions(), all.Limit(), 2*uint32(s.Cluster.Voters))
 	}
