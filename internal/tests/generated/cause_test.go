@@ -87,7 +87,7 @@ func (o *columnOracle) stopsLeader(i int, l leadership) bool {
 	v.outages = outages{down: setOf(o.Cluster.Absent...)}
 	if i > 0 {
 		v.outages = o.moments[i-1].foreground
-		v.restart(m.started, o.voters)
+		o.restart(&v, m.started)
 	}
 	worked := v.isWorking(l.leader, l.epoch, o.voters)
 	v.outages = m.foreground
@@ -106,7 +106,7 @@ func (o *columnOracle) worksAfter(i int, l leadership) bool {
 			return v.isWorking(l.leader, l.epoch, o.voters)
 		}
 		first := o.viewBefore(m.at)
-		first.restart(m.started, o.voters)
+		o.restart(&first, m.started)
 		if m.at <= l.to && works(first) || slices.ContainsFunc(o.views, func(v view) bool { return m.at <= v.at && v.at < until && works(v) }) {
 			return true
 		}

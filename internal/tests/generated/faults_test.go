@@ -91,18 +91,9 @@ func (o *faultOracle) step(r reading, c *change) (all []reading) {
 		r.ongoing = outages{}
 		return []reading{r}
 	}
-	// Chaos can act at this instant too. So another fault may see any state that the trace has at this instant.
-	views := []view{o.viewBefore(c.at)}
-	if slices.ContainsFunc(o.plans, func(p plan) bool { return p.Kind == fault.Chaotic && p.due <= c.at }) {
-		for _, v := range o.views {
-			if v.at == c.at && len(views) <= maxServers {
-				views = append(views, v)
-			}
-		}
-	}
-	for _, v := range views {
+	for _, byChaos := range o.chaosOutages(&r, c) {
 		next := r
-		next.byChaos = outages{down: v.down &^ r.ongoing.down, paused: v.paused &^ r.ongoing.paused}
+		next.byChaos = byChaos
 		for _, repeats := range []bool{false, true} {
 			for i := range o.plans {
 				if repeats == (o.plans[i].toggles != nil) {
@@ -113,6 +104,39 @@ func (o *faultOracle) step(r reading, c *change) (all []reading) {
 		all = append(all, o.tryAll(next, 0, c.at)...)
 	}
 	return all
+}
+
+// chaosOutages returns the sets of servers that chaos may keep from running when another fault acts at the
+// instant of c. Chaos can act at the same instant, and can have stopped a server that was down already.
+func (o *faultOracle) chaosOutages(r *reading, c *change) []outages {
+	if !o.chaosIsDue(r, c.at) {
+		return []outages{{}}
+	}
+	before := o.viewBefore(c.at)
+	all := []outages{{down: before.down &^ r.ongoing.down, paused: before.paused &^ r.ongoing.paused}}
+	add := func(x outages) {
+		x.cut = 0
+		if !slices.Contains(all, x) {
+			all = append(all, x)
+		}
+	}
+	add(c.state.outages)
+	for _, v := range o.views {
+		if v.at == c.at {
+			add(v.outages)
+		}
+	}
+	return all
+}
+
+// chaosIsDue reports whether a chaos is in force at the time t, or can begin then.
+func (o *faultOracle) chaosIsDue(r *reading, t Time) bool {
+	for i, p := range o.plans {
+		if p.Kind == fault.Chaotic && p.due <= t && !r.progress[i].over {
+			return true
+		}
+	}
+	return false
 }
 
 // tryAll returns the readings that can follow if the faults from the i-th on try to begin at the time t. When a
@@ -198,7 +222,7 @@ func (o *faultOracle) changesAt(t Time) bool {
 // viewFor returns the cluster in which a fault chooses its target, after the earlier faults of the instant t.
 func (o *faultOracle) viewFor(r *reading, t Time) view {
 	v := o.viewBefore(t)
-	v.restart(r.started, o.voters)
+	o.restart(&v, r.started)
 	v.outages = r.outages(o.plans, -1)
 	v.down, v.paused = v.down|r.byChaos.down, v.paused|r.byChaos.paused
 	return v
@@ -255,7 +279,13 @@ func (o *faultOracle) hasChaos() bool {
 	return slices.ContainsFunc(o.plans, func(p plan) bool { return p.Kind == fault.Chaotic })
 }
 
-// mayBeUnseen reports whether the i-th fault may have had an effect that the readings do not follow.
+// mayBeUnseen reports whether the i-th fault may have had an effect that the readings do not follow. A repair
+// can end a fault of a chaos. And a fault that covers this one can end after the last event of the trace.
 func (o *faultOracle) mayBeUnseen(r *reading, i int) bool {
+	for k := range o.plans {
+		if k != i && r.progress[i].held != 0 && r.nextStep(&o.plans[k], k) != never && o.viewBefore(never).stopped() == o.servers {
+			return true
+		}
+	}
 	return o.plans[i].isRepair() && o.hasChaos()
 }

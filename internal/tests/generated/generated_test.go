@@ -8,6 +8,7 @@ package generated
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -180,9 +181,12 @@ func checkTrial(cell *run.Cell, trial int, probed bool, measured int) (row resul
 	}
 	readings, err := faults.readings()
 	for i := range readings {
-		err = (&columnOracle{faults, &readings[i], &row, h.leaderships()}).check()
-		if err == nil {
-			break
+		objection := (&columnOracle{faults, &readings[i], &row, h.leaderships()}).check()
+		if objection == nil {
+			return row, nil
+		}
+		if err == nil || !strings.Contains(err.Error(), objection.Error()) {
+			err = errors.Join(err, objection)
 		}
 	}
 	return row, err

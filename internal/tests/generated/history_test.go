@@ -142,11 +142,11 @@ func (v *view) leader() (leader NodeID) {
 	return leader
 }
 
-// restart gives servers the status that they have just after a start.
-func (v *view) restart(servers, voters set) {
+// restart gives servers the status that they have just after a start. In Zab, all servers first look for a leader.
+func (h *history) restart(v *view, servers set) {
 	for _, id := range servers.servers() {
 		v.status[id] = protocols.Status{}
-		if !voters.has(id) {
+		if !h.voters.has(id) && h.cell.System != "zab" {
 			v.status[id].Role = protocols.Observer
 		}
 	}
