@@ -39,8 +39,8 @@ func TestCombinationsOfFaultsAndKeys(t *testing.T) {
 			`{at = "3s", kind = "crash", target = "leader", ready = true}`, `{at = "4s", kind = "heal", from = "leader", both = true}`}, causedBy(1)},
 		{"a long outage after a short one", "zab", withProbes, []string{blink, `{at = "3s", kind = "pause", target = "leader", for = "1s"}`},
 			func(r *results.Trial) bool { return r.LeaderStayed == 1 && r.OutageMS > 1000 }},
-		{"a leader that another fault has paused", "zab", "observe = \"3s\"", []string{`{at = "2s", kind = "clock", target = "leader", skew = "1ms", measure = true}`,
-			`{at = "3s", kind = "pause", target = "leader"}`}, func(r *results.Trial) bool { return math.IsNaN(float64(r.LeaderStayed)) }},
+		{"a leader that another fault has paused", "raft", "observe = \"3s\"", []string{`{at = "2s", kind = "clock", target = "leader", skew = "1ms", measure = true}`,
+			`{at = "3s", kind = "pause", target = [1, 2, 3]}`}, func(r *results.Trial) bool { return math.IsNaN(float64(r.LeaderStayed)) }},
 		{"a system that is closed before its row is made", "hashicorp", "", []string{`{at = "2s", kind = "crash", target = "follower"}`},
 			func(r *results.Trial) bool { return r.LeaderStayed == 1 }},
 	} {

@@ -28,7 +28,7 @@ func (o *columnOracle) possibleCauses() (all []cause, mayBeEmpty bool) {
 				continue
 			}
 			during = append(during, cause{m, l})
-			if o.counts(m.plan) && o.stopsLeader(i, l) && !o.worksAfter(i, l) {
+			if o.counts(m.plan) && o.stopsLeader(i, l) && !o.worksAfter(i, l) && o.foundWorking(m.plan, l) {
 				stop = i
 			}
 		}
@@ -83,15 +83,25 @@ func (o *columnOracle) causesAt(during []cause, stop moment) []cause {
 // stopsLeader reports whether the i-th moment takes the majority from a working leader. It ignores the outages
 // of background faults.
 func (o *columnOracle) stopsLeader(i int, l leadership) bool {
-	m, v := o.moments[i], o.viewBefore(o.moments[i].at)
+	after := view{outages: o.moments[i].foreground}
+	return o.worksBefore(i, l) && after.reaches(l.leader, o.voters).size() <= o.voters.size()/2
+}
+
+// foundWorking reports whether a failing disk found a working leader when the fault began. The process ends
+// later, and the leader may have recovered from another fault in between. Other faults stop a leader at once.
+func (o *columnOracle) foundWorking(plan int, l leadership) bool {
+	return !o.plans[plan].Fail || o.worksBefore(slices.IndexFunc(o.moments, func(m moment) bool { return m.plan == plan }), l)
+}
+
+// worksBefore reports whether a leader works just before the i-th moment.
+func (o *columnOracle) worksBefore(i int, l leadership) bool {
+	v := o.viewBefore(o.moments[i].at)
 	v.outages = outages{down: setOf(o.Cluster.Absent...)}
 	if i > 0 {
 		v.outages = o.moments[i-1].foreground
-		o.restart(&v, m.started)
+		o.restart(&v, o.moments[i].started)
 	}
-	worked := v.isWorking(l.leader, l.epoch, o.voters)
-	v.outages = m.foreground
-	return worked && v.reaches(l.leader, o.voters).size() <= o.voters.size()/2
+	return v.isWorking(l.leader, l.epoch, o.voters)
 }
 
 // worksAfter reports whether a leader works again at any time after the i-th moment.

@@ -17,7 +17,8 @@ type faultOracle struct {
 	*history
 	plans    []plan
 	initial  state
-	measured int // position in the file of the fault with measure = true, or -1
+	horizon  Time // the trial has run at least until this time
+	measured int  // position in the file of the fault with measure = true, or -1
 }
 
 // readings returns the readings that agree with the whole trace. It returns an error if there is none.
@@ -33,7 +34,7 @@ func (o *faultOracle) readings() ([]reading, error) {
 		if len(changes) > 0 && (changes[0].at < next || changes[0].at == next && changes[0].died == 0) {
 			c, changes = changes[0], changes[1:]
 		}
-		if c.at > o.end {
+		if c.at > o.horizon {
 			return all, nil
 		}
 		var kept []reading
@@ -46,7 +47,7 @@ func (o *faultOracle) readings() ([]reading, error) {
 				}
 			}
 		}
-		if kept == nil && c.at == o.end && c.state == actual {
+		if kept == nil && c.at == o.horizon && c.state == actual {
 			return all, nil // the trial has ended just before the faults of this instant
 		} else if kept == nil {
 			return nil, fmt.Errorf("at %v: %s", time.Duration(c.at), objection)
@@ -280,12 +281,10 @@ func (o *faultOracle) hasChaos() bool {
 }
 
 // mayBeUnseen reports whether the i-th fault may have had an effect that the readings do not follow. A repair
-// can end a fault of a chaos. And a fault that covers this one can end after the last event of the trace.
+// can end a fault of a chaos. And if no server runs, a trial can continue long after its last event.
 func (o *faultOracle) mayBeUnseen(r *reading, i int) bool {
-	for k := range o.plans {
-		if k != i && r.progress[i].held != 0 && r.nextStep(&o.plans[k], k) != never && o.viewBefore(never).stopped() == o.servers {
-			return true
-		}
+	if g := &r.progress[i]; (!g.begun || g.held != 0) && o.horizon < o.Limit.Time() && o.viewBefore(never).stopped() == o.servers {
+		return true
 	}
 	return o.plans[i].isRepair() && o.hasChaos()
 }

@@ -175,7 +175,10 @@ func checkTrial(cell *run.Cell, trial int, probed bool, measured int) (row resul
 	case violation != nil:
 		return row, fmt.Errorf("violated: %s", violation.What)
 	}
-	faults := &faultOracle{history: h, plans: h.drawPlans(), initial: initialState(h.Settings), measured: measured}
+	faults := &faultOracle{history: h, plans: h.drawPlans(), initial: initialState(h.Settings), horizon: h.end, measured: measured}
+	if row.Outcome == results.Censored {
+		faults.horizon = h.Limit.Time()
+	}
 	if len(faults.plans) > 0 && faults.plans[0].due < h.laggingSince() {
 		return row, nil // the faults wait for cluster.behind, so their times are unknown
 	}
