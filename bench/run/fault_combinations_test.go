@@ -22,6 +22,7 @@ func TestCombinationsOfFaultsAndKeys(t *testing.T) {
 		holds              func(*results.Trial) bool
 	}{
 		{"a request and probes", "raft", withProbes + "observe = \"1s\"\nrequest = [{at = \"2s\", to = \"leader\", write = 1}]", []string{blink}, idle("")},
+		{"a request and a failed disk", "raft", "observe = \"2s\"\nrequest = [{at = \"2s\", to = \"leader\", write = 1}]", []string{`{at = "2s", kind = "disk", target = "follower", fail = true}`}, idle("")},
 		{"each read starts at the leader", "raft", "observe = \"1s\"\nworkload = {clients = 1, reads = 0.5, read_mode = \"leader\", find_leader = \"each\"}",
 			[]string{blink}, func(r *results.Trial) bool { return r.Reads > 0 }},
 		{"a phase and an observer", "raft", "cluster.observers = 1", []string{`{at = "2s", kind = "crash", target = "leader", phase = "heartbeat"}`}, causedBy(0)},
@@ -38,8 +39,8 @@ func TestCombinationsOfFaultsAndKeys(t *testing.T) {
 			`{at = "3s", kind = "crash", target = "leader", ready = true}`, `{at = "4s", kind = "heal", from = "leader", both = true}`}, causedBy(1)},
 		{"a long outage after a short one", "zab", withProbes, []string{blink, `{at = "3s", kind = "pause", target = "leader", for = "1s"}`},
 			func(r *results.Trial) bool { return r.LeaderStayed == 1 && r.OutageMS > 1000 }},
-		{"a leader that another fault has paused", "zab", "observe = \"3s\"", []string{`{at = "2s", kind = "clock", target = "leader", skew = "1ms", measure = true}`,
-			`{at = "3s", kind = "pause", target = "leader"}`}, func(r *results.Trial) bool { return math.IsNaN(float64(r.LeaderStayed)) }},
+		{"a leader that another fault has paused", "raft", "observe = \"3s\"", []string{`{at = "2s", kind = "clock", target = "leader", skew = "1ms", measure = true}`,
+			`{at = "3s", kind = "pause", target = [1, 2, 3]}`}, func(r *results.Trial) bool { return math.IsNaN(float64(r.LeaderStayed)) }},
 		{"a system that is closed before its row is made", "hashicorp", "", []string{`{at = "2s", kind = "crash", target = "follower"}`},
 			func(r *results.Trial) bool { return r.LeaderStayed == 1 }},
 	} {

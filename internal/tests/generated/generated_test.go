@@ -8,6 +8,7 @@ package generated
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -174,15 +175,21 @@ func checkTrial(cell *run.Cell, trial int, probed bool, measured int) (row resul
 	case violation != nil:
 		return row, fmt.Errorf("violated: %s", violation.What)
 	}
-	faults := &faultOracle{history: h, plans: h.drawPlans(), initial: initialState(h.Settings), measured: measured}
+	faults := &faultOracle{history: h, plans: h.drawPlans(), initial: initialState(h.Settings), horizon: h.end, measured: measured}
+	if row.Outcome == results.Censored {
+		faults.horizon = h.Limit.Time()
+	}
 	if len(faults.plans) > 0 && faults.plans[0].due < h.laggingSince() {
 		return row, nil // the faults wait for cluster.behind, so their times are unknown
 	}
 	readings, err := faults.readings()
 	for i := range readings {
-		err = (&columnOracle{faults, &readings[i], &row, h.leaderships()}).check()
-		if err == nil {
-			break
+		objection := (&columnOracle{faults, &readings[i], &row, h.leaderships()}).check()
+		if objection == nil {
+			return row, nil
+		}
+		if err == nil || !strings.Contains(err.Error(), objection.Error()) {
+			err = errors.Join(err, objection)
 		}
 	}
 	return row, err
