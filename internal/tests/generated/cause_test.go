@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"raftzab/bench/fault"
+	"raftzab/bench/random"
 	"raftzab/protocols"
 )
 
@@ -28,7 +29,7 @@ func (o *columnOracle) possibleCauses() (all []cause, mayBeEmpty bool) {
 				continue
 			}
 			during = append(during, cause{m, l})
-			if o.counts(m.plan) && o.stopsLeader(i, l) && !o.worksAfter(i, l) && o.foundWorking(m.plan, l) {
+			if o.counts(m.plan) && o.stopsLeader(i, l) && !o.worksAfter(i, l) && o.foundWorking(m.plan, l) && !o.chaosActsAt(m.at) {
 				stop = i
 			}
 		}
@@ -52,6 +53,19 @@ func (o *columnOracle) possibleCauses() (all []cause, mayBeEmpty bool) {
 // such a fault as soon as all servers follow.
 func (o *columnOracle) onlyStopsOthers(c cause) bool {
 	return o.plans[c.plan].is(fault.Crash, fault.PowerOff, fault.Restart, fault.Start, fault.Chaotic)
+}
+
+// chaosActsAt reports whether a chaos injects a fault at the time t, and so may stop the leader first. A random
+// time of a chaos practically never equals the time of another fault.
+func (o *columnOracle) chaosActsAt(t Time) bool {
+	for i, p := range o.plans {
+		since := t - o.progress[i].began
+		if p.Kind == fault.Chaotic && o.progress[i].begun && 0 <= since && since < p.For.Time() &&
+			(since == 0 || p.Every != nil && p.Every.Shape == random.Constant && since%p.Every.A == 0) {
+			return true
+		}
+	}
+	return false
 }
 
 // counts reports whether the i-th fault is in the foreground because of its kind, or is the chosen one.

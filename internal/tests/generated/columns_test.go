@@ -186,6 +186,7 @@ func (o *columnOracle) checkOutcome() error {
 		return o.expect("elect_ms", empty)
 	}
 	last, v := o.terms[len(o.terms)-1], o.views[len(o.views)-1]
+	v.down |= o.history.state.failing // these servers cannot acknowledge another write
 	worksNow := v.isWorking(last.leader, last.epoch, o.voters)
 	v.outages = o.moments[len(o.moments)-1].foreground
 	leads := v.leader() == last.leader && v.reaches(last.leader, o.voters).size() > o.voters.size()/2
@@ -252,6 +253,9 @@ func (o *columnOracle) checkStayed(l leadership) error {
 	isExplained := !ok
 	for i, m := range o.moments {
 		after := o.outageAfter(m.at)
+		if o.plans[m.plan].Fail { // times count from the fault, not from the fsync that fails
+			after = o.outageAfter(o.progress[m.plan].began)
+		}
 		isExplained = isExplained || math.Abs(after-outage) < 0.0011
 		if o.counts(m.plan) && o.stopsLeader(i, l) && (after > outage+0.0011 || !ok && !math.IsNaN(after) && o.row.Outcome == results.OK && o.Observe == 0) {
 			return fmt.Errorf("outage_ms is %v, but it is %v after fault[%d]", outage, after, o.plans[m.plan].index)
