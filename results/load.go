@@ -115,7 +115,7 @@ func countTrialRows(dir string, files []File) (n int) {
 // the others and returns an error that wraps fs.ErrNotExist.
 func (d *Data) Read(dir string, files []File) error {
 	d.Trials = slices.Grow(d.Trials, countTrialRows(dir, files)) // growing for each file would need twice the memory
-	var missing error // error of the first missing file
+	var missing error                                            // error of the first missing file
 	for _, file := range files {
 		path := filepath.Join(dir, file.Name)
 		text, err := os.ReadFile(path)

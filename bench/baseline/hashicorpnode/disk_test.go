@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
-	"raftzab/bench/baseline/hashicorp"
 	"raftzab/bench"
+	"raftzab/bench/baseline/hashicorp"
 	"raftzab/bench/kv"
 	"raftzab/protocols"
 )
