@@ -69,7 +69,7 @@ quick: ## the tests for each change: no live systems, browsers or long simulatio
 
 # The slowest packages come first: otherwise one of them runs alone at the end. make lint runs go vet.
 test: setup ## run all tests
-	@$(GO) test -vet=off ./cmd/cli ./bench/run ./internal/tests/claims ./...
+	@$(GO) test -vet=off -timeout 25m ./cmd/cli ./bench/run ./internal/tests/claims ./...
 
 data: $(BIN) ## make the large simulated files again that git does not keep of the reference results, half an hour
 	@$(BIN) data

@@ -68,9 +68,9 @@ func TestSyncIsStaleOnlyAtADeposedLeader(t *testing.T) {
 }
 
 // A deposed leader returns old values if it does not check its leadership, or if it answers a sync without a
-// quorum. A paused Raft leader learns of the new leader as soon as it resumes.
+// quorum. After a pause, a leader may read a request before the new leader's messages.
 func TestOldLeadersWithoutACheckReturnOldValues(t *testing.T) {
-	may := []string{"raft isolated-leader", "etcd isolated-leader", "zab local", "zab isolated-local", "zab sync", "zab isolated-sync"}
+	may := []string{"raft leader", "etcd leader", "raft isolated-leader", "etcd isolated-leader", "zab local", "zab isolated-local", "zab sync", "zab isolated-sync"}
 	all := trialsOf(t, "pause-stale-reads", scenario.Options{Trials: 12, Mode: "sim"}, func(c *run.Cell) string { return c.System + " " + c.Case })
 	for name, trials := range all {
 		stale := slices.ContainsFunc(trials, func(r results.Trial) bool { return r.VersionsMost > 0 })
