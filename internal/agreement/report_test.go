@@ -105,9 +105,12 @@ func TestEachKindOfCellHasASimulatedValue(t *testing.T) {
 		if c.loss > 0 || seen[c.quantity] {
 			continue
 		}
-		seen[c.quantity] = true
-		if p, err := c.simulate(t.Context(), 3); err != nil || p.Median == nil || *p.Median <= 0 {
-			t.Errorf("%s has no %s (error: %v)", c.name, c.quantity, err)
+		p, err := c.simulate(t.Context(), 3)
+		if err != nil {
+			t.Fatalf("%s: %v", c.name, err)
+		}
+		if p.Median != nil && *p.Median > 0 { // single cells can be censored
+			seen[c.quantity] = true
 		}
 	}
 	if len(seen) != 5 {
