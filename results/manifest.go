@@ -45,6 +45,7 @@ type Cell struct {
 	Checksum string          `json:"checksum,omitempty"` // checksum of all events, in hexadecimal
 	Settings json.RawMessage `json:"settings"`           // all settings that the system ran with
 	Notes    []string        `json:"notes,omitempty"`    // how the cell was treated differently from the others
+	Own      *OwnSystem      `json:"own,omitempty"`      // nil if the system is built in
 }
 
 // Skipped describes a cell that did not run because its system does not support a setting. A cell is skipped

@@ -93,7 +93,8 @@ func newEnvironment(s Scope, e *evaluation) map[string]any {
 		system := subMap(env, systemIdentifier(title))
 		for _, col := range results.Columns {
 			name := col.Name
-			if !slices.Contains(header, name) || col.Key || !catalog.Of(c.System).Measures(name) || s.Watched && !col.Observed {
+			lacks := catalog.BuiltIn(c.System) && !catalog.Of(c.System).Measures(name) // other systems may have any column
+			if !slices.Contains(header, name) || col.Key || lacks || s.Watched && !col.Observed {
 				continue
 			}
 			system[name] = newColumn(rowSelector{e: e, system: c.System, model: model, text: title + "." + name, probed: col.Probes}, name, trial)

@@ -6,6 +6,7 @@
 package catalog
 
 import (
+	"cmp"
 	"fmt"
 	"image/color"
 	"regexp"
@@ -151,11 +152,22 @@ func Add(s System) error {
 	return nil
 }
 
-// Rank returns the position of a system in legends: first the Raft systems, then the Zab systems, then
-// unknown ones.
-func Rank(name string) int {
+// numBuiltIn is the number of rows before the first call of Add.
+var numBuiltIn = len(systems)
+
+// BuiltIn reports whether every build of raftzab has the system.
+func BuiltIn(name string) bool {
+	i := index(name)
+	return i >= 0 && i < numBuiltIn
+}
+
+// Compare orders systems as legends do: first the built-in Raft systems, then the built-in Zab systems, then
+// all others by name.
+func Compare(a, b string) int { return cmp.Or(rank(a)-rank(b), cmp.Compare(a, b)) }
+
+func rank(name string) int {
 	switch i := index(name); {
-	case i < 0:
+	case !BuiltIn(name):
 		return 2 * len(systems)
 	case systems[i].Protocol == "zab":
 		return len(systems) + i

@@ -24,8 +24,8 @@ func TestLegendsGroupSystemsByProtocol(t *testing.T) {
 	if err := Add(System{Name: "mine", Protocol: "raft", Sim: &Simulated{}}); err != nil {
 		t.Fatal(err)
 	}
-	want := []string{"raft", "etcd", "consul-server", "mine", "zab", "mixed", "zookeeper", "unknown"}
-	if !slices.IsSortedFunc(want, func(a, b string) int { return Rank(a) - Rank(b) }) {
+	want := []string{"raft", "etcd", "consul-server", "zab", "mixed", "zookeeper", "absent", "mine", "unknown"}
+	if !slices.IsSortedFunc(want, Compare) {
 		t.Errorf("the order is not %v", want)
 	}
 }

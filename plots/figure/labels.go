@@ -41,15 +41,11 @@ var keyNames = map[string]keyName{
 	"fault[0].for":          {"length of the fault (ms)", "%s long"},
 }
 
-// SystemName returns the name of a system in figures.
+// SystemName returns the name of a built-in system in figures. For any system, see [results.Cell.Title].
 func SystemName(system string) string { return catalog.Of(system).Title }
 
-// Governs reports whether a key applies to a system. Keys in the sections [raft] and [zab] apply only to
-// systems with the protocol of the same name.
-func Governs(key, system string) bool {
-	section, _, _ := strings.Cut(key, ".")
-	return section != "raft" && section != "zab" || section == catalog.Of(system).Protocol
-}
+// Governs reports whether a key applies to a built-in system. For any system, see [results.Cell.Uses].
+func Governs(key, system string) bool { return (&results.Cell{System: system}).Uses(key) }
 
 var singleColumn = regexp.MustCompile(`^(?:[a-z]+\()?([a-z0-9_]+)(?:\))?$`)
 
@@ -70,7 +66,7 @@ func (s *Source) valueName(key, value string) string {
 		if system, isModel := strings.CutSuffix(value, " model"); isModel {
 			return catalog.TitleIn(system, "sim")
 		}
-		return SystemName(value)
+		return s.cellOf(value, "").Title()
 	case "mode":
 		return map[string]string{"sim": "simulated", "live": "real"}[value]
 	case "case":

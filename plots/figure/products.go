@@ -20,7 +20,12 @@ import (
 type Measured struct {
 	System, Day      string
 	Product, Version string // empty for this project's systems
+
+	own *results.OwnSystem // nil if the system is built in
 }
+
+// title returns the name of the system in figures.
+func (m Measured) title() string { return (&results.Cell{System: m.System, Own: m.own}).Title() }
 
 // MeasuredIn returns the live systems of the given cells, in legend order. If the argument cells is nil, it
 // uses all cells.
@@ -34,7 +39,7 @@ func MeasuredIn(d *results.Data, cells []Placed) (all []Measured) {
 			continue
 		}
 		origin := d.OriginOf(c)
-		m := Measured{System: c.System, Day: origin.Date.UTC().Format(time.DateOnly)}
+		m := Measured{System: c.System, Day: origin.Date.UTC().Format(time.DateOnly), own: d.Manifest.Own(c.System)}
 		for product, version := range origin.Versions {
 			if p := catalog.ProductOf(product); p != nil {
 				m.Product, m.Version = p.Title, strings.TrimPrefix(version, "v")
@@ -44,7 +49,7 @@ func MeasuredIn(d *results.Data, cells []Placed) (all []Measured) {
 			all = append(all, m)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Measured) int { return catalog.Rank(a.System) - catalog.Rank(b.System) })
+	slices.SortStableFunc(all, func(a, b Measured) int { return catalog.Compare(a.System, b.System) })
 	return all
 }
 
@@ -73,7 +78,7 @@ func Versions(all []Measured) string {
 		var names []string
 		for _, m := range days[day] {
 			if m.Product == "" {
-				names = append(names, SystemName(m.System))
+				names = append(names, m.title())
 			}
 		}
 		parts = append(parts, day+": "+strings.Join(append(names, Products(days[day])...), ", "))
@@ -89,11 +94,12 @@ func SpeedNote(measures []string, all []Measured) string {
 	var own []string
 	others, inGo := false, false
 	for _, m := range all {
+		registered := m.own != nil && m.own.Program != "" // its servers are nodes of raftzab
 		switch s := catalog.Of(m.System); {
-		case s.Live == nil || s.Live.Runtime != catalog.OwnProgram:
+		case !registered && (s.Live == nil || s.Live.Runtime != catalog.OwnProgram):
 			others, inGo = true, inGo || s.Live != nil && s.Live.Runtime == catalog.GoProgram
-		case !slices.Contains(own, s.Title):
-			own = append(own, s.Title)
+		case !slices.Contains(own, m.title()):
+			own = append(own, m.title())
 		}
 	}
 	if own == nil || !others || !slices.ContainsFunc(measures, speedColumns.MatchString) {

@@ -20,11 +20,12 @@ type Source struct {
 	file  File
 	scope verdict.Scope
 	rows  verdict.Data
+	looks map[string]results.Look // looks of the systems that are not built in
 }
 
 // NewSource returns a Source for d. The argument file provides the labels of the cases.
 func NewSource(d *results.Data, file File) *Source {
-	s := &Source{Data: d, file: file, scope: ScopeOf(d)}
+	s := &Source{Data: d, file: file, scope: ScopeOf(d), looks: ownLooks(d.Manifest.Cells)}
 	s.scope.Watched = false // Command-line flags may have excluded cells that figures need.
 	s.rows.Add(d.Trials...)
 	s.rows.AddReads(d.Reads...)
@@ -88,6 +89,7 @@ type Series struct {
 	Points       []Point       `json:",omitempty"`
 	Sample       metric.Sample `json:"-"`          // values of a cdf figure
 	Key          string        `json:",omitempty"` // raw scenario values that distinguish the series
+	Look         results.Look  `json:",omitzero"`  // set only if the system is not built in
 }
 
 // A Point holds the values of a series in one row or at one position on the horizontal axis.
@@ -263,7 +265,7 @@ func (s *Source) Panels(f *Figure) (panels []Panel, err error) {
 	l := f.layoutOf(cells, sweptKeys(s.scope))
 	placements := s.placements(cells, l)
 	if l.x == "system" {
-		slices.SortStableFunc(placements, func(a, b placement) int { return catalog.Rank(a.series.System) - catalog.Rank(b.series.System) })
+		slices.SortStableFunc(placements, func(a, b placement) int { return catalog.Compare(a.series.System, b.series.System) })
 	}
 	groups := [][]string{f.expressions()} // one group of expressions per panel
 	if f.Mark == Line || f.Mark == Dots || f.Mark == CDF {
@@ -307,11 +309,11 @@ func (s *Source) Placed(f *Figure) (all []Placed, err error) {
 		at := slices.IndexFunc(s.scope.Cells, func(o verdict.Cell) bool { return o.String() == c.String() })
 		cell := &s.Data.Manifest.Cells[at]
 		for _, p := range s.placements([]*verdict.Cell{c}, l) {
-			series := Series{System: c.System, Mode: c.Mode, Label: s.seriesLabel(f, l, p, placements), Key: p.seriesKey(l)}
+			series := Series{System: c.System, Mode: c.Mode, Label: s.seriesLabel(f, l, p, placements), Key: p.seriesKey(l), Look: s.looks[c.System]}
 			all = append(all, Placed{cell, s.panelTitle(l, p, nil, f), series})
 		}
 	}
-	slices.SortStableFunc(all, func(a, b Placed) int { return catalog.Rank(a.Cell.System) - catalog.Rank(b.Cell.System) })
+	slices.SortStableFunc(all, func(a, b Placed) int { return catalog.Compare(a.Cell.System, b.Cell.System) })
 	return all, nil
 }
 
@@ -347,7 +349,8 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 	xAxis := axisOfKey(l.x, names)
 	titles := map[string]int{}
 	for _, p := range placements {
-		x := Series{System: p.series.System, Mode: p.mode, Key: p.seriesKey(l), Constant: f.Mark == Line && p.x == "", Unforwarded: f.Mark == Line && ignoresWriters(p.series.System, p.series.Cell)}
+		x := Series{System: p.series.System, Mode: p.mode, Key: p.seriesKey(l), Look: s.looks[p.series.System], Constant: f.Mark == Line && p.x == ""}
+		x.Unforwarded = f.Mark == Line && ignoresWriters(s.cellOf(x.System, x.Mode), p.series.Cell)
 		point := Point{X: xAxis.place(p.x)}
 		if real := etcdTimeout(p.series.System, p.series.Cell); real != "" && p.x != "" && lastPart(l.x) == "election_timeout" {
 			point.X = xAxis.place(real)
@@ -405,7 +408,7 @@ func sortSeries(panels []Panel) {
 	keys := map[string][]string{}
 	for _, p := range panels {
 		slices.SortStableFunc(p.Series, func(a, b Series) int {
-			return cmp.Or(catalog.Rank(a.System)-catalog.Rank(b.System), cmp.Compare(b.Mode, a.Mode)) // sim before live
+			return cmp.Or(catalog.Compare(a.System, b.System), cmp.Compare(b.Mode, a.Mode)) // sim before live
 		})
 		for i := range p.Series {
 			x := &p.Series[i]
@@ -457,7 +460,7 @@ func (s *Source) seriesLabel(f *Figure, l layout, p placement, among []placement
 		uniform := key != "system" && (key != "mode" || l.x != "system") && !slices.ContainsFunc(among, differs)
 		if p.by[i] != "" && !uniform && (key != "mode" || p.by[i] != "sim" || l.x == "system") {
 			name := s.valueLabel(f, key, p.by[i])
-			if key == "raft.election_timeout" && !Governs(key, p.series.System) {
+			if key == "raft.election_timeout" && !s.cellOf(p.series.System, p.mode).Uses(key) {
 				name = "matched to " + name
 			}
 			parts = append(parts, name)
@@ -465,7 +468,7 @@ func (s *Source) seriesLabel(f *Figure, l layout, p placement, among []placement
 	}
 	showsSystem := l.x == "system" || l.panel == "system" || slices.Contains(l.by, "system")
 	if len(parts) == 0 || !showsSystem && catalog.IsModel(p.series.System, p.mode) {
-		parts = slices.Insert(parts, 0, catalog.TitleIn(p.series.System, p.mode))
+		parts = slices.Insert(parts, 0, s.cellOf(p.series.System, p.mode).Title())
 	}
 	return strings.Join(parts, ", ")
 }

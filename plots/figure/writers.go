@@ -6,7 +6,7 @@ import (
 	"regexp"
 	"slices"
 
-	"raftzab/internal/catalog"
+	"raftzab/results"
 )
 
 // If a follower forwards a write, the write is acknowledged later, and fewer reads are stale. Some systems
@@ -26,9 +26,9 @@ func writerPlacement(settings json.RawMessage) (elsewhere, explicit bool) {
 
 // ignoresWriters reports whether the [writers] section has no effect on a system, because the system cannot
 // forward writes.
-func ignoresWriters(system string, settings json.RawMessage) bool {
+func ignoresWriters(c *results.Cell, settings json.RawMessage) bool {
 	_, explicit := writerPlacement(settings)
-	return explicit && !catalog.Of(system).Forwards
+	return explicit && !c.Forwards()
 }
 
 var stalenessColumns = regexp.MustCompile(`\b(stale|k_max|k_p99|t_max_ms|t_p99_ms|apply_lag_\w+|visible_\w+)\b`)
@@ -40,9 +40,9 @@ func (f *Figure) WritersNote(cells []Placed) string {
 	asked, compared := false, false
 	for _, p := range cells {
 		elsewhere, explicit := writerPlacement(p.Cell.Settings)
-		switch name := catalog.TitleIn(p.Cell.System, p.Cell.Mode); {
+		switch name := p.Cell.Title(); {
 		case !elsewhere:
-		case catalog.Of(p.Cell.System).Forwards:
+		case p.Cell.Forwards():
 			compared = true
 		default:
 			asked = asked || explicit

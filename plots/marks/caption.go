@@ -72,8 +72,8 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 // addLeftOut adds a sentence for each system of the figure that could not run on the machine.
 func (c *caption) addLeftOut(d *results.Data, cells []figure.Placed) {
 	for _, l := range d.Run.LeftOut {
-		if slices.ContainsFunc(cells, func(p figure.Placed) bool { return p.Cell.System == l.System && p.Cell.Mode == l.Mode }) {
-			c.addf("Not run here: real processes of %s", figure.SystemName(l.System))
+		if i := slices.IndexFunc(cells, func(p figure.Placed) bool { return p.Cell.System == l.System && p.Cell.Mode == l.Mode }); i >= 0 {
+			c.addf("Not run here: real processes of %s", cells[i].Cell.Title())
 		}
 	}
 }
@@ -103,7 +103,7 @@ func delayOf(cells []results.Cell) (delay string) {
 // different timeouts.
 func zabTimeout(cells []results.Cell) (timeout string) {
 	for i := range cells {
-		if figure.Governs("zab.", cells[i].System) {
+		if cells[i].Protocol() == "zab" {
 			s := settingsOf(&cells[i])
 			tick, err1 := time.ParseDuration(s["zab.tick"])
 			limit, err2 := strconv.Atoi(s["zab.sync_limit"])

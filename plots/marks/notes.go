@@ -111,7 +111,7 @@ func groupedNotes(
 	groupOf func(*results.Cell) string,
 ) (all []note, ok bool) {
 	for i := range cells {
-		if !figure.Governs(key, cells[i].System) {
+		if !cells[i].Uses(key) {
 			continue
 		}
 		n := note{"setting", groupOf(&cells[i]), key + " = " + flat[i][key]}
@@ -198,7 +198,7 @@ func sharedSetting(cells []results.Cell, key string) (value string) {
 	for i := range cells {
 		v := settingsOf(&cells[i])[key]
 		switch {
-		case !figure.Governs(key, cells[i].System):
+		case !cells[i].Uses(key):
 			continue
 		case value != "" && v != value || v == "":
 			return ""

@@ -10,7 +10,6 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -69,7 +68,7 @@ func rateSeriesOf(d *results.Data, of figure.Placed) (c rateSeries, ok bool) {
 func drawRates(d *results.Data, cells []figure.Placed, trials trialCount) (drawing, bool) {
 	var panels [][]rateSeries
 	top, end := 0.0, 0.0
-	title := func(s rateSeries) string { return catalog.TitleIn(s.Cell.System, s.Cell.Mode) }
+	title := func(s rateSeries) string { return s.Cell.Title() }
 	for _, of := range cells {
 		c, ok := rateSeriesOf(d, of)
 		if !ok {

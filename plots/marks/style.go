@@ -1,6 +1,7 @@
 package marks
 
 import (
+	"fmt"
 	"image/color"
 	"math"
 	"slices"
@@ -15,6 +16,7 @@ import (
 
 	"raftzab/internal/catalog"
 	"raftzab/plots/figure"
+	"raftzab/results"
 )
 
 // These are the widths of one and two page columns, and the font sizes.
@@ -41,10 +43,18 @@ type seriesStyle struct {
 	marker marker
 }
 
-// systemStyle returns the style that a system has in every figure. It returns false if the system has no
-// fixed style.
-func systemStyle(system string) (seriesStyle, bool) {
-	of := catalog.Of(system).Look
+// systemStyle returns the style that a built-in system has in every figure. It returns false for other systems.
+func systemStyle(system string) (seriesStyle, bool) { return lookStyle(catalog.Of(system).Look) }
+
+// ownStyle returns the style of a system that is not built in.
+func ownStyle(l results.Look) (seriesStyle, bool) {
+	c := color.RGBA{A: 0xFF}
+	fmt.Sscanf(l.Color, "#%02x%02x%02x", &c.R, &c.G, &c.B)
+	return lookStyle(catalog.Look{Color: c, Width: 1.4, Dashes: l.Dashes, Marker: l.Marker})
+}
+
+// lookStyle converts a look to a style. It returns false if the look is empty.
+func lookStyle(of catalog.Look) (seriesStyle, bool) {
 	l := seriesStyle{draw.LineStyle{Color: of.Color, Width: vg.Length(of.Width)}, marker{of.Color, shape(of.Marker), false}}
 	for _, d := range of.Dashes {
 		l.line.Dashes = append(l.line.Dashes, vg.Length(d))
@@ -74,6 +84,9 @@ var extraStyles = func() []seriesStyle {
 // system, they get different colours.
 func styleOf(s *figure.Series, systems []string) seriesStyle {
 	l, known := systemStyle(s.System)
+	if !known {
+		l, known = ownStyle(s.Look)
+	}
 	if !known || len(systems) == 1 && s.Variant > 0 {
 		l = extraStyles[(s.Variant+len(extraStyles)-1)%len(extraStyles)]
 	} else if s.Variant > 0 { // Shade the system's colour, and prefer unused dashes and markers.
@@ -126,6 +139,7 @@ const (
 	diamond      shape = "diamond"
 )
 
+// shapes lists the markers of the built-in systems.
 var shapes = []shape{circle, square, triangleUp, diamond, triangleDown}
 
 var corners = map[shape][]vg.Point{
@@ -133,6 +147,28 @@ var corners = map[shape][]vg.Point{
 	triangleUp:   {{X: -1, Y: -0.7}, {X: 1, Y: -0.7}, {X: 0, Y: 1.05}},
 	triangleDown: {{X: -1, Y: 0.7}, {X: 1, Y: 0.7}, {X: 0, Y: -1.05}},
 	diamond:      {{X: -1.1, Y: 0}, {X: 0, Y: -1.1}, {X: 1.1, Y: 0}, {X: 0, Y: 1.1}},
+
+	"triangle left":  {{X: 0.7, Y: -1}, {X: 0.7, Y: 1}, {X: -1.05, Y: 0}},
+	"triangle right": {{X: -0.7, Y: -1}, {X: -0.7, Y: 1}, {X: 1.05, Y: 0}},
+	"hourglass":      {{X: -0.9, Y: -1.1}, {X: 0.9, Y: -1.1}, {X: -0.9, Y: 1.1}, {X: 0.9, Y: 1.1}},
+	"star":           rotations(5, 0, vg.Point{Y: 1.4}, vg.Point{X: -0.41, Y: 0.57}),
+	"plus":           rotations(4, 0, plusArm...),
+	"cross":          rotations(4, math.Pi/4, plusArm...),
+}
+
+var plusArm = []vg.Point{{X: 1.25, Y: -0.42}, {X: 1.25, Y: 0.42}, {X: 0.42, Y: 0.42}}
+
+// rotations returns an outline that repeats the given corners n times around the centre. The first copy is
+// rotated by the given angle.
+func rotations(n int, angle float64, part ...vg.Point) (outline []vg.Point) {
+	for i := range n {
+		sin, cos := math.Sincos(angle + 2*math.Pi*float64(i)/float64(n))
+		for _, p := range part {
+			x, y := float64(p.X), float64(p.Y)
+			outline = append(outline, vg.Point{X: vg.Length(x*cos - y*sin), Y: vg.Length(x*sin + y*cos)})
+		}
+	}
+	return outline
 }
 
 // A marker is the symbol of a data point. It is filled for live data and hollow for simulated data.

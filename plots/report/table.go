@@ -249,7 +249,7 @@ func scopeApplies(of string, c *results.Cell, settings map[string]any) bool {
 	case "sim":
 		return c.Mode != "live"
 	case "raft", "zab":
-		return of == catalog.Of(c.System).Protocol
+		return of == c.Protocol()
 	case "reads":
 		return settingText(settings, "Workload.Reads") != ""
 	}
