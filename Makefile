@@ -137,6 +137,7 @@ lint: ## gofmt, vet for Linux, macOS and Windows, staticcheck
 	@for os in linux darwin windows; do GOOS=$$os $(GO) vet ./... || exit 1; done
 	@$(GO) tool staticcheck ./...
 	@for s in etcd dragonboat; do (cd bench/baseline/$${s}server && $(GO) vet ./...) || exit 1; done
+	@cd examples/priorities && $(GO) vet . && $$($(GO) -C ../.. tool -n staticcheck) .
 	@cd bench/baseline/consulserver && $(GO) list -deps . >/dev/null # to build it takes minutes
 
 ci: lint test compat ## what .ci/run calls

@@ -5,15 +5,16 @@ package experiments
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/catalog"
 	"raftzab/internal/exit"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
@@ -73,9 +74,12 @@ type Result struct {
 // invariant, Run also returns the results that it has written.
 //
 // Each live server is a new process of the calling program. These processes never reach the program's main
-// function. A user other than root needs a user namespace to create a live network. In that case the calling
+// function, except those of a registered system: they run until they call Run. A user other than root needs a user namespace to create a live network. In that case the calling
 // program starts again inside the namespace.
 func Run(ctx context.Context, path string, o RunOptions) (*Result, error) {
+	if nodeSystem() != "" {
+		serveNode()
+	}
 	scenarios, err := Load([]string{path}, o.Options)
 	if err != nil {
 		return nil, err
@@ -108,12 +112,26 @@ func readResult(s *Scenario, dir string) (*Result, error) {
 	return r, err
 }
 
-// A live run starts each server with the command line "PROGRAM node SETTINGS". This function runs the server
-// in such a process. The process must not reach the main function, which would start another run.
+// A server of a built-in system need not reach the main function. Any other system is unknown until the
+// program has registered it.
 func init() {
-	if len(os.Args) != 3 || os.Args[1] != "node" || !strings.HasPrefix(os.Args[2], `{"System":`) {
-		return
+	if catalog.BuiltIn(nodeSystem()) {
+		serveNode()
 	}
+}
+
+// nodeSystem returns the system of which this process is a server, or "" if the process is none. A live run
+// starts each server with the command line "PROGRAM node SETTINGS".
+func nodeSystem() string {
+	var settings struct{ System string }
+	if len(os.Args) != 3 || os.Args[1] != "node" || json.Unmarshal([]byte(os.Args[2]), &settings) != nil {
+		return ""
+	}
+	return settings.System
+}
+
+// serveNode runs the server of this process, and exits.
+func serveNode() {
 	runner.TuneGC()
 	if err := runner.ServeNode(os.Args[2]); err != nil {
 		fmt.Fprintln(os.Stderr, err)

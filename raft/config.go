@@ -33,6 +33,9 @@ type Config struct {
 	// et al., "Raft Refloated", 2015, section 4.1).
 	CandidateTimeout Timeout
 
+	// TimeoutPolicy, if not nil, chooses the election timeouts of a voter instead of a uniform draw.
+	TimeoutPolicy TimeoutPolicy
+
 	// Heartbeat is the time between two heartbeats of a leader. The paper uses half of
 	// the minimum election timeout (§9.3).
 	Heartbeat protocols.Time

@@ -10,9 +10,10 @@ func (r *Replica) resetElectionTimer(now protocols.Time) {
 	if c := r.cfg.CandidateTimeout; r.role == protocols.Candidate && c.Min > 0 {
 		t = c
 	}
-	r.electionAt = now + t.Min
-	if t.Max > t.Min {
-		r.electionAt += protocols.Time(r.rng.Int64N(int64(t.Max - t.Min)))
+	if r.cfg.TimeoutPolicy != nil && r.canVote {
+		r.electionAt = r.policyDeadline(now, t)
+	} else {
+		r.electionAt = now + t.Draw(r.rng)
 	}
 }
 

@@ -18,6 +18,10 @@ type OwnSystem struct {
 	Forwards bool   `json:"forwards,omitempty"` // any server accepts a write and forwards it to the leader
 	Program  string `json:"program,omitempty"`  // Go program that has registered the system, with its version
 	Look     Look   `json:"look,omitzero"`
+
+	// Changes names the fields of raft.Config or zab.Config to which the system's code gives other values than
+	// the cell's settings.
+	Changes []string `json:"changes,omitempty"`
 }
 
 // A Look is how figures draw a system. Each field that is not set gets a value that no other system has.

@@ -18,8 +18,9 @@ import (
 type Protocol uint8
 
 const (
-	Raft Protocol = iota // registers: currentTerm, votedFor
-	Zab                  // registers: acceptedEpoch, currentEpoch
+	Raft  Protocol = iota // registers: currentTerm, votedFor
+	Zab                   // registers: acceptedEpoch, currentEpoch
+	Other                 // registers and events are not interpreted; see other.go
 )
 
 // epochRegister returns the index of the register that holds a replica's current epoch. Every entry that the

@@ -17,7 +17,7 @@ func (c *Invariants) Listen() protocols.EventSet {
 
 // Observe checks an event that a replica emits.
 func (c *Invariants) Observe(now protocols.Time, id protocols.NodeID, e *protocols.Event) {
-	if c.first != nil {
+	if c.first != nil || c.protocol == Other {
 		return
 	}
 	if c.protocol == Zab {

@@ -91,7 +91,7 @@ func (c *Invariants) orderPosition(id protocols.EntryID) (k int, found bool) {
 		return x.position, true
 	}
 	k = sort.Search(len(c.order), func(i int) bool { return id.Less(c.order[i].ID) })
-	return k, id == (protocols.EntryID{})
+	return k, id == (protocols.EntryID{}) || k > 0 && c.order[k-1].ID == id
 }
 
 // checkDurable checks that entry d and all earlier entries survive any crash. A majority of the voters must

@@ -19,6 +19,10 @@ func (c *Invariants) Booted(now protocols.Time, id protocols.NodeID, r protocols
 	if c.first != nil {
 		return
 	}
+	if c.protocol == Other {
+		c.bootOther(now, id, r.Snapshot.At)
+		return
+	}
 	n := c.nodeRecord(id)
 	n.incarnation++
 	for i, x := range r.Registers[:2] {
@@ -61,7 +65,7 @@ func (c *Invariants) Booted(now protocols.Time, id protocols.NodeID, r protocols
 // Wrote checks a disk write that a node requests. It assumes that all earlier writes of the node have
 // completed, because writes become durable in order.
 func (c *Invariants) Wrote(now protocols.Time, id protocols.NodeID, w protocols.Write) {
-	if c.first != nil {
+	if c.first != nil || c.protocol == Other {
 		return
 	}
 	n := c.nodeRecord(id)
@@ -190,7 +194,7 @@ func (c *Invariants) Delivered(now protocols.Time, id protocols.NodeID, restore 
 		}
 		n.delivered++
 	}
-	if k := len(committed); k > 0 {
+	if k := len(committed); k > 0 && c.protocol != Other {
 		if !n.requested.hasEntry(committed[k-1].ID) {
 			n.unlogged, n.unloggedAt, n.hasDeferred = committed[k-1].ID, now, true
 		}
@@ -203,6 +207,9 @@ func (c *Invariants) Delivered(now protocols.Time, id protocols.NodeID, restore 
 // extendOrder checks the first delivery of e, and appends e to the common order. It reports whether the
 // checks pass.
 func (c *Invariants) extendOrder(now protocols.Time, id protocols.NodeID, n *node, e *protocols.Entry) bool {
+	if c.protocol == Other {
+		return c.extendOtherOrder(now, id, e)
+	}
 	x := c.lookup(e.ID)
 	if x == nil || x.command != e.Command {
 		c.fail(StateMachineSafety, now, id, "it delivers entry %v, %s, which is in nobody's log", e.ID, formatCommand(&e.Command))

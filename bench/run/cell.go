@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftzab/bench/fault"
+	"raftzab/internal/registry"
 	"raftzab/results"
 )
 
@@ -103,7 +104,7 @@ func (c *Cell) String() string {
 
 // replayCommand returns the command line that replays a trial.
 func (c *Cell) replayCommand(trial int, probed bool) string {
-	s := fmt.Sprintf("raftzab replay %s --system %s", quoted(c.File), c.System)
+	s := fmt.Sprintf("%s replay %s --system %s", registry.Command(), quoted(c.File), c.System)
 	if c.Case != "" {
 		s += " --case " + c.Case
 	}

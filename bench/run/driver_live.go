@@ -98,7 +98,7 @@ func newLiveNetwork(cell *Cell) (n lan.Network, err error) {
 
 // boot starts the servers of a cell for the first time.
 func (w *liveWorker) boot(ctx context.Context, cell *Cell, system *System, start starter) error {
-	w.ctx, w.cell, w.protocol, w.wantSettings, w.start = ctx, cell, system.Protocol, system.wantSettings, start
+	w.ctx, w.cell, w.protocol, w.wantSettings, w.start = ctx, cell, system.electionProtocol(), system.wantSettings, start
 	return w.reboot()
 }
 

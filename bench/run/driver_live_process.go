@@ -142,18 +142,6 @@ func Serve(text string) error {
 	return system.serve(&p)
 }
 
-// memberIDs returns the IDs of the voters and of the observers.
-func (p *Process) memberIDs() (voters, observers []NodeID) {
-	for id := NodeID(1); int(id) <= p.Scenario.memberCount(); id++ {
-		if int(id) <= p.Scenario.Cluster.Voters {
-			voters = append(voters, id)
-		} else {
-			observers = append(observers, id)
-		}
-	}
-	return voters, observers
-}
-
 func serve[M host.Message](p *Process, newReplica func(protocols.Recovered, *rand.Rand) protocols.Replica[M], parse func([]byte) (M, error)) error {
 	return host.Serve(context.Background(), host.Config[M]{Settings: p.Settings, New: newReplica, Parse: parse,
 		Commands: os.NewFile(commandsFD, "commands"), Happenings: os.NewFile(eventsFD, "happenings"),

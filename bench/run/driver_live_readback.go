@@ -33,7 +33,7 @@ func (w *liveWorker) readBack(when string) (answered bool, err error) {
 		return true, nil
 	}
 	want := effective.Config{Settings: w.wantSettings(&w.cell.Settings)}
-	want.Voters, want.Observers = (&Process{Scenario: w.cell.Settings}).memberIDs()
+	want.Voters, want.Observers = w.cell.Settings.memberIDs()
 	all, err := w.servers.(describer).Describe(w.ctx)
 	for _, id := range slices.Sorted(maps.Keys(all)) {
 		if found := all[id].Differences(want); found != nil {

@@ -2,13 +2,12 @@ package run
 
 import (
 	"context"
-	"fmt"
 	"math/rand/v2"
-	"runtime/debug"
 
 	"raftzab/bench/check"
 	"raftzab/bench/sim"
 	"raftzab/bench/trace"
+	"raftzab/internal/registry"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -28,14 +27,11 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 	summary func(*M) (uint8, int, protocols.Chunk), options ...func(*sim.Config[M])) func(context.Context, *Cell, func(*trace.Event)) (worker, error) {
 	return func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error) {
 		s := &cell.Settings
-		var members []NodeID
-		for id := 1; id <= s.memberCount(); id++ {
-			members = append(members, NodeID(id))
-		}
+		voters, observers := s.memberIDs()
 		w := &simWorker[M]{guard: guard{ctx: ctx, cell: cell}, checks: check.New(s.Cluster.Voters, invariantsByProtocol[protocol])}
 		w.checks.Strict = check.ModesOf(s.strictReadModes()...)
 		w.handler = trialHandler{cell: cell, checks: w.checks, failover: failoverMeter{protocol: protocol, voters: s.Cluster.Voters, observers: s.Cluster.Observers, isElectionMessage: isElectionMessage}, timers: timerMeter{supported: leaderTerm != nil}}
-		newReplica := w.replicas.recycle(newFactory(s, members[:s.Cluster.Voters], members[s.Cluster.Voters:]), len(members))
+		newReplica := w.replicas.recycle(newFactory(s, voters, observers), s.memberCount())
 		w.handler.timers.reset(s)
 		if w.handler.timers.enabled {
 			newReplica = w.withTimerObserver(newReplica, leaderTerm)
@@ -64,7 +60,7 @@ func simConfig[M protocols.Message](s *Settings, system string) sim.Config[M] {
 }
 
 // invariantsByProtocol maps the name of a protocol to the invariants that are checked for it.
-var invariantsByProtocol = map[string]check.Protocol{"raft": check.Raft, "zab": check.Zab}
+var invariantsByProtocol = map[string]check.Protocol{"raft": check.Raft, "zab": check.Zab, registry.Other: check.Other}
 
 type simWorker[M protocols.Message] struct {
 	guard    guard
@@ -101,17 +97,15 @@ func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, check
 	if err := w.begin(trial, probed); err != nil {
 		return row, 0, nil, err
 	}
-	what, err := catchPanic(func() error { return h.run(w.guard.ctx) })
+	what, err := catchPanic(w.handler.cell.System, func() error { return h.run(w.guard.ctx) })
 	if err != nil || w.guard.ctx.Err() != nil { // the row of a stopped trial is not used
 		return row, 0, nil, err
 	}
 	row = h.resultRow()
-	if what == "" {
-		if v := w.checks.Violation(); v != nil {
-			what = v.Error()
-		} else {
-			what = h.describeReadViolation()
-		}
+	if v := w.checks.Violation(); v != nil { // a later panic is only a consequence
+		what = v.Error()
+	} else if what == "" {
+		what = h.describeReadViolation()
 	}
 	if what != "" {
 		row.Outcome = results.Violated
@@ -148,17 +142,17 @@ func (w *simWorker[M]) runFurther(d Time) (protocol string, marks []trace.Mark) 
 	m := &w.handler.failover
 	protocol, marks = m.protocol, m.traceMarks()
 	if w.checks.Violation() == nil {
-		catchPanic(func() error { return w.cluster.Run(&w.handler, w.cluster.Now()+d) })
+		catchPanic(w.handler.cell.System, func() error { return w.cluster.Run(&w.handler, w.cluster.Now()+d) })
 	}
 	return protocol, marks
 }
 
 // catchPanic calls f and returns its error. If f panics, catchPanic returns the panic's message and stack
 // trace as a string. A failed assertion in a replica causes such a panic.
-func catchPanic(f func() error) (what string, err error) {
+func catchPanic(system string, f func() error) (what string, err error) {
 	defer func() {
 		if p := recover(); p != nil {
-			what = fmt.Sprintf("panic: %v\n%s", p, debug.Stack())
+			what = registry.DescribePanic(system, p)
 		}
 	}()
 	return "", f()

@@ -48,7 +48,7 @@ func (s *Stepper) Checksum() uint64 { return s.checksum() }
 func (s *Stepper) Alarm(node NodeID) Time { return s.nextWake(node) }
 
 func (w *simWorker[M]) runUntil(until Time) (string, error) {
-	what, err := catchPanic(func() error { return w.cluster.Run(&w.handler, until) })
+	what, err := catchPanic(w.handler.cell.System, func() error { return w.cluster.Run(&w.handler, until) })
 	if v := w.checks.Violation(); what == "" && v != nil {
 		what = v.Error()
 	}

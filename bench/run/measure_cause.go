@@ -76,7 +76,7 @@ const (
 
 func (c *causeTracker) reset(s *Settings, protocol string) {
 	timeout := s.Zab.Tick.Time() * Time(s.Zab.SyncLimit)
-	if protocol == "raft" {
+	if protocol != "zab" {
 		timeout = s.Raft.ElectionTimeout.Max.Time()
 		for i := range s.Nodes {
 			timeout = max(timeout, s.Nodes[i].Timeout.Max.Time())

@@ -15,8 +15,8 @@ import (
 // A failoverMeter uses the nodes' events to measure how a leader is replaced. The measurement starts at t0,
 // the time of the fault that the causeTracker suspects. [results.Trial] defines the reported values.
 type failoverMeter struct {
-	// The protocol is "raft" or "zab". It determines how rounds are counted and which server is the most up
-	// to date.
+	// The protocol determines how rounds are counted and which server is the most up to date. Rounds are
+	// counted only for "raft" and "zab".
 	protocol string
 
 	voters    int

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -38,6 +39,9 @@ type Settings struct {
 	Readers  Side        `toml:"readers" json:",omitzero" doc:"place and distance of the reads of [workload]"`
 	Faults   []FaultSpec `toml:"fault" doc:"faults that occur during a trial, in any order"`
 	Requests []Request   `toml:"request" json:",omitzero" doc:"single reads and writes, in any order. They need observe, which is how long a trial lasts. raftzab replay shows their answers. For simulated trials."`
+
+	// Params holds the parameters of a system that a program has registered, as a JSON object.
+	Params json.RawMessage `json:",omitempty"`
 }
 
 // Cluster describes the servers.

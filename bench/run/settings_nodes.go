@@ -10,6 +10,18 @@ import (
 // memberCount returns the total number of voters and observers.
 func (s *Settings) memberCount() int { return s.Cluster.Voters + s.Cluster.Observers }
 
+// memberIDs returns the IDs of the voters and of the observers.
+func (s *Settings) memberIDs() (voters, observers []NodeID) {
+	for id := NodeID(1); int(id) <= s.memberCount(); id++ {
+		if int(id) <= s.Cluster.Voters {
+			voters = append(voters, id)
+		} else {
+			observers = append(observers, id)
+		}
+	}
+	return voters, observers
+}
+
 // forNode returns the settings for one Raft server. If a [[node]] section sets an election timeout for the
 // server, the result has this timeout.
 func (x *Settings) forNode(id NodeID) *Settings {

@@ -102,7 +102,7 @@ func memberHistory(data string) (h zookeeper.History, err error) {
 func serveMember(p *Process) error {
 	cfg := zookeepermember.Config{Config: zabConfig(&p.Scenario), Addresses: map[NodeID]netip.Addr{}, Dir: filepath.Clean(p.Dir), Log: os.Stdout, Durable: p.Durable}
 	cfg.ID = p.ID
-	cfg.Voters, cfg.Observers = p.memberIDs()
+	cfg.Voters, cfg.Observers = p.Scenario.memberIDs()
 	for id, at := range p.Peers {
 		cfg.Addresses[id] = at.Addr()
 	}

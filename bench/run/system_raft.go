@@ -21,12 +21,15 @@ var raftSystem = &System{
 			cfg.ID, cfg.Voters, cfg.Learners = id, voters, observers
 			return raft.New(cfg, r, rng)
 		}
-	}, raft.ElectionKind, raft.KindName, func(m raft.Message) (term uint64, leads bool) {
-		return m.Term, m.Type == raft.AppendEntries || m.Type == raft.InstallSnapshot
-	}, (*raft.Message).Summary),
+	}, raft.ElectionKind, raft.KindName, raftLeaderTerm, (*raft.Message).Summary),
 }
 
 func init() { register("raft", raftSystem) }
+
+// raftLeaderTerm returns the term of a message, and whether only a leader sends this type of message.
+func raftLeaderTerm(m raft.Message) (term uint64, leads bool) {
+	return m.Term, m.Type == raft.AppendEntries || m.Type == raft.InstallSnapshot
+}
 
 // raftConfig returns the configuration of this project's Raft, without the members.
 func raftConfig(s *Settings) raft.Config {

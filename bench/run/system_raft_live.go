@@ -16,7 +16,7 @@ func init() {
 func serveRaft(p *Process) error {
 	cfg := raftConfig(&p.Scenario)
 	cfg.ID = p.ID
-	cfg.Voters, cfg.Learners = p.memberIDs()
+	cfg.Voters, cfg.Learners = p.Scenario.memberIDs()
 	return serve(p, func(r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
 		return raft.New(cfg, r, rng)
 	}, raft.ParseMessage)

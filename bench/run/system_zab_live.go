@@ -16,7 +16,7 @@ func init() {
 func serveZab(p *Process) error {
 	cfg := zabConfig(&p.Scenario)
 	cfg.ID = p.ID
-	cfg.Voters, cfg.Observers = p.memberIDs()
+	cfg.Voters, cfg.Observers = p.Scenario.memberIDs()
 	return serve(p, func(r protocols.Recovered, rng *rand.Rand) protocols.Replica[zab.Message] {
 		return zab.New(cfg, r, rng)
 	}, zab.ParseMessage)

@@ -9,7 +9,9 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/trace"
 	"raftzab/internal/catalog"
+	"raftzab/internal/registry"
 	"raftzab/protocols"
+	"raftzab/results"
 )
 
 // A System is an implementation that can be measured. Scenarios refer to a system by its Name. Package
@@ -33,6 +35,9 @@ type System struct {
 	// The field ignores maps keys of the protocol's section to the reason why they have no effect on the
 	// system.
 	ignores map[string]string
+
+	own           func(s *Settings) *results.OwnSystem // describes a system that is not built in; else nil
+	otherProtocol bool                                 // the system has the timeouts of its Protocol, but not its elections
 
 	check    func(mode Mode, s *Settings) []Unsupported
 	complete func(s *Settings)
@@ -104,6 +109,22 @@ func (s *System) NotesOn(x *Settings) []string {
 		return s.notes(x)
 	}
 	return s.Notes
+}
+
+// OwnOn returns the description that the manifest has for the given settings. It is nil for a built-in system.
+func (s *System) OwnOn(x *Settings) *results.OwnSystem {
+	if s.own == nil {
+		return nil
+	}
+	return s.own(x)
+}
+
+// electionProtocol returns the protocol by whose rules the system's elections are measured.
+func (s *System) electionProtocol() string {
+	if s.otherProtocol {
+		return registry.Other
+	}
+	return s.Protocol
 }
 
 // Worlds returns the worlds in which the system can run.

@@ -115,7 +115,7 @@ func (s *System) checkSimulatorOnly(mode Mode, x *Settings) (unsupported []Unsup
 	if mode == Sim && !ours && x.CPU.Message > 0 {
 		unsupported = append(unsupported, Unsupported{"cpu.message", "its work takes no simulated time; remove it, or remove " + s.Name + " from systems"})
 	}
-	if ours && s.Protocol == "raft" {
+	if ours && s.electionProtocol() == "raft" {
 		return unsupported
 	}
 	if x.Cluster.Behind > 0 {

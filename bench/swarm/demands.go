@@ -24,7 +24,7 @@ func demandsOf(s *Story) (d check.Demands, ok bool) {
 	if s.Air.Channel == network.Stream {
 		t.reopen, d.Late = 2*s.Air.RTOMax, 10*s.Air.RTOMax
 	}
-	if s.System == "raft" {
+	if sectionOf(s.System) == "raft" {
 		return d, t.raft(s, &d)
 	}
 	return d, t.zab(s, &d)

@@ -27,7 +27,7 @@ func drawRun(system string, seed uint64) (*Story, *randomDriver) {
 	c := &randomDriver{rng: rng}
 	var faults fault.Options
 	pace := Time(0)
-	switch system {
+	switch sectionOf(system) {
 	case "raft":
 		s.Raft, pace = drawRaft(rng, roundTrip)
 		faults = drawRaftWorld(rng, s)
@@ -39,6 +39,7 @@ func drawRun(system string, seed uint64) (*Story, *randomDriver) {
 	}
 	s.Voters = []int{1, 2, 3, 3, 3, 4, 5, 5, 5, 5, 6, 7}[rng.IntN(12)]
 	faults.Voters, faults.Observers = s.Voters, s.Learners
+	s.restrict(&faults)
 	c.chaos = fault.NewChaosOf(faults, random.Stream(seed, 0, random.Swarm, 2))
 	c.gap = randomTime(rng, 150*ms, 900*ms)
 	c.faultAt = randomTime(rng, 200*ms, 1500*ms)
@@ -48,7 +49,7 @@ func drawRun(system string, seed uint64) (*Story, *randomDriver) {
 		s.End += 2 * progressTimeout // a lagging server may need one round trip per entry
 	}
 	c.clients.begin(s, rng)
-	switch system {
+	switch sectionOf(system) {
 	case "zab":
 		c.clients.beginReading(0, protocols.ReadSync, protocols.ReadLocal, protocols.ReadLeader, protocols.ReadSync)
 	case "raft":
@@ -60,6 +61,7 @@ func drawRun(system string, seed uint64) (*Story, *randomDriver) {
 			c.clients.strict = pickOne(rng, protocols.ReadLease, protocols.ReadLease, protocols.ReadIndex)
 		}
 	}
+	c.clients.restrictReads(system)
 	return s, c
 }
 

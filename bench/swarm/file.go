@@ -134,7 +134,7 @@ func (s *Story) Encode(comment string) []byte {
 	if s.Keys != keys {
 		d.Clients.Keys = s.Keys
 	}
-	switch s.System {
+	switch sectionOf(s.System) {
 	case "raft":
 		c := &s.Raft
 		d.Raft = &raftSection{timeRange(c.ElectionTimeout), timeRange(c.CandidateTimeout), duration(c.Heartbeat), c.PreVote, c.CheckQuorum, c.ClockDrift,
@@ -245,15 +245,15 @@ func (d *document) toStory(p *problemList) *Story {
 	if len(p.found) > 0 {
 		return nil // the remaining checks need a valid cluster
 	}
-	switch {
-	case d.System == "raft" && d.Raft == nil || d.System == "zab" && d.Zab == nil:
-		p.add(0, d.System, "is missing: a section of this name")
-	case d.System == "raft":
+	switch section := sectionOf(d.System); {
+	case section == "raft" && d.Raft == nil || section == "zab" && d.Zab == nil:
+		p.add(0, section, "is missing: a section of this name")
+	case section == "raft":
 		s.Raft = d.Raft.config()
 		c := s.Raft
 		c.ID, c.Voters, c.Learners = 1, members[:s.Voters], members[s.Voters:]
 		p.addEach("raft", c.Validate())
-	case d.System == "zab":
+	case section == "zab":
 		s.Zab = d.Zab.config()
 		c := s.Zab
 		c.ID, c.Voters, c.Observers = 1, members[:s.Voters], members[s.Voters:]

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftzab/bench"
+	"raftzab/bench/check"
 	"raftzab/bench/fault"
 	"raftzab/bench/kv"
 	"raftzab/protocols"
@@ -71,7 +72,7 @@ func (w *world[M]) hasRecovered() bool {
 	w.report.TurnedAway = 0
 	voters := 0
 	for id := NodeID(1); int(id) <= w.n; id++ {
-		if w.story.System == "zab" && w.accepted[id] > leader.Epoch {
+		if w.rules == check.Zab && w.accepted[id] > leader.Epoch {
 			w.report.TurnedAway++
 			if int(id) <= w.story.Voters {
 				voters++

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftzab/bench/network"
+	"raftzab/internal/registry"
 )
 
 // A setting is a parameter that is drawn at random for each run. The field values lists its possible values
@@ -76,7 +77,7 @@ func ofZab(f func(*Story, *randomDriver) int) func(*Story, *randomDriver) int {
 
 func ofSystem(system string, f func(*Story, *randomDriver) int) func(*Story, *randomDriver) int {
 	return func(s *Story, c *randomDriver) int {
-		if s.System != system {
+		if registry.ProtocolOf(s.System) != system {
 			return -1
 		}
 		return f(s, c)

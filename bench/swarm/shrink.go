@@ -230,7 +230,7 @@ func (x *shrinker) simplify() {
 		func(s *Story) bool { return setValue(&s.Raft.ChunkSize, standard.ChunkSize) },
 		func(s *Story) bool { return setValue(&s.Raft.Trailing, standard.Trailing) },
 	} {
-		if c := x.best.clone(); (c.System == "raft" || c.Heal != 0 || c.Air.Loss != 0) && change(c) {
+		if c := x.best.clone(); (sectionOf(c.System) == "raft" || c.Heal != 0 || c.Air.Loss != 0) && change(c) {
 			x.tryCandidate(c)
 		}
 	}

@@ -21,8 +21,8 @@ type Story struct {
 	Images   int         // number of entries between two snapshots; 0 disables snapshots
 	Payload  uint32      // size of a write in bytes
 	Keys     uint32      // number of keys, which determines the size of a snapshot
-	Raft     raft.Config // used if System is "raft"; the member lists are not set
-	Zab      zab.Config  // used if System is "zab"; the member lists are not set
+	Raft     raft.Config // used unless the protocol is Zab; the member lists are not set
+	Zab      zab.Config  // used if the protocol is Zab; the member lists are not set
 	Air      Air
 
 	Faults   []Strike // sorted by time

@@ -28,12 +28,14 @@ func drawStrain(system string, seed uint64, rng *rand.Rand) (*Story, *randomDriv
 	s.Heal = randomTime(rng, 8*second, 12*second)
 	s.End = s.Heal + progressTimeout
 	every := randomTime(rng, 20*ms, 80*ms)
-	switch system {
+	switch sectionOf(system) {
 	case "raft":
 		strainRaft(rng, s, every)
+		s.restrict(&c.chaos.Options)
 		c.scheduleOutages(s)
 	case "zab":
 		strainZab(rng, s)
+		s.restrict(&c.chaos.Options)
 		// Allow more time for recovery. A leader without followers waits for initLimit. An observer may find
 		// the next leader only when the observer repeats its notification.
 		s.End += s.Zab.Tick*Time(s.Zab.InitLimit+s.Zab.SyncLimit) + s.Zab.MaxNotificationInterval

@@ -12,6 +12,7 @@ import (
 	"raftzab/bench/check"
 	"raftzab/bench/fault"
 	"raftzab/bench/trace"
+	"raftzab/internal/registry"
 	"raftzab/protocols"
 )
 
@@ -63,10 +64,10 @@ const numReadModes = protocols.ReadSync + 1
 
 // Replay returns the command line that replays the run.
 func (r *Report) Replay() string {
-	return fmt.Sprintf("raftzab replay --swarm %d --system %s", r.Seed, r.System)
+	return fmt.Sprintf("%s replay --swarm %d --system %s", registry.Command(), r.Seed, r.System)
 }
 
-// Systems lists the system names that Run accepts.
+// Systems lists the system names that Run accepts. It includes the systems that the program has registered.
 var Systems = []string{"raft", "zab"}
 
 // Run simulates the run that a seed determines. If emit is not nil, Run calls it for every event.

@@ -1,9 +1,7 @@
 package swarm
 
 import (
-	"fmt"
 	"math/rand/v2"
-	"runtime/debug"
 	"slices"
 
 	"raftzab/bench"
@@ -13,6 +11,7 @@ import (
 	"raftzab/bench/network"
 	"raftzab/bench/sim"
 	"raftzab/bench/trace"
+	"raftzab/internal/registry"
 	"raftzab/protocols"
 	"raftzab/raft"
 	"raftzab/zab"
@@ -37,6 +36,9 @@ type environment interface {
 // playStory simulates a run. If the argument record is not nil, the driver's faults and requests are appended
 // to it.
 func playStory(s *Story, d driver, record *Story, emit func(*trace.Event)) *Report {
+	if r := registry.Lookup(s.System); r != nil {
+		return playRegistered(r, s, d, record, emit)
+	}
 	members := s.nodeIDs()
 	voters := members[:s.Voters]
 	switch s.System {
@@ -103,10 +105,13 @@ func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica
 	w.report = report
 	w.checks, w.history = check.New(s.Voters, w.rules), check.NewHistory()
 	w.accepted = make([]uint64, w.n+1)
-	if d, ok := demandsOf(s); ok {
-		w.live = check.NewLiveness(d)
+	configured, known := s.asConfigured()
+	if known {
+		if d, ok := demandsOf(configured); ok {
+			w.live = check.NewLiveness(d)
+		}
 	}
-	if s.System == "zab" && s.Zab.Sync == zab.SyncQuorum {
+	if w.rules == check.Zab && configured.Zab.Sync == zab.SyncQuorum {
 		w.checks.Strict = check.ModesOf(protocols.ReadSync)
 		w.history.Strict = w.checks.Strict
 	}
@@ -128,7 +133,10 @@ func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica
 	}, s.Seed, 0)
 	defer func() {
 		if p := recover(); p != nil {
-			report.Violation, report.At = fmt.Sprintf("panic: %v\n%s", p, debug.Stack()), w.cluster.Now()
+			report.Violation, report.At = registry.DescribePanic(s.System, p), w.cluster.Now()
+			if v := w.checks.Violation(); v != nil && registry.Lookup(s.System) != nil { // the violation is the cause, even if our code panics
+				report.Violation, report.At = v.Error(), v.At
+			}
 		}
 		report.Commits = w.checks.Commits()
 		report.Events, report.Checksum = w.cluster.Events()
@@ -330,14 +338,14 @@ func (w *world[M]) Booted(now Time, node NodeID, r protocols.Recovered) {
 // recordAccepted records a node's first register. In Zab this is acceptedEpoch.
 func (w *world[M]) recordAccepted(node NodeID, epoch uint64) {
 	w.accepted[node] = epoch
-	if w.live != nil && w.story.System == "zab" {
+	if w.live != nil && w.rules == check.Zab {
 		w.live.Promised(node, epoch)
 	}
 }
 
 func (w *world[M]) Wrote(now Time, node NodeID, x protocols.Write) {
 	w.recordAccepted(node, x.Registers[0])
-	if k := len(x.Entries); k > 0 && w.story.System == "zab" {
+	if k := len(x.Entries); k > 0 && w.rules == check.Zab {
 		if at := x.Entries[k-1].ID; at.Index == w.story.Zab.LastCounter && at.Epoch > w.exhaustedEpoch {
 			w.exhaustedEpoch = at.Epoch
 			w.report.Overflows++

@@ -10,6 +10,7 @@ import (
 	texts "raftzab"
 	"raftzab/bench/run"
 	"raftzab/internal/glob"
+	"raftzab/internal/registry"
 	"raftzab/internal/scenario"
 )
 
@@ -56,6 +57,14 @@ func completeSystems(systems []string) cobra.CompletionFunc {
 
 func systemNames() (names []string) {
 	for _, s := range run.Systems {
+		names = append(names, s.Name)
+	}
+	return names
+}
+
+// registeredNames returns the names of the systems that the program has registered.
+func registeredNames() (names []string) {
+	for _, s := range registry.All() {
 		names = append(names, s.Name)
 	}
 	return names

@@ -14,6 +14,7 @@ import (
 	"raftzab/bench/run"
 	"raftzab/internal/glob"
 	"raftzab/internal/headline"
+	"raftzab/internal/registry"
 	"raftzab/internal/scenario"
 )
 
@@ -74,6 +75,9 @@ func loadInventory() (*inventory, error) {
 		x := listedSystem{System: s.Name, Settings: []string{s.Protocol}, Modes: s.Modes, Missing: []unavailableMode{}}
 		if s.Product != "" {
 			x.Settings = append(x.Settings, s.Product)
+		}
+		if r := registry.Lookup(s.Name); r != nil && r.Params != nil {
+			x.Settings = append(x.Settings, s.Name)
 		}
 		for _, w := range s.Worlds() {
 			if why := s.Missing(w); why != "" {

@@ -16,7 +16,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// Main runs the command that os.Args names, and exits.
+// Main runs the command that os.Args names, and exits. The command also has the systems that the program has
+// registered with package systems.
 func Main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	go func() { // restore the default handler, so a second Ctrl-C exits at once

@@ -21,6 +21,7 @@ import (
 	"raftzab/bench/trace"
 	"raftzab/internal/exit"
 	"raftzab/internal/owned"
+	"raftzab/internal/registry"
 	"raftzab/internal/scenario"
 	"raftzab/plots/spacetime"
 	"raftzab/protocols"
@@ -85,7 +86,7 @@ the end of the trial:
 	}
 	r.flags.bind(cmd)
 	f := cmd.Flags()
-	f.StringVar(&r.system, "system", "raft", "system: `raft`, zab or etcd; with --trace html, perfetto or lab also several, for instance raft,zab")
+	f.StringVar(&r.system, "system", "raft", "system: `raft`, zab, etcd or a registered one; with --trace html, perfetto or lab also several, for instance raft,zab")
 	f.IntVar(&r.trial, "trial", 0, "number of the trial")
 	f.BoolVar(&r.probed, "probed", false, "replay the trial with probing clients")
 	f.Uint64Var(&seed, "swarm", 0, "replay the run with this `seed` of raftzab swarm")
@@ -93,7 +94,7 @@ the end of the trial:
 	f.DurationVar(&r.from, "from", 0, "start at this `time` of the run, for instance 3.1s; not for text")
 	f.DurationVar(&r.to, "to", 0, "end at this `time` of the run; not for text")
 	f.StringVar(&r.file, "out", "", "write to this `file` instead of standard output; it replaces only an earlier trace")
-	registerCompletion(cmd, "system", completeSystems([]string{"raft", "zab", "etcd"}))
+	registerCompletion(cmd, "system", completeSystems(append([]string{"raft", "zab", "etcd"}, registeredNames()...)))
 	return cmd
 }
 
@@ -258,7 +259,7 @@ func (r *replayer) playSwarm(out io.Writer, play func(func(*trace.Event)) *swarm
 		t := &trace.Trace{}
 		report = play(t.Add)
 		t.Header.Name = fmt.Sprintf("swarm %s, seed %d", report.System, report.Seed)
-		t.System, t.Protocol, t.Seed, t.Voters, t.Observers = report.System, report.System, report.Seed, report.Voters, report.Learners
+		t.System, t.Protocol, t.Seed, t.Voters, t.Observers = report.System, registry.ProtocolOf(report.System), report.Seed, report.Voters, report.Learners
 		if err := r.writeTraces(out, t.Name, []*trace.Trace{t}); err != nil {
 			return err
 		}

@@ -18,6 +18,7 @@ import (
 	"raftzab/bench/swarm"
 	"raftzab/internal/exit"
 	"raftzab/internal/owned"
+	"raftzab/internal/registry"
 )
 
 func swarmCommand() *cobra.Command {
@@ -65,13 +66,21 @@ raftzab replay can show.`,
 	f := cmd.Flags()
 	f.Uint64VarP(&n, "number", "n", 1000, "number of seeds")
 	f.Uint64Var(&seed, "seed", 1, "first seed")
-	f.StringSliceVar(&systems, "system", swarm.Systems, "protocols to test")
+	f.StringSliceVar(&systems, "system", defaultSwarmSystems(), "protocols to test")
 	f.IntVar(&jobs, "jobs", 0, "number of runs in parallel (default: the number of cores)")
 	f.BoolVar(&keepGoing, "keep-going", false, "do not stop at the first violation, but count them")
 	f.BoolVar(&shrink, "shrink", true, "shrink the first violation to a small run")
 	f.StringVar(&out, "out", ".", "`folder` for the file with the small run")
 	registerCompletion(cmd, "system", completeSystems(swarm.Systems))
 	return cmd
+}
+
+// defaultSwarmSystems returns the systems that the program has registered, or else raft and zab.
+func defaultSwarmSystems() []string {
+	if names := registeredNames(); names != nil {
+		return names
+	}
+	return swarm.Systems
 }
 
 func runSwarm(cmd *cobra.Command, system string, first, n uint64, jobs int, keepGoing bool) (*swarm.Tally, error) {
@@ -125,6 +134,10 @@ func shrinkFirst(cmd *cobra.Command, total *swarm.Tally, dir string) {
 	x := swarm.Shrink(story, swarm.DefaultWork, func(done string, size swarm.Size, runs int) {
 		fmt.Fprintf(cmd.ErrOrStderr(), "shrinking, %s: %v, after %d runs\n", done, size, runs)
 	})
+	if x == nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "seed %d does not repeat its violation, so %s is not deterministic; its code must not share variables between servers, read a clock, iterate over a map, or use other random numbers than the server's\n", first.Seed, first.System)
+		return
+	}
 	replay, err := writeStory(dir, fmt.Sprintf("swarm-%s-%d", first.System, first.Seed), func(replay string) []byte {
 		return x.Story.Encode(x.Comment(first.Seed, replay))
 	})
@@ -143,7 +156,7 @@ func writeStory(dir, name string, encode func(replay string) []byte) (replay str
 	}
 	file := filepath.Join(dir, name+".toml")
 	for n := 2; ; n++ {
-		replay = "raftzab replay " + file
+		replay = registry.Command() + " replay " + file
 		err = owned.WriteFile(file, encode(replay), func([]byte) bool { return false })
 		if _, taken := errors.AsType[*owned.ConflictError](err); !taken {
 			return replay, err

@@ -99,6 +99,10 @@ func judgeFolder(dir, file string, errs io.Writer) ([]results.Verdict, error) {
 		}
 	}
 	rules, err := scenario.Rules(path, text)
+	if missing := runner.CheckRegistered(dir, &d.Manifest); err != nil && missing != nil && file == "" {
+		fmt.Fprintf(errs, "%v. These are the verdicts of the run\n", missing)
+		return append(d.Manifest.Verdicts, d.Run.Verdicts...), nil
+	}
 	if err != nil {
 		return nil, err
 	}

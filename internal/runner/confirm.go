@@ -89,6 +89,9 @@ func (j *job) prepareConfirm(dir string) (*Confirmed, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := checkSameBuild(dir, d); err != nil {
+		return nil, fmt.Errorf("confirm: %w", err)
+	}
 	m := d.Manifest
 	rules, err := scenario.Rules(filepath.Join(dir, "manifest.json"), []byte(m.Text))
 	switch {

@@ -23,6 +23,9 @@ func ScenarioFromManifest(dir string, m *results.Manifest) (s *scenario.Scenario
 	if err := cmp.Or(errShard, err); err != nil {
 		return nil, shard, exit.Errorf(exit.Usage, "%s was written by another version (%w); check out commit %s, or run the scenario again", filepath.Join(dir, "manifest.json"), err, m.Commit)
 	}
+	if err := CheckRegistered(dir, m); err != nil {
+		return nil, shard, err
+	}
 	options.Tables = m.Tables
 	load := func(o scenario.Options) (*scenario.Scenario, error) {
 		return scenario.LoadText(filepath.Join("experiments", m.Scenario+".toml"), []byte(m.Text), o)
@@ -45,8 +48,7 @@ func addCells(s *scenario.Scenario, o scenario.Options, load func(scenario.Optio
 	if o.Mode == "" && o.Case == "" && len(o.Systems) == 0 {
 		return nil
 	}
-	o.Mode, o.Case, o.Systems = "", "", nil
-	unfiltered, err := load(o)
+	unfiltered, err := load(scenario.Unfiltered(o))
 	if err != nil { // the excluded cells are invalid, so none is added
 		return nil
 	}
@@ -89,7 +91,7 @@ func recordCell(m *results.Manifest, info *results.Run, system *run.System, cell
 	if err != nil {
 		return fmt.Errorf("describing %s: %w", cell, err)
 	}
-	c := results.Cell{Mode: string(cell.Mode), Case: cell.Case, System: cell.System, Swept: cell.Swept, Switch: cell.Mode == run.Live && !cell.Loopback, Trials: cell.Trials, Settings: settings, Notes: system.NotesOf(cell)}
+	c := results.Cell{Mode: string(cell.Mode), Case: cell.Case, System: cell.System, Swept: cell.Swept, Switch: cell.Mode == run.Live && !cell.Loopback, Trials: cell.Trials, Settings: settings, Notes: system.NotesOf(cell), Own: system.OwnOn(&cell.Settings)}
 	if sum != nil {
 		if cell.Mode == run.Sim {
 			c.Rows = &sum.Rows

@@ -38,6 +38,9 @@ func loadShards(dirs []string) (shards []shard, err error) {
 		case d.Manifest.Interrupted:
 			return nil, exit.Errorf(exit.Usage, "merge: the run of %s was interrupted; run the same command again to complete it", dir)
 		}
+		if err := checkSameBuild(dir, d); err != nil {
+			return nil, fmt.Errorf("merge: %w", err)
+		}
 		shards = append(shards, shard{d, dir})
 	}
 	first := &shards[0].Manifest

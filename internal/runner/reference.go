@@ -63,6 +63,9 @@ func (j *job) changedSinceRun(s *scenario.Scenario, old *storedResults) (why str
 // supersededReason returns why a stored measurement of a cell is no longer valid, or "" if it is valid. A new
 // version of the product invalidates the measurement, but a new version of Java does not.
 func supersededReason(cell *run.Cell, origin results.Origin) (why string) {
+	if codeChanged(cell.System, origin) {
+		return "another build of the program with " + cell.System
+	}
 	if origin.Revision != revisionOf(cell) {
 		return "the measurement of " + cell.System + " was corrected"
 	}

@@ -17,8 +17,10 @@ func (j *job) keepsCell(old *storedResults, s *scenario.Scenario, cell *run.Cell
 	switch {
 	case j.Shard != "" || !old.hasAllTrials(s, cell):
 		return false
-	case cell.Mode == run.Live && (j.KeepLive || unavailableReason(cell) != ""):
+	case cell.Mode == run.Live && unavailableReason(cell) != "":
 		return true
+	case cell.Mode == run.Live && j.KeepLive:
+		return !codeChanged(cell.System, old.OriginOf(old.cellRuns[keyOf(cell)]))
 	}
 	return j.isReference() && !j.Force && supersededReason(cell, old.OriginOf(old.cellRuns[keyOf(cell)])) == ""
 }

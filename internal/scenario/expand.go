@@ -81,6 +81,7 @@ func (f *source) expand(sets []assignment, o Options) {
 	for _, s := range x.flagSets { // a flag can use a list index that the file does not have
 		x.checkAssignment(s)
 	}
+	x.addRegistered()
 	x.readCases()
 	x.readSweep()
 	f.scenario = &Scenario{Name: f.name, Path: f.path, Title: x.doc.Title, Question: x.doc.Question, Claims: x.doc.Claims, Minutes: x.doc.Minutes, Seed: x.doc.Seed, Text: f.text, Added: results.Added}

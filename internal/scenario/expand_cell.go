@@ -106,6 +106,7 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	var all settings
 	d.decodeSection(tree, reflect.ValueOf(&all).Elem(), "", "")
 	cell.Settings = all.Settings
+	cell.Settings.Params = d.decodeParams(tree, s.Name)
 	v := &validator{r: x.f.r, d: d, tree: tree, file: x.f.path, s: &cell.Settings, protocol: s.Protocol, world: cell.World()}
 	v.resolveTimeouts(s.Name)
 	v.check()

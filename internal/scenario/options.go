@@ -15,12 +15,14 @@ type Options struct {
 	Set     []string // key=value, for any key of a scenario
 	Trials  int      // number of trials in every cell
 	Seed    *uint64
-	Systems []string // run only these systems
+	Systems []string // run only these systems; a registered system joins files that do not name it
 	Mode    string   // run only this mode
 	Case    string   // run only this case
 	Tier    string   // Quick or Full; empty means Full
 
 	Tables map[string]string // stored value of Scenario.Tables; used only by LoadText
+
+	added []string // set by Unfiltered
 }
 
 // parseSets parses the flags --set key=value. A value that is not valid TOML is taken as a string.

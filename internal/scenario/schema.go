@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/catalog"
+	"raftzab/internal/registry"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -89,7 +90,7 @@ var fieldCache sync.Map
 
 // fieldsOf returns the keys of a section in the order of its struct, including those of embedded structs.
 func fieldsOf(t reflect.Type) []field {
-	key := [2]any{t, len(catalog.All())} // a new system can add a section
+	key := [2]any{t, len(catalog.All()) + len(registry.All())} // a new system can add a section
 	if all, ok := fieldCache.Load(key); ok {
 		return all.([]field)
 	}

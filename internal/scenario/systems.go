@@ -8,6 +8,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/catalog"
+	"raftzab/internal/registry"
 	"raftzab/results"
 )
 
@@ -37,7 +38,7 @@ func systemsAndModes() string {
 	return strings.Join(all, ", ")
 }
 
-// productSections returns the sections that override [raft] or [zab] for one system.
+// productSections returns the sections that belong to one system. Those of products override [raft] or [zab].
 func productSections() (all []field) {
 	types := map[string]reflect.Type{"raft": reflect.TypeFor[run.Raft](), "zab": reflect.TypeFor[run.Zab]()}
 	for _, s := range catalog.All() {
@@ -45,7 +46,7 @@ func productSections() (all []field) {
 			all = append(all, field{name: s.Name, typ: types[s.Protocol], doc: fmt.Sprintf("keys of [%s], for %s only", s.Protocol, s.Name)})
 		}
 	}
-	return all
+	return append(all, parameterSections()...)
 }
 
 // simOnlyKeys lists the keys of [network] that do not apply to a real network.
@@ -60,7 +61,7 @@ func affects(path string, s *run.System, e *runSpec) bool {
 	if run.Mode(e.Mode) == run.Conversation {
 		return false // a conversation defines all its events itself
 	}
-	if catalog.Of(section).Product != nil {
+	if catalog.Of(section).Product != nil || registry.Lookup(section) != nil {
 		return s.Name == section
 	}
 	live := run.Mode(e.Mode) == run.Live

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 
+	"raftzab/internal/registry"
 	"raftzab/results"
 )
 
@@ -94,14 +95,19 @@ func recordedCheckout() (c Checkout) {
 // Program returns a text that changes when the code of this program changes. The text is the checksum of the
 // source code, if the build has recorded one. Otherwise it is the commit or the SHA-256 of the executable.
 // These two also change after edits that do not affect results. The text is empty if the executable cannot be
-// read.
-var Program = sync.OnceValue(func() string {
-	if sourceSum != "" {
+// read. A program with registered systems has code that only the SHA-256 covers.
+func Program() string {
+	switch c := recordedCheckout(); {
+	case len(registry.All()) > 0:
+	case sourceSum != "":
 		return sourceSum
-	}
-	if c := recordedCheckout(); c.Commit != "" && !c.Changed {
+	case c.Commit != "" && !c.Changed:
 		return "commit " + c.Commit
 	}
+	return executableSum()
+}
+
+var executableSum = sync.OnceValue(func() string {
 	path, err := os.Executable()
 	if err != nil {
 		return ""

@@ -28,6 +28,7 @@ var floors = [][]string{
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric"},
 	{"internal/catalog", "internal/faultstate", "internal/zkmodel", "internal/tcp"},
 	{"results"},
+	{"internal/registry"},
 	{"internal/analysis", "internal/stamp"},
 	{"bench", "bench/verdict", "bench/trace"},
 	{"plots/figure", "plots/summary", "internal/clientconn", "bench/node", "bench/workload", "bench/live/lan", "bench/live/wal", "bench/live/wire"},
@@ -37,7 +38,7 @@ var floors = [][]string{
 	{"internal/scenario", "plots", "plots/spacetime", "bench/swarm/bugs", "bench/load/compare", "bench/lab"},
 	{"internal/exit", "internal/progress", "internal/fingerprint", "plots/report", "plots/paper", "plots/lab", "bench/lab/wasm"},
 	{"internal/runner"},
-	{"experiments", "cmd/cli"},
+	{"experiments", "systems", "cmd/cli"},
 	{"cmd/raftzab", "internal/agreement"},
 }
 

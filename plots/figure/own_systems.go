@@ -74,6 +74,18 @@ func ownLooks(cells []results.Cell) map[string]results.Look {
 	return looks
 }
 
+// ChangeNotes returns one caption note for each system whose code changes the settings of the scenario.
+func ChangeNotes(cells []Placed) (notes []string) {
+	for _, p := range cells {
+		if own := p.Cell.Own; own != nil && len(own.Changes) > 0 {
+			if note := "The code of " + p.Cell.Title() + " sets " + joinNames(own.Changes); !slices.Contains(notes, note) {
+				notes = append(notes, note)
+			}
+		}
+	}
+	return notes
+}
+
 // cellOf returns a cell without settings that describes a system in a mode.
 func (s *Source) cellOf(system, mode string) *results.Cell {
 	return &results.Cell{System: system, Mode: mode, Own: s.Data.Manifest.Own(system)}

@@ -67,6 +67,9 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 		c.addf("%s", strings.Join(where, ", "))
 	}
 	c.addf("%s", figure.EtcdNote(placed))
+	for _, note := range figure.ChangeNotes(placed) {
+		c.addf("%s", note)
+	}
 }
 
 // addLeftOut adds a sentence for each system of the figure that could not run on the machine.

@@ -188,6 +188,12 @@ func (s *Scenario) Verdicts() []results.Verdict {
 func (s *Scenario) Command() string {
 	command := "raftzab run experiments/" + s.Name + ".toml"
 	if s.Data != nil {
+		for _, c := range s.Data.Manifest.Cells {
+			if c.Own != nil && c.Own.Program != "" { // raftzab itself lacks the system
+				program, _, _ := strings.Cut(c.Own.Program, " ")
+				command = filepath.Base(program) + " run experiments/" + s.Name + ".toml"
+			}
+		}
 		for _, flag := range s.Data.Manifest.Flags {
 			command += " " + flag
 		}

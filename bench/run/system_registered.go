@@ -1,0 +1,161 @@
+//go:build !js
+
+package run
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+
+	"raftzab/bench/trace"
+	"raftzab/internal/registry"
+	"raftzab/protocols"
+	"raftzab/raft"
+	"raftzab/results"
+)
+
+// A registered is a system that a program has added with package systems.
+type registered struct {
+	*registry.System
+	base *System // raft or zab, whichever has the system's settings
+}
+
+func init() {
+	registry.OnAdd(func(added *registry.System) {
+		r := registered{added, raftSystem}
+		if r.Protocol == "zab" {
+			r.base = zabSystem
+		}
+		s := &System{notes: r.notes, lacks: r.lacks(), check: r.check, complete: r.base.complete, open: r.open, own: r.describe,
+			liveSupport: liveSupport{boot: bootNodes, serve: r.serve, isElectionMessage: r.IsElection}}
+		if r.Protocol == registry.Other {
+			s.complete, s.otherProtocol = nil, true
+		}
+		register(r.Name, s)
+	})
+}
+
+// lacks returns the features that the system lacks.
+func (r registered) lacks() map[string]string {
+	lacks := map[string]string{}
+	maps.Copy(lacks, r.base.lacks)
+	if !r.Observers {
+		lacks["cluster.observers"] = "it is registered without Observers"
+	}
+	if !r.Snapshots {
+		lacks["cluster.snapshot_entries"] = "it is registered without Snapshots"
+	}
+	delete(lacks, "network.channel")
+	if !r.Datagrams {
+		lacks["network.channel"] = noDatagrams
+	}
+	return lacks
+}
+
+// server returns the settings of a server, without its disk and random source.
+func (r registered) server(s *Settings, id NodeID) registry.Server {
+	voters, observers := s.memberIDs()
+	return registry.Server{ID: id, Voters: voters, Observers: observers, Raft: raftConfig(s.forNode(id)), Zab: zabConfig(s), Params: s.Params}
+}
+
+// configuration returns what the system's code makes of the settings.
+func (r registered) configuration(s *Settings) (registry.Configuration, error) {
+	return r.Configured(func(id NodeID) registry.Server { return r.server(s, id) })
+}
+
+func (r registered) check(mode Mode, s *Settings) (unsupported []Unsupported) {
+	if r.base.check != nil {
+		unsupported = r.base.check(mode, s)
+	}
+	if r.Protocol == registry.Other {
+		return append(unsupported, r.checkOtherProtocol(s)...)
+	}
+	if len(unsupported) > 0 {
+		return unsupported
+	}
+	c, err := r.configuration(s)
+	if err != nil {
+		return []Unsupported{{r.Protocol, "panic: " + err.Error()}}
+	}
+	for _, x := range c.Servers {
+		err := x.Raft.Validate()
+		if r.Protocol == "zab" {
+			err = x.Zab.Validate()
+		}
+		if err != nil && len(c.Changes) > 0 {
+			return []Unsupported{{r.Protocol, fmt.Sprintf("its code changes %s, and the settings of server %d are then not valid: %v", strings.Join(c.Changes, ", "), x.ID, err)}}
+		}
+	}
+	return nil
+}
+
+// checkOtherProtocol returns the settings that only Raft has.
+func (r registered) checkOtherProtocol(s *Settings) (unsupported []Unsupported) {
+	leases := slices.Contains(r.Reads, protocols.ReadLease)
+	keys := map[string]bool{"raft.prevote": isTrue(s.Raft.PreVote), "raft.check_quorum": isTrue(s.Raft.CheckQuorum) && !leases, "raft.clock_drift": s.Raft.ClockDrift > 0 && !leases, "raft.commit_notice": s.Raft.CommitNotice != ""}
+	for _, use := range s.features(Sim) {
+		if _, decided := keys[use.key]; !decided {
+			keys[use.key] = strings.HasPrefix(use.key, "raft.")
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		if keys[key] {
+			unsupported = append(unsupported, Unsupported{key, "its protocol is not Raft; remove it, or remove " + r.Name + " from systems"})
+		}
+	}
+	return unsupported
+}
+
+func (r registered) describe(s *Settings) *results.OwnSystem {
+	own := r.Description
+	c, _ := r.configuration(s) // check has reported an error
+	own.Changes = c.Changes
+	return &own
+}
+
+func (r registered) notes(s *Settings) []string {
+	notes := []string{"it is not part of raftzab; its code is in the program " + r.Description.Program}
+	if r.Protocol == registry.Other {
+		notes = append(notes, "its invariants cover what the state machines apply and what clients see, but not disks or elections")
+	}
+	changes := r.describe(s).Changes
+	if len(changes) > 0 {
+		notes = append(notes, "its code changes these settings of the scenario: "+strings.Join(changes, ", "))
+	}
+	if slices.Contains(changes, "TimeoutPolicy") && s.Raft.ClockDrift > 0 {
+		notes = append(notes, "because leases are on, a follower waits for at least the minimum election timeout, whatever its policy returns")
+	}
+	if r.Variant && !r.Wrapped {
+		notes = append(notes, r.base.Notes...)
+	}
+	return notes
+}
+
+func (r registered) open(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error) {
+	c, err := r.configuration(&cell.Settings)
+	if err != nil {
+		return nil, err
+	}
+	var leaderTerm func(registry.Message) (uint64, bool)
+	if r.Variant && r.Protocol == "raft" && !slices.ContainsFunc(c.Servers, func(x registry.Server) bool { return x.Raft.PreVote }) {
+		leaderTerm = func(m registry.Message) (uint64, bool) { return raftLeaderTerm(m.Message.(raft.Message)) }
+	}
+	return simOpener(r.Protocol, r.factory, r.IsElection, r.KindName, leaderTerm, nil)(ctx, cell, emit)
+}
+
+func (r registered) factory(s *Settings, _, _ []NodeID) factory[registry.Message] {
+	return func(id NodeID, disk protocols.Recovered, rng *rand.Rand) protocols.Replica[registry.Message] {
+		x := r.server(s, id)
+		x.Disk, x.Rand = disk, rng
+		return r.New(x)
+	}
+}
+
+func (r registered) serve(p *Process) error {
+	return serve(p, func(disk protocols.Recovered, rng *rand.Rand) protocols.Replica[registry.Message] {
+		return r.factory(&p.Scenario, nil, nil)(p.ID, disk, rng)
+	}, r.Parse)
+}

@@ -1,0 +1,38 @@
+package raft
+
+import (
+	"math/rand/v2"
+	"testing"
+
+	"raftzab/protocols"
+)
+
+func TestTimeoutPolicyChoosesTheDeadline(t *testing.T) {
+	const heardAt = 1000 * millisecond
+	for name, c := range map[string]struct {
+		timeout, want protocols.Time
+		leases        bool
+	}{
+		"below the range":             {20 * millisecond, 20 * millisecond, false},
+		"below the range with leases": {20 * millisecond, 150 * millisecond, true},
+		"above the range with leases": {900 * millisecond, 900 * millisecond, true},
+		"without end":                 {maxTime, longestTimeout, false},
+	} {
+		var got Timer
+		cfg, rng := Default(), rand.New(rand.NewPCG(1, 2))
+		cfg.ID, cfg.Voters, cfg.CheckQuorum = 2, []protocols.NodeID{1, 2, 3}, true
+		if c.leases {
+			cfg.ClockDrift = 0.01
+		}
+		cfg.TimeoutPolicy = func(t Timer) protocols.Time { got = t; return c.timeout }
+		r, out := New(cfg, protocols.Recovered{}, rng), &Output{}
+		r.Wake(0, out)
+		r.Receive(heardAt, 3, Message{Type: AppendEntries, Term: 7}, out)
+		if out.Wake-heardAt != c.want {
+			t.Errorf("%s: the timeout is %d ns, want %d", name, out.Wake-heardAt, c.want)
+		}
+		if want := (Timer{ID: 2, Role: protocols.Follower, Term: 7, Leader: 3, Now: heardAt, Range: cfg.ElectionTimeout, Rand: rng}); got != want {
+			t.Errorf("%s: the policy got %+v, want %+v", name, got, want)
+		}
+	}
+}

@@ -1,0 +1,206 @@
+package systems_test
+
+import (
+	"fmt"
+	"math"
+	"regexp"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+
+	"raftzab/bench/swarm"
+	"raftzab/protocols"
+	"raftzab/raft"
+	"raftzab/results"
+	"raftzab/systems"
+)
+
+const failover = `
+[[run]]
+mode    = "sim"
+systems = ["raft", "zab"]
+trials  = 8
+[cluster]
+voters = 3
+[[fault]]
+at     = "uniform(2s, 2.1s)"
+kind   = "power-off"
+target = "leader"
+`
+
+// withoutSystem formats trials without the name of their system.
+func withoutSystem(trials []results.Trial) string {
+	return strings.ReplaceAll(fmt.Sprint(trials), " "+trials[0].System+" ", " ")
+}
+
+func TestVariantWithoutChangesGivesTheTrialsOfOurSystem(t *testing.T) {
+	dir := newFolder(t, `columns = ["timer_max_ms"]`, failover+"[probe]\ninterval = \"20ms\"")
+	command(t, dir, 0, "run s.toml --systems raft,zab,same-raft,same-zab")
+	d, trials := load(t, dir)
+	checksums := map[string]string{}
+	for _, c := range d.Manifest.Cells {
+		checksums[c.System] = c.Checksum
+		if registered := strings.HasPrefix(c.System, "same-"); registered != (c.Own != nil) || registered && (c.Own.Program == "" || "same-"+c.Protocol() != c.System) {
+			t.Errorf("the manifest describes %s as %+v", c.System, c.Own)
+		}
+	}
+	for _, ours := range []string{"raft", "zab"} {
+		same := "same-" + ours
+		if checksums[ours] != checksums[same] || withoutSystem(trials[ours]) != withoutSystem(trials[same]) {
+			t.Errorf("%s and %s differ:\n%v\n%v", ours, same, trials[ours][0], trials[same][0])
+		}
+		for seed := range uint64(10) {
+			a, b := swarm.Run(ours, seed, nil), swarm.Run(same, seed, nil)
+			b.System = ours
+			if *a != *b {
+				t.Errorf("swarm %d: %s has %+v, and %s has %+v", seed, ours, a, same, b)
+			}
+		}
+	}
+}
+
+func TestScenarioSetsAndSweepsParameters(t *testing.T) {
+	dir := newFolder(t, "", `
+[[run]]
+mode    = "sim"
+systems = ["fixed", "raft"]
+trials  = 6
+[cluster]
+voters = 3
+[fixed]
+servers  = [3]
+max_uses = 2
+[sweep]
+"fixed.wait" = ["400ms", "0.7s"]`)
+	command(t, dir, 0, "run s.toml --jobs 1")
+	d, trials := load(t, dir)
+	if len(trials["fixed"]) != 12 || len(trials["raft"]) != 6 {
+		t.Fatalf("fixed has %d trials and raft %d, want 12 and 6", len(trials["fixed"]), len(trials["raft"]))
+	}
+	for i, row := range trials["fixed"] { // later trials would fail if they shared the policy's counter
+		if want := []results.Number{400, 700}[i/6]; row.Leader != 3 || row.DetectMS != want {
+			t.Errorf("trial %d: server %v leads after a timeout of %v ms, want 3 and %v", i, row.Leader, row.DetectMS, want)
+		}
+	}
+	c := d.Manifest.Cells[0]
+	wantTexts(t, strings.Join(strings.Fields(string(c.Settings)), "")+fmt.Sprint(c.Own.Changes), `{"wait":"400ms","servers":[3],"max_uses":2}`, "[TimeoutPolicy]")
+	command(t, dir, 0, "verify --all results/s")
+}
+
+func TestScenarioErrorsNameTheSystem(t *testing.T) {
+	dir := newFolder(t, "", failover)
+	for flags, want := range map[string]string{
+		"fixed --set fixed.wiat=1s":                     "the nearest is fixed.wait",
+		"fixed --set fixed.wait=3":                      "has no unit",
+		"fixed --set fixed.max_uses=0":                  "write 1 or more",
+		"buggy --set buggy.kind=none":                   `write "votes" or`,
+		"hasty":                                         "its code changes MaxNotificationInterval",
+		"backup --set cluster.observers=1":              "registered without Observers",
+		"backup --set raft.prevote=true":                "its protocol is not Raft",
+		"backup --set fault[0].kind=transfer":           "no fault of kind transfer",
+		"backup --set cluster.behind=1":                 "not supported by backup",
+		"same-zab --set network.channel=datagram":       "not supported by same-zab",
+		"same-raft --set raft.heartbeat=1s --trials 50": "not less than the minimum election timeout",
+	} {
+		wantTexts(t, command(t, dir, 2, "check s.toml --systems "+flags), want)
+	}
+}
+
+func TestOtherProtocolIsMeasuredFromItsStatus(t *testing.T) {
+	dir := newFolder(t, "", failover)
+	command(t, dir, 0, "run s.toml --systems raft,unnamed")
+	_, trials := load(t, dir)
+	for i, want := range trials["raft"] {
+		got := trials["unnamed"][i]
+		if got.ElectMS != want.ElectMS || got.DetectMS != want.DetectMS || got.VoteMS != want.VoteMS || !math.IsNaN(float64(got.Rounds)) {
+			t.Errorf("trial %d is\n%v\nwant no rounds, and the times of\n%v", i, got, want)
+		}
+	}
+}
+
+const writes = `
+[[run]]
+mode     = "%s"
+systems  = ["backup", "same-raft", "same-zab"]
+trials   = 1
+loopback = %t
+[cluster]
+voters = 3
+[workload]
+clients = 2
+rate    = 100.0
+reads   = 0.5`
+
+func TestOwnProtocolServesClients(t *testing.T) {
+	for _, mode := range []string{"sim", "live"} {
+		if mode == "live" && (testing.Short() || runtime.GOOS != "linux") {
+			continue
+		}
+		dir := newFolder(t, "warmup = \"600ms\"\nobserve = \"300ms\"", fmt.Sprintf(writes, mode, mode == "live"))
+		command(t, dir, 0, "run s.toml")
+		_, trials := load(t, dir)
+		for _, system := range []string{"backup", "same-raft", "same-zab"} {
+			if rows := trials[system]; len(rows) != 1 || rows[0].Outcome != results.OK || !(rows[0].Value("commit_p50_ms").(results.Number) > 0) {
+				t.Errorf("%s, %s: %v", mode, system, rows)
+			}
+		}
+	}
+}
+
+func TestSwarmPassesCorrectProtocols(t *testing.T) {
+	wantTexts(t, command(t, t.TempDir(), 0, "swarm -n 25 --system backup,unnamed"), "backup, seeds 1 to 25", "unnamed, seeds 1 to 25")
+}
+
+func TestSwarmFindsAndReplaysBugs(t *testing.T) {
+	for system, invariant := range map[string]string{"lossy": "StateMachineSafety violated", "buggy": "LeaderCompleteness violated"} {
+		dir := t.TempDir()
+		out := command(t, dir, 1, "swarm -n 100 --jobs 1 --system "+system)
+		replays := regexp.MustCompile(`to replay .*: go run \. (.*)`).FindAllStringSubmatch(out, -1)
+		if len(replays) != 2 {
+			t.Fatalf("want commands for the seed and for the small run:\n%s", out)
+		}
+		for _, m := range replays {
+			wantTexts(t, command(t, dir, 1, m[1]), invariant)
+		}
+	}
+}
+
+func TestBugsAreReportedAsThoseOfTheSystem(t *testing.T) {
+	for kind, want := range map[string]string{
+		"panic":   `panic: server \d of buggy: runtime error: index out of range.*\n  in .*buggy\)\.Receive, .*main_test.go:\d+\nto replay it: go run \. replay s.toml --system buggy`,
+		"address": `panic: server \d of buggy: it sends .* to server 9, but the servers are 1 to 3\nto replay`,
+		"spin":    `panic: server \d of buggy: time stands still`,
+		"event":   `the replica of buggy has probably broken a rule`,
+	} {
+		out := command(t, newFolder(t, "", failover), 1, "run s.toml --systems buggy --trials 1 --set buggy.kind="+kind)
+		if !regexp.MustCompile(want).MatchString(out) {
+			t.Errorf("%s: no match for %s in\n%s", kind, want, out)
+		}
+	}
+}
+
+func TestRegisterRejectsInvalidSystems(t *testing.T) {
+	type unencoded struct{ protocols.Message }
+	newRaft := func(systems.Server, any) protocols.Replica[raft.Message] { return nil }
+	for want, s := range map[string]systems.System{
+		"not a valid name":         systems.Raft[any]{Name: "My Raft"},
+		"already exists":           systems.Zab[any]{Name: "etcd"},
+		"name network for":         systems.Raft[any]{Name: "network"},
+		"name rounds for":          systems.Raft[any]{Name: "rounds"},
+		"not a colour":             systems.Raft[any]{Name: "x", Look: systems.Look{Color: "red"}},
+		"not a marker":             systems.Raft[any]{Name: "x", Look: systems.Look{Marker: "dot"}},
+		"write a struct type":      systems.Raft[int]{Name: "x"},
+		"parameter F has the type": systems.Raft[struct{ F func() }]{Name: "x"},
+		"is negative":              systems.Raft[struct{ D time.Duration }]{Name: "x", Params: struct{ D time.Duration }{-1}},
+		"New is nil":               systems.Replica[update, any]{Name: "x"},
+		`"paxos" is unknown`:       systems.Replica[raft.Message, any]{Name: "x", New: newRaft, Protocol: "paxos"},
+		"no method AppendBinary": systems.Replica[unencoded, any]{Name: "x", Parse: func([]byte) (unencoded, error) { return unencoded{}, nil },
+			New: func(systems.Server, any) protocols.Replica[unencoded] { return nil }},
+	} {
+		func() {
+			defer func() { wantTexts(t, fmt.Sprint(recover()), want) }()
+			systems.Register(s)
+		}()
+	}
+}
