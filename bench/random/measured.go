@@ -1,6 +1,7 @@
 package random
 
 import (
+	"iter"
 	"math/rand/v2"
 	"slices"
 	"sort"
@@ -37,6 +38,20 @@ func NewMeasured(text string, times []protocols.Time, counts []int64) Distributi
 		}
 	}
 	return Distribution{Shape: Samples, Measured: m}
+}
+
+// All iterates over the durations in ascending order, each with the number of its measurements. A duration
+// can occur several times.
+func (m *Measured) All() iter.Seq2[protocols.Time, int64] {
+	return func(yield func(protocols.Time, int64) bool) {
+		before := int64(0)
+		for i, t := range m.times {
+			if !yield(t, m.cumulative[i]-before) {
+				return
+			}
+			before = m.cumulative[i]
+		}
+	}
 }
 
 func (m *Measured) draw(r *rand.Rand) protocols.Time {

@@ -58,12 +58,12 @@ type Cluster struct {
 // packets below TCP.
 type Network struct {
 	Delay     random.Distribution `toml:"delay" default:"constant(5ms)" doc:"one-way delay of each message"`
-	Loss      float64             `toml:"loss" unit:"probability" doc:"probability that a packet is lost, below 1; streams retransmit it, so there a loss becomes a delay"`
+	Loss      float64             `toml:"loss" unit:"probability" doc:"probability that a packet is lost, below 1; streams retransmit it, so there a loss becomes a delay; default: 0, or the loss of ping if delay names its output"`
 	Channel   string              `toml:"channel" json:",omitzero" default:"stream" oneof:"stream,datagram" doc:"type of the links between servers. \"stream\": like TCP, in order and without loss while both ends run. \"datagram\": like UDP, each message separately; for raft and etcd. Clients always use streams."`
 	Duplicate float64             `toml:"duplicate" json:",omitzero" unit:"probability" doc:"probability that a packet arrives twice. Simulated: for datagrams only. Live: with the switch, below TCP."`
 	Reorder   float64             `toml:"reorder" json:",omitzero" unit:"probability" doc:"probability that a packet is delayed by 1 to 5 further delays, so that later packets overtake it. Simulated: for datagrams only. Live: with the switch, below TCP."`
 	Bandwidth float64             `toml:"bandwidth" json:",omitzero" example:"10_000_000" doc:"bits per second in each direction of each link between servers, and to clients unless [clients] has a delay. Messages occupy the link for size / bandwidth, one after the other. Up to 256 KiB of packets (simulated: datagrams) wait, more is lost. 0: no limit."`
-	RTT       string              `toml:"rtt" json:",omitzero" example:"\"azure.csv\"" doc:"file with a table of the round-trip times between regions in ms, in the scenario's folder. Half of one is the delay in each direction. It needs cluster.regions, and its names. Within a region, and for what the table lacks, delay counts."`
+	RTT       string              `toml:"rtt" json:",omitzero" example:"\"azure.csv\"" doc:"file with the round-trip times between regions, as a matrix or a list of pairs; see files.md. Half of one is the delay in each direction. It needs cluster.regions, and its names. Within a region, and for what the table lacks, delay counts."`
 	RTOMin    Duration            `toml:"rto_min" default:"200ms" least:"1us" doc:"the retransmission timeout of a stream is at least this much longer than a round trip; it doubles with each consecutive timeout"`
 	RTOMax    Duration            `toml:"rto_max" default:"120s" least:"1us" doc:"maximum retransmission timeout; 120s as in Linux"`
 }

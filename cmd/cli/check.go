@@ -27,7 +27,7 @@ func checkCommand() *cobra.Command {
 		Short: "Validate scenarios; show cells, trials and expected time",
 		Long: `Validate scenarios and show what each would run: its cells, the number of trials, and the expected time on this
 machine, which is measured with a few trials of each cell. A cell is one system in one mode and case, with one value of
-each swept key. All errors in all files are reported at once.
+each swept key. For each file with measurements, it shows what was read. All errors in all files are reported at once.
 
   raftzab check experiments/election-latency.toml
   raftzab check experiments/election-latency.toml --set network.loss=0.05 --systems raft,zab
@@ -76,6 +76,8 @@ type plan struct {
 	Skipped  []results.Skipped `json:"skipped"`
 	Figures  []plannedFigure   `json:"figures"`
 	Warnings []problem         `json:"warnings"`
+	Inputs   []describedInput  `json:"inputs"`
+	inputs   []scenario.Input
 }
 
 type plannedCell struct {
@@ -107,6 +109,7 @@ type problem struct {
 // are interrupted.
 func planOf(ctx context.Context, s *scenario.Scenario) (plan, error) {
 	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{}, Skipped: nonNilCopy(s.Skipped()), Figures: describeFigures(runner.Figures(s)), Warnings: problemsIn(slices.Concat(s.Warnings(), s.Advice()))}
+	p.Inputs, p.inputs = describeInputs(s.Inputs()), s.Inputs()
 	for i := range s.Cells {
 		cell := &s.Cells[i]
 		took, err := run.EstimateContext(ctx, cell)
@@ -146,6 +149,7 @@ func printPlans(out io.Writer, plans []plan) error {
 	total := 0.0
 	for _, p := range plans {
 		fmt.Fprintf(w, "%s: %s\n", p.File, p.Title)
+		printInputs(w, p.inputs)
 		for _, c := range p.Cells {
 			boots := ""
 			if c.Boots > 1 {

@@ -56,7 +56,7 @@ of a built-in scenario, with the tables that it uses. An existing file is not ov
 }
 
 // starterFiles returns the files that the init command writes, by file name. The scenario itself has the key
-// "". The other files are the scenario's delay tables and published values.
+// "". The other files are the scenario's measurements and published values.
 func starterFiles(name string) (map[string]string, error) {
 	if name == "" {
 		return map[string]string{"": string(starterScenario)}, nil

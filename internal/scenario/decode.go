@@ -25,8 +25,9 @@ type decoder struct {
 	partial bool
 	invalid []string // paths that failed to decode
 
-	source  *source  // scenario whose folder has the delay tables; if nil, no table is read
+	source  *source  // scenario whose folder has the files with measurements; if nil, no file is read
 	regions []string // region of each server
+	inputs  []Input  // files that were read
 }
 
 // maxDuration is the longest duration that a scenario may specify. The limit ensures that a sum of a few
@@ -132,8 +133,9 @@ func (d *decoder) decodeText(n *node, v reflect.Value, f field, path string) {
 		return
 	}
 	if v.Type() == reflect.TypeFor[random.Distribution]() {
-		if x, is, err := d.source.parseSamples(s); err != nil {
-			d.fail(n, path, "%v", err)
+		if x, is, err := d.decodeSamples(s, f, path); err != nil {
+			d.r.record(&d.r.errors, n.at, truncate(err.Error(), 2000)) // the text can list many metrics
+			d.invalid = append(d.invalid, path)
 			return
 		} else if is {
 			v.Set(reflect.ValueOf(x))

@@ -111,6 +111,7 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	v.resolveTimeouts(s.Name)
 	v.check()
 	v.checkRegions(x.f)
+	v.useInputs(x.f.scenario)
 	v.checkTimeouts(s.Name)
 	if !x.f.fromManifest { // results of earlier versions must stay readable
 		v.checkQuota()

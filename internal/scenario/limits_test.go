@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"raftzab/internal/limit"
+	"raftzab/internal/measured"
 )
 
 func TestTheReferenceHasAllLimits(t *testing.T) {
@@ -24,7 +25,8 @@ func TestTheReferenceHasAllLimits(t *testing.T) {
 		fmt.Fprintf(&b, "| %s | %s |\n", what, fmt.Sprintf(format, args...))
 	}
 	table("Files", "The limits on brackets, keys and values also hold for `--set`.\n\n")
-	row("size of a scenario file, or of a table of delays", "%v MiB", maxFileSize>>20)
+	row("size of a scenario file", "%v MiB", maxFileSize>>20)
+	row("a [file with measurements](files.md)", "%v MiB, %v lines and %v columns", measured.MaxSize>>20, measured.MaxLines, measured.MaxColumns)
 	row("nested brackets", "%v", maxNesting)
 	row("name of a key, with its section", "%v parts and %v bytes", maxKeyParts, maxKeyLength)
 	row("one text or number", "%v bytes", maxValueLength)

@@ -16,7 +16,7 @@ import (
 	"raftzab/internal/glob"
 )
 
-// maxFileSize is the maximum size of a scenario file or a delay table, in bytes.
+// maxFileSize is the maximum size of a scenario file, in bytes.
 const maxFileSize = 1 << 20
 
 // Load reads and expands scenarios. Each path is a file or the name of a built-in scenario. A non-nil error
@@ -89,8 +89,9 @@ func loadAll(files []*source, o Options) ([]*Scenario, error) {
 type source struct {
 	path, name   string
 	fromManifest bool // the text comes from a manifest, perhaps of an earlier version
-	rulesOnly    bool // the caller needs only the rules, so delay tables are not read
+	rulesOnly    bool // the caller needs only the rules, so files with measurements are not read
 	tables       map[string]string
+	parsed       map[string]parsed
 	text         []byte
 	root         *node // nil if the file is unreadable or is not valid TOML
 	r            *report

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"raftzab/internal/spelling"
 )
 
 // A Problem is one mistake that a user can correct. It has a position and says what to write instead.
@@ -56,7 +58,12 @@ func (r *report) add(at origin, format string, args ...any) {
 func (r *report) warn(at origin, text string) { r.addOnce(&r.warnings, at, text) }
 
 func (r *report) addOnce(list *Problems, at origin, text string) {
-	p := Problem{File: at.file, Line: at.line, Key: truncate(at.key, 120), Text: truncate(text, 400)}
+	r.record(list, at, truncate(text, 400))
+}
+
+// record is like addOnce, but does not shorten the text.
+func (r *report) record(list *Problems, at origin, text string) {
+	p := Problem{File: at.file, Line: at.line, Key: truncate(at.key, 120), Text: text}
 	if r.seen[p] {
 		return
 	}
@@ -83,36 +90,5 @@ func truncate(s string, n int) string {
 	return strings.ToValidUTF8(s[:n], "") + "…"
 }
 
-// nearestName returns the known name with the smallest edit distance from name. The first name wins a tie.
-func nearestName(name string, known []string) string {
-	best, bestDistance := "", 0
-	for _, k := range known {
-		if d := editDistance(name, k); best == "" || d < bestDistance {
-			best, bestDistance = k, d
-		}
-	}
-	return best
-}
-
-// editDistance returns the Levenshtein distance of two strings. It compares only the first 64 bytes, because
-// no valid key is longer.
-func editDistance(a, b string) int {
-	a, b = a[:min(len(a), 64)], b[:min(len(b), 64)]
-	row := make([]int, len(b)+1)
-	for j := range row {
-		row[j] = j
-	}
-	for i := range len(a) {
-		diagonal := row[0]
-		row[0] = i + 1
-		for j := range len(b) {
-			substitute := diagonal
-			if a[i] != b[j] {
-				substitute++
-			}
-			diagonal = row[j+1]
-			row[j+1] = min(substitute, row[j]+1, row[j+1]+1)
-		}
-	}
-	return row[len(b)]
-}
+// nearestName returns the known name that is most similar to name.
+func nearestName(name string, known []string) string { return spelling.Nearest(name, known) }

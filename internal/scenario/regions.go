@@ -6,7 +6,6 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
-	"raftzab/bench/run"
 	"raftzab/protocols"
 )
 
@@ -87,34 +86,9 @@ func (v *validator) checkRegions(f *source) {
 	v.checkClientRegion("clients", s.Clients.Region, s.Clients.Delay)
 	v.checkClientRegion("writers", s.Writers.Region, s.Writers.Delay)
 	v.checkClientRegion("readers", s.Readers.Region, s.Readers.Delay)
-	if s.Network.RTT == "" {
-		return
+	if s.Network.RTT != "" {
+		v.addLinks(f)
 	}
-	text, err := f.readTable(s.Network.RTT)
-	if err == errTableSkipped {
-		return
-	}
-	var trips map[[2]string]protocols.Time
-	if err == nil {
-		trips, err = parseRoundTrips(s.Network.RTT, text, names)
-	}
-	if err != nil {
-		v.fail("network.rtt", "%v", err)
-		return
-	}
-	var links []run.Link
-	for i, a := range names {
-		for j, b := range names {
-			trip, ok := trips[[2]string{a, b}]
-			if !ok {
-				trip, ok = trips[[2]string{b, a}]
-			}
-			if ok && i != j {
-				links = append(links, run.Link{From: []protocols.NodeID{protocols.NodeID(i + 1)}, To: []protocols.NodeID{protocols.NodeID(j + 1)}, Delay: new(random.Always(trip / 2))})
-			}
-		}
-	}
-	s.Links = append(links, s.Links...) // a [[link]] overrides the table, because later links win
 }
 
 // checkClientRegion checks the region in the section clients, writers or readers.

@@ -28,12 +28,13 @@ type Scenario struct {
 	Minutes   float64 // duration of a full run on two cores; 0 if not specified
 	Seed      uint64
 	Text      []byte            // content of the file
-	Tables    map[string]string // delay tables that the scenario uses, by file name
+	Tables    map[string]string // text of the files with measurements that the scenario uses, by name
 	SweptKeys []string          // keys of [sweep], in file order
 	Added     []string          // columns of results.Added to write; fewer only when an old run is repeated
 	Cells     []run.Cell
 	Rules     []*verdict.Rule // rules that evaluate the claims; flags do not change them
 
+	inputs   []Input
 	skipped  []results.Skipped
 	warnings Problems
 	advice   Problems
@@ -42,7 +43,7 @@ type Scenario struct {
 // Skipped returns the cells that unsupported = "skip" excludes, with the reasons.
 func (s *Scenario) Skipped() []results.Skipped { return s.skipped }
 
-// Warnings returns one warning for each setting in the file that has no effect.
+// Warnings returns the settings in the file that have no effect, and the doubts about its inputs.
 func (s *Scenario) Warnings() Problems { return s.warnings }
 
 // Asked returns the optional columns that the trials files of the scenario have.

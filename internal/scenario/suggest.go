@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 	"unicode"
+
+	"raftzab/internal/spelling"
 )
 
 // This file chooses the advice for an unknown key or value.
@@ -101,7 +103,7 @@ func suggestKey(section, sectionPath, name string) string {
 func nearestKey(section, name string) (best schemaKey, distance int) {
 	distance, bestRank := -1, 0
 	for _, k := range allKeys() {
-		d, limit, rank := editDistance(name, foldName(k.name)), len(name)/4, 1
+		d, limit, rank := spelling.Distance(name, foldName(k.name)), len(name)/4, 1
 		switch k.section {
 		case section:
 			limit, rank = (len(name)+2)/3, 0
@@ -142,7 +144,7 @@ func explainName(key, name string, valid []string, err error) string {
 	if m := numberedServer.FindStringSubmatch(folded); m != nil && key == "target" && !strings.Contains(name, ":") {
 		return fmt.Sprintf(`%s; write "node:%s"`, problem, m[1])
 	}
-	if nearest := nearestName(folded, valid); editDistance(folded, nearest) <= (len(folded)+2)/3 || strings.Contains(folded, nearest) {
+	if nearest := nearestName(folded, valid); spelling.Distance(folded, nearest) <= (len(folded)+2)/3 || strings.Contains(folded, nearest) {
 		return fmt.Sprintf("%v; the nearest is %s", err, nearest)
 	}
 	return err.Error()

@@ -23,9 +23,9 @@ import (
 // floors lists the layers of packages, lowest layer first. A package may import only packages of lower
 // layers.
 var floors = [][]string{
-	{"protocols", ".", "internal/glob", "internal/headline", "internal/owned", "internal/sourcesum"},
+	{"protocols", ".", "internal/glob", "internal/headline", "internal/owned", "internal/sourcesum", "internal/spelling"},
 	{"bench/random", "internal/limit", "internal/ballot", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
-	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric"},
+	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/measured"},
 	{"internal/catalog", "internal/faultstate", "internal/zkmodel", "internal/tcp"},
 	{"results"},
 	{"internal/registry"},

@@ -1,7 +1,9 @@
 package scenario
 
 import (
+	"encoding/json"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -109,12 +111,12 @@ func TestMeasurementsAreDrawnAsOftenAsTheyOccurred(t *testing.T) {
 func TestInvalidDelayTablesAreReported(t *testing.T) {
 	for _, c := range []struct{ name, text, value, want string }{
 		{"no such file", "", "samples(none.csv)", "x.toml:11: network.delay: the file none.csv does not exist; put it into the scenario's folder"},
-		{"no unit", "4\n5\n", "samples(x.csv)", `x.toml:11: network.delay: x.csv, line 1: "4" has no unit; write one into the header, for instance delay_ms`},
+		{"no unit", "4\n5\n", "samples(x.csv)", `x.toml:11: network.delay: x.csv, line 1: "4" has no unit; write one into the header, for instance delay_ms, or write samples(x.csv, ms)`},
 		{"words", "ms\nfast\n", "samples(x.csv)", `x.toml:11: network.delay: x.csv, line 2: "fast" is not a time; write for instance 12.5`},
-		{"several columns", "at,rtt_ms\n1,2\n", "samples(x.csv)", `x.toml:11: network.delay: x.csv has several columns; name one, for instance "samples(x.csv, rtt_ms)"`},
-		{"a column that is not there", "at,rtt_ms\n1,2\n", "samples(x.csv, rtt)", `x.toml:11: network.delay: x.csv has no column "rtt"; the nearest is at`},
+		{"several columns", "a_ms,b_ms\n1,2\n", "samples(x.csv)", `x.toml:11: network.delay: x.csv has several columns; name one, for instance samples(x.csv, a_ms). It has a_ms, b_ms`},
+		{"a column that is not there", "at,rtt_ms\n1,2\n", "samples(x.csv, rtt)", `x.toml:11: network.delay: x.csv has no column "rtt"; name one of at, rtt_ms`},
 		{"an empty file", "\n", "samples(x.csv)", "x.toml:11: network.delay: x.csv is empty; write one time in each line"},
-		{"a large file", strings.Repeat("1ms\n", 1<<18+1), "samples(x.csv)", "x.toml:11: network.delay: the file x.csv is larger than 1 MiB; remove rows, or replace equal values by their number in a second column"},
+		{"a large file", strings.Repeat("1ms\n", 1<<22+1), "samples(x.csv)", "x.toml:11: network.delay: the file x.csv is larger than 16 MiB; keep only a part of it, or write a histogram"},
 	} {
 		path := writeScenario(t, minimalScenario+"[network]\ndelay = \""+c.value+"\"\n")
 		if err := os.WriteFile("x.csv", []byte(c.text), 0o600); err != nil {
@@ -138,21 +140,72 @@ func TestInvalidDelayTablesAreReported(t *testing.T) {
 	}
 }
 
-func FuzzTables(f *testing.F) {
-	f.Add("Source,us,eu\nus,,85\neu,87.5,\n", "us,eu")
-	f.Add("\n| x | us |\n|---|---|\n| **eu** | 3 ms |\n", "us,eu")
-	f.Add("delay_ms;count\n2,0;1\n", "delay_ms, count")
-	f.Fuzz(func(t *testing.T, text, names string) {
-		if trips, err := parseRoundTrips("x", text, strings.Split(names, ",")); err == nil {
-			for pair, at := range trips {
-				if at < 0 || at > protocols.Time(maxDuration) {
-					t.Errorf("%v take %v", pair, at)
-				}
-			}
+const lossyPing = `PING db2 (192.0.2.2) 56(84) bytes of data.
+64 bytes from 192.0.2.2: icmp_seq=1 ttl=52 time=8.00 ms
+--- db2 ping statistics ---
+4 packets transmitted, 1 received, 75% packet loss, time 3004ms
+`
+
+func TestTheLossOfPingIsUsedOrReported(t *testing.T) {
+	for _, c := range []struct {
+		add    string
+		loss   float64
+		remark string
+	}{
+		{"[network]\ndelay = 'samples(ping.txt)'", 0.5, "network.loss is 0.5 in each direction"},
+		{"[network]\ndelay = 'samples(ping.txt)'\nloss = 0", 0, "0.5 in each direction, is not used, because network.loss is set"},
+		{"[[link]]\nfrom = [1]\nto = [2]\ndelay = 'samples(ping.txt)'", 0, "x.toml:13: link[0].delay: ping.txt has lost packets, which this key does not simulate; write loss = 0.5"},
+	} {
+		path := writeScenario(t, minimalScenario+c.add)
+		if err := os.WriteFile("ping.txt", []byte(lossyPing), 0o600); err != nil {
+			t.Fatal(err)
 		}
-		d, is, err := (&source{tables: map[string]string{"x": text}}).parseSamples("samples(x, " + names + ")")
-		if most, _ := d.Most(); is && err == nil && (d.Least() < 0 || most > protocols.Time(maxDuration) || d.Mean() < d.Least() || d.Mean() > most) {
-			t.Errorf("%v to %v, mean %v", d.Least(), most, d.Mean())
+		all, err := Load([]string{path}, Options{})
+		if err != nil {
+			t.Fatal(err)
 		}
-	})
+		s := all[0]
+		in := s.Inputs()[0]
+		if got := in.Note + s.Warnings().Error(); s.Cells[0].Settings.Network.Loss != c.loss || !strings.Contains(got, c.remark) || in.Samples.Distribution.Mean() != 4e6 {
+			t.Errorf("%s\nloss %v, mean %v, %s", c.add, s.Cells[0].Settings.Network.Loss, in.Samples.Distribution.Mean(), got)
+		}
+	}
+}
+
+// A manifest is JSON, which can store only UTF-8.
+func TestFilesAnywhereAndInAnyEncodingAreStored(t *testing.T) {
+	elsewhere := filepath.Join(t.TempDir(), "d.csv")
+	for _, name := range []string{"./d.csv", "sub/../d.csv", elsewhere} {
+		path := writeScenario(t, minimalScenario+"[network]\ndelay = 'samples("+name+")'\n")
+		if err := os.WriteFile(filepath.Clean(name), []byte("\xff\xfe7\x00\xb5\x00s\x00"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		all, err := Load([]string{path}, Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var o Options
+		text, _ := json.Marshal(all[0].Tables)
+		if err := json.Unmarshal(text, &o.Tables); err != nil {
+			t.Fatal(err)
+		}
+		stored, err := LoadText("x.toml", all[0].Text, o)
+		if err != nil || stored.Cells[0].Settings.Network.Delay.Mean() != 7000 {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+}
+
+func TestStoredResultsWithAmbiguousTablesLoad(t *testing.T) {
+	text := farApart + "[disk]\nfsync = 'samples(d.csv)'\n"
+	s, err := LoadText("x.toml", []byte(text), Options{Tables: map[string]string{
+		"table": "ms,East US,West Europe,Japan East\nEast US,,80,0\nWest Europe,,,200\n",
+		"d.csv": "2ms,1\n4ms,9\n",
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if cell := &s.Cells[0].Settings; cell.Disk.Fsync.Mean() != 3e6 || linkDelays(cell)[1][3] != 0 || !strings.Contains(s.Warnings().Error(), "0 between East US and Japan East") {
+		t.Errorf("fsync %v, links %v, warnings %v", cell.Disk.Fsync.Mean(), linkDelays(cell), s.Warnings())
+	}
 }

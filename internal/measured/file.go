@@ -1,0 +1,201 @@
+package measured
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/charmap"
+	utf16 "golang.org/x/text/encoding/unicode"
+)
+
+// Limits of one file.
+const (
+	MaxSize    = 16 << 20 // bytes
+	MaxLines   = 1_000_000
+	MaxColumns = 1000
+)
+
+// ReadFile returns the text of a file in UTF-8. If the file does not exist, the error wraps fs.ErrNotExist.
+func ReadFile(path string) (string, error) {
+	var data []byte
+	in, err := os.Open(path)
+	if err == nil {
+		defer in.Close()
+		if info, err := in.Stat(); err == nil && info.IsDir() {
+			return "", fmt.Errorf("%s is a folder; name a file in it", path)
+		}
+		data, err = io.ReadAll(io.LimitReader(in, MaxSize+1))
+	}
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return "", fmt.Errorf("%s: %w; check its name", path, fs.ErrNotExist)
+	case err != nil:
+		return "", fmt.Errorf("the file %s cannot be read (%w); check its permissions", path, err)
+	case len(data) > MaxSize:
+		return "", fmt.Errorf("the file %s is larger than %d MiB; keep only a part of it, or write a histogram", path, MaxSize>>20)
+	}
+	return decode(path, string(data))
+}
+
+// binaryFormats lists the first bytes of files that are not text.
+var binaryFormats = []struct{ start, problem string }{
+	{"PK\x03\x04", "is a workbook or a ZIP archive; save the table as CSV"},
+	{"\xd0\xcf\x11\xe0", "is an Excel workbook; save the table as CSV"},
+	{"\x1f\x8b", "is compressed; unpack it with gunzip"},
+	{"%PDF-", "is a PDF document; copy the table into a CSV file"},
+}
+
+// decode converts text to UTF-8. Text that is neither UTF-8 nor UTF-16 is in a code page of Windows. The
+// choice of the code page affects only names, and the Russian unit "мс".
+func decode(name, text string) (string, error) {
+	for _, b := range binaryFormats {
+		if strings.HasPrefix(text, b.start) {
+			return "", fmt.Errorf("%s %s", name, b.problem)
+		}
+	}
+	var from encoding.Encoding
+	switch {
+	case strings.HasPrefix(text, "\xff\xfe"), len(text) > 1 && text[0] != 0 && text[1] == 0:
+		from = utf16.UTF16(utf16.LittleEndian, utf16.UseBOM)
+	case strings.HasPrefix(text, "\xfe\xff"), len(text) > 1 && text[0] == 0 && text[1] != 0:
+		from = utf16.UTF16(utf16.BigEndian, utf16.UseBOM)
+	case utf8.ValidString(text):
+		from = encoding.Nop
+	case strings.Contains(text, "\xac\xe1 TTL"), strings.Contains(text, "\xac\xe1\r"), strings.Contains(text, "\xac\xe1\xa5\xaa"):
+		from = charmap.CodePage866
+	case strings.Contains(text, "\xec\xf1"):
+		from = charmap.Windows1251
+	default:
+		from = charmap.Windows1252
+	}
+	text, err := from.NewDecoder().String(text)
+	if err != nil || strings.Contains(strings.TrimRight(text, "\x00"), "\x00") {
+		return "", fmt.Errorf("%s is not text; save it as UTF-8", name)
+	}
+	return text, nil
+}
+
+// A file is the text that is being read, with the remarks of its reader.
+type file struct {
+	name            string
+	text            string // lines end with LF
+	stored          bool   // see ReadStored
+	notes, warnings []string
+}
+
+var (
+	plainText = strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n", "\r", "\n", "\ufeff", "", "\u200b", "", "\x00", "", "\x1a", "",
+		"\u00a0", " ", "\u202f", " ", "\u2009", " ", "\u3000", " ")
+	colorCode = regexp.MustCompile("\x1b\\[[0-9;?]*[A-Za-z]")
+)
+
+// setText normalizes the encoding, the line ends and the spaces of text, and stores the result in f.
+func (f *file) setText(text string) error {
+	text, err := decode(f.name, text)
+	if err != nil {
+		return err
+	}
+	f.text = colorCode.ReplaceAllString(plainText.Replace(text), "")
+	switch {
+	case strings.TrimSpace(f.text) == "":
+		return f.errorf(0, "is empty; write one time in each line")
+	case strings.Count(f.text, "\n") > MaxLines:
+		return f.errorf(0, "has more than %d lines; keep only a part of it, or write a histogram", MaxLines)
+	}
+	return nil
+}
+
+// lines iterates over the lines and their numbers, which start at 1. It removes the surrounding space.
+func (f *file) lines(yield func(int, string) bool) {
+	number := 0
+	for line := range strings.Lines(f.text) {
+		number++
+		if !yield(number, strings.TrimSpace(line)) {
+			return
+		}
+	}
+}
+
+// errorf returns an error about one line. If line is 0, the error is about the whole file, and the name of
+// the file is the subject of the sentence.
+func (f *file) errorf(line int, format string, args ...any) error {
+	text := printable(fmt.Sprintf(format, args...))
+	if line == 0 {
+		return fmt.Errorf("%s %s", f.name, text)
+	}
+	return fmt.Errorf("%s, line %d: %s", f.name, line, text)
+}
+
+// ambiguity is like errorf, for a table that earlier versions accepted. If the file is stored with results,
+// ambiguity records a warning and returns nil.
+func (f *file) ambiguity(line int, format string, args ...any) error {
+	err := f.errorf(line, format, args...)
+	if !f.stored {
+		return err
+	}
+	addRemark(&f.warnings, err.Error())
+	return nil
+}
+
+// note records how the file was read.
+func (f *file) note(format string, args ...any) { addRemark(&f.notes, fmt.Sprintf(format, args...)) }
+
+// warn records a warning. The name of the file is the subject of the sentence.
+func (f *file) warn(format string, args ...any) {
+	addRemark(&f.warnings, f.name+" "+fmt.Sprintf(format, args...))
+}
+
+func addRemark(remarks *[]string, text string) {
+	const most = 20
+	text = printable(text)
+	switch {
+	case slices.Contains(*remarks, text):
+	case len(*remarks) < most:
+		*remarks = append(*remarks, text)
+	case len(*remarks) == most:
+		*remarks = append(*remarks, "further remarks on this file are omitted")
+	}
+}
+
+func (f *file) describe(format, unit string) Description {
+	return Description{File: f.name, Format: format, Unit: unit, Notes: f.notes, Warnings: f.warnings}
+}
+
+// printable replaces control characters, so that the text of a file cannot control the terminal.
+func printable(s string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.IsControl(r) {
+			return ' '
+		}
+		return r
+	}, s)
+}
+
+// A tally counts lines of one kind, and remembers the first.
+type tally struct {
+	n, line int
+	text    string
+}
+
+func (t *tally) add(line int, text string) {
+	if t.n == 0 {
+		t.line, t.text = line, text
+	}
+	t.n++
+}
+
+func (t tally) String() string {
+	if t.n == 1 {
+		return fmt.Sprintf("line %d (%.60q)", t.line, t.text)
+	}
+	return fmt.Sprintf("%d lines such as line %d (%.60q)", t.n, t.line, t.text)
+}

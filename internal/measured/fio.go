@@ -1,0 +1,305 @@
+package measured
+
+import (
+	"cmp"
+	"encoding/json"
+	"maps"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+var (
+	fioJSONStart = regexp.MustCompile(`\{\s*"(fio version|jobs|client_stats)"\s*:`)
+	fioTextSign  = regexp.MustCompile(`\(groupid=\d+, jobs=\d+\)|(sync|lat) (percentiles \([num]sec\):|\([num]sec\): min=)`)
+
+	fioJob         = regexp.MustCompile(`^(.+?): \(groupid=\d+`)
+	fioOperation   = regexp.MustCompile(`^(read|write|trim|mixed) ?: (IOPS|io)=`)
+	fioRange       = regexp.MustCompile(`^(sync|clat|lat) \(([num]sec)\): min= *([\d.]+[kKM]?) *, max= *([\d.]+[kKM]?)`)
+	fioPercentiles = regexp.MustCompile(`^(sync|clat|lat) percentiles \(([num]sec)\):`)
+	fioPercentile  = regexp.MustCompile(`([\d.]+)th=\[ *([\d.]+[kKM]?)\]`)
+	fioIssued      = regexp.MustCompile(`^issued.*total=(?:r=)?(\d+)[,/](?:w=)?(\d+)[,/](?:d=)?(\d+)(?:,(\d+))?`)
+
+	fioLogLine = regexp.MustCompile(`^\d+, (\d+), ([0-3]), (\d+)(, (0x)?[[:xdigit:]]+){0,3}$`)
+	fioLogName = regexp.MustCompile(`_(bw|iops|slat|clat|lat)(\.\d+)?\.log`)
+)
+
+// fioOperations lists the operations in the order in which fio numbers them.
+var fioOperations = []string{"read", "write", "trim", "sync"}
+
+// A fioResult has the latencies of one operation of one job. It has either percentiles or spans.
+type fioResult struct {
+	job, operation string
+	unit           time.Duration
+	count          int64
+	low, high      time.Duration // high is 0 if the file lacks the range
+	percentiles    []point
+	spans          []span
+}
+
+// readFioText reads the normal output of fio.
+func readFioText(f *file, names []string, p Purpose) (reading, error) {
+	var results []*fioResult
+	var job, operation string
+	var current *fioResult                  // owner of the percentiles that follow
+	ofJob := map[string]*fioResult{}        // by operation
+	ranges := map[string][2]time.Duration{} // by the kind of latency
+	for number, line := range f.lines {
+		parse := func(s string, unit time.Duration) (time.Duration, error) {
+			t, _, err := parseTime(strings.NewReplacer("k", "e3", "K", "e3", "M", "e6").Replace(s), unit, '.')
+			if err != nil {
+				return 0, f.errorf(number, "%v", err)
+			}
+			return t, nil
+		}
+		if m := fioJob.FindStringSubmatch(line); m != nil {
+			job, operation, current = m[1], "", nil
+			clear(ofJob)
+			clear(ranges)
+		} else if m := fioOperation.FindStringSubmatch(line); m != nil {
+			operation = m[1]
+			clear(ranges)
+		} else if m := fioRange.FindStringSubmatch(line); m != nil {
+			low, errLow := parse(m[3], unitNames[m[2]])
+			high, errHigh := parse(m[4], unitNames[m[2]])
+			if err := cmp.Or(errLow, errHigh); err != nil {
+				return reading{}, err
+			}
+			ranges[m[1]] = [2]time.Duration{low, high}
+		} else if m := fioPercentiles.FindStringSubmatch(line); m != nil {
+			current = &fioResult{job: job, operation: cmp.Or(operation, "io"), unit: unitNames[m[2]], low: ranges[m[1]][0], high: ranges[m[1]][1]}
+			if m[1] == "sync" {
+				current.operation = "sync"
+			}
+			if earlier := ofJob[current.operation]; earlier != nil && m[1] == "lat" { // lat includes clat
+				earlier.percentiles = nil
+			}
+			ofJob[current.operation], results = current, append(results, current)
+		} else if m := fioIssued.FindStringSubmatch(line); m != nil {
+			for i, name := range fioOperations {
+				if r := ofJob[name]; r != nil {
+					r.count, _ = strconv.ParseInt(m[i+1], 10, 48)
+				}
+			}
+		} else if strings.Contains(line, "percentiles") {
+			current = nil
+		} else if current != nil {
+			for _, m := range fioPercentile.FindAllStringSubmatch(line, -1) {
+				t, err := parse(m[2], current.unit)
+				if err != nil {
+					return reading{}, err
+				}
+				percent, _ := strconv.ParseFloat(m[1], 64)
+				current.percentiles = append(current.percentiles, point{t, percent / 100, number})
+			}
+		}
+	}
+	return f.chooseFio("fio", results, names, p)
+}
+
+// fioLatency is a latency in the JSON output of fio.
+type fioLatency struct {
+	Min, Max         float64
+	N                int64
+	Percentile, Bins map[string]float64
+}
+
+// fioJSONOperation is an operation in the JSON output of fio. Version 2 has only Old, in microseconds.
+type fioJSONOperation struct {
+	Count      int64      `json:"total_ios"`
+	Total      fioLatency `json:"lat_ns"`
+	Completion fioLatency `json:"clat_ns"`
+	Old        fioLatency `json:"clat"`
+}
+
+// readFioJSON reads the output of fio with --output-format=json or json+. Messages can precede the document.
+func readFioJSON(f *file, names []string, p Purpose) (reading, error) {
+	type job struct {
+		Jobname                 string
+		Read, Write, Trim, Sync fioJSONOperation
+	}
+	var document struct {
+		Jobs    []job
+		Clients []job `json:"client_stats"`
+	}
+	starts := fioJSONStart.FindAllStringIndex(f.text, 2)
+	lineAt := func(offset int) int { return 1 + strings.Count(f.text[:offset], "\n") }
+	line := lineAt(starts[0][0])
+	if len(starts) > 1 {
+		return reading{}, f.errorf(lineAt(starts[1][0]), "a second report of fio begins here; keep only one")
+	}
+	if err := json.NewDecoder(strings.NewReader(f.text[starts[0][0]:])).Decode(&document); err != nil {
+		return reading{}, f.errorf(line, "the JSON of fio that begins here is damaged (%v); run fio again with --output=FILE", err)
+	}
+	var results []*fioResult
+	for _, j := range append(document.Jobs, document.Clients...) {
+		for i, o := range []fioJSONOperation{j.Read, j.Write, j.Trim, j.Sync} {
+			latency, unit := o.Total, time.Nanosecond
+			if latency.Percentile == nil {
+				latency = o.Completion
+			}
+			if latency.Percentile == nil {
+				latency, unit = o.Old, time.Microsecond
+			}
+			if latency.Max == 0 {
+				continue
+			}
+			r := &fioResult{job: j.Jobname, operation: fioOperations[i], unit: unit, count: cmp.Or(latency.N, o.Count)}
+			if !r.fill(latency, line) {
+				return reading{}, f.errorf(line, "the job %s has a latency that is negative or too large; run fio again", j.Jobname)
+			}
+			results = append(results, r)
+		}
+	}
+	return f.chooseFio("fio JSON", results, names, p)
+}
+
+// fill copies the times of l to r. It reports whether all values are valid.
+func (r *fioResult) fill(l fioLatency, line int) bool {
+	valid := isCount(float64(r.count))
+	convert := func(x float64) time.Duration {
+		t, ok := toTime(x, r.unit)
+		valid = valid && ok
+		return t
+	}
+	r.low, r.high = convert(l.Min), convert(l.Max)
+	for _, key := range slices.Sorted(maps.Keys(l.Percentile)) {
+		if percent, _ := strconv.ParseFloat(key, 64); percent > 0 { // version 2 fills the list with zeros
+			r.percentiles = append(r.percentiles, point{convert(l.Percentile[key]), percent / 100, line})
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(l.Bins)) {
+		if x, err := strconv.ParseFloat(key, 64); err == nil && r.unit == time.Nanosecond { // version 2 numbers the bins
+			r.spans, valid = append(r.spans, span{convert(x), convert(x), l.Bins[key]}), valid && isCount(l.Bins[key])
+		}
+	}
+	return valid
+}
+
+// isFioLog reports whether the first line of text is a line of a log of fio.
+func isFioLog(text string) bool {
+	first, _, _ := strings.Cut(strings.TrimSpace(text), "\n")
+	return fioLogLine.MatchString(strings.TrimSpace(first))
+}
+
+// readFioLog reads a file from fio's option --write_lat_log. Only the name of the file distinguishes it from
+// the logs of bandwidth and of operations per second.
+func readFioLog(f *file, names []string, p Purpose) (reading, error) {
+	names, unit := takeUnit(names)
+	switch m := fioLogName.FindStringSubmatch(filepath.Base(f.name)); {
+	case m != nil && !strings.HasSuffix(m[1], "clat") && m[1] != "lat":
+		return reading{}, f.errorf(0, "is by its name the %s log of fio, which lacks the whole latency; use the file NAME_lat.1.log of --write_lat_log=NAME", m[1])
+	case unit != 0:
+	case m == nil:
+		f.warn("counts as a latency log of fio 3, in ns; write %v to confirm this", Reference{File: f.name, Names: append(slices.Clone(names), "ns")})
+	default:
+		f.note("fio 3 logs in ns; for a log of fio 2, write %v", Reference{File: f.name, Names: append(slices.Clone(names), "us")})
+	}
+	var results []*fioResult
+	for _, name := range fioOperations {
+		results = append(results, &fioResult{operation: name, unit: cmp.Or(unit, time.Nanosecond)})
+	}
+	var averages tally
+	for number, line := range f.lines {
+		if line == "" {
+			continue
+		}
+		m := fioLogLine.FindStringSubmatch(line)
+		if m == nil {
+			return reading{}, f.errorf(number, "%.60q is not a line of a latency log of fio; remove it", line)
+		}
+		r := results[m[2][0]-'0']
+		t, _, err := parseTime(m[1], r.unit, '.')
+		if err != nil {
+			return reading{}, f.errorf(number, "%v", err)
+		}
+		if m[3] == "0" && r.operation != "sync" {
+			averages.add(number, line)
+		}
+		r.spans, r.count = append(r.spans, span{t, t, 1}), r.count+1
+	}
+	if averages.n > 0 {
+		f.warn("has one value for each interval, which hides single latencies: %v; run fio without --log_avg_msec", averages)
+	}
+	return f.chooseFio("fio log", results, names, p)
+}
+
+// chooseFio returns the times of the job and the operation that the names select. The default operation is
+// sync, or else write.
+func (f *file) chooseFio(format string, results []*fioResult, names []string, p Purpose) (reading, error) {
+	nameOf := func(r *fioResult) string { return strings.TrimSpace(r.job + " " + r.operation) }
+	all := filter(results, func(r *fioResult) bool { return r.percentiles != nil || r.spans != nil })
+	if all == nil {
+		return reading{}, f.errorf(0, "is the output of fio, but has no percentiles of a latency; run fio 3.5 or later with --fdatasync=1, and keep all its output")
+	}
+	chosen := all
+	for _, name := range names {
+		chosen = filter(chosen, func(r *fioResult) bool {
+			return slices.Contains([]string{everything, r.job, r.operation, nameOf(r)}, name)
+		})
+		if chosen == nil {
+			return reading{}, f.errorf(0, "has no job or operation %q; name one of %s", name, list(namesOf(all, nameOf)))
+		}
+	}
+	for _, operation := range []string{"sync", "write"} {
+		if found := filter(chosen, func(r *fioResult) bool { return r.operation == operation }); found != nil {
+			chosen = found
+		}
+	}
+	used := namesOf(chosen, nameOf)
+	if len(used) > 1 && !slices.Contains(names, everything) {
+		return reading{}, &AmbiguousError{File: f.name, What: "jobs or operations", Names: used, canPool: true}
+	}
+	switch operation := chosen[0].operation; {
+	case p == Delay:
+		f.warn("has latencies of a disk, but this key is a delay of the network; check the name of the file")
+	case p == Fsync && operation != "sync" && !slices.Contains(names, operation) && !slices.Contains(names, used[0]):
+		f.warn("has no latency of sync, so that of %s is used, which includes no fsync unless fio ran with --sync=1; use the normal output of fio 3.5 or later with --fdatasync=1", operation)
+	}
+	if others := distinct(append(slices.Clone(used), namesOf(all, nameOf)...))[len(used):]; len(others) > 0 {
+		f.note("not used: %s", list(others))
+	}
+	if len(chosen) > 1 {
+		f.note("%d results are added", len(chosen))
+	}
+	x := reading{format: format, name: list(used)}
+	var units unitSet
+	counted := !slices.ContainsFunc(chosen, func(r *fioResult) bool { return r.count == 0 }) // fio does not count each kind of sync
+	for _, r := range chosen {
+		weight := 1.0
+		if counted {
+			weight, x.count = float64(r.count), x.count+r.count
+		}
+		spans, err := f.fioSpans(r, weight)
+		if err != nil {
+			return x, err
+		}
+		x.spans = append(x.spans, spans...)
+		units.add(r.unit)
+	}
+	x.unit = units.String()
+	return x, nil
+}
+
+func (f *file) fioSpans(r *fioResult, weight float64) ([]span, error) {
+	if r.spans != nil {
+		return r.spans, nil
+	}
+	points, low, high, last := r.percentiles, r.low, r.high, 0.0
+	for _, p := range points {
+		if p.value > 1 {
+			return nil, f.errorf(p.line, "a percentile is above 100; run fio again")
+		}
+		low, high, last = min(low, p.time), max(high, p.time), max(last, p.value) // percentiles are rounded, and can be outside the range
+	}
+	if r.high > 0 {
+		points = append(points, point{low, 0, points[0].line})
+	}
+	if r.high > 0 && last < 1 {
+		points = append(points, point{high, 1, points[0].line})
+	}
+	return f.fromQuantiles(points, weight)
+}

@@ -1,0 +1,160 @@
+// Package measured reads the files in which users have their measurements: the output of ping and fio,
+// Prometheus metrics, and tables. It detects the format from the content.
+//
+// A reader uses a field, reports that it does not use the field, or refuses the file. Each error names the
+// file, the cause and a remedy. docs/reference/files.md has the rules.
+package measured
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftzab/bench/random"
+)
+
+// A Purpose says what the times in a file are needed for. It selects among the metrics of a file.
+type Purpose int
+
+const (
+	Other Purpose = iota
+	Delay         // one-way delay; round trips are halved
+	Fsync         // duration of an fsync
+	Pause         // length of a pause of a process
+)
+
+// A Description says what was read from a file.
+type Description struct {
+	File     string
+	Format   string
+	Unit     string   // unit of the times in the file
+	Notes    []string // how the file was read
+	Warnings []string // data that was not used, and assumptions that can change the numbers
+}
+
+// Samples are the times of one file.
+type Samples struct {
+	Description
+	Name        string        // host, metric, job or column that was read; can be empty
+	Count       int64         // number of measurements; 0 if the file does not say
+	Median, P99 time.Duration // of the times in the file, before halving
+	Halved      bool          // Distribution has half of each time
+	Lost        int64         // number of probes without an answer, or of rows without a time
+	Loss        float64       // share of Lost in all probes or rows
+
+	Distribution random.Distribution
+}
+
+// A reading is the result of the reader of one format.
+type reading struct {
+	format, name, unit string
+	spans              []span
+	count              int64
+	lost, probes       int64
+	roundTrip          bool
+}
+
+// Read returns the times in text, which is the content of the file that r names.
+func Read(r Reference, text string, p Purpose) (*Samples, error) {
+	return read(&file{name: r.File}, r, text, p)
+}
+
+// ReadStored is like Read, for a file that is stored with results. It also accepts the ambiguous tables that
+// earlier versions accepted, with a warning.
+func ReadStored(r Reference, text string, p Purpose) (*Samples, error) {
+	return read(&file{name: r.File, stored: true}, r, text, p)
+}
+
+func read(f *file, r Reference, text string, p Purpose) (*Samples, error) {
+	if err := f.setText(text); err != nil {
+		return nil, err
+	}
+	_, reader := f.detect()
+	x, err := reader(f, r.Names, p)
+	if err != nil {
+		return nil, err
+	}
+	if totalWeight(x.spans) == 0 {
+		return nil, f.errorf(0, "has no times; write one in each line")
+	}
+	s := &Samples{Name: printable(x.name), Count: x.count, Lost: x.lost, Halved: r.Half || x.roundTrip && p == Delay}
+	switch {
+	case r.Half || !x.roundTrip:
+	case p != Delay:
+		f.warn("has round trips of a network, but this key is not a delay; check the name of the file")
+	case x.format == FormatPing:
+		f.note("ping measures round trips, so half of each time is the one-way delay")
+	default:
+		f.warn("has round trips, so half of each time is the one-way delay; write %v to confirm this", Reference{File: r.File, Names: r.Names, Half: true})
+	}
+	if x.lost > 0 {
+		s.Loss = float64(x.lost) / float64(x.probes)
+	}
+	s.Description = f.describe(x.format, x.unit)
+	s.Median, s.P99 = median(x.spans), quantile(x.spans, 0.99)
+	s.Distribution = distribution(cmp.Or(r.written, r.String()), x.spans, s.Halved)
+	return s, nil
+}
+
+// FormatPing is the Format of the output of ping.
+const FormatPing = "ping"
+
+// detect returns the reader for the text of f. It also returns the name of the program that wrote the text,
+// or "" for a table.
+func (f *file) detect() (string, func(*file, []string, Purpose) (reading, error)) {
+	switch head := f.text[:min(len(f.text), 1<<16)]; {
+	case fioJSONStart.MatchString(head):
+		return "fio", readFioJSON
+	case fioTextSign.MatchString(head):
+		return "fio", readFioText
+	case isFioLog(head):
+		return "fio", readFioLog
+	case prometheusSign.MatchString(head):
+		return "Prometheus", readPrometheus
+	case isPing(head):
+		return "ping", readPing
+	}
+	return "", readColumn
+}
+
+// OneWayLoss returns the probability of loss in each direction that explains s.Loss of the round trips. It
+// has three significant digits.
+func (s *Samples) OneWayLoss() float64 { return significant(1-math.Sqrt(1-s.Loss), 3) }
+
+// String describes s in one line.
+func (s *Samples) String() string {
+	parts := []string{s.Format}
+	if s.Name != "" {
+		parts = append(parts, s.Name)
+	}
+	if s.Count > 0 {
+		parts = append(parts, plural(s.Count, "time")+" in "+s.Unit)
+	} else {
+		parts = append(parts, "times in "+s.Unit)
+	}
+	parts = append(parts, "median "+Milliseconds(s.Median), "99th percentile "+Milliseconds(s.P99))
+	if s.Lost > 0 || s.Format == FormatPing {
+		parts = append(parts, fmt.Sprintf("%d lost (%v %%)", s.Lost, significant(100*s.Loss, 3)))
+	}
+	return s.File + ": " + strings.Join(parts, ", ")
+}
+
+// Milliseconds formats d in milliseconds, with four significant digits.
+func Milliseconds(d time.Duration) string {
+	return strconv.FormatFloat(significant(float64(d)/1e6, 4), 'f', -1, 64) + " ms"
+}
+
+func significant(x float64, digits int) float64 {
+	x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'g', digits, 64), 64)
+	return x
+}
+
+func plural[T int | int64](n T, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
+}

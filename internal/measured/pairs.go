@@ -1,0 +1,138 @@
+package measured
+
+import (
+	"regexp"
+	"slices"
+)
+
+var (
+	sourceWords      = vocabulary{"from", "source", "src", "origin", "client", "sender", "sending", "von", "quelle"}
+	destinationWords = vocabulary{"to", "destination", "dest", "dst", "target", "server", "receiver", "receiving", "nach", "ziel"}
+
+	// typicalWords name the preferred column of a list that has several times for each pair, best first.
+	typicalWords = []vocabulary{{"median"}, {"avg", "average", "mean"}}
+
+	middlePercentile = regexp.MustCompile(`(?i)p_?50($|\D)|50th`)
+	clockTime        = regexp.MustCompile(`\d:\d\d|\d{4}-\d\d-\d\d`)
+)
+
+// parsePairs returns the cells of a list in which each row has two regions and a time. It returns nil if the
+// table is not such a list.
+func (t *table) parsePairs() ([]link, error) {
+	isName := func(s string) bool {
+		return !isMissing(s) && !startsLikeTime(s) && wordPattern.MatchString(s) && !clockTime.MatchString(s)
+	}
+	hasTime := func(r row) bool { return !r.comment && slices.ContainsFunc(r.cells, startsLikeTime) }
+	first := slices.IndexFunc(t.rows, func(r row) bool { return hasTime(r) && len(r.cells) > 2 })
+	if first < 0 {
+		return nil, nil
+	}
+	var names, numbers []int
+	for i, s := range t.rows[first].cells {
+		if isName(s) {
+			names = append(names, i)
+		} else if startsLikeTime(s) && !clockTime.MatchString(s) {
+			numbers = append(numbers, i)
+		}
+	}
+	if len(names) < 2 || len(numbers) == 0 {
+		return nil, nil
+	}
+	// Rows without a time can be between the header and the first time.
+	var header row
+	var titles meaning
+	top, width := -1, len(t.rows[first].cells)
+	for i, r := range t.rows[:first] {
+		if !isMissing(r.at(numbers[0])) && (len(r.cells) == width && (top < 0 || header.comment) || len(r.cells) >= width && !r.comment) {
+			top, header = i, r
+		}
+	}
+	for i, r := range t.rows[:first] {
+		if i != top && (i < top || r.comment || len(r.cells) == 1) {
+			titles = titles.withTitle(r.words())
+		}
+	}
+	from, to, ok := t.findRegionColumns(header, names, t.rows[first:])
+	if !ok {
+		return nil, nil
+	}
+	column, err := t.findPairTime(header, numbers, t.rows[first])
+	if err != nil {
+		return nil, err
+	}
+	m, err := t.withHeader(titles, cell{header.at(column), header.line})
+	if err != nil {
+		return nil, err
+	}
+	unitColumn := slices.IndexFunc(header.cells, isUnitHeader)
+	var links []link
+	for _, r := range t.rows[first:] {
+		switch {
+		case r.comment, !hasTime(r) && (r.at(to) == "" || !isMissing(r.at(column))) && !r.header:
+		case r.header && slices.Equal(r.cells, header.cells):
+		case r.header:
+			return nil, t.errorf(r.line, "a list with other columns begins here; keep only one list")
+		case len(r.cells) > max(width, len(header.cells)):
+			return nil, t.errorf(r.line, "has more columns than the header; name each column, and put a number with a comma into quotes")
+		default:
+			l := link{r.at(from), r.at(to), cell{r.at(column), r.line}, m}
+			if unitColumn >= 0 && !isMissing(l.text) {
+				l.text += " " + r.at(unitColumn)
+			}
+			links = append(links, l)
+		}
+	}
+	var unused []string
+	for i, name := range header.cells {
+		if !slices.Contains([]int{from, to, column, unitColumn}, i) {
+			unused = append(unused, name)
+		}
+	}
+	if unused != nil {
+		t.warn("has columns that are not used: %s; the times are those of %s", list(unused), header.at(column))
+	}
+	t.applyFooter(links)
+	return links, nil
+}
+
+// findRegionColumns returns the columns of the sources and of the destinations. The candidates are the
+// columns with text.
+func (t *table) findRegionColumns(header row, candidates []int, body []row) (from, to int, ok bool) {
+	named := func(words vocabulary) []int {
+		return filter(candidates, func(i int) bool { return words.in(header.at(i)) })
+	}
+	if from, to := named(sourceWords), named(destinationWords); from != nil && to != nil && from[0] != to[0] {
+		return from[0], to[0], true
+	}
+	// A matrix can also have two columns of text, but they have no name in common.
+	from, to = candidates[0], candidates[1]
+	sources := map[string]bool{}
+	for _, r := range body {
+		sources[r.at(from)] = true
+	}
+	shared := slices.ContainsFunc(body, func(r row) bool { return !r.comment && r.at(to) != "" && sources[r.at(to)] })
+	return from, to, to == from+1 && (len(body[0].cells) == 3 && !sources[header.at(to)] || shared && !sources[header.at(to)])
+}
+
+// findPairTime returns the column of times. The candidates are the columns with numbers.
+func (t *table) findPairTime(header row, candidates []int, first row) (int, error) {
+	name := func(i int) string { return header.at(i) }
+	if len(candidates) == 1 {
+		return candidates[0], nil
+	}
+	if header.cells == nil {
+		return 0, t.errorf(first.line, "has %d numbers, but no header says what they are; write a first line such as from,to,rtt_ms", len(candidates))
+	}
+	candidates = filter(candidates, func(i int) bool { return !otherWords.in(name(i)) && !clockWords.in(name(i)) })
+	choices := [][]int{filter(candidates, func(i int) bool { return middlePercentile.MatchString(name(i)) })}
+	for _, words := range typicalWords {
+		choices = append(choices, filter(candidates, func(i int) bool { return words.in(name(i)) }))
+	}
+	choices = append(choices, filter(candidates, func(i int) bool { return unitsIn(name(i), false) != nil || timeWords.in(name(i)) }))
+	for _, found := range choices {
+		if len(found) == 1 {
+			return found[0], nil
+		}
+	}
+	return 0, t.errorf(header.line, "several columns can be the round trip; add \"median\" to the name of one, or remove the others: %s", list(header.cells))
+}

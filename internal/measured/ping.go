@@ -1,0 +1,359 @@
+package measured
+
+import (
+	"cmp"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// The patterns use the numbers and the punctuation of a line, because ping translates its words.
+var (
+	pingTimestamp = regexp.MustCompile(`^(\[[^\]]*\]|(\pL{3} \pL{3} +\d+ |\d+[-./]\d+[-./]\d+[T ,_]+)?\d+:\d\d:\d\d([.,]\d+)?(Z|[-+][\d:]+)?( [AP]M)?( \pL+ \d{4})?)(\s*[-:|]\s)?\s*`)
+	pingTime      = regexp.MustCompile(`([=<]) ?(\d+(?:[.,]\d+)?) ?(ms|мс|m\b)`) // Spanish Windows prints "<1m"
+	pingSequence  = regexp.MustCompile(`(?:seq|icmp_req)[= ](\d{1,9})`)
+	pingReplySign = regexp.MustCompile(`(?i)\b(ttl|hlim)=\d`)
+	pingAddress   = regexp.MustCompile(`\d+\.\d+\.\d+\.\d+|[[:xdigit:]]*:[[:xdigit:]]*:[[:xdigit:]:.]*`)
+	anyTime       = regexp.MustCompile(`\d ?(ms|мс)`)
+
+	unixStart   = regexp.MustCompile(`^PING(?:6\(.*--> | )([^\s(]+).*\d|^PING6\(.*--> (\S+)`)
+	unixHeading = regexp.MustCompile(`^(?:\^C)?--- (\S+) .*---$`)
+	unixCounts  = regexp.MustCompile(`^(\d{1,12}) [^\d,=]+, (\d{1,12}) [^\d=]+,.*%`)
+	unixTimes   = regexp.MustCompile(`/.*= ([\d.,]+)/([\d.,]+)/([\d.,]+)(?:/([\d.,]+|nan))? (?:ms|мс)`)
+
+	windowsName   = regexp.MustCompile(`(\S+) \[[[:xdigit:].:%]+\]`)
+	windowsCounts = regexp.MustCompile(`= ?(\d{1,12})[^\d=]+= ?(\d{1,12})[^\d=]+= ?(\d{1,12})`)
+)
+
+// isPing reports whether text has a reply or the summary of ping.
+func isPing(text string) bool {
+	for line := range strings.Lines(text) {
+		line = pingTimestamp.ReplaceAllString(strings.TrimSpace(line), "")
+		timed := pingTime.MatchString(line)
+		if timed && (pingReplySign.MatchString(line) || addressIn(line) != "") || strings.Contains(line, "icmp_seq=") ||
+			unixCounts.MatchString(line) || unixTimes.MatchString(line) || windowsCounts.MatchString(line) && (timed || strings.Contains(line, "%")) {
+			return true
+		}
+	}
+	return false
+}
+
+// addressIn returns the first IP address in a line, or "".
+func addressIn(line string) string {
+	for _, s := range pingAddress.FindAllString(line, 4) {
+		for _, candidate := range []string{s, strings.TrimSuffix(s, ":")} {
+			if _, err := netip.ParseAddr(candidate); err == nil {
+				return candidate
+			}
+		}
+	}
+	return ""
+}
+
+// A pingRun is the output of one start of ping.
+type pingRun struct {
+	host, address string
+	unix          bool // the run is known not to be from Windows
+	started       bool // the file has the first line of the run
+	ended         bool // the summary has begun
+
+	times    []time.Duration
+	belowOne int64        // replies with "time<1ms"
+	untimed  int64        // replies without a time
+	failures tally        // lines of Windows that report a probe without a reply
+	answered map[int]bool // by sequence number
+	latest   int          // highest sequence number
+
+	counted        bool // the summary has sent and received
+	sent, received int64
+	summary        []time.Duration // minimum, mean, maximum, and perhaps the standard deviation
+}
+
+func (r *pingRun) replies() int64 { return int64(len(r.times)) + r.belowOne + r.untimed }
+
+// A pingParser divides the lines of a file into runs. The lines of concurrent runs can alternate.
+type pingParser struct {
+	*file
+	runs                []*pingRun
+	last                *pingRun
+	byName              map[string]*pingRun // latest run of each host and address
+	duplicates, skipped tally
+}
+
+func readPing(f *file, names []string, _ Purpose) (reading, error) {
+	p := &pingParser{file: f, byName: map[string]*pingRun{}}
+	for number, line := range f.lines {
+		if err := p.parseLine(number, pingTimestamp.ReplaceAllString(line, "")); err != nil {
+			return reading{}, err
+		}
+	}
+	hostOf := func(r *pingRun) string { return r.host }
+	runs := filter(p.runs, func(r *pingRun) bool {
+		return r.host != "" || len(p.byName) == 0 || r.replies() > 0 || r.summary != nil
+	})
+	hosts := namesOf(runs, hostOf)
+	for _, name := range names {
+		if name != everything && p.byName[name] == nil {
+			return reading{}, f.errorf(0, "has no host %q; name one of %s", name, list(hosts))
+		}
+	}
+	switch {
+	case len(names) == 0 && len(hosts) > 1:
+		return reading{}, &AmbiguousError{File: f.name, What: "hosts", Names: hosts, canPool: true}
+	case len(names) > 0 && !slices.Contains(names, everything):
+		runs = filter(runs, func(r *pingRun) bool { return slices.Contains(names, r.host) || slices.Contains(names, r.address) })
+	}
+	x := reading{format: FormatPing, name: list(namesOf(runs, hostOf)), unit: "ms", roundTrip: true}
+	for _, r := range runs {
+		p.addRun(&x, r)
+	}
+	if x.count == 0 {
+		return x, f.errorf(0, "is the output of ping, but has no reply with a time; check that the host answers, and measure again")
+	}
+	if p.duplicates.n > 0 {
+		f.note("duplicate replies are not used: %v", p.duplicates)
+	}
+	if p.skipped.n > 0 {
+		f.warn("has text that is not a complete reply of ping, and is not used: %v", p.skipped)
+	}
+	return x, nil
+}
+
+func (p *pingParser) start(host, address string) *pingRun {
+	p.last = &pingRun{host: cmp.Or(host, address), address: address, answered: map[int]bool{}}
+	p.runs = append(p.runs, p.last)
+	for _, name := range []string{host, address} {
+		if name != "" {
+			p.byName[name] = p.last
+		}
+	}
+	return p.last
+}
+
+// current returns the last run, or starts another if complete says that the last run has no room for a line.
+func (p *pingParser) current(complete func(*pingRun) bool) *pingRun {
+	switch {
+	case p.last == nil:
+		return p.start("", "")
+	case complete(p.last):
+		return p.start(p.last.host, p.last.address)
+	}
+	return p.last
+}
+
+// runOf returns the unfinished run of a host or an address. It starts a run if there is none.
+func (p *pingParser) runOf(name, address string) *pingRun {
+	r := p.byName[name]
+	switch {
+	case name == "":
+		return p.current(func(r *pingRun) bool { return r.ended })
+	case r == nil && p.last != nil && !p.last.ended && (p.last.host == "" || address == "" && !p.last.started):
+		r = p.last // the file lacks the first line, which relates the name to the address
+		r.host, r.address, p.byName[name] = name, cmp.Or(r.address, address), r
+	case r == nil:
+		r = p.start(name, address)
+	case r.ended:
+		r = p.start(r.host, r.address)
+	}
+	p.last = r
+	return r
+}
+
+func (p *pingParser) parseLine(number int, line string) error {
+	if line == "" || line[0] == '#' {
+		return nil
+	}
+	times, address := pingTime.FindAllStringSubmatch(line, 4), addressIn(line)
+	if len(times) == 1 && (address != "" || pingReplySign.MatchString(line) || pingSequence.MatchString(line)) {
+		return p.addReply(number, line, address, times[0])
+	}
+	if len(times) == 3 && address == "" { // Windows prints minimum, maximum and mean
+		return p.addSummary(number, times[0][2], times[2][2], times[1][2])
+	}
+	if m := unixTimes.FindStringSubmatch(line); m != nil {
+		return p.addSummary(number, filter(m[1:], func(s string) bool { return s != "" && s != "nan" })...)
+	}
+	if m := unixStart.FindStringSubmatch(line); m != nil {
+		host := strings.TrimSuffix(m[1]+m[2], ":")
+		r := p.start(host, cmp.Or(addressIn(host), address))
+		r.started, r.unix = true, true
+		return nil
+	}
+	if m := unixHeading.FindStringSubmatch(line); m != nil {
+		p.runOf(m[1], "").ended = true
+		return nil
+	}
+	counts := unixCounts.FindStringSubmatch(line)
+	if counts == nil && address == "" && times == nil {
+		counts = windowsCounts.FindStringSubmatch(line)
+	}
+	if counts != nil {
+		r := p.current(func(r *pingRun) bool { return r.counted })
+		r.sent, _ = strconv.ParseInt(counts[1], 10, 64)
+		r.received, _ = strconv.ParseInt(counts[2], 10, 64)
+		r.counted, r.ended = true, true
+		return nil
+	}
+	p.parseOtherLine(number, line, address)
+	return nil
+}
+
+// parseOtherLine handles a line that has neither a time of a reply nor numbers of the summary.
+func (p *pingParser) parseOtherLine(number int, line, address string) {
+	rest := strings.Replace(line, address, "", 1)
+	hasDigits, open := strings.ContainsAny(rest, "0123456789"), p.last != nil && !p.last.ended
+	switch {
+	case pingReplySign.MatchString(line): // the line is cut off, or the packet was too small for a time
+		r := p.runOf(address, address)
+		r.untimed++
+		r.mark(line, true)
+		p.skipped.add(number, line)
+	case anyTime.MatchString(line):
+		p.skipped.add(number, line)
+	case pingSequence.MatchString(line): // a timeout, or an error from a router
+		p.current(func(r *pingRun) bool { return r.ended }).mark(line, false)
+	case address != "" && hasDigits && strings.HasSuffix(line, ":"): // first line of Windows
+		name := ""
+		if m := windowsName.FindStringSubmatch(line); m != nil {
+			name = m[1]
+		}
+		p.start(name, address).started = true
+	case address != "" && strings.HasSuffix(line, ":"): // first line of the summary of Windows
+		p.runOf(address, address).ended = true
+	case open && !p.last.unix && !hasDigits && !strings.ContainsAny(line, ">$^") && !strings.HasSuffix(line, "-C") && wordPattern.MatchString(rest):
+		p.last.failures.add(number, line)
+	case open && hasDigits && !strings.ContainsAny(line, ">$#%") && address == "":
+		p.skipped.add(number, line)
+	}
+}
+
+// sequenceIn returns the sequence number in a line. The result continues past 65535, where ping restarts at 0.
+func (r *pingRun) sequenceIn(line string) (int, bool) {
+	m := pingSequence.FindStringSubmatch(line)
+	if m == nil {
+		return 0, false
+	}
+	n, _ := strconv.Atoi(m[1])
+	return n + max(0, r.latest-n+1<<12)>>16<<16, true
+}
+
+// mark records whether the probe in a line was answered. A late reply can follow a timeout.
+func (r *pingRun) mark(line string, answered bool) {
+	if n, ok := r.sequenceIn(line); ok {
+		r.unix, r.latest, r.answered[n] = true, max(r.latest, n), r.answered[n] || answered
+	}
+}
+
+func (p *pingParser) addReply(number int, line, address string, match []string) error {
+	if strings.Contains(line, "DUP") {
+		p.duplicates.add(number, line)
+		return nil
+	}
+	t, err := p.parseTime(number, match[2])
+	if err != nil {
+		return err
+	}
+	r := p.runOf(address, address)
+	if n, ok := r.sequenceIn(line); ok && r.answered[n] {
+		r = p.start(r.host, r.address)
+	}
+	r.mark(line, true)
+	if match[1] == "<" && t == time.Millisecond {
+		r.belowOne++
+	} else {
+		r.times = append(r.times, t)
+	}
+	return nil
+}
+
+func (p *pingParser) parseTime(number int, s string) (time.Duration, error) {
+	t, _, err := parseTime(strings.Replace(s, ",", ".", 1), time.Millisecond, '.')
+	if err != nil {
+		return 0, p.errorf(number, "%v", err)
+	}
+	return t, nil
+}
+
+func (p *pingParser) addSummary(number int, values ...string) error {
+	r := p.current(func(r *pingRun) bool { return r.summary != nil })
+	r.ended = true
+	for _, s := range values {
+		t, err := p.parseTime(number, s)
+		if err != nil {
+			return err
+		}
+		r.summary = append(r.summary, t)
+	}
+	if !slices.IsSorted(r.summary[:3]) {
+		return p.errorf(number, "the mean is not between the minimum and the maximum; copy the summary again")
+	}
+	return nil
+}
+
+// addRun adds the times and the loss of a run to x.
+func (p *pingParser) addRun(x *reading, r *pingRun) {
+	sent, received := r.sent, r.received
+	switch failed := int64(r.failures.n); {
+	case r.counted && r.replies() > 0 && r.replies()+failed == sent: // Windows counts "host unreachable" as received
+		received = r.replies()
+	case r.counted:
+	case len(r.answered) > 0:
+		first := r.latest
+		for n := range r.answered {
+			first = min(first, n)
+		}
+		if r.started {
+			first = min(first, 1)
+		}
+		sent, received = int64(r.latest-first+1), r.replies()
+		if sent > received {
+			p.warn("has no summary, so each missing sequence number counts as a lost packet")
+		}
+	default:
+		sent, received = r.replies()+failed, r.replies()
+		if failed > 0 {
+			p.warn("has no summary, so each line without a time counts as a lost packet: %v", r.failures)
+		}
+	}
+	x.probes, x.lost = x.probes+max(sent, received), x.lost+max(0, sent-received)
+	if r.replies() == r.untimed && r.summary != nil {
+		p.warn("has only the summary of ping, so the median and the 99th percentile are estimates; keep the line of each reply")
+		x.spans, x.count = append(x.spans, fromSummary(r.summary, float64(max(1, received)))...), x.count+max(1, received)
+		return
+	}
+	if r.replies() != received {
+		p.warn("has the lines of %s, but its summary counts %d; only the lines give times", plural(r.replies(), "answer"), received)
+	}
+	for _, t := range r.times {
+		x.spans = append(x.spans, span{t, t, 1})
+	}
+	if r.belowOne > 0 {
+		x.spans = append(x.spans, span{0, time.Millisecond, float64(r.belowOne)})
+		p.note("the times below 1 ms are spread evenly from 0 to 1 ms")
+	}
+	x.count += r.replies() - r.untimed
+}
+
+// fromSummary returns spans with a given minimum, mean and maximum, and with the standard deviation if the
+// summary has one.
+func fromSummary(summary []time.Duration, weight float64) []span {
+	low, middle, high := summary[0], summary[1], summary[2]
+	switch {
+	case high == 0: // Windows rounds down to whole milliseconds
+		return []span{{0, time.Millisecond, weight}}
+	case low == middle || middle == high:
+		return []span{{middle, middle, weight}}
+	}
+	// One span on each side of the mean has the variance below*above/3. Weight at the mean lowers the variance,
+	// and weight at the extremes raises it, up to three times.
+	below, above, ratio := float64(middle-low), float64(high-middle), 1.0
+	if len(summary) > 3 {
+		ratio = min(3, 3*float64(summary[3])*float64(summary[3])/(below*above))
+	}
+	center, extremes := max(0, 1-ratio), max(0, (ratio-1)/2)
+	left, right, even := weight*above/(below+above), weight*below/(below+above), max(0, 1-center-extremes)
+	return []span{{low, low, left * extremes}, {low, middle, left * even}, {middle, middle, weight * center}, {middle, high, right * even}, {high, high, right * extremes}}
+}

@@ -1,0 +1,119 @@
+package measured
+
+import (
+	"math"
+	"strings"
+	"testing"
+	"time"
+)
+
+const (
+	linuxPing = `PING db2.example (192.0.2.2) 56(84) bytes of data.
+64 bytes from db2.example (192.0.2.2): icmp_seq=1 ttl=52 time=10.0 ms
+64 bytes from db2.example (192.0.2.2): icmp_seq=2 ttl=52 time=20.0 ms
+64 bytes from db2.example (192.0.2.2): icmp_seq=2 ttl=52 time=900 ms (DUP!)
+From 192.0.2.1 icmp_seq=3 Destination Host Unreachable
+64 bytes from db2.example (192.0.2.2): icmp_seq=4 ttl=52 time=60.0 ms
+`
+	linuxSummary = `
+--- db2.example ping statistics ---
+4 packets transmitted, 3 received, +1 duplicates, +1 errors, 25% packet loss, time 3004ms
+rtt min/avg/max/mdev = 10.000/30.000/60.000/21.602 ms
+`
+	macPing = `PING 192.0.2.3 (192.0.2.3): 56 data bytes
+Request timeout for icmp_seq 0
+64 bytes from 192.0.2.3: icmp_seq=1 ttl=57 time=10.000 ms
+Request timeout for icmp_seq 2
+64 bytes from 192.0.2.3: icmp_seq=3 ttl=57 time=20.000 ms
+64 bytes from 192.0.2.3: icmp_seq=2 ttl=57 time=60.000 ms
+`
+	busyBoxPing = `PING db2.example (192.0.2.2): 56 data bytes
+64 bytes from 192.0.2.2: seq=0 ttl=64 time=10.000 ms
+64 bytes from 192.0.2.2: seq=1 ttl=64 time=20.000 ms
+64 bytes from 192.0.2.2: seq=3 ttl=64 time=60.000 ms
+
+--- db2.example ping statistics ---
+4 packets transmitted, 3 packets received, 25% packet loss
+round-trip min/avg/max = 10.000/30.000/60.000 ms
+`
+	windowsPing = `C:\>ping db2.example
+
+Pinging db2.example [192.0.2.2] with 32 bytes of data:
+Reply from 192.0.2.2: bytes=32 time=10ms TTL=117
+Reply from 192.0.2.1: Destination host unreachable.
+Reply from 192.0.2.2: bytes=32 time=20ms TTL=117
+Reply from 192.0.2.2: bytes=32 time=60ms TTL=117
+`
+	windowsSummary = `
+Ping statistics for 192.0.2.2:
+    Packets: Sent = 4, Received = 4, Lost = 0 (0% loss),
+Approximate round trip times in milli-seconds:
+    Minimum = 10ms, Maximum = 60ms, Average = 30ms
+`
+	germanPing = `Ping wird ausgeführt für db2.example [2001:db8::2] mit 32 Bytes Daten:
+Antwort von 2001:db8::2: Zeit=10ms
+Zeitüberschreitung der Anforderung.
+Antwort von 2001:db8::2: Zeit=20ms
+Antwort von 2001:db8::2: Zeit=60ms
+
+Ping-Statistik für 2001:db8::2:
+    Pakete: Gesendet = 4, Empfangen = 3, Verloren = 1
+    (25% Verlust),
+Ca. Zeitangaben in Millisek.:
+    Minimum = 10ms, Maximum = 60ms, Mittelwert = 30ms
+`
+	threeOfFour = ", 3 times in ms, median 20 ms, 99th percentile 60 ms, 1 lost (25 %)"
+)
+
+func withPrefix(prefix, text string) string {
+	return prefix + strings.ReplaceAll(text, "\n", "\n"+prefix)
+}
+
+var pingExamples = []example{
+	{name: "Linux", text: linuxPing + linuxSummary, want: "ping, db2.example" + threeOfFour},
+	{name: "no summary", text: linuxPing, want: "ping, db2.example" + threeOfFour, warning: "each missing sequence number counts"},
+	{name: "ping -D", text: withPrefix("[1767225600.123456] ", linuxPing+linuxSummary), want: "ping, db2.example" + threeOfFour},
+	{name: "date", text: withPrefix("Thu Jan  1 10:11:12 UTC 2026: ", linuxPing+linuxSummary), want: "ping, db2.example" + threeOfFour},
+	{name: "translated", text: strings.NewReplacer("time=", "Zeit=", ".0 ms", ",0 ms", "packets transmitted", "Pakete übertragen").Replace(linuxPing + linuxSummary), want: "ping, db2.example" + threeOfFour},
+	{name: "macOS", text: macPing, want: "ping, 192.0.2.3" + threeOfFour, warning: "has no summary"},
+	{name: "BusyBox", text: busyBoxPing, want: "ping, db2.example" + threeOfFour},
+	{name: "Windows", text: windowsPing + windowsSummary, want: "ping, db2.example" + threeOfFour},
+	{name: "Windows without summary", text: windowsPing, want: "ping, db2.example" + threeOfFour, warning: "line 5"},
+	{name: "PowerShell", text: littleEndian(withPrefix("01.02.2026 10:11:12 - ", germanPing)), want: "ping, db2.example" + threeOfFour},
+	{name: "code page 850", text: strings.ReplaceAll(germanPing, "ü", "\x81"), want: "ping, db2.example" + threeOfFour},
+	{name: "code page 866", text: strings.NewReplacer("time", "\xa2\xe0\xa5\xac\xef", "ms TTL", "\xac\xe1 TTL").Replace(windowsPing + windowsSummary), want: "ping, db2.example" + threeOfFour},
+	{name: "below 1 ms", text: "Reply from 192.0.2.2: bytes=32 time<1ms TTL=128\nRespuesta desde 192.0.2.2: bytes=32 tiempo<1m TTL=128\n", want: "ping, 192.0.2.2, 2 times in ms, median 0.5 ms, 99th percentile 0.99 ms, 0 lost (0 %)"},
+	{name: "only the summary", text: windowsSummary, want: "ping, 192.0.2.2, 4 times in ms, median 26.67 ms, 99th percentile 59.25 ms, 0 lost (0 %)", warning: "has only the summary"},
+	{name: "two runs", text: linuxPing + linuxSummary + busyBoxPing, want: "ping, db2.example, 6 times in ms, median 20 ms, 99th percentile 60 ms, 2 lost (25 %)"},
+	{name: "two hosts", text: linuxPing + linuxSummary + macPing, want: "has several hosts; name one, for instance samples(x, db2.example), or write * for all together. It has db2.example, 192.0.2.3"},
+	{name: "one of two hosts", text: macPing + linuxPing + linuxSummary, reference: "samples(x, 192.0.2.2)", want: "ping, db2.example" + threeOfFour},
+	{name: "all hosts", text: macPing + busyBoxPing, reference: "samples(x, *)", want: "ping, 192.0.2.3, db2.example, 6 times in ms, median 20 ms, 99th percentile 60 ms, 2 lost (25 %)", warning: "no summary"},
+	{name: "unknown host", text: macPing, reference: "samples(x, db9)", want: `has no host "db9"; name one of 192.0.2.3`},
+	{name: "sequence numbers restart", text: "64 bytes from ::1: icmp_seq=65535 ttl=64 time=10 ms\n64 bytes from ::1: icmp_seq=0 ttl=64 time=20 ms\n64 bytes from ::1: icmp_seq=2 ttl=64 time=60 ms\n", want: "ping, ::1" + threeOfFour, warning: "no summary"},
+	{name: "cut off", text: busyBoxPing + "64 bytes from 192.0.2.2: seq=0 ttl=64 time=1", want: "ping, db2.example, 3 times in ms, median 20 ms, 99th percentile 60 ms, 1 lost (20 %)", warning: "not a complete reply of ping, and is not used: line 9"},
+	{name: "shortened", text: linuxPing + strings.Replace(linuxSummary, "4 packets transmitted, 3", "100 packets transmitted, 99", 1), want: "ping, db2.example, 3 times in ms, median 20 ms, 99th percentile 60 ms, 1 lost (1 %)", warning: "its summary counts 99"},
+	{name: "no reply", text: "PING db2 (192.0.2.2) 56(84) bytes of data.\n\n--- db2 ping statistics ---\n4 packets transmitted, 0 received, 100% packet loss, time 3ms\n", want: "is the output of ping, but has no reply"},
+}
+
+func TestPing(t *testing.T) {
+	for _, e := range pingExamples {
+		e.purpose = Delay
+		checkExamples(t, []example{e})
+	}
+}
+
+func TestASummaryKeepsItsMeanAndDeviation(t *testing.T) {
+	for _, deviation := range []time.Duration{1e6, 12e6, 21e6} {
+		d := distribution("", fromSummary([]time.Duration{10e6, 30e6, 60e6, deviation}, 100), false)
+		var squares, total float64
+		for at, n := range d.Measured.All() {
+			squares, total = squares+float64(n)*math.Pow(float64(at-30e6), 2), total+float64(n)
+		}
+		most, _ := d.Most()
+		if got := math.Sqrt(squares / total); math.Abs(float64(d.Mean())-30e6) > 1e3 || math.Abs(got/float64(deviation)-1) > 0.001 || d.Least() < 10e6 || most > 60e6 {
+			t.Errorf("deviation %v: got %v, and a mean of %v", deviation, got, d.Mean())
+		}
+	}
+}
+
+func FuzzPing(f *testing.F) { fuzzSamples(f, pingExamples) }

@@ -1,0 +1,131 @@
+package measured
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// A Reference names a file in a scenario, as in "samples(pings.csv, rtt_ms, count)/2".
+type Reference struct {
+	File  string
+	Names []string // select a host, a metric, a job or columns, or give the unit
+	Half  bool     // use half of each time
+
+	written string // the text that ParseReference got; results store it
+}
+
+// everything is the name that selects all hosts, series or jobs together.
+const everything = "*"
+
+var (
+	referencePattern = regexp.MustCompile(`(?s)^samples\((.*)\)\s*(/\s*2)?$`)
+
+	// argumentPattern matches one argument and its comma. Quotes and the braces of a metric can contain commas.
+	argumentPattern = regexp.MustCompile(`^\s*(?:("(?:[^"\\]|\\.)*")|'([^']*)'|([^,{]*\{(?:[^"}]|"(?:[^"\\]|\\.)*")*\})|([^,]*?))\s*,`)
+)
+
+// ParseReference parses the output of Reference.String. The result ok is false if s does not start with
+// "samples(".
+func ParseReference(s string) (r Reference, ok bool, err error) {
+	if !strings.HasPrefix(strings.TrimSpace(s), "samples(") {
+		return r, false, nil
+	}
+	var arguments []string
+	m := referencePattern.FindStringSubmatch(strings.TrimSpace(s))
+	if m != nil {
+		arguments = splitArguments(m[1])
+	}
+	if m == nil || len(arguments) > 4 || slices.Contains(arguments, "") {
+		return r, true, fmt.Errorf(`%q does not name a file; write for instance "samples(delays.csv)", or "samples(pings.csv, rtt_ms)/2" for half of a column`, s)
+	}
+	return Reference{File: arguments[0], Names: arguments[1:], Half: m[2] != "", written: s}, true, nil
+}
+
+// splitArguments returns the arguments in s without their quotes. It stops after the fifth argument.
+func splitArguments(s string) (arguments []string) {
+	for s += ","; s != "" && len(arguments) < 5; {
+		m := argumentPattern.FindStringSubmatch(s)
+		unquoted, _ := strconv.Unquote(m[1])
+		arguments, s = append(arguments, unquoted+m[2]+m[3]+m[4]), s[len(m[0]):]
+	}
+	return arguments
+}
+
+// String returns r in the syntax of scenarios.
+func (r Reference) String() string {
+	arguments := append([]string{r.File}, r.Names...)
+	for i, a := range arguments {
+		if splitArguments(a + `, "}'`)[0] != a { // the suffix reveals a quote or a brace that is not closed
+			arguments[i] = strconv.Quote(a)
+		}
+	}
+	s := "samples(" + strings.Join(arguments, ", ") + ")"
+	if r.Half {
+		s += "/2"
+	}
+	return s
+}
+
+// An AmbiguousError reports that a file has several sets of times. Each of its names selects one set if it is
+// used in Reference.Names.
+type AmbiguousError struct {
+	File  string
+	What  string // for instance "hosts"
+	Names []string
+
+	canPool bool // the name "*" selects all sets together
+}
+
+func (e *AmbiguousError) Error() string {
+	pool := ""
+	if e.canPool {
+		pool = ", or write * for all together"
+	}
+	return printable(fmt.Sprintf("%s has several %s; name one, for instance %v%s. It has %s", e.File, e.What, Reference{File: e.File, Names: e.Names[:1]}, pool, list(e.Names)))
+}
+
+// list joins the first names with commas, and counts the others.
+func list(names []string) string {
+	size := 0
+	for i, name := range names {
+		size += len(name) + 2
+		if size > 1500 && i > 0 {
+			return fmt.Sprintf("%s and %d more", strings.Join(names[:i], ", "), len(names)-i)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// distinct returns the names without repetitions, in the order of their first occurrence.
+func distinct(names []string) (result []string) {
+	seen := map[string]bool{}
+	for _, name := range names {
+		if !seen[name] {
+			seen[name] = true
+			result = append(result, name)
+		}
+	}
+	return result
+}
+
+// filter returns the elements of s for which keep returns true.
+func filter[T any](s []T, keep func(T) bool) (kept []T) {
+	for _, x := range s {
+		if keep(x) {
+			kept = append(kept, x)
+		}
+	}
+	return kept
+}
+
+// namesOf returns the distinct names of the elements of s.
+func namesOf[T any](s []T, name func(T) string) []string {
+	names := make([]string, len(s))
+	for i, x := range s {
+		names[i] = name(x)
+	}
+	return distinct(names)
+}

@@ -1,0 +1,103 @@
+package measured
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+const (
+	matrix    = "ms,us,eu,asia\nus,,80,160\neu,,,240\n"
+	allPairs  = "80ms 160ms 240ms"
+	longNames = "Source\tUS East (Ohio) us\tEU (Ireland) eu\tAsia (Tokyo) asia\nUS East (Ohio) us\t3\t80\t160\nEU (Ireland) eu\t80\t2\t240\n"
+)
+
+// In these examples, want has the times of the pairs (1, 2), (1, 3) and (2, 3), or the error.
+var roundTripExamples = []struct{ name, text, regions, want, warning string }{
+	{name: "half of a matrix", text: matrix, want: allPairs},
+	{name: "lower half", text: ",us,eu,asia\nus\neu,80\nasia,160,240\n", want: allPairs},
+	{name: "no corner", text: "us\teu\tasia\nus\t-\t80\t160\neu\t80\t-\t240\n", want: allPairs},
+	{name: "margin", text: ",,,,\n,ms,us,eu,asia\n,us,,80,160\n,eu,,,240\n", want: allPairs},
+	{name: "spaces", text: "        us   eu  asia\nus       -   80   160\neu      80    -   240\n", want: allPairs},
+	{name: "N/A", text: strings.ReplaceAll(matrix, ",,", ",N/A,"), want: allPairs},
+	{name: "seconds in the corner", text: "round trip in s,us,eu,asia\nus,,0.080,0.160\neu,,,0.240\n", want: allPairs},
+	{name: "µs in a title", text: "Latency (µs)\nSource,us,eu,asia\nus,,80000,160000\neu,,,240000\n", want: allPairs},
+	{name: "unit below", text: "Source,us,eu,asia\nus,,0.08,0.16\neu,,,0.24\nAll times are in seconds.\n", want: allPairs},
+	{name: "not units", text: "Latency from us to Europe, every 10 s\nRegion(s),us,eu,asia\nus,,80,160\neu,,,240\n", want: allPairs},
+	{name: "one way", text: "one-way ms,us,eu,asia\nus,,40,80\neu,,,120\n", want: allPairs},
+	{name: "title with a comma", text: "Round trips, March 2026\nms;us;eu;asia\nus;;80,0;160,0\neu;;;240,0\n", want: allPairs},
+	{name: "remarks", text: "ms,us,eu,asia\nus,,~80,160 ± 2\neu,,,240ms*\n", want: allPairs},
+	{name: "0 in one direction", text: matrix + "asia,0,0,0\n", regions: "asia,eu,us", want: "240ms 160ms 80ms"},
+	{name: "0", text: "Source,us,eu,asia\nus,,80,0\neu,80,,0\n", want: "line 2: 0 between us and asia means that there is no data"},
+	{name: "long names", text: longNames, want: allPairs},
+	{name: "parts of names", text: longNames, regions: "Ohio,EU (Ireland),tokyo", want: allPairs},
+	{name: "several matches", text: "ms,EU (Paris),EU (London)\nus,80,70\n", regions: "us,eu", want: `has several regions that match "eu"; write one of EU (Paris), EU (London)`},
+	{name: "another region", text: "ms,East US 2,eu\nEast US 2,,80\n", regions: "East US,eu", want: `has no region "East US"; the nearest is East US 2`},
+	{name: "tables without a wanted column", regions: "a,a,b", want: "0s 80ms 80ms",
+		text: "| From | a | a 2 |\n|---|---|---|\n| a | | 9 |\n| b | 80 | 84 |\n\n| From | c |\n|---|---|\n| a | 200 |\n| b | 130 |\n\n|| b |\n|-|-|\n| a | 80 |\n"},
+	{name: "each table has its unit", text: "ms,eu\nus,80\n\ns,asia\nus,0.16\neu,0.24\n", want: allPairs},
+	{name: "two months", text: matrix + "\n" + strings.Replace(matrix, "80", "90", 1), want: allPairs, warning: "has 2 different times from us to eu; the first one is used"},
+	{name: "shifted", text: "ms,us,eu,asia\nus,,80,160\neu,240,,240\n", want: allPairs, warning: "check that each time is in its column"},
+	{name: "probably seconds", text: "x,us,eu\nus,,0.08\n", regions: "us,eu,eu", want: "80µs 80µs 0s", warning: "if the unit is wrong"},
+	{name: "long row", text: "ms,us,eu,asia\nus,,80,5,160\n", want: "line 2: has 5 columns, but the header in line 1 has 4"},
+	{name: "mistake", text: strings.Replace(matrix, "80", "8o", 1), want: `line 2: "8o" is not a time`},
+
+	{name: "pairs", text: "from,to,rtt_ms\nus,eu,80\nus,asia,160\neu,asia,240\n", want: allPairs},
+	{name: "pairs without a header", text: "us eu 80\nus asia 160\neu asia 240\n", want: allPairs},
+	{name: "pairs in another order", text: "RTT (s);Ziel;Quelle\nN/A;us;us\n0,08;eu;us\n0,16;asia;us\n0,24;asia;eu\n", want: allPairs},
+	{name: "pairs with statistics", text: "src,dst,min,avg,loss\nus,eu,1,80,0\nus,asia,1,160,0\neu,asia,1,240,0\n", want: allPairs, warning: "not used: min, loss"},
+	{name: "repeated pairs", text: "a,b,ms\nus,eu,70\nus,eu,80\nus,eu,900\nus,asia,160\neu,asia,240\n", want: allPairs, warning: "their median is used"},
+	{name: "two times of a pair", text: "from,to,p90_ms,p99_ms\nus,eu,80,90\n", want: "line 1: several columns can be the round trip"},
+	{name: "missing pair", text: "from,to,ms\nus,eu,80\nus,asia,160\n", want: "has no time between asia and eu"},
+	{name: "ping", text: linuxPing, want: `is the output of ping, which has no regions; write delay = "samples(x)"`},
+}
+
+func regionsIn(list string) []string {
+	if list == "" {
+		list = "us,eu,asia"
+	}
+	return strings.Split(list, ",")
+}
+
+func TestRoundTrips(t *testing.T) {
+	for _, e := range roundTripExamples {
+		regions := regionsIn(e.regions)
+		r, err := ReadRoundTrips("x", e.text, regions)
+		var got string
+		if err != nil {
+			got = strings.TrimLeft(err.Error(), "x, ")
+		} else if len(regions) == 3 {
+			a, _ := r.Between(regions[0], regions[1])
+			b, _ := r.Between(regions[0], regions[2])
+			c, _ := r.Between(regions[1], regions[2])
+			got = fmt.Sprint(a, b, c)
+			checkWarning(t, e.name, r.Warnings, e.warning)
+		}
+		if !strings.HasPrefix(got, e.want) {
+			t.Errorf("%s\ngot  %s\nwant %s", e.name, got, e.want)
+		}
+	}
+}
+
+func FuzzRoundTrips(f *testing.F) {
+	for _, e := range roundTripExamples {
+		f.Add(e.text, e.regions)
+	}
+	f.Fuzz(func(t *testing.T, text, list string) {
+		regions := regionsIn(list)
+		r, err := ReadRoundTrips("x", text, regions)
+		if err != nil {
+			if !strings.HasPrefix(err.Error(), "x") || !strings.Contains(err.Error(), "; ") {
+				t.Errorf("the error lacks the file or a remedy: %v", err)
+			}
+			return
+		}
+		for _, a := range regions {
+			for _, b := range regions {
+				if rtt, ok := r.Between(a, b); !ok && a != b || ok && (rtt <= 0 || rtt > 2*maxTime) {
+					t.Errorf("from %q to %q: %v, %v", a, b, rtt, ok)
+				}
+			}
+		}
+	})
+}
