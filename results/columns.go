@@ -66,6 +66,9 @@ var (
 	// Added lists the columns that results of earlier versions can lack.
 	Added = columnNames(func(c Column) bool { return c.Added })
 
+	// OnlyLive lists the columns that only the files of live trials have.
+	OnlyLive = []string{"boot", "safety", "checked_ops"}
+
 	// OfClients lists the columns of a scenario with [workload].
 	OfClients = ColumnsIn("workload")
 

@@ -54,6 +54,8 @@ type CellRun struct {
 	Seconds float64   `json:"seconds"` // wall time
 	Live    *LiveRun  `json:"live,omitempty"`
 	Origin  *Origin   `json:"origin,omitempty"` // set if the trials are not reproducible; see Data.OriginOf
+
+	Violations []Breach `json:"violations,omitempty"` // the first few violations, each with its proof
 }
 
 // A LiveRun describes how the machine disturbed a live cell.

@@ -31,6 +31,13 @@ const (
 	Deadlock = "deadlock"
 )
 
+// Values of the column safety. The other values are "violated" and "unanswered".
+const (
+	Passed   = "passed"
+	Lost     = "lost"
+	TooLarge = "too_large"
+)
+
 // Results of a write, as its client sees them.
 const (
 	Acknowledged = "acknowledged"
@@ -133,7 +140,7 @@ type Trial struct {
 	WriteMessages  Number    `csv:"write_messages" asked:"columns" is:"observed" summary:"27" doc:"as read_messages, for writes; a message that serves several writes counts once"`
 	ResumeP50      Number    `csv:"resume_p50_ms" unit:"ms" asked:"columns" is:"lasting,observed" summary:"28" label:"time until a client goes on (ms)" doc:"with [workload]: time from the fault until a client's first success with an operation that began after the fault; median over clients; empty if the median client had no success"`
 	ResumeMost     Number    `csv:"resume_max_ms" unit:"ms" asked:"columns" is:"lasting,observed" summary:"29" doc:"the same for the last client"`
-	WritesLost     Number    `csv:"writes_lost" asked:"columns" is:"observed" summary:"41" doc:"zookeeper and mixed: acknowledged writes that a server has lost in this trial: another server has them in its log, and this one neither in its log nor in a snapshot"`
+	WritesLost     Number    `csv:"writes_lost" asked:"columns" is:"observed" summary:"41" doc:"zookeeper and mixed: acknowledged writes that a server has lost in this trial: another server has them in its log, and this one neither in its log nor in a snapshot. Other live systems: keys in which clients saw a loss. With this column, a lost write does not fail the run."`
 	Settled        string    `csv:"settled" asked:"observe" doc:"behaviour in the last third of that time. stable: writes were acknowledged under one or two leaders. livelock: there were two or more new leaders; or no write was acknowledged and there were two or more election rounds. deadlock: no write was acknowledged, without such activity."`
 	Boot           Number    `csv:"boot" asked:"live" doc:"number of the first trial that ran on the same start of the servers. Only in files of live trials"`
 	SplitVotes     Number    `csv:"split_votes" asked:"added" summary:"7" label:"split votes" doc:"split votes: rounds in which at least two candidates got votes and none won. A candidate's own vote counts. In Zab the last vote of each server counts. A failed pre-vote is not a round."`
@@ -142,6 +149,8 @@ type Trial struct {
 	LeaderStayed   Number    `csv:"leader_stayed" asked:"added" is:"observed" doc:"1 if the leader at the first fault (or at the one with measure = true) still leads at the end, 0 if it was replaced; empty if the trial ended before that was clear"`
 	Cause          Number    `csv:"cause" asked:"added" doc:"number of the [[fault]], from 0, from which elect_ms and its phases count; see [Rules of faults](faults.md)"`
 	IdleFaults     string    `csv:"idle_faults" asked:"added" is:"observed" doc:"numbers of the faults that had no effect in this trial, separated by spaces"`
+	Safety         string    `csv:"safety" asked:"live" doc:"result of the [checks from outside](invariants.md#live-trials), with probes or clients: passed, violated, or lost (a write was lost, and the scenario has the column writes_lost). The check was incomplete with unanswered (no last reads) and too_large (too many operations). Only in files of live trials"`
+	CheckedOps     Number    `csv:"checked_ops" asked:"live" doc:"successful operations that these checks examined. Only in files of live trials"`
 }
 
 // NewTrial returns a row without measurements.

@@ -39,6 +39,8 @@ type liveWorker struct {
 	firstTrial        map[*Cell]int   // number of each cell's first trial since the last boot
 	seesMessages      bool            // whether the servers report the messages that they send
 	serverNotes       func() []string // returns the servers' notes for run.json; may be nil
+	onTrialEnd        func()          // is called when a trial's measurements are complete; may be nil
+	violation         *Violation      // a violation that clients saw, not yet reported
 	notes             []string        // notes on the machine and the servers, not yet reported
 	pendingViolations []*Violation    // violations found at the end of a boot, not yet reported
 
@@ -115,6 +117,7 @@ func (w *liveWorker) reboot() (err error) {
 	}()
 	s := &w.cell.Settings
 	w.handler = trialHandler{cell: w.cell, failover: failoverMeter{protocol: w.protocol, voters: s.Cluster.Voters, observers: s.Cluster.Observers, isElectionMessage: func(uint8) bool { return false }}}
+	w.handler.safety = newSafetyMeter(w.cell)
 	w.network, err = newLiveNetwork(w.cell)
 	if err != nil {
 		return err
@@ -195,6 +198,7 @@ func (w *liveWorker) replaceServers() (err error) {
 		return err
 	}
 	w.handler.resetSequences()
+	w.handler.safety = newSafetyMeter(w.cell)
 	return w.waitReady()
 }
 
@@ -240,10 +244,8 @@ func (w *liveWorker) close() error {
 }
 
 func (w *liveWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
-	if err := w.prepareServers(trial); err != nil {
-		return row, 0, nil, err
-	}
-	for try := 1; ; try++ {
+	err = w.prepareServers(trial)
+	for try := 1; err == nil; try++ {
 		pressure := 0.0
 		row, pressure, err = w.runOnce(trial, probed)
 		if err != nil || pressure <= maxPressure || w.cell.Settings.toleratesPressure() || w.ctx.Err() != nil {
@@ -256,15 +258,16 @@ func (w *liveWorker) runPass(trial int, probed bool) (row results.Trial, checksu
 		w.cellStats().repeated++
 	}
 	row.Boot = results.Number(w.firstTrial[w.cell])
-	return row, 0, w.handler.newReadViolation(trial, probed), err
+	return row, 0, w.takeViolation(&row, trial), err
 }
 
 func (w *liveWorker) clientRows(row *results.Trial) TrialResult {
 	return w.handler.clientRows(row)
 }
 
-// runOnce runs a trial and repairs the faults that remain afterwards. It returns the trial's row and the CPU
-// pressure during the trial. The pressure is 0 if the kernel does not report it.
+// runOnce runs a trial, repairs the faults that remain afterwards, and checks the clients' operations. It
+// returns the trial's row and the CPU pressure during the trial. The pressure is 0 if the kernel does not
+// report it.
 func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressure float64, err error) {
 	if w.used && len(w.cell.Settings.Cluster.Absent) > 0 {
 		if err := w.replaceServers(); err != nil {
@@ -302,7 +305,11 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressur
 	if trial >= 0 {
 		w.cellStats().late = w.cellStats().late.Plus(late)
 	}
-	return row, pressure, nil
+	if w.onTrialEnd != nil {
+		w.onTrialEnd()
+	}
+	err = w.checkSafety(&row)
+	return row, pressure, err
 }
 
 // A faultInjector is a bench.Handler that only injects a list of faults.

@@ -98,6 +98,9 @@ func (h *trialHandler) inject(now Time, f fault.Fault) {
 		h.err = err
 	}
 	h.active.record(f)
+	if h.safety != nil {
+		h.safety.retireKeys()
+	}
 	h.failover.onFault(f)
 	if (f.Kind == fault.Crash || f.Kind == fault.PowerOff) && slices.Contains(f.Nodes, h.failover.oldLeader) {
 		h.failover.onStepDown(now)

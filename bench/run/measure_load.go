@@ -75,8 +75,8 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 		return nil
 	}
 	m := &loadMeter{width: s.Workload.Window.Time(), stale: check.NewStaleness()}
-	m.stale.Strict = check.ModesOf(s.strictReadModes()...)
-	if catalog.Of(h.cell.System).StaleReadIndex {
+	m.stale.Strict = h.cell.strictReads()
+	if h.cell.Mode == Live { // the safetyMeter checks live reads
 		m.stale.Strict = check.ModesOf()
 	}
 	if h.checks != nil {

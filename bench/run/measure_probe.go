@@ -53,13 +53,17 @@ func (p *prober) wake(now Time, h *trialHandler) Time {
 
 // write submits the next write of the probe of a server.
 func (p *prober) write(now Time, h *trialHandler, server NodeID) {
-	session := uint32(server)
-	p.seq[session]++
 	h.request = bench.Request{}
 	r := &h.request
-	r.ID = protocols.RequestID{Session: session, Seq: p.seq[session]}
-	r.Key, r.Op, r.Size, r.Value = session, kv.Put, 8, valueOf(r.ID)
+	r.ID = p.nextID(server)
+	r.Key, r.Op, r.Size, r.Value = uint32(server), kv.Put, 8, valueOf(r.ID)
 	h.post(now, server)
+}
+
+// nextID returns the ID of the next request of a server's probe.
+func (p *prober) nextID(server NodeID) protocols.RequestID {
+	p.seq[server]++
+	return protocols.RequestID{Session: uint32(server), Seq: p.seq[server]}
 }
 
 // dueAt returns when a write was due. It returns -1 for a write of an earlier trial.

@@ -189,6 +189,9 @@ func (r *runner) runTrial(w worker, i int) error {
 			r.stopAt(trial, err)
 			return nil
 		}
+		if violation != nil {
+			result.Breaches = append(result.Breaches, violation)
+		}
 		if err != nil { // the driver failed, so add a row for the failure and end the cell
 			result.Rows = append(result.Rows, r.cell.failedRow(trial, probed))
 			r.finish(i, result)
@@ -199,9 +202,6 @@ func (r *runner) runTrial(w worker, i int) error {
 		result.add(&pass)
 		if checksum != 0 {
 			result.Checksum = combineChecksums(result.Checksum, trial, probed, checksum)
-		}
-		if violation != nil {
-			result.Breaches = append(result.Breaches, violation)
 		}
 	}
 	r.finish(i, result)
@@ -238,8 +238,10 @@ const maxViolations = 5
 // count adds a trial to the summary.
 func (r *runner) count(t *TrialResult) {
 	r.sum.Checksum += t.Checksum
-	if n := maxViolations - len(r.sum.Breaches); n > 0 {
-		r.sum.Breaches = append(r.sum.Breaches, t.Breaches[:min(n, len(t.Breaches))]...)
+	for _, b := range t.Breaches {
+		if n := len(r.sum.Breaches); n == 0 || n < maxViolations && !b.IsMeasured() { // one measured loss is enough as an example
+			r.sum.Breaches = append(r.sum.Breaches, b)
+		}
 	}
 	r.visible.add(t.Visible)
 	for _, row := range t.Rows {

@@ -28,7 +28,7 @@ func (w *Workload) closedLoop() bool { return w.Clients > 0 && w.Rate == 0 }
 // Clients in a closed loop always keep all cores busy, so high pressure is normal. A scenario that counts
 // lost writes does not depend on timing.
 func (s *Settings) toleratesPressure() bool {
-	return s.Workload.closedLoop() || slices.Contains(s.Columns, "writes_lost")
+	return s.Workload.closedLoop() || s.countsLostWrites()
 }
 
 func (w *Workload) mode() protocols.ReadMode {

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -88,7 +87,7 @@ func zookeeperConfig(s *Settings) zookeeper.Config {
 	cfg := zookeeper.Default()
 	cfg.Voters, cfg.Observers, cfg.Absent = s.Cluster.Voters, s.Cluster.Observers, s.Cluster.Absent
 	cfg.Tick, cfg.InitLimit, cfg.SyncLimit = time.Duration(s.Zab.Tick), s.Zab.InitLimit, s.Zab.SyncLimit
-	cfg.JVM = s.Zab.JVM
+	cfg.JVM, cfg.Keys = s.Zab.JVM, max(cfg.Keys, int(s.fenceKey())+1)
 	if s.Workload.Clients > 0 {
 		cfg.Keys = max(cfg.Keys, int(new(s.workloadConfig("zab")).Limit()))
 	}
@@ -137,6 +136,8 @@ type zookeeperWorker struct {
 	steps [len(stepNames)][]float64 // for each election step, its duration in ms in every measured trial
 	logs  zookeeper.Comparison
 	lost  int // number of writes that the servers have lost since their boot
+
+	hindrances zookeeper.Hindrances // what the servers had logged at the end of the last trial
 }
 
 func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, error) {
@@ -145,6 +146,7 @@ func bootZooKeeper(ctx context.Context, system *System, cell *Cell) (worker, err
 		return nil, err
 	}
 	w, cfg := &zookeeperWorker{inst: inst}, zookeeperConfig(&cell.Settings)
+	w.onTrialEnd = func() { w.hindrances = w.servers.Hindered() }
 	err = w.boot(ctx, cell, system, func() (liveCluster, string, error) {
 		cfg.Network, w.handler.join.unsupported = w.network, true
 		var err error
@@ -169,7 +171,7 @@ func (w *zookeeperWorker) runPass(trial int, probed bool) (row results.Trial, ch
 	row, checksum, violation, err = w.liveWorker.runPass(trial, probed)
 	if err == nil && trial >= 0 {
 		w.recordSteps()
-		if slices.Contains(w.cell.Settings.Columns, "writes_lost") {
+		if w.cell.Settings.countsLostWrites() {
 			err = w.reportLostWrites(&row)
 		}
 	}
@@ -183,7 +185,7 @@ var stepNames = [...]string{"from the kill to a server reading the end of its co
 
 // recordSteps records the duration of each election step that appears in the server logs.
 func (w *zookeeperWorker) recordSteps() {
-	m, logged := &w.handler.failover, w.servers.Hindered()
+	m, logged := &w.handler.failover, w.hindrances
 	if m.activeAt == 0 {
 		return
 	}

@@ -28,7 +28,8 @@ type trialHandler struct {
 	failover      failoverMeter
 	cause         causeTracker
 	probes        prober
-	load          *loadMeter // nil without a workload
+	load          *loadMeter   // nil without a workload
+	safety        *safetyMeter // nil unless the trial is live and has probes or a workload
 	requests      requestSender
 	scheduler     faultScheduler
 	figure16      *figure16Setup // nil unless Settings.Staged is true
@@ -98,6 +99,9 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 	}
 	if h.checks != nil {
 		h.checks.Reset()
+	}
+	if h.safety != nil {
+		h.safety.reset(h.cell)
 	}
 }
 
@@ -208,6 +212,9 @@ func (h *trialHandler) post(now Time, to NodeID) {
 	if h.poster != nil {
 		h.poster.Post(to, &h.request)
 	} else {
+		if h.safety != nil {
+			h.safety.onRequest(now, to, &h.request)
+		}
 		h.sys.Submit(to, h.request)
 	}
 	if h.checks != nil {
@@ -219,6 +226,9 @@ func (h *trialHandler) post(now Time, to NodeID) {
 func (h *trialHandler) Reply(now Time, r bench.Reply) {
 	if h.checks != nil {
 		h.checks.Acknowledged(now, &r)
+	}
+	if h.safety != nil {
+		h.safety.onReply(now, r)
 	}
 	if h.requests.owns(r.ID) {
 		return

@@ -2,7 +2,9 @@ package run
 
 import (
 	"fmt"
+	"strings"
 
+	"raftzab/internal/safety"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -39,6 +41,12 @@ func (b *Violation) String() string {
 		text += "\nto replay it: " + b.Cell.replayCommand(b.Trial, b.Probed)
 	}
 	return text
+}
+
+// IsMeasured reports whether the violation is a lost write in a scenario that measures lost writes. Such a
+// violation does not fail the run.
+func (b *Violation) IsMeasured() bool {
+	return b.Cell.Settings.countsLostWrites() && strings.HasPrefix(b.What, safety.LostTitle)
 }
 
 // newRow returns a row that identifies a trial and has no measurements yet.

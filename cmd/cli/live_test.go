@@ -72,7 +72,7 @@ func TestLiveSystemsReplaceTheirLeader(t *testing.T) {
 	rows := map[string]int{}
 	for _, row := range data.Trials {
 		rows[row.System]++
-		if !leaderReplaced(&row) || row.Boot != 0 {
+		if !leaderReplaced(&row) || row.Boot != 0 || row.Safety != results.Passed {
 			t.Errorf("of %s: %+v", row.System, row)
 		}
 	}

@@ -36,6 +36,7 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 	p.before.Reset()
 	p.after.Reset()
 	defer printIdleFaults(&p.before, m)
+	defer printSafety(&p.before, m, p.isBrief())
 	if p.isBrief() {
 		fmt.Fprintln(&p.before, table.formatOneLine(m.Scenario, p.columns, m.Verdicts))
 		return

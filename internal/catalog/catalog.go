@@ -41,6 +41,10 @@ type System struct {
 	// StaleReadIndex is true if reads of mode readindex can be stale, as with VerifyLeader of hashicorp/raft.
 	// Stale reads are then measured, and do not count as a violation.
 	StaleReadIndex bool
+
+	// NoVersions is true if the servers report no version that grows with each write to a key. The checks of
+	// live trials then ignore Reply.Version, and use more keys. The servers must accept any key.
+	NoVersions bool
 }
 
 // A Product is software of another project.

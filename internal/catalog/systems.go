@@ -63,7 +63,7 @@ var systems = []*System{
 		Name: "mixed", Title: "ZooKeeper with our Zab", Protocol: "zab", Product: zooKeeper,
 		Live:     &Live{Reads: reads{local, sync}, Faults: withProcessFaults(), Runtime: JVM, Simulation: "zab"},
 		Defaults: zooSampleCfg, Forwards: true,
-		Columns: []string{"connect_retries", "votes_unheard", "writes_lost"},
+		Columns: []string{"connect_retries", "votes_unheard"},
 		Look:    Look{Black, 1.2, []float64{6, 2}, "triangle up"},
 	},
 	{
@@ -72,7 +72,7 @@ var systems = []*System{
 			ModelMachine: "an AMD EPYC whose 2 cores all servers share"},
 		Live:     &Live{Reads: reads{local, sync}, Faults: withProcessFaults(), Runtime: JVM, Simulation: "zab"},
 		Defaults: zooSampleCfg, Forwards: true,
-		Columns: []string{"connect_retries", "votes_unheard", "writes_lost"},
+		Columns: []string{"connect_retries", "votes_unheard"},
 		Look:    Look{ReddishPurple, 1.2, []float64{1.2, 1.2}, "diamond"},
 	},
 }

@@ -155,6 +155,9 @@ func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
 			return nil, err
 		}
 		for i, result := range c.finished.trials {
+			for _, b := range result.Breaches {
+				b.Cell = cell
+			}
 			if err := cmp.Or(sr.recordTrial(c, i, result), checkLoaded(len(c.rows.Rows)/len(cell.Passes()))); err != nil {
 				return nil, err
 			}

@@ -99,7 +99,7 @@ func recordCell(m *results.Manifest, info *results.Run, system *run.System, cell
 		if system.Reproducible && cell.Mode == run.Sim {
 			c.Checksum = fmt.Sprintf("%016x", sum.Checksum)
 		}
-		info.Cells = append(info.Cells, results.CellRun{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept, Rows: sum.Rows, Seconds: sum.Wall.Seconds(), Live: sum.Live, Origin: origin})
+		info.Cells = append(info.Cells, results.CellRun{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept, Rows: sum.Rows, Seconds: sum.Wall.Seconds(), Live: sum.Live, Origin: origin, Violations: breachesOf(sum.Breaches)})
 		for _, v := range sum.Versions {
 			switch product := catalog.ProductOf(v.Of); {
 			case product != nil && product.Library != "": // the manifest already records library versions

@@ -67,7 +67,7 @@ func openOutputs(folder *results.Folder, s *scenario.Scenario, cell *run.Cell) (
 	mode, system, keys := string(cell.Mode), cell.System, s.SweptKeys
 	asked := s.Asked()
 	if cell.Mode == run.Live {
-		asked = append(asked, "boot")
+		asked = append(asked, results.OnlyLive...)
 	}
 	trials, err := folder.Trials(mode, system, keys, asked...)
 	if err != nil {

@@ -35,14 +35,19 @@ func (sr *scenarioRun) resume(dest *store.Run, journaled map[int]*results.Journa
 
 // toJournal converts the result of the i-th trial to a journal entry.
 func (w *outputs) toJournal(i int, result *run.TrialResult) results.JournalTrial {
-	k := results.JournalTrial{Index: i, Checksum: result.Checksum}
+	k := results.JournalTrial{Index: i, Checksum: result.Checksum, Breaches: breachesOf(result.Breaches)}
 	for _, f := range w.files {
 		k.Rows = append(k.Rows, f.format(result))
 	}
-	for _, b := range result.Breaches {
-		k.Breaches = append(k.Breaches, results.Breach{Trial: b.Trial, Probed: b.Probed, What: b.What})
-	}
 	return k
+}
+
+// breachesOf converts violations to the form in which they are stored.
+func breachesOf(violations []*run.Violation) (all []results.Breach) {
+	for _, b := range violations {
+		all = append(all, results.Breach{Trial: b.Trial, Probed: b.Probed, What: b.What})
+	}
+	return all
 }
 
 // fromJournal parses the trials of a cell from the journal. The argument e is nil if the journal has no

@@ -3,6 +3,7 @@ package runner
 import (
 	"fmt"
 	"io/fs"
+	"slices"
 
 	texts "raftzab"
 	"raftzab/bench/run"
@@ -145,7 +146,7 @@ func (sr *scenarioRun) reportOutcome() error {
 	switch {
 	case sr.manifest.Interrupted:
 		return run.ErrInterrupted
-	case len(sr.violations) > 0:
+	case slices.ContainsFunc(sr.violations, func(b *run.Violation) bool { return !b.IsMeasured() }):
 		return exit.Errorf(exit.Violated, "%s: invariants were violated, see above", sr.s.Name)
 	case sr.trialErr != nil:
 		return exit.Errorf(exit.Environment, "%s: %w", sr.s.Name, sr.trialErr)

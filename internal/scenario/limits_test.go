@@ -11,6 +11,7 @@ import (
 
 	"raftzab/internal/limit"
 	"raftzab/internal/measured"
+	"raftzab/internal/safety"
 )
 
 func TestTheReferenceHasAllLimits(t *testing.T) {
@@ -66,6 +67,10 @@ func TestTheReferenceHasAllLimits(t *testing.T) {
 	row("events of a trial", "%v. After every %v events, a trial stops if it would pass this limit at the pace of those events, even with its earliest possible end", limit.TrialEvents, limit.PaceEvents)
 	row("steps of hashicorp", "each counts as %v events; their number varies a little from run to run", limit.EventsPerLibraryStep)
 	row("term or epoch", "%v; a higher one counts as a violated invariant", constantIn(t, "bench/check/log.go", "maxEpoch"))
+	b.WriteString("\n")
+
+	table("Work of a live trial", "")
+	row("writes and linearizable reads that are [checked](invariants.md#live-trials); a larger trial runs with a warning", "%v", safety.MaxOps)
 	b.WriteString("\n")
 
 	table("Other commands", "")

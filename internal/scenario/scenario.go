@@ -49,7 +49,7 @@ func (s *Scenario) Warnings() Problems { return s.warnings }
 // Asked returns the optional columns that the trials files of the scenario have.
 func (s *Scenario) Asked() (names []string) {
 	for _, c := range results.Columns {
-		if c.Name == "boot" || c.Added && !slices.Contains(s.Added, c.Name) { // boot is only in live files
+		if slices.Contains(results.OnlyLive, c.Name) || c.Added && !slices.Contains(s.Added, c.Name) {
 			continue
 		}
 		if c.Group == "added" || slices.ContainsFunc(s.Cells, func(cell run.Cell) bool { return needsColumn(&cell, &c) }) {

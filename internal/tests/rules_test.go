@@ -31,7 +31,7 @@ var floors = [][]string{
 	{"internal/registry"},
 	{"internal/analysis", "internal/stamp"},
 	{"bench", "bench/verdict", "bench/trace"},
-	{"plots/figure", "plots/summary", "internal/clientconn", "bench/node", "bench/workload", "bench/live/lan", "bench/live/wal", "bench/live/wire"},
+	{"plots/figure", "plots/summary", "internal/clientconn", "internal/safety", "bench/node", "bench/workload", "bench/live/lan", "bench/live/wal", "bench/live/wire"},
 	{"internal/store", "bench/sim", "bench/check", "bench/protocoltest", "bench/live", "bench/live/host", "bench/live/guest", "bench/load", "bench/baseline/hashicorp"},
 	{"plots/marks", "bench/conversation", "bench/baseline/etcdraft", "bench/baseline/hashicorpnode", "bench/baseline/zookeeper", "bench/baseline/zookeepermember"},
 	{"bench/run", "bench/swarm"},

@@ -122,7 +122,7 @@ func macroName(s string) string {
 func columnsOf(d *results.Data) (columns []string) {
 	for _, c := range results.Columns {
 		column := c.Name
-		if !c.Numeric || column == "leader" || column == "boot" {
+		if !c.Numeric || column == "leader" || slices.Contains(results.OnlyLive, column) {
 			continue
 		}
 		if slices.ContainsFunc(d.Trials, func(t results.Trial) bool { return !math.IsNaN(float64(t.Value(column).(results.Number))) }) {

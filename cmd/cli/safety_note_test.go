@@ -1,0 +1,104 @@
+package cli
+
+import (
+	"errors"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftzab/bench/live/lan"
+	"raftzab/bench/run"
+	"raftzab/bench/swarm"
+	"raftzab/internal/analysis"
+	"raftzab/internal/exit"
+	"raftzab/internal/runner"
+	"raftzab/results"
+)
+
+func TestAnIncompleteCheckIsNotPrintedAsPassed(t *testing.T) {
+	rows := &analysis.Cell{ID: analysis.ID{System: "zab", Mode: "live"}}
+	for _, value := range []string{results.Passed, results.Unanswered, results.TooLarge, results.Lost, ""} {
+		rows.Add(&results.Trial{Safety: value, CheckedOps: 10})
+	}
+	spec := &run.Cell{System: "zab", Settings: run.Settings{Workload: run.Workload{Reads: 0.5, ReadMode: "sync"}}}
+	for brief, wanted := range map[bool][]string{
+		false: {"1 of 4 live trials passed", "40 operations", "a lost write in 1 trial", "not checked: zab (sync)"},
+		true:  {"in 1 trial, for instance in zab live: the servers did not answer", "more than 4000000 operations"},
+	} {
+		var out strings.Builder
+		printSafety(&out, &runner.Measurement{Cells: []runner.Cell{{Spec: spec, Cell: rows}}}, brief)
+		for _, want := range wanted {
+			if !strings.Contains(strings.Join(strings.Fields(out.String()), " "), want) {
+				t.Errorf("the output lacks %q:\n%s", want, &out)
+			}
+		}
+	}
+}
+
+// isolatedLeader is a scenario in which clients keep reading at an isolated leader.
+const isolatedLeader = `title = "Isolated leader"
+question = "Are its reads linearizable?"
+seed = 1
+warmup = "100ms"
+observe = "1500ms"
+[[run]]
+mode = "live"
+systems = ["raft"]
+trials = 1
+[cluster]
+voters = 3
+[network]
+delay = "constant(1ms)"
+[workload]
+clients = 4
+rate = 200
+reads = 0.5
+read_mode = "readindex"
+keys = 2
+timeout = "200ms"
+[[fault]]
+at = "200ms"
+kind = "isolate"
+target = "leader"
+`
+
+// The test builds the command with a leader that answers ReadIndex without a quorum. The run must fail, and
+// so must a second run that only keeps the stored trials.
+func TestALiveRunCatchesAPlantedBug(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds the command and runs real processes")
+	}
+	if err := lan.Possible(); err != nil {
+		t.Skip(err)
+	}
+	t.Parallel()
+	dir, bugs := t.TempDir(), swarm.Bugs()
+	bug := bugs[slices.IndexFunc(bugs, func(b swarm.Bug) bool { return b.Name == "raft-reads-unconfirmed" })]
+	overlay, err := bug.Overlay(dir, root(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	program, file := filepath.Join(dir, "raftzab"), filepath.Join(dir, "isolated.toml")
+	build := exec.Command("go", "build", "-overlay", overlay, "-o", program, "./cmd/raftzab")
+	build.Dir = root(t)
+	if text, err := build.CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, text)
+	}
+	writeFile(t, file, isolatedLeader)
+	for _, flag := range []string{"--force", "--keep-live"} {
+		text, err := exec.Command(program, "run", file, "--out", dir, flag).CombinedOutput()
+		if e, ok := errors.AsType[*exec.ExitError](err); !ok || e.ExitCode() != exit.Violated {
+			t.Fatalf("%s: %v\n%s", flag, err, text)
+		}
+		data := load(t, filepath.Join(dir, "isolated"))
+		stored := data.Run.Cells[0].Violations
+		if len(stored) != 1 || !strings.HasPrefix(stored[0].What, "the replies are not linearizable") || !strings.Contains(string(text), stored[0].What) {
+			t.Errorf("%s: run.json has %v; the output is\n%s", flag, stored, text)
+		}
+		if row := data.Trials[0]; row.Safety != "violated" || row.Outcome != results.Violated || !strings.Contains(string(text), "safety: 0 of 1") {
+			t.Errorf("%s: safety %s, outcome %s; the output is\n%s", flag, row.Safety, row.Outcome, text)
+		}
+	}
+}
