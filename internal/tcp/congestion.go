@@ -28,8 +28,14 @@ type congestion struct {
 	backoff         int // number of consecutive timeouts
 }
 
+// newCongestion returns the state of a connection that has been in use for a long time. Earlier losses have
+// then limited its window. With a loss rate p, Reno's window is about 1/√p packets.
 func newCongestion(l *Link) congestion {
-	return congestion{window: initialWindow, threshold: math.MaxInt, srtt: l.rtt}
+	threshold := maxWindow
+	if p := l.base.Loss; p > 0 {
+		threshold = max(2, int(min(1/math.Sqrt(p), maxWindow)))
+	}
+	return congestion{window: min(initialWindow, threshold), threshold: threshold, srtt: l.rtt}
 }
 
 // timeout returns the retransmission timeout. Linux applies the minimum to the margin, not to the sum.

@@ -22,7 +22,7 @@ type Link struct {
 
 	quality, base network.Quality
 	changed       bool // whether quality differs from base
-	changedAt     Time
+	lastAt        Time // arrival time of the last packet
 	idleAt        Time // when the queue will be empty
 	rtt           Time // mean round trip without faults
 	back          *Link
@@ -33,7 +33,7 @@ func (l *Link) reset() {
 	if l.changed {
 		l.quality = l.base
 	}
-	l.Cut, l.changed, l.changedAt, l.idleAt = false, false, 0, 0
+	l.Cut, l.changed, l.lastAt, l.idleAt = false, false, 0, 0
 }
 
 // Back returns the link for the opposite direction.
@@ -50,7 +50,7 @@ func (l *Link) Set(now Time, q network.Quality) {
 			l.idleAt += Time(float64(wait) * l.quality.Bandwidth / q.Bandwidth)
 		}
 	}
-	l.quality, l.changed, l.changedAt = q, q != l.base, now
+	l.quality, l.changed, l.lastAt = q, q != l.base, min(l.lastAt, now+maxOrderWait)
 }
 
 // isCalm reports whether no fault and no queue can delay a packet or its acknowledgement.
@@ -60,7 +60,8 @@ func (l *Link) isCalm() bool {
 
 func (l *Link) drawLoss() bool { return l.quality.Loss > 0 && l.rng.Float64() < l.quality.Loss }
 
-// carry returns when a packet with size bytes of data arrives. It reports false if the packet is lost.
+// carry returns when a packet with size bytes of data arrives. It reports false if the packet is lost. A
+// packet never overtakes an earlier one, so a burst arrives with the longest of its delays.
 func (l *Link) carry(now Time, size int) (Time, bool) {
 	if l.Cut {
 		return 0, false
@@ -75,5 +76,6 @@ func (l *Link) carry(now Time, size int) (Time, bool) {
 	if l.drawLoss() {
 		return 0, false
 	}
-	return now + l.rng.Draw(&l.quality.Delay), true
+	l.lastAt = max(l.lastAt, now+l.rng.Draw(&l.quality.Delay))
+	return l.lastAt, true
 }

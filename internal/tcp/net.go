@@ -71,7 +71,7 @@ func (n *Net[T]) Reset(seed uint64, trial int) {
 		n.links[i].reset()
 	}
 	for i := range n.clientLinks {
-		n.clientLinks[i].idleAt = 0
+		n.clientLinks[i].idleAt, n.clientLinks[i].lastAt = 0, 0
 	}
 }
 

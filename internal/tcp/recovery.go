@@ -37,11 +37,11 @@ func (n *Net[T]) queueTimer(s *Stream[T]) {
 	}
 }
 
-// armProbe restarts the timer after new data was sent or acknowledged. Outside of a recovery, a tail loss
-// probe follows after two round trips. A single packet gets more time, because its receiver may delay the
-// acknowledgement.
+// armProbe restarts the timer after new data was sent or acknowledged. A tail loss probe follows after two
+// round trips. A single packet gets more time, because its receiver may delay the acknowledgement. During a
+// recovery and after a probe, the timer waits for the timeout, and new data does not postpone it.
 func (n *Net[T]) armProbe(now Time, s *Stream[T]) {
-	if s.recovering {
+	if s.recovering || s.timer.probe != 0 {
 		if s.timer.at == 0 {
 			n.setTimer(now, s, s.timeout(&n.cfg), false)
 		}
@@ -51,10 +51,17 @@ func (n *Net[T]) armProbe(now Time, s *Stream[T]) {
 	if len(s.flight) == 1 {
 		wait = 2*s.srtt + n.cfg.RTOMin
 	}
-	if left := s.flight[0].sentAt + s.timeout(&n.cfg) - now; left > 0 {
-		wait = min(wait, left)
+	n.setTimer(now, s, min(wait, n.untilTimeout(now, s)), true)
+}
+
+// untilTimeout returns the time until the oldest packet in flight has waited for a timeout. If that time has
+// passed, a whole timeout begins.
+func (n *Net[T]) untilTimeout(now Time, s *Stream[T]) Time {
+	timeout := s.timeout(&n.cfg)
+	if left := s.flight[0].sentAt + timeout - now; left > 0 {
+		return left
 	}
-	n.setTimer(now, s, wait, true)
+	return timeout
 }
 
 // expire handles an event of the timer.
@@ -81,15 +88,13 @@ func (n *Net[T]) expire(now Time, s *Stream[T]) {
 
 // sendProbe sends one packet beyond the window. Its acknowledgement reveals which packets were lost.
 func (n *Net[T]) sendProbe(now Time, s *Stream[T]) {
-	if s.timer.probe == 0 {
-		last := s.oldest + len(s.segments) - 1
-		if s.cut < s.written {
-			last = s.nextSegment()
-		}
-		n.transmit(now, s, last, 1)
-		s.timer.probe = s.numPackets
+	last := s.oldest + len(s.segments) - 1
+	if s.cut < s.written {
+		last = s.nextSegment()
 	}
-	n.setTimer(now, s, s.timeout(&n.cfg), false)
+	n.transmit(now, s, last, 1)
+	s.timer.probe = s.numPackets
+	n.setTimer(now, s, n.untilTimeout(now, s), false)
 }
 
 // restartSending considers all packets in flight lost, and sends again.
@@ -181,6 +186,7 @@ func (n *Net[T]) sendSYN(now Time, s *Stream[T]) {
 func (n *Net[T]) establish(now Time, s *Stream[T]) {
 	if s.connecting {
 		s.connecting, s.congestion = false, newCongestion(s.link)
+		s.window = initialWindow
 		n.restartSending(now, s)
 	}
 }

@@ -24,8 +24,6 @@ type Stream[T any] struct {
 	flight     []packet // packets that are neither acknowledged nor considered lost, in order of sending
 	numPackets int      // packets sent so far
 	inAir      int      // packets that will arrive
-	lastAt     Time     // arrival time of the last packet
-	lastSentAt Time
 
 	expected int   // number of the first segment that the receiver lacks
 	receipts []int // received segments of which the sender does not know yet, in order of arrival
@@ -84,7 +82,9 @@ func (n *Net[T]) Send(now Time, s *Stream[T], value T, size int) (Time, bool) {
 	lost := direct && l.drawLoss()
 	if direct && !lost {
 		s.roundBytes += cost
-		s.directAt = max(s.directAt, now+l.rng.Draw(&l.quality.Delay))
+		for left := max(size, 1); left > 0; left -= mss { // each packet has its own delay
+			s.directAt = max(s.directAt, now+l.rng.Draw(&l.quality.Delay))
+		}
 		return s.directAt, true
 	}
 	s.written += max(size, 1)
@@ -174,17 +174,12 @@ func (s *Stream[T]) recordPacket(now Time, first, count int) (p packet, size int
 	return p, size
 }
 
-// transmit sends segments in one packet. Packets of a stream arrive in order.
+// transmit sends segments in one packet.
 func (n *Net[T]) transmit(now Time, s *Stream[T], first, count int) {
 	p, size := s.recordPacket(now, first, count)
-	if s.link.changedAt > s.lastSentAt {
-		s.lastAt = min(s.lastAt, s.link.changedAt+maxOrderWait)
-	}
-	s.lastSentAt = now
 	if at, ok := s.link.carry(now, size); ok {
-		s.lastAt = max(s.lastAt, at)
 		s.inAir++
-		n.schedule(event[T]{at: s.lastAt, kind: dataArrives, stream: s, packet: p})
+		n.schedule(event[T]{at: at, kind: dataArrives, stream: s, packet: p})
 	}
 }
 

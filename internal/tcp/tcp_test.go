@@ -3,6 +3,7 @@ package tcp
 import (
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -88,6 +89,50 @@ func TestAHandshakeTakesARoundTripAndASecondForEachLoss(t *testing.T) {
 	t.Log(total)
 	if math.Abs(total-127) > 0.25*127 {
 		t.Errorf("the first message is %.0f ms late; in Linux 127 ms", total)
+	}
+}
+
+// The times of Linux were measured through the switch of live runs, in ms after the beginning of a cut.
+func TestTimeoutsDuringACutAreThoseOfLinux(t *testing.T) {
+	for _, c := range []struct {
+		delay, every Time
+		linux        []Time
+	}{
+		{ms / 2, 15 * ms, []Time{211, 651, 1483, 2511}},
+		{2 * ms, 45 * ms, []Time{219, 667, 1535, 2554}},
+		{10 * ms, 20 * ms, []Time{460, 928, 1860, 2880}},
+		{10 * ms, 100 * ms, []Time{240, 707, 1637, 2659}},
+		{10 * ms, 300 * ms, []Time{463, 923, 1847, 2875}},
+	} {
+		n := newTestNet(t, network.Quality{Delay: delayOf(c.delay)}, 1)
+		n.Link(1, 2).Cut = true
+		var got []Time
+		for now := Time(0); now < 3000*ms; now += ms {
+			if now%c.every == 0 {
+				n.send(now+1, 50)
+			}
+			n.runUntil(now + 1)
+			if n.stream.backoff > len(got) {
+				got = append(got, now/ms)
+			}
+		}
+		if !slices.EqualFunc(got, c.linux, func(a, b Time) bool { return math.Abs(float64(a)/float64(b)-1) < 0.08 }) {
+			t.Errorf("delay %v, every %v: timeouts at %d ms; in Linux at %d ms", time.Duration(c.delay), time.Duration(c.every), got, c.linux)
+		}
+	}
+}
+
+// Through the switch of live runs, such a message and its answer take 228 ms on average.
+func TestLossSlowsALargeMessageFromTheStartOfATrial(t *testing.T) {
+	mean := 0.0
+	for seed := range uint64(200) {
+		n := newTestNet(t, network.Quality{Delay: delayOf(10 * ms), Loss: 0.01}, seed)
+		n.send(1, 177_000)
+		n.runUntil(math.MaxInt64)
+		mean += float64(n.arrive[0]+10*ms) / 1e6 / 200
+	}
+	if math.Abs(mean/228-1) > 0.15 {
+		t.Errorf("they take %.0f ms", mean)
 	}
 }
 
