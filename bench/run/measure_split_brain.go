@@ -198,8 +198,14 @@ func (m *splitBrainMeter) report(row *results.Trial) {
 	ok, refused, unknown := m.outcomes[bench.OK], m.outcomes[bench.Refused], m.outcomes[bench.Unknown]
 	row.MinorityAcks, row.MinorityRefuse, row.MinorityOpen = results.Number(ok), results.Number(refused), results.Number(unknown)
 	row.MinorityMute = results.Number(sent - ok - refused - unknown)
-	if m.caughtUpAt != 0 {
-		row.LevelMS, row.MinorityKept = milliseconds(m.caughtUpAt-m.healedAt), results.Number(m.version-m.versionBefore-1)
+	if m.caughtUpAt == 0 {
+		return
+	}
+	row.LevelMS = milliseconds(m.caughtUpAt - m.healedAt)
+	// The key was written twice at most. A greater difference means that the versions of the system do not
+	// count the writes of a key. Consul uses positions in its log.
+	if writes := m.version - m.versionBefore; writes == 1 || writes == 2 {
+		row.MinorityKept = results.Number(writes - 1)
 	}
 }
 
