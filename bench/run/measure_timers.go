@@ -18,28 +18,31 @@ type timerMeter struct {
 	enabled           bool
 	since             []Time // time of each node's last timer reset; valid only while the timer runs
 	running           []bool
-	shortest, longest Time // shortest and longest measured timeout; -1 before the first
+	refusedAt         []Time // time of each node's last refused vote since the timer's reset, or 0
+	shortest, longest Time   // shortest and longest measured timeout; -1 before the first
+	afterRefusal      Time   // shortest time from a refused vote to the end of the timeout; -1 before the first
 }
 
 // timerEvents are the events that a timerMeter needs.
-var timerEvents = protocols.Events(protocols.RoundBegan, protocols.VoteCast, protocols.RoleChanged)
+var timerEvents = protocols.Events(protocols.RoundBegan, protocols.VoteCast, protocols.VoteRefused, protocols.RoleChanged)
 
 func (m *timerMeter) reset(s *Settings) {
 	n := s.memberCount() + 1
 	prevote := s.Raft.PreVote != nil && *s.Raft.PreVote // the meter cannot measure with PreVote, which adds a round before the candidacy
-	m.enabled = m.supported && !prevote && (slices.Contains(s.Columns, "timer_min_ms") || slices.Contains(s.Columns, "timer_max_ms"))
+	m.enabled = m.supported && !prevote && s.hasColumn("timer_min_ms", "timer_max_ms", "timer_refusal_ms")
 	if !m.enabled {
 		return
 	}
 	m.since, m.running = slices.Grow(m.since[:0], n)[:n], slices.Grow(m.running[:0], n)[:n]
+	m.refusedAt = slices.Grow(m.refusedAt[:0], n)[:n]
 	clear(m.running)
-	m.shortest, m.longest = -1, -1
+	m.shortest, m.longest, m.afterRefusal = -1, -1, -1
 }
 
 // start records that a server's timer was started or reset.
 func (m *timerMeter) start(now Time, node NodeID) {
 	if m.enabled {
-		m.since[node], m.running[node] = now, true
+		m.since[node], m.running[node], m.refusedAt[node] = now, true, 0
 	}
 }
 
@@ -50,11 +53,16 @@ func (m *timerMeter) observe(now Time, node NodeID, e *protocols.Event) {
 		m.running[node] = false
 	case e.Kind == protocols.RoleChanged && e.Role == protocols.Follower && !m.running[node], e.Kind == protocols.VoteCast && e.Peer != node:
 		m.start(now, node)
+	case e.Kind == protocols.VoteRefused:
+		m.refusedAt[node] = now
 	case e.Kind == protocols.RoundBegan:
 		if waited := now - m.since[node]; m.running[node] {
 			m.longest = max(m.longest, waited)
 			if m.shortest < 0 || waited < m.shortest {
 				m.shortest = waited
+			}
+			if at := m.refusedAt[node]; at != 0 && (m.afterRefusal < 0 || now-at < m.afterRefusal) {
+				m.afterRefusal = now - at
 			}
 		}
 		m.start(now, node)
@@ -64,6 +72,9 @@ func (m *timerMeter) observe(now Time, node NodeID, e *protocols.Event) {
 func (m *timerMeter) report(row *results.Trial) {
 	if m.enabled && m.longest >= 0 {
 		row.TimerLeast, row.TimerMost = milliseconds(m.shortest), milliseconds(m.longest)
+	}
+	if m.enabled && m.afterRefusal >= 0 {
+		row.TimerRefusal = milliseconds(m.afterRefusal)
 	}
 }
 

@@ -45,6 +45,9 @@ func TestWhichEventsResetATimer(t *testing.T) {
 		if row.TimerMost != c.waits || row.TimerLeast != 150 {
 			t.Errorf("%s: waits from %v to %v ms, want 150 and %v", c.name, row.TimerLeast, row.TimerMost, c.waits)
 		}
+		if refused := c.name == "a refusal"; (row.TimerRefusal == 200) != refused || !refused && row.TimerRefusal >= 0 {
+			t.Errorf("%s: the candidacy begins %v ms after a refusal", c.name, row.TimerRefusal)
+		}
 	}
 }
 

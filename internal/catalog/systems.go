@@ -16,7 +16,7 @@ var systems = []*System{
 		Sim:      &Simulated{Reads: reads{local, leader, readIndex, lease}},
 		Live:     &Live{Reads: reads{local, leader, readIndex, lease}, Faults: withProcessFaults(fault.Transfer, fault.Disk, fault.Clock)},
 		Defaults: Timeouts{ElectionMin: 150 * ms, ElectionMax: 300 * ms, Heartbeat: 75 * ms}, // the Raft paper
-		Columns:  []string{"paper_ms", "votes_refused", "winner_votes", "timer_min_ms", "timer_max_ms"},
+		Columns:  []string{"paper_ms", "votes_refused", "winner_votes", "timer_min_ms", "timer_max_ms", "timer_refusal_ms"},
 		Look:     Look{Blue, 1.4, nil, "circle"},
 	},
 	{
