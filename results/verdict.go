@@ -12,7 +12,7 @@ const (
 // A Verdict is the result of evaluating one rule of a scenario with the data.
 type Verdict struct {
 	Claim     string     `json:"claim"`                // ID of the claim
-	Main      bool       `json:"main,omitempty"`       // this rule alone decides the claim
+	Main      bool       `json:"main,omitempty"`       // this rule decides a part of the claim
 	Says      string     `json:"says"`                 // the part of the claim that the rule tests
 	Verdict   string     `json:"verdict"`              // holds, holds with a limit, refuted, undecided or not measured
 	Limit     string     `json:"limit,omitempty"`      // description of the limit

@@ -29,7 +29,7 @@ import (
 // A Rule evaluates a part of a claim with the data.
 type Rule struct {
 	Claim  string // ID of the claim
-	Main   bool   // this rule decides the claim; the other rules support it
+	Main   bool   // this rule decides a part of the claim; rules without Main support it
 	Says   string // the tested part of the claim, as a sentence
 	Number string // optional description of the number in the first comparison of Holds
 	N      int    // minimum number of trials per cell; with fewer, the verdict is "not measured"

@@ -71,9 +71,6 @@ func (f *source) compileRules(o Options) {
 		if !slices.Contains(x.doc.Claims, v.Claim) {
 			f.r.add(x.originOf(path+".claim", -1), "%q is not in claims; add it there, or remove this verdict", v.Claim)
 		}
-		if v.Main && slices.ContainsFunc(x.doc.Verdicts[:i], func(o verdictSpec) bool { return o.Main && o.Claim == v.Claim }) {
-			f.r.add(x.originOf(path+".main", -1), "%s has a main rule already; keep one of them", v.Claim)
-		}
 		if (v.Limited == "") != (v.Limit == "") {
 			f.r.add(x.originOf(path, -1), "needs both limited and limit, or neither; limit describes the rule limited in words")
 		}

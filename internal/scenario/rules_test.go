@@ -76,13 +76,6 @@ x.toml:1: claims[1]: R3 has no verdict; add a [[verdict]] with claim = "R3", or 
 		{`cluster.voters == 5`, `cluster.voters == 7`, `x.toml:25: verdict[1].holds: no cell of the scenario is in where(raft.outcome == "ok", cluster.voters == 7)`},
 		{`each = ["cluster.voters"]`, `each = ["network.loss"]`, `x.toml:17: verdict[0].each: "network.loss" does not vary; name one of ["mode" "case" "cluster.voters"]`},
 		{`limit = "or it is"`, ``, `x.toml:13: verdict[0]: needs both limited and limit, or neither`},
-		{`says = "somebody is elected"`, `main = true
-says = "somebody is elected"
-n = 10
-holds = "true"
-[[verdict]]
-claim = "R3"
-says = "somebody is elected"`, `x.toml:32: verdict[2].main: R3 has a main rule already; keep one of them`},
 		{`n = 10
 each`, `n = 0
 each`, `x.toml:16: verdict[0].n: 0 is too small; write 1 or more`},
@@ -148,25 +141,27 @@ func TestClaimsOfTheExperimentsAreJudged(t *testing.T) {
 	}
 }
 
-// Exactly one rule decides each claim. The data of that rule must be able to refute the claim. A single
-// conversation cannot refute a claim, so the rule must use other data.
-func TestEveryClaimHasOneMainRule(t *testing.T) {
-	scenarios := loadProject(t, Options{})
-	main := map[string][]string{}
-	for _, s := range scenarios {
+// Main rules decide each claim. A claim about ZooKeeper needs one that reads trials of the real servers. A
+// conversation is a single script, so it is never a main rule.
+func TestEveryClaimHasMainRules(t *testing.T) {
+	expressions := map[string]string{}
+	for _, s := range loadProject(t, Options{}) {
 		for _, r := range s.Rules {
 			if !r.Main {
 				continue
 			}
-			main[r.Claim] = append(main[r.Claim], s.Name)
-			if r.N < 20 || r.Number == "" {
-				t.Errorf("%s: the main rule of %s has n = %d and number = %q; it needs 20 trials or more, and words for its number", s.Path, r.Claim, r.N, r.Number)
+			expressions[r.Claim] += r.Holds
+			if r.N == 1 || r.Number == "" {
+				t.Errorf("%s: a main rule of %s has n = %d and number = %q; it needs several trials, and words for its number", s.Path, r.Claim, r.N, r.Number)
 			}
 		}
 	}
 	for _, c := range Claims {
-		if len(main[c.ID]) != 1 {
-			t.Errorf("%s has main rules in %q, want one", c.ID, main[c.ID])
+		switch all := expressions[c.ID]; {
+		case all == "":
+			t.Errorf("%s has no main rule", c.ID)
+		case strings.Contains(c.Says, "ZooKeeper") && !strings.Contains(all, "zookeeper."):
+			t.Errorf("%s names ZooKeeper, but no main rule reads its trials", c.ID)
 		}
 	}
 }

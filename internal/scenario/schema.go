@@ -58,14 +58,14 @@ type runSpec struct {
 // A verdictSpec is one [[verdict]] section. It is compiled into a verdict.Rule.
 type verdictSpec struct {
 	Claim   string   `toml:"claim" required:"true" example:"\"E4\"" doc:"one of claims"`
-	Main    bool     `toml:"main" doc:"this rule alone decides the claim; the claim's other rules are listed below it. One rule of a claim can have it, in one scenario. Default: the claim is made of all its rules"`
+	Main    bool     `toml:"main" doc:"this rule decides a part of the claim, and rules without main only support it. The worst verdict of the main rules is that of the claim. Default: without any main rule, all rules decide"`
 	Says    string   `toml:"says" required:"true" example:"\"One round of Zab always elects a leader.\"" doc:"the part of the claim that is tested, as a sentence"`
 	Number  string   `toml:"number" example:"\"share of elections with one round\"" doc:"the number in the first comparison of holds, in words, for the report"`
 	N       int      `toml:"n" required:"true" example:"1000" least:"1" doc:"minimum number of trials in each cell that the rule uses; with fewer, the result is \"not measured\""`
 	Each    []string `toml:"each" example:"[\"cluster.voters\"]" doc:"mode, case or swept keys: the rule must be true for each combination of their values; default: it is evaluated once"`
 	Holds   string   `toml:"holds" required:"true" example:"\"share(zab.rounds == 1) == 1\"" doc:"expression; if it is true, the claim holds"`
-	Limited string   `toml:"limited" example:"\"share(zab.rounds == 1) > 0.99\"" doc:"expression; if holds is false and this is true, the claim holds with a limit. If both are false, the claim is refuted."`
-	Limit   string   `toml:"limit" example:"\"in all but 1 % of elections\"" doc:"the limit, in words"`
+	Limited string   `toml:"limited" example:"\"share(where(zab.rounds == 1, network.loss == 0)) == 1\"" doc:"expression for the case that the claim describes; if holds is false and this is true, the claim holds with a limit. If both are false, the claim is refuted."`
+	Limit   string   `toml:"limit" example:"\"without packet loss\"" doc:"the limit, in words"`
 	Refuted string   `toml:"refuted" example:"\"high(share(zab.rounds == 1)) < 0.9\"" doc:"expression; if the two others are false, the claim is refuted only if this is true, otherwise it is \"undecided\". Default: refuted if both are false at either end of each interval."`
 }
 

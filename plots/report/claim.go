@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,8 +13,8 @@ import (
 type Claim struct {
 	scenario.Claim
 	Verdict string      // holds, holds with a limit, refuted, undecided or not measured
-	But     []string    // caveats: the limits of the verdict, and any missing results
-	Parts   []Part      // verdicts of the rules: the main rule first, then in scenario order
+	But     []string    // caveats: limits, false parts and missing results
+	Parts   []Part      // verdicts of the rules: main rules first, then in scenario order
 	By      []*Scenario // scenarios that test the claim, with or without results
 }
 
@@ -25,53 +24,48 @@ type Part struct {
 	results.Verdict
 }
 
-// Overall returns the verdict on a claim and a list of caveats. If there is a main rule, that rule decides
-// alone. The caveats then state the limit of the main rule, or why the main rule could not decide. They also
-// list the other rules that are refuted.
-//
-// Without a main rule, all parts decide. The claim holds if all parts hold. It holds with a limit if only
-// some parts hold, or if any part holds with a limit. Otherwise the claim is refuted if any part is refuted.
-// The caveats list every part whose verdict is not "holds".
+// severity lists the verdicts from the best to the worst.
+var severity = []string{results.Holds, results.Limited, results.NotMeasured, results.Undecided, results.Refuted}
+
+// decidingParts returns the parts of the main rules. If there are none, it returns all parts.
+func decidingParts(parts []Part) []Part {
+	main := slices.DeleteFunc(slices.Clone(parts), func(p Part) bool { return !p.Main })
+	if len(main) == 0 {
+		return parts
+	}
+	return main
+}
+
+// Overall returns the verdict on a claim, which is the worst verdict of its main rules. If there is no main
+// rule, all rules count. The caveats describe each of these rules that does not simply hold.
 func Overall(parts []Part) (verdict string, caveats []string) {
-	main := slices.ContainsFunc(parts, func(p Part) bool { return p.Main })
-	of, deciding := map[string]int{}, 0
-	for _, p := range parts {
-		if p.Main || !main {
-			of[p.Verdict.Verdict]++
-			deciding++
-		}
-		switch {
-		case p.Main:
-			if reason := cmp.Or(p.Limit, p.Reason); reason != "" {
-				caveats = append(caveats, capitalize(reason)+".")
-			}
-			continue
-		case main && p.Verdict.Verdict != results.Refuted:
-			continue
+	if len(parts) == 0 {
+		return results.NotMeasured, nil
+	}
+	verdict = results.Holds
+	for _, p := range decidingParts(parts) {
+		if slices.Index(severity, p.Verdict.Verdict) > slices.Index(severity, verdict) {
+			verdict = p.Verdict.Verdict
 		}
 		switch p.Verdict.Verdict {
 		case results.Limited:
-			caveats = append(caveats, fmt.Sprintf("With a limit: %s (%s: %s)", p.Says, p.Scenario, p.Limit))
+			caveats = append(caveats, "Limit: "+p.Limit+".")
 		case results.Refuted:
-			caveats = append(caveats, fmt.Sprintf("Refuted: %s (%s)", p.Says, p.Scenario))
+			caveats = append(caveats, "False: "+p.Says)
 		case results.Undecided:
-			caveats = append(caveats, fmt.Sprintf("Undecided: %s (%s)", p.Says, p.Scenario))
+			caveats = append(caveats, "Undecided: "+p.Says)
 		case results.NotMeasured:
-			caveats = append(caveats, fmt.Sprintf("Not measured: %s (%s: %s)", p.Says, p.Scenario, p.Reason))
+			caveats = append(caveats, fmt.Sprintf("Not measured: %s (%s)", p.Says, p.Reason))
 		}
 	}
-	switch {
-	case deciding > 0 && of[results.Holds] == deciding:
-		return results.Holds, caveats
-	case of[results.Holds]+of[results.Limited] > 0:
-		return results.Limited, caveats
-	case of[results.Refuted] > 0:
-		return results.Refuted, caveats
-	case of[results.Undecided] > 0:
-		return results.Undecided, caveats
-	}
-	return results.NotMeasured, caveats
+	return verdict, caveats
 }
+
+// conformanceTests lists the claims that restate rules of the Raft paper. Our Raft implements these rules, so
+// a measurement can contradict them only through a bug of ours.
+var conformanceTests = []string{"R1", "R5", "R8", "R9", "R10"}
+
+const conformanceTopic = "Rules of the Raft paper: conformance tests"
 
 // storyByClaim maps the ID of a claim to the story that demonstrates the claim in the command "raftzab lab".
 var storyByClaim = map[string]string{
@@ -83,13 +77,22 @@ var storyByClaim = map[string]string{
 // if there is no story.
 func (c *Claim) Story() string { return storyByClaim[c.ID] }
 
-// Main returns the part that holds the verdict of the main rule, or nil if there is no main rule.
+// Main returns the main rule that gives the claim its verdict, or nil if there is no main rule. If several
+// have this verdict, it returns the first one.
 func (c *Claim) Main() *Part {
-	i := slices.IndexFunc(c.Parts, func(p Part) bool { return p.Main })
+	i := slices.IndexFunc(c.Parts, func(p Part) bool { return p.Main && p.Verdict.Verdict == c.Verdict })
 	if i < 0 {
 		return nil
 	}
 	return &c.Parts[i]
+}
+
+// Exceptions returns the side rules that do not simply hold. It leaves out rules that lack data.
+func (c *Claim) Exceptions() []Part {
+	return slices.DeleteFunc(slices.Clone(c.Parts), func(p Part) bool {
+		is := p.Verdict.Verdict
+		return p.Main || c.Main() == nil || is == results.Holds || is == results.NotMeasured
+	})
 }
 
 // collectClaims collects the parts of each claim from the scenarios.
@@ -107,20 +110,39 @@ func collectClaims(scenarios []*Scenario) (all []*Claim) {
 				}
 			}
 		}
-		slices.SortStableFunc(claim.Parts, func(a, b Part) int { // The main part comes first.
-			switch {
-			case a.Main && !b.Main:
-				return -1
-			case b.Main && !a.Main:
-				return 1
-			}
-			return 0
-		})
+		claim.addMainRulesNotRun()
+		slices.SortStableFunc(claim.Parts, func(a, b Part) int { return a.rank() - b.rank() })
 		claim.Verdict, claim.But = Overall(claim.Parts)
 		claim.But = append(claim.But, claim.missingResults()...)
 		all = append(all, claim)
 	}
 	return all
+}
+
+// rank orders the parts of a claim: main rules about real servers, other main rules, side rules.
+func (p *Part) rank() int {
+	switch {
+	case !p.Main:
+		return 2
+	case p.Repeat != results.Nothing:
+		return 1
+	}
+	return 0
+}
+
+// addMainRulesNotRun adds the main rules of scenarios without results, if another main rule has a verdict.
+// Otherwise one part would decide the whole claim.
+func (c *Claim) addMainRulesNotRun() {
+	if !slices.ContainsFunc(c.Parts, func(p Part) bool { return p.Main }) {
+		return
+	}
+	for _, s := range c.By {
+		for _, v := range s.rules {
+			if s.Data == nil && v.Main && v.Claim == c.ID {
+				c.Parts = append(c.Parts, Part{s.Name, results.Verdict{Claim: v.Claim, Main: true, Says: v.Says, Rule: v.Holds, N: v.N, Verdict: results.NotMeasured, Reason: s.Name + " has not run"}})
+			}
+		}
+	}
 }
 
 // missingResults returns notes on results that are missing or stale.

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -9,64 +10,91 @@ import (
 	"raftzab/results"
 )
 
-func TestOverallCombinesParts(t *testing.T) {
+func TestTheWorstPartDecides(t *testing.T) {
 	const holds, limited, refuted, open, not = results.Holds, results.Limited, results.Refuted, results.Undecided, results.NotMeasured
 	for _, c := range []struct {
 		parts   []string
 		want    string
-		caveats []string // prefixes of the expected caveats
+		caveats []string
 	}{
 		{[]string{}, not, nil},
-		{[]string{holds}, holds, nil},
 		{[]string{holds, holds}, holds, nil},
-		{[]string{holds, limited}, limited, []string{"With a limit: part 1 (b: the limit)"}},
-		{[]string{limited, limited}, limited, []string{"With a limit: part 0 (a: the limit)", "With a limit: part 1 (b: the limit)"}},
-		{[]string{holds, refuted}, limited, []string{"Refuted: part 1 (b)"}},
-		{[]string{limited, refuted}, limited, []string{"With a limit: part 0 (a: the limit)", "Refuted: part 1 (b)"}},
-		{[]string{holds, not}, limited, []string{"Not measured: part 1 (b: the reason)"}},
-		{[]string{refuted}, refuted, []string{"Refuted: part 0 (a)"}},
-		{[]string{refuted, refuted}, refuted, []string{"Refuted: part 0 (a)", "Refuted: part 1 (b)"}},
-		{[]string{refuted, not}, refuted, []string{"Refuted: part 0 (a)", "Not measured: part 1 (b: the reason)"}},
-		{[]string{holds, open}, limited, []string{"Undecided: part 1 (b)"}},
-		{[]string{refuted, open}, refuted, []string{"Refuted: part 0 (a)", "Undecided: part 1 (b)"}},
-		{[]string{open, not}, open, []string{"Undecided: part 0 (a)", "Not measured: part 1 (b: the reason)"}},
-		{[]string{not, not}, not, []string{"Not measured: part 0 (a: the reason)", "Not measured: part 1 (b: the reason)"}},
+		{[]string{holds, limited}, limited, []string{"Limit: by day."}},
+		{[]string{holds, refuted}, refuted, []string{"False: Part 1."}},
+		{[]string{refuted, limited}, refuted, []string{"False: Part 0.", "Limit: by day."}},
+		{[]string{holds, not}, not, []string{"Not measured: Part 1. (no data)"}},
+		{[]string{refuted, not}, refuted, []string{"False: Part 0.", "Not measured: Part 1. (no data)"}},
+		{[]string{limited, open}, open, []string{"Limit: by day.", "Undecided: Part 1."}},
+		{[]string{refuted, open}, refuted, []string{"False: Part 0.", "Undecided: Part 1."}},
 	} {
-		var parts []Part
-		for i, v := range c.parts {
-			p := Part{string(rune('a' + i)), results.Verdict{Verdict: v, Says: "part " + string(rune('0'+i))}}
-			switch v {
-			case limited:
-				p.Limit = "the limit"
-			case not:
-				p.Reason = "the reason"
+		for _, main := range []bool{false, true} {
+			var parts []Part
+			for i, v := range c.parts {
+				parts = append(parts, Part{"a", results.Verdict{Verdict: v, Main: main, Says: fmt.Sprintf("Part %d.", i), Limit: "by day", Reason: "no data"}})
 			}
-			parts = append(parts, p)
-		}
-		got, caveats := Overall(parts)
-		if got != c.want || !slices.Equal(caveats, c.caveats) {
-			t.Errorf("%v: %s, %q; want %s, %q", c.parts, got, caveats, c.want, c.caveats)
+			if main && parts != nil { // A side rule changes nothing.
+				parts = append(parts, Part{"b", results.Verdict{Verdict: refuted, Says: "A side rule."}})
+			}
+			got, caveats := Overall(parts)
+			if got != c.want || !slices.Equal(caveats, c.caveats) {
+				t.Errorf("%v, main %v: %s, %q; want %s, %q", c.parts, main, got, caveats, c.want, c.caveats)
+			}
 		}
 	}
 }
 
-func TestTheMainRuleDecidesAlone(t *testing.T) {
-	for _, main := range []string{results.Holds, results.Limited, results.Refuted, results.Undecided, results.NotMeasured} {
-		limit := map[string]string{results.Limited: "by day"}[main]
-		parts := []Part{
-			{"a", results.Verdict{Verdict: results.Holds, Says: "This holds."}},
-			{"b", results.Verdict{Verdict: main, Main: true, Says: "This decides.", Limit: limit}},
-			{"c", results.Verdict{Verdict: results.Refuted, Says: "This is false."}},
-			{"d", results.Verdict{Verdict: results.Limited, Says: "This is seldom true."}},
+// scenarioWith returns a scenario that tests the claim E4 and has these verdicts.
+func scenarioWith(name string, verdicts ...results.Verdict) *Scenario {
+	for i := range verdicts {
+		verdicts[i].Claim, verdicts[i].Rule = "E4", verdicts[i].Says
+	}
+	return &Scenario{Name: name, Claims: []string{"E4"}, Data: &results.Data{Manifest: results.Manifest{Verdicts: verdicts}}}
+}
+
+func TestOnePartDoesNotDecideAClaimWhoseOtherPartsHaveNotRun(t *testing.T) {
+	ran := scenarioWith("a", results.Verdict{Main: true, Verdict: results.Holds, Says: "One part."})
+	notRun := &Scenario{Name: "b", Claims: []string{"E4"}, rules: []ruleHeader{{Claim: "E4", Main: true, Says: "Another part."}}}
+	page := string((&Report{Claims: collectClaims([]*Scenario{ran, notRun})}).Markdown())
+	if want := "| not measured<br>Not measured: Another part. (b has not run)"; !strings.Contains(page, want) {
+		t.Errorf("no %q in\n%s", want, page)
+	}
+}
+
+func TestFailedSideRulesAndConfirmationsStandApartFromTheVerdict(t *testing.T) {
+	s := scenarioWith("a",
+		results.Verdict{Main: true, Verdict: results.Holds, Says: "One part."},
+		results.Verdict{Main: true, Verdict: results.Refuted, Says: "Another part.", Number: "share", Numbers: []results.Evidence{{Value: 0.5}}},
+		results.Verdict{Verdict: results.Refuted, Says: "A false side rule."},
+		results.Verdict{Verdict: results.Holds, Says: "A lucky side rule."},
+		results.Verdict{Verdict: results.Holds, Says: "A true side rule."})
+	s.Confirmation = &results.Confirmation{}
+	for _, v := range s.Verdicts() {
+		if v.Says == "A lucky side rule." {
+			v.Verdict = results.Refuted
 		}
-		got, caveats := Overall(parts)
-		want := []string{"Refuted: This is false. (c)"}
-		if limit != "" {
-			want = append([]string{"By day."}, want...)
+		s.Confirmation.Verdicts = append(s.Confirmation.Verdicts, results.Confirmed{Verdict: v})
+	}
+	page := string((&Report{Claims: collectClaims([]*Scenario{s})}).Markdown())
+	for _, want := range []string{
+		"| **refuted** in one part<br>False: Another part. | share: **0.5** ([a](a.toml)) |\n",
+		"| E4 | A false side rule. | refuted | [a](a.toml) |\n",
+		"4 of 5 kept their verdict.",
+		"| E4 | A lucky side rule. | holds | refuted | [a](a.toml) |\n",
+	} {
+		if !strings.Contains(page, want) {
+			t.Errorf("no %q in\n%s", want, page)
 		}
-		if got != main || !slices.Equal(caveats, want) {
-			t.Errorf("%s: %s, %q, want %q", main, got, caveats, want)
-		}
+	}
+	if strings.Contains(page, "A true side rule.") {
+		t.Error("the page lists a side rule that holds")
+	}
+}
+
+func TestThePageOfClaimsIsShort(t *testing.T) {
+	page := read(t, "../../results/reference", "../../experiments").Markdown()
+	words := slices.DeleteFunc(strings.Fields(string(page)), func(w string) bool { return w == "|" })
+	if len(words) > 2500 {
+		t.Errorf("CLAIMS.md has %d words; the limit is 2,500", len(words))
 	}
 }
 

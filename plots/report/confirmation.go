@@ -19,19 +19,19 @@ func (c *Claim) Confirmed(p Part) string {
 }
 
 // Confirmation returns the overall verdict of the confirmation runs. It combines the parts in the same way as
-// the function Overall. If there is no main rule, parts without a confirmation verdict are ignored.
+// the function Overall. Every main rule needs a confirmation. If there is no main rule, parts without a
+// confirmation are ignored.
 func (c *Claim) Confirmation() (verdict string) {
 	var parts []Part
-	for _, p := range c.Parts {
-		is := c.Confirmed(p)
-		switch {
-		case p.Main:
-			return is
-		case is == results.Unconfirmable:
-			verdict = is
-		case is != "":
+	for _, p := range decidingParts(c.Parts) {
+		switch is := c.Confirmed(p); {
+		case is != "" && is != results.Unconfirmable:
 			p.Verdict.Verdict = is
 			parts = append(parts, p)
+		case p.Main:
+			return is
+		case is != "":
+			verdict = is
 		}
 	}
 	if len(parts) > 0 {

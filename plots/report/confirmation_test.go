@@ -10,7 +10,7 @@ import (
 
 func TestTheReportHasBothVerdicts(t *testing.T) {
 	dir, files := writeResults(t)
-	if r := read(t, dir, files); strings.Contains(html(t, r), "onfirmation: ") || strings.Contains(string(r.Markdown()), "confirmation: ") {
+	if r := read(t, dir, files); strings.Contains(html(t, r), "onfirmation: ") || strings.Contains(string(r.Markdown()), "## Confirmation") {
 		t.Error("it has a confirmation, and there is none")
 	}
 	c := results.Confirmation{Verdicts: []results.Confirmed{
@@ -22,7 +22,7 @@ func TestTheReportHasBothVerdicts(t *testing.T) {
 	}
 	r := read(t, dir, files)
 	text := html(t, r) + string(r.Markdown())
-	for _, want := range []string{"<p>Confirmation: refuted, with data of another seed.</p>", " Confirmation: refuted.</p>", "| **holds with a limit**<br>confirmation: refuted |", "| **holds with a limit**: at night<br>confirmation: refuted |"} {
+	for _, want := range []string{"<p>Confirmation: refuted, with data of another seed.</p>", " Confirmation: refuted.</p>", "| E4 | Zab is slow. | holds with a limit | refuted |"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("no %q", want)
 		}
@@ -39,7 +39,7 @@ func TestTheMainRuleDecidesTheConfirmation(t *testing.T) {
 		{[]string{holds, refuted}, 1, refuted},
 		{[]string{holds, open}, 1, open},
 		{[]string{holds, ""}, 1, ""},
-		{[]string{holds, refuted}, -1, results.Limited},
+		{[]string{holds, refuted}, -1, refuted},
 		{[]string{open, holds, ""}, -1, holds},
 		{[]string{open, ""}, -1, open},
 		{[]string{"", ""}, -1, ""},

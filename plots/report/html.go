@@ -77,14 +77,22 @@ type Group struct {
 	Claims []*Claim
 }
 
-// Groups returns the claims, grouped by topic.
+// Groups returns the claims, grouped by topic. The conformance tests come last.
 func (r *Report) Groups() (all []Group) {
+	conformance := Group{Title: conformanceTopic}
 	for _, c := range r.Claims {
+		if slices.Contains(conformanceTests, c.ID) {
+			conformance.Claims = append(conformance.Claims, c)
+			continue
+		}
 		if n := len(all); n == 0 || all[n-1].Title != c.Group() {
 			all = append(all, Group{Title: c.Group()})
 		}
 		g := &all[len(all)-1]
 		g.Claims = append(g.Claims, c)
+	}
+	if conformance.Claims != nil {
+		all = append(all, conformance)
 	}
 	return all
 }

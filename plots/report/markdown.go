@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"raftzab/plots/figure"
@@ -12,65 +13,154 @@ import (
 )
 
 // Markdown returns the text of CLAIMS.md, with links relative to the results folder. The text has the verdict
-// of each claim and of each rule. The expressions, numbers and figures of the rules are only in report.html.
+// of each claim, and the side rules and confirmations that fail. All other rules are only in report.html.
 func (r *Report) Markdown() []byte { return r.markdownFor(r.dir) }
 
 // markdownFor returns the text of CLAIMS.md, with links relative to the given folder.
 func (r *Report) markdownFor(out string) []byte {
-	scenarios := linkPrefix(out, r.files)
-	verdicts := linkPrefix(out, filepath.Dir(r.files)) + "docs/verdicts.md"
-	var b strings.Builder
-	b.WriteString(`# Claims
+	w := claimsWriter{scenarios: linkPrefix(out, r.files)}
+	w.WriteString(`# Claims
 
-Textbooks, blogs and introductions to Raft make these statements about Raft and Zab. One rule decides about each ([how](` + verdicts + `)).
-*Undecided* means that chance could explain the data. Numbers have their 95 % interval.
-The *confirmation* is the verdict of the same rules on data of another seed ([how](` + verdicts + `#confirmation)).
-` + r.productVersions() + `
-| claim | verdict | deciding number | scenario | limit |
-|---|---|---|---|---|
+Introductions to Raft make these statements about Raft and ZooKeeper. Each part of a claim has a main rule, and the worst verdict counts.
+
+- **Holds:** the deciding trials show no exception.
+- **Holds with a limit:** it is true in the case that the source describes. A further fault, load or option makes a part false.
+- **Refuted:** a part is false even in that case. The verdict names this part.
+- **Undecided:** chance could explain the data.
+
+Numbers have their 95 % interval. ` + r.productVersions() + `
+[report.html](report.html) has all rules with their numbers, and [Verdicts](` + linkPrefix(out, filepath.Dir(r.files)) + "docs/verdicts.md) explains them. `raftzab report`" + ` writes this page.
 `)
-	for _, c := range r.Claims {
-		says, number, scenario := c.Says, "", ""
-		if m := c.Main(); m != nil {
-			says, scenario = m.Says, fmt.Sprintf("[%s](%s%[1]s.toml)", m.Scenario, scenarios)
-			if len(m.Numbers) > 0 {
-				number = decidingNumber(m)
+	var notMeasured []string
+	for _, g := range r.Groups() {
+		var rows [][]string
+		for _, c := range g.Claims {
+			if len(c.Parts) == 0 {
+				notMeasured = append(notMeasured, c.ID)
+				continue
 			}
+			rows = append(rows, w.claimRow(c))
 		}
-		fmt.Fprintf(&b, "| [%s](#%s) %s | %s | %s | %s | %s |\n", c.ID, strings.ToLower(c.ID), escapePipes(says), bold(c.Verdict)+confirmationSuffix("<br>", c.Confirmation()), escapePipes(number), scenario, escapePipes(tableCell(c.But)))
+		introduction := ""
+		if g.Title == conformanceTopic {
+			introduction = "Our Raft follows the paper. So these tests show that it does, and whether the claim agrees with the paper."
+		}
+		w.table(g.Title, introduction, []string{"claim", "verdict", "deciding number"}, rows)
 	}
-	b.WriteString(`
-Below are the verdicts of all rules, with their confirmation where it differs.
-[report.html](report.html) adds their expressions, numbers and figures, and the commands that repeat them.
-` + "`raftzab report`" + ` writes this page and report.html.
-`)
-	for _, c := range r.Claims {
-		fmt.Fprintf(&b, "\n## %s\n\n%s **%s.**", c.ID, c.Says, capitalize(c.Verdict))
-		if story := c.Story(); story != "" {
-			fmt.Fprintf(&b, " See it happen: `raftzab lab --story %s`.", story)
+	if notMeasured != nil {
+		fmt.Fprintf(&w, "\nThese results have no data on %s.\n", strings.Join(notMeasured, ", "))
+	}
+	w.simulatedParts(r.Claims)
+	w.exceptions(r.Claims)
+	w.confirmations(r.Claims)
+	return []byte(w.String())
+}
+
+// A claimsWriter builds the text of CLAIMS.md.
+type claimsWriter struct {
+	strings.Builder
+	scenarios string // start of a link to a scenario file
+}
+
+func (w *claimsWriter) link(p *Part) string {
+	return fmt.Sprintf("[%s](%s%[1]s.toml)", p.Scenario, w.scenarios)
+}
+
+// table writes a section with a table, unless there are no rows.
+func (w *claimsWriter) table(title, introduction string, header []string, rows [][]string) {
+	if rows == nil {
+		return
+	}
+	fmt.Fprintf(w, "\n## %s\n\n", title)
+	if introduction != "" {
+		w.WriteString(introduction + "\n\n")
+	}
+	fmt.Fprintf(w, "| %s |\n%s|\n", strings.Join(header, " | "), strings.Repeat("|---", len(header)))
+	for _, row := range rows {
+		for _, cell := range row {
+			w.WriteString("| " + escapePipes(cell) + " ")
 		}
-		b.WriteString("\n")
-		if len(c.Parts) > 0 {
-			b.WriteString("\n| rule | verdict | scenario |\n|---|---|---|\n")
-		}
+		w.WriteString("|\n")
+	}
+}
+
+func (w *claimsWriter) claimRow(c *Claim) []string {
+	verdict := bold(c.Verdict)
+	if c.Verdict == results.Refuted && slices.ContainsFunc(decidingParts(c.Parts), func(p Part) bool { return p.Verdict.Verdict != results.Refuted }) {
+		verdict += " in one part"
+	}
+	var evidence []string
+	if m := c.Main(); m != nil {
+		evidence = append(evidence, w.evidence(m))
+	} else {
 		for _, p := range c.Parts {
-			says, verdict := p.Says, bold(p.Verdict.Verdict)
-			if p.Main {
-				says = "Main rule: " + says
-			}
-			if p.Limit != "" {
-				verdict += ": " + p.Limit
-			}
-			if p.Reason != "" {
-				verdict += ", because " + p.Reason
-			}
-			if confirmed := c.Confirmed(p); confirmed != p.Verdict.Verdict {
-				verdict += confirmationSuffix("<br>", confirmed)
-			}
-			fmt.Fprintf(&b, "| %s | %s | [%s](%s%[3]s.toml) |\n", escapePipes(says), escapePipes(verdict), p.Scenario, scenarios)
+			evidence = append(evidence, w.evidence(&p))
 		}
 	}
-	return []byte(b.String())
+	return []string{"**" + c.ID + "** " + c.Says, tableCell(append([]string{verdict}, c.But...)), tableCell(evidence)}
+}
+
+// evidence returns the deciding number of a rule and the link to its scenario. If the number has no
+// description, the sentence of the rule comes first.
+func (w *claimsWriter) evidence(p *Part) string {
+	var words []string
+	if p.Number == "" {
+		words = append(words, p.Says)
+	}
+	if p.Main && len(p.Numbers) > 0 {
+		words = append(words, decidingNumber(p))
+	}
+	return strings.Join(append(words, "("+w.link(p)+")"), " ")
+}
+
+// simulatedParts lists the main rules that read our Zab in place of ZooKeeper.
+func (w *claimsWriter) simulatedParts(claims []*Claim) {
+	var rows [][]string
+	for _, c := range claims {
+		for _, p := range c.Parts {
+			if p.Main && strings.Contains(p.Rule, "zab.") && !strings.Contains(p.Rule, "zookeeper.") {
+				rows = append(rows, []string{c.ID, p.Says, p.Verdict.Verdict, w.link(&p)})
+			}
+		}
+	}
+	w.table("Parts that our Zab decides", "Real servers decide the claims about ZooKeeper, but no live trial shows these parts.", []string{"claim", "part", "verdict", "scenario"}, rows)
+}
+
+func (w *claimsWriter) exceptions(claims []*Claim) {
+	var rows [][]string
+	for _, c := range claims {
+		for _, p := range c.Exceptions() {
+			verdict := p.Verdict.Verdict
+			if p.Limit != "" {
+				verdict = "limit: " + p.Limit
+			}
+			rows = append(rows, []string{c.ID, p.Says, verdict, w.link(&p)})
+		}
+	}
+	w.table("Side rules that fail", "Side rules try a claim on other systems or in other conditions. They do not change its verdict.", []string{"claim", "rule", "verdict", "scenario"}, rows)
+}
+
+// confirmations counts the rules that ran with another seed, and lists those whose verdict changed.
+func (w *claimsWriter) confirmations(claims []*Claim) {
+	var rows [][]string
+	confirmable := 0
+	for _, c := range claims {
+		for _, p := range c.Parts {
+			is := c.Confirmed(p)
+			if is == "" || is == results.Unconfirmable {
+				continue
+			}
+			confirmable++
+			if is != p.Verdict.Verdict {
+				rows = append(rows, []string{c.ID, map[bool]string{true: "Main rule: "}[p.Main] + p.Says, p.Verdict.Verdict, is, w.link(&p)})
+			}
+		}
+	}
+	summary := fmt.Sprintf("Rules on simulated trials ran again with another seed. %d of %d kept their verdict.", confirmable-len(rows), confirmable)
+	if rows == nil && confirmable > 0 {
+		w.WriteString("\n## Confirmation\n\n" + summary + "\n")
+	}
+	w.table("Confirmation", summary, []string{"claim", "rule", "verdict", "with another seed", "scenario"}, rows)
 }
 
 // decidingNumber formats the first number of a part. The number is labelled with its description, or with its
@@ -116,21 +206,10 @@ func bold(verdict string) string {
 	return "**" + verdict + "**"
 }
 
-// confirmationSuffix returns the text that follows a verdict in a table. It returns "" if there is no
-// confirmation verdict.
-func confirmationSuffix(separator, verdict string) string {
-	if verdict == "" {
-		return ""
-	}
-	return separator + "confirmation: " + verdict
-}
-
 // tableCell joins several lines into one Markdown table cell.
 func tableCell(list []string) string { return strings.Join(list, "<br>") }
 
 func escapePipes(s string) string { return strings.ReplaceAll(s, "|", `\|`) }
-
-func capitalize(s string) string { return strings.ToUpper(s[:1]) + s[1:] }
 
 func formatEvidence(x results.Number, none string) string {
 	if f := float64(x); math.IsNaN(f) || math.IsInf(f, 0) {
@@ -139,7 +218,7 @@ func formatEvidence(x results.Number, none string) string {
 	return fmt.Sprintf("%.5g", float64(x))
 }
 
-// productVersions returns a line with the versions of all live products. It returns "" if the results have no
+// productVersions returns a sentence with the versions of all live products. It returns "" if the results have no
 // live products.
 func (r *Report) productVersions() string {
 	var all []figure.Measured
@@ -154,5 +233,5 @@ func (r *Report) productVersions() string {
 	if names == nil {
 		return ""
 	}
-	return "Live results are of these versions: " + strings.Join(names, ", ") + ".\n"
+	return "Live results are of these versions: " + strings.Join(names, ", ") + "."
 }

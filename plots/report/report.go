@@ -44,7 +44,15 @@ type Scenario struct {
 	Figures               []Figure
 	Confirmation          *results.Confirmation // nil if there was no confirmation run
 
-	dir string // results folder
+	dir   string       // results folder
+	rules []ruleHeader // rules in Text
+}
+
+// A ruleHeader is what the report shows of a rule that has no verdict.
+type ruleHeader struct {
+	Claim, Says, Holds string
+	Main               bool
+	N                  int
 }
 
 // A Figure is an image or a table, with its caption.
@@ -159,18 +167,19 @@ func readScenario(dir string) (*Scenario, error) {
 	return s, nil
 }
 
-// parseHeader sets the title, question, claims and minutes from s.Text. It ignores unknown keys, because
+// parseHeader sets the title, question, claims, minutes and rules from s.Text. It ignores unknown keys, because
 // older scenario files may have obsolete keys.
 func (s *Scenario) parseHeader(path string) error {
 	var head struct {
 		Title, Question string
 		Claims          []string
 		Minutes         float64
+		Rules           []ruleHeader `toml:"verdict"`
 	}
 	if _, err := toml.Decode(s.Text, &head); err != nil {
 		return fmt.Errorf("%s: cannot read the scenario: %w", path, err)
 	}
-	s.Title, s.Question, s.Claims, s.Minutes = head.Title, head.Question, head.Claims, head.Minutes
+	s.Title, s.Question, s.Claims, s.Minutes, s.rules = head.Title, head.Question, head.Claims, head.Minutes, head.Rules
 	return nil
 }
 

@@ -167,9 +167,9 @@ func TestPageShowsTheResults(t *testing.T) {
 	}
 	claims := string(r.Markdown())
 	for _, want := range []string{
-		"one round may not be enough. | **holds with a limit** |  |  | With a limit: Zab is slow. (small: at night)<br>Not run: other. |\n",
-		"| [R3](#r3) Somebody leads. | **refuted** | share of trials: **0.25** [0.1235, 0.5] | [small](",
-		"| Zab is slow. | **holds with a limit**: at night | [small](",
+		"may not be enough. | **holds with a limit**<br>Limit: at night.<br>Not run: other. | Zab is slow. ([small](",
+		"steps down by itself. | **refuted**<br>False: Somebody leads. | share of trials: **0.25** [0.1235, 0.5] ([small](",
+		"These results have no data on R2, R4,",
 	} {
 		if !strings.Contains(claims, want) {
 			t.Errorf("CLAIMS.md lacks %q:\n%s", want, claims)
@@ -272,7 +272,7 @@ func TestTheReportHasTheWordsOfTheScenarioFile(t *testing.T) {
 	write(t, filepath.Join(files, "small.toml"), words.Replace(testScenario+rule))
 	r := read(t, dir, files)
 	text := html(t, r) + string(r.Markdown())
-	for _, want := range []string{"Another title", "<p>Expected:</p>", "With a limit: Zab takes longer. (small: after dark)"} {
+	for _, want := range []string{"Another title", "<p>Expected:</p>", "Limit: after dark.<br>Not run: other. | Zab takes longer."} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the report lacks %q", want)
 		}
