@@ -29,7 +29,7 @@ var systems = []*System{
 	},
 	{
 		Name: "etcd", Title: "etcd/raft", Protocol: "raft", Product: etcd,
-		Sim:      &Simulated{Reads: reads{local, leader}},
+		Sim:      &Simulated{Reads: reads{local, leader, readIndex}},
 		Defaults: etcdFlags,
 		Columns:  []string{"paper_ms", "votes_refused", "winner_votes"},
 		Look:     Look{SkyBlue, 1.2, []float64{3, 2}, "triangle down"},

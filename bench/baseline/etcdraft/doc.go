@@ -34,6 +34,11 @@
 // library accepts it. A restarted server knows no leader and ignores no request. So reads that rely on a
 // leader lease would not be safe.
 //
+// # Reads
+//
+// ReadIndex, the default of etcd's server, uses the library's ReadIndex. Only the leader accepts such reads. In
+// etcd a follower accepts them too, and asks the leader.
+//
 // # Disk
 //
 // As in etcd (server/etcdserver/raft.go), a server that is not the leader sends messages only when its writes

@@ -36,7 +36,10 @@ func (r *Replica) handleReady(now Time, data bool, out *Output) {
 		}
 		if wasLeader && r.role != raft.StateLeader {
 			out.Abandoned = true
+			r.reads.ids, r.reads.asked = r.reads.ids[:0], 0
 		}
+		r.permitReads(rd.ReadStates, out)
+		again = r.requestReadIndex() || again
 	}
 	out.Wake = r.electionAt
 	if r.role == raft.StateLeader {

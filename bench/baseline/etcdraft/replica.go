@@ -48,6 +48,7 @@ type Replica struct {
 	pending      []pendingMessage
 	buf          []protocols.Entry
 	arena        dataArena
+	reads        readQueue
 }
 
 // A pendingMessage is a message that waits for the disk. The method release handles the message when the
@@ -170,16 +171,6 @@ func (r *Replica) Propose(now Time, commands []protocols.Command, out *Output) {
 		for i := range commands {
 			out.Refused = append(out.Refused, protocols.Refusal{ID: commands[i].ID, Leader: r.leader})
 		}
-	}
-	r.handleReady(now, false, out)
-}
-
-// Read permits ReadLocal on any server and ReadLeader on a leader. It refuses all other reads.
-func (r *Replica) Read(now Time, id protocols.RequestID, mode protocols.ReadMode, out *Output) {
-	if mode == protocols.ReadLocal || mode == protocols.ReadLeader && r.role == raft.StateLeader {
-		out.Reads = append(out.Reads, protocols.ReadState{ID: id})
-	} else {
-		out.Refused = append(out.Refused, protocols.Refusal{ID: id, Leader: r.leader})
 	}
 	r.handleReady(now, false, out)
 }
