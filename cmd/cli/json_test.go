@@ -57,14 +57,15 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	page := string(read(t, filepath.Join(root(t), "docs", "reference", "json.md")))
+	top := root(t)
+	page := string(read(t, filepath.Join(top, "docs", "reference", "json.md")))
 	rows := regexp.MustCompile("(?m)^\\| `([a-z]+)` \\| `([a-z.]+)` \\| (.*) \\|$").FindAllStringSubmatch(page, -1)
 	if len(rows) < 6 {
 		t.Fatalf("docs/reference/json.md lists the fields of %d lists only", len(rows))
 	}
 	writeSmallFile(t, "claims = [\"R3\"]\n"+skippingScenario+"[[verdict]]\nclaim = \"R3\"\nsays = \"Somebody is elected.\"\nn = 1\nholds = 'share(raft.outcome == \"ok\") == 1'\n")
 	documents := map[string]map[string]any{}
-	for _, args := range [][]string{{"run", "small.toml"}, {"check", "small.toml"}, {"list"}, {"doctor"}, {"compare", "results/small", "results/small"}, {"verdicts"}, {"confirm"}} {
+	for _, args := range [][]string{{"run", "small.toml"}, {"check", "small.toml"}, {"list"}, {"doctor"}, {"compare", "results/small", "results/small"}, {"verdicts"}, {"confirm"}, {"tune", "--for", "raft", "--quick"}} {
 		var document map[string]any
 		runJSON(t, &document, args...)
 		documents[args[0]] = document
@@ -88,6 +89,10 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 	for command, rest := range documents {
 		delete(rest, "a") // the keys a and b belong to the two folders of the compare command
 		delete(rest, "b")
+		if command == "tune" { // its page has the other fields
+			page := string(read(t, filepath.Join(top, "docs", "reference", "tune.md")))
+			maps.DeleteFunc(rest, func(field string, _ any) bool { return strings.Contains(page, "`"+field+"`") })
+		}
 		if len(rest) > 0 {
 			t.Errorf("docs/reference/json.md does not list %q of %s --json", slices.Sorted(maps.Keys(rest)), command)
 		}

@@ -61,6 +61,7 @@ A scenario is a TOML file. Its results are a folder with CSV files, figures, and
   raftzab run experiments/election-latency.toml        run it; results are in results/election-latency
   raftzab run FILE --set network.loss=0.05 --out /tmp/lossy --trials 100
   raftzab replay experiments/election-latency.toml --system raft --case crash --trial 7
+  raftzab tune --for etcd --ping ping.txt              recommend an election timeout
 
 Exit codes:
   0    success: all invariants held
@@ -71,6 +72,6 @@ Exit codes:
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(runCommand(), checkCommand(), plotCommand(), paperCommand(), verdictsCommand(), confirmCommand(), verifyCommand(), dataCommand(), mergeCommand(), compareCommand(), reportCommand(), listCommand(), replayCommand(), labCommand(), swarmCommand(), doctorCommand(), initCommand(), versionCommand(), nodeCommand())
+	root.AddCommand(runCommand(), checkCommand(), tuneCommand(), plotCommand(), paperCommand(), verdictsCommand(), confirmCommand(), verifyCommand(), dataCommand(), mergeCommand(), compareCommand(), reportCommand(), listCommand(), replayCommand(), labCommand(), swarmCommand(), doctorCommand(), initCommand(), versionCommand(), nodeCommand())
 	return root
 }

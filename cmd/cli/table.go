@@ -106,15 +106,22 @@ func printTable(out io.Writer, names, data []column, all bool) {
 }
 
 // printWrapped prints a text, wrapped at lineWidth.
-func printWrapped(out io.Writer, text string) {
-	line := ""
+func printWrapped(out io.Writer, text string) { printIndented(out, "", "  ", text) }
+
+// printHanging prints a label and a text. Further lines of the text begin below its first word.
+func printHanging(out io.Writer, label, text string) {
+	printIndented(out, label, strings.Repeat(" ", utf8.RuneCountInString(label)), text)
+}
+
+// printIndented prints a text, wrapped at lineWidth. The first line begins with line, and the others with indent.
+func printIndented(out io.Writer, line, indent, text string) {
 	for i, word := range strings.Fields(text) {
 		switch {
 		case i == 0:
-			line = word
+			line += word
 		case utf8.RuneCountInString(line+" "+word) > lineWidth:
 			fmt.Fprintln(out, line)
-			line = "  " + word
+			line = indent + word
 		default:
 			line += " " + word
 		}

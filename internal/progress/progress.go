@@ -50,6 +50,17 @@ func (p *Display) Skip(skipped func(*run.Cell) bool) {
 	maps.DeleteFunc(p.estimate.expected, func(cell *run.Cell, _ time.Duration) bool { return skipped(cell) })
 }
 
+// Expect scales the estimate to a total time, unless that time is 0.
+func (p *Display) Expect(total time.Duration) {
+	sum := p.estimate.remainingTime(0)
+	if total == 0 || sum == 0 {
+		return
+	}
+	for cell, d := range p.estimate.expected {
+		p.estimate.expected[cell] = time.Duration(float64(d) * float64(total) / float64(sum))
+	}
+}
+
 // Announce prints the number of scenarios and the expected time, if there are several scenarios.
 func (p *Display) Announce() {
 	if p.scenarios > 1 {

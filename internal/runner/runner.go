@@ -16,6 +16,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
@@ -44,6 +45,8 @@ type Config struct {
 	Log      io.Writer // receives progress and warnings; can be nil
 	Verbose  bool      // log a line when a cell ends
 	Listener Listener  // can be nil
+
+	Expected time.Duration // first estimate of the whole time; 0 derives it from earlier results
 }
 
 // A Listener receives the results of each scenario. It gets the stored results of a scenario that does
@@ -196,6 +199,7 @@ func (j *job) announce(scenarios []*scenario.Scenario) {
 		}
 	}
 	j.progress.Skip(func(cell *run.Cell) bool { return kept[cell] })
+	j.progress.Expect(j.Expected)
 	j.progress.Announce()
 	for _, why := range slices.Sorted(maps.Keys(j.reasons)) {
 		if j.several || why != noResults {

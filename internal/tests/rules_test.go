@@ -38,6 +38,7 @@ var floors = [][]string{
 	{"internal/scenario", "plots", "plots/spacetime", "bench/swarm/bugs", "bench/load/compare", "bench/lab"},
 	{"internal/exit", "internal/progress", "internal/fingerprint", "plots/report", "plots/paper", "plots/lab", "bench/lab/wasm"},
 	{"internal/runner"},
+	{"internal/tune"},
 	{"experiments", "systems", "cmd/cli"},
 	{"cmd/raftzab", "internal/agreement"},
 }

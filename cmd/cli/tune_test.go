@@ -1,0 +1,80 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"raftzab/internal/exit"
+	"raftzab/internal/tune"
+)
+
+func TestTunePrintsLinesAndLeavesAScenario(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
+	t.Chdir(t.TempDir())
+	writeFile(t, "zoo.cfg", "tickTime=2000\ninitLimit=10\nsyncLimit=5\nforceSync=no\n")
+	writeFile(t, `my "table".csv`, "ms,us,eu\nus,,80\n")
+	args := []string{"tune", "--for", "zookeeper", "--config", "zoo.cfg", "--rtt", `my "table".csv`, "--regions", "eu,eu,us", "--quick", "--out", "out"}
+	text := mustRun(t, args...)
+	var r tune.Report
+	runJSON(t, &r, args...)
+	if !r.Present().Present || r.Recommended().TimeoutMS >= 10_000 {
+		t.Errorf("recommends %+v", r.Recommended())
+	}
+	for _, want := range []string{"a model of ZooKeeper", "forceSync", "\n\n" + strings.Join(r.Lines, "\n") + "\n\ndowntime", "maxSessionTimeout=40000", "at a leader in eu", "at a leader in us"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("the output lacks %q:\n%s", want, text)
+		}
+	}
+	if slices.ContainsFunc(strings.Split(text, "\n"), func(line string) bool { return utf8.RuneCountInString(line) > lineWidth }) {
+		t.Errorf("a line is too long:\n%s", text)
+	}
+	if svg := string(read(t, filepath.Join("out", "tradeoff.svg"))); !strings.Contains(svg, "recommended") || !strings.Contains(svg, "ZooKeeper model") {
+		t.Error("the figure lacks its legend or its footer")
+	}
+
+	// Rare failures and frequent long pauses call for a longer timeout.
+	var calm tune.Report
+	runJSON(t, &calm, append(args, "--failures", "0.1", "--pauses", "lognormal(500ms, 1)", "--election-cost", "30s")...)
+	if got := calm.Recommended().TimeoutMS; got <= 10_000 {
+		t.Errorf("with long pauses: %v ms", got)
+	}
+
+	// The folder does not need the user's files.
+	if err := os.Remove(`my "table".csv`); err != nil {
+		t.Fatal(err)
+	}
+	mustRun(t, "run", r.Scenarios[0], "--out", "again", "--case", "1000ms-crash-1")
+	mustRun(t, "check", filepath.Join("out", "live.toml"))
+}
+
+func TestTuneKeepsTheUsersFiles(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, name := range []string{"faults.toml", "live.toml", "tradeoff.png"} {
+		writeFile(t, name, "mine")
+		code, _, errs := raftzab("tune", "--for", "raft", "--quick", "--out", ".")
+		if code != exit.Environment || !strings.Contains(errs, name+" is not replaced") || string(read(t, name)) != "mine" {
+			t.Errorf("%s: exit %d: %s", name, code, errs)
+		}
+		if err := os.Remove(name); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestTuneRefusesWrongFlagsAtOnce(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, args := range [][]string{{"--ping", "missing.txt"}, {"--ping", ""}, {"--servers", "1"}, {"--jobs", "0"}} {
+		if code, _, errs := raftzab(append([]string{"tune"}, args...)...); code != exit.Usage || !strings.HasPrefix(errs, args[0]) {
+			t.Errorf("%q: exit %d: %s", args, code, errs)
+		}
+	}
+	if files, _ := os.ReadDir("."); len(files) > 0 {
+		t.Errorf("wrote %v", files)
+	}
+}
