@@ -24,7 +24,7 @@ func (r *Report) markdownFor(out string) []byte {
 Introductions to Raft make these statements about Raft and ZooKeeper. Each part of a claim has a main rule, and the worst verdict counts.
 
 - **Holds:** the deciding trials show no exception.
-- **Holds with a limit:** it is true in the case that the source describes. A further fault, load or option makes a part false.
+- **Holds with a limit:** it is true in the case that the source describes. A further fault, load, option or implementation makes a part false.
 - **Refuted:** a part is false even in that case. The verdict names this part.
 - **Undecided:** chance could explain the data.
 
@@ -137,7 +137,7 @@ func (w *claimsWriter) exceptions(claims []*Claim) {
 			rows = append(rows, []string{c.ID, p.Says, verdict, w.link(&p)})
 		}
 	}
-	w.table("Side rules that fail", "Side rules try a claim on other systems or in other conditions. They do not change its verdict.", []string{"claim", "rule", "verdict", "scenario"}, rows)
+	w.table("Side rules that fail", "Side rules try a claim on our own systems or in other simulated conditions. They do not change its verdict.", []string{"claim", "rule", "verdict", "scenario"}, rows)
 }
 
 // confirmations counts the rules that ran with another seed, and lists those whose verdict changed.
