@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -64,8 +65,11 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 		t.Fatalf("docs/reference/json.md lists the fields of %d lists only", len(rows))
 	}
 	writeSmallFile(t, "claims = [\"R3\"]\n"+skippingScenario+"[[verdict]]\nclaim = \"R3\"\nsays = \"Somebody is elected.\"\nn = 1\nholds = 'share(raft.outcome == \"ok\") == 1'\n")
+	if err := os.WriteFile("fsync.csv", []byte("fsync_ms\n1\n2\n"), 0o666); err != nil {
+		t.Fatal(err)
+	}
 	documents := map[string]map[string]any{}
-	for _, args := range [][]string{{"run", "small.toml"}, {"check", "small.toml"}, {"list"}, {"doctor"}, {"compare", "results/small", "results/small"}, {"verdicts"}, {"confirm"}, {"tune", "--for", "raft", "--quick"}} {
+	for _, args := range [][]string{{"run", "small.toml"}, {"check", "small.toml", "--set", "disk.fsync=samples(fsync.csv)"}, {"list"}, {"doctor"}, {"compare", "results/small", "results/small"}, {"verdicts"}, {"confirm"}, {"tune", "--for", "raft", "--quick"}} {
 		var document map[string]any
 		runJSON(t, &document, args...)
 		documents[args[0]] = document

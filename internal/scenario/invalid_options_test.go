@@ -327,7 +327,7 @@ target = "leader"
 name = "a"
 columns = ["overlap", "votes_unheard", "votes_unheard"]
 `,
-		`x.toml:12: case[0].columns[0]: "overlap" is not a valid value; write "overlap_ms" or "connect_retries" or "votes_unheard" or "votes_refused" or "winner_votes" or "join_ms" or "timer_min_ms" or "timer_max_ms" or "timer_refusal_ms" or "level" or "minority_write" or "minority_write_ms" or "majority_write_ms" or "minority_kept" or "level_ms" or "minority_acknowledged" or "minority_refused" or "minority_unknown" or "minority_unanswered" or "follow_ms" or…`},
+		`x.toml:12: case[0].columns[0]: "overlap" is not a valid value; write "overlap_ms" or "connect_retries" or "votes_unheard" or "votes_refused" or "winner_votes" or "join_ms" or "timer_min_ms" or "timer_max_ms" or "timer_refusal_ms" or "level" or "minority_write" or "minority_write_ms" or "majority_write_ms" or "minority_kept" or "level_ms" or "minority_acknowledged" or "minority_refused" or "minority_unknown" or "minority_unanswe…`},
 	{`a column twice`, `[[case]]
 name = "a"
 columns = ["votes_unheard", "votes_unheard"]
