@@ -94,10 +94,14 @@ func Versions() map[string]string {
 		return versions
 	}
 	for _, m := range info.Deps {
-		if m.Replace != nil {
-			m = m.Replace
+		switch {
+		case m.Replace == nil:
+			versions[m.Path] = m.Version
+		case m.Replace.Version == "(devel)": // a folder of the user, whose path does not belong in results
+			versions[m.Path] = m.Replace.Version
+		default:
+			versions[m.Replace.Path] = m.Replace.Version
 		}
-		versions[m.Path] = m.Version
 	}
 	return versions
 }

@@ -98,7 +98,13 @@ func command(t *testing.T, dir string, code int, line string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.CommandContext(t.Context(), self, strings.Fields(line)...)
+	return commandOf(t, self, dir, code, line)
+}
+
+// commandOf is like command, but runs the given executable.
+func commandOf(t *testing.T, program, dir string, code int, line string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), program, strings.Fields(line)...)
 	cmd.Dir, cmd.Env = dir, append(os.Environ(), asCommandEnv+"=1")
 	out, _ := cmd.CombinedOutput()
 	if got := cmd.ProcessState.ExitCode(); got != code {

@@ -3,6 +3,8 @@ package systems_test
 import (
 	"fmt"
 	"math"
+	"os"
+	"path/filepath"
 	"regexp"
 	"runtime"
 	"strings"
@@ -90,6 +92,7 @@ max_uses = 2
 
 func TestScenarioErrorsNameTheSystem(t *testing.T) {
 	dir := newFolder(t, "", failover)
+	wantTexts(t, command(t, dir, 2, "check zab-phases --systems fixed"), "joins the runs of raft")
 	for flags, want := range map[string]string{
 		"fixed --set fixed.wiat=1s":                     "the nearest is fixed.wait",
 		"fixed --set fixed.wait=3":                      "has no unit",
@@ -121,10 +124,14 @@ func TestOtherProtocolIsMeasuredFromItsStatus(t *testing.T) {
 
 const writes = `
 [[run]]
-mode     = "%s"
-systems  = ["backup", "same-raft", "same-zab"]
+mode    = "sim"
+systems = ["raft", "zab"]
+trials  = 1
+[[run]]
+mode     = "live"
+systems  = ["raft", "zab"]
 trials   = 1
-loopback = %t
+loopback = true
 [cluster]
 voters = 3
 [workload]
@@ -132,20 +139,39 @@ clients = 2
 rate    = 100.0
 reads   = 0.5`
 
-func TestOwnProtocolServesClients(t *testing.T) {
-	for _, mode := range []string{"sim", "live"} {
-		if mode == "live" && (testing.Short() || runtime.GOOS != "linux") {
-			continue
+func TestOwnProtocolServesClientsAndLiveTrialsStayWithTheirBuild(t *testing.T) {
+	if testing.Short() || runtime.GOOS != "linux" {
+		t.Skip("needs real processes")
+	}
+	const run = "run s.toml --systems backup,same-zab"
+	dir := newFolder(t, "warmup = \"600ms\"\nobserve = \"300ms\"", writes)
+	wantTrials := func(n int) {
+		t.Helper()
+		d, _ := load(t, dir)
+		if len(d.Trials) != n {
+			t.Errorf("there are %d trials, want %d", len(d.Trials), n)
 		}
-		dir := newFolder(t, "warmup = \"600ms\"\nobserve = \"300ms\"", fmt.Sprintf(writes, mode, mode == "live"))
-		command(t, dir, 0, "run s.toml")
-		_, trials := load(t, dir)
-		for _, system := range []string{"backup", "same-raft", "same-zab"} {
-			if rows := trials[system]; len(rows) != 1 || rows[0].Outcome != results.OK || !(rows[0].Value("commit_p50_ms").(results.Number) > 0) {
-				t.Errorf("%s, %s: %v", mode, system, rows)
+		for _, row := range d.Trials {
+			if row.Outcome != results.OK || !(row.Value("commit_p50_ms").(results.Number) > 0) {
+				t.Errorf("no write has succeeded: %v", row)
 			}
 		}
 	}
+	command(t, dir, 0, run)
+	wantTrials(4)
+	command(t, dir, 0, run+" --mode sim --keep-live")
+	wantTrials(4)
+
+	self, err := os.ReadFile("/proc/self/exe")
+	if err != nil {
+		t.Fatal(err)
+	}
+	otherBuild := filepath.Join(dir, "other")
+	if err := os.WriteFile(otherBuild, append(self, 0), 0o777); err != nil {
+		t.Fatal(err)
+	}
+	commandOf(t, otherBuild, dir, 0, run+" --mode sim --keep-live")
+	wantTrials(2)
 }
 
 func TestSwarmPassesCorrectProtocols(t *testing.T) {
@@ -178,6 +204,19 @@ func TestBugsAreReportedAsThoseOfTheSystem(t *testing.T) {
 			t.Errorf("%s: no match for %s in\n%s", kind, want, out)
 		}
 	}
+}
+
+func TestBugIsReportedIfNoPointOfAFigureRemains(t *testing.T) {
+	dir := newFolder(t, "", strings.Replace(failover, `"zab"`, `"fixed"`, 1)+`
+[sweep]
+"fixed.wait" = ["0s"]
+[[figure]]
+name  = "line"
+title = "L"
+mark  = "line"
+x     = "fixed.wait"
+y     = "median(elect_ms)"`)
+	wantTexts(t, command(t, dir, 1, "run s.toml --trials 1"), "server 2 of fixed: raft: the TimeoutPolicy returned 0 ns")
 }
 
 func TestRegisterRejectsInvalidSystems(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 
 	texts "raftzab"
 	"raftzab/internal/exit"
+	"raftzab/internal/registry"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
 )
@@ -46,7 +47,7 @@ of a built-in scenario, with the tables that it uses. An existing file is not ov
 					return err
 				}
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is written; to run it: raftzab run %[1]s\n", name)
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is written; to run it: %s run %[1]s\n", name, registry.Command())
 			return err
 		},
 	}

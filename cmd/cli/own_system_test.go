@@ -55,6 +55,9 @@ func TestPrioritiesExampleRunsOutsideTheClone(t *testing.T) {
 	runOutside(t, program, "list", 0, "[raft] [priorities]")
 
 	const dir = "results/priorities"
+	if bytes.Contains(read(t, dir+"/manifest.json"), []byte(clone)) {
+		t.Error("the manifest has the path of the clone")
+	}
 	for _, row := range load(t, dir).Trials {
 		if row.System == "priorities" && (row.Leader != 5 || row.Rounds != 1) { // server 4 is the first leader
 			t.Errorf("%v, trial %d: server %v leads after %v rounds, want 5 after one", row.Swept, row.Trial, row.Leader, row.Rounds)

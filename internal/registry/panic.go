@@ -14,6 +14,9 @@ type Panic string
 
 func (p Panic) Error() string { return string(p) }
 
+// WithCalls returns the error with which a live server ends. It needs no further stack trace.
+func (p Panic) WithCalls() error { return fmt.Errorf("panic: %w", p) }
+
 // explainPanic replaces a panic with a Panic. It must be deferred.
 func (s *System) explainPanic(id protocols.NodeID) {
 	if p := recover(); p != nil {

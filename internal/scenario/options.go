@@ -8,6 +8,7 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"raftzab/bench/run"
+	"raftzab/internal/registry"
 )
 
 // Options holds the command-line flags that change what runs. A zero value leaves the scenario unchanged.
@@ -77,6 +78,10 @@ func checkFilters(files []*source, o Options, r *report) {
 				return false // the file's own problems are reported instead
 			}
 			r.add(origin{file: flag}, "%q: these files have none; remove the flag", name)
+			return false
+		}
+		if s := registry.Lookup(name); s != nil && flag == "--systems" {
+			r.add(origin{file: flag}, "%q joins the runs of %s, and these files have none that suits it; write it into the systems of a [[run]]", name, s.Description.Protocol)
 			return false
 		}
 		slices.Sort(all)

@@ -3,6 +3,7 @@ package figure
 import (
 	"cmp"
 	"hash/fnv"
+	"maps"
 	"slices"
 	"strings"
 
@@ -74,14 +75,19 @@ func ownLooks(cells []results.Cell) map[string]results.Look {
 	return looks
 }
 
-// ChangeNotes returns one caption note for each system whose code changes the settings of the scenario.
+// ChangeNotes returns caption notes on the systems whose code changes the settings of the scenario. Systems
+// that change the same settings share a note.
 func ChangeNotes(cells []Placed) (notes []string) {
+	titles := map[string][]string{}
 	for _, p := range cells {
 		if own := p.Cell.Own; own != nil && len(own.Changes) > 0 {
-			if note := "The code of " + p.Cell.Title() + " sets " + joinNames(own.Changes); !slices.Contains(notes, note) {
-				notes = append(notes, note)
+			if changes := joinNames(own.Changes); !slices.Contains(titles[changes], p.Cell.Title()) {
+				titles[changes] = append(titles[changes], p.Cell.Title())
 			}
 		}
+	}
+	for _, changes := range slices.Sorted(maps.Keys(titles)) {
+		notes = append(notes, "The code of "+joinNames(titles[changes])+" sets "+changes)
 	}
 	return notes
 }

@@ -36,6 +36,13 @@ func hasTheory(s *figure.Series) bool {
 	return slices.ContainsFunc(s.Points, func(x figure.Point) bool { return x.Expected != nil })
 }
 
+// hasPositions reports whether some series depends on the key of the horizontal axis. The others are horizontal
+// lines, which give the axis no range.
+func (p *chart) hasPositions() (has bool) {
+	p.forEachSeries(func(s *figure.Series) { has = has || !s.Constant })
+	return has
+}
+
 // A transform maps data coordinates to a point on the canvas.
 type transform func(x, y float64) vg.Point
 

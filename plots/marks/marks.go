@@ -224,6 +224,9 @@ func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, te
 			return d, "", nil, err
 		}
 		p := newChart(f, panels)
+		if f.Mark == figure.Line && !p.hasPositions() {
+			return d, "", nil, nil
+		}
 		p.live = live
 		published, err := r.readCrosses(p, f)
 		if err != nil {

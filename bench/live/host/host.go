@@ -138,7 +138,11 @@ func Serve[M Message](ctx context.Context, cfg Config[M]) (err error) {
 		h.reporter = newReporter(cfg.Happenings)
 	}
 	defer func() {
-		if r := recover(); r != nil {
+		switch r := recover().(type) {
+		case nil:
+		case interface{ WithCalls() error }: // the replica has described its own panic
+			err = r.WithCalls()
+		default:
 			err = fmt.Errorf("host: node %d: %v\n%s", cfg.ID, r, debug.Stack())
 		}
 		err = errors.Join(err, h.shutdown(err))
