@@ -15,8 +15,14 @@ import (
 // drawBuiltIn draws the figure of a built-in scenario from synthetic trials.
 func drawBuiltIn(t *testing.T, name string, trials int, change func(*results.Data, *figure.Figure)) (panels []figure.Panel, d drawing, caption string) {
 	t.Helper()
-	all := testScenarios(t)
-	s := all[slices.IndexFunc(all, func(s *scenario.Scenario) bool { return s.Name == name })]
+	text := []byte(opening + simpleScenarios[name])
+	if simpleScenarios[name] == "" {
+		text = readFile(t, "../../experiments/"+name+".toml")
+	}
+	s, err := scenario.LoadText(name+".toml", text, scenario.Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
 	data := syntheticResults(t, s, trials)
 	file, err := figure.Read(string(s.Text))
 	if err != nil {
