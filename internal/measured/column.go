@@ -23,11 +23,11 @@ type sheet struct {
 }
 
 var (
-	// damagedNumber matches a cell that is probably a number with a mistake.
-	damagedNumber = regexp.MustCompile(`^[-+]?[.,]?\d[^\pL]*\pL?[^\pL]*$`)
+	// damagedNumber matches a cell that is probably a number with a mistake. It does not match "99th".
+	damagedNumber = regexp.MustCompile(`^[-+]?[.,]?\d[^\pL]*(\pL|\pL?[^\PLt]\pL)?[^\pL]*$|^\d+[.,]\d+[/:]`)
 	summaryLabel  = regexp.MustCompile(`(?i)^(total|sum|summe|gesamt|average|avg|mean|mittelwert|moyenne|median|min|minimum|max|maximum|std ?dev|stdev|count|p\d\d[\d.]*):?$`)
 
-	clockWords = vocabulary{"timestamp", "ts", "epoch", "unix", "date", "datetime", "datum", "at", "start", "uptime", "offset", "since"}
+	clockWords = vocabulary{"timestamp", "ts", "epoch", "unix", "date", "datetime", "datum", "zeitstempel", "at", "start", "uptime", "offset", "since"}
 	indexWords = vocabulary{"seq", "sequence", "index", "id", "no", "nr", "i"}
 	otherWords = vocabulary{"jitter", "timeout", "interval", "stddev", "stdev", "mdev", "ttl", "loss"}
 )
@@ -61,6 +61,9 @@ func readColumn(f *file, names []string, _ Purpose) (reading, error) {
 	if err := s.selectRows(); err != nil {
 		return reading{}, err
 	}
+	if len(s.body) == 0 {
+		return reading{}, nil
+	}
 	if err := s.findColumns(names); err != nil {
 		return reading{}, err
 	}
@@ -73,10 +76,16 @@ func readColumn(f *file, names []string, _ Purpose) (reading, error) {
 		return reading{}, f.errorf(0, "has its times in %s, not in %s; remove the unit from samples()", unitSymbols[s.meaning.unit], unitSymbols[given])
 	}
 	s.meaning.unit = cmp.Or(s.meaning.unit, given)
+	if s.stored && s.meaning.unit == 0 && (vocabulary{"us"}).in(name) { // earlier versions accepted "US"
+		s.meaning.unit = time.Microsecond
+	}
 	x := reading{format: "table", name: name, roundTrip: s.meaning.path == roundTrip}
 	entries, err := s.parseEntries(&x)
 	if err != nil {
 		return x, err
+	}
+	if i := slices.IndexFunc(entries, func(e entry) bool { return e.high == 0 }); i >= 0 && x.roundTrip && s.weightColumn < 0 {
+		f.warn("has a round trip of 0 in line %d, which counts as a time; if the packet was lost, leave the cell empty", entries[i].line)
 	}
 	x.spans, err = s.toSpans(entries, &x)
 	x.probes = x.count + x.lost
@@ -97,6 +106,11 @@ func (s *sheet) findHeader(names []string) {
 	// A title such as "Packets,100" has a number too. Data starts with a value, or follows a header.
 	first, header := len(s.rows), -1
 	for i, r := range s.rows {
+		if header >= 0 && r.line == s.rows[header].line+1 && len(r.cells) == len(s.rows[header].cells) && !r.comment && !r.header &&
+			namesTime(s.rows[header]) && (slices.ContainsFunc(strings.Fields(r.text), isNumber) || cellError.MatchString(r.text)) { // "about 12"
+			first = i
+			break
+		}
 		if isHeader(r) {
 			header = i
 		} else if isData(r) && (isValue(r.cells[0]) || !s.headerFollows(i, isHeader) || header >= 0 && namesTime(s.rows[header]) && len(s.rows[header].cells) > 1) {
@@ -129,7 +143,9 @@ func (s *sheet) findHeader(names []string) {
 	if header >= 0 {
 		s.header = s.rows[header]
 	}
-	onlyUnits := !slices.ContainsFunc(s.header.cells, func(c string) bool { return !isMissing(c) && unitNames[strings.Trim(c, "()[]")] == 0 })
+	onlyUnits := !slices.ContainsFunc(s.header.cells, func(c string) bool {
+		return !isMissing(c) && unitNames[strings.Trim(c, "()[]")] == 0 && strings.Trim(c, "()[]%") != ""
+	})
 	if header > 0 && onlyUnits && len(s.rows[header-1].cells) >= max(2, len(s.header.cells)) && !s.rows[header-1].comment && !slices.ContainsFunc(names, func(n string) bool { return s.index(n) >= 0 }) {
 		units := s.header // the units have a row of their own
 		s.header, s.meaning.unit = s.rows[header-1], 0
@@ -165,7 +181,7 @@ func (s *sheet) selectRows() error {
 	for end > 0 && (s.body[end-1].comment || isSentence(s.body[end-1])) {
 		end--
 	}
-	var body []row
+	body := make([]row, 0, len(s.body))
 	hasPercentiles := slices.ContainsFunc(s.header.cells, percentileWords.in)
 	for i, r := range s.body {
 		switch {
@@ -179,7 +195,7 @@ func (s *sheet) selectRows() error {
 		case len(r.cells) > 1 && summaryLabel.MatchString(r.cells[0]) && !hasPercentiles:
 			totals.add(r.line, r.text)
 		case s.header.cells == nil && len(r.cells) > 1:
-			if err := s.ambiguity(r.line, "has %d columns, but no header says what they are; write a first line such as delay_ms,count", len(r.cells)); err != nil {
+			if err := s.ambiguity(r.line, "has %d columns, but no header says what they are; write a first line such as delay_ms,count, or use the output of ping, fio or Prometheus", len(r.cells)); err != nil {
 				return err
 			}
 			body = append(body, r)
@@ -333,7 +349,9 @@ func (s *sheet) reportUnused(columns []int, named bool) error {
 		return nil
 	}
 	name := func(i int) string { return cmp.Or(s.header.cells[i], "no. "+strconv.Itoa(i+1)) }
-	data := filter(columns, func(i int) bool { return !s.isIndex(i) && !clockWords.in(name(i)) })
+	data := filter(columns, func(i int) bool {
+		return !s.isIndex(i) && !clockWords.in(name(i)) && !clockTime.MatchString(s.body[0].at(i))
+	})
 	times := s.numbers(s.timeColumn)
 	if len(data) == 1 && s.weightColumn < 0 && len(times) > 1 && slices.IsSorted(times) && len(slices.Compact(times)) == len(s.body) &&
 		s.numbers(data[0]) != nil && unitsIn(name(data[0]), false) == nil && !timeWords.in(name(data[0])) && !otherWords.in(name(data[0])) {
@@ -359,7 +377,7 @@ type entry struct {
 
 // parseEntries parses the body. It records the unit and the missing values in x.
 func (s *sheet) parseEntries(x *reading) ([]entry, error) {
-	var cells []cell
+	cells := make([]cell, 0, len(s.body))
 	for _, r := range s.body {
 		cells = append(cells, cell{r.at(s.timeColumn), r.line})
 	}
@@ -368,7 +386,7 @@ func (s *sheet) parseEntries(x *reading) ([]entry, error) {
 		return nil, err
 	}
 	weigh := s.weigher()
-	var entries []entry
+	entries := make([]entry, 0, len(s.body))
 	var units unitSet
 	var missing tally
 	for _, r := range s.body {

@@ -19,9 +19,10 @@ import (
 
 // Limits of one file.
 const (
-	MaxSize    = 16 << 20 // bytes
-	MaxLines   = 1_000_000
-	MaxColumns = 1000
+	MaxSize     = 16 << 20 // bytes
+	MaxLines    = 1_000_000
+	MaxColumns  = 1000    // of a table
+	MaxLineSize = 100_000 // bytes in a line of a table
 )
 
 // ReadFile returns the text of a file in UTF-8. If the file does not exist, the error wraps fs.ErrNotExist.
@@ -94,7 +95,8 @@ type file struct {
 
 var (
 	plainText = strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n", "\r", "\n", "\ufeff", "", "\u200b", "", "\x00", "", "\x1a", "",
-		"\u00a0", " ", "\u202f", " ", "\u2009", " ", "\u3000", " ")
+		"\u00a0", " ", "\u202f", " ", "\u2009", " ", "\u3000", " ",
+		"０", "0", "１", "1", "２", "2", "３", "3", "４", "4", "５", "5", "６", "6", "７", "7", "８", "8", "９", "9", "．", ".")
 	colorCode = regexp.MustCompile("\x1b\\[[0-9;?]*[A-Za-z]")
 )
 

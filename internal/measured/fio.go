@@ -13,7 +13,8 @@ import (
 )
 
 var (
-	fioJSONStart = regexp.MustCompile(`\{\s*"(fio version|jobs|client_stats)"\s*:`)
+	fioJSONSign  = regexp.MustCompile(`"(fio version|jobname)"\s*:`)
+	fioJSONStart = regexp.MustCompile(`(?m)^ *\{\s*"`)
 	fioTextSign  = regexp.MustCompile(`\(groupid=\d+, jobs=\d+\)|(sync|lat) (percentiles \([num]sec\):|\([num]sec\): min=)`)
 
 	fioJob         = regexp.MustCompile(`^(.+?): \(groupid=\d+`)
@@ -33,6 +34,7 @@ var fioOperations = []string{"read", "write", "trim", "sync"}
 // A fioResult has the latencies of one operation of one job. It has either percentiles or spans.
 type fioResult struct {
 	job, operation string
+	run            int // number of the start of fio in the file
 	unit           time.Duration
 	count          int64
 	low, high      time.Duration // high is 0 if the file lacks the range
@@ -44,6 +46,7 @@ type fioResult struct {
 func readFioText(f *file, names []string, p Purpose) (reading, error) {
 	var results []*fioResult
 	var job, operation string
+	run, ended := 1, false
 	var current *fioResult                  // owner of the percentiles that follow
 	ofJob := map[string]*fioResult{}        // by operation
 	ranges := map[string][2]time.Duration{} // by the kind of latency
@@ -55,7 +58,9 @@ func readFioText(f *file, names []string, p Purpose) (reading, error) {
 			}
 			return t, nil
 		}
-		if m := fioJob.FindStringSubmatch(line); m != nil {
+		if strings.HasPrefix(line, "Run status") || strings.HasPrefix(line, "Starting ") {
+			ended = len(results) > 0
+		} else if m := fioJob.FindStringSubmatch(line); m != nil {
 			job, operation, current = m[1], "", nil
 			clear(ofJob)
 			clear(ranges)
@@ -74,9 +79,14 @@ func readFioText(f *file, names []string, p Purpose) (reading, error) {
 			if m[1] == "sync" {
 				current.operation = "sync"
 			}
-			if earlier := ofJob[current.operation]; earlier != nil && m[1] == "lat" { // lat includes clat
+			switch earlier := ofJob[current.operation]; {
+			case earlier != nil && m[1] == "lat": // lat includes clat
 				earlier.percentiles = nil
+			case earlier != nil, ended:
+				run, ended = run+1, false
+				clear(ofJob)
 			}
+			current.run = run
 			ofJob[current.operation], results = current, append(results, current)
 		} else if m := fioIssued.FindStringSubmatch(line); m != nil {
 			for i, name := range fioOperations {
@@ -97,19 +107,23 @@ func readFioText(f *file, names []string, p Purpose) (reading, error) {
 			}
 		}
 	}
+	for _, r := range results {
+		if run > 1 {
+			r.job = strings.TrimSpace(r.job + " run " + strconv.Itoa(r.run))
+		}
+	}
 	return f.chooseFio("fio", results, names, p)
 }
 
 // fioLatency is a latency in the JSON output of fio.
 type fioLatency struct {
-	Min, Max         float64
-	N                int64
+	Min, Max, N      float64
 	Percentile, Bins map[string]float64
 }
 
 // fioJSONOperation is an operation in the JSON output of fio. Version 2 has only Old, in microseconds.
 type fioJSONOperation struct {
-	Count      int64      `json:"total_ios"`
+	Count      float64    `json:"total_ios"`
 	Total      fioLatency `json:"lat_ns"`
 	Completion fioLatency `json:"clat_ns"`
 	Old        fioLatency `json:"clat"`
@@ -125,13 +139,12 @@ func readFioJSON(f *file, names []string, p Purpose) (reading, error) {
 		Jobs    []job
 		Clients []job `json:"client_stats"`
 	}
-	starts := fioJSONStart.FindAllStringIndex(f.text, 2)
-	lineAt := func(offset int) int { return 1 + strings.Count(f.text[:offset], "\n") }
-	line := lineAt(starts[0][0])
-	if len(starts) > 1 {
-		return reading{}, f.errorf(lineAt(starts[1][0]), "a second report of fio begins here; keep only one")
+	start := fioJSONStart.FindStringIndex(f.text)[0]
+	line := 1 + strings.Count(f.text[:start], "\n")
+	if n := strings.Count(f.text, `"fio version"`); n > 1 {
+		return reading{}, f.errorf(0, "has %d reports of fio; keep only one", n)
 	}
-	if err := json.NewDecoder(strings.NewReader(f.text[starts[0][0]:])).Decode(&document); err != nil {
+	if err := json.NewDecoder(strings.NewReader(f.text[start:])).Decode(&document); err != nil {
 		return reading{}, f.errorf(line, "the JSON of fio that begins here is damaged (%v); run fio again with --output=FILE", err)
 	}
 	var results []*fioResult
@@ -147,7 +160,7 @@ func readFioJSON(f *file, names []string, p Purpose) (reading, error) {
 			if latency.Max == 0 {
 				continue
 			}
-			r := &fioResult{job: j.Jobname, operation: fioOperations[i], unit: unit, count: cmp.Or(latency.N, o.Count)}
+			r := &fioResult{job: j.Jobname, operation: fioOperations[i], unit: unit, count: int64(cmp.Or(latency.N, o.Count))}
 			if !r.fill(latency, line) {
 				return reading{}, f.errorf(line, "the job %s has a latency that is negative or too large; run fio again", j.Jobname)
 			}

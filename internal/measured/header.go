@@ -163,6 +163,9 @@ func (m meaning) withTitle(text string) meaning {
 // withHeader returns m, changed by what the header of a column says.
 func (f *file) withHeader(m meaning, header cell) (meaning, error) {
 	units := unitsIn(header.text, false)
+	if len(units) == 1 && m.unit != 0 && m.unit != units[0] {
+		f.warn("names the unit %s above line %d, and %v in that line; %[3]v is used", unitSymbols[m.unit], header.line, units)
+	}
 	if units != nil {
 		m.unit = units[0]
 	}

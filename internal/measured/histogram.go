@@ -124,14 +124,14 @@ func (s *sheet) weigher() func(row) (float64, error) {
 
 // toSpans interprets the entries as single times, a histogram or percentiles. It records the format and the
 // count in x.
-func (s *sheet) toSpans(entries []entry, x *reading) (spans []span, err error) {
+func (s *sheet) toSpans(entries []entry, x *reading) ([]span, error) {
 	if len(entries) == 0 {
 		return nil, nil
 	}
 	kind, name := s.weightKind(), s.header.at(s.timeColumn)
-	var points []point
-	for _, e := range entries {
-		spans, points = append(spans, e.span), append(points, point{e.high, e.weight, e.line})
+	spans, points := make([]span, len(entries)), make([]point, len(entries))
+	for i, e := range entries {
+		spans[i], points[i] = e.span, point{e.high, e.weight, e.line}
 	}
 	open := slices.IndexFunc(entries, func(e entry) bool { return e.high == unbounded })
 	hasRanges := slices.ContainsFunc(entries, func(e entry) bool { return e.low > 0 && e.low < e.high && e.high != unbounded })
@@ -188,9 +188,9 @@ func (s *sheet) isCumulative(points []point, hasBounds bool) (bool, error) {
 	case declared && (rising || !s.stored), isPrometheus && rising:
 		return true, nil
 	case isPrometheus:
-		s.note("the counts fall, so they are not cumulative")
+		s.warn(`has upper bounds, but counts that fall, so they count as not cumulative; call the column "frequency" to confirm this`)
 	case !rising || points[0].value == points[len(points)-1].value:
-	case hasBounds || len(points) >= 5 && !s.named:
+	case hasBounds || len(points) >= 4 && !s.named:
 		return false, s.ambiguity(s.header.line, "the counts in %s never fall, so they can be cumulative; %s", name, remedy)
 	case len(points) >= 3:
 		s.warn("has counts that never fall, and they count as not cumulative; %s", remedy)

@@ -2,85 +2,152 @@ package measured
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 )
 
-// parseMatrices returns the cells of one or more matrices. A row starts with the source region. The
+// A matrixParser collects the cells of one or more matrices. A row starts with the source region. The
 // destinations are in the nearest header above the row.
-func (t *table) parseMatrices(regions []string) ([]link, error) {
-	wanted := func(name string) bool {
-		return slices.ContainsFunc(regions, func(r string) bool { return strings.EqualFold(r, name) })
-	}
-	sources := map[string]bool{}
+type matrixParser struct {
+	*table
+	wanted  func(string) bool // reports whether a server is in a region
+	sources map[string]bool   // first cells of the rows with times
+
+	titles  meaning
+	title   string // last line of text
+	header  row
+	columns []meaning // of each cell of the header
+	other   bool      // the matrix is of another quantity than time
+	hasRows bool      // a row has followed the header
+
+	links, otherLinks     []link
+	numbers, otherHeaders tally
+}
+
+// otherQuantity matches the name or the unit of something that providers publish beside round trips.
+var otherQuantity = regexp.MustCompile(`(?i)\b(loss|jitter|bandwidth|throughput|distance|price|cost|hops|km|miles|[kmg]i?(bit|b)(/s|ps))\b|[(\[]%|^%`)
+
+func (t *table) parseMatrices(wanted func(string) bool) ([]link, error) {
+	p := &matrixParser{table: t, wanted: wanted, sources: map[string]bool{}}
 	for _, r := range t.rows {
 		if !r.comment && slices.ContainsFunc(r.cells[1:], startsLikeTime) {
-			sources[r.cells[0]] = true
+			p.sources[r.cells[0]] = true
 		}
 	}
-	var (
-		links          []link
-		header         row
-		titles, corner meaning
-		numbers        tally
-	)
-	isUnused := func() bool { return len(links) == 0 || links[len(links)-1].line < header.line }
 	for i, r := range t.rows {
-		values := r.cells[1:]
-		hasNames := slices.ContainsFunc(values, func(s string) bool { return !isMissing(s) })
+		var err error
 		switch {
-		case r.comment && !(len(links) == 0 && slices.ContainsFunc(values, wanted)):
-			titles = titles.withTitle(r.words())
-		case r.header, slices.ContainsFunc(values, wanted) && !wanted(r.cells[0]),
-			hasNames && !slices.ContainsFunc(values, startsLikeTime) && (!wanted(r.cells[0]) || slices.ContainsFunc(values, wanted)):
-			if header.cells != nil && isUnused() { // that header was a title
-				titles = titles.withTitle(header.words())
+		case p.isUnitRow(r):
+			for j, s := range r.cells[1:] {
+				p.columns[j+1].unit = unitNames[strings.Trim(s, "()[]")]
 			}
-			header = r
-			if (sources[r.cells[0]] || wanted(r.cells[0])) && !slices.Contains(values, r.cells[0]) && t.hasWiderRow(i) { // the corner is missing
-				header.cells = append([]string{""}, r.cells...)
-			}
-			name := header.cells[0]
-			if !hasNames || strings.ContainsAny(name, "/\\") && unitsIn(name, true) == nil { // "us\eu"
-				name = ""
-			}
-			var err error
-			corner, err = t.withHeader(titles, cell{name, r.line})
-			if err != nil {
-				return nil, err
-			}
-		case len(values) == 0 && !wanted(r.cells[0]), header.cells == nil:
-			titles = titles.withTitle(r.words())
-			if slices.ContainsFunc(values, startsLikeTime) {
-				numbers.add(r.line, r.text)
+		case p.isHeader(r):
+			err = p.setHeader(i)
+		case r.comment, len(r.cells) == 1 && !wanted(r.cells[0]), p.header.cells == nil:
+			p.titles, p.title = p.titles.withTitle(r.words()), r.words()
+			if !r.comment && slices.ContainsFunc(r.cells[1:], startsLikeTime) {
+				p.numbers.add(r.line, r.text)
 			}
 		default:
-			if len(r.cells) > len(header.cells) || t.separator == ' ' && len(r.cells) < len(header.cells) {
-				err := t.ambiguity(r.line, "has %d columns, but the header in line %d has %d; write one cell for each region, and put a number with a comma into quotes", len(r.cells), header.line, len(header.cells))
-				if err != nil {
-					return nil, err
-				}
-			}
-			width := min(len(header.cells), max(2, len(r.cells)))
-			if isUnused() { // each region of the header gets a link, even if it has no time
-				width = len(header.cells)
-			}
-			for j, to := range header.cells[1:width] {
-				l := link{r.cells[0], to, cell{r.at(j + 1), r.line}, corner}
-				if strings.HasSuffix(to, ")") || strings.HasSuffix(to, "]") {
-					if units := unitsIn(to[max(0, strings.LastIndexAny(to, "([")):], false); units != nil && !strings.HasSuffix(to, "(us)") {
-						l.unit = units[0]
-					}
-				}
-				links = append(links, l)
-			}
+			err = p.addRow(r)
+		}
+		if err != nil {
+			return nil, err
 		}
 	}
-	if numbers.n > 0 && links != nil {
-		t.warn("has numbers above its header, which are not used: %v", numbers)
+	switch {
+	case p.links == nil && p.otherLinks != nil:
+		return p.otherLinks, t.ambiguity(p.otherHeaders.line, "this matrix has %s, not round trips; use a table of latencies", p.otherHeaders.text)
+	case p.otherLinks != nil:
+		t.note("matrices of other quantities are not used: %v", p.otherHeaders)
 	}
-	t.applyFooter(links)
-	return links, nil
+	if p.numbers.n > 0 && p.links != nil {
+		t.warn("has numbers above its header, which are not used: %v", p.numbers)
+	}
+	t.applyFooter(p.links)
+	return p.links, nil
+}
+
+// isUnitRow reports whether r has the unit of each column of the header.
+func (p *matrixParser) isUnitRow(r row) bool {
+	return !p.hasRows && len(r.cells) > 2 && len(r.cells) == len(p.header.cells) &&
+		!slices.ContainsFunc(r.cells[1:], func(s string) bool { return unitNames[strings.Trim(s, "()[]")] == 0 })
+}
+
+func (p *matrixParser) isHeader(r row) bool {
+	values := r.cells[1:]
+	hasWanted, isSource := slices.ContainsFunc(values, p.wanted), p.wanted(r.cells[0]) || p.sources[r.cells[0]]
+	switch {
+	case r.comment:
+		return hasWanted && p.header.cells == nil
+	case r.header:
+		return true
+	case slices.ContainsFunc(values, startsLikeTime): // the names of regions can be numbers
+		return !p.wanted(r.cells[0]) && slices.ContainsFunc(values, func(s string) bool { return p.wanted(s) && startsLikeTime(s) })
+	}
+	return hasWanted || !p.wanted(r.cells[0]) && slices.ContainsFunc(values, func(s string) bool { return !isMissing(s) || !isSource && strings.EqualFold(s, "x") })
+}
+
+// setHeader starts a matrix at the i-th row.
+func (p *matrixParser) setHeader(i int) error {
+	if p.header.cells != nil && !p.hasRows { // the previous header was a title
+		p.titles = p.titles.withTitle(p.header.words())
+	}
+	p.header, p.hasRows = p.rows[i], false
+	if first := p.header.cells[0]; (p.sources[first] || p.wanted(first)) && !slices.Contains(p.header.cells[1:], first) && p.hasWiderRow(i) {
+		p.header.cells = append([]string{""}, p.header.cells...) // the corner is missing
+	}
+	corner := p.header.cells[0]
+	if strings.ContainsAny(corner, `/\`) && unitsIn(corner, true) == nil && !otherQuantity.MatchString(corner) && !timeWords.in(corner) { // "us\eu"
+		corner = ""
+	}
+	m, err := p.withHeader(p.titles, cell{corner, p.header.line})
+	quantity := otherQuantity.FindString(corner)
+	if quantity == "" && len(p.title) < 80 && unitsIn(corner, false) == nil && !timeWords.in(corner+" "+p.title) {
+		quantity = otherQuantity.FindString(p.title)
+	}
+	p.other, p.title, p.columns = quantity != "", "", nil
+	if p.other {
+		p.otherHeaders.add(p.header.line, strings.Trim(quantity, "(["))
+	}
+	for _, name := range p.header.cells {
+		own := m
+		switch j := strings.LastIndexAny(name, "(["); {
+		case len(p.header.cells) == 2 && !p.wanted(name) && !p.sources[name] && err == nil: // the header of a list of pairs
+			own, err = p.withHeader(m, cell{name, p.header.line})
+		case j >= 0 && name[j:] != "(us)":
+			own = m.withTitle(name[j:])
+		}
+		p.columns = append(p.columns, own)
+	}
+	return err
+}
+
+func (p *matrixParser) addRow(r row) error {
+	header := p.header.cells
+	if len(r.cells) > len(header) || p.separator == ' ' && len(r.cells) < len(header) {
+		err := p.ambiguity(r.line, "has %d columns, but the header in line %d has %d; write one cell for each region, and put a number with a comma into quotes", len(r.cells), p.header.line, len(header))
+		if err != nil {
+			return err
+		}
+	}
+	from, first, end := r.cells[0], 1, min(len(header), max(2, len(r.cells)))
+	if !p.hasRows { // each region of the header gets a link, even if it has no time
+		end = len(header)
+	}
+	if code := r.at(1); len(header) > 2 && slices.Contains(header[2:], code) && !isMissing(code) { // the second column has the short name
+		from, first = code, 2
+	}
+	links := &p.links
+	if p.other {
+		links = &p.otherLinks
+	}
+	for j := first; j < end; j++ {
+		*links = append(*links, link{from, header[j], cell{r.at(j), r.line}, p.columns[j]})
+	}
+	p.hasRows = true
+	return nil
 }
 
 // startsLikeTime reports whether a cell is a time, perhaps with a remark or a mistake.

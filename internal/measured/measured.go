@@ -106,7 +106,7 @@ const FormatPing = "ping"
 // or "" for a table.
 func (f *file) detect() (string, func(*file, []string, Purpose) (reading, error)) {
 	switch head := f.text[:min(len(f.text), 1<<16)]; {
-	case fioJSONStart.MatchString(head):
+	case fioJSONSign.MatchString(head) && fioJSONStart.MatchString(head):
 		return "fio", readFioJSON
 	case fioTextSign.MatchString(head):
 		return "fio", readFioText

@@ -111,12 +111,14 @@ func TestOtherFilesAreRefusedWithTheirFormat(t *testing.T) {
 		{name: "JSON", text: `{"status": "success"}`, want: "is JSON, but not from fio"},
 		{name: "HTML", text: "<!DOCTYPE html>\n<table>", want: "is HTML"},
 		{name: "long", text: strings.Repeat("1\n", MaxLines+1), want: "has more than 1000000 lines"},
+		{name: "one line", text: strings.Repeat("1", MaxLineSize+1), want: "line 1: is longer than 100000 bytes"},
 		{name: "wide", text: strings.Repeat("1,", MaxColumns+1), want: "line 1: has more than 1000 columns"},
 	})
 }
 
 func FuzzReference(f *testing.F) {
 	f.Add("a, b.txt", `x{a="1"}`)
+	f.Add(`"`, `"`)
 	f.Fuzz(func(t *testing.T, file, name string) {
 		ParseReference("samples(" + file)
 		want := Reference{File: file, Names: []string{name}}

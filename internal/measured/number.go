@@ -39,7 +39,7 @@ func isMissing(s string) bool {
 	return strings.Trim(s, "-–—*?./") == "" || len(s) < 20 && slices.Contains(missingWords, strings.ToLower(s))
 }
 
-var missingWords = []string{"n/a", "n.a.", "na", "#n/a", "#nv", "k.a.", "n/d", "nan", "null", "none", "nil", "x", "no data", "timeout", "timed out", "lost"}
+var missingWords = []string{"n/a", "n.a.", "na", "#n/a", "#nv", "k.a.", "n/d", "nan", "null", "none", "nil", "x", "no data", "timeout", "timed out", "request timed out", "request timed out.", "lost"}
 
 // decimalMark returns the decimal mark that the form of a number implies, or 0 if the form implies none.
 func decimalMark(number string) byte {
@@ -58,6 +58,10 @@ func otherMark(mark byte) byte { return '.' + ',' - mark }
 // parseNumber parses a number in the notation of any country. The argument mark is the decimal mark of
 // numbers that do not imply one.
 func parseNumber(s string, mark byte) (float64, bool) {
+	if mark == '.' && strings.Trim(s, "0123456789") == "." { // the usual form needs no pattern
+		x, err := strconv.ParseFloat(s, 64)
+		return x, err == nil
+	}
 	m := numberPattern.FindStringSubmatch(s)
 	if m == nil {
 		return 0, false

@@ -18,12 +18,12 @@ var (
 
 // parsePairs returns the cells of a list in which each row has two regions and a time. It returns nil if the
 // table is not such a list.
-func (t *table) parsePairs() ([]link, error) {
+func (t *table) parsePairs(wanted func(string) bool) ([]link, error) {
 	isName := func(s string) bool {
-		return !isMissing(s) && !startsLikeTime(s) && wordPattern.MatchString(s) && !clockTime.MatchString(s)
+		return (!isMissing(s) || wanted(s)) && !startsLikeTime(s) && wordPattern.MatchString(s) && !clockTime.MatchString(s)
 	}
 	hasTime := func(r row) bool { return !r.comment && slices.ContainsFunc(r.cells, startsLikeTime) }
-	first := slices.IndexFunc(t.rows, func(r row) bool { return hasTime(r) && len(r.cells) > 2 })
+	first := slices.IndexFunc(t.rows, func(r row) bool { return hasTime(r) && len(r.cells) > 2 && !r.header })
 	if first < 0 {
 		return nil, nil
 	}
@@ -43,6 +43,10 @@ func (t *table) parsePairs() ([]link, error) {
 	var titles meaning
 	top, width := -1, len(t.rows[first].cells)
 	for i, r := range t.rows[:first] {
+		if len(r.cells) >= width && wanted(r.at(names[0])) && wanted(r.at(names[1])) && !r.comment {
+			first = i
+			break
+		}
 		if !isMissing(r.at(numbers[0])) && (len(r.cells) == width && (top < 0 || header.comment) || len(r.cells) >= width && !r.comment) {
 			top, header = i, r
 		}
@@ -68,9 +72,8 @@ func (t *table) parsePairs() ([]link, error) {
 	var links []link
 	for _, r := range t.rows[first:] {
 		switch {
-		case r.comment, !hasTime(r) && (r.at(to) == "" || !isMissing(r.at(column))) && !r.header:
-		case r.header && slices.Equal(r.cells, header.cells):
-		case r.header:
+		case r.comment, slices.Equal(r.cells, header.cells), !hasTime(r) && len(r.cells) < 3 && !wanted(r.at(to)):
+		case r.header, !hasTime(r) && header.cells != nil && r.at(from) == header.at(from):
 			return nil, t.errorf(r.line, "a list with other columns begins here; keep only one list")
 		case len(r.cells) > max(width, len(header.cells)):
 			return nil, t.errorf(r.line, "has more columns than the header; name each column, and put a number with a comma into quotes")
@@ -111,7 +114,7 @@ func (t *table) findRegionColumns(header row, candidates []int, body []row) (fro
 		sources[r.at(from)] = true
 	}
 	shared := slices.ContainsFunc(body, func(r row) bool { return !r.comment && r.at(to) != "" && sources[r.at(to)] })
-	return from, to, to == from+1 && (len(body[0].cells) == 3 && !sources[header.at(to)] || shared && !sources[header.at(to)])
+	return from, to, to == from+1 && !sources[header.at(to)] && (len(body[0].cells) == 3 || shared)
 }
 
 // findPairTime returns the column of times. The candidates are the columns with numbers.
@@ -135,4 +138,27 @@ func (t *table) findPairTime(header row, candidates []int, first row) (int, erro
 		}
 	}
 	return 0, t.errorf(header.line, "several columns can be the round trip; add \"median\" to the name of one, or remove the others: %s", list(header.cells))
+}
+
+var arrow = regexp.MustCompile(` *(<?-+>|→|↔|⇄|=>| to | [-–] ) *`)
+
+// splitPairs converts a matrix with one column to a list of pairs, if its rows have names such as "us -> eu".
+// A hyphen divides a name only between two wanted regions.
+func splitPairs(links []link, wanted func(string) bool) (pairs []link) {
+	for _, l := range links {
+		if l.to != links[0].to || wanted(l.to) {
+			return nil
+		}
+		names := arrow.Split(l.from, -1)
+		for i, r := range l.from[:min(len(l.from), 100)] {
+			if r == '-' && wanted(l.from[:i]) && wanted(l.from[i+1:]) {
+				names = []string{l.from[:i], l.from[i+1:]}
+			}
+		}
+		if len(names) == 2 {
+			l.from, l.to = names[0], names[1]
+			pairs = append(pairs, l)
+		}
+	}
+	return pairs
 }

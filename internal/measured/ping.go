@@ -19,7 +19,7 @@ var (
 	pingAddress   = regexp.MustCompile(`\d+\.\d+\.\d+\.\d+|[[:xdigit:]]*:[[:xdigit:]]*:[[:xdigit:]:.]*`)
 	anyTime       = regexp.MustCompile(`\d ?(ms|мс)`)
 
-	unixStart   = regexp.MustCompile(`^PING(?:6\(.*--> | )([^\s(]+).*\d|^PING6\(.*--> (\S+)`)
+	unixStart   = regexp.MustCompile(`^PING6?\(.*--> (\S+)|^PING ([^\s(]+?):?[\s(].*\d`)
 	unixHeading = regexp.MustCompile(`^(?:\^C)?--- (\S+) .*---$`)
 	unixCounts  = regexp.MustCompile(`^(\d{1,12}) [^\d,=]+, (\d{1,12}) [^\d=]+,.*%`)
 	unixTimes   = regexp.MustCompile(`/.*= ([\d.,]+)/([\d.,]+)/([\d.,]+)(?:/([\d.,]+|nan))? (?:ms|мс)`)
@@ -45,8 +45,8 @@ func isPing(text string) bool {
 func addressIn(line string) string {
 	for _, s := range pingAddress.FindAllString(line, 4) {
 		for _, candidate := range []string{s, strings.TrimSuffix(s, ":")} {
-			if _, err := netip.ParseAddr(candidate); err == nil {
-				return candidate
+			if a, err := netip.ParseAddr(candidate); err == nil {
+				return a.String()
 			}
 		}
 	}
@@ -150,9 +150,12 @@ func (p *pingParser) runOf(name, address string) *pingRun {
 	switch {
 	case name == "":
 		return p.current(func(r *pingRun) bool { return r.ended })
-	case r == nil && p.last != nil && !p.last.ended && (p.last.host == "" || address == "" && !p.last.started):
-		r = p.last // the file lacks the first line, which relates the name to the address
-		r.host, r.address, p.byName[name] = name, cmp.Or(r.address, address), r
+	case r == nil && p.last != nil && !p.last.ended && (p.last.host == "" || address == "" || p.last.started && p.last.replies() == 0):
+		r = p.last // no earlier line of the run has this name
+		r.address, p.byName[name] = cmp.Or(r.address, address), r
+		if r.host == "" || address == "" {
+			r.host = name
+		}
 	case r == nil:
 		r = p.start(name, address)
 	case r.ended:
@@ -177,7 +180,7 @@ func (p *pingParser) parseLine(number int, line string) error {
 		return p.addSummary(number, filter(m[1:], func(s string) bool { return s != "" && s != "nan" })...)
 	}
 	if m := unixStart.FindStringSubmatch(line); m != nil {
-		host := strings.TrimSuffix(m[1]+m[2], ":")
+		host := m[1] + m[2]
 		r := p.start(host, cmp.Or(addressIn(host), address))
 		r.started, r.unix = true, true
 		return nil

@@ -76,6 +76,7 @@ var pingExamples = []example{
 	{name: "date", text: withPrefix("Thu Jan  1 10:11:12 UTC 2026: ", linuxPing+linuxSummary), want: "ping, db2.example" + threeOfFour},
 	{name: "translated", text: strings.NewReplacer("time=", "Zeit=", ".0 ms", ",0 ms", "packets transmitted", "Pakete übertragen").Replace(linuxPing + linuxSummary), want: "ping, db2.example" + threeOfFour},
 	{name: "macOS", text: macPing, want: "ping, 192.0.2.3" + threeOfFour, warning: "has no summary"},
+	{name: "ping6 of BSD", text: "PING6(56=40+8+8 bytes) ::2 --> 2001:db8::3\n16 bytes from 2001:db8::3, icmp_seq=0 hlim=56 time=20.0 ms\n--- db3 ping6 statistics ---\n", want: "ping, db3, 1 time in ms, median 20 ms, 99th percentile 20 ms, 0 lost (0 %)"},
 	{name: "BusyBox", text: busyBoxPing, want: "ping, db2.example" + threeOfFour},
 	{name: "Windows", text: windowsPing + windowsSummary, want: "ping, db2.example" + threeOfFour},
 	{name: "Windows without summary", text: windowsPing, want: "ping, db2.example" + threeOfFour, warning: "line 5"},

@@ -24,7 +24,7 @@ var (
 	obviousMetrics = map[Purpose][]*regexp.Regexp{
 		Delay: {regexp.MustCompile(`peer_round_trip`), regexp.MustCompile(`round_?trip|(^|_)(rtt|ping)(_|$)`)},
 		Fsync: {regexp.MustCompile(`wal_fsync|fsynctime$`), regexp.MustCompile(`fsync|fdatasync`)},
-		Pause: {regexp.MustCompile(`pause|^go_gc_duration`)},
+		Pause: {regexp.MustCompile(`(^|_)(gc|jvm|vm|process)_.*pause|^go_gc_duration`)},
 	}
 
 	// machineLabels say where a series was measured. Series that differ only in these labels are added.
@@ -75,15 +75,16 @@ type page struct {
 	series   []*series
 	byName   map[string]*series
 	comments map[string]string // text of HELP and UNIT, by metric
+	damaged  map[string]int    // first bucket or quantile that is not valid, by metric
 	invalid  tally
 }
 
-func (p *page) parseLine(number int, line string) error {
+func (p *page) parseLine(number int, line string) {
 	if fields := strings.SplitN(line, " ", 4); len(fields) == 4 && fields[0] == "#" && (fields[1] == "HELP" || fields[1] == "UNIT") {
 		p.comments[fields[2]] += " (" + fields[3] + ")"
 	}
 	if line == "" || line[0] == '#' {
-		return nil
+		return
 	}
 	name, labels, rest := parseSelector(line)
 	text, _, _ := strings.Cut(strings.TrimSpace(strings.ReplaceAll(rest, "\t", " ")), " ") // a timestamp or an exemplar can follow
@@ -94,12 +95,12 @@ func (p *page) parseLine(number int, line string) error {
 	if err == nil && (isBucket || isQuantile) {
 		x.key, err = strconv.ParseFloat(cmp.Or(key, q), 64)
 	}
-	switch {
-	case err != nil && (isBucket || isQuantile || strings.HasSuffix(name, "_bucket")):
-		return p.errorf(number, "%.80q is not a complete sample; save the output of /metrics again, without changes", line)
-	case err != nil:
+	if err != nil {
 		p.invalid.add(number, line)
-		return nil
+		if metric := strings.TrimSuffix(name, "_bucket"); p.damaged[metric] == 0 && (isBucket || isQuantile || metric != name) {
+			p.damaged[metric] = number
+		}
+		return
 	}
 	delete(labels, "le")
 	delete(labels, "quantile")
@@ -123,7 +124,6 @@ func (p *page) parseLine(number int, line string) error {
 	case strings.HasSuffix(name, "_count"):
 		find("_count").count = x
 	}
-	return nil
 }
 
 // unitOf returns the unit of a metric, from its name or its comments. It returns 0 if they name none.
@@ -140,11 +140,9 @@ func (p *page) unitOf(metric string) time.Duration {
 }
 
 func readPrometheus(f *file, names []string, purpose Purpose) (reading, error) {
-	p := &page{file: f, byName: map[string]*series{}, comments: map[string]string{}}
+	p := &page{file: f, byName: map[string]*series{}, comments: map[string]string{}, damaged: map[string]int{}}
 	for number, line := range f.lines {
-		if err := p.parseLine(number, line); err != nil {
-			return reading{}, err
-		}
+		p.parseLine(number, line)
 	}
 	if p.invalid.n > 0 {
 		f.warn("has text that is not a sample, and is not used: %v", p.invalid)
@@ -157,6 +155,8 @@ func readPrometheus(f *file, names []string, purpose Purpose) (reading, error) {
 	metric := chosen[0].metric
 	unit := cmp.Or(p.unitOf(metric), given)
 	switch {
+	case p.damaged[metric] > 0:
+		return reading{}, f.errorf(p.damaged[metric], "%s lacks a valid value; save the output of /metrics again, without changes", metric)
 	case unit == 0:
 		return reading{}, f.errorf(0, "names no unit of time for %s; add the unit, for instance %v", cmp.Or(metric, "its buckets"), Reference{File: f.name, Names: append(slices.Clone(names), "ms")})
 	case given != 0 && given != unit:
@@ -195,6 +195,9 @@ func readPrometheus(f *file, names []string, purpose Purpose) (reading, error) {
 func (p *page) choose(names []string, purpose Purpose) ([]*series, error) {
 	metricOf := func(s *series) string { return s.metric }
 	usable := filter(p.series, func(s *series) bool { return s.buckets != nil || s.quantiles != nil })
+	if usable == nil && len(p.damaged) > 0 {
+		return nil, p.errorf(0, "names Prometheus metrics, but lacks their values, as in %v; save the output of /metrics without changes", p.invalid)
+	}
 	if usable == nil {
 		return nil, p.errorf(0, `has Prometheus metrics, but no bucket (le="...") and no quantile; a sum and a count give only the mean, so save the whole output of /metrics`)
 	}
@@ -271,6 +274,8 @@ func (p *page) spansOf(s *series, unit time.Duration) ([]span, error) {
 			points = append(points, point{unbounded, s.count.value, s.count.line})
 		case last.time != unbounded:
 			p.warn(`lacks the bucket le="+Inf", so times above %s can be missing`, Milliseconds(last.time))
+		case s.count.line > 0 && s.count.value != last.value:
+			p.warn("has %.10g times in its buckets, but %.10g in line %d; the buckets are used", last.value, s.count.value, s.count.line)
 		}
 		return p.fromBuckets(points, true)
 	}

@@ -25,6 +25,9 @@ var (
 
 	// argumentPattern matches one argument and its comma. Quotes and the braces of a metric can contain commas.
 	argumentPattern = regexp.MustCompile(`^\s*(?:("(?:[^"\\]|\\.)*")|'([^']*)'|([^,{]*\{(?:[^"}]|"(?:[^"\\]|\\.)*")*\})|([^,]*?))\s*,`)
+
+	// plainArgument matches an argument that needs no quotes.
+	plainArgument = regexp.MustCompile(`^(?:[^\s"',{](?:[^,{]*[^\s,{])?|[\w:.]*\{(?:[^"}]|"(?:[^"\\]|\\.)*")*\})$`)
 )
 
 // ParseReference parses the output of Reference.String. The result ok is false if s does not start with
@@ -58,7 +61,7 @@ func splitArguments(s string) (arguments []string) {
 func (r Reference) String() string {
 	arguments := append([]string{r.File}, r.Names...)
 	for i, a := range arguments {
-		if splitArguments(a + `, "}'`)[0] != a { // the suffix reveals a quote or a brace that is not closed
+		if !plainArgument.MatchString(a) {
 			arguments[i] = strconv.Quote(a)
 		}
 	}

@@ -65,10 +65,17 @@ func readRoundTrips(f *file, text string, regions []string) (*RoundTrips, error)
 	}
 	regions = distinct(regions)
 	format := "list of pairs"
-	links, err := t.parsePairs()
+	wanted := func(name string) bool {
+		return slices.ContainsFunc(regions, func(r string) bool { return strings.EqualFold(r, name) })
+	}
+	links, err := t.parsePairs(wanted)
 	if links == nil && err == nil {
-		format = "matrix"
-		links, err = t.parseMatrices(regions)
+		links, err = t.parseMatrices(wanted)
+		if pairs := splitPairs(links, wanted); pairs != nil {
+			links = pairs
+		} else {
+			format = "matrix"
+		}
 	}
 	if err != nil {
 		return nil, err
@@ -153,7 +160,7 @@ func (t *table) combine(spans []span, from, to string, matrix bool) time.Duratio
 	switch first := spans[0]; {
 	case !slices.ContainsFunc(spans, func(s span) bool { return s != first }):
 	case matrix:
-		t.warn("has %d different times from %s to %s; the first one is used", len(spans), from, to)
+		t.warn("has different times for the same regions; those of the first matrix are used")
 	default:
 		t.warn("has %d times from %s to %s; their median is used", len(spans), from, to)
 		return median(spans)

@@ -75,8 +75,7 @@ func distribution(text string, spans []span, half bool) random.Distribution {
 			scale = 1 << 50 / total
 		}
 	}
-	var times []protocols.Time
-	var counts []int64
+	times, counts := make([]protocols.Time, 0, len(spans)), make([]int64, 0, len(spans))
 	for _, s := range spans {
 		steps := time.Duration(1)
 		if s.low < s.high {

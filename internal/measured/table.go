@@ -48,6 +48,7 @@ var (
 	declaration  = regexp.MustCompile(`(?i)\bdecimal (comma|point)\b`)
 	namedSep     = regexp.MustCompile(`^"?sep=(.)"?[,;\t]*$`)
 	quotedText   = regexp.MustCompile(`"[^"]*"`)
+	cellError    = regexp.MustCompile(`^#(N/A|NV|[A-Z/0]+[!?])`)
 	wideSpace    = regexp.MustCompile(`\s{2,}`)
 	decimalComma = regexp.MustCompile(`(\d),(\d)`)
 	otherFormat  = regexp.MustCompile(`(?i)^\s*(\{\s*"|\[\s*[{\["]|<(!doctype|html|table|\?xml|div))`)
@@ -61,6 +62,10 @@ func (f *file) parseTable() (*table, error) {
 		return nil, f.errorf(0, "is JSON, but not from fio; convert it to CSV, or for Prometheus save the output of /metrics")
 	}
 	t, lines := &table{file: f}, strings.Split(f.text, "\n")
+	if i := slices.IndexFunc(lines, func(s string) bool { return len(s) > MaxLineSize }); i >= 0 {
+		return nil, f.errorf(i+1, "is longer than %d bytes; write one time in each line", MaxLineSize)
+	}
+	t.rows = make([]row, 0, len(lines))
 	if m := namedSep.FindStringSubmatch(strings.Trim(lines[0], " ")); m != nil && m[1] != `"` { // Excel can name the separator
 		t.separator, lines[0] = []rune(m[1])[0], ""
 	} else {
@@ -85,7 +90,7 @@ func (f *file) parseTable() (*table, error) {
 		case t.separator == ' ':
 			r.cells = splitAtSpaces(strings.TrimLeft(r.text, "# "), width)
 			if inTitles {
-				fits := (len(r.cells) == width || len(r.cells) == width-1) && (i+1 == len(lines) || strings.TrimSpace(lines[i+1]) != "")
+				fits := (len(r.cells) == width || len(r.cells) == width-1) && (i+1 == len(lines) || strings.TrimSpace(lines[i+1]) != "") || wideSpace.MatchString(r.text)
 				inTitles = r.comment || r.text == "" || !fits && len(wordPattern.FindAllString(r.text, 3)) == 3
 				r.comment = inTitles
 			}
@@ -96,6 +101,9 @@ func (f *file) parseTable() (*table, error) {
 		}
 		if m := declaration.FindStringSubmatch(r.text); m != nil {
 			t.declaredMark = map[string]byte{"comma": ',', "point": '.'}[strings.ToLower(m[1])]
+		}
+		if i < 100 && len(r.cells) > 0 && (r.comment || strings.Join(r.cells[1:], "") == "") && hasFactor(r.text) && !isValue(r.text) {
+			t.warn("has %.60q in line %d, but a multiple of a unit is not applied; convert the numbers to ms", r.text, r.line)
 		}
 		if r.tidy() {
 			t.rows = append(t.rows, r)
@@ -112,7 +120,7 @@ func (f *file) parseTable() (*table, error) {
 }
 
 func isComment(line string) bool {
-	return strings.HasPrefix(line, "//") || strings.HasPrefix(line, "#") && !strings.HasPrefix(line, "#N") && strings.IndexAny(line, ",;\t") != 1
+	return strings.HasPrefix(line, "//") || strings.HasPrefix(line, "#") && !cellError.MatchString(line) && strings.IndexAny(line, ",;\t") != 1
 }
 
 // tidy removes decoration and empty cells at the end. It reports whether any cell is left.
