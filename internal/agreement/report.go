@@ -32,11 +32,10 @@ type comparison struct {
 	marks.Prediction
 }
 
-// factor returns the larger median divided by the smaller one. It returns +Inf if only one median is censored.
-// If both are, it returns 1.
+// factor returns the larger median divided by the smaller one. It returns +Inf if a median is censored.
 func (c comparison) factor() float64 {
-	if c.Simulated == c.Live {
-		return 1
+	if math.IsInf(c.Simulated, 1) || math.IsInf(c.Live, 1) {
+		return math.Inf(1)
 	}
 	return max(c.Simulated, c.Live) / min(c.Simulated, c.Live)
 }
@@ -151,7 +150,7 @@ func cellsTable(all []comparison) [][]string {
 		if !math.IsNaN(c.Interval.Low) {
 			live += fmt.Sprintf(" (%s-%s)", formatMS(c.Interval.Low), formatMS(c.Interval.High))
 		}
-		if !math.IsInf(c.Simulated+c.Live, 1) {
+		if !math.IsInf(c.factor(), 1) {
 			ratio = fmt.Sprintf("%.2f", c.Simulated/c.Live)
 		}
 		if c.agrees() {
