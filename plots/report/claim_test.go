@@ -76,7 +76,7 @@ func TestFailedSideRulesAndConfirmationsStandApartFromTheVerdict(t *testing.T) {
 	}
 	page := string((&Report{Claims: collectClaims([]*Scenario{s})}).Markdown())
 	for _, want := range []string{
-		"| **refuted** in one part<br>False: Another part. | share: **0.5** ([a](a.toml)) |\n",
+		"| **refuted** in one part<br>False: Another part. | Another part. share: **0.5** ([a](a.toml)) |\n",
 		"| E4 | A false side rule. | refuted | [a](a.toml) |\n",
 		"4 of 5 kept their verdict.",
 		"| E4 | A lucky side rule. | holds | refuted | [a](a.toml) |\n",

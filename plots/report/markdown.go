@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"raftzab"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -28,7 +29,7 @@ Introductions to Raft make these statements about Raft and ZooKeeper. Each part 
 - **Refuted:** a part is false even in that case. The verdict names this part.
 - **Undecided:** chance could explain the data.
 
-Numbers have their 95 % interval. ` + r.productVersions() + `
+Numbers have their 95 % interval.` + r.productVersions() + `
 [report.html](report.html) has all rules with their numbers, and [Verdicts](` + linkPrefix(out, filepath.Dir(r.files)) + "docs/verdicts.md) explains them. `raftzab report`" + ` writes this page.
 `)
 	var notMeasured []string
@@ -100,11 +101,11 @@ func (w *claimsWriter) claimRow(c *Claim) []string {
 	return []string{"**" + c.ID + "** " + c.Says, tableCell(append([]string{verdict}, c.But...)), tableCell(evidence)}
 }
 
-// evidence returns the deciding number of a rule and the link to its scenario. If the number has no
-// description, the sentence of the rule comes first.
+// evidence returns the deciding number of a rule and the link to its scenario. The sentence of the rule
+// comes first if the number has no description, or if the user wrote the rule.
 func (w *claimsWriter) evidence(p *Part) string {
 	var words []string
-	if p.Number == "" {
+	if p.Number == "" || !slices.Contains(raftzab.ScenarioNames(), p.Scenario) {
 		words = append(words, p.Says)
 	}
 	if p.Main && len(p.Numbers) > 0 {
@@ -233,5 +234,5 @@ func (r *Report) productVersions() string {
 	if names == nil {
 		return ""
 	}
-	return "Live results are of these versions: " + strings.Join(names, ", ") + "."
+	return " Live results are of these versions: " + strings.Join(names, ", ") + "."
 }

@@ -168,7 +168,7 @@ func TestPageShowsTheResults(t *testing.T) {
 	claims := string(r.Markdown())
 	for _, want := range []string{
 		"may not be enough. | **holds with a limit**<br>Limit: at night.<br>Not run: other. | Zab is slow. ([small](",
-		"steps down by itself. | **refuted**<br>False: Somebody leads. | share of trials: **0.25** [0.1235, 0.5] ([small](",
+		"steps down by itself. | **refuted**<br>False: Somebody leads. | Somebody leads. share of trials: **0.25** [0.1235, 0.5] ([small](",
 		"These results have no data on R2, R4,",
 	} {
 		if !strings.Contains(claims, want) {
