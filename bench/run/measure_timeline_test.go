@@ -33,7 +33,7 @@ func TestATimelineHasEveryWindowOfTheFirstTrial(t *testing.T) {
 		if m.Trial != 0 || m.Server != i%5+1 || m.At != results.Number(50*(i/5)) {
 			t.Fatalf("%d: trial %d, server %d at %v ms", i, m.Trial, m.Server, m.At)
 		}
-		complete := i < len(all)-5 // the trial ends during the last window
+		complete := i < len(all)-5                                                                  // the trial ends during the last window
 		if n := m.Acknowledged + m.Refused + m.Unknown + m.Unanswered; complete && n < 2 || n > 3 { // one write per 20 ms, in a window of 50 ms
 			t.Errorf("%v ms, server %d: %d writes", m.At, m.Server, n)
 		}
