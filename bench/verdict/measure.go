@@ -153,6 +153,13 @@ func (m *Measure) Trials(d *Data, s *Series) metric.Sample {
 	return nil
 }
 
+// Spreads reports whether the measure summarises the numbers of single trials, as a median does. The result is
+// false for a share, a sum and a ratio.
+func (m *Measure) Spreads() bool {
+	x, ok := m.kind.(Statistic)
+	return ok && x.typical && x.wilson == nil
+}
+
 // Sample returns the value of the expression in each trial of a series. The expression must be a column.
 func (m *Measure) Sample(d *Data, s *Series) (metric.Sample, error) {
 	got, err := m.runProgram(d, s, 0)

@@ -108,7 +108,7 @@ type problem struct {
 // planOf returns the plan of a scenario. It returns an error if the trials for the estimate pass a limit or
 // are interrupted.
 func planOf(ctx context.Context, s *scenario.Scenario) (plan, error) {
-	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{}, Skipped: nonNilCopy(s.Skipped()), Figures: describeFigures(runner.Figures(s)), Warnings: problemsIn(slices.Concat(s.Warnings(), s.Advice()))}
+	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{}, Skipped: nonNilCopy(s.Skipped()), Figures: describeFigures(s.Figures()), Warnings: problemsIn(slices.Concat(s.Warnings(), s.Advice()))}
 	p.Inputs, p.inputs = describeInputs(s.Inputs()), s.Inputs()
 	for i := range s.Cells {
 		cell := &s.Cells[i]

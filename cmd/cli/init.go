@@ -14,7 +14,6 @@ import (
 	texts "raftzab"
 	"raftzab/internal/exit"
 	"raftzab/internal/registry"
-	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
 )
 
@@ -71,7 +70,7 @@ func starterFiles(name string) (map[string]string, error) {
 	}
 	files := map[string]string{"": string(all[0].Text)}
 	maps.Copy(files, all[0].Tables)
-	for _, f := range runner.Figures(all[0]) {
+	for _, f := range all[0].Figures() {
 		if f.Published != "" {
 			text, err := fs.ReadFile(texts.Scenarios, f.Published)
 			if err != nil {

@@ -14,6 +14,7 @@ import (
 	"raftzab/internal/exit"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
+	"raftzab/internal/store"
 	"raftzab/plots/marks"
 	"raftzab/results"
 )
@@ -28,7 +29,8 @@ DIR is the folder of a scenario or a folder of such folders. If data files are m
 stay as they are. A figure that you have edited is not replaced: rename or delete it first.
 
 With --scenario it draws the figures that a scenario file has now. So you can change [[figure]] sections and labels
-without running anything again. Later calls of plot draw the same figures.
+without running anything again. Later calls of plot draw the same figures. The flag is not needed for NAME.toml in the
+current folder, if you have edited that file after the last drawing and it still describes the same trials.
 
 Without DIR it draws your own results, results/*. If there are none, it reads the reference results and writes
 their figures into results/NAME/figures; results/reference does not change.
@@ -52,7 +54,12 @@ their figures into results/NAME/figures; results/reference does not change.
 				if len(args) == 0 {
 					r.Into = filepath.Join(runner.OwnResults, filepath.Base(dir))
 				}
-				if err := useScenarioFigures(&r, scenario, len(dirs) > 1); err != nil {
+				path, several := scenario, len(dirs) > 1
+				if edited := editedScenario(dir); path == "" && edited != "" {
+					fmt.Fprintf(cmd.ErrOrStderr(), "%s: %s was edited, so its figures are drawn\n", dir, edited)
+					path, several = edited, false
+				}
+				if err := useScenarioFigures(&r, path, several); err != nil {
 					return err
 				}
 				written, err := runner.Draw(r)
@@ -77,6 +84,25 @@ their figures into results/NAME/figures; results/reference does not change.
 	}
 	cmd.Flags().StringVar(&scenario, "scenario", "", "scenario `file` whose figures and labels are drawn; or a folder of scenarios")
 	return cmd
+}
+
+// editedScenario returns the scenario file in the current folder from which the results in dir were made, if its
+// figures or texts were edited after the last drawing. Otherwise it returns "".
+func editedScenario(dir string) string {
+	d, err := results.Describe(dir)
+	if err != nil {
+		return ""
+	}
+	path := filepath.Base(d.Manifest.Scenario) + ".toml"
+	file, err1 := os.Stat(path)
+	drawn, err2 := os.Stat(filepath.Join(dir, store.Summary))
+	if err1 != nil || err2 != nil || !file.ModTime().After(drawn.ModTime()) {
+		return ""
+	}
+	if text, err := os.ReadFile(path); err != nil || !scenario.Alike(text, []byte(d.Manifest.Text)) {
+		return ""
+	}
+	return path
 }
 
 // useScenarioFigures makes the request r draw the figures of the scenario at path. The path can also be a

@@ -49,7 +49,7 @@ var singleColumnExpr = regexp.MustCompile(`^(\w+)$|^(?:[\d.]+ ?\* ?)?\w{3,}\([^(
 // These are the numbers of the default figures of a workload, none of which can stand for the others.
 func tableExpressions(s *scenario.Scenario) (all []string, numRequired int) {
 	var texts []string
-	for _, f := range runner.Figures(s) {
+	for _, f := range s.Figures() {
 		texts = append(append(texts, f.Y), f.Measures...)
 	}
 	ofFigures := len(texts)

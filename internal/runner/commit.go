@@ -45,7 +45,7 @@ func (sr *scenarioRun) draw(dir string) (written []string, err error) {
 	if limit.CheckMemory(sr.rowBytes) != nil {
 		return nil, fmt.Errorf("%w: there is no room for %s of rows in one piece; %s", limit.ErrMemory, limit.FormatBytes(sr.rowBytes), fewerRows)
 	}
-	return marks.Draw(marks.Request{Dir: dir, Scenario: sr.s.Text, Beside: sr.scenarioFS})
+	return marks.Draw(marks.Request{Dir: dir, Scenario: sr.s.Text, Beside: sr.scenarioFS, Warn: sr.warnAbout(sr.s)})
 }
 
 // writeFailure wraps an error from writing results with advice on how to continue.
@@ -58,6 +58,7 @@ func (j *job) refreshOutputs(s *scenario.Scenario) error {
 	dir := j.dirOf(s)
 	j.written[s.Name] = dir
 	if r := drawRequest(s, dir); !r.Drawn() {
+		r.Warn = j.warnAbout(s)
 		switch _, err := Draw(r); {
 		case errors.Is(err, fs.ErrNotExist) && !HasManifest(dir): // the folder has only a journal
 			return nil

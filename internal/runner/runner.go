@@ -183,7 +183,7 @@ func (j *job) dirOf(s *scenario.Scenario) string { return filepath.Join(j.Out, s
 
 // lock locks the results folder of a scenario. It fails if the run would overwrite a file of the user.
 func (j *job) lock(s *scenario.Scenario) (*store.Run, error) {
-	return store.Begin(j.dirOf(s), dataFiles(s), Figures(s), func(line string) { fmt.Fprintf(j.Log, "%s: %s\n", s.Name, line) })
+	return store.Begin(j.dirOf(s), dataFiles(s), s.Figures(), func(line string) { fmt.Fprintf(j.Log, "%s: %s\n", s.Name, line) })
 }
 
 // announce logs why the scenarios run and how long they will take. It warns if other programs would disturb

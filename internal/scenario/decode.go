@@ -105,6 +105,10 @@ func (d *decoder) decodeValue(n *node, v reflect.Value, f field, section, path s
 			d.fail(n, path, "%s is not a list of sections; write [[%s]] and its keys below it", n.describe(), path)
 			return
 		}
+		if _, isTable := n.value.(*table); isTable && section == "figure.names" {
+			d.fail(n, path, "lists the names of servers; for the labels of series write rename instead of names")
+			return
+		}
 		if !ok {
 			d.fail(n, path, "%s is not a list; %s", n.describe(), suggestFix(n, v, f))
 			return
@@ -113,8 +117,29 @@ func (d *decoder) decodeValue(n *node, v reflect.Value, f field, section, path s
 		for i, c := range list {
 			d.decodeValue(c, v.Index(i), f, section, element(path, i))
 		}
+	case v.Kind() == reflect.Map:
+		d.decodeMap(n, v, f, path)
 	default:
 		d.decodeScalar(n, v, f, path)
+	}
+}
+
+// decodeMap decodes a table of texts whose names the user chooses.
+func (d *decoder) decodeMap(n *node, v reflect.Value, f field, path string) {
+	t, ok := n.value.(*table)
+	if !ok {
+		d.fail(n, path, "%s is not a table; write for instance %s", n.describe(), exampleOf(f))
+		return
+	}
+	v.Set(reflect.MakeMap(v.Type()))
+	for _, name := range t.names {
+		if inner, dotted := t.nodes[name].value.(*table); dotted && len(inner.names) > 0 {
+			d.fail(t.nodes[name], path, "is a table, not a text; a name with a dot needs quotes, as in %q", name+"."+inner.names[0])
+			continue
+		}
+		text := reflect.New(v.Type().Elem()).Elem()
+		d.decodeScalar(t.nodes[name], text, field{name: strconv.Quote(name), typ: text.Type(), example: f.example[strings.Index(f.example, `"`) : len(f.example)-2]}, path)
+		v.SetMapIndex(reflect.ValueOf(name), text)
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"raftzab/internal/limit"
 	"raftzab/internal/measured"
 	"raftzab/internal/safety"
+	"raftzab/plots/figure"
 )
 
 func TestTheReferenceHasAllLimits(t *testing.T) {
@@ -39,6 +40,9 @@ func TestTheReferenceHasAllLimits(t *testing.T) {
 	row("`workload.rate`", "at most %v per second", int(maxRate))
 	row("`workload.skew`", "at most %v", maxSkew)
 	row("`bandwidth`", "at least %v bits per second, or 0", minBandwidth)
+	row("`width`, `height` of a figure", "%v to %v in; the width at least %v times the font size", figure.MinInches, figure.MaxInches, figure.MinWidthInLetters)
+	row("`font_size`", "%v to %v points", figure.MinFontSize, figure.MaxFontSize)
+	row("an end of an axis", "at most %g from 0", figure.MaxAxisEnd)
 	row("`cpu.quota`", "at least %v cores", minQuota)
 	var walk func(t reflect.Type, section string)
 	walk = func(t reflect.Type, section string) {

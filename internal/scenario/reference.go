@@ -29,6 +29,9 @@ func writeSection(b *strings.Builder, t reflect.Type, title, doc string) {
 			inner = append(inner, f)
 			continue
 		}
+		if t == figureType && len(f.index) > 1 { // [style] lists this key
+			continue
+		}
 		meaning, defaultText := splitDoc(f)
 		fmt.Fprintf(b, "%s| `%s` | %s | %s | %s |\n", head, f.name, valueType(f), defaultText, meaning)
 		head = ""
@@ -82,6 +85,10 @@ func valueType(f field) string {
 		return "list of lists of servers"
 	case reflect.TypeFor[[]string]():
 		return "list of names"
+	case reflect.TypeFor[[]float64]():
+		return "two numbers"
+	case reflect.TypeFor[map[string]string]():
+		return "table of texts"
 	}
 	switch {
 	case f.oneof != nil:

@@ -35,7 +35,7 @@ func Rules(path string, text []byte) ([]*verdict.Rule, error) {
 // the file, regardless of flags. If flags select or change cells, compileRules expands the file again without
 // flags.
 func (f *source) compileRules(o Options) {
-	if len(f.r.errors) > 0 || len(f.expansion.doc.Verdicts)+len(f.expansion.doc.Claims)+len(f.expansion.doc.Figures) == 0 {
+	if len(f.r.errors) > 0 || len(f.expansion.doc.Verdicts)+len(f.expansion.doc.Claims)+len(f.expansion.doc.Figures) == 0 && !f.expansion.hasStyle() {
 		return
 	}
 	x := f.expansion
@@ -57,6 +57,9 @@ func (f *source) compileRules(o Options) {
 		for _, p := range fig.Check(scope) {
 			f.r.add(x.originOf(join(path, p.Key), -1), "%s", p.Text)
 		}
+		for _, p := range fig.Ignored() {
+			f.r.warn(x.originOf(join(path, p.Key), -1), p.Text)
+		}
 		if fig.Published != "" && !f.fromManifest {
 			if _, err := fs.Stat(raftzab.Beside(f.path), fig.Published); err != nil {
 				f.r.add(x.originOf(path+".published", -1), "the file %s does not exist; put it into the scenario's folder", fig.Published)
@@ -65,6 +68,9 @@ func (f *source) compileRules(o Options) {
 		if slices.ContainsFunc(x.doc.Figures[:i], func(o figure.Figure) bool { return o.Name == fig.Name }) {
 			f.r.add(x.originOf(path+".name", -1), "%q is listed twice; give each figure its own name", fig.Name)
 		}
+	}
+	if len(f.r.errors) == 0 && !f.fromManifest && x.hasStyle() {
+		x.checkStyle()
 	}
 	for i, v := range x.doc.Verdicts {
 		path := element("verdict", i)

@@ -52,7 +52,7 @@ var allowedImports = map[string][]string{
 	"plots":           {".", "results", "bench/metric", "plots/marks"},
 	"plots/marks":     {"results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary", "internal/catalog", "internal/store"},
 	"plots/summary":   {"results", "bench/metric", "internal/analysis"},
-	"plots/figure":    {"internal/effective", "internal/catalog", "results", "bench/metric", "bench/verdict"},
+	"plots/figure":    {"internal/effective", "internal/spelling", "internal/catalog", "results", "bench/metric", "bench/verdict"},
 	"plots/browser":   {},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},

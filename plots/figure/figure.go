@@ -6,6 +6,7 @@
 package figure
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"regexp"
@@ -47,12 +48,13 @@ type Figure struct {
 	Expected  string   `toml:"expected,omitempty" example:"\"split_votes()\""`
 	Published string   `toml:"published,omitempty" example:"\"raft-figure16.csv\""`
 	Names     []string `toml:"names,omitempty" example:"[\"Oregon\", \"Ireland\", \"Tokyo\"]"`
+	Style
 }
 
 // Docs describes the keys of a figure, for the key reference.
 var Docs = map[string]string{
 	"name":    "name of its files; letters, digits and hyphens",
-	"title":   "short description of the figure; its caption begins with it",
+	"title":   "short description of the figure; its caption begins with it; default: the title of the scenario",
 	"caption": "a few sentences after the title, at most 60 words with it; n and the main conditions are added automatically",
 	"mark":    "type of the figure; see [Figures](../figures.md#marks)",
 	"x": "line: the swept key on the horizontal axis. dots, phases, table: what the rows show, for " +
@@ -67,8 +69,8 @@ var Docs = map[string]string{
 		"everything that varies and is not shown elsewhere",
 	"panel":    "one panel for each value of this: system, mode, case or a swept key; default: one panel",
 	"where":    "condition on system, mode, case and swept keys; only cells that meet it are drawn; default: all cells",
-	"x_scale":  "scale of the horizontal axis of a line; default: logarithmic if the values span more than a factor of 30",
-	"y_scale":  "scale of the axis with the numbers; default: as for x_scale",
+	"x_scale":  "line, dots, cdf, visibility: scale of the horizontal axis; default: logarithmic if the values span more than a factor of 30",
+	"y_scale":  "line, dots, cdf: scale of the axis with the numbers. visibility: \"log\" shows the reads that miss the write. Default: as for x_scale",
 	"expected": "line: expression for the theoretical value; it is drawn as a line. split_votes() is the share of elections with a split vote, for raft and etcd without prevote",
 	"published": "line, cdf: a CSV file in the scenario's folder with published values, drawn as crosses. Its " +
 		"columns: the value that tells the series apart, x, and y",
@@ -79,6 +81,7 @@ var Docs = map[string]string{
 type File struct {
 	Figures []Figure `toml:"figure"` // If empty, Default chooses the figures.
 	Cases   []Case   `toml:"case"`
+	Style   Style    `toml:"style,omitempty"`
 }
 
 // A Case maps the name of a case to the label that figures show.
@@ -87,18 +90,27 @@ type Case struct {
 	Label string `toml:"label,omitempty"`
 }
 
-// Read parses the figures and case labels from the text of a scenario.
+// Read parses the figures, their style and the case labels from the text of a scenario. A figure without a title
+// gets the title of the scenario.
 func Read(text string) (f File, err error) {
-	if _, err := toml.Decode(text, &f); err != nil {
+	var scenario struct {
+		File
+		Title string `toml:"title"`
+	}
+	if _, err := toml.Decode(text, &scenario); err != nil {
 		return File{}, fmt.Errorf("cannot read the scenario: %w", err)
 	}
-	return f, nil
+	for i := range scenario.Figures {
+		scenario.Figures[i].Title = cmp.Or(scenario.Figures[i].Title, scenario.Title)
+	}
+	return scenario.File, nil
 }
 
 // Strip removes figures and descriptive texts from a parsed scenario. The removed parts affect neither the
 // run nor the verdicts.
 func Strip(tree map[string]any) {
 	delete(tree, "figure")
+	delete(tree, "style")
 	delete(tree, "title")
 	delete(tree, "question")
 	cases, _ := tree["case"].([]map[string]any)
@@ -196,6 +208,25 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 	return problems
 }
 
+// Ignored returns the keys of f that its mark ignores. They are no errors, because earlier versions accepted
+// them.
+func (f *Figure) Ignored() (problems []Problem) {
+	for _, k := range []struct {
+		key, value string
+		marks      []string
+	}{
+		{"x_scale", f.XScale, []string{Line, Dots, CDF, Visibility}},
+		{"y_scale", f.YScale, []string{Line, Dots, CDF, Visibility}},
+		{"expected", f.Expected, []string{Line}},
+		{"published", f.Published, []string{Line, CDF}},
+	} {
+		if k.value != "" && !slices.Contains(k.marks, f.Mark) {
+			problems = append(problems, Problem{k.key, fmt.Sprintf("has no effect on the mark %s; remove it, or choose one of %s", f.Mark, strings.Join(k.marks, ", "))})
+		}
+	}
+	return problems
+}
+
 // hasOwnData reports whether the figure needs a separate data file instead of the trial rows.
 func (f *Figure) hasOwnData() bool {
 	return f.Mark == Timeline || f.Mark == Rate || f.Mark == Visibility
@@ -207,6 +238,14 @@ func (f *Figure) expressions() []string {
 		return []string{f.Y}
 	}
 	return f.Measures
+}
+
+// measureLabel returns the label of expression i.
+func (f *Figure) measureLabel(i int) string {
+	if i < len(f.Labels) {
+		return f.Labels[i]
+	}
+	return axisLabel(f.expressions()[i])
 }
 
 // sweptKeys returns the keys that the scenario sweeps.

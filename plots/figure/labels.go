@@ -59,6 +59,13 @@ func axisLabel(expression string) string {
 	return expression
 }
 
+var timeExpression = regexp.MustCompile(`^((median|mean|min|max|quantile|where)\()*[a-z0-9_.]+_ms\b[^*/]*$`)
+
+// isMilliseconds reports whether an expression with the given label gives a time in milliseconds.
+func isMilliseconds(expression, label string) bool {
+	return strings.HasSuffix(label, "(ms)") || timeExpression.MatchString(expression)
+}
+
 // valueName returns the label of a dimension's value for a legend, a row or a panel title.
 func (s *Source) valueName(key, value string) string {
 	switch key {

@@ -86,13 +86,26 @@ func (m *measurer) pointValues(series *verdict.Series) (all []verdict.Value, exp
 const FewTrials = 10
 
 // singleTrials returns the uncensored values of a point with n trials. It returns nil unless n is at least 2
-// and less than FewTrials.
+// and less than FewTrials. A share has no single values, because they would all be 0 or 1.
 func (m *measurer) singleTrials(series *verdict.Series, n int) []float64 {
-	if n < 2 || n >= FewTrials {
+	if n < 2 || n >= FewTrials || !m.measures[0].Spreads() {
 		return nil
 	}
 	sample := m.measures[0].Trials(&m.s.rows, series)
 	return sample[:len(sample)-sample.Censored()]
+}
+
+// percentiles returns the given percentiles of the trials of a point.
+func (m *measurer) percentiles(series *verdict.Series, wanted []float64) (values []float64) {
+	if wanted == nil {
+		return nil
+	}
+	if sample := m.measures[0].Trials(&m.s.rows, series); len(sample) > 0 {
+		for _, p := range wanted {
+			values = append(values, sample.Quantile(p/100))
+		}
+	}
+	return values
 }
 
 func (m *measurer) sample(series *verdict.Series) (metric.Sample, error) {

@@ -1,10 +1,10 @@
 package figure
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"image/color"
 	"slices"
 	"strings"
 
@@ -21,9 +21,11 @@ type Source struct {
 	scope verdict.Scope
 	rows  verdict.Data
 	looks map[string]results.Look // looks of the systems that are not built in
+
+	planned bool // Leaders and roles are all possible values, and not those in the trials.
 }
 
-// NewSource returns a Source for d. The argument file provides the labels of the cases.
+// NewSource returns a Source for d. The argument file provides the labels of the cases and the [style] section.
 func NewSource(d *results.Data, file File) *Source {
 	s := &Source{Data: d, file: file, scope: ScopeOf(d), looks: ownLooks(d.Manifest.Cells)}
 	s.scope.Watched = false // Command-line flags may have excluded cells that figures need.
@@ -77,6 +79,9 @@ type Panel struct {
 	Rows   []string `json:",omitempty"` // row labels, indexed by Point.X; nil for line and cdf figures
 	Parts  []string `json:",omitempty"` // labels of Point.Values in phases figures and tables
 	Series []Series
+
+	Milliseconds bool          `json:",omitempty"` // The values are times in milliseconds.
+	PartColors   []*color.RGBA `json:"-"`          // colours that the style gives to Parts; nil for the default
 }
 
 // A Series is a set of points that are drawn in the same style.
@@ -90,6 +95,11 @@ type Series struct {
 	Sample       metric.Sample `json:"-"`          // values of a cdf figure
 	Key          string        `json:",omitempty"` // raw scenario values that distinguish the series
 	Look         results.Look  `json:",omitzero"`  // set only if the system is not built in
+	Color        *color.RGBA   `json:",omitempty"` // colour from the style of the figure, or nil
+	Rank         []int         `json:"-"`          // The key order sorts series by this list.
+	Varied       bool          `json:",omitempty"` // The system has series with other keys.
+	OnlyMode     bool          `json:",omitempty"` // Label names the mode and nothing else.
+	Disturbed    int           `json:",omitempty"` // number of trials that other work on the machine disturbed
 }
 
 // A Point holds the values of a series in one row or at one position on the horizontal axis.
@@ -98,6 +108,9 @@ type Point struct {
 	Values   []verdict.Value
 	Expected *float64  `json:",omitempty"` // theoretical value
 	Trials   []float64 `json:",omitempty"` // uncensored values of single trials, if there are few (line and dots)
+	Band     []float64 `json:",omitempty"` // the two percentiles that the key band asks for; +Inf if censored
+
+	Disturbed int `json:",omitempty"` // number of trials that other work on the machine disturbed
 }
 
 // A layout states which dimensions of the cells select the panel, the position on the horizontal axis, and
@@ -172,10 +185,14 @@ func (f *Figure) layoutOf(cells []*verdict.Cell, keys []string) layout {
 
 // valuesOf returns the distinct values of a dimension in the trials of a cell.
 func (s *Source) valuesOf(c *verdict.Cell, key string) (all []string) {
-	switch key {
-	case "leader":
+	switch {
+	case key == "leader" && s.planned:
+		return possibleLeaders(s.settingsOf(c))
+	case key == "role" && s.planned:
+		return []string{"leader", "follower", "candidate", "observer"}
+	case key == "leader":
 		return s.rows.Distinct(c, key, false)
-	case "role":
+	case key == "role":
 		return s.rows.Distinct(c, key, true)
 	}
 	return []string{dimensionValue(c, key)}
@@ -188,11 +205,13 @@ type placement struct {
 	by       []string
 	mode     string
 	series   *verdict.Series
+
+	disturbed int // number of disturbed trials in the cells
 }
 
 // placements assigns cells to panels, series and points. The result is in cell order.
 func (s *Source) placements(cells []*verdict.Cell, l layout) (all []placement) {
-	seen := map[string]bool{}
+	index := map[string]int{}
 	for _, c := range cells {
 		shown := func(o *verdict.Cell) bool {
 			return slices.Contains(cells, o) && (o.System != c.System || catalog.IsModel(o.System, o.Mode) == catalog.IsModel(c.System, c.Mode))
@@ -202,10 +221,10 @@ func (s *Source) placements(cells []*verdict.Cell, l layout) (all []placement) {
 		expand = func(p placement, keys []string) {
 			if len(keys) == 0 {
 				id := strings.Join(append([]string{c.System, p.panel, p.x}, p.by...), "\x00")
-				if !seen[id] {
-					seen[id] = true
-					all = append(all, p)
+				if _, seen := index[id]; !seen {
+					index[id], all = len(all), append(all, p)
 				}
+				all[index[id]].disturbed += s.disturbedIn(c)
 				return
 			}
 			for _, v := range s.valuesOf(c, keys[0]) {
@@ -267,16 +286,19 @@ func (s *Source) Panels(f *Figure) (panels []Panel, err error) {
 	if l.x == "system" {
 		slices.SortStableFunc(placements, func(a, b placement) int { return catalog.Compare(a.series.System, b.series.System) })
 	}
+	if f.Order != nil {
+		slices.SortStableFunc(placements, func(a, b placement) int { return slices.Compare(s.placeRank(f, l, a), s.placeRank(f, l, b)) })
+	}
 	groups := [][]string{f.expressions()} // one group of expressions per panel
 	if f.Mark == Line || f.Mark == Dots || f.Mark == CDF {
 		groups = slices.Collect(slices.Chunk(f.expressions(), 1))
 	}
 	for i, group := range groups {
 		labels := make([]string, len(group))
-		for j, text := range group {
-			labels[j] = axisLabel(text)
-			if f.Labels != nil {
-				labels[j] = f.Labels[i+j]
+		for j := range group {
+			labels[j] = f.measureLabel(i + j)
+			if f.Mark == Phases {
+				labels[j] = f.labelOf(f.phaseTerm(j))
 			}
 		}
 		some, err := s.buildPanels(f, l, placements, group, labels)
@@ -289,15 +311,29 @@ func (s *Source) Panels(f *Figure) (panels []Panel, err error) {
 	return panels, nil
 }
 
+// placeRank returns the list by which the key order sorts the panel and the row of a placement.
+func (s *Source) placeRank(f *Figure, l layout, p placement) (rank []int) {
+	if p.panel != "" {
+		rank = f.rankOf(s.termOf(f, l.panel, p.panel))
+	} else {
+		rank = f.rankOf()
+	}
+	if p.x != "" && f.Mark != Line {
+		return append(rank, f.rankOf(s.termOf(f, l.x, p.x))...)
+	}
+	return append(rank, f.rankOf()...)
+}
+
 // Placed is a cell together with its panel and series in a figure. The type is used for captions, and for
 // marks that read a separate data file.
 type Placed struct {
 	Cell   *results.Cell
 	Panel  string
 	Series Series
+	Title  string // names the panel, the system and the series, but not the mode
 }
 
-// Placed returns the cells of a figure. They are sorted by system, in the order of the legend.
+// Placed returns the cells of a figure. They are sorted by the key order, and then by system.
 func (s *Source) Placed(f *Figure) (all []Placed, err error) {
 	cells, err := s.cellsOf(f)
 	if err != nil {
@@ -309,11 +345,18 @@ func (s *Source) Placed(f *Figure) (all []Placed, err error) {
 		at := slices.IndexFunc(s.scope.Cells, func(o verdict.Cell) bool { return o.String() == c.String() })
 		cell := &s.Data.Manifest.Cells[at]
 		for _, p := range s.placements([]*verdict.Cell{c}, l) {
-			series := Series{System: c.System, Mode: c.Mode, Label: s.seriesLabel(f, l, p, placements), Key: p.seriesKey(l), Look: s.looks[c.System]}
-			all = append(all, Placed{cell, s.panelTitle(l, p, nil, f), series})
+			series := s.newSeries(f, l, p, placements)
+			series.Rank, series.Disturbed = append(s.placeRank(f, l, p), series.Rank...), p.disturbed
+			all = append(all, Placed{cell, s.panelTitle(l, p, nil, f), series, s.placedTitle(f, l, p, placements)})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Placed) int { return catalog.Compare(a.Cell.System, b.Cell.System) })
+	series := make([]*Series, len(all))
+	for i := range all {
+		series[i] = &all[i].Series
+	}
+	numberVariants(series)
+	slices.SortStableFunc(all, func(a, b Placed) int { return slices.Compare(a.Series.Rank, b.Series.Rank) })
 	return all, nil
 }
 
@@ -347,16 +390,19 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 		}
 	}
 	xAxis := axisOfKey(l.x, names)
+	matched := func(p placement) bool { return p.x != "" && !s.cellOf(p.series.System, p.mode).Uses(l.x) }
+	if l.x == "raft.election_timeout" && slices.ContainsFunc(placements, matched) {
+		xAxis.name = "Raft's " + xAxis.name
+	}
 	titles := map[string]int{}
 	for _, p := range placements {
-		x := Series{System: p.series.System, Mode: p.mode, Key: p.seriesKey(l), Look: s.looks[p.series.System], Constant: f.Mark == Line && p.x == ""}
-		x.Unforwarded = f.Mark == Line && ignoresWriters(s.cellOf(x.System, x.Mode), p.series.Cell)
-		point := Point{X: xAxis.place(p.x)}
+		var sample metric.Sample
+		point := Point{X: xAxis.place(p.x), Disturbed: p.disturbed}
 		if real := etcdTimeout(p.series.System, p.series.Cell); real != "" && p.x != "" && lastPart(l.x) == "election_timeout" {
 			point.X = xAxis.place(real)
 		}
 		if f.Mark == CDF {
-			x.Sample, err = m.sample(p.series)
+			sample, err = m.sample(p.series)
 		} else {
 			point.Values, point.Expected, err = m.pointValues(p.series)
 		}
@@ -367,18 +413,18 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 			return nil, err
 		}
 		if f.Mark == Line || f.Mark == Dots {
-			point.Trials = m.singleTrials(p.series, point.Values[0].N)
+			point.Trials, point.Band = m.singleTrials(p.series, point.Values[0].N), m.percentiles(p.series, f.Band)
 		}
 		at, ok := titles[p.panel]
 		if !ok {
 			at = len(panels)
 			titles[p.panel] = at
-			panels = append(panels, Panel{Title: s.panelTitle(l, p, labels, f), Axis: labels[0], XAxis: xAxis.name})
+			panels = append(panels, Panel{Title: s.panelTitle(l, p, labels, f), Axis: labels[0], XAxis: xAxis.name, Milliseconds: f.Mark == Phases || isMilliseconds(texts[0], labels[0])})
 		}
 		panel := &panels[at]
 		if f.Mark != Line && f.Mark != CDF {
 			panel.XAxis = ""
-			name := s.valueLabel(f, l.x, p.x)
+			name := f.labelOf(s.termOf(f, l.x, p.x))
 			if !slices.Contains(panel.Rows, name) {
 				panel.Rows = append(panel.Rows, name)
 			}
@@ -387,14 +433,20 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 		if len(texts) > 1 || f.Mark == Table || f.Mark == Phases {
 			panel.Parts = labels
 		}
+		for len(panel.PartColors) < len(texts) && f.Mark == Phases {
+			panel.PartColors = append(panel.PartColors, f.colorOf(f.phaseTerm(len(panel.PartColors))))
+		}
 		i := slices.IndexFunc(
 			panel.Series,
-			func(o Series) bool { return o.System == x.System && o.Mode == x.Mode && o.Key == x.Key },
+			func(o Series) bool { return o.System == p.series.System && o.Mode == p.mode && o.Key == p.seriesKey(l) },
 		)
 		if i < 0 {
-			i, x.Label = len(panel.Series), s.seriesLabel(f, l, p, placements)
-			panel.Series = append(panel.Series, x)
+			x := s.newSeries(f, l, p, placements)
+			x.Sample, x.Constant = sample, f.Mark == Line && p.x == ""
+			x.Unforwarded = f.Mark == Line && ignoresWriters(s.cellOf(x.System, x.Mode), p.series.Cell)
+			i, panel.Series = len(panel.Series), append(panel.Series, x)
 		}
+		panel.Series[i].Disturbed += p.disturbed
 		if f.Mark != CDF {
 			panel.Series[i].Points = append(panel.Series[i].Points, point)
 		}
@@ -402,82 +454,11 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 	return panels, nil
 }
 
-// sortSeries sorts series into legend order and their points by X. It also sets Variant, so that a series has
-// the same style in all panels.
-func sortSeries(panels []Panel) {
-	keys := map[string][]string{}
-	for _, p := range panels {
-		slices.SortStableFunc(p.Series, func(a, b Series) int {
-			return cmp.Or(catalog.Compare(a.System, b.System), cmp.Compare(b.Mode, a.Mode)) // sim before live
-		})
-		for i := range p.Series {
-			x := &p.Series[i]
-			x.Variant = slices.Index(keys[x.System], x.Key)
-			if x.Variant < 0 {
-				x.Variant = len(keys[x.System])
-				keys[x.System] = append(keys[x.System], x.Key)
-			}
-			slices.SortStableFunc(x.Points, func(a, b Point) int { return cmp.Compare(a.X, b.X) })
-		}
-	}
-}
-
-// seriesKey returns the values that distinguish series of the same system and mode.
-func (p *placement) seriesKey(l layout) string {
-	var parts []string
-	for i, key := range l.by {
-		if key != "system" && key != "mode" {
-			parts = append(parts, p.by[i])
-		}
-	}
-	return strings.Join(parts, ", ")
-}
-
-// valueLabel returns the label of a value in a row or a legend.
-func (s *Source) valueLabel(f *Figure, key, value string) string {
-	if key == "leader" {
-		names := f.Names
-		if names == nil {
-			names = Regions(s.Data)
-		}
-		if n := int(milliseconds(value)); n >= 1 && n <= len(names) {
-			return names[n-1]
-		}
-		if value == "0" {
-			return "no leader"
-		}
-		return "server " + value
-	}
-	return s.valueName(key, value)
-}
-
-// seriesLabel returns the legend text of a series. The text says how the series differs from the other series
-// of the same system.
-func (s *Source) seriesLabel(f *Figure, l layout, p placement, among []placement) string {
-	var parts []string
-	for i, key := range l.by {
-		differs := func(o placement) bool { return o.series.System == p.series.System && o.by[i] != p.by[i] }
-		uniform := key != "system" && (key != "mode" || l.x != "system") && !slices.ContainsFunc(among, differs)
-		if p.by[i] != "" && !uniform && (key != "mode" || p.by[i] != "sim" || l.x == "system") {
-			name := s.valueLabel(f, key, p.by[i])
-			if key == "raft.election_timeout" && !s.cellOf(p.series.System, p.mode).Uses(key) {
-				name = "matched to " + name
-			}
-			parts = append(parts, name)
-		}
-	}
-	showsSystem := l.x == "system" || l.panel == "system" || slices.Contains(l.by, "system")
-	if len(parts) == 0 || !showsSystem && catalog.IsModel(p.series.System, p.mode) {
-		parts = slices.Insert(parts, 0, s.cellOf(p.series.System, p.mode).Title())
-	}
-	return strings.Join(parts, ", ")
-}
-
 // panelTitle returns the title of a panel. The title says how the panel differs from the other panels.
 func (s *Source) panelTitle(l layout, p placement, labels []string, f *Figure) string {
 	var parts []string
 	if l.panel != "" && p.panel != "" {
-		parts = append(parts, s.valueLabel(f, l.panel, p.panel))
+		parts = append(parts, f.labelOf(s.termOf(f, l.panel, p.panel)))
 	}
 	if len(f.expressions()) > 1 && len(labels) == 1 && f.Mark != Table {
 		parts = append(parts, labels[0])

@@ -5,9 +5,7 @@ import (
 	"math"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
-	"time"
 
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -66,9 +64,25 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 	if len(where) > 0 {
 		c.addf("%s", strings.Join(where, ", "))
 	}
+	c.addf("%s", figure.MatchedNote(placed))
 	c.addf("%s", figure.EtcdNote(placed))
 	for _, note := range figure.ChangeNotes(placed) {
 		c.addf("%s", note)
+	}
+}
+
+// addDrawing adds sentences about how the chart was drawn.
+func (c *caption) addDrawing(p *chart) {
+	if b := p.f.Band; b != nil {
+		c.addf("Shaded: percentiles %g to %g of the trials", b[0], b[1])
+	}
+	for _, note := range p.notes {
+		c.addf("%s", note)
+	}
+	if p.hidden == 1 {
+		c.addf("1 value lies beyond the axes")
+	} else if p.hidden > 1 {
+		c.addf("%s values lie beyond the axes", formatCount(p.hidden))
 	}
 }
 
@@ -107,11 +121,8 @@ func delayOf(cells []results.Cell) (delay string) {
 func zabTimeout(cells []results.Cell) (timeout string) {
 	for i := range cells {
 		if cells[i].Protocol() == "zab" {
-			s := settingsOf(&cells[i])
-			tick, err1 := time.ParseDuration(s["zab.tick"])
-			limit, err2 := strconv.Atoi(s["zab.sync_limit"])
-			is := figure.Plain((time.Duration(limit) * tick).String())
-			if err1 != nil || err2 != nil || timeout != "" && timeout != is {
+			is := figure.ZabTimeout(cells[i].Settings)
+			if is == "" || timeout != "" && timeout != is {
 				return ""
 			}
 			timeout = is

@@ -1,6 +1,7 @@
 package marks
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -20,34 +21,43 @@ const maxMarkedSteps = 40
 // drawCDFs draws the cumulative distribution of each series. A curve with censored trials stays below 1 and
 // continues horizontally to the right edge.
 func drawCDFs(p *chart, published []cross) drawing {
-	var values []float64
+	var values, all, shares []float64
 	p.forEachSeries(func(s *figure.Series) {
-		values = append(values, s.Sample[0], s.Sample.Quantile(0.999))
-		if n := len(s.Sample) - s.Sample.Censored(); n > 0 {
-			values = append(values, s.Sample[n-1])
+		finished := s.Sample[:len(s.Sample)-s.Sample.Censored()]
+		if len(finished) > 0 {
+			values, all = append(values, finished[0], finished[len(finished)-1]), append(all, finished...)
+		}
+		for i := range finished {
+			shares = append(shares, float64(i+1)/float64(len(s.Sample)))
 		}
 	})
 	for _, r := range published {
 		values = append(values, r.x)
 	}
-	kind := p.f.XScale
-	xs := scaleOf(values, kind)
+	xLimits, yLimits := p.f.Limits()
+	p.reportHidden(xLimits, all)
+	p.reportHidden(yLimits, shares)
+	kind, _ := p.f.Scales()
+	xs := scaleWithin(values, kind, xLimits)
 	if xs.zero {
 		xs.low = xs.high / 1e4
 	}
-	xs = xs.withPadding(0.02, 0.03)
-	if !xs.log {
-		xs.low = 0
+	below := 0.0
+	if xs.log {
+		below = 0.02
 	}
-	ys := scale{high: 1}.withPadding(0, 0.02)
-	g := gridOf(p.panelTitles(), p.legend(lineAndMark), p.panels[0].Axis, "share of trials", p.panelHeight())
-	return g.toDrawing(func(i int) *plot.Plot {
+	xs = xs.withPadding(below, 0.03)
+	xs.seconds = p.panels[0].Milliseconds && inSeconds(p.panels[0].Axis, p.f.XLabel, values)
+	ys := scale{high: 1}.within(yLimits).withPadding(0, 0.02)
+	legend := append(p.legend(lineAndMark), p.keys(published)...)
+	g := p.grid(legend, xs.label(p.panels[0].Axis, p.f.XLabel), cmp.Or(p.f.YLabel, "share of trials"), p.panelHeight())
+	return p.toDrawing(&g, leastPanelHeight, func(i int) *plot.Plot {
 		pl := newPanel()
 		xs.applyTo(&pl.X, g.tileWidth()-30)
 		ys.applyTo(&pl.Y, 0)
-		pl.Add(gridLines(true, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(p.shading(xs), gridLines(true, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
-			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.position(a)), Y: y(b)} }
+			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.position(a)), Y: y(ys.position(b))} }
 			for j := range p.panels[i].Series {
 				p.drawCDF(c, &p.panels[i].Series[j], at)
 			}
@@ -72,12 +82,14 @@ func (p *chart) drawCDF(c draw.Canvas, s *figure.Series, at func(x, y float64) v
 		line = append(line, at(s.Sample[k], before), at(s.Sample[k], share))
 		corners, before = append(corners, at(s.Sample[k], share)), share
 	}
-	if len(line) > 0 {
-		line = append(line, vg.Point{X: c.Max.X, Y: line[len(line)-1].Y})
+	if line == nil { // All trials are censored, so the curve stays at 0.
+		line = []vg.Point{{X: c.Min.X, Y: at(0, 0).Y}}
+		corners = []vg.Point{{X: c.Center().X, Y: line[0].Y}}
 	}
-	c.StrokeLines(style.line, line)
+	last := line[len(line)-1]
+	strokeInside(c, style.line, append(line, vg.Point{X: max(c.Max.X, last.X), Y: last.Y}))
 	for i, corner := range corners {
-		if shown <= maxMarkedSteps || hasMarker(i, shown, s.Variant+slices.Index(shapes, style.marker.shape)) {
+		if isInside(c, corner) && (shown <= maxMarkedSteps || hasMarker(i, shown, s.Variant+slices.Index(shapes, style.marker.shape))) {
 			style.marker.draw(c, corner)
 		}
 	}

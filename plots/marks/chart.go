@@ -20,16 +20,33 @@ type chart struct {
 	panels  []figure.Panel
 	systems []string
 	live    []figure.Measured
+
+	scales      map[int]scale // results of valueScale
+	legendAt    placedLegend
+	spareHeight vg.Length // how much lower the drawing can become
+	hidden      int       // number of values beyond the ends of the axes
+	notes       []string  // sentences for the caption about how the data are drawn
+	warnings    []string
 }
 
 func newChart(f *figure.Figure, panels []figure.Panel) *chart {
-	p := &chart{f: f, panels: panels}
+	p := &chart{f: f, scales: map[int]scale{}}
+	p.setPanels(panels)
+	return p
+}
+
+func (p *chart) setPanels(panels []figure.Panel) {
+	p.panels = panels
 	p.forEachSeries(func(s *figure.Series) {
 		if !slices.Contains(p.systems, s.System) {
 			p.systems = append(p.systems, s.System)
 		}
 	})
-	return p
+}
+
+// warnf records that the figure differs from what its style asks for, or hides data.
+func (p *chart) warnf(format string, args ...any) {
+	p.warnings = append(p.warnings, fmt.Sprintf("figure %s: ", p.f.Name)+fmt.Sprintf(format, args...))
 }
 
 func (p *chart) forEachSeries(visit func(s *figure.Series)) {
@@ -71,17 +88,24 @@ type legendSampler func(s *figure.Series) (line, mark bool, mode string)
 func lineAndMark(s *figure.Series) (line, mark bool, mode string) { return true, true, s.Mode }
 func onlyMark(s *figure.Series) (line, mark bool, mode string)    { return false, true, s.Mode }
 
-// legend returns one entry per series, or nil if there would be fewer than two entries. A live series and its
-// simulated counterpart share one entry. The caption explains which markers are live.
+// legend returns one entry per series. A live series and its simulated counterpart share one entry. A single entry
+// is left out, unless the style asks for a legend or for labels.
 func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
-	p.forEachSeries(func(s *figure.Series) {
-		if p.hasCounterpart(s, "sim") && s.Label != "real" || slices.ContainsFunc(entries, func(e legendEntry) bool { return e.text == s.Label }) {
-			return
+	var all []*figure.Series
+	p.forEachSeries(func(s *figure.Series) { all = append(all, s) })
+	slices.SortStableFunc(all, func(a, b *figure.Series) int { return slices.Compare(a.Rank, b.Rank) })
+	for _, s := range all {
+		label := s.Label
+		if s.Points == nil { // Points carry the sign themselves.
+			label = withSign(label, s)
+		}
+		if p.hasCounterpart(s, "sim") && !s.OnlyMode && label == s.Label || slices.ContainsFunc(entries, func(e legendEntry) bool { return e.text == label }) {
+			continue
 		}
 		style := styleOf(s, p.systems)
 		line, mark, mode := sample(s)
 		style.marker.filled = mode == "live"
-		if s.Label == "real" || s.Label == "simulated" { // Use grey, because these labels name no system.
+		if s.OnlyMode && s.Color == nil && len(p.systems) > 1 { // Use grey, because the label names no system.
 			style.line.Color = darkGrey
 			style.marker = marker{darkGrey, circle, s.Mode == "live"}
 		}
@@ -89,7 +113,7 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 		if line {
 			width = 22
 		}
-		entries = append(entries, legendEntry{s.Label, width, func(c draw.Canvas, left, right, y vg.Length) {
+		entries = append(entries, legendEntry{label, width, func(c draw.Canvas, left, right, y vg.Length) {
 			if line {
 				c.StrokeLine2(style.line, left, y, right, y)
 			}
@@ -97,8 +121,8 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 				style.marker.draw(c, vg.Point{X: (left + right) / 2, Y: y})
 			}
 		}})
-	})
-	if len(entries) < 2 {
+	}
+	if len(entries) < 2 && p.f.Legend == "" && p.f.Rename == nil {
 		return nil
 	}
 	return entries
@@ -112,48 +136,25 @@ func (p *chart) panelHeight() vg.Length {
 	return 1.85 * vg.Inch
 }
 
-// axisName returns the label of the value axis, if all panels share the label. It returns "" if the panels
-// measure different things. The panel titles then name the measures.
-func (p *chart) axisName() string {
-	for _, o := range p.panels {
-		if o.Axis != p.panels[0].Axis {
-			return ""
+// shading returns the grey background of the range that the key shade sets on the horizontal axis.
+func (p *chart) shading(xs scale) plotterFunc {
+	return func(c draw.Canvas, pl *plot.Plot) {
+		if x, _ := pl.Transforms(&c); p.f.Shade != nil {
+			fillBox(c, paleGrey, x(xs.position(p.f.Shade[0])), x(xs.position(p.f.Shade[1])), c.Min.Y, c.Max.Y)
 		}
 	}
-	return p.panels[0].Axis
 }
 
-// axisValues returns the values that the axis of panel i must cover. The values come from all panels with the
-// same measure, so these panels get the same scale.
-func (p *chart) axisValues(i int) (all []float64) {
-	for _, o := range p.panels {
-		if o.Axis != p.panels[i].Axis {
-			continue
-		}
-		for _, s := range o.Series {
-			for _, x := range s.Points {
-				v := x.Values[len(x.Values)-1] // In a phases figure, the last value is the sum.
-				all = append(append(all, v.X), x.Trials...)
-				if v.Interval != nil {
-					all = append(all, v.Interval.Low, v.Interval.High)
-				}
-				if x.Expected != nil {
-					all = append(all, *x.Expected)
-				}
-			}
-		}
-	}
-	return all
-}
-
-// drawErrorBar draws an error bar with caps between two points.
+// drawErrorBar draws an error bar between two points. An end that is on the canvas gets a cap.
 func drawErrorBar(c draw.Canvas, style draw.LineStyle, from, to vg.Point) {
 	const tip = 1.8
-	c.StrokeLine2(style, from.X, from.Y, to.X, to.Y)
+	strokeInside(c, style, []vg.Point{from, to})
 	for _, at := range []vg.Point{from, to} {
-		if from.Y == to.Y {
+		switch {
+		case !isInside(c, at):
+		case from.Y == to.Y:
 			c.StrokeLine2(style, at.X, at.Y-tip, at.X, at.Y+tip)
-		} else {
+		default:
 			c.StrokeLine2(style, at.X-tip, at.Y, at.X+tip, at.Y)
 		}
 	}

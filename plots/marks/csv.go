@@ -50,6 +50,10 @@ func (p *chart) longTable() []byte {
 						panel.Title, s.Label, s.Mode, at, name, formatNumber(v.X), low, high, strconv.Itoa(v.N), strconv.Itoa(v.Censored),
 					))
 				}
+				for j, y := range x.Band {
+					v, name := x.Values[0], panel.Axis+", p"+formatNumber(p.f.Band[j])
+					w.Write(p.withVersion(s, panel.Title, s.Label, s.Mode, at, name, formatNumber(y), "", "", strconv.Itoa(v.N), strconv.Itoa(v.Censored)))
+				}
 			}
 		}
 	}
@@ -88,6 +92,17 @@ func formatNumber(x float64) string {
 func (p *chart) wideTable() []byte {
 	var rows [][]string
 	titled, several := len(p.panels) > 1, false
+	modes, disturbed := map[string]bool{}, false
+	p.forEachSeries(func(s *figure.Series) { modes[s.Mode], disturbed = true, disturbed || s.Disturbed > 0 })
+	withFacts := func(row []string, mode, count string) []string {
+		if len(modes) > 1 {
+			row = append(row, mode)
+		}
+		if disturbed {
+			row = append(row, count)
+		}
+		return row
+	}
 	for i := range p.panels {
 		for _, l := range lanesOf(&p.panels[i], false) {
 			row := []string{p.panels[i].Title, p.panels[i].Rows[int(l.x.X)], l.s.Label}
@@ -99,12 +114,13 @@ func (p *chart) wideTable() []byte {
 					row = append(row, text)
 				}
 			}
-			rows = append(rows, p.withVersion(l.s, row...))
+			rows = append(rows, withFacts(p.withVersion(l.s, row...), l.s.Mode, strconv.Itoa(l.x.Disturbed)))
 		}
 	}
 	var b bytes.Buffer
 	w := csv.NewWriter(&b)
-	for _, row := range append([][]string{p.withVersion(nil, append([]string{"", "", ""}, p.panels[0].Parts...)...)}, rows...) {
+	head := withFacts(p.withVersion(nil, append([]string{"", "", ""}, p.panels[0].Parts...)...), "mode", "disturbed trials (!)")
+	for _, row := range append([][]string{head}, rows...) {
 		if row[1] == row[2] {
 			row[2] = ""
 		}

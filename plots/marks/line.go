@@ -1,8 +1,11 @@
 package marks
 
 import (
+	"image/color"
+	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -21,6 +24,7 @@ type lineChart struct {
 	*chart
 	mixed          bool // The chart has both simulated and live series.
 	separateTheory bool
+	crowded        bool // Series would hide each other, so each is moved sideways.
 }
 
 func newLineChart(p *chart) lineChart {
@@ -29,7 +33,37 @@ func newLineChart(p *chart) lineChart {
 		sim, live = sim || s.Mode == "sim", live || s.Mode == "live"
 		with, without = with || hasTheory(s), without || !hasTheory(s)
 	})
-	return lineChart{p, sim && live, with && (without || sim && live)}
+	l := lineChart{chart: p, mixed: sim && live, separateTheory: with && (without || sim && live)}
+	for i := range p.panels {
+		for j, a := range p.panels[i].Series {
+			hides := func(b figure.Series) bool { return coincide(a.Points, b.Points, p.valueScale(i)) }
+			l.crowded = l.crowded || !l.mixed && !with && slices.ContainsFunc(p.panels[i].Series[:j], hides)
+		}
+	}
+	return l
+}
+
+// coincide reports whether the markers or intervals of two series overlap at most of their points.
+func coincide(a, b []figure.Point, ys scale) bool {
+	marker := 0.015 * (ys.position(ys.high) - ys.position(ys.low))
+	extent := func(x figure.Point) (low, high float64) {
+		v := x.Values[0]
+		low, high = ys.position(v.X)-marker, ys.position(v.X)+marker
+		if v.Interval != nil {
+			low, high = min(low, ys.position(v.Interval.Low)), max(high, ys.position(v.Interval.High))
+		}
+		return low, high
+	}
+	overlaps := 0
+	for _, x := range a {
+		if i := slices.IndexFunc(b, func(o figure.Point) bool { return o.X == x.X }); i >= 0 {
+			low, high := extent(x)
+			if otherLow, otherHigh := extent(b[i]); low <= otherHigh && otherLow <= high {
+				overlaps++
+			}
+		}
+	}
+	return 2*overlaps > min(len(a), len(b))
 }
 
 func hasTheory(s *figure.Series) bool {
@@ -55,35 +89,62 @@ func drawLines(p *chart, published []cross) drawing {
 			}
 		}
 	})
+	xLimits, yLimits := p.f.Limits()
+	p.reportHidden(xLimits, places)
+	p.reportHidden(yLimits, p.allValues())
 	l := newLineChart(p)
-	g := gridOf(p.panelTitles(), l.legend(), p.panels[0].XAxis, p.axisName(), p.panelHeight())
-	xs := scaleOf(places, p.f.XScale)
-	if !xs.log {
+	xs := scaleWithin(places, p.f.XScale, xLimits)
+	if !xs.log && !xs.cutLow && slices.Min(places) < xs.high {
 		xs.low = slices.Min(places)
 	}
-	xs = xs.withPadding(0.04, 0.04)
-	if !xs.zero {
-		slices.Sort(places)
-		xs.ticks = slices.Compact(places)
+	padding := 0.04
+	if l.crowded {
+		padding, p.notes = 0.06, append(p.notes, "Series are moved sideways")
 	}
-	return g.toDrawing(func(i int) *plot.Plot {
+	xs = xs.withPadding(padding, padding)
+	if !xs.zero && xLimits.Min == nil && xLimits.Max == nil {
+		xs.ticks = commonPlaces(places, xs)
+	}
+	xName := p.panels[0].XAxis
+	xs.seconds = strings.HasSuffix(xName, "(ms)") && inSeconds(xName, p.f.XLabel, places)
+	legend := append(l.legend(), p.keys(published)...)
+	g := p.grid(legend, xs.label(xName, p.f.XLabel), p.valueScale(0).label(p.axisName(), p.f.YLabel), p.panelHeight())
+	return p.toDrawing(&g, leastPanelHeight, func(i int) *plot.Plot {
 		pl := newPanel()
-		ys := scaleOf(p.axisValues(i), p.f.YScale).withPadding(0, 0.06)
-		if ys.log || l.mixed { // Keep the axis from hiding a marker.
+		ys := p.valueScale(i).withPadding(0, 0.06)
+		if ys.log || l.mixed || slices.Min(valuesOf(&p.panels[i])) < ys.low+0.02*(ys.high-ys.low) { // Keep the axis from hiding a marker.
 			ys = ys.withPadding(0.04, 0)
 		}
+		ys.cutLow = ys.cutLow || ys.log && !ys.zero // Intervals and theoretical values can leave the panel.
 		xs.applyTo(&pl.X, g.tileWidth()-30)
 		ys.applyTo(&pl.Y, 0)
-		pl.Add(gridLines(false, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(p.shading(xs), gridLines(false, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.position(a)), Y: y(ys.position(b))} }
-			l.drawPanel(c, p.panels[i].Series, at)
+			l.drawPanel(c, p.panels[i].Series, at, ys)
 			for _, r := range published {
 				r.draw(c, at(r.x, r.y))
 			}
 		}))
 		return pl
 	})
+}
+
+// commonPlaces returns the distinct places in rising order. Of two places that nearly coincide, it keeps the one
+// that more points have.
+func commonPlaces(places []float64, xs scale) (ticks []float64) {
+	points := map[float64]int{}
+	for _, x := range places {
+		points[x]++
+	}
+	near := 0.04 * (xs.position(xs.high) - xs.position(xs.low))
+	distinct := slices.Sorted(maps.Keys(points))
+	for _, x := range distinct {
+		if !slices.ContainsFunc(distinct, func(o float64) bool { return points[o] > points[x] && math.Abs(xs.position(o)-xs.position(x)) < near }) {
+			ticks = append(ticks, x)
+		}
+	}
+	return ticks
 }
 
 var theoryLine = draw.LineStyle{Color: black, Width: 0.9, Dashes: []vg.Length{1, 1.5}}
@@ -99,16 +160,15 @@ func (l lineChart) legend() []legendEntry {
 		}
 		return true, l.hasCounterpart(s, "live"), "live"
 	})
-	stroke := func(style draw.LineStyle) func(c draw.Canvas, left, right, y vg.Length) {
-		return func(c draw.Canvas, left, right, y vg.Length) { c.StrokeLine2(style, left, y, right, y) }
-	}
 	if l.separateTheory {
-		entries = append(entries, legendEntry{"theory" + l.theorySuffix(), 22, stroke(theoryLine)})
+		entries = append(entries, lineKey("theory"+l.theorySuffix(), theoryLine))
+	} else if slices.ContainsFunc(l.panels[0].Series, func(s figure.Series) bool { return hasTheory(&s) }) {
+		entries = append(entries, lineKey("lines: theory", keyLine))
 	}
 	pale := false
 	l.forEachSeries(func(s *figure.Series) { pale = pale || s.Unforwarded })
 	if pale {
-		entries = append(entries, legendEntry{"pale: cannot forward, so writer still at leader", 22, stroke(draw.LineStyle{Color: tintColor(catalog.Blue, 0.6), Width: 1.4})})
+		entries = append(entries, lineKey("pale: cannot forward, so writer still at leader", draw.LineStyle{Color: tintColor(catalog.Blue, 0.6), Width: 1.4}))
 	}
 	return entries
 }
@@ -135,31 +195,24 @@ func (l lineChart) isLineOnly(s *figure.Series) bool {
 
 // drawPanel draws the series of one panel. It draws bands first and markers last, so that nothing hides the
 // data.
-func (l lineChart) drawPanel(c draw.Canvas, all []figure.Series, at transform) {
-	for i := range all {
-		if l.isLineOnly(&all[i]) {
-			l.drawBand(c, &all[i], at)
+func (l lineChart) drawPanel(c draw.Canvas, all []figure.Series, at transform, ys scale) {
+	moved, width := l.lanes(c, all, at)
+	of := func(i int) transform {
+		shift := vg.Length(0)
+		if k := slices.Index(moved, i); k >= 0 {
+			shift = (vg.Length(k) - vg.Length(len(moved)-1)/2) * width
 		}
-	}
-	if !l.mixed {
-		for i := range all {
-			l.drawLine(c, &all[i], at)
-			l.drawMarkers(c, &all[i], at, 0, widestLane)
-		}
-		l.drawTheory(c, all, at)
-		return
+		return func(x, y float64) vg.Point { return at(x, y).Add(vg.Point{X: shift}) }
 	}
 	for i := range all {
-		l.drawLine(c, &all[i], at)
+		l.drawBands(c, &all[i], of(i))
+	}
+	for i := range all {
+		l.drawLine(c, &all[i], of(i), ys)
 	}
 	l.drawTheory(c, all, at)
-	live, width := liveLanes(c, all, at)
 	for i := range all {
-		shift := vg.Length(0)
-		if k := slices.Index(live, i); k >= 0 {
-			shift = (vg.Length(k) - vg.Length(len(live)-1)/2) * width
-		}
-		l.drawMarkers(c, &all[i], at, shift, width)
+		l.drawMarkers(c, &all[i], of(i), ys, width)
 	}
 }
 
@@ -167,7 +220,7 @@ func (l lineChart) drawPanel(c draw.Canvas, all []figure.Series, at transform) {
 func (l lineChart) drawTheory(c draw.Canvas, all []figure.Series, at transform) {
 	for i := range all {
 		if s := &all[i]; l.separateTheory && hasTheory(s) && !l.hasCounterpart(s, "sim") {
-			c.StrokeLines(theoryLine, theoryPoints(s, at))
+			strokeInside(c, theoryLine, theoryPoints(s, at))
 		}
 	}
 }
@@ -179,15 +232,18 @@ const (
 	widestLane = 6.5
 )
 
-// liveLanes returns the indexes of the live series and the distance between their markers at one x value. The
+// lanes returns the indexes of the series that are moved sideways, and the distance between their markers at one x value. The
 // distance is small enough that all markers stay inside the panel, and that markers of different x values do
 // not mix.
-func liveLanes(c draw.Canvas, all []figure.Series, at transform) (live []int, width vg.Length) {
+func (l lineChart) lanes(c draw.Canvas, all []figure.Series, at transform) (moved []int, width vg.Length) {
+	if !l.mixed && !l.crowded {
+		return nil, widestLane
+	}
 	var places []vg.Length
 	width = markLane
 	for i := range all {
-		if s := &all[i]; s.Mode == "live" && !s.Constant {
-			live = append(live, i)
+		if s := &all[i]; (s.Mode == "live" || l.crowded) && !s.Constant {
+			moved = append(moved, i)
 			for _, x := range s.Points {
 				places = append(places, at(x.X, 0).X)
 				if x.Trials != nil {
@@ -197,15 +253,15 @@ func liveLanes(c draw.Canvas, all []figure.Series, at transform) (live []int, wi
 		}
 	}
 	slices.Sort(places)
-	places = slices.Compact(places)
+	places = slices.DeleteFunc(slices.Compact(places), func(x vg.Length) bool { return x < c.Min.X || x > c.Max.X })
 	for i, x := range places {
-		room := 2 * min(x-c.Min.X, c.Max.X-x)
-		if i > 0 {
+		room := 2 * max(min(x-c.Min.X, c.Max.X-x), 4)
+		if i > 0 && x-places[i-1] > 2*widestLane { // Nearer places count as one.
 			room = min(room, 0.7*(x-places[i-1]))
 		}
-		width = min(width, room/vg.Length(len(live)))
+		width = min(width, room/vg.Length(len(moved)))
 	}
-	return live, width
+	return moved, width
 }
 
 // theoryPoints returns the theoretical values of a series as canvas points.
@@ -218,62 +274,92 @@ func theoryPoints(s *figure.Series, at transform) (line []vg.Point) {
 	return line
 }
 
-// drawBand draws the confidence intervals of a series as a shaded band.
-func (l lineChart) drawBand(c draw.Canvas, s *figure.Series, at transform) {
+// drawBands shades the range between the percentiles that the key band asks for. Without that key, it shades the
+// confidence intervals of a series that has no markers.
+func (l lineChart) drawBands(c draw.Canvas, s *figure.Series, at transform) {
 	var low, high []vg.Point
 	for _, x := range s.Points {
-		if v := x.Values[0]; isFinite(v) && v.Interval != nil {
-			low, high = append(low, at(x.X, v.Interval.Low)), append(high, at(x.X, v.Interval.High))
+		ends := x.Band
+		if v := x.Values[0]; l.f.Band == nil && l.isLineOnly(s) && isFinite(v) && v.Interval != nil {
+			ends = []float64{v.Interval.Low, v.Interval.High}
+		}
+		if ends != nil {
+			low, high = append(low, at(x.X, ends[0])), append(high, at(x.X, ends[1]))
 		}
 	}
-	slices.Reverse(high)
-	c.FillPolygon(tintColor(styleOf(s, l.systems).line.Color, 0.85), append(low, high...))
+	ink := styleOf(s, l.systems).line.Color.(color.RGBA)
+	fill := color.NRGBA{ink.R, ink.G, ink.B, 0x28} // Bands that overlap stay visible.
+	switch {
+	case low == nil:
+	case s.Constant:
+		fillBox(c, fill, c.Min.X, c.Max.X, low[0].Y, high[0].Y)
+	case len(low) == 1 || l.mixed && s.Mode == "live": // The series has no line.
+		for i := range low {
+			fillBox(c, fill, low[i].X-2.5, low[i].X+2.5, low[i].Y, high[i].Y)
+		}
+	default:
+		slices.Reverse(high)
+		c.FillPolygon(fill, c.ClipPolygonXY(append(low, high...)))
+	}
 }
 
 // drawLine draws the line of a series. It draws nothing for a series that is shown only as markers.
-func (l lineChart) drawLine(c draw.Canvas, s *figure.Series, at transform) {
+func (l lineChart) drawLine(c draw.Canvas, s *figure.Series, at transform, ys scale) {
 	style := styleOf(s, l.systems).line
 	var line []vg.Point
 	for _, x := range s.Points {
-		if v := x.Values[0]; isFinite(v) {
+		if v := x.Values[0]; isFinite(v) && !isBound(v, ys) {
 			line = append(line, at(x.X, v.X))
 		}
 	}
 	switch {
 	case s.Constant && len(line) > 0:
-		c.StrokeLine2(style, c.Min.X, line[0].Y, c.Max.X, line[0].Y)
+		strokeInside(c, style, []vg.Point{{X: c.Min.X, Y: line[0].Y}, {X: c.Max.X, Y: line[0].Y}})
 	case hasTheory(s) && !l.separateTheory:
-		c.StrokeLines(style, theoryPoints(s, at))
+		strokeInside(c, style, theoryPoints(s, at))
 	case !l.mixed || s.Mode == "sim":
-		c.StrokeLines(style, line)
+		strokeInside(c, style, line)
 	}
 }
 
-// drawMarkers draws the markers of a series. The argument shift moves the markers sideways. The argument lane
-// is the width over which the dots of single trials are spread.
-func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, at transform, shift, lane vg.Length) {
+// drawMarkers draws the markers of a series. The argument lane is the width over which the dots of single trials are
+// spread.
+func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, at transform, ys scale, lane vg.Length) {
 	style := styleOf(s, l.systems)
-	moved := func(x, y float64) vg.Point { return at(x, y).Add(vg.Point{X: shift}) }
+	c.Min.X, c.Max.X = c.Min.X-4, c.Max.X+4 // A marker at an end of the axis can be moved sideways.
 	for _, x := range s.Points {
 		v := x.Values[0]
-		if math.IsInf(v.X, 1) { // More than half of the trials are censored.
-			top := vg.Point{X: moved(x.X, 0).X, Y: c.Max.Y}
-			c.StrokeLine2(draw.LineStyle{Color: style.line.Color, Width: 1}, top.X, top.Y-7, top.X, top.Y)
-			marker{style.line.Color, triangleUp, true}.draw(c, vg.Point{X: top.X, Y: top.Y - 2})
-			continue
+		centre := at(x.X, v.X)
+		if s.Constant {
+			centre.X = c.Center().X
 		}
-		if s.Constant || l.isLineOnly(s) || !isFinite(v) {
+		switch {
+		case math.IsNaN(v.X):
 			continue
-		}
-		if v.Interval != nil && !math.IsInf(v.Interval.High, 0) {
-			low, high := moved(x.X, v.Interval.Low), moved(x.X, v.Interval.High)
-			if high.Y-low.Y > 4 { // Omit a short interval, because the marker would hide it.
-				drawErrorBar(c, draw.LineStyle{Color: style.line.Color, Width: 0.6}, low, high)
+		case math.IsInf(v.X, 1): // More than half of the trials are censored.
+			centre.Y = c.Max.Y
+			if isInside(c, centre) {
+				c.StrokeLine2(draw.LineStyle{Color: style.line.Color, Width: 1}, centre.X, centre.Y-7, centre.X, centre.Y)
+				marker{style.line.Color, triangleUp, true}.draw(c, vg.Point{X: centre.X, Y: centre.Y - 2})
 			}
+		case isBound(v, ys):
+			centre.Y = at(x.X, v.Interval.High).Y
+			if isInside(c, centre) {
+				drawBound(c, style.line.Color, centre, vg.Point{Y: -1})
+			}
+		case !isInside(c, centre):
+			style.marker.drawValue(c, centre)
+		case !s.Constant && !l.isLineOnly(s):
+			if v.Interval != nil && !math.IsInf(v.Interval.High, 0) {
+				if low, high := at(x.X, v.Interval.Low), at(x.X, v.Interval.High); high.Y-low.Y > 4 { // The marker would hide a shorter interval.
+					drawErrorBar(c, draw.LineStyle{Color: style.line.Color, Width: 0.6}, low, high)
+				}
+			}
+			for i, y := range x.Trials {
+				style.marker.drawTrial(c, at(x.X, y).Add(vg.Point{X: jitter(i, len(x.Trials), 0.9*lane)}))
+			}
+			style.marker.draw(c, centre)
 		}
-		for i, y := range x.Trials {
-			style.marker.drawTrial(c, moved(x.X, y).Add(vg.Point{X: jitter(i, len(x.Trials), 0.9*lane)}))
-		}
-		style.marker.draw(c, moved(x.X, v.X))
+		markDisturbed(c, x, centre)
 	}
 }

@@ -56,7 +56,7 @@ func countDots(d drawing) (n int) {
 			n++
 		}
 	}
-	return n
+	return max(0, n-1) // The legend has one.
 }
 
 func TestFewerThanTenTrialsAreDrawnSingly(t *testing.T) {
@@ -91,8 +91,8 @@ func TestTheoryIsOnlyForTheRaftThatItDescribes(t *testing.T) {
 			}
 		}
 	}
-	if last := d.legend[len(d.legend)-1].text; last != "theory for Raft" {
-		t.Errorf("the legend ends with %q", last)
+	if !slices.ContainsFunc(d.legend, func(e legendEntry) bool { return e.text == "theory for Raft" }) {
+		t.Error("the legend lacks the theory")
 	}
 }
 

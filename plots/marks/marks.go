@@ -197,6 +197,10 @@ func (r *Request) renderFigure(s *figure.Source, f *figure.Figure) (files []file
 
 // buildFigure returns the drawing, the caption and the CSV numbers of a figure. The drawing of a table is empty.
 func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, text string, table []byte, err error) {
+	f = s.Styled(f)
+	if err := f.Validate(); err != nil {
+		return d, "", nil, err
+	}
 	cells, err := s.Placed(f)
 	if err != nil {
 		return d, "", nil, err
@@ -205,25 +209,25 @@ func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, te
 	c.addIntro(f, cells)
 	live := figure.MeasuredIn(s.Data, cells)
 	c.addf("%s", figure.SpeedNote(append([]string{f.Y}, f.Measures...), live))
-	drawn := false
+	p, drawn := newChart(f, nil), false
 	switch n := 0; f.Mark {
 	case figure.Timeline:
-		d, drawn = drawTimeline(s.Data, cells)
-		c.addf("One trial each. Above: whose leadership a server accepts; below: the answers to its clients' writes")
+		d, drawn = drawTimeline(p, s.Data, cells)
+		c.addf("One trial each. Above: whose leadership a server accepts; below: the answers to its clients' writes, at the time of sending")
 		c.addf("A split cell had two answers")
 	case figure.Rate:
 		trials := trialCount{}
-		d, drawn = drawRates(s.Data, cells, trials)
+		d, drawn = drawRates(p, s.Data, cells, trials)
 		c.addf("Means of %s trials", trials)
 	case figure.Visibility:
-		d, n, drawn = drawVisibility(s.Data, f, cells)
+		d, n, drawn = drawVisibility(p, s.Data, cells)
 		c.addf("%s reads of followers; whiskers are 95 %% intervals", formatCount(n))
 	default:
 		panels, err := s.Panels(f)
 		if err != nil || len(panels) == 0 {
 			return d, "", nil, err
 		}
-		p := newChart(f, panels)
+		p.setPanels(panels)
 		if f.Mark == figure.Line && !p.hasPositions() {
 			return d, "", nil, nil
 		}
@@ -250,6 +254,9 @@ func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, te
 	if !drawn {
 		return d, "", nil, nil
 	}
+	c.addDrawing(p)
+	disturbed := figure.DisturbedNote(cells)
+	c.addf("%s", disturbed)
 	c.addLeftOut(s.Data, cells)
 	versions := figure.Versions(live)
 	if versions != "" {
@@ -261,5 +268,15 @@ func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, te
 		c.addf("%s", catalog.ModelNote(model.Name))
 		footer = strings.TrimPrefix(fmt.Sprintf("%s; %s model, with costs from %s", versions, model.Title, model.Sim.ModelMachine), "; ")
 	}
-	return d.withFooter(footer), c.String(), table, nil
+	if f.Footer != nil && !*f.Footer {
+		footer = ""
+	}
+	if disturbed != "" {
+		footer = strings.TrimSuffix(disturbedSign+": other work on the machine disturbed trials; "+footer, "; ")
+	}
+	d = p.sized(d.withFooter(footer))
+	if r.Warn != nil {
+		r.Warn(p.warnings)
+	}
+	return d, c.String(), table, nil
 }

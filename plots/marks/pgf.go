@@ -87,6 +87,9 @@ func (a aligningHandler) Draw(c vg.Canvas, s string, style text.Style, at vg.Poi
 	if l := findPGFCanvas(c); l != nil {
 		l.align = style.XAlign
 	}
+	if hasOwnFontSize(c) {
+		style.Font.Size = small
+	}
 	a.Handler.Draw(c, s, style, at)
 }
 
@@ -96,6 +99,8 @@ func findPGFCanvas(c vg.Canvas) *pgfCanvas {
 	case *draw.Canvas:
 		return findPGFCanvas(c.Canvas)
 	case draw.Canvas:
+		return findPGFCanvas(c.Canvas)
+	case magnifyingCanvas:
 		return findPGFCanvas(c.Canvas)
 	case thinningCanvas:
 		return findPGFCanvas(c.CanvasSizer)

@@ -23,6 +23,9 @@ type cross struct {
 
 func (x cross) draw(c draw.Canvas, at vg.Point) {
 	const arm = 2.6
+	if !isInside(c, at) {
+		return
+	}
 	style := draw.LineStyle{Color: x.color, Width: 1.1}
 	c.StrokeLine2(style, at.X-arm, at.Y-arm, at.X+arm, at.Y+arm)
 	c.StrokeLine2(style, at.X-arm, at.Y+arm, at.X+arm, at.Y-arm)

@@ -1,7 +1,11 @@
 package marks
 
 import (
+	"cmp"
+	"fmt"
 	"image/color"
+	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -51,7 +55,7 @@ func rateSeriesOf(d *results.Data, of figure.Placed) (c rateSeries, ok bool) {
 		c.values[i/perValue] += float64(w.Reads+w.Writes) / c.step
 		i++
 		if c.trials == 1 && w.Faults != "" {
-			c.faults = append(c.faults, faultMark{float64(w.At) / 1000, compactFaults(w.Faults)})
+			c.faults = append(c.faults, faultMark{At: float64(w.At) / 1000, Label: w.Faults})
 		}
 	}
 	for i := range c.values {
@@ -60,78 +64,118 @@ func rateSeriesOf(d *results.Data, of figure.Placed) (c rateSeries, ok bool) {
 	if len(c.values) > 1 {
 		c.values = c.values[:len(c.values)-1] // Drop the last window, which is incomplete.
 	}
+	c.faults = describeFaults(c.faults, settingsOf(of.Cell))
 	return c, c.trials > 0
 }
 
-// drawRates draws operations per second over time. Live and simulated runs of a system share a panel. The
+// drawRates draws operations per second over time. Live and simulated runs of a series share a panel. The
 // function records the number of trials of each cell in the argument trials.
-func drawRates(d *results.Data, cells []figure.Placed, trials trialCount) (drawing, bool) {
+func drawRates(p *chart, d *results.Data, cells []figure.Placed, trials trialCount) (drawing, bool) {
 	var panels [][]rateSeries
-	top, end := 0.0, 0.0
-	title := func(s rateSeries) string { return s.Cell.Title() }
+	var times, rates []float64
+	end := 0.0
 	for _, of := range cells {
 		c, ok := rateSeriesOf(d, of)
 		if !ok {
 			continue
 		}
-		shares := func(p []rateSeries) bool { return title(p[0]) == title(c) && p[0].Panel == c.Panel }
+		shares := func(o []rateSeries) bool {
+			return o[0].Cell.Title() == c.Cell.Title() && o[0].Panel == c.Panel && o[0].Series.Key == c.Series.Key
+		}
 		at := slices.IndexFunc(panels, shares)
 		if at < 0 {
 			at, panels = len(panels), append(panels, nil)
+			p.panels = append(p.panels, figure.Panel{Title: of.Title})
 		}
 		panels[at] = append(panels[at], c)
+		p.panels[at].Title = withSign(p.panels[at].Title, &c.Series)
 		trials.add(c.Cell.Mode, c.trials)
-		top, end = max(top, slices.Max(c.values)), max(end, float64(len(c.values))*c.step)
+		for k, v := range c.values {
+			times, rates = append(times, c.timeOf(k)), append(rates, v)
+		}
+		end = max(end, float64(len(c.values))*c.step)
 	}
 	if len(panels) == 0 {
 		return drawing{}, false
 	}
-	p := &chart{panels: make([]figure.Panel, len(panels))}
-	for i, series := range panels {
-		p.panels[i].Title = title(series[0])
-	}
-	sample := func(live bool) func(draw.Canvas, vg.Length, vg.Length, vg.Length) {
-		return func(c draw.Canvas, left, right, y vg.Length) {
-			c.StrokeLine2(rateLineStyle(darkGrey, live), left, y, right, y)
+	var legend []legendEntry
+	if len(trials) > 1 || p.f.Legend != "" {
+		for _, mode := range slices.Sorted(maps.Keys(trials)) {
+			legend = append(legend, lineKey(map[string]string{"live": "real processes", "sim": "simulated"}[mode], rateLineStyle(darkGrey, mode == "live")))
 		}
 	}
-	var legend []legendEntry
-	if len(trials) > 1 { // There are live and simulated trials.
-		legend = []legendEntry{{"real processes", 16, sample(true)}, {"simulated", 16, sample(false)}}
-	}
-	g := gridOf(p.panelTitles(), legend, "time (s)", "operations per second", 1.35*vg.Inch)
-	xs, ys := scale{high: end}, scale{high: top}.withPadding(0, 0.15)
-	return g.toDrawing(func(i int) *plot.Plot {
+	xLimits, yLimits := p.f.Limits()
+	p.reportHidden(xLimits, times)
+	p.reportHidden(yLimits, rates)
+	xs, ys := scale{high: end}.within(xLimits), scale{high: max(slices.Max(rates), 1)}.within(yLimits).withPadding(0, 0.15)
+	g := p.grid(legend, cmp.Or(p.f.XLabel, "time (s)"), cmp.Or(p.f.YLabel, "operations per second"), 1.35*vg.Inch)
+	return p.toDrawing(&g, leastPanelHeight, func(i int) *plot.Plot {
 		pl := newPanel()
 		xs.applyTo(&pl.X, g.tileWidth()-30)
 		ys.applyTo(&pl.Y, 0)
-		pl.Add(gridLines(false, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
+			for _, f := range panels[i][0].faults {
+				fillBox(c, paleGrey, x(f.At), x(f.At+f.Lasts), c.Min.Y, c.Max.Y)
+			}
+			gridLines(false, true).Plot(c, pl)
 			markFaults(c, x, panels[i][0].faults)
 			for _, o := range panels[i] {
 				var line []vg.Point
 				for k, v := range o.values {
-					line = append(line, vg.Point{X: x((float64(k) + 0.5) * o.step), Y: y(v)})
+					line = append(line, vg.Point{X: x(o.timeOf(k)), Y: y(v)})
 				}
-				c.StrokeLines(rateLineStyle(styleOf(&o.Series, nil).line.Color, o.Cell.Mode == "live"), line)
+				strokeInside(c, rateLineStyle(styleOf(&o.Series, nil).line.Color, o.Cell.Mode == "live"), line)
 			}
 		}))
 		return pl
 	}), true
 }
 
-// markFaults draws a vertical line wherever a fault starts or ends. It labels the line if the label fits.
+// timeOf returns the time in seconds at the middle of window k.
+func (r *rateSeries) timeOf(k int) float64 { return (float64(k) + 0.5) * r.step }
+
+// markFaults draws a vertical line at each fault. It labels the line if the label fits.
 func markFaults(c draw.Canvas, x func(float64) vg.Length, faults []faultMark) {
 	label := textStyle(small, black, 0, -1)
 	free := c.Min.X
 	for _, f := range faults {
 		at := x(f.At)
-		c.StrokeLine2(draw.LineStyle{Color: black, Width: 0.6, Dashes: []vg.Length{2, 1.5}}, at, c.Min.Y, at, c.Max.Y)
-		if at+1 >= free && at+label.Width(f.Label) < c.Max.X+6 {
+		strokeInside(c, draw.LineStyle{Color: black, Width: 0.6, Dashes: []vg.Length{2, 1.5}}, []vg.Point{{X: at, Y: c.Min.Y}, {X: at, Y: c.Max.Y}})
+		if at+1 >= free && at+label.Width(f.Label) < c.Max.X {
 			c.FillText(label, vg.Point{X: at + 2, Y: c.Max.Y}, f.Label)
 			free = at + 2 + label.Width(f.Label)
 		}
 	}
+}
+
+// describeFaults adds the targets and durations from the settings to the faults of a trial. The labels of the given
+// marks list what began or ended in a window. The end of a fault with a known duration gets no mark of its own.
+func describeFaults(marks []faultMark, settings map[string]string) (described []faultMark) {
+	const tolerance = 0.1                                  // seconds
+	warmup := figure.Size(cmp.Or(settings["warmup"], "0")) // The time axis begins after the warm-up.
+	for _, m := range marks {
+		words := strings.Fields(m.Label)
+		var targets []string
+		for i := 0; settings[fmt.Sprintf("fault[%d].kind", i)] != ""; i++ {
+			key := func(name string) string { return settings[fmt.Sprintf("fault[%d].%s", i, name)] }
+			if key("kind") == words[0] && math.Abs((figure.Size(key("at"))-warmup)/1000-m.At) < tolerance {
+				targets, m.Lasts = append(targets, key("target")), figure.Size(cmp.Or(key("for"), "0"))/1000
+			}
+		}
+		ends := func(o faultMark) bool { return o.Lasts > 0 && math.Abs(o.At+o.Lasts-m.At) < tolerance }
+		m.Label = strings.Join(slices.Compact(words), " ")
+		switch n := len(targets); {
+		case n == 0 && slices.ContainsFunc(described, ends):
+			continue
+		case n == 1 && targets[0] != "":
+			m.Label += ": " + targets[0]
+		case n > 1 && !slices.ContainsFunc(targets, func(t string) bool { return t != "follower" }):
+			m.Label += fmt.Sprintf(": %d followers", n)
+		}
+		described = append(described, m)
+	}
+	return described
 }
 
 // rateLineStyle returns a thick solid line for live data and a thin dashed line for simulated data.
@@ -140,9 +184,4 @@ func rateLineStyle(c color.Color, live bool) draw.LineStyle {
 		return draw.LineStyle{Color: c, Width: 1.2}
 	}
 	return draw.LineStyle{Color: c, Width: 0.8, Dashes: []vg.Length{3, 1.5}}
-}
-
-// compactFaults removes consecutive repetitions from a space-separated list of faults.
-func compactFaults(faults string) string {
-	return strings.Join(slices.Compact(strings.Fields(faults)), " ")
 }

@@ -36,6 +36,7 @@ type state struct {
 type recordedText struct {
 	text string
 	box  vg.Rectangle
+	size vg.Length
 }
 
 func (s *recordingCanvas) Size() (w, h vg.Length)                 { return s.width, s.height }
@@ -64,7 +65,7 @@ func (s *recordingCanvas) FillString(f font.Face, at vg.Point, text string) {
 		return
 	}
 	a, b := s.place(at), s.place(vg.Point{X: at.X + f.Width(text), Y: at.Y + 0.7*f.Font.Size})
-	s.texts = append(s.texts, recordedText{text, vg.Rectangle{Min: vg.Point{X: min(a.X, b.X), Y: min(a.Y, b.Y)}, Max: vg.Point{X: max(a.X, b.X), Y: max(a.Y, b.Y)}}})
+	s.texts = append(s.texts, recordedText{text, vg.Rectangle{Min: vg.Point{X: min(a.X, b.X), Y: min(a.Y, b.Y)}, Max: vg.Point{X: max(a.X, b.X), Y: max(a.Y, b.Y)}}, f.Font.Size})
 }
 
 // greyLevel returns the lightness of a colour in print, in steps that the eye can distinguish.

@@ -62,7 +62,7 @@ func (d drawing) render(format string) ([]byte, error) {
 		c := &pgfCanvas{Canvas: vgtex.New(d.width, d.height)}
 		d.draw(draw.New(thinningCanvas{c, maxPointsPGF}))
 		_, err = c.WriteTo(&text)
-		return text.Bytes(), err
+		return withExactSize(text.Bytes(), d.width, d.height), err
 	}
 	return nil, fmt.Errorf("unknown format %q; write one of %s", format, strings.Join(imageFormats, ", "))
 }

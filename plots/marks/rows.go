@@ -15,24 +15,35 @@ import (
 
 // drawDots draws one row for each case or value. Within a row, the dots of the series are stacked vertically.
 func drawDots(p *chart) drawing {
-	return p.drawRows(
-		p.legend(onlyMark),
-		func(c draw.Canvas, s *figure.Series, x figure.Point, at func(float64) vg.Length, y vg.Length) {
-			style, v := styleOf(s, p.systems), x.Values[0]
-			if v.Interval != nil && at(v.Interval.High)-at(v.Interval.Low) > 4 { // Omit a short interval, because the dot would hide it.
-				low, high := vg.Point{X: at(v.Interval.Low), Y: y}, vg.Point{X: at(v.Interval.High), Y: y}
-				drawErrorBar(c, draw.LineStyle{Color: style.line.Color, Width: 0.8}, low, high)
+	return p.drawRows(append(p.legend(onlyMark), p.keys(nil)...), func(c draw.Canvas, l lane, xs scale, at func(float64) vg.Point) {
+		style, v := styleOf(l.s, p.systems), l.x.Values[0]
+		centre := at(v.X)
+		if b := l.x.Band; b != nil {
+			fillBox(c, tintColor(style.line.Color, 0.75), at(b[0]).X, at(b[1]).X, centre.Y-2.5, centre.Y+2.5)
+		}
+		switch {
+		case math.IsInf(v.X, 1):
+			centre.X = c.Max.X
+			c.FillText(rowStyle, vg.Point{X: c.Max.X - rowStyle.Width("> limit"), Y: centre.Y + 1}, "> limit")
+		case isBound(v, xs):
+			centre = at(v.Interval.High)
+			if isInside(c, centre) {
+				drawBound(c, style.line.Color, centre, vg.Point{X: -1})
 			}
-			if isFinite(v) {
-				for i, value := range x.Trials {
-					style.marker.drawTrial(c, vg.Point{X: at(value), Y: y + jitter(i, len(x.Trials), 5)})
-				}
-				style.marker.draw(c, vg.Point{X: at(v.X), Y: y})
-			} else if math.IsInf(v.X, 1) {
-				c.FillText(rowStyle, vg.Point{X: c.Max.X - rowStyle.Width("> limit"), Y: y + 1}, "> limit")
+		case isFinite(v):
+			if t := l.x.Trials; len(t) > 0 && v.Interval == nil { // A pale line shows to which lane the dots belong.
+				strokeInside(c, draw.LineStyle{Color: tintColor(style.line.Color, 0.5), Width: 0.5}, []vg.Point{at(t[0]), at(t[len(t)-1])})
 			}
-		},
-	)
+			if v.Interval != nil && at(v.Interval.High).X-at(v.Interval.Low).X > 4 { // The dot would hide a shorter interval.
+				drawErrorBar(c, draw.LineStyle{Color: style.line.Color, Width: 0.8}, at(v.Interval.Low), at(v.Interval.High))
+			}
+			for i, value := range l.x.Trials {
+				style.marker.drawTrial(c, at(value).Add(vg.Point{Y: jitter(i, len(l.x.Trials), 3)}))
+			}
+			style.marker.drawValue(c, centre)
+		}
+		markDisturbed(c, l.x, centre)
+	})
 }
 
 // phaseFills holds the colours of the phases. They differ in lightness, so they stay distinct in greyscale.
@@ -41,38 +52,49 @@ var phaseFills = []color.Color{lightGrey, catalog.Orange, darkGrey, catalog.SkyB
 // drawPhases draws a stacked bar for each row and series.
 func drawPhases(p *chart) drawing {
 	var legend []legendEntry
+	var fills []color.Color
 	for i, name := range p.panels[0].Parts {
-		sample := func(c draw.Canvas, left, right, y vg.Length) { fillBox(c, phaseFills[i], left, right, y-3, y+3) }
-		legend = append(legend, legendEntry{name, 8, sample})
+		fills = append(fills, phaseFills[i%len(phaseFills)])
+		if own := p.panels[0].PartColors[i]; own != nil {
+			fills[i] = *own
+		}
+		legend = append(legend, legendEntry{name, 8, func(c draw.Canvas, left, right, y vg.Length) { fillBox(c, fills[i], left, right, y-3, y+3) }})
 	}
-	return p.drawRows(
-		legend,
-		func(c draw.Canvas, _ *figure.Series, x figure.Point, at func(float64) vg.Length, y vg.Length) {
-			const half = 3.2
-			from, sum := 0.0, x.Values[len(x.Values)-1]
-			for i, v := range x.Values[:len(x.Values)-1] {
-				fillBox(c, phaseFills[i], at(from), at(from+v.X), y-half, y+half)
-				from += v.X
-			}
-			if sum.Interval != nil { // Black with a white outline is visible on every fill.
-				low, high := vg.Point{X: at(sum.Interval.Low), Y: y}, vg.Point{X: at(sum.Interval.High), Y: y}
-				drawErrorBar(c, draw.LineStyle{Color: white, Width: 1.8}, low, high)
-				drawErrorBar(c, draw.LineStyle{Color: black, Width: 0.6}, low, high)
-			}
-			end := max(from, sum.X)
-			if sum.Interval != nil {
-				end = max(end, sum.Interval.High)
-			}
-			c.FillText(rowStyle, vg.Point{X: at(end) + 4, Y: y + 1}, fmt.Sprintf("%.0f", sum.X))
-		},
-	)
+	return p.drawRows(legend, func(c draw.Canvas, l lane, xs scale, at func(float64) vg.Point) {
+		const half = 3.2
+		from, sum, y := 0.0, l.x.Values[len(l.x.Values)-1], at(0).Y
+		for i, v := range l.x.Values[:len(l.x.Values)-1] {
+			fillBox(c, fills[i], at(from).X, at(from+v.X).X, y-half, y+half)
+			from += v.X
+		}
+		end := max(from, sum.X)
+		if sum.Interval != nil { // Black with a white outline is visible on every fill.
+			drawErrorBar(c, draw.LineStyle{Color: white, Width: 1.8}, at(sum.Interval.Low), at(sum.Interval.High))
+			drawErrorBar(c, draw.LineStyle{Color: black, Width: 0.6}, at(sum.Interval.Low), at(sum.Interval.High))
+			end = max(end, sum.Interval.High)
+		}
+		total := fmt.Sprintf("%.0f", sum.X)
+		if xs.seconds {
+			total = fmt.Sprintf("%.2f", sum.X/1000)
+		}
+		if l.x.Disturbed > 0 {
+			total += " " + disturbedSign
+		}
+		left, width := max(at(end).X, c.Min.X)+4, rowStyle.Width(total)
+		if xs.cutHigh && left+width > c.Max.X { // The number stands on the bar.
+			left = c.Max.X - width - 3
+			fillBox(c, white, left-1, left+width+1, y-half, y+half)
+		}
+		c.FillText(rowStyle, vg.Point{X: left, Y: y + 1}, total)
+	})
 }
 
+// fillBox fills the part of a rectangle that is on the canvas.
 func fillBox(c draw.Canvas, fill color.Color, left, right, bottom, top vg.Length) {
-	c.FillPolygon(
-		fill,
-		[]vg.Point{{X: left, Y: bottom}, {X: right, Y: bottom}, {X: right, Y: top}, {X: left, Y: top}},
-	)
+	a, b := nearestInside(c, vg.Point{X: left, Y: bottom}), nearestInside(c, vg.Point{X: right, Y: top})
+	if a.X != b.X && a.Y != b.Y {
+		c.FillPolygon(fill, []vg.Point{a, {X: b.X, Y: a.Y}, b, {X: a.X, Y: b.Y}})
+	}
 }
 
 // A lane is the horizontal strip that shows one series in one row.
@@ -109,10 +131,7 @@ func lanesOf(panel *figure.Panel, phases bool) (all []lane) {
 }
 
 // drawRows draws panels that consist of lanes. It calls drawLane for each lane.
-func (p *chart) drawRows(
-	legend []legendEntry,
-	drawLane func(c draw.Canvas, s *figure.Series, x figure.Point, at func(float64) vg.Length, y vg.Length),
-) drawing {
+func (p *chart) drawRows(legend []legendEntry, drawLane func(c draw.Canvas, l lane, xs scale, at func(float64) vg.Point)) drawing {
 	phases := p.f.Mark == figure.Phases
 	step := vg.Length(rowHeight)
 	if !phases {
@@ -131,16 +150,19 @@ func (p *chart) drawRows(
 	if phases {
 		axis = "mean time since the fault (ms)"
 	}
-	g := gridOf(p.panelTitles(), legend, axis, "", vg.Length(most)*step+axisHeight+6)
+	limits, _ := p.f.Limits()
+	p.reportHidden(limits, p.allValues())
+	g := p.grid(legend, p.valueScale(0).label(axis, p.f.XLabel), p.f.YLabel, vg.Length(most)*step+axisHeight+6)
 	if names > g.tileWidth()/2 && g.columns > 1 { // The labels are too wide for panels side by side.
 		g.columns, g.rows = 1, len(p.panels)
 	}
-	return g.toDrawing(func(i int) *plot.Plot {
-		xs := scaleOf(p.axisValues(i), p.f.YScale).withPadding(0.02, 0.05)
+	return p.toDrawing(&g, vg.Length(most)*min(step, small)+axisHeight+3, func(i int) *plot.Plot {
+		xs := p.valueScale(i).withPadding(0.02, 0.05)
 		if phases {
-			xs = scale{high: xs.high * 1.15}
+			xs = p.valueScale(i).withPadding(0, 0.21)
 		} else if xs.log {
 			xs = xs.withPadding(0.04, 0)
+			xs.cutLow = xs.cutLow || !xs.zero // An interval can leave the panel.
 		}
 		pl := newPanel()
 		xs.applyTo(&pl.X, g.tileWidth()-names)
@@ -163,7 +185,7 @@ func (p *chart) drawRows(
 					above := y(-float64(k) + 0.5)
 					c.StrokeLine2(draw.LineStyle{Color: gridGrey, Width: 0.4}, c.Min.X, above, c.Max.X, above)
 				}
-				drawLane(c, l.s, l.x, func(v float64) vg.Length { return x(xs.position(v)) }, y(-float64(k)))
+				drawLane(c, l, xs, func(v float64) vg.Point { return vg.Point{X: x(xs.position(v)), Y: y(-float64(k))} })
 			}
 		}))
 		return pl

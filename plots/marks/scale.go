@@ -16,6 +16,10 @@ type scale struct {
 	low, high float64   // ends of the axis; a number outside is drawn at the nearest end
 	zero      bool      // The low end represents 0.
 	ticks     []float64 // tick positions; nil selects round numbers
+	seconds   bool      // The numbers are milliseconds, and the ticks show seconds.
+
+	// An end is cut if the style sets it. It gets no padding, and a number beyond it lies outside the panel.
+	cutLow, cutHigh bool
 }
 
 // logScaleRatio selects the default scale of an axis. The axis is logarithmic if the largest value is at
@@ -58,20 +62,31 @@ func (s scale) withPadding(below, above float64) scale {
 	}
 	low, high := from-below*(to-from), to+above*(to-from)
 	if s.log {
-		s.low, s.high = math.Pow(10, low), math.Pow(10, high)
-		return s
+		low, high = math.Pow(10, low), math.Pow(10, high)
 	}
-	s.low, s.high = low, high
+	if !s.cutLow {
+		s.low = low
+	}
+	if !s.cutHigh {
+		s.high = high
+	}
 	return s
 }
 
 // position returns the position of x on the underlying linear axis.
 func (s scale) position(x float64) float64 {
-	x = min(x, s.high)
+	low, high := s.low, s.high
 	if s.log {
-		return math.Log10(max(x, s.low))
+		x, low, high = math.Log10(max(x, 0)), math.Log10(low), math.Log10(high)
 	}
-	return max(x, s.low)
+	far := 100 * (high - low) // This bound keeps coordinates finite.
+	if s.cutLow {
+		low -= far
+	}
+	if s.cutHigh {
+		high += far
+	}
+	return min(max(x, low), high)
 }
 
 // applyTo sets the range and the ticks of an axis. For a horizontal axis, the argument length is the
@@ -79,31 +94,48 @@ func (s scale) position(x float64) float64 {
 // must be 0.
 func (s scale) applyTo(a *plot.Axis, length vg.Length) {
 	a.Min, a.Max = s.position(s.low), s.position(s.high)
+	at := func(position float64) vg.Length { return vg.Length((position-a.Min)/(a.Max-a.Min)) * length }
 	parts := 4.0
 	if length > 0 && length < 1.6*vg.Inch {
 		parts = 2 // A short axis has room for fewer labels.
 	}
-	ticks := roundTicks(s.low, s.high, parts)
+	ticks := s.tickMarks(parts)
+	for length > 0 && dropOverlappingLabels(ticks, s.ticks == nil, at) && !s.log && s.ticks == nil && parts > 1.5 {
+		parts /= 1.3 // Equal steps are easier to read than missing labels.
+		ticks = s.tickMarks(parts)
+	}
+	a.Tick.Marker = plot.ConstantTicks(ticks)
+}
+
+// tickMarks returns the ticks at their positions. A linear axis is divided into about the given number of parts.
+func (s scale) tickMarks(parts float64) []plot.Tick {
+	unit := 1.0
+	if s.seconds {
+		unit = 1000
+	}
+	low, high := s.low/unit, s.high/unit
+	ticks := roundTicks(low, high, parts)
 	if s.log {
-		ticks = logTicks(s.low, s.high)
+		if decades := logTicks(low, high); len(decades) > 2 { // A shorter range is nearly linear.
+			ticks = decades
+		}
 		if s.zero {
-			ticks = slices.DeleteFunc(ticks, func(t plot.Tick) bool { return t.Value < 1.6*s.low })
-			ticks = append([]plot.Tick{{Value: s.low, Label: "0"}}, ticks...)
+			ticks = slices.DeleteFunc(ticks, func(t plot.Tick) bool { return t.Value < 1.6*low })
+			ticks = append([]plot.Tick{{Value: low, Label: "0"}}, ticks...)
 		}
 	}
 	if s.ticks != nil {
 		ticks = nil
 		for _, v := range s.ticks {
-			ticks = append(ticks, plot.Tick{Value: v, Label: tickText(v)})
+			if v >= s.low && v <= s.high {
+				ticks = append(ticks, plot.Tick{Value: v / unit, Label: tickText(v / unit)})
+			}
 		}
 	}
 	for i := range ticks {
-		ticks[i].Value = s.position(ticks[i].Value)
+		ticks[i].Value = s.position(min(max(ticks[i].Value*unit, s.low), s.high))
 	}
-	if length > 0 {
-		dropOverlappingLabels(ticks, s.ticks == nil, func(v float64) vg.Length { return vg.Length((v-a.Min)/(a.Max-a.Min)) * length })
-	}
-	a.Tick.Marker = plot.ConstantTicks(ticks)
+	return ticks
 }
 
 // roundTicks returns ticks at round numbers that divide a linear axis into about the given number of parts.
@@ -115,7 +147,7 @@ func roundTicks(low, high, parts float64) (ticks []plot.Tick) {
 			break
 		}
 	}
-	for i := math.Ceil(low/step - 1e-9); i*step <= high*(1+1e-9); i++ {
+	for i := math.Ceil(low/step - 1e-9); i*step <= high+1e-9*math.Abs(high); i++ {
 		v := math.Round(i*step*1e9)/1e9 + 0 // Adding 0 turns -0 into 0.
 		ticks = append(ticks, plot.Tick{Value: v, Label: tickText(v)})
 	}
@@ -154,7 +186,8 @@ func logTicks(low, high float64) (ticks []plot.Tick) {
 
 // dropOverlappingLabels removes each label that would touch the previous label. There is one exception if the
 // ticks are at round numbers: a label that starts with the digit 1 stays, and the previous label is removed.
-func dropOverlappingLabels(ticks []plot.Tick, round bool, at func(value float64) vg.Length) {
+// The result reports whether a label was removed.
+func dropOverlappingLabels(ticks []plot.Tick, round bool, at func(value float64) vg.Length) (dropped bool) {
 	last := -1
 	for i := range ticks {
 		t := &ticks[i]
@@ -162,6 +195,7 @@ func dropOverlappingLabels(ticks []plot.Tick, round bool, at func(value float64)
 		case t.Label == "":
 			continue
 		case last >= 0 && at(t.Value)-at(ticks[last].Value) < (rowStyle.Width(t.Label)+rowStyle.Width(ticks[last].Label))/2+4:
+			dropped = true
 			if !round || t.Label[0] != '1' {
 				t.Label = ""
 				continue
@@ -170,6 +204,7 @@ func dropOverlappingLabels(ticks []plot.Tick, round bool, at func(value float64)
 		}
 		last = i
 	}
+	return dropped
 }
 
 // tickText formats the label of a tick.

@@ -21,8 +21,8 @@ import (
 
 // These are the widths of one and two page columns, and the font sizes.
 const (
-	oneColumn = 3.33 * vg.Inch
-	twoColumn = 7 * vg.Inch
+	oneColumn = figure.ColumnInches * vg.Inch
+	twoColumn = figure.PageInches * vg.Inch
 	small     = font.Length(7)
 	normal    = font.Length(8)
 )
@@ -34,6 +34,7 @@ var (
 	darkGrey  = catalog.DarkGrey
 	lightGrey = color.RGBA{0xD9, 0xD9, 0xD9, 0xFF}
 	gridGrey  = color.RGBA{0xE8, 0xE8, 0xE8, 0xFF}
+	paleGrey  = color.RGBA{0xF0, 0xF0, 0xF0, 0xFF}
 )
 
 // A seriesStyle defines how a series is drawn. Colour, dashes and marker each distinguish the series, so
@@ -65,20 +66,19 @@ func lookStyle(of catalog.Look) (seriesStyle, bool) {
 // dashPatterns holds one dash pattern for each element of the variable shapes.
 var dashPatterns = [][]vg.Length{nil, {8, 1.5}, {6, 1.5, 1, 1.5}, {1.2, 1.2}, {3, 2}}
 
-// extraStyles holds the styles for additional series of one system. The first three styles are not the fixed
-// style of any system.
-var extraStyles = func() []seriesStyle {
-	all := []seriesStyle{
-		{draw.LineStyle{Color: black, Width: 1, Dashes: []vg.Length{2, 1}}, marker{black, triangleUp, false}},
-		{draw.LineStyle{Color: catalog.Orange, Width: 1.2, Dashes: []vg.Length{5, 2}}, marker{catalog.Orange, circle, false}},
-		{draw.LineStyle{Color: darkGrey, Width: 0.8}, marker{darkGrey, diamond, false}},
+// variantColors holds the colours for the series of a figure with one system. No built-in system has them.
+var variantColors = []color.RGBA{
+	{0x1B, 0x1B, 0x6F, 0xFF}, {0xC2, 0x18, 0x5B, 0xFF}, {0x8F, 0x9A, 0x00, 0xFF}, {0x8C, 0x51, 0x0A, 0xFF}, {0x9B, 0x6B, 0xDF, 0xFF}, {0x1B, 0x5E, 0x20, 0xFF},
+}
+
+// variantStyle returns the style of series i in a figure with one system.
+func variantStyle(i int) seriesStyle {
+	c := variantColors[i%len(variantColors)]
+	return seriesStyle{
+		draw.LineStyle{Color: c, Width: 1.2, Dashes: dashPatterns[(i+i/len(shapes))%len(dashPatterns)]},
+		marker{c, shapes[i%len(shapes)], false},
 	}
-	for _, system := range []string{"hashicorp", "zookeeper", "etcd", "zab", "raft"} {
-		l, _ := systemStyle(system)
-		all = append(all, l)
-	}
-	return all
-}()
+}
 
 // styleOf returns the style of a series in a figure with the given systems. If all series belong to one
 // system, they get different colours.
@@ -87,8 +87,8 @@ func styleOf(s *figure.Series, systems []string) seriesStyle {
 	if !known {
 		l, known = ownStyle(s.Look)
 	}
-	if !known || len(systems) == 1 && s.Variant > 0 {
-		l = extraStyles[(s.Variant+len(extraStyles)-1)%len(extraStyles)]
+	if !known || len(systems) == 1 && s.Varied {
+		l = variantStyle(s.Variant)
 	} else if s.Variant > 0 { // Shade the system's colour, and prefer unused dashes and markers.
 		var free []int
 		for i, shape := range shapes {
@@ -102,6 +102,9 @@ func styleOf(s *figure.Series, systems []string) seriesStyle {
 		}
 		l.line.Color, l.line.Dashes = shadeColor(l.line.Color.(color.RGBA), s.Variant), dashPatterns[at%len(dashPatterns)]
 		l.marker = marker{l.line.Color, shapes[at%len(shapes)], false}
+	}
+	if s.Color != nil {
+		l.line.Color, l.marker.color = *s.Color, *s.Color
 	}
 	if s.Unforwarded {
 		l.line.Color = tintColor(l.line.Color, 0.6)
@@ -208,6 +211,9 @@ func (m marker) draw(c draw.Canvas, at vg.Point) {
 // drawTrial draws the small dot of a single trial.
 func (m marker) drawTrial(c draw.Canvas, at vg.Point) {
 	const radius = 0.8
+	if !isInside(c, at) {
+		return
+	}
 	var path vg.Path
 	path.Move(vg.Point{X: at.X + radius, Y: at.Y})
 	path.Arc(at, radius, 0, 2*math.Pi)

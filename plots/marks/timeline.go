@@ -1,7 +1,7 @@
 package marks
 
 import (
-	"fmt"
+	"cmp"
 	"image/color"
 	"math"
 	"regexp"
@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"gonum.org/v1/plot"
-	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
@@ -22,56 +21,55 @@ import (
 
 // drawTimeline draws trial 0 of each cell over time. For each server it shows which leader the server
 // follows, and the outcomes of the writes at that server. It returns false if no cell has a fault.
-func drawTimeline(d *results.Data, cells []figure.Placed) (drawing, bool) {
+func drawTimeline(ch *chart, d *results.Data, cells []figure.Placed) (drawing, bool) {
 	var panels []timelinePanel
 	live := slices.ContainsFunc(d.Timeline, func(m results.Moment) bool { return m.Mode == "live" })
 	for _, c := range cells {
 		if live && c.Cell.Mode != "live" {
 			continue // If there are live cells, omit the other cells.
 		}
-		p := timelinePanel{Title: c.Series.Label, Mode: c.Cell.Mode, System: c.Cell.System, cell: c.Cell}
+		p := timelinePanel{Mode: c.Cell.Mode, System: c.Cell.System, cell: c.Cell}
 		width, err := time.ParseDuration(settingsOf(c.Cell)["probe.timeline"])
 		p.width = width.Seconds()
 		if err == nil && p.load(d) {
-			panels = append(panels, p)
+			panels, ch.panels = append(panels, p), append(ch.panels, figure.Panel{Title: withSign(c.Title, &c.Series)})
 		}
 	}
 	if len(panels) == 0 {
 		return drawing{}, false
 	}
-	for i := range panels {
-		if len(panels) > 1 {
-			panels[i].Title = fmt.Sprintf("(%c) %s", 'a'+i, panels[i].Title)
-		}
+	if live {
+		ch.notes = append(ch.notes, "Real processes")
 	}
-	return drawTimelinePanels(panels), true
+	return drawTimelinePanels(ch, panels), true
 }
 
 // A timelinePanel shows one trial of a cell.
 type timelinePanel struct {
-	Title, Mode, System string
-	Names               []string         // server names, indexed by ID - 1
-	Old                 int              // ID of the leader just before the first fault
-	Servers             []int            // server IDs from top to bottom
-	Gap                 int              // A gap is drawn above Servers[Gap], unless Gap is 0.
-	Moments             [][]serverWindow // one row of windows for each element of Servers
-	From                float64          // start of the first window, in seconds from the first fault
-	Faults              []faultMark      // faults in time order
-	width               float64          // length of a window, in seconds
-	cell                *results.Cell
+	Mode, System string
+	Names        []string         // server names, indexed by ID - 1
+	Old          int              // ID of the leader just before the first fault
+	Servers      []int            // server IDs from top to bottom
+	Gap          int              // A gap is drawn above Servers[Gap], unless Gap is 0.
+	Moments      [][]serverWindow // one row of windows for each element of Servers
+	From         float64          // start of the first window, in seconds from the first fault
+	Faults       []faultMark      // faults in time order
+	width        float64          // length of a window, in seconds
+	cell         *results.Cell
 }
 
 // A serverWindow is the state of one server in one time window.
 type serverWindow struct {
 	Leader int // ID of the server's leader, or 0 if it has none
 	Leads  bool
-	Fates  [4]int // number of writes per outcome, in the order of outcomeNames
+	Fates  [5]int // number of writes per outcome, in the order of outcomeNames
 }
 
 // A faultMark is the label and the time of a fault, in seconds on the time axis.
 type faultMark struct {
 	At    float64
 	Label string
+	Lasts float64 // duration in seconds, or 0 if unknown
 }
 
 // load fills the panel from the timeline rows of its cell. It reports whether a fault occurs after the first
@@ -115,20 +113,39 @@ func (p *timelinePanel) load(d *results.Data) bool {
 	p.From = float64(byServer[1][from].At)/1000 - zero
 	for _, id := range p.Servers {
 		var row []serverWindow
+		partition, hadQuorum := "", true
 		for _, m := range byServer[id][from:] {
-			x := serverWindow{Leads: m.Role == "leader", Fates: [4]int{m.Acknowledged, m.Refused, m.Unknown, m.Unanswered}}
+			x := serverWindow{Leads: m.Role == "leader", Fates: [5]int{m.Acknowledged, 0, m.Refused, m.Unknown, m.Unanswered}}
 			if !math.IsNaN(float64(m.Leader)) {
 				x.Leader = int(m.Leader)
 			}
+			if strings.Contains(m.Faults, "partition") || strings.Contains(m.Faults, "heal") {
+				partition = m.Faults
+			}
+			hasQuorum := x.Leader != 0 && !p.inMinority(partition, id) && !p.inMinority(partition, x.Leader)
+			if !hasQuorum && !hadQuorum {
+				x.Fates[0], x.Fates[1] = 0, m.Acknowledged
+			}
+			hadQuorum = hasQuorum
 			row = append(row, x)
 			if id == 1 && m.Faults != "" {
 				kind, _, _ := strings.Cut(m.Faults, " ")
-				p.Faults = append(p.Faults, faultMark{float64(m.At)/1000 - zero, kind})
+				p.Faults = append(p.Faults, faultMark{At: float64(m.At)/1000 - zero, Label: kind})
 			}
 		}
 		p.Moments = append(p.Moments, row)
 	}
 	return true
+}
+
+// inMinority reports whether the description of a partition puts a server into a group without a majority of the
+// voters.
+func (p *timelinePanel) inMinority(partition string, server int) bool {
+	if !groupText.MatchString(partition) {
+		return false
+	}
+	voters, _ := strconv.Atoi(settingsOf(p.cell)["cluster.voters"])
+	return 2*len(slices.DeleteFunc(sideOf(partition, server), func(id int) bool { return id > voters })) <= voters
 }
 
 var groupText = regexp.MustCompile(`\[([0-9 ]+)\]`)
@@ -150,21 +167,29 @@ func sideOf(fault string, server int) (side []int) {
 }
 
 // drawTimelinePanels draws the panels with a shared time axis and legend.
-func drawTimelinePanels(panels []timelinePanel) drawing {
-	titles := make([]string, len(panels))
+func drawTimelinePanels(ch *chart, panels []timelinePanel) drawing {
 	low, high, rows := 0.0, math.Inf(1), 0
-	for i, p := range panels {
-		titles[i] = p.Title
+	for _, p := range panels {
 		end := p.From + float64(len(p.Moments[0]))*p.width // The axis ends with the shortest trial.
 		low, high, rows = min(low, p.From), min(high, end), max(rows, len(p.Servers))
 	}
+	var times []float64
+	var outcomes [len(outcomeNames)]int
 	for i := range panels {
 		p := &panels[i]
 		for k, row := range p.Moments {
 			p.Moments[k] = row[:int((high-p.From)/p.width+0.5)]
+			for w, m := range p.Moments[k] {
+				times = append(times, p.From+(float64(w)+0.5)*p.width)
+				for j, n := range m.Fates {
+					outcomes[j] += n
+				}
+			}
 		}
-		p.Faults = slices.DeleteFunc(p.Faults, func(f faultMark) bool { return f.At > high })
 	}
+	limits, _ := ch.f.Limits()
+	ch.reportHidden(limits, times)
+	xs := scale{low: low, high: high}.within(limits)
 	sample := func(fill color.Color, frame bool) func(draw.Canvas, vg.Length, vg.Length, vg.Length) {
 		return func(c draw.Canvas, left, right, y vg.Length) {
 			bar := vg.Rectangle{Min: vg.Point{X: left, Y: y - 2.5}, Max: vg.Point{X: right, Y: y + 2.5}}
@@ -185,13 +210,15 @@ func drawTimelinePanels(panels []timelinePanel) drawing {
 		if i == 0 {
 			name = "below: writes " + name
 		}
-		legend = append(legend, legendEntry{name, 6, sample(outcomeColors[i], false)})
+		if i == 0 || outcomes[i] > 0 {
+			legend = append(legend, legendEntry{name, 6, sample(outcomeColors[i], false)})
+		}
 	}
-	g := gridOf(titles, legend, "time from the first fault (s)", "", vg.Length(rows)*15+axisHeight+6)
-	return g.toDrawing(func(i int) *plot.Plot {
+	g := ch.grid(legend, cmp.Or(ch.f.XLabel, "time from the first fault (s)"), ch.f.YLabel, vg.Length(rows)*15+axisHeight+6)
+	return ch.toDrawing(&g, vg.Length(rows)*10+axisHeight+6, func(i int) *plot.Plot {
 		p := newPanel()
-		p.X.Min, p.X.Max, p.Y.Min, p.Y.Max = low, high, -float64(rows)-gapHeight, 0.55
-		p.X.Tick.Marker = plot.ConstantTicks(roundTicks(0, high, 4))
+		xs.applyTo(&p.X, g.tileWidth()-50)
+		p.Y.Min, p.Y.Max = -float64(rows)-gapHeight, 0.55
 		var names []plot.Tick
 		for k, id := range panels[i].Servers {
 			name := panels[i].Names[id-1]
@@ -212,8 +239,8 @@ var (
 	oldLeaderFill = darkGrey
 	newLeaderFill = color.RGBA{0xA6, 0xD8, 0xF5, 0xFF}
 	leaderOutline = draw.LineStyle{Color: black, Width: 0.9}
-	outcomeNames  = [4]string{"acknowledged", "refused", "unknown", "not answered"}
-	outcomeColors = [4]color.Color{catalog.BluishGreen, lightGrey, catalog.Orange, black}
+	outcomeNames  = [...]string{"acknowledged", "sent without a quorum, acknowledged later", "refused", "unknown", "not answered"}
+	outcomeColors = [...]color.Color{catalog.BluishGreen, catalog.ReddishPurple, lightGrey, catalog.Orange, black}
 )
 
 // gapHeight is the space between the two sides of a partition, in rows.
@@ -231,7 +258,11 @@ func (p *timelinePanel) rowOffset(k int) float64 {
 func (p *timelinePanel) Plot(c draw.Canvas, pl *plot.Plot) {
 	x, y := pl.Transforms(&c)
 	box := func(from, to, top, bottom float64) vg.Path {
-		return vg.Rectangle{Min: vg.Point{X: x(from), Y: y(bottom)}, Max: vg.Point{X: x(to), Y: y(top)}}.Path()
+		r := vg.Rectangle{Min: nearestInside(c, vg.Point{X: x(from), Y: y(bottom)}), Max: nearestInside(c, vg.Point{X: x(to), Y: y(top)})}
+		if r.Min.X == r.Max.X { // The box is beyond an end of the axis.
+			return nil
+		}
+		return r.Path()
 	}
 	for k, row := range p.Moments {
 		top := -p.rowOffset(k)
@@ -242,43 +273,45 @@ func (p *timelinePanel) Plot(c draw.Canvas, pl *plot.Plot) {
 				to++
 			}
 			path := box(at(from), at(to), top-0.08, top-0.46)
-			if m := row[from]; m.Leader != 0 {
+			if m := row[from]; m.Leader != 0 && path != nil {
 				c.SetColor(newLeaderFill)
 				if m.Leader == p.Old {
 					c.SetColor(oldLeaderFill)
 				}
 				c.Fill(path)
 			}
-			if row[from].Leads {
+			if row[from].Leads && path != nil {
 				c.SetLineStyle(leaderOutline)
 				c.Stroke(path)
 			}
 			from = to
 		}
-		for w, m := range row {
-			all, done := 0, 0
-			for _, n := range m.Fates {
-				all += n
+		for from, to := 0, 0; from < len(row); from = to {
+			shares := row[from].shares()
+			for to < len(row) && row[to].shares() == shares { // Joined windows have no seams.
+				to++
 			}
-			for i, n := range m.Fates {
-				if n > 0 {
-					share := func(n int) float64 { return top - 0.88 + 0.36*float64(n)/float64(all) }
+			bottom := top - 0.88
+			for i, share := range shares {
+				if path := box(at(from), at(to), bottom+0.36*share, bottom); share > 0 && path != nil {
 					c.SetColor(outcomeColors[i])
-					c.Fill(box(at(w), at(w+1), share(done+n), share(done)))
-					done += n
+					c.Fill(path)
 				}
+				bottom += 0.36 * share
 			}
 		}
 	}
-	label := textStyle(small, black, text.XLeft, text.YTop)
-	for _, f := range p.Faults {
-		c.StrokeLine2(
-			draw.LineStyle{Color: black, Width: 0.6, Dashes: []vg.Length{2, 1.5}},
-			x(f.At),
-			c.Min.Y,
-			x(f.At),
-			c.Max.Y,
-		)
-		c.FillText(label, vg.Point{X: x(f.At) + 2, Y: c.Max.Y}, f.Label)
+	markFaults(c, x, p.Faults)
+}
+
+// shares returns the share of each outcome among the writes of the window.
+func (w serverWindow) shares() (shares [len(outcomeNames)]float64) {
+	all := 0
+	for _, n := range w.Fates {
+		all += n
 	}
+	for i, n := range w.Fates {
+		shares[i] = float64(n) / float64(max(all, 1))
+	}
+	return shares
 }

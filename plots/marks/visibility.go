@@ -110,40 +110,68 @@ func curveOf(all []readBin, times []int) metric.Curve {
 // leftEdgeMS is the time at the left edge of the logarithmic axis, in milliseconds. Time 0 is drawn there.
 const leftEdgeMS = 0.05
 
-// drawVisibility draws the curves of all cells. It also returns the total number of reads.
-func drawVisibility(d *results.Data, f *figure.Figure, cells []figure.Placed) (_ drawing, reads int, ok bool) {
-	var curves []visibilityCurve
+// drawVisibility draws the curves of all cells. It also returns the total number of reads. A logarithmic vertical
+// axis shows the reads that miss the write, because their share approaches 0.
+func drawVisibility(p *chart, d *results.Data, cells []figure.Placed) (_ drawing, reads int, ok bool) {
+	var panels []figure.Panel
+	var curves [][]visibilityCurve
+	var times, shares []float64
+	missing := p.f.YScale == "log"
+	shown := func(seen float64) float64 {
+		if missing {
+			return 1 - seen
+		}
+		return seen
+	}
 	last := 1.0
 	for _, of := range cells {
-		if v, ok := visibilityCurveOf(d, of); ok {
-			curves, reads = append(curves, v), reads+v.reads
-			for _, x := range v.curve {
-				if x.Share < 0.9995 {
-					last = max(last, x.At)
-				}
+		v, ok := visibilityCurveOf(d, of)
+		if !ok {
+			continue
+		}
+		i := slices.IndexFunc(panels, func(o figure.Panel) bool { return o.Title == of.Panel })
+		if i < 0 {
+			i, panels, curves = len(panels), append(panels, figure.Panel{Title: of.Panel}), append(curves, nil)
+		}
+		panels[i].Series, curves[i], reads = append(panels[i].Series, v.Series), append(curves[i], v), reads+v.reads
+		for _, x := range v.curve {
+			if x.Share < 0.9995 {
+				last, times, shares = max(last, x.At), append(times, x.At), append(shares, shown(x.Share))
 			}
 		}
 	}
-	if len(curves) == 0 {
+	if panels == nil {
 		return drawing{}, 0, false
 	}
-	one := figure.Panel{}
-	for _, v := range curves {
-		one.Series = append(one.Series, v.Series)
+	p.setPanels(panels)
+	xLimits, yLimits := p.f.Limits()
+	p.reportHidden(xLimits, times)
+	p.reportHidden(yLimits, shares)
+	xs, ys, yName := scale{log: true, low: leftEdgeMS, high: 1.3 * last, zero: true}, scale{high: 1.02}, "share of reads that see the write"
+	if p.f.XScale == "linear" || xLimits.Max != nil && *xLimits.Max <= 0 || xLimits.Min != nil && *xLimits.Min < 0 {
+		xs = scale{high: xs.high}
+	} else if xLimits.Min != nil && *xLimits.Min == 0 { // The axis already begins with 0.
+		xLimits.Min = nil
 	}
-	p := newChart(f, []figure.Panel{one})
-	xs, ys := scale{log: true, low: leftEdgeMS, high: 1.3 * last, zero: true}, scale{high: 1.02}
-	const axis = "time from the acknowledgement to the read (ms)"
-	g := gridOf(p.panelTitles(), p.legend(lineAndMark), axis, "reads that see the write", 1.85*vg.Inch)
-	return g.toDrawing(func(int) *plot.Plot {
+	if missing {
+		ys, yName = scale{log: true, low: slices.Min(append(shares, 0.1)) / 2, high: 1.2, cutLow: true}, "share of reads that miss the write"
+	}
+	const xName = "time from the acknowledgement to the read (ms)"
+	xs, ys = xs.within(xLimits), ys.within(yLimits)
+	xs.seconds = inSeconds(xName, p.f.XLabel, nil)
+	legend := append(p.legend(lineAndMark), p.keys(nil)...)
+	g := p.grid(legend, cmp.Or(p.f.XLabel, xName), cmp.Or(p.f.YLabel, yName), p.panelHeight())
+	return p.toDrawing(&g, leastPanelHeight, func(i int) *plot.Plot {
 		pl := newPanel()
 		xs.applyTo(&pl.X, g.tileWidth()-30)
 		ys.applyTo(&pl.Y, 0)
 		pl.Add(gridLines(true, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
-			for i := range curves {
-				at := func(at, share float64) vg.Point { return vg.Point{X: x(xs.position(at)), Y: y(share)} }
-				curves[i].draw(c, styleOf(&curves[i].Series, p.systems), i, at)
+			at := func(at, share float64) vg.Point {
+				return vg.Point{X: x(xs.position(at)), Y: y(ys.position(shown(share)))}
+			}
+			for k := range curves[i] {
+				curves[i][k].draw(c, styleOf(&curves[i][k].Series, p.systems), k, at)
 			}
 		}))
 		return pl
@@ -161,8 +189,12 @@ func (v *visibilityCurve) draw(c draw.Canvas, style seriesStyle, nth int, at fun
 		}
 		line = append(line, at(p.At, p.Share))
 	}
-	c.StrokeLines(style.line, append(line, vg.Point{X: c.Max.X, Y: line[len(line)-1].Y}))
+	last := line[len(line)-1]
+	strokeInside(c, style.line, append(line, vg.Point{X: max(c.Max.X, last.X), Y: last.Y}))
 	for i := nth % 3; i < len(v.curve); i += 3 {
+		if !isInside(c, at(v.curve[i].At, v.curve[i].Share)) {
+			continue
+		}
 		var values []float64
 		for _, o := range v.resampled {
 			values = append(values, o.At(v.curve[i].At))

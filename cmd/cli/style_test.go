@@ -1,0 +1,59 @@
+package cli
+
+import (
+	"bytes"
+	"math"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"raftzab/internal/exit"
+)
+
+// docs/figures.md restyles the README's scenario, and puts the figure into a LaTeX document.
+func TestTheManualsFigureFitsItsColumn(t *testing.T) {
+	scenario := string(saved.FindSubmatch(read(t, filepath.Join(root(t), "README.md")))[2])
+	_, section, _ := strings.Cut(string(read(t, filepath.Join(root(t), "docs", "figures.md"))), "## Style")
+	blocks := fence.FindAllStringSubmatch(section, 2)
+	style, document := blocks[0][1], blocks[1][1]
+	t.Chdir(t.TempDir())
+	writeFile(t, "mine.toml", scenario)
+	mustRun(t, "run", "mine.toml", "--trials", "20")
+	run := read(t, "results/mine/run.json")
+
+	writeFile(t, "mine.toml", scenario+strings.Replace(style, "y_max   = 1200", "y_max = 300", 1))
+	code, _, errs := raftzab("run", "mine.toml", "--trials", "20")
+	if code != exit.OK || !strings.Contains(errs, "drawn again") || !strings.Contains(errs, "figure failover: y_max = 300 hides") {
+		t.Errorf("run after a change of the style: %s", errs)
+	}
+	writeFile(t, "mine.toml", scenario+style)
+	code, _, errs = raftzab("plot")
+	if code != exit.OK || !strings.Contains(errs, "mine.toml was edited") || strings.Contains(errs, "hides") {
+		t.Errorf("plot after a change of the style: %s", errs)
+	}
+	if _, _, errs := raftzab("run", "mine.toml", "--trials", "20"); strings.Contains(errs, "drawn again") {
+		t.Errorf("the stored style differs from that of the scenario: %s", errs)
+	}
+	if !bytes.Equal(run, read(t, "results/mine/run.json")) {
+		t.Error("the trials ran again")
+	}
+
+	if _, err := exec.LookPath("pdflatex"); err != nil {
+		t.Skip("pdflatex is not here")
+	}
+	const measure = `\setbox0\hbox{\input{results/mine/figures/failover.pgf}\unskip}\typeout{size \the\wd0 \the\ht0 \the\columnwidth}`
+	writeFile(t, "paper.tex", strings.Replace(document, `\end{document}`, measure+`\end{document}`, 1))
+	log, err := exec.Command("pdflatex", "-interaction=nonstopmode", "-halt-on-error", "paper.tex").CombinedOutput()
+	m := regexp.MustCompile(`size ([0-9.]+)pt([0-9.]+)pt([0-9.]+)pt`).FindSubmatch(log)
+	if err != nil || m == nil || bytes.Contains(log, []byte("Overfull")) {
+		t.Fatalf("%v\n%s", err, log)
+	}
+	for i, want := range []float64{229.5, 50 / 25.4 * 72.27, 229.5} {
+		if got, _ := strconv.ParseFloat(string(m[i+1]), 64); math.Abs(got-want) > 0.02 {
+			t.Errorf("%s; want %.2fpt", m[0], want)
+		}
+	}
+}

@@ -1,0 +1,64 @@
+package scenario
+
+import (
+	"encoding/json"
+	"reflect"
+	"slices"
+
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+// Figures returns the figures that the scenario declares, or the default figures if it declares none.
+func (s *Scenario) Figures() []figure.Figure {
+	f, err := figure.Read(string(s.Text))
+	if err == nil && f.Figures != nil {
+		return f.Figures
+	}
+	d := s.withoutTrials()
+	scope := figure.ScopeOf(d)
+	scope.Reads = s.Reads()
+	return figure.Default(scope, figure.FactsOf(d))
+}
+
+// withoutTrials returns results that have only the cells, as the manifest will have them.
+func (s *Scenario) withoutTrials() *results.Data {
+	d := &results.Data{}
+	for i := range s.Cells {
+		c := &s.Cells[i]
+		settings, _ := json.Marshal(c.Settings) // the runner reports the error when the cell runs
+		d.Manifest.Cells = append(d.Manifest.Cells, results.Cell{Mode: string(c.Mode), Case: c.Case, System: c.System, Swept: c.Swept, Settings: settings})
+	}
+	return d
+}
+
+// hasStyle reports whether the file has a style key, in [style] or in a figure.
+func (x *expansion) hasStyle() bool {
+	isSet := func(f figure.Figure) bool { return !reflect.ValueOf(f.Style).IsZero() }
+	return isSet(figure.Figure{Style: x.doc.Style}) || slices.ContainsFunc(x.doc.Figures, isSet)
+}
+
+// checkStyle reports the errors in the style keys.
+func (x *expansion) checkStyle() {
+	s := x.f.scenario
+	file, _ := figure.Read(string(s.Text)) // the text has been decoded without errors
+	for _, p := range figure.NewSource(s.withoutTrials(), file).CheckStyle(s.Figures()) {
+		path := join("style", p.Key)
+		if p.Figure >= 0 {
+			path = join(element("figure", p.Figure), p.Key)
+		}
+		x.f.r.add(x.originOfEntry(path, p.Entry), "%s", p.Text)
+	}
+}
+
+// originOfEntry returns the origin of a name in the list or table at path. If there is no such name, it returns
+// the origin of the key.
+func (x *expansion) originOfEntry(path, name string) origin {
+	steps, _ := parsePath(path)
+	n, found := x.f.root.find(steps)
+	if t, is := n.value.(*table); found && is && t.get(name) != nil {
+		return t.get(name).at
+	}
+	list, _ := n.value.([]*node)
+	return x.originOf(path, slices.IndexFunc(list, func(e *node) bool { return e.value == name }))
+}

@@ -1,0 +1,50 @@
+package figure
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+)
+
+// With timeouts = "matched", a sweep over Raft's election timeout also sets the timeout of Zab. Figures must not
+// present Raft's range as the timeout of Zab.
+
+// ZabTimeout returns how long Zab's servers wait for a silent leader with the given settings, formatted for
+// readers. It returns "" if the settings do not say.
+func ZabTimeout(settings json.RawMessage) string {
+	var s struct {
+		Zab struct {
+			Tick      string
+			SyncLimit int
+		}
+	}
+	if json.Unmarshal(settings, &s) != nil {
+		return ""
+	}
+	tick, err := time.ParseDuration(s.Zab.Tick)
+	if err != nil || tick == 0 || s.Zab.SyncLimit == 0 {
+		return ""
+	}
+	return Plain((time.Duration(s.Zab.SyncLimit) * tick).String())
+}
+
+// MatchedNote returns the caption note about systems whose timeout follows from a sweep over Raft's. It returns ""
+// if the figure has no such system, or only one of its timeouts, which the caption then states.
+func MatchedNote(cells []Placed) string {
+	var titles, timeouts []string
+	for _, p := range cells {
+		const key = "raft.election_timeout"
+		var s struct{ Timeouts string }
+		if json.Unmarshal(p.Cell.Settings, &s) != nil || s.Timeouts != "matched" || p.Cell.Uses(key) {
+			continue
+		}
+		if !slices.Contains(titles, p.Cell.Title()) {
+			titles = append(titles, p.Cell.Title())
+		}
+		timeouts = append(timeouts, ZabTimeout(p.Cell.Settings))
+	}
+	if len(slices.Compact(timeouts)) < 2 {
+		return ""
+	}
+	return "The timeout of " + joinNames(titles) + " is the mean of Raft's range"
+}

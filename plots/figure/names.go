@@ -1,0 +1,163 @@
+package figure
+
+import (
+	"encoding/json"
+	"image/color"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftzab/internal/catalog"
+)
+
+// This file matches the names in the keys order, rename and colors with series, rows, panels and phases.
+
+// A term is the value of one dimension, with the label that figures give it by default. Both are names of the
+// value.
+type term struct{ key, value, label string }
+
+// termOf returns the term of a value.
+func (s *Source) termOf(f *Figure, key, value string) term {
+	return term{key, value, s.valueLabel(f, key, value)}
+}
+
+// in returns the name under which a table has the term, or "" if the table does not have the term.
+func (t term) in(table map[string]string) string {
+	for _, name := range []string{t.value, t.label} {
+		if _, ok := table[name]; ok {
+			return name
+		}
+	}
+	return ""
+}
+
+// labelOf returns the label of a term after renaming.
+func (f *Figure) labelOf(t term) string {
+	if name := t.in(f.Rename); name != "" {
+		return f.Rename[name]
+	}
+	return t.label
+}
+
+// seriesTerms returns the terms that describe the series of a placement: its system, its mode, and its values of
+// the other dimensions in l.by.
+func (s *Source) seriesTerms(f *Figure, l layout, p placement) []term {
+	terms := []term{s.termOf(f, "system", catalog.NameIn(p.series.System, p.mode)), s.termOf(f, "mode", p.mode)}
+	for i, key := range l.by {
+		if key == "system" || key == "mode" || p.by[i] == "" {
+			continue
+		}
+		t := s.termOf(f, key, p.by[i])
+		if key == "raft.election_timeout" && !s.cellOf(p.series.System, p.mode).Uses(key) {
+			t.label = "matched to " + t.label
+			if own := ZabTimeout(p.series.Cell); own != "" {
+				t.label = "timeout " + own
+			}
+		}
+		terms = append(terms, t)
+	}
+	return terms
+}
+
+// matchedTerms returns the number of terms that a name consists of, or 0 if the name is not a list of the given
+// terms. Commas separate the terms, but a term can contain commas too.
+func matchedTerms(name string, terms []term) int {
+	for i, t := range terms {
+		for _, spelling := range []string{t.value, t.label} {
+			if name == spelling && name != "" {
+				return 1
+			}
+			if rest, ok := strings.CutPrefix(name, spelling+","); ok {
+				if n := matchedTerms(strings.TrimSpace(rest), slices.Concat(terms[:i], terms[i+1:])); n > 0 {
+					return n + 1
+				}
+			}
+		}
+	}
+	return 0
+}
+
+// bestEntry returns the entry of a table whose name matches the most terms, and the number of these terms.
+func bestEntry(table map[string]string, terms []term) (text string, most int) {
+	for _, name := range slices.Sorted(maps.Keys(table)) {
+		if n := matchedTerms(name, terms); n > most {
+			text, most = table[name], n
+		}
+	}
+	return text, most
+}
+
+// colorOf returns the colour that the figure sets for the terms, or nil.
+func (f *Figure) colorOf(terms ...term) *color.RGBA {
+	text, _ := bestEntry(f.Colors, terms)
+	return parseColor(text)
+}
+
+// rankOf returns the positions of the names in f.Order that match the terms, followed by the length of that list.
+// Sorting by the result puts listed names first. Later names break ties.
+func (f *Figure) rankOf(terms ...term) (rank []int) {
+	for i, name := range f.Order {
+		if matchedTerms(name, terms) > 0 {
+			rank = append(rank, i)
+		}
+	}
+	return append(rank, len(f.Order))
+}
+
+// phaseTerm returns the term of part i of a phases figure.
+func (f *Figure) phaseTerm(i int) term { return term{"phase", f.expressions()[i], f.measureLabel(i)} }
+
+// The type names lists what the names in the style of a figure can refer to.
+type names struct{ series, places, phases [][]term } // a place is a row or a panel
+
+// namesOf returns the series, places and phases that a figure can have. It reads no trials.
+func (s *Source) namesOf(f *Figure) (n names) {
+	cells, _ := s.cellsOf(f) // Figure.Check reports an invalid condition.
+	l := f.layoutOf(cells, sweptKeys(s.scope))
+	seen := map[string]bool{}
+	add := func(list *[][]term, kind string, terms ...term) {
+		id := kind
+		for _, t := range terms {
+			id += "\x00" + t.key + "\x00" + t.value
+		}
+		if terms[0].value != "" && !seen[id] {
+			seen[id], *list = true, append(*list, terms)
+		}
+	}
+	planned := *s
+	planned.planned = true
+	for _, p := range planned.placements(cells, l) {
+		add(&n.series, "series", s.seriesTerms(f, l, p)...)
+		add(&n.places, "place", s.termOf(f, l.panel, p.panel))
+		if f.Mark != Line {
+			add(&n.places, "place", s.termOf(f, l.x, p.x))
+		}
+	}
+	if f.Mark == Phases {
+		for i := range f.expressions() {
+			add(&n.phases, "phase", f.phaseTerm(i))
+		}
+	}
+	return n
+}
+
+// terms returns each term once.
+func (n names) terms() (all []term) {
+	for _, t := range slices.Concat(slices.Concat(n.series, n.places, n.phases)...) {
+		if !slices.Contains(all, t) {
+			all = append(all, t)
+		}
+	}
+	return all
+}
+
+// possibleLeaders returns the values that the column "leader" can have with the given settings.
+func possibleLeaders(settings json.RawMessage) (ids []string) {
+	var s struct{ Cluster struct{ Voters int } }
+	json.Unmarshal(settings, &s) // Without settings only 0 remains, which means no leader.
+	for id := range s.Cluster.Voters + 1 {
+		ids = append(ids, strconv.Itoa(id))
+	}
+	return ids
+}

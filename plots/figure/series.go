@@ -1,0 +1,118 @@
+package figure
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"raftzab/internal/catalog"
+)
+
+// newSeries returns the series of a placement, without its numbers. The argument among holds all placements of
+// the figure.
+func (s *Source) newSeries(f *Figure, l layout, p placement, among []placement) Series {
+	terms := s.seriesTerms(f, l, p)
+	x := Series{System: p.series.System, Mode: p.mode, Key: p.seriesKey(l), Look: s.looks[p.series.System], Color: f.colorOf(terms...), Rank: f.rankOf(terms...)}
+	var parts []string
+	for _, t := range labelTerms(l, p, terms, among) {
+		parts, x.OnlyMode = append(parts, f.labelOf(t)), parts == nil && t.key == "mode"
+	}
+	x.Label = strings.Join(parts, ", ")
+	if label, n := bestEntry(f.Rename, terms); n > 1 { // A combined name replaces the whole label.
+		x.Label, x.OnlyMode = label, false
+	}
+	return x
+}
+
+// placedTitle returns the title of a panel that shows one series over time.
+func (s *Source) placedTitle(f *Figure, l layout, p placement, among []placement) string {
+	terms := s.seriesTerms(f, l, p)
+	parts := []string{f.labelOf(terms[0])}
+	for _, t := range labelTerms(l, p, terms, among) {
+		if t.key != "system" && t.key != "mode" {
+			parts = append(parts, f.labelOf(t))
+		}
+	}
+	if label, n := bestEntry(f.Rename, terms); n > 1 {
+		parts = []string{label}
+	}
+	if panel := s.panelTitle(l, p, nil, f); panel != "" && l.panel != "system" {
+		parts = append(parts, panel)
+	}
+	return strings.Join(parts, ", ")
+}
+
+// labelTerms selects the terms for the legend text of a series. The text says how the series differs from the
+// other series of the same system. The first of the given terms is the system.
+func labelTerms(l layout, p placement, terms []term, among []placement) (parts []term) {
+	for i, key := range l.by {
+		differs := func(o placement) bool { return o.series.System == p.series.System && o.by[i] != p.by[i] }
+		uniform := key != "system" && (key != "mode" || l.x != "system") && !slices.ContainsFunc(among, differs)
+		if p.by[i] != "" && !uniform && (key != "mode" || p.by[i] != "sim" || l.x == "system") {
+			parts = append(parts, terms[slices.IndexFunc(terms, func(t term) bool { return t.key == key })])
+		}
+	}
+	showsSystem := l.x == "system" || l.panel == "system" || slices.Contains(l.by, "system")
+	if len(parts) == 0 || !showsSystem && catalog.IsModel(p.series.System, p.mode) {
+		parts = slices.Insert(parts, 0, terms[0])
+	}
+	return parts
+}
+
+// sortSeries sorts series into legend order and their points by X. It also sets Variant, so that a series has
+// the same style in all panels.
+func sortSeries(panels []Panel) {
+	var all []*Series
+	for _, p := range panels {
+		slices.SortStableFunc(p.Series, func(a, b Series) int {
+			return cmp.Or(slices.Compare(a.Rank, b.Rank), catalog.Compare(a.System, b.System), cmp.Compare(b.Mode, a.Mode)) // sim before live
+		})
+		for i := range p.Series {
+			all = append(all, &p.Series[i])
+			slices.SortStableFunc(p.Series[i].Points, func(a, b Point) int { return cmp.Compare(a.X, b.X) })
+		}
+	}
+	numberVariants(all)
+}
+
+// numberVariants sets the fields Variant and Varied.
+func numberVariants(all []*Series) {
+	keys := map[string][]string{}
+	for _, x := range all {
+		if !slices.Contains(keys[x.System], x.Key) {
+			keys[x.System] = append(keys[x.System], x.Key)
+		}
+	}
+	for _, x := range all {
+		x.Variant, x.Varied = slices.Index(keys[x.System], x.Key), len(keys[x.System]) > 1
+	}
+}
+
+// seriesKey returns the values that distinguish series of the same system and mode.
+func (p *placement) seriesKey(l layout) string {
+	var parts []string
+	for i, key := range l.by {
+		if key != "system" && key != "mode" {
+			parts = append(parts, p.by[i])
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// valueLabel returns the label of a value in a row or a legend.
+func (s *Source) valueLabel(f *Figure, key, value string) string {
+	if key == "leader" {
+		names := f.Names
+		if names == nil {
+			names = Regions(s.Data)
+		}
+		if n := int(milliseconds(value)); n >= 1 && n <= len(names) {
+			return names[n-1]
+		}
+		if value == "0" {
+			return "no leader"
+		}
+		return "server " + value
+	}
+	return s.valueName(key, value)
+}

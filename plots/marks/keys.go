@@ -1,0 +1,89 @@
+package marks
+
+import (
+	"fmt"
+
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"raftzab/plots/figure"
+)
+
+// A key is a legend entry that explains a kind of mark, and not a series. Keys are grey.
+
+var keyLine = draw.LineStyle{Color: darkGrey, Width: 0.8}
+
+// markKey returns a key whose picture is drawn around one point.
+func markKey(text string, width vg.Length, mark func(c draw.Canvas, at vg.Point)) legendEntry {
+	return legendEntry{text, width, func(c draw.Canvas, left, right, y vg.Length) { mark(c, vg.Point{X: (left + right) / 2, Y: y}) }}
+}
+
+// lineKey returns a key whose picture is a line.
+func lineKey(text string, style draw.LineStyle) legendEntry {
+	return legendEntry{text, 14, func(c draw.Canvas, left, right, y vg.Length) { c.StrokeLine2(style, left, y, right, y) }}
+}
+
+// fillKey returns the key for filled or for hollow markers. It shows two shapes, so that it resembles no system.
+func fillKey(text string, filled bool) legendEntry {
+	return markKey(text, 11, func(c draw.Canvas, at vg.Point) {
+		marker{darkGrey, circle, filled}.draw(c, at.Add(vg.Point{X: -3}))
+		marker{darkGrey, square, filled}.draw(c, at.Add(vg.Point{X: 3}))
+	})
+}
+
+// keys returns the keys for the marks that the chart shows.
+func (p *chart) keys(published []cross) (keys []legendEntry) {
+	var sim, live, named, singles, bounds bool
+	for i := range p.panels {
+		for _, s := range p.panels[i].Series {
+			sim, live, named = sim || s.Mode == "sim", live || s.Mode == "live", named || s.OnlyMode
+			for _, x := range s.Points {
+				singles, bounds = singles || x.Trials != nil, bounds || isBound(x.Values[0], p.valueScale(i))
+			}
+		}
+	}
+	switch {
+	case !sim || !live || named:
+	case p.f.Mark == figure.Line:
+		keys = append(keys, lineKey("simulated", keyLine), fillKey("real", true))
+	default:
+		keys = append(keys, fillKey("simulated", false), fillKey("real", true))
+	}
+	if singles {
+		keys = append(keys, markKey("single trial", 3, marker{color: darkGrey}.drawTrial))
+	}
+	if p.f.Band != nil {
+		keys = append(keys, lineKey(fmt.Sprintf("percentiles %g to %g", p.f.Band[0], p.f.Band[1]), draw.LineStyle{Color: lightGrey, Width: 5}))
+	}
+	if bounds {
+		direction := vg.Point{X: -1}
+		if p.f.Mark == figure.Line {
+			direction = vg.Point{Y: -1}
+		}
+		keys = append(keys, markKey("none seen: upper bound", 7, func(c draw.Canvas, at vg.Point) {
+			drawBound(c, darkGrey, at.Sub(direction.Scale(arrowLength/2)), direction)
+		}))
+	}
+	if published != nil {
+		keys = append(keys, markKey("published", 6, cross{color: darkGrey}.draw))
+	}
+	return keys
+}
+
+// disturbedSign marks the data of cells with disturbed trials. The terminal uses the same sign.
+const disturbedSign = "!"
+
+// withSign appends the sign of disturbed trials to the label of a series, if the series has such trials.
+func withSign(label string, s *figure.Series) string {
+	if s.Disturbed > 0 {
+		return label + " (" + disturbedSign + ")"
+	}
+	return label
+}
+
+// markDisturbed draws the sign of disturbed trials beside a marker.
+func markDisturbed(c draw.Canvas, x figure.Point, at vg.Point) {
+	if x.Disturbed > 0 && isInside(c, at) {
+		c.FillText(rowStyle, at.Add(vg.Point{X: 3, Y: 3}), disturbedSign)
+	}
+}

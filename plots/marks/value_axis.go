@@ -1,0 +1,131 @@
+package marks
+
+import (
+	"cmp"
+	"math"
+	"regexp"
+	"slices"
+	"strings"
+
+	"raftzab/plots/figure"
+)
+
+// This file chooses the range, the unit and the label of the axis that shows the values of points.
+
+// axisName returns the label of the value axis, if all panels share the label. It returns "" if the panels
+// measure different things. The panel titles then name the measures.
+func (p *chart) axisName() string {
+	for _, o := range p.panels {
+		if o.Axis != p.panels[0].Axis {
+			return ""
+		}
+	}
+	return p.panels[0].Axis
+}
+
+// valuesOf returns the values of the points in a panel, with their single trials.
+func valuesOf(panel *figure.Panel) (all []float64) {
+	for _, s := range panel.Series {
+		for _, x := range s.Points {
+			all = append(append(all, x.Values[len(x.Values)-1].X), x.Trials...) // In a phases figure, the last value is the sum.
+		}
+	}
+	return all
+}
+
+// allValues returns the values of all panels.
+func (p *chart) allValues() (all []float64) {
+	for i := range p.panels {
+		all = append(all, valuesOf(&p.panels[i])...)
+	}
+	return all
+}
+
+// extentOf returns the numbers that the value axis of a panel must cover. A logarithmic axis need not reach down
+// to 0 for an interval, nor to theoretical values far below the data.
+func extentOf(panel *figure.Panel, log bool) (all []float64) {
+	for _, s := range panel.Series {
+		for _, x := range s.Points {
+			v := x.Values[len(x.Values)-1]
+			all = append(all, x.Trials...)
+			if isBound(v, scale{log: log}) {
+				all = append(all, v.Interval.High, v.Interval.High/3) // Leave room for the arrow.
+				continue
+			}
+			around := slices.Clone(x.Band)
+			if v.Interval != nil {
+				around = append(around, v.Interval.Low, v.Interval.High)
+			}
+			if x.Expected != nil && (!log || *x.Expected > v.X/10) {
+				around = append(around, *x.Expected)
+			}
+			all = append(append(all, v.X), slices.DeleteFunc(around, func(y float64) bool { return log && y <= 0 })...)
+		}
+	}
+	return all
+}
+
+// separateScalesRatio is the gap between the values of two panels above which the panels get their own scales. On a
+// shared scale, most of each panel would be empty.
+const separateScalesRatio = 5
+
+// valueScale returns the scale of the values in panel i, without padding. Panels with the same measure share the
+// scale, unless their values are far apart.
+func (p *chart) valueScale(i int) scale {
+	if s, ok := p.scales[i]; ok {
+		return s
+	}
+	var peers []int
+	lowestTop, highestBottom := math.Inf(1), 0.0
+	for j := range p.panels {
+		if values := valuesOf(&p.panels[j]); p.panels[j].Axis == p.panels[i].Axis && values != nil {
+			peers, lowestTop, highestBottom = append(peers, j), min(lowestTop, slices.Max(values)), max(highestBottom, slices.Min(values))
+		}
+	}
+	if lowestTop > 0 && highestBottom > separateScalesRatio*lowestTop && len(peers) == 2 {
+		peers = []int{i}
+	}
+	limits, kind, label := p.valueStyle()
+	var values []float64
+	for _, j := range peers {
+		values = append(values, extentOf(&p.panels[j], kind == "log")...)
+	}
+	s := scaleWithin(values, kind, limits)
+	s.seconds = p.panels[i].Milliseconds && p.axisName() != "" && inSeconds(p.axisName(), label, p.allValues())
+	p.scales[i] = s
+	return s
+}
+
+// valueStyle returns what the style says about the value axis.
+func (p *chart) valueStyle() (limits figure.Limits, kind, label string) {
+	xLimits, yLimits := p.f.Limits()
+	xKind, yKind := p.f.Scales()
+	if p.f.Mark == figure.Line {
+		return yLimits, yKind, p.f.YLabel
+	}
+	return xLimits, xKind, p.f.XLabel
+}
+
+// secondsFrom is the time in milliseconds from which an axis shows seconds.
+const secondsFrom = 5000
+
+var secondsLabel = regexp.MustCompile(`[(\[](s|sec|seconds)[)\]]\s*$`)
+
+// inSeconds reports whether an axis of milliseconds shows seconds. The argument name is the default label of the
+// axis. If the style has its own label, the unit in that label decides.
+func inSeconds(name, own string, values []float64) bool {
+	if own != "" {
+		return secondsLabel.MatchString(own)
+	}
+	isLong := func(v float64) bool { return v >= secondsFrom && !math.IsInf(v, 1) }
+	isShort := func(v float64) bool { return v > 0 && v < 10 }
+	return strings.HasSuffix(name, "(ms)") && slices.ContainsFunc(values, isLong) && !slices.ContainsFunc(values, isShort)
+}
+
+// label returns the label of an axis with this scale. The style's own label takes precedence over the default name.
+func (s scale) label(name, own string) string {
+	if s.seconds {
+		name = strings.TrimSuffix(name, "(ms)") + "(s)"
+	}
+	return cmp.Or(own, name)
+}
