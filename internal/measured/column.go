@@ -76,9 +76,6 @@ func readColumn(f *file, names []string, _ Purpose) (reading, error) {
 		return reading{}, f.errorf(0, "has its times in %s, not in %s; remove the unit from samples()", unitSymbols[s.meaning.unit], unitSymbols[given])
 	}
 	s.meaning.unit = cmp.Or(s.meaning.unit, given)
-	if s.stored && s.meaning.unit == 0 && (vocabulary{"us"}).in(name) { // earlier versions accepted "US"
-		s.meaning.unit = time.Microsecond
-	}
 	x := reading{format: "table", name: name, roundTrip: s.meaning.path == roundTrip}
 	entries, err := s.parseEntries(&x)
 	if err != nil {
@@ -195,15 +192,9 @@ func (s *sheet) selectRows() error {
 		case len(r.cells) > 1 && summaryLabel.MatchString(r.cells[0]) && !hasPercentiles:
 			totals.add(r.line, r.text)
 		case s.header.cells == nil && len(r.cells) > 1:
-			if err := s.ambiguity(r.line, "has %d columns, but no header says what they are; write a first line such as delay_ms,count, or use the output of ping, fio or Prometheus", len(r.cells)); err != nil {
-				return err
-			}
-			body = append(body, r)
+			return s.errorf(r.line, "has %d columns, but no header says what they are; write a first line such as delay_ms,count, or use the output of ping, fio or Prometheus", len(r.cells))
 		case s.header.cells != nil && len(r.cells) > len(s.header.cells):
-			if err := s.ambiguity(r.line, "has %d columns, but the header in line %d has %d; name each column, and put a number with a comma into quotes", len(r.cells), s.header.line, len(s.header.cells)); err != nil {
-				return err
-			}
-			body = append(body, r)
+			return s.errorf(r.line, "has %d columns, but the header in line %d has %d; name each column, and put a number with a comma into quotes", len(r.cells), s.header.line, len(s.header.cells))
 		case s.separator == ' ' && len(r.cells) < len(s.header.cells):
 			return s.errorf(r.line, "has %d columns, but the header in line %d has %d; write - into empty cells, or separate the columns by tabs", len(r.cells), s.header.line, len(s.header.cells))
 		default:
@@ -211,10 +202,7 @@ func (s *sheet) selectRows() error {
 		}
 	}
 	if totals.n > len(body) {
-		if err := s.ambiguity(totals.line, "%.60q is a statistic, not a measurement; write the single times, or the columns percentile and delay_ms", totals.text); err != nil {
-			return err
-		}
-		body, totals = filter(s.body, func(r row) bool { return !r.comment }), tally{}
+		return s.errorf(totals.line, "%.60q is a statistic, not a measurement; write the single times, or the columns percentile and delay_ms", totals.text)
 	}
 	if totals.n > 0 {
 		s.warn("has statistics, which are not used: %v", totals)

@@ -89,7 +89,6 @@ func decode(name, text string) (string, error) {
 type file struct {
 	name            string
 	text            string // lines end with LF
-	stored          bool   // see ReadStored
 	notes, warnings []string
 }
 
@@ -135,17 +134,6 @@ func (f *file) errorf(line int, format string, args ...any) error {
 		return fmt.Errorf("%s %s", f.name, text)
 	}
 	return fmt.Errorf("%s, line %d: %s", f.name, line, text)
-}
-
-// ambiguity is like errorf, for a table that earlier versions accepted. If the file is stored with results,
-// ambiguity records a warning and returns nil.
-func (f *file) ambiguity(line int, format string, args ...any) error {
-	err := f.errorf(line, format, args...)
-	if !f.stored {
-		return err
-	}
-	addRemark(&f.warnings, err.Error())
-	return nil
 }
 
 // note records how the file was read.

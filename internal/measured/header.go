@@ -174,9 +174,9 @@ func (f *file) withHeader(m meaning, header cell) (meaning, error) {
 	}
 	switch {
 	case len(units) > 1:
-		return m, f.ambiguity(header.line, "%.60q names the units %v; keep only the unit of the numbers", header.text, units)
+		return m, f.errorf(header.line, "%.60q names the units %v; keep only the unit of the numbers", header.text, units)
 	case hasFactor(header.text):
-		return m, f.ambiguity(header.line, "%.60q names a multiple of a unit; convert the numbers to ms", header.text)
+		return m, f.errorf(header.line, "%.60q names a multiple of a unit; convert the numbers to ms", header.text)
 	}
 	return m, nil
 }

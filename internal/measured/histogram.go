@@ -185,13 +185,13 @@ func (s *sheet) isCumulative(points []point, hasBounds bool) (bool, error) {
 	switch {
 	case s.weightKind() == frequencies && !declared:
 		return false, nil
-	case declared && (rising || !s.stored), isPrometheus && rising:
+	case declared, isPrometheus && rising:
 		return true, nil
 	case isPrometheus:
 		s.warn(`has upper bounds, but counts that fall, so they count as not cumulative; call the column "frequency" to confirm this`)
 	case !rising || points[0].value == points[len(points)-1].value:
 	case hasBounds || len(points) >= 4 && !s.named:
-		return false, s.ambiguity(s.header.line, "the counts in %s never fall, so they can be cumulative; %s", name, remedy)
+		return false, s.errorf(s.header.line, "the counts in %s never fall, so they can be cumulative; %s", name, remedy)
 	case len(points) >= 3:
 		s.warn("has counts that never fall, and they count as not cumulative; %s", remedy)
 	}

@@ -58,7 +58,7 @@ func (t *table) parseMatrices(wanted func(string) bool) ([]link, error) {
 	}
 	switch {
 	case p.links == nil && p.otherLinks != nil:
-		return p.otherLinks, t.ambiguity(p.otherHeaders.line, "this matrix has %s, not round trips; use a table of latencies", p.otherHeaders.text)
+		return nil, t.errorf(p.otherHeaders.line, "this matrix has %s, not round trips; use a table of latencies", p.otherHeaders.text)
 	case p.otherLinks != nil:
 		t.note("matrices of other quantities are not used: %v", p.otherHeaders)
 	}
@@ -127,10 +127,7 @@ func (p *matrixParser) setHeader(i int) error {
 func (p *matrixParser) addRow(r row) error {
 	header := p.header.cells
 	if len(r.cells) > len(header) || p.separator == ' ' && len(r.cells) < len(header) {
-		err := p.ambiguity(r.line, "has %d columns, but the header in line %d has %d; write one cell for each region, and put a number with a comma into quotes", len(r.cells), p.header.line, len(header))
-		if err != nil {
-			return err
-		}
+		return p.errorf(r.line, "has %d columns, but the header in line %d has %d; write one cell for each region, and put a number with a comma into quotes", len(r.cells), p.header.line, len(header))
 	}
 	from, first, end := r.cells[0], 1, min(len(header), max(2, len(r.cells)))
 	if !p.hasRows { // each region of the header gets a link, even if it has no time

@@ -59,16 +59,7 @@ type reading struct {
 
 // Read returns the times in text, which is the content of the file that r names.
 func Read(r Reference, text string, p Purpose) (*Samples, error) {
-	return read(&file{name: r.File}, r, text, p)
-}
-
-// ReadStored is like Read, for a file that is stored with results. It also accepts the ambiguous tables that
-// earlier versions accepted, with a warning.
-func ReadStored(r Reference, text string, p Purpose) (*Samples, error) {
-	return read(&file{name: r.File, stored: true}, r, text, p)
-}
-
-func read(f *file, r Reference, text string, p Purpose) (*Samples, error) {
+	f := &file{name: r.File}
 	if err := f.setText(text); err != nil {
 		return nil, err
 	}

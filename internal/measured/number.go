@@ -148,7 +148,7 @@ func (t *table) findDecimalMark(times []cell) (byte, error) {
 	mixed := len(implied) > 1 || slices.ContainsFunc(open, func(c cell) bool { return strings.IndexByte(c.text, mark) < 0 })
 	switch {
 	case mixed, mark == ',' && t.separator != ';' && (t.separator != '\t' || large):
-		return mark, t.ambiguity(first.line, "the mark in %q can separate decimals or thousands; %s", first.text, remedy)
+		return mark, t.errorf(first.line, "the mark in %q can separate decimals or thousands; %s", first.text, remedy)
 	case large, (mark == ',') != (t.separator == ';'):
 		t.warn("has %q in line %d, and its mark counts as a decimal mark; %s", first.text, first.line, remedy)
 	}

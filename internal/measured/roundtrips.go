@@ -44,15 +44,7 @@ type link struct {
 // ReadRoundTrips returns the times between the given regions. The text of the file is a matrix, several
 // matrices, or a list of pairs.
 func ReadRoundTrips(name, text string, regions []string) (*RoundTrips, error) {
-	return readRoundTrips(&file{name: name}, text, regions)
-}
-
-// ReadStoredRoundTrips is to ReadRoundTrips what ReadStored is to Read.
-func ReadStoredRoundTrips(name, text string, regions []string) (*RoundTrips, error) {
-	return readRoundTrips(&file{name: name, stored: true}, text, regions)
-}
-
-func readRoundTrips(f *file, text string, regions []string) (*RoundTrips, error) {
+	f := &file{name: name}
 	if err := f.setText(text); err != nil {
 		return nil, err
 	}
@@ -178,10 +170,7 @@ func (t *table) checkPairs(r *RoundTrips, regions []string, byPair map[[2]string
 			zero := slices.IndexFunc(cells, func(l link) bool { return !isMissing(l.text) })
 			switch {
 			case !ok && zero >= 0:
-				if err := t.ambiguity(cells[zero].line, "0 between %s and %s means that there is no data; write their time, or choose other regions", b, a); err != nil {
-					return err
-				}
-				r.times[[2]string{a, b}] = 0
+				return t.errorf(cells[zero].line, "0 between %s and %s means that there is no data; write their time, or choose other regions", b, a)
 			case !ok:
 				return t.errorf(0, "has no time between %s and %s; add it, or choose other regions", a, b)
 			case max(there, back) > 2*min(there, back):

@@ -1,0 +1,164 @@
+package measured
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"raftzab/bench/spreadsheet"
+)
+
+// Results store the text of their tables. Version 1.0 read each table literally, and so accepted some that
+// Read and ReadRoundTrips refuse. This file keeps such results readable.
+
+// ReadStored is like Read, for a file that is stored with results. If Read refuses the file, ReadStored reads
+// it literally, and the refusal becomes a warning.
+func ReadStored(r Reference, text string, p Purpose) (*Samples, error) {
+	s, refusal := Read(r, text, p)
+	if refusal == nil {
+		return s, nil
+	}
+	spans := parseLiterally(text).spans(r.Names)
+	if totalWeight(spans) == 0 {
+		return nil, refusal
+	}
+	return &Samples{Description: describeRefused(r.File, refusal), Count: int64(totalWeight(spans)), Median: median(spans), P99: quantile(spans, 0.99),
+		Halved: r.Half, Distribution: distribution(cmp.Or(r.written, r.String()), spans, r.Half)}, nil
+}
+
+// ReadStoredRoundTrips is to ReadRoundTrips what ReadStored is to Read.
+func ReadStoredRoundTrips(name, text string, regions []string) (*RoundTrips, error) {
+	t, refusal := ReadRoundTrips(name, text, regions)
+	if refusal == nil {
+		return t, nil
+	}
+	times := parseLiterally(text).roundTrips(regions)
+	t = &RoundTrips{Description: describeRefused(name, refusal), Count: len(times), times: times}
+	for i, a := range regions {
+		for _, b := range regions[:i] {
+			if _, ok := t.Between(a, b); !ok && a != b {
+				return nil, refusal
+			}
+		}
+	}
+	return t, nil
+}
+
+func describeRefused(name string, refusal error) Description {
+	return Description{File: name, Format: "table", Unit: "ms", Warnings: []string{refusal.Error()}}
+}
+
+// A literalTable has the cells of a CSV file or of a Markdown page, without empty rows.
+type literalTable struct {
+	rows         [][]string
+	decimalComma bool
+}
+
+func parseLiterally(text string) (t literalTable) {
+	if strings.Contains("\n"+text, "\n|") {
+		for line := range strings.Lines(text) {
+			if line = strings.TrimSpace(line); strings.HasPrefix(line, "|") {
+				t.rows = append(t.rows, strings.Split(strings.Trim(line, "|"), "|"))
+			}
+		}
+	} else {
+		r, comma := spreadsheet.Reader([]byte(text))
+		r.ReuseRecord = false
+		t.rows, _ = r.ReadAll() // an error gives no rows
+		t.decimalComma = comma
+	}
+	for _, cells := range t.rows {
+		for i := range cells {
+			cells[i] = strings.Trim(cells[i], " \t\u00a0*`")
+		}
+	}
+	t.rows = slices.DeleteFunc(t.rows, func(cells []string) bool { return strings.Join(cells, "") == "" })
+	return t
+}
+
+// literalUnits are in the order in which a header is searched for them.
+var literalUnits = []string{"ms", "us", "µs", "μs", "ns", "s"}
+
+// time returns the time in a cell. The argument unit applies if the cell has none.
+func (t literalTable) time(cell string, unit time.Duration) (time.Duration, bool) {
+	if i := slices.IndexFunc(literalUnits, func(u string) bool { return strings.HasSuffix(cell, u) }); i >= 0 {
+		cell, unit = strings.TrimSpace(strings.TrimSuffix(cell, literalUnits[i])), unitNames[literalUnits[i]]
+	}
+	if t.decimalComma {
+		cell = strings.Replace(cell, ",", ".", 1)
+	}
+	x, err := strconv.ParseFloat(cell, 64)
+	d, ok := toTime(x, unit)
+	return d, ok && err == nil && unit != 0
+}
+
+// spans returns the times of the first column, or of the named columns of times and counts. It returns nil if
+// a cell is not valid.
+func (t literalTable) spans(names []string) (spans []span) {
+	if len(t.rows) == 0 {
+		return nil
+	}
+	rows, times, counts, unit := t.rows, 0, -1, time.Duration(0)
+	if _, isTime := t.time(rows[0][0], time.Second); !isTime || len(names) > 0 {
+		header := rows[0]
+		if len(names) == 0 && len(header) == 2 && strings.EqualFold(header[1], "count") {
+			counts = 1
+		}
+		if len(names) > 0 {
+			times = slices.Index(header, names[0])
+		}
+		if len(names) > 1 {
+			counts = slices.Index(header, names[1])
+		}
+		if times < 0 {
+			return nil
+		}
+		words := strings.FieldsFunc(strings.ToLower(header[times]), func(r rune) bool { return strings.ContainsRune("_ ()[]-", r) })
+		if i := slices.IndexFunc(literalUnits, func(u string) bool { return slices.Contains(words, u) }); i >= 0 {
+			unit = unitNames[literalUnits[i]]
+		}
+		rows = rows[1:]
+	}
+	for _, cells := range rows {
+		r, count := row{cells: cells}, "1"
+		if counts >= 0 {
+			count = r.at(counts)
+		}
+		d, ok := t.time(r.at(times), unit)
+		n, err := strconv.ParseInt(count, 10, 32)
+		if !ok || err != nil || n < 0 {
+			return nil
+		}
+		spans = append(spans, span{d, d, float64(n)})
+	}
+	return spans
+}
+
+// roundTrips returns the times between the regions. The header of a row is the last row above it that names one
+// of the regions.
+func (t literalTable) roundTrips(regions []string) map[[2]string]time.Duration {
+	regionOf := func(cell string) int {
+		return slices.IndexFunc(regions, func(r string) bool { return strings.EqualFold(r, cell) })
+	}
+	times := map[[2]string]time.Duration{}
+	var header []string
+	for _, cells := range t.rows {
+		if slices.ContainsFunc(cells[1:], func(cell string) bool { return regionOf(cell) >= 0 }) {
+			header = cells
+		}
+		for i, from := 1, regionOf(cells[0]); from >= 0 && i < min(len(cells), len(header)); i++ {
+			to := regionOf(header[i])
+			d, ok := t.time(cells[i], time.Millisecond)
+			if to < 0 || !ok {
+				continue
+			}
+			pair := [2]string{regions[from], regions[to]}
+			if _, known := times[pair]; !known {
+				times[pair] = d
+			}
+		}
+	}
+	return times
+}
