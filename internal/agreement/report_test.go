@@ -8,11 +8,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"raftzab/bench/metric"
 	"raftzab/internal/analysis"
 	"raftzab/internal/owned"
+	"raftzab/internal/scenario"
 	"raftzab/plots/marks"
 	"raftzab/results"
 )
@@ -51,6 +53,19 @@ func TestReferenceIsUpToDate(t *testing.T) {
 		// The bytes of a PNG depend on Go's version. The SVG shows the same figure.
 		if got, _ := os.ReadFile(path); filepath.Ext(path) != ".png" && owned.Sum(got) != owned.Sum(want) {
 			t.Errorf("%s is outdated; run make golden", path)
+		}
+	}
+}
+
+func TestCheckWarnsOfEachCause(t *testing.T) {
+	t.Chdir("../..")
+	for _, c := range slices.Concat(developmentSet.draw(), testSet.draw()) {
+		all, err := scenario.Load([]string{filepath.Join(referenceDir, c.name+".toml")}, scenario.Options{})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if advice := all[0].Advice().Error(); causes[c.name] != "" && !strings.Contains(advice, `mode = "live"`) {
+			t.Errorf("%s: the advice is %q", c.name, advice)
 		}
 	}
 }

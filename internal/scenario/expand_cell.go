@@ -113,6 +113,7 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	v.checkRegions(x.f)
 	v.useInputs(x.f.scenario)
 	v.checkTimeouts(s.Name)
+	v.checkModel()
 	if !x.f.fromManifest { // results of earlier versions must stay readable
 		v.checkQuota()
 	}

@@ -93,6 +93,15 @@ func TestTooShortTimeoutsAreReported(t *testing.T) {
 	}
 }
 
+func TestValuesThatNeedSlowStartAreReported(t *testing.T) {
+	for size, want := range map[string]string{"14000": "", "15000": "workload.value_size: on an idle connection a value needs 120ms"} {
+		text := "observe = \"1s\"\n" + minimalScenario + "[network]\ndelay = \"30ms\"\n[workload]\nclients = 1\nvalue_size = " + size
+		if got := load(t, text, Options{}).Advice().Error(); !strings.Contains(got, want) || (got == "") != (want == "") {
+			t.Errorf("%s bytes: %s", size, got)
+		}
+	}
+}
+
 // A case that reads its delays from a file is valid regardless of which cells the flags select.
 func TestFlagsDoNotHideATable(t *testing.T) {
 	path := writeScenario(t, minimalScenario+"[[case]]\nname = \"a\"\n\"disk.fsync\" = \"samples(x.csv)\"\n[[case]]\nname = \"b\"\n[[figure]]\nname = \"f\"\nmark = \"cdf\"\ny = \"elect_ms\"\n")

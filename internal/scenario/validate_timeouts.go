@@ -13,8 +13,8 @@ import (
 	"raftzab/protocols"
 )
 
-// Advice returns remarks on timeouts that do not suit the network or the system. Each remark has a line
-// number. The scenario still runs, because the user may want to see the effect of these timeouts.
+// Advice returns remarks on timeouts that do not suit the network or the system, and on known errors of the
+// simulator. Each remark has a line number. The scenario still runs, because the user may want to see the effect.
 func (s *Scenario) Advice() Problems { return s.advice }
 
 // checkTimeouts compares the timeout of a cell with its message delays, and records advice.
@@ -28,15 +28,13 @@ func (v *validator) checkTimeouts(system string) {
 	if len(v.d.invalid) > 0 || v.world.Loopback || s.Cluster.Voters < 2 {
 		return
 	}
-	key, timeout, heartbeat := "raft.election_timeout", s.Raft.ElectionTimeout.Min.Time(), s.Raft.Heartbeat.Time()
-	if rule == catalog.HeartbeatDerived {
+	key, timeout := v.timeout()
+	heartbeat := s.Raft.Heartbeat.Time()
+	switch {
+	case v.protocol == "zab":
+		heartbeat = s.Zab.Tick.Time() / 2
+	case rule == catalog.HeartbeatDerived:
 		heartbeat = timeout / 5 // upper bound
-	}
-	if v.protocol == "zab" {
-		timeout, heartbeat = s.Zab.Tick.Time()*protocols.Time(s.Zab.SyncLimit), s.Zab.Tick.Time()/2
-		if s.Timeouts != "matched" {
-			key = "zab.tick"
-		}
 	}
 	advise := func(format string, args ...any) {
 		v.r.addOnce(&v.r.advice, v.originOf(key), fmt.Sprintf("%s can time out after %v, but ", system, time.Duration(timeout))+fmt.Sprintf(format, args...))
@@ -52,6 +50,18 @@ func (v *validator) checkTimeouts(system string) {
 	case lossy && s.Network.Channel != "datagram" && heartbeat+repair > timeout:
 		advise("a lost packet delays a heartbeat by %v, so a leader that works can be replaced; write a longer timeout", roundTime(repair))
 	}
+}
+
+// timeout returns how long a follower waits for its leader at least, and the key that sets this time.
+func (v *validator) timeout() (key string, timeout protocols.Time) {
+	s, key := v.s, "raft.election_timeout"
+	if v.protocol != "zab" {
+		return key, s.Raft.ElectionTimeout.Min.Time()
+	}
+	if s.Timeouts != "matched" {
+		key = "zab.tick"
+	}
+	return key, s.Zab.Tick.Time() * protocols.Time(s.Zab.SyncLimit)
 }
 
 // delaySpread returns the difference between the longest and the shortest of about 1000 random delays.

@@ -38,6 +38,14 @@ func newCongestion(l *Link) congestion {
 	return congestion{window: min(initialWindow, threshold), threshold: threshold, srtt: l.rtt}
 }
 
+// SlowStart returns how long the last packet of a message waits for the window of an idle connection.
+func SlowStart(size int, rtt Time) (wait Time) {
+	for window := initialWindow * mss; size > window; window *= 2 {
+		size, wait = size-window, wait+rtt
+	}
+	return wait
+}
+
 // timeout returns the retransmission timeout. Linux applies the minimum to the margin, not to the sum.
 func (c *congestion) timeout(cfg *network.Config) Time {
 	t := c.srtt + max(4*c.deviation, cfg.RTOMin)

@@ -49,17 +49,19 @@ func (n *testNet) send(now Time, size int) {
 
 func delayOf(d Time) random.Distribution { return random.Distribution{Shape: random.Constant, A: d} }
 
-// The values of Linux were measured through the switch of live runs.
+// The values of Linux are two measurements through the switch of live runs, on different days. Rare long
+// waits dominate a mean, so they differ.
 func TestLossDelaysMessagesAsInLinux(t *testing.T) {
 	for _, c := range []struct {
 		delay, every Time
-		loss, linux  float64
+		loss         float64
+		linux        [2]float64
 	}{
-		{5 * ms, 5 * ms, 0.01, 0.7},
-		{5 * ms, 75 * ms, 0.05, 6.1},
-		{5 * ms, 75 * ms, 0.2, 158},
-		{100 * ms, 100 * ms, 0.01, 7.1},
-		{100 * ms, 1000 * ms, 0.05, 24.4},
+		{5 * ms, 5 * ms, 0.01, [2]float64{0.7, 1.07}},
+		{5 * ms, 75 * ms, 0.05, [2]float64{6.1, 9.31}},
+		{5 * ms, 75 * ms, 0.2, [2]float64{158, 475}},
+		{100 * ms, 100 * ms, 0.01, [2]float64{7.1, 9.8}},
+		{100 * ms, 1000 * ms, 0.05, [2]float64{24.4, 25.9}},
 	} {
 		n := newTestNet(t, network.Quality{Delay: delayOf(c.delay), Loss: c.loss}, 1)
 		for i := range Time(100_000) {
@@ -71,7 +73,7 @@ func TestLossDelaysMessagesAsInLinux(t *testing.T) {
 			extra += float64(at-n.sent[i]-c.delay) / 1e6 / float64(len(n.sent))
 		}
 		t.Logf("delay %v, loss %v, every %v: %.2f ms late; Linux %v ms", time.Duration(c.delay), c.loss, time.Duration(c.every), extra, c.linux)
-		if extra < c.linux/1.6 || extra > c.linux*1.6 {
+		if extra < c.linux[0]/1.5 || extra > c.linux[1]*1.25 {
 			t.Error("the model differs from Linux")
 		}
 	}
