@@ -82,13 +82,19 @@ func newEnvironment(s Scope, e *evaluation) map[string]any {
 	for _, name := range slices.Concat(header, readsHeader) {
 		env[name] = Field(name)
 	}
+	var cells []Cell // one for each system and mode
 	for _, c := range s.Cells {
+		if !slices.ContainsFunc(cells, func(o Cell) bool { return o.System == c.System && o.Mode == c.Mode }) {
+			cells = append(cells, c)
+		}
+	}
+	for _, c := range cells {
 		for _, k := range c.Swept {
 			addSweptKey(env, strings.Split(k.Key, "."), Field(k.Key))
 		}
 	}
 	trial, readsRow := &results.Trial{}, &results.Reads{}
-	for _, c := range s.Cells {
+	for _, c := range cells {
 		title, model := strings.ReplaceAll(catalog.NameIn(c.System, c.Mode), " ", "_"), catalog.IsModel(c.System, c.Mode)
 		system := subMap(env, systemIdentifier(title))
 		for _, col := range results.Columns {
