@@ -102,8 +102,8 @@ func (c *Cell) String() string {
 	return strings.Join(parts, " ")
 }
 
-// replayCommand returns the command line that replays a trial.
-func (c *Cell) replayCommand(trial int, probed bool) string {
+// ReplayCommand returns the command line that replays a simulated trial.
+func (c *Cell) ReplayCommand(trial int, probed bool) string {
 	s := fmt.Sprintf("%s replay %s --system %s", registry.Command(), quoted(c.File), c.System)
 	if c.Case != "" {
 		s += " --case " + c.Case

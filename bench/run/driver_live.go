@@ -221,8 +221,19 @@ func (w *liveWorker) warmUp() error {
 
 // inject applies faults between two trials.
 func (w *liveWorker) inject(faults []fault.Fault) error {
-	in := faultInjector{faults: faults, sys: w.servers}
-	return errors.Join(w.servers.Run(&in, w.servers.Now()), in.err)
+	var failed error
+	err := w.between(0, func(Time) {
+		for _, f := range faults {
+			failed = errors.Join(failed, w.servers.Inject(f))
+		}
+	})
+	return errors.Join(err, failed)
+}
+
+// between calls a function that may use the servers between two trials. It then runs the servers for the
+// duration d.
+func (w *liveWorker) between(d Time, f func(now Time)) error {
+	return w.servers.Run(action(f), w.servers.Now()+d)
 }
 
 // stop collects the servers' notes and then stops the servers. A later call of reboot can start new servers.
@@ -278,6 +289,11 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressur
 	if err := w.waitVerified(); err != nil {
 		return row, 0, err
 	}
+	if want := w.cell.firstLeader(trial); want != protocols.None && w.protocol == "zab" && trial >= 0 {
+		if err := w.installLeader(want); err != nil {
+			return row, 0, err
+		}
+	}
 	h := &w.handler
 	before, measured := live.ReadPressure()
 	w.network.Reset()
@@ -312,21 +328,15 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressur
 	return row, pressure, err
 }
 
-// A faultInjector is a bench.Handler that only injects a list of faults.
-type faultInjector struct {
-	faults []fault.Fault
-	sys    bench.System
-	err    error
-}
+// An action is a bench.Handler that only calls one function. It ignores replies, so the checks treat the
+// result of its writes as unknown.
+type action func(now Time)
 
-func (in *faultInjector) Wake(Time) Time {
-	for _, f := range in.faults {
-		in.err = errors.Join(in.err, in.sys.Inject(f))
-	}
-	in.faults = nil
+func (a action) Wake(now Time) Time {
+	a(now)
 	return 0
 }
 
-func (in *faultInjector) Reply(Time, bench.Reply)               {}
-func (in *faultInjector) Listen() protocols.EventSet            { return 0 }
-func (in *faultInjector) Observe(Time, NodeID, protocols.Event) {}
+func (action) Reply(Time, bench.Reply)               {}
+func (action) Listen() protocols.EventSet            { return 0 }
+func (action) Observe(Time, NodeID, protocols.Event) {}

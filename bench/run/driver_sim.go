@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 
 	"raftzab/bench/check"
+	"raftzab/bench/fault"
 	"raftzab/bench/sim"
 	"raftzab/bench/trace"
 	"raftzab/internal/registry"
@@ -42,6 +43,10 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		cfg := simConfig[M](s, cell.System)
 		cfg.New, cfg.Witness, cfg.Trace, cfg.KindName = newReplica, &witness{w.checks, &w.handler}, emit, kindName
 		cfg.Summary, cfg.Check = summary, w.guard.check
+		if protocol == "zab" && s.Zab.FirstLeader.Who != fault.Nobody {
+			w.epochs = make([]protocols.Registers, s.memberCount()+1)
+			cfg.Registers = w.epochs
+		}
 		for _, option := range options {
 			option(&cfg)
 		}
@@ -68,6 +73,7 @@ type simWorker[M protocols.Message] struct {
 	cluster  *sim.Cluster[M]
 	checks   *check.Invariants
 	replicas recycler[M]
+	epochs   []protocols.Registers // Zab's epochs on the disks at the first start; nil without zab.first_leader
 }
 
 // withFigure16 wraps each new replica in a figure16Replica.
@@ -117,6 +123,10 @@ func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, check
 // begin resets the cluster and the handler for a trial.
 func (w *simWorker[M]) begin(trial int, probed bool) error {
 	h := &w.handler
+	if w.epochs != nil { // the server with a later epoch wins the first election
+		clear(w.epochs)
+		w.epochs[h.cell.firstLeader(trial)] = protocols.Registers{1, 1}
+	}
 	w.cluster.Reset(h.cell.Seed, trial)
 	w.replicas.release()
 	w.guard.reset()

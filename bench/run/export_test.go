@@ -24,10 +24,10 @@ func Effective(c *Cell) string {
 			text += fmt.Sprintln(w.Warmup, s.Zab.JVMWarmup)
 		}
 	}
-	text += fmt.Sprintln(s.Requests)
+	text += fmt.Sprintln(s.Requests, c.firstLeader(0))
 	for i := range s.Faults {
 		f := &s.Faults[i]
-		text += fmt.Sprintf("%v %v %v %+v\n", f.At, f.Phase, f.Measure, faultPlan(f, s))
+		text += fmt.Sprintf("%v %v %v %v %v %+v\n", f.At, f.Phase, f.Measure, f.OneWay, f.Spread, faultPlan(f, s))
 		for _, d := range []any{f.Every, f.Down, f.Up} {
 			text += fmt.Sprintln(d)
 		}

@@ -8,7 +8,6 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
 	"raftzab/internal/faultstate"
-	"raftzab/protocols"
 )
 
 // A faultScheduler decides when the faults of a trial occur, and knows which of them are in force.
@@ -161,6 +160,9 @@ func (fs *faultScheduler) Due(now, sent Time, v fault.View) (faultstate.Event, b
 	defer fs.updateNext()
 	for {
 		if e, ok := fs.plans.dueEvent(now); ok {
+			if e.Late && !fs.state.InForce(e.Owner) {
+				continue // the partition has already ended
+			}
 			return e, true
 		}
 		for _, s := range fs.repeating {
@@ -176,8 +178,8 @@ func (fs *faultScheduler) Due(now, sent Time, v fault.View) (faultstate.Event, b
 			continue
 		}
 		e := fs.plans.begin(&p, now)
-		if e.Kind == fault.Partition && len(e.Nodes) > 0 {
-			e.Groups, e.Nodes = fs.assignRoles(e.Groups, e.Nodes[0]), nil
+		if e.Kind == fault.Partition {
+			fs.drawPartition(&e, now)
 		}
 		return e, true
 	}
@@ -198,29 +200,4 @@ func (fs *faultScheduler) beginRepeating(p *pendingPlan, now Time) bool {
 		return false
 	}
 	return true
-}
-
-// assignRoles replaces the numbers in a partition's groups with server IDs. The number 1 stands for the
-// target. The numbers 2, 3, ... stand for the other voters in random order. Observers keep their numbers.
-//
-// The mapping stays while later partitions have the same server as their target.
-func (fs *faultScheduler) assignRoles(groups [][]NodeID, first NodeID) (out [][]NodeID) {
-	if fs.roles == nil || fs.roles[1] != first {
-		fs.roles = []NodeID{protocols.None, first}
-		for _, i := range random.Stream(fs.cell.Seed, fs.trial, random.Schedule, 1<<32).Perm(fs.cell.Settings.Cluster.Voters) {
-			if id := NodeID(i + 1); id != first {
-				fs.roles = append(fs.roles, id)
-			}
-		}
-	}
-	for _, g := range groups {
-		g = slices.Clone(g)
-		for i, role := range g {
-			if int(role) < len(fs.roles) {
-				g[i] = fs.roles[role]
-			}
-		}
-		out = append(out, g)
-	}
-	return out
 }

@@ -39,9 +39,8 @@ func TestAnAbsentServerJoinsWhenItIsStarted(t *testing.T) {
 			if _, ok := s.Status(1); ok || activeLeader(s, 3) != protocols.None {
 				t.Error("server 1 is there, and should be absent")
 			}
-			m := faultInjector{faults: []fault.Fault{{Kind: fault.Restart, Nodes: []NodeID{1}}}, sys: s}
-			if err := s.Run(&m, s.Now()); err != nil || m.err != nil {
-				t.Fatal(err, m.err)
+			if err := (&liveWorker{servers: s}).inject([]fault.Fault{{Kind: fault.Restart, Nodes: []NodeID{1}}}); err != nil {
+				t.Fatal(err)
 			}
 			if err := s.Ready(t.Context(), readyTimeout); err != nil {
 				t.Fatal(err)

@@ -125,20 +125,21 @@ type Raft struct {
 
 // Zab holds the timeouts and options of the Zab systems, in ZooKeeper's terms.
 type Zab struct {
-	Tick            Duration `toml:"tick" default:"2s" least:"1us" doc:"ZooKeeper's tickTime"`
-	InitLimit       int      `toml:"init_limit" default:"10" least:"1" doc:"ticks that a follower or observer has to connect to the leader and synchronize"`
-	SyncLimit       int      `toml:"sync_limit" default:"5" least:"1" doc:"ticks without a message after which the leader and a follower or observer close their connection"`
-	FinalizeWait    Duration `toml:"finalize_wait" default:"200ms" doc:"a server with a quorum of votes decides when it has received no notification for this time; a constant in ZooKeeper"`
-	MinNotification Duration `toml:"min_notification_interval" default:"200ms" least:"1us" doc:"time until a server repeats its vote for the first time; it doubles with each repetition"`
-	MaxNotification Duration `toml:"max_notification_interval" default:"60s" least:"1us" doc:"maximum of this time"`
-	ConnectRetry    Duration `toml:"connect_retry" json:",omitzero" default:"100ms" least:"1us" doc:"time between two attempts of a follower or observer to connect to the leader; there are five attempts; for zab"`
-	ObserverDelay   Duration `toml:"observer_election_delay" json:",omitzero" default:"200ms" doc:"an observer that has lost its leader waits for a random time up to this before it looks for a new one"`
-	CommittedLog    *int     `toml:"committed_log" json:",omitzero" least:"0" doc:"number of entries from before the newest snapshot that a server keeps, to bring others up to date without the snapshot; for zab; default: 500"`
-	Sync            string   `toml:"sync" json:",omitzero" oneof:"zookeeper,quorum" doc:"what a client's sync waits for. \"zookeeper\": the commit of everything that the leader has proposed. \"quorum\": the commit of a transaction of its own. For zab. Default: zookeeper."`
-	Ours            int      `toml:"ours" json:",omitzero" least:"1" example:"2" doc:"number of servers that run this project's Zab in an ensemble of real ZooKeeper servers: the voters with the greatest numbers; for mixed; default: 1"`
-	JVM             []string `toml:"jvm" json:",omitzero" example:"[\"-Xmx512m\"]" doc:"flags for the servers' JVMs; for zookeeper; default: small heaps and only the fast compiler, for a quick start"`
-	JVMWarmup       Duration `toml:"jvm_warmup" json:",omitzero" least:"1ms" example:"\"60s\"" doc:"time that is added to workload.warmup, so that the JVMs can compile; for zookeeper; default: none"`
-	LastCounter     int      `toml:"last_counter" json:",omitzero" least:"1" most:"4294967295" doc:"counter of an epoch's last transaction; the leader then resigns; for zab; default: all counters, as in ZooKeeper, where 2^32-2 is the last"`
+	Tick            Duration     `toml:"tick" default:"2s" least:"1us" doc:"ZooKeeper's tickTime"`
+	InitLimit       int          `toml:"init_limit" default:"10" least:"1" doc:"ticks that a follower or observer has to connect to the leader and synchronize"`
+	SyncLimit       int          `toml:"sync_limit" default:"5" least:"1" doc:"ticks without a message after which the leader and a follower or observer close their connection"`
+	FinalizeWait    Duration     `toml:"finalize_wait" default:"200ms" doc:"a server with a quorum of votes decides when it has received no notification for this time; a constant in ZooKeeper"`
+	MinNotification Duration     `toml:"min_notification_interval" default:"200ms" least:"1us" doc:"time until a server repeats its vote for the first time; it doubles with each repetition"`
+	MaxNotification Duration     `toml:"max_notification_interval" default:"60s" least:"1us" doc:"maximum of this time"`
+	ConnectRetry    Duration     `toml:"connect_retry" json:",omitzero" default:"100ms" least:"1us" doc:"time between two attempts of a follower or observer to connect to the leader; there are five attempts; for zab"`
+	ObserverDelay   Duration     `toml:"observer_election_delay" json:",omitzero" default:"200ms" doc:"an observer that has lost its leader waits for a random time up to this before it looks for a new one"`
+	CommittedLog    *int         `toml:"committed_log" json:",omitzero" least:"0" doc:"number of entries from before the newest snapshot that a server keeps, to bring others up to date without the snapshot; for zab; default: 500"`
+	Sync            string       `toml:"sync" json:",omitzero" oneof:"zookeeper,quorum" doc:"what a client's sync waits for. \"zookeeper\": the commit of everything that the leader has proposed. \"quorum\": the commit of a transaction of its own. For zab. Default: zookeeper."`
+	FirstLeader     fault.Target `toml:"first_leader" json:",omitzero" example:"\"node:3\"" doc:"the voter that leads when a trial begins: for instance \"node:3\", or \"random\". A simulated server starts with a later epoch, so it wins unless its votes come too late. Live servers are forced to elect it before each trial. Default: mostly the greatest number wins; \"random\" in a sweep over all partitions."`
+	Ours            int          `toml:"ours" json:",omitzero" least:"1" example:"2" doc:"number of servers that run this project's Zab in an ensemble of real ZooKeeper servers: the voters with the greatest numbers; for mixed; default: 1"`
+	JVM             []string     `toml:"jvm" json:",omitzero" example:"[\"-Xmx512m\"]" doc:"flags for the servers' JVMs; for zookeeper; default: small heaps and only the fast compiler, for a quick start"`
+	JVMWarmup       Duration     `toml:"jvm_warmup" json:",omitzero" least:"1ms" example:"\"60s\"" doc:"time that is added to workload.warmup, so that the JVMs can compile; for zookeeper; default: none"`
+	LastCounter     int          `toml:"last_counter" json:",omitzero" least:"1" most:"4294967295" doc:"counter of an epoch's last transaction; the leader then resigns; for zab; default: all counters, as in ZooKeeper, where 2^32-2 is the last"`
 }
 
 // Probe configures the probes. A probe is a client that writes continuously, in order to measure outages as
@@ -186,7 +187,9 @@ type FaultSpec struct {
 	Every     *random.Distribution `toml:"every" json:",omitzero" example:"\"uniform(200ms, 900ms)\"" doc:"for chaos: time between two faults, at least 1ms; default: uniform(200ms, 900ms)"`
 	Down      *random.Distribution `toml:"down" json:",omitzero" example:"\"uniform(200ms, 900ms)\"" doc:"for flap: how long the links are down each time; for stall: how long a server pauses; at least 1ms"`
 	Up        *random.Distribution `toml:"up" json:",omitzero" example:"\"uniform(200ms, 900ms)\"" doc:"for flap and stall: time in between, at least 1ms"`
-	Groups    [][]protocols.NodeID `toml:"groups" example:"[[1, 2], [3, 4, 5]]" doc:"for partition: groups of servers that can reach each other. A server in several groups can reach all of them, although the groups cannot reach each other."`
+	Groups    [][]protocols.NodeID `toml:"groups" example:"[[1, 2], [3, 4, 5]]" doc:"for partition: groups of servers that can reach each other. A server in several groups can reach all of them, although the groups cannot reach each other. In [sweep], \"all\" stands for [all partial partitions](faults.md#all-partitions)."`
+	OneWay    bool                 `toml:"one_way" json:",omitzero" doc:"for partition: each link between the groups fails in only one direction, which is drawn for each trial"`
+	Spread    Duration             `toml:"spread" json:",omitzero" example:"\"200ms\"" doc:"for partition: each link fails at its own random instant within this time. While clients write, the servers then have unequal logs. Default: all links fail at once."`
 	From      fault.Target         `toml:"from" doc:"for cut, heal, link and flap: senders"`
 	To        fault.Target         `toml:"to" doc:"for cut, heal, link and flap: receivers; default: all other servers"`
 	Both      bool                 `toml:"both" json:",omitzero" doc:"for cut, heal, link and flap: also for the links from to to from"`

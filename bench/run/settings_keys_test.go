@@ -30,6 +30,7 @@ var (
 	distantServersCell = `cluster.regions = ["a", "a", "b", "b", "c"]`
 	datagram           = `network.channel = "datagram"`
 	request            = []string{`observe = "5s"`, `request.at = "2s"`, `request.to = "leader"`, "request.write = 1"}
+	partition          = []string{`fault.at = "2s"`, `fault.kind = "partition"`, "fault.groups = [[1], [2, 3, 4, 5]]"}
 	flapSource         = []string{`fault.at = "2s"`, `fault.kind = "flap"`, `fault.target = "leader"`, `fault.for = "2s"`, `fault.down = "300ms"`, `fault.up = "300ms"`}
 )
 
@@ -98,7 +99,10 @@ var samples = map[string]sample{
 	"fault.every":                   {`"100ms"`, []string{`fault.at = "2s"`, `fault.kind = "chaos"`, `fault.for = "5s"`}},
 	"fault.down":                    {`"400ms"`, flapSource},
 	"fault.up":                      {`"400ms"`, flapSource},
-	"fault.groups":                  {"[[1, 2], [3, 4, 5]]", []string{`fault.at = "2s"`, `fault.kind = "partition"`, "fault.groups = [[1], [2, 3, 4, 5]]"}},
+	"fault.groups":                  {"[[1, 2], [3, 4, 5]]", partition},
+	"fault.one_way":                 {"true", partition},
+	"fault.spread":                  {`"70ms"`, partition},
+	"zab.first_leader":              {value: `"node:2"`},
 	"fault.from":                    {`"node:2"`, linkBad},
 	"fault.to":                      {`"node:2"`, linkBad},
 	"fault.delay":                   {`"8ms"`, linkBad},

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"raftzab/bench/fault"
 	"raftzab/bench/random"
 	"raftzab/zab"
 )
@@ -114,6 +115,9 @@ func (s *System) checkSimulatorOnly(mode Mode, x *Settings) (unsupported []Unsup
 	}
 	if mode == Sim && !ours && x.CPU.Message > 0 {
 		unsupported = append(unsupported, Unsupported{"cpu.message", "its work takes no simulated time; remove it, or remove " + s.Name + " from systems"})
+	}
+	if s.Protocol == "zab" && s.otherProtocol && x.Zab.FirstLeader.Who != fault.Nobody {
+		unsupported = append(unsupported, Unsupported{"zab.first_leader", "it does not have Zab's election; remove it, or remove " + s.Name + " from systems"})
 	}
 	if ours && s.electionProtocol() == "raft" {
 		return unsupported

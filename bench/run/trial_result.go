@@ -38,7 +38,7 @@ type Violation struct {
 func (b *Violation) String() string {
 	text := fmt.Sprintf("%s: trial %d: %s", b.Cell, b.Trial, b.What)
 	if s, err := Lookup(b.Cell.System); err == nil && s.Reproducible && b.Cell.Mode == Sim {
-		text += "\nto replay it: " + b.Cell.replayCommand(b.Trial, b.Probed)
+		text += "\nto replay it: " + b.Cell.ReplayCommand(b.Trial, b.Probed)
 	}
 	return text
 }
@@ -74,6 +74,9 @@ func (h *trialHandler) resultRow() results.Trial {
 	row := h.failoverRow()
 	h.cell.identify(&row, h.trial, h.probed)
 	row.IdleFaults = h.scheduler.idleFaults()
+	if h.cell.Settings.hasColumn("roles") {
+		row.Roles = h.scheduler.describeRoles()
+	}
 	h.availability.report(&row)
 	h.join.report(&row)
 	h.timers.report(&row)

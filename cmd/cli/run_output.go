@@ -32,11 +32,17 @@ func (p *resultPrinter) isBrief() bool { return p.several && !p.verbose }
 // Measured formats the results. The method Written prints them later, when the results files are complete.
 func (p *resultPrinter) Measured(m *runner.Measurement) {
 	table := summaryTable{m.Cells, m.Summaries}
-	p.several, p.name, p.columns = m.Several, m.Scenario.Name, table.dataColumns(m.Scenario, m.Data, p.verbose)
+	p.several, p.name, p.columns = m.Several, m.Scenario.Name, nil
 	p.before.Reset()
 	p.after.Reset()
 	defer printIdleFaults(&p.before, m)
 	defer printSafety(&p.before, m, p.isBrief())
+	if !p.verbose && hasPartitionTable(m) && !p.isBrief() {
+		printPartitions(&p.before, m)
+		printBriefVerdicts(&p.after, m.Verdicts)
+		return
+	}
+	p.columns = table.dataColumns(m.Scenario, m.Data, p.verbose)
 	if p.isBrief() {
 		fmt.Fprintln(&p.before, table.formatOneLine(m.Scenario, p.columns, m.Verdicts))
 		return

@@ -23,7 +23,10 @@ func covers(f *fault.Fault, a, b protocols.NodeID) bool {
 }
 
 // affects reports whether the entry is in force in the direction from a to b.
-func (x *entry) affects(a, b protocols.NodeID) bool {
+func (x *entry) affects(a, b protocols.NodeID) bool { return x.holds(a, b) && !x.Open[Direction{a, b}] }
+
+// holds is like affects, but includes the directions that are still open.
+func (x *entry) holds(a, b protocols.NodeID) bool {
 	return covers(&x.Fault, a, b) && !slices.ContainsFunc(x.healed, func(h fault.Fault) bool { return covers(&h, a, b) })
 }
 
@@ -51,6 +54,10 @@ func (s *State) anyLink(f *fault.Fault, match func(a, b protocols.NodeID) bool) 
 
 // changeCuts handles the faults that cut or heal links.
 func (s *State) changeCuts(e *Event) {
+	if e.Late {
+		s.extendPartition(e)
+		return
+	}
 	isCut := func(a, b protocols.NodeID) bool { return s.affected(cut, a, b, nil) }
 	var conflicts bool // whether the driver would heal a link that must stay cut
 	switch e.Kind {
@@ -63,7 +70,7 @@ func (s *State) changeCuts(e *Event) {
 		s.entries = slices.DeleteFunc(s.entries, func(x entry) bool {
 			return x.class == cut && (e.Private && x.Owner == e.Owner || !e.Private && !x.Private && x.Kind == fault.Partition)
 		})
-		conflicts = slices.ContainsFunc(s.entries, func(x entry) bool { return x.class == cut })
+		conflicts = e.Open != nil || slices.ContainsFunc(s.entries, func(x entry) bool { return x.class == cut })
 		fallthrough
 	default:
 		s.entries = append(s.entries, entry{Event: *e, class: cut})
@@ -76,7 +83,7 @@ func (s *State) changeCuts(e *Event) {
 	for a := protocols.NodeID(1); int(a) <= s.servers; a++ {
 		var cutTo, healTo []protocols.NodeID
 		for b := protocols.NodeID(1); int(b) <= s.servers; b++ {
-			switch covered := covers(&e.Fault, a, b); {
+			switch covered := covers(&e.Fault, a, b) && !e.Open[Direction{a, b}]; {
 			case e.Kind == fault.Partition && covered:
 				cutTo = append(cutTo, b)
 			case a != b && (e.Kind == fault.Partition || covered) && !isCut(a, b):
@@ -92,6 +99,17 @@ func (s *State) changeCuts(e *Event) {
 	}
 }
 
+// extendPartition cuts an open direction of the owner's partition, unless a repair has ended that direction.
+func (s *State) extendPartition(e *Event) {
+	d := Direction{e.From[0], e.To[0]}
+	for i := range s.entries {
+		if x := &s.entries[i]; x.Owner == e.Owner && x.holds(d.From, d.To) {
+			delete(x.Open, d)
+			s.out = append(s.out, e.Fault)
+		}
+	}
+}
+
 // heal ends the cuts in the directions of a repair, and removes the entries that have none left.
 func (s *State) heal(e *Event) {
 	for i := range s.entries {
@@ -99,7 +117,7 @@ func (s *State) heal(e *Event) {
 			x.healed = append(x.healed, e.Fault)
 		}
 	}
-	s.entries = slices.DeleteFunc(s.entries, func(x entry) bool { return x.class == cut && !s.anyLink(&x.Fault, x.affects) })
+	s.entries = slices.DeleteFunc(s.entries, func(x entry) bool { return x.class == cut && !s.anyLink(&x.Fault, x.holds) })
 }
 
 // changeLinks handles the beginning or the end of a link fault.

@@ -20,7 +20,15 @@ type Event struct {
 	// Private is true if the event ends only faults of the same owner. This holds for the end of "for",
 	// and for all events of stall, flap and chaos.
 	Private bool
+
+	// Open holds the directions that a partition does not cut when it begins. A later event of the kind Cut
+	// can add one of them to the partition. In that event, Late is true.
+	Open map[Direction]bool
+	Late bool
 }
+
+// A Direction is one direction of a link.
+type Direction struct{ From, To protocols.NodeID }
 
 // IsRepair reports whether the event ends a fault.
 func (e *Event) IsRepair() bool {

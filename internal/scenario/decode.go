@@ -109,6 +109,10 @@ func (d *decoder) decodeValue(n *node, v reflect.Value, f field, section, path s
 			d.fail(n, path, "lists the names of servers; for the labels of series write rename instead of names")
 			return
 		}
+		if f.name == "groups" && n.value == "all" {
+			d.fail(n, path, `"all" is a sweep; write "fault[0].groups" = "all" in [sweep], with the number of this fault`)
+			return
+		}
 		if !ok {
 			d.fail(n, path, "%s is not a list; %s", n.describe(), suggestFix(n, v, f))
 			return

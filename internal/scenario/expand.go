@@ -42,6 +42,11 @@ type sweepSpec struct {
 	path   string
 	at     origin
 	values []*node
+
+	// If the file asks for all partitions, byVoters divides the values by the number of voters. The map is nil
+	// if a flag has replaced the values.
+	allPartitions bool
+	byVoters      map[int64][]*node
 }
 
 // expand decodes the file and builds its cells.
@@ -90,6 +95,9 @@ func (f *source) expand(sets []assignment, o Options) {
 	}
 	for _, s := range x.sweep {
 		f.scenario.SweptKeys = append(f.scenario.SweptKeys, s.path)
+		if s.byVoters != nil {
+			f.scenario.AllPartitions = s.path
+		}
 	}
 	x.quick = x.readSelection(x.doc.Quick, true)
 	for i := range x.doc.Runs {
@@ -238,16 +246,23 @@ func (x *expansion) readSweep() {
 		return
 	}
 	for _, a := range x.f.assignmentsOf(t) {
-		list, ok := a.value.value.([]*node)
-		if !ok || len(list) == 0 {
+		list, _ := a.value.value.([]*node)
+		switch {
+		case isAllPartitions(a):
+		case len(list) == 0 && groupsKey.MatchString(a.path):
+			x.f.r.add(a.value.at, `has no values; write "all", or a list of partitions`)
+			continue
+		case len(list) == 0:
 			x.f.r.add(a.value.at, "has no values; write a list, for instance [3, 5]")
 			continue
-		}
-		if len(list) > maxCells {
+		case len(list) > maxCells:
 			x.f.r.add(a.value.at, "has more than %d values; write fewer, or divide them into several files", maxCells)
 			continue
 		}
 		s := sweepSpec{path: a.path, at: a.value.at}
+		if isAllPartitions(a) {
+			x.addPartitions(&s)
+		}
 		var decoded []any // the elements of s.values, decoded
 		for _, v := range list {
 			if !x.checkAssignment(assignment{a.path, v}) {
@@ -272,7 +287,7 @@ func (x *expansion) readSweep() {
 		}
 		for _, set := range x.flagSets {
 			if set.path == s.path {
-				s.values = []*node{set.value}
+				s.values, s.byVoters = []*node{set.value}, nil
 			} else if x.f.isSameKey(set.path, s.path) {
 				x.f.r.add(s.at, "is also set by --set, as %q; write %q there to replace the swept values", set.path, s.path)
 			}
@@ -312,7 +327,7 @@ func (x *expansion) expandRun(i int) bool {
 	x.f.systems, x.f.modes = append(x.f.systems, e.Systems...), append(x.f.modes, e.Mode)
 	points := 1
 	for _, s := range x.sweep {
-		points *= len(s.values)
+		points *= s.count()
 		if points*max(1, len(cases))*max(1, len(chosen)) > maxCells {
 			r.add(x.originOf("sweep", -1), "gives more than %d cells; write fewer values, or divide them into several files", maxCells)
 			return true

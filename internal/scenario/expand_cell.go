@@ -26,25 +26,35 @@ func (x *expansion) addCell(i int, c caseSpec, point int, s *run.System) bool {
 	for _, a := range slices.Concat(c.sets, e.sets) {
 		put(a.path, a.value)
 	}
-	settingsOf := make([]results.Setting, len(x.sweep))
+	settingsOf, chosen := make([]results.Setting, len(x.sweep)), make([]int, len(x.sweep))
 	for k := len(x.sweep) - 1; k >= 0; k-- { // the last key varies fastest
-		w := x.sweep[k]
-		v := w.values[point%len(w.values)]
-		settingsOf[k].Key = w.path
-		if x.affects(w.path, c, s, e) {
+		w := &x.sweep[k]
+		settingsOf[k].Key, chosen[k] = w.path, point%w.count()
+		if v := w.values[chosen[k]]; x.affects(w.path, c, s, e) {
 			settingsOf[k].Value = v.text()
 			put(w.path, v)
-		} else if point%len(w.values) > 0 {
+		} else if chosen[k] > 0 {
 			return false // the key has no effect, so only its first value gets a cell
 		}
-		point /= len(w.values)
-	}
-	if !e.sweep.containsCell(settingsOf) {
-		return false
+		point /= w.count()
 	}
 	for _, a := range x.flagSets {
 		put(a.path, a.value)
 	}
+	for k := range x.sweep { // partitions come last, because they depend on the number of voters
+		if w := &x.sweep[k]; w.byVoters != nil {
+			v := x.partitionOf(w, chosen[k], tree)
+			if v == nil {
+				return false
+			}
+			settingsOf[k].Value = v.text()
+			put(w.path, v)
+		}
+	}
+	if !e.sweep.containsCell(settingsOf) {
+		return false
+	}
+	x.drawFirstLeader(tree, s)
 	id := fmt.Sprint(e.Mode, "\x00", c.name, "\x00", s.Name, "\x00", settingsOf)
 	if other, ok := x.runOf[id]; ok {
 		x.f.r.add(x.originOf(path, -1), "has the same cell as run[%d] (%s); name other cases or systems", other, strings.Join(nonempty(e.Mode, s.Name, c.name), ", "))

@@ -53,17 +53,21 @@ systems = ["raft", "zab"]
 trials = 1
 [cluster]
 voters = 5
+[[fault]]
+at = "2s"
+kind = "partition"
 [[case]]
 name = "a"
 "network.loss" = 0.0
 [sweep]
 "raft.election_timeout" = ["150ms-300ms", "1s-2s"]
 "cluster.voters" = [3, 5]
+"fault[0].groups" = [[[1]], [[2, 3]]]
 ` + examples
 	if _, err := LoadText("examples.toml", []byte(text), Options{}); err != nil {
 		t.Error(err)
 	}
-	for _, mark := range []string{figure.Line, figure.Dots, figure.CDF, figure.Phases, figure.Table, figure.Timeline, figure.Rate, figure.Visibility} {
+	for _, mark := range []string{figure.Line, figure.Dots, figure.CDF, figure.Phases, figure.Table, figure.Timeline, figure.Rate, figure.Visibility, figure.Map} {
 		if !strings.Contains(examples, `"`+mark+`"`) {
 			t.Errorf("there is no example of %s", mark)
 		}

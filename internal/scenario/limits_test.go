@@ -11,6 +11,7 @@ import (
 
 	"raftzab/internal/limit"
 	"raftzab/internal/measured"
+	"raftzab/internal/partition"
 	"raftzab/internal/safety"
 	"raftzab/plots/figure"
 )
@@ -33,6 +34,7 @@ func TestTheReferenceHasAllLimits(t *testing.T) {
 	row("name of a key, with its section", "%v parts and %v bytes", maxKeyParts, maxKeyLength)
 	row("one text or number", "%v bytes", maxValueLength)
 	row("cells of one `[[run]]` with a sweep, and values of one swept key", "%v", maxCells)
+	row("voters in a sweep over [all partitions](faults.md#all-partitions)", "%v to %v, and no observers", partition.MinVoters, partition.MaxVoters)
 	b.WriteString("\n")
 
 	table("Values", "[Scenario keys](keys.md) has the lower limits of whole numbers. A system can have narrower limits, which `check` reports.\n\n")

@@ -34,6 +34,8 @@ type Scenario struct {
 	Cells     []run.Cell
 	Rules     []*verdict.Rule // rules that evaluate the claims; flags do not change them
 
+	AllPartitions string // swept key that has all partitions as its values, or ""
+
 	inputs   []Input
 	skipped  []results.Skipped
 	warnings Problems

@@ -141,6 +141,7 @@ func (v *validator) check() {
 		v.fail("cluster.behind", "%d are too many: the entries that they lack must be on a majority of %d voters to be committed; write at most %d", s.Cluster.Behind, s.Cluster.Voters, maxBehind)
 	}
 	v.checkAbsent()
+	v.checkFirstLeader()
 	for i := range s.Links {
 		v.checkLink(element("link", i), &s.Links[i])
 	}
@@ -163,6 +164,18 @@ func (v *validator) checkAbsent() {
 	}
 	if s.Staged() {
 		v.fail(path, "cannot be combined with cluster.behind or phase in a fault, which need all servers; remove one of them")
+	}
+}
+
+// checkFirstLeader checks that the key zab.first_leader names a voter that the others can elect.
+func (v *validator) checkFirstLeader() {
+	const path = "zab.first_leader"
+	switch t, c := v.s.Zab.FirstLeader, &v.s.Cluster; {
+	case t.Who == fault.Nobody || v.protocol != "zab":
+	case t.Who != fault.Random && (t.Who != fault.Fixed || int(t.Node) > c.Voters):
+		v.fail(path, `%s is not one voter; write "node:1" to "node:%d", or "random"`, t, c.Voters)
+	case c.Voters < 3 || len(c.Absent) > 0:
+		v.fail(path, "choosing Zab's first leader needs three or more voters, and no server in cluster.absent; change the cluster, or remove this")
 	}
 }
 
@@ -238,6 +251,9 @@ func (v *validator) checkColumns() {
 	if slices.Contains(s.Columns, "level") && s.Observe <= run.Duration(time.Second) && v.d.isValid("observe") {
 		v.fail("columns", "level needs observe; write observe = \"10s\", or remove the column")
 	}
+	if slices.Contains(s.Columns, "roles") && v.d.isValid("fault") && !slices.ContainsFunc(s.Faults, drawsRoles) {
+		v.fail("columns", "roles needs a partition with a target; add one, or remove the column")
+	}
 	v.checkRecovery()
 	if !slices.Contains(s.Columns, "overlap_ms") {
 		return
@@ -253,6 +269,11 @@ func (v *validator) checkColumns() {
 // startsServer reports whether a fault starts a server, either at once or when the fault ends.
 func startsServer(p run.FaultSpec) bool {
 	return p.Kind == fault.Start || p.Kind == fault.Restart || p.For > 0 && (p.Kind == fault.Crash || p.Kind == fault.PowerOff)
+}
+
+// drawsRoles reports whether the numbers in a fault's groups stand for random servers.
+func drawsRoles(p run.FaultSpec) bool {
+	return p.Kind == fault.Partition && p.Target.Who != fault.Nobody
 }
 
 // deposingKinds lists the kinds of fault that depose a leader without crashing it.
@@ -380,6 +401,9 @@ func (v *validator) checkSupported(w run.World, s *run.System) (unsupported []ru
 		if v.d.isValid(path) && v.isSet(path) && !s.Supports(w, p.Kind) {
 			unsupported = append(unsupported, run.Unsupported{Key: path, Reason: fmt.Sprintf("no fault of kind %s when %s; write another kind, or remove %s from systems", p.Kind, w, s.Name)})
 		}
+	}
+	if v.s.Zab.FirstLeader.Who != fault.Nobody && v.protocol == "zab" && !s.Supports(w, fault.Partition) {
+		unsupported = append(unsupported, run.Unsupported{Key: "zab.first_leader", Reason: fmt.Sprintf("the leader is changed by a partition, which is impossible when %s; remove this", w)})
 	}
 	if len(v.d.invalid) > 0 {
 		return unsupported

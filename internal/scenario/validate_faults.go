@@ -21,7 +21,7 @@ var faultParameters = [fault.PlanKinds]struct{ required, optional, oneOf []strin
 	fault.Restart:   {required: []string{"target"}, optional: []string{"empty_disk"}},
 	fault.Pause:     {required: []string{"target"}, optional: []string{"for", "phase", "ready"}},
 	fault.Resume:    {required: []string{"target"}},
-	fault.Partition: {required: []string{"groups"}, optional: []string{"for", "target"}},
+	fault.Partition: {required: []string{"groups"}, optional: []string{"for", "target", "one_way", "spread"}},
 	fault.Isolate:   {required: []string{"target"}, optional: []string{"for", "phase", "ready"}},
 	fault.Cut:       {optional: []string{"to", "for", "both"}, oneOf: []string{"from", "target"}},
 	fault.Heal:      {optional: []string{"from", "to", "both"}},
@@ -101,6 +101,9 @@ func (v *validator) checkParameters(path string, p *run.FaultSpec) {
 	}
 	if p.Phase != "" && p.Target.Who != fault.Leader && slices.Contains(keys.optional, "phase") && v.d.isValid(join(path, "target")) {
 		v.fail(join(path, "phase"), `refers to the leader's heartbeats; write target = "leader", or remove it`)
+	}
+	if p.For > 0 && p.Spread > p.For {
+		v.fail(join(path, "spread"), "%v is longer than \"for\" (%v), so some links would never fail; write less", p.Spread, p.For)
 	}
 	if p.Loss != nil && *p.Loss == 1 {
 		v.fail(join(path, "loss"), "1 means that no packet arrives, and streams would retransmit forever; write less, or kind = \"cut\"")

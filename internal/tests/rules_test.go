@@ -23,7 +23,7 @@ import (
 // floors lists the layers of packages, lowest layer first. A package may import only packages of lower
 // layers.
 var floors = [][]string{
-	{"protocols", ".", "internal/glob", "internal/headline", "internal/owned", "internal/sourcesum", "internal/spelling"},
+	{"protocols", ".", "internal/glob", "internal/headline", "internal/owned", "internal/partition", "internal/sourcesum", "internal/spelling"},
 	{"bench/random", "internal/limit", "internal/ballot", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/measured"},
 	{"internal/catalog", "internal/faultstate", "internal/zkmodel", "internal/tcp"},
@@ -52,7 +52,7 @@ var allowedImports = map[string][]string{
 	"plots":           {".", "results", "bench/metric", "plots/marks"},
 	"plots/marks":     {"results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary", "internal/catalog", "internal/store"},
 	"plots/summary":   {"results", "bench/metric", "internal/analysis"},
-	"plots/figure":    {"internal/effective", "internal/spelling", "internal/catalog", "results", "bench/metric", "bench/verdict"},
+	"plots/figure":    {"internal/effective", "internal/spelling", "internal/catalog", "internal/partition", "results", "bench/metric", "bench/verdict"},
 	"plots/browser":   {},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},

@@ -65,6 +65,12 @@ func Default(s verdict.Scope, facts Facts) (all []Figure) {
 			all = append(all, withDefaultMark(s, Figure{Name: name, Title: title}, column))
 		}
 	}
+	if key := partitionKey(s); key != "" && s.Watched && facts.Probed {
+		all = append(all, defaultMap(s))
+		if countValues(s, key) > maxPartitionRows {
+			return all
+		}
+	}
 	if !s.Watched { // some trials end with an election
 		addIf(true, "election-latency", "Time to replace a leader", "elect_ms")
 		addIf(facts.Probed, "outage", "Outage that clients see", "outage_ms")

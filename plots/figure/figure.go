@@ -28,6 +28,7 @@ const (
 	Timeline   = "timeline"
 	Rate       = "rate"
 	Visibility = "visibility"
+	Map        = "map"
 )
 
 // A Figure is one [[figure]] section of a scenario. The variable Docs describes the keys of the section.
@@ -35,7 +36,7 @@ type Figure struct {
 	Name      string   `toml:"name" required:"true" example:"\"failover\""`
 	Title     string   `toml:"title,omitempty" example:"\"Time to replace a leader\""`
 	Caption   string   `toml:"caption,omitempty" example:"\"The leader's machine falls silent.\""`
-	Mark      string   `toml:"mark" required:"true" oneof:"line,dots,cdf,phases,table,timeline,rate,visibility"`
+	Mark      string   `toml:"mark" required:"true" oneof:"line,dots,cdf,phases,table,timeline,rate,visibility,map"`
 	X         string   `toml:"x,omitempty" example:"\"network.delay\""`
 	Y         string   `toml:"y,omitempty" example:"\"median(elect_ms)\""`
 	Measures  []string `toml:"measures,omitempty" example:"[\"median(votes)\", \"median(messages)\"]"`
@@ -191,6 +192,9 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 		if err != nil {
 			addProblem(key, "%v", err)
 		}
+	}
+	if f.Mark == Map {
+		problems = append(problems, f.checkMap(s)...)
 	}
 	if f.Expected != "" {
 		if _, err := verdict.CompileMeasure(f.Expected, s); err != nil {

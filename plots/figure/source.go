@@ -163,6 +163,8 @@ func (f *Figure) layoutOf(cells []*verdict.Cell, keys []string) layout {
 		order := slices.Concat([]string{"case"}, keys, []string{"system"})
 		if f.Mark == Line {
 			order = keys
+		} else if f.Mark == Map {
+			order = slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !groupsKey.MatchString(key) })
 		}
 		for _, key := range order {
 			if l.x == "" && free(key) && slices.Contains(dimensions, key) {

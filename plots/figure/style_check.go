@@ -171,6 +171,8 @@ func (s *Source) misfit(f *Figure, key styleKey) string {
 		return "has no effect on a table, which is a CSV file; remove it, or choose another mark"
 	case key.marks != "" && !slices.Contains(marks, f.Mark):
 		return fmt.Sprintf("has no effect on the mark %s; remove it, or choose one of %s", f.Mark, strings.Join(marks, ", "))
+	case f.Mark == Map:
+		return f.misfitOfMap(key.name)
 	case key.name == "band":
 		for _, text := range f.expressions() {
 			if m, err := verdict.CompileMeasure(text, s.scope); err == nil && !m.Spreads() {

@@ -222,6 +222,13 @@ func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, te
 	case figure.Visibility:
 		d, n, drawn = drawVisibility(p, s.Data, cells)
 		c.addf("%s reads of followers; whiskers are 95 %% intervals", formatCount(n))
+	case figure.Map:
+		p.live = live
+		d, table, err = buildMap(p, s, &c)
+		if err != nil {
+			return d, "", nil, err
+		}
+		drawn = table != nil
 	default:
 		panels, err := s.Panels(f)
 		if err != nil || len(panels) == 0 {

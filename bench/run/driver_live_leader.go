@@ -1,0 +1,88 @@
+//go:build !js
+
+package run
+
+import (
+	"fmt"
+	"slices"
+
+	"raftzab/bench"
+	"raftzab/bench/fault"
+	"raftzab/bench/kv"
+	"raftzab/protocols"
+)
+
+// Zab cannot transfer its leadership. So for the key zab.first_leader, the worker gives the wanted server the
+// longest log, and then forces an election. This happens between two trials, and is not measured.
+
+// maxHandovers limits the forced elections before one trial.
+const maxHandovers = 5
+
+// installLeader makes a server the leader of a Zab ensemble that is ready.
+func (w *liveWorker) installLeader(want NodeID) error {
+	for try := 0; w.ctx.Err() == nil; try++ {
+		var leader NodeID
+		if err := w.between(0, func(Time) { leader = w.handler.currentLeader() }); err != nil || leader == want {
+			return err
+		}
+		if try == maxHandovers {
+			return fmt.Errorf("server %d is not the leader after %d forced elections, as zab.first_leader requires", want, try)
+		}
+		if leader != protocols.None {
+			if err := w.handOver(leader, want); err != nil {
+				return err
+			}
+		}
+		if err := w.waitVerified(); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// handOver forces an election that the successor wins.
+func (w *liveWorker) handOver(leader, successor NodeID) error {
+	h, s := &w.handler, &w.cell.Settings
+	voters, observers := s.memberIDs()
+	others := slices.DeleteFunc(slices.Concat(voters, observers), func(id NodeID) bool { return id == leader })
+	var star [][]NodeID // the links of the successor, except to the leader
+	for _, id := range others {
+		star = append(star, []NodeID{successor, id})
+	}
+	timeout := s.Zab.Tick.Time() * Time(s.Zab.SyncLimit)
+	write := func(now Time) {
+		id := h.probes.nextID(leader)
+		h.submit(now, leader, bench.Request{Command: protocols.Command{ID: id, Op: kv.Put, Key: s.fenceKey(), Size: 8, Value: valueOf(id)}})
+	}
+	serves := func(id NodeID) bool {
+		status, ok := w.servers.Status(id)
+		return ok && status.Active
+	}
+	for _, step := range []struct {
+		groups [][]NodeID
+		until  func() bool
+		then   func(now Time)
+		wait   Time
+	}{
+		// Only the successor receives a write.
+		{append([][]NodeID{{leader, successor}}, star...), func() bool { return true }, write, timeout / 2},
+		// The other servers can elect no leader, and all get the successor's vote.
+		{star, func() bool { return !slices.ContainsFunc(others, serves) }, func(Time) {}, timeout / 4},
+		// They complete the election.
+		{[][]NodeID{others}, func() bool { return slices.ContainsFunc(others, serves) }, func(Time) {}, 0},
+	} {
+		if err := w.inject([]fault.Fault{{Kind: fault.Partition, Groups: step.groups}}); err != nil {
+			return err
+		}
+		deadline := w.servers.Now() + timeout + Time(readyTimeout)
+		for done := false; !done && w.ctx.Err() == nil && w.servers.Now() < deadline; {
+			if err := w.between(runStep, func(Time) { done = step.until() }); err != nil {
+				return err
+			}
+		}
+		if err := w.between(step.wait, step.then); err != nil {
+			return err
+		}
+	}
+	return w.inject([]fault.Fault{{Kind: fault.Heal}})
+}

@@ -1,0 +1,97 @@
+package run
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"raftzab/bench/fault"
+	"raftzab/bench/random"
+	"raftzab/internal/faultstate"
+	"raftzab/protocols"
+)
+
+// This file draws what is random in a partition: the servers, and the direction and time of each failure.
+
+// These constants are IDs of random streams with the purpose random.Schedule.
+const (
+	rolesStream       = 1 << 32
+	firstLeaderStream = 1<<32 + 1
+	linksStream       = 1<<32 + 2 // plus the number of the fault
+)
+
+// drawPartition completes the event with which a partition begins. It queues the links that fail later.
+func (fs *faultScheduler) drawPartition(e *faultstate.Event, now Time) {
+	if len(e.Nodes) > 0 {
+		e.Groups, e.Nodes = fs.assignRoles(e.Groups, e.Nodes[0]), nil
+	}
+	s := &fs.cell.Settings
+	spec := &s.Faults[e.Owner]
+	if !spec.OneWay && spec.Spread == 0 {
+		return
+	}
+	rng := random.Stream(fs.cell.Seed, fs.trial, random.Schedule, linksStream+uint64(e.Owner))
+	e.Open = map[faultstate.Direction]bool{}
+	for a := NodeID(1); int(a) <= s.memberCount(); a++ {
+		for b := NodeID(1); b < a; b++ {
+			if slices.ContainsFunc(e.Groups, func(g []NodeID) bool { return slices.Contains(g, a) && slices.Contains(g, b) }) {
+				continue
+			}
+			spared, delay := rng.IntN(2), Time(rng.Float64()*float64(spec.Spread))
+			for i, d := range []faultstate.Direction{{From: a, To: b}, {From: b, To: a}} {
+				switch {
+				case spec.OneWay && i == spared:
+					e.Open[d] = true
+				case delay > 0:
+					e.Open[d] = true
+					cut := fault.Fault{Kind: fault.Cut, From: []NodeID{d.From}, To: []NodeID{d.To}}
+					fs.plans.queue(now+delay, faultstate.Event{Fault: cut, Owner: e.Owner, Late: true})
+				}
+			}
+		}
+	}
+}
+
+// assignRoles replaces the numbers in a partition's groups with server IDs. The number 1 stands for the
+// target. The numbers 2, 3, ... stand for the other voters in random order. Observers keep their numbers.
+//
+// The mapping stays while later partitions have the same server as their target.
+func (fs *faultScheduler) assignRoles(groups [][]NodeID, first NodeID) (out [][]NodeID) {
+	if fs.roles == nil || fs.roles[1] != first {
+		fs.roles = []NodeID{protocols.None, first}
+		for _, i := range random.Stream(fs.cell.Seed, fs.trial, random.Schedule, rolesStream).Perm(fs.cell.Settings.Cluster.Voters) {
+			if id := NodeID(i + 1); id != first {
+				fs.roles = append(fs.roles, id)
+			}
+		}
+	}
+	for _, g := range groups {
+		g = slices.Clone(g)
+		for i, role := range g {
+			if int(role) < len(fs.roles) {
+				g[i] = fs.roles[role]
+			}
+		}
+		out = append(out, g)
+	}
+	return out
+}
+
+// describeRoles returns the servers for which the numbers 1, 2, ... of the last partition stand. It returns ""
+// if no partition had a target.
+func (fs *faultScheduler) describeRoles() string {
+	if fs.roles == nil {
+		return ""
+	}
+	return strings.Trim(fmt.Sprint(fs.roles[1:]), "[]")
+}
+
+// firstLeader returns the server that must lead when a trial of a Zab system begins. It returns None if the
+// scenario leaves this to the election.
+func (c *Cell) firstLeader(trial int) NodeID {
+	t := c.Settings.Zab.FirstLeader
+	if t.Who == fault.Random {
+		return NodeID(1 + random.Stream(c.Seed, trial, random.Schedule, firstLeaderStream).IntN(c.Settings.Cluster.Voters))
+	}
+	return t.Node
+}

@@ -1,0 +1,105 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+
+	"raftzab/bench/run"
+	"raftzab/internal/catalog"
+	"raftzab/internal/runner"
+	"raftzab/results"
+)
+
+// A sweep over all partitions has hundreds of cells. So its table has one row for all cells that differ only
+// in the partition.
+
+// hasPartitionTable reports whether the results are from a sweep over all partitions, and show the
+// availability in each of them. Failed and disturbed trials need the table with one row per cell.
+func hasPartitionTable(m *runner.Measurement) bool {
+	return m.Scenario.AllPartitions != "" && m.Data != nil && len(m.Cells) > 0 && !slices.ContainsFunc(m.Cells, func(c runner.Cell) bool {
+		incomplete := func(t *results.Trial) bool { return t.Outcome != results.OK || t.Settled == "" }
+		return len(c.Rows) == 0 || c.Failed+c.Disturbed+c.Count(incomplete) > 0
+	})
+}
+
+// A partitionRow sums up the cells that differ only in the partition.
+type partitionRow struct {
+	cell                     run.Cell // the first cell, without the value of the partition
+	always, sometimes, never int      // partitions, by how many of their trials ended stable
+	up                       float64  // sum of their mean availabilities
+}
+
+// partitionRows returns the rows of the table, in the order of the cells.
+func partitionRows(m *runner.Measurement) (rows []*partitionRow) {
+	byName := map[string]*partitionRow{}
+	for _, c := range m.Cells {
+		cell := *c.Spec
+		cell.Swept = slices.DeleteFunc(slices.Clone(cell.Swept), func(s results.Setting) bool { return s.Key == m.Scenario.AllPartitions })
+		r := byName[cell.String()]
+		if r == nil {
+			r = &partitionRow{cell: cell}
+			byName[cell.String()], rows = r, append(rows, r)
+		}
+		switch c.Count(func(t *results.Trial) bool { return t.Settled == results.Stable }) {
+		case len(c.Rows):
+			r.always++
+		case 0:
+			r.never++
+		default:
+			r.sometimes++
+		}
+		r.up += meanUp(c)
+	}
+	return rows
+}
+
+func meanUp(c runner.Cell) (mean float64) {
+	for _, t := range c.Rows {
+		mean += float64(t.Up) / float64(len(c.Rows))
+	}
+	return mean
+}
+
+// printPartitions prints the table of a sweep over all partitions, and how to open the worst trials.
+func printPartitions(out io.Writer, m *runner.Measurement) {
+	fmt.Fprintln(out)
+	printWrapped(out, m.Scenario.Name+": "+m.Scenario.Question)
+	var cells []*run.Cell
+	data := []column{{header: "always"}, {header: "some"}, {header: "never"}, {header: "mean(up)"}}
+	for _, r := range partitionRows(m) {
+		cells = append(cells, &r.cell)
+		up := fmt.Sprintf("%.3f", r.up/float64(r.always+r.sometimes+r.never))
+		for i, text := range []string{strconv.Itoa(r.always), strconv.Itoa(r.sometimes), strconv.Itoa(r.never), up} {
+			data[i].texts, data[i].required = append(data[i].texts, text), true
+		}
+	}
+	printTable(out, cellColumns(cells, false), data, false)
+	printWrapped(out, "always, some, never: partitions in which all, some or no trials ended with a stable leader. --verbose lists each partition")
+	if i := slices.IndexFunc(m.Cells, func(c runner.Cell) bool { return catalog.IsModel(c.System, c.Mode) }); i >= 0 {
+		printWrapped(out, catalog.ModelNote(m.Cells[i].System))
+	}
+	if text := timeoutNote(m.Cells, false); text != "" {
+		printWrapped(out, text)
+	}
+	for _, system := range []string{"raft", "zab"} { // the systems of the lab
+		if c, t := worstTrial(m.Cells, system); t != nil && t.Up < 1 {
+			fmt.Fprintf(out, "the worst trial of %s has up = %.2f; to open it in the lab:\n  %s --trace lab --out worst-%s.html\n",
+				system, t.Up, c.ReplayCommand(t.Trial, t.Probed), system)
+		}
+	}
+}
+
+// worstTrial returns the simulated trial of a system with the lowest availability, and its cell. It returns
+// nil if the system has no simulated trial.
+func worstTrial(cells []runner.Cell, system string) (cell *run.Cell, worst *results.Trial) {
+	for _, c := range cells {
+		for _, t := range c.Rows {
+			if c.System == system && c.Spec.Mode == run.Sim && (worst == nil || t.Up < worst.Up) {
+				cell, worst = c.Spec, t
+			}
+		}
+	}
+	return cell, worst
+}

@@ -1,0 +1,168 @@
+package figure
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftzab/bench/verdict"
+	"raftzab/internal/partition"
+)
+
+// A map shows each swept partition as a graph, with one share for each series.
+
+// A MapPanel is a panel of a map. Its rows are the partitions.
+type MapPanel struct {
+	Panel
+	Partitions []Partition // one for each element of Rows
+}
+
+// A Partition is the graph of a partition.
+type Partition struct {
+	Graph     partition.Graph
+	HasLeader bool // Server 1 of the graph is the leader when the partition begins.
+}
+
+var (
+	groupsKey   = regexp.MustCompile(`^fault\[(\d+)\]\.groups$`)
+	shareOfTime = regexp.MustCompile(`^\s*(share\(.*|(mean|median|min|max|quantile)\((where\()?up\b.*)\)\s*$`)
+)
+
+// partitionKey returns the first swept key whose values are partitions, or "".
+func partitionKey(s verdict.Scope) string {
+	keys := sweptKeys(s)
+	if i := slices.IndexFunc(keys, groupsKey.MatchString); i >= 0 {
+		return keys[i]
+	}
+	return ""
+}
+
+// checkMap returns the settings that do not fit a map.
+func (f *Figure) checkMap(s verdict.Scope) (problems []Problem) {
+	switch {
+	case partitionKey(s) == "":
+		problems = append(problems, Problem{"mark", `a map needs a sweep over partitions; write "fault[0].groups" = "all" in [sweep], or another mark`})
+	case f.X != "" && !groupsKey.MatchString(f.X):
+		problems = append(problems, Problem{"x", fmt.Sprintf("a map shows partitions; write %q, or remove it", partitionKey(s))})
+	}
+	if all := f.expressions(); len(all) > 1 {
+		problems = append(problems, Problem{"measures", `a map shows one number; write for instance y = "mean(up)"`})
+	} else if len(all) == 1 && !shareOfTime.MatchString(all[0]) {
+		problems = append(problems, Problem{"y", `a map shows a share; write for instance "mean(up)" or 'share(settled == "stable")'`})
+	}
+	return problems
+}
+
+// misfitOfMap returns why a style key that all other pictures accept has no effect on a map, or "".
+func (f *Figure) misfitOfMap(key string) string {
+	switch {
+	case strings.HasPrefix(key, "x_") || strings.HasPrefix(key, "y_"):
+		return "has no effect on a map, which has no axes; remove it"
+	case key == "legend" && f.Legend != "top" && f.Legend != "none":
+		return `is not a place for the legend of a map; write "top" or "none"`
+	}
+	return ""
+}
+
+// maxPartitionRows is the largest number of partitions for which Default adds other figures to the map.
+const maxPartitionRows = 12
+
+// defaultMap returns the map of a scenario that declares no figures.
+func defaultMap(s verdict.Scope) Figure {
+	f := Figure{Name: "partitions", Title: "Availability in each partition", Mark: Map, Y: "mean(up)"}
+	if countValues(s, "case") > 1 {
+		f.Panel = "case"
+	}
+	return f
+}
+
+// countValues returns the number of distinct values of a dimension.
+func countValues(s verdict.Scope, key string) int {
+	seen := map[string]bool{}
+	for i := range s.Cells {
+		seen[dimensionValue(&s.Cells[i], key)] = true
+	}
+	return len(seen)
+}
+
+// MapPanels returns the numbers and graphs of a map. Each cluster size gets panels of its own.
+func (s *Source) MapPanels(f *Figure) (all []MapPanel, err error) {
+	table := *f
+	table.Mark, table.X = Table, cmp.Or(f.X, partitionKey(s.scope))
+	match := groupsKey.FindStringSubmatch(table.X)
+	if match == nil {
+		return nil, nil // the figure is from a scenario with another sweep
+	}
+	fault, _ := strconv.Atoi(match[1])
+	if f.Panel != "cluster.voters" && countValues(s.scope, "cluster.voters") > 1 {
+		return s.mapPanelsBySize(table, fault)
+	}
+	return s.mapPanels(&table, fault)
+}
+
+// mapPanelsBySize returns the panels of a map for each swept number of voters.
+func (s *Source) mapPanelsBySize(f Figure, fault int) (all []MapPanel, err error) {
+	var sizes []string
+	for i := range s.scope.Cells {
+		if size := dimensionValue(&s.scope.Cells[i], "cluster.voters"); !slices.Contains(sizes, size) {
+			sizes = append(sizes, size)
+		}
+	}
+	where := cmp.Or(f.Where, "true")
+	for _, size := range sizes {
+		f.Where = fmt.Sprintf("(%s) && cluster.voters == %s", where, size)
+		panels, err := s.mapPanels(&f, fault)
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range panels {
+			if p.Title != "" {
+				p.Title = ", " + p.Title
+			}
+			p.Title = s.valueName("cluster.voters", size) + p.Title
+			all = append(all, p)
+		}
+	}
+	return all, nil
+}
+
+// mapPanels returns the panels of a table whose rows are the partitions of a fault, and adds the graphs.
+func (s *Source) mapPanels(f *Figure, fault int) (all []MapPanel, err error) {
+	cells, err := s.Placed(f)
+	if err != nil || len(cells) == 0 {
+		return nil, err
+	}
+	graphs := map[[2]string]Partition{} // by panel and row
+	for _, c := range cells {
+		var settings struct {
+			Cluster struct{ Voters int }
+			Faults  []struct {
+				Target string
+				Groups [][]int
+			}
+		}
+		if err := json.Unmarshal(c.Cell.Settings, &settings); err != nil || fault >= len(settings.Faults) || settings.Cluster.Voters > 32 {
+			return nil, fmt.Errorf("the manifest lacks the partition of a cell of %s", c.Cell.System)
+		}
+		spec := settings.Faults[fault]
+		p := Partition{partition.Of(spec.Groups, settings.Cluster.Voters), spec.Target == "leader"}
+		at := [2]string{c.Panel, f.labelOf(s.termOf(f, f.X, dimensionValue(&verdict.Cell{Swept: c.Cell.Swept}, f.X)))}
+		if other, ok := graphs[at]; ok && (!slices.Equal(other.Graph, p.Graph) || other.HasLeader != p.HasLeader) {
+			return nil, fmt.Errorf(`%s means different partitions in one panel; write panel = "case"`, at[1])
+		}
+		graphs[at] = p
+	}
+	panels, err := s.Panels(f)
+	for _, p := range panels {
+		m := MapPanel{Panel: p}
+		for _, row := range p.Rows {
+			m.Partitions = append(m.Partitions, graphs[[2]string{p.Title, row}])
+		}
+		all = append(all, m)
+	}
+	return all, err
+}

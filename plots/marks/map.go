@@ -1,0 +1,327 @@
+package marks
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"gonum.org/v1/plot/text"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+
+	"raftzab/plots/figure"
+)
+
+// A map is a table with one column for each partition and one row for each series. The head of a column is
+// the graph of its partition. A table that is wider than the page continues in further bands.
+
+// These are the sizes of a map, in points.
+const (
+	mapColumn    = 20.5 // width of a partition
+	mapGraph     = 20   // height of a graph
+	mapRow       = 8.5
+	mapBandGap   = 4
+	mapLabelGap  = 3
+	mapMaxLabel  = 150 // width of the longest row label
+	mapFooter    = 30  // room for the footer
+	graphRadius  = 7.2
+	serverRadius = 1.5
+)
+
+// A mapSection is a titled part of a map.
+type mapSection struct {
+	title   string
+	panel   *figure.MapPanel
+	points  [][]*figure.Point // by series and partition; nil if there is no value
+	columns []int             // the partitions that are shown, best first
+	total   int               // number of partitions before the best ones were left out
+}
+
+// A partitionMap is the layout of a map.
+type partitionMap struct {
+	sections      []mapSection
+	width, labels vg.Length // total width, and width of the row labels
+	perBand       int
+}
+
+// partitionClasses names the sections of a large panel.
+var partitionClasses = []string{
+	"the leader keeps a majority",
+	"the leader loses its majority, and another majority is fully connected",
+	"the leader loses its majority, and no majority is fully connected",
+}
+
+// classOf returns the index of a partition's class in partitionClasses.
+func classOf(p figure.Partition) int {
+	switch {
+	case p.Graph.ReachesMajority(1):
+		return 0
+	case p.Graph.HasConnectedMajority():
+		return 1
+	}
+	return 2
+}
+
+// buildMap returns the drawing and the CSV numbers of a map, and completes its caption. The numbers are nil
+// if there are no data.
+func buildMap(p *chart, s *figure.Source, c *caption) (d drawing, table []byte, err error) {
+	panels, err := s.MapPanels(p.f)
+	if err != nil || len(panels) == 0 {
+		return d, nil, err
+	}
+	var plain []figure.Panel
+	for _, panel := range panels {
+		plain = append(plain, panel.Panel)
+	}
+	asTable := *p.f // like a table, a map shows no intervals
+	asTable.Mark = figure.Table
+	c.addStatistics(newChart(&asTable, plain))
+	p.setPanels(plain)
+	return drawMap(p, panels), p.longTable(), nil
+}
+
+func drawMap(p *chart, panels []figure.MapPanel) drawing {
+	width, height := p.f.Size()
+	m := layOutMap(panels, vg.Length(width)*vg.Inch, p.magnification())
+	g := grid{width: m.width}
+	if p.f.Legend != "none" {
+		g.legend = mapLegend(panels, m.width)
+	}
+	lines := g.legendLines()
+	top := margin + vg.Length(len(lines))*legendLine
+	m.fit(cmp.Or(vg.Length(height)*vg.Inch, maxHeight)/p.magnification() - mapFooter - top)
+	return drawing{width: m.width, height: top + m.height(), legend: g.legend, draw: func(c draw.Canvas) {
+		c.SetColor(white)
+		c.Fill(c.Rectangle.Path())
+		drawLegend(c, lines)
+		y := c.Max.Y - top
+		for i := range m.sections {
+			s := &m.sections[i]
+			if title := m.titleOf(i); title != "" {
+				y -= titleLine
+				style := textStyle(normal, black, text.XLeft, text.YBottom)
+				c.FillText(style, vg.Point{X: c.Min.X + margin, Y: y + 1}, shortened(style, title, m.width-2*margin))
+			}
+			for band := range slices.Chunk(s.columns, m.perBand) {
+				m.drawBand(c, s, band, y)
+				y -= s.bandHeight()
+			}
+		}
+	}}
+}
+
+// layOutMap divides the panels of a map into sections. If the width is 0, the map gets a column or the page.
+// The finished figure is larger than the layout by the factor k.
+func layOutMap(panels []figure.MapPanel, width, k vg.Length) *partitionMap {
+	m, most := &partitionMap{}, 0
+	for _, p := range panels {
+		most = max(most, len(p.Partitions))
+		for _, s := range p.Series {
+			m.labels = max(m.labels, min(rowStyle.Width(s.Label), mapMaxLabel))
+		}
+	}
+	fitting := twoColumn
+	if 2*margin+m.labels+mapLabelGap+vg.Length(most)*mapColumn <= oneColumn/k {
+		fitting = oneColumn
+	}
+	m.width = cmp.Or(width, fitting) / k
+	m.labels = min(m.labels, m.width/2)
+	m.perBand = max(1, int((m.width-2*margin-m.labels-mapLabelGap)/mapColumn))
+	for i := range panels {
+		whole := newSection(&panels[i])
+		all := whole.panel.Partitions
+		if len(all) <= m.perBand || slices.ContainsFunc(all, func(p figure.Partition) bool { return !p.HasLeader }) {
+			m.sections = append(m.sections, whole)
+			continue
+		}
+		for class, name := range partitionClasses {
+			s := whole
+			s.title = strings.TrimPrefix(whole.title+": "+name, ": ")
+			s.columns = slices.DeleteFunc(slices.Clone(whole.columns), func(j int) bool { return classOf(all[j]) != class })
+			s.total = len(s.columns)
+			if s.total > 0 {
+				m.sections = append(m.sections, s)
+			}
+		}
+	}
+	return m
+}
+
+// newSection returns a section with all partitions of a panel.
+func newSection(p *figure.MapPanel) mapSection {
+	s := mapSection{title: p.Title, panel: p, total: len(p.Partitions)}
+	lost := make([]float64, s.total) // by partition, the sum of what the series lack to a share of 1
+	for _, series := range p.Series {
+		row := make([]*figure.Point, s.total)
+		for _, x := range series.Points {
+			if v := x.Values[0]; isFinite(v) {
+				row[int(x.X)] = &x
+				lost[int(x.X)] += 1 - v.X
+			}
+		}
+		s.points = append(s.points, row)
+	}
+	for j := range s.total {
+		s.columns = append(s.columns, j)
+	}
+	slices.SortStableFunc(s.columns, func(a, b int) int { return cmp.Compare(lost[a], lost[b]) })
+	return s
+}
+
+// fit leaves out the best partitions of the longest sections, until the map is at most as high as the limit.
+// Each section keeps one band.
+func (m *partitionMap) fit(limit vg.Length) {
+	for m.height() > limit {
+		longest := &m.sections[0]
+		for i := range m.sections {
+			if len(m.sections[i].columns) > len(longest.columns) {
+				longest = &m.sections[i]
+			}
+		}
+		keep := (m.bands(longest) - 1) * m.perBand
+		if keep == 0 {
+			return
+		}
+		longest.columns = longest.columns[len(longest.columns)-keep:]
+	}
+}
+
+func (m *partitionMap) bands(s *mapSection) int { return (len(s.columns) + m.perBand - 1) / m.perBand }
+
+func (s *mapSection) bandHeight() vg.Length {
+	return mapGraph + vg.Length(len(s.points))*mapRow + mapBandGap
+}
+
+// height returns the height of all sections.
+func (m *partitionMap) height() (h vg.Length) {
+	for i := range m.sections {
+		h += vg.Length(m.bands(&m.sections[i])) * m.sections[i].bandHeight()
+		if m.titleOf(i) != "" {
+			h += titleLine
+		}
+	}
+	return h
+}
+
+// titleOf returns the title of the i-th section, with its letter and its number of partitions.
+func (m *partitionMap) titleOf(i int) string {
+	s := &m.sections[i]
+	count := fmt.Sprintf("%d partitions", s.total)
+	switch {
+	case len(s.columns) < s.total:
+		count = fmt.Sprintf("the worst %d of %s", len(s.columns), count)
+	case len(m.sections) == 1:
+		return s.title
+	case s.total == 1:
+		count = "1 partition"
+	}
+	return strings.TrimSpace(fmt.Sprintf("(%c) %s (%s)", 'a'+i%26, s.title, count))
+}
+
+// drawBand draws some partitions of a section below the height top.
+func (m *partitionMap) drawBand(c draw.Canvas, s *mapSection, band []int, top vg.Length) {
+	left := c.Min.X + margin + m.labels + mapLabelGap
+	middleOf := func(row int) vg.Length { return top - mapGraph - (vg.Length(row)+0.5)*mapRow }
+	for row, series := range s.panel.Series {
+		c.FillText(rowStyle, vg.Point{X: c.Min.X + margin, Y: middleOf(row) + 1}, shortened(rowStyle, series.Label, m.labels))
+	}
+	for i, j := range band {
+		x := left + (vg.Length(i)+0.5)*mapColumn
+		drawGraph(c, s.panel.Partitions[j], vg.Point{X: x, Y: top - mapGraph/2 - 0.5})
+		for row := range s.points {
+			if point := s.points[row][j]; point != nil {
+				drawShare(c, point.Values[0].X, point.Disturbed > 0, vg.Point{X: x, Y: middleOf(row)})
+			}
+		}
+	}
+}
+
+// drawGraph draws the servers of a partition on a circle, with server 1 at the top, and their working links.
+func drawGraph(c draw.Canvas, p figure.Partition, centre vg.Point) {
+	n := len(p.Graph)
+	place := func(id int) vg.Point {
+		sin, cos := math.Sincos(2 * math.Pi * float64(id-1) / float64(n))
+		return centre.Add(vg.Point{X: vg.Length(sin), Y: vg.Length(cos)}.Scale(graphRadius))
+	}
+	for a := 1; a <= n; a++ {
+		for b := 1; b < a; b++ {
+			if p.Graph.Linked(a, b) {
+				c.StrokeLines(linkStyle, []vg.Point{place(a), place(b)})
+			}
+		}
+	}
+	for id := 1; id <= n; id++ {
+		drawServer(c, place(id), min(serverRadius, 2.5*graphRadius/vg.Length(n)), id == 1 && p.HasLeader)
+	}
+}
+
+var linkStyle = draw.LineStyle{Color: black, Width: 0.55}
+
+// drawServer draws a server as a circle, which is filled for the leader.
+func drawServer(c draw.Canvas, at vg.Point, radius vg.Length, leads bool) {
+	var path vg.Path
+	path.Move(vg.Point{X: at.X + radius, Y: at.Y})
+	path.Arc(at, radius, 0, 2*math.Pi)
+	path.Close()
+	c.SetColor(white)
+	if leads {
+		c.SetColor(black)
+	}
+	c.Fill(path)
+	c.SetLineStyle(linkStyle)
+	c.Stroke(path)
+}
+
+// drawShare draws a share as a percentage in a box. The lower the share, the darker the box.
+func drawShare(c draw.Canvas, share float64, disturbed bool, centre vg.Point) {
+	half := vg.Point{X: mapColumn/2 - 0.5, Y: mapRow/2 - 0.3}
+	c.SetColor(blend(white, black, 0.04+0.8*(1-min(max(share, 0), 1))))
+	c.Fill(vg.Rectangle{Min: centre.Sub(half), Max: centre.Add(half)}.Path())
+	ink, number := black, formatPercent(share)
+	if share < 0.45 {
+		ink = white
+	}
+	if disturbed {
+		number += disturbedSign
+	}
+	c.FillText(textStyle(small, ink, text.XCenter, text.YCenter), vg.Point{X: centre.X, Y: centre.Y + 1}, number)
+}
+
+// formatPercent rounds a share to a whole percentage. It gives 100 only for a share of 1.
+func formatPercent(share float64) string {
+	percent := math.Round(100 * share)
+	if share < 1 {
+		percent = min(percent, 99)
+	}
+	return fmt.Sprintf("%.0f", percent)
+}
+
+// mapLegend returns the legend of a map.
+func mapLegend(panels []figure.MapPanel, width vg.Length) (entries []legendEntry) {
+	if slices.ContainsFunc(panels, func(p figure.MapPanel) bool { return p.Partitions[0].HasLeader }) {
+		entries = append(entries, legendEntry{text: "leader before the partition", width: 4, sample: func(c draw.Canvas, left, right, y vg.Length) {
+			drawServer(c, vg.Point{X: (left + right) / 2, Y: y}, serverRadius, true)
+		}})
+	}
+	link := legendEntry{text: "working link", width: 10, sample: func(c draw.Canvas, left, right, y vg.Length) {
+		c.StrokeLine2(linkStyle, left, y, right, y)
+	}}
+	scale := legendEntry{text: shortened(legendStyle, panels[0].Axis, width-4.5*mapColumn) + " (%)", width: 3 * mapColumn, sample: func(c draw.Canvas, left, _, y vg.Length) {
+		for i, share := range []float64{1, 0.5, 0} {
+			drawShare(c, share, false, vg.Point{X: left + (vg.Length(i)+0.5)*mapColumn, Y: y})
+		}
+	}}
+	return append(entries, link, scale)
+}
+
+// shortened returns a text that is at most as wide as the limit. It removes letters from the middle, because
+// labels often differ at their ends.
+func shortened(style text.Style, s string, limit vg.Length) string {
+	letters := []rune(s)
+	for keep := min(len(letters)/2, 200); style.Width(s) > limit && keep > 0; keep-- {
+		s = string(letters[:keep]) + "..." + string(letters[len(letters)-keep:])
+	}
+	return s
+}
