@@ -33,6 +33,11 @@ type Config struct {
 	// et al., "Raft Refloated", 2015, section 4.1).
 	CandidateTimeout Timeout
 
+	// DisconnectTimeout, if not zero, shortens a follower's election timeout when its connection to the
+	// leader closes. The range must be wider than the delay of a message, because all followers notice a
+	// crash together. Use it with PreVote: otherwise one closed connection can depose a healthy leader.
+	DisconnectTimeout Timeout
+
 	// TimeoutPolicy, if not nil, chooses the election timeouts of a voter instead of a uniform draw.
 	TimeoutPolicy TimeoutPolicy
 
@@ -55,7 +60,8 @@ type Config struct {
 	// fast or too slow. Leases need this bound (dissertation 6.4.1).
 	//
 	// ReadLease works only if ClockDrift and CheckQuorum are set. Otherwise it behaves like ReadIndex. If the
-	// lease is shorter than Heartbeat, there is no lease for a part of each heartbeat interval.
+	// lease is shorter than Heartbeat, there is no lease for a part of each heartbeat interval. If one server
+	// uses leases, all servers must have these two settings.
 	ClockDrift float64
 
 	CommitNotice CommitNotice
@@ -99,6 +105,9 @@ func Default() Config {
 	}
 }
 
+// hasLeases reports whether a leader may answer reads without asking a majority.
+func (c *Config) hasLeases() bool { return c.CheckQuorum && c.ClockDrift > 0 }
+
 // memberID returns the ID of the i-th member. Voters come before learners.
 func (c *Config) memberID(i int) protocols.NodeID {
 	if i < len(c.Voters) {
@@ -132,6 +141,9 @@ func (c Config) Validate() error {
 	}
 	if t := c.CandidateTimeout; t != (Timeout{}) && (t.Min <= 0 || t.Max < t.Min) {
 		addProblem("candidate timeout from %d to %d ns: the minimum must be positive, and not greater than the maximum; or both must be zero", t.Min, t.Max)
+	}
+	if t := c.DisconnectTimeout; t != (Timeout{}) && (t.Min <= 0 || t.Max < t.Min) {
+		addProblem("disconnect timeout from %d to %d ns: the minimum must be positive, and not greater than the maximum; or both must be zero", t.Min, t.Max)
 	}
 	if c.Heartbeat <= 0 || c.Heartbeat >= c.ElectionTimeout.Min {
 		addProblem("heartbeat interval of %d ns: it must be positive, and less than the minimum election timeout of %d ns; otherwise a healthy leader is deposed", c.Heartbeat, c.ElectionTimeout.Min)

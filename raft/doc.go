@@ -137,6 +137,9 @@
 //     leader's clock may be slow and the followers' clocks fast.
 //   - A leader that has sent TimeoutNow has no lease for the rest of its term. The message
 //     may arrive late, and servers do not ignore the election that it starts.
+//   - With Config.DisconnectTimeout, a follower starts its election early when its
+//     connection to the leader closes, as in Zab. This option is off by default. With
+//     leases the follower first waits until the lease has ended (see suspectLeader).
 //
 // Snapshots:
 //

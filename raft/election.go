@@ -17,6 +17,19 @@ func (r *Replica) resetElectionTimer(now protocols.Time) {
 	}
 }
 
+// suspectLeader implements DisconnectTimeout. The follower stops refusing votes, and starts an election
+// soon. The next message from the leader ends the suspicion.
+//
+// A closed connection does not prove that the leader has stopped, so its lease may still be valid. With
+// leases, the follower therefore votes for no server until refuseVotesUntil, not even for itself.
+func (r *Replica) suspectLeader(now protocols.Time) {
+	if !r.cfg.hasLeases() {
+		r.refuseVotesUntil = now
+	}
+	soon := max(now, r.refuseVotesUntil) + r.cfg.DisconnectTimeout.Draw(r.rng)
+	r.electionAt = min(r.electionAt, soon)
+}
+
 // handleElectionTimeout starts a PreVote round or an election.
 func (r *Replica) handleElectionTimeout(now protocols.Time, out *Output) {
 	switch {

@@ -231,10 +231,16 @@ func (r *Replica) shouldIgnore(now protocols.Time, m *Message) bool {
 
 // Disconnected makes a leader check again which entries the peer has. The leader waits for the next heartbeat
 // before it sends anything. Otherwise it would open new streams to a crashed peer without a pause.
+//
+// A follower ignores the call, unless Config.DisconnectTimeout is set.
 func (r *Replica) Disconnected(now protocols.Time, peer protocols.NodeID, out *Output) {
-	if p := r.progressOf(peer); p != nil && r.role == protocols.Leader {
+	switch p := r.progressOf(peer); {
+	case p == nil:
+	case r.role == protocols.Leader:
 		p.becomeProbe()
 		r.compact(now)
+	case r.role == protocols.Follower && peer == r.leader && r.cfg.DisconnectTimeout.Min > 0:
+		r.suspectLeader(now)
 	}
 	r.setWake(out)
 }

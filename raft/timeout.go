@@ -45,7 +45,7 @@ func (r *Replica) policyDeadline(now protocols.Time, t Timeout) protocols.Time {
 		panic(fmt.Sprintf("raft: the TimeoutPolicy returned %d ns; a timeout must be positive", timeout))
 	}
 	deadline := now + min(timeout, longestTimeout)
-	if r.cfg.CheckQuorum && r.cfg.ClockDrift > 0 {
+	if r.cfg.hasLeases() {
 		return max(deadline, r.refuseVotesUntil) // a candidate votes for itself, which would break the lease
 	}
 	return deadline

@@ -109,10 +109,7 @@ func rowOf(s *registry.System) catalog.System {
 		}
 		return all
 	}
-	var simFaults []fault.Kind
-	for k := range fault.Kinds {
-		simFaults = append(simFaults, k)
-	}
+	simFaults := catalog.Of("zab").Sim.Faults // all kinds except Transfer
 	row := catalog.System{Name: s.Name, Title: s.Description.Title, Protocol: base.Protocol, Defaults: base.Defaults, Forwards: s.Description.Forwards,
 		Sim: &catalog.Simulated{Reads: s.Reads, Faults: faults(simFaults)}}
 	if s.Parse != nil {

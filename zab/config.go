@@ -27,6 +27,10 @@ type Config struct {
 	// after this time has passed without a notification. FinalizeWait may be 0.
 	FinalizeWait Time
 
+	// FinalizeEarly ends FinalizeWait as soon as all voters agree, except the previous leader. ZooKeeper does
+	// not have this option.
+	FinalizeEarly bool
+
 	// MinNotificationInterval is how long a server waits for a notification before it
 	// repeats its vote. Each repetition doubles the interval, up to
 	// MaxNotificationInterval. The maximum must be greater than FinalizeWait. Otherwise

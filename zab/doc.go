@@ -111,6 +111,8 @@
 //   - Notifications have no version field. ZooKeeper stores election results of its own
 //     round without a version, and therefore compares them by leader only. Here leader
 //     and epoch are compared, as ZooKeeper does for results of other rounds.
+//   - With Config.FinalizeEarly, finalizeWait ends when all voters agree, except the previous
+//     leader. This option is off by default. ZooKeeper always waits (see maybeFinalizeEarly).
 //
 // Discovery:
 //

@@ -205,6 +205,7 @@ func (r *Replica) handleNotification(now Time, from NodeID, m *Message, out *Out
 		// Compare only (peerEpoch, zxid, leader). Sender and round do not matter.
 		if !n.vote.isBetterThan(r.proposedVote) {
 			r.finalizeAt = now + r.cfg.FinalizeWait
+			r.maybeFinalizeEarly(now, from, n, out)
 			return
 		}
 		r.finalizeAt = 0
@@ -253,8 +254,27 @@ func (r *Replica) handleVote(now Time, from NodeID, n ballot, out *Output) {
 		r.finalizeAt, r.notifyAt = now+r.cfg.FinalizeWait, 0
 		if r.cfg.FinalizeWait == 0 {
 			r.decide(now, r.proposedVote, out)
+		} else {
+			r.maybeFinalizeEarly(now, from, n, out)
 		}
 	}
+}
+
+// maybeFinalizeEarly implements FinalizeEarly. It counts the vote n during finalizeWait, and ends the wait if
+// all voters agree, except the previous leader. Only that server could still send a better vote.
+//
+// The wait is not needed for safety. Discovery rejects a leader whose history is too old.
+func (r *Replica) maybeFinalizeEarly(now Time, from NodeID, n ballot, out *Output) {
+	if !r.cfg.FinalizeEarly || n.round != r.logicalClock {
+		return
+	}
+	r.recvset[from] = n
+	for _, id := range r.cfg.Voters {
+		if b := &r.recvset[id]; id != r.currentVote.Leader && (!b.present || b.vote != r.proposedVote) {
+			return
+		}
+	}
+	r.decide(now, r.proposedVote, out)
 }
 
 // handleResult processes the vote of a server that is FOLLOWING or LEADING. Such votes end the election

@@ -2,6 +2,7 @@ package check
 
 import (
 	"math/bits"
+	"slices"
 
 	"raftzab/bench"
 	"raftzab/bench/fault"
@@ -218,6 +219,13 @@ func (l *Liveness) Struck(now protocols.Time, f *fault.Fault, v fault.View) {
 		}
 	case fault.Transfer:
 		l.disturbedAt = now
+	case fault.Reset: // the servers at both ends leave the majority, and join it again below
+		up := l.up
+		for _, id := range slices.Concat(f.From, f.To) {
+			l.up &^= setOf(id)
+		}
+		l.updateMajority(now)
+		l.up, l.disturbedAt = up, now
 	}
 	if f.Kind != fault.Crash && f.Kind != fault.Restart {
 		l.silentFaultAt = now

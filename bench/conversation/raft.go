@@ -38,6 +38,7 @@ var Raft = protocoltest.Protocol[raft.Message]{
 		"backtrack=one window=1 trailing=1",
 		"commit_notice=eager entries=1 prevote trailing=10",
 		"checkquorum window=1 backtrack=one candidate=50ms trailing=0 chunk=16",
+		"checkquorum drift=0.05 disconnect=20ms trailing=2",
 	},
 }
 
@@ -63,8 +64,9 @@ func raftOption(c *raft.Config, o protocoltest.Option) (err error) {
 			err = fmt.Errorf("write term or one")
 		}
 	case "candidate":
-		d, parseErr := time.ParseDuration(o.Value)
-		c.CandidateTimeout, err = raft.Timeout{Min: protocols.Time(d), Max: 2 * protocols.Time(d)}, parseErr
+		c.CandidateTimeout, err = upToTwice(o.Value)
+	case "disconnect":
+		c.DisconnectTimeout, err = upToTwice(o.Value)
 	case "window":
 		c.Window, err = strconv.Atoi(o.Value)
 	case "entries":
@@ -77,4 +79,10 @@ func raftOption(c *raft.Config, o protocoltest.Option) (err error) {
 		err = fmt.Errorf("no such option")
 	}
 	return err
+}
+
+// upToTwice parses a duration, and returns the range from this duration to twice this duration.
+func upToTwice(text string) (raft.Timeout, error) {
+	d, err := time.ParseDuration(text)
+	return raft.Timeout{Min: protocols.Time(d), Max: 2 * protocols.Time(d)}, err
 }

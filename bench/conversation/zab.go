@@ -38,6 +38,7 @@ var Zab = protocoltest.Protocol[zab.Message]{
 		"sync=quorum finalize_wait=0s committed_log=5",
 		"last_counter=12 committed_log=3",
 		"sync=quorum last_counter=20 finalize_wait=20ms observer_delay=0s",
+		"sync=quorum finalize_early committed_log=2",
 	},
 }
 
@@ -67,6 +68,8 @@ func zabOption(c *zab.Config, o protocoltest.Option) (err error) {
 		*times[o.Key], err = zab.Time(d), parseErr
 	case numbers[o.Key] != nil:
 		*numbers[o.Key], err = strconv.Atoi(o.Value)
+	case o.Key == "finalize_early":
+		c.FinalizeEarly, err = strconv.ParseBool(o.Value)
 	case o.Key == "last_counter":
 		c.LastCounter, err = strconv.ParseUint(o.Value, 10, 32)
 	case o.Key == "sync":

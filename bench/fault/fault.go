@@ -28,7 +28,7 @@ const (
 	Disk                  // changes the Fsync latency of the Nodes, or fails their next fsync
 	Clock                 // makes the clocks of the Nodes jump by Skew, and sets their Drift
 	Transfer              // the leader transfers leadership to Nodes[0]
-	Kinds                 // number of kinds that a system may support
+	Kinds                 // number of basic kinds
 )
 
 // These kinds occur only in plans. They are translated into the basic kinds above before they are injected
@@ -38,10 +38,20 @@ const (
 	Start                    // first start of an absent server; becomes a Restart
 	Flapping                 // a period in which an Isolate or a Cut repeatedly begins and ends
 	Stalling                 // a period in which servers repeatedly Pause and Resume
-	PlanKinds                // number of kinds that a plan may have
+	PlanKinds                // number of kinds up to here
 )
 
-var names = [PlanKinds]string{"crash", "power-off", "restart", "pause", "resume", "partition", "isolate", "cut", "heal", "link", "disk", "clock", "transfer", "chaos", "start", "flap", "stall"}
+// Systems support Reset like a basic kind, but a Chaos never draws it. It comes last because the values of
+// the other constants must not change.
+const (
+	Reset    = PlanKinds + iota // closes the connections between the nodes in From and the nodes in To
+	AllKinds                    // number of all kinds
+)
+
+// IsInjectable reports whether a system may be asked to inject a fault of this kind.
+func (k Kind) IsInjectable() bool { return k < Kinds || k == Reset }
+
+var names = [AllKinds]string{"crash", "power-off", "restart", "pause", "resume", "partition", "isolate", "cut", "heal", "link", "disk", "clock", "transfer", "chaos", "start", "flap", "stall", "reset"}
 
 func (k Kind) String() string { return names[k] }
 
@@ -65,6 +75,9 @@ func (k *Kind) UnmarshalText(text []byte) error {
 // The groups of a partition may overlap, which gives a partial partition. Two nodes can communicate if some
 // group contains both. A node in two groups can therefore reach nodes that cannot reach each other.
 //
+// A reset is a single event. Both ends notice it at once, and the messages in flight are lost. The nodes can
+// connect again immediately.
+//
 // A failed fsync stops the process like a crash. The process cannot continue, because it does not know
 // whether the data became durable.
 //
@@ -77,9 +90,9 @@ func (k *Kind) UnmarshalText(text []byte) error {
 // that case.
 type Fault struct {
 	Kind      Kind
-	Nodes     []protocols.NodeID   // targets of all kinds except Partition, Cut, Heal and Link
+	Nodes     []protocols.NodeID   // targets of all kinds except Partition, Cut, Heal, Link and Reset
 	Groups    [][]protocols.NodeID // Partition: a node in no group is isolated
-	From, To  []protocols.NodeID   // Cut, Heal, Link: senders and receivers of the affected links
+	From, To  []protocols.NodeID   // Cut, Heal, Link, Reset: senders and receivers of the affected links
 	Delay     random.Distribution  // Link: one-way delay
 	Loss      float64              // Link: probability of packet loss
 	Duplicate float64              // Link: probability that a datagram is duplicated
@@ -132,6 +145,8 @@ func (f Fault) String() string {
 		return fmt.Sprintf("partition %v", f.Groups)
 	case Cut:
 		return fmt.Sprintf("cut %v->%v", f.From, f.To)
+	case Reset:
+		return fmt.Sprintf("reset %v<->%v", f.From, f.To)
 	case Heal:
 		if len(f.From) == 0 {
 			return "heal"

@@ -53,7 +53,7 @@ func Default() Config {
 	return Config{
 		Clock:  clock.At(clock.Monotonic()),
 		Port:   2181,
-		Faults: []fault.Kind{fault.Crash, fault.PowerOff, fault.Restart, fault.Pause, fault.Resume, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link},
+		Faults: []fault.Kind{fault.Crash, fault.PowerOff, fault.Restart, fault.Pause, fault.Resume, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Reset},
 		Reads:  []protocols.ReadMode{protocols.ReadLocal, protocols.ReadLeader},
 		Hold:   2 * time.Millisecond,
 		Dial:   250 * time.Millisecond,
@@ -80,7 +80,7 @@ func (c *Config) Validate() error {
 // needsNetwork reports whether a kind of fault needs support from the network.
 func needsNetwork(k fault.Kind) bool {
 	switch k {
-	case fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link:
+	case fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Reset:
 		return true
 	}
 	return false

@@ -24,7 +24,7 @@ func (e *Ensemble) Inject(f fault.Fault) error {
 		}
 	}
 	switch f.Kind {
-	case fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link:
+	case fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Reset:
 		if err := e.cfg.Network.Inject(f); err != nil {
 			return fmt.Errorf("live: %v: %w", f, err)
 		}

@@ -119,8 +119,8 @@ func faultPlan(f *FaultSpec, s *Settings) fault.Plan {
 		p.Fault.Kind, p.For = fault.Cut, 0
 	case f.Kind == fault.Flapping:
 		p.Fault.Kind, p.For = fault.Isolate, 0
-	case f.Kind == fault.Cut && f.From.Who == fault.Nobody:
-		// A cut may name its senders as the target. So the cases of a scenario can differ only in the kind.
+	case (f.Kind == fault.Cut || f.Kind == fault.Reset) && f.From.Who == fault.Nobody:
+		// These faults may name their senders as the target. So the cases of a scenario can differ only in the kind.
 		p.From, p.Target = f.Target, fault.Target{}
 	}
 	if f.Kind == fault.Link {

@@ -32,6 +32,7 @@ func init() { register("etcd", etcdSystem) }
 var etcdLacks = map[string]string{
 	"cluster.snapshot_entries": noSnapshots,
 	"raft.candidate_timeout":   "it has one timeout for followers and candidates",
+	"raft.disconnect_timeout":  noWatching,
 	"raft.clock_drift":         "it has no lease reads here",
 	"raft.backtrack":           "it has its own method to find the end of a follower's log",
 	"raft.max_entries":         "it limits messages by their size in bytes",

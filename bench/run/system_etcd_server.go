@@ -28,6 +28,7 @@ var etcdServerLacks = map[string]string{
 	"node":                     noNodes,
 	"raft.candidate_timeout":   "it has one timeout for followers and candidates",
 	"raft.check_quorum":        "its leaders always step down without a majority",
+	"raft.disconnect_timeout":  noWatching,
 	"raft.clock_drift":         "it has no lease reads here",
 	"raft.backtrack":           "it has its own method to find the end of a follower's log",
 	"raft.window":              "it uses the product's own setting",

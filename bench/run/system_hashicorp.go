@@ -35,6 +35,7 @@ var hashicorpLacks = map[string]string{
 	"network.channel":          noDatagrams,
 	"node":                     noNodes,
 	"raft.check_quorum":        "its leaders always step down without a majority, and its servers always refuse votes while they have a leader",
+	"raft.disconnect_timeout":  noWatching,
 	"raft.clock_drift":         "it has no lease reads here",
 	"raft.backtrack":           "it has its own method to find the end of a follower's log",
 	"raft.window":              "it has at most two AppendEntries in flight to a server",

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 
 	"raftzab/protocols"
 	"raftzab/raft"
@@ -11,9 +12,9 @@ import (
 
 // raftSystem is this project's Raft.
 var raftSystem = &System{
-	Notes: []string{noSockets},
+	Notes: []string{noSockets}, notes: raftNotes,
 	check: func(mode Mode, s *Settings) []Unsupported {
-		return append(checkHeartbeat(mode, s), checkLeases(s)...)
+		return slices.Concat(checkHeartbeat(mode, s), checkLeases(s), checkDisconnect(mode, s))
 	}, complete: completeRaft,
 	open: simOpener("raft", func(s *Settings, voters, observers []NodeID) func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[raft.Message] {
 		return func(id NodeID, r protocols.Recovered, rng *rand.Rand) protocols.Replica[raft.Message] {
@@ -26,6 +27,13 @@ var raftSystem = &System{
 
 func init() { register("raft", raftSystem) }
 
+func raftNotes(s *Settings) []string {
+	if s.Raft.Disconnect != (Range{}) {
+		return nil
+	}
+	return []string{noSockets}
+}
+
 // raftLeaderTerm returns the term of a message, and whether only a leader sends this type of message.
 func raftLeaderTerm(m raft.Message) (term uint64, leads bool) {
 	return m.Term, m.Type == raft.AppendEntries || m.Type == raft.InstallSnapshot
@@ -36,6 +44,7 @@ func raftConfig(s *Settings) raft.Config {
 	x, cfg := &s.Raft, raft.Default()
 	cfg.ElectionTimeout = raft.Timeout{Min: x.ElectionTimeout.Min.Time(), Max: x.ElectionTimeout.Max.Time()}
 	cfg.CandidateTimeout = raft.Timeout{Min: x.CandidateTimeout.Min.Time(), Max: x.CandidateTimeout.Max.Time()}
+	cfg.DisconnectTimeout = raft.Timeout{Min: x.Disconnect.Min.Time(), Max: x.Disconnect.Max.Time()}
 	cfg.Heartbeat = x.Heartbeat.Time()
 	cfg.PreVote, cfg.CheckQuorum, cfg.ClockDrift = isTrue(x.PreVote), isTrue(x.CheckQuorum), x.ClockDrift
 	if x.CommitNotice == eager {
@@ -83,6 +92,14 @@ func checkLeases(x *Settings) (unsupported []Unsupported) {
 		}
 	}
 	return unsupported
+}
+
+// checkDisconnect rejects a disconnect timeout if there are no connections.
+func checkDisconnect(mode Mode, s *Settings) []Unsupported {
+	if s.Raft.Disconnect != (Range{}) && mode == Sim && s.Network.Channel == datagram {
+		return []Unsupported{{"raft.disconnect_timeout", `datagrams have no connections; remove it, or write channel = "stream" in [network]`}}
+	}
+	return nil
 }
 
 // checkHeartbeat rejects a heartbeat interval that is not shorter than every election timeout. With so long

@@ -128,8 +128,8 @@ func (r registered) notes(s *Settings) []string {
 	if slices.Contains(changes, "TimeoutPolicy") && s.Raft.ClockDrift > 0 {
 		notes = append(notes, "because leases are on, a follower waits for at least the minimum election timeout, whatever its policy returns")
 	}
-	if r.Variant && !r.Wrapped {
-		notes = append(notes, r.base.Notes...)
+	if r.Variant && !r.Wrapped && !slices.Contains(changes, "DisconnectTimeout") {
+		notes = append(notes, r.base.NotesOn(s)...)
 	}
 	return notes
 }

@@ -38,7 +38,7 @@ var zabLacks = map[string]string{
 func zabConfig(s *Settings) zab.Config {
 	x, cfg := &s.Zab, zab.Default()
 	cfg.Tick, cfg.InitLimit, cfg.SyncLimit = x.Tick.Time(), x.InitLimit, x.SyncLimit
-	cfg.FinalizeWait = x.FinalizeWait.Time()
+	cfg.FinalizeWait, cfg.FinalizeEarly = x.FinalizeWait.Time(), x.FinalizeEarly
 	cfg.MinNotificationInterval, cfg.MaxNotificationInterval = x.MinNotification.Time(), x.MaxNotification.Time()
 	cfg.ConnectRetry, cfg.ObserverElectionDelay = x.ConnectRetry.Time(), x.ObserverDelay.Time()
 	if x.CommittedLog != nil {

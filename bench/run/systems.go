@@ -97,7 +97,7 @@ func (s *System) Supports(w World, k fault.Kind) bool {
 
 // networkFaults are the faults that the private network of a live cell supports. The loopback interface
 // supports none of them.
-var networkFaults = []fault.Kind{fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link}
+var networkFaults = []fault.Kind{fault.PowerOff, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Reset}
 
 // Ignores returns why a key of the protocol's section has no effect on this system. It returns "" if the key
 // has an effect.

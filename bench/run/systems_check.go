@@ -43,6 +43,7 @@ func (x *Settings) features(mode Mode) (list []featureUse) {
 		{"network.channel", mode == Sim && x.Network.Channel == datagram},
 		{"node", len(x.Nodes) > 0},
 		{"raft.candidate_timeout", r.CandidateTimeout != Range{}},
+		{"raft.disconnect_timeout", r.Disconnect != Range{}},
 		{"raft.check_quorum", r.CheckQuorum != nil && !*r.CheckQuorum},
 		{"raft.clock_drift", r.ClockDrift > 0},
 		{"raft.backtrack", r.Backtrack != ""},
@@ -52,6 +53,7 @@ func (x *Settings) features(mode Mode) (list []featureUse) {
 		{"raft.trailing", r.Trailing != nil},
 		{"workload.monotonic", x.Workload.Clients > 0 && isTrue(x.Workload.Monotonic)},
 		{"zab.committed_log", x.Zab.CommittedLog != nil},
+		{"zab.finalize_early", x.Zab.FinalizeEarly},
 		{"zab.jvm", x.Zab.JVM != nil},
 		{"zab.jvm_warmup", x.Zab.JVMWarmup > 0},
 		{"zab.ours", x.Zab.Ours > 0},
@@ -103,6 +105,7 @@ const (
 	noSnapshots = "it keeps its whole log here"
 	noDatagrams = "it needs channels that keep the order, and lose nothing while both ends live"
 	noNodes     = "its servers are all alike here"
+	noWatching  = "its followers ignore closed connections"
 )
 
 // checkSimulatorOnly checks the settings that need the simulator's control over the replicas, and returns the

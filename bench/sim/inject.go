@@ -53,6 +53,8 @@ func (c *Cluster[M]) Inject(f fault.Fault) error {
 		forEachLink(f, c.cutLink)
 	case fault.Link:
 		forEachLink(f, func(a, b NodeID) { c.changeLink(a, b, &f) })
+	case fault.Reset:
+		forEachLink(f, c.resetConnection)
 	case fault.Transfer:
 		if len(f.Nodes) > 0 {
 			c.transferLeadership(f.Nodes[0])

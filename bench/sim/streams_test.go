@@ -86,6 +86,25 @@ func TestPacketIntoADeadStreamBreaksIt(t *testing.T) {
 	w.expectCalls(1, 2, "140 receive 1.0 from 2")
 }
 
+// Both ends notice the fault at once, or when their pause ends. Messages in flight are lost in both directions.
+func TestResetFaultBreaksOneHealthyConnection(t *testing.T) {
+	w := newScripted(t, 3, nil)
+	w.sendAt(1, 5*ms, 2)
+	w.sendAt(2, 5*ms, 1)
+	w.sendAt(1, 5*ms, 3)
+	w.sendAt(1, 7*ms, 2)
+	w.sendAt(2, 50*ms, 1)
+	w.run(6 * ms)
+	w.injectNodes(fault.Pause, 2)
+	w.inject(fault.Fault{Kind: fault.Reset, From: []NodeID{1}, To: []NodeID{2}})
+	w.run(30 * ms)
+	w.injectNodes(fault.Resume, 2)
+	w.run(100 * ms)
+	w.expectCalls(1, 1, "6 disconnected 2", "60 receive 1.0 from 2")
+	w.expectCalls(2, 1, "30 disconnected 1", "30 receive 1.0 from 1")
+	w.expectCalls(3, 1, "15 receive 1.0 from 1")
+}
+
 // A reset is delayed while the reverse direction is cut.
 func TestResetIntoACutIsHeldLikeAnyPacket(t *testing.T) {
 	w := newScripted(t, 2, nil)

@@ -76,6 +76,17 @@ func (c *Cluster[M]) sendReset(h *host[M], to NodeID, stream uint32) {
 	}
 }
 
+// resetConnection breaks the streams between two nodes, and notifies both at once. Each node then drops the
+// messages that are still in flight, because they belong to an old stream.
+func (c *Cluster[M]) resetConnection(a, b NodeID) {
+	c.streams++
+	for _, ends := range [...][2]NodeID{{a, b}, {b, a}} {
+		e := c.pool.get(deliver, ends[0], ends[1], c.hosts[ends[0]].incarnation)
+		e.packet = packet[M]{reset: true, stream: c.streams}
+		c.queue.push(e, c.now)
+	}
+}
+
 // sendRequest sends a client's request to the node of the event.
 func (c *Cluster[M]) sendRequest(e *event[M], session uint32, size int) {
 	if c.tcp != nil {

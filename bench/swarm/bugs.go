@@ -25,6 +25,8 @@ type Bug struct {
 	Caught []string
 	Within int // number of consecutive seeds within which the swarm must catch the bug
 	Edits  []Edit
+
+	Options Options // options with which the swarm reaches the changed code
 }
 
 // Test returns the name of the unit test that must catch the bug, or "" if the swarm must catch it. A bug
@@ -107,6 +109,8 @@ func parseBug(name, text string) (Bug, error) {
 				return fail("no number of seeds")
 			}
 			b.Within = n
+		case line == "swarm: early":
+			b.Options.Early = true
 		case header && key == "file":
 			edit.File = value
 		default:

@@ -186,6 +186,8 @@ type randomDriver struct {
 	begun           bool
 	timeout         Time // longest election timeout; 0 disables stageTakeover
 	takeoverEvery   int  // on average, stageTakeover replaces one fault in this many
+
+	resets *resetSource // nil without Options.Early
 }
 
 // pollInterval is how often clients check for replies.
@@ -206,6 +208,9 @@ func (c *randomDriver) wake(now Time, env environment) Time {
 		}
 		if len(c.restartLeaderAt) > 0 && now >= c.restartLeaderAt[0] {
 			c.restartElected(now, env)
+		}
+		if c.resets != nil && now >= c.resets.next {
+			env.inject(c.resets.draw(now, env))
 		}
 		if now >= c.faultAt {
 			c.faultAt = now + Time(float64(c.gap)*c.rng.ExpFloat64()) + ms
@@ -278,6 +283,9 @@ func (c *randomDriver) stageTakeover(now Time, env environment) bool {
 		later(end, fault.Fault{Kind: fault.Link, From: helpers, To: lead, Back: true})
 	case 1:
 		later(at, fault.Fault{Kind: fault.Cut, From: helpers, To: lead})
+	}
+	if c.resets != nil { // the helpers must not conclude from a closed connection that the lease has ended
+		later(at, fault.Fault{Kind: fault.Reset, From: lead, To: helpers})
 	}
 	restart := c.rng.IntN(2) == 0
 	if restart {

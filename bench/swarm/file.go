@@ -61,6 +61,7 @@ type document struct {
 type raftSection struct {
 	ElectionTimeout  timeRange `toml:"election_timeout"`
 	CandidateTimeout timeRange `toml:"candidate_timeout,omitempty"`
+	Disconnect       timeRange `toml:"disconnect_timeout,omitempty"`
 	Heartbeat        duration  `toml:"heartbeat"`
 	PreVote          bool      `toml:"prevote"`
 	CheckQuorum      bool      `toml:"check_quorum"`
@@ -78,6 +79,7 @@ type zabSection struct {
 	InitLimit       int      `toml:"init_limit"`
 	SyncLimit       int      `toml:"sync_limit"`
 	FinalizeWait    duration `toml:"finalize_wait"`
+	FinalizeEarly   bool     `toml:"finalize_early,omitempty"`
 	MinNotification duration `toml:"min_notification_interval"`
 	MaxNotification duration `toml:"max_notification_interval"`
 	ConnectRetry    duration `toml:"connect_retry"`
@@ -137,11 +139,11 @@ func (s *Story) Encode(comment string) []byte {
 	switch sectionOf(s.System) {
 	case "raft":
 		c := &s.Raft
-		d.Raft = &raftSection{timeRange(c.ElectionTimeout), timeRange(c.CandidateTimeout), duration(c.Heartbeat), c.PreVote, c.CheckQuorum, c.ClockDrift,
-			notice(c.CommitNotice), backtrack(c.Backtrack), c.Window, c.MaxEntries, c.ChunkSize, c.Trailing}
+		d.Raft = &raftSection{timeRange(c.ElectionTimeout), timeRange(c.CandidateTimeout), timeRange(c.DisconnectTimeout), duration(c.Heartbeat),
+			c.PreVote, c.CheckQuorum, c.ClockDrift, notice(c.CommitNotice), backtrack(c.Backtrack), c.Window, c.MaxEntries, c.ChunkSize, c.Trailing}
 	case "zab":
 		c := &s.Zab
-		d.Zab = &zabSection{duration(c.Tick), c.InitLimit, c.SyncLimit, duration(c.FinalizeWait), duration(c.MinNotificationInterval), duration(c.MaxNotificationInterval),
+		d.Zab = &zabSection{duration(c.Tick), c.InitLimit, c.SyncLimit, duration(c.FinalizeWait), c.FinalizeEarly, duration(c.MinNotificationInterval), duration(c.MaxNotificationInterval),
 			duration(c.ConnectRetry), duration(c.ObserverElectionDelay), c.CommittedLog, syncMode(c.Sync), c.LastCounter}
 	}
 	for _, x := range s.Faults {
@@ -263,8 +265,11 @@ func (d *document) toStory(p *problemList) *Story {
 		e := &d.Faults[i]
 		s.Faults = append(s.Faults, Strike{Time(e.At), fault.Fault{Kind: e.Kind, Nodes: e.Nodes, Groups: e.Groups, From: e.From, To: e.To, Delay: e.Delay,
 			Loss: e.Loss, Duplicate: e.Duplicate, Reorder: e.Reorder, Bandwidth: e.Bandwidth, Fsync: e.Fsync, Fail: e.Fail, Skew: Time(e.Skew), Drift: e.Drift, Back: e.Back, Keeps: e.Keeps, Empty: e.Empty}})
-		if e.Kind >= fault.Kinds {
+		if !e.Kind.IsInjectable() {
 			p.add(p.findLine("fault", i, "kind", 0), "fault.kind", "%v is none that strikes; write what it drew", e.Kind)
+		}
+		if e.Kind == fault.Reset && s.Air.Channel == network.Datagram {
+			p.add(p.findLine("fault", i, "kind", 0), "fault.kind", "datagrams have no connections to reset; remove this fault")
 		}
 		for _, id := range slices.Concat(e.Nodes, e.From, e.To, slices.Concat(e.Groups...)) {
 			p.checkNode("fault", i, "kind", id, len(members))
@@ -317,7 +322,7 @@ func (s *Story) payloadSize(op uint8) uint32 {
 
 func (r *raftSection) config() raft.Config {
 	return raft.Config{ElectionTimeout: raft.Timeout(r.ElectionTimeout), CandidateTimeout: raft.Timeout(r.CandidateTimeout), Heartbeat: Time(r.Heartbeat),
-		PreVote: r.PreVote, CheckQuorum: r.CheckQuorum, ClockDrift: r.ClockDrift, CommitNotice: raft.CommitNotice(r.CommitNotice),
+		DisconnectTimeout: raft.Timeout(r.Disconnect), PreVote: r.PreVote, CheckQuorum: r.CheckQuorum, ClockDrift: r.ClockDrift, CommitNotice: raft.CommitNotice(r.CommitNotice),
 		Backtrack: raft.Backtrack(r.Backtrack), Window: r.Window, MaxEntries: r.MaxEntries, ChunkSize: r.ChunkSize, Trailing: r.Trailing}
 }
 
@@ -326,6 +331,6 @@ func (z *zabSection) config() zab.Config {
 	c.Tick, c.InitLimit, c.SyncLimit, c.FinalizeWait = Time(z.Tick), z.InitLimit, z.SyncLimit, Time(z.FinalizeWait)
 	c.MinNotificationInterval, c.MaxNotificationInterval = Time(z.MinNotification), Time(z.MaxNotification)
 	c.ConnectRetry, c.ObserverElectionDelay, c.CommittedLog = Time(z.ConnectRetry), Time(z.ObserverDelay), z.CommittedLog
-	c.Sync, c.LastCounter = zab.SyncMode(z.Sync), z.LastCounter
+	c.Sync, c.LastCounter, c.FinalizeEarly = zab.SyncMode(z.Sync), z.LastCounter, z.FinalizeEarly
 	return c
 }

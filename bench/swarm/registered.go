@@ -6,7 +6,6 @@ import (
 
 	"raftzab/bench/check"
 	"raftzab/bench/fault"
-	"raftzab/bench/network"
 	"raftzab/bench/trace"
 	"raftzab/internal/registry"
 	"raftzab/protocols"
@@ -61,7 +60,7 @@ func (s *Story) restrict(o *fault.Options) {
 		s.Images = 0
 	}
 	if o.Datagram && !r.Datagrams {
-		o.Datagram, s.Air.Channel, s.Air.Loss, s.Air.Duplicate, s.Air.Reorder = false, network.Stream, 0, 0, 0
+		s.useStreams(o)
 	}
 	o.Transfer = o.Transfer && r.Transfers
 	if c, _ := s.asConfigured(); c.Raft.ClockDrift > 0 { // leases need clocks within this bound

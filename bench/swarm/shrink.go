@@ -63,7 +63,7 @@ func (x *Shrunk) String() string {
 // that found the violation, and the command that replays the story.
 func (x *Shrunk) Comment(seed uint64, command string) string {
 	broken, _, _ := strings.Cut(x.Report.Violation, "\n")
-	return fmt.Sprintf("%s\n\nFound by seed %d of the swarm of %s; reduced %v.\nTo see it: %s", broken, seed, x.Story.System, x, command)
+	return fmt.Sprintf("%s\n\nFound by seed %d of the swarm of %s; reduced %v.\nTo see it: %s", broken, seed, x.Story.System+x.Story.Options.flags(), x, command)
 }
 
 type shrinker struct {
@@ -220,6 +220,7 @@ func (x *shrinker) simplify() {
 		func(s *Story) bool { return setValue(&s.Air.Reorder, 0) },
 		func(s *Story) bool { return setValue(&s.Images, 0) },
 		func(s *Story) bool { return setValue(&s.Raft.CandidateTimeout, raft.Timeout{}) },
+		func(s *Story) bool { return setValue(&s.Raft.DisconnectTimeout, raft.Timeout{}) },
 		func(s *Story) bool { return setValue(&s.Raft.PreVote, false) },
 		func(s *Story) bool { return setValue(&s.Raft.ClockDrift, 0) },
 		func(s *Story) bool { return setValue(&s.Raft.CheckQuorum, false) },

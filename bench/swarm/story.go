@@ -24,6 +24,7 @@ type Story struct {
 	Raft     raft.Config // used unless the protocol is Zab; the member lists are not set
 	Zab      zab.Config  // used if the protocol is Zab; the member lists are not set
 	Air      Air
+	Options  Options // options with which the story was drawn; a file does not have them
 
 	Faults   []Strike // sorted by time
 	Requests []Ask    // sorted by time

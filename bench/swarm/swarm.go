@@ -37,12 +37,14 @@ const (
 type Report struct {
 	System           string
 	Seed             uint64
+	Options          Options
 	Voters, Learners int
 	Settings         Settings // set by Run and Record, but not by Story.Play
 
 	Faults        [fault.Kinds]int
 	Partial       int // partitions with overlapping groups
 	Failing       int // disk faults in which an fsync fails
+	Resets        int // faults that close connections; the field Faults does not count them
 	LeaderChanges int
 	Transfers     int // completed leadership transfers
 	Commits       int
@@ -64,24 +66,58 @@ const numReadModes = protocols.ReadSync + 1
 
 // Replay returns the command line that replays the run.
 func (r *Report) Replay() string {
-	return fmt.Sprintf("%s replay --swarm %d --system %s", registry.Command(), r.Seed, r.System)
+	return fmt.Sprintf("%s replay --swarm %d --system %s%s", registry.Command(), r.Seed, r.System, r.Options.flags())
 }
 
 // Systems lists the system names that Run accepts. It includes the systems that the program has registered.
 var Systems = []string{"raft", "zab"}
 
+// Options change the runs that the seeds determine.
+type Options struct {
+	// Early switches on raft.Config.DisconnectTimeout and zab.Config.FinalizeEarly, and adds resets of
+	// connections to the faults.
+	Early bool
+}
+
+// flags returns the options as flags of a command, each with a space before it.
+func (o Options) flags() string {
+	if o.Early {
+		return " --early"
+	}
+	return ""
+}
+
 // Run simulates the run that a seed determines. If emit is not nil, Run calls it for every event.
 func Run(system string, seed uint64, emit func(*trace.Event)) *Report {
-	s, d := drawRun(system, seed)
-	r := playStory(s, d, nil, emit)
-	r.Settings = settingsOf(s, d)
-	return r
+	return Options{}.Run(system, seed, emit)
 }
 
 // Record simulates the run that a seed determines. It returns the run as a story, together with the report.
-func Record(system string, seed uint64) (*Story, *Report) {
+func Record(system string, seed uint64) (*Story, *Report) { return Options{}.Record(system, seed) }
+
+// Run is like the function [Run], with the options o.
+func (o Options) Run(system string, seed uint64, emit func(*trace.Event)) *Report {
+	_, r := o.play(system, seed, false, emit)
+	return r
+}
+
+// Record is like the function [Record], with the options o.
+func (o Options) Record(system string, seed uint64) (*Story, *Report) {
+	return o.play(system, seed, true, nil)
+}
+
+// play draws a run and simulates it. The story has the faults and requests only if records is true.
+func (o Options) play(system string, seed uint64, records bool, emit func(*trace.Event)) (*Story, *Report) {
 	s, d := drawRun(system, seed)
-	r := playStory(s, d, s, nil)
+	s.Options = o
+	if o.Early {
+		d.addEarlyElections(s)
+	}
+	var record *Story
+	if records {
+		record = s
+	}
+	r := playStory(s, d, record, emit)
 	r.Settings = settingsOf(s, d)
 	return s, r
 }

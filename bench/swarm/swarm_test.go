@@ -13,16 +13,18 @@ var (
 // TestSwarm runs the swarm on the unmodified protocols. It expects no violation, and progress after healing.
 func TestSwarm(t *testing.T) {
 	for _, system := range Systems {
-		t.Run(system, func(t *testing.T) {
-			var total Tally
-			for seed := *first; seed < *first+*seeds; seed++ {
-				r := Run(system, seed, nil)
-				total.Add(r)
-				if r.Violation != "" {
-					t.Fatalf("seed %d: %s\nto see it again: %s", seed, r.Violation, r.Replay())
+		for _, o := range []Options{{}, {Early: true}} {
+			t.Run(system+o.flags(), func(t *testing.T) {
+				var total Tally
+				for seed := *first; seed < *first+*seeds; seed++ {
+					r := o.Run(system, seed, nil)
+					total.Add(r)
+					if r.Violation != "" {
+						t.Fatalf("seed %d: %s\nto see it again: %s", seed, r.Violation, r.Replay())
+					}
 				}
-			}
-			t.Logf("\n%v", &total)
-		})
+				t.Logf("\n%v", &total)
+			})
+		}
 	}
 }

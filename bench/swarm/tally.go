@@ -33,6 +33,7 @@ func (t *Tally) Add(r *Report) {
 	}
 	t.Sum.Partial += r.Partial
 	t.Sum.Failing += r.Failing
+	t.Sum.Resets += r.Resets
 	t.Sum.Transfers += r.Transfers
 	t.Sum.Restores += r.Restores
 	t.Sum.LeaderChanges += r.LeaderChanges
@@ -62,6 +63,9 @@ func (t *Tally) String() string {
 		if t.Sum.Faults[k] > 0 {
 			fmt.Fprintf(&b, " %v %.2f", k, mean(t.Sum.Faults[k]))
 		}
+	}
+	if t.Sum.Resets > 0 {
+		fmt.Fprintf(&b, " %v %.2f", fault.Reset, mean(t.Sum.Resets))
 	}
 	if t.Sum.Partial+t.Sum.Failing > 0 {
 		fmt.Fprintf(&b, "; of the partitions %.2f partial, of the disks %.2f failing", mean(t.Sum.Partial), mean(t.Sum.Failing))

@@ -101,7 +101,7 @@ type world[M protocols.Message] struct {
 func runWorld[M protocols.Message](w *world[M], emit func(*trace.Event), replica func(NodeID, protocols.Recovered, *rand.Rand) protocols.Replica[M]) (report *Report) {
 	s := w.story
 	w.n = s.Voters + s.Learners
-	report = &Report{System: s.System, Seed: s.Seed, Voters: s.Voters, Learners: s.Learners}
+	report = &Report{System: s.System, Seed: s.Seed, Options: s.Options, Voters: s.Voters, Learners: s.Learners}
 	w.report = report
 	w.checks, w.history = check.New(s.Voters, w.rules), check.NewHistory()
 	w.accepted = make([]uint64, w.n+1)
@@ -227,8 +227,12 @@ func (w *world[M]) inject(f fault.Fault) {
 	if w.record != nil {
 		w.record.Faults = append(w.record.Faults, Strike{w.cluster.Now(), f})
 	}
-	w.report.Faults[f.Kind]++
+	if f.Kind < fault.Kinds {
+		w.report.Faults[f.Kind]++
+	}
 	switch {
+	case f.Kind == fault.Reset:
+		w.report.Resets++
 	case f.Fail:
 		w.report.Failing++
 	case f.Kind == fault.Partition && overlap(f.Groups):

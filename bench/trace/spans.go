@@ -81,7 +81,7 @@ func (b *spanBuilder) addFault(i int, e *Event) {
 	f := e.Fault
 	sameNodes := func(x *fault.Fault) bool { return slices.Equal(x.Nodes, f.Nodes) }
 	switch f.Kind {
-	case fault.Restart, fault.Transfer:
+	case fault.Restart, fault.Transfer, fault.Reset:
 		// These faults have no span. The span of a crash ends at the Boot event, not at the Restart fault.
 		return
 	case fault.Resume:

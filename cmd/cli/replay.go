@@ -65,6 +65,8 @@ the end of the trial:
 				return exit.Errorf(exit.Usage, "replay: name either a scenario file, or a seed with --swarm")
 			case r.format == "lab" && (ofSwarm || isStory(files[0])):
 				return exit.Errorf(exit.Usage, "--trace lab shows trials of scenarios; for this, write --trace html")
+			case r.swarm.Early && !ofSwarm:
+				return exit.Errorf(exit.Usage, "--early needs --swarm; a file names its options itself")
 			case r.trial < 0:
 				return exit.Errorf(exit.Usage, "--trial: %d is not a trial; trials are numbered from 0", r.trial)
 			}
@@ -90,6 +92,7 @@ the end of the trial:
 	f.IntVar(&r.trial, "trial", 0, "number of the trial")
 	f.BoolVar(&r.probed, "probed", false, "replay the trial with probing clients")
 	f.Uint64Var(&seed, "swarm", 0, "replay the run with this `seed` of raftzab swarm")
+	f.BoolVar(&r.swarm.Early, "early", false, "with --swarm: the seed is of raftzab swarm --early")
 	f.StringVar(&r.format, "trace", "text", "format: `text`, json, html, perfetto, shiviz or lab")
 	f.DurationVar(&r.from, "from", 0, "start at this `time` of the run, for instance 3.1s; not for text")
 	f.DurationVar(&r.to, "to", 0, "end at this `time` of the run; not for text")
@@ -108,6 +111,7 @@ type replayer struct {
 	from, to time.Duration // time range of the trace
 	hasRange bool          // --from or --to was given
 	file     string
+	swarm    swarm.Options
 }
 
 // replayFormats lists the values of --trace. The field several is true if the format can show several
@@ -244,7 +248,7 @@ func (r *replayer) replaySeed(out io.Writer, seed uint64) error {
 	if !slices.Contains(swarm.Systems, r.system) {
 		return exit.Errorf(exit.Usage, "replay: unknown system %q; with --swarm there are %v", r.system, swarm.Systems)
 	}
-	return r.playSwarm(out, func(emit func(*trace.Event)) *swarm.Report { return swarm.Run(r.system, seed, emit) })
+	return r.playSwarm(out, func(emit func(*trace.Event)) *swarm.Report { return r.swarm.Run(r.system, seed, emit) })
 }
 
 // playSwarm calls the function play to replay a swarm run, and writes the trace. A text trace ends with a

@@ -27,6 +27,7 @@ func swarmCommand() *cobra.Command {
 	var jobs int
 	var keepGoing, shrink bool
 	var out string
+	var options swarm.Options
 	cmd := &cobra.Command{
 		Use:   "swarm",
 		Short: "Test the protocols with random faults until an invariant is violated",
@@ -52,7 +53,7 @@ raftzab replay can show.`,
 				}
 			}
 			for _, s := range systems {
-				total, err := runSwarm(cmd, s, seed, n, jobs, keepGoing)
+				total, err := runSwarm(cmd, options, s, seed, n, jobs, keepGoing)
 				if total.Broken > 0 && shrink {
 					shrinkFirst(cmd, total, out)
 				}
@@ -68,6 +69,7 @@ raftzab replay can show.`,
 	f.Uint64Var(&seed, "seed", 1, "first seed")
 	f.StringSliceVar(&systems, "system", defaultSwarmSystems(), "protocols to test")
 	f.IntVar(&jobs, "jobs", 0, "number of runs in parallel (default: the number of cores)")
+	f.BoolVar(&options.Early, "early", false, "switch on raft.disconnect_timeout and zab.finalize_early, and also reset connections")
 	f.BoolVar(&keepGoing, "keep-going", false, "do not stop at the first violation, but count them")
 	f.BoolVar(&shrink, "shrink", true, "shrink the first violation to a small run")
 	f.StringVar(&out, "out", ".", "`folder` for the file with the small run")
@@ -83,7 +85,7 @@ func defaultSwarmSystems() []string {
 	return swarm.Systems
 }
 
-func runSwarm(cmd *cobra.Command, system string, first, n uint64, jobs int, keepGoing bool) (*swarm.Tally, error) {
+func runSwarm(cmd *cobra.Command, options swarm.Options, system string, first, n uint64, jobs int, keepGoing bool) (*swarm.Tally, error) {
 	if jobs < 1 {
 		jobs = runtime.GOMAXPROCS(0)
 	}
@@ -99,7 +101,7 @@ func runSwarm(cmd *cobra.Command, system string, first, n uint64, jobs int, keep
 				if i >= n {
 					return
 				}
-				r := swarm.Run(system, first+i, nil)
+				r := options.Run(system, first+i, nil)
 				mu.Lock()
 				total.Add(r)
 				if r.Violation != "" && !keepGoing {
@@ -130,7 +132,7 @@ func runSwarm(cmd *cobra.Command, system string, first, n uint64, jobs int, keep
 // in dir.
 func shrinkFirst(cmd *cobra.Command, total *swarm.Tally, dir string) {
 	first := slices.MinFunc(total.Violations, func(a, b *swarm.Report) int { return cmp.Compare(a.Seed, b.Seed) })
-	story, _ := swarm.Record(first.System, first.Seed)
+	story, _ := first.Options.Record(first.System, first.Seed)
 	x := swarm.Shrink(story, swarm.DefaultWork, func(done string, size swarm.Size, runs int) {
 		fmt.Fprintf(cmd.ErrOrStderr(), "shrinking, %s: %v, after %d runs\n", done, size, runs)
 	})

@@ -38,7 +38,7 @@ var systems = []*System{
 		Name: "hashicorp", Title: "hashicorp/raft", Protocol: "raft",
 		Product: &Product{Name: "hashicorp", Title: "hashicorp/raft", Library: "github.com/hashicorp/raft"},
 		Sim: &Simulated{Reads: reads{local, leader}, Goroutines: true, Revision: 1, Faults: []fault.Kind{
-			fault.Crash, fault.PowerOff, fault.Restart, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Disk, fault.Transfer,
+			fault.Crash, fault.PowerOff, fault.Restart, fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Disk, fault.Transfer, fault.Reset,
 		}},
 		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withProcessFaults(fault.Transfer)},
 		Defaults:  Timeouts{ElectionMin: 1000 * ms, ElectionMax: 2000 * ms}, // DefaultConfig
@@ -117,8 +117,8 @@ func withProcessFaults(kinds ...fault.Kind) []fault.Kind {
 
 // allKindsExcept returns all kinds of fault except one.
 func allKindsExcept(excluded fault.Kind) (kinds []fault.Kind) {
-	for k := range fault.Kinds {
-		if k != excluded {
+	for k := range fault.AllKinds {
+		if k.IsInjectable() && k != excluded {
 			kinds = append(kinds, k)
 		}
 	}

@@ -52,6 +52,14 @@ func (s *State) anyLink(f *fault.Fault, match func(a, b protocols.NodeID) bool) 
 	return false
 }
 
+// mayHaveConnection reports whether one of two servers can hold a connection to the other. A crash closes
+// the connections at both ends. After a power failure, the other server keeps its end.
+func (s *State) mayHaveConnection(a, b protocols.NodeID) bool {
+	x, y := s.latest(stopped, a), s.latest(stopped, b)
+	isSilent := func(stop *entry) bool { return stop == nil || stop.Kind == fault.PowerOff }
+	return x == nil && isSilent(y) || y == nil && isSilent(x)
+}
+
 // changeCuts handles the faults that cut or heal links.
 func (s *State) changeCuts(e *Event) {
 	if e.Late {

@@ -97,6 +97,9 @@ func (s *State) Apply(e *Event, v fault.View) []fault.Fault {
 		s.changeLinks(e)
 	case fault.Partition, fault.Isolate, fault.Cut, fault.Heal:
 		s.changeCuts(e)
+	case fault.Reset:
+		s.out = append(s.out, e.Fault)
+		s.markIf(e.Owner, s.anyLink(&e.Fault, s.mayHaveConnection))
 	case fault.Transfer:
 		s.out = append(s.out, e.Fault)
 		s.markIf(e.Owner, fault.Leading(s.voters, v) != e.Nodes[0])

@@ -209,7 +209,7 @@ func durationBounds(x any) (low, high time.Duration) {
 // validValues lists the valid values of t, which is fault.Kind or fault.Target.
 func validValues(t reflect.Type) (names []string) {
 	if t == reflect.TypeFor[fault.Kind]() {
-		for k := range fault.PlanKinds {
+		for k := range fault.AllKinds {
 			names = append(names, k.String())
 		}
 		return names

@@ -143,7 +143,8 @@ var foreignValues = []foreignName{
 		"addMember removeMember memberAdd memberRemove addVoter addNonvoter demoteVoter addLearner addPeer removePeer", "", fixedMembership},
 	{"kind", "corruption bitflip truncate truncateFile corruptFile fileCorruption mistake attrOverride", "", noCorruption},
 	{"kind", "stress stressChaos cpu cpuStress cpuBurn memory memoryStress oom", "", noStress},
-	{"kind", "reset resetPeer slowClose slicer limitData", "", `no fault changes a single connection; kind = "crash" closes a server's connections, and kind = "cut" silences a link`},
+	{"kind", "resetPeer rst tcpReset tcpKill closeConnection", "reset", ""},
+	{"kind", "slowClose slicer limitData", "", `no fault changes the data of a connection; kind = "reset" closes connections, and kind = "cut" silences a link`},
 	{"kind", "snapshot compact defrag", "", "cluster.snapshot_entries sets how often servers take snapshots"},
 
 	{"target", "primary primaries master coordinator", "leader", ""},

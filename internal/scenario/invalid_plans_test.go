@@ -195,7 +195,32 @@ at = "2s"
 kind = "poweroff"
 target = "leader"
 `,
-		`x.toml:12: fault[0].kind: unknown kind of fault "poweroff"; write one of crash, power-off, restart, pause, resume, partition, isolate, cut, heal, link, disk, clock, transfer, chaos, start, flap, stall; the nearest is power-off`},
+		`x.toml:12: fault[0].kind: unknown kind of fault "poweroff"; write one of crash, power-off, restart, pause, resume, partition, isolate, cut, heal, link, disk, clock, transfer, chaos, start, flap, stall, reset; the nearest is power-off`},
+	{`a reset that lasts`, `[[fault]]
+at = "2s"
+kind = "reset"
+target = "leader"
+for = "1s"
+`,
+		`x.toml:14: fault[0].for: kind = "reset" does not have this key; remove it`},
+	{`a reset with two targets`, `[[fault]]
+at = "2s"
+kind = "reset"
+target = "leader"
+from = "follower"
+`,
+		`x.toml:13: fault[0].target: means the same as "from"; remove one of them`},
+	{`connections on datagrams`, `[[fault]]
+at = "2s"
+kind = "reset"
+target = "leader"
+[network]
+channel = "datagram"
+[raft]
+disconnect_timeout = "1ms-50ms"
+`,
+		`x.toml:12: fault[0].kind: a reset has no effect on datagrams, which have no connections; write channel = "stream" in [network], or remove the fault
+x.toml:17: raft.disconnect_timeout: not supported by raft: datagrams have no connections; remove it, or write channel = "stream" in [network]`},
 	{`a fault that says nothing`, `[[fault]]
 `,
 		`x.toml:10: fault[0].at: is missing; write at = "uniform(1s, 1.075s)"

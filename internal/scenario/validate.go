@@ -277,7 +277,7 @@ func drawsRoles(p run.FaultSpec) bool {
 }
 
 // deposingKinds lists the kinds of fault that depose a leader without crashing it.
-var deposingKinds = []fault.Kind{fault.Isolate, fault.Partition, fault.Cut, fault.Pause, fault.Transfer, fault.Flapping, fault.Stalling}
+var deposingKinds = []fault.Kind{fault.Isolate, fault.Partition, fault.Cut, fault.Pause, fault.Transfer, fault.Flapping, fault.Stalling, fault.Reset}
 
 // mayBeFirst reports whether fault i can occur before all other faults.
 func mayBeFirst(faults []run.FaultSpec, i int) bool {

@@ -15,7 +15,7 @@ import (
 
 // faultParameters lists the keys that each kind of fault accepts in addition to "at", "kind" and "measure". If
 // the field oneOf lists keys, the fault needs at least one of them.
-var faultParameters = [fault.PlanKinds]struct{ required, optional, oneOf []string }{
+var faultParameters = [fault.AllKinds]struct{ required, optional, oneOf []string }{
 	fault.Crash:     {required: []string{"target"}, optional: []string{"for", "phase", "ready", "empty_disk"}},
 	fault.PowerOff:  {required: []string{"target"}, optional: []string{"for", "phase", "ready", "empty_disk"}},
 	fault.Restart:   {required: []string{"target"}, optional: []string{"empty_disk"}},
@@ -33,6 +33,7 @@ var faultParameters = [fault.PlanKinds]struct{ required, optional, oneOf []strin
 	fault.Start:     {required: []string{"target"}},
 	fault.Flapping:  {required: []string{"for", "down", "up"}, optional: []string{"to", "both"}, oneOf: []string{"target", "from"}},
 	fault.Stalling:  {required: []string{"for", "down", "up"}, optional: []string{"target"}},
+	fault.Reset:     {optional: []string{"to"}, oneOf: []string{"from", "target"}},
 }
 
 // A scheduledFault is a fault with the time ranges in which it can start and end.
@@ -115,6 +116,8 @@ func (v *validator) checkParameters(path string, p *run.FaultSpec) {
 		v.checkDisk(path, p)
 	case fault.Clock:
 		v.checkClock(path, p)
+	case fault.Reset:
+		v.checkReset(path)
 	case fault.Chaotic:
 		v.checkInterval(join(path, "every"), p.Every, "between two strikes")
 	case fault.Stalling:
@@ -139,6 +142,16 @@ func (v *validator) checkInterval(path string, x *random.Distribution, what stri
 	}
 	if longest, bounded := x.Most(); bounded && longest < millisecond.Time() {
 		v.fail(path, "%s must leave at least 1ms %s; write for instance \"uniform(200ms, 900ms)\"", x, what)
+	}
+}
+
+// checkReset checks that a reset has connections to close, and that it names them only once.
+func (v *validator) checkReset(path string) {
+	switch {
+	case v.s.Network.Channel == "datagram" && v.world.Mode != run.Live:
+		v.fail(join(path, "kind"), `a reset has no effect on datagrams, which have no connections; write channel = "stream" in [network], or remove the fault`)
+	case v.isSet(join(path, "target")) && v.isSet(join(path, "from")):
+		v.fail(join(path, "target"), `means the same as "from"; remove one of them`)
 	}
 }
 

@@ -2,6 +2,7 @@ package hashicorp
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"raftzab/internal/tcp"
@@ -17,6 +18,7 @@ type connection struct {
 
 	peerIncarnation uint32 // incarnation.number of the accepting process; 0 until it is known
 	closedByPeer    bool
+	wasReset        bool // a fault has closed the connection at both ends
 }
 
 // maxPool is the number of idle connections that a server keeps to each peer, as in live runs.
@@ -44,6 +46,27 @@ func (t *transport) takeConnection(to NodeID) *connection {
 func (c *Cluster) close(conn *connection) {
 	c.net.Close(&conn.out)
 	c.net.Close(&conn.back)
+}
+
+// resetConnections breaks the connections that the node has opened to a peer, and fails their calls. The
+// caller must hold Cluster.mu.
+func (n *node) resetConnections(to NodeID) {
+	if n.current == nil {
+		return
+	}
+	t := n.current.trans
+	conns := append(slices.Clone(t.pool[to]), t.pipelines[to])
+	for _, k := range slices.Clone(t.calls) {
+		if k.to == to {
+			conns = append(conns, k.conn)
+			k.finish(callResult{nil, errReset})
+		}
+	}
+	for _, conn := range conns {
+		if conn != nil {
+			conn.closedByPeer, conn.wasReset = true, true
+		}
+	}
 }
 
 // write sends a message of size bytes. The caller must hold c.mu.

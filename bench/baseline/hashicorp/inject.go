@@ -70,6 +70,11 @@ func (c *Cluster) Inject(f fault.Fault) error {
 			f.Change(&q.Delay, &q.Loss, &q.Duplicate, &q.Reorder, &q.Bandwidth)
 			wire.Set(c.now(), q)
 		})
+	case fault.Reset:
+		c.forFaultLinks(f, func(l *link) {
+			c.nodes[l.from].resetConnections(l.to)
+			c.nodes[l.to].resetConnections(l.from)
+		})
 	case fault.Disk:
 		for _, id := range f.Nodes {
 			if f.Back {

@@ -44,6 +44,7 @@ func (t *transport) AppendEntriesPipeline(_ raft.ServerID, to raft.ServerAddress
 		return nil, errStopped
 	}
 	p := &pipeline{t: t, to: Number(to), conn: t.takeConnection(Number(to)), sent: make(chan *appendFuture), answered: make(chan raft.AppendFuture), closed: make(chan struct{})}
+	t.pipelines[p.to] = p.conn
 	go p.readResponses()
 	return p, nil
 }

@@ -22,7 +22,8 @@ type transport struct {
 	inc       *incarnation
 	in        chan raft.RPC
 	heartbeat func(raft.RPC)
-	pool      [][]*connection // idle connections, indexed by peer
+	pool      [][]*connection        // idle connections, indexed by peer
+	pipelines map[NodeID]*connection // the connection of the latest pipeline to each peer
 	calls     []*call
 }
 
@@ -46,7 +47,7 @@ type callResult struct {
 }
 
 func newTransport(inc *incarnation) *transport {
-	return &transport{inc: inc, in: make(chan raft.RPC), pool: make([][]*connection, inc.n.c.cfg.Voters+1)}
+	return &transport{inc: inc, in: make(chan raft.RPC), pool: make([][]*connection, inc.n.c.cfg.Voters+1), pipelines: map[NodeID]*connection{}}
 }
 
 // roundTrip sends a request and waits for the response.
@@ -127,6 +128,9 @@ func (k *call) serveRequest(kind uint8, request any) {
 	n := c.nodes[k.to]
 	inc := n.current
 	switch {
+	case k.conn.wasReset: // the request is lost
+		c.mu.Unlock()
+		return
 	case n.poweredOff: // the sender retransmits the request
 		c.send(&k.conn.out, wireSize(request), func() { k.serveRequest(kind, request) })
 		c.mu.Unlock()

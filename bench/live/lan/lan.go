@@ -63,8 +63,8 @@ type Network interface {
 	// none of the old kernel state, such as sockets or retransmissions.
 	PowerOn(id NodeID) error
 
-	// Inject applies a link fault: Partition, Isolate, Cut, Heal or Link. The fault is in effect when Inject
-	// returns.
+	// Inject applies a link fault: Partition, Isolate, Cut, Heal, Link or Reset. The fault is in effect when
+	// Inject returns.
 	Inject(f fault.Fault) error
 
 	// Supports reports whether the network can cause a kind of fault. A LAN supports PowerOff and the faults

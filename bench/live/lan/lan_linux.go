@@ -186,6 +186,9 @@ func (l *lan) unplug(id NodeID) error {
 func (l *lan) Inject(f fault.Fault) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if f.Kind == fault.Reset {
+		return l.resetConnections(f)
+	}
 	return l.sw.links.inject(f)
 }
 

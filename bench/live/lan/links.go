@@ -54,7 +54,7 @@ func (ls *linkTable) checkNodes(f fault.Fault) error {
 // isLinkFault reports whether a kind of fault affects links.
 func isLinkFault(k fault.Kind) bool {
 	switch k {
-	case fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link:
+	case fault.Partition, fault.Isolate, fault.Cut, fault.Heal, fault.Link, fault.Reset:
 		return true
 	}
 	return false

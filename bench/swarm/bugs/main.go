@@ -230,7 +230,7 @@ func searchBug(name string, from uint64, stories string) (p searchResult) {
 		var wait sync.WaitGroup
 		for k := range found {
 			seed := from + uint64(p.Seeds+k)
-			wait.Go(func() { found[k] = swarm.CaughtBy(swarm.Run(b.Protocol, seed, nil)) })
+			wait.Go(func() { found[k] = swarm.CaughtBy(b.Options.Run(b.Protocol, seed, nil)) })
 		}
 		wait.Wait()
 		for _, by := range found {
@@ -254,7 +254,7 @@ func searchBug(name string, from uint64, stories string) (p searchResult) {
 // returns a summary or an error message.
 func shrinkToFile(b *swarm.Bug, seed uint64, stories string) string {
 	file := filepath.Join(stories, b.Name+".toml")
-	story, _ := swarm.Record(b.Protocol, seed)
+	story, _ := b.Options.Record(b.Protocol, seed)
 	x := swarm.Shrink(story, swarm.DefaultWork, nil)
 	if err := os.MkdirAll(stories, 0o755); err != nil {
 		return err.Error()

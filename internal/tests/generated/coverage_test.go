@@ -13,12 +13,12 @@ import (
 // notDrawn lists the keys that the generator leaves out, by reason. A name that ends with a dot stands for a
 // whole section.
 var notDrawn = map[string][]string{
-	"does not change a trial":           {"claims", "minutes", "figure[0].", "verdict[0]."},
+	"does not change a trial":           {"claims", "minutes", "figure[0].", "style.", "verdict[0]."},
 	"selects cells or trials":           {"run[0].quick", "run[0].cases", "run[0].unsupported"},
 	"has tests of its own in bench/run": {"fault[0].one_way", "fault[0].spread", "zab.first_leader"},
 	"is for live runs":                  {"run[0].turns", "run[0].boots", "run[0].loopback", "cpu.quota", "workload.warmup", "zab.ours", "zab.jvm", "zab.jvm_warmup"},
 	"is for systems without replay":     {"hashicorp.", "etcd-server.", "consul-server.", "mixed.", "zookeeper."},
-	"is refused or ignored by etcd":     {"etcd.candidate_timeout", "etcd.clock_drift", "etcd.commit_notice", "etcd.backtrack", "etcd.max_entries", "etcd.chunk_size", "etcd.trailing"},
+	"is refused or ignored by etcd":     {"etcd.candidate_timeout", "etcd.disconnect_timeout", "etcd.clock_drift", "etcd.commit_notice", "etcd.backtrack", "etcd.max_entries", "etcd.chunk_size", "etcd.trailing"},
 }
 
 func TestGeneratorDrawsAllKeysKindsAndTargets(t *testing.T) {
@@ -60,7 +60,7 @@ func TestGeneratorDrawsAllKeysKindsAndTargets(t *testing.T) {
 			t.Errorf("%s: drawn in an accepted scenario: %v, listed in notDrawn: %v; do one of the two", key, keys[key], excused)
 		}
 	}
-	if len(kinds) != int(fault.PlanKinds) || len(targets) != int(fault.Listed)+1 {
+	if len(kinds) != int(fault.AllKinds) || len(targets) != int(fault.Listed)+1 {
 		t.Errorf("accepted scenarios have only the kinds %v and the targets %v", kinds, targets)
 	}
 }

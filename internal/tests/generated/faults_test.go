@@ -196,7 +196,7 @@ func (o *faultOracle) try(r reading, i int, t Time) (all []reading) {
 	hasBest := slices.Contains([]fault.Who{p.Target.Who, p.From.Who, p.To.Who}, fault.Best)
 	if tooEarly && !inChaos {
 		all = nil
-	} else if effective != nil && !hasBest && !inChaos && p.Kind != fault.Partition && !p.degrades() {
+	} else if effective != nil && !hasBest && !inChaos && !p.is(fault.Partition, fault.Reset) && !p.degrades() {
 		all = effective // a random target is one on which the fault has an effect
 	}
 	if t >= g.nextTry {

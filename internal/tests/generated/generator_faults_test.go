@@ -53,9 +53,9 @@ func (g *generator) drawLength() time.Duration {
 func (g *generator) drawFault() {
 	kind := pick(g, "crash", "crash", "crash", "power-off", "power-off", "pause", "pause", "pause", "disk", "disk", "clock", "stall", "stall", "chaos")
 	if g.servers > 1 && g.chance(48) {
-		kind = pick(g, "partition", "partition", "partition", "isolate", "isolate", "cut", "cut", "cut", "link", "link", "link", "flap", "flap", "transfer")
+		kind = pick(g, "partition", "partition", "partition", "isolate", "isolate", "cut", "cut", "cut", "link", "link", "link", "flap", "flap", "transfer", "reset", "reset")
 	}
-	if kind == "transfer" && g.system == "zab" {
+	if kind == "transfer" && g.system == "zab" || kind == "reset" && g.datagrams {
 		kind = "crash"
 	}
 	at := g.faultTime()
@@ -92,6 +92,10 @@ func (g *generator) drawFault() {
 		}
 	case "transfer":
 		s.set("target", pick(g, "follower", "follower", "best", "random", fmt.Sprint("node:", 1+g.IntN(g.voters))))
+	case "reset":
+		if !g.maybe(30, s, "target", g.target()) {
+			g.drawFromAndTo(s)
+		}
 	case "chaos":
 		s.set("for", pick(g, 300*ms, 1000*ms, 2000*ms))
 		g.maybe(50, s, "every", g.distribution(200*ms))
@@ -172,12 +176,16 @@ func (g *generator) drawCut(s *section, kind string, repairAt time.Duration) {
 
 // drawEnds sets the keys from, to and both.
 func (g *generator) drawEnds(s *section) {
+	g.drawFromAndTo(s)
+	g.maybe(40, s, "both", true)
+}
+
+func (g *generator) drawFromAndTo(s *section) {
 	from, to := g.target(), g.target()
 	s.set("from", from)
 	if from != to || !slices.Contains([]any{"leader", "best", "minority", "majority"}, to) {
 		g.maybe(70, s, "to", to)
 	}
-	g.maybe(40, s, "both", true)
 }
 
 // drawRhythm sets the times of a stall or a flap.

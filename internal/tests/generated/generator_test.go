@@ -73,6 +73,7 @@ type generator struct {
 	absent          int // the server that does not run at first, or 0
 	hasRegions      bool
 	datagrams       bool
+	needsStreams    bool
 	leases          bool
 	probes          bool
 	mayStage        bool // whether cluster.behind and phase are possible
@@ -220,6 +221,7 @@ func (g *generator) drawTimeouts(top *section) {
 	g.maybe(10, s, "max_entries", 1, 16)
 	g.maybe(10, s, "chunk_size", 64, 4096)
 	g.maybe(10, s, "trailing", 0, 10)
+	g.needsStreams = g.maybe(20, s, "disconnect_timeout", "1ms-50ms", "10ms-10ms")
 }
 
 func (g *generator) drawZab(timeouts string) {
@@ -241,6 +243,7 @@ func (g *generator) drawZab(timeouts string) {
 	}
 	g.maybe(10, s, "min_notification_interval", 50*ms, 400*ms)
 	g.maybe(10, s, "max_notification_interval", 500*ms, 5000*ms)
+	g.maybe(25, s, "finalize_early", true)
 	g.maybe(10, s, "connect_retry", 10*ms, 1000*ms)
 	g.maybe(10, s, "observer_election_delay", 0*ms, 50*ms)
 	g.maybe(10, s, "committed_log", 0, 10)
@@ -250,7 +253,7 @@ func (g *generator) drawZab(timeouts string) {
 
 func (g *generator) drawNetwork() {
 	s := g.add("[network]")
-	if g.system != "zab" {
+	if g.system != "zab" && !g.needsStreams {
 		g.datagrams = g.maybe(25, s, "channel", "datagram")
 	}
 	g.maybe(60, s, "delay", g.distribution(ms), g.distribution(5*ms), g.distribution(15*ms), "samples(delays.csv)")

@@ -155,6 +155,11 @@ func (r *reading) begin(o *faultOracle, i int, targets set, t Time, leader NodeI
 		g.held = targets
 	case fault.Transfer:
 		r.transfer |= targets
+	case fault.Reset:
+		r.reset |= targets
+		running := o.servers &^ before.down
+		g.mattered = targets&linksBetween(running, running) != 0
+		g.mayMatter = targets&linksBothWays(running, o.servers) != 0 // a connection may outlast a power failure
 	case fault.Chaotic:
 		g.mayMatter = true
 	case fault.Stalling, fault.Flapping:

@@ -124,6 +124,7 @@ func initialState(s *run.Settings) (x state) {
 type impulses struct {
 	jump     [maxServers]Time // sum of the jumps of each clock
 	transfer set              // servers that the leader is asked to hand over to
+	reset    set              // links whose connections are closed
 	emptied  set              // servers that start with an empty disk
 }
 
@@ -180,6 +181,8 @@ func (x *state) apply(f *fault.Fault, s *run.Settings, servers set, now *impulse
 				now.jump[i] += f.Skew
 			}
 		}
+	case fault.Reset:
+		now.reset |= links
 	case fault.Transfer:
 		now.transfer |= nodes
 	}

@@ -60,7 +60,7 @@ func subsets(of set, size int) (all []set) {
 // the fault has no target.
 func (h *history) choices(f *run.FaultSpec, v *view) (all []set) {
 	from := f.From
-	if f.Kind == fault.Cut && from.Who == fault.Nobody {
+	if (f.Kind == fault.Cut || f.Kind == fault.Reset) && from.Who == fault.Nobody {
 		from = f.Target
 	}
 	switch {

@@ -1,0 +1,28 @@
+package run
+
+import (
+	"testing"
+
+	"raftzab/bench/fault"
+	"raftzab/results"
+)
+
+// A reset of all connections of the leader deposes it only if the followers watch their connections.
+func TestResetDeposesLeadersWhoseFollowersWatchConnections(t *testing.T) {
+	for _, c := range []struct {
+		system     string
+		disconnect Range
+		stays      results.Number
+	}{{"raft", Range{}, 1}, {"etcd", Range{}, 1}, {"hashicorp", Range{}, 1}, {"raft", Range{1 * ms, 3 * ms}, 0}, {"zab", Range{}, 0}, {"zookeeper", Range{}, 0}} {
+		cell := failoverCell(c.system, fault.Reset, 3)
+		s := &cell.Settings
+		s.Raft.ElectionTimeout, s.Raft.Disconnect, s.Probe.Interval = Range{300 * ms, 600 * ms}, c.disconnect, 0
+		s.Warmup, s.Faults[0].At = 3000*ms, *uniformMillis(3000, 3075)
+		rows, _ := measure(t, cell, 1)
+		for _, r := range rows {
+			if r.Outcome != results.OK || r.LeaderStayed != c.stays || r.IdleFaults != "" {
+				t.Errorf("%s, %v, trial %d: %v, leader_stayed %v, idle faults %q", c.system, c.disconnect, r.Trial, r.Outcome, r.LeaderStayed, r.IdleFaults)
+			}
+		}
+	}
+}

@@ -1,0 +1,29 @@
+package swarm
+
+import (
+	"strings"
+	"testing"
+)
+
+// A run with Options.Early has the options and resets, and its story file repeats it.
+func TestEarlyRunsHaveTheOptionsAndCanBeReplayed(t *testing.T) {
+	for system, key := range map[string]string{"raft": "disconnect_timeout", "zab": "finalize_early"} {
+		for seed := uint64(1); seed <= 4; seed++ {
+			story, drawn := Options{Early: true}.Record(system, seed)
+			text := story.Encode("")
+			if drawn.Resets == 0 || !strings.Contains(string(text), key) || !strings.HasSuffix(drawn.Replay(), " --early") {
+				t.Errorf("%s: %d resets, or the story lacks %s", drawn.Replay(), drawn.Resets, key)
+			}
+			read, err := Decode("story.toml", text)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if again := read.Play(nil); again.Checksum != drawn.Checksum {
+				t.Errorf("%s: the story has the checksum %x instead of %x", drawn.Replay(), again.Checksum, drawn.Checksum)
+			}
+			if plain, r := Record(system, seed); r.Resets > 0 || strings.Contains(string(plain.Encode("")), key) {
+				t.Errorf("%s has %d resets, or the key %s", r.Replay(), r.Resets, key)
+			}
+		}
+	}
+}
