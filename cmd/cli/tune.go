@@ -106,7 +106,7 @@ func printTuning(out io.Writer, r *tune.Report) {
 	if chosen.Present {
 		fmt.Fprintf(out, "\nKeep the present setting: %s. In %s it is:\n\n", r.Reason, r.Syntax)
 	} else {
-		fmt.Fprintf(out, "\nChange the timeout: %s. Put this into %s on all servers:\n\n", r.Reason, r.Syntax)
+		fmt.Fprintf(out, "\nChange the timeout: %s. Set this in %s on all servers, and restart them:\n\n", r.Reason, r.Syntax)
 	}
 	fmt.Fprintf(out, "%s\n\ndowntime  %s a year", strings.Join(r.Lines, "\n"), formatSeconds(chosen.Downtime.Value))
 	if !chosen.Present {

@@ -43,6 +43,7 @@ var columnExamples = []example{
 	{name: "shares", text: "delay_ms,percent\n10,99.5%\n200,0.5%\n", want: "histogram, delay_ms, times in ms, median 10 ms, 99th percentile 10 ms"},
 	{name: "le", text: "le_ms,count\n1,20\n2,80\n4,99\n8,100\n", want: "cumulative histogram, le_ms, " + buckets},
 	{name: "le, not cumulative", text: "le_ms,count\n1,20\n2,60\n4,19\n8,1\n", want: "histogram, le_ms, " + buckets, warning: "counts that fall"},
+	{name: "le without counts", text: "le_ms\n1\n2\n", want: "line 1: le_ms has the bounds of a histogram"},
 	{name: "+Inf", text: "ms,count\n1,20\n2,80\n4,99\n+Inf,100\n", want: "cumulative histogram, ms, " + buckets, warning: "1 of 100 times above its last bound"},
 	{name: "cumulative", text: "ms,cumulative count\n8,100\n4,99\n2,80\n1,20\n", want: "cumulative histogram, ms, " + buckets},
 	{name: "ranges", text: "delay (ms),count\n<1,20\n1-2,60\n\"[2, 4)\",19\n4–8,1\n", want: "histogram, delay (ms), " + buckets},

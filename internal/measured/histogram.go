@@ -140,6 +140,8 @@ func (s *sheet) toSpans(entries []entry, x *reading) ([]span, error) {
 	switch {
 	case open >= 0 && (kind == percentiles || entries[open].low == 0 && (kind == noWeight || hasRanges)):
 		return nil, s.errorf(entries[open].line, "an infinite time needs a histogram with upper bounds; write the header le_ms,count, or remove the line")
+	case kind == noWeight && strings.HasPrefix(name, "le_"):
+		return nil, s.errorf(s.header.line, "%s has the bounds of a histogram, but no column has its counts; add a column count", name)
 	case kind == percentiles:
 		x.format = "percentiles"
 		return s.fromPercentiles(points)

@@ -132,6 +132,9 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	if err != nil {
 		return nil, exit.Errorf(exit.Usage, "%w", err)
 	}
+	if !r.Recommended().Present && !c.Given["pauses"] {
+		r.Reason += ", if the assumed pauses are right"
+	}
 	chosen := r.Recommended().setting
 	r.Syntax, r.Lines = c.lines(chosen)
 	r.Notes = append(append([]string{}, c.notes...), c.remarks(r)...)
