@@ -38,7 +38,7 @@ func labCommand() *cobra.Command {
 		Use:   "lab",
 		Short: "Run Raft and Zab step by step in the browser",
 		Long: `Write a page on which Raft and Zab run side by side, and open it in the browser. You can stop servers, cut links, write
-and read, and go back in time. Eight stories explain the protocols step by step, in English and Chinese. The page is a single
+and read, and go back in time. Nine stories explain the protocols step by step, in English and Chinese. The page is a single
 file and works offline. It runs the same code as the experiments.
 
   raftzab lab

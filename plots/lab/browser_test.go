@@ -22,6 +22,7 @@ func TestEachStoryMatchesItsText(t *testing.T) {
 		"split-vote":    {".stage:first-child .server text", "leader, term 2", "candidate"},
 		"old-leader":    {".logs", "5no-op1no-op2tom", "bob"},
 		"partition":     {".logs, .client", `Write "bob" → 5: unknown`, "5no-op1bob"},
+		"standstill":    {zab + ".server text", "3\nleader, epoch 2", "5\nleader"},
 		"figure-8":      {".logs", "1no-op1bob1no-op32no-op1no-op2", "2no-op1bob"},
 		"finalize-wait": {".server text", "leader, epoch 2", "candidate"},
 		"better-vote":   {".server text", "3\nleader, epoch 2", "LOOKING"},

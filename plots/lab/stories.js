@@ -153,6 +153,39 @@ const stories = [
     ],
   },
   {
+    name: "standstill", system: "both",
+    title: ["A majority without a leader", "有多数，却没有领导者"],
+    settings(s) { Object.assign(s.Raft, { PreVote: true, CheckQuorum: true }); },
+    steps: [
+      { text: ["Five servers elect a leader. Raft runs with PreVote and CheckQuorum. Is a connected majority always enough for a new leader?", "五台服务器选出领导者。Raft 启用了 PreVote 和 CheckQuorum。相互连通的多数服务器总能选出新的领导者吗？"], until: either(settled) },
+      {
+        text: ["The dashed links are cut. The leader reaches only one follower, so it steps down. This follower and two others still reach each other, and they are a majority.",
+          "虚线链路被切断。领导者只能联系到一个跟随者，所以退位。这个跟随者与另外两台服务器仍然相互连通，它们构成多数。"],
+        act: either((s, run) => {
+          const l = leaderOf(s), [near, a, b] = others(s, run, l);
+          return [["partition", `${l}.${near}-${near}.${a}.${b}`]];
+        }),
+        until: either((s) => !serves(s)),
+      },
+      {
+        text: ["Raft: a server asks for votes itself, so the winner reaches a majority. Zab: the old leader has the best vote. Its neighbour adopts this vote, and passes it on.",
+          "Raft：服务器自己请求投票，所以当选者一定能联系到多数服务器。Zab：旧领导者的选票最好。它的邻居改投这张选票，并把它传给其他服务器。"],
+        until: { raft: serves, zab: (s, run) => voters(s, run).filter((n) => n.role === "follower").length > run.voters / 2 },
+      },
+      {
+        text: ["Zab: three servers have decided for the old leader. Two cannot connect to it, and it sees only two votes itself. They give up and vote again, with the same result. No write can be committed.",
+          "Zab：三台服务器决定跟随旧领导者。其中两台无法连接到它，而它自己只看到两票。它们放弃后重新投票，结果相同。任何写入都无法提交。"],
+        until: { zab: (s, run) => voters(s, run).filter((n) => n.role === "follower" && n.round > 3).length > run.voters / 2 },
+      },
+      {
+        text: ["In Zab, the last link of the old leader fails too. Its vote no longer reaches the majority, which now elects a leader. So one more failure ends the outage.",
+          "在 Zab 中，旧领导者的最后一条链路也断开了。它的选票不再传到多数服务器，于是它们选出了领导者。所以，再多一个故障反而结束了停顿。"],
+        act: { zab: (s, run) => [["isolate", run.voters]] },
+        until: { zab: serves },
+      },
+    ],
+  },
+  {
     name: "figure-8", system: "raft",
     title: ["Figure 8 of the Raft paper", "Raft 论文的图 8"],
     settings(s) {
