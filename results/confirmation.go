@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+
+	"raftzab/internal/escape"
 )
 
 const confirmationName = "confirmation.json"
@@ -43,7 +45,7 @@ func ReadConfirmation(dir string) (*Confirmation, error) {
 		return nil, err
 	case c.Schema != Schema:
 		return nil, fmt.Errorf("%s has schema %d, but this version of raftzab can read only schema %d: use the version that wrote it, or write it again: raftzab confirm %s",
-			filepath.Join(dir, confirmationName), c.Schema, Schema, dir)
+			filepath.Join(dir, confirmationName), c.Schema, Schema, escape.ShellPath(dir))
 	}
 	return c, nil
 }

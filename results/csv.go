@@ -15,6 +15,7 @@ import (
 	"sync"
 
 	"raftzab/bench/spreadsheet"
+	"raftzab/internal/escape"
 )
 
 // A Writer writes one CSV file, row by row, under a temporary name. Folder.Place renames the file when the
@@ -63,7 +64,7 @@ func (w *Writer[T]) headerLine() (line []byte) {
 		if i > 0 {
 			line = append(line, ',')
 		}
-		line = appendText(line, name)
+		line = escape.AppendField(line, name)
 	}
 	return append(line, '\n')
 }
@@ -243,7 +244,7 @@ func (d *decoder[T]) decode(fields []string) (string, error) {
 	for i := range d.columns {
 		c := &d.columns[i]
 		if p, ok := c.field.(*[]Setting); ok {
-			if !slices.EqualFunc(*p, fields[:len(d.swept)], func(s Setting, v string) bool { return s.Value == v }) {
+			if !slices.EqualFunc(*p, fields[:len(d.swept)], func(s Setting, v string) bool { return s.Value == escape.FromField(v) }) {
 				*p = make([]Setting, len(d.swept)) // the rows of one cell share this slice
 				for j, key := range d.swept {
 					(*p)[j] = Setting{key, d.intern(fields[j])}
@@ -269,7 +270,9 @@ func (d *decoder[T]) decode(fields []string) (string, error) {
 	return "", nil
 }
 
-func (d *decoder[T]) intern(s string) string {
+// intern returns the text of a field.
+func (d *decoder[T]) intern(field string) string {
+	s := escape.FromField(field)
 	if _, ok := d.interned[s]; !ok {
 		s = string([]byte(s))
 		d.interned[s] = s

@@ -18,10 +18,11 @@ type Run struct {
 	Java      string  `json:"java,omitempty"`
 	ZooKeeper string  `json:"zookeeper,omitempty"`
 
-	Servers  map[string]string `json:"servers,omitempty"` // versions of other products
-	Dirty    bool              `json:"dirty"`             // the checkout had uncommitted changes
-	Program  string            `json:"program,omitempty"` // identifies the code of the program
-	Resumed  []time.Time       `json:"resumed,omitempty"` // when the run resumed after its last interruption; equal to Started
+	Servers  map[string]string `json:"servers,omitempty"`       // versions of other products
+	Dirty    bool              `json:"dirty"`                   // the checkout had uncommitted changes
+	Program  string            `json:"program,omitempty"`       // identifies the code of the program
+	File     string            `json:"scenario_file,omitempty"` // path of the scenario file, as given; empty for a built-in scenario
+	Resumed  []time.Time       `json:"resumed,omitempty"`       // when the run resumed after its last interruption; equal to Started
 	Started  time.Time         `json:"started"`
 	Ended    time.Time         `json:"ended"`
 	Load     string            `json:"load,omitempty"` // load averages at the start

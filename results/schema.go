@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"raftzab/internal/escape"
 )
 
 // A column is one column of a file. It points to a field of the row that a Writer or a decoder reuses. The
@@ -151,9 +153,9 @@ func fieldIndexes[T any]() map[string]int {
 func (c *column) append(row []byte) []byte {
 	switch p := c.field.(type) {
 	case *string:
-		return appendText(row, *p)
+		return escape.AppendField(row, *p)
 	case *Outcome:
-		return appendText(row, string(*p))
+		return escape.AppendField(row, string(*p))
 	case *int:
 		return strconv.AppendInt(row, int64(*p), 10)
 	case *uint64:
@@ -174,26 +176,11 @@ func (c *column) append(row []byte) []byte {
 			if i > 0 {
 				row = append(row, ',')
 			}
-			row = appendText(row, s.Value)
+			row = escape.AppendField(row, s.Value)
 		}
 		return row
 	}
 	panic(fmt.Sprintf("results: no encoding for column %s", c.name))
-}
-
-// appendText appends s to row, with quotes if RFC 4180 requires them.
-func appendText(row []byte, s string) []byte {
-	if !strings.ContainsAny(s, ",\"\r\n") {
-		return append(row, s...)
-	}
-	row = append(row, '"')
-	for i := range len(s) {
-		if s[i] == '"' {
-			row = append(row, '"')
-		}
-		row = append(row, s[i])
-	}
-	return append(row, '"')
 }
 
 // parse decodes s into the column's field. It does not handle the swept keys.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"raftzab/bench/fault"
+	"raftzab/internal/escape"
 	"raftzab/internal/registry"
 	"raftzab/results"
 )
@@ -104,28 +105,21 @@ func (c *Cell) String() string {
 
 // ReplayCommand returns the command line that replays a simulated trial.
 func (c *Cell) ReplayCommand(trial int, probed bool) string {
-	s := fmt.Sprintf("%s replay %s --system %s", registry.Command(), quoted(c.File), c.System)
+	s := fmt.Sprintf("%s replay %s --system %s", registry.Command(), escape.ShellPath(c.File), c.System)
 	if c.Case != "" {
 		s += " --case " + c.Case
 	}
 	for _, x := range c.Flags {
-		s += " --set " + quoted(x)
+		s += " --set " + escape.Shell(x)
 	}
 	for _, x := range c.Swept {
 		if x.Value != "" {
-			s += " --set " + quoted(x.Key+"="+x.Value)
+			s += " --set " + escape.Shell(x.Key+"="+x.Value)
 		}
 	}
 	s += fmt.Sprintf(" --seed %d --trial %d", c.Seed, trial)
 	if probed {
 		s += " --probed"
-	}
-	return s
-}
-
-func quoted(s string) string {
-	if strings.ContainsAny(s, " ()") {
-		return "'" + s + "'"
 	}
 	return s
 }

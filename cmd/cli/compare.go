@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
@@ -15,8 +14,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"raftzab/internal/analysis"
+	"raftzab/internal/escape"
 	"raftzab/internal/exit"
 	"raftzab/internal/runner"
+	"raftzab/internal/store"
 	"raftzab/results"
 )
 
@@ -64,7 +65,7 @@ cells that are in both folders: the same mode, case, system and swept values. Fo
 			for i, dir := range args {
 				d, err := results.Load(dir)
 				if errors.Is(err, fs.ErrNotExist) && d != nil {
-					return exit.Errorf(exit.Usage, "compare: %s: data files are missing; to create them: raftzab run experiments/%s.toml (%w)", dir, d.Manifest.Scenario, err)
+					return exit.Errorf(exit.Usage, "compare: %s: data files are missing; to create them: %s (%w)", dir, store.Command(d), err)
 				}
 				if err != nil {
 					return err
@@ -122,10 +123,11 @@ func printRatios(out io.Writer, all []analysis.Ratio, format string, dirs []stri
 	}
 	switch format {
 	case "csv":
-		w := csv.NewWriter(out)
-		return w.WriteAll(rows)
+		_, err := out.Write(escape.CSV(rows))
+		return err
 	case "md":
 		for i, r := range rows {
+			r[0] = escape.Markdown(r[0]) // the name of the cell
 			fmt.Fprintf(out, "| %s |\n", strings.Join(r, " | "))
 			if i == 0 {
 				fmt.Fprintf(out, "|%s\n", strings.Repeat("---|", len(r)))

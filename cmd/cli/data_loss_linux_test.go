@@ -48,7 +48,7 @@ func TestFiguresThatCannotBeWrittenAreDrawnByTheNextRun(t *testing.T) {
 	writeSmallFile(t, plainScenario)
 	mustRun(t, "run", "small.toml")
 	writeFile(t, "small.toml", plainScenario+"[network]\ndelay = \"40ms\"\n")
-	full := withFileLimit(t, self, ".", "100", "run", "small.toml")
+	full := withFileLimit(t, self, ".", "24", "run", "small.toml")
 	said, _ := full.CombinedOutput()
 	if full.ProcessState.ExitCode() != exit.Environment || !bytes.Contains(said, []byte("file too large")) || bytes.Count(said, []byte("\n")) > 6 {
 		t.Errorf("exit %d\n%.600s", full.ProcessState.ExitCode(), said)

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	texts "raftzab"
+	"raftzab/internal/escape"
 	"raftzab/internal/exit"
 	"raftzab/internal/registry"
 	"raftzab/internal/scenario"
@@ -46,7 +47,7 @@ of a built-in scenario, with the tables that it uses. An existing file is not ov
 					return err
 				}
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is written; to run it: %s run %[1]s\n", name, registry.Command())
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is written; to run it: %s run %s\n", name, registry.Command(), escape.ShellPath(name))
 			return err
 		},
 	}

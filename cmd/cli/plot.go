@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	texts "raftzab"
+	"raftzab/internal/escape"
 	"raftzab/internal/exit"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
@@ -68,7 +69,7 @@ their figures into results/NAME/figures; results/reference does not change.
 					incomplete++
 					continue
 				case errors.Is(err, fs.ErrNotExist):
-					return exit.Errorf(exit.Environment, "%s: data files are missing: %w. To create simulated ones: raftzab data %s; for live ones, run the scenario again", dir, err, dir)
+					return exit.Errorf(exit.Environment, "%s: data files are missing: %w. To create simulated ones: raftzab data %s; for live ones, run the scenario again", dir, err, escape.ShellPath(dir))
 				case err != nil:
 					return exit.Errorf(exit.Environment, "plot: %s: %w", dir, err)
 				}

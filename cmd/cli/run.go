@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"path/filepath"
 
+	"raftzab/internal/escape"
 	"raftzab/internal/exit"
 	"raftzab/internal/runner"
 
@@ -69,7 +70,7 @@ The output has the most important numbers of each cell, or one line for each of 
 			config.Listener = p
 			_, err = runner.Run(cmd.Context(), scenarios, config)
 			if p.several {
-				fmt.Fprintf(p.out, "figures: %s\nfor one page with all results: raftzab report %s\n", filepath.Join(out, "NAME", "figures"), out)
+				fmt.Fprintf(p.out, "figures: %s\nfor one page with all results: raftzab report %s\n", filepath.Join(out, "NAME", "figures"), escape.ShellPath(out))
 			}
 			return err
 		},

@@ -103,7 +103,7 @@ func TestPlotDrawsTheFiguresOfRunAgain(t *testing.T) {
 	dir := filepath.Join("results", "small", "figures")
 	summary := filepath.Join("results", "small", "summary.csv.gz")
 	before := map[string][]byte{summary: read(t, summary)}
-	for _, form := range []string{"svg", "png", "pdf", "pgf", "txt", "csv"} {
+	for _, form := range []string{"svg", "png", "pdf", "pgf", "txt", "caption.tex", "csv"} {
 		figures, _ := filepath.Glob(filepath.Join(dir, "*."+form))
 		if len(figures) == 0 {
 			t.Errorf("no figure as %s", form)

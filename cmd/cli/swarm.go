@@ -16,6 +16,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/swarm"
+	"raftzab/internal/escape"
 	"raftzab/internal/exit"
 	"raftzab/internal/owned"
 	"raftzab/internal/registry"
@@ -158,7 +159,7 @@ func writeStory(dir, name string, encode func(replay string) []byte) (replay str
 	}
 	file := filepath.Join(dir, name+".toml")
 	for n := 2; ; n++ {
-		replay = registry.Command() + " replay " + file
+		replay = registry.Command() + " replay " + escape.ShellPath(file)
 		err = owned.WriteFile(file, encode(replay), func([]byte) bool { return false })
 		if _, taken := errors.AsType[*owned.ConflictError](err); !taken {
 			return replay, err

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"raftzab/internal/escape"
 	"raftzab/internal/exit"
 	"raftzab/internal/tune"
 )
@@ -95,7 +96,11 @@ func printTuning(out io.Writer, r *tune.Report) {
 	}
 	fmt.Fprintf(out, "\nSimulated: %s.\n", r.System)
 	printSettings(out, r)
-	fmt.Fprintf(out, "figure: %s\nscenarios, for raftzab run: %s\n", r.Figure, strings.Join(r.Scenarios, " "))
+	var files []string
+	for _, path := range r.Scenarios {
+		files = append(files, escape.ShellPath(path))
+	}
+	fmt.Fprintf(out, "figure: %s\nscenarios, for raftzab run: %s\n", r.Figure, strings.Join(files, " "))
 	if len(r.Notes) > 0 {
 		fmt.Fprintln(out)
 	}

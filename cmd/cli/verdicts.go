@@ -17,6 +17,7 @@ import (
 	"raftzab/internal/exit"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
+	"raftzab/internal/store"
 	"raftzab/results"
 )
 
@@ -81,7 +82,7 @@ type folderVerdicts struct {
 func judgeFolder(dir, file string, errs io.Writer) ([]results.Verdict, error) {
 	d, err := results.Load(dir)
 	if errors.Is(err, fs.ErrNotExist) && d != nil {
-		fmt.Fprintf(errs, "%s: data files are missing (%v), so these are the verdicts of the run. To create the data: raftzab run experiments/%s.toml\n", dir, err, d.Manifest.Scenario)
+		fmt.Fprintf(errs, "%s: data files are missing (%v), so these are the verdicts of the run. To create the data: %s\n", dir, err, store.Command(d))
 		return append(d.Manifest.Verdicts, d.Run.Verdicts...), nil
 	}
 	if err != nil {

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
-	"strings"
 	"text/tabwriter"
 	"time"
 
+	"raftzab/internal/escape"
 	"raftzab/internal/exit"
 	"raftzab/internal/runner"
 
@@ -59,7 +59,10 @@ Without DIR it uses your own results, results/*, or the reference results if the
 				}
 				flags = fmt.Sprintf("--seed %d --budget %v", seed, budget)
 			}
-			sample := runner.Sample{Budget: budget, Seed: seed, Name: strings.Join(append([]string{"raftzab verify", flags}, args...), " ")}
+			sample := runner.Sample{Budget: budget, Seed: seed, Name: "raftzab verify " + flags}
+			for _, dir := range args {
+				sample.Name += " " + escape.ShellPath(dir)
+			}
 			v, err := runner.Verify(cmd.Context(), dirs, sample, runner.Config{Jobs: jobs, Log: cmd.ErrOrStderr()})
 			if err := errors.Join(printChecks(cmd.OutOrStdout(), v.Checks), err); err != nil {
 				return err

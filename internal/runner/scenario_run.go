@@ -3,6 +3,7 @@ package runner
 import (
 	"fmt"
 	"io/fs"
+	"path/filepath"
 	"slices"
 
 	texts "raftzab"
@@ -50,6 +51,9 @@ func (j *job) newScenarioRun(s *scenario.Scenario, folder *results.Folder) *scen
 	sr.runInfo.Dirty, sr.runInfo.Program = source.Changed, stamp.Program()
 	sr.origin = results.Origin{Commit: source.Commit, Dirty: source.Changed, Program: stamp.Program(), Date: sr.runInfo.Started, Machine: sr.runInfo.Machine}
 	sr.scenarioFS = texts.Beside(s.Path)
+	if path := filepath.ToSlash(filepath.Clean(s.Path)); texts.BuiltIn(s.Path) == "" && (path != store.BuiltInFile(s.Name) || !slices.Contains(texts.ScenarioNames(), s.Name)) {
+		sr.runInfo.File = path
+	}
 	for _, w := range s.Warnings() {
 		sr.runInfo.Observed = append(sr.runInfo.Observed, "warning: "+w.String())
 	}

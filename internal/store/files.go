@@ -27,6 +27,9 @@ const (
 	Declared     = Figures + "figures.toml" // figure declarations that "plot --scenario" stored after the run
 )
 
+// TeXCaption is the end of the name of a figure's caption for LaTeX.
+const TeXCaption = ".caption.tex"
+
 // Files returns the list of raftzab's files in a results folder.
 //
 // Folders of version 1.0 have no stored list. Files then lists the files in the manifest and the figures that
@@ -98,6 +101,12 @@ func namedFigures(l *owned.List, d *results.Data) []figure.Figure {
 	return all
 }
 
+// DeclaredFigures returns the most recently drawn figures of the results d in dir, in the order of their
+// declarations. Some of these figures may have no files.
+func DeclaredFigures(dir string, d *results.Data) []figure.Figure {
+	return namedFigures(owned.Read(dir), d)
+}
+
 // figuresOf506c419 lists the figures of release 506c419. The scenarios of that release named no figures, and
 // its folders have no notes.
 const figuresOf506c419 = `election-cases winners join raft-figure16 settled message-complexity finalize-wait
@@ -124,7 +133,7 @@ func adoptFigures(l *owned.List, figures []figure.Figure) {
 // FigureFiles returns the files that a figure can have.
 func FigureFiles(f figure.Figure) []string {
 	stem := Figures + f.Name
-	names := []string{stem + ".txt"}
+	names := []string{stem + ".txt", stem + TeXCaption}
 	if !slices.Contains([]string{figure.Timeline, figure.Rate, figure.Visibility}, f.Mark) {
 		names = append(names, stem+".csv")
 	}

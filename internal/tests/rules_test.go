@@ -23,8 +23,8 @@ import (
 // floors lists the layers of packages, lowest layer first. A package may import only packages of lower
 // layers.
 var floors = [][]string{
-	{"protocols", ".", "internal/glob", "internal/headline", "internal/owned", "internal/partition", "internal/sourcesum", "internal/spelling"},
-	{"bench/random", "internal/limit", "internal/ballot", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
+	{"protocols", ".", "internal/escape", "internal/glob", "internal/headline", "internal/owned", "internal/partition", "internal/sourcesum", "internal/spelling"},
+	{"bench/random", "internal/typeset", "internal/limit", "internal/ballot", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/measured"},
 	{"internal/catalog", "internal/faultstate", "internal/zkmodel", "internal/tcp"},
 	{"results"},
@@ -36,8 +36,8 @@ var floors = [][]string{
 	{"plots/marks", "bench/conversation", "bench/baseline/etcdraft", "bench/baseline/hashicorpnode", "bench/baseline/zookeeper", "bench/baseline/zookeepermember"},
 	{"bench/run", "bench/swarm"},
 	{"internal/scenario", "plots", "plots/spacetime", "bench/swarm/bugs", "bench/load/compare", "bench/lab"},
-	{"internal/exit", "internal/progress", "internal/fingerprint", "plots/report", "plots/paper", "plots/lab", "bench/lab/wasm"},
-	{"internal/runner"},
+	{"internal/exit", "internal/progress", "internal/fingerprint", "plots/report", "plots/lab", "bench/lab/wasm"},
+	{"internal/runner", "plots/paper"},
 	{"internal/tune"},
 	{"experiments", "systems", "cmd/cli"},
 	{"cmd/raftzab", "internal/agreement"},
@@ -50,13 +50,13 @@ var allowedImports = map[string][]string{
 	"raft":            {"protocols"},
 	"zab":             {"protocols"},
 	"plots":           {".", "results", "bench/metric", "plots/marks"},
-	"plots/marks":     {"results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary", "internal/catalog", "internal/store"},
+	"plots/marks":     {"results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary", "internal/catalog", "internal/escape", "internal/store", "internal/typeset"},
 	"plots/summary":   {"results", "bench/metric", "internal/analysis"},
 	"plots/figure":    {"internal/effective", "internal/spelling", "internal/catalog", "internal/partition", "results", "bench/metric", "bench/verdict"},
 	"plots/browser":   {},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},
-	"plots/paper":     {"plots", "results", "bench/metric", "internal/analysis", "internal/catalog", "internal/glob", "internal/owned", "internal/store"},
+	"plots/paper":     {".", "plots", "plots/figure", "plots/report", "results", "bench/metric", "internal/analysis", "internal/catalog", "internal/escape", "internal/glob", "internal/headline", "internal/owned", "internal/store", "internal/typeset"},
 }
 
 // forbiddenImports lists the packages that a package must not import. Code that drives a replica must use the

@@ -188,7 +188,7 @@ func Plain(value string) string {
 	case "eager", "heartbeat": // values of raft.commit_notice
 		return map[string]string{"eager": "immediate notice", "heartbeat": "delayed notice"}[value]
 	}
-	if low, high, ok := strings.Cut(value, "-"); ok && !strings.Contains(value, "(") {
+	if low, high, ok := strings.Cut(value, "-"); ok && !math.IsNaN(milliseconds(low)+milliseconds(high)) {
 		return formatRange(low, high)
 	}
 	m := distributionCall.FindStringSubmatch(value)

@@ -6,7 +6,10 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
+	"raftzab/internal/escape"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -15,15 +18,22 @@ import (
 // number of trials, and the share of censored trials. Further details go to notes.csv.
 type caption struct{ sentences []string }
 
+// addf adds a sentence, and starts it with a capital letter.
 func (c *caption) addf(format string, args ...any) {
 	s := strings.TrimSpace(fmt.Sprintf(format, args...))
+	if s != "" && s[0] < utf8.RuneSelf && !strings.HasPrefix(s, "n = ") {
+		s = strings.ToUpper(s[:1]) + s[1:]
+	}
+	c.add(s)
+}
+
+// add adds a sentence as typed. It adds a full stop if the sentence has no end.
+func (c *caption) add(s string) {
+	s = strings.TrimSpace(escape.Line(s))
 	if s == "" {
 		return
 	}
-	if !strings.HasPrefix(s, "n = ") {
-		s = strings.ToUpper(s[:1]) + s[1:]
-	}
-	if !strings.HasSuffix(s, ".") && !strings.HasSuffix(s, "?") {
+	if last, _ := utf8.DecodeLastRuneInString(s); !unicode.Is(unicode.Sentence_Terminal, last) {
 		s += "."
 	}
 	c.sentences = append(c.sentences, s)
@@ -37,8 +47,8 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 	for _, p := range placed {
 		cells = append(cells, *p.Cell)
 	}
-	c.addf("%s", f.Title)
-	c.addf("%s", f.Caption)
+	c.add(f.Title)
+	c.add(f.Caption)
 	c.addf("%s", f.WritersNote(placed))
 	var where []string
 	add := func(format, key string) {

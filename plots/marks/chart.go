@@ -58,11 +58,14 @@ func (p *chart) forEachSeries(visit func(s *figure.Series)) {
 }
 
 // panelTitles returns the panel titles. If there are several panels, each title starts with a letter, as in "(a)".
+// If the letters are too few, the titles start with numbers.
 func (p *chart) panelTitles() []string {
 	titles := make([]string, len(p.panels))
 	for i := range p.panels {
 		titles[i] = p.panels[i].Title
-		if len(p.panels) > 1 {
+		if len(p.panels) > 'z'-'a'+1 {
+			titles[i] = fmt.Sprintf("(%d) %s", i+1, titles[i])
+		} else if len(p.panels) > 1 {
 			titles[i] = fmt.Sprintf("(%c) %s", 'a'+i, titles[i])
 		}
 	}

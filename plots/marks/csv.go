@@ -1,13 +1,12 @@
 package marks
 
 import (
-	"bytes"
-	"encoding/csv"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
 
+	"raftzab/internal/escape"
 	"raftzab/plots/figure"
 )
 
@@ -16,15 +15,13 @@ var tableQuantiles = []float64{0.05, 0.25, 0.5, 0.75, 0.95}
 
 // longTable returns the numbers of a figure as CSV, with one row per number.
 func (p *chart) longTable() []byte {
-	var b bytes.Buffer
-	w := csv.NewWriter(&b)
-	w.Write(p.withVersion(nil, "panel", "series", "mode", "x", "measure", "value", "low", "high", "n", "censored"))
+	rows := [][]string{p.withVersion(nil, "panel", "series", "mode", "x", "measure", "value", "low", "high", "n", "censored")}
 	for _, panel := range p.panels {
 		for i := range panel.Series {
 			s := &panel.Series[i]
 			if s.Sample != nil {
 				for _, q := range tableQuantiles {
-					w.Write(p.withVersion(s,
+					rows = append(rows, p.withVersion(s,
 						panel.Title, s.Label, s.Mode, panel.Axis, "p"+formatNumber(100*q), formatNumber(s.Sample.Quantile(q)), "", "",
 						strconv.Itoa(len(s.Sample)), strconv.Itoa(s.Sample.Censored()),
 					))
@@ -46,19 +43,18 @@ func (p *chart) longTable() []byte {
 					if v.Interval != nil {
 						low, high = formatNumber(v.Interval.Low), formatNumber(v.Interval.High)
 					}
-					w.Write(p.withVersion(s,
+					rows = append(rows, p.withVersion(s,
 						panel.Title, s.Label, s.Mode, at, name, formatNumber(v.X), low, high, strconv.Itoa(v.N), strconv.Itoa(v.Censored),
 					))
 				}
 				for j, y := range x.Band {
 					v, name := x.Values[0], panel.Axis+", p"+formatNumber(p.f.Band[j])
-					w.Write(p.withVersion(s, panel.Title, s.Label, s.Mode, at, name, formatNumber(y), "", "", strconv.Itoa(v.N), strconv.Itoa(v.Censored)))
+					rows = append(rows, p.withVersion(s, panel.Title, s.Label, s.Mode, at, name, formatNumber(y), "", "", strconv.Itoa(v.N), strconv.Itoa(v.Censored)))
 				}
 			}
 		}
 	}
-	w.Flush()
-	return b.Bytes()
+	return escape.CSV(rows)
 }
 
 // withVersion appends the product version of series s to a row. It appends nothing if the chart shows no live
@@ -117,8 +113,7 @@ func (p *chart) wideTable() []byte {
 			rows = append(rows, withFacts(p.withVersion(l.s, row...), l.s.Mode, strconv.Itoa(l.x.Disturbed)))
 		}
 	}
-	var b bytes.Buffer
-	w := csv.NewWriter(&b)
+	var shown [][]string
 	head := withFacts(p.withVersion(nil, append([]string{"", "", ""}, p.panels[0].Parts...)...), "mode", "disturbed trials (!)")
 	for _, row := range append([][]string{head}, rows...) {
 		if row[1] == row[2] {
@@ -130,8 +125,7 @@ func (p *chart) wideTable() []byte {
 		if !titled {
 			row = row[1:]
 		}
-		w.Write(row)
+		shown = append(shown, row)
 	}
-	w.Flush()
-	return b.Bytes()
+	return escape.CSV(shown)
 }

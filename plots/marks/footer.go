@@ -6,6 +6,8 @@ import (
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"raftzab/internal/typeset"
 )
 
 const footerLine = 9
@@ -29,6 +31,7 @@ func (d drawing) withFooter(list string) drawing {
 			}
 		}
 	}
+	lines = typeset.Wrap(strings.Join(lines, "\n"), small, d.width-2*margin) // An item can be wider than the figure.
 	room, above := vg.Length(len(lines))*footerLine+margin, d.draw
 	d.height += room
 	d.draw = func(c draw.Canvas) {

@@ -37,7 +37,7 @@ func (p *chart) placeLegend(g *grid) (l placedLegend) {
 	case "right":
 		g.width -= l.width
 	}
-	l.height, g.legend = vg.Length(len(l.lines))*legendLine+margin, nil
+	l.height, g.legend = legendHeight(l.lines)+margin, nil
 	return l
 }
 
@@ -50,6 +50,7 @@ func (p *chart) toDrawing(g *grid, least vg.Length, panel func(i int) *plot.Plot
 		least = max(least, l.height+axisHeight+margin)
 		g.row = max(g.row, least)
 	}
+	g.least = least
 	d := g.toDrawing(func(i int) *plot.Plot {
 		pl := panel(i)
 		if corner && i == 0 {
@@ -57,7 +58,7 @@ func (p *chart) toDrawing(g *grid, least vg.Length, panel func(i int) *plot.Plot
 		}
 		return pl
 	})
-	p.spareHeight = vg.Length(g.rows) * max(0, g.row-least)
+	p.spareHeight = vg.Length(g.rows) * (g.row - g.least)
 	var right, below vg.Length
 	switch l.place {
 	case "right":
@@ -95,6 +96,6 @@ func (l placedLegend) drawColumn(c draw.Canvas) {
 	for _, line := range l.lines {
 		c.Max.X = c.Min.X + lineWidth(line) + 2*margin
 		drawLegend(c, [][]legendEntry{line})
-		c.Max.Y -= legendLine
+		c.Max.Y -= lineHeight(line)
 	}
 }

@@ -43,6 +43,7 @@ type mapSection struct {
 type partitionMap struct {
 	sections      []mapSection
 	width, labels vg.Length // total width, and width of the row labels
+	row           vg.Length // height of a row
 	perBand       int
 }
 
@@ -87,10 +88,10 @@ func drawMap(p *chart, panels []figure.MapPanel) drawing {
 	m := layOutMap(panels, vg.Length(width)*vg.Inch, p.magnification())
 	g := grid{width: m.width}
 	if p.f.Legend != "none" {
-		g.legend = mapLegend(panels, m.width)
+		g.legend = mapLegend(panels)
 	}
 	lines := g.legendLines()
-	top := margin + vg.Length(len(lines))*legendLine
+	top := margin + legendHeight(lines)
 	m.fit(cmp.Or(vg.Length(height)*vg.Inch, maxHeight)/p.magnification() - mapFooter - top)
 	return drawing{width: m.width, height: top + m.height(), legend: g.legend, draw: func(c draw.Canvas) {
 		c.SetColor(white)
@@ -100,13 +101,13 @@ func drawMap(p *chart, panels []figure.MapPanel) drawing {
 		for i := range m.sections {
 			s := &m.sections[i]
 			if title := m.titleOf(i); title != "" {
-				y -= titleLine
-				style := textStyle(normal, black, text.XLeft, text.YBottom)
-				c.FillText(style, vg.Point{X: c.Min.X + margin, Y: y + 1}, shortened(style, title, m.width-2*margin))
+				title = wrapped(titleStyle, title, m.width-2*margin)
+				y -= titleLine + extraHeight(titleStyle, title)
+				c.FillText(titleStyle, vg.Point{X: c.Min.X + margin, Y: y + 1}, title)
 			}
 			for band := range slices.Chunk(s.columns, m.perBand) {
 				m.drawBand(c, s, band, y)
-				y -= s.bandHeight()
+				y -= m.bandHeight(s)
 			}
 		}
 	}}
@@ -128,6 +129,11 @@ func layOutMap(panels []figure.MapPanel, width, k vg.Length) *partitionMap {
 	}
 	m.width = cmp.Or(width, fitting) / k
 	m.labels = min(m.labels, m.width/2)
+	for _, p := range panels {
+		for _, s := range p.Series {
+			m.row = max(m.row, mapRow+extraHeight(rowStyle, wrapped(rowStyle, s.Label, m.labels)))
+		}
+	}
 	m.perBand = max(1, int((m.width-2*margin-m.labels-mapLabelGap)/mapColumn))
 	for i := range panels {
 		whole := newSection(&panels[i])
@@ -190,16 +196,16 @@ func (m *partitionMap) fit(limit vg.Length) {
 
 func (m *partitionMap) bands(s *mapSection) int { return (len(s.columns) + m.perBand - 1) / m.perBand }
 
-func (s *mapSection) bandHeight() vg.Length {
-	return mapGraph + vg.Length(len(s.points))*mapRow + mapBandGap
+func (m *partitionMap) bandHeight(s *mapSection) vg.Length {
+	return mapGraph + vg.Length(len(s.points))*m.row + mapBandGap
 }
 
 // height returns the height of all sections.
 func (m *partitionMap) height() (h vg.Length) {
 	for i := range m.sections {
-		h += vg.Length(m.bands(&m.sections[i])) * m.sections[i].bandHeight()
-		if m.titleOf(i) != "" {
-			h += titleLine
+		h += vg.Length(m.bands(&m.sections[i])) * m.bandHeight(&m.sections[i])
+		if title := m.titleOf(i); title != "" {
+			h += titleLine + extraHeight(titleStyle, wrapped(titleStyle, title, m.width-2*margin))
 		}
 	}
 	return h
@@ -223,9 +229,9 @@ func (m *partitionMap) titleOf(i int) string {
 // drawBand draws some partitions of a section below the height top.
 func (m *partitionMap) drawBand(c draw.Canvas, s *mapSection, band []int, top vg.Length) {
 	left := c.Min.X + margin + m.labels + mapLabelGap
-	middleOf := func(row int) vg.Length { return top - mapGraph - (vg.Length(row)+0.5)*mapRow }
+	middleOf := func(row int) vg.Length { return top - mapGraph - (vg.Length(row)+0.5)*m.row }
 	for row, series := range s.panel.Series {
-		c.FillText(rowStyle, vg.Point{X: c.Min.X + margin, Y: middleOf(row) + 1}, shortened(rowStyle, series.Label, m.labels))
+		c.FillText(rowStyle, vg.Point{X: c.Min.X + margin, Y: middleOf(row) + 1}, wrapped(rowStyle, series.Label, m.labels))
 	}
 	for i, j := range band {
 		x := left + (vg.Length(i)+0.5)*mapColumn
@@ -299,7 +305,7 @@ func formatPercent(share float64) string {
 }
 
 // mapLegend returns the legend of a map.
-func mapLegend(panels []figure.MapPanel, width vg.Length) (entries []legendEntry) {
+func mapLegend(panels []figure.MapPanel) (entries []legendEntry) {
 	if slices.ContainsFunc(panels, func(p figure.MapPanel) bool { return p.Partitions[0].HasLeader }) {
 		entries = append(entries, legendEntry{text: "leader before the partition", width: 4, sample: func(c draw.Canvas, left, right, y vg.Length) {
 			drawServer(c, vg.Point{X: (left + right) / 2, Y: y}, serverRadius, true)
@@ -308,20 +314,10 @@ func mapLegend(panels []figure.MapPanel, width vg.Length) (entries []legendEntry
 	link := legendEntry{text: "working link", width: 10, sample: func(c draw.Canvas, left, right, y vg.Length) {
 		c.StrokeLine2(linkStyle, left, y, right, y)
 	}}
-	scale := legendEntry{text: shortened(legendStyle, panels[0].Axis, width-4.5*mapColumn) + " (%)", width: 3 * mapColumn, sample: func(c draw.Canvas, left, _, y vg.Length) {
+	scale := legendEntry{text: panels[0].Axis + " (%)", width: 3 * mapColumn, sample: func(c draw.Canvas, left, _, y vg.Length) {
 		for i, share := range []float64{1, 0.5, 0} {
 			drawShare(c, share, false, vg.Point{X: left + (vg.Length(i)+0.5)*mapColumn, Y: y})
 		}
 	}}
 	return append(entries, link, scale)
-}
-
-// shortened returns a text that is at most as wide as the limit. It removes letters from the middle, because
-// labels often differ at their ends.
-func shortened(style text.Style, s string, limit vg.Length) string {
-	letters := []rune(s)
-	for keep := min(len(letters)/2, 200); style.Width(s) > limit && keep > 0; keep-- {
-		s = string(letters[:keep]) + "..." + string(letters[len(letters)-keep:])
-	}
-	return s
 }

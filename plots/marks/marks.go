@@ -17,7 +17,9 @@ import (
 	"github.com/BurntSushi/toml"
 
 	"raftzab/internal/catalog"
+	"raftzab/internal/escape"
 	"raftzab/internal/store"
+	"raftzab/internal/typeset"
 	"raftzab/plots/figure"
 	"raftzab/plots/summary"
 	"raftzab/results"
@@ -63,6 +65,9 @@ func Draw(r Request) (written []string, err error) {
 			return nil, fmt.Errorf("drawing %s: %w", f.Name, err)
 		}
 		files = append(files, rendered...)
+	}
+	if r.Warn != nil {
+		r.Warn(fontWarnings(files))
 	}
 	if files != nil {
 		files = append(files, file{store.Notes, notesTable(notesOf(data))})
@@ -192,7 +197,8 @@ func (r *Request) renderFigure(s *figure.Source, f *figure.Figure) (files []file
 	if table != nil {
 		files = append(files, file{store.Figures + f.Name + ".csv", table})
 	}
-	return append(files, file{store.Figures + f.Name + ".txt", []byte(text)}), nil
+	tex := typeset.TeXGroup(escape.TeX(text))
+	return append(files, file{store.Figures + f.Name + store.TeXCaption, []byte(tex)}, file{store.Figures + f.Name + ".txt", []byte(text)}), nil
 }
 
 // buildFigure returns the drawing, the caption and the CSV numbers of a figure. The drawing of a table is empty.

@@ -1,8 +1,6 @@
 package marks
 
 import (
-	"bytes"
-	"encoding/csv"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -10,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"raftzab/internal/escape"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -182,14 +181,11 @@ func shortCommit(commit string) string { return commit[:min(12, len(commit))] }
 
 // notesTable encodes the notes as CSV.
 func notesTable(all []note) []byte {
-	var b bytes.Buffer
-	w := csv.NewWriter(&b)
-	w.Write([]string{"topic", "of", "note"})
+	rows := [][]string{{"topic", "of", "note"}}
 	for _, n := range all {
-		w.Write([]string{n.topic, n.of, n.text})
+		rows = append(rows, []string{n.topic, n.of, n.text})
 	}
-	w.Flush()
-	return b.Bytes()
+	return escape.CSV(rows)
 }
 
 // sharedSetting returns the value of key that all cells share, formatted for readers. It returns "" if the

@@ -4,12 +4,14 @@ import (
 	"fmt"
 	"strings"
 
-	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/text"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 	"gonum.org/v1/plot/vg/vgtex"
+
+	"raftzab/internal/escape"
+	"raftzab/internal/typeset"
 )
 
 // A pgfCanvas writes PGF, a graphics format for LaTeX. LaTeX typesets the text of the figure in the fonts of
@@ -18,6 +20,10 @@ import (
 type pgfCanvas struct {
 	*vgtex.Canvas
 	align text.XAlignment // alignment of the next text
+}
+
+func newPGFCanvas(width, height vg.Length) *pgfCanvas {
+	return &pgfCanvas{Canvas: vgtex.New(width, height)}
 }
 
 // Stroke closes paths explicitly, because vgtex leaves them open.
@@ -30,7 +36,12 @@ func (l *pgfCanvas) Stroke(p vg.Path) {
 	l.Canvas.Stroke(p)
 }
 
-// FillString typesets text in a box. The box has the width that the layout reserved for the text.
+// fitDefinition defines the macro that typesets a text. Its arguments are the width, the alignment and the text.
+const fitDefinition = `\def\raftzabfit#1[#2]#3{\sbox0{#3}\ifdim\wd0>#1\relax\resizebox{#1}{\height}{#3}\else\makebox[#1][#2]{#3}\fi}%
+`
+
+// FillString typesets text in a box. The box has the width that the layout reserved for the text. If the
+// document's font is wider, the text is narrowed.
 func (l *pgfCanvas) FillString(f font.Face, at vg.Point, s string) {
 	side := "l"
 	switch l.align {
@@ -39,59 +50,22 @@ func (l *pgfCanvas) FillString(f font.Face, at vg.Point, s string) {
 	case text.XRight:
 		side = "r"
 	}
-	tex := fmt.Sprintf(`\makebox[%.2fpt][%s]{%s}`, f.Width(s), side, EscapeTeX(s))
-	at.X += (f.Width(s) - f.Width(tex)) / 2 // vgtex centres the text by the width of the LaTeX source.
+	width := typeset.Width(s, f.Font.Size)
+	tex := fmt.Sprintf(`\raftzabfit{%.2fbp}[%s]{%s}`, max(width, 1), side, escape.TeX(s))
+	at.X += (width - f.Width(tex)) / 2 // vgtex centres the text by the width of the LaTeX source.
 	l.Canvas.FillString(f, roundedPoint(at), tex)
 }
 
-var texEscapes = strings.NewReplacer(
-	`\`,
-	`\textbackslash{}`,
-	`{`,
-	`\{`,
-	`}`,
-	`\}`,
-	`$`,
-	`\$`,
-	`&`,
-	`\&`,
-	`#`,
-	`\#`,
-	`%`,
-	`\%`,
-	`_`,
-	`\_`,
-	`~`,
-	`\textasciitilde{}`,
-	`^`,
-	`\textasciicircum{}`,
-	`<`,
-	`\textless{}`,
-	`>`,
-	`\textgreater{}`,
-	`|`,
-	`\textbar{}`,
-	`"`,
-	`\textquotedbl{}`,
-)
+func (l *pgfCanvas) encode() ([]byte, error) {
+	var b strings.Builder
+	_, err := l.WriteTo(&b)
+	width, height := l.Size()
+	header, picture, _ := strings.Cut(string(withExactSize([]byte(b.String()), width, height)), "\n\n")
+	return []byte(header + "\n" + typeset.TeXGroup(fitDefinition+picture)), err
+}
 
 // EscapeTeX escapes s so that LaTeX prints every character literally.
-func EscapeTeX(s string) string { return texEscapes.Replace(s) }
-
-// textHandler draws all text in figures. It passes the alignment of each text to a pgfCanvas.
-var textHandler text.Handler = aligningHandler{plot.DefaultTextHandler}
-
-type aligningHandler struct{ text.Handler }
-
-func (a aligningHandler) Draw(c vg.Canvas, s string, style text.Style, at vg.Point) {
-	if l := findPGFCanvas(c); l != nil {
-		l.align = style.XAlign
-	}
-	if hasOwnFontSize(c) {
-		style.Font.Size = small
-	}
-	a.Handler.Draw(c, s, style, at)
-}
+func EscapeTeX(s string) string { return escape.TeX(s) }
 
 // findPGFCanvas unwraps c and returns the underlying pgfCanvas, or nil.
 func findPGFCanvas(c vg.Canvas) *pgfCanvas {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"raftzab/internal/catalog"
+	"raftzab/internal/typeset"
 
 	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/vg"
@@ -64,7 +65,7 @@ func (s *recordingCanvas) FillString(f font.Face, at vg.Point, text string) {
 	if strings.TrimSpace(text) == "" {
 		return
 	}
-	a, b := s.place(at), s.place(vg.Point{X: at.X + f.Width(text), Y: at.Y + 0.7*f.Font.Size})
+	a, b := s.place(at), s.place(vg.Point{X: at.X + typeset.Width(text, f.Font.Size), Y: at.Y + 0.7*f.Font.Size})
 	s.texts = append(s.texts, recordedText{text, vg.Rectangle{Min: vg.Point{X: min(a.X, b.X), Y: min(a.Y, b.Y)}, Max: vg.Point{X: max(a.X, b.X), Y: max(a.Y, b.Y)}}, f.Font.Size})
 }
 
@@ -86,7 +87,7 @@ func (s *recordingCanvas) path(kind string, p vg.Path) string {
 
 func (s *recordingCanvas) overlappingTexts() (wrong []string) {
 	for i, a := range s.texts {
-		if a.box.Min.X < 0 || a.box.Min.Y < 0 || a.box.Max.X > s.width || a.box.Max.Y > s.height {
+		if !(a.box.Min.X >= 0 && a.box.Min.Y >= 0 && a.box.Max.X <= s.width && a.box.Max.Y <= s.height) { // also true for NaN
 			wrong = append(wrong, fmt.Sprintf("%q is over the edge: %.1f in %.1f x %.1f", a.text, a.box, s.width, s.height))
 		}
 		for _, b := range s.texts[:i] {

@@ -138,10 +138,10 @@ func (p *chart) drawRows(legend []legendEntry, drawLane func(c draw.Canvas, l la
 		step = 7.5
 	}
 	of := make([][]lane, len(p.panels))
-	most, names := 0, vg.Length(0)
+	var names, tall vg.Length // width of the labels in one line, and height of all panels in one column
 	for i := range p.panels {
 		of[i] = lanesOf(&p.panels[i], phases)
-		most = max(most, len(of[i]))
+		tall += layOutLanes(of[i], step, oneColumn).height
 		for _, l := range of[i] {
 			names = max(names, rowStyle.Width(l.name))
 		}
@@ -150,13 +150,23 @@ func (p *chart) drawRows(legend []legendEntry, drawLane func(c draw.Canvas, l la
 	if phases {
 		axis = "mean time since the fault (ms)"
 	}
+	if p.f.Width == "" && tall > maxHeight && names > labelShare*oneColumn { // Long labels need fewer lines on a page.
+		p.f.Width = "page"
+	}
 	limits, _ := p.f.Limits()
 	p.reportHidden(limits, p.allValues())
-	g := p.grid(legend, p.valueScale(0).label(axis, p.f.XLabel), p.f.YLabel, vg.Length(most)*step+axisHeight+6)
+	g := p.grid(legend, p.valueScale(0).label(axis, p.f.XLabel), p.f.YLabel, 0)
 	if names > g.tileWidth()/2 && g.columns > 1 { // The labels are too wide for panels side by side.
 		g.columns, g.rows = 1, len(p.panels)
 	}
-	return p.toDrawing(&g, vg.Length(most)*min(step, small)+axisHeight+3, func(i int) *plot.Plot {
+	layouts := make([]laneLayout, len(of))
+	var height, shrink, labelWidth vg.Length
+	for i := range of {
+		l := layOutLanes(of[i], step, g.tileWidth())
+		layouts[i], height, shrink, labelWidth = l, max(height, l.height), max(shrink, l.shrink), max(labelWidth, l.labelWidth)
+	}
+	g.row = height + axisHeight + 6
+	return p.toDrawing(&g, height*shrink+axisHeight+6, func(i int) *plot.Plot {
 		xs := p.valueScale(i).withPadding(0.02, 0.05)
 		if phases {
 			xs = p.valueScale(i).withPadding(0, 0.21)
@@ -165,27 +175,18 @@ func (p *chart) drawRows(legend []legendEntry, drawLane func(c draw.Canvas, l la
 			xs.cutLow = xs.cutLow || !xs.zero // An interval can leave the panel.
 		}
 		pl := newPanel()
-		xs.applyTo(&pl.X, g.tileWidth()-names)
-		pl.Y.Min, pl.Y.Max = -float64(most)+0.3, 0.7
-		var ticks []plot.Tick
-		for k, l := range of[i] {
-			if l.name != "" { // Centre the label on the lanes of its row.
-				last := k
-				for last+1 < len(of[i]) && of[i][last+1].name == "" {
-					last++
-				}
-				ticks = append(ticks, plot.Tick{Value: -float64(k+last) / 2, Label: l.name})
-			}
-		}
-		pl.Y.Tick.Marker, pl.Y.Tick.Length, pl.Y.LineStyle.Width = plot.ConstantTicks(ticks), 0, 0
+		xs.applyTo(&pl.X, g.tileWidth()-labelWidth)
+		pl.Y.Min, pl.Y.Max = float64(-height-step/5), float64(step/5)
+		pl.Y.Tick.Marker, pl.Y.Tick.Length, pl.Y.LineStyle.Width = plot.ConstantTicks(layouts[i].labels), 0, 0
 		pl.Add(gridLines(true, false), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
-			for k, l := range of[i] {
-				if l.name != "" && k > 0 && !phases {
-					above := y(-float64(k) + 0.5)
-					c.StrokeLine2(draw.LineStyle{Color: gridGrey, Width: 0.4}, c.Min.X, above, c.Max.X, above)
+			for _, border := range layouts[i].borders {
+				if !phases {
+					c.StrokeLine2(draw.LineStyle{Color: gridGrey, Width: 0.4}, c.Min.X, y(border), c.Max.X, y(border))
 				}
-				drawLane(c, l, xs, func(v float64) vg.Point { return vg.Point{X: x(xs.position(v)), Y: y(-float64(k))} })
+			}
+			for k, l := range of[i] {
+				drawLane(c, l, xs, func(v float64) vg.Point { return vg.Point{X: x(xs.position(v)), Y: y(layouts[i].centres[k])} })
 			}
 		}))
 		return pl

@@ -30,8 +30,11 @@ func (t thinningCanvas) Stroke(p vg.Path) {
 
 func (t thinningCanvas) Fill(p vg.Path) { t.CanvasSizer.Fill(roundedPath(p)) }
 
+// FillString omits a text without a position. PDF has no NaN, and the rasterizer would never finish.
 func (t thinningCanvas) FillString(f font.Face, at vg.Point, text string) {
-	t.CanvasSizer.FillString(f, roundedPoint(at), text)
+	if sum := float64(at.X + at.Y); !math.IsNaN(sum) && !math.IsInf(sum, 0) {
+		t.CanvasSizer.FillString(f, roundedPoint(at), text)
+	}
 }
 
 func (t thinningCanvas) Translate(by vg.Point) { t.CanvasSizer.Translate(roundedPoint(by)) }

@@ -215,17 +215,26 @@ func drawTimelinePanels(ch *chart, panels []timelinePanel) drawing {
 		}
 	}
 	g := ch.grid(legend, cmp.Or(ch.f.XLabel, "time from the first fault (s)"), ch.f.YLabel, vg.Length(rows)*15+axisHeight+6)
-	return ch.toDrawing(&g, vg.Length(rows)*10+axisHeight+6, func(i int) *plot.Plot {
+	label := func(p *timelinePanel, id int) string {
+		name := p.Names[id-1]
+		if id == p.Old {
+			name = "old leader " + name
+		}
+		return wrapped(rowStyle, name, labelShare*g.tileWidth())
+	}
+	var extra vg.Length // additional height of the label with the most lines
+	for i := range panels {
+		for _, id := range panels[i].Servers {
+			extra = max(extra, extraHeight(rowStyle, label(&panels[i], id)))
+		}
+	}
+	return ch.toDrawing(&g, vg.Length(rows)*10+vg.Length(rows+1)*extra+axisHeight+6, func(i int) *plot.Plot {
 		p := newPanel()
 		xs.applyTo(&p.X, g.tileWidth()-50)
 		p.Y.Min, p.Y.Max = -float64(rows)-gapHeight, 0.55
 		var names []plot.Tick
 		for k, id := range panels[i].Servers {
-			name := panels[i].Names[id-1]
-			if id == panels[i].Old {
-				name = "old leader " + name
-			}
-			names = append(names, plot.Tick{Value: -panels[i].rowOffset(k) - 0.5, Label: name})
+			names = append(names, plot.Tick{Value: -panels[i].rowOffset(k) - 0.5, Label: label(&panels[i], id)})
 		}
 		p.Y.Tick.Marker, p.Y.Tick.Length, p.Y.LineStyle.Width = plot.ConstantTicks(names), 0, 0
 		p.Add(&panels[i])

@@ -76,10 +76,10 @@ func TestFailedSideRulesAndConfirmationsStandApartFromTheVerdict(t *testing.T) {
 	}
 	page := string((&Report{Claims: collectClaims([]*Scenario{s})}).Markdown())
 	for _, want := range []string{
-		"| **refuted** in one part<br>False: Another part. | Another part. share: **0.5** ([a](a.toml)) |\n",
-		"| E4 | A false side rule. | refuted | [a](a.toml) |\n",
+		"| **refuted** in one part<br>False: Another part. | Another part. share: **0.5** ([a](manifest.json)) |\n",
+		"| E4 | A false side rule. | refuted | [a](manifest.json) |\n",
 		"4 of 5 kept their verdict.",
-		"| E4 | A lucky side rule. | holds | refuted | [a](a.toml) |\n",
+		"| E4 | A lucky side rule. | holds | refuted | [a](manifest.json) |\n",
 	} {
 		if !strings.Contains(page, want) {
 			t.Errorf("no %q in\n%s", want, page)

@@ -1,14 +1,19 @@
 package report
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math"
+	"net/url"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"raftzab"
+	"raftzab/internal/escape"
+	"raftzab/internal/store"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -19,7 +24,12 @@ func (r *Report) Markdown() []byte { return r.markdownFor(r.dir) }
 
 // markdownFor returns the text of CLAIMS.md, with links relative to the given folder.
 func (r *Report) markdownFor(out string) []byte {
-	w := claimsWriter{scenarios: linkPrefix(out, r.files)}
+	w := claimsWriter{links: map[string]string{}}
+	for _, c := range r.Claims {
+		for _, s := range c.By {
+			w.links[s.Name] = linkTo(out, r.sourceOf(s))
+		}
+	}
 	w.WriteString(`# Claims
 
 Introductions to Raft make these statements about Raft and ZooKeeper. Each part of a claim has a main rule, and the worst verdict counts.
@@ -30,7 +40,7 @@ Introductions to Raft make these statements about Raft and ZooKeeper. Each part 
 - **Undecided:** chance could explain the data.
 
 Numbers have their 95 % interval.` + r.productVersions() + `
-[report.html](report.html) has all rules with their numbers, and [Verdicts](` + linkPrefix(out, filepath.Dir(r.files)) + "docs/verdicts.md) explains them. `raftzab report`" + ` writes this page.
+[report.html](report.html) has all rules with their numbers, and [Verdicts](` + linkTo(out, filepath.Join(filepath.Dir(r.files), "docs", "verdicts.md")) + ") explains them. `raftzab report`" + ` writes this page.
 `)
 	var notMeasured []string
 	for _, g := range r.Groups() {
@@ -60,14 +70,29 @@ Numbers have their 95 % interval.` + r.productVersions() + `
 // A claimsWriter builds the text of CLAIMS.md.
 type claimsWriter struct {
 	strings.Builder
-	scenarios string // start of a link to a scenario file
+	links map[string]string // path of each scenario's file, by the scenario's name
 }
 
 func (w *claimsWriter) link(p *Part) string {
-	return fmt.Sprintf("[%s](%s%[1]s.toml)", p.Scenario, w.scenarios)
+	return fmt.Sprintf("[%s](%s)", escape.Markdown(p.Scenario), w.links[p.Scenario])
 }
 
-// table writes a section with a table, unless there are no rows.
+// sourceOf returns the path of a scenario's file. If the file of a user's scenario is not found, it returns the
+// manifest, which contains the text of the file.
+func (r *Report) sourceOf(s *Scenario) string {
+	inFolder := filepath.Join(r.files, s.Name+".toml")
+	if s.Data == nil || s.Data.Run.File == "" && slices.Contains(raftzab.ScenarioNames(), s.Name) {
+		return inFolder
+	}
+	for _, path := range []string{store.ScenarioFile(s.Data), inFolder} {
+		if _, err := os.Stat(path); err == nil {
+			return path
+		}
+	}
+	return filepath.Join(s.dir, store.Manifest)
+}
+
+// table writes a section with a table, unless there are no rows. The cells are Markdown.
 func (w *claimsWriter) table(title, introduction string, header []string, rows [][]string) {
 	if rows == nil {
 		return
@@ -78,10 +103,7 @@ func (w *claimsWriter) table(title, introduction string, header []string, rows [
 	}
 	fmt.Fprintf(w, "| %s |\n%s|\n", strings.Join(header, " | "), strings.Repeat("|---", len(header)))
 	for _, row := range rows {
-		for _, cell := range row {
-			w.WriteString("| " + escapePipes(cell) + " ")
-		}
-		w.WriteString("|\n")
+		fmt.Fprintf(w, "| %s |\n", strings.Join(row, " | "))
 	}
 }
 
@@ -98,7 +120,11 @@ func (w *claimsWriter) claimRow(c *Claim) []string {
 			evidence = append(evidence, w.evidence(&p))
 		}
 	}
-	return []string{"**" + c.ID + "** " + c.Says, tableCell(append([]string{verdict}, c.But...)), tableCell(evidence)}
+	lines := []string{verdict}
+	for _, caveat := range c.But {
+		lines = append(lines, escape.Markdown(caveat))
+	}
+	return []string{"**" + c.ID + "** " + escape.Markdown(c.Says), tableCell(lines), tableCell(evidence)}
 }
 
 // evidence returns the deciding number of a rule and the link to its scenario. The sentence of the rule
@@ -106,7 +132,7 @@ func (w *claimsWriter) claimRow(c *Claim) []string {
 func (w *claimsWriter) evidence(p *Part) string {
 	var words []string
 	if p.Number == "" || !slices.Contains(raftzab.ScenarioNames(), p.Scenario) {
-		words = append(words, p.Says)
+		words = append(words, escape.Markdown(p.Says))
 	}
 	if p.Main && len(p.Numbers) > 0 {
 		words = append(words, decidingNumber(p))
@@ -120,7 +146,7 @@ func (w *claimsWriter) simulatedParts(claims []*Claim) {
 	for _, c := range claims {
 		for _, p := range c.Parts {
 			if p.Main && strings.Contains(p.Rule, "zab.") && !strings.Contains(p.Rule, "zookeeper.") {
-				rows = append(rows, []string{c.ID, p.Says, p.Verdict.Verdict, w.link(&p)})
+				rows = append(rows, []string{c.ID, escape.Markdown(p.Says), p.Verdict.Verdict, w.link(&p)})
 			}
 		}
 	}
@@ -133,9 +159,9 @@ func (w *claimsWriter) exceptions(claims []*Claim) {
 		for _, p := range c.Exceptions() {
 			verdict := p.Verdict.Verdict
 			if p.Limit != "" {
-				verdict = "limit: " + p.Limit
+				verdict = "limit: " + escape.Markdown(p.Limit)
 			}
-			rows = append(rows, []string{c.ID, p.Says, verdict, w.link(&p)})
+			rows = append(rows, []string{c.ID, escape.Markdown(p.Says), verdict, w.link(&p)})
 		}
 	}
 	w.table("Side rules that fail", "Side rules try a claim on our own systems or in other simulated conditions. They do not change its verdict.", []string{"claim", "rule", "verdict", "scenario"}, rows)
@@ -153,7 +179,7 @@ func (w *claimsWriter) confirmations(claims []*Claim) {
 			}
 			confirmable++
 			if is != p.Verdict.Verdict {
-				rows = append(rows, []string{c.ID, map[bool]string{true: "Main rule: "}[p.Main] + p.Says, p.Verdict.Verdict, is, w.link(&p)})
+				rows = append(rows, []string{c.ID, map[bool]string{true: "Main rule: "}[p.Main] + escape.Markdown(p.Says), p.Verdict.Verdict, is, w.link(&p)})
 			}
 		}
 	}
@@ -168,9 +194,9 @@ func (w *claimsWriter) confirmations(claims []*Claim) {
 // expression if there is no description.
 func decidingNumber(m *Part) string {
 	n := m.Numbers[0]
-	of := m.Number
-	if of == "" {
-		of = "`" + n.Of + "`"
+	of := escape.Markdown(cmp.Or(m.Number, n.Of))
+	if m.Number == "" && !strings.ContainsAny(n.Of, "`|") {
+		of = "`" + escape.Line(n.Of) + "`"
 	}
 	short := func(x results.Number, none string) string {
 		if math.IsNaN(float64(x)) {
@@ -185,19 +211,19 @@ func decidingNumber(m *Part) string {
 	return text
 }
 
-// linkPrefix returns the relative path from the first folder to the second folder, for use at the start of a
-// link.
-func linkPrefix(from, to string) string {
-	a, err1 := filepath.Abs(from)
-	b, err2 := filepath.Abs(to)
+// linkTo returns the address of a file, for a link in a page in the given folder.
+func linkTo(folder, path string) string {
+	a, err1 := filepath.Abs(folder)
+	b, err2 := filepath.Abs(path)
 	rel, err3 := filepath.Rel(a, b)
-	switch {
-	case errors.Join(err1, err2, err3) != nil: // For example, the folders are on different drives.
+	if errors.Join(err1, err2, err3) != nil { // For example, the folders are on different drives.
 		rel = b
-	case rel == ".":
-		return ""
 	}
-	return filepath.ToSlash(rel) + "/"
+	parts := strings.Split(filepath.ToSlash(rel), "/")
+	for i := range parts {
+		parts[i] = strings.ReplaceAll(url.QueryEscape(parts[i]), "+", "%20")
+	}
+	return strings.Join(parts, "/")
 }
 
 func bold(verdict string) string {
@@ -209,8 +235,6 @@ func bold(verdict string) string {
 
 // tableCell joins several lines into one Markdown table cell.
 func tableCell(list []string) string { return strings.Join(list, "<br>") }
-
-func escapePipes(s string) string { return strings.ReplaceAll(s, "|", `\|`) }
 
 func formatEvidence(x results.Number, none string) string {
 	if f := float64(x); math.IsNaN(f) || math.IsInf(f, 0) {
@@ -234,5 +258,5 @@ func (r *Report) productVersions() string {
 	if names == nil {
 		return ""
 	}
-	return " Live results are of these versions: " + strings.Join(names, ", ") + "."
+	return " Live results are of these versions: " + escape.Markdown(strings.Join(names, ", ")) + "."
 }

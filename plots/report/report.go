@@ -16,6 +16,8 @@ import (
 
 	"github.com/BurntSushi/toml"
 
+	"raftzab"
+	"raftzab/internal/escape"
 	"raftzab/internal/glob"
 	"raftzab/internal/owned"
 	"raftzab/internal/scenario"
@@ -103,6 +105,9 @@ func Read(dir, files string) (*Report, error) {
 			continue
 		}
 		s := r.Scenarios[i]
+		if s.Data.Run.File == "" && !slices.Contains(raftzab.ScenarioNames(), s.Name) { // Earlier releases record no path.
+			s.Data.Run.File = store.BuiltInFile(s.Name)
+		}
 		s.Minutes, s.Claims = current.Minutes, current.Claims
 		s.Stale = !scenario.Alike([]byte(s.Text), text)
 		if !s.Stale {
@@ -132,7 +137,7 @@ func readScenario(dir string) (*Scenario, error) {
 	s := &Scenario{Name: d.Manifest.Scenario, Text: d.Manifest.Text, Data: d, dir: dir}
 	s.Summaries, err = results.ReadSummaries(dir)
 	if errors.Is(err, fs.ErrNotExist) {
-		d.Warnings = append(d.Warnings, "the table of what was measured is not here; where the data are, raftzab plot "+filepath.ToSlash(dir)+" makes it")
+		d.Warnings = append(d.Warnings, "the table of what was measured is not here; where the data are, raftzab plot "+escape.ShellPath(filepath.ToSlash(dir))+" makes it")
 	} else if err != nil {
 		return nil, err
 	}
@@ -195,22 +200,10 @@ func (s *Scenario) Verdicts() []results.Verdict {
 
 // Command returns the command line that repeats the run.
 func (s *Scenario) Command() string {
-	command := "raftzab run experiments/" + s.Name + ".toml"
-	if s.Data != nil {
-		for _, c := range s.Data.Manifest.Cells {
-			if c.Own != nil && c.Own.Program != "" { // raftzab itself lacks the system
-				program, _, _ := strings.Cut(c.Own.Program, " ")
-				command = filepath.Base(program) + " run experiments/" + s.Name + ".toml"
-			}
-		}
-		for _, flag := range s.Data.Manifest.Flags {
-			command += " " + flag
-		}
-		if s.Data.Manifest.Shard != "" {
-			command += " --shard " + s.Data.Manifest.Shard
-		}
+	if s.Data == nil {
+		return "raftzab run " + escape.Shell(store.BuiltInFile(s.Name))
 	}
-	return command
+	return store.Command(s.Data)
 }
 
 // Took returns the duration of the run as text. If the run is missing or was interrupted, Took returns the

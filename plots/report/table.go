@@ -1,8 +1,6 @@
 package report
 
 import (
-	"bytes"
-	"encoding/csv"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -12,6 +10,7 @@ import (
 	"strings"
 
 	"raftzab/internal/catalog"
+	"raftzab/internal/escape"
 	"raftzab/plots/figure"
 	"raftzab/results"
 )
@@ -50,7 +49,7 @@ func (p *Part) Table() *Table {
 
 // tableOf parses CSV text into a table.
 func tableOf(caption string, text []byte) (*Table, error) {
-	rows, err := csv.NewReader(bytes.NewReader(text)).ReadAll()
+	rows, err := escape.FromCSV(text)
 	if err == nil && len(rows) == 0 {
 		err = errors.New("the file is empty")
 	}

@@ -1,0 +1,56 @@
+package marks
+
+import (
+	"gonum.org/v1/plot"
+	"gonum.org/v1/plot/vg"
+)
+
+// These are the largest shares of a panel's width that row labels take.
+const (
+	labelShare     = 0.45
+	wideLabelShare = 0.6 // if the panel is as wide as a page
+)
+
+// leastLane is the height of a lane in which markers just do not touch.
+const leastLane = 5
+
+// A laneLayout places the lanes of a panel. A position is the negative distance from the top, in points. The panel
+// can be drawn lower or higher than that.
+type laneLayout struct {
+	centres    []float64   // position of each lane
+	borders    []float64   // positions between two rows
+	labels     []plot.Tick // wrapped label of each row, at the row's centre
+	labelWidth vg.Length
+	height     vg.Length
+	shrink     vg.Length // smallest factor of the height with which labels and markers do not overlap
+}
+
+// layOutLanes gives each lane the height step. A row gets more room if its label needs that.
+func layOutLanes(lanes []lane, step, tileWidth vg.Length) (l laneLayout) {
+	room := labelShare * tileWidth
+	if tileWidth > (oneColumn+twoColumn)/2 {
+		room = wideLabelShare * tileWidth
+	}
+	for from, to := 0, 0; from < len(lanes); from = to {
+		for to = from + 1; to < len(lanes) && lanes[to].name == ""; {
+			to++
+		}
+		label, n := wrapped(rowStyle, lanes[from].name, room), vg.Length(to-from)
+		textHeight := small + extraHeight(rowStyle, label)
+		height := n * step
+		if textHeight > small {
+			height = max(height, textHeight+4) // The gap shows where a label ends.
+		}
+		centre := -l.height - height/2
+		for k := range to - from {
+			l.centres = append(l.centres, float64(centre+((n-1)/2-vg.Length(k))*step))
+		}
+		if from > 0 {
+			l.borders = append(l.borders, float64(-l.height))
+		}
+		l.labels = append(l.labels, plot.Tick{Value: float64(centre), Label: label})
+		l.labelWidth, l.height = max(l.labelWidth, rowStyle.Width(label)), l.height+height
+		l.shrink = max(l.shrink, textHeight/height, leastLane/step)
+	}
+	return l
+}

@@ -1,0 +1,86 @@
+package marks
+
+import (
+	"slices"
+
+	"gonum.org/v1/plot/text"
+	"gonum.org/v1/plot/vg"
+	"gonum.org/v1/plot/vg/draw"
+)
+
+// A legendEntry is a small picture of a line or marker, followed by a text.
+type legendEntry struct {
+	text   string
+	width  vg.Length
+	sample func(c draw.Canvas, left, right, y vg.Length)
+}
+
+const (
+	sampleGap = 3  // space between the picture and the text of a legend entry
+	entryGap  = 12 // space between two entries
+)
+
+var legendStyle = textStyle(small, black, text.XLeft, text.YCenter)
+
+func (e *legendEntry) size() vg.Length { return e.width + sampleGap + legendStyle.Width(e.text) }
+
+// legendLines breaks the legend into as few lines as possible. It gives all lines about the same number of
+// entries, unless a line would then be too wide. It wraps the text of an entry that is wider than the figure.
+func (g *grid) legendLines() (lines [][]legendEntry) {
+	var used vg.Length
+	room := g.width - 2*margin
+	for _, e := range g.legend {
+		e.text = wrapped(legendStyle, e.text, room-e.width-sampleGap)
+		used += entryGap + e.size()
+		if len(lines) == 0 || used > room {
+			lines, used = append(lines, nil), e.size()
+		}
+		lines[len(lines)-1] = append(lines[len(lines)-1], e)
+	}
+	if len(lines) < 2 {
+		return lines
+	}
+	even := slices.Collect(slices.Chunk(slices.Concat(lines...), (len(g.legend)+len(lines)-1)/len(lines)))
+	for _, line := range even {
+		if lineWidth(line) > room {
+			return lines
+		}
+	}
+	return even
+}
+
+func lineWidth(line []legendEntry) vg.Length {
+	width := vg.Length(-entryGap)
+	for i := range line {
+		width += entryGap + line[i].size()
+	}
+	return width
+}
+
+func lineHeight(line []legendEntry) (height vg.Length) {
+	for _, e := range line {
+		height = max(height, legendLine+extraHeight(legendStyle, e.text))
+	}
+	return height
+}
+
+func legendHeight(lines [][]legendEntry) (height vg.Length) {
+	for _, line := range lines {
+		height += lineHeight(line)
+	}
+	return height
+}
+
+// drawLegend draws the lines of the legend, centred at the top of the canvas.
+func drawLegend(c draw.Canvas, lines [][]legendEntry) {
+	y := c.Max.Y - margin - legendLine/2
+	for _, line := range lines {
+		x := c.Center().X - lineWidth(line)/2
+		for _, e := range line {
+			e.sample(c, x, x+e.width, y)
+			c.FillText(legendStyle, vg.Point{X: x + e.width + sampleGap, Y: y + 1 - extraHeight(legendStyle, e.text)/2}, e.text)
+			x += e.size() + entryGap
+		}
+		y -= lineHeight(line)
+	}
+}
