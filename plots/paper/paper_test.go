@@ -2,13 +2,19 @@ package paper
 
 import (
 	"encoding/json"
+	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
+	"raftzab/internal/glob"
 	"raftzab/plots"
+	"raftzab/plots/summary"
 	"raftzab/results"
 )
 
@@ -144,7 +150,7 @@ func TestNumbersMatchTheTrials(t *testing.T) {
 	const cell = `\raftzabset{some/crash - burn, raft.check_quorum=true/raft/`
 	contains(t, read(t, out, "numbers", "some.tex"), cell+`elect_ms/n}{7}`, cell+`elect_ms/censored}{1}`, cell+`elect_ms/median}{40}`, cell+`elect_ms/mean}{censored}`,
 		cell+`outage_ms/median}{140}`, cell+`outage_ms/n}{7}`)
-	contains(t, read(t, out, "medians.tex"), "\\textbf{raft} crash \\& burn,\\allowbreak{} raft.check\\_\\allowbreak{}quorum=true} \\\\*\nelect\\_ms & 7 & 1 & 40 [")
+	contains(t, read(t, out, "medians.tex"), "\\textbf{raft} crash \\& burn, raft.check\\_quorum=true} \\\\*\nelect\\_ms & 7 & 1 & 40 [")
 	if tail := "elect_ms/p95}"; strings.Contains(read(t, out, "numbers", "some.tex"), tail) {
 		t.Error("seven trials have a 95th percentile")
 	}
@@ -176,16 +182,74 @@ func TestFiguresUsePGFOrPNGOfTheSameSize(t *testing.T) {
 	}
 }
 
-func TestMissingDataAreReported(t *testing.T) {
-	dir, out := writeResults(t, "some"), t.TempDir()
-	if err := os.Remove(filepath.Join(dir, results.TrialsName("sim", "raft"))); err != nil {
+// A live cell makes the macros of the simulated cells stand for the trials with probing clients. The summary
+// describes the other trials.
+func TestMacrosHaveTheSameValuesWithoutDataFiles(t *testing.T) {
+	for _, live := range []bool{false, true} {
+		dir, with, without := writeResults(t, "some"), t.TempDir(), t.TempDir()
+		d, err := results.Load(dir)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if live {
+			d.Manifest.Cells = append(d.Manifest.Cells, results.Cell{Mode: "live", System: "raft", Settings: json.RawMessage(`{}`)})
+			d.Manifest.Cells[0].Settings = json.RawMessage(`{"Probe":{"Interval":"2ms"}}`)
+			d.Manifest.Cells[1].Settings = d.Manifest.Cells[0].Settings
+		}
+		manifest, err1 := json.Marshal(d.Manifest)
+		_, err2 := results.WriteSummaries(dir, summary.Of(d))
+		if err := errors.Join(err1, err2, os.WriteFile(filepath.Join(dir, "manifest.json"), manifest, 0o666)); err != nil {
+			t.Fatal(err)
+		}
+		_, err = Write([]string{dir}, with)
+		if err := errors.Join(err, os.Remove(filepath.Join(dir, results.TrialsName("sim", "raft")))); err != nil {
+			t.Fatal(err)
+		}
+		omitted, err := Write([]string{dir}, without)
+		if err != nil || len(omitted) != 1 || !strings.Contains(omitted[0], "the numbers of some") {
+			t.Fatal(omitted, err)
+		}
+		fewer := read(t, without, "numbers", "some.tex")
+		contains(t, read(t, with, "numbers", "some.tex"), strings.Split(fewer, "\n")...)
+		contains(t, fewer, map[bool]string{false: "/raft/", true: "/raft without probes/"}[live]+"elect_ms/median}{40}", "/raft/outage_ms/median}{140}")
+		contains(t, read(t, without, "claims.tex"), "E4 & some")
+	}
+}
+
+func TestTheUsersTextIsNeverWrittenAgain(t *testing.T) {
+	dirs, out := []string{writeResults(t, "some")}, t.TempDir()
+	if _, err := Write(dirs, out); err != nil {
 		t.Fatal(err)
 	}
-	omitted, err := Write([]string{dir}, out)
-	if err != nil || len(omitted) != 1 || !strings.Contains(omitted[0], "the numbers of some") {
-		t.Fatal(omitted, err)
+	edit := func(name string) {
+		if err := os.WriteFile(filepath.Join(out, name), []byte("mine ≤"), 0o666); err != nil {
+			t.Fatal(err)
+		}
 	}
-	contains(t, read(t, out, "claims.tex"), "E4 & some")
+	edited := append([]string{Document, bibliography}, usersFiles...)
+	for _, name := range edited {
+		edit(name)
+	}
+	if _, err := Write(append(dirs, writeResults(t, "some")), out); err != nil {
+		t.Fatal(err)
+	}
+	for _, name := range edited {
+		contains(t, read(t, out, name), "mine")
+	}
+	contains(t, read(t, out, "numbers", "some-2.tex"), `\raftzabset{some-2/`)
+	contains(t, read(t, out, "raftzab-letters.tex"), "{≤}")
+	edit("raftzab-method.tex")
+	if _, err := Write(dirs, out); err == nil || read(t, out, "raftzab-method.tex") != "mine ≤" {
+		t.Errorf("an edited file was replaced: %v", err)
+	}
+}
+
+func TestLongTablesContinueOnFurtherPages(t *testing.T) {
+	rows := append([][]string{{"", "votes"}}, slices.Repeat([][]string{{"row", "1"}}, 100)...)
+	pages := tableOf(rows).pages()
+	if all := strings.Join(pages, ""); len(pages) != 3 || strings.Count(all, "row & 1") != 100 || strings.Count(all, "& votes") != 3 {
+		t.Error(pages)
+	}
 }
 
 func TestNumbersHaveFourSignificantDigits(t *testing.T) {
@@ -196,32 +260,71 @@ func TestNumbersHaveFourSignificantDigits(t *testing.T) {
 	}
 }
 
-func TestTheDocumentIsTypeset(t *testing.T) {
+// typesetWith typesets the paper in a folder with the given discussion. It returns the output of LaTeX.
+func typesetWith(t *testing.T, dir, discussion string) (string, error) {
+	t.Helper()
 	if _, err := exec.LookPath("pdflatex"); err != nil {
-		t.Skip("pdflatex is not here")
+		t.Skip("pdflatex is not installed")
 	}
+	if err := os.WriteFile(filepath.Join(dir, "text", "discussion.tex"), []byte(discussion), 0o666); err != nil {
+		t.Fatal(err)
+	}
+	c := exec.Command("pdflatex", "-interaction=nonstopmode", "-halt-on-error", Document)
+	c.Dir = dir
+	output, err := c.CombinedOutput()
+	return string(output), err
+}
+
+func TestAMissingNumberIsAnError(t *testing.T) {
 	dir, out := writeResults(t, "some"), t.TempDir()
 	writeFigure(t, dir, "with", "A & b_c, 50 % of #1, \\x {y} ~z ^ \"q\" <1> |. C.", "png", "pgf")
-	writeFigure(t, dir, "without", "A.", "png")
 	if _, err := Write([]string{dir}, out); err != nil {
 		t.Fatal(err)
 	}
-	typeset := func() (string, error) {
-		c := exec.Command("pdflatex", "-interaction=nonstopmode", "-halt-on-error", Document)
-		c.Dir = out
-		header, err := c.CombinedOutput()
-		return string(header), err
-	}
-	if header, err := typeset(); err != nil || !strings.Contains(header, "Output written on raftzab.pdf") {
-		t.Fatalf("%v\n%s", err, header)
-	}
-	uses := strings.Replace(read(t, out, Document), `\input{figures}`, `Raft needs \raftzab{some}{crash - burn, raft.check_quorum=true}{raft}{elect_ms}{median} ms.`, 1)
-	for text, want := range map[string]bool{uses: true, strings.Replace(uses, "{median} ms.", "{medium} ms.", 1): false} {
-		if err := os.WriteFile(filepath.Join(out, Document), []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-		if header, err := typeset(); (err == nil) != want || !want && !strings.Contains(header, "There is no number") {
-			t.Errorf("typeset %v\n%s", err, header)
+	for statistic, exists := range map[string]bool{"median": true, "medium": false} {
+		output, err := typesetWith(t, out, `\section{\raftzab{some}{crash - burn, raft.check_quorum=true}{raft}{elect_ms}{`+statistic+`} ms}`)
+		if (err == nil) != exists || !exists && !strings.Contains(output, "There is no number") {
+			t.Errorf("%s: %v\n%s", statistic, err, output)
 		}
 	}
+}
+
+var macroLine = regexp.MustCompile(`(?m)^\\raftzabcell\{(.*?)\}% (.*)\{MEASURE\}\{STATISTIC\}$|^\\raftzabset\{(.*)/(.*?)\}\{(.*)\}$`)
+
+// The test compares every 500th macro with its value. With ALL_MACROS=1 it compares all, which takes minutes.
+func TestTheReferencePaperIsShortAndItsMacrosWork(t *testing.T) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
+	var dirs []string
+	for _, manifest := range glob.In("../../results/reference", "*/manifest.json") {
+		dirs = append(dirs, filepath.Dir(manifest))
+	}
+	out := t.TempDir()
+	if _, err := Write(dirs, out); err != nil {
+		t.Fatal(err)
+	}
+	var checks strings.Builder
+	checks.WriteString("\\def\\same#1#2{\\setbox0\\hbox{#1}\\setbox2\\hbox{#2}\\ifdim\\wd0=\\wd2\\else\\errmessage{wrong number}\\fi}\n")
+	for _, dir := range dirs {
+		cell, call, n := "", "", 0
+		for _, m := range macroLine.FindAllStringSubmatch(read(t, out, "numbers", filepath.Base(dir)+".tex"), -1) {
+			if m[1] != "" {
+				cell, call = m[1], m[2]
+				continue
+			}
+			if n%500 == 0 || os.Getenv("ALL_MACROS") != "" {
+				fmt.Fprintf(&checks, "\\same{%s{%s}{%s}}{%s}\n", call, strings.TrimPrefix(m[3], cell+"/"), m[4], m[5])
+			}
+			n++
+		}
+		if n == 0 {
+			t.Errorf("%s has no macros", dir)
+		}
+	}
+	output, err := typesetWith(t, out, checks.String())
+	if err != nil || !regexp.MustCompile(`raftzab.pdf \([1-8] pages`).MatchString(output) {
+		t.Errorf("%v: %s", err, output[max(0, len(output)-1500):])
+	}
+	t.Logf("%d macros", strings.Count(checks.String(), "\n")-1)
 }

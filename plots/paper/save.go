@@ -2,10 +2,12 @@ package paper
 
 import (
 	"bytes"
+	"embed"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"raftzab/internal/glob"
 	"raftzab/internal/owned"
@@ -13,11 +15,32 @@ import (
 
 const bibliography = "references.bib"
 
-// includedFiles lists the files that the main LaTeX file loads.
-var includedFiles = []string{"numbers.tex", "figures.tex", "claims.tex", "medians.tex", "notes.tex"}
+//go:embed templates
+var templates embed.FS
 
-// latexOutputs lists the files that pdflatex and bibtex produce from the document.
-var latexOutputs = []string{"raftzab.pdf", "raftzab.aux", "raftzab.log", "raftzab.bbl", "raftzab.blg"}
+func template(name string) []byte {
+	text, err := templates.ReadFile("templates/" + name)
+	if err != nil {
+		panic(err) // The name is constant.
+	}
+	return text
+}
+
+// These are the files that the documents load.
+var (
+	includedFiles = []string{"numbers.tex", "figures.tex", "claims.tex", "medians.tex", "notes.tex"} // in all releases
+	prefixedFiles = []string{Appendix, "raftzab-example.tex", "raftzab-letters.tex", "raftzab-method.tex", "raftzab-results.tex"}
+	usersFiles    = []string{"text/preamble.tex", "text/abstract.tex", "text/introduction.tex", "text/discussion.tex"}
+)
+
+// latexOutputs returns the files that pdflatex and bibtex produce from a document.
+func latexOutputs(document string) []string {
+	stem := strings.TrimSuffix(document, ".tex")
+	if document == Appendix {
+		return []string{stem + ".pdf", stem + ".aux", stem + ".log", stem + ".toc"}
+	}
+	return []string{stem + ".pdf", stem + ".aux", stem + ".log", stem + ".bbl", stem + ".blg"}
+}
 
 // Some releases kept no list of the files that they wrote. These checksums identify the files of those
 // releases.
@@ -29,10 +52,13 @@ var (
 	releasedBibliography = "4d38e47a18c5bf00ff63c64e00150da9f7839303b284dfdd4eb2dfeb4ccc2b1e"
 )
 
-// saveFiles writes the files of the document into dir. It also records that raftzab owns the output files of
-// LaTeX. The folder may hold an older document that is not in the list of owned files. If that document is
-// complete and its main file has a known checksum, raftzab takes ownership of the document.
-func saveFiles(dir string, files map[string][]byte) error {
+// A folder is the folder of a paper.
+type folder struct{ *owned.List }
+
+// openFolder reads the list of raftzab's files in dir. The folder may hold an older document that is not in
+// this list. If that document is complete and its main file has a known checksum, raftzab takes ownership of the
+// document.
+func openFolder(dir string) folder {
 	list := owned.Read(dir)
 	sum := func(name string) string {
 		text, _ := os.ReadFile(list.Path(name)) // The error is ignored: a missing file just matches no checksum.
@@ -40,18 +66,54 @@ func saveFiles(dir string, files map[string][]byte) error {
 	}
 	s := sum(Document)
 	lacks := func(name string) bool { return !list.Exists(name) }
-	if !list.Has(Document) && (slices.Contains(releasedDocuments, s) || s == owned.Sum(document)) && !slices.ContainsFunc(includedFiles, lacks) {
-		list.Adopt(slices.Concat([]string{Document, bibliography}, includedFiles, latexOutputs)...)
+	current := s == owned.Sum(template(Document))
+	if !list.Has(Document) && (slices.Contains(releasedDocuments, s) || current) && !slices.ContainsFunc(includedFiles, lacks) {
+		list.Adopt(slices.Concat([]string{Document, bibliography}, includedFiles, latexOutputs(Document))...)
 		list.Adopt(releasedParts(dir)...)
+		if current {
+			list.Adopt(slices.Concat(prefixedFiles, latexOutputs(Appendix))...)
+		}
 		if sum(bibliography) != releasedBibliography {
 			list.Forget(bibliography)
 		}
 	}
-	if err := list.Check(latexOutputs...); err != nil {
+	return folder{list}
+}
+
+// usersText returns the contents of the files that the user can edit.
+func (f folder) usersText() *bytes.Buffer {
+	var all bytes.Buffer
+	for _, path := range append(glob.In(f.Path(""), "text/*.tex"), f.Path(Document), f.Path(bibliography)) {
+		text, _ := os.ReadFile(path) // LaTeX reports a file that is unreadable.
+		all.Write(text)
+	}
+	return &all
+}
+
+// save writes the given files and the templates. It also records that raftzab owns the output files of LaTeX.
+func (f folder) save(files map[string][]byte) error {
+	files["numbers.tex"] = template("numbers.tex")
+	for _, name := range []string{Document, Appendix, bibliography} {
+		if !f.Edited(name) { // These files do not depend on the results, so the user's version can stay.
+			files[name] = template(name)
+		}
+	}
+	outputs := slices.Concat(latexOutputs(Document), latexOutputs(Appendix))
+	if err := f.Check(outputs...); err != nil {
 		return err
 	}
-	list.Adopt(latexOutputs...)
-	return list.Write(files)
+	f.Adopt(outputs...)
+	if err := f.Write(files); err != nil {
+		return err
+	}
+	for _, name := range usersFiles {
+		if !f.Exists(name) {
+			if err := owned.WriteAtomic(f.Path(name), template(name)); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 // releasedParts returns the names of the figure files and number files that belong to the document in dir.

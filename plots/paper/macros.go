@@ -1,0 +1,178 @@
+package paper
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftzab/internal/escape"
+	"raftzab/results"
+)
+
+// A macroKey holds the second, third and fourth argument of the macro \raftzab.
+type macroKey struct{ cell, system, measure string }
+
+// call returns the macro call for one statistic.
+func (k macroKey) call(scenario, statistic string) string {
+	return fmt.Sprintf(`\raftzab{%s}{%s}{%s}{%s}{%s}`, scenario, k.cell, k.system, k.measure, statistic)
+}
+
+// A macroValue is the name of a statistic and its formatted value.
+type macroValue struct{ name, text string }
+
+// A macroGroup holds the statistics of one measure.
+type macroGroup struct {
+	macroKey
+	values []macroValue
+}
+
+// A macros holds the numbers of a scenario.
+type macros struct {
+	groups []macroGroup
+	keys   uniqueNames
+}
+
+// add adds statistics. If their key is taken, the measure gets a number, so that no value replaces another.
+func (m *macros) add(k macroKey, values []macroValue) {
+	if m.keys == nil {
+		m.keys = uniqueNames{}
+	}
+	k = macroKey{macroName(k.cell), macroName(k.system), macroName(k.measure)}
+	prefix := k.cell + "/" + k.system + "/"
+	k.measure = strings.TrimPrefix(m.keys.add(prefix+k.measure), prefix)
+	m.groups = append(m.groups, macroGroup{k, values})
+}
+
+// file returns the file that numbers.tex reads.
+func (m *macros) file(scenario string) []byte {
+	var b bytes.Buffer
+	last := ""
+	for _, g := range m.groups {
+		cell := scenario + "/" + g.cell + "/" + g.system
+		if cell != last {
+			fmt.Fprintf(&b, "\\raftzabcell{%s}%% %s\n", cell, macroKey{g.cell, g.system, "MEASURE"}.call(scenario, "STATISTIC"))
+		}
+		last = cell
+		for _, v := range g.values {
+			fmt.Fprintf(&b, "\\raftzabset{%s/%s/%s}{%s}\n", cell, g.measure, v.name, v.text)
+		}
+	}
+	return b.Bytes()
+}
+
+// macroName replaces the characters that are not allowed in a macro's argument with hyphens. It also joins
+// spaces, as TeX does.
+func macroName(s string) string {
+	return strings.Map(func(r rune) rune {
+		if strings.ContainsRune(`\{}%#~^$&`, r) {
+			return '-'
+		}
+		return r
+	}, strings.Join(strings.Fields(escape.Line(s)), " "))
+}
+
+// uniqueNames is a set of names.
+type uniqueNames map[string]bool
+
+// add adds a name to the set and returns it. If the name is taken, add appends a number to it.
+func (u uniqueNames) add(name string) string {
+	free := name
+	for n := 2; u[free]; n++ {
+		free = name + "-" + strconv.Itoa(n)
+	}
+	u[free] = true
+	return free
+}
+
+// addMacros adds the numbers of the cells, of the figures and of the verdicts.
+func (s *scenario) addMacros() {
+	for _, x := range s.stats {
+		s.macros.add(x.macroKey, x.values)
+	}
+	for _, f := range s.figures {
+		if f.image == nil {
+			s.addTableMacros(f)
+		} else {
+			s.addFigureMacros(f)
+		}
+	}
+	for i, v := range s.verdicts() {
+		for j, n := range v.Numbers {
+			values := []macroValue{{"value", formatNumber(float64(n.Value), "censored")}, {"n", strconv.Itoa(n.N)}}
+			if n.Interval != nil {
+				values = append(values, macroValue{"low", formatNumber(float64(n.Interval[0]), "no bound")}, macroValue{"high", formatNumber(float64(n.Interval[1]), "no bound")})
+			}
+			s.macros.add(verdictKey(&v, i, j), values)
+		}
+	}
+}
+
+// verdictKey returns the key of number j of a scenario's verdict i.
+func verdictKey(v *results.Verdict, i, j int) macroKey {
+	return macroKey{"claim " + macroName(v.Claim), "rule " + strconv.Itoa(i+1), "number " + strconv.Itoa(j+1)}
+}
+
+// addFigureMacros adds the numbers that an image shows. The columns of its CSV file start with panel, series,
+// mode, x and measure. The other columns are statistics.
+func (s *scenario) addFigureMacros(f *figureFiles) {
+	const keyColumns = 5
+	if len(f.rows) == 0 || len(f.rows[0]) < keyColumns {
+		return
+	}
+	for _, row := range f.rows[1:] {
+		k := macroKey{joinParts("figure "+f.name, row[0], row[3]), row[1], row[4]}
+		if row[2] == "live" {
+			k.system = "live " + strings.TrimSuffix(k.system, ", real")
+		}
+		var values []macroValue
+		for j := keyColumns; j < len(row); j++ {
+			if row[j] != "" {
+				values = append(values, macroValue{macroName(f.rows[0][j]), escape.TeX(row[j])})
+			}
+		}
+		s.macros.add(k, values)
+	}
+}
+
+// addTableMacros adds the numbers of a table. The columns without a heading name the row.
+func (s *scenario) addTableMacros(f *figureFiles) {
+	if len(f.rows) == 0 {
+		return
+	}
+	first := max(0, slices.IndexFunc(f.rows[0], func(name string) bool { return name != "" }))
+	for _, row := range f.rows[1:] {
+		for j := first; j < len(row); j++ {
+			if row[j] != "" {
+				s.macros.add(macroKey{"figure " + f.name, joinParts(row[:first]...), f.rows[0][j]}, []macroValue{{"value", escape.TeX(row[j])}})
+			}
+		}
+	}
+}
+
+// joinParts joins the parts that are not empty.
+func joinParts(parts ...string) string {
+	return strings.Join(slices.DeleteFunc(slices.Clone(parts), func(p string) bool { return p == "" }), ", ")
+}
+
+// exampleOf returns a paragraph that explains the macros with a number of the results.
+func exampleOf(all []*scenario) string {
+	var s *scenario
+	var shortest macroKey
+	size := func(s *scenario, k macroKey) int { return len(s.key + k.cell + k.system) }
+	for _, o := range all[:min(len(all), maxMainScenarios)] {
+		if len(o.stats) > 0 && (s == nil || size(o, o.macros.groups[0].macroKey) < size(s, shortest)) {
+			s, shortest = o, o.macros.groups[0].macroKey
+		}
+	}
+	if s == nil {
+		return generatedNote
+	}
+	call := shortest.call(s.key, "median")
+	return generatedNote + `\paragraph{Numbers as macros.} Each number of the results is a macro, so your text follows the data. For example,
+\begin{flushleft}\small\ttfamily ` + strings.ReplaceAll(escape.TeX(call), `\}\{`, `\}\allowbreak\{`) + `\end{flushleft}
+gives ` + call + `. The arguments are the scenario, the case with the swept settings, the system, the measure and the statistic.
+The files in the folder \texttt{numbers} list all macros. A number that is missing is an error.
+`
+}
