@@ -36,6 +36,7 @@ type mapSection struct {
 	panel   *figure.MapPanel
 	points  [][]*figure.Point // by series and partition; nil if there is no value
 	columns []int             // the partitions that are shown, best first
+	edges   []vg.Length       // distances of the rows' borders from the graphs
 	total   int               // number of partitions before the best ones were left out
 }
 
@@ -43,7 +44,6 @@ type mapSection struct {
 type partitionMap struct {
 	sections      []mapSection
 	width, labels vg.Length // total width, and width of the row labels
-	row           vg.Length // height of a row
 	perBand       int
 }
 
@@ -107,7 +107,7 @@ func drawMap(p *chart, panels []figure.MapPanel) drawing {
 			}
 			for band := range slices.Chunk(s.columns, m.perBand) {
 				m.drawBand(c, s, band, y)
-				y -= m.bandHeight(s)
+				y -= s.bandHeight()
 			}
 		}
 	}}
@@ -129,14 +129,13 @@ func layOutMap(panels []figure.MapPanel, width, k vg.Length) *partitionMap {
 	}
 	m.width = cmp.Or(width, fitting) / k
 	m.labels = min(m.labels, m.width/2)
-	for _, p := range panels {
-		for _, s := range p.Series {
-			m.row = max(m.row, mapRow+extraHeight(rowStyle, wrapped(rowStyle, s.Label, m.labels)))
-		}
-	}
 	m.perBand = max(1, int((m.width-2*margin-m.labels-mapLabelGap)/mapColumn))
 	for i := range panels {
 		whole := newSection(&panels[i])
+		whole.edges = []vg.Length{0}
+		for row, s := range panels[i].Series {
+			whole.edges = append(whole.edges, whole.edges[row]+mapRow+extraHeight(rowStyle, wrapped(rowStyle, s.Label, m.labels)))
+		}
 		all := whole.panel.Partitions
 		if len(all) <= m.perBand || slices.ContainsFunc(all, func(p figure.Partition) bool { return !p.HasLeader }) {
 			m.sections = append(m.sections, whole)
@@ -196,14 +195,14 @@ func (m *partitionMap) fit(limit vg.Length) {
 
 func (m *partitionMap) bands(s *mapSection) int { return (len(s.columns) + m.perBand - 1) / m.perBand }
 
-func (m *partitionMap) bandHeight(s *mapSection) vg.Length {
-	return mapGraph + vg.Length(len(s.points))*m.row + mapBandGap
+func (s *mapSection) bandHeight() vg.Length {
+	return mapGraph + s.edges[len(s.points)] + mapBandGap
 }
 
 // height returns the height of all sections.
 func (m *partitionMap) height() (h vg.Length) {
 	for i := range m.sections {
-		h += vg.Length(m.bands(&m.sections[i])) * m.bandHeight(&m.sections[i])
+		h += vg.Length(m.bands(&m.sections[i])) * m.sections[i].bandHeight()
 		if title := m.titleOf(i); title != "" {
 			h += titleLine + extraHeight(titleStyle, wrapped(titleStyle, title, m.width-2*margin))
 		}
@@ -229,7 +228,7 @@ func (m *partitionMap) titleOf(i int) string {
 // drawBand draws some partitions of a section below the height top.
 func (m *partitionMap) drawBand(c draw.Canvas, s *mapSection, band []int, top vg.Length) {
 	left := c.Min.X + margin + m.labels + mapLabelGap
-	middleOf := func(row int) vg.Length { return top - mapGraph - (vg.Length(row)+0.5)*m.row }
+	middleOf := func(row int) vg.Length { return top - mapGraph - (s.edges[row]+s.edges[row+1])/2 }
 	for row, series := range s.panel.Series {
 		c.FillText(rowStyle, vg.Point{X: c.Min.X + margin, Y: middleOf(row) + 1}, wrapped(rowStyle, series.Label, m.labels))
 	}
