@@ -24,23 +24,10 @@ type Raft[P any] struct {
 }
 
 func (v Raft[P]) describe() (*registry.System, error) {
-	s, params, err := Replica[raft.Message, P]{
-		Name: v.Name, Title: v.Title, Look: v.Look, Params: v.Params, Protocol: "raft",
-		Reads: catalog.Of("raft").Sim.Reads, Observers: true, Snapshots: true, Datagrams: true,
-		KindName: raft.KindName, IsElection: raft.ElectionKind, Parse: raft.ParseMessage,
-		New: func(s Server, p P) protocols.Replica[raft.Message] {
-			r := raft.New(s.Raft, s.Disk, s.Rand)
-			if v.Wrap == nil {
-				return r
-			}
-			return v.Wrap(r, s, p)
-		},
-	}.describeWithParams()
-	s.Variant, s.Wrapped = true, v.Wrap != nil
-	if v.Configure != nil {
-		s.Configure = func(x *registry.Server) { v.Configure(&x.Raft, params.decode(x.Params)) }
-	}
-	return s, err
+	base := Replica[raft.Message, P]{Name: v.Name, Title: v.Title, Look: v.Look, Params: v.Params, Protocol: "raft", Datagrams: true,
+		KindName: raft.KindName, IsElection: raft.ElectionKind, Parse: raft.ParseMessage}
+	create := func(s Server) *raft.Replica { return raft.New(s.Raft, s.Disk, s.Rand) }
+	return describeVariant(base, create, v.Wrap, v.Configure, func(x *registry.Server) *raft.Config { return &x.Raft })
 }
 
 // A Zab is a variant of this project's Zab. Its fields have the same meaning as those of [Raft].
@@ -55,21 +42,27 @@ type Zab[P any] struct {
 }
 
 func (v Zab[P]) describe() (*registry.System, error) {
-	s, params, err := Replica[zab.Message, P]{
-		Name: v.Name, Title: v.Title, Look: v.Look, Params: v.Params, Protocol: "zab",
-		Reads: catalog.Of("zab").Sim.Reads, Observers: true, Snapshots: true, Forwards: true,
-		KindName: zab.KindName, IsElection: zab.ElectionKind, Parse: zab.ParseMessage,
-		New: func(s Server, p P) protocols.Replica[zab.Message] {
-			r := zab.New(s.Zab, s.Disk, s.Rand)
-			if v.Wrap == nil {
-				return r
-			}
-			return v.Wrap(r, s, p)
-		},
-	}.describeWithParams()
-	s.Variant, s.Wrapped = true, v.Wrap != nil
-	if v.Configure != nil {
-		s.Configure = func(x *registry.Server) { v.Configure(&x.Zab, params.decode(x.Params)) }
+	base := Replica[zab.Message, P]{Name: v.Name, Title: v.Title, Look: v.Look, Params: v.Params, Protocol: "zab", Forwards: true,
+		KindName: zab.KindName, IsElection: zab.ElectionKind, Parse: zab.ParseMessage}
+	create := func(s Server) *zab.Replica { return zab.New(s.Zab, s.Disk, s.Rand) }
+	return describeVariant(base, create, v.Wrap, v.Configure, func(x *registry.Server) *zab.Config { return &x.Zab })
+}
+
+// describeVariant describes a variant of the protocol of base. The function create returns the protocol's own
+// replica, and settings returns the part of a server's settings that configure may change.
+func describeVariant[M protocols.Message, P, C any, R protocols.Replica[M]](base Replica[M, P], create func(Server) R,
+	wrap func(R, Server, P) protocols.Replica[M], configure func(*C, P), settings func(*registry.Server) *C) (*registry.System, error) {
+	base.Reads, base.Observers, base.Snapshots = catalog.Of(base.Protocol).Sim.Reads, true, true
+	base.New = func(s Server, p P) protocols.Replica[M] {
+		if wrap == nil {
+			return create(s)
+		}
+		return wrap(create(s), s, p)
+	}
+	s, params, err := base.describeWithParams()
+	s.Variant, s.Wrapped = true, wrap != nil
+	if configure != nil {
+		s.Configure = func(x *registry.Server) { configure(settings(x), params.decode(x.Params)) }
 	}
 	return s, err
 }
