@@ -1,17 +1,21 @@
 package runner
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	texts "raftzab"
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/catalog"
 	"raftzab/internal/exit"
 	"raftzab/internal/fingerprint"
+	"raftzab/internal/safety"
 	"raftzab/internal/scenario"
 	"raftzab/internal/stamp"
 	"raftzab/internal/store"
@@ -147,13 +151,28 @@ func (sr *scenarioRun) reportOutcome() error {
 	for _, b := range sr.violations {
 		fmt.Fprintln(sr.Log, b)
 	}
-	switch {
-	case sr.manifest.Interrupted:
+	if sr.manifest.Interrupted {
 		return run.ErrInterrupted
-	case slices.ContainsFunc(sr.violations, func(b *run.Violation) bool { return !b.IsMeasured() }):
-		return exit.Errorf(exit.Violated, "%s: invariants were violated, see above", sr.s.Name)
-	case sr.trialErr != nil:
-		return exit.Errorf(exit.Environment, "%s: %w", sr.s.Name, sr.trialErr)
 	}
-	return nil
+	var violated, failed error
+	if slices.ContainsFunc(sr.violations, func(b *run.Violation) bool { return !b.IsMeasured() }) {
+		violated = exit.Errorf(exit.Violated, "%s: invariants were violated, see above%s", sr.s.Name, explainKnownLoss(sr.violations, sr.runInfo.ZooKeeper))
+	}
+	if sr.trialErr != nil {
+		failed = exit.Errorf(exit.Environment, "%s: %w", sr.s.Name, sr.trialErr)
+	}
+	return errors.Join(violated, failed)
+}
+
+// explainKnownLoss returns a further sentence for the error if a ZooKeeper with known defects has lost a write.
+// Otherwise it returns "".
+func explainKnownLoss(violations []*run.Violation, zooKeeper string) string {
+	version := make([]int, 3)
+	_, err := fmt.Sscanf(zooKeeper, "%d.%d.%d", &version[0], &version[1], &version[2])
+	if err != nil || slices.Compare(version, []int{3, 9, 3}) >= 0 || !slices.ContainsFunc(violations, func(b *run.Violation) bool {
+		return catalog.Of(b.Cell.System).Product == catalog.Of("zookeeper").Product && b.Cell.Mode == run.Live && strings.HasPrefix(b.What, safety.LostTitle)
+	}) {
+		return ""
+	}
+	return ". Servers of ZooKeeper " + zooKeeper + " lost an acknowledged write. Versions before 3.9.3 have known defects that cause this (ZOOKEEPER-4409, ZOOKEEPER-4785). The results are kept"
 }
