@@ -134,7 +134,20 @@ compat: ## whatever worked with a release works: commands, scenarios, results, e
 	@$(GO) test ./cmd/cli -run Released -api -count 1
 	@$(GO) test ./plots/lab -run Released -count 1
 
-lint: ## gofmt, vet for Linux, macOS and Windows, staticcheck
+PYTHON_TOOLS := ruff==0.16.9 mypy==2.3.0
+PYTHON_BIN   := bin/.python/bin
+
+$(PYTHON_BIN)/mypy:
+	@echo 'installing $(PYTHON_TOOLS) into bin/.python'; rm -rf bin/.python; \
+	if command -v micromamba >/dev/null; then micromamba create -q -y -p '$(CURDIR)/bin/.python' -c conda-forge $(PYTHON_TOOLS); \
+	else python3 -m venv bin/.python && $(PYTHON_BIN)/pip install -q $(PYTHON_TOOLS); fi
+
+lint-python: $(PYTHON_BIN)/mypy
+	@$(PYTHON_BIN)/ruff check -q --no-cache --line-length 120 examples
+	@$(PYTHON_BIN)/ruff format -q --no-cache --line-length 120 --diff examples/*/*.py
+	@$(PYTHON_BIN)/mypy --strict --no-error-summary --cache-dir=/dev/null examples/*/*.py
+
+lint: lint-python ## gofmt, vet for Linux, macOS and Windows, staticcheck; ruff and mypy
 	@test -z "$$(gofmt -l .)" || { gofmt -l .; echo 'run: gofmt -w .'; exit 1; }
 	@for os in linux darwin windows; do GOOS=$$os $(GO) vet ./... || exit 1; done
 	@$(GO) tool staticcheck ./...
@@ -166,4 +179,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE
+.PHONY: lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE

@@ -1,6 +1,6 @@
 // Package raftzab embeds the files that the program needs in any folder: the conversations of raft
-// and zab, the scenarios of experiments, and the version. The package is in the root of the repository
-// because Go embeds only files below the folder of a package.
+// and zab, the scenarios of experiments, the templates of examples, and the version. The package is in the
+// root of the repository because Go embeds only files below the folder of a package.
 package raftzab
 
 import (
@@ -29,6 +29,13 @@ var experiments embed.FS
 
 // Scenarios holds the scenario files of experiments, and the published values that they refer to.
 var Scenarios = mustSub(experiments, "experiments")
+
+//go:embed examples/maelstrom/*.toml examples/maelstrom/*.py examples/etcd/*.toml examples/consul/*.toml examples/zookeeper/*.toml
+var examples embed.FS
+
+// Templates holds one folder for each client of [[system]]. The folder has a scenario of the same name, and the
+// files that the scenario needs.
+var Templates = mustSub(examples, "examples")
 
 func mustSub(files fs.FS, name string) fs.FS {
 	sub, err := fs.Sub(files, name)

@@ -15,6 +15,7 @@ import (
 
 	"raftzab/bench/verdict"
 	"raftzab/internal/catalog"
+	"raftzab/internal/declared"
 	"raftzab/internal/exit"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
@@ -56,6 +57,10 @@ type RunOptions struct {
 	Force    bool      // run even if the folder has these results already
 	KeepLive bool      // keep stored live trials that have the same settings
 	Log      io.Writer // receives progress and warnings; the default is os.Stderr
+
+	// AllowCommands starts the programs that the scenario declares in [[system]]. Set it only for scenarios
+	// that you trust. Without it, Run returns an error that shows the commands.
+	AllowCommands bool
 }
 
 // A Result describes the results folder of a scenario. Use results.Load to read the rows in the folder.
@@ -89,7 +94,7 @@ func Run(ctx context.Context, path string, o RunOptions) (*Result, error) {
 		fmt.Fprintf(log, "warning: %v\n", w)
 	}
 	dirs, err := runner.Run(ctx, scenarios, runner.Config{
-		Out: cmp.Or(o.Out, runner.OwnResults), Jobs: o.Jobs, Shard: o.Shard, Options: o.Options, Force: o.Force, KeepLive: o.KeepLive, Log: log,
+		Out: cmp.Or(o.Out, runner.OwnResults), Jobs: o.Jobs, Shard: o.Shard, Options: o.Options, Force: o.Force, KeepLive: o.KeepLive, AllowCommands: o.AllowCommands, Log: log,
 	})
 	dir, written := dirs[s.Name]
 	if !written {
@@ -112,10 +117,10 @@ func readResult(s *Scenario, dir string) (*Result, error) {
 	return r, err
 }
 
-// A server of a built-in system need not reach the main function. Any other system is unknown until the
-// program has registered it.
+// A server of a built-in system or of a declared program need not reach the main function. Any other system is
+// unknown until the program has registered it.
 func init() {
-	if catalog.BuiltIn(nodeSystem()) {
+	if system := nodeSystem(); catalog.BuiltIn(system) || system == declared.NodeSystem {
 		serveNode()
 	}
 }

@@ -22,6 +22,9 @@ type OwnSystem struct {
 	// Changes names the fields of raft.Config or zab.Config to which the system's code gives other values than
 	// the cell's settings.
 	Changes []string `json:"changes,omitempty"`
+
+	// OwnTimeouts is true for a declared program that does not get the scenario's timeouts.
+	OwnTimeouts bool `json:"own_timeouts,omitempty"`
 }
 
 // A Look is how figures draw a system. Each field that is not set gets a value that no other system has.
@@ -87,8 +90,8 @@ func (c *Cell) Forwards() bool {
 }
 
 // Uses reports whether a scenario key applies to the cell. Keys in the sections [raft] and [zab] apply only
-// to systems with that protocol.
+// to systems with that protocol, unless these have their own timeouts.
 func (c *Cell) Uses(key string) bool {
 	section, _, _ := strings.Cut(key, ".")
-	return section != "raft" && section != "zab" || section == c.Protocol()
+	return section != "raft" && section != "zab" || section == c.Protocol() && (c.Own == nil || !c.Own.OwnTimeouts)
 }

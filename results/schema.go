@@ -80,6 +80,7 @@ var optionalGroups = []struct{ group, when string }{
 	{"observe", "Only with `observe`"},
 	{"workload", "Only with `[workload]`"},
 	{"live", "Only in live runs"},
+	{"declared", "Only in scenarios with a declared program"},
 }
 
 func dictionary[T any]() string {

@@ -153,6 +153,7 @@ type Trial struct {
 	Safety         string    `csv:"safety" asked:"live" doc:"result of the [checks from outside](invariants.md#live-trials), with probes or clients: passed, violated, or lost (a write was lost, and the scenario has the column writes_lost). The check was incomplete with unanswered (no last reads) and too_large (too many operations). Only in files of live trials"`
 	CheckedOps     Number    `csv:"checked_ops" asked:"live" doc:"successful operations that these checks examined. Only in files of live trials"`
 	Roles          string    `csv:"roles" asked:"columns" is:"observed" doc:"the servers for which the numbers 1, 2, ... in groups stood, separated by spaces; of the last partition with a target"`
+	Declared       Number    `csv:"declared" asked:"declared" is:"observed" doc:"1 if the system is a [declared program](programs.md). Its columns on elections are empty, also in a censored trial"`
 }
 
 // NewTrial returns a row without measurements.

@@ -11,6 +11,6 @@ jobs:
       - uses: actions/setup-go@v5
         with:
           go-version-file: go.mod
-      - name: ZooKeeper and Java, for the tests that need them
-        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends zookeeper default-jre-headless
+      - name: ZooKeeper, Java and etcd, for the tests that need them
+        run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends zookeeper default-jre-headless etcd-server
       - run: make ci

@@ -32,6 +32,10 @@ type Config struct {
 	// The program uses the protocol of package wire. It exits with ExitDisk if its disk fails.
 	Program func(id protocols.NodeID, life uint64, dir string) *exec.Cmd
 
+	// Supervisors is true if each node starts further processes, and ends them when its command pipe closes.
+	// Faults then hit all these processes.
+	Supervisors bool
+
 	// Dir is the directory for the nodes' data and logs. If Dir is empty, the ensemble uses a temporary
 	// directory, which Close removes.
 	Dir  string

@@ -336,6 +336,9 @@ func (e *Ensemble) handleExit(l *process, err error) {
 	if err != io.EOF {
 		why = err.Error()
 	}
+	if l.release != nil && l.exitReason != "" { // the exit status of a supervisor says nothing
+		e.fail(fmt.Errorf("server %d: %s; its log ends\n%s", n.id, l.exitReason, n.logTail()))
+	}
 	if l.exitReason != "" {
 		why += ": " + l.exitReason
 	}
@@ -382,6 +385,12 @@ func (e *Ensemble) Status(id protocols.NodeID) (protocols.Status, bool) {
 	}
 	return l.status, true
 }
+
+// IsRunning reports whether a node is neither down nor paused.
+func (e *Ensemble) IsRunning(id protocols.NodeID) bool { return e.nodes[id-1].proc.isRunning() }
+
+// LogTail returns the end of a node's log.
+func (e *Ensemble) LogTail(id protocols.NodeID) string { return e.nodes[id-1].logTail() }
 
 // Observed returns notes on this ensemble for run.json, one sentence per element.
 func (e *Ensemble) Observed() []string {

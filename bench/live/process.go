@@ -11,6 +11,7 @@ import (
 
 	"raftzab/bench/live/wire"
 	"raftzab/internal/effective"
+	"raftzab/internal/proctree"
 	"raftzab/protocols"
 )
 
@@ -36,6 +37,9 @@ type process struct {
 	node     *node
 	cmd      *exec.Cmd
 	commands chan []byte // frames to write to the command pipe
+
+	// The function release closes the command pipe of a supervisor, which then exits. It is nil for other nodes.
+	release func() error
 
 	ready      bool // the process has reported that it is ready
 	dead       bool // the process has been killed, has exited or was never started
@@ -93,6 +97,10 @@ func (e *Ensemble) boot(n *node) error {
 	defer eventsW.Close()
 	growPipe(eventsR)
 	l.cmd.ExtraFiles = []*os.File{commandsR, eventsW}
+	if e.cfg.Supervisors {
+		l.release = commandsW.Close
+		proctree.Prepare(l.cmd)
+	}
 	if err := e.cfg.Network.Start(n.id, l.cmd); err != nil {
 		commandsW.Close()
 		eventsR.Close()
@@ -176,6 +184,9 @@ func (l *process) readEvents(eventsR *os.File, in *inbox) {
 	if err != io.EOF { // nothing reads the pipe after an invalid frame, so the node could block forever
 		l.cmd.Process.Kill()
 	}
+	if l.release != nil { // a supervisor that was killed has not ended its program
+		proctree.KillGroup(l.cmd.Process.Pid)
+	}
 	l.cmd.Wait() // the exit status is in cmd.ProcessState
 	close(l.done)
 	in.putImmediate(event{kind: eventExited, proc: l, err: err})
@@ -206,11 +217,17 @@ func (x *event) parse(t wire.Type, body []byte) error {
 	return fmt.Errorf("live: a node tells us a %v", t)
 }
 
-// kill sends SIGKILL to the process. The kernel closes its connections.
+// kill sends SIGKILL to the process. The kernel closes its connections. A supervisor is not killed, but loses
+// its descendants. It exits by itself when it has reaped them.
 func (l *process) kill() error {
+	wasDead := l.dead
 	l.dead = true
-	if l.isReaped() {
+	if wasDead || l.isReaped() {
 		return nil
+	}
+	if l.release != nil {
+		defer l.release()
+		return proctree.KillDescendants(l.cmd.Process.Pid)
 	}
 	if err := l.cmd.Process.Kill(); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		return err

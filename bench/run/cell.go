@@ -55,7 +55,7 @@ type Cell struct {
 	Flags    []string // the --set flags, each as key=value
 	Case     string   // name of the case or conversation; empty if there is none
 	Mode     Mode
-	System   string            // name of an entry in Systems
+	System   string            // name of an entry in Systems, or of Settings.Declared
 	Swept    []results.Setting // the keys of the sweep with this cell's values, in file order
 	Loopback bool              // live: use the loopback interface, not a private network
 	Turns    bool              // live: alternate trials with other cells; see Turns
@@ -81,9 +81,9 @@ type Cell struct {
 }
 
 // bootIndex returns the index of the boot on which a trial runs. A boot is one start of the servers. The
-// index is always 0 if Cluster.Absent lists servers, because each trial then starts new servers anyway.
+// index is always 0 if each trial starts new servers anyway.
 func (c *Cell) bootIndex(trial int) int {
-	if len(c.Settings.Cluster.Absent) > 0 {
+	if c.Settings.hasFreshServers() {
 		return 0
 	}
 	return trial * c.Boots / c.Trials

@@ -25,8 +25,8 @@ type liveCluster interface {
 // A liveWorker runs trials on real processes in real time. Cell.Boots determines how often the worker starts
 // the servers. Several cells may share one worker; see Turns.
 //
-// After each trial the worker repairs the remaining faults. If Cluster.Absent lists servers, the worker
-// starts new servers with empty disks for each trial.
+// After each trial the worker repairs the remaining faults. In some cells it starts new servers with empty
+// disks for each trial; see Settings.hasFreshServers.
 type liveWorker struct {
 	ctx               context.Context
 	cell              *Cell
@@ -154,7 +154,7 @@ func (w *liveWorker) prepareServers(trial int) error {
 			return err
 		}
 	}
-	if !known || len(w.cell.Settings.Cluster.Absent) > 0 { // if servers are absent at first, each trial has its own boot
+	if !known || w.cell.Settings.hasFreshServers() { // each trial then has its own boot
 		w.firstTrial[w.cell] = trial
 	}
 	return nil
@@ -280,7 +280,7 @@ func (w *liveWorker) clientRows(row *results.Trial) TrialResult {
 // returns the trial's row and the CPU pressure during the trial. The pressure is 0 if the kernel does not
 // report it.
 func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressure float64, err error) {
-	if w.used && len(w.cell.Settings.Cluster.Absent) > 0 {
+	if w.used && w.cell.Settings.hasFreshServers() {
 		if err := w.replaceServers(); err != nil {
 			return row, 0, err
 		}

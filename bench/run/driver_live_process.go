@@ -16,7 +16,9 @@ import (
 	"raftzab/bench/live/host"
 	"raftzab/bench/live/lan"
 	"raftzab/bench/random"
+	"raftzab/internal/adapter"
 	"raftzab/internal/catalog"
+	"raftzab/internal/declared"
 	"raftzab/protocols"
 )
 
@@ -89,7 +91,7 @@ func liveConfig(system *System, cell *Cell, w *liveWorker) (live.Config, error) 
 		return cfg, err
 	}
 	cfg.Network, cfg.Nodes, cfg.Absent, cfg.Port = w.network, cell.Settings.memberCount(), cell.Settings.Cluster.Absent, clientPort
-	cfg.Faults, cfg.Reads = slices.Concat(catalog.Of(system.Name).Live.Faults, networkFaults), readModesOf(system.Name, Live)
+	cfg.Faults, cfg.Reads = slices.Concat(catalog.Of(system.Name).Live.Faults, networkFaults), readModesOf(system.facts(), Live)
 	if w.seesMessages {
 		cfg.Sent = func(now Time, from, to NodeID, kind uint8, size int) {
 			w.handler.onSent(from, to, kind, size)
@@ -128,6 +130,10 @@ func newProcess(system string, cell *Cell, network lan.Network) Process {
 // Serve runs a node in the current process, which the live driver has started. The argument text is a
 // [Process] in JSON.
 func Serve(text string) error {
+	var a adapterProcess
+	if json.Unmarshal([]byte(text), &a) == nil && a.System == declared.NodeSystem {
+		return adapter.Serve(a.Adapter, os.NewFile(commandsFD, "commands"), os.NewFile(eventsFD, "happenings"))
+	}
 	var p Process
 	if err := json.Unmarshal([]byte(text), &p); err != nil {
 		return fmt.Errorf("what the node is to be: %w", err)

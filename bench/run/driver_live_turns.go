@@ -150,7 +150,7 @@ func (t *turnRunner) boot() error {
 	if t.ctx.Err() != nil {
 		return nil
 	}
-	system, err := Lookup(t.cell.System)
+	system, err := SystemOf(t.cell)
 	if err != nil {
 		return err
 	}

@@ -8,6 +8,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/sim"
 	"raftzab/bench/trace"
+	"raftzab/internal/catalog"
 	"raftzab/internal/registry"
 	"raftzab/protocols"
 	"raftzab/results"
@@ -61,7 +62,7 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 // simConfig returns the configuration of a cell's simulated cluster, without the replicas.
 func simConfig[M protocols.Message](s *Settings, system string) sim.Config[M] {
 	return sim.Config[M]{Registers: s.initialRegisters(), Network: networkConfig(s), Absent: s.Cluster.Absent, Fsync: s.Disk.Fsync, Timer: s.CPU.Timer,
-		Message: s.CPU.Message.Time(), Images: s.Cluster.SnapshotEntries, Reads: readModesOf(system, Sim)}
+		Message: s.CPU.Message.Time(), Images: s.Cluster.SnapshotEntries, Reads: readModesOf(catalog.Of(system), Sim)}
 }
 
 // invariantsByProtocol maps the name of a protocol to the invariants that are checked for it.

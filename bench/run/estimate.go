@@ -25,7 +25,7 @@ func EstimateContext(ctx context.Context, cell *Cell) (time.Duration, error) {
 	s := &cell.Settings
 	if cell.Mode == Live {
 		boots, uncounted := max(1, cell.Boots), max(1, cell.Boots)
-		if len(s.Cluster.Absent) > 0 {
+		if s.hasFreshServers() {
 			boots, uncounted = 1+cell.Trials, 1
 		}
 		each := time.Duration(s.Warmup) + time.Duration(s.Observe)

@@ -12,7 +12,6 @@ import (
 	"raftzab/bench/kv"
 	"raftzab/bench/metric"
 	"raftzab/bench/workload"
-	"raftzab/internal/catalog"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -85,7 +84,7 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 	m.resumed = make([]Time, s.Workload.Clients)
 	m.system = h.sys
 	population := s.workloadConfig(h.failover.protocol)
-	population.Forwards = catalog.Of(h.cell.System).Forwards
+	population.Forwards = h.cell.facts().Forwards
 	m.clients = workload.New(population, clientAPI{h}, m)
 	return m
 }

@@ -7,8 +7,9 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/check"
 	"raftzab/bench/kv"
-	"raftzab/internal/catalog"
+	"raftzab/internal/declared"
 	"raftzab/internal/safety"
+	"raftzab/protocols"
 )
 
 // A safetyMeter records what the clients of live servers see, from the servers' first start. During a trial
@@ -36,7 +37,7 @@ func newSafetyMeter(cell *Cell) *safetyMeter {
 	if s := &cell.Settings; s.Probe.Interval == 0 && s.Workload.Clients == 0 {
 		return nil
 	}
-	return &safetyMeter{history: safety.New(), versioned: !catalog.Of(cell.System).NoVersions,
+	return &safetyMeter{history: safety.New(), versioned: !cell.facts().NoVersions,
 		replaced: map[uint32]uint32{}, nextKey: new(cell.Settings.workloadConfig("")).Limit()}
 }
 
@@ -51,8 +52,14 @@ func (m *safetyMeter) reset(cell *Cell) {
 
 // strictReads returns the read modes whose reads must be linearizable in the cell.
 func (c *Cell) strictReads() check.Modes {
-	if catalog.Of(c.System).StaleReadIndex {
+	facts, p := c.facts(), c.Settings.Declared
+	switch {
+	case facts.StaleReadIndex, p != nil && p.Linearizable != nil && !*p.Linearizable:
 		return check.ModesOf()
+	case p != nil && p.Client == declared.Maelstrom: // all modes send the same read
+		return check.ModesOf(facts.Live.Reads...)
+	case p != nil: // the scenario's settings for leases and for sync do not reach the program
+		return check.ModesOf(protocols.ReadIndex)
 	}
 	return check.ModesOf(c.Settings.strictReadModes()...)
 }

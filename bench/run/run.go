@@ -75,7 +75,7 @@ var ErrInterrupted = errors.New("interrupted")
 // Run runs the trials of a cell and returns their summary. It stops with an error if a simulated trial has
 // too much work, or if the memory runs out. See docs/reference/limits.md.
 func Run(ctx context.Context, cell *Cell, o Options) (*Summary, error) {
-	system, err := Lookup(cell.System)
+	system, err := SystemOf(cell)
 	if err != nil {
 		return nil, err
 	}
@@ -125,7 +125,7 @@ type runner struct {
 }
 
 func newRunner(ctx context.Context, cell *Cell, o Options) *runner {
-	if system, err := Lookup(cell.System); err == nil {
+	if system, err := SystemOf(cell); err == nil {
 		cell.chaos = system.chaosOptions(cell)
 	}
 	r := &runner{cell: cell, options: o, ctx: ctx, visible: visibilitySums{}, sum: &Summary{Cell: cell, Counts: map[results.Outcome]int{}}}

@@ -9,6 +9,7 @@ import (
 
 	"raftzab/bench/fault"
 	"raftzab/bench/random"
+	"raftzab/internal/declared"
 	"raftzab/protocols"
 )
 
@@ -42,6 +43,9 @@ type Settings struct {
 
 	// Params holds the parameters of a system that a program has registered, as a JSON object.
 	Params json.RawMessage `json:",omitempty"`
+
+	// Declared is the [[system]] section of the cell's system. It is nil for all other systems.
+	Declared *declared.Program `json:",omitzero"`
 }
 
 // Cluster describes the servers.

@@ -9,6 +9,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/trace"
 	"raftzab/internal/catalog"
+	"raftzab/internal/declared"
 	"raftzab/internal/registry"
 	"raftzab/protocols"
 	"raftzab/results"
@@ -42,6 +43,7 @@ type System struct {
 	check    func(mode Mode, s *Settings) []Unsupported
 	complete func(s *Settings)
 	open     func(ctx context.Context, cell *Cell, emit func(*trace.Event)) (worker, error)
+	declared *declared.Program // nil unless a scenario declares the system
 	liveSupport
 }
 
@@ -79,7 +81,7 @@ func register(name string, s *System) {
 
 // Supports reports whether the system supports a kind of fault in a world.
 func (s *System) Supports(w World, k fault.Kind) bool {
-	switch facts := catalog.Of(s.Name); {
+	switch facts := s.facts(); {
 	case k == fault.Chaotic, k == fault.Start: // every system supports both, because chaos draws only supported faults
 		return true
 	case k == fault.Flapping:
@@ -165,8 +167,8 @@ func (s *System) Complete(x *Settings) {
 }
 
 // readModesOf returns the read modes that a system supports in a mode.
-func readModesOf(system string, mode Mode) []protocols.ReadMode {
-	switch facts := catalog.Of(system); {
+func readModesOf(facts *catalog.System, mode Mode) []protocols.ReadMode {
+	switch {
 	case mode == Live && facts.Live != nil:
 		return facts.Live.Reads
 	case facts.Sim != nil:

@@ -173,7 +173,7 @@ func (s *System) checkRequests(mode Mode, x *Settings) (unsupported []Unsupporte
 // has the read mode, or if the name is empty.
 func (s *System) checkReadMode(mode Mode, name string) string {
 	var names []string
-	for _, m := range readModesOf(s.Name, mode) {
+	for _, m := range readModesOf(s.facts(), mode) {
 		if readModes[m] == name {
 			return ""
 		}

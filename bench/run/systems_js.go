@@ -1,9 +1,15 @@
 package run
 
-import "context"
+import (
+	"context"
+
+	"raftzab/internal/declared"
+)
 
 // liveSupport is empty, because a browser has no processes.
 type liveSupport struct{}
+
+func declaredSupport(*declared.Program) liveSupport { return liveSupport{} }
 
 // openWorker returns a new worker for the trials of a cell.
 func (s *System) openWorker(ctx context.Context, cell *Cell) (worker, error) {

@@ -72,7 +72,12 @@ func (s *System) NotesOf(c *Cell) []string {
 // Installed returns the versions of the external programs that a live system would start on this machine. It
 // returns nil if the system needs no external program, or if the programs are not installed.
 func Installed(system string) []Version {
-	if s, err := Lookup(system); err == nil && s.programVersions != nil {
+	return InstalledFor(&Cell{System: system})
+}
+
+// InstalledFor is like Installed, but also knows a system that the cell's scenario declares.
+func InstalledFor(c *Cell) []Version {
+	if s, err := SystemOf(c); err == nil && s.programVersions != nil {
 		return s.programVersions()
 	}
 	return nil

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"raftzab/bench/run"
+	"raftzab/internal/declared"
 	"raftzab/internal/limit"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
@@ -77,7 +79,32 @@ type plan struct {
 	Figures  []plannedFigure   `json:"figures"`
 	Warnings []problem         `json:"warnings"`
 	Inputs   []describedInput  `json:"inputs"`
+	Programs []plannedProgram  `json:"programs"`
 	inputs   []scenario.Input
+}
+
+// A plannedProgram has everything that a declared program would run. Its texts are templates.
+type plannedProgram struct {
+	Name    string            `json:"name"`
+	Client  string            `json:"client"`
+	Command []string          `json:"command"`
+	Version []string          `json:"version"`
+	Env     []string          `json:"env"`
+	Peer    string            `json:"peer"`
+	Files   map[string]string `json:"files"`
+	shown   []string
+}
+
+func describePrograms(programs []*declared.Program) []plannedProgram {
+	all := []plannedProgram{}
+	for _, p := range programs {
+		files := map[string]string{}
+		for _, f := range p.Files {
+			files[f.Name] = f.Text
+		}
+		all = append(all, plannedProgram{p.Name, p.Client, p.Command, nonNilCopy(p.Version), nonNilCopy(p.Env), p.Peer, files, p.Show()})
+	}
+	return all
 }
 
 type plannedCell struct {
@@ -110,6 +137,7 @@ type problem struct {
 func planOf(ctx context.Context, s *scenario.Scenario) (plan, error) {
 	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{}, Skipped: nonNilCopy(s.Skipped()), Figures: describeFigures(s.Figures()), Warnings: problemsIn(slices.Concat(s.Warnings(), s.Advice()))}
 	p.Inputs, p.inputs = describeInputs(s.Inputs()), s.Inputs()
+	p.Programs = describePrograms(s.Programs())
 	for i := range s.Cells {
 		cell := &s.Cells[i]
 		took, err := run.EstimateContext(ctx, cell)
@@ -163,6 +191,9 @@ func printPlans(out io.Writer, plans []plan) error {
 		fmt.Fprintf(w, "  %d cells, about %v with %d trials in parallel\n", len(p.Cells), roundSeconds(p.Seconds, time.Second), run.Jobs())
 		for _, f := range p.Figures {
 			fmt.Fprintf(w, "  figure %s: %s (%s)\n", f.Name, f.Title, f.Mark)
+		}
+		for _, program := range p.Programs {
+			fmt.Fprintf(w, "  system %s needs run --allow-commands, and runs this on each server:\n    %s\n", program.Name, strings.Join(program.shown, "\n    "))
 		}
 		total += p.Seconds
 	}

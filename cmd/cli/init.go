@@ -8,6 +8,8 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -29,8 +31,18 @@ func initCommand() *cobra.Command {
 		Long: `Write a small scenario with comments to start from. It runs in seconds and draws a figure. With --from it is a copy
 of a built-in scenario, with the tables that it uses. An existing file is not overwritten.
 
+--from also has templates that measure a server program beside raft, zab and hashicorp:
+
+  maelstrom   a node in any language that speaks Maelstrom's protocol; with a small one in Python
+  etcd        the installed etcd
+  consul      the installed Consul
+  zookeeper   the installed ZooKeeper
+
+Examples:
+
   raftzab init my.toml
-  raftzab init my-timeout.toml --from choose-timeout`,
+  raftzab init my-timeout.toml --from choose-timeout
+  raftzab init my-etcd.toml --from etcd`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			name := args[0]
@@ -38,21 +50,19 @@ of a built-in scenario, with the tables that it uses. An existing file is not ov
 			if err != nil {
 				return err
 			}
-			for file, text := range files {
-				path := name
-				if file != "" {
-					path = filepath.Join(filepath.Dir(name), file)
-				}
-				if err := createFile(path, text); err != nil {
-					return err
-				}
+			if err := createFiles(name, files); err != nil {
+				return err
 			}
-			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is written; to run it: %s run %s\n", name, registry.Command(), escape.ShellPath(name))
+			flag := ""
+			if slices.Contains(templateNames(), from) {
+				flag = " --allow-commands"
+			}
+			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s is written; to run it: %s run %s%s\n", name, registry.Command(), escape.ShellPath(name), flag)
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&from, "from", "", "copy this built-in `scenario`; raftzab list shows all")
-	registerCompletion(cmd, "from", cobra.FixedCompletions(texts.ScenarioNames(), cobra.ShellCompDirectiveNoFileComp))
+	cmd.Flags().StringVar(&from, "from", "", "copy this built-in `scenario` (raftzab list shows all), or a template: "+strings.Join(templateNames(), ", "))
+	registerCompletion(cmd, "from", cobra.FixedCompletions(append(texts.ScenarioNames(), templateNames()...), cobra.ShellCompDirectiveNoFileComp))
 	return cmd
 }
 
@@ -62,8 +72,11 @@ func starterFiles(name string) (map[string]string, error) {
 	if name == "" {
 		return map[string]string{"": string(starterScenario)}, nil
 	}
+	if slices.Contains(templateNames(), name) {
+		return templateFiles(name)
+	}
 	if texts.BuiltIn(name) == "" {
-		return nil, exit.Errorf(exit.Usage, "--from: there is no built-in scenario %q; raftzab list shows all", name)
+		return nil, exit.Errorf(exit.Usage, "--from: there is no built-in scenario %q; raftzab list shows all. The templates are %s", name, strings.Join(templateNames(), ", "))
 	}
 	all, err := scenario.Load([]string{name}, scenario.Options{})
 	if err != nil {
@@ -81,6 +94,49 @@ func starterFiles(name string) (map[string]string, error) {
 		}
 	}
 	return files, nil
+}
+
+// templateNames lists the templates for declared programs.
+func templateNames() []string {
+	names, _ := fs.Glob(texts.Templates, "*") // the pattern is valid
+	return names
+}
+
+// templateFiles returns the files of a template, in the form of starterFiles.
+func templateFiles(name string) (map[string]string, error) {
+	files := map[string]string{}
+	entries, err := fs.ReadDir(texts.Templates, name)
+	for _, e := range entries {
+		text, err := fs.ReadFile(texts.Templates, name+"/"+e.Name())
+		if err != nil {
+			return nil, err
+		}
+		files[strings.TrimPrefix(e.Name(), name+".toml")] = string(text)
+	}
+	return files, err
+}
+
+// createFiles writes a scenario, and the other files beside it. It writes nothing if the scenario exists, or if
+// another file exists with a different content.
+func createFiles(name string, files map[string]string) error {
+	missing := map[string]string{}
+	for file, text := range files {
+		path := filepath.Join(filepath.Dir(name), file)
+		switch old, err := os.ReadFile(path); {
+		case file == "":
+		case err != nil:
+			missing[path] = text
+		case string(old) != text:
+			return exit.Errorf(exit.Usage, "init: %s exists already, with another content; use another folder", path)
+		}
+	}
+	err := createFile(name, files[""])
+	for path, text := range missing {
+		if err == nil {
+			err = createFile(path, text)
+		}
+	}
+	return err
 }
 
 // createFile writes a new file. It fails if the file exists.

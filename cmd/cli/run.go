@@ -16,7 +16,7 @@ func runCommand() *cobra.Command {
 	var flags scenarioFlags
 	var out, shard string
 	var jobs int
-	var force, keepLive, verbose bool
+	var force, keepLive, allowCommands, verbose bool
 	var asJSON *bool
 	cmd := &cobra.Command{
 		Use:   "run FILE...",
@@ -36,6 +36,9 @@ trials the machine must also be the same, and so must Java and ZooKeeper if they
 has kept from another program run again without this flag. --tier quick does not replace results of the full tier. In all
 these cases the stored results are printed, and --force runs the scenario anyway. Stored live trials of a system that
 cannot run here stay in the results.
+
+A scenario can declare a server program in [[system]]. Only --allow-commands starts it; without the flag its commands
+are shown. Its trials run again when the program or its files have changed, also with --keep-live.
 
 If only texts or figures of a scenario have changed, they are updated in the results without a new run.
 
@@ -57,7 +60,7 @@ The output has the most important numbers of each cell, or one line for each of 
 			if out == "" {
 				return exit.Errorf(exit.Usage, "--out is empty; name a folder, for instance --out results")
 			}
-			config := runner.Config{Out: out, Jobs: jobs, Shard: shard, Options: flags.options, Force: force, KeepLive: keepLive, Log: cmd.ErrOrStderr(), Verbose: verbose}
+			config := runner.Config{Out: out, Jobs: jobs, Shard: shard, Options: flags.options, Force: force, KeepLive: keepLive, AllowCommands: allowCommands, Log: cmd.ErrOrStderr(), Verbose: verbose}
 			if *asJSON {
 				dirs, err := runner.Run(cmd.Context(), scenarios, config)
 				if dirs == nil { // --shard is invalid
@@ -83,6 +86,7 @@ The output has the most important numbers of each cell, or one line for each of 
 	f.IntVar(&jobs, "jobs", 0, "number of simulated trials that run in parallel (default: the number of cores); does not change the results")
 	f.BoolVar(&force, "force", false, "run scenarios again that have not changed, and restart interrupted runs from the beginning")
 	f.BoolVar(&keepLive, "keep-live", false, "keep the live trials that the folder has of cells with the same settings, also if --mode, --systems or --case leave them out")
+	f.BoolVar(&allowCommands, "allow-commands", false, "start the programs that the scenarios declare in [[system]]; they run with your rights")
 	f.BoolVar(&verbose, "verbose", false, "print all numbers and what they mean, the rules of verdicts, and a line when a cell ends")
 	f.StringVar(&shard, "shard", "", "`i/n`: run only part i of n parts, to use several machines; see raftzab merge --help")
 	return cmd

@@ -72,6 +72,9 @@ func Value(row *results.Trial, column *results.Column) float64 {
 	if !math.IsNaN(x) || row.Outcome != results.Censored || column.Probes && !row.Probed {
 		return x
 	}
+	if row.Declared == 1 && !results.SeenFromOutside(column.Name) {
+		return x
+	}
 	if column.Lasting || math.IsNaN(float64(row.ElectMS)) {
 		return math.Inf(1)
 	}

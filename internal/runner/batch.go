@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
@@ -98,7 +99,10 @@ func (sr *scenarioRun) runBatch(indexes []int) error {
 		sr.manifest.Interrupted = errors.Is(err, run.ErrInterrupted)
 		if !sr.manifest.Interrupted {
 			sr.runInfo.Warnings = append(sr.runInfo.Warnings, err.Error())
-			fmt.Fprintln(sr.Log, err)
+			if sr.several || indexes[len(indexes)-1] < len(sr.s.Cells)-1 { // the whole error is shown at the end
+				first, _, _ := strings.Cut(err.Error(), "\n")
+				fmt.Fprintln(sr.Log, "the run continues after an error:", strings.TrimSuffix(first, "; its log ends"))
+			}
 		}
 	}
 	for i, c := range runs {
@@ -129,7 +133,7 @@ func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
 	if sr.selected != nil && !sr.selected(cell) {
 		return nil, nil
 	}
-	system, err := run.Lookup(cell.System)
+	system, err := run.SystemOf(cell)
 	if err != nil {
 		return nil, err
 	}

@@ -39,7 +39,7 @@ func (j *job) identity(s *scenario.Scenario) identity {
 			machine := results.NewRun().Machine
 			id.Machine = &machine
 		}
-		for _, v := range run.Installed(c.System) {
+		for _, v := range run.InstalledFor(&c) {
 			if !slices.Contains(id.Versions, v) {
 				id.Versions = append(id.Versions, v)
 			}

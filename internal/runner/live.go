@@ -27,7 +27,7 @@ func prepareLive(scenarios []*scenario.Scenario) (done func() error, err error) 
 			if c.Mode != run.Live {
 				continue
 			}
-			system, err := run.Lookup(c.System)
+			system, err := run.SystemOf(c)
 			if err != nil {
 				return nil, err
 			}
@@ -59,7 +59,7 @@ func (j *job) checkSystems(scenarios []*scenario.Scenario) error {
 			if !slices.Contains(j.Options.Systems, c.System) {
 				continue
 			}
-			system, err := run.Lookup(c.System)
+			system, err := run.SystemOf(c)
 			if err != nil {
 				return err
 			}
@@ -73,7 +73,7 @@ func (j *job) checkSystems(scenarios []*scenario.Scenario) error {
 
 // unavailableReason returns why a cell cannot run on this machine, or "" if it can run.
 func unavailableReason(cell *run.Cell) string {
-	system, err := run.Lookup(cell.System)
+	system, err := run.SystemOf(cell)
 	if err != nil {
 		return err.Error()
 	}

@@ -50,7 +50,7 @@ func loadShards(dirs []string) (shards []shard, err error) {
 		m := &s.Manifest
 		for _, field := range []struct{ what, a, b string }{
 			{"scenario", first.Scenario, m.Scenario}, {"text of the scenario", canonicalScenario(first.Text), canonicalScenario(m.Text)}, {"files with delays", fmt.Sprint(first.Tables), fmt.Sprint(m.Tables)}, {"seed", fmt.Sprint(first.Seed), fmt.Sprint(m.Seed)},
-			{"flags", fmt.Sprint(first.Flags), fmt.Sprint(m.Flags)}, {"commit", first.Commit, m.Commit},
+			{"flags", fmt.Sprint(first.Flags), fmt.Sprint(m.Flags)}, {"commit", first.Commit, m.Commit}, {"declared programs", declaredVersions(shards[0].Data), declaredVersions(s.Data)},
 		} {
 			if field.a != field.b {
 				return nil, exit.Errorf(exit.Usage, "merge: %s and %s are not from the same run: they differ in the %s; name the shards of one run", shards[0].dir, s.dir, field.what)
@@ -79,6 +79,14 @@ func loadShards(dirs []string) (shards []shard, err error) {
 		return x[0] - y[0]
 	})
 	return shards, nil
+}
+
+// declaredVersions describes the versions and files of the declared programs in results.
+func declaredVersions(d *results.Data) (text string) {
+	for _, c := range d.Manifest.Cells {
+		text += fmt.Sprintln(d.Run.Servers[results.VersionKey(c.System)], d.Run.Servers[results.ChecksumKey(c.System)])
+	}
+	return text
 }
 
 // Merge combines the results of all shards of a run and writes them to c.Out. The output is the same as that

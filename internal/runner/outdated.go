@@ -56,8 +56,8 @@ func (j *job) outdatedReason(s *scenario.Scenario, dir string) (why string) {
 		why = "made by another program"
 	case !id.matches(old.Data):
 		why = "another scenario text, seed or flags"
-	case !j.KeepLive:
-		why = liveMismatch(s, old, id)
+	default:
+		why = liveMismatch(s, old, id, j.KeepLive)
 	}
 	switch {
 	case why != "":
@@ -73,8 +73,9 @@ func (j *job) outdatedReason(s *scenario.Scenario, dir string) (why string) {
 }
 
 // liveMismatch describes how the stored live trials differ from trials that would run here. It compares the
-// program, the machine and the server versions. It returns "" if all are equal.
-func liveMismatch(s *scenario.Scenario, old *storedResults, id identity) (why string) {
+// program, the machine and the server versions. It returns "" if all are equal. With keepLive, only a changed
+// declared program counts.
+func liveMismatch(s *scenario.Scenario, old *storedResults, id identity, keepLive bool) (why string) {
 	for i := range s.Cells {
 		cell := &s.Cells[i]
 		ran := old.cellRuns[keyOf(cell)]
@@ -82,6 +83,9 @@ func liveMismatch(s *scenario.Scenario, old *storedResults, id identity) (why st
 			continue
 		}
 		switch origin := old.OriginOf(ran); {
+		case programChanged(cell, origin):
+			return "the program of " + cell.System + " or its files have changed"
+		case keepLive:
 		case origin.Program != id.Program:
 			return "live trials made by another program"
 		case origin.Machine != *id.Machine:

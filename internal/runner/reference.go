@@ -71,6 +71,9 @@ func supersededReason(cell *run.Cell, origin results.Origin) (why string) {
 	}
 	for product, version := range installedVersions(cell) {
 		if was := origin.Versions[product]; product != "java" && was != "" && was != version {
+			if cell.Settings.Declared != nil {
+				return "the program or its files have changed"
+			}
 			return "another version of " + product
 		}
 	}
@@ -87,7 +90,7 @@ func installedVersions(cell *run.Cell) map[string]string {
 	if p := catalog.Of(cell.System).Product; p != nil && results.Versions()[p.Library] != "" {
 		versions[p.Name] = results.Versions()[p.Library]
 	}
-	for _, v := range run.Installed(cell.System) {
+	for _, v := range run.InstalledFor(cell) {
 		versions[v.Of] = v.Is
 	}
 	return versions

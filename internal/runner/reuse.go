@@ -15,7 +15,7 @@ import (
 // keepsCell reports whether the run takes the trials of a cell from the stored results.
 func (j *job) keepsCell(old *storedResults, s *scenario.Scenario, cell *run.Cell) bool {
 	switch {
-	case j.Shard != "" || !old.hasAllTrials(s, cell):
+	case j.Shard != "" || !old.hasAllTrials(s, cell) || programChanged(cell, old.OriginOf(old.cellRuns[keyOf(cell)])):
 		return false
 	case cell.Mode == run.Live && unavailableReason(cell) != "":
 		return true
@@ -39,6 +39,13 @@ func (j *job) addKeptCells(s *scenario.Scenario) {
 		all, err := scenario.Load([]string{s.Path}, o)
 		if err != nil {
 			return nil, err
+		}
+		for i := range all[0].Cells { // only the programs of s have the user's permission
+			for _, p := range s.Programs() {
+				if cell := &all[0].Cells[i]; cell.System == p.Name {
+					cell.Settings.Declared = p
+				}
+			}
 		}
 		return all[0], nil
 	}

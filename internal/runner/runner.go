@@ -42,6 +42,8 @@ type Config struct {
 	Force    bool             // run scenarios even if their results are up to date
 	KeepLive bool             // keep stored live trials that have the same settings
 
+	AllowCommands bool // start the programs that the scenarios declare
+
 	Log      io.Writer // receives progress and warnings; can be nil
 	Verbose  bool      // log a line when a cell ends
 	Listener Listener  // can be nil
@@ -111,6 +113,9 @@ func Run(ctx context.Context, scenarios []*scenario.Scenario, c Config) (dirs ma
 }
 
 func (j *job) run(scenarios []*scenario.Scenario) error {
+	if err := j.allowCommands(scenarios); err != nil {
+		return err
+	}
 	if err := j.checkSystems(scenarios); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -71,7 +72,7 @@ func (d *decoder) decodeSection(n *node, v reflect.Value, section, path string) 
 			d.decodeValue(child, target, f, join(section, f.name), here)
 			continue
 		}
-		fileLevel := v.Type() == documentType || v.Type() == runSpecType || v.Type() == verdictSpecType || v.Type() == figureType
+		fileLevel := slices.Contains([]reflect.Type{documentType, runSpecType, verdictSpecType, figureType, programType, programFileType}, v.Type())
 		switch {
 		case f.required && (fileLevel || !d.partial):
 			d.fail(&node{at: origin{n.at.file, n.at.line, here}}, here, "is missing; write %s", exampleOf(f))

@@ -3,12 +3,14 @@ package scenario
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
+	"raftzab/internal/declared"
 	"raftzab/results"
 )
 
@@ -28,6 +30,9 @@ type expansion struct {
 	runOf    map[string]int  // index of the [[run]] that defines each cell
 	used     map[string]bool // set of the settings and cases that at least one system uses
 	allCells []verdict.Cell  // all cells, including those that flags exclude
+
+	programs map[string]*declared.Program // the valid [[system]] sections, by name
+	declared map[string]*run.System       // their systems; nil for an invalid section
 }
 
 // A caseSpec is one [[case]] section.
@@ -87,6 +92,7 @@ func (f *source) expand(sets []assignment, o Options) {
 		x.checkAssignment(s)
 	}
 	x.addRegistered()
+	x.readPrograms(d)
 	x.readCases()
 	x.readSweep()
 	f.scenario = &Scenario{Name: f.name, Path: f.path, Title: x.doc.Title, Question: x.doc.Question, Claims: x.doc.Claims, Minutes: x.doc.Minutes, Seed: x.doc.Seed, Text: f.text, Added: results.Added}
@@ -359,9 +365,12 @@ func (x *expansion) systemsOf(e *runSpec, path string) (out []*run.System) {
 	}
 	for j, name := range e.Systems {
 		s, where := lookupSystem(name), x.originOf(path+".systems", j)
+		own, isDeclared := x.declared[name]
+		s = cmp.Or(own, s)
 		switch {
+		case s == nil && isDeclared: // the section's own problems are reported
 		case s == nil:
-			x.f.r.add(where, "unknown system %q; %s", name, cmp.Or(suggestForeignValue("systems", name), "the nearest is "+nearestName(strings.ToLower(name), systemNames())))
+			x.f.r.add(where, "unknown system %q; %s", name, cmp.Or(suggestForeignValue("systems", name), "the nearest is "+nearestName(strings.ToLower(name), append(systemNames(), slices.Sorted(maps.Keys(x.declared))...))))
 		case slices.Contains(e.Systems[:j], name):
 			x.f.r.add(where, "%q is listed twice; remove one", name)
 		case e.Mode == "": // the mode failed to decode

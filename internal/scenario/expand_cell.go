@@ -8,6 +8,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
+	"raftzab/internal/catalog"
 	"raftzab/results"
 )
 
@@ -117,18 +118,25 @@ func (x *expansion) finishCell(cell *run.Cell, tree *node, e *runSpec, path stri
 	d.decodeSection(tree, reflect.ValueOf(&all).Elem(), "", "")
 	cell.Settings = all.Settings
 	cell.Settings.Params = d.decodeParams(tree, s.Name)
+	facts := catalog.Of(s.Name)
+	if p := x.programs[s.Name]; p != nil {
+		cell.Settings.Declared, facts = p, p.Facts()
+	}
 	v := &validator{r: x.f.r, d: d, tree: tree, file: x.f.path, s: &cell.Settings, protocol: s.Protocol, world: cell.World()}
-	v.resolveTimeouts(s.Name)
+	v.resolveTimeouts(facts)
 	v.check()
 	v.checkRegions(x.f)
 	v.useInputs(x.f.scenario)
-	v.checkTimeouts(s.Name)
+	v.checkTimeouts(facts)
 	v.checkModel()
 	if !x.f.fromManifest { // results of earlier versions must stay readable
 		v.checkQuota()
 	}
 	unsupported := append(v.checkSupported(cell.World(), s), v.checkIgnoredKeys(s, cell.Swept, x.f.fromManifest)...)
-	v.checkForwarding(s.Name)
+	v.checkForwarding(facts)
+	for _, u := range s.Ineffective(&cell.Settings) {
+		v.warnIgnored(u.Key, "does not apply to "+s.Name+": "+u.Reason)
+	}
 	cell.Ignored = v.ignoredKeys
 	s.Complete(&cell.Settings)
 	if e.Loopback {

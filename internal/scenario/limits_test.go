@@ -35,6 +35,7 @@ func TestTheReferenceHasAllLimits(t *testing.T) {
 	row("one text or number", "%v bytes", maxValueLength)
 	row("cells of one `[[run]]` with a sweep, and values of one swept key", "%v", maxCells)
 	row("voters in a sweep over [all partitions](faults.md#all-partitions)", "%v to %v, and no observers", partition.MinVoters, partition.MaxVoters)
+	row("`[[system]]` sections of one scenario", "%v", maxPrograms)
 	b.WriteString("\n")
 
 	table("Values", "[Scenario keys](keys.md) has the lower limits of whole numbers. A system can have narrower limits, which `check` reports.\n\n")

@@ -43,6 +43,8 @@ func writeSection(b *strings.Builder, t reflect.Type, title, doc string) {
 			writeHeading(b, "`[[case]]`", f.doc)
 		case f.typ == nodeType:
 			writeHeading(b, "`["+f.name+"]`", f.doc)
+		case isList(f.typ) && t == programType:
+			writeSection(b, f.typ.Elem(), "`[[system."+f.name+"]]`", f.doc)
 		case isList(f.typ):
 			writeSection(b, f.typ.Elem(), "`[["+f.name+"]]`", f.doc)
 		case strings.HasSuffix(f.doc, " only"): // a product's section has the same keys as its protocol's section

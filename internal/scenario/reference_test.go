@@ -44,7 +44,7 @@ func checkGenerated(t *testing.T, page, part, of, want string) {
 
 func TestEveryKeyIsDocumented(t *testing.T) {
 	for _, k := range allKeys() {
-		if !strings.Contains(Reference(), "`"+k.name+"`") && !strings.Contains(Reference(), "["+k.name+"]") {
+		if !strings.Contains(Reference(), "`"+k.name+"`") && !strings.Contains(Reference(), "["+join(k.section, k.name)+"]") {
 			t.Errorf("%s is not in the reference", join(k.section, k.name))
 		}
 	}

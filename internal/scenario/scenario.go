@@ -74,6 +74,8 @@ func needsColumn(cell *run.Cell, c *results.Column) bool {
 		return s.Workload.Clients > 0
 	case "live":
 		return cell.Mode == run.Live
+	case "declared":
+		return s.Declared != nil
 	}
 	return false
 }

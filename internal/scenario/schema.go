@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/catalog"
+	"raftzab/internal/declared"
 	"raftzab/internal/registry"
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -18,12 +19,13 @@ import (
 // A document is a decoded scenario file. The struct tags of document and run.Settings form the whole schema.
 // Both the decoder and Reference use these tags.
 type document struct {
-	Title    string    `toml:"title" required:"true" example:"\"Split votes\"" doc:"title of the experiment; figures without a title of their own use it"`
-	Question string    `toml:"question" required:"true" example:"\"How often are votes shared out?\"" doc:"question that the experiment answers"`
-	Claims   []string  `toml:"claims" example:"[\"R3\"]" doc:"claims that the experiment tests: R1-R11, D1-D5, E1-E6"`
-	Minutes  float64   `toml:"minutes" doc:"approximate duration in minutes on two cores; for information only"`
-	Seed     uint64    `toml:"seed" required:"true" doc:"seed of all random numbers of all trials"`
-	Runs     []runSpec `toml:"run" doc:"systems to run; at least one section"`
+	Title    string             `toml:"title" required:"true" example:"\"Split votes\"" doc:"title of the experiment; figures without a title of their own use it"`
+	Question string             `toml:"question" required:"true" example:"\"How often are votes shared out?\"" doc:"question that the experiment answers"`
+	Claims   []string           `toml:"claims" example:"[\"R3\"]" doc:"claims that the experiment tests: R1-R11, D1-D5, E1-E6"`
+	Minutes  float64            `toml:"minutes" doc:"approximate duration in minutes on two cores; for information only"`
+	Seed     uint64             `toml:"seed" required:"true" doc:"seed of all random numbers of all trials"`
+	Runs     []runSpec          `toml:"run" doc:"systems to run; at least one section"`
+	Programs []declared.Program `toml:"system" doc:"a server program that live runs can name in systems. Only raftzab run --allow-commands starts it. See [Declared programs](programs.md)"`
 	settings
 	Cases    *node           `toml:"case" doc:"settings that belong together: a name, an optional label for figures, and any keys, written as \"network.loss\" or \"fault[0].kind\". Each case runs with all systems that use at least one of its keys; one without keys runs with all"`
 	Figures  []figure.Figure `toml:"figure" doc:"a figure of the results; changing it does not change the run. Default: figures that fit the scenario. It also takes all keys of [style]. See [Figures](../figures.md)"`
@@ -142,6 +144,8 @@ var (
 	settingsType    = reflect.TypeFor[settings]()
 	runSpecType     = reflect.TypeFor[runSpec]()
 	verdictSpecType = reflect.TypeFor[verdictSpec]()
+	programType     = reflect.TypeFor[declared.Program]()
+	programFileType = reflect.TypeFor[declared.File]()
 	figureType      = reflect.TypeFor[figure.Figure]()
 	nodeType        = reflect.TypeFor[*node]()
 	faultSpecType   = reflect.TypeFor[run.FaultSpec]()

@@ -112,9 +112,9 @@ func (v *validator) checkIgnoredKeys(s *run.System, swept []results.Setting, fro
 }
 
 // checkForwarding warns if writers are attached to servers that cannot forward writes to the leader.
-func (v *validator) checkForwarding(system string) {
-	if place := v.s.Writers.Attach; place != "" && place != "leader" && !catalog.Of(system).Forwards {
-		v.warnIgnored("writers.attach", "has no effect on "+system+": it does not forward writes, so its writers connect to the leader")
+func (v *validator) checkForwarding(facts *catalog.System) {
+	if place := v.s.Writers.Attach; place != "" && place != "leader" && !facts.Forwards {
+		v.warnIgnored("writers.attach", "has no effect on "+facts.Name+": it does not forward writes, so its writers connect to the leader")
 	}
 }
 

@@ -55,12 +55,11 @@ const millisecond = run.Duration(1_000_000)
 
 // resolveTimeouts computes the final timeouts of a cell. Values from the product's own section are not
 // changed.
-func (v *validator) resolveTimeouts(system string) {
+func (v *validator) resolveTimeouts(facts *catalog.System) {
 	s := v.s
 	if !v.d.isValid("raft") || !v.d.isValid("zab") || !v.d.isValid("timeouts") {
 		return
 	}
-	facts := catalog.Of(system)
 	switch defaults := facts.Defaults; s.Timeouts {
 	case "matched":
 		t := s.Raft.ElectionTimeout

@@ -18,8 +18,11 @@ import (
 func (s *Scenario) Advice() Problems { return s.advice }
 
 // checkTimeouts compares the timeout of a cell with its message delays, and records advice.
-func (v *validator) checkTimeouts(system string) {
-	s, rule := v.s, catalog.Of(system).Heartbeat
+func (v *validator) checkTimeouts(facts *catalog.System) {
+	s, system, rule := v.s, facts.Name, facts.Heartbeat
+	if s.Declared != nil && s.Declared.HasOwnTimeouts() {
+		return
+	}
 	if configured := s.Raft.ElectionTimeout; rule == catalog.HeartbeatTicks && len(v.d.invalid) == 0 {
 		if low, high := effective.EtcdTimeout(time.Duration(configured.Min), time.Duration(s.Raft.Heartbeat)); low != time.Duration(configured.Min) {
 			v.r.addOnce(&v.r.advice, v.originOf("raft.election_timeout"), fmt.Sprintf("%s counts in heartbeats of %v, so its timeout is %v-%v, not %v; for that minimum, write a heartbeat that divides it", system, s.Raft.Heartbeat, low, high, configured))

@@ -23,17 +23,17 @@ import (
 // floors lists the layers of packages, lowest layer first. A package may import only packages of lower
 // layers.
 var floors = [][]string{
-	{"protocols", ".", "internal/escape", "internal/glob", "internal/headline", "internal/owned", "internal/partition", "internal/sourcesum", "internal/spelling"},
+	{"protocols", ".", "internal/escape", "internal/glob", "internal/headline", "internal/owned", "internal/partition", "internal/proctree", "internal/sourcesum", "internal/spelling"},
 	{"bench/random", "internal/typeset", "internal/limit", "internal/ballot", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/measured"},
 	{"internal/catalog", "internal/faultstate", "internal/zkmodel", "internal/tcp"},
-	{"results"},
+	{"results", "internal/declared"},
 	{"internal/registry"},
 	{"internal/analysis", "internal/stamp"},
 	{"bench", "bench/verdict", "bench/trace"},
 	{"plots/figure", "plots/summary", "internal/clientconn", "internal/safety", "bench/node", "bench/workload", "bench/live/lan", "bench/live/wal", "bench/live/wire"},
 	{"internal/store", "bench/sim", "bench/check", "bench/protocoltest", "bench/live", "bench/live/host", "bench/live/guest", "bench/load", "bench/baseline/hashicorp"},
-	{"plots/marks", "bench/conversation", "bench/baseline/etcdraft", "bench/baseline/hashicorpnode", "bench/baseline/zookeeper", "bench/baseline/zookeepermember"},
+	{"plots/marks", "internal/adapter", "bench/conversation", "bench/baseline/etcdraft", "bench/baseline/hashicorpnode", "bench/baseline/zookeeper", "bench/baseline/zookeepermember"},
 	{"bench/run", "bench/swarm"},
 	{"internal/scenario", "plots", "plots/spacetime", "bench/swarm/bugs", "bench/load/compare", "bench/lab"},
 	{"internal/exit", "internal/progress", "internal/fingerprint", "plots/report", "plots/lab", "bench/lab/wasm"},

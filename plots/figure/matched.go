@@ -33,9 +33,8 @@ func ZabTimeout(settings json.RawMessage) string {
 func MatchedNote(cells []Placed) string {
 	var titles, timeouts []string
 	for _, p := range cells {
-		const key = "raft.election_timeout"
 		var s struct{ Timeouts string }
-		if json.Unmarshal(p.Cell.Settings, &s) != nil || s.Timeouts != "matched" || p.Cell.Uses(key) {
+		if json.Unmarshal(p.Cell.Settings, &s) != nil || s.Timeouts != "matched" || !p.Cell.Uses("zab.tick") {
 			continue
 		}
 		if !slices.Contains(titles, p.Cell.Title()) {

@@ -49,7 +49,7 @@ func (s *Source) seriesTerms(f *Figure, l layout, p placement) []term {
 			continue
 		}
 		t := s.termOf(f, key, p.by[i])
-		if key == "raft.election_timeout" && !s.cellOf(p.series.System, p.mode).Uses(key) {
+		if key == "raft.election_timeout" && s.cellOf(p.series.System, p.mode).Uses("zab.tick") {
 			t.label = "matched to " + t.label
 			if own := ZabTimeout(p.series.Cell); own != "" {
 				t.label = "timeout " + own

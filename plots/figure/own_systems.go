@@ -75,19 +75,30 @@ func ownLooks(cells []results.Cell) map[string]results.Look {
 	return looks
 }
 
-// ChangeNotes returns caption notes on the systems whose code changes the settings of the scenario. Systems
+// ChangeNotes returns caption notes on the systems that change or ignore the settings of the scenario. Systems
 // that change the same settings share a note.
 func ChangeNotes(cells []Placed) (notes []string) {
 	titles := map[string][]string{}
+	var fixed []string // titles of the declared programs that have their own timeouts
 	for _, p := range cells {
-		if own := p.Cell.Own; own != nil && len(own.Changes) > 0 {
-			if changes := joinNames(own.Changes); !slices.Contains(titles[changes], p.Cell.Title()) {
-				titles[changes] = append(titles[changes], p.Cell.Title())
+		own, title := p.Cell.Own, p.Cell.Title()
+		if own == nil {
+			continue
+		}
+		if own.OwnTimeouts && !slices.Contains(fixed, title) {
+			fixed = append(fixed, title)
+		}
+		if len(own.Changes) > 0 {
+			if changes := joinNames(own.Changes); !slices.Contains(titles[changes], title) {
+				titles[changes] = append(titles[changes], title)
 			}
 		}
 	}
 	for _, changes := range slices.Sorted(maps.Keys(titles)) {
 		notes = append(notes, "The code of "+joinNames(titles[changes])+" sets "+changes)
+	}
+	if fixed != nil {
+		notes = append(notes, "The scenario's timeouts do not apply to "+joinNames(fixed))
 	}
 	return notes
 }

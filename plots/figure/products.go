@@ -1,7 +1,9 @@
 package figure
 
 import (
+	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"regexp"
 	"slices"
@@ -44,6 +46,9 @@ func MeasuredIn(d *results.Data, cells []Placed) (all []Measured) {
 			if p := catalog.ProductOf(product); p != nil {
 				m.Product, m.Version = p.Title, strings.TrimPrefix(version, "v")
 			}
+		}
+		if sum := origin.Versions[results.ChecksumKey(c.System)]; sum != "" { // a declared program
+			m.Product, m.Version = c.System, cmp.Or(origin.Versions[results.VersionKey(c.System)], fmt.Sprintf("(checksum %.8s)", sum))
 		}
 		if !slices.Contains(all, m) {
 			all = append(all, m)

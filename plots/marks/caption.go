@@ -130,7 +130,7 @@ func delayOf(cells []results.Cell) (delay string) {
 // different timeouts.
 func zabTimeout(cells []results.Cell) (timeout string) {
 	for i := range cells {
-		if cells[i].Protocol() == "zab" {
+		if cells[i].Uses("zab.tick") {
 			is := figure.ZabTimeout(cells[i].Settings)
 			if is == "" || timeout != "" && timeout != is {
 				return ""

@@ -248,7 +248,7 @@ func scopeApplies(of string, c *results.Cell, settings map[string]any) bool {
 	case "sim":
 		return c.Mode != "live"
 	case "raft", "zab":
-		return of == c.Protocol()
+		return c.Uses(of)
 	case "reads":
 		return settingText(settings, "Workload.Reads") != ""
 	}

@@ -1,6 +1,7 @@
 package lan
 
 import (
+	"cmp"
 	"errors"
 	"os/exec"
 	"runtime"
@@ -84,12 +85,13 @@ func (t *thread) runWithError(f func() error) error {
 	return errors.Join(failed, err)
 }
 
-// start calls cmd.Start on the thread. The child is killed when the thread ends.
+// start calls cmd.Start on the thread. The child is killed when the thread ends, unless cmd names another
+// signal for that event.
 func (t *thread) start(cmd *exec.Cmd) error {
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = new(syscall.SysProcAttr)
 	}
-	cmd.SysProcAttr.Pdeathsig, cmd.SysProcAttr.Setpgid = syscall.SIGKILL, true
+	cmd.SysProcAttr.Pdeathsig, cmd.SysProcAttr.Setpgid = cmp.Or(cmd.SysProcAttr.Pdeathsig, syscall.SIGKILL), true
 	return t.runWithError(cmd.Start)
 }
 

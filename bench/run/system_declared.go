@@ -1,0 +1,186 @@
+package run
+
+import (
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strconv"
+	"time"
+
+	"raftzab/bench/fault"
+	"raftzab/internal/catalog"
+	"raftzab/internal/declared"
+	"raftzab/results"
+)
+
+// SystemOf returns the system of a cell. Unlike Lookup, it also finds a system that the cell's scenario
+// declares in [[system]].
+func SystemOf(c *Cell) (*System, error) {
+	if p := c.Settings.Declared; p != nil {
+		return Declare(p), nil
+	}
+	return Lookup(c.System)
+}
+
+// facts returns the description of the cell's system.
+func (c *Cell) facts() *catalog.System { return factsOf(c.System, c.Settings.Declared) }
+
+func (s *System) facts() *catalog.System { return factsOf(s.Name, s.declared) }
+
+func factsOf(name string, p *declared.Program) *catalog.System {
+	if p != nil {
+		return p.Facts()
+	}
+	return catalog.Of(name)
+}
+
+// Declare returns the system of a [[system]] section. The system is not added to Systems.
+func Declare(p *declared.Program) *System {
+	s := &System{Name: p.Name, Protocol: p.Facts().Protocol, Modes: []Mode{Live}, declared: p, ignores: map[string]string{},
+		notes: func(*Settings) []string { return declaredNotes(p) },
+		own: func(*Settings) *results.OwnSystem {
+			return &results.OwnSystem{Protocol: p.Facts().Protocol, Forwards: true, OwnTimeouts: p.HasOwnTimeouts()}
+		},
+		check: func(_ Mode, x *Settings) []Unsupported { return checkDeclared(p, x) },
+		lacks: map[string]string{
+			"cluster.observers":        noObservers,
+			"cluster.snapshot_entries": "it uses the program's own settings for snapshots",
+			"node":                     noNodes,
+			"fault.fail":               "its disks do not fail here",
+			"workload.monotonic":       "its clients do not tell a server what they have seen",
+		},
+		complete: func(x *Settings) {
+			x.Columns = slices.DeleteFunc(slices.Clone(x.Columns), func(name string) bool { return !results.SeenFromOutside(name) })
+			if x.Workload.Clients > 0 {
+				x.Workload.Monotonic = new(false)
+			}
+		},
+		liveSupport: declaredSupport(p),
+	}
+	for _, section := range []reflect.Type{reflect.TypeFor[Raft](), reflect.TypeFor[Zab]()} {
+		for field := range section.Fields() {
+			if key := s.Protocol + "." + field.Tag.Get("toml"); !p.UsesKey(key) {
+				s.ignores[key] = "no placeholder passes it to the program"
+			}
+		}
+	}
+	return s
+}
+
+func declaredNotes(p *declared.Program) []string {
+	notes := []string{"it is a program that the scenario declares, and is measured from outside; the columns on elections, terms and messages are empty"}
+	if p.Client == declared.Maelstrom {
+		notes = append(notes, "an adapter on each server's machine carries its Maelstrom messages over TCP; a reply from another node travels through the server that the client has asked",
+			"each trial has new nodes with empty folders; all read modes send the same read")
+	} else {
+		notes = append(notes, "its clients reach it through an adapter on each server's machine, which uses the protocol of "+p.Client+"; it may take the requests of a session in any order")
+	}
+	if p.HasOwnTimeouts() {
+		notes = append(notes, "it has its own timeouts, not those of the scenario")
+	}
+	return notes
+}
+
+// checkDeclared returns the settings that a declared program does not support.
+func checkDeclared(p *declared.Program, x *Settings) (unsupported []Unsupported) {
+	rejectIf := func(bad bool, key, format string, args ...any) {
+		if bad {
+			unsupported = append(unsupported, Unsupported{key, fmt.Sprintf(format, args...)})
+		}
+	}
+	isMaelstrom, w := p.Client == declared.Maelstrom, &x.Workload
+	remove := "; remove it, or remove " + p.Name + " from systems"
+	rejectIf(x.Probe.Interval == 0 && (w.Clients == 0 || isMaelstrom && w.Reads == 1), "probe.interval", "it is measured by clients that write; write interval = \"10ms\" in [probe]")
+	rejectIf(isMaelstrom && w.Warmup > 0, "workload.warmup", "each trial has new nodes%s", remove)
+	rejectIf(p.Client == declared.Consul && len(x.Cluster.Absent) > 0, "cluster.absent", "Consul needs all servers for its first election%s", remove)
+	for i, f := range x.Faults {
+		rejectIf(hasTarget(&f, fault.Best), fmt.Sprintf("fault[%d]", i), "its logs cannot be compared from outside, so no server is the best; write another target")
+	}
+	durations := x.timeoutDurations()
+	for _, name := range []string{"election_min_ms", "election_max_ms", "election_min_s", "heartbeat_ms", "tick_ms"} {
+		d := durations[name]
+		rejectIf(p.Uses(name) && d.value%d.unit != 0, declared.Timeouts[name], "{{%s}} is a whole number, but the value is %v; write a multiple of %v", name, d.value, d.unit)
+	}
+	return unsupported
+}
+
+// hasTarget reports whether a fault chooses servers by one of the given rules.
+func hasTarget(f *FaultSpec, rules ...fault.Who) bool {
+	return slices.Contains(rules, f.Target.Who) || slices.Contains(rules, f.From.Who) || slices.Contains(rules, f.To.Who)
+}
+
+// Ineffective returns the settings outside the protocol's section that have no effect on a declared system,
+// each with the reason. Call it before Complete.
+func (s *System) Ineffective(x *Settings) (all []Unsupported) {
+	p := s.declared
+	addIf := func(is bool, key, why string) {
+		if is {
+			all = append(all, Unsupported{key, why})
+		}
+	}
+	if p == nil {
+		return nil
+	}
+	isMaelstrom, t := p.Client == declared.Maelstrom, x.Raft.ElectionTimeout
+	addIf(x.Timeouts != "given" && p.HasOwnTimeouts(), "timeouts", "no placeholder passes a timeout to the program")
+	addIf(x.Timeouts == "defaults" && isMaelstrom && !p.HasOwnTimeouts(), "timeouts", "its defaults are unknown, so it gets the timeouts of [raft]")
+	addIf(p.UsesKey("raft.election_timeout") && !p.Uses("election_max_ms") && t.Max != 2*t.Min, "raft.election_timeout", "only its minimum is passed to the program")
+	addIf(isMaelstrom && x.Workload.ValueSize > 0, "workload.value_size", "its values are small numbers")
+	addIf(isMaelstrom && x.Workload.ReadMode != "", "workload.read_mode", "Maelstrom has one kind of read; the mode only chooses the servers that get it")
+	for _, name := range x.Columns {
+		addIf(!results.SeenFromOutside(name), "columns", name+" cannot be seen from outside, and stays empty")
+	}
+	return all
+}
+
+// A timeoutValue is the value of a placeholder for a duration.
+type timeoutValue struct{ value, unit Duration }
+
+func (x *Settings) timeoutDurations() map[string]timeoutValue {
+	const ms, second = Duration(time.Millisecond), Duration(time.Second)
+	t := x.Raft.ElectionTimeout
+	return map[string]timeoutValue{"election_min_ms": {t.Min, ms}, "election_max_ms": {t.Max, ms}, "election_min_s": {t.Min, second},
+		"heartbeat_ms": {x.Raft.Heartbeat, ms}, "tick_ms": {x.Zab.Tick, ms}}
+}
+
+// timeoutPlaceholders returns the value of each placeholder in declared.Timeouts.
+func (x *Settings) timeoutPlaceholders() map[string]string {
+	all := map[string]string{"prevote": strconv.FormatBool(isTrue(x.Raft.PreVote)), "init_limit": strconv.Itoa(x.Zab.InitLimit), "sync_limit": strconv.Itoa(x.Zab.SyncLimit)}
+	for name, d := range x.timeoutDurations() {
+		all[name] = fmt.Sprint(int64(d.value / d.unit))
+	}
+	return all
+}
+
+// hideUnknown empties the columns of a declared program that cannot be seen from outside. The meters have
+// filled some of them from a leader that was noticed late.
+func hideUnknown(p *declared.Program, row *results.Trial) {
+	row.Declared = 1
+	row.ElectMS, row.DetectMS, row.VoteMS, row.ActivateMS, row.OverlapMS, row.FollowMS = results.None, results.None, results.None, results.None, results.None, results.None
+	row.Rounds, row.SplitRounds, row.SplitVotes, row.RefusedRounds, row.Terms = results.None, results.None, results.None, results.None, results.None
+	row.BestLeader, row.WinnerVotes, row.Refused, row.ConnectRetries, row.VotesUnheard = results.None, results.None, results.None, results.None, results.None
+	if p.Client == declared.Maelstrom || row.Settled == results.Deadlock { // elections without a winner are invisible
+		row.Settled = ""
+	}
+	if p.Client == declared.Maelstrom {
+		row.LeaderChanges, row.Outside = results.None, results.None
+		if !math.IsNaN(float64(row.Cause)) { // a failover was seen, but its winner is only inferred
+			row.Leader = results.None
+		}
+	}
+	if !countsVersions(p) {
+		row.VersionsMost = results.None
+	}
+}
+
+// countsVersions reports whether the versions in a program's replies count the writes to a key.
+func countsVersions(p *declared.Program) bool {
+	return p.Client == declared.Etcd || p.Client == declared.ZooKeeper
+}
+
+// hasFreshServers reports whether each live trial has new servers. A voter that starts late needs an empty
+// disk. A Maelstrom node that restarts has usually lost its state, which would spoil the following trials.
+func (x *Settings) hasFreshServers() bool {
+	return len(x.Cluster.Absent) > 0 || x.Declared != nil && x.Declared.Client == declared.Maelstrom
+}

@@ -1,0 +1,6 @@
+// Package proctree pauses and ends a program together with all processes that it starts. It needs no
+// privileges.
+//
+// A supervisor is the parent of the program. It leads a process group, and it adopts orphans. So each process
+// of the program stays a descendant of the supervisor, even if the process leaves the group.
+package proctree
