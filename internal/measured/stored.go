@@ -59,7 +59,8 @@ type literalTable struct {
 func parseLiterally(text string) (t literalTable) {
 	if strings.Contains("\n"+text, "\n|") {
 		for line := range strings.Lines(text) {
-			if line = strings.TrimSpace(line); strings.HasPrefix(line, "|") {
+			line = strings.TrimSpace(line)
+			if strings.HasPrefix(line, "|") {
 				t.rows = append(t.rows, strings.Split(strings.Trim(line, "|"), "|"))
 			}
 		}
