@@ -20,13 +20,13 @@ type Link struct {
 	// Cut makes the link drop all new packets. These include acknowledgements for the opposite direction.
 	Cut bool
 
-	quality, base network.Quality
 	changed       bool // whether quality differs from base
+	back          *Link
+	rng           *random.Generator
+	quality, base network.Quality
 	lastAt        Time // arrival time of the last packet
 	idleAt        Time // when the queue will be empty
 	rtt           Time // mean round trip without faults
-	back          *Link
-	rng           *random.Generator
 }
 
 func (l *Link) reset() {

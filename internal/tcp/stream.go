@@ -71,7 +71,11 @@ func (s *Stream[T]) segment(number int) *segment { return &s.segments[number-s.o
 func (n *Net[T]) Send(now Time, s *Stream[T], value T, size int) (Time, bool) {
 	l, idle := s.link, len(s.segments) == 0 && len(s.messages) == 0
 	if idle && now >= s.roundEnd {
-		s.adaptToUse(now, (s.roundBytes+mss-1)/mss, n.cfg.RTOMin)
+		if s.window == initialWindow && s.used == 0 && s.roundBytes <= initialWindow/2*mss {
+			s.neededAt = now // a shortcut for the usual case, in which adaptToUse does only this
+		} else {
+			s.adaptToUse(now, (s.roundBytes+mss-1)/mss, n.cfg.RTOMin)
+		}
 		s.roundEnd, s.roundBytes = now+s.srtt, 0
 	}
 	cost := size
