@@ -2,6 +2,7 @@ package marks
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 
 	"gonum.org/v1/plot/font"
@@ -61,7 +62,20 @@ func (l *pgfCanvas) encode() ([]byte, error) {
 	_, err := l.WriteTo(&b)
 	width, height := l.Size()
 	header, picture, _ := strings.Cut(string(withExactSize([]byte(b.String()), width, height)), "\n\n")
-	return []byte(header + "\n" + typeset.TeXGroup(fitDefinition+picture)), err
+	return []byte(header + "\n" + typeset.TeXGroup(fitDefinition+withoutExponents(picture))), err
+}
+
+// tinyLength matches a length below 0.0001, which vgtex writes with an exponent.
+var tinyLength = regexp.MustCompile(`-?\d[.\d]*e-\d+(bp|pt)`)
+
+// withoutExponents replaces tiny lengths with 0, because PGF cannot read their exponents. Texts stay unchanged.
+func withoutExponents(picture string) string {
+	var b strings.Builder
+	for line := range strings.Lines(picture) {
+		drawing, _, _ := strings.Cut(line, `\raftzabfit`)
+		b.WriteString(tinyLength.ReplaceAllString(drawing, "0$1") + line[len(drawing):])
+	}
+	return b.String()
 }
 
 // EscapeTeX escapes s so that LaTeX prints every character literally.
