@@ -108,12 +108,13 @@ func printTuning(out io.Writer, r *tune.Report) {
 		printHanging(out, "note: ", note)
 	}
 	chosen, present := r.Recommended(), r.Present()
+	advice := fmt.Sprintf("Change the timeout: %s. Set this in %s on all servers, and restart them:", r.Reason, r.Syntax)
 	if chosen.Present {
-		fmt.Fprintf(out, "\nKeep the present setting: %s. In %s it is:\n\n", r.Reason, r.Syntax)
-	} else {
-		fmt.Fprintf(out, "\nChange the timeout: %s. Set this in %s on all servers, and restart them:\n\n", r.Reason, r.Syntax)
+		advice = fmt.Sprintf("Keep the present setting: %s. In %s it is:", r.Reason, r.Syntax)
 	}
-	fmt.Fprintf(out, "%s\n\ndowntime  %s a year", strings.Join(r.Lines, "\n"), formatSeconds(chosen.Downtime.Value))
+	fmt.Fprintln(out)
+	printHanging(out, "", advice)
+	fmt.Fprintf(out, "\n%s\n\ndowntime  %s a year", strings.Join(r.Lines, "\n"), formatSeconds(chosen.Downtime.Value))
 	if !chosen.Present {
 		fmt.Fprintf(out, ", instead of %s", formatSeconds(present.Downtime.Value))
 	}
