@@ -80,6 +80,9 @@ func TestJSONHasTheFieldsThatThePageLists(t *testing.T) {
 		t.Fatal(err)
 	}
 	documents["check"]["errors"] = wrong["errors"]
+	var declaring map[string][]any
+	runJSON(t, &declaring, "check", filepath.Join(top, "examples", "etcd", "etcd.toml"))
+	documents["check"]["scenarios"] = append(documents["check"]["scenarios"].([]any), declaring["scenarios"]...)
 	for _, row := range rows {
 		listed := strings.Split(strings.Trim(row[3], "`"), "`, `")
 		slices.Sort(listed)
