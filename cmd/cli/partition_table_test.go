@@ -38,6 +38,9 @@ sweep = {"fault[0].groups" = "all"}
 	if command == nil {
 		t.Fatalf("no command opens the worst trial:\n%s", out)
 	}
+	if again := mustRun(t, "run", "four.toml"); !strings.Contains(again, command[0]) {
+		t.Errorf("the stored results give another command:\n%s", again)
+	}
 	args := argument.FindAllString(command[1], -1)
 	for i := range args {
 		args[i] = strings.Trim(args[i], "'")

@@ -10,7 +10,7 @@ import (
 )
 
 // These constants limit the number of voters for All. A smaller cluster has no partial partition. Seven
-// voters have about 5,000 kinds, and eight about 78,000.
+// voters have about 5,000 kinds.
 const (
 	MinVoters = 3
 	MaxVoters = 6

@@ -29,6 +29,9 @@ func (j *job) showStored(s *scenario.Scenario) {
 		fmt.Fprintf(j.Log, "warning: %s: the stored results cannot be shown: %v\n", s.Name, err)
 		return
 	}
+	for _, c := range m.Cells {
+		c.Spec.File = s.Path // printed commands need the path, which the manifest does not have
+	}
 	j.Listener.Measured(m)
 	j.Listener.Written(old.dir, len(Drawn(m.Scenario, old.dir)) > 0)
 }

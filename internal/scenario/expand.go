@@ -255,8 +255,8 @@ func (x *expansion) readSweep() {
 		list, _ := a.value.value.([]*node)
 		switch {
 		case isAllPartitions(a):
-		case len(list) == 0 && groupsKey.MatchString(a.path):
-			x.f.r.add(a.value.at, `has no values; write "all", or a list of partitions`)
+		case len(list) == 0 && strings.HasSuffix(a.path, "groups"):
+			x.f.r.add(a.value.at, `has no values; write "fault[0].groups" = "all", or a list of partitions`)
 			continue
 		case len(list) == 0:
 			x.f.r.add(a.value.at, "has no values; write a list, for instance [3, 5]")

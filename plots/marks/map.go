@@ -35,6 +35,7 @@ type mapSection struct {
 	title   string
 	panel   *figure.MapPanel
 	points  [][]*figure.Point // by series and partition; nil if there is no value
+	lost    []float64         // by partition, the sum of 1 - share over all series
 	columns []int             // the partitions that are shown, best first
 	edges   []vg.Length       // distances of the rows' borders from the graphs
 	total   int               // number of partitions before the best ones were left out
@@ -156,14 +157,13 @@ func layOutMap(panels []figure.MapPanel, width, k vg.Length) *partitionMap {
 
 // newSection returns a section with all partitions of a panel.
 func newSection(p *figure.MapPanel) mapSection {
-	s := mapSection{title: p.Title, panel: p, total: len(p.Partitions)}
-	lost := make([]float64, s.total) // by partition, the sum of what the series lack to a share of 1
+	s := mapSection{title: p.Title, panel: p, total: len(p.Partitions), lost: make([]float64, len(p.Partitions))}
 	for _, series := range p.Series {
 		row := make([]*figure.Point, s.total)
 		for _, x := range series.Points {
 			if v := x.Values[0]; isFinite(v) {
 				row[int(x.X)] = &x
-				lost[int(x.X)] += 1 - v.X
+				s.lost[int(x.X)] += 1 - v.X
 			}
 		}
 		s.points = append(s.points, row)
@@ -171,25 +171,26 @@ func newSection(p *figure.MapPanel) mapSection {
 	for j := range s.total {
 		s.columns = append(s.columns, j)
 	}
-	slices.SortStableFunc(s.columns, func(a, b int) int { return cmp.Compare(lost[a], lost[b]) })
+	slices.SortStableFunc(s.columns, func(a, b int) int { return cmp.Compare(s.lost[a], s.lost[b]) })
 	return s
 }
 
-// fit leaves out the best partitions of the longest sections, until the map is at most as high as the limit.
-// Each section keeps one band.
+// fit leaves out the bands with the best partitions, until the map is at most as high as the limit. Each
+// section keeps one band.
 func (m *partitionMap) fit(limit vg.Length) {
+	surplus := func(s *mapSection) int { return len(s.columns) - (m.bands(s)-1)*m.perBand }
+	cost := func(s *mapSection) float64 { return s.lost[s.columns[surplus(s)-1]] }
 	for m.height() > limit {
-		longest := &m.sections[0]
+		var best *mapSection
 		for i := range m.sections {
-			if len(m.sections[i].columns) > len(longest.columns) {
-				longest = &m.sections[i]
+			if s := &m.sections[i]; m.bands(s) > 1 && (best == nil || cost(s) < cost(best)) {
+				best = s
 			}
 		}
-		keep := (m.bands(longest) - 1) * m.perBand
-		if keep == 0 {
+		if best == nil {
 			return
 		}
-		longest.columns = longest.columns[len(longest.columns)-keep:]
+		best.columns = best.columns[surplus(best):]
 	}
 }
 

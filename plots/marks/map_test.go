@@ -49,6 +49,9 @@ func TestLargeMapKeepsTheWorstPartitionsAndSaysSo(t *testing.T) {
 	if len(kept) == len(before) || !slices.IsSorted(before) || !slices.Equal(kept, before[len(before)-len(kept):]) {
 		t.Errorf("of %v, the map keeps %v", before, kept)
 	}
+	if worst := m.sections[len(m.sections)-1]; len(worst.columns) != worst.total && len(kept) > m.perBand {
+		t.Errorf("the map leaves out bad partitions before good ones")
+	}
 	if want := fmt.Sprintf("(the worst %d of %d partitions)", len(kept), len(before)); !strings.HasSuffix(m.titleOf(0), want) {
 		t.Errorf("the title is %q", m.titleOf(0))
 	}
