@@ -139,7 +139,8 @@
 //     may arrive late, and servers do not ignore the election that it starts.
 //   - With Config.DisconnectTimeout, a follower starts its election early when its
 //     connection to the leader closes, as in Zab. This option is off by default. With
-//     leases the follower first waits until the lease has ended (see suspectLeader).
+//     leases the follower first waits until the lease has ended (see suspectLeader and
+//     testdata/options).
 //
 // Snapshots:
 //

@@ -112,7 +112,8 @@
 //     round without a version, and therefore compares them by leader only. Here leader
 //     and epoch are compared, as ZooKeeper does for results of other rounds.
 //   - With Config.FinalizeEarly, finalizeWait ends when all voters agree, except the previous
-//     leader. This option is off by default. ZooKeeper always waits (see maybeFinalizeEarly).
+//     leader. This option is off by default. ZooKeeper always waits (see maybeFinalizeEarly
+//     and testdata/options).
 //
 // Discovery:
 //
