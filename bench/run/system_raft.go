@@ -94,10 +94,18 @@ func checkLeases(x *Settings) (unsupported []Unsupported) {
 	return unsupported
 }
 
-// checkDisconnect rejects a disconnect timeout if there are no connections.
+// checkDisconnect rejects a disconnect timeout that can have no effect.
 func checkDisconnect(mode Mode, s *Settings) []Unsupported {
-	if s.Raft.Disconnect != (Range{}) && mode == Sim && s.Network.Channel == datagram {
+	longest := s.Raft.ElectionTimeout.Max
+	for i := range s.Nodes {
+		longest = max(longest, s.Nodes[i].Timeout.Max)
+	}
+	switch {
+	case s.Raft.Disconnect == Range{}:
+	case mode == Sim && s.Network.Channel == datagram:
 		return []Unsupported{{"raft.disconnect_timeout", `datagrams have no connections; remove it, or write channel = "stream" in [network]`}}
+	case s.Raft.Disconnect.Min >= longest:
+		return []Unsupported{{"raft.disconnect_timeout", fmt.Sprintf("the election timeout always ends first; write a range that begins below %v", longest)}}
 	}
 	return nil
 }

@@ -77,6 +77,9 @@ func printPartitions(out io.Writer, m *runner.Measurement) {
 	}
 	printTable(out, cellColumns(cells, false), data, false)
 	printWrapped(out, "always, some, never: partitions in which all, some or no trials ended with a stable leader. --verbose lists each partition")
+	if slices.ContainsFunc(m.Cells, hasFewNumberings) {
+		printWrapped(out, fmt.Sprintf("Zab depends on the server numbers, and each trial draws one set for all partitions. With fewer than %d trials, it can miss bad partitions", enoughNumberings))
+	}
 	if i := slices.IndexFunc(m.Cells, func(c runner.Cell) bool { return catalog.IsModel(c.System, c.Mode) }); i >= 0 {
 		printWrapped(out, catalog.ModelNote(m.Cells[i].System))
 	}
@@ -89,6 +92,15 @@ func printPartitions(out io.Writer, m *runner.Measurement) {
 				system, t.Up, c.ReplayCommand(t.Trial, t.Probed), system)
 		}
 	}
+}
+
+// enoughNumberings is the number of trials after which an outcome of half of all numberings is missed with a
+// probability of 0.1 %.
+const enoughNumberings = 10
+
+// hasFewNumberings reports whether a cell of a Zab system has too few trials to sample the server numbers.
+func hasFewNumberings(c runner.Cell) bool {
+	return len(c.Rows) < enoughNumberings && catalog.Of(c.System).Protocol == "zab"
 }
 
 // worstTrial returns the simulated trial of a system with the lowest availability, and its cell. It returns

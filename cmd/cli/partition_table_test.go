@@ -25,6 +25,9 @@ sweep = {"fault[0].groups" = "all"}
 	if !regexp.MustCompile(`(?m)^system +always +some +never +mean\(up\)\nzab +\d+ +\d+ +[1-9] +0\.\d+\nalways`).MatchString(out) {
 		t.Errorf("the table is not one row:\n%s", out)
 	}
+	if !strings.Contains(out, "Zab depends on the server numbers") {
+		t.Errorf("three trials give no warning:\n%s", out)
+	}
 	dir := filepath.Join("results", "four", "figures")
 	for _, format := range []string{"png", "svg", "pdf", "pgf", "txt"} {
 		if _, err := os.Stat(filepath.Join(dir, "partitions."+format)); err != nil {
@@ -47,5 +50,23 @@ sweep = {"fault[0].groups" = "all"}
 	}
 	if trace := mustRun(t, args...); !strings.Contains(trace, "elect - ms") {
 		t.Errorf("the worst trial elects a leader: %s", trace[len(trace)-200:])
+	}
+}
+
+func TestMapSaysThatItLacksObservers(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, "observer.toml", `title = "t"
+question = "q"
+seed = 1
+observe = "1s"
+cluster = {voters = 3, observers = 1}
+probe.interval = "100ms"
+run = [{mode = "sim", systems = ["raft"], trials = 1}]
+fault = [{at = "2s", kind = "partition", target = "leader"}]
+sweep = {"fault[0].groups" = [[[1, 4], [2, 3]], [[1], [2, 3, 4]]]}
+`)
+	mustRun(t, "run", "observer.toml")
+	if svg := read(t, filepath.Join("results", "observer", "figures", "partitions.svg")); !strings.Contains(string(svg), "observers") {
+		t.Error("the map does not mention the observers")
 	}
 }

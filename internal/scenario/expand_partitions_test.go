@@ -82,6 +82,7 @@ func TestMistakesWithAllPartitions(t *testing.T) {
 		{`"fault[0].groups"`, "fault.groups", `write "fault[0].groups" = "all"`},
 		{"[sweep]\n\"fault[0].groups\"", "groups", `"all" is a sweep; write "fault[0].groups" = "all" in [sweep]`},
 		{"[sweep]", "spread = \"2s\"\nfor = \"1s\"\n[sweep]", `fault[0].spread: 2s is longer than "for"`},
+		{"[sweep]", "spread = \"6s\"\n[sweep]", "fault[0].spread: 6s is longer than observe (5s)"},
 		{"seed = 1", "seed = 1\nzab.first_leader = \"node:4\"", "zab.first_leader: node:4 is not one voter"},
 		{"seed = 1", "seed = 1\nzab.first_leader = \"follower\"", "zab.first_leader: follower is not one voter"},
 		{"seed = 1", "seed = 1\ncluster.absent = [1]", "needs three or more voters, and no server in cluster.absent"},

@@ -210,6 +210,17 @@ target = "leader"
 from = "follower"
 `,
 		`x.toml:13: fault[0].target: means the same as "from"; remove one of them`},
+	{`a disconnect timeout without effect`, `[raft]
+disconnect_timeout = "300ms-400ms"
+`,
+		`x.toml:11: raft.disconnect_timeout: not supported by raft: the election timeout always ends first; write a range that begins below 300ms`},
+	{`links that fail too late`, `[[fault]]
+at = "2s"
+kind = "partition"
+groups = [[1, 2]]
+spread = "10m"
+`,
+		`x.toml:14: fault[0].spread: 10m0s lets links fail after the end of the trial by limit (1m0s); write less`},
 	{`connections on datagrams`, `[[fault]]
 at = "2s"
 kind = "reset"

@@ -106,6 +106,9 @@ func (v *validator) checkParameters(path string, p *run.FaultSpec) {
 	if p.For > 0 && p.Spread > p.For {
 		v.fail(join(path, "spread"), "%v is longer than \"for\" (%v), so some links would never fail; write less", p.Spread, p.For)
 	}
+	if v.s.Observe > 0 && p.Spread > v.s.Observe {
+		v.fail(join(path, "spread"), "%v is longer than observe (%v), so some links would never fail; write less", p.Spread, v.s.Observe)
+	}
 	if p.Loss != nil && *p.Loss == 1 {
 		v.fail(join(path, "loss"), "1 means that no packet arrives, and streams would retransmit forever; write less, or kind = \"cut\"")
 	}
@@ -261,6 +264,10 @@ func (v *validator) checkTime(path string, p *run.FaultSpec) (earliest, latest p
 	}
 	if !bounded {
 		v.fail(here, "%s may occur at any time, also after limit (%v); write %s", at, limit, exampleTime(warmup, limit))
+		return earliest, latest, false
+	}
+	if latest < limit.Time() && latest+p.Spread.Time() >= limit.Time() {
+		v.fail(join(path, "spread"), "%v lets links fail after the end of the trial by limit (%v); write less", p.Spread, limit)
 		return earliest, latest, false
 	}
 	if latest >= limit.Time() {

@@ -23,8 +23,9 @@ type MapPanel struct {
 
 // A Partition is the graph of a partition.
 type Partition struct {
-	Graph     partition.Graph
-	HasLeader bool // Server 1 of the graph is the leader when the partition begins.
+	Graph        partition.Graph
+	HasLeader    bool // Server 1 of the graph is the leader when the partition begins.
+	HasObservers bool // The cluster has observers, which the graph lacks.
 }
 
 var (
@@ -139,7 +140,7 @@ func (s *Source) mapPanels(f *Figure, fault int) (all []MapPanel, err error) {
 	graphs := map[[2]string]Partition{} // by panel and row
 	for _, c := range cells {
 		var settings struct {
-			Cluster struct{ Voters int }
+			Cluster struct{ Voters, Observers int }
 			Faults  []struct {
 				Target string
 				Groups [][]int
@@ -149,7 +150,7 @@ func (s *Source) mapPanels(f *Figure, fault int) (all []MapPanel, err error) {
 			return nil, fmt.Errorf("the manifest lacks the partition of a cell of %s", c.Cell.System)
 		}
 		spec := settings.Faults[fault]
-		p := Partition{partition.Of(spec.Groups, settings.Cluster.Voters), spec.Target == "leader"}
+		p := Partition{partition.Of(spec.Groups, settings.Cluster.Voters), spec.Target == "leader", settings.Cluster.Observers > 0}
 		at := [2]string{c.Panel, f.labelOf(s.termOf(f, f.X, dimensionValue(&verdict.Cell{Swept: c.Cell.Swept}, f.X)))}
 		if other, ok := graphs[at]; ok && (!slices.Equal(other.Graph, p.Graph) || other.HasLeader != p.HasLeader) {
 			return nil, fmt.Errorf(`%s means different partitions in one panel; write panel = "case"`, at[1])

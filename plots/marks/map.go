@@ -314,6 +314,11 @@ func mapLegend(panels []figure.MapPanel) (entries []legendEntry) {
 	link := legendEntry{text: "working link", width: 10, sample: func(c draw.Canvas, left, right, y vg.Length) {
 		c.StrokeLine2(linkStyle, left, y, right, y)
 	}}
+	if slices.ContainsFunc(panels, func(p figure.MapPanel) bool {
+		return slices.ContainsFunc(p.Partitions, func(x figure.Partition) bool { return x.HasObservers })
+	}) {
+		link.text += " between voters; observers are not drawn"
+	}
 	scale := legendEntry{text: panels[0].Axis + " (%)", width: 3 * mapColumn, sample: func(c draw.Canvas, left, _, y vg.Length) {
 		for i, share := range []float64{1, 0.5, 0} {
 			drawShare(c, share, false, vg.Point{X: left + (vg.Length(i)+0.5)*mapColumn, Y: y})
