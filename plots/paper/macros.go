@@ -160,7 +160,8 @@ func joinParts(parts ...string) string {
 func exampleOf(all []*scenario) string {
 	var s *scenario
 	var shortest macroKey
-	size := func(s *scenario, k macroKey) int { return len(s.key + k.cell + k.system) }
+	const short = 30 // Up to this length, the first scenario is the best one.
+	size := func(s *scenario, k macroKey) int { return max(short, len(s.key+k.cell+k.system)) }
 	for _, o := range all[:min(len(all), maxMainScenarios)] {
 		if len(o.stats) > 0 && (s == nil || size(o, o.macros.groups[0].macroKey) < size(s, shortest)) {
 			s, shortest = o, o.macros.groups[0].macroKey

@@ -84,10 +84,19 @@ func (s *scenario) writeSettings(b *strings.Builder) {
 	for _, l := range s.data.Run.LeftOut {
 		fmt.Fprintf(b, " %s", prose(fmt.Sprintf("Not run: %s (%s).", l.System, l.Mode)))
 	}
-	for _, c := range append((&report.Scenario{Data: s.data}).Conditions(), s.sweeps()...) {
-		fmt.Fprintf(b, "\n\\emph{%s:} %s.", prose(c.What), prose(c.Is))
+	conditions := (&report.Scenario{Data: s.data}).Conditions()
+	conditions = append(conditions, s.sweeps(fmt.Sprint(conditions))...)
+	conditions = append(conditions, report.Condition{What: "seed and commit", Is: fmt.Sprintf("%d; %.12s", m.Seed, m.Commit)})
+	b.WriteString("\n\n{\\footnotesize\\raggedright\\leftskip=1.15in\\smallskip\n")
+	for _, c := range conditions {
+		b.WriteString(settingLine(c.What, prose(c.Is)))
 	}
-	fmt.Fprintf(b, "\n\\emph{seed:} %d. \\emph{commit:} %s. \\emph{command:} {\\small\\ttfamily %s}\n\n", m.Seed, prose(fmt.Sprintf("%.12s", m.Commit)), prose(store.Command(s.data)))
+	b.WriteString(settingLine("command", `\texttt{`+prose(store.Command(s.data))+"}") + "}\n\n")
+}
+
+// settingLine returns a line of the list of settings. Unlike a table, the list can continue in the next column.
+func settingLine(name, tex string) string {
+	return `\noindent\llap{\makebox[1.15in][l]{\emph{` + prose(name) + `}}}` + tex + "\\par\n"
 }
 
 // trialsText states the systems and the numbers of trials of each mode.
@@ -116,8 +125,9 @@ func (s *scenario) trialsText() string {
 	return strings.Join(sentences, " ")
 }
 
-// sweeps returns the cases and the swept keys.
-func (s *scenario) sweeps() (all []report.Condition) {
+// sweeps returns the cases and the swept keys. It omits the values of a key if they are durations
+// that the given text has.
+func (s *scenario) sweeps(shown string) (all []report.Condition) {
 	var cases, keys []string
 	for _, c := range s.data.Manifest.Cells {
 		cases = appendNew(cases, c.Case)
@@ -135,7 +145,10 @@ func (s *scenario) sweeps() (all []report.Condition) {
 				values = appendNew(values, c.Swept[i].Value)
 			}
 		}
-		all = append(all, report.Condition{What: "varied " + key, Is: shortList(values, 8)})
+		if slices.ContainsFunc(values, func(v string) bool { return !strings.HasSuffix(v, "s") || !strings.Contains(shown, v) }) {
+			key += " = " + shortList(values, 8)
+		}
+		all = append(all, report.Condition{What: "varied", Is: key})
 	}
 	return all
 }

@@ -10,15 +10,15 @@ import (
 	"raftzab/results"
 )
 
-// These limits keep the paper at about eight pages. The appendix has no limits.
+// These limits keep the paper below eight pages. The appendix has no limits.
 const (
-	maxMainScenarios = 8
+	maxMainScenarios = 6
 	maxMainVerdicts  = 3  // for each scenario
-	maxFigureLength  = 72 // sum of the heights of all figures in inches; a wide figure counts twice
+	maxFigureLength  = 40 // sum of the heights of all figures in inches; a wide figure counts twice
 )
 
 // mainScenarios lists the built-in scenarios that the paper prefers, in order.
-var mainScenarios = slices.Concat(headline.Scenarios, []string{"election-latency", "server-failover", "partition", "wan-commits", "observers"})
+var mainScenarios = slices.Concat(headline.Scenarios, []string{"election-latency", "server-failover", "wan-commits"})
 
 // rank orders the scenarios: the user's own, then mainScenarios, then all others.
 func (s *scenario) rank() int {
