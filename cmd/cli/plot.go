@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -30,8 +31,8 @@ DIR is the folder of a scenario or a folder of such folders. If data files are m
 stay as they are. A figure that you have edited is not replaced: rename or delete it first.
 
 With --scenario it draws the figures that a scenario file has now. So you can change [[figure]] sections and labels
-without running anything again. Later calls of plot draw the same figures. The flag is not needed for NAME.toml in the
-current folder, if you have edited that file after the last drawing and it still describes the same trials.
+without running anything again. Later calls of plot draw the same figures. The flag is not needed for the
+scenario file of the run, if you have edited it after the last drawing and it still describes the same trials.
 
 Without DIR it draws your own results, results/*. If there are none, it reads the reference results and writes
 their figures into results/NAME/figures; results/reference does not change.
@@ -87,14 +88,14 @@ their figures into results/NAME/figures; results/reference does not change.
 	return cmd
 }
 
-// editedScenario returns the scenario file in the current folder from which the results in dir were made, if its
+// editedScenario returns the scenario file from which the results in dir were made, if its
 // figures or texts were edited after the last drawing. Otherwise it returns "".
 func editedScenario(dir string) string {
 	d, err := results.Describe(dir)
 	if err != nil {
 		return ""
 	}
-	path := filepath.Base(d.Manifest.Scenario) + ".toml"
+	path := cmp.Or(d.Run.File, d.Manifest.Scenario+".toml")
 	file, err1 := os.Stat(path)
 	drawn, err2 := os.Stat(filepath.Join(dir, store.Summary))
 	if err1 != nil || err2 != nil || !file.ModTime().After(drawn.ModTime()) {
