@@ -57,7 +57,7 @@ var systems = []*System{
 		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withProcessFaults(), Runtime: GoProgram, FaultRevision: 1},
 		Defaults:  Timeouts{ElectionMin: 5000 * ms, ElectionMax: 10_000 * ms}, // raft_multiplier = 5
 		Heartbeat: HeartbeatDerived, StaleReadIndex: true, Forwards: true,
-		Look: Look{Orange, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
+		Look: Look{Indigo, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
 	},
 	{
 		Name: "mixed", Title: "ZooKeeper with our Zab", Protocol: "zab", Product: zooKeeper,
@@ -86,7 +86,7 @@ var (
 	zooSampleCfg = Timeouts{Tick: 2000 * ms, InitLimit: 10, SyncLimit: 5, FinalizeWait: 200 * ms}
 )
 
-// The palette of Okabe and Ito (2008), which suits colour-blind readers, and a grey.
+// The palette of Okabe and Ito (2008), which suits colour-blind readers, a grey and an indigo.
 var (
 	Orange        = color.RGBA{0xE6, 0x9F, 0x00, 0xFF}
 	SkyBlue       = color.RGBA{0x56, 0xB4, 0xE9, 0xFF}
@@ -94,6 +94,7 @@ var (
 	Blue          = color.RGBA{0x00, 0x72, 0xB2, 0xFF}
 	Vermilion     = color.RGBA{0xD5, 0x5E, 0x00, 0xFF}
 	ReddishPurple = color.RGBA{0xCC, 0x79, 0xA7, 0xFF}
+	Indigo        = color.RGBA{0x45, 0x27, 0x8F, 0xFF}
 	Black         = color.RGBA{0x00, 0x00, 0x00, 0xFF}
 	DarkGrey      = color.RGBA{0x55, 0x55, 0x55, 0xFF}
 )

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"slices"
 	"time"
+
+	"raftzab/bench/verdict"
 )
 
 // With timeouts = "matched", a sweep over Raft's election timeout also sets the timeout of Zab. Figures must not
@@ -26,6 +28,13 @@ func ZabTimeout(settings json.RawMessage) string {
 		return ""
 	}
 	return Plain((time.Duration(s.Zab.SyncLimit) * tick).String())
+}
+
+// isMatchedKey reports whether key is Raft's timeout, and a system with another protocol runs for each of its values.
+func (s *Source) isMatchedKey(key string) bool {
+	return key == "raft.election_timeout" && slices.ContainsFunc(s.scope.Cells, func(c verdict.Cell) bool {
+		return dimensionValue(&c, key) != "" && !s.cellOf(c.System, c.Mode).Uses(key)
+	})
 }
 
 // MatchedNote returns the caption note about systems whose timeout follows from a sweep over Raft's. It returns ""

@@ -22,6 +22,16 @@ func (s *Source) termOf(f *Figure, key, value string) term {
 	return term{key, value, s.valueLabel(f, key, value)}
 }
 
+// placeTerm returns the term of a row or a panel. If a sweep over Raft's timeout also has systems with other
+// timeouts, the label says whose timeout it is.
+func (s *Source) placeTerm(f *Figure, key, value string) term {
+	t := s.termOf(f, key, value)
+	if value != "" && s.isMatchedKey(key) {
+		t.label = "Raft's " + t.label
+	}
+	return t
+}
+
 // in returns the name under which a table has the term, or "" if the table does not have the term.
 func (t term) in(table map[string]string) string {
 	for _, name := range []string{t.value, t.label} {
@@ -129,9 +139,9 @@ func (s *Source) namesOf(f *Figure) (n names) {
 	planned.planned = true
 	for _, p := range planned.placements(cells, l) {
 		add(&n.series, "series", s.seriesTerms(f, l, p)...)
-		add(&n.places, "place", s.termOf(f, l.panel, p.panel))
+		add(&n.places, "place", s.placeTerm(f, l.panel, p.panel))
 		if f.Mark != Line {
-			add(&n.places, "place", s.termOf(f, l.x, p.x))
+			add(&n.places, "place", s.placeTerm(f, l.x, p.x))
 		}
 	}
 	if f.Mark == Phases {

@@ -316,12 +316,12 @@ func (s *Source) Panels(f *Figure) (panels []Panel, err error) {
 // placeRank returns the list by which the key order sorts the panel and the row of a placement.
 func (s *Source) placeRank(f *Figure, l layout, p placement) (rank []int) {
 	if p.panel != "" {
-		rank = f.rankOf(s.termOf(f, l.panel, p.panel))
+		rank = f.rankOf(s.placeTerm(f, l.panel, p.panel))
 	} else {
 		rank = f.rankOf()
 	}
 	if p.x != "" && f.Mark != Line {
-		return append(rank, f.rankOf(s.termOf(f, l.x, p.x))...)
+		return append(rank, f.rankOf(s.placeTerm(f, l.x, p.x))...)
 	}
 	return append(rank, f.rankOf()...)
 }
@@ -392,8 +392,7 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 		}
 	}
 	xAxis := axisOfKey(l.x, names)
-	matched := func(p placement) bool { return p.x != "" && !s.cellOf(p.series.System, p.mode).Uses(l.x) }
-	if l.x == "raft.election_timeout" && slices.ContainsFunc(placements, matched) {
+	if s.isMatchedKey(l.x) {
 		xAxis.name = "Raft's " + xAxis.name
 	}
 	titles := map[string]int{}
@@ -426,7 +425,7 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 		panel := &panels[at]
 		if f.Mark != Line && f.Mark != CDF {
 			panel.XAxis = ""
-			name := f.labelOf(s.termOf(f, l.x, p.x))
+			name := f.labelOf(s.placeTerm(f, l.x, p.x))
 			if !slices.Contains(panel.Rows, name) {
 				panel.Rows = append(panel.Rows, name)
 			}
@@ -460,7 +459,7 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 func (s *Source) panelTitle(l layout, p placement, labels []string, f *Figure) string {
 	var parts []string
 	if l.panel != "" && p.panel != "" {
-		parts = append(parts, f.labelOf(s.termOf(f, l.panel, p.panel)))
+		parts = append(parts, f.labelOf(s.placeTerm(f, l.panel, p.panel)))
 	}
 	if len(f.expressions()) > 1 && len(labels) == 1 && f.Mark != Table {
 		parts = append(parts, labels[0])

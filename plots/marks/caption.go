@@ -89,10 +89,8 @@ func (c *caption) addDrawing(p *chart) {
 	for _, note := range p.notes {
 		c.addf("%s", note)
 	}
-	if p.hidden == 1 {
-		c.addf("1 value lies beyond the axes")
-	} else if p.hidden > 1 {
-		c.addf("%s values lie beyond the axes", formatCount(p.hidden))
+	if p.hidden != nil {
+		c.addf("Values beyond the axes: %s", strings.Join(p.hidden, ", "))
 	}
 }
 

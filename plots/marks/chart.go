@@ -21,12 +21,13 @@ type chart struct {
 	systems []string
 	live    []figure.Measured
 
-	scales      map[int]scale // results of valueScale
-	legendAt    placedLegend
-	spareHeight vg.Length // how much lower the drawing can become
-	hidden      int       // number of values beyond the ends of the axes
-	notes       []string  // sentences for the caption about how the data are drawn
-	warnings    []string
+	scales        map[int]scale // results of valueScale
+	seriesEntries int           // number of legend entries before the keys
+	legendAt      placedLegend
+	spareHeight   vg.Length // how much lower the drawing can become
+	hidden        []string  // for each end of an axis, how many values lie beyond it
+	notes         []string  // sentences for the caption about how the data are drawn
+	warnings      []string
 }
 
 func newChart(f *figure.Figure, panels []figure.Panel) *chart {
@@ -112,6 +113,10 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 			style.line.Color = darkGrey
 			style.marker = marker{darkGrey, circle, s.Mode == "live"}
 		}
+		if line && s.Points != nil && !slices.ContainsFunc(s.Points, func(x figure.Point) bool { return !math.IsInf(x.Values[0].X, 1) }) {
+			entries = append(entries, censoredKey(label, style.line.Color)) // The series has only arrows.
+			continue
+		}
 		width := vg.Length(8)
 		if line {
 			width = 22
@@ -128,6 +133,7 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 	if len(entries) < 2 && p.f.Legend == "" && p.f.Rename == nil {
 		return nil
 	}
+	p.seriesEntries = len(entries)
 	return entries
 }
 

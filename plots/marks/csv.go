@@ -89,7 +89,12 @@ func (p *chart) wideTable() []byte {
 	var rows [][]string
 	titled, several := len(p.panels) > 1, false
 	modes, disturbed := map[string]bool{}, false
-	p.forEachSeries(func(s *figure.Series) { modes[s.Mode], disturbed = true, disturbed || s.Disturbed > 0 })
+	p.forEachSeries(func(s *figure.Series) {
+		if !s.OnlyMode { // Otherwise the label has the mode.
+			modes[s.Mode] = true
+		}
+		disturbed = disturbed || s.Disturbed > 0
+	})
 	withFacts := func(row []string, mode, count string) []string {
 		if len(modes) > 1 {
 			row = append(row, mode)

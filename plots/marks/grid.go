@@ -21,6 +21,7 @@ type grid struct {
 	columns, rows int
 	width, row    vg.Length // total width, and height of one row of panels
 	least         vg.Length // smallest height of a row of panels; 0 selects leastPanelHeight
+	firstKey      int       // index of the first legend entry that is not a series, or 0
 }
 
 // These are layout sizes, in points.
@@ -35,7 +36,7 @@ const (
 )
 
 func gridOf(titles []string, legend []legendEntry, xName, yName string, row vg.Length) grid {
-	g := grid{titles, legend, xName, yName, 2, (len(titles) + 1) / 2, twoColumn, row, 0}
+	g := grid{titles, legend, xName, yName, 2, (len(titles) + 1) / 2, twoColumn, row, 0, 0}
 	switch len(titles) {
 	case 1, 2:
 		g.columns, g.rows, g.width = 1, len(titles), oneColumn
@@ -122,7 +123,7 @@ func (g *grid) toDrawing(panel func(i int) *plot.Plot) drawing {
 		name := textStyle(normal, black, text.XCenter, text.YTop)
 		name.Rotation = math.Pi / 2
 		middle := (plots[0][0].DataCanvas(first).Max.Y + plots[g.rows-1][0].DataCanvas(last).Min.Y) / 2
-		c.FillText(name, vg.Point{X: first.Min.X, Y: centred(middle, name.Width(yName), low, high)}, yName) // All panels share this label.
+		c.FillText(name, vg.Point{X: c.Min.X + margin, Y: centred(middle, name.Width(yName), low, high)}, yName) // All panels share this label.
 		drawLegend(c, lines)
 	}}
 }

@@ -2,6 +2,9 @@ package marks
 
 import (
 	"fmt"
+	"image/color"
+	"math"
+	"slices"
 
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
@@ -64,10 +67,24 @@ func (p *chart) keys(published []cross) (keys []legendEntry) {
 			drawBound(c, darkGrey, at.Sub(direction.Scale(arrowLength/2)), direction)
 		}))
 	}
+	if p.f.Mark == figure.Line && slices.Contains(p.allValues(), math.Inf(1)) {
+		keys = append(keys, censoredKey("beyond the time limit", tintColor(black, 0.6)))
+	}
 	if published != nil {
 		keys = append(keys, markKey("published", 6, cross{color: darkGrey}.draw))
 	}
 	return keys
+}
+
+// censoredKey returns a legend entry whose picture is the arrow of a censored value.
+func censoredKey(text string, ink color.Color) legendEntry {
+	return markKey(text, 5, func(c draw.Canvas, at vg.Point) { drawCensored(c, ink, at.Add(vg.Point{Y: 3.5})) })
+}
+
+// drawCensored draws the arrow for a value that most trials did not reach within the time limit.
+func drawCensored(c draw.Canvas, ink color.Color, tip vg.Point) {
+	c.StrokeLine2(draw.LineStyle{Color: ink, Width: 1}, tip.X, tip.Y-7, tip.X, tip.Y)
+	marker{ink, triangleUp, true}.draw(c, vg.Point{X: tip.X, Y: tip.Y - 2})
 }
 
 // disturbedSign marks the data of cells with disturbed trials. The terminal uses the same sign.

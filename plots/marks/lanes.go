@@ -14,11 +14,14 @@ const (
 // leastLane is the height of a lane in which markers just do not touch.
 const leastLane = 5
 
+// rowGap keeps the markers of a row away from its borders.
+const rowGap = 3
+
 // A laneLayout places the lanes of a panel. A position is the negative distance from the top, in points. The panel
 // can be drawn lower or higher than that.
 type laneLayout struct {
 	centres    []float64   // position of each lane
-	borders    []float64   // positions between two rows
+	borders    []float64   // position of the lower border of each row
 	labels     []plot.Tick // wrapped label of each row, at the row's centre
 	labelWidth vg.Length
 	height     vg.Length
@@ -37,7 +40,7 @@ func layOutLanes(lanes []lane, step, tileWidth vg.Length) (l laneLayout) {
 		}
 		label, n := wrapped(rowStyle, lanes[from].name, room), vg.Length(to-from)
 		textHeight := small + extraHeight(rowStyle, label)
-		height := n * step
+		height := n*step + rowGap
 		if textHeight > small {
 			height = max(height, textHeight+4) // The gap shows where a label ends.
 		}
@@ -45,9 +48,7 @@ func layOutLanes(lanes []lane, step, tileWidth vg.Length) (l laneLayout) {
 		for k := range to - from {
 			l.centres = append(l.centres, float64(centre+((n-1)/2-vg.Length(k))*step))
 		}
-		if from > 0 {
-			l.borders = append(l.borders, float64(-l.height))
-		}
+		l.borders = append(l.borders, float64(-l.height-height))
 		l.labels = append(l.labels, plot.Tick{Value: float64(centre), Label: label})
 		l.labelWidth, l.height = max(l.labelWidth, rowStyle.Width(label)), l.height+height
 		l.shrink = max(l.shrink, textHeight/height, leastLane/step)

@@ -24,12 +24,21 @@ var legendStyle = textStyle(small, black, text.XLeft, text.YCenter)
 
 func (e *legendEntry) size() vg.Length { return e.width + sampleGap + legendStyle.Width(e.text) }
 
-// legendLines breaks the legend into as few lines as possible. It gives all lines about the same number of
-// entries, unless a line would then be too wide. It wraps the text of an entry that is wider than the figure.
-func (g *grid) legendLines() (lines [][]legendEntry) {
-	var used vg.Length
+// legendLines breaks the legend into lines. The keys begin a new line, unless the legend would then need more lines.
+func (g *grid) legendLines() [][]legendEntry {
 	room := g.width - 2*margin
-	for _, e := range g.legend {
+	lines := breakLegend(g.legend, room)
+	if apart := append(breakLegend(g.legend[:g.firstKey], room), breakLegend(g.legend[g.firstKey:], room)...); len(apart) <= len(lines) {
+		return apart
+	}
+	return lines
+}
+
+// breakLegend breaks entries into as few lines as possible. It gives all lines about the same number of
+// entries, unless a line would then be too wide. It wraps the text of an entry that is wider than the figure.
+func breakLegend(entries []legendEntry, room vg.Length) (lines [][]legendEntry) {
+	var used vg.Length
+	for _, e := range entries {
 		e.text = wrapped(legendStyle, e.text, room-e.width-sampleGap)
 		used += entryGap + e.size()
 		if len(lines) == 0 || used > room {
@@ -40,7 +49,7 @@ func (g *grid) legendLines() (lines [][]legendEntry) {
 	if len(lines) < 2 {
 		return lines
 	}
-	even := slices.Collect(slices.Chunk(slices.Concat(lines...), (len(g.legend)+len(lines)-1)/len(lines)))
+	even := slices.Collect(slices.Chunk(slices.Concat(lines...), (len(entries)+len(lines)-1)/len(lines)))
 	for _, line := range even {
 		if lineWidth(line) > room {
 			return lines

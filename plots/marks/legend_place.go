@@ -37,7 +37,7 @@ func (p *chart) placeLegend(g *grid) (l placedLegend) {
 	case "right":
 		g.width -= l.width
 	}
-	l.height, g.legend = legendHeight(l.lines)+margin, nil
+	l.height, g.legend, g.firstKey = legendHeight(l.lines)+margin, nil, 0
 	return l
 }
 

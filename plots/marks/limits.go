@@ -50,7 +50,11 @@ func (s scale) within(l figure.Limits) scale {
 
 // reportHidden warns about the values beyond the ends of an axis, and counts them for the caption.
 func (p *chart) reportHidden(l figure.Limits, values []float64) {
-	for _, side := range []struct {
+	places := []string{"to the left", "to the right"}
+	if l.Axis == "y" && p.f.Mark != figure.Dots && p.f.Mark != figure.Phases {
+		places = []string{"below", "above"}
+	}
+	for i, side := range []struct {
 		end         *float64
 		sign        float64
 		key, toward string
@@ -65,7 +69,7 @@ func (p *chart) reportHidden(l figure.Limits, values []float64) {
 			}
 		}
 		if hidden > 0 {
-			p.hidden += hidden
+			p.hidden = append(p.hidden, formatCount(hidden)+" "+places[i])
 			p.warnf("%s = %g hides %s of %s values, %s to %s; the caption says so", l.Axis+side.key, *side.end, formatCount(hidden), formatCount(len(values)), side.toward, formatNumber(farthest))
 		}
 	}

@@ -1,7 +1,6 @@
 package marks
 
 import (
-	"image/color"
 	"maps"
 	"math"
 	"slices"
@@ -24,7 +23,7 @@ type lineChart struct {
 	*chart
 	mixed          bool // The chart has both simulated and live series.
 	separateTheory bool
-	crowded        bool // Series would hide each other, so each is moved sideways.
+	lanes          map[*figure.Point]float64 // how many lanes a marker is moved to the right
 }
 
 func newLineChart(p *chart) lineChart {
@@ -33,37 +32,15 @@ func newLineChart(p *chart) lineChart {
 		sim, live = sim || s.Mode == "sim", live || s.Mode == "live"
 		with, without = with || hasTheory(s), without || !hasTheory(s)
 	})
-	l := lineChart{chart: p, mixed: sim && live, separateTheory: with && (without || sim && live)}
+	l := lineChart{p, sim && live, with && (without || sim && live), map[*figure.Point]float64{}}
 	for i := range p.panels {
-		for j, a := range p.panels[i].Series {
-			hides := func(b figure.Series) bool { return coincide(a.Points, b.Points, p.valueScale(i)) }
-			l.crowded = l.crowded || !l.mixed && !with && slices.ContainsFunc(p.panels[i].Series[:j], hides)
+		if l.mixed {
+			l.spreadLive(p.panels[i].Series)
+		} else {
+			l.spreadOverlapping(p.panels[i].Series, p.valueScale(i))
 		}
 	}
 	return l
-}
-
-// coincide reports whether the markers or intervals of two series overlap at most of their points.
-func coincide(a, b []figure.Point, ys scale) bool {
-	marker := 0.015 * (ys.position(ys.high) - ys.position(ys.low))
-	extent := func(x figure.Point) (low, high float64) {
-		v := x.Values[0]
-		low, high = ys.position(v.X)-marker, ys.position(v.X)+marker
-		if v.Interval != nil {
-			low, high = min(low, ys.position(v.Interval.Low)), max(high, ys.position(v.Interval.High))
-		}
-		return low, high
-	}
-	overlaps := 0
-	for _, x := range a {
-		if i := slices.IndexFunc(b, func(o figure.Point) bool { return o.X == x.X }); i >= 0 {
-			low, high := extent(x)
-			if otherLow, otherHigh := extent(b[i]); low <= otherHigh && otherLow <= high {
-				overlaps++
-			}
-		}
-	}
-	return 2*overlaps > min(len(a), len(b))
 }
 
 func hasTheory(s *figure.Series) bool {
@@ -98,8 +75,11 @@ func drawLines(p *chart, published []cross) drawing {
 		xs.low = slices.Min(places)
 	}
 	padding := 0.04
-	if l.crowded {
-		padding, p.notes = 0.06, append(p.notes, "Series are moved sideways")
+	if len(l.lanes) > 0 {
+		padding = 0.06
+	}
+	if len(l.lanes) > 0 && !l.mixed {
+		p.notes = append(p.notes, "Overlapping marks are moved sideways")
 	}
 	xs = xs.withPadding(padding, padding)
 	if !xs.zero && xLimits.Min == nil && xLimits.Max == nil {
@@ -114,6 +94,9 @@ func drawLines(p *chart, published []cross) drawing {
 		ys := p.valueScale(i).withPadding(0, 0.06)
 		if ys.log || l.mixed || slices.Min(valuesOf(&p.panels[i])) < ys.low+0.02*(ys.high-ys.low) { // Keep the axis from hiding a marker.
 			ys = ys.withPadding(0.04, 0)
+		}
+		if slices.Contains(valuesOf(&p.panels[i]), math.Inf(1)) { // Leave room for the arrows.
+			ys = ys.withPadding(0, 0.1)
 		}
 		ys.cutLow = ys.cutLow || ys.log && !ys.zero // Intervals and theoretical values can leave the panel.
 		xs.applyTo(&pl.X, g.tileWidth()-30)
@@ -193,26 +176,24 @@ func (l lineChart) isLineOnly(s *figure.Series) bool {
 	return l.mixed && s.Mode == "sim" && len(s.Points) > 1 && s.Points[0].Trials == nil
 }
 
+// isMarksOnly reports whether a series is drawn without a line.
+func (l lineChart) isMarksOnly(s *figure.Series) bool {
+	return !s.Constant && (len(s.Points) == 1 || l.mixed && s.Mode == "live")
+}
+
 // drawPanel draws the series of one panel. It draws bands first and markers last, so that nothing hides the
 // data.
 func (l lineChart) drawPanel(c draw.Canvas, all []figure.Series, at transform, ys scale) {
-	moved, width := l.lanes(c, all, at)
-	of := func(i int) transform {
-		shift := vg.Length(0)
-		if k := slices.Index(moved, i); k >= 0 {
-			shift = (vg.Length(k) - vg.Length(len(moved)-1)/2) * width
-		}
-		return func(x, y float64) vg.Point { return at(x, y).Add(vg.Point{X: shift}) }
+	for i := range all {
+		l.drawBands(c, &all[i], at)
 	}
 	for i := range all {
-		l.drawBands(c, &all[i], of(i))
-	}
-	for i := range all {
-		l.drawLine(c, &all[i], of(i), ys)
+		l.drawLine(c, &all[i], at, ys)
 	}
 	l.drawTheory(c, all, at)
+	width := l.laneWidth(c, all, at)
 	for i := range all {
-		l.drawMarkers(c, &all[i], of(i), ys, width)
+		l.drawMarkers(c, &all[i], at, ys, width)
 	}
 }
 
@@ -223,45 +204,6 @@ func (l lineChart) drawTheory(c draw.Canvas, all []figure.Series, at transform) 
 			strokeInside(c, theoryLine, theoryPoints(s, at))
 		}
 	}
-}
-
-// A lane is the horizontal space for the marker of one series at one x value. A lane normally has the width
-// markLane. It has the width widestLane if single trials are shown too.
-const (
-	markLane   = 3.6
-	widestLane = 6.5
-)
-
-// lanes returns the indexes of the series that are moved sideways, and the distance between their markers at one x value. The
-// distance is small enough that all markers stay inside the panel, and that markers of different x values do
-// not mix.
-func (l lineChart) lanes(c draw.Canvas, all []figure.Series, at transform) (moved []int, width vg.Length) {
-	if !l.mixed && !l.crowded {
-		return nil, widestLane
-	}
-	var places []vg.Length
-	width = markLane
-	for i := range all {
-		if s := &all[i]; (s.Mode == "live" || l.crowded) && !s.Constant {
-			moved = append(moved, i)
-			for _, x := range s.Points {
-				places = append(places, at(x.X, 0).X)
-				if x.Trials != nil {
-					width = widestLane
-				}
-			}
-		}
-	}
-	slices.Sort(places)
-	places = slices.DeleteFunc(slices.Compact(places), func(x vg.Length) bool { return x < c.Min.X || x > c.Max.X })
-	for i, x := range places {
-		room := 2 * max(min(x-c.Min.X, c.Max.X-x), 4)
-		if i > 0 && x-places[i-1] > 2*widestLane { // Nearer places count as one.
-			room = min(room, 0.7*(x-places[i-1]))
-		}
-		width = min(width, room/vg.Length(len(moved)))
-	}
-	return moved, width
 }
 
 // theoryPoints returns the theoretical values of a series as canvas points.
@@ -287,17 +229,12 @@ func (l lineChart) drawBands(c draw.Canvas, s *figure.Series, at transform) {
 			low, high = append(low, at(x.X, ends[0])), append(high, at(x.X, ends[1]))
 		}
 	}
-	ink := styleOf(s, l.systems).line.Color.(color.RGBA)
-	fill := color.NRGBA{ink.R, ink.G, ink.B, 0x28} // Bands that overlap stay visible.
+	fill := styleOf(s, l.systems).bandFill()
 	switch {
 	case low == nil:
 	case s.Constant:
 		fillBox(c, fill, c.Min.X, c.Max.X, low[0].Y, high[0].Y)
-	case len(low) == 1 || l.mixed && s.Mode == "live": // The series has no line.
-		for i := range low {
-			fillBox(c, fill, low[i].X-2.5, low[i].X+2.5, low[i].Y, high[i].Y)
-		}
-	default:
+	case !l.isMarksOnly(s):
 		slices.Reverse(high)
 		c.FillPolygon(fill, c.ClipPolygonXY(append(low, high...)))
 	}
@@ -308,7 +245,7 @@ func (l lineChart) drawLine(c draw.Canvas, s *figure.Series, at transform, ys sc
 	style := styleOf(s, l.systems).line
 	var line []vg.Point
 	for _, x := range s.Points {
-		if v := x.Values[0]; isFinite(v) && !isBound(v, ys) {
+		if v := x.Values[0]; isFinite(v) && (v.X > 0 || !ys.log) { // A logarithmic axis has no slope toward 0.
 			line = append(line, at(x.X, v.X))
 		}
 	}
@@ -324,12 +261,18 @@ func (l lineChart) drawLine(c draw.Canvas, s *figure.Series, at transform, ys sc
 
 // drawMarkers draws the markers of a series. The argument lane is the width over which the dots of single trials are
 // spread.
-func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, at transform, ys scale, lane vg.Length) {
+func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, place transform, ys scale, lane vg.Length) {
 	style := styleOf(s, l.systems)
 	c.Min.X, c.Max.X = c.Min.X-4, c.Max.X+4 // A marker at an end of the axis can be moved sideways.
-	for _, x := range s.Points {
+	for k, x := range s.Points {
+		at := func(x, y float64) vg.Point {
+			return place(x, y).Add(vg.Point{X: vg.Length(l.lanes[&s.Points[k]]) * lane})
+		}
 		v := x.Values[0]
 		centre := at(x.X, v.X)
+		if x.Band != nil && l.isMarksOnly(s) {
+			fillBox(c, style.bandFill(), centre.X-2.5, centre.X+2.5, at(x.X, x.Band[0]).Y, at(x.X, x.Band[1]).Y)
+		}
 		if s.Constant {
 			centre.X = c.Center().X
 		}
@@ -339,8 +282,7 @@ func (l lineChart) drawMarkers(c draw.Canvas, s *figure.Series, at transform, ys
 		case math.IsInf(v.X, 1): // More than half of the trials are censored.
 			centre.Y = c.Max.Y
 			if isInside(c, centre) {
-				c.StrokeLine2(draw.LineStyle{Color: style.line.Color, Width: 1}, centre.X, centre.Y-7, centre.X, centre.Y)
-				marker{style.line.Color, triangleUp, true}.draw(c, vg.Point{X: centre.X, Y: centre.Y - 2})
+				drawCensored(c, style.line.Color, centre)
 			}
 		case isBound(v, ys):
 			centre.Y = at(x.X, v.Interval.High).Y

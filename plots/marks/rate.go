@@ -120,12 +120,16 @@ func drawRates(p *chart, d *results.Data, cells []figure.Placed, trials trialCou
 			}
 			gridLines(false, true).Plot(c, pl)
 			markFaults(c, x, panels[i][0].faults)
-			for _, o := range panels[i] {
+			for _, o := range slices.SortedStableFunc(slices.Values(panels[i]), func(a, b rateSeries) int { return cmp.Compare(a.Cell.Mode, b.Cell.Mode) }) {
+				ink := styleOf(&o.Series, nil).line.Color
+				if o.Cell.Mode == "sim" && len(panels[i]) > 1 { // The simulated line is black, and lies on the live one.
+					ink = black
+				}
 				var line []vg.Point
 				for k, v := range o.values {
 					line = append(line, vg.Point{X: x(o.timeOf(k)), Y: y(v)})
 				}
-				strokeInside(c, rateLineStyle(styleOf(&o.Series, nil).line.Color, o.Cell.Mode == "live"), line)
+				strokeInside(c, rateLineStyle(ink, o.Cell.Mode == "live"), line)
 			}
 		}))
 		return pl
@@ -183,5 +187,5 @@ func rateLineStyle(c color.Color, live bool) draw.LineStyle {
 	if live {
 		return draw.LineStyle{Color: c, Width: 1.2}
 	}
-	return draw.LineStyle{Color: c, Width: 0.8, Dashes: []vg.Length{3, 1.5}}
+	return draw.LineStyle{Color: c, Width: 0.6, Dashes: []vg.Length{3, 1.5}}
 }

@@ -167,24 +167,23 @@ func (p *chart) drawRows(legend []legendEntry, drawLane func(c draw.Canvas, l la
 	}
 	g.row = height + axisHeight + 6
 	return p.toDrawing(&g, height*shrink+axisHeight+6, func(i int) *plot.Plot {
-		xs := p.valueScale(i).withPadding(0.02, 0.05)
+		xs := p.valueScale(i).withPadding(0.04, 0.05)
 		if phases {
 			xs = p.valueScale(i).withPadding(0, 0.21)
 		} else if xs.log {
-			xs = xs.withPadding(0.04, 0)
+			xs = xs.withPadding(0.02, 0)
 			xs.cutLow = xs.cutLow || !xs.zero // An interval can leave the panel.
 		}
 		pl := newPanel()
 		xs.applyTo(&pl.X, g.tileWidth()-labelWidth)
-		pl.Y.Min, pl.Y.Max = float64(-height-step/5), float64(step/5)
+		pl.Y.Min, pl.Y.Max = float64(-height), 0
 		pl.Y.Tick.Marker, pl.Y.Tick.Length, pl.Y.LineStyle.Width = plot.ConstantTicks(layouts[i].labels), 0, 0
-		pl.Add(gridLines(true, false), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
-			for _, border := range layouts[i].borders {
-				if !phases {
-					c.StrokeLine2(draw.LineStyle{Color: gridGrey, Width: 0.4}, c.Min.X, y(border), c.Max.X, y(border))
-				}
+			for k, borders := 1, layouts[i].borders; k < len(borders) && !phases; k += 2 { // Every second row is grey.
+				fillBox(c, paleGrey, c.Min.X, c.Max.X, y(borders[k]), y(borders[k-1]))
 			}
+			gridLines(true, false).Plot(c, pl)
 			for k, l := range of[i] {
 				drawLane(c, l, xs, func(v float64) vg.Point { return vg.Point{X: x(xs.position(v)), Y: y(layouts[i].centres[k])} })
 			}

@@ -11,6 +11,8 @@ import (
 	"gonum.org/v1/plot/font"
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
+
+	"raftzab/plots/figure"
 )
 
 // All marks lay out a figure with text of the size small. For another font_size, the figure is laid out
@@ -36,9 +38,13 @@ func (p *chart) grid(legend []legendEntry, xName, yName string, row vg.Length) g
 	g := gridOf(p.panelTitles(), legend, xName, yName, row)
 	width, _ := p.f.Size()
 	g.width = cmp.Or(vg.Length(width)*vg.Inch, g.width) / p.magnification()
+	g.firstKey = p.seriesEntries
 	p.legendAt = p.placeLegend(&g)
 	if n := len(g.titles); width > 0 && n == 2 {
 		g.columns = 2
+	}
+	if n := len(g.titles); n%3 == 0 && (p.f.Mark == figure.Line || p.f.Mark == figure.CDF) {
+		g.columns = 3
 	}
 	g.columns = max(1, min(g.columns, int(g.width/leastPanelWidth)))
 	g.rows = (len(g.titles) + g.columns - 1) / g.columns

@@ -33,8 +33,8 @@ var (
 	white     = color.RGBA{0xFF, 0xFF, 0xFF, 0xFF}
 	darkGrey  = catalog.DarkGrey
 	lightGrey = color.RGBA{0xD9, 0xD9, 0xD9, 0xFF}
-	gridGrey  = color.RGBA{0xE8, 0xE8, 0xE8, 0xFF}
-	paleGrey  = color.RGBA{0xF0, 0xF0, 0xF0, 0xFF}
+	gridGrey  = color.RGBA{0xE2, 0xE2, 0xE2, 0xFF}
+	paleGrey  = color.RGBA{0xF3, 0xF3, 0xF3, 0xFF}
 )
 
 // A seriesStyle defines how a series is drawn. Colour, dashes and marker each distinguish the series, so
@@ -42,6 +42,12 @@ var (
 type seriesStyle struct {
 	line   draw.LineStyle
 	marker marker
+}
+
+// bandFill returns the colour of the series' band. It is transparent, so that overlapping bands stay visible.
+func (s seriesStyle) bandFill() color.Color {
+	ink := s.line.Color.(color.RGBA)
+	return color.NRGBA{ink.R, ink.G, ink.B, 0x28}
 }
 
 // systemStyle returns the style that a built-in system has in every figure. It returns false for other systems.

@@ -162,7 +162,7 @@ func TestAFigureHasExactlyItsSizeAndFontSize(t *testing.T) {
 			continue
 		}
 		for _, legend := range []string{"top", "bottom", "right", "bottom right", "none"} {
-			f := mustDrawStyled(t, mark, fmt.Sprintf("legend = %q\n[style]\nwidth = \"column\"\nheight = \"9in\"\nfont_size = 9\nx_label = \"x\"", legend), makeLive(0))
+			f := mustDrawStyled(t, mark, fmt.Sprintf("legend = %q\n[style]\nwidth = \"column\"\nheight = \"9in\"\nfont_size = 9", legend), makeLive(0))
 			s := f.record()
 			if i := slices.IndexFunc(s.texts, func(x recordedText) bool { return x.size != 9 }); i >= 0 {
 				t.Errorf("%s: %+v", mark, s.texts[i])
@@ -218,7 +218,7 @@ func TestEndsOfAxesThatHideDataSaySo(t *testing.T) {
 
 func TestOrderRenameAndColorsSelectByValueOrLabel(t *testing.T) {
 	f := mustDrawStyled(t, figure.Dots, `order = ["1s-2s", "Zab"]
-rename = { Raft = "Mine", "timeout 150-300 ms" = "short" }
+rename = { Raft = "Mine", "Raft's timeout 150-300 ms" = "short" }
 [style]
 rename = { raft = "Shared", zab = "Z" }`)
 	var rows []string
@@ -226,7 +226,7 @@ rename = { raft = "Shared", zab = "Z" }`)
 		cells := strings.Split(line, ",")
 		rows = append(rows, cells[1]+" "+cells[3])
 	}
-	if want := []string{"Z timeout 1-2 s", "Z short", "Mine timeout 1-2 s", "Mine short"}; !slices.Equal(rows[1:], want) {
+	if want := []string{"Z Raft's timeout 1-2 s", "Z short", "Mine Raft's timeout 1-2 s", "Mine short"}; !slices.Equal(rows[1:], want) {
 		t.Errorf("%q, want %q", rows[1:], want)
 	}
 	f = mustDrawStyled(t, figure.CDF, "rename = { \"zab, 1s-2s\" = \"slow\" }\ncolors = { zab = \"#123\", \"1s-2s, zab\" = \"navy\" }")

@@ -147,7 +147,7 @@ func drawVisibility(p *chart, d *results.Data, cells []figure.Placed) (_ drawing
 	xLimits, yLimits := p.f.Limits()
 	p.reportHidden(xLimits, times)
 	p.reportHidden(yLimits, shares)
-	xs, ys, yName := scale{log: true, low: leftEdgeMS, high: 1.3 * last, zero: true}, scale{high: 1.02}, "share of reads that see the write"
+	xs, ys, yName := scale{log: true, low: leftEdgeMS, high: 1.6 * last, zero: true}, scale{high: 1.02}, "share of reads that see the write"
 	if p.f.XScale == "linear" || xLimits.Max != nil && *xLimits.Max <= 0 || xLimits.Min != nil && *xLimits.Min < 0 {
 		xs = scale{high: xs.high}
 	} else if xLimits.Min != nil && *xLimits.Min == 0 { // The axis already begins with 0.

@@ -1,0 +1,98 @@
+package marks
+
+import (
+	"image/color"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftzab/bench/metric"
+	"raftzab/bench/verdict"
+	"raftzab/internal/catalog"
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+// seriesWith returns a simulated series whose values are at the positions 1, 2, and so on.
+func seriesWith(system string, values ...float64) figure.Series {
+	s := figure.Series{System: system, Mode: "sim", Label: system}
+	for i, v := range values {
+		s.Points = append(s.Points, figure.Point{X: float64(i + 1), Values: []verdict.Value{{X: v}}})
+	}
+	return s
+}
+
+func TestAShareOfZeroIsAnUpperBoundWithoutEmptyDecades(t *testing.T) {
+	s := seriesWith("raft", 0, 0.1)
+	s.Points[0].Values[0].Interval, s.Points[0].Expected = &metric.Interval{High: 0.003}, new(1e-9)
+	p := newChart(&figure.Figure{Mark: figure.Line, YScale: "log"}, []figure.Panel{{Series: []figure.Series{s}}})
+	texts := styledFigure{drawing: drawLines(p, nil)}.texts()
+	if !slices.Contains(texts, "none seen: upper bound") || slices.Contains(texts, "0") || slices.Contains(texts, "0.0001") || !slices.Contains(texts, "0.001") {
+		t.Errorf("%q", texts)
+	}
+}
+
+func TestOnlyMarksThatOverlapAreMoved(t *testing.T) {
+	all := []figure.Series{seriesWith("raft", 10, 50), seriesWith("etcd", 90, 70), seriesWith("zab", 10, 100)}
+	l := newLineChart(newChart(&figure.Figure{Mark: figure.Line}, []figure.Panel{{Series: all}}))
+	if len(l.lanes) != 2 || l.lanes[&all[0].Points[0]] != -0.5 || l.lanes[&all[2].Points[0]] != 0.5 {
+		t.Error(l.lanes)
+	}
+}
+
+func TestPanelsShareAScaleUnlessTheirValuesAreFarApart(t *testing.T) {
+	for other, want := range map[float64]float64{40: 40, 4000: 20} {
+		panels := []figure.Panel{{Series: []figure.Series{seriesWith("raft", 10, 20)}}, {Series: []figure.Series{seriesWith("raft", other)}}}
+		if s := newChart(&figure.Figure{Mark: figure.Line}, panels).valueScale(0); s.high != want {
+			t.Errorf("beside %v the axis ends at %v, want %v", other, s.high, want)
+		}
+	}
+}
+
+func TestSeriesOfOneSystemHaveTheColourOfNoSystem(t *testing.T) {
+	for i := range 12 {
+		ink := styleOf(&figure.Series{System: "raft", Variant: i, Varied: true}, []string{"raft"}).line.Color
+		for _, s := range catalog.All() {
+			if ink == color.Color(s.Look.Color) {
+				t.Errorf("series %d has the colour of %s", i, s.Name)
+			}
+		}
+	}
+}
+
+// Server 1 leads, and is cut off with server 2 from window 10 on. All servers acknowledge writes in every window.
+func TestWritesSentWithoutAQuorumAreNotShownAsAcknowledgedAtOnce(t *testing.T) {
+	var p timelinePanel
+	mustDrawStyled(t, figure.Timeline, "", func(d *results.Data) {
+		for i := range d.Timeline {
+			if m := &d.Timeline[i]; m.Server > 2 && m.At >= 1000 {
+				m.Leader = 3
+			}
+		}
+		p = timelinePanel{Mode: "sim", System: d.Manifest.Cells[0].System, cell: &d.Manifest.Cells[0], width: 0.05}
+		p.load(d)
+	})
+	late := map[int]int{}
+	for k, row := range p.Moments {
+		for _, w := range row {
+			late[p.Servers[k]] += w.Fates[1] / 3
+		}
+	}
+	if want := map[int]int{1: 29, 2: 29, 3: 9, 4: 9, 5: 9}; !reflect.DeepEqual(late, want) {
+		t.Errorf("windows with late answers: %v, want %v", late, want)
+	}
+}
+
+func TestRateFiguresNameTheTargetsOfFaults(t *testing.T) {
+	settings := map[string]string{"warmup": "1s"}
+	for i, fault := range []string{"2s follower", "2s follower", "9s leader"} {
+		at, target, _ := strings.Cut(fault, " ")
+		prefix := "fault[" + formatCount(i) + "]."
+		settings[prefix+"kind"], settings[prefix+"at"], settings[prefix+"target"], settings[prefix+"for"] = "crash", "constant("+at+")", target, "3s"
+	}
+	got := describeFaults([]faultMark{{At: 1, Label: "crash crash"}, {At: 4, Label: "restart restart"}, {At: 6, Label: "pause"}, {At: 8, Label: "crash"}}, settings)
+	if want := []faultMark{{1, "crash: 2 followers", 3}, {6, "pause", 0}, {8, "crash: leader", 3}}; !slices.Equal(got, want) {
+		t.Errorf("%v, want %v", got, want)
+	}
+}
