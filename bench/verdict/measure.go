@@ -21,6 +21,8 @@ import (
 //	median(elect_ms)
 //	share(rounds > 1)
 //	median(where(outage_ms, rounds == 1)) / median(raft.outage_ms)
+//
+// The zero Measure has no value for any series.
 type Measure struct {
 	text    string
 	scope   Scope
@@ -52,7 +54,14 @@ type Value struct {
 // ErrAbsent means that no trial of a series has the measured value.
 var ErrAbsent = errors.New("not measured")
 
-// CompileMeasure compiles an expression. It rejects names that the scenario does not have.
+// An absentError is ErrAbsent with another text.
+type absentError string
+
+func (e absentError) Error() string { return string(e) }
+func (e absentError) Unwrap() error { return ErrAbsent }
+
+// CompileMeasure compiles an expression. It rejects names that the scenario does not have. If the expression
+// selects no cell, the error wraps ErrAbsent.
 func CompileMeasure(text string, s Scope) (*Measure, error) {
 	if len(s.Cells) == 0 {
 		return nil, errors.New("the scenario has no cell")
@@ -62,6 +71,9 @@ func CompileMeasure(text string, s Scope) (*Measure, error) {
 	var kind any
 	if err == nil {
 		kind, err = expr.Run(program, env)
+	}
+	if _, ok := errors.AsType[*missingError](err); ok {
+		return nil, absentError(explainError(err, text, s))
 	}
 	if err != nil {
 		return nil, errors.New(explainError(err, text, s))
@@ -99,6 +111,9 @@ func (m *Measure) Fits(column bool) error {
 
 // runProgram evaluates the expression for a series.
 func (m *Measure) runProgram(d *Data, s *Series, seed uint64) (any, error) {
+	if m.program == nil {
+		return nil, ErrAbsent
+	}
 	e := &evaluation{scope: m.scope, data: d, seed: seed, repeat: results.Bytes, series: s}
 	for _, x := range s.Settings {
 		if s.isCellKey(x.Key, m.scope) {

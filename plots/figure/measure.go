@@ -25,7 +25,9 @@ func (s *Source) measurer(f *Figure, texts []string) (m *measurer, err error) {
 	m = &measurer{s: s, measures: make([]*verdict.Measure, len(texts)), phases: f.Mark == Phases}
 	for i, text := range texts {
 		m.measures[i], err = verdict.CompileMeasure(text, s.scope)
-		if err != nil {
+		if errors.Is(err, verdict.ErrAbsent) { // command-line flags have excluded its cells
+			m.measures[i] = new(verdict.Measure)
+		} else if err != nil {
 			return nil, fmt.Errorf("figure %s: %s: %w", f.Name, text, err)
 		}
 	}
