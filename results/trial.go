@@ -154,6 +154,7 @@ type Trial struct {
 	CheckedOps     Number    `csv:"checked_ops" asked:"live" doc:"successful operations that these checks examined. Only in files of live trials"`
 	Roles          string    `csv:"roles" asked:"columns" is:"observed" doc:"the servers for which the numbers 1, 2, ... in groups stood, separated by spaces; of the last partition with a target"`
 	Declared       Number    `csv:"declared" asked:"declared" is:"observed" doc:"1 if the system is a [declared program](programs.md). Its columns on elections are empty, also in a censored trial"`
+	Installed      Number    `csv:"snapshots_installed" asked:"columns" is:"observed" summary:"42" label:"snapshots installed" doc:"snapshots that servers received from a leader and loaded, in the whole trial; empty without cluster.snapshot_entries"`
 }
 
 // NewTrial returns a row without measurements.

@@ -67,7 +67,8 @@ func serverConfig(system string, s *Settings, id NodeID) any {
 	case "etcd":
 		return etcdConfig(s.forNode(id))
 	case "hashicorp":
-		return hashicorpConfig(s, 1).Settings
+		cfg := hashicorpConfig(s, 1)
+		return fmt.Sprint(cfg.Settings, cfg.SnapshotEntries, cfg.Trailing)
 	case "etcd-server", "consul-server": // the settings that their processes read
 		return fmt.Sprint(s.Raft.ElectionTimeout, s.Raft.Heartbeat, isTrue(s.Raft.PreVote))
 	case "zookeeper", "mixed":

@@ -78,7 +78,7 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 	if h.cell.Mode == Live { // the safetyMeter checks live reads
 		m.stale.Strict = check.ModesOf()
 	}
-	if h.checks != nil {
+	if h.checks != nil && h.cell.System != "hashicorp" { // the lag is measured only in bench/sim
 		m.visible = check.NewVisibility(s.Cluster.Voters, s.Cluster.Observers)
 	}
 	m.resumed = make([]Time, s.Workload.Clients)

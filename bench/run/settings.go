@@ -55,7 +55,7 @@ type Cluster struct {
 	Behind          int      `toml:"behind" default:"0" least:"0" most:"15" doc:"number of followers, chosen at random in each trial, whose logs are shorter when the fault hits the leader, so that they cannot win; for raft and etcd"`
 	Absent          []NodeID `toml:"absent" json:",omitzero" example:"[4]" doc:"servers that are not running at first; a fault of kind start starts them. Fewer than half of the voters. Live: all servers are then started anew for each trial."`
 	Regions         []string `toml:"regions" json:",omitzero" example:"[\"us\", \"us\", \"eu\"]" doc:"region of each server, in the order of their numbers. Wherever a key names servers, it can then name a region, and figures have the regions' names. See [Scenarios](../scenarios.md#your-own-network)."`
-	SnapshotEntries int      `toml:"snapshot_entries" json:",omitzero" default:"0" least:"0" doc:"number of entries between two snapshots of a server's state; the log before a snapshot can be removed; 0: no snapshots; for raft and zab"`
+	SnapshotEntries int      `toml:"snapshot_entries" json:",omitzero" default:"0" least:"0" doc:"number of entries between two snapshots of a server's state; the log before a snapshot can be removed; 0: no snapshots; for raft, zab and hashicorp"`
 }
 
 // Network describes the links between servers. In live runs it configures the software switch, which acts on
@@ -125,7 +125,7 @@ type Raft struct {
 	Window           int      `toml:"window" json:",omitzero" least:"1" doc:"maximum number of AppendEntries with entries under way to one server; for raft and etcd; default: 64, for etcd 512 as in the product"`
 	MaxEntries       int      `toml:"max_entries" json:",omitzero" least:"1" doc:"maximum number of entries in one AppendEntries, which for raft also ends at 32 KiB; for raft and hashicorp; default: 1024, for hashicorp 64 as in the product"`
 	ChunkSize        int      `toml:"chunk_size" json:",omitzero" least:"1" doc:"maximum number of snapshot bytes in one message; for raft; default: 65536"`
-	Trailing         *int     `toml:"trailing" json:",omitzero" least:"0" doc:"number of entries from before a snapshot that the log keeps, and more while a follower needs them; for raft; default: 1024"`
+	Trailing         *int     `toml:"trailing" json:",omitzero" least:"0" doc:"number of entries from before a snapshot that the log keeps; for raft and hashicorp. Raft keeps more while a follower needs them. Hashicorp counts from the end of its log. Default: 1024, for hashicorp 10240 as in the product."`
 }
 
 // Zab holds the timeouts and options of the Zab systems, in ZooKeeper's terms.
@@ -208,7 +208,7 @@ type FaultSpec struct {
 	Fail      bool                 `toml:"fail" json:",omitzero" doc:"for disk: the next fsync fails, and the process ends as in a crash"`
 	Skew      Duration             `toml:"skew" json:",omitzero" doc:"for clock: the clock jumps forward by this time"`
 	Back      Duration             `toml:"back" json:",omitzero" doc:"for clock: the clock is set back by this time. Servers never see a time before the last one, so for them it stands still that long, and their timeouts last longer."`
-	EmptyDisk bool                 `toml:"empty_disk" json:",omitzero" doc:"for restart, and for crash and power-off with for: the server starts again with an empty disk. A voter that has forgotten its votes can cost committed data. In Raft only the next leader sends it the old entries again, because the present one counts on them; for simulated raft and zab."`
+	EmptyDisk bool                 `toml:"empty_disk" json:",omitzero" doc:"for restart, and for crash and power-off with for: the server starts again with an empty disk. A voter that has forgotten its votes can cost committed data. In Raft only the next leader sends it the old entries again, because the present one counts on them; for simulated raft, zab and hashicorp."`
 	Drift     float64              `toml:"drift" json:",omitzero" example:"0.01" doc:"for clock: from then on the clock runs at 1 + drift times the normal speed; between -1 and 1"`
 }
 

@@ -5,6 +5,7 @@ package run
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"raftzab/bench"
 	"raftzab/bench/baseline/hashicorp"
 	"raftzab/bench/baseline/hashicorpnode"
+	"raftzab/bench/check"
 	"raftzab/bench/trace"
 	"raftzab/internal/limit"
 	"raftzab/results"
@@ -23,26 +25,23 @@ import (
 var hashicorpSystem = &System{
 	notes: hashicorpNotes,
 	liveSupport: liveSupport{boot: bootNodes, serve: serveHashicorp, wantSettings: hashicorpWantSettings,
-		liveNotes: func(s *Settings) []string { return withPreVoteNote(s, hashicorpnode.Notes) }},
+		liveNotes: func(s *Settings) []string { return hashicorpNotesOn(s, hashicorpnode.Notes) }},
 	lacks: hashicorpLacks, ignores: hashicorpIgnores, check: checkHashicorp, complete: completeHashicorp, open: newHashicorpWorker,
 }
 
 func init() { register("hashicorp", hashicorpSystem) }
 
 var hashicorpLacks = map[string]string{
-	"cluster.observers":        noObservers,
-	"cluster.snapshot_entries": noSnapshots,
-	"network.channel":          noDatagrams,
-	"node":                     noNodes,
-	"raft.check_quorum":        "its leaders always step down without a majority, and its servers always refuse votes while they have a leader",
-	"raft.disconnect_timeout":  noWatching,
-	"raft.clock_drift":         "it has no lease reads here",
-	"raft.backtrack":           "it has its own method to find the end of a follower's log",
-	"raft.window":              "it has at most two AppendEntries in flight to a server",
-	"raft.chunk_size":          noSnapshots,
-	"raft.trailing":            noSnapshots,
-	"fault.fail":               "its disks do not fail here",
-	"fault.empty_disk":         "its servers keep their disks here",
+	"cluster.observers":       noObservers,
+	"network.channel":         noDatagrams,
+	"node":                    noNodes,
+	"raft.check_quorum":       "its leaders always step down without a majority, and its servers always refuse votes while they have a leader",
+	"raft.disconnect_timeout": noWatching,
+	"raft.clock_drift":        "it has no lease reads here",
+	"raft.backtrack":          "it has its own method to find the end of a follower's log",
+	"raft.window":             "it has at most two AppendEntries in flight to a server",
+	"raft.chunk_size":         "it sends a snapshot as one stream",
+	"fault.fail":              "its disks do not fail here",
 }
 
 var hashicorpIgnores = map[string]string{
@@ -50,17 +49,22 @@ var hashicorpIgnores = map[string]string{
 	"raft.commit_notice": "it tells followers of a commit with the next AppendEntries, and after 50 to 100 ms at the latest",
 }
 
-func hashicorpNotes(s *Settings) []string { return withPreVoteNote(s, hashicorp.Notes) }
+func hashicorpNotes(s *Settings) []string { return hashicorpNotesOn(s, hashicorp.Notes) }
 
-// withPreVoteNote returns the given notes on hashicorp/raft. The first note says that pre-vote is on, so
-// withPreVoteNote corrects it if the scenario turns pre-vote off.
-func withPreVoteNote(s *Settings, notes []string) []string {
-	if s.Raft.PreVote == nil || *s.Raft.PreVote {
+// hashicorpNotesOn adapts notes on hashicorp/raft to a scenario. The given notes assume that pre-vote is on
+// and that there are no snapshots.
+func hashicorpNotesOn(s *Settings, notes []string) []string {
+	notes = slices.Clone(notes)
+	if s.Raft.PreVote != nil && !*s.Raft.PreVote {
+		notes[0] = strings.Replace(notes[0], "pre-vote is on", "pre-vote is off, which it is not in the product", 1)
+	}
+	if s.Cluster.SnapshotEntries == 0 {
 		return notes
 	}
-	notes = slices.Clone(notes)
-	notes[0] = strings.Replace(notes[0], "pre-vote is on", "pre-vote is off, which it is not in the product", 1)
-	return notes
+	for i := range notes {
+		notes[i] = strings.TrimSuffix(notes[i], "; no snapshots")
+	}
+	return append(notes, "a server checks every 100 to 200 ms whether a snapshot is due; the product's default is every 2 to 4 minutes")
 }
 
 // checkHashicorp returns the settings that hashicorp/raft does not accept. The library draws timeouts from T
@@ -98,6 +102,10 @@ func hashicorpConfig(s *Settings, seed uint64) hashicorp.Config {
 		cfg.PreVote = *x.PreVote
 	}
 	cfg.MaxEntries = cmp.Or(x.MaxEntries, cfg.MaxEntries)
+	cfg.SnapshotEntries = s.Cluster.SnapshotEntries
+	if x.Trailing != nil {
+		cfg.Trailing = *x.Trailing
+	}
 	cfg.Network, cfg.Fsync, cfg.Seed = networkConfig(s), s.Disk.Fsync, seed
 	return cfg
 }
@@ -105,6 +113,9 @@ func hashicorpConfig(s *Settings, seed uint64) hashicorp.Config {
 func completeHashicorp(x *Settings) {
 	cfg := hashicorpConfig(x, 0)
 	x.Raft.PreVote, x.Raft.CheckQuorum, x.Raft.MaxEntries = new(cfg.PreVote), new(true), cfg.MaxEntries
+	if cfg.SnapshotEntries > 0 {
+		x.Raft.Trailing = new(cfg.Trailing)
+	}
 }
 
 func hashicorpWantSettings(s *Settings) map[string]string {
@@ -114,17 +125,20 @@ func hashicorpWantSettings(s *Settings) map[string]string {
 
 func serveHashicorp(p *Process) error {
 	x := hashicorpnode.Default()
-	x.Library = hashicorpConfig(&p.Scenario, 0).Settings
+	cfg := hashicorpConfig(&p.Scenario, 0)
+	x.Library, x.Trailing = cfg.Settings, cfg.Trailing
 	x.ID, x.Peers, x.Clients, x.Dir, x.Start, x.Images = p.ID, p.Peers, p.Clients, p.Dir, p.Start, p.Images
 	return hashicorpnode.Serve(context.Background(), hashicorpnode.Config{Settings: x, Log: os.Stderr,
 		Commands: os.NewFile(commandsFD, "commands"), Happenings: os.NewFile(eventsFD, "happenings")})
 }
 
 // newHashicorpWorker returns a worker for simulated hashicorp/raft. Each trial runs in its own synctest
-// bubble, in virtual time.
+// bubble, in virtual time. The checks see what the state machines apply and what clients get.
 func newHashicorpWorker(ctx context.Context, cell *Cell, _ func(*trace.Event)) (worker, error) {
 	w := &hashicorpWorker{guard: guard{ctx: ctx, cell: cell}, cfg: hashicorpConfig(&cell.Settings, cell.Seed)}
-	w.handler = trialHandler{cell: cell, failover: failoverMeter{protocol: "raft", voters: cell.Settings.Cluster.Voters, isElectionMessage: hashicorp.ElectionKind}}
+	checks := check.New(cell.Settings.Cluster.Voters, check.Other)
+	w.cfg.Witness = checks
+	w.handler = trialHandler{cell: cell, checks: checks, failover: failoverMeter{protocol: "raft", voters: cell.Settings.Cluster.Voters, isElectionMessage: hashicorp.ElectionKind}}
 	w.cfg.Sent = func(_ Time, from, to NodeID, kind uint8, size int) { w.handler.onSent(from, to, kind, size) }
 	w.cfg.Check = func(now Time, steps uint64) error { return w.guard.check(now, steps*limit.EventsPerLibraryStep) }
 	return w, w.cfg.Validate()
@@ -147,7 +161,17 @@ func (w *hashicorpWorker) runPass(trial int, probed bool) (row results.Trial, ch
 		h.resetSequences()
 		return h.run(w.guard.ctx)
 	})
-	return h.resultRow(), 0, h.newReadViolation(trial, probed), err
+	row, violation = h.resultRow(), h.newReadViolation(trial, probed)
+	if errors.Is(err, hashicorp.ErrPanic) {
+		violation, err = &Violation{h.cell, trial, probed, err.Error()}, nil
+	}
+	if v := h.checks.Violation(); v != nil { // a later panic is only a consequence
+		violation = &Violation{h.cell, trial, probed, v.Error()}
+	}
+	if violation != nil {
+		row.Outcome = results.Violated
+	}
+	return row, 0, violation, err
 }
 
 func (w *hashicorpWorker) clientRows(row *results.Trial) TrialResult {

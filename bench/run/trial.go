@@ -24,7 +24,7 @@ type trialHandler struct {
 	sys           bench.System
 	poster        poster            // the system as a poster, or nil if it is not one
 	request       bench.Request     // the request that was sent last
-	checks        *check.Invariants // nil if the system does not expose its replicas
+	checks        *check.Invariants // nil in live trials
 	failover      failoverMeter
 	cause         causeTracker
 	probes        prober
@@ -35,6 +35,7 @@ type trialHandler struct {
 	figure16      *figure16Setup // nil unless Settings.Staged is true
 	availability  availabilityMeter
 	join          joinMeter
+	snapshots     snapshotMeter
 	timers        timerMeter
 	splitBrain    splitBrainMeter
 	recovery      recoveryMeter
@@ -69,6 +70,7 @@ func (h *trialHandler) prepare(sys bench.System, trial int, probed bool, base Ti
 	h.availability.reset(s)
 	h.availability.countLevel = h.availability.countLevel && !h.join.unsupported
 	h.join.reset(s, probed)
+	h.snapshots.reset(s)
 	h.timers.reset(s)
 	h.requests.reset(s, h.failover.protocol, probed)
 	h.splitBrain.reset(s, probed)
@@ -261,6 +263,9 @@ func (h *trialHandler) Listen() protocols.EventSet {
 	if h.join.enabled {
 		events |= joinEvents
 	}
+	if h.snapshots.enabled {
+		events |= snapshotEvents
+	}
 	if h.timers.enabled {
 		events |= timerEvents
 	}
@@ -286,6 +291,7 @@ func (h *trialHandler) Observe(now Time, node NodeID, e protocols.Event) {
 	if int(node) <= h.failover.voters {
 		h.availability.observe(now, &e)
 	}
+	h.snapshots.observe(&e)
 	h.timers.observe(now, node, &e)
 	h.recovery.observe(node, &e)
 	if h.join.begun {

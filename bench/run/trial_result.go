@@ -79,6 +79,7 @@ func (h *trialHandler) resultRow() results.Trial {
 	}
 	h.availability.report(&row)
 	h.join.report(&row)
+	h.snapshots.report(&row)
 	h.timers.report(&row)
 	h.splitBrain.report(&row)
 	h.recovery.report(&row, !h.hidesMessages)

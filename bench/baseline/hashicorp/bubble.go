@@ -1,11 +1,15 @@
 package hashicorp
 
 import (
+	"errors"
 	"fmt"
 	"runtime/debug"
 	"testing"
 	"testing/synctest"
 )
+
+// errLeak means that goroutines were blocked forever when a trial ended.
+var errLeak = errors.New("hashicorp: goroutines are left")
 
 // runInBubble runs f in a synctest bubble, which is a group of goroutines with its own virtual clock. It
 // returns when f and all goroutines started by f have ended. It returns an error if f panics or leaks a
@@ -16,8 +20,12 @@ import (
 // to f. Importing package testing registers no flags, because a plain binary never calls testing.Init.
 // TestBubbleOutsideTests fails if a Go release stops accepting a zero testing.T.
 func runInBubble(f func()) (err error) {
+	returned := false
 	defer func() {
-		if p := recover(); p != nil { // synctest panics on a deadlock
+		switch p := recover(); { // synctest panics on a deadlock
+		case p != nil && returned:
+			err = fmt.Errorf("%w: %v", errLeak, p)
+		case p != nil:
 			err = fmt.Errorf("hashicorp: virtual time: %v", p)
 		}
 	}()
@@ -28,6 +36,7 @@ func runInBubble(f func()) (err error) {
 			}
 		}()
 		f()
+		returned = true
 	})
 	return err
 }

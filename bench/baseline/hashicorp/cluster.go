@@ -37,6 +37,9 @@ type Cluster struct {
 	listen        protocols.EventSet
 	notifications []notification
 	wakeup        chan struct{} // wakes the goroutine of Run
+	panicked      error         // the first panic of the library; see store.GetLog
+
+	mayLeak []*incarnation // processes that were asked for several leadership transfers; see Trial
 }
 
 // A clientConn identifies a client's connection to a node. Cluster.conns counts how often each connection was
@@ -57,14 +60,15 @@ type clientMessage struct {
 }
 
 // A notification is an item that a node queues for the goroutine of Run. It holds a sent message, the reply
-// to a write, or an event.
+// to a write, a call of the witness, or an event.
 type notification struct {
-	at    Time
-	node  NodeID
-	event protocols.Event
-	sent  *sentMessage
-	reply *bench.Reply
-	conn  uint32
+	at      Time
+	node    NodeID
+	event   protocols.Event
+	sent    *sentMessage
+	reply   *bench.Reply
+	conn    uint32
+	witness func(w bench.Witness, at Time)
 }
 
 type sentMessage struct {
@@ -80,11 +84,21 @@ func Trial(cfg Config, run func(bench.System) error) error {
 		return err
 	}
 	var runErr error
+	var c *Cluster
 	bubbleErr := runInBubble(func() {
-		c := newCluster(cfg)
+		c = newCluster(cfg)
 		defer c.Close()
 		runErr = run(c)
 	})
+	if errors.Is(bubbleErr, errLeak) && len(c.mayLeak) > 0 {
+		// A second leadership transfer can block two of the library's goroutines forever, even after Shutdown
+		// (hashicorp/raft issue 696). The trial is valid. The goroutines must not keep its memory alive.
+		for _, inc := range c.mayLeak {
+			*inc.store, *inc.trans = store{}, transport{}
+			*inc = incarnation{}
+		}
+		return runErr
+	}
 	return errors.Join(bubbleErr, runErr)
 }
 
@@ -97,10 +111,9 @@ func newCluster(cfg Config) *Cluster {
 	c.clients = clientconn.New(&c.cfg.Network, func(at Time, r bench.Reply) {
 		c.schedule(clientMessage{at: at, conn: c.conns[clientConn{r.ID.Session, r.Node}], node: r.Node, reply: r})
 	})
-	members := cfg.initialMembers()
 	for id := NodeID(1); int(id) <= n; id++ {
 		c.nodes[id] = &node{c: c, id: id, fsync: cfg.Fsync, diskRand: random.Stream(cfg.Seed, cfg.Trial, random.Disk, uint64(id))}
-		c.nodes[id].bootstrap(members)
+		c.nodes[id].bootstrap()
 		for to := NodeID(1); int(to) <= n; to++ {
 			l := c.link(id, to)
 			l.from, l.to = id, to
@@ -141,6 +154,9 @@ func (c *Cluster) Run(h bench.Handler, until Time) error {
 		}
 		if c.dispatch() {
 			continue
+		}
+		if c.panicked != nil {
+			return c.panicked
 		}
 		now := c.now()
 		nextPacket, stepped := c.stepNetwork(now)
@@ -191,6 +207,8 @@ func (c *Cluster) dispatch() bool {
 			c.cfg.Sent(note.at, note.node, note.sent.to, note.sent.kind, note.sent.size)
 		case note.reply != nil:
 			c.sendReply(note.conn, *note.reply)
+		case note.witness != nil:
+			note.witness(c.cfg.Witness, note.at)
 		default:
 			c.handler.Observe(note.at, note.node, note.event)
 		}
@@ -216,7 +234,7 @@ func (c *Cluster) signal() {
 // because Run handles all notifications in order when it next wakes.
 func (c *Cluster) recordSent(from, to NodeID, kind uint8, content any) {
 	if c.cfg.Sent != nil {
-		c.notifications = append(c.notifications, notification{at: c.now(), node: from, sent: &sentMessage{to, kind, wireSize(content)}})
+		c.notifications = append(c.notifications, notification{at: c.now(), node: from, sent: &sentMessage{to, kind, wireSize(content) + snapshotSize(content)}})
 	}
 }
 
@@ -324,7 +342,9 @@ func (c *Cluster) Status(id NodeID) (protocols.Status, bool) {
 	if n.current == nil {
 		return protocols.Status{}, false
 	}
-	return n.current.watch.Status((&store{n.store, n.current}).entryID), true
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return n.current.watch.Status(n.entryID), true
 }
 
 // SupportsRead reports whether m is ReadLocal or ReadLeader.
@@ -339,6 +359,9 @@ func (c *Cluster) Close() error {
 		if n.current != nil {
 			n.kill(true)
 		}
+	}
+	if len(c.mayLeak) > 0 {
+		time.Sleep(time.Hour) // a leaked goroutine would keep the pending timers alive, and they refer to c
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
 
+	"raftzab/bench"
 	"raftzab/bench/network"
 	"raftzab/bench/random"
 	"raftzab/protocols"
@@ -47,6 +48,13 @@ type Config struct {
 	Seed    uint64
 	Trial   int
 
+	SnapshotEntries int // number of entries between snapshots; 0 turns snapshots off
+	Trailing        int // number of entries that the log keeps after compaction
+
+	// Witness is optional. Only its methods Booted and Delivered are called, in the handler's goroutine.
+	// Delivered gets the commands of clients, but not the library's own entries.
+	Witness bench.Witness
+
 	// Sent is an optional callback. It is called for each message between nodes, in the order of sending. It
 	// runs in the handler's goroutine.
 	Sent func(now Time, from, to NodeID, kind uint8, size int)
@@ -60,7 +68,7 @@ type Config struct {
 // and disk.
 func Default() Config {
 	d := raft.DefaultConfig()
-	return Config{Settings: Settings{
+	return Config{Trailing: int(d.TrailingLogs), Settings: Settings{
 		HeartbeatTimeout: Time(d.HeartbeatTimeout),
 		ElectionTimeout:  Time(d.ElectionTimeout),
 		LeaderLease:      Time(d.LeaderLeaseTimeout),
@@ -79,6 +87,9 @@ func (c Config) Validate() error {
 	}
 	if c.Network.Nodes != c.Voters {
 		problems = append(problems, fmt.Errorf("hashicorp: a network of %d nodes for %d voters", c.Network.Nodes, c.Voters))
+	}
+	if c.SnapshotEntries < 0 || c.Trailing < 0 {
+		problems = append(problems, fmt.Errorf("hashicorp: %d entries between snapshots, and %d trailing entries; neither may be negative", c.SnapshotEntries, c.Trailing))
 	}
 	return errors.Join(append(problems, c.Settings.Validate())...)
 }
@@ -109,6 +120,17 @@ func (s Settings) Library(id NodeID) *raft.Config {
 	l.NoLegacyTelemetry = true
 	l.Logger = hclog.NewNullLogger()
 	return l
+}
+
+// EnableSnapshots makes a server take a snapshot after the given number of entries, unless that number is 0.
+// The log then keeps its last trailing entries.
+func EnableSnapshots(l *raft.Config, entries, trailing int) {
+	l.TrailingLogs = uint64(trailing)
+	if entries > 0 {
+		// The library checks the threshold after a random wait of one to two times SnapshotInterval. The
+		// interval is shortened, because the default of two minutes is longer than most trials.
+		l.SnapshotThreshold, l.SnapshotInterval = uint64(entries), 100*time.Millisecond
+	}
 }
 
 // initialMembers returns the Raft configuration for the first entry of every log.

@@ -8,9 +8,13 @@
 //
 //	cluster.go    Run, clients and Status, all in the handler's goroutine
 //	inject.go     faults and links
-//	node.go       start and stop of a server, and its state machine
+//	node.go       start and stop of a server
+//	machine.go    the state machine, and what it reports to the witness
 //	watch.go      events and status, derived from the library's observations
 //	store.go      log and stable store with fsync
+//	log.go        the entries on the disk
+//	snapshot.go   snapshots on the disk
+//	download.go   snapshots on the network
 //	pipeline.go   pipelined AppendEntries
 //	transport.go  RPCs
 //	connection.go TCP connections and their pool
@@ -24,7 +28,7 @@
 // Package hashicorpnode runs the same library as a process, in real time. It uses the settings, events and
 // replies defined here.
 //
-// The library does not expose its disk writes, so a Witness cannot check its safety.
+// A Witness sees what the state machines apply and which snapshots they load, but not the logs and votes.
 package hashicorp
 
 // Notes lists how this system differs from the others, by design or in the way it is run. The notes help

@@ -35,6 +35,9 @@ func (c *Cluster) Inject(f fault.Fault) error {
 	case fault.Restart:
 		for _, id := range f.Nodes {
 			if n := c.nodes[id]; n.current == nil {
+				if f.Empty {
+					n.bootstrap()
+				}
 				if err := n.boot(); err != nil {
 					return fmt.Errorf("hashicorp: restart of node %d: %w", id, err)
 				}
@@ -95,6 +98,10 @@ func (c *Cluster) transfer(to NodeID) {
 	for _, n := range c.nodes[1:] {
 		if n.current != nil && n.id != to && n.current.watch.Raft.State() == raft.Leader {
 			n.current.watch.Raft.LeadershipTransferToServer(ServerID(to), addressOf(to))
+			n.current.transfers++
+			if n.current.transfers == 2 {
+				c.mayLeak = append(c.mayLeak, n.current)
+			}
 		}
 	}
 }

@@ -1,12 +1,11 @@
 package hashicorp
 
 import (
-	"errors"
-	"io"
 	"math/rand/v2"
 
 	"github.com/hashicorp/raft"
 
+	"raftzab/bench"
 	"raftzab/bench/kv"
 	"raftzab/bench/random"
 	"raftzab/protocols"
@@ -16,12 +15,16 @@ import (
 type node struct {
 	c            *Cluster
 	id           NodeID
-	store        *raft.InmemStore // contents of the disk
+	store        *raft.InmemStore // term and vote on the disk
+	log          *entryLog
 	diskRand     *rand.Rand
 	fsync        random.Distribution
 	incarnations uint32
 	current      *incarnation // the running process; nil while the node is down
 	poweredOff   bool         // the machine is off, so not even its kernel answers
+
+	snapshots      []snapshot // durable snapshots, the newest first
+	snapshotsBegun int
 }
 
 // An incarnation is one run of a node's process, from start to crash. It also implements raft.FSM.
@@ -30,18 +33,24 @@ type incarnation struct {
 	number  uint32 // 1 for the node's first start, 2 for the second, and so on
 	watch   Watch
 	trans   *transport
+	store   *store
 	kv      kv.Store
 	done    chan struct{} // closed when the process stops
 	stopped bool
 	writes  []*pendingWrite
+
+	transfers int // number of leadership transfers that were requested
+
+	// The field lastRead is the image of the snapshotReader that was read last. It needs no lock, because the
+	// library's main goroutine waits while a snapshot is received or restored.
+	lastRead *kv.Image
 }
 
 // bootstrap creates the disk of a new server. The first log entry lists the members.
-func (n *node) bootstrap(members raft.Configuration) {
-	n.store = raft.NewInmemStore()
-	// The in-memory store never fails.
-	_ = n.store.SetUint64([]byte(KeyTerm), 1)
-	_ = n.store.StoreLog(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(members)})
+func (n *node) bootstrap() {
+	n.store, n.log, n.snapshots = raft.NewInmemStore(), new(entryLog), nil
+	_ = n.store.SetUint64([]byte(KeyTerm), 1) // never fails
+	n.log.put(&raft.Log{Index: 1, Term: 1, Type: raft.LogConfiguration, Data: raft.EncodeConfiguration(n.c.cfg.initialMembers())})
 }
 
 // boot starts or restarts the node's process.
@@ -50,8 +59,13 @@ func (n *node) boot() error {
 	inc := &incarnation{n: n, number: n.incarnations, done: make(chan struct{})}
 	inc.watch.Emit = inc.emit
 	inc.trans = newTransport(inc)
-	s := &store{n.store, inc}
-	r, err := raft.NewRaft(n.c.cfg.Library(n.id), inc, s, s, raft.NewInmemSnapshotStore(), inc.trans)
+	inc.store = &store{n.store, n.log, inc}
+	n.c.mu.Lock()
+	inc.report(func(w bench.Witness, at Time) { w.Booted(at, n.id, protocols.Recovered{}) }) // Restore reports the snapshot
+	n.c.mu.Unlock()
+	cfg := n.c.cfg.Library(n.id)
+	EnableSnapshots(cfg, n.c.cfg.SnapshotEntries, n.c.cfg.Trailing)
+	r, err := raft.NewRaft(cfg, inc, inc.store, inc.store, snapshotStore{inc}, inc.trans)
 	if err != nil {
 		return err
 	}
@@ -116,21 +130,3 @@ func (inc *incarnation) wakeIfActivating() {
 		inc.n.c.signal()
 	}
 }
-
-// Apply applies an entry to the state machine and returns the resulting version.
-func (inc *incarnation) Apply(e *raft.Log) any {
-	inc.n.c.mu.Lock()
-	defer inc.n.c.mu.Unlock()
-	ent := protocols.Entry{ID: protocols.EntryID{Epoch: e.Term, Index: e.Index}, Command: decode(e.Data)}
-	version := inc.kv.Apply(ent)
-	inc.emit(protocols.Event{Kind: protocols.Applied, At: ent.ID, ID: ent.Command.ID})
-	return version
-}
-
-var errSnapshot = errors.New("hashicorp: snapshots are not taken")
-
-// Snapshot is never called, because the snapshot threshold is never reached.
-func (inc *incarnation) Snapshot() (raft.FSMSnapshot, error) { return nil, errSnapshot }
-
-// Restore is never called.
-func (inc *incarnation) Restore(io.ReadCloser) error { return errSnapshot }

@@ -57,7 +57,7 @@ func (p *pipeline) AppendEntries(request *raft.AppendEntriesRequest, response *r
 		c.mu.Unlock()
 		return nil, errReset
 	}
-	k := &call{t: p.t, to: p.to, conn: p.conn, done: make(chan callResult, 1), pipeline: p, served: make(chan struct{})}
+	k := &call{t: p.t, to: p.to, conn: p.conn, timeout: c.cfg.RPCTimeout, done: make(chan callResult, 1), pipeline: p, served: make(chan struct{})}
 	if p.last != nil {
 		k.previousServed = p.last.served
 	}

@@ -2,6 +2,9 @@ package hashicorp
 
 import (
 	"errors"
+	"fmt"
+	"runtime"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -22,7 +25,8 @@ var errStopped = errors.New("hashicorp: this life is over")
 // A store gives one run of a node's process access to the node's disk. Reads take no time. Writes are
 // synchronous and take one fsync, as in HashiCorp's own store.
 type store struct {
-	*raft.InmemStore // survives restarts
+	raft.StableStore           // term and vote; survives restarts
+	log              *entryLog // survives restarts
 	inc              *incarnation
 }
 
@@ -95,18 +99,59 @@ func (inc *incarnation) removeWrite(w *pendingWrite) {
 // continue with entries that it cannot read back.
 func (s *store) StoreLogs(logs []*raft.Log) error {
 	return s.write(func() {
-		_ = s.InmemStore.StoreLogs(logs) // never fails
+		s.log.put(logs...)
 		s.inc.wakeIfActivating()
 	})
 }
 
 func (s *store) StoreLog(log *raft.Log) error { return s.StoreLogs([]*raft.Log{log}) }
 
+// DeleteRange removes entries that conflict with a new leader, or entries that a snapshot covers.
 func (s *store) DeleteRange(from, to uint64) error {
 	return s.write(func() {
-		_ = s.InmemStore.DeleteRange(from, to) // never fails
-		s.inc.emit(protocols.Event{Kind: protocols.LogTruncated, At: s.entryID(from - 1)})
+		s.log.remove(from, to)
+		if n := s.inc.n; to > n.lastSnapshot().Index {
+			s.inc.emit(protocols.Event{Kind: protocols.LogTruncated, At: n.entryID(from - 1)})
+		}
 	})
+}
+
+func (s *store) FirstIndex() (uint64, error) {
+	first, _ := s.log.bounds()
+	return first, nil
+}
+
+func (s *store) LastIndex() (uint64, error) {
+	_, last := s.log.bounds()
+	return last, nil
+}
+
+// ErrPanic is wrapped by the error of Run if the library would have ended its process with a panic.
+var ErrPanic = errors.New("hashicorp/raft panics")
+
+// GetLog reads an entry. The library's function processLogs panics if a committed entry is missing. That
+// panic would end this program with all its trials. So GetLog ends the library's goroutine instead, and Run
+// returns an error.
+func (s *store) GetLog(index uint64, log *raft.Log) error {
+	if e := s.log.get(index); e != nil {
+		*log = *e
+		return nil
+	}
+	if pc, _, _, ok := runtime.Caller(1); ok && strings.HasSuffix(runtime.FuncForPC(pc).Name(), ".processLogs") {
+		s.reportPanic(index)
+		runtime.Goexit()
+	}
+	return raft.ErrLogNotFound
+}
+
+func (s *store) reportPanic(index uint64) {
+	c := s.inc.n.c
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.panicked == nil && !s.inc.stopped {
+		c.panicked = fmt.Errorf("%w at %v on node %d: it must apply entry %d, which is not in its log", ErrPanic, time.Duration(c.now()), s.inc.n.id, index)
+		c.signal()
+	}
 }
 
 // SetUint64 stores the current term or the term of the vote. It returns nil even after a crash, because the
@@ -117,14 +162,14 @@ func (s *store) SetUint64(key []byte, value uint64) error {
 		s.inc.watch.Enters(value)
 		s.inc.n.c.mu.Unlock()
 	}
-	_ = s.write(func() { _ = s.InmemStore.SetUint64(key, value) })
+	_ = s.write(func() { _ = s.StableStore.SetUint64(key, value) })
 	return nil
 }
 
 // Set stores the candidate that this server votes for. This is the last step of casting a vote.
 func (s *store) Set(key, value []byte) error {
 	_ = s.write(func() {
-		_ = s.InmemStore.Set(key, value)
+		_ = s.StableStore.Set(key, value)
 		if string(key) == KeyCandidate {
 			term, _ := s.GetUint64([]byte(KeyVoteTerm))
 			s.inc.emit(protocols.Event{Kind: protocols.VoteCast, Peer: Number(value), Epoch: term})
@@ -133,11 +178,14 @@ func (s *store) Set(key, value []byte) error {
 	return nil
 }
 
-// entryID returns the ID of the entry at index, or zero if there is no such entry.
-func (s *store) entryID(index uint64) protocols.EntryID {
-	var e raft.Log
-	if index == 0 || s.GetLog(index, &e) != nil {
-		return protocols.EntryID{}
+// entryID returns the ID of the entry at index, or zero if there is no such entry. If the newest snapshot
+// covers the index, entryID returns the snapshot's position. The caller must hold Cluster.mu.
+func (n *node) entryID(index uint64) protocols.EntryID {
+	if at := n.lastSnapshot(); index <= at.Index {
+		return at
 	}
-	return protocols.EntryID{Epoch: e.Term, Index: index}
+	if e := n.log.get(index); e != nil {
+		return protocols.EntryID{Epoch: e.Term, Index: index}
+	}
+	return protocols.EntryID{}
 }

@@ -3,7 +3,6 @@ package hashicorp
 import (
 	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"time"
 
@@ -32,8 +31,10 @@ type call struct {
 	t        *transport
 	to       NodeID
 	conn     *connection
+	timeout  Time
 	finished bool
 	done     chan callResult
+	download *download // set only for InstallSnapshot
 
 	// These fields are set only for a request in a pipeline. The receiver serves these requests in order.
 	pipeline       *pipeline
@@ -50,18 +51,26 @@ func newTransport(inc *incarnation) *transport {
 	return &transport{inc: inc, in: make(chan raft.RPC), pool: make([][]*connection, inc.n.c.cfg.Voters+1), pipelines: map[NodeID]*connection{}}
 }
 
+// newCall returns a call that has a connection to a peer. The caller must hold Cluster.mu.
+func (t *transport) newCall(to NodeID) (*call, error) {
+	if t.inc.stopped {
+		return nil, errStopped
+	}
+	conn := t.takeConnection(to)
+	if conn.closedByPeer { // the library notices this only when it uses the connection
+		return nil, errReset
+	}
+	return &call{t: t, to: to, conn: conn, timeout: t.inc.n.c.cfg.RPCTimeout, done: make(chan callResult, 1)}, nil
+}
+
 // roundTrip sends a request and waits for the response.
 func (t *transport) roundTrip(to NodeID, kind uint8, request any) (any, error) {
 	c := t.inc.n.c
 	c.mu.Lock()
-	if t.inc.stopped {
+	k, err := t.newCall(to)
+	if err != nil {
 		c.mu.Unlock()
-		return nil, errStopped
-	}
-	k := &call{t: t, to: to, conn: t.takeConnection(to), done: make(chan callResult, 1)}
-	if k.conn.closedByPeer { // the library notices this only when it uses the connection
-		c.mu.Unlock()
-		return nil, errReset
+		return nil, err
 	}
 	k.send(kind, request)
 	c.mu.Unlock()
@@ -76,10 +85,10 @@ func (k *call) send(kind uint8, request any) {
 	c.send(&k.conn.out, wireSize(request), func() { k.serveRequest(kind, request) })
 }
 
-// await waits for the response to a call, for at most RPCTimeout.
+// await waits for the response to a call, until its timeout.
 func (k *call) await() (any, error) {
 	t, c := k.t, k.t.inc.n.c
-	timeout := time.NewTimer(time.Duration(c.cfg.RPCTimeout))
+	timeout := time.NewTimer(time.Duration(k.timeout))
 	defer timeout.Stop()
 	select {
 	case a := <-k.done:
@@ -112,7 +121,7 @@ func (k *call) finish(a callResult) {
 		if failed {
 			k.pipeline.breakConnection()
 		}
-	case failed || len(t.pool[k.to]) == maxPool:
+	case failed || k.download != nil || len(t.pool[k.to]) == maxPool:
 		t.inc.n.c.close(k.conn)
 	default:
 		t.pool[k.to] = append(t.pool[k.to], k.conn)
@@ -156,6 +165,9 @@ func (k *call) serveRequest(kind uint8, request any) {
 	}
 	response := make(chan raft.RPCResponse, 1)
 	rpc := raft.RPC{Command: request, RespChan: response}
+	if k.download != nil {
+		rpc.Reader = k.download.reader(inc)
+	}
 	if a, ok := request.(*raft.AppendEntriesRequest); ok && heartbeat != nil && isHeartbeat(a) {
 		heartbeat(rpc)
 	} else {
@@ -260,11 +272,6 @@ func (t *transport) AppendEntries(_ raft.ServerID, to raft.ServerAddress, a *raf
 
 func (t *transport) TimeoutNow(_ raft.ServerID, to raft.ServerAddress, a *raft.TimeoutNowRequest, r *raft.TimeoutNowResponse) error {
 	return typedRoundTrip(t, to, TimeoutNow, a, r)
-}
-
-// InstallSnapshot is never called, because logs are never compacted.
-func (t *transport) InstallSnapshot(raft.ServerID, raft.ServerAddress, *raft.InstallSnapshotRequest, *raft.InstallSnapshotResponse, io.Reader) error {
-	return errSnapshot
 }
 
 func (t *transport) Consumer() <-chan raft.RPC     { return t.in }

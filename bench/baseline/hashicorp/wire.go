@@ -22,17 +22,19 @@ const (
 	TimeoutNowResponse
 	AppendEntriesData
 	AppendEntriesDataResponse
+	InstallSnapshot
+	InstallSnapshotResponse
 	Kinds // number of kinds
 )
 
 var kindNames = [Kinds]string{"RequestVote", "RequestVoteResponse", "RequestPreVote", "RequestPreVoteResponse", "AppendEntries",
-	"AppendEntriesResponse", "TimeoutNow", "TimeoutNowResponse", "AppendEntriesData", "AppendEntriesDataResponse"}
+	"AppendEntriesResponse", "TimeoutNow", "TimeoutNowResponse", "AppendEntriesData", "AppendEntriesDataResponse", "InstallSnapshot", "InstallSnapshotResponse"}
 
 // KindName returns the name of a message kind, for statistics.
 func KindName(kind uint8) string { return kindNames[kind] }
 
 // ElectionKind reports whether messages of the given kind count as election traffic. It returns false only
-// for messages with client commands and for their responses.
+// for messages with client commands or snapshots, and for their responses.
 func ElectionKind(kind uint8) bool { return kind < AppendEntriesData }
 
 // appendKind returns AppendEntriesData if the request carries client commands, and AppendEntries otherwise.
@@ -64,6 +66,14 @@ func wireSize(message any) int {
 		}
 	}
 	return n
+}
+
+// snapshotSize returns the number of bytes that follow a message on its connection.
+func snapshotSize(message any) int {
+	if a, ok := message.(*raft.InstallSnapshotRequest); ok {
+		return int(a.Size)
+	}
+	return 0
 }
 
 // commandSize is the length of an encoded command.

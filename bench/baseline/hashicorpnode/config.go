@@ -5,10 +5,8 @@ import (
 	"fmt"
 	"io"
 	"maps"
-	"math"
 	"net/netip"
 	"slices"
-	"time"
 
 	"github.com/hashicorp/go-hclog"
 	"github.com/hashicorp/raft"
@@ -86,22 +84,14 @@ const (
 	maxPool           = 3   // connections kept open per peer, as in Consul
 	logCacheSize      = 512 // log entries cached in memory, as in Consul
 	retainedSnapshots = 2   // snapshots kept on disk, as in Consul
-	snapshotInterval  = 100 * time.Millisecond
 )
 
 // libraryConfig returns the library's configuration for this server.
 func (s *Settings) libraryConfig(log hclog.Logger) *raft.Config {
 	l := s.Library.Library(s.ID)
 	l.BatchApplyCh = s.BatchApply
-	l.TrailingLogs = uint64(s.Trailing)
+	hashicorp.EnableSnapshots(l, s.Images, s.Trailing)
 	l.Logger = log
-	if s.Images > 0 {
-		// The library checks the threshold after a random wait of one to two times SnapshotInterval. The
-		// interval is shortened, because the default of two minutes is longer than most runs.
-		l.SnapshotThreshold, l.SnapshotInterval = uint64(s.Images), snapshotInterval
-	} else {
-		l.SnapshotThreshold, l.SnapshotInterval = math.MaxUint64, time.Hour
-	}
 	return l
 }
 

@@ -78,7 +78,11 @@ func (m *stateMachine) Restore(from io.ReadCloser) error {
 	m.mu.Lock()
 	m.kv.Load(i)
 	m.mu.Unlock()
-	m.reporter.report(func() { m.reporter.Emit(protocols.Event{Kind: protocols.Restored, At: i.Snapshot().At}) })
+	m.reporter.report(func() {
+		if m.reporter.watch.Raft != nil { // as in the other systems, a start from a snapshot is not an event
+			m.reporter.Emit(protocols.Event{Kind: protocols.Restored, At: i.Snapshot().At})
+		}
+	})
 	return nil
 }
 

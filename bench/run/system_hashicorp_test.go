@@ -1,0 +1,45 @@
+package run_test
+
+import (
+	"strings"
+	"testing"
+
+	"raftzab/bench/run"
+	"raftzab/results"
+)
+
+// Two of three servers restart with empty disks, and elect a leader while the third is isolated. So they apply
+// other commands than before.
+func TestChecksSeeHashicorpApplyDifferentCommands(t *testing.T) {
+	cell := &loadFaults(t, "hashicorp", 2, withProbes+`observe = "5s"`,
+		`{at = "3s", kind = "isolate", target = "node:3"}`,
+		`{at = "3s", kind = "crash", target = [1, 2], for = "100ms", empty_disk = true}`).Cells[0]
+	sum, err := run.Run(t.Context(), cell, run.Options{})
+	if err != nil || sum.Counts[results.Violated] != 2 {
+		t.Fatalf("outcomes %v, error %v", sum.Counts, err)
+	}
+	for _, v := range sum.Breaches {
+		if !strings.HasPrefix(v.What, "StateMachineSafety") {
+			t.Error(v)
+		}
+	}
+}
+
+// A server misses several snapshots' worth of entries. Later it restarts from its own snapshot, which does not
+// count as an installation.
+func TestALaggingServerInstallsOneSnapshot(t *testing.T) {
+	const keys = withProbes + `observe = "9s"
+columns = ["snapshots_installed", "level"]
+cluster.absent = [3]
+cluster.snapshot_entries = 300
+raft.trailing = 50
+zab.committed_log = 50
+`
+	for _, system := range []string{"raft", "zab", "hashicorp"} {
+		for _, r := range runFaults(t, system, 2, keys, `{at = "4.5s", kind = "start", target = "node:3"}`, `{at = "11s", kind = "crash", target = "node:3", for = "10ms"}`) {
+			if r.Installed != 1 || r.Level != 3 {
+				t.Errorf("%s: %v snapshots were installed, and %v servers have caught up", system, r.Installed, r.Level)
+			}
+		}
+	}
+}
