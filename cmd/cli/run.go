@@ -8,12 +8,14 @@ import (
 	"raftzab/internal/escape"
 	"raftzab/internal/exit"
 	"raftzab/internal/runner"
+	"raftzab/internal/slurm"
 
 	"github.com/spf13/cobra"
 )
 
 func runCommand() *cobra.Command {
 	var flags scenarioFlags
+	var cluster slurmFlags
 	var out, shard string
 	var jobs int
 	var force, keepLive, allowCommands, verbose bool
@@ -42,14 +44,22 @@ are shown. Its trials run again when the program or its files have changed, also
 
 If only texts or figures of a scenario have changed, they are updated in the results without a new run.
 
+--slurm N submits a job array of N shards, and a job that merges them and draws the figures. You can close the terminal.
+The same command shows the progress again, and submits only the shards that are missing or have failed.
+
 The output has the most important numbers of each cell, or one line for each of several scenarios. --verbose prints all.
 
   raftzab run experiments/election-latency.toml
   raftzab run --tier quick --out /tmp/quick experiments/election-latency.toml experiments/hops.toml
-  raftzab run experiments/split-votes.toml --shard 1/2 --out /tmp/one     # see raftzab merge --help`,
+  raftzab run experiments/split-votes.toml --shard 1/2 --out /tmp/one     # see raftzab merge --help
+  raftzab run study.toml --slurm 64 -- --partition=short --account=lab --time=2:00:00`,
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeScenarios,
-		RunE: func(cmd *cobra.Command, files []string) error {
+		RunE: func(cmd *cobra.Command, args []string) error {
+			files, err := cluster.parse(cmd, args)
+			if err != nil {
+				return err
+			}
 			scenarios, err := flags.load(cmd, files)
 			if err != nil {
 				return err
@@ -61,9 +71,13 @@ The output has the most important numbers of each cell, or one line for each of 
 				return exit.Errorf(exit.Usage, "--out is empty; name a folder, for instance --out results")
 			}
 			config := runner.Config{Out: out, Jobs: jobs, Shard: shard, Options: flags.options, Force: force, KeepLive: keepLive, AllowCommands: allowCommands, Log: cmd.ErrOrStderr(), Verbose: verbose}
+			if cluster.printScript {
+				cluster.Run = config
+				return slurm.PrintScript(cmd.Context(), cmd.OutOrStdout(), scenarios, cluster.Config)
+			}
 			if *asJSON {
-				dirs, err := runner.Run(cmd.Context(), scenarios, config)
-				if dirs == nil { // --shard is invalid
+				dirs, err := cluster.run(cmd.Context(), scenarios, config)
+				if dirs == nil { // no scenario has started
 					return err
 				}
 				outcomes, readErr := readScenarioResults(scenarios, dirs)
@@ -71,7 +85,7 @@ The output has the most important numbers of each cell, or one line for each of 
 			}
 			p := &resultPrinter{out: cmd.OutOrStdout(), verbose: verbose}
 			config.Listener = p
-			_, err = runner.Run(cmd.Context(), scenarios, config)
+			_, err = cluster.run(cmd.Context(), scenarios, config)
 			if p.several {
 				fmt.Fprintf(p.out, "figures: %s\nfor one page with all results: raftzab report %s\n", filepath.Join(out, "NAME", "figures"), escape.ShellPath(out))
 			}
@@ -81,6 +95,7 @@ The output has the most important numbers of each cell, or one line for each of 
 	asJSON = jsonFlag(cmd)
 	flags.bind(cmd)
 	flags.bindCells(cmd)
+	cluster.bind(cmd)
 	f := cmd.Flags()
 	f.StringVar(&out, "out", runner.OwnResults, "`folder` for the results")
 	f.IntVar(&jobs, "jobs", 0, "number of simulated trials that run in parallel (default: the number of cores); does not change the results")

@@ -38,7 +38,7 @@ var floors = [][]string{
 	{"internal/scenario", "plots", "plots/spacetime", "bench/swarm/bugs", "bench/load/compare", "bench/lab"},
 	{"internal/exit", "internal/progress", "internal/fingerprint", "plots/report", "plots/lab", "bench/lab/wasm"},
 	{"internal/runner", "plots/paper"},
-	{"internal/tune"},
+	{"internal/slurm", "internal/tune"},
 	{"experiments", "systems", "cmd/cli"},
 	{"cmd/raftzab", "internal/agreement"},
 }
