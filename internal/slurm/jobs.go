@@ -43,6 +43,7 @@ func newStudy(split *runner.Split, c *Config) (*study, error) {
 
 // newJob returns a job that runs this program. Its options override the user's.
 func (s *study) newJob(log, arguments string, options ...string) job {
+	log = filepath.Join(strings.ReplaceAll(s.dir, "%", "%%"), log) // Slurm reads the whole path as a pattern
 	common := []string{"--parsable", "--job-name=" + s.name, "--chdir=" + s.dir, "--output=" + log, "--open-mode=append", "--nodes=1", "--ntasks=1"}
 	if s.config.Run.Jobs > 0 {
 		common = append(common, "--cpus-per-task="+strconv.Itoa(s.config.Run.Jobs))
