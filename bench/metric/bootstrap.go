@@ -87,8 +87,9 @@ func (s Sample) MeanInterval(level float64, seed uint64) Interval {
 func MedianDifference(a, b Paired, level float64, seed uint64) Interval {
 	if a.Repeats() || b.Repeats() {
 		others := make([]int, len(b.Units)) // units of b, renumbered to differ from the units of a
+		offset := slices.Max(a.Units) + 1
 		for i, u := range b.Units {
-			others[i] = u + slices.Max(a.Units) + 1
+			others[i] = u + offset
 		}
 		return BootstrapPaired([]Paired{a, {b.Sample, others}}, level, seed, func(s []Sample) float64 { return censoredDifference(s[0].Median(), s[1].Median()) })
 	}

@@ -67,8 +67,9 @@ func (d *Data) AddReads(rows ...results.Reads) {
 // "probed".
 func (d *Data) rowsOf(c *Cell, r *rowSelector) (rows []row) {
 	if r.reads {
-		for i := range d.reads[c.String()] {
-			rows = append(rows, &d.reads[c.String()][i])
+		reads := d.reads[c.String()]
+		for i := range reads {
+			rows = append(rows, &reads[i])
 		}
 		return rows
 	}
@@ -125,15 +126,6 @@ func (s *Scope) valueCombinations(keys []string) (all [][]results.Setting) {
 		}
 	}
 	return all
-}
-
-// matchesCombination reports whether a row has the values of a combination. It ignores keys that do not
-// affect the row's system.
-func matchesCombination(combination []results.Setting, row row) bool {
-	return !slices.ContainsFunc(combination, func(s results.Setting) bool {
-		value, _ := row.Value(s.Key).(string)
-		return value != "" && value != s.Value
-	})
 }
 
 // Distinct returns the distinct values of a column in a cell, sorted as text. If the argument reads is true,

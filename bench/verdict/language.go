@@ -75,32 +75,28 @@ type Condition struct {
 // newEnvironment returns all names that an expression can use. Their values are bound to the evaluation e.
 func newEnvironment(s Scope, e *evaluation) map[string]any {
 	env := map[string]any{}
-	header, readsHeader := results.Header(nil, s.Columns...), []string(nil)
+	header, readsHeader := s.header, []string(nil)
 	if s.Reads {
 		readsHeader = results.ReadsHeader()
 	}
 	for _, name := range slices.Concat(header, readsHeader) {
 		env[name] = Field(name)
 	}
-	var cells []Cell // one for each system and mode
-	for _, c := range s.Cells {
-		if !slices.ContainsFunc(cells, func(o Cell) bool { return o.System == c.System && o.Mode == c.Mode }) {
-			cells = append(cells, c)
-		}
-	}
-	for _, c := range cells {
+	for _, c := range s.index.kinds {
 		for _, k := range c.Swept {
 			addSweptKey(env, strings.Split(k.Key, "."), Field(k.Key))
 		}
 	}
 	trial, readsRow := &results.Trial{}, &results.Reads{}
-	for _, c := range cells {
+	for _, c := range s.index.kinds {
 		title, model := strings.ReplaceAll(catalog.NameIn(c.System, c.Mode), " ", "_"), catalog.IsModel(c.System, c.Mode)
 		system := subMap(env, systemIdentifier(title))
 		for _, col := range results.Columns {
 			name := col.Name
-			lacks := catalog.BuiltIn(c.System) && !catalog.Of(c.System).Measures(name) // other systems may have any column
-			if !slices.Contains(header, name) || col.Key || lacks || s.Watched && !col.Observed {
+			if !slices.Contains(header, name) || col.Key || s.Watched && !col.Observed {
+				continue
+			}
+			if catalog.BuiltIn(c.System) && !catalog.Of(c.System).Measures(name) { // other systems may have any column
 				continue
 			}
 			system[name] = newColumn(rowSelector{e: e, system: c.System, model: model, text: title + "." + name, probed: col.Probes}, name, trial)

@@ -66,6 +66,7 @@ func CompileMeasure(text string, s Scope) (*Measure, error) {
 	if len(s.Cells) == 0 {
 		return nil, errors.New("the scenario has no cell")
 	}
+	s = s.indexed()
 	env := newEnvironment(s, &evaluation{scope: s, dry: true, series: &Series{System: s.Cells[0].System}})
 	program, err := expr.Compile(text, languageOptions(env)...)
 	var kind any
@@ -78,12 +79,12 @@ func CompileMeasure(text string, s Scope) (*Measure, error) {
 	if err != nil {
 		return nil, errors.New(explainError(err, text, s))
 	}
-	return &Measure{text: text, scope: s, program: program, kind: kind, medians: map[uint64]*metric.Medians{}}, nil
+	return &Measure{text: text, scope: s.usedBy(text), program: program, kind: kind, medians: map[uint64]*metric.Medians{}}, nil
 }
 
 // systemsOf returns the systems of a scope. A model counts as a system of its own.
 func systemsOf(s Scope) (names []string) {
-	for _, c := range s.Cells {
+	for _, c := range s.index.kinds {
 		if name := catalog.NameIn(c.System, c.Mode); !slices.Contains(names, name) {
 			names = append(names, name)
 		}
@@ -247,6 +248,7 @@ type Filter func(c *Cell) bool
 
 // CompileFilter compiles a condition on cells, such as case == "crash" && cluster.voters > 3.
 func CompileFilter(text string, s Scope) (Filter, error) {
+	s = s.indexed()
 	env := newEnvironment(s, &evaluation{scope: s, dry: true})
 	program, err := expr.Compile(text, languageOptions(env)...)
 	var got any

@@ -32,7 +32,8 @@ type evaluation struct {
 	dryFalse bool // comparisons in a dry evaluation give false instead of true
 
 	numbers     []results.Evidence
-	firstNumber string // expression in the first comparison, without the prefix for Rule.Each
+	positions   map[string]int // in numbers, by expression
+	firstNumber string         // expression in the first comparison, without the prefix for Rule.Each
 	// decidingNumber is the expression in the first false comparison. If all comparisons are true, it is the
 	// expression in the first comparison.
 	decidingNumber string
@@ -72,13 +73,13 @@ func columnReader(name string) func(t row) float64 {
 
 // selectCells returns the cells that r selects and that match e.combination.
 func (e *evaluation) selectCells(r rowSelector) (cells []*Cell) {
-	for i := range e.scope.Cells {
+	for _, i := range e.scope.matching(r.system, e.combination) {
 		c := &e.scope.Cells[i]
-		if c.System != r.system || !r.bare && catalog.IsModel(c.System, c.Mode) != r.model {
+		if !r.bare && catalog.IsModel(c.System, c.Mode) != r.model {
 			continue
 		}
 		row := c.keyRow()
-		if !matchesCombination(e.combination, row) || e.series != nil && e.series.Where != nil && !e.series.Where(c) || slices.ContainsFunc(r.where, func(w Condition) bool { return !w.perTrial && !w.test(row) }) {
+		if e.series != nil && e.series.Where != nil && !e.series.Where(c) || slices.ContainsFunc(r.where, func(w Condition) bool { return !w.perTrial && !w.test(row) }) {
 			continue
 		}
 		cells = append(cells, c)
@@ -155,10 +156,12 @@ func (e *evaluation) recordEvidence(s Statistic, interval *metric.Interval) {
 	if interval != nil {
 		d.Interval = &[2]results.Number{roundSignificant(interval.Low), roundSignificant(interval.High)}
 	}
-	i := slices.IndexFunc(e.numbers, func(o results.Evidence) bool { return o.Of == d.Of })
-	switch {
-	case i < 0:
-		e.numbers = append(e.numbers, d)
+	if e.positions == nil {
+		e.positions = map[string]int{}
+	}
+	switch i, known := e.positions[d.Of]; {
+	case !known:
+		e.positions[d.Of], e.numbers = len(e.numbers), append(e.numbers, d)
 	case interval != nil:
 		e.numbers[i] = d
 	}

@@ -50,6 +50,9 @@ type Scope struct {
 	Columns []string // optional columns of the scenario
 	Reads   bool     // the scenario has a reads file
 	Watched bool     // all trials run for a fixed time, set by the scenario key "observe"
+
+	index  *cellIndex
+	header []string // the columns of trials that expressions can name
 }
 
 // A Problem is a mistake in a rule. Key is the key in the scenario file, and Text says what to write instead.
@@ -57,7 +60,8 @@ type Problem struct{ Key, Text string }
 
 // Compile compiles a rule. It reports unknown names, statistics that select no cell, and type errors.
 func Compile(r Rule, s Scope) (*Rule, []Problem) {
-	r.scope = s
+	s = s.indexed()
+	r.scope = s.usedBy(r.Holds + r.Limited + r.Refuted)
 	var problems []Problem
 	for _, key := range r.Each {
 		if !slices.Contains(s.dimensionKeys(), key) {

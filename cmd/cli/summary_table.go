@@ -83,10 +83,10 @@ func hasNoMeaning(text string, w *run.Workload) bool {
 	return w.Reads == 0 && strings.Contains(text, "reads_failed") || w.Reads == 1 && strings.Contains(text, "writes_failed")
 }
 
-// storedMedian returns the value of an expression for a cell, from the summaries. These have only medians.
-func (t *summaryTable) storedMedian(text string, cell *verdict.Cell) (verdict.Value, error) {
-	for _, s := range t.summaries {
-		if s.System == cell.System && s.Mode == cell.Mode && s.Case == cell.Case && slices.Equal(s.Swept, cell.Swept) && text == "median("+s.Measure+")" {
+// storedMedian returns the value of an expression from the summaries of one cell. These have only medians.
+func storedMedian(text string, summaries []results.Summary) (verdict.Value, error) {
+	for _, s := range summaries {
+		if text == "median("+s.Measure+")" {
 			orCensored := func(x results.Number) float64 { // the file has an empty field for a censored value
 				if !analysis.Finite(x) {
 					return math.Inf(1)
@@ -111,6 +111,11 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 		scope.Cells = append(scope.Cells, verdict.Cell(r.ID))
 		scope.Watched = scope.Watched && r.Spec.Settings.Observe > 0
 	}
+	summaries := map[string][]results.Summary{}
+	for _, s := range t.summaries {
+		key := analysis.ID{Mode: s.Mode, Case: s.Case, System: s.System, Swept: s.Swept}.Key()
+		summaries[key] = append(summaries[key], s)
+	}
 	watched := scope
 	watched.Watched = true
 	n, censored := make([]int, len(t.rows)), make([]int, len(t.rows))
@@ -129,9 +134,10 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 			if x := &t.rows[i].Spec.Settings; notObservable != nil && x.Observe > 0 || hasNoMeaning(text, &x.Workload) {
 				continue
 			}
-			v, err := t.storedMedian(text, cell)
+			v, err := storedMedian(text, summaries[t.rows[i].Key()])
 			if data != nil {
-				v, err = m.Value(data, &verdict.Series{System: cell.System, Where: func(o *verdict.Cell) bool { return o == cell }}, s.Seed)
+				settings := append([]results.Setting{{Key: "case", Value: cell.Case}}, cell.Swept...) // these find the cell without a search
+				v, err = m.Value(data, &verdict.Series{System: cell.System, Settings: settings, Where: func(o *verdict.Cell) bool { return o == cell }}, s.Seed)
 			}
 			if err != nil || strings.HasPrefix(text, "quantile") && v.N < results.LeastForTails { // too few trials have a value
 				continue

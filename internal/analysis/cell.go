@@ -115,27 +115,35 @@ func (c *Cell) Count(match func(*results.Trial) bool) int {
 // manifest's order.
 func Cells(d *results.Data) []*Cell {
 	var cells []*Cell
-	byKey := map[string]*Cell{}
 	for _, c := range d.Manifest.Cells {
-		cell := &Cell{ID: ID{c.Mode, c.Case, c.System, c.Swept}}
-		cells, byKey[cell.Key()] = append(cells, cell), cell
+		cells = append(cells, &Cell{ID: ID{c.Mode, c.Case, c.System, c.Swept}})
 	}
+	known := byKey(cells)
 	var cell *Cell
 	for i := range d.Trials {
 		row := &d.Trials[i]
 		if id := (ID{row.Mode, row.Case, row.System, row.Swept}); cell == nil || !cell.is(id) { // the rows of a cell are adjacent
-			cell = byKey[id.Key()]
+			cell = known[id.Key()]
 		}
 		if cell != nil {
 			cell.Add(row)
 		}
 	}
 	for _, c := range d.Run.Cells {
-		if cell := byKey[ID{c.Mode, c.Case, c.System, c.Swept}.Key()]; cell != nil && c.Live != nil {
+		if cell := known[ID{c.Mode, c.Case, c.System, c.Swept}.Key()]; cell != nil && c.Live != nil {
 			cell.Disturbed = c.Live.Kept
 		}
 	}
 	return cells
+}
+
+// byKey returns the cells by the key of their ID.
+func byKey(cells []*Cell) map[string]*Cell {
+	m := make(map[string]*Cell, len(cells))
+	for _, c := range cells {
+		m[c.Key()] = c
+	}
+	return m
 }
 
 func (id ID) is(o ID) bool {

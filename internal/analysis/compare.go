@@ -25,22 +25,24 @@ type Ratio struct {
 func Compare(a, b *results.Data, columns []string) (ratios []Ratio, only [2][]ID) {
 	empty := func(c *Cell) bool { return len(c.Rows)+c.Failed == 0 }
 	cellsA, cellsB := slices.DeleteFunc(Cells(a), empty), slices.DeleteFunc(Cells(b), empty)
+	inA, inB := byKey(cellsA), byKey(cellsB)
 	for _, x := range cellsA {
-		i := slices.IndexFunc(cellsB, func(y *Cell) bool { return y.is(x.ID) })
-		if i < 0 {
+		y := inB[x.Key()]
+		if y == nil {
 			only[0] = append(only[0], x.ID)
 			continue
 		}
 		paired := x.Mode == "sim" && a.Manifest.Seed == b.Manifest.Seed
 		for _, column := range columns {
-			if r, ok := compareColumn(x, cellsB[i], column, paired, a.Manifest.Seed); ok {
+			if r, ok := compareColumn(x, y, column, paired, a.Manifest.Seed); ok {
 				ratios = append(ratios, r)
 			}
 		}
-		cellsB = slices.Delete(cellsB, i, i+1)
 	}
 	for _, y := range cellsB {
-		only[1] = append(only[1], y.ID)
+		if inA[y.Key()] == nil {
+			only[1] = append(only[1], y.ID)
+		}
 	}
 	var distances []*results.KS
 	for _, r := range ratios {

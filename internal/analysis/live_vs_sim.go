@@ -17,22 +17,23 @@ const LeastForKS = 100
 // LiveVsSimulated compares each live cell with the simulated cell of the same case and swept values. It
 // prefers the simulated cell of the same system to its counterpart in the catalog.
 func LiveVsSimulated(cells []*Cell, seed uint64) (all []results.Comparison) {
+	known := byKey(cells)
 	for _, live := range cells {
 		facts := catalog.Of(live.System).Live
 		if live.Mode != "live" || facts == nil {
 			continue
 		}
 		id := ID{"sim", live.Case, live.System, live.Swept}
-		if !slices.ContainsFunc(cells, func(c *Cell) bool { return c.is(id) }) {
+		if known[id.Key()] == nil {
 			id.System = cmp.Or(facts.Simulation, live.System)
 		}
-		i := slices.IndexFunc(cells, func(c *Cell) bool { return c.is(id) })
-		if i < 0 {
+		sim := known[id.Key()]
+		if sim == nil {
 			continue
 		}
 		c := results.Comparison{Case: live.Case, Swept: live.Swept, Live: live.System, Simulated: id.System}
 		for _, column := range []string{"elect_ms", "detect_ms", "vote_ms", "activate_ms", "outage_ms"} {
-			if m, ok := compareWithSimulated(column, live, cells[i], seed); ok {
+			if m, ok := compareWithSimulated(column, live, sim, seed); ok {
 				c.Measures = append(c.Measures, m)
 			}
 		}

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"path/filepath"
-	"slices"
 
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
@@ -35,9 +34,11 @@ func ScenarioFromManifest(dir string, m *results.Manifest) (s *scenario.Scenario
 		return nil, shard, fmt.Errorf("the scenario in %s: %w", filepath.Join(dir, "manifest.json"), err)
 	}
 	s.Added = m.Added
-	addCells(s, options, load, func(cell *run.Cell) bool { // restore the cells that --keep-live added
-		return slices.ContainsFunc(m.Cells, func(c results.Cell) bool { return cellKey(c.Mode, c.Case, c.System, c.Swept) == keyOf(cell) })
-	})
+	stored := map[string]bool{}
+	for _, c := range m.Cells {
+		stored[cellKey(c.Mode, c.Case, c.System, c.Swept)] = true
+	}
+	addCells(s, options, load, func(cell *run.Cell) bool { return stored[keyOf(cell)] }) // restore the cells that --keep-live added
 	return s, shard, nil
 }
 

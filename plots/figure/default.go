@@ -110,15 +110,7 @@ func withDefaultMark(s verdict.Scope, f Figure, column string) Figure {
 	}
 	keys := sweptKeys(s)
 	dimensions := varyingDimensions(cells, keys)
-	count := func(key string) (n int) {
-		var seen []string
-		for _, c := range cells {
-			if v := dimensionValue(c, key); v != "" && !slices.Contains(seen, v) {
-				seen = append(seen, v)
-			}
-		}
-		return len(seen)
-	}
+	count := func(key string) int { return distinctValues(cells, key) }
 	f.Mark, f.Y = CDF, column
 	for _, key := range keys {
 		if slices.Contains(dimensions, key) && isNumericKey(cells, key) && (f.X == "" || count(key) > count(f.X)) {

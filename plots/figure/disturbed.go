@@ -8,15 +8,16 @@ import (
 	"raftzab/results"
 )
 
-// disturbedIn returns the number of trials of a cell that other work on the machine disturbed in every attempt.
-func (s *Source) disturbedIn(c *verdict.Cell) int {
-	i := slices.IndexFunc(s.Data.Run.Cells, func(r results.CellRun) bool {
-		return r.Live != nil && r.Mode == c.Mode && r.System == c.System && r.Case == c.Case && slices.Equal(r.Swept, c.Swept)
-	})
-	if i < 0 {
-		return 0
+// disturbedTrials returns the number of trials that other work on the machine disturbed in every attempt, by the
+// name of their cell.
+func disturbedTrials(d *results.Data) map[string]int {
+	counts := map[string]int{}
+	for _, r := range d.Run.Cells {
+		if r.Live != nil {
+			counts[(&verdict.Cell{Mode: r.Mode, Case: r.Case, System: r.System, Swept: r.Swept}).String()] = r.Live.Kept
+		}
 	}
-	return s.Data.Run.Cells[i].Live.Kept
+	return counts
 }
 
 // DisturbedNote returns the caption note about disturbed trials. It returns "" if there are none.

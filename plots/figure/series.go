@@ -8,13 +8,29 @@ import (
 	"raftzab/internal/catalog"
 )
 
-// newSeries returns the series of a placement, without its numbers. The argument among holds all placements of
-// the figure.
-func (s *Source) newSeries(f *Figure, l layout, p placement, among []placement) Series {
+// A variation says for each system and each key of layout.by whether the system's series differ in that key.
+type variation map[string][]bool
+
+func variationOf(placements []placement) variation {
+	varying, first := variation{}, map[string][]string{}
+	for _, p := range placements {
+		system := p.series.System
+		if varying[system] == nil {
+			varying[system], first[system] = make([]bool, len(p.by)), p.by
+		}
+		for i, value := range p.by {
+			varying[system][i] = varying[system][i] || value != first[system][i]
+		}
+	}
+	return varying
+}
+
+// newSeries returns the series of a placement, without its numbers.
+func (s *Source) newSeries(f *Figure, l layout, p placement, varying variation) Series {
 	terms := s.seriesTerms(f, l, p)
 	x := Series{System: p.series.System, Mode: p.mode, Key: p.seriesKey(l), Look: s.looks[p.series.System], Color: f.colorOf(terms...), Rank: f.rankOf(terms...)}
 	var parts []string
-	for _, t := range labelTerms(l, p, terms, among) {
+	for _, t := range labelTerms(l, p, terms, varying) {
 		parts, x.OnlyMode = append(parts, f.labelOf(t)), parts == nil && t.key == "mode"
 	}
 	x.Label = strings.Join(parts, ", ")
@@ -25,10 +41,10 @@ func (s *Source) newSeries(f *Figure, l layout, p placement, among []placement) 
 }
 
 // placedTitle returns the title of a panel that shows one series over time.
-func (s *Source) placedTitle(f *Figure, l layout, p placement, among []placement) string {
+func (s *Source) placedTitle(f *Figure, l layout, p placement, varying variation) string {
 	terms := s.seriesTerms(f, l, p)
 	parts := []string{f.labelOf(terms[0])}
-	for _, t := range labelTerms(l, p, terms, among) {
+	for _, t := range labelTerms(l, p, terms, varying) {
 		if t.key != "system" && t.key != "mode" {
 			parts = append(parts, f.labelOf(t))
 		}
@@ -44,10 +60,9 @@ func (s *Source) placedTitle(f *Figure, l layout, p placement, among []placement
 
 // labelTerms selects the terms for the legend text of a series. The text says how the series differs from the
 // other series of the same system. The first of the given terms is the system.
-func labelTerms(l layout, p placement, terms []term, among []placement) (parts []term) {
+func labelTerms(l layout, p placement, terms []term, varying variation) (parts []term) {
 	for i, key := range l.by {
-		differs := func(o placement) bool { return o.series.System == p.series.System && o.by[i] != p.by[i] }
-		uniform := key != "system" && (key != "mode" || l.x != "system") && !slices.ContainsFunc(among, differs)
+		uniform := key != "system" && (key != "mode" || l.x != "system") && !varying[p.series.System][i]
 		if p.by[i] != "" && !uniform && (key != "mode" || p.by[i] != "sim" || l.x == "system") {
 			parts = append(parts, terms[slices.IndexFunc(terms, func(t term) bool { return t.key == key })])
 		}
@@ -77,14 +92,17 @@ func sortSeries(panels []Panel) {
 
 // numberVariants sets the fields Variant and Varied.
 func numberVariants(all []*Series) {
-	keys := map[string][]string{}
+	numbers := map[string]map[string]int{} // by system and key
 	for _, x := range all {
-		if !slices.Contains(keys[x.System], x.Key) {
-			keys[x.System] = append(keys[x.System], x.Key)
+		if numbers[x.System] == nil {
+			numbers[x.System] = map[string]int{}
+		}
+		if _, ok := numbers[x.System][x.Key]; !ok {
+			numbers[x.System][x.Key] = len(numbers[x.System])
 		}
 	}
 	for _, x := range all {
-		x.Variant, x.Varied = slices.Index(keys[x.System], x.Key), len(keys[x.System]) > 1
+		x.Variant, x.Varied = numbers[x.System][x.Key], len(numbers[x.System]) > 1
 	}
 }
 

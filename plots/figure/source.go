@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"image/color"
+	"maps"
 	"slices"
 	"strings"
 
@@ -22,6 +23,10 @@ type Source struct {
 	rows  verdict.Data
 	looks map[string]results.Look // looks of the systems that are not built in
 
+	cells     map[*verdict.Cell]*results.Cell // the manifest's cell for each cell of the scope
+	modes     map[[2]string]bool              // the pairs of system and mode that have cells
+	disturbed map[string]int                  // see disturbedTrials
+
 	planned bool // Leaders and roles are all possible values, and not those in the trials.
 }
 
@@ -29,6 +34,10 @@ type Source struct {
 func NewSource(d *results.Data, file File) *Source {
 	s := &Source{Data: d, file: file, scope: ScopeOf(d), looks: ownLooks(d.Manifest.Cells)}
 	s.scope.Watched = false // Command-line flags may have excluded cells that figures need.
+	s.cells, s.modes, s.disturbed = map[*verdict.Cell]*results.Cell{}, map[[2]string]bool{}, disturbedTrials(d)
+	for i, c := range s.scope.Cells {
+		s.cells[&s.scope.Cells[i]], s.modes[[2]string{c.System, c.Mode}] = &d.Manifest.Cells[i], true
+	}
 	s.rows.Add(d.Trials...)
 	s.rows.AddReads(d.Reads...)
 	return s
@@ -113,170 +122,6 @@ type Point struct {
 	Disturbed int `json:",omitempty"` // number of trials that other work on the machine disturbed
 }
 
-// A layout states which dimensions of the cells select the panel, the position on the horizontal axis, and
-// the series. A dimension is the system, the mode, the case or a swept key.
-type layout struct {
-	panel, x string
-	by       []string
-}
-
-// dimensionValue returns the value of cell c in one dimension. The argument key is "system", "mode", "case"
-// or a swept key.
-func dimensionValue(c *verdict.Cell, key string) string {
-	switch key {
-	case "system":
-		return catalog.NameIn(c.System, c.Mode) // a model never shares a row or a panel with its product
-	case "mode":
-		return c.Mode
-	case "case":
-		return c.Case
-	}
-	i := slices.IndexFunc(c.Swept, func(s results.Setting) bool { return s.Key == key })
-	if i < 0 {
-		return ""
-	}
-	return c.Swept[i].Value
-}
-
-// varyingDimensions returns the dimensions in which the cells differ.
-func varyingDimensions(cells []*verdict.Cell, keys []string) (dimensions []string) {
-	for _, key := range append([]string{"system", "mode", "case"}, keys...) {
-		var seen []string
-		for _, c := range cells {
-			if v := dimensionValue(c, key); v != "" && !slices.Contains(seen, v) {
-				seen = append(seen, v)
-			}
-		}
-		if len(seen) > 1 {
-			dimensions = append(dimensions, key)
-		}
-	}
-	return dimensions
-}
-
-// layoutOf returns the layout of f, with defaults for the keys that f does not set.
-func (f *Figure) layoutOf(cells []*verdict.Cell, keys []string) layout {
-	l := layout{f.Panel, f.X, nil}
-	dimensions := varyingDimensions(cells, keys)
-	free := func(key string) bool { return key != l.panel && key != l.x && !slices.Contains(f.By, key) }
-	if l.x == "" && f.Mark != CDF && !f.hasOwnData() {
-		order := slices.Concat([]string{"case"}, keys, []string{"system"})
-		if f.Mark == Line {
-			order = keys
-		} else if f.Mark == Map {
-			order = slices.DeleteFunc(slices.Clone(keys), func(key string) bool { return !groupsKey.MatchString(key) })
-		}
-		for _, key := range order {
-			if l.x == "" && free(key) && slices.Contains(dimensions, key) {
-				l.x = key
-			}
-		}
-	}
-	for _, key := range dimensions {
-		if free(key) && (f.By == nil || key == "system" || key == "mode") {
-			l.by = append(l.by, key)
-		}
-	}
-	for _, key := range f.By {
-		if key != l.x && key != l.panel && !slices.Contains(l.by, key) {
-			l.by = append(l.by, key)
-		}
-	}
-	return l
-}
-
-// valuesOf returns the distinct values of a dimension in the trials of a cell.
-func (s *Source) valuesOf(c *verdict.Cell, key string) (all []string) {
-	switch {
-	case key == "leader" && s.planned:
-		return possibleLeaders(s.settingsOf(c))
-	case key == "role" && s.planned:
-		return []string{"leader", "follower", "candidate", "observer"}
-	case key == "leader":
-		return s.rows.Distinct(c, key, false)
-	case key == "role":
-		return s.rows.Distinct(c, key, true)
-	}
-	return []string{dimensionValue(c, key)}
-}
-
-// A placement says where a figure shows the trials of some cells: in which panel, in which series and at
-// which point.
-type placement struct {
-	panel, x string
-	by       []string
-	mode     string
-	series   *verdict.Series
-
-	disturbed int // number of disturbed trials in the cells
-}
-
-// placements assigns cells to panels, series and points. The result is in cell order.
-func (s *Source) placements(cells []*verdict.Cell, l layout) (all []placement) {
-	index := map[string]int{}
-	for _, c := range cells {
-		shown := func(o *verdict.Cell) bool {
-			return slices.Contains(cells, o) && (o.System != c.System || catalog.IsModel(o.System, o.Mode) == catalog.IsModel(c.System, c.Mode))
-		}
-		settings := s.settingsOf(c)
-		var expand func(p placement, keys []string)
-		expand = func(p placement, keys []string) {
-			if len(keys) == 0 {
-				id := strings.Join(append([]string{c.System, p.panel, p.x}, p.by...), "\x00")
-				if _, seen := index[id]; !seen {
-					index[id], all = len(all), append(all, p)
-				}
-				all[index[id]].disturbed += s.disturbedIn(c)
-				return
-			}
-			for _, v := range s.valuesOf(c, keys[0]) {
-				q, series := p, *p.series
-				if keys[0] != "system" {
-					series.Settings = append(slices.Clone(series.Settings), results.Setting{Key: keys[0], Value: v})
-				}
-				q.series = &series
-				switch keys[0] {
-				case l.panel:
-					q.panel = v
-				case l.x:
-					q.x = v
-				default:
-					q.by = append(slices.Clone(p.by), v)
-				}
-				expand(q, keys[1:])
-			}
-		}
-		keys := slices.DeleteFunc(slices.Concat([]string{l.panel, l.x}, l.by), func(k string) bool { return k == "" })
-		expand(
-			placement{
-				mode:   c.Mode,
-				series: &verdict.Series{System: c.System, Where: shown, Probed: s.usesProbedTrials(c.System), Cell: settings},
-			},
-			keys,
-		)
-	}
-	return all
-}
-
-func (s *Source) settingsOf(c *verdict.Cell) json.RawMessage {
-	for i := range s.scope.Cells {
-		if &s.scope.Cells[i] == c {
-			return s.Data.Manifest.Cells[i].Settings
-		}
-	}
-	return nil
-}
-
-// usesProbedTrials reports whether a system has both live and simulated cells. Live trials always have
-// probing clients. For a fair comparison, the figure then uses the simulated trials with probing clients.
-func (s *Source) usesProbedTrials(system string) bool {
-	var live, sim bool
-	for _, c := range s.scope.Cells {
-		live, sim = live || c.System == system && c.Mode == "live", sim || c.System == system && c.Mode == "sim"
-	}
-	return live && sim
-}
-
 // Panels returns the numbers of a figure.
 func (s *Source) Panels(f *Figure) (panels []Panel, err error) {
 	cells, err := s.cellsOf(f)
@@ -342,14 +187,12 @@ func (s *Source) Placed(f *Figure) (all []Placed, err error) {
 		return nil, err
 	}
 	l := f.layoutOf(cells, sweptKeys(s.scope))
-	placements := s.placements(cells, l)
+	varying := variationOf(s.placements(cells, l))
 	for _, c := range cells {
-		at := slices.IndexFunc(s.scope.Cells, func(o verdict.Cell) bool { return o.String() == c.String() })
-		cell := &s.Data.Manifest.Cells[at]
 		for _, p := range s.placements([]*verdict.Cell{c}, l) {
-			series := s.newSeries(f, l, p, placements)
+			series := s.newSeries(f, l, p, varying)
 			series.Rank, series.Disturbed = append(s.placeRank(f, l, p), series.Rank...), p.disturbed
-			all = append(all, Placed{cell, s.panelTitle(l, p, nil, f), series, s.placedTitle(f, l, p, placements)})
+			all = append(all, Placed{s.cells[c], s.panelTitle(l, p, nil, f), series, s.placedTitle(f, l, p, varying)})
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Placed) int { return catalog.Compare(a.Cell.System, b.Cell.System) })
@@ -385,17 +228,17 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 	if err != nil {
 		return nil, err
 	}
-	var names []string // distinct values on the horizontal axis
+	names := map[string]bool{} // values on the horizontal axis
 	for _, p := range placements {
-		if p.x != "" && !slices.Contains(names, p.x) {
-			names = append(names, p.x)
-		}
+		names[p.x] = true
 	}
-	xAxis := axisOfKey(l.x, names)
+	delete(names, "")
+	xAxis := axisOfKey(l.x, slices.Sorted(maps.Keys(names)))
 	if s.isMatchedKey(l.x) {
 		xAxis.name = "Raft's " + xAxis.name
 	}
-	titles := map[string]int{}
+	varying := variationOf(placements)
+	titles, rows, series := map[string]int{}, map[[2]string]int{}, map[[4]string]int{} // positions in their lists
 	for _, p := range placements {
 		var sample metric.Sample
 		point := Point{X: xAxis.place(p.x), Disturbed: p.disturbed}
@@ -426,10 +269,11 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 		if f.Mark != Line && f.Mark != CDF {
 			panel.XAxis = ""
 			name := f.labelOf(s.placeTerm(f, l.x, p.x))
-			if !slices.Contains(panel.Rows, name) {
-				panel.Rows = append(panel.Rows, name)
+			row := [2]string{p.panel, name}
+			if _, ok := rows[row]; !ok {
+				rows[row], panel.Rows = len(panel.Rows), append(panel.Rows, name)
 			}
-			point.X = float64(slices.Index(panel.Rows, name))
+			point.X = float64(rows[row])
 		}
 		if len(texts) > 1 || f.Mark == Table || f.Mark == Phases {
 			panel.Parts = labels
@@ -437,15 +281,14 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 		for len(panel.PartColors) < len(texts) && f.Mark == Phases {
 			panel.PartColors = append(panel.PartColors, f.colorOf(f.phaseTerm(len(panel.PartColors))))
 		}
-		i := slices.IndexFunc(
-			panel.Series,
-			func(o Series) bool { return o.System == p.series.System && o.Mode == p.mode && o.Key == p.seriesKey(l) },
-		)
-		if i < 0 {
-			x := s.newSeries(f, l, p, placements)
+		id := [4]string{p.panel, p.series.System, p.mode, p.seriesKey(l)}
+		i, ok := series[id]
+		if !ok {
+			x := s.newSeries(f, l, p, varying)
 			x.Sample, x.Constant = sample, f.Mark == Line && p.x == ""
 			x.Unforwarded = f.Mark == Line && ignoresWriters(s.cellOf(x.System, x.Mode), p.series.Cell)
 			i, panel.Series = len(panel.Series), append(panel.Series, x)
+			series[id] = i
 		}
 		panel.Series[i].Disturbed += p.disturbed
 		if f.Mark != CDF {

@@ -49,13 +49,17 @@ func (s *scenario) readStats(dir string, d *results.Data) error {
 		key := analysis.ID{Mode: x.Mode, Case: x.Case, System: x.System, Swept: x.Swept}.Key()
 		byCell[key] = append(byCell[key], x)
 	}
+	live := map[string]bool{}
+	for _, c := range d.Manifest.Cells {
+		live[c.System] = live[c.System] || c.Mode == "live"
+	}
 	columns := columnsOf(d)
 	stats := make([][]stat, len(d.Manifest.Cells))
 	var wait sync.WaitGroup
 	for i, cell := range analysis.Cells(d) {
 		wait.Go(func() {
 			c := &d.Manifest.Cells[i]
-			probed := slices.ContainsFunc(d.Manifest.Cells, func(o results.Cell) bool { return o.Mode == "live" && o.System == c.System }) // figures use the same rule
+			probed := live[c.System] // figures use the same rule
 			k := macroKey{cell: cellName(c), system: systemName(c)}
 			if !s.incomplete {
 				stats[i] = statsOf(k, cell, columns, probed, d.Manifest.Seed)
