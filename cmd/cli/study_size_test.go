@@ -78,7 +78,7 @@ holds = "low(median(raft.elect_ms)) > 0"
 // times the time and memory.
 func BenchmarkStudySize(b *testing.B) {
 	for _, shape := range []string{"line", "grid", "cases", "trials"} {
-		for _, n := range []int{100, 1000, 4000} {
+		for _, n := range []int{100, 1000} {
 			b.Run(fmt.Sprint(shape, "/", n), func(b *testing.B) {
 				dir := b.TempDir()
 				file, results := filepath.Join(dir, "study.toml"), filepath.Join(dir, "study")

@@ -114,7 +114,7 @@ func drawLines(p *chart, published []cross) drawing {
 }
 
 // commonPlaces returns the distinct places in rising order. Of two places that nearly coincide, it keeps the one
-// that more points have.
+// that more points have. It returns nil if there are too many places for ticks.
 func commonPlaces(places []float64, xs scale) (ticks []float64) {
 	points := map[float64]int{}
 	for _, x := range places {
@@ -122,6 +122,9 @@ func commonPlaces(places []float64, xs scale) (ticks []float64) {
 	}
 	near := 0.04 * (xs.position(xs.high) - xs.position(xs.low))
 	distinct := slices.Sorted(maps.Keys(points))
+	if len(distinct) > maxMarkers {
+		return nil
+	}
 	for _, x := range distinct {
 		if !slices.ContainsFunc(distinct, func(o float64) bool { return points[o] > points[x] && math.Abs(xs.position(o)-xs.position(x)) < near }) {
 			ticks = append(ticks, x)
@@ -137,7 +140,7 @@ func (l lineChart) legend() []legendEntry {
 	entries := l.chart.legend(func(s *figure.Series) (line, mark bool, mode string) {
 		switch {
 		case !l.mixed || s.Constant:
-			return true, !s.Constant, s.Mode
+			return true, !s.Constant && !l.isLineOnly(s), s.Mode
 		case s.Mode == "live" || len(s.Points) == 1:
 			return false, true, s.Mode
 		}
@@ -171,9 +174,13 @@ func (l lineChart) theorySuffix() string {
 	return " for " + figure.SystemName(systems[0])
 }
 
+// maxMarkers is the number of points above which the markers of a series would hide each other.
+const maxMarkers = 60
+
 // isLineOnly reports whether a series is drawn as a line without markers.
 func (l lineChart) isLineOnly(s *figure.Series) bool {
-	return l.mixed && s.Mode == "sim" && len(s.Points) > 1 && s.Points[0].Trials == nil
+	dense := !l.mixed && len(s.Points) > maxMarkers && s.Points[0].Expected == nil
+	return (dense || l.mixed && s.Mode == "sim") && len(s.Points) > 1 && s.Points[0].Trials == nil
 }
 
 // isMarksOnly reports whether a series is drawn without a line.

@@ -109,15 +109,15 @@ func groupedNotes(
 	key string,
 	groupOf func(*results.Cell) string,
 ) (all []note, ok bool) {
+	texts := map[string]string{} // by group
 	for i := range cells {
 		if !cells[i].Uses(key) {
 			continue
 		}
 		n := note{"setting", groupOf(&cells[i]), key + " = " + flat[i][key]}
-		at := slices.IndexFunc(all, func(o note) bool { return o.of == n.of })
-		if at < 0 {
-			all = append(all, n)
-		} else if all[at].text != n.text {
+		if text, seen := texts[n.of]; !seen {
+			all, texts[n.of] = append(all, n), n.text
+		} else if text != n.text {
 			return nil, false
 		}
 	}
