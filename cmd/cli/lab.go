@@ -7,10 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/url"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -39,7 +37,7 @@ func labCommand() *cobra.Command {
 		Short: "Run Raft and Zab step by step in the browser",
 		Long: `Write a page on which Raft and Zab run side by side, and open it in the browser. You can stop servers, cut links, write
 and read, and go back in time. Nine stories explain the protocols step by step, in English and Chinese. The page is a single
-file and works offline. It runs the same code as the experiments.
+file and works offline. It runs the same code as the experiments. Without --out it is raftzab-lab.html in your home folder.
 
   raftzab lab
   raftzab lab --story split-vote
@@ -52,27 +50,16 @@ raftzab replay FILE --trace lab shows a trial of a scenario on this page.`,
 				return exit.Errorf(exit.Usage, "--story: there is no story %q; write one of %s", story, strings.Join(page.Stories(), ", "))
 			}
 			var text bytes.Buffer
-			if err := writeLab(&text, nil); err != nil {
+			if err := writeLab(&text, story, nil); err != nil {
 				return err
 			}
-			file := out
-			if file == "" {
-				dir, err := os.MkdirTemp("", "raftzab-lab-")
-				if err != nil {
-					return err
-				}
-				file = filepath.Join(dir, "lab.html")
-			}
-			if err := owned.WriteFile(file, text.Bytes(), isTrace); err != nil {
-				return err
-			}
-			address, err := labAddress(file, story)
+			file, err := saveLab(out, text.Bytes())
 			if err != nil {
 				return err
 			}
-			fmt.Fprintln(cmd.OutOrStdout(), address)
+			fmt.Fprintln(cmd.OutOrStdout(), file)
 			if out == "" {
-				if err := openBrowser(address); err != nil {
+				if err := openBrowser(file); err != nil {
 					fmt.Fprintf(cmd.ErrOrStderr(), "no browser could be opened (%v): open the file in one\n", err)
 				}
 			}
@@ -85,21 +72,28 @@ raftzab replay FILE --trace lab shows a trial of a scenario on this page.`,
 	return cmd
 }
 
-// labAddress returns the URL that opens the lab page at the given story. If story is empty, labAddress
-// returns the file name.
-func labAddress(file, story string) (string, error) {
-	if story == "" {
-		return file, nil
+// saveLab writes the page to the file out, and returns the file's name. If out is empty, it writes into the home
+// folder. Confined browsers, such as Ubuntu's Firefox, can read neither the temporary folder nor hidden folders.
+// So the temporary folder is only the second choice.
+func saveLab(out string, text []byte) (file string, err error) {
+	if out != "" {
+		return out, owned.WriteFile(out, text, isTrace)
 	}
-	file, err := filepath.Abs(file)
-	address := url.URL{Scheme: "file", Path: path.Join("/", filepath.ToSlash(file)), Fragment: "story=" + story}
-	return address.String(), err
+	const name = "raftzab-lab.html"
+	if home, err := os.UserHomeDir(); err == nil && owned.WriteFile(filepath.Join(home, name), text, isTrace) == nil {
+		return filepath.Join(home, name), nil
+	}
+	dir, err := os.MkdirTemp("", "raftzab-lab-")
+	if err != nil {
+		return "", err
+	}
+	return saveLab(filepath.Join(dir, name), text)
 }
 
-// writeLab writes the lab page. The page starts with the given setup of each system. If setups is nil, it
-// starts with the setups from lab.toml.
-func writeLab(w io.Writer, setups map[string]lab.Setup) error {
-	p := page.Parts{}
+// writeLab writes the lab page. The page starts with the given story, if any, and the given setup of each system.
+// If setups is nil, it starts with the setups from lab.toml.
+func writeLab(w io.Writer, story string, setups map[string]lab.Setup) error {
+	p := page.Parts{Story: story}
 	var exec []byte
 	var err error
 	p.Wasm, err = labFiles.ReadFile("lab/lab.wasm.gz")
@@ -107,7 +101,7 @@ func writeLab(w io.Writer, setups map[string]lab.Setup) error {
 		exec, err = labFiles.ReadFile("lab/wasm_exec.js")
 	}
 	if err != nil {
-		return exit.Errorf(exit.Environment, "lab: this program was built without the simulation for the browser; run make install in the source folder, or use a release")
+		return exit.Errorf(exit.Environment, "lab: this program was built without the simulation for the browser; use a release, or run make install in a clone")
 	}
 	p.Exec = string(exec)
 	if setups == nil {
@@ -141,8 +135,8 @@ func defaultLabSetups() (map[string]lab.Setup, error) {
 	return setups, nil
 }
 
-// openBrowser opens a file or an address in the user's browser.
-func openBrowser(address string) error {
+// openBrowser opens a file in the user's browser.
+func openBrowser(file string) error {
 	commands := map[string][]string{"darwin": {"open"}, "windows": {"rundll32", "url.dll,FileProtocolHandler"}}
 	command, ok := commands[runtime.GOOS]
 	if !ok {
@@ -151,7 +145,7 @@ func openBrowser(address string) error {
 		}
 		command = []string{"xdg-open"}
 	}
-	return exec.Command(command[0], append(command[1:], address)...).Start()
+	return exec.Command(command[0], append(command[1:], file)...).Start()
 }
 
 // writeLabTrials writes a lab page that shows one trial of each cell.
@@ -163,5 +157,5 @@ func writeLabTrials(w io.Writer, cells []run.Cell, trial int, probed bool) error
 		}
 		setups[cells[i].System] = lab.Of(&cells[i], trial, probed)
 	}
-	return writeLab(w, setups)
+	return writeLab(w, "", setups)
 }

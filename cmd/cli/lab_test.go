@@ -1,16 +1,33 @@
 package cli
 
 import (
+	"bytes"
+	"path/filepath"
 	"strings"
 	"testing"
 
 	"raftzab/internal/exit"
+	page "raftzab/plots/lab"
 )
 
-func TestTheAddressOfAStoryIsAValidURL(t *testing.T) {
-	got, err := labAddress("my lab.html", "split-vote")
-	if err != nil || !strings.HasPrefix(got, "file:///") || !strings.HasSuffix(got, "/cmd/cli/my%20lab.html#story=split-vote") {
-		t.Errorf("%q, %v", got, err)
+func TestTheLabIsSavedWhereAConfinedBrowserCanReadIt(t *testing.T) {
+	home := t.TempDir()
+	t.Setenv("HOME", home)
+	t.Setenv("USERPROFILE", home)
+	t.Setenv("TMPDIR", t.TempDir())
+	want := filepath.Join(home, "raftzab-lab.html")
+	for _, story := range []string{"split-vote", "observer"} {
+		var text bytes.Buffer
+		if err := page.Page(&text, page.Parts{Story: story}); err != nil {
+			t.Fatal(err)
+		}
+		if file, err := saveLab("", text.Bytes()); err != nil || file != want || !bytes.Contains(read(t, want), []byte(`"story":"`+story)) {
+			t.Errorf("%s: %q, %v", story, file, err)
+		}
+	}
+	writeFile(t, want, "mine")
+	if file, err := saveLab("", []byte("page")); err != nil || string(read(t, file)) != "page" || string(read(t, want)) != "mine" {
+		t.Errorf("with another file in the way: %q, %v", file, err)
 	}
 }
 

@@ -60,6 +60,9 @@ type Parts struct {
 	// Worlds holds the initial trials as JSON for the JavaScript function raftzab.open. The object has the
 	// keys "raft" and "zab".
 	Worlds json.RawMessage
+	// Story is the story with which the page begins if its address has no fragment. It can be empty. macOS and
+	// Windows drop the fragment when they open a file.
+	Story string
 }
 
 // Stories returns the names of the stories. The page's address selects a story with #story=NAME.
@@ -70,6 +73,7 @@ func Stories() (names []string) {
 	return names
 }
 
+// The first script of the skeleton reports why the page cannot start. It uses only syntax that old browsers know.
 var skeleton = template.Must(template.New("").Parse(`<!doctype html>
 <html lang="en">
 <head>
@@ -80,7 +84,20 @@ var skeleton = template.Must(template.New("").Parse(`<!doctype html>
 <style>{{.Style}}</style>
 </head>
 <body>
-<main><h1>Raft and Zab, step by step</h1><p>Loading the simulation …</p><noscript>This page needs JavaScript.</noscript></main>
+<main><h1>Raft and Zab, step by step</h1><p id="loading" role="alert">Loading the simulation …</p><noscript>This page needs JavaScript.</noscript></main>
+<script>
+(function () {
+  var loading = document.getElementById("loading");
+  function fail(e) {
+    if (loading.className) return;
+    loading.className = "missed";
+    loading.textContent = "The simulation cannot start. It needs WebAssembly, and at least Chrome 98, Firefox 113 or Safari 16.4. " +
+      "模拟无法启动。它需要 WebAssembly，以及 Chrome 98、Firefox 113、Safari 16.4 或更新的版本。 (" + (e.message || e.reason) + ")";
+  }
+  addEventListener("error", fail);
+  addEventListener("unhandledrejection", fail);
+})();
+</script>
 <script>{{.Exec}}</script>
 <script>{{.Script}}</script>
 <script type="application/json" id="data">{{.Data}}</script>
@@ -98,7 +115,7 @@ func encodeBase85(b []byte) string {
 
 // Page writes the page.
 func Page(w io.Writer, p Parts) error {
-	data, err := json.Marshal(map[string]any{"wasm": encodeBase85(p.Wasm), "worlds": p.Worlds}) // Marshal escapes <, so the data cannot close the script element
+	data, err := json.Marshal(map[string]any{"wasm": encodeBase85(p.Wasm), "worlds": p.Worlds, "story": p.Story}) // Marshal escapes <, so the data cannot close the script element
 	if err != nil {
 		return err
 	}

@@ -21,7 +21,7 @@ func TestThePageIsOneSmallFile(t *testing.T) {
 	if m := regexp.MustCompile(`(?i)https?:|src=|@import|\burl\(`).FindString(text); m != "" {
 		t.Errorf("it refers to %q", m)
 	}
-	if strings.Contains(text, "<b>") || strings.Count(text, "</script>") != 3 {
+	if strings.Contains(text, "<b>") || strings.Count(text, "</script>") != 4 {
 		t.Error("what a setting says is markup")
 	}
 }

@@ -66,6 +66,7 @@ class Page {
     this.tellStory();
     const stages = make("div", { class: `stages of${setup.systems.length}` }, main);
     this.stages = setup.systems.map((s) => new Stage(stages, this, s));
+    drawKey(main);
     if (narrow.matches && setup.system === "both") this.choose(this.front || systems[0]);
     button(footer, "restart", () => this.seek(0), "|\u25c0").setAttribute("aria-label", t("restart"));
     button(footer, "stepback", () => this.step(-1), "\u25c0").setAttribute("aria-label", t("stepback"));
@@ -397,9 +398,11 @@ function unpack(text) {
 
 async function main() {
   if (navigator.language.startsWith("zh")) language = 1;
+  if (!window.structuredClone || ![].findLast) throw new Error("this browser is too old"); // later errors would leave a blank page
   const data = JSON.parse(document.getElementById("data").textContent), go = new Go();
   const { instance } = await WebAssembly.instantiateStreaming(unpack(data.wasm), go.importObject);
   go.run(instance);
+  if (data.story && !location.hash) history.replaceState(null, "", `#story=${data.story}`);
   new Page(data.worlds);
 }
 document.addEventListener("DOMContentLoaded", main);

@@ -470,6 +470,30 @@ class Stage {
   }
 }
 
+// drawKey explains the marks on the servers, and the timeline.
+function drawKey(host) {
+  const key = make("div", { class: "key" }, host);
+  let row;
+  const begin = (name) => make("b", {}, (row = make("p", {}, key)), t(name));
+  const item = (name, ...shapes) => {
+    const span = make("span", {}, row), svg = el("svg", { viewBox: "-9 -9 18 18", "aria-hidden": true }, span);
+    for (const shape of shapes) el("path", shape, svg);
+    span.append(t(name));
+  };
+  begin("keymarks");
+  for (const [role, { icon, fill }] of Object.entries(roles)) {
+    item(role === "candidate" ? "keycandidate" : role, role === "down" ? { d: icon, stroke: fill, "stroke-width": 3 } : { d: icon, fill, stroke: "currentColor" });
+  }
+  begin("keylanes");
+  const bar = "M-8-3H8V3H-8Z", red = tone("#d55e00"), { fill } = roles.follower;
+  item("keybar", { d: bar, fill });
+  item("keyhollow", { d: bar, fill: "none", stroke: fill });
+  item("keymessage", { d: "M-7 7 7-7", stroke: tone(look("NOTIFICATION")[1]) });
+  item("keylost", { d: "M-7 7 7-7", stroke: red });
+  item("keyfault", { d: "M0-9V9", stroke: red, "stroke-width": 2 });
+  item("keynow", { d: "M0-9V9", stroke: "currentColor", "stroke-width": 1.5 });
+}
+
 // after is the index of the first step behind t.
 function after(steps, t) {
   let a = 0, b = steps.length;
