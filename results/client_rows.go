@@ -56,7 +56,7 @@ type Moment struct {
 	Trial        int       `csv:"trial"`
 	Seed         uint64    `csv:"seed"`
 	At           Number    `csv:"at_ms" unit:"ms" doc:"start of the window, from the end of the warm-up; probe.timeline is its length"`
-	Server       int       `csv:"server"`
+	Server       int       `csv:"server" doc:"number of the server"`
 	Role         string    `csv:"role" doc:"the server's own role at the end of the window, or of the trial: follower, candidate (it looks for a leader) or leader; empty: it is down"`
 	Leader       Number    `csv:"leader" doc:"the leader under which it serves then; empty: none"`
 	Epoch        Number    `csv:"epoch" doc:"its term or epoch"`

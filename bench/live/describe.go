@@ -36,7 +36,7 @@ func (e *Ensemble) Describe(ctx context.Context) (map[protocols.NodeID]effective
 	})
 	switch {
 	case err != nil && len(asked) > 0:
-		return nil, fmt.Errorf("a node ended when it was asked for its voters; if its program is older than raftzab, run make servers: %w", err)
+		return nil, fmt.Errorf("a node ended when it was asked for its voters; if its program is older than raftzab, build it again with make servers in a clone: %w", err)
 	case err == nil && len(asked) > 0:
 		err = fmt.Errorf("live: node %d does not report its voters within %v", asked[0].node.id, describeTimeout)
 	}

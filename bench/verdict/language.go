@@ -445,5 +445,5 @@ func explainError(err error, text string, s Scope) string {
 		}
 		return fmt.Sprintf("%s; in %s there are %s", message, section, strings.Join(slices.Sorted(maps.Keys(env)), ", "))
 	}
-	return message + "; docs/verdicts.md explains rules"
+	return message + "; raftzab manual verdicts explains rules"
 }

@@ -31,9 +31,9 @@ func checkCommand() *cobra.Command {
 machine, which is measured with a few trials of each cell. A cell is one system in one mode and case, with one value of
 each swept key. For each file with measurements, it shows what was read. All errors in all files are reported at once.
 
-  raftzab check experiments/election-latency.toml
-  raftzab check experiments/election-latency.toml --set network.loss=0.05 --systems raft,zab
-  raftzab check --tier quick experiments/election-latency.toml experiments/hops.toml`,
+  raftzab check election-latency
+  raftzab check election-latency --set network.loss=0.05 --systems raft,zab
+  raftzab check --tier quick election-latency hops`,
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeScenarios,
 		RunE: func(cmd *cobra.Command, files []string) error {

@@ -55,7 +55,7 @@ cells that are in both folders: the same mode, case, system and swept values. Fo
 			for _, m := range measures {
 				row := results.NewTrial()
 				if _, ok := row.Value(m).(results.Number); !ok || m == "trial" || m == "seed" {
-					return exit.Errorf(exit.Usage, "--measures: %q is not a column with numbers; docs/reference/columns.md lists all columns", m)
+					return exit.Errorf(exit.Usage, "--measures: %q is not a column with numbers; raftzab columns lists all columns", m)
 				}
 			}
 			if err := requireManifests("compare", args); err != nil {

@@ -92,6 +92,16 @@ func completeKeys(_ *cobra.Command, _ []string, prefix string) (keys []string, _
 	return withPrefix(keys, prefix), cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveNoSpace
 }
 
+// completeOne returns a completion for the only argument of a command.
+func completeOne(names func() []string) cobra.CompletionFunc {
+	return func(_ *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
+		if len(args) > 0 {
+			return nil, cobra.ShellCompDirectiveNoFileComp
+		}
+		return withPrefix(names(), prefix), cobra.ShellCompDirectiveNoFileComp
+	}
+}
+
 func withPrefix(names []string, prefix string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !strings.HasPrefix(name, prefix) })
 }

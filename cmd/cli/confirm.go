@@ -22,17 +22,17 @@ func confirmCommand() *cobra.Command {
 		Use:   "confirm [SCENARIO...]",
 		Short: "Test the claims with new simulated data, whose seed follows from the rules (default: of all results)",
 		Long: `Run the simulated trials of results again with another seed, and judge the new data by the same rules. Nobody can choose
-this seed, because it is computed from the SHA-256 of the rules. docs/reference/manifest.md explains how.
+this seed, because it is computed from the SHA-256 of the rules. raftzab manual manifest explains how.
 
-SCENARIO is a results folder, or a scenario as for run. Then your own results of it are used, or the reference results if
-there are none. Scenario, rules and flags are those of the results. Without SCENARIO it uses your own results, results/*,
-or the reference results if there are none.
+SCENARIO is a results folder, or a scenario as for run. Then your own results of it are used. Scenario, rules and flags are
+those of the results. Without SCENARIO it uses all your results, results/*. In a clone without such results, it uses the
+reference results.
 
 The verdicts are written to confirmation.json in the results folder. No other file is changed. The exit code does not
 depend on the verdicts. If you press Ctrl-C, the scenarios that were finished keep their verdicts.
 
   raftzab confirm hops
-  raftzab confirm results/reference`,
+  raftzab confirm results/my`,
 		ValidArgsFunction: completeScenarios,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			folders := slices.Clone(args)

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 
+	"raftzab/internal/exit"
 	"raftzab/internal/runner"
 
 	"github.com/spf13/cobra"
@@ -13,20 +14,24 @@ func dataCommand() *cobra.Command {
 	var jobs int
 	cmd := &cobra.Command{
 		Use:   "data [DIR...]",
-		Short: "Create missing simulated data files again (default: of the reference results)",
-		Long: `Create the simulated data files that are missing in a results folder. Large files of the reference results are not in
-Git, because scenario and seed reproduce them byte for byte. A new file is accepted only if its SHA-256 is that of the
+		Short: "Create missing simulated data files again (default: of the reference results in a clone)",
+		Long: `Create the simulated data files that are missing in a results folder. Scenario and seed reproduce them byte for byte, so
+you can share results without them. A new file is accepted only if its SHA-256 is that of the
 original file. Files of hashicorp/raft are an exception: they are a new sample of the same distribution. Files that exist
 are not created again.
 
 Old and new data are never mixed. If results no longer reproduce, because the simulation model was corrected after the
 run, no file is added to their folder, and the exit code is 1.
 
-  raftzab data
-  raftzab data results/reference/split-votes`,
+Without DIR it completes the reference results, which only a clone has.
+
+  raftzab data results/split-votes`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			if len(args) == 0 {
 				args = []string{runner.ReferenceResults}
+				if len(foldersIn(args[0])) == 0 {
+					return exit.Errorf(exit.Usage, "data: name a results folder, for instance raftzab data results/my")
+				}
 			}
 			dirs, err := resultsFolders("data", args, cmd.ErrOrStderr())
 			if err := errors.Join(err, checkJobs(cmd, jobs)); err != nil {

@@ -107,7 +107,7 @@ func coresFact(n int) lan.Fact {
 
 func pressureFact(share float64, counted bool) lan.Fact {
 	f := lan.Fact{Name: "CPU pressure", State: fmt.Sprintf("processes waited for a core during %.0f %% of %v", 100*share, runner.PressureWindow),
-		Meaning: "other programs make live trials slower; trials that are disturbed too much run again"}
+		Meaning: "other programs slow down live trials; trials that are disturbed too much run again"}
 	switch {
 	case !counted:
 		f.State, f.Remedy = "not available", "on Linux, boot with psi=1; otherwise make sure that no other program uses the machine"

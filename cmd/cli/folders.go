@@ -39,7 +39,7 @@ func resultsFolders(command string, args []string, errs io.Writer) (dirs []strin
 	if len(args) == 0 {
 		dirs = foldersIn(defaultResults(errs))
 		if len(dirs) == 0 {
-			return nil, exit.Errorf(exit.Usage, "%s: there is no results/*/manifest.json here; run a scenario first: make experiments", command)
+			return nil, exit.Errorf(exit.Usage, "%s: there is no results/*/manifest.json here; run a scenario first, for instance raftzab run hops", command)
 		}
 		return dirs, nil
 	}

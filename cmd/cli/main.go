@@ -1,5 +1,5 @@
 // Package cli implements the flags and the output of the raftzab command. Each subcommand is in the file of
-// the same name. Package internal/runner does the work.
+// the same name, except keys, columns and faults in lookup.go. Package internal/runner does the work.
 package cli
 
 import (
@@ -10,6 +10,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	texts "raftzab"
 	"raftzab/internal/exit"
 	"raftzab/internal/runner"
 
@@ -57,11 +58,11 @@ own implementations, raft and zab, with etcd/raft, hashicorp/raft and ZooKeeper.
 
 A scenario is a TOML file. Its results are a folder with CSV files, figures, and a manifest with all settings.
 
-  raftzab check experiments/election-latency.toml      show what would run and how long it takes
-  raftzab run experiments/election-latency.toml        run it; results are in results/election-latency
-  raftzab run FILE --set network.loss=0.05 --out /tmp/lossy --trials 100
-  raftzab replay experiments/election-latency.toml --system raft --case crash --trial 7
-  raftzab tune --for etcd --ping ping.txt              recommend an election timeout
+  raftzab init my.toml                        write a small scenario
+  raftzab run my.toml                         run it in seconds; the figure is in results/my/figures
+  raftzab keys network.delay                  read about one of its keys
+  raftzab tune --for etcd --rtt 20ms          recommend an election timeout
+  raftzab run failover --mode sim             run a built-in scenario; raftzab list shows all
 
 Exit codes:
   0    success: all invariants held
@@ -69,9 +70,35 @@ Exit codes:
   2    wrong usage, or an error in a scenario
   3    this machine cannot run a system named by a flag, memory runs out, or results cannot be written
   130  interrupted; finished trials are kept`,
+		Version:       texts.Version,
 		SilenceUsage:  true,
 		SilenceErrors: true,
 	}
-	root.AddCommand(runCommand(), checkCommand(), tuneCommand(), plotCommand(), paperCommand(), verdictsCommand(), confirmCommand(), verifyCommand(), dataCommand(), mergeCommand(), compareCommand(), reportCommand(), listCommand(), replayCommand(), labCommand(), swarmCommand(), doctorCommand(), initCommand(), versionCommand(), nodeCommand())
+	root.SetVersionTemplate("{{raftzabVersion}}")
+	addGroup(root, "First steps", initCommand(), runCommand(), listCommand(), tuneCommand(), labCommand())
+	const reference = "Help"
+	addGroup(root, reference, manualCommand(), keyLookup.newCommand(), columnLookup.newCommand(), faultLookup.newCommand())
+	addGroup(root, "Scenarios and trials", checkCommand(), replayCommand(), swarmCommand())
+	addGroup(root, "Results", plotCommand(), reportCommand(), paperCommand(), compareCommand(), mergeCommand())
+	addGroup(root, "Checks of results", verdictsCommand(), confirmCommand(), verifyCommand(), dataCommand())
+	const installation = "This installation"
+	addGroup(root, installation, doctorCommand(), versionCommand())
+	root.SetHelpCommandGroupID(reference)
+	root.SetCompletionCommandGroupID(installation)
+	root.AddCommand(nodeCommand())
 	return root
+}
+
+func init() {
+	cobra.EnableCommandSorting = false // the help lists the commands in the order of their use
+	cobra.AddTemplateFunc("raftzabVersion", versionText)
+}
+
+// addGroup adds commands that the help lists under one title.
+func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
+	root.AddGroup(&cobra.Group{ID: title, Title: title + ":"})
+	for _, c := range commands {
+		c.GroupID = title
+		root.AddCommand(c)
+	}
 }

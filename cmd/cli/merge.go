@@ -16,8 +16,8 @@ func mergeCommand() *cobra.Command {
 in the same order, checksums, verdicts and figures as a run without shards. For reproducible systems, data files and
 manifest are the same byte for byte. Earlier results in that folder move to its subfolder earlier, as with run.
 
-  raftzab run experiments/split-votes.toml --shard 1/2 --out /tmp/one
-  raftzab run experiments/split-votes.toml --shard 2/2 --out /tmp/two
+  raftzab run split-votes --shard 1/2 --out /tmp/one
+  raftzab run split-votes --shard 2/2 --out /tmp/two
   raftzab merge /tmp/one/split-votes /tmp/two/split-votes --out /tmp/whole`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, dirs []string) error {

@@ -29,7 +29,7 @@ for each number. If pdflatex is installed, both PDF files are made. Figures are 
 Write your own text into the files in the subfolder text. These files are never written again. Your changes to raftzab.tex
 and references.bib stay too. If another file in the way is yours, or you have edited it, nothing is written.
 
-Without DIR it uses your own results, results/*, or the reference results if there are none.
+Without DIR it uses your own results, results/*. In a clone without such results, it uses the reference results.
 
   raftzab paper
   raftzab paper results/election-latency --out /tmp/paper`,

@@ -34,12 +34,12 @@ With --scenario it draws the figures that a scenario file has now. So you can ch
 without running anything again. Later calls of plot draw the same figures. The flag is not needed for the
 scenario file of the run, if you have edited it after the last drawing and it still describes the same trials.
 
-Without DIR it draws your own results, results/*. If there are none, it reads the reference results and writes
-their figures into results/NAME/figures; results/reference does not change.
+Without DIR it draws your own results, results/*. If there are none, it reads the reference results of a clone.
+It writes their figures into results/NAME/figures, and does not change the reference results.
 
   raftzab plot results/election-latency
-  raftzab plot results/election-latency --scenario experiments/election-latency.toml
-  raftzab plot results/reference --scenario experiments     # of each folder the scenario of its name`,
+  raftzab plot results/my --scenario my.toml
+  raftzab plot results --scenario scenarios     # for each results folder NAME, the file scenarios/NAME.toml`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dirs, err := resultsFolders("plot", args, cmd.ErrOrStderr())

@@ -71,9 +71,10 @@ func TestDocumentedCommandsAreValid(t *testing.T) {
 		}
 	}
 	for _, c := range append(rootCommand().Commands(), rootCommand()) {
+		folder := t.TempDir()
 		for _, m := range inHelp.FindAllStringSubmatch(c.Long, -1) {
 			total++
-			checkCommandLine(t, c.CommandPath()+" --help", m[1], "")
+			checkCommandLine(t, c.CommandPath()+" --help", m[1], folder)
 		}
 	}
 	for _, m := range inMakefile.FindAllSubmatch(read(t, "Makefile"), -1) {

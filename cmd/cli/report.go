@@ -19,11 +19,12 @@ func reportCommand() *cobra.Command {
 		Short: "Write report.html with all results, and CLAIMS.md with the verdicts",
 		Long: `Write report.html and CLAIMS.md from the results in DIR. CLAIMS.md has the verdict on each claim. report.html
 opens with the answers of your own scenarios, or with how Raft and Zab differ. It also has all figures and tables, the
-settings of each run, and interactive diagrams of elections. These diagrams are made by replaying trials, so they need the
-folder experiments. The page is a single file and works offline. The same results give the same file.
+settings of each run, and interactive diagrams of elections. Outside a clone, it has these diagrams only if the results
+include election-latency. The page is a single file and works offline. The same results give the same file.
 
 DIR is a folder of results folders, or one of these.
-Without DIR it uses your own results, results/*, or the reference results if there are none, and writes into results.
+Without DIR it uses your own results, results/*, and writes into results. In a clone without such results, it uses the
+reference results.
 
   raftzab report
   raftzab report /tmp/mine --out /tmp`,

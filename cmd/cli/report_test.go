@@ -2,6 +2,7 @@ package cli
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -31,6 +32,22 @@ func TestReportWritesOnePageOfAllResults(t *testing.T) {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is not in\n%s", want, text)
 		}
+	}
+}
+
+func TestAReportOutsideACloneHasWorkingLinksAndElections(t *testing.T) {
+	t.Chdir(t.TempDir())
+	mustRun(t, "run", "election-latency", "--mode", "sim", "--systems", "raft,zab", "--trials", "2")
+	mustRun(t, "report")
+	links := regexp.MustCompile(`\]\(([^)#]+)`).FindAllStringSubmatch(string(read(t, "results/CLAIMS.md")), -1)
+	for _, m := range links {
+		if _, err := os.Stat("results/" + m[1]); err != nil {
+			t.Error(err)
+		}
+	}
+	page, err := report.Unpacked(read(t, "results/report.html"))
+	if len(links) < 2 || err != nil || !strings.Contains(string(page), "An election after a crash") {
+		t.Errorf("there are %d links, or no elections: %v", len(links), err)
 	}
 }
 

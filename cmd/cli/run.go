@@ -49,9 +49,9 @@ The same command shows the progress again, and submits only the shards that are 
 
 The output has the most important numbers of each cell, or one line for each of several scenarios. --verbose prints all.
 
-  raftzab run experiments/election-latency.toml
-  raftzab run --tier quick --out /tmp/quick experiments/election-latency.toml experiments/hops.toml
-  raftzab run experiments/split-votes.toml --shard 1/2 --out /tmp/one     # see raftzab merge --help
+  raftzab run election-latency
+  raftzab run --tier quick --out /tmp/quick election-latency hops
+  raftzab run split-votes --shard 1/2 --out /tmp/one     # see raftzab merge --help
   raftzab run study.toml --slurm 64 -- --partition=short --account=lab --time=2:00:00`,
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeScenarios,

@@ -126,5 +126,5 @@ func printIndented(out io.Writer, line, indent, text string) {
 			line += " " + word
 		}
 	}
-	fmt.Fprintln(out, line)
+	fmt.Fprintln(out, strings.TrimRight(line, " "))
 }

@@ -23,7 +23,7 @@ func tuneCommand() *cobra.Command {
 		Short: "Recommend an election timeout from your measurements",
 		Long: `Recommend the election timeout with the least expected downtime, and print the lines to paste into your configuration.
 A short timeout replaces a failed leader sooner. But it also replaces healthy leaders after a pause, a slow fsync or
-lost packets. tune simulates both, which takes up to a minute. docs/reference/tune.md describes the method.
+lost packets. tune simulates both, which takes up to a minute. raftzab manual tune describes the method.
 
 Every flag is optional, and the output names each assumption. Files are read as they are: the output of ping or fio, a
 Prometheus histogram, a column of times, a table of round trips. 'samples(FILE, NAME)' chooses a host, metric or column.

@@ -32,10 +32,10 @@ when it ran. To try other rules, name a file with --rules. No file is changed.
 
 If data files are missing, the verdicts of the run are printed.
 
-Without DIR it uses your own results, results/*, or the reference results if there are none.
+Without DIR it uses your own results, results/*. In a clone without such results, it uses the reference results.
 
   raftzab verdicts results/election-latency
-  raftzab verdicts results/election-latency --rules experiments/election-latency.toml`,
+  raftzab verdicts results/election-latency --rules my.toml`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			dirs, err := resultsFolders("verdicts", args, cmd.ErrOrStderr())

@@ -36,10 +36,9 @@ anything differs. If the files are intact and the simulation model was corrected
 The sample has one cell of each scenario, and then whole scenarios and systems up to the time in --budget. It is different
 each time; the first line of output shows how to repeat it. --all checks everything.
 
-Without DIR it uses your own results, results/*, or the reference results if there are none.
+Without DIR it uses your own results, results/*. In a clone without such results, it uses the reference results.
 
   raftzab verify
-  raftzab verify results/reference
   raftzab verify --seed 1 --budget 1m results/hops results/finalize-wait
   raftzab verify --all results/election-latency`,
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -21,8 +21,12 @@ the same commit in manifest.json.
   raftzab version`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "raftzab v%s\ncommit %v\n%s %s/%s\n", texts.Version, stamp.Source(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
+			_, err := fmt.Fprint(cmd.OutOrStdout(), versionText())
 			return err
 		},
 	}
+}
+
+func versionText() string {
+	return fmt.Sprintf("raftzab v%s\ncommit %v\n%s %s/%s\n", texts.Version, stamp.Source(), runtime.Version(), runtime.GOOS, runtime.GOARCH)
 }

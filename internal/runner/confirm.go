@@ -56,7 +56,7 @@ func Confirm(ctx context.Context, dirs []string, config Config) (done []*Confirm
 		all, scenarios = append(all, c), append(scenarios, c.s)
 	}
 	if len(all) == 0 {
-		return nil, exit.Errorf(exit.Usage, "confirm: these results have no rules to confirm; docs/verdicts.md explains rules")
+		return nil, exit.Errorf(exit.Usage, "confirm: these results have no rules to confirm; raftzab manual verdicts explains rules")
 	}
 	if err := ReserveMemory(scenarios, j.Jobs, all[0].shard); err != nil {
 		return nil, err

@@ -170,5 +170,5 @@ var foreignValues = []foreignName{
 	{"systems", "consul", "consul-server", `or "hashicorp" in mode "sim"`},
 	{"systems", "hashicorpRaft nomad vault", "hashicorp", ""},
 	{"systems", "etcdRaft", "etcd", ""},
-	{"systems", "paxos multiPaxos epaxos vr pbft kraft", "", "raftzab compares Raft and Zab; docs/extend.md explains how to add a system"},
+	{"systems", "paxos multiPaxos epaxos vr pbft kraft", "", "raftzab compares Raft and Zab; raftzab manual own-system explains how to add a system"},
 }

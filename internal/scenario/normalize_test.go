@@ -120,5 +120,5 @@ rto_mn = "1ms"
 	{`a section that resembles none`, `[flavour]
 x = 1
 `,
-		`x.toml:10: flavour: unknown key; docs/reference/keys.md describes all keys`},
+		`x.toml:10: flavour: unknown key; raftzab keys lists all keys`},
 }

@@ -41,7 +41,7 @@ type settings struct{ run.Settings }
 
 // A runSpec is one [[run]] section.
 type runSpec struct {
-	Mode        string   `toml:"mode" required:"true" oneof:"sim,live,conversation" doc:"\"sim\": simulated time. \"live\": real processes. \"conversation\": the scripts in raft/testdata or zab/testdata; other sections do not affect them."`
+	Mode        string   `toml:"mode" required:"true" oneof:"sim,live,conversation" doc:"\"sim\": simulated time. \"live\": real processes. \"conversation\": built-in scripts of messages and timeouts; other sections do not affect them."`
 	Systems     []string `toml:"systems" required:"true" example:"[\"raft\", \"zab\"]" doc:"systems to run; mixed is ZooKeeper with some servers of this project"`
 	Trials      int      `toml:"trials" required:"true" example:"1000" least:"1" doc:"number of trials per cell (a combination of mode, system, case and swept values); 1 for conversations"`
 	Quick       *int     `toml:"quick" least:"0" doc:"number of trials per cell in the quick tier (raftzab run --tier quick); 0: only the full tier has this run; default: as trials"`

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -94,7 +95,28 @@ func suggestKey(section, sectionPath, name string) string {
 	case section != "" && len(sectionKeys) <= 12:
 		return fmt.Sprintf("[%s] has the keys %s", section, strings.Join(sectionKeys, ", "))
 	}
-	return "docs/reference/keys.md describes all keys"
+	return seeAllKeys
+}
+
+const seeAllKeys = "raftzab keys lists all keys"
+
+// SuggestKey returns the advice for an unknown key such as zab.tickTime, or "" if it has none.
+func SuggestKey(key string) string {
+	section, name, ok := strings.Cut(listPosition.ReplaceAllString(key, ""), ".")
+	if !ok {
+		section, name = "", section
+	}
+	if advice := suggestKey(section, section, name); advice != seeAllKeys && keysOf(section) != nil {
+		return advice
+	}
+	return ""
+}
+
+var listPosition = regexp.MustCompile(`\[\d*\]`)
+
+// SuggestFault returns the advice for a kind or target of another tool, or "" if the name is not listed.
+func SuggestFault(name string) string {
+	return cmp.Or(suggestForeignValue("kind", name), suggestForeignValue("target", name))
 }
 
 // nearestKey returns the key that is most similar to a folded name, and the edit distance. The distance is -1

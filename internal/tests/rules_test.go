@@ -23,8 +23,8 @@ import (
 // floors lists the layers of packages, lowest layer first. A package may import only packages of lower
 // layers.
 var floors = [][]string{
-	{"protocols", ".", "internal/escape", "internal/glob", "internal/headline", "internal/owned", "internal/partition", "internal/proctree", "internal/sourcesum", "internal/spelling"},
-	{"bench/random", "internal/typeset", "internal/limit", "internal/ballot", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
+	{"protocols", ".", "docs", "internal/escape", "internal/glob", "internal/headline", "internal/owned", "internal/partition", "internal/proctree", "internal/sourcesum", "internal/spelling"},
+	{"bench/random", "internal/typeset", "internal/limit", "internal/ballot", "internal/manual", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/measured"},
 	{"internal/catalog", "internal/faultstate", "internal/zkmodel", "internal/tcp"},
 	{"results", "internal/declared"},

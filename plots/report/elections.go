@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"raftzab/bench/run"
 	"raftzab/bench/trace"
@@ -32,11 +33,14 @@ const (
 
 // Replay simulates the elections that the page shows. It runs the same trial of election-latency.toml for
 // Raft and for Zab. The argument is the folder of the scenario files. If the folder lacks that scenario,
-// Replay does nothing.
+// Replay uses the built-in one, but only if the report has its results.
 func (r *Report) Replay(files string) error {
 	path := filepath.Join(files, "election-latency.toml")
 	if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
-		return nil
+		path = "election-latency"
+		if !slices.ContainsFunc(r.Scenarios, func(s *Scenario) bool { return s.Name == path }) {
+			return nil
+		}
 	}
 	for _, shows := range []struct{ of, title, says string }{
 		{"crash", "An election after a crash", "The leader's process dies, and its connections close. Zab's followers watch connections, Raft's do not."},
@@ -47,7 +51,7 @@ func (r *Report) Replay(files string) error {
 		if err != nil {
 			return err
 		}
-		e.Command = fmt.Sprintf("raftzab replay experiments/election-latency.toml --system raft,zab --case %s --trial %d --trace html --out election.html", shows.of, shownTrial)
+		e.Command = fmt.Sprintf("raftzab replay election-latency --system raft,zab --case %s --trial %d --trace html --out election.html", shows.of, shownTrial)
 		var titles []string
 		var traces []*trace.Trace
 		var from, to trace.Time

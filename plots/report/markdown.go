@@ -40,7 +40,7 @@ Introductions to Raft make these statements about Raft and ZooKeeper. Each part 
 - **Undecided:** chance could explain the data.
 
 Numbers have their 95 % interval.` + r.productVersions() + `
-[report.html](report.html) has all rules with their numbers, and [Verdicts](` + linkTo(out, filepath.Join(filepath.Dir(r.files), "docs", "verdicts.md")) + ") explains them. `raftzab report`" + ` writes this page.
+[report.html](report.html) has all rules with their numbers, and ` + r.verdictsPage(out) + " explains them. `raftzab report`" + ` writes this page.
 `)
 	var notMeasured []string
 	for _, g := range r.Groups() {
@@ -77,14 +77,28 @@ func (w *claimsWriter) link(p *Part) string {
 	return fmt.Sprintf("[%s](%s)", escape.Markdown(p.Scenario), w.links[p.Scenario])
 }
 
-// sourceOf returns the path of a scenario's file. If the file of a user's scenario is not found, it returns the
-// manifest, which contains the text of the file.
+// verdictsPage returns a link to the manual's page on verdicts. Outside a clone, it returns the command that prints
+// the page.
+func (r *Report) verdictsPage(out string) string {
+	page := filepath.Join(filepath.Dir(r.files), "docs", "verdicts.md")
+	if _, err := os.Stat(page); err != nil {
+		return "`raftzab manual verdicts`"
+	}
+	return "[Verdicts](" + linkTo(out, page) + ")"
+}
+
+// sourceOf returns the path of a scenario's file. If the file is not found, it returns the manifest, which
+// contains the text of the file.
 func (r *Report) sourceOf(s *Scenario) string {
 	inFolder := filepath.Join(r.files, s.Name+".toml")
-	if s.Data == nil || s.Data.Run.File == "" && slices.Contains(raftzab.ScenarioNames(), s.Name) {
+	if s.Data == nil {
 		return inFolder
 	}
-	for _, path := range []string{store.ScenarioFile(s.Data), inFolder} {
+	paths := []string{store.ScenarioFile(s.Data), inFolder}
+	if s.Data.Run.File == "" && slices.Contains(raftzab.ScenarioNames(), s.Name) {
+		paths = paths[1:]
+	}
+	for _, path := range paths {
 		if _, err := os.Stat(path); err == nil {
 			return path
 		}

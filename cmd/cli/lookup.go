@@ -1,0 +1,158 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"raftzab/internal/escape"
+	"raftzab/internal/exit"
+	"raftzab/internal/manual"
+	"raftzab/internal/scenario"
+	"raftzab/internal/spelling"
+)
+
+// A lookup is a command that lists names from the reference, or describes one of them.
+type lookup struct {
+	command, noun string
+	short, long   string
+	all           func() []manual.Entry
+	find          func(name string) []manual.Entry
+	suggest       func(name string) string // returns advice for an unknown name, or ""
+}
+
+var (
+	keyLookup = lookup{
+		command: "keys", noun: "key", all: manual.Keys, find: manual.FindKeys, suggest: scenario.SuggestKey,
+		short: "List the keys of a scenario, or describe one",
+		long: `Describe a key of a scenario: its meaning, its values and its default. NAME can also be a section, or a key without its
+section. For a setting of ZooKeeper, etcd or another tool, the message names the key to use. Without NAME it lists all keys.
+
+  raftzab keys
+  raftzab keys network.loss
+  raftzab keys raft
+  raftzab manual scenarios      how to write a scenario`,
+	}
+	columnLookup = lookup{
+		command: "columns", noun: "column", all: manual.Columns, find: manual.FindColumns, suggest: func(string) string { return "" },
+		short: "List the columns of the results, or describe one",
+		long: `Describe a column of the result files: its meaning and its unit. Figures and rules use the same names. Without NAME it
+lists the columns of each file.
+
+  raftzab columns
+  raftzab columns elect_ms
+  raftzab manual data           how to read the files, with examples for pandas and R`,
+	}
+	faultLookup = lookup{
+		command: "faults", noun: "fault", all: manual.Faults, find: manual.FindFaults, suggest: scenario.SuggestFault,
+		short: "List the kinds and targets of faults, or describe one",
+		long: `Describe a kind of fault: what happens, what ends it, and which keys it has. NAME can also be a target, which chooses the
+servers. Without NAME it lists all kinds and targets.
+
+  raftzab faults
+  raftzab faults partition
+  raftzab keys fault            all keys of a fault
+  raftzab manual faults         when faults begin and end, and how they combine`,
+	}
+)
+
+func (l lookup) newCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:               l.command + " [NAME]",
+		Short:             l.short,
+		Long:              l.long,
+		Args:              cobra.MaximumNArgs(1),
+		ValidArgsFunction: completeOne(l.names),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				l.printNames(cmd.OutOrStdout())
+				return nil
+			}
+			found := l.find(args[0])
+			if len(found) == 0 {
+				return unknownNameError(l.command, l.noun, args[0], l.advice(args[0]))
+			}
+			printEntries(cmd.OutOrStdout(), found)
+			return nil
+		},
+	}
+}
+
+// names returns each name once. It omits examples of values, such as a list of servers.
+func (l lookup) names() (names []string) {
+	for _, e := range l.all() {
+		if name := manual.BareKey(e.Name); !slices.Contains(names, name) && !strings.ContainsAny(name, ` "`) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// advice says what the user may have meant by an unknown name.
+func (l lookup) advice(name string) string {
+	for _, other := range []lookup{keyLookup, columnLookup, faultLookup} {
+		if len(other.find(name)) > 0 {
+			return fmt.Sprintf("it is a %s: raftzab %s %s", other.noun, other.command, escape.Shell(name))
+		}
+	}
+	if advice := l.suggest(name); advice != "" {
+		return advice
+	}
+	name = strings.ToLower(manual.BareKey(name))
+	nearest := spelling.Nearest(name, l.names())
+	containing := slices.DeleteFunc(l.names(), func(known string) bool { return len(name) < 3 || !strings.Contains(known, name) })
+	switch {
+	case len(containing) > 0:
+		return "similar names are " + strings.Join(containing, ", ")
+	case spelling.Distance(name, nearest) <= (len(name)+2)/3:
+		return "the nearest is " + nearest
+	}
+	return ""
+}
+
+// unknownNameError returns the error for a name that a command of the reference does not know.
+func unknownNameError(command, noun, name, advice string) error {
+	if advice != "" {
+		advice = "; " + advice
+	}
+	return exit.Errorf(exit.Usage, "there is no %s %q%s\nfor a list: raftzab %s", noun, name, advice, command)
+}
+
+// printNames prints the names of each group.
+func (l lookup) printNames(out io.Writer) {
+	all := l.all()
+	for len(all) > 0 {
+		first, group, names := all[0], all[0].Group, []string(nil)
+		for ; len(all) > 0 && all[0].Group == group; all = all[1:] {
+			if all[0].Name != group {
+				names = append(names, strings.TrimPrefix(all[0].Name, manual.BareKey(group)+"."))
+			}
+		}
+		if names == nil { // the section has no keys of its own
+			names = []string{first.Meaning}
+		}
+		printHanging(out, fmt.Sprintf("%-17s ", group), strings.Join(names, ", "))
+	}
+	fmt.Fprintf(out, "\nto describe one: raftzab %s NAME\n", l.command)
+}
+
+// printEntries prints each entry's name, and below it the meaning and all fields that have a text.
+func printEntries(out io.Writer, entries []manual.Entry) {
+	for i, e := range entries {
+		if i > 0 {
+			fmt.Fprintln(out)
+		}
+		printHanging(out, "", e.Name)
+		if e.Meaning != "" {
+			printHanging(out, "  ", e.Meaning)
+		}
+		for _, f := range e.Fields {
+			if f.Text != "" {
+				printIndented(out, "  "+f.Label+": ", "    ", f.Text)
+			}
+		}
+	}
+}

@@ -1,0 +1,139 @@
+package cli
+
+import (
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+
+	"raftzab/bench/fault"
+	"raftzab/internal/exit"
+	"raftzab/internal/manual"
+	"raftzab/internal/scenario"
+	"raftzab/results"
+)
+
+func TestEveryKeyColumnAndFaultIsDescribed(t *testing.T) {
+	t.Chdir(t.TempDir())
+	names := map[string][]string{"keys": scenario.Keys()}
+	for _, m := range regexp.MustCompile("(?m)^\\| `(\\w+)`").FindAllStringSubmatch(results.Dictionary(), -1) {
+		names["columns"] = append(names["columns"], m[1])
+	}
+	for kind := range fault.AllKinds {
+		names["faults"] = append(names["faults"], kind.String())
+	}
+	for who := fault.Leader; who <= fault.Observer; who++ {
+		names["faults"] = append(names["faults"], fault.Target{Who: who}.String())
+	}
+	for _, l := range []lookup{keyLookup, columnLookup, faultLookup} {
+		list := mustRun(t, l.command)
+		if len(names[l.command]) < 20 {
+			t.Errorf("there are only these %s: %q", l.command, names[l.command])
+		}
+		for _, name := range names[l.command] {
+			if found := l.find(name); len(found) == 0 || found[len(found)-1].Meaning == "" {
+				t.Errorf("raftzab %s %s does not give a meaning", l.command, name)
+			}
+			if !strings.Contains(list, " "+name[strings.LastIndex(name, ".")+1:]) {
+				t.Errorf("raftzab %s does not list %s", l.command, name)
+			}
+		}
+	}
+}
+
+func TestTheReferenceAnswersByName(t *testing.T) {
+	for _, c := range []struct {
+		line string
+		code int
+		want string
+	}{
+		{"keys network.rto_min", exit.OK, `consecutive timeout value: duration default: "200ms"`},
+		{"keys fault[2].down", exit.OK, "fault.down for flap: how long the links are down"},
+		{"keys fsync", exit.OK, "disk.fsync duration of one fsync"},
+		{"keys [[link]]", exit.OK, "link.from senders"},
+		{"keys etcd.heartbeat", exit.OK, "for etcd only. raft.heartbeat time between two heartbeats"},
+		{"keys cluster.regions", exit.OK, "See Scenarios (raftzab manual scenarios)."},
+		{"columns elect_ms", exit.OK, "unit: ms file: trials-*.csv"},
+		{"columns apply_lag_max_ms", exit.OK, "see: apply_lag_p5_ms: simulated: 5th percentile of the time from the acknowledgement"},
+		{"columns commit_p99_ms", exit.OK, "see: commit_p50_ms: median latency of writes"},
+		{"keys", exit.OK, "[sweep] Lists of values for any keys"},
+		{"columns up", exit.OK, "present: Only with `observe`"},
+		{"faults cut", exit.OK, "or by: `heal`"},
+		{"faults clock", exit.OK, "see keys: fault.skew, fault.back, fault.drift"},
+		{"manual docs/reference/keys.md", exit.OK, "Scenario keys"},
+		{"keys network.los", exit.Usage, "the nearest is network.loss"},
+		{"keys netwrk.loss", exit.Usage, "the nearest is network.loss"},
+		{"keys zab.tickTime", exit.Usage, "write zab.tick"},
+		{"keys elect_ms", exit.Usage, "it is a column: raftzab columns elect_ms"},
+		{"keys xyzzyxyzzy", exit.Usage, `there is no key "xyzzyxyzzy" for a list: raftzab keys`},
+		{"columns elekt_ms", exit.Usage, "the nearest is elect_ms"},
+		{"columns outage", exit.Usage, "similar names are outage_ms"},
+		{"faults partiton", exit.Usage, "the nearest is partition"},
+		{"faults kill", exit.Usage, `write "crash"`},
+		{"manual scenario", exit.Usage, "the nearest is scenarios"},
+		{"manual keys --man x", exit.Usage, "--man needs a folder and no page"},
+	} {
+		code, out, errs := raftzab(strings.Fields(c.line)...)
+		if code != c.code || !strings.Contains(oneLine(out+errs), c.want) {
+			t.Errorf("raftzab %s: exit %d, want %d and %q:\n%s%s", c.line, code, c.code, c.want, out, errs)
+		}
+	}
+}
+
+func TestEveryPageIsPrintedWithAllItsWords(t *testing.T) {
+	contents := mustRun(t, "manual")
+	hidden, word := regexp.MustCompile("(?s)<!--.*?-->|\\]\\([^)]*\\)|```\\w*|&\\w+;|(?m:^\\d+\\. )"), regexp.MustCompile(`[\pL\pN]+`)
+	for _, p := range manual.Pages() {
+		text := mustRun(t, "manual", p.Name)
+		if !strings.HasPrefix(text, p.Title()+"\n") || !strings.Contains(contents, " "+p.Title()+"\n") {
+			t.Errorf("the name %s does not lead to %s", p.Name, p.File)
+		}
+		if m := regexp.MustCompile(`(?m)\.md[#)]|^ ?<!--|^\|---`).FindString(text); m != "" {
+			t.Errorf("%s has the markup %q", p.Name, m)
+		}
+		printed := map[string]bool{}
+		for _, w := range word.FindAllString(text, -1) {
+			printed[w] = true
+		}
+		for _, w := range word.FindAllString(hidden.ReplaceAllString(string(read(t, "../../docs/"+p.File)), " "), -1) {
+			if !printed[w] {
+				t.Errorf("%s lacks the word %q", p.Name, w)
+			}
+		}
+	}
+}
+
+func TestTheHelpHasGroupsAndBeginsWithTheFirstSteps(t *testing.T) {
+	help := mustRun(t, "--help")
+	if !strings.Contains(help, "raftzab [command]\n\nFirst steps:\n  init ") || strings.Contains(help, "Additional Commands") {
+		t.Errorf("the help is\n%s", help)
+	}
+	if flag, command := mustRun(t, "--version"), mustRun(t, "version"); flag != command {
+		t.Errorf("--version prints %q, and version prints %q", flag, command)
+	}
+}
+
+func TestManPagesHaveTheTextOfTheHelp(t *testing.T) {
+	t.Chdir(t.TempDir())
+	mustRun(t, "manual", "--man", "man1")
+	mustRun(t, "manual", "--man", "man1")
+	writeFile(t, "raftzab-run.1", "my notes")
+	if code, _, _ := raftzab("manual", "--man", "."); code == exit.OK || string(read(t, "raftzab-run.1")) != "my notes" {
+		t.Errorf("exit %d with another file in the way", code)
+	}
+	if _, err := exec.LookPath("groff"); err != nil {
+		t.Skip("groff is not here")
+	}
+	for _, c := range append(rootCommand().Commands(), rootCommand()) {
+		if c.Hidden {
+			continue
+		}
+		groff := exec.Command("groff", "-man", "-Tascii", "-P-cbou", "-rLL=1000n", "man1/"+strings.ReplaceAll(c.CommandPath(), " ", "-")+".1")
+		groff.Stderr = os.Stderr
+		page, err := groff.Output()
+		if err != nil || !strings.Contains(oneLine(string(page)), oneLine(c.Long)) {
+			t.Errorf("%s: %v\n%s", c.CommandPath(), err, oneLine(string(page)))
+		}
+	}
+}
