@@ -5,7 +5,7 @@ version: ${VERSION}
 version_schema: none
 section: science
 priority: optional
-maintainer: The raftzab maintainers
+maintainer: ${MAINTAINER}
 description: |
   measures Raft and Zab under the same faults
   raftzab runs Raft and Zab in a simulator and as real processes, injects the same
@@ -16,10 +16,14 @@ suggests:
   - zookeeper
   - default-jre-headless
 contents:
-  - src: ${PROGRAM}
-    dst: /usr/bin/raftzab
-    expand: true
-  - src: LICENSE
-    dst: /usr/share/doc/raftzab/copyright
-  - src: packaging/START.txt
-    dst: /usr/share/doc/raftzab/START.txt
+  - { src: "${BUILD}/files/raftzab", dst: /usr/bin/raftzab, expand: true }
+  - { src: "${BUILD}/files/START.txt", dst: /usr/share/doc/raftzab/START.txt, expand: true }
+  - { src: "${BUILD}/files/NOTICES.txt", dst: /usr/share/doc/raftzab/NOTICES.txt, expand: true }
+  - { src: "${BUILD}/files/manual", dst: /usr/share/doc/raftzab/manual, type: tree, expand: true }
+  - { src: "${BUILD}/*.gz", dst: /usr/share/doc/raftzab/, expand: true }
+  - { src: "${BUILD}/man/*.gz", dst: /usr/share/man/man1/, expand: true }
+  - { src: "${BUILD}/files/completions/raftzab.bash", dst: /usr/share/bash-completion/completions/raftzab, expand: true }
+  - { src: "${BUILD}/files/completions/_raftzab", dst: /usr/share/zsh/vendor-completions/_raftzab, expand: true }
+  - { src: "${BUILD}/files/completions/raftzab.fish", dst: /usr/share/fish/vendor_completions.d/raftzab.fish, expand: true }
+  - { src: packaging/copyright, dst: /usr/share/doc/raftzab/copyright, file_info: { mode: 0644 } }
+  - { src: packaging/lintian-overrides, dst: /usr/share/lintian/overrides/raftzab, file_info: { mode: 0644 } }

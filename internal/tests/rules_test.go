@@ -24,7 +24,7 @@ import (
 // layers.
 var floors = [][]string{
 	{"protocols", ".", "docs", "internal/escape", "internal/glob", "internal/headline", "internal/owned", "internal/partition", "internal/proctree", "internal/sourcesum", "internal/spelling"},
-	{"bench/random", "internal/typeset", "internal/limit", "internal/ballot", "internal/manual", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
+	{"bench/random", "internal/typeset", "internal/limit", "internal/ballot", "internal/manual", "internal/release", "internal/effective", "bench/live/clock", "plots/browser", "bench/spreadsheet"},
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/measured"},
 	{"internal/catalog", "internal/faultstate", "internal/zkmodel", "internal/tcp"},
 	{"results", "internal/declared"},
