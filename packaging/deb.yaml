@@ -8,9 +8,9 @@ priority: optional
 maintainer: ${MAINTAINER}
 description: |
   measures Raft and Zab under the same faults
-  raftzab runs Raft and Zab in a simulator and as real processes, injects the same
-  faults into both, and writes data and figures. It compares them with etcd/raft,
-  hashicorp/raft and ZooKeeper.
+  raftzab runs Raft and Zab in a simulator and as real processes, injects the
+  same faults into both, and writes data and figures. It compares them with
+  etcd/raft, hashicorp/raft and ZooKeeper.
 license: Apache-2.0
 suggests:
   - zookeeper

@@ -58,11 +58,11 @@ own implementations, raft and zab, with etcd/raft, hashicorp/raft and ZooKeeper.
 
 A scenario is a TOML file. Its results are a folder with CSV files, figures, and a manifest with all settings.
 
-  raftzab init my.toml                        write a small scenario
-  raftzab run my.toml                         run it in seconds; the figure is in results/my/figures
-  raftzab keys network.delay                  read about one of its keys
-  raftzab tune --for etcd --rtt 20ms          recommend an election timeout
-  raftzab run failover --mode sim             run a built-in scenario; raftzab list shows all
+  raftzab init my.toml                 write a small scenario
+  raftzab run my.toml                  run it in seconds; the figure is in results/my/figures
+  raftzab keys network.delay           read about one of its keys
+  raftzab tune --for etcd --rtt 20ms   recommend an election timeout
+  raftzab run failover --mode sim      run a built-in scenario; raftzab list shows all
 
 Exit codes:
   0    success: all invariants held

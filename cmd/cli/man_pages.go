@@ -29,7 +29,10 @@ func writeManPages(folder string) error {
 			continue
 		}
 		c.Long, c.DisableAutoGenTag = helpToMarkdown(c.Long), true
-		c.Flags().VisitAll(func(f *pflag.Flag) { f.Usage = escapeForMan(strings.ReplaceAll(f.Usage, "`", "")) })
+		c.Flags().VisitAll(func(f *pflag.Flag) {
+			f.Usage = escapeForMan(strings.ReplaceAll(f.Usage, "`", ""))
+			f.DefValue = strings.ReplaceAll(f.DefValue, ",", ", ") // a long list needs places for line breaks
+		})
 		var page bytes.Buffer
 		if err := doc.GenMan(c, &doc.GenManHeader{Source: "raftzab " + texts.Version, Manual: manTitle}, &page); err != nil {
 			return err

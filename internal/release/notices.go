@@ -15,6 +15,9 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/charmap"
 )
 
 // A component is a module whose code is in the program, or Go itself.
@@ -108,6 +111,9 @@ func (c *component) notice() (string, error) {
 	var texts strings.Builder
 	for _, file := range files {
 		text, err := os.ReadFile(file)
+		if err == nil && !utf8.Valid(text) { // FreeType's licence is in Latin-1
+			text, err = charmap.ISO8859_1.NewDecoder().Bytes(text)
+		}
 		if err != nil {
 			return "", err
 		}

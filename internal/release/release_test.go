@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+	"unicode/utf8"
 )
 
 func TestAllLinksOfTheManualWork(t *testing.T) {
@@ -85,6 +86,9 @@ func TestTheNoticesCoverGoModulesAndFonts(t *testing.T) {
 		if !strings.Contains(parts[name], want) {
 			t.Errorf("the notice of %s lacks %q", name, want)
 		}
+	}
+	if !utf8.ValidString(notices.String()) {
+		t.Error("the notices are not UTF-8")
 	}
 	if parts["github.com/chromedp/chromedp"] != "" {
 		t.Error("the notices have a module that only tests use")
