@@ -52,7 +52,7 @@ The output has the most important numbers of each cell, or one line for each of 
   raftzab run election-latency
   raftzab run --tier quick --out /tmp/quick election-latency hops
   raftzab run split-votes --shard 1/2 --out /tmp/one     # see raftzab merge --help
-  raftzab run study.toml --slurm 64 -- --partition=short --account=lab --time=2:00:00`,
+  raftzab run split-votes --slurm 64 -- --partition=short --account=lab --time=2:00:00`,
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeScenarios,
 		RunE: func(cmd *cobra.Command, args []string) error {

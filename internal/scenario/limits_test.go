@@ -81,7 +81,7 @@ func TestTheReferenceHasAllLimits(t *testing.T) {
 	b.WriteString("\n")
 
 	table("Other commands", "")
-	row("shards of `raftzab run --slurm`", "%v", constantIn(t, "internal/slurm/slurm.go", "MaxShards"))
+	row("shards of `--slurm`", "%v", constantIn(t, "internal/slurm/slurm.go", "MaxShards"))
 	row("servers in `raftzab lab`", "%v", constantIn(t, "bench/lab/lab.go", "maxServers"))
 	const story = "bench/swarm/file.go"
 	row("a file of `raftzab swarm`", "%v servers, %v requests, %v keys, %v bytes of payload, %v s", constantIn(t, story, "maxNodes"), constantIn(t, story, "maxRequests"),
