@@ -47,7 +47,7 @@ rtt = "rtt.csv"
 interval = "20ms"
 timeline = "100ms"
 [[fault]]
-at = "1s"
+at = "1500ms"
 kind = "crash"
 target = "leader"
 [[case]]
@@ -76,6 +76,15 @@ x_label = <x>
 y_label = <y>
 rename = { raft = <series> }
 [[figure]]
+name = "cdf"
+mark = "cdf"
+y = "elect_ms"
+panel = "clients.region"
+labels = [<axis>]
+[[figure]]
+name = "timeline"
+mark = "timeline"
+[[figure]]
 name = "phases"
 mark = "phases"
 x = "leader"
@@ -88,6 +97,8 @@ mark = "table"
 x = "case"
 measures = ["median(votes)"]
 labels = [<column>]
+[style]
+rename = { zab = <shared> }
 `
 
 // textPieces holds characters and sequences that have a meaning in at least one output format.
@@ -171,7 +182,9 @@ func checkRandomTexts(t *testing.T, rng *rand.Rand) {
 }
 
 // textsInImages lists the texts that each image shows.
-var textsInImages = map[string]string{"dots": "case region1 region2 x y series", "phases": "server part1 part2"}
+var textsInImages = map[string]string{
+	"dots": "case region1 region2 x y series shared", "phases": "server part1 part2", "cdf": "axis region1 shared", "timeline": "region1 region2 shared",
+}
 
 var formula = regexp.MustCompile(`^\s*([=+@]|-[^0-9])`)
 
