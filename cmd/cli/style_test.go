@@ -57,3 +57,19 @@ func TestTheManualsFigureFitsItsColumn(t *testing.T) {
 		}
 	}
 }
+
+func TestATimelineThatCannotBeDrawnGivesAWarning(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, "early.toml", `title = "T"
+question = "Q?"
+seed = 1
+run = [{ mode = "sim", systems = ["raft"], trials = 1 }]
+cluster.voters = 3
+probe = { interval = "20ms", timeline = "100ms" }
+fault = [{ at = "1s", kind = "crash", target = "leader" }]
+figure = [{ name = "t", mark = "timeline" }]
+`)
+	if _, _, errs := raftzab("run", "early.toml"); !strings.Contains(errs, "figure t: is not drawn") {
+		t.Error(errs)
+	}
+}

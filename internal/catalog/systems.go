@@ -57,7 +57,7 @@ var systems = []*System{
 		Live:      &Live{Reads: reads{local, leader, readIndex}, Faults: withProcessFaults(), Runtime: GoProgram, FaultRevision: 1},
 		Defaults:  Timeouts{ElectionMin: 5000 * ms, ElectionMax: 10_000 * ms}, // raft_multiplier = 5
 		Heartbeat: HeartbeatDerived, StaleReadIndex: true, Forwards: true,
-		Look: Look{Indigo, 1.2, []float64{6, 1.5, 1, 1.5}, "triangle up"},
+		Look: Look{Indigo, 1.2, []float64{2, 1, 5, 1}, "bow tie"},
 	},
 	{
 		Name: "mixed", Title: "ZooKeeper with our Zab", Protocol: "zab", Product: zooKeeper,

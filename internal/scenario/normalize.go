@@ -69,7 +69,7 @@ func unmarshal(s string, v reflect.Value) (string, error) {
 func suggestFix(n *node, v reflect.Value, f field) string {
 	m := intendedValue(n, v.Type())
 	switch {
-	case m == "":
+	case m == "" || isNumber(n) && (f.name == "width" || f.name == "height"): // A length needs a unit.
 		return "write for instance " + exampleOf(f)
 	case f.typ.Kind() == reflect.Slice && v.Type() != f.typ:
 		return "write " + m

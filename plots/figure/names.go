@@ -23,11 +23,14 @@ func (s *Source) termOf(f *Figure, key, value string) term {
 }
 
 // placeTerm returns the term of a row or a panel. If a sweep over Raft's timeout also has systems with other
-// timeouts, the label says whose timeout it is.
+// timeouts, the label says whose timeout it is. The empty value stands for the systems that do not use a swept key.
 func (s *Source) placeTerm(f *Figure, key, value string) term {
 	t := s.termOf(f, key, value)
 	if value != "" && s.isMatchedKey(key) {
 		t.label = "Raft's " + t.label
+	}
+	if value == "" && slices.Contains(sweptKeys(s.scope), key) {
+		t.label = key + " not varied"
 	}
 	return t
 }

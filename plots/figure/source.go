@@ -133,9 +133,7 @@ func (s *Source) Panels(f *Figure) (panels []Panel, err error) {
 	if l.x == "system" {
 		slices.SortStableFunc(placements, func(a, b placement) int { return catalog.Compare(a.series.System, b.series.System) })
 	}
-	if f.Order != nil {
-		slices.SortStableFunc(placements, func(a, b placement) int { return slices.Compare(s.placeRank(f, l, a), s.placeRank(f, l, b)) })
-	}
+	slices.SortStableFunc(placements, func(a, b placement) int { return slices.Compare(s.placeRank(f, l, a), s.placeRank(f, l, b)) })
 	groups := [][]string{f.expressions()} // one group of expressions per panel
 	if f.Mark == Line || f.Mark == Dots || f.Mark == CDF {
 		groups = slices.Collect(slices.Chunk(f.expressions(), 1))
@@ -158,17 +156,22 @@ func (s *Source) Panels(f *Figure) (panels []Panel, err error) {
 	return panels, nil
 }
 
-// placeRank returns the list by which the key order sorts the panel and the row of a placement.
-func (s *Source) placeRank(f *Figure, l layout, p placement) (rank []int) {
-	if p.panel != "" {
-		rank = f.rankOf(s.placeTerm(f, l.panel, p.panel))
-	} else {
-		rank = f.rankOf()
+// placeRank returns the list by which the key order sorts the panel and the row of a placement. Systems that
+// do not use the key of the panels or rows come last.
+func (s *Source) placeRank(f *Figure, l layout, p placement) []int {
+	rank := func(key, value string) []int {
+		switch {
+		case value == "":
+			return []int{len(f.Order) + 1}
+		case f.Order == nil:
+			return f.rankOf()
+		}
+		return f.rankOf(s.placeTerm(f, key, value))
 	}
-	if p.x != "" && f.Mark != Line {
-		return append(rank, f.rankOf(s.placeTerm(f, l.x, p.x))...)
+	if f.Mark == Line {
+		return rank(l.panel, p.panel)
 	}
-	return append(rank, f.rankOf()...)
+	return append(rank(l.panel, p.panel), rank(l.x, p.x)...)
 }
 
 // Placed is a cell together with its panel and series in a figure. The type is used for captions, and for
@@ -269,6 +272,9 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 		if f.Mark != Line && f.Mark != CDF {
 			panel.XAxis = ""
 			name := f.labelOf(s.placeTerm(f, l.x, p.x))
+			if p.x == "" && f.Mark == Phases { // The label of the series names the bar.
+				name = ""
+			}
 			row := [2]string{p.panel, name}
 			if _, ok := rows[row]; !ok {
 				rows[row], panel.Rows = len(panel.Rows), append(panel.Rows, name)
@@ -301,8 +307,8 @@ func (s *Source) buildPanels(f *Figure, l layout, placements []placement, texts,
 // panelTitle returns the title of a panel. The title says how the panel differs from the other panels.
 func (s *Source) panelTitle(l layout, p placement, labels []string, f *Figure) string {
 	var parts []string
-	if l.panel != "" && p.panel != "" {
-		parts = append(parts, f.labelOf(s.placeTerm(f, l.panel, p.panel)))
+	if label := f.labelOf(s.placeTerm(f, l.panel, p.panel)); label != "" {
+		parts = append(parts, label)
 	}
 	if len(f.expressions()) > 1 && len(labels) == 1 && f.Mark != Table {
 		parts = append(parts, labels[0])

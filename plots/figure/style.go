@@ -34,7 +34,7 @@ type Style struct {
 	Legend string    `toml:"legend,omitempty" oneof:"top,bottom,right,top left,top right,bottom left,bottom right,none" doc:"place of the legend; the corners are inside the first panel; default: top"`
 	Footer *bool     `toml:"footer" doc:"false omits the versions and dates below the figure; the caption has them too; default: true"`
 	Band   []float64 `toml:"band,omitempty" example:"[5, 95]" marks:"line,dots" doc:"line, dots: two percentiles of the trials; the range between them is shaded"`
-	Shade  []float64 `toml:"shade,omitempty" example:"[200, 250]" marks:"line,cdf" doc:"line, cdf: a range of the horizontal axis that gets a grey background"`
+	Shade  []float64 `toml:"shade,omitempty" example:"[200, 250]" marks:"line,dots,cdf" doc:"line, dots, cdf: a range of the horizontal axis that gets a grey background"`
 }
 
 // These are the widths that have names, in inches.

@@ -14,10 +14,13 @@ import (
 // figures name these systems.
 
 // writerPlacement reports whether the settings attach writers to servers other than the leader. The second
-// result is true if this placement comes from the [writers] section.
+// result is true if this placement comes from the [writers] section. Writers that search for the leader with each
+// write begin at their own server in every system, so they need no note.
 func writerPlacement(settings json.RawMessage) (elsewhere, explicit bool) {
-	var s struct{ Workload, Writers struct{ Attach string } }
-	if json.Unmarshal(settings, &s) != nil {
+	var s struct {
+		Workload, Writers struct{ Attach, FindLeader string }
+	}
+	if json.Unmarshal(settings, &s) != nil || s.Workload.FindLeader == "each" {
 		return false, false
 	}
 	elsewhere = cmp.Or(s.Writers.Attach, s.Workload.Attach, "leader") != "leader"

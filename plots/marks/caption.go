@@ -49,6 +49,9 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 	}
 	c.add(f.Title)
 	c.add(f.Caption)
+	if name := onlySystem(cells); !strings.Contains(f.Title+f.Caption, name) { // No legend names a single system.
+		c.addf("System: %s", name)
+	}
 	c.addf("%s", f.WritersNote(placed))
 	var where []string
 	add := func(format, key string) {
@@ -79,6 +82,14 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 	for _, note := range figure.ChangeNotes(placed) {
 		c.addf("%s", note)
 	}
+}
+
+// onlySystem returns the title of the system that all cells have. It returns "" if they have different systems.
+func onlySystem(cells []results.Cell) string {
+	if len(cells) == 0 || slices.ContainsFunc(cells, func(c results.Cell) bool { return c.System != cells[0].System }) {
+		return ""
+	}
+	return cells[0].Title()
 }
 
 // addDrawing adds sentences about how the chart was drawn.

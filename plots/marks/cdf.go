@@ -55,7 +55,7 @@ func drawCDFs(p *chart, published []cross) drawing {
 		pl := newPanel()
 		xs.applyTo(&pl.X, g.tileWidth()-30)
 		ys.applyTo(&pl.Y, 0)
-		pl.Add(p.shading(xs), gridLines(true, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(p.shading(xs), gridLines(true, true), axisBreaks(xs, ys), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.position(a)), Y: y(ys.position(b))} }
 			for j := range p.panels[i].Series {

@@ -98,6 +98,7 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 	var all []*figure.Series
 	p.forEachSeries(func(s *figure.Series) { all = append(all, s) })
 	slices.SortStableFunc(all, func(a, b *figure.Series) int { return slices.Compare(a.Rank, b.Rank) })
+	looks, alike := map[string]string{}, "" // labels by look, and two labels with the same look
 	for _, s := range all {
 		label := s.Label
 		if s.Points == nil { // Points carry the sign themselves.
@@ -117,6 +118,11 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 			entries = append(entries, censoredKey(label, style.line.Color)) // The series has only arrows.
 			continue
 		}
+		look := fmt.Sprint(style.marker, line, mark, style.line.Dashes)
+		if other, used := looks[look]; used && alike == "" {
+			alike = fmt.Sprintf("%q and %q", other, label)
+		}
+		looks[look] = label
 		width := vg.Length(8)
 		if line {
 			width = 22
@@ -129,6 +135,9 @@ func (p *chart) legend(sample legendSampler) (entries []legendEntry) {
 				style.marker.draw(c, vg.Point{X: (left + right) / 2, Y: y})
 			}
 		}})
+	}
+	if alike != "" {
+		p.warnf("of its %d series some look the same, such as %s; divide them with panel or where, or set colors", len(entries), alike)
 	}
 	if len(entries) < 2 && p.f.Legend == "" && p.f.Rename == nil {
 		return nil
@@ -150,6 +159,26 @@ func (p *chart) shading(xs scale) plotterFunc {
 	return func(c draw.Canvas, pl *plot.Plot) {
 		if x, _ := pl.Transforms(&c); p.f.Shade != nil {
 			fillBox(c, paleGrey, x(xs.position(p.f.Shade[0])), x(xs.position(p.f.Shade[1])), c.Min.Y, c.Max.Y)
+		}
+	}
+}
+
+// axisBreaks returns the two slashes that separate the 0 of a logarithmic axis from the rest of that axis.
+func axisBreaks(xs, ys scale) plotterFunc {
+	return func(c draw.Canvas, _ *plot.Plot) {
+		for i, s := range []scale{xs, ys} {
+			if !s.log || !s.zero {
+				continue
+			}
+			along, across := vg.Point{X: 1}, vg.Point{Y: 1}
+			if i == 1 {
+				along, across = across, along
+			}
+			half := along.Add(across.Scale(2.5))
+			for _, distance := range []vg.Length{5, 7} {
+				middle := c.Min.Add(along.Scale(distance))
+				c.StrokeLines(draw.LineStyle{Color: black, Width: 0.5}, []vg.Point{middle.Sub(half), middle.Add(half)})
+			}
 		}
 	}
 }

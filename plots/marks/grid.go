@@ -82,7 +82,8 @@ func (g *grid) toDrawing(panel func(i int) *plot.Plot) drawing {
 	rows := vg.Length(g.rows)
 	heads := (rows-1)*head + top + margin + extraHeight(xNameStyle, xName)
 	g.least = max(cmp.Or(g.least, leastPanelHeight), xNameStyle.Width(g.yName)/maxYNameLines/rows)
-	g.row = max(g.least, min(g.row, (maxHeight-heads)/rows))
+	room := maxHeight - heads + max(0, legendHeight(lines)-maxHeight/4) // A very long legend does not squeeze the panels.
+	g.row = max(g.least, min(g.row, room/rows))
 	return drawing{g.width, rows*g.row + heads, g.legend, func(c draw.Canvas) {
 		c.SetColor(white)
 		c.Fill(c.Rectangle.Path())
@@ -93,6 +94,7 @@ func (g *grid) toDrawing(panel func(i int) *plot.Plot) drawing {
 			var p *plot.Plot
 			if i < len(g.titles) {
 				p = panel(i)
+				thinLabels(&p.Y, (high-low-(rows-1)*(head+4))/rows-axisHeight)
 				if g.isLeftmost(i) {
 					p.Y.Label.Text = blank(yName) // Reserve space for the label, which is drawn later.
 				}

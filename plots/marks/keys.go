@@ -36,12 +36,13 @@ func fillKey(text string, filled bool) legendEntry {
 
 // keys returns the keys for the marks that the chart shows.
 func (p *chart) keys(published []cross) (keys []legendEntry) {
-	var sim, live, named, singles, bounds bool
+	var sim, live, named, singles, ranges, bounds bool
 	for i := range p.panels {
 		for _, s := range p.panels[i].Series {
 			sim, live, named = sim || s.Mode == "sim", live || s.Mode == "live", named || s.OnlyMode
 			for _, x := range s.Points {
 				singles, bounds = singles || x.Trials != nil, bounds || isBound(x.Values[0], p.valueScale(i))
+				ranges = ranges || len(x.Trials) > 0 && x.Values[0].Interval == nil && p.f.Mark == figure.Dots
 			}
 		}
 	}
@@ -54,6 +55,9 @@ func (p *chart) keys(published []cross) (keys []legendEntry) {
 	}
 	if singles {
 		keys = append(keys, markKey("single trial", 3, marker{color: darkGrey}.drawTrial))
+	}
+	if ranges {
+		keys = append(keys, lineKey("range of trials", rangeLine(darkGrey)))
 	}
 	if p.f.Band != nil {
 		keys = append(keys, lineKey(fmt.Sprintf("percentiles %g to %g", p.f.Band[0], p.f.Band[1]), draw.LineStyle{Color: lightGrey, Width: 5}))

@@ -12,7 +12,7 @@ const (
 )
 
 // leastLane is the height of a lane in which markers just do not touch.
-const leastLane = 5
+const leastLane = 4.5
 
 // rowGap keeps the markers of a row away from its borders.
 const rowGap = 3
@@ -35,7 +35,7 @@ func layOutLanes(lanes []lane, step, tileWidth vg.Length) (l laneLayout) {
 		room = wideLabelShare * tileWidth
 	}
 	for from, to := 0, 0; from < len(lanes); from = to {
-		for to = from + 1; to < len(lanes) && lanes[to].name == ""; {
+		for to = from + 1; to < len(lanes) && lanes[to].continues; {
 			to++
 		}
 		label, n := wrapped(rowStyle, lanes[from].name, room), vg.Length(to-from)

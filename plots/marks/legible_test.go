@@ -4,8 +4,11 @@ import (
 	"image/color"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
+
+	"gonum.org/v1/plot/vg/draw"
 
 	"raftzab/bench/metric"
 	"raftzab/bench/verdict"
@@ -94,5 +97,60 @@ func TestRateFiguresNameTheTargetsOfFaults(t *testing.T) {
 	got := describeFaults([]faultMark{{At: 1, Label: "crash crash"}, {At: 4, Label: "restart restart"}, {At: 6, Label: "pause"}, {At: 8, Label: "crash"}}, settings)
 	if want := []faultMark{{1, "crash: 2 followers", 3}, {6, "pause", 0}, {8, "crash: leader", 3}}; !slices.Equal(got, want) {
 		t.Errorf("%v, want %v", got, want)
+	}
+}
+
+func TestLabelsOfALowAxisDoNotOverlap(t *testing.T) {
+	for _, kind := range []string{"linear", "log"} {
+		p := newChart(&figure.Figure{Mark: figure.Line, YScale: kind, Style: figure.Style{Height: "1in"}},
+			slices.Repeat([]figure.Panel{{Series: []figure.Series{seriesWith("raft", 1, 350)}}}, 2))
+		checkLayout(t, p.sized(drawLines(p, nil)), "1")
+	}
+}
+
+func TestSeriesThatLookTheSameGiveAWarning(t *testing.T) {
+	for n, want := range map[int]int{6: 0, 200: 1} {
+		var all []figure.Series
+		for i := range n {
+			s := seriesWith("raft", 1, 2)
+			s.Label, s.Variant, s.Varied = strconv.Itoa(i), i, true
+			all = append(all, s)
+		}
+		p := newChart(&figure.Figure{Mark: figure.Line}, []figure.Panel{{Series: all}})
+		p.legend(lineAndMark)
+		if len(p.warnings) != want {
+			t.Errorf("%d series: %q", n, p.warnings)
+		}
+	}
+}
+
+func TestACaptionNamesASingleSystem(t *testing.T) {
+	for keys, want := range map[string]bool{"": false, `where = 'system == "zab"'`: true} {
+		if f := mustDrawStyled(t, figure.Dots, keys); strings.Contains(f.caption, "System: Zab.") != want {
+			t.Error(f.caption)
+		}
+	}
+}
+
+func TestSystemsThatDoNotUseASweptKeyHaveTheLastRow(t *testing.T) {
+	const sweep = "\n[sweep]\n\"raft.heartbeat\" = [\"20ms\", \"50ms\"]"
+	for keys, want := range map[string]string{
+		"mark = \"dots\"\ny = \"median(elect_ms)\"":                    "|heartbeat every 50 ms|raft.heartbeat not varied|",
+		"mark = \"cdf\"\ny = \"elect_ms\"\npanel = \"raft.heartbeat\"": "|(c) raft.heartbeat not varied|",
+		"mark = \"phases\"\nmeasures = [\"detect_ms\", \"vote_ms\"]":   "|heartbeat every 50 ms: Raft|Zab|",
+	} {
+		if texts := strings.Join(styledFigure{drawing: drawCases(t, 0, "", keys+sweep)}.texts(), "|"); !strings.Contains(texts, want) {
+			t.Errorf("no %s in %s", want, texts)
+		}
+	}
+}
+
+func TestOnlyALogarithmicAxisWithZeroHasABreak(t *testing.T) {
+	for want, s := range map[int]scale{0: scaleOf([]float64{1, 100}, "log"), 2: scaleOf([]float64{0, 1, 100}, "log")} {
+		c := &recordingCanvas{width: 100, height: 100}
+		axisBreaks(s, scale{})(draw.New(c), nil)
+		if len(c.strokes) != want {
+			t.Errorf("%+v: %q", s, c.strokes)
+		}
 	}
 }

@@ -101,7 +101,7 @@ func drawLines(p *chart, published []cross) drawing {
 		ys.cutLow = ys.cutLow || ys.log && !ys.zero // Intervals and theoretical values can leave the panel.
 		xs.applyTo(&pl.X, g.tileWidth()-30)
 		ys.applyTo(&pl.Y, 0)
-		pl.Add(p.shading(xs), gridLines(false, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(p.shading(xs), gridLines(false, true), axisBreaks(xs, ys), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			at := func(a, b float64) vg.Point { return vg.Point{X: x(xs.position(a)), Y: y(ys.position(b))} }
 			l.drawPanel(c, p.panels[i].Series, at, ys)

@@ -219,7 +219,11 @@ func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, te
 	switch n := 0; f.Mark {
 	case figure.Timeline:
 		d, drawn = drawTimeline(p, s.Data, cells)
-		c.addf("One trial each. Above: whose leadership a server accepts; below: the answers to its clients' writes, at the time of sending")
+		if !drawn && cells != nil && len(s.Data.Timeline) > 0 && r.Warn != nil {
+			p.warnf("is not drawn, because no fault begins after the first window; write a fault whose at is later than warmup plus probe.timeline")
+			r.Warn(p.warnings)
+		}
+		c.addf("One trial each. Upper strips: whose leadership a server accepts; lower strips: the answers to its clients' writes, at the time of sending")
 		c.addf("A split cell had two answers")
 	case figure.Rate:
 		trials := trialCount{}

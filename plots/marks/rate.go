@@ -119,7 +119,6 @@ func drawRates(p *chart, d *results.Data, cells []figure.Placed, trials trialCou
 				fillBox(c, paleGrey, x(f.At), x(f.At+f.Lasts), c.Min.Y, c.Max.Y)
 			}
 			gridLines(false, true).Plot(c, pl)
-			markFaults(c, x, panels[i][0].faults)
 			for _, o := range slices.SortedStableFunc(slices.Values(panels[i]), func(a, b rateSeries) int { return cmp.Compare(a.Cell.Mode, b.Cell.Mode) }) {
 				ink := styleOf(&o.Series, nil).line.Color
 				if o.Cell.Mode == "sim" && len(panels[i]) > 1 { // The simulated line is black, and lies on the live one.
@@ -131,6 +130,13 @@ func drawRates(p *chart, d *results.Data, cells []figure.Placed, trials trialCou
 				}
 				strokeInside(c, rateLineStyle(ink, o.Cell.Mode == "live"), line)
 			}
+			faults := slices.Clone(panels[i][0].faults)
+			if i >= g.columns && slices.EqualFunc(faults, panels[i-g.columns][0].faults, func(a, b faultMark) bool { return a.Label == b.Label }) {
+				for k := range faults { // The panel above has the same labels.
+					faults[k].Label = ""
+				}
+			}
+			markFaults(c, x, faults)
 		}))
 		return pl
 	}), true

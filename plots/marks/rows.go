@@ -32,7 +32,7 @@ func drawDots(p *chart) drawing {
 			}
 		case isFinite(v):
 			if t := l.x.Trials; len(t) > 0 && v.Interval == nil { // A pale line shows to which lane the dots belong.
-				strokeInside(c, draw.LineStyle{Color: tintColor(style.line.Color, 0.5), Width: 0.5}, []vg.Point{at(t[0]), at(t[len(t)-1])})
+				strokeInside(c, rangeLine(style.line.Color), []vg.Point{at(t[0]), at(t[len(t)-1])})
 			}
 			if v.Interval != nil && at(v.Interval.High).X-at(v.Interval.Low).X > 4 { // The dot would hide a shorter interval.
 				drawErrorBar(c, draw.LineStyle{Color: style.line.Color, Width: 0.8}, at(v.Interval.Low), at(v.Interval.High))
@@ -44,6 +44,11 @@ func drawDots(p *chart) drawing {
 		}
 		markDisturbed(c, l.x, centre)
 	})
+}
+
+// rangeLine returns the style of the line from the lowest to the highest single trial.
+func rangeLine(ink color.Color) draw.LineStyle {
+	return draw.LineStyle{Color: tintColor(ink, 0.5), Width: 0.5}
 }
 
 // phaseFills holds the colours of the phases. They differ in lightness, so they stay distinct in greyscale.
@@ -68,9 +73,9 @@ func drawPhases(p *chart) drawing {
 			from += v.X
 		}
 		end := max(from, sum.X)
-		if sum.Interval != nil { // Black with a white outline is visible on every fill.
-			drawErrorBar(c, draw.LineStyle{Color: white, Width: 1.8}, at(sum.Interval.Low), at(sum.Interval.High))
-			drawErrorBar(c, draw.LineStyle{Color: black, Width: 0.6}, at(sum.Interval.Low), at(sum.Interval.High))
+		if sum.Interval != nil { // The interval stands above the bar, so that it hides no short phase.
+			up := vg.Point{Y: half + 1.8}
+			drawErrorBar(c, draw.LineStyle{Color: black, Width: 0.6}, at(sum.Interval.Low).Add(up), at(sum.Interval.High).Add(up))
 			end = max(end, sum.Interval.High)
 		}
 		total := fmt.Sprintf("%.0f", sum.X)
@@ -99,9 +104,10 @@ func fillBox(c draw.Canvas, fill color.Color, left, right, bottom, top vg.Length
 
 // A lane is the horizontal strip that shows one series in one row.
 type lane struct {
-	name string // label on the left; empty if the lane continues a row
-	s    *figure.Series
-	x    figure.Point
+	name      string // label on the left
+	continues bool   // The lane belongs to the row of the previous lane.
+	s         *figure.Series
+	x         figure.Point
 }
 
 // lanesOf returns the lanes of a panel from top to bottom. In a phases figure, every lane has a label. In
@@ -114,14 +120,14 @@ func lanesOf(panel *figure.Panel, phases bool) (all []lane) {
 				if x.X != float64(row) {
 					continue
 				}
-				l := lane{name, s, x}
-				if phases && len(panel.Series) > 1 {
+				l := lane{name: name, s: s, x: x}
+				switch {
+				case !phases && len(all) > 0 && all[len(all)-1].x.X == x.X:
+					l.name, l.continues = "", true
+				case phases && name == "":
+					l.name = s.Label
+				case phases && len(panel.Series) > 1 && name != s.Label:
 					l.name += ": " + s.Label
-					if name == s.Label {
-						l.name = name
-					}
-				} else if len(all) > 0 && !phases && all[len(all)-1].x.X == x.X {
-					l.name = ""
 				}
 				all = append(all, l)
 			}
@@ -178,12 +184,17 @@ func (p *chart) drawRows(legend []legendEntry, drawLane func(c draw.Canvas, l la
 		xs.applyTo(&pl.X, g.tileWidth()-labelWidth)
 		pl.Y.Min, pl.Y.Max = float64(-height), 0
 		pl.Y.Tick.Marker, pl.Y.Tick.Length, pl.Y.LineStyle.Width = plot.ConstantTicks(layouts[i].labels), 0, 0
-		pl.Add(plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(p.shading(xs), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
-			for k, borders := 1, layouts[i].borders; k < len(borders) && !phases; k += 2 { // Every second row is grey.
-				fillBox(c, paleGrey, c.Min.X, c.Max.X, y(borders[k]), y(borders[k-1]))
+			for k, borders := 1, layouts[i].borders; k < len(borders) && !phases; k++ {
+				if p.f.Shade != nil { // Grey rows would look like the shade.
+					c.StrokeLine2(draw.LineStyle{Color: lightGrey, Width: 0.4}, c.Min.X, y(borders[k-1]), c.Max.X, y(borders[k-1]))
+				} else if k%2 == 1 {
+					fillBox(c, paleGrey, c.Min.X, c.Max.X, y(borders[k]), y(borders[k-1]))
+				}
 			}
 			gridLines(true, false).Plot(c, pl)
+			axisBreaks(xs, scale{})(c, pl)
 			for k, l := range of[i] {
 				drawLane(c, l, xs, func(v float64) vg.Point { return vg.Point{X: x(xs.position(v)), Y: y(layouts[i].centres[k])} })
 			}

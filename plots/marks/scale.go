@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -205,6 +206,30 @@ func dropOverlappingLabels(ticks []plot.Tick, round bool, at func(value float64)
 		last = i
 	}
 	return dropped
+}
+
+// thinLabels keeps every second label of a vertical axis of the given length, or every third and so on, until the
+// labels do not overlap. An axis without tick marks has the labels of rows, which all stay.
+func thinLabels(a *plot.Axis, length vg.Length) {
+	ticks, _ := a.Tick.Marker.(plot.ConstantTicks)
+	var labelled []*plot.Tick
+	for i := range ticks {
+		if ticks[i].Label != "" && a.Tick.Length > 0 {
+			labelled = append(labelled, &ticks[i])
+		}
+	}
+	step := 1
+	for i := 0; i+step < len(labelled); i++ {
+		if vg.Length((labelled[i+step].Value-labelled[i].Value)/(a.Max-a.Min))*length < small {
+			i, step = -1, step+1
+		}
+	}
+	roundest := max(0, slices.IndexFunc(labelled, func(t *plot.Tick) bool { return t.Label == "0" || strings.Trim(t.Label, "0.,") == "1" }))
+	for i, t := range labelled {
+		if (i-roundest)%step != 0 {
+			t.Label = ""
+		}
+	}
 }
 
 // tickText formats the label of a tick.

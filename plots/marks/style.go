@@ -160,6 +160,7 @@ var corners = map[shape][]vg.Point{
 	"triangle left":  {{X: 0.7, Y: -1}, {X: 0.7, Y: 1}, {X: -1.05, Y: 0}},
 	"triangle right": {{X: -0.7, Y: -1}, {X: -0.7, Y: 1}, {X: 1.05, Y: 0}},
 	"hourglass":      {{X: -0.9, Y: -1.1}, {X: 0.9, Y: -1.1}, {X: -0.9, Y: 1.1}, {X: 0.9, Y: 1.1}},
+	"bow tie":        {{X: -1.1, Y: -0.9}, {X: -1.1, Y: 0.9}, {X: 1.1, Y: -0.9}, {X: 1.1, Y: 0.9}},
 	"star":           rotations(5, 0, vg.Point{Y: 1.4}, vg.Point{X: -0.41, Y: 0.57}),
 	"plus":           rotations(4, 0, plusArm...),
 	"cross":          rotations(4, math.Pi/4, plusArm...),

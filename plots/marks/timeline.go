@@ -202,13 +202,15 @@ func drawTimelinePanels(ch *chart, panels []timelinePanel) drawing {
 		}
 	}
 	legend := []legendEntry{
-		{"above: follows the old leader", 12, sample(oldLeaderFill, false)},
+		{"upper strip: follows the old leader", 12, sample(oldLeaderFill, false)},
 		{"follows a new leader", 12, sample(newLeaderFill, false)},
 		{"is leader", 12, sample(white, true)},
+		{"empty: has no leader", 0, func(draw.Canvas, vg.Length, vg.Length, vg.Length) {}},
 	}
+	ch.seriesEntries = len(legend) // The entries of the lower strip begin a new line.
 	for i, name := range outcomeNames {
 		if i == 0 {
-			name = "below: writes " + name
+			name = "lower strip: writes " + name
 		}
 		if i == 0 || outcomes[i] > 0 {
 			legend = append(legend, legendEntry{name, 6, sample(outcomeColors[i], false)})
@@ -245,7 +247,7 @@ func drawTimelinePanels(ch *chart, panels []timelinePanel) drawing {
 // These are the styles and names of the bars. The outcome colours differ in lightness, so unknown outcomes
 // stand out in greyscale too.
 var (
-	oldLeaderFill = darkGrey
+	oldLeaderFill = color.RGBA{0x4A, 0x7F, 0xB8, 0xFF}
 	newLeaderFill = color.RGBA{0xA6, 0xD8, 0xF5, 0xFF}
 	leaderOutline = draw.LineStyle{Color: black, Width: 0.9}
 	outcomeNames  = [...]string{"acknowledged", "sent without a quorum, acknowledged later", "refused", "unknown", "not answered"}

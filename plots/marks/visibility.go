@@ -165,7 +165,7 @@ func drawVisibility(p *chart, d *results.Data, cells []figure.Placed) (_ drawing
 		pl := newPanel()
 		xs.applyTo(&pl.X, g.tileWidth()-30)
 		ys.applyTo(&pl.Y, 0)
-		pl.Add(gridLines(true, true), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
+		pl.Add(gridLines(true, true), axisBreaks(xs, ys), plotterFunc(func(c draw.Canvas, pl *plot.Plot) {
 			x, y := pl.Transforms(&c)
 			at := func(at, share float64) vg.Point {
 				return vg.Point{X: x(xs.position(at)), Y: y(ys.position(shown(share)))}
