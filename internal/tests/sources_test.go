@@ -26,6 +26,7 @@ import (
 //	timeouts/figures/phases.csv    any CSV file
 //	timeouts/verdicts              the numbers that decided claims: claim, says, of, value, n, low, high
 //	timeouts/compared              medians of live cells and of their simulations: case, swept, system, measure, mode, value, n
+//	all-partitions/kinds           of figures/stable.csv, the partitions that are always stable: panel, series, always
 //	zookeeper-3.9.3/failover       the results of another version
 type sources map[string][][]string
 
@@ -99,6 +100,9 @@ func loadSource(name string) ([][]string, error) {
 			return verdictTable(append(d.Manifest.Verdicts, d.Run.Verdicts...)), nil
 		}
 		return comparisonTable(d.Run.Compared), nil
+	case base == "kinds":
+		stable, err := readCSV(path.Join(dir, "figures", "stable.csv"))
+		return kindsTable(stable), err
 	case base == "figure":
 		return readCSV(path.Join(dir, "figures", path.Base(dir)+".csv"))
 	case path.Ext(base) == ".csv":
@@ -122,6 +126,21 @@ func readCSV(name string) ([][]string, error) {
 	r := csv.NewReader(in)
 	r.Comment = '#'
 	return r.ReadAll()
+}
+
+// kindsTable counts the partitions with the share 1, in a table of panel, partition, series and share.
+func kindsTable(stable [][]string) [][]string {
+	counts := map[[2]string]int{}
+	for _, row := range stable {
+		if row[3] == "1" {
+			counts[[2]string{row[0], row[2]}]++
+		}
+	}
+	table := [][]string{{"panel", "series", "always"}}
+	for key, n := range counts {
+		table = append(table, []string{key[0], key[1], strconv.Itoa(n)})
+	}
+	return table
 }
 
 func verdictTable(verdicts []results.Verdict) [][]string {
