@@ -66,11 +66,25 @@ agreement: ## for maintainers: the simulator against real servers, in drawn scen
 SLOW := bench/live(/host|/lan)?|bench/baseline/(zookeeper.*|hashicorpnode)|bench/load/compare|plots/(lab|spacetime)
 
 quick: ## the tests for each change: no live systems, browsers or long simulations; one minute
-	@GOGC=400 $(GO) test -vet=off -short ./cmd/cli $$($(GO) list ./... | grep -vE '^raftzab/($(SLOW))$$')
+	@GOGC=400 $(TEST) -short ./cmd/cli $$($(GO) list ./... | grep -vE '^raftzab/($(SLOW))$$')
 
-# The slowest packages come first: otherwise one of them runs alone at the end. make lint runs go vet.
+# Many tests wait for real servers, so the parts run side by side. The tests of cmd/cli change the working folder,
+# so only separate processes can run them in parallel. The programs that tests build have the same build settings,
+# and share the build cache. make lint runs go vet.
+TEST := CGO_ENABLED=0 GOFLAGS='$(GOFLAGS) -trimpath' $(GO) test -vet=off -timeout 25m
+HALF := '^Test[A-M]'
+
 test: setup ## run all tests
-	@$(GO) test -vet=off -timeout 25m ./cmd/cli ./bench/run ./internal/tests/claims ./...
+	@$(MAKE) --no-print-directory -k -j3 test-commands-1 test-commands-2 test-packages
+
+test-commands-1:
+	@$(TEST) ./cmd/cli -run $(HALF)
+
+test-commands-2:
+	@$(TEST) ./cmd/cli -skip $(HALF)
+
+test-packages: # the slowest come first, because one of them would otherwise run alone at the end
+	@$(TEST) ./bench/run ./plots/lab ./internal/tests/... $$($(GO) list ./... | grep -v '^raftzab/cmd/cli$$')
 
 data: $(BIN) ## make the large simulated files again that git does not keep of the reference results, half an hour
 	@$(BIN) data
@@ -131,8 +145,8 @@ fuzz: ## every fuzz target for FUZZTIME=20s
 		$(GO) test "$$(dirname "$$file")" -run '^$$' -fuzz "^$${name#func }$$" -fuzztime $(FUZZTIME) || exit 1; done
 
 compat: ## whatever worked with a release works: commands, scenarios, results, exported names, addresses of the lab
-	@$(GO) test ./cmd/cli -run Released -api -count 1
-	@$(GO) test ./plots/lab -run Released -count 1
+	@$(TEST) ./cmd/cli -run Released -api -count 1
+	@$(TEST) ./plots/lab -run Released -count 1
 
 PYTHON_TOOLS := ruff==0.16.9 mypy==2.3.0
 PYTHON_BIN   := bin/.python/bin
@@ -179,4 +193,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE
+.PHONY: test-commands-1 test-commands-2 test-packages lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE

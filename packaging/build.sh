@@ -8,7 +8,7 @@ set -e
 cd "$(dirname "$0")/.."
 export CGO_ENABLED=0
 go=${GO:-go}
-flags='-trimpath -buildvcs=false -pgo=packaging/simulator.pgo' # make profile writes this file
+flags="-trimpath -buildvcs=false -pgo=${PGO:-packaging/simulator.pgo}" # make profile writes this file; PGO=off builds faster
 
 # The page of raftzab lab contains the simulation as WebAssembly. Without inlining it is smaller.
 lab=cmd/cli/lab

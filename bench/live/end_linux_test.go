@@ -22,7 +22,7 @@ func TestAnUnexpectedExitIsReportedWithTheLog(t *testing.T) {
 		want []string
 		not  string
 	}{
-		{"panic", []string{"node 2 ended on its own: exit status 2", "panic: the actor has forgotten its lines"}, "before"},
+		{"panic", []string{"node 2 ended on its own: exit status 2", "panic: the actor has forgotten its lines"}, "an earlier line"},
 		{"words", []string{"node 2 ended on its own: exit status 1: no stage", "node 2, life 1"}, ""},
 		{"babble", []string{"node 2 ended on its own: wire: a frame of over 64 MiB", "node 2, life 1"}, ""},
 		{"cut", []string{"node 2 ended on its own: unexpected EOF", "node 2, life 1"}, ""},

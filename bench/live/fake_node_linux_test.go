@@ -87,7 +87,7 @@ func (a *fakeNode) run() {
 	switch a.Last {
 	case "":
 	case "panic":
-		fmt.Fprint(os.Stderr, "before\n")
+		fmt.Fprint(os.Stderr, "an earlier line\n")
 		go func() { panic("the actor has forgotten its lines") }()
 		select {}
 	case "words":

@@ -44,13 +44,13 @@ func commitAll(t *testing.T, dir string) (commit string) {
 	return strings.TrimSpace(mustExec(t, dir, "git", "rev-parse", "HEAD"))
 }
 
-// mustExec runs a command that must succeed. It uses the same Go build settings as packaging/build.sh, so
-// that both share the build cache.
+// mustExec runs a command that must succeed. It uses the same Go build settings as make test, so that both
+// share the build cache.
 func mustExec(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-trimpath -buildvcs=auto", "GOBIN="+filepath.Join(dir, "gobin"))
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "PGO=off", "GOFLAGS=-trimpath -buildvcs=auto", "GOBIN="+filepath.Join(dir, "gobin"))
 	var errs strings.Builder
 	cmd.Stderr = &errs
 	out, err := cmd.Output()
@@ -113,7 +113,7 @@ func TestBuildsRecordTheirCommitAndOnlyCodeChangesOutdateResults(t *testing.T) {
 	change(t, filepath.Join(dir, "README.md"), "# ", "# Another ")
 	change(t, filepath.Join(dir, "CITATION.cff"), "\nversion: "+texts.Version, "\nversion: 4.5.6")
 	change(t, filepath.Join(dir, "experiments", "timeouts.toml"), "title", "# a comment\ntitle")
-	change(t, filepath.Join(dir, "raft", "election.go"), "\nfunc ", "\n// Another comment.\n\nfunc ")
+	change(t, filepath.Join(dir, "internal", "runner", "runner.go"), "\nfunc ", "\n// Another comment.\n\nfunc ")
 	second := commitAll(t, dir)
 	install()
 	if says := mustExec(t, elsewhere, installed, "version"); !strings.HasPrefix(says, "raftzab v4.5.6\ncommit "+second+"\n") {
@@ -123,7 +123,7 @@ func TestBuildsRecordTheirCommitAndOnlyCodeChangesOutdateResults(t *testing.T) {
 		t.Error("only texts have changed, and a scenario ran again")
 	}
 
-	change(t, filepath.Join(dir, "raft", "election.go"), "\nfunc ", "\nfunc init() { println() }\n\nfunc ")
+	change(t, filepath.Join(dir, "internal", "runner", "runner.go"), "\nfunc ", "\nfunc init() { println() }\n\nfunc ")
 	install()
 	if says := mustExec(t, elsewhere, installed, "version"); !strings.Contains(says, second+", with changes") {
 		t.Errorf("with changes that are not committed raftzab version prints\n%s", says)

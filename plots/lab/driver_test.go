@@ -29,7 +29,7 @@ func compile(t *testing.T) lab.Parts {
 		return compiled
 	}
 	file := filepath.Join(t.TempDir(), "lab.wasm")
-	build := exec.Command("go", "build", "-ldflags=-s -w", "-o", file, "raftzab/bench/lab/wasm")
+	build := exec.Command("go", "build", "-trimpath", "-gcflags=all=-l", "-ldflags=-s -w", "-o", file, "raftzab/bench/lab/wasm")
 	build.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm")
 	out, err := build.CombinedOutput()
 	if err != nil {

@@ -38,7 +38,7 @@ func TestAReaderWalksThroughThePage(t *testing.T) {
 	}
 	b := browser.Open(t, page, 1400, 1000, "h1")
 	b.Screenshot("top")
-	if n := browser.Evaluate[int](b, `return document.querySelectorAll("*").length`); n > 15_000 {
+	if n := browser.Evaluate[int](b, `return document.querySelectorAll("*").length`); n > 250*len(r.Scenarios) {
 		t.Errorf("the page has %d elements before anything is opened", n)
 	}
 
