@@ -76,7 +76,7 @@ func write(t *testing.T, path, text string) {
 }
 
 func TestRelativePathsStartAtTheScenario(t *testing.T) {
-	p := newProgram(t, Program{Client: Maelstrom, Env: []string{"LIB=./agent", "MODE=agent"}, Files: []File{{"conf/own.cfg", "id={{id}}"}},
+	p := newProgram(t, Program{Client: Maelstrom, Env: []string{"LIB=./agent", "MODE=agent"}, Files: []File{{"conf/own.cfg", "id={{id}}\r\n"}},
 		Command: []string{"bin/server", "agent", "node.py", "--config=a.cfg", "conf/own.cfg", "missing.txt", "."}},
 		"bin/server", "agent/x", "node.py", "a.cfg", "conf/own.cfg")
 	s := second
@@ -93,7 +93,7 @@ func TestRelativePathsStartAtTheScenario(t *testing.T) {
 		t.Errorf("got %s (%v)\nwant %s", got, err, want)
 	}
 	file := filepath.Join(s.Dir, "conf", "own.cfg")
-	if text, err := os.ReadFile(file); string(text) != "id=2" {
+	if text, err := os.ReadFile(file); string(text) != "id=2\n" {
 		t.Errorf("the configuration file has %q (%v)", text, err)
 	}
 	write(t, file, "changed by the server")

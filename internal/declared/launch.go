@@ -81,7 +81,7 @@ func (p *Program) Launch(s Server, first bool) (c Command, err error) {
 	}
 	defer root.Close()
 	for _, f := range p.Files {
-		if err := errors.Join(root.MkdirAll(filepath.Dir(f.Name), 0o755), root.WriteFile(f.Name, []byte(fill(f.Text, values)), 0o644)); err != nil {
+		if err := errors.Join(root.MkdirAll(filepath.Dir(f.Name), 0o755), root.WriteFile(f.Name, []byte(fill(f.lines(), values)), 0o644)); err != nil {
 			return c, err
 		}
 	}

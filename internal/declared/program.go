@@ -51,6 +51,9 @@ type File struct {
 	Text string `toml:"text" required:"true" example:"\"id={{id}}\"" doc:"template of the content"`
 }
 
+// lines returns the text with the line ends of Linux, also if the scenario was saved on Windows.
+func (f File) lines() string { return strings.ReplaceAll(f.Text, "\r\n", "\n") }
+
 // SetFolder records the folder of the scenario file. Relative paths of the program start there.
 func (p *Program) SetFolder(dir string) (err error) {
 	p.dir, err = filepath.Abs(dir)
@@ -170,7 +173,7 @@ func (p *Program) Show() (lines []string) {
 	}
 	for _, f := range p.Files {
 		add("file", f.Name)
-		for line := range strings.Lines(f.Text) {
+		for line := range strings.Lines(f.lines()) {
 			quoted := strconv.Quote(strings.TrimSuffix(line, "\n"))
 			lines = append(lines, "  | "+strings.ReplaceAll(quoted[1:len(quoted)-1], `\"`, `"`))
 		}
