@@ -185,7 +185,10 @@ func TestStoredTrialsNeedNoProgramAndNoticeItsChange(t *testing.T) {
 	wantRun(t, dir, exit.OK, "", append(allowed, "--shard", "2/2", "--out", "b")...)
 	wantRun(t, dir, exit.OK, "", "merge", "a/one", "b/one", "--out", "results")
 	wantRun(t, dir, exit.OK, "already has the results", allowed...)
+	script := append(allowed, "--slurm", "2", "--print-script")
+	wantRun(t, dir, exit.OK, "already has its results", script...)
 	writeFile(t, filepath.Join(dir, "node.sh"), shellStore+"# changed\n")
+	wantRun(t, dir, exit.OK, "--array=1-2", script...)
 	wantRun(t, dir, exit.OK, "the program of mine or its files have changed", append(allowed, "--keep-live")...)
 	if a, b := load(t, filepath.Join(dir, "a", "one")), load(t, filepath.Join(dir, "results", "one")); a.Run.Servers["files of mine"] == b.Run.Servers["files of mine"] {
 		t.Errorf("the trials of the earlier program were kept: %v", b.Run.Servers)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/declared"
 	"raftzab/internal/exit"
 	"raftzab/internal/owned"
 	"raftzab/internal/scenario"
@@ -52,6 +53,10 @@ func NewSplits(ctx context.Context, scenarios []*scenario.Scenario, n int, c Con
 		}
 		p.id.Machine, p.id.Versions = nil, nil // this machine runs no trials
 		text, _ := json.Marshal(p.id)          // an identity has only texts and numbers
+		for _, program := range s.Programs() {
+			_, checksum := program.Versions()
+			text = append(text, checksum...)
+		}
 		p.Dir = filepath.Join(j.dirOf(s), "shards", fmt.Sprintf("%d-%.8s", n, owned.Sum(text)))
 		splits = append(splits, p)
 	}
@@ -104,7 +109,18 @@ func (p *Split) Missing() (shards []int) {
 // Merged reports whether the scenario's folder has the complete results.
 func (p *Split) Merged() bool {
 	old := p.read(p.job.dirOf(p.Scenario), "")
-	return old != nil && !p.lacksTrials(old, [2]int{}, nil)
+	return old != nil && !p.lacksTrials(old, [2]int{}, nil) && p.samePrograms(old)
+}
+
+// samePrograms reports whether results are of the present declared programs. The nodes can have another
+// interpreter than this machine, so the checksum in the first shard also counts.
+func (p *Split) samePrograms(old *storedResults) bool {
+	first := readStored(p.dirOf(1))
+	return !slices.ContainsFunc(p.Scenario.Programs(), func(program *declared.Program) bool {
+		key := results.ChecksumKey(program.Name)
+		_, here := program.Versions()
+		return old.Run.Servers[key] != here && (first == nil || old.Run.Servers[key] != first.Run.Servers[key])
+	})
 }
 
 // read returns the results in dir. It returns nil unless they are finished, intact and of this run.

@@ -76,6 +76,9 @@ func (s *study) mergeJob(after []string) job {
 
 // script returns shell commands that submit the missing shards and the merge.
 func (s *study) script() string {
+	if s.Merged() {
+		return "\n# " + strconv.Quote(s.Scenario.Name) + " already has its results.\n"
+	}
 	text := "\nmkdir -p " + escape.Shell(s.dir) + "\n"
 	command := func(j job, more string) string {
 		return "sbatch " + quoteAll(j.options) + more + " <<'END_OF_JOB'\n" + j.script + "END_OF_JOB\n"
