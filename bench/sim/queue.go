@@ -26,8 +26,8 @@ func (r rank) isBefore(o rank) bool {
 // At first the queue is one sorted list, and the method push finds the position by a linear search. This is
 // fastest for few events. After a long search, the queue sets the field crowded and switches to a timing
 // wheel (Varghese and Lauck, 1987). The wheel divides the near future into ticks, with one bucket per tick.
-// Each bucket points to the last list element of its tick, so no search is needed. A heap holds two kinds of
-// events: those beyond the range of the wheel, and those that are earlier than the last event of their tick.
+// Each bucket points to the last list element of its tick, so a search covers at most one tick. A heap holds
+// two kinds of events: those beyond the range of the wheel, and those that would need a long search.
 type queue[M protocols.Message] struct {
 	ord     uint64
 	heap    heap[M]
@@ -73,14 +73,33 @@ func (q *queue[M]) push(e *event[M], at Time) {
 	b := uint(tick) % buckets
 	link := &q.first
 	switch used := q.used[b/64]&(1<<(b%64)) != 0; {
-	case uint64(tick-q.now) >= buckets, used && at < q.last[b].at:
+	case uint64(tick-q.now) >= buckets:
 		q.heap.push(e)
+		return
+	case used && at < q.last[b].at:
+		q.insertInTick(e)
 		return
 	case q.first != nil && q.first.at <= at:
 		link = &q.last[nearestUsedBucket(&q.used, b)].next
 	}
 	q.used[b/64] |= 1 << (b % 64)
 	e.next, *link, q.last[b] = *link, e, e
+}
+
+// insertInTick adds an event that is earlier than the last event of its tick.
+func (q *queue[M]) insertInTick(e *event[M]) {
+	link := &q.first
+	if tick := e.at >> tickBits; q.first.at>>tickBits < tick {
+		link = &q.last[nearestUsedBucket(&q.used, uint(tick-1)%buckets)].next
+	}
+	for passed := 0; (*link).at <= e.at; passed++ {
+		if passed > maxSearch {
+			q.heap.push(e)
+			return
+		}
+		link = &(*link).next
+	}
+	e.next, *link = *link, e
 }
 
 // startWheel switches the queue to the timing wheel. It moves all events from the list to the heap, because

@@ -231,6 +231,21 @@ func (c *Cluster[M]) Run(h bench.Handler, until Time) error {
 // checkInterval is the number of events between two calls of Config.Check.
 const checkInterval = 256
 
+// releaseInterval is the number of events between two calls of releaseMemory.
+const releaseInterval = 1024 * checkInterval
+
+// releaseMemory clears the unused events and buffers. They may refer to old logs and snapshots, which the
+// garbage collector could otherwise not free.
+func (c *Cluster[M]) releaseMemory() {
+	for e := c.pool.free; e != nil; e = e.next {
+		e.packet = packet[M]{}
+	}
+	clear(c.out.Messages[len(c.out.Messages):cap(c.out.Messages)])
+	for _, h := range c.hosts[1:] {
+		clear(h.writes[len(h.writes):cap(h.writes)])
+	}
+}
+
 // advance executes all events that are due by the given time. It returns the error of Config.Check.
 func (c *Cluster[M]) advance(by Time) error {
 	for {
@@ -256,6 +271,9 @@ func (c *Cluster[M]) advance(by Time) error {
 		c.now = max(c.now, e.at) // the time of a deferred event is in the past
 		c.events++
 		if c.events%checkInterval == 0 {
+			if c.events%releaseInterval == 0 {
+				c.releaseMemory()
+			}
 			if err := c.cfg.Check(c.now, c.events); err != nil {
 				return err
 			}

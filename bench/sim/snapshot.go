@@ -108,7 +108,12 @@ func (h *host[M]) applyWrite(w *protocols.Write) {
 		h.snapshots = slices.DeleteFunc(h.snapshots, old)
 		h.incoming = slices.DeleteFunc(h.incoming, func(p partialSnapshot) bool { return p.snapshot.Snapshot().At == w.Snapshot || old(p.snapshot) })
 	}
+	array, base := h.disk.Entries, h.disk.Base
 	h.disk.Apply(*w)
+	// Only the disk refers to its array, so the room of compacted entries can be used again.
+	if h.disk.Base != base && 2*len(h.disk.Entries) <= len(array) {
+		h.disk.Entries = append(array[:0], h.disk.Entries...)
+	}
 }
 
 // dropVolatile drops the snapshots that do not survive a stop of the process. Only the snapshot that the last

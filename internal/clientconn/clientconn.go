@@ -123,6 +123,9 @@ func (t *Table) Answer(r *bench.Reply) bool {
 				copy(c.requests[c.head+1:i+1], c.requests[c.head:i])
 			}
 			c.head++
+			if c.head == len(c.requests) {
+				c.requests, c.head = c.requests[:0], 0
+			}
 			return true
 		}
 	}

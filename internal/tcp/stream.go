@@ -32,6 +32,27 @@ type Stream[T any] struct {
 	timer      timer
 	connecting bool
 	closed     bool
+
+	arrays struct {
+		messages array[message[T]]
+		segments array[segment]
+		flight   array[packet]
+		receipts array[int]
+	}
+}
+
+// An array is the memory of a queue. The queue is a slice of it that shrinks at the front.
+type array[E any] []E
+
+// enqueue is like append. If the queue has reached the end of the array, enqueue moves it to the start.
+func (a *array[E]) enqueue(queue []E, e E) []E {
+	if len(queue) == cap(queue) {
+		if 2*len(queue) >= len(*a) {
+			*a = make([]E, 2*len(queue)+4)
+		}
+		queue = append((*a)[:0], queue...)
+	}
+	return append(queue, e)
 }
 
 type message[T any] struct {
@@ -92,7 +113,7 @@ func (n *Net[T]) Send(now Time, s *Stream[T], value T, size int) (Time, bool) {
 		return s.directAt, true
 	}
 	s.written += max(size, 1)
-	s.messages = append(s.messages, message[T]{value, s.written})
+	s.messages = s.arrays.messages.enqueue(s.messages, message[T]{value, s.written})
 	if lost {
 		s.recordPacket(now, s.nextSegment(), 1)
 		n.armProbe(now, s)
@@ -137,7 +158,7 @@ func (n *Net[T]) push(now Time, s *Stream[T]) {
 func (s *Stream[T]) nextSegment() int {
 	size := min(s.written-s.cut, mss)
 	s.cut += size
-	s.segments = append(s.segments, segment{end: s.cut, size: size})
+	s.segments = s.arrays.segments.enqueue(s.segments, segment{end: s.cut, size: size})
 	return s.oldest + len(s.segments) - 1
 }
 
@@ -173,7 +194,7 @@ func (s *Stream[T]) recordPacket(now Time, first, count int) (p packet, size int
 		x.packet, x.lost = p.number, false
 		size += x.size
 	}
-	s.flight = append(s.flight, p)
+	s.flight = s.arrays.flight.enqueue(s.flight, p)
 	s.used = max(s.used, len(s.flight))
 	return p, size
 }
@@ -193,7 +214,7 @@ func (n *Net[T]) receive(now Time, s *Stream[T], p packet) {
 	for i := max(p.first, s.expected); i < p.first+p.count; i++ {
 		if x := s.segment(i); !x.received {
 			x.received = true
-			s.receipts = append(s.receipts, i)
+			s.receipts = s.arrays.receipts.enqueue(s.receipts, i)
 		}
 	}
 	for ; s.expected < s.oldest+len(s.segments) && s.segment(s.expected).received; s.expected++ {
