@@ -87,20 +87,24 @@ type Invariants struct {
 	// Strict is the set of modes whose reads must be linearizable. New sets a default.
 	Strict Modes
 
+	// Margins limit the memory of long trials. By default all records stay.
+	Margins Margins
+
 	protocol Protocol
 	voters   int
 	first    *Violation
 
-	nodes        []node     // indexed by NodeID
-	epochs       []epoch    // leader and all logged entries of each epoch
-	order        []delivery // the common order: entries that any node has delivered, in order
-	keys         [][]change // for each key, the changes that the delivered entries make
-	sessions     []session  // requests of each client session
-	attempts     []attempt  // attempts of all requests
-	hasClients   bool       // whether Asked or Submitted has been called
-	known        int        // number of delivered entries that some client knows to have taken effect
-	primaryEpoch uint64     // Zab: highest epoch in which a leader has broadcast
-	diskLost     bool       // a server has lost its disk, so checkDurable is disabled
+	nodes        []node       // indexed by NodeID
+	epochs       []epoch      // leader and undelivered entries of each epoch
+	order        order        // the entries that any node has delivered
+	keys         []keyHistory // for each key, the changes that the delivered entries make
+	sessions     []session    // requests of each client session
+	attempts     []attempt    // attempts of all requests, except the first attempt of each
+	hasClients   bool         // whether Asked or Submitted has been called
+	known        int          // number of delivered entries that some client knows to have taken effect
+	primaryEpoch uint64       // Zab: highest epoch in which a leader has broadcast
+	diskLost     bool         // a server has lost its disk, so checkDurable is disabled
+	needed       []span       // scratch space of forgetDeliveries
 }
 
 // A node holds what the checks know about one server.
@@ -136,27 +140,19 @@ type epoch struct {
 	leader      protocols.NodeID
 	incarnation int // the leader's boot count when it began to lead
 	at          protocols.Time
-	leadership         // Zab only
-	firstIndex  uint64 // log index of table[0]
-	table       []entryRecord
+	leadership                // Zab only
+	firstIndex  uint64        // log index of table[0]
+	table       []entryRecord // logged entries; Invariants.order has those before table[head]
+	head        int
+	forgotten   bool // whether the table was dropped
 }
 
 // An entryRecord describes a log entry as it was first seen.
 type entryRecord struct {
-	prev     protocols.EntryID // ID of the preceding entry, which is the same in every log
-	command  protocols.Command
-	at       protocols.Time
-	position int              // 1 + the entry's index in Invariants.order; 0 if not delivered
-	node     protocols.NodeID // first node that logged the entry; None if the record is unused
-}
-
-// A delivery is one entry of the common order. The common order is the sequence in which all state machines
-// must apply the entries.
-type delivery struct {
-	protocols.Entry
-	epoch uint64 // lowest epoch in which the entry is known to be committed
-	at    protocols.Time
-	node  protocols.NodeID // first node that delivered the entry
+	prev    protocols.EntryID // ID of the preceding entry, which is the same in every log
+	command protocols.Command
+	at      protocols.Time
+	node    protocols.NodeID // first node that logged the entry; None if the record is unused
 }
 
 var _ bench.Witness = (*Invariants)(nil)
@@ -178,9 +174,10 @@ func (c *Invariants) Reset() {
 	for i := range c.epochs {
 		c.epochs[i] = epoch{table: c.epochs[i].table[:0]}
 	}
-	c.epochs, c.order = c.epochs[:0], c.order[:0]
+	c.epochs = c.epochs[:0]
+	c.order.reset()
 	for i := range c.keys {
-		c.keys[i] = c.keys[i][:0]
+		c.keys[i] = keyHistory{earlier: c.keys[i].earlier[:0]}
 	}
 	for i := range c.sessions {
 		c.sessions[i] = session{requests: c.sessions[i].requests[:0]}
@@ -192,7 +189,7 @@ func (c *Invariants) Reset() {
 func (c *Invariants) Violation() *Violation { return c.first }
 
 // Commits returns the number of entries that at least one node has delivered.
-func (c *Invariants) Commits() int { return len(c.order) }
+func (c *Invariants) Commits() int { return c.order.count }
 
 func (c *Invariants) fail(invariant string, now protocols.Time, id protocols.NodeID, format string, args ...any) {
 	if c.first == nil {

@@ -1,6 +1,9 @@
 package check
 
 import (
+	"slices"
+	"sort"
+
 	"raftzab/bench"
 	"raftzab/bench/kv"
 	"raftzab/protocols"
@@ -28,16 +31,20 @@ var modeNames = [...]string{"ReadLocal", "ReadLeader", "ReadIndex", "ReadLease",
 
 // A session holds the requests of one client.
 type session struct {
-	requests []request // indexed by Seq
-	last     uint32    // highest Seq of this session's writes that have taken effect
+	requests  []request // sorted by Seq
+	highest   uint32    // Seq of the last element of requests
+	forgotten uint32    // highest Seq of a forgotten request
+	last      uint32    // highest Seq of this session's writes that have taken effect
 }
 
 type request struct {
 	command  protocols.Command // Op is 0 if the request was not submitted
-	open     int               // number of attempts that are not known to be refused
-	attempts int               // 1 + index of the latest attempt in Invariants.attempts; 0 if none
-	position int               // 1 + index of the first delivery in Invariants.order; 0 if not delivered
-	version  uint64            // version that the write created; 0 if the write had no effect
+	seq      uint32
+	open     int32   // number of attempts that are not known to be refused
+	position int     // position of the first delivery in the common order; 0 if not delivered
+	version  uint64  // version that the write created; 0 if the write had no effect
+	attempt  attempt // the first attempt; its node is None if there is none
+	answered bool    // whether any attempt has had a reply
 }
 
 // An attempt is one submission of a request to a node. The request ID and the node identify an attempt. The
@@ -46,24 +53,31 @@ type request struct {
 type attempt struct {
 	node      protocols.NodeID
 	mode      protocols.ReadMode
+	next      int32 // 1 + index of the request's next attempt in Invariants.attempts; 0 if none
 	at        protocols.Time
 	known     int               // value of Invariants.known at submission
 	committed int               // number of committed entries at submission
 	seen      protocols.EntryID // newest state that the session had seen
-	next      int               // 1 + index of the previous attempt in Invariants.attempts; 0 if none
 }
 
 // Asked records that a client sends r to the given node. The client may send the same request again. The
 // first call also enables the check that every delivered command was requested by a client.
 func (c *Invariants) Asked(now protocols.Time, to protocols.NodeID, r *bench.Request) {
+	q := c.recordSubmit(&r.Command)
 	// The replies to two attempts at the same node cannot be distinguished. Keep the earlier attempt, because
 	// it requires less of the reply.
-	if q := c.recordSubmit(&r.Command); c.findAttempt(q, to) == nil {
-		c.attempts = append(c.attempts, attempt{})
-		a := &c.attempts[len(c.attempts)-1]
+	if c.findAttempt(q, to) == nil {
+		a := &q.attempt
+		if a.node != protocols.None {
+			c.attempts = append(c.attempts, attempt{next: a.next})
+			a.next = int32(len(c.attempts))
+			a = &c.attempts[a.next-1]
+		}
 		a.node, a.mode, a.at, a.seen = to, r.Mode, now, r.Seen
-		a.known, a.committed = c.known, len(c.order)
-		a.next, q.attempts = q.attempts, len(c.attempts)
+		a.known, a.committed = c.known, c.order.count
+	}
+	if s := &c.sessions[r.ID.Session]; len(s.requests) == cap(s.requests) && c.Margins.Requests > 0 {
+		c.forgetRequests(now, s)
 	}
 }
 
@@ -80,12 +94,14 @@ func (c *Invariants) recordSubmit(command *protocols.Command) *request {
 }
 
 func (c *Invariants) findAttempt(q *request, node protocols.NodeID) *attempt {
-	for i := q.attempts; i > 0; i = c.attempts[i-1].next {
-		if a := &c.attempts[i-1]; a.node == node {
-			return a
-		}
+	a := &q.attempt
+	for a.node != node && a.next > 0 {
+		a = &c.attempts[a.next-1]
 	}
-	return nil
+	if a.node != node || node == protocols.None {
+		return nil
+	}
+	return a
 }
 
 // Acknowledged checks the reply to a request.
@@ -94,6 +110,7 @@ func (c *Invariants) Acknowledged(now protocols.Time, r *bench.Reply) {
 		return
 	}
 	q := c.request(r.ID)
+	q.answered = true
 	switch {
 	case r.Outcome == bench.Refused:
 		if q.open > 0 {
@@ -101,7 +118,7 @@ func (c *Invariants) Acknowledged(now protocols.Time, r *bench.Reply) {
 		}
 		if c.hasClients && q.open == 0 && q.position > 0 {
 			c.fail(RefusedKept, now, r.Node, "it refuses request %d/%d, as did whoever else was asked; node %d delivered it as entry %v",
-				r.ID.Session, r.ID.Seq, c.order[q.position-1].node, c.order[q.position-1].ID)
+				r.ID.Session, r.ID.Seq, c.delivery(q.position).node, c.order.ids.at(q.position))
 		}
 	case r.Outcome != bench.OK:
 	case q.command.Op == kv.Get:
@@ -115,18 +132,18 @@ func (c *Invariants) Acknowledged(now protocols.Time, r *bench.Reply) {
 // node's state must include the write. The version in the reply must show that the write was applied only
 // once.
 func (c *Invariants) checkWriteReply(now protocols.Time, q *request, r *bench.Reply) {
-	_, found := c.orderPosition(r.At)
+	_, found := c.order.position(r.At)
 	switch {
 	case q.position == 0:
 		c.fail(AcknowledgedKept, now, r.Node, "it acknowledges request %d/%d, which nobody delivered", r.ID.Session, r.ID.Seq)
-	case r.At.Less(c.order[q.position-1].ID):
-		c.fail(AcknowledgedKept, now, r.Node, "it acknowledges request %d/%d from its state at %v; that is entry %v", r.ID.Session, r.ID.Seq, r.At, c.order[q.position-1].ID)
+	case r.At.Less(c.order.ids.at(q.position)):
+		c.fail(AcknowledgedKept, now, r.Node, "it acknowledges request %d/%d from its state at %v; that is entry %v", r.ID.Session, r.ID.Seq, r.At, c.order.ids.at(q.position))
 	case !found:
 		c.fail(StateMatches, now, r.Node, "it acknowledges request %d/%d from its state at %v, a position that nobody delivered", r.ID.Session, r.ID.Seq, r.At)
 	case q.version == 0:
-		c.fail(StateMatches, now, r.Node, "it acknowledges request %d/%d, which had no effect as entry %v: a later write of its session came before it", r.ID.Session, r.ID.Seq, c.order[q.position-1].ID)
+		c.fail(StateMatches, now, r.Node, "it acknowledges request %d/%d, which had no effect as entry %v: a later write of its session came before it", r.ID.Session, r.ID.Seq, c.order.ids.at(q.position))
 	case r.Version != q.version:
-		c.fail(StateMatches, now, r.Node, "it answers request %d/%d with version %d; as entry %v it made version %d", r.ID.Session, r.ID.Seq, r.Version, c.order[q.position-1].ID, q.version)
+		c.fail(StateMatches, now, r.Node, "it answers request %d/%d with version %d; as entry %v it made version %d", r.ID.Session, r.ID.Seq, r.Version, c.order.ids.at(q.position), q.version)
 	default:
 		c.checkSession(now, q, r)
 	}
@@ -135,7 +152,7 @@ func (c *Invariants) checkWriteReply(now protocols.Time, q *request, r *bench.Re
 
 // checkReadReply checks that a read returned the right value from a state that is recent enough.
 func (c *Invariants) checkReadReply(now protocols.Time, q *request, r *bench.Reply) {
-	k, found := c.orderPosition(r.At)
+	k, found := c.order.position(r.At)
 	if !found {
 		c.fail(StateMatches, now, r.Node, "it answers read %d/%d from its state at %v, a position that nobody delivered", r.ID.Session, r.ID.Seq, r.At)
 		return
@@ -150,13 +167,13 @@ func (c *Invariants) checkReadReply(now protocols.Time, q *request, r *bench.Rep
 		return
 	}
 	if k < a.known {
-		d := &c.order[a.known-1]
+		d := c.delivery(a.known)
 		c.fail(RealTime, now, r.Node, "it answers read %d/%d, asked for at %v in mode %s, from its state at %v; before that a client had an answer from entry %v (%s)",
-			r.ID.Session, r.ID.Seq, duration(a.at), modeNames[a.mode], r.At, d.ID, formatCommand(&d.Command))
+			r.ID.Session, r.ID.Seq, duration(a.at), modeNames[a.mode], r.At, d.id, d.command())
 	} else if k < a.committed {
-		d := &c.order[a.committed-1]
+		d := c.delivery(a.committed)
 		c.fail(ReadFresh, now, r.Node, "it answers read %d/%d, asked for at %v in mode %s, from its state at %v; node %d had delivered entry %v (%s) at %v",
-			r.ID.Session, r.ID.Seq, duration(a.at), modeNames[a.mode], r.At, d.node, d.ID, formatCommand(&d.Command), duration(d.at))
+			r.ID.Session, r.ID.Seq, duration(a.at), modeNames[a.mode], r.At, d.node, d.id, d.command(), duration(d.at))
 	}
 	c.known = max(c.known, k)
 }
@@ -195,19 +212,37 @@ func (c *Invariants) recordCommand(now protocols.Time, id protocols.NodeID, e *p
 		return false
 	}
 	if q.position == 0 {
-		q.position = len(c.order) + 1
+		q.position = c.order.count + 1
 		q.version = c.apply(q.position, &e.Command)
 	}
 	return true
 }
 
+// request returns the record of a request, and creates the record if necessary. If the request may have been
+// forgotten, the method stops the checks.
 func (c *Invariants) request(id protocols.RequestID) *request {
 	for int(id.Session) >= len(c.sessions) {
 		c.sessions = append(c.sessions, session{})
 	}
 	s := &c.sessions[id.Session]
-	for int(id.Seq) >= len(s.requests) {
-		s.requests = append(s.requests, request{})
+	i := len(s.requests)
+	if i > 0 && id.Seq <= s.highest {
+		i -= 1 + int(s.highest-id.Seq) // the latest numbers usually have no gaps
+		if i < 0 || s.requests[i].seq != id.Seq {
+			i = sort.Search(len(s.requests), func(i int) bool { return s.requests[i].seq >= id.Seq })
+		}
+		if s.requests[i].seq == id.Seq {
+			return &s.requests[i]
+		}
 	}
-	return &s.requests[id.Seq]
+	if id.Seq <= s.forgotten && s.forgotten > 0 {
+		c.stopIncomplete()
+	}
+	if i == len(s.requests) {
+		s.requests, s.highest = append(s.requests, request{}), id.Seq
+	} else {
+		s.requests = slices.Insert(s.requests, i, request{})
+	}
+	s.requests[i].seq = id.Seq
+	return &s.requests[i]
 }

@@ -2,23 +2,22 @@ package check
 
 import (
 	"slices"
-	"sort"
 
 	"raftzab/protocols"
 )
 
-// A disk models the contents of a server's disk. It holds only entry IDs. The commands are in epoch.table.
+// A disk models the contents of a server's disk. It holds only entry IDs. Invariants.lookup finds the commands.
 type disk struct {
 	registers      protocols.Registers
 	snapshot, base protocols.EntryID
-	log            []protocols.EntryID // entries after base
+	log            idList // entries after base
 }
 
 func (d *disk) load(r *protocols.Recovered) {
 	d.registers, d.snapshot, d.base = r.Registers, r.Snapshot.At, r.Base
 	d.log = d.log[:0]
 	for i := range r.Entries {
-		d.log = append(d.log, r.Entries[i].ID)
+		d.log.add(r.Entries[i].ID)
 	}
 }
 
@@ -30,9 +29,9 @@ func (d *disk) truncate(after, base protocols.EntryID) (first protocols.EntryID)
 		return first
 	}
 	k, found := d.countUpTo(after)
-	if k < len(d.log) {
-		first = d.log[k]
-		d.log = d.log[:k]
+	if k < d.log.count() {
+		first = d.log.at(k + 1)
+		d.log.keepFirst(k)
 	}
 	if !found && base == after {
 		d.log, d.base = d.log[:0], base
@@ -45,7 +44,7 @@ func (d *disk) compact(snapshot, base protocols.EntryID) {
 	d.snapshot = snapshot
 	if d.base.Less(base) {
 		k, _ := d.countUpTo(base)
-		d.log = d.log[:copy(d.log, d.log[k:])]
+		d.log.dropFirst(k)
 		d.base = base
 	}
 }
@@ -53,7 +52,7 @@ func (d *disk) compact(snapshot, base protocols.EntryID) {
 // lastID returns the ID of the last entry, or the base if the log is empty.
 func (d *disk) lastID() protocols.EntryID {
 	if k := len(d.log); k > 0 {
-		return d.log[k-1]
+		return d.log[k-1].last
 	}
 	return d.base
 }
@@ -61,14 +60,8 @@ func (d *disk) lastID() protocols.EntryID {
 // countUpTo returns the number of log entries up to and including id. It also reports whether id is in the
 // log or is the base.
 func (d *disk) countUpTo(id protocols.EntryID) (int, bool) {
-	k := len(d.log)
-	if last := d.lastID(); last == id {
-		return k, true
-	} else if x := last.Index - id.Index; x < uint64(k) && d.log[uint64(k)-1-x] == id { // fast path for Raft, and for Zab within one epoch
-		return k - int(x), true
-	}
-	k = sort.Search(k, func(i int) bool { return id.Less(d.log[i]) })
-	return k, k > 0 && d.log[k-1] == id || k == 0 && d.base == id
+	k, found := d.log.countUpTo(id)
+	return k, found || k == 0 && d.base == id
 }
 
 // hasEntry reports whether recovery from this disk would restore entry id, from the snapshot or from the log.
@@ -77,8 +70,8 @@ func (d *disk) hasEntry(id protocols.EntryID) bool {
 	if !d.snapshot.Less(id) {
 		return true
 	}
-	k, found := d.countUpTo(id)
-	return found && k > 0
+	_, found := d.log.countUpTo(id)
+	return found
 }
 
 // A pendingWrite is a requested write that is not yet known to be durable. The IDs of its entries are in
@@ -123,7 +116,7 @@ func (c *Invariants) Persisted(now protocols.Time, id protocols.NodeID, seq uint
 		d.registers = w.registers
 		d.truncate(w.after, w.base)
 		for range w.entries {
-			d.log = append(d.log, n.queued[q])
+			d.log.add(n.queued[q])
 			q++
 		}
 		d.compact(w.snapshot, w.base)

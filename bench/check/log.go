@@ -3,7 +3,6 @@ package check
 import (
 	"fmt"
 	"slices"
-	"sort"
 	"strings"
 
 	"raftzab/protocols"
@@ -38,6 +37,12 @@ func (c *Invariants) lookup(id protocols.EntryID) *entryRecord {
 	if i := id.Index - e.firstIndex; i < uint64(len(e.table)) && e.table[i].node != protocols.None {
 		return &e.table[i]
 	}
+	if k, found := c.order.ids.countUpTo(id); found {
+		return &c.delivery(k).logged
+	}
+	if e.forgotten {
+		c.stopIncomplete()
+	}
 	return nil
 }
 
@@ -48,12 +53,25 @@ func (e *epoch) recordAt(index uint64) *entryRecord {
 	}
 	if index < e.firstIndex { // happens only after a violation, or with disks that did not start empty
 		e.table = slices.Insert(e.table, 0, make([]entryRecord, e.firstIndex-index)...)
-		e.firstIndex = index
+		e.firstIndex, e.head = index, 0
 	}
 	for uint64(len(e.table)) <= index-e.firstIndex {
 		e.table = append(e.table, entryRecord{})
 	}
 	return &e.table[index-e.firstIndex]
+}
+
+// release notes that the common order has a copy of the record for a log index. It drops such records from
+// the start of the table when they make up half of it.
+func (e *epoch) release(index uint64) {
+	if index != e.firstIndex+uint64(e.head) {
+		return
+	}
+	e.head++
+	if 2*e.head >= len(e.table) {
+		e.table = e.table[:copy(e.table, e.table[e.head:])]
+		e.firstIndex, e.head = index+1, 0
+	}
 }
 
 // checkEntry checks that ent may follow prev in the log of node id, and records ent if it is new. Entries
@@ -64,14 +82,13 @@ func (c *Invariants) checkEntry(now protocols.Time, id protocols.NodeID, prev pr
 		c.fail(LogMatching, now, id, "its log has entry %v right behind %v: a hole, or the wrong way", ent.ID, prev)
 		return false
 	}
-	e := c.epochRecord(now, id, ent.ID.Epoch)
-	if e == nil {
-		return false
-	}
-	x := e.recordAt(ent.ID.Index)
-	switch {
-	case x.node == protocols.None:
-		*x = entryRecord{prev: prev, command: ent.Command, at: now, node: id}
+	switch x := c.lookup(ent.ID); {
+	case x == nil:
+		e := c.epochRecord(now, id, ent.ID.Epoch)
+		if e == nil {
+			return false
+		}
+		*e.recordAt(ent.ID.Index) = entryRecord{prev: prev, command: ent.Command, at: now, node: id}
 	case x.command != ent.Command:
 		c.fail(LogMatching, now, id, "entry %v is %s in its log; node %d had %s there at %v",
 			ent.ID, formatCommand(&ent.Command), x.node, formatCommand(&x.command), duration(x.at))
@@ -84,16 +101,6 @@ func (c *Invariants) checkEntry(now protocols.Time, id protocols.NodeID, prev pr
 	return true
 }
 
-// orderPosition returns the number of delivered entries up to and including id. It also reports whether id
-// was delivered or is the zero ID.
-func (c *Invariants) orderPosition(id protocols.EntryID) (k int, found bool) {
-	if x := c.lookup(id); x != nil && x.position > 0 {
-		return x.position, true
-	}
-	k = sort.Search(len(c.order), func(i int) bool { return id.Less(c.order[i].ID) })
-	return k, id == (protocols.EntryID{}) || k > 0 && c.order[k-1].ID == id
-}
-
 // checkDurable checks that entry d and all earlier entries survive any crash. A majority of the voters must
 // have d on disk. A voter with a pending write that removes d does not count, because its disk may have
 // completed that write.
@@ -103,13 +110,13 @@ func (c *Invariants) checkDurable(invariant string, now protocols.Time, id proto
 	}
 	holders := 0
 	for i := 1; i <= c.voters; i++ {
-		if n := &c.nodes[i]; n.incarnation > 0 && n.durable.hasEntry(d.ID) && (len(n.pending) == 0 || n.requested.hasEntry(d.ID)) {
+		if n := &c.nodes[i]; n.incarnation > 0 && n.durable.hasEntry(d.id) && (len(n.pending) == 0 || n.requested.hasEntry(d.id)) {
 			holders++
 		}
 	}
 	if holders < c.majority() {
 		c.fail(invariant, now, id, "%s, entry %v (%s), which node %d delivered at %v, is on the disks of %d of %d voters: %s",
-			when, d.ID, formatCommand(&d.Command), d.node, duration(d.at), holders, c.voters, c.formatLogEnds())
+			when, d.id, d.command(), d.node, duration(d.at), holders, c.voters, c.formatLogEnds())
 	}
 }
 
@@ -131,14 +138,9 @@ func (c *Invariants) formatLogEnds() string {
 
 // checkComplete checks that node id holds every entry that was committed before epoch e.
 func (c *Invariants) checkComplete(invariant string, now protocols.Time, id protocols.NodeID, e uint64, what string) {
-	k := len(c.order)
 	// Skip the entries committed in epoch e or later. Node id may be a leader that has already been replaced.
-	for k > 0 && c.order[k-1].epoch >= e {
-		k--
-	}
-	if n := &c.nodes[id]; k > 0 && !n.requested.hasEntry(c.order[k-1].ID) {
-		d := &c.order[k-1]
+	if n, d := &c.nodes[id], c.order.lastBefore(e); d != nil && !n.requested.hasEntry(d.id) {
 		c.fail(invariant, now, id, "it %s %d without entry %v (%s), which node %d delivered in %d at %v; its log ends at %v",
-			what, e, d.ID, formatCommand(&d.Command), d.node, d.epoch, duration(d.at), n.requested.lastID())
+			what, e, d.id, d.command(), d.node, d.epoch, duration(d.at), n.requested.lastID())
 	}
 }

@@ -7,26 +7,29 @@ import "raftzab/protocols"
 
 // bootOther records that a node starts from the snapshot at the given position.
 func (c *Invariants) bootOther(now protocols.Time, id protocols.NodeID, snapshot protocols.EntryID) {
-	k, found := c.orderPosition(snapshot)
+	k, found := c.order.position(snapshot)
 	if !found {
 		c.fail(RestoreForward, now, id, "it starts from a snapshot at %v, a position that nobody delivered", snapshot)
 	}
-	c.nodeRecord(id).delivered = k
+	n := c.nodeRecord(id)
+	n.delivered, n.durable.base, n.pending = k, snapshot, n.pending[:0]
+}
+
+// enqueueSnapshot is like enqueue, but records only the snapshot. After a restart, the node delivers the
+// entries after its durable snapshot again, so the checks must keep these entries.
+func (n *node) enqueueSnapshot(w *protocols.Write) {
+	n.enqueue(&protocols.Write{Seq: w.Seq, Base: w.Snapshot})
 }
 
 // extendOtherOrder is like extendOrder. It does not require that any log has the entry.
 func (c *Invariants) extendOtherOrder(now protocols.Time, id protocols.NodeID, e *protocols.Entry) bool {
-	var last protocols.EntryID
-	if k := len(c.order); k > 0 {
-		last = c.order[k-1].ID
-	}
-	if !last.Less(e.ID) {
+	if last := c.order.lastID(); !last.Less(e.ID) {
 		c.fail(StateMachineSafety, now, id, "it delivers entry %v, %s, after entry %v; positions must increase", e.ID, formatCommand(&e.Command), last)
 		return false
 	}
 	if !c.recordCommand(now, id, e) {
 		return false
 	}
-	c.order = append(c.order, delivery{Entry: *e, at: now, node: id})
+	c.addDelivery(now, id, e.ID, &entryRecord{command: e.Command}, 0)
 	return true
 }

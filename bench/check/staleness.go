@@ -2,6 +2,7 @@ package check
 
 import (
 	"fmt"
+	"slices"
 	"sort"
 
 	"raftzab/bench"
@@ -35,34 +36,44 @@ type Staleness struct {
 	// linearizable in every configuration.
 	Strict Modes
 
-	now      protocols.Time
-	acked    []versionHistory // acknowledged versions of each key
-	sessions map[sessionKey]*view
-	views    arena[view]
-	steps    arena[versionStep] // storage for the version histories of all views
-	cells    [protocols.Observer + 1][protocols.ReadSync + 1]Reads
-	first    *Violation
+	// The following functions are optional. They let Staleness forget what no later read needs, and do not
+	// change its results. OldestStart returns a time before which no unrecorded operation has started.
+	// CanBeRead is like [Invariants.CanBeRead].
+	OldestStart func() protocols.Time
+	CanBeRead   func(key uint32, first, last uint64) bool
+
+	now       protocols.Time
+	keys      []keyVersions
+	recent    increaseLog
+	sightings []sighting // versions that are not yet in the views
+	peeked    uint64     // keeps the compiler from removing the first loop of updateViews
+	cells     [protocols.Observer + 1][protocols.ReadSync + 1]Reads
+	first     *Violation
 }
 
-type sessionKey struct{ client, key uint32 }
-
-// A view holds the versions of one key that one client has read and written.
-type view struct{ read, wrote versionHistory }
+// keyVersions holds what the clients know of one key.
+type keyVersions struct {
+	acked   versionHistory // acknowledged versions
+	views   viewTable
+	highest uint64 // highest version that any client has read or written
+}
 
 var _ workload.Recorder = (*Staleness)(nil)
 
 // NewStaleness returns an empty measurement for one trial.
 func NewStaleness() *Staleness {
-	return &Staleness{Strict: Strict, sessions: map[sessionKey]*view{}}
+	return &Staleness{Strict: Strict}
 }
 
 // Reset prepares s for another trial. It reuses the memory.
 func (s *Staleness) Reset() {
 	s.now, s.first = 0, nil
-	for i := range s.acked {
-		s.acked[i] = versionHistory{steps: s.acked[i].steps[:0]}
+	for i := range s.keys {
+		k := &s.keys[i]
+		k.acked, k.highest = versionHistory{steps: k.acked.steps[:0]}, 0
+		k.views.reset()
 	}
-	clear(s.sessions)
+	s.recent, s.sightings = increaseLog{increases: s.recent.increases[:0]}, s.sightings[:0]
 	for role := range s.cells {
 		for mode := range s.cells[role] {
 			s.cells[role][mode].reset()
@@ -86,16 +97,27 @@ func (s *Staleness) Record(o *workload.Operation) {
 		panic(fmt.Sprintf("check: operation %+v is recorded behind one that ended at %v, or ends before it starts", *o, duration(s.now)))
 	}
 	s.now = o.End
-	for int(o.Key) >= len(s.acked) {
-		s.acked = append(s.acked, versionHistory{})
+	for int(o.Key) >= len(s.keys) {
+		s.keys = append(s.keys, keyVersions{})
+	}
+	if x := s.recent.increases; cap(x)-len(x) < maxSightings && s.OldestStart != nil {
+		s.recent.forget(s.OldestStart())
 	}
 	switch {
 	case o.Op == kv.Get:
 		s.read(o)
 	case o.Outcome == bench.OK && o.Version > 0:
-		s.acked[o.Key].add(o.End, o.Version, maxAckedSteps)
-		s.addVersion(&s.view(o).wrote, o)
+		s.write(o)
 	}
+}
+
+func (s *Staleness) write(o *workload.Operation) {
+	acked := &s.keys[o.Key].acked
+	if len(acked.steps) == cap(acked.steps) && s.OldestStart != nil && s.CanBeRead != nil {
+		acked.forget(s.OldestStart(), func(first, last uint64) bool { return s.CanBeRead(o.Key, first, last) })
+	}
+	acked.add(o.End, o.Version, maxAckedSteps)
+	s.addSighting(o)
 }
 
 func (s *Staleness) read(o *workload.Operation) {
@@ -109,7 +131,7 @@ func (s *Staleness) read(o *workload.Operation) {
 		return
 	}
 	r.Completed++
-	acked, v := &s.acked[o.Key], s.view(o)
+	acked := &s.keys[o.Key].acked
 	var behind uint64
 	var late protocols.Time
 	newest, at := acked.versionBefore(o.Start)
@@ -132,59 +154,30 @@ func (s *Staleness) read(o *workload.Operation) {
 		r.Clipped++
 	}
 	r.recordLag(behind, late)
-	if seen, _ := v.read.versionBefore(o.Start + 1); seen > o.Version {
-		r.NonMonotonic++
+	if k := &s.keys[o.Key]; k.highest > o.Version {
+		s.updateViews()
+		v := k.views.of(o.Client)
+		if s.recent.versionAt(v.read, o.Start) > o.Version {
+			r.NonMonotonic++
+		}
+		if s.recent.versionAt(v.wrote, o.Start) > o.Version {
+			r.NotOwn++
+		}
 	}
-	if own, _ := v.wrote.versionBefore(o.Start + 1); own > o.Version {
-		r.NotOwn++
-	}
-	s.addVersion(&v.read, o)
+	s.addSighting(o)
 }
 
-func (s *Staleness) view(o *workload.Operation) *view {
-	v := s.sessions[sessionKey{o.Client, o.Key}]
-	if v == nil {
-		v = &s.views.alloc(1)[0]
-		s.sessions[sessionKey{o.Client, o.Key}] = v
-	}
-	return v
-}
-
-// addVersion adds the version of operation o to x. The history x holds either the reads or the writes of one
-// client.
-func (s *Staleness) addVersion(x *versionHistory, o *workload.Operation) {
-	if n := len(x.steps); n == cap(x.steps) && n < maxViewSteps {
-		x.steps = append(s.steps.alloc(max(1, 2*n))[:0], x.steps...)
-	}
-	x.add(o.End, o.Version, maxViewSteps)
-}
-
-// An arena allocates small slices from large blocks. Staleness keeps a record for each pair of client and
-// key. Without an arena, most operations would allocate memory.
-type arena[T any] []T
-
-// alloc returns a slice of n zero values.
-func (a *arena[T]) alloc(n int) (values []T) {
-	if len(*a) < n {
-		*a = make([]T, max(n, 1024))
-	}
-	values, *a = (*a)[:n:n], (*a)[n:]
-	return values
-}
-
-// These constants limit the length of a versionHistory. The history of a key's acknowledgements is complete
-// if it has fewer than maxAckedSteps steps. The history of one client keeps at most maxViewSteps steps. It
-// must cover the new versions that the client sees while another of its requests is in flight.
-const (
-	maxAckedSteps = 1 << 17
-	maxViewSteps  = 16
-)
+// The history of a key's acknowledgements is complete if it has fewer than maxAckedSteps steps.
+const maxAckedSteps = 1 << 17
 
 // A versionHistory records when a version number increased. It keeps only the latest steps, which bounds the
 // memory.
 type versionHistory struct {
 	steps   []versionStep
-	dropped uint64 // highest version whose step was dropped
+	last    versionStep // copy of the last step, which is all that most operations need
+	dropped uint64      // highest version whose step was dropped at the limit
+	count   int         // number of steps after that version, including the forgotten ones
+	half    uint64      // version of the last step in the older half of these steps
 }
 
 // A versionStep records when a version was reached.
@@ -196,20 +189,40 @@ type versionStep struct {
 // add appends a step if the given version is higher than the last version. Calls must come in time order.
 // When the number of steps reaches the limit, add drops the older half of the steps.
 func (x *versionHistory) add(at protocols.Time, version uint64, limit int) {
-	n := len(x.steps)
-	if n > 0 && x.steps[n-1].version >= version {
+	if x.count > 0 && x.last.version >= version {
 		return
 	}
-	if n == limit {
-		x.dropped = x.steps[n/2-1].version
-		x.steps = x.steps[:copy(x.steps, x.steps[n/2:])]
+	if x.count == limit {
+		x.dropped, x.count = x.half, limit/2
+		x.steps = slices.DeleteFunc(x.steps, func(s versionStep) bool { return s.version <= x.dropped })
 	}
-	x.steps = append(x.steps, versionStep{at, version})
+	if x.count == limit/2 {
+		x.half = x.last.version
+	}
+	x.last = versionStep{at, version}
+	x.steps = append(x.steps, x.last)
+	x.count++
+}
+
+// forget removes the steps that no later read needs. No such read starts before the given time, and
+// canBeRead reports whether it may return a version in a range.
+func (x *versionHistory) forget(start protocols.Time, canBeRead func(first, last uint64) bool) {
+	var previous uint64
+	x.steps = prune(x.steps, func(i int) bool {
+		first, last := previous, x.steps[i].version-1 // firstAbove returns this step for these versions
+		previous = last + 1
+		isRecent := i+1 == len(x.steps) || x.steps[i+1].at >= start
+		followsHalf := first <= x.half && x.half <= last // the step will be the oldest one after the next drop
+		return !isRecent && !followsHalf && !canBeRead(first, last)
+	})
 }
 
 // versionBefore returns the highest version reached before time t, and the time at which it was reached. It
 // returns zeros if no stored step precedes t.
 func (x *versionHistory) versionBefore(t protocols.Time) (version uint64, at protocols.Time) {
+	if x.last.at < t {
+		return x.last.version, x.last.at
+	}
 	i := len(x.steps)
 	for n := 0; i > 0 && x.steps[i-1].at >= t; n++ {
 		if n == 8 { // scan a few steps first, because t is usually recent

@@ -310,7 +310,7 @@ func TestClippedReadsAreCounted(t *testing.T) {
 	for i := range n {
 		s.Record(&workload.Operation{Client: 1, Op: kv.Put, Version: uint64(i + 1), Start: protocols.Time(i), End: protocols.Time(i)})
 	}
-	if got := len(s.acked[0].steps); got > maxAckedSteps {
+	if got := len(s.keys[0].acked.steps); got > maxAckedSteps {
 		t.Errorf("%d steps are kept", got)
 	}
 	read := func(v uint64) Reads {
@@ -319,7 +319,7 @@ func TestClippedReadsAreCounted(t *testing.T) {
 		r := *s.Reads(0, 0)
 		return Reads{Stale: r.Stale - before.Stale, MostBehind: r.MostBehind, MostLate: r.MostLate, Clipped: r.Clipped - before.Clipped}
 	}
-	forgot := s.acked[0].dropped
+	forgot := s.keys[0].acked.dropped
 	if got, want := read(n-10), (Reads{Stale: 1, MostBehind: 10, MostLate: 10}); got != want {
 		t.Errorf("a recent version: %+v", got)
 	}
@@ -383,6 +383,7 @@ func BenchmarkStaleness(b *testing.B) {
 		s := NewStaleness()
 		versions := make([]uint64, keys)
 		now := protocols.Time(0)
+		s.OldestStart = func() protocols.Time { return now - 5_000_000 }
 		for i := range reads + reads/perWrite {
 			now += 10_000 // 100,000 operations per second
 			key := rng.Uint32N(keys)

@@ -1,7 +1,7 @@
 package check
 
 import (
-	"slices"
+	"math"
 	"sort"
 
 	"raftzab/bench"
@@ -30,12 +30,15 @@ type Visibility struct {
 	voters   int
 	replicas []replica // indexed by NodeID
 	acks     []ack     // writes that some replica has yet to apply, in log order
+	backlog  backlog   // further such writes, which were moved out of acks
+	moveAt   int       // length of acks at which the next writes move to the backlog
 	roles    [protocols.Observer + 1]Lags
 }
 
 type replica struct {
 	applied protocols.EntryID
-	next    int // number of writes in Visibility.acks that the replica has applied
+	next    int    // number of writes in Visibility.acks that the replica has applied
+	cursor  cursor // the replica has applied the writes of Visibility.backlog up to this position
 	roles   []roleChange
 }
 
@@ -69,7 +72,7 @@ func (v *Visibility) Reset() {
 		}
 		v.replicas[id] = replica{roles: append(v.replicas[id].roles[:0], roleChange{0, role})}
 	}
-	v.acks = v.acks[:0]
+	v.acks, v.backlog, v.moveAt = v.acks[:0], backlog{bytes: v.backlog.bytes[:0]}, movedAcks
 	for i := range v.roles {
 		v.roles[i].reset()
 	}
@@ -90,11 +93,35 @@ func (v *Visibility) Observe(now protocols.Time, id protocols.NodeID, e protocol
 		if !r.applied.Less(e.At) { // the replica is applying entries again after a crash
 			return
 		}
-		r.applied = e.At
-		for ; r.next < len(v.acks) && !e.At.Less(v.acks[r.next].at); r.next++ {
-			a := &v.acks[r.next]
-			v.roles[r.roleAt(a.when)].seen.add(int64(max(0, now-a.when))) // events of different nodes may arrive out of order
+		v.advance(r, e.At, now, false)
+	}
+}
+
+// advance counts the lags of the writes up to a log position that r has not applied yet.
+func (v *Visibility) advance(r *replica, to protocols.EntryID, now protocols.Time, censored bool) {
+	for r.cursor.offset < len(v.backlog.bytes) {
+		c := v.backlog.next(r.cursor)
+		if to.Less(c.previous.at) {
+			break
 		}
+		if r.applied.Less(c.previous.at) {
+			v.count(r, c.previous.when, now, censored)
+		}
+		r.cursor = c
+	}
+	for ; r.next < len(v.acks) && !to.Less(v.acks[r.next].at); r.next++ {
+		v.count(r, v.acks[r.next].when, now, censored)
+	}
+	r.applied = to
+}
+
+// count adds the lag of a write that was acknowledged at the given time.
+func (v *Visibility) count(r *replica, acked, now protocols.Time, censored bool) {
+	lags, lag := &v.roles[r.roleAt(acked)], int64(max(0, now-acked)) // events of different nodes may arrive out of order
+	if censored {
+		lags.censored.add(lag)
+	} else {
+		lags.seen.add(lag)
 	}
 }
 
@@ -107,13 +134,15 @@ func (v *Visibility) Record(o *workload.Operation) {
 	for i > 0 && o.At.Less(v.acks[i-1].at) { // acknowledgements arrive nearly in log order
 		i--
 	}
-	v.acks = slices.Insert(v.acks, i, ack{o.At, o.End})
+	v.acks = append(v.acks, ack{}) // slices.Insert can allocate for its argument
+	copy(v.acks[i+1:], v.acks[i:])
+	v.acks[i] = ack{o.At, o.End}
 	least := len(v.acks)
 	for id := 1; id < len(v.replicas); id++ {
 		r := &v.replicas[id]
 		if !r.applied.Less(o.At) {
 			r.next++
-			v.roles[r.roleAt(o.End)].seen.add(0)
+			v.count(r, o.End, o.End, false)
 		}
 		least = min(least, r.next)
 	}
@@ -124,16 +153,42 @@ func (v *Visibility) Record(o *workload.Operation) {
 			v.replicas[1+id].next -= least
 		}
 	}
+	if len(v.acks) >= v.moveAt {
+		v.moveToBacklog()
+	}
+}
+
+// movedAcks is the least number of writes that Visibility moves to its backlog at once.
+const movedAcks = 4096
+
+// moveToBacklog moves the writes from v.acks to the backlog, except those that are too late for its order. It
+// first drops the part of the backlog that all replicas have passed, if that is more than half.
+func (v *Visibility) moveToBacklog() {
+	b := &v.backlog
+	passed := len(b.bytes)
+	for _, r := range v.replicas[1:] {
+		passed = min(passed, r.cursor.offset)
+	}
+	if passed > len(b.bytes)/2 {
+		b.bytes = b.bytes[:copy(b.bytes, b.bytes[passed:])]
+	} else {
+		passed = 0
+	}
+	late := sort.Search(len(v.acks), func(i int) bool { return !v.acks[i].at.Less(b.last.at) })
+	for _, a := range v.acks[late:] {
+		b.add(a)
+	}
+	v.acks, v.moveAt = v.acks[:late], late+movedAcks
+	for id := 1; id < len(v.replicas); id++ {
+		r := &v.replicas[id]
+		r.next, r.cursor.offset = min(r.next, late), r.cursor.offset-passed
+	}
 }
 
 // End ends the measurement. Each write that a replica has not yet applied counts as censored.
 func (v *Visibility) End(now protocols.Time) {
 	for id := 1; id < len(v.replicas); id++ {
-		r := &v.replicas[id]
-		for ; r.next < len(v.acks); r.next++ {
-			a := &v.acks[r.next]
-			v.roles[r.roleAt(a.when)].censored.add(int64(max(0, now-a.when)))
-		}
+		v.advance(&v.replicas[id], protocols.EntryID{Epoch: math.MaxUint64, Index: math.MaxUint64}, now, true)
 	}
 }
 
@@ -142,6 +197,9 @@ func (v *Visibility) Lags(role protocols.Role) *Lags { return &v.roles[role] }
 
 // roleAt returns the replica's role at time t.
 func (r *replica) roleAt(t protocols.Time) protocols.Role {
+	if last := &r.roles[len(r.roles)-1]; last.since <= t {
+		return last.role
+	}
 	i := sort.Search(len(r.roles), func(i int) bool { return r.roles[i].since > t })
 	return r.roles[max(0, i-1)].role
 }

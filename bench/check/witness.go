@@ -35,7 +35,7 @@ func (c *Invariants) Booted(now protocols.Time, id protocols.NodeID, r protocols
 	n.booted = r.Registers
 	n.hasDeferred, n.unlogged, n.establishedIn = false, protocols.EntryID{}, 0
 	n.leaderTerm, n.votedIn, n.votedFor = 0, 0, protocols.None
-	k, found := c.orderPosition(r.Snapshot.At)
+	k, found := c.order.position(r.Snapshot.At)
 	if !found {
 		c.fail(RestoreForward, now, id, "it starts from a snapshot at %v, a position that nobody delivered", r.Snapshot.At)
 		return
@@ -57,18 +57,22 @@ func (c *Invariants) Booted(now protocols.Time, id protocols.NodeID, r protocols
 	n.durable.load(&r)
 	n.pending, n.queued = n.pending[:0], n.queued[:0]
 	n.recordPromise(c.protocol)
-	if k := len(c.order); k > 0 {
-		c.checkDurable(CommittedDurable, now, id, &c.order[k-1], "after it started again")
+	if c.order.count > 0 {
+		c.checkDurable(CommittedDurable, now, id, c.order.last(), "after it started again")
 	}
 }
 
 // Wrote checks a disk write that a node requests. It assumes that all earlier writes of the node have
 // completed, because writes become durable in order.
 func (c *Invariants) Wrote(now protocols.Time, id protocols.NodeID, w protocols.Write) {
-	if c.first != nil || c.protocol == Other {
+	if c.first != nil {
 		return
 	}
 	n := c.nodeRecord(id)
+	if c.protocol == Other {
+		n.enqueueSnapshot(&w)
+		return
+	}
 	a := &n.requested
 	was := a.registers
 	if w.Registers != was && !c.checkRegisters(now, id, was, w.Registers) {
@@ -87,7 +91,7 @@ func (c *Invariants) Wrote(now protocols.Time, id protocols.NodeID, w protocols.
 		if !c.checkEntry(now, id, prev, e) {
 			return
 		}
-		a.log = append(a.log, e.ID)
+		a.log.add(e.ID)
 		prev = e.ID
 	}
 	if prev.Epoch > w.Registers[0] {
@@ -143,11 +147,11 @@ func (c *Invariants) checkTruncation(now protocols.Time, id protocols.NodeID, cu
 	if n.requested.hasEntry(cut) { // the same write restored the entry
 		return
 	}
-	k, committed := c.orderPosition(cut)
+	k, committed := c.order.position(cut)
 	if !committed {
 		return
 	}
-	d := &c.order[k-1]
+	d := c.delivery(k)
 	// A server may drop a committed entry in only two cases.
 	//
 	// In Zab, the server may be a learner that the leader is still synchronising. Meanwhile a quorum of other
@@ -158,10 +162,10 @@ func (c *Invariants) checkTruncation(now protocols.Time, id protocols.NodeID, cu
 	// lower than the term in which the entry was committed. An example is a delayed message from the other
 	// leader in figure 8 of the Raft paper.
 	if n.delivered >= k || in > d.epoch || c.protocol == Raft && in == d.epoch {
-		c.fail(CommittedDurable, now, id, "it drops entry %v (%s), which node %d delivered at %v, from its log", d.ID, formatCommand(&d.Command), d.node, duration(d.at))
+		c.fail(CommittedDurable, now, id, "it drops entry %v (%s), which node %d delivered at %v, from its log", d.id, d.command(), d.node, duration(d.at))
 		return
 	}
-	c.checkDurable(CommittedDurable, now, id, &c.order[len(c.order)-1], "after it cut its log")
+	c.checkDurable(CommittedDurable, now, id, c.order.last(), "after it cut its log")
 }
 
 // Delivered checks that all state machines receive the same entries in the same order.
@@ -174,7 +178,7 @@ func (c *Invariants) Delivered(now protocols.Time, id protocols.NodeID, restore 
 		c.checkDeferred(now, id, n)
 	}
 	if restore != (protocols.EntryID{}) {
-		k, found := c.orderPosition(restore)
+		k, found := c.order.position(restore)
 		if !found || k < n.delivered {
 			c.fail(RestoreForward, now, id, "it jumps to a snapshot at %v, having delivered %d entries; of the order that is place %d, known: %v", restore, n.delivered, k, found)
 			return
@@ -183,13 +187,13 @@ func (c *Invariants) Delivered(now protocols.Time, id protocols.NodeID, restore 
 	}
 	for i := range committed {
 		e := &committed[i]
-		if n.delivered == len(c.order) {
+		if n.delivered == c.order.count {
 			if !c.extendOrder(now, id, n, e) {
 				return
 			}
-		} else if d := &c.order[n.delivered]; d.Entry != *e {
+		} else if d := c.delivery(n.delivered + 1); d.id != e.ID || d.logged.command != e.Command {
 			c.fail(StateMachineSafety, now, id, "entry %d that it delivers is %v, %s; node %d delivered %v, %s, there at %v",
-				n.delivered+1, e.ID, formatCommand(&e.Command), d.node, d.ID, formatCommand(&d.Command), duration(d.at))
+				n.delivered+1, e.ID, formatCommand(&e.Command), d.node, d.id, d.command(), duration(d.at))
 			return
 		}
 		n.delivered++
@@ -215,11 +219,7 @@ func (c *Invariants) extendOrder(now protocols.Time, id protocols.NodeID, n *nod
 		c.fail(StateMachineSafety, now, id, "it delivers entry %v, %s, which is in nobody's log", e.ID, formatCommand(&e.Command))
 		return false
 	}
-	var last protocols.EntryID
-	if k := len(c.order); k > 0 {
-		last = c.order[k-1].ID
-	}
-	if x.prev != last {
+	if last := c.order.lastID(); x.prev != last {
 		c.fail(StateMachineSafety, now, id, "it delivers entry %v, %s, behind %v; in every log it follows %v", e.ID, formatCommand(&e.Command), last, x.prev)
 		return false
 	}
@@ -227,10 +227,19 @@ func (c *Invariants) extendOrder(now protocols.Time, id protocols.NodeID, n *nod
 	if c.protocol == Zab && !c.checkFirstDelivery(now, id, e, in) || !c.recordCommand(now, id, e) {
 		return false
 	}
-	c.order = append(c.order, delivery{*e, in, now, id})
-	x.position = len(c.order)
-	c.checkDurable(CommitDurable, now, id, &c.order[len(c.order)-1], "when it is first delivered")
+	c.addDelivery(now, id, e.ID, x, in)
+	c.epochs[e.ID.Epoch].release(e.ID.Index)
+	c.checkDurable(CommitDurable, now, id, c.order.last(), "when it is first delivered")
 	return c.first == nil
+}
+
+// addDelivery appends an entry to the common order. The node has delivered the entry in the given epoch.
+func (c *Invariants) addDelivery(now protocols.Time, node protocols.NodeID, id protocols.EntryID, x *entryRecord, epoch uint64) {
+	d := c.order.add(id, epoch)
+	d.logged, d.at, d.node = *x, now, node
+	if c.Margins.Behind > 0 && c.order.count%c.Margins.Behind == 0 {
+		c.forgetDeliveries()
+	}
 }
 
 // checkDeferred runs the checks that may fail only once the time has advanced. Deliveries, writes and events

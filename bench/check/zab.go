@@ -108,7 +108,7 @@ func (c *Invariants) requireInitialHistory(now protocols.Time, id protocols.Node
 }
 
 func (c *Invariants) deliveredInitialHistory(n *node) bool {
-	k, found := c.orderPosition(c.epochs[n.establishedIn].initial)
+	k, found := c.order.position(c.epochs[n.establishedIn].initial)
 	return found && k <= n.delivered
 }
 
@@ -145,11 +145,14 @@ func (c *Invariants) ledCurrentEpoch(id protocols.NodeID, n *node) bool {
 // time, because counters restart in each epoch.
 func (c *Invariants) isInHistory(z, end protocols.EntryID) bool {
 	for z.Epoch < end.Epoch {
-		first := c.lookup(protocols.EntryID{Epoch: end.Epoch, Index: 1})
-		if first == nil { // the epoch began before the trial
+		first := protocols.EntryID{Epoch: end.Epoch, Index: 1}
+		if k, delivered := c.order.ids.countUpTo(first); delivered {
+			end = c.order.ids.at(k - 1)
+		} else if x := c.lookup(first); x != nil {
+			end = x.prev
+		} else { // the epoch began before the trial
 			return true
 		}
-		end = first.prev
 	}
 	return z.Epoch == end.Epoch && z.Index <= end.Index
 }
@@ -166,7 +169,7 @@ func (c *Invariants) checkCommitConsistency(now protocols.Time, id protocols.Nod
 		x.delivered = n.delivered
 	case n.delivered > x.delivered:
 		c.fail(CommitConsistency, now, id, "in epoch %d it delivers up to entry %v; node %d, which leads this epoch since %v, has delivered %d entries, and this is number %d",
-			e, c.order[n.delivered-1].ID, x.leader, duration(x.at), x.delivered, n.delivered)
+			e, c.order.ids.at(n.delivered), x.leader, duration(x.at), x.delivered, n.delivered)
 	}
 }
 

@@ -3,6 +3,7 @@ package run
 import (
 	"context"
 	"math/rand/v2"
+	"time"
 
 	"raftzab/bench/check"
 	"raftzab/bench/fault"
@@ -32,6 +33,9 @@ func simOpener[M protocols.Message](protocol string, newFactory factoryMaker[M],
 		voters, observers := s.memberIDs()
 		w := &simWorker[M]{guard: guard{ctx: ctx, cell: cell}, checks: check.New(s.Cluster.Voters, invariantsByProtocol[protocol])}
 		w.checks.Strict = check.ModesOf(s.strictReadModes()...)
+		if emit == nil { // a traced trial cannot be repeated, so its checks forget nothing
+			w.checks.Margins = s.checkMargins()
+		}
 		w.handler = trialHandler{cell: cell, checks: w.checks, failover: failoverMeter{protocol: protocol, voters: s.Cluster.Voters, observers: s.Cluster.Observers, isElectionMessage: isElectionMessage}, timers: timerMeter{supported: leaderTerm != nil}}
 		newReplica := w.replicas.recycle(newFactory(s, voters, observers), s.memberCount())
 		w.handler.timers.reset(s)
@@ -101,10 +105,7 @@ func (w *simWorker[M]) clientRows(row *results.Trial) TrialResult {
 
 func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
 	h := &w.handler
-	if err := w.begin(trial, probed); err != nil {
-		return row, 0, nil, err
-	}
-	what, err := catchPanic(w.handler.cell.System, func() error { return h.run(w.guard.ctx) })
+	what, err := w.simulate(trial, probed)
 	if err != nil || w.guard.ctx.Err() != nil { // the row of a stopped trial is not used
 		return row, 0, nil, err
 	}
@@ -119,6 +120,37 @@ func (w *simWorker[M]) runPass(trial int, probed bool) (row results.Trial, check
 		violation = &Violation{h.cell, trial, probed, what}
 	}
 	return row, w.checksum(), violation, nil
+}
+
+// simulate runs a trial, and describes a panic in it. If the checks have forgotten a record too early, the
+// same trial runs again with wider margins.
+func (w *simWorker[M]) simulate(trial int, probed bool) (panicked string, err error) {
+	for {
+		if err := w.begin(trial, probed); err != nil {
+			return "", err
+		}
+		panicked, err = catchPanic(w.handler.cell.System, func() error { return w.handler.run(w.guard.ctx) })
+		if err != nil || !w.checks.Incomplete() {
+			return panicked, err
+		}
+		w.checks.Margins = widen(w.checks.Margins)
+	}
+}
+
+// widen returns wider margins. After a few calls it returns the zero value, with which checks forget nothing.
+func widen(m check.Margins) check.Margins {
+	if m.Ahead > 1<<26 {
+		return check.Margins{}
+	}
+	return check.Margins{Behind: 8 * m.Behind, Ahead: 8 * m.Ahead, Requests: 64 * m.Requests, Timeout: 8 * m.Timeout}
+}
+
+// checkMargins returns the margins of the checks for a first attempt. A leader continues to send entries to a
+// silent server until a timeout, and may then send one of its next snapshots.
+func (s *Settings) checkMargins() check.Margins {
+	silence := 2 * time.Duration(max(s.Zab.Tick*Duration(s.Zab.SyncLimit), 10*s.Raft.Heartbeat))
+	ahead := s.Workload.Rate*(1-s.Workload.Reads)*silence.Seconds() + 3*float64(s.Cluster.SnapshotEntries)
+	return check.Margins{Behind: 1 << 13, Ahead: 1<<17 + int(min(ahead, 1<<30)), Requests: 2, Timeout: s.Workload.Timeout.Time() + Time(silence)}
 }
 
 // begin resets the cluster and the handler for a trial.

@@ -80,12 +80,16 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 	}
 	if h.checks != nil && h.cell.System != "hashicorp" { // the lag is measured only in bench/sim
 		m.visible = check.NewVisibility(s.Cluster.Voters, s.Cluster.Observers)
+		m.stale.CanBeRead = h.checks.CanBeRead
 	}
 	m.resumed = make([]Time, s.Workload.Clients)
 	m.system = h.sys
 	population := s.workloadConfig(h.failover.protocol)
 	population.Forwards = h.cell.facts().Forwards
 	m.clients = workload.New(population, clientAPI{h}, m)
+	if h.cell.Mode == Sim {
+		m.stale.OldestStart = m.clients.OldestStart
+	}
 	return m
 }
 

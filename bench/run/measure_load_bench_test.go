@@ -47,6 +47,7 @@ func BenchmarkLoad(b *testing.B) {
 				events += w.(eventCounter).events()
 			}
 			wall := time.Since(start).Seconds()
+			b.ReportMetric(600_000*float64(b.N)/wall, "operations/s")
 			b.ReportMetric(float64(events)/wall, "events/s")
 			b.ReportMetric(float64(events)/float64(b.N), "events/op")
 			b.ReportMetric(float64(most.Sys)/(1<<20), "MiB")

@@ -155,6 +155,14 @@ func (p *Population) End(at Time) { p.end = at }
 // idle.
 func (p *Population) Idle() bool { return p.inFlight == 0 }
 
+// OldestStart returns a time before which no unfinished operation has started.
+func (p *Population) OldestStart() Time {
+	if p.expired < len(p.deadlines) {
+		return p.deadlines[p.expired].at - p.cfg.Timeout
+	}
+	return 0
+}
+
 // Wake starts the operations that are due and handles timeouts. It returns the time at which the caller must
 // call Wake again, or zero if no call is needed.
 func (p *Population) Wake(now Time) Time {

@@ -38,7 +38,7 @@ func TestAWorkloadThatDoesNotFitIntoMemoryIsRefused(t *testing.T) {
 }
 
 func TestTheLimitOfAddressSpaceCountsAsMemory(t *testing.T) {
-	check := newProcess(t, "check", "experiments/throughput-over-time.toml", "--mode", "sim", "--set", "workload.rate=1e5", "--set", "observe=60s", "--set", "limit=2m")
+	check := newProcess(t, "check", "experiments/throughput-over-time.toml", "--mode", "sim", "--set", "workload.rate=1e5", "--set", "observe=100s", "--set", "limit=2m")
 	limited := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 4000000; exec "$@"`, "sh"}, check.Args...)...)
 	limited.Env, limited.Dir = check.Env, check.Dir
 	said, err := limited.CombinedOutput()

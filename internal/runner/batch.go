@@ -215,6 +215,7 @@ func runTrials(ctx context.Context, cells []*run.Cell, options []run.Options) ([
 	if cells[0].Mode == run.Live {
 		return run.Turns(ctx, cells, options)
 	}
+	defer limitGarbage(cells[0])()
 	sum, err := run.Run(ctx, cells[0], options[0])
 	return []*run.Summary{sum}, err
 }

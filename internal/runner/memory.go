@@ -15,13 +15,19 @@ import (
 	"raftzab/results"
 )
 
-// A simulated trial holds this many bytes until it ends. A write needs most of its memory for the log entry on
-// each server.
+// The memory of a simulated trial, in bytes. The figures include the spare room of tables that grow.
 const (
-	bytesPerOperation = 200
-	bytesPerLogEntry  = 300
-	bytesPerLink      = 200
+	bytesPerLogEntry     = 200 // on each server, in memory and on the simulated disk
+	bytesPerProductEntry = 300 // the same for a product's library
+	bytesPerCheckedEntry = 200 // in the checks, as long as a server may need the entry
+	bytesPerAbsentWrite  = 8   // for each write while a server is absent
+	bytesPerView         = 80  // for each pair of a client and a key that the client has used
+	bytesPerKey          = 100 // on each server, with the snapshots
+	bytesPerLink         = 200
 )
+
+// spareEntries is roughly the number of entries that the checks keep after the log of an absent server.
+const spareEntries = 300_000
 
 // Sizes of the rows in memory, in bytes.
 const (
@@ -41,16 +47,39 @@ func trialMemory(cell *run.Cell) float64 {
 		return 0
 	}
 	servers := float64(s.Cluster.Voters + s.Cluster.Observers)
-	entries := 1 - w.Reads // log entries per operation
-	if s.Cluster.SnapshotEntries == 0 {
-		entries *= servers
+	operations := w.Rate * time.Duration(s.Observe).Seconds()
+	writes := operations * (1 - w.Reads)
+	logged := writes
+	if w.ReadMode == "sync" && s.Zab.Sync == "quorum" { // each read adds an empty entry
+		logged = operations
 	}
-	operations := w.Rate * time.Duration(s.Observe).Seconds() * (bytesPerOperation + bytesPerLogEntry*entries)
-	if p := catalog.Of(cell.System).Product; p != nil && !catalog.IsModel(cell.System, string(cell.Mode)) && len(s.Faults) == 0 {
-		// A product's library leaves garbage with every write, and without faults all writes succeed.
-		operations += min(2*operations*(1-w.Reads), HeapLimit)
+	checked := logged
+	bytes := bytesPerLink*servers*servers + bytesPerView*min(operations, float64(w.Clients)*float64(w.Keys))
+	if every := float64(s.Cluster.SnapshotEntries); every > 0 {
+		trailing := 0.0
+		if s.Raft.Trailing != nil {
+			trailing = float64(*s.Raft.Trailing)
+		}
+		logged = min(logged, every+trailing)
+		checked = min(checked, logged+float64(min(len(s.Faults), s.Cluster.Voters/2))*(spareEntries+3*every))
+		bytes += bytesPerKey * servers * min(writes, float64(w.Keys))
 	}
-	return operations + bytesPerLink*servers*servers
+	if len(s.Faults) > 0 {
+		bytes += bytesPerAbsentWrite * writes
+	}
+	if !usesLibrary(cell) {
+		return bytes + bytesPerCheckedEntry*checked + bytesPerLogEntry*servers*logged
+	}
+	entries := bytesPerCheckedEntry*checked + bytesPerProductEntry*servers*logged
+	if len(s.Faults) == 0 { // a library leaves garbage with every write, and without faults all writes succeed
+		bytes += min(2*entries, HeapLimit)
+	}
+	return bytes + entries
+}
+
+// usesLibrary reports whether a simulated cell runs the library of a product.
+func usesLibrary(cell *run.Cell) bool {
+	return catalog.Of(cell.System).Product != nil && !catalog.IsModel(cell.System, string(cell.Mode))
 }
 
 // rowMemory returns the least number of bytes that the rows of a cell's trials need. The summary and the
@@ -102,6 +131,17 @@ func TuneGC() {
 	setHeapLimit(0)
 }
 
+// limitGarbage makes the garbage collector run more often for a simulated cell with snapshots, until the
+// caller calls the returned function. Otherwise the compacted logs would fill most of the heap. Each
+// collection is fast, because logs contain no pointers.
+func limitGarbage(cell *run.Cell) (stop func()) {
+	if !tunedGC || cell.Mode != run.Sim || cell.Settings.Cluster.SnapshotEntries == 0 || usesLibrary(cell) {
+		return func() {}
+	}
+	before := debug.SetGCPercent(100)
+	return func() { debug.SetGCPercent(before) }
+}
+
 // setHeapLimit raises the heap limit by the given bytes above HeapLimit. The limit stays below the available
 // memory, so that garbage does not fill the memory.
 func setHeapLimit(extra float64) {
@@ -148,7 +188,9 @@ func smallerTrials(cell *run.Cell, jobs int) string {
 	advice := "reduce workload.rate, observe or the number of servers"
 	if s.Workload.Rate == 0 {
 		advice = "reduce cluster.observers"
-	} else if catalog.Of(cell.System).Product == nil && s.Cluster.SnapshotEntries == 0 {
+	} else if s.Cluster.SnapshotEntries > 0 {
+		advice = "reduce workload.rate, workload.keys, observe, cluster.snapshot_entries or the number of servers"
+	} else if catalog.Of(cell.System).Product == nil {
 		advice += ", or set cluster.snapshot_entries"
 	}
 	if jobs > 1 {

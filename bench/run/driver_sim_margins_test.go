@@ -1,0 +1,88 @@
+package run
+
+import (
+	"fmt"
+	"runtime"
+	"testing"
+
+	"raftzab/bench/check"
+	"raftzab/bench/fault"
+	"raftzab/bench/random"
+)
+
+func (w *simWorker[M]) margins() *check.Margins { return &w.checks.Margins }
+
+// marginsOf returns the margins of a simulated worker's checks.
+func marginsOf(w worker) *check.Margins { return w.(interface{ margins() *check.Margins }).margins() }
+
+// faultyLoad returns a cell with load and snapshots. A fault hits the leader for the time down; 0 is forever.
+func faultyLoad(system string, kind fault.Kind, length, down Duration) *Cell {
+	cell := loadedCell(system, length)
+	s := &cell.Settings
+	s.Cluster.SnapshotEntries, s.Workload.Clients, s.Workload.Keys = 500, 10, 20
+	s.Raft.Trailing = new(0)
+	s.Faults = []FaultSpec{{At: random.Always((1500 * ms).Time()), Kind: kind, Target: fault.Target{Who: fault.Leader}, For: down}}
+	return cell
+}
+
+// The usual margins suffice. Narrow ones make the trial run again. Neither changes any row.
+func TestMarginsDoNotChangeResults(t *testing.T) {
+	for _, system := range []string{"raft", "zab"} {
+		for _, kind := range []fault.Kind{fault.Crash, fault.Pause, fault.Isolate} {
+			cell := faultyLoad(system, kind, 6000*ms, 4500*ms)
+			cell.Settings.Probe.Interval = 5 * ms
+			cell.Settings.Workload.Batches = 1
+			run := func(m check.Margins) (rows string, repeated bool) {
+				w := openSimWorker(t, cell)
+				*marginsOf(w) = m
+				row, checksum, violation, err := w.runPass(0, true)
+				if err != nil || violation != nil {
+					t.Fatal(system, kind, err, violation)
+				}
+				return fmt.Sprint(row, checksum, w.clientRows(&row)), *marginsOf(w) != m
+			}
+			want, _ := run(check.Margins{})
+			if got, repeated := run(cell.Settings.checkMargins()); got != want || repeated {
+				t.Errorf("%s, %v, usual margins, repeated %t:\n%s\nwant\n%s", system, kind, repeated, got, want)
+			}
+			if got, repeated := run(check.Margins{Behind: 8, Ahead: 8, Requests: 1}); got != want || !repeated {
+				t.Errorf("%s, %v, narrow margins, repeated %t:\n%s\nwant\n%s", system, kind, repeated, got, want)
+			}
+		}
+	}
+}
+
+// The test counts the bytes that are reachable after a trial. While a server is absent, a few bytes per
+// write must stay, to measure when the write becomes visible there.
+func TestMemoryDoesNotGrowWithTheLengthOfATrial(t *testing.T) {
+	const short, long = 5, 25 // seconds with 10,000 operations each
+	reachable := func() float64 {
+		var m runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&m)
+		return float64(m.HeapAlloc)
+	}
+	for _, system := range []string{"raft", "zab"} {
+		for _, c := range []struct {
+			kind       fault.Kind
+			down       Duration
+			bytesPerOp float64
+		}{{fault.Crash, 500 * ms, 8}, {fault.Isolate, 0, 15}} {
+			memory := func(seconds Duration) float64 {
+				before := reachable()
+				w := openSimWorker(t, faultyLoad(system, c.kind, seconds*1000*ms, c.down))
+				m := marginsOf(w)
+				m.Behind, m.Ahead = 1024, 8192 // both trials must be longer than the margins
+				if _, _, violation, err := w.runPass(0, false); err != nil || violation != nil {
+					t.Fatal(err, violation)
+				}
+				defer runtime.KeepAlive(w)
+				return reachable() - before
+			}
+			a, b := memory(short), memory(long)
+			if each := (b - a) / ((long - short) * 10_000); each > c.bytesPerOp {
+				t.Errorf("%s, %v: %.0f bytes grow to %.0f, by %.1f per operation", system, c.kind, a, b, each)
+			}
+		}
+	}
+}
