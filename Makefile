@@ -113,7 +113,7 @@ bench: ## the simulator's events per second and core; writes per second of the l
 	@$(GO) run ./bench/load/compare
 
 profile: ## for maintainers: record the CPU profile that guides the compiler, after changes to the simulator
-	$(BENCH) ./bench/run -bench 'Election$$' -benchtime 3s -cpuprofile $(PROFILE) -o bin/run.test
+	$(BENCH) ./bench/run -bench 'Election$$|Load/(raft|zab)' -benchtime 3s -cpuprofile $(PROFILE) -o bin/run.test
 
 swarm: $(BIN) ## random runs until an invariant breaks (SEEDS=20000)
 	@$(BIN) swarm -n $(SEEDS)
