@@ -32,7 +32,8 @@ const (
 //
 // The Go runtime cannot recover from a failed allocation, so the next allocation must always fit. A slice
 // that grows takes at most twice its size. WatchMemory therefore keeps room for twice the largest amount that
-// was allocated between two polls.
+// was allocated between two polls. The logs of all servers grow at nearly the same time, and faster than a
+// poll can stop them. So it keeps room for several such amounts, up to the size of the live heap.
 func WatchMemory(parent context.Context) (ctx context.Context, stop func()) {
 	if used := readHeap().used; used > largeHeap {
 		// New objects between old garbage would split the unused part of the heap into small pieces. The call
@@ -56,7 +57,7 @@ func WatchMemory(parent context.Context) (ctx context.Context, stop func()) {
 			if now-checked < pollBytes {
 				continue
 			}
-			if err := CheckMemory(2 * (largest + pollBytes)); err != nil {
+			if err := CheckMemory(max(2*(largest+pollBytes), min(8*largest, readHeap().live))); err != nil {
 				cancel(err)
 				return
 			}
@@ -132,11 +133,14 @@ type heap struct {
 	allocated float64 // sum of all allocations since the process started
 	used      float64 // objects, including garbage, and the stacks of goroutines
 	free      float64 // address space that the heap has and does not use
+	live      float64 // objects that the last collection found reachable
 }
 
 func readHeap() heap {
 	s := []metrics.Sample{{Name: "/gc/heap/allocs:bytes"}, {Name: "/memory/classes/heap/objects:bytes"},
-		{Name: "/memory/classes/heap/free:bytes"}, {Name: "/memory/classes/heap/released:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"}}
+		{Name: "/memory/classes/heap/free:bytes"}, {Name: "/memory/classes/heap/released:bytes"}, {Name: "/memory/classes/heap/stacks:bytes"},
+		{Name: "/gc/heap/live:bytes"}}
 	metrics.Read(s)
-	return heap{float64(s[0].Value.Uint64()), float64(s[1].Value.Uint64() + s[4].Value.Uint64()), float64(s[2].Value.Uint64() + s[3].Value.Uint64())}
+	return heap{float64(s[0].Value.Uint64()), float64(s[1].Value.Uint64() + s[4].Value.Uint64()), float64(s[2].Value.Uint64() + s[3].Value.Uint64()),
+		float64(s[5].Value.Uint64())}
 }
