@@ -107,13 +107,13 @@ func TestSteadyStateAllocatesNothing(t *testing.T) {
 			"a read by lease":                       func() { p.read(protocols.ReadLease) },
 			"writes behind a full window and reads": func() { p.proposeBurst(commands) },
 		} {
-			// AllocsPerRun rounds its average down, so one run makes 200 calls. Two allocations are allowed,
-			// because the log may move to a larger array.
+			// AllocsPerRun rounds its average down, so one run makes 200 calls. One allocation per server is
+			// allowed, because its log may move to a larger array.
 			if got := testing.AllocsPerRun(1, func() {
 				for range 200 {
 					f()
 				}
-			}); got > 2 {
+			}); got > float64(c.servers) {
 				t.Errorf("%s: %v allocations in 200 times %s", name, got, what)
 			}
 		}

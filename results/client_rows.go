@@ -21,8 +21,8 @@ type Reads struct {
 	VersionsMost Number    `csv:"k_max" doc:"the greatest number of versions behind"`
 	TimeP99      Number    `csv:"t_p99_ms" unit:"ms" doc:"99th percentile of the age, to 1 %: the time since the first newer version was acknowledged, 0 for fresh reads; empty below 1000 reads"`
 	TimeMost     Number    `csv:"t_max_ms" unit:"ms" doc:"age of the stalest read"`
-	Backwards    int       `csv:"monotonic_violations" doc:"reads that returned an older version than an earlier, finished read of the same client and key"`
-	OwnMissed    int       `csv:"own_write_violations" doc:"reads that did not return an earlier, acknowledged write of the same client to the key"`
+	Backwards    int       `csv:"monotonic_violations" doc:"reads that returned an older version than an earlier, finished read of the same client and key; can be too low if a client sees over 8 new versions of the key during one read"`
+	OwnMissed    int       `csv:"own_write_violations" doc:"reads that did not return an earlier, acknowledged write of the same client to the key; can be too low in the same way"`
 	Clipped      int       `csv:"clipped" doc:"stale reads whose number of versions or age is too small here, because older versions are no longer known"`
 	Visible      Number    `csv:"visible" doc:"simulated: acknowledged writes that a server in this role applied by the end of the trial, counted once per server; the role at the acknowledgement counts"`
 	Invisible    Number    `csv:"invisible" doc:"the same, not applied by the end"`
