@@ -7,6 +7,9 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"io"
+	"os"
+	"os/exec"
 	"path"
 	"slices"
 	"strconv"
@@ -81,7 +84,16 @@ type loader struct {
 
 func newLoader() *loader {
 	fset := token.NewFileSet()
-	return &loader{fset, importer.ForCompiler(fset, "gc", nil), map[string]*types.Package{}}
+	return &loader{fset, importer.ForCompiler(fset, "gc", openCompiled), map[string]*types.Package{}}
+}
+
+// openCompiled asks the go command for a compiled package. A test that is built with -trimpath does not know GOROOT.
+func openCompiled(pkg string) (io.ReadCloser, error) {
+	file, err := exec.Command("go", "list", "-export", "-f", "{{.Export}}", pkg).Output()
+	if err != nil {
+		return nil, err
+	}
+	return os.Open(strings.TrimSpace(string(file)))
 }
 
 func (l *loader) Import(p string) (*types.Package, error) {
