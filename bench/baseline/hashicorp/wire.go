@@ -22,12 +22,16 @@ const (
 	TimeoutNowResponse
 	AppendEntriesData
 	AppendEntriesDataResponse
-	InstallSnapshot
-	InstallSnapshotResponse
-	Kinds // number of kinds
+	Kinds // number of kinds in a cluster without snapshots
 )
 
-var kindNames = [Kinds]string{"RequestVote", "RequestVoteResponse", "RequestPreVote", "RequestPreVoteResponse", "AppendEntries",
+// Only a cluster with snapshots has these kinds.
+const (
+	InstallSnapshot = Kinds + iota
+	InstallSnapshotResponse
+)
+
+var kindNames = [...]string{"RequestVote", "RequestVoteResponse", "RequestPreVote", "RequestPreVoteResponse", "AppendEntries",
 	"AppendEntriesResponse", "TimeoutNow", "TimeoutNowResponse", "AppendEntriesData", "AppendEntriesDataResponse", "InstallSnapshot", "InstallSnapshotResponse"}
 
 // KindName returns the name of a message kind, for statistics.
