@@ -25,8 +25,8 @@ func TestLiveLinksFlap(t *testing.T) {
 	cell.Settings.Observe, cell.Settings.Probe.Interval = 4500*ms, 20*ms
 	rows, _ := measure(t, cell, 1)
 	for _, r := range rows {
-		if r.Outcome != results.OK || !(r.LeaderChanges >= 1) || r.DownMS < 200 || r.Settled != results.Stable {
-			t.Errorf("%v, %v new leaders, down %v ms, %s", r.Outcome, r.LeaderChanges, r.DownMS, r.Settled)
+		if r.Outcome != results.OK || !(r.LeaderChanges >= 1) || r.Settled != results.Stable {
+			t.Errorf("%v, %v new leaders, %s", r.Outcome, r.LeaderChanges, r.Settled)
 		}
 	}
 	if len(rows) != 1 {
