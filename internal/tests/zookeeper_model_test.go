@@ -58,8 +58,8 @@ func TestZooKeeperModel(t *testing.T) {
 				live, simulateLike(t, "zookeeper", c, s), simulateLike(t, "zab", c, s))
 		}
 	}
-	if tested.missed > len(tested.rows)/10 {
-		t.Errorf("%d of %d cells that were not fitted miss the goal, although they were not disturbed", tested.missed, len(tested.rows))
+	if tested.met < len(tested.rows)*9/10 {
+		t.Errorf("only %d of %d cells that were not fitted meet the goal", tested.met, len(tested.rows))
 	}
 	const heading = "## Cells that were not fitted\n\n"
 	text := string(read(t, modelPage))
@@ -79,14 +79,10 @@ func TestZooKeeperModel(t *testing.T) {
 type modelTable struct {
 	rows        []string
 	met, zabMet int // number of cells in which the model and Zab meet the goal
-	missed      int // number of cells without disturbed trials in which the model misses the goal
 }
 
 func (m *modelTable) add(label string, live, model, zab *analysis.Cell) {
 	row := fmt.Sprintf("| %s | %d |", label, len(live.Rows))
-	if live.Disturbed > 0 {
-		row = fmt.Sprintf("| %s | %d! |", label, len(live.Rows))
-	}
 	modelMeets, zabMeets := true, true
 	for _, column := range []string{"elect_ms", "outage_ms"} {
 		x := live.ProbedSample(column)
@@ -112,8 +108,6 @@ func (m *modelTable) add(label string, live, model, zab *analysis.Cell) {
 	m.rows = append(m.rows, row+"\n")
 	if modelMeets {
 		m.met++
-	} else if live.Disturbed == 0 {
-		m.missed++
 	}
 	if zabMeets {
 		m.zabMet++
