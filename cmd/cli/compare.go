@@ -87,7 +87,7 @@ cells that are in both folders: the same mode, case, system and swept values. Fo
 	}
 	asJSON = jsonFlag(cmd)
 	f := cmd.Flags()
-	f.StringVar(&format, "format", "text", "output format: `text`, csv or md")
+	f.StringVar(&format, "format", "text", "output `format`: text, csv or md")
 	f.StringSliceVar(&measures, "measures", defaultMeasures, "columns to compare")
 	return cmd
 }

@@ -29,8 +29,8 @@ func (c *scenarioFlags) bindCells(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.IntVar(&c.options.Trials, "trials", 0, "number of trials per cell; replaces the scenario's")
 	f.StringSliceVar(&c.options.Systems, "systems", nil, "use only these systems, for instance raft,zab")
-	f.StringVar(&c.options.Tier, "tier", "", "`quick`: a few trials per cell, as set in the scenario; full: all trials (the default)")
-	f.StringVar(&c.options.Mode, "mode", "", "use only cells of mode `sim` or live")
+	f.StringVar(&c.options.Tier, "tier", "", "the `tier` quick has a few trials per cell, as set in the scenario; full, the default, has all")
+	f.StringVar(&c.options.Mode, "mode", "", "use only cells of this `mode`: sim or live")
 	registerCompletion(cmd, "systems", completeSystems(systemNames()))
 }
 
