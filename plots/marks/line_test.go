@@ -1,6 +1,7 @@
 package marks
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -76,6 +77,29 @@ func TestFewerThanTenTrialsAreDrawnSingly(t *testing.T) {
 		if got := countDots(d); got != c.want || strings.Contains(caption, "single trials") != (c.want > 0) {
 			t.Errorf("%+v: %d dots; %s", c, got, caption)
 		}
+	}
+}
+
+func TestADenseLineHasNoMarkers(t *testing.T) {
+	countPaths := func(points int) int {
+		_, d, _ := drawBuiltIn(t, "loss-sweep", 10, func(d *results.Data, f *figure.Figure) {
+			losses := make([]string, points)
+			for i := range losses {
+				losses[i] = fmt.Sprint(float64(i) / 1000)
+			}
+			text := opening + elections + "[sweep]\n\"network.loss\" = [" + strings.Join(losses, ", ") + "]\n"
+			s, err := scenario.LoadText("dense.toml", []byte(text), scenario.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			*d, *f = *syntheticResults(t, s, 10), figure.Figure{Name: "dense", Mark: figure.Line, X: "network.loss", Y: "median(elect_ms)"}
+		})
+		canvas := &recordingCanvas{width: d.width, height: d.height}
+		d.draw(draw.New(canvas))
+		return len(canvas.strokes)
+	}
+	if sparse, dense := countPaths(maxMarkers), countPaths(maxMarkers+1); sparse-dense < 2*maxMarkers {
+		t.Errorf("two lines have %d paths with %d points each, and %d paths with one more point", sparse, maxMarkers, dense)
 	}
 }
 
