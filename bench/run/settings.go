@@ -76,7 +76,7 @@ type Network struct {
 type Link struct {
 	From      []protocols.NodeID   `toml:"from" required:"true" doc:"senders"`
 	To        []protocols.NodeID   `toml:"to" required:"true" doc:"receivers"`
-	Both      bool                 `toml:"both" json:",omitzero" doc:"also for the links from to to from"`
+	Both      bool                 `toml:"both" json:",omitzero" doc:"also for the opposite direction"`
 	Delay     *random.Distribution `toml:"delay" doc:"one-way delay; default: as in [network]"`
 	Loss      *float64             `toml:"loss" unit:"probability" doc:"as in [network]; default: as in [network]"`
 	Duplicate *float64             `toml:"duplicate" json:",omitzero" unit:"probability" doc:"as in [network]; default: as in [network]"`
@@ -198,7 +198,7 @@ type FaultSpec struct {
 	Spread    Duration             `toml:"spread" json:",omitzero" example:"\"200ms\"" doc:"for partition: each link fails at its own random instant within this time. While clients write, the servers then have unequal logs. Default: all links fail at once."`
 	From      fault.Target         `toml:"from" doc:"for cut, heal, link and flap: senders; for reset: one end of the connections"`
 	To        fault.Target         `toml:"to" doc:"for cut, heal, link and flap: receivers; for reset: the other end; default: all other servers"`
-	Both      bool                 `toml:"both" json:",omitzero" doc:"for cut, heal, link and flap: also for the links from to to from"`
+	Both      bool                 `toml:"both" json:",omitzero" doc:"for cut, heal, link and flap: also for the opposite direction"`
 	Delay     *random.Distribution `toml:"delay" doc:"for link: one-way delay; default: as without the fault"`
 	Loss      *float64             `toml:"loss" unit:"probability" doc:"for link: probability that a packet is lost, below 1; default: as without the fault"`
 	Duplicate *float64             `toml:"duplicate" json:",omitzero" unit:"probability" doc:"for link: as in [network]; default: as without the fault"`
