@@ -80,7 +80,11 @@ func (v *verifier) verifyAll(dirs []string, s Sample) error {
 			}
 		}
 	}
-	fmt.Fprintf(v.Log, "%s: %d of %d cells, about %s; --all takes about %s\n", s.Name, chosenCells, allCells, progress.FormatEstimate(chosenTime), progress.FormatEstimate(allTime))
+	plan := fmt.Sprintf("%s: %d of %d cells, about %s", s.Name, chosenCells, allCells, progress.FormatEstimate(chosenTime))
+	if chosenCells < allCells {
+		plan += "; --all takes about " + progress.FormatEstimate(allTime)
+	}
+	fmt.Fprintln(v.Log, plan)
 	tmp, err := os.MkdirTemp("", "raftzab-verify-")
 	if err != nil {
 		return fmt.Errorf("cannot create a temporary folder: %w", err)
