@@ -33,7 +33,7 @@ dist: $(BIN) ## build archives for Linux, macOS and Windows, and Debian packages
 
 SERVERS := etcd consul dragonboat # products with a module of their own each
 
-servers: ## build the etcd, Consul and Dragonboat servers into bin, for live runs and make bench: ten minutes
+servers: ## build the etcd, Consul and Dragonboat servers into bin, for live runs and make bench: 4 minutes
 	@mkdir -p bin && for s in $(SERVERS); do echo "building the $$s server" && (cd bench/baseline/$${s}server && $(GO) build -o ../../../bin/raftzab-$$s-server .) || exit 1; done
 
 FIRST := $(patsubst %,experiments/%.toml,failover election-rounds stale-reads) # the three main questions
@@ -65,7 +65,7 @@ agreement: ## for maintainers: the simulator against real servers, in drawn scen
 # Most tests of these packages need real processes or a browser.
 SLOW := bench/live(/host|/lan)?|bench/baseline/(zookeeper.*|hashicorpnode)|bench/load/compare|plots/(lab|spacetime)
 
-quick: ## the tests for each change: no live systems, browsers or long simulations; one minute
+quick: ## the tests for each change: no live systems, browsers or long simulations; 90 s
 	@GOGC=400 $(TEST) -short ./cmd/cli $$($(GO) list ./... | grep -vE '^raftzab/($(SLOW))$$')
 
 # Many tests wait for real servers, so the parts run side by side. The tests of cmd/cli change the working folder,
@@ -86,7 +86,7 @@ test-commands-2:
 test-packages: # the slowest come first, because one of them would otherwise run alone at the end
 	@$(TEST) ./bench/run ./plots/lab ./internal/tests/... $$($(GO) list ./... | grep -v '^raftzab/cmd/cli$$')
 
-data: $(BIN) ## make the large simulated files again that git does not keep of the reference results, half an hour
+data: $(BIN) ## make the large simulated files again that git does not keep of the reference results, 13 minutes
 	@$(BIN) data
 
 figures: $(BIN) ## draw the figures of your results again (or of the reference results, after make data)
@@ -125,7 +125,7 @@ generated: ## check faults and columns of random scenarios against their traces 
 bugs: ## plant every bug of the zoo and demand that the swarm finds it
 	@$(GO) run ./bench/swarm/bugs
 
-verify: $(BIN) ## run a sample of the reference results again and compare byte by byte, 4 minutes; raftzab verify --all has all
+verify: $(BIN) ## run a sample of the reference results again and compare byte by byte, 3 minutes; raftzab verify --all has all
 	@$(BIN) verify results/reference
 
 theory: ## split votes against theory, Zab's rounds, Raft against etcd: 20000 and 10000 elections a cell
