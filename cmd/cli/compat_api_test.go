@@ -9,6 +9,7 @@ import (
 	"path"
 	"path/filepath"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -67,6 +68,61 @@ func withoutAliases(report string) (rest string) {
 	return rest
 }
 
+// growingConstants has the constants that only count or unite kinds. Each has a function that reports whether a
+// new value includes the old value. If a count is also the value of a kind, apidiff still reports that kind.
+var growingConstants = map[string]func(before, now uint64) bool{
+	"bench/baseline/etcdraft.Kinds":  isGreater,
+	"bench/baseline/hashicorp.Kinds": isGreater,
+	"bench/fault.AllKinds":           isGreater,
+	"bench/fault.Kinds":              isGreater,
+	"bench/fault.PlanKinds":          isGreater,
+	"bench/fault.Variants":           isGreater,
+	"protocols.AllEvents":            keepsAllBits,
+	"protocols.EventKinds":           isGreater,
+	"raft.Kinds":                     isGreater,
+	"zab.MessageTypes":               isGreater,
+}
+
+func isGreater(before, now uint64) bool    { return now > before }
+func keepsAllBits(before, now uint64) bool { return now&before == before }
+
+var valueReport = regexp.MustCompile(`(?m)^- \./(\S+): value changed from (\d+) to (\d+)\n`)
+
+// withoutGrowth removes apidiff's reports about growingConstants that have grown.
+func withoutGrowth(report string) string {
+	return valueReport.ReplaceAllStringFunc(report, func(line string) string {
+		match := valueReport.FindStringSubmatch(line)
+		grown := growingConstants[match[1]]
+		before, errBefore := strconv.ParseUint(match[2], 10, 64)
+		now, errNow := strconv.ParseUint(match[3], 10, 64)
+		if grown != nil && errBefore == nil && errNow == nil && grown(before, now) {
+			return ""
+		}
+		return line
+	})
+}
+
+func TestReleasedCountsMayOnlyGrow(t *testing.T) {
+	const allowed = `- ./bench/fault.AllKinds: value changed from 18 to 19
+- ./raft.Kinds: value changed from 9 to 10
+- ./protocols.AllEvents: value changed from 16383 to 32767
+`
+	for line := range strings.Lines(`- ./bench/fault.AllKinds: value changed from 18 to 9
+- ./bench/fault.AllKinds: value changed from 18 to -19
+- ./bench/fault.AllKinds: removed
+- ./bench/fault.AllKinds: changed from Kind to int
+- ./bench/fault.AllKinds: changed from const to var
+- ./bench/fault.Reset: value changed from 17 to 18
+- ./bench/trace.Kinds: value changed from 9 to 10
+- ./protocols.AllEvents: value changed from 16383 to 8191
+- ./protocols.AllEvents: value changed from 16383 to 32766
+`) {
+		if got := withoutGrowth(allowed + line + allowed); got != line {
+			t.Errorf("the filter leaves %q, want %q", got, line)
+		}
+	}
+}
+
 // The file testdata/COMMIT/api.zip holds the exported names of a release. The file for 506c419 covers only
 // eight packages. To write the file for a release, run this command on Linux in a checkout of the release:
 //
@@ -97,7 +153,7 @@ func TestReleasedNamesAreExported(t *testing.T) {
 		if err != nil {
 			t.Fatalf("apidiff cannot compare: %v", err)
 		}
-		out = strings.TrimSpace(withoutAliases(modelledSizeReport.ReplaceAllString(out, "")))
+		out = strings.TrimSpace(withoutGrowth(withoutAliases(modelledSizeReport.ReplaceAllString(out, ""))))
 		if out != "" {
 			r.reportBreak(t, "programs that import raftzab may not compile any more:\n%s", out)
 		}
