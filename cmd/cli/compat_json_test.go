@@ -18,7 +18,7 @@ type jsonCommand struct {
 	args string
 }
 
-var jsonCommands = []jsonCommand{
+var jsonOf34056ce = []jsonCommand{
 	{"list", 0, "list"},
 	{"doctor", 0, "doctor --out ."},
 	{"check", 0, "check scenarios/confirmed.toml scenarios/skipped.toml"},
@@ -29,6 +29,12 @@ var jsonCommands = []jsonCommand{
 	{"verdicts", 0, "verdicts results/confirmed"},
 	{"confirm", 0, "confirm results/confirmed"},
 	{"run", 0, "run scenarios/confirmed.toml --force"},
+	{"run-live", 0, "run scenarios/live.toml --keep-live --force"},
+}
+
+// These commands print the fields that the release added. TestReleasedTuneRunsAgain checks the JSON of tune.
+var jsonOf25e9ba1 = []jsonCommand{
+	{"check", 0, "check scenarios/clients.toml scenarios/programs.toml"},
 	{"run-live", 0, "run scenarios/live.toml --keep-live --force"},
 }
 
@@ -51,10 +57,8 @@ func TestReleasedJSONHasTheSameFields(t *testing.T) {
 				r.reportBreak(t, "raftzab %s --json: exit %d, was %d\n%s%s", c.args, code, c.exit, out, strings.TrimSpace(errs))
 				continue
 			}
-			before, now := fieldTypes{}, fieldTypes{}
-			before.add("", treeOfJSON(t, read(t, filepath.Join("json", c.name+".json"))))
-			now.add("", treeOfJSON(t, []byte(out)))
-			r.checkFields(t, "raftzab "+c.args+" --json", before, now)
+			before := documentFields(t, read(t, filepath.Join("json", c.name+".json")))
+			r.checkFields(t, "raftzab "+c.args+" --json", before, documentFields(t, []byte(out)))
 		}
 	})
 }
@@ -94,6 +98,14 @@ func traceFields(t *testing.T, trace string) fieldTypes {
 // fieldTypes has the type of each field of JSON documents, by a path such as ".cells[].median".
 // The type is empty if the field was always null.
 type fieldTypes map[string]string
+
+// documentFields returns the fields of one JSON document.
+func documentFields(t *testing.T, text []byte) fieldTypes {
+	t.Helper()
+	fields := fieldTypes{}
+	fields.add("", treeOfJSON(t, text))
+	return fields
+}
 
 func (f fieldTypes) add(path string, value any) {
 	switch value := value.(type) {

@@ -25,12 +25,12 @@ func TestReleasedResultsLoadCompletely(t *testing.T) {
 	}
 	eachRelease(t, func(t *testing.T, r release) {
 		dir := r.copyFolder(t, "results")
-		stored := r.matchingFiles(t, "results/*")
+		stored := r.matchingFiles(t, "results/*/manifest.json")
 		if len(stored) != r.folders {
 			t.Fatalf("%d folders of results, want %d", len(stored), r.folders)
 		}
 		for _, original := range stored {
-			name := filepath.Base(original)
+			name := filepath.Base(filepath.Dir(original))
 			t.Run(name, func(t *testing.T) {
 				folder := filepath.Join(dir, name)
 				if r.loadFolder(t, folder) == nil {
@@ -242,13 +242,16 @@ func (r release) checkRatios(t *testing.T, table string) {
 	}
 }
 
-// The current program must complete a run that a release left unfinished. The stored runs of all releases use
-// the same scenario.
+// The current program must complete a run that a release left unfinished.
 func TestReleasedInterruptedRunIsCompleted(t *testing.T) {
 	eachRelease(t, func(t *testing.T, r release) {
 		dir := r.copyFolder(t, "results")
 		read(t, filepath.Join(dir, "interrupted", "journal.jsonl"))
-		r.mustStillRun(t, "run", oldest.path(t, "scenarios/interrupted.toml"), "--out", dir)
+		scenario := r.path(t, "scenarios/interrupted.toml")
+		if _, err := os.Stat(scenario); err != nil {
+			scenario = oldest.path(t, "scenarios/interrupted.toml")
+		}
+		r.mustStillRun(t, "run", scenario, "--out", dir)
 		d := load(t, filepath.Join(dir, "interrupted"))
 		if len(d.Trials) != 200 || d.Manifest.Interrupted {
 			r.reportBreak(t, "%d trials of 200, interrupted %t", len(d.Trials), d.Manifest.Interrupted)

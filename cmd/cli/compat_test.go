@@ -33,6 +33,10 @@ type release struct {
 	traced   []string // the scenario and the flags of the stored traces
 	shards   bool     // the folder has shards/1 and shards/2
 	commands []jsonCommand
+	exits    map[string]int // exit codes by command line; the commands run in a copy of the folder scenarios
+	earlier  int            // number of folders in results/styled/earlier
+	lists    int            // number of lists of own files in results and its subfolders
+	tunings  []tuning
 }
 
 var releases = []release{
@@ -50,7 +54,35 @@ var releases = []release{
 		stories:  7,
 		traced:   []string{"requests.toml", "--from", "1s"},
 		shards:   true,
-		commands: jsonCommands,
+		commands: jsonOf34056ce,
+	},
+	{
+		commit:   "25e9ba1",
+		lines:    map[string]int{"commands.txt": 33, "keys.txt": 67, "columns.txt": 12, "scenarios.txt": 14},
+		folders:  5,
+		stories:  2,
+		traced:   []string{"early.toml", "--from", "1s"},
+		shards:   true,
+		commands: jsonOf25e9ba1,
+		exits: map[string]int{
+			"manual scenarios":                     0,
+			"manual --man man1":                    0,
+			"keys zab.finalize_early":              0,
+			"columns split_votes":                  0,
+			"faults reset":                         0,
+			"init consul.toml --from consul":       0,
+			"init etcd.toml --from etcd":           0,
+			"init maelstrom.toml --from maelstrom": 0,
+			"init zookeeper.toml --from zookeeper": 0,
+			"swarm --early -n 1":                   0,
+			"manual no-such-page":                  2,
+			"tune --ping no-such-file.txt":         2,
+			"run programs.toml":                    2, // --allow-commands is missing
+			"replay early.toml --out ping.txt":     3, // the file belongs to the user
+		},
+		earlier: 2,
+		lists:   8,
+		tunings: tuningsOf25e9ba1,
 	},
 }
 
@@ -184,28 +216,34 @@ func TestReleasedExitCodesAreTheSame(t *testing.T) {
 	}
 }
 
+func TestReleasedCommandLinesKeepTheirExitCodes(t *testing.T) {
+	eachRelease(t, func(t *testing.T, r release) {
+		t.Chdir(r.copyFolder(t, "scenarios"))
+		for args, want := range r.exits {
+			if code, _, errs := raftzab(strings.Fields(args)...); code != want {
+				r.reportBreak(t, "raftzab %s: exit %d, was %d\n%s", args, code, want, strings.TrimSpace(errs))
+			}
+		}
+	})
+}
+
 // Outside a checkout, the name of a scenario means the built-in one.
 func TestReleasedBuiltInScenariosExist(t *testing.T) {
-	eachRelease(t, func(t *testing.T, r release) {
-		if r.lines["scenarios.txt"] == 0 {
-			return
-		}
-		cmd := newProcess(t, "list", "--json")
-		cmd.Dir = t.TempDir()
-		out, err := cmd.Output()
-		if err != nil {
-			t.Fatalf("raftzab list --json: %v", err)
-		}
-		var list struct{ Scenarios []struct{ Name string } }
-		if err := json.Unmarshal(out, &list); err != nil {
-			t.Fatal(err)
-		}
-		var today []string
-		for _, s := range list.Scenarios {
-			today = append(today, s.Name)
-		}
-		r.checkListed(t, "scenarios.txt", today)
-	})
+	cmd := newProcess(t, "list", "--json")
+	cmd.Dir = t.TempDir()
+	out, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("raftzab list --json: %v", err)
+	}
+	var list struct{ Scenarios []struct{ Name string } }
+	if err := json.Unmarshal(out, &list); err != nil {
+		t.Fatal(err)
+	}
+	var today []string
+	for _, s := range list.Scenarios {
+		today = append(today, s.Name)
+	}
+	eachRelease(t, func(t *testing.T, r release) { r.checkListed(t, "scenarios.txt", today) })
 }
 
 // The scenario files use every key that the release knew.
