@@ -45,27 +45,35 @@ func describeAddress(b *browser.Page, address string) []string {
 			add(name + " button", texts(stage, ".faults [name=end]:enabled"));
 			add(name + " client", texts(stage, ".client b").map((text) => text.replace(": ", "")).sort()); // the network decides the order
 		}
+		if (location.hash.includes("&vote=")) add("selected vote of server", texts(document, ".told li:first-child").map((text) => text.match(/ ms \D*(\d+)/)?.[1]));
 		const plain = (x) => Object.entries(x).map(([k, v]) => k + "=" + (Array.isArray(v) ? v.join("|") : v)).join(" ");
 		for (const { system, settings } of opened) add(system + " gets", [...settings.Faults, ...settings.Requests].map(plain));
 		return lines`)
 }
 
 func TestReleasedAddressesShowTheSameRun(t *testing.T) {
-	text, err := os.ReadFile(filepath.FromSlash("testdata/34056ce/addresses.json"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	var all []releasedView
-	err = json.Unmarshal(text, &all)
-	if err != nil || len(all) == 0 {
-		t.Fatalf("%d addresses: %v", len(all), err)
-	}
 	b := openLab(t, 1440, 900)
-	for _, r := range all {
-		got := describeAddress(b, r.Address)
-		if !slices.Equal(got, r.Shows) {
-			t.Errorf("%s: %s\nshows: %q\nand not: %q", r.Name, r.Address, differingLines(got, r.Shows), differingLines(r.Shows, got))
+	for _, commit := range []string{"34056ce", "25e9ba1"} {
+		for _, r := range releasedViews(t, commit) {
+			got := describeAddress(b, r.Address)
+			if !slices.Equal(got, r.Shows) {
+				t.Errorf("%s, %s: %s\nshows: %q\nand not: %q", commit, r.Name, r.Address, differingLines(got, r.Shows), differingLines(r.Shows, got))
+			}
 		}
 	}
 	b.Sound()
+}
+
+// releasedViews reads the stored addresses of a release.
+func releasedViews(t *testing.T, commit string) (all []releasedView) {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join("testdata", commit, "addresses.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	err = json.Unmarshal(text, &all)
+	if err != nil || len(all) == 0 {
+		t.Fatalf("%s has %d addresses: %v", commit, len(all), err)
+	}
+	return all
 }
