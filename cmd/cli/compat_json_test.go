@@ -18,8 +18,8 @@ type jsonCommand struct {
 	args string
 }
 
+// TestReleasedBuiltInScenariosExist checks the JSON of list.
 var jsonOf34056ce = []jsonCommand{
-	{"list", 0, "list"},
 	{"doctor", 0, "doctor --out ."},
 	{"check", 0, "check scenarios/confirmed.toml scenarios/skipped.toml"},
 	{"check-error", 2, "check wrong.toml"},
@@ -49,8 +49,7 @@ func TestReleasedJSONHasTheSameFields(t *testing.T) {
 			return
 		}
 		t.Chdir(r.copyFolder(t, "."))
-		t.Setenv("PATH", "/bin:/usr/bin") // hide Consul, so that one system is missing on every machine
-		t.Setenv("RAFTZAB_SERVERS", "")
+		hideConsul(t)
 		for _, c := range r.commands {
 			code, out, errs := raftzab(append(strings.Fields(c.args), "--json")...)
 			if code != c.exit || !json.Valid([]byte(out)) {
@@ -61,6 +60,12 @@ func TestReleasedJSONHasTheSameFields(t *testing.T) {
 			r.checkFields(t, "raftzab "+c.args+" --json", before, documentFields(t, []byte(out)))
 		}
 	})
+}
+
+// hideConsul makes sure that one system is missing on every machine.
+func hideConsul(t *testing.T) {
+	t.Setenv("PATH", "/bin:/usr/bin")
+	t.Setenv("RAFTZAB_SERVERS", "")
 }
 
 // A trace must keep every kind of line and every field of trace version 1. The new trace covers the whole

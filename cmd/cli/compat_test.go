@@ -32,6 +32,7 @@ type release struct {
 	stories  int
 	traced   []string // the scenario and the flags of the stored traces
 	shards   bool     // the folder has shards/1 and shards/2
+	listJSON bool     // the folder has json/list.json
 	commands []jsonCommand
 	exits    map[string]int // exit codes by command line; the commands run in a copy of the folder scenarios
 	earlier  int            // number of folders in results/styled/earlier
@@ -54,6 +55,7 @@ var releases = []release{
 		stories:  7,
 		traced:   []string{"requests.toml", "--from", "1s"},
 		shards:   true,
+		listJSON: true,
 		commands: jsonOf34056ce,
 	},
 	{
@@ -227,8 +229,10 @@ func TestReleasedCommandLinesKeepTheirExitCodes(t *testing.T) {
 	})
 }
 
-// Outside a checkout, the name of a scenario means the built-in one.
+// Outside a checkout, the name of a scenario means the built-in one. The command list is slow, so this test also
+// checks the fields of its JSON.
 func TestReleasedBuiltInScenariosExist(t *testing.T) {
+	hideConsul(t)
 	cmd := newProcess(t, "list", "--json")
 	cmd.Dir = t.TempDir()
 	out, err := cmd.Output()
@@ -243,7 +247,12 @@ func TestReleasedBuiltInScenariosExist(t *testing.T) {
 	for _, s := range list.Scenarios {
 		today = append(today, s.Name)
 	}
-	eachRelease(t, func(t *testing.T, r release) { r.checkListed(t, "scenarios.txt", today) })
+	eachRelease(t, func(t *testing.T, r release) {
+		r.checkListed(t, "scenarios.txt", today)
+		if r.listJSON {
+			r.checkFields(t, "raftzab list --json", documentFields(t, read(t, r.path(t, "json/list.json"))), documentFields(t, out))
+		}
+	})
 }
 
 // The scenario files use every key that the release knew.
