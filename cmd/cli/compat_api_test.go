@@ -8,10 +8,13 @@ import (
 	"os/exec"
 	"path"
 	"path/filepath"
+	"reflect"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
+
+	"raftzab/experiments"
 )
 
 var api = flag.Bool("api", false, "also compare exported names with those of the releases, by apidiff")
@@ -66,6 +69,27 @@ func withoutAliases(report string) (rest string) {
 		}
 	}
 	return rest
+}
+
+// The tool apidiff does not look into an alias of an internal type. This test names the members that release
+// 25e9ba1 added to such a type.
+func TestReleasedAliasKeepsItsMembers(t *testing.T) {
+	s := reflect.ValueOf(&experiments.Scenario{})
+	for name, want := range map[string]string{
+		"Added":         "[]string",
+		"AllPartitions": "string",
+		"Figures":       "func() []figure.Figure",
+		"Inputs":        "func() []scenario.Input",
+		"Programs":      "func() []*declared.Program",
+	} {
+		member := s.MethodByName(name)
+		if !member.IsValid() {
+			member = s.Elem().FieldByName(name)
+		}
+		if !member.IsValid() || member.Type().String() != want {
+			release{commit: "25e9ba1"}.reportBreak(t, "experiments.Scenario has no member %s of type %s", name, want)
+		}
+	}
 }
 
 // growingConstants has the constants that only count or unite kinds. Each has a function that reports whether a
