@@ -1,6 +1,7 @@
 package raft
 
 import (
+	"runtime/debug"
 	"testing"
 
 	"raftzab/protocols"
@@ -83,6 +84,7 @@ func (p *steadyEnsemble) proposeBurst(commands []protocols.Command) {
 // No call allocates in the steady state, with all events enabled and with any options. The log occasionally
 // doubles its array, which is far less than one allocation per call.
 func TestSteadyStateAllocatesNothing(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(-1)) // a growing log can start a collection, which allocates too
 	for name, c := range map[string]struct {
 		servers int
 		edit    func(*Config)
