@@ -90,9 +90,7 @@ func Run(ctx context.Context, path string, o RunOptions) (*Result, error) {
 		return nil, err
 	}
 	s, log := scenarios[0], cmp.Or[io.Writer](o.Log, os.Stderr)
-	for _, w := range s.Warnings() {
-		fmt.Fprintf(log, "warning: %v\n", w)
-	}
+	runner.LogWarnings(log, scenarios, o.Options)
 	dirs, err := runner.Run(ctx, scenarios, runner.Config{
 		Out: cmp.Or(o.Out, runner.OwnResults), Jobs: o.Jobs, Shard: o.Shard, Options: o.Options, Force: o.Force, KeepLive: o.KeepLive, AllowCommands: o.AllowCommands, Log: log,
 	})

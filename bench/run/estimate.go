@@ -3,7 +3,12 @@ package run
 import (
 	"context"
 	"runtime"
+	"slices"
 	"time"
+
+	"raftzab/bench/fault"
+	"raftzab/internal/catalog"
+	"raftzab/results"
 )
 
 // Jobs returns the default number of simulated trials that run in parallel.
@@ -24,19 +29,7 @@ func Estimate(cell *Cell) time.Duration {
 func EstimateContext(ctx context.Context, cell *Cell) (time.Duration, error) {
 	s := &cell.Settings
 	if cell.Mode == Live {
-		boots, uncounted := max(1, cell.Boots), max(1, cell.Boots)
-		if s.hasFreshServers() {
-			boots, uncounted = 1+cell.Trials, 1
-		}
-		each := time.Duration(s.Warmup) + time.Duration(s.Observe)
-		if len(s.Faults) > 0 || s.Observe == 0 {
-			each += liveTrial
-		}
-		all := time.Duration(cell.Trials+uncounted) * each
-		if !cell.Turns { // cells that take turns share their servers
-			all += time.Duration(boots)*Boot + time.Duration(uncounted)*time.Duration(s.Workload.Warmup+s.Zab.JVMWarmup)
-		}
-		return all, nil
+		return estimateLive(cell), nil
 	}
 	few, scale := *cell, 1.0
 	if w := &s.Workload; w.Clients > 0 { // simulate at most 20,000 operations, and extrapolate
@@ -58,9 +51,47 @@ func EstimateContext(ctx context.Context, cell *Cell) (time.Duration, error) {
 	return time.Duration(float64(each) * scale * float64(cell.Trials) / float64(Jobs())), nil
 }
 
-// Boot is the typical duration of a boot, and liveTrial is the typical duration of an election with its
-// repairs. Both were measured with ZooKeeper on two cores.
-const (
-	Boot      = 4 * time.Second
-	liveTrial = 2500 * time.Millisecond
-)
+// estimateLive computes the time of a live cell from its settings. The constants were measured on two cores.
+func estimateLive(cell *Cell) time.Duration {
+	s := &cell.Settings
+	boots, uncounted := max(1, cell.Boots), max(1, cell.Boots)
+	if s.hasFreshServers() {
+		boots, uncounted = 1+cell.Trials, 1
+	}
+	restart := 100 * time.Millisecond // until a server serves again
+	if catalog.Of(cell.System).Product == catalog.Of("zookeeper").Product {
+		restart = time.Duration(s.memberCount()) * 350 * time.Millisecond // the JVMs share the cores
+	}
+	election := time.Duration(s.Raft.ElectionTimeout.Min+s.Raft.ElectionTimeout.Max) / 2
+	failover := election
+	if catalog.Of(cell.System).Protocol == "zab" {
+		election = time.Duration(s.Zab.FinalizeWait)
+		failover = election
+		if slices.ContainsFunc(s.Faults, func(f FaultSpec) bool { return f.Kind != fault.Crash }) {
+			failover += time.Duration(s.Zab.Tick) * time.Duration(s.Zab.SyncLimit)
+		}
+	}
+	each := time.Duration(s.Warmup + s.Observe)
+	awaitsRepair := slices.ContainsFunc(s.Columns, func(name string) bool { return results.ColumnOf(name).Lasting })
+	for _, f := range s.Faults {
+		end := time.Duration(f.At.Mean()) + failover
+		if awaitsRepair {
+			end += time.Duration(f.For)
+		}
+		if s.Observe == 0 {
+			each = max(each, end)
+		}
+	}
+	if len(s.Faults) > 0 {
+		each += restart
+	}
+	const hops = 15 // one-way delays in an election and in the checks after a trial
+	all := time.Duration(cell.Trials+uncounted) * (each + hops*time.Duration(s.Network.Delay.Mean()))
+	if cell.Turns { // cells that take turns share their servers
+		return all
+	}
+	return all + time.Duration(boots)*(election+2*restart) + time.Duration(uncounted)*time.Duration(s.Workload.Warmup+s.Zab.JVMWarmup)
+}
+
+// Boot is the time in which five ZooKeeper servers start on two cores.
+const Boot = 4 * time.Second

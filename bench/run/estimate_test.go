@@ -7,11 +7,11 @@ import (
 )
 
 func TestEstimatesOfLiveCellsCountTheBoots(t *testing.T) {
-	cell := failoverCell("zab", fault.Crash, 5)
+	cell := failoverCell("zookeeper", fault.Crash, 5)
 	cell.Mode, cell.Trials = Live, 24
 	once := Estimate(cell)
 	cell.Boots = 6
-	if more := Estimate(cell) - once; more < 5*(Boot+liveTrial) {
+	if more := Estimate(cell) - once; more < 5*Boot {
 		t.Errorf("five more boots take %v", more)
 	}
 }

@@ -14,7 +14,6 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/declared"
-	"raftzab/internal/limit"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
 	"raftzab/plots/figure"
@@ -27,9 +26,11 @@ func checkCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check FILE...",
 		Short: "Validate scenarios; show cells, trials and expected time",
-		Long: `Validate scenarios and show what each would run: its cells, the number of trials, and the expected time on this
-machine, which is measured with a few trials of each cell. A cell is one system in one mode and case, with one value of
-each swept key. For each file with measurements, it shows what was read. All errors in all files are reported at once.
+		Long: `Validate scenarios and show what each would run: its cells, the number of trials, and the expected time. A cell is one
+system in one mode and case, with one value of each swept key. For each file with measurements, check shows what was read.
+All errors in all files are reported at once.
+
+The expected time comes from earlier results with the same settings, or from less than a second of simulation.
 
   raftzab check election-latency
   raftzab check election-latency --set network.loss=0.05 --systems raft,zab
@@ -37,28 +38,34 @@ each swept key. For each file with measurements, it shows what was read. All err
 		Args:              cobra.MinimumNArgs(1),
 		ValidArgsFunction: completeScenarios,
 		RunE: func(cmd *cobra.Command, files []string) error {
-			scenarios, err := flags.load(cmd, files)
-			if err == nil {
-				err = runner.ReserveMemory(scenarios, 0, [2]int{})
-			}
-			plans := []plan{}
-			for i := 0; err == nil && i < len(scenarios); i++ {
-				var p plan
-				p, err = planOf(cmd.Context(), scenarios[i])
-				if err == nil {
-					plans = append(plans, p)
-				}
-				for _, p := range scenarios[i].Advice() {
+			scenarios, err := flags.read(cmd, files)
+			for _, s := range scenarios {
+				for _, p := range slices.Concat(s.Warnings(), s.Advice()) {
 					fmt.Fprintf(cmd.ErrOrStderr(), "warning: %s\n", p)
 				}
 			}
-			switch {
-			case *asJSON:
-				return errors.Join(err, printJSON(cmd.OutOrStdout(), map[string]any{"scenarios": plans, "errors": problemsIn(err)}))
-			case err != nil:
-				return err
+			if err == nil {
+				err = runner.ReserveMemory(scenarios, 0, [2]int{})
 			}
-			return printPlans(cmd.OutOrStdout(), plans)
+			out, plans, total := cmd.OutOrStdout(), []plan{}, 0.0
+			for i := 0; err == nil && i < len(scenarios); i++ {
+				var p plan
+				p, err = planOf(cmd.Context(), scenarios[i])
+				if err != nil {
+					break
+				}
+				plans, total = append(plans, p), total+p.Seconds
+				if !*asJSON {
+					err = p.print(out)
+				}
+			}
+			if *asJSON {
+				return errors.Join(err, printJSON(out, map[string]any{"scenarios": plans, "errors": problemsIn(err)}))
+			}
+			if err == nil && len(plans) > 1 {
+				fmt.Fprintf(out, "%d scenarios, about %v in total\n", len(plans), roundSeconds(total, time.Second))
+			}
+			return err
 		},
 	}
 	asJSON = jsonFlag(cmd)
@@ -138,16 +145,16 @@ func planOf(ctx context.Context, s *scenario.Scenario) (plan, error) {
 	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{}, Skipped: nonNilCopy(s.Skipped()), Figures: describeFigures(s.Figures()), Warnings: problemsIn(slices.Concat(s.Warnings(), s.Advice()))}
 	p.Inputs, p.inputs = describeInputs(s.Inputs()), s.Inputs()
 	p.Programs = describePrograms(s.Programs())
+	times, err := runner.Estimate(ctx, s)
+	if errors.Is(err, run.ErrInterrupted) {
+		return p, err
+	} else if err != nil {
+		return p, fmt.Errorf("%s: %w", s.Path, err)
+	}
+	p.Seconds = runner.OutputTime(s).Seconds()
 	for i := range s.Cells {
 		cell := &s.Cells[i]
-		took, err := run.EstimateContext(ctx, cell)
-		switch {
-		case errors.Is(err, run.ErrInterrupted):
-			return p, err
-		case errors.Is(err, limit.ErrWork), errors.Is(err, limit.ErrMemory):
-			return p, fmt.Errorf("%s: %w", s.Path, err)
-		}
-		cost := took.Seconds()
+		cost := times[cell].Seconds()
 		p.Seconds += cost
 		p.Cells = append(p.Cells, plannedCell{cell.Mode, cell.Case, cell.System, cell.Swept, cell.Trials, cell.Boots, cost, cell.String()})
 	}
@@ -172,33 +179,26 @@ func problemsIn(err error) []problem {
 	return all
 }
 
-func printPlans(out io.Writer, plans []plan) error {
+func (p *plan) print(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	total := 0.0
-	for _, p := range plans {
-		fmt.Fprintf(w, "%s: %s\n", p.File, p.Title)
-		printInputs(w, p.inputs)
-		for _, c := range p.Cells {
-			boots := ""
-			if c.Boots > 1 {
-				boots = fmt.Sprintf(", %d boots", c.Boots)
-			}
-			fmt.Fprintf(w, "  %s\t%d trials%s\tabout %v\n", c.name, c.Trials, boots, roundSeconds(c.Seconds, 100*time.Millisecond))
+	fmt.Fprintf(w, "%s: %s\n", p.File, p.Title)
+	printInputs(w, p.inputs)
+	for _, c := range p.Cells {
+		boots := ""
+		if c.Boots > 1 {
+			boots = fmt.Sprintf(", %d boots", c.Boots)
 		}
-		for _, k := range p.Skipped {
-			fmt.Fprintf(w, "  %s %s %s\tskipped\t%s\n", k.Mode, k.System, k.Case, k.Reason)
-		}
-		fmt.Fprintf(w, "  %d cells, about %v with %d trials in parallel\n", len(p.Cells), roundSeconds(p.Seconds, time.Second), run.Jobs())
-		for _, f := range p.Figures {
-			fmt.Fprintf(w, "  figure %s: %s (%s)\n", f.Name, f.Title, f.Mark)
-		}
-		for _, program := range p.Programs {
-			fmt.Fprintf(w, "  system %s needs run --allow-commands, and runs this on each server:\n    %s\n", program.Name, strings.Join(program.shown, "\n    "))
-		}
-		total += p.Seconds
+		fmt.Fprintf(w, "  %s\t%d trials%s\tabout %v\n", c.name, c.Trials, boots, roundSeconds(c.Seconds, 100*time.Millisecond))
 	}
-	if len(plans) > 1 {
-		fmt.Fprintf(w, "%d scenarios, about %v in total\n", len(plans), roundSeconds(total, time.Second))
+	for _, k := range p.Skipped {
+		fmt.Fprintf(w, "  %s %s %s\tskipped\t%s\n", k.Mode, k.System, k.Case, k.Reason)
+	}
+	fmt.Fprintf(w, "  %d cells, about %v with %d trials in parallel\n", len(p.Cells), roundSeconds(p.Seconds, time.Second), run.Jobs())
+	for _, f := range p.Figures {
+		fmt.Fprintf(w, "  figure %s: %s (%s)\n", f.Name, f.Title, f.Mark)
+	}
+	for _, program := range p.Programs {
+		fmt.Fprintf(w, "  system %s needs run --allow-commands, and runs this on each server:\n    %s\n", program.Name, strings.Join(program.shown, "\n    "))
 	}
 	return w.Flush()
 }

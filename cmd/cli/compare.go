@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"raftzab/bench/metric"
 	"raftzab/internal/analysis"
 	"raftzab/internal/escape"
 	"raftzab/internal/exit"
@@ -139,13 +140,15 @@ func printRatios(out io.Writer, all []analysis.Ratio, format string, dirs []stri
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "cell\tmeasure\tn A\tmedian A [95 %]\tn B\tmedian B [95 %]\tB / A [95 %]\ttrials pair\tKS distance\tp (Holm)")
 	last := ""
-	for _, r := range rows[1:] {
-		name := r[0]
+	for i, r := range rows[1:] {
+		name, x := r[0], all[i]
 		if name == last {
 			name = ""
 		}
 		last = r[0]
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", name, r[1], r[2], formatInterval(r[3:6]), r[6], formatInterval(r[7:10]), formatInterval(r[10:13]), r[13], orDash(r[14]), orDash(r[15]))
+		ratio := strings.ReplaceAll(formatInterval(x.Ratio, x.Low, x.High), "censored]", "no bound]")
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n", name, labelOf(r[1]), r[2], formatInterval(x.A.Median, x.A.Low, x.A.High),
+			r[6], formatInterval(x.B.Median, x.B.Low, x.B.High), ratio, r[13], orDash(r[14]), orDash(r[15]))
 	}
 	if err := w.Flush(); err != nil {
 		return err
@@ -154,11 +157,15 @@ func printRatios(out io.Writer, all []analysis.Ratio, format string, dirs []stri
 	return err
 }
 
-func formatInterval(r []string) string {
-	if r[1] == "" && r[2] == "" {
-		return orDash(r[0])
+// formatInterval formats a number and its interval. Each can be missing.
+func formatInterval(x, low, high results.Number) string {
+	switch {
+	case math.IsNaN(float64(x)):
+		return "-"
+	case math.IsNaN(float64(low + high)):
+		return formatNumber(float64(x))
 	}
-	return fmt.Sprintf("%s [%s, %s]", orDash(r[0]), orDash(r[1]), orDash(r[2]))
+	return formatEstimate(float64(x), &metric.Interval{Low: float64(low), High: float64(high)})
 }
 
 func orDash(s string) string {

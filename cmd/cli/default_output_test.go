@@ -28,7 +28,8 @@ func TestDefaultOutputShowsWhatTheScenarioIsAbout(t *testing.T) {
 		{workload + "reads = 0.9\nread_mode = \"readindex\"\n", "latency read-latency throughput", "read_p50_ms commit_p50_ms", ""},
 		{workload + "reads = 1\n", "read-latency throughput", "read_p50_ms", "commit_p50_ms writes_failed"},
 		{workload + "reads = 0.5\n" + leaderCrash, "failed-reads failed-writes latency leader-changes read-latency staleness throughput",
-			"writes_failed reads_failed leader_changes read_p50_ms mean(stale) throughput_ops_s commit_p50_ms", "settled"},
+			"writes_failed reads_failed leader_changes read_p50_ms stale throughput_ops_s commit_p50_ms", "settled"},
+		{"[probe]\ninterval = \"50ms\"\n" + leaderCrash, "availability leader-changes", "up down_ms", ""},
 		{leaderCrash, "leader-changes", "leader_changes", "settled"},
 	} {
 		t.Chdir(t.TempDir())
@@ -43,7 +44,7 @@ func TestDefaultOutputShowsWhatTheScenarioIsAbout(t *testing.T) {
 			t.Errorf("%sdraws %s, want %s", c.add, got, c.figures)
 		}
 		for name := range strings.FieldsSeq(c.shown) {
-			if !strings.Contains(brief, name) {
+			if !strings.Contains(joinHeaders(brief), labelOf(name)) || !strings.Contains(verbose, "("+name+")") {
 				t.Errorf("no %s in\n%s", name, brief)
 			}
 		}

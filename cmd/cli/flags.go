@@ -1,11 +1,10 @@
 package cli
 
 import (
-	"fmt"
-
 	"github.com/spf13/cobra"
 
 	"raftzab/internal/exit"
+	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
 )
 
@@ -34,7 +33,14 @@ func (c *scenarioFlags) bindCells(cmd *cobra.Command) {
 	registerCompletion(cmd, "systems", completeSystems(systemNames()))
 }
 
+// load reads the scenarios, and prints the warnings that the user has caused.
 func (c *scenarioFlags) load(cmd *cobra.Command, files []string) ([]*scenario.Scenario, error) {
+	scenarios, err := c.read(cmd, files)
+	runner.LogWarnings(cmd.ErrOrStderr(), scenarios, c.options)
+	return scenarios, err
+}
+
+func (c *scenarioFlags) read(cmd *cobra.Command, files []string) ([]*scenario.Scenario, error) {
 	if cmd.Flags().Changed("seed") {
 		c.options.Seed = &c.seed
 	}
@@ -48,11 +54,6 @@ func (c *scenarioFlags) load(cmd *cobra.Command, files []string) ([]*scenario.Sc
 	})
 	if err != nil {
 		return nil, err
-	}
-	for _, s := range scenarios {
-		for _, w := range s.Warnings() {
-			fmt.Fprintf(cmd.ErrOrStderr(), "warning: %v\n", w)
-		}
 	}
 	return scenarios, nil
 }

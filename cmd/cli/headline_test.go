@@ -22,9 +22,4 @@ func TestTheThreeMainScenariosComeFirst(t *testing.T) {
 			t.Errorf("line %d of the scenarios: %s", i+1, lines[i])
 		}
 	}
-	out := mustRun(t, "run", "election-rounds", "crossover", "--mode", "sim", "--systems", "raft", "--trials", "2")
-	before, _, _ := strings.Cut(out, "\ncrossover ")
-	if !strings.Contains(before, "figures: "+filepath.Join("results", "election-rounds", "figures")) {
-		t.Errorf("the figure is not named before the next scenario ends:\n%s", out)
-	}
 }

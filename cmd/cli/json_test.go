@@ -141,7 +141,7 @@ func TestRunJSONMatchesText(t *testing.T) {
 	for _, c := range s.Cells {
 		if c.Measure == "elect_ms" {
 			elections++
-			line := fmt.Sprintf("\n%s  %s  %d  %s [", c.System, c.Case, c.N, formatFourDigits(float64(c.Median)))
+			line := fmt.Sprintf("\n%s  %s  %d  %s [", c.System, c.Case, c.N, strings.Fields(formatInterval(c.Median, c.Low, c.High))[0])
 			if !strings.Contains(text, line) {
 				t.Errorf("no line %q in\n%s", line, text)
 			}
@@ -231,7 +231,7 @@ func TestCheckListsErrorsAsJSON(t *testing.T) {
 }
 
 func TestCompareJSONMatchesText(t *testing.T) {
-	writeSmallFile(t, strings.Replace(smallScenario, "trials = 3", "trials = 8", 1))
+	writeSmallFile(t, strings.Replace(smallScenario+tableOnly, "trials = 3", "trials = 8", 1))
 	mustRun(t, "run", "small.toml", "--out", "a")
 	mustRun(t, "run", "small.toml", "--out", "b", "--seed", "8")
 	lines := strings.Split(strings.TrimSpace(mustRun(t, "compare", "a/small", "b/small", "--format", "csv")), "\n")[1:]

@@ -19,7 +19,7 @@ func printLiveVsSim(out io.Writer, all []results.Comparison) {
 		c := &all[i]
 		for _, m := range c.Measures {
 			cells = append(cells, &run.Cell{System: c.Live, Case: c.Case, Swept: c.Swept})
-			texts := append([]string{m.Measure, formatFourDigits(float64(m.Live.Median)), formatFourDigits(float64(m.Simulated.Median))}, differenceColumns(&m)...)
+			texts := append([]string{m.Measure, formatNumber(float64(m.Live.Median)), formatNumber(float64(m.Simulated.Median))}, differenceColumns(&m)...)
 			for j, text := range append(texts, formatTrialCount(m.Live.N, m.Live.Kept), fmt.Sprint(m.Simulated.N)) {
 				columns[j].texts = append(columns[j].texts, text)
 			}

@@ -52,6 +52,9 @@ func root(t *testing.T) string {
 	return dir
 }
 
+// withoutLaTeX hides all programs from a test, so that the command paper only writes its files.
+func withoutLaTeX(t *testing.T) { t.Setenv("PATH", "") }
+
 // raftzab runs a command in this process.
 func raftzab(args ...string) (code int, out, errs string) {
 	var o, e bytes.Buffer

@@ -28,7 +28,7 @@ func hasPartitionTable(m *runner.Measurement) bool {
 type partitionRow struct {
 	cell                     run.Cell // the first cell, without the value of the partition
 	always, sometimes, never int      // partitions, by how many of their trials ended stable
-	up                       float64  // sum of their mean availabilities
+	up, downMS               float64  // sums of their means
 }
 
 // partitionRows returns the rows of the table, in the order of the cells.
@@ -51,6 +51,9 @@ func partitionRows(m *runner.Measurement) (rows []*partitionRow) {
 			r.sometimes++
 		}
 		r.up += meanUp(c)
+		for _, t := range c.Rows {
+			r.downMS += float64(t.DownMS) / float64(len(c.Rows))
+		}
 	}
 	return rows
 }
@@ -67,11 +70,11 @@ func printPartitions(out io.Writer, m *runner.Measurement) {
 	fmt.Fprintln(out)
 	printWrapped(out, m.Scenario.Name+": "+m.Scenario.Question)
 	var cells []*run.Cell
-	data := []column{{header: "always"}, {header: "some"}, {header: "never"}, {header: "mean(up)"}}
+	data := []column{{header: "always"}, {header: "some"}, {header: "never"}, {header: headingOf("mean(up)")}, {header: headingOf("mean(down_ms)"), attached: true}}
 	for _, r := range partitionRows(m) {
 		cells = append(cells, &r.cell)
-		up := fmt.Sprintf("%.3f", r.up/float64(r.always+r.sometimes+r.never))
-		for i, text := range []string{strconv.Itoa(r.always), strconv.Itoa(r.sometimes), strconv.Itoa(r.never), up} {
+		n := float64(r.always + r.sometimes + r.never)
+		for i, text := range []string{strconv.Itoa(r.always), strconv.Itoa(r.sometimes), strconv.Itoa(r.never), formatNumber(r.up / n), formatNumber(r.downMS / n)} {
 			data[i].texts, data[i].required = append(data[i].texts, text), true
 		}
 	}

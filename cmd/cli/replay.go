@@ -228,15 +228,15 @@ func (r *replayer) replayAsText(out io.Writer, cell *run.Cell) error {
 		return err
 	}
 	fmt.Fprintf(out, "%s, trial %d, seed %d: %s; detect %v ms, vote %v ms, activate %v ms, elect %v ms, outage %v ms; leader %v; checksum %016x\n",
-		cell, r.trial, cell.Seed, row.Outcome, formatNumber(row.DetectMS), formatNumber(row.VoteMS), formatNumber(row.ActivateMS), formatNumber(row.ElectMS), formatNumber(row.OutageMS), formatNumber(row.Leader), checksum)
+		cell, r.trial, cell.Seed, row.Outcome, formatField(row.DetectMS), formatField(row.VoteMS), formatField(row.ActivateMS), formatField(row.ElectMS), formatField(row.OutageMS), formatField(row.Leader), checksum)
 	if violation != nil {
 		return exit.Errorf(exit.Violated, "%s", violation.What)
 	}
 	return nil
 }
 
-// formatNumber formats a number as in the trials files. It returns "-" for a missing value.
-func formatNumber(x results.Number) string {
+// formatField formats a number as in the trials files. It returns "-" for a missing value.
+func formatField(x results.Number) string {
 	if math.IsNaN(float64(x)) {
 		return "-"
 	}

@@ -35,14 +35,7 @@ reference results.
 			}
 			dir := args[0]
 			out = cmp.Or(out, dir)
-			r, err := report.Read(dir, "experiments")
-			if err != nil {
-				return exit.Errorf(exit.Usage, "report: %w", err)
-			}
-			if err := r.Replay("experiments"); err != nil {
-				return err
-			}
-			if err := r.Write(out); err != nil {
+			if err := writeReport(dir, out); err != nil {
 				return err
 			}
 			fmt.Fprintf(cmd.OutOrStdout(), "%s\n%s\n", filepath.Join(out, "report.html"), filepath.Join(out, "CLAIMS.md"))
@@ -51,4 +44,16 @@ reference results.
 	}
 	cmd.Flags().StringVar(&out, "out", "", "`folder` for the two files (default: DIR, or results)")
 	return cmd
+}
+
+// writeReport writes the report of the results in dir into the folder out.
+func writeReport(dir, out string) error {
+	r, err := report.Read(dir, "experiments")
+	if err != nil {
+		return exit.Errorf(exit.Usage, "report: %w", err)
+	}
+	if err := r.Replay("experiments"); err != nil {
+		return err
+	}
+	return r.Write(out)
 }

@@ -78,7 +78,18 @@ says = "Reads are answered."
 n = 3
 each = ["case"]
 holds = "median(raft.reads) > 10 && median(raft.by_role.read_p50_ms) > 0"
+[[figure]]
+name = "rate"
+mark = "rate"
+where = 'system == "zab" && case == "crash"'
+[[figure]]
+name = "reads"
+mark = "table"
+measures = ["median(read_p50_ms)", "mean(stale)", "mean(up)"]
 `
+
+// tableOnly replaces the default figures of a scenario by a table, which is much faster to draw.
+const tableOnly = "[[figure]]\nname = \"table\"\nmark = \"table\"\nmeasures = [\"median(elect_ms)\"]\n"
 
 func TestResumedRunEqualsUninterruptedRun(t *testing.T) {
 	if testing.Short() {
@@ -139,6 +150,7 @@ func TestAKilledProcessLosesNoMoreThanItsLastSecond(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
+	t.Parallel()
 	dir := t.TempDir()
 	args := []string{"run", "experiments/election-latency.toml", "--systems", "raft,zab,etcd", "--mode", "sim", "--trials", "150", "--out"}
 	run := func(out string, by int64, how syscall.Signal) (said string) {
@@ -218,7 +230,7 @@ func TestUnchangedScenarioDoesNotRunAgain(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	writeSmallFile(t, smallScenario)
+	writeSmallFile(t, smallScenario+tableOnly)
 	args := []string{"run", "small.toml", "--out", "out"}
 	mustRun(t, args...)
 	dir := filepath.Join("out", "small")
@@ -243,7 +255,7 @@ func TestUnchangedScenarioDoesNotRunAgain(t *testing.T) {
 	for what, change := range map[string]func(){
 		"a file less":     func() { os.Remove(filepath.Join(dir, "trials-sim-zab.csv")) },
 		"another file":    func() { writeFile(t, filepath.Join(dir, "trials-sim-raft.csv"), "x") },
-		"another delay":   func() { writeFile(t, "small.toml", strings.Replace(smallScenario, "5ms)", "6ms)", 1)) },
+		"another delay":   func() { writeFile(t, "small.toml", strings.Replace(smallScenario+tableOnly, "5ms)", "6ms)", 1)) },
 		"another flag":    func() { mustRun(t, append(args, "--trials", "2")...) },
 		"a shard":         func() { mustRun(t, append(args, "--shard", "1/2")...) },
 		"another seed":    func() { mustRun(t, append(args, "--seed", "8")...) },

@@ -4,10 +4,13 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"time"
 
 	"raftzab/internal/escape"
 	"raftzab/internal/exit"
+	"raftzab/internal/progress"
 	"raftzab/internal/runner"
+	"raftzab/internal/scenario"
 	"raftzab/internal/slurm"
 
 	"github.com/spf13/cobra"
@@ -18,7 +21,7 @@ func runCommand() *cobra.Command {
 	var cluster slurmFlags
 	var out, shard string
 	var jobs int
-	var force, keepLive, allowCommands, verbose bool
+	var force, keepLive, allowCommands, verbose, withReport bool
 	var asJSON *bool
 	cmd := &cobra.Command{
 		Use:   "run FILE...",
@@ -47,7 +50,8 @@ If only texts or figures of a scenario have changed, they are updated in the res
 --slurm N submits a job array of N shards, and a job that merges them and draws the figures. You can close the terminal.
 The same command shows the progress again, and submits only the shards that are missing or have failed.
 
-The output has the most important numbers of each cell, or one line for each of several scenarios. --verbose prints all.
+The output has the most important numbers of each cell. If several scenarios run, each gets one line, and the three main
+scenarios get a short answer. --verbose prints all numbers, with their expressions as headings.
 
   raftzab run election-latency
   raftzab run --tier quick --out /tmp/quick election-latency hops
@@ -70,6 +74,9 @@ The output has the most important numbers of each cell, or one line for each of 
 			if out == "" {
 				return exit.Errorf(exit.Usage, "--out is empty; name a folder, for instance --out results")
 			}
+			if withReport && (*asJSON || cluster.printScript) {
+				return exit.Errorf(exit.Usage, "--report cannot be combined with --json or --print-script; run raftzab report afterwards")
+			}
 			config := runner.Config{Out: out, Jobs: jobs, Shard: shard, Options: flags.options, Force: force, KeepLive: keepLive, AllowCommands: allowCommands, Log: cmd.ErrOrStderr(), Verbose: verbose}
 			if cluster.printScript {
 				cluster.Run = config
@@ -83,13 +90,7 @@ The output has the most important numbers of each cell, or one line for each of 
 				outcomes, readErr := readScenarioResults(scenarios, dirs)
 				return errors.Join(err, readErr, printJSON(cmd.OutOrStdout(), map[string]any{"scenarios": outcomes}))
 			}
-			p := &resultPrinter{out: cmd.OutOrStdout(), verbose: verbose}
-			config.Listener = p
-			_, err = cluster.run(cmd.Context(), scenarios, config)
-			if p.several {
-				fmt.Fprintf(p.out, "figures: %s\nfor one page with all results: raftzab report %s\n", filepath.Join(out, "NAME", "figures"), escape.ShellPath(out))
-			}
-			return err
+			return runAndPrint(cmd, &cluster, scenarios, config, withReport)
 		},
 	}
 	asJSON = jsonFlag(cmd)
@@ -103,6 +104,47 @@ The output has the most important numbers of each cell, or one line for each of 
 	f.BoolVar(&keepLive, "keep-live", false, "keep the live trials that the folder has of cells with the same settings, also if --mode, --systems or --case leave them out")
 	f.BoolVar(&allowCommands, "allow-commands", false, "start the programs that the scenarios declare in [[system]]; they run with your rights")
 	f.BoolVar(&verbose, "verbose", false, "print all numbers and what they mean, the rules of verdicts, and a line when a cell ends")
+	f.BoolVar(&withReport, "report", false, "write OUT/report.html after the three main scenarios, and at the end")
 	f.StringVar(&shard, "shard", "", "`i/n`: run only part i of n parts, to use several machines; see raftzab merge --help")
 	return cmd
 }
+
+// runAndPrint runs the scenarios and prints their results as text.
+func runAndPrint(cmd *cobra.Command, cluster *slurmFlags, scenarios []*scenario.Scenario, config runner.Config, withReport bool) error {
+	out, dir := cmd.OutOrStdout(), config.Out
+	report := func() error {
+		err := writeReport(dir, dir)
+		if err == nil {
+			fmt.Fprintf(out, "report, for your browser: %s\n", filepath.Join(dir, "report.html"))
+		}
+		return err
+	}
+	p := &resultPrinter{out: out, verbose: config.Verbose, changed: config.Options.Set != nil}
+	config.Listener = p
+	if withReport {
+		config.AfterMain = func(others int, expected time.Duration) {
+			if err := report(); err != nil { // the remaining scenarios do not need the report
+				fmt.Fprintln(config.Log, "warning:", err)
+			}
+			fmt.Fprintf(out, afterMainText, progress.FormatEstimate(expected), others, filepath.Join(dir, "CLAIMS.md"))
+		}
+	}
+	dirs, err := cluster.run(cmd.Context(), scenarios, config)
+	if p.several {
+		fmt.Fprintf(out, "figures: %s\n", filepath.Join(dir, "NAME", "figures"))
+	}
+	switch {
+	case withReport && len(dirs) > 0 && cmd.Context().Err() == nil:
+		err = errors.Join(err, report())
+	case p.several:
+		fmt.Fprintf(out, "for one page with all results: raftzab report %s\n", escape.ShellPath(dir))
+	}
+	return err
+}
+
+const afterMainText = `
+The rest takes about %s (scenarios left: %d). The report is then written again, with their answers.
+Ctrl-C loses nothing: finished trials are kept, and the same command continues the run.
+Brackets hold verdicts on parts of common claims. %s explains each claim.
+
+`

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"io"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -11,6 +12,7 @@ import (
 
 	"raftzab/internal/headline"
 	"raftzab/internal/runner"
+	"raftzab/internal/scenario"
 	"raftzab/results"
 )
 
@@ -18,35 +20,45 @@ import (
 type resultPrinter struct {
 	out     io.Writer
 	verbose bool
+	changed bool // the flag --set has changed the scenarios
 
-	several bool         // the call has more than one scenario
-	name    string       // name of the current scenario
-	columns []column     // columns of the current scenario's table
-	before  bytes.Buffer // output that precedes the product versions
-	after   bytes.Buffer // output that follows the product versions
+	several   bool               // the call has more than one scenario
+	explained bool               // answerLegend is printed
+	scenario  *scenario.Scenario // the current scenario
+	line      string             // the current scenario in one line
+	columns   []column           // columns of the current scenario's table
+	before    bytes.Buffer       // output that precedes the product versions
+	after     bytes.Buffer       // output that follows the product versions
 }
 
-// isBrief reports whether the output has only one line for each scenario.
+// isBrief reports whether the output has only one line for each scenario, apart from the main scenarios.
 func (p *resultPrinter) isBrief() bool { return p.several && !p.verbose }
+
+// isBuiltIn reports whether the current scenario is a built-in one with its own settings.
+func (p *resultPrinter) isBuiltIn() bool { return !p.changed && scenario.IsBuiltIn(p.scenario) }
 
 // Measured formats the results. The method Written prints them later, when the results files are complete.
 func (p *resultPrinter) Measured(m *runner.Measurement) {
 	table := summaryTable{m.Cells, m.Summaries}
-	p.several, p.name, p.columns = m.Several, m.Scenario.Name, nil
+	p.several, p.scenario, p.columns = m.Several, m.Scenario, nil
 	p.before.Reset()
 	p.after.Reset()
-	defer printIdleFaults(&p.before, m)
+	if !p.isBuiltIn() {
+		defer printIdleFaults(&p.before, m, "warning")
+	} else if !p.isBrief() { // the user has nothing to correct, but the fact belongs beside the numbers
+		defer printIdleFaults(&p.before, m, "note")
+	}
 	defer printSafety(&p.before, m, p.isBrief())
-	if !p.verbose && hasPartitionTable(m) && !p.isBrief() {
+	if p.isBrief() {
+		p.line = formatOneLine(m)
+		return
+	}
+	if !p.verbose && hasPartitionTable(m) {
 		printPartitions(&p.before, m)
 		printBriefVerdicts(&p.after, m.Verdicts)
 		return
 	}
 	p.columns = table.dataColumns(m.Scenario, m.Data, p.verbose)
-	if p.isBrief() {
-		fmt.Fprintln(&p.before, table.formatOneLine(m.Scenario, p.columns, m.Verdicts))
-		return
-	}
 	table.print(&p.before, m.Scenario, p.columns, p.verbose)
 	if m.Data == nil {
 		fmt.Fprintln(&p.before, "data files are missing, so these are the medians of the summary. To create them: raftzab data")
@@ -61,14 +73,16 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 
 // Written prints the formatted results and the path of the figures or data.
 func (p *resultPrinter) Written(dir string, hasFigures bool) {
+	if p.isBrief() {
+		if !hasFigures || !p.answer(dir) {
+			fmt.Fprintln(p.out, p.line)
+		}
+		fmt.Fprint(p.out, p.before.String())
+		return
+	}
 	fmt.Fprint(p.out, p.before.String())
-	if p.isBrief() && !(hasFigures && slices.Contains(headline.Scenarios, p.name)) {
-		return // only main scenarios print a path, so users can view those figures early
-	}
-	if !p.isBrief() {
-		printProducts(p.out, dir, p.columns)
-		fmt.Fprint(p.out, p.after.String())
-	}
+	printProducts(p.out, dir, p.columns)
+	fmt.Fprint(p.out, p.after.String())
 	if hasFigures {
 		fmt.Fprintf(p.out, "figures: %s\n", filepath.Join(dir, "figures"))
 	} else {
@@ -76,8 +90,58 @@ func (p *resultPrinter) Written(dir string, hasFigures bool) {
 	}
 }
 
-// printIdleFaults warns of each fault that had no effect in some trials.
-func printIdleFaults(out io.Writer, m *runner.Measurement) {
+// answer prints the answer of the current scenario, and reports whether it did. Only an unchanged main scenario
+// with all its data files has an answer.
+func (p *resultPrinter) answer(dir string) bool {
+	s := p.scenario
+	var text strings.Builder
+	if !headline.Is(s.Name) || !p.isBuiltIn() || printAnswer(&text, s, dir) != nil {
+		return false
+	}
+	if !p.explained {
+		fmt.Fprintln(p.out)
+		printIndented(p.out, "", "", answerLegend)
+		fmt.Fprintln(p.out)
+		p.explained = true
+	}
+	fmt.Fprintf(p.out, "%sfigure: %s\n\n", text.String(), filepath.Join(dir, "figures", s.Name+".png"))
+	return true
+}
+
+// formatOneLine returns the name and the question of a scenario, and its verdicts.
+func formatOneLine(m *runner.Measurement) string {
+	const mixed = "parts have different verdicts"
+	verdictOf := map[string]string{} // by claim
+	for _, v := range m.Verdicts {
+		switch other := verdictOf[v.Claim]; {
+		case v.Verdict == results.NotMeasured:
+		case other == "":
+			verdictOf[v.Claim] = v.Verdict
+		case other != v.Verdict:
+			verdictOf[v.Claim] = mixed
+		}
+	}
+	var notes []string
+	for _, kind := range []string{results.Holds, results.Limited, results.Refuted, results.Undecided, mixed} {
+		claims := slices.DeleteFunc(slices.Sorted(maps.Keys(verdictOf)), func(claim string) bool { return verdictOf[claim] != kind })
+		if len(claims) > 0 {
+			notes = append(notes, kind+": "+strings.Join(claims, ", "))
+		}
+	}
+	if m.Interrupted {
+		notes = []string{"interrupted"}
+	} else if len(m.Cells) == 0 {
+		notes = append(notes, "no trial ran")
+	}
+	line := fmt.Sprintf("%-21s %s", m.Scenario.Name, oneLine(m.Scenario.Question))
+	if notes != nil {
+		line += " [" + strings.Join(notes, "; ") + "]"
+	}
+	return line
+}
+
+// printIdleFaults names each fault that had no effect in some trials. Each message begins with the label.
+func printIdleFaults(out io.Writer, m *runner.Measurement, label string) {
 	numFaults := 0
 	for _, c := range m.Cells {
 		numFaults = max(numFaults, len(c.Spec.Settings.Faults))
@@ -94,7 +158,8 @@ func printIdleFaults(out io.Writer, m *runner.Measurement) {
 			}
 		}
 		if idle > 0 {
-			printWrapped(out, fmt.Sprintf("warning: fault[%d] had no effect in %d of %d trials, for instance in %s. It found no target, other faults covered it, or the trial ended before it. See the column idle_faults", i, idle, total, example))
+			printWrapped(out, fmt.Sprintf("%s: fault[%d] had no effect in %d of %d trials, for instance in %s. "+
+				"It found no target, other faults covered it, or the trial ended before it. See the column idle_faults", label, i, idle, total, example))
 		}
 	}
 }

@@ -187,7 +187,7 @@ func TestReplayOfARowGivesItsNumbers(t *testing.T) {
 		trace := strings.Split(strings.TrimSuffix(mustRun(t, args...), "\n"), "\n")
 		last := trace[len(trace)-1]
 		want := fmt.Sprintf(" trial %d, seed 7: %s; detect %s ms, vote %s ms, activate %s ms, elect %s ms, outage %s ms; leader %s; checksum ", row.Trial, row.Outcome,
-			formatNumber(row.DetectMS), formatNumber(row.VoteMS), formatNumber(row.ActivateMS), formatNumber(row.ElectMS), formatNumber(row.OutageMS), formatNumber(row.Leader))
+			formatField(row.DetectMS), formatField(row.VoteMS), formatField(row.ActivateMS), formatField(row.ElectMS), formatField(row.OutageMS), formatField(row.Leader))
 		before, sum, ok := strings.Cut(last, want)
 		if !ok || before != fmt.Sprintf("small sim %s %s network.loss=%s,", row.System, row.Case, row.Swept[0].Value) {
 			t.Errorf("%q: the row has\n%s\nthe replay\n%s", args, want, last)

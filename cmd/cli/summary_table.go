@@ -3,11 +3,10 @@ package cli
 import (
 	"fmt"
 	"io"
+	"maps"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"raftzab/bench/metric"
 	"raftzab/bench/run"
@@ -24,58 +23,6 @@ import (
 type summaryTable struct {
 	rows      []runner.Cell
 	summaries []results.Summary // source of the numbers if the trials are not available
-}
-
-// defaultExpressions lists the default columns of the table, most important first. They follow the columns
-// that come from the scenario's figures. A table omits a column if no cell has a value for it.
-var defaultExpressions = []string{
-	"median(elect_ms)", "median(outage_ms)", "median(join_ms)", "median(throughput_ops_s)", "mean(stale)", "median(up)",
-	"median(leader_changes)", "median(overlap_ms)", "median(commit_p50_ms)", "median(read_p50_ms)",
-	"share(rounds > 1)", "median(votes)", "median(messages)", "share(best_leader == 1)",
-	"share(split_votes > 0)", "share(refused_rounds > 0)", "median(detect_ms)", "median(vote_ms)", "median(activate_ms)",
-	"quantile(elect_ms, 0.95)", "quantile(outage_ms, 0.95)", "quantile(join_ms, 0.95)",
-	"share(finalize_restarts > 0)", "share(connect_retries > 0)", "share(votes_unheard > 0)", "share(overlap_ms > 0)", "max(overlap_ms)",
-	"mean(reads_failed)", "mean(writes_failed)", "share(stale > 0)", "max(k_max)", "median(t_p99_ms)", "max(t_max_ms)",
-	"median(apply_lag_p50_ms)", "median(apply_lag_p95_ms)", "median(terms)", "max(leader_changes)", "median(down_ms)", "min(up)",
-	"share(settled == 'stable')", "share(settled == 'livelock')", "share(settled == 'deadlock')",
-}
-
-// singleColumnExpr matches expressions such as "votes", "median(votes)" and "24 * mean(terms)". It does not
-// match n(), because the table would then show n twice.
-var singleColumnExpr = regexp.MustCompile(`^(\w+)$|^(?:[\d.]+ ?\* ?)?\w{3,}\([^()]+\)$`)
-
-// tableExpressions returns the expressions that are evaluated for each cell. Expressions from the scenario's
-// figures come first. The table shows the first numRequired expressions even if they do not fit in a line.
-// These are the numbers of the default figures of a workload, none of which can stand for the others.
-func tableExpressions(s *scenario.Scenario) (all []string, numRequired int) {
-	var texts []string
-	for _, f := range s.Figures() {
-		texts = append(append(texts, f.Y), f.Measures...)
-	}
-	ofFigures := len(texts)
-	declared, _ := figure.Read(string(s.Text)) // a scenario that was loaded is valid TOML
-	required := declared.Figures == nil && slices.ContainsFunc(s.Cells, func(c run.Cell) bool { return c.Settings.Workload.Clients > 0 })
-	for _, c := range results.Columns { // the columns that the scenario names come next
-		if c.Group == "columns" && c.Numeric && slices.Contains(s.Asked(), c.Name) {
-			texts = append(texts, c.Name)
-		}
-	}
-	texts = append(texts, defaultExpressions...)
-	for i, text := range texts {
-		m := singleColumnExpr.FindStringSubmatch(text)
-		if mean := "mean(" + text + ")"; slices.Contains(defaultExpressions, mean) { // the median hides rare events
-			text = mean
-		} else if m != nil && m[1] != "" {
-			text = "median(" + text + ")"
-		}
-		if m != nil && !slices.Contains(all, text) {
-			all = append(all, text)
-		}
-		if required && i < ofFigures {
-			numRequired = len(all)
-		}
-	}
-	return all, numRequired
 }
 
 // hasNoMeaning reports whether an expression counts failures of a kind of operation that a cell does not have.
@@ -120,14 +67,25 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 	watched.Watched = true
 	n, censored := make([]int, len(t.rows)), make([]int, len(t.rows))
 	var sizes [][]int // for each column and row, the number of trials that have a value
-	texts, numRequired := tableExpressions(s)
-	for k, text := range texts {
+	for _, x := range measuresOf(s) {
+		if !verbose && !x.required && !x.attached && tableWidth(all) > lineWidth {
+			continue
+		}
+		text := x.expression
+		c := column{header: x.heading, expression: text, required: x.required, attached: x.attached, texts: make([]string, len(t.rows))}
+		if verbose {
+			c.header = text
+		}
+		if results.ColumnOf(text).Name != "" {
+			c.texts = t.commonTexts(text)
+			all, sizes = append(all, c), append(sizes, make([]int, len(t.rows)))
+			continue
+		}
 		m, err := verdict.CompileMeasure(text, scope)
 		if err != nil { // the scenario has no such column
 			continue
 		}
 		_, notObservable := verdict.CompileMeasure(text, watched) // non-nil if trials with the key observe lack the measure
-		c := column{header: text, required: k < numRequired, texts: make([]string, len(t.rows)), numbers: map[string][]float64{}}
 		sizes = append(sizes, make([]int, len(t.rows)))
 		for i := range t.rows {
 			cell := &scope.Cells[i]
@@ -142,20 +100,18 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 			if err != nil || strings.HasPrefix(text, "quantile") && v.N < results.LeastForTails { // too few trials have a value
 				continue
 			}
-			c.texts[i] = formatFourDigits(v.X)
-			if v.Interval != nil {
-				c.texts[i] += fmt.Sprintf(" [%s, %s]", formatFourDigits(v.Interval.Low), formatFourDigits(v.Interval.High))
-			}
+			c.texts[i] = formatEstimate(v.X, v.Interval)
 			n[i], censored[i] = max(n[i], v.N), max(censored[i], v.Censored)
 			sizes[len(all)][i] = v.N
-			name := catalog.NameIn(cell.System, cell.Mode)
-			c.numbers[name] = append(c.numbers[name], v.X)
 		}
 		all = append(all, c)
-		if !verbose && k+1 >= numRequired && tableWidth(all) > lineWidth {
-			break
-		}
 	}
+	return append(t.countColumns(all, n, censored, sizes), all...)
+}
+
+// countColumns returns the columns that count the trials of each cell. It also marks each number in all that only
+// some trials have. The argument sizes holds the number of these trials, by column and row.
+func (t *summaryTable) countColumns(all []column, n, censored []int, sizes [][]int) []column {
 	counts := []column{{header: "n"}, {header: "censored"}, {header: "stayed"}, {header: "no leader"}, {header: "outside"}, {header: "violated"}, {header: "failed"}}
 	for i, r := range t.rows {
 		stayed, trials := 0, r.Select(false) // the rows that elect_ms comes from
@@ -182,26 +138,39 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 			counts[j].texts = append(counts[j].texts, text)
 		}
 	}
-	return append(counts, all...)
+	return counts
 }
 
-// formatFourDigits formats a number with four significant digits. From 1000 upwards it rounds to a whole number.
-func formatFourDigits(x float64) string {
-	switch {
-	case math.IsInf(x, 1):
-		return "censored"
-	case math.Abs(x) >= 1000:
-		return fmt.Sprintf("%.0f", x)
+// commonTexts returns the most frequent value of a column with texts, for each cell. If a cell has other values too,
+// the frequency follows.
+func (t *summaryTable) commonTexts(name string) (texts []string) {
+	for _, r := range t.rows {
+		counts, common, n := map[string]int{}, "", 0
+		for _, row := range r.Select(results.ColumnOf(name).Probes) {
+			if text := fmt.Sprint(row.Value(name)); text != "" {
+				counts[text]++
+				n++
+			}
+		}
+		for _, text := range slices.Sorted(maps.Keys(counts)) {
+			if counts[text] > counts[common] {
+				common = text
+			}
+		}
+		if counts[common] < n {
+			common += fmt.Sprintf(" (%d of %d)", counts[common], n)
+		}
+		texts = append(texts, common)
 	}
-	return fmt.Sprintf("%.4g", x)
+	return texts
 }
 
-var wordPattern = regexp.MustCompile(`\w+`)
+const disturbedNote = "!: other work on this machine disturbed trials, also when repeated, so times can be too long"
 
 // columnNotes explain the columns that only some tables have. The notes are printed even without --verbose.
 var columnNotes = map[string]string{
 	"censored":  "trials that reached the time limit; they count as longer than all others",
-	"stayed":    "trials in which the leader stayed, so they have no elect_ms",
+	"stayed":    "trials in which the leader stayed, so no election was measured",
 	"no leader": "trials without a leader before the fault, so no election was measured",
 	"outside":   "trials in which a running server did not serve during the last third of observe",
 	"violated":  "trials in which an invariant was violated; they are included in n if they were measured",
@@ -224,13 +193,13 @@ func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column,
 	printTable(&table, cellColumns(cells, verbose), data, verbose)
 	io.WriteString(out, table.String())
 	if strings.Contains(table.String(), " [") {
-		fmt.Fprintln(out, "in brackets: 95 % intervals")
+		fmt.Fprintln(out, "in brackets: 95 % intervals, if their ends differ")
 	}
 	if strings.Contains(table.String(), " n=") {
 		fmt.Fprintln(out, "n=: only so many trials have this value")
 	}
 	if slices.ContainsFunc(t.rows, func(r runner.Cell) bool { return r.Disturbed > 0 }) {
-		fmt.Fprintln(out, "!: other work on this machine disturbed trials, also when repeated, so times can be too long")
+		fmt.Fprintln(out, disturbedNote)
 	}
 	var names []string // data file columns that the table uses
 	for _, c := range data {
@@ -239,7 +208,7 @@ func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column,
 		case text != "":
 			fmt.Fprintf(out, "%s: %s\n", c.header, text)
 		default:
-			names = append(names, wordPattern.FindAllString(c.header, -1)...)
+			names = append(names, wordPattern.FindAllString(c.expression, -1)...)
 		}
 	}
 	if i := slices.IndexFunc(t.rows, func(r runner.Cell) bool { return catalog.IsModel(r.System, r.Mode) }); i >= 0 {
@@ -255,8 +224,8 @@ func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column,
 	}
 }
 
-// printProducts prints the versions of the live products that a results folder has. It also prints a note on
-// how the products differ in the work that they do.
+// printProducts prints the versions of the live products that a results folder has. It also prints notes on
+// how the systems differ in the work that they do.
 func printProducts(out io.Writer, dir string, data []column) {
 	d, err := results.Describe(dir)
 	if err != nil {
@@ -266,63 +235,20 @@ func printProducts(out io.Writer, dir string, data []column) {
 	if text := figure.Versions(live); text != "" {
 		printWrapped(out, "measured: "+text)
 	}
+	var cells []figure.Placed
+	for i := range d.Manifest.Cells {
+		cells = append(cells, figure.Placed{Cell: &d.Manifest.Cells[i]})
+	}
+	if text := new(figure.Figure).WritersNote(cells); text != "" {
+		printWrapped(out, text)
+	}
 	var heads []string
 	for _, c := range data {
-		heads = append(heads, c.header)
+		heads = append(heads, c.expression)
 	}
 	if text := figure.SpeedNote(heads, live); text != "" {
 		printWrapped(out, text)
 	}
-}
-
-// formatOneLine summarizes a scenario in one line. The line shows the range of the first measure for each
-// system, and then the verdicts. Systems that do not fit in the line are omitted.
-func (t *summaryTable) formatOneLine(s *scenario.Scenario, data []column, verdicts []results.Verdict) string {
-	suffix := ""
-	for _, kind := range []string{results.Holds, results.Limited, results.Refuted, results.Undecided} {
-		var claims []string
-		for _, v := range verdicts {
-			if v.Verdict == kind && !slices.Contains(claims, v.Claim) {
-				claims = append(claims, v.Claim)
-			}
-		}
-		if claims != nil {
-			suffix += "; " + kind + ": " + strings.Join(claims, " ")
-		}
-	}
-	line := fmt.Sprintf("%-21s", s.Name)
-	first := slices.IndexFunc(data, func(c column) bool { return len(c.numbers) > 0 })
-	if first < 0 && slices.ContainsFunc(data, func(c column) bool { return c.header == "stayed" && !c.empty() }) {
-		return line + " the leader stayed" + suffix
-	}
-	if first < 0 {
-		return line + " no measurement" + suffix
-	}
-	name, fits := line, false
-	line += " " + data[first].header
-	var systems []string
-	for _, r := range t.rows {
-		system := catalog.NameIn(r.System, r.Mode)
-		x := data[first].numbers[system]
-		if x == nil || slices.Contains(systems, system) {
-			continue
-		}
-		systems = append(systems, system)
-		text := " " + system + " " + formatFourDigits(slices.Min(x))
-		if high := formatFourDigits(slices.Max(x)); !strings.HasSuffix(text, " "+high) {
-			text += "-" + high
-		}
-		if len(systems) > 1 {
-			text = "," + text
-		}
-		if utf8.RuneCountInString(line+text+suffix) <= lineWidth {
-			line, fits = line+text, true
-		}
-	}
-	if !fits {
-		return name + " " + strings.TrimPrefix(suffix, "; ")
-	}
-	return line + suffix
 }
 
 // formatTrialCount formats a number of trials. It appends "!" if some trials were disturbed.

@@ -3,6 +3,8 @@ package cli
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
+	"maps"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -41,7 +43,25 @@ func formatSummary(cell run.Cell, disturbed int, trials ...[]results.Trial) stri
 	columns := t.dataColumns(s, &data, false)
 	var out bytes.Buffer
 	t.print(&out, s, columns, false)
-	return regexp.MustCompile(` {2,}`).ReplaceAllString(out.String(), "  ")
+	return joinHeaders(out.String())
+}
+
+// joinHeaders puts the wrapped headings of each table into one line, and leaves two spaces between columns.
+func joinHeaders(text string) string {
+	field := regexp.MustCompile(`\S+( \S+)*`)
+	text = regexp.MustCompile(`(?m)(^ {8}.*\n)*^system .*`).ReplaceAllStringFunc(text, func(header string) (joined string) {
+		headings := map[int]string{} // by position
+		for line := range strings.Lines(header) {
+			for _, at := range field.FindAllStringIndex(line, -1) {
+				headings[at[0]] += line[at[0]:at[1]] + " "
+			}
+		}
+		for _, at := range slices.Sorted(maps.Keys(headings)) {
+			joined += headings[at] + " "
+		}
+		return strings.TrimSpace(joined)
+	})
+	return regexp.MustCompile(` {2,}`).ReplaceAllString(text, "  ")
 }
 
 func table(trials ...[]results.Trial) string {
@@ -62,13 +82,13 @@ func TestSummaryTakesEachColumnFromTheRightPass(t *testing.T) {
 	ok := []results.Trial{newRow(results.OK, false, 100, none, 1), newRow(results.OK, true, 900, 110, 5)}
 	late := []results.Trial{newRow(results.OK, false, 100, none, 2), newRow(results.Censored, true, 900, none, 5)}
 	never := []results.Trial{newRow(results.Censored, false, none, none, none), newRow(results.OK, true, 900, 110, 5)}
-	wantLines(t, table(ok, ok, late), "system  n  censored  median(elect_ms)  median(outage_ms)  share(rounds > 1)", "raft  3  1  100  110  0.3333",
+	wantLines(t, table(ok, ok, late), "system  n  censored  median time to a new leader (ms)  median time until a write succeeds (ms)  share with more than one round", "raft  3  1  100  110  0.333",
 		"censored: trials that reached the time limit; they count as longer than all others")
 	wantLines(t, table(ok, ok, never), "raft  3  1  100  censored n=1  censored n=1  censored n=1") // the other trials report no phases
 	live := []results.Trial{newRow(results.OK, true, 400, 410, 1)}
-	wantLines(t, table(live, live), "system  n  median(elect_ms)  median(outage_ms)  share(rounds > 1)", "raft  2  400  410  0")
+	wantLines(t, table(live, live), "system  n  median time to a new leader (ms)  median time until a write succeeds (ms)  share with more than one round", "raft  2  400  410  0")
 	unprobed := []results.Trial{newRow(results.OK, false, 400, none, none)}
-	wantLines(t, table(unprobed), "system  n  median(elect_ms)", "raft  1  400")
+	wantLines(t, table(unprobed), "system  n  median time to a new leader (ms)", "raft  1  400")
 }
 
 func TestSummaryDropsNoTrialSilently(t *testing.T) {
@@ -76,7 +96,7 @@ func TestSummaryDropsNoTrialSilently(t *testing.T) {
 	bad := []results.Trial{newRow(results.Violated, false, 100, none, 1), newRow(results.Violated, true, none, none, none)}
 	failed := []results.Trial{newRow(results.Failed, true, none, none, none)}
 	spared := []results.Trial{newRow(results.OK, false, none, none, none)} // no fault hit the leader
-	wantLines(t, table(bad, bad, failed, spared), "system  n  violated  failed  median(elect_ms)  share(rounds > 1)", "raft  2  2  1  100  0",
+	wantLines(t, table(bad, bad, failed, spared), "system  n  violated  failed  median time to a new leader (ms)  share with more than one round", "raft  2  2  1  100  0",
 		"violated: trials in which an invariant was violated; they are included in n if they were measured",
 		"failed: trials that failed because of this machine or its servers; they are not included in n")
 	wantLines(t, table(failed), "system  failed", "raft  1")
@@ -93,15 +113,6 @@ func TestSummaryMarksDisturbedTrials(t *testing.T) {
 	row := []results.Trial{newRow(results.OK, true, 100, 110, 1)}
 	wantLines(t, formatSummary(run.Cell{System: "raft", Mode: run.Live}, 1, row, row), "raft  2!  100  110  0",
 		"!: other work on this machine disturbed trials, also when repeated, so times can be too long")
-}
-
-// The table starts with the measures that the scenario's figures show.
-func TestTheNumbersOfTheFiguresComeFirst(t *testing.T) {
-	text := "[[figure]]\nname = \"a\"\nmark = \"cdf\"\ny = \"votes\"\n[[figure]]\nname = \"b\"\nmark = \"line\"\nmeasures = [\"share(leader == 5)\", \"24 * mean(terms)\", \"median(votes) / median(messages)\"]\n"
-	got, _ := tableExpressions(&experiments.Scenario{Text: []byte(text)})
-	if want := []string{"median(votes)", "share(leader == 5)", "24 * mean(terms)", "median(elect_ms)"}; !slices.Equal(got[:4], want) || len(slices.Compact(slices.Sorted(slices.Values(got)))) != len(got) {
-		t.Errorf("%q", got)
-	}
 }
 
 // The table silently omits an expression that does not compile, so this test must find such mistakes.
@@ -174,15 +185,19 @@ func TestOneRunHasOneMedianForAColumn(t *testing.T) {
 		t.Fatal(err)
 	}
 	i := slices.IndexFunc(summaries, func(s results.Summary) bool { return s.Measure == "follow_ms" })
-	median := formatFourDigits(float64(summaries[i].Median))
+	s := summaries[i]
+	if want := formatInterval(s.Median, s.Low, s.High); !strings.Contains(out, want) {
+		t.Errorf("the summary has %s, but the terminal has\n%s", want, out)
+	}
+	median := fmt.Sprintf("%.4g", s.Median)
+	withoutLaTeX(t)
 	mustRun(t, "paper", "results")
 	var compared struct{ Cells []analysis.Ratio }
 	if err := json.Unmarshal([]byte(mustRun(t, "compare", dir, dir, "--measures", "follow_ms", "--json")), &compared); err != nil {
 		t.Fatal(err)
 	}
 	for where, text := range map[string]string{
-		"terminal":   out,
-		"comparison": formatFourDigits(float64(compared.Cells[0].A.Median)),
+		"comparison": fmt.Sprintf("%.4g", compared.Cells[0].A.Median),
 		"paper":      regexp.MustCompile(`follow_ms/median\}.*`).FindString(string(read(t, "results/paper/numbers/returning-leader.tex"))),
 	} {
 		if !strings.Contains(text, median) {
@@ -204,8 +219,32 @@ func TestAFaultWithoutEffectGetsAWarning(t *testing.T) {
 	c.Add(&results.Trial{Trial: 0, IdleFaults: "1"})
 	c.Add(&results.Trial{Trial: 1})
 	var out bytes.Buffer
-	printIdleFaults(&out, &runner.Measurement{Cells: []runner.Cell{c}})
+	printIdleFaults(&out, &runner.Measurement{Cells: []runner.Cell{c}}, "warning")
 	if text := out.String(); !strings.HasPrefix(text, "warning: fault[1] had no effect in 1 of 2 trials") || strings.Contains(text, "fault[0]") {
 		t.Error(text)
+	}
+}
+
+func TestSummaryHasTheMostFrequentValueOfARequestedText(t *testing.T) {
+	var trials [][]results.Trial
+	for _, answer := range []string{"refused", "unknown", "unknown"} {
+		row := newRow(results.OK, true, 100, results.None, results.None)
+		row.MinorityWrite = answer
+		trials = append(trials, []results.Trial{row})
+	}
+	cell := run.Cell{System: "raft", Mode: run.Sim, Settings: run.Settings{Columns: []string{"minority_write"}}}
+	wantLines(t, formatSummary(cell, 0, trials...), "raft  3  unknown (2 of 3)  100")
+}
+
+func TestOneLineHasTheQuestionAndEachClaimOnce(t *testing.T) {
+	m := &runner.Measurement{Scenario: &experiments.Scenario{Name: "x", Question: "Is it\nso?"}, Cells: make([]runner.Cell, 1), Verdicts: []results.Verdict{
+		{Claim: "R1", Verdict: results.Holds}, {Claim: "R2", Verdict: results.Holds}, {Claim: "R1", Verdict: results.Refuted}, {Claim: "R3", Verdict: results.NotMeasured},
+	}}
+	if got := oneLine(formatOneLine(m)); got != "x Is it so? [holds: R2; parts have different verdicts: R1]" {
+		t.Error(got)
+	}
+	m.Interrupted = true
+	if got := oneLine(formatOneLine(m)); got != "x Is it so? [interrupted]" {
+		t.Error(got)
 	}
 }

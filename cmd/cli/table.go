@@ -17,23 +17,38 @@ const lineWidth = 100
 
 // A column is a table column with one text per row. An empty text means that there is no value.
 type column struct {
-	header   string
-	texts    []string
-	numbers  map[string][]float64 // values by system; set only for columns of measures
-	required bool                 // the column is printed even if it needs a further table
+	header     string
+	texts      []string
+	expression string // set only for columns of measures
+	required   bool   // the column is printed even if it needs a further table
+	attached   bool   // the column stays beside the previous one
 }
 
 func (c column) empty() bool {
 	return !slices.ContainsFunc(c.texts, func(text string) bool { return text != "" })
 }
 
+// headerLines wraps the header into at most three lines, if it is wider than the texts. An expression stays whole.
+func (c column) headerLines() []string {
+	const narrowest, maxLines = 18, 3
+	if c.header == c.expression {
+		return []string{c.header}
+	}
+	for width := max(narrowest, widest(c.texts)); ; width++ {
+		if lines := wrap("", "", c.header, width); len(lines) <= maxLines {
+			return lines
+		}
+	}
+}
+
 // width returns the width of a column, including the two spaces after it.
-func (c column) width() int {
-	size := utf8.RuneCountInString(c.header)
-	for _, text := range c.texts {
+func (c column) width() int { return max(widest(c.headerLines()), widest(c.texts)) + 2 }
+
+func widest(texts []string) (size int) {
+	for _, text := range texts {
 		size = max(size, utf8.RuneCountInString(text))
 	}
-	return size + 2
+	return size
 }
 
 func tableWidth(columns []column) (size int) {
@@ -71,37 +86,53 @@ func cellColumns(cells []*run.Cell, all bool) (names []column) {
 // priority. Required columns that remain follow in further tables. If the argument all is true, all remaining
 // columns do.
 func printTable(out io.Writer, names, data []column, all bool) {
-	data = slices.DeleteFunc(slices.Clone(data), column.empty)
-	for len(data) > 0 {
-		shown, rest, free := slices.Clone(names), []column(nil), lineWidth+2-tableWidth(names)
-		for _, c := range data {
-			if size := c.width(); size <= free {
-				shown, free = append(shown, c), free-size
-			} else {
-				rest = append(rest, c)
+	var groups [][]column // columns that stay together
+	for _, c := range data {
+		switch last := len(groups) - 1; {
+		case c.empty():
+		case c.attached && last >= 0:
+			groups[last] = append(groups[last], c)
+		default:
+			groups = append(groups, []column{c})
+		}
+	}
+	for len(groups) > 0 {
+		shown, rest := slices.Concat(names, groups[0]), [][]column(nil) // the first group is printed even if it does not fit
+		for _, g := range groups[1:] {
+			switch {
+			case rest == nil && tableWidth(shown)+tableWidth(g) <= lineWidth+2:
+				shown = append(shown, g...)
+			case all || g[0].required:
+				rest = append(rest, g)
 			}
 		}
-		if len(rest) == len(data) { // no column fits, so print the first one anyway
-			shown, rest = append(shown, data[0]), data[1:]
+		printColumns(out, shown)
+		if all || rest != nil {
+			fmt.Fprintln(out)
 		}
-		lines := make([]string, 1+len(data[0].texts))
-		for _, c := range shown {
-			size := c.width()
-			for i, text := range append([]string{c.header}, c.texts...) {
-				lines[i] += fmt.Sprintf("%-*s", size, cmp.Or(text, "-"))
-			}
+		groups = rest
+	}
+}
+
+// printColumns prints columns side by side. All headers end in the same line.
+func printColumns(out io.Writer, columns []column) {
+	height := 0
+	for _, c := range columns {
+		height = max(height, len(c.headerLines()))
+	}
+	lines := make([]string, height+len(columns[0].texts))
+	for _, c := range columns {
+		header, size := c.headerLines(), c.width()
+		texts := append(make([]string, height-len(header)), header...)
+		for _, text := range c.texts {
+			texts = append(texts, cmp.Or(text, "-"))
 		}
-		for _, line := range lines {
-			fmt.Fprintln(out, strings.TrimRight(line, " "))
+		for i, text := range texts {
+			lines[i] += fmt.Sprintf("%-*s", size, text)
 		}
-		data = rest
-		if !all {
-			data = slices.DeleteFunc(data, func(c column) bool { return !c.required })
-		}
-		if !all && len(data) == 0 {
-			return
-		}
-		fmt.Fprintln(out)
+	}
+	for _, line := range lines {
+		fmt.Fprintln(out, strings.TrimRight(line, " "))
 	}
 }
 
@@ -115,16 +146,19 @@ func printHanging(out io.Writer, label, text string) {
 
 // printIndented prints a text, wrapped at lineWidth. The first line begins with line, and the others with indent.
 func printIndented(out io.Writer, line, indent, text string) {
+	fmt.Fprintln(out, strings.Join(wrap(line, indent, text, lineWidth), "\n"))
+}
+
+func wrap(line, indent, text string, width int) (lines []string) {
 	for i, word := range strings.Fields(text) {
 		switch {
 		case i == 0:
 			line += word
-		case utf8.RuneCountInString(line+" "+word) > lineWidth:
-			fmt.Fprintln(out, line)
-			line = indent + word
+		case utf8.RuneCountInString(line+" "+word) > width:
+			lines, line = append(lines, line), indent+word
 		default:
 			line += " " + word
 		}
 	}
-	fmt.Fprintln(out, strings.TrimRight(line, " "))
+	return append(lines, strings.TrimRight(line, " "))
 }

@@ -7,6 +7,9 @@ import "slices"
 // Scenarios lists the main scenarios in order. Each has one figure with the same name.
 var Scenarios = []string{"failover", "election-rounds", "stale-reads"}
 
+// Is reports whether a name belongs to a main scenario.
+func Is(name string) bool { return slices.Contains(Scenarios, name) }
+
 // Compare orders scenario names so that the main scenarios come first. All other names compare equal.
 func Compare(a, b string) int { return rank(a) - rank(b) }
 

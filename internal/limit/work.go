@@ -42,6 +42,9 @@ type Work struct {
 	Parties int            // number of servers and clients
 	End     protocols.Time // earliest time at which the trial can end
 
+	Progress *Progress      // receives the state at each check; can be nil
+	Start    protocols.Time // Progress.Share counts from this time, because little happens before it
+
 	instant mark // first check at the current simulated time
 	pace    mark // check at which the last forecast was made
 }
@@ -57,6 +60,10 @@ type mark struct {
 func (w *Work) Check(now protocols.Time, events uint64) error {
 	if now != w.instant.at {
 		w.instant = mark{now, events}
+	}
+	if p := w.Progress; p != nil {
+		p.Share = min(1, float64(max(0, now-w.Start))/float64(max(1, w.End-w.Start)))
+		p.events, p.instant = events, events-w.instant.events
 	}
 	allowed := InstantEvents + InstantEventsPerParty*uint64(w.Parties) + InstantEventsPerEarlier*w.instant.events
 	if events-w.instant.events > allowed {

@@ -2,77 +2,35 @@ package progress
 
 import (
 	"fmt"
-	"path/filepath"
-	"slices"
 	"time"
 
 	"raftzab/bench/run"
-	"raftzab/internal/scenario"
-	"raftzab/results"
 )
 
-// An estimator predicts the remaining time of a run. It first expects each cell to take as long as in an
-// earlier run. When cells finish, it computes the ratio of their actual time to their expected time. It
+// An estimator predicts the remaining time of a run. It starts with an expected time for each
+// cell. When cells finish, it computes the ratio of their actual time to their expected time. It
 // multiplies the remaining times by this ratio. Simulated and live cells have separate ratios.
 type estimator struct {
 	expected  map[*run.Cell]time.Duration // expected time of each unfinished cell
+	outputs   []time.Duration             // expected time of the summary and the figures, for each unfinished scenario
 	predicted [2]time.Duration            // expected time of the finished cells, by modeIndex
 	actual    [2]time.Duration            // actual time of the finished cells, by modeIndex
-}
-
-// defaultTrialTime is the assumed time of a simulated trial if there is no earlier run.
-const defaultTrialTime = 5 * time.Millisecond
-
-// addScenario adds the cells of a scenario to the estimate. It uses the first folder that holds a run of the
-// scenario.
-func (p *estimator) addScenario(s *scenario.Scenario, shard [2]int, folders []string) {
-	var known []results.CellRun
-	for _, dir := range folders {
-		if d, err := results.Describe(filepath.Join(dir, s.Name)); err == nil && len(d.Run.Cells) > 0 {
-			known = d.Run.Cells
-			break
-		}
-	}
-	shardOptions := run.Options{Shard: shard}
-	for i := range s.Cells {
-		cell := &s.Cells[i]
-		p.expected[cell] = EstimateCell(cell, shardOptions.Trials(cell), known)
-	}
-}
-
-// EstimateCell returns the expected time for the given number of trials of a cell. The argument known holds
-// the cells of an earlier run. If the cell is among them, EstimateCell scales the earlier time. Otherwise it
-// returns a default estimate.
-func EstimateCell(cell *run.Cell, trials int, known []results.CellRun) time.Duration {
-	fallback := time.Duration(trials) * defaultTrialTime
-	if cell.Mode == run.Live {
-		fallback = run.Estimate(cell)
-	}
-	for _, c := range known {
-		if c.Rows > 0 && c.Mode == string(cell.Mode) && c.Case == cell.Case && c.System == cell.System && slices.Equal(c.Swept, cell.Swept) {
-			rows, all := trials*len(cell.Passes()), time.Duration(c.Seconds*float64(time.Second))
-			if cell.Mode == run.Live && !cell.Turns { // each start of the servers adds one uncounted warm-up trial
-				boots := max(1, cell.Boots)
-				boot := min(time.Duration(boots)*run.Boot, all/2)
-				return boot + (all-boot)*time.Duration(rows+boots)/time.Duration(c.Rows+boots)
-			}
-			return all * time.Duration(rows) / time.Duration(c.Rows)
-		}
-	}
-	return fallback
 }
 
 // remainingTime returns the expected time of all unfinished cells. The argument part is the fraction of
 // trials that are done in the running cells.
 func (p *estimator) remainingTime(part float64, running ...*run.Cell) (left time.Duration) {
-	factor := [2]float64{1, 1}
-	for i := range factor {
-		if p.predicted[i] > 0 {
-			factor[i] = float64(p.actual[i]) / float64(p.predicted[i])
-		}
-	}
+	var factor, open [2]float64
 	for cell, d := range p.expected {
-		left += time.Duration(float64(d) * factor[modeIndex(cell)])
+		open[modeIndex(cell)] += float64(d)
+	}
+	for i := range factor {
+		prior := 1 + open[i]/4 // a few cells say little about many others
+		factor[i] = (prior + float64(p.actual[i])) / (prior + float64(p.predicted[i]))
+		left += time.Duration(open[i] * factor[i])
+	}
+	for _, d := range p.outputs {
+		left += d
 	}
 	for _, cell := range running {
 		left -= time.Duration(float64(p.expected[cell]) * part * factor[modeIndex(cell)])

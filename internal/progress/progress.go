@@ -35,24 +35,24 @@ type Display struct {
 	started time.Time
 }
 
-// New returns a Display that writes to w. The Display estimates the time of each scenario from an earlier
-// run. It takes that run from the first of the given folders that has one.
-func New(w io.Writer, scenarios []*scenario.Scenario, shard [2]int, folders ...string) *Display {
-	p := &Display{out: w, isTerminal: isTerminal(w), scenarios: len(scenarios), estimate: estimator{expected: map[*run.Cell]time.Duration{}}}
-	for _, s := range scenarios {
-		p.estimate.addScenario(s, shard, folders)
-	}
-	return p
+// New returns a Display that writes to w.
+func New(w io.Writer) *Display {
+	return &Display{out: w, isTerminal: isTerminal(w), estimate: estimator{expected: map[*run.Cell]time.Duration{}}}
 }
 
-// Skip removes cells from the estimate. The function skipped reports which cells will not run.
-func (p *Display) Skip(skipped func(*run.Cell) bool) {
-	maps.DeleteFunc(p.estimate.expected, func(cell *run.Cell, _ time.Duration) bool { return skipped(cell) })
+// Add adds a scenario, with the expected times of its cells and of its summary and figures.
+func (p *Display) Add(cells map[*run.Cell]time.Duration, output time.Duration) {
+	p.scenarios++
+	maps.Copy(p.estimate.expected, cells)
+	p.estimate.outputs = append(p.estimate.outputs, output)
 }
+
+// Remaining returns the expected time of all unfinished work.
+func (p *Display) Remaining() time.Duration { return p.estimate.remainingTime(0) }
 
 // Expect scales the estimate to a total time, unless that time is 0.
 func (p *Display) Expect(total time.Duration) {
-	sum := p.estimate.remainingTime(0)
+	sum := p.Remaining()
 	if total == 0 || sum == 0 {
 		return
 	}
@@ -64,15 +64,18 @@ func (p *Display) Expect(total time.Duration) {
 // Announce prints the number of scenarios and the expected time, if there are several scenarios.
 func (p *Display) Announce() {
 	if p.scenarios > 1 {
-		fmt.Fprintf(p.out, "%d scenarios, about %s\n", p.scenarios, FormatEstimate(p.estimate.remainingTime(0)))
+		fmt.Fprintf(p.out, "%d scenarios, about %s\n", p.scenarios, FormatEstimate(p.Remaining()))
 	}
 }
 
 // StartScenario begins the next scenario.
 func (p *Display) StartScenario(s *scenario.Scenario) {
+	if p.number > 0 {
+		p.estimate.outputs = p.estimate.outputs[1:]
+	}
 	p.number++
 	if !p.Quiet || p.scenarios == 1 {
-		fmt.Fprintf(p.out, "%s%s: %s, about %s left\n", p.scenarioPrefix(), s.Name, s.Title, FormatEstimate(p.estimate.remainingTime(0)))
+		fmt.Fprintf(p.out, "%s%s: %s, about %s left\n", p.scenarioPrefix(), s.Name, s.Title, FormatEstimate(p.Remaining()))
 	}
 }
 
@@ -143,7 +146,7 @@ func (p *Display) EndCells(sums []*run.Summary) {
 				fmt.Fprintf(p.out, ", %d %s", n, o)
 			}
 		}
-		if left := p.estimate.remainingTime(0); i == len(sums)-1 && !p.isTerminal && left >= time.Second {
+		if left := p.Remaining(); i == len(sums)-1 && !p.isTerminal && left >= time.Second {
 			fmt.Fprintf(p.out, "; about %s left", FormatEstimate(left))
 		}
 		fmt.Fprintln(p.out)

@@ -138,8 +138,7 @@ func (sr *scenarioRun) startCell(index int) (*cellRun, error) {
 		return nil, err
 	}
 	c := &cellRun{cell: cell, index: index, system: system, rows: &analysis.Cell{ID: IDOf(cell)}, finished: &finishedTrials{}}
-	shardOptions := run.Options{Shard: sr.shard}
-	c.total = shardOptions.Trials(cell)
+	c.total = sr.trialsOf(cell)
 	file := results.TrialsName(string(cell.Mode), cell.System)
 	if why := sr.skipReason(cell); why != "" {
 		return nil, sr.skipCell(cell, system, why)
@@ -185,14 +184,11 @@ func (sr *scenarioRun) recordTrial(c *cellRun, i int, result *run.TrialResult) (
 	return err
 }
 
-// skipCell records that the system of a cell cannot run here. It logs each reason once per job.
+// skipCell records that the system of a cell cannot run here.
 func (sr *scenarioRun) skipCell(cell *run.Cell, system *run.System, why string) error {
 	if left := (results.LeftOut{Mode: string(cell.Mode), System: cell.System, Reason: why}); !slices.Contains(sr.runInfo.LeftOut, left) {
 		sr.runInfo.LeftOut = append(sr.runInfo.LeftOut, left)
-		if !slices.Contains(sr.skipped, left) {
-			sr.skipped = append(sr.skipped, left)
-			fmt.Fprintf(sr.Log, "%s is skipped: %s\n", cell.System, why)
-		}
+		sr.logSkipped([]*run.Cell{cell}, sr.skipReason)
 	}
 	return recordCell(&sr.manifest, &sr.runInfo, system, cell, nil, nil)
 }

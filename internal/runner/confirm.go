@@ -66,7 +66,7 @@ func Confirm(ctx context.Context, dirs []string, config Config) (done []*Confirm
 		return nil, fmt.Errorf("cannot create a temporary folder: %w", err)
 	}
 	defer os.RemoveAll(j.Out)
-	j.startProgress(filepath.Dir(all[0].Folder), scenarios)
+	j.startProgress(filepath.Dir(all[0].Folder), scenarios, canRun)
 	j.progress.Announce()
 	for _, c := range all {
 		j.progress.StartScenario(c.s)

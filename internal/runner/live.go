@@ -2,6 +2,7 @@ package runner
 
 import (
 	"errors"
+	"os"
 	"slices"
 	"time"
 
@@ -50,6 +51,10 @@ func prepareLive(scenarios []*scenario.Scenario) (done func() error, err error) 
 	}
 	return done, nil
 }
+
+// isRestarted reports whether this process is the child of prepareLive, and has not reached that call yet. Such a
+// process must not repeat the output of its parent. lan.Reexec sets and removes the variable.
+func isRestarted() bool { return os.Getenv("RAFTZAB_CONTAINED") != "" }
 
 // checkSystems returns an error if --systems names a system that cannot run on this machine.
 func (j *job) checkSystems(scenarios []*scenario.Scenario) error {

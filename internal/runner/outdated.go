@@ -2,7 +2,6 @@ package runner
 
 import (
 	"errors"
-	"fmt"
 	"io/fs"
 	"maps"
 	"path/filepath"
@@ -16,27 +15,6 @@ import (
 )
 
 const noResults = "no results yet"
-
-// canSkip reports whether a scenario does not need to run, and then logs the reason. If the scenario must
-// run, canSkip records the reason in j.reasons.
-func (j *job) canSkip(s *scenario.Scenario) bool {
-	dir, why := j.dirOf(s), "--force"
-	if !j.Force {
-		why = j.outdatedReason(s, dir)
-	}
-	switch {
-	case isEmpty(s):
-		fmt.Fprintf(j.Log, "%s has nothing to run with these flags; use --tier full\n", s.Name)
-	case why == "":
-		fmt.Fprintf(j.Log, "%s: %s already has the results of this scenario, flags and program; use --force to run it again\n", s.Name, dir)
-	case !j.Force && j.hasFullTier(s, dir):
-		fmt.Fprintf(j.Log, "%s: %s has results of the full tier, and --tier quick does not replace them; use --force to replace them\n", s.Name, dir)
-	default:
-		j.reasons[why] = append(j.reasons[why], s.Name)
-		return false
-	}
-	return true
-}
 
 // isEmpty reports whether the flags leave nothing of a scenario.
 func isEmpty(s *scenario.Scenario) bool { return len(s.Cells)+len(s.Skipped()) == 0 }
@@ -117,8 +95,7 @@ func dataIntact(d *results.Data, dir string) bool {
 // complete if its system still cannot run here.
 func (j *job) cellComplete(cell *run.Cell, old *storedResults) bool {
 	if ran := old.cellRuns[keyOf(cell)]; ran != nil {
-		shardOptions := run.Options{Shard: j.shard}
-		return ran.Rows == shardOptions.Trials(cell)*len(cell.Passes())
+		return ran.Rows == j.trialsOf(cell)*len(cell.Passes())
 	}
 	return unavailableReason(cell) != "" &&
 		slices.ContainsFunc(old.Run.LeftOut, func(l results.LeftOut) bool { return l.Mode == string(cell.Mode) && l.System == cell.System })

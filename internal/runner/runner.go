@@ -12,15 +12,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"raftzab/bench/run"
 	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
+	"raftzab/internal/headline"
 	"raftzab/internal/progress"
 	"raftzab/internal/scenario"
 	"raftzab/internal/store"
@@ -48,6 +47,10 @@ type Config struct {
 	Verbose  bool      // log a line when a cell ends
 	Listener Listener  // can be nil
 
+	// AfterMain, if not nil, is called when the main scenarios have run and others follow. It receives the number
+	// and the expected time of the others.
+	AfterMain func(others int, expected time.Duration)
+
 	Expected time.Duration // first estimate of the whole time; 0 derives it from earlier results
 }
 
@@ -63,12 +66,13 @@ type Listener interface {
 
 // A Measurement holds the results of a scenario.
 type Measurement struct {
-	Scenario *scenario.Scenario
-	Several  bool // the call has other scenarios
-	Cells    []Cell
-	Data     *verdict.Data // the same rows as in Cells, for expressions
-	Verdicts []results.Verdict
-	Compared []results.Comparison
+	Scenario    *scenario.Scenario
+	Several     bool // the call has other scenarios
+	Interrupted bool // the run has stopped before its last trial
+	Cells       []Cell
+	Data        *verdict.Data // the same rows as in Cells, for expressions
+	Verdicts    []results.Verdict
+	Compared    []results.Comparison
 
 	// Summaries replaces the rows if the stored data files are not read. Data is nil then.
 	Summaries []results.Summary
@@ -88,7 +92,7 @@ type job struct {
 	flags    []string            // Config.Options as the flags that the manifest records
 	several  bool                // the call has more than one scenario with cells
 	reasons  map[string][]string // names of the scenarios that must run, by the reason for running
-	skipped  []results.LeftOut   // systems that were already logged as skipped
+	skipped  [][2]string         // systems that were already logged as skipped, with the reasons
 	progress *progress.Display
 	written  map[string]string   // results folder of each scenario, by name
 	added    map[string][]string // names of the cells from addKeptCells, by scenario
@@ -120,22 +124,46 @@ func (j *job) run(scenarios []*scenario.Scenario) error {
 		return err
 	}
 	j.several = len(slices.DeleteFunc(slices.Clone(scenarios), isEmpty)) > 1
-	var errs error
-	var outdated []*scenario.Scenario
-	for _, s := range scenarios {
-		j.addKeptCells(s)
-		switch {
-		case !j.canSkip(s):
-			outdated = append(outdated, s)
-		case len(s.Cells) > 0:
-			errs = errors.Join(errs, j.refreshOutputs(s))
-			j.showStored(s)
-		}
-	}
+	outdated, errs := j.useStored(scenarios)
 	if len(outdated) == 0 {
 		return errs
 	}
 	return errors.Join(errs, j.runAll(outdated))
+}
+
+// useStored shows the results of the scenarios that need not run, and returns the other scenarios.
+func (j *job) useStored(scenarios []*scenario.Scenario) (outdated []*scenario.Scenario, err error) {
+	if isRestarted() { // the parent process has shown all this
+		defer func(c Config) { j.Config = c }(j.Config)
+		j.Log, j.Listener = io.Discard, nil
+	}
+	j.logEmpty(scenarios)
+	var current []*scenario.Scenario
+	for _, s := range scenarios {
+		if isEmpty(s) {
+			continue
+		}
+		j.addKeptCells(s)
+		dir, why := j.dirOf(s), "--force"
+		if !j.Force {
+			why = j.outdatedReason(s, dir)
+		}
+		switch {
+		case why == "":
+			current = append(current, s)
+		case !j.Force && j.hasFullTier(s, dir):
+			fmt.Fprintf(j.Log, "%s: %s has results of the full tier, and --tier quick does not replace them; use --force to replace them\n", s.Name, dir)
+		default:
+			j.reasons[why], outdated = append(j.reasons[why], s.Name), append(outdated, s)
+			continue
+		}
+		if len(s.Cells) > 0 {
+			err = errors.Join(err, j.refreshOutputs(s))
+			j.showStored(s)
+		}
+	}
+	j.logCurrent(current)
+	return outdated, err
 }
 
 // runAll locks the folders of all scenarios and then runs the scenarios.
@@ -161,11 +189,12 @@ func (j *job) runAll(scenarios []*scenario.Scenario) (err error) {
 		}
 		folders = append(folders, folder)
 	}
-	j.startProgress(j.Out, scenarios)
-	j.progress.Quiet = !j.Verbose
 	j.announce(scenarios)
 	var errs error
-	for _, s := range scenarios {
+	for i, s := range scenarios {
+		if j.AfterMain != nil && i > 0 && headline.Is(scenarios[i-1].Name) && !headline.Is(s.Name) {
+			j.AfterMain(len(scenarios)-i, j.progress.Remaining())
+		}
 		j.progress.StartScenario(s)
 		err := j.runScenario(s, folders[0])
 		err = cmp.Or(err, folders[0].Close()) // a full disk causes both errors, so report only one
@@ -189,38 +218,4 @@ func (j *job) dirOf(s *scenario.Scenario) string { return filepath.Join(j.Out, s
 // lock locks the results folder of a scenario. It fails if the run would overwrite a file of the user.
 func (j *job) lock(s *scenario.Scenario) (*store.Run, error) {
 	return store.Begin(j.dirOf(s), dataFiles(s), s.Figures(), func(line string) { fmt.Fprintf(j.Log, "%s: %s\n", s.Name, line) })
-}
-
-// announce logs why the scenarios run and how long they will take. It warns if other programs would disturb
-// live trials.
-func (j *job) announce(scenarios []*scenario.Scenario) {
-	kept, live := map[*run.Cell]bool{}, false
-	for _, s := range scenarios {
-		old := readStored(j.dirOf(s))
-		for i := range s.Cells {
-			cell := &s.Cells[i]
-			kept[cell] = j.keepsCell(old, s, cell)
-			live = live || cell.Mode == run.Live && !kept[cell]
-		}
-	}
-	j.progress.Skip(func(cell *run.Cell) bool { return kept[cell] })
-	j.progress.Expect(j.Expected)
-	j.progress.Announce()
-	for _, why := range slices.Sorted(maps.Keys(j.reasons)) {
-		if j.several || why != noResults {
-			fmt.Fprintf(j.Log, "%s: %s\n", why, strings.Join(j.reasons[why], ", "))
-		}
-	}
-	if !live {
-		return
-	}
-	if share, _ := CPUPressure(); share > MaxPressure {
-		fmt.Fprintln(j.Log, "warning: other programs use the cores, which makes live trials slower; stop these programs")
-	}
-}
-
-// startProgress creates the progress display. The display estimates the remaining time from earlier results.
-// It prefers the results in the folder out.
-func (j *job) startProgress(out string, scenarios []*scenario.Scenario) {
-	j.progress = progress.New(j.Log, scenarios, j.shard, out, OwnResults, ReferenceResults)
 }

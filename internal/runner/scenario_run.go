@@ -131,7 +131,8 @@ func (sr *scenarioRun) analyze() []results.Verdict {
 	sr.data.LeftOut = sr.runInfo.LeftOut
 	verdicts := Judge(sr.s.Rules, &sr.data, sr.s.Seed)
 	if sr.Listener != nil {
-		sr.Listener.Measured(&Measurement{Scenario: sr.s, Several: sr.several, Cells: sr.measured, Data: &sr.data, Verdicts: verdicts, Compared: sr.runInfo.Compared})
+		sr.Listener.Measured(&Measurement{Scenario: sr.s, Several: sr.several, Interrupted: sr.manifest.Interrupted,
+			Cells: sr.measured, Data: &sr.data, Verdicts: verdicts, Compared: sr.runInfo.Compared})
 	}
 	sr.data, sr.measured = verdict.Data{}, nil
 	return verdicts

@@ -38,9 +38,9 @@ func NewSplits(ctx context.Context, scenarios []*scenario.Scenario, n int, c Con
 			return nil, err
 		}
 	}
+	j.logEmpty(scenarios)
 	for _, s := range scenarios {
 		if len(s.Cells) == 0 {
-			fmt.Fprintf(j.Log, "%s has nothing to run with these flags; use --tier full\n", s.Name)
 			continue
 		}
 		p := &Split{Scenario: s, Shards: n, job: j, id: j.identity(s)}

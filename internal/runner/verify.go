@@ -133,12 +133,15 @@ func (v *verifier) inspect(dir string) (*verifyTarget, error) {
 		}
 	}
 	inScenario := map[string]bool{}
-	shardOptions := run.Options{Shard: t.shard}
+	took := map[string]time.Duration{}
+	for _, c := range d.Run.Cells {
+		took[cellKey(c.Mode, c.Case, c.System, c.Swept)] = time.Duration(c.Seconds * float64(time.Second))
+	}
 	for i := range t.s.Cells {
 		c := &t.s.Cells[i]
 		inScenario[keyOf(c)] = true
 		if isReproducible(c) {
-			t.cells, t.cost[i] = append(t.cells, i), progress.EstimateCell(c, shardOptions.Trials(c), d.Run.Cells)
+			t.cells, t.cost[i] = append(t.cells, i), took[keyOf(c)]
 		}
 	}
 	for _, c := range m.Cells {
@@ -163,8 +166,7 @@ func (v *verifier) rerun(t *verifyTarget) error {
 		chosen[keyOf(&t.s.Cells[i])] = true
 	}
 	sr.selected = func(cell *run.Cell) bool { return chosen[keyOf(cell)] }
-	v.startProgress(filepath.Dir(t.dir), []*scenario.Scenario{t.s})
-	v.progress.Skip(func(cell *run.Cell) bool { return !sr.selected(cell) })
+	v.startProgress(filepath.Dir(t.dir), []*scenario.Scenario{t.s}, sr.selected)
 	if err := sr.runCells(); err != nil {
 		folder.Abandon()
 		return err

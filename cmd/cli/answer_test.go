@@ -1,0 +1,91 @@
+package cli
+
+import (
+	"bytes"
+	"context"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"raftzab/bench/metric"
+	"raftzab/bench/verdict"
+	"raftzab/internal/exit"
+	"raftzab/plots/figure"
+	"raftzab/plots/report"
+)
+
+func TestAnAnswerCallsAProtocolBetterOnlyIfTheIntervalsAreApart(t *testing.T) {
+	point := func(x, y float64, n int) figure.Point {
+		v := verdict.Value{X: y, N: n}
+		if n > 5 {
+			v.Interval = &metric.Interval{Low: y - 10, High: y + 10}
+		}
+		return figure.Point{X: x, Values: []verdict.Value{v}}
+	}
+	disturbed := point(400, 777, 3)
+	disturbed.Disturbed = 1
+	var out bytes.Buffer
+	printPanel(&out, &figure.Panel{Title: "crash", XAxis: "timeout (ms)", Milliseconds: true, Series: []figure.Series{
+		{System: "raft", Mode: "sim", Points: []figure.Point{point(100, 150, 50), point(200, 250, 50), point(400, 315, 50), point(900, 990, 50)}},
+		{System: "raft", Mode: "live", Points: []figure.Point{point(400, 555, 3)}},
+		{System: "zab", Mode: "sim", Points: []figure.Point{point(100, 300, 90), point(400, 300, 50), point(900, 300, 50)}},
+		{System: "zookeeper", Mode: "live", Points: []figure.Point{disturbed}},
+	}}, "time (ms)")
+	const want = `
+Time (ms): crash
+timeout (ms)  servers    trials  Raft             Zab             ZooKeeper
+100           simulated  50+     150 [140, 160]   300 [290, 310]  -
+400           simulated  50      315 [305, 325]   300 [290, 310]  -
+900           simulated  50      990 [980, 1000]  300 [290, 310]  -
+400           real       3       555              -               777!
+=> In the simulation, Raft is better than Zab at 100 ms; neither is clearly better at 400 ms; Zab is
+   better than Raft at 900 ms.
+`
+	if out.String() != want {
+		t.Errorf("got%swant%s", &out, want)
+	}
+}
+
+// An interrupter is a terminal whose user presses Ctrl-C when the output offers that.
+type interrupter struct {
+	text  strings.Builder
+	press func()
+}
+
+func (w *interrupter) Write(p []byte) (int, error) {
+	if bytes.Contains(p, []byte("Ctrl-C loses nothing")) {
+		w.press()
+	}
+	return w.text.Write(p)
+}
+
+func TestTheFirstRunGivesThreeAnswersAndAReportBeforeTheRest(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, "other.toml", plainScenario)
+	args := strings.Fields("run --report --tier quick --mode sim --systems raft,zab --trials 6 failover election-rounds stale-reads other.toml mixed-chaos zookeeper-lost-writes")
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	terminal := &interrupter{press: cancel}
+	code := execute(ctx, args, terminal, terminal)
+	first := terminal.text.String()
+	want := regexp.MustCompile(`(?s)^these flags select no trial of mixed-chaos, zookeeper-lost-writes\n4 scenarios, about .*` +
+		`leader fails\?\n.*Zab is better than Raft at 1000 ms.*failover\.png\n.*` +
+		`one round\?\n.*\(%\).*election-rounds\.png\n.*` +
+		`how old are they\?\n.* 2 keys.*Zab is better.*stale-reads\.png\n.*` +
+		`report\.html\n\nThe rest takes about `)
+	if code != exit.Interrupted || !want.MatchString(first) || regexp.MustCompile(`warning|_ms|writer at a follower`).MatchString(first) {
+		t.Fatalf("exit %d\n%s", code, first)
+	}
+	if err := os.Remove("results/report.html"); err != nil {
+		t.Fatal(err)
+	}
+	code, out, errs := raftzab(args...)
+	answers, _, listed := strings.Cut(out, "\nother ")
+	if code != exit.OK || !listed || !strings.Contains(first, answers) || !strings.Contains(errs, "already has the results of 3 scenarios") {
+		t.Errorf("the second run: exit %d\n%s%s", code, errs, out)
+	}
+	if page, err := report.Unpacked(read(t, "results/report.html")); err != nil || !bytes.Contains(page, []byte(`id="other"`)) {
+		t.Error("the last report lacks the last scenario")
+	}
+}

@@ -1,0 +1,178 @@
+package cli
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"raftzab/internal/scenario"
+	"raftzab/plots/figure"
+	"raftzab/results"
+)
+
+// A measure is a number that the summary table has for each cell.
+type measure struct {
+	expression string // for a column with texts, its name
+	heading    string // the same in words, with the unit
+	required   bool   // it is printed even if it needs a further table
+	attached   bool   // it stays beside the previous measure
+}
+
+// defaultExpressions lists the default columns of the table, most important first. A table omits a column
+// if no cell has a value for it.
+var defaultExpressions = []string{
+	"median(elect_ms)", "median(outage_ms)", "median(join_ms)", "median(throughput_ops_s)", "mean(stale)", "median(up)",
+	"median(leader_changes)", "median(overlap_ms)", "median(commit_p50_ms)", "median(read_p50_ms)",
+	"share(rounds > 1)", "median(votes)", "median(messages)", "share(best_leader == 1)",
+	"share(split_votes > 0)", "share(refused_rounds > 0)", "median(detect_ms)", "median(vote_ms)", "median(activate_ms)",
+	"quantile(elect_ms, 0.95)", "quantile(outage_ms, 0.95)", "quantile(join_ms, 0.95)",
+	"share(finalize_restarts > 0)", "share(connect_retries > 0)", "share(votes_unheard > 0)", "share(overlap_ms > 0)", "max(overlap_ms)",
+	"mean(reads_failed)", "mean(writes_failed)", "share(stale > 0)", "max(k_max)", "median(t_p99_ms)", "max(t_max_ms)",
+	"median(apply_lag_p50_ms)", "median(apply_lag_p95_ms)", "median(terms)", "max(leader_changes)", "min(up)",
+	"share(settled == 'stable')", "share(settled == 'livelock')", "share(settled == 'deadlock')",
+}
+
+// singleColumnExpr matches expressions such as "votes", "median(votes)" and "24 * mean(terms)". It does not
+// match n(), because the table would then show n twice.
+var singleColumnExpr = regexp.MustCompile(`^\w+$|^(?:[\d.]+ ?\* ?)?\w{3,}\([^()]+\)$`)
+
+// statisticExpr splits an expression into a factor, a statistic, a column, and the rest of the argument.
+var statisticExpr = regexp.MustCompile(`^(?:([\d.]+) ?\* ?)?(\w+)\( *([\w.]+)([^()]*)\)$`)
+
+// measuresOf returns the measures of a scenario's table. The columns that the scenario requests come first. The
+// numbers of its figures follow, and then the defaults.
+func measuresOf(s *scenario.Scenario) (all []measure) {
+	drawn := figureMeasures(s)
+	candidates := append(requestedMeasures(s, drawn), drawn...)
+	for _, text := range defaultExpressions {
+		candidates = append(candidates, measure{expression: text, heading: headingOf(text)})
+	}
+	downtimeOf := map[string]string{"mean(up)": "mean(down_ms)", "median(up)": "median(down_ms)", "min(up)": "max(down_ms)", "max(up)": "min(down_ms)"}
+	for _, m := range candidates {
+		if slices.ContainsFunc(all, m.is) {
+			continue
+		}
+		all = append(all, m)
+		if text := downtimeOf[m.expression]; text != "" {
+			if down := (measure{text, headingOf(text), m.required, true}); !slices.ContainsFunc(all, down.is) {
+				all = append(all, down)
+			}
+		}
+	}
+	return all
+}
+
+func (m measure) is(other measure) bool { return m.expression == other.expression }
+
+// requestedMeasures returns a measure for each name in the key columns. It prefers a measure that is drawn.
+func requestedMeasures(s *scenario.Scenario, drawn []measure) (all []measure) {
+	var names []string
+	for i := range s.Cells {
+		for _, name := range s.Cells[i].Settings.Columns {
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	for _, name := range names {
+		text := name
+		switch c := results.ColumnOf(name); {
+		case c.Unit == "ms":
+			text = "median(" + name + ")"
+		case c.Numeric: // the median of a count hides rare events
+			text = "mean(" + name + ")"
+		}
+		m := measure{expression: text, heading: headingOf(text)}
+		if i := slices.IndexFunc(drawn, func(m measure) bool { return strings.HasSuffix(m.expression, "("+name+")") }); i >= 0 {
+			m = drawn[i]
+		}
+		m.required = true
+		all = append(all, m)
+	}
+	return all
+}
+
+// figureMeasures returns the measures that the figures of a scenario show.
+func figureMeasures(s *scenario.Scenario) (all []measure) {
+	for _, f := range s.Figures() {
+		texts := f.Measures
+		if f.Y != "" {
+			texts = []string{f.Y}
+		}
+		for i, text := range texts {
+			if !singleColumnExpr.MatchString(text) {
+				continue
+			}
+			if mean := "mean(" + text + ")"; slices.Contains(defaultExpressions, mean) { // the median hides rare events
+				text = mean
+			} else if !strings.Contains(text, "(") {
+				text = "median(" + text + ")"
+			}
+			m := measure{expression: text, heading: headingOf(text), required: f.Mark != figure.Phases}
+			// Only the label of an axis is clear without the figure's title, and only if it is about all cells.
+			if f.Y != "" && f.Where == "" && i < len(f.Labels) {
+				m.heading = labelledHeading(text, f.Labels[i])
+			}
+			all = append(all, m)
+		}
+	}
+	return all
+}
+
+// statisticWords holds the words that stand before the label of a column.
+var statisticWords = map[string]string{"min": "least", "max": "greatest", "sum": "total", "share": "share of trials with"}
+
+// shareHeadings holds the headings of the shares that read badly if they are translated word by word.
+var shareHeadings = map[string]string{
+	"share(rounds > 1)":       "share with more than one round",
+	"share(best_leader == 1)": "share won by the best server",
+	"share(best_leader == 0)": "share not won by the best server",
+	"share(overlap_ms > 0)":   "share of trials with two leaders",
+	"share(stale > 0)":        "share of trials with a stale read",
+}
+
+var (
+	wordPattern   = regexp.MustCompile(`\w+`)
+	operatorWords = strings.NewReplacer("==", "=", "!=", "other than", "&&", "and", "||", "or", "'", "", `"`, "")
+)
+
+// headingOf translates an expression into words. For example, "max(t_max_ms)" becomes "greatest age of the stalest
+// read (ms)".
+func headingOf(expression string) string {
+	m := statisticExpr.FindStringSubmatch(expression)
+	if m == nil {
+		return wordPattern.ReplaceAllStringFunc(expression, labelOf)
+	}
+	factor, statistic, subject, rest := m[1], m[2], strings.ReplaceAll(m[3], ".", ": "), m[4]
+	if p, err := strconv.ParseFloat(strings.Trim(rest, ", "), 64); err == nil && statistic == "quantile" {
+		statistic, rest = "p"+formatNumber(100*p)+" of", ""
+	}
+	if rest != " > 0" {
+		subject += rest
+	}
+	heading := cmp.Or(statisticWords[statistic], statistic) + " " + operatorWords.Replace(wordPattern.ReplaceAllStringFunc(subject, labelOf))
+	if factor != "" {
+		heading = factor + " × " + heading
+	}
+	return cmp.Or(shareHeadings[expression], heading)
+}
+
+// labelledHeading returns the heading of an expression that has a label in a figure.
+func labelledHeading(expression, label string) string {
+	m := statisticExpr.FindStringSubmatch(expression)
+	if m != nil && (m[2] == "median" || m[2] == "mean") && !strings.Contains(label, m[2]) {
+		return m[2] + " " + label
+	}
+	return label
+}
+
+// labelOf returns the label of a column with its unit. It returns other words unchanged.
+func labelOf(name string) string {
+	c := results.ColumnOf(name)
+	if c.Unit == "ms" && !strings.HasSuffix(c.Label, "(ms)") { // the phases of an election, whose labels are verbs
+		return "time to " + c.Label + " (ms)"
+	}
+	return cmp.Or(c.Label, name)
+}

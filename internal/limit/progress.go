@@ -1,0 +1,44 @@
+package limit
+
+import "context"
+
+// A Progress records how far the trials of one worker have come. It allows a forecast from a trial that was
+// stopped early. Read it only after the worker has stopped.
+type Progress struct {
+	Begun int     // number of passes that have begun; a trial has one or two passes
+	Share float64 // finished part of the last pass, from 0 to 1
+
+	events  uint64  // events of the last pass
+	instant uint64  // those of these events that happened at the current simulated time
+	heap    float64 // bytes in use before the first pass
+}
+
+type progressKey struct{}
+
+// WithProgress returns a context whose trials record their progress.
+func WithProgress(parent context.Context) (context.Context, *Progress) {
+	p := &Progress{heap: readHeap().used}
+	return context.WithValue(parent, progressKey{}, p), p
+}
+
+// BeginPass counts a new pass in the Progress of a context, and returns that Progress. It returns nil if the
+// context has no Progress.
+func BeginPass(ctx context.Context) *Progress {
+	p, _ := ctx.Value(progressKey{}).(*Progress)
+	if p != nil {
+		*p = Progress{Begun: p.Begun + 1, heap: p.heap}
+	}
+	return p
+}
+
+// NearsWorkLimit reports whether the last pass would reach a limit on events at its pace so far.
+func (p *Progress) NearsWorkLimit() bool {
+	return p.instant > InstantEvents/100 || p.Share > 0 && float64(p.events)/p.Share > TrialEvents
+}
+
+// NearsMemoryLimit reports whether the first pass is unfinished, and would fill half of the free memory at its
+// pace so far.
+func (p *Progress) NearsMemoryLimit() bool {
+	h := readHeap()
+	return p.Begun == 1 && p.Share > 0 && (h.used-p.heap)/p.Share > readRoom().total(h.free)/2
+}

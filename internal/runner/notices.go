@@ -1,0 +1,108 @@
+package runner
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"raftzab/bench/run"
+	"raftzab/internal/scenario"
+)
+
+// This file has what a run says before its first trial. Each fact gets one line, however many scenarios it
+// concerns.
+
+// LogWarnings writes the warnings about the user's scenarios and flags.
+func LogWarnings(log io.Writer, scenarios []*scenario.Scenario, o scenario.Options) {
+	if isRestarted() {
+		return
+	}
+	for _, s := range scenarios {
+		for _, w := range scenario.UserWarnings(s, o) {
+			fmt.Fprintf(log, "warning: %v\n", w)
+		}
+	}
+}
+
+// logEmpty names the scenarios of which the flags leave nothing.
+func (j *job) logEmpty(scenarios []*scenario.Scenario) {
+	var names []string
+	for _, s := range scenarios {
+		if isEmpty(s) {
+			names = append(names, s.Name)
+		}
+	}
+	switch o := j.Options; {
+	case names == nil:
+	case o.Mode == "" && o.Case == "" && o.Systems == nil:
+		fmt.Fprintf(j.Log, "only --tier full runs %s\n", strings.Join(names, ", "))
+	default:
+		fmt.Fprintf(j.Log, "these flags select no trial of %s\n", strings.Join(names, ", "))
+	}
+}
+
+// logCurrent says that the given scenarios do not run, because their results are current.
+func (j *job) logCurrent(current []*scenario.Scenario) {
+	switch len(current) {
+	case 0:
+	case 1:
+		s := current[0]
+		fmt.Fprintf(j.Log, "%s: %s already has the results of this scenario, flags and program; use --force to run it again\n", s.Name, j.dirOf(s))
+	default:
+		fmt.Fprintf(j.Log, "%s already has the results of %d scenarios, from these flags and this program; use --force to run them again\n", j.Out, len(current))
+	}
+}
+
+// announce starts the progress display. It logs why the scenarios run, how long they take, and what the machine
+// lacks.
+func (j *job) announce(scenarios []*scenario.Scenario) {
+	runs, live := map[*run.Cell]bool{}, false
+	var missing []*run.Cell
+	for _, s := range scenarios {
+		old := readStored(j.dirOf(s))
+		for i := range s.Cells {
+			switch cell := &s.Cells[i]; {
+			case j.keepsCell(old, s, cell):
+			case canRun(cell):
+				runs[cell], live = true, live || cell.Mode == run.Live
+			default:
+				missing = append(missing, cell)
+			}
+		}
+	}
+	j.logSkipped(missing, unavailableReason)
+	if live {
+		if share, _ := CPUPressure(); share > MaxPressure {
+			fmt.Fprintln(j.Log, "warning: other programs use the cores, which makes live trials slower; stop these programs")
+		}
+	}
+	j.startProgress(j.Out, scenarios, func(cell *run.Cell) bool { return runs[cell] })
+	j.progress.Quiet = !j.Verbose
+	j.progress.Expect(j.Expected)
+	j.progress.Announce()
+	for _, why := range slices.Sorted(maps.Keys(j.reasons)) {
+		if why != noResults {
+			fmt.Fprintf(j.Log, "%s: %s\n", why, strings.Join(j.reasons[why], ", "))
+		}
+	}
+}
+
+// logSkipped names the systems of cells that cannot run here. It logs each reason once per job.
+func (j *job) logSkipped(cells []*run.Cell, reason func(*run.Cell) string) {
+	systems := map[string][]string{} // by reason
+	for _, cell := range cells {
+		if left := [2]string{cell.System, reason(cell)}; !slices.Contains(j.skipped, left) {
+			j.skipped = append(j.skipped, left)
+			systems[left[1]] = append(systems[left[1]], cell.System)
+		}
+	}
+	for _, why := range slices.Sorted(maps.Keys(systems)) {
+		subject := systems[why][0]
+		if len(systems[why]) > 1 {
+			subject = "each live trial of " + strings.Join(systems[why], ", ")
+		}
+		fmt.Fprintf(j.Log, "%s is skipped: %s\n", subject, why)
+	}
+}

@@ -1,0 +1,32 @@
+package scenario
+
+import (
+	"bytes"
+	"io/fs"
+	"slices"
+
+	"raftzab"
+)
+
+// IsBuiltIn reports whether a scenario has the name and the text of a built-in one. So it is also true for an
+// unchanged file in a clone.
+func IsBuiltIn(s *Scenario) bool {
+	text, err := fs.ReadFile(raftzab.Scenarios, s.Name+".toml")
+	return err == nil && bytes.Equal(text, s.Text)
+}
+
+// UserWarnings returns the warnings that the user has caused. For a built-in scenario, these are the warnings
+// that --set adds. The argument o holds the options with which the scenario was loaded.
+func UserWarnings(s *Scenario, o Options) Problems {
+	if !IsBuiltIn(s) || len(s.warnings) == 0 {
+		return s.warnings
+	}
+	if len(o.Set) == 0 {
+		return nil
+	}
+	plain, err := Load([]string{s.Path}, Options{})
+	if err != nil {
+		return s.warnings
+	}
+	return slices.DeleteFunc(slices.Clone(s.warnings), func(p Problem) bool { return slices.Contains(plain[0].warnings, p) })
+}
