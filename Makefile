@@ -12,9 +12,10 @@ OUT     ?= results
 .DEFAULT_GOAL := help
 
 help: ## list the targets
-	@grep -hE '^[a-z]+:.*## ' $(MAKEFILE_LIST) | sort | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
+	@grep -hE '^[a-z-]+:.*## ' $(MAKEFILE_LIST) | sort | awk -F ':.*## ' '{printf "  make %-12s %s\n", $$1, $$2}'
 
 $(BIN): FORCE
+	@[ -e $@ ] || echo 'building $@; the first build takes a few minutes'
 	@packaging/build.sh $@
 
 # Where users expect a program: root installs for all, others install where go install does.
@@ -39,8 +40,7 @@ servers: ## build the etcd, Consul and Dragonboat servers into bin, for live run
 FIRST := $(patsubst %,experiments/%.toml,failover election-rounds stale-reads) # the three main questions
 
 experiments: setup $(BIN) ## run all scenarios into results/: TIER=quick, 16 minutes, or TIER=full, hours
-	@$(BIN) run --tier $(TIER) --out '$(OUT)' $(FIRST) $(filter-out $(FIRST),$(wildcard experiments/*.toml)); code=$$?; \
-	if [ $$code -le 1 ]; then $(BIN) report '$(OUT)' || exit; fi; \
+	@$(BIN) run --tier $(TIER) --out '$(OUT)' --report $(FIRST) $(filter-out $(FIRST),$(wildcard experiments/*.toml)); code=$$?; \
 	if [ $$code = 1 ]; then echo 'All scenarios have run, and the report is written. Some trials violated safety, see above.'; fi; exit $$code
 
 # report.html is committed only for a release, so this restores the committed one.
@@ -62,29 +62,36 @@ zookeeper: $(BIN) ## for maintainers: measure the ZooKeeper in ZOOKEEPER_HOME, i
 agreement: ## for maintainers: the simulator against real servers, in drawn scenarios; missing live trials take 30 minutes
 	@$(GO) run ./internal/agreement
 
+# Tests, the programs that they build, and the linters have the same build settings, so they share the build cache.
+# Many tests wait for real servers, so one more package runs than there are cores. make lint runs go vet.
+SHARED := CGO_ENABLED=0 GOGC=400 GOFLAGS='$(GOFLAGS) -trimpath'
+TEST    = $(SHARED) $(GO) test -vet=off -timeout 25m -p $$(($$(getconf _NPROCESSORS_ONLN) + 1)) $(TESTFLAGS)
+
 # Most tests of these packages need real processes or a browser.
-SLOW := bench/live(/host|/lan)?|bench/baseline/(zookeeper.*|hashicorpnode)|bench/load/compare|plots/(lab|spacetime)
+LIVE := bench/live(/host|/lan)?|bench/baseline/(zookeeper.*|hashicorpnode)|bench/load/compare|plots/(lab|spacetime)
 
-quick: ## the tests for each change: no live systems, browsers or long simulations; 90 s
-	@GOGC=400 $(TEST) -short ./cmd/cli $$($(GO) list ./... | grep -vE '^raftzab/($(SLOW))$$')
+quick: ## the tests for each change: no live systems, browsers or long simulations
+	@$(TEST) -short -skip "$(SKIPPED)" ./cmd/cli $$($(GO) list ./... | grep -vE '^raftzab/($(LIVE)|$(CLAIMS))$$')
 
-# Many tests wait for real servers, so the parts run side by side. The tests of cmd/cli change the working folder,
-# so only separate processes can run them in parallel. The programs that tests build have the same build settings,
-# and share the build cache. make lint runs go vet.
-TEST := CGO_ENABLED=0 GOFLAGS='$(GOFLAGS) -trimpath' $(GO) test -vet=off -timeout 25m
-HALF := '^Test[A-M]'
+SLOW_PACKAGES = $$(awk '/^[a-z]/ {print "./" $$1}' internal/tests/slow.txt)
+SLOW_TESTS    = ^($$(awk '/^[a-z]/ {print $$2}' internal/tests/slow.txt | paste -sd '|' -))$$
+SKIPPED       = ^TestReleased|$(SLOW_TESTS)
 
-test: setup ## run all tests
-	@$(MAKE) --no-print-directory -k -j3 test-commands-1 test-commands-2 test-packages
+# These tests repeat experiments. make test checks the fingerprints of the experiments instead.
+CLAIMS := internal/tests/claims
 
-test-commands-1:
-	@$(TEST) ./cmd/cli -run $(HALF)
+# The slowest packages come first, because one of them would otherwise run alone at the end.
+test: setup ## test each part, with real servers and a browser
+	@$(TEST) -skip "$(SKIPPED)" ./cmd/cli ./bench/run $$($(GO) list ./... | grep -v '/$(CLAIMS)$$')
 
-test-commands-2:
-	@$(TEST) ./cmd/cli -skip $(HALF)
+test-all: test ## make test, make compat, and the tests that are slow by nature
+	@$(MAKE) --no-print-directory -k -j2 test-slow test-claims compat
 
-test-packages: # the slowest come first, because one of them would otherwise run alone at the end
-	@$(TEST) ./bench/run ./plots/lab ./internal/tests/... $$($(GO) list ./... | grep -v '^raftzab/cmd/cli$$')
+test-slow:
+	@$(TEST) -run "$(SLOW_TESTS)" $(SLOW_PACKAGES)
+
+test-claims:
+	@$(TEST) ./$(CLAIMS)
 
 data: $(BIN) ## make the large simulated files again that git does not keep of the reference results, 13 minutes
 	@$(BIN) data
@@ -145,8 +152,8 @@ fuzz: ## every fuzz target for FUZZTIME=20s
 		$(GO) test "$$(dirname "$$file")" -run '^$$' -fuzz "^$${name#func }$$" -fuzztime $(FUZZTIME) || exit 1; done
 
 compat: ## whatever worked with a release works: commands, scenarios, results, exported names, addresses of the lab
-	@$(TEST) ./cmd/cli -run Released -api -count 1
-	@$(TEST) ./plots/lab -run Released -count 1
+	@$(TEST) ./cmd/cli -run '^TestReleased' -api -count 1
+	@$(TEST) ./plots/lab -run '^TestReleased' -count 1
 
 PYTHON_TOOLS := ruff==0.16.9 mypy==2.3.0
 PYTHON_BIN   := bin/.python/bin
@@ -161,15 +168,19 @@ lint-python: $(PYTHON_BIN)/mypy
 	@$(PYTHON_BIN)/ruff format -q --no-cache --line-length 120 --diff examples/*/*.py
 	@$(PYTHON_BIN)/mypy --strict --no-error-summary --cache-dir=/dev/null examples/*/*.py
 
+# go vet compiles all imported packages. Code that no test runs needs no optimization.
+VET_ONLY := $(SHARED) $(GO) vet -gcflags='all=-N -l -dwarf=false'
+
 lint: lint-python ## gofmt, vet for Linux, macOS and Windows, staticcheck; ruff and mypy
 	@test -z "$$(gofmt -l .)" || { gofmt -l .; echo 'run: gofmt -w .'; exit 1; }
-	@for os in linux darwin windows; do GOOS=$$os $(GO) vet ./... || exit 1; done
-	@$(GO) tool staticcheck ./...
-	@for s in etcd dragonboat; do (cd bench/baseline/$${s}server && $(GO) vet ./...) || exit 1; done
-	@cd examples/priorities && $(GO) vet . && $$($(GO) -C ../.. tool -n staticcheck) .
+	@$(SHARED) GOOS=linux $(GO) vet ./...
+	@for os in darwin windows; do GOOS=$$os $(VET_ONLY) ./... || exit 1; done
+	@$(SHARED) $(GO) tool staticcheck ./...
+	@for s in etcd dragonboat; do (cd bench/baseline/$${s}server && $(VET_ONLY) ./...) || exit 1; done
+	@cd examples/priorities && export $(SHARED) && $(GO) vet . && $$($(GO) -C ../.. tool -n staticcheck) .
 	@cd bench/baseline/consulserver && $(GO) list -deps . >/dev/null # to build it takes minutes
 
-ci: lint test compat ## what .ci/run calls
+ci: lint test-all ## what .ci/run calls
 	@$(MAKE) --no-print-directory smoke
 
 # smoke runs the experiments with a few trials, as a newcomer would, elsewhere.
@@ -193,4 +204,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-commands-1 test-commands-2 test-packages lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE
+.PHONY: test-all test-slow test-claims lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE

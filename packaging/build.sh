@@ -6,7 +6,7 @@
 # the same with and without a C compiler, and runs on every distribution of Linux.
 set -e
 cd "$(dirname "$0")/.."
-export CGO_ENABLED=0
+export CGO_ENABLED=0 GOGC=400 # the compiler is faster with fewer collections
 go=${GO:-go}
 flags="-trimpath -buildvcs=false -pgo=${PGO:-packaging/simulator.pgo}" # make profile writes this file; PGO=off builds faster
 
@@ -17,7 +17,7 @@ gzip -9 -n -c $lab/.lab.wasm >$lab/lab.wasm.gz
 cp "$($go env GOROOT)/lib/wasm/wasm_exec.js" $lab
 rm $lab/.lab.wasm
 
-code=$(GOOS= GOARCH= $go run ./internal/sourcesum)
+code=$(GOOS= GOARCH= $go run -trimpath ./internal/sourcesum)
 stamp="-X raftzab/internal/stamp.sourceSum=$code"
 if commit=$(git rev-parse --verify --quiet HEAD && git cat-file -e HEAD:./cmd/raftzab/main.go) 2>/dev/null; then
 	changed=$(git status --porcelain --untracked-files=no -- :/ ':(top,exclude)results/reference') # runs write there

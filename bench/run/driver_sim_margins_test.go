@@ -27,6 +27,7 @@ func faultyLoad(system string, kind fault.Kind, length, down Duration) *Cell {
 
 // The usual margins suffice. Narrow ones make the trial run again. Neither changes any row.
 func TestMarginsDoNotChangeResults(t *testing.T) {
+	t.Parallel()
 	for _, system := range []string{"raft", "zab"} {
 		for _, kind := range []fault.Kind{fault.Crash, fault.Pause, fault.Isolate} {
 			cell := faultyLoad(system, kind, 6000*ms, 4500*ms)
@@ -45,6 +46,8 @@ func TestMarginsDoNotChangeResults(t *testing.T) {
 			if got, repeated := run(cell.Settings.checkMargins()); got != want || repeated {
 				t.Errorf("%s, %v, usual margins, repeated %t:\n%s\nwant\n%s", system, kind, repeated, got, want)
 			}
+			cell.Settings.Workload.Rate /= 10 // narrow margins need many repetitions, and few operations exceed them
+			want, _ = run(check.Margins{})
 			if got, repeated := run(check.Margins{Behind: 8, Ahead: 8, Requests: 1}); got != want || !repeated {
 				t.Errorf("%s, %v, narrow margins, repeated %t:\n%s\nwant\n%s", system, kind, repeated, got, want)
 			}

@@ -26,6 +26,7 @@ func TestChaosInjectsAndRepairsFaults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
+	t.Parallel()
 	for _, system := range []string{"raft", "zab", "etcd", "hashicorp"} {
 		s, err := Lookup(system)
 		if err != nil {

@@ -119,6 +119,7 @@ func TestAFlappingFollowerDeposesARaftLeaderWithoutPreVote(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
+	t.Parallel()
 	follower := fault.Target{Who: fault.Follower}
 	for _, c := range []struct {
 		system      string

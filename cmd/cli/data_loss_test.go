@@ -64,6 +64,7 @@ var lookalikeNames = []string{"trials-all.csv", "trials-sim-mine.csv", "reads-20
 	"figures/README.png", "figures/outage.txt", "figures/outage.svg", "earlier/notes.txt", "unfinished/draft.txt"}
 
 func TestFilesOfTheUserInAResultsFolderStay(t *testing.T) {
+	withoutLaTeX(t)
 	for name, prepare := range map[string]func(){"with a list": func() {}, "of version 1.0": func() { os.Remove(filepath.Join(plainDir, ".raftzab-files")) }} {
 		t.Run(name, func(t *testing.T) {
 			writeSmallFile(t, plainScenario)
@@ -87,6 +88,7 @@ func TestFilesOfTheUserInAResultsFolderStay(t *testing.T) {
 var movedTo = regexp.MustCompile(`moved to (\S+?);?\s`)
 
 func TestFinishedResultsSurviveAnotherRun(t *testing.T) {
+	withoutLaTeX(t)
 	writeSmallFile(t, plainScenario)
 	mustRun(t, "run", "small.toml", "--out", "one", "--shard", "1/2", "--seed", "5")
 	mustRun(t, "run", "small.toml", "--out", "two", "--shard", "2/2", "--seed", "5")

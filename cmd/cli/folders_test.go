@@ -44,6 +44,7 @@ func TestWithoutOwnResultsCommandsReadTheReferenceAndLeaveItAlone(t *testing.T) 
 }
 
 func TestWithOwnResultsCommandsDoNotReadTheReference(t *testing.T) {
+	withoutLaTeX(t)
 	writeSmallFile(t, claimsScenario)
 	mustRun(t, "run", "small.toml", "--out", runner.ReferenceResults)
 	writeFile(t, "mine.toml", strings.Replace(claimsScenario, "trials = 3", "trials = 4", 1))
@@ -106,7 +107,7 @@ func TestTheQuickTierDoesNotReplaceTheFullOne(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
-	writeSmallFile(t, strings.Replace(smallScenario, "trials = 3", "trials = 40\nquick = 2", 1))
+	writeSmallFile(t, strings.Replace(smallScenario+tableOnly, "trials = 3", "trials = 40\nquick = 2", 1))
 	full, quick := []string{"run", "small.toml"}, []string{"run", "small.toml", "--tier", "quick"}
 	dir := filepath.Join(runner.OwnResults, "small")
 	kept := func(what string) {

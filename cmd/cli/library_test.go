@@ -12,6 +12,7 @@ func TestLibraryExamplePrintsTheDocumentedOutput(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a program")
 	}
+	t.Parallel()
 	page := read(t, filepath.Join(root(t), "docs", "library.md"))
 	parts := programAndOutput.FindSubmatch(page)
 	if parts == nil {

@@ -17,6 +17,7 @@ func TestTheSameSeedGivesTheSameBytesInEveryProcess(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
+	t.Parallel()
 	const trials = 30
 	var first map[string][32]byte
 	for _, c := range []struct{ processors, jobs int }{{1, 1}, {1, 2}, {2, 1}, {2, 2}} {

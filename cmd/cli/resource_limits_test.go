@@ -15,6 +15,7 @@ func TestAFullDiskStopsTheRunWithOneMessageAndKeepsFinishedTrials(t *testing.T) 
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
+	t.Parallel()
 	out, run := t.TempDir(), newProcess(t, "run", filepath.Join(root(t), "experiments", "election-latency.toml"), "--mode", "sim", "--case", "crash", "--systems", "raft", "--trials", "5000")
 	run.Args = append(run.Args, "--out", out)
 	full := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -f 400; exec "$@"`, "sh"}, run.Args...)...) // no file may grow over 200 kB
@@ -51,6 +52,7 @@ func TestScenariosPastALimitGetAMessageWithTheirKeys(t *testing.T) {
 	if testing.Short() {
 		t.Skip("fills hundreds of megabytes")
 	}
+	t.Parallel()
 	file := filepath.Join(t.TempDir(), "big.toml")
 	writeFile(t, file, "title = 't'\nquestion = 'q?'\nseed = 1\nobserve = '50s'\n[[run]]\nmode = 'sim'\nsystems = ['raft']\ntrials = 1\n[cluster]\nvoters = 3\n[workload]\nclients = 1\n")
 	for _, c := range []struct {

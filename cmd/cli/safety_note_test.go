@@ -4,13 +4,11 @@ import (
 	"errors"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 
 	"raftzab/bench/live/lan"
 	"raftzab/bench/run"
-	"raftzab/bench/swarm"
 	"raftzab/internal/analysis"
 	"raftzab/internal/exit"
 	"raftzab/internal/runner"
@@ -74,18 +72,8 @@ func TestALiveRunCatchesAPlantedBug(t *testing.T) {
 		t.Skip(err)
 	}
 	t.Parallel()
-	dir, bugs := t.TempDir(), swarm.Bugs()
-	bug := bugs[slices.IndexFunc(bugs, func(b swarm.Bug) bool { return b.Name == "raft-reads-unconfirmed" })]
-	overlay, err := bug.Overlay(dir, root(t))
-	if err != nil {
-		t.Fatal(err)
-	}
-	program, file := filepath.Join(dir, "raftzab"), filepath.Join(dir, "isolated.toml")
-	build := exec.Command("go", "build", "-overlay", overlay, "-o", program, "./cmd/raftzab")
-	build.Dir = root(t)
-	if text, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, text)
-	}
+	dir := t.TempDir()
+	program, file := buildWithBug(t), filepath.Join(dir, "isolated.toml")
 	writeFile(t, file, isolatedLeader)
 	for _, flag := range []string{"--force", "--keep-live"} {
 		text, err := exec.Command(program, "run", file, "--out", dir, flag).CombinedOutput()

@@ -57,26 +57,29 @@ func TestReplayOfAnInvalidStoryReportsThePositionAndExits2(t *testing.T) {
 	}
 }
 
+// buildWithBug builds raftzab with a leader that answers ReadIndex without a quorum. All tests use this bug, so
+// the build cache compiles the program only once.
+func buildWithBug(t *testing.T) (program string) {
+	t.Helper()
+	dir, bugs := t.TempDir(), swarm.Bugs()
+	bug := bugs[slices.IndexFunc(bugs, func(b swarm.Bug) bool { return b.Name == "raft-reads-unconfirmed" })]
+	overlay, err := bug.Overlay(dir, root(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	program = filepath.Join(dir, "raftzab")
+	mustExec(t, root(t), "go", "build", "-overlay", overlay, "-ldflags=-s -w", "-o", program, "./cmd/raftzab")
+	return program
+}
+
 // The test builds the program with a known bug. The swarm must find the bug, shrink the run and write the run
 // to a file. The file reproduces the violation only in the program with the bug.
 func TestSwarmWritesAShrunkStoryOfAViolation(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds the program again")
 	}
-	bugs := swarm.Bugs()
-	bug := &bugs[slices.IndexFunc(bugs, func(b swarm.Bug) bool { return b.Name == "raft-votes-twice" })]
-	dir := t.TempDir()
-	overlay, err := bug.Overlay(dir, root(t))
-	if err != nil {
-		t.Fatal(err)
-	}
-	program := filepath.Join(dir, "program")
-	build := exec.CommandContext(t.Context(), "go", "build", "-overlay", overlay, "-o", program, "./cmd/raftzab")
-	build.Dir = root(t)
-	if said, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, said)
-	}
-	t.Chdir(dir)
+	program := buildWithBug(t)
+	t.Chdir(t.TempDir())
 	said, err := exec.CommandContext(t.Context(), program, "swarm", "--system", "raft", "-n", "100").CombinedOutput()
 	m := regexp.MustCompile(`(?m)^shrunk from (\d+) faults, (\d+) nodes, .* to (\d+) faults, (\d+) nodes, .*\nto replay the small run: raftzab replay (swarm-raft-\d+\.toml)$`).FindStringSubmatch(string(said))
 	if err == nil || m == nil {

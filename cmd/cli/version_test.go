@@ -50,7 +50,7 @@ func mustExec(t *testing.T, dir, name string, args ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "PGO=off", "GOFLAGS=-trimpath -buildvcs=auto", "GOBIN="+filepath.Join(dir, "gobin"))
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "PGO=off", "LDFLAGS=-s -w", "GOFLAGS=-trimpath -buildvcs=auto", "GOBIN="+filepath.Join(dir, "gobin"))
 	var errs strings.Builder
 	cmd.Stderr = &errs
 	out, err := cmd.Output()
@@ -73,6 +73,7 @@ func TestBuildsRecordTheirCommitAndOnlyCodeChangesOutdateResults(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a program")
 	}
+	t.Parallel()
 	dir, elsewhere := newCheckout(t), t.TempDir()
 	installed := filepath.Join(dir, "prefix", "bin", "raftzab")
 	ran := func() (again bool, d *results.Data) {

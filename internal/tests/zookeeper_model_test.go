@@ -16,23 +16,61 @@ import (
 	"raftzab/bench/random"
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
+	"raftzab/internal/owned"
 	"raftzab/results"
 )
 
-const modelPage = "docs/reference/zookeeper-model.md"
+const (
+	modelPage = "docs/reference/zookeeper-model.md"
+	modelSum  = "internal/tests/zookeeper_model.sum" // the fingerprint with which the whole test last passed
+)
 
 // TestZooKeeperModel simulates each stored live cell of ZooKeeper that has a single fault, and compares the
-// means. It generates the last two sections of modelPage.
+// means. It generates the last two sections of modelPage. All trials run only if the fingerprint has changed;
+// make golden then stores the new one.
 func TestZooKeeperModel(t *testing.T) {
 	if testing.Short() {
 		t.Skip("simulates about 60 cells")
 	}
 	t.Chdir(root)
+	if stored, _ := os.ReadFile(modelSum); string(stored) == modelFingerprint(t) && !*update {
+		return
+	}
+	fitted, tested := compareModel(t, 200)
+	if tested.met < len(tested.rows)*9/10 {
+		t.Errorf("only %d of %d cells that were not fitted meet the goal", tested.met, len(tested.rows))
+	}
+	const heading = "## Cells that were not fitted\n\n"
+	text := string(read(t, modelPage))
+	intro, _, _ := strings.Cut(text, heading)
+	switch updated := intro + heading + tested.String() + "\n## Fitted cells\n\n" + fitted.String(); {
+	case updated == text:
+	case *update:
+		if err := os.WriteFile(modelPage, []byte(updated), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	default:
+		reportDifferences(t, modelPage, text, updated)
+	}
+	if *update && !t.Failed() {
+		if err := os.WriteFile(modelSum, []byte(modelFingerprint(t)), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// modelFingerprint returns a checksum of the live means, the first simulated trials, the page and this test.
+func modelFingerprint(t *testing.T) string {
+	fitted, tested := compareModel(t, 4)
+	return owned.Sum(fmt.Append(nil, fitted.rows, tested.rows, read(t, modelPage), read(t, "internal/tests/zookeeper_model_test.go"))) + "\n"
+}
+
+// compareModel compares each live cell with the given number of simulated trials.
+func compareModel(t *testing.T, trials int) (fitted, tested modelTable) {
 	files, err := filepath.Glob("results/reference/*/trials-live-zookeeper.csv")
 	if err != nil || len(files) == 0 {
 		t.Fatal("no stored trials of ZooKeeper", err)
 	}
-	var fitted, tested modelTable
 	for _, file := range files {
 		d := loadLiveZooKeeper(t, filepath.Dir(file))
 		for i, live := range analysis.Cells(d) {
@@ -55,24 +93,10 @@ func TestZooKeeperModel(t *testing.T) {
 			}
 			label := strings.Join(slices.DeleteFunc(name, func(part string) bool { return part == "" }), ", ")
 			table.add(fmt.Sprintf("%s | %d", label, s.Cluster.Voters),
-				live, simulateLike(t, "zookeeper", c, s), simulateLike(t, "zab", c, s))
+				live, simulateLike(t, "zookeeper", c, s, trials), simulateLike(t, "zab", c, s, trials))
 		}
 	}
-	if tested.met < len(tested.rows)*9/10 {
-		t.Errorf("only %d of %d cells that were not fitted meet the goal", tested.met, len(tested.rows))
-	}
-	const heading = "## Cells that were not fitted\n\n"
-	text := string(read(t, modelPage))
-	intro, _, _ := strings.Cut(text, heading)
-	switch updated := intro + heading + tested.String() + "\n## Fitted cells\n\n" + fitted.String(); {
-	case updated == text:
-	case *update:
-		if err := os.WriteFile(modelPage, []byte(updated), 0o644); err != nil {
-			t.Fatal(err)
-		}
-	default:
-		reportDifferences(t, modelPage, text, updated)
-	}
+	return fitted, tested
 }
 
 // A modelTable compares live cells with the model, and with the simulated Zab.
@@ -138,7 +162,7 @@ func loadLiveZooKeeper(t *testing.T, dir string) *results.Data {
 }
 
 // simulateLike simulates a system with the settings of a live cell.
-func simulateLike(t *testing.T, system string, live *results.Cell, s run.Settings) *analysis.Cell {
+func simulateLike(t *testing.T, system string, live *results.Cell, s run.Settings, trials int) *analysis.Cell {
 	// The disk and the loopback interface have the times that zab-phases/run.json reports.
 	s.Disk.Fsync = random.Distribution{Shape: random.Lognormal, A: run.Time(200 * time.Microsecond), Sigma: 0.4}
 	if !live.Switch {
@@ -152,7 +176,7 @@ func simulateLike(t *testing.T, system string, live *results.Cell, s run.Setting
 	s.Faults[0].At.B += later.Time()
 
 	var cell analysis.Cell
-	sum, err := run.Run(t.Context(), &run.Cell{Mode: run.Sim, System: system, Trials: 200, Seed: 1, Settings: s}, run.Options{Ended: func(_ int, r *run.TrialResult) {
+	sum, err := run.Run(t.Context(), &run.Cell{Mode: run.Sim, System: system, Trials: trials, Seed: 1, Settings: s}, run.Options{Ended: func(_ int, r *run.TrialResult) {
 		for _, row := range r.Rows {
 			cell.Add(&row)
 		}
