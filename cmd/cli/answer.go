@@ -56,7 +56,7 @@ func printAnswer(out io.Writer, s *scenario.Scenario, dir string) error {
 
 // answerLegend explains the tables of printAnswer.
 const answerLegend = `Raft and Zab are this project's implementations. hashicorp/raft uses Raft, and ZooKeeper uses Zab.
-"real" rows come from real processes on this machine. Lower numbers are better. Brackets hold 95 % intervals, which need
+"real" numbers come from real processes on this machine. Lower numbers are better. Brackets hold 95 % intervals, which need
 six trials. A protocol is called better only if the two intervals do not overlap.`
 
 // conditionsOf describes the settings on which the answer of a main scenario depends, apart from the swept one.
@@ -78,71 +78,72 @@ func conditionsOf(s *scenario.Scenario) string {
 	return text + " Zab's timeout is the mean of Raft's."
 }
 
-// An answerRow is a position on the horizontal axis of a figure, in one mode.
-type answerRow struct {
+// A position is a value on the horizontal axis of a figure, in one mode.
+type position struct {
 	mode run.Mode
 	x    float64
 }
 
-// printPanel prints a table with a column for each system, and below it the comparison of Raft and Zab.
+// printPanel prints a table with a row for each system, and below it the comparison of Raft and Zab.
 func printPanel(out io.Writer, p *figure.Panel, heading string) {
 	scale := 1.0
 	if !p.Milliseconds { // a share
 		scale, heading = 100, heading+" (%)"
 	}
-	rows := answerRows(p)
-	names, systems := []column{{header: p.XAxis}, {header: "servers"}, {header: "trials"}}, []column{}
-	for _, r := range rows {
-		names[0].texts = append(names[0].texts, formatNumber(r.x))
-		names[1].texts = append(names[1].texts, map[run.Mode]string{run.Sim: "simulated", run.Live: "real"}[r.mode])
-		names[2].texts = append(names[2].texts, trialsIn(p, r))
+	positions := choosePositions(p)
+	columns := []column{{header: "system"}}
+	for _, at := range positions {
+		columns = append(columns, column{header: formatNumber(at.x) + " ms, " + map[run.Mode]string{run.Sim: "simulated", run.Live: "real"}[at.mode]})
 	}
-	for i, series := range p.Series {
-		if i > 0 && p.Series[i-1].System == series.System {
-			continue
+	addRow := func(name string, text func(position) string) {
+		columns[0].texts = append(columns[0].texts, name)
+		for i, at := range positions {
+			columns[1+i].texts = append(columns[1+i].texts, text(at))
 		}
-		c := column{header: figure.SystemName(series.System), required: true}
-		for _, r := range rows {
-			c.texts = append(c.texts, formatPoint(pointOf(p, series.System, r), scale))
-		}
-		systems = append(systems, c)
 	}
+	for _, series := range p.Series {
+		if name := figure.SystemName(series.System); !slices.Contains(columns[0].texts, name) {
+			addRow(name, func(at position) string { return formatPoint(pointOf(p, series.System, at), scale) })
+		}
+	}
+	addRow("(trials)", func(at position) string { return trialsAt(p, at) })
 	fmt.Fprintf(out, "\n%s\n", strings.TrimSuffix(strings.ToUpper(heading[:1])+heading[1:]+": "+p.Title, ": "))
-	printTable(out, names, systems, false)
-	if text := compareProtocols(p, rows); text != "" {
+	fmt.Fprintf(out, "%*s%s:\n", columns[0].width(), "", strings.TrimSuffix(p.XAxis, " (ms)"))
+	printColumns(out, columns)
+	if text := compareProtocols(p, positions); text != "" {
 		printHanging(out, "=> ", text)
 	}
 }
 
-// answerRows chooses the middle live point of a panel. It adds the simulated points at the same position and at
+// choosePositions chooses the middle live point of a panel. It adds the simulated points at the same position and at
 // both ends of the axis.
-func answerRows(p *figure.Panel) (rows []answerRow) {
-	positions := map[run.Mode][]float64{}
+func choosePositions(p *figure.Panel) (positions []position) {
+	values := map[run.Mode][]float64{}
 	for _, series := range p.Series {
 		for _, point := range series.Points {
-			positions[run.Mode(series.Mode)] = append(positions[run.Mode(series.Mode)], point.X)
+			values[run.Mode(series.Mode)] = append(values[run.Mode(series.Mode)], point.X)
 		}
 	}
-	sim, live := positions[run.Sim], positions[run.Live]
+	sim, live := values[run.Sim], values[run.Live]
 	slices.Sort(sim)
 	slices.Sort(live)
 	sim, live = slices.Compact(sim), slices.Compact(live)
 	for i, x := range sim {
 		if i == 0 || i == len(sim)-1 || len(live) > 0 && x == live[len(live)/2] {
-			rows = append(rows, answerRow{run.Sim, x})
+			positions = append(positions, position{run.Sim, x})
 		}
 	}
 	if len(live) > 0 {
-		rows = append(rows, answerRow{run.Live, live[len(live)/2]})
+		positions = append(positions, position{run.Live, live[len(live)/2]})
 	}
-	return rows
+	return positions
 }
 
-// pointOf returns the point of a system in a row, or nil.
-func pointOf(p *figure.Panel, system string, r answerRow) *figure.Point {
+// pointOf returns the point of a system at a position, or nil.
+func pointOf(p *figure.Panel, system string, at position) *figure.Point {
 	for _, series := range p.Series {
 		for i, point := range series.Points {
-			if series.System == system && series.Mode == string(r.mode) && point.X == r.x {
+			if series.System == system && series.Mode == string(at.mode) && point.X == at.x {
 				return &series.Points[i]
 			}
 		}
@@ -150,16 +151,16 @@ func pointOf(p *figure.Panel, system string, r answerRow) *figure.Point {
 	return nil
 }
 
-// trialsIn returns the least number of trials that a system has in a row. It appends "+" if others have more.
-func trialsIn(p *figure.Panel, r answerRow) string {
+// trialsAt returns the numbers of trials that the systems have at a position.
+func trialsAt(p *figure.Panel, at position) string {
 	var counts []int
 	for _, series := range p.Series {
-		if point := pointOf(p, series.System, r); point != nil {
+		if point := pointOf(p, series.System, at); point != nil {
 			counts = append(counts, point.Values[0].N)
 		}
 	}
 	if slices.Min(counts) < slices.Max(counts) {
-		return fmt.Sprint(slices.Min(counts), "+")
+		return fmt.Sprint(slices.Min(counts), " to ", slices.Max(counts))
 	}
 	return fmt.Sprint(counts[0])
 }
@@ -182,34 +183,34 @@ func formatPoint(point *figure.Point, scale float64) string {
 	return text
 }
 
-// compareProtocols says in which simulated rows Raft or Zab has the lower number. It returns "" if no such row has
-// intervals for both.
-func compareProtocols(p *figure.Panel, rows []answerRow) string {
+// compareProtocols says at which simulated positions Raft or Zab has the lower number. It returns "" if no
+// such position has intervals for both.
+func compareProtocols(p *figure.Panel, positions []position) string {
 	var findings []string
-	positions := map[string][]string{} // by finding
-	for _, r := range rows {
-		raft, zab := pointOf(p, "raft", r), pointOf(p, "zab", r)
-		if r.mode != run.Sim || raft == nil || zab == nil || raft.Values[0].Interval == nil || zab.Values[0].Interval == nil {
+	values := map[string][]string{} // by finding
+	for _, at := range positions {
+		raft, zab := pointOf(p, "raft", at), pointOf(p, "zab", at)
+		if at.mode != run.Sim || raft == nil || zab == nil || raft.Values[0].Interval == nil || zab.Values[0].Interval == nil {
 			continue
 		}
 		finding := "neither is clearly better"
 		switch raft, zab := raft.Values[0].Interval, zab.Values[0].Interval; {
 		case raft.High < zab.Low:
-			finding = "Raft is better than Zab"
+			finding = "Raft is better"
 		case zab.High < raft.Low:
-			finding = "Zab is better than Raft"
+			finding = "Zab is better"
 		}
-		if positions[finding] == nil {
+		if values[finding] == nil {
 			findings = append(findings, finding)
 		}
-		positions[finding] = append(positions[finding], formatNumber(r.x))
+		values[finding] = append(values[finding], formatNumber(at.x))
 	}
 	if findings == nil {
 		return ""
 	}
 	for i, finding := range findings {
-		list := strings.Join(positions[finding], " and ")
-		findings[i] += " at " + strings.Replace(list, " and", ",", len(positions[finding])-2) + " ms"
+		list := strings.Join(values[finding], " and ")
+		findings[i] += " at " + strings.Replace(list, " and", ",", len(values[finding])-2) + " ms"
 	}
-	return "In the simulation, " + strings.Join(findings, "; ") + "."
+	return "Of our two, simulated: " + strings.Join(findings, "; ") + "."
 }

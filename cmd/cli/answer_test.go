@@ -34,13 +34,14 @@ func TestAnAnswerCallsAProtocolBetterOnlyIfTheIntervalsAreApart(t *testing.T) {
 	}}, "time (ms)")
 	const want = `
 Time (ms): crash
-timeout (ms)  servers    trials  Raft             Zab             ZooKeeper
-100           simulated  50+     150 [140, 160]   300 [290, 310]  -
-400           simulated  50      315 [305, 325]   300 [290, 310]  -
-900           simulated  50      990 [980, 1000]  300 [290, 310]  -
-400           real       3       555              -               777!
-=> In the simulation, Raft is better than Zab at 100 ms; neither is clearly better at 400 ms; Zab is
-   better than Raft at 900 ms.
+           timeout:
+system     100 ms, simulated  400 ms, simulated  900 ms, simulated  400 ms, real
+Raft       150 [140, 160]     315 [305, 325]     990 [980, 1000]    555
+Zab        300 [290, 310]     300 [290, 310]     300 [290, 310]     -
+ZooKeeper  -                  -                  -                  777!
+(trials)   50 to 90           50                 50                 3
+=> Of our two, simulated: Raft is better at 100 ms; neither is clearly better at 400 ms; Zab is
+   better at 900 ms.
 `
 	if out.String() != want {
 		t.Errorf("got%swant%s", &out, want)
@@ -70,7 +71,7 @@ func TestTheFirstRunGivesThreeAnswersAndAReportBeforeTheRest(t *testing.T) {
 	code := execute(ctx, args, terminal, terminal)
 	first := terminal.text.String()
 	want := regexp.MustCompile(`(?s)^these flags select no trial of mixed-chaos, zookeeper-lost-writes\n4 scenarios, about .*` +
-		`leader fails\?\n.*Zab is better than Raft at 1000 ms.*failover\.png\n.*` +
+		`leader fails\?\n.*Zab is better at 1000 ms.*failover\.png\n.*` +
 		`one round\?\n.*\(%\).*election-rounds\.png\n.*` +
 		`how old are they\?\n.* 2 keys.*Zab is better.*stale-reads\.png\n.*` +
 		`report\.html\n\nThe rest takes about `)
