@@ -2,6 +2,7 @@ package run
 
 import (
 	"testing"
+	"time"
 
 	"raftzab/bench/fault"
 )
@@ -11,7 +12,7 @@ func TestEstimatesOfLiveCellsCountTheBoots(t *testing.T) {
 	cell.Mode, cell.Trials = Live, 24
 	once := Estimate(cell)
 	cell.Boots = 6
-	if more := Estimate(cell) - once; more < 5*Boot {
+	if more := Estimate(cell) - once; more < 20*time.Second {
 		t.Errorf("five more boots take %v", more)
 	}
 }

@@ -55,9 +55,13 @@ func printAnswer(out io.Writer, s *scenario.Scenario, dir string) error {
 }
 
 // answerLegend explains the tables of printAnswer.
-const answerLegend = `Raft and Zab are this project's implementations. hashicorp/raft uses Raft, and ZooKeeper uses Zab.
-"real" numbers come from real processes on this machine. Lower numbers are better. Brackets hold 95 % intervals, which need
-six trials. A protocol is called better only if the two intervals do not overlap.`
+const answerLegend = `
+Raft and Zab are our two implementations. hashicorp/raft also uses Raft, and ZooKeeper uses Zab.
+Lower numbers are better. "real" means real processes on this machine, and "-" means not measured.
+Brackets hold 95 % intervals. A number from fewer than six trials has no interval, and is rough.
+We call a protocol better only if the two intervals do not overlap.
+
+`
 
 // conditionsOf describes the settings on which the answer of a main scenario depends, apart from the swept one.
 func conditionsOf(s *scenario.Scenario) string {
@@ -68,7 +72,8 @@ func conditionsOf(s *scenario.Scenario) string {
 	}
 	switch w := &x.Workload; {
 	case w.Clients > 0:
-		return text + fmt.Sprintf(" Clients write %d keys, each %s times a second. With fewer writes per key, fewer reads are stale.",
+		return text + fmt.Sprintf(" Clients write %d keys, each %s times a second. With fewer writes per key, fewer reads are stale. "+
+			"Both Rafts here announce a commit with their next message. Zab announces it at once, and other Rafts can do so too.",
 			w.Keys, formatNumber(w.Rate*(1-w.Reads)/float64(w.Keys)))
 	case slices.Contains(s.SweptKeys, "raft.election_timeout"):
 		text += " Raft draws its timeout between the minimum and twice the minimum."

@@ -396,11 +396,14 @@ func TestAUserRunsLiveCellsOverTheSwitch(t *testing.T) {
 		t.Skip("runs real processes")
 	}
 	t.Parallel()
-	r := startLiveRun(t, true, "SYSTEMS", `"raft"`, "TRIALS", "1")
+	r := startLiveRun(t, true, "SYSTEMS", `"raft"`, "TRIALS", "1", "[probe]", "[zab]\ntick = \"1s\"\n[probe]")
 	r.skipWithoutUser(true)
 	r.cmd.Wait()
 	if code := r.cmd.ProcessState.ExitCode(); code != exit.OK {
 		t.Fatalf("it ends with %v\n%s", r.cmd.ProcessState, r.stderr())
+	}
+	if n := strings.Count(r.stderr(), "zab.tick: has no effect"); n != 1 { // the process starts itself again
+		t.Errorf("the warning appears %d times:\n%s", n, r.stderr())
 	}
 	data := load(t, filepath.Join(r.path("out"), "live"))
 	if len(data.Trials) != 1 || !leaderReplaced(&data.Trials[0]) {

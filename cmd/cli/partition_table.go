@@ -70,7 +70,8 @@ func printPartitions(out io.Writer, m *runner.Measurement) {
 	fmt.Fprintln(out)
 	printWrapped(out, m.Scenario.Name+": "+m.Scenario.Question)
 	var cells []*run.Cell
-	data := []column{{header: "always"}, {header: "some"}, {header: "never"}, {header: headingOf("mean(up)")}, {header: headingOf("mean(down_ms)"), attached: true}}
+	data := []column{{header: "always"}, {header: "some"}, {header: "never"},
+		{header: headingOf("mean(up)")}, {header: headingOf("mean(down_ms)"), attached: true}}
 	for _, r := range partitionRows(m) {
 		cells = append(cells, &r.cell)
 		n := float64(r.always + r.sometimes + r.never)

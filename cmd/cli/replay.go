@@ -228,7 +228,8 @@ func (r *replayer) replayAsText(out io.Writer, cell *run.Cell) error {
 		return err
 	}
 	fmt.Fprintf(out, "%s, trial %d, seed %d: %s; detect %v ms, vote %v ms, activate %v ms, elect %v ms, outage %v ms; leader %v; checksum %016x\n",
-		cell, r.trial, cell.Seed, row.Outcome, formatField(row.DetectMS), formatField(row.VoteMS), formatField(row.ActivateMS), formatField(row.ElectMS), formatField(row.OutageMS), formatField(row.Leader), checksum)
+		cell, r.trial, cell.Seed, row.Outcome, formatField(row.DetectMS), formatField(row.VoteMS), formatField(row.ActivateMS),
+		formatField(row.ElectMS), formatField(row.OutageMS), formatField(row.Leader), checksum)
 	if violation != nil {
 		return exit.Errorf(exit.Violated, "%s", violation.What)
 	}

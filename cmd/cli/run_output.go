@@ -99,9 +99,7 @@ func (p *resultPrinter) answer(dir string) bool {
 		return false
 	}
 	if !p.explained {
-		fmt.Fprintln(p.out)
-		printIndented(p.out, "", "", answerLegend)
-		fmt.Fprintln(p.out)
+		fmt.Fprint(p.out, answerLegend)
 		p.explained = true
 	}
 	fmt.Fprintf(p.out, "%sfigure: %s\n\n", text.String(), filepath.Join(dir, "figures", s.Name+".png"))

@@ -176,7 +176,7 @@ func TestSlurmRepeatsOnlyACancelledShard(t *testing.T) {
 	if text := rest(); second.ProcessState.ExitCode() != 3 || !strings.Contains(text, "shard 3 of 8 did not finish") {
 		t.Fatalf("%v:\n%s", second.ProcessState, text)
 	}
-	if text := c.run(submit...); !strings.Contains(text, "runs shard 3 of 8") || !strings.Contains(text, "median(elect_ms)") {
+	if text := c.run(submit...); !strings.Contains(text, "runs shard 3 of 8") || !strings.Contains(text, "new leader (ms)") {
 		t.Fatal(text)
 	}
 	if text := c.run(submit...); strings.Contains(text, "job") || !strings.Contains(text, "median(elect_ms)") {

@@ -16,6 +16,7 @@ import (
 type measure struct {
 	expression string // for a column with texts, its name
 	heading    string // the same in words, with the unit
+	requested  bool   // the key columns names its column
 	required   bool   // it is printed even if it needs a further table
 	attached   bool   // it stays beside the previous measure
 }
@@ -56,7 +57,7 @@ func measuresOf(s *scenario.Scenario) (all []measure) {
 		}
 		all = append(all, m)
 		if text := downtimeOf[m.expression]; text != "" {
-			if down := (measure{text, headingOf(text), m.required, true}); !slices.ContainsFunc(all, down.is) {
+			if down := (measure{expression: text, heading: headingOf(text), required: m.required, attached: true}); !slices.ContainsFunc(all, down.is) {
 				all = append(all, down)
 			}
 		}
@@ -88,7 +89,7 @@ func requestedMeasures(s *scenario.Scenario, drawn []measure) (all []measure) {
 		if i := slices.IndexFunc(drawn, func(m measure) bool { return strings.HasSuffix(m.expression, "("+name+")") }); i >= 0 {
 			m = drawn[i]
 		}
-		m.required = true
+		m.requested, m.required = true, true
 		all = append(all, m)
 	}
 	return all

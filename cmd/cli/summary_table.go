@@ -53,10 +53,9 @@ func storedMedian(text string, summaries []results.Summary) (verdict.Value, erro
 // dataColumns computes the data columns of the table. If verbose is false, it stops when the columns fill a
 // line. If data is nil, the numbers come from the summaries.
 func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, verbose bool) (all []column) {
-	scope := verdict.Scope{Columns: s.Asked(), Reads: s.Reads(), Watched: len(t.rows) > 0}
+	scope := verdict.Scope{Columns: s.Asked(), Reads: s.Reads()}
 	for _, r := range t.rows {
 		scope.Cells = append(scope.Cells, verdict.Cell(r.ID))
-		scope.Watched = scope.Watched && r.Spec.Settings.Observe > 0
 	}
 	summaries := map[string][]results.Summary{}
 	for _, s := range t.summaries {
@@ -89,7 +88,7 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 		sizes = append(sizes, make([]int, len(t.rows)))
 		for i := range t.rows {
 			cell := &scope.Cells[i]
-			if x := &t.rows[i].Spec.Settings; notObservable != nil && x.Observe > 0 || hasNoMeaning(text, &x.Workload) {
+			if set := &t.rows[i].Spec.Settings; notObservable != nil && set.Observe > 0 && !x.requested || hasNoMeaning(text, &set.Workload) {
 				continue
 			}
 			v, err := storedMedian(text, summaries[t.rows[i].Key()])

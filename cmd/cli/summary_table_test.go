@@ -248,3 +248,10 @@ func TestOneLineHasTheQuestionAndEachClaimOnce(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestARequestedColumnIsShownForTrialsOfFixedLength(t *testing.T) {
+	row := newRow(results.OK, false, 100, results.None, results.None)
+	row.FollowMS = 1611
+	cell := run.Cell{System: "raft", Mode: run.Sim, Settings: run.Settings{Observe: 1, Columns: []string{"follow_ms"}}}
+	wantLines(t, formatSummary(cell, 0, []results.Trial{row}), "system  n  median time until all servers follow (ms)", "raft  1  1611")
+}
