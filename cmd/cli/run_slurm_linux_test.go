@@ -179,7 +179,7 @@ func TestSlurmRepeatsOnlyACancelledShard(t *testing.T) {
 	if text := c.run(submit...); !strings.Contains(text, "runs shard 3 of 8") || !strings.Contains(text, "new leader (ms)") {
 		t.Fatal(text)
 	}
-	if text := c.run(submit...); strings.Contains(text, "job") || !strings.Contains(text, "median(elect_ms)") {
+	if text := c.run(submit...); strings.Contains(text, "job") || !strings.Contains(text, "new leader (ms)") {
 		t.Fatal(text)
 	}
 
