@@ -43,6 +43,8 @@ var fioExamples = []example{
 	{name: "JSON", text: fioJSON, purpose: Fsync, want: "fio JSON, wal sync, 999 times in ns, median 2 ms, 99th percentile 8 ms"},
 	{name: "sorted keys", text: strings.Replace(fioJSON, "{", `{"disk_util": [], `, 1), want: "fio JSON, wal sync, 999 times in ns, median 2 ms, 99th percentile 8 ms"},
 	{name: "json+", text: fioJSON, reference: "samples(x, write)", want: "fio JSON, wal write, 1000 times in ns, median 0.02 ms, 99th percentile 0.07 ms"},
+	{name: "JSON of version 2", text: strings.ReplaceAll(fioJSON, "clat_ns", "clat"), reference: "samples(x, write)",
+		want: "fio JSON, wal write, 1000 times in µs, median 20 ms, 99th percentile 882.4 ms"},
 	{name: "damaged JSON", text: fioJSON[:200], want: "line 2: the JSON of fio that begins here is damaged"},
 	{name: "log", text: fioLog, reference: "samples(wal_lat.1.log)", want: "fio log, write, 2 times in ns, median 2 ms, 99th percentile 3 ms"},
 	{name: "renamed log", text: fioLog, want: "fio log, write, 2 times in ns, median 2 ms, 99th percentile 3 ms", warning: "counts as a latency log of fio 3"},
