@@ -76,11 +76,11 @@ func conditionsOf(s *scenario.Scenario) string {
 			"Both Rafts here announce a commit with their next message. Zab announces it at once, and other Rafts can do so too.",
 			w.Keys, formatNumber(w.Rate*(1-w.Reads)/float64(w.Keys)))
 	case slices.Contains(s.SweptKeys, "raft.election_timeout"):
-		text += " Raft draws its timeout between the minimum and twice the minimum."
-	default:
-		text += fmt.Sprintf(" Raft's election timeout is %s.", figure.Plain(x.Raft.ElectionTimeout.String()))
+		return text + " Raft draws its timeout between the minimum and twice the minimum. Zab's timeout is the mean of Raft's. " +
+			"After a crash, Zab and ZooKeeper notice the closed connections, and do not wait for their timeout."
 	}
-	return text + " Zab's timeout is the mean of Raft's."
+	return text + fmt.Sprintf(" Raft's election timeout is %s. A round is one attempt to elect a leader. "+
+		"A Raft server votes once per round, but a Zab server can change its vote.", figure.Plain(x.Raft.ElectionTimeout.String()))
 }
 
 // A position is a value on the horizontal axis of a figure, in one mode.

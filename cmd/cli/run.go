@@ -131,7 +131,7 @@ func runAndPrint(cmd *cobra.Command, cluster *slurmFlags, scenarios []*scenario.
 	}
 	dirs, err := cluster.run(cmd.Context(), scenarios, config)
 	if p.several {
-		fmt.Fprintf(out, "figures: %s\n", filepath.Join(dir, "NAME", "figures"))
+		fmt.Fprintf(out, "figures of the scenario NAME: %s\n", filepath.Join(dir, "NAME", "figures"))
 	}
 	switch {
 	case withReport && len(dirs) > 0 && cmd.Context().Err() == nil:
@@ -145,6 +145,6 @@ func runAndPrint(cmd *cobra.Command, cluster *slurmFlags, scenarios []*scenario.
 const afterMainText = `
 The rest takes about %s (scenarios left: %d). The report is then written again, with their answers.
 Ctrl-C loses nothing: finished trials are kept, and the same command continues the run.
-Brackets hold verdicts on parts of common claims. %s explains each claim.
+A line can end with verdicts on parts of common claims, which %s explains.
 
 `
