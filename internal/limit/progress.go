@@ -36,9 +36,9 @@ func (p *Progress) NearsWorkLimit() bool {
 	return p.instant > InstantEvents/100 || p.Share > 0 && float64(p.events)/p.Share > TrialEvents
 }
 
-// NearsMemoryLimit reports whether the first pass is unfinished, and would fill half of the free memory at its
-// pace so far.
+// NearsMemoryLimit reports whether the first pass is unfinished, and may fill half of the free memory at its
+// pace so far. A pass that was stopped before its clients began has no pace yet, so it may.
 func (p *Progress) NearsMemoryLimit() bool {
 	h := readHeap()
-	return p.Begun == 1 && p.Share > 0 && (h.used-p.heap)/p.Share > readRoom().total(h.free)/2
+	return p.Begun <= 1 && (p.Share <= 0 || (h.used-p.heap)/p.Share > readRoom().total(h.free)/2)
 }
