@@ -56,7 +56,7 @@ type Figure struct {
 var Docs = map[string]string{
 	"name":    "name of its files; letters, digits and hyphens",
 	"title":   "short description of the figure; its caption begins with it; default: the title of the scenario",
-	"caption": "a few sentences after the title, at most 60 words with it; n and the main conditions are added automatically",
+	"caption": "a few sentences after the title; n and the main conditions are added automatically",
 	"mark":    "type of the figure; see [Figures](../figures.md#marks)",
 	"x": "line: the swept key on the horizontal axis. dots, phases, table: what the rows show, for " +
 		`instance "case", a swept key or "leader". Default: the first swept key, or else the case.`,
@@ -141,10 +141,6 @@ func Without(text string) string {
 	return string(canonical)
 }
 
-// maxCaptionWords limits the words in a figure's title and caption, so that the generated caption stays
-// short.
-const maxCaptionWords = 60
-
 // A Problem is an error in a figure. It holds the invalid key and a message that says how to correct it.
 type Problem struct{ Key, Text string }
 
@@ -157,9 +153,6 @@ func (f *Figure) Check(s verdict.Scope) (problems []Problem) {
 	}
 	if !fileName.MatchString(f.Name) {
 		addProblem("name", "%q is not a valid file name; write letters, digits and hyphens", f.Name)
-	}
-	if n := len(strings.Fields(f.Title + " " + f.Caption)); n > maxCaptionWords {
-		addProblem("caption", "has %d words with the title; write at most %d", n, maxCaptionWords)
 	}
 	if f.hasOwnData() {
 		if f.X != "" || f.Y != "" || f.Measures != nil {
