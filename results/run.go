@@ -61,7 +61,7 @@ type CellRun struct {
 
 // A LiveRun describes how the machine disturbed a live cell.
 type LiveRun struct {
-	Spoilt   int       `json:"spoilt"`             // trials that were repeated because the CPU was too busy
+	Spoilt   int       `json:"spoilt"`             // disturbed attempts that were repeated
 	Kept     int       `json:"kept"`               // trials that were disturbed in every attempt, and accepted anyway
 	Lateness *Lateness `json:"lateness,omitempty"` // lateness of packets, also in repeated trials; nil if no packet was delayed
 }

@@ -11,6 +11,7 @@ import (
 	"raftzab/bench/fault"
 	"raftzab/bench/live"
 	"raftzab/bench/live/lan"
+	"raftzab/internal/disturbance"
 	"raftzab/protocols"
 	"raftzab/results"
 )
@@ -69,15 +70,7 @@ type starter func() (s liveCluster, dir string, err error)
 // after the leader was unreachable.
 const readyTimeout = 3 * time.Minute
 
-// maxPressure is the highest acceptable CPU pressure. CPU pressure is the share of a trial's time during
-// which some task waited for a core. A trial with a higher pressure is run again, up to maxTries times in
-// all. The last try is always accepted.
-//
-// The servers alone stay below the limit, even if they are JVMs in an election. So a higher pressure
-// indicates other work on the machine. The limit does not apply if the clients run in a closed loop, because
-// they keep all cores busy.
-const maxPressure = 0.9
-
+// maxTries is how often a disturbed trial is attempted. The last attempt is always accepted.
 var maxTries = 3 // this package's tests set maxTries to 1, because they do not check timing
 
 // newLiveNetwork creates the network of a live cell and applies the CPU quota.
@@ -150,7 +143,7 @@ func (w *liveWorker) prepareServers(trial int) error {
 		known = false
 	}
 	if !known {
-		if _, _, err := w.runOnce(-1, w.cell.Settings.Probe.Interval > 0); err != nil {
+		if _, err := w.runOnce(-1, w.cell.Settings.Probe.Interval > 0); err != nil {
 			return err
 		}
 	}
@@ -214,7 +207,7 @@ func (w *liveWorker) warmUp() error {
 	warmup.Settings.Faults, warmup.Settings.Observe, warmup.Settings.Limit = nil, d, warmup.Settings.Limit+d
 	warmup.Settings.Workload.Reads = 0.5
 	w.switchCell(&warmup)
-	_, _, err := w.runOnce(-2, false)
+	_, err := w.runOnce(-2, false)
 	w.switchCell(cell)
 	return err
 }
@@ -255,13 +248,15 @@ func (w *liveWorker) close() error {
 }
 
 func (w *liveWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
+	rule := disturbance.Rule{Columns: w.cell.Settings.Columns, ClosedLoop: w.cell.Settings.Workload.closedLoop()}
 	err = w.prepareServers(trial)
 	for try := 1; err == nil; try++ {
-		pressure := 0.0
-		row, pressure, err = w.runOnce(trial, probed)
-		if err != nil || pressure <= maxPressure || w.cell.Settings.toleratesPressure() || w.ctx.Err() != nil {
+		row, err = w.runOnce(trial, probed)
+		reason := rule.Reason(&row)
+		if err != nil || reason == "" || w.ctx.Err() != nil {
 			break
 		}
+		w.cellStats().reason = reason
 		if try == maxTries {
 			w.cellStats().accepted++
 			break
@@ -276,22 +271,20 @@ func (w *liveWorker) clientRows(row *results.Trial) TrialResult {
 	return w.handler.clientRows(row)
 }
 
-// runOnce runs a trial, repairs the faults that remain afterwards, and checks the clients' operations. It
-// returns the trial's row and the CPU pressure during the trial. The pressure is 0 if the kernel does not
-// report it.
-func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressure float64, err error) {
+// runOnce runs a trial, repairs the faults that remain afterwards, and checks the clients' operations.
+func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, err error) {
 	if w.used && w.cell.Settings.hasFreshServers() {
 		if err := w.replaceServers(); err != nil {
-			return row, 0, err
+			return row, err
 		}
 	}
 	w.used = true
 	if err := w.waitVerified(); err != nil {
-		return row, 0, err
+		return row, err
 	}
 	if want := w.cell.firstLeader(trial); want != protocols.None && w.protocol == "zab" && trial >= 0 {
 		if err := w.installLeader(want); err != nil {
-			return row, 0, err
+			return row, err
 		}
 	}
 	h := &w.handler
@@ -300,20 +293,19 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressur
 	h.hidesMessages = !w.seesMessages
 	h.prepare(w.servers, trial, probed, w.servers.Now())
 	if err := h.run(w.ctx); err != nil {
-		return row, 0, err
+		return row, err
 	}
 	after, _ := live.ReadPressure()
 	late := w.network.Lateness()
 	if _, err := w.readBack("after the trial"); err != nil {
-		return row, 0, err
+		return row, err
 	}
 	if err := w.inject(h.active.repairFaults(&w.cell.Settings)); err != nil {
-		return row, 0, err
+		return row, err
 	}
 	row = h.resultRow()
 	if measured {
-		pressure = after.Since(before)
-		row.Pressure = results.Number(pressure)
+		row.Pressure = results.Number(after.Since(before))
 	}
 	if late.Count > 0 {
 		row.LateMS = results.Number(float64(late.P99) / 1e6)
@@ -325,7 +317,7 @@ func (w *liveWorker) runOnce(trial int, probed bool) (row results.Trial, pressur
 		w.onTrialEnd()
 	}
 	err = w.checkSafety(&row)
-	return row, pressure, err
+	return row, err
 }
 
 // An action is a bench.Handler that only calls one function. It ignores replies, so the checks treat the

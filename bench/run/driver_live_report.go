@@ -4,21 +4,19 @@ package run
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
 	"raftzab/bench/live/lan"
-	"raftzab/bench/network"
 	"raftzab/internal/effective"
 	"raftzab/results"
 )
 
 // A liveStats records how much other load on the machine disturbed the trials of one cell.
 type liveStats struct {
-	// These fields count the tries whose CPU pressure was too high. A try is repeated, unless it is the last
-	// of maxTries. The last try is accepted.
+	// These fields count the disturbed attempts. An attempt is repeated, unless it is the last of maxTries.
 	repeated, accepted int
+	reason             string // why the last of these attempts counts as disturbed
 
 	late     lan.Lateness
 	reported effective.Config // the configuration that the product's servers reported last
@@ -82,33 +80,15 @@ func (w *liveWorker) takeNotes() []string {
 	}
 	if !w.cell.Loopback {
 		notes = append(notes, fmt.Sprintf("%s: the switch: %v", w.cell, t.late))
-		if delay := shortestDelay(networkConfig(&w.cell.Settings)); t.late.Count > 0 && float64(t.late.P99) > 0.1*float64(delay) {
-			notes = append(notes, fmt.Sprintf("warning: %s: one packet in 100 was late by %v or more, over a tenth of the shortest delay, %v: the machine was busy", w.cell, t.late.P99, time.Duration(delay)))
-		}
 	}
-	if t.repeated+t.accepted > 0 {
-		notes = append(notes, fmt.Sprintf("%s: something waited for a core during more than %.0f %% of %d trials, which were run again; %d were as bad %d times and taken", w.cell, 100*maxPressure, t.repeated, t.accepted, maxTries))
+	if t.repeated > 0 {
+		notes = append(notes, fmt.Sprintf("%s: repeated attempts: %d, because %s", w.cell, t.repeated, t.reason))
+	}
+	if t.accepted > 0 {
+		notes = append(notes, fmt.Sprintf("warning: %s: the machine was busy in every attempt of %d of the trials: %s; stop other programs and run again",
+			w.cell, t.accepted, t.reason))
 	}
 	return notes
-}
-
-// shortestDelay returns the smallest mean delay of any link between two servers.
-func shortestDelay(n network.Config) Time {
-	least := Time(math.MaxInt64)
-	for from := NodeID(1); int(from) <= n.Nodes; from++ {
-		for to := NodeID(1); int(to) <= n.Nodes; to++ {
-			delay := n.Default.Delay
-			for _, o := range n.Override {
-				if o.From == from && o.To == to {
-					delay = o.Delay
-				}
-			}
-			if from != to {
-				least = min(least, delay.Mean())
-			}
-		}
-	}
-	return least
 }
 
 func (w *liveWorker) takeViolations() []*Violation {

@@ -24,13 +24,6 @@ func (w *Workload) OfLeader() bool {
 // closedLoop reports whether each client sends its next operation as soon as it has a reply.
 func (w *Workload) closedLoop() bool { return w.Clients > 0 && w.Rate == 0 }
 
-// toleratesPressure reports whether a trial is valid even under high CPU pressure. There are two such cases.
-// Clients in a closed loop always keep all cores busy, so high pressure is normal. A scenario that counts
-// lost writes does not depend on timing.
-func (s *Settings) toleratesPressure() bool {
-	return s.Workload.closedLoop() || s.countsLostWrites()
-}
-
 func (w *Workload) mode() protocols.ReadMode {
 	return protocols.ReadMode(max(0, slices.Index(readModes[:], w.ReadMode)))
 }

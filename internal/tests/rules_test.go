@@ -28,7 +28,7 @@ var floors = [][]string{
 	{"raft", "zab", "bench/kv", "bench/fault", "bench/network", "bench/metric", "internal/measured"},
 	{"internal/catalog", "internal/faultstate", "internal/zkmodel", "internal/tcp"},
 	{"results", "internal/declared"},
-	{"internal/registry"},
+	{"internal/registry", "internal/disturbance"},
 	{"internal/analysis", "internal/stamp"},
 	{"bench", "bench/verdict", "bench/trace"},
 	{"plots/figure", "plots/summary", "internal/clientconn", "internal/safety", "bench/node", "bench/workload", "bench/live/lan", "bench/live/wal", "bench/live/wire"},
