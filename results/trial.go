@@ -155,6 +155,8 @@ type Trial struct {
 	Roles          string    `csv:"roles" asked:"columns" is:"observed" label:"servers in the groups" doc:"the servers for which the numbers 1, 2, ... in groups stood, separated by spaces; of the last partition with a target"`
 	Declared       Number    `csv:"declared" asked:"declared" is:"observed" doc:"1 if the system is a [declared program](programs.md). Its columns on elections are empty, also in a censored trial"`
 	Installed      Number    `csv:"snapshots_installed" asked:"columns" is:"observed" summary:"42" label:"snapshots installed" doc:"snapshots that servers received from a leader and loaded, in the whole trial; empty without cluster.snapshot_entries"`
+	StaleTime      Number    `csv:"stale_time_ms" unit:"ms" asked:"columns" is:"observed" summary:"43" label:"time for which followers return the old value (ms)" doc:"mean time after the acknowledgement of a write during which a new read at a follower or observer still returns an older value. It is [estimated](../measurement.md#stale-time) from the replies to clients, so use its mean over the trials. Needs [workload] with a rate and random arrivals. Empty if no key was both written and read at such a server."`
+	LagMean        Number    `csv:"apply_lag_mean_ms" unit:"ms" asked:"columns" is:"observed" summary:"44" label:"lag of followers, over all writes (ms)" doc:"simulated raft, zab and etcd, with [workload]: as apply_lag_p50_ms, but the mean; empty if apply_lag_max_ms is"`
 }
 
 // NewTrial returns a row without measurements.

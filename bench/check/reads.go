@@ -17,6 +17,7 @@ type Reads struct {
 	Completed        int            // reads that returned a result
 	Refused, Unknown int            // reads that a server refused, and reads with an unknown outcome
 	Stale            int            // reads that missed at least one version
+	Missed           uint64         // sum of the versions that each read missed
 	MostBehind       uint64         // highest staleness in versions
 	MostLate         protocols.Time // highest staleness in time
 	NonMonotonic     int
@@ -32,6 +33,7 @@ type Reads struct {
 // recordLag records the staleness of a read, in versions and in time.
 func (r *Reads) recordLag(behind uint64, late protocols.Time) {
 	r.MostBehind, r.MostLate = max(r.MostBehind, behind), max(r.MostLate, late)
+	r.Missed += behind
 	r.versionLag.add(int64(min(behind, math.MaxInt64)))
 	r.timeLag.add(int64(late))
 }
@@ -59,6 +61,7 @@ func (r *Reads) Add(o *Reads) {
 	r.Refused += o.Refused
 	r.Unknown += o.Unknown
 	r.Stale += o.Stale
+	r.Missed += o.Missed
 	r.MostBehind, r.MostLate = max(r.MostBehind, o.MostBehind), max(r.MostLate, o.MostLate)
 	r.NonMonotonic += o.NonMonotonic
 	r.NotOwn += o.NotOwn

@@ -21,6 +21,7 @@ type loadMeter struct {
 	clients     *workload.Population
 	system      bench.System
 	stale       *check.Staleness
+	staleTime   staleTimeMeter    // nil unless the scenario asks for its column
 	visible     *check.Visibility // nil if the servers do not report applied entries
 	from        Time              // start of the measured period: the end of the warm-up
 	to          Time              // end of the measured period; 0 until it is known
@@ -82,6 +83,9 @@ func newLoadMeter(h *trialHandler) *loadMeter {
 		m.visible = check.NewVisibility(s.Cluster.Voters, s.Cluster.Observers)
 		m.stale.CanBeRead = h.checks.CanBeRead
 	}
+	if s.hasColumn("stale_time_ms") {
+		m.staleTime = staleTimeMeter{}
+	}
 	m.resumed = make([]Time, s.Workload.Clients)
 	m.system = h.sys
 	population := s.workloadConfig(h.failover.protocol)
@@ -105,6 +109,7 @@ func (m *loadMeter) reset(seed uint64, trial int, start, from Time) {
 		}
 	}
 	m.stale.Reset()
+	clear(m.staleTime)
 	if m.visible != nil {
 		m.visible.Reset()
 	}
@@ -121,6 +126,9 @@ func (m *loadMeter) stopClientsAt(at Time) {
 func (m *loadMeter) Record(o *workload.Operation) {
 	if o.Op == kv.Put || o.Due >= m.from {
 		m.stale.Record(o)
+	}
+	if m.staleTime != nil && o.Due >= m.from {
+		m.staleTime.record(o)
 	}
 	if m.visible != nil && o.Due >= m.from {
 		m.visible.Record(o)
@@ -269,8 +277,10 @@ func (m *loadMeter) report(row *results.Trial, now Time, mode protocols.ReadMode
 	if all.Completed >= minForP99 {
 		row.TimeP99 = results.Number(all.Late(0.99))
 	}
+	row.StaleTime = m.staleTime.mean(m.stale, mode, m.to-m.from)
 	if m.visible != nil {
 		curve := m.visible.Lags(protocols.Follower).Curve()
+		row.LagMean = meanOf(curve)
 		row.LagP5, row.LagP50 = results.Number(curve.Quantile(0.05)), results.Number(curve.Quantile(0.5))
 		row.LagP95, row.LagMost = results.Number(curve.Quantile(0.95)), results.Number(curve.Quantile(1))
 	}

@@ -1,0 +1,73 @@
+package run
+
+import (
+	"raftzab/bench"
+	"raftzab/bench/check"
+	"raftzab/bench/kv"
+	"raftzab/bench/metric"
+	"raftzab/bench/workload"
+	"raftzab/protocols"
+	"raftzab/results"
+)
+
+// A staleTimeMeter estimates how long after an acknowledgement the other servers still return an older value. It
+// uses only the replies to clients.
+//
+// The estimate follows from Little's law. If a key gets w writes per second, and each write stays invisible for
+// t seconds on average, then a read at a random time misses w*t writes on average.
+type staleTimeMeter map[uint32]keyUse
+
+// A keyUse describes the operations on one key.
+type keyUse struct {
+	reads       int    // reads that another server than the leader answered
+	first, last uint64 // lowest and highest acknowledged version; the writes in between have all taken effect
+}
+
+// record counts an operation of the measured period.
+func (m staleTimeMeter) record(o *workload.Operation) {
+	k := m[o.Key]
+	switch {
+	case o.Outcome != bench.OK:
+	case o.Op == kv.Get:
+		if o.Role != protocols.Leader {
+			k.reads++
+		}
+	case k.first == 0:
+		k.first, k.last = o.Version, o.Version
+	case o.Version > 0:
+		k.first, k.last = min(k.first, o.Version), max(k.last, o.Version)
+	}
+	m[o.Key] = k
+}
+
+// mean returns the estimate in milliseconds. It returns None if no key was both written and read.
+func (m staleTimeMeter) mean(stale *check.Staleness, mode protocols.ReadMode, period Time) results.Number {
+	var missed, pairs uint64 // pairs of a read and a write of the same key
+	for role := range protocols.Observer + 1 {
+		if role != protocols.Leader {
+			missed += stale.Reads(role, mode).Missed
+		}
+	}
+	for _, k := range m {
+		if k.first > 0 {
+			pairs += uint64(k.reads) * (k.last - k.first + 1)
+		}
+	}
+	if pairs == 0 {
+		return results.None
+	}
+	return milliseconds(period) * results.Number(missed) / results.Number(pairs)
+}
+
+// meanOf returns the mean of a distribution. It returns None if the end of the distribution was not observed.
+func meanOf(c metric.Curve) results.Number {
+	mean, below := 0.0, 0.0
+	for _, p := range c {
+		mean += float64(p.At * (p.Share - below)) // the conversion prevents a fused operation, which only some processors have
+		below = p.Share
+	}
+	if below < 1 {
+		return results.None
+	}
+	return results.Number(mean)
+}
