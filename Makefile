@@ -39,7 +39,7 @@ servers: ## build the etcd, Consul and Dragonboat servers into bin, for live run
 
 FIRST := $(patsubst %,experiments/%.toml,failover election-rounds stale-reads) # the three main questions
 
-experiments: setup $(BIN) ## run all scenarios into results/: TIER=quick, 19 minutes, or TIER=full, hours
+experiments: setup $(BIN) ## run all scenarios into results/: TIER=quick, 20 minutes, or TIER=full, hours
 	@$(BIN) run --tier $(TIER) --out '$(OUT)' --report $(FIRST) $(filter-out $(FIRST),$(wildcard experiments/*.toml)); code=$$?; \
 	if [ $$code = 1 ]; then echo 'All scenarios have run, and the report is written. Some trials violated safety, see above.'; fi; exit $$code
 
@@ -135,6 +135,9 @@ bugs: ## plant every bug of the zoo and demand that the swarm finds it
 verify: $(BIN) ## run a sample of the reference results again and compare byte by byte, 3 minutes; raftzab verify --all has all
 	@$(BIN) verify results/reference
 
+answers: ## check each sentence of the README's answers with 200 drawn settings (from SEED=1)
+	@$(TEST) ./internal/headline -v -settings 200 -first $(or $(SEED),1)
+
 theory: ## split votes against theory, Zab's rounds, Raft against etcd: 20000 and 10000 elections a cell
 	$(GO) test ./internal/tests/claims -run 'SplitVotes' -elections 20000 -v -timeout 30m
 	$(GO) test ./internal/tests/claims -run 'ZabElects|RaftAgrees' -elections 10000 -v -timeout 30m
@@ -204,4 +207,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-all test-slow test-claims lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify theory live clean FORCE
+.PHONY: test-all test-slow test-claims lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify answers theory live clean FORCE

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"slices"
@@ -8,6 +9,7 @@ import (
 
 	"raftzab/bench/metric"
 	"raftzab/bench/run"
+	"raftzab/bench/verdict"
 	"raftzab/internal/scenario"
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -27,23 +29,14 @@ func printAnswer(out io.Writer, s *scenario.Scenario, dir string) error {
 	if err != nil {
 		return err
 	}
-	source, f := figure.NewSource(d, file), file.Figures[0]
-	expressions, labels := f.Measures, f.Labels
-	if f.Y != "" {
-		expressions = []string{f.Y}
+	f := &file.Figures[0]
+	panels, err := figure.NewSource(d, file).Panels(f)
+	if err != nil || len(panels) == 0 {
+		return cmp.Or(err, verdict.ErrAbsent)
 	}
 	var tables strings.Builder
-	for i, expression := range expressions {
-		f.Y, f.Measures, f.Labels = expression, nil, labels[min(i, len(labels)):]
-		panels, err := source.Panels(&f)
-		if err != nil {
-			return err
-		}
-		for _, p := range panels {
-			if !slices.ContainsFunc(p.Series, func(x figure.Series) bool { return x.Unforwarded }) { // otherwise the writers differ
-				printPanel(&tables, &p, labelledHeading(expression, p.Axis))
-			}
-		}
+	for _, p := range panels {
+		printPanel(&tables, &p, labelledHeading(f.Y, p.Axis))
 	}
 	fmt.Fprintf(out, "%s\n%s\n", s.Question, strings.Repeat("=", len(s.Question)))
 	printIndented(out, "", "", conditionsOf(s))
@@ -72,9 +65,9 @@ func conditionsOf(s *scenario.Scenario) string {
 	}
 	switch w := &x.Workload; {
 	case w.Clients > 0:
-		return text + fmt.Sprintf(" Clients write %d keys, each %s times a second. With fewer writes per key, fewer reads are stale. "+
+		return text + fmt.Sprintf(" Clients write to the leader %s times a second. "+
 			"Both Rafts here announce a commit with their next message. Zab announces it at once, and other Rafts can do so too.",
-			w.Keys, formatNumber(w.Rate*(1-w.Reads)/float64(w.Keys)))
+			formatNumber(w.Rate*(1-w.Reads)))
 	case slices.Contains(s.SweptKeys, "raft.election_timeout"):
 		return text + " Raft draws its timeout between the minimum and twice the minimum. Zab's timeout is the mean of Raft's. " +
 			"After a crash, Zab and ZooKeeper notice the closed connections, and do not wait for their timeout."

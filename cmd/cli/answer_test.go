@@ -73,7 +73,7 @@ func TestTheFirstRunGivesThreeAnswersAndAReportBeforeTheRest(t *testing.T) {
 	want := regexp.MustCompile(`(?s)^these flags select no trial of mixed-chaos, zookeeper-lost-writes\n4 scenarios, about .*` +
 		`leader fails\?\n.*Zab is better at 1000 ms.*failover\.png\n.*` +
 		`one round\?\n.*\(%\).*election-rounds\.png\n.*` +
-		`how old are they\?\n.* 2 keys.*Zab is better.*stale-reads\.png\n.*` +
+		`old value\?\n.* 100 times a second.*Zab is better.*stale-reads\.png\n.*` +
 		`report\.html\n\nThe rest takes about `)
 	if code != exit.Interrupted || !want.MatchString(first) || regexp.MustCompile(`warning|_ms|writer at a follower`).MatchString(first) {
 		t.Fatalf("exit %d\n%s", code, first)

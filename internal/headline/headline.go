@@ -1,10 +1,10 @@
-// Package headline names the scenarios that answer the project's three main questions. Commands, lists and
-// the report show these scenarios first.
+// Package headline names the scenarios that answer the project's three main questions, and has the
+// answers. Commands, lists and the report show these scenarios first.
 package headline
 
 import "slices"
 
-// Scenarios lists the main scenarios in order. Each has one figure with the same name.
+// Scenarios lists the main scenarios in order. The first figure of each has the same name.
 var Scenarios = []string{"failover", "election-rounds", "stale-reads"}
 
 // Is reports whether a name belongs to a main scenario.

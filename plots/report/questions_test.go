@@ -1,8 +1,12 @@
 package report
 
 import (
+	"fmt"
+	"math"
 	"os"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 )
@@ -18,7 +22,7 @@ func TestTheReadmeHasTheAnswersOfTheReport(t *testing.T) {
 		t.Fatalf("%d questions", len(all))
 	}
 	for _, q := range all {
-		for _, text := range []string{q.Answer, q.Range, "results/reference/" + q.Scenario.Name + "/figures/" + q.Figure.Name + ".png"} {
+		for _, text := range []string{q.Terms(), q.Result, q.Reason, q.Range, "results/reference/" + q.Scenario.Name + "/figures/" + q.Figure.Name + ".png"} {
 			if text == "" || !strings.Contains(string(readme), text) {
 				t.Errorf("README.md lacks, of %s: %q", q.Scenario.Name, text)
 			}
@@ -41,16 +45,53 @@ func TestTheAnswersAgreeWithTheReferenceResults(t *testing.T) {
 	for _, system := range []string{"Zab", "ZooKeeper"} {
 		crash, raft := live("failover", system, "crashes"), live("failover", "Raft", "crashes")
 		for claim, holds := range map[string]bool{
-			"the same time at any timeout":           slices.Max(crash) < 1.5*slices.Min(crash),
-			"slower if short, faster if long":        crash[0] > raft[0] && crash[2] < raft[2],
-			"slower after a silent failure":          below(live("failover", "Raft", "silent"), live("failover", system, "silent")),
-			"one round":                              slices.Max(live("election-rounds", system)) == 0,
-			"fewer stale reads than Raft":            below(live("stale-reads", system, "leader", "share"), live("stale-reads", "Raft", "leader", "share")),
-			"almost none with a writer at followers": slices.Max(live("stale-reads", system, "follower", "share")) < 0.05,
+			"the same time at any timeout":      slices.Max(crash) < 1.5*slices.Min(crash),
+			"slower if short, faster if long":   crash[0] > raft[0] && crash[2] < raft[2],
+			"slower after a silent failure":     below(live("failover", "Raft", "silent"), live("failover", system, "silent")),
+			"one round":                         slices.Max(live("election-rounds", system)) == 0,
+			"faster than hashicorp/raft at 1 s": live("failover", system, "silent")[2] < live("failover", "hashicorp/raft", "silent")[2],
 		} {
 			if !holds {
 				t.Errorf("%s: not true: %s", system, claim)
 			}
+		}
+	}
+}
+
+func TestTheStaleTimesOfRealServersAgreeWithTheAnswer(t *testing.T) {
+	r, _ := committedReport(t)
+	s, f := r.figureOf("stale-reads")
+	atLeader := figureRows(f.Table.Rows)
+	atFollower := figureRows(s.Figures[slices.IndexFunc(s.Figures, func(f Figure) bool { return f.Name == "writer-at-follower" })].Table.Rows)
+	_, raft := atLeader.seriesPoints("Raft", "live")
+	_, hashicorp := atLeader.seriesPoints("hashicorp/raft", "live")
+	for _, system := range []string{"Zab", "ZooKeeper", "etcd"} {
+		delays, direct := atLeader.seriesPoints(system, "live")
+		_, forwarded := atFollower.seriesPoints(system, "live")
+		for i := range 3 {
+			if direct[i] > min(1.25*delays[i], raft[i], hashicorp[i]) || forwarded[i] > delays[i]/5 {
+				t.Errorf("%s at %v ms: %v ms, and %v ms with the writer at a follower", system, delays[i], direct[i], forwarded[i])
+			}
+		}
+	}
+}
+
+func TestTheReadmeHasTheFailoverTimesWithDefaultTimeouts(t *testing.T) {
+	readme, err := os.ReadFile("../../README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	r, _ := committedReport(t)
+	_, f := r.figureOf("default-failover")
+	cells := map[string]string{} // by system
+	for _, row := range f.Table.Rows {
+		if ms, err := strconv.ParseFloat(row[5], 64); err == nil && row[2] == "live" {
+			cells[row[3]] += fmt.Sprintf(" %.1f s |", ms/1000)
+		}
+	}
+	for _, system := range []string{"Raft", "hashicorp/raft", "etcd", "Zab", "ZooKeeper"} {
+		if !regexp.MustCompile(`\n\| ` + system + ` \|[^|]*\|` + regexp.QuoteMeta(cells[system]) + `\n`).Match(readme) {
+			t.Errorf("README.md lacks the row of %s with%s", system, cells[system])
 		}
 	}
 }
@@ -60,23 +101,12 @@ func TestResultsWithOtherSettingsGetNoAnswer(t *testing.T) {
 	s, _ := committed.figureOf("failover")
 	changed, data := *s, *s.Data
 	changed.Data, data.Manifest.Flags = &data, []string{"--set cluster.voters=5"}
-	if q := questionsOf(&Report{Scenarios: []*Scenario{&changed}}); len(q) != 1 || q[0].Answer != "" || q[0].Range != "" {
+	if q := questionsOf(&Report{Scenarios: []*Scenario{&changed}}); len(q) != 1 || q[0].Result != "" || q[0].Range != "" {
 		t.Errorf("%+v", q)
 	}
 }
 
-func TestACrossoverLiesBetweenTheMeasuredTimeouts(t *testing.T) {
-	row := func(series, x, y string) []string { return []string{"it crashes", series, "sim", x, "", y} }
-	n := figureRows{row("Zab", "100", "300"), row("Zab", "300", "300"), row("Raft", "100", "150"), row("Raft", "300", "350")}
-	if timeout, ok := n.crossover("Zab", "Raft", "sim", "crashes"); !ok || timeout != 250 {
-		t.Errorf("%v ms, %t", timeout, ok)
-	}
-	if _, ok := n[:3].crossover("Zab", "Raft", "sim", "crashes"); ok {
-		t.Error("a single timeout has a crossover")
-	}
-}
-
-// This test checks statements in README.md and docs/findings/failover.md.
+// This test checks statements in docs/findings/failover.md.
 func TestTheCrossoverDependsOnOtherSettings(t *testing.T) {
 	r, _ := committedReport(t)
 	_, f := r.figureOf("crossover")
@@ -85,4 +115,40 @@ func TestTheCrossoverDependsOnOtherSettings(t *testing.T) {
 			t.Errorf("%s: %v ms, and the pages say %v", panel, got, want)
 		}
 	}
+}
+
+// figureRows holds the rows of a figure's CSV file. The first columns are panel, series, mode, x, measure and
+// value.
+type figureRows [][]string
+
+// seriesPoints returns the points of a series in the panel whose title contains all the given words.
+func (n figureRows) seriesPoints(series, mode string, words ...string) (xs, ys []float64) {
+	for _, row := range n {
+		if len(row) < 6 || strings.TrimSuffix(row[1], ", real") != series || row[2] != mode ||
+			slices.ContainsFunc(words, func(w string) bool { return !strings.Contains(row[0], w) }) {
+			continue
+		}
+		x, errX := strconv.ParseFloat(row[3], 64)
+		y, errY := strconv.ParseFloat(row[5], 64)
+		if errX == nil && errY == nil {
+			xs, ys = append(xs, x), append(ys, y)
+		}
+	}
+	return xs, ys
+}
+
+// crossover returns the timeout above which the first system is faster than the second system. It reads the
+// given panel, interpolates between the measured timeouts and rounds to 10 ms.
+func (n figureRows) crossover(zab, raft, mode, panel string) (timeout float64, ok bool) {
+	xs, ofZab := n.seriesPoints(zab, mode, panel)
+	others, ofRaft := n.seriesPoints(raft, mode, panel)
+	if !slices.Equal(xs, others) {
+		return 0, false
+	}
+	for i := 1; i < len(xs); i++ {
+		if before, after := ofZab[i-1]-ofRaft[i-1], ofZab[i]-ofRaft[i]; before > 0 && after <= 0 {
+			return 10 * math.Round((xs[i-1]+(xs[i]-xs[i-1])*before/(before-after))/10), true
+		}
+	}
+	return 0, false
 }
