@@ -34,6 +34,7 @@ type Side struct {
 	Kept     int    `json:"kept,omitempty"` // disturbed trials that were accepted; see LiveRun.Kept
 	Probed   bool   `json:"probed"`         // the trials had probing clients; always true for a live cell with probes
 	Median   Number `json:"median_ms"`
+	Warning  string `json:"warning,omitempty"` // as in Summary
 }
 
 // KS is the result of a two-sample Kolmogorov-Smirnov test. Critical is the critical distance at the 5 %

@@ -32,6 +32,7 @@ type Evidence struct {
 	Value    Number     `json:"value"`              // rounded to six digits; null if the value is censored
 	N        int        `json:"n"`                  // number of trials in the smallest sample of the expression
 	Interval *[2]Number `json:"interval,omitempty"` // 95 % interval, if the rule uses it; a null end is unbounded
+	Warning  string     `json:"warning,omitempty"`  // as in Summary, about any median in the expression
 }
 
 // Worse returns the less reproducible of r and o.

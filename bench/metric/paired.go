@@ -36,20 +36,23 @@ func NewPaired(values []float64, units []int) Paired {
 
 // Repeats reports whether some unit has more than one measurement. In that case the measurements are not
 // independent.
-func (p Paired) Repeats() bool { return p.unitCount() < len(p.Units) }
+func (p Paired) Repeats() bool { return len(p.distinctUnits()) < len(p.Units) }
 
-// unitCount returns the number of distinct units.
-func (p Paired) unitCount() int {
-	return len(slices.Compact(slices.Sorted(slices.Values(p.Units))))
-}
+// distinctUnits returns each unit once, in ascending order.
+func (p Paired) distinctUnits() []int { return slices.Compact(slices.Sorted(slices.Values(p.Units))) }
 
 // MedianInterval returns the bootstrap interval of the median, drawing whole units. If each unit has one
-// measurement, the result equals Sample.MedianInterval.
+// measurement, the result equals Sample.MedianInterval. Only the order of the units' numbers matters, so a cell has the
+// same interval however the caller numbers its units.
 func (p Paired) MedianInterval(level float64, seed uint64) Interval {
 	if !p.Repeats() {
 		return p.Sample.MedianInterval(level, seed)
 	}
-	return BootstrapPaired([]Paired{p}, level, seed, func(s []Sample) float64 { return s[0].Median() })
+	distinct, ranks := p.distinctUnits(), make([]int, len(p.Units))
+	for i, unit := range p.Units {
+		ranks[i], _ = slices.BinarySearch(distinct, unit)
+	}
+	return BootstrapPaired([]Paired{{p.Sample, ranks}}, level, seed, func(s []Sample) float64 { return s[0].Median() })
 }
 
 // BootstrapPaired returns the percentile bootstrap interval of a statistic of several samples, at the given
@@ -92,7 +95,7 @@ func BootstrapPaired(samples []Paired, level float64, seed uint64, statistic fun
 	for _, s := range samples {
 		// If units hold several trials, there may be only a few units. The interval must then be wider.
 		if s.Repeats() {
-			level = max(level, expandedLevel(level, s.unitCount()))
+			level = max(level, expandedLevel(level, len(s.distinctUnits())))
 		}
 	}
 	return percentileInterval(values, level)

@@ -248,7 +248,8 @@ func (w *liveWorker) close() error {
 }
 
 func (w *liveWorker) runPass(trial int, probed bool) (row results.Trial, checksum uint64, violation *Violation, err error) {
-	rule := disturbance.Rule{Columns: w.cell.Settings.Columns, ClosedLoop: w.cell.Settings.Workload.closedLoop()}
+	s := &w.cell.Settings
+	rule := disturbance.NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate)
 	err = w.prepareServers(trial)
 	for try := 1; err == nil; try++ {
 		row, err = w.runOnce(trial, probed)

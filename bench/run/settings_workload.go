@@ -21,9 +21,6 @@ func (w *Workload) OfLeader() bool {
 	return slices.Contains([]string{"leader", "lease", "readindex"}, w.ReadMode)
 }
 
-// closedLoop reports whether each client sends its next operation as soon as it has a reply.
-func (w *Workload) closedLoop() bool { return w.Clients > 0 && w.Rate == 0 }
-
 func (w *Workload) mode() protocols.ReadMode {
 	return protocols.ReadMode(max(0, slices.Index(readModes[:], w.ReadMode)))
 }

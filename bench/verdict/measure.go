@@ -49,6 +49,8 @@ type Value struct {
 	Interval *metric.Interval
 	N        int // number of trials in the smallest sample of the expression
 	Censored int // largest number of censored trials in a sample
+
+	Warning string `json:",omitempty"` // as in results.Summary, about any median in the expression
 }
 
 // ErrAbsent means that no trial of a series has the measured value.
@@ -142,7 +144,7 @@ func (m *Measure) Value(d *Data, s *Series, seed uint64) (Value, error) {
 	if !ok {
 		return Value{X: number(got)}, nil
 	}
-	v := Value{X: x.value, N: x.n}
+	v := Value{X: x.value, N: x.n, Warning: x.warning}
 	for i := range x.samples {
 		v.Censored = max(v.Censored, x.samples[i].Sample.Censored())
 	}

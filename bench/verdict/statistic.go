@@ -57,6 +57,7 @@ type Statistic struct {
 	median     bool             // the statistic is the median of one sample
 	typical    bool             // the statistic summarises one sample and is not a count or a sum
 	compound   bool             // the text needs parentheses inside a larger expression
+	warning    string           // about a median in the statistic; see analysis.MedianWarning
 	endOf      string           // text of x if the statistic is low(x) or high(x)
 }
 
@@ -152,7 +153,7 @@ func (e *evaluation) recordEvidence(s Statistic, interval *metric.Interval) {
 	if e.dry {
 		return
 	}
-	d := results.Evidence{Of: e.prefixCombination(s.text), Value: roundSignificant(s.value), N: s.n}
+	d := results.Evidence{Of: e.prefixCombination(s.text), Value: roundSignificant(s.value), N: s.n, Warning: s.warning}
 	if interval != nil {
 		d.Interval = &[2]results.Number{roundSignificant(interval.Low), roundSignificant(interval.High)}
 	}
@@ -197,9 +198,7 @@ func statisticOptions() (o []expr.Option) {
 		{"max", func(s metric.Sample) float64 { return s[len(s)-1] }, true},
 	} {
 		define(s.name, func(p ...any) (any, error) {
-			x, err := p[0].(Column).newStatistic(s.name, "", s.of, s.noInterval)
-			x.median = s.name == "median"
-			return x, err
+			return p[0].(Column).newStatistic(s.name, "", s.of, s.noInterval)
 		}, new(func(Column) Statistic))
 	}
 	define("quantile", func(p ...any) (any, error) {
@@ -249,6 +248,9 @@ func (c Column) newStatistic(name, more string, of func(metric.Sample) float64, 
 	}
 	s := Statistic{e: c.e, text: name + "(" + c.String() + more + ")", samples: []metric.Paired{p}, compute: func(s []metric.Sample) float64 { return of(s[0]) },
 		value: of(p.Sample), n: len(p.Sample), noInterval: noInterval, typical: name != "n" && name != "sum"}
+	if name == "median" || name == "quantile" && more == ", 0.5" {
+		s.median, s.warning = true, analysis.MedianWarning(p.Sample)
+	}
 	c.e.recordEvidence(s, nil)
 	return s, nil
 }
@@ -259,6 +261,9 @@ func (c Column) newStatistic(name, more string, of func(metric.Sample) float64, 
 // A share may count one unit several times, such as the same trial in several cells. The result then covers
 // both the Wilson interval and the bootstrap interval.
 func (s Statistic) confidenceInterval() metric.Interval {
+	if s.median {
+		return s.samples[0].MedianInterval(0.95, s.e.seed) // as in the summary
+	}
 	if s.wilson != nil && !s.samples[0].Repeats() {
 		return *s.wilson
 	}
@@ -311,7 +316,7 @@ func (o *operation) apply(p ...any) (any, error) {
 	split := len(a.samples)
 	s := Statistic{e: a.sharedEvaluation(b), text: a.operandText() + " " + o.sign + " " + b.operandText(), samples: slices.Concat(a.samples, b.samples),
 		compute: func(s []metric.Sample) float64 { return o.compute(a.compute(s[:split]), b.compute(s[split:])) },
-		value:   o.compute(a.value, b.value), n: min(a.n, b.n), noInterval: a.noInterval || b.noInterval, compound: true}
+		value:   o.compute(a.value, b.value), n: min(a.n, b.n), noInterval: a.noInterval || b.noInterval, compound: true, warning: cmp.Or(a.warning, b.warning)}
 	return s, nil
 }
 

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -94,7 +95,7 @@ cells that are in both folders: the same mode, case, system and swept values. Fo
 }
 
 // compareFolders compares the cells that both folders have. It warns about cells that only one folder has. It
-// also warns about cells that other load on the machine disturbed.
+// also warns about cells that other load on the machine disturbed, and about medians between two modes.
 func compareFolders(errs io.Writer, dirs []string, sides [2]*results.Data, measures []string) ([]analysis.Ratio, error) {
 	ratios, only := analysis.Compare(sides[0], sides[1], measures)
 	for i, cells := range only {
@@ -103,13 +104,20 @@ func compareFolders(errs io.Writer, dirs []string, sides [2]*results.Data, measu
 		}
 	}
 	for i, d := range sides {
-		for _, c := range d.Run.Cells {
-			if c.Live != nil && c.Live.Kept > 0 {
-				fmt.Fprintf(errs, "%s: %s: ! other work on this machine disturbed %s, also when repeated, so times can be too long\n",
-					dirs[i], analysis.ID{Mode: c.Mode, Case: c.Case, System: c.System, Swept: c.Swept}, runner.FormatTrials(c.Live.Kept))
+		for _, c := range analysis.Cells(d) {
+			if c.Disturbed > 0 {
+				fmt.Fprintf(errs, "%s: %s: ! other work on this machine disturbed %s, so times can be too long\n", dirs[i], c.ID, runner.FormatTrials(c.Disturbed))
 			}
 		}
 	}
+	advice := ""
+	for _, r := range ratios {
+		if warning := cmp.Or(r.A.Warning, r.B.Warning); warning != "" {
+			fmt.Fprintf(errs, "warning: %s: the median of %s lies %s\n", r.Cell, r.A.Measure, warning)
+			advice = analysis.ModesAdvice + "\n"
+		}
+	}
+	fmt.Fprint(errs, advice)
 	if len(ratios) == 0 {
 		return nil, exit.Errorf(exit.Usage, "compare: %s and %s have no measure of the same cell in common; choose other columns with --measures", dirs[0], dirs[1])
 	}

@@ -15,11 +15,12 @@ import (
 func printLiveVsSim(out io.Writer, all []results.Comparison) {
 	var cells []*run.Cell
 	columns := []column{{header: "measure"}, {header: "live ms"}, {header: "simulated ms"}, {header: "difference [95 %]"}, {header: "relative"}, {header: "KS distance (5 %)"}, {header: "n live"}, {header: "n simulated"}}
+	median := func(s results.Side) string { return withModesSign(formatNumber(float64(s.Median)), s.Warning) }
 	for i := range all {
 		c := &all[i]
 		for _, m := range c.Measures {
 			cells = append(cells, &run.Cell{System: c.Live, Case: c.Case, Swept: c.Swept})
-			texts := append([]string{m.Measure, formatNumber(float64(m.Live.Median)), formatNumber(float64(m.Simulated.Median))}, differenceColumns(&m)...)
+			texts := append([]string{m.Measure, median(m.Live), median(m.Simulated)}, differenceColumns(&m)...)
 			for j, text := range append(texts, formatTrialCount(m.Live.N, m.Live.Kept), fmt.Sprint(m.Simulated.N)) {
 				columns[j].texts = append(columns[j].texts, text)
 			}
@@ -30,6 +31,9 @@ func printLiveVsSim(out io.Writer, all []results.Comparison) {
 	}
 	fmt.Fprintln(out)
 	printTable(out, append(cellColumns(cells, true), columns[0]), columns[1:], true)
+	if slices.ContainsFunc(columns, hasModesSign) {
+		printWrapped(out, modesNote)
+	}
 	if slices.ContainsFunc(all, func(c results.Comparison) bool {
 		return slices.ContainsFunc(c.Measures, func(m results.Compared) bool { return m.Measure != "outage_ms" && m.Live.Probed })
 	}) {

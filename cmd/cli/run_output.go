@@ -39,7 +39,6 @@ func (p *resultPrinter) isBuiltIn() bool { return !p.changed && scenario.IsBuilt
 
 // Measured formats the results. The method Written prints them later, when the results files are complete.
 func (p *resultPrinter) Measured(m *runner.Measurement) {
-	table := summaryTable{m.Cells, m.Summaries}
 	p.several, p.scenario, p.columns = m.Several, m.Scenario, nil
 	p.before.Reset()
 	p.after.Reset()
@@ -58,6 +57,7 @@ func (p *resultPrinter) Measured(m *runner.Measurement) {
 		printBriefVerdicts(&p.after, m.Verdicts)
 		return
 	}
+	table := summaryTable{m.Cells, m.Summaries, p.isBuiltIn()}
 	p.columns = table.dataColumns(m.Scenario, m.Data, p.verbose)
 	table.print(&p.before, m.Scenario, p.columns, p.verbose)
 	if m.Data == nil {

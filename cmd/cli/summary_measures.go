@@ -32,7 +32,7 @@ var defaultExpressions = []string{
 	"share(finalize_restarts > 0)", "share(connect_retries > 0)", "share(votes_unheard > 0)", "share(overlap_ms > 0)", "max(overlap_ms)",
 	"mean(reads_failed)", "mean(writes_failed)", "share(stale > 0)", "max(k_max)", "median(t_p99_ms)", "max(t_max_ms)",
 	"median(apply_lag_p50_ms)", "median(apply_lag_p95_ms)", "median(terms)", "max(leader_changes)", "min(up)",
-	"share(settled == 'stable')", "share(settled == 'livelock')", "share(settled == 'deadlock')",
+	"mean(stale_time_ms)", "mean(apply_lag_mean_ms)", "share(settled == 'stable')", "share(settled == 'livelock')", "share(settled == 'deadlock')",
 }
 
 // singleColumnExpr matches expressions such as "votes", "median(votes)" and "24 * mean(terms)". It does not
@@ -67,6 +67,12 @@ func measuresOf(s *scenario.Scenario) (all []measure) {
 
 func (m measure) is(other measure) bool { return m.expression == other.expression }
 
+// asMean returns the measure with the mean in place of the median.
+func (m measure) asMean() measure {
+	m.expression, m.heading = strings.Replace(m.expression, "median(", "mean(", 1), strings.Replace(m.heading, "median", "mean", 1)
+	return m
+}
+
 // requestedMeasures returns a measure for each name in the key columns. It prefers a measure that is drawn.
 func requestedMeasures(s *scenario.Scenario, drawn []measure) (all []measure) {
 	var names []string
@@ -80,7 +86,7 @@ func requestedMeasures(s *scenario.Scenario, drawn []measure) (all []measure) {
 	for _, name := range names {
 		text := name
 		switch c := results.ColumnOf(name); {
-		case c.Unit == "ms":
+		case c.Unit == "ms" && !slices.Contains(defaultExpressions, "mean("+name+")"):
 			text = "median(" + name + ")"
 		case c.Numeric: // the median of a count hides rare events
 			text = "mean(" + name + ")"

@@ -23,6 +23,7 @@ import (
 type summaryTable struct {
 	rows      []runner.Cell
 	summaries []results.Summary // source of the numbers if the trials are not available
+	builtIn   bool              // the scenario is ours, so the table may replace a median between two modes with the mean
 }
 
 // hasNoMeaning reports whether an expression counts failures of a kind of operation that a cell does not have.
@@ -40,7 +41,7 @@ func storedMedian(text string, summaries []results.Summary) (verdict.Value, erro
 				}
 				return float64(x)
 			}
-			v := verdict.Value{X: orCensored(s.Median), N: s.N, Censored: s.Censored}
+			v := verdict.Value{X: orCensored(s.Median), N: s.N, Censored: s.Censored, Warning: s.Warning}
 			if s.N >= results.LeastForInterval {
 				v.Interval = &metric.Interval{Low: orCensored(s.Low), High: orCensored(s.High)}
 			}
@@ -66,7 +67,8 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 	watched.Watched = true
 	n, censored := make([]int, len(t.rows)), make([]int, len(t.rows))
 	var sizes [][]int // for each column and row, the number of trials that have a value
-	for _, x := range measuresOf(s) {
+	for queue := measuresOf(s); len(queue) > 0; queue = queue[1:] {
+		x := queue[0]
 		if !verbose && !x.required && !x.attached && tableWidth(all) > lineWidth {
 			continue
 		}
@@ -99,11 +101,19 @@ func (t *summaryTable) dataColumns(s *scenario.Scenario, data *verdict.Data, ver
 			if err != nil || strings.HasPrefix(text, "quantile") && v.N < results.LeastForTails { // too few trials have a value
 				continue
 			}
-			c.texts[i] = formatEstimate(v.X, v.Interval)
+			c.texts[i] = withModesSign(formatEstimate(v.X, v.Interval), v.Warning)
 			n[i], censored[i] = max(n[i], v.N), max(censored[i], v.Censored)
 			sizes[len(all)][i] = v.N
 		}
-		all = append(all, c)
+		mean := x.asMean()
+		if !t.builtIn || data == nil || !hasModesSign(c) || mean.is(x) || slices.Max(censored) > 0 { // censored trials have no mean
+			all = append(all, c)
+			continue
+		}
+		sizes = sizes[:len(all)]
+		if !slices.ContainsFunc(measuresOf(s), mean.is) {
+			queue = slices.Insert(queue, 1, mean)
+		}
 	}
 	return append(t.countColumns(all, n, censored, sizes), all...)
 }
@@ -164,7 +174,25 @@ func (t *summaryTable) commonTexts(name string) (texts []string) {
 	return texts
 }
 
-const disturbedNote = "!: other work on this machine disturbed trials, also when repeated, so times can be too long"
+// modesSign follows a median that lies between two modes, and modesNote explains it.
+const (
+	modesSign = "~"
+	modesNote = "warning: a median with ~ lies " + analysis.BetweenModes + ". " + analysis.ModesAdvice +
+		` Prefer the mean, for instance with y = "mean(elect_ms)" in a [[figure]].`
+)
+
+func withModesSign(median, warning string) string {
+	if warning != "" {
+		return median + modesSign
+	}
+	return median
+}
+
+func hasModesSign(c column) bool {
+	return slices.ContainsFunc(c.texts, func(text string) bool { return strings.Contains(text, modesSign) })
+}
+
+const disturbedNote = "!: other work on this machine disturbed trials, so times can be too long"
 
 // columnNotes explain the columns that only some tables have. The notes are printed even without --verbose.
 var columnNotes = map[string]string{
@@ -193,6 +221,9 @@ func (t *summaryTable) print(out io.Writer, s *scenario.Scenario, data []column,
 	io.WriteString(out, table.String())
 	if strings.Contains(table.String(), " [") {
 		fmt.Fprintln(out, "in brackets: 95 % intervals, if their ends differ")
+	}
+	if slices.ContainsFunc(data, hasModesSign) && strings.Contains(table.String(), modesSign) {
+		printWrapped(out, modesNote)
 	}
 	if strings.Contains(table.String(), " n=") {
 		fmt.Fprintln(out, "n=: only so many trials have this value")

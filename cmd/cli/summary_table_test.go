@@ -112,7 +112,7 @@ func TestSummarySaysThatThereWasNoLeader(t *testing.T) {
 func TestSummaryMarksDisturbedTrials(t *testing.T) {
 	row := []results.Trial{newRow(results.OK, true, 100, 110, 1)}
 	wantLines(t, formatSummary(run.Cell{System: "raft", Mode: run.Live}, 1, row, row), "raft  2!  100  110  0",
-		"!: other work on this machine disturbed trials, also when repeated, so times can be too long")
+		"!: other work on this machine disturbed trials, so times can be too long")
 }
 
 // The table silently omits an expression that does not compile, so this test must find such mistakes.

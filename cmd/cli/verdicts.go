@@ -157,7 +157,7 @@ func printVerdicts(out io.Writer, all []results.Verdict) {
 			fmt.Fprintf(out, "  refuted: %s\n", oneLine(v.RefutedBy))
 		}
 		for _, n := range v.Numbers {
-			fmt.Fprintf(out, "  %s = %s", n.Of, formatFinite(n.Value, "censored"))
+			fmt.Fprintf(out, "  %s = %s", n.Of, analysis.Warned(formatFinite(n.Value, "censored"), n.Warning))
 			if n.Interval != nil {
 				fmt.Fprintf(out, " [%s, %s]", formatFinite(n.Interval[0], "no bound"), formatFinite(n.Interval[1], "no bound"))
 			}

@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"raftzab/bench/metric"
+	"raftzab/internal/disturbance"
 	"raftzab/results"
 )
 
@@ -111,6 +112,12 @@ func (c *Cell) Count(match func(*results.Trial) bool) int {
 	return len(trials)
 }
 
+// CountDisturbed applies the rule for disturbed trials to the rows of a live cell. So it also finds the trials that an
+// earlier version has accepted.
+func (c *Cell) CountDisturbed(rule disturbance.Rule) {
+	c.Disturbed = max(c.Disturbed, c.Count(func(row *results.Trial) bool { return rule.Reason(row) != "" }))
+}
+
 // Cells groups the rows of results by cell. It returns one Cell for each cell of the manifest, in the
 // manifest's order.
 func Cells(d *results.Data) []*Cell {
@@ -131,7 +138,12 @@ func Cells(d *results.Data) []*Cell {
 	}
 	for _, c := range d.Run.Cells {
 		if cell := known[ID{c.Mode, c.Case, c.System, c.Swept}.Key()]; cell != nil && c.Live != nil {
-			cell.Disturbed = c.Live.Kept
+			cell.Disturbed = c.Live.Kept // the caller may not have read the rows
+		}
+	}
+	for i, c := range cells {
+		if c.Mode == "live" {
+			c.CountDisturbed(disturbance.RuleOf(&d.Manifest.Cells[i]))
 		}
 	}
 	return cells

@@ -34,7 +34,7 @@ func Compare(a, b *results.Data, columns []string) (ratios []Ratio, only [2][]ID
 		}
 		paired := x.Mode == "sim" && a.Manifest.Seed == b.Manifest.Seed
 		for _, column := range columns {
-			if r, ok := compareColumn(x, y, column, paired, a.Manifest.Seed); ok {
+			if r, ok := compareColumn(x, y, column, paired, a.Manifest.Seed, b.Manifest.Seed); ok {
 				ratios = append(ratios, r)
 			}
 		}
@@ -54,7 +54,7 @@ func Compare(a, b *results.Data, columns []string) (ratios []Ratio, only [2][]ID
 
 // compareColumn compares one column of two cells. It returns false if a cell has no values or only censored
 // values.
-func compareColumn(a, b *Cell, column string, paired bool, seed uint64) (Ratio, bool) {
+func compareColumn(a, b *Cell, column string, paired bool, seedA, seedB uint64) (Ratio, bool) {
 	x, y := a.Sample(column), b.Sample(column)
 	if x.Censored() == len(x.Sample) || y.Censored() == len(y.Sample) {
 		return Ratio{}, false
@@ -69,9 +69,9 @@ func compareColumn(a, b *Cell, column string, paired bool, seed uint64) (Ratio, 
 	value := ofMedians([]metric.Sample{x.Sample, y.Sample})
 	ofA, ofB, ofRatio := NoInterval, NoInterval, NoInterval
 	if min(len(x.Sample), len(y.Sample)) >= results.LeastForInterval {
-		ofA, ofB = x.MedianInterval(0.95, seed), y.MedianInterval(0.95, seed)
+		ofA, ofB = x.MedianInterval(0.95, seedA), y.MedianInterval(0.95, seedB)
 		if !math.IsNaN(value) {
-			ofRatio = metric.BootstrapPaired([]metric.Paired{x, y}, 0.95, seed, ofMedians)
+			ofRatio = metric.BootstrapPaired([]metric.Paired{x, y}, 0.95, seedA, ofMedians)
 		}
 	}
 	return Ratio{
@@ -89,7 +89,7 @@ var NoInterval = metric.Interval{Low: math.NaN(), High: math.NaN()}
 func (id ID) Summary(column string, x metric.Sample, median metric.Interval) results.Summary {
 	s := results.Summary{
 		Mode: id.Mode, Case: id.Case, System: id.System, Swept: id.Swept, Measure: column,
-		N: len(x), Censored: x.Censored(), Median: results.Number(x.Median()),
+		N: len(x), Censored: x.Censored(), Median: results.Number(x.Median()), Warning: MedianWarning(x),
 		Low: results.Number(median.Low), High: results.Number(median.High), P5: results.None, P95: results.None,
 	}
 	if len(x) >= results.LeastForTails {

@@ -55,7 +55,8 @@ func LiveVsSimulated(cells []*Cell, seed uint64) (all []results.Comparison) {
 func compareWithSimulated(column string, live, sim *Cell, seed uint64) (results.Compared, bool) {
 	side := func(c *Cell) (metric.Paired, results.Side) {
 		x := c.ProbedSample(column)
-		return x, results.Side{N: len(x.Sample), Censored: x.Censored(), Kept: c.Disturbed, Probed: c.probed, Median: results.Number(x.Median())}
+		return x, results.Side{N: len(x.Sample), Censored: x.Censored(), Kept: c.Disturbed, Probed: c.probed,
+			Median: results.Number(x.Median()), Warning: MedianWarning(x.Sample)}
 	}
 	a, l := side(live)
 	b, s := side(sim)

@@ -3,6 +3,7 @@
 package disturbance
 
 import (
+	"encoding/json"
 	"fmt"
 	"math"
 	"slices"
@@ -18,19 +19,38 @@ const (
 
 // A Rule holds the settings of a cell on which the rule depends.
 type Rule struct {
-	Columns    []string // the columns that the scenario asks for
-	ClosedLoop bool     // each client sends its next operation as soon as it has a reply
+	untimed    bool // the cell counts lost writes, which do not depend on timing
+	closedLoop bool // the clients keep all cores busy by themselves
+}
+
+// NewRule returns the rule for a cell with the given keys columns, workload.clients and workload.rate.
+func NewRule(columns []string, clients int, rate float64) Rule {
+	return Rule{untimed: slices.Contains(columns, "writes_lost"), closedLoop: clients > 0 && rate == 0}
 }
 
 // Reason returns why a trial counts as disturbed, or "" if it does not.
 func (r Rule) Reason(row *results.Trial) string {
 	switch {
-	case slices.Contains(r.Columns, "writes_lost"): // a count of lost writes does not depend on timing
+	case r.untimed:
 	case row.LateMS > maxLateMS:
 		return fmt.Sprintf("one packet in 100 was more than %d ms late", maxLateMS)
-	case !math.IsNaN(float64(row.LateMS)):
-	case row.Pressure > maxPressure && !r.ClosedLoop: // a closed loop keeps all cores busy by itself
+	case math.IsNaN(float64(row.LateMS)) && row.Pressure > maxPressure && !r.closedLoop:
 		return fmt.Sprintf("processes waited for a core during more than %.0f %% of the time", 100*maxPressure)
 	}
 	return ""
+}
+
+// RuleOf returns the rule for a cell of stored results.
+func RuleOf(c *results.Cell) Rule {
+	var s struct {
+		Columns  []string
+		Workload struct {
+			Clients int
+			Rate    float64
+		}
+	}
+	if json.Unmarshal(c.Settings, &s) != nil {
+		return Rule{}
+	}
+	return NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate)
 }

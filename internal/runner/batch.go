@@ -10,6 +10,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/analysis"
+	"raftzab/internal/disturbance"
 	"raftzab/internal/limit"
 	"raftzab/results"
 )
@@ -113,6 +114,8 @@ func (sr *scenarioRun) runBatch(indexes []int) error {
 		c.finished.addToSummary(sums[i])
 		if live := sums[i].Live; live != nil {
 			c.rows.Disturbed = live.Kept
+			s := &c.cell.Settings
+			c.rows.CountDisturbed(disturbance.NewRule(s.Columns, s.Workload.Clients, s.Workload.Rate))
 		}
 		sr.runInfo.Violated += sums[i].Counts[results.Violated]
 		sr.measured = append(sr.measured, Cell{c.cell, c.rows})

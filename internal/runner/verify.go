@@ -250,8 +250,12 @@ func (v *verifier) compareVerdicts(t *verifyTarget, fresh []results.Verdict) {
 			continue
 		}
 		a, b := stored.Verdict, fresh[i].Verdict
-		for j := range max(len(stored.Numbers), len(fresh[i].Numbers)) {
-			if x, y := evidenceJSON(stored.Numbers, j), evidenceJSON(fresh[i].Numbers, j); a == b && x != y {
+		before, now := stored.Numbers, fresh[i].Numbers
+		if t.fromOtherProgram() {
+			before, now = portableEvidence(before), portableEvidence(now)
+		}
+		for j := range max(len(before), len(now)) {
+			if x, y := evidenceJSON(before, j), evidenceJSON(now, j); a == b && x != y {
 				a, b = x, y
 			}
 		}
@@ -298,3 +302,18 @@ func cellName(m *results.Manifest, c *results.Cell) string {
 }
 
 func shortHash(sum string) string { return sum[:min(len(sum), 16)] }
+
+// portableEvidence returns the part of the evidence that all versions compute alike. Versions up to 1.1 have no
+// warnings, and their rules draw other resamples for the interval of a median.
+func portableEvidence(all []results.Evidence) (kept []results.Evidence) {
+	for _, e := range all {
+		if strings.Contains(e.Of, "median(") || strings.Contains(e.Of, ", 0.5)") {
+			e.Interval, e.Warning = nil, ""
+			if strings.Contains(e.Of, "low(") || strings.Contains(e.Of, "high(") {
+				continue
+			}
+		}
+		kept = append(kept, e)
+	}
+	return kept
+}

@@ -253,6 +253,9 @@ func (v *validator) checkColumns() {
 	if slices.Contains(s.Columns, "roles") && v.d.isValid("fault") && !slices.ContainsFunc(s.Faults, drawsRoles) {
 		v.fail("columns", "roles needs a partition with a target; add one, or remove the column")
 	}
+	if w := &s.Workload; slices.Contains(s.Columns, "stale_time_ms") && v.d.isValid("workload") && (w.Rate == 0 || w.Arrivals == "constant") {
+		v.fail("columns", "stale_time_ms needs reads at random times; write a rate and arrivals = \"poisson\" in [workload], or remove the column")
+	}
 	v.checkRecovery()
 	if !slices.Contains(s.Columns, "overlap_ms") {
 		return

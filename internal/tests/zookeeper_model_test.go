@@ -15,6 +15,7 @@ import (
 	"raftzab/bench/metric"
 	"raftzab/bench/random"
 	"raftzab/bench/run"
+	"raftzab/bench/verdict"
 	"raftzab/internal/analysis"
 	"raftzab/internal/owned"
 	"raftzab/results"
@@ -92,7 +93,7 @@ func compareModel(t *testing.T, trials int) (fitted, tested modelTable) {
 				}
 			}
 			label := strings.Join(slices.DeleteFunc(name, func(part string) bool { return part == "" }), ", ")
-			table.add(fmt.Sprintf("%s | %d", label, s.Cluster.Voters),
+			table.add(t, fmt.Sprintf("%s | %d", label, s.Cluster.Voters),
 				live, simulateLike(t, "zookeeper", c, s, trials), simulateLike(t, "zab", c, s, trials))
 		}
 	}
@@ -105,7 +106,7 @@ type modelTable struct {
 	met, zabMet int // number of cells in which the model and Zab meet the goal
 }
 
-func (m *modelTable) add(label string, live, model, zab *analysis.Cell) {
+func (m *modelTable) add(t *testing.T, label string, live, model, zab *analysis.Cell) {
 	row := fmt.Sprintf("| %s | %d |", label, len(live.Rows))
 	modelMeets, zabMeets := true, true
 	for _, column := range []string{"elect_ms", "outage_ms"} {
@@ -117,7 +118,7 @@ func (m *modelTable) add(label string, live, model, zab *analysis.Cell) {
 		mean, interval := x.Mean(), metric.Interval{Low: math.NaN(), High: math.NaN()}
 		row += fmt.Sprintf(" %.0f", mean)
 		if len(x.Sample) >= results.LeastForInterval {
-			interval = x.MeanInterval(0.95, 1)
+			interval = meanInterval(t, live, column)
 			row += fmt.Sprintf(" (%.0f-%.0f)", interval.Low, interval.High)
 		}
 		meets := func(y float64) bool { return math.Abs(y/mean-1) <= 0.2 || interval.Contains(y) }
@@ -136,6 +137,23 @@ func (m *modelTable) add(label string, live, model, zab *analysis.Cell) {
 	if zabMeets {
 		m.zabMet++
 	}
+}
+
+// meanInterval returns the interval that figures show for the mean of a live cell. All reference results have seed 1.
+func meanInterval(t *testing.T, live *analysis.Cell, column string) metric.Interval {
+	var rows verdict.Data
+	for _, row := range live.Rows {
+		rows.Add(*row)
+	}
+	m, err := verdict.CompileMeasure("mean("+column+")", verdict.Scope{Cells: []verdict.Cell{verdict.Cell(live.ID)}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	v, err := m.Value(&rows, &verdict.Series{System: live.System}, 1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return *v.Interval
 }
 
 func (m *modelTable) String() string {

@@ -5,17 +5,15 @@ import (
 	"slices"
 
 	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
-// disturbedTrials returns the number of trials that other work on the machine disturbed in every attempt, by the
-// name of their cell.
+// disturbedTrials returns the number of trials that other work on the machine disturbed, by the name of their cell.
 func disturbedTrials(d *results.Data) map[string]int {
 	counts := map[string]int{}
-	for _, r := range d.Run.Cells {
-		if r.Live != nil {
-			counts[(&verdict.Cell{Mode: r.Mode, Case: r.Case, System: r.System, Swept: r.Swept}).String()] = r.Live.Kept
-		}
+	for _, c := range analysis.Cells(d) {
+		counts[(*verdict.Cell)(&c.ID).String()] = c.Disturbed
 	}
 	return counts
 }

@@ -1,6 +1,7 @@
 package marks
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"regexp"
@@ -9,6 +10,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"raftzab/bench/verdict"
+	"raftzab/internal/analysis"
 	"raftzab/internal/escape"
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -41,6 +44,9 @@ func (c *caption) add(s string) {
 
 func (c *caption) String() string { return strings.Join(c.sentences, " ") + "\n" }
 
+// shareOfStale matches the column whose value depends most on the number of keys.
+var shareOfStale = regexp.MustCompile(`\bstale\b`)
+
 // addIntro adds the title and caption from the scenario, and the conditions that all cells share.
 func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 	var cells []results.Cell
@@ -66,6 +72,9 @@ func (c *caption) addIntro(f *figure.Figure, placed []figure.Placed) {
 	add(servers, "cluster.voters")
 	if delay := delayOf(cells); delay != "" {
 		where = append(where, delay)
+	}
+	if shareOfStale.MatchString(f.Y + " " + strings.Join(f.Measures, " ")) {
+		add("keys: %s", "workload.keys")
 	}
 	add("election timeout %s", "raft.election_timeout")
 	if zab := zabTimeout(cells); zab != "" {
@@ -269,5 +278,23 @@ func (c *caption) addStatistics(p *chart) {
 		c.addf("Up to %.0f %% of trials%s reached the time limit%s", 100*censored, ofSeries, left)
 	case censored > 0:
 		c.addf("Some trials%s reached the time limit%s", ofSeries, left)
+	}
+}
+
+// addModes names the series that have a median between two modes, in the caption and in a warning.
+func (c *caption) addModes(p *chart) {
+	var labels []string
+	p.forEachSeries(func(s *figure.Series) {
+		label := cmp.Or(s.Label, figure.SystemName(s.System))
+		for _, x := range s.Points {
+			if slices.ContainsFunc(x.Values, func(v verdict.Value) bool { return v.Warning != "" }) && !slices.Contains(labels, label) {
+				labels = append(labels, label)
+			}
+		}
+	})
+	if labels != nil {
+		text := fmt.Sprintf("a median of %s lies %s. %s", strings.Join(labels, " and of "), analysis.BetweenModes, analysis.ModesAdvice)
+		c.addf("%s", text)
+		p.warnf("%s Write mean(...) instead of median(...)", text)
 	}
 }

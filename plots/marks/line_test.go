@@ -128,7 +128,7 @@ func TestSplitVotesColumnAndFunctionCanBeCombined(t *testing.T) {
 }
 
 func TestWritersThatAreNotForwardedAreMarked(t *testing.T) {
-	panels, _, caption := drawBuiltIn(t, "stale-reads", 10, nil)
+	panels, _, caption := drawBuiltIn(t, "stale-reads", 10, func(_ *results.Data, f *figure.Figure) { f.Where, f.Panel = "", "case" })
 	for _, p := range panels {
 		for _, s := range p.Series {
 			if want := strings.Contains(p.Title, "follower") && (s.System == "raft" || s.System == "hashicorp"); s.Unforwarded != want {

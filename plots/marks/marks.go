@@ -254,6 +254,7 @@ func (r *Request) buildFigure(s *figure.Source, f *figure.Figure) (d drawing, te
 			return d, "", nil, err
 		}
 		c.addStatistics(p)
+		c.addModes(p)
 		drawn, table = true, p.longTable()
 		switch f.Mark {
 		case figure.Line:

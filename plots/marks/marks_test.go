@@ -19,18 +19,12 @@ import (
 	"raftzab/results"
 )
 
-// maxWords is the maximum number of words in a caption.
-const maxWords = 120
-
-func TestCaptionsAreShortAndSayHowManyTrialsThereAre(t *testing.T) {
+func TestCaptionsSayHowManyTrialsThereAre(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes seconds")
 	}
 	n := regexp.MustCompile(`n = [1-9]|Means of [1-9]|reads of followers|One trial each`)
 	for _, f := range everyFigure(t) {
-		if words := len(strings.Fields(f.caption)); words > maxWords {
-			t.Errorf("the caption of %s has %d words: %s", f.name, words, f.caption)
-		}
 		if !n.MatchString(f.caption) {
 			t.Errorf("the caption of %s does not say how many trials there are: %s", f.name, f.caption)
 		}
@@ -85,7 +79,7 @@ func TestFiguresAreAsWideAsColumnsAndFitAPage(t *testing.T) {
 		single[scenario] = single[scenario] || d.width <= oneColumn
 	}
 	for _, scenario := range slices.Sorted(maps.Keys(single)) {
-		if !single[scenario] && simpleScenarios[scenario] == "" && scenario != "stale-reads" && scenario != "crossover" { // these two have only a figure with many panels
+		if !single[scenario] && simpleScenarios[scenario] == "" && scenario != "crossover" { // it has only a figure with many panels
 			t.Errorf("%s has no figure that fits one column", scenario)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
@@ -26,7 +27,7 @@ func allClaims(all []*scenario) string {
 		for _, v := range s.verdicts() {
 			fmt.Fprintf(&b, `%s & %s & %s %s.\newline\footnotesize Rule: \texttt{%s}.`, prose(v.Claim), prose(s.name), prose(v.Says), verdictText(&v), prose(v.Rule))
 			for _, n := range v.Numbers { // Each number has its own row, so a page can break between them.
-				fmt.Fprintf(&b, " \\\\\n& & \\footnotesize \\texttt{%s} = %s", prose(n.Of), formatNumber(float64(n.Value), "censored"))
+				fmt.Fprintf(&b, " \\\\\n& & \\footnotesize \\texttt{%s} = %s", prose(analysis.Warned(n.Of, n.Warning)), formatNumber(float64(n.Value), "censored"))
 				if n.Interval != nil {
 					fmt.Fprintf(&b, " [%s, %s]", formatNumber(float64(n.Interval[0]), "no bound"), formatNumber(float64(n.Interval[1]), "no bound"))
 				}

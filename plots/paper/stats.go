@@ -30,7 +30,8 @@ var tableMeasures = []string{"elect_ms", "outage_ms", "paper_ms", "overlap_ms", 
 // A stat holds the statistics of one measure of one cell.
 type stat struct {
 	macroKey
-	values []macroValue
+	values  []macroValue
+	warning string // about the median
 }
 
 // withoutProbes is the end of a system's name for simulated trials without probing clients, if the plain name
@@ -92,7 +93,7 @@ func withSummaries(stats []stat, k macroKey, summaries []results.Summary, probed
 		}
 		i := slices.IndexFunc(stats, func(s stat) bool { return s.macroKey == key })
 		if i < 0 {
-			i, stats = len(stats), append(stats, stat{macroKey: key})
+			i, stats = len(stats), append(stats, stat{macroKey: key, warning: x.Warning})
 		}
 		add := func(name string, value results.Number, least int) {
 			if x.N >= least && stats[i].value(name) == "" {
@@ -138,7 +139,8 @@ func allMedians(all []*scenario) string {
 			if low := x.value("low"); low != "" {
 				median += fmt.Sprintf(" [%s, %s]", low, x.value("high"))
 			}
-			fmt.Fprintf(&rows, "%s & %s & %s & %s & %s & %s \\\\\n", prose(x.measure), x.value("n"), x.value("censored"), median, x.value("p5"), x.value("p95"))
+			fmt.Fprintf(&rows, "%s & %s & %s & %s & %s & %s \\\\\n", prose(analysis.Warned(x.measure, x.warning)),
+				x.value("n"), x.value("censored"), median, x.value("p5"), x.value("p95"))
 		}
 		if rows.Len() > 0 {
 			fmt.Fprintf(&b, "\\subsection*{%s}\nSeed %d; commit %s.\n\n", prose(s.name), s.data.Manifest.Seed, prose(fmt.Sprintf("%.12s", s.data.Manifest.Commit)))
@@ -200,7 +202,7 @@ func statsOf(k macroKey, cell *analysis.Cell, columns []string, probed bool, see
 		if slices.Contains(tableMeasures, column) && len(x.Sample) >= results.LeastForInterval {
 			interval = new(x.MedianInterval(0.95, seed))
 		}
-		stats = append(stats, stat{macroKey{k.cell, k.system, column}, valuesOf(x.Sample, interval)})
+		stats = append(stats, stat{macroKey{k.cell, k.system, column}, valuesOf(x.Sample, interval), analysis.MedianWarning(x.Sample)})
 	}
 	return stats
 }

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -9,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/internal/analysis"
 	"raftzab/internal/catalog"
 	"raftzab/internal/escape"
 	"raftzab/plots/figure"
@@ -38,7 +40,7 @@ func (s *Scenario) Tables() (all []*Table) {
 func (p *Part) Table() *Table {
 	t := &Table{Caption: "Numbers that decided", Head: []string{"number", "is", "95 % from", "to", "n"}}
 	for _, n := range p.Numbers {
-		row := []string{n.Of, formatEvidence(n.Value, "censored"), "", "", strconv.Itoa(n.N)}
+		row := []string{analysis.Warned(n.Of, n.Warning), formatEvidence(n.Value, "censored"), "", "", strconv.Itoa(n.N)}
 		if n.Interval != nil {
 			row[2], row[3] = formatEvidence(n.Interval[0], "no bound"), formatEvidence(n.Interval[1], "no bound")
 		}
@@ -115,7 +117,8 @@ func (s *Scenario) measuresTable() *Table {
 			}
 			return formatNumber(float64(x))
 		}
-		t.Rows = append(t.Rows, append(cellColumns(m.System, m.Mode, m.Case, m.Swept, keys), m.Measure, strconv.Itoa(m.N), format(m.Median, 1), format(m.Low, results.LeastForInterval), format(m.High, results.LeastForInterval),
+		t.Rows = append(t.Rows, append(cellColumns(m.System, m.Mode, m.Case, m.Swept, keys), analysis.Warned(m.Measure, m.Warning), strconv.Itoa(m.N),
+			format(m.Median, 1), format(m.Low, results.LeastForInterval), format(m.High, results.LeastForInterval),
 			format(m.P5, results.LeastForTails), format(m.P95, results.LeastForTails), strconv.Itoa(m.Censored)))
 	}
 	return t
@@ -143,7 +146,8 @@ func (s *Scenario) comparisonTable() *Table {
 		Head: slices.Concat([]string{"live", "simulated", "case"}, keys, []string{"measure", "n live", "n simulated", "median live, ms", "median simulated, ms", "difference, ms", "from", "to", "Kolmogorov-Smirnov distance", "critical at 5 %", "clients wrote in the simulation"})}
 	for _, c := range s.Data.Run.Compared {
 		for _, m := range c.Measures {
-			row := append(cellColumns(c.Live, c.Simulated, c.Case, c.Swept, keys), m.Measure, strconv.Itoa(m.Live.N), strconv.Itoa(m.Simulated.N),
+			measure := analysis.Warned(m.Measure, cmp.Or(m.Live.Warning, m.Simulated.Warning))
+			row := append(cellColumns(c.Live, c.Simulated, c.Case, c.Swept, keys), measure, strconv.Itoa(m.Live.N), strconv.Itoa(m.Simulated.N),
 				formatNumber(float64(m.Live.Median)), formatNumber(float64(m.Simulated.Median)), formatNumber(float64(m.Difference)))
 			low, high, distance, critical := "", "", "", ""
 			if m.Interval != nil {

@@ -1,0 +1,49 @@
+package analysis
+
+import (
+	"math"
+
+	"raftzab/bench/metric"
+)
+
+// BetweenModes is the warning about a median that lies between two modes. Files and JSON contain this text.
+const BetweenModes = "between two modes"
+
+// ModesAdvice explains BetweenModes to users.
+const ModesAdvice = "The trials form two groups of similar size, so the median can jump to the other group in another run."
+
+// MedianWarning returns BetweenModes if a sample has a gap so near its median that the median of another sample can
+// lie on the other side. Otherwise it returns "".
+//
+// A gap is a range with at most 2 % of the trials. It must be wide, compared with the median and with the ranges of
+// the trials on its two sides. The smaller the sample is, the wider the gaps are that occur by chance.
+func MedianWarning(s metric.Sample) string {
+	const (
+		leastTrials = 10
+		leastWidth  = 0.05  // of a gap, relative to the median
+		falseAlarms = 0.002 // share of uniformly distributed samples that get the warning
+	)
+	if len(s) < leastTrials {
+		return ""
+	}
+	n, steps, side := float64(len(s)), max(1, len(s)/50), len(s)/5
+	reach := min(n/4, max(n/20, 1.5*math.Sqrt(n))) // in ranks; a median's rank has the standard deviation sqrt(n)/2
+	factor := max(0.5, math.Pow(n/2/falseAlarms, 1/float64(2*side))-1)
+	for low, high := side, side+steps; high+side < len(s); low, high = low+1, high+1 {
+		gap, sides := s[high]-s[low], s[low]-s[low-side]+s[high+side]-s[high]
+		isNear := math.Abs(float64(low+high)-(n-1))/2 <= reach
+		isNextCount := gap == 1 && s[low] == math.Trunc(s[low])
+		if isNear && !isNextCount && gap > factor*sides && gap > leastWidth*math.Abs(s.Median()) {
+			return BetweenModes
+		}
+	}
+	return ""
+}
+
+// Warned returns the text of a number, followed by the number's warning if it has one.
+func Warned(number, warning string) string {
+	if warning == "" {
+		return number
+	}
+	return number + " (" + warning + ")"
+}
