@@ -229,6 +229,7 @@ func bruteForce(ops []workload.Operation) (cells map[[2]int]*Reads) {
 		}
 		if k > 0 {
 			r.Stale++
+			r.Missed += k
 			r.MostBehind = max(r.MostBehind, k)
 			r.MostLate = max(r.MostLate, o.Start-a(o.Version+1))
 		}

@@ -53,7 +53,7 @@ func TestFollowersRejoinOurLeaderWhileClientsWrite(t *testing.T) {
 	}
 	for _, id := range []NodeID{1, 5 - leader} { // a real server and our follower
 		c.Settings.Faults = []FaultSpec{{At: random.Always(second), Kind: fault.Crash, Target: fault.Target{Who: fault.Fixed, Node: id}, For: 500 * ms}}
-		if row, _, err := w.runOnce(0, true); err != nil || row.Outside != 0 || row.LeaderChanges != 0 {
+		if row, err := w.runOnce(0, true); err != nil || row.Outside != 0 || row.LeaderChanges != 0 {
 			t.Errorf("server %d: %v outside, %v new leaders (%v)", id, row.Outside, row.LeaderChanges, err)
 		}
 	}

@@ -15,11 +15,11 @@ import (
 	"raftzab/results"
 )
 
-// With three servers, half of Zab's elections take 100 ms longer.
+// With three servers, half of Zab's elections take 100 ms longer, unless the delay is constant.
 const twoModesScenario = `title = "t"
 question = "q?"
 seed = 1
-claims = ["X1"]
+claims = ["E1"]
 run = [{mode = "sim", systems = ["zab"], trials = 200}]
 cluster.voters = 3
 network.delay = "uniform(4ms, 6ms)"
@@ -33,7 +33,7 @@ x = "system"
 y = "median(elect_ms)"
 
 [[verdict]]
-claim = "X1"
+claim = "E1"
 says = "It takes time."
 n = 10
 holds = "low(median(zab.elect_ms)) > 0"
@@ -41,9 +41,9 @@ holds = "low(median(zab.elect_ms)) > 0"
 
 func TestEachOutputWarnsOfAMedianBetweenTwoModes(t *testing.T) {
 	t.Parallel()
-	for voters, want := range map[string]bool{"3": true, "5": false} {
+	for delay, want := range map[string]bool{"uniform(4ms, 6ms)": true, "5ms": false} {
 		file, out := filepath.Join(t.TempDir(), "modes.toml"), t.TempDir()
-		writeFile(t, file, strings.Replace(twoModesScenario, "voters = 3", "voters = "+voters, 1))
+		writeFile(t, file, strings.Replace(twoModesScenario, "uniform(4ms, 6ms)", delay, 1))
 		dir := filepath.Join(out, "modes")
 		_, table, warnings := raftzab("run", file, "--out", out)
 		_, _, compared := raftzab("compare", dir, dir, "--measures", "elect_ms")
@@ -58,7 +58,7 @@ func TestEachOutputWarnsOfAMedianBetweenTwoModes(t *testing.T) {
 			"caption": string(read(t, filepath.Join(dir, "figures", "f.txt"))), "verdict": string(read(t, filepath.Join(dir, "manifest.json"))),
 		} {
 			if strings.Contains(text, analysis.BetweenModes) != want {
-				t.Errorf("%s servers, %s: the warning is expected: %t\n%.1500s", voters, name, want, text)
+				t.Errorf("delay %s, %s: the warning is expected: %t\n%.1500s", delay, name, want, text)
 			}
 		}
 	}

@@ -15,7 +15,7 @@ const ModesAdvice = "The trials form two groups of similar size, so the median c
 // MedianWarning returns BetweenModes if a sample has a gap so near its median that the median of another sample can
 // lie on the other side. Otherwise it returns "".
 //
-// A gap is a range with at most 2 % of the trials. It must be wide, compared with the median and with the ranges of
+// A gap is a range with at most 3 % of the trials. It must be wide, compared with the median and with the ranges of
 // the trials on its two sides. The smaller the sample is, the wider the gaps are that occur by chance.
 func MedianWarning(s metric.Sample) string {
 	const (
@@ -26,7 +26,7 @@ func MedianWarning(s metric.Sample) string {
 	if len(s) < leastTrials {
 		return ""
 	}
-	n, steps, side := float64(len(s)), max(1, len(s)/50), len(s)/5
+	n, steps, side := float64(len(s)), max(1, len(s)/33), len(s)/5
 	reach := min(n/4, max(n/20, 1.5*math.Sqrt(n))) // in ranks; a median's rank has the standard deviation sqrt(n)/2
 	factor := max(0.5, math.Pow(n/2/falseAlarms, 1/float64(2*side))-1)
 	for low, high := side, side+steps; high+side < len(s); low, high = low+1, high+1 {

@@ -33,7 +33,7 @@ func TestTheRuleUsesLatenessWithTheSwitchAndPressureWithout(t *testing.T) {
 
 // docs/live.md states these shares.
 func TestTheRuleSeparatesTheStoredCellsOfABusyMachine(t *testing.T) {
-	for pattern, want := range map[string]int{"test-*": 94, "cell-*": 5} {
+	for pattern, want := range map[string]int{"test-??": 94, "cell-??": 5} {
 		dirs, _ := filepath.Glob("../../results/reference/agreement/" + pattern)
 		disturbed, all := 0, 0
 		for _, dir := range dirs {

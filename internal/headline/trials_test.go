@@ -31,8 +31,8 @@ func between(r *rand.Rand, low, high float64) float64 {
 }
 
 func (s setting) text(system string, trials int) string {
-	timeout := int(math.Round(s.timeout))
-	longest, start := 2*timeout, 1000+12*timeout // at the start, the first election is over
+	timeout := 10 * int(math.Round(s.timeout/10)) // ZooKeeper needs a tick of whole milliseconds
+	longest, start := 2*timeout, 1000+12*timeout  // at the start, the first election is over
 	if s.width > 0 {
 		longest = timeout + int(s.width)
 	}

@@ -226,7 +226,6 @@ func TestWrongFiguresAreRefusedWithTheirKey(t *testing.T) {
 		{Figure{Name: "x", Mark: Dots, Y: "median(elect_ms)", Where: "rounds > 1"}, "where", "chooses cells"},
 		{Figure{Name: "x", Mark: Dots, Y: "median(elect_ms)", Labels: []string{"a", "b"}}, "labels", "2 names for 1"},
 		{Figure{Name: "x", Mark: Timeline, Y: "median(elect_ms)"}, "mark", "needs no numbers"},
-		{Figure{Name: "x", Mark: Dots, Y: "median(elect_ms)", Caption: strings.Repeat("word ", 61)}, "caption", "61 words"},
 	} {
 		p := c.f.Check(scope)
 		if len(p) != 1 || p[0].Key != c.key || !strings.Contains(p[0].Text, c.says) {

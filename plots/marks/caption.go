@@ -263,7 +263,9 @@ func (c *caption) addStatistics(p *chart) {
 	} else if live && !sim && !strings.Contains(strings.ToLower(p.f.Title), "real") {
 		c.addf("Real processes")
 	}
-	if arrows && p.f.Mark == figure.Line {
+	if arrows && p.f.Mark == figure.Line && words == "means" {
+		c.addf("Arrows: the mean is unknown, because a trial reached the time limit")
+	} else if arrows && p.f.Mark == figure.Line {
 		c.addf("Arrows: not reached within the time limit in most trials")
 	}
 	left, ofSeries := "", ""

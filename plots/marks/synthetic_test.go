@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"sync"
 	"testing"
@@ -93,6 +94,7 @@ func syntheticResults(t *testing.T, s *scenario.Scenario, trials int) *results.D
 				}
 				r.Leader, r.BestLeader, r.Up, r.Stale = results.Number(1+i%5), results.Number(i%2), results.Number(rng.Float64()), results.Number(rng.Float64()/10)
 				r.Level, r.SplitRounds, r.LeaderChanges = 5, results.Number(i%2), results.Number(i%2)
+				r.LateMS = 1
 				if i == 7 { // about one trial in ten
 					r.Outcome, r.ElectMS, r.OutageMS, r.ActivateMS = results.Censored, results.None, results.None, results.None
 				}
@@ -166,6 +168,9 @@ func drawAll(t *testing.T) (all []syntheticFigure) {
 	t.Helper()
 	for _, s := range testScenarios(t) {
 		data := syntheticResults(t, s, 9)
+		if regexp.MustCompile(`"mean\((elect|outage)_ms`).Match(s.Text) { // A censored trial would leave no mean to draw.
+			data = syntheticResults(t, s, 7)
+		}
 		file, err := figure.Read(string(s.Text))
 		if err != nil {
 			t.Fatal(err)

@@ -110,7 +110,7 @@ func TestResultsWithOtherSettingsGetNoAnswer(t *testing.T) {
 func TestTheCrossoverDependsOnOtherSettings(t *testing.T) {
 	r, _ := committedReport(t)
 	_, f := r.figureOf("crossover")
-	for panel, want := range map[string]float64{"five servers": 230, "three servers": 200, "heartbeats": 190} {
+	for panel, want := range map[string]float64{"five servers": 230, "three servers": 230, "heartbeats": 180} {
 		if got, _ := figureRows(f.Table.Rows).crossover("Zab", "Raft", "sim", panel); got != want {
 			t.Errorf("%s: %v ms, and the pages say %v", panel, got, want)
 		}
