@@ -83,7 +83,7 @@ var statements = map[string][]statement{
 			s.width = between(r, max(5*s.delay, s.timeout/2), 2*s.timeout)
 			return x.followsRule(s, 2*s.delay/s.width)
 		}},
-		{"W = 1 s, that is 0.2 % in one city (delay 1 ms)", "raft", func(x simulator, s setting, _ string, _ *rand.Rand) estimate {
+		{"W = 1 s, the probability is 0.2 % in one city (delay 1 ms)", "raft", func(x simulator, s setting, _ string, _ *rand.Rand) estimate {
 			s.timeout, s.delay = 1000, 1
 			return x.followsRule(s, 0.002)
 		}},
