@@ -33,7 +33,7 @@ var Answers = map[string]Answer{
 			"The delay must be 1-70 ms, and at most a fifth of T and of W.",
 	},
 	"stale-reads": {
-		Result: "After the leader acknowledges a write, followers still return the old value for some time. " +
+		Result: "After a client receives the leader's acknowledgement of a write, followers still return the old value for some time. " +
 			"In Zab, ZooKeeper and etcd, the mean of this stale time is at most about one delay. " +
 			"In Raft and hashicorp/raft it is longer, especially if writes are rare. " +
 			"The number of keys and the rate of reads do not change the stale time. " +
