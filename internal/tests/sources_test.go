@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 
+	"raftzab/internal/analysis"
 	"raftzab/results"
 )
 
@@ -61,6 +62,9 @@ func (s sources) selectValues(name string, conditions, columns []string) ([]floa
 		i := slices.Index(header, column)
 		if i < 0 {
 			return nil, fmt.Errorf("%s has no column %q; the columns are %q", name, column, header)
+		}
+		if column == "median" && slices.Contains(rows[0], analysis.BetweenModes) {
+			return nil, fmt.Errorf("the median of %q in %s lies %s; show the mean", conditions, name, analysis.BetweenModes)
 		}
 		value, err := strconv.ParseFloat(rows[0][i], 64)
 		if err != nil || math.IsNaN(value) || math.IsInf(value, 0) {
