@@ -1,0 +1,146 @@
+// Package advice tests what happens to users who follow raftzab tune. It calls the command as they do.
+package advice
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+	"testing"
+
+	"raftzab/cmd/cli"
+)
+
+var (
+	clusters = flag.Int("clusters", 2, "number of clusters with some measurements; half as many get complete ones")
+	first    = flag.Int("first", 1, "seed of the first cluster")
+	quick    = flag.Bool("quick", true, "call tune with --quick")
+	released = flag.String("released", "", "path of raftzab 1.1, to test its advice instead")
+)
+
+func TestMain(m *testing.M) {
+	if len(os.Args) > 1 && os.Args[1] == "tune" {
+		cli.Main()
+	}
+	os.Exit(m.Run())
+}
+
+// A report has the fields of tune's JSON that the tests need.
+type report struct {
+	Reason   string
+	Settings []struct {
+		setting
+		Recommended bool
+	}
+	Steps []struct{ Lines []string }
+	Lines []string
+}
+
+func (r report) recommended() (s setting) {
+	for _, o := range r.Settings {
+		if o.Recommended {
+			s = o.setting
+		}
+	}
+	return s
+}
+
+// tune runs the command in a folder.
+func tune(t *testing.T, dir string, flags ...string) (r report) {
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.CommandContext(t.Context(), cmp.Or(*released, self), append([]string{"tune", "--json", fmt.Sprint("--quick=", *quick)}, flags...)...)
+	var errs bytes.Buffer
+	cmd.Dir, cmd.Stderr = dir, &errs
+	out, err := cmd.Output()
+	if err = cmp.Or(err, json.Unmarshal(out, &r)); err != nil {
+		t.Fatalf("%q: %v\n%s", flags, err, &errs)
+	}
+	return r
+}
+
+// ask measures a cluster, and returns tune's advice.
+func ask(t *testing.T, c *cluster, r *rand.Rand, measure func(*operator)) setting {
+	o := &operator{cluster: c, t: t, r: r, dir: t.TempDir()}
+	measure(o)
+	advice := tune(t, o.dir, append(o.flags, "--for", c.product, "--servers", fmt.Sprint(c.voters), "--timeout", fmt.Sprint(c.present.Timeout, "ms"))...)
+	t.Logf("%v\n%s\n%v ms to %v ms: %s", c, strings.Join(o.flags, " "), c.present.Timeout, advice.recommended().Timeout, advice.Reason)
+	return advice.recommended()
+}
+
+// eachSeed runs a parallel subtest for n seeds, and waits for them.
+func eachSeed(t *testing.T, n int, test func(t *testing.T, seed int)) {
+	if testing.Short() {
+		t.Skip("takes seconds")
+	}
+	t.Run("seed", func(t *testing.T) {
+		for seed := *first; seed < *first+n; seed++ {
+			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+				t.Parallel()
+				test(t, seed)
+			})
+		}
+	})
+}
+
+func TestAdviceDoesNoHarm(t *testing.T) {
+	eachSeed(t, *clusters, func(t *testing.T, seed int) {
+		r := rand.New(rand.NewPCG(uint64(seed), 1))
+		c := drawCluster(r)
+		if advised := ask(t, c, r, (*operator).measureSomething); advised != c.present {
+			ratio := c.downtime(t, advised) / c.downtime(t, c.present)
+			t.Logf("downtime × %.2f", ratio)
+			if ratio > 1.25 {
+				t.Error("the advice costs over a quarter more downtime")
+			}
+		}
+	})
+}
+
+// drawWrongTimeout draws clusters until one has a wrong timeout, with 1.5 times the least downtime or more. It also
+// returns the present downtime and the least one.
+func drawWrongTimeout(t *testing.T, r *rand.Rand, tooShort bool) (c *cluster, present, least float64) {
+	for {
+		c = drawCluster(r)
+		timeouts := []float64{500, 1000, 2000, 5000, 10_000}
+		var downtimes []float64
+		for _, timeout := range timeouts {
+			downtimes = append(downtimes, c.downtime(t, usual(timeout)))
+		}
+		least = slices.Min(downtimes)
+		for _, i := range r.Perm(len(timeouts)) {
+			if downtimes[i] >= 1.5*least && (i < slices.Index(downtimes, least)) == tooShort {
+				c.present = usual(timeouts[i])
+				return c, downtimes[i], least
+			}
+		}
+	}
+}
+
+func TestAdviceIsUseful(t *testing.T) {
+	missed := make(chan int, *clusters)
+	eachSeed(t, *clusters/2, func(t *testing.T, seed int) {
+		r := rand.New(rand.NewPCG(uint64(seed), 2))
+		c, present, least := drawWrongTimeout(t, r, seed%2 == 1)
+		advised := c.downtime(t, ask(t, c, r, (*operator).measureEverything))
+		gain := (present - advised) / (present - least)
+		t.Logf("gains %.0f %% of the possible saving; downtime from %.0f s to %.0f s", 100*gain, present, advised)
+		if gain < 0.5 {
+			missed <- seed
+		}
+		if advised > 1.25*present {
+			t.Error("the advice costs over a quarter more downtime")
+		}
+	})
+	if n := *clusters / 2; 5*len(missed) > n {
+		t.Errorf("in %d of %d clusters, the advice gains less than half of the possible saving", len(missed), n)
+	}
+}
