@@ -138,6 +138,9 @@ verify: $(BIN) ## run a sample of the reference results again and compare byte b
 answers: ## check each sentence of the README's answers with 200 drawn settings (from SEED=1)
 	@$(TEST) ./internal/headline -v -settings 200 -first $(or $(SEED),1)
 
+advice: ## judge the advice of tune in 60 drawn clusters (from SEED=1), and follow its steps with real servers
+	@$(TEST) ./internal/tests/advice -v -timeout 0 -clusters 40 -first $(or $(SEED),1) -quick=false -real
+
 theory: ## split votes against theory, Zab's rounds, Raft against etcd: 20000 and 10000 elections a cell
 	$(GO) test ./internal/tests/claims -run 'SplitVotes' -elections 20000 -v -timeout 30m
 	$(GO) test ./internal/tests/claims -run 'ZabElects|RaftAgrees' -elections 10000 -v -timeout 30m
@@ -207,4 +210,4 @@ clean: ## remove what was built
 	rm -rf bin dist
 
 FORCE:
-.PHONY: test-all test-slow test-claims lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify answers theory live clean FORCE
+.PHONY: test-all test-slow test-claims lint-python install uninstall dist servers data help experiments reference zookeeper agreement quick test compat figures report paper golden bench profile swarm bugs race fuzz lint ci smoke setup verify answers advice theory live clean FORCE

@@ -16,6 +16,7 @@ import (
 	"raftzab/bench/verdict"
 	"raftzab/internal/catalog"
 	"raftzab/internal/declared"
+	"raftzab/internal/escape"
 	"raftzab/internal/exit"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
@@ -89,7 +90,7 @@ func Run(ctx context.Context, path string, o RunOptions) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, log := scenarios[0], cmp.Or[io.Writer](o.Log, os.Stderr)
+	s, log := scenarios[0], &escape.Terminal{Raw: cmp.Or[io.Writer](o.Log, os.Stderr)}
 	runner.LogWarnings(log, scenarios, o.Options)
 	dirs, err := runner.Run(ctx, scenarios, runner.Config{
 		Out: cmp.Or(o.Out, runner.OwnResults), Jobs: o.Jobs, Shard: o.Shard, Options: o.Options, Force: o.Force, KeepLive: o.KeepLive, AllowCommands: o.AllowCommands, Log: log,

@@ -16,6 +16,7 @@ import (
 
 	"raftzab/bench/spreadsheet"
 	"raftzab/internal/escape"
+	"raftzab/internal/owned"
 )
 
 // A Writer writes one CSV file, row by row, under a temporary name. Folder.Place renames the file when the
@@ -46,8 +47,8 @@ type encodedRows struct {
 	rows int
 }
 
-func create[T any](path, name string, swept []string, requested ...string) (*Writer[T], error) {
-	file, err := os.Create(path)
+func create[T any](dir owned.Dir, name string, swept []string, requested ...string) (*Writer[T], error) {
+	file, err := dir.Create(name + partialSuffix)
 	if err != nil {
 		return nil, fmt.Errorf("cannot write results: %w", err)
 	}

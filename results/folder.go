@@ -8,14 +8,11 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
-	"raftzab/internal/glob"
 	"raftzab/internal/owned"
 )
 
@@ -57,16 +54,16 @@ type dataWriter interface {
 // Open creates and locks a results folder. If the folder is not writable or another process has locked it,
 // Open returns an *UnwritableError. So a run that cannot store its results fails before the first trial.
 func Open(dir string) (*Folder, error) {
-	if err := os.MkdirAll(dir, 0o777); err != nil {
+	if err := owned.Dir(dir).Make(); err != nil {
 		return nil, &UnwritableError{dir, err}
 	}
 	lock, err := LockDir(dir)
 	if err != nil {
 		return nil, err
 	}
-	for _, path := range glob.In(dir, "*"+partialSuffix) {
-		if tempFileName.MatchString(filepath.Base(path)) {
-			err = errors.Join(err, os.Remove(path))
+	for _, name := range owned.Dir(dir).Glob("*" + partialSuffix) {
+		if tempFileName.MatchString(name) {
+			err = errors.Join(err, owned.Dir(dir).Remove(name))
 		}
 	}
 	if err != nil {
@@ -109,7 +106,7 @@ func (f *Folder) Histograms(mode, system string, swept []string) (*Writer[Visibi
 }
 
 func addWriter[T any](f *Folder, name, mode, system string, swept []string, requested ...string) (*Writer[T], error) {
-	w, err := create[T](f.path(name+partialSuffix), name, swept, requested...)
+	w, err := create[T](f.files(), name, swept, requested...)
 	if err != nil {
 		return nil, err
 	}
@@ -161,14 +158,14 @@ func (f *Folder) Place(m Manifest, r Run) error {
 	}
 	// Remove the summary and the confirmation, because they describe the old data.
 	for _, name := range []string{summaryName, confirmationName} {
-		if err := os.Remove(f.path(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := f.files().Remove(name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("cannot remove %s of an earlier run: %w", name, err)
 		}
 	}
 	// After a crash at this point, the folder can have new data files and the old manifest. Load detects the
 	// mismatch by the checksums.
 	for _, name := range names {
-		if err := os.Rename(f.path(name+partialSuffix), f.path(name)); err != nil {
+		if err := f.files().Rename(name+partialSuffix, name); err != nil {
 			return fmt.Errorf("cannot move the results into place: %w", err)
 		}
 	}
@@ -202,10 +199,10 @@ func (f *Folder) removeOthers(earlier *Data, names []string) error {
 		return nil
 	}
 	for _, file := range earlier.Files() {
-		if slices.Contains(names, file.Name) || !filepath.IsLocal(file.Name) {
+		if slices.Contains(names, file.Name) {
 			continue
 		}
-		if err := os.Remove(f.path(file.Name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := f.files().Remove(file.Name); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return fmt.Errorf("cannot remove a file of an earlier run: %w", err)
 		}
 	}
@@ -226,12 +223,12 @@ const (
 func (f *Folder) Abandon() {
 	for _, w := range f.writers {
 		w.close()
-		os.Remove(f.path(w.finalName() + partialSuffix))
+		f.files().Remove(w.finalName() + partialSuffix)
 	}
 	f.Close()
 }
 
-func (f *Folder) path(name string) string { return filepath.Join(f.dir, name) }
+func (f *Folder) files() owned.Dir { return owned.Dir(f.dir) }
 
 func (f *Folder) writeJSON(name string, v any) error {
 	var text bytes.Buffer
@@ -240,7 +237,7 @@ func (f *Folder) writeJSON(name string, v any) error {
 	if err := e.Encode(v); err != nil {
 		return fmt.Errorf("writing %s: %w", name, err)
 	}
-	if err := owned.WriteAtomic(f.path(name), indentJSON(text.Bytes())); err != nil {
+	if err := f.files().Write(name, indentJSON(text.Bytes())); err != nil {
 		return fmt.Errorf("cannot write results: %w", err)
 	}
 	return nil

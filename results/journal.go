@@ -10,9 +10,10 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"time"
+
+	"raftzab/internal/owned"
 )
 
 // journalName is the file in which a long run records its finished trials.
@@ -75,7 +76,7 @@ func (f *Folder) Journal(id any, discard bool) (earlier map[int]*JournalCell, ot
 		return nil, false, fmt.Errorf("cannot create the journal: %w", err)
 	}
 	head = append(head, '\n')
-	text, err := os.ReadFile(f.path(journalName))
+	text, err := f.files().Read(journalName)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, false, &UnwritableError{f.dir, err}
 	}
@@ -86,7 +87,7 @@ func (f *Folder) Journal(id any, discard bool) (earlier map[int]*JournalCell, ot
 	if size == 0 {
 		other = len(text) > 0
 	}
-	file, err := os.OpenFile(f.path(journalName), os.O_RDWR|os.O_CREATE, 0o666)
+	file, err := f.files().OpenFile(journalName, os.O_RDWR|os.O_CREATE)
 	if err != nil {
 		return nil, false, &UnwritableError{f.dir, err}
 	}
@@ -107,8 +108,7 @@ func (f *Folder) Journal(id any, discard bool) (earlier map[int]*JournalCell, ot
 
 // HasJournal reports whether a folder has a journal, which means that its run is unfinished.
 func HasJournal(dir string) bool {
-	_, err := os.Stat(filepath.Join(dir, journalName))
-	return err == nil
+	return owned.Dir(dir).Exists(journalName)
 }
 
 // parseJournal returns the complete entries of a journal, and the offset at which they end. The argument head
@@ -186,7 +186,7 @@ func (f *Folder) closeJournal(remove bool) (err error) {
 		err = errors.Join(j.sync(), j.file.Close())
 	}
 	if remove {
-		if removeErr := os.Remove(f.path(journalName)); !errors.Is(removeErr, fs.ErrNotExist) {
+		if removeErr := f.files().Remove(journalName); !errors.Is(removeErr, fs.ErrNotExist) {
 			err = errors.Join(err, removeErr)
 		}
 	}

@@ -13,6 +13,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"raftzab/internal/owned"
 )
 
 // Data holds the contents of a results folder.
@@ -43,13 +45,21 @@ func Describe(dir string) (*Data, error) {
 	if err := readJSON(dir, runName, &d.Run); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
+	names := []string{cmp.Or(d.Manifest.Scenario, "unnamed")}
+	for _, file := range d.Files() {
+		names = append(names, file.Name)
+	}
+	if i := slices.IndexFunc(names, func(name string) bool { return !owned.IsName(name) }); i >= 0 {
+		return nil, fmt.Errorf("%s: %s or %s has the path %q instead of a name, which raftzab never writes; ask for the original files",
+			dir, manifestName, runName, names[i])
+	}
 	return d, nil
 }
 
 // Intact reports whether all data files of the run exist and are unchanged.
 func (d *Data) Intact(dir string) bool {
 	for _, file := range d.Files() {
-		if sum, err := SumOf(filepath.Join(dir, file.Name)); err != nil || sum != file.SHA256 {
+		if sum, err := owned.Dir(dir).SHA256(file.Name); err != nil || sum != file.SHA256 {
 			return false
 		}
 	}
@@ -59,7 +69,7 @@ func (d *Data) Intact(dir string) bool {
 // Changed returns a warning for each data file that was changed after the run. It ignores missing files.
 func (d *Data) Changed(dir string) (warnings []string) {
 	for _, file := range d.Files() {
-		if sum, err := SumOf(filepath.Join(dir, file.Name)); err == nil {
+		if sum, err := owned.Dir(dir).SHA256(file.Name); err == nil {
 			warnings = append(warnings, changeWarning(file, sum)...)
 		}
 	}
@@ -104,7 +114,7 @@ func Load(dir string) (*Data, error) {
 func countTrialRows(dir string, files []File) (n int) {
 	const minRowBytes = 20
 	for _, file := range files {
-		if info, err := os.Stat(filepath.Join(dir, file.Name)); err == nil && strings.HasPrefix(file.Name, trialsPrefix) {
+		if info, err := owned.Dir(dir).Stat(file.Name); err == nil && strings.HasPrefix(file.Name, trialsPrefix) {
 			n += max(0, min(file.Rows+1, int(info.Size()/minRowBytes))) // appendRows also counts the header
 		}
 	}
@@ -118,7 +128,7 @@ func (d *Data) Read(dir string, files []File) error {
 	var missing error                                            // error of the first missing file
 	for _, file := range files {
 		path := filepath.Join(dir, file.Name)
-		text, err := os.ReadFile(path)
+		text, err := owned.Dir(dir).Read(file.Name)
 		if errors.Is(err, fs.ErrNotExist) {
 			d.Missing = append(d.Missing, file.Name)
 			missing = cmp.Or(missing, fmt.Errorf("reading results: %w", err))
@@ -190,7 +200,7 @@ func (d *Data) Files() []File {
 
 func readJSON(dir, name string, v any) error {
 	path := filepath.Join(dir, name)
-	text, err := os.ReadFile(path)
+	text, err := owned.Dir(dir).Read(name)
 	if err != nil {
 		return fmt.Errorf("reading results: %w", err)
 	}

@@ -13,6 +13,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"raftzab/internal/owned"
 )
 
 var update = flag.Bool("update", false, "rewrite the data dictionary in docs/reference/columns.md")
@@ -195,7 +197,7 @@ func TestProgrammingErrorsPanic(t *testing.T) {
 		"early and late": func(w *Writer[Trial]) { w.Put(1, exampleTrial(0)); w.Put(1, exampleTrial(0)) },
 	} {
 		func() {
-			w, err := create[Trial](filepath.Join(t.TempDir(), "f"), "f", swept)
+			w, err := create[Trial](owned.Dir(t.TempDir()), "f", swept)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -5,7 +5,6 @@ import (
 	"compress/gzip"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 
@@ -61,7 +60,7 @@ func WriteSummaries(dir string, rows []Summary) (path string, err error) {
 	}
 	path = filepath.Join(dir, summaryName)
 	if err == nil {
-		err = owned.WriteAtomic(path, text.Bytes())
+		err = owned.Dir(dir).Write(summaryName, text.Bytes())
 	}
 	if err != nil {
 		return "", fmt.Errorf("cannot write a summary: %w", err)
@@ -73,7 +72,7 @@ func WriteSummaries(dir string, rows []Summary) (path string, err error) {
 // fs.ErrNotExist.
 func ReadSummaries(dir string) ([]Summary, error) {
 	path := filepath.Join(dir, summaryName)
-	packed, err := os.ReadFile(path)
+	packed, err := owned.Dir(dir).Read(summaryName)
 	if err != nil {
 		return nil, fmt.Errorf("reading summaries: %w", err)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/declared"
+	"raftzab/internal/escape"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
 	"raftzab/plots/figure"
@@ -87,6 +88,7 @@ type plan struct {
 	Warnings []problem         `json:"warnings"`
 	Inputs   []describedInput  `json:"inputs"`
 	Programs []plannedProgram  `json:"programs"`
+	JVMFlags []string          `json:"jvm_flags"` // those that need --allow-commands
 	inputs   []scenario.Input
 }
 
@@ -144,7 +146,7 @@ type problem struct {
 func planOf(ctx context.Context, s *scenario.Scenario) (plan, error) {
 	p := plan{Name: s.Name, File: s.Path, Title: s.Title, Question: s.Question, Cells: []plannedCell{}, Skipped: nonNilCopy(s.Skipped()), Figures: describeFigures(s.Figures()), Warnings: problemsIn(slices.Concat(s.Warnings(), s.Advice()))}
 	p.Inputs, p.inputs = describeInputs(s.Inputs()), s.Inputs()
-	p.Programs = describePrograms(s.Programs())
+	p.Programs, p.JVMFlags = describePrograms(s.Programs()), nonNilCopy(runner.ActingJVMFlags(s))
 	times, err := runner.Estimate(ctx, s)
 	if errors.Is(err, run.ErrInterrupted) {
 		return p, err
@@ -181,7 +183,7 @@ func problemsIn(err error) []problem {
 
 func (p *plan) print(out io.Writer) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(w, "%s: %s\n", p.File, p.Title)
+	fmt.Fprintf(w, "%s: %s\n", escape.Line(p.File), escape.Line(p.Title))
 	printInputs(w, p.inputs)
 	for _, c := range p.Cells {
 		boots := ""
@@ -195,7 +197,10 @@ func (p *plan) print(out io.Writer) error {
 	}
 	fmt.Fprintf(w, "  %d cells, about %v with %d trials in parallel\n", len(p.Cells), roundSeconds(p.Seconds, time.Second), run.Jobs())
 	for _, f := range p.Figures {
-		fmt.Fprintf(w, "  figure %s: %s (%s)\n", f.Name, f.Title, f.Mark)
+		fmt.Fprintf(w, "  figure %s: %s (%s)\n", f.Name, escape.Line(f.Title), f.Mark)
+	}
+	if len(p.JVMFlags) > 0 {
+		fmt.Fprintf(w, "  these flags in zab.jvm need run --allow-commands:\n    %q\n", p.JVMFlags)
 	}
 	for _, program := range p.Programs {
 		fmt.Fprintf(w, "  system %s needs run --allow-commands, and runs this on each server:\n    %s\n", program.Name, strings.Join(program.shown, "\n    "))

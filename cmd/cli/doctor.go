@@ -32,6 +32,9 @@ Each line shows a result and what it affects. If something should be changed, th
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			facts := checkMachine(out)
+			if cmd.Context().Err() != nil {
+				return run.ErrInterrupted
+			}
 			if *asJSON {
 				return printJSON(cmd.OutOrStdout(), map[string]any{"checks": facts})
 			}

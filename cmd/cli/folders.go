@@ -3,10 +3,11 @@ package cli
 import (
 	"fmt"
 	"io"
-	"os"
+	"io/fs"
 	"path/filepath"
 
 	"raftzab/internal/exit"
+	"raftzab/internal/owned"
 	"raftzab/internal/runner"
 	"raftzab/results"
 )
@@ -23,7 +24,7 @@ func defaultResults(errs io.Writer) string {
 
 // foldersIn returns the folders in dir that hold the results of a scenario.
 func foldersIn(dir string) (dirs []string) {
-	entries, _ := os.ReadDir(dir) // the error is ignored, because an unreadable folder has no results
+	entries, _ := fs.ReadDir(owned.Dir(dir), ".") // the error is ignored, because an unreadable folder has no results
 	for _, e := range entries {
 		if sub := filepath.Join(dir, e.Name()); runner.HasManifest(sub) {
 			dirs = append(dirs, sub)

@@ -148,6 +148,9 @@ func createFile(name, text string) error {
 	if err == nil {
 		_, err = file.WriteString(text)
 		err = errors.Join(err, file.Close())
+		if err != nil {
+			os.Remove(name)
+		}
 	}
 	if err != nil {
 		return exit.Errorf(exit.Environment, "init: %w", err)

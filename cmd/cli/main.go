@@ -11,7 +11,9 @@ import (
 	"syscall"
 
 	texts "raftzab"
+	"raftzab/internal/escape"
 	"raftzab/internal/exit"
+	"raftzab/internal/owned"
 	"raftzab/internal/runner"
 
 	"github.com/spf13/cobra"
@@ -25,12 +27,23 @@ func Main() {
 		<-ctx.Done()
 		stop()
 	}()
+	if !signal.Ignored(syscall.SIGHUP) { // as under nohup
+		hangups := make(chan os.Signal, 1) // stays registered, because a closed terminal can send two
+		signal.Notify(hangups, syscall.SIGHUP)
+		go func() {
+			<-hangups
+			stop()
+		}()
+	}
 	runner.TuneGC()
-	os.Exit(execute(ctx, os.Args[1:], os.Stdout, os.Stderr))
+	code := execute(ctx, os.Args[1:], os.Stdout, os.Stderr)
+	owned.StopWriting()
+	os.Exit(code)
 }
 
 // execute runs one command and returns the exit code.
 func execute(ctx context.Context, args []string, out, errs io.Writer) int {
+	out, errs = &escape.Terminal{Raw: out}, &escape.Terminal{Raw: errs}
 	root := rootCommand()
 	root.SetArgs(args)
 	root.SetOut(out)
@@ -75,12 +88,12 @@ Exit codes:
 		SilenceErrors: true,
 	}
 	root.SetVersionTemplate("{{raftzabVersion}}")
-	addGroup(root, "First steps", initCommand(), runCommand(), listCommand(), tuneCommand(), labCommand())
+	addGroup(root, "First steps", initCommand(), runCommand(), stoppable(listCommand()), tuneCommand(), stoppable(labCommand()))
 	const reference = "Help"
 	addGroup(root, reference, manualCommand(), keyLookup.newCommand(), columnLookup.newCommand(), faultLookup.newCommand())
 	addGroup(root, "Scenarios and trials", checkCommand(), replayCommand(), swarmCommand())
-	addGroup(root, "Results", plotCommand(), reportCommand(), paperCommand(), compareCommand(), mergeCommand())
-	addGroup(root, "Checks of results", verdictsCommand(), confirmCommand(), verifyCommand(), dataCommand())
+	addGroup(root, "Results", plotCommand(), stoppable(reportCommand()), paperCommand(), stoppable(compareCommand()), mergeCommand())
+	addGroup(root, "Checks of results", stoppable(verdictsCommand()), confirmCommand(), verifyCommand(), dataCommand())
 	const installation = "This installation"
 	addGroup(root, installation, doctorCommand(), versionCommand())
 	root.SetHelpCommandGroupID(reference)
@@ -92,6 +105,15 @@ Exit codes:
 func init() {
 	cobra.EnableCommandSorting = false // the help lists the commands in the order of their use
 	cobra.AddTemplateFunc("raftzabVersion", versionText)
+}
+
+// stoppable makes a command end at Ctrl-C. The command must not need a clean-up.
+func stoppable(c *cobra.Command) *cobra.Command {
+	run := c.RunE
+	c.RunE = func(cmd *cobra.Command, args []string) error {
+		return exit.UntilInterrupted(cmd.Context(), func() error { return run(cmd, args) })
+	}
+	return c
 }
 
 // addGroup adds commands that the help lists under one title.

@@ -1,18 +1,18 @@
 package cli
 
 import (
-	"bytes"
-	"cmp"
+	"context"
 	"fmt"
-	"os"
+	"io"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"raftzab/bench/run"
 	"raftzab/internal/exit"
+	"raftzab/internal/owned"
 	"raftzab/internal/runner"
 	"raftzab/plots/paper"
 )
@@ -38,21 +38,12 @@ Without DIR it uses your own results, results/*. In a clone without such results
 			if err != nil {
 				return err
 			}
-			omitted, err := paper.Write(dirs, out)
-			if err != nil {
+			path, err := writePaper(cmd.Context(), dirs, out, cmd.ErrOrStderr())
+			switch {
+			case cmd.Context().Err() != nil:
+				return run.ErrInterrupted
+			case err != nil:
 				return exit.Errorf(exit.Environment, "paper: %w", err)
-			}
-			for _, what := range omitted {
-				fmt.Fprintf(cmd.ErrOrStderr(), "without %s\n", what)
-			}
-			path := filepath.Join(out, paper.Document)
-			if _, err := exec.LookPath("pdflatex"); err != nil {
-				fmt.Fprintln(cmd.ErrOrStderr(), "no PDF was made, because pdflatex is not installed; on Debian or Ubuntu: apt-get install --no-install-recommends texlive-latex-recommended texlive-pictures texlive-fonts-recommended")
-			} else {
-				if err := typesetAll(out); err != nil {
-					return exit.Errorf(exit.Environment, "paper: %w", err)
-				}
-				path = strings.TrimSuffix(path, ".tex") + ".pdf"
 			}
 			fmt.Fprintln(cmd.OutOrStdout(), path)
 			return nil
@@ -62,59 +53,31 @@ Without DIR it uses your own results, results/*. In a clone without such results
 	return cmd
 }
 
-// typesetAll makes the PDF files of the paper and of its appendix in dir.
-func typesetAll(dir string) error {
-	appendix := make(chan error)
-	go func() { appendix <- typeset(dir, paper.Appendix, false) }()
-	return cmp.Or(typeset(dir, paper.Document, true), <-appendix)
-}
-
-// typeset runs LaTeX on a document until its references are settled. If the argument bibliography is true, it
-// also runs BibTeX.
-func typeset(dir, document string, bibliography bool) error {
-	const maxPasses = 4
-	name := strings.TrimSuffix(document, ".tex")
-	latex := []string{"pdflatex", "-interaction=nonstopmode", "-halt-on-error", name}
-	var auxiliary []string // files that one pass writes and the next one reads
-	for _, extension := range map[bool][]string{true: {".aux", ".bbl"}, false: {".aux", ".toc"}}[bibliography] {
-		auxiliary = append(auxiliary, filepath.Join(dir, name+extension))
-	}
-	contents := func() (all string) {
-		for _, path := range auxiliary {
-			text, _ := os.ReadFile(path) // A missing file counts as empty.
-			all += string(text)
+// writePaper writes the documents, and typesets them if possible. It returns the path of the main one.
+func writePaper(ctx context.Context, dirs []string, out string, errs io.Writer) (path string, err error) {
+	err = exit.UntilInterrupted(ctx, func() error {
+		omitted, err := paper.Write(dirs, out)
+		for _, what := range omitted {
+			fmt.Fprintf(errs, "without %s\n", what)
 		}
-		return all
+		return err
+	})
+	if err != nil {
+		return "", err
 	}
-	for pass := range maxPasses {
-		before := contents()
-		err := runTeX(dir, latex...)
-		if err != nil && pass == 0 && before != "" { // The files of an earlier document can be the cause.
-			os.Remove(auxiliary[0])
-			os.Remove(auxiliary[1])
-			before, err = "", runTeX(dir, latex...)
-		}
-		if aux, _ := os.ReadFile(auxiliary[0]); err == nil && pass == 0 && bibliography && bytes.Contains(aux, []byte(`\citation`)) && bytes.Contains(aux, []byte(`\bibdata`)) {
-			err = runTeX(dir, "bibtex", name)
-		}
-		if err != nil || contents() == before {
-			return err
-		}
+	dir := owned.Dir(out)
+	path = dir.Path(paper.Document)
+	if notice := owned.Read(out).LinkNotice(); notice != "" {
+		fmt.Fprintln(errs, notice)
 	}
-	return nil
-}
-
-// runTeX runs a program of TeX in dir. An error contains the first error message of the program.
-func runTeX(dir string, args ...string) error {
-	c := exec.Command(args[0], args[1:]...)
-	c.Dir, c.Env = dir, append(os.Environ(), "SOURCE_DATE_EPOCH=0", "FORCE_SOURCE_DATE=1")
-	output, err := c.CombinedOutput()
-	if err == nil {
-		return nil
+	if _, err := exec.LookPath("pdflatex"); err != nil {
+		fmt.Fprintln(errs, "no PDF was made, because pdflatex is not installed; on Debian or Ubuntu: "+
+			"apt-get install --no-install-recommends texlive-latex-recommended texlive-pictures texlive-fonts-recommended")
+		return path, nil
 	}
-	lines := bytes.Split(bytes.TrimSpace(output), []byte("\n"))
-	if firstError := slices.IndexFunc(lines, func(line []byte) bool { return bytes.HasPrefix(line, []byte("!")) }); firstError >= 0 {
-		lines = lines[firstError:]
+	if err := dir.CheckLinks("."); err != nil {
+		fmt.Fprintf(errs, "no PDF was made, because LaTeX can write through links: %v. If the link is yours, run pdflatex yourself\n", err)
+		return path, nil
 	}
-	return fmt.Errorf("%s in %s: %w\n%s", strings.Join(args, " "), dir, err, bytes.Join(lines[:min(len(lines), 8)], []byte("\n")))
+	return strings.TrimSuffix(path, ".tex") + ".pdf", typesetAll(ctx, dir, errs)
 }

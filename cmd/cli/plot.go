@@ -12,8 +12,10 @@ import (
 	"github.com/spf13/cobra"
 
 	texts "raftzab"
+	"raftzab/bench/run"
 	"raftzab/internal/escape"
 	"raftzab/internal/exit"
+	"raftzab/internal/owned"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
 	"raftzab/internal/store"
@@ -64,8 +66,13 @@ It writes their figures into results/NAME/figures, and does not change the refer
 				if err := useScenarioFigures(&r, path, several); err != nil {
 					return err
 				}
-				written, err := runner.Draw(r)
+				if path != scenario { // the results have named the scenario, and not the user
+					r.Beside = owned.Dir(filepath.Dir(path))
+				}
+				written, err := runner.Draw(cmd.Context(), r)
 				switch {
+				case errors.Is(err, run.ErrInterrupted):
+					return err
 				case errors.Is(err, fs.ErrNotExist) && !slices.Contains(args, dir):
 					incomplete++
 					continue
@@ -97,8 +104,8 @@ func editedScenario(dir string) string {
 	}
 	path := cmp.Or(d.Run.File, d.Manifest.Scenario+".toml")
 	file, err1 := os.Stat(path)
-	drawn, err2 := os.Stat(filepath.Join(dir, store.Summary))
-	if err1 != nil || err2 != nil || !file.ModTime().After(drawn.ModTime()) {
+	drawn, err2 := owned.Dir(dir).Stat(store.Summary)
+	if err1 != nil || err2 != nil || !file.Mode().IsRegular() || !file.ModTime().After(drawn.ModTime()) {
 		return ""
 	}
 	if text, err := os.ReadFile(path); err != nil || !scenario.Alike(text, []byte(d.Manifest.Text)) {

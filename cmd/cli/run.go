@@ -102,7 +102,8 @@ scenarios get a short answer. --verbose prints all numbers, with their expressio
 	f.IntVar(&jobs, "jobs", 0, "number of simulated trials that run in parallel (default: the number of cores); does not change the results")
 	f.BoolVar(&force, "force", false, "run scenarios again that have not changed, and restart interrupted runs from the beginning")
 	f.BoolVar(&keepLive, "keep-live", false, "keep the live trials that the folder has of cells with the same settings, also if --mode, --systems or --case leave them out")
-	f.BoolVar(&allowCommands, "allow-commands", false, "start the programs that the scenarios declare in [[system]]; they run with your rights")
+	f.BoolVar(&allowCommands, "allow-commands", false,
+		"start the programs that the scenarios declare in [[system]], and allow any zab.jvm; they run with your rights")
 	f.BoolVar(&verbose, "verbose", false, "print all numbers and what they mean, the rules of verdicts, and a line when a cell ends")
 	f.BoolVar(&withReport, "report", false, "write OUT/report.html after the three main scenarios, and at the end")
 	f.StringVar(&shard, "shard", "", "`i/n`: run only part i of n parts, to use several machines; see raftzab merge --help")

@@ -48,7 +48,7 @@ func (c *slurmFlags) parse(cmd *cobra.Command, args []string) (files []string, e
 	}
 	for _, option := range c.Options {
 		switch name, _, _ := strings.Cut(option, "="); name {
-		case "--array", "-a", "--job-name", "-J", "--output", "-o", "--error", "-e", "--chdir", "-D", "--wrap", "--clusters", "-M":
+		case "--array", "-a", "--job-name", "-J", "--output", "-o", "--error", "-e", "--chdir", "-D", "--wrap":
 			return nil, exit.Errorf(exit.Usage, "--slurm cannot follow jobs with sbatch's option %s; remove it, or edit the output of --print-script", name)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"raftzab/bench/run"
+	"raftzab/internal/exit"
 	"raftzab/internal/limit"
 )
 
@@ -15,15 +15,9 @@ import (
 func runStoppable(ctx context.Context, advice string, f func() error) error {
 	ctx, stop := limit.WatchMemory(ctx)
 	defer stop()
-	done := make(chan error, 1)
-	go func() { done <- f() }()
-	select {
-	case err := <-done:
-		return err
-	case <-ctx.Done():
+	err := exit.UntilInterrupted(ctx, f)
+	if cause := context.Cause(ctx); err != nil && errors.Is(cause, limit.ErrMemory) {
+		return fmt.Errorf("%w; %s", cause, advice)
 	}
-	if err := context.Cause(ctx); errors.Is(err, limit.ErrMemory) {
-		return fmt.Errorf("%w; %s", err, advice)
-	}
-	return run.ErrInterrupted
+	return err
 }

@@ -2,15 +2,11 @@ package cli
 
 import (
 	"errors"
-	"fmt"
-	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"raftzab/internal/escape"
 	"raftzab/internal/exit"
 	"raftzab/internal/tune"
 )
@@ -18,21 +14,24 @@ import (
 func tuneCommand() *cobra.Command {
 	o := tune.Defaults()
 	var asJSON *bool
+	configs, trips := []string{o.Config}, []string{o.RTT}
 	cmd := &cobra.Command{
 		Use:   "tune",
 		Short: "Recommend an election timeout from your measurements",
-		Long: `Recommend the election timeout with the least expected downtime, and print the lines to paste into your configuration.
+		Long: `Say what causes unnecessary elections, whether another election timeout is better, and how to change to it safely.
 A short timeout replaces a failed leader sooner. But it also replaces healthy leaders after a pause, a slow fsync or
 lost packets. tune simulates both, which takes up to a minute. raftzab manual tune describes the method.
 
-Every flag is optional, and the output names each assumption. Files are read as they are: the output of ping or fio, a
-Prometheus histogram, a column of times, a table of round trips. 'samples(FILE, NAME)' chooses a host, metric or column.
+Every flag is optional. An input that you omit has a range, and tune advises only a change that helps in the whole range.
+A shorter timeout also needs --pauses-complete and --fsync. Otherwise tune names the measurement that would decide.
 
+Files are read as they are: the output of ping, mtr or fio, Prometheus metrics, a log of etcd or of a JVM, or a table.
+--ping, --fsync and --pauses can be repeated. 'samples(FILE, NAME)' chooses a host, metric or column.
 The output folder gets the figure, the scenarios with their results, and copies of the measurements.
 
-  raftzab tune --for etcd --servers 3 --ping ping.txt --fsync metrics.txt
-  raftzab tune --for zookeeper --config zoo.cfg --rtt table.csv --regions eu,eu,us
-  raftzab tune --for etcd --config etcd.yml --pauses gc.csv --pause-every 10s --failures 4 --live`,
+  raftzab tune --for etcd --ping ping.txt --fsync metrics.txt --elections 6/day
+  raftzab tune --for etcd --config etcd.yml --fsync metrics.txt --max-elections 2/month
+  raftzab tune --for zookeeper --config zoo.cfg --rtt table.csv --regions eu,eu,us`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) (err error) {
 			o.Given, o.Log = map[string]bool{}, cmd.ErrOrStderr()
@@ -45,6 +44,13 @@ The output folder gets the figure, the scenarios with their results, and copies 
 			if err := errors.Join(err, checkJobs(cmd, o.Jobs)); err != nil {
 				return err
 			}
+			last := func(flag string, values []string) string {
+				if len(values) > 1 {
+					o.Repeated = append(o.Repeated, flag)
+				}
+				return values[len(values)-1]
+			}
+			o.Config, o.RTT = last("config", configs), last("rtt", trips)
 			report, err := tune.Run(cmd.Context(), o)
 			switch {
 			case report == nil:
@@ -59,18 +65,21 @@ The output folder gets the figure, the scenarios with their results, and copies 
 	f := cmd.Flags()
 	f.SortFlags = false
 	f.StringVar(&o.For, "for", o.For, "`product`: "+strings.Join(tune.Products(), ", "))
-	f.StringVar(&o.Config, "config", "", "`file` with the present settings: a zoo.cfg, or etcd's YAML, environment or flags")
+	f.Var(&repeatable{values: &configs}, "config", "`file` with the present settings of ZooKeeper, etcd, kubeadm, k3s or RKE2")
 	f.DurationVar(&o.Timeout, "timeout", 0, "present election timeout, instead of --config")
 	f.DurationVar(&o.Heartbeat, "heartbeat", 0, "present heartbeat interval of etcd or raft, instead of --config")
 	f.IntVar(&o.Servers, "servers", o.Servers, "`number` of servers, unless --config or --regions lists them")
-	f.StringVar(&o.Ping, "ping", "", "`file` with the output of ping between two servers")
-	f.StringVar(&o.RTT, "rtt", o.RTT, "round trip between servers: a `time`, or a file with a table of regions")
+	f.Var(&repeatable{values: &o.Ping}, "ping", "`file` with the output of ping between two servers")
+	f.Var(&repeatable{values: &trips}, "rtt", "round trip between servers: a `time`, or a file with a table of regions")
 	f.StringSliceVar(&o.Regions, "regions", nil, "`names` from that table, one for each server in the order of their numbers")
 	f.StringVar(&o.Loss, "loss", o.Loss, "`share` of lost packets in each direction, unless --ping shows a loss")
-	f.StringVar(&o.Fsync, "fsync", o.Fsync, "duration of an fsync: a `file`, a time or a distribution")
+	f.Var(&repeatable{values: &o.Fsync}, "fsync", "duration of an fsync: a `file`, a time or a distribution")
 	f.Float64Var(&o.Writes, "writes", o.Writes, "`number` of writes per second")
-	f.StringVar(&o.Pauses, "pauses", o.Pauses, "length of a server's pauses, as in garbage collection: a `file`, a time or a distribution")
+	f.Var(&repeatable{values: &o.Pauses}, "pauses", "length of a server's pauses, as in garbage collection: a `file`, a time or a distribution")
 	f.DurationVar(&o.PauseEvery, "pause-every", o.PauseEvery, "mean time between two pauses of a server")
+	f.BoolVar(&o.PausesComplete, "pauses-complete", false, "declare that --pauses has all stalls of a server for a day or more: of process, host and network")
+	f.StringVar(&o.Elections, "elections", "", "observed `rate` of elections, such as 6/day (default: from etcd's metrics)")
+	f.StringVar(&o.MaxElections, "max-elections", "", "aim at this `rate` of unnecessary elections, such as 2/month, instead of the least downtime")
 	f.Float64Var(&o.Failures, "failures", o.Failures, "`number` of real failures of the leader per year")
 	f.Float64Var(&o.Silent, "silent", o.Silent, "`share` of these failures that close no connections; for zookeeper and zab")
 	f.DurationVar(&o.ElectionCost, "election-cost", o.ElectionCost, "downtime of an unnecessary election beyond its outage, for lost requests and connections")
@@ -84,111 +93,19 @@ The output folder gets the figure, the scenarios with their results, and copies 
 	return cmd
 }
 
-func printTuning(out io.Writer, r *tune.Report) {
-	for i, title := range []string{"Given", "Assumed; the flag changes it"} {
-		inputs := slices.DeleteFunc(slices.Clone(r.Inputs), func(in tune.Input) bool { return in.Assumed != (i == 1) })
-		if len(inputs) > 0 {
-			fmt.Fprintf(out, "\n%s:\n", title)
-		}
-		for _, in := range inputs {
-			printHanging(out, fmt.Sprintf("  %-17s ", in.Flag), in.Text)
-		}
-	}
-	fmt.Fprintf(out, "\nSimulated: %s.\n", r.System)
-	printSettings(out, r)
-	var files []string
-	for _, path := range r.Scenarios {
-		files = append(files, escape.ShellPath(path))
-	}
-	fmt.Fprintf(out, "figure: %s\nscenarios, for raftzab run: %s\n", r.Figure, strings.Join(files, " "))
-	if len(r.Notes) > 0 {
-		fmt.Fprintln(out)
-	}
-	for _, note := range r.Notes {
-		printHanging(out, "note: ", note)
-	}
-	chosen, present := r.Recommended(), r.Present()
-	advice := fmt.Sprintf("Change the timeout: %s. Set this in %s on all servers, and restart them:", r.Reason, r.Syntax)
-	if chosen.Present {
-		advice = fmt.Sprintf("Keep the present setting: %s. In %s it is:", r.Reason, r.Syntax)
-	}
-	fmt.Fprintln(out)
-	printHanging(out, "", advice)
-	fmt.Fprintf(out, "\n%s\n\ndowntime  %s a year", strings.Join(r.Lines, "\n"), formatSeconds(chosen.Downtime.Value))
-	if !chosen.Present {
-		fmt.Fprintf(out, ", instead of %s", formatSeconds(present.Downtime.Value))
-	}
-	fmt.Fprintf(out, "; at most %s if the inputs and assumptions hold\n", formatSeconds(chosen.Downtime.High))
-	fmt.Fprintf(out, "failover  %s after a silent failure, on average\n", formatSeconds(chosen.FailoverMS.Value/1000))
-	if l := r.Live; l != nil {
-		printHanging(out, "measured  ", formatCheck(l))
-	}
-	for _, l := range r.Latency {
-		n, where := tune.FormatNumber, "at the leader"
-		if l.Leader != "" {
-			where = "at a leader in " + l.Leader
-		}
-		printHanging(out, "latency   ", fmt.Sprintf("%s: reads %s ms (99 %%: %s ms), writes %s ms (99 %%: %s ms)", where, n(l.ReadMedian), n(l.ReadP99), n(l.WriteMedian), n(l.WriteP99)))
-	}
-	if len(r.Latency) == 0 {
-		fmt.Fprintln(out, "latency   unknown, because too many simulated operations failed")
-	}
+// A repeatable is a flag with a text, which keeps each of its values. The first one replaces the default.
+type repeatable struct {
+	values *[]string
+	isSet  bool
 }
 
-// printSettings prints a table of the present and the recommended setting, and the neighbours of the latter.
-func printSettings(out io.Writer, r *tune.Report) {
-	names := []column{{header: "timeout"}}
-	data := []column{{header: "failover"}, {header: "elections/day"}, {header: "at most"}, {header: "downtime/year"}, {header: "= failures"}, {header: "+ elections"}, {header: "+ waiting"}}
-	chosen := slices.IndexFunc(r.Settings, func(o tune.Outcome) bool { return o.Recommended })
-	for i, o := range r.Settings {
-		if !o.Present && (i < chosen-2 || i > chosen+2) {
-			continue
-		}
-		name := formatSeconds(o.TimeoutMS / 1000)
-		if o.Present {
-			name += " present"
-		} else if o.Recommended {
-			name += " recommended"
-		}
-		names[0].texts = append(names[0].texts, name)
-		downtime := formatSeconds(o.Downtime.Value)
-		if o.Unstable {
-			downtime = "unstable"
-		}
-		for j, text := range []string{formatSeconds(o.FailoverMS.Value / 1000), formatRate(o.Elections.Value), formatRate(o.Elections.High),
-			downtime, formatSeconds(o.FromFailures), formatSeconds(o.FromElections), formatSeconds(o.FromWaiting)} {
-			data[j].texts, data[j].required = append(data[j].texts, text), true
-		}
-	}
-	printTable(out, names, data, false)
-}
+func (r *repeatable) Type() string   { return "string" }
+func (r *repeatable) String() string { return strings.Join(*r.values, " ") }
 
-func formatCheck(c *tune.Check) string {
-	m := c.MeasuredMS
-	text := fmt.Sprintf("%s (%s to %s) in %d silent failures of %s: %+.0f %% from the prediction",
-		formatSeconds(m.Value/1000), formatSeconds(m.Low/1000), formatSeconds(m.High/1000), c.Trials, c.System, 100*m.Value/c.PredictedMS-100)
-	if c.Disturbed > 0 {
-		text += fmt.Sprintf("; other programs disturbed %d of them", c.Disturbed)
+func (r *repeatable) Set(value string) error {
+	if !r.isSet {
+		*r.values, r.isSet = nil, true
 	}
-	return text
-}
-
-func formatRate(perDay float64) string {
-	if perDay < 0.001 {
-		return "< 0.001"
-	}
-	return tune.FormatNumber(perDay)
-}
-
-// formatSeconds formats a time in the unit that suits it.
-func formatSeconds(s float64) string {
-	switch {
-	case s >= 3*3600:
-		return tune.FormatNumber(s/3600) + " h"
-	case s >= 180:
-		return tune.FormatNumber(s/60) + " min"
-	case s >= 1:
-		return tune.FormatNumber(s) + " s"
-	}
-	return fmt.Sprintf("%.0f ms", 1000*s)
+	*r.values = append(*r.values, value)
+	return nil
 }

@@ -20,15 +20,23 @@ func TestTunePrintsLinesAndLeavesAScenario(t *testing.T) {
 	writeFile(t, "zoo.cfg", "tickTime=2000\ninitLimit=10\nsyncLimit=5\nforceSync=no\n")
 	writeFile(t, `my "table".csv`, "ms,us,eu\nus,,80\n")
 	args := []string{"tune", "--for", "zookeeper", "--config", "zoo.cfg", "--rtt", `my "table".csv`, "--regions", "eu,eu,us", "--quick", "--out", "out"}
+	args = append(args, "--fsync", "1ms", "--pauses", "5ms", "--pause-every", "1m", "--pauses-complete")
 	text := mustRun(t, args...)
 	var r tune.Report
 	runJSON(t, &r, args...)
 	if !r.Present().Present || r.Recommended().TimeoutMS >= 10_000 {
 		t.Errorf("recommends %+v", r.Recommended())
 	}
-	for _, want := range []string{"a model of ZooKeeper", "forceSync", "\n\n" + strings.Join(r.Lines, "\n") + "\n\ndowntime", "maxSessionTimeout=40000", "at a leader in eu", "at a leader in us"} {
+	for _, want := range []string{"a model of ZooKeeper", "forceSync", "\n\n" + strings.Join(r.Lines, "\n") + "\n\n", "maxSessionTimeout=40000",
+		"at a leader in eu", "at a leader in us"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("the output lacks %q:\n%s", want, text)
+		}
+	}
+	screen := strings.Join(strings.Split(text, "\n")[:40], "\n")
+	for _, want := range []string{"Change the timeout from 10 s", "after the change", "warning: Not used from zoo.cfg", "Measured", "--client-timeout"} {
+		if !strings.Contains(screen, want) {
+			t.Errorf("the first screen lacks %q:\n%s", want, screen)
 		}
 	}
 	if slices.ContainsFunc(strings.Split(text, "\n"), func(line string) bool { return utf8.RuneCountInString(line) > lineWidth }) {

@@ -3,6 +3,7 @@ package adapter
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"net/url"
 
@@ -39,6 +40,9 @@ func (e etcd) post(client *http.Client, path string, request map[string]any) (an
 		return answer, err
 	}
 	r, text, err := e.call(client, http.MethodPost, "/v3/"+path, body)
+	if err == nil && r.StatusCode == http.StatusNotFound && !json.Valid(text) {
+		err = fmt.Errorf("%w; etcd 3.4 with --config-file needs enable-grpc-gateway: true in that file", failure(r, text))
+	}
 	switch {
 	case err != nil:
 		return answer, err

@@ -1,6 +1,8 @@
 package declared
 
 import (
+	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -27,16 +29,30 @@ func (p *Program) Allow(ctx context.Context) error {
 	if p.dir == "" {
 		return errors.New("its scenario is not a file; save the scenario, and run that file")
 	}
-	if _, err := p.findProgram(p.Command[0]); err != nil {
+	path, err := p.findProgram(p.Command[0])
+	if err != nil {
 		return err
+	}
+	if isWindowsScript(path) {
+		return fmt.Errorf("the script %s has the line ends of Windows (CR LF), so its interpreter is not found; save it with LF", path)
 	}
 	if _, err := p.checksum(); err != nil {
 		return err
 	}
-	var err error
 	p.version, err = p.askVersion(ctx)
 	p.allowed = err == nil
 	return err
+}
+
+// isWindowsScript reports whether the line that names a script's interpreter ends with CR LF.
+func isWindowsScript(path string) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	line, _ := bufio.NewReader(file).ReadSlice('\n')
+	return bytes.HasPrefix(line, []byte("#!")) && bytes.HasSuffix(line, []byte("\r\n"))
 }
 
 // Allowed reports whether Allow has succeeded.

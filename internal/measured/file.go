@@ -6,7 +6,6 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -88,31 +87,10 @@ func decode(name, text string) (string, error) {
 // A file is the text that is being read, with the remarks of its reader.
 type file struct {
 	name            string
-	text            string // lines end with LF
+	text            string // the result of Clean
+	stamped         string // the same lines with their timestamps
 	notes, warnings []string
-}
-
-var (
-	plainText = strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n", "\r", "\n", "\ufeff", "", "\u200b", "", "\x00", "", "\x1a", "",
-		"\u00a0", " ", "\u202f", " ", "\u2009", " ", "\u3000", " ",
-		"０", "0", "１", "1", "２", "2", "３", "3", "４", "4", "５", "5", "６", "6", "７", "7", "８", "8", "９", "9", "．", ".")
-	colorCode = regexp.MustCompile("\x1b\\[[0-9;?]*[A-Za-z]")
-)
-
-// setText normalizes the encoding, the line ends and the spaces of text, and stores the result in f.
-func (f *file) setText(text string) error {
-	text, err := decode(f.name, text)
-	if err != nil {
-		return err
-	}
-	f.text = colorCode.ReplaceAllString(plainText.Replace(text), "")
-	switch {
-	case strings.TrimSpace(f.text) == "":
-		return f.errorf(0, "is empty; write one time in each line")
-	case strings.Count(f.text, "\n") > MaxLines:
-		return f.errorf(0, "has more than %d lines; keep only a part of it, or write a histogram", MaxLines)
-	}
-	return nil
+	censored        float64 // see Samples.Censored
 }
 
 // lines iterates over the lines and their numbers, which start at 1. It removes the surrounding space.

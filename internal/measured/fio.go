@@ -22,7 +22,7 @@ var (
 	fioRange       = regexp.MustCompile(`^(sync|clat|lat) \(([num]sec)\): min= *([\d.]+[kKM]?) *, max= *([\d.]+[kKM]?)`)
 	fioPercentiles = regexp.MustCompile(`^(sync|clat|lat) percentiles \(([num]sec)\):`)
 	fioPercentile  = regexp.MustCompile(`([\d.]+)th=\[ *([\d.]+[kKM]?)\]`)
-	fioIssued      = regexp.MustCompile(`^issued.*total=(?:r=)?(\d+)[,/](?:w=)?(\d+)[,/](?:d=)?(\d+)(?:,(\d+))?`)
+	fioIssued      = regexp.MustCompile(`^issued.*total=(?:r=)?(\d+)[,/](?:w=)?(\d+)[,/](?:d=)?(\d+)(?:,(\d+))?(?:,? short=(\d+))?`)
 
 	fioLogLine = regexp.MustCompile(`^\d+, (\d+), ([0-3]), (\d+)(, (0x)?[[:xdigit:]]+){0,3}$`)
 	fioLogName = regexp.MustCompile(`_(bw|iops|slat|clat|lat)(\.\d+)?\.log`)
@@ -89,6 +89,9 @@ func readFioText(f *file, names []string, p Purpose) (reading, error) {
 			current.run = run
 			ofJob[current.operation], results = current, append(results, current)
 		} else if m := fioIssued.FindStringSubmatch(line); m != nil {
+			if m[4] == "0" && m[1] == "0" { // fio reports its calls of fdatasync as short reads
+				m[4] = m[5]
+			}
 			for i, name := range fioOperations {
 				if r := ofJob[name]; r != nil {
 					r.count, _ = strconv.ParseInt(m[i+1], 10, 48)
@@ -127,6 +130,10 @@ type fioJSONOperation struct {
 	Total      fioLatency `json:"lat_ns"`
 	Completion fioLatency `json:"clat_ns"`
 	Old        fioLatency `json:"clat"`
+}
+
+func isFioJSON(text string) bool {
+	return fioJSONSign.MatchString(text) && fioJSONStart.MatchString(text)
 }
 
 // readFioJSON reads the output of fio with --output-format=json or json+. Messages can precede the document.
@@ -206,10 +213,9 @@ func readFioLog(f *file, names []string, p Purpose) (reading, error) {
 	case m != nil && !strings.HasSuffix(m[1], "clat") && m[1] != "lat":
 		return reading{}, f.errorf(0, "is by its name the %s log of fio, which lacks the whole latency; use the file NAME_lat.1.log of --write_lat_log=NAME", m[1])
 	case unit != 0:
-	case m == nil:
-		f.warn("counts as a latency log of fio 3, in ns; write %v to confirm this", Reference{File: f.name, Names: append(slices.Clone(names), "ns")})
 	default:
-		f.note("fio 3 logs in ns; for a log of fio 2, write %v", Reference{File: f.name, Names: append(slices.Clone(names), "us")})
+		f.warn("counts as a latency log of fio 3, in ns; write %v to confirm this, or us for fio 2",
+			Reference{File: f.name, Names: append(slices.Clone(names), "ns")})
 	}
 	var results []*fioResult
 	for _, name := range fioOperations {

@@ -110,6 +110,17 @@ func unitsIn(text string, title bool) unitSet {
 	return announced
 }
 
+var (
+	countryCode = regexp.MustCompile(`(\pL+)[^\pL(\[]*(?:[^\pL(\[](?:us|US)|Us)(?:\PL|$)|^us[^\pL)\]]+\pL`)
+	beforeUnit  = vocabulary(strings.Fields("in en p avg mean median min max value way clat bound"))
+)
+
+// mayNameCountry reports whether the only unit in a header is a "us" that can be a place, as in eu_to_us.
+func mayNameCountry(header string) bool {
+	m := countryCode.FindStringSubmatch(header)
+	return m != nil && !timeWords.in(m[1]) && !beforeUnit.in(m[1]) && slices.Equal(unitsIn(header, false), unitSet{time.Microsecond})
+}
+
 // hasFactor reports whether text names a multiple of a unit, as in "delay (0.1 ms)".
 func hasFactor(text string) bool {
 	return slices.ContainsFunc(wordPattern.FindAllStringIndex(text, -1), func(at []int) bool {

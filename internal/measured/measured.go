@@ -1,5 +1,6 @@
-// Package measured reads the files in which users have their measurements: the output of ping and fio,
-// Prometheus metrics, and tables. It detects the format from the content.
+// Package measured reads the files in which users have their measurements: the output of ping, mtr and fio,
+// Prometheus metrics, logs and tables. Reading has three steps. The file clean.go cleans the text, format.go
+// recognizes its format, and the file of that format parses it into spans of times.
 //
 // A reader uses a field, reports that it does not use the field, or refuses the file. Each error names the
 // file, the cause and a remedy. docs/reference/files.md has the rules.
@@ -9,6 +10,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -44,8 +46,14 @@ type Samples struct {
 	Halved      bool          // Distribution has half of each time
 	Lost        int64         // number of probes without an answer, or of rows without a time
 	Loss        float64       // share of Lost in all probes or rows
+	Censored    float64       // share of the longest times, of which the file has only a lower bound
+	Period      time.Duration // how long the measurement lasted; 0 if the file does not say
+
+	Interruptions []time.Duration      // of ping: the times in which all probes were lost
+	Values        map[string][]float64 // of Prometheus: the counters and gauges by name, with a value for each series
 
 	Distribution random.Distribution
+	ranges       []span // nil if all times are exact
 }
 
 // A reading is the result of the reader of one format.
@@ -55,16 +63,18 @@ type reading struct {
 	count              int64
 	lost, probes       int64
 	roundTrip          bool
+	period             time.Duration
+	interruptions      []time.Duration
+	values             map[string][]float64
 }
 
 // Read returns the times in text, which is the content of the file that r names.
 func Read(r Reference, text string, p Purpose) (*Samples, error) {
-	f := &file{name: r.File}
-	if err := f.setText(text); err != nil {
+	f, err := clean(r.File, text)
+	if err != nil {
 		return nil, err
 	}
-	_, reader := f.detect()
-	x, err := reader(f, r.Names, p)
+	x, err := f.recognize().parse(f, r.Names, p)
 	if err != nil {
 		return nil, err
 	}
@@ -72,12 +82,16 @@ func Read(r Reference, text string, p Purpose) (*Samples, error) {
 		return nil, f.errorf(0, "has no times; write one in each line")
 	}
 	s := &Samples{Name: printable(x.name), Count: x.count, Lost: x.lost, Halved: r.Half || x.roundTrip && p == Delay}
+	s.Format, s.Period, s.Interruptions, s.Values, s.Censored = x.format, x.period, x.interruptions, x.values, f.censored
+	if slices.ContainsFunc(x.spans, func(s span) bool { return s.low < s.high }) {
+		s.ranges = x.spans
+	}
 	switch {
 	case r.Half || !x.roundTrip:
 	case p != Delay:
 		f.warn("has round trips of a network, but this key is not a delay; check the name of the file")
-	case x.format == FormatPing:
-		f.note("ping measures round trips, so half of each time is the one-way delay")
+	case s.Probed():
+		f.note("%s measures round trips, so half of each time is the one-way delay", x.format)
 	default:
 		f.warn("has round trips, so half of each time is the one-way delay; write %v to confirm this", Reference{File: r.File, Names: r.Names, Half: true})
 	}
@@ -90,25 +104,20 @@ func Read(r Reference, text string, p Purpose) (*Samples, error) {
 	return s, nil
 }
 
-// FormatPing is the Format of the output of ping.
-const FormatPing = "ping"
+// Probed reports whether s is from ping or mtr, so that its Loss is that of the network.
+func (s *Samples) Probed() bool { return s.Format == "ping" || s.Format == "mtr" }
 
-// detect returns the reader for the text of f. It also returns the name of the program that wrote the text,
-// or "" for a table.
-func (f *file) detect() (string, func(*file, []string, Purpose) (reading, error)) {
-	switch head := f.text[:min(len(f.text), 1<<16)]; {
-	case fioJSONSign.MatchString(head) && fioJSONStart.MatchString(head):
-		return "fio", readFioJSON
-	case fioTextSign.MatchString(head):
-		return "fio", readFioText
-	case isFioLog(head):
-		return "fio", readFioLog
-	case prometheusSign.MatchString(head):
-		return "Prometheus", readPrometheus
-	case isPing(head):
-		return "ping", readPing
+// LowerBounds returns the distribution in which each time is as short as the file allows. It differs from
+// s.Distribution if the file has buckets or percentiles.
+func (s *Samples) LowerBounds() random.Distribution {
+	if s.ranges == nil {
+		return s.Distribution
 	}
-	return "", readColumn
+	spans := slices.Clone(s.ranges)
+	for i := range spans {
+		spans[i].high = spans[i].low
+	}
+	return distribution("", spans, s.Halved)
 }
 
 // OneWayLoss returns the probability of loss in each direction that explains s.Loss of the round trips. It
@@ -127,7 +136,7 @@ func (s *Samples) String() string {
 		parts = append(parts, "times in "+s.Unit)
 	}
 	parts = append(parts, "median "+Milliseconds(s.Median), "99th percentile "+Milliseconds(s.P99))
-	if s.Lost > 0 || s.Format == FormatPing {
+	if s.Lost > 0 || s.Probed() {
 		parts = append(parts, fmt.Sprintf("%d lost (%v %%)", s.Lost, significant(100*s.Loss, 3)))
 	}
 	return s.File + ": " + strings.Join(parts, ", ")

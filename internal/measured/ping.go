@@ -12,16 +12,17 @@ import (
 
 // The patterns use the numbers and the punctuation of a line, because ping translates its words.
 var (
-	pingTimestamp = regexp.MustCompile(`^(\[[^\]]*\]|(\pL{3} \pL{3} +\d+ |\d+[-./]\d+[-./]\d+[T ,_]+)?\d+:\d\d:\d\d([.,]\d+)?(Z|[-+][\d:]+)?( [AP]M)?( \pL+ \d{4})?)(\s*[-:|]\s)?\s*`)
 	pingTime      = regexp.MustCompile(`([=<]) ?(\d+(?:[.,]\d+)?) ?(ms|мс|m\b)`) // Spanish Windows prints "<1m"
 	pingSequence  = regexp.MustCompile(`(?:seq|icmp_req)[= ](\d{1,9})`)
 	pingReplySign = regexp.MustCompile(`(?i)\b(ttl|hlim)=\d`)
 	pingAddress   = regexp.MustCompile(`\d+\.\d+\.\d+\.\d+|[[:xdigit:]]*:[[:xdigit:]]*:[[:xdigit:]:.]*`)
+	otherUnit     = regexp.MustCompile(`((?:ttl=\d+ .+[=<]|/[\d.,]+/) ?[\d.,]+) ?([\pL\pM]+)\.?($|,| \()|([=<]\d+) ?([\pL\pM]+)\.?( TTL=)`)
 	anyTime       = regexp.MustCompile(`\d ?(ms|мс)`)
 
 	unixStart   = regexp.MustCompile(`^PING6?\(.*--> (\S+)|^PING ([^\s(]+?):?[\s(].*\d`)
 	unixHeading = regexp.MustCompile(`^(?:\^C)?--- (\S+) .*---$`)
 	unixCounts  = regexp.MustCompile(`^(\d{1,12}) [^\d,=]+, (\d{1,12}) [^\d=]+,.*%`)
+	unixPeriod  = regexp.MustCompile(`%.* (\d{1,12}) ?\pL+$`)
 	unixTimes   = regexp.MustCompile(`/.*= ([\d.,]+)/([\d.,]+)/([\d.,]+)(?:/([\d.,]+|nan))? (?:ms|мс)`)
 
 	windowsName   = regexp.MustCompile(`(\S+) \[[[:xdigit:].:%]+\]`)
@@ -31,8 +32,8 @@ var (
 // isPing reports whether text has a reply or the summary of ping.
 func isPing(text string) bool {
 	for line := range strings.Lines(text) {
-		line = pingTimestamp.ReplaceAllString(strings.TrimSpace(line), "")
-		timed := pingTime.MatchString(line)
+		line = strings.TrimSpace(line)
+		timed := pingTime.MatchString(line) || otherUnit.MatchString(line) && pingReplySign.MatchString(line)
 		if timed && (pingReplySign.MatchString(line) || addressIn(line) != "") || strings.Contains(line, "icmp_seq=") ||
 			unixCounts.MatchString(line) || unixTimes.MatchString(line) || windowsCounts.MatchString(line) && (timed || strings.Contains(line, "%")) {
 			return true
@@ -69,6 +70,7 @@ type pingRun struct {
 
 	counted        bool // the summary has sent and received
 	sent, received int64
+	period         time.Duration   // 0 if the summary lacks it
 	summary        []time.Duration // minimum, mean, maximum, and perhaps the standard deviation
 }
 
@@ -77,49 +79,44 @@ func (r *pingRun) replies() int64 { return int64(len(r.times)) + r.belowOne + r.
 // A pingParser divides the lines of a file into runs. The lines of concurrent runs can alternate.
 type pingParser struct {
 	*file
+	program             string // ping or mtr
 	runs                []*pingRun
 	last                *pingRun
 	byName              map[string]*pingRun // latest run of each host and address
 	duplicates, skipped tally
 }
 
+func newPingParser(f *file, program string) *pingParser {
+	return &pingParser{file: f, program: program, byName: map[string]*pingRun{}}
+}
+
 func readPing(f *file, names []string, _ Purpose) (reading, error) {
-	p := &pingParser{file: f, byName: map[string]*pingRun{}}
+	p := newPingParser(f, "ping")
 	for number, line := range f.lines {
-		if err := p.parseLine(number, pingTimestamp.ReplaceAllString(line, "")); err != nil {
+		if err := p.parseLine(number, p.translateUnit(line)); err != nil {
 			return reading{}, err
 		}
 	}
-	hostOf := func(r *pingRun) string { return r.host }
-	runs := filter(p.runs, func(r *pingRun) bool {
-		return r.host != "" || len(p.byName) == 0 || r.replies() > 0 || r.summary != nil
-	})
-	hosts := namesOf(runs, hostOf)
-	for _, name := range names {
-		if name != everything && p.byName[name] == nil {
-			return reading{}, f.errorf(0, "has no host %q; name one of %s", name, list(hosts))
-		}
+	return p.reading(names)
+}
+
+// translateUnit replaces a translation of "ms" in a line.
+func (p *pingParser) translateUnit(line string) string {
+	if strings.HasSuffix(line, " ms") || pingTime.MatchString(line) {
+		return line
 	}
-	switch {
-	case len(names) == 0 && len(hosts) > 1:
-		return reading{}, &AmbiguousError{File: f.name, What: "hosts", Names: hosts, canPool: true}
-	case len(names) > 0 && !slices.Contains(names, everything):
-		runs = filter(runs, func(r *pingRun) bool { return slices.Contains(names, r.host) || slices.Contains(names, r.address) })
+	m := otherUnit.FindStringSubmatch(line)
+	if m == nil {
+		return line
 	}
-	x := reading{format: FormatPing, name: list(namesOf(runs, hostOf)), unit: "ms", roundTrip: true}
-	for _, r := range runs {
-		p.addRun(&x, r)
+	switch word := m[2] + m[5]; unitNames[strings.ToLower(word)] {
+	case time.Millisecond:
+	case 0:
+		p.warn("has the unknown unit %.20q, which counts as ms; run ping with LC_ALL=C", word)
+	default:
+		return line
 	}
-	if x.count == 0 {
-		return x, f.errorf(0, "is the output of ping, but has no reply with a time; check that the host answers, and measure again")
-	}
-	if p.duplicates.n > 0 {
-		f.note("duplicate replies are not used: %v", p.duplicates)
-	}
-	if p.skipped.n > 0 {
-		f.warn("has text that is not a complete reply of ping, and is not used: %v", p.skipped)
-	}
-	return x, nil
+	return otherUnit.ReplaceAllString(line, "$1$4 ms$3$6")
 }
 
 func (p *pingParser) start(host, address string) *pingRun {
@@ -198,6 +195,9 @@ func (p *pingParser) parseLine(number int, line string) error {
 		r.sent, _ = strconv.ParseInt(counts[1], 10, 64)
 		r.received, _ = strconv.ParseInt(counts[2], 10, 64)
 		r.counted, r.ended = true, true
+		if m := unixPeriod.FindStringSubmatch(line); m != nil {
+			r.period, _ = time.ParseDuration(m[1] + "ms")
+		}
 		return nil
 	}
 	p.parseOtherLine(number, line, address)
@@ -294,69 +294,4 @@ func (p *pingParser) addSummary(number int, values ...string) error {
 		return p.errorf(number, "the mean is not between the minimum and the maximum; copy the summary again")
 	}
 	return nil
-}
-
-// addRun adds the times and the loss of a run to x.
-func (p *pingParser) addRun(x *reading, r *pingRun) {
-	sent, received := r.sent, r.received
-	switch failed := int64(r.failures.n); {
-	case r.counted && r.replies() > 0 && r.replies()+failed == sent: // Windows counts "host unreachable" as received
-		received = r.replies()
-	case r.counted:
-	case len(r.answered) > 0:
-		first := r.latest
-		for n := range r.answered {
-			first = min(first, n)
-		}
-		if r.started {
-			first = min(first, 1)
-		}
-		sent, received = int64(r.latest-first+1), r.replies()
-		if sent > received {
-			p.warn("has no summary, so each missing sequence number counts as a lost packet")
-		}
-	default:
-		sent, received = r.replies()+failed, r.replies()
-		if failed > 0 {
-			p.warn("has no summary, so each line without a time counts as a lost packet: %v", r.failures)
-		}
-	}
-	x.probes, x.lost = x.probes+max(sent, received), x.lost+max(0, sent-received)
-	if r.replies() == r.untimed && r.summary != nil {
-		p.warn("has only the summary of ping, so the median and the 99th percentile are estimates; keep the line of each reply")
-		x.spans, x.count = append(x.spans, fromSummary(r.summary, float64(max(1, received)))...), x.count+max(1, received)
-		return
-	}
-	if r.replies() != received {
-		p.warn("has the lines of %s, but its summary counts %d; only the lines give times", plural(r.replies(), "answer"), received)
-	}
-	for _, t := range r.times {
-		x.spans = append(x.spans, span{t, t, 1})
-	}
-	if r.belowOne > 0 {
-		x.spans = append(x.spans, span{0, time.Millisecond, float64(r.belowOne)})
-		p.note("the times below 1 ms are spread evenly from 0 to 1 ms")
-	}
-	x.count += r.replies() - r.untimed
-}
-
-// fromSummary returns spans with a given minimum, mean and maximum, and with the standard deviation if the
-// summary has one.
-func fromSummary(summary []time.Duration, weight float64) []span {
-	low, middle, high := summary[0], summary[1], summary[2]
-	switch {
-	case high == 0: // Windows rounds down to whole milliseconds
-		return []span{{0, time.Millisecond, weight}}
-	case low == middle || middle == high:
-		return []span{{middle, middle, weight}}
-	}
-	// One span on each side of the mean has the variance below*above/3. Weight at the mean lowers the variance,
-	// and weight at the extremes raises it, up to three times.
-	below, above, ratio := float64(middle-low), float64(high-middle), 1.0
-	if len(summary) > 3 {
-		ratio = min(3, 3*float64(summary[3])*float64(summary[3])/(below*above))
-	}
-	center, extremes := max(0, 1-ratio), max(0, (ratio-1)/2)
-	left, right, even := weight*above/(below+above), weight*below/(below+above), max(0, 1-center-extremes)
-	return []span{{low, low, left * extremes}, {low, middle, left * even}, {middle, middle, weight * center}, {middle, high, right * even}, {high, high, right * extremes}}
 }

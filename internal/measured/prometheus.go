@@ -31,6 +31,9 @@ var (
 	machineLabels = strings.Fields("instance job pod node host hostname server member container endpoint service namespace")
 )
 
+// FormatSummary is the Format of quantiles from Prometheus. They describe only the last minutes.
+const FormatSummary = "Prometheus summary"
+
 // A series is one histogram or summary with one set of labels.
 type series struct {
 	metric             string
@@ -74,8 +77,9 @@ type page struct {
 	*file
 	series   []*series
 	byName   map[string]*series
-	comments map[string]string // text of HELP and UNIT, by metric
-	damaged  map[string]int    // first bucket or quantile that is not valid, by metric
+	comments map[string]string    // text of HELP and UNIT, by metric
+	damaged  map[string]int       // first bucket or quantile that is not valid, by metric
+	values   map[string][]float64 // of all other lines, by name
 	invalid  tally
 }
 
@@ -101,6 +105,9 @@ func (p *page) parseLine(number int, line string) {
 			p.damaged[metric] = number
 		}
 		return
+	}
+	if !isBucket && !isQuantile {
+		p.values[name] = append(p.values[name], value)
 	}
 	delete(labels, "le")
 	delete(labels, "quantile")
@@ -140,7 +147,7 @@ func (p *page) unitOf(metric string) time.Duration {
 }
 
 func readPrometheus(f *file, names []string, purpose Purpose) (reading, error) {
-	p := &page{file: f, byName: map[string]*series{}, comments: map[string]string{}, damaged: map[string]int{}}
+	p := &page{file: f, byName: map[string]*series{}, comments: map[string]string{}, damaged: map[string]int{}, values: map[string][]float64{}}
 	for number, line := range f.lines {
 		p.parseLine(number, line)
 	}
@@ -162,7 +169,8 @@ func readPrometheus(f *file, names []string, purpose Purpose) (reading, error) {
 	case given != 0 && given != unit:
 		return reading{}, f.errorf(0, "has %s in %s, not in %s; remove the unit from samples()", metric, unitSymbols[unit], unitSymbols[given])
 	}
-	x := reading{format: "Prometheus histogram", name: chosen[0].selector(), unit: unitSymbols[unit], roundTrip: pathIn(metric) == roundTrip || vocabulary{"ping"}.in(metric)}
+	x := reading{format: "Prometheus histogram", name: chosen[0].selector(), unit: unitSymbols[unit], values: p.values}
+	x.roundTrip = pathIn(metric) == roundTrip || vocabulary{"ping"}.in(metric)
 	if len(chosen) > 1 {
 		x.name = metric
 		f.note("%d series are added: %s", len(chosen), list(namesOf(chosen, func(s *series) string { return strings.TrimPrefix(s.selector(), metric) })))
@@ -174,7 +182,7 @@ func readPrometheus(f *file, names []string, purpose Purpose) (reading, error) {
 			return x, err
 		}
 		if s.buckets == nil {
-			x.format = "Prometheus summary"
+			x.format = FormatSummary
 		}
 		x.spans, sum = append(x.spans, spans...), sum+s.sum.value
 		if s.buckets != nil || s.count.line > 0 {

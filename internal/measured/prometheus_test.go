@@ -36,7 +36,8 @@ var (
 
 var prometheusExamples = []example{
 	{name: "fsync", text: etcdPage, purpose: Fsync, want: "Prometheus histogram, " + wal + hundred},
-	{name: "pauses", text: etcdPage, purpose: Pause, want: "Prometheus summary, go_gc_duration_seconds, 10 times in s, median 2 ms, 99th percentile 3.96 ms"},
+	{name: "pauses", text: etcdPage, purpose: Pause, warning: "is a guess",
+		want: "Prometheus summary, go_gc_duration_seconds, 10 times in s, median 2 ms, 99th percentile 3.96 ms"},
 	{name: "two peers", text: etcdPage, purpose: Delay, want: `has several series; name one, for instance samples(x, ` + peer + `{To="a"}), or write *`},
 	{name: "one peer", text: etcdPage, reference: `samples(x, {To="a"})/2`, purpose: Delay, want: "Prometheus histogram, " + peer + `{To="a"}` + hundred},
 	{name: "all peers", text: etcdPage, reference: `samples(x, *)`, purpose: Delay, want: "Prometheus histogram, " + peer + ", 200 times in s, median 3.391 ms, 99th percentile 38.95 ms", warning: "has round trips"},

@@ -44,11 +44,11 @@ type link struct {
 // ReadRoundTrips returns the times between the given regions. The text of the file is a matrix, several
 // matrices, or a list of pairs.
 func ReadRoundTrips(name, text string, regions []string) (*RoundTrips, error) {
-	f := &file{name: name}
-	if err := f.setText(text); err != nil {
+	f, err := clean(name, text)
+	if err != nil {
 		return nil, err
 	}
-	if program, _ := f.detect(); program != "" {
+	if program := f.recognize().program; program != "" {
 		return nil, f.errorf(0, `is the output of %s, which has no regions; write delay = "%v" instead, in [network] or in a [[link]]`, program, Reference{File: f.name})
 	}
 	t, err := f.parseTable()
@@ -135,7 +135,7 @@ func (t *table) parseLinks(links []link, mark byte, units *unitSet) (spans []spa
 			t.warn("has %q in line %d, which counts as %s", l.text, l.line, Milliseconds(rtt))
 		}
 		if _, own := splitUnit(text); own == 0 && l.unit == 0 {
-			t.note("the table names no unit, so its times count as ms")
+			t.warn(`names no unit, so its times count as ms; write "# round trips in ms" above the table to confirm this`)
 		}
 		if l.path == oneWay {
 			t.note("the table has one-way delays, so a round trip is twice as long")

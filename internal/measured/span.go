@@ -139,6 +139,7 @@ func (f *file) closeBuckets(spans []span) []span {
 		}
 		spans[i].high = s.low
 		if s.weight > 0 {
+			f.censored = max(f.censored, s.weight/total)
 			f.warn("has %.10g of %.10g times above its last bound; they count as %s, so the longest times are too short", s.weight, total, Milliseconds(s.low))
 		}
 	}
@@ -165,7 +166,11 @@ func (f *file) fromQuantiles(points []point, weight float64) ([]span, error) {
 	if first.value > 0 {
 		f.note("the shortest %v %% are unknown, and count as %s", significant(100*first.value, 6), Milliseconds(first.time))
 	}
+	if known := points[max(0, len(points)-2)]; last.value == 1 && known.value < 0.99 && known.time < last.time {
+		f.warn("has no percentile between %v %% and the maximum, so the 99th percentile is a guess, and probably too long", significant(100*known.value, 6))
+	}
 	if last.value < 1 {
+		f.censored = max(f.censored, 1-last.value)
 		f.warn("lacks the longest %v %% of the times; they count as %s, which is too short", significant(100*(1-last.value), 6), Milliseconds(last.time))
 	}
 	return spans, nil

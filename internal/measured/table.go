@@ -56,15 +56,19 @@ var (
 
 // parseTable divides the text into rows and cells.
 func (f *file) parseTable() (*table, error) {
-	if m := otherFormat.FindStringSubmatch(f.text); m != nil && m[2] != "" {
+	if m := otherFormat.FindStringSubmatch(f.stamped); m != nil && m[2] != "" {
 		return nil, f.errorf(0, "is HTML or XML; copy the table into a spreadsheet, and save it as CSV")
 	} else if m != nil {
-		return nil, f.errorf(0, "is JSON, but not from fio; convert it to CSV, or for Prometheus save the output of /metrics")
+		return nil, f.errorf(0, "is JSON, but not from fio, so its format is unknown; %s", knownFormats)
 	}
-	t, lines := &table{file: f}, strings.Split(f.text, "\n")
+	t, lines := &table{file: f}, strings.Split(f.stamped, "\n")
+	if allLines(lines, hasTimestamp) { // otherwise a header names their column
+		lines = strings.Split(f.text, "\n")
+	}
 	if i := slices.IndexFunc(lines, func(s string) bool { return len(s) > MaxLineSize }); i >= 0 {
 		return nil, f.errorf(i+1, "is longer than %d bytes; write one time in each line", MaxLineSize)
 	}
+	f.fromPandas(lines)
 	t.rows = make([]row, 0, len(lines))
 	if m := namedSep.FindStringSubmatch(strings.Trim(lines[0], " ")); m != nil && m[1] != `"` { // Excel can name the separator
 		t.separator, lines[0] = []rune(m[1])[0], ""
@@ -112,7 +116,7 @@ func (f *file) parseTable() (*table, error) {
 			return nil, f.errorf(r.line, "has more than %d columns; write one time in each line, or remove columns", MaxColumns)
 		}
 	}
-	if !slices.ContainsFunc(t.rows, func(r row) bool { return !r.comment }) {
+	if !slices.ContainsFunc(t.rows, func(r row) bool { return !isComment(r.text) }) {
 		return nil, f.errorf(0, "is empty; write one time in each line")
 	}
 	t.removeMargin()

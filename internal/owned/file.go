@@ -26,41 +26,26 @@ func (e *ConflictError) Error() string {
 	return fmt.Sprintf("%s is not replaced, because %s; rename or delete it, or write to another place", e.Path, why)
 }
 
-// WriteAtomic writes a file and creates its folder if necessary. After an error or a crash, the file has
-// either its old or its new content. The caller must have checked that the file may be replaced.
+// WriteAtomic is like Dir.Write, for a path that is trusted.
 func WriteAtomic(path string, text []byte) error {
-	if err := writePartial(path, text); err != nil {
-		return err
-	}
-	return os.Rename(path+Partial, path)
-}
-
-func writePartial(path string, text []byte) error {
-	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
-		return err
-	}
-	file, err := os.Create(path + Partial)
-	if err != nil {
-		return err
-	}
-	_, err = file.Write(text)
-	if err == nil {
-		err = file.Sync()
-	}
-	err = errors.Join(err, file.Close())
-	if err != nil {
-		os.Remove(path + Partial)
-	}
-	return err
+	return Dir(filepath.Dir(path)).Write(filepath.Base(path), text)
 }
 
 // WriteFile writes a single output, such as a trace, into a folder that has no List. It replaces an existing
 // file only if the file is empty or the function isOurs accepts the old content. Devices and pipes are
-// written directly.
+// written directly. A failure leaves no part of the text in a file.
 func WriteFile(path string, text []byte, isOurs func(old []byte) bool) error {
 	info, err := os.Stat(path)
-	if errors.Is(err, fs.ErrNotExist) || err == nil && (!info.Mode().IsRegular() || info.Size() == 0) {
-		return os.WriteFile(path, text, 0o666)
+	missing := errors.Is(err, fs.ErrNotExist)
+	if dir := Dir(filepath.Dir(path)); missing && dir.Exists(".") && !dir.Exists(filepath.Base(path)) {
+		return WriteAtomic(path, text)
+	}
+	if missing || err == nil && (!info.Mode().IsRegular() || info.Size() == 0) { // an empty file can be the standard output
+		err := os.WriteFile(path, text, 0o666)
+		if err != nil {
+			os.Truncate(path, 0)
+		}
+		return err
 	}
 	old, err := os.ReadFile(path)
 	switch {

@@ -1,5 +1,5 @@
 // Package owned protects the user's files. The program keeps a list of the files that it writes into a
-// folder. It replaces or removes only listed files.
+// folder. It replaces or removes only listed files, and no name or link in a folder leads out of it.
 package owned
 
 import (
@@ -10,7 +10,7 @@ import (
 	"errors"
 	"io/fs"
 	"maps"
-	"os"
+	"path"
 	"path/filepath"
 	"slices"
 )
@@ -23,23 +23,33 @@ const anyContent = "*"
 
 // A List records which files in a folder raftzab wrote. Names are relative to the folder and use slashes.
 type List struct {
-	dir  string
-	sums map[string][]string // checksums by name; during a replacement, both the old and the new one
+	dir    Dir
+	linked Dir                 // see linkedFigures
+	sums   map[string][]string // checksums by name; during a replacement, both the old and the new one
 }
 
 // Read reads the list of a folder. It returns an empty list if the stored list is missing or damaged.
 func Read(dir string) *List {
 	var stored map[string][]string
-	if text, err := os.ReadFile(filepath.Join(dir, ListName)); err != nil || json.Unmarshal(text, &stored) != nil {
+	if text, err := Dir(dir).Read(ListName); err != nil || json.Unmarshal(text, &stored) != nil {
 		stored = nil
 	}
-	l := &List{dir, map[string][]string{}}
+	l := &List{Dir(dir), Dir(dir).linkedFigures(), map[string][]string{}}
 	for name, sums := range stored {
-		if filepath.IsLocal(name) {
+		if l.canList(name, sums...) {
 			l.sums[name] = sums
 		}
 	}
 	return l
+}
+
+// IsLocal reports whether a stored name is a plain path within its folder.
+func IsLocal(name string) bool {
+	return name != "." && filepath.IsLocal(name) && path.Clean(name) == name
+}
+
+func (l *List) canList(name string, sums ...string) bool {
+	return IsLocal(name) && name != figures && !(l.BehindLink(name) && slices.Contains(sums, anyContent))
 }
 
 // IsReference reports whether dir is results/reference. This folder and its subfolders store no List, because
@@ -51,26 +61,29 @@ func IsReference(dir string) bool {
 
 // Save stores the list in its folder.
 func (l *List) Save() error {
-	if IsReference(l.dir) || IsReference(filepath.Join(l.dir, "..")) {
+	if IsReference(l.Path(".")) || IsReference(l.Path("..")) {
 		return nil
 	}
 	text, err := json.MarshalIndent(l.sums, "", " ")
 	if err != nil {
 		return err
 	}
-	return WriteAtomic(l.Path(ListName), append(text, '\n'))
+	return l.dir.Write(ListName, append(text, '\n'))
 }
 
 // Path returns the path of a file in the folder.
-func (l *List) Path(name string) string { return filepath.Join(l.dir, filepath.FromSlash(name)) }
+func (l *List) Path(name string) string { return l.dir.Path(name) }
+
+// Dir returns the folder.
+func (l *List) Dir() Dir { return l.dir }
 
 // Has reports whether a file is listed.
 func (l *List) Has(name string) bool { return l.sums[name] != nil }
 
 // Exists reports whether the folder has a file, listed or not.
 func (l *List) Exists(name string) bool {
-	_, err := os.Lstat(l.Path(name))
-	return err == nil
+	d, local := l.locate(name)
+	return d.Exists(local)
 }
 
 // Names returns the listed files in sorted order, including files that do not exist.
@@ -80,7 +93,7 @@ func (l *List) Names() []string { return slices.Sorted(maps.Keys(l.sums)) }
 // checksum.
 func (l *List) Adopt(names ...string) {
 	for _, name := range names {
-		if !l.Has(name) && filepath.IsLocal(name) {
+		if !l.Has(name) && l.canList(name, anyContent) {
 			l.sums[name] = []string{anyContent}
 		}
 	}
@@ -94,7 +107,7 @@ func (l *List) Edited(name string) bool {
 	if !l.Has(name) || slices.Contains(l.sums[name], anyContent) {
 		return false
 	}
-	text, err := os.ReadFile(l.Path(name))
+	text, err := l.content(name)
 	return !errors.Is(err, fs.ErrNotExist) && !slices.Contains(l.sums[name], Sum(text))
 }
 
@@ -117,58 +130,44 @@ func (l *List) Check(names ...string) error {
 // Write writes files, adds them to the list and saves the list. If a file would replace a file of the user,
 // Write returns a *ConflictError. No file is changed after a conflict or if the disk is full.
 func (l *List) Write(files map[string][]byte) error {
-	var names []string
+	ours := map[string][]byte{}
 	for _, name := range slices.Sorted(maps.Keys(files)) {
+		if l.BehindLink(name) && l.Exists(name+Partial) {
+			return &ConflictError{Path: l.Path(name + Partial)}
+		}
 		if l.Check(name) == nil && !l.Edited(name) {
-			names = append(names, name)
+			ours[name] = files[name]
 			continue
 		}
-		if old, err := os.ReadFile(l.Path(name)); err != nil || !bytes.Equal(old, files[name]) {
+		if old, err := l.content(name); err != nil || !bytes.Equal(old, files[name]) {
 			return &ConflictError{Path: l.Path(name), Edited: l.Has(name)}
 		}
 		// The user's file already has this content, so it is neither written nor listed.
 	}
-	for _, name := range names {
+	for name := range ours {
 		l.sums[name] = append(l.sums[name], Sum(files[name]))
 	}
 	if err := l.Save(); err != nil {
 		return err
 	}
-	if err := l.replace(names, files); err != nil {
+	if err := writeAll(ours, l.locate); err != nil {
 		return err
 	}
-	for _, name := range names {
+	for name := range ours {
 		l.sums[name] = l.sums[name][len(l.sums[name])-1:]
 	}
 	return l.Save()
 }
 
-// replace writes all files under temporary names first, and then renames them.
-func (l *List) replace(names []string, files map[string][]byte) error {
-	for i, name := range names {
-		if err := writePartial(l.Path(name), files[name]); err != nil {
-			for _, written := range names[:i] {
-				os.Remove(l.Path(written) + Partial)
-			}
-			return err
-		}
-	}
-	for _, name := range names {
-		if err := os.Rename(l.Path(name)+Partial, l.Path(name)); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// Remove deletes the named files that are listed and unedited. Then it saves the list.
+// Remove deletes the named files that are listed and unedited. It only forgets those outside the folder. Then
+// it saves the list.
 func (l *List) Remove(names ...string) error {
 	for _, name := range names {
 		if !l.Has(name) || l.Edited(name) {
 			continue
 		}
-		os.Remove(l.Path(name) + Partial) // may be left over from a killed process
-		if err := os.Remove(l.Path(name)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		l.dir.Remove(name + Partial) // may be left over from a killed process
+		if err := l.dir.Remove(name); err != nil && l.dir.Exists(name) {
 			return err
 		}
 		l.Forget(name)

@@ -12,6 +12,7 @@ import (
 	"github.com/vbauerster/mpb/v8/decor"
 
 	"raftzab/bench/run"
+	"raftzab/internal/escape"
 	"raftzab/internal/scenario"
 	"raftzab/results"
 )
@@ -22,6 +23,7 @@ type Display struct {
 	Quiet bool // print no line when a cell ends
 
 	out        io.Writer
+	raw        io.Writer // for the bar, which needs control sequences
 	isTerminal bool
 	scenarios  int
 	number     int // number of the current scenario, from 1
@@ -37,7 +39,11 @@ type Display struct {
 
 // New returns a Display that writes to w.
 func New(w io.Writer) *Display {
-	return &Display{out: w, isTerminal: isTerminal(w), estimate: estimator{expected: map[*run.Cell]time.Duration{}}}
+	raw := w
+	if t, ok := w.(*escape.Terminal); ok {
+		raw = t.Raw
+	}
+	return &Display{out: w, raw: raw, isTerminal: isTerminal(raw), estimate: estimator{expected: map[*run.Cell]time.Duration{}}}
 }
 
 // Add adds a scenario, with the expected times of its cells and of its summary and figures.
@@ -102,9 +108,9 @@ func (p *Display) StartCells(cells []*run.Cell, total, finished int) {
 	if len(cells) > 1 {
 		name = fmt.Sprintf("%s: %d cells in turns", cells[0].Scenario, len(cells))
 	}
-	p.bars = mpb.New(mpb.WithOutput(p.out), mpb.WithAutoRefresh())
+	p.bars = mpb.New(mpb.WithOutput(p.raw), mpb.WithAutoRefresh())
 	p.bar = p.bars.AddBar(int64(p.total), mpb.BarRemoveOnComplete(),
-		mpb.PrependDecorators(decor.Name(p.scenarioPrefix()+name+" "), decor.CountersNoUnit("%d / %d trials")),
+		mpb.PrependDecorators(decor.Name(escape.Line(p.scenarioPrefix()+name)+" "), decor.CountersNoUnit("%d / %d trials")),
 		mpb.AppendDecorators(decor.AverageSpeed(0, "%.0f/s "), decor.Any(func(s decor.Statistics) string {
 			return FormatEstimate(p.estimate.remainingTime(float64(s.Current)/float64(s.Total), p.cells...)) + " left"
 		})))

@@ -2,9 +2,12 @@ package runner
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"raftzab/bench/run"
+	"raftzab/internal/catalog"
+	"raftzab/internal/declared"
 	"raftzab/internal/exit"
 	"raftzab/internal/scenario"
 	"raftzab/results"
@@ -15,6 +18,9 @@ import (
 func (j *job) allowCommands(scenarios []*scenario.Scenario) error {
 	var shown strings.Builder
 	for _, s := range scenarios {
+		if flags := ActingJVMFlags(s); flags != nil && !j.AllowCommands {
+			fmt.Fprintf(&shown, "%s: these flags in zab.jvm may write files, load code or start commands:\n  %q\n", s.Path, flags)
+		}
 		for _, p := range s.Programs() {
 			if !j.AllowCommands {
 				fmt.Fprintf(&shown, "%s: the system %s would run this on each server:\n  %s\n", s.Path, p.Name, strings.Join(p.Show(), "\n  "))
@@ -32,6 +38,18 @@ func (j *job) allowCommands(scenarios []*scenario.Scenario) error {
 		return exit.Errorf(exit.Usage, "%sNothing was started. Commands run with your rights: if you trust them, add --allow-commands. To run only the other systems, use --systems", &shown)
 	}
 	return nil
+}
+
+// ActingJVMFlags returns the flags for live JVMs that need Config.AllowCommands.
+func ActingJVMFlags(s *scenario.Scenario) (flags []string) {
+	for i := range s.Cells {
+		cell := &s.Cells[i]
+		if live := catalog.Of(cell.System).Live; cell.Mode == run.Live && live != nil && live.Runtime == catalog.JVM {
+			flags = append(flags, slices.DeleteFunc(slices.Clone(cell.Settings.Zab.JVM), declared.IsTuningFlag)...)
+		}
+	}
+	slices.Sort(flags)
+	return slices.Compact(flags)
 }
 
 // programChanged reports whether a cell has a declared program that can run, and that differs from the program

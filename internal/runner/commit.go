@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -59,7 +60,7 @@ func (j *job) refreshOutputs(s *scenario.Scenario) error {
 	j.written[s.Name] = dir
 	if r := drawRequest(s, dir); !r.Drawn() {
 		r.Warn = j.warnAbout(s)
-		switch _, err := Draw(r); {
+		switch _, err := Draw(context.WithoutCancel(j.ctx), r); { // a library must not leave a drawing running
 		case errors.Is(err, fs.ErrNotExist) && !HasManifest(dir): // the folder has only a journal
 			return nil
 		case err != nil:

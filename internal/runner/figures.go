@@ -2,13 +2,15 @@ package runner
 
 import (
 	"cmp"
+	"context"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 
 	texts "raftzab"
+	"raftzab/internal/exit"
+	"raftzab/internal/owned"
 	"raftzab/internal/scenario"
+	"raftzab/internal/store"
 	"raftzab/plots/figure"
 	"raftzab/plots/marks"
 	"raftzab/results"
@@ -29,9 +31,9 @@ func (j *job) warnAbout(s *scenario.Scenario) func([]string) {
 }
 
 // Draw locks the output folder of a request and draws its figures.
-func Draw(r marks.Request) (written []string, err error) {
+func Draw(ctx context.Context, r marks.Request) (written []string, err error) {
 	into := cmp.Or(r.Into, r.Dir)
-	if err := os.MkdirAll(into, 0o777); err != nil {
+	if err := owned.Dir(into).Make(); err != nil {
 		return nil, &results.UnwritableError{Dir: into, Err: err}
 	}
 	lock, err := results.LockDir(into)
@@ -39,13 +41,19 @@ func Draw(r marks.Request) (written []string, err error) {
 		return nil, err
 	}
 	defer lock.Release()
-	return marks.Draw(r)
+	var paths []string
+	err = exit.UntilInterrupted(ctx, func() (err error) {
+		paths, err = marks.Draw(r)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	return paths, nil
 }
 
 // Drawn returns the figures of a scenario that exist in the results folder dir.
 func Drawn(s *scenario.Scenario, dir string) []figure.Figure {
-	return slices.DeleteFunc(s.Figures(), func(f figure.Figure) bool {
-		_, err := os.Stat(filepath.Join(dir, "figures", f.Name+".txt"))
-		return err != nil
-	})
+	list := owned.Read(dir)
+	return slices.DeleteFunc(s.Figures(), func(f figure.Figure) bool { return !list.Exists(store.Figures + f.Name + ".txt") })
 }

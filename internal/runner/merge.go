@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -13,6 +12,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/exit"
+	"raftzab/internal/owned"
 	"raftzab/results"
 )
 
@@ -64,21 +64,43 @@ func loadShards(dirs []string) (shards []shard, err error) {
 		}
 		dirOfShard[m.Shard] = s.dir
 	}
-	var missing []string
-	for i := range part[1] {
-		if name := fmt.Sprintf("%d/%d", i+1, part[1]); dirOfShard[name] == "" {
-			missing = append(missing, name)
-		}
-	}
-	if len(missing) > 0 {
-		return nil, exit.Errorf(exit.Usage, "merge: shard %s is missing; run it with --shard %s and name its folder too", strings.Join(missing, " and shard "), missing[0])
-	}
 	slices.SortFunc(shards, func(a, b shard) int {
 		x, _ := parseShard(a.Manifest.Shard)
 		y, _ := parseShard(b.Manifest.Shard)
 		return x[0] - y[0]
 	})
-	return shards, nil
+	return shards, checkComplete(shards, part[1])
+}
+
+// checkComplete returns an error that names the first ranges of missing shards, out of n. The shards must be sorted.
+func checkComplete(shards []shard, n int) error {
+	const mostRanges = 10
+	var ranges []string
+	next := 0
+	for i := 0; i <= len(shards); i++ {
+		present := [2]int{n}
+		if i < len(shards) {
+			present, _ = parseShard(shards[i].Manifest.Shard)
+		}
+		if last := present[0]; last == next+1 {
+			ranges = append(ranges, fmt.Sprintf("%d/%d", last, n))
+		} else if last > next {
+			ranges = append(ranges, fmt.Sprintf("%d/%d to %d/%[2]d", next+1, n, last))
+		}
+		next = present[0] + 1
+	}
+	if ranges == nil {
+		return nil
+	}
+	if len(ranges) > mostRanges {
+		ranges = append(ranges[:mostRanges], "and others")
+	}
+	first, _, _ := strings.Cut(ranges[0], " ")
+	if n-len(shards) == 1 {
+		return exit.Errorf(exit.Usage, "merge: shard %s is missing; run it with --shard %[1]s and name its folder too", first)
+	}
+	return exit.Errorf(exit.Usage, "merge: %d shards are missing: %s; run each, as with --shard %s, and name their folders too",
+		n-len(shards), strings.Join(ranges, ", "), first)
 }
 
 // declaredVersions describes the versions and files of the declared programs in results.
@@ -121,7 +143,7 @@ func Merge(ctx context.Context, dirs []string, c Config) (err error) {
 	j.flags = first.Flags
 	sr := j.newScenarioRun(s, folder)
 	sr.manifest.Commit, sr.manifest.Versions = first.Commit, first.Versions
-	sr.scenarioFS = os.DirFS(shards[0].dir)
+	sr.scenarioFS = owned.Dir(shards[0].dir)
 	mergeRuns(&sr.runInfo, shards)
 	sr.skipReason = func(cell *run.Cell) string {
 		for _, l := range sr.runInfo.LeftOut {

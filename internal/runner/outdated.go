@@ -83,7 +83,7 @@ func dataIntact(d *results.Data, dir string) bool {
 		return d.Intact(dir)
 	}
 	return !slices.ContainsFunc(d.Files(), func(f results.File) bool {
-		sum, err := results.SumOf(filepath.Join(dir, f.Name))
+		sum, err := owned.Dir(dir).SHA256(f.Name)
 		if errors.Is(err, fs.ErrNotExist) {
 			return f.Repeat != results.Bytes
 		}

@@ -51,9 +51,9 @@ func Restore(ctx context.Context, dirs []string, created func(path string), c Co
 			continue
 		}
 		for _, f := range missing {
-			text, err := os.ReadFile(filepath.Join(tmp, t.s.Name, f.Name))
+			text, err := owned.Dir(tmp).Read(t.s.Name + "/" + f.Name)
 			if err == nil {
-				err = owned.WriteAtomic(filepath.Join(dir, f.Name), text)
+				err = owned.Dir(dir).Write(f.Name, text)
 			}
 			if err != nil {
 				return &results.UnwritableError{Dir: dir, Err: err}
@@ -67,7 +67,7 @@ func Restore(ctx context.Context, dirs []string, created func(path string), c Co
 // missingFiles returns the simulated data files that are listed in d but missing in dir.
 func missingFiles(d *results.Data, dir string) []results.File {
 	return slices.DeleteFunc(d.Files(), func(f results.File) bool {
-		_, err := os.Stat(filepath.Join(dir, f.Name))
+		_, err := owned.Dir(dir).Stat(f.Name)
 		return f.Repeat == results.Nothing || !errors.Is(err, fs.ErrNotExist)
 	})
 }

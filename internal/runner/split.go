@@ -58,6 +58,9 @@ func NewSplits(ctx context.Context, scenarios []*scenario.Scenario, n int, c Con
 			text = append(text, checksum...)
 		}
 		p.Dir = filepath.Join(j.dirOf(s), "shards", fmt.Sprintf("%d-%.8s", n, owned.Sum(text)))
+		if err := owned.Dir(j.dirOf(s)).CheckLinks("shards"); err != nil { // Slurm writes its logs there
+			return nil, err
+		}
 		splits = append(splits, p)
 	}
 	j.several = len(splits) > 1

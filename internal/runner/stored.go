@@ -2,15 +2,15 @@ package runner
 
 import (
 	"encoding/json"
-	"os"
-	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
 	"sync"
 
 	"raftzab/bench/run"
+	"raftzab/internal/owned"
 	"raftzab/internal/scenario"
+	"raftzab/internal/store"
 	"raftzab/results"
 )
 
@@ -55,7 +55,7 @@ func readStored(dir string) *storedResults {
 	})
 	o.damaged = sync.OnceValue(func() (names []string) {
 		for _, f := range d.Run.Files {
-			if sum, err := results.SumOf(filepath.Join(dir, f.Name)); err != nil || sum != f.SHA256 {
+			if sum, err := owned.Dir(dir).SHA256(f.Name); err != nil || sum != f.SHA256 {
 				names = append(names, f.Name)
 			}
 		}
@@ -121,6 +121,5 @@ func (o *storedResults) hasAllTrials(s *scenario.Scenario, cell *run.Cell) bool 
 
 // HasManifest reports whether a folder has the results of a scenario.
 func HasManifest(dir string) bool {
-	_, err := os.Stat(filepath.Join(dir, "manifest.json"))
-	return err == nil
+	return owned.Dir(dir).Exists(store.Manifest)
 }

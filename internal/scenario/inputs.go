@@ -57,6 +57,7 @@ func (f *source) readTable(name string) (string, error) {
 	text := string(embedded)
 	if err != nil || !builtIn {
 		text, err = measured.ReadFile(path)
+		f.warnIfOutside(path)
 	}
 	if errors.Is(err, fs.ErrNotExist) {
 		if _, err := os.Stat(name); err == nil {
@@ -73,6 +74,26 @@ func (f *source) readTable(name string) (string, error) {
 	}
 	f.tables[name] = text
 	return text, nil
+}
+
+// warnIfOutside names a file that goes into the results, unless it is within the scenario's folder.
+func (f *source) warnIfOutside(path string) {
+	resolve := func(path string) string {
+		path, _ = filepath.Abs(path)
+		path, _ = filepath.EvalSymlinks(path) // empty for a missing file, which the caller reports
+		return path
+	}
+	folder := filepath.Dir(f.path)
+	if raftzab.BuiltIn(f.path) != "" {
+		folder = "."
+	}
+	if linked, err := filepath.EvalSymlinks(path); err == nil { // before Abs, which would remove a link before ".."
+		path = linked
+	}
+	file := resolve(path)
+	if name, _ := filepath.Rel(resolve(folder), file); file != "" && !filepath.IsLocal(name) {
+		f.r.warn(origin{file: f.path}, fmt.Sprintf("the results get a whole copy of %s, which is outside the scenario's folder", file))
+	}
 }
 
 // A parsed is the result of parsing a file.
@@ -166,7 +187,7 @@ func (v *validator) useInputs(s *Scenario) {
 		for _, text := range in.Description().Warnings {
 			v.r.warn(v.originOf(in.Key), text)
 		}
-		if x := in.Samples; x != nil && x.Format == measured.FormatPing && x.Lost > 0 && strings.HasSuffix(in.Key, ".delay") {
+		if x := in.Samples; x != nil && x.Probed() && x.Lost > 0 && strings.HasSuffix(in.Key, ".delay") {
 			switch section := strings.TrimSuffix(in.Key, ".delay"); {
 			case v.isSet(section + ".loss"):
 				in.Note = fmt.Sprintf("the loss in the file, %v in each direction, is not used, because %s.loss is set", x.OneWayLoss(), section)

@@ -14,6 +14,7 @@ import (
 
 	"raftzab"
 	"raftzab/internal/glob"
+	"raftzab/internal/owned"
 )
 
 // maxFileSize is the maximum size of a scenario file, in bytes.
@@ -101,7 +102,13 @@ type source struct {
 	systems, modes, cases []string // names in the file that flags can select
 }
 
-func nameOf(path string) string { return strings.TrimSuffix(filepath.Base(path), ".toml") }
+// nameOf returns the name of a scenario, which is also that of its results folder. So it is never "..".
+func nameOf(path string) string {
+	if name := strings.TrimSuffix(filepath.Base(path), ".toml"); owned.IsName(name) {
+		return name
+	}
+	return filepath.Base(path)
+}
 
 // open reads a scenario file and parses it into a tree.
 func open(path string) *source {

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"path/filepath"
 	"reflect"
 	"slices"
 
@@ -64,6 +65,7 @@ func (f *source) compileRules(o Options) {
 			if _, err := fs.Stat(raftzab.Beside(f.path), fig.Published); err != nil {
 				f.r.add(x.originOf(path+".published", -1), "the file %s does not exist; put it into the scenario's folder", fig.Published)
 			}
+			f.warnIfOutside(filepath.Join(filepath.Dir(f.path), fig.Published))
 		}
 		if slices.ContainsFunc(x.doc.Figures[:i], func(o figure.Figure) bool { return o.Name == fig.Name }) {
 			f.r.add(x.originOf(path+".name", -1), "%q is listed twice; give each figure its own name", fig.Name)

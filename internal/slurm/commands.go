@@ -35,14 +35,22 @@ func call(ctx context.Context, input, name string, args ...string) (string, erro
 	}
 }
 
-// submit submits a job and returns its id.
-func submit(ctx context.Context, j job) (string, error) {
+// submit submits a job and returns its id. It also returns the job's cluster, unless that is the default one.
+func submit(ctx context.Context, j job) (id, cluster string, err error) {
 	out, err := call(ctx, j.script, "sbatch", j.options...)
-	id, _, _ := strings.Cut(out[strings.LastIndex(out, "\n")+1:], ";") // the name of the cluster can follow
+	id, cluster, _ = strings.Cut(out[strings.LastIndex(out, "\n")+1:], ";")
 	if _, notNumber := strconv.Atoi(id); err == nil && notNumber != nil {
-		return "", exit.Errorf(exit.Usage, "sbatch printed %q instead of the id of a job; check the options after --", out)
+		return "", "", exit.Errorf(exit.Usage, "sbatch printed %q instead of the id of a job; check the options after --", out)
 	}
-	return id, err
+	return id, cluster, err
+}
+
+// on returns the arguments of a command for the given cluster.
+func on(cluster string, args ...string) []string {
+	if cluster == "" {
+		return args
+	}
+	return append([]string{"--clusters=" + cluster}, args...)
 }
 
 // A task is a shard or a merge that waits or runs.
@@ -54,8 +62,8 @@ type task struct {
 }
 
 // queue returns the user's tasks, by the name of their job.
-func queue(ctx context.Context) (map[string][]task, error) {
-	out, err := call(ctx, "", "squeue", "--user="+strconv.Itoa(os.Getuid()), "--all", "--array", "--noheader", "--format=%F|%K|%T|%r|%j")
+func queue(ctx context.Context, cluster string) (map[string][]task, error) {
+	out, err := call(ctx, "", "squeue", on(cluster, "--user="+strconv.Itoa(os.Getuid()), "--all", "--array", "--noheader", "--format=%F|%K|%T|%r|%j")...)
 	tasks := map[string][]task{}
 	for line := range strings.Lines(out) {
 		if fields := strings.SplitN(strings.TrimSpace(line), "|", 5); len(fields) == 5 {

@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"raftzab/internal/escape"
+	"raftzab/internal/exit"
 	"raftzab/internal/owned"
 	"raftzab/internal/runner"
 )
@@ -26,6 +28,7 @@ type study struct {
 	name    string // of its jobs; the queue is searched for it
 	dir     string // absolute path of Split.Dir
 	program string // shell commands that enter the working directory and start this program
+	cluster string // that has its jobs; "" for the default one
 }
 
 func newStudy(split *runner.Split, c *Config) (*study, error) {
@@ -38,8 +41,18 @@ func newStudy(split *runner.Split, c *Config) (*study, error) {
 		return nil, err
 	}
 	dir, err := filepath.Abs(split.Dir)
-	return &study{split, c, fmt.Sprintf("raftzab-%.10s", owned.Sum([]byte(dir))), dir, "cd " + escape.Shell(cwd) + " &&\nexec " + escape.Shell(self)}, err
+	for _, word := range slices.Concat(split.Flags(), c.Options, []string{self, cwd, dir, split.Scenario.Path}) {
+		if strings.ContainsFunc(word, func(r rune) bool { return unicode.IsControl(r) && r != '\t' }) { // a line break could end a job's script
+			return nil, exit.Errorf(exit.Usage, "--slurm: %q has a control character; remove it", word)
+		}
+	}
+	cluster, _ := owned.Dir(dir).Read(clusterFile) // usually missing
+	program := "cd " + escape.Shell(cwd) + " &&\nexec " + escape.Shell(self)
+	return &study{split, c, fmt.Sprintf("raftzab-%.10s", owned.Sum([]byte(dir))), dir, program, string(cluster)}, err
 }
+
+// clusterFile holds the cluster that sbatch has named, so a later command finds the jobs.
+const clusterFile = "cluster"
 
 // newJob returns a job that runs this program. Its options override the user's.
 func (s *study) newJob(log, arguments string, options ...string) job {
@@ -48,7 +61,7 @@ func (s *study) newJob(log, arguments string, options ...string) job {
 	if s.config.Run.Jobs > 0 {
 		common = append(common, "--cpus-per-task="+strconv.Itoa(s.config.Run.Jobs))
 	}
-	return job{slices.Concat(s.config.Options, common, options), "#!/bin/sh\n" + s.program + " " + arguments + "\n"}
+	return job{slices.Concat(s.config.Options, on(s.cluster, common...), options), "#!/bin/sh\n" + s.program + " " + arguments + "\n"}
 }
 
 // shardJob returns the job array that runs the given shards.
@@ -79,6 +92,7 @@ func (s *study) script() string {
 	if s.Merged() {
 		return "\n# " + strconv.Quote(s.Scenario.Name) + " already has its results.\n"
 	}
+	s.cluster = "" // the options choose it
 	text := "\nmkdir -p " + escape.Shell(s.dir) + "\n"
 	command := func(j job, more string) string {
 		return "sbatch " + quoteAll(j.options) + more + " <<'END_OF_JOB'\n" + j.script + "END_OF_JOB\n"

@@ -1,6 +1,6 @@
 // Package slurm runs scenarios on a Slurm cluster: a job array of shards, and a job that merges them.
 //
-// The package stores no state. The results folders say which shards are finished, and Slurm's queue says which
+// The package stores only the name of the cluster. The results folders say which shards are finished, and Slurm's queue says which
 // ones wait or run. So the submitting process can end at any time.
 package slurm
 
@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -17,6 +16,7 @@ import (
 
 	"raftzab/bench/run"
 	"raftzab/internal/exit"
+	"raftzab/internal/owned"
 	"raftzab/internal/runner"
 	"raftzab/internal/scenario"
 )
@@ -76,7 +76,7 @@ func Run(ctx context.Context, scenarios []*scenario.Scenario, c Config) (dirs ma
 	if err := wait(ctx, open); err != nil {
 		fmt.Fprintln(c.Run.Log, "the jobs continue; to see their progress, run the same command again")
 		for _, s := range open {
-			s.logf("to stop its jobs: scancel --name %s", s.name)
+			s.logf("to stop its jobs: scancel %s", quoteAll(on(s.cluster, "--name", s.name)))
 		}
 		return nil, err
 	}
@@ -98,7 +98,7 @@ func (s *study) logf(format string, args ...any) {
 
 // submit submits the missing shards that are not in the queue, and a merge that waits for all shards.
 func (s *study) submit(ctx context.Context) error {
-	tasks, err := queue(ctx) // before Missing, so that a shard that ends meanwhile is not submitted again
+	tasks, err := queue(ctx, s.cluster) // before Missing, so that a shard that ends meanwhile is not submitted again
 	if err != nil {
 		return err
 	}
@@ -116,12 +116,15 @@ func (s *study) submit(ctx context.Context) error {
 		s.logf("all jobs are already submitted")
 		return nil
 	}
-	if err := os.MkdirAll(s.dir, 0o777); err != nil {
+	if tasks[s.name] == nil { // the options can choose another cluster now
+		s.cluster = ""
+	}
+	if err := owned.Dir(s.dir).Make(); err != nil {
 		return err
 	}
 	ctx = context.WithoutCancel(ctx) // Ctrl-C must not leave shards without a merge
 	if len(missing) > 0 {
-		id, err := submit(ctx, s.shardJob(missing))
+		id, err := s.submitJob(ctx, s.shardJob(missing))
 		if err != nil {
 			return err
 		}
@@ -129,15 +132,36 @@ func (s *study) submit(ctx context.Context) error {
 		s.logf("job %s runs shard %s of %d; the logs are in %s", id, formatRanges(missing), s.Shards, s.Dir)
 	}
 	if merges != nil { // these would not wait for the new shards
-		if _, err := call(ctx, "", "scancel", append([]string{"--quiet"}, merges...)...); err != nil {
+		if _, err := call(ctx, "", "scancel", append(on(s.cluster, "--quiet"), merges...)...); err != nil {
 			return err
 		}
 	}
-	id, err := submit(ctx, s.mergeJob(arrays))
+	id, err := s.submitJob(ctx, s.mergeJob(arrays))
 	if err == nil {
 		s.logf("job %s merges the shards. You can close the terminal; the same command continues", id)
 	}
 	return err
+}
+
+// submitJob submits a job, and remembers its cluster.
+func (s *study) submitJob(ctx context.Context, j job) (id string, err error) {
+	id, s.cluster, err = submit(ctx, j)
+	if dir := owned.Dir(s.dir); err == nil && (s.cluster != "" || dir.Exists(clusterFile)) {
+		err = dir.Write(clusterFile, []byte(s.cluster))
+	}
+	return id, err
+}
+
+// queues returns the tasks of studies by the name of their jobs. It asks each cluster once.
+func queues(ctx context.Context, studies []*study) (tasks map[string][]task, err error) {
+	tasks, byCluster := map[string][]task{}, map[string]map[string][]task{}
+	for _, s := range studies {
+		if err == nil && byCluster[s.cluster] == nil {
+			byCluster[s.cluster], err = queue(ctx, s.cluster)
+		}
+		tasks[s.name] = byCluster[s.cluster][s.name]
+	}
+	return tasks, err
 }
 
 // maxPause limits the time between two calls of squeue. Each call loads the cluster's controller.
@@ -152,7 +176,7 @@ func wait(ctx context.Context, studies []*study) error {
 			return run.ErrInterrupted
 		case <-time.After(min(time.Second+time.Since(start)/20, maxPause)):
 		}
-		tasks, err := queue(ctx)
+		tasks, err := queues(ctx, studies)
 		if err != nil {
 			return err
 		}
@@ -196,7 +220,7 @@ func (s *study) failure() error {
 	}
 	log = filepath.Join(s.Dir, log)
 	cause := "there is no " + log + ", so the job was cancelled before its start, or its node cannot write there"
-	if text, err := os.ReadFile(log); err == nil {
+	if text, err := owned.Dir(s.Dir).Read(filepath.Base(log)); err == nil {
 		lines := strings.Split(strings.TrimSpace(string(text)), "\n")
 		cause = log + " ends with:\n  " + strings.Join(lines[max(0, len(lines)-8):], "\n  ")
 	}

@@ -3,7 +3,6 @@ package stamp
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime/debug"
 	"strings"
@@ -43,14 +42,12 @@ var Source = sync.OnceValue(func() Checkout {
 		return c
 	}
 	for _, dir := range likelyCheckouts() {
-		git := func(args ...string) ([]byte, error) {
-			return exec.Command("git", append([]string{"-C", dir}, args...)...).Output()
-		}
-		if _, err := git("cat-file", "-e", "HEAD:cmd/raftzab/main.go"); err != nil {
+		if _, err := Git(dir, "cat-file", "-e", "HEAD:cmd/raftzab/main.go"); err != nil {
 			continue // not a checkout of raftzab
 		}
-		if head, err := git("rev-parse", "HEAD"); err == nil {
-			status, err := git("status", "--porcelain", "--untracked-files=no", "--", ":/", ":(top,exclude)results/reference") // ignore the reference results, because runs change them
+		if head, err := Git(dir, "rev-parse", "HEAD"); err == nil {
+			// Runs change the reference results, so these do not count.
+			status, err := Git(dir, "status", "--porcelain", "--untracked-files=no", "--ignore-submodules", "--", ":/", ":(top,exclude)results/reference")
 			return Checkout{strings.TrimSpace(string(head)), err != nil || len(status) > 0}
 		}
 	}

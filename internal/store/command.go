@@ -26,6 +26,9 @@ func ScenarioFile(d *results.Data) string {
 // BuiltInFile returns the path of a built-in scenario in the repository.
 func BuiltInFile(name string) string { return "experiments/" + name + ".toml" }
 
+// recordedFlags are those that a run writes into its manifest. Another person must have added any other flag.
+var recordedFlags = []string{"--case", "--mode", "--seed", "--set", "--systems", "--tier", "--trials"}
+
 // Command returns the command line that repeats the run of d.
 func Command(d *results.Data) string {
 	program := "raftzab"
@@ -37,10 +40,12 @@ func Command(d *results.Data) string {
 	words := []string{escape.Shell(filepath.Base(program)), "run", escape.ShellPath(ScenarioFile(d))}
 	for _, flag := range d.Manifest.Flags {
 		name, value, _ := strings.Cut(flag, " ")
-		words = append(words, name, escape.Shell(value))
+		if slices.Contains(recordedFlags, name) {
+			words = append(words, name, escape.Shell(value))
+		}
 	}
 	if d.Manifest.Shard != "" {
-		words = append(words, "--shard", d.Manifest.Shard)
+		words = append(words, "--shard", escape.Shell(d.Manifest.Shard))
 	}
 	return strings.Join(words, " ")
 }

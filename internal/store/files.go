@@ -3,13 +3,10 @@ package store
 import (
 	"bytes"
 	"encoding/json"
-	"os"
 	"path"
-	"path/filepath"
 	"slices"
 	"strings"
 
-	"raftzab/internal/glob"
 	"raftzab/internal/owned"
 	"raftzab/plots/figure"
 	"raftzab/results"
@@ -62,11 +59,11 @@ func Files(dir string, expected []figure.Figure) *owned.List {
 // no manifest that raftzab wrote.
 func readManifest(l *owned.List) *results.Data {
 	d := &results.Data{}
-	text, err := os.ReadFile(l.Path(Manifest))
+	text, err := l.Read(Manifest)
 	if err != nil || json.Unmarshal(text, &d.Manifest) != nil || d.Manifest.Scenario == "" {
 		return nil
 	}
-	if text, err := os.ReadFile(l.Path(RunInfo)); err != nil || json.Unmarshal(text, &d.Run) != nil {
+	if text, err := l.Read(RunInfo); err != nil || json.Unmarshal(text, &d.Run) != nil {
 		d.Run = results.Run{}
 	}
 	return d
@@ -75,7 +72,7 @@ func readManifest(l *owned.List) *results.Data {
 // namedFigures returns the most recently drawn figures of a folder that has no stored list.
 func namedFigures(l *owned.List, d *results.Data) []figure.Figure {
 	text := d.Manifest.Text
-	if declared, err := os.ReadFile(l.Path(Declared)); err == nil {
+	if declared, err := l.Read(Declared); err == nil {
 		if _, err := figure.Read(string(declared)); err == nil {
 			text = string(declared)
 			l.Adopt(Declared)
@@ -143,25 +140,33 @@ func FigureFiles(f figure.Figure) []string {
 	return names
 }
 
-// Captions returns the paths of the captions in a results folder, in sorted order. A user's text file counts
-// as a caption only if a picture with the same name exists. The picture must have the given format, svg or
-// png.
-func Captions(dir, format string) []string {
-	l, signature := Files(dir, nil), map[string]string{"svg": "<svg", "png": "\x89PNG"}[format]
-	return slices.DeleteFunc(glob.In(dir, Figures+"*.txt"), func(caption string) bool {
-		if l.Has(Figures + filepath.Base(caption)) {
-			return false
+// DrawnFigures returns the sorted names of the figures that have a caption, each as "figures/NAME". A user's text file
+// counts as a caption only if a picture with the same name exists. The picture must have the given format, svg or png.
+// Behind a link, only the figures of the results d count.
+func DrawnFigures(l *owned.List, d *results.Data, format string) (stems []string) {
+	captions, signature := l.Dir().Glob(Figures+"*.txt"), map[string]string{"svg": "<svg", "png": "\x89PNG"}[format]
+	if l.BehindLink(Notes) {
+		for _, f := range namedFigures(l, d) {
+			if _, err := l.Read(Figures + f.Name + ".txt"); err == nil {
+				captions = append(captions, Figures+f.Name+".txt")
+			}
 		}
-		picture, _ := os.ReadFile(strings.TrimSuffix(caption, "txt") + format)
-		return !bytes.Contains(picture, []byte(signature))
-	})
+		slices.Sort(captions)
+	}
+	for _, caption := range captions {
+		stem := strings.TrimSuffix(caption, ".txt")
+		if picture, _ := l.Read(stem + "." + format); l.Has(caption) || bytes.Contains(picture, []byte(signature)) {
+			stems = append(stems, stem)
+		}
+	}
+	return stems
 }
 
-// existingFiles returns the listed files that exist: first the manifest, then the figures, then the rest.
+// existingFiles returns the listed files within the folder: first the manifest, then the figures, then the rest.
 // Files are moved out of a folder in this order, and into a folder in reverse order. So a folder never has
 // the figures of one run and the data of another.
 func existingFiles(l *owned.List) []string {
-	names := slices.DeleteFunc(l.Names(), func(name string) bool { return !l.Exists(name) })
+	names := slices.DeleteFunc(l.Names(), func(name string) bool { return !l.Dir().Exists(name) })
 	rank := func(name string) int {
 		switch {
 		case name == Manifest:

@@ -7,12 +7,9 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"os"
 	"path"
-	"path/filepath"
 	"slices"
 
-	"raftzab/internal/glob"
 	"raftzab/internal/owned"
 	"raftzab/results"
 )
@@ -23,13 +20,13 @@ const journalStart = `{"program":`
 // HasJournal reports whether a folder has the journal of the run with this identity.
 func HasJournal(dir string, identity any) bool {
 	want, err := json.Marshal(identity)
-	head, _, readErr := readHead(filepath.Join(dir, Journal))
+	head, _, readErr := readHead(owned.Dir(dir))
 	return err == nil && readErr == nil && bytes.Equal(head, want)
 }
 
 // readHead returns the first line of a journal, and reports whether more data follows.
-func readHead(path string) (head []byte, more bool, err error) {
-	file, err := os.Open(path)
+func readHead(dir owned.Dir) (head []byte, more bool, err error) {
+	file, err := dir.Open(Journal)
 	if err != nil {
 		return nil, false, err
 	}
@@ -64,25 +61,25 @@ func (r *Run) Resume(identity any, anew bool) (map[int]*results.JournalCell, err
 // longest one back into the results folder.
 func (r *Run) restoreJournal(identity any) error {
 	longest, size := "", int64(0)
-	for _, journal := range glob.In(r.path(Earlier), "*/"+Journal) {
-		if info, err := os.Stat(journal); err == nil && info.Size() > size && HasJournal(filepath.Dir(journal), identity) {
+	for _, journal := range r.files.Glob(Earlier + "/*/" + Journal) {
+		if info, err := r.files.Stat(journal); err == nil && info.Size() > size && HasJournal(r.path(path.Dir(journal)), identity) {
 			longest, size = journal, info.Size()
 		}
 	}
 	if longest == "" {
 		return nil
 	}
-	if err := moveFile(longest, r.path(Journal)); err != nil {
+	if err := r.moveFile(longest, Journal); err != nil {
 		return err
 	}
-	r.removeEmpty(path.Join(Earlier, filepath.Base(filepath.Dir(longest))))
+	r.removeEmpty(path.Dir(longest))
 	r.removeEmpty(Earlier)
 	return nil
 }
 
 // SetAside moves the journal and the results of an unfinished run into the folder for earlier runs.
 func (r *Run) SetAside() error {
-	head, hasTrials, err := readHead(r.path(Journal))
+	head, hasTrials, err := readHead(r.files)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 	case err != nil:
@@ -96,7 +93,7 @@ func (r *Run) SetAside() error {
 	}
 	hasResults := files.Has(Manifest) && files.Exists(Manifest)
 	to := trash
-	if (hasTrials || hasResults && slices.ContainsFunc(existingFiles(files), isTrials)) && (!r.isReference() || hasLiveTrials(r.path(Journal))) {
+	if (hasTrials || hasResults && slices.ContainsFunc(existingFiles(files), isTrials)) && (!r.isReference() || r.hasLiveTrials()) {
 		to = r.nextEarlier()
 	}
 	var moves []move
@@ -118,9 +115,9 @@ func (r *Run) SetAside() error {
 	return nil
 }
 
-// hasLiveTrials reports whether a journal has a row of a live trial.
-func hasLiveTrials(journal string) bool {
-	text, _ := os.ReadFile(journal)
+// hasLiveTrials reports whether the journal has a row of a live trial.
+func (r *Run) hasLiveTrials() bool {
+	text, _ := r.files.Read(Journal)
 	return bytes.Contains(text, []byte(",live,"))
 }
 

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"strconv"
@@ -41,11 +40,11 @@ func (r *Run) applyMoves(moves []move) error {
 		return err
 	}
 	for _, m := range moves {
-		if err := os.MkdirAll(filepath.Dir(r.path(m.To)), 0o777); err != nil {
+		if err := r.files.MkdirAll(path.Dir(m.To)); err != nil {
 			return err
 		}
 	}
-	if err := owned.WriteAtomic(r.path(movesName), text); err != nil {
+	if err := r.files.Write(movesName, text); err != nil {
 		return err
 	}
 	return r.finishMoves()
@@ -54,9 +53,9 @@ func (r *Run) applyMoves(moves []move) error {
 // finishMoves executes the stored moves. It skips a move whose target exists, because that move is already
 // done.
 func (r *Run) finishMoves() error {
-	text, err := os.ReadFile(r.path(movesName))
+	text, err := r.files.Read(movesName)
 	if errors.Is(err, fs.ErrNotExist) {
-		return os.RemoveAll(r.path(trash))
+		return r.files.RemoveAll(trash)
 	}
 	var moves []move
 	if err == nil {
@@ -66,42 +65,44 @@ func (r *Run) finishMoves() error {
 		return fmt.Errorf("%s: %w", movesName, err)
 	}
 	for _, m := range moves {
-		if _, err := os.Lstat(r.path(m.To)); err == nil || !filepath.IsLocal(m.From) || !filepath.IsLocal(m.To) {
+		if !owned.IsLocal(m.From) || !owned.IsLocal(m.To) || r.files.Exists(m.To) || !r.files.Exists(m.From) {
 			continue
 		}
-		if err := moveFile(r.path(m.From), r.path(m.To)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		if err := r.moveFile(m.From, m.To); err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}
-	if err := os.Remove(r.path(movesName)); err != nil {
+	if err := r.files.Remove(movesName); err != nil {
 		return err
 	}
-	return os.RemoveAll(r.path(trash))
+	return r.files.RemoveAll(trash)
 }
 
-// osRename is a variable so that tests can stop the program between two moves.
-var osRename = os.Rename
+// osRename is nil, except in tests that stop the program between two moves.
+var osRename func(from, to string) error
 
-// moveFile moves a file, even to another file system. This is necessary because the folder of figures may be
-// a link to another file system.
-func moveFile(from, to string) error {
-	if err := osRename(from, to); !errors.Is(err, syscall.EXDEV) {
+// moveFile moves a file, even into a subfolder on which another file system is mounted.
+func (r *Run) moveFile(from, to string) error {
+	if osRename != nil {
+		return osRename(r.path(from), r.path(to))
+	}
+	if err := r.files.Rename(from, to); !errors.Is(err, syscall.EXDEV) {
 		return err
 	}
-	text, err := os.ReadFile(from)
+	text, err := r.files.Read(from)
 	if err == nil {
-		err = owned.WriteAtomic(to, text)
+		err = r.files.Write(to, text)
 	}
 	if err != nil {
 		return err
 	}
-	return os.Remove(from)
+	return r.files.Remove(from)
 }
 
 // nextEarlier returns the name of a new folder for an earlier run. Later runs get higher numbers.
 func (r *Run) nextEarlier() string {
 	prefix, last := filepath.Base(r.Dir)+"-", 0
-	entries, _ := os.ReadDir(r.path(Earlier)) // the folder may not exist yet
+	entries, _ := fs.ReadDir(r.files, Earlier) // the folder may not exist yet
 	for _, e := range entries {
 		if n, err := strconv.Atoi(strings.TrimPrefix(e.Name(), prefix)); err == nil {
 			last = max(last, n)
@@ -112,6 +113,6 @@ func (r *Run) nextEarlier() string {
 
 // removeEmpty removes a folder of results, and its folder of figures, if they are empty.
 func (r *Run) removeEmpty(name string) {
-	syscall.Rmdir(r.path(path.Join(name, Figures)))
-	syscall.Rmdir(r.path(name))
+	r.files.RemoveIfEmpty(path.Join(name, Figures))
+	r.files.RemoveIfEmpty(name)
 }

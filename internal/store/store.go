@@ -5,13 +5,12 @@
 package store
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
-	"syscall"
 
 	"raftzab/internal/owned"
 	"raftzab/plots/figure"
@@ -28,6 +27,7 @@ const (
 type Run struct {
 	Dir string
 
+	files    owned.Dir
 	folder   *results.Folder // holds the lock and the journal
 	names    []string
 	figures  []figure.Figure
@@ -43,8 +43,8 @@ func Begin(dir string, data []string, figures []figure.Figure, notify func(line 
 	if err != nil {
 		return nil, err
 	}
-	r := &Run{Dir: dir, folder: home, names: append([]string{Manifest, RunInfo, Summary}, data...), figures: figures, notify: notify}
-	if err := r.finishMoves(); err != nil {
+	r := &Run{Dir: dir, files: owned.Dir(dir), folder: home, names: append([]string{Manifest, RunInfo, Summary}, data...), figures: figures, notify: notify}
+	if err := cmp.Or(r.finishMoves(), r.checkSubfolders()); err != nil {
 		return nil, errors.Join(r.unwritable(err), home.Close())
 	}
 	names := append(slices.Clone(r.names), Notes)
@@ -57,15 +57,26 @@ func Begin(dir string, data []string, figures []figure.Figure, notify func(line 
 	return r, nil
 }
 
+// checkSubfolders returns an error if the run would have to write behind a link.
+func (r *Run) checkSubfolders() error {
+	if _, err := r.files.Stat(Earlier); errors.Is(err, owned.ErrOutside) {
+		return err
+	}
+	if r.files.IsLink(Unfinished) { // even within the folder, a move could change its target
+		return &owned.ConflictError{Path: r.Staged()}
+	}
+	return r.files.CheckLinks(Unfinished)
+}
+
 // Close unlocks the folder. After a complete run it removes the journal.
 func (r *Run) Close() error {
 	if staged := owned.Read(r.Staged()); len(staged.Names()) > 0 && len(existingFiles(staged)) == 0 {
-		os.Remove(staged.Path(owned.ListName))
+		r.files.Remove(path.Join(Unfinished, owned.ListName))
 	}
 	r.removeEmpty(Unfinished)
 	if r.complete {
-		if os.Remove(r.path(Journal)) != nil { // Windows cannot remove an open file
-			defer os.Remove(r.path(Journal))
+		if r.files.Remove(Journal) != nil { // Windows cannot remove an open file
+			defer r.files.Remove(Journal)
 		}
 	}
 	return r.folder.Close()
@@ -110,7 +121,7 @@ func (r *Run) Commit(complete bool) (dir string, err error) {
 	for _, name := range staged.Names() {
 		if !staged.Exists(name) {
 			staged.Forget(name)
-		} else if err := old.Check(name); err != nil {
+		} else if err := old.Check(name); err != nil && !old.BehindLink(name) {
 			if !sameFile(old, staged, name) {
 				return r.Staged(), err
 			}
@@ -119,11 +130,16 @@ func (r *Run) Commit(complete bool) (dir string, err error) {
 			}
 		}
 	}
-	to := trash
-	if r.worthKeeping(old, staged) {
-		to = r.nextEarlier()
+	to, notice := r.placeFor(old, staged)
+	if err := r.replaceLinkedFigures(old, staged, to); err != nil {
+		return r.Staged(), err
 	}
 	in := movesOf(staged, Unfinished, ".")
+	for i, m := range in {
+		if old.BehindLink(m.To) {
+			in[i].To = path.Join(trash, m.To)
+		}
+	}
 	if r.isReference() {
 		in[len(in)-1].To = path.Join(trash, Unfinished) // discard the list, because reference results have none
 	}
@@ -136,12 +152,50 @@ func (r *Run) Commit(complete bool) (dir string, err error) {
 	if err != nil {
 		return r.Staged(), r.unwritable(err)
 	}
-	if to != trash {
-		r.notifyf("the earlier results were moved to %s", r.path(to))
+	if notice != "" {
+		r.notify(notice)
 	}
-	syscall.Rmdir(r.path(Figures)) // succeeds only if the new run has no figures
+	r.files.RemoveIfEmpty(Figures)
 	r.complete = complete
 	return r.Dir, nil
+}
+
+// placeFor returns the subfolder to which the old results move, and a message if they are not simply a copy of the new ones.
+func (r *Run) placeFor(old, staged *owned.List) (to, notice string) {
+	if !r.worthKeeping(old, staged) {
+		return trash, ""
+	}
+	if kept := r.keptCopy(old); kept != "" {
+		return trash, "the earlier results are already in " + r.path(kept)
+	}
+	to = r.nextEarlier()
+	return to, "the earlier results were moved to " + r.path(to)
+}
+
+// replaceLinkedFigures writes the staged figures if their place is behind a link, because no move crosses a link. The
+// subfolder to gets copies of the figures that they replace.
+func (r *Run) replaceLinkedFigures(old, staged *owned.List, to string) (err error) {
+	fresh, replaced := map[string][]byte{}, map[string][]byte{}
+	for _, name := range slices.DeleteFunc(staged.Names(), func(name string) bool { return !old.BehindLink(name) }) {
+		fresh[name], err = staged.Read(name)
+		if err != nil {
+			return err
+		}
+		if text, err := old.Read(name); err == nil && to != trash {
+			replaced[name] = text
+		}
+	}
+	if len(fresh) == 0 {
+		return nil
+	}
+	r.notify(old.LinkNotice())
+	if err := Files(r.Dir, r.figures).Write(fresh); err != nil {
+		return err
+	}
+	for name, text := range replaced {
+		err = errors.Join(err, r.files.Write(path.Join(to, name), text))
+	}
+	return errors.Join(err, old.Save()) // the old list describes the copies
 }
 
 // Finished reports whether a folder has the results of a run that was not interrupted.
@@ -150,7 +204,7 @@ func Finished(dir string) bool {
 	return d != nil && !d.Manifest.Interrupted
 }
 
-func (r *Run) path(name string) string { return filepath.Join(r.Dir, filepath.FromSlash(name)) }
+func (r *Run) path(name string) string { return r.files.Path(name) }
 
 func (r *Run) isReference() bool { return owned.IsReference(filepath.Dir(r.Dir)) }
 

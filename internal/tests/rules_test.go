@@ -50,13 +50,13 @@ var allowedImports = map[string][]string{
 	"raft":            {"protocols"},
 	"zab":             {"protocols"},
 	"plots":           {".", "results", "bench/metric", "plots/marks"},
-	"plots/marks":     {"results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary", "internal/analysis", "internal/catalog", "internal/escape", "internal/store", "internal/typeset"},
+	"plots/marks":     {"results", "bench/metric", "bench/verdict", "plots/figure", "plots/summary", "internal/analysis", "internal/catalog", "internal/escape", "internal/owned", "internal/store", "internal/typeset"},
 	"plots/summary":   {"results", "bench/metric", "internal/analysis"},
 	"plots/figure":    {"internal/analysis", "internal/effective", "internal/spelling", "internal/catalog", "internal/partition", "results", "bench/metric", "bench/verdict"},
 	"plots/browser":   {},
 	"plots/spacetime": {"bench/trace"},
 	"plots/lab":       {"plots/spacetime"},
-	"plots/paper":     {".", "plots", "plots/figure", "plots/report", "results", "bench/metric", "internal/analysis", "internal/catalog", "internal/escape", "internal/glob", "internal/headline", "internal/owned", "internal/store", "internal/typeset"},
+	"plots/paper":     {".", "plots", "plots/marks", "plots/figure", "plots/report", "results", "bench/metric", "internal/analysis", "internal/catalog", "internal/escape", "internal/headline", "internal/owned", "internal/store", "internal/typeset"},
 }
 
 // forbiddenImports lists the packages that a package must not import. Code that drives a replica must use the

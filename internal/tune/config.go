@@ -15,7 +15,9 @@ import (
 type config struct {
 	setting
 	preVote bool
-	syntax  int // index in etcdForms
+	form    form
+	version string // of etcd, as in "3.4"; "" if no file names it
+	warning string
 
 	minSession, maxSession time.Duration // 0 if ZooKeeper derives them from tickTime
 	connectLimit           int           // connectToLearnerMasterLimit, or 0
@@ -52,6 +54,15 @@ func (c *config) ignore(key string) {
 	}
 }
 
+// expect records those of the keys that the file lacks.
+func (c *config) expect(keys ...string) {
+	for _, key := range keys {
+		if !slices.Contains(c.found, key) {
+			c.assumed = append(c.assumed, key)
+		}
+	}
+}
+
 // These are the limits of the present setting.
 const (
 	maxTimeout    = 10 * time.Minute
@@ -77,7 +88,10 @@ func (c *conditions) readPresent() error {
 			c.assume("config", "%s lacks %s: the default is assumed", name, strings.Join(p.assumed, ", "))
 		}
 		if p.unused != nil {
-			c.notef("Not used from %s, although it can change the result: %s.", name, strings.Join(p.unused, ", "))
+			c.warnf("Not used from %s, although it can change the result: %s.", name, strings.Join(p.unused, ", "))
+		}
+		if p.warning != "" {
+			c.warnf("%s", p.warning)
 		}
 	case byFlags:
 		if err := c.readPresentFlags(); err != nil {
@@ -144,6 +158,7 @@ func (c *conditions) readConfig() (name string, err error) {
 			return "", fmt.Errorf("--config: %w", err)
 		}
 	}
+	text = measured.Clean(text)
 	switch {
 	case c.product.isZab():
 		return name, c.present.readZooCfg(name, text)
@@ -153,7 +168,15 @@ func (c *conditions) readConfig() (name string, err error) {
 	return "", errors.New("--config: raft has no configuration file; write --timeout and --heartbeat instead")
 }
 
-// splitLines returns the lines of a text, whatever their endings are.
-func splitLines(text string) []string {
-	return strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "", "\u00a0", " ").Replace(text), "\n")
+// readPreVote decides whether etcd has pre-vote, unless its configuration says so.
+func (c *conditions) readPreVote() error {
+	switch p := &c.present; {
+	case c.product.name != "etcd" || slices.Contains(p.found, "pre-vote"):
+	case p.version == "":
+		c.assume("config", "pre-vote is on; that is the default from etcd 3.5, but not in 3.4")
+	case len(p.version) == 3 && p.version < "3.5":
+		p.preVote = false
+		c.assume("config", "pre-vote is off, which is the default of your etcd %s", p.version)
+	}
+	return nil
 }

@@ -1,6 +1,7 @@
 package tune
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -9,140 +10,158 @@ import (
 	"time"
 )
 
-// These are the ways to configure etcd.
-const (
-	asFlags = iota
-	asEnvironment
-	asYAML
+// These are the settings of etcd that tune knows.
+var (
+	timersOfEtcd = []string{"election-timeout", "heartbeat-interval"}
+	usedInEtcd   = append([]string{"pre-vote", "initial-cluster", "config-file"}, timersOfEtcd...)
+
+	// These affect elections or latency, but the simulation lacks them.
+	unusedInEtcd = []string{"unsafe-no-fsync", "raft-read-timeout", "raft-write-timeout"}
+
+	// These only show that a file configures etcd.
+	otherInEtcd = []string{"data-dir", "listen-client-urls", "listen-peer-urls", "advertise-client-urls", "initial-cluster-state", tickAdvance}
+
+	knownInEtcd = slices.Concat(usedInEtcd, unusedInEtcd, otherInEtcd)
 )
 
-var etcdForms = [...]struct{ name, heartbeat, timeout string }{
-	asFlags:       {"etcd's flags", "--heartbeat-interval=%d", "--election-timeout=%d"},
-	asEnvironment: {"etcd's environment", "ETCD_HEARTBEAT_INTERVAL=%d", "ETCD_ELECTION_TIMEOUT=%d"},
-	asYAML:        {"etcd's YAML file", "heartbeat-interval: %d", "election-timeout: %d"},
+const tickAdvance = "initial-election-tick-advance"
+
+// A spelling is a way to write the name of a setting of etcd.
+type spelling int
+
+const (
+	asFlag     spelling = iota // --pre-vote
+	asVariable                 // ETCD_PRE_VOTE
+	asKey                      // pre-vote
+)
+
+// etcdKey returns the setting that a name stands for, and its spelling.
+func etcdKey(name string) (string, spelling) {
+	if rest, ok := strings.CutPrefix(name, "ETCD_"); ok {
+		return strings.ReplaceAll(strings.ToLower(rest), "_", "-"), asVariable
+	}
+	if strings.HasPrefix(name, "-") {
+		return strings.TrimLeft(name, "-"), asFlag
+	}
+	return name, asKey
 }
 
-// unusedInEtcd lists the settings that affect elections or latency, and that the simulation lacks.
-var unusedInEtcd = []string{"initial-election-tick-advance", "unsafe-no-fsync", "raft-read-timeout", "raft-write-timeout"}
+// A form is the syntax in which a file sets an option of etcd. The zero form is a flag.
+type form struct {
+	spelling
+	pattern string   // of a name and its value
+	head    []string // lines above the settings
+	owner   *owner   // nil if etcd reads the settings itself
+}
 
-// otherInEtcd lists common settings. They only show that a file configures etcd.
-var otherInEtcd = []string{"data-dir", "listen-client-urls", "listen-peer-urls", "advertise-client-urls", "initial-cluster-state"}
-
-// A word is a name or a value in a configuration of etcd.
-type word struct {
-	text string
-	line int
+// An owner is a program that configures etcd from a file of its own.
+type owner struct {
+	file, restart string
+	defaults      setting
 }
 
 var (
-	comment  = regexp.MustCompile(`^\s*;.*|(^|\s)#.*`)
-	wordText = regexp.MustCompile(`[^\s"'\\\[\],=]+`)
+	k3s     = &owner{"the options of k3s or RKE2", "restart its service", setting{timeout: 5000 * ms, heartbeat: 500 * ms}}
+	kubeadm = &owner{file: "kubeadm's ClusterConfiguration", restart: "run kubeadm init phase etcd local --config FILE"}
 )
 
-// splitWords splits a configuration into words, without comments and punctuation. The same words are in a YAML
-// or JSON file, an environment file, a command line, a unit of systemd and a manifest of Kubernetes. Several of
-// these formats can be nested in one file, so no parser of a single format would do.
-func splitWords(text string) (words []word) {
-	for i, line := range splitLines(text) {
-		for _, w := range wordText.FindAllString(comment.ReplaceAllString(line, ""), -1) {
-			if w != "-" && w != ":" && w != "value:" {
-				words = append(words, word{strings.TrimPrefix(strings.TrimSuffix(w, ":"), ":"), i + 1})
-			}
-		}
+func (f form) name() string {
+	if f.owner != nil {
+		return f.owner.file
 	}
-	return words
+	return [...]string{asFlag: "etcd's flags", asVariable: "etcd's environment", asKey: "etcd's YAML file"}[f.spelling]
 }
 
-// etcdKey returns the name of the setting that a word would set, and the syntax of the word.
-func etcdKey(word string) (key string, syntax int) {
-	if name, ok := strings.CutPrefix(word, "ETCD_"); ok {
-		return strings.ReplaceAll(strings.ToLower(name), "_", "-"), asEnvironment
+// lines returns a setting in this form.
+func (f form) lines(key string, value any) []string {
+	switch f.spelling {
+	case asFlag:
+		key = "--" + key
+	case asVariable:
+		key = "ETCD_" + strings.ReplaceAll(strings.ToUpper(key), "-", "_")
 	}
-	if strings.HasPrefix(word, "-") {
-		return strings.TrimLeft(word, "-"), asFlags
-	}
-	return strings.TrimPrefix(word, "{"), asYAML
+	return strings.Split(fmt.Sprintf(cmp.Or(f.pattern, "%s=%v"), key, value), "\n")
 }
+
+// An option is a setting of etcd in a file. One without a key only shows where settings belong.
+type option struct {
+	entry
+	form
+}
+
+var etcdImage = regexp.MustCompile(`(?m)^[^#\n]*etcd:v?(3\.\d+)`)
 
 // readEtcd reads the settings of an etcd server. It refuses a setting with two values, because the winner
 // depends on the format.
 func (c *config) readEtcd(file, text string) error {
-	words, seen, known := splitWords(text), map[string]entry{}, false
-	for i, w := range words {
-		key, syntax := etcdKey(w.text)
-		e := entry{file: file, key: key, line: w.line}
-		if i+1 < len(words) {
-			e.value = strings.TrimSuffix(words[i+1].text, "}")
-		}
-		switch key {
-		case "heartbeat-interval", "election-timeout", "pre-vote":
-			if err := c.setEtcd(&e, syntax); err != nil {
-				return err
-			}
-			if first, ok := seen[key]; ok && first.value != e.value {
-				return e.errorf("%s contradicts %s in line %d; keep one of them", e.value, first.value, first.line)
-			}
-			if key != "pre-vote" {
-				c.syntax = syntax
-			}
-			seen[key] = e
-		case "initial-cluster":
-			c.votes = slices.Repeat([]bool{true}, countMembers(words[i+1:]))
-		case "config-file":
-			return e.errorf("etcd reads only that file, and ignores its flags and environment; write --config %s", e.value)
-		default:
-			if slices.Contains(unusedInEtcd, key) {
-				c.ignore(key)
-			} else if name, _, ok := strings.Cut(key, ":"); ok && (name == "heartbeat-interval" || name == "election-timeout" || name == "pre-vote") {
-				return e.errorf("YAML needs a space after the colon")
-			} else if !slices.Contains(otherInEtcd, key) {
-				continue
-			}
-		}
-		if !known {
-			c.syntax, known = syntax, true
-		}
+	options, notYAML := optionsInYAML(text, 0)
+	if options == nil {
+		options = optionsInWords(text, notYAML != nil)
 	}
-	if !known {
+	if line := missingSpace.FindStringIndex(text); line != nil {
+		return fmt.Errorf("%s, line %d: YAML needs a space after the colon", file, 1+strings.Count(text[:line[1]], "\n"))
+	}
+	if options == nil {
 		return fmt.Errorf("%s has no setting of etcd, such as election-timeout or data-dir; name another file, or another product with --for", file)
 	}
-	for _, key := range []string{"election-timeout", "heartbeat-interval", "pre-vote"} {
-		if _, ok := seen[key]; !ok {
-			c.assumed = append(c.assumed, key)
-		}
+	if notYAML != nil && yamlKey.MatchString(text) {
+		c.warning = fmt.Sprintf("%s is not valid YAML (%v), so it was read as words. Check the values, and the syntax of the printed lines.", file, notYAML)
 	}
+	c.form = options[max(0, slices.IndexFunc(options, func(o option) bool { return slices.Contains(timersOfEtcd, o.key) }))].form
+	if c.form.owner != nil {
+		c.setting = cmp.Or(c.form.owner.defaults, c.setting)
+	}
+	if m := etcdImage.FindStringSubmatch(text); m != nil {
+		c.version = m[1]
+	}
+	seen := map[string]entry{}
+	for _, o := range options {
+		o.file = file
+		if err := c.setEtcd(&o); err != nil {
+			return err
+		}
+		if first, ok := seen[o.key]; ok && first.value != o.value && (o.key == "pre-vote" || slices.Contains(timersOfEtcd, o.key)) {
+			return o.errorf("%s contradicts %s in line %d; keep one of them", o.value, first.value, first.line)
+		}
+		seen[o.key], c.found = o.entry, append(c.found, o.key)
+	}
+	c.expect(timersOfEtcd...)
 	return nil
 }
 
-// setEtcd sets a timeout or pre-vote, and normalizes the value of the entry.
-func (c *config) setEtcd(e *entry, syntax int) error {
-	if e.key == "pre-vote" {
-		on, err := strconv.ParseBool(e.value)
-		if err != nil && syntax != asFlags { // the flag needs no value
-			return e.errorf("%q is neither true nor false", e.value)
-		}
-		c.preVote = on || err != nil
-		e.value = strconv.FormatBool(c.preVote)
-		return nil
-	}
-	n, err := e.number()
-	if e.key == "election-timeout" {
+var (
+	yamlKey      = regexp.MustCompile(`(?m)^[\s{"]*[\w-]+"?:(\s|$)`)
+	missingSpace = regexp.MustCompile(`(?m)^\s*(heartbeat-interval|election-timeout|pre-vote):\S`)
+	memberName   = regexp.MustCompile(`([^\s,=]+)=\w+://`)
+)
+
+// setEtcd applies an option, and normalizes its value.
+func (c *config) setEtcd(o *option) (err error) {
+	var n int
+	switch o.key {
+	case "election-timeout":
+		n, err = o.number()
 		c.timeout = time.Duration(n) * ms
-	} else {
+	case "heartbeat-interval":
+		n, err = o.number()
 		c.heartbeat = time.Duration(n) * ms
+	case "pre-vote":
+		c.preVote, err = strconv.ParseBool(cmp.Or(o.value, "true")) // a flag needs no value
+		if err != nil {
+			return o.errorf("%q is neither true nor false", o.value)
+		}
+		o.value = strconv.FormatBool(c.preVote)
+	case "initial-cluster": // a member can have several URLs
+		names := map[string]bool{}
+		for _, m := range memberName.FindAllStringSubmatch(o.value, -1) {
+			names[m[1]] = true
+		}
+		c.votes = slices.Repeat([]bool{true}, len(names))
+	case "config-file":
+		return o.errorf("etcd reads only that file, and ignores its flags and environment; write --config %s", o.value)
+	}
+	if slices.Contains(unusedInEtcd, o.key) {
+		c.ignore(o.key)
 	}
 	return err
-}
-
-// countMembers returns the number of members in the value of initial-cluster, which is a list of NAME=URL. A
-// member can have several URLs.
-func countMembers(words []word) int {
-	names := map[string]bool{}
-	for ; len(words) >= 2 && strings.Contains(words[1].text, "://"); words = words[2:] {
-		if key, syntax := etcdKey(words[0].text); syntax != asYAML || strings.HasSuffix(key, "-urls") || key == "discovery" {
-			break // another setting with a URL follows
-		}
-		names[words[0].text] = true
-	}
-	return len(names)
 }

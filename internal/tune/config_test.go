@@ -13,15 +13,15 @@ const members = "a=http://10.0.0.1:2380,b=http://10.0.0.2:2380,b=http://10.0.1.2
 // etcdConfigs has the same settings in each format.
 var etcdConfigs = []struct {
 	name   string
-	syntax int
+	syntax spelling
 	text   string
 }{
-	{"YAML", asYAML, "# election-timeout: 9\nname: a\nheartbeat-interval: 250 # ms\nelection-timeout: '2500'\npre-vote: false\ninitial-cluster: " + members + "\nlisten-peer-urls: http://10.0.0.1:2380\nunsafe-no-fsync: true\n"},
-	{"JSON", asYAML, `{"heartbeat-interval":250,"pre-vote":false,"initial-cluster":"` + members + `","unsafe-no-fsync":true,"election-timeout":2500}`},
-	{"environment", asEnvironment, "#ETCD_ELECTION_TIMEOUT=\"1000\"\r\nexport ETCD_HEARTBEAT_INTERVAL=\"250\"\r\nETCD_ELECTION_TIMEOUT=2500\r\nETCD_PRE_VOTE=false\r\nETCD_INITIAL_CLUSTER=\"" + members + "\"\r\nETCD_DISCOVERY_PROXY=http://p\r\nETCD_UNSAFE_NO_FSYNC=true"},
-	{"systemd", asFlags, "[Service]\nExecStart=/usr/bin/etcd --heartbeat-interval 250 \\\n  --election-timeout \\\n 2500 --pre-vote=false --unsafe-no-fsync \\\n --initial-cluster " + members + " --listen-peer-urls http://a:1\n"},
-	{"pod", asFlags, "spec:\n  containers:\n  - command:\n    - etcd\n    - --heartbeat-interval=250\n    - \"--election-timeout\"\n    - \"2500\"\n    - --pre-vote=false\n    - --unsafe-no-fsync\n    - --initial-cluster=" + members + "\n"},
-	{"pod with environment", asEnvironment, "env:\n- name: ETCD_HEARTBEAT_INTERVAL\n  value: \"250\"\n- {name: ETCD_ELECTION_TIMEOUT, value: \"2500\"}\n- name: ETCD_PRE_VOTE\n  value: \"false\"\n- name: ETCD_INITIAL_CLUSTER\n  value: " + members + "\n- name: ETCD_UNSAFE_NO_FSYNC\n  value: \"true\"\n"},
+	{"YAML", asKey, "# election-timeout: 9\nname: a\nheartbeat-interval: 250 # ms\nelection-timeout: '2500'\npre-vote: false\ninitial-cluster: " + members + "\nlisten-peer-urls: http://10.0.0.1:2380\nunsafe-no-fsync: true\n"},
+	{"JSON", asKey, `{"heartbeat-interval":250,"pre-vote":false,"initial-cluster":"` + members + `","unsafe-no-fsync":true,"election-timeout":2500}`},
+	{"environment", asVariable, "#ETCD_ELECTION_TIMEOUT=\"1000\"\r\nexport ETCD_HEARTBEAT_INTERVAL=\"250\"\r\nETCD_ELECTION_TIMEOUT=2500\r\nETCD_PRE_VOTE=false\r\nETCD_INITIAL_CLUSTER=\"" + members + "\"\r\nETCD_DISCOVERY_PROXY=http://p\r\nETCD_UNSAFE_NO_FSYNC=true"},
+	{"systemd", asFlag, "[Service]\nExecStart=/usr/bin/etcd --heartbeat-interval 250 \\\n  --election-timeout \\\n 2500 --pre-vote=false --unsafe-no-fsync \\\n --initial-cluster " + members + " --listen-peer-urls http://a:1\n"},
+	{"pod", asFlag, "spec:\n  containers:\n  - command:\n    - etcd\n    - --heartbeat-interval=250\n    - \"--election-timeout\"\n    - \"2500\"\n    - --pre-vote=false\n    - --unsafe-no-fsync\n    - --initial-cluster=" + members + "\n"},
+	{"pod with environment", asVariable, "env:\n- name: ETCD_HEARTBEAT_INTERVAL\n  value: \"250\"\n- {name: ETCD_ELECTION_TIMEOUT, value: \"2500\"}\n- name: ETCD_PRE_VOTE\n  value: \"false\"\n- name: ETCD_INITIAL_CLUSTER\n  value: " + members + "\n- name: ETCD_UNSAFE_NO_FSYNC\n  value: \"true\"\n"},
 }
 
 func TestEtcdIsReadInEveryFormat(t *testing.T) {
@@ -31,7 +31,7 @@ func TestEtcdIsReadInEveryFormat(t *testing.T) {
 			t.Errorf("%s: %v", test.name, err)
 			continue
 		}
-		if c.timeout != 2500*ms || c.heartbeat != 250*ms || c.preVote || len(c.votes) != 3 || c.syntax != test.syntax || c.assumed != nil || fmt.Sprint(c.unused) != "[unsafe-no-fsync]" {
+		if c.timeout != 2500*ms || c.heartbeat != 250*ms || c.preVote || len(c.votes) != 3 || c.form.spelling != test.syntax || c.assumed != nil || fmt.Sprint(c.unused) != "[unsafe-no-fsync]" {
 			t.Errorf("%s: read %+v", test.name, c)
 		}
 	}
@@ -65,6 +65,14 @@ func TestZooCfgIsRead(t *testing.T) {
 	}
 }
 
+func TestAConfigurationIsCleanedFirst(t *testing.T) {
+	for _, text := range []string{"\x1b[01;31m\x1b[Ktick\x1b[m\x1b[KTime=700\nsyncLimit=4", "> tickTime=700\n> syncLimit=4", "3:tickTime=700\n9:syncLimit=4"} {
+		if c := mustRead(t, "for", "zookeeper", "config", file(t, text)); c.present.timeout != 2800*ms {
+			t.Errorf("%q is read as %+v", text, c.present.setting)
+		}
+	}
+}
+
 // A new tickTime must not change the limits that ZooKeeper counts in ticks.
 func TestLinesForZooKeeperKeepOtherLimits(t *testing.T) {
 	c := mustRead(t, "for", "zookeeper", "config", file(t, zooCfg))
@@ -85,7 +93,7 @@ func TestEveryCandidateIsReadBack(t *testing.T) {
 		for _, s := range c.settings() {
 			_, lines := c.lines(s)
 			back := mustRead(t, "for", start[0], "config", file(t, strings.Join(lines, "\n"))).present
-			if back.setting != s || back.syntax != c.present.syntax {
+			if back.setting != s || back.form.name() != c.present.form.name() {
 				t.Errorf("%q is read as %+v, not as %+v", lines, back, s)
 			}
 			if s != c.present.setting && s.timeout%s.heartbeat != 0 {

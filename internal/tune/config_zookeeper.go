@@ -19,13 +19,16 @@ var unusedInZooCfg = regexp.MustCompile(`(?i)^(zookeeper\.)?(group\.|weight\.|fa
 	`(forceSync|leaderServes|electionAlg|cnxTimeout|quorumCnxnTimeoutMs|maxTimeToWaitForEpoch|tcpKeepAlive|sslQuorum|quorum\.auth\.enableSasl|` +
 	`oraclePath|flushDelay|dynamicConfigFile|tickTime|initLimit|syncLimit|m(in|ax)SessionTimeout|connectToLearnerMasterLimit)$)`)
 
+// hiddenTimer matches a line that would lose a timer, because it begins with an unknown prefix.
+var hiddenTimer = regexp.MustCompile(`^[^#]*[^\w.#](tickTime|syncLimit)[ =]+\d`)
+
 var observerRole = regexp.MustCompile(`(?i):\s*observer\s*(;|$)`)
 
 // readProperties returns the entries of a Java properties file. A backslash at the end of a line continues
 // the line.
 func readProperties(file, text string) (all []entry) {
 	var joined strings.Builder
-	for i, line := range append(splitLines(text), "") {
+	for i, line := range append(strings.Split(text, "\n"), "") {
 		line = strings.TrimSpace(line)
 		if joined.Len() == 0 && (strings.HasPrefix(line, "#") || strings.HasPrefix(line, "!")) {
 			continue
@@ -66,6 +69,8 @@ func (c *config) readZooCfg(file, text string) (err error) {
 				return e.errorf("this is not a server; write for instance server.1=host:2888:3888")
 			}
 			votes[id] = !observerRole.MatchString(e.value)
+		case hiddenTimer.MatchString(e.key + " " + e.value):
+			return e.errorf("other text precedes the setting in this line; remove that text")
 		case unusedInZooCfg.MatchString(e.key):
 			c.ignore(e.key)
 		}
@@ -74,11 +79,7 @@ func (c *config) readZooCfg(file, text string) (err error) {
 	if !known && c.found == nil && len(votes) == 0 {
 		return fmt.Errorf("%s has no setting of a zoo.cfg, such as tickTime; name another file, or another product with --for", file)
 	}
-	for _, key := range []string{"tickTime", "syncLimit", "initLimit"} {
-		if !slices.Contains(c.found, key) {
-			c.assumed = append(c.assumed, key)
-		}
-	}
+	c.expect("tickTime", "syncLimit", "initLimit")
 	if float64(tick)*float64(syncLimit) > milliseconds(maxTimeout) {
 		return fmt.Errorf("%s: tickTime times syncLimit is more than 10 minutes; check these values", file)
 	}

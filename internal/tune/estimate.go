@@ -1,13 +1,7 @@
 package tune
 
 import (
-	"errors"
-	"fmt"
-	"maps"
 	"math"
-	"slices"
-	"sort"
-	"time"
 
 	"raftzab/bench/metric"
 	"raftzab/internal/analysis"
@@ -33,30 +27,7 @@ func (e Estimate) times(o Estimate) Estimate {
 	return Estimate{e.Value * o.Value, e.Low * o.Low, e.High * o.High}
 }
 
-// An Outcome holds the predictions for one setting.
-type Outcome struct {
-	setting setting
-
-	TimeoutMS   float64 `json:"timeout_ms"`
-	HeartbeatMS float64 `json:"heartbeat_ms"`
-	Present     bool    `json:"present"`
-	Recommended bool    `json:"recommended"`
-	Unstable    bool    `json:"unstable"` // some elections did not end, so all numbers are lower limits
-
-	FailoverMS Estimate `json:"failover_ms"` // mean time from a silent failure until a write succeeds
-	Elections  Estimate `json:"elections_per_day"`
-
-	// These are seconds per year. The last three add up to the first.
-	Downtime      Estimate `json:"downtime_s"`
-	FromFailures  float64  `json:"failures_s"`
-	FromElections float64  `json:"elections_s"`
-	FromWaiting   float64  `json:"waiting_s"`
-}
-
-const (
-	daysPerYear = 365.25
-	z95         = 1.96
-)
+const z95 = 1.96
 
 // meanOf returns the mean of some values, with its interval.
 func meanOf(values []float64) Estimate {
@@ -74,12 +45,12 @@ func countOf(n float64) Estimate {
 	limit := func(k, z float64) float64 { return k * math.Pow(1-1/(9*k)+z/(3*math.Sqrt(k)), 3) }
 	e := Estimate{Value: n, High: limit(n+1, z95)}
 	if n > 0 {
-		e.Low = limit(n, -z95)
+		e.Low = max(0, limit(n, -z95))
 	}
 	return e
 }
 
-// An estimator computes the Outcome of one candidate. Its times are seconds.
+// An estimator computes the response of one candidate. Its times are seconds.
 type estimator struct {
 	*plan
 	*candidate
@@ -118,35 +89,6 @@ func (e *estimator) untilWrite(outage float64) float64 {
 	return outage - meanOf(values).Value
 }
 
-// weights distributes the leader's stalls over the simulated lengths. A stall between two lengths counts for
-// both, and more for the nearer one. Element 0 has the stalls that are shorter than all lengths, and the last
-// element those that are longer.
-//
-// The first result is the number of stalls per day. The second is their downtime per day, if no election ends
-// them.
-func (p *plan) weights(lengths []time.Duration) (perDay, waiting []float64) {
-	perDay, waiting = make([]float64, len(lengths)+2), make([]float64, len(lengths)+2)
-	for _, s := range p.classes {
-		add := func(i int, share float64) {
-			perDay[i] += share * s.perDay
-			if s.length > p.ClientTimeout {
-				waiting[i] += share * s.perDay * s.length.Seconds()
-			}
-		}
-		switch next := sort.Search(len(lengths), func(i int) bool { return lengths[i] >= s.length }); next {
-		case 0:
-			add(0, 1)
-		case len(lengths):
-			add(next+1, 1)
-		default:
-			share := float64(s.length-lengths[next-1]) / float64(lengths[next]-lengths[next-1])
-			add(next, 1-share)
-			add(next+1, share)
-		}
-	}
-	return perDay, waiting
-}
-
 // afterPause returns the probability that the i-th length of a pause causes an election, and the mean time from
 // the start of such a pause to the new leader. That time is NaN if there was no election.
 func (e *estimator) afterPause(i int) (probability Estimate, elect float64) {
@@ -164,7 +106,7 @@ func (e *estimator) afterPause(i int) (probability Estimate, elect float64) {
 // fromNetwork returns the elections per day without any fault. If the simulation had none, the upper limit is
 // the lower of the simulation's and the calculated one.
 func (e *estimator) fromNetwork() Estimate {
-	bound := e.networkBound(e.setting)
+	bound := e.networkBound(e.setting, e.usual())
 	if e.idle == 0 {
 		return Estimate{High: bound}
 	}
@@ -182,117 +124,34 @@ func (e *estimator) fromNetwork() Estimate {
 	return rate
 }
 
-// estimate returns the predictions for a candidate.
-func (p *plan) estimate(k *candidate, cells map[string]*analysis.Cell) Outcome {
+// A response says how a candidate reacts to each kind of event. It does not depend on how often the events occur.
+// Its times are seconds.
+type response struct {
+	*candidate
+	unstable      bool
+	silent, crash Estimate   // outage after a failure
+	network       Estimate   // elections per day without any fault
+	deposed       []Estimate // for each length of a pause, the probability of an election
+	outages       []float64  // for each length of a pause, the mean outage if there is an election
+}
+
+// respond summarizes the trials of a candidate.
+func (p *plan) respond(k *candidate, cells map[string]*analysis.Cell) *response {
 	e := &estimator{plan: p, candidate: k, cells: cells}
-	silent := e.outage("power-off")
-	failure := silent
+	r := &response{candidate: k, silent: e.outage("power-off"), network: e.fromNetwork()}
+	r.crash = r.silent
 	if p.product.isZab() {
-		failure = silent.times(exactly(p.Silent)).plus(e.outage("crash").times(exactly(1 - p.Silent)))
+		r.crash = e.outage("crash")
 	}
-	failure = failure.times(exactly(p.Failures / daysPerYear))
-
-	// These elections cost as much as a silent failure: those after long stalls, and those without a stall.
-	extra, untilWrite := p.ElectionCost.Seconds(), e.untilWrite(silent.Value)
-	perDay, waiting := p.weights(k.pauses)
-	elections := exactly(perDay[len(perDay)-1]).plus(e.fromNetwork()).plus(Estimate{High: p.diskBound(k.setting)})
-	cost := elections.times(silent.plus(exactly(extra)))
-	total, waited := failure.plus(cost).plus(exactly(waiting[0])), waiting[0]
-
+	untilWrite := e.untilWrite(r.silent.Value)
 	for i := range k.pauses {
 		probability, elect := e.afterPause(i)
 		outage := max(0, elect+untilWrite)
 		if math.IsNaN(elect) {
-			outage = silent.Value
+			outage = r.silent.Value
 		}
-		elected, survived := perDay[i+1]*(outage+extra), waiting[i+1]
-		at := func(p float64) float64 { return p*elected + (1-p)*survived }
-		a, b := at(probability.Low), at(probability.High)
-		total = total.plus(Estimate{at(probability.Value), min(a, b), max(a, b)})
-		elections = elections.plus(probability.times(exactly(perDay[i+1])))
-		waited += (1 - probability.Value) * survived
+		r.deposed, r.outages = append(r.deposed, probability), append(r.outages, outage)
 	}
-	return Outcome{
-		setting: k.setting, TimeoutMS: milliseconds(k.timeout), HeartbeatMS: milliseconds(k.heartbeat), Present: k.setting == p.present.setting,
-		Unstable: e.unstable, FailoverMS: silent.times(exactly(1000)), Elections: elections, Downtime: total.times(exactly(daysPerYear)),
-		FromFailures: failure.Value * daysPerYear, FromElections: max(0, total.Value-failure.Value-waited) * daysPerYear, FromWaiting: waited * daysPerYear,
-	}
-}
-
-// minGain is the least share of the downtime that a change must save.
-const minGain = 0.02
-
-// recommend marks the recommended setting, and returns the reason for the choice.
-//
-// The best setting has the least upper limit of downtime, so a setting gains nothing from a lack of evidence.
-// It replaces the present setting only if it is better beyond the noise of the simulation.
-func recommend(all []Outcome) (reason string, err error) {
-	var best *Outcome
-	for i := range all {
-		if o := &all[i]; !o.Unstable && (best == nil || o.Downtime.High < best.Downtime.High) {
-			best = o
-		}
-	}
-	if best == nil {
-		return "", errors.New("with every timeout, some simulated elections did not end; check --ping, --loss and --fsync")
-	}
-	present := find(all, func(o *Outcome) bool { return o.Present })
-	switch {
-	case best == present:
-		reason = "it has the least downtime"
-	case present.Unstable:
-		reason = "with the present setting, some simulated elections did not end"
-	case best.Downtime.High >= present.Downtime.Low:
-		best, reason = present, "no other setting is better beyond the noise of the simulation"
-	case best.Downtime.Value > (1-minGain)*present.Downtime.Value:
-		best, reason = present, "no other setting saves 2 % of the downtime"
-	default:
-		reason = fmt.Sprintf("it saves %.0f %% of the downtime", math.Floor(100-100*best.Downtime.Value/present.Downtime.Value))
-	}
-	best.Recommended = true
-	return reason, nil
-}
-
-// A Latency holds the times in ms that a client next to the leader sees.
-type Latency struct {
-	Leader      string  `json:"leader"` // region of the leader, or ""
-	ReadMedian  float64 `json:"read_median_ms"`
-	ReadP99     float64 `json:"read_p99_ms"`
-	WriteMedian float64 `json:"write_median_ms"`
-	WriteP99    float64 `json:"write_p99_ms"`
-}
-
-// latency returns the medians over the trials, for each region that had the leader. It omits a region if
-// operations failed in most of its trials.
-func (p *plan) latency(cells map[string]*analysis.Cell) []Latency {
-	byRegion := map[string][]*results.Trial{}
-	for i, at := range p.placements {
-		for _, row := range cells[p.calmest().caseName("latency", i)].Rows {
-			region := ""
-			if at.regions != nil && row.Leader >= 1 {
-				region = at.regions[int(row.Leader)-1]
-			}
-			byRegion[region] = append(byRegion[region], row)
-		}
-	}
-	all := []Latency{}
-	for _, region := range slices.Sorted(maps.Keys(byRegion)) {
-		median := func(column string) float64 {
-			var values []float64
-			for _, row := range byRegion[region] {
-				if x := float64(row.Value(column).(results.Number)); !math.IsNaN(x) {
-					values = append(values, x)
-				}
-			}
-			if 2*len(values) <= len(byRegion[region]) {
-				return math.NaN()
-			}
-			return metric.NewSample(values).Median()
-		}
-		l := Latency{region, median("read_p50_ms"), median("read_p99_ms"), median("commit_p50_ms"), median("commit_p99_ms")}
-		if !math.IsNaN(l.ReadP99 + l.WriteP99) {
-			all = append(all, l)
-		}
-	}
-	return all
+	r.unstable = e.unstable
+	return r
 }

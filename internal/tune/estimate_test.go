@@ -37,7 +37,8 @@ func predict(t *testing.T, c *conditions) Outcome {
 			p.candidates = []candidate{k}
 		}
 	}
-	return p.estimate(&p.candidates[0], simulate(t, c, p.faultsScenario(), p.calmScenario()))
+	r := p.respond(&p.candidates[0], simulate(t, c, p.faultsScenario(), p.calmScenario()))
+	return c.predict(r, c.usual(), c.stalls(c.usual()))
 }
 
 // countElections simulates the present setting for some hours, and returns the elections per day. The argument
@@ -85,7 +86,7 @@ func TestCalculatedLimitCoversTheElectionsOfABadNetwork(t *testing.T) {
 		{"for", "zab", "timeout", "500ms", "loss", "15%", "rtt", "60ms"},
 	} {
 		c := mustRead(t, flags...)
-		bound, seen := c.networkBound(c.present.setting), countElections(t, c, 2, oneRead)
+		bound, seen := c.networkBound(c.present.setting, c.usual()), countElections(t, c, 2, oneRead)
 		t.Logf("%q: at most %.0f elections per day, and %.0f in the simulation", flags, bound, seen)
 		if seen.Value == 0 || seen.Low > bound {
 			t.Errorf("%q: the simulation must have elections, and fewer than the limit", flags)
@@ -129,7 +130,7 @@ func TestSurvivalAgreesWithDraws(t *testing.T) {
 					longer += 1e-4
 				}
 			}
-			if got := s.survival()(x); math.Abs(got-longer) > 0.02 {
+			if got := s.above(x); math.Abs(got-longer) > 0.02 {
 				t.Errorf("%s: %v of the values are above %v, but %v of the draws", text, got, x, longer)
 			}
 		}
@@ -139,7 +140,8 @@ func TestSurvivalAgreesWithDraws(t *testing.T) {
 // A file with few measurements cannot show that long fsyncs never occur. They stall only etcd's leader.
 func TestFewMeasurementsLeaveATail(t *testing.T) {
 	perDay := func(product, count string) (sum float64) {
-		for _, s := range mustRead(t, "for", product, "pauses", "0s", "fsync", file(t, "ms,count\n10,"+count+"\n")).stalls() {
+		c := mustRead(t, "for", product, "pauses", "0s", "fsync", file(t, "ms,count\n10,"+count+"\n"))
+		for _, s := range c.stalls(c.usual()) {
 			if s.length > time.Second {
 				sum += s.perDay
 			}
@@ -151,27 +153,5 @@ func TestFewMeasurementsLeaveATail(t *testing.T) {
 	}
 	if got := perDay("zookeeper", "99"); got != 0 {
 		t.Errorf("ZooKeeper's leader stalls %v times a day", got)
-	}
-}
-
-func TestRecommend(t *testing.T) {
-	present := Outcome{Present: true, Downtime: Estimate{100, 90, 110}}
-	for name, test := range map[string]struct {
-		settings []Outcome
-		want     int
-	}{
-		"clearly better":      {[]Outcome{present, {Downtime: Estimate{80, 75, 85}}}, 1},
-		"within the noise":    {[]Outcome{present, {Downtime: Estimate{88, 80, 95}}}, 0},
-		"too small a gain":    {[]Outcome{{Present: true, Downtime: exactly(100)}, {Downtime: exactly(99)}}, 0},
-		"no evidence":         {[]Outcome{{Downtime: Estimate{10, 10, 500}}, present, {Downtime: Estimate{80, 75, 85}}}, 2},
-		"unstable candidate":  {[]Outcome{{Unstable: true, Downtime: exactly(1)}, present}, 1},
-		"unstable at present": {[]Outcome{{Present: true, Unstable: true, Downtime: exactly(1)}, {Downtime: exactly(50)}}, 1},
-	} {
-		if _, err := recommend(test.settings); err != nil || !test.settings[test.want].Recommended {
-			t.Errorf("%s: %+v, %v", name, test.settings, err)
-		}
-	}
-	if _, err := recommend([]Outcome{{Present: true, Unstable: true}}); err == nil {
-		t.Error("an unstable setting was recommended")
 	}
 }

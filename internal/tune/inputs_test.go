@@ -24,13 +24,17 @@ func file(t *testing.T, text string) string {
 func options(flags ...string) Options {
 	o := Defaults()
 	o.Given = map[string]bool{}
-	texts := map[string]*string{"for": &o.For, "config": &o.Config, "ping": &o.Ping, "rtt": &o.RTT, "loss": &o.Loss, "fsync": &o.Fsync, "pauses": &o.Pauses}
+	texts := map[string]*string{"for": &o.For, "config": &o.Config, "rtt": &o.RTT, "loss": &o.Loss, "elections": &o.Elections, "max-elections": &o.MaxElections}
+	lists := map[string]*[]string{"ping": &o.Ping, "fsync": &o.Fsync, "pauses": &o.Pauses}
 	times := map[string]*time.Duration{"timeout": &o.Timeout, "heartbeat": &o.Heartbeat, "pause-every": &o.PauseEvery, "election-cost": &o.ElectionCost}
-	numbers := map[string]any{"servers": &o.Servers, "writes": &o.Writes, "failures": &o.Failures, "silent": &o.Silent}
+	numbers := map[string]any{"servers": &o.Servers, "writes": &o.Writes, "failures": &o.Failures, "silent": &o.Silent, "pauses-complete": &o.PausesComplete}
 	for pair := range slices.Chunk(flags, 2) {
 		flag, value := pair[0], pair[1]
-		o.Given[flag] = true
 		switch {
+		case lists[flag] != nil && o.Given[flag]:
+			*lists[flag] = append(*lists[flag], value)
+		case lists[flag] != nil:
+			*lists[flag] = []string{value}
 		case texts[flag] != nil:
 			*texts[flag] = value
 		case times[flag] != nil:
@@ -40,6 +44,7 @@ func options(flags ...string) Options {
 		default:
 			fmt.Sscan(value, numbers[flag])
 		}
+		o.Given[flag] = true
 	}
 	return o
 }
@@ -68,13 +73,18 @@ func TestWrongInputsAreRefusedWithTheirCause(t *testing.T) {
 	for want, flags := range map[string][]string{
 		"write one of etcd, zookeeper":          {"for", "consul"},
 		"fewer than 3 voters":                   {"servers", "2"},
+		"add for instance --servers 3":          {"config", file(t, "command:\n- --initial-cluster=a=https://a:2380")},
+		"other text precedes the setting":       {"for", "zab", "config", file(t, "dataDir=d\n+ tickTime=700")},
+		"\"6\" is not a rate":                   {"elections", "6"},
+		"no timeout rules out all":              {"max-elections", "0/year"},
+		"name it with --pauses":                 {"pauses-complete", "true"},
 		"at most 15 voters":                     {"servers", "2000000000"},
 		"names 3 servers, but --servers is 5":   {"servers", "5", "regions", "eu,eu,us", "rtt", rtt},
 		"lists 4, observers included":           {"for", "zookeeper", "config", zoo, "servers", "3"},
 		"has no setting of etcd":                {"config", zoo},
 		"has no setting of a zoo.cfg":           {"for", "zookeeper", "config", rtt},
 		"line 2: tickTime: \"2s\" is not":       {"for", "zab", "config", file(t, "\ntickTime=2s")},
-		"line 1: election-timeout: \"${T\"":     {"config", file(t, "ETCD_ELECTION_TIMEOUT=${T}")},
+		"line 1: election-timeout: \"${T}\"":    {"config", file(t, "ETCD_ELECTION_TIMEOUT=${T}")},
 		"2000 contradicts 1000 in line 1":       {"config", file(t, "ETCD_ELECTION_TIMEOUT=1000\netcd --election-timeout 2000")},
 		"write --config /etc/etcd.yml":          {"config", "--config-file=/etc/etcd.yml --election-timeout=900"},
 		"fewer than five heartbeats":            {"config", "--election-timeout=400"},
@@ -115,17 +125,18 @@ func TestObserversLeaveTheRegionsOfTheVoters(t *testing.T) {
 func TestEveryAssumptionIsNamed(t *testing.T) {
 	assumed := func(c *conditions) (flags string) {
 		for _, in := range c.inputs {
-			if in.Assumed {
+			if in.Assumed && !strings.Contains(flags+"--", in.Flag+"--") {
 				flags += in.Flag
 			}
 		}
 		return flags
 	}
-	if got := assumed(mustRead(t, "for", "zookeeper")); got != "--config--servers--ping--loss--fsync--writes--pauses--pause-every--failures--silent--election-cost--client-timeout" {
+	if got := assumed(mustRead(t, "for", "zookeeper")); got != "--config--servers--rtt--loss--pauses--pause-every--pauses-complete--fsync--writes"+
+		"--failures--silent--election-cost--client-timeout" {
 		t.Errorf("without inputs: %s", got)
 	}
 	c := mustRead(t, "for", "etcd", "servers", "3", "config", "--election-timeout=900", "ping", file(t, pingOf("1", 1, 2)), "fsync", "1ms", "pauses", "0s", "failures", "1")
-	if got := assumed(c); got != "--config--loss--writes--pause-every--election-cost--client-timeout" {
+	if got := assumed(c); got != "--config--loss--pause-every--pauses-complete--writes--election-cost--client-timeout--pauses" {
 		t.Errorf("with inputs: %s", got)
 	}
 }

@@ -18,7 +18,6 @@ type plan struct {
 	*conditions
 	candidates []candidate
 	placements []placement
-	classes    []stall
 }
 
 // A candidate is a setting with the trials that judge it.
@@ -50,7 +49,7 @@ const (
 const negligible = 1e-4
 
 func newPlan(c *conditions) *plan {
-	p := &plan{conditions: c, classes: c.stalls(), placements: []placement{{c.regions, 1}}}
+	p := &plan{conditions: c, placements: []placement{{c.regions, 1}}}
 	if c.product.isZab() && c.regions != nil {
 		p.placements = placementsOf(c.regions)
 	}
@@ -59,7 +58,7 @@ func newPlan(c *conditions) *plan {
 		heartbeats := float64(s.timeout / s.heartbeat)
 		trials := max(20, int(pauseTrials*c.effort()*min(1, 30/heartbeats)))
 		p.candidates = append(p.candidates, candidate{setting: s, pauses: c.pauseLengths(s), trials: trials})
-		if c.networkBound(s) > negligible {
+		if c.networkBound(s, c.usual()) > negligible {
 			uncertain = append(uncertain, i)
 		}
 	}
@@ -237,7 +236,7 @@ func (d *draft) text() []byte { return slices.Concat(d.head.Bytes(), d.runs.Byte
 
 // faultsScenario returns the scenario with failures and pauses of the leader.
 func (p *plan) faultsScenario() []byte {
-	d := p.newDraft("Failures and pauses", "How long does a failover take with each timeout, and which pauses cause an election?", "median(elect_ms)", 0.15)
+	d := p.newDraft("Failures and pauses", "How long does a failover take with each timeout, and which pauses cause an election?", "mean(elect_ms)", 0.15)
 	d.head.WriteString(leaderFault)
 	for i := range p.candidates {
 		k := &p.candidates[i]

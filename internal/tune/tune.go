@@ -2,8 +2,9 @@
 // each candidate setting and kind of event, runs them, and weights the results by the frequency of the events.
 // docs/reference/tune.md describes the method.
 //
-// Start reading at Run. The file inputs.go reads the flags, plan.go writes the scenarios, and estimate.go
-// turns their results into downtime.
+// Start reading at Run. The file inputs.go reads the flags, and plan.go writes the scenarios. estimate.go
+// summarizes their results, and predict.go turns these into downtime. decide.go compares the settings over the
+// ranges of guess.go.
 package tune
 
 import (
@@ -13,6 +14,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"raftzab/bench/run"
@@ -31,15 +33,19 @@ type Options struct {
 	Regions            []string
 	Timeout, Heartbeat time.Duration
 
-	Ping, RTT, Loss, Fsync, Pauses string
-	PauseEvery                     time.Duration
-	Writes                         float64 // per second
-	Failures                       float64 // per year
-	Silent                         float64 // share of the failures
+	Ping, Fsync, Pauses []string
+	RTT, Loss           string
+	PausesComplete      bool
+	PauseEvery          time.Duration
+	Writes              float64 // per second
+	Failures            float64 // per year
+	Silent              float64 // share of the failures
 
 	ElectionCost, ClientTimeout time.Duration
+	Elections, MaxElections     string
 
-	Given map[string]bool // names of the flags that the user has set; the others are assumptions
+	Given    map[string]bool // names of the flags that the user has set; the others are assumptions
+	Repeated []string        // flags that got several values, but take only one
 
 	Out         string
 	Jobs        int
@@ -47,55 +53,13 @@ type Options struct {
 	Log         io.Writer // receives progress and warnings; can be nil
 }
 
-// Defaults returns the options without any flag. The disk and the pauses are those of the scenario
-// choose-timeout.
+// Defaults returns the options without any flag.
 func Defaults() Options {
 	return Options{
-		For: "etcd", Servers: 3, RTT: "1ms", Loss: "0.01%", Fsync: "lognormal(1ms, 0.3)", Pauses: "lognormal(20ms, 1.2)", PauseEvery: time.Minute,
+		For: "etcd", Servers: 3, RTT: "1ms", Loss: "0.01%",
+		Fsync: []string{usualFsync.text}, Pauses: []string{usualPauses.text}, PauseEvery: usualPauseEvery,
 		Writes: 10, Failures: 12, Silent: 0.5, ElectionCost: time.Second, ClientTimeout: time.Second,
 	}
-}
-
-// A Report is the result of Run. docs/reference/json.md describes its JSON form.
-type Report struct {
-	For       string    `json:"for"`
-	System    string    `json:"system"` // what was simulated, in words
-	Inputs    []Input   `json:"inputs"`
-	Settings  []Outcome `json:"settings"` // by rising timeout
-	Latency   []Latency `json:"latency"`
-	Notes     []string  `json:"notes"`
-	Reason    string    `json:"reason"` // why the setting is recommended
-	Syntax    string    `json:"syntax"` // where the lines belong
-	Lines     []string  `json:"lines"`
-	Live      *Check    `json:"live"`
-	Scenarios []string  `json:"scenarios"`
-	Figure    string    `json:"figure"`
-}
-
-// An Input describes a measurement or an assumption.
-type Input struct {
-	Flag    string `json:"flag"`
-	Text    string `json:"text"`
-	Assumed bool   `json:"assumed"`
-}
-
-// Present returns the outcome of the present setting.
-func (r *Report) Present() *Outcome {
-	return find(r.Settings, func(o *Outcome) bool { return o.Present })
-}
-
-// Recommended returns the outcome of the recommended setting.
-func (r *Report) Recommended() *Outcome {
-	return find(r.Settings, func(o *Outcome) bool { return o.Recommended })
-}
-
-func find(all []Outcome, match func(*Outcome) bool) *Outcome {
-	for i := range all {
-		if match(&all[i]) {
-			return &all[i]
-		}
-	}
-	return nil
 }
 
 // Run simulates the candidate settings and recommends one. If only the live trials fail, Run returns both
@@ -111,6 +75,14 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 		}
 	}
 	dir := cmp.Or(o.Out, filepath.Join(runner.OwnResults, "tune-"+o.For))
+	if err := owned.Dir(dir).Make(); err != nil {
+		return nil, exit.Errorf(exit.Environment, "cannot write the scenario: %w", err)
+	}
+	lock, err := results.LockDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	defer lock.Release()
 	p, folder := newPlan(c), owned.Read(dir)
 	c.files[faults], c.files[calm] = p.faultsScenario(), p.calmScenario()
 	if err := folder.Check(append(figureFiles(), live)...); err != nil {
@@ -123,26 +95,16 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &Report{For: o.For, System: c.product.title, Inputs: c.inputs, Latency: p.latency(cells),
-		Scenarios: []string{folder.Path(faults), folder.Path(calm)}, Figure: folder.Path(figureName + ".png")}
-	for i := range p.candidates {
-		r.Settings = append(r.Settings, p.estimate(&p.candidates[i], cells))
-	}
-	r.Reason, err = recommend(r.Settings)
+	r, err := p.report(cells)
 	if err != nil {
 		return nil, exit.Errorf(exit.Usage, "%w", err)
 	}
-	if !r.Recommended().Present && !c.Given["pauses"] {
-		r.Reason += ", if the assumed pauses are right"
-	}
-	chosen := r.Recommended().setting
-	r.Syntax, r.Lines = c.lines(chosen)
-	r.Notes = append(append([]string{}, c.notes...), c.remarks(r)...)
+	r.Scenarios, r.Figure = []string{folder.Path(faults), folder.Path(calm)}, folder.Path(figureName+".png")
 	files, err := r.figure()
 	if err != nil {
 		return nil, err
 	}
-	files[live] = c.liveScenario(chosen)
+	files[live] = c.liveScenario(r.Recommended().setting)
 	if err := folder.Write(files); err != nil {
 		return nil, fmt.Errorf("cannot write the figure: %w", err)
 	}
@@ -150,6 +112,24 @@ func Run(ctx context.Context, o Options) (*Report, error) {
 		r.Live, err = c.runLive(ctx, dir, r.Recommended())
 	}
 	return r, err
+}
+
+// report returns the advice that follows from the simulated cells.
+func (p *plan) report(cells map[string]*analysis.Cell) (*Report, error) {
+	var responses []*response
+	for i := range p.candidates {
+		responses = append(responses, p.respond(&p.candidates[i], cells))
+	}
+	r, err := newJudge(p.conditions, responses).decide()
+	if err != nil {
+		return nil, err
+	}
+	chosen := r.Recommended().setting
+	r.For, r.System, r.Inputs, r.Latency, r.Steps = p.For, p.product.title, p.inputs, p.latency(cells), p.steps(chosen)
+	r.Syntax, r.Lines = p.lines(chosen)
+	r.Warnings = append([]string{}, p.warnings...)
+	r.Notes = append([]string{}, slices.Concat(p.warnings, p.remarks(r), p.notes)...)
+	return r, nil
 }
 
 // These are the names of the scenarios in the output folder.

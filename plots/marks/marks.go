@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"reflect"
 	"slices"
@@ -18,6 +17,7 @@ import (
 
 	"raftzab/internal/catalog"
 	"raftzab/internal/escape"
+	"raftzab/internal/owned"
 	"raftzab/internal/store"
 	"raftzab/internal/typeset"
 	"raftzab/plots/figure"
@@ -78,6 +78,26 @@ func Draw(r Request) (written []string, err error) {
 	return r.writeFiles(declared.Figures, files, summary.Of(data))
 }
 
+// PGF draws the figures of the results in dir for LaTeX, and returns them by name. It writes no file, and omits the
+// figures that it cannot draw.
+func PGF(dir string, data *results.Data) map[string][]byte {
+	r, all := Request{Dir: dir}, map[string][]byte{}
+	declared, err := r.lastDeclared(data)
+	if err != nil {
+		return nil
+	}
+	source := figure.NewSource(data, declared)
+	if declared.Figures == nil {
+		declared.Figures = figure.Default(figure.ScopeOf(data), figure.FactsOf(data))
+	}
+	for _, f := range declared.Figures {
+		if d, caption, _, err := r.buildFigure(source, &f); err == nil && caption != "" && d.draw != nil {
+			all[f.Name], _ = d.render("pgf")
+		}
+	}
+	return all
+}
+
 // writeFiles writes the summary and the files of the given figures. It removes the files of all other
 // figures.
 func (r *Request) writeFiles(figures []figure.Figure, files []file, summaries []results.Summary) (written []string, err error) {
@@ -86,6 +106,9 @@ func (r *Request) writeFiles(figures []figure.Figure, files []file, summaries []
 		return nil, err
 	}
 	list.Adopt(store.Summary)
+	if notice := list.LinkNotice(); notice != "" && r.Warn != nil {
+		r.Warn([]string{notice})
+	}
 	written = []string{list.Path(store.Summary)}
 	for _, f := range files {
 		texts[f.name], written = f.text, append(written, list.Path(f.name))
@@ -129,7 +152,7 @@ func (r *Request) Drawn() bool {
 // lastDeclared returns the figure declarations that were last used in the folder. If the folder stores no
 // declarations, they come from the scenario in the manifest.
 func (r *Request) lastDeclared(d *results.Data) (figure.File, error) {
-	text, err := os.ReadFile(filepath.Join(r.Dir, store.Declared))
+	text, err := owned.Read(r.Dir).Read(store.Declared)
 	if errors.Is(err, fs.ErrNotExist) {
 		text, err = []byte(d.Manifest.Text), nil
 	}
@@ -170,7 +193,7 @@ func (r *Request) readPublished(f *figure.Figure) ([]byte, error) {
 			return text, err
 		}
 	}
-	return os.ReadFile(filepath.Join(r.Dir, filepath.Base(f.Published)))
+	return owned.Dir(r.Dir).Read(filepath.Base(f.Published))
 }
 
 // A file is an output file of a figure. Its name is relative to the results folder.
@@ -181,6 +204,9 @@ type file struct {
 
 // renderFigure returns the files of a figure. It returns nil if there are no data for the figure.
 func (r *Request) renderFigure(s *figure.Source, f *figure.Figure) (files []file, err error) {
+	if !owned.IsName(f.Name) {
+		return nil, errors.New("its name is a path; write letters, digits and hyphens")
+	}
 	d, text, table, err := r.buildFigure(s, f)
 	if err != nil || text == "" {
 		return nil, err

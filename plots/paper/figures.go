@@ -6,16 +6,19 @@ import (
 	"fmt"
 	"image/png"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"unicode/utf8"
 
 	"raftzab/internal/escape"
+	"raftzab/internal/owned"
 	"raftzab/internal/store"
 	"raftzab/plots"
 	"raftzab/plots/figure"
+	"raftzab/plots/marks"
+	"raftzab/results"
 )
 
 // These are sizes of the page, in inches.
@@ -39,17 +42,25 @@ type figureFiles struct {
 }
 
 // readFigures reads the figures in the order of their declarations, and the notes.
-func (s *scenario) readFigures(dir string) (err error) {
-	for _, path := range store.Captions(dir, "png") {
-		stem := strings.TrimSuffix(path, ".txt")
-		caption, err := os.ReadFile(path)
+func (s *scenario) readFigures(dir string, d *results.Data) (err error) {
+	list, drawn := store.Files(dir, nil), sync.OnceValue(func() map[string][]byte { return marks.PGF(dir, d) })
+	for _, stem := range store.DrawnFigures(list, d, "png") {
+		caption, err := list.Read(stem + ".txt")
 		if err != nil {
 			return err
 		}
 		f := &figureFiles{name: filepath.Base(stem), label: s.key + "-" + macroName(filepath.Base(stem)), caption: string(caption)}
-		f.rows, err = readCSV(stem + ".csv")
-		if err := errors.Join(err, f.readImage(stem)); err != nil {
+		f.rows, err = readCSV(list, stem+".csv")
+		if err := errors.Join(err, f.readImage(list, stem)); err != nil {
 			return err
+		}
+		// A stored PGF is LaTeX code, so it only shows whether a new drawing still fits the stored caption and numbers.
+		switch stored, _ := list.Read(stem + ".pgf"); {
+		case len(stored) == 0 || f.image == nil || s.incomplete:
+		case owned.Sum(stored) == owned.Sum(drawn()[f.name]):
+			f.image, f.imageName = drawn()[f.name], "figures/"+f.label+".pgf"
+		default:
+			s.otherPGF = append(s.otherPGF, f.name)
 		}
 		s.figures = append(s.figures, f)
 	}
@@ -58,13 +69,13 @@ func (s *scenario) readFigures(dir string) (err error) {
 		return slices.IndexFunc(declared, func(o figure.Figure) bool { return o.Name == f.name })
 	}
 	slices.SortStableFunc(s.figures, func(a, b *figureFiles) int { return position(a) - position(b) })
-	s.notes, err = readCSV(filepath.Join(dir, store.Notes))
+	s.notes, err = readCSV(list, store.Notes)
 	return err
 }
 
 // readCSV returns no rows if the file is missing.
-func readCSV(path string) ([][]string, error) {
-	text, err := os.ReadFile(path)
+func readCSV(list *owned.List, name string) ([][]string, error) {
+	text, err := list.Read(name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -74,9 +85,9 @@ func readCSV(path string) ([][]string, error) {
 	return escape.FromCSV(text)
 }
 
-// readImage reads the image of a figure, if it has one. It prefers PGF to PNG.
-func (f *figureFiles) readImage(stem string) error {
-	picture, err := os.ReadFile(stem + ".png")
+// readImage reads the PNG of a figure, if it has one.
+func (f *figureFiles) readImage(list *owned.List, stem string) error {
+	picture, err := list.Read(stem + ".png")
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
@@ -89,9 +100,6 @@ func (f *figureFiles) readImage(stem string) error {
 	}
 	f.width, f.height = float64(size.Width)/plots.DPI, float64(size.Height)/plots.DPI
 	f.image, f.imageName = picture, "figures/"+f.label+".png"
-	if pgf, err := os.ReadFile(stem + ".pgf"); err == nil {
-		f.image, f.imageName = pgf, "figures/"+f.label+".pgf"
-	}
 	return nil
 }
 

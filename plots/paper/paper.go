@@ -39,6 +39,10 @@ func Write(dirs []string, out string) (omitted []string, err error) {
 			return nil, err
 		}
 		all = append(all, s)
+		if s.otherPGF != nil {
+			omitted = append(omitted, fmt.Sprintf("the stored PGF of %s, because it differs from a drawing of the data; the PNG is used, until you run raftzab plot %s",
+				shortList(s.otherPGF, 3), escape.ShellPath(dir)))
+		}
 		if s.incomplete {
 			incomplete = append(incomplete, s.name)
 		}
@@ -96,6 +100,7 @@ type scenario struct {
 	data                  *results.Data // without rows
 	incomplete            bool          // Data files are missing.
 	figures               []*figureFiles
+	otherPGF              []string   // figures whose stored PGF differs from a drawing of the data
 	notes                 [][]string // rows of notes.csv
 	stats                 []stat
 	macros                macros
@@ -119,7 +124,7 @@ func readScenario(dir string, names uniqueNames) (*scenario, error) {
 		header.Title = s.name
 	}
 	s.title, s.question = header.Title, header.Question
-	if err := s.readFigures(dir); err != nil {
+	if err := s.readFigures(dir, d); err != nil {
 		return nil, fmt.Errorf("reading the figures of %s: %w", dir, err)
 	}
 	if err := s.readStats(dir, d); err != nil {

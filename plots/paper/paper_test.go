@@ -166,16 +166,16 @@ func TestClaimsCarryVerdictRuleAndNumbers(t *testing.T) {
 	contains(t, read(t, out, "figures.tex"), `\section{50 \% of \#1 \& more}`, `How \{long\}, in \$?`)
 }
 
-func TestFiguresUsePGFOrPNGOfTheSameSize(t *testing.T) {
+func TestAFigureThatTheDataDoNotGiveUsesItsPNG(t *testing.T) {
 	dir, out := writeResults(t, "some"), t.TempDir()
 	writeFigure(t, dir, "with", "A & b. C.", "png", "pgf")
 	writeFigure(t, dir, "without", "A.", "png")
 	if _, err := Write([]string{dir}, out); err != nil {
 		t.Fatal(err)
 	}
-	contains(t, read(t, out, "figures.tex"), `{\figurefont\input{figures/some-with.pgf}}`, `\caption{A \& b. C.}\label{fig:some-with}`,
+	contains(t, read(t, out, "figures.tex"), `{figures/some-with.png}`, `\caption{A \& b. C.}\label{fig:some-with}`,
 		`\includegraphics[width=3.33in]{figures/some-without.png}`, "\\begin{figure}\n")
-	for _, name := range []string{"some-with.pgf", "some-without.png"} {
+	for _, name := range []string{"some-with.png", "some-without.png"} {
 		if read(t, out, "figures", name) == "" {
 			t.Errorf("%s is empty", name)
 		}

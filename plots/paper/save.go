@@ -3,13 +3,11 @@ package paper
 import (
 	"bytes"
 	"embed"
-	"os"
-	"path/filepath"
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
 
-	"raftzab/internal/glob"
 	"raftzab/internal/owned"
 )
 
@@ -61,7 +59,7 @@ type folder struct{ *owned.List }
 func openFolder(dir string) folder {
 	list := owned.Read(dir)
 	sum := func(name string) string {
-		text, _ := os.ReadFile(list.Path(name)) // The error is ignored: a missing file just matches no checksum.
+		text, _ := list.Read(name) // The error is ignored: a missing file just matches no checksum.
 		return owned.Sum(text)
 	}
 	s := sum(Document)
@@ -69,7 +67,7 @@ func openFolder(dir string) folder {
 	current := s == owned.Sum(template(Document))
 	if !list.Has(Document) && (slices.Contains(releasedDocuments, s) || current) && !slices.ContainsFunc(includedFiles, lacks) {
 		list.Adopt(slices.Concat([]string{Document, bibliography}, includedFiles, latexOutputs(Document))...)
-		list.Adopt(releasedParts(dir)...)
+		list.Adopt(releasedParts(list.Dir())...)
 		if current {
 			list.Adopt(slices.Concat(prefixedFiles, latexOutputs(Appendix))...)
 		}
@@ -83,8 +81,8 @@ func openFolder(dir string) folder {
 // usersText returns the contents of the files that the user can edit.
 func (f folder) usersText() *bytes.Buffer {
 	var all bytes.Buffer
-	for _, path := range append(glob.In(f.Path(""), "text/*.tex"), f.Path(Document), f.Path(bibliography)) {
-		text, _ := os.ReadFile(path) // LaTeX reports a file that is unreadable.
+	for _, name := range append(f.Dir().Glob("text/*.tex"), Document, bibliography) {
+		text, _ := f.Read(name) // LaTeX reports a file that is unreadable.
 		all.Write(text)
 	}
 	return &all
@@ -108,7 +106,7 @@ func (f folder) save(files map[string][]byte) error {
 	}
 	for _, name := range usersFiles {
 		if !f.Exists(name) {
-			if err := owned.WriteAtomic(f.Path(name), template(name)); err != nil {
+			if err := f.Dir().Write(name, template(name)); err != nil && !errors.Is(err, owned.ErrOutside) {
 				return err
 			}
 		}
@@ -117,16 +115,16 @@ func (f folder) save(files map[string][]byte) error {
 }
 
 // releasedParts returns the names of the figure files and number files that belong to the document in dir.
-func releasedParts(dir string) (names []string) {
-	for _, tex := range glob.In(dir, "figures.tex") {
-		text, _ := os.ReadFile(tex) // The error is ignored: an unreadable file just yields no names.
+func releasedParts(dir owned.Dir) (names []string) {
+	for _, tex := range dir.Glob("figures.tex") {
+		text, _ := dir.Read(tex) // The error is ignored: an unreadable file just yields no names.
 		for _, m := range imagePath.FindAllSubmatch(text, -1) {
 			names = append(names, string(m[1]))
 		}
 	}
-	for _, tex := range glob.In(dir, "numbers/*.tex") {
-		if text, _ := os.ReadFile(tex); bytes.Contains(text, []byte(`\raftzabset{`)) {
-			names = append(names, "numbers/"+filepath.Base(tex))
+	for _, tex := range dir.Glob("numbers/*.tex") {
+		if text, _ := dir.Read(tex); bytes.Contains(text, []byte(`\raftzabset{`)) {
+			names = append(names, tex)
 		}
 	}
 	return names

@@ -76,7 +76,7 @@ func (f *Figure) File() string {
 // dir itself. The second argument is the folder from which it reads the scenario files.
 func Read(dir, files string) (*Report, error) {
 	manifests := glob.In(dir, "*/"+store.Manifest)
-	if _, err := results.Describe(dir); err == nil && !slices.ContainsFunc(manifests, isScenarioManifest) {
+	if _, err := results.Describe(dir); err == nil && !slices.ContainsFunc(owned.Dir(dir).Glob("*/"+store.Manifest), isScenarioManifest) {
 		manifests = []string{filepath.Join(dir, store.Manifest)}
 	}
 	if len(manifests) == 0 {
@@ -148,19 +148,19 @@ func readScenario(dir string) (*Scenario, error) {
 	if err := s.parseHeader(filepath.Join(dir, "manifest.json")); err != nil {
 		return nil, err
 	}
-	for _, path := range store.Captions(dir, "svg") {
-		stem := strings.TrimSuffix(path, ".txt")
+	list := store.Files(dir, nil)
+	for _, stem := range store.DrawnFigures(list, s.Data, "svg") {
 		f := Figure{Name: filepath.Base(stem)}
-		caption, err := os.ReadFile(path)
+		caption, err := list.Read(stem + ".txt")
 		if err != nil {
 			return nil, fmt.Errorf("reading figures: %w", err)
 		}
 		f.Caption = strings.TrimSpace(string(caption))
-		f.SVG, err = os.ReadFile(stem + ".svg")
+		f.SVG, err = list.Read(stem + ".svg")
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return nil, fmt.Errorf("reading figures: %w", err)
 		}
-		numbers, err := os.ReadFile(stem + ".csv")
+		numbers, err := list.Read(stem + ".csv")
 		if err == nil {
 			f.Table, err = tableOf("Numbers of this figure: "+f.Name, numbers)
 		}
@@ -252,7 +252,7 @@ func (r *Report) Write(dir string) error {
 	}
 	list := owned.Read(dir)
 	for name, signature := range signatures {
-		if text, err := os.ReadFile(list.Path(name)); err == nil && signature.Match(text) {
+		if text, err := list.Read(name); err == nil && signature.Match(text) {
 			list.Adopt(name)
 		}
 	}

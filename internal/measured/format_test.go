@@ -1,0 +1,102 @@
+package measured
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+)
+
+const (
+	mtrReport = `Start: 2026-01-05T10:00:00+0000
+HOST: db1             Loss%   Snt   Last   Avg  Best  Wrst StDev
+  1.|-- 192.0.2.1      0.0%   200    0.4   0.5   0.3   1.9   0.2
+  2.|-- ???           100.0   200    0.0   0.0   0.0   0.0   0.0
+  3.|-- 203.0.113.9    1.5%   200   40.0  40.0  40.0  40.0   0.0
+`
+	jvmLog = `[0.010s][info][gc] Using G1
+[9.000s][info][gc,start] GC(0) Pause Young (Normal) (G1 Evacuation Pause)
+[9.010s][info][gc] GC(0) Pause Young (Normal) (G1 Evacuation Pause) 24M->4M(256M) 10.000ms
+[50.000s][info][gc] GC(1) Concurrent Mark Cycle 900.000ms
+[60.010s][info][gc] GC(1) Pause Remark 24M->4M(256M) 30,000ms
+`
+	java8Log = `1.000: [GC (Allocation Failure) [ParNew: 9K->1K(9K), 0.0090000 secs] 9K->2K(99K), 0.0100000 secs] [Times: user=0.02 sys=0.00, real=0.01 secs]
+2.000: [GC concurrent-mark-end, 0.9000000 secs]
+61.000: [Full GC (Ergonomics)  9K->2K(99K), 0.0300000 secs]
+`
+	etcdLog = `{"level":"warn","ts":"2026-01-05T10:00:00.1Z","caller":"wal/wal.go:805","msg":"slow fdatasync","took":"1.5s","expected-duration":"1s"}
+{"level":"warn","ts":"2026-01-05T10:00:01.1Z","msg":"apply request took too long","took":"9s"}
+2026-01-05 10:01:00.000000 W | wal: sync duration of 2.5s, expected less than 1s
+`
+	twoPauses = "2 times in ms, median 20 ms, 99th percentile 30 ms"
+	unknown   = "has an unknown format; the known ones are"
+)
+
+var formatExamples = []example{
+	{name: "mtr", text: mtrReport, purpose: Delay, warning: "only the summary of mtr",
+		want: "mtr, 203.0.113.9, 197 times in ms, median 40 ms, 99th percentile 40 ms, 3 lost (1.5 %)"},
+	{name: "mtr without an answer", text: mtrReport[:strings.Index(mtrReport, "  3.")], want: "line 4: the last hop did not answer"},
+	{name: "mtr of two hosts", text: mtrReport + strings.ReplaceAll(mtrReport, "113.9", "113.8"), want: "has several hosts"},
+	{name: "JVM", text: jvmLog, want: "log of a JVM, collector, " + twoPauses},
+	{name: "Java 8", text: java8Log, want: "log of a JVM, collector, " + twoPauses},
+	{name: "safepoints", text: jvmLog + `[61.000s][info][safepoint] Safepoint "Cleanup", At safepoint: 9 ns, Total: 5000000 ns`,
+		want: "log of a JVM, safepoints, 1 time in ms, median 5 ms, 99th percentile 5 ms"},
+	{name: "etcd", text: etcdLog, want: "log of etcd, slow syncs, 2 times in s, median 2000 ms, 99th percentile 2500 ms", warning: "lacks all syncs below 1 s"},
+	{name: "DataFrame", text: "   pause_ms\n0      10.0\n1      30.0\n\n[2 rows x 1 columns]\n", want: "table, pause_ms, " + twoPauses},
+	{name: "wide DataFrame", text: "   seq  pause_ms\n0    1      10.0\n1    2      30.0\n", want: "table, pause_ms, " + twoPauses},
+	{name: "Series", text: "0    10.0\n1    30.0\nName: pause_ms, dtype: float64\n", want: "table, " + twoPauses},
+	{name: "shortened DataFrame", text: "    pause_ms\n0       10.0\n..       ...\n99      30.0\n\n[100 rows x 1 columns]\n",
+		want: "table, pause_ms, " + twoPauses, warning: "lacks the rows that pandas left out in line 3"},
+	{name: "column of timestamps", text: "timestamp pause_ms\n2026-01-05T10:00:00Z 10\n2026-01-05T10:00:01Z 30\n", want: "table, pause_ms, " + twoPauses},
+
+	{name: "prose", text: "Dear colleague,\nthe cluster was slow on 3 days.\nWhat can we do?\n", want: unknown},
+	{name: "ioping", text: strings.Repeat("4 KiB <<< . (ext4 /dev/sda1): request=1 time=1.2 ms\n", 3), want: unknown},
+	{name: "another log", text: strings.Repeat("2026-01-05 10:00:00,123 [myid:1] - WARN the disk of server 2 took 1200 ms\n", 3), want: unknown},
+	{name: "a configuration", text: "tickTime=2000\nsyncLimit=5\n", want: unknown},
+
+	{name: "fio, cut off", text: fioSyncs[:strings.Index(fioSyncs, "| 99.00")], want: "fio, sync, times in µs, median 2 ms, 99th percentile 29.44 ms",
+		warning: "no percentile between 50 % and the maximum"},
+	{name: "fio with fdatasync", text: fioWrites + fioSyncs + " issued rwts: total=0,1000,0,0 short=999,0,0,0\n",
+		want: "fio, wal sync, 999 times in µs, median 2 ms, 99th percentile 8 ms"},
+	{name: "a country", text: "eu_to_us\n10\n30\n", want: "table, eu_to_us, 2 times in µs, median 0.02 ms, 99th percentile 0.03 ms", warning: `"us" counts as`},
+	{name: "a country and a unit", text: "eu_to_us\n10\n30\n", reference: "samples(x, ms)", want: "table, eu_to_us, " + twoPauses},
+	{name: "a country and a title", text: "# in ms\ndelay eu-us\n10\n30\n", want: "table, delay eu-us, " + twoPauses},
+	{name: "Chinese ping", text: strings.ReplaceAll(linuxPing+linuxSummary, " ms", " 毫秒"), purpose: Delay, want: "ping, db2.example" + threeOfFour},
+	{name: "Korean ping", text: strings.ReplaceAll(linuxPing+linuxSummary, " ms", " 밀리초"), purpose: Delay, want: "ping, db2.example" + threeOfFour,
+		warning: "counts as ms"},
+}
+
+func TestFormatsAndGuesses(t *testing.T) { checkExamples(t, formatExamples) }
+
+func FuzzFormats(f *testing.F) { fuzzSamples(f, formatExamples) }
+
+func TestALogHasItsPeriod(t *testing.T) {
+	newYear := "Dec 31 23:59:30 db1 etcd[7]: sync duration of 2s\nJan  1 00:00:30 db1 etcd[7]: sync duration of 2s\n"
+	for _, text := range []string{jvmLog, java8Log, etcdLog, newYear} {
+		if s, err := Read(Reference{File: "x"}, text, Pause); err != nil || s.Period != time.Minute {
+			t.Errorf("%s: %+v, %v", text, s, err)
+		}
+	}
+}
+
+func TestEachFormatIsReadWithEachDecoration(t *testing.T) {
+	decorations := []string{"> %s", "> > %s", ">%s", "\x1b[01;31m\x1b[K%s\x1b[m", "2026-12-01T10:00:22.123456789Z %s", "2026-12-01T10:00:22Z stdout F %s",
+		"Dec 01 10:00:22 db1 sh[812]: %s", "[pod/etcd-0/etcd] 2026-12-01T10:00:22Z %s", "etcd-1  | %s", "db1: %s", "out/a.txt:%s", "    12\t%s", "> db1: %s"}
+	for _, e := range slices.Concat(formatExamples, columnExamples, fioExamples, pingExamples, prometheusExamples) {
+		want, err := Read(Reference{File: "x"}, e.text, e.purpose)
+		lines := strings.Split(strings.TrimRight(e.text, "\n"), "\n")
+		if err != nil || len(lines) < 2 || Clean(e.text) != e.text {
+			continue
+		}
+		for _, decoration := range decorations {
+			text := ""
+			for _, line := range lines {
+				text += fmt.Sprintf(decoration+"\n", line)
+			}
+			if got, err := Read(Reference{File: "x"}, text, e.purpose); err != nil || got.String() != want.String() {
+				t.Errorf("%s with %q: got %v, %v; want %v", e.name, decoration, got, err, want)
+			}
+		}
+	}
+}

@@ -1,0 +1,81 @@
+package tune
+
+// A Report is the result of Run. docs/reference/json.md describes its JSON form.
+type Report struct {
+	For       string     `json:"for"`
+	System    string     `json:"system"` // what was simulated, in words
+	Inputs    []Input    `json:"inputs"`
+	Settings  []Outcome  `json:"settings"` // by rising timeout
+	Latency   []Latency  `json:"latency"`
+	Warnings  []string   `json:"warnings"` // about the files and flags
+	Diagnosis Diagnosis  `json:"diagnosis"`
+	Questions []Question `json:"questions"`
+	Rule      string     `json:"rule"` // how the table leads to the choice
+	Steps     []Step     `json:"steps"`
+	Notes     []string   `json:"notes"`  // begin with the warnings
+	Reason    string     `json:"reason"` // why the setting is recommended
+	Syntax    string     `json:"syntax"` // where the lines belong
+	Lines     []string   `json:"lines"`
+	Live      *Check     `json:"live"`
+	Scenarios []string   `json:"scenarios"`
+	Figure    string     `json:"figure"`
+}
+
+// An Input describes a measurement or an assumption.
+type Input struct {
+	Flag    string `json:"flag"`
+	Text    string `json:"text"`
+	Assumed bool   `json:"assumed"`
+}
+
+// An Outcome holds the predictions for one setting.
+type Outcome struct {
+	setting setting
+
+	TimeoutMS   float64 `json:"timeout_ms"`
+	HeartbeatMS float64 `json:"heartbeat_ms"`
+	Present     bool    `json:"present"`
+	Recommended bool    `json:"recommended"`
+	Unstable    bool    `json:"unstable"` // some elections did not end, so all numbers are lower limits
+
+	FailoverMS Estimate `json:"failover_ms"` // mean time from a silent failure until a write succeeds
+	Elections  Estimate `json:"elections_per_day"`
+
+	// These are seconds per year. The last three add up to the first.
+	Downtime      Estimate `json:"downtime_s"`
+	FromFailures  float64  `json:"failures_s"`
+	FromElections float64  `json:"elections_s"`
+	FromWaiting   float64  `json:"waiting_s"`
+
+	// These are the worst cases over the ranges of all assumptions, with the noise of the simulation.
+	MostElections float64 `json:"most_elections_per_day"`
+	WorstRatio    float64 `json:"worst_ratio"` // downtime, divided by that of the present setting
+
+	Excluded string `json:"excluded"` // why the setting is not considered, or ""
+}
+
+// A Question names an unknown input that can change the advice.
+type Question struct {
+	Flag    string `json:"flag"`
+	Text    string `json:"text"`
+	Command string `json:"command"` // measures the input; "" if the user knows it
+}
+
+// Present returns the outcome of the present setting.
+func (r *Report) Present() *Outcome {
+	return find(r.Settings, func(o *Outcome) bool { return o.Present })
+}
+
+// Recommended returns the outcome of the recommended setting.
+func (r *Report) Recommended() *Outcome {
+	return find(r.Settings, func(o *Outcome) bool { return o.Recommended })
+}
+
+func find(all []Outcome, match func(*Outcome) bool) *Outcome {
+	for i := range all {
+		if match(&all[i]) {
+			return &all[i]
+		}
+	}
+	return nil
+}

@@ -1,0 +1,77 @@
+package tune
+
+import (
+	"cmp"
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+)
+
+const (
+	ms            = time.Millisecond
+	day           = 24 * time.Hour
+	secondsPerDay = 24 * 3600
+	daysPerYear   = 365.25
+)
+
+// A rate is a number of events in some days.
+type rate struct{ events, days float64 }
+
+func (r rate) perDay() float64 { return r.events / r.days }
+
+var daysIn = map[string]float64{"minute": 1.0 / 1440, "hour": 1.0 / 24, "day": 1, "week": 7, "month": daysPerYear / 12, "year": daysPerYear}
+
+// parseRate parses the value of a flag, such as "6/day" or "87/14days".
+func parseRate(flag, text string) (*rate, error) {
+	events, period, _ := strings.Cut(strings.ToLower(strings.ReplaceAll(text, " ", "")), "/")
+	unit := strings.TrimLeft(period, "0123456789.")
+	n, errEvents := strconv.ParseFloat(events, 64)
+	periods, errPeriods := strconv.ParseFloat(cmp.Or(strings.TrimSuffix(period, unit), "1"), 64)
+	r := &rate{n, periods * daysIn[strings.TrimSuffix(unit, "s")]}
+	if errEvents != nil || errPeriods != nil || !(r.perDay() >= 0 && r.perDay() <= 1e6) {
+		return nil, fmt.Errorf("--%s: %q is not a rate; write a number per hour, day, week, month or year, for instance 2/month", flag, text)
+	}
+	return r, nil
+}
+
+// FormatRate formats a number of events per day. It uses two digits, and the shortest period that has an event.
+func FormatRate(perDay float64) string {
+	for _, period := range []string{"day", "month", "year"} {
+		if n := perDay * daysIn[period]; n >= 0.995 || period == "year" && n >= 0.1 {
+			return FormatNumber(rounded(n, 2)) + "/" + period
+		}
+	}
+	return "< 0.1/year"
+}
+
+func rounded(x float64, digits int) float64 {
+	x, _ = strconv.ParseFloat(strconv.FormatFloat(x, 'g', digits, 64), 64)
+	return x
+}
+
+// formatTime formats a duration with three significant digits at most.
+func formatTime(d time.Duration) string {
+	switch {
+	case d >= 2*day:
+		return FormatNumber(d.Hours()/24) + " days"
+	case d >= time.Hour:
+		return FormatNumber(d.Hours()) + " h"
+	case d >= 3*time.Minute:
+		return FormatNumber(d.Minutes()) + " min"
+	case d >= time.Second:
+		return FormatNumber(d.Seconds()) + " s"
+	}
+	return FormatNumber(milliseconds(d)) + " ms"
+}
+
+// FormatNumber formats x without an exponent. It keeps three significant digits, and all digits before the
+// point.
+func FormatNumber(x float64) string {
+	if x >= 100 {
+		return strconv.FormatFloat(x, 'f', 0, 64)
+	}
+	return strconv.FormatFloat(rounded(x, 3), 'f', -1, 64)
+}
+
+func milliseconds(d time.Duration) float64 { return float64(d) / float64(ms) }
