@@ -129,7 +129,7 @@ func (o *operator) ping(probes int) {
 	var b strings.Builder
 	received := 0
 	for i := range probes {
-		if o.r.Float64() >= o.loss && o.r.Float64() >= o.loss {
+		if arrived := o.r.Float64() >= o.loss; arrived && o.r.Float64() >= o.loss { // the probe, then its reply
 			received++
 			fmt.Fprintf(&b, "64 bytes from 192.0.2.2: icmp_seq=%d ttl=60 time=%.3f ms\n", i+1, 1000*o.roundTrip*(0.9+0.1*(o.r.Float64()+o.r.Float64())))
 		}
